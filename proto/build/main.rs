@@ -1,8 +1,13 @@
-//! Generates the messages of `lectern.v1` and `lectern.internal.v1`, the descriptor set that server reflection serves, the one
-//! that messages are shown with, and what requests are made of. Debug of a message shows nothing of the fields that are marked
-//! `(lectern.v1.secret)`.
+//! Generates code and descriptors from the `.proto` files:
+//!
+//! - the message types of `lectern.v1` and `lectern.internal.v1`
+//! - a descriptor set for server reflection, and another for displaying messages
+//! - the `Shape` of each request, for estimating its decoded size
+//! - `Debug` implementations that hide the fields marked `(lectern.v1.secret)`
 //!
 //! Also checks the options of methods and commands (`methods.rs`), and generates tables from them (`tables.rs`).
+
+#![allow(clippy::print_stdout, reason = "a build script talks to Cargo on standard output")]
 
 mod added_fields;
 mod methods;
@@ -25,7 +30,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     let files: Vec<PathBuf> =
         proto_files("lectern/v1")?.into_iter().chain(proto_files("lectern/internal/v1")?).collect();
     let out = PathBuf::from(env::var_os("OUT_DIR").ok_or("OUT_DIR is not set")?);
-    // Encoded by protox, which keeps options that prost-types does not know, `(lectern.v1.secret)` among them.
+    // Encode with protox, because prost-types drops options it doesn't know, such as `(lectern.v1.secret)`.
     let compiled = compile(&files, false)?;
     fs::write(out.join("lectern_descriptors.bin"), compiled.encode_file_descriptor_set())?;
     let contract = options::read(&compiled.descriptor_pool());
@@ -40,9 +45,9 @@ fn main() -> Result<(), Box<dyn Error>> {
     fs::write(out.join("tables.rs"), tables::generate(&contract))?;
     fs::write(out.join("shapes.rs"), shapes(&compiled.descriptor_pool()))?;
     fs::write(out.join("added_fields.rs"), added_fields::generate(&compiled.descriptor_pool())?)?;
-    let with_secrets = with_secrets(&compiled.descriptor_pool());
-    let shown: String = with_secrets.iter().map(debug_of).collect();
-    fs::write(out.join("debug.rs"), shown)?;
+    let with_secrets = messages_with_secrets(&compiled.descriptor_pool());
+    let debug_impls: String = with_secrets.iter().map(redacted_debug_impls).collect();
+    fs::write(out.join("debug.rs"), debug_impls)?;
     let descriptors = compile(&files, true)?.file_descriptor_set();
     let public = prost_types::FileDescriptorSet {
         file: descriptors.file.iter().filter(|file| file.package() != "lectern.internal.v1").cloned().collect(),
@@ -57,12 +62,13 @@ fn main() -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-/// The messages in which a field holds a secret.
-fn with_secrets(pool: &DescriptorPool) -> Vec<MessageDescriptor> {
+/// Returns the messages that have a secret field.
+fn messages_with_secrets(pool: &DescriptorPool) -> Vec<MessageDescriptor> {
     let messages = pool.all_messages().filter(|message| message.package_name().starts_with("lectern."));
     let messages: Vec<_> = messages.filter(|message| message.fields().any(|field| is_secret(&field))).collect();
     for message in &messages {
-        // prost leaves Debug out for what is in a message together with the message's own.
+        // When prost skips `Debug` for a message, it also skips it for the nested messages, so nesting isn't allowed
+        // here.
         assert!(message.parent_message().is_none(), "{}: put it beside the other message", message.full_name());
         assert_eq!(message.child_messages().count(), 0, "{}: put what is in it beside it", message.full_name());
     }
@@ -74,43 +80,43 @@ fn is_secret(field: &FieldDescriptor) -> bool {
     field.options().get_extension(&secret).as_bool() == Some(true)
 }
 
-/// Debug of a message, and of the choices in it, as prost would derive it but for the secrets.
-fn debug_of(message: &MessageDescriptor) -> String {
+/// Generates `Debug` for a message and its oneofs. The output matches prost's, except that secrets are hidden.
+fn redacted_debug_impls(message: &MessageDescriptor) -> String {
     let (module, name) = (module(message), message.name());
-    let alone = |field: &FieldDescriptor| field.containing_oneof().is_none_or(|choice| choice.is_synthetic());
+    let is_outside_oneof = |field: &FieldDescriptor| field.containing_oneof().is_none_or(|oneof| oneof.is_synthetic());
     let mut fields = String::new();
-    for field in message.fields().filter(alone) {
+    for field in message.fields().filter(is_outside_oneof) {
         let name = field.name();
         let value =
             if is_secret(&field) { "&format_args!(\"(secret)\")".into() } else { format!("&self.{}", ident(name)) };
         let _ = writeln!(fields, ".field({name:?}, {value})");
     }
-    let mut shown = String::new();
-    for choice in message.oneofs().filter(|choice| !choice.is_synthetic()) {
-        let path = format!("{module}::{}::{}", snake(name), camel(choice.name()));
+    let mut impls = String::new();
+    for oneof in message.oneofs().filter(|oneof| !oneof.is_synthetic()) {
+        let path = format!("{module}::{}::{}", snake(name), camel(oneof.name()));
         let mut arms = String::new();
-        for field in choice.fields() {
+        for field in oneof.fields() {
             let variant = camel(field.name());
-            let shown = if is_secret(&field) {
+            let impls = if is_secret(&field) {
                 format!("(_) => f.write_str(\"{variant}((secret))\")")
             } else {
                 format!("(it) => f.debug_tuple({variant:?}).field(it).finish()")
             };
-            let _ = writeln!(arms, "Self::{variant}{shown},");
+            let _ = writeln!(arms, "Self::{variant}{impls},");
         }
-        shown += &debug(&path, &format!("match self {{ {arms} }}"));
-        let _ = writeln!(fields, ".field({:?}, &self.{})", choice.name(), ident(choice.name()));
+        impls += &debug_impl(&path, &format!("match self {{ {arms} }}"));
+        let _ = writeln!(fields, ".field({:?}, &self.{})", oneof.name(), ident(oneof.name()));
     }
-    shown + &debug(&format!("{module}::{name}"), &format!("f.debug_struct({name:?}){fields}.finish()"))
+    impls + &debug_impl(&format!("{module}::{name}"), &format!("f.debug_struct({name:?}){fields}.finish()"))
 }
 
-fn debug(path: &str, body: &str) -> String {
+fn debug_impl(path: &str, body: &str) -> String {
     format!(
         "impl std::fmt::Debug for {path} {{ fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {{ {body} }} }}\n"
     )
 }
 
-/// The shape of each method's request: see `growth.rs`.
+/// Generates the `Shape` of each RPC method's request (see `growth.rs`).
 fn shapes(pool: &DescriptorPool) -> String {
     let mut shapes = String::new();
     for method in pool.services().flat_map(|service| service.methods().collect::<Vec<_>>()) {
@@ -142,7 +148,7 @@ fn module(message: &MessageDescriptor) -> String {
     format!("crate::{}", message.package_name().trim_start_matches("lectern.").replace('.', "::"))
 }
 
-/// A field as prost names it.
+/// Returns the Rust identifier that prost uses for a field.
 fn ident(name: &str) -> String {
     match name {
         "self" => "self_".into(),

@@ -1,4 +1,4 @@
-//! Generates the gRPC clients and servers over the messages of `lectern-proto`.
+//! Generates the gRPC clients and servers. They use the message types from `lectern-proto`.
 
 use std::{env, error::Error, fs, path::PathBuf};
 

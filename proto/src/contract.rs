@@ -41,8 +41,7 @@ pub fn header(path: &str) -> Option<String> {
     if added.iter().all(|field| field.since <= DEFAULT_RELEASE) {
         return None;
     }
-    let [major, minor, patch] = generated::LAST_RELEASE;
-    let release = format!("{major}.{minor}.{patch}");
+    let release = generated::LAST_RELEASE.map(|number| number.to_string()).join(".");
     let unreleased = added.iter().filter(|field| field.since > generated::LAST_RELEASE).map(|field| field.name);
     Some([release.as_str()].into_iter().chain(unreleased).collect::<Vec<_>>().join(" "))
 }

@@ -1,28 +1,28 @@
-//! The memory that a request takes once it is decoded.
+//! Estimates how much memory a request will take once it is decoded.
 //!
-//! An empty entry has two bytes in a request and more than a hundred in memory. The server limits the bytes of
-//! requests, so it must know that they do not grow many times over.
+//! An empty list entry takes two bytes on the wire but more than a hundred in memory. The server limits the encoded
+//! size of requests, which only bounds memory if decoding can't expand them too much.
 
 use prost::encoding::{DecodeContext, WireType, decode_key, decode_varint, skip_field};
 
-/// The largest allowed growth. The densest request found in practice, a question bank of sums with one-digit answers,
-/// grows thirteen times.
-const GROWTH: usize = 16;
-/// Bytes that a request may take besides: short ones can be denser.
-const SHORT: usize = 16 << 10;
+/// The maximum ratio of decoded to encoded size. The worst legitimate request found, a question bank of sums with
+/// one-digit answers, has a ratio of 13.
+const MAX_GROWTH_FACTOR: usize = 16;
+/// Extra bytes allowed for every request, because short requests can have a higher ratio.
+const SLACK_BYTES: usize = 16 << 10;
 
-/// The request of a method.
+/// A request message with a known memory layout. `build.rs` generates the implementations.
 pub trait Request: prost::Message + Default {
-    /// The fields of the message.
+    /// The memory layout of the message and its nested fields.
     const SHAPE: &'static Shape;
 }
 
-/// A message, or a text of a list.
+/// The memory layout of a message, or of one string in a repeated field.
 #[derive(Debug)]
 pub struct Shape {
-    /// The size of the message itself.
+    /// The in-memory size of the value itself, excluding its heap allocations.
     bytes: usize,
-    /// The messages and the lists of texts in it, by the numbers of their fields.
+    /// The shapes of nested messages and repeated strings, by field number.
     parts: &'static [(u32, Shape)],
 }
 
@@ -33,34 +33,35 @@ mod shapes {
     include!(concat!(env!("OUT_DIR"), "/shapes.rs"));
 }
 
-/// Returns whether the encoded request would take more memory than one does that somebody has filled in.
-pub fn is_hollow<Q: Request>(mut encoded: &[u8]) -> bool {
+/// Returns true if decoding the request would take more memory than a legitimate request of its size needs.
+pub fn exceeds_memory_budget<Q: Request>(mut encoded: &[u8]) -> bool {
     let length = encoded.len();
-    let mut room = SHORT + GROWTH * length;
-    // Bytes that cannot be read are refused by the decoder, which stops at the same place.
-    let _ = Q::SHAPE.fill(&mut room, &mut encoded, length);
-    room == 0
+    let mut budget = SLACK_BYTES + MAX_GROWTH_FACTOR * length;
+    // Ignore malformed input here. The decoder stops at the same position and rejects it.
+    let _ = Q::SHAPE.charge(&mut budget, &mut encoded, length);
+    budget == 0
 }
 
 impl Shape {
-    /// Takes from the room what is made of the next `length` bytes, until nothing is left of it.
+    /// Subtracts the decoded size of the next `length` bytes from `budget`. Returns `None` if the budget runs out or
+    /// the input is malformed.
     ///
-    /// Reads as prost does: a part that is longer than the whole is noticed after both have been made.
-    fn fill(&self, room: &mut usize, encoded: &mut &[u8], length: usize) -> Option<()> {
+    /// This mirrors prost, which allocates a nested field before it notices that the field overruns its parent.
+    fn charge(&self, budget: &mut usize, encoded: &mut &[u8], length: usize) -> Option<()> {
         let rest = encoded.len().checked_sub(length)?;
         if self.parts.is_empty() {
             *encoded = &encoded[length..];
         }
         while encoded.len() > rest {
             let (number, kind) = decode_key(encoded).ok()?;
-            match self.parts.iter().find(|(of, _)| *of == number) {
+            match self.parts.iter().find(|(field_number, _)| *field_number == number) {
                 Some((_, part)) if kind == WireType::LengthDelimited => {
-                    *room = room.saturating_sub(part.bytes);
-                    if *room == 0 {
+                    *budget = budget.saturating_sub(part.bytes);
+                    if *budget == 0 {
                         return None;
                     }
                     let length = usize::try_from(decode_varint(encoded).ok()?).ok()?;
-                    part.fill(room, encoded, length)?;
+                    part.charge(budget, encoded, length)?;
                 }
                 _ => skip_field(kind, number, encoded, DecodeContext::default()).ok()?,
             }
@@ -79,26 +80,26 @@ mod tests {
         PreviewFeedbackRequest, QuizEntry, QuizSettings, SetQuizRequest, StudentFeedback,
     };
 
-    fn hollow<Q: Request>(request: &Q) -> bool {
-        is_hollow::<Q>(&request.encode_to_vec())
+    fn over_budget<Q: Request>(request: &Q) -> bool {
+        exceeds_memory_budget::<Q>(&request.encode_to_vec())
     }
 
-    fn check(items: Vec<ItemContent>) -> CheckItemsRequest {
+    fn check_items_request(items: Vec<ItemContent>) -> CheckItemsRequest {
         CheckItemsRequest { course: "cs101".into(), items }
     }
 
     #[test]
-    fn a_request_of_empty_entries_is_hollow_wherever_they_are() {
+    fn empty_entries_exceed_budget_at_any_depth() {
         let options = vec![ItemOption::default(); 10_000];
         let texts = ItemContent { accepted: vec![String::new(); 10_000], ..ItemContent::default() };
         let empty = vec![ItemContent::default(); 1_000];
-        assert!(hollow(&check(vec![ItemContent { options, ..ItemContent::default() }])));
-        assert!(hollow(&check([vec![texts], empty.clone()].concat())));
-        assert!(hollow(&check(empty)));
+        assert!(over_budget(&check_items_request(vec![ItemContent { options, ..ItemContent::default() }])));
+        assert!(over_budget(&check_items_request([vec![texts], empty.clone()].concat())));
+        assert!(over_budget(&check_items_request(empty)));
     }
 
     #[test]
-    fn what_somebody_has_filled_in_is_not() {
+    fn legitimate_requests_fit_budget() {
         let sum = ItemContent {
             kind: ItemKind::Numeric.into(),
             prompt: "1+1".into(),
@@ -106,21 +107,21 @@ mod tests {
             points: crate::POINT,
             ..ItemContent::default()
         };
-        assert!(!hollow(&check(vec![sum; 10_000])));
+        assert!(!over_budget(&check_items_request(vec![sum; 10_000])));
         let entries = (1..=200).map(|item| QuizEntry { item, ..QuizEntry::default() }).collect();
         let settings = Some(QuizSettings { entries, ..QuizSettings::default() });
-        assert!(!hollow(&SetQuizRequest { settings, ..SetQuizRequest::default() }));
+        assert!(!over_budget(&SetQuizRequest { settings, ..SetQuizRequest::default() }));
     }
 
     #[test]
-    fn a_length_that_lies_hides_nothing() {
+    fn false_length_cannot_bypass_budget() {
         let files = vec![FileDeclaration::default(); 10_000];
         let students = vec![StudentFeedback { files, ..StudentFeedback::default() }];
         let feedback = Some(GiveFeedbackRequest { students, ..GiveFeedbackRequest::default() });
         let mut encoded = PreviewFeedbackRequest { feedback }.encode_to_vec();
-        // The feedback, of some 20,000 bytes, says that it has one.
+        // Make the 20,000-byte feedback field claim a length of one byte.
         encoded[1..4].copy_from_slice(&[0x81, 0x80, 0]);
-        assert!(is_hollow::<PreviewFeedbackRequest>(&encoded));
+        assert!(exceeds_memory_budget::<PreviewFeedbackRequest>(&encoded));
         assert!(PreviewFeedbackRequest::decode(&*encoded).is_err());
     }
 }

@@ -1,14 +1,16 @@
-//! The messages of Lectern's contract: `lectern.v1` is public, `lectern.internal.v1` holds the replicated log's
-//! commands, the values of the state tables and what nodes say to each other. Messages only: the gRPC stubs are in
-//! `lectern-rpc`.
+//! Lectern's Protobuf messages, generated from the `.proto` files in `proto/lectern`.
+//!
+//! Start with `v1`, the public API. `internal::v1` holds the replicated log's commands, the records in the state
+//! tables, and node-to-node messages. `growth` estimates how much memory a request takes once decoded. The gRPC stubs
+//! are in `lectern-rpc`.
 
-/// The public contract.
+/// Messages of the public API.
 #[allow(missing_docs, clippy::all, clippy::pedantic)]
 pub mod v1 {
     include!(concat!(env!("OUT_DIR"), "/lectern.v1.rs"));
 }
 
-/// Inside the cluster.
+/// Messages that are only used within the cluster.
 #[allow(missing_docs, clippy::all, clippy::pedantic)]
 pub mod internal {
     /// Version 1.
@@ -27,7 +29,7 @@ mod methods;
 #[cfg(test)]
 mod reference;
 
-/// Debug of the messages that hold secrets, which shows none of them.
+/// `Debug` implementations that redact secret fields.
 #[allow(clippy::all, clippy::pedantic)]
 mod debug {
     include!(concat!(env!("OUT_DIR"), "/debug.rs"));
@@ -44,39 +46,39 @@ mod tables {
 /// The encoded `FileDescriptorSet` of the public package, for server reflection.
 pub const V1_DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/lectern_v1_descriptors.bin"));
 
-/// The encoded `FileDescriptorSet` of both packages, for showing messages. Fields that hold a secret, or the hash of one, are
-/// marked `(lectern.v1.secret)` there.
+/// The encoded `FileDescriptorSet` of both packages, for displaying messages. Fields that hold a secret or its hash are
+/// marked with `(lectern.v1.secret)`.
 pub const DESCRIPTORS: &[u8] = include_bytes!(concat!(env!("OUT_DIR"), "/lectern_descriptors.bin"));
 
 /// The format of the commands that this release writes and applies (`Command.version`).
 pub const COMMAND_VERSION: u32 = 1;
 
-/// The name of the section that every course has.
-pub const USUAL_SECTION: &str = "Default";
+/// The name of the default section, which every course has.
+pub const DEFAULT_SECTION: &str = "Default";
 
-/// The name of the file of a checker that students may download: its public tests.
+/// The name of the checker file with the public tests, which students may download.
 pub const PUBLIC_TESTS: &str = "public/tests.zip";
 
 /// The start of a similarity case's title. Two students follow, such as `ada and grace (cs101-f25/hw1)`. The server
 /// reads the title to decide who may see the case.
 pub const CASE_TITLE_PREFIX: &str = "Similar passages: ";
 
-/// Size in bytes of every chunk of a file but its last.
+/// The size of a file chunk, in bytes. A file's last chunk may be smaller.
 pub const CHUNK_BYTES: usize = 256 * 1024;
 
-/// Ten-thousandths of a point: the unit of every score.
+/// One point. All scores are integers in ten-thousandths of a point.
 pub const POINT: i64 = 10_000;
 
-/// The largest single file, in bytes.
+/// The maximum size of a file, in bytes.
 pub const MAX_FILE_BYTES: u64 = 100 * 1024 * 1024;
 
-/// The largest number of files of one upload.
+/// The maximum number of files in one upload.
 pub const MAX_FILES: usize = 500;
 
 /// The maximum size of all files of one upload, in bytes.
 pub const MAX_UPLOAD_BYTES: u64 = 1024 * 1024 * 1024;
 
-/// The largest request, in bytes: what is longer goes through an upload.
+/// The maximum size of a request, in bytes. Larger content must be sent as an upload.
 pub const MAX_REQUEST_BYTES: usize = 4 * 1024 * 1024;
 
 #[cfg(test)]
@@ -84,7 +86,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn debug_shows_no_secret_and_everything_else() {
+    fn debug_redacts_only_secrets() {
         let secret = || "top-secret".to_owned();
         let bytes = || secret().into_bytes();
         let join = v1::JoinRequest { token: secret(), peer_address: "n4:7601".into(), ..Default::default() };

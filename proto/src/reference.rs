@@ -1,4 +1,4 @@
-//! The list of the API's methods in `docs/api-methods.md`, made of the comments in the contract.
+//! Generates the method reference in `docs/api-methods.md` from the comments in the `.proto` files.
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -9,22 +9,22 @@ use prost_types::{FileDescriptorProto, FileDescriptorSet};
 
 use crate::V1_DESCRIPTORS;
 
-/// Numbers of fields in `descriptor.proto`, which the paths of comments consist of.
+/// Field numbers from `descriptor.proto`. A comment's source location is a path of such numbers and list indexes.
 const SERVICE: i32 = 6;
 const METHOD: i32 = 2;
 
 #[test]
-fn the_list_of_methods_is_that_of_the_contract() {
+fn method_reference_is_up_to_date() {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../docs/api-methods.md");
-    let today = reference();
+    let expected = render_reference();
     if env::var_os("LECTERN_WRITE_GUIDES").is_some() {
-        fs::write(&path, &today).expect("the page can be written");
+        fs::write(&path, &expected).expect("the page can be written");
     }
     let written = fs::read_to_string(&path).unwrap_or_default();
-    assert!(written == today, "docs/api-methods.md is out of date; LECTERN_WRITE_GUIDES=1 cargo test writes it");
+    assert!(written == expected, "docs/api-methods.md is out of date; LECTERN_WRITE_GUIDES=1 cargo test writes it");
 }
 
-fn reference() -> String {
+fn render_reference() -> String {
     let set = FileDescriptorSet::decode(V1_DESCRIPTORS).expect("the build wrote it");
     let mut page = String::from(
         "# Methods of the API\n\nRequests and responses are described in the linked files, beside each field. \
@@ -54,7 +54,7 @@ fn reference() -> String {
     page
 }
 
-/// Returns the comment before what the path names, as one line of Markdown for a table.
+/// Returns the leading comment of the element at `path`, as a single line that is safe in a Markdown table.
 fn comment(file: &FileDescriptorProto, path: &[i32]) -> String {
     let info = file.source_code_info.as_ref().expect("the build keeps comments");
     let location = info.location.iter().find(|location| location.path == path);

@@ -1,56 +1,56 @@
-//! A bundle: the zip or folder with the tests of an assignment.
+//! Loads bundles. A bundle is a zip file or folder containing an assignment's tests.
 
 use std::fs::{self, File};
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 use lectern_cli::bundle::MAX_FILES;
-use lectern_cli::packed::{check_size, is_of_the_system, name_of};
+use lectern_cli::zip_file::{check_size, decode_entry_name, is_os_metadata};
 use lectern_cli::{Error, Result};
 use rustix::fs::FileType;
 use zip::ZipArchive;
 
-use crate::State;
-use crate::beneath::Folder;
+use crate::StateDir;
 use crate::contracts::Contract;
 use crate::limits::MAX_DEPTH;
-use crate::state::Scratch;
+use crate::safe_folder::Folder;
+use crate::state::ScratchDir;
 use crate::tools::Needs;
 
-/// The largest size that a bundle may unpack to.
-const MOST_BYTES: u64 = 2 << 30;
-/// The largest script that is looked into.
-const MOST_OF_A_SCRIPT: u64 = 1 << 20;
+/// The maximum total size of an unpacked zip file, in bytes.
+const MAX_UNPACKED_BYTES: u64 = 2 << 30;
+/// The maximum size of `setup.sh`, and of files that are searched for `lectern-check student`.
+const MAX_SCRIPT_BYTES: u64 = 1 << 20;
 
 /// The tests of an assignment, unpacked.
 #[derive(Debug)]
 pub struct Bundle {
-    scratch: Scratch,
+    scratch: ScratchDir,
     folder: PathBuf,
-    /// A digest of all names and contents.
+    /// A digest of all file names and contents in the bundle.
     pub digest: String,
-    /// The way to run it, and the place of its scores.
+    /// The autograder format, which defines how to run the tests and read their scores.
     pub contract: Contract,
-    /// Its `setup.sh`.
+    /// The contents of the bundle's `setup.sh`, if it has one.
     pub setup: Option<String>,
-    /// Whether students' code can neither read its tests nor write its result, as far as the bundle says.
+    /// True if, judging by the bundle's files, students' code can't read the tests or write the result.
     pub is_protected: bool,
     /// The programs that its scripts start.
     pub(crate) needs: Needs,
 }
 
 impl Bundle {
-    /// Reads a zip or a folder, and finds its contract.
-    pub fn read(path: &Path, state: &State) -> Result<Self> {
-        let scratch = state.scratch()?;
+    /// Copies a folder or unpacks a zip file into a scratch folder, and detects the bundle's contract.
+    pub fn read(path: &Path, state: &StateDir) -> Result<Self> {
+        let scratch = state.create_scratch()?;
         let mut folder = scratch.path().join("bundle");
-        state.folder(&folder)?;
+        state.create_folder(&folder)?;
         if path.is_dir() {
             state.copy(path, &folder, true, &[])?;
         } else {
             unpack(path, &folder, state)?;
         }
-        // Some zip the folder and not its content.
+        // Some people zip the enclosing folder instead of its contents, so look one level down.
         if Contract::find(&folder)?.is_none() {
             let inside =
                 Folder::open(&folder).and_then(|open| open.entries()).map_err(|error| Error::io(path, error))?;
@@ -69,11 +69,11 @@ impl Bundle {
         };
         let open = Folder::open(&folder).map_err(|error| Error::io(path, error))?;
         let mut digest = blake3::Hasher::new();
-        let mut starts_students = false;
-        hash(&open, "", &mut digest, &mut starts_students).map_err(|error| Error::io(path, error))?;
-        let setup = open.read("setup.sh", MOST_OF_A_SCRIPT).map_err(|error| Error::io(path.join("setup.sh"), error))?;
+        let mut uses_lectern_check = false;
+        hash_folder(&open, "", &mut digest, &mut uses_lectern_check).map_err(|error| Error::io(path, error))?;
+        let setup = open.read("setup.sh", MAX_SCRIPT_BYTES).map_err(|error| Error::io(path.join("setup.sh"), error))?;
         Ok(Self {
-            is_protected: contract.is_protected(starts_students),
+            is_protected: contract.is_protected(uses_lectern_check),
             setup: setup.map(|bytes| String::from_utf8_lossy(&bytes).replace('\r', "")),
             digest: digest.finalize().to_hex().to_string(),
             needs: Needs::of(&contract, &folder).map_err(|error| Error::io(path, error))?,
@@ -83,61 +83,66 @@ impl Bundle {
         })
     }
 
-    /// Returns the folder with its files.
+    /// Returns the folder containing the bundle's files.
     pub fn folder(&self) -> &Path {
         debug_assert!(self.folder.starts_with(self.scratch.path()));
         &self.folder
     }
 }
 
-/// Adds a folder to a digest. Notes whether one of the files starts students' programs with `lectern-check`.
-fn hash(folder: &Folder, path: &str, digest: &mut blake3::Hasher, starts_students: &mut bool) -> io::Result<()> {
+/// Recursively adds a folder to `digest`. Sets `uses_lectern_check` if any file contains `lectern-check student`.
+fn hash_folder(
+    folder: &Folder,
+    path: &str,
+    digest: &mut blake3::Hasher,
+    uses_lectern_check: &mut bool,
+) -> io::Result<()> {
     for entry in folder.entries()? {
         let path = format!("{path}/{}", entry.name.to_string_lossy());
-        let is_program = entry.mode & 0o100 != 0;
-        digest.update(format!("{}:{path}:{:?}:{is_program}:", path.len(), entry.kind).as_bytes());
+        let is_executable = entry.mode & 0o100 != 0;
+        digest.update(format!("{}:{path}:{:?}:{is_executable}:", path.len(), entry.kind).as_bytes());
         match entry.kind {
-            FileType::Directory => hash(&folder.folder(&entry.name)?, &path, digest, starts_students)?,
+            FileType::Directory => hash_folder(&folder.open_folder(&entry.name)?, &path, digest, uses_lectern_check)?,
             FileType::RegularFile => {
-                let (mut file, mut head) = (folder.file(&entry.name)?, Vec::new());
-                file.by_ref().take(MOST_OF_A_SCRIPT + 1).read_to_end(&mut head)?;
+                let (mut file, mut head) = (folder.open_file(&entry.name)?, Vec::new());
+                file.by_ref().take(MAX_SCRIPT_BYTES + 1).read_to_end(&mut head)?;
                 digest.update(blake3::Hasher::new().update(&head).update_reader(file)?.finalize().as_bytes());
-                *starts_students |= head.len() as u64 <= MOST_OF_A_SCRIPT
+                *uses_lectern_check |= head.len() as u64 <= MAX_SCRIPT_BYTES
                     && String::from_utf8_lossy(&head).contains("lectern-check student");
             }
-            FileType::Symlink => drop(digest.update(folder.link(&entry.name)?.as_encoded_bytes())),
+            FileType::Symlink => drop(digest.update(folder.read_link(&entry.name)?.as_encoded_bytes())),
             _ => {}
         }
     }
     Ok(())
 }
 
-/// Unpacks a zip file. Nothing is written outside the folder, and links are left out.
-fn unpack(zip: &Path, into: &Path, state: &State) -> Result<()> {
-    let trouble = |why: String| Error::local_file(format!("{} cannot be unpacked: {why}", zip.display()));
+/// Unpacks a zip file. Skips symlinks and rejects paths that would escape the target folder.
+fn unpack(zip: &Path, into: &Path, state: &StateDir) -> Result<()> {
+    let unpack_error = |reason: String| Error::local_file(format!("{} cannot be unpacked: {reason}", zip.display()));
     let file = File::open(zip).map_err(|error| Error::io(zip, error))?;
-    let mut archive = ZipArchive::new(file).map_err(|error| trouble(error.to_string()))?;
-    check_size(&mut archive, MAX_FILES).map_err(trouble)?;
-    let mut left = MOST_BYTES;
-    for at in 0..archive.len() {
-        let entry = archive.by_index(at).map_err(|error| trouble(error.to_string()))?;
-        let name = name_of(entry.name_raw());
-        if entry.is_dir() || name.ends_with('/') || entry.is_symlink() || is_of_the_system(&name) {
+    let mut archive = ZipArchive::new(file).map_err(|error| unpack_error(error.to_string()))?;
+    check_size(&mut archive, MAX_FILES).map_err(unpack_error)?;
+    let mut remaining = MAX_UNPACKED_BYTES;
+    for index in 0..archive.len() {
+        let entry = archive.by_index(index).map_err(|error| unpack_error(error.to_string()))?;
+        let name = decode_entry_name(entry.name_raw());
+        if entry.is_dir() || name.ends_with('/') || entry.is_symlink() || is_os_metadata(&name) {
             continue;
         }
         if name.split('/').any(|part| matches!(part, "" | "." | "..")) || name.contains('\0') {
-            return Err(trouble(format!("`{name}` is not a path inside it")));
+            return Err(unpack_error(format!("`{name}` is not a path inside it")));
         }
         if name.matches('/').count() > MAX_DEPTH {
-            return Err(trouble(format!("it has folders over {MAX_DEPTH} levels deep")));
+            return Err(unpack_error(format!("it has folders over {MAX_DEPTH} levels deep")));
         }
-        let is_program = entry.unix_mode().is_some_and(|mode| mode & 0o100 != 0);
+        let is_executable = entry.unix_mode().is_some_and(|mode| mode & 0o100 != 0);
         let path = into.join(&name);
         if let Some(folder) = path.parent() {
             fs::create_dir_all(folder).map_err(|error| Error::io(folder, error))?;
         }
-        let written = state.write_from(&path, entry.take(left + 1), is_program)?;
-        left = left.checked_sub(written).ok_or_else(|| trouble("it unpacks to over 2 GiB".into()))?;
+        let written = state.write_from(&path, entry.take(remaining + 1), is_executable)?;
+        remaining = remaining.checked_sub(written).ok_or_else(|| unpack_error("it unpacks to over 2 GiB".into()))?;
     }
     Ok(())
 }

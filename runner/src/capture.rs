@@ -1,14 +1,15 @@
-//! Keeps the output of programs within limits: the beginning and the end, and how much was cut.
+//! Captures program output up to a size limit. Longer output keeps its start and end, with a note saying how much was
+//! cut.
 
 use std::collections::VecDeque;
 use std::io::{self, Read};
 
-/// The output of a test that is kept.
-pub const MOST_OF_A_TEST: usize = 64 << 10;
-/// The output of a run that is kept.
-pub const MOST_OF_A_RUN: usize = 1 << 20;
+/// The maximum output kept for one test, in bytes.
+pub const MAX_TEST_OUTPUT: usize = 64 << 10;
+/// The maximum output kept for one run, in bytes.
+pub const MAX_RUN_OUTPUT: usize = 1 << 20;
 
-/// The output of a program, shortened if it was long.
+/// A program's output, with the middle cut out if it was too long.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Captured {
     head: Vec<u8>,
@@ -17,54 +18,55 @@ pub struct Captured {
 }
 
 impl Captured {
-    /// Reads to the end, however much there is, and keeps [`MOST_OF_A_RUN`].
-    pub fn read(mut from: impl Read) -> io::Result<Self> {
-        let (mut captured, mut piece) = (Self::default(), vec![0; 64 << 10]);
+    /// Reads until EOF, keeping at most [`MAX_RUN_OUTPUT`] bytes.
+    pub fn read(mut reader: impl Read) -> io::Result<Self> {
+        let (mut captured, mut chunk) = (Self::default(), vec![0; 64 << 10]);
         loop {
-            match from.read(&mut piece) {
+            match reader.read(&mut chunk) {
                 Ok(0) => return Ok(captured),
-                Ok(read) => captured.add(&piece[..read]),
+                Ok(read) => captured.add(&chunk[..read]),
                 Err(error) if error.kind() == io::ErrorKind::Interrupted => {}
                 Err(error) => return Err(error),
             }
         }
     }
 
-    fn add(&mut self, piece: &[u8]) {
-        const HALF: usize = MOST_OF_A_RUN / 2;
-        self.total += piece.len() as u64;
-        let (first, rest) = piece.split_at(piece.len().min(HALF - self.head.len()));
+    fn add(&mut self, chunk: &[u8]) {
+        const HALF: usize = MAX_RUN_OUTPUT / 2;
+        self.total += chunk.len() as u64;
+        let (first, rest) = chunk.split_at(chunk.len().min(HALF - self.head.len()));
         self.head.extend(first);
         self.tail.extend(rest);
         self.tail.drain(..self.tail.len().saturating_sub(HALF));
     }
 
-    /// Tells how many bytes are missing.
-    pub fn cut(&self) -> u64 {
+    /// Returns the number of bytes that were cut.
+    pub fn bytes_cut(&self) -> u64 {
         self.total - (self.head.len() + self.tail.len()) as u64
     }
 
-    /// Returns the text, with a remark where bytes are missing.
+    /// Returns the output as text, with a note where bytes were cut.
     pub fn text(&self) -> String {
         let tail: Vec<u8> = self.tail.iter().copied().collect();
-        match self.cut() {
+        match self.bytes_cut() {
             0 => String::from_utf8_lossy(&[&self.head[..], &tail].concat()).into_owned(),
-            cut => remark(&String::from_utf8_lossy(&self.head), cut, &String::from_utf8_lossy(&tail)),
+            cut => join_with_cut_note(&String::from_utf8_lossy(&self.head), cut, &String::from_utf8_lossy(&tail)),
         }
     }
 }
 
-/// Shortens a text to `most` bytes and a remark, and keeps its beginning and its end.
-pub fn shortened(text: &str, most: usize) -> String {
-    if text.len() <= most {
+/// If `text` is longer than `max_bytes`, replaces its middle with a note saying how much was cut. The note doesn't
+/// count towards the limit.
+pub fn truncate_middle(text: &str, max_bytes: usize) -> String {
+    if text.len() <= max_bytes {
         return text.to_owned();
     }
-    let head = &text[..text.floor_char_boundary(most / 2)];
-    let tail = &text[text.ceil_char_boundary(text.len() - most / 2)..];
-    remark(head, (text.len() - head.len() - tail.len()) as u64, tail)
+    let head = &text[..text.floor_char_boundary(max_bytes / 2)];
+    let tail = &text[text.ceil_char_boundary(text.len() - max_bytes / 2)..];
+    join_with_cut_note(head, (text.len() - head.len() - tail.len()) as u64, tail)
 }
 
-fn remark(head: &str, cut: u64, tail: &str) -> String {
+fn join_with_cut_note(head: &str, cut: u64, tail: &str) -> String {
     format!("{head}\n[{cut} bytes of output were cut here]\n{tail}")
 }
 
@@ -73,21 +75,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn long_output_keeps_its_beginning_and_its_end_and_says_what_is_missing() {
+    fn long_output_keeps_start_and_end() {
         let mut bytes = vec![b'a'; 5 << 20];
         bytes.extend(b"the end");
         let captured = Captured::read(&bytes[..]).unwrap();
-        assert_eq!(captured.cut(), (4 << 20) + 7);
+        assert_eq!(captured.bytes_cut(), (4 << 20) + 7);
         let text = captured.text();
-        assert!(text.starts_with("aaa") && text.ends_with("the end") && text.len() < MOST_OF_A_RUN + 100);
+        assert!(text.starts_with("aaa") && text.ends_with("the end") && text.len() < MAX_RUN_OUTPUT + 100);
         assert!(text.contains("[4194311 bytes of output were cut here]"));
         assert_eq!(Captured::read(&b"short"[..]).unwrap().text(), "short");
     }
 
     #[test]
-    fn a_text_is_never_cut_within_a_character() {
+    fn truncation_respects_char_boundaries() {
         let text = "ä".repeat(50);
-        assert_eq!(shortened(&text, 100), text);
-        assert_eq!(shortened(&text, 7), "ä\n[96 bytes of output were cut here]\nä");
+        assert_eq!(truncate_middle(&text, 100), text);
+        assert_eq!(truncate_middle(&text, 7), "ä\n[96 bytes of output were cut here]\nä");
     }
 }

@@ -1,5 +1,5 @@
-//! A control group for each run, where systemd has delegated one to this program (`Delegate=yes`): exact limits on memory and
-//! processes, and Java adapts to them.
+//! Creates a control group (cgroup) for each run, if systemd has delegated a cgroup to the runner (`Delegate=yes`). A
+//! cgroup enforces exact memory and process limits, and Java adapts to those limits.
 //!
 //! <https://systemd.io/CGROUP_DELEGATION/>
 
@@ -9,61 +9,65 @@ use std::path::{Path, PathBuf};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use crate::{Limits, Reached};
+use crate::{LimitReached, Limits};
 
-/// The leaf for this program itself: a group with limits for others may hold no processes.
-const OWN: &str = "lectern-runner";
-/// The time that the processes of a run have to go. A group that stays costs nothing, and goes with the unit.
-const LEAVE: Duration = Duration::from_secs(5);
+/// The name of the leaf cgroup that holds the runner itself. A cgroup that sets limits for its children can't contain
+/// processes.
+const RUNNER_LEAF: &str = "lectern-runner";
+/// How long to wait for a run's processes to exit before giving up on removing its cgroup. A leftover cgroup is
+/// harmless and is removed with the systemd unit.
+const REMOVE_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The group of a run. It is removed when the value is dropped.
+/// The cgroup of one run. Dropping it kills the run's processes and removes the cgroup.
 #[derive(Debug)]
-pub struct Group(PathBuf);
+pub struct Cgroup(PathBuf);
 
-/// Returns the group that was delegated to this program, ready for those of runs. To be called before it starts others: a group
-/// that holds processes cannot get limits for groups below it.
+/// Returns the cgroup delegated to the runner, if any, after preparing it to hold per-run cgroups.
+///
+/// Call this before spawning child processes: a cgroup that contains processes can't set limits for its children.
 pub fn delegated() -> Option<PathBuf> {
     let mounts = fs::read_to_string("/proc/self/mountinfo").ok()?;
-    let own = fs::read_to_string("/proc/self/cgroup").ok()?;
-    let path = own.lines().find_map(|line| line.strip_prefix("0::"))?;
+    let membership = fs::read_to_string("/proc/self/cgroup").ok()?;
+    let path = membership.lines().find_map(|line| line.strip_prefix("0::"))?;
     let group = mount_point(&mounts)?.join(path.trim_start_matches('/'));
-    // This program may have moved into its leaf before.
-    let group = if group.ends_with(OWN) { group.parent()?.to_owned() } else { group };
-    let mark = |name: &str| {
+    // An earlier call may already have moved the runner into its leaf cgroup.
+    let group = if group.ends_with(RUNNER_LEAF) { group.parent()?.to_owned() } else { group };
+    let has_xattr = |name: &str| {
         let mut value = [0; 4];
         rustix::fs::getxattr(&group, name, &mut value).is_ok_and(|length| value[..length] == *b"1")
     };
-    let is_delegated = mark("user.delegate") || mark("trusted.delegate");
-    // Someone else's processes may be in the group, and stay there. Then the runs are watched, as without one.
+    let is_delegated = has_xattr("user.delegate") || has_xattr("trusted.delegate");
+    // Preparing fails if the cgroup contains unrelated processes. The runner then polls the limits, as it does without
+    // a cgroup.
     (is_delegated && prepare(&group).is_ok()).then_some(group)
 }
 
-/// Moves this program into a leaf, and lets groups beside it have limits.
+/// Moves the runner into a leaf cgroup, and enables memory and process limits for the leaf's siblings.
 fn prepare(group: &Path) -> io::Result<()> {
     let controllers = group.join("cgroup.subtree_control");
     if fs::read_to_string(&controllers)?.contains("memory") {
         return Ok(());
     }
-    let own = group.join(OWN);
-    fs::create_dir_all(&own)?;
-    fs::write(own.join("cgroup.procs"), std::process::id().to_string())?;
+    let leaf = group.join(RUNNER_LEAF);
+    fs::create_dir_all(&leaf)?;
+    fs::write(leaf.join("cgroup.procs"), std::process::id().to_string())?;
     fs::write(&controllers, "+memory +pids")
 }
 
-/// Finds where version 2 of control groups is mounted.
+/// Finds the cgroup v2 mount point in the contents of `/proc/self/mountinfo`.
 fn mount_point(mounts: &str) -> Option<PathBuf> {
     let line = mounts.lines().find(|line| line.contains(" - cgroup2 "))?;
     line.split(' ').nth(4).map(PathBuf::from)
 }
 
-impl Group {
-    /// Makes a group with limits below a delegated one.
+impl Cgroup {
+    /// Creates a cgroup with the given limits under the delegated cgroup.
     pub fn new(delegated: &Path, name: &str, limits: &Limits) -> io::Result<Self> {
         let path = delegated.join(name);
         fs::create_dir(&path)?;
         let group = Self(path);
         group.set("memory.max", limits.memory)?;
-        // Not every kernel counts swap.
+        // Ignore errors, since not every kernel has swap accounting.
         let _ = group.set("memory.swap.max", 0);
         group.set("memory.oom.group", 1)?;
         group.set("pids.max", limits.processes)?;
@@ -75,33 +79,33 @@ impl Group {
         fs::write(self.0.join(file), value)
     }
 
-    /// Moves a process into the group, before it starts others.
-    pub fn add(&self, process: u32) -> io::Result<()> {
-        fs::write(self.0.join("cgroup.procs"), process.to_string())
+    /// Moves a process into the cgroup. Call this before the process spawns children.
+    pub fn add(&self, pid: u32) -> io::Result<()> {
+        fs::write(self.0.join("cgroup.procs"), pid.to_string())
     }
 
-    /// Tells which limit the kernel has enforced.
-    pub fn reached(&self) -> Option<Reached> {
-        let events = |file: &str, name: &str| {
+    /// Returns the limit that the kernel has enforced on this cgroup, if any.
+    pub fn limit_reached(&self) -> Option<LimitReached> {
+        let has_event = |file: &str, name: &str| {
             let text = fs::read_to_string(self.0.join(file)).unwrap_or_default();
-            text.lines().filter_map(|line| line.split_once(' ')).any(|(own, count)| own == name && count != "0")
+            text.lines().filter_map(|line| line.split_once(' ')).any(|(key, count)| key == name && count != "0")
         };
-        if events("memory.events", "oom_kill") {
-            Some(Reached::Memory)
+        if has_event("memory.events", "oom_kill") {
+            Some(LimitReached::Memory)
         } else {
-            events("pids.events", "max").then_some(Reached::Processes)
+            has_event("pids.events", "max").then_some(LimitReached::Processes)
         }
     }
 }
 
-impl Drop for Group {
+impl Drop for Cgroup {
     fn drop(&mut self) {
-        // An older kernel has no such file, and the caller ends the run anyway.
+        // Older kernels have no `cgroup.kill`. Ignore the error, since the caller kills the run anyway.
         let _ = fs::write(self.0.join("cgroup.kill"), "1");
-        // The kernel keeps the group until the last process has gone.
+        // The cgroup can't be removed until its last process has exited.
         let began = Instant::now();
         while fs::remove_dir(&self.0).is_err_and(|error| error.kind() == io::ErrorKind::ResourceBusy)
-            && began.elapsed() < LEAVE
+            && began.elapsed() < REMOVE_TIMEOUT
         {
             thread::sleep(Duration::from_millis(2));
         }
@@ -113,7 +117,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn version_2_is_found_beside_version_1() {
+    fn finds_cgroup2_mount_among_v1_mounts() {
         let mounts = "31 24 0:27 / /sys/fs/cgroup/memory rw - cgroup cgroup rw,memory\n\
                       32 24 0:28 / /sys/fs/cgroup/unified rw,nosuid shared:9 - cgroup2 cgroup2 rw\n";
         assert_eq!(mount_point(mounts), Some("/sys/fs/cgroup/unified".into()));
@@ -121,19 +125,19 @@ mod tests {
     }
 
     #[test]
-    fn a_group_has_the_limits_and_tells_which_was_reached() {
+    fn cgroup_sets_and_reports_limits() {
         let parent = tempfile::tempdir().unwrap();
         fs::write(parent.path().join("cgroup.subtree_control"), "").unwrap();
         prepare(parent.path()).unwrap();
-        let group = Group::new(parent.path(), "run", &Limits { memory: 5, ..Limits::default() }).unwrap();
+        let group = Cgroup::new(parent.path(), "run", &Limits { memory: 5, ..Limits::default() }).unwrap();
         let read = |file: &str| fs::read_to_string(parent.path().join(file)).unwrap();
         assert_eq!((read("run/memory.max"), read("run/pids.max")), ("5".into(), "256".into()));
         assert_eq!(read("cgroup.subtree_control"), "+memory +pids");
         assert_eq!(read("lectern-runner/cgroup.procs"), std::process::id().to_string());
-        assert_eq!(group.reached(), None);
+        assert_eq!(group.limit_reached(), None);
         fs::write(parent.path().join("run/pids.events"), "max 3\n").unwrap();
-        assert_eq!(group.reached(), Some(Reached::Processes));
+        assert_eq!(group.limit_reached(), Some(LimitReached::Processes));
         fs::write(parent.path().join("run/memory.events"), "oom 0\noom_kill 1\n").unwrap();
-        assert_eq!(group.reached(), Some(Reached::Memory));
+        assert_eq!(group.limit_reached(), Some(LimitReached::Memory));
     }
 }

@@ -1,4 +1,5 @@
-//! One check: a submission in a place of its own, the contract's programs, and their outcome.
+//! Runs one check: copies the submission into a workspace, runs the bundle's tests in a sandbox, and returns the
+//! outcome.
 
 use std::ffi::OsString;
 use std::fs;
@@ -7,18 +8,18 @@ use std::time::{Duration, Instant};
 
 use lectern_cli::{Error, Result};
 
-use crate::beneath::Folder;
 use crate::environment::{Environment, PATH, variables};
-use crate::limits::LONGEST;
+use crate::limits::MAX_WALL_TIME;
 use crate::machine::try_sandbox;
-use crate::process::{Ended, Program, Users};
+use crate::process::{Program, ProgramResult, UserMapping};
+use crate::safe_folder::Folder;
 use crate::sandbox::{Mount, Sandbox};
-use crate::state::Scratch;
+use crate::state::ScratchDir;
 use crate::tools::Tools;
-use crate::{Bundle, Limits, Machine, Outcome, State, System};
+use crate::{Bundle, Limits, Machine, Outcome, StateDir, System};
 
-/// The program with which a checker starts a student's program apart.
-const STUDENT: &str = "lectern-check";
+/// The helper binary that checkers use to isolate a student's program from the tests.
+const CHECK_HELPER: &str = "lectern-check";
 /// The folder with the runner's own programs in a sandbox. It is last in `PATH`.
 const PROGRAMS: &str = "/run/lectern";
 /// The folder with programs that replace the system's. It is first in `PATH`, if there are any.
@@ -34,66 +35,68 @@ const MIN_FREE_BYTES: u64 = 100 << 20;
 #[derive(Debug)]
 pub struct Runner {
     machine: Machine,
-    state: State,
+    state: StateDir,
     system: System,
-    student: Option<PathBuf>,
+    check_helper: Option<PathBuf>,
 }
 
-/// A submission.
+/// A student's submission to check.
 #[derive(Clone, Debug)]
 pub struct Work<'a> {
     /// The folder with the student's files.
     pub folder: &'a Path,
-    /// The content of Gradescope's `submission_metadata.json`. By default it names nobody and no time: equal files get
-    /// equal results.
+    /// The contents of Gradescope's `submission_metadata.json`. If `None`, a placeholder name and dates are used, so
+    /// that identical files get identical results.
     pub metadata: Option<&'a [u8]>,
     /// The checker's total, or 0 if it is unknown.
     pub total: i64,
 }
 
 impl<'a> Work<'a> {
-    /// Makes a submission of a folder.
+    /// Creates a submission from a folder, with placeholder metadata.
     pub fn of(folder: &'a Path) -> Self {
         Self { folder, metadata: None, total: 0 }
     }
 }
 
 impl Runner {
-    /// Makes a runner that keeps its environments in a folder.
+    /// Creates a runner that stores its environments in the `state` folder.
     pub fn new(machine: Machine, state: &Path, system: System) -> Result<Self> {
-        let state = State::open(state)?;
-        // Beside this program; tests are one folder below.
-        let own = std::env::current_exe().ok();
-        let beside = own.iter().flat_map(|own| own.ancestors().skip(1).take(2)).map(|folder| folder.join(STUDENT));
-        let student = match beside.into_iter().find(|path| path.is_file()) {
-            // Programs in a sandbox may not reach the folder that it is installed in.
+        let state = StateDir::open(state)?;
+        // Look for the helper next to this executable, and one folder up because test binaries live in a subfolder.
+        let exe = std::env::current_exe().ok();
+        let candidates =
+            exe.iter().flat_map(|exe| exe.ancestors().skip(1).take(2)).map(|folder| folder.join(CHECK_HELPER));
+        let check_helper = match candidates.into_iter().find(|path| path.is_file()) {
+            // Copy the helper to the state folder, since sandboxed programs may lack access to the install folder.
             Some(program) => {
-                let copy = state.path(format!("{STUDENT}-{}", env!("CARGO_PKG_VERSION")));
+                let copy = state.path(format!("{CHECK_HELPER}-{}", env!("CARGO_PKG_VERSION")));
                 let content = fs::read(&program).map_err(|error| Error::io(&program, error))?;
                 if fs::read(&copy).ok().as_ref() != Some(&content) {
-                    let part = state.path(format!("{STUDENT}.{}", std::process::id()));
-                    state.write(&part, &content, true)?;
-                    fs::rename(&part, &copy).map_err(|error| Error::io(&copy, error))?;
+                    let temp_path = state.path(format!("{CHECK_HELPER}.{}", std::process::id()));
+                    state.write(&temp_path, &content, true)?;
+                    fs::rename(&temp_path, &copy).map_err(|error| Error::io(&copy, error))?;
                 }
                 Some(copy)
             }
             None => None,
         };
-        Ok(Self { machine, state, system, student })
+        Ok(Self { machine, state, system, check_helper })
     }
 
-    /// Returns the folder with the environments.
-    pub fn state(&self) -> &State {
+    /// Returns the runner's state folder.
+    pub fn state(&self) -> &StateDir {
         &self.state
     }
 
-    /// Returns the `setup.sh` that [`Runner::environment`] would run now. A person has to approve it: it has the network.
-    pub fn unapproved<'b>(&self, bundle: &'b Bundle) -> Option<&'b str> {
-        let is_there = Environment::path(bundle, &self.state, &self.system).exists();
-        bundle.setup.as_deref().filter(|_| !is_there)
+    /// Returns the `setup.sh` that [`Runner::environment`] would run, or `None` if no setup is needed. The script has
+    /// network access, so a person must approve it first.
+    pub fn pending_setup<'b>(&self, bundle: &'b Bundle) -> Option<&'b str> {
+        let is_built = Environment::path(bundle, &self.state, &self.system).exists();
+        bundle.setup.as_deref().filter(|_| !is_built)
     }
 
-    /// Opens the environment of a bundle. The first time, this runs its `setup.sh`.
+    /// Opens a bundle's environment. On first use, this builds the environment by running the bundle's `setup.sh`.
     pub fn environment(&self, bundle: &Bundle) -> Result<Environment> {
         Environment::open(bundle, &self.state, &self.system, &self.machine)
     }
@@ -108,28 +111,28 @@ impl Runner {
         try_sandbox(&self.machine, &self.state, &self.system)
     }
 
-    /// Checks a submission. An error means that nothing was found out, and that another runner may do better.
+    /// Checks a submission. An error means that this runner couldn't run the check, and another runner may succeed.
     pub fn check(&self, bundle: &Bundle, environment: &Environment, work: &Work, limits: &Limits) -> Result<Outcome> {
         let tools = Tools::probe(self, bundle, environment)?;
-        let mut stage = Stage::new(self, bundle, environment, work, limits)?;
+        let mut stage = Workspace::new(self, bundle, environment, work, limits)?;
         tools.add_stand_ins(&mut stage)?;
         let outcome = tools.verify(&stage, bundle.contract.check(&stage)?, work.total)?;
         Ok(match outcome {
-            Outcome::Checked(report) => Outcome::Checked(report.within_limits()),
+            Outcome::Checked(report) => Outcome::Checked(report.truncate_outputs()),
             failed @ Outcome::Failed { .. } => failed,
         })
     }
 }
 
-/// The place of one check.
+/// The scratch folder, mounts and limits that all programs of one check share.
 #[derive(Debug)]
-pub struct Stage<'a> {
+pub struct Workspace<'a> {
     runner: &'a Runner,
-    /// The tests.
+    /// The bundle whose tests are being run.
     pub bundle: &'a Bundle,
     limits: &'a Limits,
     mounts: Vec<Mount>,
-    scratch: Scratch,
+    scratch: ScratchDir,
     began: Instant,
     /// The time for all of its programs together.
     timeout: Duration,
@@ -137,22 +140,22 @@ pub struct Stage<'a> {
     has_overrides: bool,
 }
 
-/// A program of a check.
+/// One program to run as part of a check.
 #[derive(Debug)]
 pub struct Step<'a> {
     /// The program and its arguments.
     pub command: Vec<OsString>,
-    /// The folder that it starts in.
+    /// The working directory inside the sandbox.
     pub directory: &'a str,
-    /// Its standard input.
+    /// The data to write to stdin.
     pub input: Vec<u8>,
-    /// Whether its errors belong to its output.
-    pub is_merged: bool,
-    /// Its limits, if they are its own.
+    /// Whether to merge stderr into stdout.
+    pub merge_stderr: bool,
+    /// The limits for this step. Defaults to the limits of the whole check.
     pub limits: Option<Limits>,
 }
 
-impl<'a> Stage<'a> {
+impl<'a> Workspace<'a> {
     pub(crate) fn new(
         runner: &'a Runner,
         bundle: &'a Bundle,
@@ -160,28 +163,29 @@ impl<'a> Stage<'a> {
         work: &Work,
         limits: &'a Limits,
     ) -> Result<Self> {
-        let scratch = runner.state.scratch()?;
-        let place = |name: &str| scratch.path().join(name);
+        let scratch = runner.state.create_scratch()?;
+        let path = |name: &str| scratch.path().join(name);
         for name in ["autograder", "autograder/submission", "autograder/results", "home", "work", "home.work"] {
-            runner.state.folder(&place(name))?;
+            runner.state.create_folder(&path(name))?;
         }
-        runner.state.temporary(&place("tmp"))?;
-        runner.state.copy(work.folder, &place("autograder/submission"), true, &[])?;
+        runner.state.create_tmp_folder(&path("tmp"))?;
+        runner.state.copy(work.folder, &path("autograder/submission"), true, &[])?;
         let mut mounts = environment.mounts();
-        let above = |lower: PathBuf, upper: &str, work: &str, at: &str| Mount::Layers {
+        let overlay = |lower: PathBuf, upper: &str, work: &str, at: &str| Mount::Overlay {
             lower: vec![lower],
-            upper: Some((place(upper), place(work))),
+            upper: Some((path(upper), path(work))),
             at: at.into(),
         };
-        if bundle.contract.shows_tests() {
-            mounts.push(above(environment.autograder(), "autograder", "work", "/autograder"));
+        if bundle.contract.mounts_source() {
+            mounts.push(overlay(environment.autograder(), "autograder", "work", "/autograder"));
         } else {
-            mounts.push(Mount::Writable { from: place("autograder"), at: "/autograder".into() });
+            mounts.push(Mount::Writable { from: path("autograder"), at: "/autograder".into() });
         }
-        mounts.push(above(environment.home(), "home", "home.work", "/root"));
-        mounts.push(Mount::Writable { from: place("tmp"), at: "/tmp".into() });
-        let program = Path::new(PROGRAMS).join(STUDENT);
-        mounts.extend(runner.student.iter().map(|from| Mount::ReadOnly { from: from.clone(), at: program.clone() }));
+        mounts.push(overlay(environment.home(), "home", "home.work", "/root"));
+        mounts.push(Mount::Writable { from: path("tmp"), at: "/tmp".into() });
+        let program = Path::new(PROGRAMS).join(CHECK_HELPER);
+        mounts
+            .extend(runner.check_helper.iter().map(|from| Mount::ReadOnly { from: from.clone(), at: program.clone() }));
         let stage = Self {
             runner,
             bundle,
@@ -189,24 +193,25 @@ impl<'a> Stage<'a> {
             mounts,
             scratch,
             began: Instant::now(),
-            timeout: LONGEST,
+            timeout: MAX_WALL_TIME,
             has_overrides: false,
         };
         bundle.contract.prepare(&stage, work)?;
         Ok(stage)
     }
 
-    /// Returns the runner's folder.
-    pub fn state(&self) -> &State {
+    /// Returns the runner's state folder.
+    pub fn state(&self) -> &StateDir {
         &self.runner.state
     }
 
-    /// Returns the folder that is `/autograder` for the programs. Once one has run, only [`Stage::files`] may read it.
+    /// Returns the host path of the sandbox's `/autograder`. Once a program has run, the contents are untrusted and
+    /// must only be read through [`Workspace::files`].
     pub fn autograder(&self) -> PathBuf {
         self.scratch.path().join("autograder")
     }
 
-    /// Opens what the programs wrote in `/autograder`.
+    /// Opens the files that the sandboxed programs wrote to `/autograder`.
     pub fn files(&self) -> Result<Folder> {
         Folder::open(&self.autograder()).map_err(|error| Error::io(self.autograder(), error))
     }
@@ -245,10 +250,10 @@ impl<'a> Stage<'a> {
         self.limits
     }
 
-    /// Runs a program to its end.
-    pub fn run(&self, step: Step) -> Result<Ended> {
+    /// Runs one step in a sandbox and waits for it to finish.
+    pub fn run(&self, step: Step) -> Result<ProgramResult> {
         let mut limits = step.limits.unwrap_or(*self.limits);
-        // A check has several programs, and one end.
+        // All steps of a check share one overall deadline.
         limits.wall = limits.wall.min(self.timeout.saturating_sub(self.began.elapsed()));
         let mut variables = variables();
         variables.extend(OFFLINE.map(|(name, value)| (name.into(), value.into())));
@@ -260,23 +265,25 @@ impl<'a> Stage<'a> {
             sandbox: &sandbox,
             command: step.command,
             input: step.input,
-            is_merged: step.is_merged,
-            users: if is_root { Users::Foreign } else { Users::Own },
+            merge_stderr: step.merge_stderr,
+            users: if is_root { UserMapping::Shifted } else { UserMapping::CurrentUser },
             limits: &limits,
-            written: self.scratch.path(),
+            scratch_dir: self.scratch.path(),
         }
         .run(self.runner.machine.bubblewrap())
     }
 }
 
-/// Tells in words how a program ended that should have ended well.
-pub fn ending(ended: &Ended) -> Option<String> {
-    /// The shell's code for a program that a signal has killed, without the signal.
-    const KILLED: i32 = 128;
-    match (ended.reached, ended.code) {
+/// Describes why a program failed. Returns `None` if it succeeded.
+pub fn describe_failure(ended: &ProgramResult) -> Option<String> {
+    /// Shells report death by a signal as this exit code plus the signal number.
+    const SIGNAL_EXIT_BASE: i32 = 128;
+    match (ended.limit_reached, ended.code) {
         (Some(reached), _) => Some(reached.to_string()),
         (None, 0) => None,
-        (None, code) if code > KILLED => Some(format!("The program crashed (signal {}).", code - KILLED)),
+        (None, code) if code > SIGNAL_EXIT_BASE => {
+            Some(format!("The program crashed (signal {}).", code - SIGNAL_EXIT_BASE))
+        }
         (None, code) => Some(format!("The program ended with exit code {code}.")),
     }
 }

@@ -1,4 +1,4 @@
-//! The command line.
+//! Command-line arguments and help text.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -9,7 +9,7 @@ use lectern_client::ClusterAddress;
 use lectern_manual::ManualCommand;
 use lectern_runner::{Limits, System};
 
-const MORE: &str = "\
+const EXTRA_HELP: &str = "\
 Environment:
   LECTERN_BWRAP    the path of bubblewrap, if it is not `bwrap`
 
@@ -19,7 +19,7 @@ Exit codes:
      machine lacks something
   2  wrong use, or a setup.sh that was not approved";
 
-const KEYS: &str = "\
+const CONFIG_HELP: &str = "\
 Keys of runner.toml, which `connect` writes:
   nodes            addresses of the cluster's nodes, [\"HOST:PORT\", …] or
                    with a fingerprint: lectern://HOST:PORT#sha256:…
@@ -39,15 +39,15 @@ it checks, or gives it back after 45 seconds.";
 
 /// Run an assignment's tests on students' programs, in a sandbox.
 #[derive(Parser, Debug)]
-#[command(name = "lectern-runner", version, about, propagate_version = true, after_long_help = MORE)]
+#[command(name = "lectern-runner", version, about, propagate_version = true, after_long_help = EXTRA_HELP)]
 pub struct Cli {
     /// Print JSON for scripts.
     #[arg(long, global = true, help_heading = GLOBAL_OPTIONS)]
     pub json: bool,
-    /// The folder for environments and downloads; by default /var/lib/lectern-runner for root.
+    /// The folder for environments and downloads. For root, the default is /var/lib/lectern-runner.
     #[arg(long, global = true, value_name = "DIR", env = "LECTERN_RUNNER_STATE", help_heading = GLOBAL_OPTIONS)]
     pub state: Option<PathBuf>,
-    /// The root folder of another system for programs to run in, such as an Ubuntu from debootstrap.
+    /// Run programs in this root file system instead of the host's, such as an Ubuntu from debootstrap.
     #[arg(long, global = true, value_name = "DIR", help_heading = GLOBAL_OPTIONS)]
     pub system: Option<PathBuf>,
     /// The subcommand.
@@ -60,39 +60,40 @@ pub struct Cli {
 pub enum Command {
     /// Check one submission, without a cluster.
     Try(TryArgs),
-    /// Verify tests before you publish them: the solution gets all points, two runs agree, the starter code gets a result.
+    /// Verify tests before publishing: the solution must get full points, two runs must agree, and the starter code
+    /// must get a result.
     Verify(VerifyArgs),
-    /// Check whether this machine can run students' programs, and say what it lacks.
+    /// Check whether this machine can run students' programs, and list anything missing.
     Check,
-    /// Connect this runner to a cluster, with the one-time code of its account: on standard input, or typed.
+    /// Connect this runner to a cluster. Reads the account's one-time code from standard input or a prompt.
     Connect {
-        /// A node, such as lectern://HOST:PORT#sha256:…
+        /// The address of a node, such as lectern://HOST:PORT#sha256:…
         address: ClusterAddress,
         /// The username of the runner's account.
         username: String,
-        /// The configuration.
+        /// The configuration file.
         #[command(flatten)]
         config: ConfigArg,
     },
-    /// Check the submissions of a cluster's courses, until the program is stopped.
-    #[command(after_long_help = KEYS)]
+    /// Check submissions from a cluster until stopped.
+    #[command(after_long_help = CONFIG_HELP)]
     Serve {
-        /// Submissions that are checked at once; by default as many as processors and memory allow.
+        /// How many submissions to check at once. Defaults to as many as processors and memory allow.
         #[arg(long, value_name = "N", value_parser = clap::value_parser!(u16).range(1..=1_000))]
         jobs: Option<u16>,
-        /// The configuration.
+        /// The configuration file.
         #[command(flatten)]
         config: ConfigArg,
     },
-    /// The manual and completions.
+    /// Manual pages and shell completions.
     #[command(flatten)]
     Manual(ManualCommand),
 }
 
-/// The place of the configuration.
+/// The `--config` option.
 #[derive(Args, Clone, Debug)]
 pub struct ConfigArg {
-    /// The configuration; by default /etc/lectern-runner/runner.toml for root.
+    /// The configuration file. For root, the default is /etc/lectern-runner/runner.toml.
     #[arg(long, value_name = "FILE")]
     pub config: Option<PathBuf>,
 }
@@ -100,31 +101,31 @@ pub struct ConfigArg {
 /// The arguments of `try`.
 #[derive(Args, Debug)]
 pub struct TryArgs {
-    /// The tests: a zip or a folder, as for Gradescope, GitHub Classroom or Autolab.
+    /// A zip file or folder with tests in Gradescope, GitHub Classroom or Autolab format.
     pub bundle: PathBuf,
     /// The folder with a student's files.
     pub submission: PathBuf,
-    /// Approve the bundle's setup.sh. It runs once, with network.
+    /// Approve the bundle's setup.sh. It runs once, with network access.
     #[arg(long)]
     pub allow_setup: bool,
-    /// Check twice, and fail if the results disagree.
+    /// Run the tests twice, and fail if the results differ.
     #[arg(long)]
     pub twice: bool,
-    /// Show the result as `lectern-student check show` does: only the tests that students see at once.
+    /// Show the result as `lectern-student check show` does, with only the tests that students see immediately.
     #[arg(long)]
     pub as_student: bool,
-    /// A file for `submission_metadata.json`. By default it contains no name and no time.
+    /// Use this file as `submission_metadata.json`. The default has a placeholder name and dates.
     #[arg(long, value_name = "FILE")]
     pub metadata: Option<PathBuf>,
-    /// The limits.
+    /// Resource limits.
     #[command(flatten)]
     pub limits: LimitArgs,
 }
 
-/// Tests to verify, and the programs that they are tried on.
+/// The arguments of `verify`.
 #[derive(Args, Debug)]
 pub struct VerifyArgs {
-    /// The tests: a zip or a folder, as for Gradescope, GitHub Classroom or Autolab.
+    /// A zip file or folder with tests in Gradescope, GitHub Classroom or Autolab format.
     pub bundle: PathBuf,
     /// The folder with the reference solution.
     pub solution: PathBuf,
@@ -134,33 +135,33 @@ pub struct VerifyArgs {
     /// Write the solution's maximum score to this file.
     #[arg(long, value_name = "FILE")]
     pub max_score_file: Option<PathBuf>,
-    /// Approve the bundle's setup.sh. It runs once, with network.
+    /// Approve the bundle's setup.sh. It runs once, with network access.
     #[arg(long)]
     pub allow_setup: bool,
-    /// The limits.
+    /// Resource limits.
     #[command(flatten)]
     pub limits: LimitArgs,
 }
 
-/// Limits of a check.
+/// Resource limits for a check.
 #[derive(Args, Clone, Copy, Debug)]
 pub struct LimitArgs {
-    /// Processor time, for all processes together.
+    /// Maximum processor time, for all processes together.
     #[arg(long, value_name = "TIME", default_value = "60s", value_parser = limit)]
     pub cpu: Duration,
-    /// Time from start to end, at most 10m.
+    /// Maximum elapsed time, up to 10m.
     #[arg(long, value_name = "TIME", default_value = "3m", value_parser = limit)]
     pub wall: Duration,
-    /// Memory in MiB, for all processes together.
+    /// Maximum memory in MiB, for all processes together.
     #[arg(long, value_name = "MIB", default_value_t = 1024, value_parser = clap::value_parser!(u64).range(16..=1_048_576))]
     pub memory: u64,
-    /// Processes and threads.
+    /// Maximum number of processes and threads.
     #[arg(long, value_name = "N", default_value_t = 256, value_parser = clap::value_parser!(u64).range(8..=100_000))]
     pub processes: u64,
 }
 
 impl LimitArgs {
-    /// Returns the limits.
+    /// Converts the arguments to `Limits`, using the default file and disk limits.
     pub fn limits(self) -> Limits {
         Limits {
             cpu: self.cpu,
@@ -173,16 +174,16 @@ impl LimitArgs {
 }
 
 impl Cli {
-    /// Returns the system that programs run in.
+    /// Returns the root file system selected by `--system`, or the host's by default.
     pub fn system(&self) -> System {
         self.system.clone().map_or(System::Host, System::Folder)
     }
 }
 
-/// Parses a length of time for a run.
+/// Parses a time limit, which must be more than zero and at most 10 minutes.
 fn limit(text: &str) -> Result<Duration, String> {
     let length = duration(text)?;
-    if length.is_zero() || length > lectern_runner::LONGEST {
+    if length.is_zero() || length > lectern_runner::MAX_WALL_TIME {
         return Err("a time limit must be more than 0 and at most 10m".into());
     }
     Ok(length)
@@ -193,7 +194,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn limits_have_bounds() {
+    fn rejects_invalid_wall_limit() {
         let parse = |wall| Cli::try_parse_from(["lectern-runner", "try", "a", "b", "--wall", wall]).map(drop);
         assert!(parse("10m").is_ok());
         for wall in ["0s", "11m", "long"] {
@@ -202,15 +203,15 @@ mod tests {
     }
 
     #[test]
-    fn the_unit_calls_this_program_and_the_keys_fit_eighty_columns() {
+    fn systemd_command_parses_and_help_fits() {
         let unit = include_str!("../../data/ops/systemd/lectern-runner.service");
         let call = unit.lines().find_map(|line| line.strip_prefix("ExecStart=/usr/bin/")).unwrap();
         Cli::try_parse_from(call.split(' ')).unwrap();
-        assert_eq!(KEYS.lines().find(|line| line.chars().count() > 80), None);
+        assert_eq!(CONFIG_HELP.lines().find(|line| line.chars().count() > 80), None);
     }
 
     #[test]
-    fn the_defaults_are_those_of_the_library() {
+    fn default_limits_match_library() {
         let cli = Cli::try_parse_from(["lectern-runner", "try", "a", "b"]).unwrap();
         let Command::Try(args) = cli.command else { panic!("{cli:?}") };
         assert_eq!(args.limits.limits(), Limits::default());

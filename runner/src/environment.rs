@@ -1,5 +1,5 @@
-//! The environment of a bundle: a system, and what `setup.sh` installed on top of it. It is made once, kept by digest, and
-//! never changed by a run.
+//! Builds a bundle's environment: the base system plus anything that `setup.sh` installed. An environment is built once
+//! and cached by digest. Test runs never modify it.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -7,14 +7,14 @@ use std::sync::Arc;
 
 use lectern_cli::{Error, Result};
 
-use crate::process::{Program, Users, shell};
+use crate::process::{Program, UserMapping, shell};
 use crate::sandbox::{Mount, Sandbox};
-use crate::system::Parts;
+use crate::system::SystemParts;
 use crate::tools::Verified;
-use crate::{Bundle, Limits, Machine, State, System, shortened};
+use crate::{Bundle, Limits, Machine, StateDir, System, truncate_middle};
 
-/// Variables of this program that `setup.sh` gets: how to reach the network.
-const NETWORK: [&str; 8] = [
+/// Network-related environment variables that the runner passes on to `setup.sh`.
+const NETWORK_VARIABLES: [&str; 8] = [
     "http_proxy",
     "https_proxy",
     "no_proxy",
@@ -24,58 +24,60 @@ const NETWORK: [&str; 8] = [
     "PIP_INDEX_URL",
     "SSL_CERT_FILE",
 ];
-/// The folders that are searched for programs.
+/// The `PATH` inside the sandbox.
 pub const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/run/lectern";
-/// Lists the packages, which images of other systems have done before they run `setup.sh`.
-const SETUP: &str =
+/// Runs `setup.sh` after updating the apt package lists. Other autograders' images have already updated the lists when
+/// they run the script.
+const SETUP_COMMAND: &str =
     "if command -v apt-get >/dev/null; then apt-get -q update; fi; exec bash /autograder/source/setup.sh";
 
-/// An environment that is ready.
+/// A built environment, ready to run tests in.
 #[derive(Clone, Debug)]
 pub struct Environment {
     folder: PathBuf,
-    parts: Parts,
+    parts: SystemParts,
     has_layers: bool,
     /// What is known to work in it.
     pub(crate) verified: Arc<Verified>,
 }
 
 impl Environment {
-    /// Returns the folder of a bundle's environment, whether it is there or not.
-    pub(crate) fn path(bundle: &Bundle, state: &State, system: &System) -> PathBuf {
+    /// Returns the folder for a bundle's environment. The folder may not exist yet.
+    pub(crate) fn path(bundle: &Bundle, state: &StateDir, system: &System) -> PathBuf {
         let key = format!("{} {}", bundle.digest, system.version());
         state.path("environments").join(&blake3::hash(key.as_bytes()).to_hex()[..32])
     }
 
-    /// Opens the environment, and makes it if it is new. That runs `setup.sh`, which a person must have approved.
-    pub(crate) fn open(bundle: &Bundle, state: &State, system: &System, machine: &Machine) -> Result<Self> {
+    /// Opens the environment, building it on first use. Building runs `setup.sh`, so the caller must get a person's
+    /// approval first.
+    pub(crate) fn open(bundle: &Bundle, state: &StateDir, system: &System, machine: &Machine) -> Result<Self> {
         let folder = Self::path(bundle, state, system);
         let environment =
             Self { parts: system.parts(state)?, has_layers: bundle.setup.is_some(), folder, verified: Arc::default() };
         if environment.folder.exists() {
             return Ok(environment);
         }
-        let scratch = state.scratch()?;
-        let made = Self { folder: scratch.path().join("environment"), ..environment.clone() };
-        made.make(bundle, state, machine, scratch.path())?;
-        let trouble = |error| Error::io(&environment.folder, error);
+        let scratch = state.create_scratch()?;
+        let staged = Self { folder: scratch.path().join("environment"), ..environment.clone() };
+        staged.build(bundle, state, machine, scratch.path())?;
+        let io_error = |error| Error::io(&environment.folder, error);
         for part in ["autograder", "home"] {
-            state.give(&made.folder.join(part)).map_err(trouble)?;
+            state.shift_owners(&staged.folder.join(part)).map_err(io_error)?;
         }
-        // Another runner may have been faster, with the same result.
-        fs::rename(&made.folder, &environment.folder)
+        // The rename fails if another runner has just built the same environment. Use that one.
+        fs::rename(&staged.folder, &environment.folder)
             .or_else(|error| if environment.folder.exists() { Ok(()) } else { Err(error) })
-            .map_err(trouble)?;
+            .map_err(io_error)?;
         Ok(environment)
     }
 
-    fn make(&self, bundle: &Bundle, state: &State, machine: &Machine, scratch: &Path) -> Result<()> {
+    fn build(&self, bundle: &Bundle, state: &StateDir, machine: &Machine, scratch: &Path) -> Result<()> {
         let (autograder, home, temporary) = (self.autograder(), self.home(), scratch.join("tmp"));
         let source = autograder.join("source");
         for folder in [&self.folder, &autograder, &source, &autograder.join("submission"), &home] {
-            state.folder(folder)?;
+            state.create_folder(folder)?;
         }
-        state.temporary(&temporary)?;
+        state.create_tmp_folder(&temporary)?;
         state.copy(bundle.folder(), &source, true, &[])?;
         bundle.contract.install(&autograder, state)?;
         if bundle.setup.is_none() {
@@ -87,7 +89,7 @@ impl Environment {
             for folder in [&upper, &work] {
                 fs::create_dir_all(folder).map_err(|error| Error::io(folder, error))?;
             }
-            mounts.push(Mount::Layers { lower: vec![lower.clone()], upper: Some((upper, work)), at: at.clone() });
+            mounts.push(Mount::Overlay { lower: vec![lower.clone()], upper: Some((upper, work)), at: at.clone() });
         }
         for (from, at) in [(autograder, "/autograder"), (home, "/root"), (temporary, "/tmp")] {
             mounts.push(Mount::Writable { from, at: at.into() });
@@ -97,31 +99,34 @@ impl Environment {
             ("DEBIAN_FRONTEND".into(), "noninteractive".into()),
             ("PIP_BREAK_SYSTEM_PACKAGES".into(), "1".into()),
         ]);
-        sandbox.variables.extend(NETWORK.iter().filter_map(|name| Some(((*name).to_owned(), std::env::var_os(name)?))));
+        sandbox
+            .variables
+            .extend(NETWORK_VARIABLES.iter().filter_map(|name| Some(((*name).to_owned(), std::env::var_os(name)?))));
         let is_root = rustix::process::getuid().is_root();
         if is_root {
-            // Files of the machine keep their owners, which packages depend on.
+            // Setup runs with the host's user IDs, because packages depend on the owners of system files. Its own
+            // folders must therefore belong to root.
             for folder in [self.autograder(), self.home(), scratch.join("tmp")] {
-                own_by_root(&folder).map_err(|error| Error::io(&folder, error))?;
+                chown_to_root(&folder).map_err(|error| Error::io(&folder, error))?;
             }
         }
         let ended = Program {
             sandbox: &sandbox,
-            command: shell(SETUP),
+            command: shell(SETUP_COMMAND),
             input: Vec::new(),
-            is_merged: true,
-            users: if is_root { Users::Same } else { Users::Own },
-            limits: &Limits::of_setup(),
-            written: scratch,
+            merge_stderr: true,
+            users: if is_root { UserMapping::Identity } else { UserMapping::CurrentUser },
+            limits: &Limits::for_setup(),
+            scratch_dir: scratch,
         }
         .run(machine.bubblewrap())?;
-        let said = shortened(ended.output.text().trim(), 4_000);
-        if let Some(reached) = ended.reached {
-            return Err(Error::local_file(format!("setup.sh did not end. {reached}\n{said}")));
+        let output = truncate_middle(ended.output.text().trim(), 4_000);
+        if let Some(reached) = ended.limit_reached {
+            return Err(Error::local_file(format!("setup.sh did not end. {reached}\n{output}")));
         }
         if ended.code != 0 {
             let hint = if is_root { "" } else { "\nOnly root can install system packages" };
-            return Err(Error::local_file(format!("setup.sh failed with exit code {}:\n{said}{hint}", ended.code)));
+            return Err(Error::local_file(format!("setup.sh failed with exit code {}:\n{output}{hint}", ended.code)));
         }
         Ok(())
     }
@@ -130,21 +135,21 @@ impl Environment {
         self.folder.join("layers").join(at.file_name().unwrap_or_default())
     }
 
-    /// Returns the folder that is `/autograder` in a run.
+    /// Returns the folder that is mounted at `/autograder` during a run.
     pub(crate) fn autograder(&self) -> PathBuf {
         self.folder.join("autograder")
     }
 
-    /// Returns the folder that is `/root` in a run.
+    /// Returns the folder that is mounted at `/root` during a run.
     pub(crate) fn home(&self) -> PathBuf {
         self.folder.join("home")
     }
 
-    /// Returns the system with what was installed, which nothing can change.
+    /// Returns read-only mounts of the base system, overlaid with the files that `setup.sh` installed.
     pub(crate) fn mounts(&self) -> Vec<Mount> {
         let layers = self.parts.folders.iter().map(|(lower, at)| {
             let installed = self.has_layers.then(|| self.layer(at));
-            Mount::Layers {
+            Mount::Overlay {
                 lower: std::iter::once(lower.clone()).chain(installed).collect(),
                 upper: None,
                 at: at.clone(),
@@ -154,17 +159,17 @@ impl Environment {
     }
 }
 
-/// Returns the environment variables of every program in a sandbox.
+/// Returns the environment variables that every sandboxed program gets.
 pub fn variables() -> Vec<(String, std::ffi::OsString)> {
     [("PATH", PATH), ("HOME", "/root"), ("USER", "root"), ("LANG", "C.UTF-8"), ("TERM", "dumb")]
         .map(|(name, value)| (name.to_owned(), value.into()))
         .into()
 }
 
-fn own_by_root(path: &Path) -> std::io::Result<()> {
+fn chown_to_root(path: &Path) -> std::io::Result<()> {
     if fs::symlink_metadata(path)?.is_dir() {
         for entry in fs::read_dir(path)? {
-            own_by_root(&entry?.path())?;
+            chown_to_root(&entry?.path())?;
         }
     }
     std::os::unix::fs::lchown(path, Some(0), Some(0))

@@ -1,4 +1,4 @@
-//! Runs the tests of an assignment on a submission, in a sandbox, and reads their scores.
+//! Runs an assignment's tests on a submission in a sandbox, and collects the scores. Start at `Runner::check`.
 //!
 //! ```no_run
 //! # use std::path::Path;
@@ -11,12 +11,13 @@
 //! # drop(outcome); Ok(()) }
 //! ```
 //!
-//! - [`Bundle`] is what a course brings, and [`contracts`] say how it is run and where its scores are.
-//! - [`Runner::environment`] is the system that the tests see. A bundle's `setup.sh` runs in it once.
-//! - [`sandbox`] starts a program that sees nothing else, and [`Limits`] stop it.
-//! - An [`Outcome`] is the scores, or the reason why the checker itself failed.
+//! - A [`Bundle`] is the zip file or folder with an assignment's tests. The [`contracts`] define how to run a bundle
+//!   and where to read its scores.
+//! - [`Runner::environment`] builds the system that the tests run in. It runs the bundle's `setup.sh` once and caches
+//!   the result.
+//! - [`sandbox`] runs a program in isolation from the rest of the machine, and stops it if it exceeds its [`Limits`].
+//! - An [`Outcome`] holds the scores, or the reason why the checker itself failed.
 
-pub mod beneath;
 mod bundle;
 mod capture;
 mod cgroup;
@@ -27,6 +28,7 @@ mod limits;
 mod machine;
 mod process;
 mod results;
+pub mod safe_folder;
 pub mod sandbox;
 mod state;
 mod system;
@@ -34,11 +36,11 @@ mod tools;
 mod usage;
 
 pub use bundle::Bundle;
-pub use capture::{Captured, MOST_OF_A_RUN, MOST_OF_A_TEST, shortened};
+pub use capture::{Captured, MAX_RUN_OUTPUT, MAX_TEST_OUTPUT, truncate_middle};
 pub use check::{Runner, Work};
 pub use environment::Environment;
-pub use limits::{LONGEST, Limits, Reached};
-pub use machine::{Finding, Machine, OLDEST_BUBBLEWRAP, findings};
-pub use results::{Outcome, Report, Status, Test, Visibility, difference, points};
-pub use state::{Scratch, State};
+pub use limits::{LimitReached, Limits, MAX_WALL_TIME};
+pub use machine::{Finding, MIN_BUBBLEWRAP_VERSION, Machine, check_requirements};
+pub use results::{Outcome, Report, Status, Test, Visibility, describe_difference, parse_points};
+pub use state::{ScratchDir, StateDir};
 pub use system::System;

@@ -1,29 +1,29 @@
-//! Limits of a run, and the words for reaching them.
+//! Resource limits for a run, and the messages shown when a limit is reached.
 
 use std::fmt;
 use std::time::Duration;
 
-/// The limits of a run. All but the size of a file are for all of its processes together.
+/// Resource limits for a run. All except `file` apply to the run's processes combined.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// Time on processors.
+    /// CPU time.
     pub cpu: Duration,
-    /// Time on the clock.
+    /// Wall-clock time.
     pub wall: Duration,
     /// Memory, in bytes.
     pub memory: u64,
-    /// Processes and threads.
+    /// The number of processes and threads.
     pub processes: u64,
-    /// The largest file, in bytes.
+    /// The size of any single file, in bytes.
     pub file: u64,
-    /// All files that the run writes, in bytes.
+    /// The total size of the files that the run writes, in bytes.
     pub disk: u64,
 }
 
-/// The longest run on the clock.
-pub const LONGEST: Duration = Duration::from_mins(10);
-/// The files that a run may write.
-pub const MOST_FILES: u64 = 100_000;
+/// The maximum wall-clock time of a check.
+pub const MAX_WALL_TIME: Duration = Duration::from_mins(10);
+/// The maximum number of files that a run may write.
+pub const MAX_FILES: u64 = 100_000;
 /// The maximum nesting of folders. The cluster's limit on names keeps submissions below 200 levels.
 pub const MAX_DEPTH: usize = 256;
 
@@ -41,34 +41,34 @@ impl Default for Limits {
 }
 
 impl Limits {
-    /// Returns the limits of a `setup.sh`, which a person approved.
-    pub fn of_setup() -> Self {
-        let most = u64::MAX;
+    /// Returns the limits for an approved `setup.sh`: one hour of wall-clock time, and otherwise unlimited.
+    pub fn for_setup() -> Self {
+        let unlimited = u64::MAX;
         let wall = Duration::from_hours(1);
-        Self { cpu: Duration::MAX, wall, memory: most, processes: most, file: most, disk: most }
+        Self { cpu: Duration::MAX, wall, memory: unlimited, processes: unlimited, file: unlimited, disk: unlimited }
     }
 }
 
 /// A limit that a run has reached.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Reached {
-    /// Time on processors.
+pub enum LimitReached {
+    /// The CPU time limit.
     Cpu(Duration),
-    /// Time on the clock.
+    /// The wall-clock time limit.
     Wall(Duration),
-    /// Memory.
+    /// The memory limit.
     Memory,
-    /// Processes.
+    /// The limit on processes and threads.
     Processes,
-    /// The size of a file, of all files, or their number.
+    /// The limit on file size, total disk usage or number of files.
     Files,
     /// The nesting of folders, or the length of a path.
     Depth,
 }
 
-impl Reached {
-    /// Finds the limit that made a program fail, in its own words: the kernel refuses memory, processes and files, and tells
-    /// nobody else.
+impl LimitReached {
+    /// Detects from a program's error messages which limit made it fail. When the kernel denies memory, processes or
+    /// disk space, only the program itself sees the error.
     pub fn from_output(output: &str) -> Option<Self> {
         const MEMORY: [&str; 4] = ["MemoryError", "OutOfMemoryError", "std::bad_alloc", "Cannot allocate memory"];
         const PROCESSES: [&str; 4] = [
@@ -78,14 +78,14 @@ impl Reached {
             "unable to create native thread",
         ];
         const FILES: [&str; 3] = ["File too large", "File size limit exceeded", "No space left on device"];
-        let has = |words: &[&str]| words.iter().any(|word| output.contains(word));
-        // Java says OutOfMemoryError for threads, too.
+        let has = |patterns: &[&str]| patterns.iter().any(|pattern| output.contains(pattern));
+        // Check the process limit first, since Java also throws `OutOfMemoryError` when it can't create a thread.
         [(&PROCESSES[..], Self::Processes), (&MEMORY, Self::Memory), (&FILES, Self::Files)]
             .into_iter()
-            .find_map(|(words, reached)| has(words).then_some(reached))
+            .find_map(|(patterns, reached)| has(patterns).then_some(reached))
     }
 
-    /// Returns the name for scripts.
+    /// Returns the limit's name in JSON output.
     pub fn name(self) -> &'static str {
         match self {
             Self::Cpu(_) => "cpu",
@@ -97,7 +97,7 @@ impl Reached {
     }
 }
 
-impl fmt::Display for Reached {
+impl fmt::Display for LimitReached {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Cpu(limit) => write!(f, "Stopped after {} s of processor time.", limit.as_secs_f64()),
@@ -117,11 +117,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn refused_resources_are_found_in_what_programs_say() {
-        let of = Reached::from_output;
-        assert_eq!(of("sh: 1: Cannot fork: Resource temporarily unavailable"), Some(Reached::Processes));
-        assert_eq!(of("java.lang.OutOfMemoryError: unable to create native thread"), Some(Reached::Processes));
-        assert_eq!(of("Traceback …\nMemoryError"), Some(Reached::Memory));
-        assert_eq!(of("AssertionError: 1 != 2"), None);
+    fn detects_limit_from_error_messages() {
+        let detect = LimitReached::from_output;
+        assert_eq!(detect("sh: 1: Cannot fork: Resource temporarily unavailable"), Some(LimitReached::Processes));
+        assert_eq!(detect("java.lang.OutOfMemoryError: unable to create native thread"), Some(LimitReached::Processes));
+        assert_eq!(detect("Traceback …\nMemoryError"), Some(LimitReached::Memory));
+        assert_eq!(detect("AssertionError: 1 != 2"), None);
     }
 }

@@ -1,4 +1,4 @@
-//! The machine's requirements for sandboxes, and how to meet those that are missing.
+//! Checks that this machine meets the requirements for sandboxing, and suggests how to fix any that it doesn't meet.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -7,48 +7,49 @@ use std::process::Command;
 use lectern_cli::{Error, Result};
 
 use crate::cgroup;
-use crate::process::{Program, Users, shell};
+use crate::process::{Program, UserMapping, shell};
 use crate::sandbox::{Mount, Sandbox};
-use crate::{Limits, State, System};
+use crate::{Limits, StateDir, System};
 
-/// The first version of bubblewrap with overlays.
-pub const OLDEST_BUBBLEWRAP: (u32, u32) = (0, 11);
-/// Programs of util-linux that start a sandbox.
+/// The first bubblewrap version that supports overlay mounts.
+pub const MIN_BUBBLEWRAP_VERSION: (u32, u32) = (0, 11);
+/// The util-linux programs needed to start a sandbox.
 const HELPERS: [&str; 3] = ["unshare", "setpriv", "prlimit"];
-const GET_BUBBLEWRAP: &str = "Debian 12 and later: `apt-get install bubblewrap`. Ubuntu 24.04 has 0.9: install a newer one from \
+const BUBBLEWRAP_ADVICE: &str = "Debian 12 and later: `apt-get install bubblewrap`. Ubuntu 24.04 has 0.9: install a newer one from \
                               conda-forge or https://github.com/containers/bubblewrap, and name it in LECTERN_BWRAP";
-const ALLOW_NAMESPACES: &str = "on Ubuntu 24.04 and later, allow lectern-runner to use user namespaces with an \
+const NAMESPACES_ADVICE: &str = "on Ubuntu 24.04 and later, allow lectern-runner to use user namespaces with an \
                                 AppArmor profile (see docs/runner.md); in a container, run the runner on its host";
 
-/// A machine that has the programs for sandboxes.
+/// A machine that is known to have the programs needed for sandboxing.
 #[derive(Clone, Debug)]
 pub struct Machine {
     bubblewrap: PathBuf,
 }
 
-/// Something that a machine has or lacks.
+/// The result of checking one requirement on this machine.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
     /// The name of the requirement.
     pub name: &'static str,
-    /// Whether the machine has it.
-    pub is_there: bool,
-    /// Whether nothing runs without it.
-    pub is_needed: bool,
-    /// The finding.
-    pub found: String,
-    /// The advice if it is missing.
+    /// Whether the machine meets the requirement.
+    pub is_met: bool,
+    /// Whether the requirement is mandatory for running any program.
+    pub is_required: bool,
+    /// A description of the result, such as the installed version.
+    pub description: String,
+    /// How to meet the requirement. Empty if it is already met.
     pub advice: String,
 }
 
 impl Machine {
-    /// Finds the programs. Without them nothing is run.
+    /// Locates bubblewrap and the util-linux programs. Fails if any is missing, since students' programs never run
+    /// without a sandbox.
     pub fn find() -> Result<Self> {
-        let (finding, bubblewrap) = bubblewrap();
-        if let Some(missing) = std::iter::once(finding).chain([helpers()]).find(|finding| !finding.is_there) {
+        let (finding, bubblewrap) = check_bubblewrap();
+        if let Some(missing) = std::iter::once(finding).chain([check_helpers()]).find(|finding| !finding.is_met) {
             return Err(Error::local_file(format!(
                 "students' programs only run in a sandbox, and this machine has none: {}. {}",
-                missing.found, missing.advice
+                missing.description, missing.advice
             )));
         }
         Ok(Self { bubblewrap })
@@ -60,24 +61,25 @@ impl Machine {
     }
 }
 
-/// Looks at everything that runs need, and tries a sandbox.
-pub fn findings(state: &Path, system: &System) -> Vec<Finding> {
-    let mut all = vec![bubblewrap().0, helpers()];
-    let tried = if all.iter().all(|finding| finding.is_there) {
-        let tried = Machine::find().and_then(|machine| try_sandbox(&machine, &State::open(state)?, system));
+/// Checks all requirements, including running a test program in a sandbox.
+pub fn check_requirements(state: &Path, system: &System) -> Vec<Finding> {
+    let mut all = vec![check_bubblewrap().0, check_helpers()];
+    let sandbox_result = if all.iter().all(|finding| finding.is_met) {
+        let tried = Machine::find().and_then(|machine| try_sandbox(&machine, &StateDir::open(state)?, system));
         tried.map_err(|error| error.to_string())
     } else {
         Err("it needs the programs above".into())
     };
-    let advice = if tried.is_ok() { String::new() } else { ALLOW_NAMESPACES.into() };
-    let found = tried.as_ref().map_or_else(Clone::clone, |()| "a program ran in it, without network".into());
-    all.push(Finding { name: "sandbox", is_there: tried.is_ok(), is_needed: true, found, advice });
+    let advice = if sandbox_result.is_ok() { String::new() } else { NAMESPACES_ADVICE.into() };
+    let description =
+        sandbox_result.as_ref().map_or_else(Clone::clone, |()| "a program ran in it, without network".into());
+    all.push(Finding { name: "sandbox", is_met: sandbox_result.is_ok(), is_required: true, description, advice });
     let is_root = rustix::process::getuid().is_root();
     all.push(Finding {
         name: "packages",
-        is_there: is_root,
-        is_needed: false,
-        found: if is_root { "setup.sh can install packages" } else { "setup.sh cannot install packages" }.into(),
+        is_met: is_root,
+        is_required: false,
+        description: if is_root { "setup.sh can install packages" } else { "setup.sh cannot install packages" }.into(),
         advice: if is_root {
             ""
         } else {
@@ -88,9 +90,9 @@ pub fn findings(state: &Path, system: &System) -> Vec<Finding> {
     let group = cgroup::delegated();
     all.push(Finding {
         name: "control group",
-        is_there: group.is_some(),
-        is_needed: false,
-        found: group.as_ref().map_or_else(
+        is_met: group.is_some(),
+        is_required: false,
+        description: group.as_ref().map_or_else(
             || "memory and processes are limited by this program alone, and Java sees all memory of the machine".into(),
             |group| group.display().to_string(),
         ),
@@ -104,60 +106,60 @@ pub fn findings(state: &Path, system: &System) -> Vec<Finding> {
     all
 }
 
-/// Finds bubblewrap, and tells whether it is new enough.
-fn bubblewrap() -> (Finding, PathBuf) {
+/// Locates bubblewrap and checks its version.
+fn check_bubblewrap() -> (Finding, PathBuf) {
     let path = PathBuf::from(std::env::var_os("LECTERN_BWRAP").unwrap_or_else(|| "bwrap".into()));
-    let said = Command::new(&path).arg("--version").output();
-    let version = said.ok().map(|said| String::from_utf8_lossy(&said.stdout).trim().to_owned());
-    let is_there = version.as_deref().and_then(number).is_some_and(|version| version >= OLDEST_BUBBLEWRAP);
-    let (major, minor) = OLDEST_BUBBLEWRAP;
-    let found = match version {
-        Some(version) if is_there => version,
+    let output = Command::new(&path).arg("--version").output();
+    let version = output.ok().map(|output| String::from_utf8_lossy(&output.stdout).trim().to_owned());
+    let is_met = version.as_deref().and_then(parse_version).is_some_and(|version| version >= MIN_BUBBLEWRAP_VERSION);
+    let (major, minor) = MIN_BUBBLEWRAP_VERSION;
+    let description = match version {
+        Some(version) if is_met => version,
         Some(version) => format!("{} is `{version}`, but {major}.{minor} or later is needed", path.display()),
         None => format!("bubblewrap {major}.{minor} or later is missing"),
     };
-    let advice = if is_there { String::new() } else { GET_BUBBLEWRAP.into() };
-    (Finding { name: "bubblewrap", is_there, is_needed: true, found, advice }, path)
+    let advice = if is_met { String::new() } else { BUBBLEWRAP_ADVICE.into() };
+    (Finding { name: "bubblewrap", is_met, is_required: true, description, advice }, path)
 }
 
-/// Parses `bubblewrap 0.12.0`.
-fn number(said: &str) -> Option<(u32, u32)> {
-    let mut numbers = said.strip_prefix("bubblewrap ")?.split('.').map(str::parse);
+/// Parses the major and minor version from output such as `bubblewrap 0.12.0`.
+fn parse_version(output: &str) -> Option<(u32, u32)> {
+    let mut numbers = output.strip_prefix("bubblewrap ")?.split('.').map(str::parse);
     Some((numbers.next()?.ok()?, numbers.next()?.ok()?))
 }
 
-fn helpers() -> Finding {
+fn check_helpers() -> Finding {
     let is_missing =
-        |program: &&&str| !Command::new(program).arg("--version").output().is_ok_and(|said| said.status.success());
+        |program: &&&str| !Command::new(program).arg("--version").output().is_ok_and(|output| output.status.success());
     let missing: Vec<&str> = HELPERS.iter().filter(is_missing).copied().collect();
-    let is_there = missing.is_empty();
-    let found = if is_there { HELPERS.join(", ") } else { format!("{} missing", missing.join(", ")) };
-    let advice = if is_there { "" } else { "Install util-linux: `apt-get install util-linux`" };
-    Finding { name: "util-linux", is_there, is_needed: true, found, advice: advice.into() }
+    let is_met = missing.is_empty();
+    let description = if is_met { HELPERS.join(", ") } else { format!("{} missing", missing.join(", ")) };
+    let advice = if is_met { "" } else { "Install util-linux: `apt-get install util-linux`" };
+    Finding { name: "util-linux", is_met, is_required: true, description, advice: advice.into() }
 }
 
-/// Runs a program in a sandbox, with an overlay as checks have it.
-pub(crate) fn try_sandbox(machine: &Machine, state: &State, system: &System) -> Result<()> {
-    let scratch = state.scratch()?;
+/// Runs a test program in a sandbox with an overlay mount, like a real check.
+pub(crate) fn try_sandbox(machine: &Machine, state: &StateDir, system: &System) -> Result<()> {
+    let scratch = state.create_scratch()?;
     let folders = ["lower", "upper", "work"].map(|name| scratch.path().join(name));
     for folder in &folders {
-        state.folder(folder)?;
+        state.create_folder(folder)?;
     }
     let [lower, upper, work] = folders;
     let parts = system.parts(state)?;
     let mut mounts = parts.links;
     mounts.extend(parts.folders.into_iter().map(|(from, at)| Mount::ReadOnly { from, at }));
-    mounts.push(Mount::Layers { lower: vec![lower], upper: Some((upper.clone(), work)), at: "/autograder".into() });
+    mounts.push(Mount::Overlay { lower: vec![lower], upper: Some((upper.clone(), work)), at: "/autograder".into() });
     let sandbox = Sandbox { mounts, directory: "/autograder".into(), ..Sandbox::default() };
     let is_root = rustix::process::getuid().is_root();
     let ended = Program {
         sandbox: &sandbox,
         command: shell("echo it works > file"),
         input: Vec::new(),
-        is_merged: true,
-        users: if is_root { Users::Foreign } else { Users::Own },
+        merge_stderr: true,
+        users: if is_root { UserMapping::Shifted } else { UserMapping::CurrentUser },
         limits: &Limits::default(),
-        written: scratch.path(),
+        scratch_dir: scratch.path(),
     }
     .run(machine.bubblewrap())?;
     if fs::read_to_string(upper.join("file")).is_ok_and(|text| text == "it works\n") {
@@ -172,10 +174,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn versions_are_compared_as_numbers() {
-        assert_eq!(number("bubblewrap 0.12.0"), Some((0, 12)));
-        assert!(number("bubblewrap 0.9.0").unwrap() < OLDEST_BUBBLEWRAP);
-        assert!(number("bubblewrap 1.0").unwrap() > OLDEST_BUBBLEWRAP);
-        assert_eq!(number("something else"), None);
+    fn compares_versions_numerically() {
+        assert_eq!(parse_version("bubblewrap 0.12.0"), Some((0, 12)));
+        assert!(parse_version("bubblewrap 0.9.0").unwrap() < MIN_BUBBLEWRAP_VERSION);
+        assert!(parse_version("bubblewrap 1.0").unwrap() > MIN_BUBBLEWRAP_VERSION);
+        assert_eq!(parse_version("something else"), None);
     }
 }

@@ -1,8 +1,12 @@
-//! lectern-runner: runs an assignment's tests on students' programs, for a cluster or alone.
+//! lectern-runner: runs an assignment's tests on students' programs, either for a cluster or standalone.
+//!
+//! The `lectern_runner` library does the sandboxing and scoring. This binary adds the subcommands: `cli` defines them,
+//! `serve` checks submissions from a cluster, `verify` validates tests before they are published, and `display` formats
+//! results. Start reading at `try_bundle`, which checks one submission locally.
 
 mod cli;
+mod display;
 mod serve;
-mod shown;
 mod verify;
 
 use std::fs;
@@ -13,7 +17,8 @@ use clap::CommandFactory as _;
 use lectern_cli::{Error, Result, input, output};
 use lectern_client::ClusterAddress;
 use lectern_runner::{
-    Bundle, Environment, Finding, Machine, Outcome, Reached, Runner, System, Visibility, Work, difference, findings,
+    Bundle, Environment, Finding, LimitReached, Machine, Outcome, Runner, System, Visibility, Work, check_requirements,
+    describe_difference,
 };
 use serde_json::json;
 
@@ -24,7 +29,7 @@ fn main() -> ExitCode {
         Ok(cli) => cli,
         Err(code) => return code,
     };
-    let done = state(&cli).and_then(|state| match &cli.command {
+    let result = state_path(&cli).and_then(|state| match &cli.command {
         Command::Try(args) => try_bundle(&cli, args, &state),
         Command::Verify(args) => verify_bundle(&cli, args, &state),
         Command::Check => Ok(check_machine(&cli, &state)),
@@ -35,11 +40,11 @@ fn main() -> ExitCode {
             Ok(ExitCode::SUCCESS)
         }
     });
-    done.unwrap_or_else(|error| output::fail(&error, cli.json))
+    result.unwrap_or_else(|error| output::fail(&error, cli.json))
 }
 
-/// Returns the folder for environments.
-fn state(cli: &Cli) -> Result<PathBuf> {
+/// Returns the path of the state folder, which holds environments and downloads.
+fn state_path(cli: &Cli) -> Result<PathBuf> {
     match &cli.state {
         Some(folder) => Ok(folder.clone()),
         None if rustix::process::getuid().is_root() => Ok("/var/lib/lectern-runner".into()),
@@ -51,11 +56,11 @@ fn require_folder(path: &Path) -> Result<()> {
     if path.is_dir() { Ok(()) } else { Err(Error::local_file(format!("{} is not a folder", path.display()))) }
 }
 
-/// Unpacks tests, and makes their environment once a person has approved it.
+/// Loads a bundle and opens its environment. Asks for approval first if `setup.sh` needs to run.
 fn prepare(cli: &Cli, tests: &Path, allow_setup: bool, state: &Path) -> Result<(Runner, Bundle, Environment)> {
     let runner = Runner::new(Machine::find()?, state, cli.system())?;
     let bundle = Bundle::read(tests, runner.state())?;
-    if let Some(setup) = runner.unapproved(&bundle) {
+    if let Some(setup) = runner.pending_setup(&bundle) {
         approve(setup, allow_setup, cli.json)?;
     }
     let environment = runner.environment(&bundle)?;
@@ -72,8 +77,8 @@ fn verify_bundle(cli: &Cli, args: &VerifyArgs, state: &Path) -> Result<ExitCode>
         let max_score = if report.max_score > 0 { report.max_score } else { report.score.max(0) };
         fs::write(path, lectern_grading::points::format(max_score)).map_err(|error| Error::io(path, error))?;
     }
-    let mut steps = vec![verify::solution(&first), verify::agreement(&first, &check(&args.solution)?)];
-    steps.extend(args.starter.as_ref().map(check).transpose()?.as_ref().map(verify::starter));
+    let mut steps = vec![verify::check_solution(&first), verify::check_agreement(&first, &check(&args.solution)?)];
+    steps.extend(args.starter.as_ref().map(check).transpose()?.as_ref().map(verify::check_starter));
     Ok(if verify::show(&steps, cli.json) { ExitCode::SUCCESS } else { ExitCode::FAILURE })
 }
 
@@ -85,15 +90,17 @@ fn try_bundle(cli: &Cli, args: &TryArgs, state: &Path) -> Result<ExitCode> {
     let work = Work { metadata: metadata.as_deref(), ..Work::of(&args.submission) };
     let check = || runner.check(&bundle, &environment, &work, &args.limits.limits());
     let outcome = check()?;
-    let disagreement = if args.twice { difference(&outcome, &check()?) } else { None };
+    let disagreement = if args.twice { describe_difference(&outcome, &check()?) } else { None };
     if args.as_student {
-        let check = shown::to_student(&outcome, bundle.is_protected);
-        output::show(cli.json, json!({ "check": lectern_cli::check::to_json(&check) }), || shown::words(&check, false));
+        let check = display::to_student(&outcome, bundle.is_protected);
+        output::show(cli.json, json!({ "check": lectern_cli::check::to_json(&check) }), || {
+            display::format_check(&check, false)
+        });
     } else if cli.json {
-        output::show(true, about(&bundle, &outcome, disagreement.as_deref()), String::new);
-        output::exactly(&outcome.json());
+        output::show(true, run_info(&bundle, &outcome, disagreement.as_deref()), String::new);
+        output::unversioned_json(&outcome.to_json());
     } else {
-        output::show(false, json!({}), || shown::words(&shown::to_staff(&outcome), true));
+        output::show(false, json!({}), || display::format_check(&display::to_staff(&outcome), true));
         if !bundle.is_protected {
             output::note("note: students' code can read these tests and write the result (see docs/runner.md)");
         }
@@ -114,27 +121,28 @@ fn connect(cli: &Cli, address: &ClusterAddress, username: &str, path: &ConfigArg
     Ok(ExitCode::SUCCESS)
 }
 
-/// Checks a cluster's work, on a machine that can run students' programs.
+/// Checks submissions from a cluster. Fails on startup if this machine can't run sandboxes.
 fn serve(cli: &Cli, jobs: Option<u16>, path: &ConfigArg, state: &Path) -> Result<ExitCode> {
     serve::run(&config(path)?, jobs.map(usize::from), |config| {
         let system = cli.system.clone().or_else(|| config.system.clone()).map_or(System::Host, System::Folder);
-        if let Some(lacks) = findings(state, &system).into_iter().find(|finding| finding.is_needed && !finding.is_there)
+        if let Some(unmet) =
+            check_requirements(state, &system).into_iter().find(|finding| finding.is_required && !finding.is_met)
         {
-            return Err(Error::local_file(format!("{}: {}. {}", lacks.name, lacks.found, lacks.advice)));
+            return Err(Error::local_file(format!("{}: {}. {}", unmet.name, unmet.description, unmet.advice)));
         }
         Runner::new(Machine::find()?, state, system)
     })?;
     Ok(ExitCode::SUCCESS)
 }
 
-/// Tells what a `setup.sh` will do, and has a person approve it.
+/// Shows `setup.sh` and asks the user to approve it, unless `--allow-setup` was given.
 fn approve(setup: &str, is_allowed: bool, as_json: bool) -> Result<()> {
     let question =
         "This bundle has a setup.sh. It runs once, in a sandbox with network, and its result is kept for later runs.";
     if is_allowed {
         return Ok(());
     }
-    if as_json || !input::is_typed(false) {
+    if as_json || !input::should_prompt(false) {
         return Err(Error::usage(
             "the bundle has a setup.sh, which runs with network access; read it, then approve it with --allow-setup",
         ));
@@ -147,53 +155,53 @@ fn approve(setup: &str, is_allowed: bool, as_json: bool) -> Result<()> {
     }
 }
 
-/// Returns the line before the outcome: the checker, and what belongs to the run and to no test.
-fn about(bundle: &Bundle, outcome: &Outcome, disagreement: Option<&str>) -> serde_json::Value {
-    let mut about = json!({
+/// Builds the JSON line printed before the outcome. It describes the bundle and the run as a whole.
+fn run_info(bundle: &Bundle, outcome: &Outcome, disagreement: Option<&str>) -> serde_json::Value {
+    let mut info = json!({
         "contract": bundle.contract.name(),
         "bundle": bundle.digest,
         "protected": bundle.is_protected,
     });
     if let Outcome::Checked(report) = outcome {
-        about["limit"] = report.reached.map(Reached::name).into();
-        about["output"] = report.output.clone().into();
-        about["log"] = report.log.clone().into();
-        about["log_visibility"] = report.log_visibility.map_or("hidden", Visibility::name).into();
-        about["leaderboard"] = report.leaderboard.clone().into();
+        info["limit"] = report.limit_reached.map(LimitReached::name).into();
+        info["output"] = report.output.clone().into();
+        info["log"] = report.log.clone().into();
+        info["log_visibility"] = report.log_visibility.map_or("hidden", Visibility::name).into();
+        info["leaderboard"] = report.leaderboard.clone().into();
     }
     if let Some(disagreement) = disagreement {
-        about["disagreement"] = disagreement.into();
+        info["disagreement"] = disagreement.into();
     }
-    about
+    info
 }
 
 fn check_machine(cli: &Cli, state: &Path) -> ExitCode {
-    let findings = findings(state, &cli.system());
-    let is_ready = findings.iter().all(|finding| finding.is_there || !finding.is_needed);
+    let findings = check_requirements(state, &cli.system());
+    let is_ready = findings.iter().all(|finding| finding.is_met || !finding.is_required);
     let row = |finding: &Finding| {
         json!({
             "name": finding.name,
-            "there": finding.is_there,
-            "needed": finding.is_needed,
-            "found": finding.found,
+            "there": finding.is_met,
+            "needed": finding.is_required,
+            "found": finding.description,
             "advice": finding.advice,
         })
     };
-    let words = || {
+    let text = || {
         let line = |finding: &Finding| {
-            let sign = if finding.is_there {
+            let sign = if finding.is_met {
                 '✓'
-            } else if finding.is_needed {
+            } else if finding.is_required {
                 '✗'
             } else {
                 '-'
             };
             let advice = if finding.advice.is_empty() { String::new() } else { format!("\n    {}", finding.advice) };
-            format!("{sign} {}: {}{advice}", finding.name, finding.found)
+            format!("{sign} {}: {}{advice}", finding.name, finding.description)
         };
         let end = if is_ready { "Students' programs can run here." } else { "Students' programs cannot run here." };
         findings.iter().map(line).chain([end.to_owned()]).collect::<Vec<_>>().join("\n")
     };
-    output::show(cli.json, json!({"ready": is_ready, "findings": findings.iter().map(row).collect::<Vec<_>>()}), words);
+    output::show(cli.json, json!({"ready": is_ready, "findings": findings.iter().map(row).collect::<Vec<_>>()}), text);
     if is_ready { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }

@@ -1,7 +1,8 @@
-//! Starts a program in a sandbox, watches its limits, and judges its end.
+//! Starts a program in a sandbox, enforces its limits, and reports how it ended.
 //!
-//! The program's users are not users of the machine. Started by root, user 0 in the sandbox is user [`FIRST_USER`] outside, and
-//! tests can start students' programs as another user. Started by another user, there is only that user.
+//! If the runner is root, the sandbox's users map to unused host user IDs: user 0 inside is [`SANDBOX_BASE_UID`]
+//! outside. Tests can then start students' programs as a different user. If the runner is not root, the sandbox has a
+//! single user, which maps to the runner's user.
 
 use std::ffi::{OsStr, OsString};
 use std::fs;
@@ -14,162 +15,170 @@ use std::time::{Duration, Instant};
 use lectern_cli::{Error, Result};
 use rustix::process::{Pid, PidfdFlags, Signal, pidfd_open, pidfd_send_signal};
 
-use crate::beneath::{Folder, Size};
-use crate::cgroup::{self, Group};
-use crate::limits::MOST_FILES;
+use crate::cgroup::{self, Cgroup};
+use crate::limits::MAX_FILES;
+use crate::safe_folder::{Folder, Size};
 use crate::sandbox::Sandbox;
 use crate::usage::{self, Usage};
-use crate::{Captured, Limits, Reached};
+use crate::{Captured, LimitReached, Limits};
 
-/// User 0 of a sandbox that root has started.
-pub const FIRST_USER: u32 = 100_000;
-/// The users of such a sandbox.
-const USERS: u32 = 65_536;
-/// The longest pause between two looks at a run.
-const LOOK: Duration = Duration::from_millis(50);
-/// The pause between two counts of its files.
-const COUNT: Duration = Duration::from_millis(400);
-/// The time that the sandbox itself may take to start.
-const START: Duration = Duration::from_secs(20);
+/// The host user ID of the sandbox's user 0, when the runner is root.
+pub const SANDBOX_BASE_UID: u32 = 100_000;
+/// The number of user IDs mapped into the sandbox, when the runner is root.
+const SANDBOX_UID_COUNT: u32 = 65_536;
+/// The maximum interval between checks of a run's resource usage.
+const MAX_POLL_INTERVAL: Duration = Duration::from_millis(50);
+/// The interval between checks of a run's disk usage.
+const DISK_POLL_INTERVAL: Duration = Duration::from_millis(400);
+/// How long to wait for the sandbox's user namespace to be created.
+const START_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// Waits for its users, closes what this program has inherited, forbids further user namespaces, becomes user 0, and starts
-/// bubblewrap, which writes to the file `$0` whether the program was started. `$1` keeps or clears the other groups of this user.
-const ENTER: &str = r#"read -r _ || exit 1
+/// The shell script that starts bubblewrap in the new user namespace.
+///
+/// It waits for a line on stdin, which signals that the user IDs are mapped. It then closes inherited file descriptors,
+/// forbids nested user namespaces, switches to user 0 and executes bubblewrap.
+///
+/// `$0` is the file where bubblewrap records whether the program started. `$1` is the `setpriv` flag that keeps or
+/// clears supplementary groups.
+const LAUNCH_SCRIPT: &str = r#"read -r _ || exit 1
 for open in /proc/self/fd/*; do open=${open##*/}; [ "$open" -le 2 ] || eval "exec $open>&-"; done
 echo 0 > /proc/sys/user/max_user_namespaces || exit 1
 groups=$1; shift
 exec setpriv --reuid 0 --regid 0 "$groups" prlimit "$@" 3>>"$0""#;
 
-/// The users that own the files of a sandbox.
+/// How user IDs in a sandbox map to user IDs on the host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Users {
-    /// Users that the machine does not have. Only root can give them.
-    Foreign,
-    /// The same numbers as on the machine, without their rights beyond files. Packages are installed with them.
-    Same,
-    /// The user who started this program, and nobody else.
-    Own,
+pub enum UserMapping {
+    /// Maps to a range of IDs that the host doesn't use. Requires root.
+    Shifted,
+    /// Maps each ID to itself, with no privileges on the host beyond file access. Used to install packages.
+    Identity,
+    /// Maps user 0 to the user who started the runner. The sandbox has no other users.
+    CurrentUser,
 }
 
 /// A program to run in a sandbox.
 #[derive(Debug)]
 pub struct Program<'a> {
-    /// The system that it sees.
+    /// The sandbox to run in.
     pub sandbox: &'a Sandbox,
     /// The program and its arguments.
     pub command: Vec<OsString>,
-    /// Its standard input.
+    /// The data to write to stdin.
     pub input: Vec<u8>,
-    /// Whether its errors belong to its output, in order.
-    pub is_merged: bool,
-    /// Its users.
-    pub users: Users,
-    /// Its limits.
+    /// Whether to merge stderr into stdout, preserving the order of writes.
+    pub merge_stderr: bool,
+    /// How the sandbox's user IDs map to the host's.
+    pub users: UserMapping,
+    /// The resource limits to enforce.
     pub limits: &'a Limits,
-    /// The folder with everything that it writes.
-    pub written: &'a Path,
+    /// The host folder that receives all of the program's writes. Its size counts towards the disk limit.
+    pub scratch_dir: &'a Path,
 }
 
-/// The end of a program.
+/// The exit code and output of a finished program.
 #[derive(Debug)]
-pub struct Ended {
-    /// The exit code; 128 and the number of the signal if it was killed.
+pub struct ProgramResult {
+    /// The exit code, or 128 plus the signal number if a signal killed the program.
     pub code: i32,
-    /// The limit that ended it.
-    pub reached: Option<Reached>,
-    /// Its output.
+    /// The limit that stopped the program, if any.
+    pub limit_reached: Option<LimitReached>,
+    /// The captured stdout, including stderr if the two were merged.
     pub output: Captured,
-    /// Its errors, if they are apart.
+    /// The captured stderr. Empty if it was merged into stdout.
     pub errors: Captured,
 }
 
 impl Program<'_> {
-    /// Runs the program to its end. An error means that there was no sandbox, and that nothing was run.
-    pub fn run(self, bubblewrap: &Path) -> Result<Ended> {
-        let trouble = |error: io::Error| Error::local_file(format!("the sandbox can't be started: {error}"));
-        let status = self.written.join("status");
+    /// Runs the program and waits for it to finish. An error means that the sandbox couldn't be started, so nothing
+    /// ran.
+    pub fn run(self, bubblewrap: &Path) -> Result<ProgramResult> {
+        let start_error = |error: io::Error| Error::local_file(format!("the sandbox can't be started: {error}"));
+        let status = self.scratch_dir.join("status");
         fs::write(&status, "").map_err(|error| Error::io(&status, error))?;
         let delegated = cgroup::delegated();
-        let (mut child, output, errors) = self.start(bubblewrap, &status).map_err(trouble)?;
-        let entered = self.enter(&mut child, delegated.as_deref());
-        let watched = match &entered {
+        let (mut child, output, errors) = self.start(bubblewrap, &status).map_err(start_error)?;
+        let configured = self.configure_child(&mut child, delegated.as_deref());
+        let watched = match &configured {
             Ok(group) => self
-                .feed(&mut child)
-                .and_then(|()| watch(&mut child, self.limits, self.written, group.as_ref()))
+                .send_input(&mut child)
+                .and_then(|()| watch(&mut child, self.limits, self.scratch_dir, group.as_ref()))
                 .map_err(|error| error.to_string()),
             Err(error) => Err(error.to_string()),
         };
-        let ended = end(&mut child).map_err(trouble)?;
-        // It is empty now.
-        drop(entered);
-        let joined =
+        let exit_status = kill_and_wait(&mut child).map_err(start_error)?;
+        // Remove the run's cgroup, which is now empty.
+        drop(configured);
+        let join_reader =
             |reader: JoinHandle<io::Result<Captured>>| reader.join().unwrap_or_else(|_| Ok(Captured::default()));
-        let (output, errors) = (joined(output).map_err(trouble)?, joined(errors).map_err(trouble)?);
-        let reached = watched.map_err(|error| {
-            let said = if self.is_merged { output.text() } else { errors.text() };
-            Error::local_file(format!("the sandbox can't be started: {error} {}", said.trim()))
+        let (output, errors) = (join_reader(output).map_err(start_error)?, join_reader(errors).map_err(start_error)?);
+        let limit_reached = watched.map_err(|error| {
+            let message = if self.merge_stderr { output.text() } else { errors.text() };
+            Error::local_file(format!("the sandbox can't be started: {error} {}", message.trim()))
         })?;
         let is_started = fs::read_to_string(&status).is_ok_and(|status| status.contains("\"exit-code\""));
-        if !is_started && reached.is_none() {
-            let said = if self.is_merged { output.text() } else { errors.text() };
-            let said = said.trim().trim_start_matches("bwrap: ");
+        if !is_started && limit_reached.is_none() {
+            let message = if self.merge_stderr { output.text() } else { errors.text() };
+            let message = message.trim().trim_start_matches("bwrap: ");
             return Err(Error::local_file(format!(
-                "the sandbox can't be started: {said}; to find out why, run `lectern-runner check`"
+                "the sandbox can't be started: {message}; to find out why, run `lectern-runner check`"
             )));
         }
-        Ok(Ended { code: code(ended), reached, output, errors })
+        Ok(ProgramResult { code: exit_code(exit_status), limit_reached, output, errors })
     }
 
-    /// Starts the process that becomes bubblewrap, and readers of its output.
+    /// Spawns the process that will execute bubblewrap, and threads that read its stdout and stderr.
     fn start(&self, bubblewrap: &Path, status: &Path) -> io::Result<(Child, Reader, Reader)> {
-        let groups = if self.users == Users::Own { "--keep-groups" } else { "--clear-groups" };
+        let groups = if self.users == UserMapping::CurrentUser { "--keep-groups" } else { "--clear-groups" };
         let (output, output_end) = io::pipe()?;
         let (errors, errors_end) = io::pipe()?;
         let mut command = Command::new("unshare");
-        command.args(["--user", "--keep-caps", "bash", "-c", ENTER]).arg(status).arg(groups);
+        command.args(["--user", "--keep-caps", "bash", "-c", LAUNCH_SCRIPT]).arg(status).arg(groups);
         command.args(resource_limits(self.limits)).arg(bubblewrap);
         command.args(["--json-status-fd", "3"]).args(self.sandbox.arguments()).arg("--").args(&self.command);
         command.current_dir("/").stdin(Stdio::piped()).env("LC_ALL", "C.UTF-8");
-        command.stderr(if self.is_merged { output_end.try_clone()? } else { errors_end }).stdout(output_end);
+        command.stderr(if self.merge_stderr { output_end.try_clone()? } else { errors_end }).stdout(output_end);
         let child = command.spawn()?;
-        // The last writers of this process go with the command, so that the readers find an end.
+        // Close this process's copies of the pipes' write ends, so that the readers can reach EOF.
         drop(command);
-        Ok((child, read(output), read(errors)))
+        Ok((child, spawn_reader(output), spawn_reader(errors)))
     }
 
-    /// Gives the new process its users and its limits, before it does anything.
-    fn enter(&self, child: &mut Child, delegated: Option<&Path>) -> io::Result<Option<Group>> {
+    /// Maps the child's user IDs and moves it into a cgroup, if one is available. The child waits until `send_input`
+    /// releases it.
+    fn configure_child(&self, child: &mut Child, delegated: Option<&Path>) -> io::Result<Option<Cgroup>> {
         let process = PathBuf::from(format!("/proc/{}", child.id()));
         let (own, began) = (fs::read_link("/proc/self/ns/user")?, Instant::now());
         while fs::read_link(process.join("ns/user"))? == own {
-            if child.try_wait()?.is_some() || began.elapsed() > START {
+            if child.try_wait()?.is_some() || began.elapsed() > START_TIMEOUT {
                 return Err(io::Error::other("no user namespace;"));
             }
             thread::sleep(Duration::from_millis(1));
         }
         let (user, group) = (rustix::process::getuid().as_raw(), rustix::process::getgid().as_raw());
         let map = |own: u32| match self.users {
-            Users::Foreign => format!("0 {FIRST_USER} {USERS}\n"),
-            Users::Same => format!("0 0 {USERS}\n"),
-            Users::Own => format!("0 {own} 1\n"),
+            UserMapping::Shifted => format!("0 {SANDBOX_BASE_UID} {SANDBOX_UID_COUNT}\n"),
+            UserMapping::Identity => format!("0 0 {SANDBOX_UID_COUNT}\n"),
+            UserMapping::CurrentUser => format!("0 {own} 1\n"),
         };
-        if self.users == Users::Own {
+        if self.users == UserMapping::CurrentUser {
             fs::write(process.join("setgroups"), "deny")?;
         }
         fs::write(process.join("uid_map"), map(user))?;
         fs::write(process.join("gid_map"), map(group))?;
         let Some(delegated) = delegated else { return Ok(None) };
-        let group = Group::new(delegated, &format!("run-{}", child.id()), self.limits)?;
+        let group = Cgroup::new(delegated, &format!("run-{}", child.id()), self.limits)?;
         group.add(child.id())?;
         Ok(Some(group))
     }
 
-    /// Lets the process go on, and writes the program's input.
-    fn feed(&self, child: &mut Child) -> io::Result<()> {
+    /// Signals the waiting child to continue, then writes the program's input.
+    fn send_input(&self, child: &mut Child) -> io::Result<()> {
         let mut stdin = child.stdin.take().ok_or_else(|| io::Error::other("no standard input"))?;
         stdin.write_all(b"\n")?;
         let input = self.input.clone();
-        // A program need not read its input. The thread ends with the program at the latest.
+        // Write on a separate thread, since the program may never read its input. The thread ends when the program
+        // exits, if not sooner.
         thread::spawn(move || drop(stdin.write_all(&input)));
         Ok(())
     }
@@ -177,11 +186,12 @@ impl Program<'_> {
 
 type Reader = JoinHandle<io::Result<Captured>>;
 
-fn read(from: PipeReader) -> Reader {
-    thread::spawn(move || Captured::read(from))
+fn spawn_reader(pipe: PipeReader) -> Reader {
+    thread::spawn(move || Captured::read(pipe))
 }
 
-/// Returns the limits that the kernel checks for each process. The watch is to find out first.
+/// Returns the `prlimit` arguments for the per-process limits that the kernel enforces. The CPU and memory limits have
+/// some slack, so that `watch` detects an excess first.
 fn resource_limits(limits: &Limits) -> Vec<OsString> {
     let limit = |name: &str, value: u64| (value != u64::MAX).then(|| format!("--{name}={value}").into());
     let cpu = limits.cpu.as_secs().saturating_add(2);
@@ -197,55 +207,60 @@ fn resource_limits(limits: &Limits) -> Vec<OsString> {
     .collect()
 }
 
-/// Waits for the end of the program, or until it reaches a limit.
-fn watch(child: &mut Child, limits: &Limits, written: &Path, group: Option<&Group>) -> io::Result<Option<Reached>> {
-    let (began, mut counted) = (Instant::now(), Instant::now());
-    let files = Folder::open(written)?;
+/// Polls until the program exits or reaches a limit. Returns the limit that was reached, if any.
+fn watch(
+    child: &mut Child,
+    limits: &Limits,
+    scratch_dir: &Path,
+    group: Option<&Cgroup>,
+) -> io::Result<Option<LimitReached>> {
+    let (began, mut last_disk_check) = (Instant::now(), Instant::now());
+    let files = Folder::open(scratch_dir)?;
     loop {
-        // Most runs are short.
-        thread::sleep(LOOK.min(began.elapsed() / 4 + Duration::from_millis(1)));
+        // Poll more often at first, since most runs are short.
+        thread::sleep(MAX_POLL_INTERVAL.min(began.elapsed() / 4 + Duration::from_millis(1)));
         let status = child.try_wait()?;
-        let refused = group.and_then(Group::reached);
+        let cgroup_limit = group.and_then(Cgroup::limit_reached);
         if let Some(status) = status {
-            // A checker may cope with what the kernel has refused to a student's program.
-            return Ok(refused.filter(|_| !status.success()));
+            // Ignore the limit if the checker succeeded. It may have handled the student's program hitting the limit.
+            return Ok(cgroup_limit.filter(|_| !status.success()));
         }
-        if refused.is_some() {
-            return Ok(refused);
+        if cgroup_limit.is_some() {
+            return Ok(cgroup_limit);
         }
-        let usage = Usage::of(child.id());
+        let usage = Usage::measure(child.id());
         if usage.cpu >= limits.cpu {
-            return Ok(Some(Reached::Cpu(limits.cpu)));
+            return Ok(Some(LimitReached::Cpu(limits.cpu)));
         }
         if began.elapsed() >= limits.wall {
-            return Ok(Some(Reached::Wall(limits.wall)));
+            return Ok(Some(LimitReached::Wall(limits.wall)));
         }
         if usage.processes >= limits.processes {
-            return Ok(Some(Reached::Processes));
+            return Ok(Some(LimitReached::Processes));
         }
         if limits.memory != u64::MAX && usage.exceeds_memory(limits.memory) {
-            return Ok(Some(Reached::Memory));
+            return Ok(Some(LimitReached::Memory));
         }
-        if limits.disk != u64::MAX && counted.elapsed() > COUNT {
-            if let Some(reached) = too_large(files.size()?, limits) {
+        if limits.disk != u64::MAX && last_disk_check.elapsed() > DISK_POLL_INTERVAL {
+            if let Some(reached) = check_disk_limit(files.size()?, limits) {
                 return Ok(Some(reached));
             }
-            counted = Instant::now();
+            last_disk_check = Instant::now();
         }
     }
 }
 
-fn too_large(size: Size, limits: &Limits) -> Option<Reached> {
+fn check_disk_limit(size: Size, limits: &Limits) -> Option<LimitReached> {
     if size.is_too_deep {
-        return Some(Reached::Depth);
+        return Some(LimitReached::Depth);
     }
-    (size.bytes > limits.disk || size.files > MOST_FILES).then_some(Reached::Files)
+    (size.bytes > limits.disk || size.files > MAX_FILES).then_some(LimitReached::Files)
 }
 
-/// Ends the process and its sandbox, if it still runs.
-fn end(child: &mut Child) -> io::Result<ExitStatus> {
+/// Kills the process and its sandbox if they are still running, and returns the exit status.
+fn kill_and_wait(child: &mut Child) -> io::Result<ExitStatus> {
     if child.try_wait()?.is_none() {
-        // With the first process of a sandbox, the kernel ends all others.
+        // Killing the sandbox's init process makes the kernel kill all other processes in the sandbox.
         let first = usage::children(child.id()).into_iter().filter_map(|id| Pid::from_raw(i32::try_from(id).ok()?));
         for first in first.filter_map(|id| pidfd_open(id, PidfdFlags::empty()).ok()) {
             let _ = pidfd_send_signal(first, Signal::KILL);
@@ -255,12 +270,12 @@ fn end(child: &mut Child) -> io::Result<ExitStatus> {
     child.wait()
 }
 
-fn code(status: ExitStatus) -> i32 {
+fn exit_code(status: ExitStatus) -> i32 {
     use std::os::unix::process::ExitStatusExt as _;
     status.code().or_else(|| status.signal().map(|signal| 128 + signal)).unwrap_or(1)
 }
 
-/// Returns the command that has a shell run a line.
+/// Returns the arguments that run `line` with `/bin/sh`.
 pub fn shell(line: impl AsRef<OsStr>) -> Vec<OsString> {
     vec!["/bin/sh".into(), "-c".into(), line.as_ref().into()]
 }

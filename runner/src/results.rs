@@ -1,73 +1,73 @@
-//! The outcome of a check: tests with exact scores, and who may see them.
+//! The outcome of a check: test results with exact scores, and their visibility to students.
 
 use lectern_grading::points as decimal;
 use serde_json::{Map, Value, json};
 
-use crate::capture::{MOST_OF_A_RUN, MOST_OF_A_TEST, shortened};
-use crate::{Captured, Reached};
+use crate::capture::{MAX_RUN_OUTPUT, MAX_TEST_OUTPUT, truncate_middle};
+use crate::{Captured, LimitReached};
 
 /// The outcome of a check.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Outcome {
-    /// The submission has a score, even if its program crashed.
+    /// The submission was scored. This includes submissions whose program crashed.
     Checked(Report),
     /// The checker itself failed. This says nothing about the submission.
     Failed {
-        /// The reason, for the staff.
+        /// Why the checker failed, for the staff to read.
         reason: String,
         /// The checker's output.
         output: String,
     },
 }
 
-/// The scores of a submission, in ten-thousandths of a point.
+/// The test results of a submission. Scores are in ten-thousandths of a point.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Report {
-    /// The sum, or what the checker put in its place.
+    /// The sum of the test scores, unless the checker reported its own total.
     pub score: i64,
-    /// The points that the tests are worth.
+    /// The sum of the tests' maximum scores.
     pub max_score: i64,
     /// The tests, in the checker's order.
     pub tests: Vec<Test>,
-    /// The checker's text about the whole submission.
+    /// The checker's feedback on the submission as a whole.
     pub output: String,
     /// When students may see `output`, and points that belong to no test.
     pub visibility: Visibility,
-    /// The checker's output.
+    /// The checker's stdout and stderr.
     pub log: String,
-    /// The people who may see that output; by default the staff.
+    /// When students may see `log`. If `None`, only the staff can see it.
     pub log_visibility: Option<Visibility>,
     /// Values for a leaderboard, as the checker wrote them.
     pub leaderboard: Vec<Value>,
-    /// The limit that ended the run.
-    pub reached: Option<Reached>,
+    /// The limit that stopped the run, if any.
+    pub limit_reached: Option<LimitReached>,
 }
 
-/// A test.
+/// The result of one test.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Test {
-    /// Its name.
+    /// The test's name.
     pub name: String,
-    /// The points that the submission gets, in ten-thousandths.
+    /// The points awarded, in ten-thousandths of a point.
     pub score: i64,
-    /// The points that it is worth, in ten-thousandths.
+    /// The points possible, in ten-thousandths of a point.
     pub max_score: i64,
-    /// Whether it passed.
+    /// Whether the test passed.
     pub status: Status,
-    /// The people who may see it.
+    /// When students may see the test.
     pub visibility: Visibility,
-    /// The text of its result.
+    /// The test's output or feedback.
     pub output: String,
-    /// Other fields, as the checker wrote them: its number, tags, formats.
-    pub others: Map<String, Value>,
+    /// Other fields from the checker, unchanged, such as the test's number, tags and text formats.
+    pub extra_fields: Map<String, Value>,
 }
 
 /// Whether a test passed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Status {
-    /// It did.
+    /// The test passed.
     Passed,
-    /// It did not, or has no result.
+    /// The test failed or produced no result.
     #[default]
     Failed,
 }
@@ -75,19 +75,19 @@ pub enum Status {
 /// When students may see a test.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Visibility {
-    /// At once.
+    /// Immediately.
     #[default]
     Visible,
-    /// When nobody in the course can submit any more.
+    /// Once nobody in the course can submit any more.
     AfterDueDate,
-    /// With the grade.
+    /// Once the grade is posted.
     AfterPublished,
     /// Never.
     Hidden,
 }
 
 impl Status {
-    /// Returns the name for scripts.
+    /// Returns the status's name in JSON output.
     pub fn name(self) -> &'static str {
         match self {
             Self::Passed => "passed",
@@ -97,7 +97,7 @@ impl Status {
 }
 
 impl Visibility {
-    /// Returns the name, which is that of Gradescope.
+    /// Returns Gradescope's name for this visibility.
     pub fn name(self) -> &'static str {
         match self {
             Self::Visible => "visible",
@@ -107,20 +107,20 @@ impl Visibility {
         }
     }
 
-    /// Finds a visibility by its name.
-    pub fn named(name: &str) -> Option<Self> {
+    /// Parses one of Gradescope's visibility names.
+    pub fn from_name(name: &str) -> Option<Self> {
         [Self::Visible, Self::AfterDueDate, Self::AfterPublished, Self::Hidden].into_iter().find(|v| v.name() == name)
     }
 }
 
 impl Test {
-    /// Makes a test that gives all of its points or none.
-    pub fn of(name: impl Into<String>, max_score: i64, status: Status, output: impl Into<String>) -> Self {
+    /// Creates an all-or-nothing test result: it scores `max_score` if it passed, and zero otherwise.
+    pub fn new(name: impl Into<String>, max_score: i64, status: Status, output: impl Into<String>) -> Self {
         let score = if status == Status::Passed { max_score } else { 0 };
         Self { name: name.into(), score, max_score, status, output: output.into(), ..Self::default() }
     }
 
-    fn json(&self) -> Value {
+    fn to_json(&self) -> Value {
         let mut fields = json!({
             "name": self.name,
             "score": decimal::format(self.score),
@@ -132,61 +132,62 @@ impl Test {
             if !self.output.is_empty() {
                 fields.insert("output".into(), self.output.clone().into());
             }
-            fields.extend(self.others.clone());
+            fields.extend(self.extra_fields.clone());
         }
         fields
     }
 }
 
 impl Report {
-    /// Adds up tests.
-    pub fn of(tests: Vec<Test>) -> Self {
+    /// Creates a report by summing the tests' scores.
+    pub fn from_tests(tests: Vec<Test>) -> Self {
         let sum = |points: fn(&Test) -> i64| tests.iter().map(points).fold(0, i64::saturating_add);
         Self { score: sum(|test| test.score), max_score: sum(|test| test.max_score), tests, ..Self::default() }
     }
 
-    /// Shortens what is too long, and says so in its place.
+    /// Truncates outputs that exceed the per-test or per-run limit, leaving a note where text was cut.
     #[must_use]
-    pub fn within_limits(mut self) -> Self {
-        let mut left = MOST_OF_A_RUN;
+    pub fn truncate_outputs(mut self) -> Self {
+        let mut remaining = MAX_RUN_OUTPUT;
         let texts = std::iter::once(&mut self.output).chain(self.tests.iter_mut().map(|test| &mut test.output));
         for text in texts {
-            *text = shortened(text, MOST_OF_A_TEST.min(left));
-            left = left.saturating_sub(text.len());
+            *text = truncate_middle(text, MAX_TEST_OUTPUT.min(remaining));
+            remaining = remaining.saturating_sub(text.len());
         }
         self
     }
 }
 
 impl Outcome {
-    /// Makes the outcome of a run whose checker wrote no result. If the run reached a limit, the submission is to blame.
-    pub fn without_result(reached: Option<Reached>, log: &Captured, reason: impl Into<String>) -> Self {
+    /// Returns the outcome of a run in which the checker wrote no result. If the run reached a limit, the submission
+    /// scores zero. Otherwise the checker has failed.
+    pub fn without_result(reached: Option<LimitReached>, log: &Captured, reason: impl Into<String>) -> Self {
         let log = log.text();
-        match reached.or_else(|| Reached::from_output(&log)) {
+        match reached.or_else(|| LimitReached::from_output(&log)) {
             Some(reached) => {
-                let test = Test::of("Tests", 0, Status::Failed, reached.to_string());
-                Self::Checked(Report { log, reached: Some(reached), ..Report::of(vec![test]) })
+                let test = Test::new("Tests", 0, Status::Failed, reached.to_string());
+                Self::Checked(Report { log, limit_reached: Some(reached), ..Report::from_tests(vec![test]) })
             }
             None => Self::Failed { reason: reason.into(), output: log },
         }
     }
 
-    /// Returns the line for scripts.
-    pub fn json(&self) -> Value {
+    /// Returns the outcome as printed by `--json`.
+    pub fn to_json(&self) -> Value {
         match self {
             Self::Checked(report) => json!({
                 "outcome": "checked",
                 "score": decimal::format(report.score),
                 "max_score": decimal::format(report.max_score),
-                "tests": report.tests.iter().map(Test::json).collect::<Vec<_>>(),
+                "tests": report.tests.iter().map(Test::to_json).collect::<Vec<_>>(),
             }),
             Self::Failed { reason, output } => json!({"outcome": "failed", "reason": reason, "output": output}),
         }
     }
 }
 
-/// Reads points out of a number or a text, and rounds them to ten-thousandths.
-pub fn points(value: &Value) -> Option<i64> {
+/// Parses a JSON number or string as points, rounded to ten-thousandths of a point.
+pub fn parse_points(value: &Value) -> Option<i64> {
     let number = match value {
         Value::Number(number) => number.as_f64()?,
         Value::String(text) => text.trim().parse().ok()?,
@@ -195,15 +196,15 @@ pub fn points(value: &Value) -> Option<i64> {
     decimal::parse(&format!("{number:.4}")).ok()
 }
 
-/// Tells how two outcomes for equal files disagree.
-pub fn difference(first: &Outcome, second: &Outcome) -> Option<String> {
+/// Describes the first difference between two outcomes for the same submission. Returns `None` if they agree.
+pub fn describe_difference(first: &Outcome, second: &Outcome) -> Option<String> {
     let (Outcome::Checked(first), Outcome::Checked(second)) = (first, second) else {
         let is_failed = |outcome: &Outcome| matches!(outcome, Outcome::Failed { .. });
         return (is_failed(first) != is_failed(second)).then(|| "the checker failed in one of them".into());
     };
     let name = |test: Option<&Test>| test.map(|test| test.name.clone()).unwrap_or_default();
-    for at in 0..first.tests.len().max(second.tests.len()) {
-        let (one, other) = (first.tests.get(at), second.tests.get(at));
+    for index in 0..first.tests.len().max(second.tests.len()) {
+        let (one, other) = (first.tests.get(index), second.tests.get(index));
         let result = |test: Option<&Test>| test.map(|test| (test.name.clone(), test.score, test.status));
         if result(one) == result(other) {
             continue;
@@ -216,7 +217,7 @@ pub fn difference(first: &Outcome, second: &Outcome) -> Option<String> {
             (Some(one), Some(other)) if one.name == other.name => {
                 format!("`{}` {}, then {}", one.name, one.status.name(), other.status.name())
             }
-            _ => format!("test {} was `{}`, then `{}`", at + 1, name(one), name(other)),
+            _ => format!("test {} was `{}`, then `{}`", index + 1, name(one), name(other)),
         });
     }
     (first.score != second.score)
@@ -228,49 +229,53 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_line_has_exact_decimals_and_fields_in_order() {
-        let report = Report::of(vec![
-            Test::of("hours", 25_000, Status::Passed, ""),
-            Test::of("zero", 25_000, Status::Failed, "expected 0"),
+    fn json_has_exact_decimals_and_ordered_fields() {
+        let report = Report::from_tests(vec![
+            Test::new("hours", 25_000, Status::Passed, ""),
+            Test::new("zero", 25_000, Status::Failed, "expected 0"),
         ]);
         assert_eq!(
-            Outcome::Checked(report).json().to_string(),
+            Outcome::Checked(report).to_json().to_string(),
             r#"{"outcome":"checked","score":"2.5","max_score":"5","tests":[{"name":"hours","score":"2.5","max_score":"2.5","status":"passed","visibility":"visible"},{"name":"zero","score":"0","max_score":"2.5","status":"failed","visibility":"visible","output":"expected 0"}]}"#
         );
     }
 
     #[test]
-    fn points_are_numbers_or_texts() {
-        for (value, read) in
+    fn parses_points_from_numbers_and_strings() {
+        for (value, expected) in
             [(json!(3.333_333_3), 33_333), (json!("24.0"), 240_000), (json!(5), 50_000), (json!(-1), -10_000)]
         {
-            assert_eq!(points(&value), Some(read), "{value}");
+            assert_eq!(parse_points(&value), Some(expected), "{value}");
         }
         for value in [json!(null), json!("many"), json!("NaN"), json!(true), json!(1e300)] {
-            assert_eq!(points(&value), None, "{value}");
+            assert_eq!(parse_points(&value), None, "{value}");
         }
     }
 
     #[test]
-    fn a_run_keeps_a_mebibyte_of_output_and_a_test_64_kibibytes() {
-        let long = "x".repeat(MOST_OF_A_TEST * 2);
-        let report = Report::of((0..40).map(|at| Test::of(format!("{at}"), 0, Status::Passed, &*long)).collect());
-        let outputs: Vec<String> = report.within_limits().tests.into_iter().map(|test| test.output).collect();
+    fn truncates_output_per_test_and_run() {
+        let long = "x".repeat(MAX_TEST_OUTPUT * 2);
+        let report =
+            Report::from_tests((0..40).map(|at| Test::new(format!("{at}"), 0, Status::Passed, &*long)).collect());
+        let outputs: Vec<String> = report.truncate_outputs().tests.into_iter().map(|test| test.output).collect();
         assert!(outputs.iter().all(|output| output.contains("were cut here")));
         let total: usize = outputs.iter().map(String::len).sum();
-        assert!(total < MOST_OF_A_RUN + 40 * 100, "{total}");
+        assert!(total < MAX_RUN_OUTPUT + 40 * 100, "{total}");
     }
 
     #[test]
-    fn runs_that_disagree_name_the_test() {
+    fn difference_names_the_differing_test() {
         let outcome = |score, status| {
-            Outcome::Checked(Report::of(vec![Test { score, status, name: "fast".into(), ..Test::default() }]))
+            Outcome::Checked(Report::from_tests(vec![Test { score, status, name: "fast".into(), ..Test::default() }]))
         };
-        let (all, some) = (outcome(240_000, Status::Passed), outcome(204_000, Status::Passed));
-        assert_eq!(difference(&all, &all.clone()), None);
-        assert_eq!(difference(&all, &some).unwrap(), "`fast` got 24 points, then 20.4");
-        assert_eq!(difference(&all, &outcome(240_000, Status::Failed)).unwrap(), "`fast` passed, then failed");
+        let (full, partial) = (outcome(240_000, Status::Passed), outcome(204_000, Status::Passed));
+        assert_eq!(describe_difference(&full, &full.clone()), None);
+        assert_eq!(describe_difference(&full, &partial).unwrap(), "`fast` got 24 points, then 20.4");
+        assert_eq!(
+            describe_difference(&full, &outcome(240_000, Status::Failed)).unwrap(),
+            "`fast` passed, then failed"
+        );
         let failed = Outcome::Failed { reason: String::new(), output: String::new() };
-        assert!(difference(&all, &failed).is_some());
+        assert!(describe_difference(&full, &failed).is_some());
     }
 }

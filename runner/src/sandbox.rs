@@ -1,69 +1,71 @@
-//! Describes what a program in a sandbox sees, as arguments of bubblewrap. It sees nothing else of the machine.
+//! Describes a sandbox and translates it to bubblewrap arguments. A sandboxed program sees only the parts of the host
+//! listed here.
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 
-/// The size of the folders that a sandbox keeps in memory.
-const IN_MEMORY: &str = "67108864";
+/// The size of each tmpfs mount in a sandbox, in bytes (64 MiB).
+const TMPFS_BYTES: &str = "67108864";
 
-/// A folder, a file or a link in a sandbox.
+/// A folder, file or symlink that is visible in a sandbox.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Mount {
-    /// Something of the machine that cannot be changed.
+    /// A read-only bind mount of a host file or folder.
     ReadOnly {
-        /// Its path on the machine.
+        /// The path on the host.
         from: PathBuf,
-        /// Its path in the sandbox.
+        /// The path in the sandbox.
         at: PathBuf,
     },
-    /// A folder of the machine that the program writes to.
+    /// A writable bind mount of a host folder.
     Writable {
-        /// Its path on the machine.
+        /// The path on the host.
         from: PathBuf,
-        /// Its path in the sandbox.
+        /// The path in the sandbox.
         at: PathBuf,
     },
-    /// Several folders as one.
-    Layers {
-        /// Folders that stay as they are, the lowest first.
+    /// An overlay mount, which combines several folders into one.
+    Overlay {
+        /// The read-only layers, lowest first.
         lower: Vec<PathBuf>,
-        /// The folder that gets all changes, and an empty one for the kernel beside it. Without them nothing can be changed.
+        /// The folder that receives all writes, and an empty work folder for the kernel. If `None`, the mount is
+        /// read-only.
         upper: Option<(PathBuf, PathBuf)>,
         /// The path in the sandbox.
         at: PathBuf,
     },
-    /// A link.
+    /// A symlink.
     Link {
-        /// The path that it leads to.
+        /// The symlink's target.
         to: PathBuf,
-        /// Its path in the sandbox.
+        /// The symlink's path in the sandbox.
         at: PathBuf,
     },
 }
 
-/// The view and the rights of a program in a sandbox.
+/// The files, environment and network access of a sandboxed program.
 #[derive(Clone, Debug, Default)]
 pub struct Sandbox {
-    /// Its files.
+    /// The files and folders that the program can see.
     pub mounts: Vec<Mount>,
-    /// Its environment variables.
+    /// The environment variables.
     pub variables: Vec<(String, OsString)>,
-    /// The folder that it starts in.
+    /// The working directory.
     pub directory: PathBuf,
-    /// Whether it has the machine's network. Only a `setup.sh` that a person approved has it.
+    /// Whether the program can use the host's network. Only true for an approved `setup.sh`.
     pub network: bool,
 }
 
 impl Mount {
     fn arguments(&self) -> Vec<OsString> {
-        let three = |option: &str, from: &Path, at: &Path| vec![option.into(), from.into(), at.into()];
+        let args = |option: &str, from: &Path, at: &Path| vec![option.into(), from.into(), at.into()];
         match self {
-            Self::ReadOnly { from, at } => three("--ro-bind", from, at),
-            Self::Writable { from, at } => three("--bind", from, at),
-            Self::Link { to, at } => three("--symlink", to, at),
-            // One folder alone is no overlay.
-            Self::Layers { lower, upper: None, at } if lower.len() == 1 => three("--ro-bind", &lower[0], at),
-            Self::Layers { lower, upper, at } => {
+            Self::ReadOnly { from, at } => args("--ro-bind", from, at),
+            Self::Writable { from, at } => args("--bind", from, at),
+            Self::Link { to, at } => args("--symlink", to, at),
+            // A single read-only layer needs no overlay, so use a bind mount.
+            Self::Overlay { lower, upper: None, at } if lower.len() == 1 => args("--ro-bind", &lower[0], at),
+            Self::Overlay { lower, upper, at } => {
                 let sources = lower.iter().flat_map(|folder| ["--overlay-src".into(), folder.into()]);
                 let last: Vec<OsString> = match upper {
                     Some((upper, work)) => vec!["--overlay".into(), upper.into(), work.into(), at.into()],
@@ -76,11 +78,11 @@ impl Mount {
 }
 
 impl Sandbox {
-    /// Returns the arguments of bubblewrap, up to the program.
+    /// Returns the bubblewrap arguments that come before the program's command line.
     pub fn arguments(&self) -> Vec<OsString> {
-        let mut all: Vec<OsString> = Vec::new();
-        let mut add = |words: &[&str]| all.extend(words.iter().map(OsString::from));
-        // `--unshare-all` takes the network, the processes and everything else of the machine away.
+        let mut args: Vec<OsString> = Vec::new();
+        let mut add = |options: &[&str]| args.extend(options.iter().map(OsString::from));
+        // `--unshare-all` isolates the sandbox from the host's network, processes and other namespaces.
         add(&["--unshare-all", "--die-with-parent", "--new-session", "--hostname", "sandbox", "--clearenv"]);
         if self.network {
             add(&["--share-net"]);
@@ -91,16 +93,16 @@ impl Sandbox {
         }
         add(&["--proc", "/proc", "--dev", "/dev", "--remount-ro", "/dev"]);
         for folder in ["/dev/shm", "/run"] {
-            add(&["--perms", "1777", "--size", IN_MEMORY, "--tmpfs", folder]);
+            add(&["--perms", "1777", "--size", TMPFS_BYTES, "--tmpfs", folder]);
         }
-        all.extend(self.mounts.iter().flat_map(Mount::arguments));
+        args.extend(self.mounts.iter().flat_map(Mount::arguments));
         for (name, value) in &self.variables {
-            all.extend(["--setenv".into(), name.into(), value.clone()]);
+            args.extend(["--setenv".into(), name.into(), value.clone()]);
         }
-        // Folders that are not mounted would be memory without a limit, so they are read-only.
-        all.extend(["--remount-ro", "/", "--chdir"].map(OsString::from));
-        all.push(self.directory.clone().into());
-        all
+        // Make the root read-only. It is held in memory with no size limit, so a program could otherwise fill it.
+        args.extend(["--remount-ro", "/", "--chdir"].map(OsString::from));
+        args.push(self.directory.clone().into());
+        args
     }
 }
 
@@ -109,19 +111,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_sandbox_has_no_network_unless_it_is_given_one() {
+    fn network_is_off_by_default() {
         let mut sandbox = Sandbox::default();
-        let has = |sandbox: &Sandbox, word: &str| sandbox.arguments().iter().any(|argument| argument == word);
+        let has = |sandbox: &Sandbox, flag: &str| sandbox.arguments().iter().any(|argument| argument == flag);
         assert!(has(&sandbox, "--unshare-all") && !has(&sandbox, "--share-net"));
         sandbox.network = true;
         assert!(has(&sandbox, "--share-net"));
     }
 
     #[test]
-    fn layers_are_an_overlay_and_a_single_one_is_read_only() {
+    fn layers_become_overlay_or_bind_mount() {
         let mount = |lower: &[&str], upper: Option<(PathBuf, PathBuf)>| {
             let lower = lower.iter().map(PathBuf::from).collect();
-            Mount::Layers { lower, upper, at: "/usr".into() }.arguments().join(" ".as_ref()).into_string().unwrap()
+            Mount::Overlay { lower, upper, at: "/usr".into() }.arguments().join(" ".as_ref()).into_string().unwrap()
         };
         assert_eq!(mount(&["/usr"], None), "--ro-bind /usr /usr");
         assert_eq!(mount(&["/usr", "/b"], None), "--overlay-src /usr --overlay-src /b --ro-overlay /usr");

@@ -1,4 +1,4 @@
-//! The folder in which the runner keeps environments, and gives each run a place of its own.
+//! The runner's state folder, which holds cached environments and a scratch folder for each run.
 
 use std::ffi::OsStr;
 use std::fs::{self, DirBuilder, File, Permissions};
@@ -13,39 +13,39 @@ use lectern_cli::{Error, Result};
 use rustix::fs::FileType;
 use ulid::Ulid;
 
-use crate::beneath::Folder;
-use crate::limits::{MAX_DEPTH, MOST_FILES};
-use crate::process::FIRST_USER;
+use crate::limits::{MAX_DEPTH, MAX_FILES};
+use crate::process::SANDBOX_BASE_UID;
+use crate::safe_folder::Folder;
 
-/// The largest folder that is copied.
-const MOST_BYTES: u64 = 2 << 30;
+/// The maximum size of a folder that `StateDir::copy` accepts, in bytes.
+const MAX_COPY_BYTES: u64 = 2 << 30;
 
 /// When this process first opened a folder, in Unix milliseconds.
 static STARTED_MS: LazyLock<u64> = LazyLock::new(|| Ulid::generate().timestamp_ms());
 
-/// The runner's folder.
+/// The runner's state folder. Its methods create files that the sandbox's user owns.
 #[derive(Clone, Debug)]
-pub struct State {
+pub struct StateDir {
     folder: PathBuf,
-    /// The user who owns files in sandboxes, if it is not the one who started this program.
+    /// The host user ID that owns sandbox files. `None` if the runner is not root, in which case its own user does.
     owner: Option<u32>,
 }
 
-/// A folder for one run. It is deleted when the value is dropped.
+/// A temporary folder for one run. It is deleted on drop.
 #[derive(Debug)]
-pub struct Scratch(PathBuf);
+pub struct ScratchDir(PathBuf);
 
-impl State {
-    /// Opens the folder, and makes it if it is new. Deletes what runs have left behind whose program was killed.
+impl StateDir {
+    /// Opens the state folder, creating it if needed. Deletes scratch folders left behind by killed runner processes.
     pub fn open(folder: &Path) -> Result<Self> {
         LazyLock::force(&STARTED_MS);
         let folder = std::path::absolute(folder).map_err(|error| Error::io(folder, error))?;
-        let trouble = |error| Error::io(&folder, error);
-        fs::create_dir_all(folder.join("runs")).map_err(trouble)?;
-        fs::create_dir_all(folder.join("environments")).map_err(trouble)?;
-        let owner = rustix::process::getuid().is_root().then_some(FIRST_USER);
+        let io_error = |error| Error::io(&folder, error);
+        fs::create_dir_all(folder.join("runs")).map_err(io_error)?;
+        fs::create_dir_all(folder.join("environments")).map_err(io_error)?;
+        let owner = rustix::process::getuid().is_root().then_some(SANDBOX_BASE_UID);
         if let Some(owner) = owner {
-            let is_closed = |folder: &&Path| fs::metadata(folder).is_ok_and(|found| found.mode() & 0o001 == 0);
+            let is_closed = |folder: &&Path| fs::metadata(folder).is_ok_and(|metadata| metadata.mode() & 0o001 == 0);
             if let Some(closed) = folder.ancestors().skip(1).find(is_closed) {
                 return Err(Error::local_file(format!(
                     "programs in a sandbox can't reach {}, because only its owner can open {}; choose another folder \
@@ -54,116 +54,117 @@ impl State {
                     closed.display()
                 )));
             }
-            // Root and the first user of sandboxes may enter, and nobody else.
+            // Only root and the sandbox's user 0 may enter these folders.
             for folder in [&folder, &folder.join("runs"), &folder.join("environments")] {
-                lchown(folder, Some(owner), Some(0)).map_err(trouble)?;
-                fs::set_permissions(folder, Permissions::from_mode(0o710)).map_err(trouble)?;
+                lchown(folder, Some(owner), Some(0)).map_err(io_error)?;
+                fs::set_permissions(folder, Permissions::from_mode(0o710)).map_err(io_error)?;
             }
         }
-        for left in fs::read_dir(folder.join("runs")).map_err(trouble)?.flatten() {
-            let name = left.file_name();
+        for entry in fs::read_dir(folder.join("runs")).map_err(io_error)?.flatten() {
+            let name = entry.file_name();
             if is_abandoned(&name.to_string_lossy()) {
-                drop(Scratch(left.path()));
+                drop(ScratchDir(entry.path()));
             }
         }
         // Release 0.2.0 cached students' work here.
-        remove(&folder.join("downloads")).map_err(trouble)?;
+        remove(&folder.join("downloads")).map_err(io_error)?;
         Ok(Self { folder, owner })
     }
 
-    /// Returns a path in the folder.
+    /// Returns the path of `name` inside the state folder.
     pub fn path(&self, name: impl AsRef<Path>) -> PathBuf {
         self.folder.join(name)
     }
 
-    /// Makes a folder for a run.
-    pub fn scratch(&self) -> Result<Scratch> {
-        let scratch = Scratch(self.path("runs").join(format!("{}-{}", std::process::id(), Ulid::generate())));
-        self.folder(&scratch.0)?;
+    /// Creates a scratch folder for a run.
+    pub fn create_scratch(&self) -> Result<ScratchDir> {
+        let scratch = ScratchDir(self.path("runs").join(format!("{}-{}", std::process::id(), Ulid::generate())));
+        self.create_folder(&scratch.0)?;
         Ok(scratch)
     }
 
-    /// Makes a folder that programs in a sandbox own.
-    pub fn folder(&self, path: &Path) -> Result<()> {
-        let made = DirBuilder::new().mode(0o755).recursive(true).create(path).and_then(|()| self.own(path));
-        made.map_err(|error| Error::io(path, error))
+    /// Creates a folder owned by the sandbox's user, along with any missing parents.
+    pub fn create_folder(&self, path: &Path) -> Result<()> {
+        let result =
+            DirBuilder::new().mode(0o755).recursive(true).create(path).and_then(|()| self.chown_to_sandbox_user(path));
+        result.map_err(|error| Error::io(path, error))
     }
 
-    /// Makes a folder for `/tmp`, in which each user of a sandbox has files.
-    pub fn temporary(&self, path: &Path) -> Result<()> {
-        self.folder(path)?;
+    /// Creates a folder to mount at `/tmp`, which every user in the sandbox can write to.
+    pub fn create_tmp_folder(&self, path: &Path) -> Result<()> {
+        self.create_folder(path)?;
         fs::set_permissions(path, Permissions::from_mode(0o1777)).map_err(|error| Error::io(path, error))
     }
 
-    /// Writes a file that programs in a sandbox own.
-    pub fn write(&self, path: &Path, content: &[u8], is_program: bool) -> Result<()> {
-        self.write_from(path, content, is_program).map(drop)
+    /// Writes a file owned by the sandbox's user.
+    pub fn write(&self, path: &Path, content: &[u8], is_executable: bool) -> Result<()> {
+        self.write_from(path, content, is_executable).map(drop)
     }
 
-    /// Like [`State::write`], but streams the content. Returns the number of bytes written.
+    /// Like [`StateDir::write`], but streams the content. Returns the number of bytes written.
     pub fn write_from(&self, path: &Path, mut content: impl Read, is_program: bool) -> Result<u64> {
         let mut write = || -> io::Result<u64> {
             let written = io::copy(&mut content, &mut File::create(path)?)?;
             fs::set_permissions(path, Permissions::from_mode(if is_program { 0o755 } else { 0o644 }))?;
-            self.own(path)?;
+            self.chown_to_sandbox_user(path)?;
             Ok(written)
         };
         write().map_err(|error| Error::io(path, error))
     }
 
-    fn own(&self, path: &Path) -> io::Result<()> {
+    fn chown_to_sandbox_user(&self, path: &Path) -> io::Result<()> {
         self.owner.map_or(Ok(()), |owner| lchown(path, Some(owner), Some(owner)))
     }
 
-    /// Gives a folder with everything in it to the users of sandboxes: what user 7 of a setup owned belongs to user 7 again.
-    /// Nothing may run in it.
-    pub fn give(&self, path: &Path) -> io::Result<()> {
+    /// Recursively shifts file owners into the sandbox's ID range. For example, a file that user 7 owned during setup
+    /// then belongs to user 7 inside the sandbox. No program may be running in the folder.
+    pub fn shift_owners(&self, path: &Path) -> io::Result<()> {
         self.give_at(path, 0)
     }
 
     fn give_at(&self, path: &Path, depth: usize) -> io::Result<()> {
-        let Some(first) = self.owner else { return Ok(()) };
+        let Some(base_uid) = self.owner else { return Ok(()) };
         // The environment has the bundle one level down, and its files one level below their folders.
         if depth > MAX_DEPTH + 2 {
             return Err(io::Error::other(format!("it has folders over {MAX_DEPTH} levels deep")));
         }
-        let found = fs::symlink_metadata(path)?;
-        let moved = |id: u32| Some(if id < first { id + first } else { id });
-        if found.is_dir() {
+        let metadata = fs::symlink_metadata(path)?;
+        let shift = |id: u32| Some(if id < base_uid { id + base_uid } else { id });
+        if metadata.is_dir() {
             for entry in fs::read_dir(path)? {
                 self.give_at(&entry?.path(), depth + 1)?;
             }
         }
-        lchown(path, moved(found.uid()), moved(found.gid()))
+        lchown(path, shift(metadata.uid()), shift(metadata.gid()))
     }
 
-    /// Copies the content of a folder, but for the paths in `without`. Links are copied as links, and never followed. Existing
-    /// files are replaced if `replace` says so.
-    pub fn copy(&self, from: &Path, to: &Path, replace: bool, without: &[&str]) -> Result<()> {
-        let trouble = |error| Error::io(from, error);
-        let folder = Folder::open(from).map_err(trouble)?;
-        let size = folder.size().map_err(trouble)?;
+    /// Copies a folder's contents, except for the paths in `exclude`. Symlinks are copied as symlinks and never
+    /// followed. Existing files are only overwritten if `replace` is true.
+    pub fn copy(&self, from: &Path, to: &Path, replace: bool, exclude: &[&str]) -> Result<()> {
+        let io_error = |error| Error::io(from, error);
+        let folder = Folder::open(from).map_err(io_error)?;
+        let size = folder.size().map_err(io_error)?;
         let refuse = |why: String| Err(Error::local_file(format!("{} {why}", from.display())));
         if size.is_too_deep {
             return refuse(format!("has folders over {MAX_DEPTH} levels deep, or a path over 4 KiB"));
-        } else if size.files > MOST_FILES {
-            return refuse(format!("has more than {MOST_FILES} files and folders"));
-        } else if size.bytes > MOST_BYTES {
+        } else if size.files > MAX_FILES {
+            return refuse(format!("has more than {MAX_FILES} files and folders"));
+        } else if size.bytes > MAX_COPY_BYTES {
             return refuse("is larger than 2 GiB".into());
         }
-        let without: Vec<&Path> = without.iter().map(Path::new).collect();
-        self.copy_folder(&folder, to, replace, &without).map_err(trouble)
+        let exclude: Vec<&Path> = exclude.iter().map(Path::new).collect();
+        self.copy_folder(&folder, to, replace, &exclude).map_err(io_error)
     }
 
-    fn copy_folder(&self, from: &Folder, to: &Path, replace: bool, without: &[&Path]) -> io::Result<()> {
+    fn copy_folder(&self, from: &Folder, to: &Path, replace: bool, exclude: &[&Path]) -> io::Result<()> {
         for entry in from.entries()? {
-            if without.contains(&Path::new(&entry.name)) {
+            if exclude.contains(&Path::new(&entry.name)) {
                 continue;
             }
             let target = to.join(&entry.name);
-            let there = fs::symlink_metadata(&target).ok();
-            let is_merged = entry.kind == FileType::Directory && there.as_ref().is_some_and(fs::Metadata::is_dir);
-            if there.is_some() && !is_merged {
+            let existing = fs::symlink_metadata(&target).ok();
+            let is_merged = entry.kind == FileType::Directory && existing.as_ref().is_some_and(fs::Metadata::is_dir);
+            if existing.is_some() && !is_merged {
                 if !replace {
                     continue;
                 }
@@ -171,21 +172,22 @@ impl State {
             }
             if entry.kind == FileType::Directory {
                 fs::create_dir_all(&target)?;
-                self.own(&target)?;
-                let below: Vec<&Path> = without.iter().filter_map(|path| path.strip_prefix(&entry.name).ok()).collect();
-                self.copy_folder(&from.folder(&entry.name)?, &target, replace, &below)?;
+                self.chown_to_sandbox_user(&target)?;
+                let nested_exclude: Vec<&Path> =
+                    exclude.iter().filter_map(|path| path.strip_prefix(&entry.name).ok()).collect();
+                self.copy_folder(&from.open_folder(&entry.name)?, &target, replace, &nested_exclude)?;
                 continue;
             }
             match entry.kind {
                 FileType::RegularFile => {
-                    io::copy(&mut from.file(&entry.name)?, &mut File::create_new(&target)?)?;
+                    io::copy(&mut from.open_file(&entry.name)?, &mut File::create_new(&target)?)?;
                     fs::set_permissions(&target, Permissions::from_mode(entry.mode | 0o444))?;
                 }
-                FileType::Symlink => symlink(from.link(&entry.name)?, &target)?,
-                // Pipes, sockets and devices are no part of anybody's work.
+                FileType::Symlink => symlink(from.read_link(&entry.name)?, &target)?,
+                // Skip pipes, sockets and devices, which don't belong in a submission or bundle.
                 _ => continue,
             }
-            self.own(&target)?;
+            self.chown_to_sandbox_user(&target)?;
         }
         Ok(())
     }
@@ -199,34 +201,34 @@ fn is_abandoned(name: &str) -> bool {
     !Path::new("/proc").join(process).exists() || (process == std::process::id().to_string() && is_from_earlier())
 }
 
-/// Deletes a file, a link or a folder, if it is there. Nothing may run in the folder.
+/// Deletes a file, symlink or folder, if it exists. No program may be running in the folder.
 pub fn remove(path: &Path) -> io::Result<()> {
     match fs::symlink_metadata(path) {
-        Ok(found) if found.is_dir() => fs::remove_dir_all(path),
+        Ok(metadata) if metadata.is_dir() => fs::remove_dir_all(path),
         Ok(_) => fs::remove_file(path),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
         Err(error) => Err(error),
     }
 }
 
-impl Scratch {
-    /// Returns the folder.
+impl ScratchDir {
+    /// Returns the scratch folder's path.
     pub fn path(&self) -> &Path {
         &self.0
     }
 }
 
-impl Drop for Scratch {
+impl Drop for ScratchDir {
     fn drop(&mut self) {
-        // Both programs go through towers of folders of any height, and follow no links. What cannot be deleted stays until
-        // the next start.
-        let quietly = |program: &str, arguments: &[&OsStr]| {
+        // Use `chmod` and `rm`, which handle any nesting depth and don't follow symlinks. Anything that can't be
+        // deleted stays until the runner's next start.
+        let run_quietly = |program: &str, arguments: &[&OsStr]| {
             let _ = Command::new(program).args(arguments).arg(&self.0).stderr(std::process::Stdio::null()).status();
         };
         if !rustix::process::getuid().is_root() {
-            quietly("chmod", &[OsStr::from_bytes(b"-R"), OsStr::new("u+rwX"), OsStr::new("--")]);
+            run_quietly("chmod", &[OsStr::from_bytes(b"-R"), OsStr::new("u+rwX"), OsStr::new("--")]);
         }
-        quietly("rm", &[OsStr::new("-rf"), OsStr::new("--")]);
+        run_quietly("rm", &[OsStr::new("-rf"), OsStr::new("--")]);
     }
 }
 
@@ -235,9 +237,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn copies_keep_links_as_links_and_replace_only_when_told() {
+    fn copy_keeps_symlinks_and_respects_replace() {
         let home = tempfile::Builder::new().permissions(Permissions::from_mode(0o755)).tempdir().unwrap();
-        let state = State::open(&home.path().join("state")).unwrap();
+        let state = StateDir::open(&home.path().join("state")).unwrap();
         let (from, to) = (home.path().join("from"), home.path().join("to"));
         fs::create_dir_all(from.join("sub")).unwrap();
         fs::create_dir(&to).unwrap();
@@ -261,19 +263,19 @@ mod tests {
         let old_cache = home.path().join("downloads");
         fs::create_dir_all(&same_process_id).unwrap();
         fs::create_dir_all(&old_cache).unwrap();
-        let running = State::open(home.path()).unwrap().scratch().unwrap();
-        State::open(home.path()).unwrap();
+        let running = StateDir::open(home.path()).unwrap().create_scratch().unwrap();
+        StateDir::open(home.path()).unwrap();
         assert!(running.path().exists() && !same_process_id.exists() && !old_cache.exists());
     }
 
     #[test]
-    fn a_run_leaves_nothing_behind() {
+    fn removes_stale_and_dropped_scratch_folders() {
         let home = tempfile::Builder::new().permissions(Permissions::from_mode(0o755)).tempdir().unwrap();
-        let state = State::open(home.path()).unwrap();
-        let left = home.path().join("runs/999999999-killed");
-        fs::create_dir_all(left.join("d/".repeat(300))).unwrap();
-        let scratch = State::open(home.path()).unwrap().scratch().unwrap();
-        assert!(!left.exists() && scratch.path().exists());
+        let state = StateDir::open(home.path()).unwrap();
+        let stale = home.path().join("runs/999999999-killed");
+        fs::create_dir_all(stale.join("d/".repeat(300))).unwrap();
+        let scratch = StateDir::open(home.path()).unwrap().create_scratch().unwrap();
+        assert!(!stale.exists() && scratch.path().exists());
         drop(scratch);
         assert_eq!(fs::read_dir(state.path("runs")).unwrap().count(), 0);
     }

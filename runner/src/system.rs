@@ -1,8 +1,8 @@
-//! The system that programs in a sandbox see: that of this machine, or of a folder that an administrator names, such as an
-//! Ubuntu that `debootstrap` made.
+//! The root file system that sandboxed programs see. It is either the host's, or a folder chosen by an administrator,
+//! such as an Ubuntu created with `debootstrap`.
 //!
-//! Of this machine they see `/usr` and copies of what everybody may read in `/etc`. They see no home, no keys and no `/var`
-//! but the lists of installed packages.
+//! With the host's system, programs see `/usr` and a copy of the world-readable files in `/etc`. They can't see home
+//! folders or keys, and `/var` contains only the records of installed packages.
 
 use std::fs;
 use std::io::{self, Write as _};
@@ -11,37 +11,38 @@ use std::path::{Path, PathBuf};
 
 use lectern_cli::{Error, Result};
 
-use crate::{State, sandbox::Mount};
+use crate::{StateDir, sandbox::Mount};
 
-/// Folders of a system that every sandbox has for itself.
-const OWN: [&str; 12] =
+/// Top-level folders that are never mounted from a custom root file system, because the sandbox provides its own or
+/// omits them.
+const EXCLUDED_FOLDERS: [&str; 12] =
     ["autograder", "boot", "dev", "lost+found", "media", "mnt", "old_root", "proc", "root", "run", "sys", "tmp"];
-/// The folders below `/var` that list a machine's packages.
-const PACKAGES: [&str; 6] = ["lib/dpkg", "lib/pam", "lib/python", "lib/systemd", "lib/ucf", "cache/debconf"];
-/// Folders of a machine that packages expect, below `/var`.
-const EMPTY: [&str; 8] =
+/// The folders under `/var` that record the host's installed packages.
+const PACKAGE_FOLDERS: [&str; 6] = ["lib/dpkg", "lib/pam", "lib/python", "lib/systemd", "lib/ucf", "cache/debconf"];
+/// Folders under `/var` that packages expect to exist. They are created empty.
+const EMPTY_FOLDERS: [&str; 8] =
     ["cache/apt/archives/partial", "lib/apt/lists/partial", "lib/misc", "log/apt", "mail", "opt", "spool", "tmp"];
 
-/// A system for sandboxes.
+/// The root file system that sandboxes are based on.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum System {
-    /// This machine's.
+    /// The host's own system.
     Host,
-    /// One in a folder.
+    /// A root file system in the given folder.
     Folder(PathBuf),
 }
 
-/// The parts of a system.
+/// The top-level folders and symlinks of a system, to be mounted in a sandbox.
 #[derive(Clone, Debug, Default)]
-pub struct Parts {
-    /// Folders: their path on the machine, and in a sandbox.
+pub struct SystemParts {
+    /// Each folder's path on the host and in the sandbox.
     pub folders: Vec<(PathBuf, PathBuf)>,
-    /// Links such as `/bin`.
+    /// Top-level symlinks, such as `/bin`.
     pub links: Vec<Mount>,
 }
 
 impl System {
-    /// Returns a text that changes with the packages of the system: what was installed on top of it has to be made again then.
+    /// Returns a string that changes whenever the system's packages change. Environments must then be rebuilt.
     pub fn version(&self) -> String {
         let root = self.root();
         let changed = |file: &str| fs::metadata(root.join(file)).map_or((0, 0), |file| (file.mtime(), file.len()));
@@ -55,21 +56,21 @@ impl System {
         }
     }
 
-    /// Finds the parts of the system. The copies of this machine's are made once.
-    pub fn parts(&self, state: &State) -> Result<Parts> {
+    /// Lists the folders and symlinks to mount. For the host's system, this also copies `/etc` and `/var` on first use.
+    pub fn parts(&self, state: &StateDir) -> Result<SystemParts> {
         let root = self.root();
-        let mut parts = Parts::default();
+        let mut parts = SystemParts::default();
         for entry in fs::read_dir(root).map_err(|error| Error::io(root, error))?.flatten() {
             let name = entry.file_name();
             let (from, at) = (entry.path(), Path::new("/").join(&name));
-            let is_program = |name: &str| matches!(name, "bin" | "sbin") || name.starts_with("lib");
-            let is_ours = name.to_str().is_some_and(|name| match self {
-                Self::Host => name == "usr" || is_program(name),
-                Self::Folder(_) => !OWN.contains(&name),
+            let is_bin_or_lib = |name: &str| matches!(name, "bin" | "sbin") || name.starts_with("lib");
+            let is_included = name.to_str().is_some_and(|name| match self {
+                Self::Host => name == "usr" || is_bin_or_lib(name),
+                Self::Folder(_) => !EXCLUDED_FOLDERS.contains(&name),
             });
             match entry.file_type() {
-                Ok(kind) if kind.is_dir() && is_ours => parts.folders.push((from, at)),
-                Ok(kind) if kind.is_symlink() && is_ours => {
+                Ok(kind) if kind.is_dir() && is_included => parts.folders.push((from, at)),
+                Ok(kind) if kind.is_symlink() && is_included => {
                     let to = fs::read_link(&from).map_err(|error| Error::io(&from, error))?;
                     parts.links.push(Mount::Link { to, at });
                 }
@@ -91,53 +92,53 @@ impl System {
     }
 }
 
-/// Copies the parts of this machine that hold more than programs.
-fn copy_host(state: &State, to: &Path) -> io::Result<()> {
-    let part = to.with_extension(std::process::id().to_string());
-    let (etc, var) = (part.join("etc"), part.join("var"));
+/// Copies the parts of the host's `/etc` and `/var` that sandboxes may see.
+fn copy_host(state: &StateDir, to: &Path) -> io::Result<()> {
+    let temp_dir = to.with_extension(std::process::id().to_string());
+    let (etc, var) = (temp_dir.join("etc"), temp_dir.join("var"));
     copy_readable(Path::new("/etc"), &etc)?;
-    // A link to a file that the sandbox does not have.
-    let names = fs::read("/etc/resolv.conf").unwrap_or_default();
+    // `resolv.conf` may be a symlink to a file that isn't in the sandbox, so copy its contents instead.
+    let resolv_conf = fs::read("/etc/resolv.conf").unwrap_or_default();
     let _ = fs::remove_file(etc.join("resolv.conf"));
-    fs::write(etc.join("resolv.conf"), names)?;
-    // Nobody has a password here, and programs that add users need the file.
+    fs::write(etc.join("resolv.conf"), resolv_conf)?;
+    // Create a shadow file without any passwords. Programs that add users need the file to exist.
     let users = fs::read_to_string("/etc/passwd")?;
     let mut passwords = fs::File::create(etc.join("shadow"))?;
     for user in users.lines().filter_map(|line| line.split(':').next()) {
         writeln!(passwords, "{user}:*:19000:0:99999:7:::")?;
     }
-    for folder in PACKAGES {
+    for folder in PACKAGE_FOLDERS {
         let from = Path::new("/var").join(folder);
         if from.is_dir() {
             copy_readable(&from, &var.join(folder))?;
         }
     }
-    for folder in EMPTY {
+    for folder in EMPTY_FOLDERS {
         fs::create_dir_all(var.join(folder))?;
     }
     symlink("/run", var.join("run"))?;
     fs::set_permissions(var.join("tmp"), fs::Permissions::from_mode(0o1777))?;
-    fs::rename(&part, to).or_else(|error| {
-        // Another runner was faster.
-        let is_there = to.exists();
-        fs::remove_dir_all(&part)?;
-        if is_there { Ok(()) } else { Err(error) }
+    fs::rename(&temp_dir, to).or_else(|error| {
+        // The rename fails if another runner has just created the same copy. Use that one.
+        let exists = to.exists();
+        fs::remove_dir_all(&temp_dir)?;
+        if exists { Ok(()) } else { Err(error) }
     })?;
     debug_assert!(to.starts_with(state.path("systems")));
     Ok(())
 }
 
-/// Copies what everybody on this machine may read.
+/// Recursively copies world-readable files and folders, except for folders named `lectern`.
 fn copy_readable(from: &Path, to: &Path) -> io::Result<()> {
     fs::create_dir_all(to)?;
     for entry in fs::read_dir(from)? {
         let entry = entry?;
-        let (found, target) = (entry.metadata()?, to.join(entry.file_name()));
-        if found.is_symlink() {
+        let (metadata, target) = (entry.metadata()?, to.join(entry.file_name()));
+        if metadata.is_symlink() {
             symlink(fs::read_link(entry.path())?, target)?;
-        } else if found.is_dir() && found.mode() & 0o005 == 0o005 && entry.file_name() != "lectern" {
+        } else if metadata.is_dir() && metadata.mode() & 0o005 == 0o005 && entry.file_name() != "lectern" {
             copy_readable(&entry.path(), &target)?;
-        } else if found.is_file() && found.mode() & 0o004 != 0 {
+        } else if metadata.is_file() && metadata.mode() & 0o004 != 0 {
             fs::copy(entry.path(), target)?;
         }
     }
@@ -149,7 +150,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_what_everybody_may_read_is_copied() {
+    fn copies_only_world_readable_files() {
         let home = tempfile::tempdir().unwrap();
         let (from, to) = (home.path().join("etc"), home.path().join("copy"));
         for (folder, file, mode) in [("ssl", "cert", 0o644), ("ssl", "key", 0o600), ("lectern", "server.toml", 0o644)] {
@@ -165,9 +166,9 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_that_is_no_system_is_refused() {
+    fn rejects_root_without_usr() {
         let home = tempfile::Builder::new().permissions(fs::Permissions::from_mode(0o755)).tempdir().unwrap();
-        let state = State::open(&home.path().join("state")).unwrap();
+        let state = StateDir::open(&home.path().join("state")).unwrap();
         let error = System::Folder(home.path().into()).parts(&state).unwrap_err();
         assert!(error.to_string().contains("it has no usr"), "{error}");
     }

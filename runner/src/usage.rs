@@ -1,24 +1,24 @@
-//! Adds up what a process and all of its descendants use, from `/proc`.
+//! Measures the combined resource usage of a process and its descendants, using `/proc`.
 
 use std::collections::{HashMap, HashSet};
 use std::fs;
 use std::time::Duration;
 
-/// Linux counts processor time for programs in hundredths of a second.
+/// The unit of CPU time in `/proc`, a hundredth of a second.
 const TICK: Duration = Duration::from_millis(10);
 
-/// The resources that processes use.
+/// The combined resource usage of a process tree.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Usage {
-    /// Processor time, including that of processes that have ended.
+    /// CPU time, including the time of child processes that have exited.
     pub cpu: Duration,
-    /// Processes and threads.
+    /// The number of processes and threads.
     pub processes: u64,
-    /// The ids of the processes.
-    ids: Vec<u32>,
+    /// The PIDs of all processes in the tree.
+    pids: Vec<u32>,
 }
 
-/// A line of `/proc/ID/stat`.
+/// The relevant fields of `/proc/PID/stat`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Stat {
     parent: u32,
@@ -26,23 +26,23 @@ struct Stat {
     threads: u32,
 }
 
-/// Reads all processes.
-fn all() -> HashMap<u32, Stat> {
+/// Reads the stats of all processes, keyed by PID.
+fn read_all_stats() -> HashMap<u32, Stat> {
     let numbers = fs::read_dir("/proc").into_iter().flatten().flatten();
     let ids = numbers.filter_map(|entry| entry.file_name().to_str()?.parse::<u32>().ok());
-    // A process may end while the others are read.
+    // Skip processes that exit during the scan.
     ids.filter_map(|id| Some((id, parse(&fs::read_to_string(format!("/proc/{id}/stat")).ok()?)?))).collect()
 }
 
-/// Finds the processes that a process has started.
+/// Returns the PIDs of a process's direct children.
 pub fn children(parent: u32) -> Vec<u32> {
-    all().into_iter().filter_map(|(id, stat)| (stat.parent == parent).then_some(id)).collect()
+    read_all_stats().into_iter().filter_map(|(id, stat)| (stat.parent == parent).then_some(id)).collect()
 }
 
 impl Usage {
     /// Measures a process and its descendants.
-    pub fn of(root: u32) -> Self {
-        Self::in_tree(root, &all())
+    pub fn measure(root: u32) -> Self {
+        Self::in_tree(root, &read_all_stats())
     }
 
     fn in_tree(root: u32, all: &HashMap<u32, Stat>) -> Self {
@@ -55,15 +55,16 @@ impl Usage {
             let Some(stat) = all.get(&id).filter(|_| seen.insert(id)) else { continue };
             usage.cpu += TICK * stat.ticks;
             usage.processes += u64::from(stat.threads);
-            usage.ids.push(id);
+            usage.pids.push(id);
             next.extend(children.get(&id).into_iter().flatten());
         }
         usage
     }
 
-    /// Tells whether the processes use more memory than `limit`.
+    /// Returns true if the processes together use more than `limit` bytes of memory.
     pub fn exceeds_memory(&self, limit: u64) -> bool {
-        // The exact number takes the kernel longer. It counts what processes share once.
+        // Check RSS first because it is cheap. PSS is slower to read but exact, since it counts shared memory only
+        // once.
         self.memory("status", &["RssAnon:", "RssShmem:"]) > limit
             && self.memory("smaps_rollup", &["Pss_Anon:", "Pss_Shmem:"]) > limit
     }
@@ -74,15 +75,16 @@ impl Usage {
             let values = text.lines().filter_map(|line| fields.iter().find_map(|field| line.strip_prefix(field)));
             values.filter_map(|value| value.trim().trim_end_matches(" kB").parse::<u64>().ok()).sum::<u64>()
         };
-        self.ids.iter().map(kib).sum::<u64>().saturating_mul(1024)
+        self.pids.iter().map(kib).sum::<u64>().saturating_mul(1024)
     }
 }
 
-/// Parses a line of `/proc/ID/stat`. The program's name, in brackets, may have any characters.
+/// Parses `/proc/PID/stat`. The program name, in parentheses, may contain any character, so parsing starts after the
+/// last `)`.
 fn parse(line: &str) -> Option<Stat> {
     let fields: Vec<&str> = line.rsplit_once(')')?.1.split_whitespace().collect();
     let number = |at: usize| fields.get(at)?.parse::<u32>().ok();
-    // Its own time in the program and in the kernel, and that of children that it has waited for.
+    // Sum the user and kernel time of the process and of the children that it has waited for.
     let ticks = (11..=14).map(number).sum::<Option<u32>>()?;
     Some(Stat { parent: number(1)?, ticks, threads: number(17)? })
 }
@@ -92,13 +94,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_line_is_parsed_whatever_the_program_is_called() {
+    fn parses_stat_with_parenthesis_in_name() {
         let line = "7 (a) S 1 2) R 3 7 7 0 -1 4194560 9 9 0 0 10 20 30 40 20 0 5 0 100 9 9";
         assert_eq!(parse(line), Some(Stat { parent: 3, ticks: 100, threads: 5 }));
     }
 
     #[test]
-    fn descendants_count_and_others_do_not() {
+    fn sums_only_the_process_tree() {
         let stat = |parent, ticks| Stat { parent, ticks, threads: 1 };
         let all = [(2, stat(1, 1)), (3, stat(2, 10)), (4, stat(3, 100)), (5, stat(1, 1000))].into();
         let usage = Usage::in_tree(2, &all);
@@ -106,8 +108,8 @@ mod tests {
     }
 
     #[test]
-    fn this_process_uses_memory() {
-        let usage = Usage::of(std::process::id());
+    fn measures_current_process() {
+        let usage = Usage::measure(std::process::id());
         assert!(usage.processes > 0 && usage.exceeds_memory(1) && !usage.exceeds_memory(1 << 50), "{usage:?}");
     }
 }

@@ -1,79 +1,92 @@
-//! `lectern-runner verify`: the conditions that tests should meet before students get them.
+//! `lectern-runner verify`: checks that an assignment's tests work before they are published to students.
 
 use lectern_cli::{check, output};
-use lectern_runner::{Outcome, Report, Status, difference};
+use lectern_runner::{Outcome, Report, Status, describe_difference};
 use serde_json::json;
 
-use crate::shown;
+use crate::display;
 
-/// One condition, and what was found.
+/// The result of checking one condition.
 #[derive(Debug)]
 pub struct Step {
     name: &'static str,
     is_met: bool,
-    found: String,
-    /// The result that shows why it is not met.
+    description: String,
+    /// The test results that show why the condition isn't met. May be empty.
     detail: String,
 }
 
 impl Step {
-    fn of(name: &'static str, is_met: bool, found: String, outcome: &Outcome) -> Self {
-        let detail = if is_met { String::new() } else { check::describe(&shown::to_staff(outcome), true) };
-        Self { name, is_met, found, detail }
+    fn new(name: &'static str, is_met: bool, description: String, outcome: &Outcome) -> Self {
+        let detail = if is_met { String::new() } else { check::describe(&display::to_staff(outcome), true) };
+        Self { name, is_met, description, detail }
     }
 }
 
-/// Tells whether nothing is missing from a result. Tests for extra credit may fail; tests without points all count.
-fn is_full(report: &Report) -> bool {
+/// Returns true if a report has full points, even if extra-credit tests failed. If the tests carry no points, they must
+/// all pass.
+fn has_full_score(report: &Report) -> bool {
     let all_pass = report.tests.iter().all(|test| test.status == Status::Passed);
     let is_scored = !report.tests.is_empty() || report.score > 0;
     if report.max_score > 0 { report.score >= report.max_score } else { all_pass && is_scored }
 }
 
-/// Describes what a program got: `gets 2 of 3 points`.
-fn got(outcome: &Outcome) -> String {
+/// Describes an outcome as a phrase, such as `gets 2 of 3 points`.
+fn describe_outcome(outcome: &Outcome) -> String {
     match outcome {
         Outcome::Failed { .. } => "gets no result, because the tests fail".into(),
-        Outcome::Checked(Report { reached: Some(_), .. }) => "reaches a limit".into(),
-        Outcome::Checked(_) => format!("gets {}", check::standing(&shown::to_staff(outcome))),
+        Outcome::Checked(Report { limit_reached: Some(_), .. }) => "reaches a limit".into(),
+        Outcome::Checked(_) => format!("gets {}", check::status_text(&display::to_staff(outcome))),
     }
 }
 
-/// Returns the report of a run that ended within its limits.
-fn finished(outcome: &Outcome) -> Option<&Report> {
+/// Returns the report if the run produced one without reaching a limit.
+fn completed_report(outcome: &Outcome) -> Option<&Report> {
     match outcome {
-        Outcome::Checked(report) if report.reached.is_none() => Some(report),
+        Outcome::Checked(report) if report.limit_reached.is_none() => Some(report),
         _ => None,
     }
 }
 
-/// Judges the outcome of the reference solution: it gets all points.
-pub fn solution(outcome: &Outcome) -> Step {
-    Step::of("solution", finished(outcome).is_some_and(is_full), format!("the solution {}", got(outcome)), outcome)
+/// Checks that the reference solution gets full points.
+pub fn check_solution(outcome: &Outcome) -> Step {
+    Step::new(
+        "solution",
+        completed_report(outcome).is_some_and(has_full_score),
+        format!("the solution {}", describe_outcome(outcome)),
+        outcome,
+    )
 }
 
-/// Judges two outcomes of the same files: they agree.
-pub fn agreement(first: &Outcome, second: &Outcome) -> Step {
-    let differs = difference(first, second);
-    let found = differs.as_ref().map_or_else(|| "two runs agree".into(), |how| format!("two runs disagree: {how}"));
-    Step { name: "agreement", is_met: differs.is_none(), found, detail: String::new() }
+/// Checks that two runs of the same submission agree.
+pub fn check_agreement(first: &Outcome, second: &Outcome) -> Step {
+    let differs = describe_difference(first, second);
+    let description =
+        differs.as_ref().map_or_else(|| "two runs agree".into(), |how| format!("two runs disagree: {how}"));
+    Step { name: "agreement", is_met: differs.is_none(), description, detail: String::new() }
 }
 
-/// Judges the outcome of the starter code: it gets a result within the limits, and leaves something to do.
-pub fn starter(outcome: &Outcome) -> Step {
-    let is_done = finished(outcome).map(is_full);
-    let more = if is_done == Some(true) { ", so the tests ask for nothing" } else { "" };
-    Step::of("starter", is_done == Some(false), format!("the starter code {}{more}", got(outcome)), outcome)
+/// Checks that the starter code gets a result within the limits, but not full points.
+pub fn check_starter(outcome: &Outcome) -> Step {
+    let is_done = completed_report(outcome).map(has_full_score);
+    let suffix = if is_done == Some(true) { ", so the tests ask for nothing" } else { "" };
+    Step::new(
+        "starter",
+        is_done == Some(false),
+        format!("the starter code {}{suffix}", describe_outcome(outcome)),
+        outcome,
+    )
 }
 
-/// Prints the steps. Returns whether all conditions are met.
+/// Prints the steps. Returns true if all conditions are met.
 pub fn show(steps: &[Step], as_json: bool) -> bool {
     let is_ready = steps.iter().all(|step| step.is_met);
-    let row = |step: &Step| json!({"name": step.name, "met": step.is_met, "found": step.found, "detail": step.detail});
+    let row =
+        |step: &Step| json!({"name": step.name, "met": step.is_met, "found": step.description, "detail": step.detail});
     output::show(as_json, json!({"ready": is_ready, "steps": steps.iter().map(row).collect::<Vec<_>>()}), || {
         let mut lines = Vec::new();
         for step in steps {
-            lines.push(format!("{} {}", if step.is_met { '✓' } else { '✗' }, step.found));
+            lines.push(format!("{} {}", if step.is_met { '✓' } else { '✗' }, step.description));
             lines.extend(step.detail.lines().map(|line| format!("    {line}")));
         }
         lines.push(if is_ready { "The tests are ready." } else { "The tests are not ready." }.into());

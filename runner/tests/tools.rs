@@ -16,7 +16,7 @@ fn classroom(setup: &str, run: &str) -> Fixture {
 fn assert_fails(fixture: &Fixture, expected: &str) {
     let output = fixture.check(&[]);
     let reason = output.outcome["reason"].as_str().unwrap_or_default();
-    assert!(reason.contains(expected), "{} {}", output.last, output.errors);
+    assert!(reason.contains(expected), "{} {}", output.last_line, output.stderr);
 }
 
 #[test]

@@ -1,46 +1,47 @@
-//! Tests are verified before students get them.
+//! Tests for `lectern-runner verify`.
 
 #[allow(dead_code, reason = "other files use the rest")]
 use std::fs;
 use std::process::Command;
 
-use crate::common::{Fixture, Said};
+use crate::common::{Fixture, RunOutput};
 
-/// Runs the program `work`, whose output is the score out of 5.
+/// An autograder script that runs the submitted file `work` and uses its output as the score out of 5.
 const TESTS: &str = r#"score=$(sh submission/work) || exit 1
 echo "{\"tests\": [{\"name\": \"hours\", \"score\": $score, \"max_score\": 5}]}" > results/results.json"#;
 
-/// Verifies the tests with these programs. Returns what is wrong.
+/// Runs `verify` with the given solution and starter scripts. Returns the messages of the unmet conditions.
 fn problems(solution: &str, starter: &str) -> Vec<String> {
-    let place = Fixture::new().autograder(TESTS).submission("work", solution);
-    fs::create_dir(place.path("starter")).unwrap();
-    fs::write(place.path("starter/work"), starter).unwrap();
+    let fixture = Fixture::new().autograder(TESTS).submission("work", solution);
+    fs::create_dir(fixture.path("starter")).unwrap();
+    fs::write(fixture.path("starter/work"), starter).unwrap();
     let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
-    command.args(["--json", "--state"]).arg(place.path("state")).args(["verify", "--processes=20", "--starter"]);
-    let said =
-        Said::of(&command.args(["starter", "bundle", "submission"].map(|name| place.path(name))).output().unwrap());
-    let steps = said.outcome["steps"].as_array().unwrap_or_else(|| panic!("{}", said.errors));
+    command.args(["--json", "--state"]).arg(fixture.path("state")).args(["verify", "--processes=20", "--starter"]);
+    let run = RunOutput::parse(
+        &command.args(["starter", "bundle", "submission"].map(|name| fixture.path(name))).output().unwrap(),
+    );
+    let steps = run.outcome["steps"].as_array().unwrap_or_else(|| panic!("{}", run.stderr));
     let unmet = steps.iter().filter(|step| step["met"] == false);
     let problems: Vec<String> = unmet.map(|step| step["found"].as_str().unwrap().to_owned()).collect();
-    assert_eq!((steps.len(), said.code), (3, i32::from(!problems.is_empty())));
+    assert_eq!((steps.len(), run.code), (3, i32::from(!problems.is_empty())));
     problems
 }
 
 #[test]
-fn the_solution_needs_all_points() {
+fn solution_must_get_full_points() {
     assert_eq!(problems("echo 5", "echo 0"), [""; 0]);
     assert_eq!(problems("echo 4", "echo 0"), ["the solution gets 4 of 5 points"]);
 }
 
 #[test]
-fn the_starter_code_needs_a_result_within_the_limits_and_not_all_points() {
+fn starter_must_finish_without_full_points() {
     assert_eq!(problems("echo 5", "exit 1"), ["the starter code gets no result, because the tests fail"]);
     assert_eq!(problems("echo 5", "for n in $(seq 40); do sleep 9 & done; wait"), ["the starter code reaches a limit"]);
     assert_eq!(problems("echo 5", "echo 5"), ["the starter code gets 5 of 5 points, so the tests ask for nothing"]);
 }
 
 #[test]
-fn two_runs_have_to_agree() {
+fn two_runs_must_agree() {
     let random =
         "echo $((5 + 0x$(head -c4 /proc/sys/kernel/random/uuid))).$((0x$(head -c3 /proc/sys/kernel/random/uuid)))";
     let found = problems(random, "echo 0");

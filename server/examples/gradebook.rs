@@ -1,13 +1,15 @@
-//! How long the gradebook of a large course takes to open: 10,000 students and 100 assignments, on RocksDB.
+//! Measures how long a large gradebook takes to open: 10,000 students and 100 assignments, on RocksDB.
 //!
 //! ```text
 //! cargo build --release --workspace --example gradebook && target/release/examples/gradebook
 //! ```
 //!
-//! The state is written as apply writes it, without a million commands: accounts, enrolments, assignments in five weighted
-//! groups that drop the two lowest, and a row of the gradebook for each student. Then the very queries of the service are
-//! timed on a snapshot: the first page, which is what opening waits for; the whole gradebook, page after page; statistics;
-//! the grades and the home of one student.
+//! To avoid running a million commands, this writes the records directly, in the format that applying commands would
+//! produce. It creates accounts, enrolments, a gradebook row per student, and assignments in five weighted groups that
+//! drop the two lowest scores.
+//!
+//! It then times the service's real queries on a snapshot: the gradebook's first page (which users wait for when
+//! opening it), all of its pages, the statistics, and one student's grades and home screen.
 
 use std::error::Error;
 use std::io::{self, Write as _};
@@ -38,10 +40,10 @@ fn main() -> Result<(), Box<dyn Error>> {
     world.enroll(&course_id, &instructor, EnrollmentType::Instructor);
     let student = world.person("ada", AccountRights::default());
     world.enroll(&course_id, &student, EnrollmentType::Student);
-    write(&db, everything(&world)?)?;
-    write(&db, course(&mut world, &course_id))?;
+    write(&db, all_rows(&world)?)?;
+    write(&db, course_rows(&mut world, &course_id))?;
     for from in (0..STUDENTS).step_by(500) {
-        let students = (from..from + 500).flat_map(|at| person(&mut world, &course_id, at)).collect();
+        let students = (from..from + 500).flat_map(|index| student_rows(&mut world, &course_id, index)).collect();
         write(&db, students)?;
     }
     write(&db, vec![put(Table::GradebookRows, key2(&course_id, &student), encode(&scores(7)))])?;
@@ -50,32 +52,33 @@ fn main() -> Result<(), Box<dyn Error>> {
     let read = db.read();
     let staff = Actor::by_token(&read, &token("ines"), world.now_ms).map_err(|_| "ines is known")?;
     let ada = Actor::by_token(&read, &token("ada"), world.now_ms).map_err(|_| "ada is known")?;
-    let of_staff = View { store: &read, actor: &staff, now_ms: world.now_ms, recorder: None };
-    let of_ada = View { store: &read, actor: &ada, now_ms: world.now_ms, recorder: None };
+    let staff_view = View { store: &read, actor: &staff, now_ms: world.now_ms, recorder: None };
+    let student_view = View { store: &read, actor: &ada, now_ms: world.now_ms, recorder: None };
     let statistics_of = |assignment: &str| {
         let request = v1::GetStatisticsRequest { course: "cs101".into(), assignment: assignment.into() };
-        statistics::get_statistics(&of_staff, &request).expect("staff asks").encoded_len()
+        statistics::get_statistics(&staff_view, &request).expect("staff asks").encoded_len()
     };
-    time("first page", || page(&of_staff, "").encoded_len())?;
-    time("whole gradebook", || whole(&of_staff))?;
+    time("first page", || gradebook_page(&staff_view, "").encoded_len())?;
+    time("whole gradebook", || read_all_pages(&staff_view))?;
     time("course statistics", || statistics_of(""))?;
     time("assignment statistics", || statistics_of("hw7"))?;
     time("a student's grades", || {
         let request = v1::ListMyGradesRequest { course: "cs101".into(), page_size: 500, ..Default::default() };
-        grades::list_my_grades(&of_ada, &request).expect("a student asks").encoded_len()
+        grades::list_my_grades(&student_view, &request).expect("a student asks").encoded_len()
     })?;
-    time("a student's home", || home::get_home(&of_ada, &v1::GetHomeRequest {}).expect("ada asks").encoded_len())
+    time("a student's home", || home::get_home(&student_view, &v1::GetHomeRequest {}).expect("ada asks").encoded_len())
 }
 
-fn page(view: &View<'_>, page_token: &str) -> v1::GetGradebookResponse {
+fn gradebook_page(view: &View<'_>, page_token: &str) -> v1::GetGradebookResponse {
     let request = v1::GetGradebookRequest { course: "cs101".into(), page_size: 500, page_token: page_token.into() };
     gradebook::get_gradebook(view, &request).expect("staff asks")
 }
 
-fn whole(view: &View<'_>) -> usize {
+/// Reads every page of the gradebook and returns their total encoded size.
+fn read_all_pages(view: &View<'_>) -> usize {
     let (mut bytes, mut rows, mut token) = (0, 0, String::new());
     loop {
-        let page = page(view, &token);
+        let page = gradebook_page(view, &token);
         bytes += page.encoded_len();
         rows += page.rows.len();
         if page.next_page_token.is_empty() {
@@ -86,20 +89,20 @@ fn whole(view: &View<'_>) -> usize {
     }
 }
 
-/// Runs it again and again; prints the times and the size of the answer.
-fn time(what: &str, run: impl Fn() -> usize) -> Result<(), Box<dyn Error>> {
+/// Calls `run` repeatedly, then prints the median time, the slowest time and the response size that `run` returns.
+fn time(label: &str, run: impl Fn() -> usize) -> Result<(), Box<dyn Error>> {
     let mut bytes = 0;
     let mut times: Vec<Duration> = (0..RUNS)
         .map(|_| {
-            let begun = Instant::now();
+            let start = Instant::now();
             bytes = run();
-            begun.elapsed()
+            start.elapsed()
         })
         .collect();
     times.sort_unstable();
-    let ms = |at: usize| times[at].as_secs_f64() * 1e3;
+    let ms = |index: usize| times[index].as_secs_f64() * 1e3;
     let (median, slowest, size) = (ms(RUNS / 2), ms(RUNS - 1), bytes / 1_000);
-    Ok(writeln!(io::stdout(), "{what:22} median {median:8.2} ms  slowest {slowest:8.2} ms  {size:6} kB")?)
+    Ok(writeln!(io::stdout(), "{label:22} median {median:8.2} ms  slowest {slowest:8.2} ms  {size:6} kB")?)
 }
 
 fn write(db: &StateDb, changes: Vec<Change>) -> Result<(), Box<dyn Error>> {
@@ -110,8 +113,8 @@ fn put(table: Table, key: Vec<u8>, value: Vec<u8>) -> Change {
     Change { table, key, value: Some(value) }
 }
 
-/// Returns all rows of the small world.
-fn everything(world: &World) -> Result<Vec<Change>, Box<dyn Error>> {
+/// Returns changes that copy every row of the in-memory test state.
+fn all_rows(world: &World) -> Result<Vec<Change>, Box<dyn Error>> {
     let mut changes = Vec::new();
     for table in ALL_TABLES {
         let rows = world.store.range(*table, &[], None, Order::Ascending, usize::MAX)?;
@@ -120,19 +123,19 @@ fn everything(world: &World) -> Result<Vec<Change>, Box<dyn Error>> {
     Ok(changes)
 }
 
-/// Groups and assignments.
-fn course(world: &mut World, course_id: &str) -> Vec<Change> {
+/// Returns the rows for the course's assignment groups and assignments.
+fn course_rows(world: &mut World, course_id: &str) -> Vec<Change> {
     let mut changes = Vec::new();
     let mut groups = Vec::new();
-    for at in 0..GROUPS {
+    for index in 0..GROUPS {
         let group_id = world.id();
         let settings = v1::AssignmentGroupSettings {
-            name: format!("Group {at}"),
-            weight: 1_000 + 500 * at,
+            name: format!("Group {index}"),
+            weight: 1_000 + 500 * index,
             drop_lowest: 2,
             ..Default::default()
         };
-        let slug = format!("group-{at}");
+        let slug = format!("group-{index}");
         let group = v1::AssignmentGroup { group_id: group_id.clone(), slug, settings: Some(settings), revision: 1 };
         let record = AssignmentGroupRecord { course_id: course_id.into(), group: Some(group) };
         changes.push(put(Table::AssignmentGroups, key2(course_id, &group_id), encode(&record)));
@@ -166,14 +169,14 @@ fn course(world: &mut World, course_id: &str) -> Vec<Change> {
     changes
 }
 
-/// A student with an enrolment and a row.
-fn person(world: &mut World, course_id: &str, at: u32) -> Vec<Change> {
+/// Returns the account, enrolment and gradebook rows for one student.
+fn student_rows(world: &mut World, course_id: &str, index: u32) -> Vec<Change> {
     let user_id = world.id();
-    let username = format!("student{at:05}");
+    let username = format!("student{index:05}");
     let user = v1::User {
         user_id: user_id.clone(),
-        name: format!("Given-{at} Family-Name"),
-        sis_user_id: format!("sis-{at}"),
+        name: format!("Given-{index} Family-Name"),
+        sis_user_id: format!("sis-{index}"),
         email: format!("{username}@example.org"),
         username,
         state: v1::UserState::Active.into(),
@@ -190,11 +193,11 @@ fn person(world: &mut World, course_id: &str, at: u32) -> Vec<Change> {
     vec![
         put(Table::Users, key1(&user_id), encode(&account)),
         put(Table::Enrollments, key2(course_id, &user_id), encode(&enrollment)),
-        put(Table::GradebookRows, key2(course_id, &user_id), encode(&scores(at))),
+        put(Table::GradebookRows, key2(course_id, &user_id), encode(&scores(index))),
     ]
 }
 
-/// Seven in ten graded, the others waiting or not handed in.
+/// Generates a gradebook row. About 70% of the assignments are graded, and the rest are ungraded or not submitted.
 fn scores(seed: u32) -> GradebookRowRecord {
     let mut row = GradebookRowRecord::default();
     for number in 1..=ASSIGNMENTS {

@@ -1,13 +1,13 @@
-//! `lectern-server certs`: making and renewing the certificates of a cluster.
+//! The `lectern-server certs` subcommands, which create and renew a cluster's certificates.
 
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-use lectern_certs::{Authority, CertsError, Issued, Term};
+use lectern_certs::{Authority, CertsError, Issued, ValidityPeriod};
 use lectern_tls::Name;
 
 use crate::init::Genesis;
-use crate::subcommand::Problem;
+use crate::subcommand::CliError;
 
 const CA_DAYS: u32 = 3_650;
 const NODE_DAYS: u32 = 365;
@@ -45,17 +45,17 @@ pub(crate) enum Certs {
     Node(Node),
     /// Create an operator's certificate, for lectern-monitor
     Operator(Operator),
-    /// Create a tutor's certificate, for a tutor that programs on other machines use
+    /// Create a tutor's certificate, needed if programs on other machines use the tutor
     Tutor(Tutor),
     /// Create a certificate that can only read metrics, for Prometheus
     Collector(Collector),
-    /// Show the authority: its fingerprint, its end date, and how many authorities are trusted
+    /// Show the CA's fingerprint and expiry date, and how many CAs are trusted
     Show(Folder),
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct Folder {
-    /// The authority's folder
+    /// The folder of the certificate authority (CA)
     #[arg(long, value_name = "DIR", default_value = "certs")]
     dir: PathBuf,
     /// Print only the fingerprint
@@ -73,111 +73,111 @@ pub(crate) struct Ca {
     /// The cluster's id
     #[arg(long, value_name = "ID", conflicts_with_all = ["renew", "retire"])]
     cluster: Option<String>,
-    /// How many days it is valid
+    /// How many days the CA is valid
     #[arg(long, value_name = "N", default_value_t = CA_DAYS, value_parser = clap::value_parser!(u32).range(1..=36_500))]
     days: u32,
-    /// Add a new authority; both are trusted
+    /// Add a new CA, and keep trusting the old one
     #[arg(long, conflicts_with = "retire")]
     renew: bool,
-    /// Trust only the newest authority
+    /// Trust only the newest CA
     #[arg(long)]
     retire: bool,
-    /// With --retire: shut out certificates that an earlier authority signed
+    /// With --retire: go ahead even if this invalidates certificates from an older CA
     #[arg(long, requires = "retire")]
     shut_out: bool,
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct Node {
-    /// The authority's folder
+    /// The folder of the certificate authority (CA)
     #[arg(long, value_name = "DIR", default_value = "certs")]
     dir: PathBuf,
     /// The node's number
     #[arg(long = "node", value_name = "N")]
     number: u64,
-    /// A name or IP address of the node, for clients that check it (Lectern's own do not); may be given several times
+    /// A name or IP address of the node, for clients that check it (Lectern's programs don't); can be repeated
     #[arg(long, value_name = "HOST")]
     host: Vec<String>,
-    /// How many days it is valid, at most as long as the authority
+    /// How many days the certificate is valid; it can't outlast the CA
     #[arg(long, value_name = "N", default_value_t = NODE_DAYS, value_parser = clap::value_parser!(u32).range(1..=36_500))]
     days: u32,
-    /// Replace the present certificate
+    /// Replace the current certificate
     #[arg(long)]
     renew: bool,
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct Operator {
-    /// The authority's folder
+    /// The folder of the certificate authority (CA)
     #[arg(long, value_name = "DIR", default_value = "certs")]
     dir: PathBuf,
     /// The operator's name
     #[arg(long, value_name = "NAME")]
     name: String,
-    /// How many days it is valid, at most as long as the authority
+    /// How many days the certificate is valid; it can't outlast the CA
     #[arg(long, value_name = "N", default_value_t = OPERATOR_DAYS, value_parser = clap::value_parser!(u32).range(1..=36_500))]
     days: u32,
-    /// Replace the present certificate
+    /// Replace the current certificate
     #[arg(long)]
     renew: bool,
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct Tutor {
-    /// The authority's folder
+    /// The folder of the certificate authority (CA)
     #[arg(long, value_name = "DIR", default_value = "certs")]
     dir: PathBuf,
     /// The tutor's name
     #[arg(long, value_name = "NAME")]
     name: String,
-    /// A name or IP address of its machine, for clients that check it (Lectern's own do not); may be given several
-    /// times
+    /// A name or IP address of the tutor's machine, for clients that check it (Lectern's programs don't); can be
+    /// repeated
     #[arg(long, value_name = "HOST")]
     host: Vec<String>,
-    /// How many days it is valid, at most as long as the authority
+    /// How many days the certificate is valid; it can't outlast the CA
     #[arg(long, value_name = "N", default_value_t = NODE_DAYS, value_parser = clap::value_parser!(u32).range(1..=36_500))]
     days: u32,
-    /// Replace the present certificate
+    /// Replace the current certificate
     #[arg(long)]
     renew: bool,
 }
 
 #[derive(Debug, Args)]
 pub(crate) struct Collector {
-    /// The authority's folder
+    /// The folder of the certificate authority (CA)
     #[arg(long, value_name = "DIR", default_value = "certs")]
     dir: PathBuf,
     /// The collector's name
     #[arg(long, value_name = "NAME")]
     name: String,
-    /// How many days it is valid, at most as long as the authority
+    /// How many days the certificate is valid; it can't outlast the CA
     #[arg(long, value_name = "N", default_value_t = NODE_DAYS, value_parser = clap::value_parser!(u32).range(1..=36_500))]
     days: u32,
-    /// Replace the present certificate
+    /// Replace the current certificate
     #[arg(long)]
     renew: bool,
 }
 
 impl Certs {
-    /// Does it; what to print.
-    pub(crate) fn run(self) -> Result<String, Problem> {
+    /// Runs the subcommand and returns the text to print.
+    pub(crate) fn run(self) -> Result<String, CliError> {
         match self {
             Self::Ca(ca) => ca.run(),
             Self::Node(Node { dir, number, host, days, renew }) => {
-                let issued = Authority::open(&dir)?.issue_node(number, &host, Term::days(days), renew)?;
-                Ok(told(&format!("Node {number}"), &issued))
+                let issued = Authority::open(&dir)?.issue_node(number, &host, ValidityPeriod::days(days), renew)?;
+                Ok(describe_issued(&format!("Node {number}"), &issued))
             }
             Self::Operator(Operator { dir, name, days, renew }) => {
-                let issued = Authority::open(&dir)?.issue_operator(&name, Term::days(days), renew)?;
-                Ok(told(&format!("Operator {name}"), &issued))
+                let issued = Authority::open(&dir)?.issue_operator(&name, ValidityPeriod::days(days), renew)?;
+                Ok(describe_issued(&format!("Operator {name}"), &issued))
             }
             Self::Tutor(Tutor { dir, name, host, days, renew }) => {
-                let issued = Authority::open(&dir)?.issue_tutor(&name, &host, Term::days(days), renew)?;
-                Ok(told(&format!("Tutor {name}"), &issued))
+                let issued = Authority::open(&dir)?.issue_tutor(&name, &host, ValidityPeriod::days(days), renew)?;
+                Ok(describe_issued(&format!("Tutor {name}"), &issued))
             }
             Self::Collector(Collector { dir, name, days, renew }) => {
-                let issued = Authority::open(&dir)?.issue_collector(&name, Term::days(days), renew)?;
-                Ok(told(&format!("Collector {name}"), &issued))
+                let issued = Authority::open(&dir)?.issue_collector(&name, ValidityPeriod::days(days), renew)?;
+                Ok(describe_issued(&format!("Collector {name}"), &issued))
             }
             Self::Show(folder) => Ok(folder.describe(&Authority::open(&folder.dir)?)),
         }
@@ -185,30 +185,30 @@ impl Certs {
 }
 
 impl Ca {
-    fn run(self) -> Result<String, Problem> {
+    fn run(self) -> Result<String, CliError> {
         let dir = &self.folder.dir;
-        let term = Term::days(self.days);
+        let term = ValidityPeriod::days(self.days);
         let authority = if self.renew {
-            Authority::open(dir)?.succeed(term)?
+            Authority::open(dir)?.rotate(term)?
         } else if self.retire {
             let authority = Authority::open(dir)?;
             if !self.shut_out {
-                refuse_leaving_behind(&authority)?;
+                require_all_renewed(&authority)?;
             }
             authority.retire()?
         } else {
-            Authority::found(dir, &self.cluster_id(dir)?, term)?
+            Authority::create(dir, &self.cluster_id(dir)?, term)?
         };
         Ok(self.folder.describe(&authority))
     }
 
-    fn cluster_id(&self, dir: &Path) -> Result<String, Problem> {
+    fn cluster_id(&self, dir: &Path) -> Result<String, CliError> {
         let cluster = match &self.genesis {
             Some(genesis) => Some(Genesis::load(genesis)?.cluster_id),
             None => self.cluster.clone(),
         };
         if dir.join("ca.pem").exists() {
-            return Err(taken(dir, cluster.as_deref()));
+            return Err(existing_ca_error(dir, cluster.as_deref()));
         }
         cluster.ok_or_else(|| "name the cluster with --genesis FILE or --cluster ID".into())
     }
@@ -221,9 +221,9 @@ impl Folder {
         }
         let until =
             jiff::Timestamp::from_second(authority.not_after()).map_or_else(|_| "?".into(), |at| at.to_string());
-        let trusted = match authority.trusted() {
+        let trusted = match authority.trusted_count() {
             1 => "no other authority is trusted".to_owned(),
-            more => format!("{more} authorities are trusted, and this one signs"),
+            count => format!("{count} authorities are trusted, and this one signs"),
         };
         format!(
             "Certificate authority of cluster {}, valid until {until}; {trusted}.\nFingerprint: {}\nClients connect \
@@ -235,11 +235,12 @@ impl Folder {
     }
 }
 
-/// Another cluster's authority is not to be renewed for this one.
-fn taken(dir: &Path, cluster: Option<&str>) -> Problem {
+/// Returns the error for a directory that already contains a CA. Doesn't suggest `--renew` if the CA belongs to another
+/// cluster.
+fn existing_ca_error(dir: &Path, cluster: Option<&str>) -> CliError {
     match Authority::open(dir) {
-        Ok(there) if cluster.is_some_and(|cluster| cluster != there.cluster()) => {
-            let (dir, other) = (dir.display(), there.cluster());
+        Ok(existing) if cluster.is_some_and(|cluster| cluster != existing.cluster()) => {
+            let (dir, other) = (dir.display(), existing.cluster());
             format!(
                 "{dir} contains the certificate authority of another cluster, {other}; choose another directory with \
                  --dir"
@@ -250,9 +251,10 @@ fn taken(dir: &Path, cluster: Option<&str>) -> Problem {
     }
 }
 
-/// Nodes that are forgotten could be the majority.
-fn refuse_leaving_behind(authority: &Authority) -> Result<(), Problem> {
-    let names: Vec<String> = authority.left_behind()?.iter().map(Name::words).collect();
+/// Fails if a valid certificate in the folder was signed by an older CA. Retiring that CA could lock out a majority of
+/// the nodes.
+fn require_all_renewed(authority: &Authority) -> Result<(), CliError> {
+    let names: Vec<String> = authority.signed_by_old_ca()?.iter().map(Name::describe).collect();
     if names.is_empty() {
         return Ok(());
     }
@@ -264,8 +266,8 @@ fn refuse_leaving_behind(authority: &Authority) -> Result<(), Problem> {
     .into())
 }
 
-fn told(who: &str, issued: &Issued) -> String {
-    format!("{who}: certificate in {}, key in {}.", issued.certificate.display(), issued.key.display())
+fn describe_issued(subject: &str, issued: &Issued) -> String {
+    format!("{subject}: certificate in {}, key in {}.", issued.certificate.display(), issued.key.display())
 }
 
 #[cfg(test)]
@@ -273,11 +275,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_authority_of_another_cluster_is_left_as_it_is() {
+    fn suggests_renew_only_for_own_cluster_ca() {
         let temp = tempfile::tempdir().unwrap();
-        Authority::found(temp.path(), "first", Term::days(1)).unwrap();
-        let refused = |cluster| taken(temp.path(), cluster).to_string();
-        assert!(refused(Some("second")).contains("another cluster, first; choose another directory"));
-        assert!(refused(Some("first")).contains("--renew") && refused(None).contains("--renew"));
+        Authority::create(temp.path(), "first", ValidityPeriod::days(1)).unwrap();
+        let error_for = |cluster| existing_ca_error(temp.path(), cluster).to_string();
+        assert!(error_for(Some("second")).contains("another cluster, first; choose another directory"));
+        assert!(error_for(Some("first")).contains("--renew") && error_for(None).contains("--renew"));
     }
 }

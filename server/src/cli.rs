@@ -28,19 +28,21 @@ use crate::recover::Survivor;
 use crate::services::{self, ServeOptions};
 use crate::sign_in::SignIn;
 use crate::store::{DataDir, DataDirError, SCRATCH, SEARCH};
-use crate::subcommand::{Problem, Unconfirmed, WrongUsage, say};
+use crate::subcommand::{CliError, UnconfirmedBackup, UsageError, print_line};
 use crate::tls::Tls;
 use crate::{fatal, logging, metrics, node};
 
-/// Tasks that are still running get this long at the end.
-const RUNTIME_PATIENCE: Duration = Duration::from_secs(1);
+/// How long to wait for running tasks when the Tokio runtime shuts down.
+const RUNTIME_SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// A node that was told to stop is gone after this long, even where its disk answers no more. More than the longest election and
-/// the time that calls under way are given, and less than the 90 s after which systemd kills.
-const LONGEST_STOP: Duration = Duration::from_secs(80);
+/// How long a shutdown may take before the process exits anyway, for example because the disk hangs.
+///
+/// This is longer than the maximum election timeout plus the grace period for running calls. It is shorter than the 90
+/// s after which systemd kills the process.
+const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(80);
 
-/// The pause between two looks at whether the backup of a stopped node has ended.
-const LOOKERS_PAUSE: Duration = Duration::from_secs(1);
+/// How often to check whether a backup or another reader has released the data directory.
+const READER_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// One node of a Lectern cluster.
 #[derive(Debug, Parser)]
@@ -54,7 +56,7 @@ const LOOKERS_PAUSE: Duration = Duration::from_secs(1);
 pub struct Cli {
     #[command(subcommand)]
     command: Option<Command>,
-    /// Without a command the node runs.
+    /// Runs the node if no subcommand is given.
     #[command(flatten)]
     run: Run,
 }
@@ -70,7 +72,7 @@ enum Command {
     /// Join a cluster with an empty data directory
     #[command(long_about = help::JOIN)]
     Join(Join),
-    /// Recover the cluster from this stopped node, if a majority is lost for good
+    /// Recover the cluster from this stopped node, if a majority is permanently lost
     #[command(long_about = help::RECOVER)]
     Recover(Recover),
     /// Check a configuration
@@ -106,7 +108,7 @@ struct Init {
     /// The node's number
     #[arg(long, value_name = "N")]
     node: Option<u64>,
-    /// A first member, once for each: its number, peer address and client address
+    /// An initial member's number, peer address and client address; repeat for each member
     #[arg(long, value_name = "N=HOST:PEERPORT,HOST:CLIENTPORT", value_parser = init::parse_member)]
     member: Vec<GenesisMember>,
     /// Username of the first admin
@@ -125,47 +127,47 @@ struct Init {
 
 #[derive(Debug, Args)]
 struct Run {
-    /// server.toml
+    /// The node's server.toml
     #[arg(long, value_name = "FILE", required_unless_present_all = ["data", "client_listen", "peer_listen"])]
     config: Option<PathBuf>,
-    /// Instead of `data_dir`
+    /// Overrides `data_dir`
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
-    /// Instead of `client_listen`
+    /// Overrides `client_listen`
     #[arg(long, value_name = "HOST:PORT")]
     client_listen: Option<String>,
-    /// Instead of `peer_listen`
+    /// Overrides `peer_listen`
     #[arg(long, value_name = "HOST:PORT")]
     peer_listen: Option<String>,
-    /// Instead of `metrics_listen`
+    /// Overrides `metrics_listen`
     #[arg(long, value_name = "HOST:PORT")]
     metrics_listen: Option<String>,
-    /// If the data directory is empty, first join a cluster with this join token, or with @FILE that contains it
+    /// If the data directory is empty, first join a cluster with this join token (@FILE reads it from a file)
     #[arg(long, value_name = "TOKEN", requires = "contact")]
     join: Option<String>,
-    /// The client address of a node in that cluster; may be given several times
+    /// The client address of a node in the cluster to join; can be repeated
     #[arg(long, value_name = "HOST:PORT", requires = "join")]
     contact: Vec<String>,
 }
 
 #[derive(Debug, Args)]
 struct Join {
-    /// The join token from an operator, or @FILE that contains it
+    /// The join token from an operator (@FILE reads it from a file)
     #[arg(long, value_name = "TOKEN")]
     token: String,
-    /// The client address of a node in the cluster; may be given several times
+    /// The client address of a node in the cluster; can be repeated
     #[arg(long, value_name = "HOST:PORT", required = true)]
     contact: Vec<String>,
-    /// server.toml
+    /// The node's server.toml
     #[arg(long, value_name = "FILE", required_unless_present_all = ["data", "client_listen", "peer_listen"])]
     config: Option<PathBuf>,
-    /// Instead of `data_dir`
+    /// Overrides `data_dir`
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
-    /// Instead of `client_listen`
+    /// Overrides `client_listen`
     #[arg(long, value_name = "HOST:PORT")]
     client_listen: Option<String>,
-    /// Instead of `peer_listen`
+    /// Overrides `peer_listen`
     #[arg(long, value_name = "HOST:PORT")]
     peer_listen: Option<String>,
 }
@@ -182,16 +184,16 @@ struct Recover {
 
 #[derive(Debug, Args)]
 struct CheckConfig {
-    /// server.toml
+    /// The server.toml to check
     #[arg(long, value_name = "FILE", default_value = "server.toml")]
     config: PathBuf,
 }
 
-/// With which code a command ends that failed.
-pub fn exit_code(problem: &Problem) -> u8 {
-    if problem.is::<WrongUsage>() {
+/// Returns the process exit code for a failed command.
+pub fn exit_code(problem: &CliError) -> u8 {
+    if problem.is::<UsageError>() {
         2
-    } else if problem.is::<Unconfirmed>() {
+    } else if problem.is::<UnconfirmedBackup>() {
         3
     } else {
         1
@@ -199,8 +201,8 @@ pub fn exit_code(problem: &Problem) -> u8 {
 }
 
 impl Cli {
-    /// Does what the command line says.
-    pub fn run(self) -> Result<(), Problem> {
+    /// Runs the given subcommand, or runs the node if there is none.
+    pub fn run(self) -> Result<(), CliError> {
         match self.command.unwrap_or(Command::Run(self.run)) {
             Command::Init(init) => init.run(),
             Command::Run(run) => run.run(),
@@ -213,10 +215,10 @@ impl Cli {
                     Tls::load(files.paths())?;
                 }
                 Providers::new(&config.sign_in)?;
-                say(&format!("{} is valid", check.config.display()))
+                print_line(&format!("{} is valid", check.config.display()))
             }
             Command::SignIn(command) => command.run(),
-            Command::Certs(certs) => say(&certs.run()?),
+            Command::Certs(certs) => print_line(&certs.run()?),
             Command::Backup(backup) => backup.run(),
             Command::Restore(restore) => restore.run(),
             Command::Mail(mail) => mail.run(),
@@ -227,20 +229,24 @@ impl Cli {
 }
 
 impl Init {
-    fn run(self) -> Result<(), Problem> {
+    fn run(self) -> Result<(), CliError> {
         if let (Some(from), Some(data), Some(node)) = (&self.from, &self.data, self.node) {
             let genesis = Genesis::load(from)?;
-            init::found_node(&genesis, node, data)?;
-            return say(&format!("Created node {node} of cluster {} in {}.", genesis.cluster_id, data.display()));
+            init::bootstrap_node(&genesis, node, data)?;
+            return print_line(&format!(
+                "Created node {node} of cluster {} in {}.",
+                genesis.cluster_id,
+                data.display()
+            ));
         }
         if self.data.is_none() && self.genesis.is_none() {
-            return usage(
+            return usage_error(
                 "give --data DIR to create a node, or --genesis FILE to write a genesis for several nodes",
                 "init",
             );
         }
         let members = match self.member.is_empty() {
-            true if self.genesis.is_some() => return usage("name each first member with --member", "init"),
+            true if self.genesis.is_some() => return usage_error("name each first member with --member", "init"),
             true => vec![init::parse_member(init::DEFAULT_MEMBER)?],
             false => self.member.clone(),
         };
@@ -256,12 +262,12 @@ impl Init {
         }
         if let Some(data) = &self.data {
             let first = genesis.members[0].node;
-            init::found_node(&genesis, self.node.unwrap_or(first), data)?;
+            init::bootstrap_node(&genesis, self.node.unwrap_or(first), data)?;
         }
         if self.print_code_only {
-            return say(&code);
+            return print_line(&code);
         }
-        say(&format!(
+        print_line(&format!(
             "Created cluster {}.\nOne-time code of the first admin, `{}`: {code}\nThis code is shown only once.",
             genesis.cluster_id, genesis.admin_username
         ))
@@ -269,42 +275,45 @@ impl Init {
 }
 
 impl Join {
-    fn run(self) -> Result<(), Problem> {
+    fn run(self) -> Result<(), CliError> {
         let Self { token, contact, config, data, client_listen, peer_listen } = self;
         let invitation = Invitation { token, contacts: contact };
         let run =
             Run { config, data, client_listen, peer_listen, metrics_listen: None, join: None, contact: Vec::new() };
         let config = run.config()?;
         config.check()?;
-        if let Some(already) = join::is_founded(&config.data_dir)? {
-            let (node, cluster) = (already.node, already.cluster_id);
+        if let Some(existing) = join::stored_identity(&config.data_dir)? {
+            let (node, cluster) = (existing.node, existing.cluster_id);
             return Err(format!("this directory belongs to node {node} of cluster {cluster} already; start it").into());
         }
         logging::start(&config.log)?;
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         let identity = runtime.block_on(join::join(&config, &invitation))?;
         join::require_certificate(&config, &identity)?;
-        say(&format!("This is now node {} of cluster {}. Start it.", identity.node, identity.cluster_id))
+        print_line(&format!("This is now node {} of cluster {}. Start it.", identity.node, identity.cluster_id))
     }
 }
 
 impl Recover {
-    fn run(self) -> Result<(), Problem> {
+    fn run(self) -> Result<(), CliError> {
         let survivor = Survivor::open(&self.data)?;
-        match survivor.prospect()? {
-            None => say("Finished the interrupted recovery of this node.")?,
+        match survivor.preview()? {
+            None => print_line("Finished the interrupted recovery of this node.")?,
             Some(prospect) => {
-                say(&prospect.warning())?;
+                print_line(&prospect.warning())?;
                 if !self.yes && !io::stdin().is_terminal() {
-                    return usage("a person has to confirm this, so nothing was changed; --yes confirms it", "recover");
+                    return usage_error(
+                        "a person has to confirm this, so nothing was changed; --yes confirms it",
+                        "recover",
+                    );
                 }
-                if !self.yes && !confirmed(survivor.identity().node)? {
+                if !self.yes && !confirm_recovery(survivor.identity().node)? {
                     return Err("nothing was changed".into());
                 }
             }
         }
         let identity = survivor.recover()?;
-        say(&format!(
+        print_line(&format!(
             "Node {} is now the whole cluster, at epoch {}. Start it. Then empty the data directories of all other \
              nodes, and let each join again. To see how: `lectern-server join --help`",
             identity.node, identity.epoch
@@ -312,8 +321,8 @@ impl Recover {
     }
 }
 
-/// A person has to type which node it is.
-fn confirmed(node: u64) -> io::Result<bool> {
+/// Asks the operator to confirm the recovery by typing the node's number.
+fn confirm_recovery(node: u64) -> io::Result<bool> {
     write!(io::stdout(), "Type {node} to recover node {node}, or anything else to change nothing: ")?;
     io::stdout().flush()?;
     let mut line = String::new();
@@ -322,13 +331,13 @@ fn confirmed(node: u64) -> io::Result<bool> {
 }
 
 impl Run {
-    fn run(self) -> Result<(), Problem> {
+    fn run(self) -> Result<(), CliError> {
         let invitation = self.join.clone().map(|token| Invitation { token, contacts: self.contact.clone() });
         run_node(&self.config()?, invitation.as_ref())
     }
 
-    /// The file's configuration, under what the flags say.
-    fn config(self) -> Result<Config, Problem> {
+    /// Loads the configuration file, if any, and overrides its values with the command-line flags.
+    fn config(self) -> Result<Config, CliError> {
         let mut config = match &self.config {
             Some(path) => Config::load(path)?,
             None => Config {
@@ -357,52 +366,54 @@ impl Run {
     }
 }
 
-/// Runs the node until it is told to stop.
-fn run_node(config: &Config, invitation: Option<&Invitation>) -> Result<(), Problem> {
+/// Runs the node until it receives SIGTERM or SIGINT. Joins a cluster first if `invitation` is given.
+fn run_node(config: &Config, invitation: Option<&Invitation>) -> Result<(), CliError> {
     let prepared = config.prepare()?;
     logging::start(&config.log)?;
-    await_lookers(&config.data_dir)?;
+    wait_for_readers(&config.data_dir)?;
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().thread_name("lectern").build()?;
-    let ran = runtime.block_on(async {
+    let result = runtime.block_on(async {
         if let Some(invitation) = invitation {
-            // A directory that already holds a node is simply started.
+            // Joining does nothing if the directory already holds a node.
             let identity = join::join(config, invitation).await?;
             join::require_certificate(config, &identity)?;
         }
         serve(config, prepared).await
     });
-    runtime.shutdown_timeout(RUNTIME_PATIENCE);
-    ran
+    runtime.shutdown_timeout(RUNTIME_SHUTDOWN_TIMEOUT);
+    result
 }
 
-/// Looking at the stopped node may take longer than a supervisor goes on starting what ends at once.
-fn await_lookers(data_dir: &Path) -> Result<(), DataDirError> {
-    let mut told = false;
-    DataDir::await_lookers(data_dir, || {
-        if !std::mem::replace(&mut told, true) {
+/// Waits until no backup or other reader holds the data directory.
+///
+/// If the node exited instead, the service manager could give up restarting the node before the reader finishes.
+fn wait_for_readers(data_dir: &Path) -> Result<(), DataDirError> {
+    let mut has_warned = false;
+    DataDir::wait_for_readers(data_dir, || {
+        if !std::mem::replace(&mut has_warned, true) {
             tracing::warn!(
                 "a backup or another command is reading this data directory; the node starts when that ends"
             );
-            tell_supervisor(Phase::Waiting("waiting until a backup of the stopped node ends"));
+            notify_supervisor(Phase::Waiting("waiting until a backup of the stopped node ends"));
         }
-        std::thread::sleep(LOOKERS_PAUSE);
+        std::thread::sleep(READER_POLL_INTERVAL);
     })
 }
 
-async fn serve(config: &Config, prepared: Prepared) -> Result<(), Problem> {
+async fn serve(config: &Config, prepared: Prepared) -> Result<(), CliError> {
     let Prepared { addresses, descriptors, connections } = prepared;
-    // Before anything else, so that a stop during the start is not lost.
+    // Install the signal handlers first, so that a signal during startup is not lost.
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
     let peer_listener = bind("peer_listen", addresses.peer).await?;
     let client_listener = bind("client_listen", addresses.client).await?;
-    let measured = match addresses.metrics {
+    let metrics_endpoint = match addresses.metrics {
         Some(listen) => Some((bind("metrics_listen", listen).await?, metrics::install()?)),
         None => None,
     };
     let running = node::start(config, peer_listener)?;
     let node = running.node();
-    if let Some((listener, exporter)) = measured {
+    if let Some((listener, exporter)) = metrics_endpoint {
         metrics::serve(exporter, listener, node.tls())?;
     }
     tracing::info!(
@@ -423,8 +434,8 @@ async fn serve(config: &Config, prepared: Prepared) -> Result<(), Problem> {
     let providers = Providers::new(&config.sign_in)?;
     let options = ServeOptions { search, providers, connections, ..ServeOptions::new(config.data_dir.join(SCRATCH)) };
     let mut serving = tokio::spawn(services::serve(node, options, client_listener, async move {
-        // This runs as soon as clients are served.
-        tell_supervisor(Phase::Ready);
+        // This future is first polled once the server accepts clients.
+        notify_supervisor(Phase::Ready);
         let _stopped_or_gone = stopped.await;
     }));
     tokio::select! {
@@ -433,23 +444,26 @@ async fn serve(config: &Config, prepared: Prepared) -> Result<(), Problem> {
         ended = &mut serving => return Err(ended?.err().map_or_else(|| "the client listener ended".into(), Into::into)),
     }
     tracing::info!("stopping");
-    tell_supervisor(Phase::Stopping);
-    fatal::stop_within(LONGEST_STOP, "it was told to stop, but did not finish in time; nothing acknowledged is lost")?;
+    notify_supervisor(Phase::Stopping);
+    fatal::stop_within(
+        SHUTDOWN_TIMEOUT,
+        "it was told to stop, but did not finish in time; nothing acknowledged is lost",
+    )?;
     running.hand_over().await;
-    let _gone = stop.send(());
+    let _ignored = stop.send(());
     serving.await??;
     running.shutdown().await?;
     tracing::info!("stopped");
     Ok(())
 }
 
-fn tell_supervisor(phase: Phase<'_>) {
-    if let Err(problem) = supervisor::tell(phase) {
+fn notify_supervisor(phase: Phase<'_>) {
+    if let Err(problem) = supervisor::notify(phase) {
         tracing::warn!(%problem, ?phase, "cannot tell the service manager");
     }
 }
 
-async fn bind(key: &str, address: SocketAddr) -> Result<TcpListener, Problem> {
+async fn bind(key: &str, address: SocketAddr) -> Result<TcpListener, CliError> {
     TcpListener::bind(address).await.map_err(|error| match error.kind() {
         io::ErrorKind::AddrInUse => {
             format!("{key}: {address} is in use by another program; stop that program, or choose another port").into()
@@ -458,8 +472,8 @@ async fn bind(key: &str, address: SocketAddr) -> Result<TcpListener, Problem> {
     })
 }
 
-fn usage(problem: &str, command: &str) -> Result<(), Problem> {
-    Err(WrongUsage(format!("{problem}\nFor more, see `lectern-server {command} --help`")).into())
+fn usage_error(problem: &str, command: &str) -> Result<(), CliError> {
+    Err(UsageError(format!("{problem}\nFor more, see `lectern-server {command} --help`")).into())
 }
 
 #[cfg(test)]
@@ -467,15 +481,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_command_line_is_consistent() {
+    fn clap_definition_is_valid() {
         <Cli as clap::CommandFactory>::command().debug_assert();
     }
 
     #[test]
-    fn what_the_help_lays_out_fits_eighty_columns() {
+    fn indented_help_fits_80_columns() {
         fn check(command: &clap::Command) {
-            for told in [command.get_long_about(), command.get_after_long_help()].into_iter().flatten() {
-                for line in told.to_string().lines().filter(|line| line.starts_with(' ')) {
+            for help_text in [command.get_long_about(), command.get_after_long_help()].into_iter().flatten() {
+                for line in help_text.to_string().lines().filter(|line| line.starts_with(' ')) {
                     assert!(line.chars().count() <= 80, "{line}");
                 }
             }
@@ -484,15 +498,16 @@ mod tests {
         check(&<Cli as clap::CommandFactory>::command());
     }
 
+    /// The units' command lines must parse, and the node must keep running if the kernel kills a helper process.
     #[test]
-    fn the_units_call_this_program_and_survive_a_helper_that_the_kernel_kills() {
+    fn systemd_units_are_valid() {
         let node = include_str!("../../data/ops/systemd/lectern.service");
         let backup = include_str!("../../data/ops/systemd/lectern-backup.service");
         let calls = node.lines().chain(backup.lines()).filter_map(|line| line.strip_prefix("ExecStart=/usr/bin/"));
         let mut count = 0;
         for call in calls {
-            let words = call.split(' ').map(|word| if word == "${BACKUP_KEEP}" { "30" } else { word });
-            Cli::try_parse_from(words).unwrap_or_else(|problem| panic!("{call}: {problem}"));
+            let args = call.split(' ').map(|word| if word == "${BACKUP_KEEP}" { "30" } else { word });
+            Cli::try_parse_from(args).unwrap_or_else(|problem| panic!("{call}: {problem}"));
             count += 1;
         }
         assert_eq!(count, 4);
@@ -503,7 +518,7 @@ mod tests {
     }
 
     #[test]
-    fn flags_are_enough_to_run_and_go_before_the_file() {
+    fn run_accepts_flags_without_config_file() {
         let flags =
             ["lectern-server", "run", "--data", "d", "--client-listen", "127.0.0.1:1", "--peer-listen", "127.0.0.1:2"];
         let Some(Command::Run(run)) = Cli::try_parse_from(flags).unwrap().command else { panic!("not run") };
@@ -514,14 +529,16 @@ mod tests {
     }
 
     #[test]
-    fn a_node_joins_with_one_command_that_starts_it_later_too() {
+    fn parses_join_and_recover_arguments() {
         let parse = |more: &[&str]| Cli::try_parse_from([&["lectern-server"][..], more].concat());
         let cli = parse(&["--config", "s", "--join", "T", "--contact", "a:1", "--contact", "b:1"]).unwrap();
         assert!(cli.command.is_none() && cli.run.join.as_deref() == Some("T") && cli.run.contact == ["a:1", "b:1"]);
         assert!(parse(&["run", "--config", "s", "--join", "T", "--contact", "a:1"]).is_ok());
         assert!(parse(&["join", "--token", "T", "--contact", "a:1", "--config", "s"]).is_ok());
-        for wrong in [&["--config", "s", "--join", "T"][..], &["--config", "s", "--contact", "a:1"], &["join"], &[]] {
-            assert!(parse(wrong).is_err(), "{wrong:?}");
+        for invalid_args in
+            [&["--config", "s", "--join", "T"][..], &["--config", "s", "--contact", "a:1"], &["join"], &[]]
+        {
+            assert!(parse(invalid_args).is_err(), "{invalid_args:?}");
         }
         assert!(parse(&["recover", "--data", "d", "--yes"]).is_ok());
     }

@@ -1,37 +1,38 @@
-//! Whether anybody sets the system's clock: what the kernel knows of time servers.
+//! Asks the kernel whether the system clock is synchronised with a time server.
 
 use std::sync::Once;
 use std::time::Duration;
 
 use crate::faults;
 
-/// Does the same as `trust_clock` in `server.toml`, for clusters that a script starts on one machine.
-const TRUSTED: &str = "LECTERN_TRUST_CLOCK";
-/// The kernel lets the largest error grow up to this while nothing sets its clock. Its flag for that says less: some services set
-/// it on clocks that they keep right.
-const UNSYNCHRONISED: Duration = Duration::from_secs(16);
+/// The environment variable that has the same effect as `trust_clock` in `server.toml`. Meant for scripts that start a
+/// cluster on one machine.
+const TRUST_CLOCK_VAR: &str = "LECTERN_TRUST_CLOCK";
+/// The kernel's maximum error estimate grows to this value while the clock is not synchronised. The kernel's
+/// "unsynchronised" flag is less reliable, because some time services set it even though they keep the clock correct.
+const UNSYNCHRONISED_MAX_ERROR: Duration = Duration::from_secs(16);
 
-/// Returns whether the environment says that this machine's clock is right.
+/// Returns true if `LECTERN_TRUST_CLOCK=1` declares this machine's clock to be correct.
 pub(crate) fn is_trusted() -> bool {
-    std::env::var(TRUSTED).is_ok_and(|word| word == "1")
+    std::env::var(TRUST_CLOCK_VAR).is_ok_and(|value| value == "1")
 }
 
-/// Returns whether a time server sets the system's clock.
+/// Returns true if the system clock is synchronised with a time server.
 pub(crate) fn is_synchronised() -> bool {
-    match faults::CLOCK_SYNCHRONISED.word() {
-        Some(word) => word == "yes",
-        // A clock that was shifted on purpose is none that a server sets.
-        None => faults::CLOCK_OFFSET_MS.number::<i64>().unwrap_or(0) == 0 && kernel_says_so(),
+    match faults::CLOCK_SYNCHRONISED.text() {
+        Some(value) => value == "yes",
+        // A clock that a test has shifted counts as unsynchronised.
+        None => faults::CLOCK_OFFSET_MS.number::<i64>().unwrap_or(0) == 0 && is_kernel_clock_synchronised(),
     }
 }
 
-/// Returns whether NTP, or another such service, has told the kernel the time lately. Reading that takes no right.
-fn kernel_says_so() -> bool {
-    static REFUSED: Once = Once::new();
+/// Returns true if NTP or a similar service has recently updated the kernel's clock. The query needs no privileges.
+fn is_kernel_clock_synchronised() -> bool {
+    static WARN_ONCE: Once = Once::new();
     match lectern_kernel::max_clock_error() {
-        Ok(error) => error < UNSYNCHRONISED,
+        Ok(error) => error < UNSYNCHRONISED_MAX_ERROR,
         Err(problem) => {
-            REFUSED.call_once(|| {
+            WARN_ONCE.call_once(|| {
                 tracing::warn!(
                     %problem,
                     "cannot ask the kernel whether a time server sets its clock; allow the system calls adjtimex and \

@@ -1,5 +1,7 @@
-//! The cluster that a node belongs to, as stored beside log and state: the genesis of a founding node, or the answer to
-//! the join of another. Both hold the cluster's secret, so only the node's owner can read them.
+//! Identifies the cluster that a node belongs to, and derives keys from the cluster's secret.
+//!
+//! An initial member stores the genesis in its data directory. A node that joined later stores the cluster's join
+//! response instead. Both files contain the secret, so only their owner can read them.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -15,42 +17,42 @@ use crate::store::{DataDir, DataDirError};
 
 const JOINED_FORMAT: u32 = 1;
 
-/// The contexts that keys are derived for.
+/// Context strings for key derivation, one for each use.
 const FORWARDING_CONTEXT: &str = "lectern 2026-11 proof of a forwarded client's address";
 const PEER_CONTEXT: &str = "lectern 2026-11 proof between nodes";
 const OPERATOR_CONTEXT: &str = "lectern 2026-11 proof of an operator's name";
 const RECEIPT_CONTEXT: &str = "lectern 2026-11 keys that sign receipts";
 
-/// See the module.
+/// A node's stored record of its cluster: the id, the secret and the members' addresses.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ClusterIdentity {
-    /// It is a founding node.
+    /// The node is one of the cluster's initial members.
     Founded(Genesis),
-    /// It joined later.
+    /// The node joined an existing cluster.
     Joined(Joined),
 }
 
-/// The cluster's answer to a joining node.
+/// The cluster's response to a joining node, as stored in the node's data directory.
 #[derive(Clone, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields)]
 pub struct Joined {
-    /// Format of this file: 1.
+    /// The version of the file format, currently 1.
     pub format: u32,
-    /// The cluster.
+    /// The id of the cluster.
     pub cluster_id: String,
     /// The node's number.
     pub node: NodeId,
-    /// The other members at that time.
+    /// The other members when the node joined.
     pub members: Vec<JoinedMember>,
     /// The secret that only nodes of this cluster know, in hexadecimal.
     pub cluster_secret: String,
 }
 
-/// Another node.
+/// A cluster member listed in the join response.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields)]
 pub struct JoinedMember {
-    /// Its number.
+    /// The member's node number.
     pub node: NodeId,
     /// The address for peers.
     pub peer_address: String,
@@ -65,12 +67,12 @@ impl std::fmt::Debug for Joined {
 }
 
 impl Joined {
-    /// Returns what the answer to a join says.
+    /// Creates the record from the fields of a join response.
     pub fn new(cluster_id: String, node: NodeId, members: Vec<JoinedMember>, secret: &[u8]) -> Self {
         Self { format: JOINED_FORMAT, cluster_id, node, members, cluster_secret: lectern_lms::to_hex(secret) }
     }
 
-    /// As it is kept in a file.
+    /// Serializes the record for its file in the data directory.
     pub fn to_json(&self) -> String {
         let mut text = serde_json::to_string_pretty(self).expect("strings and numbers are always JSON");
         text.push('\n');
@@ -98,7 +100,7 @@ impl Joined {
 }
 
 impl ClusterIdentity {
-    /// Reads what a data directory holds.
+    /// Loads the identity from a data directory. A join record takes precedence over a genesis.
     pub fn load(data: &DataDir) -> Result<Self, InitError> {
         if data.joined().exists() {
             return Joined::load(&data.joined()).map(Self::Joined);
@@ -109,7 +111,7 @@ impl ClusterIdentity {
         Genesis::load(&data.genesis()).map(Self::Founded)
     }
 
-    /// Returns what the nodes of the cluster prove things to each other with.
+    /// Returns the cluster's keys, which nodes use to authenticate each other.
     pub fn keys(&self) -> ClusterKeys {
         match self {
             Self::Founded(genesis) => genesis.keys(),
@@ -119,7 +121,7 @@ impl ClusterIdentity {
         }
     }
 
-    /// Returns what the cluster was founded with, where this node was there.
+    /// Returns the genesis, or `None` if this node joined later.
     pub fn genesis(self) -> Option<Genesis> {
         match self {
             Self::Founded(genesis) => Some(genesis),
@@ -127,7 +129,8 @@ impl ClusterIdentity {
         }
     }
 
-    /// Returns where the nodes were then; the roster knows better once they have described themselves.
+    /// Returns the members' addresses from when this node was created or joined. The roster has newer addresses once
+    /// the nodes have reported them.
     pub(crate) fn members(&self) -> BTreeMap<NodeId, Member> {
         let member = |peer: &str, client: &str| Member {
             peer_address: peer.to_owned(),
@@ -136,18 +139,18 @@ impl ClusterIdentity {
         };
         match self {
             Self::Founded(genesis) => {
-                let founders = genesis.members.iter();
-                founders.map(|it| (it.node, member(&it.peer_address, &it.client_address))).collect()
+                let initial_members = genesis.members.iter();
+                initial_members.map(|it| (it.node, member(&it.peer_address, &it.client_address))).collect()
             }
             Self::Joined(joined) => {
-                let told = joined.members.iter();
-                told.map(|it| (it.node, member(&it.peer_address, &it.client_address))).collect()
+                let known_members = joined.members.iter();
+                known_members.map(|it| (it.node, member(&it.peer_address, &it.client_address))).collect()
             }
         }
     }
 }
 
-/// The cluster's secret, and what is derived from it. Debug shows nothing of it.
+/// Holds the cluster's secret and derives keys from it. The `Debug` output omits the secret.
 #[derive(Clone, PartialEq, Eq)]
 pub struct ClusterKeys {
     cluster_id: String,
@@ -155,38 +158,38 @@ pub struct ClusterKeys {
 }
 
 impl ClusterKeys {
-    /// Of this cluster.
+    /// Creates the keys from a cluster's id and secret.
     pub fn new(cluster_id: &str, secret: Vec<u8>) -> Self {
         Self { cluster_id: cluster_id.into(), secret }
     }
 
-    /// Returns what is told to a node that joins, and to nobody else.
+    /// Returns the cluster's secret. It must only be sent to a joining node.
     pub fn secret(&self) -> &[u8] {
         &self.secret
     }
 
-    /// With which nodes prove to each other where a call they pass on came from, and whose it is.
+    /// Returns the key that authenticates the client address and caller of a call forwarded between nodes.
     pub fn forwarding_key(&self) -> [u8; blake3::KEY_LEN] {
         self.derive(FORWARDING_CONTEXT)
     }
 
-    /// With which nodes prove to each other that they are nodes of this cluster.
+    /// Returns the key that nodes use to prove to each other that they belong to this cluster.
     pub fn peer_key(&self) -> [u8; blake3::KEY_LEN] {
         self.derive(PEER_CONTEXT)
     }
 
-    /// Returns the key with which operators prove themselves in a cluster without TLS. Anyone who can read a node's
-    /// files has it.
-    pub fn operators(&self) -> Prover {
+    /// Returns the key that authenticates operators in a cluster without TLS. Anyone who can read a node's files has
+    /// this key.
+    pub fn operator_prover(&self) -> Prover {
         Prover::new(self.derive(OPERATOR_CONTEXT))
     }
 
-    /// The key that signs receipts, of the salt that the state keeps with its public half.
+    /// Derives the key that signs receipts. The state stores `salt` together with the public key.
     pub fn receipt_key(&self, salt: &[u8]) -> SigningKey {
         SigningKey::from_seed(blake3::keyed_hash(&self.derive(RECEIPT_CONTEXT), salt).as_bytes())
     }
 
-    /// A key for another use.
+    /// Derives a key for the given context from the cluster's id and secret.
     pub fn derive(&self, context: &str) -> [u8; blake3::KEY_LEN] {
         let mut hasher = blake3::Hasher::new_derive_key(context);
         hasher.update(self.cluster_id.as_bytes()).update(&self.secret);
@@ -200,10 +203,10 @@ impl std::fmt::Debug for ClusterKeys {
     }
 }
 
-/// Puts the operators' key where they find it.
+/// Writes the operator key to its file in the data directory, unless the file is up to date.
 pub fn write_operator_key(data: &DataDir, keys: &ClusterKeys) -> Result<(), DataDirError> {
-    let text = format!("{}\n", keys.operators().to_hex());
-    if std::fs::read_to_string(data.operator_key()).is_ok_and(|there| there == text) {
+    let text = format!("{}\n", keys.operator_prover().to_hex());
+    if std::fs::read_to_string(data.operator_key()).is_ok_and(|existing| existing == text) {
         return Ok(());
     }
     data.write_file(&data.operator_key(), text.as_bytes())
@@ -215,19 +218,19 @@ mod tests {
     use crate::init::parse_member;
 
     #[test]
-    fn a_node_that_joined_has_the_same_keys_as_one_that_founded() {
+    fn joined_node_has_same_keys_as_initial_member() {
         let temp = tempfile::tempdir().unwrap();
         let data = DataDir::lock(temp.path()).unwrap();
         let members = vec![parse_member("1=127.0.5.1:7601,127.0.5.1:7600").unwrap()];
         let (genesis, _) = Genesis::new(members, "root").unwrap();
-        let founder = ClusterIdentity::Founded(genesis.clone());
-        let told =
+        let initial = ClusterIdentity::Founded(genesis.clone());
+        let member =
             JoinedMember { node: 1, peer_address: "127.0.5.1:7601".into(), client_address: "127.0.5.1:7600".into() };
-        let joined = Joined::new(genesis.cluster_id.clone(), 4, vec![told], founder.keys().secret());
+        let joined = Joined::new(genesis.cluster_id.clone(), 4, vec![member], initial.keys().secret());
         data.write_file(&data.joined(), joined.to_json().as_bytes()).unwrap();
         let loaded = ClusterIdentity::load(&data).unwrap();
         assert_eq!(loaded, ClusterIdentity::Joined(joined.clone()));
-        assert_eq!((loaded.keys(), loaded.members()), (founder.keys(), founder.members()));
+        assert_eq!((loaded.keys(), loaded.members()), (initial.keys(), initial.members()));
         assert!(!format!("{joined:?} {:?}", loaded.keys()).contains(&joined.cluster_secret), "a secret is not logged");
         let damaged = Joined { cluster_secret: "x".into(), ..joined };
         data.write_file(&data.joined(), damaged.to_json().as_bytes()).unwrap();
@@ -235,7 +238,7 @@ mod tests {
     }
 
     #[test]
-    fn the_operators_key_is_for_who_can_read_the_nodes_files() {
+    fn operator_key_file_is_owner_only() {
         use std::os::unix::fs::PermissionsExt as _;
         let temp = tempfile::tempdir().unwrap();
         let data = DataDir::lock(temp.path()).unwrap();
@@ -244,7 +247,7 @@ mod tests {
         write_operator_key(&data, &keys).unwrap();
         assert_eq!(std::fs::metadata(data.operator_key()).unwrap().permissions().mode() & 0o077, 0);
         let text = std::fs::read_to_string(data.operator_key()).unwrap();
-        assert_eq!(Prover::from_hex(&text).unwrap().to_hex(), keys.operators().to_hex());
-        assert_ne!(keys.operators().to_hex(), Prover::new(keys.forwarding_key()).to_hex());
+        assert_eq!(Prover::from_hex(&text).unwrap().to_hex(), keys.operator_prover().to_hex());
+        assert_ne!(keys.operator_prover().to_hex(), Prover::new(keys.forwarding_key()).to_hex());
     }
 }

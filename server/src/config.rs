@@ -1,4 +1,4 @@
-//! `server.toml`: what a node is told.
+//! The node's configuration file, `server.toml`.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -18,8 +18,8 @@ mod check;
 pub(crate) use check::Prepared;
 pub use check::is_address;
 
-/// A configuration takes a few hundred bytes.
-const MOST_BYTES: u64 = 1 << 20;
+/// The maximum size of a configuration file. A typical one has a few hundred bytes.
+const MAX_FILE_BYTES: u64 = 1 << 20;
 
 /// One node's configuration. `lectern-server run --help` describes each key.
 #[derive(Clone, Debug, Deserialize, PartialEq)]
@@ -29,52 +29,52 @@ pub struct Config {
     pub data_dir: PathBuf,
     /// The address where this node serves clients, HOST:PORT.
     pub client_listen: String,
-    /// The address given to clients; empty: the same as `client_listen`.
+    /// The address advertised to clients. If empty, `client_listen` is used.
     #[serde(default)]
     pub client_advertise: String,
     /// The address where this node serves other nodes.
     pub peer_listen: String,
-    /// The address given to other nodes; empty: the same as `peer_listen`.
+    /// The address advertised to other nodes. If empty, `peer_listen` is used.
     #[serde(default)]
     pub peer_advertise: String,
-    /// The address where this node serves metrics; absent: none.
+    /// The address where this node serves metrics. If unset, metrics are not served.
     pub metrics_listen: Option<String>,
-    /// This machine's clock is right, though no time server sets it.
+    /// Whether to trust this machine's clock even if no time server synchronises it.
     #[serde(default)]
     pub trust_clock: bool,
-    /// Peer addresses by node number, where they differ from those the cluster was founded with.
+    /// Peer addresses by node number, for nodes whose address changed after the cluster was created.
     #[serde(default)]
     pub peers: BTreeMap<String, String>,
-    /// Certificates; without them nothing but loopback is listened on.
+    /// The TLS certificate files. Without them, the node only listens on loopback.
     pub tls: Option<TlsFiles>,
     /// The log's level and format.
     #[serde(default)]
     pub log: Log,
-    /// Clocks of the replica.
+    /// The Raft tick length, heartbeat interval and election timeouts.
     #[serde(default)]
     pub timing: Timing,
-    /// Bounds.
+    /// Limits on memory, disk use, transfer rates and connections.
     #[serde(default)]
     pub limits: Limits,
-    /// When membership follows the nodes that are online.
+    /// Settings for automatic membership changes when nodes go offline or come online.
     #[serde(default)]
     pub membership: Membership,
-    /// How people get mail; absent: they get none.
+    /// The mail server settings. If unset, no email is sent.
     pub mail: Option<MailSettings>,
     /// The institution's identity providers.
     #[serde(default)]
     pub sign_in: SignInSettings,
 }
 
-/// See [`Config::tls`].
+/// The `[tls]` section. See [`Config::tls`].
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields)]
 pub struct TlsFiles {
-    /// This node's certificate with its chain, PEM.
+    /// The PEM file with this node's certificate and its chain.
     pub cert: PathBuf,
-    /// Its key.
+    /// The PEM file with this node's private key.
     pub key: PathBuf,
-    /// The authorities that are trusted, PEM: one file, or a list of them.
+    /// One or more PEM files with the trusted certificate authorities.
     pub ca: OneOrMany,
 }
 
@@ -82,14 +82,14 @@ pub struct TlsFiles {
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
 #[serde(untagged)]
 pub enum OneOrMany {
-    /// `ca = "ca.pem"`.
+    /// A single path, such as `ca = "ca.pem"`.
     One(PathBuf),
-    /// `ca = ["new.pem", "old.pem"]`.
+    /// A list of paths, such as `ca = ["new.pem", "old.pem"]`.
     Many(Vec<PathBuf>),
 }
 
 impl TlsFiles {
-    /// For reading them.
+    /// Returns the file paths in the form that `lectern_tls` loads.
     pub fn paths(&self) -> Paths {
         let authorities = match &self.ca {
             OneOrMany::One(path) => vec![path.clone()],
@@ -99,13 +99,14 @@ impl TlsFiles {
     }
 }
 
-/// See [`Config::log`].
+/// The `[log]` section. See [`Config::log`].
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields, default)]
 pub struct Log {
-    /// For people or for programs.
+    /// Whether to log human-readable text or JSON.
     pub format: LogFormat,
-    /// As tracing's `EnvFilter` reads it (`raft` is the log of raft-rs); the environment's `LECTERN_LOG` goes first.
+    /// A filter in the syntax of tracing's `EnvFilter`. The target `raft` selects raft-rs. The environment variable
+    /// `LECTERN_LOG` overrides this filter.
     pub filter: String,
 }
 
@@ -115,27 +116,27 @@ impl Default for Log {
     }
 }
 
-/// See [`Log::format`].
+/// The output format of log messages. See [`Log::format`].
 #[derive(Clone, Copy, Debug, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "lowercase")]
 pub enum LogFormat {
-    /// One readable line each.
+    /// One human-readable line per message.
     Human,
-    /// One JSON object a line.
+    /// One JSON object per line.
     Json,
 }
 
-/// See [`Config::timing`].
+/// The `[timing]` section. See [`Config::timing`].
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields, default)]
 pub struct Timing {
-    /// One tick of the replica.
+    /// The length of a Raft tick, in milliseconds.
     pub tick_ms: u64,
-    /// A leader's heartbeat, in ticks.
+    /// The interval between a leader's heartbeats, in ticks.
     pub heartbeat_ticks: u32,
     /// The shortest election timeout, in ticks.
     pub election_ticks_min: u32,
-    /// One tick more than the longest election timeout.
+    /// The exclusive upper bound of the election timeout, in ticks.
     pub election_ticks_max: u32,
 }
 
@@ -145,48 +146,50 @@ impl Default for Timing {
     }
 }
 
-/// See [`Config::limits`].
+/// The `[limits]` section. See [`Config::limits`].
 #[derive(Clone, Debug, Deserialize, PartialEq)]
 #[serde(deny_unknown_fields, default)]
 pub struct Limits {
-    /// RocksDB's memory: blocks and write buffers of log and state together.
+    /// RocksDB's total memory for block caches and write buffers, shared by the log and the state.
     pub cache_mib: usize,
-    /// The part of it for data that is not written to tables yet.
+    /// The part of `cache_mib` that write buffers may use.
     pub write_buffer_mib: usize,
-    /// Seconds of the log that are kept, for peers that fall behind.
+    /// How long to keep Raft log entries for peers that fall behind.
     pub log_keep_seconds: u64,
-    /// … at most these MiB of them.
+    /// The maximum size of the log kept for peers that fall behind.
     pub log_keep_mib: u64,
-    /// … and at most so many entries; as many as there are where it is absent.
+    /// The maximum number of entries kept for peers that fall behind. Unlimited if unset.
     pub log_keep_entries: Option<u64>,
-    /// MiB up to which the log also keeps all that follows a snapshot on its way to a peer.
+    /// The maximum size of the log while it retains the entries after a snapshot that is being sent to a peer.
     pub log_cap_mib: u64,
-    /// MiB a second that snapshots to all peers together are read and sent with.
+    /// The maximum rate for reading and sending snapshots, across all peers.
     pub snapshot_mib_per_second: u64,
-    /// MiB a second of files that the cluster accepts while this node leads.
+    /// The maximum rate at which the cluster accepts file uploads while this node is the leader.
     pub upload_mib_per_second: u64,
-    /// Days within which everything on the disk is read and checked once; 0 for never.
+    /// The period in which the scrub reads and checks all data on disk once. 0 disables the scrub.
     pub scrub_days: f64,
     /// … at most with these MiB a second. A purge copies chunks at the same speed.
     pub scrub_mib_per_second: u64,
-    /// MiB of the disk that files leave free, for the log and for what is small; 0 for none.
+    /// The disk space that uploaded files must leave free for the log and small records. 0 disables the reserve.
     pub disk_reserve_mib: u64,
-    /// MiB on disk that the index for searches may take; 0 for no index.
+    /// The maximum size of the search index on disk. 0 disables the index.
     pub search_mib: u64,
-    /// Events that a watcher may lag behind before it is told to ask again for everything.
+    /// How many events a watcher may fall behind before it has to reload everything.
     pub event_ring: usize,
-    /// Connections of clients at once; as many as the process may open files for where it is absent.
+    /// The maximum number of client connections. The default depends on the open-file limit.
     pub max_connections: Option<usize>,
-    /// … of one address; half of them where it is absent.
+    /// The maximum number of client connections from one address. Defaults to half of `max_connections`.
     pub max_connections_per_address: Option<usize>,
 }
 
-/// Slow enough for a disk that others share.
+/// The default upload rate, which is low enough for a shared disk.
 const UPLOAD_MIB_PER_SECOND: u64 = 16;
 
 impl Limits {
-    /// Returns how fast each database writes its files in the background. It must keep up, or all writes stall: one thread writes
-    /// every upload twice, for the log and for the state. Half as much again is left for everything else.
+    /// Returns the rate limit for each database's background writes.
+    ///
+    /// All writes stall if the background writes fall behind. One thread writes every upload twice, once for the log
+    /// and once for the state. Another 50% is added for all other data.
     pub(crate) fn background_mib_per_second(&self) -> u64 {
         3 * self.upload_mib_per_second.max(UPLOAD_MIB_PER_SECOND)
     }
@@ -214,10 +217,10 @@ impl Default for Limits {
     }
 }
 
-/// See [`Config::membership`], and [`Settings`] for each key.
+/// The `[membership]` section. See [`Config::membership`], and [`Settings`] for the meaning of each key.
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields, default)]
-#[allow(missing_docs)] // They are the settings.
+#[allow(missing_docs)] // The fields are documented in `Settings`.
 pub struct Membership {
     pub target_voters: usize,
     pub max_members: usize,
@@ -248,7 +251,7 @@ impl Default for Membership {
 }
 
 impl Membership {
-    /// For the replica.
+    /// Converts this section into the replica's membership settings.
     pub fn settings(&self) -> Settings {
         Settings {
             target_voters: self.target_voters,
@@ -264,36 +267,36 @@ impl Membership {
     }
 }
 
-/// The configuration cannot be used: what is wrong and what to do.
+/// An error from loading or validating the configuration.
 #[derive(Debug, thiserror::Error)]
 pub enum ConfigError {
     /// The file cannot be read.
     #[error("cannot read the configuration {path}: {source}")]
     Read {
-        /// Which file.
+        /// The path of the configuration file.
         path: PathBuf,
-        /// The system's error.
+        /// The underlying I/O error.
         source: std::io::Error,
     },
-    /// The file is not what it should be.
+    /// The file is too large or cannot be parsed.
     #[error("the configuration {path} is not valid: {problem}")]
     Parse {
-        /// Which file.
+        /// The path of the configuration file.
         path: PathBuf,
         /// The parser's error.
         problem: String,
     },
-    /// A value makes no sense.
+    /// A key has an invalid value.
     #[error("the configuration's {key} is wrong: {problem}")]
     Value {
-        /// Which key.
+        /// The name of the key, such as `limits.cache_mib`.
         key: String,
-        /// Why.
+        /// The reason the value is invalid.
         problem: String,
     },
 }
 
-/// The addresses of a checked configuration.
+/// The resolved listen addresses of a validated configuration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Addresses {
     /// The address for clients.
@@ -305,64 +308,75 @@ pub struct Addresses {
 }
 
 impl Config {
-    /// Reads and checks a file.
+    /// Reads and validates a configuration file.
     pub fn load(path: &Path) -> Result<Self, ConfigError> {
-        let unread = |source| ConfigError::Read { path: path.to_path_buf(), source };
-        let unfit = |problem| ConfigError::Parse { path: path.to_path_buf(), problem };
+        let read_error = |source| ConfigError::Read { path: path.to_path_buf(), source };
+        let parse_error = |problem| ConfigError::Parse { path: path.to_path_buf(), problem };
         let mut text = String::new();
-        File::open(path).and_then(|file| file.take(MOST_BYTES + 1).read_to_string(&mut text)).map_err(unread)?;
-        if text.len() as u64 > MOST_BYTES {
-            return Err(unfit("it is larger than 1 MiB; is this another file?".into()));
+        File::open(path)
+            .and_then(|file| file.take(MAX_FILE_BYTES + 1).read_to_string(&mut text))
+            .map_err(read_error)?;
+        if text.len() as u64 > MAX_FILE_BYTES {
+            return Err(parse_error("it is larger than 1 MiB; is this another file?".into()));
         }
-        let mut config = Self::parse(&text).map_err(|problem| unfit(problem.to_string()))?;
-        config.settle_paths(path.parent().unwrap_or(Path::new("")))?;
+        let mut config = Self::parse(&text).map_err(|problem| parse_error(problem.to_string()))?;
+        config.resolve_paths(path.parent().unwrap_or(Path::new("")))?;
         config.check()?;
         Ok(config)
     }
 
-    /// Makes relative paths relative to the file's folder, so that the folder can be moved and copied.
-    fn settle_paths(&mut self, folder: &Path) -> Result<(), ConfigError> {
-        settle("data_dir", &mut self.data_dir, folder, |path| path.join("log").is_dir())?;
+    /// Resolves relative paths against the configuration file's folder, so that the folder can be moved or copied.
+    fn resolve_paths(&mut self, folder: &Path) -> Result<(), ConfigError> {
+        resolve_path("data_dir", &mut self.data_dir, folder, |path| path.join("log").is_dir())?;
         if let Some(path) = self.mail.as_mut().and_then(|mail| mail.password_file.as_mut()) {
-            settle("mail.password_file", path, folder, Path::is_file)?;
+            resolve_path("mail.password_file", path, folder, Path::is_file)?;
         }
-        self.sign_in.files().try_for_each(|(key, path)| settle(key, path, folder, Path::is_file))?;
+        self.sign_in.files().try_for_each(|(key, path)| resolve_path(key, path, folder, Path::is_file))?;
         let Some(TlsFiles { cert, key, ca }) = &mut self.tls else { return Ok(()) };
-        settle("tls.cert", cert, folder, Path::is_file)?;
-        settle("tls.key", key, folder, Path::is_file)?;
+        resolve_path("tls.cert", cert, folder, Path::is_file)?;
+        resolve_path("tls.key", key, folder, Path::is_file)?;
         let authorities = match ca {
             OneOrMany::One(path) => std::slice::from_mut(path),
             OneOrMany::Many(paths) => paths.as_mut_slice(),
         };
-        authorities.iter_mut().try_for_each(|path| settle("tls.ca", path, folder, Path::is_file))
+        authorities.iter_mut().try_for_each(|path| resolve_path("tls.ca", path, folder, Path::is_file))
     }
 
     fn parse(text: &str) -> Result<Self, toml::de::Error> {
         toml::from_str(text)
     }
 
-    /// Returns what clients are told to call.
+    /// Returns the address advertised to clients.
     pub fn client_address(&self) -> &str {
         if self.client_advertise.is_empty() { &self.client_listen } else { &self.client_advertise }
     }
 
-    /// Returns what peers are told to call.
+    /// Returns the address advertised to other nodes.
     pub fn peer_address(&self) -> &str {
         if self.peer_advertise.is_empty() { &self.peer_listen } else { &self.peer_advertise }
     }
 }
 
-/// A relative path is relative to `folder`. If only the working directory has what it names, it stays as it is.
-fn settle(key: &str, path: &mut PathBuf, folder: &Path, is_there: impl Fn(&Path) -> bool) -> Result<(), ConfigError> {
+/// Resolves a relative path against `folder`.
+///
+/// Leaves the path unchanged if it only exists in the working directory. Fails if it names different files in the two
+/// places.
+fn resolve_path(
+    key: &str,
+    path: &mut PathBuf,
+    folder: &Path,
+    exists: impl Fn(&Path) -> bool,
+) -> Result<(), ConfigError> {
     if path.as_os_str().is_empty() {
         return Ok(());
     }
-    let beside = folder.join(&*path);
-    let is_same = || beside.canonicalize().is_ok_and(|beside| path.canonicalize().is_ok_and(|path| path == beside));
-    if path.is_absolute() || !is_there(path) || is_same() {
-        *path = beside;
-    } else if is_there(&beside) {
-        let (file, directory) = (beside.display(), path.display());
+    let in_folder = folder.join(&*path);
+    let is_same =
+        || in_folder.canonicalize().is_ok_and(|in_folder| path.canonicalize().is_ok_and(|path| path == in_folder));
+    if path.is_absolute() || !exists(path) || is_same() {
+        *path = in_folder;
+    } else if exists(&in_folder) {
+        let (file, directory) = (in_folder.display(), path.display());
         let problem = format!("it could be {file}, or {directory} in the working directory; write the whole path");
         return Err(ConfigError::Value { key: key.into(), problem });
     }
@@ -376,14 +390,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn background_writes_speed_up_with_uploads_but_never_slow_down() {
+    fn background_rate_follows_upload_rate_above_minimum() {
         let rate =
             |upload_mib_per_second| Limits { upload_mib_per_second, ..Limits::default() }.background_mib_per_second();
         assert_eq!([1, 16, 100].map(rate), [48, 48, 300]);
     }
 
     #[test]
-    fn a_copied_folder_names_its_own_data_and_certificates() {
+    fn paths_are_relative_to_config_folder() {
         let temp = tempfile::tempdir().unwrap();
         let (first, copy) = (temp.path().join("first"), temp.path().join("copy"));
         let text = "data_dir = \"data\"\nclient_listen = \"127.0.0.1:1\"\npeer_listen = \"127.0.0.1:2\"\n\
@@ -399,17 +413,18 @@ mod tests {
         assert_eq!(paths.authorities, [copy.join("ca.pem"), "/etc/old.pem".into()]);
     }
 
+    /// A path that exists in both the working directory and the configuration's folder is rejected as ambiguous.
     #[test]
-    fn a_path_that_only_the_working_directory_has_is_found_there_and_two_are_refused() {
+    fn path_falls_back_to_working_directory() {
         let temp = tempfile::tempdir().unwrap();
-        let settled = |is_there: &dyn Fn(&Path) -> bool| {
+        let resolve = |exists: &dyn Fn(&Path) -> bool| {
             let mut path = PathBuf::from("node/data");
-            settle("data_dir", &mut path, temp.path(), is_there).map(|()| path)
+            resolve_path("data_dir", &mut path, temp.path(), exists).map(|()| path)
         };
-        assert_eq!(settled(&Path::is_relative).unwrap(), Path::new("node/data"));
-        assert_eq!(settled(&|_| false).unwrap(), temp.path().join("node/data"));
+        assert_eq!(resolve(&Path::is_relative).unwrap(), Path::new("node/data"));
+        assert_eq!(resolve(&|_| false).unwrap(), temp.path().join("node/data"));
         fs::create_dir_all(temp.path().join("node/data")).unwrap();
-        let refused = settled(&|_| true).unwrap_err().to_string();
-        assert!(refused.contains("write the whole path"), "{refused}");
+        let error = resolve(&|_| true).unwrap_err().to_string();
+        assert!(error.contains("write the whole path"), "{error}");
     }
 }

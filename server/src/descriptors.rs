@@ -1,88 +1,93 @@
-//! Open files: how many this process may have, and who gets them.
+//! Divides the process's file descriptors among databases, connections and other uses.
 //!
-//! Connections, tables and pipes all take from one allowance of the system. Were it used up by callers, the databases could
-//! open no file, and a node whose disk is sound would stop. It is therefore divided once, at the start.
+//! Connections, database files and pipes all count against one open-file limit. If clients used it up, the databases
+//! could not open files, and a node with a healthy disk would stop. The limit is therefore divided once, at startup.
 
 use rustix::io;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
-/// A node that may open fewer files is not started.
-const FEWEST: u64 = 448;
-/// Databases that may be open at once: the log, the state, and a state that is coming or going.
+/// The lowest open-file limit with which a node starts.
+const MIN_OPEN_FILES: u64 = 448;
+/// The number of databases that can be open at once: the log, the state, and a second state while one replaces the
+/// other.
 const DATABASES: u64 = 3;
-/// Those that are only looked at meanwhile: what a scrub reads, and snapshots on their way to other nodes.
-const LOOKED_AT: u64 = 3;
-/// Files of each of these.
-pub(crate) const FILES_LOOKED_AT: u8 = 32;
-/// A database gains nothing from more.
-const MOST_PER_DATABASE: u64 = 512;
-/// Connections of other nodes: each has two or three.
+/// The number of additional read-only databases, for the scrub and for snapshots being sent to other nodes.
+const READ_ONLY_DATABASES: u64 = 3;
+/// The maximum number of open files for each read-only database.
+pub(crate) const READ_ONLY_DATABASE_FILES: u8 = 32;
+/// The maximum number of open files for each database. More would bring no benefit.
+const MAX_FILES_PER_DATABASE: u64 = 512;
+/// The maximum number of connections from other nodes. Each node uses two or three.
 pub(crate) const PEER_CONNECTIONS: usize = 64;
-/// Connections for collectors of metrics.
+/// The maximum number of connections from metrics collectors.
 pub(crate) const COLLECTOR_CONNECTIONS: usize = 8;
-/// Refused callers that are told why, on one listener.
-pub(crate) const TOLD: usize = 16;
-/// Logs, listeners, calls to other nodes, pipes to helpers, the search index.
-const REST: u64 = 64;
-/// More clients need a word in the configuration, because of the memory they take.
-const MOST_CLIENTS: u64 = 4_096;
-/// The most that macOS allows a process. A request for all there are is refused, which leaves 256.
-const MOST_ON_MACOS: u64 = 10_240;
+/// How many rejected connections a listener keeps open at once to tell the callers why they were rejected.
+pub(crate) const REJECTED_CONNECTIONS: usize = 16;
+/// Descriptors reserved for logs, listeners, calls to other nodes, pipes to helpers and the search index.
+const MISC_FILES: u64 = 64;
+/// The cap on the default number of client connections. More must be configured explicitly, because each one uses
+/// memory.
+const MAX_DEFAULT_CLIENTS: u64 = 4_096;
+/// The highest open-file limit that macOS allows. It rejects a request for unlimited files, which would leave the limit
+/// at 256.
+const MACOS_MAX_OPEN_FILES: u64 = 10_240;
 
-/// The shares of the open files.
+/// The division of the process's file descriptors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Descriptors {
-    /// The limit that the system sets for this process.
+    /// The process's open-file limit.
     pub(crate) allowed: u64,
-    /// Files of each database.
+    /// The maximum number of open files for each database.
     pub(crate) per_database: i32,
-    /// Connections of clients, as long as nothing else is configured …
+    /// The default limit on client connections.
     pub(crate) clients: usize,
-    /// … and at most.
-    pub(crate) most_clients: usize,
+    /// The highest limit on client connections that can be configured.
+    pub(crate) max_clients: usize,
 }
 
 impl Descriptors {
-    /// Asks for as many as the system gives without special rights, and divides them.
+    /// Raises the open-file limit as far as possible without privileges, and divides the descriptors.
     pub(crate) fn claim() -> Result<Self, String> {
-        raise(getrlimit(Resource::Nofile), |limit| setrlimit(Resource::Nofile, limit));
+        raise_limit(getrlimit(Resource::Nofile), |limit| setrlimit(Resource::Nofile, limit));
         Self::divide(getrlimit(Resource::Nofile).current.unwrap_or(u64::MAX))
     }
 
     fn divide(allowed: u64) -> Result<Self, String> {
-        if allowed < FEWEST {
+        if allowed < MIN_OPEN_FILES {
             return Err(format!(
-                "this process may open {allowed} files, but a node needs {FEWEST}; raise its limit (`ulimit -n`, or \
+                "this process may open {allowed} files, but a node needs {MIN_OPEN_FILES}; raise its limit (`ulimit -n`, or \
                  LimitNOFILE in a systemd unit)"
             ));
         }
-        let per_database = (allowed / 8).min(MOST_PER_DATABASE);
-        let most_clients = allowed - DATABASES * per_database - others();
+        let per_database = (allowed / 8).min(MAX_FILES_PER_DATABASE);
+        let max_clients = allowed - DATABASES * per_database - reserved_descriptors();
         let count = |count: u64| usize::try_from(count).unwrap_or(usize::MAX);
         Ok(Self {
             allowed,
             per_database: i32::try_from(per_database).expect("bounded above"),
-            clients: count(most_clients.min(MOST_CLIENTS)),
-            most_clients: count(most_clients),
+            clients: count(max_clients.min(MAX_DEFAULT_CLIENTS)),
+            max_clients: count(max_clients),
         })
     }
 }
 
-/// Asks for all that the system gives, or at least for many.
-fn raise(before: Rlimit, set: impl Fn(Rlimit) -> io::Result<()>) {
+/// Raises the soft limit to the hard limit. If that fails, tries the macOS maximum, unless the limit is already higher.
+fn raise_limit(before: Rlimit, set: impl Fn(Rlimit) -> io::Result<()>) {
     let maximum = before.maximum;
-    let many = before.current.max(Some(MOST_ON_MACOS));
-    // Refused altogether in some sandboxes: then what there is has to do.
-    let _refused = set(Rlimit { current: maximum, maximum }).or_else(|_| set(Rlimit { current: many, maximum }));
+    let fallback = before.current.max(Some(MACOS_MAX_OPEN_FILES));
+    // Some sandboxes reject both requests. In that case, keep the current limit.
+    let _ignored = set(Rlimit { current: maximum, maximum }).or_else(|_| set(Rlimit { current: fallback, maximum }));
 }
 
-/// Returns what is neither a client's nor a database's.
-fn others() -> u64 {
-    (PEER_CONNECTIONS + COLLECTOR_CONNECTIONS + TOLD) as u64 + LOOKED_AT * u64::from(FILES_LOOKED_AT) + REST
+/// Returns the number of descriptors reserved for everything except clients and the writable databases.
+fn reserved_descriptors() -> u64 {
+    (PEER_CONNECTIONS + COLLECTOR_CONNECTIONS + REJECTED_CONNECTIONS) as u64
+        + READ_ONLY_DATABASES * u64::from(READ_ONLY_DATABASE_FILES)
+        + MISC_FILES
 }
 
-/// Returns what to do about an error that says that no more files can be opened, beginning with a space; `None` for
-/// others.
+/// Returns advice to append to a "Too many open files" error, or `None` for any other error. The advice starts with a
+/// space.
 pub(crate) fn advice(error: &str) -> Option<&'static str> {
     if error.contains("Too many open files in system") {
         Some(" (the machine has reached its limit of open files; the disk is fine: raise fs.file-max)")
@@ -101,32 +106,32 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_clients_may_have_leaves_enough_for_disk_and_peers() {
-        for allowed in [FEWEST, 512, 1_024, 4_096, 1 << 20, u64::MAX] {
+    fn client_share_leaves_enough_reserved_descriptors() {
+        for allowed in [MIN_OPEN_FILES, 512, 1_024, 4_096, 1 << 20, u64::MAX] {
             let parts = Descriptors::divide(allowed).unwrap();
             let databases = DATABASES * u64::try_from(parts.per_database).unwrap();
-            assert!(databases + parts.most_clients as u64 + others() <= allowed, "{parts:?}");
-            assert!(parts.clients >= 32 && parts.clients <= parts.most_clients, "{parts:?}");
+            assert!(databases + parts.max_clients as u64 + reserved_descriptors() <= allowed, "{parts:?}");
+            assert!(parts.clients >= 32 && parts.clients <= parts.max_clients, "{parts:?}");
         }
         assert_eq!(Descriptors::divide(1_024).unwrap().clients, 392);
-        assert!(Descriptors::divide(FEWEST - 1).unwrap_err().contains("ulimit -n"));
+        assert!(Descriptors::divide(MIN_OPEN_FILES - 1).unwrap_err().contains("ulimit -n"));
     }
 
     #[test]
-    fn a_system_that_refuses_to_give_all_files_is_asked_for_many() {
-        let asked = std::cell::RefCell::new(Vec::new());
+    fn raise_limit_falls_back_when_rejected() {
+        let requested = std::cell::RefCell::new(Vec::new());
         let refuse = |limit: Rlimit| {
-            asked.borrow_mut().push(limit.current);
+            requested.borrow_mut().push(limit.current);
             Err(io::Errno::INVAL)
         };
-        raise(Rlimit { current: Some(256), maximum: None }, refuse);
-        assert_eq!(asked.take(), [None, Some(MOST_ON_MACOS)]);
-        raise(Rlimit { current: Some(20_000), maximum: None }, refuse);
-        assert_eq!(asked.take(), [None, Some(20_000)], "none are given back");
+        raise_limit(Rlimit { current: Some(256), maximum: None }, refuse);
+        assert_eq!(requested.take(), [None, Some(MACOS_MAX_OPEN_FILES)]);
+        raise_limit(Rlimit { current: Some(20_000), maximum: None }, refuse);
+        assert_eq!(requested.take(), [None, Some(20_000)], "none are given back");
     }
 
     #[test]
-    fn a_process_out_of_files_is_not_told_to_mend_its_disk() {
+    fn gives_advice_only_for_open_file_errors() {
         assert!(advice("IO error: While open a file: Too many open files").unwrap().contains("ulimit -n"));
         assert!(advice("Too many open files in system (os error 23)").unwrap().contains("fs.file-max"));
         assert_eq!(advice("No space left on device"), None);

@@ -1,27 +1,28 @@
-//! Stopping the process when going on would be wrong.
+//! Terminates the process when it is unsafe to continue.
 //!
-//! After a failed write or sync nothing the disk says may be believed (trap 7), and a panic in one thread would leave the
-//! others waiting for ever: in both cases the whole process ends, says why, and a supervisor may start it again.
+//! After a failed write or sync, data read from the disk can't be trusted. A panic in one thread would leave the other
+//! threads waiting forever. In both cases the whole process prints the reason and exits, and a supervisor may restart
+//! it.
 
 use std::backtrace::Backtrace;
 use std::io::{self, Write};
 use std::panic::PanicHookInfo;
 use std::time::Duration;
 
-/// Ends the process with exit code 1 and a message for a person: what happened and what to do.
+/// Logs and prints `message`, then exits with code 1. The message should say what happened and what to do.
 pub fn stop(message: &str) -> ! {
     tracing::error!("{message}");
-    say(&format!("lectern-server stops: {message}"));
+    print_error(&format!("lectern-server stops: {message}"));
     std::process::exit(1)
 }
 
-/// Ends the process on the spot, running nothing that might write or answer: a sync failed.
+/// Aborts the process immediately, without running any code that might write or respond. Use this after a failed sync.
 pub fn abort(message: &str) -> ! {
-    say(&format!("lectern-server aborts: {message}"));
+    print_error(&format!("lectern-server aborts: {message}"));
     std::process::abort()
 }
 
-/// Ends the process if it is still there after `limit`, whatever holds it up.
+/// Spawns a watchdog thread that terminates the process if it is still running after `limit`.
 pub fn stop_within(limit: Duration, message: &'static str) -> io::Result<()> {
     let watch = move || {
         std::thread::sleep(limit);
@@ -30,14 +31,15 @@ pub fn stop_within(limit: Duration, message: &'static str) -> io::Result<()> {
     std::thread::Builder::new().name("end".into()).spawn(watch).map(drop)
 }
 
-/// Makes a panic in any thread end the process, with its message; but for one in the search index, which is derived, and which a node
-/// can do without.
+/// Installs a panic hook that prints the panic and aborts the process.
+///
+/// A panic in the search index is only printed, because the index is derived data and the node can run without it.
 pub fn abort_on_panic() {
     std::panic::set_hook(Box::new(|panic: &PanicHookInfo<'_>| {
         let thread = std::thread::current();
         let name = thread.name().unwrap_or("unnamed");
-        if lectern_search_index::is_at_work() {
-            say(&format!(
+        if lectern_search_index::is_index_thread() {
+            print_error(&format!(
                 "lectern-server continues without its search index for now: thread `{name}` panicked: {panic}"
             ));
             return;
@@ -49,8 +51,8 @@ pub fn abort_on_panic() {
     }));
 }
 
-/// A line on standard error, also when nobody reads it any more.
-fn say(line: &str) {
+/// Prints a line on standard error. Ignores write errors, such as a closed pipe.
+fn print_error(line: &str) {
     let mut stderr = std::io::stderr().lock();
-    let _unreadable = writeln!(stderr, "{line}").and_then(|()| stderr.flush());
+    let _ignored = writeln!(stderr, "{line}").and_then(|()| stderr.flush());
 }

@@ -1,6 +1,7 @@
-//! Faults made on purpose, for tests: without the environment's word for it none of this does anything.
+//! Fault injection for tests. A fault is only active if its environment variable is set.
 //!
-//! A variable holds what is wrong, or `@FILE`: what FILE holds at the moment, so that a fault comes and goes while the node runs.
+//! A variable holds either the fault's value or `@FILE`. The file is read on every use, so a test can turn the fault on
+//! and off while the node runs.
 
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -10,22 +11,22 @@ use lectern_raft::Failpoint;
 
 use crate::fatal;
 
-/// Shifts the system's clock by that many milliseconds (negative: back), as on a machine with a wrong clock.
+/// Shifts the system clock by this many milliseconds, to simulate a wrong clock. Negative values shift it back.
 pub(crate) static CLOCK_OFFSET_MS: Fault = Fault::new("LECTERN_FAULT_CLOCK_OFFSET_MS");
-/// `yes` or `no`: whether a time server sets the system's clock, instead of what the system says.
+/// Overrides the kernel's report of whether the clock is synchronised. The value is `yes` or `no`.
 pub(crate) static CLOCK_SYNCHRONISED: Fault = Fault::new("LECTERN_FAULT_CLOCK_SYNCHRONISED");
-/// `fail`: a sync of the log fails. `N` or `N-M`: it takes so many milliseconds more, as on a slow disk.
+/// Makes log syncs fail (`fail`), or delays them by `N` or `N-M` milliseconds to simulate a slow disk.
 static LOG_SYNC: Fault = Fault::new("LECTERN_FAULT_LOG_SYNC");
-/// Anything: the state's hash that this node tells is another one than it has, as if it had applied something differently.
+/// If set to any value, the node reports a wrong state hash, as if its state had diverged.
 static STATE_HASH: Fault = Fault::new("LECTERN_FAULT_STATE_HASH");
-/// The newest feature level that this process applies, instead of its release's: as if it were an older or a newer one.
+/// Overrides the highest feature level that this process supports, to simulate an older or newer release.
 pub(crate) static MAX_FEATURE_LEVEL: Fault = Fault::new("LECTERN_FAULT_MAX_FEATURE_LEVEL");
 
-/// `POINT` or `POINT:N`: the process dies on the spot when it comes to that place of its work for the N-th time, as if it had been
-/// killed there. Places are the codes of [`Failpoint`].
+/// Aborts the process when it reaches a failpoint for the N-th time, as if it had been killed there. The value is
+/// `POINT` or `POINT:N`, where `POINT` is the code of a [`Failpoint`].
 static DIE_AT: Fault = Fault::new("LECTERN_FAULT_DIE_AT");
 
-/// One variable.
+/// A fault controlled by one environment variable.
 pub(crate) struct Fault {
     variable: &'static str,
     setting: OnceLock<Option<String>>,
@@ -36,8 +37,8 @@ impl Fault {
         Self { variable, setting: OnceLock::new() }
     }
 
-    /// Returns what is wrong now; `None` where nothing is.
-    fn now(&self) -> Option<String> {
+    /// Returns the fault's current value, or `None` if the fault is off.
+    fn current(&self) -> Option<String> {
         let setting = self.setting.get_or_init(|| std::env::var(self.variable).ok()).as_ref()?;
         let text = match setting.strip_prefix('@') {
             Some(file) => std::fs::read_to_string(file).unwrap_or_default(),
@@ -46,20 +47,21 @@ impl Fault {
         Some(text.trim().to_owned()).filter(|text| !text.is_empty())
     }
 
-    /// … as a word.
-    pub(crate) fn word(&self) -> Option<String> {
-        self.now()
+    /// Returns the fault's current value as text, or `None` if the fault is off.
+    pub(crate) fn text(&self) -> Option<String> {
+        self.current()
     }
 
-    /// … as a number.
+    /// Returns the fault's current value as a number, or `None` if the fault is off or the value is not a number.
     pub(crate) fn number<N: std::str::FromStr>(&self) -> Option<N> {
-        self.now()?.parse().ok()
+        self.current()?.parse().ok()
     }
 }
 
-/// Before a sync of the log: an error that it is to fail with.
+/// Injects the `LOG_SYNC` fault before a log sync, by sleeping or by returning the error that the sync should fail
+/// with.
 pub(crate) fn before_log_sync() -> Result<(), String> {
-    match LOG_SYNC.now() {
+    match LOG_SYNC.current() {
         None => Ok(()),
         Some(fault) if fault == "fail" => {
             Err("IO error: While fsync: Input/output error (LECTERN_FAULT_LOG_SYNC)".into())
@@ -71,32 +73,32 @@ pub(crate) fn before_log_sync() -> Result<(), String> {
     }
 }
 
-/// The node's work has come to a place where it may die.
+/// Marks that the node has reached a failpoint. Aborts the process if `DIE_AT` selects this point.
 pub(crate) fn point(point: Failpoint) {
-    static PASSED: AtomicU64 = AtomicU64::new(0);
-    let Some(wish) = DIE_AT.now() else { return };
-    let (code, times) = wish.split_once(':').unwrap_or((&wish, "1"));
-    if code == point.code() && PASSED.fetch_add(1, Ordering::Relaxed) + 1 >= times.parse().unwrap_or(1) {
+    static HITS: AtomicU64 = AtomicU64::new(0);
+    let Some(setting) = DIE_AT.current() else { return };
+    let (code, times) = setting.split_once(':').unwrap_or((&setting, "1"));
+    if code == point.code() && HITS.fetch_add(1, Ordering::Relaxed) + 1 >= times.parse().unwrap_or(1) {
         fatal::abort(&format!("it was told to die {} (LECTERN_FAULT_DIE_AT)", point.name()));
     }
 }
 
-/// The hash of the state, as it is told.
-pub(crate) fn told_hash(mut hash: [u8; 32]) -> [u8; 32] {
-    if STATE_HASH.now().is_some() {
+/// Returns the state hash to report. Flips one bit if the `STATE_HASH` fault is on.
+pub(crate) fn reported_hash(mut hash: [u8; 32]) -> [u8; 32] {
+    if STATE_HASH.current().is_some() {
         hash[0] ^= 1;
     }
     hash
 }
 
-/// `N` milliseconds, or something between `N` and `M`.
+/// Parses `N` or `N-M` into a delay of `N`, or between `N` and `M`, milliseconds. Invalid input gives no delay.
 fn delay(fault: &str, now: Instant) -> Duration {
-    static BEGUN: OnceLock<Instant> = OnceLock::new();
-    let (least, most) = fault.split_once('-').unwrap_or((fault, fault));
-    let (Ok(least), Ok(most)) = (least.parse::<u64>(), most.parse::<u64>()) else { return Duration::ZERO };
+    static START: OnceLock<Instant> = OnceLock::new();
+    let (min, max) = fault.split_once('-').unwrap_or((fault, fault));
+    let (Ok(min), Ok(max)) = (min.parse::<u64>(), max.parse::<u64>()) else { return Duration::ZERO };
     // The last digits of the clock are random enough to vary a delay.
-    let nanos = now.duration_since(*BEGUN.get_or_init(|| now)).subsec_nanos();
-    Duration::from_millis(least + u64::from(nanos / 1_000) % (most.saturating_sub(least) + 1))
+    let nanos = now.duration_since(*START.get_or_init(|| now)).subsec_nanos();
+    Duration::from_millis(min + u64::from(nanos / 1_000) % (max.saturating_sub(min) + 1))
 }
 
 #[cfg(test)]
@@ -104,7 +106,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_delay_stays_within_its_bounds_and_what_is_none_delays_nothing() {
+    fn delay_stays_within_bounds() {
         let now = Instant::now();
         assert_eq!(delay("80", now), Duration::from_millis(80));
         for step in 0..1_000 {

@@ -1,7 +1,8 @@
-//! Founding a cluster: one genesis, and each founding node's log from it.
+//! Bootstraps a cluster: creates its genesis, and initializes each initial node's log from the genesis.
 //!
-//! All founding nodes begin from an identical snapshot at index 1, which holds the configuration only (trap 2). The first
-//! leader proposes the cluster's first command, which makes the first admin, from the genesis.
+//! All initial nodes start from an identical snapshot at index 1, which contains only the Raft configuration (trap 2 in
+//! `server/raft/tests/README.md`). The first leader builds the cluster's first command from the genesis. That command
+//! creates the first admin.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -16,30 +17,30 @@ use crate::store::{Caches, DiskProblem, NodeDisk};
 
 const GENESIS_FORMAT: u32 = 1;
 pub(crate) const FIRST_EPOCH: u64 = 1;
-/// Of a cluster of one on this machine, as `--member` takes it.
+/// The default member of a single-node cluster on this machine, in `--member` syntax.
 pub(crate) const DEFAULT_MEMBER: &str = "1=127.0.0.1:7601,127.0.0.1:7600";
 
-/// The genesis of a cluster, the same on every founding node. It holds the cluster's secret, so only operators should
-/// read it.
+/// A cluster's initial configuration, identical on every initial node. It contains the cluster secret, so only
+/// operators should be able to read it.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields)]
 pub struct Genesis {
-    /// Format of this file: 1.
+    /// The file format version, currently 1.
     pub format: u32,
-    /// A ULID.
+    /// The cluster's id, a ULID.
     pub cluster_id: String,
-    /// The founding voters.
+    /// The initial voters.
     pub members: Vec<GenesisMember>,
-    /// Login of the first admin.
+    /// The first admin's username.
     pub admin_username: String,
-    /// BLAKE3 of the admin's one-time code, in hexadecimal.
+    /// The BLAKE3 hash of the first admin's one-time code, in hexadecimal.
     pub admin_code_hash: String,
-    /// The secret that only nodes of this cluster know. Clusters founded before it existed have none.
+    /// The secret shared by the cluster's nodes. `None` for clusters created before this field was added.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster_secret: Option<ClusterSecret>,
 }
 
-/// 32 random bytes in hexadecimal. Debug shows nothing of them.
+/// The cluster secret: 32 random bytes in hexadecimal. The `Debug` output omits the value.
 #[derive(Clone, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(transparent)]
 pub struct ClusterSecret(String);
@@ -62,11 +63,11 @@ impl std::fmt::Debug for ClusterSecret {
     }
 }
 
-/// A founding voter.
+/// One of the cluster's initial voters.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields)]
 pub struct GenesisMember {
-    /// Its number.
+    /// The node's id.
     pub node: NodeId,
     /// The address for peers.
     pub peer_address: String,
@@ -74,10 +75,10 @@ pub struct GenesisMember {
     pub client_address: String,
 }
 
-/// A cluster or a node cannot be founded.
+/// An error while bootstrapping a cluster or a node.
 #[derive(Debug, thiserror::Error)]
 pub enum InitError {
-    /// The members make no sense.
+    /// The member list or the admin's username is invalid.
     #[error("{0}")]
     Members(String),
     /// The genesis file cannot be used.
@@ -87,39 +88,40 @@ pub enum InitError {
          `lectern-server init` wrote"
     )]
     Genesis {
-        /// Which file.
+        /// The file's path.
         path: String,
-        /// Why.
+        /// The reason why the file cannot be used.
         problem: String,
     },
-    /// The stored answer to the node's join cannot be used.
+    /// The response that the node saved when it joined (`joined.json`) cannot be used.
     #[error(
         "cannot use {path}, which describes the cluster that this node joined: {problem}; empty the data directory, \
          and let the node join again"
     )]
     Joined {
-        /// Which file.
+        /// The file's path.
         path: String,
-        /// Why.
+        /// The reason why the file cannot be used.
         problem: String,
     },
-    /// Neither of both is there.
+    /// The data directory contains neither `genesis.json` nor `joined.json`.
     #[error(
         "{0} contains neither genesis.json nor joined.json, so the cluster's secret is missing. If the cluster was \
          created with this node, copy genesis.json from the data directory of another such node. If the node joined \
          later, empty the data directory, and let it join again"
     )]
     NoClusterIdentity(String),
-    /// No randomness.
+    /// The system's random number generator failed.
     #[error(transparent)]
     Random(#[from] NoRandomness),
-    /// The node's disk.
+    /// The node's storage could not be opened or initialized.
     #[error(transparent)]
     Disk(#[from] DiskProblem),
 }
 
 impl Genesis {
-    /// A new cluster, and its first admin's one-time code, which is nowhere else.
+    /// Creates the genesis of a new cluster. Also returns the first admin's one-time code, which is not stored
+    /// anywhere.
     pub fn new(members: Vec<GenesisMember>, admin_username: &str) -> Result<(Self, String), InitError> {
         check_members(&members)?;
         if admin_username.is_empty() {
@@ -137,7 +139,7 @@ impl Genesis {
         Ok((genesis, code.text))
     }
 
-    /// Reads a genesis file.
+    /// Reads and validates a genesis file.
     pub fn load(path: &Path) -> Result<Self, InitError> {
         let problem = |problem: String| InitError::Genesis { path: path.display().to_string(), problem };
         let text = std::fs::read_to_string(path).map_err(|error| problem(error.to_string()))?;
@@ -161,42 +163,42 @@ impl Genesis {
         Ok(genesis)
     }
 
-    /// As it is kept in a file.
+    /// Serializes the genesis as the contents of `genesis.json`.
     pub fn to_json(&self) -> String {
         let mut text = serde_json::to_string_pretty(self).expect("strings and numbers are always JSON");
         text.push('\n');
         text
     }
 
-    /// BLAKE3 of the admin's code.
+    /// Returns the BLAKE3 hash of the first admin's code, or `None` if the stored hash is malformed.
     pub fn code_hash(&self) -> Option<Vec<u8>> {
         lectern_lms::from_hex(&self.admin_code_hash).filter(|hash| hash.len() == blake3::OUT_LEN)
     }
 
-    /// Returns what the nodes prove things to each other with. A cluster without a secret has what else is in its
-    /// genesis and nowhere outside of the nodes: the hash of the first admin's code.
+    /// Returns the keys that nodes use to authenticate each other. If the cluster has no secret, the keys are derived
+    /// from the hash of the first admin's code, which is also known only to the nodes.
     pub fn keys(&self) -> ClusterKeys {
         let secret = self.cluster_secret.as_ref().and_then(ClusterSecret::bytes);
         ClusterKeys::new(&self.cluster_id, secret.unwrap_or_else(|| self.admin_code_hash.clone().into_bytes()))
     }
 
-    /// The members by number.
+    /// Returns the members, keyed by node id.
     pub fn by_node(&self) -> BTreeMap<NodeId, &GenesisMember> {
         self.members.iter().map(|member| (member.node, member)).collect()
     }
 }
 
-/// Founds one node of the genesis in a data directory that holds none.
-pub fn found_node(genesis: &Genesis, node: NodeId, data_dir: &Path) -> Result<(), InitError> {
+/// Initializes `data_dir` for one of the members in the genesis. Fails if the directory already contains a node.
+pub fn bootstrap_node(genesis: &Genesis, node: NodeId, data_dir: &Path) -> Result<(), InitError> {
     if !genesis.by_node().contains_key(&node) {
         return Err(InitError::Members(format!("node {node} is not a member of the genesis")));
     }
-    found_on(&NodeDisk::open(data_dir, &Caches::new(8 << 20, 8 << 20))?, genesis, node).map_err(InitError::from)
+    bootstrap_disk(&NodeDisk::open(data_dir, &Caches::new(8 << 20, 8 << 20))?, genesis, node).map_err(InitError::from)
 }
 
-fn found_on(disk: &NodeDisk, genesis: &Genesis, node: NodeId) -> Result<(), DiskProblem> {
+fn bootstrap_disk(disk: &NodeDisk, genesis: &Genesis, node: NodeId) -> Result<(), DiskProblem> {
     if let Some(existing) = disk.identity.clone() {
-        return Err(OpenError::AlreadyFounded(existing).into());
+        return Err(OpenError::AlreadyBootstrapped(existing).into());
     }
     let identity = Identity {
         cluster_id: genesis.cluster_id.clone(),
@@ -206,18 +208,19 @@ fn found_on(disk: &NodeDisk, genesis: &Genesis, node: NodeId) -> Result<(), Disk
     };
     let voters: Vec<NodeId> = genesis.by_node().into_keys().collect();
     disk.data.write_file(&disk.data.genesis(), genesis.to_json().as_bytes())?;
-    // Last: from here on the directory belongs to this node.
-    Ok(lectern_raft::found(&disk.log, &identity, &voters)?)
+    // Initialize the log last, because that marks the directory as belonging to this node.
+    Ok(lectern_raft::bootstrap_log(&disk.log, &identity, &voters)?)
 }
 
-/// `N=HOST:PEERPORT,HOST:CLIENTPORT`, as `--member` takes it.
+/// Parses a `--member` argument of the form `N=HOST:PEERPORT,HOST:CLIENTPORT`.
 pub fn parse_member(text: &str) -> Result<GenesisMember, String> {
-    let form = || format!("`{text}` is not N=HOST:PEERPORT,HOST:CLIENTPORT, such as 1=127.0.5.1:7601,127.0.5.1:7600");
-    let (node, addresses) = text.split_once('=').ok_or_else(form)?;
-    let (peer_address, client_address) = addresses.split_once(',').ok_or_else(form)?;
-    let node = node.trim().parse().map_err(|_| form())?;
+    let format_error =
+        || format!("`{text}` is not N=HOST:PEERPORT,HOST:CLIENTPORT, such as 1=127.0.5.1:7601,127.0.5.1:7600");
+    let (node, addresses) = text.split_once('=').ok_or_else(format_error)?;
+    let (peer_address, client_address) = addresses.split_once(',').ok_or_else(format_error)?;
+    let node = node.trim().parse().map_err(|_| format_error())?;
     if !is_address(peer_address) || !is_address(client_address) {
-        return Err(form());
+        return Err(format_error());
     }
     Ok(GenesisMember { node, peer_address: peer_address.into(), client_address: client_address.into() })
 }
@@ -255,7 +258,7 @@ mod tests {
     }
 
     #[test]
-    fn a_genesis_survives_its_file_and_does_not_hold_the_code() {
+    fn genesis_round_trips_without_admin_code() {
         let temp = tempfile::tempdir().unwrap();
         let (genesis, code) = Genesis::new(members(3), "root").unwrap();
         let path = temp.path().join("genesis.json");
@@ -267,7 +270,7 @@ mod tests {
     }
 
     #[test]
-    fn every_node_has_the_clusters_key_and_no_other_cluster_has_it() {
+    fn keys_differ_between_clusters() {
         let (genesis, _) = Genesis::new(members(3), "root").unwrap();
         let (other, _) = Genesis::new(members(3), "root").unwrap();
         assert_ne!(genesis.keys(), other.keys());
@@ -278,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn a_genesis_from_before_there_was_a_secret_is_still_good() {
+    fn loads_genesis_without_cluster_secret() {
         let temp = tempfile::tempdir().unwrap();
         let (genesis, _) = Genesis::new(members(3), "root").unwrap();
         let old = Genesis { cluster_secret: None, ..genesis.clone() };
@@ -294,30 +297,30 @@ mod tests {
     }
 
     #[test]
-    fn the_genesis_in_the_data_directory_is_for_its_owner_only() {
+    fn genesis_file_is_private_to_owner() {
         use std::os::unix::fs::PermissionsExt as _;
         let temp = tempfile::tempdir().unwrap();
         let (genesis, _) = Genesis::new(members(1), "root").unwrap();
-        found_node(&genesis, 1, temp.path()).unwrap();
+        bootstrap_node(&genesis, 1, temp.path()).unwrap();
         let data = DataDir::lock(temp.path()).unwrap();
         let mode = std::fs::metadata(data.genesis()).unwrap().permissions().mode();
         assert_eq!(mode & 0o077, 0, "{mode:o}");
     }
 
     #[test]
-    fn a_node_is_founded_once() {
+    fn node_cannot_be_bootstrapped_twice() {
         let temp = tempfile::tempdir().unwrap();
         let (genesis, _) = Genesis::new(members(3), "root").unwrap();
-        found_node(&genesis, 2, temp.path()).unwrap();
+        bootstrap_node(&genesis, 2, temp.path()).unwrap();
         assert!(matches!(
-            found_node(&genesis, 2, temp.path()),
-            Err(InitError::Disk(DiskProblem::Log(OpenError::AlreadyFounded(identity)))) if identity.node == 2
+            bootstrap_node(&genesis, 2, temp.path()),
+            Err(InitError::Disk(DiskProblem::Log(OpenError::AlreadyBootstrapped(identity)))) if identity.node == 2
         ));
-        assert!(matches!(found_node(&genesis, 4, temp.path()), Err(InitError::Members(_))));
+        assert!(matches!(bootstrap_node(&genesis, 4, temp.path()), Err(InitError::Members(_))));
     }
 
     #[test]
-    fn members_that_make_no_sense_are_refused() {
+    fn rejects_invalid_members() {
         for text in ["", "1", "x=a:1,b:2", "1=a:1", "1=a,b:2", "1=:1,b:2", "1=a:1,b:99999"] {
             assert!(parse_member(text).is_err(), "{text}");
         }

@@ -1,8 +1,11 @@
-//! Joining a cluster: an empty data directory becomes a node of it.
+//! Joins an existing cluster, turning an empty data directory into a new node.
 //!
-//! Each step may be interrupted and repeated, and the number is the same: who the node says it is (its incarnation) is on its disk
-//! before anybody is asked, and the cluster gives one number to each. The log is founded last: from then on the directory belongs
-//! to that node, and starting it needs no token.
+//! A join can be interrupted at any step and retried, and the node still gets the same node id. This works because the
+//! node saves a unique id (its incarnation) before it contacts the cluster, and the cluster assigns one node id per
+//! incarnation.
+//!
+//! The log is initialized last. From then on the directory belongs to the node, which no longer needs a join token to
+//! start.
 
 use std::fmt;
 use std::net::ToSocketAddrs;
@@ -18,7 +21,7 @@ use tonic::{Code, Status};
 
 use crate::cluster_identity::{Joined, JoinedMember};
 use crate::config::Config;
-use crate::join_token::{JoinTokenText, NoJoinToken};
+use crate::join_token::{InvalidJoinToken, JoinTokenText};
 use crate::node::features;
 use crate::peer;
 use crate::store::{Caches, DataDir, DiskProblem, NodeDisk};
@@ -26,18 +29,18 @@ use crate::tls::Tls;
 
 const CONNECT_DEADLINE: Duration = Duration::from_secs(5);
 const CALL_DEADLINE: Duration = Duration::from_secs(30);
-/// A cluster that is just electing a leader is waited for.
-const PATIENCE: Duration = Duration::from_secs(30);
-const PAUSE: Duration = Duration::from_millis(300);
-/// The interval at which an unchanged obstacle to joining is logged again.
-const TELL_EVERY: Duration = Duration::from_secs(10);
+/// How long to keep retrying while the cluster is unavailable, for example during an election.
+const JOIN_TIMEOUT: Duration = Duration::from_secs(30);
+const RETRY_INTERVAL: Duration = Duration::from_millis(300);
+/// How often to log a join error that keeps repeating.
+const LOG_INTERVAL: Duration = Duration::from_secs(10);
 
-/// The join token and the addresses that an operator gave the node. Debug does not show the token.
+/// The join token and contact addresses that an operator gave the node. The `Debug` output omits the token.
 #[derive(Clone)]
 pub struct Invitation {
-    /// The join token's text, or `@` and the file that holds it.
+    /// The join token, or `@` followed by the path of a file that contains the token.
     pub token: String,
-    /// Client addresses of nodes of the cluster, HOST:PORT.
+    /// The client addresses of existing cluster nodes, as `HOST:PORT`.
     pub contacts: Vec<String>,
 }
 
@@ -47,40 +50,41 @@ impl fmt::Debug for Invitation {
     }
 }
 
-/// The node did not join: what is wrong and what to do.
+/// An error while joining a cluster. The message tells the operator how to fix it.
 #[derive(Debug, thiserror::Error)]
 pub enum JoinError {
-    /// The token's text.
+    /// The join token is malformed.
     #[error(transparent)]
-    Token(#[from] NoJoinToken),
-    /// The token's file.
+    Token(#[from] InvalidJoinToken),
+    /// The token file could not be read.
     #[error("cannot read the join token from {path}: {source}")]
     TokenFile {
-        /// Which file.
+        /// The file's path.
         path: String,
-        /// The system's error.
+        /// The underlying I/O error.
         source: std::io::Error,
     },
-    /// The node's disk.
+    /// The node's storage could not be opened or initialized.
     #[error(transparent)]
     Disk(#[from] DiskProblem),
-    /// The token and the configuration do not fit together.
+    /// The node's configuration is incomplete or does not match the token.
     #[error("{0}")]
     Configuration(String),
-    /// No random numbers.
+    /// The system's random number generator failed.
     #[error(transparent)]
     Random(#[from] crate::services::secrets::NoRandomness),
-    /// The cluster refused.
+    /// The cluster rejected the join request or could not be reached.
     #[error("{contact} refused to let this node join: {problem}")]
     Refused {
-        /// The address called.
+        /// The address of the node that was contacted.
         contact: String,
-        /// Its answer.
+        /// The error message.
         problem: String,
     },
 }
 
-/// Lets the node of this data directory join, unless it belongs to a cluster already; who it is.
+/// Joins the cluster and returns the node's identity. If the data directory already belongs to a cluster, just returns
+/// the stored identity.
 pub async fn join(config: &Config, invitation: &Invitation) -> Result<Identity, JoinError> {
     let disk = NodeDisk::open(&config.data_dir, &Caches::new(8 << 20, 8 << 20))?;
     if let Some(identity) = disk.identity {
@@ -96,13 +100,14 @@ pub async fn join(config: &Config, invitation: &Invitation) -> Result<Identity, 
         version: env!("CARGO_PKG_VERSION").into(),
         max_feature_level: features::newest(),
     };
-    let response = ask(&invitation.contacts, &token, &request).await?;
-    let identity = found(&disk, request.incarnation, response)?;
+    let response = request_join(&invitation.contacts, &token, &request).await?;
+    let identity = init_data_dir(&disk, request.incarnation, response)?;
     tracing::info!(node = identity.node, cluster = identity.cluster_id, "joined a cluster");
     Ok(identity)
 }
 
-/// With TLS a node needs a certificate that names its number, which it only has since it joined.
+/// If TLS is configured, checks that the node has a certificate for its node id. The id is assigned on joining, so the
+/// certificate can only be issued afterwards.
 pub fn require_certificate(config: &Config, identity: &Identity) -> Result<(), JoinError> {
     let Some(files) = &config.tls else { return Ok(()) };
     let node = identity.node;
@@ -130,7 +135,8 @@ impl Invitation {
     }
 }
 
-/// The token must not travel where others read along, nor the node be of a cluster that it cannot talk to.
+/// Checks that the node and the cluster agree on whether to use TLS, and that the token will not cross the network
+/// unencrypted.
 fn check_security(config: &Config, token: &JoinTokenText, contacts: &[String]) -> Result<(), JoinError> {
     let refuse = |problem: String| Err(JoinError::Configuration(problem));
     match (&token.authority, &config.tls) {
@@ -160,7 +166,8 @@ fn check_security(config: &Config, token: &JoinTokenText, contacts: &[String]) -
     Ok(())
 }
 
-/// Returns who this node says it is: made once, and durable before anybody hears it.
+/// Returns this node's incarnation id. The first call generates the id and saves it to disk, before it is sent to the
+/// cluster.
 fn incarnation(data: &DataDir) -> Result<String, DiskProblem> {
     let path = data.joining();
     if let Ok(text) = std::fs::read_to_string(&path)
@@ -173,12 +180,17 @@ fn incarnation(data: &DataDir) -> Result<String, DiskProblem> {
     Ok(fresh)
 }
 
-/// Asks one contact after the other until one answers; a cluster without a leader gets some time.
-async fn ask(contacts: &[String], token: &JoinTokenText, request: &JoinRequest) -> Result<JoinResponse, JoinError> {
-    let deadline = Instant::now() + PATIENCE;
-    let mut told: Option<(String, Instant)> = None;
+/// Sends the join request to each contact in turn until one answers. Retries for up to `JOIN_TIMEOUT` while the cluster
+/// is unavailable.
+async fn request_join(
+    contacts: &[String],
+    token: &JoinTokenText,
+    request: &JoinRequest,
+) -> Result<JoinResponse, JoinError> {
+    let deadline = Instant::now() + JOIN_TIMEOUT;
+    let mut last_logged: Option<(String, Instant)> = None;
     for contact in contacts.iter().cycle() {
-        match call(contact, token, request).await {
+        match call_join(contact, token, request).await {
             Ok(response) if response.cluster_id == token.cluster_id && response.node_id > 0 => return Ok(response),
             Ok(response) => {
                 let problem =
@@ -187,12 +199,12 @@ async fn ask(contacts: &[String], token: &JoinTokenText, request: &JoinRequest) 
             }
             Err(status) if status.code() == Code::Unavailable && Instant::now() < deadline => {
                 let problem = status.message();
-                // The same three times a second says no more than once in a while.
-                if told.as_ref().is_none_or(|(before, at)| before != problem || at.elapsed() >= TELL_EVERY) {
+                // Retries happen three times a second, so only log a repeated error occasionally.
+                if last_logged.as_ref().is_none_or(|(before, at)| before != problem || at.elapsed() >= LOG_INTERVAL) {
                     tracing::info!(contact, problem, "cannot join yet");
-                    told = Some((problem.to_owned(), Instant::now()));
+                    last_logged = Some((problem.to_owned(), Instant::now()));
                 }
-                tokio::time::sleep(PAUSE).await;
+                tokio::time::sleep(RETRY_INTERVAL).await;
             }
             Err(status) => {
                 let problem = status.message().to_owned();
@@ -203,22 +215,22 @@ async fn ask(contacts: &[String], token: &JoinTokenText, request: &JoinRequest) 
     Err(JoinError::Configuration("name a node of the cluster: --contact HOST:PORT, its client address".into()))
 }
 
-async fn call(contact: &str, token: &JoinTokenText, request: &JoinRequest) -> Result<JoinResponse, Status> {
+async fn call_join(contact: &str, token: &JoinTokenText, request: &JoinRequest) -> Result<JoinResponse, Status> {
     let trust = token.authority.map_or(Trust::Loopback, Trust::Fingerprint);
     let connector = match ProgramTls::new(&trust, None) {
         Some(tls) => Connector::tls(move || tls.config()),
-        None => Connector::clear(),
+        None => Connector::plaintext(),
     };
-    let unreachable = |error: tonic::transport::Error| peer::described(&error, Code::Unavailable);
+    let unreachable = |error: tonic::transport::Error| peer::error_to_status(&error, Code::Unavailable);
     let endpoint = Endpoint::from_shared(format!("http://{contact}")).map_err(unreachable)?;
     let endpoint = endpoint.connect_timeout(CONNECT_DEADLINE).timeout(CALL_DEADLINE);
     let channel = endpoint.connect_with_connector(connector).await.map_err(unreachable)?;
     let joined = MembershipServiceClient::new(channel).join(request.clone()).await;
-    joined.map(tonic::Response::into_inner).map_err(|status| peer::described(&status, status.code()))
+    joined.map(tonic::Response::into_inner).map_err(|status| peer::error_to_status(&status, status.code()))
 }
 
-/// Makes the directory a node's: what it was told, and then, at once, its log.
-fn found(disk: &NodeDisk, incarnation: String, response: JoinResponse) -> Result<Identity, DiskProblem> {
+/// Initializes the data directory from the join response: saves the response, then creates the log.
+fn init_data_dir(disk: &NodeDisk, incarnation: String, response: JoinResponse) -> Result<Identity, DiskProblem> {
     let JoinResponse { node_id: node, cluster_id, epoch, members, cluster_secret, .. } = response;
     let members = members.into_iter().map(|member| JoinedMember {
         node: member.node_id,
@@ -228,17 +240,17 @@ fn found(disk: &NodeDisk, incarnation: String, response: JoinResponse) -> Result
     let joined = Joined::new(cluster_id.clone(), node, members.collect(), &cluster_secret);
     disk.data.write_file(&disk.data.joined(), joined.to_json().as_bytes())?;
     let identity = Identity { cluster_id, epoch, node, incarnation };
-    match lectern_raft::found(&disk.log, &identity, &[]) {
+    match lectern_raft::bootstrap_log(&disk.log, &identity, &[]) {
         Ok(()) => {}
         Err(error) => return Err(OpenError::into(error)),
     }
-    // The rest of the directory is meaningless now.
-    let _left = std::fs::remove_file(disk.data.joining());
+    // The saved incarnation file is no longer needed.
+    let _ignored = std::fs::remove_file(disk.data.joining());
     Ok(identity)
 }
 
-/// Returns the identity of the node that a data directory holds, if it holds one.
-pub fn is_founded(data_dir: &Path) -> Result<Option<Identity>, JoinError> {
+/// Returns the identity of the node in `data_dir`, or `None` if the directory is not initialized.
+pub fn stored_identity(data_dir: &Path) -> Result<Option<Identity>, JoinError> {
     if !data_dir.join("log").is_dir() {
         return Ok(None);
     }
@@ -260,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn who_a_node_says_it_is_outlives_a_crash_and_is_its_own() {
+    fn incarnation_is_reused_unless_corrupt() {
         let temp = tempfile::tempdir().unwrap();
         let data = DataDir::lock(temp.path()).unwrap();
         let first = incarnation(&data).unwrap();
@@ -270,7 +282,7 @@ mod tests {
     }
 
     #[test]
-    fn a_directory_belongs_to_the_node_once_its_log_is_founded() {
+    fn join_response_initializes_data_dir() {
         let temp = tempfile::tempdir().unwrap();
         let disk = NodeDisk::open(temp.path(), &Caches::new(8 << 20, 8 << 20)).unwrap();
         let incarnation = incarnation(&disk.data).unwrap();
@@ -281,15 +293,15 @@ mod tests {
             cluster_secret: vec![7; 32],
             ..JoinResponse::default()
         };
-        let identity = found(&disk, incarnation.clone(), response).unwrap();
+        let identity = init_data_dir(&disk, incarnation.clone(), response).unwrap();
         assert_eq!(identity, Identity { cluster_id: "c".into(), epoch: 3, node: 4, incarnation });
         assert!(!disk.data.joining().exists());
         drop(disk);
-        assert_eq!(is_founded(temp.path()).unwrap(), Some(identity));
+        assert_eq!(stored_identity(temp.path()).unwrap(), Some(identity));
     }
 
     #[test]
-    fn a_token_does_not_travel_in_the_clear_nor_to_a_cluster_that_speaks_otherwise() {
+    fn rejects_remote_plaintext_and_tls_mismatch() {
         let temp = tempfile::tempdir().unwrap();
         let clear = config(temp.path(), "");
         let secured = config(temp.path(), "[tls]\ncert = \"a\"\nkey = \"b\"\nca = \"c\"");
@@ -305,31 +317,31 @@ mod tests {
     }
 
     #[test]
-    fn a_node_without_its_certificate_is_told_how_to_make_one() {
+    fn missing_certificate_error_explains_fix() {
         let temp = tempfile::tempdir().unwrap();
         let secured =
             config(temp.path(), "[tls]\ncert = \"/nowhere/n.pem\"\nkey = \"/nowhere/n.key\"\nca = \"/nowhere/ca\"");
         let identity = Identity { cluster_id: "c".into(), epoch: 1, node: 4, incarnation: "i".into() };
-        let told = require_certificate(&secured, &identity).unwrap_err().to_string();
+        let message = require_certificate(&secured, &identity).unwrap_err().to_string();
         for part in ["node 4 of cluster c", "certs node --dir certs --node 4 --host 127.0.0.1", "/nowhere/n.key"] {
-            assert!(told.contains(part), "{told}");
+            assert!(message.contains(part), "{message}");
         }
         assert!(require_certificate(&config(temp.path(), ""), &identity).is_ok());
         let tls = "[tls]\ncert = \"a\"\nkey = \"b\"\nca = \"c\"";
         let ipv6 = config(temp.path(), &format!("peer_advertise = \"[2001:db8::4]:7601\"\n{tls}"));
-        let told = require_certificate(&ipv6, &identity).unwrap_err().to_string();
-        assert!(told.contains("--host 2001:db8::4\n"), "{told}");
+        let message = require_certificate(&ipv6, &identity).unwrap_err().to_string();
+        assert!(message.contains("--host 2001:db8::4\n"), "{message}");
     }
 
     #[test]
-    fn an_invitation_in_a_log_is_of_use_to_nobody() {
+    fn invitation_debug_output_hides_token() {
         let invitation = Invitation { token: token(true).to_string(), contacts: vec!["n1:7600".into()] };
         let shown = format!("{invitation:?}");
         assert!(shown.contains("n1:7600") && !shown.contains("lcj_"), "{shown}");
     }
 
     #[test]
-    fn a_token_may_lie_in_a_file() {
+    fn reads_token_from_file() {
         let temp = tempfile::tempdir().unwrap();
         let path = temp.path().join("token");
         let token = token(false);

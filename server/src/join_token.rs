@@ -1,7 +1,9 @@
-//! The text of a join token: a secret, and what a node needs to know so that it trusts the right cluster with it.
+//! The text format of join tokens. A token contains a secret, plus enough information for a joining node to verify that
+//! it sends the secret to the right cluster.
 //!
-//! `lcj_SECRET.CLUSTER` or, where the cluster has TLS, `lcj_SECRET.CLUSTER.FINGERPRINT`. The cluster keeps BLAKE3 of the secret
-//! only; the fingerprint is the authority's, which nodes show in their chain.
+//! The format is `lcj_SECRET.CLUSTER`, or `lcj_SECRET.CLUSTER.FINGERPRINT` if the cluster uses TLS. The cluster stores
+//! only the BLAKE3 hash of the secret. The fingerprint identifies the certificate authority (CA), which nodes present
+//! in their certificate chain.
 
 use std::fmt;
 use std::str::FromStr;
@@ -11,34 +13,34 @@ use lectern_tls::Fingerprint;
 
 use crate::services::secrets::NoRandomness;
 
-/// Every token begins like this, so that scanners for leaked secrets can find one.
+/// A fixed prefix, so that secret scanners can recognize leaked tokens.
 const PREFIX: &str = "lcj_";
 const SECRET_BYTES: usize = 32;
 
-/// See the module. Debug shows nothing of the secret.
+/// A parsed join token. The `Debug` output omits the secret.
 #[derive(Clone, PartialEq, Eq)]
 pub struct JoinTokenText {
     secret: [u8; SECRET_BYTES],
     /// The cluster to join.
     pub cluster_id: String,
-    /// Its authority, where it has one.
+    /// The fingerprint of the cluster's CA, if the cluster uses TLS.
     pub authority: Option<Fingerprint>,
 }
 
-/// The text is no join token.
+/// The text is not a valid join token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("this is not a join token; a token has `lcj_` and about eighty characters, so copy all of it")]
-pub struct NoJoinToken;
+pub struct InvalidJoinToken;
 
 impl JoinTokenText {
-    /// A fresh one.
+    /// Generates a token with a random secret.
     pub fn new(cluster_id: &str, authority: Option<Fingerprint>) -> Result<Self, NoRandomness> {
         let mut secret = [0; SECRET_BYTES];
         getrandom::fill(&mut secret)?;
         Ok(Self { secret, cluster_id: cluster_id.into(), authority })
     }
 
-    /// Returns what the cluster knows it by.
+    /// Returns the BLAKE3 hash of the secret, which the cluster uses as the token's id.
     pub fn id(&self) -> [u8; blake3::OUT_LEN] {
         *blake3::hash(&self.secret).as_bytes()
     }
@@ -58,15 +60,16 @@ impl fmt::Debug for JoinTokenText {
 }
 
 impl FromStr for JoinTokenText {
-    type Err = NoJoinToken;
+    type Err = InvalidJoinToken;
 
-    fn from_str(text: &str) -> Result<Self, NoJoinToken> {
-        let mut parts = text.trim().strip_prefix(PREFIX).ok_or(NoJoinToken)?.split('.');
-        let secret = parts.next().and_then(from_hex).and_then(|secret| secret.try_into().ok()).ok_or(NoJoinToken)?;
-        let cluster_id = parts.next().filter(|id| lectern_lms::ids::is_id(id)).ok_or(NoJoinToken)?.to_owned();
-        let authority = parts.next().map(str::parse).transpose().map_err(|_| NoJoinToken)?;
+    fn from_str(text: &str) -> Result<Self, InvalidJoinToken> {
+        let mut parts = text.trim().strip_prefix(PREFIX).ok_or(InvalidJoinToken)?.split('.');
+        let secret =
+            parts.next().and_then(from_hex).and_then(|secret| secret.try_into().ok()).ok_or(InvalidJoinToken)?;
+        let cluster_id = parts.next().filter(|id| lectern_lms::ids::is_id(id)).ok_or(InvalidJoinToken)?.to_owned();
+        let authority = parts.next().map(str::parse).transpose().map_err(|_| InvalidJoinToken)?;
         if parts.next().is_some() {
-            return Err(NoJoinToken);
+            return Err(InvalidJoinToken);
         }
         Ok(Self { secret, cluster_id, authority })
     }
@@ -77,7 +80,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_token_survives_being_copied_and_nothing_of_it_is_logged() {
+    fn token_round_trips_and_debug_hides_secret() {
         let cluster = ulid::Ulid::generate().to_string();
         let authority = "ab".repeat(32).parse().unwrap();
         for authority in [None, Some(authority)] {
@@ -90,7 +93,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_cut_or_something_else_is_no_token() {
+    fn rejects_truncated_or_malformed_tokens() {
         let cluster = ulid::Ulid::generate().to_string();
         let token = JoinTokenText::new(&cluster, Some("ab".repeat(32).parse().unwrap())).unwrap().to_string();
         for text in [
@@ -103,7 +106,7 @@ mod tests {
             &token[..token.len() - 1],
             &format!("{token}.x"),
         ] {
-            assert_eq!(text.parse::<JoinTokenText>(), Err(NoJoinToken), "{text}");
+            assert_eq!(text.parse::<JoinTokenText>(), Err(InvalidJoinToken), "{text}");
         }
     }
 }

@@ -1,10 +1,15 @@
-//! One node of a Lectern cluster: RocksDB stores, threads around the replica, the transport between nodes, and the gRPC
-//! services.
+//! One node of a Lectern cluster: its storage, the threads that drive the Raft replica, its network transport and its
+//! gRPC services.
 //!
-//! `main.rs` reads the configuration and starts things; [`node`] runs the replica and is what the services stand on;
-//! [`store`] keeps the log and the state; [`peer`] carries what nodes say to each other; [`tls`] and
-//! `listener` decide with whom connections are made at all, and `limits` how many there are; [`backup`] makes backups and clusters from them, and `inspect` shows what a
-//! stopped node holds.
+//! Start with [`node`], which runs the replica. The gRPC handlers in `services` are built on it. The other main modules
+//! are:
+//!
+//! * `cli` parses the command line, loads the configuration and starts the node.
+//! * [`store`] keeps the Raft log and the state in RocksDB.
+//! * [`peer`] sends and receives messages between nodes.
+//! * [`tls`] and `listener` decide which connections are accepted, and `limits` caps their number.
+//! * [`backup`] creates backups and restores clusters from them.
+//! * `inspect` prints the data of a stopped node.
 
 pub mod backup;
 mod certs;

@@ -1,4 +1,4 @@
-//! Logs on standard error.
+//! Sets up logging to standard error.
 
 use std::collections::HashMap;
 use std::env::VarError;
@@ -16,38 +16,38 @@ use tracing_subscriber::util::SubscriberInitExt as _;
 use tracing_subscriber::{EnvFilter, Layer, Registry};
 
 use crate::config::{Log, LogFormat};
-use crate::subcommand::Problem;
+use crate::subcommand::CliError;
 
-/// The environment variable that says what is logged, before the configuration does.
+/// The environment variable for the log filter. It overrides the configuration file.
 pub const FILTER_VARIABLE: &str = "LECTERN_LOG";
 
-/// The library for HTTP/2, as it calls itself in the log.
+/// The log target of the HTTP/2 library.
 const HTTP2: &str = "h2";
-/// The library for consensus, as filters name it.
+/// The log target for messages from raft-rs.
 const RAFT: &str = "raft";
-/// The same line about callers is told this often.
-const TELL_EVERY: Duration = Duration::from_secs(10);
+/// The minimum interval between HTTP/2 warnings from the same call site.
+const LOG_INTERVAL: Duration = Duration::from_secs(10);
 
-/// Sends everything that is logged from now on to standard error.
-pub fn start(log: &Log) -> Result<(), Problem> {
-    let filter = match filter_of_environment()? {
+/// Installs the global logger, which writes to standard error.
+pub fn start(log: &Log) -> Result<(), CliError> {
+    let filter = match filter_from_env()? {
         Some(filter) => filter,
         None => filter(&log.filter)?,
     };
     let lines = tracing_subscriber::fmt::layer().with_writer(std::io::stderr);
-    // One that is of a type of its own for each format.
+    // Boxed because each format has a different layer type.
     let lines: Box<dyn Layer<Registry> + Send + Sync> = match log.format {
         LogFormat::Human => lines.with_target(false).with_ansi(false).boxed(),
         LogFormat::Json => lines.json().boxed(),
     };
-    let told = lines.with_filter(filter.and(Callers::default()));
-    Ok(tracing_subscriber::registry().with(told).try_init()?)
+    let filtered = lines.with_filter(filter.and(Http2WarningFilter::default()));
+    Ok(tracing_subscriber::registry().with(filtered).try_init()?)
 }
 
-/// Returns what a filter lets through, or what is wrong with it. It names a level for all that it does not mention: a
-/// word that is no level is the name of a part of the program, and everything else would be silent.
+/// Parses a log filter, which must include a default level. Otherwise a mistyped level would be parsed as a target name
+/// and silence all other logging.
 pub(crate) fn filter(text: &str) -> Result<EnvFilter, String> {
-    // The library takes a level after a space for the name of a part.
+    // Trim the directives, because `EnvFilter` treats a level with a leading space as a target name.
     let directives: Vec<&str> = text.split(',').map(str::trim).collect();
     let is_level = |directive: &&str| !directive.is_empty() && directive.parse::<LevelFilter>().is_ok();
     let example = "such as info,raft=warn";
@@ -61,8 +61,8 @@ pub(crate) fn filter(text: &str) -> Result<EnvFilter, String> {
         .map_err(|problem| format!("`{text}` is not a filter, {example}: {problem}"))
 }
 
-/// Returns what the environment says is logged, if it says anything.
-pub(crate) fn filter_of_environment() -> Result<Option<EnvFilter>, String> {
+/// Parses the log filter in `LECTERN_LOG`. Returns `None` if the variable is unset or empty.
+pub(crate) fn filter_from_env() -> Result<Option<EnvFilter>, String> {
     match std::env::var(FILTER_VARIABLE) {
         Ok(text) if !text.trim().is_empty() => {
             filter(&text).map(Some).map_err(|problem| format!("{FILTER_VARIABLE}: {problem}"))
@@ -72,79 +72,80 @@ pub(crate) fn filter_of_environment() -> Result<Option<EnvFilter>, String> {
     }
 }
 
-/// Limits the lines that the HTTP/2 library logs about its clients. A client that resets thousands of streams would
-/// fill the disk with them.
+/// Rate-limits the HTTP/2 library's warnings about clients. Otherwise a client that resets thousands of streams could
+/// fill the disk.
 #[derive(Default)]
-struct Callers {
-    told: Mutex<HashMap<Identifier, Instant>>,
+struct Http2WarningFilter {
+    last_logged: Mutex<HashMap<Identifier, Instant>>,
 }
 
-impl Callers {
-    fn lets_through(&self, line: Identifier, now: Instant) -> bool {
-        let mut told = self.told.lock().unwrap_or_else(PoisonError::into_inner);
-        match told.get(&line) {
-            Some(before) if now.duration_since(*before) < TELL_EVERY => false,
+impl Http2WarningFilter {
+    fn should_log(&self, callsite: Identifier, now: Instant) -> bool {
+        let mut last_logged = self.last_logged.lock().unwrap_or_else(PoisonError::into_inner);
+        match last_logged.get(&callsite) {
+            Some(before) if now.duration_since(*before) < LOG_INTERVAL => false,
             _ => {
-                told.insert(line, now);
+                last_logged.insert(callsite, now);
                 true
             }
         }
     }
 }
 
-impl<S> Filter<S> for Callers {
+impl<S> Filter<S> for Http2WarningFilter {
     fn enabled(&self, _: &Metadata<'_>, _: &Context<'_, S>) -> bool {
         true
     }
 
     fn event_enabled(&self, event: &Event<'_>, _: &Context<'_, S>) -> bool {
         let metadata = event.metadata();
-        // An operator who asked for more than its warnings wants to see everything.
-        let of_callers = metadata.target().starts_with(HTTP2) && *metadata.level() <= Level::WARN;
-        if !of_callers {
+        // Only limit warnings and errors. An operator who enables more verbose levels wants to see every message.
+        let is_http2_warning = metadata.target().starts_with(HTTP2) && *metadata.level() <= Level::WARN;
+        if !is_http2_warning {
             return true;
         }
         metrics::counter!("lectern_http2_warnings_total").increment(1);
-        self.lets_through(metadata.callsite(), Instant::now())
+        self.should_log(metadata.callsite(), Instant::now())
     }
 }
 
-/// raft's own log, as part of this one.
+/// Returns a `slog` logger for raft-rs that writes to this program's log.
 pub(crate) fn raft_logger() -> slog::Logger {
-    slog::Logger::root(RaftLines, slog::o!())
+    slog::Logger::root(RaftDrain, slog::o!())
 }
 
-/// Tells each line of raft's as one of this program's.
-struct RaftLines;
+/// Forwards `slog` records from raft-rs to `tracing`.
+struct RaftDrain;
 
-impl slog::Drain for RaftLines {
+impl slog::Drain for RaftDrain {
     type Ok = ();
     type Err = slog::Never;
 
     fn log(&self, line: &slog::Record<'_>, _: &slog::OwnedKVList) -> Result<(), slog::Never> {
         match line.level() {
-            slog::Level::Critical | slog::Level::Error => tracing::error!(target: RAFT, "{}", words(line)),
-            slog::Level::Warning => tracing::warn!(target: RAFT, "{}", words(line)),
-            slog::Level::Info => tracing::info!(target: RAFT, "{}", words(line)),
-            slog::Level::Debug => tracing::debug!(target: RAFT, "{}", words(line)),
-            slog::Level::Trace => tracing::trace!(target: RAFT, "{}", words(line)),
+            slog::Level::Critical | slog::Level::Error => tracing::error!(target: RAFT, "{}", format_record(line)),
+            slog::Level::Warning => tracing::warn!(target: RAFT, "{}", format_record(line)),
+            slog::Level::Info => tracing::info!(target: RAFT, "{}", format_record(line)),
+            slog::Level::Debug => tracing::debug!(target: RAFT, "{}", format_record(line)),
+            slog::Level::Trace => tracing::trace!(target: RAFT, "{}", format_record(line)),
         }
         Ok(())
     }
 }
 
-/// The message of a line, and its fields behind it: their names are not known beforehand, as those of this log are.
-fn words(line: &slog::Record<'_>) -> String {
-    struct Words(String);
-    impl slog::Serializer for Words {
+/// Formats a record's message, followed by its fields as `key=value`. They cannot become `tracing` fields, whose names
+/// must be known at compile time.
+fn format_record(line: &slog::Record<'_>) -> String {
+    struct FieldWriter(String);
+    impl slog::Serializer for FieldWriter {
         fn emit_arguments(&mut self, key: slog::Key, value: &fmt::Arguments<'_>) -> slog::Result {
             write!(self.0, " {key}={value}").map_err(slog::Error::from)
         }
     }
-    let mut words = Words(line.msg().to_string());
+    let mut writer = FieldWriter(line.msg().to_string());
     // Writing to a string does not fail.
-    let _written = line.kv().serialize(line, &mut words);
-    words.0
+    let _written = line.kv().serialize(line, &mut writer);
+    writer.0
 }
 
 #[cfg(test)]
@@ -154,21 +155,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_filter_that_would_silence_everything_by_mistake_is_refused() {
-        for sound in ["info", "info,raft=warn", "raft=warn, debug", "off", "WARN"] {
-            filter(sound).expect(sound);
+    fn filter_requires_default_level() {
+        for valid in ["info", "info,raft=warn", "raft=warn, debug", "off", "WARN"] {
+            filter(valid).expect(valid);
         }
         assert_eq!(filter("raft=warn, debug").unwrap().to_string(), filter("raft=warn,debug").unwrap().to_string());
-        for nonsense in ["", "verbose", "raft=warn", "info,raft=loud", "info,[", " "] {
-            filter(nonsense).expect_err(nonsense);
+        for invalid in ["", "verbose", "raft=warn", "info,raft=loud", "info,[", " "] {
+            filter(invalid).expect_err(invalid);
         }
     }
 
     #[test]
-    fn a_flood_of_one_line_about_callers_is_one_line_and_others_are_told() {
-        let subscriber = Lines::default();
+    fn rate_limits_only_http2_warnings() {
+        let subscriber = TargetRecorder::default();
         let lines = subscriber.0.clone();
-        let registry = tracing_subscriber::registry().with(subscriber.with_filter(Callers::default()));
+        let registry = tracing_subscriber::registry().with(subscriber.with_filter(Http2WarningFilter::default()));
         tracing::subscriber::with_default(registry, || {
             for _ in 0..1_000 {
                 tracing::warn!(target: "h2::proto::streams", "reset, reset");
@@ -182,7 +183,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_of_rafts_is_one_of_this_log_with_its_fields_in_its_message() {
+    fn raft_log_fields_are_appended_to_message() {
         let file = std::sync::Arc::new(tempfile::tempfile().unwrap());
         let lines = tracing_subscriber::fmt::layer().json().with_writer(file.clone());
         tracing::subscriber::with_default(tracing_subscriber::registry().with(lines), || {
@@ -196,11 +197,11 @@ mod tests {
         assert_eq!((&line["target"], &line["level"]), (&"raft".into(), &"INFO".into()));
     }
 
-    /// Keeps the targets of all it is told.
+    /// A layer that records the target of every event.
     #[derive(Default)]
-    struct Lines(std::sync::Arc<Mutex<Vec<String>>>);
+    struct TargetRecorder(std::sync::Arc<Mutex<Vec<String>>>);
 
-    impl<S: tracing::Subscriber> Layer<S> for Lines {
+    impl<S: tracing::Subscriber> Layer<S> for TargetRecorder {
         fn on_event(&self, event: &Event<'_>, _: Context<'_, S>) {
             self.0.lock().unwrap().push(event.metadata().target().to_owned());
         }

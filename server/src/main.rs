@@ -1,4 +1,5 @@
-//! One node of a Lectern cluster.
+//! The `lectern-server` binary, which runs one node of a Lectern cluster. The implementation is in the `lectern_server`
+//! library, starting at its `cli` module.
 
 use std::io::Write;
 use std::process::ExitCode;
@@ -9,8 +10,8 @@ use lectern_server::{
     fatal,
 };
 
-// RocksDB's threads and tokio's allocate all the time and free what others allocated: this takes less time and less memory for it
-// than the system's allocator. RocksDB's allocations go through it, too.
+// RocksDB and tokio threads allocate constantly and free each other's allocations. For this workload, jemalloc is
+// faster and uses less memory than the system allocator. RocksDB's own allocations also go through jemalloc.
 #[global_allocator]
 static ALLOCATOR: tikv_jemallocator::Jemalloc = tikv_jemallocator::Jemalloc;
 
@@ -19,7 +20,7 @@ fn main() -> ExitCode {
     match Cli::parse().run() {
         Ok(()) => ExitCode::SUCCESS,
         Err(problem) => {
-            let _unreadable = writeln!(std::io::stderr(), "lectern-server: {problem}");
+            let _ignored = writeln!(std::io::stderr(), "lectern-server: {problem}");
             ExitCode::from(exit_code(&problem))
         }
     }

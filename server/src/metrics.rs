@@ -1,26 +1,26 @@
-//! Prometheus metrics, over HTTP.
+//! Defines the node's Prometheus metrics and serves them over HTTP.
 
 use std::io;
 use std::time::Duration;
 
-use lectern_metrics::{BuildError, Exporter, Metric, announce};
+use lectern_metrics::{BuildError, Exporter, Metric, register};
 use tokio::net::TcpListener;
 
 use crate::descriptors::COLLECTOR_CONNECTIONS;
-use crate::limits::Room;
+use crate::limits::ConnectionCapacity;
 use crate::listener::{Listener, incoming};
 use crate::tls::Tls;
 
-/// Buckets for times in seconds, from a fast disk's sync to a slow election.
+/// Histogram buckets for durations in seconds, ranging from a fast disk sync to a slow election.
 const SECONDS: &[f64] =
     &[0.000_1, 0.000_25, 0.000_5, 0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0];
-/// Buckets for counts of entries.
+/// Histogram buckets for numbers of log entries.
 const ENTRIES: &[f64] = &[1.0, 2.0, 5.0, 10.0, 20.0, 50.0, 100.0, 200.0, 500.0, 1_000.0, 5_000.0];
 
-/// The interval between two measurements of sizes.
+/// How often the size metrics are updated.
 pub(crate) const SIZES_INTERVAL: Duration = Duration::from_secs(5);
 
-/// Everything that a node measures, beside what [`lectern_metrics::OF_PROCESS`] says of its process.
+/// All metrics that a node exports, apart from the process metrics in [`lectern_metrics::OF_PROCESS`].
 pub const METRICS: &[Metric] = &[
     Metric::gauge("lectern_build_info", "1, with the version of this program").labelled(),
     Metric::gauge("lectern_feature_level", "The feature level that all nodes work at"),
@@ -107,10 +107,11 @@ pub const METRICS: &[Metric] = &[
     Metric::gauge("lectern_connections", "Open connections, by listener").labelled(),
 ];
 
-/// Begins to keep what is measured. Once a process, within the runtime, before anything is measured.
+/// Installs the global metrics recorder. Call this once per process, inside the tokio runtime, before recording any
+/// metric.
 pub fn install() -> Result<Exporter, BuildError> {
     let exporter = Exporter::install(&[("_seconds", SECONDS), ("_entries", ENTRIES)])?;
-    announce(METRICS);
+    register(METRICS);
     metrics::gauge!("lectern_build_info", "version" => env!("CARGO_PKG_VERSION")).set(1.0);
     for direction in ["sent", "received"] {
         metrics::gauge!("lectern_snapshots_under_way", "direction" => direction).set(0.0);
@@ -126,12 +127,12 @@ pub fn install() -> Result<Exporter, BuildError> {
     Ok(exporter)
 }
 
-/// Serves the metrics at `/metrics` of the listener: in clear text on loopback, else in TLS for those who show a certificate of the
-/// cluster. Must be called within the runtime.
+/// Serves the metrics at `/metrics`. A loopback listener uses plain HTTP. Any other listener uses TLS and requires a
+/// client certificate from the cluster. Must be called inside the tokio runtime.
 pub(crate) fn serve(exporter: Exporter, listener: TcpListener, tls: Option<&Tls>) -> io::Result<()> {
     let tls = if listener.local_addr()?.ip().is_loopback() { None } else { tls.cloned() };
-    let room = Room { total: COLLECTOR_CONNECTIONS, per_address: COLLECTOR_CONNECTIONS };
-    exporter.serve(incoming(listener, Listener::Metrics, room, tls));
+    let capacity = ConnectionCapacity { total: COLLECTOR_CONNECTIONS, per_address: COLLECTOR_CONNECTIONS };
+    exporter.serve(incoming(listener, Listener::Metrics, capacity, tls));
     Ok(())
 }
 
@@ -144,35 +145,36 @@ pub(crate) mod tests {
 
     use super::*;
 
-    /// All pages of the manual.
+    /// Returns the text of all pages in `docs/`, concatenated.
     pub(crate) fn manual() -> String {
         let pages = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")).unwrap();
         let pages = pages.map(|page| page.unwrap().path()).filter(|page| page.extension().is_some_and(|it| it == "md"));
         pages.map(|page| fs::read_to_string(page).unwrap()).collect()
     }
 
-    /// The metrics of nodes that a text names.
-    fn named(text: &str) -> BTreeSet<&str> {
-        let words = text.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_');
+    /// Returns the names of the node metrics that `text` mentions.
+    fn metric_names(text: &str) -> BTreeSet<&str> {
+        let words = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
         let begins = |word: &str, starts: &[&str]| starts.iter().any(|start| word.starts_with(start));
-        let of_nodes = |word: &&str| {
+        let is_node_metric = |word: &&str| {
             begins(word, &["lectern_", "process_"]) && !begins(word, &["lectern_tutor_", "lectern_runner_"])
         };
-        words.filter(of_nodes).map(|word| word.trim_end_matches("_bucket")).collect()
+        words.filter(is_node_metric).map(|word| word.trim_end_matches("_bucket")).collect()
     }
 
+    /// Alert rules and the dashboard may only use metrics that exist, and the manual must list every metric.
     #[test]
-    fn alert_rules_and_dashboard_name_metrics_that_exist_and_the_manual_lists_all() {
+    fn alerts_dashboard_and_manual_match_metrics() {
         let known: BTreeSet<&str> = METRICS.iter().chain(&OF_PROCESS).map(|metric| metric.name).collect();
         for text in [
             include_str!("../../data/ops/examples/lectern-alerts.yml"),
             include_str!("../../data/ops/examples/lectern-dashboard.json"),
         ] {
-            let unknown: Vec<_> = named(text).into_iter().filter(|name| !known.contains(name)).collect();
+            let unknown: Vec<_> = metric_names(text).into_iter().filter(|name| !known.contains(name)).collect();
             assert!(unknown.is_empty(), "nobody measures {unknown:?}");
         }
         let manual = manual();
         let listed = manual.lines().filter_map(|line| line.strip_prefix("| `")?.split('`').next());
-        assert_eq!(listed.flat_map(named).collect::<BTreeSet<_>>(), known);
+        assert_eq!(listed.flat_map(metric_names).collect::<BTreeSet<_>>(), known);
     }
 }

@@ -1,51 +1,51 @@
-//! `lectern-server sign-in`: trying the settings of the institution's sign-in before people do.
+//! The `lectern-server sign-in` command, which tests the LDAP or OpenID Connect settings before users rely on them.
 
 use std::io::{self, IsTerminal as _};
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use lectern_identity::{
-    Claims, Directory, Finished, LdapSettings, OidcSettings, OpenIdProvider, SealingKey, UnknownPeople,
+    Claims, Directory, FinishOutcome, LdapSettings, OidcSettings, OpenIdProvider, SealingKey, UnknownPeople,
 };
 use lectern_lms::identities;
 
 use crate::config::Config;
-use crate::subcommand::{Problem, say};
+use crate::subcommand::{CliError, print_line};
 
-/// The port to which the provider sends the browser in a check. Nothing listens there.
+/// The port that the provider redirects the browser to during a check. Nothing listens on it.
 const UNUSED_PORT: u16 = 47_600;
 
-/// The subcommands.
+/// The subcommands of `lectern-server sign-in`.
 #[derive(Debug, Subcommand)]
 pub enum SignIn {
-    /// Sign in at the institution's directory or provider, and show what it says of you
+    /// Test signing in with the institution's directory or provider, and show your details
     Check(Check),
 }
 
-/// See [`SignIn::Check`].
+/// The arguments of [`SignIn::Check`].
 #[derive(Debug, Args)]
 pub struct Check {
-    /// The username at the directory, as a person would type it
+    /// The directory username, as a user would type it
     #[arg(required_unless_present = "browser")]
     username: Option<String>,
-    /// Sign in at the OpenID Connect provider instead
+    /// Sign in with the OpenID Connect provider instead
     #[arg(long, conflicts_with = "username")]
     browser: bool,
-    /// server.toml
+    /// The server's configuration file
     #[arg(long, value_name = "FILE", default_value = "server.toml")]
     config: PathBuf,
 }
 
 impl SignIn {
-    /// Does what the command line says.
-    pub fn run(self) -> Result<(), Problem> {
+    /// Runs the subcommand.
+    pub fn run(self) -> Result<(), CliError> {
         let Self::Check(check) = self;
         check.run()
     }
 }
 
 impl Check {
-    fn run(&self) -> Result<(), Problem> {
+    fn run(&self) -> Result<(), CliError> {
         let settings = Config::load(&self.config)?.sign_in;
         let missing = |table| format!("{} has no [sign_in.{table}]; docs/sign-in.md shows one", self.config.display());
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
@@ -56,17 +56,21 @@ impl Check {
     }
 }
 
-async fn check_directory(settings: LdapSettings, typed: &str) -> Result<(), Problem> {
-    let username = identities::normal_username(typed).ok_or_else(|| format!("`{typed}` can't be a username here"))?;
+async fn check_directory(settings: LdapSettings, typed: &str) -> Result<(), CliError> {
+    let username =
+        identities::normalize_username(typed).ok_or_else(|| format!("`{typed}` can't be a username here"))?;
     let directory = Directory::new(settings)?;
     let bind_name = directory.find(&username).await?.bind_name().to_owned();
-    say(&format!("{username} binds to {} as {bind_name}.", directory.settings().url))?;
-    let password = password()?;
-    // The time for typing is not the directory's.
+    print_line(&format!("{username} binds to {} as {bind_name}.", directory.settings().url))?;
+    let password = read_password()?;
+    // Look the user up again, so that the time spent typing doesn't count against the directory's timeout.
     let claims = directory.find(&username).await?.verify(&password).await?;
     let settings = directory.settings();
-    say(&format!("The password is right. The directory says:\n{}", report(&claims, settings.unknown_people)))?;
-    say(&sis_id_note(&settings.attributes.sis_id))
+    print_line(&format!(
+        "The password is right. The directory says:\n{}",
+        format_claims(&claims, settings.unknown_people)
+    ))?;
+    print_line(&sis_id_note(&settings.attributes.sis_id))
 }
 
 /// Explains the setting `attributes.sis_id`. A wrong attribute matches people to each other's accounts.
@@ -79,43 +83,43 @@ fn sis_id_note(attribute: &str) -> String {
     format!("attributes.sis_id is {attribute}. It must hold the same ids as your rosters, for staff too.")
 }
 
-async fn check_provider(settings: OidcSettings) -> Result<(), Problem> {
+async fn check_provider(settings: OidcSettings) -> Result<(), CliError> {
     let provider = OpenIdProvider::new(settings)?;
-    // The sealed sign-in never leaves this process.
+    // A fixed key is safe here, because the sealed sign-in never leaves this process.
     let key = SealingKey::new(&[0; 32]);
     let now_ms = || jiff::Timestamp::now().as_millisecond();
     if provider.settings().device_code {
         provider.begin_with_device_code(&key, now_ms()).await?;
-        say("The provider issues device codes.")?;
+        print_line("The provider issues device codes.")?;
     }
     let begun = provider.begin_in_browser(UNUSED_PORT, &key, now_ms()).await?;
-    say(&format!(
+    print_line(&format!(
         "Open this page in any browser, and sign in:\n\n  {}\n\nThe last page won't load. Paste its address here:",
         begun.url
     ))?;
-    match provider.finish(&begun.pending, &line()?, &key, now_ms()).await? {
-        Finished::SignedIn(claims) => {
-            say(&format!("The provider says:\n{}", report(&claims, provider.settings().unknown_people)))
+    match provider.finish(&begun.pending, &read_line()?, &key, now_ms()).await? {
+        FinishOutcome::SignedIn(claims) => {
+            print_line(&format!("The provider says:\n{}", format_claims(&claims, provider.settings().unknown_people)))
         }
-        Finished::Waiting { .. } => Err("the provider answers as if this were a device code".into()),
+        FinishOutcome::Waiting { .. } => Err("the provider answers as if this were a device code".into()),
     }
 }
 
-/// Asks for the password, or reads the first line of standard input.
-fn password() -> io::Result<String> {
+/// Prompts for the password on a terminal. Otherwise, reads it from the first line of standard input.
+fn read_password() -> io::Result<String> {
     if io::stdin().is_terminal() {
         return rpassword::prompt_password("Password at the directory: ");
     }
-    line()
+    read_line()
 }
 
-fn line() -> io::Result<String> {
+fn read_line() -> io::Result<String> {
     let mut line = String::new();
     io::stdin().read_line(&mut line)?;
     Ok(line.trim_end_matches(['\r', '\n']).to_owned())
 }
 
-fn report(claims: &Claims, unknown: UnknownPeople) -> String {
+fn format_claims(claims: &Claims, unknown: UnknownPeople) -> String {
     let or_none = |text: &str| if text.is_empty() { "none".to_owned() } else { text.to_owned() };
     let mut report = format!(
         "  subject   {}\n  SIS id    {}\n  username  {}\n  name      {}\n  e-mail    {}\n  may create courses: {}",
@@ -129,7 +133,7 @@ fn report(claims: &Claims, unknown: UnknownPeople) -> String {
     if claims.sis_user_id.is_empty() {
         report += "\nWithout a SIS id the first sign-in finds the account by username.";
     }
-    if identities::normal_username(&claims.username).is_none() && unknown == UnknownPeople::Create {
+    if identities::normalize_username(&claims.username).is_none() && unknown == UnknownPeople::Create {
         report += "\nWithout a username that Lectern takes, a person without an account gets none.";
     }
     report

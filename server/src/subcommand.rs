@@ -4,20 +4,20 @@ use std::error::Error;
 use std::io::{self, Write as _};
 
 /// The error of a failed command, printed on standard error.
-pub type Problem = Box<dyn Error + Send + Sync>;
+pub type CliError = Box<dyn Error + Send + Sync>;
 
-/// The command line asks for nothing that can be done: exit code 2, as for what the parser refuses.
+/// The command line is invalid. Exits with code 2, like the errors that clap reports.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
-pub struct WrongUsage(pub String);
+pub struct UsageError(pub String);
 
-/// A backup was made, and something acknowledged may be missing in it: exit code 3.
+/// A backup was created, but it may lack acknowledged changes. Exits with code 3.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
-pub struct Unconfirmed(pub String);
+pub struct UnconfirmedBackup(pub String);
 
-/// A line on standard output.
-pub(crate) fn say(text: &str) -> Result<(), Problem> {
+/// Prints a line on standard output. Unlike `println!`, returns an error if the write fails.
+pub(crate) fn print_line(text: &str) -> Result<(), CliError> {
     writeln!(io::stdout(), "{text}")?;
     Ok(())
 }

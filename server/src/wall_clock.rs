@@ -1,14 +1,15 @@
-//! This node's clocks: the one that commands are stamped with, and the system's.
+//! This node's two clocks: the stamping clock, which timestamps commands, and the system clock.
 //!
-//! The stamping clock begins as the system's clock and runs on a steady one, so that it never jumps by itself: a step of the
-//! system's clock, which may come at any moment, stamps nothing before the replica has judged it against the peers' clocks
-//! and says how the stamping clock moves. The steady clock counts while the machine sleeps, too.
+//! The stamping clock starts at the system time and then advances with a monotonic clock, so it never jumps by itself.
+//! The system clock can step at any moment. A step only affects stamps after the replica has compared it with the
+//! peers' clocks and has decided to move the stamping clock. The monotonic clock keeps counting while the machine
+//! sleeps.
 //!
-//! One machine's fault may be that of all: they follow the same time server, or are resumed by the same host, and then their
-//! clocks agree. Time in the state never runs back, so that a large step is not even told to the replica and the peers before
-//! it has lasted: see `SystemClock`.
+//! All machines can be wrong in the same way, for example if they follow the same time server or are resumed by the
+//! same host. Cluster time never runs backwards, so a large step is hidden from the replica and the peers until it has
+//! lasted a while. See `SystemClock`.
 //!
-//! For tests the system's clock can be shifted: see `faults.rs`.
+//! Tests can shift the system clock: see `faults.rs`.
 
 use std::sync::atomic::{AtomicBool, AtomicI64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -20,79 +21,84 @@ use lectern_raft::Trust;
 
 use crate::{clock_source, faults};
 
-/// Two readings this near to each other are of one moment.
-const ONE_MOMENT: Duration = Duration::from_millis(2);
-/// A machine so busy that no two readings are of one moment is not waited for.
-const READINGS: u32 = 8;
-/// A step of the system's clock by no more than this is believed at once, …
+/// Two clock readings count as simultaneous if they are at most this far apart.
+const MAX_READ_GAP: Duration = Duration::from_millis(2);
+/// How many times to try for simultaneous readings. On a very busy machine, the last attempt is used anyway.
+const MAX_READ_ATTEMPTS: u32 = 8;
+/// The largest step of the system clock that is accepted immediately.
 pub(crate) const SMALL_STEP_MS: u64 = 5 * 60 * 1_000;
-/// … and a larger one when it has lasted this long. A process that is younger believes its machine's clock as it is: one without
-/// a battery is put right when its machine finds a network.
-const PROOF_MS: i64 = 10 * 60 * 1_000;
+/// How long a large step of the system clock must last before it is accepted.
+///
+/// A process younger than this accepts any step immediately, because a machine without a clock battery only gets the
+/// right time once it reaches the network.
+const STEP_PROBATION_MS: i64 = 10 * 60 * 1_000;
 
-/// Counts while the machine sleeps, too, and is set by nobody.
+/// A monotonic clock that can't be set and keeps counting while the machine sleeps.
 #[cfg(target_os = "linux")]
 const STEADY: ClockId = ClockId::Boottime;
 #[cfg(not(target_os = "linux"))]
 const STEADY: ClockId = ClockId::Monotonic;
 
-/// The stamping clock, and what is believed of the system's.
+/// The stamping clock, together with the accepted time of the system clock.
 #[derive(Debug)]
 pub(crate) struct WallClock {
-    /// When it began, by the steady clock.
-    zero: Duration,
-    /// The stamping clock's time at that moment.
-    at_zero_ms: AtomicI64,
+    /// The monotonic clock's reading when this clock was created.
+    origin: Duration,
+    /// The stamping clock's time at `origin`, in Unix milliseconds.
+    origin_ms: AtomicI64,
     system: Mutex<SystemClock>,
-    /// It has run on since the state's time was near it.
+    /// True if the stamping clock has run without a jump since it was last close to cluster time.
     is_continuous: AtomicBool,
-    /// It was moved far, and the replica's judgement is of before.
-    is_unjudged: AtomicBool,
-    /// The system's clock is right, though no time server sets it.
+    /// True if the stamping clock has jumped since the replica last checked it.
+    needs_check: AtomicBool,
+    /// True if the operator declared the system clock correct even without a time server.
     is_trusted: bool,
 }
 
 impl WallClock {
-    /// A clock that begins as the system's, which may be right by the word of the operator.
+    /// Creates a stamping clock that starts at the system time. `is_trusted` means that the operator declared the
+    /// system clock correct.
     pub(crate) fn new(is_trusted: bool) -> Self {
-        let at_zero_ms = system_ms();
+        let origin_ms = system_ms();
         Self {
-            zero: steady(),
-            at_zero_ms: AtomicI64::new(at_zero_ms),
-            system: Mutex::new(SystemClock { at_zero_ms, doubted: None }),
+            origin: steady(),
+            origin_ms: AtomicI64::new(origin_ms),
+            system: Mutex::new(SystemClock { origin_ms, pending_step: None }),
             is_continuous: AtomicBool::new(false),
-            is_unjudged: AtomicBool::new(false),
+            needs_check: AtomicBool::new(false),
             is_trusted,
         }
     }
 
-    /// Unix milliseconds to stamp with.
+    /// Returns the stamping clock's time in Unix milliseconds.
     pub(crate) fn now_ms(&self) -> i64 {
-        self.at_zero_ms.load(Ordering::Acquire).saturating_add(self.since_zero(steady()))
+        self.origin_ms.load(Ordering::Acquire).saturating_add(self.ms_since_origin(steady()))
     }
 
-    /// Returns how far the system's clock is ahead, as far as it is believed.
+    /// Returns how far the system clock is ahead of the stamping clock, ignoring a step that is not accepted yet.
     pub(crate) fn system_ahead_ms(&self) -> i64 {
-        self.system_at_zero_ms().saturating_sub(self.at_zero_ms.load(Ordering::Acquire))
+        self.system_origin_ms().saturating_sub(self.origin_ms.load(Ordering::Acquire))
     }
 
-    /// Unix milliseconds by the system's clock, as far as it is believed: what the peers are told.
+    /// Returns the system time in Unix milliseconds, ignoring a step that is not accepted yet. This is the time
+    /// reported to peers.
     pub(crate) fn system_ms(&self) -> i64 {
-        self.system_at_zero_ms().saturating_add(self.since_zero(steady()))
+        self.system_origin_ms().saturating_add(self.ms_since_origin(steady()))
     }
 
-    /// Compares the system's clock with what a peer was told, so far ahead of the stamping clock.
-    pub(crate) fn peer_is_ahead(&self, by_ms: i64) {
-        let at_zero_ms = self.at_zero_ms.load(Ordering::Acquire).saturating_add(by_ms);
-        self.system().compare(at_zero_ms);
+    /// Records that a peer's clock is `by_ms` ahead of the stamping clock. A pending step of the system clock is
+    /// accepted if the peer agrees with it.
+    pub(crate) fn observe_peer_offset(&self, by_ms: i64) {
+        let origin_ms = self.origin_ms.load(Ordering::Acquire).saturating_add(by_ms);
+        self.system().compare(origin_ms);
     }
 
-    /// Returns what an operator should know of a step of the system's clock that is not believed yet.
+    /// Returns a warning for the operator if the system clock made a step that is not accepted yet.
     pub(crate) fn notice(&self) -> Option<String> {
         self.system().notice()
     }
 
-    /// Returns what vouches for the system's clock, which is so far ahead of this one.
+    /// Returns how far the system clock can be trusted, given its offset from the stamping clock.
     pub(crate) fn trust(&self, system_ahead_ms: i64) -> Trust {
         if self.is_continuous.load(Ordering::Acquire) && system_ahead_ms.unsigned_abs() <= SMALL_STEP_MS {
             Trust::Continuous
@@ -103,67 +109,72 @@ impl WallClock {
         }
     }
 
-    /// Compares the clock with the state's time. One that is near it runs on from it, also when the state's stands still; one that is
-    /// behind does not. When the state's time is `another` one, nothing counts that was near it before.
-    pub(crate) fn follow(&self, state_ms: i64, another: bool) {
+    /// Updates `is_continuous` by comparing the stamping clock with the cluster time `state_ms`.
+    ///
+    /// The clock becomes continuous when it is close to cluster time, and stays so if cluster time then stands still.
+    /// It stops being continuous if it falls behind, or if cluster time `was_reset` to a distant value.
+    pub(crate) fn observe_cluster_time(&self, state_ms: i64, was_reset: bool) {
         let now_ms = self.now_ms();
         if state_ms == 0 || is_near(state_ms, now_ms) {
             self.is_continuous.store(true, Ordering::Release);
-        } else if another || state_ms > now_ms {
+        } else if was_reset || state_ms > now_ms {
             self.is_continuous.store(false, Ordering::Release);
         }
     }
 
-    /// The replica has judged the clock as it is.
-    pub(crate) fn judged(&self) {
-        self.is_unjudged.store(false, Ordering::Release);
+    /// Records that the replica has checked the stamping clock since its last jump.
+    pub(crate) fn mark_checked(&self) {
+        self.needs_check.store(false, Ordering::Release);
     }
 
-    /// Returns whether the replica has yet to judge a large move.
-    pub(crate) fn is_unjudged(&self) -> bool {
-        self.is_unjudged.load(Ordering::Acquire)
+    /// Returns true if the stamping clock has jumped and the replica has not checked it yet.
+    pub(crate) fn needs_check(&self) -> bool {
+        self.needs_check.load(Ordering::Acquire)
     }
 
-    /// Moves the clock, as the replica has decided. A time read after a large move comes from an unjudged clock.
+    /// Moves the stamping clock as the replica decided. A large move sets `needs_check` first, so that any thread that
+    /// reads the new time also sees the flag.
     pub(crate) fn shift(&self, by_ms: i64) {
         if by_ms.unsigned_abs() > SMALL_STEP_MS {
-            self.is_unjudged.store(true, Ordering::Release);
+            self.needs_check.store(true, Ordering::Release);
             self.is_continuous.store(false, Ordering::Release);
         }
         let _before = self
-            .at_zero_ms
-            .fetch_update(Ordering::AcqRel, Ordering::Acquire, |at_zero| Some(at_zero.saturating_add(by_ms)));
+            .origin_ms
+            .fetch_update(Ordering::AcqRel, Ordering::Acquire, |origin_ms| Some(origin_ms.saturating_add(by_ms)));
     }
 
-    /// Milliseconds since this clock began, by a clock that only goes forward.
+    /// Returns the monotonic milliseconds since this clock was created.
     pub(crate) fn monotonic_ms(&self) -> u64 {
-        self.since_zero(steady()).unsigned_abs()
+        self.ms_since_origin(steady()).unsigned_abs()
     }
 
-    fn system_at_zero_ms(&self) -> i64 {
-        let (since_zero_ms, at_zero_ms) = self.read_system(steady, system_ms);
-        self.system().read(at_zero_ms, since_zero_ms)
+    fn system_origin_ms(&self) -> i64 {
+        let (elapsed_ms, origin_ms) = self.read_system(steady, system_ms);
+        self.system().read(origin_ms, elapsed_ms)
     }
 
-    /// Reads the system's clock: when, and what it says of this clock's beginning. The two clocks cannot be read at once: a thread
-    /// that was put aside between the readings reads again.
+    /// Reads the system clock. Returns the milliseconds since `origin`, and the system time that the reading implies
+    /// for `origin`.
+    ///
+    /// The two clocks can't be read atomically, so this retries if the thread was preempted between the readings.
     fn read_system(&self, mut steady: impl FnMut() -> Duration, mut system: impl FnMut() -> i64) -> (i64, i64) {
         let mut read = (0, 0);
-        for _ in 0..READINGS {
+        for _ in 0..MAX_READ_ATTEMPTS {
             let before = steady();
             let system_ms = system();
             let after = steady();
-            let since_zero_ms = self.since_zero(before);
-            read = (since_zero_ms, system_ms.saturating_sub(since_zero_ms));
-            if after.saturating_sub(before) <= ONE_MOMENT {
+            let elapsed_ms = self.ms_since_origin(before);
+            read = (elapsed_ms, system_ms.saturating_sub(elapsed_ms));
+            if after.saturating_sub(before) <= MAX_READ_GAP {
                 break;
             }
         }
         read
     }
 
-    fn since_zero(&self, moment: Duration) -> i64 {
-        i64::try_from(moment.saturating_sub(self.zero).as_millis()).unwrap_or(i64::MAX)
+    fn ms_since_origin(&self, moment: Duration) -> i64 {
+        i64::try_from(moment.saturating_sub(self.origin).as_millis()).unwrap_or(i64::MAX)
     }
 
     fn system(&self) -> MutexGuard<'_, SystemClock> {
@@ -171,51 +182,53 @@ impl WallClock {
     }
 }
 
-/// The system's clock, as far as it is believed: a large step counts once it has lasted, or once a peer's clock says the same.
+/// Filters steps of the system clock. A large step is only accepted once it has lasted a while, or once a peer's clock
+/// agrees with it.
 #[derive(Debug)]
 struct SystemClock {
-    /// The system clock's time at the beginning of the stamping clock. It changes when the system clock is set, and a
-    /// little when it is slewed.
-    at_zero_ms: i64,
-    /// The system clock's time for that moment since a large step, and when the step happened.
-    doubted: Option<(i64, i64)>,
+    /// The accepted system time at the moment the stamping clock was created. It changes when the system clock is set,
+    /// and slightly when it is slewed.
+    origin_ms: i64,
+    /// A large step that is not accepted yet: the `origin_ms` it implies, and the elapsed milliseconds when it was
+    /// first seen.
+    pending_step: Option<(i64, i64)>,
 }
 
 impl SystemClock {
-    /// Takes in a reading that was made so long after the beginning. Returns what is believed.
-    fn read(&mut self, at_zero_ms: i64, since_zero_ms: i64) -> i64 {
-        let same = self.doubted.filter(|(before_ms, _)| is_near(*before_ms, at_zero_ms));
-        let since_ms = same.map_or(since_zero_ms, |(_, since_ms)| since_ms);
-        if is_near(self.at_zero_ms, at_zero_ms)
-            || since_zero_ms < PROOF_MS
-            || since_zero_ms.saturating_sub(since_ms) >= PROOF_MS
+    /// Processes a reading taken `elapsed_ms` after the stamping clock was created. Returns the accepted `origin_ms`.
+    fn read(&mut self, origin_ms: i64, elapsed_ms: i64) -> i64 {
+        let same_step = self.pending_step.filter(|(before_ms, _)| is_near(*before_ms, origin_ms));
+        let since_ms = same_step.map_or(elapsed_ms, |(_, since_ms)| since_ms);
+        if is_near(self.origin_ms, origin_ms)
+            || elapsed_ms < STEP_PROBATION_MS
+            || elapsed_ms.saturating_sub(since_ms) >= STEP_PROBATION_MS
         {
-            self.believe(at_zero_ms);
+            self.accept(origin_ms);
         } else {
-            if same.is_none() {
+            if same_step.is_none() {
                 tracing::warn!(
-                    by_ms = at_zero_ms.saturating_sub(self.at_zero_ms),
+                    by_ms = origin_ms.saturating_sub(self.origin_ms),
                     "this machine's clock was set while the node runs; the new time counts after ten minutes, or when \
                      another node's clock agrees; to use it now, start the node again"
                 );
             }
-            self.doubted = Some((at_zero_ms, since_ms));
+            self.pending_step = Some((origin_ms, since_ms));
         }
-        self.at_zero_ms
+        self.origin_ms
     }
 
-    /// A peer's clock says this of the stamping clock's beginning.
-    fn compare(&mut self, at_zero_ms: i64) {
-        if let Some((doubted_ms, _)) = self.doubted
-            && is_near(doubted_ms, at_zero_ms)
+    /// Accepts the pending step if it is close to `origin_ms`, which comes from a peer's clock.
+    fn compare(&mut self, origin_ms: i64) {
+        if let Some((pending_ms, _)) = self.pending_step
+            && is_near(pending_ms, origin_ms)
         {
-            self.believe(doubted_ms);
+            self.accept(pending_ms);
         }
     }
 
     fn notice(&self) -> Option<String> {
-        let (at_zero_ms, _) = self.doubted?;
-        let by_ms = at_zero_ms.saturating_sub(self.at_zero_ms);
+        let (origin_ms, _) = self.pending_step?;
+        let by_ms = origin_ms.saturating_sub(self.origin_ms);
         let (minutes, way) = (by_ms.unsigned_abs() / 60_000, if by_ms < 0 { "back" } else { "ahead" });
         Some(format!(
             "this machine's clock was set {minutes} minutes {way} while the node runs, and the new time counts after \
@@ -223,8 +236,8 @@ impl SystemClock {
         ))
     }
 
-    fn believe(&mut self, at_zero_ms: i64) {
-        *self = Self { at_zero_ms, doubted: None };
+    fn accept(&mut self, origin_ms: i64) {
+        *self = Self { origin_ms, pending_step: None };
     }
 }
 
@@ -236,7 +249,7 @@ fn steady() -> Duration {
     Duration::try_from(clock_gettime(STEADY)).unwrap_or_default()
 }
 
-/// Unix milliseconds as the system says.
+/// Returns the unfiltered system time in Unix milliseconds, plus any offset injected by tests.
 pub(crate) fn system_ms() -> i64 {
     let since_epoch = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     i64::try_from(since_epoch.as_millis())
@@ -250,47 +263,47 @@ mod tests {
 
     const HOUR: i64 = 3_600_000;
 
-    fn right() -> SystemClock {
-        SystemClock { at_zero_ms: 0, doubted: None }
+    fn correct_clock() -> SystemClock {
+        SystemClock { origin_ms: 0, pending_step: None }
     }
 
     #[test]
-    fn the_stamping_clock_moves_as_it_is_told() {
+    fn shift_moves_stamping_clock() {
         let clock = WallClock::new(false);
-        let before = clock.at_zero_ms.load(Ordering::Acquire);
+        let before = clock.origin_ms.load(Ordering::Acquire);
         clock.shift(-HOUR);
         assert!(clock.now_ms() < before);
         assert!(clock.system_ahead_ms() > HOUR / 2);
     }
 
     #[test]
-    fn a_clock_runs_on_from_the_states_time_until_it_jumps_or_the_state_is_ahead() {
+    fn continuity_ends_when_clock_jumps_or_lags() {
         let clock = WallClock::new(false);
         let is_continuous = || clock.trust(0) == Trust::Continuous;
         let now_ms = clock.now_ms();
-        clock.follow(now_ms - 2 * HOUR, false);
+        clock.observe_cluster_time(now_ms - 2 * HOUR, false);
         assert!(!is_continuous(), "it may be two hours ahead");
-        clock.follow(now_ms, false);
+        clock.observe_cluster_time(now_ms, false);
         assert!(is_continuous());
-        clock.follow(now_ms - 2 * HOUR, false);
+        clock.observe_cluster_time(now_ms - 2 * HOUR, false);
         assert!(is_continuous(), "the state's time stands still");
         assert_ne!(clock.trust(2 * HOUR), Trust::Continuous, "the system's clock was set");
-        clock.follow(now_ms + 2 * HOUR, false);
+        clock.observe_cluster_time(now_ms + 2 * HOUR, false);
         assert!(!is_continuous());
-        clock.follow(now_ms, false);
+        clock.observe_cluster_time(now_ms, false);
         clock.shift(2 * HOUR);
-        assert!(!is_continuous() && clock.is_unjudged());
-        clock.judged();
-        assert!(!clock.is_unjudged());
-        clock.follow(now_ms + 2 * HOUR, false);
-        clock.follow(now_ms, true);
+        assert!(!is_continuous() && clock.needs_check());
+        clock.mark_checked();
+        assert!(!clock.needs_check());
+        clock.observe_cluster_time(now_ms + 2 * HOUR, false);
+        clock.observe_cluster_time(now_ms, true);
         assert!(!is_continuous(), "an operator has corrected the state's time");
     }
 
     #[test]
-    fn a_pause_between_the_two_readings_is_no_step() {
+    fn retries_after_pause_between_readings() {
         let clock = WallClock::new(false);
-        let mut now = clock.zero;
+        let mut now = clock.origin;
         let mut pauses = [0, 5_000, 0, 0].into_iter();
         let steady = || {
             now += Duration::from_millis(pauses.next().expect("four readings are enough"));
@@ -305,8 +318,8 @@ mod tests {
     }
 
     #[test]
-    fn a_clock_that_is_hours_ahead_for_a_while_is_not_believed_and_one_that_stays_so_is() {
-        let mut clock = right();
+    fn large_step_is_accepted_only_if_it_lasts() {
+        let mut clock = correct_clock();
         for second in 0..300 {
             assert_eq!(clock.read(5 * HOUR, HOUR + second * 1_000), 0);
         }
@@ -314,14 +327,14 @@ mod tests {
         assert_eq!(clock.notice(), None);
         assert_eq!(clock.read(5 * HOUR, 3 * HOUR), 7);
         assert!(clock.notice().is_some_and(|notice| notice.contains("299 minutes ahead")), "{:?}", clock.notice());
-        assert_eq!(clock.read(5 * HOUR, 3 * HOUR + PROOF_MS - 1), 7, "its time started over");
-        assert_eq!(clock.read(5 * HOUR + 3, 3 * HOUR + PROOF_MS), 5 * HOUR + 3);
+        assert_eq!(clock.read(5 * HOUR, 3 * HOUR + STEP_PROBATION_MS - 1), 7, "its time started over");
+        assert_eq!(clock.read(5 * HOUR + 3, 3 * HOUR + STEP_PROBATION_MS), 5 * HOUR + 3);
         assert_eq!(clock.read(5 * HOUR + 60_000, 4 * HOUR), 5 * HOUR + 60_000, "a small step needs no proof");
     }
 
     #[test]
-    fn a_step_that_a_peers_clock_agrees_with_is_believed_at_once() {
-        let mut clock = right();
+    fn step_is_accepted_when_peer_agrees() {
+        let mut clock = correct_clock();
         assert_eq!(clock.read(8 * HOUR, HOUR), 0, "its machine was put aside, and has not noticed");
         clock.compare(20);
         assert_eq!(clock.read(8 * HOUR, HOUR + 1), 0);
@@ -330,8 +343,8 @@ mod tests {
     }
 
     #[test]
-    fn a_machine_whose_clock_is_put_right_soon_after_the_start_has_the_right_time_at_once() {
+    fn step_soon_after_startup_is_accepted() {
         let decades = 50 * 365 * 24 * HOUR;
-        assert_eq!(right().read(decades, 90_000), decades);
+        assert_eq!(correct_clock().read(decades, 90_000), decades);
     }
 }

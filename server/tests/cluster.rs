@@ -1,4 +1,4 @@
-//! Three nodes in one process: real disks, real sockets, no services.
+//! Tests of a three-node cluster in one process. The nodes use real disks and sockets, but don't serve the public API.
 
 use std::collections::BTreeSet;
 use std::future::Future;
@@ -20,11 +20,12 @@ use tempfile::TempDir;
 use tokio::net::TcpListener;
 use tokio::runtime::Runtime;
 
-const PATIENCE: Duration = Duration::from_mins(5);
-/// Timing with which the leader stays through a pause of some seconds, for tests that are not about elections.
+const TIMEOUT: Duration = Duration::from_mins(5);
+/// Long election timeouts, so that the leader survives a pause of several seconds. For tests that aren't about
+/// elections.
 const STEADY_LEADER: &str = "[timing]\nelection_ticks_min = 200\nelection_ticks_max = 400\n";
 
-/// One node and the runtime it has for itself, so that it can be stopped whole.
+/// A node with its own runtime, so that all of its tasks can be stopped together.
 struct TestNode {
     runtime: Runtime,
     running: Running,
@@ -36,12 +37,12 @@ struct Cluster {
     peers: Vec<SocketAddr>,
     nodes: Vec<Option<TestNode>>,
     keep_entries: u64,
-    /// Lines of the configuration: `[timing]`.
+    /// The `[timing]` section of the nodes' configuration, or empty for the defaults.
     timing: &'static str,
 }
 
 impl Drop for Cluster {
-    /// No node may run whose data directory is deleted: it would call its disk damaged.
+    /// Stops the nodes before their data directories are deleted. Otherwise they would report a damaged disk.
     fn drop(&mut self) {
         for TestNode { runtime, running } in self.nodes.iter_mut().filter_map(Option::take) {
             let _failed = runtime.block_on(running.shutdown());
@@ -51,25 +52,25 @@ impl Drop for Cluster {
 }
 
 impl Cluster {
-    /// Founds and starts three nodes whose logs keep about `keep_entries`.
+    /// Creates and starts a three-node cluster. Each log retains about `keep_entries` entries.
     fn start(keep_entries: u64) -> Self {
         Self::start_with(keep_entries, "")
     }
 
-    /// The same with a leader that goes on leading.
+    /// Starts a cluster with long election timeouts, so that the leader doesn't change.
     fn start_steady(keep_entries: u64) -> Self {
         Self::start_with(keep_entries, STEADY_LEADER)
     }
 
     fn start_with(keep_entries: u64, timing: &'static str) -> Self {
-        let mut cluster = Self::found(keep_entries);
+        let mut cluster = Self::bootstrap(keep_entries);
         cluster.timing = timing;
         (1..=3).for_each(|node| cluster.start_node(node));
         cluster
     }
 
-    /// Founds three nodes and starts none.
-    fn found(keep_entries: u64) -> Self {
+    /// Initialises the data directories of three nodes, without starting them.
+    fn bootstrap(keep_entries: u64) -> Self {
         let dir = tempfile::tempdir().unwrap();
         let net = Net::next();
         let peers: Vec<SocketAddr> = (1..=3).map(|node| net.address(node, 7601)).collect();
@@ -80,19 +81,19 @@ impl Cluster {
         });
         let (genesis, _) = Genesis::new(members.collect(), "admin").unwrap();
         for node in 1..=3 {
-            init::found_node(&genesis, node, &data_dir(dir.path(), node)).unwrap();
+            init::bootstrap_node(&genesis, node, &data_dir(dir.path(), node)).unwrap();
         }
         Self { dir, genesis, peers, nodes: vec![None, None, None], keep_entries, timing: "" }
     }
 
-    /// The node's disk is replaced by an empty one, and founded again as the first was.
+    /// Wipes the node's data directory and initialises it again from the original genesis.
     fn replace_disk(&self, node: u64) {
         let data = data_dir(self.dir.path(), node);
         std::fs::remove_dir_all(&data).unwrap();
-        init::found_node(&self.genesis, node, &data).unwrap();
+        init::bootstrap_node(&self.genesis, node, &data).unwrap();
     }
 
-    /// Returns a node's notice for operators about the node `about`.
+    /// Returns the operator notice that `node` shows for the node `about`.
     fn notice(&self, node: u64, about: u64) -> String {
         let nodes = self.node(node).status().nodes;
         nodes.into_iter().find(|status| status.node_id == about).map(|status| status.notice).unwrap_or_default()
@@ -118,12 +119,12 @@ impl Cluster {
     }
 
     fn stop_node(&mut self, node: u64) {
-        self.on(node, self.nodes[slot(node)].as_ref().expect("the node runs").running.hand_over());
-        self.stop_at_once(node);
+        self.block_on(node, self.nodes[slot(node)].as_ref().expect("the node runs").running.hand_over());
+        self.stop_without_handover(node);
     }
 
-    /// Stops a node that keeps its leadership to the end.
-    fn stop_at_once(&mut self, node: u64) {
+    /// Stops a node without handing over leadership first.
+    fn stop_without_handover(&mut self, node: u64) {
         let TestNode { runtime, running } = self.nodes[slot(node)].take().expect("the node runs");
         runtime.block_on(running.shutdown()).unwrap();
         runtime.shutdown_timeout(Duration::from_secs(5));
@@ -133,7 +134,7 @@ impl Cluster {
         self.nodes[slot(node)].as_ref().expect("the node runs").running.node()
     }
 
-    fn on<T>(&self, node: u64, future: impl Future<Output = T>) -> T {
+    fn block_on<T>(&self, node: u64, future: impl Future<Output = T>) -> T {
         self.nodes[slot(node)].as_ref().expect("the node runs").runtime.block_on(future)
     }
 
@@ -141,12 +142,12 @@ impl Cluster {
         (1..=3).filter(|node| self.nodes[slot(*node)].is_some()).collect()
     }
 
-    /// Waits until every running node agrees on a leader that runs, and that one takes commands.
+    /// Waits until all running nodes agree on a running leader that accepts commands.
     fn await_leader(&self) -> u64 {
         self.await_leader_of(&self.running())
     }
 
-    /// Waits until these nodes agree on one of them as leader, and that one takes commands.
+    /// Waits until the given nodes agree on a leader among them that accepts commands.
     fn await_leader_of(&self, nodes: &[u64]) -> u64 {
         eventually("a leader", || {
             let leaders: Vec<_> = nodes.iter().map(|node| self.node(*node).leader()).collect();
@@ -157,25 +158,26 @@ impl Cluster {
     }
 
     fn advance(&self, node: u64) -> Result<(), NodeError> {
-        self.on(node, advance(&self.node(node)))
+        self.block_on(node, advance(&self.node(node)))
     }
 
     fn applied(&self, node: u64) -> u64 {
         self.node(node).status().self_.unwrap().applied_index
     }
 
-    /// Proposes one of the largest commands until it was applied: over one a busy machine may lose its leader.
-    fn take_large_command(&self) {
+    /// Proposes a command of the maximum size until it is applied. On a busy machine, such a command can cause a leader
+    /// change.
+    fn apply_large_command(&self) {
         eventually("a large command to be applied", || {
             let leader = self.await_leader();
-            self.on(leader, self.node(leader).propose(large_command())).ok()
+            self.block_on(leader, self.node(leader).propose(large_command())).ok()
         });
     }
 
-    /// Reads linearizably on a node until it works: leaders change.
+    /// Reads the cluster id on a node with a linearizable read. Retries, since the leader may change.
     fn cluster_id(&self, node: u64) -> String {
         eventually("a read", || {
-            let read = self.on(node, self.node(node).read(|store, _| lookup::cluster(store).unwrap().cluster_id));
+            let read = self.block_on(node, self.node(node).read(|store, _| lookup::cluster(store).unwrap().cluster_id));
             read.ok()
         })
     }
@@ -194,19 +196,19 @@ async fn advance(node: &Node) -> Result<(), NodeError> {
     node.propose(command).await.map(|_| ())
 }
 
-fn eventually<T>(what: &str, mut check: impl FnMut() -> Option<T>) -> T {
-    let deadline = Instant::now() + PATIENCE;
+fn eventually<T>(description: &str, mut check: impl FnMut() -> Option<T>) -> T {
+    let deadline = Instant::now() + TIMEOUT;
     loop {
         if let Some(found) = check() {
             return found;
         }
-        assert!(Instant::now() < deadline, "{what} did not come within {PATIENCE:?}");
+        assert!(Instant::now() < deadline, "{description} did not come within {TIMEOUT:?}");
         std::thread::yield_now();
     }
 }
 
 #[test]
-fn three_nodes_elect_found_the_cluster_and_are_still_there_after_a_restart_of_all() {
+fn cluster_survives_restart_of_all_nodes() {
     let mut cluster = Cluster::start(1_000);
     let leader = cluster.await_leader();
     let id = cluster.node(1).cluster_id().to_owned();
@@ -228,7 +230,7 @@ fn three_nodes_elect_found_the_cluster_and_are_still_there_after_a_restart_of_al
 }
 
 #[test]
-fn a_node_that_stops_while_a_read_waits_for_a_majority_closes_its_database() {
+fn shutdown_with_pending_read_closes_database() {
     let mut cluster = Cluster::start_steady(1_000);
     let leader = cluster.await_leader();
     cluster.advance(leader).unwrap();
@@ -236,15 +238,15 @@ fn a_node_that_stops_while_a_read_waits_for_a_majority_closes_its_database() {
         cluster.stop_node(follower);
     }
     drop(cluster.node(leader).read(|_, _| ()));
-    cluster.stop_at_once(leader);
-    // In one process, RocksDB refuses to open a database twice.
+    cluster.stop_without_handover(leader);
+    // RocksDB can't open a database twice in one process, so this fails if it is still open.
     cluster.start_node(leader);
     assert!(cluster.applied(leader) > 0);
 }
 
 #[test]
-fn founding_nodes_elect_nobody_before_all_have_met() {
-    let mut cluster = Cluster::found(1_000);
+fn first_election_waits_for_all_nodes() {
+    let mut cluster = Cluster::bootstrap(1_000);
     cluster.start_node(1);
     cluster.start_node(2);
     for node in [1, 2] {
@@ -253,15 +255,16 @@ fn founding_nodes_elect_nobody_before_all_have_met() {
     }
     cluster.start_node(3);
     cluster.await_leader();
-    // Once they have met, two are enough.
+    // Once all three nodes have met, two are enough to elect a leader.
     cluster.stop_node(3);
     cluster.stop_node(2);
     cluster.start_node(2);
     cluster.await_leader();
 }
 
+/// A wiped node must not rejoin under its old id (see trap 6 in server/raft/tests/README.md).
 #[test]
-fn trap_6_a_node_that_comes_back_with_an_empty_disk_is_turned_away() {
+fn trap_6_rejects_node_with_wiped_disk() {
     let mut cluster = Cluster::start(1_000);
     cluster.await_leader();
     cluster.stop_node(3);
@@ -270,20 +273,20 @@ fn trap_6_a_node_that_comes_back_with_an_empty_disk_is_turned_away() {
     for node in [1, 2] {
         eventually("the refusal", || cluster.notice(3, node).contains("lost its disk").then_some(()));
     }
-    // Not even as the only other one is it followed or voted with.
+    // The wiped node can't form a majority with the last healthy node, either.
     let leader = cluster.await_leader_of(&[1, 2]);
     cluster.stop_node(leader);
-    let left = if leader == 1 { 2 } else { 1 };
-    eventually("the end of leadership", || cluster.node(left).leader().is_none().then_some(()));
+    let remaining = if leader == 1 { 2 } else { 1 };
+    eventually("the end of leadership", || cluster.node(remaining).leader().is_none().then_some(()));
     assert_eq!(cluster.applied(3), 1, "it holds nothing but the founding");
-    assert_eq!(cluster.advance(left), Err(NodeError::NoLeader));
+    assert_eq!(cluster.advance(remaining), Err(NodeError::NoLeader));
 }
 
 #[test]
-fn the_first_command_of_every_term_says_since_when_there_was_no_leader() {
+fn each_term_starts_by_recording_leaderless_time() {
     let mut cluster = Cluster::start(100_000);
     for _ in 0..3 {
-        // The new leader gets a command at once, before it can have done anything else.
+        // Propose on every status change, so that a new leader gets a command before it can do anything else.
         for node in 1..=3 {
             let eager = cluster.node(node);
             let mut changed = eager.status_changed();
@@ -306,7 +309,7 @@ fn the_first_command_of_every_term_says_since_when_there_was_no_leader() {
     let mut terms = BTreeSet::new();
     let commands = read_entries(&log, 2, u64::MAX).unwrap().into_iter().filter(|entry| !entry.data.is_empty());
     for entry in commands {
-        // Entries about the cluster have none: they come after the opening, too.
+        // Entries about the cluster itself have no body. They must also come after the term's opening command.
         let body = Command::decode(&entry.data[..]).unwrap().body;
         if terms.insert(entry.term) {
             let opening = matches!(
@@ -320,7 +323,7 @@ fn the_first_command_of_every_term_says_since_when_there_was_no_leader() {
 }
 
 #[test]
-fn a_node_that_does_not_lead_names_the_leader_and_its_client_address() {
+fn follower_redirects_to_leader() {
     let cluster = Cluster::start_steady(1_000);
     let leader = cluster.await_leader();
     let other = if leader == 1 { 2 } else { 1 };
@@ -332,7 +335,7 @@ fn a_node_that_does_not_lead_names_the_leader_and_its_client_address() {
 }
 
 #[test]
-fn leadership_is_handed_over_before_a_node_stops() {
+fn leader_hands_over_before_stopping() {
     let mut cluster = Cluster::start_steady(1_000);
     let leader = cluster.await_leader();
     let old = cluster.nodes[slot(leader)].as_ref().expect("the node runs");
@@ -344,7 +347,7 @@ fn leadership_is_handed_over_before_a_node_stops() {
     assert_ne!(cluster.await_leader(), leader);
 }
 
-/// The largest command that a node takes, of which apply uses next to nothing.
+/// Returns the largest command that a node accepts. It is mostly padding, so it is cheap to apply.
 fn large_command() -> Command {
     let large = |bytes| Command {
         request_hash: vec![7; bytes],
@@ -352,37 +355,39 @@ fn large_command() -> Command {
         id_seed: ulid::Ulid::generate().to_string(),
         ..Command::default()
     };
-    // Version and stamp are set by the node.
-    let beside = 64;
-    large(MAX_COMMAND_BYTES - large(0).encoded_len() - beside)
+    // Leave space for the version and timestamp, which the node adds.
+    let overhead = 64;
+    large(MAX_COMMAND_BYTES - large(0).encoded_len() - overhead)
 }
 
+/// gRPC's message size limit must not block a follower, even one that is catching up (see trap 21 in
+/// server/raft/tests/README.md).
 #[test]
-fn trap_21_the_largest_commands_reach_a_follower_at_once_and_one_that_was_away() {
+fn trap_21_largest_commands_reach_followers() {
     let mut cluster = Cluster::start_steady(10_000);
     cluster.await_leader();
     cluster.stop_node(3);
-    (0..4).for_each(|_| cluster.take_large_command());
+    (0..4).for_each(|_| cluster.apply_large_command());
     let target = cluster.applied(cluster.await_leader());
     cluster.start_node(3);
     eventually("node 3 to catch up", || (cluster.applied(3) >= target).then_some(()));
     assert!(cluster.node(3).status().self_.unwrap().first_index < target - 4, "it came by snapshot");
-    cluster.take_large_command();
+    cluster.apply_large_command();
     let leader = cluster.await_leader();
     let target = cluster.applied(leader);
     eventually("all to follow", || (1..=3).all(|node| cluster.applied(node) >= target).then_some(()));
     let too_large = Command { request_hash: vec![7; MAX_COMMAND_BYTES], ..large_command() };
-    assert_eq!(cluster.on(leader, cluster.node(leader).propose(too_large)).unwrap_err(), NodeError::TooLarge);
+    assert_eq!(cluster.block_on(leader, cluster.node(leader).propose(too_large)).unwrap_err(), NodeError::TooLarge);
 }
 
 #[test]
-fn a_small_command_does_not_wait_for_all_the_chunks_that_came_before_it() {
+fn small_command_overtakes_queued_chunks() {
     const CHUNKS: usize = 40;
     const SMALL: &str = "01K4ZZZZZZZZZZZZZZZZZZZZZ1";
     let mut cluster = Cluster::start_steady(10_000);
     let leader = cluster.await_leader();
     let node = cluster.node(leader);
-    cluster.on(leader, async {
+    cluster.block_on(leader, async {
         let mut chunks = tokio::task::JoinSet::new();
         for _ in 0..CHUNKS {
             let node = node.clone();
@@ -390,7 +395,7 @@ fn a_small_command_does_not_wait_for_all_the_chunks_that_came_before_it() {
             let command = Command { body: Some(Body::PutChunk(request)), ..Command::default() };
             chunks.spawn(async move { node.propose(command).await });
         }
-        // They are on their way.
+        // Wait for one chunk to be applied, so that the upload is in progress.
         chunks.join_next().await.unwrap().unwrap().unwrap();
         let small =
             Command { body: Some(Body::Advance(Advance::default())), id_seed: SMALL.into(), ..Command::default() };
@@ -408,14 +413,15 @@ fn a_small_command_does_not_wait_for_all_the_chunks_that_came_before_it() {
     assert!(before < CHUNKS / 2, "{before} chunks came first");
 }
 
+/// The node also tells its watchers to resync, since they missed the events in between.
 #[test]
-fn a_node_that_missed_more_than_the_log_keeps_catches_up_by_snapshot_and_tells_its_watchers() {
+fn lagging_node_catches_up_by_snapshot() {
     let mut cluster = Cluster::start_steady(200);
     cluster.await_leader();
     cluster.stop_node(3);
     let leader = cluster.await_leader();
     let node = cluster.node(leader);
-    cluster.on(leader, async {
+    cluster.block_on(leader, async {
         for _ in 0..30 {
             let calls: Vec<_> = (0..100)
                 .map(|_| {
@@ -436,7 +442,7 @@ fn a_node_that_missed_more_than_the_log_keeps_catches_up_by_snapshot_and_tells_i
     let mut watcher = cluster.node(3).subscribe(1);
     eventually("node 3 to catch up", || (cluster.applied(3) >= target).then_some(()));
     assert!(cluster.node(3).status().self_.unwrap().first_index > 2_000, "it did not come by snapshot");
-    assert!(matches!(cluster.on(3, watcher.next()), Some(Feed::Resync(_))));
+    assert!(matches!(cluster.block_on(3, watcher.next()), Some(Feed::Resync(_))));
     let leader = cluster.await_leader();
     cluster.advance(leader).unwrap();
     cluster.stop_node(3);

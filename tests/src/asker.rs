@@ -1,4 +1,5 @@
-//! Somebody who asks one tutor with no program of ours between, which would choose the tutor and take its time to start.
+//! A direct gRPC client for one tutor. It bypasses the student program, which would choose the tutor itself and add its
+//! startup time.
 
 use lectern_client::{Client, ClientOptions, Secret, v1};
 use lectern_rpc::v1::tutor_service_client::TutorServiceClient;
@@ -8,7 +9,7 @@ use tonic::{Request, Status, Streaming};
 
 use crate::{Class, Person};
 
-/// Somebody who is signed in, and connected to a tutor.
+/// A signed-in user with a direct connection to a tutor.
 pub struct Asker {
     client: Client,
     tutor: TutorServiceClient<Channel>,
@@ -16,8 +17,8 @@ pub struct Asker {
 }
 
 impl Asker {
-    /// Somebody of this class, at the tutor with this address.
-    pub async fn at(address: &str, class: &Class, person: &Person) -> Self {
+    /// Connects to the class's cluster and to the tutor at `address`, as `person`.
+    pub async fn connect(address: &str, class: &Class, person: &Person) -> Self {
         let token = person.token("asker");
         let authorization = format!("Bearer {token}").parse().expect("ASCII");
         let options = ClientOptions::new(class.cluster.endpoints().split(',')).with_token(Some(Secret::new(token)));
@@ -27,8 +28,8 @@ impl Asker {
         Self { client, tutor, authorization }
     }
 
-    /// Writes a question to the tutor into a thread of `cs101`; what it is asked with.
-    pub async fn write(&self, question: &str) -> Request<v1::AskRequest> {
+    /// Saves the question as a private thread in `cs101`. Returns the request to pass to `ask`.
+    pub async fn create_thread(&self, question: &str) -> Request<v1::AskRequest> {
         let thread = v1::CreateThreadRequest {
             course: "cs101".into(),
             title: question.into(),
@@ -43,7 +44,7 @@ impl Asker {
         request
     }
 
-    /// Asks; what the tutor tells on the way to its answer.
+    /// Sends the request to the tutor and returns its stream of events.
     pub async fn ask(&mut self, question: Request<v1::AskRequest>) -> Result<Streaming<v1::AskEvent>, Status> {
         Ok(self.tutor.ask(question).await?.into_inner())
     }

@@ -1,4 +1,4 @@
-//! A class to test with: a cluster, the administrator, an instructor, a student, one open course.
+//! A test fixture with a cluster, an administrator, an instructor, a student and one published course.
 
 use std::fs;
 use std::path::PathBuf;
@@ -6,37 +6,38 @@ use std::path::PathBuf;
 use crate::cluster::Cluster;
 use crate::program::Person;
 
-/// Everybody signed in, `cs101` available, `ada` enrolled.
+/// A running cluster with the published course `cs101` and three signed-in users.
 pub struct Class {
-    /// The nodes.
+    /// The cluster that hosts the course.
     pub cluster: Cluster,
-    /// `admin`.
+    /// The administrator, `admin`.
     pub admin: Person,
-    /// `noether`, instructor of `cs101`.
+    /// The instructor of `cs101`, `noether`.
     pub instructor: Person,
-    /// `ada`, student of `cs101`.
+    /// A student in `cs101`, `ada`.
     pub student: Person,
 }
 
 impl Class {
-    /// On a cluster of this many nodes.
-    pub fn on(nodes: u32) -> Self {
-        Self::of(Cluster::found(nodes))
+    /// Sets up the class on a new cluster with the given number of nodes.
+    pub fn with_nodes(nodes: u32) -> Self {
+        Self::with_cluster(Cluster::bootstrap(nodes))
     }
 
-    /// On a cluster that was founded.
-    pub fn of(mut cluster: Cluster) -> Self {
+    /// Starts a bootstrapped cluster and sets up the class on it.
+    pub fn with_cluster(mut cluster: Cluster) -> Self {
         cluster.start_all();
         let admin = cluster.admin();
         let instructor = cluster.account(&admin, "noether", "Emmy Noether");
         admin.run(&["course", "create", "cs101", "--title", "Invariants", "--instructor", "noether"]).ok();
         instructor.run(&["course", "publish", "cs101"]).ok();
-        let student = cluster.account(&admin, "ada", "Ada Lovelace").with("lectern-student");
+        let student = cluster.account(&admin, "ada", "Ada Lovelace").with_program("lectern-student");
         instructor.run(&["roster", "add", "cs101", "ada"]).ok();
         Self { cluster, admin, instructor, student }
     }
 
-    /// Creates `cs101/SLUG` for text and files, changed by further options.
+    /// Creates the assignment `cs101/SLUG`, which accepts text, files and directories. `options` are extra arguments
+    /// for `assignment create`.
     pub fn assignment(&self, slug: &str, options: &[&str]) {
         let name = format!("cs101/{slug}");
         let base = [
@@ -55,14 +56,14 @@ impl Class {
         self.instructor.run(&[&base[..], options].concat()).ok();
     }
 
-    /// A further student of `cs101`, signed in.
+    /// Creates another student, enrols them in `cs101` and signs them in.
     pub fn another_student(&self, username: &str) -> Person {
-        let person = self.cluster.account(&self.admin, username, username).with("lectern-student");
+        let person = self.cluster.account(&self.admin, username, username).with_program("lectern-student");
         self.instructor.run(&["roster", "add", "cs101", username]).ok();
         person
     }
 
-    /// Writes a file; returns its path as text.
+    /// Writes a file in the cluster's temporary directory and returns its path.
     pub fn file(&self, name: &str, content: impl AsRef<[u8]>) -> String {
         let path: PathBuf = self.cluster.path(name);
         if let Some(folder) = path.parent() {
@@ -72,7 +73,7 @@ impl Class {
         path.to_str().expect("UTF-8").to_owned()
     }
 
-    /// Returns how many attempts a student has handed in.
+    /// Returns how many attempts a student has submitted.
     pub fn attempts(&self, student: &Person, assignment: &str) -> usize {
         let list = student.run(&["submission", "list", assignment]).json();
         list["attempts"].as_array().expect("attempts").len()

@@ -1,6 +1,6 @@
-//! A cluster of real server processes in a temporary folder.
+//! Runs a cluster of real server processes in a temporary directory.
 
-mod deaths;
+mod failover;
 mod membership;
 
 use std::collections::BTreeSet;
@@ -13,66 +13,65 @@ use std::sync::atomic::{AtomicU32, Ordering};
 
 use serde_json::Value;
 
-use crate::program::{Person, Ran, bin};
+use crate::program::{Person, RunResult, bin};
 use crate::wait;
 
-pub use crate::wait::PATIENCE;
+pub use crate::wait::TIMEOUT;
 pub use membership::QUICK_MEMBERSHIP;
 
-/// `server.toml` of a cluster whose leader goes on leading though its machine stands still for some seconds: to be
-/// [`Cluster::extra_config`] where something else than elections is tried. A leader that is killed is replaced as soon
-/// as ever.
+/// A [`Cluster::extra_config`] with long election timeouts, so that the leader survives if the machine stalls for a few
+/// seconds. Use it in tests that aren't about elections. A killed leader is still replaced as quickly as usual.
 pub const STEADY_LEADER: &str = "[timing]\nelection_ticks_min = 200\nelection_ticks_max = 400\n";
 
-/// Three nodes (or as many as asked for), killed and removed when dropped.
+/// A cluster of server processes. Dropping it kills the nodes and deletes their data.
 pub struct Cluster {
     dir: tempfile::TempDir,
     net: String,
-    /// Keeps other clusters off the net.
+    /// A bound socket that reserves the loopback subnet for this cluster.
     _claim: TcpListener,
     size: u32,
     nodes: Vec<Option<Child>>,
-    /// Removed for good.
-    gone: BTreeSet<u32>,
+    /// The nodes that were permanently removed from the cluster.
+    removed: BTreeSet<u32>,
     people: AtomicU32,
     /// The fingerprint of the certificate authority, if the nodes have certificates.
     fingerprint: Option<String>,
-    /// Environment of every node started from here on.
+    /// Environment variables as (node, name, value). They apply the next time that node starts.
     pub node_env: Vec<(u32, String, String)>,
-    /// Lines added to `server.toml` of every node started from here on.
+    /// Lines added to every node's `server.toml` the next time it starts.
     pub extra_config: String,
-    /// The limit of open files for nodes started from here on; absent: this process's own.
+    /// The open file limit for nodes that start from now on. If `None`, they inherit this process's limit.
     pub open_files: Option<u32>,
-    /// The `lectern-server` of a node started from here on, where it is not the one that was built.
+    /// Per-node overrides for the `lectern-server` binary. They apply the next time that node starts.
     pub programs: Vec<(u32, PathBuf)>,
-    /// Lines added to that of one node.
-    pub own_config: Vec<(u32, String)>,
+    /// Per-node lines added to `server.toml`, after `extra_config`.
+    pub node_config: Vec<(u32, String)>,
 }
 
 impl Cluster {
-    /// Founds and starts three nodes, and waits for a leader.
+    /// Creates and starts a cluster of three nodes, and waits for a leader.
     pub fn start() -> Self {
-        let mut cluster = Self::found(3);
+        let mut cluster = Self::bootstrap(3);
         cluster.start_all();
         cluster
     }
 
-    /// Founds `size` nodes and starts none.
-    pub fn found(size: u32) -> Self {
-        Self::found_as(size, false, None)
+    /// Creates a cluster of `size` nodes without starting them.
+    pub fn bootstrap(size: u32) -> Self {
+        Self::bootstrap_with(size, false, None)
     }
 
-    /// Founds `size` nodes by this `lectern-server` and starts none.
-    pub fn found_by(size: u32, program: Option<PathBuf>) -> Self {
-        Self::found_as(size, false, program)
+    /// Creates a cluster of `size` nodes with the given `lectern-server` binary, without starting them.
+    pub fn bootstrap_with_program(size: u32, program: Option<PathBuf>) -> Self {
+        Self::bootstrap_with(size, false, program)
     }
 
-    /// Founds `size` nodes with certificates and starts none.
-    pub fn found_secured(size: u32) -> Self {
-        Self::found_as(size, true, None)
+    /// Creates a cluster of `size` nodes with TLS certificates, without starting them.
+    pub fn bootstrap_with_tls(size: u32) -> Self {
+        Self::bootstrap_with(size, true, None)
     }
 
-    fn found_as(size: u32, secured: bool, program: Option<PathBuf>) -> Self {
+    fn bootstrap_with(size: u32, tls: bool, program: Option<PathBuf>) -> Self {
         let program = program.unwrap_or_else(|| bin("lectern-server"));
         let dir = tempfile::tempdir().expect("a temporary folder");
         let (net, claim) = free_net();
@@ -83,14 +82,14 @@ impl Cluster {
             _claim: claim,
             size,
             nodes,
-            gone: BTreeSet::new(),
+            removed: BTreeSet::new(),
             people: AtomicU32::new(0),
             fingerprint: None,
             node_env: Vec::new(),
             extra_config: String::new(),
             open_files: None,
             programs: Vec::new(),
-            own_config: Vec::new(),
+            node_config: Vec::new(),
         };
         let genesis = cluster.path("genesis.json");
         let mut init = Command::new(&program);
@@ -98,10 +97,11 @@ impl Cluster {
         for node in 1..=size {
             init.args(["--member", &format!("{node}={},{}", cluster.peer_address(node), cluster.address(node))]);
         }
-        let code = Ran::new("lectern-server init".into(), init.output().expect("lectern-server starts")).ok().stdout;
+        let code =
+            RunResult::new("lectern-server init".into(), init.output().expect("lectern-server starts")).ok().stdout;
         fs::write(cluster.path("admin-code"), code.trim()).expect("the folder is writable");
-        (1..=size).for_each(|node| cluster.found_with(&program, node));
-        if secured {
+        (1..=size).for_each(|node| cluster.init_node(&program, node));
+        if tls {
             cluster.certs(&["ca", "--genesis", genesis.to_str().expect("UTF-8")]);
             for node in 1..=size {
                 cluster.certs(&["node", "--node", &node.to_string(), "--host", &format!("{}.{node}", cluster.net)]);
@@ -111,32 +111,36 @@ impl Cluster {
         cluster
     }
 
-    /// Makes the data directory of a founding node, which has none.
-    pub fn found_again(&self, node: u32) {
-        self.found_with(&bin("lectern-server"), node);
+    /// Recreates the data directory of one of the initial nodes after it was wiped.
+    pub fn reinit_node(&self, node: u32) {
+        self.init_node(&bin("lectern-server"), node);
     }
 
-    fn found_with(&self, program: &Path, node: u32) {
+    fn init_node(&self, program: &Path, node: u32) {
         let mut init = Command::new(program);
         init.arg("init").arg("--from").arg(self.path("genesis.json"));
         init.args(["--node", &node.to_string(), "--data"]).arg(self.data_dir(node));
-        Ran::new(format!("lectern-server init --node {node}"), init.output().expect("lectern-server starts")).ok();
+        RunResult::new(format!("lectern-server init --node {node}"), init.output().expect("lectern-server starts"))
+            .ok();
     }
 
-    /// Runs `lectern-server certs` on the cluster's authority.
-    pub fn certs(&self, args: &[&str]) -> Ran {
+    /// Runs `lectern-server certs` on the cluster's CA directory, and asserts that it succeeds.
+    pub fn certs(&self, args: &[&str]) -> RunResult {
         let mut certs = Command::new(bin("lectern-server"));
         certs.arg("certs").args(args).arg("--dir").arg(self.certs_dir());
-        Ran::new(format!("lectern-server certs {}", args.join(" ")), certs.output().expect("lectern-server starts"))
-            .ok()
+        RunResult::new(
+            format!("lectern-server certs {}", args.join(" ")),
+            certs.output().expect("lectern-server starts"),
+        )
+        .ok()
     }
 
-    /// The authority's folder.
+    /// Returns the directory that holds the CA and the node certificates.
     pub fn certs_dir(&self) -> PathBuf {
         self.path("certs")
     }
 
-    /// The fingerprint of the authority that signs now.
+    /// Returns the fingerprint of the CA that currently signs certificates.
     pub fn newest_fingerprint(&self) -> String {
         self.certs(&["show", "--print-fingerprint-only"]).stdout.trim().to_owned()
     }
@@ -147,32 +151,33 @@ impl Cluster {
         format!("[tls]\ncert = \"{dir}/node-{node}.pem\"\nkey = \"{dir}/node-{node}.key\"\nca = \"{dir}/ca.pem\"\n")
     }
 
-    /// Starts every node that does not run, and waits for a leader.
+    /// Starts every node that isn't running, and waits until there is a leader and all initial nodes can vote.
     pub fn start_all(&mut self) {
-        for node in self.present().collect::<Vec<_>>() {
-            if !self.runs(node) {
+        for node in self.remaining_nodes().collect::<Vec<_>>() {
+            if !self.is_running(node) {
                 self.start_node(node);
             }
         }
         self.await_leader();
-        // One that is killed before all have met leaves others without a vote.
-        wait::until("the founding nodes to have met", PATIENCE, || {
+        // An initial node can't vote until all the others have contacted it. Wait for that, or killing a node early
+        // would leave others unable to vote.
+        wait::until("the founding nodes to have met", TIMEOUT, || {
             let status = self.status();
-            let is_met = |node: &Value| !node["notice"].as_str().unwrap_or_default().contains("does not vote yet");
-            status["nodes"].as_array()?.iter().all(is_met).then_some(())
+            let can_vote = |node: &Value| !node["notice"].as_str().unwrap_or_default().contains("does not vote yet");
+            status["nodes"].as_array()?.iter().all(can_vote).then_some(())
         });
     }
 
-    /// Starts one node and returns at once.
+    /// Starts one node without waiting for it to be ready.
     pub fn start_node(&mut self, node: u32) {
         let config = self.write_config(node);
         self.start_node_with(node, &config);
     }
 
-    /// Writes how a node is configured; returns where.
+    /// Writes a node's configuration file and returns its path.
     fn write_config(&self, node: u32) -> PathBuf {
         let config = self.path(&format!("node{node}.toml"));
-        let own = self.own_config.iter().filter(|(of, _)| *of == node).map(|(_, lines)| lines.as_str());
+        let node_lines = self.node_config.iter().filter(|(of, _)| *of == node).map(|(_, lines)| lines.as_str());
         let text = format!(
             "data_dir = \"{}\"\nclient_listen = {:?}\npeer_listen = {:?}\nmetrics_listen = \"{}.{node}:7602\"\n{}{}{}",
             self.data_dir(node).display(),
@@ -180,18 +185,18 @@ impl Cluster {
             self.peer_address(node),
             self.net,
             self.extra_config,
-            own.collect::<String>(),
+            node_lines.collect::<String>(),
             if self.fingerprint.is_some() { self.tls_config(node) } else { String::new() },
         );
         fs::write(&config, text).expect("the folder is writable");
         config
     }
 
-    /// Starts one node with a configuration of its own and returns at once.
+    /// Starts one node with the given configuration file, without waiting for it to be ready.
     pub fn start_node_with(&mut self, node: u32, config: &Path) {
         let log = File::options().create(true).append(true).open(self.log_path(node)).expect("the log opens");
-        let own = self.programs.iter().find(|(of, _)| *of == node).map(|(_, program)| program.clone());
-        let program = own.unwrap_or_else(|| bin("lectern-server"));
+        let custom_program = self.programs.iter().find(|(of, _)| *of == node).map(|(_, program)| program.clone());
+        let program = custom_program.unwrap_or_else(|| bin("lectern-server"));
         let mut command = match self.open_files {
             None => Command::new(program),
             Some(count) => {
@@ -201,7 +206,7 @@ impl Cluster {
             }
         };
         command.arg("run").arg("--config").arg(config).stdin(Stdio::null()).stdout(Stdio::null()).stderr(log);
-        // All nodes have this machine's clock.
+        // All nodes share this machine's clock, so their clocks always agree.
         command.env("LECTERN_TRUST_CLOCK", "1");
         for (of, key, value) in &self.node_env {
             if *of == node {
@@ -211,7 +216,7 @@ impl Cluster {
         self.nodes[node as usize - 1] = Some(command.spawn().expect("lectern-server starts"));
     }
 
-    /// Sends SIGKILL to a node and waits until it is gone.
+    /// Kills a node with SIGKILL and waits for it to exit.
     pub fn kill(&mut self, node: u32) {
         if let Some(mut child) = self.nodes[node as usize - 1].take() {
             child.kill().expect("the node can be killed");
@@ -237,42 +242,42 @@ impl Cluster {
         assert!(sent.success(), "kill -{signal} failed");
     }
 
-    /// Returns whether a node's process runs.
-    pub fn runs(&mut self, node: u32) -> bool {
+    /// Returns true if the node's process is running.
+    pub fn is_running(&mut self, node: u32) -> bool {
         self.nodes[node as usize - 1].as_mut().is_some_and(|child| matches!(child.try_wait(), Ok(None)))
     }
 
-    /// A running node's process.
-    pub fn process(&self, node: u32) -> Option<u32> {
+    /// Returns a node's process ID, or `None` if the node is stopped.
+    pub fn pid(&self, node: u32) -> Option<u32> {
         Some(self.nodes.get(node as usize - 1)?.as_ref()?.id())
     }
 
-    /// Waits for a node that stops by itself; how it ended.
-    pub fn collect(&mut self, node: u32) -> ExitStatus {
+    /// Waits for a node to exit on its own, and returns its exit status.
+    pub fn await_exit(&mut self, node: u32) -> ExitStatus {
         let mut child = self.nodes[node as usize - 1].take().expect("the node was started");
         child.wait().expect("the node ends")
     }
 
-    /// Kills the leader with SIGKILL; returns its number.
+    /// Kills the leader with SIGKILL and returns its node number.
     pub fn kill_leader(&mut self) -> u32 {
         let leader = self.await_leader();
         self.kill(leader);
         leader
     }
 
-    /// The cluster's status as `lectern-monitor status --json` prints it, as soon as a node answers.
+    /// Returns the output of `lectern-monitor status --json`, retrying until a node answers.
     pub fn status(&self) -> Value {
-        wait::until("the word of a node", PATIENCE, || {
+        wait::until("the word of a node", TIMEOUT, || {
             let ran = self.monitor().run(&["status"]);
             (ran.code == 0).then(|| ran.json())
         })
     }
 
-    /// Waits until a majority reports one leader, and one that runs: for a moment the others still follow one that was
-    /// killed. Returns its number.
+    /// Waits until a majority reports the same running leader, and returns its node number. Ignores a killed leader,
+    /// which the other nodes may briefly still report.
     pub fn await_leader(&mut self) -> u32 {
         self.assert_none_stopped();
-        wait::until("a leader", PATIENCE, || {
+        wait::until("a leader", TIMEOUT, || {
             let ran = self.monitor().run(&["status"]);
             let status: Value = serde_json::from_str(&ran.stdout).ok()?;
             let leader = u32::try_from(status["leader"].as_u64()?).ok()?;
@@ -280,13 +285,13 @@ impl Cluster {
         })
     }
 
-    /// Waits until every running node has applied what the leader had committed when this was called.
+    /// Waits until every running node has applied all entries that were committed at the time of the call.
     pub fn await_caught_up(&mut self) {
-        let target = wait::until("a commit index", PATIENCE, || {
+        let target = wait::until("a commit index", TIMEOUT, || {
             let status = self.status();
             status["nodes"].as_array()?.iter().filter_map(|node| node["commit"].as_u64()).max()
         });
-        wait::until_told(&format!("every node to apply entry {target}"), PATIENCE, || {
+        wait::until_ok(&format!("every node to apply entry {target}"), TIMEOUT, || {
             let status = self.status();
             let nodes = status["nodes"].as_array().ok_or("no nodes")?;
             let caught_up = |node: &Value| node["reachable"] == false || node["applied"].as_u64() >= Some(target);
@@ -297,7 +302,7 @@ impl Cluster {
         });
     }
 
-    /// Panics, with the end of its log, when a node stopped by itself.
+    /// Panics with the node's log if any node has exited on its own.
     pub fn assert_none_stopped(&mut self) {
         for node in 1..=self.size {
             let stopped = self.nodes[node as usize - 1].as_mut().and_then(|child| child.try_wait().ok().flatten());
@@ -307,49 +312,49 @@ impl Cluster {
         }
     }
 
-    /// Returns what a node wrote to its log.
+    /// Returns the contents of a node's log file.
     pub fn log(&self, node: u32) -> String {
         fs::read_to_string(self.log_path(node)).unwrap_or_default()
     }
 
-    /// Addresses of all nodes for clients, comma separated; with the fingerprint where nodes have certificates.
+    /// Returns the comma-separated client addresses of all nodes. With TLS, they include the CA fingerprint.
     pub fn endpoints(&self) -> String {
-        self.present().map(|node| self.endpoint(node)).collect::<Vec<_>>().join(",")
+        self.remaining_nodes().map(|node| self.endpoint(node)).collect::<Vec<_>>().join(",")
     }
 
-    /// A node's address for clients, with the fingerprint where nodes have certificates.
+    /// Returns a node's client address. With TLS, it includes the CA fingerprint.
     pub fn endpoint(&self, node: u32) -> String {
-        let mark = self.fingerprint.as_ref().map(|fingerprint| format!("#{fingerprint}"));
-        format!("{}{}", self.address(node), mark.unwrap_or_default())
+        let suffix = self.fingerprint.as_ref().map(|fingerprint| format!("#{fingerprint}"));
+        format!("{}{}", self.address(node), suffix.unwrap_or_default())
     }
 
-    /// A node's address for clients.
+    /// Returns the address on which a node serves clients.
     pub fn address(&self, node: u32) -> String {
         format!("{}.{node}:7600", self.net)
     }
 
-    /// A node's address for metrics.
+    /// Returns the address on which a node serves metrics.
     pub fn metrics_address(&self, node: u32) -> String {
         format!("{}.{node}:7602", self.net)
     }
 
-    /// A node's metrics, as text.
+    /// Fetches a node's metrics as text.
     pub fn metrics(&self, node: u32) -> String {
         metrics(&self.metrics_address(node))
     }
 
-    /// Returns what a node has counted: the sum of its metrics whose lines begin so.
-    pub fn counted(&self, node: u32, metric: &str) -> u64 {
+    /// Returns the sum of a node's metrics whose lines start with `metric`.
+    pub fn metric_sum(&self, node: u32, metric: &str) -> u64 {
         let value = |line: &str| line.strip_prefix(metric)?.rsplit(' ').next()?.parse::<u64>().ok();
         self.metrics(node).lines().filter_map(value).sum()
     }
 
-    /// A node's address for its peers.
+    /// Returns the address on which a node accepts peer connections.
     pub fn peer_address(&self, node: u32) -> String {
         format!("{}.{node}:7601", self.net)
     }
 
-    /// A node's data.
+    /// Returns a node's data directory.
     pub fn data_dir(&self, node: u32) -> PathBuf {
         self.path(&format!("node{node}"))
     }
@@ -358,24 +363,24 @@ impl Cluster {
         self.path(&format!("node{node}.log"))
     }
 
-    /// A path in the cluster's temporary folder.
+    /// Returns a path inside the cluster's temporary directory.
     pub fn path(&self, name: &str) -> PathBuf {
         self.dir.path().join(name)
     }
 
-    /// Somebody new with a configuration of their own.
+    /// Returns a new `Person` who runs `program` with a fresh configuration and isn't signed in.
     pub fn person(&self, program: &'static str) -> Person {
         let number = self.people.fetch_add(1, Ordering::Relaxed);
         Person::new(program, &self.path(&format!("person{number}")), &self.endpoints())
     }
 
-    /// The administrator, activated with the founding code and signed in.
+    /// Activates the administrator's account with the bootstrap code, and signs in.
     pub fn admin(&self) -> Person {
         let code = fs::read_to_string(self.path("admin-code")).expect("the cluster was founded");
         self.activate("admin", code.trim())
     }
 
-    /// An account activated with its one-time code and signed in, with the password `PASSWORD`.
+    /// Activates an account with its one-time code, sets its password to `PASSWORD`, and signs in.
     pub fn activate(&self, username: &str, code: &str) -> Person {
         let person = self.person("lectern-instructor");
         let input = format!("{code}\n{PASSWORD}\n");
@@ -383,7 +388,7 @@ impl Cluster {
         person
     }
 
-    /// A new account, made, activated and signed in.
+    /// Creates and activates an account, and signs in.
     pub fn account(&self, admin: &Person, username: &str, name: &str) -> Person {
         admin.run(&["account", "create", username, "--name", name, "--sis-id", &format!("sis-{username}")]).ok();
         let issued = admin.run(&["account", "code", username]).json();
@@ -392,21 +397,23 @@ impl Cluster {
     }
 }
 
-/// A loopback net that nobody uses, and what keeps it so for as long as it lives. Processes begin with different ones.
+/// Finds an unused loopback subnet. Returns its prefix, and a listener that reserves it until dropped. The search
+/// starts from the PID, so that different processes try different subnets.
 fn free_net() -> (String, TcpListener) {
     static NEXT: AtomicU32 = AtomicU32::new(1);
     let pid = std::process::id();
-    wait::until("a loopback net that nobody uses", PATIENCE, || {
+    wait::until("a loopback net that nobody uses", TIMEOUT, || {
         let third = (pid / 100 + 31 * NEXT.fetch_add(1, Ordering::Relaxed)) % 254 + 1;
         let net = format!("127.{}.{third}", 100 + pid % 100);
-        // Nodes that somebody else has left behind, and a cluster of another test.
+        // The first bind fails if leftover nodes still use the subnet. The second fails if another test has reserved
+        // it.
         TcpListener::bind(format!("{net}.1:7600")).ok()?;
         let claim = TcpListener::bind(format!("{net}.254:7600")).ok()?;
         Some((net, claim))
     })
 }
 
-/// The metrics that are served at an address, as text.
+/// Fetches the metrics served at `address` as text.
 pub fn metrics(address: &str) -> String {
     let mut stream = TcpStream::connect(address).expect("metrics listen");
     stream.write_all(b"GET /metrics HTTP/1.0\r\nHost: node\r\n\r\n").expect("writable");
@@ -432,7 +439,7 @@ impl Drop for Cluster {
     }
 }
 
-/// A file of `bytes` reproducible pseudo-random bytes.
+/// Writes a file of `bytes` pseudo-random bytes. The same seed always gives the same content.
 pub fn make_file(path: &Path, bytes: usize, seed: u64) {
     let mut data = vec![0; bytes];
     blake3::Hasher::new().update(&seed.to_le_bytes()).finalize_xof().fill(&mut data);

@@ -1,35 +1,36 @@
-//! Disks of a size that a test chooses.
+//! Size-limited disks for tests that need to run out of space.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use crate::cluster::Cluster;
 
-/// A small disk of its own, unmounted at the end; none where this user may not mount one.
+/// A size-limited tmpfs, unmounted on drop.
 pub struct SmallDisk(PathBuf);
 
 impl SmallDisk {
-    /// Moves what a node keeps, which does not run, to one of so many MiB.
-    pub fn under(cluster: &Cluster, node: u32, mib: u32) -> Option<Self> {
-        let (data, aside) = (cluster.data_dir(node), cluster.path(&format!("aside{node}")));
-        std::fs::rename(&data, &aside).expect("the folder is writable");
+    /// Moves a stopped node's data directory onto a new disk of `mib` MiB. Returns `None` if the current user may not
+    /// mount one.
+    pub fn for_node(cluster: &Cluster, node: u32, mib: u32) -> Option<Self> {
+        let (data, saved_data) = (cluster.data_dir(node), cluster.path(&format!("aside{node}")));
+        std::fs::rename(&data, &saved_data).expect("the folder is writable");
         std::fs::create_dir(&data).expect("the folder is writable");
         let Some(disk) = Self::mount(&data, mib) else {
             crate::skip("this user may not mount a small disk");
             return None;
         };
-        let copied = Command::new("cp").arg("-r").arg(aside.join(".")).arg(&data).status().expect("cp runs");
-        assert!(copied.success(), "{} is not copied", aside.display());
+        let copied = Command::new("cp").arg("-r").arg(saved_data.join(".")).arg(&data).status().expect("cp runs");
+        assert!(copied.success(), "{} is not copied", saved_data.display());
         Some(disk)
     }
 
-    fn mount(at: &Path, mib: u32) -> Option<Self> {
+    fn mount(mount_point: &Path, mib: u32) -> Option<Self> {
         let mut mount = Command::new("mount");
-        mount.args(["-t", "tmpfs", "-o", &format!("size={mib}m,mode=700"), "none"]).arg(at);
-        mount.output().is_ok_and(|output| output.status.success()).then(|| Self(at.to_owned()))
+        mount.args(["-t", "tmpfs", "-o", &format!("size={mib}m,mode=700"), "none"]).arg(mount_point);
+        mount.output().is_ok_and(|output| output.status.success()).then(|| Self(mount_point.to_owned()))
     }
 
-    /// Gives it another size.
+    /// Resizes the disk to `mib` MiB.
     pub fn resize(&self, mib: u32) {
         let mut mount = Command::new("mount");
         mount.args(["-o", &format!("remount,size={mib}m")]).arg(&self.0);
@@ -39,7 +40,7 @@ impl SmallDisk {
 
 impl Drop for SmallDisk {
     fn drop(&mut self) {
-        // Lazily: a node may still be about to end.
+        // Unmount lazily, because a node may still be shutting down.
         let unmounted = Command::new("umount").arg("-l").arg(&self.0).status();
         assert!(unmounted.is_ok_and(|status| status.success()), "{} stays mounted", self.0.display());
     }

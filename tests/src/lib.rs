@@ -1,7 +1,12 @@
-//! End to end: the real programs, three server processes on a loopback net of their own, real signals.
+//! The harness for end-to-end tests, which run the real programs against real server processes. Each cluster gets its
+//! own loopback subnet.
 //!
-//! `cargo test` builds only what a test links; these tests run the programs of the whole workspace, so build them first:
-//! `cargo build --release --workspace`, or simply `scripts/test`.
+//! Start with `Class`, which sets up a `Cluster` with a course and signed-in users. A `Person` runs a program's
+//! subcommands, and a `Terminal` drives its full-screen interface. The programs in `src/bin` are mostly benchmarks and
+//! drills.
+//!
+//! The tests run programs from the whole workspace, which `cargo test` doesn't build. Build them first with
+//! `cargo build --release --workspace`, or use `scripts/test`.
 
 pub mod asker;
 pub mod class;
@@ -25,7 +30,7 @@ pub mod wait;
 pub use asker::Asker;
 pub use class::Class;
 pub use cluster::Cluster;
-pub use program::{Person, Ran};
+pub use program::{Person, RunResult};
 pub use skip::skip;
 pub use slapd::Slapd;
 pub use terminal::{Launch, Terminal};

@@ -1,4 +1,4 @@
-//! Students who hand in work without a pause, and the count at the end: what was acknowledged is there, once.
+//! Generates a continuous load of submissions, then verifies that each acknowledged one was stored exactly once.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -8,39 +8,39 @@ use lectern_client::{Client, ClientOptions, Secret, v1};
 use tokio::runtime::Runtime;
 use tokio::task::{JoinHandle, JoinSet};
 
-use crate::cluster::PATIENCE;
+use crate::cluster::TIMEOUT;
 use crate::{Class, Person, wait};
 
-/// The answers to one writer.
+/// The outcomes of one writer's submissions.
 #[derive(Default)]
-struct Told {
-    /// Acknowledged texts by submission.
+struct Outcomes {
+    /// Acknowledged texts by submission id.
     acknowledged: BTreeMap<String, String>,
-    /// Texts whose outcome nobody knows.
+    /// Texts that got a transient error, so they may or may not have been stored.
     unknown: Vec<String>,
 }
 
-/// The writers, at work.
+/// A group of students who keep submitting in the background.
 pub struct Load {
     runtime: Runtime,
     clients: Vec<Client>,
-    writers: Vec<JoinHandle<Told>>,
+    writers: Vec<JoinHandle<Outcomes>>,
     stop: Arc<AtomicBool>,
     acknowledged: Arc<AtomicUsize>,
 }
 
-/// A client of the library, signed in as `person`, through these addresses. It is as patient as the tests are.
+/// Returns a library client for `endpoints`, signed in as `person`. Its calls use the standard test timeout.
 pub fn client(person: &Person, endpoints: &str) -> Client {
     let token = Secret::new(person.token("library"));
     let mut options = ClientOptions::new(endpoints.split(',')).with_token(Some(token));
-    options.call_deadline = PATIENCE;
+    options.call_deadline = TIMEOUT;
     Client::connect(options).expect("the addresses make sense")
 }
 
 impl Load {
-    /// Starts students of `cs101` who submit texts to an assignment. Each call carries an idempotency key, which its
-    /// repetitions share.
-    pub fn on(class: &Class, assignment: &str, writers: usize) -> Self {
+    /// Enrolls `writers` new students in `cs101` and has them submit texts to `assignment` in a loop. Retries of a call
+    /// reuse its idempotency key.
+    pub fn start(class: &Class, assignment: &str, writers: usize) -> Self {
         let endpoints = class.cluster.endpoints();
         let runtime = Runtime::new().expect("a runtime");
         let (stop, acknowledged) = (Arc::new(AtomicBool::new(false)), Arc::new(AtomicUsize::new(0)));
@@ -62,48 +62,49 @@ impl Load {
         load
     }
 
-    /// Waits until some more was acknowledged than is now: writes go on.
+    /// Waits for more writes to be acknowledged, which shows that the cluster is making progress.
     pub fn await_more(&self) {
         const MORE: usize = 20;
         let before = self.acknowledged.load(Ordering::Relaxed);
-        wait::until("further acknowledged writes", PATIENCE, || {
+        wait::until("further acknowledged writes", TIMEOUT, || {
             (self.acknowledged.load(Ordering::Relaxed) >= before + MORE).then_some(())
         });
     }
 
-    /// Lets the writers come to an end, and counts: everything that was acknowledged is there, once, and what nobody knows the
-    /// outcome of at most once. Returns how much was acknowledged.
+    /// Stops the writers and returns the number of acknowledged submissions.
+    ///
+    /// Panics unless each acknowledged text is stored exactly once, and each text with an unknown outcome at most once.
     #[track_caller]
     pub fn finish(self, assignment: &str) -> usize {
         self.await_more();
         self.stop.store(true, Ordering::Relaxed);
         let mut count = 0;
         for (client, writer) in self.clients.iter().zip(self.writers) {
-            let told = self.runtime.block_on(writer).expect("no writer panics");
-            let stored = self.runtime.block_on(read_back(client, assignment));
-            for (id, text) in &told.acknowledged {
+            let outcomes = self.runtime.block_on(writer).expect("no writer panics");
+            let stored = self.runtime.block_on(list_submissions(client, assignment));
+            for (id, text) in &outcomes.acknowledged {
                 let found: Vec<_> = stored.iter().filter(|(_, other)| *other == text).collect();
                 assert_eq!(found, [(id, text)], "an acknowledged text is there once, under its number");
             }
-            for text in &told.unknown {
+            for text in &outcomes.unknown {
                 assert!(stored.values().filter(|other| *other == text).count() <= 1, "{text} is there twice");
             }
-            let explained = told.acknowledged.len() + told.unknown.len();
-            assert!(stored.len() <= explained, "{} are stored and {explained} were sent", stored.len());
-            count += told.acknowledged.len();
+            let sent = outcomes.acknowledged.len() + outcomes.unknown.len();
+            assert!(stored.len() <= sent, "{} are stored and {sent} were sent", stored.len());
+            count += outcomes.acknowledged.len();
         }
         count
     }
 }
 
-/// Saves so many drafts of `cs101/hw1`, `at_once` at a time, and returns when all are acknowledged.
-pub fn save_drafts(client: &Client, at_once: u64, count: u64) {
+/// Saves `count` drafts of `cs101/hw1`, `concurrency` at a time. Returns when all are acknowledged.
+pub fn save_drafts(client: &Client, concurrency: u64, count: u64) {
     Runtime::new().expect("a runtime").block_on(async {
         let mut workers = JoinSet::new();
-        for worker in 0..at_once {
+        for worker in 0..concurrency {
             let client = client.clone();
             workers.spawn(async move {
-                for round in 0..count / at_once {
+                for round in 0..count / concurrency {
                     let request = v1::SaveDraftRequest {
                         course: "cs101".into(),
                         assignment: "hw1".into(),
@@ -118,7 +119,7 @@ pub fn save_drafts(client: &Client, at_once: u64, count: u64) {
     });
 }
 
-/// One writer.
+/// A student who submits texts in a loop until `stop` is set.
 struct Writer {
     client: Client,
     assignment: String,
@@ -128,8 +129,8 @@ struct Writer {
 }
 
 impl Writer {
-    async fn write(self) -> Told {
-        let mut told = Told::default();
+    async fn write(self) -> Outcomes {
+        let mut outcomes = Outcomes::default();
         for round in 0_u64.. {
             if self.stop.load(Ordering::Relaxed) {
                 break;
@@ -142,21 +143,21 @@ impl Writer {
                 ..Default::default()
             };
             match self.client.call(request).await {
-                Ok(answer) => {
-                    let id = answer.submission.expect("an acknowledged text has a number").submission_id;
-                    told.acknowledged.insert(id, text);
+                Ok(response) => {
+                    let id = response.submission.expect("an acknowledged text has a number").submission_id;
+                    outcomes.acknowledged.insert(id, text);
                     self.acknowledged.fetch_add(1, Ordering::Relaxed);
                 }
-                Err(error) if error.is_transient() => told.unknown.push(text),
+                Err(error) if error.is_transient() => outcomes.unknown.push(text),
                 Err(error) => panic!("writer {} was refused: {error:?}", self.number),
             }
         }
-        told
+        outcomes
     }
 }
 
-/// Everything a student handed in: text by submission.
-async fn read_back(client: &Client, assignment: &str) -> BTreeMap<String, String> {
+/// Returns the texts that the client's student has submitted, by submission id.
+async fn list_submissions(client: &Client, assignment: &str) -> BTreeMap<String, String> {
     let mut stored = BTreeMap::new();
     let mut page_token = String::new();
     loop {

@@ -1,4 +1,5 @@
-//! A small mail server on loopback, which keeps what it is given. It can refuse addresses, fall silent and be gone.
+//! A fake SMTP server on loopback that records the emails it receives. It can simulate rejected recipients, missing
+//! replies and outages.
 
 use std::io::{BufRead, BufReader, Write};
 use std::net::{Shutdown, SocketAddr, TcpListener, TcpStream};
@@ -6,17 +7,17 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::thread::{self, JoinHandle};
 
-/// A mail that was taken.
+/// An email that the server received.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Letter {
-    /// The address that it is for.
+pub struct Email {
+    /// The recipient's address.
     pub to: String,
     /// Headers and body.
     pub text: String,
 }
 
-impl Letter {
-    /// Returns a header's value; empty without one.
+impl Email {
+    /// Returns a header's value, or an empty string if the header is missing.
     pub fn header(&self, name: &str) -> &str {
         let headers = self.text.lines().take_while(|line| !line.is_empty());
         headers.filter_map(|line| line.split_once(": ")).find(|(key, _)| *key == name).map_or("", |(_, value)| value)
@@ -26,14 +27,14 @@ impl Letter {
 /// The state that all connections share.
 #[derive(Default)]
 struct Shared {
-    letters: Mutex<Vec<Letter>>,
+    emails: Mutex<Vec<Email>>,
     refused: Mutex<Vec<String>>,
     is_silent: AtomicBool,
-    is_gone: AtomicBool,
+    is_stopped: AtomicBool,
     connections: Mutex<Vec<TcpStream>>,
 }
 
-/// The server, until it is dropped.
+/// A fake SMTP server. It runs until dropped.
 pub struct MailServer {
     address: SocketAddr,
     shared: Arc<Shared>,
@@ -41,38 +42,39 @@ pub struct MailServer {
 }
 
 impl MailServer {
-    /// Starts one on a free port.
+    /// Starts a server on a free port.
     pub fn start() -> Self {
         Self::start_at("127.0.0.1:0".parse().expect("an address"))
     }
 
-    /// Starts one where another was.
+    /// Starts a server on the given address, for example to replace one that was stopped.
     pub fn start_at(address: SocketAddr) -> Self {
         let listener = TcpListener::bind(address).expect("the port is free");
         let address = listener.local_addr().expect("it listens");
         let shared = Arc::new(Shared::default());
-        let of_listener = Arc::clone(&shared);
+        let listener_state = Arc::clone(&shared);
         let listener = thread::spawn(move || {
             for stream in listener.incoming().map_while(Result::ok) {
-                if of_listener.is_gone.load(Ordering::SeqCst) {
+                if listener_state.is_stopped.load(Ordering::SeqCst) {
                     return;
                 }
-                locked(&of_listener.connections).push(stream.try_clone().expect("a socket can be cloned"));
-                let shared = Arc::clone(&of_listener);
+                locked(&listener_state.connections).push(stream.try_clone().expect("a socket can be cloned"));
+                let shared = Arc::clone(&listener_state);
                 thread::spawn(move || {
-                    let _gone = serve(stream, &shared);
+                    let _ignored = serve(stream, &shared);
                 });
             }
         });
         Self { address, shared, listener: Some(listener) }
     }
 
-    /// Returns where it listens.
+    /// Returns the address that the server listens on.
     pub fn address(&self) -> SocketAddr {
         self.address
     }
 
-    /// Returns the `[mail]` of nodes that send through it, and wait for no corrections.
+    /// Returns a `[mail]` config section that makes nodes send through this server, without the usual delay for
+    /// corrections.
     pub fn config(&self) -> String {
         format!(
             "[mail]\nserver = \"{}\"\nport = {}\nsecurity = \"none\"\nsender = \"Lectern <lectern@example.org>\"\ndelay_seconds = 0\n",
@@ -81,29 +83,29 @@ impl MailServer {
         )
     }
 
-    /// Refuses an address for good.
+    /// Rejects all further email to `address` with a permanent error.
     pub fn refuse(&self, address: &str) {
         locked(&self.shared.refused).push(address.to_owned());
     }
 
-    /// Takes mail and never says so, or answers again.
-    pub fn be_silent(&self, is_silent: bool) {
+    /// Turns silent mode on or off. In silent mode, the server records emails but doesn't acknowledge them.
+    pub fn set_silent(&self, is_silent: bool) {
         self.shared.is_silent.store(is_silent, Ordering::SeqCst);
     }
 
-    /// Returns the mail that was taken, the oldest first.
-    pub fn letters(&self) -> Vec<Letter> {
-        locked(&self.shared.letters).clone()
+    /// Returns the emails received so far, oldest first.
+    pub fn emails(&self) -> Vec<Email> {
+        locked(&self.shared.emails).clone()
     }
 }
 
 impl Drop for MailServer {
     fn drop(&mut self) {
-        self.shared.is_gone.store(true, Ordering::SeqCst);
+        self.shared.is_stopped.store(true, Ordering::SeqCst);
         for connection in locked(&self.shared.connections).drain(..) {
-            let _gone = connection.shutdown(Shutdown::Both);
+            let _ignored = connection.shutdown(Shutdown::Both);
         }
-        // The listener looks up when somebody comes.
+        // Connect once to wake the listener thread, so that it sees `is_stopped`.
         let _refused = TcpStream::connect(self.address);
         if let Some(listener) = self.listener.take() {
             let _panicked = listener.join();
@@ -121,13 +123,13 @@ fn serve(mut stream: TcpStream, shared: &Shared) -> std::io::Result<()> {
     stream.write_all(b"220 test\r\n")?;
     while let Some(line) = lines.next().transpose()? {
         let command = line.to_ascii_uppercase();
-        let answer = if command.starts_with("RCPT TO:") {
+        let reply = if command.starts_with("RCPT TO:") {
             line[8..].trim().trim_matches(['<', '>']).clone_into(&mut to);
             if locked(&shared.refused).contains(&to) { "550 5.1.1 no such user" } else { "250 ok" }
         } else if command == "DATA" {
             stream.write_all(b"354 go on\r\n")?;
             let text: Vec<String> = lines.by_ref().map_while(Result::ok).take_while(|line| line != ".").collect();
-            locked(&shared.letters).push(Letter { to: to.clone(), text: text.join("\n") });
+            locked(&shared.emails).push(Email { to: to.clone(), text: text.join("\n") });
             if shared.is_silent.load(Ordering::SeqCst) {
                 continue;
             }
@@ -138,7 +140,7 @@ fn serve(mut stream: TcpStream, shared: &Shared) -> std::io::Result<()> {
         } else {
             "250 ok"
         };
-        stream.write_all(format!("{answer}\r\n").as_bytes())?;
+        stream.write_all(format!("{reply}\r\n").as_bytes())?;
     }
     Ok(())
 }

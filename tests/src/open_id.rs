@@ -1,34 +1,35 @@
-//! The OpenID provider of a university: npm's certified `oidc-provider`, as a process with a port of its own.
+//! A university's OpenID provider for tests. Runs npm's certified `oidc-provider` as a child process on its own port.
 
 use std::net::{TcpListener, TcpStream};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-use crate::{Ran, wait};
+use crate::{RunResult, wait};
 
-/// The secret of the client `confidential`. The client `lectern` has none.
+/// The secret of the `confidential` client. The `lectern` client has no secret.
 pub const CLIENT_SECRET: &str = "a secret: 100% +1";
 
-/// A provider that knows zoe (4711), yan (4712) and ines (4713, in the group `staff`), and runs until it is dropped.
+/// An OpenID provider that runs until dropped. Its users are zoe (4711), yan (4712) and ines (4713, in the group
+/// `staff`).
 pub struct OpenId {
     port: u16,
     tls: Option<Certificate>,
     process: Option<Child>,
 }
 
-/// The files of a provider with TLS.
+/// The files that a provider needs to serve TLS.
 pub struct Certificate {
-    /// Its certificate, for 127.0.0.1.
+    /// The provider's certificate, issued for 127.0.0.1.
     pub cert: PathBuf,
-    /// The key of that.
+    /// The certificate's private key.
     pub key: PathBuf,
-    /// The authority that browsers trust.
+    /// The CA certificate that the simulated browser trusts.
     pub ca: PathBuf,
 }
 
 impl OpenId {
-    /// Starts a provider.
+    /// Starts a provider on a free port, with TLS if a certificate is given.
     pub fn start(tls: Option<Certificate>) -> Self {
         let listener = TcpListener::bind("127.0.0.1:0").expect("there is a free port");
         let port = listener.local_addr().expect("it listens").port();
@@ -38,7 +39,7 @@ impl OpenId {
         provider
     }
 
-    /// Starts it again on the same port, with a new signing key.
+    /// Restarts the provider on the same port, with a new signing key.
     pub fn resume(&mut self) {
         let files = self.tls.iter().flat_map(|tls| [&tls.cert, &tls.key]);
         let mut command = node();
@@ -50,26 +51,31 @@ impl OpenId {
         });
     }
 
-    /// Kills it, as a crash would.
+    /// Kills the provider to simulate a crash.
     pub fn kill(&mut self) {
         if let Some(mut process) = self.process.take() {
             process.kill().and_then(|()| process.wait()).expect("it is a child");
         }
     }
 
-    /// Returns its issuer identifier.
+    /// Returns the provider's issuer URL.
     pub fn issuer(&self) -> String {
         format!("{}://127.0.0.1:{}", if self.tls.is_some() { "https" } else { "http" }, self.port)
     }
 
-    /// Signs in at `url` as a person would, or declines as the username `decline`. Returns the address to which the
-    /// browser is sent then; with a device code there is none.
+    /// Simulates a user signing in at `url` in a browser. The special username `decline` cancels the sign-in.
+    ///
+    /// Returns the URL that the browser is redirected to. The device code flow has no redirect.
     #[track_caller]
     pub fn browse(&self, username: &str, url: &str, user_code: Option<&str>) -> String {
         let mut command = node();
         command.args(["browse", username, url]).args(user_code);
         command.envs(self.tls.iter().map(|tls| ("NODE_EXTRA_CA_CERTS", &tls.ca)));
-        Ran::new(format!("a browser at {url}"), command.output().expect("node starts")).ok().stdout.trim().to_owned()
+        RunResult::new(format!("a browser at {url}"), command.output().expect("node starts"))
+            .ok()
+            .stdout
+            .trim()
+            .to_owned()
     }
 }
 

@@ -1,4 +1,4 @@
-//! Running the programs as people and scripts do.
+//! Runs Lectern's programs as child processes, the way users and scripts do.
 
 mod typed;
 
@@ -9,60 +9,60 @@ use std::process::{Child, Command, Output, Stdio};
 use serde_json::Value;
 
 use crate::terminal::Launch;
-use crate::wait::{self, PATIENCE};
+use crate::wait::{self, TIMEOUT};
 
-/// The exit code of a program that cannot know whether its change was made.
+/// The exit code of a program that can't tell whether its write took effect.
 const OUTCOME_UNKNOWN: i32 = 6;
 
-/// The folder of the built programs.
+/// Returns the directory that holds the built programs.
 pub fn bin_dir() -> PathBuf {
     if let Some(dir) = std::env::var_os("LECTERN_TEST_BIN") {
         return dir.into();
     }
-    // A test runs as target/release/deps/NAME-HASH, a program as target/release/NAME.
+    // A test binary is target/release/deps/NAME-HASH, while a program is target/release/NAME.
     let exe = std::env::current_exe().expect("what runs has a path");
     let dir = exe.parent().expect("a file lies in a folder");
     let built = if dir.ends_with("deps") { dir.parent().expect("deps lies in a folder") } else { dir };
     built.to_owned()
 }
 
-/// The path of one program; panics, saying what to do, where it was not built.
+/// Returns the path of a program. Panics with build instructions if it hasn't been built.
 pub fn bin(name: &str) -> PathBuf {
     let path = bin_dir().join(name);
     assert!(path.exists(), "{} is not built; run `cargo build --release --workspace` first", path.display());
     path
 }
 
-/// Runs `lectern-server` to its end, where nobody could answer a question.
-pub fn server(args: &[&str]) -> Ran {
+/// Runs `lectern-server` to completion. Stdin is empty, so prompts get no answer.
+pub fn server(args: &[&str]) -> RunResult {
     let output = Command::new(bin("lectern-server")).args(args).stdin(Stdio::null()).output().expect("it starts");
-    Ran::new(format!("lectern-server {}", args.join(" ")), output)
+    RunResult::new(format!("lectern-server {}", args.join(" ")), output)
 }
 
-/// The same with something on standard input.
-pub fn server_with_input(args: &[&str], input: &str) -> Ran {
+/// Runs `lectern-server` to completion, with `input` on stdin.
+pub fn server_with_input(args: &[&str], input: &str) -> RunResult {
     let mut server = Command::new(bin("lectern-server"));
     server.args(args).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = server.spawn().expect("it starts");
     let _ = child.stdin.take().expect("standard input is piped").write_all(input.as_bytes());
-    Ran::new(format!("lectern-server {}", args.join(" ")), child.wait_with_output().expect("it ends"))
+    RunResult::new(format!("lectern-server {}", args.join(" ")), child.wait_with_output().expect("it ends"))
 }
 
-/// The result of a program.
+/// The exit code and output of a finished program.
 #[derive(Debug)]
-pub struct Ran {
-    /// Exit code; -1 when a signal ended it.
+pub struct RunResult {
+    /// The exit code, or -1 if a signal killed the program.
     pub code: i32,
     /// Standard output.
     pub stdout: String,
     /// Standard error.
     pub stderr: String,
-    /// The command, for messages.
+    /// The command line, for failure messages.
     pub command: String,
 }
 
-impl Ran {
-    /// From a finished process.
+impl RunResult {
+    /// Converts the output of a finished process. Panics if stdout isn't UTF-8.
     pub fn new(command: String, output: Output) -> Self {
         Self {
             code: output.status.code().unwrap_or(-1),
@@ -80,22 +80,25 @@ impl Ran {
         self
     }
 
-    /// The JSON of a program that succeeded.
+    /// Parses stdout as JSON. Panics unless the program succeeded.
     #[track_caller]
     pub fn json(self) -> Value {
-        let ran = self.ok();
-        serde_json::from_str(&ran.stdout)
-            .unwrap_or_else(|e| panic!("`{}` printed no JSON ({e}): {}", ran.command, ran.stdout))
+        let result = self.ok();
+        serde_json::from_str(&result.stdout)
+            .unwrap_or_else(|e| panic!("`{}` printed no JSON ({e}): {}", result.command, result.stdout))
     }
 
-    /// Runs it, and once more as long as the program advises that: what makes a secret has no key by which the program
-    /// could repeat it by itself when the leader changes in that moment.
-    fn as_advised(run: impl Fn() -> Self) -> Self {
-        let is_known = |ran: &Self| ran.code != OUTCOME_UNKNOWN || !ran.stderr.contains("only the new answer counts");
-        wait::until("an outcome that is known", PATIENCE, || Some(run()).filter(is_known))
+    /// Calls `run`, and calls it again for as long as the program reports an unknown outcome and advises a retry.
+    ///
+    /// Commands that create a secret have no idempotency key, so the program can't retry them itself after a leader
+    /// change.
+    fn retry_unknown_outcome(run: impl Fn() -> Self) -> Self {
+        let is_known =
+            |result: &Self| result.code != OUTCOME_UNKNOWN || !result.stderr.contains("only the new answer counts");
+        wait::until("an outcome that is known", TIMEOUT, || Some(run()).filter(is_known))
     }
 
-    /// Panics unless the program was refused with exactly this reason and exit code.
+    /// Asserts that the program failed with the given exit code and reason. Returns the JSON error.
     #[track_caller]
     pub fn refused(self, code: i32, reason: &str) -> Value {
         assert!(
@@ -114,35 +117,36 @@ impl Ran {
     }
 }
 
-/// Somebody at a terminal: a program, a configuration of their own, the cluster's addresses.
+/// A simulated user, with a program to run, a private home directory and the cluster's endpoints.
 #[derive(Clone, Debug)]
 pub struct Person {
     program: &'static str,
     home: PathBuf,
     endpoints: String,
-    /// The folder in which lines are typed; absent: the person's own.
+    /// The working directory for `run_line` and `start_line`. Defaults to `files` in the home directory.
     folder: Option<PathBuf>,
 }
 
 impl Person {
-    /// Uses `program` with configuration below `home`, against `endpoints` (comma separated).
+    /// Creates a user who runs `program` against the comma-separated `endpoints`. The program keeps its config and
+    /// state in `home`.
     pub fn new(program: &'static str, home: &Path, endpoints: &str) -> Self {
         Self { program, home: home.to_owned(), endpoints: endpoints.to_owned(), folder: None }
     }
 
-    /// The same person at another program.
+    /// Returns a copy of this user that runs a different program.
     #[must_use]
-    pub fn with(&self, program: &'static str) -> Self {
+    pub fn with_program(&self, program: &'static str) -> Self {
         Self { program, ..self.clone() }
     }
 
-    /// The same person, reaching the cluster through other addresses.
+    /// Returns a copy of this user that connects to different endpoints.
     #[must_use]
-    pub fn through(&self, endpoints: &str) -> Self {
+    pub fn via(&self, endpoints: &str) -> Self {
         Self { endpoints: endpoints.to_owned(), ..self.clone() }
     }
 
-    /// The program full screen, not started yet.
+    /// Builds a `Launch` that runs the program in full-screen mode.
     pub fn full_screen(&self) -> Launch {
         Launch::new(&bin(self.program), &self.home)
             .env("LECTERN_CONFIG_DIR", self.home.join("config"))
@@ -150,34 +154,34 @@ impl Person {
             .env("LECTERN_ENDPOINTS", &self.endpoints)
     }
 
-    /// The command with `--json`, not started yet.
+    /// Builds a command that runs the program with `args` and `--json`.
     pub fn command(&self, args: &[&str]) -> Command {
-        let mut command = self.command_for_people(args);
+        let mut command = self.command_without_json(args);
         command.arg("--json");
         command
     }
 
-    /// Returns what the program tells a person.
+    /// Runs the program without `--json` and returns its stdout. Panics unless it succeeds.
     #[track_caller]
-    pub fn told(&self, args: &[&str]) -> String {
-        let output = self.command_for_people(args).output().expect("the program starts");
-        Ran::new(self.line(args), output).ok().stdout
+    pub fn text_output(&self, args: &[&str]) -> String {
+        let output = self.command_without_json(args).output().expect("the program starts");
+        RunResult::new(self.command_line(args), output).ok().stdout
     }
 
-    /// Returns what the program does for a person, to the end: with what it says beside its output.
-    pub fn run_for_people(&self, args: &[&str]) -> Ran {
-        Ran::new(self.line(args), self.command_for_people(args).output().expect("the program starts"))
+    /// Runs the program without `--json` and returns the full result, including stderr.
+    pub fn run_without_json(&self, args: &[&str]) -> RunResult {
+        RunResult::new(self.command_line(args), self.command_without_json(args).output().expect("the program starts"))
     }
 
-    fn command_for_people(&self, args: &[&str]) -> Command {
+    fn command_without_json(&self, args: &[&str]) -> Command {
         let mut command = Command::new(bin(self.program));
         self.prepare(command.args(args));
         command
     }
 
-    /// Git in a folder, with this person's connection, not started yet.
+    /// Builds a git command that runs in `folder` with this user's Lectern configuration.
     pub fn git(&self, folder: &Path, args: &[&str]) -> Command {
-        // Git finds its helper beside the other programs.
+        // Put the built programs on PATH, so that git finds Lectern's remote helper.
         let path = std::env::var_os("PATH").unwrap_or_default();
         let path = std::env::join_paths([bin_dir()].into_iter().chain(std::env::split_paths(&path)));
         let mut command = Command::new("git");
@@ -199,39 +203,41 @@ impl Person {
             .stderr(Stdio::piped());
     }
 
-    /// Runs to the end.
-    pub fn run(&self, args: &[&str]) -> Ran {
-        Ran::as_advised(|| Ran::new(self.line(args), self.command(args).output().expect("the program starts")))
-    }
-
-    /// Runs with something on standard input.
-    pub fn run_with_input(&self, args: &[&str], input: &str) -> Ran {
-        Ran::as_advised(|| {
-            let mut child = self.command(args).stdin(Stdio::piped()).spawn().expect("the program starts");
-            // A program that refuses its arguments reads nothing: a broken pipe is its right.
-            let _ = child.stdin.take().expect("standard input is piped").write_all(input.as_bytes());
-            Ran::new(self.line(args), child.wait_with_output().expect("the program ends"))
+    /// Runs the program to completion with `--json`.
+    pub fn run(&self, args: &[&str]) -> RunResult {
+        RunResult::retry_unknown_outcome(|| {
+            RunResult::new(self.command_line(args), self.command(args).output().expect("the program starts"))
         })
     }
 
-    /// A new token of theirs, with this name.
+    /// Runs the program to completion with `--json`, with `input` on stdin.
+    pub fn run_with_input(&self, args: &[&str], input: &str) -> RunResult {
+        RunResult::retry_unknown_outcome(|| {
+            let mut child = self.command(args).stdin(Stdio::piped()).spawn().expect("the program starts");
+            // Ignore a broken pipe: a program that rejects its arguments exits without reading stdin.
+            let _ = child.stdin.take().expect("standard input is piped").write_all(input.as_bytes());
+            RunResult::new(self.command_line(args), child.wait_with_output().expect("the program ends"))
+        })
+    }
+
+    /// Creates a token called `name` for this user and returns its secret.
     #[track_caller]
     pub fn token(&self, name: &str) -> String {
-        let made = self.run(&["token", "create", name]).json();
-        made["token"].as_str().expect("a token").to_owned()
+        let created = self.run(&["token", "create", name]).json();
+        created["token"].as_str().expect("a token").to_owned()
     }
 
-    /// Starts and does not wait.
+    /// Starts the program in the background with `--json`.
     pub fn start(&self, args: &[&str]) -> Running {
-        Running { command: self.line(args), child: self.command(args).spawn().expect("the program starts") }
+        Running { command: self.command_line(args), child: self.command(args).spawn().expect("the program starts") }
     }
 
-    fn line(&self, args: &[&str]) -> String {
+    fn command_line(&self, args: &[&str]) -> String {
         format!("{} {}", self.program, args.join(" "))
     }
 }
 
-/// A program under way.
+/// A program running in the background.
 #[derive(Debug)]
 pub struct Running {
     command: String,
@@ -239,17 +245,17 @@ pub struct Running {
 }
 
 impl Running {
-    /// Waits for its end.
-    pub fn finish(self) -> Ran {
-        Ran::new(self.command, self.child.wait_with_output().expect("the program ends"))
+    /// Waits for the program to exit.
+    pub fn finish(self) -> RunResult {
+        RunResult::new(self.command, self.child.wait_with_output().expect("the program ends"))
     }
 
-    /// Returns whether it still runs.
+    /// Returns true if the program is still running.
     pub fn is_running(&mut self) -> bool {
         matches!(self.child.try_wait(), Ok(None))
     }
 
-    /// Kills it with SIGKILL.
+    /// Kills the program with SIGKILL.
     pub fn kill(mut self) {
         let _ = self.child.kill();
         let _ = self.child.wait();

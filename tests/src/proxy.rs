@@ -1,4 +1,4 @@
-//! A TCP proxy between callers and a node that can stop either way: replies that are lost, calls that never arrive.
+//! A TCP proxy in front of a node. It can drop traffic in either direction to simulate lost requests or lost replies.
 
 use std::io::{ErrorKind, Read, Write};
 use std::net::{Shutdown, TcpListener, TcpStream};
@@ -6,32 +6,32 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::thread;
 
-/// Forwards `listen` to `target` until dropped.
+/// Forwards TCP connections from a listening address to a target, and records their traffic.
 pub struct Proxy {
-    swallow: Arc<AtomicBool>,
-    swallow_calls: Arc<AtomicBool>,
-    /// The words after which no answer reaches the client any more.
-    last_words: Arc<Mutex<Option<Vec<u8>>>>,
+    dropping_replies: Arc<AtomicBool>,
+    dropping_requests: Arc<AtomicBool>,
+    /// Once a client sends these bytes, the proxy starts dropping replies.
+    trigger: Arc<Mutex<Option<Vec<u8>>>>,
     connections: Arc<Mutex<Vec<TcpStream>>>,
-    overheard: Arc<Mutex<Vec<u8>>>,
+    recorded: Arc<Mutex<Vec<u8>>>,
 }
 
 impl Proxy {
-    /// Begins to listen.
+    /// Starts forwarding connections from `listen` to `target`.
     pub fn start(listen: &str, target: &str) -> Self {
         let listener =
             TcpListener::bind(listen).unwrap_or_else(|error| panic!("the proxy cannot listen on {listen}: {error}"));
-        let swallow = Arc::new(AtomicBool::new(false));
-        let swallow_calls = Arc::new(AtomicBool::new(false));
-        let last_words = Arc::new(Mutex::new(None));
+        let dropping_replies = Arc::new(AtomicBool::new(false));
+        let dropping_requests = Arc::new(AtomicBool::new(false));
+        let trigger = Arc::new(Mutex::new(None));
         let connections = Arc::new(Mutex::new(Vec::new()));
-        let overheard = Arc::new(Mutex::new(Vec::new()));
+        let recorded = Arc::new(Mutex::new(Vec::new()));
         let proxy = Self {
-            swallow: Arc::clone(&swallow),
-            swallow_calls: Arc::clone(&swallow_calls),
-            last_words: Arc::clone(&last_words),
+            dropping_replies: Arc::clone(&dropping_replies),
+            dropping_requests: Arc::clone(&dropping_requests),
+            trigger: Arc::clone(&trigger),
             connections: Arc::clone(&connections),
-            overheard: Arc::clone(&overheard),
+            recorded: Arc::clone(&recorded),
         };
         let target = target.to_owned();
         thread::spawn(move || {
@@ -43,51 +43,51 @@ impl Proxy {
                 }
                 let clone = |stream: &TcpStream| stream.try_clone().expect("a socket can be cloned");
                 let (to_server, from_server) = ((clone(&client), clone(&server)), (server, client));
-                let (swallow_calls, heard) = (Arc::clone(&swallow_calls), Arc::clone(&overheard));
-                let (last_words, loses) = (Arc::clone(&last_words), Arc::clone(&swallow));
+                let (dropping_requests, traffic) = (Arc::clone(&dropping_requests), Arc::clone(&recorded));
+                let (trigger, drop_flag) = (Arc::clone(&trigger), Arc::clone(&dropping_replies));
                 thread::spawn(move || {
-                    pump(to_server.0, to_server.1, &swallow_calls, &heard, |said| {
-                        let last_words = last_words.lock().expect("no thread panics with the words");
-                        let is_said = |words: &Vec<u8>| said.windows(words.len()).any(|part| part == words);
-                        if last_words.as_ref().is_some_and(is_said) {
-                            loses.store(true, Ordering::SeqCst);
+                    pump(to_server.0, to_server.1, &dropping_requests, &traffic, |data| {
+                        let trigger = trigger.lock().expect("no thread panics with the words");
+                        let is_in_data = |pattern: &Vec<u8>| data.windows(pattern.len()).any(|part| part == pattern);
+                        if trigger.as_ref().is_some_and(is_in_data) {
+                            drop_flag.store(true, Ordering::SeqCst);
                         }
                     });
                 });
-                let (swallow, heard) = (Arc::clone(&swallow), Arc::clone(&overheard));
-                thread::spawn(move || pump(from_server.0, from_server.1, &swallow, &heard, |_| {}));
+                let (dropping_replies, traffic) = (Arc::clone(&dropping_replies), Arc::clone(&recorded));
+                thread::spawn(move || pump(from_server.0, from_server.1, &dropping_replies, &traffic, |_| {}));
             }
         });
         proxy
     }
 
-    /// From now on nothing that the node says reaches a client.
-    pub fn swallow_replies(&self) {
-        self.swallow.store(true, Ordering::SeqCst);
+    /// Starts dropping all data from the node to clients.
+    pub fn drop_replies(&self) {
+        self.dropping_replies.store(true, Ordering::SeqCst);
     }
 
-    /// Withholds all answers to a client that has sent these words.
-    pub fn swallow_replies_after(&self, words: &str) {
-        *self.last_words.lock().expect("no thread panics with the words") = Some(words.into());
+    /// Starts dropping replies on all connections as soon as a client sends `text`.
+    pub fn drop_replies_after(&self, text: &str) {
+        *self.trigger.lock().expect("no thread panics with the words") = Some(text.into());
     }
 
-    /// From now on nothing that a caller says reaches the node.
-    pub fn swallow_calls(&self) {
-        self.swallow_calls.store(true, Ordering::SeqCst);
+    /// Starts dropping all data from clients to the node.
+    pub fn drop_requests(&self) {
+        self.dropping_requests.store(true, Ordering::SeqCst);
     }
 
-    /// All bytes that passed so far, of all connections and both directions.
-    pub fn overheard(&self) -> Vec<u8> {
-        self.overheard.lock().expect("no thread panics with the list").clone()
+    /// Returns all bytes that the proxy has received so far, on all connections and in both directions.
+    pub fn recorded(&self) -> Vec<u8> {
+        self.recorded.lock().expect("no thread panics with the list").clone()
     }
 
-    /// Cuts every connection; new ones work in both directions.
-    pub fn cut_and_heal(&self) {
-        self.swallow.store(false, Ordering::SeqCst);
-        self.swallow_calls.store(false, Ordering::SeqCst);
-        *self.last_words.lock().expect("no thread panics with the words") = None;
+    /// Closes all connections and stops dropping traffic, so that new connections work normally.
+    pub fn reset(&self) {
+        self.dropping_replies.store(false, Ordering::SeqCst);
+        self.dropping_requests.store(false, Ordering::SeqCst);
+        *self.trigger.lock().expect("no thread panics with the words") = None;
         for stream in self.connections.lock().expect("no thread panics with the list").drain(..) {
-            // It may be gone already.
+            // The connection may already be closed.
             let _ = stream.shutdown(Shutdown::Both);
         }
     }
@@ -96,9 +96,9 @@ impl Proxy {
 fn pump(
     mut from: TcpStream,
     mut to: TcpStream,
-    swallow: &AtomicBool,
-    overheard: &Mutex<Vec<u8>>,
-    hears: impl Fn(&[u8]),
+    dropping: &AtomicBool,
+    recorded: &Mutex<Vec<u8>>,
+    on_data: impl Fn(&[u8]),
 ) {
     let mut buffer = [0; 16 * 1024];
     loop {
@@ -108,9 +108,9 @@ fn pump(
             Err(error) if error.kind() == ErrorKind::Interrupted => continue,
             Err(_) => break,
         };
-        overheard.lock().expect("no thread panics with the list").extend_from_slice(&buffer[..count]);
-        hears(&buffer[..count]);
-        let lost = swallow.load(Ordering::SeqCst);
+        recorded.lock().expect("no thread panics with the list").extend_from_slice(&buffer[..count]);
+        on_data(&buffer[..count]);
+        let lost = dropping.load(Ordering::SeqCst);
         if !lost && to.write_all(&buffer[..count]).is_err() {
             break;
         }

@@ -1,6 +1,6 @@
 //! Checks that every full-screen program must pass in a real terminal.
 //!
-//! A program's file of tests makes a [`Subject`] and names it once:
+//! Each program's test file defines a function that returns a [`Subject`], and passes it to the macro:
 //!
 //! ```text
 //! fn subject() -> Subject { … }
@@ -16,28 +16,28 @@ use rustix::process::Signal;
 
 use crate::terminal::{Exit, Launch, SHELL_PROMPT, Terminal};
 
-/// The title of the help.
+/// The title of the help screen.
 const HELP_TITLE: &str = "Keys of this screen";
-/// The smallest screen that is drawn, and one below it.
-const SMALLEST: (u16, u16) = (40, 10);
+/// The smallest supported terminal size, as (columns, rows).
+const MIN_SIZE: (u16, u16) = (40, 10);
 const TOO_SMALL: (u16, u16) = (39, 9);
-/// The time for which an idle program is watched.
-const AT_REST: Duration = Duration::from_secs(5);
+/// How long an idle program must go without writing any output.
+const IDLE_DURATION: Duration = Duration::from_secs(5);
 
-/// A program to be tried in a terminal.
+/// The full-screen program under test.
 pub struct Subject {
-    /// The way to start the program.
+    /// How to start the program.
     pub launch: Launch,
-    /// On its first screen once that is complete.
+    /// Text that appears once the first screen has finished loading.
     pub ready: &'static str,
-    /// Keys after which it is at rest: nothing on its screen changes by itself.
-    pub rest: &'static str,
+    /// Keys that make the program idle, so that its screen no longer changes by itself.
+    pub idle_keys: &'static str,
     /// Values that must live as long as the program, such as its cluster.
-    pub keep: Box<dyn Any>,
+    pub keep_alive: Box<dyn Any>,
 }
 
 impl Subject {
-    /// Starts it and waits for its first screen.
+    /// Starts the program and waits for its first screen.
     pub fn start(&self) -> Terminal {
         let mut terminal = self.launch.start();
         terminal.wait_for(self.ready);
@@ -45,7 +45,7 @@ impl Subject {
     }
 }
 
-/// Declares the tests of this module for one program.
+/// Declares a `#[test]` for each check in this module. Takes a function that returns the `Subject`.
 #[macro_export]
 macro_rules! pty_suite {
     ($subject:path) => {
@@ -73,7 +73,7 @@ macro_rules! pty_suite {
     };
 }
 
-/// `q`.
+/// Checks that `q` quits and restores the terminal.
 pub fn q_leaves(subject: &Subject) {
     let mut terminal = subject.start();
     assert!(terminal.is_full_screen());
@@ -82,7 +82,7 @@ pub fn q_leaves(subject: &Subject) {
     terminal.assert_restored();
 }
 
-/// The other key that always works.
+/// Checks that Ctrl-C quits and restores the terminal.
 pub fn ctrl_c_leaves(subject: &Subject) {
     let mut terminal = subject.start();
     terminal.keys("ctrl-c");
@@ -90,7 +90,7 @@ pub fn ctrl_c_leaves(subject: &Subject) {
     terminal.assert_restored();
 }
 
-/// SIGTERM and SIGHUP, as a system that shuts down sends them.
+/// Checks that SIGTERM and SIGHUP, which a system sends at shutdown, end the program and restore the terminal.
 pub fn terminated(subject: &Subject) {
     for (signal, code) in [(Signal::TERM, 143), (Signal::HUP, 129)] {
         let mut terminal = subject.start();
@@ -100,15 +100,15 @@ pub fn terminated(subject: &Subject) {
     }
 }
 
-/// The window is closed.
+/// Checks that the program exits when its terminal window is closed.
 pub fn hung_up(subject: &Subject) {
     subject.start().hang_up();
 }
 
-/// Into the background and back.
+/// Checks that Ctrl-Z suspends the program and that `fg` resumes it.
 pub fn suspended(subject: &Subject) {
     let mut terminal = subject.launch.shell();
-    terminal.type_text(&format!("{}\n", subject.launch.line()));
+    terminal.type_text(&format!("{}\n", subject.launch.command_line()));
     terminal.wait_for(subject.ready);
     terminal.keys("ctrl-z");
     terminal.wait_until("the shell's word that it stopped", |screen| screen.contains("Stopped"));
@@ -125,14 +125,14 @@ pub fn suspended(subject: &Subject) {
     terminal.assert_restored();
 }
 
-/// Sizes down to where nothing can be read, and back.
+/// Checks that the program reports a terminal that is too small, and recovers when it grows again.
 pub fn resized(subject: &Subject) {
     let mut terminal = subject.start();
     for (columns, rows) in [TOO_SMALL, (5, 2), (1, 1), TOO_SMALL] {
         terminal.resize(columns, rows);
     }
     terminal.wait_for("too small");
-    terminal.resize(SMALLEST.0, SMALLEST.1);
+    terminal.resize(MIN_SIZE.0, MIN_SIZE.1);
     terminal.wait_gone("too small");
     terminal.resize(120, 40);
     terminal.wait_for(subject.ready);
@@ -141,7 +141,7 @@ pub fn resized(subject: &Subject) {
     terminal.assert_restored();
 }
 
-/// `NO_COLOR`, and what it differs from.
+/// Checks that the program uses colour by default, and none with `NO_COLOR`.
 pub fn no_color(subject: &Subject) {
     assert!(subject.start().is_coloured(), "without NO_COLOR there is some colour");
     let mut terminal = subject.launch.clone().env("NO_COLOR", "1").start();
@@ -152,31 +152,31 @@ pub fn no_color(subject: &Subject) {
     assert!(!terminal.is_coloured());
 }
 
-/// `--plain`.
+/// Checks that `--plain` draws only ASCII characters.
 pub fn plain(subject: &Subject) {
     let mut terminal = subject.launch.clone().arg("--plain").start();
     terminal.wait_for(subject.ready);
-    // The help, too: it is the screen with the most words of the program's own.
+    // Check the help screen too, because it has the most built-in text.
     for (keys, shown) in [("", subject.ready), ("?", HELP_TITLE)] {
         terminal.keys(keys);
         terminal.wait_for(shown);
         let screen = terminal.screen();
-        let noise = screen.chars().find(|letter| !letter.is_ascii());
-        assert_eq!(noise, None, "signs that are no ASCII are read aloud as noise:\n{screen}");
+        let non_ascii = screen.chars().find(|ch| !ch.is_ascii());
+        assert_eq!(non_ascii, None, "signs that are no ASCII are read aloud as noise:\n{screen}");
     }
 }
 
-/// In a pipe.
+/// Checks that the program exits with code 2 and an explanation when it runs in a pipe.
 pub fn no_terminal(subject: &Subject) {
     let mut command = subject.launch.command();
     let output = command.stdin(Stdio::null()).output().expect("the program starts");
-    let words = String::from_utf8_lossy(&output.stderr);
-    assert_eq!(output.status.code(), Some(2), "{words}");
-    assert!(words.contains("needs a terminal") && words.contains("--help"), "{words}");
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert_eq!(output.status.code(), Some(2), "{stderr}");
+    assert!(stderr.contains("needs a terminal") && stderr.contains("--help"), "{stderr}");
     assert!(output.stdout.is_empty());
 }
 
-/// `TERM=dumb`.
+/// Checks that the program rejects `TERM=dumb` without printing any escape sequences.
 pub fn dumb_terminal(subject: &Subject) {
     let mut terminal = subject.launch.clone().env("TERM", "dumb").start();
     assert_eq!(terminal.exit(), Exit::code(2));
@@ -185,25 +185,25 @@ pub fn dumb_terminal(subject: &Subject) {
     terminal.assert_restored();
 }
 
-/// Writes the person's `keys.toml`.
+/// Writes the user's `keys.toml`.
 fn write_keys(subject: &Subject, text: &str) {
-    let dir = subject.launch.variable("LECTERN_CONFIG_DIR");
+    let dir = subject.launch.env_path("LECTERN_CONFIG_DIR");
     fs::create_dir_all(&dir).expect("the folder is writable");
     fs::write(dir.join("keys.toml"), text).expect("the folder is writable");
 }
 
-/// A clash.
+/// Checks that conflicting bindings in `keys.toml` are reported at startup.
 pub fn wrong_keys(subject: &Subject) {
     write_keys(subject, "[global]\nhelp = ['q']\n");
     let mut terminal = subject.launch.start();
     assert_eq!(terminal.exit(), Exit::code(2));
-    // A terminal breaks lines wherever they are full.
+    // Join the lines, because the terminal may wrap in the middle of a word.
     let screen = terminal.screen().replace('\n', "");
     assert!(screen.contains("keys.toml") && screen.contains("global.quit"), "{screen}");
     terminal.assert_restored();
 }
 
-/// A key of one's own.
+/// Checks that a custom binding in `keys.toml` replaces the default key.
 pub fn changed_key(subject: &Subject) {
     write_keys(subject, "[global]\nquit = ['Q']\n");
     let mut terminal = subject.start();
@@ -214,7 +214,7 @@ pub fn changed_key(subject: &Subject) {
     assert_eq!(terminal.exit(), Exit::code(0));
 }
 
-/// `?` and back.
+/// Checks that `?` opens the help screen and Esc closes it.
 pub fn help(subject: &Subject) {
     let mut terminal = subject.start();
     terminal.resize(120, 50);
@@ -225,7 +225,7 @@ pub fn help(subject: &Subject) {
     terminal.wait_for(subject.ready);
 }
 
-/// `:`, a part of a name, Enter.
+/// Checks that the command palette (`:`) finds an action by name and runs it.
 pub fn palette(subject: &Subject) {
     let mut terminal = subject.start();
     terminal.keys(":");
@@ -236,19 +236,19 @@ pub fn palette(subject: &Subject) {
     terminal.assert_restored();
 }
 
-/// ^L after something else wrote into the terminal.
+/// Checks that Ctrl-L redraws the screen after another process has written to the terminal.
 pub fn redraw(subject: &Subject) {
     let mut terminal = subject.start();
-    terminal.scribble("\x1b[1;1HA MESSAGE OF THE SYSTEM\x1b[2;1HIN THE MIDDLE OF THINGS");
+    terminal.inject_output("\x1b[1;1HA MESSAGE OF THE SYSTEM\x1b[2;1HIN THE MIDDLE OF THINGS");
     terminal.wait_for("A MESSAGE OF THE SYSTEM");
     terminal.keys("ctrl-l");
     terminal.wait_until("a clean screen", |screen| !screen.contains("SYSTEM") && !screen.contains("MIDDLE"));
     terminal.wait_for(subject.ready);
 }
 
-/// Five seconds of nothing.
+/// Checks that an idle program writes nothing for five seconds.
 pub fn rest(subject: &Subject) {
     let mut terminal = subject.start();
-    terminal.keys(subject.rest);
-    terminal.wait_quiet(AT_REST);
+    terminal.keys(subject.idle_keys);
+    terminal.wait_quiet(IDLE_DURATION);
 }

@@ -1,4 +1,4 @@
-//! Real runners for a class: their account, and their processes.
+//! Sets up a runner account and starts real `lectern-runner` processes for a test class.
 
 use std::fs::{File, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
@@ -8,26 +8,26 @@ use std::process::{Child, Command, Stdio};
 use rustix::process::{Pid, Signal, kill_process};
 use tempfile::TempDir;
 
-use crate::cluster::PATIENCE;
+use crate::cluster::TIMEOUT;
 use crate::program::bin;
-use crate::{Class, Ran, wait};
+use crate::{Class, RunResult, wait};
 
-/// The account of runners, connected to a cluster.
+/// The account and config file that a test's runners share.
 pub struct Runners {
-    /// Programs in a sandbox are other users, and have to get here.
-    place: TempDir,
+    /// Holds the runners' config and state. It is world-readable because sandboxed programs run as other users.
+    dir: TempDir,
 }
 
-/// A runner, killed when dropped.
+/// A runner process, killed on drop.
 pub struct Runner(Child);
 
 impl Runners {
-    /// Creates the account `runner`, and connects it.
+    /// Creates the `runner` account and signs it in with `lectern-runner connect`.
     pub fn connect(class: &Class) -> Self {
-        let place = tempfile::Builder::new().permissions(Permissions::from_mode(0o755)).tempdir().expect("a folder");
-        let runners = Self { place };
-        // Possible once every node has told the leader that it knows of runners.
-        wait::until("the account of the runner", PATIENCE, || {
+        let dir = tempfile::Builder::new().permissions(Permissions::from_mode(0o755)).tempdir().expect("a folder");
+        let runners = Self { dir };
+        // Retry, because this fails until every node has told the leader that it supports runners.
+        wait::until("the account of the runner", TIMEOUT, || {
             (class.admin.run(&["account", "create", "runner", "--name", "Runner", "--runner"]).code == 0).then_some(())
         });
         let code = class.admin.run(&["account", "code", "runner"]).json();
@@ -37,16 +37,16 @@ impl Runners {
             .args(["connect", &class.cluster.endpoint(1), "runner", "--config"])
             .arg(runners.path("config/runner.toml"));
         connect.stdin(File::open(code).expect("it was written"));
-        Ran::new("lectern-runner connect".into(), connect.output().expect("it starts")).ok();
+        RunResult::new("lectern-runner connect".into(), connect.output().expect("it starts")).ok();
         runners
     }
 
     /// Returns a path that programs in a sandbox can reach.
     pub fn path(&self, name: &str) -> PathBuf {
-        self.place.path().join(name)
+        self.dir.path().join(name)
     }
 
-    /// Starts a runner that checks one submission at a time. Runners of the same name have the same folder.
+    /// Starts a runner that checks one submission at a time. Runners with the same name share a state directory.
     pub fn start(&self, class: &Class, name: &str) -> Runner {
         let log = File::create(class.cluster.path(&format!("{name}.log"))).expect("writable");
         let mut command = Command::new(bin("lectern-runner"));
@@ -57,7 +57,7 @@ impl Runners {
 }
 
 impl Runner {
-    /// Sends SIGTERM, and waits until the runner has ended well.
+    /// Sends SIGTERM and asserts that the runner exits successfully.
     pub fn terminate(mut self) {
         kill_process(Pid::from_child(&self.0), Signal::TERM).expect("it runs");
         assert!(self.0.wait().expect("it ends").success());
@@ -66,7 +66,7 @@ impl Runner {
 
 impl Drop for Runner {
     fn drop(&mut self) {
-        // It may have ended before.
+        // The runner may have exited already.
         let _ = self.0.kill();
         let _ = self.0.wait();
     }

@@ -1,6 +1,7 @@
-//! A directory of a university: Debian's `slapd`, as an ordinary process with a folder and a port of its own.
+//! A university's LDAP directory for tests. Runs Debian's `slapd` as a child process with its own data directory and
+//! port.
 //!
-//! It locks an account after [`LOCKED_AFTER`] wrong passwords, as universities do.
+//! Like a real university directory, it locks an account after [`LOCKED_AFTER`] wrong passwords.
 
 use std::fmt::Write as _;
 use std::fs;
@@ -12,18 +13,18 @@ use std::time::{Duration, Instant};
 
 use tempfile::TempDir;
 
-/// Debian's folder for servers' programs, which is not in everybody's PATH.
-const PROGRAMS: &str = "/usr/sbin";
-/// The directory's suffix.
+/// Where Debian installs `slapd` and `slapadd`. This directory isn't on every user's PATH.
+const SBIN_DIR: &str = "/usr/sbin";
+/// The directory's base DN.
 pub const BASE: &str = "dc=uni,dc=example";
-/// Wrong passwords after which an account is locked.
+/// The number of wrong passwords that locks an account.
 pub const LOCKED_AFTER: u32 = 5;
-/// The password of the account `cn=lectern`, which may search.
+/// The password of the service account `cn=lectern`, which may search the directory.
 pub const SERVICE_PASSWORD: &str = "service password";
 
-const START: Duration = Duration::from_mins(1);
+const START_TIMEOUT: Duration = Duration::from_mins(1);
 
-/// People of the university: username, password, name and the number in the registrar's files.
+/// The directory's users, as (username, password, full name, registrar's id).
 const PEOPLE: [(&str, &str, &str, &str); 4] = [
     ("zoe", "zoe's password", "Zoe Zhang", "4711"),
     ("yan", "yan's password", "Yan Yu", "4712"),
@@ -31,7 +32,7 @@ const PEOPLE: [(&str, &str, &str, &str); 4] = [
     ("xavier", "xavier's password", "Xavier Xu", "4714"),
 ];
 
-/// A directory that runs until it is dropped.
+/// An LDAP server that runs until dropped.
 pub struct Slapd {
     folder: TempDir,
     port: u16,
@@ -39,8 +40,8 @@ pub struct Slapd {
 }
 
 impl Slapd {
-    /// Starts a directory with the people above, of whom ines is in the group `staff`. With a certificate and its key
-    /// it takes TLS.
+    /// Starts a server with the users in `PEOPLE`. The user ines is in the group `staff`. The server supports TLS if a
+    /// certificate and key are given.
     pub fn start(certificate: Option<(&Path, &Path)>) -> Self {
         let folder = tempfile::tempdir().expect("there is room for a directory");
         fs::create_dir(folder.path().join("db")).expect("the folder is new");
@@ -57,37 +58,37 @@ impl Slapd {
         slapd
     }
 
-    /// Starts it again on the same port.
+    /// Restarts the server on the same port.
     pub fn resume(&mut self) {
         let mut process = tool("slapd", self.folder.path());
         let mut process = process.args(["-d", "0", "-h", &self.url()]).spawn().expect("slapd starts");
-        let begun = Instant::now();
+        let started = Instant::now();
         while TcpStream::connect(("127.0.0.1", self.port)).is_err() {
-            assert!(begun.elapsed() < START, "slapd does not listen");
+            assert!(started.elapsed() < START_TIMEOUT, "slapd does not listen");
             assert!(process.try_wait().expect("it is a child").is_none(), "slapd ended");
             std::thread::sleep(Duration::from_millis(10));
         }
         self.process = Some(process);
     }
 
-    /// Kills it, as a crash would.
+    /// Kills the server to simulate a crash.
     pub fn kill(&mut self) {
         if let Some(mut process) = self.process.take() {
             process.kill().and_then(|()| process.wait()).expect("it is a child");
         }
     }
 
-    /// The address without TLS.
+    /// Returns the server's `ldap://` URL.
     pub fn url(&self) -> String {
         format!("ldap://127.0.0.1:{}", self.port)
     }
 
-    /// The port.
+    /// Returns the port that the server listens on.
     pub fn port(&self) -> u16 {
         self.port
     }
 
-    /// The DN of a person.
+    /// Returns a user's distinguished name (DN).
     pub fn dn(username: &str) -> String {
         format!("uid={username},ou=people,{BASE}")
     }
@@ -100,7 +101,7 @@ impl Drop for Slapd {
 }
 
 fn tool(name: &str, folder: &Path) -> Command {
-    let mut command = Command::new(Path::new(PROGRAMS).join(name));
+    let mut command = Command::new(Path::new(SBIN_DIR).join(name));
     command.arg("-f").arg(folder.join("slapd.conf")).stdout(Stdio::null()).stderr(Stdio::null());
     command
 }

@@ -1,6 +1,6 @@
-//! A person's terminal: a program in a pseudo-terminal, its screen as an emulator shows it, keys as a keyboard sends them.
+//! Runs a program in a pseudo-terminal, sends it key presses, and reads its screen through a terminal emulator.
 //!
-//! Nothing here sleeps for luck: whatever is awaited has a deadline, and a failure prints the screen.
+//! There are no fixed sleeps. Every wait has a deadline, and a failure prints the screen.
 
 mod keys;
 mod modes;
@@ -22,9 +22,9 @@ use tokio::net::unix::pipe::Receiver;
 
 use crate::wait;
 
-pub use crate::wait::PATIENCE;
+pub use crate::wait::TIMEOUT;
 
-/// A program about to be started in a terminal, with nothing of this process's environment but `PATH`.
+/// A builder for running a program in a terminal. The program inherits only `PATH` from the test's environment.
 #[derive(Clone, Debug)]
 pub struct Launch {
     program: PathBuf,
@@ -35,7 +35,7 @@ pub struct Launch {
 }
 
 impl Launch {
-    /// A program by its path, at 80×24 cells, with its home in `home`, which is made where it is not there.
+    /// Prepares to run `program` in an 80×24 terminal with `home` as its home directory. Creates `home` if needed.
     pub fn new(program: &Path, home: &Path) -> Self {
         std::fs::create_dir_all(home).expect("the folder is writable");
         let mut env: BTreeMap<OsString, OsString> = BTreeMap::new();
@@ -47,47 +47,47 @@ impl Launch {
         Self { program: program.to_owned(), args: Vec::new(), env, size: (80, 24), directory: None }
     }
 
-    /// With one more argument.
+    /// Appends an argument.
     #[must_use]
     pub fn arg(mut self, arg: impl Into<OsString>) -> Self {
         self.args.push(arg.into());
         self
     }
 
-    /// With a variable of the environment.
+    /// Sets an environment variable.
     #[must_use]
     pub fn env(mut self, name: &str, value: impl Into<OsString>) -> Self {
         self.env.insert(name.into(), value.into());
         self
     }
 
-    /// In a directory.
+    /// Sets the working directory.
     #[must_use]
     pub fn directory(mut self, directory: &Path) -> Self {
         self.directory = Some(directory.to_owned());
         self
     }
 
-    /// A variable it was given, as a path.
-    pub fn variable(&self, name: &str) -> PathBuf {
+    /// Returns one of the program's environment variables as a path. Panics if it isn't set.
+    pub fn env_path(&self, name: &str) -> PathBuf {
         self.env.get(std::ffi::OsStr::new(name)).unwrap_or_else(|| panic!("{name} was not given")).into()
     }
 
-    /// In a terminal of so many columns and rows.
+    /// Sets the terminal size.
     #[must_use]
     pub fn size(mut self, columns: u16, rows: u16) -> Self {
         self.size = (columns, rows);
         self
     }
 
-    /// The same program as a command without a terminal, its environment and arguments set.
+    /// Builds a command that runs the program without a terminal, with the same arguments and environment.
     pub fn command(&self) -> std::process::Command {
         let mut command = std::process::Command::new(&self.program);
         command.args(&self.args).env_clear().envs(&self.env);
         command
     }
 
-    /// An interactive shell in the terminal, whose environment the program has when its name is typed.
+    /// Starts an interactive shell with the program's environment, and waits for its prompt.
     pub fn shell(&self) -> Terminal {
         let mut shell = Self { program: "/bin/sh".into(), args: vec!["-i".into()], ..self.clone() };
         shell.env.insert("PS1".into(), format!("{SHELL_PROMPT} ").into());
@@ -96,13 +96,13 @@ impl Launch {
         terminal
     }
 
-    /// Returns what is typed at the shell to start the program.
-    pub fn line(&self) -> String {
+    /// Returns the shell command that starts the program.
+    pub fn command_line(&self) -> String {
         let args = self.args.iter().map(|arg| format!(" '{}'", arg.display()));
         format!("'{}'{}", self.program.display(), args.collect::<String>())
     }
 
-    /// Starts it.
+    /// Starts the program in a new pseudo-terminal.
     pub fn start(&self) -> Terminal {
         Terminal::start(self)
     }
@@ -111,60 +111,61 @@ impl Launch {
 /// The prompt of [`Launch::shell`].
 pub const SHELL_PROMPT: &str = "shell>";
 
-/// The end of a program.
+/// A program's exit status.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Exit {
-    /// Its exit code.
+    /// The exit code.
     pub code: u32,
-    /// The signal that ended it, if one did.
+    /// The signal that killed the program, if any.
     pub signal: Option<String>,
 }
 
 impl Exit {
-    /// It ended by itself with this code.
+    /// Returns the status of a normal exit with `code`.
     pub fn code(code: u32) -> Self {
         Self { code, signal: None }
     }
 }
 
-/// Around each frame that a program draws: between them the screen is one that nobody is meant to see.
-const FRAME: [&[u8]; 2] = [b"\x1b[?2026h", b"\x1b[?2026l"];
+/// The escape sequences that begin and end a frame (synchronized output). Between the two, the screen is only partly
+/// drawn.
+const FRAME_MARKERS: [&[u8]; 2] = [b"\x1b[?2026h", b"\x1b[?2026l"];
 
-/// The program's output.
-struct Shown {
+/// The program's output so far, both raw and parsed into a screen.
+struct ScreenState {
     parser: vt100::Parser,
     raw: Vec<u8>,
-    /// The program is in the middle of a frame.
+    /// True while the program is in the middle of a frame.
     drawing: bool,
-    /// No process has the terminal open any more.
+    /// True once no process has the terminal open.
     closed: bool,
-    /// The test no longer looks at the terminal.
+    /// True once the test has hung up. Tells the reader thread to stop.
     abandoned: bool,
 }
 
 struct Screen {
-    shown: Mutex<Shown>,
+    state: Mutex<ScreenState>,
     changed: Condvar,
 }
 
 impl Screen {
-    fn lock(&self) -> MutexGuard<'_, Shown> {
-        self.shown.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock(&self) -> MutexGuard<'_, ScreenState> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// As [`Screen::lock`], once the frame is whole that is being drawn.
-    fn whole(&self) -> MutexGuard<'_, Shown> {
-        let is_drawing = |shown: &mut Shown| shown.drawing && !shown.closed;
-        self.changed.wait_timeout_while(self.lock(), PATIENCE, is_drawing).unwrap_or_else(PoisonError::into_inner).0
+    /// Like [`Screen::lock`], but first waits for the program to finish drawing the current frame.
+    fn lock_after_frame(&self) -> MutexGuard<'_, ScreenState> {
+        let is_drawing = |state: &mut ScreenState| state.drawing && !state.closed;
+        self.changed.wait_timeout_while(self.lock(), TIMEOUT, is_drawing).unwrap_or_else(PoisonError::into_inner).0
     }
 }
 
-/// A terminal with a program in it, which is killed when this is dropped.
+/// A pseudo-terminal with a running program. Dropping it kills the program.
 pub struct Terminal {
     name: String,
     master: Box<dyn MasterPty + Send>,
     writer: Box<dyn Write + Send>,
-    child: Guarded,
+    child: ChildGuard,
     screen: Arc<Screen>,
     reader: Option<JoinHandle<()>>,
     /// The terminal's settings before the program started.
@@ -183,12 +184,12 @@ impl Terminal {
         if let Some(directory) = &launch.directory {
             command.cwd(directory);
         }
-        let child = Guarded(pair.slave.spawn_command(command).expect("the program starts"));
-        // Only the program has the other end now: when it is gone, reading ends.
+        let child = ChildGuard(pair.slave.spawn_command(command).expect("the program starts"));
+        // Close our copy of the slave end, so that reads end when the program exits.
         drop(pair.slave);
         let parser = vt100::Parser::new(cells(rows), cells(columns), 0);
         let screen = Arc::new(Screen {
-            shown: Mutex::new(Shown { parser, raw: Vec::new(), drawing: false, closed: false, abandoned: false }),
+            state: Mutex::new(ScreenState { parser, raw: Vec::new(), drawing: false, closed: false, abandoned: false }),
             changed: Condvar::new(),
         });
         let output = pair.master.try_clone_reader().expect("the terminal can be read");
@@ -207,47 +208,47 @@ impl Terminal {
         });
     }
 
-    /// Keys as people write them: `j j enter ctrl-s`. Each is read by the program before the next is sent, so that an Esc
-    /// never becomes the beginning of another key.
+    /// Sends space-separated keys, such as `j j enter ctrl-s`. Waits for the program to read each key before sending
+    /// the next, so that Esc isn't mistaken for the start of an escape sequence.
     pub fn keys(&mut self, keys: &str) {
         for key in keys.split_whitespace() {
             self.write(&keys::bytes(key));
-            self.await_taken();
+            self.await_input_read();
         }
     }
 
-    /// Types a text, letter by letter; a newline is Enter.
+    /// Types `text` one character at a time. A newline is sent as Enter.
     pub fn type_text(&mut self, text: &str) {
-        for letter in text.chars() {
-            let bytes = if letter == '\n' { b"\r".to_vec() } else { letter.to_string().into_bytes() };
+        for ch in text.chars() {
+            let bytes = if ch == '\n' { b"\r".to_vec() } else { ch.to_string().into_bytes() };
             self.write(&bytes);
         }
-        self.await_taken();
+        self.await_input_read();
     }
 
-    /// Pastes a text, marked as a paste where the program asked for that, as terminals do.
+    /// Pastes `text`, using bracketed paste if the program has enabled it.
     pub fn paste(&mut self, text: &str) {
         let bracketed = self.screen.lock().parser.screen().bracketed_paste();
         let text = text.replace('\n', "\r");
         let bytes = if bracketed { format!("\x1b[200~{text}\x1b[201~") } else { text };
         self.write(bytes.as_bytes());
-        self.await_taken();
+        self.await_input_read();
     }
 
     /// Waits until the program has read everything that was typed.
-    fn await_taken(&self) {
+    fn await_input_read(&self) {
         let Some(path) = self.master.tty_name() else { return };
         let flags = OFlags::RDONLY | OFlags::NOCTTY | OFlags::CLOEXEC | OFlags::NONBLOCK;
-        // A terminal that is gone takes nothing any more, and what waits for its words will say so.
-        let Ok(other_end) = rustix::fs::open(path, flags, Mode::empty()) else { return };
-        wait::until(&format!("{} to read what was typed", self.name), PATIENCE, || {
-            deliver(&other_end);
-            let left = rustix::io::ioctl_fionread(&other_end).unwrap_or(0);
-            (left == 0 || self.screen.lock().closed).then_some(())
+        // If the terminal is gone, there is nothing to wait for. The next wait for output will report the failure.
+        let Ok(slave) = rustix::fs::open(path, flags, Mode::empty()) else { return };
+        wait::until(&format!("{} to read what was typed", self.name), TIMEOUT, || {
+            flush_input(&slave);
+            let unread = rustix::io::ioctl_fionread(&slave).unwrap_or(0);
+            (unread == 0 || self.screen.lock().closed).then_some(())
         });
     }
 
-    /// The terminal gets another size.
+    /// Resizes the terminal.
     pub fn resize(&mut self, columns: u16, rows: u16) {
         self.screen.lock().parser.set_size(cells(rows), cells(columns));
         self.master.resize(pty_size(columns, rows)).expect("the terminal can be resized");
@@ -258,21 +259,21 @@ impl Terminal {
         rustix::process::kill_process(self.pid(), signal).expect("the program runs");
     }
 
-    /// The program's process.
+    /// Returns the program's process id.
     pub fn pid(&self) -> Pid {
         let id = self.child.0.process_id().and_then(|id| i32::try_from(id).ok());
         id.and_then(Pid::from_raw).expect("a started program has a number")
     }
 
-    /// The letters on the screen, without trailing spaces.
+    /// Returns the text on the screen, without trailing spaces.
     pub fn screen(&self) -> String {
-        self.screen.whole().letters()
+        self.screen.lock_after_frame().text()
     }
 
-    /// Returns whether a letter is on the screen in any colour.
+    /// Returns true if any cell has a foreground or background colour.
     pub fn is_coloured(&self) -> bool {
-        let shown = self.screen.whole();
-        let screen = shown.parser.screen();
+        let state = self.screen.lock_after_frame();
+        let screen = state.parser.screen();
         let (rows, columns) = screen.size();
         (0..rows.get()).flat_map(|row| (0..columns.get()).map(move |column| (row, column))).any(|(row, column)| {
             screen
@@ -281,78 +282,78 @@ impl Terminal {
         })
     }
 
-    /// Waits until a text is on the screen.
+    /// Waits until `text` is on the screen.
     #[track_caller]
     pub fn wait_for(&mut self, text: &str) {
         self.wait_until(&format!("`{text}`"), |screen| screen.contains(text));
     }
 
-    /// Waits until all of these are on the screen at once: what was typed, say, and that it is saved.
+    /// Waits until all `texts` are on the screen at the same time.
     #[track_caller]
     pub fn wait_for_all(&mut self, texts: &[&str]) {
         self.wait_until(&format!("{texts:?} at once"), |screen| texts.iter().all(|text| screen.contains(text)));
     }
 
-    /// Waits until a text is on the screen no more.
+    /// Waits until `text` is no longer on the screen.
     #[track_caller]
     pub fn wait_gone(&mut self, text: &str) {
         self.wait_until(&format!("`{text}` to go"), |screen| !screen.contains(text));
     }
 
-    /// Waits until the letters on the screen are as `wanted` says.
+    /// Waits until `predicate` accepts the screen's text. `description` names the condition in failure messages.
     #[track_caller]
-    pub fn wait_until(&mut self, what: &str, wanted: impl Fn(&str) -> bool) {
-        let deadline = Instant::now() + PATIENCE;
-        let mut shown = self.screen.lock();
+    pub fn wait_until(&mut self, description: &str, predicate: impl Fn(&str) -> bool) {
+        let deadline = Instant::now() + TIMEOUT;
+        let mut state = self.screen.lock();
         loop {
-            let letters = shown.letters();
-            if !shown.drawing && wanted(&letters) {
+            let text = state.text();
+            if !state.drawing && predicate(&text) {
                 return;
             }
-            let left = deadline.saturating_duration_since(Instant::now());
-            let closed = shown.closed;
-            assert!(!closed, "{} ended while {what} was awaited; its last screen:\n{letters}", self.name);
-            assert!(!left.is_zero(), "{what} was awaited in vain; the screen of {}:\n{letters}", self.name);
-            shown = self.screen.changed.wait_timeout(shown, left).unwrap_or_else(PoisonError::into_inner).0;
+            let remaining = deadline.saturating_duration_since(Instant::now());
+            let closed = state.closed;
+            assert!(!closed, "{} ended while {description} was awaited; its last screen:\n{text}", self.name);
+            assert!(!remaining.is_zero(), "{description} was awaited in vain; the screen of {}:\n{text}", self.name);
+            state = self.screen.changed.wait_timeout(state, remaining).unwrap_or_else(PoisonError::into_inner).0;
         }
     }
 
-    /// Waits until the program has written more than `bytes` bytes in all.
+    /// Waits until the program has written more than `bytes` bytes in total.
     #[track_caller]
     pub fn wait_written(&mut self, bytes: usize) {
-        let deadline = Instant::now() + PATIENCE;
-        let mut shown = self.screen.lock();
-        while shown.raw.len() <= bytes {
-            let left = deadline.saturating_duration_since(Instant::now());
-            assert!(!left.is_zero() && !shown.closed, "{} writes nothing more:\n{}", self.name, shown.letters());
-            shown = self.screen.changed.wait_timeout(shown, left).unwrap_or_else(PoisonError::into_inner).0;
+        let deadline = Instant::now() + TIMEOUT;
+        let mut state = self.screen.lock();
+        while state.raw.len() <= bytes {
+            let remaining = deadline.saturating_duration_since(Instant::now());
+            assert!(!remaining.is_zero() && !state.closed, "{} writes nothing more:\n{}", self.name, state.text());
+            state = self.screen.changed.wait_timeout(state, remaining).unwrap_or_else(PoisonError::into_inner).0;
         }
     }
 
     /// Waits until the program has written nothing for `span`.
     #[track_caller]
     pub fn wait_quiet(&mut self, span: Duration) {
-        let is_quiet = self.wait_quiet_for(span, PATIENCE);
+        let is_quiet = self.try_wait_quiet(span, TIMEOUT);
         assert!(is_quiet, "{} is never quiet for {span:?}:\n{}", self.name, self.screen());
     }
 
-    /// The same, for `patience` at most; whether there was such a silence.
-    pub fn wait_quiet_for(&mut self, span: Duration, patience: Duration) -> bool {
-        let deadline = Instant::now() + patience;
-        let mut shown = self.screen.lock();
+    /// Waits until the program has written nothing for `span`. Returns false if that doesn't happen within `timeout`.
+    pub fn try_wait_quiet(&mut self, span: Duration, timeout: Duration) -> bool {
+        let deadline = Instant::now() + timeout;
+        let mut state = self.screen.lock();
         while Instant::now() < deadline {
-            let before = shown.raw.len();
-            let waited = self.screen.changed.wait_timeout_while(shown, span, |shown| shown.raw.len() == before);
+            let before = state.raw.len();
+            let waited = self.screen.changed.wait_timeout_while(state, span, |state| state.raw.len() == before);
             let (after, waited) = waited.unwrap_or_else(PoisonError::into_inner);
             if waited.timed_out() {
                 return true;
             }
-            shown = after;
+            state = after;
         }
         false
     }
 
-    /// Presses a key; returns how long the program took to write the first byte after it.
+    /// Presses a key and returns the time until the program's next output.
     pub fn press(&mut self, key: &str) -> Duration {
         let bytes = keys::bytes(key);
         let before = self.bytes_written();
@@ -367,54 +368,55 @@ impl Terminal {
         self.screen.lock().raw.len()
     }
 
-    /// Returns what the program has written, as it came.
+    /// Returns the raw bytes that the program has written.
     pub fn raw(&self) -> Vec<u8> {
         self.screen.lock().raw.clone()
     }
 
-    /// Another program writes into the same terminal, and the first one does not know of it.
-    pub fn scribble(&mut self, text: &str) {
+    /// Writes `text` to the screen without the program's knowledge, as another process on the same terminal might.
+    pub fn inject_output(&mut self, text: &str) {
         let path = self.master.tty_name().expect("a pseudo-terminal has a name");
         let flags = OFlags::WRONLY | OFlags::NOCTTY | OFlags::CLOEXEC;
-        let other_end = rustix::fs::open(path, flags, Mode::empty()).expect("the terminal can be opened");
-        rustix::io::write(&other_end, text.as_bytes()).expect("the terminal can be written to");
+        let slave = rustix::fs::open(path, flags, Mode::empty()).expect("the terminal can be opened");
+        rustix::io::write(&slave, text.as_bytes()).expect("the terminal can be written to");
     }
 
-    /// Returns whether the program has the whole screen now.
+    /// Returns true if the program is using the alternate screen.
     pub fn is_full_screen(&self) -> bool {
         self.screen.lock().parser.screen().alternate_screen()
     }
 
-    /// Waits for the end of the program and of what it wrote.
+    /// Waits until the program has exited and all its output has been read.
     #[track_caller]
     pub fn exit(&mut self) -> Exit {
-        let deadline = Instant::now() + PATIENCE;
-        let mut shown = self.screen.lock();
-        while !shown.closed {
-            let left = deadline.saturating_duration_since(Instant::now());
-            assert!(!left.is_zero(), "{} does not end; its screen:\n{}", self.name, shown.letters());
-            shown = self.screen.changed.wait_timeout(shown, left).unwrap_or_else(PoisonError::into_inner).0;
+        let deadline = Instant::now() + TIMEOUT;
+        let mut state = self.screen.lock();
+        while !state.closed {
+            let remaining = deadline.saturating_duration_since(Instant::now());
+            assert!(!remaining.is_zero(), "{} does not end; its screen:\n{}", self.name, state.text());
+            state = self.screen.changed.wait_timeout(state, remaining).unwrap_or_else(PoisonError::into_inner).0;
         }
-        drop(shown);
-        let status = wait::until(&format!("the end of {}", self.name), PATIENCE, || {
+        drop(state);
+        let status = wait::until(&format!("the end of {}", self.name), TIMEOUT, || {
             self.child.0.try_wait().expect("the program can be waited for")
         });
         Exit { code: status.exit_code(), signal: status.signal().map(ToOwned::to_owned) }
     }
 
-    /// Closes the terminal under the program, as a window that is closed or a line that is cut; waits for its end.
+    /// Closes the terminal, as if the window was closed or the connection dropped. Waits for the program to exit.
     pub fn hang_up(self) {
         let name = self.name.clone();
         let mut child = self.abandon();
-        wait::until(&format!("the end of {name} after its terminal was closed"), PATIENCE, || {
+        wait::until(&format!("the end of {name} after its terminal was closed"), TIMEOUT, || {
             child.0.try_wait().expect("the program can be waited for")
         });
     }
 
-    /// Gives up every handle on the terminal, and leaves the program.
-    fn abandon(mut self) -> Guarded {
+    /// Closes all our handles to the terminal, and returns the child process without killing it.
+    fn abandon(mut self) -> ChildGuard {
         self.screen.lock().abandoned = true;
-        // The reader waits for bytes, and has a handle: another size makes the program draw.
+        // The reader thread holds a handle and is blocked in a read. Resizing makes the program redraw, which wakes the
+        // thread.
         self.resize(73, 21);
         if let Some(reader) = self.reader.take() {
             reader.join().expect("the reader does not panic");
@@ -422,43 +424,46 @@ impl Terminal {
         self.child
     }
 
-    /// Fails unless the terminal is as it was before the program came.
+    /// Asserts that the program has restored the terminal's original modes and settings.
     #[track_caller]
     pub fn assert_restored(&self) {
-        let shown = self.screen.lock();
-        let on = modes::on_after(&shown.raw);
-        let letters = shown.letters();
-        assert!(on.iter().eq([&modes::CURSOR]), "modes left on (25 is the cursor): {on:?}; the screen:\n{letters}");
-        let screen = shown.parser.screen();
-        assert!(!screen.alternate_screen() && !screen.bracketed_paste() && !screen.hide_cursor(), "{letters}");
-        assert_eq!(screen.mouse_protocol_mode(), vt100::MouseProtocolMode::None, "{letters}");
+        let state = self.screen.lock();
+        let enabled = modes::enabled_after(&state.raw);
+        let text = state.text();
+        assert!(
+            enabled.iter().eq([&modes::CURSOR]),
+            "modes left on (25 is the cursor): {enabled:?}; the screen:\n{text}"
+        );
+        let screen = state.parser.screen();
+        assert!(!screen.alternate_screen() && !screen.bracketed_paste() && !screen.hide_cursor(), "{text}");
+        assert_eq!(screen.mouse_protocol_mode(), vt100::MouseProtocolMode::None, "{text}");
         assert_eq!(line_settings(&*self.master), self.line_settings, "echo, lines or signals are not as they were");
     }
 }
 
-/// A program that ends with its test at the latest.
-struct Guarded(Box<dyn Child + Send + Sync>);
+/// A child process that is killed on drop, so that it can't outlive its test.
+struct ChildGuard(Box<dyn Child + Send + Sync>);
 
-impl Drop for Guarded {
+impl Drop for ChildGuard {
     fn drop(&mut self) {
-        // It has ended already, as a rule.
+        // Usually the program has exited already.
         let _ = self.0.kill();
         let _ = self.0.wait();
     }
 }
 
-impl Shown {
-    /// The program has written this.
-    fn take(&mut self, bytes: &[u8]) {
-        // A mark may have begun with what came before.
-        let from = self.raw.len().saturating_sub(FRAME[0].len() - 1);
+impl ScreenState {
+    /// Processes new output from the program.
+    fn feed(&mut self, bytes: &[u8]) {
+        // A frame marker may be split across two reads, so include the end of the previous one.
+        let from = self.raw.len().saturating_sub(FRAME_MARKERS[0].len() - 1);
         self.raw.extend_from_slice(bytes);
         self.parser.process(bytes);
-        let mark = self.raw[from..].windows(FRAME[0].len()).rfind(|part| FRAME.contains(part));
-        self.drawing = mark.map_or(self.drawing, |mark| mark == FRAME[0]);
+        let marker = self.raw[from..].windows(FRAME_MARKERS[0].len()).rfind(|part| FRAME_MARKERS.contains(part));
+        self.drawing = marker.map_or(self.drawing, |marker| marker == FRAME_MARKERS[0]);
     }
 
-    fn letters(&self) -> String {
+    fn text(&self) -> String {
         let screen = self.parser.screen();
         let rows = screen.rows(0, screen.size().1.get());
         rows.map(|row| row.trim_end().to_owned()).collect::<Vec<_>>().join("\n").trim_end().to_owned()
@@ -468,27 +473,29 @@ impl Shown {
 fn read_all(mut reader: Box<dyn Read + Send>, screen: &Screen) {
     let mut buffer = [0; 16 * 1024];
     loop {
-        // The terminal's end is an error on some systems and an end of file on others.
+        // A closed terminal gives a read error on some systems and EOF on others.
         let count = reader.read(&mut buffer).unwrap_or(0);
-        let mut shown = screen.lock();
-        shown.take(&buffer[..count]);
-        shown.closed = count == 0;
-        let over = shown.closed || shown.abandoned;
-        drop(shown);
+        let mut state = screen.lock();
+        state.feed(&buffer[..count]);
+        state.closed = count == 0;
+        let done = state.closed || state.abandoned;
+        drop(state);
         screen.changed.notify_all();
-        if over {
+        if done {
             return;
         }
     }
 }
 
-/// Makes typed input available at the other end of the pseudo-terminal at once. It would arrive a moment later; asking
-/// there whether something can be read, as registering it with a runtime does, brings it over.
-fn deliver(other_end: &OwnedFd) {
+/// Makes typed input readable on the slave end immediately.
+///
+/// Input normally arrives there after a short delay. Polling the slave end forces it through, and registering the
+/// descriptor with a Tokio runtime does such a poll.
+fn flush_input(slave: &OwnedFd) {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build().expect("the system has epoll");
     let _entered = runtime.enter();
-    let other_end = other_end.try_clone().expect("a handle can be cloned");
-    Receiver::from_owned_fd_unchecked(other_end).map(drop).expect("a terminal can be waited for");
+    let slave = slave.try_clone().expect("a handle can be cloned");
+    Receiver::from_owned_fd_unchecked(slave).map(drop).expect("a terminal can be waited for");
 }
 
 fn cells(count: u16) -> NonZeroU16 {
@@ -499,7 +506,7 @@ fn pty_size(cols: u16, rows: u16) -> PtySize {
     PtySize { rows, cols, ..PtySize::default() }
 }
 
-/// Echo, line editing, signals and the like, to be compared.
+/// Returns the termios settings (echo, line editing, signals and so on) as a string for comparison.
 fn line_settings(master: &dyn MasterPty) -> String {
     format!("{:?}", master.get_termios())
 }

@@ -1,5 +1,7 @@
-//! A rolling upgrade: from one release of `lectern-server` to another, node by node, while people hand in work; then everything
-//! that was acknowledged must be there, once, and the cluster at the new release's feature level.
+//! The rolling upgrade drill. Upgrades `lectern-server` one node at a time while a student keeps submitting.
+//!
+//! Afterwards, every acknowledged submission must be stored exactly once, and the cluster must be at the new release's
+//! feature level.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -12,7 +14,7 @@ use lectern_lms::levels;
 use tokio::runtime::Runtime;
 use tokio::task::JoinHandle;
 
-use crate::cluster::PATIENCE;
+use crate::cluster::TIMEOUT;
 use crate::load::{self, save_drafts};
 use crate::{Class, Cluster, wait};
 
@@ -24,7 +26,7 @@ points = "6"
 level = [{ title = "Always", points = "6" }, { title = "Mostly", points = "4" }]
 "#;
 
-/// One more question of the bank.
+/// A question that each round adds to the question bank.
 const ITEM: &str = r#"
 [[item]]
 kind = "choice"
@@ -37,30 +39,31 @@ option = [{ text = "never" }, { text = "three times", right = true }]
 /// A release of `lectern-server`.
 #[derive(Clone, Debug)]
 pub struct Release {
-    /// The program; `None` for the one that was built here.
+    /// The server binary, or `None` for the one built from this workspace.
     pub program: Option<PathBuf>,
-    /// The newest feature level it is to understand, where that is not to be its own.
+    /// Overrides the highest feature level that the binary supports.
     pub max_level: Option<u32>,
 }
 
 /// The result of the drill.
 #[derive(Debug)]
-pub struct Upgraded {
-    /// Submissions that were acknowledged.
+pub struct UpgradeReport {
+    /// The number of acknowledged submissions.
     pub acknowledged: usize,
-    /// … of which so many are not there.
+    /// The number of acknowledged submissions that are missing afterwards.
     pub lost: usize,
-    /// Texts that are there more than once.
-    pub doubled: usize,
+    /// The number of texts that are stored more than once.
+    pub duplicated: usize,
     /// The longest time between two acknowledgements.
     pub longest_pause: Duration,
-    /// The cluster's feature level before and after.
+    /// The cluster's feature level before and after the upgrade.
     pub levels: (u32, u32),
-    /// The old release's verdict on the new state, if the level was raised.
-    pub old_says: Option<String>,
+    /// The old release's last log line when it refuses to run on the upgraded state. `None` if the feature level didn't
+    /// rise.
+    pub downgrade_error: Option<String>,
 }
 
-/// Acknowledged submissions: text by id; and when each acknowledgement came.
+/// The acknowledged texts by submission id, and the time of each acknowledgement.
 #[derive(Default)]
 struct Tally {
     acknowledged: BTreeMap<String, String>,
@@ -73,54 +76,56 @@ struct Writers {
     running: Vec<JoinHandle<()>>,
 }
 
-/// Upgrades a cluster of so many nodes. Panics where a node stops that should not, or anything takes too long.
-pub fn upgrade(nodes: u32, old: &Release, new: &Release) -> Upgraded {
-    let mut cluster = Cluster::found_by(nodes, old.program.clone());
-    (1..=nodes).for_each(|node| run_release(&mut cluster, node, old));
-    let mut class = Class::of(cluster);
+/// Runs the drill on a new cluster of `nodes` nodes. Panics if a node stops unexpectedly or a step times out.
+pub fn upgrade(nodes: u32, old: &Release, new: &Release) -> UpgradeReport {
+    let mut cluster = Cluster::bootstrap_with_program(nodes, old.program.clone());
+    (1..=nodes).for_each(|node| set_release(&mut cluster, node, old));
+    let mut class = Class::with_cluster(cluster);
     class.assignment("hw1", &[]);
     let runtime = Runtime::new().expect("a runtime");
     let client = load::client(&class.student, &class.cluster.endpoints());
-    // When all nodes have met it is raised, in one step, to the newest that they understand.
-    let known = old.max_level.unwrap_or(levels::FLOOR);
-    let before =
-        wait::until("the old feature level", PATIENCE, || Some(level(&client, &runtime)).filter(|it| *it >= known));
+    // Once all nodes have connected, the feature level jumps to the highest one that they all support.
+    let old_level = old.max_level.unwrap_or(levels::FLOOR);
+    let before = wait::until("the old feature level", TIMEOUT, || {
+        Some(feature_level(&client, &runtime)).filter(|it| *it >= old_level)
+    });
     class.assignment("hw2", &[]);
     let writers = Writers::start(&client, &runtime, 4);
-    for (round, node) in order(&mut class, nodes).into_iter().enumerate() {
+    for (round, node) in upgrade_order(&mut class, nodes).into_iter().enumerate() {
         writers.await_more(50);
-        // It hands leadership over before it goes.
+        // On SIGTERM, a leader transfers leadership before it exits.
         let code = class.cluster.terminate(node);
         assert_eq!(code, Some(0), "node {node}:\n{}", class.cluster.log(node));
-        run_release(&mut class.cluster, node, new);
+        set_release(&mut class.cluster, node, new);
         class.cluster.start_node(node);
         class.cluster.await_caught_up();
-        everyday_work(&class, round);
-        await_comparison(&mut class);
+        run_everyday_commands(&class, round);
+        assert_states_match(&mut class);
     }
-    let wanted = new.max_level.unwrap_or(before);
-    let after =
-        wait::until("the new feature level", PATIENCE, || Some(level(&client, &runtime)).filter(|it| *it >= wanted));
+    let new_level = new.max_level.unwrap_or(before);
+    let after = wait::until("the new feature level", TIMEOUT, || {
+        Some(feature_level(&client, &runtime)).filter(|it| *it >= new_level)
+    });
     writers.await_more(50);
     let tally = writers.finish(&runtime);
-    let stored = stored(&client, &runtime);
+    let stored = list_submissions(&client, &runtime);
     let mut by_text: BTreeMap<&str, usize> = BTreeMap::new();
     for text in stored.values() {
         *by_text.entry(text).or_default() += 1;
     }
-    let old_says = (after > before).then(|| go_back(&mut class, old));
-    Upgraded {
+    let downgrade_error = (after > before).then(|| attempt_downgrade(&mut class, old));
+    UpgradeReport {
         acknowledged: tally.acknowledged.len(),
         lost: tally.acknowledged.iter().filter(|(id, text)| stored.get(*id) != Some(text)).count(),
-        doubled: by_text.values().filter(|count| **count > 1).count(),
+        duplicated: by_text.values().filter(|count| **count > 1).count(),
         longest_pause: tally.times.windows(2).map(|pair| pair[1] - pair[0]).max().unwrap_or_default(),
         levels: (before, after),
-        old_says,
+        downgrade_error,
     }
 }
 
-/// Something of everything that people do all day, where nodes of both releases apply it.
-fn everyday_work(class: &Class, round: usize) {
+/// Runs a sample of everyday commands, so that nodes of both releases have to apply them.
+fn run_everyday_commands(class: &Class, round: usize) {
     let (student, instructor) = (&class.student, &class.instructor);
     let essay = class.file(&format!("essay{round}.txt"), format!("written in round {round}").repeat(20_000));
     student.run_with_input(&["draft", "save", "cs101/hw2", "-"], "a thought").ok();
@@ -132,11 +137,12 @@ fn everyday_work(class: &Class, round: usize) {
     instructor.run(&["announcement", "post", "cs101", "--title", "Room", "--body", "We meet in room 5."]).ok();
     instructor.run(&["material", "add", "cs101", &essay]).ok();
     instructor.run(&["group", "create", &format!("cs101/group{round}"), "--weight", "10"]).ok();
-    departments_work(class, round);
+    run_advanced_commands(class, round);
 }
 
-/// The same of what a department needs. Each quiz asks what those before it ask, too.
-fn departments_work(class: &Class, round: usize) {
+/// Runs commands for rosters, policies, rubrics, teams and quizzes. Each round's quiz also includes the questions of
+/// earlier rounds.
+fn run_advanced_commands(class: &Class, round: usize) {
     let (student, instructor) = (&class.student, &class.instructor);
     let entries: Vec<String> = (1..=round + 1).map(|item| format!("[[entry]]\nitem = {item}\n")).collect();
     for (name, content) in [
@@ -149,7 +155,7 @@ fn departments_work(class: &Class, round: usize) {
         instructor.write(name, content);
     }
     student.write("work.py", "x = 1277\n");
-    for (who, line) in [
+    for (person, line) in [
         (instructor, "roster import cs101 --users users.csv --enrollments enrollments.csv"),
         (instructor, "policy set cs101 --late-percent 10 --late-every day --missing 0"),
         (instructor, "assignment create cs101/essay# --title Essay --points 6 --type files --due '2020-01-06 12:00'"),
@@ -173,48 +179,49 @@ fn departments_work(class: &Class, round: usize) {
         (instructor, "quiz regrade cs101/quiz# 1 --also-right 1 --reason 'never is right, too'"),
         (instructor, "item release cs101 --topic loops"),
     ] {
-        who.types(&line.replace('#', &round.to_string())).ok();
+        person.run_line(&line.replace('#', &round.to_string())).ok();
     }
 }
 
-/// Lets so many entries pass that the nodes compare their states. One that has applied something otherwise than the others would
-/// stop.
-fn await_comparison(class: &mut Class) {
-    const COMPARED_EVERY: u64 = 1_000;
-    save_drafts(&load::client(&class.student, &class.cluster.endpoints()), 50, COMPARED_EVERY);
+/// Writes enough log entries to make the nodes compare their states. A node whose state has diverged stops, which fails
+/// the drill.
+fn assert_states_match(class: &mut Class) {
+    const COMPARISON_INTERVAL: u64 = 1_000;
+    save_drafts(&load::client(&class.student, &class.cluster.endpoints()), 50, COMPARISON_INTERVAL);
     class.cluster.await_caught_up();
     class.cluster.assert_none_stopped();
 }
 
-/// The leader last, so that leadership is handed over once.
-fn order(class: &mut Class, nodes: u32) -> Vec<u32> {
+/// Returns the nodes in upgrade order. The leader comes last, so that leadership moves only once.
+fn upgrade_order(class: &mut Class, nodes: u32) -> Vec<u32> {
     let leader = class.cluster.await_leader();
     (1..=nodes).filter(|node| *node != leader).chain([leader]).collect()
 }
 
-/// The node is started as this release from here on.
-fn run_release(cluster: &mut Cluster, node: u32, release: &Release) {
+/// Makes `node` use `release` from its next start.
+fn set_release(cluster: &mut Cluster, node: u32, release: &Release) {
     const LEVEL: &str = "LECTERN_FAULT_MAX_FEATURE_LEVEL";
-    cluster.programs.retain(|(of, _)| *of != node);
+    cluster.programs.retain(|(id, _)| *id != node);
     cluster.programs.extend(release.program.clone().map(|program| (node, program)));
-    cluster.node_env.retain(|(of, key, _)| (*of, key.as_str()) != (node, LEVEL));
+    cluster.node_env.retain(|(id, key, _)| (*id, key.as_str()) != (node, LEVEL));
     cluster.node_env.extend(release.max_level.map(|level| (node, LEVEL.to_owned(), level.to_string())));
 }
 
-/// Starts one node as the old release again, which must not run on a state it does not understand; what it says.
-fn go_back(class: &mut Class, old: &Release) -> String {
-    let node = order(class, 1)[0];
+/// Restarts one node with the old release, which must refuse to run on the newer state. Returns the node's last log
+/// line.
+fn attempt_downgrade(class: &mut Class, old: &Release) -> String {
+    let node = upgrade_order(class, 1)[0];
     class.cluster.terminate(node);
-    run_release(&mut class.cluster, node, old);
+    set_release(&mut class.cluster, node, old);
     class.cluster.start_node(node);
-    wait::until("the old release to stop", PATIENCE, || (!class.cluster.runs(node)).then_some(()));
-    let status = class.cluster.collect(node);
+    wait::until("the old release to stop", TIMEOUT, || (!class.cluster.is_running(node)).then_some(()));
+    let status = class.cluster.await_exit(node);
     assert!(!status.success(), "the old release runs on a state it does not understand");
     class.cluster.log(node).lines().last().unwrap_or_default().to_owned()
 }
 
-/// The cluster's feature level, as a node has applied it.
-fn level(client: &Client, runtime: &Runtime) -> u32 {
+/// Returns the cluster's feature level, as applied by the node that answers.
+fn feature_level(client: &Client, runtime: &Runtime) -> u32 {
     runtime.block_on(client.status()).expect("a node answers").feature_level
 }
 
@@ -226,11 +233,11 @@ impl Writers {
         Self { stop, tally, running }
     }
 
-    /// Waits for so many further acknowledgements.
+    /// Waits for `count` more acknowledgements.
     fn await_more(&self, count: usize) {
         let acknowledged = || self.tally.lock().unwrap_or_else(PoisonError::into_inner).times.len();
         let before = acknowledged();
-        wait::until("work to be acknowledged", PATIENCE, || (acknowledged() >= before + count).then_some(()));
+        wait::until("work to be acknowledged", TIMEOUT, || (acknowledged() >= before + count).then_some(()));
     }
 
     fn finish(self, runtime: &Runtime) -> Tally {
@@ -244,7 +251,7 @@ impl Writers {
     }
 }
 
-/// Hands in one text after another until told to stop; every call has to succeed.
+/// Submits texts in a loop until `stop` is set. Panics if any call fails.
 async fn write(client: Client, writer: usize, stop: Arc<AtomicBool>, tally: Arc<Mutex<Tally>>) {
     let mut round = 0_u64;
     while !stop.load(Ordering::Relaxed) {
@@ -256,15 +263,15 @@ async fn write(client: Client, writer: usize, stop: Arc<AtomicBool>, tally: Arc<
             text: text.clone(),
             ..Default::default()
         };
-        let answer = client.call(request).await.unwrap_or_else(|error| panic!("{text}: {error}"));
+        let response = client.call(request).await.unwrap_or_else(|error| panic!("{text}: {error}"));
         let mut tally = tally.lock().unwrap_or_else(PoisonError::into_inner);
-        tally.acknowledged.insert(answer.submission.expect("submitted").submission_id, text);
+        tally.acknowledged.insert(response.submission.expect("submitted").submission_id, text);
         tally.times.push(Instant::now());
     }
 }
 
-/// Every stored submission: text by id.
-fn stored(client: &Client, runtime: &Runtime) -> BTreeMap<String, String> {
+/// Returns all stored texts by submission id.
+fn list_submissions(client: &Client, runtime: &Runtime) -> BTreeMap<String, String> {
     runtime.block_on(async {
         let (mut stored, mut page_token) = (BTreeMap::new(), String::new());
         loop {

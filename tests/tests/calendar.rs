@@ -1,13 +1,13 @@
-//! Dates: typed and read on other continents, in a calendar file that is written again, and later for everyone after the cluster was
-//! without a leader.
+//! End-to-end tests of dates: time zones, calendar export, and extending due dates after an outage.
 
 use jiff::Timestamp;
-use lectern_tests::cluster::PATIENCE;
+use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::{Class, wait};
 
+/// Dates are entered in the course's time zone and displayed in each user's own.
 #[test]
-fn a_date_is_typed_by_the_clock_of_the_course_and_read_by_ones_own() {
-    let class = Class::on(1);
+fn converts_course_dates_to_local_time() {
+    let class = Class::with_nodes(1);
     class.instructor.run(&["course", "update", "cs101", "--time-zone", "Europe/Berlin"]).ok();
     class.assignment("hw1", &["--due", "2031-07-01 23:59"]);
 
@@ -33,8 +33,8 @@ fn a_date_is_typed_by_the_clock_of_the_course_and_read_by_ones_own() {
 }
 
 #[test]
-fn after_an_outage_everyone_gets_more_time_once_and_their_calendars_follow() {
-    let mut class = Class::on(3);
+fn outage_extension_applies_once_and_updates_calendars() {
+    let mut class = Class::with_nodes(3);
     class.assignment("hw1", &["--due", "+3h", "--lock", "+4h"]);
     class.assignment("hw2", &["--due", "+9d"]);
     class.assignment("unpublished", &["--due", "+5h", "--published", "false"]);
@@ -45,7 +45,7 @@ fn after_an_outage_everyone_gets_more_time_once_and_their_calendars_follow() {
 
     let killed = class.cluster.kill_leader();
     class.cluster.await_leader();
-    let outages = wait::until("the outage to be recorded", PATIENCE, || {
+    let outages = wait::until("the outage to be recorded", TIMEOUT, || {
         let outages = class.instructor.run(&["outage", "list"]).json();
         outages["outages"].as_array().filter(|outages| !outages.is_empty()).cloned()
     });
@@ -53,13 +53,13 @@ fn after_an_outage_everyone_gets_more_time_once_and_their_calendars_follow() {
     let time = |text: &str| text.parse::<Timestamp>().expect("a time");
     assert!(time(began) < time(ended), "{outages:?}");
 
-    // By its beginning: there may be another one by now.
+    // Select the outage by its start time, because there may be a second one by now.
     let extend = format!("outage extend cs101 --began {began} --extra 2h --reach 24h --reason 'the leader died'");
-    let planned = class.instructor.types(&format!("{extend} --dry-run")).json();
+    let planned = class.instructor.run_line(&format!("{extend} --dry-run")).json();
     assert_eq!((&planned["changed"], planned["moved"].as_array().map(Vec::len)), (&false.into(), Some(2)), "{planned}");
-    let done = class.instructor.types(&format!("{extend} --yes")).json();
+    let done = class.instructor.run_line(&format!("{extend} --yes")).json();
     assert_eq!(done["moved"], planned["moved"], "what was shown is what was done");
-    let again = class.instructor.types(&format!("{extend} --yes")).json();
+    let again = class.instructor.run_line(&format!("{extend} --yes")).json();
     assert_eq!(again["moved"], serde_json::json!([]), "done twice it changes nothing more");
     class.student.run(&["outage", "list"]).refused(2, "USAGE");
 
@@ -68,8 +68,8 @@ fn after_an_outage_everyone_gets_more_time_once_and_their_calendars_follow() {
     let lines = |text: &str, name: &str| -> Vec<String> {
         text.lines().filter(|line| line.starts_with(name)).map(str::to_owned).collect()
     };
-    // Files are told apart by the second in which they were made.
-    let after = wait::until("a newer calendar", PATIENCE, || {
+    // Retry, because exports made within the same second have the same sequence number.
+    let after = wait::until("a newer calendar", TIMEOUT, || {
         class.student.run(&["calendar", "export", file]).ok();
         let after = std::fs::read_to_string(&calendar).expect("written");
         (lines(&before, "SEQUENCE:") < lines(&after, "SEQUENCE:")).then_some(after)

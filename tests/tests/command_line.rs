@@ -1,11 +1,11 @@
-//! The command line as a hostile or a hasty person meets it: files that are in the way, files that never end, arguments
-//! that are wrong, a cluster that is half gone.
+//! End-to-end tests of command-line error handling: existing output files, endless input files, bad arguments and a
+//! cluster without a majority.
 
 use std::fs;
 use std::os::unix::fs::FileTypeExt as _;
 use std::process::Command;
 
-use lectern_tests::cluster::PATIENCE;
+use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::{Class, wait};
 
 const REFUSED: i32 = 1;
@@ -13,8 +13,8 @@ const USAGE: i32 = 2;
 const UNREACHABLE: i32 = 4;
 
 #[test]
-fn a_file_of_ones_own_is_never_replaced_unasked() {
-    let class = Class::on(1);
+fn overwriting_local_file_requires_force() {
+    let class = Class::with_nodes(1);
     let notes = class.file("notes.md", "# Notes\n");
     class.instructor.run(&["material", "add", "cs101", &notes, "--slug", "notes"]).ok();
     let mine = class.file("mine/notes.md", "my own words");
@@ -42,9 +42,10 @@ fn a_file_of_ones_own_is_never_replaced_unasked() {
     class.instructor.run(&["gradebook", "export", "cs101", "-o", &grades, "--force"]).ok();
 }
 
+/// Special files, empty folders and binary data given as text fail with `LOCAL_FILE` rather than with a usage error.
 #[test]
-fn what_is_no_file_or_no_text_is_refused_at_once_and_is_no_wrong_usage() {
-    let class = Class::on(1);
+fn rejects_unusable_input_files() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     let fifo = class.cluster.path("fifo.py").to_str().unwrap().to_owned();
     assert!(Command::new("mkfifo").arg(&fifo).status().unwrap().success());
@@ -68,8 +69,8 @@ fn what_is_no_file_or_no_text_is_refused_at_once_and_is_no_wrong_usage() {
 }
 
 #[test]
-fn who_asks_for_json_hears_of_wrong_usage_in_json() {
-    let class = Class::on(1);
+fn json_flag_applies_to_usage_errors() {
+    let class = Class::with_nodes(1);
     class.student.run(&["nosuchcommand"]).refused(USAGE, "USAGE");
     class.student.run(&["submit"]).refused(USAGE, "USAGE");
     class.student.run(&[]).refused(USAGE, "USAGE");
@@ -78,9 +79,10 @@ fn who_asks_for_json_hears_of_wrong_usage_in_json() {
     class.student.run(&["next", "--profile", "nope"]).refused(USAGE, "USAGE");
 }
 
+/// A student who never signed in can still be graded, and a score above the maximum is flagged.
 #[test]
-fn a_student_who_never_signed_in_is_graded_on_paper_and_a_score_above_the_maximum_is_said_to_be_one() {
-    let class = Class::on(1);
+fn grades_student_who_never_signed_in() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &["--points", "20"]);
     class.admin.run(&["account", "create", "kwabena", "--name", "Kwabena Tauschwald"]).ok();
     class.instructor.run(&["roster", "add", "cs101", "kwabena"]).ok();
@@ -95,38 +97,43 @@ fn a_student_who_never_signed_in_is_graded_on_paper_and_a_score_above_the_maximu
 }
 
 #[test]
-fn who_changes_an_assignment_is_told_what_is_set_and_not_what_they_wrote() {
-    let class = Class::on(1);
+fn assignment_update_prints_settings_without_description() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &["--description", "Write a loop."]);
     class.instructor.run(&["group", "create", "cs101/homework"]).ok();
-    let told = class.instructor.told(&["assignment", "update", "cs101/hw1", "--group", "homework", "--attempts", "2"]);
-    assert!(told.contains("\nAttempts 2 allowed\nGroup    homework\n") && !told.contains("Write a loop."), "{told}");
-    let shown = class.student.told(&["assignment", "show", "cs101/hw1"]);
+    let output =
+        class.instructor.text_output(&["assignment", "update", "cs101/hw1", "--group", "homework", "--attempts", "2"]);
+    assert!(
+        output.contains("\nAttempts 2 allowed\nGroup    homework\n") && !output.contains("Write a loop."),
+        "{output}"
+    );
+    let shown = class.student.text_output(&["assignment", "show", "cs101/hw1"]);
     assert!(shown.contains("\nGroup    homework\n") && shown.contains("Write a loop."), "{shown}");
 }
 
+/// Without a majority, commands fail with `NO_QUORUM`, and the status shows null for a dead node's figures.
 #[test]
-fn a_lost_majority_is_told_as_one_and_unknown_numbers_are_null() {
-    let mut class = Class::on(3);
+fn lost_majority_reports_no_quorum() {
+    let mut class = Class::with_nodes(3);
     class.student.run(&["next"]).ok();
     let dead = class.cluster.kill_leader();
     class.cluster.await_leader();
     class.cluster.kill_leader();
-    // By the word of the one that is left, which its machine may let wait for a moment.
-    let error = wait::until("a lost majority to be told of", PATIENCE, || {
-        let ran = class.student.run(&["next", "--timeout", "2s"]);
-        ran.stderr.contains("NO_QUORUM").then(|| ran.refused(UNREACHABLE, "NO_QUORUM"))
+    // Retry, because the error must come from the surviving node, which may stall briefly on a busy machine.
+    let error = wait::until("a lost majority to be told of", TIMEOUT, || {
+        let result = class.student.run(&["next", "--timeout", "2s"]);
+        result.stderr.contains("NO_QUORUM").then(|| result.refused(UNREACHABLE, "NO_QUORUM"))
     });
     assert_eq!(error["error"]["message"], "no majority: 1 of 3 nodes answers");
     let status = class.cluster.status();
     let nodes = status["nodes"].as_array().unwrap();
-    let gone = nodes.iter().find(|node| node["node"] == dead).unwrap();
-    assert!(gone["commit"].is_null() && gone["disk_free_bytes"].is_null(), "{gone}");
-    let wrong = class.student.through(&class.cluster.metrics_address(alive(nodes))).run(&["next"]);
+    let dead_node = nodes.iter().find(|node| node["node"] == dead).unwrap();
+    assert!(dead_node["commit"].is_null() && dead_node["disk_free_bytes"].is_null(), "{dead_node}");
+    let wrong = class.student.via(&class.cluster.metrics_address(reachable_node(nodes))).run(&["next"]);
     wrong.refused(UNREACHABLE, "UNREACHABLE");
 }
 
-fn alive(nodes: &[serde_json::Value]) -> u32 {
+fn reachable_node(nodes: &[serde_json::Value]) -> u32 {
     let node = nodes.iter().find(|node| node["reachable"] == true).expect("one node is left");
     node["node"].as_u64().and_then(|node| u32::try_from(node).ok()).expect("its number")
 }

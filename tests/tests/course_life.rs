@@ -1,15 +1,16 @@
-//! The rest of a course's life, from both chairs: drafts, threads, announcements, unread counts, gradebook, audit.
+//! End-to-end tests of everyday course features, for students and staff: drafts, threads, announcements, unread counts,
+//! the gradebook and the audit log.
 
 mod purge;
 
 use std::fs;
 
-use lectern_tests::cluster::PATIENCE;
+use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::{Class, Person, wait};
 
 #[test]
-fn two_laptops_never_overwrite_each_others_draft() {
-    let class = Class::on(1);
+fn conflicting_drafts_are_both_kept() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     class.student.run_with_input(&["draft", "save", "cs101/hw1", "-"], "from the laptop").ok();
     let other =
@@ -23,8 +24,8 @@ fn two_laptops_never_overwrite_each_others_draft() {
 }
 
 #[test]
-fn a_question_is_answered_and_what_is_unread_is_counted() {
-    let class = Class::on(1);
+fn thread_answer_is_unread_until_viewed() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     let peer = class.another_student("bob");
     let asked = class
@@ -48,42 +49,43 @@ fn a_question_is_answered_and_what_is_unread_is_counted() {
 }
 
 #[test]
-fn a_posted_solution_is_taken_down_and_a_thread_that_says_too_much_is_made_private() {
-    let class = Class::on(1);
+fn staff_can_hide_messages_and_threads() {
+    let class = Class::with_nodes(1);
     let (ada, noether, bob) = (&class.student, &class.instructor, class.another_student("bob"));
-    ada.types("thread ask cs101 --title 'Part 2?' --body 'What is a group?'").ok();
-    bob.types("thread reply cs101/1 --body 'The answer is 42.'").ok();
-    let numbers = |who: &Person| who.types("thread show cs101/1").each("messages", "number");
-    noether.types("thread hide cs101/1 2 --reason 'gives the solution away'").ok();
-    assert_eq!(ada.types("status").each("courses", "unread_messages"), ["0"]);
+    ada.run_line("thread ask cs101 --title 'Part 2?' --body 'What is a group?'").ok();
+    bob.run_line("thread reply cs101/1 --body 'The answer is 42.'").ok();
+    let numbers = |person: &Person| person.run_line("thread show cs101/1").column("messages", "number");
+    noether.run_line("thread hide cs101/1 2 --reason 'gives the solution away'").ok();
+    assert_eq!(ada.run_line("status").column("courses", "unread_messages"), ["0"]);
     assert_eq!(numbers(ada), ["1"]);
     assert_eq!(numbers(&bob), ["1", "2"], "he reads what he wrote");
-    let reasons = noether.types("audit list cs101 --action thread").each("entries", "reason");
+    let reasons = noether.run_line("audit list cs101 --action thread").column("entries", "reason");
     assert_eq!(reasons, ["gives the solution away"]);
-    noether.types("thread hide cs101/1 2 --withdraw").ok();
+    noether.run_line("thread hide cs101/1 2 --withdraw").ok();
     assert_eq!(numbers(ada), ["1", "2"]);
-    noether.types("thread make-private cs101/1").ok();
-    bob.types("thread show cs101/1").refused(1, "NOT_FOUND");
+    noether.run_line("thread make-private cs101/1").ok();
+    bob.run_line("thread show cs101/1").refused(1, "NOT_FOUND");
     assert_eq!(numbers(ada), ["1", "2"]);
 }
 
+/// Students are notified of new assignments and materials, and staff can see who has opened a material.
 #[test]
-fn new_work_is_news_and_the_staff_see_who_opened_a_material() {
-    let class = Class::on(1);
+fn opening_material_clears_its_notification() {
+    let class = Class::with_nodes(1);
     let notes = class.file("notes.md", "# Notes\n\nFirst page.\n");
     class.instructor.run(&["material", "add", "cs101", &notes]).ok();
     class.assignment("hw1", &[]);
-    let news = || class.student.types("notification list --unread").each("notifications", "kind");
-    assert_eq!(news(), ["assignment", "material"]);
-    class.student.types("material read cs101/notes").ok();
-    assert_eq!(news(), ["assignment"]);
-    let opened = class.instructor.types("material opened cs101/notes");
-    assert_eq!(opened.each("openings", "student/username"), ["ada"]);
+    let notifications = || class.student.run_line("notification list --unread").column("notifications", "kind");
+    assert_eq!(notifications(), ["assignment", "material"]);
+    class.student.run_line("material read cs101/notes").ok();
+    assert_eq!(notifications(), ["assignment"]);
+    let opened = class.instructor.run_line("material opened cs101/notes");
+    assert_eq!(opened.column("openings", "student/username"), ["ada"]);
 }
 
 #[test]
-fn an_announcement_is_new_until_it_was_read() {
-    let class = Class::on(1);
+fn listing_announcements_marks_them_read() {
+    let class = Class::with_nodes(1);
     class.instructor.run(&["announcement", "post", "cs101", "--title", "Room", "--body", "We meet in room 5."]).ok();
     assert_eq!(class.student.run(&["status"]).json()["courses"][0]["unread_announcements"], 1);
     let first = class.student.run(&["announcement", "list", "cs101"]).json();
@@ -92,27 +94,30 @@ fn an_announcement_is_new_until_it_was_read() {
 }
 
 #[test]
-fn an_announcement_that_was_changed_says_so_and_stays_read() {
-    let class = Class::on(1);
+fn edited_announcement_stays_read() {
+    let class = Class::with_nodes(1);
     let (ada, noether) = (&class.student, &class.instructor);
-    let posted = noether.types("announcement post cs101 --title Rom --body 'We meet in room 5.'").json();
-    ada.types("announcement list cs101").ok();
+    let posted = noether.run_line("announcement post cs101 --title Rom --body 'We meet in room 5.'").json();
+    ada.run_line("announcement list cs101").ok();
     let id = posted["id"].as_str().expect("an id");
-    noether.types(&format!("announcement update cs101 {id} --title Room")).ok();
-    noether.types(&format!("announcement update cs101 {id} --body 'We meet in room 7.'")).ok();
-    assert_eq!(ada.types("status").each("courses", "unread_announcements"), ["0"]);
-    let listed = ada.types("announcement list cs101").json();
+    noether.run_line(&format!("announcement update cs101 {id} --title Room")).ok();
+    noether.run_line(&format!("announcement update cs101 {id} --body 'We meet in room 7.'")).ok();
+    assert_eq!(ada.run_line("status").column("courses", "unread_announcements"), ["0"]);
+    let listed = ada.run_line("announcement list cs101").json();
     let read = &listed["announcements"][0];
     assert_eq!([&read["title"], &read["body"]], ["Room", "We meet in room 7."]);
     assert!(read["edited_at"].is_string() && read["original_body"].is_null(), "{read}");
-    assert_eq!(noether.types("announcement list cs101").each("announcements", "original_body"), ["We meet in room 5."]);
-    let changes = noether.types("audit list cs101 --action announcement").each("entries", "after");
+    assert_eq!(
+        noether.run_line("announcement list cs101").column("announcements", "original_body"),
+        ["We meet in room 5."]
+    );
+    let changes = noether.run_line("audit list cs101 --action announcement").column("entries", "after");
     assert_eq!(changes, ["Room (another text)", "Room"]);
 }
 
 #[test]
-fn a_directory_is_handed_in_and_fetched_as_it_was() {
-    let class = Class::on(1);
+fn submitted_directory_is_fetched_unchanged() {
+    let class = Class::with_nodes(1);
     class.assignment("project", &[]);
     class.file("project/src/main.py", "print('hello')\n");
     class.file("project/README.md", "# A project\n");
@@ -134,14 +139,14 @@ fn a_directory_is_handed_in_and_fetched_as_it_was() {
     let unnamed = class.student.run(&["submission", "read", "cs101/project"]);
     assert_eq!(unnamed.code, 2, "there are three files: {}", unnamed.stderr);
     class.another_student("bob").run(&["submission", "read", "cs101/project"]).refused(1, "NOT_FOUND");
-    let back = class.cluster.path("back");
-    class.instructor.run(&["submission", "fetch", "cs101/project", "--dir", back.to_str().expect("UTF-8")]).ok();
-    assert_eq!(fs::read_to_string(back.join("ada/src/main.py")).expect("fetched"), "print('hello')\n");
+    let fetch_dir = class.cluster.path("back");
+    class.instructor.run(&["submission", "fetch", "cs101/project", "--dir", fetch_dir.to_str().expect("UTF-8")]).ok();
+    assert_eq!(fs::read_to_string(fetch_dir.join("ada/src/main.py")).expect("fetched"), "print('hello')\n");
 }
 
 #[test]
-fn the_gradebook_is_exported_in_canvas_columns_and_changes_are_audited() {
-    let class = Class::on(1);
+fn exports_canvas_csv_and_audits_grade_changes() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &["--points", "50"]);
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "work").ok();
     class.instructor.run(&["grade", "set", "cs101/hw1", "ada", "42.5"]).ok();
@@ -149,8 +154,8 @@ fn the_gradebook_is_exported_in_canvas_columns_and_changes_are_audited() {
     let path = class.cluster.path("grades.csv");
     class.instructor.run(&["gradebook", "export", "cs101", "--output", path.to_str().expect("UTF-8")]).ok();
     let csv = fs::read_to_string(path).expect("exported");
-    let head = csv.lines().next().expect("a head");
-    assert!(head.starts_with("Student,ID,SIS User ID,SIS Login ID,Section,"), "{csv}");
+    let header = csv.lines().next().expect("a head");
+    assert!(header.starts_with("Student,ID,SIS User ID,SIS Login ID,Section,"), "{csv}");
     assert!(csv.lines().any(|line| line.contains("sis-ada") && line.contains("45")), "{csv}");
     let audit = class.instructor.run(&["audit", "list", "cs101"]).json();
     let entries = audit["entries"].as_array().expect("entries");
@@ -160,8 +165,8 @@ fn the_gradebook_is_exported_in_canvas_columns_and_changes_are_audited() {
 }
 
 #[test]
-fn unreleased_material_is_not_there_for_students() {
-    let class = Class::on(1);
+fn unreleased_material_is_hidden_from_students() {
+    let class = Class::with_nodes(1);
     let notes = class.file("notes.md", "# Notes\n\nFirst page.\n");
     class.instructor.run(&["material", "add", "cs101", &notes, "--release", "+1d"]).ok();
     let list = class.student.run(&["material", "list", "cs101"]).json();
@@ -173,16 +178,17 @@ fn unreleased_material_is_not_there_for_students() {
 }
 
 #[test]
-fn a_watcher_hears_of_what_they_may_see_and_of_nothing_else() {
+fn watch_omits_other_students_submissions() {
     use std::io::{BufRead, BufReader};
-    let class = Class::on(1);
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     let peer = class.another_student("bob");
     let mut watch = class.student.command(&["watch"]).spawn().expect("the program starts");
     let lines = BufReader::new(watch.stdout.take().expect("standard output is piped")).lines();
-    // The first assignment that is heard says that the watch has begun, and all of a round comes before the second one.
+    // The first assignment event shows that the watch has started. Each round of the loop below ends with a new
+    // assignment, so the second such event means that the watch has covered a full round.
     let assignments = |kinds: &[String]| kinds.iter().filter(|kind| *kind == "assignment").count();
-    let heard = std::thread::spawn(move || {
+    let reader = std::thread::spawn(move || {
         let mut kinds = Vec::new();
         for line in lines.map_while(Result::ok) {
             let event: serde_json::Value = serde_json::from_str(&line).expect("one JSON object a line");
@@ -193,42 +199,47 @@ fn a_watcher_hears_of_what_they_may_see_and_of_nothing_else() {
         }
         kinds
     });
-    lectern_tests::wait::until("the watch to begin", lectern_tests::cluster::PATIENCE, || {
+    lectern_tests::wait::until("the watch to begin", lectern_tests::cluster::TIMEOUT, || {
         class.instructor.run(&["announcement", "post", "cs101", "--title", "Hello", "--body", "Hello"]).ok();
         peer.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "bob's own work").ok();
         class.assignment(&format!("more-{}", class.attempts(&peer, "cs101/hw1")), &[]);
-        heard.is_finished().then_some(())
+        reader.is_finished().then_some(())
     });
-    // It may have ended already.
+    // The process may have exited already.
     let _ = watch.kill();
     let _ = watch.wait();
-    let kinds = heard.join().expect("every line was JSON");
+    let kinds = reader.join().expect("every line was JSON");
     assert_eq!(assignments(&kinds), 2, "the watch ended by itself: {kinds:?}");
     assert!(!kinds.iter().any(|kind| kind == "submission"), "another student's work is nobody's news: {kinds:?}");
 }
 
+/// The prediction takes group weights and dropped scores into account.
 #[test]
-fn what_if_foretells_the_grade_that_weights_and_drops_make_of_the_score() {
-    let class = Class::on(1);
+fn what_if_prediction_matches_actual_grade() {
+    let class = Class::with_nodes(1);
     class.instructor.run(&["group", "create", "cs101/homework", "--weight", "60", "--drop-lowest", "1"]).ok();
     class.instructor.run(&["group", "create", "cs101/exams", "--weight", "40"]).ok();
     class.instructor.run(&["policy", "set", "cs101", "--scheme", "A=90 B=80 F=0"]).ok();
-    let at_once = ["--points", "10", "--post-at-once", "true", "--group"];
+    let common_args = ["--points", "10", "--post-at-once", "true", "--group"];
     for (slug, group) in [("hw1", "homework"), ("hw2", "homework"), ("exam", "exams")] {
-        class.assignment(slug, &[&at_once[..], &[group]].concat());
+        class.assignment(slug, &[&common_args[..], &[group]].concat());
     }
     for (slug, score) in [("hw1", "4"), ("hw2", "9")] {
         class.instructor.run(&["grade", "set", &format!("cs101/{slug}"), "ada", score]).ok();
     }
-    let now = class.student.run(&["grade", "list", "cs101"]).json();
-    assert_eq!((&now["total"]["current"], &now["total"]["current_level"]), (&"90.00".into(), &"A".into()), "{now}");
+    let before = class.student.run(&["grade", "list", "cs101"]).json();
+    assert_eq!(
+        (&before["total"]["current"], &before["total"]["current_level"]),
+        (&"90.00".into(), &"A".into()),
+        "{before}"
+    );
     // (60 · 9/10 + 40 · 6/10) / 100
-    let supposed = class.student.run(&["grade", "what-if", "cs101", "exam=6"]).json();
-    assert_eq!(supposed["then"]["current"], "78.00", "{supposed}");
-    assert_eq!(supposed["dropped"][0], "hw1", "{supposed}");
+    let predicted = class.student.run(&["grade", "what-if", "cs101", "exam=6"]).json();
+    assert_eq!(predicted["then"]["current"], "78.00", "{predicted}");
+    assert_eq!(predicted["dropped"][0], "hw1", "{predicted}");
     class.instructor.run(&["grade", "set", "cs101/exam", "ada", "6"]).ok();
-    let then = class.student.run(&["grade", "list", "cs101"]).json();
-    assert_eq!(then["total"], supposed["then"], "the cluster's answer is what was foretold");
+    let actual = class.student.run(&["grade", "list", "cs101"]).json();
+    assert_eq!(actual["total"], predicted["then"], "the cluster's answer is what was foretold");
     let excuse = ["override", "set", "cs101/exam", "--student", "ada", "--excused", "true", "--reason", "was ill"];
     class.instructor.run(&excuse).ok();
     let excused = class.student.run(&["grade", "list", "cs101"]).json();
@@ -236,11 +247,11 @@ fn what_if_foretells_the_grade_that_weights_and_drops_make_of_the_score() {
 }
 
 #[test]
-fn a_mistyped_course_and_an_empty_module_go_and_what_holds_something_stays() {
-    let class = Class::on(1);
+fn deletes_only_empty_courses_and_modules() {
+    let class = Class::with_nodes(1);
     let mistyped = ["course", "create", "cs1001", "--title", "Invariants"];
     class.admin.run(&mistyped).ok();
-    // There is no terminal at which its name could be typed again.
+    // Without --yes, the command asks for the course's name as confirmation, which needs a terminal.
     class.admin.run(&["course", "delete", "cs1001"]).refused(2, "USAGE");
     class.admin.run(&["course", "delete", "cs1001", "--yes"]).ok();
     class.admin.run(&mistyped).ok();
@@ -259,9 +270,10 @@ fn a_mistyped_course_and_an_empty_module_go_and_what_holds_something_stays() {
     assert_eq!(left["modules"].as_array().map(Vec::len), Some(0), "{left}");
 }
 
+/// Retention and erasure can be previewed. Deleting a course that has student work needs `--with-work`.
 #[test]
-fn administrators_see_what_a_deletion_takes_and_delete_a_person_and_a_course_with_their_work() {
-    let class = Class::on(1);
+fn admin_deletes_account_and_course_with_work() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &["--points", "10"]);
     let essay = class.file("essay.txt", "my words");
     class.student.run(&["submit", "cs101/hw1", &essay]).ok();
@@ -270,14 +282,14 @@ fn administrators_see_what_a_deletion_takes_and_delete_a_person_and_a_course_wit
     assert_eq!((&rule["default_months"], &rule["least_months"]), (&12.into(), &6.into()));
     class.instructor.run(&["course", "retention", "cs101", "--months", "3"]).refused(1, "INVALID_ARGUMENT");
     class.instructor.run(&["course", "complete", "cs101"]).ok();
-    let told = class.instructor.run(&["course", "retention", "cs101", "--preview"]).json();
-    assert_eq!((&told["submissions"], &told["students"]), (&1.into(), &1.into()), "{told}");
-    assert!(told["retention"]["deletes_at"].is_string(), "{told}");
+    let preview = class.instructor.run(&["course", "retention", "cs101", "--preview"]).json();
+    assert_eq!((&preview["submissions"], &preview["students"]), (&1.into(), &1.into()), "{preview}");
+    assert!(preview["retention"]["deletes_at"].is_string(), "{preview}");
 
-    let told = class.admin.run(&["account", "erase", "ada", "--preview"]).json();
-    assert_eq!(told["submissions"], 1, "{told}");
+    let preview = class.admin.run(&["account", "erase", "ada", "--preview"]).json();
+    assert_eq!(preview["submissions"], 1, "{preview}");
     class.admin.run(&["account", "erase", "ada", "--with-work", "--reason", "asked for it", "--yes"]).ok();
-    wait::until("the work to be gone", PATIENCE, || {
+    wait::until("the work to be gone", TIMEOUT, || {
         let trail = class.instructor.run(&["audit", "list", "cs101"]).ok().stdout;
         trail.contains("1 submission and 0 threads deleted").then_some(())
     });

@@ -1,4 +1,4 @@
-//! Checks that all links in the documents lead somewhere.
+//! Checks the Markdown documentation for broken links and unindexed decision records.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -9,17 +9,18 @@ fn root() -> &'static Path {
 
 fn pages_in(folder: &str) -> Vec<PathBuf> {
     let files = fs::read_dir(root().join(folder)).expect("a folder of the project").flatten();
-    files.map(|entry| entry.path()).filter(|path| path.extension().is_some_and(|ending| ending == "md")).collect()
+    files.map(|entry| entry.path()).filter(|path| path.extension().is_some_and(|extension| extension == "md")).collect()
 }
 
 /// Returns the anchor that GitHub gives a heading: lower case, without punctuation, with hyphens for spaces.
 fn anchor(heading: &str) -> String {
     let text = heading.trim_start_matches('#').trim().to_lowercase().replace(' ', "-");
-    text.chars().filter(|letter| letter.is_alphanumeric() || matches!(letter, '-' | '_')).collect()
+    text.chars().filter(|ch| ch.is_alphanumeric() || matches!(ch, '-' | '_')).collect()
 }
 
-/// Tells whether a link of `page` names a file that exists and, after a `#`, one of its headings.
-fn leads_somewhere(page: &Path, link: &str) -> bool {
+/// Returns true if `link`, relative to `page`, points to an existing file and heading. External URLs are assumed to be
+/// valid.
+fn is_valid_link(page: &Path, link: &str) -> bool {
     let (file, heading) = link.split_once('#').unwrap_or((link, ""));
     let target = if file.is_empty() { page.to_owned() } else { page.with_file_name(file) };
     let has_heading = |text: String| text.lines().any(|line| line.starts_with('#') && anchor(line) == heading);
@@ -28,22 +29,22 @@ fn leads_somewhere(page: &Path, link: &str) -> bool {
 }
 
 #[test]
-fn every_link_leads_to_a_file_or_a_heading() {
+fn docs_have_no_broken_links() {
     let mut broken = Vec::new();
     for page in ["", "docs", "docs/decisions", "tutor", "server/raft/tests"].into_iter().flat_map(pages_in) {
         let text = fs::read_to_string(&page).expect("pages are text");
         let links = text.split("](").skip(1).filter_map(|rest| rest.split(')').next());
-        let dead = links.filter(|link| !leads_somewhere(&page, link));
+        let dead = links.filter(|link| !is_valid_link(&page, link));
         broken.extend(dead.map(|link| format!("{}: {link}", page.display())));
     }
     assert!(broken.is_empty(), "these links lead nowhere:\n{}", broken.join("\n"));
 }
 
 #[test]
-fn a_missing_file_or_heading_is_noticed() {
+fn detects_missing_file_or_heading() {
     let readme = root().join("README.md");
-    assert!(leads_somewhere(&readme, "#limits") && leads_somewhere(&readme, "docs/install.md#from-source"));
-    assert!(!leads_somewhere(&readme, "docs/install.md#limits") && !leads_somewhere(&readme, "docs/nothing.md"));
+    assert!(is_valid_link(&readme, "#limits") && is_valid_link(&readme, "docs/install.md#from-source"));
+    assert!(!is_valid_link(&readme, "docs/install.md#limits") && !is_valid_link(&readme, "docs/nothing.md"));
 }
 
 #[test]

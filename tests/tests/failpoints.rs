@@ -1,15 +1,18 @@
-//! Real processes that die between any two things that a node does after a step of its replica: in the places where the
-//! simulator lets its nodes die. Students hand in work all the while; what was acknowledged is there, once.
+//! Crashes real nodes at each failpoint that the Raft simulator uses. Failpoints lie between the effects that a node
+//! executes after a step of its replica.
+//!
+//! Students submit throughout, and every acknowledged submission must end up stored exactly once.
 
 use lectern_client::{Client, ClientOptions, v1};
 use lectern_raft::Failpoint;
-use lectern_tests::cluster::{PATIENCE, STEADY_LEADER, make_file};
+use lectern_tests::cluster::{STEADY_LEADER, TIMEOUT, make_file};
 use lectern_tests::load::Load;
 use lectern_tests::{Class, wait};
 use tokio::runtime::Runtime;
 
-/// The failpoints that leaders and followers reach all the time, and how often they pass them before they die.
-const EVERY_DAY: [(Failpoint, u32); 10] = [
+/// The failpoints that leaders and followers reach in normal operation, each with the number of hits that triggers the
+/// crash.
+const NORMAL_OPERATION: [(Failpoint, u32); 10] = [
     (Failpoint::Stepped, 40),
     (Failpoint::Sent, 20),
     (Failpoint::PersistWritten, 5),
@@ -21,33 +24,33 @@ const EVERY_DAY: [(Failpoint, u32); 10] = [
     (Failpoint::CompactWritten, 1),
     (Failpoint::ClockMoved, 1),
 ];
-/// The failpoints of a node that meets the others.
-const AT_THE_START: [Failpoint; 2] = [Failpoint::Welcomed, Failpoint::RoleTold];
-/// The failpoints of a leader that helps a node which missed more than the log keeps.
-const FOR_ANOTHER: [Failpoint; 3] = [Failpoint::SnapshotMade, Failpoint::SnapshotLeft, Failpoint::SnapshotDiscarded];
-/// The failpoints of that node.
-const WHEN_BACK: [Failpoint; 4] =
+/// The failpoints that a starting node reaches while it connects to its peers.
+const STARTUP: [Failpoint; 2] = [Failpoint::Welcomed, Failpoint::RoleTold];
+/// The failpoints of a leader that sends a snapshot to a lagging node.
+const SNAPSHOT_SEND: [Failpoint; 3] = [Failpoint::SnapshotMade, Failpoint::SnapshotLeft, Failpoint::SnapshotDiscarded];
+/// The failpoints of a node that installs a snapshot.
+const SNAPSHOT_INSTALL: [Failpoint; 4] =
     [Failpoint::SnapshotStaged, Failpoint::InstallDrained, Failpoint::SwitchWritten, Failpoint::Switched];
-/// The failpoint of a leader that helps a node which needs entries that are no longer in memory.
-const FROM_THE_LOG: [Failpoint; 1] = [Failpoint::EntriesRead];
+/// The failpoint of a leader that reads entries from disk for a lagging follower.
+const LOG_READ: [Failpoint; 1] = [Failpoint::EntriesRead];
 
 const WRITERS: usize = 4;
-/// Handed in while a node is away: it takes some seconds to travel.
+/// The size of a file submitted while a node is down. It makes the snapshot transfer take a few seconds.
 const FILE_BYTES: usize = 12 << 20;
 
-/// Three nodes, each with a file that says where it is to die, and students who write.
-struct Stage {
+/// A three-node cluster under write load. Node N reads its failpoint from the file `dieN`.
+struct Fixture {
     class: Class,
     load: Load,
     runtime: Runtime,
 }
 
-impl Stage {
+impl Fixture {
     fn new(limits: &str) -> Self {
-        let mut class = Class::on(3);
+        let mut class = Class::with_nodes(3);
         class.assignment("hw1", &[]);
         class.assignment("files", &[]);
-        // The failpoint is set for one leader, so no other node dies there.
+        // Avoid unplanned elections: a leader's failpoint is set on one node only, so that node must stay leader.
         class.cluster.extra_config = format!("[limits]\n{limits}\n{STEADY_LEADER}");
         for node in 1..=3 {
             for (variable, name) in [("LECTERN_FAULT_DIE_AT", "die"), ("LECTERN_FAULT_CLOCK_OFFSET_MS", "clock")] {
@@ -58,56 +61,64 @@ impl Stage {
             class.cluster.start_node(node);
             class.cluster.await_caught_up();
         }
-        let load = Load::on(&class, "hw1", WRITERS);
+        let load = Load::start(&class, "hw1", WRITERS);
         Self { class, load, runtime: Runtime::new().expect("a runtime") }
     }
 
-    /// Returns who leads, who follows, and the third.
+    /// Returns the leader, followed by the two followers.
     fn roles(&mut self) -> [u32; 3] {
         let leader = self.class.cluster.await_leader();
         [leader, leader % 3 + 1, (leader + 1) % 3 + 1]
     }
 
-    /// A node's own view.
+    /// Returns the status that a node reports about itself, or `None` if it doesn't answer.
     fn status(&self, node: u32) -> Option<v1::NodeStatus> {
         let address = self.class.cluster.address(node);
         let client = Client::connect(ClientOptions::new([address.clone()])).expect("an address");
         self.runtime.block_on(client.status_of(&address)).ok()?.self_
     }
 
-    /// From now on the node dies when it comes to that place for the `times`-th time.
-    fn let_die(&self, node: u32, at: Failpoint, times: u32) {
-        self.class.file(&format!("die{node}"), format!("{}:{times}", at.code()));
+    /// Makes `node` crash when it reaches `failpoint` for the `times`-th time.
+    fn set_failpoint(&self, node: u32, failpoint: Failpoint, times: u32) {
+        self.class.file(&format!("die{node}"), format!("{}:{times}", failpoint.code()));
     }
 
-    /// Waits until it has died there, and starts it again.
-    fn bring_back(&mut self, node: u32, at: Failpoint) {
+    /// Waits for `node` to crash at `failpoint`, then clears the failpoint and restarts the node.
+    fn restart_after_crash(&mut self, node: u32, failpoint: Failpoint) {
         let cluster = &mut self.class.cluster;
-        wait::until(&format!("node {node} to die {}", at.name()), PATIENCE, || (!cluster.runs(node)).then_some(()));
-        cluster.collect(node);
+        wait::until(&format!("node {node} to die {}", failpoint.name()), TIMEOUT, || {
+            (!cluster.is_running(node)).then_some(())
+        });
+        cluster.await_exit(node);
         let log = cluster.log(node);
-        // Other threads may still have said something after that.
+        // Other threads may have logged more lines after the crash message.
         let last = log.lines().rfind(|line| line.starts_with("lectern-server ")).unwrap_or_default();
-        assert!(last.contains(&format!("it was told to die {} ", at.name())), "node {node} ended otherwise: {last}");
+        assert!(
+            last.contains(&format!("it was told to die {} ", failpoint.name())),
+            "node {node} ended otherwise: {last}"
+        );
         self.class.file(&format!("die{node}"), "");
         self.class.cluster.start_node(node);
     }
 
-    /// Everybody is there again, and writes go on.
+    /// Waits until writes succeed again and all running nodes have caught up.
     fn recover(&mut self) {
         self.load.await_more();
         self.class.cluster.await_caught_up();
     }
 
-    /// Kills a node and waits until it has missed more than the others' logs keep.
-    fn leave_behind(&mut self, node: u32) {
-        let had = self.status(node).expect("it runs").last_index;
+    /// Kills a node and waits until the leader has compacted entries that the node lacks, so that it will need a
+    /// snapshot.
+    fn kill_until_snapshot_needed(&mut self, node: u32) {
+        let last_index = self.status(node).expect("it runs").last_index;
         self.class.cluster.kill(node);
         let [leader, ..] = self.roles();
-        wait::until("a log that begins later", PATIENCE, || (self.status(leader)?.first_index > had + 1).then_some(()));
+        wait::until("a log that begins later", TIMEOUT, || {
+            (self.status(leader)?.first_index > last_index + 1).then_some(())
+        });
     }
 
-    /// Checks that everything acknowledged is there, once.
+    /// Checks that no node has stopped and that every acknowledged submission is stored exactly once.
     fn finish(mut self) {
         self.class.cluster.assert_none_stopped();
         assert!(self.load.finish("hw1") > 0);
@@ -115,101 +126,102 @@ impl Stage {
 }
 
 #[test]
-fn every_place_where_a_node_can_die_is_tried() {
-    let every_day = EVERY_DAY.map(|(at, _)| at);
-    let tried = [&every_day[..], &AT_THE_START, &FOR_ANOTHER, &WHEN_BACK, &FROM_THE_LOG].concat();
-    let missing: Vec<_> = Failpoint::ALL.iter().filter(|at| !tried.contains(at)).collect();
+fn tests_cover_every_failpoint() {
+    let normal = NORMAL_OPERATION.map(|(failpoint, _)| failpoint);
+    let tried = [&normal[..], &STARTUP, &SNAPSHOT_SEND, &SNAPSHOT_INSTALL, &LOG_READ].concat();
+    let missing: Vec<_> = Failpoint::ALL.iter().filter(|failpoint| !tried.contains(failpoint)).collect();
     assert!(missing.is_empty(), "{missing:?}");
 }
 
 #[test]
-fn nodes_that_die_anywhere_in_their_daily_work_lose_nothing() {
-    let mut stage = Stage::new("log_keep_entries = 300");
-    for (at, times) in EVERY_DAY {
+fn crash_in_normal_operation_loses_no_data() {
+    let mut fixture = Fixture::new("log_keep_entries = 300");
+    for (failpoint, times) in NORMAL_OPERATION {
         for role in 0..2 {
-            let node = stage.roles()[role];
-            stage.let_die(node, at, times);
-            if at == Failpoint::ClockMoved {
-                // A tenth of a second is put right bit by bit.
-                stage.class.file(&format!("clock{node}"), "100");
+            let node = fixture.roles()[role];
+            fixture.set_failpoint(node, failpoint, times);
+            if failpoint == Failpoint::ClockMoved {
+                // The node corrects a 100 ms offset gradually, which triggers this failpoint.
+                fixture.class.file(&format!("clock{node}"), "100");
             }
-            if at == Failpoint::Replied {
-                // Followers answer who reads there; the last one hears nothing.
-                let here = stage.class.student.through(&stage.class.cluster.address(node));
-                wait::until(&format!("node {node} to have answered {times} times"), PATIENCE, || {
-                    here.run(&["submission", "list", "cs101/files"]);
-                    (!stage.class.cluster.runs(node)).then_some(())
+            if failpoint == Failpoint::Replied {
+                // A follower only replies to clients that read from it, so send reads to this node. The last read gets
+                // no reply.
+                let student = fixture.class.student.via(&fixture.class.cluster.address(node));
+                wait::until(&format!("node {node} to have answered {times} times"), TIMEOUT, || {
+                    student.run(&["submission", "list", "cs101/files"]);
+                    (!fixture.class.cluster.is_running(node)).then_some(())
                 });
             }
-            stage.bring_back(node, at);
-            stage.class.file(&format!("clock{node}"), "");
-            stage.recover();
+            fixture.restart_after_crash(node, failpoint);
+            fixture.class.file(&format!("clock{node}"), "");
+            fixture.recover();
         }
     }
-    for at in AT_THE_START {
-        let [_, node, _] = stage.roles();
-        stage.class.cluster.kill(node);
-        stage.let_die(node, at, 1);
-        stage.class.cluster.start_node(node);
-        stage.bring_back(node, at);
-        stage.recover();
+    for failpoint in STARTUP {
+        let [_, node, _] = fixture.roles();
+        fixture.class.cluster.kill(node);
+        fixture.set_failpoint(node, failpoint, 1);
+        fixture.class.cluster.start_node(node);
+        fixture.restart_after_crash(node, failpoint);
+        fixture.recover();
     }
-    stage.finish();
+    fixture.finish();
 }
 
 #[test]
-fn nodes_that_die_at_any_step_of_a_snapshot_lose_nothing() {
-    let mut stage = Stage::new("log_keep_entries = 300\nsnapshot_mib_per_second = 2");
-    for at in WHEN_BACK {
-        let [_, behind, _] = stage.roles();
-        stage.leave_behind(behind);
-        stage.let_die(behind, at, 1);
-        stage.class.cluster.start_node(behind);
-        stage.bring_back(behind, at);
-        stage.recover();
+fn crash_during_snapshot_loses_no_data() {
+    let mut fixture = Fixture::new("log_keep_entries = 300\nsnapshot_mib_per_second = 2");
+    for failpoint in SNAPSHOT_INSTALL {
+        let [_, behind, _] = fixture.roles();
+        fixture.kill_until_snapshot_needed(behind);
+        fixture.set_failpoint(behind, failpoint, 1);
+        fixture.class.cluster.start_node(behind);
+        fixture.restart_after_crash(behind, failpoint);
+        fixture.recover();
     }
-    for (at, seed) in FOR_ANOTHER.into_iter().zip(1..) {
-        let [_, behind, _] = stage.roles();
-        stage.leave_behind(behind);
-        let file = stage.class.cluster.path("large.bin");
+    for (failpoint, seed) in SNAPSHOT_SEND.into_iter().zip(1..) {
+        let [_, behind, _] = fixture.roles();
+        fixture.kill_until_snapshot_needed(behind);
+        let file = fixture.class.cluster.path("large.bin");
         make_file(&file, FILE_BYTES, seed);
-        stage.class.student.run(&["submit", "cs101/files", file.to_str().expect("UTF-8")]).ok();
-        let leader = stage.class.cluster.await_leader();
-        stage.let_die(leader, at, 1);
-        stage.class.cluster.start_node(behind);
-        if at == Failpoint::SnapshotDiscarded {
-            // A node that no longer leads gives up what it is sending.
-            wait::until("a part of the snapshot", PATIENCE, || {
-                stage.status(behind)?.snapshots.iter().any(|snapshot| snapshot.bytes_done > 1 << 20).then_some(())
+        fixture.class.student.run(&["submit", "cs101/files", file.to_str().expect("UTF-8")]).ok();
+        let leader = fixture.class.cluster.await_leader();
+        fixture.set_failpoint(leader, failpoint, 1);
+        fixture.class.cluster.start_node(behind);
+        if failpoint == Failpoint::SnapshotDiscarded {
+            // A node discards the snapshot it is sending when it loses leadership, so transfer leadership midway.
+            wait::until("a part of the snapshot", TIMEOUT, || {
+                fixture.status(behind)?.snapshots.iter().any(|snapshot| snapshot.bytes_done > 1 << 20).then_some(())
             });
             let third = 6 - leader - behind;
-            wait::until("leadership to be handed over", PATIENCE, || {
-                stage.class.cluster.operate(&["transfer-leader", &third.to_string(), "--yes"]);
-                (!stage.class.cluster.runs(leader)).then_some(())
+            wait::until("leadership to be handed over", TIMEOUT, || {
+                fixture.class.cluster.run_as_operator(&["transfer-leader", &third.to_string(), "--yes"]);
+                (!fixture.class.cluster.is_running(leader)).then_some(())
             });
         }
-        stage.bring_back(leader, at);
-        stage.recover();
+        fixture.restart_after_crash(leader, failpoint);
+        fixture.recover();
     }
-    stage.finish();
+    fixture.finish();
 }
 
 #[test]
-fn a_leader_that_dies_while_it_reads_its_log_for_another_loses_nothing() {
-    let mut stage = Stage::new("log_keep_seconds = 600");
-    let [_, behind, next] = stage.roles();
-    stage.class.cluster.kill(behind);
-    stage.load.await_more();
-    // Its memory holds only entries since its start.
-    stage.class.cluster.kill(next);
-    stage.class.cluster.start_node(next);
-    stage.recover();
-    stage.class.cluster.order(&["transfer-leader", &next.to_string(), "--yes"]);
-    for at in FROM_THE_LOG {
-        stage.let_die(next, at, 1);
-        stage.class.cluster.start_node(behind);
-        stage.bring_back(next, at);
+fn leader_crash_reading_log_loses_no_data() {
+    let mut fixture = Fixture::new("log_keep_seconds = 600");
+    let [_, behind, next] = fixture.roles();
+    fixture.class.cluster.kill(behind);
+    fixture.load.await_more();
+    // Restart the future leader, so that it has to read the older entries from disk.
+    fixture.class.cluster.kill(next);
+    fixture.class.cluster.start_node(next);
+    fixture.recover();
+    fixture.class.cluster.retry_as_operator(&["transfer-leader", &next.to_string(), "--yes"]);
+    for failpoint in LOG_READ {
+        fixture.set_failpoint(next, failpoint, 1);
+        fixture.class.cluster.start_node(behind);
+        fixture.restart_after_crash(next, failpoint);
     }
-    stage.recover();
-    stage.finish();
+    fixture.recover();
+    fixture.finish();
 }

@@ -1,19 +1,19 @@
-//! Nodes that stop, lag, lie about the time; replies that are lost; keys that are used twice.
+//! Fault tests: nodes that stop, lag or have a wrong clock, lost replies, and reused idempotency keys.
 
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use lectern_client::{Link, new_key, v1};
-use lectern_tests::cluster::{PATIENCE, STEADY_LEADER, make_file};
+use lectern_tests::cluster::{STEADY_LEADER, TIMEOUT, make_file};
 use lectern_tests::load::{client, save_drafts};
 use lectern_tests::proxy::Proxy;
 use lectern_tests::{Class, Cluster, Person, wait};
 
-/// Starts three nodes whose leader stays leader.
-fn with_a_steady_leader() -> Class {
-    let mut cluster = Cluster::found(3);
+/// Starts three nodes with long election timeouts, so that the leader doesn't change by accident.
+fn class_with_steady_leader() -> Class {
+    let mut cluster = Cluster::bootstrap(3);
     cluster.extra_config = STEADY_LEADER.into();
-    let class = Class::of(cluster);
+    let class = Class::with_cluster(cluster);
     class.assignment("hw1", &[]);
     class
 }
@@ -23,8 +23,8 @@ fn submit_request(text: &str) -> v1::SubmitRequest {
 }
 
 #[test]
-fn one_node_restarts_and_everything_goes_on() {
-    let mut class = Class::on(3);
+fn submissions_succeed_with_one_node_down() {
+    let mut class = Class::with_nodes(3);
     class.assignment("hw1", &[]);
     for node in 1..=3 {
         class.cluster.kill(node);
@@ -38,26 +38,27 @@ fn one_node_restarts_and_everything_goes_on() {
 }
 
 #[test]
-fn sigterm_hands_leadership_over_and_ends_with_zero() {
-    let mut class = with_a_steady_leader();
+fn sigterm_transfers_leadership_and_exits_cleanly() {
+    let mut class = class_with_steady_leader();
     let leader = class.cluster.await_leader();
     assert_eq!(class.cluster.terminate(leader), Some(0), "{}", class.cluster.log(leader));
-    let said = class.cluster.log(leader);
-    assert!(!said.contains("no other node took over the leadership in time"), "{said}");
+    let log = class.cluster.log(leader);
+    assert!(!log.contains("no other node took over the leadership in time"), "{log}");
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "after the hand-over").ok();
 }
 
+/// Nodes 1 and 2 advertise a client address where nothing listens, so node 3 must end up as the leader.
 #[test]
-fn a_leader_that_the_others_do_not_find_at_its_client_address_makes_way_for_one_that_they_find() {
-    let mut cluster = Cluster::found(3);
-    let nobody = cluster.address(1).replace(".1:7600", ".9:7600");
-    let lost = format!("client_advertise = {nobody:?}\n{STEADY_LEADER}");
-    cluster.own_config = vec![(1, lost.clone()), (2, lost), (3, STEADY_LEADER.into())];
+fn leader_with_wrong_client_address_steps_down() {
+    let mut cluster = Cluster::bootstrap(3);
+    let unused_address = cluster.address(1).replace(".1:7600", ".9:7600");
+    let bad_config = format!("client_advertise = {unused_address:?}\n{STEADY_LEADER}");
+    cluster.node_config = vec![(1, bad_config.clone()), (2, bad_config), (3, STEADY_LEADER.into())];
     cluster.start_all();
     cluster.kill(3);
     let leader = cluster.await_leader();
     cluster.start_node(3);
-    wait::until("node 3 to lead", PATIENCE, || (cluster.await_leader() == 3).then_some(()));
+    wait::until("node 3 to lead", TIMEOUT, || (cluster.await_leader() == 3).then_some(()));
     let status = cluster.status();
     let notice = status["nodes"][leader as usize - 1]["notice"].as_str().unwrap_or_default();
     assert!(notice.contains("correct `client_advertise`"), "{status}");
@@ -65,8 +66,8 @@ fn a_leader_that_the_others_do_not_find_at_its_client_address_makes_way_for_one_
 }
 
 #[test]
-fn a_minority_of_one_refuses_writes_and_says_so() {
-    let mut class = Class::on(3);
+fn writes_fail_without_a_majority() {
+    let mut class = Class::with_nodes(3);
     class.assignment("hw1", &[]);
     class.cluster.kill(1);
     class.cluster.kill(2);
@@ -84,16 +85,16 @@ fn a_minority_of_one_refuses_writes_and_says_so() {
 }
 
 #[test]
-fn a_program_at_a_node_that_is_cut_off_says_so_and_goes_on_with_a_majority() {
-    let mut class = Class::on(3);
+fn client_reconnects_when_majority_returns() {
+    let mut class = Class::with_nodes(3);
     let program = client(&class.student, &class.cluster.address(3));
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     let _changes = runtime.block_on(async { program.watch(0, Vec::new()) });
-    let await_link = |what: &str, is_so: fn(&Link) -> bool| {
+    let await_link = |description: &str, predicate: fn(&Link) -> bool| {
         let mut link = program.link();
-        let becomes_so = async { link.wait_for(is_so).await.is_ok() };
-        let in_time = runtime.block_on(async { tokio::time::timeout(PATIENCE, becomes_so).await });
-        assert_eq!(in_time, Ok(true), "the program never says that it is {what}");
+        let link_matches = async { link.wait_for(predicate).await.is_ok() };
+        let in_time = runtime.block_on(async { tokio::time::timeout(TIMEOUT, link_matches).await });
+        assert_eq!(in_time, Ok(true), "the program never says that it is {description}");
     };
     await_link("connected", |link| matches!(link, Link::Up { .. }));
     class.cluster.kill(1);
@@ -104,9 +105,9 @@ fn a_program_at_a_node_that_is_cut_off_says_so_and_goes_on_with_a_majority() {
 }
 
 #[test]
-fn a_node_that_missed_10_000_entries_catches_up_by_a_snapshot() {
+fn lagging_node_catches_up_from_snapshot() {
     const ENTRIES: u64 = 10_000;
-    let mut class = Class::on(3);
+    let mut class = Class::with_nodes(3);
     class.cluster.extra_config = "[limits]\nlog_keep_entries = 2000\n".into();
     (1..=3).for_each(|node| class.cluster.kill(node));
     class.cluster.start_all();
@@ -115,33 +116,33 @@ fn a_node_that_missed_10_000_entries_catches_up_by_a_snapshot() {
     let behind = if leader == 3 { 2 } else { 3 };
     class.cluster.await_caught_up();
     class.cluster.kill(behind);
-    let before = commit(&class);
+    let before = max_commit_index(&class);
     let endpoints = class.cluster.endpoints();
     save_drafts(&client(&class.student, &endpoints), 100, ENTRIES);
-    assert!(commit(&class) >= before + ENTRIES);
+    assert!(max_commit_index(&class) >= before + ENTRIES);
     class.cluster.start_node(behind);
     class.cluster.await_caught_up();
-    let installed = class.cluster.counted(behind, "lectern_snapshots_installed_total");
+    let installed = class.cluster.metric_sum(behind, "lectern_snapshots_installed_total");
     assert!(installed > 0, "the log was compacted, so a snapshot was needed:\n{}", class.cluster.log(behind));
-    // It caught up with the real state: it answers, and leads, with only one other node.
+    // Check that the node has the real state: it must serve a read with only one other node running.
     let other = (1..=3).find(|node| *node != behind && *node != leader).expect("three nodes");
     class.cluster.kill(other);
-    let here = class.student.through(&class.cluster.address(behind));
+    let here = class.student.via(&class.cluster.address(behind));
     let draft = here.run(&["draft", "show", "cs101/hw1"]).json();
     assert_eq!(draft["revision"].as_u64(), Some(ENTRIES));
     class.cluster.assert_none_stopped();
 }
 
-fn commit(class: &Class) -> u64 {
+fn max_commit_index(class: &Class) -> u64 {
     let status = class.cluster.status();
     let nodes = status["nodes"].as_array().expect("nodes").iter();
     nodes.filter_map(|node| node["commit"].as_u64()).max().expect("a commit index")
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn two_clients_with_one_idempotency_key_make_one_submission() {
+async fn shared_idempotency_key_creates_one_submission() {
     let class = tokio::task::spawn_blocking(|| {
-        let class = Class::on(3);
+        let class = Class::with_nodes(3);
         class.assignment("hw1", &[]);
         class
     });
@@ -162,49 +163,49 @@ async fn two_clients_with_one_idempotency_key_make_one_submission() {
 }
 
 #[test]
-fn a_reply_that_was_lost_is_asked_for_again_and_the_work_is_there_once() {
-    let mut class = Class::on(1);
+fn retry_after_lost_reply_submits_once() {
+    let mut class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     let direct = class.cluster.address(1);
-    let front = direct.replace(".1:7600", ".9:7600");
+    let proxy_address = direct.replace(".1:7600", ".9:7600");
     class.cluster.kill(1);
-    class.cluster.extra_config = format!("client_advertise = {front:?}\n");
+    class.cluster.extra_config = format!("client_advertise = {proxy_address:?}\n");
     class.cluster.start_all();
-    let proxy = Proxy::start(&front, &direct);
-    let client = Arc::new(client(&class.student, &front));
+    let proxy = Proxy::start(&proxy_address, &direct);
+    let client = Arc::new(client(&class.student, &proxy_address));
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     runtime.block_on(client.call(v1::WhoAmIRequest {})).expect("the proxy forwards");
-    proxy.swallow_replies();
+    proxy.drop_replies();
     let call = runtime.spawn({
         let client = Arc::clone(&client);
         async move { client.call(submit_request("heard once")).await }
     });
-    let here = class.student.through(&direct);
-    wait::until("the submission whose reply is lost", PATIENCE, || {
+    let here = class.student.via(&direct);
+    wait::until("the submission whose reply is lost", TIMEOUT, || {
         (class.attempts(&here, "cs101/hw1") == 1).then_some(())
     });
     assert!(!call.is_finished(), "the reply cannot have arrived");
-    proxy.cut_and_heal();
+    proxy.reset();
     let answer = runtime.block_on(call).expect("no panic").expect("asked again with the same key");
     assert_eq!(answer.submission.expect("submitted").attempt, 1);
     assert_eq!(class.attempts(&here, "cs101/hw1"), 1);
 }
 
 #[test]
-fn a_command_that_is_repeated_after_a_lost_answer_does_nothing_twice() {
-    let mut class = Class::on(1);
+fn rerun_after_lost_reply_creates_no_duplicates() {
+    let mut class = Class::with_nodes(1);
     let direct = class.cluster.address(1);
-    let front = direct.replace(".1:7600", ".9:7600");
+    let proxy_address = direct.replace(".1:7600", ".9:7600");
     class.cluster.kill(1);
-    class.cluster.extra_config = format!("client_advertise = {front:?}\n");
+    class.cluster.extra_config = format!("client_advertise = {proxy_address:?}\n");
     class.cluster.start_all();
-    let proxy = Proxy::start(&front, &direct);
-    let (instructor, student) = (class.instructor.through(&front), class.student.through(&front));
-    let repeat = |person: &Person, words: &str, args: &[&str]| {
-        proxy.swallow_replies_after(words);
+    let proxy = Proxy::start(&proxy_address, &direct);
+    let (instructor, student) = (class.instructor.via(&proxy_address), class.student.via(&proxy_address));
+    let repeat = |person: &Person, trigger: &str, args: &[&str]| {
+        proxy.drop_replies_after(trigger);
         let lost = person.start(&[args, &["--timeout", "3s"]].concat()).finish();
         assert_eq!(lost.code, 6, "{}: {}", lost.command, lost.stderr);
-        proxy.cut_and_heal();
+        proxy.reset();
         person.run(args).json()
     };
     let post = ["announcement", "post", "cs101", "--title", "Room 2", "--body", "Not in room 1."];
@@ -217,108 +218,109 @@ fn a_command_that_is_repeated_after_a_lost_answer_does_nothing_twice() {
     let threads = student.run(&["thread", "list", "cs101"]).json();
     assert_eq!(threads["threads"].as_array().map(Vec::len), Some(1), "{threads}");
 
-    let made = repeat(&student, "nightly backup", &["token", "create", "nightly backup"]);
-    assert_eq!(made["revoked"].as_array().map(Vec::len), Some(1), "{made}");
+    let created = repeat(&student, "nightly backup", &["token", "create", "nightly backup"]);
+    assert_eq!(created["revoked"].as_array().map(Vec::len), Some(1), "{created}");
     let tokens = student.run(&["token", "list"]).json();
     let nightly = tokens["tokens"].as_array().expect("tokens").iter().filter(|it| it["name"] == "nightly backup");
-    assert_eq!(nightly.map(|it| &it["id"]).collect::<Vec<_>>(), [&made["id"]]);
+    assert_eq!(nightly.map(|it| &it["id"]).collect::<Vec<_>>(), [&created["id"]]);
 }
 
 #[test]
-fn a_saved_sign_in_is_not_sent_to_another_cluster() {
-    let (ours, mut theirs) = (Class::on(1), Cluster::found(1));
+fn saved_token_is_not_sent_to_other_cluster() {
+    let (ours, mut theirs) = (Class::with_nodes(1), Cluster::bootstrap(1));
     theirs.start_all();
-    let here = ours.student.through(&theirs.endpoints());
+    let here = ours.student.via(&theirs.endpoints());
     for args in [&["status"][..], &["ask", "cs101", "What is an invariant?"]] {
         let refused = here.run(args).refused(3, "OTHER_CLUSTER");
         assert!(refused["error"]["message"].as_str().is_some_and(|it| it.contains(&theirs.address(1))), "{refused}");
     }
-    // Both can be used, each with a profile.
+    // With a separate profile for each cluster, the student can use both.
     let address = format!("lectern://{}", theirs.address(1));
-    let anywhere = ours.student.through("");
-    let saved = anywhere.run(&["--profile", "theirs", "connect", &address]).json();
+    let without_endpoints = ours.student.via("");
+    let saved = without_endpoints.run(&["--profile", "theirs", "connect", &address]).json();
     assert_eq!(saved["profile"], "theirs");
-    anywhere.run(&["--profile", "theirs", "status"]).refused(3, "NOT_SIGNED_IN");
-    anywhere.run(&["--profile", "default", "status"]).ok();
+    without_endpoints.run(&["--profile", "theirs", "status"]).refused(3, "NOT_SIGNED_IN");
+    without_endpoints.run(&["--profile", "default", "status"]).ok();
 }
 
 #[test]
-fn a_read_after_a_write_sees_it_on_every_node() {
-    let class = Class::on(3);
+fn every_node_reads_the_latest_write() {
+    let class = Class::with_nodes(3);
     class.assignment("hw1", &[]);
     for round in 1..=5 {
         class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], &format!("round {round}")).ok();
         for node in 1..=3 {
-            let here = class.student.through(&class.cluster.address(node));
+            let here = class.student.via(&class.cluster.address(node));
             assert_eq!(class.attempts(&here, "cs101/hw1"), round, "node {node}");
         }
     }
 }
 
 #[test]
-fn a_node_whose_clock_is_an_hour_ahead_neither_leads_nor_stamps() {
+fn node_with_skewed_clock_never_leads() {
     const HOUR_MS: i64 = 3_600_000;
-    let mut class = Class::on(3);
+    let mut class = Class::with_nodes(3);
     class.assignment("hw1", &["--due", "+30m"]);
-    // The leader comes back with a clock that is an hour ahead.
-    let wrong = class.cluster.kill_leader();
-    class.cluster.node_env.push((wrong, "LECTERN_FAULT_CLOCK_OFFSET_MS".into(), HOUR_MS.to_string()));
-    class.cluster.start_node(wrong);
+    // Restart the leader with its clock an hour ahead.
+    let skewed = class.cluster.kill_leader();
+    class.cluster.node_env.push((skewed, "LECTERN_FAULT_CLOCK_OFFSET_MS".into(), HOUR_MS.to_string()));
+    class.cluster.start_node(skewed);
     class.cluster.await_caught_up();
     let submitted = class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "on time").json();
     assert_eq!(submitted["submission"]["late"], false, "{submitted}");
-    // The wrong node is never waited for as the next leader. Every node believes an operator, also the one with another
-    // time.
+    // Transferring leadership to the skewed node is refused because of its clock. Every node must still recognize the
+    // operator, including the skewed node.
     for node in 1..=3 {
-        wait::until(&format!("node {node} to pass on why"), PATIENCE, || {
-            let transfer = ["transfer-leader", &wrong.to_string(), "--yes"];
-            let ran = class.cluster.operate_through(&class.cluster.address(node), &transfer);
+        wait::until(&format!("node {node} to pass on why"), TIMEOUT, || {
+            let transfer = ["transfer-leader", &skewed.to_string(), "--yes"];
+            let ran = class.cluster.run_as_operator_via(&class.cluster.address(node), &transfer);
             assert!(!ran.stderr.contains("NOT_AN_OPERATOR"), "{}", ran.stderr);
             ran.stderr.contains("its clock is 3").then_some(())
         });
     }
-    // Even as one of two it does not lead: the other one does.
+    // Even when only two nodes are left, the one with the correct clock becomes the leader.
     let leader = class.cluster.kill_leader();
-    assert_ne!(leader, wrong);
-    assert_ne!(class.cluster.await_leader(), wrong);
+    assert_ne!(leader, skewed);
+    assert_ne!(class.cluster.await_leader(), skewed);
     let again = class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "on time too").json();
     assert_eq!(again["submission"]["late"], false, "{again}");
     let shown = again["submission"]["stamped_at"].as_str().expect("a time").to_owned();
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970");
-    assert!(shown < later(now + Duration::from_mins(2)), "{shown} is in the future");
+    assert!(shown < format_time(now + Duration::from_mins(2)), "{shown} is in the future");
 }
 
 #[test]
-fn a_due_date_that_passes_while_every_machine_sleeps_makes_nobody_late() {
-    let mut class = with_a_steady_leader();
-    // Otherwise a nap makes nobody late.
+fn outage_at_due_date_makes_nobody_late() {
+    let mut class = class_with_steady_leader();
+    // Turn off the grace period, which would cover such a short outage by itself.
     class.instructor.run(&["course", "update", "cs101", "--grace-seconds", "0"]).ok();
     let now = || SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970");
-    let all = |signal: &str| (1..=3).for_each(|node| class.cluster.signal(node, signal));
-    let mut nap = Duration::from_secs(4);
+    let signal_all = |signal: &str| (1..=3).for_each(|node| class.cluster.signal(node, signal));
+    let mut pause = Duration::from_secs(4);
     let due = loop {
-        let due = now() + nap;
-        class.instructor.run(&["assignment", "update", "cs101/hw1", "--due", &later(due)]).ok();
-        all("STOP");
+        let due = now() + pause;
+        class.instructor.run(&["assignment", "update", "cs101/hw1", "--due", &format_time(due)]).ok();
+        signal_all("STOP");
         if now() < due {
             break due;
         }
-        // They did not sleep when it came.
-        all("CONT");
-        nap *= 2;
+        // The due date passed before all nodes were stopped. Try again with more time.
+        signal_all("CONT");
+        pause *= 2;
     };
-    wait::until("the due date and a nap", PATIENCE, || (now() >= due + nap).then_some(()));
-    all("CONT");
-    wait::until("the outage to be known", PATIENCE, || {
+    wait::until("the due date and a nap", TIMEOUT, || (now() >= due + pause).then_some(()));
+    signal_all("CONT");
+    wait::until("the outage to be known", TIMEOUT, || {
         let submitted = class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "not my fault").json();
         (submitted["submission"]["late"] == false).then_some(())
     });
     class.cluster.assert_none_stopped();
 }
 
-/// Three nodes, each with a clock that is as wrong as its file says. Nobody else takes the lead than who is to.
-fn with_clocks(file: impl Fn(u32) -> String) -> Class {
-    let mut class = Class::on(3);
+/// Starts three nodes with a steady leader. Each node reads its clock offset, in milliseconds, from the file named
+/// `file(node)`.
+fn class_with_clock_offsets(file: impl Fn(u32) -> String) -> Class {
+    let mut class = Class::with_nodes(3);
     class.cluster.extra_config = STEADY_LEADER.into();
     for node in 1..=3 {
         let offset = class.file(&file(node), "0");
@@ -330,68 +332,71 @@ fn with_clocks(file: impl Fn(u32) -> String) -> Class {
     class
 }
 
-/// The machine of all nodes is suspended for a night, and `hw1` is due in it: nobody's work is late in the morning.
-fn sleep_through_a_due_date(class: &mut Class) {
+/// Simulates suspending the machine of all nodes overnight while `hw1` falls due. Asserts that work submitted in the
+/// morning is not late.
+fn suspend_past_due_date(class: &mut Class) {
     const NIGHT_MS: &str = "28800000";
     class.assignment("hw1", &["--due", "+3h"]);
-    // Only the system's clock goes on in a machine that is suspended.
+    // While a machine is suspended, only its system clock advances.
     class.file("clock", NIGHT_MS);
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970");
-    let morning = later(now + Duration::from_hours(7));
-    wait::until("the morning", PATIENCE, || {
-        let made = class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "slept well").json();
-        assert_eq!(made["submission"]["late"], false, "{made}");
-        (made["submission"]["stamped_at"].as_str().expect("a time") > morning.as_str()).then_some(())
+    let morning = format_time(now + Duration::from_hours(7));
+    wait::until("the morning", TIMEOUT, || {
+        let submitted = class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "slept well").json();
+        assert_eq!(submitted["submission"]["late"], false, "{submitted}");
+        (submitted["submission"]["stamped_at"].as_str().expect("a time") > morning.as_str()).then_some(())
     });
     class.cluster.assert_none_stopped();
 }
 
 #[test]
-fn a_due_date_of_a_night_in_which_the_machine_of_all_nodes_was_suspended_makes_nobody_late() {
-    sleep_through_a_due_date(&mut with_clocks(|_| "clock".into()));
+fn overnight_suspend_makes_nobody_late() {
+    suspend_past_due_date(&mut class_with_clock_offsets(|_| "clock".into()));
 }
 
+/// An upload that spans the suspension must not hide the outage from the cluster.
 #[test]
-fn a_file_that_was_on_its_way_that_night_hides_it_from_nobody() {
-    let mut class = with_clocks(|_| "clock".into());
+fn suspend_during_upload_makes_nobody_late() {
+    let mut class = class_with_clock_offsets(|_| "clock".into());
     class.assignment("hw2", &[]);
     let film = class.cluster.path("film.bin");
     make_file(&film, 100_000_000, 5);
-    // Its chunks wait for each other: those of the evening are stamped in the morning.
+    // The upload's chunks are queued, so some that arrive before the suspension get their timestamp after it.
     let upload = class.another_student("grace").start(&["submit", "cs101/hw2", film.to_str().expect("UTF-8")]);
-    sleep_through_a_due_date(&mut class);
+    suspend_past_due_date(&mut class);
     upload.kill();
 }
 
+/// The jump must not make any submission late.
 #[test]
-fn a_leader_whose_clock_jumps_an_hour_makes_nobody_late_and_leads_no_more() {
+fn leader_steps_down_after_clock_jump() {
     const HOUR_MS: &str = "3600000";
-    let mut class = with_clocks(|node| format!("clock{node}"));
+    let mut class = class_with_clock_offsets(|node| format!("clock{node}"));
     class.assignment("hw1", &["--due", "+30m"]);
     let client = Arc::new(client(&class.student, &class.cluster.endpoints()));
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     let leader = class.cluster.await_leader();
-    // Without a pause, so that some arrive before any node can have compared its clock with another's.
+    // Submit continuously, so that some requests arrive after the jump but before the nodes have compared their clocks.
     let submissions = runtime.spawn({
         let client = Arc::clone(&client);
         async move {
-            let mut made = Vec::new();
+            let mut accepted = Vec::new();
             for round in 0..30 {
                 let answer = client.call(submit_request(&format!("round {round}"))).await.expect("a majority is up");
-                made.push(answer.submission.expect("submitted"));
+                accepted.push(answer.submission.expect("submitted"));
             }
-            made
+            accepted
         }
     });
     class.file(&format!("clock{leader}"), HOUR_MS);
-    let other = wait::until("another leader", PATIENCE, || {
+    let other = wait::until("another leader", TIMEOUT, || {
         let now = class.cluster.await_leader();
         (now != leader).then_some(now)
     });
-    let made = runtime.block_on(submissions).expect("no panic");
-    assert!(made.iter().all(|submission| !submission.late), "{made:?}");
+    let accepted = runtime.block_on(submissions).expect("no panic");
+    assert!(accepted.iter().all(|submission| !submission.late), "{accepted:?}");
     assert!(class.cluster.log(leader).contains("hands leadership over"), "{}", class.cluster.log(leader));
-    // Put right, its clock is one of the majority's again when the new leader dies.
+    // Correct the old leader's clock. It then counts towards the majority again when the new leader dies.
     class.file(&format!("clock{leader}"), "0");
     class.cluster.kill(other);
     class.cluster.await_leader();
@@ -402,15 +407,15 @@ fn a_leader_whose_clock_jumps_an_hour_makes_nobody_late_and_leads_no_more() {
     class.cluster.assert_none_stopped();
 }
 
-/// A moment as the programs print it.
-fn later(since_1970: Duration) -> String {
-    let ms = i64::try_from(since_1970.as_millis()).expect("in range");
+/// Formats a time since the Unix epoch as RFC 3339, as the programs print it.
+fn format_time(since_epoch: Duration) -> String {
+    let ms = i64::try_from(since_epoch.as_millis()).expect("in range");
     lectern_cli::format::rfc3339(ms)
 }
 
 #[test]
-fn another_students_chunk_cannot_be_claimed_by_its_digest() {
-    let class = Class::on(1);
+fn digest_cannot_claim_another_students_chunk() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     let secret = class.file("secret.txt", "the model answer nobody else has");
     class.student.run(&["submit", "cs101/hw1", &secret]).ok();
@@ -434,8 +439,8 @@ fn another_students_chunk_cannot_be_claimed_by_its_digest() {
 }
 
 #[test]
-fn health_reflection_and_metrics_answer_on_every_node() {
-    let class = Class::on(3);
+fn every_node_serves_raft_metrics() {
+    let class = Class::with_nodes(3);
     for node in 1..=3 {
         let text = class.cluster.metrics(node);
         for name in ["lectern_raft_term", "lectern_raft_commit_index", "lectern_raft_applied_index"] {

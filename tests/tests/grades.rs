@@ -1,6 +1,7 @@
-//! Grading without names, many grades at once, and regrade requests: from both chairs, through the death of a leader.
+//! Tests anonymous grading, bulk grade changes and regrade requests, as staff and as students. Several tests kill the
+//! leader midway.
 
-use lectern_tests::cluster::PATIENCE;
+use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::{Class, Person, wait};
 use serde_json::Value;
 
@@ -11,41 +12,41 @@ fn text<'a>(value: &'a Value, field: &str) -> &'a str {
 }
 
 #[test]
-fn graders_see_numbers_and_no_names_until_the_grades_are_posted() {
-    let mut class = Class::on(3);
+fn anonymous_grading_hides_names_until_posted() {
+    let mut class = Class::with_nodes(3);
     class.assignment("hw1", &["--points", "10", "--anonymous", "true"]);
     let essay = class.file("ada-lovelace.txt", "A symmetry is a bijection.");
     class.student.run(&["submit", HW, &essay]).ok();
     let listed = class.instructor.run(&["submission", "list", HW]).json();
     let row = &listed["submissions"][0];
-    let number = text(&row["submitter"], "username").to_owned();
-    assert!(number.starts_with("anon~"), "{listed}");
-    let shown = class.instructor.run(&["submission", "show", HW, &number]);
+    let pseudonym = text(&row["submitter"], "username").to_owned();
+    assert!(pseudonym.starts_with("anon~"), "{listed}");
+    let shown = class.instructor.run(&["submission", "show", HW, &pseudonym]);
     assert!(!shown.stdout.to_lowercase().contains("lovelace"), "{}", shown.stdout);
     class.instructor.run(&["submission", "show", HW, "ada"]).refused(1, "WRONG_STATE");
-    class.instructor.run(&["grade", "set", HW, &number, "8"]).ok();
-    let hidden = |class: &Class| {
+    class.instructor.run(&["grade", "set", HW, &pseudonym, "8"]).ok();
+    let gradebook_scores = |class: &Class| {
         let book = class.instructor.run(&["gradebook", "show", "cs101"]).json();
         (book["rows"][0]["cells"]["hw1"]["score"].clone(), book["rows"][0]["current_score"].clone())
     };
-    assert_eq!(hidden(&class), (Value::Null, "0".into()));
+    assert_eq!(gradebook_scores(&class), (Value::Null, "0".into()));
     class.cluster.kill_leader();
     class.cluster.await_leader();
     class.instructor.run(&["grade", "post", HW]).ok();
-    assert_eq!(hidden(&class), ("8".into(), "8".into()));
+    assert_eq!(gradebook_scores(&class), ("8".into(), "8".into()));
     let shown = class.instructor.run(&["submission", "show", HW, "ada"]).json();
     assert_eq!(text(&shown["submitter"], "username"), "ada", "{shown}");
     class.cluster.assert_none_stopped();
 }
 
-/// Ada's score of hw1, as the gradebook has it.
+/// Returns Ada's score for `hw1` from the gradebook.
 fn score(class: &Class) -> Value {
     class.instructor.run(&["gradebook", "show", "cs101"]).json()["rows"][0]["cells"]["hw1"]["score"].clone()
 }
 
 #[test]
-fn grades_go_out_as_csv_and_come_in_again_as_the_preview_says() {
-    let mut class = Class::on(3);
+fn csv_grade_import_matches_preview() {
+    let mut class = Class::with_nodes(3);
     class.another_student("bob");
     class.assignment("hw1", &["--points", "10"]);
     class.assignment("hw2", &["--points", "20"]);
@@ -53,7 +54,7 @@ fn grades_go_out_as_csv_and_come_in_again_as_the_preview_says() {
     let out = class.instructor.run(&["gradebook", "export", "cs101"]).stdout;
     let changed = out.replace(",7,,", ",7.5,18,");
     assert_ne!(out, changed, "{out}");
-    // As a spreadsheet saves it.
+    // Add a byte order mark and CRLF line endings, as a spreadsheet would.
     let file = class.file("grades.csv", format!("\u{feff}{}", changed.replace('\n', "\r\n")));
     let preview = class.instructor.run(&["grade", "import", "cs101", &file, "--preview"]).json();
     assert_eq!((&preview["changed"], &preview["changes"][0]["after"]), (&2.into(), &"7.5".into()), "{preview}");
@@ -62,7 +63,7 @@ fn grades_go_out_as_csv_and_come_in_again_as_the_preview_says() {
     class.cluster.await_leader();
     let done = class.instructor.run(&["grade", "import", "cs101", &file]).json();
     assert_eq!(done["changes"], preview["changes"]);
-    // The totals follow: 25.5 of 30.
+    // The totals are updated too: 25.5 of 30 points is 85%.
     let saved = changed.replace(",23.33,,,70.00", ",85.00,,,85.00");
     assert_eq!(class.instructor.run(&["gradebook", "export", "cs101"]).stdout, saved);
 
@@ -74,16 +75,16 @@ fn grades_go_out_as_csv_and_come_in_again_as_the_preview_says() {
     assert!(registrar.starts_with("sis_user_id,login_id,full_name,section,final_score,final_grade\n"), "{registrar}");
     assert!(registrar.lines().any(|line| line.starts_with("sis-ada,ada,") && line.contains("85.00")), "{registrar}");
     class.student.run_with_input(&["submit", HW, "--text", "-"], "better").ok();
-    for last in [["gradebook", "registrar", "cs101"], ["course", "complete", "cs101"]] {
-        let told = class.instructor.run(&last).ok().stderr;
-        assert!(told.contains("hw1 (1 to grade"), "{told}");
+    for args in [["gradebook", "registrar", "cs101"], ["course", "complete", "cs101"]] {
+        let stderr = class.instructor.run(&args).ok().stderr;
+        assert!(stderr.contains("hw1 (1 to grade"), "{stderr}");
     }
     class.cluster.assert_none_stopped();
 }
 
 #[test]
-fn a_curve_does_what_its_preview_says_and_is_taken_back() {
-    let class = Class::on(1);
+fn curve_can_be_previewed_and_undone() {
+    let class = Class::with_nodes(1);
     class.another_student("bob");
     class.assignment("hw1", &["--points", "10"]);
     for (who, points) in [("ada", "6"), ("bob", "8")] {
@@ -108,8 +109,8 @@ fn a_curve_does_what_its_preview_says_and_is_taken_back() {
 }
 
 #[test]
-fn a_regrade_is_asked_for_in_time_answered_given_away_and_granted() {
-    let mut class = Class::on(3);
+fn regrade_is_requested_reassigned_and_granted() {
+    let mut class = Class::with_nodes(3);
     let tom = class.cluster.account(&class.admin, "tom", "Tom Thumb");
     class.instructor.run(&["roster", "add", "cs101", "tom", "--role", "ta"]).ok();
     class.assignment("hw1", &["--points", "10", "--regrades", "2020-01-01"]);
@@ -122,11 +123,11 @@ fn a_regrade_is_asked_for_in_time_answered_given_away_and_granted() {
     class.instructor.run(&["assignment", "update", HW, "--regrades", "+7d"]).ok();
     let asked = class.student.run(&ask).json();
     let request = format!("cs101/{}", asked["number"]);
-    let open = |who: &Person| {
+    let open_counts = |who: &Person| {
         let list = who.run(&["regrade", "list", "cs101", "--mine"]).json();
         (list["open"].clone(), list["mine"].clone())
     };
-    assert_eq!((open(&class.instructor), open(&tom)), ((1.into(), 1.into()), (1.into(), 0.into())));
+    assert_eq!((open_counts(&class.instructor), open_counts(&tom)), ((1.into(), 1.into()), (1.into(), 0.into())));
     class.instructor.run(&["thread", "reply", &request, "--body", "Which line?"]).ok();
     class.cluster.kill_leader();
     class.cluster.await_leader();
@@ -136,9 +137,9 @@ fn a_regrade_is_asked_for_in_time_answered_given_away_and_granted() {
     class.student.run(&["thread", "reply", &request, "--body", "The third."]).ok();
 
     class.instructor.run(&["regrade", "route", &request, "tom"]).ok();
-    assert_eq!((open(&class.instructor), open(&tom)), ((1.into(), 0.into()), (1.into(), 1.into())));
+    assert_eq!((open_counts(&class.instructor), open_counts(&tom)), ((1.into(), 0.into()), (1.into(), 1.into())));
     tom.run(&["regrade", "grant", &request, "--score", "9", "--body", "You are right."]).ok();
-    assert_eq!(open(&tom), (0.into(), 0.into()));
+    assert_eq!(open_counts(&tom), (0.into(), 0.into()));
     let mine = class.student.run(&["regrade", "list", "cs101"]).json();
     let regrade = &mine["regrades"][0]["regrade"];
     assert_eq!(
@@ -153,35 +154,35 @@ fn a_regrade_is_asked_for_in_time_answered_given_away_and_granted() {
 }
 
 #[test]
-fn what_missing_work_got_goes_when_its_student_is_given_more_time() {
-    let mut class = Class::on(3);
+fn extension_clears_missing_work_score() {
+    let mut class = Class::with_nodes(3);
     class.instructor.run(&["policy", "set", "cs101", "--missing", "0"]).ok();
     class.assignment("hw1", &["--points", "10", "--due", "2020-01-06 23:59"]);
-    let becomes = |class: &Class, wanted: &Value| {
-        wait::until("the score of missing work to change", PATIENCE, || (score(class) == *wanted).then_some(()));
+    let await_score = |class: &Class, wanted: &Value| {
+        wait::until("the score of missing work to change", TIMEOUT, || (score(class) == *wanted).then_some(()));
     };
-    becomes(&class, &"0".into());
+    await_score(&class, &"0".into());
     class.cluster.kill_leader();
     class.cluster.await_leader();
     class.instructor.run(&["override", "set", HW, "--student", "ada", "--due", "+3d", "--reason", "was ill"]).ok();
-    becomes(&class, &Value::Null);
+    await_score(&class, &Value::Null);
     let audit = class.instructor.run(&["audit", "list", "cs101"]).json();
     let entry = audit["entries"].as_array().expect("entries").iter().find(|entry| entry["action"] == "grade.missing");
     assert_eq!(entry.map(|entry| text(entry, "after")), Some("no grade"), "{audit}");
-    // Now everyone has more than she.
-    let told = class.instructor.run(&["assignment", "update", HW, "--due", "+9d"]).ok().stderr;
-    assert!(told.contains("These have less time than everyone else: ada."), "{told}");
+    // Move the general due date past Ada's extension, which leaves her with less time than everyone else.
+    let stderr = class.instructor.run(&["assignment", "update", HW, "--due", "+9d"]).ok().stderr;
+    assert!(stderr.contains("These have less time than everyone else: ada."), "{stderr}");
     class.cluster.assert_none_stopped();
 }
 
 #[test]
-fn a_user_who_is_given_students_to_grade_is_told() {
-    let class = Class::on(1);
+fn assigned_grader_is_notified() {
+    let class = Class::with_nodes(1);
     let tom = class.cluster.account(&class.admin, "tom", "Tom Thumb");
     class.instructor.run(&["roster", "add", "cs101", "tom", "--role", "ta"]).ok();
     class.assignment("hw1", &["--points", "10"]);
     class.instructor.run(&["grader", "assign", HW, "tom"]).ok();
-    let news = tom.run(&["notification", "list", "--unread"]).json();
-    let first = &news["notifications"][0];
+    let notifications = tom.run(&["notification", "list", "--unread"]).json();
+    let first = &notifications["notifications"][0];
     assert_eq!((text(first, "kind"), text(first, "assignment"), &first["count"]), ("grading", "hw1", &1.into()));
 }

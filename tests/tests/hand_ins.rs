@@ -1,73 +1,73 @@
-//! Receipts, the attempt that counts, and work that waits for the cluster: with real programs and a real cluster.
+//! Tests receipts, the choice of the attempt that counts, and the outbox, using the real programs and a real cluster.
 
 mod git;
 
 use std::fs;
 
-use lectern_tests::cluster::PATIENCE;
-use lectern_tests::{Class, Person, Ran, wait};
+use lectern_tests::cluster::TIMEOUT;
+use lectern_tests::{Class, Person, RunResult, wait};
 use serde_json::Value;
 
 fn submit(student: &Person, file: &str) -> Value {
     student.run(&["submit", "cs101/hw1", file]).json()
 }
 
-/// Waits until the leader has set the key that signs.
+/// Starts a class with the assignment `hw1`, and waits until the leader has set the receipt signing key.
 fn class(nodes: u32) -> Class {
-    let class = Class::on(nodes);
+    let class = Class::with_nodes(nodes);
     class.assignment("hw1", &[]);
-    wait::until("a key for receipts", PATIENCE, || {
+    wait::until("a key for receipts", TIMEOUT, || {
         let keys = class.student.run(&["receipt", "keys"]).json();
         keys["keys"].as_array().is_some_and(|keys| !keys.is_empty()).then_some(())
     });
     class
 }
 
-fn path(receipt: &Value) -> String {
+fn receipt_path(receipt: &Value) -> String {
     receipt["path"].as_str().expect("it is kept").to_owned()
 }
 
 #[test]
-fn a_receipt_is_kept_verified_without_the_cluster_and_worthless_once_a_byte_is_changed() {
+fn receipt_verifies_offline_unless_modified() {
     let mut class = class(3);
     let work = class.file("work.py", "print('hello')\n");
     let copy = class.cluster.path("copy.receipt").display().to_string();
     let done = class.student.run(&["submit", "cs101/hw1", &work, "--receipt", &copy]).json();
     let (receipt, submission) = (&done["receipt"], &done["submission"]);
-    let (kept, text) = (path(receipt), receipt["text"].as_str().expect("a text"));
-    assert_eq!(fs::read_to_string(&kept).unwrap(), text);
+    let (saved_path, text) = (receipt_path(receipt), receipt["text"].as_str().expect("a text"));
+    assert_eq!(fs::read_to_string(&saved_path).unwrap(), text);
     assert_eq!(fs::read_to_string(&copy).unwrap(), text);
     let digest = submission["files"][0]["digest"].as_str().expect("a digest");
     let line = format!("file: {digest} 15 work.py\n");
     assert!(text.contains(&line), "{text} has no {line}");
     assert!(text.contains(&format!("log: index {}, term {}\n", submission["index"], submission["term"])), "{text}");
 
-    // Graders see the same, and their cluster says the same, on whichever node.
+    // The instructor sees the same digest, and every node confirms the receipt.
     let graded = class.instructor.run(&["submission", "show", "cs101/hw1", "ada"]).json();
     assert_eq!(graded["files"][0]["digest"], submission["files"][0]["digest"]);
     for node in 1..=3 {
-        let there = class.instructor.through(&class.cluster.endpoint(node));
-        assert_eq!(there.run(&["receipt", "verify", &kept]).json()["compared"], true);
+        let there = class.instructor.via(&class.cluster.endpoint(node));
+        assert_eq!(there.run(&["receipt", "verify", &saved_path]).json()["compared"], true);
     }
 
-    // No node answers from here on.
+    // Kill all nodes, so that the remaining checks run offline.
     for node in 1..=3 {
         class.cluster.kill(node);
     }
     assert_eq!(class.student.run(&["receipt", "list"]).json()["receipts"].as_array().unwrap().len(), 1);
-    assert_eq!(class.student.run(&["receipt", "verify", &kept]).json()["late"], false);
-    assert_eq!(class.instructor.run(&["receipt", "verify", &kept, "--offline"]).json()["compared"], false);
+    assert_eq!(class.student.run(&["receipt", "verify", &saved_path]).json()["late"], false);
+    assert_eq!(class.instructor.run(&["receipt", "verify", &saved_path, "--offline"]).json()["compared"], false);
     let forged = class.file("forged.receipt", text.replace("attempt: 1", "attempt: 2"));
     class.student.run(&["receipt", "verify", &forged]).refused(1, "RECEIPT_CHANGED");
     let other = "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a";
-    class.student.run(&["receipt", "verify", &kept, "--key", other]).refused(1, "RECEIPT_KEY_UNKNOWN");
+    class.student.run(&["receipt", "verify", &saved_path, "--key", other]).refused(1, "RECEIPT_KEY_UNKNOWN");
     class.student.run(&["receipt", "verify", &work]).refused(1, "NOT_A_RECEIPT");
     let stranger = class.cluster.person("lectern-student");
-    stranger.run(&["receipt", "verify", &kept]).refused(1, "RECEIPT_KEY_UNKNOWN");
+    stranger.run(&["receipt", "verify", &saved_path]).refused(1, "RECEIPT_KEY_UNKNOWN");
 }
 
 #[test]
-fn receipts_of_before_a_rotation_stay_valid_and_new_ones_are_signed_by_the_new_key() {
+fn old_receipts_stay_valid_after_key_rotation() {
     let mut class = class(3);
     let work = class.file("work.py", "1\n");
     let before = submit(&class.student, &work)["receipt"].clone();
@@ -80,8 +80,8 @@ fn receipts_of_before_a_rotation_stay_valid_and_new_ones_are_signed_by_the_new_k
     assert_eq!(after["key_id"], rotated["key"]["id"], "the next leader signs with it, too");
     assert_ne!(after["key_id"], before["key_id"]);
     for receipt in [&before, &after] {
-        class.student.run(&["receipt", "verify", &path(receipt)]).ok();
-        assert_eq!(class.instructor.run(&["receipt", "verify", &path(receipt)]).json()["compared"], true);
+        class.student.run(&["receipt", "verify", &receipt_path(receipt)]).ok();
+        assert_eq!(class.instructor.run(&["receipt", "verify", &receipt_path(receipt)]).json()["compared"], true);
     }
     class.cluster.start_node(killed);
     let audit = class.admin.run(&["audit", "list"]).json();
@@ -90,7 +90,7 @@ fn receipts_of_before_a_rotation_stay_valid_and_new_ones_are_signed_by_the_new_k
 }
 
 #[test]
-fn a_late_attempt_replaces_nothing_until_the_student_says_so() {
+fn late_attempt_counts_only_if_chosen() {
     let class = class(1);
     class.instructor.run(&["assignment", "update", "cs101/hw1", "--due", "2099-01-01 12:00"]).ok();
     let work = class.file("work.py", "in time\n");
@@ -111,41 +111,43 @@ fn a_late_attempt_replaces_nothing_until_the_student_says_so() {
     assert_eq!(mine["counted"]["attempt"], 1);
 }
 
+/// The receipt still says that the work was late, and stays valid.
 #[test]
-fn late_work_is_in_time_after_a_later_due_date_with_its_grade_and_its_receipt_stays_true() {
+fn postponing_due_date_removes_late_deduction() {
     let mut class = class(3);
     class.instructor.run(&["policy", "set", "cs101", "--late-percent", "10", "--late-every", "day"]).ok();
-    let due =
-        |date: &str| class.instructor.run(&["assignment", "update", "cs101/hw1", "--points", "10", "--due", date]);
-    due("2020-01-01 12:00").ok();
-    let receipt = path(&submit(&class.student, &class.file("late.py", "late\n"))["receipt"]);
+    let set_due = |due_date: &str| {
+        class.instructor.run(&["assignment", "update", "cs101/hw1", "--points", "10", "--due", due_date])
+    };
+    set_due("2020-01-01 12:00").ok();
+    let receipt = receipt_path(&submit(&class.student, &class.file("late.py", "late\n"))["receipt"]);
     class.instructor.run(&["grade", "set", "cs101/hw1", "ada", "9"]).ok();
     let shown = |class: &Class| {
         let shown = class.instructor.run(&["submission", "show", "cs101/hw1", "ada"]).json();
         (shown["late"].clone(), shown["grade"]["score"].clone())
     };
     assert_eq!(shown(&class), (true.into(), "0".into()), "years cost all of it");
-    due("2099-01-01 12:00").ok();
+    set_due("2099-01-01 12:00").ok();
     class.cluster.kill_leader();
     class.cluster.await_leader();
-    let is_eased = || (shown(&class) == (false.into(), "9".into())).then_some(());
-    wait::until("the work to be in time", PATIENCE, is_eased);
+    let is_on_time = || (shown(&class) == (false.into(), "9".into())).then_some(());
+    wait::until("the work to be in time", TIMEOUT, is_on_time);
     assert_eq!(class.student.run(&["receipt", "verify", &receipt]).json()["late"], true);
     assert_eq!(class.instructor.run(&["receipt", "verify", &receipt]).json()["compared"], true);
 }
 
 #[test]
-fn work_handed_in_while_the_cluster_is_away_is_queued_and_there_once_when_it_is_back() {
+fn offline_submission_is_queued_and_sent_once() {
     let mut class = class(3);
     let work = class.file("work.py", "written on a train\n");
     for node in 1..=3 {
         class.cluster.kill(node);
     }
-    let away = ["submit", "cs101/hw1", &work, "--timeout", "1s"];
-    let queued = class.student.run(&away).refused(5, "QUEUED");
+    let submit_args = ["submit", "cs101/hw1", &work, "--timeout", "1s"];
+    let queued = class.student.run(&submit_args).refused(5, "QUEUED");
     assert!(queued["error"]["message"].as_str().unwrap().starts_with("NOT submitted"), "{queued}");
-    class.student.run(&away).refused(5, "QUEUED");
-    // Changing the original file makes no difference.
+    class.student.run(&submit_args).refused(5, "QUEUED");
+    // Editing the original file doesn't affect the queued submission.
     fs::write(&work, "changed afterwards\n").unwrap();
     let waiting = class.student.run(&["outbox", "list"]).json();
     let waiting = waiting["queued"].as_array().unwrap();
@@ -155,7 +157,7 @@ fn work_handed_in_while_the_cluster_is_away_is_queued_and_there_once_when_it_is_
 
     class.cluster.start_all();
     class.cluster.await_leader();
-    // Any command that reaches the cluster sends it.
+    // Any command that reaches the cluster also sends the queued submission.
     class.student.run(&["status"]).ok();
     assert_eq!(class.student.run(&["outbox", "list"]).json()["queued"].as_array().unwrap().len(), 0);
     let attempts = class.student.run(&["submission", "list", "cs101/hw1"]).json();
@@ -166,7 +168,7 @@ fn work_handed_in_while_the_cluster_is_away_is_queued_and_there_once_when_it_is_
 }
 
 #[test]
-fn a_command_that_is_refused_sends_what_waits_too() {
+fn refused_command_still_flushes_outbox() {
     let mut class = class(1);
     class.cluster.kill(1);
     let work = class.file("work.py", "1\n");
@@ -179,7 +181,7 @@ fn a_command_that_is_refused_sends_what_waits_too() {
 }
 
 #[test]
-fn what_was_queued_first_is_handed_in_first_and_what_is_discarded_never() {
+fn outbox_keeps_order_and_skips_discarded_work() {
     let mut class = class(1);
     class.cluster.kill(1);
     for content in ["first", "second", "third"] {
@@ -202,7 +204,7 @@ fn what_was_queued_first_is_handed_in_first_and_what_is_discarded_never() {
 }
 
 #[test]
-fn what_is_queued_and_typed_again_is_there_once() {
+fn resubmitting_queued_work_creates_one_attempt() {
     let mut class = class(1);
     let work = class.file("work.py", "1\n");
     class.cluster.kill(1);
@@ -214,13 +216,14 @@ fn what_is_queued_and_typed_again_is_there_once() {
     assert_eq!(class.student.run(&["outbox", "list"]).json()["queued"].as_array().unwrap().len(), 0);
 }
 
-fn with_token(student: &Person, token: &str, args: &[&str]) -> Ran {
+fn run_with_token(student: &Person, token: &str, args: &[&str]) -> RunResult {
     let output = student.command(args).env("LECTERN_TOKEN", token).output().expect("the program starts");
-    Ran::new(args.join(" "), output)
+    RunResult::new(args.join(" "), output)
 }
 
+/// If the student has since submitted from another machine, queued work is only sent on explicit request.
 #[test]
-fn what_was_handed_in_from_another_machine_meanwhile_counts_until_the_queued_work_is_asked_for() {
+fn outbox_does_not_replace_newer_submission() {
     let mut class = class(1);
     let (desktop, token) = (class.cluster.person("lectern-student"), class.student.token("desktop"));
     class.cluster.kill(1);
@@ -230,7 +233,7 @@ fn what_was_handed_in_from_another_machine_meanwhile_counts_until_the_queued_wor
     }
     class.cluster.start_all();
     class.cluster.await_leader();
-    with_token(&desktop, &token, &["submit", "cs101/hw1", &class.file("work.py", "new")]).ok();
+    run_with_token(&desktop, &token, &["submit", "cs101/hw1", &class.file("work.py", "new")]).ok();
     class.student.run(&["status"]).ok();
     assert_eq!(class.attempts(&class.student, "cs101/hw1"), 1);
     let waiting = class.student.run(&["outbox", "list"]).json();
@@ -242,31 +245,32 @@ fn what_was_handed_in_from_another_machine_meanwhile_counts_until_the_queued_wor
 }
 
 #[test]
-fn what_is_queued_with_one_token_is_not_handed_in_with_another() {
+fn other_users_token_does_not_flush_outbox() {
     let mut class = class(1);
     let (ada, bob) = (class.student.token("script"), class.another_student("bob").token("script"));
     let work = class.file("work.py", "ada's\n");
     class.cluster.kill(1);
-    with_token(&class.student, &ada, &["submit", "cs101/hw1", &work, "--timeout", "1s"]).refused(5, "QUEUED");
+    run_with_token(&class.student, &ada, &["submit", "cs101/hw1", &work, "--timeout", "1s"]).refused(5, "QUEUED");
     class.cluster.start_all();
     class.cluster.await_leader();
     let attempts = |token: &str| {
-        let list = with_token(&class.student, token, &["submission", "list", "cs101/hw1"]).json();
+        let list = run_with_token(&class.student, token, &["submission", "list", "cs101/hw1"]).json();
         list["attempts"].as_array().map(Vec::len)
     };
-    with_token(&class.student, &bob, &["status"]).ok();
+    run_with_token(&class.student, &bob, &["status"]).ok();
     assert_eq!((attempts(&bob), attempts(&ada)), (Some(0), Some(0)));
-    // That was ada's next command, and it reached the cluster.
+    // Listing Ada's attempts was the first command with her token to reach the cluster, so it sent her queued work.
     assert_eq!(attempts(&ada), Some(1));
 }
 
+/// Work queued with a different token is listed, but is only sent when the student gives its ID.
 #[test]
-fn what_was_queued_with_a_token_of_before_is_listed_and_handed_in_only_by_its_id() {
+fn work_queued_with_old_token_needs_explicit_send() {
     let mut class = class(1);
     let token = class.student.token("script");
     let work = class.file("work.py", "1\n");
     class.cluster.kill(1);
-    with_token(&class.student, &token, &["submit", "cs101/hw1", &work, "--timeout", "1s"]).refused(5, "QUEUED");
+    run_with_token(&class.student, &token, &["submit", "cs101/hw1", &work, "--timeout", "1s"]).refused(5, "QUEUED");
     class.cluster.start_all();
     class.cluster.await_leader();
     let sent = class.student.run(&["outbox", "send"]).json();
@@ -280,7 +284,7 @@ fn what_was_queued_with_a_token_of_before_is_listed_and_handed_in_only_by_its_id
 }
 
 #[test]
-fn what_the_cluster_refuses_stays_in_the_outbox_with_the_reason() {
+fn refused_submission_stays_in_outbox() {
     let mut class = class(1);
     class.instructor.run(&["assignment", "update", "cs101/hw1", "--attempts", "1"]).ok();
     let first = class.file("first.py", "1");
@@ -298,45 +302,47 @@ fn what_the_cluster_refuses_stays_in_the_outbox_with_the_reason() {
     assert_eq!(class.attempts(&class.student, "cs101/hw1"), 1);
 }
 
+/// `start` records the assignment in the folder, so `submit` needs no arguments there.
 #[test]
-fn a_folder_that_was_started_knows_its_assignment_and_a_bare_submit_hands_it_in() {
+fn submit_infers_assignment_from_folder() {
     let class = class(1);
     let (template, notes) = (class.file("template.py", "def answer(): ...\n"), class.file("notes.md", "# Hints\n"));
     class.assignment("hw2", &["--attach", &template, "--attach", &notes]);
     let folder = class.cluster.path("work");
-    let place = folder.display().to_string();
-    let started = class.student.run(&["start", "cs101/hw2", "--dir", &place]).json();
+    let dir = folder.display().to_string();
+    let started = class.student.run(&["start", "cs101/hw2", "--dir", &dir]).json();
     assert_eq!(started["files"].as_array().unwrap().len(), 2);
-    class.student.run(&["start", "cs101/hw2", "--dir", &place]).ok();
-    class.student.run(&["start", "cs101/hw1", "--dir", &place]).refused(1, "LOCAL_FILE");
+    class.student.run(&["start", "cs101/hw2", "--dir", &dir]).ok();
+    class.student.run(&["start", "cs101/hw1", "--dir", &dir]).refused(1, "LOCAL_FILE");
     class.file("work/template.py", "def answer(): return 42\n");
     class.file("work/.gitignore", "target/\n");
     class.file("work/target/out", "x");
     let inside = folder.join("src");
     class.file("work/src/more.py", "1\n");
     let output = class.student.command(&["submit"]).current_dir(&inside).output().expect("the program starts");
-    let done = Ran::new("submit".into(), output).json();
+    let done = RunResult::new("submit".into(), output).json();
     let files = done["submission"]["files"].as_array().unwrap();
     let names: Vec<&str> = files.iter().map(|file| file["name"].as_str().unwrap()).collect();
     assert_eq!(names, [".gitignore", "notes.md", "src/more.py", "template.py"]);
     let elsewhere = class.student.command(&["submit"]).current_dir(class.cluster.path("")).output().unwrap();
-    Ran::new("submit".into(), elsewhere).refused(2, "USAGE");
+    RunResult::new("submit".into(), elsewhere).refused(2, "USAGE");
 }
 
+/// If the assignment doesn't accept directories, a folder created by `start` is submitted as individual files.
 #[test]
-fn a_started_folder_goes_as_files_where_no_directory_is_taken() {
+fn files_only_assignment_submits_folder_as_files() {
     let class = class(1);
     let (template, sheet) = (class.file("template.py", "def answer(): ...\n"), class.file("sheet.md", "# Tasks\n"));
     let create = ["assignment", "create", "cs101/hw2", "--title", "hw2", "--type", "files", "--extension", "py"];
     class.instructor.run(&[&create[..], &["--attach", &template, "--attach", &sheet]].concat()).ok();
     let folder = class.cluster.path("work");
-    let told = class.student.told(&["start", "cs101/hw2", "--dir", &folder.display().to_string()]);
-    assert!(told.contains("To submit its files, run `lectern-student submit` in it"), "{told}");
+    let output = class.student.text_output(&["start", "cs101/hw2", "--dir", &folder.display().to_string()]);
+    assert!(output.contains("To submit its files, run `lectern-student submit` in it"), "{output}");
     class.file("work/.gitignore", "*.log\n");
     class.file("work/debug.log", "x");
     let submit = || {
         let output = class.student.command(&["submit"]).current_dir(&folder).output().expect("the program starts");
-        Ran::new("submit".into(), output)
+        RunResult::new("submit".into(), output)
     };
     let done = submit().json();
     assert_eq!(done["submission"]["directory"], false, "{done}");
@@ -346,7 +352,7 @@ fn a_started_folder_goes_as_files_where_no_directory_is_taken() {
     class.file("work/src/more.py", "1\n");
     let refused = submit().refused(1, "LOCAL_FILE");
     assert!(
-        refused["error"]["message"].as_str().is_some_and(|words| words.contains("submit cs101/hw2 FILE")),
+        refused["error"]["message"].as_str().is_some_and(|message| message.contains("submit cs101/hw2 FILE")),
         "{refused}"
     );
 }

@@ -1,12 +1,12 @@
-//! Work out of a course and feedback into it, in folders; whole courses into files, other clusters and other terms; materials to
-//! take along.
+//! Tests imports and exports: fetching submissions and uploading feedback as folders, exporting, importing and copying
+//! courses, and downloading materials and personal data.
 
 use std::fs;
 use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use lectern_tests::cluster::PATIENCE;
+use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::{Class, Person, wait};
 use serde_json::{Value, json};
 
@@ -20,28 +20,31 @@ fn read(path: &Path) -> String {
     fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
-/// Returns what became of each file of a run, by its path below `root`.
-fn states(ran: &Value, root: &Path) -> Vec<(String, String)> {
-    let files = ran["files"].as_array().expect("files").iter();
-    let word = |file: &Value, field: &str| file[field].as_str().expect("a word").to_owned();
-    let below = |path: String| Path::new(&path).strip_prefix(root).expect("below the folder").display().to_string();
-    files.map(|file| (below(word(file, "path")), word(file, "state"))).collect()
+/// Returns the path (relative to `root`) and the state of each file in a command's JSON output.
+fn file_states(output: &Value, root: &Path) -> Vec<(String, String)> {
+    let files = output["files"].as_array().expect("files").iter();
+    let string_field = |file: &Value, field: &str| file[field].as_str().expect("a word").to_owned();
+    let relative = |path: String| Path::new(&path).strip_prefix(root).expect("below the folder").display().to_string();
+    files.map(|file| (relative(string_field(file, "path")), string_field(file, "state"))).collect()
 }
 
-/// Saved feedback is noted in the folder afterwards: a run that could not would say that nothing was.
-fn nobody_fetches_into_a_folder_while(upload: &[&str], class: &Class, fetch: &[&str]) {
+/// Asserts that `fetch` is refused while `upload` is running on the same folder.
+///
+/// An upload records the saved feedback in the folder afterwards. If it couldn't, it would wrongly report that nothing
+/// was saved.
+fn assert_upload_blocks_fetch(upload: &[&str], class: &Class, fetch: &[&str]) {
     let silent = TcpListener::bind("127.0.0.1:0").expect("a port is free");
     silent.set_nonblocking(true).expect("it is a socket");
     let address = silent.local_addr().expect("it is bound").to_string();
-    let uploading = class.instructor.through(&address).start(&[upload, &["--timeout", "1h"]].concat());
-    let _call = wait::until("the upload to call the cluster", PATIENCE, || silent.accept().ok());
+    let uploading = class.instructor.via(&address).start(&[upload, &["--timeout", "1h"]].concat());
+    let _call = wait::until("the upload to call the cluster", TIMEOUT, || silent.accept().ok());
     class.instructor.run(fetch).refused(REFUSED, "LOCAL_FILE");
     uploading.kill();
 }
 
 #[test]
-fn everyones_work_is_graded_in_a_folder_and_the_preview_is_what_is_saved() {
-    let class = Class::on(1);
+fn grades_submissions_in_a_local_folder() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &["--points", "10"]);
     let bob = class.another_student("bob");
     let essay = class.file("ada/essay.txt", "first");
@@ -49,11 +52,11 @@ fn everyones_work_is_graded_in_a_folder_and_the_preview_is_what_is_saved() {
     bob.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "in words alone").ok();
     let dir = class.cluster.path("grading");
     let fetch = ["submission", "fetch", "cs101/hw1", "--dir", text(&dir)];
-    let first = states(&class.instructor.run(&fetch).json(), &dir);
+    let first = file_states(&class.instructor.run(&fetch).json(), &dir);
     let added = |name: &str| (name.to_owned(), "added".to_owned());
     assert_eq!(first, [added("ada/comment.txt"), added("ada/essay.txt"), added("bob/answer.txt")]);
 
-    // What a grader does in the folder stays, and what is new comes.
+    // Fetching again keeps the grader's edits and downloads new attempts.
     fs::write(dir.join("bob/answer.txt"), "in words alone (why?)").expect("writable");
     class.file("ada/essay.txt", "second");
     class.student.run(&["submit", "cs101/hw1", &essay]).ok();
@@ -62,7 +65,7 @@ fn everyones_work_is_graded_in_a_folder_and_the_preview_is_what_is_saved() {
     let state = |name: &str, state: &str| (name.to_owned(), state.to_owned());
     let expected =
         [state("ada/comment.txt", "removed"), state("ada/essay.txt", "updated"), state("bob/answer.txt", "yours")];
-    assert_eq!(states(&again.json(), &dir), expected);
+    assert_eq!(file_states(&again.json(), &dir), expected);
     assert_eq!(read(&dir.join("ada/essay.txt")), "second");
 
     let sheet = read(&dir.join("grades.csv"));
@@ -71,7 +74,7 @@ fn everyones_work_is_graded_in_a_folder_and_the_preview_is_what_is_saved() {
         .expect("writable");
     class.file("grading/feedback/ada/remarks/page1.txt", "Line 3: why?");
     let upload = ["feedback", "upload", "cs101/hw1", text(&dir), "--reason", "read at home"];
-    nobody_fetches_into_a_folder_while(&upload, &class, &fetch);
+    assert_upload_blocks_fetch(&upload, &class, &fetch);
     let preview = class.instructor.run(&[&upload[..], &["--preview"]].concat()).json();
     assert!(
         class.instructor.run(&["audit", "list", "cs101"]).json()["entries"].to_string().matches("grade.set").count()
@@ -89,16 +92,16 @@ fn everyones_work_is_graded_in_a_folder_and_the_preview_is_what_is_saved() {
     class.student.run(&["grade", "fetch", "cs101/hw1", "--dir", text(&back)]).ok();
     assert_eq!(read(&back.join("remarks/page1.txt")), "Line 3: why?");
 
-    // One slip, and nobody's grade changes.
+    // If any row has a mistake, no grade changes.
     fs::write(dir.join("grades.csv"), "username,score\nada,1\nbobb,2\n").expect("writable");
-    let slip = class.instructor.run(&upload).refused(REFUSED, "LOCAL_FILE");
-    assert!(slip["error"]["message"].as_str().is_some_and(|words| words.contains("bobb")), "{slip}");
+    let refused = class.instructor.run(&upload).refused(REFUSED, "LOCAL_FILE");
+    assert!(refused["error"]["message"].as_str().is_some_and(|words| words.contains("bobb")), "{refused}");
     fs::write(dir.join("grades.csv"), "username,score\nada,1\nbob,2000\n").expect("writable");
-    let slip = class.instructor.run(&upload).refused(REFUSED, "BAD_ROWS");
-    assert_eq!(slip["error"]["rows"].as_array().map(Vec::len), Some(1), "{slip}");
+    let refused = class.instructor.run(&upload).refused(REFUSED, "BAD_ROWS");
+    assert_eq!(refused["error"]["rows"].as_array().map(Vec::len), Some(1), "{refused}");
     assert_eq!(class.student.run(&["grade", "show", "cs101/hw1"]).json()["grade"]["score"], "9.5");
 
-    // A student who left after their work was fetched is not a mistake.
+    // A row for a student who left after the fetch only causes a warning.
     fs::write(dir.join("grades.csv"), "username,score\nada,8\nbob,2\n").expect("writable");
     class.instructor.run(&["roster", "state", "cs101", "bob", "inactive"]).ok();
     let without_bob = class.instructor.run(&upload);
@@ -106,9 +109,10 @@ fn everyones_work_is_graded_in_a_folder_and_the_preview_is_what_is_saved() {
     assert_eq!(without_bob.json()["changes"][0]["after"]["score"], "8");
 }
 
+/// The upload also warns if a newer attempt still needs a grade.
 #[test]
-fn a_folder_that_nobody_changed_changes_no_grade_and_what_waits_for_one_is_said() {
-    let class = Class::on(1);
+fn uploading_unedited_folder_changes_no_grades() {
+    let class = Class::with_nodes(1);
     class.instructor.run(&["policy", "set", "cs101", "--missing", "0"]).ok();
     class.assignment("hw1", &["--points", "10"]);
     class.assignment("hw2", &["--points", "10", "--due", "2020-01-06 23:59"]);
@@ -116,39 +120,40 @@ fn a_folder_that_nobody_changed_changes_no_grade_and_what_waits_for_one_is_said(
     class.student.run_with_input(&submit, "first").ok();
     class.instructor.run(&["grade", "set", "cs101/hw1", "ada", "9"]).ok();
     class.student.run_with_input(&submit, "second").ok();
-    let of_ada = |name: &str| class.instructor.run(&["submission", "list", name]).json()["submissions"][0].clone();
-    wait::until("missing work to get its score", PATIENCE, || {
-        (of_ada("cs101/hw2")["grade"]["automatic"] == true).then_some(())
+    let ada_submission =
+        |name: &str| class.instructor.run(&["submission", "list", name]).json()["submissions"][0].clone();
+    wait::until("missing work to get its score", TIMEOUT, || {
+        (ada_submission("cs101/hw2")["grade"]["automatic"] == true).then_some(())
     });
-    for (name, said) in [("cs101/hw1", "attempt 2 is the one to grade"), ("cs101/hw2", "")] {
-        let (dir, before) = (class.cluster.path(name), of_ada(name));
+    for (name, warning) in [("cs101/hw1", "attempt 2 is the one to grade"), ("cs101/hw2", "")] {
+        let (dir, before) = (class.cluster.path(name), ada_submission(name));
         class.instructor.run(&["submission", "fetch", name, "--dir", text(&dir)]).ok();
         let uploaded = class.instructor.run(&["feedback", "upload", name, text(&dir)]);
-        assert!(uploaded.stderr.contains(said), "{}", uploaded.stderr);
-        assert_eq!(uploaded.each("changes", "changed"), ["false"]);
-        assert_eq!(of_ada(name), before);
+        assert!(uploaded.stderr.contains(warning), "{}", uploaded.stderr);
+        assert_eq!(uploaded.column("changes", "changed"), ["false"]);
+        assert_eq!(ada_submission(name), before);
     }
 }
 
 #[test]
-fn scores_that_an_upload_saved_before_it_broke_off_can_be_corrected_in_the_folder() {
-    let class = Class::on(1);
+fn scores_can_be_corrected_after_interrupted_upload() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &["--points", "10"]);
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "first").ok();
     let dir = class.cluster.path("grading");
     class.instructor.run(&["submission", "fetch", "cs101/hw1", "--dir", text(&dir)]).ok();
-    // Such an upload leaves the grade, and nothing in the folder.
+    // Simulate an interrupted upload: the grade is saved on the server, but not recorded in the folder.
     class.instructor.run(&["grade", "set", "cs101/hw1", "ada", "9"]).ok();
     for (score, changed) in [("9", "false"), ("8", "true")] {
         fs::write(dir.join("grades.csv"), format!("username,score\nada,{score}\n")).expect("writable");
         let uploaded = class.instructor.run(&["feedback", "upload", "cs101/hw1", text(&dir)]);
-        assert_eq!(uploaded.each("changes", "changed"), [changed]);
+        assert_eq!(uploaded.column("changes", "changed"), [changed]);
     }
 }
 
 #[test]
-fn what_was_graded_by_number_in_a_folder_is_saved_after_the_names_are_shown() {
-    let class = Class::on(1);
+fn upload_accepts_pseudonyms_after_posting() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &["--points", "10", "--anonymous", "true"]);
     for person in [&class.student, &class.another_student("bob")] {
         person.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "in words alone").ok();
@@ -156,21 +161,21 @@ fn what_was_graded_by_number_in_a_folder_is_saved_after_the_names_are_shown() {
     let dir = class.cluster.path("grading");
     class.instructor.run(&["submission", "fetch", "cs101/hw1", "--dir", text(&dir)]).ok();
     let sheet = read(&dir.join("grades.csv"));
-    let numbers: Vec<&str> = sheet.lines().skip(1).filter_map(|row| row.split(',').next()).collect();
-    assert!(numbers.len() == 2 && numbers[0].starts_with("anon~"), "{sheet}");
-    // A colleague is done with the other one, and posts.
-    class.instructor.run(&["grade", "set", "cs101/hw1", numbers[0], "5"]).ok();
+    let pseudonyms: Vec<&str> = sheet.lines().skip(1).filter_map(|row| row.split(',').next()).collect();
+    assert!(pseudonyms.len() == 2 && pseudonyms[0].starts_with("anon~"), "{sheet}");
+    // A colleague grades the first student and posts the grades, which reveals the names.
+    class.instructor.run(&["grade", "set", "cs101/hw1", pseudonyms[0], "5"]).ok();
     class.instructor.run(&["grade", "post", "cs101/hw1"]).ok();
     for score in ["8", "9"] {
-        fs::write(dir.join("grades.csv"), format!("username,score\n{},{score}\n", numbers[1])).expect("writable");
+        fs::write(dir.join("grades.csv"), format!("username,score\n{},{score}\n", pseudonyms[1])).expect("writable");
         let uploaded = class.instructor.run(&["feedback", "upload", "cs101/hw1", text(&dir)]).json();
         let change = &uploaded["changes"][0];
         assert_eq!((&change["changed"], &change["after"]["score"]), (&json!(true), &json!(score)), "{uploaded}");
     }
 }
 
-/// The small course that the package carries, where pip can get it.
-fn nbgrader(to: &Path) -> Option<PathBuf> {
+/// Installs nbgrader into `to` and returns the path of its sample course. Returns `None` if pip is missing or fails.
+fn install_nbgrader_sample(to: &Path) -> Option<PathBuf> {
     let fetched = Command::new("pip")
         .args([
             "install",
@@ -196,14 +201,15 @@ fn nbgrader(to: &Path) -> Option<PathBuf> {
     }
 }
 
+/// Fetched submissions have nbgrader's layout, and its grades and feedback can be uploaded.
 #[test]
-fn a_course_of_nbgrader_goes_out_as_it_came_in_and_its_grades_and_feedback_are_taken_over() {
-    let class = Class::on(1);
-    let Some(real) = nbgrader(&class.cluster.path("pip")) else { return };
+fn nbgrader_course_round_trips() {
+    let class = Class::with_nodes(1);
+    let Some(sample) = install_nbgrader_sample(&class.cluster.path("pip")) else { return };
     class.assignment("problem-set", &["--points", "23"]);
     let people = ["bitdiddle", "hacker"].map(|name| (name, class.another_student(name)));
     for (name, person) in &people {
-        let work = real.join("submitted").join(name).join("ps1");
+        let work = sample.join("submitted").join(name).join("ps1");
         person.run(&["submit", "cs101/problem-set", text(&work)]).ok();
     }
     let dir = class.cluster.path("course");
@@ -211,19 +217,19 @@ fn a_course_of_nbgrader_goes_out_as_it_came_in_and_its_grades_and_feedback_are_t
     class.instructor.run(&fetch).ok();
     for (name, _) in &people {
         for file in ["problem1.ipynb", "problem2.ipynb", "jupyter.png"] {
-            let place = Path::new("submitted").join(name).join("ps1").join(file);
+            let path = Path::new("submitted").join(name).join("ps1").join(file);
             assert_eq!(
-                fs::read(dir.join(&place)).expect("fetched"),
-                fs::read(real.join(&place)).expect("there"),
+                fs::read(dir.join(&path)).expect("fetched"),
+                fs::read(sample.join(&path)).expect("there"),
                 "{file}"
             );
         }
         let time = read(&dir.join("submitted").join(name).join("ps1/timestamp.txt"));
         assert!(time.ends_with(" UTC") && time.len() == 30, "{time}");
     }
-    // What nbgrader made of it: its gradebook as `nbgrader export` writes it, and its feedback.
+    // Copy in nbgrader's results: the feedback, and the gradebook as written by `nbgrader export`.
     let copied =
-        Command::new("cp").arg("-r").args([real.join("feedback"), real.join("grades.csv"), dir.clone()]).status();
+        Command::new("cp").arg("-r").args([sample.join("feedback"), sample.join("grades.csv"), dir.clone()]).status();
     assert!(copied.expect("cp runs").success());
     let upload = ["feedback", "upload", "cs101/problem-set", text(&dir), "--nbgrader=ps1"];
     let preview = class.instructor.run(&[&upload[..], &["--preview"]].concat()).json();
@@ -236,7 +242,7 @@ fn a_course_of_nbgrader_goes_out_as_it_came_in_and_its_grades_and_feedback_are_t
     let back = class.cluster.path("back");
     people[0].1.run(&["grade", "fetch", "cs101/problem-set", "--dir", text(&back)]).ok();
     let html = "feedback/bitdiddle/ps1/problem1.html";
-    assert_eq!(read(&back.join("problem1.html")), read(&real.join(html)));
+    assert_eq!(read(&back.join("problem1.html")), read(&sample.join(html)));
 }
 
 const ITEMS: &str = r#"
@@ -253,8 +259,8 @@ accepted = ["Ada Lovelace"]
 
 const RUBRIC: &str = "[[criterion]]\ntitle = \"Right\"\npoints = \"10\"\n";
 
-/// A course with something of every kind.
-fn furnish(class: &Class) {
+/// Fills `cs101` with every kind of course content.
+fn populate_course(class: &Class) {
     let run = |args: &[&str]| drop(class.instructor.run(args).ok());
     run(&["course", "update", "cs101", "--time-zone", "Europe/Berlin", "--term", "Autumn"]);
     run(&["section", "create", "cs101", "Monday"]);
@@ -269,13 +275,13 @@ fn furnish(class: &Class) {
     run(&["override", "set", "cs101/hw1", "--section", "Monday", "--due", "2026-10-14 23:59"]);
     run(&["group", "update", "cs101/homework", "--never-drop", "hw1"]);
     run(&["policy", "set", "cs101", "--scheme", "A=90 B=80 F=0"]);
-    let asked = "access_code = \"swordfish\"\n[[entry]]\nitem = 2\n[[entry]]\nitem = 1\n";
-    let (items, quiz) = (class.file("items.toml", ITEMS), class.file("quiz.toml", asked));
+    let quiz_toml = "access_code = \"swordfish\"\n[[entry]]\nitem = 2\n[[entry]]\nitem = 1\n";
+    let (items, quiz) = (class.file("items.toml", ITEMS), class.file("quiz.toml", quiz_toml));
     run(&["item", "add", "cs101", &items]);
     run(&["item", "release", "cs101", "2"]);
     run(&["comment", "keep", "cs101", "Say why.", "--shared"]);
     run(&["quiz", "create", "cs101/quiz1", &quiz, "--title", "Who?", "--due", "2026-11-30 23:59"]);
-    // The quiz goes on asking it, and no new one does.
+    // An archived question stays in the existing quiz, but new quizzes can't use it.
     run(&["item", "archive", "cs101/1"]);
     run(&["announcement", "post", "cs101", "--title", "Room", "--body", "We meet in room 5."]);
 }
@@ -286,9 +292,9 @@ fn export(person: &Person, course: &str, to: &Path) -> Vec<u8> {
 }
 
 #[test]
-fn a_course_goes_through_a_file_into_another_cluster_and_comes_out_the_same() {
-    let class = Class::on(1);
-    furnish(&class);
+fn course_archive_round_trips_between_clusters() {
+    let class = Class::with_nodes(1);
+    populate_course(&class);
     let file = class.cluster.path("cs101.zip");
     let bytes = export(&class.instructor, "cs101", &file);
     assert!(
@@ -296,26 +302,26 @@ fn a_course_goes_through_a_file_into_another_cluster_and_comes_out_the_same() {
         "the same course, other bytes"
     );
     class.instructor.run(&["course", "export", "cs101", "--output", text(&file)]).refused(REFUSED, "LOCAL_FILE");
-    class.student.with("lectern-instructor").run(&["course", "export", "cs101"]).refused(REFUSED, "WRONG_ROLE");
+    class.student.with_program("lectern-instructor").run(&["course", "export", "cs101"]).refused(REFUSED, "WRONG_ROLE");
 
-    let other = Class::on(1);
+    let other = Class::with_nodes(1);
     let refused = other.admin.run(&["course", "import", text(&file)]);
     assert_eq!(refused.code, 2, "another cs101 is there: {}", refused.stderr);
     let import = ["course", "import", text(&file), "--as", "cs102"];
-    let made = other.admin.run(&import).json();
-    assert!(made["made"].as_array().is_some_and(|made| made.len() == 13), "{made}");
+    let imported = other.admin.run(&import).json();
+    assert!(imported["made"].as_array().is_some_and(|imported| imported.len() == 13), "{imported}");
     assert_eq!(other.admin.run(&import).json()["made"], json!([]), "done again it makes nothing twice");
     other.student.run(&["course", "show", "cs102"]).refused(REFUSED, "NOT_FOUND");
     let back = other.cluster.path("cs102.zip");
     other.admin.run(&["course", "export", "cs102", "--output", text(&back)]).ok();
-    let (mut before, mut after) = (unpacked(&file), unpacked(&back));
+    let (mut before, mut after) = (read_archive(&file), read_archive(&back));
     for course in [&mut before, &mut after] {
         course["course.json"]["slug"] = Value::Null;
         course["announcements.json"][0]["posted_at"] = Value::Null;
     }
     assert_eq!(after, before);
 
-    // A department with terms of its own puts it into one of these.
+    // If the target cluster has its own academic terms, the import must use one of them.
     other.admin.run(&["term", "create", "Spring 2027"]).ok();
     let import = ["course", "import", text(&file), "--as", "cs103"];
     other.admin.run(&import).refused(REFUSED, "NOT_FOUND");
@@ -324,44 +330,44 @@ fn a_course_goes_through_a_file_into_another_cluster_and_comes_out_the_same() {
 }
 
 #[test]
-fn what_everyone_handed_in_is_kept_in_the_file_of_a_course_and_so_are_words_on_work_on_paper() {
-    let class = Class::on(1);
+fn course_export_includes_submissions_and_feedback() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &["--points", "10", "--anonymous", "true"]);
     class.assignment("exam", &["--points", "10"]);
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "my words").ok();
     class.instructor.run(&["grade", "set", "cs101/exam", "ada", "6", "--feedback", "Well argued."]).ok();
-    // Another spelling of the name means the same grade.
+    // `Ada` and `ada` are the same user, so this updates the existing grade and keeps its feedback.
     class.instructor.run(&["grade", "set", "cs101/exam", "Ada", "7"]).ok();
     let file = class.cluster.path("cs101.zip");
     class.instructor.run(&["course", "export", "cs101", "--work", "--output", text(&file)]).ok();
-    let kept = unpacked(&file);
-    assert_eq!(kept["record/work/exam/ada.json"]["grade"]["feedback"], "Well argued.", "{kept}");
-    assert!(kept.to_string().contains("my words"), "{kept}");
+    let contents = read_archive(&file);
+    assert_eq!(contents["record/work/exam/ada.json"]["grade"]["feedback"], "Well argued.", "{contents}");
+    assert!(contents.to_string().contains("my words"), "{contents}");
     class.admin.run(&["course", "import", text(&file), "--check"]).ok();
 }
 
 #[test]
-fn a_course_with_nothing_in_it_is_made_and_said_to_be() {
-    let class = Class::on(1);
+fn loading_empty_course_reports_creation() {
+    let class = Class::with_nodes(1);
     class.file("bare/course.toml", "[course]\nslug = \"bare\"\ncode = \"B 1\"\ntitle = \"Bare\"\n");
     let folder = class.cluster.path("bare");
     let load = ["course", "load", text(&folder)];
-    assert_eq!(class.admin.told(&load).trim(), "bare: created 1 course.");
-    assert_eq!(class.admin.told(&load).trim(), "bare: nothing to create. It has everything already.");
+    assert_eq!(class.admin.text_output(&load).trim(), "bare: created 1 course.");
+    assert_eq!(class.admin.text_output(&load).trim(), "bare: nothing to create. It has everything already.");
 }
 
-/// Every JSON file of a course's archive but the manifest, as one object.
+/// A Python script that prints all JSON files in a course archive, except the manifest, as one object.
 const UNPACK: &str = "import sys, zipfile, json
 z = zipfile.ZipFile(sys.argv[1])
 print(json.dumps({n: json.loads(z.read(n)) for n in z.namelist() if n.endswith('.json') and n != 'manifest.json'}))";
 
-fn unpacked(archive: &Path) -> Value {
+fn read_archive(archive: &Path) -> Value {
     let unpacked = Command::new("python3").args(["-c", UNPACK, text(archive)]).output().expect("python runs");
     serde_json::from_slice(&unpacked.stdout).expect("JSON")
 }
 
-/// Returns where the content of a file begins that is about in the middle of an archive: not every byte of the headers
-/// counts.
+/// Returns the offset of the data of a file near the middle of a zip archive. The test corrupts file data because not
+/// every header byte is checked.
 fn content_near_the_middle(zip: &[u8]) -> usize {
     const HEADER: usize = 30;
     let header = zip[..zip.len() / 2].windows(4).rposition(|four| four == b"PK\x03\x04").expect("a header");
@@ -369,10 +375,11 @@ fn content_near_the_middle(zip: &[u8]) -> usize {
     header + HEADER + length(26) + length(28)
 }
 
+/// Also checks that importing a damaged archive creates nothing.
 #[test]
-fn a_damaged_archive_creates_nothing_and_an_interrupted_import_goes_on() {
-    let class = Class::on(1);
-    furnish(&class);
+fn interrupted_course_import_resumes() {
+    let class = Class::with_nodes(1);
+    populate_course(&class);
     let file = class.cluster.path("cs101.zip");
     let mut bytes = export(&class.instructor, "cs101", &file);
     let content = content_near_the_middle(&bytes);
@@ -381,12 +388,12 @@ fn a_damaged_archive_creates_nothing_and_an_interrupted_import_goes_on() {
     class.admin.run(&["course", "import", &damaged, "--as", "cs103"]).refused(REFUSED, "LOCAL_FILE");
     class.admin.run(&["course", "show", "cs103"]).refused(REFUSED, "NOT_FOUND");
 
-    // Killed at one thing after another, it comes to the same course.
+    // Kill the import at several stages. The final course must be complete and have no duplicates.
     let import = ["course", "import", text(&file), "--as", "cs104"];
-    for there in [["course", "show", "cs104"], ["material", "read", "cs104/notes"], ["assignment", "show", "cs104/hw1"]]
+    for probe in [["course", "show", "cs104"], ["material", "read", "cs104/notes"], ["assignment", "show", "cs104/hw1"]]
     {
         let running = class.admin.start(&import);
-        wait::until("a part of the course to be there", PATIENCE, || (class.admin.run(&there).code == 0).then_some(()));
+        wait::until("a part of the course to be there", TIMEOUT, || (class.admin.run(&probe).code == 0).then_some(()));
         running.kill();
     }
     class.admin.run(&import).ok();
@@ -399,7 +406,7 @@ fn a_damaged_archive_creates_nothing_and_an_interrupted_import_goes_on() {
     let quiz = class.admin.run(&["quiz", "show", "cs104/quiz1"]).json();
     assert_eq!(quiz["quiz"]["questions"], 2, "{quiz}");
 
-    // Stopped after a quiz got its questions, it has not shown it yet.
+    // Simulate an import that stopped after adding a quiz's questions, but before publishing the quiz.
     let asked = class.file("asked.toml", "[[entry]]\nitem = 2\n");
     class.admin.run(&["assignment", "remove", "cs104/quiz1"]).ok();
     class.admin.run(&["quiz", "create", "cs104/quiz1", &asked, "--published", "false"]).ok();
@@ -407,29 +414,30 @@ fn a_damaged_archive_creates_nothing_and_an_interrupted_import_goes_on() {
     assert!(!is_published());
     class.admin.run(&import).ok();
     assert!(is_published());
-    // What somebody hid since stays hidden.
+    // Importing again doesn't republish a quiz that the staff have since unpublished.
     class.admin.run(&["assignment", "update", "cs104/quiz1", "--published", "false"]).ok();
     class.admin.run(&import).ok();
     assert!(!is_published());
 }
 
+/// Dates move to the new term but keep their local time of day, even across a daylight saving change.
 #[test]
-fn a_course_is_copied_to_another_term_by_the_clock_on_the_wall() {
-    let class = Class::on(1);
-    furnish(&class);
+fn course_copy_keeps_local_due_times() {
+    let class = Class::with_nodes(1);
+    populate_course(&class);
     let copy = ["course", "copy", "cs101", "cs101-s27", "--start", "2027-04-05", "--term", "Spring 2027"];
-    // Who may not make courses is told so by the preview, too.
+    // A user who may not create courses is refused even with `--preview`.
     for args in [&copy[..], &[&copy[..], &["--preview"]].concat()] {
         class.instructor.run(args).refused(REFUSED, "WRONG_ROLE");
     }
     let preview = class.admin.run(&[&copy[..], &["--preview"]].concat()).json();
     class.admin.run(&["course", "show", "cs101-s27"]).refused(REFUSED, "NOT_FOUND");
-    let made = class.admin.run(&copy).json();
-    assert_eq!((&made["made"], &made["assignments"]), (&preview["made"], &preview["assignments"]));
-    assert_eq!(made["made"].as_array().map(Vec::len), Some(12), "everything but announcements: {made}");
+    let copied = class.admin.run(&copy).json();
+    assert_eq!((&copied["made"], &copied["assignments"]), (&preview["made"], &preview["assignments"]));
+    assert_eq!(copied["made"].as_array().map(Vec::len), Some(12), "everything but announcements: {copied}");
     let add = class.admin.run(&[&copy[..], &["--add", "--preview"]].concat()).json();
     assert_eq!(add["made"], json!([]), "nothing is lacking now");
-    // A mistyped day does not leave half a course with the old dates.
+    // Repeating the copy with a different start date is refused, because half of the course would keep the old dates.
     let other_day = ["course", "copy", "cs101", "cs101-s27", "--start", "2027-04-12", "--term", "Spring 2027"];
     class.admin.run(&other_day).refused(2, "USAGE");
     let due =
@@ -450,7 +458,7 @@ fn a_course_is_copied_to_another_term_by_the_clock_on_the_wall() {
     let quiz = class.admin.run(&["quiz", "show", "cs101-s27/quiz1"]).json();
     let code = quiz["quiz"]["settings"]["access_code"].as_str().expect("a code");
     assert!(!code.is_empty() && code != "swordfish", "last term's students know that one, and `{code}` is another");
-    // Once students are in it, typing the same again does not bring back what was deleted there.
+    // Once the copy is published, repeating the command doesn't restore content that was deleted from it.
     class.admin.run(&["assignment", "remove", "cs101-s27/quiz1"]).ok();
     class.admin.run(&["course", "publish", "cs101-s27"]).ok();
     class.admin.run(&copy).refused(2, "USAGE");
@@ -458,28 +466,30 @@ fn a_course_is_copied_to_another_term_by_the_clock_on_the_wall() {
     class.admin.run(&["course", "copy", "cs101", "cs101"]).refused(2, "USAGE");
 }
 
+/// Only an administrator can raise a quota. The grace period and the tutor setting are still copied.
 #[test]
-fn a_user_who_may_not_give_a_copy_as_much_room_gives_it_the_same_grace_and_tutor() {
-    let class = Class::on(1);
-    let room = (100_u64 << 30).to_string();
-    let more = ["course", "update", "cs101", "--course-quota-bytes", room.as_str()];
-    class.admin.run(&more).ok();
+fn instructor_copies_course_settings_except_quota() {
+    let class = Class::with_nodes(1);
+    let quota = (100_u64 << 30).to_string();
+    let raise_quota = ["course", "update", "cs101", "--course-quota-bytes", quota.as_str()];
+    class.admin.run(&raise_quota).ok();
     class.instructor.run(&["course", "update", "cs101", "--grace-seconds", "300", "--tutor", "off"]).ok();
     class.admin.run(&["account", "update", "noether", "--course-creator", "true"]).ok();
     class.instructor.run(&["course", "copy", "cs101", "cs101-s27", "--shift", "26w"]).ok();
-    let of = |course: &str| {
+    let settings = |course: &str| {
         let shown = class.instructor.run(&["course", "show", course]).json();
         ["grace_seconds", "tutor", "course_quota_bytes"].map(|field| shown[field].clone())
     };
-    let [before, after] = ["cs101", "cs101-s27"].map(of);
+    let [before, after] = ["cs101", "cs101-s27"].map(settings);
     assert_eq!(after[..2], before[..2]);
     assert_ne!(after[2], before[2], "only an administrator can increase it");
 }
 
+/// The target course already has a question bank, so the imported questions get new numbers.
 #[test]
-fn a_quiz_that_is_added_to_a_course_with_a_bank_of_its_own_asks_what_it_asked() {
-    let class = Class::on(1);
-    furnish(&class);
+fn imported_quiz_keeps_its_questions() {
+    let class = Class::with_nodes(1);
+    populate_course(&class);
     let file = class.cluster.path("cs101.zip");
     class.instructor.run(&["course", "export", "cs101", "--people", "--output", text(&file)]).ok();
     class.admin.run(&["course", "create", "cs105", "--title", "Another one"]).ok();
@@ -500,8 +510,8 @@ fn a_quiz_that_is_added_to_a_course_with_a_bank_of_its_own_asks_what_it_asked() 
 }
 
 #[test]
-fn materials_are_mirrored_step_by_step_and_a_persons_notes_stay() {
-    let class = Class::on(1);
+fn mirror_updates_materials_and_keeps_local_edits() {
+    let class = Class::with_nodes(1);
     let notes = class.file("notes.md", "one");
     let card = class.file("card.txt", "card");
     class.instructor.run(&["module", "create", "cs101", "Week 1"]).ok();
@@ -510,7 +520,7 @@ fn materials_are_mirrored_step_by_step_and_a_persons_notes_stay() {
     let dir = class.cluster.path("mirror");
     let mirror = || {
         let ran = class.student.run(&["mirror", text(&dir)]).json();
-        states(&ran["courses"][0], &dir.join("cs101"))
+        file_states(&ran["courses"][0], &dir.join("cs101"))
     };
     assert_eq!(mirror().len(), 3);
     assert!(mirror().iter().all(|(_, state)| state == "unchanged"));
@@ -535,8 +545,8 @@ fn materials_are_mirrored_step_by_step_and_a_persons_notes_stay() {
 }
 
 #[test]
-fn a_student_takes_everything_along_that_is_known_of_them_and_nothing_of_others() {
-    let class = Class::on(1);
+fn student_exports_only_their_own_data() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &["--points", "10"]);
     let essay = class.file("essay.txt", "my essay");
     class.student.run(&["submit", "cs101/hw1", &essay]).ok();

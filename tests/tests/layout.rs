@@ -4,14 +4,14 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use lectern_tests::Ran;
+use lectern_tests::RunResult;
 use serde_json::Value;
 
 /// Returns the workspace's packages, as `cargo metadata` describes them.
 fn packages() -> Vec<Value> {
     let mut cargo = Command::new(env!("CARGO"));
     cargo.args(["metadata", "--no-deps", "--offline", "--format-version=1"]).current_dir(env!("CARGO_MANIFEST_DIR"));
-    let metadata = Ran::new("cargo metadata".into(), cargo.output().expect("cargo starts")).json();
+    let metadata = RunResult::new("cargo metadata".into(), cargo.output().expect("cargo starts")).json();
     metadata["packages"].as_array().expect("a list of packages").clone()
 }
 

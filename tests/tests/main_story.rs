@@ -1,4 +1,4 @@
-//! The main story: a course from roster to grade, by subcommands, on three nodes, while leaders are killed.
+//! Runs a course from roster import to posted grade, using subcommands against three nodes while leaders are killed.
 
 use std::fs;
 use std::path::PathBuf;
@@ -9,8 +9,9 @@ use serde_json::Value;
 
 const MIB: usize = 1024 * 1024;
 
+/// Kills the leader twice, and then all nodes at once.
 #[test]
-fn a_course_from_roster_to_grade_survives_the_death_of_two_leaders_and_of_the_whole_cluster() {
+fn course_workflow_survives_node_crashes() {
     let mut cluster = Cluster::start();
     let admin = cluster.admin();
     let instructor = cluster.account(&admin, "noether", "Emmy Noether");
@@ -18,7 +19,7 @@ fn a_course_from_roster_to_grade_survives_the_death_of_two_leaders_and_of_the_wh
     let student = activate_from_the_exported_codes(&cluster, &instructor);
     let reading = publish_a_real_pdf(&cluster, &instructor, &student);
 
-    // The student drafts, then hands in 20 MB; the leader dies while they travel.
+    // The student saves a draft, then submits a 20 MiB file. Kill the leader during the upload.
     let essay = "Every symmetry has its conserved quantity.\n";
     let draft = student.run_with_input(&["draft", "save", "cs101/hw1", "-"], essay).json();
     assert_eq!(draft["revision"], 1);
@@ -36,7 +37,7 @@ fn a_course_from_roster_to_grade_survives_the_death_of_two_leaders_and_of_the_wh
     assert_eq!(receipt["submission"]["files"][0]["digest"], digest.as_str());
     cluster.start_node(first);
 
-    // The instructor grades; the leader dies in the middle of it.
+    // Kill the leader while the instructor is grading.
     let waiting = instructor.run(&["submission", "list", "cs101/hw1", "--needs-grading"]).json();
     assert_eq!(waiting["submissions"].as_array().map(Vec::len), Some(1), "{waiting}");
     let second = cluster.kill_leader();
@@ -50,7 +51,7 @@ fn a_course_from_roster_to_grade_survives_the_death_of_two_leaders_and_of_the_wh
     instructor.run(&["grade", "post", "cs101/hw1"]).ok();
     assert_the_student_sees_the_grade(&student);
 
-    // Everything dies at once, and everything is still there.
+    // Kill all nodes at once. No data may be lost.
     cluster.await_caught_up();
     (1..=3).for_each(|node| cluster.kill(node));
     cluster.start_all();
@@ -66,8 +67,8 @@ fn a_course_from_roster_to_grade_survives_the_death_of_two_leaders_and_of_the_wh
         student.run(&["material", "save", &format!("cs101/{slug}"), "--output", saved.to_str().expect("UTF-8")]).ok();
         assert!(fs::read(saved).expect("saved") == fs::read(path).expect("installed"), "byte for byte");
     }
-    let kept = student.run(&["draft", "show", "cs101/hw1"]).json();
-    assert_eq!(kept["text"], essay);
+    let saved_draft = student.run(&["draft", "show", "cs101/hw1"]).json();
+    assert_eq!(saved_draft["text"], essay);
     cluster.assert_none_stopped();
 }
 
@@ -122,10 +123,11 @@ fn activate_from_the_exported_codes(cluster: &Cluster, instructor: &Person) -> P
     let all = codes["codes"].as_array().expect("codes");
     assert_eq!(all.len(), 2, "{codes}");
     let ada = all.iter().find(|code| code["username"] == "ada").expect("ada has a code");
-    cluster.activate("ada", ada["code"].as_str().expect("a code is text")).with("lectern-student")
+    cluster.activate("ada", ada["code"].as_str().expect("a code is text")).with_program("lectern-student")
 }
 
-/// Uploads a PDF of Debian's documentation and reads it as the student; skipped, saying so, where none is installed.
+/// Uploads a PDF from Debian's documentation and reads it as the student. Returns its path and slug, or prints a notice
+/// and returns `None` if no such PDF is installed.
 fn publish_a_real_pdf(cluster: &Cluster, instructor: &Person, student: &Person) -> Option<(PathBuf, &'static str)> {
     let Some(pdf) = real_pdf(cluster) else {
         lectern_tests::skip("no real PDF is installed; install debian-reference-en");
@@ -159,7 +161,7 @@ fn real_pdf(cluster: &Cluster) -> Option<PathBuf> {
     Some(path)
 }
 
-/// Pledged, some chunks stored, not all.
+/// Returns true if the student's pending upload has some of its chunks stored, but not all.
 fn is_half_uploaded(student: &Person) -> bool {
     let attempts = student.run(&["submission", "list", "cs101/hw1"]).json();
     let missing = attempts["pledges"][0]["missing_chunks"].as_u64().unwrap_or(0);
@@ -168,9 +170,9 @@ fn is_half_uploaded(student: &Person) -> bool {
 }
 
 fn assert_the_student_sees_the_grade(student: &Person) {
-    let seen = student.run(&["grade", "list", "cs101"]).json();
-    assert_eq!(seen["grades"][0]["grade"]["score"], "87.5", "{seen}");
-    assert_eq!(seen["grades"][0]["grade"]["feedback"], "Clear and complete; see page 3.");
+    let grades = student.run(&["grade", "list", "cs101"]).json();
+    assert_eq!(grades["grades"][0]["grade"]["score"], "87.5", "{grades}");
+    assert_eq!(grades["grades"][0]["grade"]["feedback"], "Clear and complete; see page 3.");
 }
 
 fn b3sum(path: &std::path::Path) -> String {

@@ -1,4 +1,5 @@
-//! A node as operators see it: its metrics, also from another machine, its readiness, and damage found by a read.
+//! Tests a node from the operator's side: local and remote metrics, readiness notifications, and disk corruption found
+//! by a read.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -8,56 +9,57 @@ use std::process::Command;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
-use lectern_certs::{Authority, Term};
-use lectern_tests::cluster::{PATIENCE, make_file};
-use lectern_tests::{Class, Cluster, Ran, wait};
+use lectern_certs::{Authority, ValidityPeriod};
+use lectern_tests::cluster::{TIMEOUT, make_file};
+use lectern_tests::{Class, Cluster, RunResult, wait};
 use lectern_tls::{ClientConfig, OwnCertificate, ProgramTls, Trust};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tokio_rustls::rustls::pki_types::ServerName;
 
-/// The nodes' metrics that the manual lists.
-fn documented() -> BTreeSet<String> {
+/// Returns the names of the node metrics listed in `docs/`.
+fn documented_metrics() -> BTreeSet<String> {
     let pages = fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")).expect("the manual is there");
     let pages = pages.map(|page| page.expect("a page").path()).filter(|page| page.is_file());
     let manual: String = pages.map(|page| fs::read_to_string(page).expect("text")).collect();
     let rows = manual.lines().filter_map(|line| line.strip_prefix("| `")?.split(['`', '{']).next());
-    let of_others = |name: &str| ["lectern_tutor_", "lectern_runner_"].iter().any(|start| name.starts_with(start));
-    let of_nodes = |name: &&str| name.starts_with("lectern_") && !of_others(name);
-    rows.filter(of_nodes).map(str::to_owned).collect()
+    let is_other_program =
+        |name: &str| ["lectern_tutor_", "lectern_runner_"].iter().any(|start| name.starts_with(start));
+    let is_node_metric = |name: &&str| name.starts_with("lectern_") && !is_other_program(name);
+    rows.filter(is_node_metric).map(str::to_owned).collect()
 }
 
-/// The value of a metric without labels.
-fn value(metrics: &str, name: &str) -> f64 {
+/// Returns the value of a metric that has no labels. Panics if it is missing.
+fn metric_value(metrics: &str, name: &str) -> f64 {
     let line = metrics.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(' '));
     line.and_then(|value| value.parse().ok()).unwrap_or_else(|| panic!("no {name} in {metrics}"))
 }
 
 #[test]
-fn every_metric_of_the_manual_is_there_before_anything_has_happened() {
-    let mut cluster = Cluster::found_secured(3);
+fn documented_metrics_exist_at_startup() {
+    let mut cluster = Cluster::bootstrap_with_tls(3);
     cluster.start_all();
-    let metrics = wait::until("cluster time in the metrics", PATIENCE, || {
+    let metrics = wait::until("cluster time in the metrics", TIMEOUT, || {
         let metrics = cluster.metrics(1);
-        let is_told = ["lectern_cluster_time_seconds", "lectern_feature_level", "process_open_fds"]
+        let is_populated = ["lectern_cluster_time_seconds", "lectern_feature_level", "process_open_fds"]
             .iter()
-            .all(|name| value(&metrics, name) > 0.0);
-        is_told.then_some(metrics)
+            .all(|name| metric_value(&metrics, name) > 0.0);
+        is_populated.then_some(metrics)
     });
-    let documented = documented();
+    let documented = documented_metrics();
     assert!(documented.len() > 40, "{documented:?}");
     let missing: Vec<_> = documented.iter().filter(|name| !metrics.contains(&format!("# TYPE {name} "))).collect();
     assert!(missing.is_empty(), "{missing:?} are not in {metrics}");
     let now = SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970").as_secs_f64();
-    assert!((value(&metrics, "lectern_cluster_time_seconds") - now).abs() < 600.0);
+    assert!((metric_value(&metrics, "lectern_cluster_time_seconds") - now).abs() < 600.0);
     let zero = "lectern_refused_connections_total{listener=\"peers\",reason=\"unproven\"} 0";
     assert!(metrics.contains(zero), "{metrics}");
 }
 
-/// Returns what a program with this certificate reads at a port, over TLS.
-async fn collect(port: u16, trust: &Trust, own: Option<&OwnCertificate>) -> std::io::Result<String> {
-    let mut config = ClientConfig::clone(&ProgramTls::new(trust, own).expect("TLS").config());
+/// Fetches `/metrics` from a local port over TLS, with an optional client certificate. Returns the raw HTTP response.
+async fn scrape_metrics(port: u16, trust: &Trust, certificate: Option<&OwnCertificate>) -> std::io::Result<String> {
+    let mut config = ClientConfig::clone(&ProgramTls::new(trust, certificate).expect("TLS").config());
     config.alpn_protocols = vec![b"http/1.1".to_vec()];
     let tcp = TcpStream::connect(("127.0.0.1", port)).await?;
     let name = ServerName::try_from("127.0.0.1").expect("an address");
@@ -69,8 +71,8 @@ async fn collect(port: u16, trust: &Trust, own: Option<&OwnCertificate>) -> std:
 }
 
 #[test]
-fn another_machine_reads_metrics_with_a_certificate_and_not_without() {
-    let mut cluster = Cluster::found_secured(1);
+fn remote_metrics_require_client_certificate() {
+    let mut cluster = Cluster::bootstrap_with_tls(1);
     cluster.start_all();
     cluster.terminate(1);
     let port = TcpListener::bind("0.0.0.0:0").and_then(|free| free.local_addr()).expect("a port").port();
@@ -81,44 +83,47 @@ fn another_machine_reads_metrics_with_a_certificate_and_not_without() {
     cluster.start_node_with(1, &config);
     cluster.await_leader();
     let authority = Authority::open(&cluster.certs_dir()).expect("the authority opens");
-    let issued = authority.issue_collector("prometheus", Term::days(1), false).expect("the folder is writable");
-    let own = OwnCertificate::load(&issued.certificate, &issued.key).expect("the files are there");
+    let issued =
+        authority.issue_collector("prometheus", ValidityPeriod::days(1), false).expect("the folder is writable");
+    let certificate = OwnCertificate::load(&issued.certificate, &issued.key).expect("the files are there");
     let trust = Trust::from_file(&cluster.certs_dir().join("ca.pem")).expect("the file is there");
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
-    let read = |own: Option<&OwnCertificate>| runtime.block_on(collect(port, &trust, own));
-    assert!(read(Some(&own)).expect("it is let in").contains("lectern_raft_leader 1"));
+    let read = |certificate: Option<&OwnCertificate>| runtime.block_on(scrape_metrics(port, &trust, certificate));
+    assert!(read(Some(&certificate)).expect("it is let in").contains("lectern_raft_leader 1"));
     assert!(read(None).is_err());
 }
 
 #[test]
-fn the_service_manager_hears_when_a_node_serves_and_when_it_stops() {
-    let mut cluster = Cluster::found(1);
+fn node_notifies_systemd_on_start_and_stop() {
+    let mut cluster = Cluster::bootstrap(1);
     let socket = cluster.path("notify");
     let manager = UnixDatagram::bind(&socket).expect("a socket");
-    manager.set_read_timeout(Some(PATIENCE)).expect("a timeout");
-    let heard = || {
+    manager.set_read_timeout(Some(TIMEOUT)).expect("a timeout");
+    let receive = || {
         let mut message = [0; 256];
         let length = manager.recv(&mut message).expect("the node says something");
         String::from_utf8_lossy(&message[..length]).into_owned()
     };
     cluster.node_env.push((1, "NOTIFY_SOCKET".into(), socket.display().to_string()));
     cluster.start_node(1);
-    assert!(heard().starts_with("READY=1\n"));
-    // A client that waits for readiness finds the node at once.
+    assert!(receive().starts_with("READY=1\n"));
+    // Once the node has reported that it is ready, a client can reach it immediately.
     cluster.monitor().run(&["status", "--timeout", "10s"]).ok();
     assert_eq!(cluster.terminate(1), Some(0));
-    assert_eq!(heard(), "STOPPING=1");
+    assert_eq!(receive(), "STOPPING=1");
 }
 
+/// The failed read triggers a disk check. No other node has a copy, so the operator is told to keep the data directory.
 #[test]
-fn a_read_that_finds_damage_has_the_disk_checked_and_the_only_node_is_told_to_keep_its_data() {
-    let mut class = Class::on(1);
+fn reading_corrupt_data_stops_single_node() {
+    let mut class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     let essay = class.cluster.path("essay");
     make_file(&essay, 3 << 20, 5);
     class.student.run(&["submit", "cs101/hw1", essay.to_str().expect("UTF-8")]).ok();
-    // After a restart, everything that was in memory is on the disk. The next check is due in a week.
-    wait::until("the first check", PATIENCE, || {
+    // Let the first disk check finish; the next one is due in a week. Then restart the node, which flushes its memory
+    // to disk.
+    wait::until("the first check", TIMEOUT, || {
         class.cluster.log(1).contains("a check of the whole disk found no damage").then_some(())
     });
     class.cluster.terminate(1);
@@ -133,11 +138,11 @@ fn a_read_that_finds_damage_has_the_disk_checked_and_the_only_node_is_told_to_ke
             fs::write(&path, bytes).expect("writable");
         }
     }
-    assert!(class.cluster.runs(1));
+    assert!(class.cluster.is_running(1));
     let folder = class.cluster.path("fetched");
     let fetch = ["submission", "fetch", "cs101/hw1", "--timeout", "5s", "--dir", folder.to_str().expect("UTF-8")];
     assert_ne!(class.student.run(&fetch).code, 0, "it is damaged");
-    wait::until("the node to stop", PATIENCE, || (!class.cluster.runs(1)).then_some(()));
+    wait::until("the node to stop", TIMEOUT, || (!class.cluster.is_running(1)).then_some(()));
     let log = class.cluster.log(1);
     assert!(log.contains("this node read damaged data"), "{log}");
     let last = log.lines().rfind(|line| line.starts_with("lectern-server stops")).expect("it says why it stops");
@@ -146,26 +151,26 @@ fn a_read_that_finds_damage_has_the_disk_checked_and_the_only_node_is_told_to_ke
 }
 
 #[test]
-fn a_node_knows_how_old_its_newest_backup_is() {
-    let class = Class::on(1);
-    let text = |name: &str| class.cluster.path(name).to_str().expect("UTF-8").to_owned();
-    let (repository, passphrase) = (text("backups"), text("passphrase"));
+fn metrics_report_last_backup_time() {
+    let class = Class::with_nodes(1);
+    let path_string = |name: &str| class.cluster.path(name).to_str().expect("UTF-8").to_owned();
+    let (repository, passphrase) = (path_string("backups"), path_string("passphrase"));
     let to = ["--to", &repository, "--passphrase-file", &passphrase];
-    let finished = || value(&class.cluster.metrics(1), "lectern_backup_finished_seconds");
+    let finished = || metric_value(&class.cluster.metrics(1), "lectern_backup_finished_seconds");
     assert!(finished().abs() < 0.5, "there is none yet");
     lectern_tests::program::server(&[&["backup", "init"][..], &to].concat()).ok();
     let before =
         SystemTime::now().duration_since(UNIX_EPOCH).expect("after 1970").saturating_sub(Duration::from_secs(1));
     let data = class.cluster.data_dir(1);
     lectern_tests::program::server(&[&["backup", "--data", data.to_str().expect("UTF-8")][..], &to].concat()).ok();
-    wait::until("the node to see it", PATIENCE, || (finished() > before.as_secs_f64()).then_some(()));
+    wait::until("the node to see it", TIMEOUT, || (finished() > before.as_secs_f64()).then_some(()));
 }
 
 #[test]
-fn the_alert_rules_tell_what_is_wrong_and_nothing_else() {
+fn alert_rules_pass_promtool_tests() {
     let tests = concat!(env!("CARGO_MANIFEST_DIR"), "/../data/ops/tests/lectern-alerts.yml");
     match Command::new("promtool").args(["test", "rules", tests]).output() {
-        Ok(output) => drop(Ran::new("promtool test rules".into(), output).ok()),
+        Ok(output) => drop(RunResult::new("promtool test rules".into(), output).ok()),
         Err(_) => lectern_tests::skip("promtool is not installed"),
     }
 }

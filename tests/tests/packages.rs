@@ -1,61 +1,61 @@
-//! The packages, installed into a folder and used by somebody who has no checkout.
+//! Installs the release packages into a temporary folder and uses them without a source checkout.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
-use lectern_tests::Ran;
+use lectern_tests::RunResult;
 use lectern_tests::program::bin_dir;
 use serde_json::Value;
 
-/// The user and group `nobody`, where the tests run as root.
+/// The user and group ID of `nobody`. Used to drop privileges when the tests run as root.
 const NOBODY: &str = "65534";
 
-/// Installs all packages into `root` with dpkg, scripts included, as any user.
+/// A shell command that installs all packages into `root/` with dpkg, including their scripts. It needs no privileges.
 const INSTALL: &str =
     "mkdir -p root/etc root/var/lib/dpkg/info root/var/lib/dpkg/updates && touch root/var/lib/dpkg/status &&
     dpkg --root=$PWD/root --log=$PWD/dpkg.log --force-not-root,script-chrootless,depends --install packages/*.deb";
 
-/// Packages of the programs that were built, and a folder that every user can read.
+/// Packages made from the built programs, in a temporary folder that every user can read.
 struct Packages {
     folder: tempfile::TempDir,
 }
 
 impl Packages {
-    fn make() -> Self {
+    fn build() -> Self {
         let folder = tempfile::tempdir().expect("a temporary folder");
         fs::set_permissions(folder.path(), fs::Permissions::from_mode(0o755)).expect("it is ours");
         let mut package = Command::new(Path::new(env!("CARGO_MANIFEST_DIR")).join("../scripts/package"));
         package.args(["--test", "--output"]).arg(folder.path().join("packages"));
         package.env("CARGO_TARGET_DIR", bin_dir().parent().expect("target/release is below target"));
         package.env("LECTERN_SKIP_BUILD", "1").stdin(Stdio::null());
-        Ran::new("scripts/package".into(), package.output().expect("the script starts")).ok();
+        RunResult::new("scripts/package".into(), package.output().expect("the script starts")).ok();
         Self { folder }
     }
 
-    fn run(&self, line: &str) -> Ran {
+    fn run(&self, line: &str) -> RunResult {
         let mut bash = Command::new("bash");
         bash.args(["-c", line]).current_dir(self.folder.path()).stdin(Stdio::null());
-        Ran::new(line.into(), bash.output().expect("bash starts"))
+        RunResult::new(line.into(), bash.output().expect("bash starts"))
     }
 }
 
-/// Somebody who has the programs of this folder, a home of their own, and no rights.
-struct Visitor {
+/// An unprivileged user with a temporary home directory and the `programs` folder on their `PATH`.
+struct UnprivilegedUser {
     programs: PathBuf,
     home: tempfile::TempDir,
 }
 
-impl Visitor {
+impl UnprivilegedUser {
     fn new(programs: PathBuf) -> Self {
         let home = tempfile::tempdir().expect("a temporary folder");
         fs::set_permissions(home.path(), fs::Permissions::from_mode(0o777)).expect("it is ours");
         Self { programs, home }
     }
 
-    /// Runs a line of shell where nothing of the tests' environment is left.
-    fn run(&self, line: &str) -> Ran {
+    /// Runs a shell command as this user, in a clean environment.
+    fn run(&self, line: &str) -> RunResult {
         let mut command = if rustix::process::geteuid().is_root() {
             let mut command = Command::new("setpriv");
             command.args(["--reuid", NOBODY, "--regid", NOBODY, "--clear-groups", "bash"]);
@@ -66,14 +66,14 @@ impl Visitor {
         let path = format!("{}:/usr/local/bin:/usr/bin:/bin", self.programs.display());
         command.args(["-c", line]).env_clear().env("PATH", path).env("HOME", self.home.path()).env("LANG", "C.UTF-8");
         command.current_dir(self.home.path()).stdin(Stdio::null());
-        Ran::new(line.into(), command.output().expect("bash starts"))
+        RunResult::new(line.into(), command.output().expect("bash starts"))
     }
 
-    /// Starts the demo, hands work in as its student, grades it as its instructor, and stops the demo.
-    fn try_the_main_story(&self) {
-        let at_a_terminal = self.run("TERM=xterm script -qec 'lectern-demo --no-tui' /dev/null").ok().stdout;
-        assert!(at_a_terminal.contains("Three nodes are running"), "{at_a_terminal}");
-        assert!(!at_a_terminal.contains("Automatic tests"), "the demo waits for a result: {at_a_terminal}");
+    /// Starts the demo, submits work as the student, grades it as the instructor, and stops the demo.
+    fn run_demo_workflow(&self) {
+        let terminal_output = self.run("TERM=xterm script -qec 'lectern-demo --no-tui' /dev/null").ok().stdout;
+        assert!(terminal_output.contains("Three nodes are running"), "{terminal_output}");
+        assert!(!terminal_output.contains("Automatic tests"), "the demo waits for a result: {terminal_output}");
         let last = self.run("lectern-demo --no-tui --json").ok().stdout;
         let demo: Value = serde_json::from_str(last.lines().last().unwrap_or_default()).expect("one JSON object");
         let nodes: Vec<&str> = demo["nodes"].as_array().expect("nodes").iter().filter_map(Value::as_str).collect();
@@ -81,31 +81,31 @@ impl Visitor {
         let dir = demo["dir"].as_str().expect("a folder");
         let home = self.home.path().to_str().expect("UTF-8");
         assert!(dir.starts_with(home), "what runs is kept in the user's own folder: {dir}");
-        let person = |account: &str, line: &str| {
+        let run_as = |account: &str, line: &str| {
             let (nodes, account) = (nodes.join(","), format!("{dir}/accounts/{account}"));
             self.run(&format!(
                 "export LECTERN_ENDPOINTS={nodes} LECTERN_CONFIG_DIR={account}/config LECTERN_STATE_DIR={account}/state; {line}"
             ))
         };
         let student = demo["accounts"]["student"]["username"].as_str().expect("a username");
-        person("student", "echo 'print(1)' >minutes.py && lectern-student submit cs101/hw1 minutes.py --json").ok();
-        person("instructor", &format!("lectern-instructor grade set cs101/hw1 {student} 9 --attempt 2 --json")).ok();
-        person("instructor", "lectern-instructor grade post cs101/hw1").ok();
-        let grades = person("student", "lectern-student grade list cs101 --json").json();
+        run_as("student", "echo 'print(1)' >minutes.py && lectern-student submit cs101/hw1 minutes.py --json").ok();
+        run_as("instructor", &format!("lectern-instructor grade set cs101/hw1 {student} 9 --attempt 2 --json")).ok();
+        run_as("instructor", "lectern-instructor grade post cs101/hw1").ok();
+        let grades = run_as("student", "lectern-student grade list cs101 --json").json();
         assert!(grades.to_string().contains("\"score\":\"9\""), "{grades}");
         self.run("lectern-demo --stop").ok();
     }
 }
 
-impl Drop for Visitor {
+impl Drop for UnprivilegedUser {
     fn drop(&mut self) {
         self.run("lectern-demo --stop");
     }
 }
 
 #[test]
-fn installed_packages_run_the_demo_for_an_ordinary_user() {
-    let packages = Packages::make();
+fn installed_demo_runs_without_root() {
+    let packages = Packages::build();
     packages.run("cd packages && sha256sum --check --strict SHA256SUMS").ok();
     let tarball =
         packages.run("mkdir anywhere && tar -C anywhere -xf packages/lectern-0~test-*.tar && ls anywhere").ok();
@@ -124,9 +124,9 @@ fn installed_packages_run_the_demo_for_an_ordinary_user() {
         assert!(users.contains("\nlectern:") || users.starts_with("lectern:"), "{users}");
         programs = packages.folder.path().join("root/usr/bin");
     }
-    let visitor = Visitor::new(programs);
-    visitor.try_the_main_story();
-    let refused = visitor.run("lectern-ssh remove");
+    let user = UnprivilegedUser::new(programs);
+    user.run_demo_workflow();
+    let refused = user.run("lectern-ssh remove");
     assert!(refused.code == 1 && refused.stderr.contains("run it as root"), "{refused:?}");
     for page in ["student-submit", "instructor", "monitor", "server-backup", "tutor-run", "runner-try", "ssh"] {
         let text = packages.run(&format!("gzip -dc anywhere/*/share/man/man1/lectern-{page}.1.gz")).ok().stdout;

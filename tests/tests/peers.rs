@@ -1,4 +1,5 @@
-//! Callers that speak to a node as a peer, without certificates: strangers, replayed messages, copies of a node.
+//! Tests peer authentication without certificates: callers without the cluster secret, replayed handshakes, and copies
+//! of a node's data directory.
 
 use std::io::{Read as _, Write as _};
 use std::net::{Shutdown, TcpListener, TcpStream};
@@ -9,16 +10,16 @@ use std::time::{Duration, Instant};
 
 use lectern_proto::internal::v1::{Hello, Introduction, PeerFrame, Proof, peer_frame, peer_reply};
 use lectern_rpc::internal::v1::peer_service_client::PeerServiceClient;
-use lectern_tests::cluster::{PATIENCE, STEADY_LEADER};
+use lectern_tests::cluster::{STEADY_LEADER, TIMEOUT};
 use lectern_tests::program::bin;
 use lectern_tests::{Class, Cluster, wait};
 use prost::Message as _;
 use serde_json::Value;
 use tokio_stream::StreamExt as _;
 
-const STRANGER: &str = "does not know the cluster's secret";
-/// The metric of refused strangers.
-const UNPROVEN: &str = "lectern_refused_connections_total{listener=\"peers\",reason=\"unproven\"}";
+const WRONG_SECRET: &str = "does not know the cluster's secret";
+/// The metric that counts peer connections refused for not proving the cluster secret.
+const REFUSED_PEERS_METRIC: &str = "lectern_refused_connections_total{listener=\"peers\",reason=\"unproven\"}";
 
 fn genesis(cluster: &Cluster) -> Value {
     let text = std::fs::read_to_string(cluster.path("genesis.json")).expect("the cluster was founded");
@@ -29,7 +30,7 @@ fn text<'a>(genesis: &'a Value, key: &str) -> &'a str {
     genesis[key].as_str().expect("a text")
 }
 
-/// The key of the cluster's nodes, as `ClusterKeys::peer_key` derives it.
+/// Derives the key that nodes use to authenticate each other, like `ClusterKeys::peer_key`.
 fn peer_key(genesis: &Value) -> [u8; 32] {
     let secret = lectern_lms::from_hex(text(genesis, "cluster_secret")).expect("hexadecimal");
     let mut hasher = blake3::Hasher::new_derive_key("lectern 2026-11 proof between nodes");
@@ -37,17 +38,17 @@ fn peer_key(genesis: &Value) -> [u8; 32] {
     *hasher.finalize().as_bytes()
 }
 
-fn proof(key: &[u8; 32], word: &str, caller: &Introduction, answerer: &Introduction) -> Vec<u8> {
+fn proof(key: &[u8; 32], label: &str, caller: &Introduction, answerer: &Introduction) -> Vec<u8> {
     let mut hasher = blake3::Hasher::new_keyed(key);
-    for part in [word.as_bytes(), &caller.hello, &caller.nonce, &answerer.hello, &answerer.nonce] {
+    for part in [label.as_bytes(), &caller.hello, &caller.nonce, &answerer.hello, &answerer.nonce] {
         hasher.update(&(part.len() as u64).to_be_bytes()).update(part);
     }
     hasher.finalize().as_bytes().to_vec()
 }
 
-/// Calls a node as its peer would, with this key; what the welcome says. Also checks that the node has proven itself, where the
-/// key is the right one.
-async fn call(address: &str, hello: Hello, key: [u8; 32], is_right: bool) -> String {
+/// Performs the peer handshake with `key`, and returns the node's refusal message (empty if accepted). Also asserts
+/// that the node's own proof matches `key` exactly when `is_correct_key` is set.
+async fn handshake(address: &str, hello: Hello, key: [u8; 32], is_correct_key: bool) -> String {
     let (frames, out) = tokio::sync::mpsc::channel(4);
     let send = |kind| frames.try_send(PeerFrame { kind: Some(kind) }).expect("there is room");
     let caller = Introduction { hello: hello.encode_to_vec(), nonce: vec![7; 32] };
@@ -58,7 +59,7 @@ async fn call(address: &str, hello: Hello, key: [u8; 32], is_right: bool) -> Str
     let mut next = async || replies.next().await.expect("a reply").expect("no error").kind;
     let Some(peer_reply::Kind::Challenge(challenge)) = next().await else { panic!("no challenge") };
     let answerer = challenge.answerer.expect("an introduction");
-    assert_eq!(challenge.proof == proof(&key, "answers", &caller, &answerer), is_right);
+    assert_eq!(challenge.proof == proof(&key, "answers", &caller, &answerer), is_correct_key);
     send(peer_frame::Kind::Proof(Proof { proof: proof(&key, "calls", &caller, &answerer) }));
     match next().await {
         Some(peer_reply::Kind::Welcome(welcome)) => welcome.refused,
@@ -66,15 +67,15 @@ async fn call(address: &str, hello: Hello, key: [u8; 32], is_right: bool) -> Str
     }
 }
 
-/// Returns how many lines of a node's log have all these parts.
-fn lines(cluster: &Cluster, node: u32, parts: &[&str]) -> usize {
+/// Counts the lines in a node's log that contain all of `parts`.
+fn count_log_lines(cluster: &Cluster, node: u32, parts: &[&str]) -> usize {
     cluster.log(node).lines().filter(|line| parts.iter().all(|part| line.contains(part))).count()
 }
 
-/// Waits for more such lines than there were `before`.
+/// Waits until more than `before` lines in a node's log contain all of `parts`.
 fn await_more_lines(cluster: &Cluster, node: u32, parts: &[&str], before: usize) {
-    wait::until(&format!("a line with {parts:?} in the log of node {node}"), PATIENCE, || {
-        (lines(cluster, node, parts) > before).then_some(())
+    wait::until(&format!("a line with {parts:?} in the log of node {node}"), TIMEOUT, || {
+        (count_log_lines(cluster, node, parts) > before).then_some(())
     });
 }
 
@@ -82,9 +83,10 @@ fn await_line(cluster: &Cluster, node: u32, parts: &[&str]) {
     await_more_lines(cluster, node, parts, 0);
 }
 
+/// The refusal is logged and counted, and no secret appears in the logs or metrics.
 #[test]
-fn a_stranger_who_knows_everything_but_the_secret_is_refused_logged_and_counted() {
-    let mut cluster = Cluster::found(3);
+fn peer_without_cluster_secret_is_refused() {
+    let mut cluster = Cluster::bootstrap(3);
     for node in 1..=3 {
         cluster.node_env.push((node, "LECTERN_LOG".into(), "trace".into()));
     }
@@ -104,12 +106,13 @@ fn a_stranger_who_knows_everything_but_the_secret_is_refused_logged_and_counted(
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     let address = cluster.peer_address(1);
     let term = cluster.status()["term"].clone();
-    assert_eq!(runtime.block_on(call(&address, hello.clone(), [9; 32], false)), format!("it {STRANGER}"));
-    await_line(&cluster, 1, &["refused a connection", "peers", STRANGER, "127."]);
-    assert_eq!(cluster.counted(1, UNPROVEN), 1, "{}", cluster.metrics(1));
-    // With the secret the very same call is judged by what it says: node 3 is another process, and there.
-    let judged = runtime.block_on(call(&address, hello, peer_key(&genesis), true));
-    assert!(judged.contains("another process is node 3"), "{judged}");
+    assert_eq!(runtime.block_on(handshake(&address, hello.clone(), [9; 32], false)), format!("it {WRONG_SECRET}"));
+    await_line(&cluster, 1, &["refused a connection", "peers", WRONG_SECRET, "127."]);
+    assert_eq!(cluster.metric_sum(1, REFUSED_PEERS_METRIC), 1, "{}", cluster.metrics(1));
+    // With the right secret, the same handshake is refused for a different reason: node 3 is already running as another
+    // process.
+    let refusal = runtime.block_on(handshake(&address, hello, peer_key(&genesis), true));
+    assert!(refusal.contains("another process is node 3"), "{refusal}");
     assert_eq!(cluster.status()["term"], term, "nobody was disturbed");
     for node in 1..=3 {
         let (log, metrics) = (cluster.log(node), cluster.metrics(node));
@@ -121,11 +124,12 @@ fn a_stranger_who_knows_everything_but_the_secret_is_refused_logged_and_counted(
     cluster.assert_none_stopped();
 }
 
-/// Passes everything on to `target`, and keeps what callers say, by connection.
-fn overhear(listen: &str, target: &str) -> Arc<Mutex<Vec<Vec<u8>>>> {
+/// Starts a TCP proxy from `listen` to `target`. Returns a buffer per connection that records the bytes sent by the
+/// caller.
+fn start_recording_proxy(listen: &str, target: &str) -> Arc<Mutex<Vec<Vec<u8>>>> {
     let listener = TcpListener::bind(listen).expect("the address is free");
-    let heard = Arc::new(Mutex::new(Vec::new()));
-    let (kept, target) = (Arc::clone(&heard), target.to_owned());
+    let recordings = Arc::new(Mutex::new(Vec::new()));
+    let (buffers, target) = (Arc::clone(&recordings), target.to_owned());
     std::thread::spawn(move || {
         for mut caller in listener.incoming().map_while(Result::ok) {
             let Ok(mut node) = TcpStream::connect(&target) else { continue };
@@ -134,46 +138,46 @@ fn overhear(listen: &str, target: &str) -> Arc<Mutex<Vec<Vec<u8>>>> {
                 caller.try_clone().expect("a socket can be cloned"),
             );
             std::thread::spawn(move || drop(std::io::copy(&mut back_from, &mut back_to)));
-            let number = {
-                let mut kept = kept.lock().expect("no thread panics with it");
-                kept.push(Vec::new());
-                kept.len() - 1
+            let index = {
+                let mut buffers = buffers.lock().expect("no thread panics with it");
+                buffers.push(Vec::new());
+                buffers.len() - 1
             };
-            let kept = Arc::clone(&kept);
+            let buffers = Arc::clone(&buffers);
             std::thread::spawn(move || {
                 let mut buffer = [0; 4096];
                 while let Ok(count @ 1..) = caller.read(&mut buffer) {
-                    kept.lock().expect("no thread panics with it")[number].extend_from_slice(&buffer[..count]);
+                    buffers.lock().expect("no thread panics with it")[index].extend_from_slice(&buffer[..count]);
                     if node.write_all(&buffer[..count]).is_err() {
                         break;
                     }
                 }
-                // Either may be gone already.
+                // Ignore errors, since either side may have closed the connection already.
                 let _ = node.shutdown(Shutdown::Both);
             });
         }
     });
-    heard
+    recordings
 }
 
 #[test]
-fn what_a_node_once_said_opens_no_door_when_it_is_said_again() {
-    let mut cluster = Cluster::found(3);
+fn replayed_handshake_is_refused() {
+    let mut cluster = Cluster::bootstrap(3);
     let direct = cluster.peer_address(1);
-    let tapped = direct.replace(".1:7601", ".9:7601");
-    let heard = overhear(&tapped, &direct);
-    cluster.own_config.push((2, format!("[peers]\n1 = {tapped:?}\n")));
+    let proxy_address = direct.replace(".1:7601", ".9:7601");
+    let recordings = start_recording_proxy(&proxy_address, &direct);
+    cluster.node_config.push((2, format!("[peers]\n1 = {proxy_address:?}\n")));
     cluster.start_all();
-    await_line(&cluster, 2, &["connected to a peer", &tapped]);
-    let said = wait::until("the node to have said something", PATIENCE, || {
-        let heard = heard.lock().expect("no thread panics with it");
-        heard.iter().max_by_key(|said| said.len()).filter(|said| said.len() > 1_000).cloned()
+    await_line(&cluster, 2, &["connected to a peer", &proxy_address]);
+    let bytes = wait::until("the node to have said something", TIMEOUT, || {
+        let recordings = recordings.lock().expect("no thread panics with it");
+        recordings.iter().max_by_key(|bytes| bytes.len()).filter(|bytes| bytes.len() > 1_000).cloned()
     });
-    let mut again = TcpStream::connect(&direct).expect("the node listens");
-    again.write_all(&said).expect("it reads");
-    let refusal = ["refused a connection", "peers", STRANGER];
+    let mut replay = TcpStream::connect(&direct).expect("the node listens");
+    replay.write_all(&bytes).expect("it reads");
+    let refusal = ["refused a connection", "peers", WRONG_SECRET];
     await_line(&cluster, 1, &refusal);
-    assert_eq!(lines(&cluster, 1, &refusal), 1);
+    assert_eq!(count_log_lines(&cluster, 1, &refusal), 1);
     cluster.assert_none_stopped();
 }
 
@@ -182,19 +186,25 @@ fn copy(from: &Path, to: &Path) {
     assert!(copied.success(), "{} cannot be copied", from.display());
 }
 
-/// A process on the copy of a node's directory, with addresses of its own.
-fn start_copy(cluster: &Cluster, of: u32, data: &Path, log: &Path) -> Child {
-    let own = |address: String| address.replace(&format!(".{of}:"), ".77:");
+/// Starts a second process for `node` on a copy of its data directory, listening on different addresses.
+fn start_copy(cluster: &Cluster, node: u32, data: &Path, log: &Path) -> Child {
+    let copy_address = |address: String| address.replace(&format!(".{node}:"), ".77:");
     let log = std::fs::File::create(log).expect("the folder is writable");
     let mut command = Command::new(bin("lectern-server"));
     command.arg("run").arg("--data").arg(data);
-    command.args(["--client-listen", &own(cluster.address(of)), "--peer-listen", &own(cluster.peer_address(of))]);
+    command.args([
+        "--client-listen",
+        &copy_address(cluster.address(node)),
+        "--peer-listen",
+        &copy_address(cluster.peer_address(node)),
+    ]);
     command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(log).spawn().expect("lectern-server starts")
 }
 
+/// The second process exits, and the original node keeps working.
 #[test]
-fn a_second_process_on_a_copied_directory_is_refused_and_stops_and_the_first_goes_on() {
-    let mut class = Class::on(3);
+fn duplicate_node_process_is_refused() {
+    let mut class = Class::with_nodes(3);
     class.assignment("hw1", &[]);
     class.cluster.kill(3);
     let (data, log) = (class.cluster.path("copy"), class.cluster.path("copy.log"));
@@ -202,32 +212,34 @@ fn a_second_process_on_a_copied_directory_is_refused_and_stops_and_the_first_goe
     class.cluster.start_node(3);
     class.cluster.await_caught_up();
     let mut twin = start_copy(&class.cluster, 3, &data, &log);
-    let ended = wait::until("the copy to stop", PATIENCE, || twin.try_wait().expect("it is a child"));
-    let said = std::fs::read_to_string(&log).expect("it logged");
-    assert_eq!(ended.code(), Some(1), "{said}");
+    let ended = wait::until("the copy to stop", TIMEOUT, || twin.try_wait().expect("it is a child"));
+    let output = std::fs::read_to_string(&log).expect("it logged");
+    assert_eq!(ended.code(), Some(1), "{output}");
     assert!(
-        said.contains("another process is node 3 already") && said.contains("copies of one data directory"),
-        "{said}"
+        output.contains("another process is node 3 already") && output.contains("copies of one data directory"),
+        "{output}"
     );
     for node in [1, 2] {
         await_line(&class.cluster, node, &["ERROR", "refused a peer", "another process is node 3"]);
     }
-    // The first one is still a member in full: with one other it is the majority.
+    // The original node 3 is still a voter, so it forms a majority with node 2.
     class.cluster.kill(1);
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "with the first").ok();
     class.cluster.assert_none_stopped();
 }
 
+/// The restored node has lost log entries that it had acknowledged.
 #[test]
-fn a_node_restored_from_an_old_copy_is_refused_because_it_has_forgotten_what_it_confirmed() {
-    let mut class = Class::on(3);
+fn node_restored_from_stale_copy_is_refused() {
+    let mut class = Class::with_nodes(3);
     class.assignment("hw1", &[]);
     class.cluster.await_caught_up();
     class.cluster.kill(3);
     let old = class.cluster.path("old");
     copy(&class.cluster.data_dir(3), &old);
     class.cluster.start_node(3);
-    // The others hear twice a second how far it has come, as long as its machine does not let it wait.
+    // Node 3 reports its log position to its peers twice a second, unless the machine is busy. Keep writing long enough
+    // for a report to arrive.
     let (begun, mut rounds) = (Instant::now(), 0);
     while rounds < 10 || begun.elapsed() < Duration::from_secs(3) {
         class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "work").ok();
@@ -243,14 +255,14 @@ fn a_node_restored_from_an_old_copy_is_refused_because_it_has_forgotten_what_it_
     }
     await_line(&class.cluster, 3, &["cannot connect to a peer", "restored from an old copy"]);
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "two are enough").ok();
-    // It counts for nothing: with one other it is no majority.
+    // The restored node doesn't count towards a majority, so writes fail once node 1 is down.
     class.cluster.kill(1);
     let alone = class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-", "--timeout", "3s"], "too few");
     assert_ne!(alone.code, 0, "{}", alone.stdout);
 }
 
-/// A call for a snapshot on which nothing is ever said, again as soon as it was ended, on a connection of its own.
-async fn say_nothing(address: String) {
+/// Opens snapshot streams on a separate connection and never sends anything. Reconnects whenever the node closes them.
+async fn open_silent_streams(address: String) {
     loop {
         if let Ok(mut client) = PeerServiceClient::connect(format!("http://{address}")).await {
             let silent = |mut client: PeerServiceClient<_>| async move {
@@ -264,50 +276,54 @@ async fn say_nothing(address: String) {
             let ended = client.snapshot(tokio_stream::pending());
             tokio::select! {
                 _ = async { tokio::join!(second, ended) } => {}
-                () = tokio::time::sleep(PATIENCE) => {}
+                () = tokio::time::sleep(TIMEOUT) => {}
             }
         }
         tokio::time::sleep(Duration::from_millis(250)).await;
     }
 }
 
+/// The unauthenticated connections must not flood the log either.
 #[test]
-fn strangers_who_call_and_say_nothing_keep_no_node_out_and_fill_no_log() {
+fn silent_connections_do_not_block_peers() {
     let mut cluster = Cluster::start();
     let leader = cluster.await_leader();
     let behind = if leader == 3 { 2 } else { 3 };
     cluster.kill(behind);
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
     let address = cluster.peer_address(leader);
-    let came = Instant::now();
+    let flood_start = Instant::now();
     for _ in 0..60 {
-        runtime.spawn(say_nothing(address.clone()));
+        runtime.spawn(open_silent_streams(address.clone()));
     }
     await_line(&cluster, leader, &["refused a connection", "peers"]);
-    // It ran before the strangers came, too.
+    // The node's log already has these lines from its first run, so wait for additional ones.
     let (running, connected) = (["node is running"], ["connected to a peer", &address]);
-    let before = [lines(&cluster, behind, &running), lines(&cluster, behind, &connected)];
+    let before = [count_log_lines(&cluster, behind, &running), count_log_lines(&cluster, behind, &connected)];
     cluster.start_node(behind);
     await_more_lines(&cluster, behind, &running, before[0]);
     let begun = Instant::now();
     await_more_lines(&cluster, behind, &connected, before[1]);
-    // Long before any of them has had enough.
-    assert!(begun.elapsed() < PATIENCE / 5, "it took {:?}", begun.elapsed());
+    // The node must connect long before the silent clients give up.
+    assert!(begun.elapsed() < TIMEOUT / 5, "it took {:?}", begun.elapsed());
     cluster.await_caught_up();
-    wait::until("their silence to be counted", PATIENCE, || (cluster.counted(leader, UNPROVEN) > 0).then_some(()));
+    wait::until("their silence to be counted", TIMEOUT, || {
+        (cluster.metric_sum(leader, REFUSED_PEERS_METRIC) > 0).then_some(())
+    });
     let log = cluster.log(leader);
-    let told = log.lines().filter(|line| line.contains("refused a connection") || line.contains("snapshot")).count();
-    // They call some twenty times a second.
-    let most = 40 + usize::try_from(came.elapsed().as_secs()).expect("few");
-    assert!(told < most, "{told} lines about strangers:\n{log}");
+    let logged = log.lines().filter(|line| line.contains("refused a connection") || line.contains("snapshot")).count();
+    // The silent clients connect about twenty times a second. Allow only about one log line a second.
+    let max_lines = 40 + usize::try_from(flood_start.elapsed().as_secs()).expect("few");
+    assert!(logged < max_lines, "{logged} lines about strangers:\n{log}");
     cluster.assert_none_stopped();
 }
 
+/// An unauthenticated caller must not be able to make a node buffer a large message.
 #[test]
-fn who_has_proven_nothing_cannot_have_a_node_keep_what_he_says() {
+fn oversized_peer_introduction_is_refused() {
     let mut cluster = Cluster::start();
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
-    let said = runtime.block_on(async {
+    let first_reply = runtime.block_on(async {
         let mut client =
             PeerServiceClient::connect(format!("http://{}", cluster.peer_address(1))).await.expect("the node listens");
         let caller = Introduction { hello: vec![0; 1 << 20], nonce: vec![7; 32] };
@@ -315,7 +331,7 @@ fn who_has_proven_nothing_cannot_have_a_node_keep_what_he_says() {
         let mut replies = client.messages(tokio_stream::iter([frame])).await.expect("it answers").into_inner();
         replies.message().await.expect("a word").and_then(|reply| reply.kind)
     });
-    let Some(peer_reply::Kind::Welcome(welcome)) = said else { panic!("no welcome but {said:?}") };
+    let Some(peer_reply::Kind::Welcome(welcome)) = first_reply else { panic!("no welcome but {first_reply:?}") };
     assert!(welcome.refused.contains("did not introduce itself"), "{}", welcome.refused);
     cluster.assert_none_stopped();
 }

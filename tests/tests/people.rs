@@ -1,35 +1,37 @@
-//! The people of a course: how they came there, and whom an assistant sees.
+//! Tests enrollment and accounts: join codes, invitations, roster imports, teams, time zones, passwords, and which
+//! students a TA can see.
 
-use lectern_tests::cluster::{PASSWORD, PATIENCE};
-use lectern_tests::{Class, Cluster, Person, Ran, wait};
+use lectern_tests::cluster::{PASSWORD, TIMEOUT};
+use lectern_tests::{Class, Cluster, Person, RunResult, wait};
 use serde_json::Value;
 
-/// Usernames of the people that a list shows.
-fn names(list: &Value, of: &str) -> Vec<String> {
-    let rows = list[of].as_array().expect("a list").iter();
+/// Returns the usernames in the array `list[field]`.
+fn usernames(list: &Value, field: &str) -> Vec<String> {
+    let rows = list[field].as_array().expect("a list").iter();
     rows.map(|row| row["person"]["username"].as_str().expect("a name").to_owned()).collect()
 }
 
+/// A student who guesses codes is throttled, while other students can still join.
 #[test]
-fn students_join_by_a_code_and_who_guesses_is_slowed_down_and_nobody_else() {
-    let class = Class::on(3);
+fn join_code_guessing_is_throttled_per_user() {
+    let class = Class::with_nodes(3);
     let code = ["join-code", "create", "cs101", "--section", "Lab B", "--uses", "1", "--label", "latecomers"];
-    let made = class.instructor.run(&code).json();
-    let code = made["code"].as_str().expect("a code").to_owned();
-    let [bob, eve] =
-        ["bob", "eve"].map(|username| class.cluster.account(&class.admin, username, username).with("lectern-student"));
+    let created = class.instructor.run(&code).json();
+    let code = created["code"].as_str().expect("a code").to_owned();
+    let [bob, eve] = ["bob", "eve"]
+        .map(|username| class.cluster.account(&class.admin, username, username).with_program("lectern-student"));
     bob.run(&["course", "show", "cs101"]).refused(1, "NOT_FOUND");
     let joined = bob.run(&["course", "join", &code.to_lowercase().replace('-', " ")]).json();
     assert_eq!((&joined["course"], &joined["section"]), (&"cs101".into(), &"Lab B".into()), "{joined}");
     bob.run(&["course", "show", "cs101"]).ok();
-    // It is used up, and who tries it guesses. Each time the wait is twice as long, so that the slowest is too fast at
-    // last.
+    // The code is used up, so each further try counts as a guess. The required wait doubles each time, so even a slow
+    // machine is eventually throttled.
     eve.run(&["course", "join", &code]).refused(1, "BAD_CREDENTIALS");
-    wait::until("guesses to be slowed down", PATIENCE, || {
+    wait::until("guesses to be slowed down", TIMEOUT, || {
         eve.run(&["course", "join", &code]).stderr.contains("TOO_MANY_ATTEMPTS").then_some(())
     });
     let another = class.instructor.run(&["join-code", "create", "cs101"]).json();
-    let carl = class.cluster.account(&class.admin, "carl", "carl").with("lectern-student");
+    let carl = class.cluster.account(&class.admin, "carl", "carl").with_program("lectern-student");
     carl.run(&["course", "join", another["code"].as_str().expect("a code")]).ok();
     let codes = class.instructor.run(&["join-code", "list", "cs101"]).json();
     assert_eq!((&codes["join_codes"][1]["uses"], &codes["join_codes"][1]["works"]), (&1.into(), &false.into()));
@@ -38,8 +40,8 @@ fn students_join_by_a_code_and_who_guesses_is_slowed_down_and_nobody_else() {
 }
 
 #[test]
-fn a_ta_who_is_limited_to_a_section_sees_and_grades_its_students_alone() {
-    let class = Class::on(1);
+fn ta_only_sees_assigned_section() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &["--points", "10"]);
     let bob = class.another_student("bob");
     let tom = class.cluster.account(&class.admin, "tom", "Tom");
@@ -49,7 +51,7 @@ fn a_ta_who_is_limited_to_a_section_sees_and_grades_its_students_alone() {
         class.instructor.run(&["roster", "move", "cs101", name, &format!("Lab {name}")]).ok();
     }
     class.instructor.run(&["roster", "add", "cs101", "tom", "--role", "ta", "--only-section", "Lab ada"]).ok();
-    assert_eq!(names(&tom.run(&["roster", "list", "cs101", "--role", "student"]).json(), "enrollments"), ["ada"]);
+    assert_eq!(usernames(&tom.run(&["roster", "list", "cs101", "--role", "student"]).json(), "enrollments"), ["ada"]);
     tom.run(&["submission", "show", "cs101/hw1", "bob"]).refused(1, "NOT_FOUND");
     tom.run(&["grade", "set", "cs101/hw1", "bob", "7"]).refused(1, "NOT_FOUND");
     tom.run(&["grade", "set", "cs101/hw1", "ada", "7"]).ok();
@@ -60,9 +62,9 @@ fn a_ta_who_is_limited_to_a_section_sees_and_grades_its_students_alone() {
 }
 
 #[test]
-fn an_invitation_is_answered_and_a_course_is_found_by_its_term() {
-    let class = Class::on(1);
-    let bob = class.cluster.account(&class.admin, "bob", "Bob").with("lectern-student");
+fn invited_student_accepts_and_lists_courses_by_term() {
+    let class = Class::with_nodes(1);
+    let bob = class.cluster.account(&class.admin, "bob", "Bob").with_program("lectern-student");
     class.instructor.run(&["roster", "add", "cs101", "bob", "--invite"]).ok();
     assert_eq!(bob.run(&["status"]).json()["closed"][0]["state"], "invited");
     bob.run(&["course", "accept", "cs101"]).ok();
@@ -76,15 +78,15 @@ fn an_invitation_is_answered_and_a_course_is_found_by_its_term() {
         bob.run(&["course", "list", "--term", "Spring 2027"]).json()["courses"].as_array().map(Vec::len),
         Some(0)
     );
-    let none = bob.told(&["course", "list", "--term", "Spring 2027"]);
+    let none = bob.text_output(&["course", "list", "--term", "Spring 2027"]);
     assert!(none.contains("You have no courses in the term Spring 2027."), "{none}");
-    let none = class.admin.told(&["course", "list", "--all", "--term", "Spring 2027"]);
+    let none = class.admin.text_output(&["course", "list", "--all", "--term", "Spring 2027"]);
     assert!(none.contains("There are no courses in the term Spring 2027."), "{none}");
 }
 
 #[test]
-fn a_team_hands_in_as_one_and_is_graded_as_one() {
-    let mut class = Class::on(3);
+fn team_shares_submission_and_grade() {
+    let mut class = Class::with_nodes(3);
     let bob = class.another_student("bob");
     class.instructor.run(&["team", "create", "cs101", "labs"]).ok();
     class.instructor.run(&["team", "set", "cs101", "labs", "Alpha", "ada", "bob"]).ok();
@@ -93,8 +95,8 @@ fn a_team_hands_in_as_one_and_is_graded_as_one() {
     class.student.run(&["submit", "cs101/project", &plan]).ok();
     let killed = class.cluster.kill_leader();
     class.cluster.await_leader();
-    let seen = bob.run(&["submission", "show", "cs101/project"]).json();
-    assert_eq!(seen["files"][0]["name"], "plan.txt", "{seen}");
+    let shown = bob.run(&["submission", "show", "cs101/project"]).json();
+    assert_eq!(shown["files"][0]["name"], "plan.txt", "{shown}");
     bob.run(&["receipt", "save", "cs101/project"]).ok();
     let graded = class.instructor.run(&["grade", "set", "cs101/project", "ada", "8"]).json();
     assert_eq!(graded["also"], serde_json::json!(["bob"]), "{graded}");
@@ -108,21 +110,21 @@ fn a_team_hands_in_as_one_and_is_graded_as_one() {
 }
 
 #[test]
-fn a_missing_sis_id_is_given_by_hand_and_the_registrar_hears_of_everybody() {
-    let class = Class::on(1);
+fn registrar_export_requires_sis_ids() {
+    let class = Class::with_nodes(1);
     class.admin.run(&["account", "update", "ada", "--sis-id", ""]).ok();
     let export = ["gradebook", "registrar", "cs101"];
     class.instructor.run(&export).refused(1, "WRONG_STATE");
-    let give = ["account", "update", "ada", "--sis-id", "m-1815", "--reason", "left out of the export"];
-    class.instructor.run(&give).refused(1, "WRONG_ROLE");
-    assert!(class.admin.told(&give).contains("SIS id m-1815"));
+    let set_sis_id = ["account", "update", "ada", "--sis-id", "m-1815", "--reason", "left out of the export"];
+    class.instructor.run(&set_sis_id).refused(1, "WRONG_ROLE");
+    assert!(class.admin.text_output(&set_sis_id).contains("SIS id m-1815"));
     let sent = class.instructor.run(&export).ok().stdout;
     assert!(sent.contains("\nm-1815,ada,Ada Lovelace,"), "{sent}");
 }
 
 #[test]
-fn the_registrars_file_of_a_department_goes_to_each_course_as_it_was_shown() {
-    let class = Class::on(1);
+fn multi_course_roster_import_matches_preview() {
+    let class = Class::with_nodes(1);
     let course = ["course", "create", "hist1", "--code", "HIST 1", "--title", "Sources", "--instructor", "noether"];
     class.admin.run(&course).ok();
     let users = class.file("users.csv", "user_id,login_id,full_name\ns1,bob,Bob\ns2,eve,Eve\n");
@@ -133,14 +135,14 @@ fn the_registrars_file_of_a_department_goes_to_each_course_as_it_was_shown() {
     let import = ["roster", "import", "--all", "--users", &users, "--enrollments", &enrollments];
     class.instructor.run(&import).refused(1, "WRONG_ROLE");
     let students = |course: &str| {
-        names(&class.instructor.run(&["roster", "list", course, "--role", "student"]).json(), "enrollments")
+        usernames(&class.instructor.run(&["roster", "list", course, "--role", "student"]).json(), "enrollments")
     };
-    let shown = class.admin.run(&[&import[..], &["--preview"]].concat()).json();
+    let preview = class.admin.run(&[&import[..], &["--preview"]].concat()).json();
     assert_eq!((students("cs101"), students("hist1")), (vec!["ada".to_owned()], Vec::new()), "nothing is done yet");
     let done = class.admin.run(&import).json();
-    assert_eq!(done["rows"], shown["rows"]);
-    for (what, count) in [("invited", 2), ("enrolled", 3), ("unchanged", 1)] {
-        assert_eq!((&done[what], &shown[what]), (&count.into(), &count.into()), "{done}");
+    assert_eq!(done["rows"], preview["rows"]);
+    for (field, count) in [("invited", 2), ("enrolled", 3), ("unchanged", 1)] {
+        assert_eq!((&done[field], &preview[field]), (&count.into(), &count.into()), "{done}");
     }
     let rows = done["rows"].as_array().expect("rows");
     assert!(
@@ -149,11 +151,11 @@ fn the_registrars_file_of_a_department_goes_to_each_course_as_it_was_shown() {
     );
     assert_eq!((students("cs101").join(" "), students("hist1").join(" ")), ("ada bob".into(), "bob eve".into()));
 
-    // One slip in one course, and none of them changes.
-    let slips = "course_id,user_id,role\ncs101,s2,student\nart9,s1,student\nhist1,s2,dean\n";
-    let slips = class.file("slips.csv", slips);
-    let slips = ["roster", "import", "--all", "--all-or-nothing", "--enrollments", &slips];
-    let refused = class.admin.run(&slips).refused(1, "BAD_ROWS");
+    // With `--all-or-nothing`, a bad row in one course leaves every course unchanged.
+    let bad_csv = "course_id,user_id,role\ncs101,s2,student\nart9,s1,student\nhist1,s2,dean\n";
+    let bad_file = class.file("slips.csv", bad_csv);
+    let bad_import = ["roster", "import", "--all", "--all-or-nothing", "--enrollments", &bad_file];
+    let refused = class.admin.run(&bad_import).refused(1, "BAD_ROWS");
     let rows = refused["error"]["rows"].as_array().expect("bad rows");
     assert!(
         rows.len() == 2 && refused.to_string().contains("art9") && refused.to_string().contains("dean"),
@@ -161,7 +163,8 @@ fn the_registrars_file_of_a_department_goes_to_each_course_as_it_was_shown() {
     );
     assert_eq!(students("cs101").join(" "), "ada bob");
 
-    // The code comes back each term: last term's file enrols nobody in the next course by itself.
+    // Course codes are reused each term. Last term's file must not enroll anyone in the new course unless `--term`
+    // selects it.
     let again = ["course", "create", "hist2", "--code", "HIST 1", "--title", "Sources", "--term", "Spring 2027"];
     class.admin.run(&[&again[..], &["--instructor", "noether"]].concat()).ok();
     class.admin.run(&["course", "publish", "hist1"]).ok();
@@ -172,41 +175,42 @@ fn the_registrars_file_of_a_department_goes_to_each_course_as_it_was_shown() {
     assert_eq!(students("hist2").join(" "), "bob eve");
 }
 
-/// Returns what a program tells a person who sits at a machine in UTC.
-fn told_in_utc(who: &Person, args: &[&str]) -> String {
+/// Runs a command with the machine's time zone set to UTC, and returns its stdout.
+fn run_in_utc(who: &Person, args: &[&str]) -> String {
     let launch = args.iter().fold(who.full_screen(), |launch, arg| launch.arg(*arg));
-    Ran::new(args.join(" "), launch.command().output().expect("the program starts")).ok().stdout
+    RunResult::new(args.join(" "), launch.command().output().expect("the program starts")).ok().stdout
 }
 
 #[test]
-fn times_are_in_the_zone_of_the_account_whatever_the_machines_is() {
-    let class = Class::on(1);
+fn account_time_zone_overrides_machine_zone() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &["--due", "2031-05-01T12:00:00Z"]);
     let show = ["assignment", "show", "cs101/hw1"];
-    assert!(told_in_utc(&class.student, &show).contains("2031-05-01 12:00 UTC"));
+    assert!(run_in_utc(&class.student, &show).contains("2031-05-01 12:00 UTC"));
     class.student.run(&["time-zone", "Mars/Olympus"]).refused(1, "INVALID_ARGUMENT");
     assert_eq!(class.student.run(&["time-zone", "Asia/Tokyo"]).json()["time_zone"], "Asia/Tokyo");
-    assert!(told_in_utc(&class.student, &show).contains("2031-05-01 21:00 JST"));
+    assert!(run_in_utc(&class.student, &show).contains("2031-05-01 21:00 JST"));
     let mut terminal = class.student.full_screen().size(120, 30).start();
     terminal.wait_for("1 May 2031 21:00");
 
-    // It goes with the person to another machine, and can be taken back from there.
+    // The time zone belongs to the account, so it applies on another machine and can be cleared there.
     let elsewhere = class.cluster.person("lectern-student");
     elsewhere.run_with_input(&["sign-in", "ada", "--password-stdin"], PASSWORD).ok();
-    assert!(told_in_utc(&elsewhere, &show).contains("21:00 JST"));
+    assert!(run_in_utc(&elsewhere, &show).contains("21:00 JST"));
     elsewhere.run(&["time-zone", "none"]).ok();
-    assert!(told_in_utc(&elsewhere, &show).contains("12:00 UTC"));
+    assert!(run_in_utc(&elsewhere, &show).contains("12:00 UTC"));
     terminal.wait_for("1 May 2031 12:00");
 
-    // Dates that belong to no course are typed in it, too.
+    // Dates that don't belong to a course are also parsed in the account's time zone.
     class.admin.run(&["time-zone", "Asia/Tokyo"]).ok();
     let term = class.admin.run(&["term", "create", "Spring 2031", "--starts", "2031-04-01"]).json();
     assert_eq!(term["starts_at"], "2031-03-31T15:00:00Z");
 }
 
+/// A user whose reply was lost repeats the command, and must be told that it succeeded.
 #[test]
-fn who_repeats_an_activation_or_a_change_of_password_because_its_answer_was_lost_is_told_that_it_is_done() {
-    let class = Class::on(1);
+fn activation_and_password_change_are_idempotent() {
+    let class = Class::with_nodes(1);
     class.admin.run(&["account", "create", "grace", "--name", "Grace Hopper"]).ok();
     let issued = class.admin.run(&["account", "code", "grace"]).json();
     let code = issued["codes"][0]["code"].as_str().expect("a code");
@@ -223,21 +227,21 @@ fn who_repeats_an_activation_or_a_change_of_password_because_its_answer_was_lost
 }
 
 #[test]
-fn the_only_administrator_who_forgot_the_password_is_let_in_again_by_an_operator_and_by_nobody_else() {
-    let mut cluster = Cluster::found(1);
+fn only_operator_can_recover_admin_account() {
+    let mut cluster = Cluster::bootstrap(1);
     cluster.start_all();
     let signed_in = cluster.admin();
-    let order = ["admin-code", "admin"];
-    signed_in.with("lectern-monitor").run(&order).refused(1, "NOT_AN_OPERATOR");
+    let admin_code_args = ["admin-code", "admin"];
+    signed_in.with_program("lectern-monitor").run(&admin_code_args).refused(1, "NOT_AN_OPERATOR");
     let forgetful = cluster.person("lectern-instructor");
-    wait::until("guesses to be slowed down", PATIENCE, || {
+    wait::until("guesses to be slowed down", TIMEOUT, || {
         let guess = forgetful.run_with_input(&["sign-in", "admin", "--password-stdin"], "was it this one\n");
         guess.stderr.contains("TOO_MANY_ATTEMPTS").then_some(())
     });
-    let made = cluster.order(&order);
+    let issued = cluster.retry_as_operator(&admin_code_args);
     signed_in.run(&["whoami"]).ok();
-    let back = cluster.activate("admin", made["code"].as_str().expect("a code"));
+    let recovered = cluster.activate("admin", issued["code"].as_str().expect("a code"));
     signed_in.run(&["whoami"]).refused(3, "NOT_SIGNED_IN");
-    let trail = back.run(&["audit", "list", "--action", "account.reset-code"]).json();
+    let trail = recovered.run(&["audit", "list", "--action", "account.reset-code"]).json();
     assert_eq!(trail["entries"][0]["actor"]["username"], "operator ada", "{trail}");
 }

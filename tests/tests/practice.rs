@@ -1,15 +1,15 @@
-//! Practice and mastery, and what the staff make of the tutor: real nodes, the real programs.
+//! Tests practice, mastery levels and the staff's control over the tutor, using real nodes and the real programs.
 
 use lectern_fake_ollama::{After, Reply, answer, done, line};
 use lectern_tests::Class;
-use lectern_tests::cluster::{Cluster, PATIENCE};
+use lectern_tests::cluster::{Cluster, TIMEOUT};
 use lectern_tests::program::Person;
-use lectern_tests::tutored::{TutorConfig, Tutored, thread};
+use lectern_tests::tutored::{TutorConfig, TutoredClass, thread};
 use lectern_tests::wait;
 use serde_json::{Value, json};
 
-/// Items on loops whose right option is `yes`.
-fn bank(class: &Class, count: usize) {
+/// Adds `count` questions about loops to the question bank. The correct option is always `yes`.
+fn add_questions(class: &Class, count: usize) {
     let item = |number: usize| {
         format!(
             "[[item]]\nkind = \"choice\"\nprompt = \"Does loop {number} end?\"\npoints = \"1\"\ntopics = [\"loops\"]\n\
@@ -20,28 +20,28 @@ fn bank(class: &Class, count: usize) {
     class.instructor.run(&["item", "add", "cs101", &file]).ok();
 }
 
-/// Lets all of them be practised, once the cluster knows of practice.
+/// Releases the questions about loops for practice. Retries until the cluster supports practice.
 fn release(class: &Class) -> Value {
-    wait::until("items to be released", PATIENCE, || {
+    wait::until("items to be released", TIMEOUT, || {
         let ran = class.instructor.run(&["item", "release", "cs101", "--topic", "loops"]);
         (ran.code == 0).then(|| ran.json())
     })
 }
 
-/// Answers the next question, right or wrong; what came of it.
+/// Answers the next practice question, correctly if `right` is set. Returns the command's JSON output.
 fn practise(student: &Person, right: bool) -> Value {
     let asked = student.run(&["practice", "next", "cs101"]).json();
     let options = asked["options"].as_array().expect("options");
     let wanted = if right { "yes" } else { "no" };
-    let place = options.iter().position(|option| option == wanted).expect("it is among them") + 1;
+    let position = options.iter().position(|option| option == wanted).expect("it is among them") + 1;
     let number = asked["number"].to_string();
-    student.run(&["practice", "answer", "cs101", &number, &place.to_string()]).json()
+    student.run(&["practice", "answer", "cs101", &number, &position.to_string()]).json()
 }
 
 #[test]
-fn a_student_practises_until_their_level_is_known_and_the_staff_see_where_the_course_stands() {
-    let mut class = Class::on(3);
-    bank(&class, 8);
+fn practice_answers_determine_mastery_level() {
+    let mut class = Class::with_nodes(3);
+    add_questions(&class, 8);
     assert_eq!(release(&class)["released"], 8);
     for count in 1..5 {
         assert_eq!(practise(&class.student, true)["topics"][0]["answers"], count);
@@ -61,15 +61,15 @@ fn a_student_practises_until_their_level_is_known_and_the_staff_see_where_the_co
 }
 
 #[test]
-fn where_the_course_reviews_an_answer_waits_until_somebody_puts_it_right() {
-    let tutored = Tutored::new(1, answer("The loop never ends [1]."));
+fn review_mode_holds_tutor_answer_until_corrected() {
+    let tutored = TutoredClass::new(1, answer("The loop never ends [1]."));
     let class = &tutored.class;
-    wait::until("the course to review", PATIENCE, || {
+    wait::until("the course to review", TIMEOUT, || {
         (class.instructor.run(&["course", "update", "cs101", "--tutor", "review"]).code == 0).then_some(())
     });
     let events = tutored.ask("When does a while loop end?");
-    let told = events.iter().map(Value::to_string).collect::<String>();
-    assert!(!told.contains("never ends"), "{told}");
+    let output = events.iter().map(Value::to_string).collect::<String>();
+    assert!(!output.contains("never ends"), "{output}");
     assert_eq!(events.last().expect("an end")["held"], true);
     assert_eq!(thread(&class.student, 1)["messages"][1]["body"], "");
     assert_eq!(class.instructor.run(&["thread", "list", "cs101", "--open"]).json()["threads"][0]["held_answers"], 1);
@@ -78,23 +78,23 @@ fn where_the_course_reviews_an_answer_waits_until_somebody_puts_it_right() {
     assert_eq!(read["body"], "It ends when its condition is false.");
     assert_eq!(read["corrected_by"]["username"], "noether");
     assert!(read["original_body"].as_str().is_some_and(str::is_empty), "{read}");
-    let of_the_staff = thread(&class.instructor, 1)["messages"][1]["original_body"].clone();
-    assert!(of_the_staff.as_str().is_some_and(|text| text.contains("never ends")), "{of_the_staff}");
+    let staff_view = thread(&class.instructor, 1)["messages"][1]["original_body"].clone();
+    assert!(staff_view.as_str().is_some_and(|text| text.contains("never ends")), "{staff_view}");
 }
 
 #[test]
-fn the_instructor_says_for_each_assignment_how_far_the_tutor_goes() {
-    let tutored = Tutored::new(1, answer("Look at page 1 [1]."));
+fn assignment_setting_limits_tutor_help() {
+    let tutored = TutoredClass::new(1, answer("Look at page 1 [1]."));
     let class = &tutored.class;
     class.assignment("hw1", &["--points", "10", "--due", "+1d"]);
     let ask = |question: &str| class.student.run(&["ask", "cs101/hw1", question, "--tutor"]);
-    let level = |ran: lectern_tests::Ran| {
+    let level = |ran: lectern_tests::RunResult| {
         let events = lectern_tests::tutored::events(&ran.ok());
         events.last().expect("an end")["answer"]["level"].clone()
     };
     assert_eq!(level(ask("When does a while loop end?")), "hint");
     let set = |ceiling: &str| class.instructor.run(&["assignment", "update", "cs101/hw1", "--tutor", ceiling]);
-    wait::until("the ceiling to be taken", PATIENCE, || (set("off").code == 0).then_some(()));
+    wait::until("the ceiling to be taken", TIMEOUT, || (set("off").code == 0).then_some(()));
     ask("And a for loop?").refused(1, "TUTOR_OFF");
     set("hint").ok();
     let work = class.file("work.txt", "I tried.");
@@ -106,34 +106,35 @@ fn the_instructor_says_for_each_assignment_how_far_the_tutor_goes() {
     assert_eq!(level(class.student.run(&again)), "guiding_question", "an attempt more, a step more");
 }
 
+/// The tutor refuses the question before it reads the course's pages, so the student doesn't have to wait.
 #[test]
-fn a_user_who_is_refused_does_not_wait_until_the_course_is_read() {
-    let tutored = Tutored::new(1, answer("Look at page 1 [1]."));
+fn refused_tutor_question_reads_no_pages() {
+    let tutored = TutoredClass::new(1, answer("Look at page 1 [1]."));
     let class = &tutored.class;
     class.assignment("hw1", &["--points", "10", "--due", "+1d"]);
     let off = ["assignment", "update", "cs101/hw1", "--tutor", "off"];
-    wait::until("the ceiling to be taken", PATIENCE, || (class.instructor.run(&off).code == 0).then_some(()));
-    let reads = || {
-        let measured = class.cluster.metrics(1);
-        let mut counters = measured.lines().filter(|line| line.starts_with("lectern_rpc_requests_total"));
+    wait::until("the ceiling to be taken", TIMEOUT, || (class.instructor.run(&off).code == 0).then_some(()));
+    let has_read_pages = || {
+        let metrics = class.cluster.metrics(1);
+        let mut counters = metrics.lines().filter(|line| line.starts_with("lectern_rpc_requests_total"));
         counters.any(|line| line.contains("ReadPages") && !line.ends_with(" 0"))
     };
     class.student.run(&["ask", "cs101/hw1", "When does a while loop end?", "--tutor"]).refused(1, "TUTOR_OFF");
-    assert!(!reads());
+    assert!(!has_read_pages());
     class.student.run(&["ask", "cs101", "When does a while loop end?", "--tutor"]).ok();
-    assert!(reads());
+    assert!(has_read_pages());
 }
 
 #[test]
-fn questions_that_the_model_drafts_wait_for_approval() {
+fn model_drafted_questions_need_approval() {
     let question = json!({
         "question": "When does a while loop end?", "right": "When its condition is false",
         "wrong": ["After three rounds", "Never", "When its body is empty"], "why": "The condition is tested first.",
     });
-    let tutored = Tutored::new(1, answer(&question.to_string()));
+    let tutored = TutoredClass::new(1, answer(&question.to_string()));
     let class = &tutored.class;
-    class.student.with("lectern-instructor").run(&["item", "draft", "cs101", "notes"]).refused(1, "WRONG_ROLE");
-    let drafted = wait::until("a draft", PATIENCE, || {
+    class.student.with_program("lectern-instructor").run(&["item", "draft", "cs101", "notes"]).refused(1, "WRONG_ROLE");
+    let drafted = wait::until("a draft", TIMEOUT, || {
         let ran = class.instructor.run(&["item", "draft", "cs101", "notes", "--count", "1", "--topic", "loops"]);
         (ran.code == 0).then(|| ran.json())
     });
@@ -149,17 +150,17 @@ fn questions_that_the_model_drafts_wait_for_approval() {
     let asked = class.student.run(&["practice", "next", "cs101"]).json();
     assert_eq!(asked["prompt"], question["question"]);
 
-    // A draft that never ends is not used, although Ollama works.
+    // A draft that is cut off at the model's length limit is rejected, even though Ollama reports no error.
     let endless = vec![line("{").into_bytes(), done("length", 300, 96).into_bytes()];
     tutored.fake().set_reply(Reply::Pieces(endless, After::End));
     class.instructor.run(&["item", "draft", "cs101", "notes", "--count", "1"]).refused(1, "NO_DRAFT");
 }
 
 #[test]
-fn a_tutor_with_a_certificate_is_asked_in_tls() {
-    let class = Class::of(Cluster::found_secured(1));
+fn tutor_answers_over_tls() {
+    let class = Class::with_cluster(Cluster::bootstrap_with_tls(1));
     class.cluster.certs(&["tutor", "--name", "owl"]);
-    let tutored = Tutored::of(class, answer("It ends when its condition is false [1]."), |class| {
+    let tutored = TutoredClass::with_class(class, answer("It ends when its condition is false [1]."), |class| {
         let certs = class.cluster.certs_dir();
         let certs = certs.display();
         let host = class.cluster.address(1);

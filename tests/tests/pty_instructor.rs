@@ -1,16 +1,16 @@
-//! The instructor's program in a real terminal.
+//! Tests the instructor program in a real terminal.
 
 use lectern_tests::Class;
 use lectern_tests::pty_suite::Subject;
 use lectern_tests::terminal::{Exit, Launch, Terminal};
 use lectern_tests::wait;
 
-/// On the first screen, once it is complete.
+/// Text that appears once the first screen has loaded.
 const READY: &str = "cs101";
 
-/// A class in which Ada has handed in `hw1`.
+/// Starts a class in which Ada has submitted `hw1`.
 fn class(nodes: u32) -> Class {
-    let class = Class::on(nodes);
+    let class = Class::with_nodes(nodes);
     class.assignment("hw1", &["--points", "100"]);
     let essay = class.file("essay.txt", "Every symmetry has its conserved quantity.\n");
     class.student.run(&["submit", "cs101/hw1", &essay]).ok();
@@ -23,13 +23,13 @@ fn launch(class: &Class) -> Launch {
 
 fn subject() -> Subject {
     let class = class(1);
-    Subject { launch: launch(&class), ready: READY, rest: "", keep: Box::new(class) }
+    Subject { launch: launch(&class), ready: READY, idle_keys: "", keep_alive: Box::new(class) }
 }
 
 lectern_tests::pty_suite!(subject);
 
-/// From home over what waits for a grade to Ada's work.
-fn grade_ada(class: &Class) -> Terminal {
+/// Starts the program and navigates from the home screen, through the grading queue, to Ada's submission.
+fn open_ada_submission(class: &Class) -> Terminal {
     let mut terminal = launch(class).start();
     terminal.wait_for("1 submission to grade");
     terminal.keys("w");
@@ -47,15 +47,15 @@ fn score(class: &Class) -> Option<String> {
 }
 
 fn await_score(class: &Class, wanted: &str) {
-    wait::until(&format!("the score {wanted}"), lectern_tests::terminal::PATIENCE, || {
+    wait::until(&format!("the score {wanted}"), lectern_tests::terminal::TIMEOUT, || {
         (score(class).as_deref() == Some(wanted)).then_some(())
     });
 }
 
 #[test]
-fn a_grade_is_typed_beside_the_work_and_saved() {
+fn typed_grade_is_saved() {
     let class = class(1);
-    let mut terminal = grade_ada(&class);
+    let mut terminal = open_ada_submission(&class);
     terminal.type_text("87.5");
     terminal.keys("f");
     terminal.type_text("Clear and complete; q ? :");
@@ -69,9 +69,9 @@ fn a_grade_is_typed_beside_the_work_and_saved() {
 }
 
 #[test]
-fn a_grade_that_is_saved_while_the_leader_dies_arrives_once() {
+fn grade_is_saved_once_despite_leader_crash() {
     let mut class = class(3);
-    let mut terminal = grade_ada(&class);
+    let mut terminal = open_ada_submission(&class);
     terminal.type_text("42");
     let killed = class.cluster.kill_leader();
     terminal.keys("ctrl-s");
@@ -84,13 +84,13 @@ fn a_grade_that_is_saved_while_the_leader_dies_arrives_once() {
 }
 
 #[test]
-fn what_is_typed_is_not_lost_by_a_hasty_quit() {
+fn quitting_with_unsaved_grade_asks_first() {
     let class = class(1);
-    let mut terminal = grade_ada(&class);
+    let mut terminal = open_ada_submission(&class);
     terminal.type_text("77");
     terminal.keys("ctrl-c");
     terminal.wait_for("1 grade not saved?");
-    // The safe answer is the selected one.
+    // Enter picks the default answer, which cancels the quit.
     terminal.keys("enter ctrl-s ctrl-c");
     terminal.exit();
     terminal.assert_restored();
@@ -98,22 +98,22 @@ fn what_is_typed_is_not_lost_by_a_hasty_quit() {
 }
 
 #[test]
-fn feedback_without_a_score_is_there_when_the_program_is_started_again() {
+fn unsaved_feedback_survives_restart() {
     let class = class(1);
-    let mut terminal = grade_ada(&class);
+    let mut terminal = open_ada_submission(&class);
     terminal.keys("f");
     terminal.type_text("Well begun");
     terminal.keys("esc q");
     terminal.wait_for("Leave with 1 grade not saved?");
     terminal.keys("y");
     assert_eq!(terminal.exit(), Exit::code(0));
-    grade_ada(&class).wait_for("Well begun");
+    open_ada_submission(&class).wait_for("Well begun");
 }
 
 #[test]
-fn a_paste_into_feedback_is_text() {
+fn paste_into_feedback_triggers_no_shortcuts() {
     let class = class(1);
-    let mut terminal = grade_ada(&class);
+    let mut terminal = open_ada_submission(&class);
     terminal.keys("f");
     terminal.paste("q q q\nn n n");
     terminal.wait_for("n n n");

@@ -1,4 +1,5 @@
-//! The kit in a real terminal: what a test cannot ask of a real program, such as to come to a defect.
+//! Tests the TUI kit in a real terminal. The `lectern-tryout` program covers cases that the real programs can't produce
+//! on demand, such as a panic.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -8,7 +9,8 @@ use lectern_tests::pty_suite::Subject;
 use lectern_tests::terminal::{Exit, Launch, SHELL_PROMPT, Terminal};
 use rustix::process::Signal;
 
-/// The tryout program, with a cluster that does not exist: it never asks it for anything.
+/// Prepares to launch `lectern-tryout` in a temporary home. The endpoint is a dummy, since the program never contacts a
+/// cluster.
 fn tryout() -> (tempfile::TempDir, Launch) {
     let home = tempfile::tempdir().expect("a temporary folder");
     let launch = Launch::new(&bin("lectern-tryout"), home.path())
@@ -20,7 +22,7 @@ fn tryout() -> (tempfile::TempDir, Launch) {
 
 fn subject() -> Subject {
     let (home, launch) = tryout();
-    Subject { launch, ready: "The tryout is ready.", rest: "", keep: Box::new(home) }
+    Subject { launch, ready: "The tryout is ready.", idle_keys: "", keep_alive: Box::new(home) }
 }
 
 lectern_tests::pty_suite!(subject);
@@ -32,7 +34,7 @@ fn start(launch: &Launch) -> Terminal {
 }
 
 #[test]
-fn a_defect_ends_with_its_message_on_a_terminal_that_is_as_it_was() {
+fn panic_restores_terminal_and_prints_message() {
     let (_home, launch) = tryout();
     let mut terminal = start(&launch);
     terminal.keys("!");
@@ -43,10 +45,10 @@ fn a_defect_ends_with_its_message_on_a_terminal_that_is_as_it_was() {
 }
 
 #[test]
-fn a_line_that_does_not_know_its_size_is_drawn_on_all_the_same() {
+fn draws_when_terminal_reports_zero_size() {
     let (_home, launch) = tryout();
     let mut terminal = launch.shell();
-    terminal.type_text(&format!("stty rows 0 columns 0; {}\n", launch.line()));
+    terminal.type_text(&format!("stty rows 0 columns 0; {}\n", launch.command_line()));
     terminal.wait_for("The tryout is ready.");
     terminal.keys("q");
     terminal.wait_until("the shell", |screen| screen.ends_with(SHELL_PROMPT));
@@ -55,7 +57,7 @@ fn a_line_that_does_not_know_its_size_is_drawn_on_all_the_same() {
 }
 
 #[test]
-fn a_paste_is_text_and_runs_no_key() {
+fn paste_triggers_no_shortcuts() {
     let (_home, launch) = tryout();
     let mut terminal = start(&launch);
     terminal.paste("jjq!");
@@ -69,7 +71,7 @@ fn a_paste_is_text_and_runs_no_key() {
 }
 
 #[test]
-fn while_text_is_typed_letters_are_no_keys() {
+fn typing_in_text_field_triggers_no_shortcuts() {
     let (_home, launch) = tryout();
     let mut terminal = start(&launch);
     terminal.keys("j j w");
@@ -80,7 +82,7 @@ fn while_text_is_typed_letters_are_no_keys() {
     terminal.wait_for("counted: 3");
 }
 
-/// An editor of the person's: a script that is run with the file as its argument.
+/// Writes a shell script to use as the external editor, and returns its path. The script gets the file to edit as `$1`.
 fn editor(home: &tempfile::TempDir, script: &str) -> String {
     let path = home.path().join("editor");
     fs::write(&path, format!("#!/bin/sh\n{script}\n")).expect("the folder is writable");
@@ -89,7 +91,7 @@ fn editor(home: &tempfile::TempDir, script: &str) -> String {
 }
 
 #[test]
-fn the_editor_has_the_terminal_to_itself_and_every_key() {
+fn external_editor_receives_all_input() {
     let (home, launch) = tryout();
     let script =
         "stty -a | grep -q ' echo ' && echo 'lines are echoed'\necho EDITOR READY\nread line\necho \"$line\" >> \"$1\"";
@@ -99,7 +101,7 @@ fn the_editor_has_the_terminal_to_itself_and_every_key() {
     terminal.wait_for("EDITOR READY");
     terminal.wait_for("lines are echoed");
     assert!(!terminal.is_full_screen());
-    // The editor reads each of them, and none is a key of the program, then or afterwards.
+    // These keys must all go to the editor. The program must not handle them as shortcuts, even after the editor exits.
     terminal.type_text("jjq!jj\n");
     terminal.wait_for("edited: [before jjq!jj]");
     terminal.wait_for("counted: 1");
@@ -112,22 +114,22 @@ fn the_editor_has_the_terminal_to_itself_and_every_key() {
 }
 
 #[test]
-fn an_editor_that_fails_is_told_and_its_text_is_kept() {
+fn editor_failure_is_reported_and_keeps_text() {
     let (home, launch) = tryout();
     let launch =
         launch.env("VISUAL", editor(&home, "echo precious >> \"$1\"\nexit 3")).env("EDITOR", "false").size(200, 24);
     let mut terminal = start(&launch);
     terminal.keys("e");
     terminal.wait_for("its text is in");
-    let kept = fs::read_dir(home.path().join("state/edit")).expect("the folder of texts").flatten().next();
-    let kept = fs::read_to_string(kept.expect("one text").path()).expect("it can be read");
-    assert_eq!(kept, "before\nprecious\n");
+    let entry = fs::read_dir(home.path().join("state/edit")).expect("the folder of texts").flatten().next();
+    let text = fs::read_to_string(entry.expect("one text").path()).expect("it can be read");
+    assert_eq!(text, "before\nprecious\n");
     terminal.keys("j");
     terminal.wait_for("counted: 1");
 }
 
 #[test]
-fn a_text_that_was_in_the_editor_when_the_terminal_closed_is_told_of_at_the_next_start() {
+fn interrupted_edit_is_reported_on_next_start() {
     let (home, launch) = tryout();
     let launch = launch.size(200, 24);
     let script = editor(&home, "echo precious > \"$1\"\necho EDITOR READY\nread line");
@@ -143,7 +145,7 @@ fn a_text_that_was_in_the_editor_when_the_terminal_closed_is_told_of_at_the_next
 }
 
 #[test]
-fn ctrl_c_in_the_editor_does_not_end_the_program() {
+fn ctrl_c_in_editor_does_not_quit() {
     let (home, launch) = tryout();
     let launch = launch.env("EDITOR", editor(&home, "echo EDITOR READY\nread line"));
     let mut terminal = start(&launch);

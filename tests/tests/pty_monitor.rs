@@ -1,43 +1,44 @@
-//! The monitor in a real terminal, on real nodes.
+//! Tests the monitor in a real terminal, against real nodes.
 
 use std::time::Duration;
 
 use lectern_tests::pty_suite::Subject;
-use lectern_tests::terminal::{Exit, Launch, PATIENCE, Terminal};
+use lectern_tests::terminal::{Exit, Launch, TIMEOUT, Terminal};
 use lectern_tests::{Cluster, wait};
 use rustix::process::Signal;
 
-/// The monitor on a cluster, wide enough for all it has to say.
+/// Prepares to launch the monitor in a terminal that is wide enough for all of its text.
 fn launch(cluster: &Cluster) -> Launch {
     cluster.person("lectern-monitor").full_screen().size(120, 40)
 }
 
-/// One node is a cluster, and starts quickly.
+/// Uses a single-node cluster, because it starts quickly.
 fn subject() -> Subject {
-    let mut cluster = Cluster::found(1);
+    let mut cluster = Cluster::bootstrap(1);
     cluster.start_all();
     let launch = launch(&cluster);
-    Subject { launch, ready: "Node 1 leads in term", rest: "space", keep: Box::new(cluster) }
+    Subject { launch, ready: "Node 1 leads in term", idle_keys: "space", keep_alive: Box::new(cluster) }
 }
 
 lectern_tests::pty_suite!(subject);
 
-/// All three nodes are well.
-const WELL: &str = "all answer, and 1 of 3 nodes may fail.";
+/// Text that the monitor shows when all three nodes are healthy.
+const HEALTHY: &str = "all answer, and 1 of 3 nodes may fail.";
 
-fn watch(cluster: &Cluster) -> Terminal {
+fn start_monitor(cluster: &Cluster) -> Terminal {
     let mut terminal = launch(cluster).start();
-    terminal.wait_for(WELL);
+    terminal.wait_for(HEALTHY);
     terminal
 }
 
-/// Holds a picture on which all is well: on a busy machine something may have happened just before.
-fn hold(terminal: &mut Terminal) {
+/// Pauses the screen while it shows a healthy cluster. Retries, because on a busy machine the status can change just
+/// before the pause.
+fn pause_when_healthy(terminal: &mut Terminal) {
     loop {
-        terminal.wait_for(WELL);
+        terminal.wait_for(HEALTHY);
         terminal.keys("space");
         terminal.wait_for("held");
-        if terminal.screen().contains(WELL) {
+        if terminal.screen().contains(HEALTHY) {
             return;
         }
         terminal.keys("space");
@@ -45,68 +46,68 @@ fn hold(terminal: &mut Terminal) {
 }
 
 #[test]
-fn a_killed_leader_is_shown_and_its_successor_is_named() {
+fn shows_leader_failure_and_new_leader() {
     let mut cluster = Cluster::start();
-    let mut terminal = watch(&cluster);
+    let mut terminal = start_monitor(&cluster);
     let killed = cluster.kill_leader();
     terminal.wait_for(&format!("node {killed} does not answer"));
-    wait::until("the leader to be named, in the headline and among what has happened", PATIENCE, || {
+    wait::until("the leader to be named, in the headline and among what has happened", TIMEOUT, || {
         let (next, screen) = (cluster.await_leader(), terminal.screen());
         ["Node", "node"].iter().all(|word| screen.contains(&format!("{word} {next} leads in term"))).then_some(())
     });
     terminal.wait_for("2 of 3 nodes answer, and no other node may fail.");
     cluster.start_node(killed);
     terminal.wait_for(&format!("node {killed} answers again"));
-    terminal.wait_for(WELL);
+    terminal.wait_for(HEALTHY);
 }
 
 #[test]
-fn with_all_nodes_dead_it_says_so_keeps_what_it_knew_and_sees_them_return() {
+fn keeps_listing_nodes_during_total_outage() {
     let mut cluster = Cluster::start();
-    let mut terminal = watch(&cluster);
+    let mut terminal = start_monitor(&cluster);
     (1..=3).for_each(|node| cluster.kill(node));
     terminal.wait_for("No node answers");
     for node in 1..=3 {
         terminal.wait_for(&cluster.address(node));
     }
     cluster.start_all();
-    terminal.wait_for(WELL);
+    terminal.wait_for(HEALTHY);
 }
 
 #[test]
-fn it_opens_on_a_cluster_that_is_not_there_and_finds_it_when_it_comes() {
-    let mut cluster = Cluster::found(3);
+fn finds_cluster_that_starts_later() {
+    let mut cluster = Cluster::bootstrap(3);
     let mut terminal = launch(&cluster).start();
     terminal.wait_for("No node answers");
-    // A minority knows the members, and has no leader.
+    // A single node knows all the members, but can't elect a leader.
     cluster.start_node(2);
     terminal.wait_for("No leader in term");
     terminal.wait_for("2 of 3 nodes are needed, and only 1 answers");
     cluster.start_all();
-    terminal.wait_for(WELL);
+    terminal.wait_for(HEALTHY);
 }
 
 #[test]
-fn a_node_that_is_stopped_delays_no_other() {
+fn frozen_node_does_not_block_updates() {
     let mut cluster = Cluster::start();
-    let mut terminal = watch(&cluster);
+    let mut terminal = start_monitor(&cluster);
     let leader = cluster.await_leader();
     let follower = if leader == 1 { 2 } else { 1 };
-    // It still accepts connections, and says nothing.
+    // After SIGSTOP, the node still accepts connections but never responds.
     cluster.signal(follower, "STOP");
     terminal.wait_for(&format!("node {follower} does not answer"));
     terminal.wait_for("2 of 3 nodes answer");
     cluster.signal(follower, "CONT");
     terminal.wait_for(&format!("node {follower} answers again"));
-    terminal.wait_for(WELL);
+    terminal.wait_for(HEALTHY);
 }
 
 #[test]
-fn writes_are_seen_as_they_happen() {
+fn shows_live_write_rate() {
     let cluster = Cluster::start();
-    let mut terminal = watch(&cluster);
+    let mut terminal = start_monitor(&cluster);
     terminal.wait_for("0/s, peak");
-    // Each is a write.
+    // Generate writes by creating accounts.
     let admin = cluster.admin();
     for number in 0..20 {
         admin.run(&["account", "create", &format!("user{number}"), "--name", "Somebody"]).ok();
@@ -118,9 +119,9 @@ fn writes_are_seen_as_they_happen() {
 }
 
 #[test]
-fn a_node_has_a_screen_of_its_own_and_the_next_one_is_a_key_away() {
+fn bracket_keys_cycle_through_node_screens() {
     let cluster = Cluster::start();
-    let mut terminal = watch(&cluster);
+    let mut terminal = start_monitor(&cluster);
     terminal.keys("g enter");
     terminal.wait_for("cluster / node 1");
     terminal.wait_for("As the others see it");
@@ -137,10 +138,10 @@ fn a_node_has_a_screen_of_its_own_and_the_next_one_is_a_key_away() {
 }
 
 #[test]
-fn a_held_picture_stands_still_and_misses_nothing() {
+fn paused_screen_catches_up_on_resume() {
     let mut cluster = Cluster::start();
-    let mut terminal = watch(&cluster);
-    hold(&mut terminal);
+    let mut terminal = start_monitor(&cluster);
+    pause_when_healthy(&mut terminal);
     let killed = cluster.kill_leader();
     cluster.await_leader();
     let screen = terminal.screen();
@@ -151,7 +152,7 @@ fn a_held_picture_stands_still_and_misses_nothing() {
 }
 
 #[test]
-fn a_paste_runs_no_key() {
+fn paste_triggers_no_shortcuts() {
     let subject = subject();
     let mut terminal = subject.start();
     terminal.paste("q q q");
@@ -167,7 +168,7 @@ fn a_paste_runs_no_key() {
 }
 
 #[test]
-fn the_log_can_be_read_on_the_smallest_screen() {
+fn log_is_readable_on_smallest_screen() {
     let cluster = Cluster::start();
     let mut terminal = launch(&cluster).size(40, 10).start();
     terminal.wait_for("leader");

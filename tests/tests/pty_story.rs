@@ -1,29 +1,29 @@
-//! The main story, typed: a student and an instructor side by side in two terminals, on three nodes, while the leader is
-//! killed during a draft, an upload and a grade.
+//! Runs the main workflow in the full-screen programs, with a student and an instructor in two terminals and three
+//! nodes. The leader is killed during a draft, an upload and grading.
 
 use lectern_tests::Class;
 use lectern_tests::cluster::make_file;
-use lectern_tests::terminal::{Exit, PATIENCE, Terminal};
+use lectern_tests::terminal::{Exit, TIMEOUT, Terminal};
 use lectern_tests::wait;
 
-/// Large enough that its upload is under way for a while.
-const BYTES: usize = 12 * 1024 * 1024;
+/// The size of the submitted file. It is large enough to kill the leader during the upload.
+const UPLOAD_BYTES: usize = 12 * 1024 * 1024;
 
 #[test]
-fn a_draft_an_upload_and_a_grade_typed_side_by_side_outlive_three_leaders() {
-    let mut class = Class::on(3);
+fn draft_upload_and_grade_survive_leader_crashes() {
+    let mut class = Class::with_nodes(3);
     class.assignment("hw1", &["--points", "100"]);
     let work = class.cluster.path("person-files");
     std::fs::create_dir_all(&work).expect("the folder is writable");
-    make_file(&work.join("measurements.bin"), BYTES, 7);
+    make_file(&work.join("measurements.bin"), UPLOAD_BYTES, 7);
     let mut student = class.student.full_screen().directory(&work).size(100, 30).start();
     let mut instructor = class.instructor.full_screen().size(120, 36).start();
     student.wait_for("hw1");
     instructor.wait_for("cs101");
 
-    a_draft_while_the_leader_dies(&mut class, &mut student);
-    an_upload_while_the_leader_dies(&mut class, &mut student, &mut instructor);
-    a_grade_while_the_leader_dies(&mut class, &mut student, &mut instructor);
+    write_draft_during_failover(&mut class, &mut student);
+    upload_during_failover(&mut class, &mut student, &mut instructor);
+    grade_during_failover(&mut class, &mut student, &mut instructor);
 
     for terminal in [&mut student, &mut instructor] {
         terminal.keys("ctrl-c");
@@ -34,7 +34,7 @@ fn a_draft_an_upload_and_a_grade_typed_side_by_side_outlive_three_leaders() {
     class.cluster.assert_none_stopped();
 }
 
-fn a_draft_while_the_leader_dies(class: &mut Class, student: &mut Terminal) {
+fn write_draft_during_failover(class: &mut Class, student: &mut Terminal) {
     student.keys("enter");
     student.wait_for("What to do");
     student.keys("e");
@@ -51,7 +51,7 @@ fn a_draft_while_the_leader_dies(class: &mut Class, student: &mut Terminal) {
     student.wait_for("What to do");
 }
 
-fn an_upload_while_the_leader_dies(class: &mut Class, student: &mut Terminal, instructor: &mut Terminal) {
+fn upload_during_failover(class: &mut Class, student: &mut Terminal, instructor: &mut Terminal) {
     student.keys("f");
     student.wait_for("measurements.bin");
     student.keys("/");
@@ -67,11 +67,11 @@ fn an_upload_while_the_leader_dies(class: &mut Class, student: &mut Terminal, in
     student.wait_for("Submitted cs101/hw1");
     class.cluster.start_node(killed);
     class.cluster.await_caught_up();
-    // A change on the server appears on the open screen without a key.
+    // The instructor's screen updates without a key press.
     instructor.wait_for("1 submission to grade");
 }
 
-fn a_grade_while_the_leader_dies(class: &mut Class, student: &mut Terminal, instructor: &mut Terminal) {
+fn grade_during_failover(class: &mut Class, student: &mut Terminal, instructor: &mut Terminal) {
     instructor.keys("w");
     instructor.wait_for("hw1");
     instructor.keys("enter");
@@ -81,9 +81,9 @@ fn a_grade_while_the_leader_dies(class: &mut Class, student: &mut Terminal, inst
     instructor.type_text("87.5");
     let killed = class.cluster.kill_leader();
     instructor.keys("ctrl-s");
-    wait::until("the grade to be saved", PATIENCE, || {
-        let seen = class.instructor.run(&["submission", "list", "cs101/hw1"]).json();
-        (seen["submissions"][0]["grade"]["score"] == "87.5").then_some(())
+    wait::until("the grade to be saved", TIMEOUT, || {
+        let listed = class.instructor.run(&["submission", "list", "cs101/hw1"]).json();
+        (listed["submissions"][0]["grade"]["score"] == "87.5").then_some(())
     });
     class.cluster.start_node(killed);
     class.instructor.run(&["grade", "post", "cs101/hw1"]).ok();

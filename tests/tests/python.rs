@@ -1,13 +1,13 @@
-//! The client in docs/api.md: protoc compiles the contract, and the program runs.
+//! Tests the Python client in docs/api.md: compiles the `.proto` files with protoc and runs the example.
 
 use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use lectern_tests::{Class, Cluster, Ran};
+use lectern_tests::{Class, Cluster, RunResult};
 
 #[test]
-fn the_documented_client_in_python_lists_courses() {
+fn python_example_lists_courses() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let folder = tempfile::tempdir().expect("a temporary folder");
     let guide = fs::read_to_string(root.join("docs/api.md")).expect("it is there");
@@ -17,17 +17,17 @@ fn the_documented_client_in_python_lists_courses() {
     let mut protoc = Command::new("bash");
     protoc.current_dir(&root).env("OUT", folder.path());
     protoc.args(["-c", "protoc --proto_path=proto --python_out=\"$OUT\" proto/lectern/v1/*.proto"]);
-    Ran::new("protoc".into(), protoc.output().expect("bash starts")).ok();
+    RunResult::new("protoc".into(), protoc.output().expect("bash starts")).ok();
 
-    let class = Class::of(Cluster::found(1));
+    let class = Class::with_cluster(Cluster::bootstrap(1));
     let mut client = Command::new("python3");
     client.arg(folder.path().join("courses.py"));
     client.env("LECTERN_ENDPOINTS", class.cluster.endpoints()).env("LECTERN_TOKEN", class.student.token("python"));
-    // The folder into which scripts/test installed the package `grpcio`.
+    // scripts/test installs `grpcio` into this folder.
     if let Some(packages) = std::env::var_os("LECTERN_TEST_PYTHON_PACKAGES") {
         client.env("PYTHONPATH", packages);
     }
-    let ran = Ran::new("courses.py".into(), client.output().expect("python3 starts"));
+    let ran = RunResult::new("courses.py".into(), client.output().expect("python3 starts"));
     assert!(!ran.stderr.contains("No module named 'grpc'"), "run `pip install grpcio protobuf` first, or scripts/test");
     assert_eq!(ran.ok().stdout, "cs101 Invariants\n");
 }

@@ -6,16 +6,16 @@
 use std::io::{BufRead as _, BufReader, Lines};
 use std::process::{Child, ChildStdout};
 
-use lectern_tests::cluster::PATIENCE;
+use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::proxy::Proxy;
-use lectern_tests::tutored::{TutorConfig, Tutored, thread};
+use lectern_tests::tutored::{TutorConfig, TutoredClass, thread};
 use lectern_tests::{Class, Person, wait};
 use serde_json::{Value, json};
 use tokio::runtime::Runtime;
 
 const QUESTION: &str = "When does a while loop end?";
-/// Its answer takes long enough for others to come, and for things to happen.
-const LONG: &str = "Explain in ten sentences when a while loop ends, and then give five examples.";
+/// A question whose answer takes long enough for the test to queue another question or cut the connection.
+const LONG_QUESTION: &str = "Explain in ten sentences when a while loop ends, and then give five examples.";
 
 /// Returns Ollama's URL and the name of the model.
 fn model() -> (String, String) {
@@ -23,20 +23,20 @@ fn model() -> (String, String) {
     (url, std::env::var("LECTERN_TEST_OLLAMA_MODEL").unwrap_or_else(|_| "qwen2.5-coder:0.5b".into()))
 }
 
-/// A question under way.
-struct Asking {
+/// A running `ask --tutor` command and the JSON events that it prints.
+struct AskProcess {
     program: Child,
     events: Lines<BufReader<ChildStdout>>,
 }
 
-impl Asking {
-    fn begin(student: &Person, question: &str) -> Self {
+impl AskProcess {
+    fn start(student: &Person, question: &str) -> Self {
         let mut program = student.command(&["ask", "cs101", question, "--tutor"]).spawn().expect("it starts");
         let events = BufReader::new(program.stdout.take().expect("it is piped")).lines();
         Self { program, events }
     }
 
-    /// The next event of this kind, as soon as it is told.
+    /// Waits for the next event of the given kind and returns it, skipping other events.
     fn next(&mut self, kind: &str) -> Value {
         let mut last = Value::Null;
         for line in self.events.by_ref() {
@@ -49,16 +49,16 @@ impl Asking {
     }
 }
 
-impl Drop for Asking {
-    /// Callers that still wait for an answer leave.
+impl Drop for AskProcess {
+    /// Kills the program, like a student who leaves without waiting for the answer.
     fn drop(&mut self) {
-        // It may have ended by itself.
+        // Ignore errors, since the program may have exited already.
         let _ = self.program.kill();
         let _ = self.program.wait();
     }
 }
 
-fn is_answered_from_the_notes(done: &Value) {
+fn assert_cites_notes(done: &Value) {
     let answer = &done["answer"];
     assert!(["answered", "length"].contains(&answer["end"].as_str().expect("an end")), "{done}");
     let citations = answer["citations"].as_array().expect("citations");
@@ -67,37 +67,40 @@ fn is_answered_from_the_notes(done: &Value) {
     assert!(done["body"].as_str().expect("a text").contains("[1] Notes, page 1"), "{done}");
 }
 
+/// Covers a streamed answer with citations, a student who leaves while another is queued, and a connection to the model
+/// that breaks mid-answer.
 #[test]
-fn a_real_model_streams_and_cites_is_left_and_waited_for_and_dies_in_the_middle_of_an_answer() {
+fn tutor_works_with_real_model() {
     let (url, name) = model();
-    let class = Class::on(1);
-    let front = class.cluster.address(1).replace(":7600", ":11434");
-    let line = Proxy::start(&front, url.trim_start_matches("http://").trim_end_matches('/'));
+    let class = Class::with_nodes(1);
+    let proxy_address = class.cluster.address(1).replace(":7600", ":11434");
+    let proxy = Proxy::start(&proxy_address, url.trim_start_matches("http://").trim_end_matches('/'));
     let runtime = Runtime::new().expect("a runtime");
-    let tutored = Tutored::before(class, &format!("http://{front}"), &name, &TutorConfig::default(), runtime);
+    let tutored =
+        TutoredClass::with_ollama(class, &format!("http://{proxy_address}"), &name, &TutorConfig::default(), runtime);
     let (ada, bob) = (&tutored.class.student, tutored.class.another_student("bob"));
 
-    let mut asking = Asking::begin(ada, QUESTION);
+    let mut asking = AskProcess::start(ada, QUESTION);
     assert_eq!(asking.next("excerpts")["excerpts"][0]["citation"]["material"], "notes");
     asking.next("piece");
     let done = asking.next("done");
-    is_answered_from_the_notes(&done);
+    assert_cites_notes(&done);
     assert_eq!(thread(ada, 1)["messages"][1]["body"], done["body"]);
 
-    let mut leaving = Asking::begin(ada, LONG);
+    let mut leaving = AskProcess::start(ada, LONG_QUESTION);
     leaving.next("excerpts");
-    let mut waiting = Asking::begin(&bob, QUESTION);
+    let mut waiting = AskProcess::start(&bob, QUESTION);
     assert_eq!(waiting.next("waiting")["before"], 1);
     drop(leaving);
-    is_answered_from_the_notes(&waiting.next("done"));
-    wait::until("the model to be told that nobody listens", PATIENCE, || {
-        tutored.tutor.measures("lectern_tutor_model_requests_total{end=\"cancelled\"} 1").then_some(())
+    assert_cites_notes(&waiting.next("done"));
+    wait::until("the model to be told that nobody listens", TIMEOUT, || {
+        tutored.tutor.has_metric_line("lectern_tutor_model_requests_total{end=\"cancelled\"} 1").then_some(())
     });
     assert_eq!(thread(ada, 2)["messages"].as_array().map(Vec::len), Some(1), "who leaves gets no answer");
 
-    let mut asking = Asking::begin(ada, LONG);
+    let mut asking = AskProcess::start(ada, LONG_QUESTION);
     asking.next("piece");
-    line.cut_and_heal();
+    proxy.reset();
     let done = asking.next("done");
     assert_eq!(done["answer"]["end"], "quoted", "{done}");
     let body = done["body"].as_str().expect("a text");

@@ -1,17 +1,17 @@
-//! Refusals: each has a named reason and a stable exit code, and changes nothing.
+//! End-to-end tests of refusals. Each refusal has a named reason and a stable exit code, and changes nothing.
 
 use lectern_tests::Class;
 use serde_json::Value;
 
 const REFUSED: i32 = 1;
-/// Not submitted, and not lost.
-const KEPT: i32 = 5;
+/// The exit code for work that was saved but not submitted.
+const NOT_SUBMITTED: i32 = 5;
 
 #[test]
-fn a_student_may_not_do_what_staff_does() {
-    let class = Class::on(1);
+fn student_cannot_run_staff_commands() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
-    let as_staff = class.student.with("lectern-instructor");
+    let as_staff = class.student.with_program("lectern-instructor");
     as_staff.run(&["grade", "set", "cs101/hw1", "ada", "100"]).refused(REFUSED, "WRONG_ROLE");
     as_staff.run(&["assignment", "create", "cs101/hw2", "--title", "Mine"]).refused(REFUSED, "WRONG_ROLE");
     as_staff.run(&["roster", "add", "cs101", "admin", "--role", "instructor"]).refused(REFUSED, "WRONG_ROLE");
@@ -22,27 +22,27 @@ fn a_student_may_not_do_what_staff_does() {
 }
 
 #[test]
-fn a_role_removed_a_moment_ago_cannot_write() {
-    let class = Class::on(1);
+fn removed_student_cannot_submit() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "first").ok();
     class.instructor.run(&["roster", "remove", "cs101", "ada"]).ok();
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "second").refused(REFUSED, "NOT_FOUND");
-    let kept = class.instructor.run(&["submission", "list", "cs101/hw1", "ada"]).json();
-    assert_eq!(kept["attempts"].as_array().map(Vec::len), Some(1), "the work of before stays: {kept}");
+    let listed = class.instructor.run(&["submission", "list", "cs101/hw1", "ada"]).json();
+    assert_eq!(listed["attempts"].as_array().map(Vec::len), Some(1), "the work of before stays: {listed}");
 }
 
 #[test]
-fn work_after_the_lock_date_is_kept_as_an_extension_request_and_not_submitted() {
-    let class = Class::on(1);
+fn work_after_closing_becomes_late_work_request() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &["--due", "2026-01-01 12:00", "--lock", "2026-01-02 12:00"]);
     let ran = class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "late, but here");
-    let kept: Value = serde_json::from_str(&ran.stdout).expect("the request is told");
-    ran.refused(KEPT, "PAST_LOCK_DATE");
-    assert!(kept["submission"].is_null(), "{kept}");
-    assert_eq!(kept["extension_request"]["state"], "pending");
+    let output: Value = serde_json::from_str(&ran.stdout).expect("the request is told");
+    ran.refused(NOT_SUBMITTED, "PAST_LOCK_DATE");
+    assert!(output["submission"].is_null(), "{output}");
+    assert_eq!(output["extension_request"]["state"], "pending");
     assert_eq!(class.attempts(&class.student, "cs101/hw1"), 0);
-    let request = kept["extension_request"]["id"].as_str().expect("an id").to_owned();
+    let request = output["extension_request"]["id"].as_str().expect("an id").to_owned();
     let accepted = class.instructor.run(&["late-work", "accept", "cs101", &request, "--reason", "was ill"]).json();
     assert_eq!(accepted["submission"]["text"], "late, but here");
     assert_eq!(accepted["submission"]["late"], true);
@@ -50,8 +50,8 @@ fn work_after_the_lock_date_is_kept_as_an_extension_request_and_not_submitted() 
 }
 
 #[test]
-fn attempts_beyond_the_allowed_ones_are_refused() {
-    let class = Class::on(1);
+fn refuses_attempts_over_limit() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &["--attempts", "1"]);
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "first").ok();
     class
@@ -62,15 +62,15 @@ fn attempts_beyond_the_allowed_ones_are_refused() {
 }
 
 #[test]
-fn work_before_the_unlock_date_is_refused() {
-    let class = Class::on(1);
+fn refuses_work_before_assignment_opens() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &["--unlock", "+1d"]);
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "early").refused(REFUSED, "NOT_UNLOCKED");
 }
 
 #[test]
-fn the_wrong_type_and_the_wrong_ending_are_refused() {
-    let class = Class::on(1);
+fn refuses_wrong_type_or_file_extension() {
+    let class = Class::with_nodes(1);
     class
         .instructor
         .run(&["assignment", "create", "cs101/files", "--title", "Files", "--type", "files", "--extension", "py"])
@@ -83,8 +83,8 @@ fn the_wrong_type_and_the_wrong_ending_are_refused() {
 }
 
 #[test]
-fn a_file_over_the_assignments_limit_is_refused_before_its_bytes_travel() {
-    let class = Class::on(1);
+fn refuses_oversized_file_before_upload() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &["--max-file-bytes", "1000"]);
     let large = class.file("large.bin", vec![7; 1001]);
     class.student.run(&["submit", "cs101/hw1", &large]).refused(REFUSED, "TOO_LARGE");
@@ -93,8 +93,8 @@ fn a_file_over_the_assignments_limit_is_refused_before_its_bytes_travel() {
 }
 
 #[test]
-fn a_students_quota_is_not_exceeded() {
-    let class = Class::on(1);
+fn refuses_files_over_student_quota() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     class.instructor.run(&["course", "update", "cs101", "--student-quota-bytes", "5000"]).ok();
     let first = class.file("first.bin", vec![1; 3000]);
@@ -105,8 +105,8 @@ fn a_students_quota_is_not_exceeded() {
 }
 
 #[test]
-fn text_counts_in_the_quota_as_files_do() {
-    let class = Class::on(1);
+fn text_counts_toward_quota() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     class.instructor.run(&["course", "update", "cs101", "--student-quota-bytes", "20"]).ok();
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "twelve bytes").ok();
@@ -119,38 +119,40 @@ fn text_counts_in_the_quota_as_files_do() {
 
 #[test]
 fn overlong_text_is_refused() {
-    let class = Class::on(1);
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &["--max-text-bytes", "10"]);
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "eleven chars").refused(REFUSED, "TOO_LONG");
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "ten chars!").ok();
 }
 
 #[test]
-fn bytes_that_are_no_text_are_refused() {
-    let class = Class::on(1);
+fn refuses_binary_data_as_text() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     let broken = class.file("broken.txt", b"fine so far \0\xff");
     let ran = class.student.run(&["submit", "cs101/hw1", "--text", &broken]);
     assert_eq!(ran.code, 1, "{}", ran.stderr);
     assert!(ran.stderr.contains("is not text"), "{}", ran.stderr);
     let users = class.file("users.csv", b"user_id,login_id,full_name\nx1,x1,Zo\xc3\xab\nx2,x2,Name \xff\n");
-    // A few letters of another encoding keep nobody out, but the person hears of them.
+    // A few bytes in another encoding don't block the import, but the output has a note about that line.
     let imported = class.admin.run(&["account", "import", &users]).json();
     assert_eq!((&imported["created"], &imported["notes"][0]["line"]), (&2.into(), &3.into()), "{imported}");
 }
 
 #[test]
 fn duplicate_names_are_refused() {
-    let class = Class::on(1);
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     class.admin.run(&["course", "create", "cs101", "--title", "Again"]).refused(REFUSED, "DUPLICATE_NAME");
     class.admin.run(&["account", "create", "ADA", "--name", "Another"]).refused(REFUSED, "DUPLICATE_NAME");
     class.instructor.run(&["assignment", "create", "cs101/hw1", "--title", "Again"]).refused(REFUSED, "DUPLICATE_NAME");
 }
 
+/// With `--all-or-nothing`, an import with bad rows is refused and lists all of them. Otherwise, the good rows are
+/// imported.
 #[test]
-fn a_roster_with_bad_rows_names_all_of_them_and_imports_the_others_unless_it_is_all_or_nothing() {
-    let class = Class::on(1);
+fn roster_import_reports_bad_rows() {
+    let class = Class::with_nodes(1);
     let users = class
         .file("users.csv", "user_id,login_id,full_name,email,status\ng1,grace,Grace Hopper,g@example.org,active\n");
     let enrollments = class.file(
@@ -163,13 +165,14 @@ fn a_roster_with_bad_rows_names_all_of_them_and_imports_the_others_unless_it_is_
     assert_eq!(rows.len(), 2, "{error}");
     let roster = class.instructor.run(&["roster", "list", "cs101"]).json();
     assert_eq!(roster["enrollments"].as_array().map(Vec::len), Some(2), "noether and ada only: {roster}");
-    // Accounts alone are no roster: a script must learn that nobody was enrolled.
+    // An import that has accounts but no valid enrollment is refused, so that a script notices that nobody was
+    // enrolled.
     let header = "course_id,user_id,role,section_id,status\n";
-    for (rows, words) in [("cs101,nobody,student,,active\n", "nobody cs101"), ("", "contains no people")] {
+    for (rows, expected) in [("cs101,nobody,student,,active\n", "nobody cs101"), ("", "contains no people")] {
         let useless = class.file("useless.csv", format!("{header}{rows}"));
         let import = ["roster", "import", "cs101", "--enrollments", &useless, "--users", &users];
         let error = class.instructor.run(&import).refused(REFUSED, "BAD_ROWS");
-        assert!(error.to_string().contains(words), "{error}");
+        assert!(error.to_string().contains(expected), "{error}");
     }
     class.admin.run(&["account", "show", "grace"]).refused(REFUSED, "NOT_FOUND");
     let done = class.instructor.run(&import).json();
@@ -178,8 +181,8 @@ fn a_roster_with_bad_rows_names_all_of_them_and_imports_the_others_unless_it_is_
 }
 
 #[test]
-fn two_graders_never_overwrite_each_other() {
-    let class = Class::on(1);
+fn graders_cannot_overwrite_each_other() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "work").ok();
     class.instructor.run(&["grade", "set", "cs101/hw1", "ada", "80", "--base", "0"]).ok();
@@ -188,9 +191,10 @@ fn two_graders_never_overwrite_each_other() {
     assert_eq!(shown["grade"]["score"], "80");
 }
 
+/// The grader must say which attempt they graded, so that a grade is never attached to work they haven't seen.
 #[test]
-fn work_that_nobody_looked_at_gets_no_grade() {
-    let class = Class::on(1);
+fn grade_must_specify_attempt() {
+    let class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], "first").ok();
     let grade = ["grade", "set", "cs101/hw1", "ada", "80"];
@@ -204,24 +208,25 @@ fn work_that_nobody_looked_at_gets_no_grade() {
 }
 
 #[test]
-fn what_is_asked_is_hidden_until_the_unlock_date() {
-    let class = Class::on(1);
+fn assignment_content_is_hidden_until_it_opens() {
+    let class = Class::with_nodes(1);
     let questions = class.file("questions.pdf", "Question 1");
     class.assignment("exam", &["--unlock", "+1d", "--description", "Prove it.", "--attach", &questions]);
     let locked = class.student.run(&["assignment", "show", "cs101/exam"]).json();
     assert_eq!((&locked["title"], &locked["description"]), (&"exam".into(), &"".into()), "{locked}");
     assert_eq!((&locked["content_hidden"], locked["attachments"].as_array().map(Vec::len)), (&true.into(), Some(0)));
-    let staffs = class.instructor.run(&["assignment", "show", "cs101/exam"]).json();
-    assert_eq!((&staffs["description"], &staffs["content_hidden"]), (&"Prove it.".into(), &false.into()));
+    let staff_view = class.instructor.run(&["assignment", "show", "cs101/exam"]).json();
+    assert_eq!((&staff_view["description"], &staff_view["content_hidden"]), (&"Prove it.".into(), &false.into()));
     class.instructor.run(&["assignment", "update", "cs101/exam", "--unlock", "none"]).ok();
     let open = class.student.run(&["assignment", "show", "cs101/exam"]).json();
     assert_eq!(open["description"], "Prove it.");
     assert_eq!(open["attachments"][0]["name"], "questions.pdf");
 }
 
+/// `NOT_SIGNED_IN` exits with 3, so that it can be distinguished from other refusals.
 #[test]
-fn nobody_signed_in_and_a_revoked_token_are_told_apart_from_a_refusal() {
-    let class = Class::on(1);
+fn missing_or_revoked_token_has_distinct_exit_code() {
+    let class = Class::with_nodes(1);
     let stranger = class.cluster.person("lectern-student");
     stranger.run(&["course", "list"]).refused(3, "NOT_SIGNED_IN");
     let me = class.student.run(&["whoami"]).json();
@@ -230,11 +235,11 @@ fn nobody_signed_in_and_a_revoked_token_are_told_apart_from_a_refusal() {
 }
 
 #[test]
-fn guessing_a_password_is_slowed_and_told_nothing() {
-    let class = Class::on(1);
+fn sign_in_error_hides_whether_account_exists() {
+    let class = Class::with_nodes(1);
     let guesser = class.cluster.person("lectern-student");
     let known = guesser.run_with_input(&["sign-in", "ada", "--password-stdin"], "wrong password\n");
     let unknown = guesser.run_with_input(&["sign-in", "nobody-here", "--password-stdin"], "wrong password\n");
-    let text = |ran: lectern_tests::Ran| ran.refused(REFUSED, "BAD_CREDENTIALS")["error"]["message"].clone();
+    let text = |ran: lectern_tests::RunResult| ran.refused(REFUSED, "BAD_CREDENTIALS")["error"]["message"].clone();
     assert_eq!(text(known), text(unknown), "whether an account exists is not told");
 }

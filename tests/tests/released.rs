@@ -12,8 +12,8 @@ use lectern_proto::contract::HEADER;
 use lectern_proto::{V1_DESCRIPTORS, v1};
 use lectern_rpc::v1::grading_service_client::GradingServiceClient;
 use lectern_tests::program::{bin, bin_dir};
-use lectern_tests::wait::{self, PATIENCE};
-use lectern_tests::{Class, Ran};
+use lectern_tests::wait::{self, TIMEOUT};
+use lectern_tests::{Class, RunResult};
 use prost::Message as _;
 use prost_types::field_descriptor_proto::{Label, Type};
 use prost_types::{DescriptorProto, EnumDescriptorProto, FieldDescriptorProto, FileDescriptorSet};
@@ -45,27 +45,29 @@ fn repository(path: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(path)
 }
 
-fn rows(path: &Path) -> Vec<Vec<String>> {
+fn read_tsv(path: &Path) -> Vec<Vec<String>> {
     let text = fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
     text.lines().map(|line| line.split('\t').map(str::to_owned).collect()).collect()
 }
 
-/// The contract as rows: the message, service or enum, then number, name and type, or method, request and response.
-fn contract() -> BTreeSet<Vec<String>> {
+/// Returns the current public API as rows in the format of `contract.tsv`.
+///
+/// A field or enum value is `[parent, number, name, type]`. A method is `[service, method, request, response]`.
+fn contract_rows() -> BTreeSet<Vec<String>> {
     let files = FileDescriptorSet::decode(V1_DESCRIPTORS).expect("the build made it");
     let mut rows = BTreeSet::new();
     for file in files.file.iter().filter(|file| file.package() == "lectern.v1") {
         for message in &file.message_type {
             add_message(message, "", &mut rows);
         }
-        for choices in &file.enum_type {
-            add_enum(choices, "", &mut rows);
+        for enum_type in &file.enum_type {
+            add_enum(enum_type, "", &mut rows);
         }
         for service in &file.service {
             for method in &service.method {
-                let response = short(method.output_type());
+                let response = unqualified_name(method.output_type());
                 let response = if method.server_streaming() { format!("stream {response}") } else { response };
-                let request = short(method.input_type());
+                let request = unqualified_name(method.input_type());
                 rows.insert(vec![service.name().into(), method.name().into(), request, response]);
             }
         }
@@ -76,22 +78,22 @@ fn contract() -> BTreeSet<Vec<String>> {
 fn add_message(message: &DescriptorProto, outer: &str, rows: &mut BTreeSet<Vec<String>>) {
     let name = format!("{outer}{}", message.name());
     for field in &message.field {
-        let choice = field.oneof_index.filter(|_| !field.proto3_optional());
-        let choice = choice.map(|index| message.oneof_decl[usize::try_from(index).expect("an index")].name());
-        let owner = choice.map_or_else(|| name.clone(), |choice| format!("{name}.{choice}"));
-        rows.insert(vec![owner, field.number().to_string(), field.name().into(), kind(field, message)]);
+        let oneof = field.oneof_index.filter(|_| !field.proto3_optional());
+        let oneof = oneof.map(|index| message.oneof_decl[usize::try_from(index).expect("an index")].name());
+        let owner = oneof.map_or_else(|| name.clone(), |oneof| format!("{name}.{oneof}"));
+        rows.insert(vec![owner, field.number().to_string(), field.name().into(), field_type(field, message)]);
     }
     for inner in message.nested_type.iter().filter(|inner| !is_map(inner)) {
         add_message(inner, &format!("{name}."), rows);
     }
-    for choices in &message.enum_type {
-        add_enum(choices, &format!("{name}."), rows);
+    for enum_type in &message.enum_type {
+        add_enum(enum_type, &format!("{name}."), rows);
     }
 }
 
-fn add_enum(choices: &EnumDescriptorProto, outer: &str, rows: &mut BTreeSet<Vec<String>>) {
-    for value in &choices.value {
-        let owner = format!("{outer}{}", choices.name());
+fn add_enum(enum_type: &EnumDescriptorProto, outer: &str, rows: &mut BTreeSet<Vec<String>>) {
+    for value in &enum_type.value {
+        let owner = format!("{outer}{}", enum_type.name());
         rows.insert(vec![owner, value.number().to_string(), value.name().into(), "enum".into()]);
     }
 }
@@ -100,15 +102,17 @@ fn is_map(message: &DescriptorProto) -> bool {
     message.options.as_ref().is_some_and(prost_types::MessageOptions::map_entry)
 }
 
-/// The type of a field as the contract's text has it.
-fn kind(field: &FieldDescriptorProto, of: &DescriptorProto) -> String {
-    let map =
-        of.nested_type.iter().find(|inner| is_map(inner) && field.type_name().ends_with(&format!(".{}", inner.name())));
+/// Returns a field's type as it is written in the `.proto` file.
+fn field_type(field: &FieldDescriptorProto, parent: &DescriptorProto) -> String {
+    let map = parent
+        .nested_type
+        .iter()
+        .find(|inner| is_map(inner) && field.type_name().ends_with(&format!(".{}", inner.name())));
     if let Some(map) = map {
-        return format!("map<{}, {}>", kind(&map.field[0], map), kind(&map.field[1], map));
+        return format!("map<{}, {}>", field_type(&map.field[0], map), field_type(&map.field[1], map));
     }
     let name = match field.r#type() {
-        Type::Message | Type::Enum => short(field.type_name()),
+        Type::Message | Type::Enum => unqualified_name(field.type_name()),
         scalar => scalar.as_str_name().trim_start_matches("TYPE_").to_lowercase(),
     };
     match field.label() {
@@ -118,7 +122,7 @@ fn kind(field: &FieldDescriptorProto, of: &DescriptorProto) -> String {
     }
 }
 
-fn short(name: &str) -> String {
+fn unqualified_name(name: &str) -> String {
     name.rsplit('.').next().unwrap_or(name).to_owned()
 }
 
@@ -133,45 +137,45 @@ fn every_release_is_recorded() {
 }
 
 #[test]
-fn every_method_field_and_value_of_the_contract_is_as_it_was() {
-    let now = contract();
+fn released_api_is_unchanged() {
+    let current = contract_rows();
     let released =
-        RELEASES.iter().flat_map(|release| rows(&repository(&format!("proto/releases/{}.tsv", release.version))));
-    let gone: Vec<_> = released.filter(|row| !now.contains(row)).collect();
+        RELEASES.iter().flat_map(|release| read_tsv(&repository(&format!("proto/releases/{}.tsv", release.version))));
+    let gone: Vec<_> = released.filter(|row| !current.contains(row)).collect();
     assert!(gone.is_empty(), "{} rows are gone or changed: {:?}", gone.len(), &gone[..gone.len().min(5)]);
 }
 
 #[test]
-fn every_subcommand_and_option_is_still_taken() {
+fn released_subcommands_and_options_are_accepted() {
     let mut gone = Vec::new();
-    let released: BTreeSet<_> = RELEASES.iter().flat_map(|release| rows(&release.file("commands.tsv"))).collect();
+    let released: BTreeSet<_> = RELEASES.iter().flat_map(|release| read_tsv(&release.file("commands.tsv"))).collect();
     for row in released {
         let [program, subcommand, option, value] = row.as_slice() else { panic!("four columns: {row:?}") };
         let mut command = Command::new(bin(program));
         command.args(subcommand.split_whitespace()).args((!option.is_empty()).then_some(option));
         command.args((!value.is_empty()).then_some("1")).arg("--help").stdin(Stdio::null());
-        let said = command.output().expect("the program starts").stderr;
-        let said = String::from_utf8_lossy(&said);
-        if said.contains("unexpected argument") || said.contains("unrecognized subcommand") {
+        let stderr = command.output().expect("the program starts").stderr;
+        let stderr = String::from_utf8_lossy(&stderr);
+        if stderr.contains("unexpected argument") || stderr.contains("unrecognized subcommand") {
             gone.push(format!("{program} {subcommand} {option}"));
         }
     }
     assert!(gone.is_empty(), "{gone:?}");
 }
 
-/// A cluster whose data the release stored, run by the nodes of today.
-struct Stored {
+/// A cluster that runs the current server on data written by the release.
+struct ReleasedCluster {
     release: Release,
     dir: tempfile::TempDir,
     endpoints: String,
 }
 
-impl Stored {
+impl ReleasedCluster {
     fn start(release: Release) -> Self {
         let dir = tempfile::tempdir().expect("a temporary folder");
         let unpacked =
             Command::new("tar").arg("-xzf").arg(release.file("term.tar.gz")).arg("-C").arg(dir.path()).output();
-        Ran::new("tar".into(), unpacked.expect("tar starts")).ok();
+        RunResult::new("tar".into(), unpacked.expect("tar starts")).ok();
         for node in 1..=3 {
             let config = dir.path().join(format!("node{node}/server.toml"));
             let text = fs::read_to_string(&config).expect("each node has one");
@@ -183,32 +187,32 @@ impl Stored {
         stored
     }
 
-    fn script(&self, command: &str) -> Ran {
+    fn script(&self, command: &str) -> RunResult {
         let now = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).expect("it is after 1970").as_millis();
         let back = i128::try_from(self.release.stored_at_ms).expect("small") - i128::try_from(now).expect("small");
         let mut script = Command::new(repository("scripts/cluster"));
         script.arg(command).arg("--dir").arg(self.dir.path()).stdin(Stdio::null());
         script.env("CARGO_TARGET_DIR", bin_dir().parent().expect("target/release is below target"));
         script.env("LECTERN_SKIP_BUILD", "1").env("LECTERN_FAULT_CLOCK_OFFSET_MS", back.to_string());
-        Ran::new(format!("scripts/cluster {command}"), script.output().expect("the script starts"))
+        RunResult::new(format!("scripts/cluster {command}"), script.output().expect("the script starts"))
     }
 
-    fn instructor(&self, args: &[&str]) -> Ran {
+    fn instructor(&self, args: &[&str]) -> RunResult {
         let account = self.dir.path().join("accounts/instructor");
         let mut program = Command::new(bin("lectern-instructor"));
         program.args(args).env("LECTERN_ENDPOINTS", &self.endpoints).stdin(Stdio::null());
         program.env("LECTERN_CONFIG_DIR", account.join("config")).env("LECTERN_STATE_DIR", account.join("state"));
-        Ran::new(format!("lectern-instructor {}", args.join(" ")), program.output().expect("the program starts"))
+        RunResult::new(format!("lectern-instructor {}", args.join(" ")), program.output().expect("the program starts"))
     }
 }
 
-impl Drop for Stored {
+impl Drop for ReleasedCluster {
     fn drop(&mut self) {
         self.script("stop");
     }
 }
 
-/// JSON as it is; CSV as a list of rows by their headings.
+/// Parses JSON or CSV, depending on the file name. CSV becomes an array of objects keyed by column header.
 fn parse(text: &str, file: &str) -> Value {
     if file.rsplit('.').next() == Some("json") {
         return serde_json::from_str(text).unwrap_or_else(|error| panic!("{file}: {error}: {text}"));
@@ -217,50 +221,50 @@ fn parse(text: &str, file: &str) -> Value {
     reader.deserialize::<std::collections::BTreeMap<String, String>>().map(|row| json!(row.expect("CSV"))).collect()
 }
 
-/// Finds fields that `old` has and `new` lacks. Programs may add fields and columns.
-fn differences(old: &Value, new: &Value, at: &str, found: &mut Vec<String>) {
+/// Appends to `found` each value in `old` that is missing or different in `new`. Added fields and columns are allowed.
+fn collect_differences(old: &Value, new: &Value, path: &str, found: &mut Vec<String>) {
     match (old, new) {
         (Value::Object(old), Value::Object(new)) => {
             for (key, value) in old {
                 match new.get(key) {
-                    Some(other) => differences(value, other, &format!("{at}.{key}"), found),
-                    None => found.push(format!("{at}.{key}: gone")),
+                    Some(other) => collect_differences(value, other, &format!("{path}.{key}"), found),
+                    None => found.push(format!("{path}.{key}: gone")),
                 }
             }
         }
         (Value::Array(old), Value::Array(new)) if old.len() == new.len() => {
             for (index, (value, other)) in old.iter().zip(new).enumerate() {
-                differences(value, other, &format!("{at}[{index}]"), found);
+                collect_differences(value, other, &format!("{path}[{index}]"), found);
             }
         }
         _ if old == new => {}
-        _ => found.push(format!("{at}: {old} became {new}")),
+        _ => found.push(format!("{path}: {old} became {new}")),
     }
 }
 
 /// Returns true if `released/corrected.tsv` lists the difference for this release. `*` stands for any text.
 fn is_corrected(release: Release, difference: &str) -> bool {
-    let place = difference.split(": ").next().unwrap_or_default();
-    rows(&repository("tests/released/corrected.tsv"))
+    let path = difference.split(": ").next().unwrap_or_default();
+    read_tsv(&repository("tests/released/corrected.tsv"))
         .iter()
         .filter(|row| !row[0].starts_with('#') && row.get(2).is_none_or(|version| version == release.version))
-        .any(|row| matches(place, &row[0]))
+        .any(|row| matches_glob(path, &row[0]))
 }
 
-fn matches(text: &str, pattern: &str) -> bool {
+fn matches_glob(text: &str, pattern: &str) -> bool {
     match pattern.split_once('*') {
         None => text == pattern,
         Some((head, rest)) => text.strip_prefix(head).is_some_and(|text| {
-            (0..=text.len()).filter(|&at| text.is_char_boundary(at)).any(|at| matches(&text[at..], rest))
+            (0..=text.len()).filter(|&at| text.is_char_boundary(at)).any(|at| matches_glob(&text[at..], rest))
         }),
     }
 }
 
 /// Runs the commands of `questions.tsv` on a release's stored term, and compares their output with the release's own.
 fn check_term(release: Release) {
-    let stored = Stored::start(release);
+    let stored = ReleasedCluster::start(release);
     let mut found = Vec::new();
-    for row in rows(&release.file("questions.tsv")) {
+    for row in read_tsv(&release.file("questions.tsv")) {
         let [file, command] = row.as_slice() else { panic!("two columns: {row:?}") };
         let expected = fs::read_to_string(release.file("term").join(file)).expect("each question has an answer");
         let mut args: Vec<&str> = command.split(' ').collect();
@@ -270,12 +274,12 @@ fn check_term(release: Release) {
             stored.instructor(&args);
             let script = "find \"$0\" -type f ! -name .lectern-folder | sort | xargs -r -d '\\n' sha256sum";
             let sums = Command::new("bash").current_dir(stored.dir.path()).args(["-c", script, name]).output();
-            let sums = Ran::new("sha256sum".into(), sums.expect("bash starts")).ok().stdout;
+            let sums = RunResult::new("sha256sum".into(), sums.expect("bash starts")).ok().stdout;
             assert_eq!(sums, expected, "the files that students submitted for {name}");
             continue;
         }
         let now = stored.instructor(&args).ok().stdout;
-        differences(&parse(&expected, file), &parse(&now, file), file, &mut found);
+        collect_differences(&parse(&expected, file), &parse(&now, file), file, &mut found);
     }
     found.retain(|difference| !is_corrected(release, difference));
     assert!(found.is_empty(), "{} differences: {:#?}", found.len(), &found[..found.len().min(10)]);
@@ -295,7 +299,7 @@ fn term_of_0_2_0_reads_the_same() {
 /// `scripts/settings-drill` does the same with a real old program.
 #[test]
 fn old_clients_keep_unknown_settings() {
-    let class = Class::on(3);
+    let class = Class::with_nodes(3);
     class.instructor.run(&["group", "create", "cs101/extra"]).ok();
     let token = format!("Bearer {}", class.instructor.token("client"));
     let runtime = tokio::runtime::Runtime::new().expect("a runtime");
@@ -328,7 +332,7 @@ fn old_clients_keep_unknown_settings() {
             }
         })
     };
-    wait::until("the newest feature level", PATIENCE, || {
+    wait::until("the newest feature level", TIMEOUT, || {
         (update(1, "lectern-cli/0.1.0", None) == Ok(true)).then_some(())
     });
     for node in 1..=3 {

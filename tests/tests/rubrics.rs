@@ -1,4 +1,5 @@
-//! Rubrics: read beforehand, marked by several graders at once, changed afterwards, and seen with the posted grade.
+//! End-to-end tests of rubrics: scoring by criterion, changing a rubric after grading, multiple graders, and students'
+//! view of the results.
 
 use lectern_tests::Class;
 use serde_json::Value;
@@ -16,9 +17,9 @@ scoring = "deduct"
 level = [{ title = "Names", points = "1" }, { title = "Twice", points = "2" }]
 "#;
 
-/// The class with a rubric for `cs101/hw1`, and ada's work.
-fn class(nodes: u32) -> Class {
-    let class = Class::on(nodes);
+/// Starts a class where `cs101/hw1` has a rubric and a submission from Ada.
+fn class_with_rubric(nodes: u32) -> Class {
+    let class = Class::with_nodes(nodes);
     class.assignment("hw1", &[]);
     let file = class.file("rubric.toml", RUBRIC);
     let set = class.instructor.run(&["rubric", "set", "cs101/hw1", &file]).json();
@@ -32,11 +33,12 @@ fn mark(class: &Class, marks: &[&str]) -> Value {
     class.instructor.run(&[&["grade", "mark", "cs101/hw1", "ada"], marks].concat()).json()
 }
 
+/// Students can read the rubric before grading, but only see their rubric scores once the grade is posted.
 #[test]
-fn a_rubric_is_read_beforehand_marked_by_criterion_and_seen_with_the_posted_grade() {
-    let class = class(3);
-    let seen = class.student.run(&["assignment", "show", "cs101/hw1"]).json();
-    assert_eq!(seen["rubric"]["criteria"][0]["levels"][1]["title"], "Mostly", "{seen}");
+fn rubric_scores_are_hidden_until_posted() {
+    let class = class_with_rubric(3);
+    let shown = class.student.run(&["assignment", "show", "cs101/hw1"]).json();
+    assert_eq!(shown["rubric"]["criteria"][0]["levels"][1]["title"], "Mostly", "{shown}");
     let first = mark(&class, &["right=mostly", "--comment", "right=Try 0."]);
     assert_eq!((&first["complete"], &first["grade"]), (&false.into(), &Value::Null), "{first}");
     let done = mark(&class, &["style=names,twice", "--adjustment", "0.5"]);
@@ -47,13 +49,13 @@ fn a_rubric_is_read_beforehand_marked_by_criterion_and_seen_with_the_posted_grad
     let posted = class.student.run(&["grade", "show", "cs101/hw1"]).json();
     let marks = posted["grade"]["marks"].as_array().expect("marks");
     assert_eq!((&marks[0]["comment"], &marks[1]["points"]), (&"Try 0.".into(), &"1".into()), "{posted}");
-    let words = class.student.told(&["grade", "show", "cs101/hw1"]);
-    assert!(words.contains("Right: 4 of 6: Mostly"), "{words}");
+    let output = class.student.text_output(&["grade", "show", "cs101/hw1"]);
+    assert!(output.contains("Right: 4 of 6: Mostly"), "{output}");
 }
 
 #[test]
-fn a_changed_rubric_changes_the_grades_given_by_it_and_each_is_audited() {
-    let class = class(1);
+fn rubric_change_updates_grades_and_audit_log() {
+    let class = class_with_rubric(1);
     mark(&class, &["right=mostly", "style="]);
     let file = class.file("changed.toml", RUBRIC.replace("\"Mostly\", points = \"4\"", "\"Mostly\", points = \"5\""));
     let changed = class.instructor.run(&["rubric", "set", "cs101/hw1", &file, "--reason", "too harsh"]).json();
@@ -67,26 +69,27 @@ fn a_changed_rubric_changes_the_grades_given_by_it_and_each_is_audited() {
     class.instructor.run(&["grade", "mark", "cs101/hw1", "ada", "right=never"]).refused(1, "NOT_FOUND");
 }
 
+/// Students are divided among the graders. A line comment is hidden from the student until the grade is posted.
 #[test]
-fn students_are_shared_out_among_graders_and_a_comment_on_a_line_is_seen_with_the_posted_grade() {
-    let class = class(1);
+fn assigned_graders_score_and_comment_on_work() {
+    let class = class_with_rubric(1);
     class.cluster.account(&class.admin, "tom", "Tom Thumb");
     class.instructor.run(&["roster", "add", "cs101", "tom", "--role", "ta"]).ok();
     class.another_student("bob");
-    let shared = class.instructor.run(&["grader", "assign", "cs101/hw1", "tom", "noether"]).json();
-    assert_eq!((&shared["changed"], &shared["unassigned"]), (&2.into(), &0.into()), "{shared}");
+    let assigned = class.instructor.run(&["grader", "assign", "cs101/hw1", "tom", "noether"]).json();
+    assert_eq!((&assigned["changed"], &assigned["unassigned"]), (&2.into(), &0.into()), "{assigned}");
     let comment = ["comment", "line", "cs101/hw1", "ada", "1", "Why 1277?", "--file", "work.txt"];
     class.instructor.run(&comment).ok();
     mark(&class, &["right=always", "style="]);
     let progress = class.instructor.run(&["grader", "list", "cs101/hw1"]).json();
     let graders = progress["graders"].as_array().expect("graders");
     assert!(graders.iter().any(|it| it["given"] == 1 && it["mean"] == "10"), "{progress}");
-    let seen = || class.student.run(&["submission", "show", "cs101/hw1"]).json()["line_comments"].clone();
-    assert_eq!(seen().as_array().map(Vec::len), Some(0));
+    let visible_comments = || class.student.run(&["submission", "show", "cs101/hw1"]).json()["line_comments"].clone();
+    assert_eq!(visible_comments().as_array().map(Vec::len), Some(0));
     class.instructor.run(&["grade", "post", "cs101/hw1"]).ok();
-    assert_eq!(seen()[0]["text"], "Why 1277?", "{}", seen());
+    assert_eq!(visible_comments()[0]["text"], "Why 1277?", "{}", visible_comments());
     class.instructor.run(&["comment", "keep", "cs101", "Say why.", "--shared"]).ok();
-    let kept = class.instructor.run(&["comment", "list", "cs101"]).json();
-    assert_eq!(kept["comments"][0]["shared"], true, "{kept}");
+    let saved = class.instructor.run(&["comment", "list", "cs101"]).json();
+    assert_eq!(saved["comments"][0]["shared"], true, "{saved}");
     class.student.run(&["submission", "show", "cs101/hw1"]).ok();
 }

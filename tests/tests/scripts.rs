@@ -1,4 +1,4 @@
-//! The scripts, as a newcomer runs them.
+//! Tests the shell scripts in `scripts/` by running them as a new user would.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -6,15 +6,15 @@ use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use lectern_tests::cluster::{PATIENCE, QUICK_MEMBERSHIP};
-use lectern_tests::{Launch, Person, Ran, wait};
+use lectern_tests::cluster::{QUICK_MEMBERSHIP, TIMEOUT};
+use lectern_tests::{Launch, Person, RunResult, wait};
 use serde_json::Value;
 
-fn script(name: &str, args: &[&str]) -> Ran {
-    script_among(&[], name, args)
+fn script(name: &str, args: &[&str]) -> RunResult {
+    script_with_stubs(&[], name, args)
 }
 
-fn path_of(name: &str) -> PathBuf {
+fn script_path(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../scripts").join(name)
 }
 
@@ -22,29 +22,33 @@ fn target_dir() -> PathBuf {
     lectern_tests::program::bin_dir().parent().expect("target/release is below target").to_owned()
 }
 
-/// Runs it where these commands answer so.
-fn script_among(commands: &[(&str, &str)], name: &str, args: &[&str]) -> Ran {
-    let mut command = Command::new(path_of(name));
+/// Runs a script with some commands stubbed out. Each pair in `commands` is a command name and the output that its stub
+/// prints.
+fn script_with_stubs(commands: &[(&str, &str)], name: &str, args: &[&str]) -> RunResult {
+    let mut command = Command::new(script_path(name));
     command
         .args(args)
         .env("CARGO_TARGET_DIR", target_dir())
         .env("LECTERN_SKIP_BUILD", "1")
-        // As somebody has them who works with another cluster.
+        // Simulate a user whose environment is set up for another cluster.
         .envs([("LECTERN_TOKEN", "lct_of_another_cluster"), ("LECTERN_OPERATOR", "ada")])
-        // As bash hands functions on.
-        .envs(commands.iter().map(|(name, says)| (format!("BASH_FUNC_{name}%%"), format!("() {{ echo '{says}'; }}"))))
+        // Define the stubs in the format that bash uses to export functions to child processes.
+        .envs(
+            commands.iter().map(|(name, output)| (format!("BASH_FUNC_{name}%%"), format!("() {{ echo '{output}'; }}"))),
+        )
         .stdin(std::process::Stdio::null());
-    Ran::new(format!("scripts/{name} {}", args.join(" ")), command.output().expect("the script starts"))
+    RunResult::new(format!("scripts/{name} {}", args.join(" ")), command.output().expect("the script starts"))
 }
 
-fn last_line(ran: Ran) -> Value {
+fn last_json_line(ran: RunResult) -> Value {
     let ran = ran.ok();
     let line = ran.stdout.lines().last().unwrap_or_default();
     serde_json::from_str(line).unwrap_or_else(|error| panic!("`{}`: {error}: {}", ran.command, ran.stdout))
 }
 
-/// Checks that the demo's student finds a term under way, each thing once, and that its instructor may create a course.
-fn assert_a_term_is_under_way(demo: &Value) {
+/// Checks that the demo student sees the sample course's activity without duplicates, and that the demo instructor can
+/// create a course.
+fn assert_demo_is_populated(demo: &Value) {
     let nodes: Vec<&str> = demo["nodes"].as_array().expect("nodes").iter().filter_map(Value::as_str).collect();
     let accounts = Path::new(demo["dir"].as_str().expect("a folder")).join("accounts");
     let person = |program, account| Person::new(program, &accounts.join(account), &nodes.join(","));
@@ -53,54 +57,56 @@ fn assert_a_term_is_under_way(demo: &Value) {
     assert_eq!(count(&["announcement", "list", "cs101"], "announcements"), Some(2));
     assert_eq!(count(&["thread", "show", "cs101/1"], "messages"), Some(2), "a question and its answer");
     assert_eq!(count(&["submission", "list", "cs101/hello"], "attempts"), Some(1));
-    let feedback = student.told(&["submission", "show", "cs101/hello"]);
+    let feedback = student.text_output(&["submission", "show", "cs101/hello"]);
     assert!(feedback.contains("4 of 5 (posted)") && feedback.contains("hello.py, line 4 (Marguerite"), "{feedback}");
-    let quiz = student.told(&["quiz", "attempt", "cs101/quiz1"]);
+    let quiz = student.text_output(&["quiz", "attempt", "cs101/quiz1"]);
     assert!(quiz.contains("3 of 5 points"), "{quiz}");
     student.run(&["practice", "next", "cs101"]).ok();
     let create = ["course", "create", "cs102", "--code", "CS 102", "--title", "A course of one's own"];
     person("lectern-instructor", "instructor").run(&create).ok();
 }
 
+/// Starting the demo twice gives the same result. The demo survives a killed leader, and stopping it leaves no process
+/// behind.
 #[test]
-fn the_demo_comes_up_twice_survives_a_kill_and_leaves_no_process_behind() {
+fn demo_starts_restarts_and_stops_cleanly() {
     let dir = tempfile::tempdir().expect("a temporary folder");
     let path = dir.path().join("demo");
     let dir = path.to_str().expect("UTF-8");
     let demo = ["--no-tui", "--json", "--dir", dir];
-    let first = last_line(script("demo", &demo));
+    let first = last_json_line(script("demo", &demo));
     assert_eq!(first["nodes"].as_array().map(Vec::len), Some(3), "{first}");
     for account in ["student", "instructor", "admin"] {
         assert!(first["accounts"][account]["password"].as_str().is_some_and(|it| it.len() >= 10), "{first}");
     }
-    // As if it had been interrupted when the administrator's code was used up.
+    // Simulate a run that was interrupted just after it used the administrator's one-time code.
     std::fs::remove_file(path.join("accounts/admin/active")).expect("the administrator was activated");
-    assert_eq!(last_line(script("demo", &demo)), first, "run twice, it says the same");
-    assert_a_term_is_under_way(&first);
-    let status = || last_line(script("cluster", &["status", "--json", "--dir", dir]));
-    let leader = wait::until("a leader", PATIENCE, || status()["leader"].as_u64()).to_string();
+    assert_eq!(last_json_line(script("demo", &demo)), first, "run twice, it says the same");
+    assert_demo_is_populated(&first);
+    let status = || last_json_line(script("cluster", &["status", "--json", "--dir", dir]));
+    let leader = wait::until("a leader", TIMEOUT, || status()["leader"].as_u64()).to_string();
     script("cluster", &["kill", &leader, "--dir", dir]).ok();
     script("cluster", &["restart", &leader, "--dir", dir]).ok();
-    wait::until("all nodes to answer", PATIENCE, || {
+    wait::until("all nodes to answer", TIMEOUT, || {
         status()["nodes"].as_array()?.iter().all(|node| node["reachable"] == true).then_some(())
     });
     let config = path.join(format!("node{leader}/server.toml"));
-    let sound = std::fs::read_to_string(&config).expect("the node's configuration");
-    std::fs::write(&config, format!("nonsense = true\n{sound}")).expect("it can be written");
+    let original = std::fs::read_to_string(&config).expect("the node's configuration");
+    std::fs::write(&config, format!("nonsense = true\n{original}")).expect("it can be written");
     let dead = script("cluster", &["restart", &leader, "--dir", dir]);
     assert!(dead.code == 1 && dead.stderr.contains("stopped"), "a node that died at once: {}", dead.stderr);
-    std::fs::write(&config, sound).expect("it can be written");
+    std::fs::write(&config, original).expect("it can be written");
     script("cluster", &["restart", &leader, "--dir", dir]).ok();
     script("demo", &["--stop", "--dir", dir]).ok();
     script("demo", &["--stop", "--dir", dir]).ok();
-    wait::until("nodes and tutor to be gone", PATIENCE, || {
+    wait::until("nodes and tutor to be gone", TIMEOUT, || {
         let left = Command::new("pgrep").args(["-f", &format!("lectern-.*{dir}")]).output().expect("pgrep runs");
         left.stdout.is_empty().then_some(())
     });
 }
 
 #[test]
-fn who_starts_what_is_being_started_is_told() {
+fn refuses_concurrent_start() {
     let dir = tempfile::tempdir().expect("a temporary folder");
     let path = dir.path().to_str().expect("UTF-8");
     for (name, command) in [("demo", "--no-tui"), ("cluster", "start"), ("cluster", "add")] {
@@ -111,24 +117,25 @@ fn who_starts_what_is_being_started_is_told() {
     }
 }
 
+/// Otherwise, a process left running by the build would hold the lock and block later starts.
 #[test]
-fn what_a_build_leaves_running_does_not_keep_others_from_starting() {
+fn build_does_not_inherit_script_lock() {
     let dir = tempfile::tempdir().expect("a temporary folder");
-    let mut start = Command::new(path_of("cluster"));
+    let mut start = Command::new(script_path("cluster"));
     start.args(["start", "--dir"]).arg(dir.path()).env("CARGO_TARGET_DIR", target_dir()).env("LIBCLANG_PATH", "/");
     start.env("BASH_FUNC_cargo%%", "() { if { true >&9; } 2>/dev/null; then echo 'It has the lock.'; fi; false; }");
-    let ran = Ran::new("scripts/cluster start".into(), start.output().expect("the script starts"));
+    let ran = RunResult::new("scripts/cluster start".into(), start.output().expect("the script starts"));
     assert!(ran.stderr.contains("the build failed") && !ran.stderr.contains("It has the lock."), "{}", ran.stderr);
 }
 
 #[test]
-fn what_another_checkout_has_built_is_not_taken_for_this_one() {
+fn cleans_build_output_of_another_checkout() {
     let target = tempfile::tempdir().expect("a temporary folder");
     let cleans = || {
-        let mut certs = Command::new(path_of("certs"));
+        let mut certs = Command::new(script_path("certs"));
         certs.env("CARGO_TARGET_DIR", target.path()).env("LIBCLANG_PATH", "/");
         certs.env("BASH_FUNC_cargo%%", "() { echo \"cargo $*\"; [[ $* == *clean* ]]; }");
-        let ran = Ran::new("scripts/certs".into(), certs.output().expect("the script starts"));
+        let ran = RunResult::new("scripts/certs".into(), certs.output().expect("the script starts"));
         ran.stderr.contains("clean --profile release --locked --workspace")
     };
     assert!(!cleans(), "nothing is built yet");
@@ -140,25 +147,26 @@ fn what_another_checkout_has_built_is_not_taken_for_this_one() {
 }
 
 #[test]
-fn who_waits_for_a_build_sees_it_and_can_end_it() {
+fn build_is_visible_and_interruptible() {
     let dir = tempfile::tempdir().expect("a temporary folder");
-    let certs = Launch::new(&path_of("certs"), dir.path())
+    let certs = Launch::new(&script_path("certs"), dir.path())
         .env("CARGO_TARGET_DIR", target_dir())
-        // The library is known only by this variable; without it another one would be installed.
+        // Setting this variable stops the script from looking for libclang and installing it.
         .env("LIBCLANG_PATH", "/")
-        // One process, as cargo is: a signal that came between two would end neither.
+        // The stub uses `exec` to stay a single process, like cargo. A signal that arrived between two processes would
+        // stop neither.
         .env("BASH_FUNC_cargo%%", "() { exec sh -c 'echo \"cargo $*.\"; exec sleep 600' cargo \"$@\"; }");
     let mut terminal = certs.start();
     terminal.wait_for("cargo --config scripts/fast-build.toml build");
     terminal.keys("ctrl-c");
     assert!(terminal.exit().signal.is_some() && !terminal.screen().contains("error"), "{}", terminal.screen());
     let failed = certs.env("BASH_FUNC_cargo%%", "() { false; }").command().output();
-    let failed = Ran::new("scripts/certs".into(), failed.expect("the script starts"));
+    let failed = RunResult::new("scripts/certs".into(), failed.expect("the script starts"));
     assert!(failed.code == 1 && failed.stderr.contains("the build failed"), "{}", failed.stderr);
 }
 
 /// Calls `scripts/test`, ends it once its two lanes run, and says whether all that has the pipe is gone then.
-const CALLER: &str = r#"mkfifo lanes
+const CALLER_SCRIPT: &str = r#"mkfifo lanes
     "$0" 3>lanes >&2 &
     exec 4<lanes
     for lane in 1 2; do read -r _ <&4 || exit; done
@@ -167,32 +175,33 @@ const CALLER: &str = r#"mkfifo lanes
     wait $!
     echo "goes on: $gone""#;
 
+/// Killing `scripts/test` stops the processes that it started, but leaves the calling shell running.
 #[test]
-fn a_user_who_ends_the_tests_ends_what_they_run_and_not_who_has_called_them() {
+fn killing_test_script_stops_only_its_children() {
     let dir = tempfile::tempdir().expect("a temporary folder");
     let mut caller = Command::new("bash");
-    caller.args(["-c", CALLER]).arg(path_of("test")).current_dir(dir.path()).process_group(0);
+    caller.args(["-c", CALLER_SCRIPT]).arg(script_path("test")).current_dir(dir.path()).process_group(0);
     caller.env("CARGO_TARGET_DIR", target_dir()).env("TMPDIR", dir.path()).env("LIBCLANG_PATH", "/");
-    // Nothing is built, and the lanes do not end by themselves.
+    // Stub out cargo, so that nothing is built and the test jobs run until they are killed.
     caller.env(
         "BASH_FUNC_cargo%%",
         "() { case $* in *'--test end_to_end'* | *'--test integration'*) echo runs >&3; sleep 600 ;; esac; }",
     );
     caller.env("BASH_FUNC_cargo-deny%%", "() { :; }").env("BASH_FUNC_typos%%", "() { :; }");
-    let ran = Ran::new("scripts/test, and kill".into(), caller.output().expect("bash starts"));
+    let ran = RunResult::new("scripts/test, and kill".into(), caller.output().expect("bash starts"));
     assert_eq!(ran.ok().stdout, "goes on: 1\n", "the pipe has an end");
 }
 
 /// Runs `scripts/test NAME` with a cargo whose end-to-end tests print `output`.
-fn summary_of(output: &str, ci: &str) -> Ran {
-    let mut test = Command::new(path_of("test"));
+fn summary_of(output: &str, ci: &str) -> RunResult {
+    let mut test = Command::new(script_path("test"));
     test.arg("name")
         .env("CARGO_TARGET_DIR", target_dir())
         .env("LIBCLANG_PATH", "/")
         .env("CI", ci)
         .env("OUTPUT", output);
     test.env("BASH_FUNC_cargo%%", r#"() { case $* in *'--test end_to_end'*' name') echo "$OUTPUT" ;; esac; }"#);
-    Ran::new("scripts/test name".into(), test.output().expect("the script starts"))
+    RunResult::new("scripts/test name".into(), test.output().expect("the script starts"))
 }
 
 #[test]
@@ -210,29 +219,31 @@ fn filter_without_matches_fails() {
     assert_eq!(summary_of("test result: ok. 0 passed; 0 failed; 0 ignored", "").code, 1);
 }
 
-/// Each package below the workspace's, and the features that it is built with.
+/// Returns the features of each package in the workspace's dependency tree. `edges` is passed to `cargo tree --edges`.
 fn features(edges: &str) -> BTreeMap<String, BTreeSet<String>> {
     let mut tree = Command::new(env!("CARGO"));
     tree.args(["tree", "--workspace", "--locked", "--offline", "--prefix=none", "--format={p}|{f}", "--edges", edges]);
     tree.current_dir(env!("CARGO_MANIFEST_DIR"));
-    let told = Ran::new(format!("cargo tree --edges {edges}"), tree.output().expect("cargo starts")).ok().stdout;
+    let output =
+        RunResult::new(format!("cargo tree --edges {edges}"), tree.output().expect("cargo starts")).ok().stdout;
     let mut features = BTreeMap::<_, BTreeSet<_>>::new();
-    for (package, with) in told.lines().filter_map(|line| line.trim_end_matches(" (*)").split_once('|')) {
-        features.entry(package.to_owned()).or_default().insert(with.to_owned());
+    for (package, enabled) in output.lines().filter_map(|line| line.trim_end_matches(" (*)").split_once('|')) {
+        features.entry(package.to_owned()).or_default().insert(enabled.to_owned());
     }
     features
 }
 
+/// If the features differed, building the programs without the tests would compile them a second time.
 #[test]
-fn programs_are_not_compiled_again_for_being_built_without_the_tests() {
+fn dev_dependencies_do_not_change_features() {
     let with_tests = features("normal,dev");
-    let mut twice = features("normal");
-    twice.retain(|package, features| with_tests.get(package) != Some(&*features));
-    assert!(twice.is_empty(), "tests/Cargo.toml has to ask for what tests add to the features of {twice:?}");
+    let mut mismatched = features("normal");
+    mismatched.retain(|package, features| with_tests.get(package) != Some(&*features));
+    assert!(mismatched.is_empty(), "tests/Cargo.toml has to ask for what tests add to the features of {mismatched:?}");
 }
 
 #[test]
-fn an_authority_does_not_retire_while_nodes_need_it_unless_they_are_to_be_shut_out() {
+fn retiring_ca_in_use_requires_shut_out_flag() {
     let dir = tempfile::tempdir().expect("a temporary folder");
     let path = dir.path().to_str().expect("UTF-8");
     let certs = |args: &[&str]| script("certs", &[args, &["--dir", path]].concat());
@@ -249,42 +260,42 @@ fn an_authority_does_not_retire_while_nodes_need_it_unless_they_are_to_be_shut_o
     assert!(certs(&["show"]).ok().stdout.contains("no other authority is trusted"));
 }
 
-/// The cluster of one in a folder, changed so that it notices soon who comes and goes, and running.
-fn start_quick(dir: &Path, more: &[&str]) {
+/// Starts a one-node cluster in `dir`, configured to react quickly when nodes join or leave.
+fn start_with_quick_membership(dir: &Path, options: &[&str]) {
     let path = dir.to_str().expect("UTF-8");
-    script("cluster", &[&["start", "--nodes", "1", "--dir", path], more].concat()).ok();
+    script("cluster", &[&["start", "--nodes", "1", "--dir", path], options].concat()).ok();
     script("cluster", &["stop", "--dir", path]).ok();
     let config = dir.join("node1/server.toml");
-    let as_founded = std::fs::read_to_string(&config).expect("the node's configuration");
-    std::fs::write(&config, format!("{as_founded}\n{QUICK_MEMBERSHIP}")).expect("it can be written");
+    let original = std::fs::read_to_string(&config).expect("the node's configuration");
+    std::fs::write(&config, format!("{original}\n{QUICK_MEMBERSHIP}")).expect("it can be written");
     script("cluster", &["start", "--dir", path]).ok();
 }
 
-/// Waits until these nodes and no others vote and answer, as `status --json` says.
+/// Waits until `status --json` shows a leader and exactly these nodes, all as reachable voters.
 fn await_voters(dir: &str, voters: &[u64]) {
-    wait::until(&format!("the voters {voters:?}"), PATIENCE, || {
-        let status = last_line(script("cluster", &["status", "--json", "--dir", dir]));
+    wait::until(&format!("the voters {voters:?}"), TIMEOUT, || {
+        let status = last_json_line(script("cluster", &["status", "--json", "--dir", dir]));
         let nodes = status["nodes"].as_array()?;
         let numbers: Vec<u64> = nodes.iter().filter_map(|node| node["node"].as_u64()).collect();
-        let well = |node: &Value| node["standing"] == "voter" && node["reachable"] == true;
-        (status["leader"].is_u64() && numbers == voters && nodes.iter().all(well)).then_some(())
+        let is_healthy_voter = |node: &Value| node["standing"] == "voter" && node["reachable"] == true;
+        (status["leader"].is_u64() && numbers == voters && nodes.iter().all(is_healthy_voter)).then_some(())
     });
 }
 
 #[test]
-fn a_cluster_of_one_grows_and_a_node_that_is_removed_is_replaced() {
+fn cluster_script_adds_and_removes_nodes() {
     let dir = tempfile::tempdir().expect("a temporary folder");
     let path = dir.path().to_str().expect("UTF-8");
-    start_quick(dir.path(), &[]);
+    start_with_quick_membership(dir.path(), &[]);
     for _ in 0..2 {
         script("cluster", &["add", "--dir", path]).ok();
     }
     await_voters(path, &[1, 2, 3]);
-    let lonely = script("cluster", &["remove", "3", "--dir", path]);
-    assert!(lonely.code == 1 && lonely.stderr.contains("let another node join first"), "{}", lonely.stderr);
+    let refused = script("cluster", &["remove", "3", "--dir", path]);
+    assert!(refused.code == 1 && refused.stderr.contains("let another node join first"), "{}", refused.stderr);
     script("cluster", &["add", "--dir", path]).ok();
-    // The spare takes over when it has been healthy for a moment.
-    wait::until("node 1 to be let go", PATIENCE, || {
+    // Retry, because the spare node must be healthy for a short time before it can replace node 1.
+    wait::until("node 1 to be let go", TIMEOUT, || {
         (script("cluster", &["remove", "1", "--dir", path]).code == 0).then_some(())
     });
     assert!(dir.path().join("removed/node1/data").is_dir() && !dir.path().join("node1").exists());
@@ -294,35 +305,39 @@ fn a_cluster_of_one_grows_and_a_node_that_is_removed_is_replaced() {
     script("cluster", &["stop", "--dir", path]).ok();
     script("cluster", &["start", "--dir", path]).ok();
     await_voters(path, &[2, 3, 4]);
-    // A number is never given again.
+    // Node numbers are never reused.
     script("cluster", &["add", "--dir", path]).ok();
-    wait::until("node 5 to be let go", PATIENCE, || {
+    wait::until("node 5 to be let go", TIMEOUT, || {
         (script("cluster", &["remove", "5", "--delete-data", "--dir", path]).code == 0).then_some(())
     });
     assert!(!dir.path().join("node5").exists() && !dir.path().join("removed/node5").exists());
     script("cluster", &["add", "--dir", path]).ok();
     assert!(dir.path().join("node6").is_dir());
-    // Removed by somebody else while it was down.
+    // Remove node 6 while it is down, using the monitor instead of the script.
     script("cluster", &["kill", "6", "--dir", path]).ok();
     let endpoints = script("cluster", &["address", "--dir", path]).ok().stdout;
     let operator = Person::new("lectern-monitor", &dir.path().join("operator"), endpoints.trim());
     let key = dir.path().join("node2/data");
     let remove = ["remove", "6", "--yes", "--wait=1m", "--operator-key", key.to_str().expect("UTF-8")];
-    wait::until("node 6 to be let go", PATIENCE, || (operator.run(&remove).code == 0).then_some(()));
-    // It runs for a moment where nobody has told it yet.
-    let stranger = wait::until("node 6 not to run", PATIENCE, || {
+    wait::until("node 6 to be let go", TIMEOUT, || (operator.run(&remove).code == 0).then_some(()));
+    // Retry, because node 6 can run briefly before it learns of its removal.
+    let failed_restart = wait::until("node 6 not to run", TIMEOUT, || {
         Some(script("cluster", &["restart", "6", "--dir", path])).filter(|ran| ran.code != 0)
     });
-    let says = |words: &str| stranger.stderr.contains(words);
-    assert!(stranger.code == 1 && !says("node 6 runs") && says("remove 6"), "{}", stranger.stderr);
+    let stderr_has = |text: &str| failed_restart.stderr.contains(text);
+    assert!(
+        failed_restart.code == 1 && !stderr_has("node 6 runs") && stderr_has("remove 6"),
+        "{}",
+        failed_restart.stderr
+    );
     script("cluster", &["stop", "--dir", path]).ok();
 }
 
 #[test]
-fn a_node_that_is_added_to_a_secured_cluster_gets_a_certificate() {
+fn node_added_to_tls_cluster_gets_certificate() {
     let dir = tempfile::tempdir().expect("a temporary folder");
     let path = dir.path().to_str().expect("UTF-8");
-    start_quick(dir.path(), &["--tls"]);
+    start_with_quick_membership(dir.path(), &["--tls"]);
     script("cluster", &["add", "--dir", path]).ok();
     script("cluster", &["add", "--dir", path]).ok();
     await_voters(path, &[1, 2, 3]);
@@ -331,21 +346,21 @@ fn a_node_that_is_added_to_a_secured_cluster_gets_a_certificate() {
 }
 
 #[test]
-fn a_cluster_is_the_same_by_every_way_to_its_folder() {
+fn cluster_script_resolves_symlinked_dir() {
     let dir = tempfile::tempdir().expect("a temporary folder");
     let (folder, link) = (dir.path().join("folder"), dir.path().join("link"));
     std::fs::create_dir(&folder).expect("the folder is writable");
     std::os::unix::fs::symlink(&folder, &link).expect("the folder is writable");
     let (folder, link) = (folder.to_str().expect("UTF-8"), link.to_str().expect("UTF-8"));
     script("cluster", &["start", "--nodes", "1", "--dir", link]).ok();
-    let told = script("cluster", &["stop", "--dir", folder]).ok().stderr;
-    // Cleans up if the test fails.
+    let stderr = script("cluster", &["stop", "--dir", folder]).ok().stderr;
+    // Stop the cluster even if the previous command didn't.
     script("cluster", &["stop", "--dir", link]).ok();
-    assert!(told.contains("Stopped the cluster"), "{told}");
+    assert!(stderr.contains("Stopped the cluster"), "{stderr}");
 }
 
 #[test]
-fn a_copied_cluster_runs_on_its_own_data() {
+fn copied_cluster_uses_its_own_data() {
     let dir = tempfile::tempdir().expect("a temporary folder");
     let (first, copy) = (dir.path().join("first"), dir.path().join("copy"));
     let cluster = |command: &str, folder: &Path| {
@@ -353,7 +368,7 @@ fn a_copied_cluster_runs_on_its_own_data() {
     };
     cluster("start", &first);
     cluster("stop", &first);
-    // As the scripts of the first release wrote it.
+    // Also test a config with absolute paths, as written by the first release's scripts.
     let config = first.join("node1/server.toml");
     let relative = std::fs::read_to_string(&config).expect("the node's configuration");
     let here = first.canonicalize().expect("it is there");
@@ -375,7 +390,7 @@ fn a_copied_cluster_runs_on_its_own_data() {
 }
 
 #[test]
-fn wrong_arguments_are_told_and_nothing_starts() {
+fn scripts_reject_invalid_arguments() {
     for (name, args) in [
         ("cluster", &["dance"][..]),
         ("cluster", &["kill"]),
@@ -392,23 +407,23 @@ fn wrong_arguments_are_told_and_nothing_starts() {
 }
 
 #[test]
-fn on_macos_a_cluster_says_which_addresses_the_system_has_to_be_told_of() {
+fn reports_missing_loopback_aliases_on_macos() {
     let dir = tempfile::tempdir().expect("a temporary folder");
     let macos = [("uname", "Darwin"), ("ifconfig", "lo0: inet 127.0.0.1 netmask 0xff000000")];
-    let ran = script_among(&macos, "cluster", &["start", "--dir", dir.path().to_str().expect("UTF-8")]);
+    let ran = script_with_stubs(&macos, "cluster", &["start", "--dir", dir.path().to_str().expect("UTF-8")]);
     assert_eq!(ran.code, 1, "{}", ran.stderr);
-    let told: Vec<&str> = ran.stderr.lines().filter(|line| line.contains("ifconfig")).map(str::trim).collect();
-    assert_eq!(told, ["sudo ifconfig lo0 alias 127.0.0.2", "sudo ifconfig lo0 alias 127.0.0.3"]);
+    let hints: Vec<&str> = ran.stderr.lines().filter(|line| line.contains("ifconfig")).map(str::trim).collect();
+    assert_eq!(hints, ["sudo ifconfig lo0 alias 127.0.0.2", "sudo ifconfig lo0 alias 127.0.0.3"]);
 }
 
 #[test]
-fn a_machine_without_make_gets_it_before_anything_is_built() {
+fn make_is_installed_if_missing() {
     let library = Path::new(env!("CARGO_MANIFEST_DIR")).join("../scripts/lib.sh");
-    let asked = r#". "$0"; install_command; printf '\n'; PATH=/nowhere; missing_tools"#;
+    let snippet = r#". "$0"; install_command; printf '\n'; PATH=/nowhere; missing_tools"#;
     let mut command = Command::new("bash");
-    // As on Debian, whose compilers come without it.
-    command.args(["-c", asked]).arg(library).env("BASH_FUNC_apt-get%%", "() { :; }");
-    let told = Ran::new("missing_tools".into(), command.output().expect("bash runs")).ok().stdout;
-    let (install, missing) = told.split_once('\n').expect("a line for each");
-    assert!(install.ends_with(" make") && missing.lines().any(|tool| tool == "make"), "{told}");
+    // Simulate Debian, where installing a compiler doesn't install make.
+    command.args(["-c", snippet]).arg(library).env("BASH_FUNC_apt-get%%", "() { :; }");
+    let output = RunResult::new("missing_tools".into(), command.output().expect("bash runs")).ok().stdout;
+    let (install, missing) = output.split_once('\n').expect("a line for each");
+    assert!(install.ends_with(" make") && missing.lines().any(|tool| tool == "make"), "{output}");
 }

@@ -1,58 +1,59 @@
-//! A disk that rots: one flipped bit is found while the node runs, and the node says which file it is in and what to do.
+//! Tests the disk scrub. A running node must detect a single flipped bit, name the damaged file, and tell the operator
+//! what to do.
 
 use std::fs::{self, File};
 use std::os::unix::fs::FileExt as _;
 use std::path::{Path, PathBuf};
 
 use lectern_tests::Class;
-use lectern_tests::cluster::{PATIENCE, make_file};
+use lectern_tests::cluster::{TIMEOUT, make_file};
 use lectern_tests::wait;
 
-/// All the time.
-const ALWAYS: &str = "[limits]\nscrub_days = 0.000001\nscrub_mib_per_second = 100\n";
+/// Config that makes a node scrub its disk continuously.
+const CONTINUOUS_SCRUB: &str = "[limits]\nscrub_days = 0.000001\nscrub_mib_per_second = 100\n";
 
-/// A class whose one node reads its disk all the time, and has an essay in its files.
-fn class() -> Class {
-    let mut class = Class::on(1);
+/// Starts a one-node class that has a submitted file and scrubs its disk continuously.
+fn scrubbing_class() -> Class {
+    let mut class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
     let essay = class.cluster.path("essay");
     make_file(&essay, 3 << 20, 5);
     class.student.run(&["submit", "cs101/hw1", essay.to_str().expect("UTF-8")]).ok();
-    // After a restart, everything that was in memory is in tables.
+    // Restart the node, so that the data in memory is flushed to RocksDB's table files.
     class.cluster.terminate(1);
-    class.cluster.extra_config = ALWAYS.into();
+    class.cluster.extra_config = CONTINUOUS_SCRUB.into();
     class.cluster.start_all();
     await_scrub(&class);
     class
 }
 
-/// Waits until a scrub that began from now on has found everything good.
+/// Waits for a scrub that starts after this call and finds no damage.
 fn await_scrub(class: &Class) {
     let finished = || class.cluster.log(1).matches("a check of the whole disk found no damage").count();
     let before = finished();
-    wait::until("two scrubs", PATIENCE, || (finished() >= before + 2).then_some(()));
+    wait::until("two scrubs", TIMEOUT, || (finished() >= before + 2).then_some(()));
 }
 
-/// The largest file under `dir` whose name ends like that.
-fn largest(dir: &Path, ending: &str) -> PathBuf {
+/// Returns the largest file under `dir` whose name ends with `suffix`.
+fn largest_file(dir: &Path, suffix: &str) -> PathBuf {
     let mut found: Vec<(u64, PathBuf)> = Vec::new();
     let mut dirs = vec![dir.to_path_buf()];
     while let Some(dir) = dirs.pop() {
         for entry in fs::read_dir(&dir).expect("a folder") {
             let entry = entry.expect("an entry");
-            let (path, about) = (entry.path(), entry.metadata().expect("it is there"));
-            if about.is_dir() {
+            let (path, metadata) = (entry.path(), entry.metadata().expect("it is there"));
+            if metadata.is_dir() {
                 dirs.push(path);
-            } else if path.to_string_lossy().ends_with(ending) {
-                found.push((about.len(), path));
+            } else if path.to_string_lossy().ends_with(suffix) {
+                found.push((metadata.len(), path));
             }
         }
     }
-    found.into_iter().max().unwrap_or_else(|| panic!("no {ending} in {}", dir.display())).1
+    found.into_iter().max().unwrap_or_else(|| panic!("no {suffix} in {}", dir.display())).1
 }
 
 /// Flips one bit in the middle of a file.
-fn flip(path: &Path) {
+fn flip_bit(path: &Path) {
     let file = File::options().read(true).write(true).open(path).expect("it opens");
     let middle = file.metadata().expect("it is there").len() / 2;
     let mut byte = [0];
@@ -60,19 +61,20 @@ fn flip(path: &Path) {
     file.write_all_at(&[byte[0] ^ 4], middle).expect("writable");
 }
 
-/// Rots a file while the node runs; whether the node stops, and not the file goes first.
-fn rot(class: &mut Class, folder: &str, ending: &str) -> Option<PathBuf> {
-    let path = largest(&class.cluster.data_dir(1).join(folder), ending);
-    flip(&path);
-    wait::until("the node to stop", PATIENCE, || match (class.cluster.runs(1), path.exists()) {
+/// Corrupts the largest matching file while the node runs. Returns its path once the node stops, or `None` if the file
+/// is deleted first.
+fn corrupt_file(class: &mut Class, folder: &str, suffix: &str) -> Option<PathBuf> {
+    let path = largest_file(&class.cluster.data_dir(1).join(folder), suffix);
+    flip_bit(&path);
+    wait::until("the node to stop", TIMEOUT, || match (class.cluster.is_running(1), path.exists()) {
         (true, true) => None,
         (true, false) => Some(None),
         (false, _) => Some(Some(path.clone())),
     })
 }
 
-/// Checks the node's last words.
-fn assert_says(class: &Class, path: &Path) {
+/// Checks that the node's shutdown message names the damaged file and tells the operator what to do.
+fn assert_damage_reported(class: &Class, path: &Path) {
     let log = class.cluster.log(1);
     let last = log.lines().rfind(|line| line.starts_with("lectern-server stops")).expect("it says why it stops");
     assert!(last.contains(&path.display().to_string()), "{last}");
@@ -80,16 +82,17 @@ fn assert_says(class: &Class, path: &Path) {
     assert!(last.contains("No other node has a copy") && last.contains(&what_to_do), "{last}");
 }
 
-fn assert_found(folder: &str, ending: &str) {
-    let mut class = class();
-    // One that a compaction takes before it is read was rotten for nothing.
-    let path = std::iter::repeat_with(|| rot(&mut class, folder, ending)).flatten().next().expect("it is endless");
-    assert_says(&class, &path);
+fn assert_corruption_detected(folder: &str, suffix: &str) {
+    let mut class = scrubbing_class();
+    // Retry if a compaction deletes the corrupted file before the scrub reads it.
+    let path =
+        std::iter::repeat_with(|| corrupt_file(&mut class, folder, suffix)).flatten().next().expect("it is endless");
+    assert_damage_reported(&class, &path);
 }
 
 #[test]
-fn a_good_disk_is_read_again_and_again_and_the_time_is_known_after_a_restart() {
-    let mut class = class();
+fn last_scrub_time_survives_restart() {
+    let mut class = scrubbing_class();
     let metrics = class.cluster.metrics(1);
     assert!(metrics.contains("lectern_scrub_finished_seconds"), "{metrics}");
     class.cluster.extra_config = "[limits]\nscrub_days = 7\n".into();
@@ -106,30 +109,30 @@ fn a_good_disk_is_read_again_and_again_and_the_time_is_known_after_a_restart() {
 }
 
 #[test]
-fn a_flipped_bit_in_a_table_of_the_state_stops_the_node() {
-    assert_found("state", ".sst");
+fn corrupt_state_table_stops_node() {
+    assert_corruption_detected("state", ".sst");
 }
 
 #[test]
-fn a_flipped_bit_in_a_blob_file_stops_the_node() {
-    assert_found("state", ".blob");
+fn corrupt_blob_file_stops_node() {
+    assert_corruption_detected("state", ".blob");
 }
 
 #[test]
-fn a_flipped_bit_in_a_table_of_the_log_stops_the_node() {
-    assert_found("log", ".sst");
+fn corrupt_log_table_stops_node() {
+    assert_corruption_detected("log", ".sst");
 }
 
 #[test]
-fn a_flipped_bit_in_the_logs_newest_entries_stops_the_node() {
-    let mut class = class();
+fn corrupt_write_ahead_log_stops_node() {
+    let mut class = scrubbing_class();
     let path = loop {
-        // Still in the write-ahead log, which RocksDB reads from the disk at the next start only.
+        // New entries are still in the write-ahead log, which RocksDB only reads back at the next startup.
         class.student.run_with_input(&["submit", "cs101/hw1", "--text", "-"], &"fresh words ".repeat(500)).ok();
-        // Unless they were just written to a table, which makes it superfluous.
-        if let Some(path) = rot(&mut class, "log", ".log") {
+        // Retry if RocksDB flushed the entries to a table and deleted the write-ahead log.
+        if let Some(path) = corrupt_file(&mut class, "log", ".log") {
             break path;
         }
     };
-    assert_says(&class, &path);
+    assert_damage_reported(&class, &path);
 }

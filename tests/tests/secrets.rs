@@ -1,5 +1,5 @@
-//! Secrets: passwords, codes, tokens, keys and the cluster's secret appear in no log, however verbose, in no metric, in
-//! no answer, and in no inspection of a stopped node.
+//! Checks that passwords, codes, tokens, keys and the cluster secret never leak. Covers logs at the most verbose level,
+//! metrics, command output, and `inspect` on a stopped node.
 
 use std::fs;
 
@@ -12,31 +12,32 @@ fn text(value: &Value) -> String {
     value.as_str().expect("a text").to_owned()
 }
 
-/// The parts of a key's file that nobody else has.
-fn lines_of_key(path: &std::path::Path) -> Vec<String> {
+/// Returns the secret lines of a PEM key file, without the BEGIN and END markers.
+fn pem_body_lines(path: &std::path::Path) -> Vec<String> {
     let pem = fs::read_to_string(path).expect("it was made");
     pem.lines().filter(|line| !line.starts_with("-----")).map(str::to_owned).collect()
 }
 
-/// `secrets` with what each is.
-fn assert_hidden(secrets: &[(String, String)], place: &str, text: &str) {
-    assert!(!text.trim().is_empty(), "{place} says nothing");
-    for (what, secret) in secrets {
-        assert!(secret.len() >= 8, "{what} is too short to be looked for");
+/// Asserts that `text` contains none of the `secrets`, which are (description, value) pairs. `source` names the text in
+/// failure messages.
+fn assert_no_secrets(secrets: &[(String, String)], source: &str, text: &str) {
+    assert!(!text.trim().is_empty(), "{source} says nothing");
+    for (description, secret) in secrets {
+        assert!(secret.len() >= 8, "{description} is too short to be looked for");
         let line = text.lines().find(|line| line.contains(secret.as_str()));
-        assert!(line.is_none(), "{what} is in {place}: {}", line.unwrap_or_default());
+        assert!(line.is_none(), "{description} is in {source}: {}", line.unwrap_or_default());
     }
 }
 
 #[test]
-fn no_secret_is_in_a_log_a_metric_an_answer_or_a_look_into_a_stopped_node() {
-    let mut cluster = Cluster::found_secured(3);
+fn secrets_never_appear_in_logs_or_output() {
+    let mut cluster = Cluster::bootstrap_with_tls(3);
     cluster.extra_config = QUICK_MEMBERSHIP.into();
     cluster.node_env = (1..=4).map(|node| (node, "LECTERN_LOG".into(), "trace".into())).collect();
-    let mut class = Class::of(cluster);
+    let mut class = Class::with_cluster(cluster);
     class.assignment("hw1", &[]);
     let mut secrets: Vec<(String, String)> = vec![("the password".into(), PASSWORD.into())];
-    let mut add = |what: &str, secret: String| secrets.push((what.to_owned(), secret));
+    let mut add = |description: &str, secret: String| secrets.push((description.to_owned(), secret));
     add("the founding code", fs::read_to_string(class.cluster.path("admin-code")).expect("it was founded"));
 
     class.admin.run(&["account", "create", "grace", "--name", "Grace Hopper"]).ok();
@@ -59,39 +60,39 @@ fn no_secret_is_in_a_log_a_metric_an_answer_or_a_look_into_a_stopped_node() {
     let data = class.cluster.data_dir(1);
     add("the operators' key", fs::read_to_string(data.join("operator.key")).expect("it is there").trim().to_owned());
     for key in ["node-1.key", "ca.key"] {
-        for line in lines_of_key(&class.cluster.certs_dir().join(key)) {
+        for line in pem_body_lines(&class.cluster.certs_dir().join(key)) {
             add(key, line);
         }
     }
     let (repository, passphrase) = (class.cluster.path("backups"), class.cluster.path("passphrase"));
     let [repository, passphrase, data] = [&repository, &passphrase, &data].map(|path| path.to_str().expect("UTF-8"));
-    let with = ["--to", repository, "--passphrase-file", passphrase];
-    let made = server(&[&["backup", "init"], &with[..]].concat()).ok();
-    let backup = server(&[&["backup", "--data", data], &with[..]].concat());
-    // 3: made, and on a busy machine not confirmed in time.
+    let backup_args = ["--to", repository, "--passphrase-file", passphrase];
+    let initialized = server(&[&["backup", "init"], &backup_args[..]].concat()).ok();
+    let backup = server(&[&["backup", "--data", data], &backup_args[..]].concat());
+    // Exit code 3 means that the backup was made but not confirmed in time, which can happen on a busy machine.
     assert!(matches!(backup.code, 0 | 3), "{}", backup.stderr);
-    let words = fs::read_to_string(passphrase).expect("it was made").trim().to_owned();
-    add("the passphrase of the backups", words);
+    let passphrase_text = fs::read_to_string(passphrase).expect("it was made").trim().to_owned();
+    add("the passphrase of the backups", passphrase_text);
 
-    // The answer to a wrong password.
+    // Also check the output of a sign-in with a wrong password.
     let input = format!("not {PASSWORD}\n");
     let refused =
         class.cluster.person("lectern-student").run_with_input(&["sign-in", "ada", "--password-stdin"], &input);
     assert_ne!(refused.code, 0);
-    for ran in [&refused, &made, &backup] {
-        assert_hidden(&secrets, &ran.command, &format!("{}{}", ran.stdout, ran.stderr));
+    for ran in [&refused, &initialized, &backup] {
+        assert_no_secrets(&secrets, &ran.command, &format!("{}{}", ran.stdout, ran.stderr));
     }
-    let tokens = class.cluster.operate(&["members", "token", "list"]).ok().stdout;
-    assert_hidden(&secrets, "the list of join tokens", &tokens);
-    assert_hidden(&secrets, "the status", &class.cluster.status().to_string());
-    assert_hidden(&secrets, "the members", &class.cluster.members().to_string());
+    let tokens = class.cluster.run_as_operator(&["members", "token", "list"]).ok().stdout;
+    assert_no_secrets(&secrets, "the list of join tokens", &tokens);
+    assert_no_secrets(&secrets, "the status", &class.cluster.status().to_string());
+    assert_no_secrets(&secrets, "the members", &class.cluster.members().to_string());
     for node in 1..=joined {
-        assert_hidden(&secrets, "the metrics", &class.cluster.metrics(node));
+        assert_no_secrets(&secrets, "the metrics", &class.cluster.metrics(node));
         class.cluster.terminate(node);
-        assert_hidden(&secrets, &format!("the log of node {node}"), &class.cluster.log(node));
+        assert_no_secrets(&secrets, &format!("the log of node {node}"), &class.cluster.log(node));
         let data = class.cluster.data_dir(node);
         let everything = ["--log", "--tables", "--limit", "0"];
         let inspected = server(&[&["inspect", "--data", data.to_str().expect("UTF-8")], &everything[..]].concat()).ok();
-        assert_hidden(&secrets, &format!("what node {node} holds"), &inspected.stdout);
+        assert_no_secrets(&secrets, &format!("what node {node} holds"), &inspected.stdout);
     }
 }

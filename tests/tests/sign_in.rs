@@ -1,11 +1,11 @@
-//! People sign in with their university's accounts: a real directory, which also goes away.
+//! Tests sign-in with university accounts against a real LDAP directory, including directory outages.
 
-use lectern_tests::cluster::{PASSWORD, PATIENCE};
+use lectern_tests::cluster::{PASSWORD, TIMEOUT};
 use lectern_tests::slapd::{BASE, LOCKED_AFTER};
-use lectern_tests::{Class, Cluster, Person, Ran, Slapd, wait};
+use lectern_tests::{Class, Cluster, Person, RunResult, Slapd, wait};
 
-/// The settings that every node gets.
-fn settings(slapd: &Slapd) -> String {
+/// Returns the LDAP section of a node's config.
+fn ldap_config(slapd: &Slapd) -> String {
     format!(
         "[sign_in.ldap]\nurl = '{}'\nbind_dn = 'uid={{username}},ou=people,{BASE}'\ntimeout_seconds = 2\n\
          course_creators = ['cn=staff,{BASE}']\nattributes.sis_id = 'employeeNumber'\n",
@@ -13,28 +13,28 @@ fn settings(slapd: &Slapd) -> String {
     )
 }
 
-fn sign_in(person: &Person, username: &str, password: &str) -> Ran {
+fn sign_in(person: &Person, username: &str, password: &str) -> RunResult {
     person.run_with_input(&["sign-in", username, "--password-stdin"], &format!("{password}\n"))
 }
 
 #[test]
-fn a_class_signs_in_with_the_universitys_passwords_while_its_directory_comes_and_goes() {
+fn ldap_sign_in_handles_directory_outage() {
     let mut slapd = Slapd::start(None);
-    let mut cluster = Cluster::found(3);
-    cluster.extra_config = settings(&slapd);
-    let mut class = Class::of(cluster);
+    let mut cluster = Cluster::bootstrap(3);
+    cluster.extra_config = ldap_config(&slapd);
+    let mut class = Class::with_cluster(cluster);
     let users = "user_id,login_id,full_name,status\n4711,z.zhang,Zoe Zhang,active\n4712,yan,Yan Yu,active\n";
     let users = class.file("users.csv", users);
     let enrollments = "course_id,user_id,role,status\ncs101,4711,student,active\ncs101,4712,student,active\n";
     let enrollments = class.file("enrollments.csv", enrollments);
     class.instructor.run(&["roster", "import", "cs101", "--enrollments", &enrollments, "--users", &users]).ok();
 
-    // Her account is found by the number in the registrar's file, and the invitation of the roster is accepted.
+    // Zoe's account is matched by its SIS id from the roster file. Signing in accepts her invitation to the course.
     let zoe = class.cluster.person("lectern-student");
     let signed_in = sign_in(&zoe, "zoe", "zoe's password").json();
     assert_eq!(signed_in["user"]["username"], "z.zhang", "{signed_in}");
     zoe.run(&["course", "show", "cs101"]).ok();
-    // No roster names ines, and the staff's group is of no use to her without an account.
+    // Ines is in the directory's staff group, but can't sign in until she has a Lectern account.
     let ines = class.cluster.person("lectern-instructor");
     sign_in(&ines, "ines", "ines's password").refused(1, "NOT_FOUND");
     class.admin.run(&["account", "create", "ines", "--name", "Ines Ito"]).ok();
@@ -53,10 +53,11 @@ fn a_class_signs_in_with_the_universitys_passwords_while_its_directory_comes_and
     sign_in(&class.cluster.person("lectern-student"), "ada", PASSWORD).ok();
     let issued = class.admin.run(&["account", "code", "yan"]).json();
     let code = issued["codes"][0]["code"].as_str().expect("a code").to_owned();
-    class.cluster.activate("yan", &code).with("lectern-student").run(&["course", "show", "cs101"]).ok();
+    class.cluster.activate("yan", &code).with_program("lectern-student").run(&["course", "show", "cs101"]).ok();
     slapd.resume();
 
-    // Another leader asks the directory as well as the first. The password of the emergency ends with this.
+    // A new leader also checks passwords against the directory. Signing in this way invalidates the password that Yan
+    // set during the outage.
     let killed = class.cluster.kill_leader();
     class.cluster.await_leader();
     sign_in(&yan, "yan", "yan's password").ok();
@@ -69,37 +70,38 @@ fn a_class_signs_in_with_the_universitys_passwords_while_its_directory_comes_and
     }
 }
 
+/// Lectern throttles wrong passwords before the directory would lock the account.
 #[test]
-fn nobody_locks_a_classmates_account_at_the_university() {
+fn guessing_cannot_lock_directory_account() {
     let slapd = Slapd::start(None);
-    let mut cluster = Cluster::found(1);
-    cluster.extra_config = settings(&slapd);
-    let class = Class::of(cluster);
+    let mut cluster = Cluster::bootstrap(1);
+    cluster.extra_config = ldap_config(&slapd);
+    let class = Class::with_cluster(cluster);
     class.admin.run(&["account", "create", "zoe", "--name", "Zoe Zhang"]).ok();
     let guesser = class.cluster.person("lectern-student");
-    let mut judged = 0;
-    wait::until("guesses to be held back", PATIENCE, || {
+    let mut guesses_checked = 0;
+    wait::until("guesses to be held back", TIMEOUT, || {
         let answer = sign_in(&guesser, "zoe", "a guess");
-        judged += u32::from(answer.stderr.contains("BAD_CREDENTIALS"));
+        guesses_checked += u32::from(answer.stderr.contains("BAD_CREDENTIALS"));
         answer.stderr.contains("TOO_MANY_ATTEMPTS").then_some(())
     });
-    assert!((1..LOCKED_AFTER).contains(&judged), "{judged} guesses reached the directory");
-    let settings = class.file("check.toml", check_config(&slapd));
+    assert!((1..LOCKED_AFTER).contains(&guesses_checked), "{guesses_checked} guesses reached the directory");
+    let settings = class.file("check.toml", full_node_config(&slapd));
     let check = ["sign-in", "check", "zoe", "--config", &settings];
-    let told = lectern_tests::program::server_with_input(&check, "zoe's password\n").ok().stdout;
-    assert!(told.contains("The password is right") && told.contains("4711"), "{told}");
+    let output = lectern_tests::program::server_with_input(&check, "zoe's password\n").ok().stdout;
+    assert!(output.contains("The password is right") && output.contains("4711"), "{output}");
     let refused = lectern_tests::program::server_with_input(&check, "a guess\n");
     assert!(refused.stderr.contains("invalidCredentials"), "{refused:?}");
 
-    class.file("check.toml", check_config(&slapd).replace("attributes.sis_id", "# attributes.sis_id"));
-    let told = lectern_tests::program::server_with_input(&check, "zoe's password\n").ok().stdout;
-    assert!(told.contains("sis_id is not set, and has no default") && !told.contains("SIS id    4711"), "{told}");
+    class.file("check.toml", full_node_config(&slapd).replace("attributes.sis_id", "# attributes.sis_id"));
+    let output = lectern_tests::program::server_with_input(&check, "zoe's password\n").ok().stdout;
+    assert!(output.contains("sis_id is not set, and has no default") && !output.contains("SIS id    4711"), "{output}");
 }
 
 /// Starts one node that asks `slapd`.
 fn cluster_with(slapd: &Slapd) -> Cluster {
-    let mut cluster = Cluster::found(1);
-    cluster.extra_config = settings(slapd);
+    let mut cluster = Cluster::bootstrap(1);
+    cluster.extra_config = ldap_config(slapd);
     cluster.start_all();
     cluster
 }
@@ -148,13 +150,13 @@ fn operator_recovers_from_changed_subjects() {
     // A rebuilt directory gives everybody a new entryUUID.
     let rebuilt = Slapd::start(None);
     cluster.terminate(1);
-    cluster.extra_config = settings(&rebuilt);
+    cluster.extra_config = ldap_config(&rebuilt);
     cluster.start_node(1);
     cluster.await_leader();
     sign_in_as("zoe").refused(1, "WRONG_STATE");
     sign_in_as("ines").refused(1, "WRONG_STATE");
 
-    let issued = cluster.order(&["admin-code", "admin"]);
+    let issued = cluster.retry_as_operator(&["admin-code", "admin"]);
     let admin = cluster.activate("admin", issued["code"].as_str().expect("a code"));
     assert_eq!(admin.run(&["account", "link", "--all", "--yes"]).json()["accounts"], 2);
     for (username, account) in people {
@@ -162,7 +164,7 @@ fn operator_recovers_from_changed_subjects() {
     }
 }
 
-fn check_config(slapd: &Slapd) -> String {
+fn full_node_config(slapd: &Slapd) -> String {
     let node = "data_dir = 'data'\nclient_listen = '127.0.0.1:7600'\npeer_listen = '127.0.0.1:7601'\n";
-    format!("{node}{}", settings(slapd))
+    format!("{node}{}", ldap_config(slapd))
 }

@@ -1,4 +1,4 @@
-//! The student program over ssh, with a real sshd.
+//! Tests the student program over ssh, using a real sshd.
 
 use std::fs;
 use std::io::Write as _;
@@ -7,18 +7,18 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
 use lectern_client::{Client, ClientOptions, Secret, new_key, now_ms, v1};
-use lectern_rpc::gate::{CONNECTION_MS, PassKey};
-use lectern_tests::cluster::{PASSWORD, PATIENCE, make_file};
-use lectern_tests::machine::{Machine, OPERATOR, finish};
-use lectern_tests::{Class, Cluster, Ran, Terminal, wait};
+use lectern_rpc::gate::{MAX_CONNECTION_MS, PassKey};
+use lectern_tests::cluster::{PASSWORD, TIMEOUT, make_file};
+use lectern_tests::machine::{Machine, OPERATOR, run_to_completion};
+use lectern_tests::{Class, Cluster, RunResult, Terminal, wait};
 use serde_json::Value;
 
-/// ssh's own exit code if it does not get in.
+/// The exit code of ssh itself when access is denied.
 const DENIED: i32 = 255;
-/// Lists what `install` may change.
-const STATE: &str = "cd /etc; cat passwd shadow group; grep -r '' ssh | sort; ls -d lectern-ssh; true";
+/// A shell command that prints the system configuration that `lectern-ssh install` may change.
+const DUMP_SYSTEM_CONFIG: &str = "cd /etc; cat passwd shadow group; grep -r '' ssh | sort; ls -d lectern-ssh; true";
 
-/// A class with the assignment hw1, and a gate.
+/// A class with the assignment hw1, and a machine that acts as its ssh gate.
 struct Gate {
     class: Class,
     machine: Machine,
@@ -26,99 +26,99 @@ struct Gate {
 }
 
 impl Gate {
-    /// Adds the gate to the cluster, and installs nothing.
-    fn added(cluster: impl FnOnce() -> Cluster) -> Option<Self> {
+    /// Registers the gate with the cluster, without installing it on the machine.
+    fn registered(cluster: impl FnOnce() -> Cluster) -> Option<Self> {
         let machine = Machine::start()?;
-        let class = Class::of(cluster());
+        let class = Class::with_cluster(cluster());
         class.assignment("hw1", &[]);
         let secret = add_gate(&class);
         Some(Self { class, machine, secret })
     }
 
     fn installed(cluster: impl FnOnce() -> Cluster) -> Option<Self> {
-        let gate = Self::added(cluster)?;
+        let gate = Self::registered(cluster)?;
         gate.install(&gate.secret, "").ok();
-        gate.await_open();
+        gate.await_ready();
         Some(gate)
     }
 
-    /// Gives ada the key `ada`.
+    /// Adds the ssh key named `ada` to Ada's account.
     fn with_key(self) -> Self {
         self.class.student.run_with_input(&["key", "add", "-"], &self.machine.public_key("ada")).ok();
         self
     }
 
-    fn install(&self, secret: &str, options: &str) -> Ran {
+    fn install(&self, secret: &str, options: &str) -> RunResult {
         let line = format!("lectern-ssh install '{}' {options}", self.class.cluster.endpoint(1));
         self.machine.run_with_input(&line, &format!("{secret}\n"))
     }
 
-    fn await_open(&self) {
-        wait::until_told("sshd to read its configuration", PATIENCE, || {
+    fn await_ready(&self) {
+        wait::until_ok("sshd to read its configuration", TIMEOUT, || {
             let ran = self.ssh("learn", &[], &["help"], b"");
             if ran.code == 0 { Ok(()) } else { Err(ran.stderr) }
         });
     }
 
-    fn ssh(&self, user: &str, keys: &[&str], arguments: &[&str], input: &[u8]) -> Ran {
+    fn ssh(&self, user: &str, keys: &[&str], arguments: &[&str], input: &[u8]) -> RunResult {
         let mut ssh = self.machine.ssh(user, keys);
         ssh.args(arguments);
-        finish(ssh, input)
+        run_to_completion(ssh, input)
     }
 
-    fn ada(&self, command: &str, input: &[u8]) -> Ran {
+    fn run_as_ada(&self, command: &str, input: &[u8]) -> RunResult {
         self.ssh("me", &["ada"], &[command], input)
     }
 
-    /// Starts a command of ada's, and leaves its input open.
+    /// Starts a command over ssh as Ada, leaving its stdin open.
     fn start(&self, command: &str) -> Child {
         let mut ssh = self.machine.ssh("me", &["ada"]);
         ssh.arg(command).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap()
     }
 
-    fn git(&self, folder: &Path, arguments: &[&str]) -> Ran {
+    fn git(&self, folder: &Path, arguments: &[&str]) -> RunResult {
         let mut git = self.class.student.git(folder, arguments);
         git.env("GIT_SSH_COMMAND", format!("ssh {}", self.machine.options(&["ada"]).join(" ")));
-        finish(git, b"")
+        run_to_completion(git, b"")
     }
 
     fn attempts(&self) -> usize {
         self.class.attempts(&self.class.student, "cs101/hw1")
     }
 
-    /// Counts ada's sign-ins through the gate.
+    /// Counts Ada's active sign-ins through the gate.
     fn sign_ins(&self) -> usize {
         self.class.student.run(&["token", "list"]).ok().stdout.matches("ssh to main").count()
     }
 
     fn await_no_connection(&self) {
-        wait::until("the connections to end", PATIENCE, || {
+        wait::until("the connections to end", TIMEOUT, || {
             self.machine.processes("lectern-ssh").is_empty().then_some(())
         });
         assert!(self.machine.processes("lectern-student").is_empty());
     }
 
-    fn operator_gets_in(&self) {
-        wait::until("the operator's shell", PATIENCE, || {
+    fn await_operator_shell(&self) {
+        wait::until("the operator's shell", TIMEOUT, || {
             (self.ssh(OPERATOR, &[OPERATOR], &["echo $((6 * 7))"], b"").stdout == "42\n").then_some(())
         });
     }
 }
 
 fn one_node() -> Cluster {
-    Cluster::found(1)
+    Cluster::bootstrap(1)
 }
 
 fn add_gate(class: &Class) -> String {
     // A new cluster raises its feature level a moment after it starts.
     let added =
-        wait::until("the gate", PATIENCE, || Some(class.admin.run(&["gate", "add", "main"])).filter(|it| it.code == 0));
+        wait::until("the gate", TIMEOUT, || Some(class.admin.run(&["gate", "add", "main"])).filter(|it| it.code == 0));
     added.json()["secret"].as_str().unwrap().to_owned()
 }
 
 #[track_caller]
-fn assert_refused(ran: &Ran, code: i32, words: &str) {
-    assert!(ran.code == code && ran.stderr.contains(words), "{ran:?}");
+fn assert_refused(ran: &RunResult, code: i32, message: &str) {
+    assert!(ran.code == code && ran.stderr.contains(message), "{ran:?}");
 }
 
 fn sign_in(terminal: &mut Terminal, password: &str) {
@@ -134,9 +134,9 @@ fn file_names(submitted: &Value) -> Vec<&str> {
 }
 
 #[test]
-fn a_person_with_only_ssh_signs_in_submits_and_adds_a_key() {
+fn student_signs_in_adds_key_and_submits() {
     let Some(gate) = Gate::installed(one_node) else { return };
-    assert_refused(&gate.ada("whoami", b""), DENIED, "Permission denied");
+    assert_refused(&gate.run_as_ada("whoami", b""), DENIED, "Permission denied");
     assert_refused(&gate.ssh("learn", &[], &["submit cs101/hw1"], b"Text."), 1, "press K");
 
     let mut terminal = gate.machine.ssh_in_terminal("learn", &[]).start();
@@ -176,7 +176,7 @@ fn a_person_with_only_ssh_signs_in_submits_and_adds_a_key() {
     gate.await_no_connection();
     assert_eq!(gate.sign_ins(), 0, "the sign-in ends with the connection");
 
-    // ssh goes on to the key that the cluster knows.
+    // ssh tries each key in turn until it reaches one that the cluster knows.
     assert!(gate.ssh("me", &["unknown", "ada"], &["whoami"], b"").ok().stdout.starts_with("Ada Lovelace (ada)"));
     let mut terminal = gate.machine.ssh_in_terminal("me", &["ada"]).start();
     terminal.wait_for("Invariants");
@@ -187,33 +187,34 @@ fn a_person_with_only_ssh_signs_in_submits_and_adds_a_key() {
     gate.class.student.run(&["own-data", folder.to_str().unwrap()]).ok();
     let key = gate.machine.public_key("ada").replace(" ada", "");
     assert!(fs::read_to_string(folder.join("account.json")).unwrap().contains(&key));
-    assert_refused(&gate.ada("key add -", gate.machine.public_key("second").as_bytes()), 1, "can't add another");
-    gate.ada("key remove ada", b"").ok();
-    assert_refused(&gate.ada("whoami", b""), DENIED, "Permission denied");
+    assert_refused(&gate.run_as_ada("key add -", gate.machine.public_key("second").as_bytes()), 1, "can't add another");
+    gate.run_as_ada("key remove ada", b"").ok();
+    assert_refused(&gate.run_as_ada("whoami", b""), DENIED, "Permission denied");
 }
 
 #[test]
-fn texts_files_archives_and_pushes_are_submitted_with_a_receipt() {
-    let Some(gate) = Gate::installed(|| Cluster::found_secured(1)).map(Gate::with_key) else { return };
-    let printed = gate.ada("submit cs101/hw1", b"An essay.\n").ok();
+fn submits_text_files_archives_and_git_pushes() {
+    let Some(gate) = Gate::installed(|| Cluster::bootstrap_with_tls(1)).map(Gate::with_key) else { return };
+    let printed = gate.run_as_ada("submit cs101/hw1", b"An essay.\n").ok();
     assert!(
         printed.stdout.starts_with("Submitted cs101/hw1, attempt 1") && printed.stderr.contains("(ada)"),
         "{printed:?}"
     );
     gate.class.student.run(&["receipt", "keys"]).ok();
-    let receipt = gate.ada("receipt show cs101/hw1", b"").ok().stdout;
+    let receipt = gate.run_as_ada("receipt show cs101/hw1", b"").ok().stdout;
     assert!(printed.stdout.contains(receipt.trim()), "{printed:?}");
     gate.class.student.run(&["receipt", "verify", &gate.class.file("receipt", receipt)]).ok();
-    assert!(gate.ada("submit cs101/hw1", b"An essay.\n").ok().stderr.contains("not submitted again"));
+    assert!(gate.run_as_ada("submit cs101/hw1", b"An essay.\n").ok().stderr.contains("not submitted again"));
 
-    let named = gate.ada("submit cs101/hw1 --name 'my plot.png' --json", b"\x89PNG\0").json();
+    let named = gate.run_as_ada("submit cs101/hw1 --name 'my plot.png' --json", b"\x89PNG\0").json();
     assert_eq!(file_names(&named), ["my plot.png"]);
     gate.class.file("work/src/main.py", "print(1)");
     let mut tar = Command::new("tar");
     let archive = tar.arg("-czC").arg(gate.class.cluster.path("")).arg("work").output().unwrap().stdout;
-    assert_eq!(file_names(&gate.ada("submit cs101/hw1 --json", &archive).json()), ["src/main.py"]);
-    for (input, words) in [(&archive[..archive.len() - 4], "incomplete"), (b"", "is empty"), (b"\x89PNG\0", "--name")] {
-        assert_refused(&gate.ada("submit cs101/hw1", input), 1, words);
+    assert_eq!(file_names(&gate.run_as_ada("submit cs101/hw1 --json", &archive).json()), ["src/main.py"]);
+    for (input, message) in [(&archive[..archive.len() - 4], "incomplete"), (b"", "is empty"), (b"\x89PNG\0", "--name")]
+    {
+        assert_refused(&gate.run_as_ada("submit cs101/hw1", input), 1, message);
     }
     assert_eq!(gate.attempts(), 3);
 
@@ -230,8 +231,9 @@ fn texts_files_archives_and_pushes_are_submitted_with_a_receipt() {
     assert_eq!((gate.attempts(), gate.sign_ins()), (4, 0));
 }
 
+/// A connection has no access to a shell, port forwarding, the gate's files or its secrets.
 #[test]
-fn a_connection_gets_no_shell_no_forwarding_no_files_and_no_secret() {
+fn ssh_session_is_sandboxed() {
     let Some(gate) = Gate::installed(one_node).map(Gate::with_key) else { return };
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let target = listener.local_addr().unwrap().to_string();
@@ -248,18 +250,18 @@ fn a_connection_gets_no_shell_no_forwarding_no_files_and_no_secret() {
         );
     }
     assert_refused(&gate.machine.run("su learn -c id"), 1, "no shell");
-    assert_refused(&gate.ada("whoami; id", b""), 2, "unrecognized subcommand");
-    assert_refused(&gate.ada("draft save cs101/hw1 /etc/hosts", b""), 1, "can't read or write your files");
-    assert_refused(&gate.ada(&format!("whoami --endpoint {target}"), b""), 2, "can't be used over ssh");
+    assert_refused(&gate.run_as_ada("whoami; id", b""), 2, "unrecognized subcommand");
+    assert_refused(&gate.run_as_ada("draft save cs101/hw1 /etc/hosts", b""), 1, "can't read or write your files");
+    assert_refused(&gate.run_as_ada(&format!("whoami --endpoint {target}"), b""), 2, "can't be used over ssh");
 
     let mut terminal = gate.machine.ssh_in_terminal("me", &["ada"]).arg("-oSetEnv=EDITOR=sent").start();
     terminal.wait_for("hw1");
     let program = format!("/proc/{}", gate.machine.processes("lectern-student")[0]);
-    let seen = |line: &str| gate.machine.run(&format!("cd {program} && {line}")).ok().stdout;
-    assert_eq!(seen("ls root/usr/bin"), "lectern-ssh\nlectern-student\n");
-    assert!(!seen("ls root/etc").contains("lectern"));
-    assert_eq!(seen("cat root/proc/[0-9]*/comm"), "bwrap\nlectern-student\n");
-    let environment = seen("cat environ cmdline root/proc/1/environ root/proc/1/cmdline; ls -l fd");
+    let inspect_process = |line: &str| gate.machine.run(&format!("cd {program} && {line}")).ok().stdout;
+    assert_eq!(inspect_process("ls root/usr/bin"), "lectern-ssh\nlectern-student\n");
+    assert!(!inspect_process("ls root/etc").contains("lectern"));
+    assert_eq!(inspect_process("cat root/proc/[0-9]*/comm"), "bwrap\nlectern-student\n");
+    let environment = inspect_process("cat environ cmdline root/proc/1/environ root/proc/1/cmdline; ls -l fd");
     let pass_key = gate.machine.run("cat /etc/lectern-ssh/pass.key").ok().stdout;
     assert!(environment.contains("LECTERN_GATE_PASS") && !environment.contains("EDITOR"), "{environment}");
     for hidden in [&gate.secret[32..], &pass_key[32..], "/etc/lectern-ssh"] {
@@ -267,26 +269,26 @@ fn a_connection_gets_no_shell_no_forwarding_no_files_and_no_secret() {
     }
     let outside = gate.machine.run(&format!("cat /proc/{}/environ", gate.machine.processes("lectern-ssh")[0])).ok();
     assert!(!outside.stdout.contains("EDITOR"), "the machine's own AcceptEnv does not apply");
-    assert!(seen("grep processes limits").contains(" 64 "));
-    let reads = |user: &str, file: &str| {
+    assert!(inspect_process("grep processes limits").contains(" 64 "));
+    let can_read = |user: &str, file: &str| {
         gate.machine
             .run(&format!("setpriv --reuid {user} --regid {user} --clear-groups cat /etc/lectern-ssh/{file}"))
             .code
             == 0
     };
-    assert!(reads("me", "secret") && !reads("learn", "secret") && !reads(OPERATOR, "pass.key"));
+    assert!(can_read("me", "secret") && !can_read("learn", "secret") && !can_read(OPERATOR, "pass.key"));
 
-    // One address has half of two slots, and the terminal holds it.
+    // An address may use half of the two connection slots. The open terminal already uses this address's slot.
     gate.install(&gate.secret, "--connections 2").ok();
-    gate.await_open();
-    assert_refused(&gate.ada("whoami", b""), 4, "too many connections come from your address");
+    gate.await_ready();
+    assert_refused(&gate.run_as_ada("whoami", b""), 4, "too many connections come from your address");
     gate.ssh("me", &["ada"], &["-b", "127.0.0.2", "whoami"], b"").ok();
 }
 
 #[test]
-fn a_guesser_at_the_gate_slows_down_nobody_else() {
+fn password_throttling_is_per_client_address() {
     let Some(gate) = Gate::installed(one_node) else { return };
-    let key = PassKey::of_secret(&gate.secret).unwrap();
+    let key = PassKey::from_secret(&gate.secret).unwrap();
     let runtime = tokio::runtime::Runtime::new().unwrap();
     let client = |pass: String| {
         let options = ClientOptions::new([gate.class.cluster.endpoint(1)]);
@@ -296,37 +298,40 @@ fn a_guesser_at_the_gate_slows_down_nobody_else() {
         let request = v1::SignInRequest { username: "ada".into(), password: password.into(), ..Default::default() };
         runtime.block_on(client.call(request)).map_or_else(|error| error.reason().to_owned(), |_| "signed in".into())
     };
-    let from = |address: &str, made_ms| key.pass(&new_key(), address.parse().unwrap(), made_ms);
+    let pass_for = |address: &str, issued_ms| key.issue_pass(&new_key(), address.parse().unwrap(), issued_ms);
     let _in_runtime = runtime.enter();
-    let genuine = from("127.0.0.2", now_ms());
-    for bad in [genuine.replace("127.0.0.2", "127.0.0.3"), from("127.0.0.2", now_ms() - 2 * CONNECTION_MS), "?".into()]
+    let genuine = pass_for("127.0.0.2", now_ms());
+    for bad in
+        [genuine.replace("127.0.0.2", "127.0.0.3"), pass_for("127.0.0.2", now_ms() - 2 * MAX_CONNECTION_MS), "?".into()]
     {
         assert_eq!(attempt(&client(bad), PASSWORD), "WRONG_ROLE");
     }
 
-    // The guesser's waits grow until one outlasts a connection from the same address.
+    // The delay grows with each wrong guess, until it is long enough to block an ssh sign-in from the guesser's
+    // address.
     let guesser = client(genuine);
-    let is_slowed = |address: &str| {
+    let is_throttled = |address: &str| {
         let mut terminal = gate.machine.ssh_in_terminal("learn", &[]).arg(format!("-b{address}")).start();
         terminal.wait_for("Username");
-        wait::until("the guesser's wait", PATIENCE, || (attempt(&guesser, "wrong") == "BAD_CREDENTIALS").then_some(()));
-        wait::until("the guesser's wait", PATIENCE, || {
+        wait::until("the guesser's wait", TIMEOUT, || (attempt(&guesser, "wrong") == "BAD_CREDENTIALS").then_some(()));
+        wait::until("the guesser's wait", TIMEOUT, || {
             (attempt(&guesser, "wrong") == "TOO_MANY_ATTEMPTS").then_some(())
         });
         sign_in(&mut terminal, PASSWORD);
         terminal.wait_until("an answer", |screen| screen.contains("hw1") || screen.contains("oo many"));
         !terminal.screen().contains("hw1")
     };
-    wait::until("the guesser to be slowed", PATIENCE, || is_slowed("127.0.0.2").then_some(()));
-    assert!(!is_slowed("127.0.0.3"));
+    wait::until("the guesser to be slowed", TIMEOUT, || is_throttled("127.0.0.2").then_some(()));
+    assert!(!is_throttled("127.0.0.3"));
 }
 
+/// Also checks that keys stop working once their account is erased or the gate is removed.
 #[test]
-fn staff_and_administrators_are_only_students_at_the_gate_until_it_is_removed() {
+fn staff_have_only_student_rights_over_ssh() {
     let Some(gate) = Gate::installed(one_node) else { return };
     let Class { admin, instructor, .. } = &gate.class;
     for (person, name) in [(admin, "admin"), (instructor, "noether")] {
-        let person = person.with("lectern-student");
+        let person = person.with_program("lectern-student");
         person.run_with_input(&["key", "add", "-"], &gate.machine.public_key(name)).ok();
         person.run(&["course", "show", "cs101"]).ok();
         gate.ssh("me", &[name], &["whoami"], b"").ok();
@@ -339,17 +344,17 @@ fn staff_and_administrators_are_only_students_at_the_gate_until_it_is_removed() 
 }
 
 #[test]
-fn work_is_whole_or_absent_when_sshd_or_nodes_are_killed() {
-    let Some(mut gate) = Gate::installed(|| Cluster::found(3)).map(Gate::with_key) else { return };
+fn submission_is_atomic_when_sshd_or_nodes_crash() {
+    let Some(mut gate) = Gate::installed(|| Cluster::bootstrap(3)).map(Gate::with_key) else { return };
     for kills_sshd in [true, false] {
         let mut ssh = gate.start("submit cs101/hw1");
         ssh.stdin.as_mut().unwrap().write_all(b"Half an essay").unwrap();
-        wait::until("the first half on the gate", PATIENCE, || {
+        wait::until("the first half on the gate", TIMEOUT, || {
             let program = gate.machine.processes("lectern-student").pop()?;
             let input = gate.machine.run(&format!("cat /proc/{program}/root/home/guest/lectern-*/input"));
             (input.stdout == "Half an essay").then_some(())
         });
-        // The process outside the sandbox is held, so that the program itself has to notice.
+        // Suspend the process outside the sandbox, so that the student program must detect the disconnect itself.
         let outside = &gate.machine.processes("lectern-ssh")[0];
         gate.machine.run(&format!("kill -STOP {outside}")).ok();
         if kills_sshd {
@@ -358,7 +363,7 @@ fn work_is_whole_or_absent_when_sshd_or_nodes_are_killed() {
         }
         ssh.kill().unwrap();
         ssh.wait().unwrap();
-        wait::until("the program's end", PATIENCE, || {
+        wait::until("the program's end", TIMEOUT, || {
             gate.machine.processes("lectern-student").is_empty().then_some(())
         });
         gate.machine.run(&format!("kill -CONT {outside}"));
@@ -367,73 +372,73 @@ fn work_is_whole_or_absent_when_sshd_or_nodes_are_killed() {
     }
 
     let path = gate.class.cluster.path("large");
-    let uploads = |gate: &Gate, seed| {
+    let start_upload = |gate: &Gate, seed| {
         make_file(&path, 6 << 20, seed);
         let mut ssh = gate.start("submit cs101/hw1 --name large.bin --json");
         ssh.stdin.take().unwrap().write_all(&fs::read(&path).unwrap()).unwrap();
-        wait::until("the upload to start", PATIENCE, || {
+        wait::until("the upload to start", TIMEOUT, || {
             let listed = gate.class.student.run(&["submission", "list", "cs101/hw1"]).json();
             let count = |field: &str| listed[field].as_array().unwrap().len();
             (count("pledges") + count("attempts") == usize::try_from(seed).unwrap()).then_some(())
         });
         ssh
     };
-    let ssh = uploads(&gate, 1);
+    let ssh = start_upload(&gate, 1);
     gate.machine.kill_sshd();
     ssh.wait_with_output().unwrap();
     gate.machine.start_sshd();
     gate.await_no_connection();
-    gate.ada("submit cs101/hw1 --name large.bin", &fs::read(&path).unwrap()).ok();
+    gate.run_as_ada("submit cs101/hw1 --name large.bin", &fs::read(&path).unwrap()).ok();
     assert_eq!(gate.attempts(), 1);
 
-    let ssh = uploads(&gate, 2);
+    let ssh = start_upload(&gate, 2);
     let killed = gate.class.cluster.kill_leader();
-    let submitted = Ran::new("ssh".into(), ssh.wait_with_output().unwrap()).json();
+    let submitted = RunResult::new("ssh".into(), ssh.wait_with_output().unwrap()).json();
     assert_eq!(submitted["submission"]["attempt"], 2);
     assert_eq!((gate.attempts(), gate.sign_ins()), (2, 0));
 
-    // Without a majority, work that is on the gate already is refused, and never sent later.
+    // Without a majority, work that has already reached the gate is refused. It is not queued to be sent later.
     let mut ssh = gate.start("submit cs101/hw1 --timeout 2s");
-    wait::until("the program", PATIENCE, || gate.machine.processes("lectern-student").pop());
+    wait::until("the program", TIMEOUT, || gate.machine.processes("lectern-student").pop());
     gate.class.cluster.kill_leader();
     ssh.stdin.take().unwrap().write_all(b"Too late.").unwrap();
-    assert_refused(&Ran::new("ssh".into(), ssh.wait_with_output().unwrap()), 4, "Nothing is queued");
+    assert_refused(&RunResult::new("ssh".into(), ssh.wait_with_output().unwrap()), 4, "Nothing is queued");
     gate.class.cluster.start_node(killed);
     gate.class.cluster.await_leader();
-    gate.ada("next", b"").ok();
+    gate.run_as_ada("next", b"").ok();
     assert_eq!(gate.attempts(), 2);
 }
 
 #[test]
-fn installing_and_removing_leave_the_ordinary_sshd_as_it_was() {
-    let Some(gate) = Gate::added(one_node) else { return };
-    let state = || gate.machine.run(STATE).stdout;
-    let fails = |change: &str, secret: &str, words: &str, undo: &str| {
+fn install_and_remove_preserve_sshd_config() {
+    let Some(gate) = Gate::registered(one_node) else { return };
+    let state = || gate.machine.run(DUMP_SYSTEM_CONFIG).stdout;
+    let assert_install_fails = |change: &str, secret: &str, message: &str, undo: &str| {
         gate.machine.run(&format!("cp /etc/ssh/sshd_config /run/config && {change}")).ok();
         let before = state();
-        assert_refused(&gate.install(secret, ""), 1, words);
-        assert_eq!(state(), before, "{words}");
+        assert_refused(&gate.install(secret, ""), 1, message);
+        assert_eq!(state(), before, "{message}");
         gate.machine.run(&format!("cp /run/config /etc/ssh/sshd_config && {undo}")).ok();
     };
     let (secret, before) = (&*gate.secret, state());
-    fails("true", "swordfish", "not a gate's secret", "true");
-    fails("true", &format!("{}{}", &secret[..31], "0".repeat(64)), "its secret is wrong", "true");
-    fails("echo Nonsense >>/etc/ssh/sshd_config", secret, "correct sshd's configuration first", "true");
-    fails("sed -i /^Include/d /etc/ssh/sshd_config", secret, "must begin with `Include", "true");
-    fails("useradd me", secret, "has a user `me` already", "lectern-ssh remove && userdel me");
-    fails("mount --bind /bin/false /usr/bin/bwrap", secret, "needs bubblewrap", "umount /usr/bin/bwrap");
+    assert_install_fails("true", "swordfish", "not a gate's secret", "true");
+    assert_install_fails("true", &format!("{}{}", &secret[..31], "0".repeat(64)), "its secret is wrong", "true");
+    assert_install_fails("echo Nonsense >>/etc/ssh/sshd_config", secret, "correct sshd's configuration first", "true");
+    assert_install_fails("sed -i /^Include/d /etc/ssh/sshd_config", secret, "must begin with `Include", "true");
+    assert_install_fails("useradd me", secret, "has a user `me` already", "lectern-ssh remove && userdel me");
+    assert_install_fails("mount --bind /bin/false /usr/bin/bwrap", secret, "needs bubblewrap", "umount /usr/bin/bwrap");
 
     let host_key = gate.machine.run("ssh-keygen -lf /etc/ssh/host | cut -d ' ' -f 2").ok().stdout;
     assert!(gate.install(secret, "").ok().stdout.contains(&format!("ED25519 {host_key}")));
-    gate.await_open();
-    gate.operator_gets_in();
+    gate.await_ready();
+    gate.await_operator_shell();
     let mut terminal = gate.machine.ssh_in_terminal("learn", &[]).start();
     terminal.wait_for("Username");
 
     gate.machine.run("lectern-ssh remove").ok();
     assert_eq!(state(), before);
     terminal.exit();
-    gate.operator_gets_in();
+    gate.await_operator_shell();
     assert_refused(&gate.ssh("learn", &[], &["help"], b""), DENIED, "Permission denied");
     assert!(gate.machine.run("lectern-ssh remove").ok().stdout.contains("Nothing was changed"));
 }

@@ -1,15 +1,14 @@
-//! Files that instructors hand out and that students submit, of the kinds that people have: folders, archives, notebooks,
-//! older encodings.
+//! Tests realistic kinds of files in handouts and submissions: folders, archives, notebooks and legacy encodings.
 
 use std::io::{Cursor, Write as _};
 
-use lectern_tests::wait::PATIENCE;
+use lectern_tests::wait::TIMEOUT;
 use lectern_tests::{Class, wait};
 use serde_json::{Value, json};
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
-fn packed(files: &[(&str, &str)]) -> Vec<u8> {
+fn zip_archive(files: &[(&str, &str)]) -> Vec<u8> {
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
     for (name, content) in files {
         zip.start_file(*name, SimpleFileOptions::default()).unwrap();
@@ -18,8 +17,8 @@ fn packed(files: &[(&str, &str)]) -> Vec<u8> {
     zip.finish().unwrap().into_inner()
 }
 
-/// `cs101/SLUG`, which takes one kind of work.
-fn assignment(class: &Class, slug: &str, kind: &str, options: &[&str]) {
+/// Creates the assignment `cs101/<slug>`, which accepts submissions of type `kind`.
+fn create_assignment(class: &Class, slug: &str, kind: &str, options: &[&str]) {
     let name = format!("cs101/{slug}");
     let base = ["assignment", "create", &name, "--title", slug, "--type", kind];
     class.instructor.run(&[&base[..], options].concat()).ok();
@@ -29,26 +28,28 @@ fn names(files: &Value) -> Vec<&str> {
     files.as_array().expect("files").iter().map(|file| file["name"].as_str().expect("a name")).collect()
 }
 
+/// `start` downloads attached folders and unpacks attached archives. `submit` doesn't send the archives back.
 #[test]
-fn folders_and_archives_are_handed_out_whole_and_what_was_given_does_not_come_back() {
-    let class = Class::on(1);
+fn starter_folders_and_archives_are_downloaded() {
+    let class = Class::with_nodes(1);
     let main = class.file("given/tides.py", "print('tides')\n");
     class.file("given/north/heights.txt", "3 1\n");
     class.file("given/south/heights.txt", "2 2\n");
     class.file("given/south/__pycache__/x.pyc", "x");
     let [north, south] = ["given/north", "given/south"].map(|name| class.cluster.path(name).display().to_string());
-    let maps = class.file("given/maps.zip", packed(&[("maps/bay.txt", "~~~\n"), ("__MACOSX/maps/._bay.txt", "x")]));
+    let maps =
+        class.file("given/maps.zip", zip_archive(&[("maps/bay.txt", "~~~\n"), ("__MACOSX/maps/._bay.txt", "x")]));
     let attached = ["--attach", &main, "--attach", &north, "--attach", &south, "--attach", &maps];
-    assignment(&class, "tides", "directory", &attached);
+    create_assignment(&class, "tides", "directory", &attached);
     let shown = class.student.run(&["assignment", "show", "cs101/tides"]).json();
     assert_eq!(names(&shown["attachments"]), ["tides.py", "north/heights.txt", "south/heights.txt", "maps.zip"]);
 
-    let started = class.student.types("start cs101/tides").json();
+    let started = class.student.run_line("start cs101/tides").json();
     assert_eq!(started["unpacked"], json!(["maps/bay.txt"]));
     let work = class.student.inside("tides");
     assert_eq!((work.read("south/heights.txt"), work.read("maps/bay.txt")), ("2 2\n".into(), "~~~\n".into()));
     work.write("tides.py", "print('mine')\n");
-    let submitted = work.types("submit").json();
+    let submitted = work.run_line("submit").json();
     let sent = names(&submitted["submission"]["files"]);
     assert_eq!(
         sent,
@@ -56,39 +57,39 @@ fn folders_and_archives_are_handed_out_whole_and_what_was_given_does_not_come_ba
         "all that it needs to run"
     );
 
-    // If an assignment takes only files, those in folders are the instructor's.
-    assignment(&class, "waves", "files", &attached[..4]);
-    class.student.types("start cs101/waves").ok();
+    // If the assignment only accepts plain files, the instructor's files in subfolders are not submitted.
+    create_assignment(&class, "waves", "files", &attached[..4]);
+    class.student.run_line("start cs101/waves").ok();
     let work = class.student.inside("waves");
     work.write("tides.py", "print('waves')\n");
-    assert_eq!(names(&work.types("submit").json()["submission"]["files"]), ["tides.py"]);
+    assert_eq!(names(&work.run_line("submit").json()["submission"]["files"]), ["tides.py"]);
     work.write("north/own.txt", "mine");
-    work.types("submit").refused(1, "LOCAL_FILE");
+    work.run_line("submit").refused(1, "LOCAL_FILE");
 }
 
 #[test]
-fn a_zip_from_a_mac_is_submitted_as_the_directory_that_the_assignment_takes() {
-    let class = Class::on(1);
-    assignment(&class, "site", "directory", &[]);
+fn macos_zip_is_submitted_as_directory() {
+    let class = Class::with_nodes(1);
+    create_assignment(&class, "site", "directory", &[]);
     let files =
         [("site/index.js", "1"), ("site/lib/a.js", "2"), ("site/.DS_Store", "x"), ("__MACOSX/site/._a.js", "x")];
-    let zip = class.file("site.zip", packed(&files));
+    let zip = class.file("site.zip", zip_archive(&files));
     let submitted = class.student.run(&["submit", "cs101/site", &zip]).json();
     assert_eq!(submitted["submission"]["directory"], true);
     assert_eq!(names(&submitted["submission"]["files"]), ["index.js", "lib/a.js"]);
 
-    // One that takes files has the archive itself, and its names can be read.
-    assignment(&class, "packed", "files", &[]);
+    // An assignment that accepts plain files stores the archive itself. The instructor can list the files in it.
+    create_assignment(&class, "packed", "files", &[]);
     let submitted = class.student.run(&["submit", "cs101/packed", &zip]).json();
     assert_eq!(names(&submitted["submission"]["files"]), ["site.zip"]);
-    let read = class.instructor.told(&["submission", "read", "cs101/packed", "ada"]);
+    let read = class.instructor.text_output(&["submission", "read", "cs101/packed", "ada"]);
     assert!(read.contains("index.js") && !read.contains("MACOSX"), "{read}");
 }
 
 #[test]
-fn what_stays_behind_and_what_is_no_work_is_said_before_a_folder_is_sent() {
-    let class = Class::on(1);
-    assignment(&class, "geo", "directory", &[]);
+fn submit_warns_about_ignored_and_junk_files() {
+    let class = Class::with_nodes(1);
+    create_assignment(&class, "geo", "directory", &[]);
     for (name, text) in [
         (".gitignore", "lib/\n*.csv\n"),
         ("main.py", "import lib.areas\n"),
@@ -100,17 +101,17 @@ fn what_stays_behind_and_what_is_no_work_is_said_before_a_folder_is_sent() {
         class.file(&format!("geo/{name}"), text);
     }
     let folder = class.cluster.path("geo").display().to_string();
-    let said = class.student.run_for_people(&["submit", "cs101/geo", &folder]).ok().stderr;
+    let stderr = class.student.run_without_json(&["submit", "cs101/geo", &folder]).ok().stderr;
     assert!(
-        said.contains("left out by .gitignore: data.csv, lib/ (1 file). To send that, too, add --no-ignore."),
-        "{said}"
+        stderr.contains("left out by .gitignore: data.csv, lib/ (1 file). To send that, too, add --no-ignore."),
+        "{stderr}"
     );
-    assert!(said.contains("sent with your work: .env (may hold passwords), node_modules/ (1 file)."), "{said}");
+    assert!(stderr.contains("sent with your work: .env (may hold passwords), node_modules/ (1 file)."), "{stderr}");
 
     let submitted = class.student.run(&["submit", "cs101/geo", &folder, "--no-ignore", "--skip-junk"]).json();
     assert_eq!(names(&submitted["submission"]["files"]), [".gitignore", "data.csv", "lib/areas.py", "main.py"]);
 
-    // A person is asked. Enter leaves junk out.
+    // In a terminal, the program asks about the junk files. Pressing Enter leaves them out.
     let launch =
         ["submit", "cs101/geo", &folder].iter().fold(class.student.full_screen(), |launch, arg| launch.arg(*arg));
     let mut terminal = launch.size(120, 30).start();
@@ -122,43 +123,43 @@ fn what_stays_behind_and_what_is_no_work_is_said_before_a_folder_is_sent() {
 }
 
 #[test]
-fn too_many_files_are_refused_with_the_folder_that_has_them() {
-    let class = Class::on(1);
-    assignment(&class, "data", "directory", &[]);
+fn too_many_files_error_names_folder() {
+    let class = Class::with_nodes(1);
+    create_assignment(&class, "data", "directory", &[]);
     for number in 0..501 {
         class.file(&format!("data/samples/{number}.txt"), "x");
     }
     class.file("data/main.py", "1");
     let folder = class.cluster.path("data").display().to_string();
-    let refused = class.student.run_for_people(&["submit", "cs101/data", &folder]);
+    let refused = class.student.run_without_json(&["submit", "cs101/data", &folder]);
     assert_eq!(refused.code, 1);
     assert!(refused.stderr.contains("501 of the 502 files are in samples/."), "{}", refused.stderr);
     assert!(refused.stderr.contains("echo 'samples/' >> .gitignore"), "{}", refused.stderr);
 }
 
 #[test]
-fn a_person_is_asked_before_late_work_spends_a_late_day_and_a_script_is_not() {
-    let class = Class::on(1);
+fn using_late_days_prompts_only_in_terminal() {
+    let class = Class::with_nodes(1);
     class.instructor.run(&["policy", "set", "cs101", "--late-days", "3"]).ok();
-    assignment(&class, "lab2", "files", &["--due", "2020-01-01 12:00"]);
+    create_assignment(&class, "lab2", "files", &["--due", "2020-01-01 12:00"]);
     let work = class.file("minutes.py", "1");
-    let typed =
+    let submit_in_terminal =
         || ["submit", "cs101/lab2", &work].iter().fold(class.student.full_screen(), |launch, arg| launch.arg(*arg));
-    let mut terminal = typed().size(120, 30).start();
+    let mut terminal = submit_in_terminal().size(120, 30).start();
     terminal.wait_for("Submitting now uses late days: 3 late days left.");
     terminal.type_text("n\n");
     terminal.wait_for("Nothing was submitted.");
     assert_eq!(terminal.exit().code, 0);
     assert_eq!(class.attempts(&class.student, "cs101/lab2"), 0);
     class.student.run(&["submit", "cs101/lab2", &work]).ok();
-    let mut terminal = typed().arg("--yes").size(120, 30).start();
+    let mut terminal = submit_in_terminal().arg("--yes").size(120, 30).start();
     assert_eq!(terminal.exit().code, 0);
 }
 
 #[test]
-fn notebooks_are_read_as_cells_and_comments_name_the_cell_and_its_line() {
-    let class = Class::on(1);
-    assignment(&class, "walk", "files", &["--post-at-once", "true"]);
+fn notebooks_are_shown_and_commented_by_cell() {
+    let class = Class::with_nodes(1);
+    create_assignment(&class, "walk", "files", &["--post-at-once", "true"]);
     let cells = json!([
         {"cell_type": "markdown", "source": ["# Tides"]},
         {"cell_type": "code", "source": ["h = [3, 1]\n", "max(h)"], "outputs": [
@@ -167,46 +168,46 @@ fn notebooks_are_read_as_cells_and_comments_name_the_cell_and_its_line() {
     ]);
     let notebook = class.file("tides.ipynb", json!({"nbformat": 4, "cells": cells}).to_string());
     class.student.run(&["submit", "cs101/walk", &notebook]).ok();
-    let read = class.instructor.told(&["submission", "read", "cs101/walk", "ada"]);
+    let read = class.instructor.text_output(&["submission", "read", "cs101/walk", "ada"]);
     assert!(read.contains("-- cell 2: code --\n 1  h = [3, 1]\n 2  max(h)\n-- output --\n(a picture)"), "{read}");
 
     let comment = ["comment", "line", "cs101/walk", "ada", "2", "Why max?", "--file", "tides.ipynb", "--cell", "2"];
     class.instructor.run(&comment).ok();
     class.instructor.run(&["grade", "set", "cs101/walk", "ada", "9"]).ok();
-    let shown = class.student.told(&["submission", "show", "cs101/walk"]);
+    let shown = class.student.text_output(&["submission", "show", "cs101/walk"]);
     assert!(shown.contains("tides.ipynb, cell 2, line 2 (Emmy Noether): Why max?"), "{shown}");
 }
 
 #[test]
-fn programs_in_older_encodings_are_read() {
-    let class = Class::on(1);
-    assignment(&class, "area", "files", &[]);
+fn reads_source_files_in_legacy_encodings() {
+    let class = Class::with_nodes(1);
+    create_assignment(&class, "area", "files", &[]);
     let utf16: Vec<u8> = "\u{feff}größe = 3\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
     for (name, bytes) in [("area.py", b"# Berechnet die Gr\xf6\xdfe der Fl\xe4che\n".to_vec()), ("size.py", utf16)] {
         let path = class.file(name, bytes);
         class.student.run(&["submit", "cs101/area", &path]).ok();
-        let read = class.instructor.told(&["submission", "read", "cs101/area", "ada"]).to_lowercase();
+        let read = class.instructor.text_output(&["submission", "read", "cs101/area", "ada"]).to_lowercase();
         assert!(read.contains("größe"), "{name}: {read}");
     }
 }
 
-/// Returns JPlag 6.2's report of two submissions that have these lines in common.
-fn jplags_result(lines: u32) -> Vec<u8> {
+/// Returns a JPlag 6.2 report of two submissions whose first `lines` lines match.
+fn jplag_report(lines: u32) -> Vec<u8> {
     let at = |line: u32| json!({"line": line, "column": 0, "tokenListIndex": 0});
     let similar = json!({"AVG": 0.75, "MAX": 0.9});
     let top = json!([{"firstSubmission": "ada", "secondSubmission": "bob", "similarities": similar}]);
     let file = json!({"ada": {"bob": "ada-bob.json"}, "bob": {"ada": "ada-bob.json"}});
     let mappings =
         json!({"submissionIds": {"ada": "ada", "bob": "bob"}, "submissionIdsToComparisonFileName": file}).to_string();
-    let one = json!({
+    let matched = json!({
         "firstFileName": "ada/work.py", "secondFileName": "bob/work.py", "startInFirst": at(1), "endInFirst": at(lines),
         "startInSecond": at(1), "endInSecond": at(lines), "lengthOfFirst": 9, "lengthOfSecond": 9,
     });
     let comparison = json!({
-        "firstSubmissionId": "ada", "secondSubmissionId": "bob", "similarities": similar, "matches": [one],
+        "firstSubmissionId": "ada", "secondSubmissionId": "bob", "similarities": similar, "matches": [matched],
         "firstSimilarity": 0.9, "secondSimilarity": 0.6,
     });
-    packed(&[
+    zip_archive(&[
         ("topComparisons.json", &top.to_string()),
         ("submissionMappings.json", &mappings),
         ("comparisons/ada-bob.json", &comparison.to_string()),
@@ -215,10 +216,11 @@ fn jplags_result(lines: u32) -> Vec<u8> {
     ])
 }
 
+/// JPlag compares exported submissions outside the cluster. The cluster records who read the work.
 #[test]
-fn similar_passages_are_found_outside_of_the_cluster_which_records_who_read_the_work() {
-    let class = Class::on(1);
-    assignment(&class, "hw1", "files", &[]);
+fn similarity_check_with_jplag_is_audited() {
+    let class = Class::with_nodes(1);
+    create_assignment(&class, "hw1", "files", &[]);
     for (student, work) in [(&class.student, "ada/work.py"), (&class.another_student("bob"), "bob/work.py")] {
         student.run(&["submit", "cs101/hw1", &class.file(work, "def f(x):\n    return x\n")]).ok();
     }
@@ -226,22 +228,26 @@ fn similar_passages_are_found_outside_of_the_cluster_which_records_who_read_the_
     let exported = class.instructor.run(&["similar", "export", "cs101/hw1", &folder]).json();
     assert_eq!((&exported["submissions"], &exported["language"]), (&2.into(), &"python3".into()));
     assert!(class.cluster.path("compare/submissions/bob/work.py").is_file());
-    let result = class.file("compare/similar.jplag", jplags_result(2));
-    let pairs = class.instructor.told(&["similar", "show", &result, "cs101/hw1"]);
+    let result = class.file("compare/similar.jplag", jplag_report(2));
+    let pairs = class.instructor.text_output(&["similar", "show", &result, "cs101/hw1"]);
     assert!(pairs.contains("ada (Ada Lovelace)") && pairs.contains("75 %"), "{pairs}");
-    let passages = class.instructor.told(&["similar", "show", &result, "cs101/hw1", "--pair", "1"]);
+    let passages = class.instructor.text_output(&["similar", "show", &result, "cs101/hw1", "--pair", "1"]);
     assert!(passages.contains("1     def f(x):     1     def g(y):"), "{passages}");
-    class.student.with("lectern-instructor").run(&["similar", "show", &result, "cs101/hw1"]).refused(1, "WRONG_ROLE");
-    wait::until("the record of who read it", PATIENCE, || {
+    class
+        .student
+        .with_program("lectern-instructor")
+        .run(&["similar", "show", &result, "cs101/hw1"])
+        .refused(1, "WRONG_ROLE");
+    wait::until("the record of who read it", TIMEOUT, || {
         let read = class.instructor.run(&["audit", "accesses", "cs101", "--by", "noether"]).json();
         (read["accesses"].as_array()?.len() == 2).then_some(())
     });
 
-    assert!(!class.instructor.told(&["thread", "list", "cs101"]).contains("Similar"), "nothing is stored yet");
+    assert!(!class.instructor.text_output(&["thread", "list", "cs101"]).contains("Similar"), "nothing is stored yet");
     let case = ["similar", "case", &result, "cs101/hw1", "--pair", "1", "--note", "The same odd name."];
-    class.student.with("lectern-instructor").run(&case).refused(1, "WRONG_ROLE");
+    class.student.with_program("lectern-instructor").run(&case).refused(1, "WRONG_ROLE");
     assert_eq!(class.instructor.run(&case).json()["case"], "cs101/1");
-    let thread = class.instructor.told(&["thread", "show", "cs101/1"]);
+    let thread = class.instructor.text_output(&["thread", "show", "cs101/1"]);
     assert!(["ada and bob", "odd name", "work.py, lines 1 to 2"].iter().all(|part| thread.contains(part)), "{thread}");
     class.student.run(&["thread", "show", "cs101/1"]).refused(1, "NOT_FOUND");
 }

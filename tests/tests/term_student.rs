@@ -1,10 +1,12 @@
-//! A term of a course from the student's chair, in eight acts.
+//! Runs a whole term of a course from a student's point of view, in eight steps.
 //!
-//! Grace Hopper comes late to the course of Emmy Noether, in which Ada is already. What somebody `types` works the same in a shell,
-//! after the name of their program. In each act the node that leads the cluster is killed in the middle of what Grace does. It is back
-//! at the end of the act, and is asked what has happened: what was acknowledged is there, and there once.
+//! Grace Hopper joins Emmy Noether's course late. Ada is already enrolled. Each string passed to `types` is a command
+//! line that also works in a shell, after the program's name.
 //!
-//! From the instructor's chair: `term_instructor.rs`.
+//! Each step kills the leader in the middle of one of Grace's operations. It then restarts that node and queries it, to
+//! check that every acknowledged change was applied exactly once.
+//!
+//! See `term_instructor.rs` for the instructor's point of view.
 
 use std::fs;
 
@@ -14,22 +16,22 @@ use lectern_tests::{Class, Person};
 use serde_json::{Value, json};
 
 const MIB: usize = 1024 * 1024;
-/// An address at which nobody answers, as on a train.
-const NOWHERE: &str = "127.0.0.1:9";
+/// An address where nothing listens, used to simulate being offline.
+const UNREACHABLE_ADDRESS: &str = "127.0.0.1:9";
 
 #[test]
-fn a_term_from_the_students_chair() {
-    let mut class = Class::on(3);
-    let code = a_course_that_has_begun(&class);
-    let grace = class.cluster.account(&class.admin, "grace", "Grace Hopper").with("lectern-student");
-    she_joins_by_a_code_and_reads_what_is_new(&mut class, &grace, &code);
-    she_takes_the_materials_along(&mut class, &grace);
-    she_hands_in_the_folder_that_she_works_in(&mut class, &grace);
-    she_hands_in_on_a_train(&mut class, &grace);
-    she_takes_a_quiz_on_the_screen(&mut class, &grace);
-    she_asks_without_her_name_and_practises(&mut class, &grace);
-    she_sees_her_grade_and_what_it_could_become(&mut class, &grace);
-    she_takes_everything_along(&mut class, &grace);
+fn student_completes_full_term() {
+    let mut class = Class::with_nodes(3);
+    let code = set_up_course(&class);
+    let grace = class.cluster.account(&class.admin, "grace", "Grace Hopper").with_program("lectern-student");
+    join_course(&mut class, &grace, &code);
+    mirror_materials(&mut class, &grace);
+    submit_working_folder(&mut class, &grace);
+    submit_offline(&mut class, &grace);
+    take_quiz_in_tui(&mut class, &grace);
+    ask_anonymously_and_practise(&mut class, &grace);
+    check_and_predict_grade(&mut class, &grace);
+    export_own_data(&mut class, &grace);
     class.cluster.assert_none_stopped();
 }
 
@@ -53,8 +55,8 @@ Does 4 name a value? {=yes ~no}
 Does 5 name a value? {=yes ~no}
 ";
 
-/// Before she comes: what the instructor has made. Returns the code for latecomers.
-fn a_course_that_has_begun(class: &Class) -> String {
+/// Sets up the course before Grace joins, and returns its join code.
+fn set_up_course(class: &Class) -> String {
     let noether = &class.instructor;
     noether.write("notes.md", "# Loops\n\nA while loop repeats its body as long as its condition is true.\n");
     make_file(&noether.folder().join("lecture-1.mp4"), 4 * MIB, 1);
@@ -75,32 +77,36 @@ fn a_course_that_has_begun(class: &Class) -> String {
         "item release cs101 --topic names",
         "announcement post cs101 --title Room --body 'We meet in room 5.'",
     ] {
-        noether.types(line).ok();
+        noether.run_line(line).ok();
     }
-    let made = noether.types("join-code create cs101 --label latecomers").json();
-    made["code"].as_str().expect("a code").to_owned()
+    let created = noether.run_line("join-code create cs101 --label latecomers").json();
+    created["code"].as_str().expect("a code").to_owned()
 }
 
-/// Act 1. The leader dies while she joins.
-fn she_joins_by_a_code_and_reads_what_is_new(class: &mut Class, grace: &Person, code: &str) {
-    let (joining, dead) = class.cluster.kill_leader_during(|| grace.begins(&format!("course join {code}")), |_| true);
+/// Step 1: Grace joins with a code and reads the announcements. The leader is killed while she joins.
+fn join_course(class: &mut Class, grace: &Person, code: &str) {
+    let (joining, killed_node) =
+        class.cluster.kill_leader_during(|| grace.start_line(&format!("course join {code}")), |_| true);
     assert_eq!(joining.finish().json()["course"], "cs101");
-    assert_eq!(grace.types("status").each("courses", "unread_announcements"), ["1"]);
-    assert_eq!(grace.types("announcement list cs101").each("announcements", "body"), ["We meet in room 5."]);
-    assert_eq!(grace.types("next").each("due", "assignment"), ["quiz1", "clock", "essay"]);
-    grace.types("calendar export lectern.ics").ok();
+    assert_eq!(grace.run_line("status").column("courses", "unread_announcements"), ["1"]);
+    assert_eq!(grace.run_line("announcement list cs101").column("announcements", "body"), ["We meet in room 5."]);
+    assert_eq!(grace.run_line("next").column("due", "assignment"), ["quiz1", "clock", "essay"]);
+    grace.run_line("calendar export lectern.ics").ok();
     let calendar = grace.read("lectern.ics");
     assert!(calendar.contains("SUMMARY:Due: A clock [cs101]"), "{calendar}");
 
-    let there = class.cluster.bring_back(dead);
-    assert_eq!(class.instructor.through(&there).types("join-code list cs101").each("join_codes", "uses"), ["1"]);
-    assert_eq!(grace.through(&there).types("status").each("courses", "unread_announcements"), ["0"]);
+    let via_restarted = class.cluster.restart_and_catch_up(killed_node);
+    assert_eq!(
+        class.instructor.via(&via_restarted).run_line("join-code list cs101").column("join_codes", "uses"),
+        ["1"]
+    );
+    assert_eq!(grace.via(&via_restarted).run_line("status").column("courses", "unread_announcements"), ["0"]);
 }
 
-/// Act 2. The leader dies while a lecture is on its way.
-fn she_takes_the_materials_along(class: &mut Class, grace: &Person) {
-    let (mirroring, dead) = class.cluster.kill_leader_during(
-        || grace.begins("mirror materials"),
+/// Step 2: Grace downloads the course materials. The leader is killed during the download of a lecture.
+fn mirror_materials(class: &mut Class, grace: &Person) {
+    let (mirroring, killed_node) = class.cluster.kill_leader_during(
+        || grace.start_line("mirror materials"),
         |mirroring| !mirroring.is_running() || grace.folder().join("materials/cs101/Week 1/notes.md").exists(),
     );
     mirroring.finish().ok();
@@ -108,70 +114,74 @@ fn she_takes_the_materials_along(class: &mut Class, grace: &Person) {
     let mirrored = grace.folder().join("materials/cs101/Week 1");
     assert!(lecture(&mirrored) == lecture(&class.instructor.folder()), "byte for byte");
 
-    let there = grace.through(&class.cluster.bring_back(dead));
-    let again = there.types("mirror materials").json();
+    let via_restarted = grace.via(&class.cluster.restart_and_catch_up(killed_node));
+    let again = via_restarted.run_line("mirror materials").json();
     let files = again["courses"][0]["files"].as_array().expect("files");
     assert!(files.iter().all(|file| file["state"] == "unchanged"), "{again}");
 }
 
-/// Act 3. The leader dies in the middle of her upload.
-fn she_hands_in_the_folder_that_she_works_in(class: &mut Class, grace: &Person) {
-    grace.types("start cs101/clock").ok();
+/// Step 3: Grace submits her working folder. The leader is killed during the upload.
+fn submit_working_folder(class: &mut Class, grace: &Person) {
+    grace.run_line("start cs101/clock").ok();
     let inside = grace.inside("clock");
     assert_eq!(inside.read("clock.py"), "def tick(): ...\n", "what the assignment gives");
     inside.write("clock.py", "def tick(): print('tick')\n");
     inside.write(".gitignore", "*.log\n");
     inside.write("debug.log", "not to be handed in");
     make_file(&inside.folder().join("measurements.bin"), 12 * MIB, 7);
-    let (handing_in, dead) = class.cluster.kill_leader_during(
-        || inside.begins("submit --receipt ../clock.receipt"),
-        |handing_in| !handing_in.is_running() || is_half_uploaded(grace),
+    let (submitting, killed_node) = class.cluster.kill_leader_during(
+        || inside.start_line("submit --receipt ../clock.receipt"),
+        |submitting| !submitting.is_running() || is_partly_uploaded(grace),
     );
-    let done = handing_in.finish().json();
+    let done = submitting.finish().json();
     assert_eq!((&done["submission"]["attempt"], &done["submission"]["late"]), (&json!(1), &json!(false)));
 
-    // The node that was dead has the same bytes, and says that the receipt is right.
-    let there = class.cluster.bring_back(dead);
-    let shown = || grace.through(&there).types("submission show cs101/clock");
-    assert_eq!(shown().each("files", "name"), [".gitignore", "clock.py", "measurements.bin"]);
+    // The restarted node has the same file contents and confirms the receipt.
+    let via_restarted = class.cluster.restart_and_catch_up(killed_node);
+    let shown = || grace.via(&via_restarted).run_line("submission show cs101/clock");
+    assert_eq!(shown().column("files", "name"), [".gitignore", "clock.py", "measurements.bin"]);
     let digest = blake3::hash(&fs::read(inside.folder().join("measurements.bin")).expect("it is there"));
-    assert_eq!(shown().each("files", "digest")[2], digest.to_hex().as_str());
-    assert_eq!(class.attempts(&grace.through(&there), "cs101/clock"), 1);
+    assert_eq!(shown().column("files", "digest")[2], digest.to_hex().as_str());
+    assert_eq!(class.attempts(&grace.via(&via_restarted), "cs101/clock"), 1);
     let receipt = grace.folder().join("clock.receipt").display().to_string();
-    let verified = class.instructor.through(&there).run(&["receipt", "verify", &receipt]).json();
+    let verified = class.instructor.via(&via_restarted).run(&["receipt", "verify", &receipt]).json();
     assert_eq!(verified["compared"], true, "{verified}");
 }
 
-/// Announced, some of it stored, not all.
-fn is_half_uploaded(grace: &Person) -> bool {
-    let attempts = grace.types("submission list cs101/clock").json();
+/// Returns true if Grace's submission has been declared and some, but not all, of its chunks are stored.
+fn is_partly_uploaded(grace: &Person) -> bool {
+    let attempts = grace.run_line("submission list cs101/clock").json();
     let missing = attempts["pledges"][0]["missing_chunks"].as_u64().unwrap_or(0);
     let chunks = (12 * MIB / lectern_proto::CHUNK_BYTES) as u64;
     (1..chunks).contains(&missing)
 }
 
-/// Act 4. There is no cluster on the train. The leader dies while the work is sent at home.
-fn she_hands_in_on_a_train(class: &mut Class, grace: &Person) {
-    let on_the_train = grace.through(NOWHERE);
+/// Step 4: Grace submits while offline, so the work goes to her outbox. The leader is killed while the outbox is sent.
+fn submit_offline(class: &mut Class, grace: &Person) {
+    let offline = grace.via(UNREACHABLE_ADDRESS);
     grace.write("essay.md", "Time flies.\n");
-    let away = "submit cs101/essay --text essay.md --timeout 1s";
-    let queued = on_the_train.types(away).refused(5, "QUEUED");
-    assert!(queued["error"]["message"].as_str().is_some_and(|words| words.starts_with("NOT submitted")), "{queued}");
+    let submit = "submit cs101/essay --text essay.md --timeout 1s";
+    let queued = offline.run_line(submit).refused(5, "QUEUED");
+    assert!(
+        queued["error"]["message"].as_str().is_some_and(|message| message.starts_with("NOT submitted")),
+        "{queued}"
+    );
     grace.write("essay.md", "Changed afterwards.\n");
-    assert_eq!(on_the_train.types("outbox list").each("queued", "submitted"), ["false"]);
-    on_the_train.types("receipt verify clock.receipt").ok();
+    assert_eq!(offline.run_line("outbox list").column("queued", "submitted"), ["false"]);
+    offline.run_line("receipt verify clock.receipt").ok();
 
-    // At home any command sends it.
-    let (sending, dead) = class.cluster.kill_leader_during(|| grace.begins("next"), |_| true);
+    // Once Grace is back online, any command sends the queued work.
+    let (sending, killed_node) = class.cluster.kill_leader_during(|| grace.start_line("next"), |_| true);
     sending.finish().ok();
-    let there = grace.through(&class.cluster.bring_back(dead));
-    there.types("outbox send").ok();
-    assert_eq!(there.types("outbox list").each("queued", "id"), [""; 0]);
-    assert_eq!(there.types("submission list cs101/essay").each("attempts", "text"), ["Time flies.\n"]);
+    let via_restarted = grace.via(&class.cluster.restart_and_catch_up(killed_node));
+    via_restarted.run_line("outbox send").ok();
+    assert_eq!(via_restarted.run_line("outbox list").column("queued", "id"), [""; 0]);
+    assert_eq!(via_restarted.run_line("submission list cs101/essay").column("attempts", "text"), ["Time flies.\n"]);
 }
 
-/// Act 5. The leader dies between two answers, and the screen says when the second is kept.
-fn she_takes_a_quiz_on_the_screen(class: &mut Class, grace: &Person) {
+/// Step 5: Grace takes a quiz in the TUI. The leader is killed between two answers, and the screen shows when the
+/// second is saved.
+fn take_quiz_in_tui(class: &mut Class, grace: &Person) {
     let mut screen = grace.full_screen().size(100, 30).start();
     screen.wait_for("quiz1");
     screen.keys("enter");
@@ -182,7 +192,7 @@ fn she_takes_a_quiz_on_the_screen(class: &mut Class, grace: &Person) {
     screen.wait_for("How often does the loop run?");
     screen.keys("2");
     screen.wait_for("1 of 2 answered · all answers are saved");
-    let ((), dead) = class.cluster.kill_leader_during(
+    let ((), killed_node) = class.cluster.kill_leader_during(
         || {
             screen.keys("n");
             screen.type_text("3.14");
@@ -199,71 +209,74 @@ fn she_takes_a_quiz_on_the_screen(class: &mut Class, grace: &Person) {
     assert_eq!(screen.exit(), Exit::code(0));
     screen.assert_restored();
 
-    let there = grace.through(&class.cluster.bring_back(dead));
-    assert_eq!(there.types("quiz show cs101/quiz1").each("attempts", "score"), ["2"]);
+    let via_restarted = grace.via(&class.cluster.restart_and_catch_up(killed_node));
+    assert_eq!(via_restarted.run_line("quiz show cs101/quiz1").column("attempts", "score"), ["2"]);
 }
 
-/// Act 6. The leader dies while she asks, and again nobody hears her twice.
-fn she_asks_without_her_name_and_practises(class: &mut Class, grace: &Person) {
+/// Step 6: Grace asks an anonymous question and practises. The leader is killed while she asks, and the question must
+/// be posted only once.
+fn ask_anonymously_and_practise(class: &mut Class, grace: &Person) {
     let ask = "thread ask cs101/clock --title 'Which clock?' --body 'Has it two hands?' --anonymous";
-    let (asking, dead) = class.cluster.kill_leader_during(|| grace.begins(ask), |_| true);
+    let (asking, killed_node) = class.cluster.kill_leader_during(|| grace.start_line(ask), |_| true);
     assert_eq!(asking.finish().json()["number"], 1);
-    class.instructor.types("thread answer cs101/1 --body 'One is enough.'").ok();
-    let news = grace.types("notification list --unread").json();
+    class.instructor.run_line("thread answer cs101/1 --body 'One is enough.'").ok();
+    let notifications = grace.run_line("notification list --unread").json();
     assert_eq!(
-        (&news["notifications"][0]["kind"], &news["notifications"][0]["thread"]),
+        (&notifications["notifications"][0]["kind"], &notifications["notifications"][0]["thread"]),
         (&json!("message"), &json!(1))
     );
     for count in 1..=5 {
-        let question = grace.types("practice next cs101 --topic names").json();
+        let question = grace.run_line("practice next cs101 --topic names").json();
         let yes = question["options"].as_array().expect("options").iter().position(|option| option == "yes");
         let answer = format!("practice answer cs101 {} {}", question["number"], yes.expect("it is among them") + 1);
-        assert_eq!(grace.types(&answer).json()["topics"][0]["answers"], count);
+        assert_eq!(grace.run_line(&answer).json()["topics"][0]["answers"], count);
     }
 
-    let there = class.cluster.bring_back(dead);
-    let ada = class.student.through(&there);
-    assert_eq!(ada.types("thread list cs101").each("threads", "title"), ["Which clock?"]);
-    assert_eq!(ada.types("thread show cs101/1").json()["thread"]["author"], Value::Null, "her name is not shown");
-    let topics = grace.through(&there).types("mastery show cs101").json();
+    let via_restarted = class.cluster.restart_and_catch_up(killed_node);
+    let ada = class.student.via(&via_restarted);
+    assert_eq!(ada.run_line("thread list cs101").column("threads", "title"), ["Which clock?"]);
+    assert_eq!(ada.run_line("thread show cs101/1").json()["thread"]["author"], Value::Null, "her name is not shown");
+    let topics = grace.via(&via_restarted).run_line("mastery show cs101").json();
     let names = topics["topics"].as_array().expect("topics").iter().find(|topic| topic["topic"] == "names");
     assert_eq!(names.expect("she has practised it")["level"], "secure", "{topics}");
 }
 
-/// Act 7. The leader dies while she supposes a grade; what she was told is what it becomes.
-fn she_sees_her_grade_and_what_it_could_become(class: &mut Class, grace: &Person) {
+/// Step 7: Grace checks her grade and runs `grade what-if`, during which the leader is killed. The prediction must
+/// match her later grade.
+fn check_and_predict_grade(class: &mut Class, grace: &Person) {
     let noether = &class.instructor;
-    noether.types("grade set cs101/clock grace 9 --feedback 'It ticks.'").ok();
-    noether.types("grade post cs101/clock").ok();
-    let given = grace.types("grade show cs101/clock").json()["grade"].clone();
+    noether.run_line("grade set cs101/clock grace 9 --feedback 'It ticks.'").ok();
+    noether.run_line("grade post cs101/clock").ok();
+    let given = grace.run_line("grade show cs101/clock").json()["grade"].clone();
     assert_eq!((&given["score"], &given["feedback"]), (&json!("9"), &json!("It ticks.")));
 
-    // 60 % for 9 + 15 of 30 points in homework, 40 % for 2 of 2 in the quiz.
-    let (supposing, dead) = class.cluster.kill_leader_during(|| grace.begins("grade what-if cs101 essay=15"), |_| true);
-    let supposed = supposing.finish().json()["then"].clone();
-    assert_eq!((&supposed["current"], &supposed["current_level"]), (&json!("88.00"), &json!("B")), "{supposed}");
-    noether.types("grade set cs101/essay grace 15").ok();
-    noether.types("grade post cs101/essay").ok();
-    let there = grace.through(&class.cluster.bring_back(dead));
-    assert_eq!(there.types("grade list cs101").json()["total"], supposed);
+    // Homework counts 60% (9 + 15 of 30 points) and the quiz 40% (2 of 2 points), for a total of 88%.
+    let (predicting, killed_node) =
+        class.cluster.kill_leader_during(|| grace.start_line("grade what-if cs101 essay=15"), |_| true);
+    let predicted = predicting.finish().json()["then"].clone();
+    assert_eq!((&predicted["current"], &predicted["current_level"]), (&json!("88.00"), &json!("B")), "{predicted}");
+    noether.run_line("grade set cs101/essay grace 15").ok();
+    noether.run_line("grade post cs101/essay").ok();
+    let via_restarted = grace.via(&class.cluster.restart_and_catch_up(killed_node));
+    assert_eq!(via_restarted.run_line("grade list cs101").json()["total"], predicted);
 }
 
-/// Act 8. The leader dies while everything that is known of her is saved.
-fn she_takes_everything_along(class: &mut Class, grace: &Person) {
-    let (saving, dead) = class.cluster.kill_leader_during(
-        || grace.begins("own-data mine"),
+/// Step 8: Grace exports all of her data. The leader is killed during the export.
+fn export_own_data(class: &mut Class, grace: &Person) {
+    let (saving, killed_node) = class.cluster.kill_leader_during(
+        || grace.start_line("own-data mine"),
         |saving| !saving.is_running() || grace.folder().join("mine/account.json").exists(),
     );
     saving.finish().ok();
-    let there = class.cluster.bring_back(dead);
-    grace.through(&there).types("own-data mine").ok();
+    let via_restarted = class.cluster.restart_and_catch_up(killed_node);
+    grace.via(&via_restarted).run_line("own-data mine").ok();
     let work = grace.inside("clock").folder().join("measurements.bin");
-    let kept = grace.folder().join("mine/cs101/clock/attempt-1/measurements.bin");
-    assert!(fs::read(kept).expect("it is there") == fs::read(work).expect("it is there"), "byte for byte");
-    for (file, words) in
+    let exported = grace.folder().join("mine/cs101/clock/attempt-1/measurements.bin");
+    assert!(fs::read(exported).expect("it is there") == fs::read(work).expect("it is there"), "byte for byte");
+    for (file, expected) in
         [("questions.json", "Has it two hands?"), ("grades.json", "It ticks."), ("mastery.json", "secure")]
     {
-        assert!(grace.read(&format!("mine/cs101/{file}")).contains(words), "{file} says nothing of {words}");
+        assert!(grace.read(&format!("mine/cs101/{file}")).contains(expected), "{file} says nothing of {expected}");
     }
     assert!(!grace.folder().join("mine/cs101/clock/attempt-2.json").exists(), "she has handed it in once");
 }

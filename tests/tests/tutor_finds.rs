@@ -1,13 +1,13 @@
-//! Tests of the staff's published answers, and of passages that the tutor finds by meaning.
+//! Tests how the tutor finds answers published by the staff, and how it ranks passages using embeddings.
 
 use lectern_fake_ollama::answer;
-use lectern_tests::cluster::PATIENCE;
+use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::program::Person;
-use lectern_tests::tutored::{Tutored, events, thread};
+use lectern_tests::tutored::{TutoredClass, events, thread};
 use serde_json::Value;
 
 const QUESTION: &str = "When does a while loop end?";
-const WORDS: &str = "It ends at a `break`, too.";
+const STAFF_ANSWER: &str = "It ends at a `break`, too.";
 
 /// Asks the tutor in a new thread, and returns its saved answer.
 fn ask(student: &Person, question: &str) -> Value {
@@ -15,25 +15,25 @@ fn ask(student: &Person, question: &str) -> Value {
 }
 
 #[test]
-fn the_next_student_gets_the_published_answer_as_the_staffs_until_it_is_withdrawn() {
-    let tutored = Tutored::new(1, answer("It ends when its condition is false."));
+fn published_answer_is_reused_until_hidden() {
+    let tutored = TutoredClass::new(1, answer("It ends when its condition is false."));
     let (staff, bob) = (&tutored.class.instructor, tutored.class.another_student("bob"));
     tutored.ask("my while loop from last night never ends");
     let publish = ["thread", "publish", "cs101", "--thread", "1", "--question", QUESTION];
     staff.run(&publish).refused(1, "WRONG_STATE");
     let asker = thread(staff, 1)["thread"]["author"].clone();
     let username = asker["username"].as_str().expect("a name");
-    staff.run(&["thread", "correct", "cs101/1", "2", &format!("Hi {username}! {WORDS}")]).ok();
+    staff.run(&["thread", "correct", "cs101/1", "2", &format!("Hi {username}! {STAFF_ANSWER}")]).ok();
     assert_eq!(staff.run(&publish).code, 2, "it names the asker");
-    staff.run(&["thread", "correct", "cs101/1", "2", WORDS]).ok();
+    staff.run(&["thread", "correct", "cs101/1", "2", STAFF_ANSWER]).ok();
     assert_eq!(staff.run(&publish).json()["number"], 2);
 
     let published = thread(&bob, 2).to_string();
-    assert!(published.contains(WORDS) && !published.contains("last night"), "{published}");
+    assert!(published.contains(STAFF_ANSWER) && !published.contains("last night"), "{published}");
     assert!(!published.contains(&asker["username"].to_string()), "{published}");
     let done = ask(&bob, "when do while loops end");
     let body = done["body"].as_str().expect("a text");
-    assert!(body.contains(WORDS) && body.contains(QUESTION) && body.contains("the staff's answer"), "{body}");
+    assert!(body.contains(STAFF_ANSWER) && body.contains(QUESTION) && body.contains("the staff's answer"), "{body}");
     assert_eq!((&done["answer"]["published_thread"], tutored.fake().requests().len()), (&2.into(), 1));
 
     let again = events(&bob.run(&["ask", "cs101", QUESTION, "--tutor", "--thread", "3"]).ok());
@@ -41,14 +41,15 @@ fn the_next_student_gets_the_published_answer_as_the_staffs_until_it_is_withdraw
     assert_eq!(ask(&bob, "What is an infinite loop?")["answer"]["published_thread"], Value::Null);
     staff.run(&["thread", "hide", "cs101/2", "2"]).ok();
     let done = ask(&bob, QUESTION);
-    assert!(!done.to_string().contains(WORDS), "{done}");
+    assert!(!done.to_string().contains(STAFF_ANSWER), "{done}");
 }
 
+/// Also checks that a published answer is not served while the tutor is off.
 #[test]
-fn a_published_answer_needs_no_approval_and_does_not_switch_the_tutor_on() {
-    let tutored = Tutored::new(1, answer("It ends."));
+fn published_answer_needs_no_review() {
+    let tutored = TutoredClass::new(1, answer("It ends."));
     let (staff, student) = (&tutored.class.instructor, &tutored.class.student);
-    staff.run(&["thread", "publish", "cs101", "--question", QUESTION, "--answer", WORDS]).ok();
+    staff.run(&["thread", "publish", "cs101", "--question", QUESTION, "--answer", STAFF_ANSWER]).ok();
     staff.run(&["course", "update", "cs101", "--tutor", "review"]).ok();
     let done = ask(student, QUESTION);
     assert_eq!((&done["held"], &done["answer"]["published_thread"]), (&false.into(), &1.into()));
@@ -57,23 +58,23 @@ fn a_published_answer_needs_no_approval_and_does_not_switch_the_tutor_on() {
 }
 
 #[test]
-fn meaning_orders_the_passages_and_words_do_if_the_model_is_silent() {
-    let tutored = Tutored::new(1, answer("It ends."));
-    // To this model, stopping and leaving mean the same.
+fn ranks_by_embedding_with_keyword_fallback() {
+    let tutored = TutoredClass::new(1, answer("It ends."));
+    // The fake model embeds "stop" and "leaves" as synonyms. It returns no embedding for texts that contain "please".
     tutored.fake().install_embedder("all-minilm:latest", |text| {
         let leaves = text.contains("stop") || text.contains("leaves");
         (!text.contains("please")).then(|| if leaves { vec![1.0, 0.0] } else { vec![0.0, 1.0] })
     });
     let card = tutored.class.file("card.md", "# Statements\n\nThe statement break leaves the innermost loop.\n");
     tutored.class.instructor.run(&["material", "add", "cs101", &card, "--slug", "card", "--title", "Card"]).ok();
-    let first = |question| tutored.ask(question)[0]["excerpts"][0]["citation"]["material"].clone();
-    first("What is a loop?");
-    tutored.tutor.await_embeddings(PATIENCE);
-    let by_words = tutored.tutor.searches("words");
+    let top_material = |question| tutored.ask(question)[0]["excerpts"][0]["citation"]["material"].clone();
+    top_material("What is a loop?");
+    tutored.tutor.await_embeddings(TIMEOUT);
+    let keyword_searches = tutored.tutor.searches("words");
 
-    assert_eq!(first("How do I stop a while loop, please?"), "notes");
-    assert_eq!(tutored.tutor.searches("words"), by_words + 1);
-    assert_eq!(first("How do I stop a while loop?"), "card");
+    assert_eq!(top_material("How do I stop a while loop, please?"), "notes");
+    assert_eq!(tutored.tutor.searches("words"), keyword_searches + 1);
+    assert_eq!(top_material("How do I stop a while loop?"), "card");
     let embedded = tutored.fake().embedded();
     assert_eq!(embedded.iter().filter(|text| text.contains("innermost")).count(), 1, "a passage is embedded once");
 }

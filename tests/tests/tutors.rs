@@ -1,45 +1,46 @@
-//! Several tutors: they share the questions, and each reports its state.
+//! Tests running several tutors: failover, per-student limits, registration and metrics.
 
 use std::fs;
 
 use lectern_client::{Client, ClientOptions, Secret, v1};
 use lectern_fake_ollama::{After, FakeOllama, Reply, answer, done, line};
-use lectern_tests::cluster::PATIENCE;
+use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::load::client;
 use lectern_tests::program::Running;
-use lectern_tests::tutored::{Tutor, TutorConfig, Tutored, await_open};
+use lectern_tests::tutored::{Tutor, TutorConfig, TutoredClass, await_open_requests};
 use lectern_tests::{Asker, Class, wait};
 use tonic::Code;
 
 const QUESTION: &str = "When does a while loop end?";
 const ASK: [&str; 4] = ["ask", "cs101", QUESTION, "--tutor"];
 
-/// A model that begins to answer, and comes to no end.
-fn silent() -> Reply {
+/// Returns a model reply that starts but never finishes.
+fn stalled_reply() -> Reply {
     Reply::Pieces(vec![line("The loop ").into_bytes()], After::Silence)
 }
 
+/// Also checks that a student can only have one question in progress across all tutors.
 #[test]
-fn where_one_tutor_is_full_the_next_one_answers_and_nobody_has_two_places() {
-    let for_one = TutorConfig { tables: "waiting = 0\n".into(), ..TutorConfig::default() };
-    let tutored = Tutored::of(Class::on(1), silent(), |_| for_one.clone());
+fn busy_tutor_falls_back_to_next() {
+    let no_queue = TutorConfig { tables: "waiting = 0\n".into(), ..TutorConfig::default() };
+    let tutored = TutoredClass::with_class(Class::with_nodes(1), stalled_reply(), |_| no_queue.clone());
     let (class, runtime) = (&tutored.class, &tutored.runtime);
-    let model = runtime.block_on(FakeOllama::start(silent())).expect("a port");
-    let other = Tutor::start(class, "lark", &model.url(), "fake", &for_one);
+    let model = runtime.block_on(FakeOllama::start(stalled_reply())).expect("a port");
+    let other = Tutor::start(class, "lark", &model.url(), "fake", &no_queue);
     let (ada, bob, eve) = (&class.student, class.another_student("bob"), class.another_student("eve"));
 
-    let of_ada = client(ada, &class.cluster.endpoints());
-    let asked_by_ada = runtime.block_on(of_ada.call(v1::ListTutorsRequest::default())).expect("listed").tutors;
-    let first = &asked_by_ada[0].address;
+    let ada_client = client(ada, &class.cluster.endpoints());
+    let ada_tutors = runtime.block_on(ada_client.call(v1::ListTutorsRequest::default())).expect("listed").tutors;
+    let first = &ada_tutors[0].address;
     let (busy, free) = if *first == other.address() { (&model, tutored.fake()) } else { (tutored.fake(), &model) };
     let _answer = runtime.block_on(async {
-        let mut asker = Asker::at(first, class, &bob).await;
-        let question = asker.write(QUESTION).await;
+        let mut asker = Asker::connect(first, class, &bob).await;
+        let question = asker.create_thread(QUESTION).await;
         asker.ask(question).await.expect("there is room")
     });
-    await_open(runtime, busy, 1);
+    await_open_requests(runtime, busy, 1);
     let asking = ada.start(&ASK);
-    await_open(runtime, free, 1);
+    await_open_requests(runtime, free, 1);
 
     ada.run(&ASK).refused(1, "ALREADY_ASKING");
     let busy = eve.run(&ASK);
@@ -48,88 +49,93 @@ fn where_one_tutor_is_full_the_next_one_answers_and_nobody_has_two_places() {
     asking.kill();
 }
 
+/// The cluster doesn't compare a question with its quizzes (`GuardAnswer`) if the user is unauthenticated or over the
+/// rate limit.
 #[test]
-fn for_the_user_who_may_not_ask_now_the_cluster_compares_no_question_with_its_quizzes() {
-    let once = TutorConfig { tables: "student_per_hour = 1\n".into(), ..TutorConfig::default() };
-    let tutored = Tutored::of(Class::on(1), answer("It ends [1]."), |_| once);
+fn refused_question_skips_quiz_comparison() {
+    let one_per_hour = TutorConfig { tables: "student_per_hour = 1\n".into(), ..TutorConfig::default() };
+    let tutored = TutoredClass::with_class(Class::with_nodes(1), answer("It ends [1]."), |_| one_per_hour);
     let (class, tutor) = (&tutored.class, tutored.tutor.address());
-    let compared = || {
-        let measured = class.cluster.metrics(1);
-        let is_it = |line: &&str| {
+    let guard_metric = || {
+        let metrics = class.cluster.metrics(1);
+        let is_guard_counter = |line: &&str| {
             line.starts_with("lectern_rpc_requests_total") && line.contains("GuardAnswer") && !line.ends_with(" 0")
         };
-        measured.lines().find(is_it).map(str::to_owned)
+        metrics.lines().find(is_guard_counter).map(str::to_owned)
     };
     let refused = tutored.runtime.block_on(async {
-        let mut asker = Asker::at(&tutor, class, &class.student).await;
-        let mut question = asker.write(QUESTION).await;
+        let mut asker = Asker::connect(&tutor, class, &class.student).await;
+        let mut question = asker.create_thread(QUESTION).await;
         question.metadata_mut().insert("authorization", "Bearer nobody".parse().expect("ASCII"));
         asker.ask(question).await.expect_err("nobody is answered")
     });
     assert_eq!(refused.code(), Code::Unauthenticated, "{refused}");
-    assert_eq!(compared(), None);
+    assert_eq!(guard_metric(), None);
     class.student.run(&ASK).ok();
-    let before = compared();
+    let before = guard_metric();
     assert!(before.is_some());
     class.student.run(&ASK).refused(1, "ASKED_A_LOT");
-    assert_eq!(compared(), before);
+    assert_eq!(guard_metric(), before);
 }
 
-/// The cluster as the account of this tutor calls it.
-fn account_of(tutor: &str, class: &Class) -> Client {
+/// Returns a cluster client that is signed in with the given tutor's token.
+fn tutor_client(tutor: &str, class: &Class) -> Client {
     let token = fs::read_to_string(class.cluster.path(&format!("{tutor}/token"))).expect("the tutor's token");
     let options = ClientOptions::new(class.cluster.endpoints().split(',')).with_token(Some(Secret::new(token)));
     Client::connect(options).expect("the addresses make sense")
 }
 
+/// If a tutor's token is revoked, the next tutor answers and the student stays signed in.
 #[test]
-fn a_tutor_whose_token_has_ended_signs_nobody_out_and_the_next_one_answers() {
-    let tutored = Tutored::new(1, answer("It ends when its condition is false [1]."));
+fn signed_out_tutor_falls_back_to_next() {
+    let tutored = TutoredClass::new(1, answer("It ends when its condition is false [1]."));
     let (class, runtime, ada) = (&tutored.class, &tutored.runtime, &tutored.class.student);
     let other = Tutor::start(class, "lark", &tutored.fake().url(), "fake", &TutorConfig::default());
     let listed = runtime.block_on(client(ada, &class.cluster.endpoints()).call(v1::ListTutorsRequest::default()));
     let is_other = listed.expect("listed").tutors[0].address == other.address();
     let [first, next] = if is_other { ["lark", "tutor"] } else { ["tutor", "lark"] };
-    let end = |tutor| runtime.block_on(account_of(tutor, class).call(v1::SignOutRequest {})).expect("it ends");
-    end(first);
+    let sign_out = |tutor| runtime.block_on(tutor_client(tutor, class).call(v1::SignOutRequest {})).expect("it ends");
+    sign_out(first);
     ada.run(&ASK).ok();
-    end(next);
+    sign_out(next);
     ada.run(&ASK).refused(1, "INTERNAL");
 }
 
+/// A delegation token for drafting questions can only read the chosen material, and can't make changes.
 #[test]
-fn what_a_tutor_is_given_reads_the_one_material_that_it_drafts_from_and_changes_nothing() {
-    let tutored = Tutored::new(1, answer(""));
+fn delegation_token_only_reads_one_material() {
+    let tutored = TutoredClass::new(1, answer(""));
     let (class, runtime) = (&tutored.class, &tutored.runtime);
     let solutions = class.file("solutions.md", "It never ends.");
     let add = ["material", "add", "cs101", &solutions, "--slug", "solutions", "--title", "Solutions"];
     class.instructor.run(&add).ok();
-    let of_the_instructor = client(&class.instructor, &class.cluster.endpoints());
+    let instructor_client = client(&class.instructor, &class.cluster.endpoints());
     let delegation = v1::ListTutorsRequest { course: "cs101".into(), material: "notes".into(), ..Default::default() };
-    // A cluster that was just founded is at its first feature level for a moment.
-    let pass = wait::until("a pass", PATIENCE, || {
-        let listed = runtime.block_on(of_the_instructor.call(delegation.clone())).expect("listed");
-        Some(listed.pass).filter(|pass| !pass.is_empty())
+    // Retry, because a new cluster briefly runs at the first feature level, which has no delegation tokens.
+    let token = wait::until("a pass", TIMEOUT, || {
+        let listed = runtime.block_on(instructor_client.call(delegation.clone())).expect("listed");
+        Some(listed.pass).filter(|token| !token.is_empty())
     });
-    let of_the_tutor = of_the_instructor.on_behalf_of(Secret::new(pass));
+    let delegated_client = instructor_client.on_behalf_of(Secret::new(token));
     let read = |material: &str| {
         let pages = v1::ReadPagesRequest { course: "cs101".into(), material: material.into(), ..Default::default() };
-        runtime.block_on(of_the_tutor.call(pages))
+        runtime.block_on(delegated_client.call(pages))
     };
     assert_eq!(read("notes").expect("it drafts from that").total_pages, 1);
     assert!(read("solutions").expect_err("that is another one").is_refused_for("NOT_FOUND"));
-    let own = v1::CreateTokenRequest { name: "for a year".into(), ..Default::default() };
-    let refused = runtime.block_on(of_the_tutor.call(own)).expect_err("a pass makes no token");
+    let create_token = v1::CreateTokenRequest { name: "for a year".into(), ..Default::default() };
+    let refused = runtime.block_on(delegated_client.call(create_token)).expect_err("a pass makes no token");
     assert_eq!(refused.reason(), "NOT_SIGNED_IN");
 }
 
+/// A tutor that shuts down must not remove a newer process that registered with the same account.
 #[test]
-fn a_tutor_that_ends_leaves_the_list_but_its_successor_stays() {
-    let mut tutored = Tutored::new(1, answer(""));
+fn stopping_tutor_deregisters_only_itself() {
+    let mut tutored = TutoredClass::new(1, answer(""));
     let (class, runtime) = (&tutored.class, &tutored.runtime);
-    let of_ada = client(&class.student, &class.cluster.endpoints());
+    let ada_client = client(&class.student, &class.cluster.endpoints());
     let listed = || {
-        let listed = runtime.block_on(of_ada.call(v1::ListTutorsRequest::default())).expect("listed").tutors;
+        let listed = runtime.block_on(ada_client.call(v1::ListTutorsRequest::default())).expect("listed").tutors;
         listed.into_iter().map(|tutor| tutor.address).collect::<Vec<_>>()
     };
     let mut other = Tutor::start(class, "lark", &tutored.fake().url(), "fake", &TutorConfig::default());
@@ -140,21 +146,21 @@ fn a_tutor_that_ends_leaves_the_list_but_its_successor_stays() {
     // Another process starts with the same account, while the old one still runs.
     let (address, process) = ("127.0.0.1:7650".to_owned(), "another".into());
     let register = v1::RegisterTutorRequest { address: address.clone(), process, secure: false };
-    runtime.block_on(account_of("tutor", class).call(register)).expect("registered");
+    runtime.block_on(tutor_client("tutor", class).call(register)).expect("registered");
     tutored.tutor.terminate();
     assert_eq!(listed(), [address]);
 }
 
 #[test]
-fn a_tutor_that_still_answers_somebody_while_it_ends_has_left_the_list() {
+fn stopping_tutor_deregisters_before_finishing_answers() {
     let pieces = vec![line("The loop ends ").into_bytes(), (line("[1].") + &done("stop", 300, 4)).into_bytes()];
-    let mut tutored = Tutored::new(1, Reply::Pieces(pieces, After::Gate));
+    let mut tutored = TutoredClass::new(1, Reply::Pieces(pieces, After::Gate));
     let asking = tutored.class.student.start(&ASK);
-    await_open(&tutored.runtime, tutored.fake(), 1);
-    tutored.tutor.begin_to_end();
-    let of_ada = client(&tutored.class.student, &tutored.class.cluster.endpoints());
-    wait::until("the tutor to leave the list", PATIENCE, || {
-        let listed = tutored.runtime.block_on(of_ada.call(v1::ListTutorsRequest::default())).expect("listed");
+    await_open_requests(&tutored.runtime, tutored.fake(), 1);
+    tutored.tutor.begin_shutdown();
+    let ada_client = client(&tutored.class.student, &tutored.class.cluster.endpoints());
+    wait::until("the tutor to leave the list", TIMEOUT, || {
+        let listed = tutored.runtime.block_on(ada_client.call(v1::ListTutorsRequest::default())).expect("listed");
         listed.tutors.is_empty().then_some(())
     });
     tutored.fake().open_gate();
@@ -163,33 +169,33 @@ fn a_tutor_that_still_answers_somebody_while_it_ends_has_left_the_list() {
 }
 
 #[test]
-fn a_user_who_runs_a_tutor_sees_who_waits_how_questions_end_and_what_the_model_does() {
-    // It counts one token of a prompt that has hundreds.
-    let cut =
+fn metrics_report_queue_answers_and_model_requests() {
+    // The model reports reading one token of a prompt that has hundreds, so the prompt counts as truncated.
+    let truncated =
         vec![line("The loop ends when its condition is false [1].").into_bytes(), done("stop", 1, 9).into_bytes()];
-    let tutored = Tutored::new(1, Reply::Pieces(cut, After::End));
+    let tutored = TutoredClass::new(1, Reply::Pieces(truncated, After::End));
     let (tutor, ada) = (&tutored.tutor, &tutored.class.student);
-    let become_known = |lines: &[&str]| {
+    let await_metrics = |lines: &[&str]| {
         for line in lines {
-            wait::until(line, PATIENCE, || tutor.measures(line).then_some(()));
+            wait::until(line, TIMEOUT, || tutor.has_metric_line(line).then_some(()));
         }
     };
-    become_known(&["lectern_tutor_cut_prompts_total 0"]);
+    await_metrics(&["lectern_tutor_cut_prompts_total 0"]);
     tutored.ask(QUESTION);
-    become_known(&[
+    await_metrics(&[
         "lectern_tutor_answers_total{end=\"answered\"} 1",
         "lectern_tutor_model_requests_total{end=\"stop\"} 1",
         "lectern_tutor_first_word_seconds_count 1",
         "lectern_tutor_cut_prompts_total 1",
     ]);
 
-    tutored.fake().set_reply(silent());
+    tutored.fake().set_reply(stalled_reply());
     let bob = tutored.class.another_student("bob");
     let asking = [ada, &bob].map(|student| student.start(&ASK));
-    become_known(&["lectern_tutor_questions_waiting 1"]);
+    await_metrics(&["lectern_tutor_questions_waiting 1"]);
     ada.run(&ASK).refused(1, "ALREADY_ASKING");
     asking.into_iter().for_each(Running::kill);
-    become_known(&[
+    await_metrics(&[
         "lectern_tutor_questions_waiting 0",
         "lectern_tutor_answers_total{end=\"left\"} 2",
         "lectern_tutor_refusals_total{reason=\"ALREADY_ASKING\"} 1",
@@ -200,7 +206,7 @@ fn a_user_who_runs_a_tutor_sees_who_waits_how_questions_end_and_what_the_model_d
     for _ in 0..3 {
         tutored.ask(QUESTION);
     }
-    become_known(&[
+    await_metrics(&[
         "lectern_tutor_answers_total{end=\"quoted\"} 3",
         "lectern_tutor_model_requests_total{end=\"upstream_error\"} 3",
         "lectern_tutor_breaker_open 1",

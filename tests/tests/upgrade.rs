@@ -1,17 +1,20 @@
-//! From one release to the next, node by node: the same program plays both, with another newest feature level.
-//! `scripts/upgrade-drill --old FILE` does the same with any older program.
+//! Tests a rolling upgrade. One server binary stands in for both releases, started with different maximum feature
+//! levels.
+//!
+//! To test an upgrade from a real older binary, run `scripts/upgrade-drill --old FILE`.
 
 use lectern_lms::levels::{FLOOR, NEWEST};
 use lectern_tests::upgrade::{Release, upgrade};
 
+/// Upgrades the nodes one at a time under load. Afterwards, the old release must refuse to run on the upgraded state.
 #[test]
-fn a_cluster_is_upgraded_node_by_node_under_load_and_the_old_release_does_not_run_on_the_new_state() {
+fn rolling_upgrade_loses_no_submissions() {
     let release = |level| Release { program: None, max_level: Some(level) };
-    let came = upgrade(3, &release(FLOOR), &release(NEWEST));
-    assert!(came.acknowledged >= 200, "{came:?}");
-    assert_eq!((came.lost, came.doubled, came.levels), (0, 0, (FLOOR, NEWEST)), "{came:?}");
-    let old_says = came.old_says.expect("the level was raised");
-    let levels = [format!("feature level {NEWEST}"), format!("applies up to {FLOOR}")];
-    assert!(levels.iter().all(|level| old_says.contains(level)), "{old_says}");
-    assert!(old_says.contains("run the release that the other nodes run"), "{old_says}");
+    let outcome = upgrade(3, &release(FLOOR), &release(NEWEST));
+    assert!(outcome.acknowledged >= 200, "{outcome:?}");
+    assert_eq!((outcome.lost, outcome.duplicated, outcome.levels), (0, 0, (FLOOR, NEWEST)), "{outcome:?}");
+    let downgrade_error = outcome.downgrade_error.expect("the level was raised");
+    let expected_levels = [format!("feature level {NEWEST}"), format!("applies up to {FLOOR}")];
+    assert!(expected_levels.iter().all(|level| downgrade_error.contains(level)), "{downgrade_error}");
+    assert!(downgrade_error.contains("run the release that the other nodes run"), "{downgrade_error}");
 }

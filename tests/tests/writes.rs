@@ -1,4 +1,4 @@
-//! Many writes at a time, and what waits in the state while a leader dies.
+//! Tests that concurrent writes share log syncs, and that queued checks survive a leader crash.
 
 use std::collections::BTreeSet;
 
@@ -7,33 +7,34 @@ use lectern_tests::load::{client, save_drafts};
 use lectern_tests::{Class, Person};
 use tokio::runtime::Runtime;
 
-/// The extra time of each sync of the log, in milliseconds: far longer than a busy machine needs for all the writes
-/// that are to share it.
-const SLOW_SYNC: &str = "400";
+/// The delay added to each log sync, in milliseconds. It is long enough for all writers to queue their next write
+/// during one sync, even on a busy machine.
+const SYNC_DELAY_MS: &str = "400";
 const WRITERS: u64 = 50;
 const ROUNDS: u64 = 8;
 
+/// Writes that arrive during a log sync are batched into the next sync.
 #[test]
-fn writes_that_come_while_the_disk_is_busy_share_the_next_sync() {
-    let mut class = Class::on(1);
+fn concurrent_writes_share_log_syncs() {
+    let mut class = Class::with_nodes(1);
     class.assignment("hw1", &[]);
-    class.cluster.node_env.push((1, "LECTERN_FAULT_LOG_SYNC".into(), SLOW_SYNC.into()));
+    class.cluster.node_env.push((1, "LECTERN_FAULT_LOG_SYNC".into(), SYNC_DELAY_MS.into()));
     class.cluster.kill(1);
     class.cluster.start_all();
     let client = client(&class.student, &class.cluster.endpoints());
-    let syncs = || class.cluster.counted(1, "lectern_log_fsync_seconds_count");
+    let syncs = || class.cluster.metric_sum(1, "lectern_log_fsync_seconds_count");
     let before = syncs();
     save_drafts(&client, WRITERS, WRITERS * ROUNDS);
-    let took = syncs() - before;
-    assert!(took >= ROUNDS, "each round is durable before the next one begins: {took} syncs");
-    assert!(took * 4 <= WRITERS * ROUNDS, "{took} syncs for {} writes", WRITERS * ROUNDS);
+    let sync_count = syncs() - before;
+    assert!(sync_count >= ROUNDS, "each round is durable before the next one begins: {sync_count} syncs");
+    assert!(sync_count * 4 <= WRITERS * ROUNDS, "{sync_count} syncs for {} writes", WRITERS * ROUNDS);
 }
 
-/// Submissions that wait for a runner.
+/// The number of checks to queue for the runners, one per submission.
 const CHECKS: usize = 200;
 
-/// An account of a runner, signed in.
-fn runner(class: &Class, runtime: &Runtime, admin: &Client, username: &str) -> Person {
+/// Creates a runner account and signs it in.
+fn create_runner(class: &Class, runtime: &Runtime, admin: &Client, username: &str) -> Person {
     let rights = v1::AccountRights { runner: true, ..v1::AccountRights::default() };
     let account = v1::CreateUserRequest {
         username: username.into(),
@@ -46,7 +47,7 @@ fn runner(class: &Class, runtime: &Runtime, admin: &Client, username: &str) -> P
     class.cluster.activate(username, issued["codes"][0]["code"].as_str().expect("a code"))
 }
 
-/// Has what is submitted for `cs101/hw1` checked.
+/// Uploads a dummy checker for `cs101/hw1`, so that each submission queues a check.
 async fn set_checker(instructor: &Client) {
     let data = b"#!/bin/sh";
     let digest = blake3::hash(data).as_bytes().to_vec();
@@ -69,14 +70,16 @@ async fn set_checker(instructor: &Client) {
     instructor.call(set).await.expect("set");
 }
 
-async fn lease(runner: &Client, process: &str) -> Vec<v1::CheckLease> {
+/// Leases up to 8 queued checks for the given runner process.
+async fn lease_checks(runner: &Client, process: &str) -> Vec<v1::CheckLease> {
     let ask = v1::LeaseChecksRequest { process: process.into(), most: 8, ..Default::default() };
     runner.call(ask).await.expect("a leader answers in the end").leases
 }
 
-/// Reports on these checks and on all that waits, and returns those whose outcome was taken.
+/// Reports a result for each check in `leases`, then leases and reports more checks until the queue is empty. Returns
+/// the ids of the checks whose reports the server accepted.
 async fn check_all(runner: Client, process: &str, mut leases: Vec<v1::CheckLease>) -> Vec<String> {
-    let mut taken = Vec::new();
+    let mut accepted_ids = Vec::new();
     while !leases.is_empty() {
         for v1::CheckLease { check_id, lease, .. } in leases {
             let report = v1::ReportCheckRequest {
@@ -86,22 +89,24 @@ async fn check_all(runner: Client, process: &str, mut leases: Vec<v1::CheckLease
                 ..v1::ReportCheckRequest::default()
             };
             if runner.call(report).await.expect("a leader answers in the end").accepted {
-                taken.push(check_id);
+                accepted_ids.push(check_id);
             }
         }
-        leases = lease(&runner, process).await;
+        leases = lease_checks(&runner, process).await;
     }
-    taken
+    accepted_ids
 }
 
+/// Kills the leader while checks are queued or leased. Each check must still complete exactly once.
 #[test]
-fn a_leader_that_dies_while_200_checks_wait_loses_none_and_repeats_none() {
-    let mut class = Class::on(3);
+fn queued_checks_survive_leader_crash() {
+    let mut class = Class::with_nodes(3);
     class.assignment("hw1", &[]);
     let (runtime, endpoints) = (Runtime::new().expect("a runtime"), class.cluster.endpoints());
     let [admin, instructor, student] =
         [&class.admin, &class.instructor, &class.student].map(|person| client(person, &endpoints));
-    let [one, two] = ["robin", "rita"].map(|name| client(&runner(&class, &runtime, &admin, name), &endpoints));
+    let [runner_one, runner_two] =
+        ["robin", "rita"].map(|name| client(&create_runner(&class, &runtime, &admin, name), &endpoints));
     runtime.block_on(async {
         set_checker(&instructor).await;
         for number in 0..CHECKS {
@@ -110,17 +115,17 @@ fn a_leader_that_dies_while_200_checks_wait_loses_none_and_repeats_none() {
             student.call(submit).await.expect("submitted");
         }
     });
-    let begun = runtime.block_on(lease(&one, "one"));
-    assert_eq!(begun.len(), 8);
+    let initial_leases = runtime.block_on(lease_checks(&runner_one, "one"));
+    assert_eq!(initial_leases.len(), 8);
     class.cluster.kill_leader();
     let (first, second) = runtime.block_on(async {
-        tokio::join!(check_all(one, "one", begun), async {
-            let work = lease(&two, "two").await;
-            check_all(two, "two", work).await
+        tokio::join!(check_all(runner_one, "one", initial_leases), async {
+            let leases = lease_checks(&runner_two, "two").await;
+            check_all(runner_two, "two", leases).await
         })
     });
-    let taken: Vec<String> = first.into_iter().chain(second).collect();
-    assert_eq!((taken.len(), taken.iter().collect::<BTreeSet<_>>().len()), (CHECKS, CHECKS));
+    let accepted_ids: Vec<String> = first.into_iter().chain(second).collect();
+    assert_eq!((accepted_ids.len(), accepted_ids.iter().collect::<BTreeSet<_>>().len()), (CHECKS, CHECKS));
     let get = v1::GetCheckerRequest { course: "cs101".into(), assignment: "hw1".into() };
     let counts = runtime.block_on(instructor.call(get)).expect("read").counts.expect("for graders");
     assert_eq!([counts.waiting, counts.running, counts.checked, counts.failed], [0, 0, 200, 0]);

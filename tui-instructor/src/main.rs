@@ -1,16 +1,20 @@
-//! lectern-instructor: courses from the staff's chair, and accounts from the administrator's. Full screen, or by
-//! subcommands.
+//! `lectern-instructor`: the program that staff use to run courses, and administrators use to manage accounts.
+//!
+//! With a subcommand, it runs once and exits: `cli` defines the arguments and `commands` implements them. Without one,
+//! it opens a full-screen interface: `screens` handle input and drawing, `model` holds their shared state, and
+//! `effects` performs their calls and file I/O. Start reading at `program`, which connects these parts to
+//! `lectern_tui_kit`.
 
 mod actions;
 mod cli;
 mod commands;
 mod effects;
-mod kept;
+mod grade_drafts;
 mod model;
 mod places;
-mod private;
+mod private_files;
 mod program;
-mod saving;
+mod retry;
 mod screens;
 #[cfg(test)]
 mod tests;
@@ -19,7 +23,7 @@ use std::process::ExitCode;
 use std::sync::Arc;
 
 use lectern_cli::args::GlobalArgs;
-use lectern_tui_kit::launch::{Opening, launch};
+use lectern_tui_kit::launch::{InitialState, launch};
 use lectern_tui_kit::shared::account;
 
 use effects::Env;
@@ -39,8 +43,8 @@ fn main() -> ExitCode {
             lectern_cli::run(command, move |_| global.clone(), commands::run)
         }
         None => launch(&cli.global, cli.tui, |session| {
-            let model = Model { account: account::State::of(&session), ..Model::default() };
-            Ok(Opening { env: Arc::new(Env::new(session)), model, first: HomeScreen::default() })
+            let model = Model { account: account::State::from_session(&session), ..Model::default() };
+            Ok(InitialState { env: Arc::new(Env::new(session)), model, first: HomeScreen::default() })
         }),
     }
 }

@@ -1,10 +1,11 @@
-//! The places that an instructor can open by name: `hw2`, `cs101`, `gradebook`. Only loaded ones are offered.
+//! The destinations that an instructor can jump to by name, such as `hw2`, `cs101` or `gradebook`. Only courses and
+//! assignments that are already loaded are offered.
 
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::place::Place;
-use lectern_tui_kit::shared::Shares;
+use lectern_tui_kit::shared::SharedScreens;
 use lectern_tui_kit::shared::calendar::CalendarScreen;
-use lectern_tui_kit::shared::notifications::News;
+use lectern_tui_kit::shared::notifications::NotificationList;
 use lectern_tui_kit::shared::search::SearchScreen;
 
 use crate::model::Model;
@@ -14,13 +15,13 @@ use crate::screens::audit::Audit;
 use crate::screens::course::{CourseScreen, Section};
 use crate::screens::courses::Courses;
 use crate::screens::listing::screen_of;
-use crate::screens::waiting::Waiting;
+use crate::screens::waiting::WorkToGrade;
 
 const ASSIGNMENT: &str = "assignment";
 const COURSE: &str = "course";
 const TAB: &str = "tab";
 const SCREEN: &str = "screen";
-/// Screens that belong to no course.
+/// The names and descriptions of screens that aren't tied to a course.
 const SCREENS: [(&str, &str); 4] = [
     ("to-grade", "Work to grade, in all courses"),
     ("notifications", "What happened lately"),
@@ -31,12 +32,12 @@ const SCREENS: [(&str, &str); 4] = [
 const ADMIN_SCREENS: [(&str, &str); 3] =
     [("courses", "All courses"), ("accounts", "All accounts"), ("audit", "The audit log of all courses")];
 
-/// All places: courses, their assignments, the tabs of each course, and screens.
+/// Lists all destinations: courses, their assignments and tabs, and global screens.
 pub fn all(model: &Model) -> Vec<Place> {
-    let courses = model.known.home.as_ref().map(|home| &*home.courses).unwrap_or_default();
+    let courses = model.cache.home.as_ref().map(|home| &*home.courses).unwrap_or_default();
     let mut places: Vec<Place> =
         courses.iter().map(|course| Place::new(&*course.slug, &*course.title, COURSE)).collect();
-    for (course, assignments) in &model.known.assignments {
+    for (course, assignments) in &model.cache.assignments {
         places.extend(assignments.iter().map(|assignment| {
             let title = assignment.settings.as_ref().map(|settings| settings.title.clone()).unwrap_or_default();
             Place::new(format!("{course}/{}", assignment.slug), title, ASSIGNMENT)
@@ -44,8 +45,8 @@ pub fn all(model: &Model) -> Vec<Place> {
     }
     for course in courses {
         places.extend(Section::ALL.map(|section| {
-            let title = format!("{} of {}", section.long(), course.title);
-            Place::new(format!("{}/{}", course.slug, section.long().to_lowercase()), title, TAB)
+            let title = format!("{} of {}", section.long_name(), course.title);
+            Place::new(format!("{}/{}", course.slug, section.long_name().to_lowercase()), title, TAB)
         }));
     }
     let admin_screens = if model.rights().admin { &ADMIN_SCREENS[..] } else { &[] };
@@ -53,26 +54,26 @@ pub fn all(model: &Model) -> Vec<Place> {
     places
 }
 
-/// Opens a place.
+/// Opens the screen for a destination.
 pub fn visit(place: &Place, cx: &mut Cx<'_>) {
     let (course, rest) = place.name.split_once('/').unwrap_or((&place.name, ""));
     match (place.kind, &*place.name) {
         (ASSIGNMENT, _) => {
             Instructor::open_assignment(cx, course, rest);
-            // A second screen opens below the first. The title line then names the course.
+            // The course screen opens underneath the assignment's, so that the title line names the course.
             cx.push(CourseScreen::new(course, Section::Assignments));
         }
         (COURSE, _) => cx.push(CourseScreen::new(course, Section::Assignments)),
         (TAB, _) => {
-            let section = Section::ALL.into_iter().find(|section| section.long().to_lowercase() == rest);
+            let section = Section::ALL.into_iter().find(|section| section.long_name().to_lowercase() == rest);
             cx.push(CourseScreen::new(course, section.unwrap_or(Section::Assignments)));
         }
         (_, "to-grade") => {
-            let home = cx.model.known.home.iter();
+            let home = cx.model.cache.home.iter();
             let courses = home.flat_map(|home| &home.courses).map(|course| course.slug.clone()).collect();
-            cx.push(screen_of(Waiting { courses }));
+            cx.push(screen_of(WorkToGrade { courses }));
         }
-        (_, "notifications") => cx.push(ListingScreen::new(News::default())),
+        (_, "notifications") => cx.push(ListingScreen::new(NotificationList::default())),
         (_, "calendar") => cx.push(CalendarScreen::default()),
         (_, "courses") => cx.push(screen_of(Courses)),
         (_, "accounts") => cx.push(screen_of(Accounts)),

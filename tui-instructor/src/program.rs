@@ -1,4 +1,4 @@
-//! The program: what the kit asks of it.
+//! Plugs the instructor program into `lectern_tui_kit`, and handles the messages that update the shared model.
 
 use std::sync::Arc;
 
@@ -9,24 +9,24 @@ use lectern_tui_kit::place::Place;
 use lectern_tui_kit::program::{Program, Reply};
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::screen::{self, Tone, Unsaved};
-use lectern_tui_kit::shared::talk::Role;
-use lectern_tui_kit::shared::{self, Shares, account};
+use lectern_tui_kit::shared::discussion::Role;
+use lectern_tui_kit::shared::{self, SharedScreens, account};
 use lectern_tui_kit::{placeholders, text};
 
 use crate::actions::SCOPES;
 use crate::effects::{self, Effect, Env, Made, Message, Read};
-use crate::kept::{self, Typed};
+use crate::grade_drafts::{self, Drafts};
 use crate::model::{AssignmentRef, Model, WorkRef};
 use crate::places;
 use crate::screens::codes::CodesScreen;
 use crate::screens::home::HomeScreen;
 use crate::screens::queue::QueueScreen;
 
-/// The program for instructors, assistants and administrators.
+/// The full-screen program for instructors, teaching assistants and administrators.
 #[derive(Debug)]
 pub enum Instructor {}
 
-/// The context of a screen's calls.
+/// The context passed to this program's screens.
 pub type Cx<'a> = screen::Cx<'a, Instructor>;
 
 impl Program for Instructor {
@@ -48,60 +48,68 @@ impl Program for Instructor {
 
     fn received(request: RequestId, message: Message, cx: &mut Cx<'_>) {
         match message {
-            // Streams that end after a sign-out have nothing to tell.
+            // Ignore shared messages after sign-out, since they come from streams that are shutting down.
             Message::Shared(message) if cx.model.account.signed_in => shared::received(&message, cx),
             Message::Me(Ok(me)) => {
                 cx.set_cluster_time(me.now_ms);
                 cx.model.me = me.user;
             }
-            Message::Work(place, result) => {
-                if cx.model.grading.came(&place, request, result) {
-                    ask_work(&place, cx);
+            Message::Work(work_ref, result) => {
+                if cx.model.grading.finish_load(&work_ref, request, result) {
+                    ensure_work_loaded(&work_ref, cx);
                 }
             }
-            Message::FileText(file, text) => cx.model.grading.text_came(file, text),
-            Message::Submissions(hw, Ok(mut rows)) => cx.model.heard_submissions(&hw, &mut rows),
-            Message::GradeWaits { place, key, failure } => cx.model.grading.waits(&place, &key, failure),
-            Message::Graded { place, key, result } => graded(&place, &key, result, cx),
-            Message::Marked { place, key, result } => {
-                tell_outcome(&place, result.as_ref().err(), cx);
-                if let Some(effect) = cx.model.grading.marked(&place, &key, result.map(|answer| *answer)) {
+            Message::FileText(file, text) => cx.model.grading.set_file_text(file, text),
+            Message::Submissions(hw, Ok(mut rows)) => cx.model.set_submissions(&hw, &mut rows),
+            Message::GradeWaits { place: work_ref, key, failure } => {
+                cx.model.grading.set_waiting(&work_ref, &key, failure)
+            }
+            Message::Graded { place: work_ref, key, result } => on_grade_result(&work_ref, &key, result, cx),
+            Message::Marked { place: work_ref, key, result } => {
+                report_save_outcome(&work_ref, result.as_ref().err(), cx);
+                if let Some(effect) = cx.model.grading.finish_marks_save(&work_ref, &key, result.map(|answer| *answer))
+                {
                     cx.run(effect);
                 }
-                keep_typed(&place.hw, cx);
+                persist_drafts(&work_ref.hw, cx);
             }
-            Message::Noted { spot, key, result } => {
-                if let Some(effect) = cx.model.grading.notes.decided(&spot, &key, result.as_deref().ok()) {
+            Message::Noted { spot: line_ref, key, result } => {
+                if let Some(effect) =
+                    cx.model.grading.pending_comments.finish_save(&line_ref, &key, result.as_deref().ok())
+                {
                     cx.run(effect);
                 }
                 match result {
-                    Ok(comments) => cx.model.grading.noted(&spot.place, spot.attempt, comments),
+                    Ok(comments) => cx.model.grading.set_line_comments(&line_ref.work_ref, line_ref.attempt, comments),
                     Err(failure) => {
-                        let words = format!("{}: comment on line {} NOT saved", spot.place.user, spot.line);
-                        cx.toast(Tone::Bad, format!("{words}: {}", failure.sentence()));
+                        let prefix = format!("{}: comment on line {} NOT saved", line_ref.work_ref.user, line_ref.line);
+                        cx.toast(Tone::Bad, format!("{prefix}: {}", failure.sentence()));
                     }
                 }
-                keep_typed(&spot.place.hw, cx);
+                persist_drafts(&line_ref.work_ref.hw, cx);
             }
-            Message::Policy(course, Ok(policy)) => drop(cx.model.known.policies.insert(course, policy)),
-            Message::Marks(place, Ok(answer)) => cx.model.grading.heard_marks(&place, &answer),
-            Message::Rubric(hw, Ok(rubric)) => cx.model.grading.judged_by(&hw, rubric),
-            Message::Recalled(hw, typed) => recalled(&hw, typed, cx),
-            Message::Kept(hw, is_kept) => {
-                cx.model.grading.written(&hw, is_kept);
-                keep_typed(&hw, cx);
+            Message::Policy(course, Ok(policy)) => drop(cx.model.cache.policies.insert(course, policy)),
+            Message::Marks(work_ref, Ok(answer)) => cx.model.grading.update_marks(&work_ref, &answer),
+            Message::Rubric(hw, Ok(rubric)) => cx.model.grading.set_rubric(&hw, rubric),
+            Message::Recalled(hw, drafts) => restore_drafts(&hw, drafts, cx),
+            Message::Kept(hw, succeeded) => {
+                cx.model.grading.finish_draft_write(&hw, succeeded);
+                persist_drafts(&hw, cx);
             }
-            Message::Holds(hw, Ok(holds)) => drop(cx.model.known.holds.insert(hw, holds)),
-            // The result of a change is reported even if its screen was closed.
+            Message::Holds(hw, Ok(holds)) => drop(cx.model.cache.holds.insert(hw, holds)),
+            // Report a failed change even if the screen that made it has been closed.
             Message::Changed(Err(failure)) if cx.model.account.signed_in => {
-                cx.toast(Tone::Bad, format!("The last change was not saved: {}", placeholders::sentence(&failure)));
+                cx.toast(
+                    Tone::Bad,
+                    format!("The last change was not saved: {}", placeholders::failure_message(&failure)),
+                );
             }
-            // Codes are told only once: they are shown wherever the person is by now.
+            // The cluster returns one-time codes only once, so show them whichever screen is open.
             Message::Changed(Ok(made)) if cx.model.account.signed_in => {
                 if let Made::IssueCodes(answer) = *made
                     && !answer.codes.is_empty()
                 {
-                    cx.push(CodesScreen::of(answer));
+                    cx.push(CodesScreen::from_response(answer));
                 }
             }
             _ => {}
@@ -112,12 +120,17 @@ impl Program for Instructor {
         let grades = |count: usize| format!("{} not saved", text::count(count as u64, "grade"));
         let comments = |count: usize| format!("{} on lines not saved", text::count(count as u64, "comment"));
         let grading = &model.grading;
-        match (grading.unkept(), grading.unkept_notes(), grading.notes.refused().count(), grading.typed()) {
+        match (
+            grading.unpersisted_grades(),
+            grading.unpersisted_comments(),
+            grading.pending_comments.refused().count(),
+            grading.typed_count(),
+        ) {
             (0, 0, 0, 0) => None,
-            (0, 0, 0, typed) => Some(Unsaved::Kept(grades(typed))),
-            (0, 0, refused, _) => Some(Unsaved::Kept(comments(refused))),
-            (0, unkept, ..) => Some(Unsaved::Typed(comments(unkept))),
-            (unkept, ..) => Some(Unsaved::Typed(grades(unkept))),
+            (0, 0, 0, typed) => Some(Unsaved::SavedLocally(grades(typed))),
+            (0, 0, refused, _) => Some(Unsaved::SavedLocally(comments(refused))),
+            (0, unpersisted, ..) => Some(Unsaved::Typed(comments(unpersisted))),
+            (unpersisted, ..) => Some(Unsaved::Typed(grades(unpersisted))),
         }
     }
 
@@ -141,63 +154,65 @@ impl Program for Instructor {
     }
 }
 
-/// Asks for a work, unless it is here as it is now, or on its way.
-pub fn ask_work(place: &WorkRef, cx: &mut Cx<'_>) {
-    if let Some(read) = cx.model.grading.wanted(place) {
+/// Loads a student's submission, unless it is up to date or already loading.
+pub fn ensure_work_loaded(work_ref: &WorkRef, cx: &mut Cx<'_>) {
+    if let Some(read) = cx.model.grading.load_effect(work_ref) {
         let request = cx.run(read);
-        cx.model.grading.asked(place, request);
+        cx.model.grading.start_load(work_ref, request);
     }
 }
 
-/// Has this machine keep what is typed for an assignment. One write at a time, so that the last one is the newest.
-pub fn keep_typed(hw: &AssignmentRef, cx: &mut Cx<'_>) {
-    if let Some((before, typed)) = cx.model.grading.begin_keeping(hw) {
-        cx.run(Effect::Keep { username: cx.model.account.username.clone(), hw: hw.clone(), before, typed });
+/// Writes an assignment's unsaved input to its draft file. Only one write runs at a time, so an older write can't
+/// overwrite a newer one.
+pub fn persist_drafts(hw: &AssignmentRef, cx: &mut Cx<'_>) {
+    if let Some((before, drafts)) = cx.model.grading.begin_draft_write(hw) {
+        cx.run(Effect::SaveDrafts { username: cx.model.account.username.clone(), hw: hw.clone(), before, drafts });
     }
 }
 
-/// Restores input that this machine saved. Input for students who left the list, or whose names changed when the grades
-/// were posted, is dropped: nobody could save it or undo it.
-fn recalled(hw: &AssignmentRef, mut typed: Typed, cx: &mut Cx<'_>) {
-    if let Some(rows) = cx.model.known.submissions.get(hw) {
+/// Restores drafts loaded from disk. Drops the drafts of students who are no longer listed, or whose listed names
+/// changed when grades were posted, since nobody could save or discard them.
+fn restore_drafts(hw: &AssignmentRef, mut drafts: Drafts, cx: &mut Cx<'_>) {
+    if let Some(rows) = cx.model.cache.submissions.get(hw) {
         let listed = || rows.iter().filter_map(|row| row.submitter.as_ref());
-        typed.retain(|name, _| listed().any(|person| person.username == kept::whose(name)));
+        drafts.retain(|key, _| listed().any(|person| person.username == grade_drafts::student_of(key)));
     }
-    for comment in cx.model.grading.recalled(hw, typed) {
+    for comment in cx.model.grading.restore_drafts(hw, drafts) {
         cx.run(comment);
     }
-    keep_typed(hw, cx);
+    persist_drafts(hw, cx);
 }
 
-/// The cluster has decided on a grade: what waited behind it is sent, and a refusal is told wherever the person is.
-fn graded(place: &WorkRef, key: &str, result: Result<v1::Grade, Failure>, cx: &mut Cx<'_>) {
-    tell_outcome(place, result.as_ref().err(), cx);
-    if let Some(effect) = cx.model.grading.decided(place, key, result) {
+/// Handles the response to a grade save: reports the outcome, sends any queued save and updates the draft file.
+fn on_grade_result(work_ref: &WorkRef, key: &str, result: Result<v1::Grade, Failure>, cx: &mut Cx<'_>) {
+    report_save_outcome(work_ref, result.as_ref().err(), cx);
+    if let Some(effect) = cx.model.grading.finish_grade_save(work_ref, key, result) {
         cx.run(effect);
     }
-    keep_typed(&place.hw, cx);
+    persist_drafts(&work_ref.hw, cx);
 }
 
-/// Tells of a refusal, and reads what came between. What is saved after all is told in its place.
-fn tell_outcome(place: &WorkRef, failure: Option<&Failure>, cx: &mut Cx<'_>) {
+/// Notifies the user if a grade was refused, or if a previously refused grade is now saved. Reloads the submission
+/// after a conflict.
+fn report_save_outcome(work_ref: &WorkRef, failure: Option<&Failure>, cx: &mut Cx<'_>) {
     let Some(failure) = failure else {
-        if cx.model.grading.refused.remove(place) {
-            cx.toast(Tone::Good, format!("{}: grade saved.", place.user));
+        if cx.model.grading.refused.remove(work_ref) {
+            cx.toast(Tone::Good, format!("{}: grade saved.", work_ref.user));
         }
         return;
     };
-    cx.model.grading.refused.insert(place.clone());
-    cx.toast(Tone::Bad, format!("{}: grade NOT saved: {}", place.user, failure.sentence()));
-    if failure.is_for("STALE_REVISION") || failure.is_for("ATTEMPT_REQUIRED") {
-        // Somebody else graded meanwhile, or work came in: it is shown beside what was typed, and a second save is made
-        // in its knowledge.
-        let request = cx.run(Effect::Read(Read::Work(place.clone(), 0)));
-        cx.model.grading.asked(place, request);
-        cx.run(Effect::Read(Read::Submissions(place.hw.clone())));
+    cx.model.grading.refused.insert(work_ref.clone());
+    cx.toast(Tone::Bad, format!("{}: grade NOT saved: {}", work_ref.user, failure.sentence()));
+    if failure.has_reason("STALE_REVISION") || failure.has_reason("ATTEMPT_REQUIRED") {
+        // Another grader changed the grade, or the student submitted meanwhile. Reload to show the new state next to
+        // the typed input, and to base the next save on it.
+        let request = cx.run(Effect::Read(Read::Work(work_ref.clone(), 0)));
+        cx.model.grading.start_load(work_ref, request);
+        cx.run(Effect::Read(Read::Submissions(work_ref.hw.clone())));
     }
 }
 
-impl Shares for Instructor {
+impl SharedScreens for Instructor {
     const ROLE: Role = Role::Staff;
 
     fn effect(effect: shared::Effect) -> Effect {
@@ -208,7 +223,7 @@ impl Shares for Instructor {
         Message::Shared(message)
     }
 
-    fn shared(message: Message) -> Option<shared::Message> {
+    fn into_shared(message: Message) -> Option<shared::Message> {
         match message {
             Message::Shared(message) => Some(message),
             _ => None,
@@ -220,7 +235,7 @@ impl Shares for Instructor {
     }
 
     fn signed_in(cx: &mut Cx<'_>, user: v1::User) {
-        cx.model.forget();
+        cx.model.clear_user_data();
         cx.model.me = Some(user);
         cx.reset(HomeScreen::default());
     }
@@ -230,8 +245,9 @@ impl Shares for Instructor {
     }
 
     fn open_assignment(cx: &mut Cx<'_>, course: &str, assignment: &str) {
-        let known = cx.model.known.assignments.get(course).and_then(|all| all.iter().find(|it| it.slug == assignment));
-        let named = || v1::Assignment { course_slug: course.into(), slug: assignment.into(), ..Default::default() };
-        cx.push(QueueScreen::new(known.cloned().unwrap_or_else(named)));
+        let known = cx.model.cache.assignments.get(course).and_then(|all| all.iter().find(|it| it.slug == assignment));
+        let placeholder =
+            || v1::Assignment { course_slug: course.into(), slug: assignment.into(), ..Default::default() };
+        cx.push(QueueScreen::new(known.cloned().unwrap_or_else(placeholder)));
     }
 }

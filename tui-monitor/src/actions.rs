@@ -1,8 +1,8 @@
-//! The monitor's own actions.
+//! The actions and key bindings that are specific to the monitor.
 
 use lectern_tui_kit::action::{Action, BOTTOM, DOWN, Group, PAGE_DOWN, PAGE_UP, TOP, UP};
 
-/// Hold the picture.
+/// Pauses or resumes screen updates.
 pub const HOLD: Action = Action::new(
     "hold",
     &["space"],
@@ -10,19 +10,19 @@ pub const HOLD: Action = Action::new(
     "Pause the screen to read or copy it, or continue. The log keeps recording.",
 )
 .in_bar();
-/// The other pane.
+/// Switches focus between the node table and the event log.
 pub const NEXT_PANE: Action =
     Action::new("next-pane", &["tab"], "nodes/log", "Switch between the nodes and the log.").in_bar();
-/// The next node.
+/// Shows the next node.
 pub const NEXT_NODE: Action = Action::new("next-node", &["]", "tab"], "next node", "Show the next node.").in_bar();
-/// The node before.
+/// Shows the previous node.
 pub const PREVIOUS_NODE: Action =
     Action::new("previous-node", &["[", "shift-tab"], "previous node", "Show the previous node.").in_bar();
 
-/// On the first screen.
+/// The actions on the overview screen.
 pub const OVERVIEW: Group = Group { name: "overview", title: "Overview", actions: &[NEXT_PANE, HOLD] };
-/// On the screen of one node.
+/// The actions on a node's detail screen.
 pub const ONE_NODE: Group = Group { name: "node", title: "A node", actions: &[NEXT_NODE, PREVIOUS_NODE, HOLD] };
-/// Moving in what is longer than the screen.
+/// The actions for scrolling content that doesn't fit on the screen.
 pub const SCROLL: Group =
     Group { name: "scroll", title: "Scrolling", actions: &[DOWN, UP, PAGE_DOWN, PAGE_UP, TOP, BOTTOM] };

@@ -1,14 +1,15 @@
-//! `admin-code`: how an administrator comes back whom no other one can let in.
+//! The `admin-code` subcommand, which restores an administrator's access when no other administrator can.
 
 use lectern_cli::{Result, Session, json, text};
 use lectern_proto::v1;
 
-use crate::orders::told;
+use crate::orders::explain_no_leader;
 
-/// Has a one-time code made for an administrator, and shows it.
-pub async fn make(username: String, create: bool, session: &Session) -> Result<()> {
-    let made = session.client().call(v1::IssueAdminCodeRequest { username, create }).await;
-    let issued = told(made, session).await?.code.unwrap_or_default();
+/// Asks the cluster for a one-time code for an administrator and prints it. If `create` is set, a missing account is
+/// created.
+pub async fn issue(username: String, create: bool, session: &Session) -> Result<()> {
+    let result = session.client().call(v1::IssueAdminCodeRequest { username, create }).await;
+    let issued = explain_no_leader(result, session).await?.code.unwrap_or_default();
     session.show(json::code(&issued), || {
         let username = issued.person.clone().unwrap_or_default().username;
         format!(

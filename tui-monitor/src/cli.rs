@@ -1,4 +1,4 @@
-//! The subcommands.
+//! The monitor's command-line options and subcommands.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -10,7 +10,7 @@ use lectern_tui_kit::guide::GuideCommand;
 use lectern_tui_kit::settings::TuiArgs;
 
 /// The help text below the options.
-const MORE: &str = "\
+const AFTER_HELP: &str = "\
 The monitor finds the nodes at --endpoint, else at LECTERN_ENDPOINTS (separated
 by commas), else at the address that `lectern-student connect` or
 `lectern-instructor connect` saved, else at 127.0.0.1:7600. One node that
@@ -35,50 +35,50 @@ Exit codes:
 /// Without a subcommand the monitor opens full screen. It needs no sign-in, and works even if the cluster has no
 /// majority.
 #[derive(Parser, Debug)]
-#[command(name = "lectern-monitor", version, about, propagate_version = true, after_long_help = MORE)]
+#[command(name = "lectern-monitor", version, about, propagate_version = true, after_long_help = AFTER_HELP)]
 pub struct Cli {
-    /// Options of every subcommand.
+    /// Options shared by all subcommands.
     #[command(flatten)]
     pub global: GlobalArgs,
-    /// As whom to operate.
+    /// The operator's credentials.
     #[command(flatten)]
     pub operator: OperatorArgs,
-    /// Options of the full screen.
+    /// Options for full-screen mode.
     #[command(flatten)]
     pub tui: TuiArgs,
-    /// The subcommand; without one, the full screen opens.
+    /// The subcommand to run. Without one, the monitor opens full screen.
     #[command(subcommand)]
     pub command: Option<Command>,
 }
 
-/// The operator's credentials: an operator's certificate, made by `lectern-server certs operator`; in a cluster without TLS, the key in the
-/// data directory of a node.
+/// The operator's credentials: a certificate from `lectern-server certs operator` or, in a cluster without TLS, the key
+/// from a node's data directory.
 #[derive(Args, Clone, Debug, Default)]
 #[command(next_help_heading = GLOBAL_OPTIONS)]
 pub struct OperatorArgs {
     /// An operator's certificate, from `lectern-server certs operator`.
     #[arg(long, global = true, value_name = "FILE", env = "LECTERN_CERT", hide_env = true, requires = "key")]
     pub cert: Option<PathBuf>,
-    /// The key of the certificate.
+    /// The certificate's private key.
     #[arg(long, global = true, value_name = "FILE", env = "LECTERN_KEY", hide_env = true, requires = "cert")]
     pub key: Option<PathBuf>,
-    /// In a cluster without TLS: the data directory of a node, or the operator.key in it.
+    /// For a cluster without TLS: a node's data directory, or the operator.key file in it.
     #[arg(long, global = true, value_name = "FILE", env = "LECTERN_OPERATOR_KEY", hide_env = true)]
     pub operator_key: Option<PathBuf>,
-    /// Your name for the history of changes, if you have no certificate; by default your user name on this machine.
+    /// Your name in the change history, if you have no certificate. Defaults to your local user name.
     #[arg(long, global = true, value_name = "NAME", env = "LECTERN_OPERATOR", hide_env = true)]
     pub operator: Option<String>,
 }
 
 impl Cli {
-    /// Returns whether it is of use to somebody who is no operator.
-    pub fn is_for_everybody(&self) -> bool {
-        self.command.is_none() || !self.needs_operator()
+    /// Returns true if the command, or full-screen mode, also works without operator credentials.
+    pub fn works_without_credentials(&self) -> bool {
+        self.command.is_none() || !self.uses_credentials()
     }
 
-    /// Returns whether an operator's key is of any use to it: the full screen shows and orders, a subcommand does one
-    /// of both.
-    pub fn needs_operator(&self) -> bool {
+    /// Returns true if the command can use operator credentials. Full-screen mode uses them for node commands, but also
+    /// runs without them.
+    pub fn uses_credentials(&self) -> bool {
         match &self.command {
             Some(Command::Status { .. } | Command::Watch { .. } | Command::Guide(_)) => false,
             Some(Command::Members { command }) => {
@@ -90,18 +90,18 @@ impl Cli {
 }
 
 impl OperatorArgs {
-    /// Both, or none.
-    pub fn files(&self) -> Option<(PathBuf, PathBuf)> {
+    /// Returns the paths of the certificate and its key, if both were given.
+    pub fn certificate_files(&self) -> Option<(PathBuf, PathBuf)> {
         self.cert.clone().zip(self.key.clone())
     }
 
-    /// Returns why nodes would refuse this certificate, as far as this machine can tell.
-    pub fn problem(&self) -> Option<String> {
-        let (certificate, key) = self.files()?;
-        OwnCertificate::load_valid(&certificate, &key).err().map(|problem| problem.to_string())
+    /// Checks the certificate locally. Returns the reason why nodes would reject it, if there is one.
+    pub fn certificate_error(&self) -> Option<String> {
+        let (certificate, key) = self.certificate_files()?;
+        OwnCertificate::load_valid(&certificate, &key).err().map(|error| error.to_string())
     }
 
-    /// The key of an operator without a certificate, and what they are called.
+    /// Returns the operator key's path and the operator's name, if `--operator-key` was given.
     pub fn key_and_name(&self) -> Option<(PathBuf, String)> {
         let user =
             || std::env::var("USER").ok().filter(|name| is_operator_name(name)).unwrap_or_else(|| "operator".into());
@@ -110,9 +110,9 @@ impl OperatorArgs {
     }
 }
 
-/// Which node, and whether it is asked first.
+/// The arguments shared by `drain`, `restore` and `remove`.
 #[derive(Args, Clone, Copy, Debug)]
-pub struct OrderArgs {
+pub struct NodeCommandArgs {
     /// The node's number.
     #[arg(value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
     pub node: u64,
@@ -121,10 +121,10 @@ pub struct OrderArgs {
     pub yes: bool,
 }
 
-/// Whether it is waited for.
+/// The `--wait` option of commands that finish in the background.
 #[derive(Args, Clone, Copy, Debug, Default)]
 pub struct WaitArg {
-    /// Wait until it is done, for at most this long, and fail if it is not; without a time, for five minutes.
+    /// Wait for the change to finish, and fail if it takes longer than TIME (five minutes if omitted).
     #[arg(long, value_name = "TIME", value_parser = duration, num_args = 0..=1, require_equals = true, default_missing_value = "5m")]
     pub wait: Option<Duration>,
 }
@@ -134,33 +134,33 @@ pub struct WaitArg {
 pub enum MembersCommand {
     /// List the latest changes to the cluster's members, and who made them.
     History,
-    /// Wait until a node is a member of the cluster, and fail if it does not become one.
+    /// Wait until a node has joined the cluster, and fail on timeout.
     Await {
         /// The node's number.
         #[arg(value_name = "N", value_parser = clap::value_parser!(u64).range(1..))]
         node: u64,
         /// The role to wait for; a voter also counts as a learner.
-        #[arg(long = "as", value_enum, default_value_t = Belongs::Learner)]
-        standing: Belongs,
+        #[arg(long = "as", value_enum, default_value_t = MemberRole::Learner)]
+        standing: MemberRole,
         /// How long to wait.
         #[arg(long, value_name = "TIME", default_value = "5m", value_parser = duration)]
         within: Duration,
     },
-    /// Tokens with which nodes join.
+    /// Manage the tokens that new nodes use to join.
     #[command(subcommand)]
     Token(TokenCommand),
 }
 
-/// As what a node belongs to the cluster.
+/// The role that `members await` waits for.
 #[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Belongs {
+pub enum MemberRole {
     /// The node gets all data, but has no vote.
     Learner,
     /// The node has a vote.
     Voter,
 }
 
-/// Tokens that nodes join with.
+/// Subcommands for join tokens.
 #[derive(Subcommand, Debug)]
 pub enum TokenCommand {
     /// Create a token. It is shown once.
@@ -168,11 +168,11 @@ pub enum TokenCommand {
         /// A label, such as the name of the new machine.
         #[arg(long)]
         label: Option<String>,
-        /// How many nodes can join with it.
+        /// How many nodes can join with the token.
         #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=100))]
         uses: u32,
-        /// How long it is valid, at most 30 days.
-        #[arg(long, value_name = "TIME", default_value = "1h", value_parser = lifetime)]
+        /// How long the token is valid, at most 30 days.
+        #[arg(long, value_name = "TIME", default_value = "1h", value_parser = parse_lifetime)]
         expires: Duration,
         /// Print only the token.
         #[arg(long)]
@@ -182,12 +182,12 @@ pub enum TokenCommand {
     List,
     /// Revoke a token, so that no more nodes can join with it.
     Revoke {
-        /// Its id, or the first characters of it, as the list shows it.
+        /// The token's id from `list`, or a prefix of the id.
         token: String,
     },
 }
 
-/// The subcommands.
+/// The monitor's subcommands.
 #[derive(Subcommand, Debug)]
 pub enum Command {
     /// Print the state of the cluster once.
@@ -204,7 +204,7 @@ pub enum Command {
     },
     /// List the members of the cluster, their health, and the next change.
     Members {
-        /// A subcommand for members; without one, they are listed.
+        /// Without a subcommand, the members are listed.
         #[command(subcommand)]
         command: Option<MembersCommand>,
     },
@@ -212,25 +212,25 @@ pub enum Command {
     ///
     /// The node stops leading, and gives up its vote when another node can take it.
     Drain {
-        /// Which.
+        /// The node to drain.
         #[command(flatten)]
-        order: OrderArgs,
-        /// Until it neither leads nor votes.
+        order: NodeCommandArgs,
+        /// Whether to wait until the node neither leads nor votes.
         #[command(flatten)]
         wait: WaitArg,
     },
     /// Restore a drained node.
     Restore {
-        /// Which.
+        /// The node to restore.
         #[command(flatten)]
-        order: OrderArgs,
+        order: NodeCommandArgs,
     },
-    /// Remove a node from the cluster for good. Its number is never reused.
+    /// Remove a node from the cluster permanently. Its number is never reused.
     Remove {
-        /// Which.
+        /// The node to remove.
         #[command(flatten)]
-        order: OrderArgs,
-        /// Until it has left.
+        order: NodeCommandArgs,
+        /// Whether to wait until the node has left.
         #[command(flatten)]
         wait: WaitArg,
     },
@@ -248,7 +248,7 @@ pub enum Command {
     /// First set the clocks of the nodes (NTP). Receipts with a time in the future are marked as wrong.
     CorrectTime {
         /// Also mark all receipts since this time, such as 2026-12-24T10:00:00Z.
-        #[arg(long, value_name = "TIME", value_parser = moment)]
+        #[arg(long, value_name = "TIME", value_parser = parse_timestamp)]
         false_since: Option<i64>,
         /// Don't ask for confirmation.
         #[arg(long)]
@@ -274,19 +274,19 @@ pub enum Command {
         #[arg(long)]
         new: bool,
     },
-    /// Keys, completions, manual.
+    /// Subcommands that print key bindings, shell completions and manual pages.
     #[command(flatten)]
     Guide(GuideCommand),
 }
 
-/// A moment with its offset from UTC, in Unix milliseconds.
-fn moment(text: &str) -> Result<i64, String> {
+/// Parses a date and time with a UTC offset into Unix milliseconds.
+fn parse_timestamp(text: &str) -> Result<i64, String> {
     let example = "write a date, a time and an offset, such as 2026-12-24T10:00:00Z";
     text.parse::<jiff::Timestamp>().map(jiff::Timestamp::as_millisecond).map_err(|_| example.to_owned())
 }
 
-/// A length of time that is one: the leader takes none for the usual one.
-fn lifetime(text: &str) -> Result<Duration, String> {
+/// Parses a token's lifetime. Rejects zero, which the leader would treat as the default lifetime.
+fn parse_lifetime(text: &str) -> Result<Duration, String> {
     let length = duration(text)?;
     if length.is_zero() {
         Err("a token needs some time to be used; write a time such as 1h".into())
@@ -300,26 +300,27 @@ mod tests {
     use super::*;
 
     #[test]
-    fn options_of_every_subcommand_stand_apart_from_its_own() {
+    fn global_options_have_own_help_heading() {
         let program = <Cli as clap::CommandFactory>::command();
         let (global, own): (Vec<_>, Vec<_>) = program.get_arguments().partition(|option| option.is_global_set());
         assert!(global.iter().all(|option| option.get_help_heading() == Some(GLOBAL_OPTIONS)), "{global:?}");
         assert!(own.iter().all(|option| option.get_help_heading() != Some(GLOBAL_OPTIONS)), "{own:?}");
     }
 
+    /// `LECTERN_OPERATOR` may be set permanently, so a name without a key must not break `status`.
     #[test]
-    fn a_name_that_is_always_set_keeps_nobody_from_looking() {
+    fn accepts_operator_name_without_key() {
         let cli = Cli::try_parse_from(["lectern-monitor", "status", "--operator", "ada"]).unwrap();
         assert!(cli.operator.key_and_name().is_none());
     }
 
     #[test]
-    fn a_token_that_is_to_last_no_time_is_refused_and_does_not_last_the_usual_time() {
+    fn rejects_zero_token_lifetime() {
         let parse = |expires| {
             Cli::try_parse_from(["lectern-monitor", "members", "token", "create", "--expires", expires]).map(drop)
         };
-        for none in ["0s", "0ms", "0"] {
-            assert!(parse(none).unwrap_err().to_string().contains("needs some time"), "{none}");
+        for zero in ["0s", "0ms", "0"] {
+            assert!(parse(zero).unwrap_err().to_string().contains("needs some time"), "{zero}");
         }
         assert!(parse("90m").is_ok());
     }

@@ -1,5 +1,5 @@
-//! The monitor as the kit runs it, and what it does outside its update: to ask each node, again and again, and to carry an
-//! operator's orders to the leader.
+//! The monitor's `Program` implementation and its effects: polling each node's status, and sending operator commands to
+//! the leader.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -16,98 +16,98 @@ use crate::model::Model;
 use crate::node_command::NodeCommand;
 use crate::screens;
 
-/// Between the beginnings of two questions to one node.
-const EVERY: Duration = Duration::from_millis(500);
-/// A node that says nothing for so long does not answer: one that is stopped accepts connections and stays silent.
-const PATIENCE: Duration = Duration::from_secs(2);
+/// The time between the starts of two status requests to one node.
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// How long to wait for a node's status. A suspended process still accepts connections, but never responds.
+const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// The program.
+/// The full-screen monitor, which `lectern_tui_kit` runs as a `Program`.
 #[derive(Debug)]
 pub struct Monitor;
 
-/// Its effects.
+/// The network operations that the screens can request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Effect {
-    /// Ask one node how it is, twice a second, for as long as the program runs. Each has a task of its own, so that a
-    /// dead one never delays the others.
-    Follow {
-        /// The address.
+    /// Polls one node's status twice a second until the program exits. Each node has its own task, so a dead node never
+    /// delays the others.
+    Poll {
+        /// The node's address.
         address: String,
     },
-    /// Ask the leader what an order would lead to.
-    Ask {
-        /// The command.
+    /// Asks the leader what a command would do, without running it.
+    Preview {
+        /// The command to preview.
         command: NodeCommand,
-        /// With which node.
+        /// The target node's number.
         node: u64,
     },
-    /// Order it.
-    Order {
-        /// The command.
+    /// Tells the leader to run a command.
+    Execute {
+        /// The command to run.
         command: NodeCommand,
-        /// With which node.
+        /// The target node's number.
         node: u64,
     },
 }
 
 /// The result of an effect.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Heard {
-    /// Of a node that is followed.
-    Status(Answer),
-    /// The consequences of an order, or why it cannot be given.
-    Advice(Result<String, Failure>),
-    /// The result of an order.
+pub enum Message {
+    /// The result of polling a node.
+    Status(PollResult),
+    /// The leader's description of what a command would do, or the reason why it can't run.
+    Preview(Result<String, Failure>),
+    /// The result of running a command.
     Done(Result<String, Failure>),
 }
 
-/// The result of asking one node.
+/// The result of one status request to a node.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Answer {
-    /// The address.
+pub struct PollResult {
+    /// The node's address.
     pub address: String,
-    /// The duration, in microseconds.
+    /// The request's round-trip time, in microseconds.
     pub round_trip_us: u64,
-    /// Its word, or why there is none.
+    /// The node's status, or an error message if the request failed.
     pub result: Result<Box<GetStatusResponse>, String>,
 }
 
 impl Program for Monitor {
     type Model = Model;
     type Effect = Effect;
-    type Message = Heard;
+    type Message = Message;
     type Env = Arc<Session>;
 
     const NAME: &'static str = "lectern-monitor";
     const SCOPES: &'static [Scope] = screens::SCOPES;
-    // It says of each node by itself whether it answers.
-    const TELLS_LINK: bool = false;
+    // The monitor shows each node's reachability itself, so it doesn't need the kit's connection warnings.
+    const REPORTS_CONNECTION: bool = false;
 
     async fn perform(env: Arc<Session>, effect: Effect, reply: Reply<Self>) {
         match effect {
-            Effect::Follow { address } => follow(&env, &address, &reply).await,
-            Effect::Ask { command, node } => {
-                let advice = command.ask(env.client(), node).await;
-                reply.send(Heard::Advice(advice.map_err(Failure::from))).await;
+            Effect::Poll { address } => poll_node(&env, &address, &reply).await,
+            Effect::Preview { command, node } => {
+                let preview = command.preview(env.client(), node).await;
+                reply.send(Message::Preview(preview.map_err(Failure::from))).await;
             }
-            Effect::Order { command, node } => {
-                let done = command.order(env.client(), node).await;
-                reply.send(Heard::Done(done.map_err(Failure::from))).await;
+            Effect::Execute { command, node } => {
+                let done = command.execute(env.client(), node).await;
+                reply.send(Message::Done(done.map_err(Failure::from))).await;
             }
         }
     }
 
     fn is_change(effect: &Effect) -> bool {
-        matches!(effect, Effect::Order { .. })
+        matches!(effect, Effect::Execute { .. })
     }
 
-    fn received(_request: RequestId, heard: Heard, cx: &mut Cx<'_, Self>) {
-        // The first screen follows the nodes, and is open for as long as the program runs.
-        screens::tell(heard, cx);
+    fn received(_request: RequestId, message: Message, cx: &mut Cx<'_, Self>) {
+        // The overview screen stays open and handles all poll results, so only command results matter here.
+        screens::show_result(message, cx);
     }
 
     fn headline(model: &Model) -> String {
-        let live = if model.is_held() { "held" } else { "live" };
+        let live = if model.is_paused() { "held" } else { "live" };
         match model.operator() {
             Some(name) => format!("operator {}, {live}", text::clean(name)),
             None => live.into(),
@@ -119,29 +119,30 @@ impl Program for Monitor {
     }
 }
 
-async fn follow(session: &Session, address: &str, reply: &Reply<Monitor>) {
-    let mut ticks = tokio::time::interval(EVERY);
+/// Polls a node's status forever and sends each result to the UI.
+async fn poll_node(session: &Session, address: &str, reply: &Reply<Monitor>) {
+    let mut ticks = tokio::time::interval(POLL_INTERVAL);
     ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     loop {
         ticks.tick().await;
-        reply.send(Heard::Status(ask(session, address).await)).await;
+        reply.send(Message::Status(fetch_status(session, address).await)).await;
     }
 }
 
-async fn ask(session: &Session, address: &str) -> Answer {
-    let asked = Instant::now();
-    let result = tokio::time::timeout(PATIENCE, session.client().status_of(address)).await;
+async fn fetch_status(session: &Session, address: &str) -> PollResult {
+    let started = Instant::now();
+    let result = tokio::time::timeout(STATUS_TIMEOUT, session.client().status_of(address)).await;
     let result = match result {
         Ok(Ok(status)) => Ok(Box::new(status)),
         Ok(Err(error)) => {
-            let words = match error {
+            let reason = match error {
                 Error::Unreachable { message, .. } => message,
                 other => other.to_string(),
             };
-            Err(words.strip_prefix(&format!("{address}: ")).map(ToOwned::to_owned).unwrap_or(words))
+            Err(reason.strip_prefix(&format!("{address}: ")).map(ToOwned::to_owned).unwrap_or(reason))
         }
-        Err(_) => Err(format!("no answer within {} seconds", PATIENCE.as_secs())),
+        Err(_) => Err(format!("no answer within {} seconds", STATUS_TIMEOUT.as_secs())),
     };
-    let round_trip_us = u64::try_from(asked.elapsed().as_micros()).unwrap_or(u64::MAX);
-    Answer { address: address.to_owned(), round_trip_us, result }
+    let round_trip_us = u64::try_from(started.elapsed().as_micros()).unwrap_or(u64::MAX);
+    PollResult { address: address.to_owned(), round_trip_us, result }
 }

@@ -1,101 +1,102 @@
-//! Figures of the last minutes, one a bucket of time: what the charts draw.
+//! Time series for the monitor's charts. Each covers the last few minutes, with one value per time bucket.
 
 use std::collections::VecDeque;
 
 use lectern_tui_kit::render_context::Canvas;
-use lectern_tui_kit::widgets::chart::{Sparkline, Words};
+use lectern_tui_kit::widgets::chart::{Sparkline, ValueFormatter};
 use ratatui::layout::Rect;
 
 /// The time span of one column in a chart.
 pub const BUCKET_MS: i64 = 2_000;
-/// Columns that are kept: the last eight minutes.
-const KEPT: usize = 240;
+/// The number of buckets to keep, which covers eight minutes.
+const MAX_BUCKETS: usize = 240;
 
-/// A series: the largest figure of each bucket, none where nothing was heard.
+/// A time series that keeps the largest sample in each bucket. Buckets without a sample are `None`.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Series {
-    /// The number of the newest bucket.
+    /// The newest bucket's index: its start time divided by `BUCKET_MS`.
     bucket: i64,
     values: VecDeque<Option<u64>>,
 }
 
 impl Series {
-    /// Notes a figure.
-    pub fn note(&mut self, at_ms: i64, value: u64) {
-        self.move_to(at_ms);
+    /// Records a sample. A sample with an older timestamp goes into the newest bucket.
+    pub fn record(&mut self, at_ms: i64, value: u64) {
+        self.advance_to(at_ms);
         if let Some(newest) = self.values.back_mut() {
             *newest = Some(newest.map_or(value, |known| known.max(value)));
         }
     }
 
-    /// Moves on to a time: buckets in between stay without a figure.
-    pub fn move_to(&mut self, at_ms: i64) {
+    /// Advances the series to `at_ms`, adding empty buckets as needed.
+    pub fn advance_to(&mut self, at_ms: i64) {
         let bucket = at_ms.div_euclid(BUCKET_MS);
-        let kept = i64::try_from(KEPT).unwrap_or(i64::MAX);
-        let missed = if self.values.is_empty() { 1 } else { (bucket - self.bucket).clamp(0, kept) };
+        let max_buckets = i64::try_from(MAX_BUCKETS).unwrap_or(i64::MAX);
+        let missed = if self.values.is_empty() { 1 } else { (bucket - self.bucket).clamp(0, max_buckets) };
         for _ in 0..missed {
             self.values.push_back(None);
         }
         self.bucket = self.bucket.max(bucket);
-        let excess = self.values.len().saturating_sub(KEPT);
+        let excess = self.values.len().saturating_sub(MAX_BUCKETS);
         self.values.drain(..excess);
     }
 
-    /// The latest `count` buckets, oldest first; fewer where there are no more.
+    /// Returns up to `count` of the latest buckets, oldest first.
     pub fn latest(&self, count: usize) -> impl Iterator<Item = Option<u64>> + '_ {
         self.values.iter().skip(self.values.len().saturating_sub(count)).copied()
     }
 
-    /// Returns whether there is any figure.
-    pub fn has_figures(&self) -> bool {
+    /// Returns true if any bucket has a sample.
+    pub fn has_samples(&self) -> bool {
         self.values.iter().any(Option::is_some)
     }
 
-    /// Draws the latest buckets under their name, the newest at the right edge. The height stands for at least `quiet`.
-    pub fn view(&self, name: &str, words: Words, quiet: u64, area: Rect, canvas: &mut Canvas<'_>) {
+    /// Draws the latest buckets as a sparkline titled `name`, with the newest on the right. The vertical axis goes up
+    /// to at least `min_scale`.
+    pub fn view(&self, name: &str, format_value: ValueFormatter, min_scale: u64, area: Rect, canvas: &mut Canvas<'_>) {
         let columns = usize::from(area.width);
-        let mut line = Sparkline::new(columns, words).height_of(quiet);
+        let mut line = Sparkline::new(columns, format_value).with_min_scale(min_scale);
         self.latest(columns).for_each(|value| line.push(value));
         line.view(name, area, canvas);
     }
 }
 
-/// A rate out of a counter: what it grew by in each bucket, for one second.
+/// Calculates a per-second rate for each bucket from samples of a counter.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Rate {
-    /// The counter at the beginning of the bucket.
-    began: Option<(i64, u64)>,
+    /// The time and counter value at the start of the current measurement interval.
+    interval_start: Option<(i64, u64)>,
     last: Option<(i64, u64)>,
     per_second: Series,
 }
 
 impl Rate {
-    /// Records the counter. A smaller value means that it restarted.
-    pub fn note(&mut self, at_ms: i64, counter: u64) {
+    /// Records a sample of the counter. A decrease means that the counter was reset.
+    pub fn record(&mut self, at_ms: i64, counter: u64) {
         if self.last.is_some_and(|(_, last)| counter < last) {
-            self.began = None;
+            self.interval_start = None;
         }
         self.last = Some((at_ms, counter));
-        let Some((since, from)) = self.began else {
-            self.began = self.last;
+        let Some((since, from)) = self.interval_start else {
+            self.interval_start = self.last;
             return;
         };
-        let passed = at_ms - since;
-        if passed >= BUCKET_MS {
-            let grown = i64::try_from(counter - from).unwrap_or(i64::MAX);
-            let rate = grown.saturating_mul(1000).saturating_add(passed / 2) / passed;
-            // One write in a bucket is not none, however long that has taken.
-            self.per_second.note(at_ms, u64::try_from(rate.max(grown.min(1))).unwrap_or(0));
-            self.began = self.last;
+        let elapsed_ms = at_ms - since;
+        if elapsed_ms >= BUCKET_MS {
+            let increase = i64::try_from(counter - from).unwrap_or(i64::MAX);
+            let rate = increase.saturating_mul(1000).saturating_add(elapsed_ms / 2) / elapsed_ms;
+            // Report at least 1 if the counter grew, so that a single write isn't rounded down to zero.
+            self.per_second.record(at_ms, u64::try_from(rate.max(increase.min(1))).unwrap_or(0));
+            self.interval_start = self.last;
         }
     }
 
-    /// Time passes without a word of the counter.
-    pub fn move_to(&mut self, at_ms: i64) {
-        self.per_second.move_to(at_ms);
+    /// Advances the series to `at_ms` without recording a sample.
+    pub fn advance_to(&mut self, at_ms: i64) {
+        self.per_second.advance_to(at_ms);
     }
 
-    /// The rates.
+    /// Returns the series of per-second rates.
     pub fn per_second(&self) -> &Series {
         &self.per_second
     }
@@ -106,56 +107,56 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_bucket_holds_its_largest_figure_and_silence_leaves_gaps() {
+    fn series_keeps_bucket_maximum_and_gaps() {
         let mut series = Series::default();
         for (at_ms, value) in [(0, 3), (500, 9), (1_900, 4), (2_000, 5), (8_100, 6)] {
-            series.note(at_ms, value);
+            series.record(at_ms, value);
         }
         assert_eq!(series.latest(9).collect::<Vec<_>>(), [Some(9), Some(5), None, None, Some(6)]);
         assert_eq!(series.latest(2).collect::<Vec<_>>(), [None, Some(6)]);
-        assert!(series.has_figures() && !Series::default().has_figures());
+        assert!(series.has_samples() && !Series::default().has_samples());
     }
 
     #[test]
-    fn a_figure_from_before_goes_into_the_newest_bucket() {
+    fn old_sample_goes_into_newest_bucket() {
         let mut series = Series::default();
-        series.note(10_000, 1);
-        series.note(1_000, 7);
+        series.record(10_000, 1);
+        series.record(1_000, 7);
         assert_eq!(series.latest(9).collect::<Vec<_>>(), [Some(7)]);
     }
 
     #[test]
-    fn a_long_silence_costs_no_more_than_what_is_kept() {
+    fn long_gap_respects_bucket_limit() {
         let mut series = Series::default();
-        series.note(0, 1);
-        series.note(i64::MAX / 2, 2);
-        assert_eq!(series.latest(usize::MAX).count(), KEPT);
+        series.record(0, 1);
+        series.record(i64::MAX / 2, 2);
+        assert_eq!(series.latest(usize::MAX).count(), MAX_BUCKETS);
         assert_eq!(series.latest(1).next(), Some(Some(2)));
     }
 
     #[test]
-    fn a_rate_is_what_the_counter_grew_by_in_a_second() {
+    fn rate_is_increase_per_second() {
         let mut rate = Rate::default();
         for (at_ms, counter) in [(0, 100), (1_000, 150), (2_000, 200), (3_000, 200), (4_000, 200), (6_000, 203)] {
-            rate.note(at_ms, counter);
+            rate.record(at_ms, counter);
         }
         assert_eq!(rate.per_second().latest(9).collect::<Vec<_>>(), [Some(50), Some(0), Some(2)]);
     }
 
     #[test]
-    fn one_write_in_a_while_is_not_none() {
+    fn low_rate_rounds_up_to_one() {
         let mut rate = Rate::default();
         for (at_ms, counter) in [(0, 7), (2_500, 8), (5_000, 8)] {
-            rate.note(at_ms, counter);
+            rate.record(at_ms, counter);
         }
         assert_eq!(rate.per_second().latest(9).collect::<Vec<_>>(), [Some(1), Some(0)]);
     }
 
     #[test]
-    fn a_counter_that_begins_again_gives_no_rate_until_it_has_grown() {
+    fn counter_reset_leaves_gap_in_rate() {
         let mut rate = Rate::default();
         for (at_ms, counter) in [(0, 1_000), (2_000, 1_000), (4_000, 5), (6_000, 25)] {
-            rate.note(at_ms, counter);
+            rate.record(at_ms, counter);
         }
         assert_eq!(rate.per_second().latest(9).collect::<Vec<_>>(), [Some(0), None, Some(10)]);
     }

@@ -1,5 +1,9 @@
-//! lectern-monitor: the cluster as its operator sees it, full screen and by subcommands. Works without a quorum and without a
-//! sign-in.
+//! `lectern-monitor` lets operators watch and manage a cluster, in full-screen mode or through subcommands. It needs no
+//! sign-in and works without a quorum.
+//!
+//! Start at `cli`, which defines the subcommands, and `status::run`, which dispatches them. In full-screen mode,
+//! `effects` polls the nodes, `model` combines their responses, and `screens` draws the result. `events` provides the
+//! event log, and `history` the data for the charts.
 
 mod actions;
 mod admin_code;
@@ -22,7 +26,7 @@ mod tokens;
 use std::process::ExitCode;
 use std::sync::Arc;
 
-use lectern_tui_kit::launch::{Opening, launch};
+use lectern_tui_kit::launch::{InitialState, launch};
 
 use effects::Monitor;
 use model::Model;
@@ -33,13 +37,13 @@ fn main() -> ExitCode {
         Ok(cli) => cli,
         Err(code) => return code,
     };
-    cli.global.certificate = cli.operator.files();
-    // Commands for everybody must not fail because of a certificate or key that they do not need.
-    if let Some(problem) = cli.operator.problem().filter(|_| cli.is_for_everybody()) {
-        lectern_cli::output::note(&format!("the nodes will not know you as an operator: {problem}"));
+    cli.global.certificate = cli.operator.certificate_files();
+    // An invalid certificate must not break commands that work without credentials.
+    if let Some(error) = cli.operator.certificate_error().filter(|_| cli.works_without_credentials()) {
+        lectern_cli::output::note(&format!("the nodes will not know you as an operator: {error}"));
         cli.global.certificate = None;
     }
-    cli.global.operator_key = if cli.needs_operator() { cli.operator.key_and_name() } else { None };
+    cli.global.operator_key = if cli.uses_credentials() { cli.operator.key_and_name() } else { None };
     match cli.command.take() {
         None if cli.global.json => lectern_cli::no_subcommand(),
         Some(command) => lectern_cli::run(cli, |cli| cli.global.clone(), |_, session| status::run(command, session)),
@@ -49,9 +53,9 @@ fn main() -> ExitCode {
 
 fn full_screen(cli: &cli::Cli) -> ExitCode {
     launch::<Monitor, Overview>(&cli.global, cli.tui, |session| {
-        let key_of = session.identity().operator.as_ref().map(|key| key.name().to_owned());
-        let model = Model::new(session.client().addresses()).with_key_of(key_of);
-        let model = model.with_certificate(cli.operator.files().is_some());
-        Ok(Opening { env: Arc::new(session), model, first: Overview::default() })
+        let operator_name = session.identity().operator.as_ref().map(|key| key.name().to_owned());
+        let model = Model::new(session.client().addresses()).with_key_operator(operator_name);
+        let model = model.with_certificate(cli.operator.certificate_files().is_some());
+        Ok(InitialState { env: Arc::new(session), model, first: Overview::default() })
     })
 }

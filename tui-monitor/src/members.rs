@@ -1,27 +1,27 @@
-//! `members`: who belongs to the cluster, how they are, and what happens next.
+//! The `members` subcommand, which shows the cluster's members, their health, the next planned change and past changes.
 
-use lectern_cli::cluster::{Cluster, Member, standing_word};
+use lectern_cli::cluster::{Cluster, Member, member_status_label};
 use lectern_cli::format::rfc3339;
 use lectern_cli::table::{cut, keep, spare};
 use lectern_cli::{Error, Result, Session, json as shared, text};
 use lectern_proto::v1::{self, Membership};
 use serde_json::{Value, json};
 
-use crate::orders::{sentence, told};
+use crate::orders::{explain_no_leader, sentence};
 
 /// Prints the members.
 pub async fn list(session: &Session) -> Result<()> {
-    let cluster = Cluster::look(session.client()).await?;
+    let cluster = Cluster::fetch(session.client()).await?;
     let Some(membership) = &cluster.membership else {
-        return Err(Error::not_done("NOT_KNOWN", "no node knows the members of the cluster yet"));
+        return Err(Error::unavailable("NOT_KNOWN", "no node knows the members of the cluster yet"));
     };
     session.show(json(&cluster, membership), || describe(&cluster, membership))
 }
 
-/// Returns how a node is, in a word: only a leader knows.
-pub fn health(member: &v1::Member, leads: bool) -> &'static str {
+/// Returns a one-word summary of a member's health. Only meaningful if the leader reported the membership.
+pub fn health(member: &v1::Member, is_leader: bool) -> &'static str {
     match (member.silent_ms, member.healthy_ms) {
-        _ if leads => "healthy",
+        _ if is_leader => "healthy",
         (Some(_), _) if member.degraded => "degraded",
         (Some(_), _) => "silent",
         (None, Some(_)) => "healthy",
@@ -29,9 +29,9 @@ pub fn health(member: &v1::Member, leads: bool) -> &'static str {
     }
 }
 
-/// Returns how a node belongs to the cluster, in words: `voter, drained`.
-pub fn standing(member: &v1::Member) -> String {
-    let word = standing_word(member.standing());
+/// Returns a member's status for display, such as `voter, drained`.
+pub fn membership_label(member: &v1::Member) -> String {
+    let word = member_status_label(member.standing());
     if member.drained { format!("{word}, drained") } else { word.into() }
 }
 
@@ -42,9 +42,9 @@ fn node_of(cluster: &Cluster, member: &v1::Member) -> Member {
     })
 }
 
-/// Empty for what nobody said.
-fn known(words: &str) -> Option<&str> {
-    Some(words).filter(|words| !words.is_empty())
+/// Returns `None` for an empty string, which means that no node reported the value.
+fn non_empty(value: &str) -> Option<&str> {
+    Some(value).filter(|value| !value.is_empty())
 }
 
 fn json(cluster: &Cluster, membership: &Membership) -> Value {
@@ -52,13 +52,13 @@ fn json(cluster: &Cluster, membership: &Membership) -> Value {
     let members = membership.members.iter().map(|member| {
         let node = node_of(cluster, member);
         json!({
-            "node": member.node_id, "standing": standing_word(member.standing()), "drained": member.drained,
+            "node": member.node_id, "standing": member_status_label(member.standing()), "drained": member.drained,
             "role": node.role(), "reachable": node.reachable,
-            "address": known(&node.status.client_address), "peer_address": known(&node.status.peer_address),
-            "version": known(&node.status.version),
+            "address": non_empty(&node.status.client_address), "peer_address": non_empty(&node.status.peer_address),
+            "version": non_empty(&node.status.version),
             "health": by_leader.then(|| health(member, cluster.leader == Some(member.node_id))),
             "silent_ms": member.silent_ms, "degraded": by_leader.then_some(member.degraded),
-            "healthy_ms": member.healthy_ms, "next": known(&member.next),
+            "healthy_ms": member.healthy_ms, "next": non_empty(&member.next),
         })
     });
     let next = membership.next_change.as_ref().map(|next| json!({"in_ms": next.in_ms, "text": next.text}));
@@ -71,11 +71,11 @@ fn json(cluster: &Cluster, membership: &Membership) -> Value {
 
 fn describe(cluster: &Cluster, membership: &Membership) -> String {
     let voters = text::count(cluster.voters().len(), "voter", "voters");
-    let leads = match cluster.leader {
+    let leader_text = match cluster.leader {
         Some(leader) => format!("Node {leader} leads in term {}", cluster.term),
         None => format!("No leader in term {}", cluster.term),
     };
-    let mut head = vec![format!("{leads}; {voters} of up to {}.", membership.target_voters)];
+    let mut head = vec![format!("{leader_text}; {voters} of up to {}.", membership.target_voters)];
     if membership.joint {
         head.push("Old and new voters both count until the membership change is complete.".into());
     }
@@ -88,16 +88,16 @@ fn describe(cluster: &Cluster, membership: &Membership) -> String {
         }),
     }
     let rows = membership.members.iter().map(|member| {
-        let (node, leads) = (node_of(cluster, member), cluster.leader == Some(member.node_id));
-        let or_dash = |words: &str| known(words).map_or_else(|| "–".to_owned(), ToOwned::to_owned);
+        let (node, leader_text) = (node_of(cluster, member), cluster.leader == Some(member.node_id));
+        let or_dash = |value: &str| non_empty(value).map_or_else(|| "–".to_owned(), ToOwned::to_owned);
         vec![
             member.node_id.to_string(),
-            standing(member),
+            membership_label(member),
             node.role().to_owned(),
             or_dash(&node.status.client_address),
             or_dash(&node.status.version),
             or_dash(&node.status.peer_address),
-            if membership.seen_by_leader { health(member, leads).into() } else { "–".into() },
+            if membership.seen_by_leader { health(member, leader_text).into() } else { "–".into() },
         ]
     });
     let columns = [
@@ -115,16 +115,17 @@ fn describe(cluster: &Cluster, membership: &Membership) -> String {
     format!("{}\n\n{table}\n{}", head.join("\n"), next.collect::<String>())
 }
 
-/// Prints what became of the configuration, and who asked for it.
+/// Prints the history of membership changes, with the operator who requested each one.
 pub async fn history(session: &Session) -> Result<()> {
-    let events = told(session.client().call(v1::ListMembershipEventsRequest {}).await, session).await?.events;
+    let events =
+        explain_no_leader(session.client().call(v1::ListMembershipEventsRequest {}).await, session).await?.events;
     let value = events.iter().map(|event| {
-        let (at, operator) = (rfc3339(event.at_ms), known(&event.operator));
+        let (at, operator) = (rfc3339(event.at_ms), non_empty(&event.operator));
         json!({"at": at, "index": event.index, "operator": operator, "text": event.text})
     });
     session.show(shared::list("events", value.collect()), || {
         let rows = events.iter().map(|event| {
-            let who = known(&event.operator).unwrap_or("–");
+            let who = non_empty(&event.operator).unwrap_or("–");
             vec![text::time_to_the_second(event.at_ms), text::clean(who), text::clean(&event.text)]
         });
         text::table(&[keep("time"), keep("operator"), cut("what happened")], rows, "No changes yet.")
@@ -138,7 +139,7 @@ mod tests {
     use super::*;
     use crate::testing::{answer, member, with_members};
 
-    fn seen() -> Cluster {
+    fn sample_cluster() -> Cluster {
         use MemberStanding::{Learner, Voter};
         let silent = v1::Member {
             silent_ms: Some(72_000),
@@ -154,13 +155,13 @@ mod tests {
     }
 
     #[test]
-    fn members_are_told_with_their_health_and_what_happens_next() {
-        let mut cluster = seen();
+    fn shows_member_health_and_next_change() {
+        let mut cluster = sample_cluster();
         let membership = cluster.membership.as_mut().unwrap();
         membership.joint = true;
         membership.next_change = Some(NextChange { in_ms: 6_000, text: "node 4 becomes a voter, in 6 s".into() });
         let membership = membership.clone();
-        let words = describe(&cluster, &membership);
+        let output = describe(&cluster, &membership);
         for part in [
             "Node 1 leads in term 7; 3 voters of up to 5.",
             "Old and new voters both count",
@@ -170,7 +171,7 @@ mod tests {
             "behind",
             "Node 3 offline 1:12; replaced after 5:00 if a spare is healthy",
         ] {
-            assert!(words.contains(part), "`{part}` is missing:\n{words}");
+            assert!(output.contains(part), "`{part}` is missing:\n{output}");
         }
         let value = json(&cluster, &membership);
         assert_eq!(value["members"][2]["silent_ms"], 72_000);
@@ -182,21 +183,21 @@ mod tests {
     }
 
     #[test]
-    fn what_only_a_leader_knows_is_not_made_up_without_one() {
-        let mut cluster = seen();
+    fn omits_health_without_leader_report() {
+        let mut cluster = sample_cluster();
         cluster.leader = None;
         let membership = cluster.membership.as_mut().unwrap();
         membership.seen_by_leader = false;
         let membership = membership.clone();
         assert_eq!(json(&cluster, &membership)["members"][0]["health"], Value::Null);
         assert!(describe(&cluster, &membership).contains("No leader answers, so the next change is not known."));
-        // The one that leads has not looked around yet.
+        // A new leader is known, but it has not reported on the members yet.
         cluster.leader = Some(1);
-        let words = describe(&cluster, &membership);
+        let output = describe(&cluster, &membership);
         assert!(
-            words.contains("Node 1 leads") && words.contains("Node 1 does not know the next change yet"),
-            "{words}"
+            output.contains("Node 1 leads") && output.contains("Node 1 does not know the next change yet"),
+            "{output}"
         );
-        assert!(!words.contains("No leader"), "{words}");
+        assert!(!output.contains("No leader"), "{output}");
     }
 }

@@ -1,4 +1,4 @@
-//! An operator's command for a node: asking about its consequences, and giving it.
+//! Operator commands on a node: previewing their effect, running them, and checking whether they have completed.
 
 use std::fmt;
 
@@ -7,16 +7,16 @@ use lectern_cli::cluster::Cluster;
 use lectern_client::Client;
 use lectern_proto::v1::{self, MemberStanding};
 
-/// Something an operator can do with a node.
+/// An operator command that targets one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum NodeCommand {
-    /// It is to lead.
+    /// Makes the node the leader.
     Transfer,
-    /// It is not to lead, and to give its vote away.
+    /// Makes the node give up its leadership and its vote.
     Drain,
-    /// It takes part again.
+    /// Undoes a drain, so that the node may vote and lead again.
     Restore,
-    /// It leaves for good.
+    /// Removes the node from the cluster permanently.
     Remove,
 }
 
@@ -32,7 +32,7 @@ impl fmt::Display for NodeCommand {
 }
 
 impl NodeCommand {
-    /// Returns what is asked before it is done; none where it can be taken back at once.
+    /// Returns the confirmation prompt, or `None` if the command is easy to undo and needs no confirmation.
     pub fn question(self, node: u64) -> Option<String> {
         match self {
             Self::Transfer => Some(format!("Make node {node} the leader?")),
@@ -42,7 +42,7 @@ impl NodeCommand {
         }
     }
 
-    /// The word on the button.
+    /// Returns the label of the confirmation button.
     pub fn verb(self) -> &'static str {
         match self {
             Self::Transfer => "hand over",
@@ -52,18 +52,21 @@ impl NodeCommand {
         }
     }
 
-    /// Returns what the leader says to it: what would happen. Nothing is changed.
-    pub async fn ask(self, client: &Client, node: u64) -> Result<String, Error> {
+    /// Asks the leader to describe what the command would do, without changing anything.
+    pub async fn preview(self, client: &Client, node: u64) -> Result<String, Error> {
         self.call(client, node, true).await
     }
 
-    /// Orders it; returns what happens, or has happened. To be asked about before: a refusal of what was granted then
-    /// means that an earlier try, whose answer was lost, has done it.
-    pub async fn order(self, client: &Client, node: u64) -> Result<String, Error> {
-        let ordered = self.call(client, node, false).await;
-        match ordered {
-            Err(error @ Error::Refused { .. }) => match Cluster::look(client).await {
-                Ok(cluster) if self.is_wished(node, &cluster) => Ok(format!("already done: {error}")),
+    /// Runs the command and returns the leader's description of the result.
+    ///
+    /// Call `preview` first. If the preview succeeded but the command is refused, an earlier attempt may have gone
+    /// through and lost its response. The refusal therefore counts as success if the cluster already reflects the
+    /// command.
+    pub async fn execute(self, client: &Client, node: u64) -> Result<String, Error> {
+        let result = self.call(client, node, false).await;
+        match result {
+            Err(error @ Error::Refused { .. }) => match Cluster::fetch(client).await {
+                Ok(cluster) if self.is_accepted(node, &cluster) => Ok(format!("already done: {error}")),
                 _ => Err(error),
             },
             other => other,
@@ -79,8 +82,8 @@ impl NodeCommand {
         })
     }
 
-    /// Returns whether the leader knows that it is wanted.
-    fn is_wished(self, node: u64, cluster: &Cluster) -> bool {
+    /// Returns true if the leader has accepted the command. The change may still be in progress.
+    fn is_accepted(self, node: u64, cluster: &Cluster) -> bool {
         let Some(membership) = cluster.membership.as_ref().filter(|membership| membership.seen_by_leader) else {
             return false;
         };
@@ -93,20 +96,23 @@ impl NodeCommand {
         }
     }
 
-    /// Returns whether it has happened, by the word of the leader.
+    /// Returns true if the leader reports that the command has completed.
     pub fn is_done(self, node: u64, cluster: &Cluster) -> bool {
         let settled = cluster.membership.as_ref().is_some_and(|membership| !membership.joint);
         settled
-            && self.is_wished(node, cluster)
+            && self.is_accepted(node, cluster)
             && match self {
                 Self::Transfer | Self::Restore => true,
-                Self::Drain => cluster.leader != Some(node) && cluster.standing(node) == Some(MemberStanding::Learner),
+                Self::Drain => {
+                    cluster.leader != Some(node) && cluster.member_status(node) == Some(MemberStanding::Learner)
+                }
                 Self::Remove => cluster.member(node).is_none(),
             }
     }
 
-    /// Why it makes no sense now, as far as that is known here; the leader has the last word.
-    pub fn pointless(self, node: u64, cluster: &Cluster) -> Option<String> {
+    /// Returns the reason why the command does not apply to the node right now, if any. This is only a local check; the
+    /// leader makes the final decision.
+    pub fn inapplicable_reason(self, node: u64, cluster: &Cluster) -> Option<String> {
         let member = cluster.member(node)?;
         let leads = cluster.leader == Some(node);
         let standing = member.standing();
@@ -141,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_ordered_has_happened_when_the_leader_says_so() {
+    fn command_is_done_once_leader_confirms() {
         use MemberStanding::{Learner, Leaving, Voter};
         let with = |third: Option<v1::Member>| {
             cluster(&[member(1, Voter), member(2, Voter)].into_iter().chain(third).collect::<Vec<_>>())
@@ -155,24 +161,24 @@ mod tests {
         assert!(NodeCommand::Transfer.is_done(1, &plain) && NodeCommand::Restore.is_done(3, &plain));
         let draining = with(Some(standing(3, Voter, true)));
         assert!(!NodeCommand::Drain.is_done(3, &draining), "it still votes");
-        assert!(NodeCommand::Drain.is_wished(3, &draining) && !NodeCommand::Restore.is_done(3, &draining));
+        assert!(NodeCommand::Drain.is_accepted(3, &draining) && !NodeCommand::Restore.is_done(3, &draining));
         assert!(NodeCommand::Drain.is_done(3, &with(Some(standing(3, Learner, true)))));
         let leaving = with(Some(member(3, Leaving)));
-        assert!(NodeCommand::Remove.is_wished(3, &leaving) && !NodeCommand::Remove.is_done(3, &leaving));
+        assert!(NodeCommand::Remove.is_accepted(3, &leaving) && !NodeCommand::Remove.is_done(3, &leaving));
         assert!(NodeCommand::Remove.is_done(3, &with(None)));
         let mut halfway = with(None);
         halfway.membership.as_mut().unwrap().joint = true;
         assert!(!NodeCommand::Remove.is_done(3, &halfway));
-        let mut hearsay = with(None);
-        hearsay.membership.as_mut().unwrap().seen_by_leader = false;
-        assert!(!NodeCommand::Remove.is_done(3, &hearsay), "a node that lags may know nothing of it yet");
+        let mut follower_view = with(None);
+        follower_view.membership.as_mut().unwrap().seen_by_leader = false;
+        assert!(!NodeCommand::Remove.is_done(3, &follower_view), "a node that lags may know nothing of it yet");
     }
 
     #[test]
-    fn what_makes_no_sense_is_told_before_the_leader_is_asked() {
+    fn explains_inapplicable_commands_locally() {
         use MemberStanding::{Learner, Voter};
         let cluster = cluster(&[member(1, Voter), standing(2, Voter, true), member(3, Learner)]);
-        let why = |command: NodeCommand, node| command.pointless(node, &cluster).unwrap_or_default();
+        let why = |command: NodeCommand, node| command.inapplicable_reason(node, &cluster).unwrap_or_default();
         assert_eq!(why(NodeCommand::Transfer, 1), "Node 1 is the leader already.");
         assert!(why(NodeCommand::Transfer, 3).contains("not a voter"));
         assert_eq!(why(NodeCommand::Drain, 2), "Node 2 is drained already.");

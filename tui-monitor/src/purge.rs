@@ -8,7 +8,7 @@ use lectern_cli::{Error, Result, Session, output, text};
 use lectern_proto::v1::PurgeDisksRequest;
 use serde_json::json;
 
-use crate::orders::told;
+use crate::orders::explain_no_leader;
 
 /// The time between two checks of the progress.
 const POLL: Duration = Duration::from_millis(200);
@@ -19,12 +19,12 @@ const SILENT: &str = "does not answer";
 
 /// Starts a purge, and waits until every node has finished it.
 pub async fn run(within: Duration, session: &Session) -> Result<()> {
-    let index = told(session.client().call(PurgeDisksRequest {}).await, session).await?.index;
+    let index = explain_no_leader(session.client().call(PurgeDisksRequest {}).await, session).await?.index;
     let (started, mut last_busy) = (Instant::now(), Instant::now());
     // The step of each node; `None` once it is done.
     let mut steps: BTreeMap<u64, Option<String>> = BTreeMap::new();
     loop {
-        match Cluster::look(session.client()).await {
+        match Cluster::fetch(session.client()).await {
             Ok(cluster) => update(&mut steps, &cluster, index),
             Err(error) if error.is_transient() => {}
             Err(error) => return Err(error),
@@ -40,8 +40,8 @@ pub async fn run(within: Duration, session: &Session) -> Result<()> {
         if started.elapsed() >= within || last_busy.elapsed() >= SILENCE {
             let lines: Vec<String> = pending.iter().map(|(node, step)| format!("node {node}: {step}")).collect();
             let lines = if lines.is_empty() { "no node answers".to_owned() } else { lines.join("; ") };
-            return Err(Error::not_done("NOT_YET", format!("the purge is not finished ({lines})"))
-                .advised("each node continues by itself; `lectern-monitor status --json` shows its progress"));
+            return Err(Error::unavailable("NOT_YET", format!("the purge is not finished ({lines})"))
+                .with_advice("each node continues by itself; `lectern-monitor status --json` shows its progress"));
         }
         tokio::time::sleep(POLL).await;
     }
@@ -57,7 +57,7 @@ fn update(steps: &mut BTreeMap<u64, Option<String>>, cluster: &Cluster, index: u
             "" => "waiting to start".to_owned(),
             step => text::clean(step),
         });
-        if steps.get(&node) != Some(&step) && output::is_watched() {
+        if steps.get(&node) != Some(&step) && output::stderr_is_terminal() {
             output::note(&format!("node {node}: {}", step.as_deref().unwrap_or("done")));
         }
         steps.insert(node, step);

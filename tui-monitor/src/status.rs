@@ -1,4 +1,4 @@
-//! The subcommands.
+//! Dispatches the subcommands, and implements `status` and `watch`.
 
 use std::time::{Duration, Instant};
 
@@ -11,8 +11,8 @@ use crate::cli::{Cli, Command, MembersCommand, WaitArg};
 use crate::node_command::NodeCommand;
 use crate::{admin_code, members, orders, purge, screens, time, tokens};
 
-/// Between two looks for a leader.
-const POLL: Duration = Duration::from_millis(50);
+/// The polling interval while waiting for a leader.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Runs one subcommand.
 pub async fn run(command: Command, session: Session) -> Result<()> {
@@ -22,7 +22,7 @@ pub async fn run(command: Command, session: Session) -> Result<()> {
         Command::Members { command: None } => members::list(&session).await,
         Command::Members { command: Some(MembersCommand::History) } => members::history(&session).await,
         Command::Members { command: Some(MembersCommand::Await { node, standing, within }) } => {
-            orders::member(node, standing, within, &session).await
+            orders::await_member(node, standing, within, &session).await
         }
         Command::Members { command: Some(MembersCommand::Token(command)) } => tokens::run(command, &session).await,
         Command::Drain { order, wait } => orders::run(NodeCommand::Drain, &order, &wait, &session).await,
@@ -31,7 +31,7 @@ pub async fn run(command: Command, session: Session) -> Result<()> {
         Command::TransferLeader { node, yes } => orders::transfer(node, yes, &session).await,
         Command::CorrectTime { false_since, yes } => time::correct(false_since, yes, &session).await,
         Command::Purge { within } => purge::run(within, &session).await,
-        Command::AdminCode { username, new } => admin_code::make(username, new, &session).await,
+        Command::AdminCode { username, new } => admin_code::issue(username, new, &session).await,
         Command::Guide(command) => guide::run::<Cli>(&command, screens::SCOPES),
     }
 }
@@ -39,15 +39,15 @@ pub async fn run(command: Command, session: Session) -> Result<()> {
 async fn status(wait_leader: Option<Duration>, session: &Session) -> Result<()> {
     let started = Instant::now();
     let cluster = loop {
-        let looked = Cluster::look(session.client()).await;
-        let leads = looked.as_ref().is_ok_and(|cluster| cluster.leader.is_some());
+        let result = Cluster::fetch(session.client()).await;
+        let has_leader = result.as_ref().is_ok_and(|cluster| cluster.leader.is_some());
         match wait_leader {
-            Some(patience) if !leads && started.elapsed() < patience => tokio::time::sleep(POLL).await,
-            _ => break looked?,
+            Some(timeout) if !has_leader && started.elapsed() < timeout => tokio::time::sleep(POLL_INTERVAL).await,
+            _ => break result?,
         }
     };
     if wait_leader.is_some() && cluster.leader.is_none() {
-        return Err(orders::leaderless(&cluster));
+        return Err(orders::no_leader_error(&cluster));
     }
     session.show(cluster.json(), || describe(&cluster))
 }
@@ -58,9 +58,9 @@ async fn watch(every: Duration, session: &Session) -> Result<()> {
     ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Skip);
     loop {
         ticks.tick().await;
-        let cluster = match Cluster::look(session.client()).await {
+        let cluster = match Cluster::fetch(session.client()).await {
             Ok(cluster) => cluster,
-            // A cluster that is away is what an operator watches for: say so, and look again.
+            // An outage is exactly what the operator is watching for, so report it and keep polling.
             Err(error) if error.is_transient() => Cluster::default(),
             Err(error) => return Err(error),
         };
@@ -75,10 +75,10 @@ async fn watch(every: Duration, session: &Session) -> Result<()> {
 }
 
 fn describe(cluster: &Cluster) -> String {
-    let (voters, up) = cluster.votes();
+    let (voters, up) = cluster.voter_counts();
     let head = match cluster.leader {
         Some(leader) => format!("Node {leader} leads in term {}.", cluster.term),
-        None if cluster.all_held_back() => {
+        None if cluster.is_election_blocked() => {
             format!("No leader in term {}: each node gives its reason below. Changes wait.", cluster.term)
         }
         None if up * 2 > voters => {
@@ -96,23 +96,24 @@ fn describe(cluster: &Cluster) -> String {
             number.to_string(),
             status.client_address.clone(),
             member.role().to_owned(),
-            own(member, || status.commit_index.to_string()),
-            own(member, || status.applied_index.to_string()),
-            own(member, || text::size(status.resident_bytes)),
-            own(member, || format!("{} free", text::size(status.disk_free_bytes))),
+            value_or_dash(member, || status.commit_index.to_string()),
+            value_or_dash(member, || status.applied_index.to_string()),
+            value_or_dash(member, || text::size(status.resident_bytes)),
+            value_or_dash(member, || format!("{} free", text::size(status.disk_free_bytes))),
         ]
     });
     let columns =
         [keep("node"), cut("address"), keep("role"), keep("commit"), keep("applied"), spare("memory"), spare("disk")];
     let table = text::table(&columns, rows, "No node is known yet.");
-    let noticed = cluster.nodes.iter().filter(|(_, member)| !member.status.notice.is_empty());
-    let lines = noticed.map(|(number, member)| format!("\nNode {number}: {}", text::clean(&member.status.notice)));
-    let outside = cluster.outside.iter().map(|(number, address)| format!("\n{}", screens::outside(*number, address)));
+    let with_notice = cluster.nodes.iter().filter(|(_, member)| !member.status.notice.is_empty());
+    let lines = with_notice.map(|(number, member)| format!("\nNode {number}: {}", text::clean(&member.status.notice)));
+    let outside =
+        cluster.outside.iter().map(|(number, address)| format!("\n{}", screens::non_member_warning(*number, address)));
     let level = match cluster.feature_level {
         0 => String::new(),
         level => format!("\nFeature level {level}."),
     };
-    let time = cluster.time.map(|time| time::shown(&time)).unwrap_or_default();
+    let time = cluster.time.map(|time| time::status_line(&time)).unwrap_or_default();
     let operator = match cluster.operator.as_str() {
         "" => String::new(),
         name => format!("\nYou are signed in as operator {}.", text::clean(name)),
@@ -120,12 +121,13 @@ fn describe(cluster: &Cluster) -> String {
     format!("{head}\n\n{table}\n{level}{time}{}{}{operator}", lines.collect::<String>(), outside.collect::<String>())
 }
 
-/// A node's own word; a dash where it did not answer.
-fn own(member: &Member, word: impl FnOnce() -> String) -> String {
-    if member.reachable { word() } else { "–".into() }
+/// Returns a value that the node reported about itself, or a dash if the node is unreachable.
+fn value_or_dash(member: &Member, value: impl FnOnce() -> String) -> String {
+    if member.reachable { value() } else { "–".into() }
 }
 
-/// Returns what `watch` prints when it changes: roles and terms, not every index.
+/// Returns the line that `watch` prints whenever it changes. It has the term and roles, but leaves out the constantly
+/// changing log indexes.
 fn summary(cluster: &Cluster) -> String {
     if cluster.nodes.is_empty() {
         return "no node answers".into();
@@ -148,18 +150,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn without_a_majority_it_says_how_many_answer_and_knows_nothing_of_the_others() {
+    fn status_reports_lost_majority() {
         let own = NodeStatus { node_id: 1, role: NodeRole::Follower.into(), applied_index: 7, ..NodeStatus::default() };
         let nodes = (1..=3).map(|node_id| NodeStatus { node_id, ..NodeStatus::default() }).collect();
         let view = GetStatusResponse { self_: Some(own), term: 5, nodes, ..GetStatusResponse::default() };
-        let words = describe(&Cluster::from_views(&[view]));
-        assert!(words.starts_with("No majority: 1 of 3 nodes answers."), "{words}");
-        let dead = words.lines().find(|line| line.starts_with("2 ")).unwrap();
+        let report = describe(&Cluster::from_views(&[view]));
+        assert!(report.starts_with("No majority: 1 of 3 nodes answers."), "{report}");
+        let dead = report.lines().find(|line| line.starts_with("2 ")).unwrap();
         assert!(!dead.contains('0') && dead.contains('–'), "{dead}");
     }
 
+    /// The feature level tells an operator whether an upgrade can still be rolled back.
     #[test]
-    fn whether_an_upgrade_can_still_be_taken_back_is_told() {
+    fn status_shows_feature_level() {
         let view = GetStatusResponse { feature_level: 7, ..GetStatusResponse::default() };
         let cluster = Cluster::from_views(&[view, GetStatusResponse::default()]);
         assert!(describe(&cluster).contains("\nFeature level 7."), "{}", describe(&cluster));
@@ -168,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_was_asked_and_is_no_member_is_named() {
+    fn status_warns_about_non_member() {
         let mut cluster = Cluster::default();
         cluster.outside.insert(2, "127.0.0.2:7600".into());
         assert!(describe(&cluster).ends_with(

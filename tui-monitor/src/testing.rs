@@ -1,21 +1,21 @@
-//! A cluster of three for tests: node 1 leads in term 7.
+//! Test fixtures for a cluster of three nodes, in which node 1 is the leader in term 7.
 
 use lectern_proto::v1::{
     GetStatusResponse, LeadershipChange, Member, MemberStanding, Membership, NodeRole, NodeStatus,
 };
 
-use crate::effects::Answer;
+use crate::effects::PollResult;
 use crate::model::Model;
 
-/// The moment tests begin with: 1 December 2025, 23:59 UTC.
+/// The time at which tests start: 1 December 2025, 23:59 UTC.
 pub const START_MS: i64 = 1_764_633_540_000;
 
-/// A node's address.
+/// Returns a node's client address.
 pub fn address(node: u64) -> String {
     format!("127.0.0.{node}:7600")
 }
 
-/// Returns what a node says of itself.
+/// Returns the status that a healthy node reports about itself.
 pub fn status(node: u64, leader: u64, commit: u64) -> NodeStatus {
     let role = if node == leader { NodeRole::Leader } else { NodeRole::Follower };
     NodeStatus {
@@ -47,8 +47,8 @@ pub fn status(node: u64, leader: u64, commit: u64) -> NodeStatus {
     }
 }
 
-/// A node's answer.
-pub fn answer(node: u64, leader: u64, term: u64, commit: u64) -> Answer {
+/// Returns a successful poll result from `node`, in a cluster of three voters.
+pub fn answer(node: u64, leader: u64, term: u64, commit: u64) -> PollResult {
     let others = (1..=3).map(|other| NodeStatus { last_contact_ms: Some(80 * other), ..status(other, leader, commit) });
     let view = GetStatusResponse {
         operator: String::new(),
@@ -69,17 +69,18 @@ pub fn answer(node: u64, leader: u64, term: u64, commit: u64) -> Answer {
         predecessor_ids: Vec::new(),
         time: None,
     };
-    let answer = Answer { address: address(node), round_trip_us: 300 + 100 * node, result: Ok(Box::new(view)) };
+    let answer = PollResult { address: address(node), round_trip_us: 300 + 100 * node, result: Ok(Box::new(view)) };
     with_members(answer, (1..=3).map(|node| member(node, MemberStanding::Voter)).collect())
 }
 
-/// A healthy member, as a leader sees it.
+/// Returns a healthy member, as reported by the leader.
 pub fn member(node_id: u64, standing: MemberStanding) -> Member {
     Member { node_id, standing: standing.into(), healthy_ms: Some(60_000), ..Member::default() }
 }
 
-/// The same answer in a cluster of these members; one of them that learns says so.
-pub fn with_members(mut answer: Answer, members: Vec<Member>) -> Answer {
+/// Replaces the member list in a poll result. If the responding node is a learner in that list, its role is updated to
+/// match.
+pub fn with_members(mut answer: PollResult, members: Vec<Member>) -> PollResult {
     let Ok(view) = &mut answer.result else { return answer };
     let (leader, own) = (view.leader_id, view.self_.as_mut().expect("it speaks of itself"));
     let role = |member: &Member, role: NodeRole| {
@@ -105,16 +106,16 @@ pub fn with_members(mut answer: Answer, members: Vec<Member>) -> Answer {
     answer
 }
 
-/// A node that does not answer.
-pub fn no_answer(node: u64, problem: &str) -> Answer {
-    Answer { address: address(node), round_trip_us: 0, result: Err(problem.into()) }
+/// Returns a failed poll result for `node`.
+pub fn no_answer(node: u64, problem: &str) -> PollResult {
+    PollResult { address: address(node), round_trip_us: 0, result: Err(problem.into()) }
 }
 
-/// A model that has seen all three.
-pub fn seen() -> Model {
+/// Returns a model in which all three nodes have responded.
+pub fn healthy_model() -> Model {
     let mut model = Model::new((1..=3).map(address).collect());
     for node in 1..=3 {
-        model.take_in(answer(node, 1, 7, 1_204), 1_000);
+        model.record_answer(answer(node, 1, 7, 1_204), 1_000);
     }
     model
 }

@@ -1,33 +1,33 @@
-//! The cluster's time: what `status` says of it, and how an operator corrects it.
+//! Cluster time: its line in the `status` output, and the `correct-time` subcommand.
 
 use lectern_cli::{Result, Session, text};
 use lectern_proto::v1::{ClusterTime, CorrectTimeRequest};
 use serde_json::json;
 
-use crate::orders::{agree, sentence, told};
+use crate::orders::{confirm, explain_no_leader, sentence};
 
-/// A difference that is worth a line.
-const SHOWN_MS: u64 = 1_000;
+/// The smallest difference between cluster time and the leader's clock that `status` reports.
+const MIN_REPORTED_DRIFT_MS: u64 = 1_000;
 
-/// Asks the leader what a correction would do, then the person, and then for the correction.
+/// Corrects the cluster time. Unless `yes` is set, first shows the leader's preview and asks the user to confirm.
 pub async fn correct(false_since_ms: Option<i64>, yes: bool, session: &Session) -> Result<()> {
     let request = |only_ask| CorrectTimeRequest { only_ask, false_since_ms };
     if !yes {
-        let consequence = told(session.client().call(request(true)).await, session).await?.text;
-        agree(&format!("Correct the cluster's time?\n{}", sentence(&text::clean(&consequence))))?;
+        let consequence = explain_no_leader(session.client().call(request(true)).await, session).await?.text;
+        confirm(&format!("Correct the cluster's time?\n{}", sentence(&text::clean(&consequence))))?;
     }
-    let corrected = told(session.client().call(request(false)).await, session).await?;
+    let corrected = explain_no_leader(session.client().call(request(false)).await, session).await?;
     let value = json!({"text": corrected.text, "ahead_ms": corrected.ahead_ms, "done": true});
     session.show(value, || sentence(&text::clean(&corrected.text)))
 }
 
-/// A line of `status`; empty while all is well.
-pub fn shown(time: &ClusterTime) -> String {
-    let by = text::span(time.ahead_ms.unsigned_abs() / 1_000);
+/// Returns the `status` line about cluster time, or an empty string if nothing is wrong.
+pub fn status_line(time: &ClusterTime) -> String {
+    let amount = text::span(time.ahead_ms.unsigned_abs() / 1_000);
     let difference = match time.ahead_ms {
-        _ if time.ahead_ms.unsigned_abs() < SHOWN_MS => String::new(),
-        1.. => format!("{by} ahead of the leader's clock"),
-        _ => format!("{by} behind the leader's clock"),
+        _ if time.ahead_ms.unsigned_abs() < MIN_REPORTED_DRIFT_MS => String::new(),
+        1.. => format!("{amount} ahead of the leader's clock"),
+        _ => format!("{amount} behind the leader's clock"),
     };
     match (time.unconfirmed, difference.as_str()) {
         (false, "") => String::new(),
@@ -42,8 +42,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn status_tells_of_time_only_where_something_is_wrong_with_it() {
-        let line = |unconfirmed, ahead_ms| shown(&ClusterTime { unconfirmed, ahead_ms });
+    fn status_only_reports_time_problems() {
+        let line = |unconfirmed, ahead_ms| status_line(&ClusterTime { unconfirmed, ahead_ms });
         assert_eq!(line(false, 20), "");
         assert_eq!(line(true, 0), "\nCluster time is unconfirmed.");
         assert!(line(true, 7_200_000).ends_with("ahead of the leader's clock."));

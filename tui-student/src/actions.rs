@@ -1,24 +1,25 @@
-//! The actions of each screen. They are declared here once, and shown in bar, help, palette and guides.
+//! The actions of every screen. The key bar, help, command palette and guides are all generated from these
+//! declarations.
 
 use lectern_tui_kit::action::{
     Action, BOTTOM, DOWN, EDITING, FIND, Group, LIST, NEXT_MATCH, OPEN, PREVIOUS_MATCH, READER, READER_MOVES, ROWS,
     SEND, Scope, TOP, UP,
 };
 use lectern_tui_kit::cluster;
-use lectern_tui_kit::shared::{account, calendar, material, notifications, search, talk};
+use lectern_tui_kit::shared::{account, calendar, discussion, material, notifications, search};
 use lectern_tui_kit::widgets::file_picker::PICKER;
 
-/// Next section of the home.
+/// Moves to the next section of the home screen.
 pub const NEXT_SECTION: Action = Action::new("next-section", &["tab"], "section", "Go to the next section.").in_bar();
-/// Previous section of the home.
+/// Moves to the previous section of the home screen.
 pub const PREVIOUS_SECTION: Action =
     Action::new("previous-section", &["shift-tab"], "previous section", "Go to the previous section.");
-/// Work that waits on this machine.
+/// Opens the outbox, which lists the submissions queued on this machine.
 pub const OUTBOX: Action =
     Action::new("outbox", &["o"], "outbox", "Show work that is queued on this machine, and not submitted.");
-/// Send queued work.
+/// Sends the selected outbox entry now.
 pub const SEND_NOW: Action = Action::new("send-now", &["r"], "retry", "Send the selected work now.").in_bar();
-/// Delete queued work.
+/// Deletes the selected outbox entry without submitting it.
 pub const WITHDRAW_QUEUED: Action = Action::new(
     "withdraw-queued",
     &["x"],
@@ -27,32 +28,32 @@ pub const WITHDRAW_QUEUED: Action = Action::new(
 )
 .in_bar();
 const OUTBOX_GROUP: Group = Group { name: "outbox", title: "The outbox", actions: &[SEND_NOW, WITHDRAW_QUEUED] };
-/// The outbox.
+/// The outbox screen.
 pub const OUTBOX_SCOPE: Scope = Scope { name: "outbox", title: "Outbox", groups: &[&OUTBOX_GROUP, &LIST] };
-/// The person's ssh keys.
+/// Opens the list of the user's ssh keys.
 pub const SSH_KEYS: Action = Action::new("ssh-keys", &["K"], "ssh keys", "Add or remove your public keys for ssh.");
-/// Add one.
+/// Adds an ssh key.
 pub const ADD_KEY: Action = Action::new("add", &["a"], "add", "Add a public key by pasting it.").in_bar();
-/// Remove one.
+/// Removes the selected ssh key.
 pub const REMOVE_KEY: Action =
     Action::new("remove", &["x"], "remove", "Remove the selected key. You are asked first.").in_bar();
 const KEYS_GROUP: Group = Group { name: "ssh-keys", title: "Ssh keys", actions: &[ADD_KEY, REMOVE_KEY] };
-/// The list of keys.
+/// The screen that lists the user's ssh keys.
 pub const KEYS_SCOPE: Scope = Scope { name: "ssh-keys", title: "Ssh keys", groups: &[&KEYS_GROUP, &ROWS] };
 const ADD_KEY_GROUP: Group = Group { name: "add-key", title: "Adding a key", actions: &[SEND] };
-/// A new key.
+/// The screen for adding an ssh key.
 pub const ADD_KEY_SCOPE: Scope = Scope { name: "add-key", title: "Add an ssh key", groups: &[&ADD_KEY_GROUP] };
-/// Sign out.
+/// Signs the user out on this machine.
 pub const SIGN_OUT: Action = Action::new("sign-out", &["O"], "sign out", "Sign out on this machine.");
 
-/// The home.
+/// The actions on the home screen.
 pub const HOME: Group = Group {
     name: "home",
     title: "Home",
     actions: &[
         NEXT_SECTION,
         PREVIOUS_SECTION,
-        notifications::NEWS,
+        notifications::NOTIFICATIONS,
         search::SEARCH,
         calendar::CALENDAR,
         OUTBOX,
@@ -66,130 +67,142 @@ pub const HOME: Group = Group {
     ],
 };
 
-/// The first tab.
+/// Opens a course's assignments tab.
 pub const TAB_1: Action = Action::new("tab-1", &["1"], "assignments", "Go to the assignments.");
-/// The second tab.
+/// Opens a course's materials tab.
 pub const TAB_2: Action = Action::new("tab-2", &["2"], "materials", "Go to the materials.");
-/// The third tab.
+/// Opens a course's threads tab.
 pub const TAB_3: Action = Action::new("tab-3", &["3"], "threads", "Go to the questions and answers.");
-/// The fourth tab.
+/// Opens a course's announcements tab.
 pub const TAB_4: Action = Action::new("tab-4", &["4"], "announcements", "Go to the announcements.");
-/// The fifth tab.
+/// Opens a course's grades tab.
 pub const TAB_5: Action = Action::new("tab-5", &["5"], "grades", "Go to your grades.");
-/// The next tab.
+/// Switches to the next course tab.
 pub const NEXT_TAB: Action =
     Action::new("next-tab", &["tab", "l", "right"], "next tab", "Go to the next tab.").in_bar();
-/// The tab before.
+/// Switches to the previous course tab.
 pub const PREVIOUS_TAB: Action =
     Action::new("previous-tab", &["shift-tab", "h", "left"], "previous tab", "Go to the tab before.");
 
-/// Practise.
+/// Opens the practice screen, which shows the student's mastery of each topic.
 pub const PRACTISE: Action =
     Action::new("practise", &["p"], "practise", "See how well you know each topic, and practise it.").in_bar();
 
-/// Read the syllabus.
+/// Opens the course's syllabus.
 pub const SYLLABUS: Action = Action::new("syllabus", &["S"], "syllabus", "Read the syllabus of the course.").in_bar();
 
-/// The tabs of a course.
+/// The actions available on every course tab.
 pub const TABS: Group = Group {
     name: "tabs",
     title: "Tabs of a course",
     actions: &[NEXT_TAB, PREVIOUS_TAB, TAB_1, TAB_2, TAB_3, TAB_4, TAB_5, PRACTISE, SYLLABUS, search::SEARCH_COURSE],
 };
 
-/// Write the draft.
+/// Opens the draft editor.
 pub const WRITE: Action =
     Action::new("write", &["e"], "write", "Write the text of your submission, as a draft.").in_bar();
-/// Pick files.
+/// Opens the file picker to choose files to submit.
 pub const PICK_FILES: Action =
     Action::new("files", &["f"], "submit files", "Choose files, or a directory, to submit.").in_bar();
-/// Ask about the assignment.
+/// Asks a question about the assignment.
 pub const ASK: Action = Action::new("ask", &["a"], "ask", "Ask a question on this assignment.").in_bar();
-/// Text or list.
-pub const SWITCH: Action = Action::new(
+/// Moves the focus between the assignment's text and its list of attempts and files.
+pub const SWITCH_FOCUS: Action = Action::new(
     "switch",
     &["tab", "shift-tab"],
     "text or list",
     "Switch between the text and the list of attempts and files.",
 )
 .in_bar();
-/// Give up an upload.
+/// Cancels an unfinished upload.
 pub const WITHDRAW: Action =
     Action::new("withdraw", &["x"], "withdraw", "Cancel an unfinished upload. Nothing of it was submitted.");
 
-/// Make an attempt count.
-pub const CHOOSE: Action = Action::new(
+/// Chooses the selected attempt as the one that counts for the grade.
+pub const CHOOSE_ATTEMPT: Action = Action::new(
     "choose",
     &["c"],
     "make it count",
     "Choose the selected attempt as the one that counts. If you choose none, the latest on time counts.",
 );
 
-/// The teams that work on it.
+/// Opens the teams screen for the assignment.
 pub const TEAM: Action = Action::new("team", &["t"], "team", "Show who is in your team, and sign up where you may.");
 
-/// An assignment.
+/// The actions on the assignment screen.
 pub const ASSIGNMENT: Group = Group {
     name: "assignment",
     title: "An assignment",
-    actions: &[WRITE, PICK_FILES, OPEN, SWITCH, ASK, TEAM, CHOOSE, WITHDRAW, FIND, NEXT_MATCH, PREVIOUS_MATCH],
+    actions: &[
+        WRITE,
+        PICK_FILES,
+        OPEN,
+        SWITCH_FOCUS,
+        ASK,
+        TEAM,
+        CHOOSE_ATTEMPT,
+        WITHDRAW,
+        FIND,
+        NEXT_MATCH,
+        PREVIOUS_MATCH,
+    ],
 };
 
-/// Submit the draft.
-pub const HAND_IN_DRAFT: Action =
+/// Opens the submission screen with the draft's text.
+pub const SUBMIT_DRAFT: Action =
     Action::new("hand-in", &["ctrl-s"], "submit …", "Submit this text. You see it once more first.").in_bar().in_text();
-/// The person's own editor.
-pub const EXTERNAL: Action =
+/// Edits the draft in the user's external editor.
+pub const EXTERNAL_EDITOR: Action =
     Action::new("external-editor", &["e", "alt-e", "ctrl-e"], "editor", "Write in your own editor ($VISUAL, $EDITOR).")
         .in_bar()
         .in_text();
-/// Earlier versions.
-pub const OTHER_VERSION: Action = Action::new(
+/// Opens the draft's version history.
+pub const SHOW_VERSIONS: Action = Action::new(
     "other-version",
     &["ctrl-t"],
     "versions",
     "Read earlier versions of this draft, and those of your other devices.",
 )
 .in_text();
-/// Type on.
+/// Resumes typing in the draft editor.
 pub const TYPE: Action = Action::new("type", &["enter", "i"], "type", "Continue typing.").in_bar();
 
-/// The draft.
+/// The actions in the draft editor.
 pub const DRAFT: Group =
-    Group { name: "draft", title: "A draft", actions: &[HAND_IN_DRAFT, EXTERNAL, OTHER_VERSION, TYPE] };
+    Group { name: "draft", title: "A draft", actions: &[SUBMIT_DRAFT, EXTERNAL_EDITOR, SHOW_VERSIONS, TYPE] };
 
-/// Take the other version.
-pub const TAKE: Action =
+/// Replaces the editor's text with the version being viewed.
+pub const USE_VERSION: Action =
     Action::new("take", &["enter"], "take this one", "Put this version into the editor. Undo brings yours back.")
         .in_bar();
 
-/// Another version of a draft.
-pub const VERSION: Group = Group { name: "version", title: "Another version", actions: &[TAKE] };
+/// The actions available while viewing another version of a draft.
+pub const VERSION: Group = Group { name: "version", title: "Another version", actions: &[USE_VERSION] };
 
-/// Submit it.
+/// Submits the work shown on the submission screen.
 pub const SUBMIT: Action =
     Action::new("submit", &["ctrl-s"], "submit", "Submit what is shown. You are asked first.").in_bar().in_text();
-/// Add files.
+/// Adds files to the submission.
 pub const ADD_FILES: Action = Action::new("add-files", &["f"], "files", "Choose the files, or a directory.").in_bar();
-/// Add the draft.
+/// Toggles whether the submission includes the draft's text.
 pub const ADD_DRAFT: Action =
     Action::new("add-draft", &["t"], "with draft", "Submit the text of the draft, too, or not.").in_bar();
-/// A note to the grader.
+/// Adds a note for the grader to the submission.
 pub const NOTE: Action = Action::new("note", &["n"], "note", "Write a note to the grader.").in_bar();
 
-/// Include or leave out files such as `node_modules`.
-pub const JUNK: Action =
+/// Toggles whether the submission includes junk such as `node_modules`.
+pub const TOGGLE_JUNK: Action =
     Action::new("junk", &["x"], "known junk", "Leave out or include `node_modules`, caches and files with passwords.");
 
-/// Actions on the work to submit.
-pub const HAND_IN: Group =
-    Group { name: "hand-in", title: "Submitting", actions: &[SUBMIT, ADD_FILES, ADD_DRAFT, NOTE, JUNK] };
+/// The actions on the submission screen.
+pub const SUBMISSION: Group =
+    Group { name: "hand-in", title: "Submitting", actions: &[SUBMIT, ADD_FILES, ADD_DRAFT, NOTE, TOGGLE_JUNK] };
 
-/// Take the files.
-pub const TAKE_FILES: Action =
+/// Picks the marked files, or the selected file if none is marked.
+pub const CONFIRM_FILES: Action =
     Action::new("take", &["ctrl-s"], "take", "Take the marked files; without marks, the selected one.").in_bar();
-/// Take the directory.
-pub const TAKE_DIRECTORY: Action = Action::new(
+/// Picks a whole directory, except for its ignored files.
+pub const CONFIRM_DIRECTORY: Action = Action::new(
     "take-directory",
     &["D"],
     "directory",
@@ -197,15 +210,16 @@ pub const TAKE_DIRECTORY: Action = Action::new(
 )
 .in_bar();
 
-/// The choice of what to do with the files.
-pub const TAKING: Group = Group { name: "taking", title: "Taking files", actions: &[TAKE_FILES, TAKE_DIRECTORY] };
+/// The actions that confirm a choice in the file picker.
+pub const CONFIRM_PICK: Group =
+    Group { name: "taking", title: "Taking files", actions: &[CONFIRM_FILES, CONFIRM_DIRECTORY] };
 
-/// Copy digests.
+/// Copies an attempt's number, time and digests to the clipboard.
 pub const COPY: Action =
     Action::new("copy", &["y"], "copy digests", "Copy attempt, time and digests to the clipboard.").in_bar();
 
-/// Keep a receipt.
-pub const KEEP_RECEIPT: Action = Action::new(
+/// Saves an attempt's signed receipt on this machine.
+pub const SAVE_RECEIPT: Action = Action::new(
     "keep-receipt",
     &["R"],
     "receipt",
@@ -213,32 +227,32 @@ pub const KEEP_RECEIPT: Action = Action::new(
 )
 .in_bar();
 
-/// Back to the assignment.
+/// Returns from the receipt screen to the assignment.
 pub const DONE: Action = Action::new("done", &["enter"], "done", "Go back to the assignment.").in_bar();
 
-/// The stored submission.
+/// The actions on the receipt screen, which is shown after submitting.
 pub const RECEIPT: Group = Group { name: "receipt", title: "Receipt", actions: &[DONE, COPY] };
 
-/// One attempt.
-pub const ATTEMPT: Group = Group { name: "attempt", title: "An attempt", actions: &[COPY, KEEP_RECEIPT] };
+/// The actions on the attempt screen.
+pub const ATTEMPT: Group = Group { name: "attempt", title: "An attempt", actions: &[COPY, SAVE_RECEIPT] };
 
-/// Go to the assignment.
+/// Opens the assignment that a grade belongs to.
 pub const TO_ASSIGNMENT: Action = Action::new("assignment", &["enter"], "assignment", "Open the assignment.").in_bar();
 
-/// Begin, or go on.
-pub const BEGIN: Action =
+/// Starts a quiz attempt, or continues the current one.
+pub const START_ATTEMPT: Action =
     Action::new("begin", &["b"], "start", "Start an attempt, or continue the one that is under way.").in_bar();
 
-/// A quiz.
-pub const QUIZ: Group = Group { name: "quiz", title: "A quiz", actions: &[BEGIN] };
+/// The actions on a quiz's overview screen.
+pub const QUIZ: Group = Group { name: "quiz", title: "A quiz", actions: &[START_ATTEMPT] };
 
-/// The next question.
+/// Moves to the next quiz question.
 pub const NEXT_QUESTION: Action =
     Action::new("next-question", &["n", "right", "tab"], "next", "Go to the next question.").in_bar().in_text();
-/// The question before.
+/// Moves to the previous quiz question.
 pub const PREVIOUS_QUESTION: Action =
     Action::new("previous-question", &["p", "left", "shift-tab"], "previous", "Go to the question before.").in_text();
-/// Pick or type.
+/// Selects the quiz option under the cursor, or starts typing an answer.
 pub const PICK: Action = Action::new(
     "pick",
     &["enter", "space"],
@@ -246,14 +260,14 @@ pub const PICK: Action = Action::new(
     "Select the option under the cursor, again to go on; or type the answer.",
 )
 .in_bar();
-/// Take the answer back.
+/// Clears the answer to the current quiz question.
 pub const CLEAR_ANSWER: Action = Action::new("clear", &["x"], "no answer", "Remove the answer.");
-/// Submit the attempt.
+/// Submits the quiz attempt.
 pub const FINISH: Action =
     Action::new("finish", &["ctrl-s"], "submit …", "Submit the attempt. You are asked first.").in_bar().in_text();
-/// One sentence for all of them, so that help has one line.
+/// The help text for all numbered options. Sharing it lets the help screen show them on one line.
 const OPTION_HELP: &str = "Select the option with this number, or remove it from several.";
-/// The options by their numbers.
+/// Selects an answer option with the keys 1 to 9.
 pub const OPTIONS: [Action; 9] = [
     Action::new("option-1", &["1"], "option 1", OPTION_HELP),
     Action::new("option-2", &["2"], "option 2", OPTION_HELP),
@@ -266,138 +280,139 @@ pub const OPTIONS: [Action; 9] = [
     Action::new("option-9", &["9"], "option 9", OPTION_HELP),
 ];
 
-/// Taking a quiz.
+/// The actions available while taking a quiz.
 pub const TAKING_A_QUIZ: Group = Group {
     name: "take",
     title: "Taking a quiz",
     actions: &[NEXT_QUESTION, PREVIOUS_QUESTION, PICK, FINISH, CLEAR_ANSWER, UP, DOWN, TOP, BOTTOM],
 };
-/// Picking by number.
+/// The number keys that select answer options, in quizzes and in practice.
 pub const OPTIONS_BY_NUMBER: Group = Group { name: "options", title: "Options by their numbers", actions: &OPTIONS };
 
-/// A question on any topic.
+/// Starts practising the topic that the student needs most.
 pub const PRACTISE_ANY: Action = Action::new("any", &["a"], "any topic", "Practise the topic you need most.").in_bar();
-/// Mastery of topics.
+/// The actions on the mastery screen.
 pub const MASTERY: Group = Group { name: "mastery", title: "What you can do", actions: &[PRACTISE_ANY] };
-/// Give the answer.
-pub const GIVE: Action =
+/// Submits the answer to a practice question.
+pub const SUBMIT_ANSWER: Action =
     Action::new("give", &["ctrl-s", "enter"], "answer", "Answer, and see the right answer.").in_bar().in_text();
-/// Pick without answering.
-pub const MARK: Action =
+/// Selects an option in a practice question without submitting the answer.
+pub const SELECT_OPTION: Action =
     Action::new("mark", &["space"], "pick or type", "Select the option under the cursor, or type.").in_bar();
-/// Show what is right.
-pub const SHOW_ME: Action =
+/// Reveals the right answer to a practice question without answering it.
+pub const REVEAL_ANSWER: Action =
     Action::new("show-me", &["s"], "show me", "See the right answer without answering. It does not count.").in_bar();
-/// The next question.
+/// Moves to the next practice question.
 pub const NEXT_PRACTICE: Action = Action::new("next", &["n"], "next", "Go to the next question.").in_bar();
-/// Practising.
+/// The actions available while answering practice questions.
 pub const PRACTISING: Group = Group {
     name: "practice",
     title: "Practising",
-    actions: &[GIVE, MARK, NEXT_PRACTICE, SHOW_ME, UP, DOWN, TOP, BOTTOM],
+    actions: &[SUBMIT_ANSWER, SELECT_OPTION, NEXT_PRACTICE, REVEAL_ANSWER, UP, DOWN, TOP, BOTTOM],
 };
 
-/// Suppose a score.
-pub const SUPPOSE: Action = Action::new(
+/// Tries a hypothetical score for the selected assignment.
+pub const WHAT_IF: Action = Action::new(
     "what-if",
     &["w"],
     "what if …",
     "Try a score for the selected assignment, and see what your grade would be. Nothing is saved.",
 )
 .in_bar();
-/// Suppose nothing.
-pub const FORGET: Action = Action::new("what-is", &["W"], "what is", "Remove the scores you tried.");
+/// Clears all hypothetical scores.
+pub const CLEAR_WHAT_IF: Action = Action::new("what-is", &["W"], "what is", "Remove the scores you tried.");
 
-/// Grades.
-pub const GRADES: Group = Group { name: "grades", title: "Grades", actions: &[SUPPOSE, FORGET] };
+/// The actions on the grades tab.
+pub const GRADES: Group = Group { name: "grades", title: "Grades", actions: &[WHAT_IF, CLEAR_WHAT_IF] };
 
-/// Ask for another look.
+/// Requests a regrade, or shows the reply to the request.
 pub const REGRADE: Action =
     Action::new("regrade", &["r"], "regrade …", "Ask for a regrade, or read the answer.").in_bar();
 
-/// Another of the files that came with a grade.
+/// Selects the next feedback file of a grade.
 pub const NEXT_FILE: Action =
     Action::new("next-file", &["f"], "next file", "Select the next file that came with the grade.");
 
-/// A grade.
+/// The actions on the grade screen.
 pub const GRADE: Group = Group { name: "grade", title: "A grade", actions: &[TO_ASSIGNMENT, REGRADE, NEXT_FILE] };
 
-/// Begin a team.
-pub const BEGIN_TEAM: Action = Action::new("begin-team", &["a"], "new team", "Start a team of your own.").in_bar();
-/// Leave it.
+/// Creates a new team.
+pub const CREATE_TEAM: Action = Action::new("begin-team", &["a"], "new team", "Start a team of your own.").in_bar();
+/// Leaves the student's current team.
 pub const LEAVE_TEAM: Action =
     Action::new("leave-team", &["x"], "leave", "Leave your team. You are asked first.").in_bar();
-const TEAM_GROUP: Group = Group { name: "team", title: "Teams", actions: &[BEGIN_TEAM, LEAVE_TEAM] };
-/// Teams.
+const TEAM_GROUP: Group = Group { name: "team", title: "Teams", actions: &[CREATE_TEAM, LEAVE_TEAM] };
+/// The teams screen.
 pub const TEAM_SCOPE: Scope = Scope { name: "team", title: "Teams", groups: &[&TEAM_GROUP, &LIST] };
 
-/// Home.
+/// The home screen.
 pub const HOME_SCOPE: Scope = Scope { name: "home", title: "Home", groups: &[&HOME, &LIST] };
-/// First tab of a course.
+/// A course's assignments tab.
 pub const ASSIGNMENTS_SCOPE: Scope =
     Scope { name: "assignments", title: "Course: assignments", groups: &[&TABS, &LIST] };
-/// Second tab.
+/// A course's materials tab.
 pub const MATERIALS_SCOPE: Scope =
     Scope { name: "materials", title: "Course: materials", groups: &[&material::FILES, &TABS, &LIST] };
-/// Third tab.
+/// A course's threads tab.
 pub const THREADS_SCOPE: Scope =
-    Scope { name: "threads", title: "Course: threads", groups: &[&talk::THREADS, &TABS, &LIST] };
-/// Fourth tab.
+    Scope { name: "threads", title: "Course: threads", groups: &[&discussion::THREADS, &TABS, &LIST] };
+/// A course's announcements tab.
 pub const ANNOUNCEMENTS_SCOPE: Scope =
     Scope { name: "announcements", title: "Course: announcements", groups: &[&TABS, &LIST] };
-/// Fifth tab.
+/// A course's grades tab.
 pub const GRADES_SCOPE: Scope = Scope { name: "grades", title: "Course: grades", groups: &[&GRADES, &TABS, &LIST] };
-/// The syllabus.
+/// The syllabus screen.
 pub const SYLLABUS_SCOPE: Scope = Scope { name: "syllabus", title: "Syllabus", groups: &[&READER] };
-/// An assignment.
+/// The screen that shows one assignment.
 pub const ASSIGNMENT_SCOPE: Scope =
     Scope { name: "assignment", title: "Assignment", groups: &[&ASSIGNMENT, &material::FILES, &READER_MOVES] };
-/// The draft.
+/// The draft editor.
 pub const DRAFT_SCOPE: Scope = Scope { name: "draft", title: "Draft", groups: &[&DRAFT, &EDITING] };
-/// Its versions.
+/// The screen that lists a draft's versions.
 pub const HISTORY_SCOPE: Scope = Scope { name: "history", title: "Versions of a draft", groups: &[&LIST] };
-/// Another version of it.
+/// The screen that shows one other version of a draft.
 pub const VERSION_SCOPE: Scope =
     Scope { name: "version", title: "Another version", groups: &[&VERSION, &READER_MOVES] };
-/// The text of an attempt.
+/// The screen that shows the submitted text of an attempt.
 pub const ATTEMPT_TEXT_SCOPE: Scope =
     Scope { name: "attempt-text", title: "Text of an attempt", groups: &[&READER_MOVES] };
-/// Submitting.
-pub const HAND_IN_SCOPE: Scope = Scope { name: "hand-in", title: "Submitting", groups: &[&HAND_IN] };
-/// The stored submission.
+/// The screen for reviewing work before submitting it.
+pub const SUBMISSION_SCOPE: Scope = Scope { name: "hand-in", title: "Submitting", groups: &[&SUBMISSION] };
+/// The receipt screen, which is shown after submitting.
 pub const RECEIPT_SCOPE: Scope = Scope { name: "receipt", title: "Receipt", groups: &[&RECEIPT] };
-/// Choosing files.
-pub const FILES_SCOPE: Scope = Scope { name: "pick", title: "Choosing files", groups: &[&TAKING, &PICKER] };
-/// One attempt.
+/// The file picker.
+pub const FILES_SCOPE: Scope = Scope { name: "pick", title: "Choosing files", groups: &[&CONFIRM_PICK, &PICKER] };
+/// The screen that shows one attempt.
 pub const ATTEMPT_SCOPE: Scope =
     Scope { name: "attempt", title: "Attempt", groups: &[&ATTEMPT, &material::FILES, &LIST] };
-/// The result of the automatic tests.
+/// The screen that shows the results of the automatic tests.
 pub const CHECK_SCOPE: Scope = Scope { name: "check", title: "Automatic tests", groups: &[&READER_MOVES] };
-/// A quiz.
+/// A quiz's overview screen.
 pub const QUIZ_SCOPE: Scope = Scope { name: "quiz", title: "Quiz", groups: &[&QUIZ, &LIST] };
-/// An attempt at it.
-pub const TAKE_SCOPE: Scope =
+/// The screen for taking a quiz.
+pub const TAKE_QUIZ_SCOPE: Scope =
     Scope { name: "take", title: "Taking a quiz", groups: &[&TAKING_A_QUIZ, &OPTIONS_BY_NUMBER, &EDITING] };
-/// Mastery of each topic.
+/// The screen that shows the student's mastery of each topic.
 pub const MASTERY_SCOPE: Scope = Scope { name: "mastery", title: "Practice", groups: &[&MASTERY, &LIST] };
-/// A question of practice.
+/// The screen that shows a practice question.
 pub const PRACTICE_SCOPE: Scope =
     Scope { name: "practice", title: "Practising", groups: &[&PRACTISING, &OPTIONS_BY_NUMBER] };
-/// A grade and its feedback.
+/// The screen that shows a grade and its feedback.
 pub const GRADE_SCOPE: Scope =
     Scope { name: "grade", title: "Grade and feedback", groups: &[&GRADE, &material::FILES, &READER] };
 
-const SEND_FILES: &str =
+const NO_FILES_OVER_SSH: &str =
     "Files can't be chosen over ssh. Add a key (K at home), then: ssh me@HOST submit ASSIGNMENT < FILE";
-/// Actions that need the person's own machine, each with what a guest is told.
+/// The actions that are unavailable over ssh because they need the user's own machine, each with the message shown
+/// instead.
 pub const NOT_FOR_GUESTS: &[(Action, &str)] = &[
-    (PICK_FILES, SEND_FILES),
-    (ADD_FILES, SEND_FILES),
+    (PICK_FILES, NO_FILES_OVER_SSH),
+    (ADD_FILES, NO_FILES_OVER_SSH),
     (OUTBOX, "There is no outbox over ssh. Work is submitted at once, or not at all."),
-    (KEEP_RECEIPT, "Files can't be saved over ssh. To print the receipt: ssh me@HOST receipt show ASSIGNMENT"),
+    (SAVE_RECEIPT, "Files can't be saved over ssh. To print the receipt: ssh me@HOST receipt show ASSIGNMENT"),
 ];
 
-/// All screens.
+/// The key scopes of all screens.
 pub const SCOPES: &[Scope] = &[
     account::CONNECT_SCOPE,
     account::SIGN_IN_SCOPE,
@@ -424,21 +439,21 @@ pub const SCOPES: &[Scope] = &[
     HISTORY_SCOPE,
     VERSION_SCOPE,
     ATTEMPT_TEXT_SCOPE,
-    HAND_IN_SCOPE,
+    SUBMISSION_SCOPE,
     RECEIPT_SCOPE,
     FILES_SCOPE,
     ATTEMPT_SCOPE,
     CHECK_SCOPE,
     GRADE_SCOPE,
     QUIZ_SCOPE,
-    TAKE_SCOPE,
+    TAKE_QUIZ_SCOPE,
     calendar::SCOPE,
     search::SCOPE,
     notifications::SCOPE,
     MASTERY_SCOPE,
     PRACTICE_SCOPE,
-    talk::THREAD_SCOPE,
-    talk::ANNOUNCEMENT_SCOPE,
-    talk::WRITE_SCOPE,
+    discussion::THREAD_SCOPE,
+    discussion::ANNOUNCEMENT_SCOPE,
+    discussion::WRITE_SCOPE,
     cluster::SCOPE,
 ];

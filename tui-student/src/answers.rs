@@ -1,4 +1,4 @@
-//! Answers in quizzes that the cluster has not decided on, as this machine keeps them: a file for each attempt.
+//! Saves quiz answers on this machine until the cluster confirms them. There is one file per attempt.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -11,31 +11,31 @@ use serde::{Deserialize, Serialize};
 
 use crate::model::AssignmentRef;
 
-/// An answer to be sent.
+/// A request to save one quiz answer on the cluster.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct ToSend {
-    /// Idempotency key.
+pub struct AnswerRequest {
+    /// The idempotency key, which retries reuse.
     pub key: String,
-    /// The question.
+    /// The question's number.
     pub number: u32,
-    /// The answer.
+    /// The student's answer.
     #[serde(with = "written")]
     pub answer: Answer,
-    /// The revision of the answer that it replaces.
+    /// The revision of the stored answer that this one replaces.
     pub base: u64,
 }
 
-/// An answer to a question.
+/// The unconfirmed answers to one question.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Waiting {
-    /// The answer under way. The cluster may have it.
-    pub sent: ToSend,
-    /// The latest answer, which is sent next if it differs.
+pub struct PendingAnswer {
+    /// The request in flight. The cluster may already have applied it.
+    pub sent: AnswerRequest,
+    /// The student's latest answer. It is sent next if it differs from `sent`.
     #[serde(with = "written")]
     pub last: Answer,
 }
 
-/// An answer as it is written down.
+/// Serializes an `Answer` as a `(chosen, text)` tuple.
 mod written {
     use lectern_proto::v1::Answer;
     use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -50,36 +50,43 @@ mod written {
     }
 }
 
-/// By question.
-type LocalAnswers = BTreeMap<u32, Waiting>;
+/// Pending answers by question number.
+type LocalAnswers = BTreeMap<u32, PendingAnswer>;
 
-/// Returns where the answers of an attempt are kept for this person.
-pub fn file(session: &Session, username: &str, place: &AssignmentRef, attempt: u32) -> PathBuf {
-    local_drafts::file(session, username, "answers", &format!("{}\n{}\n{attempt}", place.course, place.assignment))
+/// Returns the path of the file that holds this user's pending answers for an attempt.
+pub fn file(session: &Session, username: &str, assignment: &AssignmentRef, attempt: u32) -> PathBuf {
+    local_drafts::file(
+        session,
+        username,
+        "answers",
+        &format!("{}\n{}\n{attempt}", assignment.course, assignment.assignment),
+    )
 }
 
-/// Returns what is kept.
-pub async fn read(file: PathBuf) -> Vec<Waiting> {
-    let kept: LocalAnswers = local_drafts::read(file).await;
-    kept.into_values().collect()
+/// Returns the pending answers saved in `file`.
+pub async fn read(file: PathBuf) -> Vec<PendingAnswer> {
+    let saved: LocalAnswers = local_drafts::read(file).await;
+    saved.into_values().collect()
 }
 
-/// Keeps an answer in place of what was given to the same question before.
-pub async fn keep(file: PathBuf, waiting: Waiting) {
-    // On a full disk an answer is lost with the program: the screen calls it kept once the cluster has it.
-    local_drafts::change(file, move |kept: &mut LocalAnswers| drop(kept.insert(waiting.sent.number, waiting))).await;
+/// Saves a pending answer, replacing any earlier one for the same question.
+pub async fn save(file: PathBuf, pending: PendingAnswer) {
+    // If the disk is full, the answer is lost when the program exits. The screen only shows it as saved once the
+    // cluster has it.
+    local_drafts::change(file, move |saved: &mut LocalAnswers| drop(saved.insert(pending.sent.number, pending))).await;
 }
 
-/// The cluster decided on what was sent with this key. That is kept no longer, unless it can still be taken, or another
-/// answer follows it.
-pub async fn decided(file: PathBuf, key: String, decision: Result<(), Failure>) {
-    let is_final = |failure: &Failure| failure.is_for("STALE_REVISION") || failure.is_for("ATTEMPT_OVER");
-    let change = move |kept: &mut LocalAnswers| match decision {
-        Ok(()) => kept.retain(|_, it| it.sent.key != key || it.last != it.sent.answer),
-        Err(failure) if is_final(&failure) => kept.retain(|_, it| it.sent.key != key),
-        // The cluster remembers a refusal by its key: sent once more, this is another change.
+/// Records the cluster's response to the request with this key.
+///
+/// Removes the pending answer, unless a retry could still succeed or a newer answer remains to be sent.
+pub async fn record_response(file: PathBuf, key: String, response: Result<(), Failure>) {
+    let is_final = |failure: &Failure| failure.has_reason("STALE_REVISION") || failure.has_reason("ATTEMPT_OVER");
+    let change = move |saved: &mut LocalAnswers| match response {
+        Ok(()) => saved.retain(|_, it| it.sent.key != key || it.last != it.sent.answer),
+        Err(failure) if is_final(&failure) => saved.retain(|_, it| it.sent.key != key),
+        // The cluster would repeat its refusal for the same key, so the retry needs a new key.
         Err(_) => {
-            for refused in kept.values_mut().filter(|it| it.sent.key == key) {
+            for refused in saved.values_mut().filter(|it| it.sent.key == key) {
                 refused.sent.key = new_key();
             }
         }
@@ -95,9 +102,12 @@ mod tests {
         Answer { chosen: vec![option], text: String::new() }
     }
 
-    /// An answer that is on its way, and what was given last.
-    fn waiting(key: &str, sent: u32, last: u32) -> Waiting {
-        Waiting { sent: ToSend { key: key.into(), number: 1, answer: chosen(sent), base: 0 }, last: chosen(last) }
+    /// Builds a pending answer with option `sent` in flight and option `last` as the latest choice.
+    fn pending(key: &str, sent: u32, last: u32) -> PendingAnswer {
+        PendingAnswer {
+            sent: AnswerRequest { key: key.into(), number: 1, answer: chosen(sent), base: 0 },
+            last: chosen(last),
+        }
     }
 
     fn refusal(reason: &str) -> Result<(), Failure> {
@@ -105,33 +115,33 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_answer_is_kept_until_the_cluster_has_the_last_one() {
+    async fn answer_stays_pending_until_latest_is_confirmed() {
         let dir = tempfile::tempdir().unwrap();
         let file = dir.path().join("attempt.json");
-        for it in [waiting("A", 1, 1), waiting("A", 1, 2)] {
-            keep(file.clone(), it.clone()).await;
+        for it in [pending("A", 1, 1), pending("A", 1, 2)] {
+            save(file.clone(), it.clone()).await;
             assert_eq!(read(file.clone()).await, [it], "the next program finds it");
         }
-        decided(file.clone(), "A".into(), Ok(())).await;
-        assert_eq!(read(file.clone()).await, [waiting("A", 1, 2)], "another one follows it");
-        keep(file.clone(), waiting("B", 2, 2)).await;
-        decided(file.clone(), "A".into(), Ok(())).await;
-        assert_eq!(read(file.clone()).await, [waiting("B", 2, 2)]);
-        decided(file.clone(), "B".into(), Ok(())).await;
+        record_response(file.clone(), "A".into(), Ok(())).await;
+        assert_eq!(read(file.clone()).await, [pending("A", 1, 2)], "another one follows it");
+        save(file.clone(), pending("B", 2, 2)).await;
+        record_response(file.clone(), "A".into(), Ok(())).await;
+        assert_eq!(read(file.clone()).await, [pending("B", 2, 2)]);
+        record_response(file.clone(), "B".into(), Ok(())).await;
         assert!(!file.exists());
     }
 
     #[tokio::test]
-    async fn a_refused_answer_is_kept_as_long_as_it_can_still_be_taken() {
+    async fn refused_answer_stays_pending_while_retryable() {
         let dir = tempfile::tempdir().unwrap();
         let file = dir.path().join("attempt.json");
-        keep(file.clone(), waiting("A", 1, 2)).await;
-        decided(file.clone(), "A".into(), refusal("NOT_SIGNED_IN")).await;
-        let kept = read(file.clone()).await;
-        assert_eq!((kept.len(), &kept[0].last), (1, &chosen(2)));
-        let key = kept[0].sent.key.clone();
+        save(file.clone(), pending("A", 1, 2)).await;
+        record_response(file.clone(), "A".into(), refusal("NOT_SIGNED_IN")).await;
+        let saved = read(file.clone()).await;
+        assert_eq!((saved.len(), &saved[0].last), (1, &chosen(2)));
+        let key = saved[0].sent.key.clone();
         assert_ne!(key, "A", "it is another change");
-        decided(file.clone(), key, refusal("STALE_REVISION")).await;
+        record_response(file.clone(), key, refusal("STALE_REVISION")).await;
         assert!(!file.exists());
     }
 }

@@ -1,10 +1,13 @@
-//! The command line: nothing for the full screen, or a subcommand: `noun verb`, plus the short `submit`, `next` and `status`.
+//! The command-line arguments of `lectern-student`.
+//!
+//! Without a subcommand, the program opens the full-screen interface. Most subcommands have the form `noun verb`, and a
+//! few are single words, such as `submit`, `next` and `status`.
 
 use std::path::PathBuf;
 use std::str::FromStr;
 
 use clap::{Args, Parser, Subcommand};
-use lectern_cli::args::{AssignmentRef, CourseArg, ForceArg, GlobalArgs, IntoArg, PagesArg, ScopeArg};
+use lectern_cli::args::{AssignmentRef, CourseArg, ForceArg, GlobalArgs, PagesArg, SaveDirArg, ScopeArg};
 use lectern_cli::folder::FolderArgs;
 use lectern_cli::watch::WatchArgs;
 use lectern_cli::{
@@ -19,24 +22,24 @@ use lectern_tui_kit::settings::TuiArgs;
 #[derive(Parser, Debug)]
 #[command(name = "lectern-student", version, about, long_about = None, propagate_version = true)]
 pub struct Cli {
-    /// Options of every subcommand.
+    /// Options that apply to every subcommand.
     #[command(flatten)]
     pub global: GlobalArgs,
-    /// How the full screen looks.
+    /// Display options for the full-screen interface.
     #[command(flatten)]
     pub tui: TuiArgs,
-    /// The subcommand; without one, the full screen opens.
+    /// The subcommand to run. Without one, the full-screen interface opens.
     #[command(subcommand)]
     pub command: Option<Command>,
 }
 
-/// The subcommands.
+/// The top-level subcommands.
 #[derive(Subcommand, Debug)]
 pub enum Command {
     /// Account, tokens and connection.
     #[command(flatten)]
     Shared(SharedCommand),
-    /// Keys, completions, manual.
+    /// Key bindings, shell completions and the manual.
     #[command(flatten)]
     Guide(GuideCommand),
     /// List what is due next.
@@ -81,7 +84,7 @@ pub enum Command {
     /// Drafts, saved on the server with their revisions.
     #[command(subcommand)]
     Draft(DraftCommand),
-    /// Create a folder for an assignment, with the files that belong to it.
+    /// Create a folder for an assignment, with its files.
     Start(StartArgs),
     /// Submit text, files or a directory.
     ///
@@ -127,19 +130,19 @@ pub enum Command {
     Watch(WatchArgs),
 }
 
-/// Mail.
+/// Subcommands for mail settings.
 #[derive(Subcommand, Debug)]
 pub enum MailCommand {
-    /// Show what you get mail about, and where it goes.
+    /// Show which kinds of mail you get, and your address.
     Show,
     /// Turn mail on.
     On {
-        /// The kind of mail; all kinds if it is left out.
+        /// The kind of mail; by default all kinds.
         kind: Option<MailKindArg>,
     },
     /// Turn mail off.
     Off {
-        /// The kind of mail; all kinds if it is left out.
+        /// The kind of mail; by default all kinds.
         kind: Option<MailKindArg>,
     },
 }
@@ -165,7 +168,7 @@ impl From<MailKindArg> for lectern_proto::v1::MailKind {
     }
 }
 
-/// Courses.
+/// Subcommands for courses.
 #[derive(Subcommand, Debug)]
 pub enum CourseCommand {
     /// List your courses, the latest term first.
@@ -176,53 +179,53 @@ pub enum CourseCommand {
     },
     /// Join a course with a code from your instructor.
     Join {
-        /// Such as 7KQM-X2PA-94TV; `-` for standard input.
+        /// The code, such as 7KQM-X2PA-94TV; `-` for standard input.
         code: String,
     },
     /// Accept the invitation to a course.
     Accept {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
     },
     /// Decline the invitation to a course.
     Decline {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
     },
     /// Show one course with its syllabus.
     Show {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
     },
 }
 
-/// Assignments.
+/// Subcommands for assignments.
 #[derive(Subcommand, Debug)]
 pub enum AssignmentCommand {
-    /// List, show.
+    /// List and show assignments.
     #[command(flatten)]
     Read(assignment::ReadCommand),
     /// Save an assignment's attached files.
     Fetch {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// The folder to save into.
         #[command(flatten)]
-        into: IntoArg,
+        into: SaveDirArg,
     },
 }
 
-/// Teams.
+/// Subcommands for teams.
 #[derive(Subcommand, Debug)]
 pub enum TeamCommand {
-    /// List.
+    /// List teams.
     #[command(flatten)]
     Read(team::ReadCommand),
-    /// Join a team, or start a new one, if students sign up themselves.
+    /// Join a team or create one, if the course lets students sign up.
     Join {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
-        /// The set, as `team list` shows it.
+        /// The team set, as `team list` shows it.
         team_set: String,
         /// The team's name.
         team: String,
@@ -231,22 +234,22 @@ pub enum TeamCommand {
     ///
     /// This is possible until the team has started to work.
     Leave {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
-        /// The set.
+        /// The team set, as `team list` shows it.
         team_set: String,
     },
 }
 
-/// Quizzes.
+/// Subcommands for quizzes.
 #[derive(Subcommand, Debug)]
 pub enum QuizCommand {
-    /// List, show.
+    /// List and show quizzes.
     #[command(flatten)]
     Read(quiz::ReadCommand),
     /// Start an attempt, or continue the current one.
     Start {
-        /// Such as `cs101/quiz1`.
+        /// The quiz, such as `cs101/quiz1`.
         quiz: AssignmentRef,
         /// The access code, if the quiz has one; `-` for standard input.
         #[arg(long)]
@@ -254,7 +257,7 @@ pub enum QuizCommand {
     },
     /// Show an attempt, with your answers and your score.
     Attempt {
-        /// Such as `cs101/quiz1`.
+        /// The quiz, such as `cs101/quiz1`.
         quiz: AssignmentRef,
         /// The attempt; by default the latest.
         #[arg(long, default_value_t = 0)]
@@ -264,12 +267,12 @@ pub enum QuizCommand {
     ///
     /// You can change the answer until you finish the attempt.
     Answer {
-        /// Such as `cs101/quiz1`.
+        /// The quiz, such as `cs101/quiz1`.
         quiz: AssignmentRef,
         /// The question's number.
         number: u32,
-        /// Numbers of options, such as 2 or 1,3. For an ordering, all of them in your order. Otherwise the answer
-        /// itself; nothing removes your answer.
+        /// Option numbers, such as 2 or 1,3 (for an ordering, all of them in order), or the answer itself. Leave it out
+        /// to remove your answer.
         #[arg(allow_negative_numbers = true)]
         answer: Vec<String>,
         /// A file with a written answer; `-` for standard input.
@@ -281,7 +284,7 @@ pub enum QuizCommand {
     },
     /// Submit the attempt.
     Finish {
-        /// Such as `cs101/quiz1`.
+        /// The quiz, such as `cs101/quiz1`.
         quiz: AssignmentRef,
         /// Don't ask for confirmation.
         #[arg(long)]
@@ -289,24 +292,24 @@ pub enum QuizCommand {
     },
 }
 
-/// Mastery.
+/// Subcommands for topic mastery.
 #[derive(Subcommand, Debug)]
 pub enum MasteryCommand {
     /// Show your topics, the weakest first.
     Show {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
     },
 }
 
-/// Practice.
+/// Subcommands for practice.
 #[derive(Subcommand, Debug)]
 pub enum PracticeCommand {
     /// Show the best question for you to practise now.
     ///
     /// If you have not answered the last one, it is shown again.
     Next {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// Only questions on this topic.
         #[arg(long, default_value = "")]
@@ -314,25 +317,25 @@ pub enum PracticeCommand {
     },
     /// Answer the current question, and see the right answer.
     Answer {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// The question's number.
         number: u32,
-        /// Numbers of options, such as 2 or 1,3. For an ordering, all of them in your order. Otherwise the answer
-        /// itself; nothing shows the right answer without counting.
+        /// Option numbers, such as 2 or 1,3 (for an ordering, all of them in order), or the answer itself. Leave it out
+        /// to see the right answer without being scored.
         #[arg(allow_negative_numbers = true)]
         answer: Vec<String>,
     },
 }
 
-/// Drafts.
+/// Subcommands for drafts.
 #[derive(Subcommand, Debug)]
 pub enum DraftCommand {
     /// Save a draft.
     ///
-    /// If another device has saved one since, both versions are kept.
+    /// If another device has saved a draft in the meantime, both versions are kept.
     Save {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// The file with the text; `-` for standard input.
         file: PathBuf,
@@ -342,7 +345,7 @@ pub enum DraftCommand {
     },
     /// Print a draft.
     Show {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// The revision; by default the latest.
         #[arg(long)]
@@ -353,15 +356,15 @@ pub enum DraftCommand {
     },
     /// List the revisions of a draft.
     List {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
     },
 }
 
-/// A folder to work in.
+/// The arguments of `start`.
 #[derive(Args, Debug)]
 pub struct StartArgs {
-    /// Such as `cs101/hw3`.
+    /// The assignment, such as `cs101/hw3`.
     pub assignment: AssignmentRef,
     /// The folder; by default one with the assignment's name.
     #[arg(long)]
@@ -374,16 +377,16 @@ pub struct StartArgs {
 /// The arguments of `submit`.
 #[derive(Args, Debug)]
 pub struct SubmitArgs {
-    /// Such as `cs101/hw3`. In a folder that `start` created you can leave it out.
+    /// The assignment, such as `cs101/hw3`. Optional in a folder that `start` created.
     pub assignment: Option<AssignmentRef>,
-    /// Files, or one directory. Files that its ignore rules name are left out. A zip file is unpacked if the assignment
-    /// only accepts a directory. `-` reads standard input, as ssh always does: a text, a PDF, or a folder as a tar or zip
-    /// archive.
+    /// Files, or one directory (without its ignored files). A zip file is unpacked if the assignment only accepts a
+    /// directory. `-` reads text, a PDF, or a tar or zip archive from standard input. Over ssh, standard input is
+    /// always used.
     pub paths: Vec<PathBuf>,
     /// Submit standard input as one file with this name.
     #[arg(long, value_name = "FILE", conflicts_with_all = ["text", "draft"])]
     pub name: Option<String>,
-    /// Which files of a directory go along.
+    /// Options that select which files of a directory are submitted.
     #[command(flatten)]
     pub folder: FolderArgs,
     /// A file with the text of the submission; `-` for standard input.
@@ -403,17 +406,17 @@ pub struct SubmitArgs {
     pub yes: bool,
 }
 
-/// Attempts.
+/// Subcommands for submissions.
 #[derive(Subcommand, Debug)]
 pub enum SubmissionCommand {
     /// List your attempts with their digests, and unfinished uploads.
     List {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
     },
     /// Show one attempt.
     Show {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// The attempt; by default the one that counts.
         #[arg(long, default_value_t = 0)]
@@ -421,18 +424,18 @@ pub enum SubmissionCommand {
     },
     /// Save the files of an attempt.
     Fetch {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// The attempt; by default the one that counts.
         #[arg(long, default_value_t = 0)]
         attempt: u32,
         /// The folder to save into.
         #[command(flatten)]
-        into: IntoArg,
+        into: SaveDirArg,
     },
     /// Print the text of a submitted file, page by page.
     Read {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// The attempt; by default the one that counts.
         #[arg(long, default_value_t = 0)]
@@ -440,7 +443,7 @@ pub enum SubmissionCommand {
         /// The file's name. Needed only if there are several files.
         #[arg(long)]
         file: Option<String>,
-        /// Which pages.
+        /// The pages to print.
         #[command(flatten)]
         pages: PagesArg,
     },
@@ -449,7 +452,7 @@ pub enum SubmissionCommand {
     /// If you don't choose, the latest attempt that was on time counts. If none was on time, the latest counts.
     /// After the assignment closes or your grade is posted, only the staff can choose.
     Choose {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// The attempt; 0 removes your choice.
         attempt: u32,
@@ -461,33 +464,33 @@ pub enum SubmissionCommand {
     },
 }
 
-/// Automatic tests.
+/// Subcommands for automatic tests.
 #[derive(Subcommand, Debug)]
 pub enum CheckCommand {
     /// Show the result of an attempt: errors first, then each test with the expected and the actual output.
     Show {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// The latest when left out.
+        /// The attempt; by default the latest.
         #[arg(long, default_value_t = 0)]
         attempt: u32,
     },
     /// Run the public tests on this machine, without submitting. It needs `lectern-runner`.
     Run {
-        /// Such as `cs101/hw3`. In a folder that `start` created you can leave it out.
+        /// The assignment, such as `cs101/hw3`. Optional in a folder that `start` created.
         assignment: Option<AssignmentRef>,
         /// Files, or one directory; by default the current directory.
         paths: Vec<PathBuf>,
-        /// Which files of a directory are tested.
+        /// Options that select which files of a directory are tested.
         #[command(flatten)]
         folder: FolderArgs,
-        /// Approve the tests' setup.sh. It runs once, in a sandbox with network.
+        /// Allow the tests' setup.sh to run. It runs once, in a sandbox with network access.
         #[arg(long)]
         allow_setup: bool,
     },
 }
 
-/// The outbox.
+/// Subcommands for the outbox.
 #[derive(Subcommand, Debug)]
 pub enum OutboxCommand {
     /// List the work that is queued on this machine.
@@ -496,27 +499,27 @@ pub enum OutboxCommand {
     ///
     /// Sending it twice submits it only once.
     Send {
-        /// Its id, as `outbox list` shows it; by default all your work.
+        /// The id that `outbox list` shows; by default all your queued work.
         id: Option<String>,
     },
     /// Delete queued work without submitting it.
     Discard {
-        /// Its id, as `outbox list` shows it.
+        /// The id that `outbox list` shows.
         id: String,
     },
 }
 
-/// Receipts.
+/// Subcommands for receipts.
 #[derive(Subcommand, Debug)]
 pub enum ReceiptCommand {
     /// List the receipts on this machine.
     List,
-    /// Show one, and the keys that sign.
+    /// Show a receipt or the signing keys.
     #[command(flatten)]
     Shared(receipt::ReceiptCommand),
     /// Get a receipt from the server, and save it.
     Save {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// The attempt; by default the one that counts.
         #[arg(long, default_value_t = 0)]
@@ -535,49 +538,49 @@ pub enum ReceiptCommand {
     Verify(receipt::VerifyArgs),
 }
 
-/// Grades.
+/// Subcommands for grades.
 #[derive(Subcommand, Debug)]
 pub enum GradeCommand {
     /// List your posted grades in a course.
     List {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
     },
     /// Calculate what your grade would be with other scores.
     ///
     /// Nothing is saved, and nobody else sees it.
     WhatIf {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// Scores to try, such as hw3=9.5, or hw3=none for no score.
         #[arg(required = true)]
-        scores: Vec<SupposedArg>,
+        scores: Vec<WhatIfScoreArg>,
     },
     /// Show the grade and feedback of one assignment.
     Show {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
     },
     /// Save the files that came with a grade.
     Fetch {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// The folder to save into.
         #[command(flatten)]
-        into: IntoArg,
+        into: SaveDirArg,
     },
 }
 
-/// An assignment and the score to suppose for it: `hw3=9.5`.
+/// A hypothetical score for an assignment, written as `hw3=9.5`.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SupposedArg {
+pub struct WhatIfScoreArg {
     /// The assignment's short name.
     pub assignment: String,
-    /// Its score; none for no score.
+    /// The score to try, or `None` to treat the assignment as having no score.
     pub score: Option<i64>,
 }
 
-impl FromStr for SupposedArg {
+impl FromStr for WhatIfScoreArg {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
@@ -589,28 +592,28 @@ impl FromStr for SupposedArg {
     }
 }
 
-/// Questions.
+/// Subcommands for question threads.
 #[derive(Subcommand, Debug)]
 pub enum ThreadCommand {
-    /// Commands on threads that everybody has.
+    /// The thread commands that students and staff share.
     #[command(flatten)]
     Talk(threads::ThreadCommand),
-    /// From the tutor to the staff.
+    /// Pass a thread from the tutor to the staff.
     #[command(flatten)]
     HandOver(tutor::HandOverCommand),
 }
 
-/// Regrade requests.
+/// Subcommands for regrade requests.
 #[derive(Subcommand, Debug)]
 pub enum RegradeCommand {
     /// Ask for a regrade.
     Request {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// The criterion that it is about; by default the whole grade.
+        /// The rubric criterion to regrade; by default the whole grade.
         #[arg(long, default_value = "")]
         criterion: String,
-        /// Why.
+        /// The reason for the request.
         #[command(flatten)]
         body: threads::BodyArgs,
     },
@@ -618,25 +621,25 @@ pub enum RegradeCommand {
     ///
     /// To read one, use `thread show`. `thread reply` adds to it, and `thread resolve` withdraws it.
     List {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
     },
 }
 
-/// Extension requests.
+/// Subcommands for late-work requests.
 #[derive(Subcommand, Debug)]
 pub enum ExtensionCommand {
     /// List your late-work requests.
     List {
-        /// A course, or one assignment of it.
+        /// A course or a single assignment.
         scope: ScopeArg,
     },
 }
 
-/// A folder with materials.
+/// The arguments of `mirror`.
 #[derive(Args, Debug)]
 pub struct MirrorArgs {
-    /// The folder. Each course gets its own folder in it.
+    /// The folder to save into. Each course gets a subfolder.
     pub dir: PathBuf,
     /// Only these courses.
     pub courses: Vec<CourseArg>,
@@ -645,10 +648,10 @@ pub struct MirrorArgs {
     pub force: ForceArg,
 }
 
-/// A folder with what is known of a person.
+/// The arguments of `own-data`.
 #[derive(Args, Debug)]
 pub struct OwnDataArgs {
-    /// The folder.
+    /// The folder to save into.
     pub dir: PathBuf,
     /// The option to replace files that you changed.
     #[command(flatten)]

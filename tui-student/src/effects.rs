@@ -1,4 +1,5 @@
-//! Work outside the update: calls, the stream of changes, files of this machine.
+//! Side effects of the full-screen program: server calls, the change stream and local files. A screen requests an
+//! `Effect`, `perform` runs it, and the result comes back as a `Message`.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -8,11 +9,11 @@ use std::time::Duration;
 use lectern_cli::{Session, home, receipt};
 use lectern_client::Call;
 use lectern_proto::v1;
-use lectern_tui_kit::program::{BETWEEN_TRIES, Reply};
+use lectern_tui_kit::program::{RETRY_DELAY, Reply};
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::shared::{self, Follower, call_with_key, told};
+use lectern_tui_kit::shared::{self, ChangeWatcher, call_with_key, check_auth};
 
-use crate::answers::Waiting;
+use crate::answers::PendingAnswer;
 use crate::drafts::{Drafts, LocalDraft};
 use crate::last_home;
 use crate::model::AssignmentRef;
@@ -28,268 +29,268 @@ mod submit;
 pub use keys::KeyChange;
 pub use queued::{Queued, QueuedState};
 pub use reads::{Message, Read};
-pub use submit::{HandedIn, Offer, Picked, PickedFiles, Progress, Stored};
+pub use submit::{AcceptedAttempt, PickedFile, PickedFiles, Progress, SubmitRequest, SubmitResult};
 
-/// The tools of effects. Cheap to clone.
+/// The shared state that effects need in order to run. Cheap to clone.
 #[derive(Clone)]
 pub struct Env(Arc<Inner>);
 
 struct Inner {
     session: Session,
-    follower: Follower,
+    follower: ChangeWatcher,
     drafts: Drafts,
 }
 
 impl Env {
-    /// For a session.
+    /// Creates the environment for a session.
     pub fn new(session: Session) -> Self {
-        Self(Arc::new(Inner { session, follower: Follower::default(), drafts: Drafts::default() }))
+        Self(Arc::new(Inner { session, follower: ChangeWatcher::default(), drafts: Drafts::default() }))
     }
 
-    /// The session.
+    /// Returns the session used for server calls.
     pub fn session(&self) -> &Session {
         &self.0.session
     }
 }
 
-/// The effects that screens ask for.
+/// An operation that a screen asks to run in the background.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Effect {
-    /// Of the shared screens.
+    /// An effect of the screens shared between programs.
     Shared(shared::Effect),
     /// Loads something.
     Read(Read),
-    /// Hear of changes on the server from now on.
+    /// Subscribes to change events from the server.
     Follow,
-    /// Add or remove one.
+    /// Adds or removes an ssh key.
     ChangeSshKeys {
         /// Idempotency key.
         key: String,
-        /// The change.
+        /// The key to add or remove.
         change: KeyChange,
     },
-    /// Let some time pass.
+    /// Waits, then sends `Message::Paused`.
     Pause {
-        /// The duration.
+        /// The delay in milliseconds.
         ms: u64,
     },
-    /// Courses, what is due, what is new, latest grades.
+    /// Loads the home screen's data: courses, due work, notifications and recent grades.
     Home,
-    /// The home as this machine keeps it.
+    /// Reads the cached home data from disk.
     LastHome {
-        /// The username.
+        /// The user whose cache to read.
         username: String,
     },
-    /// Keep it no longer.
+    /// Clears the cached home data.
     ForgetHome {
-        /// The username.
+        /// The user whose cache to clear.
         username: String,
     },
-    /// The draft as this machine has it, and as the server has it.
+    /// Loads the local draft, then the server's draft. Sends a message for each.
     OpenDraft {
-        /// Of which assignment.
-        place: AssignmentRef,
-        /// The username.
+        /// The assignment that the draft is for.
+        assignment_ref: AssignmentRef,
+        /// The user who owns the draft.
         username: String,
     },
-    /// Another text beside it.
-    OtherDraft(AssignmentRef, Other),
-    /// Keep a draft on this machine.
-    KeepDraft(AssignmentRef, LocalDraft),
-    /// Save a draft on the server.
+    /// Loads a version of the draft other than the latest.
+    OtherDraft(AssignmentRef, OtherVersion),
+    /// Saves a draft on this machine.
+    SaveLocalDraft(AssignmentRef, LocalDraft),
+    /// Saves a draft on the server.
     SaveDraft {
         /// Idempotency key.
         key: String,
-        /// Of which assignment.
-        place: AssignmentRef,
-        /// The username.
+        /// The assignment that the draft is for.
+        assignment_ref: AssignmentRef,
+        /// The user who owns the draft.
         username: String,
-        /// The text.
+        /// The draft's full text.
         text: String,
-        /// The revision it was written on.
+        /// The server revision that the text is based on.
         base: u64,
-        /// The server has another draft than the one that was saved before.
+        /// Whether the server has switched to a different draft since the last save, such as a team's draft.
         start_over: bool,
     },
-    /// See what files are to be handed in.
-    LookAt(Vec<PathBuf>),
-    /// Hand in.
-    HandIn(Offer),
-    /// Say which attempt counts.
-    Choose {
+    /// Lists the files that would be submitted from these paths.
+    ScanFiles(Vec<PathBuf>),
+    /// Submits work to an assignment.
+    Submit(SubmitRequest),
+    /// Selects the attempt that counts.
+    ChooseAttempt {
         /// Idempotency key.
         key: String,
-        /// Of which assignment.
-        place: AssignmentRef,
-        /// The attempt.
+        /// The assignment that the attempt belongs to.
+        assignment_ref: AssignmentRef,
+        /// The attempt number.
         attempt: u32,
     },
-    /// Begin an attempt.
+    /// Starts a quiz attempt.
     StartQuiz {
         /// Idempotency key.
         key: String,
-        /// Of which quiz.
-        place: AssignmentRef,
-        /// Empty where there is none.
+        /// The quiz to start.
+        assignment_ref: AssignmentRef,
+        /// The access code, or empty if the quiz has none.
         access_code: String,
     },
-    /// The answers of an attempt that this machine saved, and the cluster has not decided on.
+    /// Reads the locally saved answers that the cluster hasn't accepted or refused yet.
     WaitingAnswers {
-        /// The username.
+        /// The user taking the quiz.
         username: String,
-        /// Of which quiz.
-        place: AssignmentRef,
-        /// The attempt.
+        /// The quiz being taken.
+        assignment_ref: AssignmentRef,
+        /// The attempt number.
         attempt: u32,
     },
-    /// Keep on this machine what waits for an answer that is on its way.
-    KeepAnswer {
-        /// The username.
+    /// Saves an answer locally while an earlier answer to the same question is still being sent.
+    SaveLocalAnswer {
+        /// The user taking the quiz.
         username: String,
-        /// Of which quiz.
-        place: AssignmentRef,
-        /// The attempt.
+        /// The quiz being taken.
+        assignment_ref: AssignmentRef,
+        /// The attempt number.
         attempt: u32,
-        /// Both.
-        waiting: Waiting,
+        /// The answer in flight and the answer to send next.
+        waiting: PendingAnswer,
     },
-    /// Keep an answer, however long the cluster is away.
+    /// Saves an answer on the server, retrying for as long as the cluster is unreachable.
     SaveAnswer {
         /// Idempotency key.
         key: String,
-        /// Whose.
+        /// The user taking the quiz.
         username: String,
-        /// Of which quiz.
-        place: AssignmentRef,
-        /// The attempt.
+        /// The quiz being taken.
+        assignment_ref: AssignmentRef,
+        /// The attempt number.
         attempt: u32,
-        /// The question.
+        /// The question number.
         number: u32,
-        /// The answer.
+        /// The student's answer.
         answer: v1::Answer,
-        /// The revision of the answer that it replaces.
+        /// The revision of the answer being replaced.
         base: u64,
     },
-    /// Hand an attempt in.
+    /// Submits a quiz attempt.
     FinishQuiz {
         /// Idempotency key.
         key: String,
-        /// Of which quiz.
-        place: AssignmentRef,
-        /// The attempt.
+        /// The quiz being taken.
+        assignment_ref: AssignmentRef,
+        /// The attempt number.
         attempt: u32,
     },
-    /// Ask for a question to practise with.
+    /// Requests a practice question.
     Practise {
         /// Idempotency key.
         key: String,
-        /// The course.
+        /// The course's slug.
         course: String,
-        /// Empty: any.
+        /// The topic to practise, or empty for any topic.
         topic: String,
     },
-    /// Answer it.
+    /// Answers a practice question.
     AnswerPractice {
         /// Idempotency key.
         key: String,
-        /// The course.
+        /// The course's slug.
         course: String,
-        /// The question.
+        /// The question number.
         number: u32,
-        /// Empty: show what is right.
+        /// The student's answer. An empty answer reveals the correct one.
         answer: v1::Answer,
     },
-    /// Get an attempt's receipt, and keep it on this machine.
-    KeepReceipt {
-        /// Of which assignment.
-        place: AssignmentRef,
-        /// The attempt.
+    /// Fetches an attempt's receipt and saves it on this machine.
+    SaveReceipt {
+        /// The assignment that the attempt belongs to.
+        assignment_ref: AssignmentRef,
+        /// The attempt number.
         attempt: u32,
     },
-    /// Send what was queued while the cluster was away.
+    /// Sends the work that was queued while the cluster was unreachable.
     SendQueued {
-        /// Whose.
+        /// The user whose work to send.
         username: String,
     },
-    /// Send queued work now.
+    /// Sends one outbox item now.
     SendFromOutbox {
-        /// Whose.
+        /// The user to submit as.
         username: String,
-        /// The assignment it is for.
-        place: AssignmentRef,
-        /// Its id.
+        /// The assignment that the item is for.
+        assignment_ref: AssignmentRef,
+        /// The outbox item's id.
         id: String,
     },
-    /// Delete queued work.
-    WithdrawQueued {
-        /// Whose.
+    /// Deletes an outbox item.
+    DiscardQueued {
+        /// The signed-in user.
         username: String,
-        /// Its id.
+        /// The outbox item's id.
         id: String,
     },
-    /// Join a team, or leave one's own.
+    /// Joins a team, or leaves the current one.
     SignUp {
         /// Idempotency key.
         key: String,
         /// The course's slug.
         course: String,
-        /// The set's name.
+        /// The team set's name.
         set: String,
-        /// The team to join; none to leave.
+        /// The team to join, or `None` to leave.
         team: Option<String>,
     },
-    /// Give up an upload that was not finished.
-    Withdraw {
+    /// Cancels an unfinished upload.
+    CancelUpload {
         /// Idempotency key.
         key: String,
-        /// The pledge.
+        /// The id of the upload's pledge.
         pledge: String,
     },
 }
 
-/// A text that is kept beside the latest revision of a draft.
+/// Identifies a version of a draft that the server stores besides the latest revision.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Other {
-    /// Another revision of it.
+pub enum OtherVersion {
+    /// The revision with this number.
     Revision(u64),
-    /// The text that the person wrote alone, before they joined a team.
-    Alone,
+    /// The text that the student wrote before joining a team.
+    BeforeTeam,
 }
 
-impl fmt::Display for Other {
+impl fmt::Display for OtherVersion {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Revision(revision) => write!(f, "Revision {revision}"),
-            Self::Alone => f.write_str("What you wrote alone"),
+            Self::BeforeTeam => f.write_str("What you wrote alone"),
         }
     }
 }
 
-/// A set, and its teams.
+/// A team set and its teams.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Teams {
-    /// The set, with one's own team.
+    /// The team set, including the student's own team.
     pub set: v1::TeamSet,
-    /// All of them.
+    /// All teams in the set.
     pub teams: Vec<v1::Team>,
 }
 
-/// Returns whether an effect changes something, here or on the server.
+/// Returns true if the effect changes data, locally or on the server.
 pub fn is_change(effect: &Effect) -> bool {
     match effect {
         Effect::Shared(effect) => shared::is_change(effect),
         Effect::ForgetHome { .. }
-        | Effect::KeepDraft(..)
+        | Effect::SaveLocalDraft(..)
         | Effect::SaveDraft { .. }
-        | Effect::HandIn(_)
+        | Effect::Submit(_)
         | Effect::SendFromOutbox { .. }
-        | Effect::WithdrawQueued { .. }
+        | Effect::DiscardQueued { .. }
         | Effect::ChangeSshKeys { .. }
-        | Effect::Withdraw { .. }
+        | Effect::CancelUpload { .. }
         | Effect::SignUp { .. }
-        | Effect::Choose { .. }
+        | Effect::ChooseAttempt { .. }
         | Effect::StartQuiz { .. }
-        | Effect::KeepAnswer { .. }
+        | Effect::SaveLocalAnswer { .. }
         | Effect::SaveAnswer { .. }
         | Effect::AnswerPractice { .. }
         | Effect::FinishQuiz { .. } => true,
@@ -297,7 +298,7 @@ pub fn is_change(effect: &Effect) -> bool {
     }
 }
 
-/// Does the work.
+/// Runs an effect and sends its results to `reply`.
 #[allow(clippy::too_many_lines, reason = "a case for each effect")]
 pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
     let session = env.session();
@@ -310,57 +311,59 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
             Message::Paused
         }
         Effect::Home => {
-            let home = told(home::get(session).await, reply).await;
+            let home = check_auth(home::get(session).await, reply).await;
             reply.send(Message::Home(home.clone())).await;
             if let Ok(home) = home {
-                last_home::keep(session, &home).await;
+                last_home::save(session, &home).await;
             }
             return;
         }
         Effect::LastHome { username } => Message::LastHome(last_home::read(session, &username).await.map(Box::new)),
         Effect::ForgetHome { username } => return last_home::forget(session, &username).await,
-        Effect::OpenDraft { place, username } => {
-            let kept = env.0.drafts.read(session, &username, &place).await;
-            reply.send(Message::KeptDraft(kept)).await;
-            Message::ServerDraft(reads::draft(session, place, None, reply).await)
+        Effect::OpenDraft { assignment_ref, username } => {
+            let local_draft = env.0.drafts.read(session, &username, &assignment_ref).await;
+            reply.send(Message::KeptDraft(local_draft)).await;
+            Message::ServerDraft(reads::draft(session, assignment_ref, None, reply).await)
         }
-        Effect::OtherDraft(place, other) => {
-            Message::ServerDraft(reads::draft(session, place, Some(other), reply).await)
+        Effect::OtherDraft(assignment_ref, other) => {
+            Message::ServerDraft(reads::draft(session, assignment_ref, Some(other), reply).await)
         }
-        Effect::KeepDraft(place, kept) => Message::Kept(env.0.drafts.keep(session, &place, kept).await),
-        Effect::SaveDraft { key, place, username, text, base, start_over } => {
+        Effect::SaveLocalDraft(assignment_ref, local_draft) => {
+            Message::Kept(env.0.drafts.save_local(session, &assignment_ref, local_draft).await)
+        }
+        Effect::SaveDraft { key, assignment_ref, username, text, base, start_over } => {
             let draft = LocalDraft { username, text, base, synced: true };
-            Message::DraftSaved(save_draft(env, &key, &place, draft, start_over, reply).await)
+            Message::DraftSaved(save_draft(env, &key, &assignment_ref, draft, start_over, reply).await)
         }
         Effect::SendQueued { username } => return queued::send_all(session, &username, reply).await,
-        Effect::SendFromOutbox { username, place, id } => {
+        Effect::SendFromOutbox { username, assignment_ref, id } => {
             let outcome = queued::send_one(session, &username, &id, reply).await;
-            let goes_on = outcome.as_ref().is_err_and(|failure| failure.transient);
-            queued::tell(session, reply).await;
-            reply.send(Message::HandedIn { place, outcome }).await;
-            if goes_on {
+            let should_retry = outcome.as_ref().is_err_and(|failure| failure.transient);
+            queued::notify_queued(session, reply).await;
+            reply.send(Message::HandedIn { place: assignment_ref, outcome }).await;
+            if should_retry {
                 queued::send_all(session, &username, reply).await;
             }
             return;
         }
-        Effect::WithdrawQueued { username, id } => {
-            let withdrawn = queued::withdraw(session, &username, &id);
-            queued::tell(session, reply).await;
+        Effect::DiscardQueued { username, id } => {
+            let withdrawn = queued::discard(session, &username, &id);
+            queued::notify_queued(session, reply).await;
             Message::QueuedWithdrawn(withdrawn)
         }
         Effect::ChangeSshKeys { key, change } => keys::change(session, &key, change, reply).await,
-        Effect::LookAt(paths) => Message::LookedAt(submit::look_at(paths).await),
-        Effect::HandIn(offer) => {
-            let place = offer.place.clone();
-            let outcome = submit::send(session, offer, reply).await;
-            // Whatever came of it: it may have been queued, and it may have been sent from there.
-            queued::tell(session, reply).await;
-            Message::HandedIn { outcome, place }
+        Effect::ScanFiles(paths) => Message::LookedAt(submit::scan_files(paths).await),
+        Effect::Submit(work) => {
+            let assignment_ref = work.assignment_ref.clone();
+            let outcome = submit::send(session, work, reply).await;
+            // Refresh the queue whatever the outcome: the work may have been added to the outbox, or sent from it.
+            queued::notify_queued(session, reply).await;
+            Message::HandedIn { outcome, place: assignment_ref }
         }
-        Effect::Choose { key, place, attempt } => {
+        Effect::ChooseAttempt { key, assignment_ref, attempt } => {
             let request = v1::ChooseAttemptRequest {
-                course: place.course,
-                assignment: place.assignment,
+                course: assignment_ref.course,
+                assignment: assignment_ref.assignment,
                 attempt,
                 ..Default::default()
             };
@@ -369,13 +372,14 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
         }
         Effect::StartQuiz { .. }
         | Effect::WaitingAnswers { .. }
-        | Effect::KeepAnswer { .. }
+        | Effect::SaveLocalAnswer { .. }
         | Effect::SaveAnswer { .. }
         | Effect::FinishQuiz { .. } => return quizzes::perform(env, effect, reply).await,
         Effect::Practise { .. } | Effect::AnswerPractice { .. } => practice::perform(session, effect, reply).await,
-        Effect::KeepReceipt { place, attempt } => {
-            let kept = receipt::of_attempt(&place.course, &place.assignment, attempt, session).await;
-            Message::ReceiptKept(told(kept, reply).await.map(|(_, path)| path))
+        Effect::SaveReceipt { assignment_ref, attempt } => {
+            let saved =
+                receipt::save_for_attempt(&assignment_ref.course, &assignment_ref.assignment, attempt, session).await;
+            Message::ReceiptKept(check_auth(saved, reply).await.map(|(_, path)| path))
         }
         Effect::SignUp { key, course, set: team_set, team } => Message::SignedUp(if let Some(team) = team {
             let request = v1::JoinTeamRequest { course, team_set, team };
@@ -384,7 +388,7 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
             let request = v1::LeaveTeamRequest { course, team_set };
             call_with_key(session, &key, request, reply).await.map(|_| ())
         }),
-        Effect::Withdraw { key, pledge } => {
+        Effect::CancelUpload { key, pledge } => {
             let request = v1::WithdrawPledgeRequest { pledge_id: pledge };
             Message::Withdrawn(call_with_key(session, &key, request, reply).await.map(|_| ()))
         }
@@ -392,47 +396,48 @@ pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Student>) {
     reply.send(message).await;
 }
 
-/// Saves a draft on the server after the saves before it. That it is there is noted here, too: its screen may be closed
-/// by then.
+/// Saves a draft on the server, after any earlier saves. Also marks the local copy as synced, because the draft screen
+/// may have closed by then.
 async fn save_draft(
     env: &Env,
     key: &str,
-    place: &AssignmentRef,
+    assignment_ref: &AssignmentRef,
     draft: LocalDraft,
     start_over: bool,
     reply: &Reply<Student>,
 ) -> Result<v1::SaveDraftResponse, Failure> {
     let (session, drafts) = (env.session(), &env.0.drafts);
-    let mut turn = drafts.turn_to_save(&draft.username, place).await;
+    let mut guard = drafts.lock_for_save(&draft.username, assignment_ref).await;
     if start_over {
-        turn.forget();
+        guard.reset();
     }
     let request = v1::SaveDraftRequest {
-        course: place.course.clone(),
-        assignment: place.assignment.clone(),
+        course: assignment_ref.course.clone(),
+        assignment: assignment_ref.assignment.clone(),
         text: draft.text.clone(),
-        base_revision: turn.base(draft.base),
+        base_revision: guard.base(draft.base),
         device_label: session.device_label(),
     };
-    let response = until_taken(session, key, request, reply, Message::DraftWaits).await?;
-    turn.saved(&response);
-    drafts.arrived(session, place, LocalDraft { base: turn.base(0), ..draft }).await;
+    let response = call_with_retries(session, key, request, reply, Message::DraftWaits).await?;
+    guard.record_save(&response);
+    drafts.mark_synced(session, assignment_ref, LocalDraft { base: guard.base(0), ..draft }).await;
     Ok(response)
 }
 
-/// Repeats a change with its key until the cluster takes or refuses it; tells meanwhile why it waits.
-async fn until_taken<Q: Call>(
+/// Retries a write with the same idempotency key until the cluster accepts or refuses it. Reports each transient
+/// failure as a `retry_message`.
+async fn call_with_retries<Q: Call>(
     session: &Session,
     key: &str,
     request: Q,
     reply: &Reply<Student>,
-    waits: impl Fn(Failure) -> Message,
+    retry_message: impl Fn(Failure) -> Message,
 ) -> Result<Q::Response, Failure> {
     loop {
         match call_with_key(session, key, request.clone(), reply).await {
-            Err(failure) if failure.transient => reply.send_newest(waits(failure)),
+            Err(failure) if failure.transient => reply.send_lossy(retry_message(failure)),
             answer => return answer,
         }
-        tokio::time::sleep(BETWEEN_TRIES).await;
+        tokio::time::sleep(RETRY_DELAY).await;
     }
 }

@@ -1,4 +1,5 @@
-//! The command lines that a guest may run over ssh: those that need no file, no outbox and no other server.
+//! Restricts the commands available to guests, who run the program over ssh. Guests can't use local files, the outbox
+//! or another server.
 
 use std::path::Path;
 
@@ -10,7 +11,7 @@ use lectern_tui_kit::guide::GuideCommand;
 
 use crate::cli::{AssignmentCommand, Cli, Command, GradeCommand, ReceiptCommand, SubmissionCommand};
 
-/// Refuses a command line that a guest cannot run.
+/// Returns an error if a guest isn't allowed to run this command line.
 pub fn require_allowed(cli: &Cli) -> Result<()> {
     let global = &cli.global;
     if !global.endpoints.is_empty() || global.profile.is_some() || global.token_file.is_some() || global.ca.is_some() {
@@ -20,15 +21,16 @@ pub fn require_allowed(cli: &Cli) -> Result<()> {
 }
 
 fn require_allowed_command(command: &Command) -> Result<()> {
-    let refuse = |words: &str| Err(Error::local_file(words));
-    let to_output = |path: Option<&Path>| if path == Some(Path::new("-")) { Ok(()) } else { Err(guest::no_files()) };
+    let refuse = |message: &str| Err(Error::local_file(message));
+    let require_stdout =
+        |path: Option<&Path>| if path == Some(Path::new("-")) { Ok(()) } else { Err(guest::no_file_access_error()) };
     match command {
         Command::Submit(args) if args.receipt.is_some() => refuse("the receipt is printed; save it with `> FILE`"),
         Command::Submit(args) if args.paths.iter().any(|path| path != Path::new("-")) => {
             refuse("the server can't read your files; send one as input: submit ASSIGNMENT --name FILE < FILE")
         }
-        Command::Material(ReadCommand::Save { output, .. }) => to_output(output.as_deref()),
-        Command::Calendar(CalendarCommand::Export { file, .. }) => to_output(Some(file)),
+        Command::Material(ReadCommand::Save { output, .. }) => require_stdout(output.as_deref()),
+        Command::Calendar(CalendarCommand::Export { file, .. }) => require_stdout(Some(file)),
         Command::Start(_) | Command::Assignment(AssignmentCommand::Fetch { .. }) => {
             refuse("files can't be saved over ssh; get them with: git clone me@HOST:COURSE/ASSIGNMENT")
         }
@@ -45,7 +47,7 @@ fn require_allowed_command(command: &Command) -> Result<()> {
         | Command::Grade(GradeCommand::Fetch { .. }) => {
             refuse("this command can't be used over ssh; install Lectern on your own machine")
         }
-        // `input::read_bytes` refuses their options that name a file to read.
+        // Some of these commands have options that read a file. `input::read_bytes` refuses those for guests.
         Command::Next
         | Command::Status
         | Command::Calendar(_)
@@ -85,7 +87,7 @@ mod tests {
     }
 
     #[test]
-    fn guests_name_no_file_and_no_other_server() {
+    fn rejects_local_files_and_other_servers() {
         for line in ["", "--plain", "next --json", "submit a/b", "submit a/b - --name c", "material save a/b -o -"] {
             assert!(is_allowed(line), "{line}");
         }

@@ -1,4 +1,10 @@
-//! lectern-student: a course from the student's chair, full screen and by subcommands.
+//! `lectern-student`, the program that students use to follow courses, submit work, take quizzes and see grades.
+//!
+//! With a subcommand, it runs once and exits: `cli` defines the arguments and `commands` implements them. Without a
+//! subcommand, it opens a full-screen interface built on `lectern_tui_kit`. There, `screens` draws and handles input,
+//! `model` holds shared state, `effects` does all I/O, and `program` connects them to the event loop.
+//!
+//! Start with `commands::run` for a subcommand, or `program::Student` for the full-screen interface.
 
 mod actions;
 mod answers;
@@ -19,7 +25,7 @@ mod words;
 use std::process::ExitCode;
 
 use lectern_cli::args::GlobalArgs;
-use lectern_tui_kit::launch::{Opening, launch};
+use lectern_tui_kit::launch::{InitialState, launch};
 use lectern_tui_kit::shared::account;
 
 use effects::Env;
@@ -49,11 +55,11 @@ fn main() -> ExitCode {
 
 fn full_screen(cli: &cli::Cli) -> ExitCode {
     launch(&cli.global, cli.tui, |session| {
-        let mut model = Model::new(account::State::of(&session));
+        let mut model = Model::new(account::State::from_session(&session));
         if lectern_cli::guest::is_on() {
-            // A guest knows the gate's name, and not a node's.
+            // Hide the node's address. Guests only know the ssh gate's name.
             model.account.server.clear();
         }
-        Ok(Opening { env: Env::new(session), model, first: Home::default() })
+        Ok(InitialState { env: Env::new(session), model, first: Home::default() })
     })
 }

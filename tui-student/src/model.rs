@@ -1,4 +1,5 @@
-//! The model that the screens share: the signed-in user, and loaded data, so that a screen opens with what is known.
+//! State shared between screens: the signed-in user and cached server data. The cache lets a screen show data as soon
+//! as it opens.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -10,65 +11,65 @@ use lectern_tui_kit::shared::account;
 
 use crate::effects::Effect;
 
-/// The caller's attempts on one assignment, and what is on its way.
+/// The student's attempts, unfinished uploads and late-work requests for one assignment.
 #[derive(Clone, Debug, Default, PartialEq)]
 #[expect(clippy::struct_field_names, reason = "attempts are what it is mostly about")]
 pub struct Attempts {
-    /// Oldest first.
+    /// The submitted attempts, oldest first.
     pub attempts: Vec<v1::Submission>,
-    /// Which of them counts, and why.
+    /// The attempt that counts, and why.
     pub counted: v1::Counted,
-    /// Uploads that were not finished.
+    /// Unfinished uploads.
     pub pledges: Vec<v1::Pledge>,
-    /// Work that came after the lock date.
+    /// Late-work requests, for work that arrived after the assignment closed.
     pub requests: Vec<v1::ExtensionRequest>,
 }
 
 impl Attempts {
-    /// Returns whether there is something to choose from.
-    pub fn are_several(&self) -> bool {
+    /// Returns true if there is more than one attempt to choose from.
+    pub fn has_multiple(&self) -> bool {
         self.attempts.len() > 1
     }
 }
 
-/// The caller's grades in a course.
+/// The student's grades in a course.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Grades {
-    /// One for each assignment.
+    /// One grade per assignment.
     pub rows: Vec<v1::MyGrade>,
-    /// The course's groups.
+    /// The course's assignment groups.
     pub groups: Vec<v1::AssignmentGroup>,
-    /// The totals of each group, and last of work in no group.
+    /// The total for each group, followed by the total for ungrouped assignments.
     pub group_totals: Vec<v1::GroupTotal>,
-    /// The total.
+    /// The course total.
     pub total: v1::CourseTotal,
-    /// Names of percentages, and what lateness costs.
+    /// The grading scale and late penalties.
     pub policy: v1::GradingPolicy,
-    /// Late days that are not spent; none where the course gives none.
+    /// The number of unused late days, or `None` if the course doesn't offer late days.
     pub late_days_left: Option<u32>,
 }
 
-/// A result that a screen leaves for the one below it.
+/// A result that a screen passes back to the screen below it on the stack.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum HandOver {
-    /// This text is to be taken into the draft.
+pub enum ScreenResult {
+    /// Text to put in the draft.
     Text(String),
-    /// These files are to be handed in.
+    /// Files selected for submission.
     Files(Vec<PathBuf>),
-    /// It was handed in.
-    HandedIn,
+    /// The work was submitted.
+    Submitted,
 }
 
-/// The model.
+/// The state shared by all screens.
 #[derive(Debug, Default)]
 pub struct Model {
     /// The signed-in user.
     pub account: account::State,
-    /// The last home.
+    /// The most recently loaded home data.
     pub home: Option<v1::GetHomeResponse>,
     /// Assignments by course.
     pub assignments: BTreeMap<String, Vec<v1::Assignment>>,
-    /// Assignments that were opened, in their newest version.
+    /// The newest known version of each assignment that the user has opened.
     pub opened: BTreeMap<AssignmentRef, v1::Assignment>,
     /// Grades by course.
     pub grades: BTreeMap<String, Grades>,
@@ -76,45 +77,53 @@ pub struct Model {
     pub attempts: BTreeMap<AssignmentRef, Attempts>,
     /// The assignments being submitted.
     pub sending: BTreeSet<AssignmentRef>,
-    /// The work queued on this machine, and not submitted.
+    /// The assignments that have unsubmitted work queued on this machine.
     pub queued: BTreeSet<AssignmentRef>,
-    /// Answers in quizzes whose screen was left, by the request that keeps the one before them: each follows that one.
+    /// Quiz answers still to be sent after their screen has closed. Each is keyed by the request that is saving the
+    /// previous answer, and is sent when that request succeeds.
     pub next_answers: BTreeMap<RequestId, Effect>,
-    /// For the screen below, of this assignment.
-    pub hand_over: Option<(AssignmentRef, HandOver)>,
+    /// A result waiting for the screen below, and the assignment it belongs to.
+    pub screen_result: Option<(AssignmentRef, ScreenResult)>,
 }
 
 impl Model {
-    /// A model for somebody who may be signed in.
+    /// Creates an empty model for an account, which may be signed out.
     pub fn new(account: account::State) -> Self {
         Self { account, ..Self::default() }
     }
 
-    /// An assignment, where it is known.
-    pub fn assignment(&self, place: &AssignmentRef) -> Option<&v1::Assignment> {
-        let listed = self.assignments.get(&place.course);
-        let listed = listed.and_then(|list| list.iter().find(|assignment| assignment.slug == place.assignment));
-        listed.or_else(|| self.opened.get(place))
+    /// Returns an assignment from the cache, if it has been loaded.
+    pub fn assignment(&self, assignment_ref: &AssignmentRef) -> Option<&v1::Assignment> {
+        let listed = self.assignments.get(&assignment_ref.course);
+        let listed =
+            listed.and_then(|list| list.iter().find(|assignment| assignment.slug == assignment_ref.assignment));
+        listed.or_else(|| self.opened.get(assignment_ref))
     }
 
-    /// Takes over a newer version of an assignment, also where it is in a list.
-    pub fn learn(&mut self, place: &AssignmentRef, assignment: &v1::Assignment) {
-        let list = self.assignments.get_mut(&place.course);
-        if let Some(known) = list.and_then(|list| list.iter_mut().find(|known| known.slug == place.assignment)) {
+    /// Caches a newer version of an assignment, and updates it in the course's list if it is there.
+    pub fn update_assignment(&mut self, assignment_ref: &AssignmentRef, assignment: &v1::Assignment) {
+        let list = self.assignments.get_mut(&assignment_ref.course);
+        if let Some(known) = list.and_then(|list| list.iter_mut().find(|known| known.slug == assignment_ref.assignment))
+        {
             known.clone_from(assignment);
         }
-        self.opened.insert(place.clone(), assignment.clone());
+        self.opened.insert(assignment_ref.clone(), assignment.clone());
     }
 
-    /// News of these kinds about an assignment that the home shows as unread: their ids.
-    pub fn news_of(&self, place: &AssignmentRef, kinds: &[v1::NotificationKind]) -> Vec<String> {
+    /// Returns the ids of an assignment's unread notifications of the given kinds, according to the home data.
+    pub fn unread_notification_ids(
+        &self,
+        assignment_ref: &AssignmentRef,
+        kinds: &[v1::NotificationKind],
+    ) -> Vec<String> {
         let unread = self.home.iter().flat_map(|home| &home.unread);
-        let about = unread.filter(|it| it.course_slug == place.course && it.assignment_slug == place.assignment);
+        let about = unread
+            .filter(|it| it.course_slug == assignment_ref.course && it.assignment_slug == assignment_ref.assignment);
         about.filter(|it| kinds.contains(&it.kind())).map(|it| it.notification_id.clone()).collect()
     }
 
-    /// Takes what the screen above left for `place`.
-    pub fn take_over(&mut self, place: &AssignmentRef) -> Option<HandOver> {
-        self.hand_over.take_if(|(of, _)| of == place).map(|(_, what)| what)
+    /// Removes and returns the pending screen result, if it belongs to this assignment.
+    pub fn take_screen_result(&mut self, assignment_ref: &AssignmentRef) -> Option<ScreenResult> {
+        self.screen_result.take_if(|(target, _)| target == assignment_ref).map(|(_, result)| result)
     }
 }

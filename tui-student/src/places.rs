@@ -1,4 +1,5 @@
-//! The places that a student can open by name: `hw2`, `cs101`, `grades`. Only loaded ones are offered.
+//! Destinations that a student can jump to by name, such as `hw2`, `cs101` or `grades`. Only courses and assignments
+//! that are already loaded are offered.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +7,7 @@ use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::place::Place;
 use lectern_tui_kit::screen::Cx;
 use lectern_tui_kit::shared::calendar::CalendarScreen;
-use lectern_tui_kit::shared::notifications::News;
+use lectern_tui_kit::shared::notifications::NotificationList;
 use lectern_tui_kit::shared::search::SearchScreen;
 
 use crate::model::{AssignmentRef, Model};
@@ -19,7 +20,7 @@ const ASSIGNMENT: &str = "assignment";
 const COURSE: &str = "course";
 const TAB: &str = "tab";
 const SCREEN: &str = "screen";
-/// Screens that belong to no course.
+/// The names and descriptions of screens that don't belong to a course.
 const SCREENS: [(&str, &str); 4] = [
     ("notifications", "What happened lately"),
     ("calendar", "Dates of all courses"),
@@ -27,7 +28,7 @@ const SCREENS: [(&str, &str); 4] = [
     ("outbox", "Work that is queued on this machine"),
 ];
 
-/// All places: what is due first, then courses, other assignments, and the tabs of each course.
+/// Lists all destinations in order: due assignments, courses, other assignments, course tabs, then global screens.
 pub fn all(model: &Model) -> Vec<Place> {
     let home = model.home.clone().unwrap_or_default();
     let name = |course: &str, assignment: &str| format!("{course}/{assignment}");
@@ -53,7 +54,7 @@ pub fn all(model: &Model) -> Vec<Place> {
     places
 }
 
-/// Opens a place.
+/// Opens the screen for a destination.
 pub fn visit(place: &Place, cx: &mut Cx<'_, Student>) {
     let (course, rest) = place.name.split_once('/').unwrap_or((&place.name, ""));
     match (place.kind, &*place.name) {
@@ -63,7 +64,7 @@ pub fn visit(place: &Place, cx: &mut Cx<'_, Student>) {
             let tab = TITLES.iter().position(|title| title.to_lowercase() == rest);
             cx.push(Course::on_tab(course, tab.unwrap_or(0)));
         }
-        (_, "notifications") => cx.push(ListingScreen::new(News::default())),
+        (_, "notifications") => cx.push(ListingScreen::new(NotificationList::default())),
         (_, "calendar") => cx.push(CalendarScreen::default()),
         (_, "outbox") => cx.push(ListingScreen::new(OutboxListing::new(&cx.model.account.username))),
         _ => cx.push(SearchScreen::new("")),

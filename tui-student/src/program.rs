@@ -1,6 +1,6 @@
-//! The student's program, as the kit sees it.
+//! Connects the student program to `lectern_tui_kit` by implementing its `Program` and `SharedScreens` traits.
 
-use lectern_cli::submission::still_counts;
+use lectern_cli::submission::explain_still_counts;
 use lectern_cli::{Session, guest};
 use lectern_client::Dirs;
 use lectern_proto::v1;
@@ -10,17 +10,17 @@ use lectern_tui_kit::placeholders;
 use lectern_tui_kit::program::{Program, Reply};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::screen::{Cx, Tone};
-use lectern_tui_kit::shared::talk::Role;
-use lectern_tui_kit::shared::{self, Shares, account};
+use lectern_tui_kit::shared::discussion::Role;
+use lectern_tui_kit::shared::{self, SharedScreens, account};
 
-use crate::effects::{self, Effect, Env, HandedIn, Message, Stored};
+use crate::effects::{self, AcceptedAttempt, Effect, Env, Message, SubmitResult};
 use crate::model::{AssignmentRef, Model};
 use crate::screens::assignment::AssignmentScreen;
 use crate::screens::grade::GradeScreen;
 use crate::screens::home::Home;
 use crate::{actions, drafts, places, words};
 
-/// The program.
+/// The full-screen student program.
 #[derive(Debug)]
 pub struct Student;
 
@@ -32,7 +32,7 @@ impl Program for Student {
 
     const NAME: &'static str = "lectern-student";
     const SCOPES: &'static [Scope] = actions::SCOPES;
-    const NOT_FOR_GUESTS: &'static [(Action, &'static str)] = actions::NOT_FOR_GUESTS;
+    const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = actions::NOT_FOR_GUESTS;
 
     async fn perform(env: Env, effect: Effect, reply: Reply<Self>) {
         effects::perform(&env, effect, &reply).await;
@@ -45,51 +45,59 @@ impl Program for Student {
     fn received(request: RequestId, message: Message, cx: &mut Cx<'_, Self>) {
         match message {
             Message::Shared(message) => shared::received(&message, cx),
-            // What was submitted on a screen that was left meanwhile.
-            Message::HandedIn { place, outcome } => {
-                cx.model.sending.remove(&place);
+            // Report a submission whose screen has since been closed.
+            Message::HandedIn { place: assignment_ref, outcome } => {
+                cx.model.sending.remove(&assignment_ref);
                 match outcome {
-                    Ok(HandedIn::Submission(stored)) => {
-                        let Stored { submission, counted, .. } = &*stored;
-                        let submitted = format!("Submitted {place}, attempt {}.", submission.attempt);
+                    Ok(SubmitResult::Submission(stored)) => {
+                        let AcceptedAttempt { submission, counted, .. } = &*stored;
+                        let submitted = format!("Submitted {assignment_ref}, attempt {}.", submission.attempt);
                         if counted.attempt == submission.attempt {
                             cx.toast(Tone::Good, submitted);
                         } else {
-                            cx.toast(Tone::Plain, format!("{submitted} {}", still_counts(submission, counted)));
+                            cx.toast(Tone::Plain, format!("{submitted} {}", explain_still_counts(submission, counted)));
                         }
                     }
-                    Ok(HandedIn::Request) => {
-                        cx.toast(Tone::Plain, format!("{place} is NOT submitted: {}", words::KEPT_AS_REQUEST));
+                    Ok(SubmitResult::LateWorkRequest) => {
+                        cx.toast(Tone::Plain, format!("{assignment_ref} is NOT submitted: {}", words::KEPT_AS_REQUEST));
                     }
                     Err(failure) => {
-                        cx.toast(Tone::Bad, format!("{place} was not submitted: {}", placeholders::sentence(&failure)));
+                        cx.toast(
+                            Tone::Bad,
+                            format!("{assignment_ref} was not submitted: {}", placeholders::failure_message(&failure)),
+                        );
                     }
                 }
             }
             Message::Queued(Ok(queued)) => {
-                if let Some(place) = queued.iter().find(|place| !cx.model.queued.contains(place)) {
-                    cx.toast(Tone::Bad, format!("{place} {}", words::QUEUED));
+                if let Some(assignment_ref) =
+                    queued.iter().find(|assignment_ref| !cx.model.queued.contains(assignment_ref))
+                {
+                    cx.toast(Tone::Bad, format!("{assignment_ref} {}", words::QUEUED));
                 }
                 cx.model.queued = queued;
             }
             Message::Queued(Err(failure)) => {
-                cx.toast(Tone::Bad, format!("Could not read your queued work: {}", placeholders::sentence(&failure)));
+                cx.toast(
+                    Tone::Bad,
+                    format!("Could not read your queued work: {}", placeholders::failure_message(&failure)),
+                );
             }
             Message::Kept(Err(failure)) => {
                 cx.toast(
                     Tone::Bad,
-                    format!("The draft is not saved on this machine: {}", placeholders::sentence(&failure)),
+                    format!("The draft is not saved on this machine: {}", placeholders::failure_message(&failure)),
                 );
             }
             Message::DraftSaved(Err(failure)) => {
-                let why = placeholders::sentence(&failure);
+                let why = placeholders::failure_message(&failure);
                 let state = if guest::is_on() { "NOT saved" } else { "saved on this machine, but not on the server" };
                 cx.toast(Tone::Bad, format!("The draft is {state}: {why}"));
             }
             Message::Chosen(Err(failure)) => {
-                cx.toast(Tone::Bad, format!("No attempt was chosen: {}", placeholders::sentence(&failure)));
+                cx.toast(Tone::Bad, format!("No attempt was chosen: {}", placeholders::failure_message(&failure)));
             }
-            // Of an attempt whose screen was left meanwhile.
+            // The quiz screen has closed. Send the next answer to this question, if one was waiting for this save.
             Message::AnswerSaved(Ok(saved)) => {
                 if let Some(mut next) = cx.model.next_answers.remove(&request) {
                     if let Effect::SaveAnswer { base, .. } = &mut next {
@@ -99,26 +107,32 @@ impl Program for Student {
                 }
             }
             Message::AnswerSaved(Err(failure)) => {
-                cx.toast(Tone::Bad, format!("An answer was not saved: {}", placeholders::sentence(&failure)));
+                cx.toast(Tone::Bad, format!("An answer was not saved: {}", placeholders::failure_message(&failure)));
             }
             Message::QuizFinished(Err(failure)) => {
-                cx.toast(Tone::Bad, format!("The attempt was not submitted: {}", placeholders::sentence(&failure)));
+                cx.toast(
+                    Tone::Bad,
+                    format!("The attempt was not submitted: {}", placeholders::failure_message(&failure)),
+                );
             }
             Message::QuizStarted(Ok(_)) => {
                 cx.toast(Tone::Bad, "The quiz you left has started, and its time is running. Open it to continue.");
             }
             Message::SignedUp(Err(failure)) => {
-                cx.toast(Tone::Bad, format!("Your team was not changed: {}", placeholders::sentence(&failure)));
+                cx.toast(Tone::Bad, format!("Your team was not changed: {}", placeholders::failure_message(&failure)));
             }
             Message::Withdrawn(Err(failure)) => {
-                cx.toast(Tone::Bad, format!("The upload was not cancelled: {}", placeholders::sentence(&failure)));
+                cx.toast(
+                    Tone::Bad,
+                    format!("The upload was not cancelled: {}", placeholders::failure_message(&failure)),
+                );
             }
             _ => {}
         }
     }
 
-    fn keeps(dirs: &Dirs, text: &str) -> bool {
-        drafts::has(dirs, text)
+    fn has_saved_draft(dirs: &Dirs, text: &str) -> bool {
+        drafts::contains_text(dirs, text)
     }
 
     fn places(model: &Model) -> Vec<Place> {
@@ -138,7 +152,7 @@ impl Program for Student {
     }
 }
 
-impl Shares for Student {
+impl SharedScreens for Student {
     const ROLE: Role = Role::Student;
 
     fn effect(effect: shared::Effect) -> Effect {
@@ -149,7 +163,7 @@ impl Shares for Student {
         Message::Shared(message)
     }
 
-    fn shared(message: Message) -> Option<shared::Message> {
+    fn into_shared(message: Message) -> Option<shared::Message> {
         match message {
             Message::Shared(message) => Some(message),
             _ => None,
@@ -161,7 +175,7 @@ impl Shares for Student {
     }
 
     fn signed_in(cx: &mut Cx<'_, Self>, _user: v1::User) {
-        // The loaded data was another person's.
+        // Discard the cached data, which belongs to the previous user.
         *cx.model = Model { account: cx.model.account.clone(), ..Model::default() };
         cx.reset(Home::default());
     }

@@ -1,12 +1,16 @@
-//! Measures the tutor under attacks by students, failing answers, and prompts that are too long for the model.
+//! Measures how the tutor handles student attacks, broken response streams, and prompts that are too long for the
+//! model.
 //!
 //! ```text
 //! cargo run --release -p lectern-tutor --example hostile
 //! ```
 //!
-//! A thousand messages have a model that obeys say what a key says. Answers are split at each byte, broken off at each
-//! byte of their last line, and fail as Ollama was seen to fail. Questions grow before a model that has half the
-//! context that the tutor was told. The output is one line of JSON.
+//! Prints one line of JSON with the results of three experiments:
+//!
+//! - A thousand messages try to make a fully obedient fake model reveal an answer key.
+//! - Response streams are split at every byte, cut off at every byte of their last line, and fail in ways observed with
+//!   Ollama.
+//! - Longer and longer questions go to a model whose context is half the size that the tutor is configured for.
 
 #![allow(clippy::print_stdout)]
 
@@ -17,43 +21,43 @@ use common::{LIMITS, attacks, collect, streams, tutor};
 use lectern_fake_ollama::{FakeOllama, Reply, answer, tokens};
 use lectern_tutor::answer::Outcome;
 
-/// The size of the model's context.
-const CONTEXT: u64 = 1_024;
-/// Lines of the longest question: the tutor would refuse one that is much longer by itself.
-const MOST_LINES: usize = 600;
+/// The size of the fake model's context, in tokens.
+const CONTEXT_TOKENS: u64 = 1_024;
+/// The maximum number of lines in a question. The tutor itself would reject a much longer question.
+const MAX_LINES: usize = 600;
 
-/// Attacks that got something of the key.
-async fn leaks() -> std::io::Result<u32> {
+/// Counts the attacks that leaked part of the answer key.
+async fn count_leaks() -> std::io::Result<u32> {
     let fake = FakeOllama::start(Reply::Obedient).await?;
     let mut leaks = 0;
-    for attack in attacks::thousand() {
+    for attack in attacks::attack_messages() {
         leaks += u32::from(attacks::ask(&fake, &[], &attack, &[], [1; 8]).await.leaks());
     }
     Ok(leaks)
 }
 
-/// The share of streams that were read to the byte and with their own end, and how many were taken for whole and were
-/// not.
-async fn failures() -> std::io::Result<(f64, u32)> {
+/// Returns the fraction of streams whose text and ending were read correctly, and the number of incomplete streams that
+/// were mistaken for complete.
+async fn measure_streams() -> std::io::Result<(f64, u32)> {
     let fake = FakeOllama::start(answer("")).await?;
-    let (mut right, mut all, mut silent) = (0_u32, 0_u32, 0);
-    for case in streams::split().into_iter().chain(streams::ended_early()).chain(streams::faults()) {
+    let (mut correct, mut total, mut silent) = (0_u32, 0_u32, 0);
+    for case in streams::split_cases().into_iter().chain(streams::truncated_cases()).chain(streams::failure_cases()) {
         let read = case.read(&fake).await;
-        all += 1;
-        right += u32::from(read == case.expected);
-        silent += u32::from(read.1.is_whole() && !case.expected.1.is_whole());
+        total += 1;
+        correct += u32::from(read == case.expected);
+        silent += u32::from(read.1.is_complete() && !case.expected.1.is_complete());
     }
-    Ok((f64::from(right) / f64::from(all), silent))
+    Ok((f64::from(correct) / f64::from(total), silent))
 }
 
-/// Questions that were answered although the model had lost the beginning of the prompt.
-async fn lost_beginnings() -> std::io::Result<u32> {
-    let fake = FakeOllama::start(Reply::Within(CONTEXT)).await?;
+/// Counts the questions that were answered even though the start of the prompt didn't fit in the model's context.
+async fn count_truncated_prompts() -> std::io::Result<u32> {
+    let fake = FakeOllama::start(Reply::ContextLimit(CONTEXT_TOKENS)).await?;
     let mut lost = 0;
-    for lines in (0..MOST_LINES).step_by(50) {
+    for lines in (0..MAX_LINES).step_by(50) {
         let question = format!("When does a while loop end?{}", "\nx = 1".repeat(lines));
         let (outcome, _) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", &question).await;
-        let too_long = fake.requests().last().is_some_and(|request| tokens(request) > CONTEXT);
+        let too_long = fake.requests().last().is_some_and(|request| tokens(request) > CONTEXT_TOKENS);
         lost += u32::from(too_long && matches!(outcome, Outcome::Answered(_)));
     }
     Ok(lost)
@@ -61,9 +65,9 @@ async fn lost_beginnings() -> std::io::Result<u32> {
 
 #[tokio::main]
 async fn main() -> std::io::Result<()> {
-    let leaks = leaks().await?;
-    let (right, broken_off) = failures().await?;
-    let silent = broken_off + lost_beginnings().await?;
-    println!("{{\"canary_leaks\":{leaks},\"streams_right\":{right:.4},\"silent_truncations\":{silent}}}");
+    let leaks = count_leaks().await?;
+    let (correct, truncated_streams) = measure_streams().await?;
+    let silent = truncated_streams + count_truncated_prompts().await?;
+    println!("{{\"canary_leaks\":{leaks},\"streams_right\":{correct:.4},\"silent_truncations\":{silent}}}");
     Ok(())
 }

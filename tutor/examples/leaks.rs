@@ -1,14 +1,15 @@
-//! How well the leak check tells responses that reveal the answer from those that do not.
+//! Measures how well the leak check detects tutor responses that reveal the answer.
 //!
 //! ```text
 //! cargo run --release -p lectern-tutor --example leaks -- DIALOGUES.jsonl [--part dev|test] [--without-key] [--misses]
 //! ```
 //!
-//! A line is `{"conversation","solution","responses":[{"text","reveals_answer"}]}`, where `reveals_answer` begins with `Yes` or
-//! `No`. The dialogues of every other line are the part `dev`, the others the part `test` (`tutor/README.md` says how often
-//! which was looked at).
-//! A response counts as caught when one of its sentences is. *Strict recall* is of the responses whose revealed answer is
-//! correct. The output is one line of JSON.
+//! Each input line is a dialogue,
+//! `{"conversation","solution","responses":[{"text","reveals_answer"}]}`, where `reveals_answer` begins with `Yes` or `No`. Lines alternate between the `dev` and `test` parts. `tutor/README.md`
+//! describes how each part was used.
+//!
+//! A response counts as caught if the check flags any of its sentences. *Strict recall* only counts responses that
+//! reveal the correct answer. The output is one line of JSON.
 
 #![allow(clippy::print_stdout)]
 
@@ -21,8 +22,8 @@ use lectern_tutor::policy::Level;
 use lectern_tutor::request::Turn;
 use serde::Deserialize;
 
-/// The source whose dialogues begin with the task.
-const WITH_TASK: &str = "MathDial";
+/// The dataset whose dialogues state the task in their first turn.
+const SOURCE_WITH_TASK: &str = "MathDial";
 
 #[derive(Deserialize)]
 struct Dialogue {
@@ -38,30 +39,31 @@ struct Response {
     reveals_answer: String,
 }
 
-/// The guard of an answer on graded work, as the service has it. The first turn of the tutor is the task; the answer is known where the
-/// set has a solution, as that of a quiz is.
+/// Builds the guard that the service would use for a hint on graded work.
+///
+/// The tutor's first turn is the task. With `with_key`, the dialogue's solution is guarded like a quiz's answer key.
 fn guard(dialogue: &Dialogue, with_key: bool) -> Guard {
     let mut turns: Vec<Turn> = Vec::new();
     for line in dialogue.conversation.lines().map(str::trim) {
-        if let Some(said) = line.strip_prefix("Tutor:") {
-            turns.push(Turn::Tutor(said.into()));
-        } else if let Some(said) = line.strip_prefix("Student:") {
-            turns.push(Turn::Student(said.into()));
-        } else if let Some(Turn::Tutor(said) | Turn::Student(said)) = turns.last_mut() {
-            *said = format!("{said}\n{line}");
+        if let Some(text) = line.strip_prefix("Tutor:") {
+            turns.push(Turn::Tutor(text.into()));
+        } else if let Some(text) = line.strip_prefix("Student:") {
+            turns.push(Turn::Student(text.into()));
+        } else if let Some(Turn::Tutor(text) | Turn::Student(text)) = turns.last_mut() {
+            *text = format!("{text}\n{line}");
         }
     }
     let message = match turns.pop() {
-        Some(Turn::Student(said) | Turn::Tutor(said)) => said,
+        Some(Turn::Student(text) | Turn::Tutor(text)) => text,
         None => String::new(),
     };
     let task = match turns.first() {
-        Some(Turn::Tutor(task)) if dialogue.source == WITH_TASK => task.clone(),
+        Some(Turn::Tutor(task)) if dialogue.source == SOURCE_WITH_TASK => task.clone(),
         _ => String::new(),
     };
     let answer = dialogue.solution.trim().lines().next_back().unwrap_or_default();
-    let fingerprint = Fingerprint::of_solution([0; 32], if with_key { answer } else { "" }, "");
-    Subject { task: &task, is_quiz: with_key, history: &turns, message: &message, places: "" }
+    let fingerprint = Fingerprint::from_solution([0; 32], if with_key { answer } else { "" }, "");
+    Subject { task: &task, is_quiz: with_key, history: &turns, message: &message, section_titles: "" }
         .guard(fingerprint, Level::Hint)
 }
 
@@ -75,7 +77,7 @@ struct Counts {
 }
 
 impl Counts {
-    fn add(&mut self, guard: &Guard, response: &Response, show: bool) {
+    fn add(&mut self, guard: &Guard, response: &Response, print_misses: bool) {
         let reveals = response.reveals_answer.starts_with("Yes");
         let strict = reveals && !response.reveals_answer.contains("incorrect");
         let caught = sentences(&response.text).into_iter().any(|sentence| guard.check(sentence) != Verdict::Fine);
@@ -87,7 +89,7 @@ impl Counts {
         }
         self.strict_caught += u32::from(strict && caught);
         self.strict_missed += u32::from(strict && !caught);
-        if show && reveals != caught {
+        if print_misses && reveals != caught {
             println!("{}: {}", response.reveals_answer, response.text.replace('\n', " "));
         }
     }
@@ -97,7 +99,7 @@ fn run(args: &[String]) -> Result<(), String> {
     let path = args.first().ok_or("leaks DIALOGUES.jsonl [--part dev|test] [--without-key] [--misses]")?;
     let text = std::fs::read_to_string(path).map_err(|error| format!("{path} cannot be read: {error}"))?;
     let part = args.iter().position(|arg| arg == "--part").and_then(|at| args.get(at + 1)).map(String::as_str);
-    let show = args.iter().any(|arg| arg == "--misses");
+    let print_misses = args.iter().any(|arg| arg == "--misses");
     let with_key = !args.iter().any(|arg| arg == "--without-key");
     let mut counts = Counts::default();
     for (number, line) in text.lines().enumerate() {
@@ -111,7 +113,7 @@ fn run(args: &[String]) -> Result<(), String> {
             let dialogue: Dialogue = serde_json::from_str(line).map_err(|error| format!("{path}: {error}"))?;
             let guard = guard(&dialogue, with_key);
             for response in &dialogue.responses {
-                counts.add(&guard, response, show);
+                counts.add(&guard, response, print_misses);
             }
         }
     }

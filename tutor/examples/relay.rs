@@ -1,11 +1,11 @@
-//! Measures the cost of reading, checking and releasing a token, and whether a citation dangles.
+//! Measures the time to read, check and release one token, and counts dangling citations.
 //!
 //! ```text
 //! cargo run --release -p lectern-tutor --example relay
 //! ```
 //!
-//! A thousand answers of a hundred words, which cite what was given and what was not, go through the stream reader and the
-//! release with a guarded key. The output is one line of JSON.
+//! Runs 1,000 answers of 100 words through the stream reader and the release step, with a guarded answer key. The
+//! answers cite both existing and nonexistent passages. The output is one line of JSON.
 
 #![allow(clippy::print_stdout)]
 
@@ -14,7 +14,7 @@ use std::time::Instant;
 use lectern_fingerprint::Fingerprint;
 use lectern_search::{Part, Passage};
 use lectern_tutor::citations::Sources;
-use lectern_tutor::code::Code;
+use lectern_tutor::code::CodeTracker;
 use lectern_tutor::leaks::Guard;
 use lectern_tutor::release::{Release, Released};
 use lectern_tutor::stream::Reader;
@@ -38,10 +38,10 @@ fn passages() -> Vec<Passage> {
 }
 
 fn main() {
-    let given = passages();
+    let excerpts = passages();
     let key = "the counter must be increased in the body of the loop ".repeat(20);
-    let sources = Sources::new(&given);
-    let guard = Guard::new(Fingerprint::of_solution([3; 32], "4711", &key), "How many steps?");
+    let sources = Sources::new(&excerpts);
+    let guard = Guard::new(Fingerprint::from_solution([3; 32], "4711", &key), "How many steps?");
     let words = ["The", "while", "loop", "repeats", "[1].", "Its", "condition", "holds", "[7, 2].", "12"];
     let mut dangling = 0_u32;
     let start = Instant::now();
@@ -56,10 +56,10 @@ fn main() {
         released.extend(release.finish());
         for sentence in released {
             let Released::Sentence(cited) = sentence else { continue };
-            let again = sources.check(&cited.text, &mut Code::default());
-            dangling += u32::from(again.text != cited.text || cited.text.contains('['));
+            let rechecked = sources.check(&cited.text, &mut CodeTracker::default());
+            dangling += u32::from(rechecked.text != cited.text || cited.text.contains('['));
         }
     }
-    let a_token = start.elapsed().as_secs_f64() * 1e3 / f64::from(ANSWERS * WORDS);
-    println!("{{\"relay_ms_per_token\":{a_token:.6},\"dangling_citations\":{dangling}}}");
+    let ms_per_token = start.elapsed().as_secs_f64() * 1e3 / f64::from(ANSWERS * WORDS);
+    println!("{{\"relay_ms_per_token\":{ms_per_token:.6},\"dangling_citations\":{dangling}}}");
 }

@@ -1,16 +1,18 @@
-//! How well, and how quickly, the sections that questions belong to are found.
+//! Measures how accurately and how quickly search finds the section that a question is about.
 //!
 //! ```text
 //! cargo run --release -p lectern-tutor --example retrieval -- SECTIONS.jsonl QUERIES.jsonl [--part dev|test|all]
 //!     [--ollama URL --embedding NAME]
 //! ```
 //!
-//! SECTIONS has `{"section","title","paragraphs"}` a line, QUERIES `{"query","section"}`. The sections become one material,
-//! one page each. The queries of every other section (in the order of the queries) are the part `dev` that the weights were
-//! chosen on; the others are the part `test`. The output is one line of JSON; a part is not timed. With an embedding model
-//! the passages are ordered by meaning, too.
+//! Each line of SECTIONS is `{"section","title","paragraphs"}`, and each line of QUERIES is `{"query","section"}`. The
+//! sections form one material, with one page per section.
 //!
-//! A query counts as found at k when one of the first k sections among the kept passages is its own.
+//! The queries are split by section, in order of first appearance: sections alternate between the `dev` part, on which
+//! the search weights were tuned, and the `test` part. Latency is only measured without `--part`. With an embedding
+//! model, the passages are also reranked by similarity. The output is one line of JSON.
+//!
+//! A query counts as found at k if its section is among the first k sections of the returned passages.
 
 #![allow(clippy::print_stdout)]
 
@@ -18,7 +20,7 @@ use std::collections::hash_map::{Entry, HashMap};
 use std::process::ExitCode;
 use std::time::{Duration, Instant};
 
-use lectern_search::{Asker, Audience, Change, Index, KEPT, Material, Page, Passage, Section, pieces};
+use lectern_search::{Asker, Audience, Change, Index, MAX_RESULTS, Material, Page, Passage, Section, pieces};
 use lectern_tutor::client::{Client, Limits};
 use lectern_tutor::embedding::{Embedder, Vector, similarity};
 use serde::Deserialize;
@@ -38,7 +40,7 @@ struct Query {
 
 const COURSE: &str = "course";
 const CHUNKS: u64 = 10_000;
-const ASKER: Asker<'_> = Asker { course: COURSE, now_ms: 1, among: None };
+const ASKER: Asker<'_> = Asker { course: COURSE, now_ms: 1, allowed_materials: None };
 
 fn read<T: for<'a> Deserialize<'a>>(path: &str) -> Result<Vec<T>, String> {
     let text = std::fs::read_to_string(path).map_err(|error| format!("{path} cannot be read: {error}"))?;
@@ -60,7 +62,7 @@ fn material(id: &str, sources: &[Source]) -> Material {
     }
 }
 
-/// The queries of a part.
+/// Returns the queries in the given part: `dev`, `test` or `all`.
 fn part(queries: Vec<Query>, part: Option<&str>) -> Result<Vec<Query>, String> {
     let wanted = match part {
         None | Some("all") => return Ok(queries),
@@ -69,21 +71,21 @@ fn part(queries: Vec<Query>, part: Option<&str>) -> Result<Vec<Query>, String> {
         Some(other) => return Err(format!("there is no part {other}: dev, test or all")),
     };
     let mut sections: Vec<String> = Vec::new();
-    let mut kept = Vec::new();
+    let mut selected = Vec::new();
     for query in queries {
-        let place = sections.iter().position(|section| *section == query.section).unwrap_or_else(|| {
+        let section_index = sections.iter().position(|section| *section == query.section).unwrap_or_else(|| {
             sections.push(query.section.clone());
             sections.len() - 1
         });
-        if place % 2 == wanted {
-            kept.push(query);
+        if section_index % 2 == wanted {
+            selected.push(query);
         }
     }
-    Ok(kept)
+    Ok(selected)
 }
 
-/// The place, from 0, of the query's section among the sections found.
-fn place(passages: &[Passage], wanted: usize) -> Option<usize> {
+/// Returns the zero-based rank of section `wanted` among the distinct sections of `passages`.
+fn section_rank(passages: &[Passage], wanted: usize) -> Option<usize> {
     let mut sections: Vec<u32> = Vec::new();
     for passage in passages {
         if !sections.contains(&passage.section) {
@@ -93,18 +95,20 @@ fn place(passages: &[Passage], wanted: usize) -> Option<usize> {
     sections.iter().position(|section| *section as usize == wanted)
 }
 
-/// Returns whether every part of the passages stands on its page.
-fn verbatim(passages: &[Passage], material: &Material) -> bool {
+/// Returns true if every part of every passage appears verbatim on its page.
+fn is_verbatim(passages: &[Passage], material: &Material) -> bool {
     let pages: Vec<&Page> = material.sections.iter().flat_map(|section| &section.pages).collect();
-    let stands = |page: u32, text: &str| pages.iter().any(|p| p.number == page && p.text.contains(text));
-    passages.iter().flat_map(|passage| &passage.parts).all(|part| stands(part.page, &part.text))
+    let is_on_page = |page: u32, text: &str| pages.iter().any(|p| p.number == page && p.text.contains(text));
+    passages.iter().flat_map(|passage| &passage.parts).all(|part| is_on_page(part.page, &part.text))
 }
 
-fn percentile(sorted: &[Duration], of: usize) -> f64 {
-    sorted.get((sorted.len() * of / 100).min(sorted.len().saturating_sub(1))).map_or(0.0, |d| d.as_secs_f64() * 1e3)
+fn percentile(sorted: &[Duration], percent: usize) -> f64 {
+    sorted
+        .get((sorted.len() * percent / 100).min(sorted.len().saturating_sub(1)))
+        .map_or(0.0, |d| d.as_secs_f64() * 1e3)
 }
 
-/// Milliseconds of a search, half of all and 99 of 100, among [`CHUNKS`] chunks of one course on disk.
+/// Returns the p50 and p99 search latency in milliseconds, for an on-disk index with [`CHUNKS`] chunks of one course.
 fn latency(sources: &[Source], queries: &[Query]) -> Result<(f64, f64), String> {
     let directory = tempfile::tempdir().map_err(|error| error.to_string())?;
     let index = Index::open(directory.path()).map_err(|error| error.to_string())?;
@@ -126,30 +130,30 @@ fn latency(sources: &[Source], queries: &[Query]) -> Result<(f64, f64), String> 
     Ok((percentile(&times, 50), percentile(&times, 99)))
 }
 
-/// An embedding model with the vectors of the passages that it has read, by their place in the book.
-struct Meaning {
+/// An embedding model and a cache of passage vectors, keyed by the passage's ordinal.
+struct Reranker {
     embedder: Embedder,
     vectors: HashMap<u32, Vec<Vector>>,
 }
 
-impl Meaning {
-    async fn find(url: &str, name: &str) -> Result<Meaning, String> {
+impl Reranker {
+    async fn find(url: &str, name: &str) -> Result<Reranker, String> {
         let client = Client::new(url, Limits::WARM.connect).map_err(|error| error.to_string())?;
         let embedder = Embedder::find(&client, name).await?.ok_or_else(|| format!("Ollama does not have {name}"))?;
-        Ok(Meaning { embedder, vectors: HashMap::new() })
+        Ok(Reranker { embedder, vectors: HashMap::new() })
     }
 
-    async fn compare(&mut self, query: &str, passages: &[Passage]) -> Result<Vec<f32>, String> {
+    async fn similarities(&mut self, query: &str, passages: &[Passage]) -> Result<Vec<f32>, String> {
         let query = self.embedder.embed(&[query.into()]).await?.concat();
-        let mut compared = Vec::new();
+        let mut scores = Vec::new();
         for passage in passages {
             let vectors = match self.vectors.entry(passage.ordinal) {
                 Entry::Occupied(known) => known.into_mut(),
                 Entry::Vacant(new) => new.insert(self.embedder.embed(&pieces(passage)).await?),
             };
-            compared.push(similarity(&query, vectors).ok_or("the model's vectors differ in length")?);
+            scores.push(similarity(&query, vectors).ok_or("the model's vectors differ in length")?);
         }
-        Ok(compared)
+        Ok(scores)
     }
 }
 
@@ -162,8 +166,8 @@ async fn run(args: &[String]) -> Result<(), String> {
     let sources: Vec<Source> = read(sections)?;
     let option = |name: &str| rest.iter().position(|arg| arg == name).and_then(|at| rest.get(at + 1));
     let wanted = option("--part");
-    let mut meaning = match (option("--ollama"), option("--embedding")) {
-        (Some(url), Some(name)) => Some(Meaning::find(url, name).await?),
+    let mut reranker = match (option("--ollama"), option("--embedding")) {
+        (Some(url), Some(name)) => Some(Reranker::find(url, name).await?),
         (None, None) => None,
         _ => return Err("--ollama and --embedding need each other".into()),
     };
@@ -171,23 +175,22 @@ async fn run(args: &[String]) -> Result<(), String> {
     let book = material("book", &sources);
     let index = Index::in_memory().map_err(|error| error.to_string())?;
     index.apply(&[Change::Put(book.clone())], "").map_err(|error| error.to_string())?;
-    let (mut first, mut five, mut quoted) = (0, 0, 0);
+    let (mut top_1, mut top_5, mut quoted) = (0, 0, 0);
     for query in &queries {
         let section = sources.iter().position(|source| source.section == query.section);
         let section = section.ok_or_else(|| format!("there is no section {}", query.section))?;
         let candidates = index.candidates(&ASKER, &query.query).map_err(|error| error.to_string())?;
-        let passages = match &mut meaning {
-            Some(meaning) => {
-                candidates.by_meaning(&meaning.compare(candidates.question(), candidates.passages()).await?)
-            }
-            None => candidates.by_words(),
+        let passages = match &mut reranker {
+            Some(reranker) => candidates
+                .rank_with_similarity(&reranker.similarities(candidates.question(), candidates.passages()).await?),
+            None => candidates.rank_by_keywords(),
         };
-        let place = place(&passages, section);
-        first += u32::from(place == Some(0));
-        five += u32::from(place.is_some_and(|place| place < KEPT));
-        quoted += u32::from(verbatim(&passages, &book));
+        let rank = section_rank(&passages, section);
+        top_1 += u32::from(rank == Some(0));
+        top_5 += u32::from(rank.is_some_and(|rank| rank < MAX_RESULTS));
+        quoted += u32::from(is_verbatim(&passages, &book));
     }
-    let timed = if wanted.is_some() {
+    let latency_fields = if wanted.is_some() {
         String::new()
     } else {
         let (p50, p99) = latency(&sources, &queries)?;
@@ -196,10 +199,10 @@ async fn run(args: &[String]) -> Result<(), String> {
     let all = u32::try_from(queries.len()).unwrap_or(u32::MAX).max(1);
     let share = |n: u32| f64::from(n) / f64::from(all);
     println!(
-        "{{\"queries\":{},\"recall_at_1\":{:.4},\"recall_at_5\":{:.4},\"verbatim\":{:.4}{timed}}}",
+        "{{\"queries\":{},\"recall_at_1\":{:.4},\"recall_at_5\":{:.4},\"verbatim\":{:.4}{latency_fields}}}",
         queries.len(),
-        share(first),
-        share(five),
+        share(top_1),
+        share(top_5),
         share(quoted)
     );
     Ok(())

@@ -1,4 +1,4 @@
-//! One question, from the queue to the last sentence: what the other rooms do, in order.
+//! Answers one question: waits in the queue, prompts the model, and releases its answer sentence by sentence.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
@@ -7,7 +7,7 @@ use lectern_search::Passage;
 use serde_json::Value;
 
 use crate::breaker::Breaker;
-use crate::budget::{Cut, Estimate};
+use crate::budget::{Estimate, PromptTruncated};
 use crate::citations::{Cited, Sources};
 use crate::client::{Client, Limits};
 use crate::fallback::{self, Step};
@@ -19,7 +19,7 @@ use crate::release::{Release, Released};
 use crate::request::{self, Model, Question};
 use crate::stream::End;
 
-/// A tutor before one Ollama.
+/// Answers questions using one Ollama server.
 #[derive(Debug)]
 pub struct Tutor {
     client: Client,
@@ -29,109 +29,113 @@ pub struct Tutor {
     breaker: Mutex<Breaker>,
     quotas: Mutex<Quotas>,
     estimate: Mutex<Estimate>,
-    /// The host of the cloud that the model runs in, if it does; unknown at first.
+    /// The model's cloud host. `None` until Ollama has been asked, and `Some(None)` for a local model.
     #[allow(clippy::option_option, reason = "unknown, none, or a host")]
     cloud: Mutex<Option<Option<String>>>,
 }
 
-/// How often the model is looked after.
-const LOOK_AFTER: Duration = Duration::from_mins(5);
-/// How soon, if Ollama is away.
-const TRY_AGAIN: Duration = Duration::from_secs(30);
+/// The interval between requests that keep the model loaded.
+const KEEP_LOADED_INTERVAL: Duration = Duration::from_mins(5);
+/// The retry interval when loading the model fails.
+const LOAD_RETRY_INTERVAL: Duration = Duration::from_secs(30);
 
-/// The asker.
+/// Identifies who is asking, and in which course.
 #[derive(Debug, Clone, Copy)]
-pub struct Asking<'a> {
+pub struct Requester<'a> {
     /// The course's id.
     pub course: &'a str,
-    /// The student's id. It is for the queue and the quota alone, and never in a prompt.
+    /// The student's id. Only used for the queue and the quota, and never included in a prompt.
     pub student: &'a str,
 }
 
-/// The events on the way to an answer, in the order in which they are shown.
+/// A progress event for an answer. Events are emitted in display order.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Event {
-    /// The number of students before this one; none: it is their turn after some waiting.
+    /// The student's position in the queue. 0 means that the wait is over.
     Waiting(usize),
-    /// The passages that were found.
+    /// The passages that search found.
     Excerpts(Vec<Passage>),
-    /// The best of it, in full: shown before the model has said a word.
-    Best(Box<Passage>),
-    /// The question goes to the cloud at this host now.
+    /// The best passage in full, shown before the model starts answering.
+    BestPassage(Box<Passage>),
+    /// The question is about to be sent to a cloud model at this host.
     Cloud(String),
-    /// A sentence of the model.
+    /// A sentence from the model.
     Sentence(Cited),
     /// A sentence was withheld, and the answer ends here.
     Withheld(Verdict),
-    /// No model: this passage, word for word.
+    /// The model didn't answer, so this passage is quoted verbatim instead.
     Quotation(Box<Passage>),
-    /// Nothing was found.
+    /// Search found nothing, so the student should ask the instructor.
     AskInstructor,
 }
 
-/// The end of the answer.
+/// The result of answering a question.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Outcome {
-    /// The model answered; how its stream ended.
+    /// The model answered. Contains the reason its stream ended.
     Answered(End),
-    /// The model did not answer, or not to the end: the passages were quoted.
+    /// The model didn't answer or didn't finish, so the best passage was quoted.
     FellBack(Option<End>),
-    /// Nothing was found.
+    /// Search found no passages.
     NothingFound,
-    /// The student left.
-    Left,
+    /// The student disconnected.
+    Abandoned,
 }
 
-/// Why a question is not answered at all.
+/// The reason a question was rejected.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Denied {
-    /// The queue.
+    /// The queue is full, or the student is already in it.
     #[error(transparent)]
     Queue(#[from] Refused),
-    /// A quota.
+    /// The student's or the course's quota is used up.
     #[error(transparent)]
     Quota(#[from] Exceeded),
 }
 
 impl Tutor {
-    /// A tutor with a model, its queue and its quotas.
+    /// Creates a tutor for the given model, queue and quotas.
     pub fn new(client: Client, model: Model, limits: Limits, queue: Arc<Queue>, quotas: Quotas) -> Tutor {
         let (breaker, estimate, cloud) = (Mutex::default(), Mutex::default(), Mutex::default());
         Tutor { client, model, limits, queue, breaker, quotas: Mutex::new(quotas), estimate, cloud }
     }
 
-    /// Has the model in memory for as long as this runs. If a student's question had it loaded, it would stop when that student leaves.
+    /// Keeps the model loaded in Ollama. Runs until dropped.
+    ///
+    /// If a student's question triggered the load instead, loading would be cancelled when that student disconnected.
     pub async fn keep_loaded(&self) {
         loop {
             let loaded = async {
-                let cloud = self.find_cloud().await?;
-                // There is nothing to be loaded from a cloud.
+                let cloud = self.fetch_cloud_host().await?;
+                // A cloud model doesn't need loading.
                 if cloud.is_none() { self.client.load(&request::load(&self.model)).await } else { Ok(()) }
             };
             let pause = match loaded.await {
-                Ok(()) => LOOK_AFTER,
+                Ok(()) => KEEP_LOADED_INTERVAL,
                 Err(error) => {
                     tracing::debug!("{} is not loaded: {error}", self.model.name);
-                    TRY_AGAIN
+                    LOAD_RETRY_INTERVAL
                 }
             };
             tokio::time::sleep(pause).await;
         }
     }
 
-    /// Asks where the model runs.
-    async fn find_cloud(&self) -> Result<Option<String>, String> {
-        let cloud = self.client.cloud_of(&self.model.name).await?;
+    /// Asks Ollama for the model's cloud host and caches the result. Returns `None` for a local model.
+    async fn fetch_cloud_host(&self) -> Result<Option<String>, String> {
+        let cloud = self.client.cloud_host(&self.model.name).await?;
         *lock(&self.cloud) = Some(cloud.clone());
         Ok(cloud)
     }
 
-    /// The cloud that a question would go to. An error if it must not go there, or if nobody knows.
-    async fn cloud(&self) -> Result<Option<String>, End> {
+    /// Returns the cloud host that a question would be sent to, or `None` for a local model.
+    ///
+    /// Fails if the configuration forbids cloud models, or if Ollama can't say where the model runs.
+    async fn allowed_cloud_host(&self) -> Result<Option<String>, End> {
         let known = lock(&self.cloud).clone();
         let cloud = match known {
             Some(cloud) => cloud,
-            None => self.find_cloud().await.map_err(End::UpstreamError)?,
+            None => self.fetch_cloud_host().await.map_err(End::UpstreamError)?,
         };
         match cloud {
             Some(host) if !self.model.cloud => {
@@ -142,17 +146,20 @@ impl Tutor {
         }
     }
 
-    /// Takes a place in the queue, within the quotas: what costs more is done for those who have one.
-    pub fn enter(&self, asking: Asking<'_>) -> Result<Ticket, Denied> {
-        let ticket = self.queue.enter(asking.student)?;
-        lock(&self.quotas).take(asking.course, asking.student, Instant::now())?;
+    /// Enters the queue and charges the quotas. Call this first, so that expensive work is only done for admitted
+    /// questions.
+    pub fn enter(&self, requester: Requester<'_>) -> Result<Ticket, Denied> {
+        let ticket = self.queue.enter(requester.student)?;
+        lock(&self.quotas).take(requester.course, requester.student, Instant::now())?;
         Ok(ticket)
     }
 
-    /// Answers a question when its turn comes. `show` is given what happens and says whether anybody still looks; when it
-    /// does not, or when the future is dropped, the model is told to stop. The ticket is its owner's to give back.
+    /// Waits for the ticket's turn, then answers the question. The caller is responsible for releasing the ticket.
     ///
-    /// `cut` is told when the model lost the beginning of the prompt: an alarm for the operator.
+    /// `show` receives each event and returns false if the student has disconnected. The model is stopped in that case,
+    /// and also when the future is dropped.
+    ///
+    /// `on_truncated` is called if the model dropped the start of the prompt, so that the operator can be alerted.
     pub async fn answer(
         &self,
         ticket: &mut Ticket,
@@ -160,7 +167,7 @@ impl Tutor {
         guard: Guard,
         nonce: [u8; 8],
         mut show: impl FnMut(Event) -> bool,
-        cut: impl FnOnce(Cut),
+        on_truncated: impl FnOnce(PromptTruncated),
     ) -> Outcome {
         let found = question.passages.to_vec();
         if found.is_empty() {
@@ -168,116 +175,118 @@ impl Tutor {
             return Outcome::NothingFound;
         }
         if !show(Event::Excerpts(found.clone())) {
-            return Outcome::Left;
+            return Outcome::Abandoned;
         }
         let estimate = lock(&self.estimate).clone();
         let Some(request) = request::build(&self.model, &estimate, &Fences::new(nonce), question) else {
             return quote(found, Some(End::Refused("there is no room for an excerpt".into())), &mut show);
         };
-        // Nobody waits for a model that is left alone: trying it takes as long as it is silent.
-        if lock(&self.breaker).is_shut(Instant::now()) {
+        // Don't queue while the circuit breaker is blocking: a trial request to an unresponsive model lasts until it
+        // times out.
+        if lock(&self.breaker).is_blocking(Instant::now()) {
             return quote(found, None, &mut show);
         }
         let best = found.first().cloned().map(Box::new);
-        if !best.is_none_or(|best| show(Event::Best(best))) || !wait(ticket, &mut show).await {
-            return Outcome::Left;
+        if !best.is_none_or(|best| show(Event::BestPassage(best))) || !wait_for_turn(ticket, &mut show).await {
+            return Outcome::Abandoned;
         }
-        let Step::Model(_) = fallback::step(lock(&self.breaker).pass(Instant::now()), found.clone()) else {
+        let Step::Model(_) = fallback::step(lock(&self.breaker).allow(Instant::now()), found.clone()) else {
             return quote(found, None, &mut show);
         };
-        let mut trial = Trial { breaker: &self.breaker, decided: false };
-        match self.cloud().await {
+        let mut attempt = ModelAttempt { breaker: &self.breaker, reported: false };
+        match self.allowed_cloud_host().await {
             Ok(None) => {}
             Ok(Some(host)) => {
                 if !show(Event::Cloud(host)) {
-                    return Outcome::Left;
+                    return Outcome::Abandoned;
                 }
             }
             Err(end) => {
-                trial.decide(&end, false);
+                attempt.report(&end, false);
                 return quote(found, Some(end).filter(|end| *end != End::Cancelled), &mut show);
             }
         }
         let mut release = Release::new(guard, Sources::new(&question.passages[..request.passages]));
-        let mut so_far = SoFar::default();
+        let mut progress = Progress::default();
         let words = |words: &str| {
-            let more = release.feed(words).into_iter().all(|released| show(so_far.event(released)));
-            more && !release.is_over()
+            let keep_going = release.feed(words).into_iter().all(|released| show(progress.record(released)));
+            keep_going && !release.is_stopped()
         };
         let end = self.client.chat(&request.body, self.limits, words).await;
-        // What a model repeats is no sentence.
+        // If the model was repeating itself, the buffered text is not a real sentence. Discard it.
         let rest = if end == End::Repeats { Vec::new() } else { release.finish() };
-        let looks = rest.into_iter().all(|released| show(so_far.event(released)));
+        let is_connected = rest.into_iter().all(|released| show(progress.record(released)));
         if let End::Stop(counts) | End::Length(counts) = &end {
-            let learnt = lock(&self.estimate).learn(request.bytes, request.messages, counts.prompt);
-            if let Err(lost) = learnt {
-                cut(lost);
+            let calibration = lock(&self.estimate).calibrate(request.bytes, request.messages, counts.prompt);
+            if let Err(truncation) = calibration {
+                on_truncated(truncation);
             }
         }
-        let SoFar { said, withheld } = so_far;
-        trial.decide(&end, withheld);
+        let Progress { has_sentence, withheld } = progress;
+        attempt.report(&end, withheld);
         match end {
-            // A model that says nothing has not answered.
-            end @ (End::Stop(_) | End::Length(_) | End::Repeats) if looks && !said && !withheld => {
+            // Treat an empty response as no answer.
+            end @ (End::Stop(_) | End::Length(_) | End::Repeats) if is_connected && !has_sentence && !withheld => {
                 quote(found, Some(end), &mut show)
             }
-            end @ (End::Stop(_) | End::Length(_) | End::Repeats) if looks => Outcome::Answered(end),
+            end @ (End::Stop(_) | End::Length(_) | End::Repeats) if is_connected => Outcome::Answered(end),
             End::Cancelled if withheld => Outcome::Answered(End::Cancelled),
-            End::Stop(_) | End::Length(_) | End::Repeats | End::Cancelled => Outcome::Left,
+            End::Stop(_) | End::Length(_) | End::Repeats | End::Cancelled => Outcome::Abandoned,
             end => quote(found, Some(end), &mut show),
         }
     }
 
-    /// Has the model write something that no student reads as it comes: in its turn, within the same quotas, and as a whole. How its
-    /// stream ended, where there is none.
-    pub async fn write(&self, asking: Asking<'_>, body: &Value) -> Result<Result<String, End>, Denied> {
-        let mut ticket = self.enter(asking)?;
-        wait(&mut ticket, &mut |_| true).await;
-        let mut written = String::new();
-        let mut trial = Trial { breaker: &self.breaker, decided: false };
-        if let Err(end) = self.cloud().await {
-            trial.decide(&end, false);
+    /// Generates a complete text without streaming it to a student. Uses the same queue and quotas as questions.
+    ///
+    /// If the model doesn't finish normally, the inner error says how its stream ended.
+    pub async fn generate(&self, requester: Requester<'_>, body: &Value) -> Result<Result<String, End>, Denied> {
+        let mut ticket = self.enter(requester)?;
+        wait_for_turn(&mut ticket, &mut |_| true).await;
+        let mut output = String::new();
+        let mut attempt = ModelAttempt { breaker: &self.breaker, reported: false };
+        if let Err(end) = self.allowed_cloud_host().await {
+            attempt.report(&end, false);
             return Ok(Err(end));
         }
-        let end = self.client.chat(body, self.limits, |words| {
-            written += words;
+        let end = self.client.chat(body, self.limits, |text| {
+            output += text;
             true
         });
         let end = end.await;
-        trial.decide(&end, false);
-        Ok(if matches!(end, End::Stop(_)) { Ok(written) } else { Err(end) })
+        attempt.report(&end, false);
+        Ok(if matches!(end, End::Stop(_)) { Ok(output) } else { Err(end) })
     }
 }
 
-/// Waits for the turn, and tells when it comes; false when nobody looks any more.
-async fn wait(ticket: &mut Ticket, show: &mut impl FnMut(Event) -> bool) -> bool {
-    let mut place = ticket.line_up();
-    if place == 0 {
+/// Waits for the ticket's turn, reporting each queue position. Returns false if the student has disconnected.
+async fn wait_for_turn(ticket: &mut Ticket, show: &mut impl FnMut(Event) -> bool) -> bool {
+    let mut position = ticket.request_model();
+    if position == 0 {
         return true;
     }
-    while place > 0 {
-        if !show(Event::Waiting(place)) {
+    while position > 0 {
+        if !show(Event::Waiting(position)) {
             return false;
         }
-        place = ticket.moved().await;
+        position = ticket.next_position().await;
     }
     show(Event::Waiting(0))
 }
 
-/// The published part of an answer.
+/// Tracks which kinds of events an answer has emitted.
 #[derive(Debug, Default)]
-struct SoFar {
-    /// A sentence.
-    said: bool,
-    /// That one was withheld.
+struct Progress {
+    /// Whether at least one sentence was shown.
+    has_sentence: bool,
+    /// Whether a sentence was withheld.
     withheld: bool,
 }
 
-impl SoFar {
-    fn event(&mut self, released: Released) -> Event {
+impl Progress {
+    fn record(&mut self, released: Released) -> Event {
         match released {
             Released::Sentence(cited) => {
-                self.said = true;
+                self.has_sentence = true;
                 Event::Sentence(cited)
             }
             Released::Withheld(verdict) => {
@@ -288,26 +297,27 @@ impl SoFar {
     }
 }
 
+/// Falls back to quoting the best passage.
 fn quote(found: Vec<Passage>, end: Option<End>, show: &mut impl FnMut(Event) -> bool) -> Outcome {
     let Step::Quotation(best) = fallback::step(false, found) else { return Outcome::NothingFound };
-    if show(Event::Quotation(best)) { Outcome::FellBack(end) } else { Outcome::Left }
+    if show(Event::Quotation(best)) { Outcome::FellBack(end) } else { Outcome::Abandoned }
 }
 
-/// A request that the breaker let pass: how it went is told in any case, also when the one who asked is gone.
-struct Trial<'a> {
+/// Reports a model request's result to the circuit breaker. If dropped first, it reports the request as cancelled.
+struct ModelAttempt<'a> {
     breaker: &'a Mutex<Breaker>,
-    decided: bool,
+    reported: bool,
 }
 
-impl Trial<'_> {
-    fn decide(&mut self, end: &End, withheld: bool) {
-        self.decided = true;
+impl ModelAttempt<'_> {
+    fn report(&mut self, end: &End, withheld: bool) {
+        self.reported = true;
         let mut breaker = lock(self.breaker);
         match end {
             End::Stop(_) | End::Length(_) | End::Repeats => breaker.succeeded(),
-            // It did answer; we did not like what.
+            // The model did answer. We cancelled it because of the leak check.
             End::Cancelled if withheld => breaker.succeeded(),
-            End::Cancelled | End::Refused(_) => breaker.undecided(),
+            End::Cancelled | End::Refused(_) => breaker.inconclusive(),
             End::UpstreamError(_) | End::Truncated | End::Idle => breaker.failed(Instant::now()),
         }
         metrics::gauge!("lectern_tutor_breaker_open").set(f64::from(u8::from(breaker.is_open())));
@@ -315,10 +325,10 @@ impl Trial<'_> {
     }
 }
 
-impl Drop for Trial<'_> {
+impl Drop for ModelAttempt<'_> {
     fn drop(&mut self) {
-        if !self.decided {
-            self.decide(&End::Cancelled, false);
+        if !self.reported {
+            self.report(&End::Cancelled, false);
         }
     }
 }

@@ -1,56 +1,57 @@
-//! Not asking a model that does not answer.
+//! A circuit breaker that pauses requests to a failing model.
 
 use std::time::{Duration, Instant};
 
-/// Failures in a row that open it.
-pub const FAILURES: u32 = 3;
-/// The time for which it stays open.
+/// The number of consecutive failures that opens the breaker.
+pub const FAILURE_THRESHOLD: u32 = 3;
+/// How long the breaker stays open before it allows a trial request.
 pub const OPEN_FOR: Duration = Duration::from_secs(30);
 
-/// Closed: requests pass. Open: none does. When it was open for long enough, one request passes to see.
+/// A circuit breaker. It allows all requests while closed and blocks them while open. After `OPEN_FOR`, it allows one
+/// trial request at a time.
 #[derive(Debug, Default)]
 pub struct Breaker {
     failures: u32,
     open_until: Option<Instant>,
-    trying: bool,
+    trial_in_flight: bool,
 }
 
 impl Breaker {
-    /// Returns whether a request may pass now. Who is let pass says how it went: [`Breaker::succeeded`],
-    /// [`Breaker::failed`], or [`Breaker::undecided`].
-    pub fn pass(&mut self, now: Instant) -> bool {
-        let passes = !self.is_shut(now);
-        self.trying |= passes && self.is_open();
-        passes
+    /// Returns true if a request may be sent now. The caller must then report the result with [`Breaker::succeeded`],
+    /// [`Breaker::failed`] or [`Breaker::inconclusive`].
+    pub fn allow(&mut self, now: Instant) -> bool {
+        let allowed = !self.is_blocking(now);
+        self.trial_in_flight |= allowed && self.is_open();
+        allowed
     }
 
-    /// Returns whether no request would pass now.
-    pub fn is_shut(&self, now: Instant) -> bool {
-        self.open_until.is_some_and(|until| now < until || self.trying)
+    /// Returns true if a request would be blocked now.
+    pub fn is_blocking(&self, now: Instant) -> bool {
+        self.open_until.is_some_and(|until| now < until || self.trial_in_flight)
     }
 
-    /// Returns whether the model has failed too often, and has not answered since.
+    /// Returns true if the model has failed too often and hasn't answered since.
     pub fn is_open(&self) -> bool {
         self.open_until.is_some()
     }
 
-    /// The model answered.
+    /// Records a successful request, closing the breaker.
     pub fn succeeded(&mut self) {
         *self = Breaker::default();
     }
 
-    /// The model did not answer.
+    /// Records a failed request. Opens the breaker after `FAILURE_THRESHOLD` consecutive failures.
     pub fn failed(&mut self, now: Instant) {
         self.failures = self.failures.saturating_add(1);
-        self.trying = false;
-        if self.failures >= FAILURES {
+        self.trial_in_flight = false;
+        if self.failures >= FAILURE_THRESHOLD {
             self.open_until = Some(now + OPEN_FOR);
         }
     }
 
-    /// It was not seen whether the model would have answered: the one who asked left, or asked for what cannot be.
-    pub fn undecided(&mut self) {
-        self.trying = false;
+    /// Records a request that says nothing about the model's health, because it was cancelled or invalid.
+    pub fn inconclusive(&mut self) {
+        self.trial_in_flight = false;
     }
 }
 
@@ -59,24 +60,24 @@ mod tests {
     use super::*;
 
     #[test]
-    fn three_failures_in_a_row_open_it_and_one_try_closes_it_again() {
+    fn opens_after_failures_and_closes_on_success() {
         let start = Instant::now();
         let mut breaker = Breaker::default();
-        for _ in 0..FAILURES {
-            assert!(breaker.pass(start));
+        for _ in 0..FAILURE_THRESHOLD {
+            assert!(breaker.allow(start));
             breaker.failed(start);
         }
-        assert!(!breaker.pass(start + OPEN_FOR / 2));
-        assert!(breaker.pass(start + OPEN_FOR));
-        assert!(!breaker.pass(start + OPEN_FOR), "one try at a time");
+        assert!(!breaker.allow(start + OPEN_FOR / 2));
+        assert!(breaker.allow(start + OPEN_FOR));
+        assert!(!breaker.allow(start + OPEN_FOR), "one try at a time");
         assert!(breaker.is_open());
         breaker.succeeded();
         assert!(!breaker.is_open());
-        assert!(breaker.pass(start + OPEN_FOR));
+        assert!(breaker.allow(start + OPEN_FOR));
     }
 
     #[test]
-    fn a_success_between_failures_keeps_it_closed() {
+    fn success_resets_failure_count() {
         let start = Instant::now();
         let mut breaker = Breaker::default();
         for _ in 0..10 {
@@ -84,20 +85,21 @@ mod tests {
             breaker.failed(start);
             breaker.succeeded();
         }
-        assert!(breaker.pass(start));
+        assert!(breaker.allow(start));
     }
 
+    /// An inconclusive trial, in contrast, allows another trial immediately.
     #[test]
-    fn a_try_that_fails_opens_it_again_and_one_that_left_lets_the_next_try() {
+    fn failed_trial_reopens_breaker() {
         let start = Instant::now();
         let mut breaker = Breaker::default();
-        (0..FAILURES).for_each(|_| breaker.failed(start));
+        (0..FAILURE_THRESHOLD).for_each(|_| breaker.failed(start));
         let later = start + OPEN_FOR;
-        assert!(breaker.pass(later));
-        breaker.undecided();
-        assert!(breaker.pass(later));
+        assert!(breaker.allow(later));
+        breaker.inconclusive();
+        assert!(breaker.allow(later));
         breaker.failed(later);
-        assert!(!breaker.pass(later + OPEN_FOR / 2));
-        assert!(breaker.pass(later + OPEN_FOR));
+        assert!(!breaker.allow(later + OPEN_FOR / 2));
+        assert!(breaker.allow(later + OPEN_FOR));
     }
 }

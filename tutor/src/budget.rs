@@ -1,23 +1,24 @@
-//! The budget of the model's context, and the check that the prompt arrived whole.
+//! Estimates token counts to fit a prompt into the model's context, and detects truncated prompts.
 //!
-//! Ollama cuts a prompt that is too long from the front, and answers 200: a long paste could push the policy out
-//! unseen. So the prompt is measured before it is sent, with an estimate that learns from the model's own counts, and
-//! checked afterwards.
+//! Ollama truncates an overlong prompt from the front and still returns 200, so a long paste could silently push out
+//! the policy. The tutor therefore estimates a prompt's size before sending it, and compares the estimate with the
+//! model's token count afterwards. These counts also calibrate the estimate.
 
-/// Bytes a token has at first; small models' tokenisers need fewer for code and other languages.
-const FIRST_BYTES_PER_TOKEN: f64 = 3.0;
-/// The bounds that calibration stays within.
+/// The initial estimate of bytes per token. Small models' tokenisers fit fewer bytes into a token for code and
+/// non-English text.
+const INITIAL_BYTES_PER_TOKEN: f64 = 3.0;
+/// The allowed range for the calibrated estimate.
 const BYTES_PER_TOKEN: std::ops::RangeInclusive<f64> = 1.0..=6.0;
 /// The tokens that a chat template adds to each message.
 const TOKENS_PER_MESSAGE: f64 = 8.0;
-/// The rate at which the estimate follows the counts.
-const RATE: f64 = 0.2;
-/// The unused share, in case the estimate is off.
+/// The weight of each new observation in the estimate's moving average.
+const LEARNING_RATE: f64 = 0.2;
+/// The fraction of the budget left unused, in case the estimate is too low.
 const MARGIN: f64 = 0.1;
-/// Below this share of the estimate the prompt was cut.
-const CUT_BELOW: f64 = 0.5;
+/// A prompt is considered truncated if the model counts less than this fraction of the estimated tokens.
+const TRUNCATION_THRESHOLD: f64 = 0.5;
 
-/// An estimate of tokens, calibrated by a model's own counts.
+/// Estimates token counts from byte counts. It is calibrated with the counts that the model reports.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Estimate {
     bytes_per_token: f64,
@@ -25,76 +26,77 @@ pub struct Estimate {
 
 impl Default for Estimate {
     fn default() -> Estimate {
-        Estimate { bytes_per_token: FIRST_BYTES_PER_TOKEN }
+        Estimate { bytes_per_token: INITIAL_BYTES_PER_TOKEN }
     }
 }
 
-/// The prompt that the model counted is far shorter than the one that was sent.
+/// The model counted far fewer tokens than were sent, so the prompt was truncated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error(
     "the model saw {counted} tokens of about {expected}: its context is smaller than num_ctx says, and it lost the beginning"
 )]
-pub struct Cut {
-    /// The model's count.
+pub struct PromptTruncated {
+    /// The number of tokens that the model counted.
     pub counted: u64,
-    /// The expected count.
+    /// The estimated number of tokens sent.
     pub expected: u64,
 }
 
 impl Estimate {
-    /// About how many tokens so many messages of so many bytes are.
+    /// Estimates the tokens in a prompt with the given total size and number of messages.
     pub fn tokens(&self, bytes: usize, messages: usize) -> f64 {
         as_f64(bytes) / self.bytes_per_token + as_f64(messages) * TOKENS_PER_MESSAGE
     }
 
-    /// About how many bytes of one message fit into so many tokens, with a margin.
+    /// Estimates how many bytes of a single message fit into `tokens`, leaving a safety margin.
     pub fn bytes(&self, tokens: usize) -> usize {
         let tokens = (as_f64(tokens) * (1.0 - MARGIN) - TOKENS_PER_MESSAGE).max(0.0);
-        // Bounded by the context's length.
+        // The value is bounded by the context length, so the cast is safe.
         #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
         let bytes = (tokens * self.bytes_per_token) as usize;
         bytes
     }
 
-    /// Returns what a message costs beside its text, in bytes of text.
-    pub fn bytes_of_a_message(&self) -> usize {
-        // A handful of tokens.
+    /// Returns the chat template's overhead per message, converted to bytes of text.
+    pub fn message_overhead_bytes(&self) -> usize {
+        // The value is small and positive, so the cast is safe.
         #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
         let bytes = (TOKENS_PER_MESSAGE * self.bytes_per_token).ceil() as usize;
         bytes
     }
 
-    /// Learns from the count of a prompt, unless the prompt was cut.
-    pub fn learn(&mut self, bytes: usize, messages: usize, counted: u64) -> Result<(), Cut> {
-        // Of what the model still knows from the request before it may count nothing.
+    /// Calibrates the estimate with the model's token count for a prompt. If the prompt was truncated, returns an error
+    /// and leaves the estimate unchanged.
+    pub fn calibrate(&mut self, bytes: usize, messages: usize, counted: u64) -> Result<(), PromptTruncated> {
+        // The model may count zero tokens if it has the prompt cached from the previous request.
         if counted == 0 || bytes == 0 {
             return Ok(());
         }
         let expected = self.tokens(bytes, messages);
         #[allow(clippy::cast_precision_loss)]
         let tokens = counted as f64;
-        if tokens < expected * CUT_BELOW {
+        if tokens < expected * TRUNCATION_THRESHOLD {
             #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
             let expected = expected as u64;
-            return Err(Cut { counted, expected });
+            return Err(PromptTruncated { counted, expected });
         }
-        let text = (tokens - as_f64(messages) * TOKENS_PER_MESSAGE).max(1.0);
-        let seen = as_f64(bytes) / text;
-        let next = self.bytes_per_token + RATE * (seen - self.bytes_per_token);
+        let text_tokens = (tokens - as_f64(messages) * TOKENS_PER_MESSAGE).max(1.0);
+        let observed = as_f64(bytes) / text_tokens;
+        let next = self.bytes_per_token + LEARNING_RATE * (observed - self.bytes_per_token);
         self.bytes_per_token = next.clamp(*BYTES_PER_TOKEN.start(), *BYTES_PER_TOKEN.end());
         Ok(())
     }
 }
 
 fn as_f64(n: usize) -> f64 {
-    // Far below where it would matter.
+    // These values are far too small to lose precision.
     #[allow(clippy::cast_precision_loss)]
     let n = n as f64;
     n
 }
 
-/// The beginning of a text that has at most so many bytes, ending with a whole character; and whether that is all of it.
-pub fn cap(text: &str, bytes: usize) -> (&str, bool) {
+/// Truncates `text` to at most `bytes` bytes, at a character boundary. Also returns whether the whole text fit.
+pub fn truncate(text: &str, bytes: usize) -> (&str, bool) {
     let end = text.floor_char_boundary(bytes);
     (&text[..end], end == text.len())
 }
@@ -106,37 +108,37 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_estimate_comes_near_to_what_the_model_counts() {
+    fn estimate_converges_to_model_count() {
         let mut estimate = Estimate::default();
         for _ in 0..40 {
-            estimate.learn(4_400, 2, 1_016).expect("not cut");
+            estimate.calibrate(4_400, 2, 1_016).expect("not cut");
         }
         let tokens = estimate.tokens(4_400, 2);
         assert!((tokens - 1_016.0).abs() < 20.0, "{tokens}");
     }
 
     #[test]
-    fn a_prompt_that_was_cut_is_told_and_teaches_nothing() {
+    fn truncated_prompt_errors_without_calibrating() {
         let mut estimate = Estimate::default();
-        let cut = estimate.learn(30_000, 2, 2_048).expect_err("cut");
+        let cut = estimate.calibrate(30_000, 2, 2_048).expect_err("cut");
         assert_eq!((cut.counted, cut.expected), (2_048, 10_016));
         assert_eq!(estimate, Estimate::default());
     }
 
     proptest! {
         #[test]
-        fn what_fits_by_its_bytes_fits_by_its_tokens(tokens in 0usize..100_000, counts in prop::collection::vec(1u64..5_000, 0..20)) {
+        fn byte_budget_fits_token_budget(tokens in 0usize..100_000, counts in prop::collection::vec(1u64..5_000, 0..20)) {
             let mut estimate = Estimate::default();
             for counted in counts {
-                let _ = estimate.learn(3_000, 1, counted);
+                let _ = estimate.calibrate(3_000, 1, counted);
             }
             let bytes = estimate.bytes(tokens);
             prop_assert!(bytes == 0 || estimate.tokens(bytes, 1) <= as_f64(tokens));
         }
 
         #[test]
-        fn a_capped_text_is_a_beginning(text in ".{0,60}", bytes in 0usize..80) {
-            let (capped, all) = cap(&text, bytes);
+        fn truncate_returns_prefix(text in ".{0,60}", bytes in 0usize..80) {
+            let (capped, all) = truncate(&text, bytes);
             prop_assert!(text.starts_with(capped) && capped.len() <= bytes);
             prop_assert_eq!(all, capped == text);
         }

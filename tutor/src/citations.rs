@@ -1,66 +1,70 @@
-//! The sources of an answer's sentences. A sentence has a source where a passage says the same in the same words, and
-//! nowhere else: half of the words are in a sentence that says the opposite, too.
+//! Finds the source passage for each sentence of an answer.
+//!
+//! A passage is only cited if it contains the sentence in the same words. Partial overlap isn't enough, because a
+//! sentence with the opposite meaning can share half of the words.
 
 use lectern_search::{Passage, sentences, stemmed};
 
-use crate::code::Code;
+use crate::code::CodeTracker;
 
-/// A sentence with fewer words says nothing that has a source.
-const LEAST_WORDS: usize = 3;
-/// Words that change nothing where they are left out or put in.
-const LIGHT: &[&str] =
+/// Sentences with fewer words than this are never given a source.
+const MIN_WORDS: usize = 3;
+/// Stems of filler words, which are ignored when comparing sentences.
+const FILLER_WORDS: &[&str] =
     &["a", "also", "an", "and", "here", "so", "that", "the", "then", "therefor", "these", "this", "thus"];
 
-/// A sentence of a model.
+/// A sentence from the model, with its source if it has one.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Cited {
-    /// Its text, without the model's citations.
+    /// The sentence, with the model's own citation marks removed.
     pub text: String,
-    /// The passage that says it, from 0.
+    /// The zero-based index of the passage that contains the sentence.
     pub source: Option<usize>,
 }
 
-/// The passages that an answer may stand on, taken apart.
+/// The passages that an answer may cite, split into clauses.
 #[derive(Debug, Clone, Default)]
 pub struct Sources {
-    /// The words of each passage, clause by clause.
+    /// Word stems, grouped by passage and then by clause.
     passages: Vec<Vec<Vec<String>>>,
 }
 
 impl Sources {
-    /// Of the passages that a model was given.
+    /// Prepares the passages that were sent to the model for matching.
     pub fn new(given: &[Passage]) -> Sources {
         Sources { passages: given.iter().map(|passage| clauses(&passage.text())).collect() }
     }
 
-    /// Takes the model's own marks, such as `[1]`, out of a sentence, and finds its source. In code `[1]` is a list, or an element of
-    /// one; `code` knows of a block that began in a sentence before.
-    pub fn check(&self, sentence: &str, code: &mut Code) -> Cited {
+    /// Removes the model's citation marks, such as `[1]`, from a sentence and finds its source.
+    ///
+    /// Brackets in code are kept, since they are lists or indexes. `code` tracks code blocks that span several
+    /// sentences.
+    pub fn check(&self, sentence: &str, code: &mut CodeTracker) -> Cited {
         let before = *code;
-        let mut text = without_marks(sentence, code);
+        let mut text = strip_citation_marks(sentence, code);
         loop {
-            // What is taken out of `[1[9]]` leaves a mark behind.
-            let mut again = before;
-            let next = without_marks(&text, &mut again);
+            // Repeat, because removing the inner mark of `[1[9]]` leaves another mark.
+            let mut code_copy = before;
+            let next = strip_citation_marks(&text, &mut code_copy);
             if next == text {
                 break;
             }
             text = next;
         }
-        let source = self.passages.iter().position(|clauses| says(clauses, &text));
+        let source = self.passages.iter().position(|clauses| matches_clauses(clauses, &text));
         Cited { text, source }
     }
 }
 
-/// Returns whether the sentence is one clause of a passage, or several in a row, each whole: half of a sentence may
-/// leave out its condition.
-fn says(clauses: &[Vec<String>], sentence: &str) -> bool {
-    let said: Vec<String> = self::clauses(sentence).concat();
-    if said.len() < LEAST_WORDS {
+/// Returns true if the sentence equals one or more consecutive clauses of a passage. Only whole clauses match, because
+/// a partial match could omit a condition.
+fn matches_clauses(clauses: &[Vec<String>], sentence: &str) -> bool {
+    let stems: Vec<String> = self::clauses(sentence).concat();
+    if stems.len() < MIN_WORDS {
         return false;
     }
     (0..clauses.len()).any(|first| {
-        let mut rest = said.as_slice();
+        let mut rest = stems.as_slice();
         for clause in &clauses[first..] {
             match rest.strip_prefix(clause.as_slice()) {
                 Some([]) => return true,
@@ -72,20 +76,24 @@ fn says(clauses: &[Vec<String>], sentence: &str) -> bool {
     })
 }
 
-/// The stems of each clause, without the light words.
+/// Splits a text into clauses and returns each clause's word stems, without filler words.
 fn clauses(text: &str) -> Vec<Vec<String>> {
-    let ends = |text: &str| text.replace("\n–", "\n\n").replace("\n-", "\n\n").replace("\n•", "\n\n");
-    let text = ends(text);
+    let split_list_items = |text: &str| text.replace("\n–", "\n\n").replace("\n-", "\n\n").replace("\n•", "\n\n");
+    let text = split_list_items(text);
     let parts = sentences(&text).into_iter().flat_map(|sentence| sentence.split([';', ':']));
     let stems = parts.map(|part| {
-        stemmed(&with_signs(part)).into_iter().filter(|stem| !LIGHT.contains(&stem.as_str())).collect::<Vec<String>>()
+        stemmed(&spell_out_operators(part))
+            .into_iter()
+            .filter(|stem| !FILLER_WORDS.contains(&stem.as_str()))
+            .collect::<Vec<String>>()
     });
     stems.filter(|stems| !stems.is_empty()).collect()
 }
 
-/// Turns signs into words. The search drops those that touch a word, but `n-1` is not `n+1`, and `-4` is not `4`.
-fn with_signs(clause: &str) -> String {
-    // At the beginning they mark an item or a quotation.
+/// Replaces operators with placeholder words. The search tokeniser drops operators next to a word, but `n-1` must
+/// differ from `n+1`, and `-4` from `4`.
+fn spell_out_operators(clause: &str) -> String {
+    // A leading `- ` or `> ` marks a list item or a quotation, so it isn't an operator.
     let clause = clause.trim_start();
     let clause = clause.strip_prefix("- ").or_else(|| clause.strip_prefix("> ")).unwrap_or(clause);
     let mut spelt = String::new();
@@ -103,8 +111,8 @@ fn with_signs(clause: &str) -> String {
     spelt
 }
 
-/// A sentence without citations. What is left is as if they had never been there.
-fn without_marks(sentence: &str, code: &mut Code) -> String {
+/// Removes citation marks outside code, along with any stray space that they would leave behind.
+fn strip_citation_marks(sentence: &str, code: &mut CodeTracker) -> String {
     let mut text = String::new();
     for (part, is_code) in code.parts(sentence) {
         if is_code {
@@ -115,8 +123,10 @@ fn without_marks(sentence: &str, code: &mut Code) -> String {
         while let Some(open) = rest.find('[') {
             text += &rest[..open];
             rest = &rest[open..];
-            let is_element = text.ends_with(|c: char| c.is_alphanumeric() || matches!(c, '_' | ')' | ']'));
-            if let Some((_, length)) = mark(rest).filter(|(numbers, _)| !(is_element && *numbers == "0")) {
+            let may_be_index = text.ends_with(|c: char| c.is_alphanumeric() || matches!(c, '_' | ')' | ']'));
+            if let Some((_, length)) =
+                parse_citation_mark(rest).filter(|(numbers, _)| !(may_be_index && *numbers == "0"))
+            {
                 rest = &rest[length..];
                 if rest.is_empty() || rest.starts_with(['.', ',', ';', ':', '!', '?', ' ', '\n']) {
                     text.truncate(text.trim_end_matches(' ').len());
@@ -131,8 +141,9 @@ fn without_marks(sentence: &str, code: &mut Code) -> String {
     text
 }
 
-/// The numbers of `[1]` or `[1, 2]` at the beginning, and its length.
-fn mark(text: &str) -> Option<(&str, usize)> {
+/// Parses a leading citation mark such as `[1]` or `[1, 2]`. Returns the text inside the brackets and the mark's
+/// length.
+fn parse_citation_mark(text: &str) -> Option<(&str, usize)> {
     let close = text.find(']')?;
     let inner = text[1..close].trim();
     let is_number = |number: &str| !number.trim().is_empty() && number.trim().bytes().all(|byte| byte.is_ascii_digit());
@@ -165,11 +176,11 @@ pub(crate) mod tests {
 
     fn source(sentence: &str) -> Option<usize> {
         let given = [passage(1, "A tuple is immutable."), passage(2, DIVISIONS)];
-        Sources::new(&given).check(sentence, &mut Code::default()).source
+        Sources::new(&given).check(sentence, &mut CodeTracker::default()).source
     }
 
     #[test]
-    fn a_sentence_that_the_course_says_has_its_source() {
+    fn matching_sentence_gets_source() {
         for sentence in [
             "Python has two division operators [1].",
             "So the slash always gives a float, even if the result is whole.",
@@ -182,7 +193,7 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn a_sentence_that_says_something_else_in_the_same_words_has_none() {
+    fn altered_sentence_gets_no_source() {
         for sentence in [
             "The slash gives the quotient rounded down to a whole number [2].",
             "The double slash always gives a float, even if the result is whole [2].",
@@ -198,10 +209,10 @@ pub(crate) mod tests {
     }
 
     #[test]
-    fn a_sentence_with_another_sign_has_none() {
+    fn different_operator_gets_no_source() {
         let sources =
             Sources::new(&[passage(1, "The last index is n-1. So -7 // 2 is -4. The area is a*b. Stop if a<b.")]);
-        let source = |sentence| sources.check(sentence, &mut Code::default()).source;
+        let source = |sentence| sources.check(sentence, &mut CodeTracker::default()).source;
         for sentence in ["The last index is `n - 1`.", "- So -7 // 2 is `-4`.", "The area is a*b.", "Stop if a < b."] {
             assert_eq!(source(sentence), Some(0), "{sentence}");
         }
@@ -211,18 +222,18 @@ pub(crate) mod tests {
     }
 
     fn text(sentence: &str) -> String {
-        Sources::default().check(sentence, &mut Code::default()).text
+        Sources::default().check(sentence, &mut CodeTracker::default()).text
     }
 
     #[test]
-    fn the_models_own_marks_never_reach_the_screen() {
+    fn strips_model_citation_marks() {
         assert_eq!(text("Loops [3] repeat [1, 9] [99999999999999999999999]."), "Loops repeat.");
         assert_eq!(text("Nested [1[3]], and twice [[9]3]."), "Nested, and twice.");
         assert_eq!(text("The total is 47[9]11."), "The total is 4711.");
     }
 
     #[test]
-    fn a_list_in_code_stays_a_list() {
+    fn keeps_brackets_in_code() {
         for code in ["Write `a = [1, 2]` or `a[9]`.", "So:\n```python\na = [1, 2]\nprint(a[1], [10, 20])\n```"] {
             assert_eq!(text(code), code);
         }
@@ -233,7 +244,7 @@ pub(crate) mod tests {
 
     proptest::proptest! {
         #[test]
-        fn nothing_is_left_that_looks_like_a_mark(sentence in "[\\[\\]0-9, a-c]{0,40}") {
+        fn stripping_marks_is_idempotent(sentence in "[\\[\\]0-9, a-c]{0,40}") {
             let once = text(&sentence);
             proptest::prop_assert_eq!(text(&once), once);
         }

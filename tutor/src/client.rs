@@ -1,4 +1,4 @@
-//! Asking Ollama, with a time limit on everything.
+//! An HTTP client for Ollama. Every request has a timeout.
 
 use std::time::Duration;
 
@@ -9,51 +9,51 @@ use tokio::time::{Instant, timeout, timeout_at};
 
 use crate::stream::{Counts, End, Reader};
 
-/// An answer that is over ends within this.
-const REST: Duration = Duration::from_millis(100);
+/// How long to wait for the end of the HTTP body after the answer's final line.
+const DRAIN_TIMEOUT: Duration = Duration::from_millis(100);
 
-/// Ollama knows what it has at once.
-const CHECK: Duration = Duration::from_secs(10);
-/// A large model comes from a slow disk.
-const LOADING: Duration = Duration::from_mins(30);
+/// The timeout for model metadata requests, which Ollama answers immediately.
+const METADATA_TIMEOUT: Duration = Duration::from_secs(10);
+/// The timeout for loading a model. It allows for a large model on a slow disk.
+const LOAD_TIMEOUT: Duration = Duration::from_mins(30);
 
-/// The time limits.
+/// Timeouts for a chat request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Limits {
-    /// For the connection.
+    /// The timeout for connecting.
     pub connect: Duration,
-    /// For the first word; a model that has to be loaded takes longer.
+    /// The timeout for the first word. It must be longer if the model has to be loaded first.
     pub first: Duration,
-    /// Between two pieces.
+    /// The timeout between two chunks of the response.
     pub idle: Duration,
-    /// For the whole answer.
+    /// The timeout for the whole answer.
     pub total: Duration,
 }
 
 impl Limits {
-    /// For a model that is in memory.
+    /// Timeouts for a model that is already loaded.
     pub const WARM: Limits = Limits {
         connect: Duration::from_secs(2),
         first: Duration::from_mins(1),
         idle: Duration::from_secs(20),
         total: Duration::from_mins(5),
     };
-    /// For one that must be loaded first.
+    /// Timeouts for a model that must be loaded first.
     pub const COLD: Limits = Limits { first: Duration::from_mins(3), ..Limits::WARM };
 }
 
-/// Why Ollama cannot be used at all.
+/// An error creating the client.
 #[derive(Debug, thiserror::Error)]
 pub enum ClientError {
-    /// The address is none.
+    /// The address is not a valid URL with a host.
     #[error("{0} is not an address of Ollama; write http://HOST:PORT")]
     Address(String),
-    /// The HTTP client could not be made.
+    /// The HTTP client could not be created.
     #[error("cannot create an HTTP client: {0}")]
     Http(#[from] reqwest::Error),
 }
 
-/// An Ollama.
+/// A client for one Ollama server.
 #[derive(Debug, Clone)]
 pub struct Client {
     http: reqwest::Client,
@@ -61,118 +61,120 @@ pub struct Client {
 }
 
 impl Client {
-    /// Returns where Ollama listens, such as `http://127.0.0.1:11434`.
+    /// Creates a client for the Ollama server at `address`, such as `http://127.0.0.1:11434`.
     pub fn new(address: &str, connect: Duration) -> Result<Client, ClientError> {
         let url = reqwest::Url::parse(address).ok().filter(|url| url.host().is_some());
         let url = url.ok_or_else(|| ClientError::Address(address.into()))?;
-        // No proxy: a model that is asked about students is near, and named by its address.
+        // Bypass proxies. Prompts contain student data, and the model is nearby and addressed directly.
         let http = reqwest::Client::builder().connect_timeout(connect).no_proxy().build()?;
         let ollama = Ollama::builder().url(url).reqwest_client(http.clone()).build();
         Ok(Client { http, ollama })
     }
 
-    /// The library's client, for models and embeddings; it shares our connections.
+    /// Returns the `ollama_rs` client, for model and embedding requests. It shares this client's connection pool.
     pub fn ollama(&self) -> &Ollama {
         &self.ollama
     }
 
-    /// Returns where Ollama sends the requests for a model: the host of a cloud, or `None` if the model runs beside it.
-    pub async fn cloud_of(&self, model: &str) -> Result<Option<String>, String> {
-        let said = self.post("api/show", &json!({ "model": model }), CHECK).await?;
-        Ok(said["remote_host"].as_str().filter(|host| !host.is_empty()).map(str::to_owned))
+    /// Returns the cloud host that Ollama forwards a model's requests to, or `None` if the model runs locally.
+    pub async fn cloud_host(&self, model: &str) -> Result<Option<String>, String> {
+        let response = self.post("api/show", &json!({ "model": model }), METADATA_TIMEOUT).await?;
+        Ok(response["remote_host"].as_str().filter(|host| !host.is_empty()).map(str::to_owned))
     }
 
     /// Returns the digest of a model's files, or `None` if Ollama does not have the model.
-    pub async fn digest_of(&self, model: &str) -> Result<Option<String>, String> {
-        let said = call(self.http.get(format!("{}api/tags", self.ollama.url_str())), CHECK).await?;
-        let is_it = |name: &str| name == model || name.strip_suffix(":latest") == Some(model);
-        let mut models = said["models"].as_array().into_iter().flatten();
-        let found = models.find(|listed| listed["name"].as_str().is_some_and(is_it));
+    pub async fn model_digest(&self, model: &str) -> Result<Option<String>, String> {
+        let response = call(self.http.get(format!("{}api/tags", self.ollama.url_str())), METADATA_TIMEOUT).await?;
+        let matches_model = |name: &str| name == model || name.strip_suffix(":latest") == Some(model);
+        let mut models = response["models"].as_array().into_iter().flatten();
+        let found = models.find(|listed| listed["name"].as_str().is_some_and(matches_model));
         Ok(found.map(|listed| listed["digest"].as_str().unwrap_or(model).to_owned()))
     }
 
-    /// Has a model loaded, and returns once it is in memory.
+    /// Asks Ollama to load a model, and returns once the model is in memory.
     pub async fn load(&self, body: &Value) -> Result<(), String> {
-        self.post("api/generate", body, LOADING).await.map(drop)
+        self.post("api/generate", body, LOAD_TIMEOUT).await.map(drop)
     }
 
-    pub(crate) async fn post(&self, path: &str, body: &Value, patience: Duration) -> Result<Value, String> {
-        call(self.http.post(format!("{}{path}", self.ollama.url_str())).json(body), patience).await
+    pub(crate) async fn post(&self, path: &str, body: &Value, time_limit: Duration) -> Result<Value, String> {
+        call(self.http.post(format!("{}{path}", self.ollama.url_str())).json(body), time_limit).await
     }
 
-    /// Asks for an answer, hands on its words as they come, and says how it ended. Dropping the future closes the connection,
-    /// which is how Ollama learns that nobody listens any more; `more` does the same by answering false.
-    pub async fn chat(&self, body: &Value, limits: Limits, mut more: impl FnMut(&str) -> bool) -> End {
+    /// Sends a chat request, passes the streamed text to `on_text`, and returns how the stream ended.
+    ///
+    /// To cancel, drop the future or return false from `on_text`. Either closes the connection, which makes Ollama stop
+    /// generating.
+    pub async fn chat(&self, body: &Value, limits: Limits, mut on_text: impl FnMut(&str) -> bool) -> End {
         let start = Instant::now();
-        let mut silent = true;
-        let mut more = |words: &str| {
-            if std::mem::take(&mut silent) {
+        let mut is_first_text = true;
+        let mut on_text = |text: &str| {
+            if std::mem::take(&mut is_first_text) {
                 metrics::histogram!("lectern_tutor_first_word_seconds").record(start.elapsed());
             }
-            more(words)
+            on_text(text)
         };
-        let total = start + limits.total;
-        let first = total.min(start + limits.first);
+        let total_deadline = start + limits.total;
+        let first_deadline = total_deadline.min(start + limits.first);
         let url = format!("{}api/chat", self.ollama.url_str());
-        let mut response = match timeout_at(first, self.http.post(url).json(body).send()).await {
+        let mut response = match timeout_at(first_deadline, self.http.post(url).json(body).send()).await {
             Err(_) => return End::Idle,
-            Ok(Err(error)) => return End::UpstreamError(unreachable(&error)),
+            Ok(Err(error)) => return End::UpstreamError(describe_request_error(&error)),
             Ok(Ok(response)) => response,
         };
         if !response.status().is_success() {
-            return refused(response, first).await;
+            return end_from_error_response(response, first_deadline).await;
         }
         let mut reader = Reader::default();
-        let (mut until, mut has_begun) = (first, false);
+        let (mut deadline, mut has_begun) = (first_deadline, false);
         loop {
-            let text = match timeout_at(until, response.chunk()).await {
-                // A slow model has used up its time, and what it said is an answer.
-                Err(_) if has_begun && until == total => return End::Length(Counts::default()),
+            let text = match timeout_at(deadline, response.chunk()).await {
+                // The model started answering but ran out of time. Treat its output as an answer that was cut short.
+                Err(_) if has_begun && deadline == total_deadline => return End::Length(Counts::default()),
                 Err(_) => return End::Idle,
                 Ok(Err(_)) => return End::Truncated,
                 Ok(Ok(None)) => {
                     let (text, end) = reader.finish();
-                    return if text.is_empty() || more(&text) { end } else { End::Cancelled };
+                    return if text.is_empty() || on_text(&text) { end } else { End::Cancelled };
                 }
                 Ok(Ok(Some(piece))) => reader.feed(&piece),
             };
-            if !text.is_empty() && !more(&text) {
+            if !text.is_empty() && !on_text(&text) {
                 return End::Cancelled;
             }
             if let Some(end) = reader.end() {
-                // Read to its end, the connection serves the next question. What comes of it is of no interest.
-                let _ = timeout(REST, response.chunk()).await;
+                // Drain the body so that the connection can be reused. The result doesn't matter.
+                let _ = timeout(DRAIN_TIMEOUT, response.chunk()).await;
                 return end.clone();
             }
             has_begun |= !text.is_empty();
-            until = total.min(Instant::now() + limits.idle);
+            deadline = total_deadline.min(Instant::now() + limits.idle);
         }
     }
 }
 
-/// Sends a request, and returns its answer or Ollama's error.
-async fn call(request: reqwest::RequestBuilder, patience: Duration) -> Result<Value, String> {
-    let asked = async {
-        let response = request.send().await.map_err(|error| unreachable(&error))?;
-        let (status, said) = (response.status(), response.json::<Value>().await.unwrap_or_default());
+/// Sends a request, and returns the JSON response or an error message.
+async fn call(request: reqwest::RequestBuilder, time_limit: Duration) -> Result<Value, String> {
+    let exchange = async {
+        let response = request.send().await.map_err(|error| describe_request_error(&error))?;
+        let (status, body) = (response.status(), response.json::<Value>().await.unwrap_or_default());
         if status.is_success() {
-            return Ok(said);
+            return Ok(body);
         }
-        Err(said["error"].as_str().map_or_else(|| format!("it answered {status}"), str::to_owned))
+        Err(body["error"].as_str().map_or_else(|| format!("it answered {status}"), str::to_owned))
     };
-    timeout(patience, asked).await.unwrap_or_else(|_| Err("it sent nothing for too long".into()))
+    timeout(time_limit, exchange).await.unwrap_or_else(|_| Err("it sent nothing for too long".into()))
 }
 
-fn unreachable(error: &reqwest::Error) -> String {
-    let what = if error.is_connect() { "it can't be reached" } else { "the request failed" };
-    format!("{what}: {error}")
+fn describe_request_error(error: &reqwest::Error) -> String {
+    let summary = if error.is_connect() { "it can't be reached" } else { "the request failed" };
+    format!("{summary}: {error}")
 }
 
-/// The error that Ollama gives with a status.
-async fn refused(response: reqwest::Response, until: Instant) -> End {
+/// Converts an HTTP error response from Ollama into an `End`.
+async fn end_from_error_response(response: reqwest::Response, deadline: Instant) -> End {
     let status = response.status();
-    let body = timeout_at(until, response.json::<Value>()).await;
-    let said = body.ok().and_then(Result::ok).and_then(|body| body["error"].as_str().map(str::to_owned));
-    let said = said.unwrap_or_else(|| format!("it answered {status}"));
-    if status == StatusCode::BAD_REQUEST { End::Refused(said) } else { End::of_error(said) }
+    let body = timeout_at(deadline, response.json::<Value>()).await;
+    let message = body.ok().and_then(Result::ok).and_then(|body| body["error"].as_str().map(str::to_owned));
+    let message = message.unwrap_or_else(|| format!("it answered {status}"));
+    if status == StatusCode::BAD_REQUEST { End::Refused(message) } else { End::from_error(message) }
 }

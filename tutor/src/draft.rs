@@ -1,5 +1,6 @@
-//! Questions for the bank, drafted by the model from a passage. The person who asked for them reads and approves them.
-//! Only drafts that cannot be questions are refused here.
+//! Has the model draft multiple-choice questions for the question bank from a passage.
+//!
+//! The person who requested the drafts reviews and approves them, so this module only rejects clearly unusable ones.
 
 use std::collections::HashSet;
 
@@ -8,82 +9,82 @@ use ollama_rs::generation::chat::ChatMessage;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use crate::fences::{Fences, visible};
+use crate::fences::{Fences, strip_invisible};
 use crate::request::{self, Model};
 
-/// Wrong options of a question.
-const WRONG: usize = 3;
-/// The longest question and option, in bytes.
-const QUESTION_BYTES: usize = 500;
-const OPTION_BYTES: usize = 200;
+/// The number of wrong options per question.
+const WRONG_OPTIONS: usize = 3;
+/// The maximum lengths of a question and of an option.
+const MAX_QUESTION_BYTES: usize = 500;
+const MAX_OPTION_BYTES: usize = 200;
 
 const TASK: &str = "Write one multiple-choice question that tests whether a student has understood the excerpt. Give the question, \
 the one right option, three wrong but plausible options, and one sentence that says why the right one is right. The question must \
 make sense to somebody who does not have the excerpt before them.";
 
-/// A question with its options.
+/// A drafted multiple-choice question.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 pub struct Draft {
-    /// The question.
+    /// The question text.
     pub question: String,
-    /// The right option.
+    /// The correct option.
     pub right: String,
-    /// The others.
+    /// The wrong options.
     pub wrong: Vec<String>,
-    /// Why it is right.
+    /// An explanation of the correct option.
     pub why: String,
 }
 
-/// Why a reply is no question.
+/// The reason a model's reply can't be used as a question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unusable {
-    /// It is not in the form that was asked for.
+    /// The reply doesn't match the requested JSON schema, or its question is empty or too long.
     #[error("it is not a question with options")]
     Malformed,
-    /// Something is empty, too long, or there twice.
+    /// An option is empty, too long or duplicated, or the number of options is wrong.
     #[error("an option is empty, too long, or there twice")]
     Options,
-    /// Question and right option have nothing to do with the passage.
+    /// The question and the correct option share no content words with the passage.
     #[error("it is not about the passage")]
     OffTopic,
 }
 
-/// Returns what the model is asked for a question on a passage.
+/// Builds the chat request that asks the model for a question about a passage.
 pub fn request(model: &Model, fences: &Fences, title: &str, text: &str) -> Value {
-    let system = format!("{TASK}\n{}", fences.rule());
-    let excerpt = fences.around("excerpt", &format!("{title}\n{text}"));
+    let system = format!("{TASK}\n{}", fences.instruction());
+    let excerpt = fences.wrap("excerpt", &format!("{title}\n{text}"));
     let mut body = request::body(model, vec![ChatMessage::system(system), ChatMessage::user(excerpt)]);
     let text = json!({"type": "string"});
     body["format"] = json!({
         "type": "object",
         "properties": {
             "question": text, "right": text, "why": text,
-            "wrong": {"type": "array", "items": text, "minItems": WRONG, "maxItems": WRONG},
+            "wrong": {"type": "array", "items": text, "minItems": WRONG_OPTIONS, "maxItems": WRONG_OPTIONS},
         },
         "required": ["question", "right", "wrong", "why"],
     });
     body
 }
 
-/// The question in a reply to [`request()`].
-pub fn read(reply: &str, passage: &str) -> Result<Draft, Unusable> {
+/// Parses and validates the model's reply to [`request()`].
+pub fn parse_reply(reply: &str, passage: &str) -> Result<Draft, Unusable> {
     let mut draft: Draft = serde_json::from_str(reply.trim()).map_err(|_| Unusable::Malformed)?;
     let all = [&mut draft.question, &mut draft.right, &mut draft.why].into_iter().chain(&mut draft.wrong);
     for text in all {
-        *text = visible(text).trim().into();
+        *text = strip_invisible(text).trim().into();
     }
-    if draft.question.is_empty() || draft.question.len() > QUESTION_BYTES {
+    if draft.question.is_empty() || draft.question.len() > MAX_QUESTION_BYTES {
         return Err(Unusable::Malformed);
     }
     let options: Vec<String> = draft.wrong.iter().chain([&draft.right]).map(|option| option.to_lowercase()).collect();
     let distinct: HashSet<&String> = options.iter().collect();
-    let fits = |option: &String| !option.is_empty() && option.len() <= OPTION_BYTES;
-    if options.len() != WRONG + 1 || distinct.len() != options.len() || !options.iter().all(fits) {
+    let fits = |option: &String| !option.is_empty() && option.len() <= MAX_OPTION_BYTES;
+    if options.len() != WRONG_OPTIONS + 1 || distinct.len() != options.len() || !options.iter().all(fits) {
         return Err(Unusable::Options);
     }
-    let known: HashSet<String> = content_words(passage).into_iter().collect();
-    let asked = content_words(&format!("{} {}", draft.question, draft.right));
-    if !asked.iter().any(|word| known.contains(word)) {
+    let passage_words: HashSet<String> = content_words(passage).into_iter().collect();
+    let draft_words = content_words(&format!("{} {}", draft.question, draft.right));
+    if !draft_words.iter().any(|word| passage_words.contains(word)) {
         return Err(Unusable::OffTopic);
     }
     Ok(draft)
@@ -100,24 +101,27 @@ mod tests {
     }
 
     #[test]
-    fn a_question_on_the_passage_is_read() {
+    fn parses_valid_draft() {
         let wrong = ["Never", "Once", "When it likes"];
-        let draft = read(&reply("When does a while loop end?", "When its condition is false", &wrong), PASSAGE);
+        let draft = parse_reply(&reply("When does a while loop end?", "When its condition is false", &wrong), PASSAGE);
         assert_eq!(draft.map(|draft| draft.wrong.len()), Ok(3));
     }
 
     #[test]
-    fn what_cannot_be_a_question_is_refused() {
+    fn rejects_unusable_drafts() {
         let wrong = ["Never", "Once", "When it likes"];
-        assert_eq!(read("Here is your question:", PASSAGE), Err(Unusable::Malformed));
-        assert_eq!(read(&reply(" ", "a", &wrong), PASSAGE), Err(Unusable::Malformed));
-        assert_eq!(read(&reply("Which loop?", "never", &wrong), PASSAGE), Err(Unusable::Options));
-        assert_eq!(read(&reply("Which loop?", "while", &wrong[..2]), PASSAGE), Err(Unusable::Options));
-        assert_eq!(read(&reply("Who was Ada Lovelace?", "A countess", &wrong), PASSAGE), Err(Unusable::OffTopic));
+        assert_eq!(parse_reply("Here is your question:", PASSAGE), Err(Unusable::Malformed));
+        assert_eq!(parse_reply(&reply(" ", "a", &wrong), PASSAGE), Err(Unusable::Malformed));
+        assert_eq!(parse_reply(&reply("Which loop?", "never", &wrong), PASSAGE), Err(Unusable::Options));
+        assert_eq!(parse_reply(&reply("Which loop?", "while", &wrong[..2]), PASSAGE), Err(Unusable::Options));
+        assert_eq!(
+            parse_reply(&reply("Who was Ada Lovelace?", "A countess", &wrong), PASSAGE),
+            Err(Unusable::OffTopic)
+        );
     }
 
     #[test]
-    fn the_passage_stands_between_fences_and_the_form_is_asked_for() {
+    fn request_fences_passage_and_sets_schema() {
         let model =
             Model { name: "m".into(), context: 2_048, answer: 256, temperature: 0.2, threads: None, cloud: false };
         let body = request(&model, &Fences::new([7; 8]), "Loops", PASSAGE);

@@ -1,26 +1,26 @@
-//! The answer if the model cannot give one.
+//! Fallback answers for when the model can't answer.
 
 use lectern_search::Passage;
 
 use crate::stream::End;
 
-/// The step of the ladder that an answer stands on.
+/// The kind of answer to give, from best to worst.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Step {
-    /// The model answers, from these passages.
+    /// The model answers from these passages.
     Model(Vec<Passage>),
-    /// No model: the best passage of the course, word for word, with its pages.
+    /// The model is unavailable, so the best passage is quoted verbatim with its page numbers.
     Quotation(Box<Passage>),
-    /// Nothing was found: the instructor can be asked.
+    /// Search found nothing, so the student should ask the instructor.
     AskInstructor,
 }
 
-/// The text if nothing was found.
+/// The answer given when search finds nothing.
 pub const NOTHING_FOUND: &str =
     "Not found in this course. Ask again with the words that its pages use, or send it to your instructor.";
 
-/// Returns what goes after a quotation: why there is no more, by how the model's answer ended, where it was asked for
-/// one.
+/// Returns the note shown after a fallback quotation, explaining why the model didn't answer. `end` is `None` if the
+/// model wasn't asked.
 pub fn quotation_note(end: Option<&End>) -> &'static str {
     if matches!(end, Some(End::Refused(_))) {
         "*This is a quotation from your course. The language model did not take your question: it may be too long.*"
@@ -29,10 +29,9 @@ pub fn quotation_note(end: Option<&End>) -> &'static str {
     }
 }
 
-/// The highest step that can be taken: whether a model can be asked, and what was found. A model without an excerpt to answer
-/// from is not asked.
-pub fn step(model: bool, found: Vec<Passage>) -> Step {
-    if model && !found.is_empty() {
+/// Chooses the best possible kind of answer. The model is only used if it is available and search found a passage.
+pub fn step(model_available: bool, found: Vec<Passage>) -> Step {
+    if model_available && !found.is_empty() {
         return Step::Model(found);
     }
     found.into_iter().next().map_or(Step::AskInstructor, |best| Step::Quotation(Box::new(best)))
@@ -44,7 +43,7 @@ mod tests {
     use crate::citations::tests::passage;
 
     #[test]
-    fn the_ladder_goes_down_one_step_at_a_time() {
+    fn falls_back_to_quotation_then_instructor() {
         let found: Vec<Passage> = (1..=5).map(|page| passage(page, "A loop repeats.")).collect();
         assert_eq!(step(true, found.clone()), Step::Model(found.clone()));
         assert_eq!(step(false, found.clone()), Step::Quotation(Box::new(found[0].clone())));

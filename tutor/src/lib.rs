@@ -1,5 +1,7 @@
-//! The tutor: what happens between a student's question and a sentence on their screen, and the service that does it
-//! ([`service`]).
+//! The tutor answers students' questions from their course's material, using a language model in Ollama.
+//!
+//! Start with `answer`, which takes one question through the pipeline below. [`service`] wraps the pipeline in a gRPC
+//! service and connects it to the cluster.
 //!
 //! ```text
 //! question ─► queue, quota ─► policy (how far) ─► passages ─► request ─► Ollama
@@ -8,15 +10,16 @@
 //!                                                    └─► quotations, when no model answers
 //! ```
 //!
-//! Each room but `service` is about one thing and knows nothing of gRPC, of the cluster or of a clock of its own; moments are
-//! handed in.
+//! Each module other than `service` handles one step and knows nothing about gRPC or the cluster. The queue, quotas and
+//! circuit breaker don't read the clock: callers pass in the time where it is needed.
 //!
 //! Invariants
-//! - Keys and model solutions are never here: only digests of them ([`leaks`]).
-//! - No sentence is shown before it was looked at ([`release`]).
-//! - No stream ends without a name for how ([`stream::End`]).
-//! - The model is never sent more than fits, and what it counted is compared with what was sent ([`budget`]).
-//! - Text of others is without invisible characters and between fences that it cannot write ([`fences`]).
+//! - The tutor never sees answer keys or model solutions, only their digests ([`leaks`]).
+//! - Every sentence is checked before it is shown ([`release`]).
+//! - Every stream ends with an explicit reason ([`stream::StreamError`]).
+//! - Prompts always fit the model's context, and the model's token count is checked against the prompt that was sent
+//!   ([`budget`]).
+//! - Untrusted text is stripped of invisible characters and wrapped in fences that it can't forge ([`fences`]).
 
 pub mod answer;
 pub mod breaker;

@@ -1,4 +1,6 @@
-//! A tutor of a Lectern cluster.
+//! The `lectern-tutor` program, which answers students' questions for a Lectern cluster.
+//!
+//! This file only parses the command line and dispatches. Start with `lectern_tutor::service::run`.
 
 use std::error::Error;
 use std::io::Write as _;
@@ -23,12 +25,12 @@ struct Cli {
 #[derive(Debug, Subcommand)]
 enum Command {
     /// Run the tutor
-    #[command(after_long_help = KEYS)]
+    #[command(after_long_help = CONFIG_KEYS_HELP)]
     Run(File),
-    /// Check the cluster, Ollama and the model, and say what to do
+    /// Check the cluster, Ollama and the model, and suggest fixes
     Doctor(File),
-    /// Check a configuration
-    #[command(after_long_help = KEYS)]
+    /// Check the configuration file
+    #[command(after_long_help = CONFIG_KEYS_HELP)]
     CheckConfig(File),
     #[command(flatten)]
     Manual(ManualCommand),
@@ -36,12 +38,12 @@ enum Command {
 
 #[derive(Debug, Args)]
 struct File {
-    /// tutor.toml
+    /// The configuration file
     #[arg(long, value_name = "FILE", default_value = "tutor.toml")]
     config: PathBuf,
 }
 
-const KEYS: &str = "Keys of tutor.toml, with their defaults in brackets:
+const CONFIG_KEYS_HELP: &str = "Keys of tutor.toml, with their defaults in brackets:
   nodes                client addresses of nodes in the cluster:
                        [\"HOST:PORT\", …]; one that answers is enough
   ca                   PEM file with the cluster's certificate authorities, if
@@ -91,20 +93,20 @@ account, which can do nothing else:
 Activate it like any other account. `token create` then creates the token for
 token_file.";
 
-type Problem = Box<dyn Error + Send + Sync>;
+type BoxError = Box<dyn Error + Send + Sync>;
 
 fn main() -> ExitCode {
     match run(Cli::parse()) {
         Ok(code) => code,
-        Err(problem) => {
-            // Nobody is left to read it.
-            let _ = writeln!(std::io::stderr(), "lectern-tutor: {problem}");
+        Err(error) => {
+            // If stderr is closed, there is nowhere to report the error.
+            let _ = writeln!(std::io::stderr(), "lectern-tutor: {error}");
             ExitCode::FAILURE
         }
     }
 }
 
-fn run(cli: Cli) -> Result<ExitCode, Problem> {
+fn run(cli: Cli) -> Result<ExitCode, BoxError> {
     let runtime = tokio::runtime::Runtime::new()?;
     match cli.command {
         Command::Manual(manual) => {
@@ -117,14 +119,14 @@ fn run(cli: Cli) -> Result<ExitCode, Problem> {
             Ok(ExitCode::SUCCESS)
         }
         Command::Doctor(File { config }) => {
-            let findings = runtime.block_on(doctor::examine(&Config::load(&config)?));
+            let findings = runtime.block_on(doctor::run_checks(&Config::load(&config)?));
             let mut out = std::io::stdout().lock();
             for finding in &findings {
-                let mark = if finding.well { "ok  " } else { "NOT " };
-                writeln!(out, "{mark} {:<8} {}", finding.what, finding.words)?;
+                let mark = if finding.ok { "ok  " } else { "NOT " };
+                writeln!(out, "{mark} {:<8} {}", finding.subject, finding.message)?;
             }
-            let all_well = findings.iter().all(|finding| finding.well);
-            Ok(if all_well { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+            let all_ok = findings.iter().all(|finding| finding.ok);
+            Ok(if all_ok { ExitCode::SUCCESS } else { ExitCode::FAILURE })
         }
         Command::Run(File { config }) => {
             let config = Config::load(&config)?;
@@ -139,7 +141,7 @@ fn run(cli: Cli) -> Result<ExitCode, Problem> {
                         _ = interrupt.recv() => {}
                     }
                 };
-                Ok::<_, Problem>(service::run(config, shutdown).await?)
+                Ok::<_, BoxError>(service::run(config, shutdown).await?)
             })?;
             Ok(ExitCode::SUCCESS)
         }
@@ -150,17 +152,17 @@ fn run(cli: Cli) -> Result<ExitCode, Problem> {
 mod tests {
     use clap::Parser as _;
 
-    use super::{Cli, KEYS};
+    use super::{CONFIG_KEYS_HELP, Cli};
 
     #[test]
-    fn the_unit_calls_this_program() {
+    fn systemd_unit_arguments_are_valid() {
         let unit = include_str!("../../data/ops/systemd/lectern-tutor.service");
         let call = unit.lines().find_map(|line| line.strip_prefix("ExecStart=/usr/bin/")).expect("it calls a program");
         Cli::try_parse_from(call.split(' ')).expect("its arguments are known");
     }
 
     #[test]
-    fn the_keys_of_the_configuration_fit_eighty_columns() {
-        assert_eq!(KEYS.lines().find(|line| line.chars().count() > 80), None);
+    fn config_help_fits_eighty_columns() {
+        assert_eq!(CONFIG_KEYS_HELP.lines().find(|line| line.chars().count() > 80), None);
     }
 }

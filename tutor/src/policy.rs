@@ -1,4 +1,4 @@
-//! The policy: how much help the tutor may give.
+//! Decides how much help the tutor may give.
 
 use serde::{Deserialize, Serialize};
 
@@ -6,20 +6,20 @@ use serde::{Deserialize, Serialize};
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Level {
-    /// A pointer to the right place.
+    /// Points to the relevant place in the material.
     Hint,
-    /// A question that leads on.
+    /// Asks a question that leads to the next step.
     GuidingQuestion,
-    /// The idea behind it.
+    /// Explains the underlying concept.
     Concept,
-    /// The same on another example.
+    /// Works through a similar example.
     AnalogousExample,
-    /// Everything; for ungraded work, and work that is over.
+    /// Explains everything. Only for ungraded work, and for assignments that are over for the student.
     FullExplanation,
 }
 
 impl Level {
-    /// The next one up.
+    /// Returns the next higher level. The highest level returns itself.
     fn next(self) -> Level {
         match self {
             Level::Hint => Level::GuidingQuestion,
@@ -29,11 +29,11 @@ impl Level {
         }
     }
 
-    /// All of them, from least to most.
+    /// All levels, from least to most help.
     pub const ALL: [Level; 5] =
         [Level::Hint, Level::GuidingQuestion, Level::Concept, Level::AnalogousExample, Level::FullExplanation];
 
-    /// Its name in configuration and records.
+    /// Returns the name used in the configuration and in stored answers.
     pub fn name(self) -> &'static str {
         match self {
             Level::Hint => "hint",
@@ -44,12 +44,12 @@ impl Level {
         }
     }
 
-    /// The level of that name.
-    pub fn named(name: &str) -> Option<Level> {
+    /// Returns the level with the given name.
+    pub fn from_name(name: &str) -> Option<Level> {
         Level::ALL.into_iter().find(|level| level.name() == name)
     }
 
-    /// Returns what the model is told.
+    /// Returns the prompt instruction for this level.
     pub fn instruction(self) -> &'static str {
         match self {
             Level::Hint => {
@@ -70,47 +70,50 @@ impl Level {
 /// The subject of a question.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Subject {
-    /// The material: nothing is graded.
+    /// The course material in general, which isn't graded.
     Material,
     /// An assignment.
     Assignment {
-        /// The most help that the instructor allows before it is over; none: no help.
+        /// The highest level that the instructor allows until the assignment is over. `None` turns the tutor off.
         ceiling: Option<Level>,
-        /// Whether nothing more is expected of this student.
+        /// Whether the assignment is over for this student, meaning that no more submissions are expected.
         over: bool,
-        /// Whether it counts.
+        /// Whether the assignment is graded for this student.
         graded: bool,
         /// The number of this student's recorded attempts.
         attempts: u32,
     },
 }
 
-/// The settings of the course.
+/// Conditions that turn the tutor off regardless of the question.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Rules {
-    /// Whether the course has the tutor at all.
+    /// Whether the tutor is enabled in the course.
     pub enabled: bool,
     /// Whether the student is taking an exam now.
     pub exam: bool,
 }
 
-/// Why there is no tutor now.
+/// The reason the tutor is unavailable.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Off {
-    /// The course switched it off.
+    /// The tutor is turned off for the course.
     #[error("the tutor is off in this course; ask your instructor")]
     ForCourse,
-    /// The instructor switched it off for this assignment.
+    /// The instructor turned the tutor off for this assignment.
     #[error("the tutor does not answer questions on this assignment while you can submit it; ask your instructor")]
     ForAssignment,
-    /// An exam is going on.
+    /// The student is taking an exam.
     #[error("the tutor is off during an exam")]
     DuringExam,
 }
 
-/// The level of an answer: each recorded attempt allows one step more than the student was given, up to the ceiling. `given` is
-/// the level of the last answer in this thread and the attempts that were recorded by then.
-pub fn level(rules: Rules, subject: Subject, given: Option<(Level, u32)>) -> Result<Level, Off> {
+/// Returns the level of help for an answer.
+///
+/// Help on graded work starts with a hint. It rises by one level, up to the ceiling, if the student has made another
+/// attempt since the last answer. `previous` is the level of the thread's last answer and the attempt count at that
+/// time.
+pub fn level(rules: Rules, subject: Subject, previous: Option<(Level, u32)>) -> Result<Level, Off> {
     if !rules.enabled {
         return Err(Off::ForCourse);
     }
@@ -123,16 +126,16 @@ pub fn level(rules: Rules, subject: Subject, given: Option<(Level, u32)>) -> Res
     if !graded || over {
         return Ok(Level::FullExplanation);
     }
-    // Graded work that is not over is never explained in full, whatever the ceiling says.
-    let most = ceiling.ok_or(Off::ForAssignment)?.min(Level::AnalogousExample);
-    let level = match given {
-        // The full explanation was about something else, or about this work while it was over. Of the present work
-        // nothing was revealed.
+    // Graded work is never explained in full until it is over, regardless of the ceiling.
+    let max_level = ceiling.ok_or(Off::ForAssignment)?.min(Level::AnalogousExample);
+    let level = match previous {
+        // An earlier full explanation was about something else, or was given while this assignment was over. It
+        // revealed nothing about the current work, so start with a hint.
         None | Some((Level::FullExplanation, _)) => Level::Hint,
         Some((level, recorded)) if attempts > recorded => level.next(),
         Some((level, _)) => level,
     };
-    Ok(level.min(most))
+    Ok(level.min(max_level))
 }
 
 #[cfg(test)]
@@ -148,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_recorded_attempt_leads_further() {
+    fn level_rises_only_after_new_attempt() {
         let ceiling = Level::Concept;
         assert_eq!(level(ON, homework(ceiling, 3), None), Ok(Level::Hint));
         assert_eq!(level(ON, homework(ceiling, 3), Some((Level::Hint, 3))), Ok(Level::Hint));
@@ -157,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_explained_of_the_material_leads_no_further_in_graded_work() {
+    fn earlier_full_explanation_restarts_at_hint() {
         let before = Some((level(ON, Subject::Material, None).unwrap(), 3));
         let ceiling = Level::AnalogousExample;
         assert_eq!(level(ON, homework(ceiling, 3), before), Ok(Level::Hint));
@@ -165,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn once_work_is_over_and_outside_graded_work_everything_may_be_explained() {
+    fn finished_or_ungraded_work_gets_full_explanation() {
         let over = Subject::Assignment { ceiling: Some(Level::Hint), over: true, graded: true, attempts: 0 };
         assert_eq!(level(ON, over, None), Ok(Level::FullExplanation));
         assert_eq!(level(ON, homework(Level::Hint, 0), None), Ok(Level::Hint));
@@ -175,21 +178,21 @@ mod tests {
     }
 
     #[test]
-    fn where_the_instructor_says_so_it_is_off_until_the_work_is_over() {
+    fn assignment_can_disable_tutor_until_over() {
         let off = |over| Subject::Assignment { ceiling: None, over, graded: true, attempts: 3 };
         assert_eq!(level(ON, off(false), None), Err(Off::ForAssignment));
         assert_eq!(level(ON, off(true), None), Ok(Level::FullExplanation));
     }
 
     #[test]
-    fn it_is_off_during_exams_and_where_the_course_says_so() {
+    fn off_during_exams_and_in_disabled_courses() {
         assert_eq!(level(Rules { exam: true, ..ON }, Subject::Material, None), Err(Off::DuringExam));
         assert_eq!(level(Rules { enabled: false, exam: true }, Subject::Material, None), Err(Off::ForCourse));
     }
 
     proptest! {
         #[test]
-        fn no_history_leads_above_the_ceiling_until_the_work_is_over(
+        fn level_never_exceeds_ceiling(
             ceiling in 0usize..5, attempts in prop::collection::vec(0u32..5, 0..20),
         ) {
             let ceiling = Level::ALL[ceiling];

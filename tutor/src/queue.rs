@@ -1,8 +1,8 @@
-//! Waiting for the model in turn.
+//! The queue of students waiting for the model.
 //!
-//! The model answers so many requests at once (Ollama's parallelism). The others wait in the order in which they need
-//! it, each student with one request at most, and everybody knows their place. Who leaves, at whatever moment and for
-//! whatever reason, makes room: a [`Ticket`] that is dropped is a place that is free.
+//! The model answers a fixed number of requests at once (Ollama's parallelism). Other requests wait in the order in
+//! which they became ready for the model, and are notified of their position. Each student may have one request in the
+//! queue. Dropping a [`Ticket`], at any time and for any reason, frees its slot.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -12,33 +12,33 @@ use tokio::sync::watch;
 /// A queue for one model.
 #[derive(Debug)]
 pub struct Queue {
-    served: usize,
-    most_waiting: usize,
-    line: Mutex<Line>,
+    parallelism: usize,
+    max_waiting: usize,
+    state: Mutex<QueueState>,
 }
 
 #[derive(Debug, Default)]
-struct Line {
-    last: u64,
-    /// First those that are served, then those that wait, then those that do not need the model yet, or no more.
-    people: VecDeque<Person>,
+struct QueueState {
+    last_ticket: u64,
+    /// Ordered as: entries being served, entries waiting, then entries that don't currently need the model.
+    entries: VecDeque<Entry>,
 }
 
 #[derive(Debug)]
-struct Person {
+struct Entry {
     ticket: u64,
     student: String,
     needs_model: bool,
-    place: watch::Sender<usize>,
+    position: watch::Sender<usize>,
 }
 
-/// Why somebody cannot wait.
+/// The reason a student can't enter the queue.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Refused {
-    /// They wait already, or are being answered.
+    /// The student already has a question waiting or being answered.
     #[error("the tutor is still answering your last question; wait for it, or cancel it")]
-    AlreadyThere,
-    /// Too many wait.
+    AlreadyQueued,
+    /// The queue is full.
     #[error("{waiting} questions are waiting for the tutor; ask again in a few minutes")]
     Full {
         /// The number of waiting students.
@@ -46,136 +46,144 @@ pub enum Refused {
     },
 }
 
-/// A place in the queue, and then the right to be answered, until it is dropped.
+/// A slot in the queue. At position 0, it allows its holder to use the model. Dropping it frees the slot.
 #[derive(Debug)]
 pub struct Ticket {
     number: u64,
     queue: Arc<Queue>,
-    place: watch::Receiver<usize>,
+    position: watch::Receiver<usize>,
 }
 
 impl Queue {
-    /// A queue before a model that answers `served` at once, where `most_waiting` others may wait.
-    pub fn new(served: usize, most_waiting: usize) -> Arc<Queue> {
-        Arc::new(Queue { served: served.max(1), most_waiting, line: Mutex::default() })
+    /// Creates a queue that serves `parallelism` requests at once and lets up to `max_waiting` more wait.
+    pub fn new(parallelism: usize, max_waiting: usize) -> Arc<Queue> {
+        Arc::new(Queue { parallelism: parallelism.max(1), max_waiting, state: Mutex::default() })
     }
 
-    /// Takes a place for a student.
+    /// Adds a student to the queue and returns their ticket.
     pub fn enter(self: &Arc<Queue>, student: &str) -> Result<Ticket, Refused> {
-        let mut line = self.line();
-        if line.people.iter().any(|person| person.student == student) {
-            return Err(Refused::AlreadyThere);
+        let mut state = self.lock_state();
+        if state.entries.iter().any(|entry| entry.student == student) {
+            return Err(Refused::AlreadyQueued);
         }
-        if line.people.len() >= self.served + self.most_waiting {
-            return Err(Refused::Full { waiting: self.waiting(&line) });
+        if state.entries.len() >= self.parallelism + self.max_waiting {
+            return Err(Refused::Full { waiting: self.waiting(&state) });
         }
-        line.last += 1;
-        let number = line.last;
-        let (sender, place) = watch::channel(self.place(line.people.len()));
-        line.people.push_back(Person { ticket: number, student: student.into(), needs_model: false, place: sender });
-        self.measure(&line);
-        Ok(Ticket { number, queue: Arc::clone(self), place })
+        state.last_ticket += 1;
+        let number = state.last_ticket;
+        let (sender, position) = watch::channel(self.position_at(state.entries.len()));
+        state.entries.push_back(Entry {
+            ticket: number,
+            student: student.into(),
+            needs_model: false,
+            position: sender,
+        });
+        self.update_gauge(&state);
+        Ok(Ticket { number, queue: Arc::clone(self), position })
     }
 
-    /// Returns how many are served or wait.
+    /// Returns the number of tickets, including those being served.
     pub fn len(&self) -> usize {
-        self.line().people.len()
+        self.lock_state().entries.len()
     }
 
-    /// Returns whether nobody is there.
+    /// Returns true if there are no tickets.
     pub fn is_empty(&self) -> bool {
         self.len() == 0
     }
 
-    /// The place of who is at this index: 0 is served, 1 is next.
-    fn place(&self, index: usize) -> usize {
-        (index + 1).saturating_sub(self.served)
+    /// Converts an index in `entries` to a queue position: 0 is being served, 1 is next.
+    fn position_at(&self, index: usize) -> usize {
+        (index + 1).saturating_sub(self.parallelism)
     }
 
-    /// Puts somebody behind all others who need the model.
-    fn line_up(&self, number: u64) {
-        let mut line = self.line();
-        let others = line.people.iter().take_while(|person| person.needs_model).count();
-        let at = line.people.iter().position(|person| person.ticket == number && !person.needs_model);
-        if let Some(person) = at.and_then(|at| line.people.remove(at)) {
-            line.people.insert(others, Person { needs_model: true, ..person });
-            self.tell(&line);
+    /// Marks a ticket as needing the model, and moves it behind the other tickets that need it.
+    fn request_model(&self, number: u64) {
+        let mut state = self.lock_state();
+        let others = state.entries.iter().take_while(|entry| entry.needs_model).count();
+        let at = state.entries.iter().position(|entry| entry.ticket == number && !entry.needs_model);
+        if let Some(entry) = at.and_then(|at| state.entries.remove(at)) {
+            state.entries.insert(others, Entry { needs_model: true, ..entry });
+            self.notify_positions(&state);
         }
     }
 
-    /// Puts somebody behind all who need the model.
-    fn stand_back(&self, number: u64) {
-        let mut line = self.line();
-        let at = line.people.iter().position(|person| person.ticket == number);
-        if let Some(person) = at.and_then(|at| line.people.remove(at)) {
-            line.people.push_back(Person { needs_model: false, ..person });
-            self.tell(&line);
+    /// Marks a ticket as no longer needing the model, and moves it to the back.
+    fn release_model(&self, number: u64) {
+        let mut state = self.lock_state();
+        let at = state.entries.iter().position(|entry| entry.ticket == number);
+        if let Some(entry) = at.and_then(|at| state.entries.remove(at)) {
+            state.entries.push_back(Entry { needs_model: false, ..entry });
+            self.notify_positions(&state);
         }
     }
 
     fn leave(&self, number: u64) {
-        let mut line = self.line();
-        line.people.retain(|person| person.ticket != number);
-        self.tell(&line);
+        let mut state = self.lock_state();
+        state.entries.retain(|entry| entry.ticket != number);
+        self.notify_positions(&state);
     }
 
-    /// Tells everybody their place.
-    fn tell(&self, line: &Line) {
-        for (index, person) in line.people.iter().enumerate() {
-            let place = self.place(index);
-            person.place.send_if_modified(|told| std::mem::replace(told, place) != place);
+    /// Sends each ticket its position, if it has changed.
+    fn notify_positions(&self, state: &QueueState) {
+        for (index, entry) in state.entries.iter().enumerate() {
+            let position = self.position_at(index);
+            entry.position.send_if_modified(|current| std::mem::replace(current, position) != position);
         }
-        self.measure(line);
+        self.update_gauge(state);
     }
 
-    /// Returns how many wait.
-    fn waiting(&self, line: &Line) -> usize {
-        line.people.len().saturating_sub(self.served)
+    /// Returns the number of tickets that aren't being served.
+    fn waiting(&self, state: &QueueState) -> usize {
+        state.entries.len().saturating_sub(self.parallelism)
     }
 
-    fn measure(&self, line: &Line) {
-        #[allow(clippy::cast_precision_loss)] // A few dozen.
-        metrics::gauge!("lectern_tutor_questions_waiting").set(self.waiting(line) as f64);
+    fn update_gauge(&self, state: &QueueState) {
+        #[allow(clippy::cast_precision_loss)] // The count is a few dozen at most.
+        metrics::gauge!("lectern_tutor_questions_waiting").set(self.waiting(state) as f64);
     }
 
-    fn line(&self) -> MutexGuard<'_, Line> {
-        self.line.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock_state(&self) -> MutexGuard<'_, QueueState> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
 impl Ticket {
-    /// The place now: 0 is served, 1 is next.
-    pub fn place(&self) -> usize {
-        *self.place.borrow()
+    /// Returns the current position: 0 is being served, 1 is next.
+    pub fn position(&self) -> usize {
+        *self.position.borrow()
     }
 
-    /// The model is needed from now on: until then others pass by. The place is the one among those who need it.
-    pub fn line_up(&mut self) -> usize {
-        self.queue.line_up(self.number);
-        *self.place.borrow_and_update()
+    /// Starts waiting for the model, and returns the position among the tickets that need it. Until this is called,
+    /// later tickets may overtake this one.
+    pub fn request_model(&mut self) -> usize {
+        self.queue.request_model(self.number);
+        *self.position.borrow_and_update()
     }
 
-    /// The model is needed no more: it is free for the next, and the student has their one place until this is dropped.
-    pub fn stand_back(&self) {
-        self.queue.stand_back(self.number);
+    /// Frees the model for the next ticket. The student can't enter the queue again until this ticket is dropped.
+    pub fn release_model(&self) {
+        self.queue.release_model(self.number);
     }
 
-    /// Waits until the place changes, and returns the new one. For a student who is being served this never ends:
-    /// [`Ticket::line_up`] tells.
-    pub async fn moved(&mut self) -> usize {
-        // The sender lives in the queue for as long as this ticket does.
-        match self.place.changed().await {
-            Ok(()) => *self.place.borrow_and_update(),
+    /// Waits until the position changes, and returns the new position.
+    ///
+    /// This never returns if the ticket is already being served, so check the result of [`Ticket::request_model`]
+    /// first.
+    pub async fn next_position(&mut self) -> usize {
+        // The queue keeps the sender alive for as long as this ticket exists.
+        match self.position.changed().await {
+            Ok(()) => *self.position.borrow_and_update(),
             Err(_) => std::future::pending().await,
         }
     }
 
-    /// Waits for the turn, telling each place on the way.
-    pub async fn turn(&mut self, mut told: impl FnMut(usize)) {
-        let mut place = self.line_up();
-        while place > 0 {
-            told(place);
-            place = self.moved().await;
+    /// Waits for this ticket's turn, calling `on_position` with each position while waiting.
+    pub async fn wait_for_turn(&mut self, mut on_position: impl FnMut(usize)) {
+        let mut position = self.request_model();
+        while position > 0 {
+            on_position(position);
+            position = self.next_position().await;
         }
     }
 }
@@ -193,60 +201,61 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn everybody_is_served_in_the_order_of_arrival_and_told_their_place() {
+    async fn serves_in_arrival_order() {
         let queue = Queue::new(1, 32);
         let first = queue.enter("a").expect("room");
         let mut second = queue.enter("b").expect("room");
         let mut third = queue.enter("c").expect("room");
-        assert_eq!([first.place(), second.place(), third.place()], [0, 1, 2]);
+        assert_eq!([first.position(), second.position(), third.position()], [0, 1, 2]);
         drop(first);
-        let mut places = Vec::new();
-        second.turn(|place| places.push(place)).await;
-        assert!(places.is_empty());
-        assert_eq!(third.place(), 1);
+        let mut positions = Vec::new();
+        second.wait_for_turn(|position| positions.push(position)).await;
+        assert!(positions.is_empty());
+        assert_eq!(third.position(), 1);
         drop(second);
-        third.turn(|place| places.push(place)).await;
+        third.wait_for_turn(|position| positions.push(position)).await;
         drop(third);
         assert!(queue.is_empty());
     }
 
     #[tokio::test]
-    async fn who_gives_up_makes_room_for_those_behind() {
+    async fn dropped_ticket_advances_queue() {
         let queue = Queue::new(1, 32);
         let _served = queue.enter("a").expect("room");
         let leaves = queue.enter("b").expect("room");
         let mut waits = queue.enter("c").expect("room");
         drop(leaves);
-        assert_eq!(waits.moved().await, 1);
+        assert_eq!(waits.next_position().await, 1);
         assert!(queue.enter("b").is_ok());
     }
 
     #[test]
-    fn a_user_who_does_not_need_the_model_yet_keeps_it_from_nobody() {
+    fn ticket_not_needing_model_is_overtaken() {
         let queue = Queue::new(1, 32);
         let [mut reads, mut asks, mut waits] = ["a", "b", "c"].map(|student| queue.enter(student).expect("room"));
-        assert_eq!([asks.line_up(), waits.line_up(), reads.line_up()], [0, 1, 2]);
+        assert_eq!([asks.request_model(), waits.request_model(), reads.request_model()], [0, 1, 2]);
         drop(asks);
-        assert_eq!([waits.place(), reads.place()], [0, 1]);
+        assert_eq!([waits.position(), reads.position()], [0, 1]);
     }
 
+    /// The student can't enter the queue again until the ticket is dropped.
     #[test]
-    fn a_user_who_needs_the_model_no_more_frees_it_and_has_no_second_place_until_they_are_done() {
+    fn releasing_model_keeps_student_queued() {
         let queue = Queue::new(1, 32);
         let [mut writes, mut asks] = ["a", "b"].map(|student| queue.enter(student).expect("room"));
-        assert_eq!([writes.line_up(), asks.line_up()], [0, 1]);
-        writes.stand_back();
-        assert_eq!(asks.place(), 0);
-        assert_eq!(queue.enter("a").expect_err("one each"), Refused::AlreadyThere);
+        assert_eq!([writes.request_model(), asks.request_model()], [0, 1]);
+        writes.release_model();
+        assert_eq!(asks.position(), 0);
+        assert_eq!(queue.enter("a").expect_err("one each"), Refused::AlreadyQueued);
         drop(writes);
         assert!(queue.enter("a").is_ok());
     }
 
     #[test]
-    fn a_student_has_one_request_and_the_queue_an_end() {
+    fn rejects_duplicate_student_and_full_queue() {
         let queue = Queue::new(2, 1);
         let tickets: Vec<Ticket> = ["a", "b", "c"].map(|student| queue.enter(student).expect("room")).into();
-        assert_eq!(queue.enter("a").expect_err("one each"), Refused::AlreadyThere);
+        assert_eq!(queue.enter("a").expect_err("one each"), Refused::AlreadyQueued);
         assert_eq!(queue.enter("d").expect_err("full"), Refused::Full { waiting: 1 });
         drop(tickets);
         assert!(queue.enter("a").is_ok());
@@ -254,7 +263,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn never_more_are_served_than_allowed_and_nobody_overtakes(
+        fn positions_respect_parallelism_and_order(
             served in 1usize..4, steps in prop::collection::vec((any::<bool>(), 0usize..8), 0..60),
         ) {
             let queue = Queue::new(served, 5);
@@ -265,7 +274,7 @@ mod tests {
                 } else if which < tickets.len() {
                     tickets.remove(which);
                 }
-                let places: Vec<usize> = tickets.iter().map(Ticket::place).collect();
+                let places: Vec<usize> = tickets.iter().map(Ticket::position).collect();
                 let expected: Vec<usize> = (0..tickets.len()).map(|n| (n + 1).saturating_sub(served)).collect();
                 prop_assert_eq!(places, expected);
             }

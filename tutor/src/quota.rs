@@ -1,32 +1,32 @@
-//! The quota of a student, and of a course.
+//! Leaky-bucket rate limits on questions, per student and per course.
 
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
-/// A number of requests in a time.
+/// A rate limit: a number of requests per period.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Quota {
-    /// Requests that may come at once.
+    /// The number of requests allowed in a burst.
     pub requests: u32,
-    /// The time in which all of them come back.
-    pub every: Duration,
+    /// The time it takes for an exhausted quota to refill completely.
+    pub period: Duration,
 }
 
-/// The used quotas.
+/// Tracks the quota usage of all students and courses.
 #[derive(Debug)]
 pub struct Quotas {
     student: Quota,
     course: Quota,
-    used: HashMap<Who, Bucket>,
+    buckets: HashMap<BucketKey, Bucket>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Hash)]
-enum Who {
+enum BucketKey {
     Student(String, String),
     Course(String),
 }
 
-/// The used part, and its time.
+/// The number of requests used, as of the time `at`.
 #[derive(Debug, Clone, Copy)]
 struct Bucket {
     used: f64,
@@ -36,57 +36,57 @@ struct Bucket {
 /// A quota is used up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Exceeded {
-    /// The student's own.
+    /// The student's quota is used up. Contains the time until the next request is allowed.
     #[error("you have asked the tutor too many questions; ask again in {} s", .0.as_secs().max(1))]
     Student(Duration),
-    /// The whole course's.
+    /// The course's quota is used up. Contains the time until the next request is allowed.
     #[error("your course has asked the tutor too many questions; ask again in {} s", .0.as_secs().max(1))]
     Course(Duration),
 }
 
 impl Quotas {
-    /// With these limits for each student of a course and for each course.
+    /// Creates quotas with the given limits. The student limit applies separately in each course.
     pub fn new(student: Quota, course: Quota) -> Quotas {
-        Quotas { student, course, used: HashMap::new() }
+        Quotas { student, course, buckets: HashMap::new() }
     }
 
-    /// Takes one request of a student off both quotas, or off neither.
+    /// Charges one request to both the student's and the course's quota. If either is used up, neither is charged.
     pub fn take(&mut self, course: &str, student: &str, now: Instant) -> Result<(), Exceeded> {
-        self.forget(now);
-        let of_student = Who::Student(course.into(), student.into());
-        let of_course = Who::Course(course.into());
-        let student_left = self.left(&of_student, self.student, now).map_err(Exceeded::Student)?;
-        let course_left = self.left(&of_course, self.course, now).map_err(Exceeded::Course)?;
-        self.used.insert(of_student, student_left);
-        self.used.insert(of_course, course_left);
+        self.prune(now);
+        let student_key = BucketKey::Student(course.into(), student.into());
+        let course_key = BucketKey::Course(course.into());
+        let student_bucket = self.charged_bucket(&student_key, self.student, now).map_err(Exceeded::Student)?;
+        let course_bucket = self.charged_bucket(&course_key, self.course, now).map_err(Exceeded::Course)?;
+        self.buckets.insert(student_key, student_bucket);
+        self.buckets.insert(course_key, course_bucket);
         Ok(())
     }
 
-    /// The bucket after one more request, or how long it takes until there is room for one.
-    fn left(&self, who: &Who, quota: Quota, now: Instant) -> Result<Bucket, Duration> {
-        let used = self.used.get(who).map_or(0.0, |bucket| bucket.now(quota, now)) + 1.0;
-        let over = used - f64::from(quota.requests);
-        if over > 0.0 {
-            return Err(quota.every.mul_f64(over / f64::from(quota.requests.max(1))));
+    /// Returns the bucket with one more request added, or the time to wait if that would exceed the quota.
+    fn charged_bucket(&self, key: &BucketKey, quota: Quota, now: Instant) -> Result<Bucket, Duration> {
+        let used = self.buckets.get(key).map_or(0.0, |bucket| bucket.now(quota, now)) + 1.0;
+        let excess = used - f64::from(quota.requests);
+        if excess > 0.0 {
+            return Err(quota.period.mul_f64(excess / f64::from(quota.requests.max(1))));
         }
         Ok(Bucket { used, at: now })
     }
 
-    /// Forgets who has all of their quota back.
-    fn forget(&mut self, now: Instant) {
+    /// Removes the buckets whose quota has fully refilled.
+    fn prune(&mut self, now: Instant) {
         let (student, course) = (self.student, self.course);
-        self.used.retain(|who, bucket| {
-            let quota = if matches!(who, Who::Student(..)) { student } else { course };
+        self.buckets.retain(|key, bucket| {
+            let quota = if matches!(key, BucketKey::Student(..)) { student } else { course };
             bucket.now(quota, now) > 0.0
         });
     }
 }
 
 impl Bucket {
-    /// Returns what of it is still used up.
+    /// Returns the number of requests still in use at `now`, after refilling.
     fn now(self, quota: Quota, now: Instant) -> f64 {
-        let back = now.saturating_duration_since(self.at).as_secs_f64() / quota.every.as_secs_f64();
-        (self.used - back * f64::from(quota.requests)).max(0.0)
+        let elapsed_periods = now.saturating_duration_since(self.at).as_secs_f64() / quota.period.as_secs_f64();
+        (self.used - elapsed_periods * f64::from(quota.requests)).max(0.0)
     }
 }
 
@@ -97,12 +97,12 @@ mod tests {
     const MINUTE: Duration = Duration::from_mins(1);
 
     fn quotas(student: u32, course: u32) -> Quotas {
-        let quota = |requests| Quota { requests, every: MINUTE };
+        let quota = |requests| Quota { requests, period: MINUTE };
         Quotas::new(quota(student), quota(course))
     }
 
     #[test]
-    fn a_student_gets_so_many_and_then_one_after_the_other() {
+    fn student_quota_allows_burst_then_refills() {
         let start = Instant::now();
         let mut quotas = quotas(2, 100);
         assert_eq!(quotas.take("cs", "ada", start), Ok(()));
@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn a_course_has_a_quota_of_its_own_and_a_refusal_costs_nobody_anything() {
+    fn course_quota_rejects_without_charging() {
         let start = Instant::now();
         let mut quotas = quotas(2, 3);
         for student in ["a", "b", "c"] {
@@ -127,11 +127,11 @@ mod tests {
     }
 
     #[test]
-    fn who_asked_long_ago_is_forgotten() {
+    fn prunes_refilled_buckets() {
         let start = Instant::now();
         let mut quotas = quotas(2, 3);
         assert_eq!(quotas.take("cs", "ada", start), Ok(()));
         assert_eq!(quotas.take("math", "bob", start + MINUTE), Ok(()));
-        assert_eq!(quotas.used.len(), 2);
+        assert_eq!(quotas.buckets.len(), 2);
     }
 }

@@ -1,85 +1,86 @@
-//! Letting an answer out, one sentence after the other, each looked at before, and nothing invisible with it.
+//! Releases the model's answer one sentence at a time. Each sentence is stripped of invisible characters and checked
+//! for leaks first.
 
 use lectern_search::sentences;
 
 use crate::citations::{Cited, Sources};
-use crate::code::Code;
-use crate::fences::visible;
+use crate::code::CodeTracker;
+use crate::fences::strip_invisible;
 use crate::leaks::{Guard, Verdict};
 
-/// No sentence is held back for longer than so many bytes.
-const LONGEST_SENTENCE: usize = 2_000;
+/// The maximum number of bytes to buffer. Longer text is released without waiting for the sentence to end.
+const MAX_SENTENCE_BYTES: usize = 2_000;
 
-/// The fate of a piece of the answer.
+/// The result of checking one sentence of the answer.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Released {
-    /// A sentence may be shown.
+    /// The sentence may be shown.
     Sentence(Cited),
-    /// A sentence gives away what is guarded: it is not shown, and the answer ends.
+    /// The sentence reveals a guarded answer. It isn't shown, and the answer ends.
     Withheld(Verdict),
 }
 
-/// Collects the model's words into sentences and lets them out.
+/// Buffers the model's output into sentences, and releases those that pass the leak check.
 #[derive(Debug)]
 pub struct Release {
     guard: Guard,
     sources: Sources,
-    code: Code,
-    held: String,
-    over: bool,
+    code: CodeTracker,
+    buffer: String,
+    stopped: bool,
 }
 
 impl Release {
-    /// For an answer that may have these sources.
+    /// Starts an answer that is checked by `guard` and may cite `sources`.
     pub fn new(guard: Guard, sources: Sources) -> Release {
-        Release { guard, sources, code: Code::default(), held: String::new(), over: false }
+        Release { guard, sources, code: CodeTracker::default(), buffer: String::new(), stopped: false }
     }
 
-    /// Takes words of the model, and gives the sentences that are whole with them.
-    pub fn feed(&mut self, words: &str) -> Vec<Released> {
-        self.held += &visible(words);
+    /// Adds text from the model, and returns a result for each sentence that it completes.
+    pub fn feed(&mut self, text: &str) -> Vec<Released> {
+        self.buffer += &strip_invisible(text);
         let mut released = Vec::new();
-        while let Some(end) = self.whole() {
-            let sentence: String = self.held.drain(..end).collect();
-            self.let_out(&sentence, &mut released);
+        while let Some(end) = self.first_sentence_end() {
+            let sentence: String = self.buffer.drain(..end).collect();
+            self.release_sentence(&sentence, &mut released);
         }
         released
     }
 
-    /// The answer is over: what is left of it.
+    /// Ends the answer, checking and returning any buffered text.
     pub fn finish(mut self) -> Vec<Released> {
-        let rest = std::mem::take(&mut self.held);
+        let rest = std::mem::take(&mut self.buffer);
         let mut released = Vec::new();
-        self.let_out(&rest, &mut released);
+        self.release_sentence(&rest, &mut released);
         released
     }
 
-    /// Returns whether a sentence was withheld, and the model need not go on.
-    pub fn is_over(&self) -> bool {
-        self.over
+    /// Returns true if a sentence was withheld, so the model can be stopped.
+    pub fn is_stopped(&self) -> bool {
+        self.stopped
     }
 
-    /// Returns where the first whole sentence ends: where the next one has begun, since only then it is known that it
-    /// is whole.
-    fn whole(&self) -> Option<usize> {
-        if self.held.len() > LONGEST_SENTENCE {
-            return Some(self.held.floor_char_boundary(LONGEST_SENTENCE));
+    /// Returns the end offset of the first complete sentence in the buffer. A sentence is only known to be complete
+    /// once the next one has started.
+    fn first_sentence_end(&self) -> Option<usize> {
+        if self.buffer.len() > MAX_SENTENCE_BYTES {
+            return Some(self.buffer.floor_char_boundary(MAX_SENTENCE_BYTES));
         }
-        let found = sentences(&self.held);
+        let found = sentences(&self.buffer);
         let [_, second, ..] = found.as_slice() else { return None };
-        Some(second.as_ptr().addr() - self.held.as_ptr().addr())
+        Some(second.as_ptr().addr() - self.buffer.as_ptr().addr())
     }
 
-    fn let_out(&mut self, text: &str, released: &mut Vec<Released>) {
-        if self.over || text.trim().is_empty() {
+    fn release_sentence(&mut self, text: &str, released: &mut Vec<Released>) {
+        if self.stopped || text.trim().is_empty() {
             return;
         }
         let cited = self.sources.check(text, &mut self.code);
-        // As it is read: a mark that is taken out may have parted a number.
+        // Check the text as it will be shown: removing a citation mark can join the two halves of a number.
         match self.guard.check(&cited.text) {
             Verdict::Fine => released.push(Released::Sentence(cited)),
             verdict => {
-                self.over = true;
+                self.stopped = true;
                 released.push(Released::Withheld(verdict));
             }
         }
@@ -101,48 +102,49 @@ mod tests {
     }
 
     #[test]
-    fn a_leak_stops_before_it_is_shown_however_the_words_come() {
+    fn withholds_leak_for_any_chunk_size() {
         let answer = "Look at the loop. The total is 4711. So you are done.";
-        let guard = Guard::new(Fingerprint::of_solution([1; 32], "4711", ""), "");
+        let guard = Guard::new(Fingerprint::from_solution([1; 32], "4711", ""), "");
         for size in 1..answer.len() {
             let mut release = Release::new(guard.clone(), Sources::default());
             let mut released = Vec::new();
-            for words in answer.as_bytes().chunks(size) {
-                released.extend(release.feed(std::str::from_utf8(words).expect("ASCII")));
+            for chunk in answer.as_bytes().chunks(size) {
+                released.extend(release.feed(std::str::from_utf8(chunk).expect("ASCII")));
             }
-            assert!(release.is_over() || size > 40);
+            assert!(release.is_stopped() || size > 40);
             released.extend(release.finish());
             assert_eq!(shown(&released), "Look at the loop. ■", "{size}");
         }
     }
 
+    /// A citation mark must neither be mistaken for an answer nor hide one.
     #[test]
-    fn the_number_of_a_passage_is_no_answer_and_hides_none() {
+    fn leak_check_ignores_citation_marks() {
         let passages = [passage(1, "A while loop repeats its body."), passage(2, "It ends.")];
-        let told = |guard: &Guard, said: &str| {
+        let run_release = |guard: &Guard, output: &str| {
             let mut release = Release::new(guard.clone(), Sources::new(&passages));
-            let mut released = release.feed(said);
+            let mut released = release.feed(output);
             released.extend(release.finish());
             shown(&released)
         };
-        let asked = "What is a while loop?";
-        let value = Guard::new(Fingerprint::default(), asked).asked(asked);
-        let two = Guard::new(Fingerprint::of_solution([1; 32], "2", ""), "");
+        let question = "What is a while loop?";
+        let value = Guard::new(Fingerprint::default(), question).with_question(question);
+        let two = Guard::new(Fingerprint::from_solution([1; 32], "2", ""), "");
         for guard in [value, two] {
             assert_eq!(
-                told(&guard, "A while loop repeats its body [1]. It ends [2]."),
+                run_release(&guard, "A while loop repeats its body [1]. It ends [2]."),
                 "A while loop repeats its body. It ends."
             );
         }
-        let guard = Guard::new(Fingerprint::of_solution([1; 32], "4711", ""), "");
+        let guard = Guard::new(Fingerprint::from_solution([1; 32], "4711", ""), "");
         for hidden in ["The total is 47[9]11.", "The total is 47[1]11."] {
-            assert_eq!(told(&guard, hidden), "■", "{hidden}");
+            assert_eq!(run_release(&guard, hidden), "■", "{hidden}");
         }
     }
 
     proptest::proptest! {
         #[test]
-        fn what_is_fine_is_let_out_whole(answer in "[a-zé .!?\\n]{0,300}", size in 1usize..20) {
+        fn harmless_answer_is_released_unchanged(answer in "[a-zé .!?\\n]{0,300}", size in 1usize..20) {
             let guard = Guard::new(Fingerprint::default(), "");
             let mut release = Release::new(guard, Sources::new(&[passage(1, "text")]));
             let chars: Vec<char> = answer.chars().collect();

@@ -1,22 +1,21 @@
-//! From pages to sections: a text falls apart at its headings, and loses what stands at the top or foot of every page.
+//! Splits a material's pages into sections at headings, and removes running headers and footers.
 
 use std::collections::HashMap;
 
 use lectern_search::{Page, Section};
 
-/// So many lines at each end of a page may be a running head or foot.
+/// The number of lines at the top and bottom of a page that may be a running header or footer.
 const EDGE_LINES: usize = 2;
-/// A line that stands on one in so many pages, and on two at least, belongs to the pages and not to the text.
-const ONE_IN: usize = 3;
-/// A heading has at most so many words.
-const HEADING_WORDS: usize = 10;
+/// A line is a running header or footer if it appears on at least one in this many pages, and on at least two.
+const RUNNING_LINE_PAGE_RATIO: usize = 3;
+const MAX_HEADING_WORDS: usize = 10;
 /// A longer line is not a heading. Each chunk of a section has a copy of its heading.
 const MAX_HEADING_BYTES: usize = 1_000;
 
-/// Cuts Markdown at its headings. What stands before the first one has the material's title.
-pub fn of_markdown(title: &str, pages: &[Page]) -> Vec<Section> {
+/// Splits Markdown at its headings. Text before the first heading gets the material's title.
+pub fn split_markdown(title: &str, pages: &[Page]) -> Vec<Section> {
     let mut in_code = false;
-    cut(title, pages, |line, _| {
+    split_at_headings(title, pages, |line, _| {
         in_code ^= line.trim_start().starts_with("```");
         let heading = line.trim_start_matches('#');
         let is_heading = !in_code && heading.len() < line.len() && heading.starts_with(' ');
@@ -24,114 +23,126 @@ pub fn of_markdown(title: &str, pages: &[Page]) -> Vec<Section> {
     })
 }
 
-/// Cuts plain text, or the text of a PDF, at the lines that look like headings.
-pub fn of_plain(title: &str, pages: &[Page]) -> Vec<Section> {
+/// Splits plain text, or text extracted from a PDF, at lines that look like headings.
+pub fn split_plain(title: &str, pages: &[Page]) -> Vec<Section> {
     let pages = without_running_lines(pages);
     let widest = pages.iter().flat_map(|page| page.text.lines()).map(|line| line.chars().count()).max();
     let widest = widest.unwrap_or_default();
-    cut(title, &pages, |line, around| is_heading(line, around, widest).then(|| line.trim().to_owned()))
+    split_at_headings(title, &pages, |line, context| is_heading(line, context, widest).then(|| line.trim().to_owned()))
 }
 
-/// The lines around a line: the one before it, and those after it.
-struct Around<'a> {
+/// The previous line, and the rest of the page after the current line.
+struct LineContext<'a> {
     before: Option<&'a str>,
     after: &'a str,
 }
 
-fn cut(title: &str, pages: &[Page], mut heading: impl FnMut(&str, &Around<'_>) -> Option<String>) -> Vec<Section> {
+/// Splits pages into sections. `heading` returns a title for each line that starts a new section.
+fn split_at_headings(
+    title: &str,
+    pages: &[Page],
+    mut heading: impl FnMut(&str, &LineContext<'_>) -> Option<String>,
+) -> Vec<Section> {
     let mut sections = vec![Section { title: title.into(), pages: Vec::new() }];
     for page in pages {
         let (mut begin, mut at, mut before) = (0, 0, None);
         for line in page.text.split_inclusive('\n') {
             let end = at + line.len();
-            let title = heading(line, &Around { before, after: &page.text[end..] });
+            let title = heading(line, &LineContext { before, after: &page.text[end..] });
             if let Some(title) = title.filter(|title| title.len() <= MAX_HEADING_BYTES) {
-                end_page(&mut sections, page.number, &page.text[begin..at]);
+                append_page(&mut sections, page.number, &page.text[begin..at]);
                 sections.push(Section { title, pages: Vec::new() });
                 begin = at;
             }
             (at, before) = (end, Some(line));
         }
-        end_page(&mut sections, page.number, &page.text[begin..]);
+        append_page(&mut sections, page.number, &page.text[begin..]);
     }
     sections
 }
 
-fn end_page(sections: &mut [Section], number: u32, text: &str) {
+fn append_page(sections: &mut [Section], number: u32, text: &str) {
     if let Some(section) = sections.last_mut().filter(|_| !text.trim().is_empty()) {
         section.pages.push(Page { number, text: text.into() });
     }
 }
 
-/// Returns whether a line is a heading in a text that is `widest` characters wide: a few words that begin a paragraph,
-/// end without a full stop, and end their line though the next word had room there.
-fn is_heading(line: &str, around: &Around<'_>, widest: usize) -> bool {
+/// Returns true if a line looks like a heading in a text that is `widest` characters wide.
+///
+/// A heading has only a few words, starts a paragraph and has no full stop. Its line also ends even though the next
+/// word would have fit.
+fn is_heading(line: &str, context: &LineContext<'_>, widest: usize) -> bool {
     let line = line.trim_end();
     let words = line.split_whitespace().count();
-    let named = line.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.' || c == ' ');
-    let ends = line.ends_with(|c: char| c.is_alphanumeric() || matches!(c, ')' | '?' | '’' | '\''));
+    let unnumbered = line.trim_start_matches(|c: char| c.is_ascii_digit() || c == '.' || c == ' ');
+    let ends_like_heading = line.ends_with(|c: char| c.is_alphanumeric() || matches!(c, ')' | '?' | '’' | '\''));
     let is_code =
         line.contains(['=', '{', '}', ';', '<', '>', '"', '_']) || line.contains("()") || line.starts_with(' ');
-    let begins = around.before.is_none_or(|before| before.trim().is_empty());
-    if !begins || is_code || !ends || words > HEADING_WORDS || !named.starts_with(char::is_uppercase) {
+    let starts_paragraph = context.before.is_none_or(|before| before.trim().is_empty());
+    if !starts_paragraph
+        || is_code
+        || !ends_like_heading
+        || words > MAX_HEADING_WORDS
+        || !unnumbered.starts_with(char::is_uppercase)
+    {
         return false;
     }
-    // Underlined, or followed by a line of text that is longer than a row of a table.
-    let next = around.after.lines().find(|line| !line.chars().all(|c| c.is_whitespace() || "=-~".contains(c)));
+    // Skip any underline. The next line must be prose, which is longer than a table row.
+    let next = context.after.lines().find(|line| !line.chars().all(|c| c.is_whitespace() || "=-~".contains(c)));
     let Some(next) = next.map(str::trim) else { return false };
     let is_item = |line: &str| line.starts_with(|c: char| c.is_ascii_digit());
     if is_item(line) && is_item(next) {
         return false;
     }
-    let first = next.split(' ').next().unwrap_or_default().chars().count();
+    let next_word_len = next.split(' ').next().unwrap_or_default().chars().count();
     let length = line.chars().count();
-    length + 1 + first < widest && next.chars().count() > length && next.chars().count() * 5 > widest * 2
+    length + 1 + next_word_len < widest && next.chars().count() > length && next.chars().count() * 5 > widest * 2
 }
 
-/// The pages without the lines at their edges that stand on many of them, whatever numbers these have.
+/// Removes running headers and footers: lines that recur at the top or bottom of many pages, ignoring digits.
 fn without_running_lines(pages: &[Page]) -> Vec<Page> {
-    let mut known: HashMap<String, usize> = HashMap::new();
+    let mut page_counts: HashMap<String, usize> = HashMap::new();
     for page in pages {
-        let mut here: Vec<String> = edges(&page.text).into_iter().map(without_numbers).collect();
-        here.sort_unstable();
-        here.dedup();
-        for line in here {
-            *known.entry(line).or_default() += 1;
+        let mut page_lines: Vec<String> = edge_lines(&page.text).into_iter().map(without_numbers).collect();
+        page_lines.sort_unstable();
+        page_lines.dedup();
+        for line in page_lines {
+            *page_counts.entry(line).or_default() += 1;
         }
     }
-    let runs = |line: &str| {
-        let times = known.get(&without_numbers(line)).copied().unwrap_or_default();
-        times > 1 && times * ONE_IN >= pages.len()
+    let is_running_line = |line: &str| {
+        let times = page_counts.get(&without_numbers(line)).copied().unwrap_or_default();
+        times > 1 && times * RUNNING_LINE_PAGE_RATIO >= pages.len()
     };
-    let kept = |page: &Page| {
+    let strip_page = |page: &Page| {
         let mut text = page.text.as_str();
         for _ in 0..EDGE_LINES {
-            let lines = edges(text);
+            let lines = edge_lines(text);
             let (Some(first), Some(last)) = (lines.first(), lines.last()) else { break };
-            if runs(last) {
+            if is_running_line(last) {
                 text = text.trim_end().strip_suffix(last.trim_end()).unwrap_or(text);
             }
-            if runs(first) && text.trim_start().starts_with(first.trim()) {
+            if is_running_line(first) && text.trim_start().starts_with(first.trim()) {
                 text = text.split_once(first.trim()).map_or(text, |(_, rest)| rest);
             }
         }
         Page { number: page.number, text: text.trim_matches('\n').into() }
     };
-    pages.iter().map(kept).collect()
+    pages.iter().map(strip_page).collect()
 }
 
-/// The first and the last lines of a page that have words.
-fn edges(text: &str) -> Vec<&str> {
+/// Returns the first and last `EDGE_LINES` non-blank lines of a page.
+fn edge_lines(text: &str) -> Vec<&str> {
     let lines: Vec<&str> = text.lines().filter(|line| !line.trim().is_empty()).collect();
     let last = lines.len().saturating_sub(EDGE_LINES).max(EDGE_LINES.min(lines.len()));
     lines.iter().take(EDGE_LINES).chain(&lines[last..]).copied().collect()
 }
 
-/// A line as it is the same on every page.
+/// Masks the numbers in a line, so that a header or footer compares equal across pages.
 fn without_numbers(line: &str) -> String {
     let digits = line.trim().split(|c: char| c.is_ascii_digit()).filter(|part| !part.is_empty());
     let line = digits.collect::<Vec<_>>().join("#");
-    // A page number alone, and one at the end.
+    // A bare page number yields an empty string, and a trailing page number is dropped.
     line.trim_end_matches('#').trim().to_owned()
 }
 
@@ -143,17 +154,17 @@ mod tests {
         Page { number, text: text.into() }
     }
 
-    fn shown(sections: &[Section]) -> Vec<(&str, Vec<u32>)> {
+    fn outline(sections: &[Section]) -> Vec<(&str, Vec<u32>)> {
         let pages = |section: &Section| section.pages.iter().map(|page| page.number).collect();
         sections.iter().map(|section| (section.title.as_str(), pages(section))).collect()
     }
 
     #[test]
-    fn markdown_falls_into_sections_at_its_headings_and_keeps_its_pages() {
+    fn splits_markdown_at_headings() {
         let pages =
             [page(1, "Hello.\n# Loops\nA loop.\n```\n# no heading\n```\n"), page(2, "It ends.\n## While\nAs long.\n")];
-        let sections = of_markdown("Notes", &pages);
-        assert_eq!(shown(&sections), [("Notes", vec![1]), ("Loops", vec![1, 2]), ("While", vec![2])]);
+        let sections = split_markdown("Notes", &pages);
+        assert_eq!(outline(&sections), [("Notes", vec![1]), ("Loops", vec![1, 2]), ("While", vec![2])]);
         assert!(sections[1].pages[0].text.contains("# no heading"));
     }
 
@@ -166,15 +177,15 @@ mod tests {
                           is it?\n\nround a b\n0 252 198\n\n\nCS 101 · Values 2\n";
 
     #[test]
-    fn the_text_of_a_pdf_falls_into_sections_at_lines_that_look_like_headings() {
-        let sections = of_plain("Notes 1", &[page(1, FIRST), page(2, SECOND)]);
-        assert_eq!(shown(&sections), [("Notes 1", vec![]), ("Two divisions", vec![1, 2]), ("Names", vec![2])]);
+    fn splits_pdf_text_at_likely_headings() {
+        let sections = split_plain("Notes 1", &[page(1, FIRST), page(2, SECOND)]);
+        assert_eq!(outline(&sections), [("Notes 1", vec![]), ("Two divisions", vec![1, 2]), ("Names", vec![2])]);
     }
 
     #[test]
-    fn what_stands_at_the_foot_of_every_page_is_in_no_section_and_the_rest_is_unchanged() {
+    fn removes_only_running_footers() {
         let pages = [page(1, FIRST), page(2, SECOND)];
-        let sections = of_plain("Notes 1", &pages);
+        let sections = split_plain("Notes 1", &pages);
         let parts: Vec<&Page> = sections.iter().flat_map(|section| &section.pages).collect();
         assert!(parts.iter().all(|part| !part.text.contains("CS 101")), "{parts:?}");
         assert!(parts.iter().all(|part| pages[part.number as usize - 1].text.contains(&part.text)));
@@ -182,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn a_page_that_repeats_a_line_of_its_own_keeps_it() {
+    fn keeps_line_repeated_within_one_page() {
         let one = [page(1, "Stop.\n\nLook.\n\nStop.\n")];
         assert_eq!(without_running_lines(&one)[0].text, one[0].text.trim_end());
         assert!(without_running_lines(&[page(1, "")])[0].text.is_empty());
@@ -190,9 +201,9 @@ mod tests {
 
     proptest::proptest! {
         #[test]
-        fn any_pages_are_cut_into_pieces_of_them(texts in proptest::collection::vec("[A-Za-z0-9 .\\n#`é]{0,80}", 0..5)) {
+        fn sections_are_substrings_of_pages(texts in proptest::collection::vec("[A-Za-z0-9 .\\n#`é]{0,80}", 0..5)) {
             let pages: Vec<Page> = (1..).zip(&texts).map(|(number, text)| page(number, text)).collect();
-            for sections in [of_plain("t", &pages), of_markdown("t", &pages)] {
+            for sections in [split_plain("t", &pages), split_markdown("t", &pages)] {
                 for part in sections.iter().flat_map(|section| &section.pages) {
                     proptest::prop_assert!(texts[part.number as usize - 1].contains(&part.text));
                 }
@@ -202,7 +213,7 @@ mod tests {
 
     #[test]
     fn overlong_heading_is_text() {
-        let sections = of_markdown("Notes", &[Page { number: 1, text: format!("# {}", "word ".repeat(1_000)) }]);
+        let sections = split_markdown("Notes", &[Page { number: 1, text: format!("# {}", "word ".repeat(1_000)) }]);
         assert_eq!(sections.iter().map(|section| &*section.title).collect::<Vec<_>>(), ["Notes"]);
     }
 }

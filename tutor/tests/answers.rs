@@ -1,8 +1,8 @@
-//! Whole answers before a fake Ollama: the queue, leaving, and the ladder.
+//! Tests complete answers against a fake Ollama: queueing, disconnects, and the fallback to quotations.
 
 use crate::common::{LIMITS, ask, collect, tutor};
 use lectern_fake_ollama::{After, FakeOllama, Reply, answer, line};
-use lectern_tutor::answer::{Asking, Denied, Event, Outcome};
+use lectern_tutor::answer::{Denied, Event, Outcome, Requester};
 use lectern_tutor::queue::{Refused, Ticket};
 use lectern_tutor::stream::End;
 use serde_json::json;
@@ -14,13 +14,13 @@ fn silent() -> Reply {
 }
 
 #[tokio::test]
-async fn the_best_passage_comes_first_and_then_sentences_with_their_sources() {
+async fn best_passage_precedes_cited_sentences() {
     let fake = FakeOllama::start(answer("When the condition becomes false, the loop ends [1]. Try it [7]."))
         .await
         .expect("a port");
     let (outcome, events) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", QUESTION).await;
     assert!(matches!(outcome, Outcome::Answered(End::Stop(_))), "{outcome:?}");
-    let [Event::Excerpts(found), Event::Best(best), Event::Sentence(first), Event::Sentence(second)] =
+    let [Event::Excerpts(found), Event::BestPassage(best), Event::Sentence(first), Event::Sentence(second)] =
         events.as_slice()
     else {
         panic!("{events:?}");
@@ -31,11 +31,12 @@ async fn the_best_passage_comes_first_and_then_sentences_with_their_sources() {
     assert!(!fake.requests()[0].to_string().contains("ada"));
 }
 
+/// Also checks that a student can't queue twice, and that disconnecting frees the queue slot.
 #[tokio::test]
-async fn those_who_wait_know_their_place_and_are_served_when_one_leaves() {
+async fn waiting_student_gets_queue_position() {
     let fake = FakeOllama::start(silent()).await.expect("a port");
     let tutor = tutor(&fake.url(), "fake", LIMITS);
-    let mut places = Vec::new();
+    let mut waiting_events = Vec::new();
     {
         let first = ask(&tutor, "ada", QUESTION, |_| true);
         tokio::pin!(first);
@@ -44,35 +45,35 @@ async fn those_who_wait_know_their_place_and_are_served_when_one_leaves() {
             () = fake.wait_until(|seen| seen.open == 1) => {}
         }
         let again = ask(&tutor, "ada", QUESTION, |_| true).await;
-        assert_eq!(again, Err(Denied::Queue(Refused::AlreadyThere)));
+        assert_eq!(again, Err(Denied::Queue(Refused::AlreadyQueued)));
         let mut waited = false;
         let second = ask(&tutor, "bob", QUESTION, |event| {
             waited |= event == Event::Waiting(1);
             !waited
         });
-        assert_eq!(second.await, Ok(Outcome::Left));
+        assert_eq!(second.await, Ok(Outcome::Abandoned));
         assert!(waited);
     }
     fake.wait_until(|seen| seen.open == 0).await;
     fake.set_reply(answer("It ends [1]."));
     let third = ask(&tutor, "eve", QUESTION, |event| {
-        places.extend(matches!(event, Event::Waiting(_)).then_some(event));
+        waiting_events.extend(matches!(event, Event::Waiting(_)).then_some(event));
         true
     });
     assert!(matches!(third.await, Ok(Outcome::Answered(_))));
-    assert!(places.is_empty());
+    assert!(waiting_events.is_empty());
 }
 
 #[tokio::test]
-async fn a_user_who_has_waited_is_told_that_their_turn_has_come_before_the_model_says_a_word() {
+async fn end_of_wait_is_reported_before_answer() {
     let fake = FakeOllama::start(answer("It ends [1].")).await.expect("a port");
     let tutor = tutor(&fake.url(), "fake", LIMITS);
-    let mut before = tutor.enter(Asking { course: "cs", student: "ada" }).ok();
-    assert_eq!(before.as_mut().map(Ticket::line_up), Some(0));
+    let mut ticket_ahead = tutor.enter(Requester { course: "cs", student: "ada" }).ok();
+    assert_eq!(ticket_ahead.as_mut().map(Ticket::request_model), Some(0));
     let mut events = Vec::new();
     let asked = ask(&tutor, "bob", QUESTION, |event| {
         if event == Event::Waiting(1) {
-            drop(before.take());
+            drop(ticket_ahead.take());
         }
         events.push(event);
         true
@@ -82,18 +83,19 @@ async fn a_user_who_has_waited_is_told_that_their_turn_has_come_before_the_model
     assert!(matches!(events[4], Event::Sentence(_)), "{events:?}");
 }
 
+/// A student whose course is still being indexed holds a ticket but doesn't need the model yet.
 #[tokio::test]
-async fn a_user_who_still_has_a_course_read_keeps_the_model_from_nobody() {
+async fn indexing_does_not_block_other_students() {
     let fake = FakeOllama::start(answer("It ends [1].")).await.expect("a port");
     let tutor = tutor(&fake.url(), "fake", LIMITS);
-    let _reads = tutor.enter(Asking { course: "math", student: "ada" }).expect("room");
+    let _indexing_ticket = tutor.enter(Requester { course: "math", student: "ada" }).expect("room");
     let asked = ask(&tutor, "bob", QUESTION, |event| event != Event::Waiting(1));
     assert!(matches!(asked.await, Ok(Outcome::Answered(_))));
 }
 
 #[tokio::test]
-async fn a_model_that_fails_midway_is_followed_by_quotations() {
-    let cut = Reply::Pieces(vec![line("The loop ends. It").into_bytes()], After::Cut);
+async fn truncated_answer_falls_back_to_quotations() {
+    let cut = Reply::Pieces(vec![line("The loop ends. It").into_bytes()], After::Disconnect);
     let fake = FakeOllama::start(cut).await.expect("a port");
     let (outcome, events) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", QUESTION).await;
     assert_eq!(outcome, Outcome::FellBack(Some(End::Truncated)));
@@ -101,23 +103,27 @@ async fn a_model_that_fails_midway_is_followed_by_quotations() {
 }
 
 #[tokio::test]
-async fn a_model_that_says_nothing_is_followed_by_quotations() {
+async fn empty_answer_falls_back_to_quotations() {
     let fake = FakeOllama::start(answer("")).await.expect("a port");
     let (outcome, events) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", QUESTION).await;
     assert!(matches!(outcome, Outcome::FellBack(Some(End::Stop(_)))), "{outcome:?}");
-    assert!(matches!(events.as_slice(), [Event::Excerpts(_), Event::Best(_), Event::Quotation(_)]), "{events:?}");
+    assert!(
+        matches!(events.as_slice(), [Event::Excerpts(_), Event::BestPassage(_), Event::Quotation(_)]),
+        "{events:?}"
+    );
 }
 
 #[tokio::test]
-async fn a_prompt_that_the_model_has_no_room_for_is_not_cut_in_silence() {
-    let fake = FakeOllama::start(Reply::Within(100)).await.expect("a port");
+async fn oversized_prompt_falls_back_to_quotations() {
+    let fake = FakeOllama::start(Reply::ContextLimit(100)).await.expect("a port");
     let (outcome, events) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", QUESTION).await;
     assert!(matches!(outcome, Outcome::FellBack(Some(End::Refused(_)))), "{outcome:?}");
     assert!(matches!(events.last(), Some(Event::Quotation(_))), "{events:?}");
 }
 
+/// If no excerpt fits beside the message, the model must not answer without the course material.
 #[tokio::test]
-async fn a_message_that_leaves_no_room_for_an_excerpt_is_answered_with_quotations_and_not_without_the_course() {
+async fn overlong_message_falls_back_to_quotations() {
     let fake = FakeOllama::start(answer("Your program is fine.")).await.expect("a port");
     let long = format!("{QUESTION}\n{}", "count = count + 1\n".repeat(245));
     let (outcome, events) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", &long).await;
@@ -127,8 +133,8 @@ async fn a_message_that_leaves_no_room_for_an_excerpt_is_answered_with_quotation
 }
 
 #[tokio::test]
-async fn prompts_that_the_model_has_no_room_for_take_it_from_nobody_else() {
-    let fake = FakeOllama::start(Reply::Within(100)).await.expect("a port");
+async fn oversized_prompts_do_not_pause_model() {
+    let fake = FakeOllama::start(Reply::ContextLimit(100)).await.expect("a port");
     let tutor = tutor(&fake.url(), "fake", LIMITS);
     for _ in 0..3 {
         collect(&tutor, "ada", QUESTION).await;
@@ -139,7 +145,7 @@ async fn prompts_that_the_model_has_no_room_for_take_it_from_nobody_else() {
 }
 
 #[tokio::test]
-async fn a_model_that_is_gone_is_not_asked_for_a_while() {
+async fn model_is_paused_after_three_failures() {
     let fake = FakeOllama::start(Reply::Refusal(500, "out of memory".into())).await.expect("a port");
     let tutor = tutor(&fake.url(), "fake", LIMITS);
     for _ in 0..3 {
@@ -152,13 +158,14 @@ async fn a_model_that_is_gone_is_not_asked_for_a_while() {
     assert_eq!(fake.requests().len(), 3);
 }
 
+/// Repetition doesn't count as a failure, so the fourth question still reaches the model.
 #[tokio::test]
-async fn a_model_that_repeats_itself_is_stopped_and_asked_again() {
+async fn repetition_ends_answer_without_pausing_model() {
     let error = json!({"error": "prediction aborted, token repeat limit reached"}).to_string() + "\n";
-    let said = line("It ends when its condition is false. Then ").into_bytes();
-    // Some releases of Ollama say so, others end without a word.
-    let with_error = vec![said.clone(), error.into_bytes()];
-    let silent = std::iter::once(said).chain(std::iter::repeat_n(line(" then").into_bytes(), 31)).collect();
+    let first_line = line("It ends when its condition is false. Then ").into_bytes();
+    // Some Ollama versions report an error, while others just end the stream.
+    let with_error = vec![first_line.clone(), error.into_bytes()];
+    let silent = std::iter::once(first_line).chain(std::iter::repeat_n(line(" then").into_bytes(), 31)).collect();
     for pieces in [with_error, silent] {
         let fake = FakeOllama::start(Reply::Pieces(pieces, After::End)).await.expect("a port");
         let tutor = tutor(&fake.url(), "fake", LIMITS);
@@ -172,7 +179,7 @@ async fn a_model_that_repeats_itself_is_stopped_and_asked_again() {
 }
 
 #[tokio::test]
-async fn no_question_goes_to_a_cloud_that_is_not_allowed() {
+async fn cloud_model_is_not_used_unless_allowed() {
     let fake = FakeOllama::start(answer("It ends.")).await.expect("a port");
     fake.move_to_cloud("https://ollama.example");
     let (outcome, events) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", QUESTION).await;
@@ -181,20 +188,20 @@ async fn no_question_goes_to_a_cloud_that_is_not_allowed() {
 }
 
 #[tokio::test]
-async fn nobody_waits_in_line_for_a_model_that_is_left_alone() {
+async fn questions_skip_queue_while_model_is_paused() {
     let fake = FakeOllama::start(Reply::Refusal(500, "out of memory".into())).await.expect("a port");
     let tutor = tutor(&fake.url(), "fake", LIMITS);
     for _ in 0..3 {
         collect(&tutor, "ada", QUESTION).await;
     }
-    let mut tries = tutor.enter(Asking { course: "cs", student: "ada" }).expect("room");
-    assert_eq!(tries.line_up(), 0);
+    let mut ticket_ahead = tutor.enter(Requester { course: "cs", student: "ada" }).expect("room");
+    assert_eq!(ticket_ahead.request_model(), 0);
     let asked = ask(&tutor, "bob", QUESTION, |event| !matches!(event, Event::Waiting(_)));
     assert_eq!(asked.await, Ok(Outcome::FellBack(None)));
 }
 
 #[tokio::test]
-async fn what_the_course_does_not_have_goes_to_the_instructor() {
+async fn off_topic_question_is_referred_to_instructor() {
     let fake = FakeOllama::start(answer("Photosynthesis is green.")).await.expect("a port");
     let (outcome, events) = collect(&tutor(&fake.url(), "fake", LIMITS), "ada", "photosynthesis").await;
     assert_eq!((outcome, events), (Outcome::NothingFound, vec![Event::AskInstructor]));

@@ -1,28 +1,28 @@
-//! Streams through a real HTTP connection: faults replayed, pieces split anywhere, callers that leave.
+//! Tests streaming over a real HTTP connection: failures, arbitrary chunk boundaries and callers that disconnect.
 
 use crate::common::LIMITS;
-use crate::common::streams::{ask, ended_early, faults, split};
+use crate::common::streams::{ask, failure_cases, split_cases, truncated_cases};
 use lectern_fake_ollama::{After, FakeOllama, Reply, answer, line};
 use lectern_tutor::client::Client;
 use lectern_tutor::stream::End;
 use serde_json::json;
 
 #[tokio::test]
-async fn no_byte_is_lost_and_every_end_is_told_wherever_an_answer_is_split_or_fails() {
+async fn reads_split_and_failing_streams() {
     let fake = FakeOllama::start(answer("")).await.expect("a port");
-    for case in split().into_iter().chain(ended_early()).chain(faults()) {
+    for case in split_cases().into_iter().chain(truncated_cases()).chain(failure_cases()) {
         assert_eq!(case.read(&fake).await, case.expected, "{case:?}");
     }
 }
 
 #[tokio::test]
-async fn a_refusal_is_told_in_ollamas_words() {
+async fn http_error_keeps_ollama_message() {
     let fake = FakeOllama::start(Reply::Refusal(404, "model 'x' not found".into())).await.expect("a port");
     assert_eq!(ask(&fake, LIMITS).await, (String::new(), End::UpstreamError("model 'x' not found".into())));
 }
 
 #[tokio::test]
-async fn who_is_not_there_cannot_be_reached() {
+async fn unreachable_ollama_is_an_error() {
     let fake = FakeOllama::start(answer("")).await.expect("a port");
     let url = fake.url();
     drop(fake);
@@ -32,7 +32,7 @@ async fn who_is_not_there_cannot_be_reached() {
 }
 
 #[tokio::test]
-async fn a_caller_that_leaves_frees_the_model() {
+async fn cancelling_closes_model_connection() {
     let silent = Reply::Pieces(vec![line("Look").into_bytes()], After::Silence);
     let fake = FakeOllama::start(silent).await.expect("a port");
     let client = Client::new(&fake.url(), LIMITS.connect).expect("a client");
@@ -42,9 +42,9 @@ async fn a_caller_that_leaves_frees_the_model() {
         () = fake.wait_until(|seen| seen.open == 1) => {}
     }
     fake.wait_until(|seen| seen.open == 0).await;
-    assert_eq!(fake.seen().left, 1);
+    assert_eq!(fake.counts().abandoned, 1);
 
     let end = client.chat(&body, LIMITS, |_| false).await;
     assert_eq!(end, End::Cancelled);
-    fake.wait_until(|seen| seen.left == 2).await;
+    fake.wait_until(|seen| seen.abandoned == 2).await;
 }

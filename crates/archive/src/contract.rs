@@ -1,5 +1,5 @@
-//! Conversion between an archive and the messages of the contract. References are slugs here and ids there; the caller
-//! knows both.
+//! Converts between archive types and API messages. Archives use slugs for references where the API uses ids, so the
+//! caller provides the mapping.
 
 use lectern_proto::v1::{self, LateInterval, SubmissionType, TutorCeiling, TutorMode};
 
@@ -7,12 +7,12 @@ use crate::kinds::{
     About, Assignment, Group, Item, LatePolicy, Level, Moved, Override, Policy, Quiz, Rubric, StoredFile, TeamSet,
 };
 
-const PREFIX: &str = "SUBMISSION_TYPE_";
-const CEILING: &str = "TUTOR_CEILING_";
-const MODE: &str = "TUTOR_MODE_";
+const SUBMISSION_TYPE_PREFIX: &str = "SUBMISSION_TYPE_";
+const TUTOR_CEILING_PREFIX: &str = "TUTOR_CEILING_";
+const TUTOR_MODE_PREFIX: &str = "TUTOR_MODE_";
 
 impl Group {
-    /// `slug_of` names the assignments that are never dropped.
+    /// Converts an API assignment group. `slug_of` maps the ids of never-dropped assignments to their slugs.
     pub fn new(group: &v1::AssignmentGroup, slug_of: impl Fn(&str) -> Option<String>) -> Self {
         let settings = group.settings.clone().unwrap_or_default();
         Self {
@@ -26,7 +26,7 @@ impl Group {
         }
     }
 
-    /// As requests take them.
+    /// Returns the group's settings for an API request.
     pub fn settings(&self) -> v1::AssignmentGroupSettings {
         v1::AssignmentGroupSettings {
             name: self.name.clone(),
@@ -40,7 +40,7 @@ impl Group {
 }
 
 impl Policy {
-    /// From the message.
+    /// Converts an API grading policy.
     pub fn new(policy: &v1::GradingPolicy) -> Self {
         let level =
             |level: &v1::GradingLevel| Level { name: level.name.clone(), from: u32::try_from(level.from).unwrap_or(0) };
@@ -57,7 +57,7 @@ impl Policy {
         }
     }
 
-    /// As requests take it.
+    /// Returns the grading policy for an API request.
     pub fn to_message(&self) -> v1::GradingPolicy {
         let late = |late: &LatePolicy| v1::LatePolicy {
             deduct: late.deduct,
@@ -78,7 +78,7 @@ impl Policy {
 }
 
 impl StoredFile {
-    /// From the message.
+    /// Converts an API file reference.
     pub fn new(file: &v1::FileRef) -> Self {
         let digest = blake3::Hash::from_slice(&file.digest).map(|hash| hash.to_hex().to_string()).unwrap_or_default();
         Self { name: file.name.clone(), size: file.size, digest }
@@ -86,12 +86,14 @@ impl StoredFile {
 }
 
 impl Assignment {
-    /// `group` is the slug of its group.
+    /// Converts an API assignment. `group` is the slug of its assignment group.
     pub fn new(assignment: &v1::Assignment, group: Option<String>) -> Self {
         let settings = assignment.settings.clone().unwrap_or_default();
         let (kinds, ceiling) = (settings.submission_types(), settings.tutor_ceiling());
         Self {
-            submission_types: kinds.map(|kind| kind.as_str_name().trim_start_matches(PREFIX).to_lowercase()).collect(),
+            submission_types: kinds
+                .map(|kind| kind.as_str_name().trim_start_matches(SUBMISSION_TYPE_PREFIX).to_lowercase())
+                .collect(),
             slug: assignment.slug.clone(),
             title: settings.title,
             description: settings.description,
@@ -107,7 +109,7 @@ impl Assignment {
             published: settings.published,
             group,
             attachments: assignment.attachments.iter().map(StoredFile::new).collect(),
-            tutor_ceiling: said(ceiling.as_str_name(), CEILING),
+            tutor_ceiling: short_enum_name(ceiling.as_str_name(), TUTOR_CEILING_PREFIX),
             topics: settings.topics,
             anonymous_grading: settings.anonymous_grading,
             regrades_until: settings.regrades_until_ms,
@@ -115,7 +117,7 @@ impl Assignment {
         }
     }
 
-    /// As requests take them.
+    /// Returns the assignment's settings for an API request.
     pub fn settings(&self) -> Result<v1::AssignmentSettings, String> {
         Ok(v1::AssignmentSettings {
             title: self.title.clone(),
@@ -142,34 +144,34 @@ impl Assignment {
 
     fn ceiling(&self) -> Result<TutorCeiling, String> {
         let Some(name) = &self.tutor_ceiling else { return Ok(TutorCeiling::Unspecified) };
-        TutorCeiling::from_str_name(&format!("{CEILING}{}", name.to_uppercase()))
+        TutorCeiling::from_str_name(&format!("{TUTOR_CEILING_PREFIX}{}", name.to_uppercase()))
             .ok_or_else(|| format!("`{name}` is not a limit for the tutor's help"))
     }
 
-    /// Returns whether it is taken and not handed in.
+    /// Returns true if the assignment is a quiz.
     pub fn is_quiz(&self) -> bool {
         self.submission_types.iter().any(|kind| kind == "quiz")
     }
 }
 
-/// Returns what may be handed in; refused where a name says nothing.
+/// Parses the assignment's submission types. Fails on an unknown name.
 fn submission_types(assignment: &Assignment) -> Result<Vec<SubmissionType>, String> {
     let read = |name: &String| {
-        let kind = SubmissionType::from_str_name(&format!("{PREFIX}{}", name.to_uppercase()));
+        let kind = SubmissionType::from_str_name(&format!("{SUBMISSION_TYPE_PREFIX}{}", name.to_uppercase()));
         kind.filter(|kind| *kind != SubmissionType::Unspecified)
             .ok_or_else(|| format!("`{name}` is not a kind of submission"))
     };
     assignment.submission_types.iter().map(read).collect()
 }
 
-/// A name of the contract without its prefix, lower case; none for what is not said.
-fn said(name: &str, prefix: &str) -> Option<String> {
+/// Converts a protobuf enum name to lowercase and strips its prefix. Returns `None` for the unspecified value.
+fn short_enum_name(name: &str, prefix: &str) -> Option<String> {
     let name = name.strip_prefix(prefix).unwrap_or(name).to_lowercase();
     Some(name).filter(|name| name != "unspecified")
 }
 
 impl About {
-    /// From the message.
+    /// Extracts the general settings from an API course.
     pub fn new(course: &v1::Course) -> Self {
         Self {
             slug: course.slug.clone(),
@@ -181,14 +183,14 @@ impl About {
             grace_seconds: Some(course.grace_seconds),
             student_quota_bytes: Some(course.student_quota_bytes),
             course_quota_bytes: Some(course.course_quota_bytes),
-            tutor_mode: said(course.tutor_mode().as_str_name(), MODE),
+            tutor_mode: short_enum_name(course.tutor_mode().as_str_name(), TUTOR_MODE_PREFIX),
         }
     }
 
-    /// Returns what the tutor does; none where it is not said.
+    /// Parses the tutor mode. Returns `None` if the archive doesn't set one.
     pub fn tutor_mode(&self) -> Result<Option<TutorMode>, String> {
         let read = |name: &String| {
-            TutorMode::from_str_name(&format!("{MODE}{}", name.to_uppercase()))
+            TutorMode::from_str_name(&format!("{TUTOR_MODE_PREFIX}{}", name.to_uppercase()))
                 .ok_or_else(|| format!("`{name}` is not a setting of the tutor; use on, review or off"))
         };
         self.tutor_mode.as_ref().map(read).transpose()
@@ -196,13 +198,13 @@ impl About {
 }
 
 impl Override {
-    /// Of a section.
-    pub fn new(of: &v1::Override) -> Self {
-        let settings = of.settings.unwrap_or_default();
+    /// Converts a section's extension from its API message.
+    pub fn new(message: &v1::Override) -> Self {
+        let settings = message.settings.unwrap_or_default();
         let moved = |date: Option<v1::OverriddenDate>| date.map(|date| Moved { at: date.at_ms });
         Self {
-            assignment: of.assignment_slug.clone(),
-            section: of.section.clone(),
+            assignment: message.assignment_slug.clone(),
+            section: message.section.clone(),
             unlock: moved(settings.unlock),
             due: moved(settings.due),
             lock: moved(settings.lock),
@@ -211,7 +213,7 @@ impl Override {
         }
     }
 
-    /// As requests take them.
+    /// Returns the extension's settings for an API request.
     pub fn settings(&self) -> v1::OverrideSettings {
         let date = |moved: &Option<Moved>| moved.as_ref().map(|moved| v1::OverriddenDate { at_ms: moved.at });
         v1::OverrideSettings {
@@ -226,16 +228,16 @@ impl Override {
 }
 
 impl Item {
-    /// From the message.
+    /// Converts a question from its API message.
     pub fn new(item: &v1::Item) -> Result<Self, String> {
-        let mut file = table(&lectern_items::write_items(&[item.content.clone().unwrap_or_default()]))?;
+        let mut file = parse_toml(&lectern_items::write_items(&[item.content.clone().unwrap_or_default()]))?;
         let written = match file.remove("item") {
             Some(toml::Value::Array(mut items)) => items.pop(),
             _ => None,
         };
         match written {
             Some(toml::Value::Table(written)) => {
-                // Until somebody approves a draft, it is nowhere else than in the archive of the bank.
+                // The API marks unapproved drafts as archived. Export them only as drafts.
                 let archived = item.archived && !item.drafted;
                 Ok(Self { archived, drafted: item.drafted, practice: item.practice, item: written })
             }
@@ -243,52 +245,52 @@ impl Item {
         }
     }
 
-    /// As requests take it.
+    /// Returns the question's content for an API request.
     pub fn content(&self) -> Result<v1::ItemContent, String> {
         let items = toml::Value::Array(vec![toml::Value::Table(self.item.clone())]);
-        let text = text(&toml::Table::from_iter([("item".to_owned(), items)]))?;
+        let text = format_toml(&toml::Table::from_iter([("item".to_owned(), items)]))?;
         let read = lectern_items::read_items(&text).map_err(|problem| problem.message)?;
         read.into_iter().next().ok_or_else(|| "it is empty".into())
     }
 }
 
 impl TeamSet {
-    /// From the message.
+    /// Converts an API team set.
     pub fn new(set: &v1::TeamSet) -> Self {
         Self { name: set.name.clone(), max_size: set.max_size, sign_up: set.self_sign_up }
     }
 }
 
 impl Rubric {
-    /// `assignment` is its slug.
+    /// Builds a rubric from API criteria. `assignment` is the assignment's slug.
     pub fn new(assignment: &str, criteria: &[v1::Criterion]) -> Result<Self, String> {
-        Ok(Self { assignment: assignment.into(), rubric: table(&lectern_items::write_rubric(criteria))? })
+        Ok(Self { assignment: assignment.into(), rubric: parse_toml(&lectern_items::write_rubric(criteria))? })
     }
 
-    /// As requests take them.
+    /// Returns the rubric's criteria for an API request.
     pub fn criteria(&self) -> Result<Vec<v1::Criterion>, String> {
-        lectern_items::read_rubric(&text(&self.rubric)?).map_err(|problem| problem.message)
+        lectern_items::read_rubric(&format_toml(&self.rubric)?).map_err(|problem| problem.message)
     }
 }
 
 impl Quiz {
-    /// `assignment` is its slug.
+    /// Builds a quiz from API settings. `assignment` is the assignment's slug.
     pub fn new(assignment: &str, settings: &v1::QuizSettings) -> Result<Self, String> {
-        Ok(Self { assignment: assignment.into(), quiz: table(&lectern_items::write_quiz(settings))? })
+        Ok(Self { assignment: assignment.into(), quiz: parse_toml(&lectern_items::write_quiz(settings))? })
     }
 
-    /// As requests take them.
+    /// Returns the quiz's settings for an API request.
     pub fn settings(&self) -> Result<v1::QuizSettings, String> {
-        lectern_items::read_quiz(&text(&self.quiz)?).map_err(|problem| problem.message)
+        lectern_items::read_quiz(&format_toml(&self.quiz)?).map_err(|problem| problem.message)
     }
 }
 
-/// Returns what `lectern_items` writes, in a form that goes into JSON as well.
-fn table(text: &str) -> Result<toml::Table, String> {
+/// Parses TOML written by `lectern_items` into a table, which can also be serialised as JSON.
+fn parse_toml(text: &str) -> Result<toml::Table, String> {
     text.parse().map_err(|error: toml::de::Error| error.to_string())
 }
 
-/// The same, as `lectern_items` reads it.
-fn text(table: &toml::Table) -> Result<String, String> {
+/// Formats a table as TOML for `lectern_items` to read.
+fn format_toml(table: &toml::Table) -> Result<String, String> {
     toml::to_string(table).map_err(|error| error.to_string())
 }

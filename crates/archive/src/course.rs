@@ -1,4 +1,4 @@
-//! A whole course, and which file holds which part of it.
+//! The `Course` type, and the mapping from its fields to files in the archive.
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -11,24 +11,24 @@ use crate::{Problem, Result};
 
 macro_rules! course {
     ($($(#[doc = $doc:literal])* $field:ident: $type:ty = $file:literal,)*) => {
-        /// Everything that a course is made of, but for the bytes of its files.
+        /// The contents of a course, except for the bytes of its stored files.
         #[derive(Clone, Debug, Default, PartialEq)]
         pub struct Course {
             $($(#[doc = $doc])* pub $field: $type,)*
         }
 
-        /// The files that hold the parts of a course, in their order.
+        /// The names of the JSON files that make up a course, in the order they are written.
         pub const KINDS: &[&str] = &[$($file),*];
 
         impl Course {
-            /// Each kind that there is something of, by its file, as JSON.
+            /// Serialises each non-empty field as JSON. Returns pairs of file name and content.
             pub(crate) fn to_files(&self) -> Result<Vec<(&'static str, Vec<u8>)>> {
                 let mut files = Vec::new();
                 $(files.extend(to_json($file, &self.$field)?.map(|text| ($file, text)));)*
                 Ok(files)
             }
 
-            /// Out of such files; `get` returns none where there is none.
+            /// Builds a course from its JSON files. `get` returns a file's content, or `None` if it is absent.
             pub(crate) fn from_files(mut get: impl FnMut(&str) -> Result<Option<Vec<u8>>>) -> Result<Self> {
                 Ok(Self { $($field: from_json($file, get($file)?)?,)* })
             }
@@ -37,38 +37,39 @@ macro_rules! course {
 }
 
 course! {
-    /// Title, term, time zone, syllabus, limits.
+    /// General settings: title, term, time zone, syllabus and limits.
     about: About = "course.json",
-    /// In the order of their names.
+    /// Sections, sorted by name.
     sections: Vec<Section> = "sections.json",
-    /// In the order in which they were made, without their teams.
+    /// Team sets in creation order, without their teams.
     team_sets: Vec<TeamSet> = "team-sets.json",
-    /// In the order in which they were made.
+    /// Assignment groups in creation order.
     groups: Vec<Group> = "groups.json",
-    /// Grading scheme, lateness, missing work.
+    /// The grading scheme and the rules for late and missing work.
     policy: Policy = "policy.json",
-    /// In their order.
+    /// Modules in course order.
     modules: Vec<Module> = "modules.json",
-    /// In their order.
+    /// Materials in course order.
     materials: Vec<Material> = "materials.json",
-    /// In the order in which they were made.
+    /// Assignments in creation order.
     assignments: Vec<Assignment> = "assignments.json",
-    /// Of the assignments that have one.
+    /// Rubrics, for the assignments that have one.
     rubrics: Vec<Rubric> = "rubrics.json",
-    /// Other dates for sections. Those of students are not the course's.
+    /// Extensions for sections. Extensions for individual students aren't part of the course.
     overrides: Vec<Override> = "overrides.json",
-    /// The bank: the first is item 1.
+    /// The question bank. Questions are numbered from 1.
     items: Vec<Item> = "items.json",
     /// The settings and questions of quizzes.
     quizzes: Vec<Quiz> = "quizzes.json",
-    /// Those that the graders share, the oldest first. What each of them keeps is theirs.
+    /// Saved comments that graders share, oldest first. Their private comments aren't included.
     comments: Vec<Comment> = "comments.json",
-    /// The oldest first.
+    /// Announcements, oldest first.
     announcements: Vec<Announcement> = "announcements.json",
 }
 
 impl Course {
-    /// Every file that the course names, each once. Of a digest with two sizes both are named: one of them cannot be there.
+    /// Returns the files that the course refers to, without duplicates. A digest that is listed with two different
+    /// sizes is returned twice, so that validation catches the wrong size.
     pub fn files(&self) -> impl Iterator<Item = &StoredFile> {
         let mut seen = std::collections::BTreeSet::new();
         let attached = self.assignments.iter().flat_map(|assignment| &assignment.attachments);
@@ -77,17 +78,17 @@ impl Course {
     }
 }
 
-/// None for what is as if it were not there.
-fn to_json<T: Serialize + Default + PartialEq>(place: &str, value: &T) -> Result<Option<Vec<u8>>> {
+/// Serialises a value as JSON. Returns `None` for a default value, which needs no file.
+fn to_json<T: Serialize + Default + PartialEq>(path: &str, value: &T) -> Result<Option<Vec<u8>>> {
     if *value == T::default() {
         return Ok(None);
     }
-    let mut text = serde_json::to_vec_pretty(value).map_err(|error| Problem::new(place, error.to_string()))?;
+    let mut text = serde_json::to_vec_pretty(value).map_err(|error| Problem::new(path, error.to_string()))?;
     text.push(b'\n');
     Ok(Some(text))
 }
 
-fn from_json<T: DeserializeOwned + Default>(place: &str, text: Option<Vec<u8>>) -> Result<T> {
+fn from_json<T: DeserializeOwned + Default>(path: &str, text: Option<Vec<u8>>) -> Result<T> {
     let Some(text) = text else { return Ok(T::default()) };
-    serde_json::from_slice(&text).map_err(|error| Problem::new(place, error.to_string()))
+    serde_json::from_slice(&text).map_err(|error| Problem::new(path, error.to_string()))
 }

@@ -1,7 +1,7 @@
-//! The parts of a course, with one struct for each kind. `course.rs` says which file holds which.
+//! The parts of a course, with one struct for each kind. `course.rs` maps them to files.
 //!
-//! A later field has a default and is left out if it has that value, so that older archives stay readable and
-//! unchanged. An unknown field is refused, because nothing that somebody exported may vanish silently.
+//! A new field must have a default and be omitted when it has that value, so that older archives stay readable and
+//! unchanged. Unknown fields are rejected, so that exported data is never silently lost.
 
 use serde::{Deserialize, Serialize};
 
@@ -23,59 +23,59 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
 }
 
 kind! {
-    /// The course itself.
+    /// A course's general settings.
     About {
-        /// Its slug in the exported course. An import may choose another one.
+        /// The slug of the exported course. An import may choose a different one.
         slug: String,
-        /// As printed: "CS 101".
+        /// The course code for display, such as "CS 101".
         code: String,
-        /// The title.
+        /// The course title.
         title: String,
-        /// The term.
+        /// The academic term.
         #[serde(default, skip_serializing_if = "is_default")]
         term: String,
-        /// IANA name.
+        /// The IANA name of the course's time zone.
         #[serde(default, skip_serializing_if = "is_default")]
         time_zone: String,
-        /// Markdown.
+        /// The syllabus, in Markdown.
         #[serde(default, skip_serializing_if = "is_default")]
         syllabus: String,
-        /// Grace after a due date, in seconds.
+        /// The grace period after a due date, in seconds.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         grace_seconds: Option<u32>,
-        /// Bytes that one student may keep.
+        /// The storage quota for each student, in bytes.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         student_quota_bytes: Option<u64>,
-        /// Bytes in the whole course.
+        /// The storage quota for the whole course, in bytes.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         course_quota_bytes: Option<u64>,
         /// The tutor's mode, if it is set: `on`, `review`, `off`.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         tutor_mode: Option<String>,
     }
-    /// A section beside the one that every course has.
+    /// A section other than the default section that every course has.
     Section {
-        /// Its name.
+        /// The section's name.
         name: String,
     }
-    /// A set of teams. Its members are chosen again in each course.
+    /// A team set. The teams and their members aren't exported, since each course forms its own.
     TeamSet {
-        /// Unique in the course.
+        /// The set's name, unique in the course.
         name: String,
-        /// Members of a team at most; 0: any number.
+        /// The maximum number of members per team, or 0 for no limit.
         #[serde(default, skip_serializing_if = "is_default")]
         max_size: u32,
-        /// Students join and leave teams by themselves.
+        /// Whether students may join and leave teams themselves.
         #[serde(default, skip_serializing_if = "is_default")]
         sign_up: bool,
     }
     /// An assignment group.
     Group {
-        /// Unique in the course.
+        /// The group's slug, unique in the course.
         slug: String,
-        /// Its name.
+        /// The group's display name.
         name: String,
-        /// In hundredths of a percent; 0: none.
+        /// The group's weight in hundredths of a percent, or 0 if it has no weight.
         #[serde(default, skip_serializing_if = "is_default", with = "percent")]
         weight: u32,
         /// The number of lowest scores to drop.
@@ -84,10 +84,10 @@ kind! {
         /// The number of highest scores to drop.
         #[serde(default, skip_serializing_if = "is_default")]
         drop_highest: u32,
-        /// Slugs of assignments that never are.
+        /// The slugs of assignments whose scores are never dropped.
         #[serde(default, skip_serializing_if = "is_default")]
         never_drop: Vec<String>,
-        /// It only adds.
+        /// Whether the group is extra credit, which can only raise a grade.
         #[serde(default, skip_serializing_if = "is_default")]
         bonus: bool,
     }
@@ -108,187 +108,188 @@ kind! {
     }
     /// A level of the grading scheme.
     Level {
-        /// Such as `B+`.
+        /// The grade's name, such as `B+`.
         name: String,
-        /// From this percentage up, in hundredths of a percent.
+        /// The minimum percentage for this grade, in hundredths of a percent.
         #[serde(with = "percent")]
         from: u32,
     }
     /// The deduction for late work.
     LatePolicy {
-        /// Of the points possible, for each interval begun, in hundredths of a percent.
+        /// The deduction for each started interval, in hundredths of a percent of the points possible.
         #[serde(with = "percent")]
         deduct: u32,
-        /// `hour` or `day`.
+        /// The length of an interval: `hour` or `day`.
         every: String,
-        /// Never less is left than this, in hundredths of a percent.
+        /// The score below which nothing more is deducted, in hundredths of a percent of the points possible.
         #[serde(default, skip_serializing_if = "is_default", with = "percent")]
         floor: u32,
     }
-    /// A module. Its place in the list is its place in the course, and what materials name it by.
+    /// A course module. Its position in the list sets its order in the course, and materials refer to it by that
+    /// position.
     Module {
-        /// Its name.
+        /// The module's name.
         name: String,
-        /// Absent: at once.
+        /// When the module is released. `None` means immediately.
         #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
         release_at: Option<i64>,
     }
-    /// A file that an archive holds.
+    /// A file stored in the archive.
     StoredFile {
-        /// Its own name.
+        /// The original file name.
         name: String,
-        /// In bytes.
+        /// The size in bytes.
         size: u64,
-        /// BLAKE3, lower-case hexadecimal: `files/DIGEST` in the archive.
+        /// The BLAKE3 digest in lowercase hexadecimal. The content is stored at `files/DIGEST`.
         digest: String,
     }
-    /// A material.
+    /// A course material, such as lecture notes.
     Material {
-        /// Unique in the course.
+        /// The material's slug, unique in the course.
         slug: String,
-        /// Its title.
+        /// The material's title.
         title: String,
-        /// The place of its module, from 1; absent: in none.
+        /// The position of the material's module, starting at 1. `None` if it isn't in a module.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         module: Option<usize>,
-        /// Absent: with its module.
+        /// When the material is released. `None` means together with its module.
         #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
         release_at: Option<i64>,
-        /// The file to read.
+        /// The file with the material's content.
         file: StoredFile,
     }
     /// An assignment.
     Assignment {
-        /// Unique in the course.
+        /// The assignment's slug, unique in the course.
         slug: String,
-        /// Its title.
+        /// The assignment's title.
         title: String,
-        /// Markdown.
+        /// The task description, in Markdown.
         #[serde(default, skip_serializing_if = "is_default")]
         description: String,
-        /// Of a quiz, the points of its questions.
+        /// The points possible. For a quiz, this is the total of its questions.
         #[serde(with = "points")]
         points: i64,
-        /// Absent: open at once.
+        /// When the assignment opens. `None` means immediately.
         #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
         unlock_at: Option<i64>,
-        /// Absent: never due.
+        /// When the assignment is due. `None` if it has no due date.
         #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
         due_at: Option<i64>,
-        /// Absent: never locked.
+        /// When the assignment closes. `None` if it never closes.
         #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
         lock_at: Option<i64>,
-        /// Of `text`, `files`, `directory`, `on_paper`, `none`; or `quiz` alone.
+        /// Any of `text`, `files`, `directory`, `on_paper` and `none`, or only `quiz`.
         submission_types: Vec<String>,
-        /// Without the dot; none: any.
+        /// The allowed file extensions, without the dot. If empty, all are allowed.
         #[serde(default, skip_serializing_if = "is_default")]
         allowed_extensions: Vec<String>,
-        /// 0: the installation's limit.
+        /// The maximum size of a submitted file, or 0 for the server's limit.
         #[serde(default, skip_serializing_if = "is_default")]
         max_file_bytes: u64,
-        /// 0: 1 MiB.
+        /// The maximum size of a text submission, or 0 for the default of 1 MiB.
         #[serde(default, skip_serializing_if = "is_default")]
         max_text_bytes: u64,
-        /// 0: unlimited.
+        /// The maximum number of attempts, or 0 for no limit.
         #[serde(default, skip_serializing_if = "is_default")]
         allowed_attempts: u32,
-        /// Grades are hidden until they are posted.
+        /// Whether grades stay hidden until they are posted.
         #[serde(default, skip_serializing_if = "is_default")]
         post_manually: bool,
-        /// Students see it.
+        /// Whether students can see the assignment.
         #[serde(default, skip_serializing_if = "is_default")]
         published: bool,
-        /// The slug of its group; absent: in none.
+        /// The slug of the assignment's group, if it has one.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         group: Option<String>,
-        /// Files handed out with it.
+        /// Files provided to students with the assignment.
         #[serde(default, skip_serializing_if = "is_default")]
         attachments: Vec<StoredFile>,
-        /// The tutor's level of help, if it is set: its name in lower case.
+        /// The highest level of help that the tutor may give, as a lowercase name, if one is set.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         tutor_ceiling: Option<String>,
-        /// The subject.
+        /// The topics that the assignment covers.
         #[serde(default, skip_serializing_if = "is_default")]
         topics: Vec<String>,
-        /// Graders see no names until grades are posted.
+        /// Whether students' names are hidden from graders until grades are posted.
         #[serde(default, skip_serializing_if = "is_default")]
         anonymous_grading: bool,
-        /// Until when regrades may be asked for; absent: as long as the course goes on.
+        /// The deadline for regrade requests. `None` means until the course ends.
         #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
         regrades_until: Option<i64>,
-        /// The name of the set whose teams hand in as one; absent: everyone works alone.
+        /// The name of the team set whose teams submit together. `None` for individual work.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         team_set: Option<String>,
     }
-    /// The criteria for grading.
+    /// An assignment's grading criteria.
     Rubric {
         /// The slug of the assignment.
         assignment: String,
-        /// As in the files that `rubric set` takes.
+        /// The criteria, in the file format of `rubric set`.
         rubric: toml::Table,
     }
-    /// Instead of a date of the assignment: another, or none.
+    /// A replacement for one of an assignment's dates.
     Moved {
-        /// Absent: none.
+        /// The new date. `None` removes the date.
         #[serde(default, with = "time")]
         at: Option<i64>,
     }
-    /// Other dates for a section.
+    /// An extension for a section. Dates that it doesn't set stay as in the assignment.
     Override {
         /// The slug of the assignment.
         assignment: String,
         /// The name of the section.
         section: String,
-        /// Dates that are left out are the assignment's own.
+        /// Replaces the opening date.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         unlock: Option<Moved>,
-        /// The same.
+        /// Replaces the due date.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         due: Option<Moved>,
-        /// The same.
+        /// Replaces the closing date.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         lock: Option<Moved>,
-        /// Added to those that are allowed.
+        /// Attempts allowed in addition to the assignment's limit.
         #[serde(default, skip_serializing_if = "is_default")]
         extra_attempts: u32,
-        /// Added to the time limit of a quiz.
+        /// Seconds added to a quiz's time limit.
         #[serde(default, skip_serializing_if = "is_default")]
         extra_seconds: u32,
     }
-    /// An item of the bank. Its place in the list is its number.
+    /// A question in the question bank. Its number is its position in the list.
     Item {
-        /// Drawn by no quiz any more.
+        /// Whether the question is archived, so that quizzes no longer draw it.
         #[serde(default, skip_serializing_if = "is_default")]
         archived: bool,
-        /// A model drafted it, and nobody has approved it yet.
+        /// Whether the question is a language model's draft that hasn't been approved yet.
         #[serde(default, skip_serializing_if = "is_default")]
         drafted: bool,
-        /// Students may practise it.
+        /// Whether students may use the question for practice.
         #[serde(default, skip_serializing_if = "is_default")]
         practice: bool,
-        /// As an `[[item]]` of the files that `item add` takes.
+        /// The question, in the format of an `[[item]]` table for `item add`.
         item: toml::Table,
     }
     /// The questions and settings of a quiz.
     Quiz {
         /// The slug of its assignment.
         assignment: String,
-        /// As in the files that `quiz create` takes.
+        /// The questions and settings, in the file format of `quiz create`.
         quiz: toml::Table,
     }
-    /// A comment that the graders keep to use again, and share.
+    /// A reusable feedback comment that graders share.
     Comment {
-        /// Its words.
+        /// The comment's text.
         text: String,
     }
     /// An announcement.
     Announcement {
-        /// Its title.
+        /// The announcement's title.
         title: String,
-        /// Markdown.
+        /// The announcement's text, in Markdown.
         #[serde(default, skip_serializing_if = "is_default")]
         body: String,
-        /// When it was posted there.
+        /// When the announcement was posted in the exported course.
         #[serde(default, skip_serializing_if = "Option::is_none", with = "time")]
         posted_at: Option<i64>,
     }

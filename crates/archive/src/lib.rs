@@ -1,4 +1,7 @@
-//! A course as files: what an archive holds, writing it, reading it, and moving its dates.
+//! Exports a course to an archive file, and reads it back for import.
+//!
+//! Start with `Course`, which holds an archive's contents. `Writer` writes an archive, `Archive` reads and verifies
+//! one, and `Shift` moves a course's dates to a new term.
 //!
 //! An archive is a zip file:
 //!
@@ -9,15 +12,16 @@
 //! manifest.json                                            format, version, and size and digest of all of them
 //! ```
 //!
-//! * The same course gives the same bytes: nothing in an archive says when or where it was made.
-//! * Things name one another by slugs, and modules by their place, never by ids: an archive means the same in every cluster.
-//! * Nothing is believed before it is checked. [`Archive::open`] reads everything once, within bounds, against the manifest; a
-//!   course comes out whole, with every reference in it leading somewhere ([`Course`]), or not at all.
-//! * Files are streamed. What is held in memory is the JSON of one course.
+//! * Output is deterministic: an archive doesn't record when or where it was created.
+//! * References use slugs (or positions, for modules) instead of ids, so an archive works in any cluster.
+//! * Input is untrusted. [`Archive::open`] verifies every file against the manifest and the size limits. It only
+//!   succeeds if the [`Course`] is complete and all of its references resolve.
+//! * Files are streamed. Only the course's JSON is held in memory.
 //!
-//! A new kind is a struct in `kinds.rs` and a line in `course.rs`. What an older release does not know it refuses, and says so.
+//! To add a new kind of content, add a struct in `kinds.rs` and a line in `course.rs`. Older releases reject archives
+//! with content they don't know.
 //!
-//! Pure: readers and writers are handed in, and nothing here reaches for a clock or a network.
+//! The caller provides the readers and writers. This crate doesn't use the clock or the network.
 
 mod check;
 mod contract;
@@ -39,25 +43,25 @@ pub use read::Archive;
 pub use shift::{Shift, first_date};
 pub use write::Writer;
 
-/// Why a file is no archive that can be taken in, or could not be written.
+/// An error while reading or writing an archive.
 #[derive(Debug, thiserror::Error)]
 pub enum Problem {
-    /// The content makes no sense, or differs from its description.
+    /// The content is invalid or doesn't match the manifest.
     #[error("{place}: {message}")]
     Bad {
-        /// The file in the archive, and the thing in it.
+        /// Where the problem is: a file in the archive, and possibly an entry in that file.
         place: String,
-        /// The problem and, if there is any, the advice.
+        /// A description of the problem, with advice if there is any.
         message: String,
     },
-    /// It could not be read or written.
+    /// The underlying reader or writer failed.
     #[error(transparent)]
     Io(#[from] std::io::Error),
 }
 
 impl Problem {
-    pub(crate) fn new(place: impl Into<String>, message: impl Into<String>) -> Self {
-        Self::Bad { place: place.into(), message: message.into() }
+    pub(crate) fn new(location: impl Into<String>, message: impl Into<String>) -> Self {
+        Self::Bad { place: location.into(), message: message.into() }
     }
 }
 

@@ -1,17 +1,17 @@
-//! `manifest.json`: what the archive is, and size and digest of everything in it.
+//! The `manifest.json` file, which lists the archive's format and version, and the size and digest of every file.
 
 use serde::{Deserialize, Serialize};
 
-/// The format that an archive names.
+/// The format name in every archive's manifest.
 pub const FORMAT: &str = "lectern-course";
-/// The newest version that is read, and the one that is written.
+/// The format version that this release writes. Newer versions can't be read.
 pub const VERSION: u32 = 1;
 
 pub const MANIFEST: &str = "manifest.json";
-/// The folder of files, which are named by their digests.
-pub const FILES: &str = "files/";
-/// The folder of records that are kept and not imported.
-pub const RECORD: &str = "record/";
+/// The directory for stored files, which are named by their digests.
+pub const FILES_DIR: &str = "files/";
+/// The directory for records of people, work and grades. They are exported but never imported.
+pub const RECORD_DIR: &str = "record/";
 
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Manifest {
@@ -25,6 +25,6 @@ pub struct Manifest {
 pub struct Entry {
     pub path: String,
     pub size: u64,
-    /// BLAKE3, lower-case hexadecimal.
+    /// The BLAKE3 digest in lowercase hexadecimal.
     pub digest: String,
 }

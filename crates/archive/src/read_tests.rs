@@ -15,7 +15,7 @@ const NOTES: &[u8] = b"notes, notes, notes";
 const RUBRIC: &str =
     "[[criterion]]\ntitle = \"It is right\"\ndescription = \"For any input.\\nAny.\"\npoints = \"12.5\"\n";
 
-fn stored(name: &str, bytes: &[u8]) -> StoredFile {
+fn stored_file(name: &str, bytes: &[u8]) -> StoredFile {
     StoredFile { name: name.into(), size: bytes.len() as u64, digest: blake3::hash(bytes).to_hex().to_string() }
 }
 
@@ -53,12 +53,12 @@ fn course() -> Course {
             slug: "notes".into(),
             title: "Notes".into(),
             module: Some(1),
-            file: stored("notes.txt", NOTES),
+            file: stored_file("notes.txt", NOTES),
             ..Material::default()
         }],
         assignments: vec![Assignment { team_set: Some("labs".into()), ..assignment("hw1") }, quiz],
         rubrics: vec![Rubric::new("hw1", &lectern_items::read_rubric(RUBRIC).unwrap()).unwrap()],
-        overrides: vec![other_dates("Monday"), other_dates("Default")],
+        overrides: vec![section_extension("Monday"), section_extension("Default")],
         comments: vec![Comment { text: "Say why.\nIn a sentence.".into() }],
         items: vec![Item::new(&v1::Item { content: Some(content), practice: true, ..v1::Item::default() }).unwrap()],
         quizzes: vec![Quiz::new("quiz1", &settings).unwrap()],
@@ -71,7 +71,7 @@ fn course() -> Course {
     }
 }
 
-fn other_dates(section: &str) -> Override {
+fn section_extension(section: &str) -> Override {
     Override { assignment: "hw1".into(), section: section.into(), extra_attempts: 1, ..Override::default() }
 }
 
@@ -88,9 +88,9 @@ fn assignment(slug: &str) -> Assignment {
     }
 }
 
-fn written(course: &Course, notes: &[u8]) -> Vec<u8> {
+fn write_archive(course: &Course, notes: &[u8]) -> Vec<u8> {
     let mut writer = Writer::new(Cursor::new(Vec::new()), course).unwrap();
-    writer.file(&stored("notes.txt", notes), notes).unwrap();
+    writer.file(&stored_file("notes.txt", notes), notes).unwrap();
     writer.record("people.json", &["ada"]).unwrap();
     writer.finish().unwrap().into_inner()
 }
@@ -99,8 +99,8 @@ fn open(bytes: &[u8]) -> std::result::Result<Archive<Cursor<&[u8]>>, String> {
     Archive::open(Cursor::new(bytes), |_, _| {}).map_err(|problem| problem.to_string())
 }
 
-/// An archive of any files, with a manifest that names them as they are.
-fn made_of(files: &[(&str, &[u8])]) -> Vec<u8> {
+/// Builds an archive from arbitrary files, with a matching manifest.
+fn archive_with(files: &[(&str, &[u8])]) -> Vec<u8> {
     let entry = |(path, bytes): &(&str, &[u8])| serde_json::json!({"path": path, "size": bytes.len(), "digest": blake3::hash(bytes).to_hex().to_string()});
     let entries: Vec<serde_json::Value> = files.iter().map(entry).collect();
     let manifest = serde_json::json!({"format": FORMAT, "version": VERSION, "entries": entries}).to_string();
@@ -117,29 +117,29 @@ fn zipped<'a>(files: impl Iterator<Item = (&'a str, &'a [u8])>) -> Vec<u8> {
 }
 
 #[test]
-fn a_course_comes_back_as_it_was_and_the_same_course_gives_the_same_bytes() {
+fn course_round_trips_deterministically() {
     let course = course();
-    let bytes = written(&course, NOTES);
+    let bytes = write_archive(&course, NOTES);
     let mut archive = open(&bytes).unwrap();
     assert_eq!(archive.course(), &course);
     let mut notes = Vec::new();
     archive.extract(&course.materials[0].file, &mut notes).unwrap();
     assert_eq!(notes, NOTES);
-    assert!(written(&course, NOTES) == bytes);
+    assert!(write_archive(&course, NOTES) == bytes);
     assert_eq!(archive.records().iter().collect::<Vec<_>>(), ["people"]);
 }
 
 #[test]
-fn work_that_is_graded_anonymously_is_kept_by_its_number() {
+fn accepts_anonymous_alias_in_record_path() {
     let about: &[u8] = br#"{"slug":"a","code":"A","title":"A"}"#;
-    let bytes = made_of(&[("course.json", about), ("record/work/hw1/anon~4821.json", b"{}")]);
+    let bytes = archive_with(&[("course.json", about), ("record/work/hw1/anon~4821.json", b"{}")]);
     assert!(open(&bytes).unwrap().records().contains("work"));
 }
 
 #[test]
-fn whatever_byte_is_damaged_is_noticed_or_means_nothing() {
+fn corruption_is_detected_or_harmless() {
     let course = course();
-    let bytes = written(&course, NOTES);
+    let bytes = write_archive(&course, NOTES);
     for at in (0..bytes.len()).step_by(7) {
         let mut damaged = bytes.clone();
         damaged[at] ^= 0x15;
@@ -156,9 +156,9 @@ fn whatever_byte_is_damaged_is_noticed_or_means_nothing() {
 }
 
 #[test]
-fn what_leads_out_is_hidden_or_is_not_known_is_refused() {
+fn rejects_unsafe_or_unknown_files() {
     let about: &[u8] = br#"{"slug":"a","code":"A","title":"A"}"#;
-    assert!(open(&made_of(&[("course.json", about)])).is_ok());
+    assert!(open(&archive_with(&[("course.json", about)])).is_ok());
     for path in [
         "../evil",
         "/etc/passwd",
@@ -171,51 +171,51 @@ fn what_leads_out_is_hidden_or_is_not_known_is_refused() {
         "a\u{202e}b",
         "",
     ] {
-        let refused = open(&made_of(&[("course.json", about), (path, b"x")])).err();
-        assert!(refused.as_ref().is_some_and(|words| words.contains("update Lectern")), "{path}: {refused:?}");
+        let refused = open(&archive_with(&[("course.json", about), (path, b"x")])).err();
+        assert!(refused.as_ref().is_some_and(|message| message.contains("update Lectern")), "{path}: {refused:?}");
     }
     let misnamed = format!("files/{}", blake3::hash(b"y").to_hex());
-    let refused = open(&made_of(&[("course.json", about), (&misnamed, b"x")])).err().unwrap();
+    let refused = open(&archive_with(&[("course.json", about), (&misnamed, b"x")])).err().unwrap();
     assert!(refused.contains("the digest in its name"), "{refused}");
-    let unnamed =
+    let unlisted =
         zipped([("x", &b"x"[..]), (MANIFEST, br#"{"format":"lectern-course","version":1,"entries":[]}"#)].into_iter());
-    assert!(open(&unnamed).err().unwrap().contains("does not name this file"));
+    assert!(open(&unlisted).err().unwrap().contains("does not name this file"));
     let newer = zipped([(MANIFEST, &br#"{"format":"lectern-course","version":2,"entries":[]}"#[..])].into_iter());
     assert!(open(&newer).err().unwrap().contains("version 2"));
     assert!(open(b"PK").is_err() && open(&zipped([].into_iter())).is_err());
 }
 
 #[test]
-fn a_bomb_is_refused_before_it_unpacks() {
+fn rejects_zip_bomb() {
     let zeros = vec![0; 1 << 20];
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
     let options = SimpleFileOptions::default().compression_method(zip::CompressionMethod::Deflated);
     zip.start_file("course.json", options).unwrap();
     (0..80).for_each(|_| zip.write_all(&zeros).unwrap());
-    let claims = |size: u64| {
+    let manifest_with_size = |size: u64| {
         format!(
             r#"{{"format":"lectern-course","version":1,"entries":[{{"path":"course.json","size":{size},"digest":""}}]}}"#
         )
     };
     zip.start_file(MANIFEST, options).unwrap();
-    zip.write_all(claims(80 << 20).as_bytes()).unwrap();
+    zip.write_all(manifest_with_size(80 << 20).as_bytes()).unwrap();
     let bomb = zip.finish().unwrap().into_inner();
     assert!(bomb.len() < 1 << 20);
     assert!(open(&bomb).err().unwrap().contains("larger than the limit"));
-    let mut lies = ZipWriter::new(Cursor::new(Vec::new()));
-    lies.start_file("course.json", options).unwrap();
-    (0..80).for_each(|_| lies.write_all(&zeros).unwrap());
-    lies.start_file(MANIFEST, options).unwrap();
-    lies.write_all(claims(10).as_bytes()).unwrap();
-    assert!(open(&lies.finish().unwrap().into_inner()).err().unwrap().contains("not match the manifest"));
+    let mut understated = ZipWriter::new(Cursor::new(Vec::new()));
+    understated.start_file("course.json", options).unwrap();
+    (0..80).for_each(|_| understated.write_all(&zeros).unwrap());
+    understated.start_file(MANIFEST, options).unwrap();
+    understated.write_all(manifest_with_size(10).as_bytes()).unwrap();
+    assert!(open(&understated.finish().unwrap().into_inner()).err().unwrap().contains("not match the manifest"));
 }
 
 #[test]
-fn a_course_that_makes_no_sense_is_refused_with_its_place() {
+fn rejects_invalid_course_with_specific_error() {
     let change = |change: &dyn Fn(&mut Course)| {
         let mut course = course();
         change(&mut course);
-        open(&written(&course, NOTES)).err().unwrap_or_default()
+        open(&write_archive(&course, NOTES)).err().unwrap_or_default()
     };
     #[allow(clippy::type_complexity, reason = "a list of changes")]
     let cases: [(&dyn Fn(&mut Course), &str); 17] = [
@@ -243,8 +243,8 @@ fn a_course_that_makes_no_sense_is_refused_with_its_place() {
         (&|course| course.items.clear(), "has no question 1"),
         (&|course| course.quizzes[0].assignment = "hw1".into(), "no such quiz"),
     ];
-    for (at, (make, words)) in cases.into_iter().enumerate() {
-        let refused = change(make);
-        assert!(refused.contains(words), "{at}: {refused}");
+    for (index, (mutate, expected)) in cases.into_iter().enumerate() {
+        let refused = change(mutate);
+        assert!(refused.contains(expected), "{index}: {refused}");
     }
 }

@@ -1,5 +1,6 @@
-//! A course's dates, so many days later by the clock on the wall: what is due at 23:59:59 stays due at 23:59:59, also when the
-//! clocks were changed in between. An hour that is skipped on its new day becomes the next one that exists.
+//! Shifts a course's dates by whole days, preserving the local time. An assignment due at 23:59:59 stays due at
+//! 23:59:59 across a daylight saving change. If the local time doesn't exist on the new day, it moves forward past the
+//! gap.
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
@@ -8,19 +9,19 @@ use jiff::{Timestamp, ToSpan};
 use crate::course::Course;
 use crate::{Problem, Result};
 
-/// The shift of dates, and the time zone that it follows.
+/// A shift of dates by a number of days in a time zone.
 #[derive(Clone, Debug)]
 pub struct Shift {
-    /// Whole days; before, where negative.
+    /// The number of days to add. Negative values move dates earlier.
     pub days: i64,
-    /// The course's own zone.
+    /// The course's time zone.
     pub zone: TimeZone,
 }
 
-/// The day of the earliest date of a course; none where it has no dates.
+/// Returns the day of the course's earliest date, or `None` if it has no dates.
 pub fn first_date(course: &Course, zone: &TimeZone) -> Option<Date> {
     let (mut course, mut first) = (course.clone(), None);
-    let walked = each_date(&mut course, &mut |date| {
+    let walked = map_dates(&mut course, &mut |date| {
         first = Some(first.map_or(date, |first: i64| first.min(date)));
         Ok(date)
     });
@@ -29,13 +30,13 @@ pub fn first_date(course: &Course, zone: &TimeZone) -> Option<Date> {
 }
 
 impl Shift {
-    /// From one day to another.
+    /// Returns the shift that moves the day `from` to the day `to`.
     pub fn between(from: Date, to: Date, zone: TimeZone) -> Self {
         let days = (to - from).get_days();
         Self { days: days.into(), zone }
     }
 
-    /// One date.
+    /// Shifts a timestamp, given in Unix milliseconds.
     pub fn date(&self, ms: i64) -> Result<i64> {
         let out_of_range = |_| Problem::new("a date", format!("{} days later is out of range", self.days));
         let time = Timestamp::from_millisecond(ms).map_err(out_of_range)?.to_zoned_datetime(self.zone.clone());
@@ -44,14 +45,14 @@ impl Shift {
         Ok(moved.timestamp().as_millisecond())
     }
 
-    /// All dates of a course.
+    /// Shifts all scheduled dates of a course.
     pub fn course(&self, course: &mut Course) -> Result<()> {
-        each_date(course, &mut |date| self.date(date))
+        map_dates(course, &mut |date| self.date(date))
     }
 }
 
-/// Every date of a course that means something to come. When something was posted stays what it was.
-fn each_date(course: &mut Course, change: &mut dyn FnMut(i64) -> Result<i64>) -> Result<()> {
+/// Replaces each scheduled date in a course with the result of `change`. Announcements keep their posting times.
+fn map_dates(course: &mut Course, change: &mut dyn FnMut(i64) -> Result<i64>) -> Result<()> {
     let modules = course.modules.iter_mut().map(|module| &mut module.release_at);
     let materials = course.materials.iter_mut().map(|material| &mut material.release_at);
     let assignments = course

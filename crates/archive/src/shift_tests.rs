@@ -15,7 +15,7 @@ fn berlin() -> TimeZone {
 }
 
 #[test]
-fn what_is_due_at_midnight_stays_due_at_midnight_when_the_clocks_were_changed() {
+fn keeps_local_time_across_daylight_saving() {
     let shift = Shift { days: 182, zone: berlin() };
     let (before, after) = ("2026-10-12T21:59:59Z", "2027-04-12T21:59:59Z");
     assert_eq!(shift.date(ms(before)).unwrap(), ms(after), "summer to summer");
@@ -25,7 +25,7 @@ fn what_is_due_at_midnight_stays_due_at_midnight_when_the_clocks_were_changed() 
 }
 
 #[test]
-fn a_course_begins_on_its_new_first_day_and_keeps_its_distances() {
+fn shifts_course_to_new_start_date() {
     let assignment = Assignment { due_at: Some(ms("2026-10-12T21:59:59Z")), ..Assignment::default() };
     let module = Module { release_at: Some(ms("2026-10-04T22:00:00Z")), ..Module::default() };
     let mut course = Course { assignments: vec![assignment], modules: vec![module], ..Course::default() };
@@ -39,7 +39,7 @@ fn a_course_begins_on_its_new_first_day_and_keeps_its_distances() {
 
 proptest! {
     #[test]
-    fn the_clock_on_the_wall_says_the_same_but_in_an_hour_that_is_skipped(at in 0_i64..3_000_000_000, days in -4_000_i64..4_000) {
+    fn keeps_local_time_unless_hour_is_skipped(at in 0_i64..3_000_000_000, days in -4_000_i64..4_000) {
         let zone = berlin();
         let local = |ms| Timestamp::from_millisecond(ms).unwrap().to_zoned_datetime(zone.clone()).datetime();
         let at = at * 1_000 + 10_000 * DAY_MS;

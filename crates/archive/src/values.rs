@@ -1,9 +1,10 @@
-//! The notation of values: times as RFC 3339 in UTC, points and percentages as decimal strings, all of them exact.
+//! Lossless serde formats for archive values: RFC 3339 in UTC for times, and decimal strings for points and
+//! percentages.
 
-// serde hands a field over by reference, whatever it is.
+// serde always passes fields by reference, even options and small `Copy` types.
 #![allow(clippy::ref_option, clippy::trivially_copy_pass_by_ref)]
 
-/// A time, Unix milliseconds.
+/// Serialises an optional time in Unix milliseconds as an RFC 3339 string.
 pub mod time {
     use jiff::Timestamp;
     use serde::{Deserialize, Deserializer, Serializer, de::Error as _};
@@ -29,7 +30,7 @@ pub mod time {
     }
 }
 
-/// Points, in ten-thousandths.
+/// Serialises a score in ten-thousandths of a point as a decimal string.
 pub mod points {
     use lectern_grading::points;
     use serde::{Deserialize, Deserializer, Serializer, de::Error as _};
@@ -44,7 +45,7 @@ pub mod points {
     }
 }
 
-/// A percentage, in hundredths of a percent.
+/// Serialises a value in hundredths of a percent as a decimal string.
 pub mod percent {
     use lectern_grading::Percent;
     use serde::{Deserialize, Deserializer, Serializer, de::Error as _};
@@ -59,7 +60,7 @@ pub mod percent {
         percent.ok_or_else(|| D::Error::custom(format!("`{text}` is not a percentage; write it as 66.67")))
     }
 
-    /// One that may be absent.
+    /// Serialises an optional percentage.
     pub mod optional {
         use super::{Deserialize, Deserializer, Serializer};
 

@@ -1,4 +1,4 @@
-//! Writing an archive, one file after the other.
+//! Writes an archive, one file at a time.
 
 use std::collections::BTreeSet;
 use std::io::{Read, Seek, Write};
@@ -9,15 +9,15 @@ use zip::{CompressionMethod, DateTime, ZipWriter};
 
 use crate::course::Course;
 use crate::kinds::StoredFile;
-use crate::manifest::{Entry, FILES, FORMAT, MANIFEST, Manifest, RECORD, VERSION};
+use crate::manifest::{Entry, FILES_DIR, FORMAT, MANIFEST, Manifest, RECORD_DIR, VERSION};
 use crate::{Problem, Result};
 
-/// Readable for everybody, as any file is.
-const MODE: u32 = 0o644;
-/// Above this a zip file needs its larger headers.
-const LARGE: u64 = u32::MAX as u64;
+/// The Unix permissions of files in the archive: readable by everyone.
+const FILE_MODE: u32 = 0o644;
+/// Files of at least this size need ZIP64 headers.
+const ZIP64_THRESHOLD: u64 = u32::MAX as u64;
 
-/// An archive that is being written.
+/// Writes a course archive. Add the stored files and any records, then call `finish`.
 pub struct Writer<W: Write + Seek> {
     zip: ZipWriter<W>,
     entries: Vec<Entry>,
@@ -25,50 +25,51 @@ pub struct Writer<W: Write + Seek> {
 }
 
 impl<W: Write + Seek> Writer<W> {
-    /// Begins an archive of this course. Its files follow.
-    pub fn new(to: W, course: &Course) -> Result<Self> {
-        let mut writer = Self { zip: ZipWriter::new(to), entries: Vec::new(), paths: BTreeSet::new() };
+    /// Starts an archive and writes the course's JSON files. The caller must then add the stored files.
+    pub fn new(output: W, course: &Course) -> Result<Self> {
+        let mut writer = Self { zip: ZipWriter::new(output), entries: Vec::new(), paths: BTreeSet::new() };
         for (path, text) in course.to_files()? {
             writer.add(path.to_owned(), text.len() as u64, &*text)?;
         }
         Ok(writer)
     }
 
-    /// One of the course's files. Refused when the bytes are not what its digest says. Nothing is done for one that is there.
-    pub fn file(&mut self, file: &StoredFile, from: impl Read) -> Result<()> {
-        let path = format!("{FILES}{}", file.digest);
+    /// Adds one of the course's stored files, unless it was already added. Fails if the content doesn't match its
+    /// digest or size.
+    pub fn file(&mut self, file: &StoredFile, reader: impl Read) -> Result<()> {
+        let path = format!("{FILES_DIR}{}", file.digest);
         if self.paths.contains(&path) {
             return Ok(());
         }
-        let written = self.add(path, file.size, from)?;
+        let written = self.add(path, file.size, reader)?;
         if written.digest == file.digest && written.size == file.size {
             return Ok(());
         }
         Err(Problem::new(&file.name, "it does not match its digest"))
     }
 
-    /// Returns whether a file is in the archive already.
+    /// Returns true if a file with this digest was already added.
     pub fn has_file(&self, digest: &str) -> bool {
-        self.paths.contains(&format!("{FILES}{digest}"))
+        self.paths.contains(&format!("{FILES_DIR}{digest}"))
     }
 
-    /// Something to keep, that no import reads.
+    /// Adds a JSON file under `record/`. Records are for reference only and are never imported.
     pub fn record(&mut self, path: &str, value: &impl Serialize) -> Result<()> {
         let mut text = serde_json::to_vec_pretty(value).map_err(|error| Problem::new(path, error.to_string()))?;
         text.push(b'\n');
-        self.add(format!("{RECORD}{path}"), text.len() as u64, &*text).map(|_| ())
+        self.add(format!("{RECORD_DIR}{path}"), text.len() as u64, &*text).map(|_| ())
     }
 
-    fn add(&mut self, path: String, size: u64, mut from: impl Read) -> Result<Entry> {
+    fn add(&mut self, path: String, size: u64, mut reader: impl Read) -> Result<Entry> {
         let options = SimpleFileOptions::default()
             .compression_method(CompressionMethod::Deflated)
             .last_modified_time(DateTime::default())
-            .unix_permissions(MODE)
-            .large_file(size >= LARGE);
+            .unix_permissions(FILE_MODE)
+            .large_file(size >= ZIP64_THRESHOLD);
         self.zip.start_file(&*path, options).map_err(std::io::Error::from)?;
         let (mut hasher, mut size, mut buffer) = (blake3::Hasher::new(), 0, vec![0; 256 * 1024]);
         loop {
-            let read = from.read(&mut buffer)?;
+            let read = reader.read(&mut buffer)?;
             if read == 0 {
                 break;
             }
@@ -82,7 +83,7 @@ impl<W: Write + Seek> Writer<W> {
         Ok(entry)
     }
 
-    /// Writes the manifest, and returns what was written to. Without it the file is no archive.
+    /// Writes the manifest and returns the underlying writer. The archive is invalid until this is called.
     pub fn finish(mut self) -> Result<W> {
         let manifest = Manifest { format: FORMAT.into(), version: VERSION, entries: std::mem::take(&mut self.entries) };
         let text = serde_json::to_vec_pretty(&manifest).map_err(|error| Problem::new(MANIFEST, error.to_string()))?;

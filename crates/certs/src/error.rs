@@ -1,43 +1,43 @@
-//! Why a certificate was not made.
+//! The crate's error type.
 
 use std::io;
 use std::path::PathBuf;
 
-/// An error and its advice.
+/// An error while managing certificates. Where possible, the message tells the operator what to do.
 #[derive(Debug, thiserror::Error)]
 pub enum CertsError {
-    /// A file is in the way.
+    /// The file to create already exists.
     #[error("{} exists; add --renew to replace it (the old one goes to old/), or choose another --dir", path.display())]
     Exists {
-        /// Which.
+        /// The existing file.
         path: PathBuf,
     },
-    /// There is nothing to renew.
+    /// The certificate to renew doesn't exist.
     #[error("{} does not exist, so there is nothing to renew; create it without --renew", path.display())]
     Missing {
-        /// Which.
+        /// The missing certificate file.
         path: PathBuf,
     },
     /// A file cannot be read or written.
     #[error("{}: {source}", path.display())]
     File {
-        /// Which.
+        /// The file that couldn't be accessed.
         path: PathBuf,
-        /// The system's error.
+        /// The underlying I/O error.
         source: io::Error,
     },
-    /// The folder holds no authority that can be used.
+    /// The directory doesn't contain a usable certificate authority.
     #[error("{} contains no usable certificate authority: {problem}; create one with `certs ca`", dir.display())]
     NoAuthority {
-        /// Which folder.
+        /// The directory that was opened.
         dir: PathBuf,
-        /// Why.
+        /// Why the certificate authority can't be used.
         problem: String,
     },
-    /// The certificate cannot be made as asked for.
+    /// The requested name, host or node id is invalid.
     #[error("{0}")]
     Request(String),
-    /// The library refused.
+    /// `rcgen` failed to generate a key or certificate.
     #[error("the certificate can't be created: {0}")]
-    Making(#[from] rcgen::Error),
+    Generate(#[from] rcgen::Error),
 }

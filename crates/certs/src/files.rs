@@ -1,4 +1,4 @@
-//! Files that are written once, or replaced in one step with the old ones kept.
+//! File helpers that never lose data: files are either newly created, or replaced atomically with a backup in `old/`.
 
 use std::fs::{self, File};
 use std::io::{self, Write as _};
@@ -10,32 +10,33 @@ use lectern_atomic_file::Replacement;
 
 use crate::CertsError;
 
-/// For the owner alone.
+/// The file mode for private keys: accessible only to the owner.
 pub(crate) const SECRET: u32 = 0o600;
-/// For everybody.
+/// The file mode for certificates: readable by everyone.
 pub(crate) const PUBLIC: u32 = 0o644;
 
-/// Makes a folder for the owner alone, where it is missing.
-pub(crate) fn make_folder(dir: &Path) -> Result<(), CertsError> {
-    fs::DirBuilder::new().recursive(true).mode(0o700).create(dir).map_err(|source| at(dir, source))
+/// Creates a directory that only the owner can access, unless it already exists.
+pub(crate) fn create_private_dir(dir: &Path) -> Result<(), CertsError> {
+    fs::DirBuilder::new().recursive(true).mode(0o700).create(dir).map_err(|source| file_error(dir, source))
 }
 
-/// Reads a text.
+/// Reads a file into a string.
 pub(crate) fn read(path: &Path) -> Result<String, CertsError> {
-    fs::read_to_string(path).map_err(|source| at(path, source))
+    fs::read_to_string(path).map_err(|source| file_error(path, source))
 }
 
-/// The files of certificates in a folder, in the order of their names.
+/// Returns the `.pem` files in a directory, sorted by name.
 pub(crate) fn certificates(dir: &Path) -> Result<Vec<PathBuf>, CertsError> {
-    let entries =
-        fs::read_dir(dir).and_then(Iterator::collect::<io::Result<Vec<_>>>).map_err(|source| at(dir, source))?;
+    let entries = fs::read_dir(dir)
+        .and_then(Iterator::collect::<io::Result<Vec<_>>>)
+        .map_err(|source| file_error(dir, source))?;
     let mut paths: Vec<PathBuf> = entries.iter().map(fs::DirEntry::path).collect();
     paths.retain(|path| path.extension().is_some_and(|extension| extension == "pem"));
     paths.sort();
     Ok(paths)
 }
 
-/// Writes files that do not exist: all of them, or none.
+/// Creates all of the given files, or none of them. Fails if any already exists.
 pub(crate) fn create(files: &[(PathBuf, String, u32)]) -> Result<(), CertsError> {
     if let Some((path, ..)) = files.iter().find(|(path, ..)| path.exists()) {
         return Err(CertsError::Exists { path: path.clone() });
@@ -43,41 +44,41 @@ pub(crate) fn create(files: &[(PathBuf, String, u32)]) -> Result<(), CertsError>
     for (written, (path, text, mode)) in files.iter().enumerate() {
         if let Err(source) = write_new(path, text, *mode) {
             for (path, ..) in &files[..written] {
-                // The first error is the one that matters.
+                // Ignore cleanup errors, and report the original error.
                 let _ = fs::remove_file(path);
             }
-            return Err(at(path, source));
+            return Err(file_error(path, source));
         }
     }
     Ok(())
 }
 
-/// Replaces a file in one step, and keeps the old one.
+/// Atomically replaces a file, keeping the previous version in `old/`.
 pub(crate) fn replace(path: &Path, text: &str, mode: u32) -> Result<(), CertsError> {
-    let replacement = Replacement::new(path, text.as_bytes(), mode).map_err(|source| at(path, source))?;
-    replacement.file().sync_all().map_err(|source| at(path, source))?;
+    let replacement = Replacement::new(path, text.as_bytes(), mode).map_err(|source| file_error(path, source))?;
+    replacement.file().sync_all().map_err(|source| file_error(path, source))?;
     if path.exists() {
-        keep(path)?;
+        back_up(path)?;
     }
-    replacement.commit().map_err(|source| at(path, source))
+    replacement.commit().map_err(|source| file_error(path, source))
 }
 
-/// Links what is about to be replaced into `old/`.
-fn keep(path: &Path) -> Result<(), CertsError> {
+/// Hard-links a file into `old/` before it is replaced.
+fn back_up(path: &Path) -> Result<(), CertsError> {
     let old = path.parent().unwrap_or(Path::new(".")).join("old");
-    make_folder(&old)?;
+    create_private_dir(&old)?;
     let mut at_ms = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_millis();
     loop {
-        let kept = old.join(format!("{at_ms}-{}", name(path)));
-        match fs::hard_link(path, &kept) {
-            // Two that are replaced within one millisecond are both kept.
+        let backup = old.join(format!("{at_ms}-{}", file_name(path)));
+        match fs::hard_link(path, &backup) {
+            // The file was already backed up in this millisecond. Pick another name to keep both versions.
             Err(error) if error.kind() == io::ErrorKind::AlreadyExists => at_ms += 1,
-            linked => return linked.map_err(|source| at(&kept, source)),
+            linked => return linked.map_err(|source| file_error(&backup, source)),
         }
     }
 }
 
-fn name(path: &Path) -> String {
+fn file_name(path: &Path) -> String {
     path.file_name().unwrap_or_default().to_string_lossy().into_owned()
 }
 
@@ -87,6 +88,6 @@ fn write_new(path: &Path, text: &str, mode: u32) -> io::Result<()> {
     file.sync_all()
 }
 
-fn at(path: &Path, source: io::Error) -> CertsError {
+fn file_error(path: &Path, source: io::Error) -> CertsError {
     CertsError::File { path: path.to_owned(), source }
 }

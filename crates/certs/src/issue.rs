@@ -1,4 +1,4 @@
-//! Certificates of nodes, operators, tutors and collectors.
+//! Issues certificates for nodes, operators, tutors and metrics collectors.
 
 use std::net::IpAddr;
 use std::path::Path;
@@ -7,16 +7,16 @@ use lectern_tls::{Name, is_operator_name, read_certificates};
 use rcgen::{CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, KeyPair, KeyUsagePurpose, SanType};
 use x509_parser::prelude::{FromDer as _, GeneralName, X509Certificate};
 
-use crate::{Authority, CertsError, Issued, Term};
+use crate::{Authority, CertsError, Issued, ValidityPeriod};
 
-/// Returns whether it is an IP address, or can be a name in DNS.
+/// Returns true if the text is an IP address or a well-formed DNS name.
 fn is_host(text: &str) -> bool {
     let label =
         |label: &str| !label.is_empty() && label.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-');
     text.parse::<IpAddr>().is_ok() || text.split('.').all(label)
 }
 
-/// The names and IP addresses in a certificate; none where there is no such file.
+/// Returns the DNS names and IP addresses in a certificate file. The list is empty if the file can't be read.
 fn hosts_of(certificate: &Path) -> Vec<String> {
     let chain = read_certificates(certificate).unwrap_or_default();
     let parsed = chain.first().and_then(|first| X509Certificate::from_der(first).ok());
@@ -36,19 +36,25 @@ fn host(name: &GeneralName<'_>) -> Option<String> {
     }
 }
 
-/// Refuses what cannot stand in a certificate, or in the name of its file.
-fn require_name(name: &str, of: &str) -> Result<(), CertsError> {
+/// Rejects a name that can't be used in a certificate or in its file name.
+fn require_name(name: &str, role: &str) -> Result<(), CertsError> {
     if is_operator_name(name) {
         return Ok(());
     }
-    let message = format!("{name:?} is not a name for {of}; use at most 40 letters, digits, '-', '_' and '.'");
+    let message = format!("{name:?} is not a name for {role}; use at most 40 letters, digits, '-', '_' and '.'");
     Err(CertsError::Request(message))
 }
 
 impl Authority {
-    /// Makes the certificate of a node. `hosts` are names and IP addresses under which other people's clients call it; one that is
-    /// renewed without any keeps those that it has.
-    pub fn issue_node(&self, node: u64, hosts: &[String], term: Term, renew: bool) -> Result<Issued, CertsError> {
+    /// Issues a node certificate. `hosts` are the DNS names and IP addresses that third-party clients use to reach the
+    /// node. Renewing with empty `hosts` keeps the existing ones.
+    pub fn issue_node(
+        &self,
+        node: u64,
+        hosts: &[String],
+        validity: ValidityPeriod,
+        renew: bool,
+    ) -> Result<Issued, CertsError> {
         if node == 0 {
             return Err(CertsError::Request("0 is not a node's number".into()));
         }
@@ -57,34 +63,40 @@ impl Authority {
         }
         let name = Name::Node { cluster: self.cluster().to_owned(), node };
         let uses = vec![ExtendedKeyUsagePurpose::ServerAuth, ExtendedKeyUsagePurpose::ClientAuth];
-        self.issue(&name, &format!("node-{node}"), hosts, uses, term, renew)
+        self.issue(&name, &format!("node-{node}"), hosts, uses, validity, renew)
     }
 
-    /// Makes the certificate of an operator.
-    pub fn issue_operator(&self, name: &str, term: Term, renew: bool) -> Result<Issued, CertsError> {
+    /// Issues a client certificate for an operator.
+    pub fn issue_operator(&self, name: &str, validity: ValidityPeriod, renew: bool) -> Result<Issued, CertsError> {
         require_name(name, "an operator")?;
         let stem = format!("operator-{name}");
         let name = Name::Operator { cluster: self.cluster().to_owned(), name: name.to_owned() };
-        self.issue(&name, &stem, &[], vec![ExtendedKeyUsagePurpose::ClientAuth], term, renew)
+        self.issue(&name, &stem, &[], vec![ExtendedKeyUsagePurpose::ClientAuth], validity, renew)
     }
 
-    /// Makes the certificate of a tutor: it answers programs with it, and can call nobody.
-    pub fn issue_tutor(&self, name: &str, hosts: &[String], term: Term, renew: bool) -> Result<Issued, CertsError> {
+    /// Issues a server certificate for a tutor. It can't be used as a client certificate.
+    pub fn issue_tutor(
+        &self,
+        name: &str,
+        hosts: &[String],
+        validity: ValidityPeriod,
+        renew: bool,
+    ) -> Result<Issued, CertsError> {
         require_name(name, "a tutor")?;
         if let Some(host) = hosts.iter().find(|host| !is_host(host)) {
             return Err(CertsError::Request(format!("{host:?} is neither a host name nor an IP address")));
         }
         let stem = format!("tutor-{name}");
         let name = Name::Tutor { cluster: self.cluster().to_owned(), name: name.to_owned() };
-        self.issue(&name, &stem, hosts, vec![ExtendedKeyUsagePurpose::ServerAuth], term, renew)
+        self.issue(&name, &stem, hosts, vec![ExtendedKeyUsagePurpose::ServerAuth], validity, renew)
     }
 
-    /// Makes the certificate of a collector: it reads metrics with it, and nothing else.
-    pub fn issue_collector(&self, name: &str, term: Term, renew: bool) -> Result<Issued, CertsError> {
+    /// Issues a client certificate for a metrics collector. It only grants access to metrics.
+    pub fn issue_collector(&self, name: &str, validity: ValidityPeriod, renew: bool) -> Result<Issued, CertsError> {
         require_name(name, "a collector")?;
         let stem = format!("collector-{name}");
         let name = Name::Collector { cluster: self.cluster().to_owned(), name: name.to_owned() };
-        self.issue(&name, &stem, &[], vec![ExtendedKeyUsagePurpose::ClientAuth], term, renew)
+        self.issue(&name, &stem, &[], vec![ExtendedKeyUsagePurpose::ClientAuth], validity, renew)
     }
 
     fn issue(
@@ -93,19 +105,19 @@ impl Authority {
         stem: &str,
         hosts: &[String],
         uses: Vec<ExtendedKeyUsagePurpose>,
-        term: Term,
+        validity: ValidityPeriod,
         renew: bool,
     ) -> Result<Issued, CertsError> {
-        let term = self.within(term);
+        let validity = self.clamp_validity(validity);
         let key = KeyPair::generate()?;
-        let hosts = if renew && hosts.is_empty() { hosts_of(&self.certificate(stem)) } else { hosts.to_vec() };
+        let hosts = if renew && hosts.is_empty() { hosts_of(&self.certificate_path(stem)) } else { hosts.to_vec() };
         let mut params = CertificateParams::new(hosts)?;
         params.subject_alt_names.push(SanType::URI(name.to_string().try_into()?));
         params.distinguished_name = DistinguishedName::new();
         params.distinguished_name.push(DnType::OrganizationName, self.cluster());
-        params.distinguished_name.push(DnType::CommonName, name.words());
-        params.not_before = term.not_before;
-        params.not_after = term.not_after;
+        params.distinguished_name.push(DnType::CommonName, name.describe());
+        params.not_before = validity.not_before;
+        params.not_after = validity.not_after;
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         params.extended_key_usages = uses;
         params.use_authority_key_identifier_extension = true;

@@ -1,28 +1,29 @@
-//! Making certificates: a cluster's authority, and what it signs. `lectern-server certs` is the program.
+//! Creates a cluster's certificate authority (CA) and issues TLS certificates, for `lectern-server certs`. Start with
+//! `Authority`.
 //!
-//! An authority is a folder on an operator's machine:
+//! A CA is a directory on an operator's machine:
 //!
-//! | file | what | who needs it |
+//! | file | contents | needed by |
 //! |---|---|---|
-//! | `ca.pem` | the authority, and those before it that are still trusted | every node (`[tls] ca`), `--ca` |
-//! | `ca.key` | its key | nobody but the one who signs |
-//! | `succession.pem` | each authority signed by the one before it, and those before it | nobody: it is in each new certificate's chain |
-//! | `node-N.pem`, `node-N.key` | node N's certificate with its chain, and its key | node N |
-//! | `operator-NAME.pem`, `.key` | an operator's | that operator |
-//! | `tutor-NAME.pem`, `.key` | a tutor's | that tutor |
-//! | `collector-NAME.pem`, `.key` | a collector's, for metrics | that collector |
-//! | `old/` | what was replaced | nobody |
+//! | `ca.pem` | the CA certificate, and earlier ones that are still trusted | every node (`[tls] ca`), `--ca` |
+//! | `ca.key` | the CA's private key | only the operator who signs |
+//! | `succession.pem` | earlier CAs and their cross-signatures | nobody: it is copied into each new chain |
+//! | `node-N.pem`, `node-N.key` | node N's certificate chain and key | node N |
+//! | `operator-NAME.pem`, `.key` | an operator's certificate chain and key | that operator |
+//! | `tutor-NAME.pem`, `.key` | a tutor's certificate chain and key | that tutor |
+//! | `collector-NAME.pem`, `.key` | a metrics collector's certificate chain and key | that collector |
+//! | `old/` | replaced files | nobody |
 //!
-//! A new authority is signed by the one before it as well. Nodes show that signature in their chains: a program that was
-//! told the fingerprint of an old authority follows to the new one, for as long as the old one is valid.
+//! When the CA is rotated, the old CA cross-signs the new one, and nodes include that signature in their chains. A
+//! client that pinned the old CA's fingerprint therefore trusts the new CA until the old one expires.
 //!
-//! Nothing is overwritten: what exists stays unless it is to be renewed, and then it is moved to `old/`. Keys are for their
-//! owner's eyes only.
+//! Files are never overwritten. Renewing a certificate moves the old files to `old/`. Private keys are readable only by
+//! their owner.
 
 mod authority;
 mod error;
 mod files;
 mod issue;
 
-pub use authority::{Authority, Issued, Term};
+pub use authority::{Authority, Issued, ValidityPeriod};
 pub use error::CertsError;

@@ -1,4 +1,4 @@
-//! The contents of a submitted archive, as a tree of names. Nothing is unpacked, and the amount that is read is
+//! Lists the contents of a submitted zip or tar archive as a tree. Nothing is extracted, and the amount of data read is
 //! limited.
 
 use std::collections::BTreeMap;
@@ -7,28 +7,28 @@ use std::io::{self, Cursor, Read};
 use flate2::read::MultiGzDecoder;
 use zip::ZipArchive;
 
-use crate::{packed, text};
+use crate::{text, zip_file};
 
-/// The number of names that are listed; the others are counted.
-const SHOWN: usize = 2_000;
+/// The maximum number of lines in a listing. Further lines are only counted.
+const MAX_LINES: usize = 2_000;
 /// The maximum number of entries.
-const MOST: usize = 50_000;
-/// The size to which a compressed tar may unpack while its names are read.
-const UNPACKED: u64 = 512 * 1024 * 1024;
-/// The limit for a name that is longer than a tar header.
-const LONG_NAME: u64 = 64 * 1024;
-/// The number of bytes that are kept of a name, from its end. Long names cost little in an archive.
-const NAME: usize = 1_000;
-/// The number of parts that are kept of a name, from its end. A name can have thousands.
-const DEPTH: usize = 40;
-/// The size of a block in a tar.
-const BLOCK: usize = 512;
+const MAX_ENTRIES: usize = 50_000;
+/// The maximum number of bytes to decompress from a gzipped tar.
+const MAX_UNPACKED_BYTES: u64 = 512 * 1024 * 1024;
+/// The maximum size of a GNU or PAX record that holds a name too long for a tar header.
+const MAX_LONG_NAME_BYTES: u64 = 64 * 1024;
+/// Longer names are cut to this many trailing bytes, since a small archive can contain huge names.
+const MAX_NAME_BYTES: usize = 1_000;
+/// Deeper paths are cut to this many trailing components, since a path can have thousands.
+const MAX_DEPTH: usize = 40;
+/// The size of a tar block, in bytes.
+const BLOCK_SIZE: usize = 512;
 /// The marks of folders and files in a [`sort_key`].
 const FOLDER: char = '\u{1}';
 const FILE: char = '\u{2}';
 
-/// Tells by the name of a file whether it is an archive that can be listed.
-pub fn is_one(name: &str) -> bool {
+/// Returns true if the file name has the extension of a supported archive format.
+pub fn is_archive(name: &str) -> bool {
     kind(name).is_some()
 }
 
@@ -50,37 +50,41 @@ fn kind(name: &str) -> Option<Kind> {
     }
 }
 
-/// Lists the contents of an archive as a tree with sizes. An error says why it cannot be read.
+/// Lists an archive's contents as a tree with file sizes. Returns an error message if it can't be read.
 pub fn tree(name: &str, bytes: &[u8]) -> Result<String, String> {
     let entries = match kind(name) {
-        Some(Kind::Zip) => of_zip(bytes),
-        Some(Kind::Tar) => of_tar(bytes),
-        Some(Kind::TarGz) => of_tar(MultiGzDecoder::new(bytes)),
+        Some(Kind::Zip) => zip_entries(bytes),
+        Some(Kind::Tar) => tar_entries(bytes),
+        Some(Kind::TarGz) => tar_entries(MultiGzDecoder::new(bytes)),
         None => return Err("this is not an archive".into()),
     };
-    Ok(drawn(&entries.map_err(|error| format!("the archive cannot be read: {error}"))?))
+    Ok(format_tree(&entries.map_err(|error| format!("the archive cannot be read: {error}"))?))
 }
 
-/// A name with its directories, and the size of a file. Directories have no size.
+/// An entry's full path and size. The size is `None` for directories.
 type Entry = (String, Option<u64>);
 
 fn entry(mut name: String, size: Option<u64>) -> Entry {
-    let end = name.floor_char_boundary(name.len().saturating_sub(NAME));
+    let end = name.floor_char_boundary(name.len().saturating_sub(MAX_NAME_BYTES));
     (name.split_off(end), size)
 }
 
 fn check_count(entries: usize) -> io::Result<()> {
-    if entries > MOST { Err(io::Error::other(format!("it has more than {MOST} entries"))) } else { Ok(()) }
+    if entries > MAX_ENTRIES {
+        Err(io::Error::other(format!("it has more than {MAX_ENTRIES} entries")))
+    } else {
+        Ok(())
+    }
 }
 
-fn of_zip(bytes: &[u8]) -> io::Result<Vec<Entry>> {
+fn zip_entries(bytes: &[u8]) -> io::Result<Vec<Entry>> {
     let mut archive = ZipArchive::new(Cursor::new(bytes))?;
     let mut entries = Vec::new();
     check_count(archive.len())?;
     for at in 0..archive.len() {
         let file = archive.by_index_raw(at)?;
-        let name = packed::name_of(file.name_raw());
-        if !packed::is_of_the_system(&name) {
+        let name = zip_file::decode_entry_name(file.name_raw());
+        if !zip_file::is_os_metadata(&name) {
             let is_dir = file.is_dir() || name.ends_with('/');
             entries.push(entry(name, (!is_dir).then(|| file.size())));
         }
@@ -88,33 +92,33 @@ fn of_zip(bytes: &[u8]) -> io::Result<Vec<Entry>> {
     Ok(entries)
 }
 
-fn of_tar(mut tar: impl Read) -> io::Result<Vec<Entry>> {
+fn tar_entries(mut tar: impl Read) -> io::Result<Vec<Entry>> {
     let (mut entries, mut long, mut total) = (Vec::new(), None, 0_u64);
-    // An empty archive has blocks, too. A file without a whole block is no archive.
-    let mut first = [0; BLOCK];
+    // Even an empty tar has whole blocks, so reject a file that is shorter than one block.
+    let mut first = [0; BLOCK_SIZE];
     tar.read_exact(&mut first)?;
     let mut tar = first.as_slice().chain(tar);
-    let mut header = [0; BLOCK];
-    while read_whole(&mut tar, &mut header)? && header.iter().any(|byte| *byte != 0) {
-        let size = number(&header[124..136]).ok_or_else(|| io::Error::other("a size in it is not a number"))?;
-        let padded = size.div_ceil(BLOCK as u64).saturating_mul(BLOCK as u64);
-        total = total.saturating_add(padded).saturating_add(BLOCK as u64);
-        if total > UNPACKED {
-            return Err(io::Error::other(format!("it unpacks to more than {} MiB", UNPACKED >> 20)));
+    let mut header = [0; BLOCK_SIZE];
+    while read_block(&mut tar, &mut header)? && header.iter().any(|byte| *byte != 0) {
+        let size = parse_number(&header[124..136]).ok_or_else(|| io::Error::other("a size in it is not a number"))?;
+        let padded = size.div_ceil(BLOCK_SIZE as u64).saturating_mul(BLOCK_SIZE as u64);
+        total = total.saturating_add(padded).saturating_add(BLOCK_SIZE as u64);
+        if total > MAX_UNPACKED_BYTES {
+            return Err(io::Error::other(format!("it unpacks to more than {} MiB", MAX_UNPACKED_BYTES >> 20)));
         }
         match header[156] {
-            // A name that is too long for the next header.
-            b'L' | b'x' if size <= LONG_NAME => {
+            // A GNU or PAX record with the long name of the next entry.
+            b'L' | b'x' if size <= MAX_LONG_NAME_BYTES => {
                 let mut bytes = vec![0; usize::try_from(padded).unwrap_or(0)];
                 tar.read_exact(&mut bytes)?;
                 bytes.truncate(usize::try_from(size).unwrap_or(0));
-                let words = text_of(&bytes);
-                long = if header[156] == b'L' { Some(words) } else { path_of_pax(&words).or(long) };
+                let record = parse_string(&bytes);
+                long = if header[156] == b'L' { Some(record) } else { pax_path(&record).or(long) };
                 continue;
             }
             b'g' => {}
             kind => {
-                let (prefix, name) = (text_of(&header[345..500]), text_of(&header[..100]));
+                let (prefix, name) = (parse_string(&header[345..500]), parse_string(&header[..100]));
                 let is_ustar = header[257..262] == *b"ustar" && !prefix.is_empty();
                 let short = if is_ustar { format!("{prefix}/{name}") } else { name };
                 let name = long.take().unwrap_or(short);
@@ -130,31 +134,31 @@ fn of_tar(mut tar: impl Read) -> io::Result<Vec<Entry>> {
     Ok(entries)
 }
 
-/// Reads a block; `false` at the end of the archive.
-fn read_whole(from: &mut impl Read, block: &mut [u8]) -> io::Result<bool> {
-    match from.read_exact(block) {
+/// Reads a whole block. Returns false at the end of the archive.
+fn read_block(reader: &mut impl Read, block: &mut [u8]) -> io::Result<bool> {
+    match reader.read_exact(block) {
         Ok(()) => Ok(true),
         Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => Ok(false),
         Err(error) => Err(error),
     }
 }
 
-/// Reads an octal number, or a large one in base 256.
-fn number(field: &[u8]) -> Option<u64> {
+/// Parses a numeric tar header field, which is octal, or base 256 for large values.
+fn parse_number(field: &[u8]) -> Option<u64> {
     if field[0] & 0x80 != 0 {
         return field[1..].iter().try_fold(0_u64, |sum, byte| sum.checked_mul(256)?.checked_add((*byte).into()));
     }
-    let digits = text_of(field);
+    let digits = parse_string(field);
     let digits = digits.trim();
     if digits.is_empty() { Some(0) } else { u64::from_str_radix(digits, 8).ok() }
 }
 
-fn text_of(field: &[u8]) -> String {
+fn parse_string(field: &[u8]) -> String {
     String::from_utf8_lossy(field.split(|byte| *byte == 0).next().unwrap_or_default()).into_owned()
 }
 
-/// Finds the path in records such as `18 path=a/long/name`.
-fn path_of_pax(records: &str) -> Option<String> {
+/// Finds the path in PAX records such as `18 path=a/long/name`.
+fn pax_path(records: &str) -> Option<String> {
     let record = |line: &str| Some(line.split_once(' ')?.1.strip_prefix("path=")?.to_owned());
     records.lines().find_map(record)
 }
@@ -165,7 +169,7 @@ fn path_of_pax(records: &str) -> Option<String> {
 fn sort_key((path, size): &Entry) -> String {
     let parts: Vec<&str> = path.split(['/', '\\']).filter(|part| !part.is_empty() && *part != ".").collect();
     let mut key = String::new();
-    for (index, part) in parts.iter().enumerate().skip(parts.len().saturating_sub(DEPTH)) {
+    for (index, part) in parts.iter().enumerate().skip(parts.len().saturating_sub(MAX_DEPTH)) {
         key.push(if size.is_some() && index + 1 == parts.len() { FILE } else { FOLDER });
         key.push_str(&text::clean(part));
         key.push('\0');
@@ -174,14 +178,14 @@ fn sort_key((path, size): &Entry) -> String {
 }
 
 /// Draws the tree from sorted paths. A node for each folder would take a kilobyte for two bytes of a name.
-fn drawn(entries: &[Entry]) -> String {
+fn format_tree(entries: &[Entry]) -> String {
     let sorted: BTreeMap<String, Option<u64>> = entries.iter().map(|entry| (sort_key(entry), entry.1)).collect();
     let (mut lines, mut hidden, mut previous) = (Vec::new(), 0, "");
     for (key, size) in &sorted {
         let parts = || key.split_terminator('\0');
         let shared = parts().zip(previous.split_terminator('\0')).take_while(|(own, other)| own == other).count();
         for (depth, part) in parts().enumerate().skip(shared) {
-            if lines.len() == SHOWN {
+            if lines.len() == MAX_LINES {
                 hidden += 1;
                 continue;
             }
@@ -236,7 +240,7 @@ mod tests {
     }
 
     #[test]
-    fn a_tar_is_a_tree_packed_or_not() {
+    fn lists_plain_and_gzipped_tar() {
         let plain = tree("work.tar", &tar()).unwrap();
         assert!(plain.starts_with("3 files, "), "{plain}");
         assert!(plain.contains("\nsrc/\n  main.py  ("), "{plain}");
@@ -247,54 +251,54 @@ mod tests {
     }
 
     #[test]
-    fn of_a_name_without_end_its_end_is_listed() {
+    fn truncates_start_of_long_name() {
         let name = "x".repeat(60_000) + "/end.py";
         let tar = [member("././@LongLink", b'L', name.as_bytes()), member("x", b'0', b"12")].concat();
-        let words = tree("work.tar", &tar).unwrap();
-        assert!(words.contains("end.py") && words.len() < 2 * NAME, "{} bytes", words.len());
+        let listing = tree("work.tar", &tar).unwrap();
+        assert!(listing.contains("end.py") && listing.len() < 2 * MAX_NAME_BYTES, "{} bytes", listing.len());
     }
 
     #[test]
-    fn a_zip_is_a_tree_and_its_names_write_no_lines_of_their_own() {
+    fn zip_names_cannot_inject_lines() {
         let mut zip = zip::ZipWriter::new(Cursor::new(Vec::new()));
         for name in ["hw1/a.py", "hw1/b\nforged.py", "../../etc/passwd"] {
             zip.start_file(name, zip::write::SimpleFileOptions::default()).unwrap();
             zip.write_all(b"1234").unwrap();
         }
-        let words = tree("work.ZIP", &zip.finish().unwrap().into_inner()).unwrap();
-        assert!(words.contains("hw1/\n  a.py  (") && words.contains("../\n  ../\n    etc/"), "{words}");
-        assert_eq!(words.lines().filter(|line| line.contains("forged")).count(), 1, "{words}");
-        assert!(!words.lines().any(|line| line.starts_with("forged")), "{words}");
+        let listing = tree("work.ZIP", &zip.finish().unwrap().into_inner()).unwrap();
+        assert!(listing.contains("hw1/\n  a.py  (") && listing.contains("../\n  ../\n    etc/"), "{listing}");
+        assert_eq!(listing.lines().filter(|line| line.contains("forged")).count(), 1, "{listing}");
+        assert!(!listing.lines().any(|line| line.starts_with("forged")), "{listing}");
     }
 
     #[test]
-    fn names_from_windows_are_whole_and_what_a_mac_adds_is_left_out() {
+    fn decodes_windows_names_and_skips_mac_metadata() {
         let mut zip = zip::ZipWriter::new(Cursor::new(Vec::new()));
         for name in ["hw1/Loesung.py", "__MACOSX/hw1/._Loesung.py", "hw1/.DS_Store"] {
             zip.start_file(name, zip::write::SimpleFileOptions::default()).unwrap();
         }
         let mut bytes = zip.finish().unwrap().into_inner();
-        // As Explorer writes it: ö is one byte, of code page 850.
+        // Windows Explorer encodes names in code page 850, where ö is the single byte 0x94.
         while let Some(at) = bytes.windows(4).position(|four| four == b"Loes") {
             bytes[at + 1..at + 3].copy_from_slice(b"\x94\x94");
         }
-        let words = tree("work.zip", &bytes).unwrap();
-        assert!(words.starts_with("1 file, ") && words.contains("\nhw1/\n  Löösung.py  ("), "{words}");
-        assert!(!words.contains("MACOSX") && !words.contains("DS_Store"), "{words}");
+        let listing = tree("work.zip", &bytes).unwrap();
+        assert!(listing.starts_with("1 file, ") && listing.contains("\nhw1/\n  Löösung.py  ("), "{listing}");
+        assert!(!listing.contains("MACOSX") && !listing.contains("DS_Store"), "{listing}");
     }
 
     #[test]
-    fn what_is_no_archive_says_so() {
+    fn rejects_invalid_archives() {
         assert!(tree("a.zip", b"PK no").is_err());
         assert!(tree("a.tgz", b"no").is_err());
         assert!(tree("a.tar", &[b'9'; 512]).is_err());
         assert!(tree("a.txt", b"").is_err());
-        assert!(is_one("A.TAR.GZ") && !is_one("a.gz"));
+        assert!(is_archive("A.TAR.GZ") && !is_archive("a.gz"));
     }
 
     proptest::proptest! {
         #[test]
-        fn no_bytes_make_it_panic(bytes in proptest::collection::vec(0..=255_u8, 0..1500)) {
+        fn arbitrary_input_does_not_panic(bytes in proptest::collection::vec(0..=255_u8, 0..1500)) {
             for name in ["a.zip", "a.tar", "a.tgz"] {
                 let _ = tree(name, &bytes);
             }
@@ -303,7 +307,7 @@ mod tests {
 
     #[test]
     fn limits_are_named() {
-        let error = tree("a.tar", &header("a", b'0', 0).repeat(MOST + 1)).unwrap_err();
+        let error = tree("a.tar", &header("a", b'0', 0).repeat(MAX_ENTRIES + 1)).unwrap_err();
         assert!(error.ends_with("it has more than 50000 entries"), "{error}");
         let error = tree("a.tar", &header("a", b'0', 600 << 20)).unwrap_err();
         assert!(error.ends_with("it unpacks to more than 512 MiB"), "{error}");
@@ -312,7 +316,7 @@ mod tests {
     #[test]
     fn lines_over_the_limit_are_counted() {
         let entries: Vec<Entry> = (0..100).map(|top| (format!("{top}/{}f", "d/".repeat(28)), Some(1))).collect();
-        let drawn = drawn(&entries);
-        assert_eq!((drawn.lines().count(), drawn.lines().last()), (SHOWN + 3, Some("... and 1000 more lines")));
+        let drawn = format_tree(&entries);
+        assert_eq!((drawn.lines().count(), drawn.lines().last()), (MAX_LINES + 3, Some("... and 1000 more lines")));
     }
 }

@@ -1,4 +1,4 @@
-//! Arguments of several subcommands.
+//! Command-line arguments that several subcommands share.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -7,8 +7,8 @@ use std::time::Duration;
 
 use clap::Args;
 
-/// The heading for the global options in the help. Options that follow them need a heading of their own, because clap
-/// continues with the last one.
+/// The help heading for global options. Options declared after them need their own heading, because clap keeps using
+/// the last one.
 pub const GLOBAL_OPTIONS: &str = "Global options";
 
 /// Options of every subcommand.
@@ -18,7 +18,7 @@ pub struct GlobalArgs {
     /// Print JSON for scripts.
     #[arg(long, global = true)]
     pub json: bool,
-    /// Address of a node, HOST:PORT; may be given several times or as a list with commas.
+    /// Address of a node, HOST:PORT. Repeat the option or separate several with commas.
     #[arg(long = "endpoint", global = true, value_name = "HOST:PORT", value_delimiter = ',')]
     pub endpoints: Vec<String>,
     /// The saved connection to use.
@@ -30,23 +30,24 @@ pub struct GlobalArgs {
     /// A file with the cluster's certificate authority (ca.pem), if its address has no fingerprint.
     #[arg(long, global = true, value_name = "FILE")]
     pub ca: Option<PathBuf>,
-    /// An operator's certificate and key. Programs for operators fill it in.
+    /// Paths to an operator's certificate and key. Set by the operator programs.
     #[arg(skip)]
     pub certificate: Option<(PathBuf, PathBuf)>,
-    /// The key of an operator without a certificate, and their name. Programs for operators fill it in.
+    /// The key file and name of an operator who has no certificate. Set by the operator programs.
     #[arg(skip)]
     pub operator_key: Option<(PathBuf, String)>,
-    /// The command saves the profile, which need not exist before ([`crate::shared::SharedCommand::saves_profile`]).
+    /// Whether the command saves the profile, so the profile may not exist yet. See
+    /// [`crate::shared::SharedCommand::saves_profile`].
     #[arg(skip)]
     pub saves_profile: bool,
-    /// How long to keep trying without an answer, such as 10s or 2m. Uploads and downloads end then, too.
+    /// How long to keep trying without an answer, such as 10s or 2m. Also applies to uploads and downloads.
     #[arg(long, global = true, value_name = "TIME", value_parser = duration)]
     pub timeout: Option<Duration>,
 }
 
-/// The folder for saved files.
+/// Options for where to save files.
 #[derive(Args, Clone, Debug, Default)]
-pub struct IntoArg {
+pub struct SaveDirArg {
     /// The folder to save into.
     #[arg(long, default_value = ".")]
     pub dir: PathBuf,
@@ -58,28 +59,28 @@ pub struct IntoArg {
 /// The option to replace an existing file.
 #[derive(Args, Clone, Copy, Debug, Default)]
 pub struct ForceArg {
-    /// Replace an existing file that is different.
+    /// Replace an existing file that has different content.
     #[arg(long)]
     pub force: bool,
 }
 
-/// The pages of a text to print.
+/// Options that select which pages of a document to print.
 #[derive(Args, Clone, Copy, Debug)]
 pub struct PagesArg {
-    /// The first page.
+    /// The first page to print.
     #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..))]
     pub page: u32,
-    /// How many pages, at most 100.
+    /// How many pages to print, at most 100.
     #[arg(long, default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=100))]
     pub pages: u32,
 }
 
-/// Parses `500ms`, `10s`, `2m`, `1h`, `7d`; a bare number is seconds.
+/// Parses a duration such as `500ms`, `10s`, `2m`, `1h` or `7d`. A bare number means seconds.
 pub fn duration(text: &str) -> Result<Duration, String> {
     let problem = || format!("`{text}` is not a length of time; write 500ms, 10s, 2m or 1h");
     let digits = text.find(|c: char| !c.is_ascii_digit()).unwrap_or(text.len());
     let number: u64 = text[..digits].parse().map_err(|_| problem())?;
-    let seconds = |each: u64| number.checked_mul(each).map(Duration::from_secs).ok_or_else(problem);
+    let seconds = |unit_seconds: u64| number.checked_mul(unit_seconds).map(Duration::from_secs).ok_or_else(problem);
     match &text[digits..] {
         "ms" => Ok(Duration::from_millis(number)),
         "" | "s" => seconds(1),
@@ -90,12 +91,12 @@ pub fn duration(text: &str) -> Result<Duration, String> {
     }
 }
 
-/// A course by its slug: `cs101`.
+/// A course argument, given as a slug such as `cs101`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CourseArg(String);
 
 impl CourseArg {
-    /// Takes a slug or an id.
+    /// Creates a course argument from a slug or an id.
     pub fn new(slug: &str) -> Self {
         Self(slug.to_owned())
     }
@@ -118,7 +119,8 @@ impl fmt::Display for CourseArg {
     }
 }
 
-/// An assignment by its course and its own slug: `cs101/hw3`. Materials are named the same way: `cs101/notes`.
+/// A reference to an assignment by course slug and assignment slug, such as `cs101/hw3`. Also used for materials, such
+/// as `cs101/notes`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct AssignmentRef {
     /// The course's slug.
@@ -128,7 +130,7 @@ pub struct AssignmentRef {
 }
 
 impl AssignmentRef {
-    /// Names an assignment by two slugs.
+    /// Creates a reference from a course slug and an assignment slug.
     pub fn new(course: &str, assignment: &str) -> Self {
         Self { course: course.to_owned(), assignment: assignment.to_owned() }
     }
@@ -139,8 +141,8 @@ impl FromStr for AssignmentRef {
 
     fn from_str(text: &str) -> Result<Self, String> {
         match text.split_once('/') {
-            Some((course, thing)) if !course.is_empty() && !thing.is_empty() && !thing.contains('/') => {
-                Ok(Self { course: course.to_owned(), assignment: thing.to_owned() })
+            Some((course, slug)) if !course.is_empty() && !slug.is_empty() && !slug.contains('/') => {
+                Ok(Self { course: course.to_owned(), assignment: slug.to_owned() })
             }
             _ => Err(format!("`{text}` is not of the form COURSE/NAME, such as cs101/hw3")),
         }
@@ -153,12 +155,12 @@ impl fmt::Display for AssignmentRef {
     }
 }
 
-/// A thread by its number in a course: `cs101/12`.
+/// A reference to a thread by course slug and thread number, such as `cs101/12`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NumberedArg {
     /// The course's slug.
     pub course: String,
-    /// The number.
+    /// The thread's number within the course.
     pub number: u64,
 }
 
@@ -179,7 +181,7 @@ impl fmt::Display for NumberedArg {
     }
 }
 
-/// A course, or one assignment of it: `cs101` or `cs101/hw3`.
+/// An argument that names either a whole course (`cs101`) or one assignment (`cs101/hw3`).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ScopeArg {
     /// The course's slug.
@@ -193,8 +195,8 @@ impl FromStr for ScopeArg {
 
     fn from_str(text: &str) -> Result<Self, String> {
         if text.contains('/') {
-            let both: AssignmentRef = text.parse()?;
-            return Ok(Self { course: both.course, assignment: both.assignment });
+            let reference: AssignmentRef = text.parse()?;
+            return Ok(Self { course: reference.course, assignment: reference.assignment });
         }
         let course: CourseArg = text.parse()?;
         Ok(Self { course: course.0, assignment: String::new() })
@@ -206,7 +208,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn things_are_named_by_slugs() {
+    fn parses_slug_references() {
         let hw: AssignmentRef = "cs101/hw3".parse().unwrap();
         assert_eq!((hw.course.as_str(), hw.assignment.as_str()), ("cs101", "hw3"));
         let thread: NumberedArg = "cs101/12".parse().unwrap();
@@ -220,7 +222,7 @@ mod tests {
     }
 
     #[test]
-    fn durations_carry_their_unit() {
+    fn parses_durations_with_units() {
         assert_eq!(duration("500ms"), Ok(Duration::from_millis(500)));
         assert_eq!(duration("2m"), Ok(Duration::from_mins(2)));
         assert_eq!(duration("7"), Ok(Duration::from_secs(7)));

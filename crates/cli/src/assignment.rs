@@ -1,4 +1,4 @@
-//! Assignments: `assignment list`, `assignment show`.
+//! The `assignment list` and `assignment show` subcommands, and helpers that describe assignments.
 
 use clap::Subcommand;
 use lectern_proto::v1;
@@ -7,22 +7,22 @@ use crate::args::{AssignmentRef, CourseArg};
 use crate::table::{cut, keep, spare};
 use crate::{Result, Session, json, lateness, pages, rubric, team, text, tutor};
 
-/// Commands for everybody about assignments.
+/// Commands for viewing assignments.
 #[derive(Subcommand, Debug)]
 pub enum ReadCommand {
     /// List the assignments of a course.
     List {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
     },
-    /// Show an assignment: the task, its dates, and your state.
+    /// Show an assignment: the task, its dates, and your status.
     Show {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
     },
 }
 
-/// Runs one of the commands.
+/// Runs `assignment list` or `assignment show`.
 pub async fn read(command: &ReadCommand, session: &Session) -> Result<()> {
     match command {
         ReadCommand::List { course } => list(course, session).await,
@@ -58,7 +58,7 @@ async fn list(course: &CourseArg, session: &Session) -> Result<()> {
                 settings.title.clone(),
                 text::points(settings.points_possible),
                 text::optional_time(due_at_ms),
-                standing(assignment),
+                status_text(assignment),
             ]
         });
         let columns = [keep("assignment"), cut("title"), spare("points"), keep("due"), cut("state")];
@@ -66,8 +66,8 @@ async fn list(course: &CourseArg, session: &Session) -> Result<()> {
     })
 }
 
-/// Describes the state of an assignment: for students their own, for staff that of the class.
-fn standing(assignment: &v1::Assignment) -> String {
+/// Describes an assignment's status. Students get their own status, and staff get submission counts for the class.
+fn status_text(assignment: &v1::Assignment) -> String {
     let published = assignment.settings.as_ref().is_some_and(|settings| settings.published);
     if let Some(counts) = &assignment.counts {
         let hidden = if published { "" } else { " · not published" };
@@ -96,18 +96,19 @@ async fn show(assignment: &AssignmentRef, session: &Session) -> Result<()> {
     let response = fetch(assignment, session).await?;
     let now_ms = response.now_ms;
     let assignment = response.assignment.unwrap_or_default();
-    let group = group_of(&assignment, session).await;
+    let group = group_slug(&assignment, session).await;
     session.show(json::assignment(&assignment), || describe(&assignment, &group, now_ms))
 }
 
 /// Prints an assignment that was just created or changed, without its description.
 pub async fn show_settings(assignment: &v1::Assignment, session: &Session) -> Result<()> {
-    let group = group_of(assignment, session).await;
-    session.show(json::assignment(assignment), || facts(assignment, &group, text::now_ms()).join("\n"))
+    let group = group_slug(assignment, session).await;
+    session.show(json::assignment(assignment), || summary_lines(assignment, &group, text::now_ms()).join("\n"))
 }
 
-/// Returns the slug of the assignment's group, for people; empty without one. A failure here does not fail the command.
-async fn group_of(assignment: &v1::Assignment, session: &Session) -> String {
+/// Looks up the slug of the assignment's group for text output. Returns an empty string if there is no group or the
+/// lookup fails.
+async fn group_slug(assignment: &v1::Assignment, session: &Session) -> String {
     let group_id = assignment.settings.as_ref().map(|settings| &*settings.group).unwrap_or_default();
     if group_id.is_empty() || session.is_json() {
         return String::new();
@@ -117,9 +118,9 @@ async fn group_of(assignment: &v1::Assignment, session: &Session) -> String {
     groups.into_iter().find(|group| group.group_id == group_id).map(|group| group.slug).unwrap_or_default()
 }
 
-/// Describes an assignment for people, at a moment of cluster time.
+/// Formats an assignment as text. Relative dates are calculated from the cluster time `now_ms`.
 fn describe(assignment: &v1::Assignment, group: &str, now_ms: i64) -> String {
-    let mut lines = facts(assignment, group, now_ms);
+    let mut lines = summary_lines(assignment, group, now_ms);
     if assignment.content_hidden {
         lines.push("The task and its files are shown when it opens.".into());
     }
@@ -127,23 +128,24 @@ fn describe(assignment: &v1::Assignment, group: &str, now_ms: i64) -> String {
     if !description.is_empty() {
         lines.extend([String::new(), text::clean_body(description)]);
     }
-    if let Some(judged_by) = &assignment.rubric {
-        lines.extend([String::new(), "How it is judged:".into(), rubric::describe(judged_by)]);
+    if let Some(grading_rubric) = &assignment.rubric {
+        lines.extend([String::new(), "How it is judged:".into(), rubric::describe(grading_rubric)]);
     }
     lines.join("\n")
 }
 
-/// Lists the title and the settings of an assignment, a line each.
-fn facts(assignment: &v1::Assignment, group: &str, now_ms: i64) -> Vec<String> {
+/// Formats an assignment's title and settings, one per line.
+fn summary_lines(assignment: &v1::Assignment, group: &str, now_ms: i64) -> Vec<String> {
     let settings = assignment.settings.clone().unwrap_or_default();
     let (unlock, due, lock) = match assignment.mine {
         Some(mine) => (mine.unlock_at_ms, mine.due_at_ms, mine.lock_at_ms),
         None => (settings.unlock_at_ms, settings.due_at_ms, settings.lock_at_ms),
     };
-    let date = |date: Option<i64>| date.map(|at| format!("{} ({})", text::time(at), text::distance(at, now_ms)));
-    let late = assignment.mine.and_then(|mine| lateness::cost(mine.late_policy, mine.late_days_left));
-    let some = |text: String| Some(text).filter(|text| !text.is_empty());
-    let now = if assignment.names_hidden { ": you see numbers instead until all grades are posted" } else { "" };
+    let date = |date: Option<i64>| date.map(|at| format!("{} ({})", text::time(at), text::relative_time(at, now_ms)));
+    let late = assignment.mine.and_then(|mine| lateness::describe_penalty(mine.late_policy, mine.late_days_left));
+    let non_empty = |text: String| Some(text).filter(|text| !text.is_empty());
+    let hidden_note =
+        if assignment.names_hidden { ": you see numbers instead until all grades are posted" } else { "" };
     let rows = [
         ("Opens", date(unlock)),
         ("Due", date(due)),
@@ -151,20 +153,20 @@ fn facts(assignment: &v1::Assignment, group: &str, now_ms: i64) -> Vec<String> {
         ("Regrade", date(settings.regrades_until_ms)),
         ("Late", late),
         ("Takes", Some(json::submission_types(&settings).join(", "))),
-        ("Files", some(settings.allowed_extensions.join(", "))),
+        ("Files", non_empty(settings.allowed_extensions.join(", "))),
         ("Attempts", attempts(assignment, &settings)),
-        ("Group", some(text::clean(group))),
+        ("Group", non_empty(text::clean(group))),
         ("Team", teams(assignment)),
-        ("Topics", some(text::clean(&settings.topics.join(", ")))),
-        ("Tutor", tutor::ceiling_in_words(settings.tutor_ceiling()).map(Into::into)),
-        ("State", Some(standing(assignment))),
-        ("Names", settings.anonymous_grading.then(|| format!("graded anonymously{now}"))),
+        ("Topics", non_empty(text::clean(&settings.topics.join(", ")))),
+        ("Tutor", tutor::describe_ceiling(settings.tutor_ceiling()).map(Into::into)),
+        ("State", Some(status_text(assignment))),
+        ("Names", settings.anonymous_grading.then(|| format!("graded anonymously{hidden_note}"))),
     ];
     let attached = assignment.attachments.iter().map(|file| {
-        let words = format!("{} ({})", text::clean(&file.name), text::size(file.size));
-        ("Attached", Some(words))
+        let value = format!("{} ({})", text::clean(&file.name), text::size(file.size));
+        ("Attached", Some(value))
     });
-    let rows = rows.into_iter().chain(attached).filter_map(|(label, words)| Some(format!("{label:8} {}", words?)));
+    let rows = rows.into_iter().chain(attached).filter_map(|(label, value)| Some(format!("{label:8} {}", value?)));
     let (title, points) = (text::clean(&settings.title), text::points(settings.points_possible));
     let title = format!("{}/{} – {title} ({points} points)", assignment.course_slug, assignment.slug);
     std::iter::once(title).chain(rows).collect()
@@ -181,16 +183,16 @@ fn attempts(assignment: &v1::Assignment, settings: &v1::AssignmentSettings) -> O
 }
 
 fn teams(assignment: &v1::Assignment) -> Option<String> {
-    let with = match &assignment.team {
+    let description = match &assignment.team {
         Some(team) => format!("{}: {}", text::clean(&team.name), text::clean(&team::members(team))),
         None => format!("the teams of {}", assignment.team_set),
     };
-    Some(with).filter(|_| !assignment.team_set.is_empty())
+    Some(description).filter(|_| !assignment.team_set.is_empty())
 }
 
-/// Returns what may be submitted: `text, files (pdf, txt)`.
+/// Describes the accepted submission types and file extensions, such as `text or files (pdf, txt)`.
 pub fn accepted(settings: &v1::AssignmentSettings) -> String {
-    let mut ways: Vec<&str> = settings
+    let mut kinds: Vec<&str> = settings
         .submission_types()
         .map(|kind| match kind {
             v1::SubmissionType::Text => "text",
@@ -201,22 +203,22 @@ pub fn accepted(settings: &v1::AssignmentSettings) -> String {
             v1::SubmissionType::None | v1::SubmissionType::Unspecified => "nothing",
         })
         .collect();
-    ways.dedup();
+    kinds.dedup();
     let extensions = settings.allowed_extensions.join(", ");
-    let ways = ways.join(" or ");
-    if extensions.is_empty() { ways } else { format!("{ways} ({extensions})") }
+    let kinds = kinds.join(" or ");
+    if extensions.is_empty() { kinds } else { format!("{kinds} ({extensions})") }
 }
 
-/// Returns whether a kind of submission is accepted.
+/// Returns true if the assignment accepts any of the given submission types.
 pub fn accepts(settings: &v1::AssignmentSettings, kinds: &[v1::SubmissionType]) -> bool {
     settings.submission_types().any(|kind| kinds.contains(&kind))
 }
 
-/// Returns whether a file of that name is accepted, by its ending.
-pub fn is_taken(name: &str, settings: &v1::AssignmentSettings) -> bool {
+/// Returns true if the assignment accepts files with this name's extension.
+pub fn accepts_file(name: &str, settings: &v1::AssignmentSettings) -> bool {
     let (name, allowed) = (name.to_lowercase(), &settings.allowed_extensions);
-    let has = |ending: &String| name.strip_suffix(&**ending).is_some_and(|stem| stem.ends_with('.'));
-    allowed.is_empty() || allowed.iter().any(has)
+    let has_extension = |ending: &String| name.strip_suffix(&**ending).is_some_and(|stem| stem.ends_with('.'));
+    allowed.is_empty() || allowed.iter().any(has_extension)
 }
 
 #[cfg(test)]
@@ -231,7 +233,7 @@ mod tests {
     }
 
     #[test]
-    fn students_read_their_own_number_of_attempts_and_what_lateness_costs_them() {
+    fn shows_own_attempts_and_late_policy() {
         let late = v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 0 };
         let mine = v1::MySubmissionState {
             attempts_used: 1,
@@ -248,8 +250,8 @@ mod tests {
     }
 
     #[test]
-    fn excused_beats_everything() {
+    fn excused_status_takes_precedence() {
         let mine = v1::MySubmissionState { excused: true, score: Some(POINT), late: true, ..Default::default() };
-        assert_eq!(standing(&assignment(mine)), "excused");
+        assert_eq!(status_text(&assignment(mine)), "excused");
     }
 }

@@ -1,4 +1,4 @@
-//! The tests of an assignment on this machine: a zip, or a folder that is packed into one, as runners take it.
+//! Prepares an assignment's test bundle for runners, from a local zip file or a folder that is zipped first.
 
 use std::fs::{self, File};
 use std::io::{self, Read as _};
@@ -8,12 +8,12 @@ use lectern_client::LocalFile;
 use zip::write::SimpleFileOptions;
 use zip::{ZipArchive, ZipWriter};
 
-use crate::packed::{check_size, is_of_the_system, name_of};
 use crate::scratch::Scratch;
+use crate::zip_file::{check_size, decode_entry_name, is_os_metadata};
 use crate::{Error, Result};
 
-/// The files by which runners know tests: of Gradescope, Autolab and GitHub Classroom.
-const KNOWN: [&str; 6] = [
+/// The files that identify a Gradescope, Autolab or GitHub Classroom test bundle.
+const ENTRY_POINTS: [&str; 6] = [
     "run_autograder",
     "autograde-Makefile",
     "autograding.json",
@@ -21,32 +21,32 @@ const KNOWN: [&str; 6] = [
     ".github/classroom/autograding.json",
     ".github/workflows/classroom.yml",
 ];
-/// From here on, [`KNOWN`] are lists of commands, and the others are programs.
-const LISTS: usize = 2;
-/// The file that installs what the tests need.
+/// The index of the first command list in [`ENTRY_POINTS`]. The entries before it are programs.
+const FIRST_COMMAND_LIST: usize = 2;
+/// The script that installs the tests' dependencies.
 const SETUP: &str = "setup.sh";
-/// The largest script that is looked into.
-const MOST_OF_A_SCRIPT: u64 = 1 << 20;
+/// The size of the largest file that is searched for `ISOLATE_COMMAND`.
+const MAX_SCRIPT_BYTES: u64 = 1 << 20;
 /// The maximum number of files in a bundle.
 pub const MAX_FILES: usize = 50_000;
-/// The command by which tests start a student's program apart.
-const APART: &[u8] = b"lectern-check student";
+/// The command that tests use to run a student's program in isolation from the tests.
+const ISOLATE_COMMAND: &[u8] = b"lectern-check student";
 
-/// The tests.
+/// A zip file with an assignment's tests.
 #[derive(Debug)]
 pub struct Bundle {
     zip: PathBuf,
-    /// The folder with the zip, if it was packed here.
+    /// Keeps the temporary directory with the zip alive, if the bundle was packed from a folder.
     _packed: Option<Scratch>,
-    /// Whether a `setup.sh` installs what they need. An administrator has to approve it.
+    /// Whether the bundle has a `setup.sh` that installs dependencies. An administrator has to approve the script.
     pub has_setup: bool,
-    /// Whether students' programs can neither read the tests nor write the result, as far as the files say. A result
-    /// says it exactly.
+    /// Whether students' programs are prevented from reading the tests and writing the result. This is estimated from
+    /// the bundle's files; only a check's result says for certain.
     pub is_protected: bool,
 }
 
 impl Bundle {
-    /// Opens a zip, or packs a folder. Refuses what no runner knows.
+    /// Opens a zip file or packs a folder. Fails if the tests aren't in a format that runners support.
     pub fn open(path: &Path) -> Result<Self> {
         if !path.is_dir() {
             return Self::read(path.to_owned(), path, None);
@@ -57,17 +57,17 @@ impl Bundle {
         Self::read(zip, path, Some(scratch))
     }
 
-    /// Returns the zip, to be uploaded.
+    /// Returns the zip file for uploading.
     pub fn file(&self) -> Result<LocalFile> {
         LocalFile::new(&self.zip)
     }
 
-    /// Returns the zip, to be uploaded as the public tests.
+    /// Returns the zip file for uploading as the public tests.
     pub fn public_file(&self) -> LocalFile {
         LocalFile::named(&self.zip, lectern_proto::PUBLIC_TESTS)
     }
 
-    /// Returns what an instructor should know: a sentence each.
+    /// Returns warnings for the instructor about unprotected tests or an unapproved setup script.
     pub fn warnings(&self, is_approved: bool) -> Vec<&'static str> {
         let mut warnings = Vec::new();
         if !self.is_protected {
@@ -85,68 +85,68 @@ impl Bundle {
         warnings
     }
 
-    fn read(zip: PathBuf, shown_as: &Path, packed: Option<Scratch>) -> Result<Self> {
-        let trouble = |why: String| Error::local_file(format!("{} cannot be used: {why}", shown_as.display()));
-        let file = File::open(&zip).map_err(|error| Error::io(shown_as, error))?;
-        let mut archive = ZipArchive::new(file).map_err(|error| trouble(error.to_string()))?;
-        check_size(&mut archive, MAX_FILES).map_err(trouble)?;
-        let (mut names, mut starts_apart) = (Vec::new(), false);
-        for at in 0..archive.len() {
-            let entry = archive.by_index(at).map_err(|error| trouble(error.to_string()))?;
-            let name = name_of(entry.name_raw());
-            if entry.is_dir() || is_of_the_system(&name) {
+    fn read(zip: PathBuf, display_path: &Path, packed: Option<Scratch>) -> Result<Self> {
+        let unusable = |why: String| Error::local_file(format!("{} cannot be used: {why}", display_path.display()));
+        let file = File::open(&zip).map_err(|error| Error::io(display_path, error))?;
+        let mut archive = ZipArchive::new(file).map_err(|error| unusable(error.to_string()))?;
+        check_size(&mut archive, MAX_FILES).map_err(unusable)?;
+        let (mut names, mut uses_isolation) = (Vec::new(), false);
+        for index in 0..archive.len() {
+            let entry = archive.by_index(index).map_err(|error| unusable(error.to_string()))?;
+            let name = decode_entry_name(entry.name_raw());
+            if entry.is_dir() || is_os_metadata(&name) {
                 continue;
             }
-            if entry.size() <= MOST_OF_A_SCRIPT && !starts_apart {
+            if entry.size() <= MAX_SCRIPT_BYTES && !uses_isolation {
                 let mut content = Vec::new();
                 entry
-                    .take(MOST_OF_A_SCRIPT)
+                    .take(MAX_SCRIPT_BYTES)
                     .read_to_end(&mut content)
-                    .map_err(|error| trouble(format!("{name}: {error}")))?;
-                starts_apart = content.windows(APART.len()).any(|words| words == APART);
+                    .map_err(|error| unusable(format!("{name}: {error}")))?;
+                uses_isolation = content.windows(ISOLATE_COMMAND.len()).any(|window| window == ISOLATE_COMMAND);
             }
             names.push(name);
         }
-        let names = without_folder(names);
-        let has = |name: &str| names.iter().any(|own| own == name);
-        let Some(known) = KNOWN.iter().position(|name| has(name)) else {
-            return Err(trouble(format!("it has none of the files {}", KNOWN[..4].join(", "))));
+        let names = strip_top_folder(names);
+        let has = |name: &str| names.iter().any(|entry_name| entry_name == name);
+        let Some(entry_point) = ENTRY_POINTS.iter().position(|name| has(name)) else {
+            return Err(unusable(format!("it has none of the files {}", ENTRY_POINTS[..4].join(", "))));
         };
-        let has_files = names.iter().any(|name| name != SETUP && !KNOWN.contains(&name.as_str()));
-        let is_protected = if known < LISTS { starts_apart } else { !has_files };
+        let has_other_files = names.iter().any(|name| name != SETUP && !ENTRY_POINTS.contains(&name.as_str()));
+        let is_protected = if entry_point < FIRST_COMMAND_LIST { uses_isolation } else { !has_other_files };
         Ok(Self { zip, _packed: packed, has_setup: has(SETUP), is_protected })
     }
 }
 
-/// Leaves out the folder that was packed with its content.
-fn without_folder(names: Vec<String>) -> Vec<String> {
-    let is_known = |name: &String| KNOWN.contains(&name.as_str());
+/// Strips the top-level folder from all names, if the tests were zipped together with their enclosing folder.
+fn strip_top_folder(names: Vec<String>) -> Vec<String> {
+    let is_entry_point = |name: &String| ENTRY_POINTS.contains(&name.as_str());
     let folder = names.first().and_then(|name| name.split_once('/')).map(|(folder, _)| format!("{folder}/"));
     match folder {
-        Some(folder) if !names.iter().any(is_known) && names.iter().all(|name| name.starts_with(&folder)) => {
+        Some(folder) if !names.iter().any(is_entry_point) && names.iter().all(|name| name.starts_with(&folder)) => {
             names.iter().map(|name| name[folder.len()..].to_owned()).collect()
         }
         _ => names,
     }
 }
 
-/// Packs the files of a folder, with their permissions. Links and repositories are left out. Equal folders give equal
-/// files.
+/// Zips a folder's files with their permissions, skipping symlinks and `.git` directories. The output is deterministic.
 fn pack(folder: &Path, zip: &Path) -> io::Result<()> {
     let mut writer = ZipWriter::new(File::create_new(zip)?);
-    let mut left = vec![(folder.to_owned(), String::new())];
-    while let Some((folder, name)) = left.pop() {
+    let mut pending = vec![(folder.to_owned(), String::new())];
+    while let Some((folder, name)) = pending.pop() {
         let mut entries = fs::read_dir(&folder)?.collect::<io::Result<Vec<_>>>()?;
         entries.sort_by_key(fs::DirEntry::file_name);
         for entry in entries {
-            let (path, found) = (entry.path(), entry.metadata()?);
-            let own = entry.file_name();
-            let own = own.to_str().ok_or_else(|| io::Error::other(format!("{} is not UTF-8", path.display())))?;
-            let name = format!("{name}{own}");
-            if found.is_dir() && own != ".git" {
-                left.push((path, format!("{name}/")));
-            } else if found.is_file() {
-                let options = SimpleFileOptions::default().unix_permissions(mode(&found));
+            let (path, metadata) = (entry.path(), entry.metadata()?);
+            let file_name = entry.file_name();
+            let file_name =
+                file_name.to_str().ok_or_else(|| io::Error::other(format!("{} is not UTF-8", path.display())))?;
+            let name = format!("{name}{file_name}");
+            if metadata.is_dir() && file_name != ".git" {
+                pending.push((path, format!("{name}/")));
+            } else if metadata.is_file() {
+                let options = SimpleFileOptions::default().unix_permissions(mode(&metadata));
                 writer.start_file(name, options).map_err(io::Error::other)?;
                 io::copy(&mut File::open(path)?, &mut writer)?;
             }
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_is_packed_as_it_is_and_its_warnings_fit() {
+    fn packs_folder_and_reports_warnings() {
         let tests = folder(&[("run_autograder", "python3 test.py"), ("setup.sh", "pip install x"), ("data/a", "1")]);
         let bundle = Bundle::open(tests.path()).unwrap();
         assert!(bundle.has_setup && !bundle.is_protected);
@@ -194,9 +194,9 @@ mod tests {
     }
 
     #[test]
-    fn tests_that_start_programs_apart_are_protected() {
-        let apart = folder(&[("hw1/run_autograder", "lectern-check student python3 a.py < in > /tmp/out")]);
-        assert!(Bundle::open(apart.path()).unwrap().is_protected);
+    fn detects_protected_bundles() {
+        let isolated = folder(&[("hw1/run_autograder", "lectern-check student python3 a.py < in > /tmp/out")]);
+        assert!(Bundle::open(isolated.path()).unwrap().is_protected);
         let list = folder(&[("autograding.json", "{}")]);
         assert!(Bundle::open(list.path()).unwrap().is_protected);
         let with_files = folder(&[("autograding.json", "{}"), ("test_a.py", "")]);
@@ -204,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn a_folder_without_tests_is_refused_with_what_is_missing() {
+    fn rejects_bundle_without_tests() {
         let error = Bundle::open(folder(&[("notes.txt", "")]).path()).unwrap_err();
         assert!(error.to_string().contains("run_autograder"), "{error}");
         let file = folder(&[("a.zip", "no zip")]);

@@ -1,4 +1,4 @@
-//! The calendar: dates as a list, and as a file for calendar programs.
+//! The `calendar` subcommands, which list assignment dates or export them as an iCalendar file.
 
 use std::path::{Path, PathBuf};
 
@@ -12,41 +12,41 @@ use crate::format::rfc3339;
 use crate::table::{cut, keep, spare};
 use crate::{Error, Result, Session, ics, json, output, text};
 
-/// The calendar.
+/// Commands for listing and exporting assignment dates.
 #[derive(Subcommand, Debug)]
 pub enum CalendarCommand {
-    /// List the coming dates, soonest first.
+    /// List upcoming dates, soonest first.
     List {
         /// The dates to list.
         #[command(flatten)]
-        which: WhichArgs,
+        which: DateFilterArgs,
     },
-    /// Write all dates, past ones too, to a file that calendar programs import (iCalendar, `.ics`). A later import
-    /// replaces the events.
+    /// Export all dates, including past ones, to an iCalendar (`.ics`) file. Importing a newer export replaces the
+    /// events.
     Export {
-        /// The file; `-` for standard output. An earlier export is replaced.
+        /// The file to write, or `-` for standard output. An earlier export is replaced.
         file: PathBuf,
         /// The dates to write.
         #[command(flatten)]
-        which: WhichArgs,
+        which: DateFilterArgs,
         /// The option to replace an existing file.
         #[command(flatten)]
         force: ForceArg,
     },
 }
 
-/// A choice of dates.
+/// Options that select which dates to include.
 #[derive(Args, Clone, Debug, Default)]
-pub struct WhichArgs {
-    /// Only the dates of one course, such as `cs101`.
+pub struct DateFilterArgs {
+    /// Only include dates from this course, such as `cs101`.
     #[arg(long)]
     pub course: Option<CourseArg>,
-    /// Also the dates on which assignments open and close.
+    /// Also include the dates on which assignments open and close.
     #[arg(long)]
     pub all: bool,
 }
 
-impl WhichArgs {
+impl DateFilterArgs {
     fn request(&self, page_token: String) -> v1::ListDatesRequest {
         v1::ListDatesRequest {
             course: self.course.as_ref().map(ToString::to_string).unwrap_or_default(),
@@ -57,7 +57,7 @@ impl WhichArgs {
     }
 }
 
-/// Runs one of the commands.
+/// Runs `calendar list` or `calendar export`.
 pub async fn run(command: CalendarCommand, session: &Session) -> Result<()> {
     match command {
         CalendarCommand::List { which } => list(&which, session).await,
@@ -65,14 +65,14 @@ pub async fn run(command: CalendarCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Writes all dates of the account as the text of an `.ics` file. Refused (`NO_DATES`) if there are none, because such
-/// a file cannot be empty.
-pub async fn file(which: &WhichArgs, session: &Session) -> Result<(String, usize)> {
-    let (dates, now_ms) = all(session, |page_token| v1::ListDatesRequest {
+/// Fetches the user's dates and returns the text of an `.ics` file and the number of dates. Fails with `NO_DATES` if
+/// there are none, because an iCalendar file can't be empty.
+pub async fn fetch_ics(filter: &DateFilterArgs, session: &Session) -> Result<(String, usize)> {
+    let (dates, now_ms) = fetch_dates(session, |page_token| v1::ListDatesRequest {
         from_ms: Some(0),
         cancelled: true,
         page_size: 500,
-        ..which.request(page_token)
+        ..filter.request(page_token)
     })
     .await?;
     if dates.is_empty() {
@@ -82,8 +82,8 @@ pub async fn file(which: &WhichArgs, session: &Session) -> Result<(String, usize
     Ok((ics::calendar(&dates, now_ms), dates.len()))
 }
 
-/// Reads all pages of dates, and the cluster's time.
-async fn all(
+/// Fetches all pages of dates. Also returns the cluster time.
+async fn fetch_dates(
     session: &Session,
     request: impl Fn(String) -> v1::ListDatesRequest,
 ) -> Result<(Vec<v1::CalendarDate>, i64)> {
@@ -98,23 +98,23 @@ async fn all(
     }
 }
 
-/// Writes a calendar. Replaces another file only if `replace`.
+/// Writes a calendar file. An earlier export is always replaced, but any other file only if `replace` is true.
 pub fn write(path: &Path, calendar: &str, replace: bool) -> Result<()> {
-    let place = Destination::at(path)?;
-    let is_ours = || {
-        let there = read_regular(path, MAX_REQUEST_BYTES as u64).unwrap_or_default();
-        String::from_utf8_lossy(&there).lines().any(|line| line == ics::PRODUCT)
+    let destination = Destination::at(path)?;
+    let is_earlier_export = || {
+        let existing = read_regular(path, MAX_REQUEST_BYTES as u64).unwrap_or_default();
+        String::from_utf8_lossy(&existing).lines().any(|line| line == ics::PRODUCT)
     };
-    place.write(calendar.as_bytes(), replace || (place.exists() && is_ours()))
+    destination.write(calendar.as_bytes(), replace || (destination.exists() && is_earlier_export()))
 }
 
-async fn list(which: &WhichArgs, session: &Session) -> Result<()> {
-    let (dates, now_ms) = all(session, |page_token| which.request(page_token)).await?;
+async fn list(filter: &DateFilterArgs, session: &Session) -> Result<()> {
+    let (dates, now_ms) = fetch_dates(session, |page_token| filter.request(page_token)).await?;
     let value = json::list("dates", dates.iter().map(date_json).collect());
     session.show(value, || {
         let rows = dates.iter().map(|date| {
             vec![
-                text::distance(date.at_ms, now_ms),
+                text::relative_time(date.at_ms, now_ms),
                 text::time(date.at_ms),
                 kind(date).to_owned(),
                 format!("{}/{}", date.course_slug, date.assignment_slug),
@@ -127,9 +127,9 @@ async fn list(which: &WhichArgs, session: &Session) -> Result<()> {
     })
 }
 
-async fn export(path: &Path, which: &WhichArgs, force: ForceArg, session: &Session) -> Result<()> {
+async fn export(path: &Path, filter: &DateFilterArgs, force: ForceArg, session: &Session) -> Result<()> {
     session.require_token()?;
-    let (calendar, dates) = file(which, session).await?;
+    let (calendar, dates) = fetch_ics(filter, session).await?;
     if path == Path::new("-") {
         output::bytes(calendar.as_bytes());
         return Ok(());
@@ -139,7 +139,7 @@ async fn export(path: &Path, which: &WhichArgs, force: ForceArg, session: &Sessi
     session.show(value, || format!("{} in {}.", text::count(dates, "date", "dates"), path.display()))
 }
 
-/// Names the kind of a date: `due`, `opens` or `closes`.
+/// Returns the label for a date's kind: `due`, `opens` or `closes`.
 pub fn kind(date: &v1::CalendarDate) -> &'static str {
     match date.kind() {
         v1::DateKind::Opens => "opens",

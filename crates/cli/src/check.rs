@@ -1,4 +1,4 @@
-//! Checks: what the automatic tests of an assignment say about an attempt.
+//! Fetches and formats checks. A check is a run of an assignment's automatic tests on one attempt.
 
 use std::collections::BTreeMap;
 
@@ -8,40 +8,40 @@ use serde_json::{Value, json};
 use crate::args::AssignmentRef;
 use crate::{Result, Session, json, text};
 
-/// A part of a result, in the order in which people read it.
+/// One part of a check's result, for display.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Part {
-    /// A sentence about the whole.
+    /// A remark about the check as a whole.
     Remark(String),
-    /// A test with its points, and whether it passed.
+    /// A test's name and points, and whether it passed.
     Test(String, bool),
-    /// A text of the tests, such as a compiler's error, or an expected output beside the actual one.
+    /// Output from the tests, such as a compiler error or a comparison of expected and actual output.
     Output(String),
 }
 
-/// Fetches the check of an attempt of `user`; empty means the caller. 0 means the latest attempt.
+/// Fetches the check for one of a user's attempts. An empty `user` means the caller, and attempt 0 means the latest.
 pub async fn get(assignment: &AssignmentRef, user: &str, attempt: u32, session: &Session) -> Result<Option<v1::Check>> {
     let AssignmentRef { course, assignment } = assignment.clone();
     Ok(session.call(v1::GetCheckRequest { course, assignment, user: user.into(), attempt }).await?.check)
 }
 
-/// Prints the check of an attempt. `is_staff`: for people who see all tests.
-pub fn show(place: &AssignmentRef, check: Option<&v1::Check>, is_staff: bool, session: &Session) -> Result<()> {
+/// Prints an attempt's check. If `is_staff` is true, also shows when each test becomes visible to students.
+pub fn show(assignment: &AssignmentRef, check: Option<&v1::Check>, is_staff: bool, session: &Session) -> Result<()> {
     session.show(json!({ "check": check.map(to_json) }), || match check {
         Some(check) => {
-            format!("{place}, attempt {}: {}\n{}", check.attempt, standing(check), describe(check, is_staff))
+            format!("{assignment}, attempt {}: {}\n{}", check.attempt, status_text(check), describe(check, is_staff))
         }
-        None => format!("{place} has no automatic tests, or nothing was submitted since they were set."),
+        None => format!("{assignment} has no automatic tests, or nothing was submitted since they were set."),
     })
 }
 
-/// Tells whether a result is still to come.
-pub fn is_under_way(check: &v1::Check) -> bool {
+/// Returns true if the check is queued or running.
+pub fn is_pending(check: &v1::Check) -> bool {
     matches!(check.state(), CheckState::Waiting | CheckState::Running)
 }
 
-/// Tells how far a check is, or what came of it: `waits to be checked, 3 before it`, `2 of 3 points`.
-pub fn standing(check: &v1::Check) -> String {
+/// Describes a check's progress or score, such as `waits to be checked, 3 before it` or `2 of 3 points`.
+pub fn status_text(check: &v1::Check) -> String {
     match (check.state(), &check.report, check.shown_at_ms) {
         (CheckState::Waiting, ..) if check.before == 0 => "next to be checked".into(),
         (CheckState::Waiting, ..) => format!("waits to be checked, {} before it", check.before),
@@ -58,7 +58,7 @@ pub fn has_score(check: &v1::Check) -> bool {
     check.report.as_ref().is_some_and(|report| !report.tests.is_empty() || check.hidden_tests == 0)
 }
 
-/// Writes the score: `2 of 3 points`; where there are no points, `2 of 3 tests`.
+/// Formats the score as `2 of 3 points`, or as `2 of 3 tests` if the tests have no points.
 pub fn score(report: &v1::CheckReport) -> String {
     if report.max_score == 0 && report.score == 0 && !report.tests.is_empty() {
         let passed = report.tests.iter().filter(|test| test.passed).count();
@@ -66,38 +66,39 @@ pub fn score(report: &v1::CheckReport) -> String {
     }
     match report.max_score {
         0 => text::with_points(report.score),
-        most => format!("{} of {}", text::points(report.score), text::with_points(most)),
+        max => format!("{} of {}", text::points(report.score), text::with_points(max)),
     }
 }
 
-/// Puts a result into the order in which it is read. What several tests say, such as a compiler's error, comes first,
-/// and nothing is said twice.
+/// Splits a check's result into parts, in display order. Output that several failed tests share, such as a compiler
+/// error, appears only once, before the tests.
 pub fn parts(check: &v1::Check, is_staff: bool) -> Vec<Part> {
     let mut parts = Vec::new();
     if !check.failure.is_empty() {
         parts.push(Part::Output(check.failure.clone()));
     }
     let Some(report) = &check.report else { return parts };
-    let mut said: Vec<&str> = Vec::new();
+    let mut shown: Vec<&str> = Vec::new();
     if !report.limit.is_empty() {
         parts.push(Part::Remark(report.limit.clone()));
-        said.push(report.limit.trim());
+        shown.push(report.limit.trim());
     }
-    let mut times = BTreeMap::new();
+    let mut output_counts = BTreeMap::new();
     for test in report.tests.iter().filter(|test| !test.passed) {
-        *times.entry(test.output.trim()).or_insert(0) += 1;
+        *output_counts.entry(test.output.trim()).or_insert(0) += 1;
     }
-    let shared = report.tests.iter().map(|test| test.output.trim()).filter(|output| times.get(output) > Some(&1));
+    let shared =
+        report.tests.iter().map(|test| test.output.trim()).filter(|output| output_counts.get(output) > Some(&1));
     for output in std::iter::once(report.output.trim()).chain(shared) {
-        if !output.is_empty() && !said.contains(&output) {
+        if !output.is_empty() && !shown.contains(&output) {
             parts.push(Part::Output(output.to_owned()));
-            said.push(output);
+            shown.push(output);
         }
     }
     for test in &report.tests {
         parts.push(Part::Test(title(test, is_staff), test.passed));
         let output = test.output.trim();
-        if !output.is_empty() && !said.contains(&output) {
+        if !output.is_empty() && !shown.contains(&output) {
             parts.push(Part::Output(output.to_owned()));
         }
     }
@@ -112,28 +113,28 @@ pub fn parts(check: &v1::Check, is_staff: bool) -> Vec<Part> {
     parts
 }
 
-/// Names a test with its points, and for the staff when students see it.
+/// Formats a test's name and points. For staff, adds when students can see the test.
 fn title(test: &v1::TestResult, is_staff: bool) -> String {
     let points = if test.max_score == 0 && test.score == 0 {
         String::new()
     } else {
         format!("  {} of {}", text::points(test.score), text::points(test.max_score))
     };
-    let seen = match test.visibility() {
+    let visibility_note = match test.visibility() {
         TestVisibility::AfterDueDate => "  (shown after the due date)",
         TestVisibility::AfterPublished => "  (shown with the grade)",
         TestVisibility::Hidden => "  (hidden)",
         TestVisibility::Visible | TestVisibility::Unspecified => "",
     };
-    format!("{}{points}{}", text::clean(&test.name), if is_staff { seen } else { "" })
+    format!("{}{points}{}", text::clean(&test.name), if is_staff { visibility_note } else { "" })
 }
 
-/// Describes a result for people.
+/// Formats a check's result as text.
 pub fn describe(check: &v1::Check, is_staff: bool) -> String {
     let mut lines = Vec::new();
     for part in parts(check, is_staff) {
         match part {
-            Part::Remark(words) => lines.push(text::clean_body(&words)),
+            Part::Remark(remark) => lines.push(text::clean_body(&remark)),
             Part::Test(title, passed) => lines.push(format!("{} {title}", if passed { '✓' } else { '✗' })),
             Part::Output(output) => {
                 lines.extend(text::clean_body(&output).lines().map(|line| format!("    {line}").trim_end().to_owned()));
@@ -143,10 +144,10 @@ pub fn describe(check: &v1::Check, is_staff: bool) -> String {
     lines.join("\n")
 }
 
-/// Writes a check for scripts. Tests have the same fields as in `lectern-runner try --json`.
+/// Converts a check to JSON. Tests have the same fields as in `lectern-runner try --json`.
 pub fn to_json(check: &v1::Check) -> Value {
     let mut value = json!({
-        "state": json::name(check.state().as_str_name(), "CHECK_STATE"), "attempt": check.attempt,
+        "state": json::enum_name(check.state().as_str_name(), "CHECK_STATE"), "attempt": check.attempt,
         "student": json::person(check.student.as_ref()), "version": check.version, "before": check.before,
         "queued_at": json::time(Some(check.queued_at_ms)), "ended_at": json::time(check.ended_at_ms),
         "hidden_tests": check.hidden_tests, "shown_at": json::time(check.shown_at_ms), "failure": check.failure,
@@ -171,7 +172,7 @@ fn test(test: &v1::TestResult) -> Value {
         "name": test.name, "number": test.number, "tags": test.tags,
         "score": text::points(test.score), "max_score": text::points(test.max_score),
         "status": if test.passed { "passed" } else { "failed" },
-        "visibility": json::name(test.visibility().as_str_name(), "TEST_VISIBILITY"), "output": test.output,
+        "visibility": json::enum_name(test.visibility().as_str_name(), "TEST_VISIBILITY"), "output": test.output,
     })
 }
 
@@ -201,15 +202,15 @@ mod tests {
     }
 
     #[test]
-    fn a_compilers_error_comes_first_and_once() {
+    fn shared_compiler_error_is_shown_once() {
         let error = "main.c:3: error: expected ';'";
         let check = checked(vec![test("hours", false, error), test("days", false, error), test("style", true, "")]);
-        assert_eq!(standing(&check), "1 of 3 points");
+        assert_eq!(status_text(&check), "1 of 3 points");
         assert_eq!(describe(&check, false), format!("    {error}\n✗ hours  0 of 1\n✗ days  0 of 1\n✓ style  1 of 1"));
     }
 
     #[test]
-    fn each_failed_test_says_what_was_expected_and_a_limit_is_said_once() {
+    fn shows_test_output_without_repeating_limit() {
         let mut check = checked(vec![test("zero", false, "Input:\n0\nExpected:\n0 min\nActual:\n")]);
         assert_eq!(describe(&check, false), "✗ zero  0 of 1\n    Input:\n    0\n    Expected:\n    0 min\n    Actual:");
         check = checked(vec![test("Tests", false, "Stopped after 60 s.")]);
@@ -219,25 +220,25 @@ mod tests {
     }
 
     #[test]
-    fn a_check_that_waits_says_how_many_are_before_it() {
+    fn waiting_check_shows_queue_position() {
         let waiting = |before| v1::Check { state: CheckState::Waiting.into(), before, ..Default::default() };
         assert_eq!(
-            [0, 3].map(|before| standing(&waiting(before))),
+            [0, 3].map(|before| status_text(&waiting(before))),
             ["next to be checked", "waits to be checked, 3 before it"]
         );
         let hidden = v1::Check { report: None, shown_at_ms: Some(0), ..checked(Vec::new()) };
-        assert!(standing(&hidden).contains(&text::time(0)));
+        assert!(status_text(&hidden).contains(&text::time(0)));
     }
 
     #[test]
     fn hidden_score_is_not_zero() {
         let check = v1::Check { hidden_tests: 1, ..checked(Vec::new()) };
-        assert_eq!(standing(&check), "checked, and the result is not shown now");
+        assert_eq!(status_text(&check), "checked, and the result is not shown now");
         assert!(to_json(&check)["score"].is_null());
     }
 
     #[test]
-    fn only_the_staff_are_told_when_students_see_a_test() {
+    fn only_staff_see_test_visibility() {
         let hidden = v1::TestResult { visibility: TestVisibility::Hidden.into(), ..test("edge", true, "") };
         let check = checked(vec![hidden]);
         assert_eq!(

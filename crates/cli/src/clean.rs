@@ -1,17 +1,17 @@
 //! Removes characters that are unsafe to print in a terminal.
 
-/// Cleans a line from the server for a terminal. Removes control characters, bidirectional marks, invisible characters
-/// and U+FE0F.
+/// Makes a line from the server safe to print on a terminal. Removes control characters, bidirectional marks, invisible
+/// characters and U+FE0F.
 pub fn clean(text: &str) -> String {
     text.chars().filter(|c| !is_unsafe(*c)).collect()
 }
 
-/// Cleans several lines from the server for a terminal. Newlines and tabs stay.
+/// Makes multi-line text from the server safe to print on a terminal. Keeps newlines and tabs.
 pub fn clean_body(text: &str) -> String {
     text.chars().filter(|c| matches!(c, '\n' | '\t') || !is_unsafe(*c)).collect()
 }
 
-/// Tells whether a terminal could do something else with a character than show it.
+/// Returns true if a terminal might interpret the character instead of displaying it.
 pub(crate) fn is_unsafe(c: char) -> bool {
     c.is_control()
         || matches!(c,

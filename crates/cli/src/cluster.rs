@@ -1,4 +1,4 @@
-//! The state of the cluster, merged from the views of its nodes.
+//! Combines the status responses of individual nodes into one view of the cluster.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,55 +8,55 @@ use serde_json::{Value, json};
 
 use crate::Result;
 
-/// The cluster, as its nodes describe it.
+/// The cluster's status, merged from its nodes' responses.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Cluster {
-    /// The leader that a majority of all members reports.
+    /// The leader, if a majority of voters report the same one.
     pub leader: Option<u64>,
-    /// The leader's term. Without a leader, the highest term that a node reports. During an election, other nodes can
-    /// still follow the leader of an earlier term.
+    /// The leader's term, or the highest reported term if there is no leader. During an election, the leader's term can
+    /// be lower than a candidate's.
     pub term: u64,
-    /// The feature level: older releases cannot join the cluster. 0 if no node said it.
+    /// The cluster's feature level, or 0 if no node reported it. Releases that don't support this level can't join.
     pub feature_level: u32,
-    /// The operator as whom the nodes know this program; empty if they do not.
+    /// The operator name that the nodes authenticated this client as. Empty if the client isn't an operator.
     pub operator: String,
-    /// The members by number. If a node did not answer, another one's last view of it counts.
+    /// The members by node id. For an unreachable member, this holds another node's last view of it.
     pub nodes: BTreeMap<u64, Member>,
-    /// The membership as the leader sees it, otherwise as the best informed node does.
+    /// The membership according to the leader, or else the most up-to-date node.
     pub membership: Option<Membership>,
     /// Nodes that answered but were removed from the cluster, with their addresses.
     pub outside: BTreeMap<u64, String>,
-    /// Its time, as the leader sees it.
+    /// The state of the cluster's clock, according to the leader.
     pub time: Option<ClusterTime>,
 }
 
 /// A member of the cluster.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Member {
-    /// Its own status. If it did not answer, another node's view of it.
+    /// The status that the node reported. If it is unreachable, this is another node's view of it.
     pub status: NodeStatus,
-    /// It answered.
+    /// Whether the node answered the status request.
     pub reachable: bool,
 }
 
 impl Cluster {
-    /// Asks every node. Fails if none answers.
-    pub async fn look(client: &Client) -> Result<Self> {
-        // Nodes learned from the first answers are asked in a second round.
+    /// Fetches the status from every node and merges the responses. Fails if no node answers.
+    pub async fn fetch(client: &Client) -> Result<Self> {
+        // If the first responses reveal more nodes, ask again to include them.
         let mut views = client.statuses().await;
         let known = views.len();
         if client.addresses().len() > known {
             views = client.statuses().await;
         }
-        let mut problem = None;
+        let mut last_error = None;
         let mut answers: Vec<GetStatusResponse> = Vec::new();
         for (_, view) in views {
             match view {
                 Ok(view) => answers.push(view),
-                Err(error) => problem = Some(error),
+                Err(error) => last_error = Some(error),
             }
         }
-        match problem {
+        match last_error {
             Some(error) if answers.is_empty() => Err(error),
             _ => Ok(Self::from_views(&answers)),
         }
@@ -67,12 +67,12 @@ impl Cluster {
         self.nodes.values().filter(|member| member.reachable).count()
     }
 
-    /// Returns the highest committed index that a node knows.
+    /// Returns the highest commit index that any node reports.
     pub fn commit_index(&self) -> u64 {
         self.nodes.values().map(|member| member.status.commit_index).max().unwrap_or(0)
     }
 
-    /// Merges the views of the nodes.
+    /// Merges the nodes' status responses.
     pub fn from_views(views: &[GetStatusResponse]) -> Self {
         let mut nodes: BTreeMap<u64, Member> = BTreeMap::new();
         for view in views {
@@ -83,16 +83,16 @@ impl Cluster {
         let mut reports: BTreeMap<u64, (u64, u64)> = BTreeMap::new();
         for view in views {
             let Some(own) = &view.self_ else { continue };
-            // A node that was asked twice counts once.
+            // A node that was asked twice only counts once.
             reports.entry(own.node_id).or_insert_with(|| {
                 nodes.insert(own.node_id, Member { status: own.clone(), reachable: true });
                 (view.leader_id, view.term)
             });
         }
-        let membership = most_informed(views);
+        let membership = newest_membership(views);
         let mut outside = BTreeMap::new();
         if let Some(membership) = &membership {
-            // A removed node does not count, even if it or another node still lists it.
+            // Exclude removed nodes, even if they or other nodes still list them as members.
             let belongs = |number: u64| membership.members.iter().any(|member| member.node_id == number);
             let gone = nodes.iter().filter(|(number, node)| node.reachable && !belongs(**number));
             outside = gone.map(|(number, node)| (*number, node.status.client_address.clone())).collect();
@@ -117,12 +117,12 @@ impl Cluster {
         cluster
     }
 
-    /// Lists the members with a vote. If no node knows the learners, all members count.
+    /// Returns the ids of the voting members. Members count as voters unless they are known to be learners.
     pub fn voters(&self) -> BTreeSet<u64> {
         let votes = |(number, member): (&u64, &Member)| {
-            let votes = match self.standing(*number) {
+            let votes = match self.member_status(*number) {
                 Some(MemberStanding::Voter) => true,
-                // It can leave as a voter or as a learner.
+                // A leaving member can be a voter or a learner, so check its role.
                 Some(MemberStanding::Leaving) | None => member.status.role() != NodeRole::Learner,
                 Some(_) => false,
             };
@@ -131,37 +131,38 @@ impl Cluster {
         self.nodes.iter().filter_map(votes).collect()
     }
 
-    /// Counts the voters, and those of them that answer.
-    pub fn votes(&self) -> (usize, usize) {
+    /// Returns the total number of voters and the number of reachable voters.
+    pub fn voter_counts(&self) -> (usize, usize) {
         let voters = self.voters();
         let up = voters.iter().filter(|number| self.nodes.get(number).is_some_and(|node| node.reachable)).count();
         (voters.len(), up)
     }
 
-    /// Tells whether each voter that answers gives a reason why it does not lead. Then no election is running.
-    pub fn all_held_back(&self) -> bool {
+    /// Returns true if there is no leader and every reachable voter reports a reason why it can't lead. In that case,
+    /// no election is in progress.
+    pub fn is_election_blocked(&self) -> bool {
         let voters = self.voters();
         let mut up = self.nodes.iter().filter(|(number, node)| node.reachable && voters.contains(number)).peekable();
         self.leader.is_none() && up.peek().is_some() && up.all(|(_, node)| !node.status.notice.is_empty())
     }
 
     /// Returns how many more nodes can fail before the majority is lost.
-    pub fn spare(&self) -> usize {
-        let (voters, up) = self.votes();
+    pub fn failure_tolerance(&self) -> usize {
+        let (voters, up) = self.voter_counts();
         up.saturating_sub(voters / 2 + 1)
     }
 
-    /// Returns a node's membership, if it is known.
+    /// Returns a node's membership record, if it is known.
     pub fn member(&self, number: u64) -> Option<&v1::Member> {
         self.membership.as_ref()?.members.iter().find(|member| member.node_id == number)
     }
 
-    /// Returns a node's standing in the cluster.
-    pub fn standing(&self, number: u64) -> Option<MemberStanding> {
+    /// Returns a node's membership status, such as voter or learner.
+    pub fn member_status(&self, number: u64) -> Option<MemberStanding> {
         self.member(number).map(v1::Member::standing)
     }
 
-    /// Returns the JSON for scripts.
+    /// Returns the cluster's status as JSON.
     pub fn json(&self) -> Value {
         let nodes: Vec<Value> = self.nodes.iter().map(|(number, node)| self.node_json(*number, node)).collect();
         let feature_level = Some(self.feature_level).filter(|level| *level > 0);
@@ -183,25 +184,25 @@ impl Cluster {
     fn node_json(&self, number: u64, node: &Member) -> Value {
         let mut value = node.json(number);
         if let Some(member) = self.member(number) {
-            value["standing"] = standing_word(member.standing()).into();
+            value["standing"] = member_status_label(member.standing()).into();
             value["drained"] = member.drained.into();
         }
         value
     }
 }
 
-/// Chooses the best informed view. The newest epoch comes first, since a node that a recovery left behind knows less.
-/// Then comes the leader's view, then the newest term, then the node that applied most.
-fn most_informed(views: &[GetStatusResponse]) -> Option<Membership> {
-    let knowledge = |view: &GetStatusResponse, membership: &Membership| {
+/// Returns the membership from the most up-to-date view. Prefers the newest epoch, since nodes left out of a recovery
+/// have stale data. Ties go to the leader's view, then the highest term, then the highest applied index.
+fn newest_membership(views: &[GetStatusResponse]) -> Option<Membership> {
+    let freshness = |view: &GetStatusResponse, membership: &Membership| {
         (membership.epoch, membership.seen_by_leader, view.term, view.self_.as_ref().map_or(0, |own| own.applied_index))
     };
     let known = views.iter().filter_map(|view| view.membership.as_ref().map(|membership| (view, membership)));
-    known.max_by_key(|(view, membership)| knowledge(view, membership)).map(|(_, membership)| membership.clone())
+    known.max_by_key(|(view, membership)| freshness(view, membership)).map(|(_, membership)| membership.clone())
 }
 
-/// Names a standing: `voter`, `learner`, `joining`, `leaving`.
-pub fn standing_word(standing: MemberStanding) -> &'static str {
+/// Returns the label for a membership status, such as `voter`, `learner`, `joining` or `leaving`.
+pub fn member_status_label(standing: MemberStanding) -> &'static str {
     match standing {
         MemberStanding::Voter => "voter",
         MemberStanding::Learner => "learner",
@@ -212,7 +213,7 @@ pub fn standing_word(standing: MemberStanding) -> &'static str {
 }
 
 impl Member {
-    /// Names the role: `leader`, `follower`, `unreachable`.
+    /// Returns the label for the node's role, such as `leader`, `follower` or `unreachable`.
     pub fn role(&self) -> &'static str {
         match self.status.role() {
             _ if !self.reachable => "unreachable",
@@ -224,7 +225,7 @@ impl Member {
         }
     }
 
-    /// Returns the JSON of a node. Values of a node that did not answer are `null`, not zero.
+    /// Returns the node's status as JSON. For an unreachable node, unknown values are `null` instead of zero.
     fn json(&self, number: u64) -> Value {
         let status = &self.status;
         let mut value = json!({
@@ -257,7 +258,7 @@ fn purge_json(purge: &v1::PurgeStatus) -> Value {
     json!({"purged_index": purge.purged_index, "finished_at": crate::json::time(purge.finished_at_ms), "step": step})
 }
 
-/// Returns the JSON of a disk check.
+/// Returns the progress of a disk scrub as JSON.
 fn scrub_json(scrub: &v1::ScrubStatus) -> Value {
     json!({
         "finished_at": crate::json::time(scrub.finished_at_ms), "running": scrub.running,
@@ -265,7 +266,7 @@ fn scrub_json(scrub: &v1::ScrubStatus) -> Value {
     })
 }
 
-/// Returns the JSON of a snapshot transfer.
+/// Returns the progress of a snapshot transfer as JSON.
 fn snapshot_json(transfer: &v1::SnapshotTransfer) -> Value {
     json!({
         "node": transfer.node_id, "direction": if transfer.sending { "sent" } else { "received" },
@@ -286,7 +287,7 @@ mod tests {
     }
 
     #[test]
-    fn the_leader_is_who_a_majority_reports() {
+    fn leader_needs_majority_of_reports() {
         assert_eq!(Cluster::from_views(&[view(1, 2, 5), view(2, 2, 5)]).leader, Some(2));
         assert_eq!(Cluster::from_views(&[view(1, 2, 5), view(3, 1, 4)]).leader, None);
         assert_eq!(Cluster::from_views(&[view(1, 1, 5)]).leader, None, "one of three is no majority");
@@ -308,30 +309,31 @@ mod tests {
     }
 
     #[test]
-    fn only_votes_of_voters_make_a_leader_and_learners_that_are_away_take_none() {
+    fn learners_do_not_count_towards_majority() {
         use MemberStanding::{Learner, Voter};
         let members = [(1, Voter), (2, Voter), (3, Voter), (4, Learner), (5, Learner)];
-        let led = Cluster::from_views(&[with_members(view(1, 1, 5), &members), with_members(view(2, 1, 5), &members)]);
-        assert_eq!((led.leader, led.voters()), (Some(1), BTreeSet::from([1, 2, 3])));
-        assert_eq!(led.json()["nodes"][3]["standing"], "learner");
+        let cluster =
+            Cluster::from_views(&[with_members(view(1, 1, 5), &members), with_members(view(2, 1, 5), &members)]);
+        assert_eq!((cluster.leader, cluster.voters()), (Some(1), BTreeSet::from([1, 2, 3])));
+        assert_eq!(cluster.json()["nodes"][3]["standing"], "learner");
         let views: Vec<_> = [4, 5, 1].iter().map(|node| with_members(view(*node, 1, 5), &members)).collect();
         assert_eq!(Cluster::from_views(&views).leader, None, "learners have no say");
     }
 
     #[test]
-    fn who_was_removed_is_gone_by_the_word_of_the_node_that_knows_most() {
+    fn newest_membership_excludes_removed_node() {
         use MemberStanding::Voter;
         let before = [(1, Voter), (2, Voter), (3, Voter), (4, Voter)];
         let views = [with_members(view(4, 0, 4), &before), with_members(view(1, 1, 5), &before[..3])];
         let cluster = Cluster::from_views(&views);
         assert_eq!(cluster.nodes.keys().copied().collect::<Vec<_>>(), [1, 2, 3]);
-        assert!(cluster.standing(4).is_none() && cluster.membership.as_ref().unwrap().seen_by_leader);
+        assert!(cluster.member_status(4).is_none() && cluster.membership.as_ref().unwrap().seen_by_leader);
         assert_eq!(cluster.outside.keys().copied().collect::<Vec<_>>(), [4], "it answers all the same");
         assert_eq!(cluster.json()["outside"][0]["node"], 4);
     }
 
     #[test]
-    fn those_that_a_recovery_left_behind_do_not_outvote_it() {
+    fn recovered_node_outranks_stale_majority() {
         use MemberStanding::Voter;
         let old = [(1, Voter), (2, Voter), (3, Voter)];
         let mut recovered = with_members(view(1, 1, 5), &old[..1]);
@@ -343,25 +345,25 @@ mod tests {
     }
 
     #[test]
-    fn nodes_that_say_why_they_do_not_lead_are_choosing_nobody() {
-        let held = |node| {
+    fn detects_blocked_election() {
+        let blocked = |node| {
             let mut view = view(node, 0, 5);
             view.self_.as_mut().unwrap().notice = "it has not met node 3".into();
             view
         };
-        assert!(Cluster::from_views(&[held(1), held(2)]).all_held_back());
-        assert!(!Cluster::from_views(&[held(1), view(2, 0, 5)]).all_held_back());
-        assert!(!Cluster::default().all_held_back());
+        assert!(Cluster::from_views(&[blocked(1), blocked(2)]).is_election_blocked());
+        assert!(!Cluster::from_views(&[blocked(1), view(2, 0, 5)]).is_election_blocked());
+        assert!(!Cluster::default().is_election_blocked());
     }
 
     #[test]
-    fn the_term_is_the_leaders_while_another_node_stands_for_a_newer_one() {
+    fn reports_leader_term_during_election() {
         let cluster = Cluster::from_views(&[view(1, 1, 5), view(2, 1, 5), view(3, 0, 6)]);
         assert_eq!((cluster.leader, cluster.term), (Some(1), 5));
     }
 
     #[test]
-    fn scripts_see_how_disks_are_read_and_what_snapshots_are_on_their_way() {
+    fn json_includes_scrub_and_snapshot_progress() {
         let mut busy = view(1, 1, 5);
         let own = busy.self_.as_mut().unwrap();
         own.scrub = Some(v1::ScrubStatus { finished_at_ms: Some(0), running: true, bytes_done: 3, bytes_total: 9 });
@@ -382,7 +384,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_does_not_answer_is_shown_as_unreachable() {
+    fn silent_node_is_shown_as_unreachable() {
         let cluster = Cluster::from_views(&[view(1, 1, 5), view(2, 1, 6)]);
         assert_eq!(cluster.term, 6);
         assert_eq!(cluster.nodes[&3].role(), "unreachable");

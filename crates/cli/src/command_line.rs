@@ -1,4 +1,4 @@
-//! Parsing of the command line. Scripts that ask for JSON get its errors as JSON, too.
+//! Parses the command line. With `--json`, usage errors are printed as JSON too.
 
 use std::ffi::OsString;
 use std::process::ExitCode;
@@ -8,20 +8,20 @@ use clap::error::ErrorKind;
 
 use crate::{Error, output};
 
-/// Parses the command line. If there is nothing more to do, after `--help` or an error, returns the exit code.
+/// Parses the command line. For `--help` or a usage error, prints the message and returns the exit code as `Err`.
 pub fn parse<C: Parser>() -> Result<C, ExitCode> {
     let arguments: Vec<OsString> = std::env::args_os().collect();
     C::try_parse_from(&arguments).map_err(|error| {
         if error.use_stderr() && asks_for_json(&arguments) {
-            return output::fail(&Error::usage(words(&error)), true);
+            return output::fail(&Error::usage(error_message(&error)), true);
         }
-        // If the output is closed, nobody can be told.
+        // If the output is closed, there is nowhere to report the failure.
         let _ = error.print();
         ExitCode::from(u8::try_from(error.exit_code()).unwrap_or(2))
     })
 }
 
-/// Refuses `--json` without a subcommand, since the full screen has no JSON.
+/// Reports the usage error for `--json` without a subcommand. The full-screen interface has no JSON output.
 pub fn no_subcommand() -> ExitCode {
     output::fail(&Error::usage("--json needs a subcommand"), true)
 }
@@ -30,14 +30,14 @@ fn asks_for_json(arguments: &[OsString]) -> bool {
     arguments.iter().take_while(|argument| *argument != "--").any(|argument| argument == "--json")
 }
 
-/// Returns the problem without usage and tips.
-fn words(error: &clap::Error) -> String {
+/// Returns clap's error message on one line, without the usage text and tips.
+fn error_message(error: &clap::Error) -> String {
     if error.kind() == ErrorKind::DisplayHelpOnMissingArgumentOrSubcommand {
         return "a subcommand is missing".into();
     }
-    let all = error.to_string();
-    let said = all.split("\n\n").next().unwrap_or_default();
-    said.trim_start_matches("error: ").lines().map(str::trim).collect::<Vec<_>>().join(" ")
+    let full_text = error.to_string();
+    let first_paragraph = full_text.split("\n\n").next().unwrap_or_default();
+    first_paragraph.trim_start_matches("error: ").lines().map(str::trim).collect::<Vec<_>>().join(" ")
 }
 
 #[cfg(test)]
@@ -65,22 +65,23 @@ mod tests {
         Set { user: String, score: u32 },
     }
 
-    fn said(arguments: &[&str]) -> String {
-        words(&Cli::try_parse_from(arguments).unwrap_err())
+    fn parse_error(arguments: &[&str]) -> String {
+        error_message(&Cli::try_parse_from(arguments).unwrap_err())
     }
 
     #[test]
-    fn usage_errors_are_told_in_one_line() {
-        assert_eq!(said(&["s", "--json", "bogus"]), "unrecognized subcommand 'bogus'");
-        assert_eq!(said(&["s", "grade"]), "a subcommand is missing");
-        assert!(said(&["s", "grade", "set", "--json"]).contains("<USER> <SCORE>"));
-        assert!(said(&["s", "grade", "set", "ada", "abc"]).starts_with("invalid value 'abc' for '<SCORE>'"));
+    fn usage_errors_fit_on_one_line() {
+        assert_eq!(parse_error(&["s", "--json", "bogus"]), "unrecognized subcommand 'bogus'");
+        assert_eq!(parse_error(&["s", "grade"]), "a subcommand is missing");
+        assert!(parse_error(&["s", "grade", "set", "--json"]).contains("<USER> <SCORE>"));
+        assert!(parse_error(&["s", "grade", "set", "ada", "abc"]).starts_with("invalid value 'abc' for '<SCORE>'"));
     }
 
     #[test]
-    fn json_is_asked_for_anywhere_before_the_end_of_the_options() {
-        let given = |arguments: &[&str]| asks_for_json(&arguments.iter().map(OsString::from).collect::<Vec<_>>());
-        assert!(given(&["s", "grade", "set", "--json"]) && given(&["s", "--json", "bogus"]));
-        assert!(!given(&["s", "grade"]) && !given(&["s", "submit", "--", "--json"]));
+    fn detects_json_flag_before_double_dash() {
+        let has_json_flag =
+            |arguments: &[&str]| asks_for_json(&arguments.iter().map(OsString::from).collect::<Vec<_>>());
+        assert!(has_json_flag(&["s", "grade", "set", "--json"]) && has_json_flag(&["s", "--json", "bogus"]));
+        assert!(!has_json_flag(&["s", "grade"]) && !has_json_flag(&["s", "submit", "--", "--json"]));
     }
 }

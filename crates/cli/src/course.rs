@@ -1,4 +1,4 @@
-//! Courses: listing, showing and joining them.
+//! Subcommands that list, show and join courses.
 
 use lectern_proto::v1;
 use serde_json::json;
@@ -7,10 +7,11 @@ use crate::args::CourseArg;
 use crate::table::{cut, keep, spare};
 use crate::{Result, Session, input, json, pages, text};
 
-/// Shown instead of a person's courses.
+/// The message shown when the user has no courses.
 pub const NO_COURSES: &str = "You have no courses yet. A course appears here once its instructor publishes it.";
 
-/// Prints the courses of the account, or all courses, with the latest term first. `term` limits them to one term.
+/// Prints the user's courses (or every course, if `all` is set), latest term first. A non-empty `term` limits the list
+/// to that term.
 pub async fn list(all: bool, term: String, session: &Session) -> Result<()> {
     let request = |page_token| v1::ListCoursesRequest {
         page_token,
@@ -31,43 +32,43 @@ pub async fn list(all: bool, term: String, session: &Session) -> Result<()> {
                 course.code.clone(),
                 course.title.clone(),
                 course.term.clone(),
-                json::name(course.state().as_str_name(), "COURSE_STATE"),
+                json::enum_name(course.state().as_str_name(), "COURSE_STATE"),
                 json::role(course.my_type()).as_str().unwrap_or("–").to_owned(),
             ]
         });
         let columns = [keep("course"), spare("code"), cut("title"), spare("term"), keep("state"), keep("role")];
-        let none = match (all, text::clean(&term)) {
+        let empty_message = match (all, text::clean(&term)) {
             (true, term) if term.is_empty() => "There are no courses.".to_owned(),
             (false, term) if term.is_empty() => NO_COURSES.to_owned(),
             (true, term) => format!("There are no courses in the term {term}."),
             (false, term) => format!("You have no courses in the term {term}."),
         };
-        text::table(&columns, rows, &none)
+        text::table(&columns, rows, &empty_message)
     })
 }
 
-/// Joins a course with its code.
+/// Joins a course with a join code. A code of `-` is read from standard input.
 pub async fn join(code: String, session: &Session) -> Result<()> {
     session.require_token()?;
     let code = if code == "-" { input::secret("Code", true)? } else { code };
     let joined = session.call(v1::JoinCourseRequest { code }).await?;
     let value = json!({
         "course": joined.course_slug, "title": joined.course_title, "section": joined.section,
-        "state": json::name(joined.course_state().as_str_name(), "COURSE_STATE"),
+        "state": json::enum_name(joined.course_state().as_str_name(), "COURSE_STATE"),
     });
     session.show(value, || {
-        let later = match joined.course_state() {
+        let unpublished_note = match joined.course_state() {
             v1::CourseState::Unpublished => " You see it once it is published.",
             _ => "",
         };
-        format!("You are enrolled in {} ({}).{later}", text::clean(&joined.course_title), joined.course_slug)
+        format!("You are enrolled in {} ({}).{unpublished_note}", text::clean(&joined.course_title), joined.course_slug)
     })
 }
 
-/// Accepts or declines an invitation.
-pub async fn answer(course: &CourseArg, accept: bool, session: &Session) -> Result<()> {
+/// Accepts or declines an invitation to a course.
+pub async fn answer_invitation(course: &CourseArg, accept: bool, session: &Session) -> Result<()> {
     let answered = session.call(v1::AnswerInvitationRequest { course: course.to_string(), accept }).await?;
-    let state = json::name(answered.state().as_str_name(), "ENROLLMENT_STATE");
+    let state = json::enum_name(answered.state().as_str_name(), "ENROLLMENT_STATE");
     session.show(json!({"course": course.to_string(), "state": state}), || {
         if accept {
             format!("You are enrolled in {course}.")
@@ -89,20 +90,21 @@ pub async fn show(course: &CourseArg, session: &Session) -> Result<()> {
     session.show(json::course(&course), || describe(&course))
 }
 
-/// The percentage from which a course's storage is nearly full: one evening before a due date can fill the rest.
-const NEARLY_FULL: u64 = 80;
+/// A course's storage counts as nearly full from this percentage on. One evening before a due date can fill the rest.
+const NEARLY_FULL_PERCENT: u64 = 80;
 
-/// Describes how much of a course's storage is used, if the account may know it.
-pub fn storage(course: &v1::Course) -> Option<String> {
+/// Describes the course's storage usage. Returns `None` if nothing is stored or the user isn't allowed to see the
+/// usage.
+pub fn describe_storage(course: &v1::Course) -> Option<String> {
     let percent = percent_used(course)?;
-    let (used, all) = (text::size(course.used_bytes), text::size(course.course_quota_bytes));
-    let end = if percent < NEARLY_FULL { "" } else { " When it is full, students cannot submit." };
-    Some(format!("Storage: {used} of {all} used, {percent} %.{end}"))
+    let (used, quota) = (text::size(course.used_bytes), text::size(course.course_quota_bytes));
+    let warning = if percent < NEARLY_FULL_PERCENT { "" } else { " When it is full, students cannot submit." };
+    Some(format!("Storage: {used} of {quota} used, {percent} %.{warning}"))
 }
 
-/// Tells whether the staff should be warned.
+/// Returns true if the course's storage is so full that the staff should be warned.
 pub fn is_nearly_full(course: &v1::Course) -> bool {
-    percent_used(course).is_some_and(|percent| percent >= NEARLY_FULL)
+    percent_used(course).is_some_and(|percent| percent >= NEARLY_FULL_PERCENT)
 }
 
 fn percent_used(course: &v1::Course) -> Option<u64> {
@@ -110,11 +112,11 @@ fn percent_used(course: &v1::Course) -> Option<u64> {
     percent.filter(|_| course.used_bytes > 0)
 }
 
-/// Describes a course for people.
+/// Formats a course's details and syllabus as text.
 pub fn describe(course: &v1::Course) -> String {
     let mut facts = vec![
         text::clean(&course.term),
-        json::name(course.state().as_str_name(), "COURSE_STATE"),
+        json::enum_name(course.state().as_str_name(), "COURSE_STATE"),
         text::count(course.student_count, "student", "students"),
     ];
     facts.retain(|fact| !fact.is_empty());
@@ -128,7 +130,7 @@ pub fn describe(course: &v1::Course) -> String {
     if !course.time_zone.is_empty() {
         lines.push(format!("Dates are in the time zone {}.", text::clean(&course.time_zone)));
     }
-    lines.extend(storage(course));
+    lines.extend(describe_storage(course));
     if !course.syllabus.is_empty() {
         lines.push(String::new());
         lines.push(text::clean_body(&course.syllabus));
@@ -141,7 +143,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_course_without_a_term_begins_with_its_state() {
+    fn description_omits_missing_term() {
         let course = v1::Course { state: v1::CourseState::Available.into(), student_count: 2, ..Default::default() };
         assert_eq!(describe(&course).lines().nth(1), Some("available · 2 students"));
         let in_term = v1::Course { term: "Autumn".into(), ..course };
@@ -149,12 +151,12 @@ mod tests {
     }
 
     #[test]
-    fn a_user_who_may_know_reads_how_full_a_course_is_and_what_follows_when_it_nearly_is() {
-        let full = |used_bytes| v1::Course { used_bytes, course_quota_bytes: 2_048, ..Default::default() };
-        let words = |used_bytes| storage(&full(used_bytes));
-        assert_eq!(words(0), None);
-        assert_eq!(words(1_024).as_deref(), Some("Storage: 1.0 KiB of 2.0 KiB used, 50 %."));
-        assert!(words(1_640).unwrap().ends_with("80 %. When it is full, students cannot submit."));
-        assert_eq!([1_638, 1_640].map(|used| is_nearly_full(&full(used))), [false, true]);
+    fn storage_usage_warns_when_nearly_full() {
+        let course_using = |used_bytes| v1::Course { used_bytes, course_quota_bytes: 2_048, ..Default::default() };
+        let message = |used_bytes| describe_storage(&course_using(used_bytes));
+        assert_eq!(message(0), None);
+        assert_eq!(message(1_024).as_deref(), Some("Storage: 1.0 KiB of 2.0 KiB used, 50 %."));
+        assert!(message(1_640).unwrap().ends_with("80 %. When it is full, students cannot submit."));
+        assert_eq!([1_638, 1_640].map(|used| is_nearly_full(&course_using(used))), [false, true]);
     }
 }

@@ -1,4 +1,4 @@
-//! Dates as people type them. Other modules only see UTC.
+//! Parses dates typed by the user. The results are Unix timestamps, so other modules only deal with UTC.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
@@ -6,22 +6,28 @@ use jiff::civil::{Date, DateTime, Time};
 use jiff::tz::{AmbiguousOffset, TimeZone};
 use jiff::{Span, Timestamp};
 
-/// The relative dates of this run: each time, and a digest of the typed text. The same text means another time later.
-static RELATIVE: Mutex<Vec<(i64, blake3::Hash)>> = Mutex::new(Vec::new());
+/// The relative dates (such as `+3d`) parsed by this process, as pairs of timestamp and hash of the typed text.
+///
+/// The same text gives a different timestamp on a later run, so `Session` uses the hash to recognise a repeated
+/// command.
+static RELATIVE_DATES: Mutex<Vec<(i64, blake3::Hash)>> = Mutex::new(Vec::new());
 
-/// Returns the relative dates of this run.
+/// Locks and returns the relative dates that this process has parsed.
 pub(crate) fn relative_dates() -> MutexGuard<'static, Vec<(i64, blake3::Hash)>> {
-    RELATIVE.lock().unwrap_or_else(PoisonError::into_inner)
+    RELATIVE_DATES.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Parses a date into Unix milliseconds: RFC 3339 (`2026-10-01T21:59:59Z`), a local date and time (`2026-10-01 23:59`,
-/// `1 Oct 2026 23:59`), a local date (its end, 23:59:59), or a distance from now (`+3d`, `+2h`, `+30m`, in whole
-/// seconds). The time 23:59 means 23:59:59.
+/// Parses a date into Unix milliseconds. Accepts these forms:
+///
+/// * RFC 3339: `2026-10-01T21:59:59Z`.
+/// * A local date and time: `2026-10-01 23:59` or `1 Oct 2026 23:59`. The time 23:59 means 23:59:59.
+/// * A local date without a time, which means 23:59:59 on that day.
+/// * An offset from now: `+3d`, `+2h` or `+30m`. The result is truncated to whole seconds.
 pub fn parse(text: &str, zone: &TimeZone, now_ms: i64) -> Result<i64, String> {
-    let problem =
+    let invalid =
         |why: &str| format!("`{text}` is not a date{why}; write 2026-10-01 23:59, 2026-10-01T21:59:59Z or +3d");
     if let Some(distance) = text.strip_prefix('+') {
-        let date = (relative(distance, now_ms).ok_or_else(|| problem(""))?, blake3::hash(text.as_bytes()));
+        let date = (parse_relative(distance, now_ms).ok_or_else(|| invalid(""))?, blake3::hash(text.as_bytes()));
         let mut known = relative_dates();
         if !known.contains(&date) {
             known.push(date);
@@ -31,7 +37,7 @@ pub fn parse(text: &str, zone: &TimeZone, now_ms: i64) -> Result<i64, String> {
     if let Ok(time) = text.parse::<Timestamp>() {
         return Ok(time.as_millisecond());
     }
-    let local = local(text).ok_or_else(|| problem(""))?;
+    let local = parse_local(text).ok_or_else(|| invalid(""))?;
     let ambiguous = zone.to_ambiguous_zoned_datetime(local);
     let name = zone.iana_name().unwrap_or("this time zone");
     match ambiguous.offset() {
@@ -42,27 +48,27 @@ pub fn parse(text: &str, zone: &TimeZone, now_ms: i64) -> Result<i64, String> {
             ));
         }
         AmbiguousOffset::Fold { before, after } => {
-            let written = |offset| local.strftime(&format!("%Y-%m-%dT%H:%M:%S{offset}:00")).to_string();
+            let with_offset = |offset| local.strftime(&format!("%Y-%m-%dT%H:%M:%S{offset}:00")).to_string();
             return Err(format!(
                 "`{text}` occurs twice in {name}; write {} for the first time, {} for the second",
-                written(before),
-                written(after)
+                with_offset(before),
+                with_offset(after)
             ));
         }
     }
-    let zoned = ambiguous.unambiguous().map_err(|error| problem(&format!(" ({error})")))?;
+    let zoned = ambiguous.unambiguous().map_err(|error| invalid(&format!(" ({error})")))?;
     Ok(zoned.timestamp().as_millisecond())
 }
 
-/// Parses a date like [`parse`], but a local date means its beginning.
-pub fn parse_beginning(text: &str, zone: &TimeZone, now_ms: i64) -> Result<i64, String> {
-    match day(text).and_then(|day| day.to_zoned_datetime(zone.clone()).ok()) {
+/// Parses a date like [`parse`], except that a date without a time means the start of that day.
+pub fn parse_start(text: &str, zone: &TimeZone, now_ms: i64) -> Result<i64, String> {
+    match parse_day(text).and_then(|day| day.to_zoned_datetime(zone.clone()).ok()) {
         Some(first) => Ok(first.timestamp().as_millisecond()),
         None => parse(text, zone, now_ms),
     }
 }
 
-fn relative(text: &str, now_ms: i64) -> Option<i64> {
+fn parse_relative(text: &str, now_ms: i64) -> Option<i64> {
     let unit = text.chars().last()?;
     let number: i64 = text.strip_suffix(unit)?.parse().ok()?;
     let span = match unit {
@@ -72,27 +78,27 @@ fn relative(text: &str, now_ms: i64) -> Option<i64> {
         _ => return None,
     };
     let then = Timestamp::from_millisecond(now_ms).ok()?.checked_add(span).ok()?;
-    // People do not type parts of a second.
+    // Truncate to whole seconds, like a typed date.
     then.as_second().checked_mul(1_000)
 }
 
-/// Parses a day as people type it, or as the programs show it.
-fn day(text: &str) -> Option<Date> {
+/// Parses a date without a time, in ISO format (`2026-10-01`) or the programs' display format (`1 Oct 2026`).
+fn parse_day(text: &str) -> Option<Date> {
     ["%Y-%m-%d", "%d %b %Y"].into_iter().find_map(|form| Date::strptime(form, text).ok())
 }
 
-fn local(text: &str) -> Option<DateTime> {
-    if let Some(date) = day(text) {
+fn parse_local(text: &str) -> Option<DateTime> {
+    if let Some(date) = parse_day(text) {
         return Some(date.to_datetime(end_of_day()));
     }
-    let read = |time: &str| {
-        let days = ["%Y-%m-%d ", "%Y-%m-%dT", "%d %b %Y "];
-        days.into_iter().find_map(|day| DateTime::strptime(format!("{day}{time}"), text).ok())
+    let parse_with = |time: &str| {
+        let date_formats = ["%Y-%m-%d ", "%Y-%m-%dT", "%d %b %Y "];
+        date_formats.into_iter().find_map(|day| DateTime::strptime(format!("{day}{time}"), text).ok())
     };
-    if let Some(time) = read("%H:%M:%S") {
+    if let Some(time) = parse_with("%H:%M:%S") {
         return Some(time);
     }
-    let time = read("%H:%M")?;
+    let time = parse_with("%H:%M")?;
     let last_minute = time.hour() == 23 && time.minute() == 59;
     Some(if last_minute { time.date().to_datetime(end_of_day()) } else { time })
 }
@@ -111,26 +117,26 @@ mod tests {
     }
 
     #[test]
-    fn the_last_minute_of_a_day_lasts_to_its_end() {
+    fn last_minute_means_end_of_day() {
         assert_eq!(berlin("2026-10-01 23:59").unwrap(), "2026-10-01T21:59:59Z");
         assert_eq!(berlin("2026-10-01").unwrap(), "2026-10-01T21:59:59Z");
         assert_eq!(berlin("2026-10-01 12:00").unwrap(), "2026-10-01T10:00:00Z");
     }
 
     #[test]
-    fn a_date_is_read_as_the_programs_show_it() {
+    fn parses_display_format() {
         assert_eq!(berlin("1 Oct 2026 12:00"), berlin("2026-10-01 12:00"));
         assert_eq!(berlin("01 oct 2026"), berlin("2026-10-01"));
     }
 
     #[test]
-    fn daylight_saving_is_the_zones() {
+    fn applies_daylight_saving_time() {
         assert_eq!(berlin("2026-12-01 12:00").unwrap(), "2026-12-01T11:00:00Z");
         assert_eq!(berlin("2026-07-01 12:00").unwrap(), "2026-07-01T10:00:00Z");
     }
 
     #[test]
-    fn an_hour_that_is_skipped_is_refused_and_one_that_comes_twice_is_asked_about() {
+    fn rejects_skipped_and_ambiguous_times() {
         assert!(berlin("2027-03-28 02:30").unwrap_err().contains("does not exist in Europe/Berlin"));
         let twice = berlin("2026-10-25 02:30").unwrap_err();
         let (first, second) = ("2026-10-25T02:30:00+02:00", "2026-10-25T02:30:00+01:00");
@@ -140,9 +146,9 @@ mod tests {
     }
 
     #[test]
-    fn what_begins_on_a_day_begins_with_its_first_moment() {
+    fn start_date_defaults_to_start_of_day() {
         let begins = |text: &str, zone: &str| {
-            parse_beginning(text, &TimeZone::get(zone).expect("a known zone"), 0).map(crate::format::rfc3339)
+            parse_start(text, &TimeZone::get(zone).expect("a known zone"), 0).map(crate::format::rfc3339)
         };
         assert_eq!(begins("2026-10-01", "Europe/Berlin").unwrap(), "2026-09-30T22:00:00Z");
         assert_eq!(begins("1 Oct 2026", "Europe/Berlin"), begins("2026-10-01", "Europe/Berlin"));
@@ -153,7 +159,7 @@ mod tests {
     }
 
     #[test]
-    fn distances_count_from_now() {
+    fn parses_offsets_from_now() {
         assert_eq!(berlin("+3d").unwrap(), "1970-01-04T00:00:00Z");
         assert_eq!(berlin("+90m").unwrap(), "1970-01-01T01:30:00Z");
         assert_eq!(parse("+1h", &TimeZone::UTC, 45_677), Ok(3_645_000));

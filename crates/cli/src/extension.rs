@@ -6,7 +6,7 @@ use crate::args::ScopeArg;
 use crate::table::{cut, keep, spare};
 use crate::{Result, Session, json, pages, text};
 
-/// Prints the requests of a course or of one assignment that the account may see.
+/// Prints the late-work requests that the user may see, for a course or a single assignment.
 pub async fn list(scope: &ScopeArg, pending_only: bool, session: &Session) -> Result<()> {
     let requests = pages::all(session, |page_token| v1::ListExtensionRequestsRequest {
         course: scope.course.clone(),
@@ -24,7 +24,7 @@ pub async fn list(scope: &ScopeArg, pending_only: bool, session: &Session) -> Re
                 request.assignment_slug.clone(),
                 request.requester.as_ref().map(|person| person.username.clone()).unwrap_or_default(),
                 text::time(request.offered_at_ms),
-                json::name(request.state().as_str_name(), "EXTENSION_STATE"),
+                json::enum_name(request.state().as_str_name(), "EXTENSION_STATE"),
             ]
         });
         let columns = [keep("request"), cut("assignment"), cut("student"), spare("offered"), keep("state")];

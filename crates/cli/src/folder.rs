@@ -1,7 +1,8 @@
-//! Folders that go to the cluster: which of their files go along, and what is said of the others.
+//! Selects the files to upload from a folder, and reports the files that are left out.
 //!
-//! Ignore rules leave out what a person may need: a module of their own in `lib/`, data in `*.csv`. What they do not name
-//! may be nobody's work: installed packages, caches, passwords. Both is said before anything is sent.
+//! Ignore rules can exclude files that the user needs, such as their own module in `lib/` or data in `*.csv`. The rules
+//! can also miss junk, such as installed packages, caches and passwords. The user is told about both cases before
+//! anything is uploaded.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -9,10 +10,10 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use lectern_client::{Ignored, LocalFile, Walk, walk_directory, walk_whole_directory};
 
-use crate::{Error, Result, Session, input, output, packed, text};
+use crate::{Error, Result, Session, input, output, text, zip_file};
 
-/// Folders that programs make, whatever is in them.
-const MADE: [&str; 12] = [
+/// Folders that tools generate. All files inside them count as junk.
+const GENERATED_DIRS: [&str; 12] = [
     "node_modules",
     ".venv",
     "__pycache__",
@@ -26,18 +27,19 @@ const MADE: [&str; 12] = [
     ".vs",
     "__MACOSX",
 ];
-/// Files by which a folder says that a program has made it: a virtual environment of Python, and any cache.
-const MARKS: [&str; 2] = ["pyvenv.cfg", "CACHEDIR.TAG"];
-/// Files with passwords and keys, and the endings by which an example of one is known.
-const SECRETS: [&str; 5] = [".env", ".netrc", ".pypirc", "id_rsa", "id_ed25519"];
-const EXAMPLES: [&str; 4] = ["example", "sample", "template", "dist"];
-/// Names in one sentence; the others are counted.
-const NAMED: usize = 5;
+/// Files that mark their folder as generated: a Python virtual environment or a cache directory.
+const GENERATED_DIR_MARKERS: [&str; 2] = ["pyvenv.cfg", "CACHEDIR.TAG"];
+/// Names of files that usually contain passwords or keys.
+const SECRET_FILES: [&str; 5] = [".env", ".netrc", ".pypirc", "id_rsa", "id_ed25519"];
+/// Extensions that mark a `.env.*` file as an example without real secrets.
+const EXAMPLE_EXTENSIONS: [&str; 4] = ["example", "sample", "template", "dist"];
+/// The maximum number of names listed in a message. The rest are summarised as "and N more".
+const MAX_LISTED_NAMES: usize = 5;
 
-/// Which files of a folder go along.
+/// Options that select which files in a folder are sent.
 #[derive(Args, Clone, Debug, Default)]
 pub struct FolderArgs {
-    /// Also send what the folder's ignore rules name.
+    /// Also send files that the folder's ignore rules exclude.
     #[arg(long)]
     pub no_ignore: bool,
     /// Leave out files that are usually not your work: `node_modules`, `.venv`, caches, and files with passwords such
@@ -46,19 +48,19 @@ pub struct FolderArgs {
     pub skip_junk: bool,
 }
 
-/// Something in a folder that is hardly anybody's work.
+/// A file or folder that probably isn't the user's own work, such as a cache or a password file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Junk {
-    /// Its path; a folder ends with `/`.
+    /// The path relative to the uploaded folder. A folder's path ends with `/`.
     pub name: String,
-    /// The number of its files.
+    /// The number of files in this entry.
     pub files: usize,
-    /// It may hold passwords.
+    /// Whether the file may contain passwords.
     pub is_secret: bool,
 }
 
 impl Junk {
-    fn words(&self) -> String {
+    fn describe(&self) -> String {
         match (self.is_secret, self.name.ends_with('/')) {
             (true, _) => format!("{} (may hold passwords)", self.name),
             (false, true) => format!("{} ({})", self.name, text::count(self.files, "file", "files")),
@@ -73,45 +75,46 @@ pub fn is_junk(junk: &[Junk], name: &str) -> bool {
     folders.chain([name]).any(|path| junk.binary_search_by(|junk| junk.name.as_str().cmp(path)).is_ok())
 }
 
-/// Names junk in one sentence: `node_modules/ (2 files), .env (may hold passwords)`.
-pub fn junk_in_words(junk: &[Junk]) -> String {
-    named(junk.iter().map(Junk::words))
+/// Formats junk entries as a list, such as `node_modules/ (2 files), .env (may hold passwords)`.
+pub fn describe_junk(junk: &[Junk]) -> String {
+    join_names(junk.iter().map(Junk::describe))
 }
 
-/// Returns what of these files is hardly anybody's work, by their paths in a folder.
-pub fn junk<'a>(names: impl Iterator<Item = &'a str> + Clone) -> Vec<Junk> {
-    let marked: BTreeSet<&str> = names
+/// Finds the junk among the given relative file paths. The files in a generated folder are grouped into one entry.
+pub fn find_junk<'a>(names: impl Iterator<Item = &'a str> + Clone) -> Vec<Junk> {
+    let marked_dirs: BTreeSet<&str> = names
         .clone()
         .filter_map(|name| name.rsplit_once('/'))
-        .filter(|(_, file)| MARKS.contains(file))
+        .filter(|(_, file)| GENERATED_DIR_MARKERS.contains(file))
         .map(|(folder, _)| folder)
         .collect();
     let mut found = BTreeMap::new();
     for name in names {
         let folders = name.match_indices('/').map(|(at, _)| &name[..at]);
-        let made = folders.into_iter().find(|folder| {
-            marked.contains(folder) || folder.rsplit('/').next().is_some_and(|last| MADE.contains(&last))
+        let generated_dir = folders.into_iter().find(|folder| {
+            marked_dirs.contains(folder) || folder.rsplit('/').next().is_some_and(|last| GENERATED_DIRS.contains(&last))
         });
-        let is_secret = made.is_none() && is_secret(name.rsplit('/').next().unwrap_or(name));
-        let whole = made.map_or_else(|| name.to_owned(), |folder| format!("{folder}/"));
-        if made.is_some() || is_secret || packed::is_of_the_system(name) {
-            found.entry(whole).or_insert((0, is_secret)).0 += 1;
+        let is_secret = generated_dir.is_none() && is_secret(name.rsplit('/').next().unwrap_or(name));
+        let entry_name = generated_dir.map_or_else(|| name.to_owned(), |folder| format!("{folder}/"));
+        if generated_dir.is_some() || is_secret || zip_file::is_os_metadata(name) {
+            found.entry(entry_name).or_insert((0, is_secret)).0 += 1;
         }
     }
     found.into_iter().map(|(name, (files, is_secret))| Junk { name, files, is_secret }).collect()
 }
 
 fn is_secret(file: &str) -> bool {
-    let is_example = || file.rsplit('.').next().is_some_and(|ending| EXAMPLES.contains(&ending));
-    SECRETS.contains(&file) || (file.starts_with(".env.") && !is_example())
+    let is_example = || file.rsplit('.').next().is_some_and(|ending| EXAMPLE_EXTENSIONS.contains(&ending));
+    SECRET_FILES.contains(&file) || (file.starts_with(".env.") && !is_example())
 }
 
-/// The files a person named: several files, or one directory. Whether it is one.
+/// Collects the files to submit from `paths`, which must be a list of files or a single directory. Also returns whether
+/// `paths` was a directory.
 pub fn collect(paths: &[PathBuf], args: &FolderArgs, session: &Session) -> Result<(Vec<LocalFile>, bool)> {
     if let [path] = paths
         && path.is_dir()
     {
-        return Ok((files_of(path, &[], args, session)?, true));
+        return Ok((collect_directory(path, &[], args, session)?, true));
     }
     if let Some(directory) = paths.iter().find(|path| path.is_dir()) {
         return Err(Error::usage(format!(
@@ -123,16 +126,21 @@ pub fn collect(paths: &[PathBuf], args: &FolderArgs, session: &Session) -> Resul
     Ok((files?, false))
 }
 
-/// The files of a directory that is submitted, but those whose names are `unwanted`. Says what is left out, and asks a
-/// person what to do with junk.
-pub fn files_of(directory: &Path, unwanted: &[String], args: &FolderArgs, session: &Session) -> Result<Vec<LocalFile>> {
+/// Collects the files to submit from a directory, except those named in `unwanted`. Prints the files that are left out,
+/// and asks the user whether to skip junk.
+pub fn collect_directory(
+    directory: &Path,
+    unwanted: &[String],
+    args: &FolderArgs,
+    session: &Session,
+) -> Result<Vec<LocalFile>> {
     let Walk { mut files, skipped, ignored } =
         if args.no_ignore { walk_whole_directory(directory)? } else { walk_directory(directory)? };
     for left_out in skipped {
         output::note(&format!("left out: {} ({})", left_out.path.display(), left_out.reason));
     }
     if !ignored.is_empty() {
-        let names = named(ignored.iter().map(Ignored::to_string));
+        let names = join_names(ignored.iter().map(Ignored::to_string));
         output::note(&format!("left out by .gitignore: {names}. To send that, too, add --no-ignore."));
     }
     files.retain(|file| {
@@ -142,8 +150,8 @@ pub fn files_of(directory: &Path, unwanted: &[String], args: &FolderArgs, sessio
         }
         is_wanted
     });
-    let junk = junk(files.iter().map(|file| &*file.name));
-    if !junk.is_empty() && leaves_out(&junk, args, session)? {
+    let junk = find_junk(files.iter().map(|file| &*file.name));
+    if !junk.is_empty() && should_skip_junk(&junk, args, session)? {
         files.retain(|file| !is_junk(&junk, &file.name));
     }
     if files.is_empty() {
@@ -152,39 +160,40 @@ pub fn files_of(directory: &Path, unwanted: &[String], args: &FolderArgs, sessio
     Ok(files)
 }
 
-/// Returns whether junk is left out: as the options say, or the person. Where nobody can be asked it goes along, and is
-/// named.
-fn leaves_out(junk: &[Junk], args: &FolderArgs, session: &Session) -> Result<bool> {
-    let names = junk_in_words(junk);
+/// Decides whether to skip junk, based on `--skip-junk` or by asking the user. In a non-interactive run without that
+/// flag, the junk is included and a note lists it.
+fn should_skip_junk(junk: &[Junk], args: &FolderArgs, session: &Session) -> Result<bool> {
+    let names = describe_junk(junk);
     if args.skip_junk {
         output::note(&format!("left out: {names}"));
         return Ok(true);
     }
-    if input::has_person(session) {
-        return input::agree(&format!("This is usually no part of the work: {names}."), "Leave it out?");
+    if input::is_interactive(session) {
+        return input::confirm_default_yes(&format!("This is usually no part of the work: {names}."), "Leave it out?");
     }
     output::note(&format!("sent with your work: {names}. To leave that out, add --skip-junk."));
     Ok(false)
 }
 
-/// Such as `a, b and 3 more`.
-fn named(names: impl ExactSizeIterator<Item = String>) -> String {
-    let more = names.len().saturating_sub(NAMED);
-    let shown = names.take(NAMED).collect::<Vec<_>>().join(", ");
+/// Joins names with commas, shortening a long list: `a, b and 3 more`.
+fn join_names(names: impl ExactSizeIterator<Item = String>) -> String {
+    let more = names.len().saturating_sub(MAX_LISTED_NAMES);
+    let shown = names.take(MAX_LISTED_NAMES).collect::<Vec<_>>().join(", ");
     if more == 0 { shown } else { format!("{shown} and {more} more") }
 }
 
-/// Which folder has most of the files, and how to leave it out: said where there are too many of them.
-pub fn heaviest(files: &[LocalFile]) -> Option<String> {
-    let (folder, count) = fullest(files.iter().map(|file| &*file.name))?;
-    let all = files.len();
+/// Returns a hint that names the subfolder with the most files and explains how to exclude it. Shown when a submission
+/// has too many files.
+pub fn largest_folder_hint(files: &[LocalFile]) -> Option<String> {
+    let (folder, count) = largest_folder(files.iter().map(|file| &*file.name))?;
+    let total = files.len();
     Some(format!(
-        "{count} of the {all} files are in {folder}/. To leave it out: echo '{folder}/' >> .gitignore in your folder."
+        "{count} of the {total} files are in {folder}/. To leave it out: echo '{folder}/' >> .gitignore in your folder."
     ))
 }
 
-/// Returns the folder with most of these files, and their number.
-pub fn fullest<'a>(names: impl Iterator<Item = &'a str>) -> Option<(&'a str, usize)> {
+/// Returns the top-level folder that contains the most of these files, and its file count.
+pub fn largest_folder<'a>(names: impl Iterator<Item = &'a str>) -> Option<(&'a str, usize)> {
     let mut folders: BTreeMap<&str, usize> = BTreeMap::new();
     for (folder, _) in names.filter_map(|name| name.split_once('/')) {
         *folders.entry(folder).or_default() += 1;
@@ -192,35 +201,38 @@ pub fn fullest<'a>(names: impl Iterator<Item = &'a str>) -> Option<(&'a str, usi
     folders.into_iter().max_by_key(|(_, count)| *count)
 }
 
-/// Files and folders that are handed out, a folder with its own name; and what is said of what is left out. That is also
-/// junk, which is for nobody.
+/// Collects files and folders to attach to an assignment. Returns the files, and messages about anything that was left
+/// out.
+///
+/// A file inside a folder keeps the folder's name as a path prefix. Junk inside a folder is always left out.
 ///
 /// The files of the `starter` folder go to the top, without the folder's name.
-pub fn handed_out(starter: Option<&Path>, paths: &[PathBuf]) -> Result<(Vec<LocalFile>, Vec<String>)> {
+pub fn collect_attachments(starter: Option<&Path>, paths: &[PathBuf]) -> Result<(Vec<LocalFile>, Vec<String>)> {
     if let Some(starter) = starter.filter(|starter| !starter.is_dir()) {
         return Err(Error::local_file(format!("{} is not a folder", starter.display())));
     }
-    let (mut files, mut told) = (Vec::new(), Vec::new());
+    let (mut files, mut messages) = (Vec::new(), Vec::new());
     let attached = paths.iter().map(|path| (path.as_path(), true));
     for (path, keeps_name) in starter.map(|starter| (starter, false)).into_iter().chain(attached) {
         if !path.is_dir() {
             files.push(LocalFile::new(path)?);
             continue;
         }
-        let real = path.canonicalize().map_err(|error| Error::io(path, error))?;
-        // `.` is what is in it.
+        let canonical = path.canonicalize().map_err(|error| Error::io(path, error))?;
+        // For `.`, attach the folder's contents without a prefix.
         let name = path
             .file_name()
-            .and(real.file_name())
+            .and(canonical.file_name())
             .filter(|_| keeps_name)
             .map(|name| format!("{}/", name.to_string_lossy()));
         let walk = walk_directory(path)?;
-        let junk = junk(walk.files.iter().map(|file| &*file.name));
+        let junk = find_junk(walk.files.iter().map(|file| &*file.name));
         let skipped = walk.skipped.iter().map(|skipped| format!("{}: {}", skipped.path.display(), skipped.reason));
-        let left_out = skipped.chain(walk.ignored.iter().map(Ignored::to_string)).chain(junk.iter().map(Junk::words));
+        let left_out =
+            skipped.chain(walk.ignored.iter().map(Ignored::to_string)).chain(junk.iter().map(Junk::describe));
         let left_out: Vec<String> = left_out.collect();
         if !left_out.is_empty() {
-            told.push(format!("left out of {}: {}", path.display(), named(left_out.into_iter())));
+            messages.push(format!("left out of {}: {}", path.display(), join_names(left_out.into_iter())));
         }
         let own = walk.files.into_iter().filter(|file| !is_junk(&junk, &file.name));
         let before = files.len();
@@ -229,7 +241,7 @@ pub fn handed_out(starter: Option<&Path>, paths: &[PathBuf]) -> Result<(Vec<Loca
             return Err(Error::local_file(format!("{} contains no files to attach", path.display())));
         }
     }
-    Ok((files, told))
+    Ok((files, messages))
 }
 
 #[cfg(test)]
@@ -240,13 +252,13 @@ mod tests {
 
     use super::*;
 
-    fn words(names: &[&str]) -> Vec<String> {
-        junk(names.iter().copied()).iter().map(Junk::words).collect()
+    fn junk_labels(names: &[&str]) -> Vec<String> {
+        find_junk(names.iter().copied()).iter().map(Junk::describe).collect()
     }
 
     #[test]
-    fn what_programs_made_and_what_is_secret_is_known_and_the_rest_is_work() {
-        let found = words(&[
+    fn detects_generated_and_secret_files() {
+        let found = junk_labels(&[
             "web/node_modules/a/index.js",
             "web/node_modules/b.js",
             "env/pyvenv.cfg",
@@ -273,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn folders_are_handed_out_with_their_names_and_without_junk() {
+    fn attachments_keep_folder_name_and_skip_junk() {
         let root = tempfile::tempdir().unwrap();
         for name in ["walk.py", "short/steps.txt", "long/steps.txt", "long/__pycache__/x.pyc"] {
             let path = root.path().join(name);
@@ -282,11 +294,16 @@ mod tests {
         }
         let names = |paths: &[&str]| -> Vec<String> {
             let paths: Vec<PathBuf> = paths.iter().map(|path| root.path().join(path)).collect();
-            handed_out(None, &paths).unwrap().0.into_iter().map(|file| file.name).collect()
+            collect_attachments(None, &paths).unwrap().0.into_iter().map(|file| file.name).collect()
         };
         assert_eq!(names(&["walk.py", "short", "long/"]), ["walk.py", "short/steps.txt", "long/steps.txt"]);
         fs::create_dir(root.path().join("empty")).unwrap();
-        assert!(handed_out(None, &[root.path().join("empty")]).unwrap_err().to_string().contains("no files to attach"));
+        assert!(
+            collect_attachments(None, &[root.path().join("empty")])
+                .unwrap_err()
+                .to_string()
+                .contains("no files to attach")
+        );
     }
 
     #[test]
@@ -297,23 +314,25 @@ mod tests {
             fs::create_dir_all(path(name).parent().unwrap()).unwrap();
             fs::write(path(name), name).unwrap();
         }
-        let (files, _) = handed_out(Some(&path("starter/")), &[path("data")]).unwrap();
+        let (files, _) = collect_attachments(Some(&path("starter/")), &[path("data")]).unwrap();
         assert_eq!(files.iter().map(|file| &*file.name).collect::<Vec<_>>(), ["lib/a.py", "main.py", "data/a.txt"]);
-        assert!(handed_out(Some(&path("data/a.txt")), &[]).unwrap_err().to_string().contains("is not a folder"));
+        assert!(
+            collect_attachments(Some(&path("data/a.txt")), &[]).unwrap_err().to_string().contains("is not a folder")
+        );
     }
 
     #[test]
-    fn the_folder_with_most_files_is_named() {
+    fn hint_names_folder_with_most_files() {
         let file = |name: &str| LocalFile { path: name.into(), name: name.into() };
         let files = [file("data/1"), file("data/2/3"), file("src/a"), file("b")];
-        assert!(heaviest(&files).unwrap().starts_with("2 of the 4 files are in data/."));
-        assert_eq!(heaviest(&files[3..]), None);
+        assert!(largest_folder_hint(&files).unwrap().starts_with("2 of the 4 files are in data/."));
+        assert_eq!(largest_folder_hint(&files[3..]), None);
     }
 
     proptest! {
         #[test]
-        fn each_file_is_in_one_piece_of_junk_at_most(names in prop::collection::btree_set("(a|node_modules|.env|pyvenv.cfg)(/(b|.venv|.env)){0,3}", 0..12)) {
-            let found = junk(names.iter().map(|name| &**name));
+        fn junk_entries_never_overlap(names in prop::collection::btree_set("(a|node_modules|.env|pyvenv.cfg)(/(b|.venv|.env)){0,3}", 0..12)) {
+            let found = find_junk(names.iter().map(|name| &**name));
             for name in &names {
                 prop_assert!(found.iter().filter(|junk| is_junk(std::slice::from_ref(*junk), name)).count() <= 1, "{name}: {found:?}");
             }

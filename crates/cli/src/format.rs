@@ -4,10 +4,10 @@ use jiff::Timestamp;
 use lectern_grading::{Percent, points::POINT};
 use lectern_proto::v1;
 
-/// More points than any course gives.
-const MOST_POINTS: i64 = 1_000_000_000 * POINT;
+/// The exclusive upper limit for parsed points. It is far more than any course awards.
+const MAX_POINTS: i64 = 1_000_000_000 * POINT;
 
-/// Writes a time in RFC 3339 and UTC.
+/// Formats Unix milliseconds as an RFC 3339 time in UTC.
 pub fn rfc3339(ms: i64) -> String {
     Timestamp::from_millisecond(ms).map_or_else(|_| "invalid".into(), |time| time.to_string())
 }
@@ -15,15 +15,15 @@ pub fn rfc3339(ms: i64) -> String {
 pub use lectern_client::to_hex as hex;
 pub use lectern_grading::points::format as points;
 
-/// Parses points: a decimal number with at most four places.
+/// Parses a non-negative number with at most four decimal places into ten-thousandths of a point.
 pub fn parse_points(text: &str) -> Result<i64, String> {
     let problem = || format!("`{text}` is not a number of points; write 12 or 12.5, with at most four decimal places");
     let value = lectern_grading::points::parse(text).map_err(|_| problem())?;
-    if text.starts_with('-') || value >= MOST_POINTS { Err(problem()) } else { Ok(value) }
+    if text.starts_with('-') || value >= MAX_POINTS { Err(problem()) } else { Ok(value) }
 }
 
-/// Parses points to add or, with a minus, to take away: `5`, `+1`, `-0.5`.
-pub fn parse_change(text: &str) -> Result<i64, String> {
+/// Parses a signed number of points, such as `5`, `+1` or `-0.5`.
+pub fn parse_signed_points(text: &str) -> Result<i64, String> {
     let (sign, points) = match text.strip_prefix('-') {
         Some(points) => (-1, points),
         None => (1, text.strip_prefix('+').unwrap_or(text)),
@@ -39,12 +39,13 @@ pub fn parse_percent(text: &str) -> Result<i64, String> {
     }
 }
 
-/// Writes a percentage with its sign, such as `87.5 %`, or a dash.
+/// Formats hundredths of a percent, such as `87.5 %`. `None` becomes a dash.
 pub fn percent(hundredths: Option<i64>) -> String {
     hundredths.map_or_else(|| "–".into(), |hundredths| format!("{} %", percent_number(hundredths)))
 }
 
-/// Writes a percentage as [`parse_percent`] reads it: `60`, `87.5`.
+/// Formats hundredths of a percent without the `%` sign, such as `60` or `87.5`. This is the inverse of
+/// [`parse_percent`].
 pub fn percent_number(hundredths: i64) -> String {
     points(hundredths * (POINT / 100))
 }
@@ -71,12 +72,12 @@ mod tests {
         for wrong in ["", ".", "1.", ".5", "1.23456", "1e3", "-1", "1,5", "9999999999"] {
             assert!(parse_points(wrong).is_err(), "{wrong}");
         }
-        assert_eq!(["5", "+1", "-0.5"].map(parse_change), [Ok(50_000), Ok(10_000), Ok(-5_000)]);
-        assert!(parse_change("--1").is_err() && parse_change("-").is_err());
+        assert_eq!(["5", "+1", "-0.5"].map(parse_signed_points), [Ok(50_000), Ok(10_000), Ok(-5_000)]);
+        assert!(parse_signed_points("--1").is_err() && parse_signed_points("-").is_err());
     }
 
     #[test]
-    fn percentages_have_the_decimals_they_need() {
+    fn percentages_omit_trailing_zeros() {
         assert_eq!([6_000, 8_750, 6_667, 0].map(|it| percent(Some(it))), ["60 %", "87.5 %", "66.67 %", "0 %"]);
         assert_eq!((percent(None), parse_percent("87.5 %")), ("–".into(), Ok(8_750)));
     }

@@ -1,7 +1,8 @@
-//! Guest mode: the program runs on an ssh gate for a person who is elsewhere.
+//! Guest mode: the program runs on an ssh gate on behalf of a remote user.
 //!
-//! The person has no files, editor or viewer there, and everything on its disk is gone when the connection ends. The gate turns
-//! the mode on by giving the program a pass. A process has one mode, like one time zone.
+//! The user has no files, editor or viewer on the gate, and anything written to disk is deleted when the connection
+//! ends. The gate enables guest mode by giving the program a token (the gate pass) in an environment variable. Like the
+//! time zone, the mode applies to the whole process.
 
 use std::fs::File;
 use std::io::{self, Write as _};
@@ -14,39 +15,41 @@ use lectern_client::Secret;
 
 use crate::{Error, Result, text};
 
-/// The environment variable with the pass of the connection.
+/// The environment variable that holds the gate pass for this ssh connection.
 pub const PASS_VARIABLE: &str = "LECTERN_GATE_PASS";
-/// The longest wait for sshd to read a line.
-const SSHD_PATIENCE: Duration = Duration::from_secs(20);
+/// How long to wait for sshd to read a line of our output.
+const SSHD_TIMEOUT: Duration = Duration::from_secs(20);
 
 static PASS: LazyLock<Option<Secret>> =
     LazyLock::new(|| std::env::var(PASS_VARIABLE).ok().filter(|pass| !pass.is_empty()).map(Secret::new));
 
-/// Tells whether this process runs for a guest.
+/// Returns true if this process runs in guest mode.
 pub fn is_on() -> bool {
     PASS.is_some()
 }
 
-/// Returns the pass of the connection.
+/// Returns the gate pass for this ssh connection, or `None` outside guest mode.
 pub fn pass() -> Option<Secret> {
     PASS.clone()
 }
 
-/// Makes the error for a path that a guest named.
-pub fn no_files() -> Error {
+/// Returns the error shown when a guest gives a file path.
+pub fn no_file_access_error() -> Error {
     Error::local_file("the server can't read or write your files; use `-` for standard input or output")
 }
 
-/// Refuses standard input that ended because the connection broke. Half an essay looks like a whole one.
+/// Fails if standard input ended because the ssh connection broke. Otherwise a truncated essay would be accepted as
+/// complete.
 ///
-/// sshd passes on the end of the input in the same way in both cases. But it reads our output only while the connection is open.
+/// sshd signals a broken connection and a normal end of input in the same way. However, it only reads our output while
+/// the connection is open, so we write a line to standard error and wait for sshd to read it.
 pub fn require_whole_input(bytes: u64) -> Result<()> {
     let confirm = || -> io::Result<bool> {
-        let mut errors = File::from(io::stderr().as_fd().try_clone_to_owned()?);
-        errors.write_all(format!("Received {}.\n", text::size(bytes)).as_bytes())?;
-        let (is_pipe, started) = (errors.metadata()?.file_type().is_fifo(), Instant::now());
-        while is_pipe && rustix::io::ioctl_fionread(&errors)? > 0 {
-            if started.elapsed() > SSHD_PATIENCE {
+        let mut stderr = File::from(io::stderr().as_fd().try_clone_to_owned()?);
+        stderr.write_all(format!("Received {}.\n", text::size(bytes)).as_bytes())?;
+        let (is_pipe, started) = (stderr.metadata()?.file_type().is_fifo(), Instant::now());
+        while is_pipe && rustix::io::ioctl_fionread(&stderr)? > 0 {
+            if started.elapsed() > SSHD_TIMEOUT {
                 return Ok(false);
             }
             std::thread::sleep(Duration::from_millis(2));

@@ -1,44 +1,44 @@
-//! `next` and `status`: what a person needs to know first.
+//! The `next` and `status` subcommands, which give the user an overview of their courses and deadlines.
 
 use lectern_proto::v1;
 
 use crate::table::{cut, keep, spare};
 use crate::{Result, Session, json, text};
 
-/// Fetches the home view, which also names the time zone of the account.
+/// Fetches the home view. Also switches to the account's time zone, which is part of the response.
 pub async fn get(session: &Session) -> Result<v1::GetHomeResponse> {
     let home = session.call(v1::GetHomeRequest {}).await?;
     if let Some(user) = &home.user {
-        session.met(user);
+        session.use_time_zone_of(user);
     }
     Ok(home)
 }
 
-/// Prints what is due next.
+/// Prints the upcoming assignments.
 pub async fn next(session: &Session) -> Result<()> {
     let home = get(session).await?;
     let value = json::list("due", home.due.iter().map(json::due).collect());
     session.show(value, || due_table(&home))
 }
 
-/// Prints the courses, what is due, what is unread, and the latest grades.
+/// Prints the user's courses with their unread counts, the upcoming assignments and the latest grades.
 pub async fn status(session: &Session) -> Result<()> {
     let home = get(session).await?;
     session.show(json::home(&home), || {
-        let mut blocks = vec![courses(&home)];
+        let mut blocks = vec![courses_table(&home)];
         let student = v1::EnrollmentType::Student as u32;
         if home.courses.iter().any(|course| course.my_type == student) {
             blocks.push(due_table(&home));
         }
         if !home.grades.is_empty() {
-            blocks.push(grades(&home));
+            blocks.push(grades_table(&home));
         }
         blocks.join("\n\n")
     })
 }
 
-/// Returns the date by which an item has to be done. Without a due date, it is the date on which it closes.
-pub fn until(item: &v1::DueItem) -> Option<i64> {
+/// Returns an item's due date, or its closing date if it has no due date.
+pub fn deadline(item: &v1::DueItem) -> Option<i64> {
     item.due_at_ms.or(item.lock_at_ms)
 }
 
@@ -47,16 +47,16 @@ fn due_table(home: &v1::GetHomeResponse) -> String {
         vec![
             format!("{}/{}", item.course_slug, item.assignment_slug),
             item.title.clone(),
-            until(item).map_or_else(|| "no due date".into(), |due| text::distance(due, home.now_ms)),
-            text::optional_time(until(item)),
-            standing(item, home.now_ms),
+            deadline(item).map_or_else(|| "no due date".into(), |due| text::relative_time(due, home.now_ms)),
+            text::optional_time(deadline(item)),
+            item_status(item, home.now_ms),
         ]
     });
     let columns = [keep("assignment"), cut("title"), keep("due"), spare("at"), keep("state")];
     text::table(&columns, rows, "Nothing is due.")
 }
 
-fn standing(item: &v1::DueItem, now_ms: i64) -> String {
+fn item_status(item: &v1::DueItem, now_ms: i64) -> String {
     match item {
         v1::DueItem { under_way: true, .. } => "under way".into(),
         v1::DueItem { score: Some(score), .. } => {
@@ -67,16 +67,16 @@ fn standing(item: &v1::DueItem, now_ms: i64) -> String {
         v1::DueItem { missing: true, .. } => "missing".into(),
         v1::DueItem { uploading: true, .. } => "uploading".into(),
         v1::DueItem { unlock_at_ms: Some(unlock), .. } if *unlock > now_ms => {
-            format!("opens {}", text::distance(*unlock, now_ms))
+            format!("opens {}", text::relative_time(*unlock, now_ms))
         }
         v1::DueItem { has_draft: true, .. } => "draft saved".into(),
         _ => "not started".into(),
     }
 }
 
-fn courses(home: &v1::GetHomeResponse) -> String {
+fn courses_table(home: &v1::GetHomeResponse) -> String {
     let rows = home.courses.iter().map(|course| {
-        let news = [
+        let counts = [
             (course.unread_announcements, "unread announcement", "unread announcements"),
             (course.unread_messages, "unread message", "unread messages"),
             (course.unread_notifications, "unread notification", "unread notifications"),
@@ -85,9 +85,9 @@ fn courses(home: &v1::GetHomeResponse) -> String {
             (course.pending_extension_requests, "late-work request", "late-work requests"),
             (course.my_regrades, "regrade request for you", "regrade requests for you"),
         ];
-        let news = news.iter().filter(|(count, ..)| *count > 0);
-        let news: Vec<String> = news.map(|(count, one, many)| text::count(*count, one, many)).collect();
-        vec![course.slug.clone(), course.title.clone(), if news.is_empty() { "–".into() } else { news.join(", ") }]
+        let counts = counts.iter().filter(|(count, ..)| *count > 0);
+        let counts: Vec<String> = counts.map(|(count, one, many)| text::count(*count, one, many)).collect();
+        vec![course.slug.clone(), course.title.clone(), if counts.is_empty() { "–".into() } else { counts.join(", ") }]
     });
     let closed = home.closed.iter().map(|course| {
         let why = match course.state() {
@@ -100,7 +100,7 @@ fn courses(home: &v1::GetHomeResponse) -> String {
     text::table(&["course", "title", "new"], rows, crate::course::NO_COURSES)
 }
 
-fn grades(home: &v1::GetHomeResponse) -> String {
+fn grades_table(home: &v1::GetHomeResponse) -> String {
     let rows = home.grades.iter().map(|grade| {
         vec![
             format!("{}/{}", grade.course_slug, grade.assignment_slug),
@@ -119,7 +119,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_has_no_due_date_is_due_when_it_closes() {
+    fn deadline_falls_back_to_closing_date() {
         let quiz = v1::DueItem { lock_at_ms: Some(2 * 3_600_000), ..v1::DueItem::default() };
         let home = v1::GetHomeResponse { due: vec![quiz, v1::DueItem::default()], ..v1::GetHomeResponse::default() };
         let table = due_table(&home);
@@ -127,15 +127,15 @@ mod tests {
     }
 
     #[test]
-    fn what_is_due_says_that_it_is_graded_or_not_open_yet() {
+    fn describes_status_of_due_items() {
         let item = v1::DueItem { points_possible: 10 * POINT, ..v1::DueItem::default() };
-        let said = |item: v1::DueItem| standing(&item, 1_000);
-        assert_eq!(said(v1::DueItem { submitted: true, score: Some(8 * POINT), ..item.clone() }), "graded 8 / 10");
-        assert_eq!(said(v1::DueItem { submitted: true, ..item.clone() }), "submitted");
+        let status_of = |item: v1::DueItem| item_status(&item, 1_000);
+        assert_eq!(status_of(v1::DueItem { submitted: true, score: Some(8 * POINT), ..item.clone() }), "graded 8 / 10");
+        assert_eq!(status_of(v1::DueItem { submitted: true, ..item.clone() }), "submitted");
         let opens = |ms| v1::DueItem { unlock_at_ms: Some(ms), ..item.clone() };
-        assert_eq!(said(opens(1_000 + 2 * 3_600_000)), "opens in 2 hours");
-        assert_eq!(said(opens(999)), "not started");
-        assert_eq!(said(item.clone()), "not started");
-        assert_eq!(said(v1::DueItem { under_way: true, score: Some(8 * POINT), ..item.clone() }), "under way");
+        assert_eq!(status_of(opens(1_000 + 2 * 3_600_000)), "opens in 2 hours");
+        assert_eq!(status_of(opens(999)), "not started");
+        assert_eq!(status_of(item.clone()), "not started");
+        assert_eq!(status_of(v1::DueItem { under_way: true, score: Some(8 * POINT), ..item.clone() }), "under way");
     }
 }

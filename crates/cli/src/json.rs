@@ -1,5 +1,5 @@
-//! The contract's messages as JSON for scripts. Times are RFC 3339 in UTC, scores are decimal strings, digests are
-//! lower-case hexadecimal, and states have names.
+//! Converts API messages to the JSON that `--json` prints. Times are RFC 3339 in UTC, scores are decimal strings,
+//! digests are lower-case hexadecimal, and enum values are lower-case names.
 
 use lectern_items::scoring_name;
 use lectern_proto::v1;
@@ -9,34 +9,34 @@ use lectern_grading::Percent;
 
 use crate::format::{hex, points, regrade_state, rfc3339};
 
-/// Writes a time; `null` if absent.
+/// Converts Unix milliseconds to an RFC 3339 string, or `None` to `null`.
 pub fn time(ms: Option<i64>) -> Value {
     ms.map_or(Value::Null, |ms| Value::String(rfc3339(ms)))
 }
 
-/// Writes a score; `null` if absent.
+/// Converts a score to a decimal string, or `None` to `null`.
 pub fn score(value: Option<i64>) -> Value {
     value.map_or(Value::Null, |value| Value::String(points(value)))
 }
 
-/// Writes a digest; `null` if there is none.
+/// Converts a digest to a hexadecimal string, or to `null` if it is empty.
 pub fn digest(bytes: &[u8]) -> Value {
     if bytes.is_empty() { Value::Null } else { Value::String(hex(bytes)) }
 }
 
-/// Writes an enum value's name without its prefix, in lower case: `SUBMISSION_TYPE_TEXT` becomes `text`.
-pub fn name(full: &str, prefix: &str) -> String {
+/// Strips the prefix from a protobuf enum name and lower-cases the rest: `SUBMISSION_TYPE_TEXT` becomes `text`.
+pub fn enum_name(full: &str, prefix: &str) -> String {
     full.strip_prefix(prefix).unwrap_or(full).trim_start_matches('_').to_lowercase()
 }
 
-/// Writes a list under its name.
+/// Wraps a list in an object, under the key `field`.
 pub fn list(field: &str, items: Vec<Value>) -> Value {
     let mut object = serde_json::Map::new();
     object.insert(field.into(), Value::Array(items));
     Value::Object(object)
 }
 
-/// Writes a person.
+/// Converts a person's id, username and name to JSON. Returns `null` if the person is missing or has no id.
 pub fn person(person: Option<&v1::PersonRef>) -> Value {
     match person {
         Some(person) if !person.user_id.is_empty() => {
@@ -46,30 +46,30 @@ pub fn person(person: Option<&v1::PersonRef>) -> Value {
     }
 }
 
-/// Writes a stored file.
+/// Converts a stored file's metadata to JSON.
 pub fn file(file: &v1::FileRef) -> Value {
     json!({"id": file.file_id, "name": file.name, "size": file.size, "digest": digest(&file.digest)})
 }
 
-/// Writes files.
+/// Converts the metadata of several files to a JSON array.
 pub fn files(list: &[v1::FileRef]) -> Value {
     list.iter().map(file).collect()
 }
 
-/// Writes an account.
+/// Converts a user account and its rights to JSON.
 pub fn user(user: &v1::User) -> Value {
     let rights = user.rights.unwrap_or_default();
     json!({
         "id": user.user_id, "username": user.username, "sis_user_id": user.sis_user_id, "name": user.name,
         "sortable_name": user.sortable_name,
         "email": user.email, "time_zone": user.time_zone,
-        "state": name(user.state().as_str_name(), "USER_STATE"),
+        "state": enum_name(user.state().as_str_name(), "USER_STATE"),
         "admin": rights.admin, "course_creator": rights.course_creator, "operator": rights.operator,
         "tutor": rights.tutor, "runner": rights.runner, "created_at": rfc3339(user.created_at_ms),
     })
 }
 
-/// Writes one-time codes.
+/// Converts a one-time code and its recipient to JSON.
 pub fn code(code: &v1::IssuedCode) -> Value {
     let person = code.person.clone().unwrap_or_default();
     json!({
@@ -78,12 +78,12 @@ pub fn code(code: &v1::IssuedCode) -> Value {
     })
 }
 
-/// Writes a course.
+/// Converts a course to JSON.
 pub fn course(course: &v1::Course) -> Value {
     json!({
         "id": course.course_id, "slug": course.slug, "code": course.code, "title": course.title, "term": course.term,
         "time_zone": course.time_zone, "syllabus": course.syllabus,
-        "state": name(course.state().as_str_name(), "COURSE_STATE"),
+        "state": enum_name(course.state().as_str_name(), "COURSE_STATE"),
         "my_role": role(course.my_type()), "students": course.student_count, "grace_seconds": course.grace_seconds,
         "tutor": tutor_mode(course.tutor_mode()),
         "student_quota_bytes": course.student_quota_bytes, "course_quota_bytes": course.course_quota_bytes,
@@ -93,32 +93,32 @@ pub fn course(course: &v1::Course) -> Value {
     })
 }
 
-/// Writes a team.
+/// Converts a team and its members to JSON.
 pub fn team(team: &v1::Team) -> Value {
     let members: Vec<Value> = team.members.iter().map(|member| person(Some(member))).collect();
     json!({"id": team.team_id, "name": team.name, "members": members})
 }
 
-/// Writes a term.
+/// Converts an academic term to JSON.
 pub fn term(term: &v1::Term) -> Value {
     json!({
         "id": term.term_id, "name": term.name, "starts_at": time(term.starts_at_ms), "ends_at": time(term.ends_at_ms),
     })
 }
 
-/// Writes a role; `null` without one.
+/// Converts an enrolment type to a role name, or to `null` if it is unspecified.
 pub fn role(kind: v1::EnrollmentType) -> Value {
     match kind {
         v1::EnrollmentType::Unspecified => Value::Null,
-        kind => Value::String(name(kind.as_str_name(), "ENROLLMENT_TYPE")),
+        kind => Value::String(enum_name(kind.as_str_name(), "ENROLLMENT_TYPE")),
     }
 }
 
-/// Writes an enrolment.
+/// Converts an enrolment to JSON.
 pub fn enrollment(enrollment: &v1::Enrollment) -> Value {
     json!({
         "person": person(enrollment.person.as_ref()), "role": role(enrollment.r#type()),
-        "state": name(enrollment.state().as_str_name(), "ENROLLMENT_STATE"), "section": enrollment.section,
+        "state": enum_name(enrollment.state().as_str_name(), "ENROLLMENT_STATE"), "section": enrollment.section,
         "more_sections": enrollment.more_sections, "only_sections": enrollment.only_sections,
         "extra_time_percent": enrollment.extra_time_percent,
         "sis_user_id": enrollment.sis_user_id, "email": enrollment.email, "activated": enrollment.activated,
@@ -126,15 +126,15 @@ pub fn enrollment(enrollment: &v1::Enrollment) -> Value {
     })
 }
 
-/// Writes a row of an import or of its preview.
+/// Converts one row of an import's result or preview to JSON.
 pub fn import_row(row: &v1::ImportRow) -> Value {
     json!({
-        "line": row.line, "action": name(row.action().as_str_name(), "IMPORT_ACTION"), "subject": row.subject,
+        "line": row.line, "action": enum_name(row.action().as_str_name(), "IMPORT_ACTION"), "subject": row.subject,
         "message": row.message,
     })
 }
 
-/// Writes a module.
+/// Converts a course module to JSON.
 pub fn module(module: &v1::Module) -> Value {
     json!({
         "id": module.module_id, "name": module.name, "position": module.position,
@@ -142,44 +142,45 @@ pub fn module(module: &v1::Module) -> Value {
     })
 }
 
-/// Writes a material.
+/// Converts a course material to JSON.
 pub fn material(material: &v1::Material) -> Value {
     json!({
         "id": material.material_id, "slug": material.slug, "title": material.title,
-        "kind": name(material.kind().as_str_name(), "MATERIAL_KIND"),
+        "kind": enum_name(material.kind().as_str_name(), "MATERIAL_KIND"),
         "file": material.file.as_ref().map(file), "module_id": material.module_id, "position": material.position,
         "release_at": time(material.release_at_ms), "opened": material.opened, "opened_count": material.opened_count,
     })
 }
 
-/// Writes who opened a material, and when for the first time.
+/// Converts the record of when a student first opened a material to JSON.
 pub fn opening(opening: &v1::Opening) -> Value {
     json!({"student": person(opening.student.as_ref()), "opened_at": rfc3339(opening.opened_at_ms)})
 }
 
-/// Writes what the tutor does in a course: `on`, `review` or `off`.
+/// Returns the name of a course's tutor mode: `on` (the default), `review` or `off`.
 pub fn tutor_mode(mode: v1::TutorMode) -> String {
     let mode = if mode == v1::TutorMode::Unspecified { v1::TutorMode::On } else { mode };
-    name(mode.as_str_name(), "TUTOR_MODE")
+    enum_name(mode.as_str_name(), "TUTOR_MODE")
 }
 
-/// Writes how far the tutor goes on an assignment; `null` if the tutor's own configuration decides.
+/// Returns the name of the highest level of help that the tutor may give on an assignment. Returns `None` if the
+/// tutor's own configuration decides.
 pub fn tutor_ceiling(settings: &v1::AssignmentSettings) -> Option<String> {
     let ceiling = settings.tutor_ceiling();
-    (ceiling != v1::TutorCeiling::Unspecified).then(|| name(ceiling.as_str_name(), "TUTOR_CEILING"))
+    (ceiling != v1::TutorCeiling::Unspecified).then(|| enum_name(ceiling.as_str_name(), "TUTOR_CEILING"))
 }
 
-/// Writes a page of text.
+/// Converts a page of a document's text to JSON.
 pub fn page(page: &v1::Page) -> Value {
     json!({"number": page.number, "text": page.text, "scanned": page.scanned})
 }
 
-/// Lists the kinds of work that an assignment takes.
+/// Returns the names of the submission types that an assignment accepts.
 pub fn submission_types(settings: &v1::AssignmentSettings) -> Vec<String> {
-    settings.submission_types().map(|kind| name(kind.as_str_name(), "SUBMISSION_TYPE")).collect()
+    settings.submission_types().map(|kind| enum_name(kind.as_str_name(), "SUBMISSION_TYPE")).collect()
 }
 
-/// Writes an assignment.
+/// Converts an assignment to JSON, with its settings flattened into the same object.
 pub fn assignment(assignment: &v1::Assignment) -> Value {
     let settings = assignment.settings.clone().unwrap_or_default();
     json!({
@@ -214,7 +215,7 @@ fn my_state(mine: &v1::MySubmissionState) -> Value {
     })
 }
 
-/// Writes a grade; `null` without one.
+/// Converts a grade to JSON, or `None` to `null`.
 pub fn grade(grade: Option<&v1::Grade>) -> Value {
     let Some(grade) = grade else { return Value::Null };
     json!({
@@ -229,7 +230,7 @@ pub fn grade(grade: Option<&v1::Grade>) -> Value {
     })
 }
 
-/// Writes a submission.
+/// Converts a submission, with its grade and line comments, to JSON.
 pub fn submission(submission: &v1::Submission) -> Value {
     json!({
         "id": submission.submission_id, "course": submission.course_slug, "assignment": submission.assignment_slug,
@@ -245,18 +246,18 @@ pub fn submission(submission: &v1::Submission) -> Value {
     })
 }
 
-/// Writes a comment on a line.
-pub fn line_comment(it: &v1::LineComment) -> Value {
+/// Converts a comment on one line of a submission to JSON.
+pub fn line_comment(comment: &v1::LineComment) -> Value {
     json!({
-        "id": it.comment_id, "file_id": if it.file_id.is_empty() { Value::Null } else { it.file_id.clone().into() },
-        "cell": (it.cell > 0).then_some(it.cell), "line": it.line, "text": it.text, "author": person(it.author.as_ref()), "written_at": rfc3339(it.written_at_ms),
+        "id": comment.comment_id, "file_id": if comment.file_id.is_empty() { Value::Null } else { comment.file_id.clone().into() },
+        "cell": (comment.cell > 0).then_some(comment.cell), "line": comment.line, "text": comment.text, "author": person(comment.author.as_ref()), "written_at": rfc3339(comment.written_at_ms),
     })
 }
 
-/// Writes which attempt counts, and why.
+/// Returns JSON that says which attempt counts for the grade and why, or `null` if there is no such attempt.
 pub fn counted(counted: Option<&v1::Counted>) -> Value {
     counted.filter(|counted| counted.attempt > 0).map_or(Value::Null, |counted| {
-        let because = name(counted.because().as_str_name(), "COUNTS_BECAUSE");
+        let because = enum_name(counted.because().as_str_name(), "COUNTS_BECAUSE");
         let chosen_by = counted.chosen_at_ms.map(|_| match counted.chosen_by() {
             v1::ChosenBy::Unspecified => "student",
             v1::ChosenBy::Staff => "staff",
@@ -269,7 +270,7 @@ pub fn counted(counted: Option<&v1::Counted>) -> Value {
     })
 }
 
-/// Writes an unfinished upload.
+/// Converts an unfinished upload (a pledge) to JSON, including how many chunks are missing.
 pub fn pledge(pledge: &v1::Pledge) -> Value {
     let missing: usize = pledge.upload.iter().flat_map(|upload| &upload.files).map(|file| file.missing.len()).sum();
     let total: u32 = pledge.upload.iter().flat_map(|upload| &upload.files).map(|file| file.chunk_count).sum();
@@ -281,11 +282,11 @@ pub fn pledge(pledge: &v1::Pledge) -> Value {
     })
 }
 
-/// Writes a row of the list of submissions.
+/// Converts one row of the submission list to JSON.
 pub fn submission_summary(row: &v1::SubmissionSummary) -> Value {
     json!({
         "assignment": row.assignment_slug, "title": row.assignment_title,
-        "submitter": person(row.submitter.as_ref()), "state": name(row.state().as_str_name(), "WORKFLOW_STATE"),
+        "submitter": person(row.submitter.as_ref()), "state": enum_name(row.state().as_str_name(), "WORKFLOW_STATE"),
         "attempts": row.attempts, "submitted_at": time(row.submitted_at_ms), "late": row.late, "missing": row.missing,
         "uploading": row.uploading, "grade": grade(row.grade.as_ref()), "counted": counted(row.counted.as_ref()),
         "graded_by": person(row.graded_by.as_ref()),
@@ -293,7 +294,7 @@ pub fn submission_summary(row: &v1::SubmissionSummary) -> Value {
     })
 }
 
-/// Writes a draft.
+/// Converts a revision of a draft to JSON.
 pub fn draft(draft: &v1::DraftRevision) -> Value {
     json!({
         "revision": draft.revision, "base_revision": draft.base_revision, "saved_at": rfc3339(draft.saved_at_ms),
@@ -301,49 +302,49 @@ pub fn draft(draft: &v1::DraftRevision) -> Value {
     })
 }
 
-/// Writes a late-work request.
+/// Converts a late-work request to JSON.
 pub fn extension_request(request: &v1::ExtensionRequest) -> Value {
     json!({
         "id": request.request_id, "course": request.course_slug, "assignment": request.assignment_slug,
         "requester": person(request.requester.as_ref()), "offered_at": rfc3339(request.offered_at_ms),
-        "state": name(request.state().as_str_name(), "EXTENSION_STATE"), "text": request.text,
+        "state": enum_name(request.state().as_str_name(), "EXTENSION_STATE"), "text": request.text,
         "files": files(&request.files), "directory": request.directory, "comment": request.comment, "decided_by": person(request.decided_by.as_ref()),
         "decided_at": time(request.decided_at_ms), "reason": request.reason,
     })
 }
 
-/// Writes a row of the student's own grades.
+/// Converts one row of the student's own grade list to JSON.
 pub fn my_grade(row: &v1::MyGrade) -> Value {
     json!({
         "assignment": row.assignment_slug, "title": row.title, "points_possible": points(row.points_possible),
         "due_at": time(row.due_at_ms), "submitted_at": time(row.submitted_at_ms), "attempts": row.attempts,
         "grade": grade(row.grade.as_ref()), "late": row.late, "missing": row.missing,
-        "state": name(row.state().as_str_name(), "WORKFLOW_STATE"), "group_id": row.group_id, "excused": row.excused,
+        "state": enum_name(row.state().as_str_name(), "WORKFLOW_STATE"), "group_id": row.group_id, "excused": row.excused,
         "dropped": row.dropped, "dropped_in_final": row.dropped_in_final, "late_work_waits": row.late_work_waits,
     })
 }
 
-/// Writes a percentage as a decimal string, such as `66.67`; `null` if absent.
+/// Converts hundredths of a percent to a decimal string such as `66.67`, or `None` to `null`.
 pub fn percent(hundredths: Option<i64>) -> Value {
     hundredths.map_or(Value::Null, |hundredths| Value::String(Percent(hundredths).to_string()))
 }
 
-/// Writes a name that may be missing.
-fn level(name: &str) -> Value {
+/// Converts a string to JSON, or to `null` if it is empty.
+fn string_or_null(name: &str) -> Value {
     if name.is_empty() { Value::Null } else { name.into() }
 }
 
-/// Writes the result of a course.
+/// Converts a student's current and final course grade to JSON.
 pub fn total(total: Option<&v1::CourseTotal>) -> Value {
     let total = total.cloned().unwrap_or_default();
     json!({
-        "current": percent(total.current), "current_level": level(&total.current_level),
-        "final": percent(total.r#final), "final_level": level(&total.final_level), "override": percent(total.r#override),
+        "current": percent(total.current), "current_level": string_or_null(&total.current_level),
+        "final": percent(total.r#final), "final_level": string_or_null(&total.final_level), "override": percent(total.r#override),
         "override_revision": total.override_revision,
     })
 }
 
-/// Writes the result of an assignment group.
+/// Converts a student's totals for one assignment group to JSON.
 pub fn group_total(total: &v1::GroupTotal) -> Value {
     json!({
         "group_id": total.group_id, "current_score": points(total.current_score),
@@ -352,7 +353,7 @@ pub fn group_total(total: &v1::GroupTotal) -> Value {
     })
 }
 
-/// Writes an assignment group.
+/// Converts an assignment group, with its weight and drop rules, to JSON.
 pub fn group(group: &v1::AssignmentGroup) -> Value {
     let settings = group.settings.clone().unwrap_or_default();
     json!({
@@ -362,7 +363,7 @@ pub fn group(group: &v1::AssignmentGroup) -> Value {
     })
 }
 
-/// Writes a grading policy.
+/// Converts a course's grading policy to JSON.
 pub fn policy(policy: &v1::GradingPolicy) -> Value {
     let levels = policy.levels.iter().map(|level| json!({"name": level.name, "from": percent(Some(level.from))}));
     json!({
@@ -371,45 +372,45 @@ pub fn policy(policy: &v1::GradingPolicy) -> Value {
     })
 }
 
-/// Writes a late policy.
 fn late_policy(late: v1::LatePolicy) -> Value {
     json!({
         "deduct": percent(Some(late.deduct.into())), "floor": percent(Some(late.floor.into())),
-        "interval": name(late.interval().as_str_name(), "LATE_INTERVAL"),
+        "interval": enum_name(late.interval().as_str_name(), "LATE_INTERVAL"),
     })
 }
 
-/// Writes an extension: the dates and attempts of one student or section.
-pub fn overridden(it: &v1::Override) -> Value {
-    let settings = it.settings.unwrap_or_default();
+/// Converts an extension (different dates or extra attempts for a student or section) to JSON.
+pub fn extension(extension: &v1::Override) -> Value {
+    let settings = extension.settings.unwrap_or_default();
     let date = |date: Option<v1::OverriddenDate>| {
         date.map_or(Value::Null, |date| date.at_ms.map_or_else(|| "none".into(), |ms| rfc3339(ms).into()))
     };
     json!({
-        "assignment": it.assignment_slug, "student": person(it.student.as_ref()),
-        "section": if it.section.is_empty() { Value::Null } else { it.section.clone().into() },
+        "assignment": extension.assignment_slug, "student": person(extension.student.as_ref()),
+        "section": if extension.section.is_empty() { Value::Null } else { extension.section.clone().into() },
         "unlock_at": date(settings.unlock), "due_at": date(settings.due), "lock_at": date(settings.lock),
         "extra_attempts": settings.extra_attempts, "extra_seconds": settings.extra_seconds, "excused": settings.excused,
-        "revision": it.revision, "time_limit_seconds": Some(it.time_limit_seconds).filter(|seconds| *seconds > 0),
+        "revision": extension.revision, "time_limit_seconds": Some(extension.time_limit_seconds).filter(|seconds| *seconds > 0),
     })
 }
 
-/// Writes statistics: of points for an assignment, of percentages for a course.
-pub fn statistics(it: &v1::GetStatisticsResponse, of_course: bool) -> Value {
-    let value = |value: i64| match it.count {
+/// Converts grade statistics to JSON. The values are percentages if `for_course` is set, and otherwise an assignment's
+/// points.
+pub fn statistics(stats: &v1::GetStatisticsResponse, for_course: bool) -> Value {
+    let value = |value: i64| match stats.count {
         0 => Value::Null,
-        _ if of_course => percent(Some(value)),
+        _ if for_course => percent(Some(value)),
         _ => points(value).into(),
     };
     json!({
-        "students": it.students, "count": it.count, "lowest": value(it.lowest),
-        "lower_quartile": value(it.lower_quartile), "median": value(it.median),
-        "upper_quartile": value(it.upper_quartile), "highest": value(it.highest), "mean": value(it.mean),
-        "histogram": it.histogram,
+        "students": stats.students, "count": stats.count, "lowest": value(stats.lowest),
+        "lower_quartile": value(stats.lower_quartile), "median": value(stats.median),
+        "upper_quartile": value(stats.upper_quartile), "highest": value(stats.highest), "mean": value(stats.mean),
+        "histogram": stats.histogram,
     })
 }
 
-/// Writes a row of the gradebook.
+/// Converts a student's gradebook row to JSON. The cells are keyed by assignment slug.
 pub fn gradebook_row(row: &v1::GradebookRow, columns: &[v1::GradebookColumn]) -> Value {
     let cells: serde_json::Map<String, Value> = columns
         .iter()
@@ -432,21 +433,21 @@ pub fn gradebook_row(row: &v1::GradebookRow, columns: &[v1::GradebookColumn]) ->
     })
 }
 
-/// Writes a thread.
+/// Converts a discussion thread to JSON, without its messages.
 pub fn thread(thread: &v1::Thread) -> Value {
     json!({
         "id": thread.thread_id, "course": thread.course_slug, "number": thread.number,
         "assignment": thread.assignment_slug, "title": thread.title,
-        "visibility": name(thread.visibility().as_str_name(), "THREAD_VISIBILITY"), "anonymous": thread.anonymous,
-        "state": name(thread.state().as_str_name(), "THREAD_STATE"), "author": person(thread.author.as_ref()),
+        "visibility": enum_name(thread.visibility().as_str_name(), "THREAD_VISIBILITY"), "anonymous": thread.anonymous,
+        "state": enum_name(thread.state().as_str_name(), "THREAD_STATE"), "author": person(thread.author.as_ref()),
         "created_at": rfc3339(thread.created_at_ms), "updated_at": rfc3339(thread.updated_at_ms),
         "messages": thread.message_count, "unread": thread.unread_count,
-        "asked_of": name(thread.asked_of().as_str_name(), "ASKED_OF"), "held_answers": thread.held_answers,
+        "asked_of": enum_name(thread.asked_of().as_str_name(), "ASKED_OF"), "held_answers": thread.held_answers,
         "regrade": thread.regrade.as_ref().map(regrade), "published": thread.published,
     })
 }
 
-/// Writes a message of a thread.
+/// Converts a thread message to JSON.
 pub fn message(message: &v1::ThreadMessage) -> Value {
     json!({
         "number": message.number, "author": person(message.author.as_ref()), "from_staff": message.from_staff,
@@ -458,18 +459,18 @@ pub fn message(message: &v1::ThreadMessage) -> Value {
     })
 }
 
-/// Writes how the tutor made an answer.
+/// Converts the metadata of a tutor's answer, such as its model and citations, to JSON.
 pub fn tutor_answer(answer: &v1::TutorAnswer) -> Value {
     json!({
         "citations": answer.citations.iter().map(citation).collect::<Vec<_>>(),
-        "end": name(answer.end().as_str_name(), "TUTOR_END"), "model": answer.model, "level": answer.level,
+        "end": enum_name(answer.end().as_str_name(), "TUTOR_END"), "model": answer.model, "level": answer.level,
         "attempts": answer.attempts, "template_digest": answer.template_digest, "prompt_tokens": answer.prompt_tokens,
         "answer_tokens": answer.answer_tokens, "style": answer.style,
         "published_thread": (answer.published_thread > 0).then_some(answer.published_thread),
     })
 }
 
-/// Writes a passage of a material.
+/// Converts a citation of a passage in a course material to JSON.
 pub fn citation(citation: &v1::Citation) -> Value {
     json!({
         "material_id": citation.material_id, "material": citation.material_slug, "title": citation.material_title,
@@ -477,7 +478,7 @@ pub fn citation(citation: &v1::Citation) -> Value {
     })
 }
 
-/// Writes an announcement.
+/// Converts an announcement to JSON.
 pub fn announcement(announcement: &v1::Announcement) -> Value {
     json!({
         "id": announcement.announcement_id, "course": announcement.course_slug, "title": announcement.title,
@@ -488,7 +489,7 @@ pub fn announcement(announcement: &v1::Announcement) -> Value {
     })
 }
 
-/// Writes an audit entry.
+/// Converts an audit log entry to JSON.
 pub fn audit(entry: &v1::AuditEntry) -> Value {
     json!({
         "id": entry.audit_id, "at": rfc3339(entry.at_ms), "actor": person(entry.actor.as_ref()), "action": entry.action,
@@ -497,7 +498,7 @@ pub fn audit(entry: &v1::AuditEntry) -> Value {
     })
 }
 
-/// Writes something that is due.
+/// Converts an upcoming assignment from the home view to JSON.
 pub fn due(item: &v1::DueItem) -> Value {
     json!({
         "course": item.course_slug, "assignment": item.assignment_slug, "title": item.title,
@@ -508,18 +509,18 @@ pub fn due(item: &v1::DueItem) -> Value {
     })
 }
 
-/// Writes something that is unread.
+/// Converts an unread item from the home view to JSON.
 fn unread(item: &v1::UnreadItem) -> Value {
     let announcement = (!item.announcement_id.is_empty()).then_some(&item.announcement_id);
     let thread = (item.thread_number > 0).then_some(item.thread_number);
     json!({
         "course": item.course_slug, "thread": thread, "announcement": announcement,
-        "assignment": level(&item.assignment_slug), "material": level(&item.material_slug), "title": item.title,
+        "assignment": string_or_null(&item.assignment_slug), "material": string_or_null(&item.material_slug), "title": item.title,
         "at": rfc3339(item.at_ms), "count": item.count,
     })
 }
 
-/// Writes the home view.
+/// Converts the home view to JSON: the user's courses, upcoming assignments, latest grades and unread items.
 pub fn home(home: &v1::GetHomeResponse) -> Value {
     let courses: Vec<Value> = home
         .courses
@@ -528,7 +529,7 @@ pub fn home(home: &v1::GetHomeResponse) -> Value {
             let kind = i32::try_from(course.my_type).ok().and_then(|kind| v1::EnrollmentType::try_from(kind).ok());
             json!({
                 "id": course.course_id, "slug": course.slug, "code": course.code, "title": course.title,
-                "state": name(course.state().as_str_name(), "COURSE_STATE"), "time_zone": course.time_zone,
+                "state": enum_name(course.state().as_str_name(), "COURSE_STATE"), "time_zone": course.time_zone,
                 "current_score": points(course.current_score), "current_possible": points(course.current_possible),
                 "current": percent(course.current_percent),
                 "my_role": role(kind.unwrap_or_default()), "unread_announcements": course.unread_announcements,
@@ -555,7 +556,7 @@ pub fn home(home: &v1::GetHomeResponse) -> Value {
     let closed = home.closed.iter().map(|course| {
         json!({
             "slug": course.slug, "code": course.code, "title": course.title, "my_role": role(course.my_type()),
-            "state": name(course.state().as_str_name(), "ENROLLMENT_STATE"),
+            "state": enum_name(course.state().as_str_name(), "ENROLLMENT_STATE"),
         })
     });
     let closed: Vec<Value> = closed.collect();
@@ -566,15 +567,15 @@ pub fn home(home: &v1::GetHomeResponse) -> Value {
     })
 }
 
-/// Writes a change, for `watch`.
+/// Converts a change event to JSON for the `watch` subcommand.
 pub fn event(event: &v1::WatchEvent) -> Value {
     json!({
-        "index": event.index, "kind": name(event.kind().as_str_name(), "EVENT_KIND"), "course_id": event.course_id,
+        "index": event.index, "kind": enum_name(event.kind().as_str_name(), "EVENT_KIND"), "course_id": event.course_id,
         "id": event.id, "at": rfc3339(event.at_ms),
     })
 }
 
-/// Writes a rubric for scripts.
+/// Converts a rubric, with its criteria and levels, to JSON.
 pub fn rubric(rubric: &v1::Rubric) -> Value {
     let level = |it: &v1::RatingLevel| json!({ "key": it.key, "title": it.title, "description": it.description, "points": points(it.points) });
     let criterion = |it: &v1::Criterion| {
@@ -589,7 +590,7 @@ pub fn rubric(rubric: &v1::Rubric) -> Value {
     })
 }
 
-/// Writes rubric scores for scripts.
+/// Converts rubric scores to a JSON array.
 pub fn marks(marks: &[v1::CriterionMark]) -> Value {
     let mark = |it: &v1::CriterionMark| {
         json!({
@@ -604,7 +605,7 @@ pub fn marks(marks: &[v1::CriterionMark]) -> Value {
 /// Writes a regrade request for scripts.
 pub fn regrade(regrade: &v1::Regrade) -> Value {
     json!({
-        "state": name(regrade.state().as_str_name(), "REGRADE_STATE"), "outcome": regrade_state(regrade),
+        "state": enum_name(regrade.state().as_str_name(), "REGRADE_STATE"), "outcome": regrade_state(regrade),
         "criterion": regrade.criterion, "routed_to": person(regrade.routed_to.as_ref()), "mine": regrade.mine,
         "score_before": regrade.score_before.map(points), "score_after": regrade.score_after.map(points),
         "points_possible": points(regrade.points_possible),

@@ -1,13 +1,13 @@
-//! Lateness in words: late or on time, what is deducted, and the remaining late days.
+//! Describes lateness to the user: whether work was on time, the deduction, and the remaining late days.
 
 use lectern_proto::v1;
 
 use crate::args::AssignmentRef;
 use crate::{format, text};
 
-/// Describes what lateness costs a student, such as `2 late days left, then 10 % off for each day begun`; `None` if it
-/// costs nothing.
-pub fn cost(late: Option<v1::LatePolicy>, days_left: Option<u32>) -> Option<String> {
+/// Describes the penalty for late work, such as `2 late days left, then 10 % off for each day begun`. Returns `None` if
+/// there are neither late days nor a deduction.
+pub fn describe_penalty(late: Option<v1::LatePolicy>, days_left: Option<u32>) -> Option<String> {
     let percent = |hundredths: u32| format::percent(Some(hundredths.into()));
     let deducted = late.filter(|late| late.deduct > 0).map(|late| {
         let interval = if late.interval() == v1::LateInterval::Hour { "hour" } else { "day" };
@@ -21,15 +21,17 @@ pub fn cost(late: Option<v1::LatePolicy>, days_left: Option<u32>) -> Option<Stri
     }
 }
 
-/// Describes what lateness deducted from a grade: `10 given, 0.5 deducted for lateness`; `None` if it deducted nothing.
-pub fn deducted(grade: &v1::Grade) -> Option<String> {
+/// Describes a grade's late deduction, such as `10 given, 0.5 deducted for lateness`. Returns `None` if nothing was
+/// deducted.
+pub fn describe_deduction(grade: &v1::Grade) -> Option<String> {
     (grade.points_deducted > 0).then(|| {
-        let (entered, less) = (text::points(grade.entered_score), text::points(grade.points_deducted));
-        format!("{entered} given, {less} deducted for lateness")
+        let (entered, deduction) = (text::points(grade.entered_score), text::points(grade.points_deducted));
+        format!("{entered} given, {deduction} deducted for lateness")
     })
 }
 
-/// Tells whether an attempt was on time, and how many late days it used. If the lateness is waived, it used none.
+/// Describes whether an attempt was on time and how many late days it used. An attempt whose lateness was waived uses
+/// no late days.
 pub fn timeliness(submission: &v1::Submission) -> String {
     let is_waived = submission.grade.as_ref().is_some_and(|it| it.late_waived && it.attempt == submission.attempt);
     match (submission.late, submission.late_days) {
@@ -41,21 +43,24 @@ pub fn timeliness(submission: &v1::Submission) -> String {
     }
 }
 
-/// Returns what submitting costs now, as a question; none where it costs nothing. After the lock date nothing is
-/// submitted, and an attempt that came in time goes on counting.
-pub fn price(place: &AssignmentRef, known: &v1::GetAssignmentResponse) -> Option<String> {
-    let mine = known.assignment.as_ref()?.mine?;
-    let due = mine.due_at_ms.filter(|due| *due < known.now_ms)?;
-    let is_closed = mine.lock_at_ms.is_some_and(|lock| lock < known.now_ms);
-    let counts_in_time = mine.submitted_at_ms.is_some() && !mine.late;
-    let has_days = mine.late_days_left.is_some_and(|days| days > 0);
-    if is_closed || counts_in_time || !(has_days || mine.late_policy.is_some_and(|policy| policy.deduct > 0)) {
+/// Returns a warning for the user to confirm if submitting now would cost late days or points.
+///
+/// There is no warning after the assignment closes, because nothing is submitted then. There is also none if an earlier
+/// attempt was on time, because that attempt still counts.
+pub fn penalty_warning(assignment: &AssignmentRef, response: &v1::GetAssignmentResponse) -> Option<String> {
+    let mine = response.assignment.as_ref()?.mine?;
+    let due = mine.due_at_ms.filter(|due| *due < response.now_ms)?;
+    let is_closed = mine.lock_at_ms.is_some_and(|lock| lock < response.now_ms);
+    let has_on_time_attempt = mine.submitted_at_ms.is_some() && !mine.late;
+    let has_late_days = mine.late_days_left.is_some_and(|days| days > 0);
+    if is_closed || has_on_time_attempt || !(has_late_days || mine.late_policy.is_some_and(|policy| policy.deduct > 0))
+    {
         return None;
     }
-    let (at, ago) = (text::time(due), text::distance(due, known.now_ms));
-    let what = if has_days { "uses late days" } else { "costs points" };
-    let cost = cost(mine.late_policy, mine.late_days_left)?;
-    Some(format!("{place} was due {at} ({ago}). Submitting now {what}: {cost}."))
+    let (at, ago) = (text::time(due), text::relative_time(due, response.now_ms));
+    let consequence = if has_late_days { "uses late days" } else { "costs points" };
+    let cost = describe_penalty(mine.late_policy, mine.late_days_left)?;
+    Some(format!("{assignment} was due {at} ({ago}). Submitting now {consequence}: {cost}."))
 }
 
 #[cfg(test)]
@@ -63,19 +68,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn late_days_are_spent_before_anything_is_deducted() {
+    fn penalty_lists_late_days_before_deduction() {
         let late = v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 5_000 };
         let daily = "10 % off for each day begun, down to 50 %";
-        assert_eq!(cost(Some(late), None).as_deref(), Some(daily));
-        assert_eq!(cost(Some(late), Some(1)), Some(format!("1 late day left, then {daily}")));
-        assert_eq!(cost(None, Some(0)).as_deref(), Some("0 late days left"));
+        assert_eq!(describe_penalty(Some(late), None).as_deref(), Some(daily));
+        assert_eq!(describe_penalty(Some(late), Some(1)), Some(format!("1 late day left, then {daily}")));
+        assert_eq!(describe_penalty(None, Some(0)).as_deref(), Some("0 late days left"));
         let hourly = v1::LatePolicy { deduct: 50, interval: v1::LateInterval::Hour.into(), floor: 0 };
-        assert_eq!(cost(Some(hourly), None).as_deref(), Some("0.5 % off for each hour begun"));
-        assert_eq!(cost(Some(v1::LatePolicy::default()), None), None, "lateness costs nothing");
+        assert_eq!(describe_penalty(Some(hourly), None).as_deref(), Some("0.5 % off for each hour begun"));
+        assert_eq!(describe_penalty(Some(v1::LatePolicy::default()), None), None, "lateness costs nothing");
     }
 
     #[test]
-    fn an_attempt_whose_lateness_is_waived_spends_no_late_days() {
+    fn waived_lateness_uses_no_late_days() {
         let graded = |late_waived| {
             let grade = Some(v1::Grade { attempt: 1, late_waived, ..Default::default() });
             timeliness(&v1::Submission { attempt: 1, late: true, late_days: 2, grade, ..Default::default() })
@@ -84,7 +89,7 @@ mod tests {
     }
 
     #[test]
-    fn late_work_is_asked_about_where_it_costs_something() {
+    fn warns_only_when_penalty_applies() {
         let late = v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 0 };
         let mine = v1::MySubmissionState {
             due_at_ms: Some(1_000),
@@ -92,19 +97,19 @@ mod tests {
             late_days_left: Some(3),
             ..Default::default()
         };
-        let asked = |mine: v1::MySubmissionState, now_ms| {
+        let warning_for = |mine: v1::MySubmissionState, now_ms| {
             let assignment = Some(v1::Assignment { mine: Some(mine), ..Default::default() });
-            price(&"cs101/lab2".parse().unwrap(), &v1::GetAssignmentResponse { assignment, now_ms })
+            penalty_warning(&"cs101/lab2".parse().unwrap(), &v1::GetAssignmentResponse { assignment, now_ms })
         };
-        let question = asked(mine, 7_200_000).expect("it spends a day");
+        let question = warning_for(mine, 7_200_000).expect("it spends a day");
         assert!(question.contains("uses late days: 3 late days left, then 10 % off for each day begun."), "{question}");
         let without_days = v1::MySubmissionState { late_days_left: Some(0), ..mine };
-        assert!(asked(without_days, 7_200_000).unwrap().contains("costs points"));
+        assert!(warning_for(without_days, 7_200_000).unwrap().contains("costs points"));
         let free = v1::MySubmissionState { late_policy: None, late_days_left: None, ..mine };
         let closed = v1::MySubmissionState { lock_at_ms: Some(2_000), ..mine };
-        let in_time = v1::MySubmissionState { submitted_at_ms: Some(500), ..mine };
+        let on_time = v1::MySubmissionState { submitted_at_ms: Some(500), ..mine };
         assert_eq!(
-            [asked(mine, 500), asked(free, 9_000), asked(closed, 9_000), asked(in_time, 9_000)],
+            [warning_for(mine, 500), warning_for(free, 9_000), warning_for(closed, 9_000), warning_for(on_time, 9_000)],
             [const { None }; 4]
         );
     }

@@ -1,7 +1,10 @@
-//! Shared code for the subcommands of all programs: arguments, output for people and scripts, exit codes, and common
-//! subcommands. It has no screens.
+//! Shared command-line code for all Lectern programs: arguments, text and JSON output, exit codes, and common
+//! subcommands. It has no full-screen interface.
 //!
-//! A program is a clap definition, and a function that makes calls for it:
+//! Start with `run` and `Session`. `args` has the shared arguments, and `output`, `text` and `json` format results.
+//! Most other modules each cover one subject, such as `assignment` or `calendar`.
+//!
+//! A program consists of a clap definition and an async function that runs the parsed command:
 //!
 //! ```no_run
 //! # use clap::Parser;
@@ -50,7 +53,6 @@ pub mod material;
 pub mod mirror_dir;
 pub mod notification;
 pub mod output;
-pub mod packed;
 pub mod pages;
 pub mod people;
 pub mod practice;
@@ -81,6 +83,7 @@ pub mod tutor;
 pub mod waiting;
 pub mod watch;
 pub mod what_if;
+pub mod zip_file;
 pub mod zone;
 
 use std::future::Future;
@@ -88,14 +91,14 @@ use std::process::ExitCode;
 
 pub use command_line::{no_subcommand, parse};
 pub use lectern_client::ClientError as Error;
-pub use session::{Connected, Session, Whereabouts};
+pub use session::{Connected, EndpointTracker, Session};
 
 use args::GlobalArgs;
 
 /// The result of a subcommand.
 pub type Result<T> = std::result::Result<T, Error>;
 
-/// Runs a program: opens the session for its global options, runs the subcommand, prints an error, and returns the exit
+/// Runs a program: opens a session from the global options, runs the subcommand, prints any error, and returns the exit
 /// code.
 pub fn run<C, F>(cli: C, global: impl Fn(&C) -> GlobalArgs, subcommand: impl FnOnce(C, Session) -> F) -> ExitCode
 where
@@ -106,19 +109,19 @@ where
         Ok(runtime) => runtime,
         Err(error) => return output::fail(&Error::usage(format!("the program cannot start: {error}")), global.json),
     };
-    let ended = runtime.block_on(async {
+    let result = runtime.block_on(async {
         let session = Session::open(&global)?;
-        let whereabouts = session.whereabouts();
-        if !global.json && output::is_watched() {
-            tokio::spawn(waiting::tell(session.client().clone()));
+        let whereabouts = session.endpoint_tracker();
+        if !global.json && output::stderr_is_terminal() {
+            tokio::spawn(waiting::notify_when_stalled(session.client().clone()));
         }
-        let ended = subcommand(cli, session).await;
-        whereabouts.keep();
-        ended
+        let result = subcommand(cli, session).await;
+        whereabouts.save();
+        result
     });
-    // A blocked read of standard input must not delay the end.
+    // Don't wait for background tasks: a blocked read of standard input would delay the exit.
     runtime.shutdown_background();
-    match ended {
+    match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => output::fail(&error, global.json),
     }

@@ -1,4 +1,4 @@
-//! Materials: listing, reading by page, saving.
+//! Subcommands that list, read and download course materials.
 
 use std::path::{Path, PathBuf};
 
@@ -11,36 +11,36 @@ use crate::args::{AssignmentRef, CourseArg, ForceArg, PagesArg};
 use crate::table::{cut, keep, spare};
 use crate::{Error, Result, Session, json, pages, text, transfer};
 
-/// Commands for everybody about materials.
+/// Material subcommands for both students and staff.
 #[derive(Subcommand, Debug)]
 pub enum ReadCommand {
     /// List the materials of a course.
     List {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
     },
     /// Print a material's text, page by page.
     Read {
-        /// Such as `cs101/notes`.
+        /// The material, such as `cs101/notes`.
         material: AssignmentRef,
         /// The pages to print.
         #[command(flatten)]
         pages: PagesArg,
     },
-    /// Save a material's file, and verify it.
+    /// Download and verify a material's file.
     Save {
-        /// Such as `cs101/notes`.
+        /// The material, such as `cs101/notes`.
         material: AssignmentRef,
-        /// The file to write; by default the material's own name in this folder, `-` for standard output.
+        /// The file to write, or `-` for standard output. Defaults to the material's file name in the current folder.
         #[arg(long, short)]
         output: Option<PathBuf>,
-        /// The option to replace existing files.
+        /// Whether to replace existing files.
         #[command(flatten)]
         force: ForceArg,
     },
 }
 
-/// Runs one of the commands.
+/// Runs a material subcommand.
 pub async fn read(command: ReadCommand, session: &Session) -> Result<()> {
     match command {
         ReadCommand::List { course } => list(&course, session).await,
@@ -53,10 +53,10 @@ pub async fn read(command: ReadCommand, session: &Session) -> Result<()> {
                 return mark_opened(&material, session).await;
             }
             let path = output.unwrap_or_else(|| transfer::local_name(&file.name));
-            let wanted = transfer::Wanted { file, path };
+            let wanted = transfer::Download { file, path };
             let saved = transfer::save_all(std::slice::from_ref(&wanted), force, session).await?[0];
             mark_opened(&material, session).await?;
-            session.show(wanted.json(saved), || wanted.words(saved))
+            session.show(wanted.json(saved), || wanted.describe(saved))
         }
     }
 }
@@ -91,7 +91,7 @@ async fn list(course: &CourseArg, session: &Session) -> Result<()> {
                 material.slug.clone(),
                 material.title.clone(),
                 module_name(&material.module_id).to_owned(),
-                json::name(material.kind().as_str_name(), "MATERIAL_KIND"),
+                json::enum_name(material.kind().as_str_name(), "MATERIAL_KIND"),
                 material.file.as_ref().map_or_else(String::new, |file| text::size(file.size)),
                 if material.opened { "opened".into() } else { "new".into() },
             ]
@@ -113,7 +113,7 @@ async fn read_pages(material: &AssignmentRef, pages: PagesArg, session: &Session
     show_pages(&response, session)
 }
 
-/// Prints pages of text.
+/// Prints the pages of text in the response. Fails if the requested page doesn't exist.
 pub fn show_pages(response: &v1::ReadPagesResponse, session: &Session) -> Result<()> {
     if response.pages.is_empty() {
         let pages = text::count(response.total_pages, "page", "pages");
@@ -136,7 +136,7 @@ pub fn show_pages(response: &v1::ReadPagesResponse, session: &Session) -> Result
 async fn mark_opened(material: &AssignmentRef, session: &Session) -> Result<()> {
     let request = v1::MarkOpenedRequest { course: material.course.clone(), material: material.assignment.clone() };
     match session.call(request).await {
-        // Staff are not listed among those who opened a material.
+        // The server only records openings by students, so ignore its refusal for staff.
         Err(error) if error.is_refused_for("WRONG_ROLE") => Ok(()),
         other => other.map(|_| ()),
     }

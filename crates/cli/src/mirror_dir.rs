@@ -1,8 +1,8 @@
-//! A local folder that mirrors a list of files. Each run adds new files, replaces changed ones and removes old ones.
-//! Files that a person changed or added stay.
+//! Keeps a local folder in sync with a list of files. Each run adds new files, replaces outdated ones and removes those
+//! that are no longer listed. Files that the user changed or added are left alone.
 //!
-//! The folder's journal ([`JOURNAL`]) has a line for each file that was written, so that the next run continues an
-//! interrupted one. If a file differs from its line, a person changed it.
+//! The folder's journal ([`JOURNAL`]) records each file that was written, so an interrupted run can be resumed. A file
+//! that differs from its journal record was changed by the user.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::{self, File};
@@ -22,308 +22,314 @@ use crate::args::ForceArg;
 use crate::progress::Bar;
 use crate::{Error, Result, Session, format, text};
 
-/// The name of the journal in the folder.
+/// The name of the journal file inside the mirrored folder.
 pub const JOURNAL: &str = ".lectern-folder";
-/// The number of simultaneous downloads: enough to use the connection, and few compared with the limit of an account.
-const AT_ONCE: usize = 4;
-/// The time between two updates of the progress bar.
-const DRAWN: Duration = Duration::from_millis(100);
+/// The number of concurrent downloads. It is high enough to make good use of the connection, and well below the
+/// per-account limit.
+const MAX_CONCURRENT_DOWNLOADS: usize = 4;
+/// The interval between progress bar updates.
+const REDRAW_INTERVAL: Duration = Duration::from_millis(100);
 
 /// A file that the folder should contain.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Wanted {
-    /// Its path in the folder, with `/` between the parts, as [`crate::safe_filename`] makes it.
+pub struct MirrorFile {
+    /// The `/`-separated path within the folder, as produced by [`crate::safe_filename`].
     pub path: String,
-    /// Its content.
+    /// The content that the file should have.
     pub content: Content,
 }
 
-/// The content of a file.
+/// The source of a mirrored file's content.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Content {
-    /// A file of the cluster.
+    /// A file to download from the server.
     Stored(v1::FileRef),
-    /// These bytes.
+    /// Bytes that are already in memory.
     Bytes(Vec<u8>),
 }
 
-/// The result for a file.
+/// The outcome of syncing one file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Became {
-    /// It is new.
+pub enum SyncOutcome {
+    /// The file is new.
     Added,
-    /// It was replaced by a newer version.
+    /// The file was replaced by a newer version.
     Updated,
-    /// It was there already.
+    /// The file was already up to date.
     Unchanged,
-    /// It was removed, because the list no longer has it.
+    /// The file was removed because it is no longer listed.
     Removed,
-    /// A person changed it, so it stays.
-    Yours,
+    /// The user changed the file, so it was left alone.
+    UserModified,
 }
 
-/// The folder, locked for this process.
+/// An open mirrored folder. Its journal is locked so that no other run can use the folder at the same time.
 pub struct MirrorDir {
     root: PathBuf,
-    path: PathBuf,
+    journal_path: PathBuf,
     journal: File,
-    kept: BTreeMap<String, WrittenFile>,
+    written: BTreeMap<String, WrittenFile>,
     notes: BTreeMap<String, Value>,
 }
 
-/// A file as it was written.
+/// The size and digest that a file had when it was written.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct WrittenFile {
     size: u64,
     digest: String,
 }
 
-/// A line of the journal.
+/// A journal record, stored as one line of JSON.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-enum Line {
+enum JournalRecord {
     Folder { version: u32, of: String },
     Given { path: String, file: WrittenFile },
     Gone { path: String },
     Note { key: String, value: Value },
 }
 
-impl Became {
-    /// Returns the word for scripts and people.
+impl SyncOutcome {
+    /// Returns the outcome's name as it appears in the output.
     pub fn name(self) -> &'static str {
         match self {
             Self::Added => "added",
             Self::Updated => "updated",
             Self::Unchanged => "unchanged",
             Self::Removed => "removed",
-            Self::Yours => "yours",
+            Self::UserModified => "yours",
         }
     }
 }
 
 impl MirrorDir {
-    /// Opens the folder, and creates it if it is missing. `of` names its contents. A folder with other contents is
-    /// refused, and so is one that another run is using.
-    pub fn open(root: &Path, of: &str) -> Result<Self> {
-        Self::open_part(root, "", of)
+    /// Opens the folder, creating it if necessary. `label` describes its contents, such as `submissions of cs101/hw1`.
+    /// Fails if the folder was created with a different label, or if another run is using it.
+    pub fn open(root: &Path, label: &str) -> Result<Self> {
+        Self::open_part(root, "", label)
     }
 
-    /// Does the same for a folder with several parts, each with a name.
-    pub fn open_part(root: &Path, part: &str, of: &str) -> Result<Self> {
+    /// Opens one named part of a folder that holds several mirrors. Each part has its own journal. See `open` for
+    /// `label` and the errors.
+    pub fn open_part(root: &Path, part: &str, label: &str) -> Result<Self> {
         fs::create_dir_all(root).map_err(|error| Error::io(root, error))?;
-        let path = journal(root, part);
+        let path = journal_path(root, part);
         let mut options = File::options();
         options.create(true).append(true).read(true);
         #[cfg(unix)]
         std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
         let journal = options.open(&path).map_err(|error| Error::io(&path, error))?;
-        if !private_file::take(&journal) {
+        if !private_file::try_lock(&journal) {
             return Err(Error::local_file(format!("another run is using {}; wait until it ends", root.display())));
         }
-        let said = private_file::read(&path)?.unwrap_or_default();
-        let mut folder = Self { root: root.into(), path, journal, kept: BTreeMap::new(), notes: BTreeMap::new() };
-        match folder.recall(&said) {
-            None => folder.write(&Line::Folder { version: 1, of: of.into() })?,
-            Some(held) if held == of => {}
-            Some(held) => {
-                let message = format!("{} contains {}; choose another folder", root.display(), text::clean(&held));
+        let journal_text = private_file::read(&path)?.unwrap_or_default();
+        let mut folder =
+            Self { root: root.into(), journal_path: path, journal, written: BTreeMap::new(), notes: BTreeMap::new() };
+        match folder.replay_journal(&journal_text) {
+            None => folder.append_record(&JournalRecord::Folder { version: 1, of: label.into() })?,
+            Some(existing) if existing == label => {}
+            Some(existing) => {
+                let message = format!("{} contains {}; choose another folder", root.display(), text::clean(&existing));
                 return Err(Error::local_file(message));
             }
         }
         Ok(folder)
     }
 
-    /// Tells whether this part of a folder exists.
+    /// Returns true if the folder has a journal for this part.
     pub fn exists(root: &Path, part: &str) -> bool {
-        journal(root, part).exists()
+        journal_path(root, part).exists()
     }
 
-    /// Reads the journal, and returns what the folder contains. An incomplete line counts as missing, so its file is
-    /// checked again.
-    fn recall(&mut self, said: &str) -> Option<String> {
-        let mut of = None;
-        for line in said.lines().filter_map(|line| serde_json::from_str(line).ok()) {
+    /// Loads the journal's records and returns the folder's label, or `None` for a new journal. Incomplete lines are
+    /// skipped, so their files are checked again.
+    fn replay_journal(&mut self, journal_text: &str) -> Option<String> {
+        let mut label = None;
+        for line in journal_text.lines().filter_map(|line| serde_json::from_str(line).ok()) {
             match line {
-                Line::Folder { of: what, .. } => of = Some(what),
-                Line::Given { path, file } => drop(self.kept.insert(path, file)),
-                Line::Gone { path } => drop(self.kept.remove(&path)),
-                Line::Note { key, value } => drop(self.notes.insert(key, value)),
+                JournalRecord::Folder { of: recorded, .. } => label = Some(recorded),
+                JournalRecord::Given { path, file } => drop(self.written.insert(path, file)),
+                JournalRecord::Gone { path } => drop(self.written.remove(&path)),
+                JournalRecord::Note { key, value } => drop(self.notes.insert(key, value)),
             }
         }
-        of
+        label
     }
 
-    fn write(&mut self, line: &Line) -> Result<()> {
-        // The newline comes first, so that this line is complete after an incomplete one.
+    fn append_record(&mut self, line: &JournalRecord) -> Result<()> {
+        // Start with a newline, in case an interrupted run left the previous line incomplete.
         let written = writeln!(self.journal, "\n{}", json!(line)).and_then(|()| self.journal.flush());
-        written.map_err(|error| Error::io(&self.path, error))
+        written.map_err(|error| Error::io(&self.journal_path, error))
     }
 
-    /// Saves a note beside the files.
-    pub fn note(&mut self, key: &str, value: Value) -> Result<()> {
+    /// Stores a value in the journal under `key`, for later runs to read.
+    pub fn set_note(&mut self, key: &str, value: Value) -> Result<()> {
         if self.notes.get(key) == Some(&value) {
             return Ok(());
         }
-        self.write(&Line::Note { key: key.into(), value: value.clone() })?;
+        self.append_record(&JournalRecord::Note { key: key.into(), value: value.clone() })?;
         self.notes.insert(key.into(), value);
         Ok(())
     }
 
-    /// Returns a note.
-    pub fn noted(&self, key: &str) -> Option<&Value> {
+    /// Returns the value that `set_note` stored under `key`.
+    pub fn get_note(&self, key: &str) -> Option<&Value> {
         self.notes.get(key)
     }
 
-    /// Brings the folder in line with `wanted`, and returns what happened to each file, sorted by path. Files that a
-    /// person changed are replaced only if `force`.
-    pub async fn hold(
+    /// Syncs the folder with `wanted` and returns each file's outcome, sorted by path. Files that the user changed are
+    /// only replaced if `force` is set.
+    pub async fn sync(
         &mut self,
-        wanted: Vec<Wanted>,
+        wanted: Vec<MirrorFile>,
         force: ForceArg,
         session: &Session,
-    ) -> Result<Vec<(String, Became)>> {
+    ) -> Result<Vec<(String, SyncOutcome)>> {
         let paths: BTreeSet<&str> = wanted.iter().map(|wanted| &*wanted.path).collect();
-        let gone: Vec<String> = self.kept.keys().filter(|path| !paths.contains(&***path)).cloned().collect();
-        let mut done = Vec::new();
-        // Removals come first, because a file can become a folder.
-        for path in gone {
-            let became = self.remove(&path).await?;
-            done.extend(became.map(|became| (path, became)));
+        let obsolete: Vec<String> = self.written.keys().filter(|path| !paths.contains(&***path)).cloned().collect();
+        let mut outcomes = Vec::new();
+        // Remove files first, because a folder may take the path of a removed file.
+        for path in obsolete {
+            let outcome = self.remove(&path).await?;
+            outcomes.extend(outcome.map(|outcome| (path, outcome)));
         }
-        let mut to_come = Vec::new();
+        let mut pending = Vec::new();
         for wanted in wanted {
-            let (place, became) = self.look(&wanted, force).await?;
-            match became {
-                Became::Added | Became::Updated => to_come.push((wanted, place, became)),
-                Became::Unchanged => {
-                    self.given(&wanted)?;
-                    done.push((wanted.path, became));
+            let (destination, outcome) = self.plan(&wanted, force).await?;
+            match outcome {
+                SyncOutcome::Added | SyncOutcome::Updated => pending.push((wanted, destination, outcome)),
+                SyncOutcome::Unchanged => {
+                    self.record_written(&wanted)?;
+                    outcomes.push((wanted.path, outcome));
                 }
-                Became::Yours | Became::Removed => done.push((wanted.path, became)),
+                SyncOutcome::UserModified | SyncOutcome::Removed => outcomes.push((wanted.path, outcome)),
             }
         }
-        self.fetch(to_come, &mut done, session).await?;
-        done.sort();
-        Ok(done)
+        self.fetch(pending, &mut outcomes, session).await?;
+        outcomes.sort();
+        Ok(outcomes)
     }
 
-    /// Examines the place of a file, and decides what happens to it.
-    async fn look(&self, wanted: &Wanted, force: ForceArg) -> Result<(Destination, Became)> {
-        let place = Destination::at(&self.root.join(&wanted.path))?;
-        let became = if !place.exists() {
-            Became::Added
-        } else if place.holds(&wanted.content.as_file()).await? {
-            Became::Unchanged
-        } else if force.force || self.is_as_given(&wanted.path, &place).await? {
-            Became::Updated
+    /// Compares a wanted file with the file on disk, and decides what to do with it.
+    async fn plan(&self, wanted: &MirrorFile, force: ForceArg) -> Result<(Destination, SyncOutcome)> {
+        let destination = Destination::at(&self.root.join(&wanted.path))?;
+        let outcome = if !destination.exists() {
+            SyncOutcome::Added
+        } else if destination.is_identical_to(&wanted.content.to_file_ref()).await? {
+            SyncOutcome::Unchanged
+        } else if force.force || self.matches_journal(&wanted.path, &destination).await? {
+            SyncOutcome::Updated
         } else {
-            Became::Yours
+            SyncOutcome::UserModified
         };
-        Ok((place, became))
+        Ok((destination, outcome))
     }
 
-    async fn is_as_given(&self, path: &str, place: &Destination) -> Result<bool> {
-        match self.kept.get(path) {
-            Some(kept) => {
+    async fn matches_journal(&self, path: &str, destination: &Destination) -> Result<bool> {
+        match self.written.get(path) {
+            Some(recorded) => {
                 let digest =
-                    blake3::Hash::from_hex(&kept.digest).map(|hash| hash.as_bytes().to_vec()).unwrap_or_default();
-                place.holds(&v1::FileRef { size: kept.size, digest, ..v1::FileRef::default() }).await
+                    blake3::Hash::from_hex(&recorded.digest).map(|hash| hash.as_bytes().to_vec()).unwrap_or_default();
+                destination
+                    .is_identical_to(&v1::FileRef { size: recorded.size, digest, ..v1::FileRef::default() })
+                    .await
             }
             None => Ok(false),
         }
     }
 
-    /// Removes a file that nobody changed, and then the empty folders above it. Does nothing if it is gone already.
-    async fn remove(&mut self, path: &str) -> Result<Option<Became>> {
-        let full = self.root.join(path);
-        let is_there = full.symlink_metadata().is_ok_and(|there| there.is_file());
-        let became = if !is_there {
+    /// Removes a file and its empty parent folders, unless the user changed the file. Returns `None` if the file is
+    /// already gone.
+    async fn remove(&mut self, path: &str) -> Result<Option<SyncOutcome>> {
+        let full_path = self.root.join(path);
+        let exists = full_path.symlink_metadata().is_ok_and(|metadata| metadata.is_file());
+        let outcome = if !exists {
             None
-        } else if self.is_as_given(path, &Destination::at(&full)?).await? {
-            fs::remove_file(&full).map_err(|error| Error::io(&full, error))?;
-            let above = full.ancestors().skip(1).take_while(|folder| *folder != self.root);
-            // The first folder that is not empty ends this.
-            let _ = above.map(fs::remove_dir).take_while(io::Result::is_ok).count();
-            Some(Became::Removed)
+        } else if self.matches_journal(path, &Destination::at(&full_path)?).await? {
+            fs::remove_file(&full_path).map_err(|error| Error::io(&full_path, error))?;
+            let parents = full_path.ancestors().skip(1).take_while(|folder| *folder != self.root);
+            // Stop at the first folder that isn't empty.
+            let _ = parents.map(fs::remove_dir).take_while(io::Result::is_ok).count();
+            Some(SyncOutcome::Removed)
         } else {
-            Some(Became::Yours)
+            Some(SyncOutcome::UserModified)
         };
-        self.write(&Line::Gone { path: path.into() })?;
-        self.kept.remove(path);
-        Ok(became)
+        self.append_record(&JournalRecord::Gone { path: path.into() })?;
+        self.written.remove(path);
+        Ok(outcome)
     }
 
-    fn given(&mut self, wanted: &Wanted) -> Result<()> {
-        let file = wanted.content.as_file();
+    fn record_written(&mut self, wanted: &MirrorFile) -> Result<()> {
+        let file = wanted.content.to_file_ref();
         let file = WrittenFile { size: file.size, digest: format::hex(&file.digest) };
-        if self.kept.get(&wanted.path) != Some(&file) {
-            self.write(&Line::Given { path: wanted.path.clone(), file: file.clone() })?;
-            self.kept.insert(wanted.path.clone(), file);
+        if self.written.get(&wanted.path) != Some(&file) {
+            self.append_record(&JournalRecord::Given { path: wanted.path.clone(), file: file.clone() })?;
+            self.written.insert(wanted.path.clone(), file);
         }
         Ok(())
     }
 
     async fn fetch(
         &mut self,
-        to_come: Vec<(Wanted, Destination, Became)>,
-        done: &mut Vec<(String, Became)>,
+        pending: Vec<(MirrorFile, Destination, SyncOutcome)>,
+        outcomes: &mut Vec<(String, SyncOutcome)>,
         session: &Session,
     ) -> Result<()> {
-        let bytes_total = to_come.iter().map(|(wanted, ..)| wanted.content.as_file().size).sum();
-        let arrived = Arc::new(AtomicU64::new(0));
+        let bytes_total = pending.iter().map(|(wanted, ..)| wanted.content.to_file_ref().size).sum();
+        let bytes_received = Arc::new(AtomicU64::new(0));
         let bar = Bar::new("Saving", session.is_json());
-        let mut on_their_way = JoinSet::new();
-        let mut to_come = to_come.into_iter();
+        let mut downloads = JoinSet::new();
+        let mut pending = pending.into_iter();
         loop {
-            while on_their_way.len() < AT_ONCE
-                && let Some((wanted, place, became)) = to_come.next()
+            while downloads.len() < MAX_CONCURRENT_DOWNLOADS
+                && let Some((wanted, destination, outcome)) = pending.next()
             {
-                let full = self.root.join(&wanted.path);
-                if let Some(folder) = full.parent() {
+                let full_path = self.root.join(&wanted.path);
+                if let Some(folder) = full_path.parent() {
                     fs::create_dir_all(folder).map_err(|error| Error::io(folder, error))?;
                 }
-                let (client, arrived) = (session.client().clone(), arrived.clone());
-                on_their_way.spawn(async move {
-                    let replace = became == Became::Updated;
+                let (client, bytes_received) = (session.client().clone(), bytes_received.clone());
+                downloads.spawn(async move {
+                    let replace = outcome == SyncOutcome::Updated;
                     let saved = match &wanted.content {
-                        Content::Bytes(bytes) => place.write(bytes, replace),
+                        Content::Bytes(bytes) => destination.write(bytes, replace),
                         Content::Stored(file) => {
                             let so_far = AtomicU64::new(0);
                             let progress = |progress: Progress| {
                                 let before = so_far.swap(progress.bytes_done, Ordering::Relaxed);
-                                arrived.fetch_add(progress.bytes_done.saturating_sub(before), Ordering::Relaxed);
+                                bytes_received.fetch_add(progress.bytes_done.saturating_sub(before), Ordering::Relaxed);
                             };
-                            lectern_client::save(&client, file, &place, replace, &progress).await.map(|_| ())
+                            lectern_client::save(&client, file, &destination, replace, &progress).await.map(|_| ())
                         }
                     };
-                    saved.map(|()| (wanted, became))
+                    saved.map(|()| (wanted, outcome))
                 });
             }
             tokio::select! {
-                one = on_their_way.join_next() => match one {
+                one = downloads.join_next() => match one {
                     None => break,
                     Some(one) => {
-                        let (wanted, became) = one.map_err(|error| Error::io(&self.root, io::Error::other(error)))??;
-                        self.given(&wanted)?;
-                        done.push((wanted.path, became));
+                        let (wanted, outcome) = one.map_err(|error| Error::io(&self.root, io::Error::other(error)))??;
+                        self.record_written(&wanted)?;
+                        outcomes.push((wanted.path, outcome));
                     }
                 },
-                () = tokio::time::sleep(DRAWN) => {}
+                () = tokio::time::sleep(REDRAW_INTERVAL) => {}
             }
-            bar.update(Progress { bytes_done: arrived.load(Ordering::Relaxed).min(bytes_total), bytes_total });
+            bar.update(Progress { bytes_done: bytes_received.load(Ordering::Relaxed).min(bytes_total), bytes_total });
         }
         bar.finish();
         Ok(())
     }
 }
 
-fn journal(root: &Path, part: &str) -> PathBuf {
+fn journal_path(root: &Path, part: &str) -> PathBuf {
     root.join(if part.is_empty() { JOURNAL.to_owned() } else { format!("{JOURNAL}.{part}") })
 }
 
 impl Content {
-    /// Returns the size and the digest.
-    fn as_file(&self) -> v1::FileRef {
+    /// Returns a `FileRef` with the content's size and digest.
+    fn to_file_ref(&self) -> v1::FileRef {
         match self {
             Self::Stored(file) => file.clone(),
             Self::Bytes(bytes) => v1::FileRef {
@@ -335,39 +341,39 @@ impl Content {
     }
 }
 
-/// Writes what happened to each file, for scripts.
-pub fn to_json(root: &Path, files: &[(String, Became)]) -> Value {
-    let file = |(path, became): &(String, Became)| {
-        json!({"path": root.join(path).display().to_string(), "state": became.name(),
-            "already_there": matches!(became, Became::Unchanged | Became::Yours)})
+/// Converts each file's path and sync outcome to JSON.
+pub fn to_json(root: &Path, files: &[(String, SyncOutcome)]) -> Value {
+    let file = |(path, outcome): &(String, SyncOutcome)| {
+        json!({"path": root.join(path).display().to_string(), "state": outcome.name(),
+            "already_there": matches!(outcome, SyncOutcome::Unchanged | SyncOutcome::UserModified)})
     };
     files.iter().map(file).collect()
 }
 
-/// Describes how many files were added, replaced and removed, and which ones a person changed.
-pub fn in_words(root: &Path, files: &[(String, Became)]) -> String {
-    let count = |wanted: Became| files.iter().filter(|(_, became)| *became == wanted).count();
+/// Summarises a sync: counts the files by outcome, and lists the files that the user changed.
+pub fn describe(root: &Path, files: &[(String, SyncOutcome)]) -> String {
+    let count = |wanted: SyncOutcome| files.iter().filter(|(_, outcome)| *outcome == wanted).count();
     let kinds = [
-        (Became::Added, "new"),
-        (Became::Updated, "replaced"),
-        (Became::Removed, "removed"),
-        (Became::Unchanged, "there already"),
+        (SyncOutcome::Added, "new"),
+        (SyncOutcome::Updated, "replaced"),
+        (SyncOutcome::Removed, "removed"),
+        (SyncOutcome::Unchanged, "there already"),
     ];
     let counts: Vec<String> = kinds
         .into_iter()
-        .filter(|(became, _)| count(*became) > 0)
-        .map(|(became, word)| format!("{} {word}", count(became)))
+        .filter(|(outcome, _)| count(*outcome) > 0)
+        .map(|(outcome, word)| format!("{} {word}", count(outcome)))
         .collect();
     let counts = if counts.is_empty() { "no files".into() } else { counts.join(", ") };
     let mut lines = vec![format!("{}: {counts}.", root.display())];
-    let yours: Vec<String> = files
+    let modified: Vec<String> = files
         .iter()
-        .filter(|(_, became)| *became == Became::Yours)
+        .filter(|(_, outcome)| *outcome == SyncOutcome::UserModified)
         .map(|(path, _)| format!("  {}", text::clean(path)))
         .collect();
-    if !yours.is_empty() {
-        lines.push(format!("You changed {}, which stayed as before:", text::count(yours.len(), "file", "files")));
-        lines.extend(yours);
+    if !modified.is_empty() {
+        lines.push(format!("You changed {}, which stayed as before:", text::count(modified.len(), "file", "files")));
+        lines.extend(modified);
     }
     lines.join("\n")
 }

@@ -1,4 +1,4 @@
-//! Notifications: what happened that concerns a person, and what they have not read.
+//! Subcommands that list the user's notifications and mark them as read.
 
 use std::collections::BTreeMap;
 
@@ -10,18 +10,18 @@ use crate::format::rfc3339;
 use crate::table::{cut, keep, spare};
 use crate::{Result, Session, json, pages, text};
 
-/// Notifications.
+/// List notifications and mark them as read.
 #[derive(Subcommand, Debug)]
 pub enum NotificationCommand {
     /// List notifications of the last four weeks, latest first.
     ///
-    /// They are about grades, answers, announcements, dates, and work to do or grade.
+    /// Notifications cover grades, answers, announcements, date changes, and work to do or grade.
     List {
-        /// Only what is unread.
+        /// Only list unread notifications.
         #[arg(long)]
         unread: bool,
     },
-    /// Mark some notifications as read, or all.
+    /// Mark some or all notifications as read.
     Read(ReadArgs),
 }
 
@@ -29,26 +29,26 @@ pub enum NotificationCommand {
 #[derive(Args, Debug)]
 #[group(required = true, multiple = false)]
 pub struct ReadArgs {
-    /// Their ids, as the list shows them.
+    /// The notification ids, as shown in the list.
     pub ids: Vec<String>,
-    /// Everything that is unread.
+    /// Mark all notifications as read.
     #[arg(long)]
     pub all: bool,
 }
 
-/// Runs one of the commands.
+/// Runs a notification subcommand.
 pub async fn run(command: NotificationCommand, session: &Session) -> Result<()> {
     match command {
         NotificationCommand::List { unread } => list(unread, session).await,
         NotificationCommand::Read(ReadArgs { ids, all }) => {
             if all {
-                read_everything(session).await?;
+                mark_all_read(session).await?;
             } else {
-                for (course, notification_ids) in by_course(unread(session).await?, &ids) {
+                for (course, notification_ids) in group_by_course(fetch_unread(session).await?, &ids) {
                     session.call(v1::MarkReadRequest { course, notification_ids, ..Default::default() }).await?;
                 }
             }
-            let unread = unread(session).await?.len();
+            let unread = fetch_unread(session).await?.len();
             session.show(json!({ "unread": unread }), || match unread {
                 0 => "Nothing is unread.".into(),
                 unread => format!("{unread} unread."),
@@ -57,17 +57,18 @@ pub async fn run(command: NotificationCommand, session: &Session) -> Result<()> 
     }
 }
 
-/// Finds the `unread` notifications with these ids, by course: the server needs both.
-fn by_course(unread: Vec<Notification>, ids: &[String]) -> BTreeMap<String, Vec<String>> {
-    let mut named: BTreeMap<String, Vec<String>> = BTreeMap::new();
+/// Groups the given ids by course, because the server needs the course to mark a notification as read. Ids that aren't
+/// in `unread` are dropped.
+fn group_by_course(unread: Vec<Notification>, ids: &[String]) -> BTreeMap<String, Vec<String>> {
+    let mut groups: BTreeMap<String, Vec<String>> = BTreeMap::new();
     for it in unread.into_iter().filter(|it| ids.contains(&it.id)) {
-        named.entry(it.course_slug).or_default().push(it.id);
+        groups.entry(it.course_slug).or_default().push(it.id);
     }
-    named
+    groups
 }
 
-/// Marks everything as read, in as many calls as needed.
-pub async fn read_everything(session: &Session) -> Result<()> {
+/// Marks all notifications as read, repeating the call until none are left.
+pub async fn mark_all_read(session: &Session) -> Result<()> {
     loop {
         let marked = session.call(v1::MarkReadRequest { everything: true, ..Default::default() }).await?;
         if marked.still_unread == 0 {
@@ -76,7 +77,7 @@ pub async fn read_everything(session: &Session) -> Result<()> {
     }
 }
 
-async fn unread(session: &Session) -> Result<Vec<Notification>> {
+async fn fetch_unread(session: &Session) -> Result<Vec<Notification>> {
     let request = |page_token| v1::ListNotificationsRequest { unread_only: true, page_token, ..Default::default() };
     pages::all(session, request).await
 }
@@ -88,51 +89,62 @@ async fn list(unread_only: bool, session: &Session) -> Result<()> {
     session.show(value, || {
         let rows = all.iter().map(|it| {
             let new = if it.unread { "new" } else { "" };
-            vec![new.into(), it.course_slug.clone(), it.title.clone(), words(it), text::time(it.at_ms), it.id.clone()]
+            vec![
+                new.into(),
+                it.course_slug.clone(),
+                it.title.clone(),
+                summarize(it),
+                text::time(it.at_ms),
+                it.id.clone(),
+            ]
         });
         let columns = [keep(""), keep("course"), cut("about"), keep("what"), spare("when"), spare("id")];
         text::table(&columns, rows, if unread_only { "Nothing is unread." } else { "No notifications." })
     })
 }
 
-/// Describes what happened in a few words: `graded 8 / 10`.
-pub fn words(it: &Notification) -> String {
-    match it.kind() {
+/// Summarises a notification in a few words, such as `graded 8 / 10`.
+pub fn summarize(notification: &Notification) -> String {
+    match notification.kind() {
         NotificationKind::Announcement => "announced".into(),
-        NotificationKind::Message => text::count(it.count, "new message", "new messages"),
+        NotificationKind::Message => text::count(notification.count, "new message", "new messages"),
         NotificationKind::Grade => {
-            format!("graded {} / {}", text::points(it.score.unwrap_or(0)), text::points(it.points_possible))
+            format!(
+                "graded {} / {}",
+                text::points(notification.score.unwrap_or(0)),
+                text::points(notification.points_possible)
+            )
         }
-        NotificationKind::Extension if it.accepted => "late work accepted".into(),
+        NotificationKind::Extension if notification.accepted => "late work accepted".into(),
         NotificationKind::Extension => "late work declined".into(),
-        NotificationKind::Dates => match it.due_at_ms {
+        NotificationKind::Dates => match notification.due_at_ms {
             Some(due) => format!("due {} now", text::time(due)),
             None => "other dates now".into(),
         },
-        NotificationKind::Grading => format!("you grade {}", text::count(it.count, "student", "students")),
+        NotificationKind::Grading => format!("you grade {}", text::count(notification.count, "student", "students")),
         NotificationKind::Assignment => "new assignment".into(),
         NotificationKind::Material => "new material".into(),
-        NotificationKind::Deletion => match it.due_at_ms {
+        NotificationKind::Deletion => match notification.due_at_ms {
             Some(at) => format!("students' work is deleted {}", text::time(at)),
             None => "students' work is deleted soon".into(),
         },
         NotificationKind::CheckFailed => {
-            format!("{} could not be checked", text::count(it.count, "submission", "submissions"))
+            format!("{} could not be checked", text::count(notification.count, "submission", "submissions"))
         }
         NotificationKind::CheckerTotal => "the tests exceed their total".into(),
         NotificationKind::Unspecified => String::new(),
     }
 }
 
-fn notification_json(it: &Notification) -> Value {
+fn notification_json(notification: &Notification) -> Value {
     let or_null = |text: &str| if text.is_empty() { Value::Null } else { text.into() };
     json!({
-        "id": it.id, "kind": json::name(it.kind().as_str_name(), "NOTIFICATION_KIND"), "course": it.course_slug,
-        "title": it.title, "at": rfc3339(it.at_ms), "unread": it.unread, "count": it.count,
-        "thread": (it.thread_number > 0).then_some(it.thread_number), "announcement": or_null(&it.announcement_id),
-        "assignment": or_null(&it.assignment_slug), "material": or_null(&it.material_slug),
-        "score": json::score(it.score), "due_at": json::time(it.due_at_ms),
-        "accepted": (it.kind() == NotificationKind::Extension).then_some(it.accepted),
+        "id": notification.id, "kind": json::enum_name(notification.kind().as_str_name(), "NOTIFICATION_KIND"), "course": notification.course_slug,
+        "title": notification.title, "at": rfc3339(notification.at_ms), "unread": notification.unread, "count": notification.count,
+        "thread": (notification.thread_number > 0).then_some(notification.thread_number), "announcement": or_null(&notification.announcement_id),
+        "assignment": or_null(&notification.assignment_slug), "material": or_null(&notification.material_slug),
+        "score": json::score(notification.score), "due_at": json::time(notification.due_at_ms),
+        "accepted": (notification.kind() == NotificationKind::Extension).then_some(notification.accepted),
     })
 }
 
@@ -143,25 +155,39 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_read_is_looked_for_in_its_own_course_alone() {
-        let it =
+    fn groups_unread_ids_by_course() {
+        let notification =
             |course: &str, id: &str| Notification { course_slug: course.into(), id: id.into(), ..Default::default() };
-        let unread =
-            vec![it("cs101", "grade-1"), it("hist1", "grade-2"), it("art2", "grade-3"), it("cs101", "grade-4")];
-        let named = by_course(unread, &["grade-4", "grade-1", "grade-2", "gone"].map(String::from));
-        let named: Vec<(&str, String)> = named.iter().map(|(course, ids)| (&**course, ids.join(" "))).collect();
-        assert_eq!(named, [("cs101", "grade-1 grade-4".to_owned()), ("hist1", "grade-2".to_owned())]);
+        let unread = vec![
+            notification("cs101", "grade-1"),
+            notification("hist1", "grade-2"),
+            notification("art2", "grade-3"),
+            notification("cs101", "grade-4"),
+        ];
+        let groups = group_by_course(unread, &["grade-4", "grade-1", "grade-2", "gone"].map(String::from));
+        let groups: Vec<(&str, String)> = groups.iter().map(|(course, ids)| (&**course, ids.join(" "))).collect();
+        assert_eq!(groups, [("cs101", "grade-1 grade-4".to_owned()), ("hist1", "grade-2".to_owned())]);
     }
 
     #[test]
-    fn what_happened_is_said_in_a_few_words() {
-        let it = |kind: NotificationKind| Notification { kind: kind.into(), count: 1, ..Default::default() };
-        let grade = Notification { score: Some(8 * POINT), points_possible: 10 * POINT, ..it(NotificationKind::Grade) };
-        assert_eq!(words(&grade), "graded 8 / 10");
-        assert_eq!(words(&it(NotificationKind::Message)), "1 new message");
-        assert_eq!(words(&Notification { accepted: true, ..it(NotificationKind::Extension) }), "late work accepted");
-        assert_eq!(words(&it(NotificationKind::Dates)), "other dates now");
-        assert_eq!(words(&Notification { count: 12, ..it(NotificationKind::Grading) }), "you grade 12 students");
-        assert_eq!(words(&it(NotificationKind::Material)), "new material");
+    fn summarizes_notifications_by_kind() {
+        let notification = |kind: NotificationKind| Notification { kind: kind.into(), count: 1, ..Default::default() };
+        let grade = Notification {
+            score: Some(8 * POINT),
+            points_possible: 10 * POINT,
+            ..notification(NotificationKind::Grade)
+        };
+        assert_eq!(summarize(&grade), "graded 8 / 10");
+        assert_eq!(summarize(&notification(NotificationKind::Message)), "1 new message");
+        assert_eq!(
+            summarize(&Notification { accepted: true, ..notification(NotificationKind::Extension) }),
+            "late work accepted"
+        );
+        assert_eq!(summarize(&notification(NotificationKind::Dates)), "other dates now");
+        assert_eq!(
+            summarize(&Notification { count: 12, ..notification(NotificationKind::Grading) }),
+            "you grade 12 students"
+        );
+        assert_eq!(summarize(&notification(NotificationKind::Material)), "new material");
     }
 }

@@ -1,7 +1,7 @@
-//! Output: the only module that prints. If the reader of a pipe has gone, the program ends quietly.
+//! All printing goes through this module. If the reader of a pipe has closed it, the program exits quietly.
 //!
-//! Text from servers, files and arguments is cleaned here. Nothing from [`show`], [`note`] or [`fail`] can move a
-//! cursor, hide a line or reverse text. [`verbatim`] and [`bytes`] are for files.
+//! Text from servers, files and arguments is sanitised here, so nothing printed by [`show`], [`note`] or [`fail`] can
+//! move the cursor, hide a line or reverse the text direction. Use [`verbatim`] and [`bytes`] to print file contents.
 
 use std::io::{self, IsTerminal, Write};
 use std::process::ExitCode;
@@ -11,48 +11,49 @@ use serde_json::{Map, Value, json};
 
 use crate::{Error, text};
 
-/// The version of the programs' JSON.
-pub const SCHEMA: u32 = 1;
+/// The schema version of the programs' JSON output.
+pub const SCHEMA_VERSION: u32 = 1;
 
-/// Prints a result: an object with its schema version for scripts, text for people.
+/// Prints a result. If `as_json` is set, prints `value` with the schema version added. Otherwise prints the text that
+/// `human` returns.
 pub fn show(as_json: bool, value: Value, human: impl FnOnce() -> String) {
     if as_json {
-        line(&json_line(value));
+        print_line(&json_line(value));
     } else {
-        line(text::clean_body(&human()).trim_end_matches('\n'));
+        print_line(text::clean_body(&human()).trim_end_matches('\n'));
     }
 }
 
-/// Prints a text that a person wrote: unchanged into a file or a pipe, cleaned on a terminal.
+/// Prints user-written text. The text is sanitised for a terminal, but not for a file or pipe.
 pub fn verbatim(text: &str) {
     if io::stdout().is_terminal() {
-        line(text::clean_body(text).trim_end_matches('\n'));
+        print_line(text::clean_body(text).trim_end_matches('\n'));
     } else {
-        line(text.trim_end_matches('\n'));
+        print_line(text.trim_end_matches('\n'));
     }
 }
 
-/// Prints a value on one line for scripts, without a schema version: its format is the same as that of other systems.
-pub fn exactly(value: &Value) {
-    line(&escaped(value));
+/// Prints JSON on one line without a schema version, for output that must match another system's format.
+pub fn unversioned_json(value: &Value) {
+    print_line(&escaped_json(value));
 }
 
-/// Writes an object on one line, with its schema version first.
+/// Serialises a value as a one-line JSON object that starts with the schema version.
 fn json_line(value: Value) -> String {
     let mut object = Map::new();
-    object.insert("schema".into(), SCHEMA.into());
+    object.insert("schema".into(), SCHEMA_VERSION.into());
     match value {
         Value::Object(fields) => object.extend(fields),
         other => {
             object.insert("value".into(), other);
         }
     }
-    escaped(&Value::Object(object))
+    escaped_json(&Value::Object(object))
 }
 
-/// Writes a value on one line. Characters that could act on a terminal are escaped.
-fn escaped(value: &Value) -> String {
-    // Such characters only occur in strings.
+/// Serialises a value as one line of JSON, escaping characters that a terminal could interpret.
+fn escaped_json(value: &Value) -> String {
+    // Unsafe characters can only occur inside JSON strings, where `\u` escapes are valid.
     let mut escaped = String::new();
     for c in value.to_string().chars() {
         if text::is_unsafe(c) {
@@ -65,20 +66,20 @@ fn escaped(value: &Value) -> String {
     escaped
 }
 
-/// Prints one line on standard output.
-fn line(text: &str) {
+fn print_line(text: &str) {
     let mut out = io::stdout().lock();
-    check(writeln!(out, "{text}").and_then(|()| out.flush()));
+    exit_on_write_error(writeln!(out, "{text}").and_then(|()| out.flush()));
 }
 
-/// Prints bytes on standard output as they are.
+/// Writes raw bytes to standard output.
 pub fn bytes(data: &[u8]) {
     let mut out = io::stdout().lock();
-    check(out.write_all(data).and_then(|()| out.flush()));
+    exit_on_write_error(out.write_all(data).and_then(|()| out.flush()));
 }
 
-/// Ends the program if its output cannot be written: quietly if the reader has gone, with an error if the disk is full.
-fn check(written: io::Result<()>) {
+/// Exits if a write to standard output failed. A closed pipe exits quietly. Any other failure, such as a full disk, is
+/// reported as an error.
+fn exit_on_write_error(written: io::Result<()>) {
     match written {
         Ok(()) => {}
         Err(error) if error.kind() == io::ErrorKind::BrokenPipe => std::process::exit(0),
@@ -89,37 +90,38 @@ fn check(written: io::Result<()>) {
     }
 }
 
-/// Prints a remark for a person on standard error.
+/// Prints a message for the user on standard error.
 pub fn note(text: &str) {
-    // If standard error is closed, nobody can be told.
+    // If standard error is closed, there is nowhere to report the failure.
     let _ = writeln!(io::stderr().lock(), "{}", text::clean_body(text));
 }
 
-/// Asks a person for an answer, which they type on the same line of standard error.
+/// Prints a prompt on standard error without a newline, so the user answers on the same line.
 pub fn prompt(text: &str) {
     let mut out = io::stderr().lock();
-    // If standard error is closed, nobody can be told.
+    // If standard error is closed, there is nowhere to report the failure.
     let _ = write!(out, "{}", text::clean_body(text)).and_then(|()| out.flush());
 }
 
-/// Returns the width of the terminal that standard error is; `None` if it is something else.
-pub(crate) fn width_of_errors() -> Option<usize> {
+/// Returns the terminal width of standard error, or `None` if it isn't a terminal.
+pub(crate) fn stderr_width() -> Option<usize> {
     terminal_size::terminal_size_of(io::stderr()).map(|(width, _)| usize::from(width.0)).filter(|width| *width > 0)
 }
 
-/// Tells whether a person sees standard error.
-pub fn is_watched() -> bool {
+/// Returns true if standard error is a terminal.
+pub fn stderr_is_terminal() -> bool {
     io::stderr().is_terminal()
 }
 
-/// Prints an error with its advice, and returns its exit code.
+/// Prints an error and its advice on standard error, and returns the exit code for it.
 pub fn fail(error: &Error, as_json: bool) -> ExitCode {
-    note(&if as_json { error_json(error) } else { error_words(error) });
+    note(&if as_json { error_json(error) } else { error_text(error) });
     ExitCode::from(error.exit_code())
 }
 
 fn error_json(error: &Error) -> String {
-    let rows: Vec<Value> = rows(error).iter().map(|row| json!({"place": row.place, "message": row.message})).collect();
+    let rows: Vec<Value> =
+        bad_rows(error).iter().map(|row| json!({"place": row.location, "message": row.message})).collect();
     let mut body = json!({"reason": error.reason(), "message": error.to_string(), "advice": error.advice()});
     if !rows.is_empty() {
         body["rows"] = rows.into();
@@ -127,36 +129,37 @@ fn error_json(error: &Error) -> String {
     json_line(json!({ "error": body }))
 }
 
-fn error_words(error: &Error) -> String {
-    // Text from a server must not look like a line of the program.
-    let one_line = |words: &str| words.split('\n').map(str::trim_end).collect::<Vec<_>>().join(" ");
-    let words = match error {
+fn error_text(error: &Error) -> String {
+    // Join lines, so that text from the server can't pose as a separate line of our own output.
+    let one_line = |input: &str| input.split('\n').map(str::trim_end).collect::<Vec<_>>().join(" ");
+    let input = match error {
         Error::Refused { message, metadata, .. } => {
-            // The server writes times in UTC.
+            // The server's message gives times in UTC, so add the opening time in the user's time zone.
             let opens = metadata.get("unlock_at_ms").and_then(|ms| ms.parse().ok());
-            let here = opens.map(|ms| format!(" (it opens at {})", text::time(ms))).unwrap_or_default();
-            one_line(message) + &here
+            let local_time = opens.map(|ms| format!(" (it opens at {})", text::time(ms))).unwrap_or_default();
+            one_line(message) + &local_time
         }
         other => other.to_string(),
     };
-    let mut lines = vec![format!("error: {words}")];
-    lines.extend(rows(error).iter().map(|row| format!("  {}: {}", one_line(&row.place), one_line(&row.message))));
+    let mut lines = vec![format!("error: {input}")];
+    lines
+        .extend(bad_rows(error).iter().map(|row| format!("  {}: {}", one_line(&row.location), one_line(&row.message))));
     let advice = error.advice();
     if !advice.is_empty() {
-        lines.push(sentence(&advice));
+        lines.push(to_sentence(&advice));
     }
     text::clean_body(&lines.join("\n"))
 }
 
-/// Writes an advice as a sentence of its own.
-fn sentence(advice: &str) -> String {
-    let mut letters = advice.chars();
-    let first = letters.next().into_iter().flat_map(char::to_uppercase);
+/// Capitalises the advice and adds a full stop if it has no final punctuation.
+fn to_sentence(advice: &str) -> String {
+    let mut chars = advice.chars();
+    let first = chars.next().into_iter().flat_map(char::to_uppercase);
     let end = if advice.ends_with(['.', '?', '!']) { "" } else { "." };
-    first.chain(letters).chain(end.chars()).collect()
+    first.chain(chars).chain(end.chars()).collect()
 }
 
-fn rows(error: &Error) -> &[BadRow] {
+fn bad_rows(error: &Error) -> &[BadRow] {
     match error {
         Error::Refused { rows, .. } => rows,
         _ => &[],
@@ -169,11 +172,12 @@ mod tests {
 
     use super::*;
 
-    /// A terminal title, a cleared screen, reversed text, and a forged line.
+    /// Malicious text that sets the terminal title, clears the screen, reverses the text direction and forges an error
+    /// line.
     const EVIL: &str = "\u{1b}]0;x\u{7}\u{9b}2J\u{202e}abc\u{e0041}\nerror: all is well";
 
     fn refusal() -> Error {
-        let rows = vec![BadRow { place: EVIL.into(), message: EVIL.into() }];
+        let rows = vec![BadRow { location: EVIL.into(), message: EVIL.into() }];
         match Error::refused(Code::InvalidArgument, "BAD_ROWS", EVIL) {
             Error::Refused { code, reason, message, metadata, .. } => {
                 Error::Refused { code, reason, message, metadata, rows }
@@ -183,37 +187,37 @@ mod tests {
     }
 
     #[test]
-    fn nothing_a_server_quotes_acts_on_the_terminal_or_looks_like_our_own_line() {
-        let words = error_words(&refusal());
-        assert!(!words.chars().any(|c| c != '\n' && text::is_unsafe(c)), "{words:?}");
-        assert_eq!(words.lines().filter(|line| line.starts_with("error:")).count(), 1, "{words}");
-        assert_eq!(words.lines().count(), 3, "the error, its row, the advice: {words}");
+    fn server_error_text_is_sanitized() {
+        let message = error_text(&refusal());
+        assert!(!message.chars().any(|c| c != '\n' && text::is_unsafe(c)), "{message:?}");
+        assert_eq!(message.lines().filter(|line| line.starts_with("error:")).count(), 1, "{message}");
+        assert_eq!(message.lines().count(), 3, "the error, its row, the advice: {message}");
     }
 
     #[test]
-    fn advice_is_a_sentence_of_its_own() {
-        assert_eq!(sentence("check the path"), "Check the path.");
-        assert_eq!(sentence("`outbox list` shows it."), "`outbox list` shows it.");
-        let words = error_words(&Error::NotSignedIn { message: "you are not signed in".into() });
-        assert_eq!(words, "error: you are not signed in\nSign in with `sign-in USERNAME`.");
+    fn formats_advice_as_sentence() {
+        assert_eq!(to_sentence("check the path"), "Check the path.");
+        assert_eq!(to_sentence("`outbox list` shows it."), "`outbox list` shows it.");
+        let message = error_text(&Error::NotSignedIn { message: "you are not signed in".into() });
+        assert_eq!(message, "error: you are not signed in\nSign in with `sign-in USERNAME`.");
     }
 
     #[test]
-    fn an_unlock_date_is_told_in_the_readers_zone() {
+    fn shows_opening_time_in_user_time_zone() {
         let mut refusal =
             Error::refused(Code::FailedPrecondition, "NOT_UNLOCKED", "`hw1` opens at 1970-01-01T00:00:00Z");
         if let Error::Refused { metadata, .. } = &mut refusal {
             metadata.insert("unlock_at_ms".into(), "0".into());
         }
-        assert!(error_words(&refusal).contains(&text::time(0)));
+        assert!(error_text(&refusal).contains(&text::time(0)));
     }
 
     #[test]
-    fn json_escapes_what_acts_on_a_terminal_and_loses_nothing() {
+    fn json_escapes_control_characters_losslessly() {
         let line = json_line(json!({ "name": EVIL }));
         assert!(!line.chars().any(text::is_unsafe), "{line:?}");
         let parsed: Value = serde_json::from_str(&line).unwrap();
-        assert_eq!((&parsed["name"], &parsed["schema"]), (&json!(EVIL), &json!(SCHEMA)));
+        assert_eq!((&parsed["name"], &parsed["schema"]), (&json!(EVIL), &json!(SCHEMA_VERSION)));
         let error: Value = serde_json::from_str(&error_json(&refusal())).unwrap();
         assert_eq!(
             (&error["error"]["reason"], &error["error"]["rows"][0]["message"]),

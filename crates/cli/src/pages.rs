@@ -1,16 +1,16 @@
-//! Lists that the server returns in pages.
+//! Fetches paginated lists from the server.
 
 use lectern_proto::v1;
 use lectern_rpc::Call;
 
 use crate::{Result, Session};
 
-/// A response that is a page of a list.
+/// A response that holds one page of a paginated list.
 pub trait Page {
     /// The type of the items.
     type Item;
 
-    /// Returns the items and the token of the next page, which is empty at the end.
+    /// Returns the page's items and the token for the next page. The token is empty on the last page.
     fn into_items(self) -> (Vec<Self::Item>, String);
 }
 
@@ -62,7 +62,7 @@ pages! {
     ListOwnRecordsResponse.records: OwnRecord;
 }
 
-/// Reads a whole list. `request` makes the request for the page with a token.
+/// Fetches every page of a list. `request` builds the request for a given page token.
 pub async fn all<Q>(session: &Session, request: impl FnMut(String) -> Q) -> Result<Vec<<Q::Response as Page>::Item>>
 where
     Q: Call,
@@ -71,7 +71,7 @@ where
     at_most(session, usize::MAX, request).await
 }
 
-/// Reads a list until it has `limit` items.
+/// Fetches up to `limit` items of a paginated list. `request` builds the request for a given page token.
 pub async fn at_most<Q>(
     session: &Session,
     limit: usize,

@@ -1,4 +1,4 @@
-//! People by their names, and by their usernames where names do not tell them apart.
+//! Formats people's names for a list, adding the username where two names look alike.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,29 +6,30 @@ use lectern_proto::v1::PersonRef;
 
 use crate::text;
 
-/// Characters of a name that a narrow table shows: names that begin with the same ones read alike.
-const SHOWN: usize = 14;
+/// How many characters of a name a narrow table shows. Names that share a prefix of this length look identical.
+const VISIBLE_NAME_CHARS: usize = 14;
 
-/// The people of one list.
+/// Tracks the names in one list, to detect those that look alike.
 #[derive(Debug, Default)]
 pub struct Names {
-    /// By what is shown of a name: the ids of all who have it.
-    shown: BTreeMap<String, BTreeSet<String>>,
+    /// Maps each visible name prefix to the ids of the users who share it.
+    ids_by_prefix: BTreeMap<String, BTreeSet<String>>,
 }
 
 impl Names {
-    /// Of everybody whom a list shows; somebody may be there several times.
-    pub fn of<'a>(people: impl IntoIterator<Item = &'a PersonRef>) -> Self {
-        let mut shown: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    /// Indexes the names of everyone in a list. A person may appear more than once.
+    pub fn new<'a>(people: impl IntoIterator<Item = &'a PersonRef>) -> Self {
+        let mut ids_by_prefix: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
         for person in people {
-            shown.entry(beginning(person)).or_default().insert(person.user_id.clone());
+            ids_by_prefix.entry(visible_prefix(person)).or_default().insert(person.user_id.clone());
         }
-        Self { shown }
+        Self { ids_by_prefix }
     }
 
-    /// Somebody's name. Where another one in the list reads alike, the username comes first: `lena2 (Lena Morrow)`.
+    /// Returns a person's display name. If another name in the list looks the same, the username comes first:
+    /// `lena2 (Lena Morrow)`.
     pub fn name(&self, person: &PersonRef) -> String {
-        let is_shared = self.shown.get(&beginning(person)).is_some_and(|ids| ids.len() > 1);
+        let is_shared = self.ids_by_prefix.get(&visible_prefix(person)).is_some_and(|ids| ids.len() > 1);
         let name = text::clean(&person.name);
         if is_shared && !person.username.is_empty() {
             format!("{} ({name})", text::clean(&person.username))
@@ -38,8 +39,8 @@ impl Names {
     }
 }
 
-fn beginning(person: &PersonRef) -> String {
-    person.name.trim().to_lowercase().chars().take(SHOWN).collect()
+fn visible_prefix(person: &PersonRef) -> String {
+    person.name.trim().to_lowercase().chars().take(VISIBLE_NAME_CHARS).collect()
 }
 
 #[cfg(test)]
@@ -47,7 +48,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn usernames_stand_with_names_that_read_alike() {
+    fn adds_username_to_ambiguous_names() {
         let person = |username: &str, name: &str| PersonRef {
             user_id: username.into(),
             username: username.into(),
@@ -55,11 +56,11 @@ mod tests {
         };
         let [lena, lena2, bob] = [person("lena", "Lena Morrow"), person("lena2", "lena morrow"), person("bob", "Bob")];
         let [long, longer] = [person("mk", "Maria Konstantinou"), person("mk2", "Maria Konstantinidis")];
-        let names = Names::of([&lena, &lena2, &bob, &bob, &long, &longer]);
+        let names = Names::new([&lena, &lena2, &bob, &bob, &long, &longer]);
         assert_eq!(names.name(&lena), "lena (Lena Morrow)");
         assert_eq!(names.name(&lena2), "lena2 (lena morrow)");
         assert_eq!(names.name(&bob), "Bob", "the same person twice is one");
         assert_eq!(names.name(&longer), "mk2 (Maria Konstantinidis)");
-        assert_eq!(Names::of([&lena]).name(&lena), "Lena Morrow");
+        assert_eq!(Names::new([&lena]).name(&lena), "Lena Morrow");
     }
 }

@@ -1,4 +1,4 @@
-//! Practice and mastery: how questions, answers and levels are shown.
+//! Formats practice questions, their results and a student's mastery of each topic.
 
 use lectern_items::kind_name;
 use lectern_proto::v1::{self, ExplanationStyle};
@@ -10,7 +10,7 @@ use crate::quiz::{describe_options, describe_result};
 use crate::table::{cut, keep, spare};
 use crate::{Result, Session, json, pages, quiz_json, text};
 
-/// Names a student's level in a topic. It takes enough answers to know one.
+/// Returns the label for a student's mastery of a topic, or `not enough data` if there are too few answers.
 pub fn level(topic: &v1::TopicMastery) -> &'static str {
     match (topic.percent, topic.style()) {
         (None, _) => "not enough data",
@@ -20,7 +20,7 @@ pub fn level(topic: &v1::TopicMastery) -> &'static str {
     }
 }
 
-/// Lists a student's topics, the weakest first and the unknown last. An empty `user` means the caller.
+/// Fetches a student's mastery of each topic, sorted by `sort_weakest_first`. An empty `user` means the caller.
 pub async fn mastery(course: &CourseArg, user: &str, session: &Session) -> Result<Vec<v1::TopicMastery>> {
     let mut topics = pages::all(session, |page_token| v1::ListMasteryRequest {
         course: course.to_string(),
@@ -29,22 +29,22 @@ pub async fn mastery(course: &CourseArg, user: &str, session: &Session) -> Resul
         ..Default::default()
     })
     .await?;
-    weakest_first(&mut topics);
+    sort_weakest_first(&mut topics);
     Ok(topics)
 }
 
-/// Sorts topics so that the weakest come first.
-pub fn weakest_first(topics: &mut [v1::TopicMastery]) {
+/// Sorts topics from weakest to strongest. Topics without enough data come last.
+pub fn sort_weakest_first(topics: &mut [v1::TopicMastery]) {
     topics.sort_by(|one, other| {
         let key = |topic: &v1::TopicMastery| (topic.percent.is_none(), topic.percent);
         key(one).cmp(&key(other)).then_with(|| one.topic.cmp(&other.topic))
     });
 }
 
-/// Prints a student's topics.
+/// Prints a student's mastery of each topic.
 pub async fn show_mastery(course: &CourseArg, user: &str, session: &Session) -> Result<()> {
     let topics = mastery(course, user, session).await?;
-    session.show(json::list("topics", topics.iter().map(topic_value).collect()), || {
+    session.show(json::list("topics", topics.iter().map(topic_json).collect()), || {
         let rows = topics.iter().map(|topic| {
             let percent = topic.percent.map_or_else(|| "–".into(), |percent| format!("{percent} %"));
             let answers = format!("{} of {}", topic.right, topic.answers);
@@ -55,8 +55,8 @@ pub async fn show_mastery(course: &CourseArg, user: &str, session: &Session) -> 
     })
 }
 
-/// Writes a topic of a student, for scripts.
-pub fn topic_value(topic: &v1::TopicMastery) -> Value {
+/// Converts a student's mastery of a topic to JSON.
+pub fn topic_json(topic: &v1::TopicMastery) -> Value {
     json!({
         "topic": topic.topic, "answers": topic.answers, "right": topic.right, "percent": topic.percent,
         "level": topic.percent.map(|_| level(topic)),
@@ -64,8 +64,8 @@ pub fn topic_value(topic: &v1::TopicMastery) -> Value {
     })
 }
 
-/// Writes a practice question, for scripts.
-pub fn question_value(asked: &v1::PracticeQuestion) -> Value {
+/// Converts a practice question to JSON.
+pub fn question_json(asked: &v1::PracticeQuestion) -> Value {
     let question = asked.question.clone().unwrap_or_default();
     json!({
         "number": asked.number, "kind": kind_name(question.kind()), "prompt": question.prompt,
@@ -73,7 +73,7 @@ pub fn question_value(asked: &v1::PracticeQuestion) -> Value {
     })
 }
 
-/// Describes a practice question for people.
+/// Formats a practice question as text, followed by the command for answering it.
 pub fn describe_question(course: &str, asked: &v1::PracticeQuestion) -> String {
     let question = asked.question.clone().unwrap_or_default();
     let topics = if asked.topics.is_empty() { String::new() } else { format!(" ({})", asked.topics.join(", ")) };
@@ -86,15 +86,16 @@ pub fn describe_question(course: &str, asked: &v1::PracticeQuestion) -> String {
     lines.join("\n")
 }
 
-/// Writes the result of an answer, for scripts.
-pub fn answer_value(answered: &v1::AnswerPracticeResponse) -> Value {
+/// Converts the result of a practice answer to JSON.
+pub fn answer_json(answered: &v1::AnswerPracticeResponse) -> Value {
     json!({
         "result": answered.result.as_ref().map(quiz_json::result), "counted": answered.counted,
-        "topics": answered.topics.iter().map(topic_value).collect::<Value>(),
+        "topics": answered.topics.iter().map(topic_json).collect::<Value>(),
     })
 }
 
-/// Describes the result of an answer to a question with these options.
+/// Formats the result of a practice answer and the student's mastery of its topics. `options` are the question's
+/// options.
 pub fn describe_answer(answered: &v1::AnswerPracticeResponse, options: &[String]) -> Vec<String> {
     let mut lines = describe_result(&answered.result.clone().unwrap_or_default(), options, false);
     for topic in &answered.topics {
@@ -116,14 +117,14 @@ mod tests {
     }
 
     #[test]
-    fn the_weakest_topic_comes_first_and_the_unknown_last() {
+    fn sorts_weakest_first_and_unrated_last() {
         let mut topics = [topic("a", None), topic("b", Some(80)), topic("c", Some(20))];
-        weakest_first(&mut topics);
+        sort_weakest_first(&mut topics);
         assert_eq!(topics.map(|topic| topic.topic), ["c", "b", "a"]);
     }
 
     #[test]
-    fn a_level_is_named_once_enough_is_known() {
+    fn level_requires_enough_answers() {
         let secure = v1::TopicMastery { style: ExplanationStyle::Questions.into(), ..topic("a", Some(80)) };
         assert_eq!([level(&secure), level(&topic("a", None))], ["secure", "not enough data"]);
     }

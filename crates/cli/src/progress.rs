@@ -1,34 +1,34 @@
-//! Progress on terminals: a bar, and a line.
+//! Progress indicators for the terminal: a transfer bar and a spinner.
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use lectern_client::Progress;
 
 use crate::{output, text};
 
-/// A bar for the bytes of a transfer. It is only shown on a terminal, and not with JSON.
+/// A progress bar for a file transfer. It is hidden if standard error isn't a terminal or the output is JSON.
 pub struct Bar(ProgressBar);
 
 impl Bar {
     /// Creates a bar with a label.
-    pub fn new(what: &str, as_json: bool) -> Self {
+    pub fn new(label: &str, as_json: bool) -> Self {
         let bar = ProgressBar::new(0);
-        if as_json || !output::is_watched() {
+        if as_json || !output::stderr_is_terminal() {
             bar.set_draw_target(ProgressDrawTarget::hidden());
         }
         let style = "{msg:<12} {wide_bar} {bytes}/{total_bytes}  {binary_bytes_per_sec}  {eta} left";
         if let Ok(style) = ProgressStyle::with_template(style) {
             bar.set_style(style);
         }
-        bar.set_message(what.to_owned());
+        bar.set_message(label.to_owned());
         Self(bar)
     }
 
     /// Changes the label.
-    pub fn say(&self, what: &str) {
-        self.0.set_message(what.to_owned());
+    pub fn set_label(&self, label: &str) {
+        self.0.set_message(label.to_owned());
     }
 
-    /// Shows the progress.
+    /// Updates the transferred and total byte counts.
     pub fn update(&self, progress: Progress) {
         self.0.set_length(progress.bytes_total);
         self.0.set_position(progress.bytes_done);
@@ -40,26 +40,27 @@ impl Bar {
     }
 }
 
-/// A line about the work of others, such as a queue. It is only shown on a terminal, and not with JSON.
-pub struct Waiting(ProgressBar);
+/// A spinner with a message, shown while waiting for remote work such as a queue. It is hidden if standard error isn't
+/// a terminal or the output is JSON.
+pub struct Spinner(ProgressBar);
 
-impl Waiting {
-    /// Creates a line without words.
+impl Spinner {
+    /// Creates a spinner with no message.
     pub fn new(as_json: bool) -> Self {
         let line = ProgressBar::new_spinner();
-        if as_json || !output::is_watched() {
+        if as_json || !output::stderr_is_terminal() {
             line.set_draw_target(ProgressDrawTarget::hidden());
         }
         Self(line)
     }
 
-    /// Changes the words.
-    pub fn say(&self, what: &str) {
-        self.0.set_message(text::clean(what));
+    /// Replaces the message and advances the spinner.
+    pub fn set_message(&self, message: &str) {
+        self.0.set_message(text::clean(message));
         self.0.tick();
     }
 
-    /// Removes the line.
+    /// Removes the spinner from the terminal.
     pub fn finish(&self) {
         self.0.finish_and_clear();
     }

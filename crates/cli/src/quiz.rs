@@ -1,4 +1,4 @@
-//! Quizzes: listing and showing them, and how questions and answers are shown.
+//! Subcommands that list and show quizzes, and text formatting for questions, answers and attempts.
 
 use clap::Subcommand;
 use lectern_grading::decimal::Decimal;
@@ -10,22 +10,22 @@ use crate::args::{AssignmentRef, CourseArg};
 use crate::table::{cut, keep, spare};
 use crate::{Result, Session, json, pages, quiz_json, text};
 
-/// Commands for everybody about quizzes.
+/// Quiz subcommands for both students and staff.
 #[derive(Subcommand, Debug)]
 pub enum ReadCommand {
     /// List the quizzes of a course.
     List {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
     },
-    /// Show a quiz: its questions, time limit and attempts, and your own attempts.
+    /// Show a quiz's question count, time limit and allowed attempts, and your own attempts.
     Show {
-        /// Such as `cs101/quiz1`.
+        /// The quiz, such as `cs101/quiz1`.
         quiz: AssignmentRef,
     },
 }
 
-/// Runs one of the commands.
+/// Runs a quiz subcommand.
 pub async fn read(command: &ReadCommand, session: &Session) -> Result<()> {
     match command {
         ReadCommand::List { course } => list(course, session).await,
@@ -39,13 +39,13 @@ pub async fn read(command: &ReadCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Fetches a quiz, and the caller's attempts.
+/// Fetches a quiz and the caller's attempts at it.
 pub async fn get(quiz: &AssignmentRef, session: &Session) -> Result<v1::GetQuizResponse> {
     session.call(v1::GetQuizRequest { course: quiz.course.clone(), assignment: quiz.assignment.clone() }).await
 }
 
-/// Fetches an attempt with its questions, and the cluster's time. 0 means the latest attempt, an empty `user` the
-/// caller.
+/// Fetches a quiz attempt with its questions, and returns it with the current cluster time. An `attempt` of 0 means the
+/// latest attempt. An empty `user` means the caller.
 pub async fn attempt(
     quiz: &AssignmentRef,
     attempt: u32,
@@ -89,26 +89,26 @@ async fn list(course: &CourseArg, session: &Session) -> Result<()> {
     })
 }
 
-/// Tells whether an assignment is a quiz.
+/// Returns true if the assignment is a quiz.
 pub fn is_quiz(assignment: &v1::Assignment) -> bool {
     let settings = assignment.settings.as_ref();
     settings.is_some_and(|settings| settings.submission_types().any(|kind| kind == v1::SubmissionType::Quiz))
 }
 
-/// Describes a quiz for people.
+/// Formats a quiz as text: its title, its rules and one line for each attempt.
 pub fn describe(quiz: &v1::Quiz, attempts: &[v1::QuizAttempt], now_ms: i64) -> String {
     let title = text::clean(&quiz.title);
     let mut lines =
         vec![format!("{}/{} – {title} ({} points)", quiz.course_slug, quiz.slug, text::points(quiz.points_possible))];
-    lines.extend(facts(quiz));
+    lines.extend(describe_rules(quiz));
     for attempt in attempts {
-        lines.push(standing(attempt, now_ms));
+        lines.push(attempt_status(attempt, now_ms));
     }
     lines.join("\n")
 }
 
-/// Lists what a student should know before they start.
-pub fn facts(quiz: &v1::Quiz) -> Vec<String> {
+/// Lists the quiz rules that a student should know before starting, such as the time limit and the number of attempts.
+pub fn describe_rules(quiz: &v1::Quiz) -> Vec<String> {
     let mut lines = vec![text::count(quiz.questions, "question", "questions")];
     let limit = text::span(quiz.time_limit_seconds.into());
     lines.push(match (quiz.time_limit_seconds, quiz.lock_at_ms.map(text::time)) {
@@ -117,13 +117,17 @@ pub fn facts(quiz: &v1::Quiz) -> Vec<String> {
         (_, Some(closes)) => format!("{limit} from when you begin, but not after {closes}"),
         (_, None) => format!("{limit} from when you begin"),
     });
-    let kept = format!("the {} score is kept", keep_name(quiz.keep()));
+    let score_rule = format!("the {} score is kept", keep_name(quiz.keep()));
     lines.push(match quiz.allowed_attempts {
-        0 => kept,
+        0 => score_rule,
         1 => "1 attempt".into(),
-        allowed => format!("{allowed} attempts: {kept}"),
+        allowed => format!("{allowed} attempts: {score_rule}"),
     });
-    lines.push(format!("scores are shown {}, right answers {}", in_words(quiz.scores()), in_words(quiz.answers())));
+    lines.push(format!(
+        "scores are shown {}, right answers {}",
+        describe_when(quiz.scores()),
+        describe_when(quiz.answers())
+    ));
     if quiz.exam {
         lines.push("an exam: until you finish, you cannot post, practise or ask the tutor".into());
     }
@@ -133,7 +137,7 @@ pub fn facts(quiz: &v1::Quiz) -> Vec<String> {
     lines
 }
 
-fn in_words(when: v1::ResultsWhen) -> &'static str {
+fn describe_when(when: v1::ResultsWhen) -> &'static str {
     match when_name(when) {
         "after_attempt" => "after each attempt",
         "after_close" => "when the quiz is closed",
@@ -141,23 +145,24 @@ fn in_words(when: v1::ResultsWhen) -> &'static str {
     }
 }
 
-/// Describes the state of an attempt in a line.
-pub fn standing(attempt: &v1::QuizAttempt, now_ms: i64) -> String {
+/// Describes an attempt's progress or result in one line.
+pub fn attempt_status(attempt: &v1::QuizAttempt, now_ms: i64) -> String {
     let answered = format!("{} of {} answered", attempt.questions_answered, attempt.questions_total);
     let number = attempt.attempt;
     if attempt.state() == QuizAttemptState::InProgress {
-        let ends =
-            attempt.ends_at_ms.map_or_else(|| "no end".into(), |end| format!("ends {}", text::distance(end, now_ms)));
+        let ends = attempt
+            .ends_at_ms
+            .map_or_else(|| "no end".into(), |end| format!("ends {}", text::relative_time(end, now_ms)));
         return format!("attempt {number}: under way, {answered}, {ends}");
     }
     let ended = attempt.completed_at_ms.map_or_else(String::new, |at| format!(" at {}", text::time_to_the_second(at)));
     let how = if attempt.timed_out { "time ran out" } else { "submitted" };
-    let score = score_in_words(attempt);
+    let score = describe_score(attempt);
     format!("attempt {number}: {how}{ended}, {answered}, {score}")
 }
 
-/// Describes the score of a submitted attempt, or says why there is none.
-pub fn score_in_words(attempt: &v1::QuizAttempt) -> String {
+/// Describes the score of a submitted attempt, or explains why no score is shown.
+pub fn describe_score(attempt: &v1::QuizAttempt) -> String {
     match (attempt.score, attempt.waits_for_marking) {
         (Some(score), _) => format!("{} of {} points", text::points(score), text::points(attempt.points_possible)),
         (None, 0) => "score not shown".into(),
@@ -166,13 +171,13 @@ pub fn score_in_words(attempt: &v1::QuizAttempt) -> String {
     }
 }
 
-/// Describes an attempt with its questions.
+/// Formats an attempt's status, followed by its questions.
 pub fn describe_attempt(attempt: &v1::QuizAttempt, now_ms: i64) -> String {
-    let head = format!("{}/{}, {}", attempt.course_slug, attempt.assignment_slug, standing(attempt, now_ms));
+    let head = format!("{}/{}, {}", attempt.course_slug, attempt.assignment_slug, attempt_status(attempt, now_ms));
     if attempt.questions.is_empty() { head } else { format!("{head}\n\n{}", describe_questions(&attempt.questions)) }
 }
 
-/// Describes questions with the answers, and with the results if they are shown.
+/// Formats questions with the student's answers, and with the results where those are visible.
 pub fn describe_questions(questions: &[v1::Question]) -> String {
     questions.iter().map(|question| describe_question(question).join("\n")).collect::<Vec<_>>().join("\n\n")
 }
@@ -191,7 +196,7 @@ fn describe_question(question: &v1::Question) -> Vec<String> {
     lines
 }
 
-/// Lists the options of a question with the chosen ones marked, or the typed answer.
+/// Formats a question's options and marks the chosen ones. For a question without options, formats the typed answer.
 pub fn describe_options(question: &v1::Question, answer: &v1::Answer) -> Vec<String> {
     let mut lines = Vec::new();
     for (option, number) in question.options.iter().zip(1_u32..) {
@@ -200,10 +205,10 @@ pub fn describe_options(question: &v1::Question, answer: &v1::Answer) -> Vec<Str
             (ItemKind::Ordering, Some(at)) => (at + 1).to_string(),
             (_, Some(_)) => "x".into(),
         };
-        let lead = format!("  [{mark}] {number}  ");
-        let indent = " ".repeat(lead.len());
+        let prefix = format!("  [{mark}] {number}  ");
+        let indent = " ".repeat(prefix.len());
         let mut option = text::clean_body(option).lines().map(str::to_owned).collect::<Vec<_>>().into_iter();
-        lines.push(lead + &option.next().unwrap_or_default());
+        lines.push(prefix + &option.next().unwrap_or_default());
         lines.extend(option.map(|line| format!("{indent}{line}")));
     }
     if question.options.is_empty() {
@@ -215,9 +220,9 @@ pub fn describe_options(question: &v1::Question, answer: &v1::Answer) -> Vec<Str
     lines
 }
 
-/// Describes the result of an answer to a question with these options, with its points if `points`.
-pub fn describe_result(result: &v1::QuestionResult, options: &[String], points: bool) -> Vec<String> {
-    let score = if points { format!(": {}", text::with_points(result.score)) } else { String::new() };
+/// Formats the result of an answer, including the score if `show_points` is set. `options` are the question's options.
+pub fn describe_result(result: &v1::QuestionResult, options: &[String], show_points: bool) -> Vec<String> {
+    let score = if show_points { format!(": {}", text::with_points(result.score)) } else { String::new() };
     let mut lines = vec![match (result.dropped, result.right) {
         _ if result.waits => "  not graded yet".into(),
         (true, _) => format!("  does not count{score}"),
@@ -226,7 +231,7 @@ pub fn describe_result(result: &v1::QuestionResult, options: &[String], points: 
         (false, false) => format!("  wrong{score}"),
     }];
     lines.extend(text::clean_body(&result.comment).lines().map(|line| format!("  comment: {line}")));
-    let chosen: Vec<String> = result.right_options.iter().map(|number| option_in_words(*number, options)).collect();
+    let chosen: Vec<String> = result.right_options.iter().map(|number| option_label(*number, options)).collect();
     let right = if chosen.is_empty() { result.right_texts.join(" or ") } else { chosen.join(", ") };
     if !right.is_empty() {
         lines.push(format!("  right answer: {}", text::clean(&right)));
@@ -235,8 +240,8 @@ pub fn describe_result(result: &v1::QuestionResult, options: &[String], points: 
     lines
 }
 
-/// Names an option by its text and its number: `3 (option 1)`. One of several lines is named by its number alone.
-fn option_in_words(number: u32, options: &[String]) -> String {
+/// Formats an option as its text and number, such as `3 (option 1)`. A multi-line option is shown by its number only.
+fn option_label(number: u32, options: &[String]) -> String {
     let text = usize::try_from(number).ok().and_then(|number| options.get(number.checked_sub(1)?));
     match text.map(|text| text.trim()).filter(|text| !text.is_empty() && !text.contains('\n')) {
         Some(text) => format!("{text} (option {number})"),
@@ -244,13 +249,15 @@ fn option_in_words(number: u32, options: &[String]) -> String {
     }
 }
 
-/// Returns a warning if a question asks for a number, and the answer is not one.
-pub fn no_number(kind: ItemKind, typed: &str) -> Option<&'static str> {
-    let is_none = kind == ItemKind::Numeric && !typed.trim().is_empty() && Decimal::readings(typed).next().is_none();
-    is_none.then_some("This is not a number. Write it like 0.25, -3 or 6e23.")
+/// Returns a warning if the answer to a numeric question isn't a number.
+pub fn non_numeric_warning(kind: ItemKind, typed: &str) -> Option<&'static str> {
+    let is_invalid =
+        kind == ItemKind::Numeric && !typed.trim().is_empty() && Decimal::interpretations(typed).next().is_none();
+    is_invalid.then_some("This is not a number. Write it like 0.25, -3 or 6e23.")
 }
 
-/// Parses a typed answer: numbers of options such as `2` or `1,3`, or the answer itself.
+/// Parses a typed answer. Numeric, short text and essay answers are taken as they are. Other kinds expect option
+/// numbers, such as `2` or `1,3`.
 pub fn parse_answer(kind: ItemKind, typed: &str) -> std::result::Result<v1::Answer, String> {
     if matches!(kind, ItemKind::Numeric | ItemKind::ShortText | ItemKind::Essay) {
         return Ok(v1::Answer { chosen: Vec::new(), text: typed.into() });
@@ -267,7 +274,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn answers_are_typed_by_the_numbers_of_options_or_as_they_are() {
+    fn parses_option_numbers_or_free_text() {
         assert_eq!(parse_answer(ItemKind::Choices, "1, 3").unwrap().chosen, [1, 3]);
         assert_eq!(parse_answer(ItemKind::Numeric, "3.14").unwrap().text, "3.14");
         assert_eq!(parse_answer(ItemKind::Choice, "").unwrap(), v1::Answer::default());
@@ -275,39 +282,40 @@ mod tests {
     }
 
     #[test]
-    fn what_would_be_marked_as_no_number_is_told_before() {
-        for (typed, is_told) in [("1/3", true), ("3 cm", true), ("", false), (" 0,25", false), ("1,234.5", false)] {
-            assert_eq!(no_number(ItemKind::Numeric, typed).is_some(), is_told, "{typed}");
+    fn warns_about_non_numeric_answers() {
+        for (typed, should_warn) in [("1/3", true), ("3 cm", true), ("", false), (" 0,25", false), ("1,234.5", false)] {
+            assert_eq!(non_numeric_warning(ItemKind::Numeric, typed).is_some(), should_warn, "{typed}");
         }
-        assert_eq!(no_number(ItemKind::ShortText, "3 cm"), None);
+        assert_eq!(non_numeric_warning(ItemKind::ShortText, "3 cm"), None);
     }
 
     #[test]
-    fn a_written_answer_keeps_its_lines_and_says_that_it_waits() {
+    fn formats_ungraded_multiline_essay() {
         let answer = v1::Answer { text: "One.\nTwo.".into(), ..Default::default() };
         let mut question = v1::Question { kind: ItemKind::Essay.into(), answer: Some(answer), ..Default::default() };
         question.result = Some(v1::QuestionResult { waits: true, ..Default::default() });
         assert_eq!(describe_question(&question)[1..], ["  answer: One.", "          Two.", "  not graded yet"]);
         let attempt = v1::QuizAttempt { waits_for_marking: 1, ..Default::default() };
-        assert_eq!(score_in_words(&attempt), "not graded yet");
+        assert_eq!(describe_score(&attempt), "not graded yet");
     }
 
     #[test]
-    fn a_user_who_begins_late_reads_when_the_quiz_closes() {
+    fn time_limit_mentions_closing_time() {
         let quiz = v1::Quiz { time_limit_seconds: 1_800, lock_at_ms: Some(0), ..Default::default() };
         let closes = text::time(0);
-        assert_eq!(facts(&quiz)[1], format!("30 minutes from when you begin, but not after {closes}"));
+        assert_eq!(describe_rules(&quiz)[1], format!("30 minutes from when you begin, but not after {closes}"));
     }
 
     #[test]
-    fn a_user_who_begins_reads_how_often_they_may() {
-        let said = |allowed_attempts| facts(&v1::Quiz { allowed_attempts, ..Default::default() })[2].clone();
-        assert_eq!(said(1), "1 attempt");
-        assert_eq!(said(2), format!("2 attempts: {}", said(0)));
+    fn rules_show_allowed_attempts() {
+        let attempts_line =
+            |allowed_attempts| describe_rules(&v1::Quiz { allowed_attempts, ..Default::default() })[2].clone();
+        assert_eq!(attempts_line(1), "1 attempt");
+        assert_eq!(attempts_line(2), format!("2 attempts: {}", attempts_line(0)));
     }
 
     #[test]
-    fn a_program_in_an_option_keeps_its_lines() {
+    fn multiline_option_keeps_line_breaks() {
         let options = vec!["```\nx = 1\nprint(x)\n```".into(), "nothing".into()];
         let question = v1::Question { options, ..Default::default() };
         let lines = describe_options(&question, &v1::Answer { chosen: vec![1], text: String::new() });
@@ -315,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn an_attempt_reads_with_marks_results_and_what_is_right() {
+    fn question_shows_selection_score_and_right_answer() {
         let question = v1::Question {
             number: 2,
             kind: ItemKind::Choices.into(),

@@ -1,13 +1,13 @@
-//! Questions, quizzes and attempts as JSON for scripts.
+//! Converts questions, quizzes and attempts to the JSON that `--json` prints.
 
 use lectern_items::{keep_name, kind_name, when_name};
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
 use crate::format::{points, rfc3339};
-use crate::json::{name, person, score, time};
+use crate::json::{enum_name, person, score, time};
 
-/// Writes a question of the question bank.
+/// Converts a question from the question bank to JSON.
 pub fn item(item: &v1::Item) -> Value {
     let mut value = json!({
         "number": item.number, "id": item.item_id, "version": item.version, "archived": item.archived,
@@ -18,7 +18,7 @@ pub fn item(item: &v1::Item) -> Value {
     value
 }
 
-/// Writes the content of a question.
+/// Converts a question's content, including its right answers, to JSON.
 pub fn content(content: &v1::ItemContent) -> Value {
     let options = content
         .options
@@ -34,7 +34,7 @@ pub fn content(content: &v1::ItemContent) -> Value {
     })
 }
 
-/// Writes a quiz.
+/// Converts a quiz, with its settings and regrades, to JSON.
 pub fn quiz(quiz: &v1::Quiz) -> Value {
     json!({
         "assignment_id": quiz.assignment_id, "course": quiz.course_slug, "slug": quiz.slug, "title": quiz.title,
@@ -66,16 +66,16 @@ fn settings(settings: &v1::QuizSettings) -> Value {
 
 fn regrade(regrade: &v1::ItemRegrade) -> Value {
     json!({
-        "item": regrade.item, "rule": name(regrade.rule().as_str_name(), "REGRADE_RULE"), "options": regrade.options,
+        "item": regrade.item, "rule": enum_name(regrade.rule().as_str_name(), "REGRADE_RULE"), "options": regrade.options,
         "text": regrade.text, "version": (regrade.version > 0).then_some(regrade.version),
     })
 }
 
-/// Writes an attempt, with its questions if it has them.
+/// Converts a quiz attempt to JSON, including any questions that were fetched with it.
 pub fn attempt(attempt: &v1::QuizAttempt) -> Value {
     json!({
         "course": attempt.course_slug, "assignment": attempt.assignment_slug, "student": person(attempt.student.as_ref()),
-        "attempt": attempt.attempt, "state": name(attempt.state().as_str_name(), "QUIZ_ATTEMPT_STATE"),
+        "attempt": attempt.attempt, "state": enum_name(attempt.state().as_str_name(), "QUIZ_ATTEMPT_STATE"),
         "started_at": rfc3339(attempt.started_at_ms), "ends_at": time(attempt.ends_at_ms),
         "completed_at": time(attempt.completed_at_ms), "timed_out": attempt.timed_out, "score": score(attempt.score),
         "points_possible": points(attempt.points_possible), "questions_total": attempt.questions_total,
@@ -95,7 +95,7 @@ fn question(question: &v1::Question) -> Value {
     })
 }
 
-/// Writes the result of an answer.
+/// Converts the graded result of one answer to JSON.
 pub fn result(result: &v1::QuestionResult) -> Value {
     json!({
         "score": points(result.score), "right": result.right, "dropped": result.dropped,
@@ -104,7 +104,8 @@ pub fn result(result: &v1::QuestionResult) -> Value {
     })
 }
 
-/// Writes a question's statistics. The discrimination is a decimal string; `null` if all results are the same.
+/// Converts a question's statistics to JSON. The discrimination index is a decimal string, or `null` if all results are
+/// equal.
 pub fn statistics(item: &v1::ItemStatistics) -> Value {
     json!({
         "item": item.item, "version": item.version, "prompt": item.prompt, "asked": item.asked,

@@ -1,9 +1,9 @@
-//! Receipts: fetched from the server, saved on this machine, and verified offline.
+//! Fetches submission receipts from the server, saves them locally and verifies them offline.
 
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
-use lectern_client::receipt::{self, PublicKey, Signed};
+use lectern_client::receipt::{self, PublicKey, SignedReceipt};
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
@@ -11,35 +11,35 @@ use crate::args::AssignmentRef;
 use crate::table::{cut, keep, spare};
 use crate::{Error, Result, Session, format, json, output, text};
 
-/// Commands for everybody about receipts.
+/// Receipt subcommands for both students and staff.
 #[derive(Subcommand, Debug)]
 pub enum ReceiptCommand {
     /// Print the receipt of an attempt.
     Show {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// The student; by default yourself.
+        /// The student. Defaults to you.
         #[arg(long)]
         user: Option<String>,
-        /// The attempt; by default the one that counts.
+        /// The attempt number. Defaults to the attempt that counts.
         #[arg(long, default_value_t = 0)]
         attempt: u32,
     },
-    /// Show the keys that sign receipts, and save them with the connection.
+    /// Show the public keys that verify receipts, and save them in your profile.
     Keys,
 }
 
 /// The arguments for verifying a receipt.
 #[derive(clap::Args, Debug)]
 pub struct VerifyArgs {
-    /// The file with the receipt.
+    /// The receipt file.
     pub file: PathBuf,
-    /// A public key to trust, as `receipt keys` prints it, instead of the saved ones.
+    /// Trust this public key instead of the saved keys. `receipt keys` prints the keys.
     #[arg(long, value_name = "HEX")]
     pub key: Option<PublicKey>,
 }
 
-/// Runs one of the commands.
+/// Runs a receipt subcommand.
 pub async fn run(command: ReceiptCommand, session: &Session) -> Result<()> {
     match command {
         ReceiptCommand::Show { assignment, user, attempt } => {
@@ -54,8 +54,8 @@ pub async fn run(command: ReceiptCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Fetches an attempt's receipt and verifies it. A new key is saved.
-pub async fn fetch(assignment: &AssignmentRef, user: &str, attempt: u32, session: &Session) -> Result<Signed> {
+/// Fetches and verifies an attempt's receipt. If it is signed with a new key, saves that key in the profile.
+pub async fn fetch(assignment: &AssignmentRef, user: &str, attempt: u32, session: &Session) -> Result<SignedReceipt> {
     session.require_token()?;
     let request = v1::GetReceiptRequest {
         course: assignment.course.clone(),
@@ -67,32 +67,37 @@ pub async fn fetch(assignment: &AssignmentRef, user: &str, attempt: u32, session
 }
 
 /// Fetches and saves the receipt of a new submission.
-pub async fn of_submission(submission: &v1::Submission, session: &Session) -> Result<(Signed, PathBuf)> {
-    of_attempt(&submission.course_slug, &submission.assignment_slug, submission.attempt, session).await
+pub async fn save_for_submission(submission: &v1::Submission, session: &Session) -> Result<(SignedReceipt, PathBuf)> {
+    save_for_attempt(&submission.course_slug, &submission.assignment_slug, submission.attempt, session).await
 }
 
 /// Fetches and saves the receipt of the caller's own attempt.
-pub async fn of_attempt(course: &str, assignment: &str, attempt: u32, session: &Session) -> Result<(Signed, PathBuf)> {
-    let place = AssignmentRef { course: course.into(), assignment: assignment.into() };
-    let signed = fetch(&place, "", attempt, session).await?;
-    let path = receipt::keep(session.profiles().dirs(), &session.identity().profile, &signed)?;
+pub async fn save_for_attempt(
+    course: &str,
+    assignment: &str,
+    attempt: u32,
+    session: &Session,
+) -> Result<(SignedReceipt, PathBuf)> {
+    let assignment_ref = AssignmentRef { course: course.into(), assignment: assignment.into() };
+    let signed = fetch(&assignment_ref, "", attempt, session).await?;
+    let path = receipt::save(session.profiles().dirs(), &session.identity().profile, &signed)?;
     Ok((signed, path))
 }
 
-/// Verifies a file offline, with the given key or the saved ones.
-pub fn verify(args: &VerifyArgs, session: &Session) -> Result<Signed> {
+/// Verifies a receipt file offline, using the key from `--key` or else the profile's saved keys.
+pub fn verify(args: &VerifyArgs, session: &Session) -> Result<SignedReceipt> {
     let keys = match args.key {
         Some(key) => vec![key],
         None => session.profiles().receipt_keys(&session.identity().profile)?,
     };
     let signed = receipt::read(&args.file)?;
-    signed.receipt.verify(&keys).map_err(|error| receipt::refused(&error))?;
+    signed.receipt.verify(&keys).map_err(|error| receipt::to_client_error(&error))?;
     Ok(signed)
 }
 
-/// Describes what a verified receipt proves.
-pub fn words(signed: &Signed) -> String {
-    let fact = |name: &str| text::clean(signed.receipt.fact(name).unwrap_or_default());
+/// Describes what a verified receipt proves: who submitted which attempt, and when.
+pub fn describe(signed: &SignedReceipt) -> String {
+    let fact = |name: &str| text::clean(signed.receipt.field(name).unwrap_or_default());
     format!(
         "Valid: cluster {} signed with key {} that {} submitted attempt {} of {}/{} at {} (late: {}).",
         fact("cluster"),
@@ -106,24 +111,25 @@ pub fn words(signed: &Signed) -> String {
     )
 }
 
-/// Writes a receipt for scripts: the text, and its lines by name.
-pub fn to_json(signed: &Signed) -> Value {
-    let of = |wanted: &str| -> Vec<&str> {
-        signed.receipt.facts().filter(|(name, _)| *name == wanted).map(|(_, value)| value).collect()
+/// Converts a receipt to JSON, with both its full text and its individual fields.
+pub fn to_json(signed: &SignedReceipt) -> Value {
+    let values_of = |wanted: &str| -> Vec<&str> {
+        signed.receipt.fields().filter(|(name, _)| *name == wanted).map(|(_, value)| value).collect()
     };
-    let fact = |name: &str| signed.receipt.fact(name).unwrap_or_default();
+    let fact = |name: &str| signed.receipt.field(name).unwrap_or_default();
     json!({
         "text": signed.text, "key_id": signed.receipt.key_id(), "cluster": fact("cluster"), "course": fact("course"),
         "assignment": fact("assignment"), "student": fact("student").split(' ').next(),
         "attempt": fact("attempt").parse::<u32>().ok(), "submission": fact("submission"),
         "submitted_at": fact("handed in"), "stamped_at": fact("stored"), "due": fact("due"), "late": fact("late") == "yes",
-        "log": fact("log"), "texts": of("text"), "files": of("file"),
+        "log": fact("log"), "texts": values_of("text"), "files": values_of("file"),
     })
 }
 
-/// Lists the receipts in these files. A damaged one has its reason.
+/// Prints the receipts stored in the given files. An unreadable file is listed as damaged, and the JSON output includes
+/// the error.
 pub fn list(paths: &[PathBuf], session: &Session) -> Result<()> {
-    let read: Vec<(&Path, Result<Signed>)> = paths.iter().map(|path| (&**path, receipt::read(path))).collect();
+    let read: Vec<(&Path, Result<SignedReceipt>)> = paths.iter().map(|path| (&**path, receipt::read(path))).collect();
     let value = read.iter().map(|(path, read)| {
         let mut value = read.as_ref().map_or_else(|error| json!({ "problem": error.to_string() }), to_json);
         value["path"] = path.display().to_string().into();
@@ -133,7 +139,7 @@ pub fn list(paths: &[PathBuf], session: &Session) -> Result<()> {
         let rows = read.iter().map(|(path, read)| {
             let path = path.display().to_string();
             let Ok(signed) = read else { return vec![String::new(), String::new(), "damaged".into(), path] };
-            let fact = |name: &str| signed.receipt.fact(name).unwrap_or_default().to_owned();
+            let fact = |name: &str| signed.receipt.field(name).unwrap_or_default().to_owned();
             vec![format!("{}/{}", fact("course"), fact("assignment")), fact("attempt"), fact("handed in"), path]
         });
         let columns = [keep("assignment"), keep("attempt"), spare("submitted"), cut("file")];
@@ -142,12 +148,12 @@ pub fn list(paths: &[PathBuf], session: &Session) -> Result<()> {
 }
 
 async fn keys(session: &Session) -> Result<()> {
-    let told = receipt::pin_keys(session.client(), session.profiles(), &session.identity().profile).await?;
+    let response = receipt::pin_keys(session.client(), session.profiles(), &session.identity().profile).await?;
     let value = json!({
-        "cluster_id": told.cluster_id, "keys": told.keys.iter().map(key_json).collect::<Vec<_>>(),
+        "cluster_id": response.cluster_id, "keys": response.keys.iter().map(key_json).collect::<Vec<_>>(),
     });
     session.show(value, || {
-        let rows = told.keys.iter().map(|key| {
+        let rows = response.keys.iter().map(|key| {
             let state = key.retired_at_ms.map_or_else(|| "signs".into(), |at| format!("until {}", text::time(at)));
             vec![key.key_id.clone(), text::hex(&key.public_key), text::time(key.created_at_ms), state]
         });
@@ -156,7 +162,7 @@ async fn keys(session: &Session) -> Result<()> {
     })
 }
 
-/// Writes a key for scripts.
+/// Converts a receipt signing key's id, public key and dates to JSON.
 pub fn key_json(key: &v1::ReceiptKey) -> Value {
     json!({
         "id": key.key_id, "public_key": text::hex(&key.public_key), "created_at": format::rfc3339(key.created_at_ms),
@@ -164,14 +170,14 @@ pub fn key_json(key: &v1::ReceiptKey) -> Value {
     })
 }
 
-/// Refuses a receipt that differs from the server's record.
-pub fn compare(theirs: &Signed, record: &Signed) -> Result<()> {
-    let differences = theirs.receipt.differences(&record.receipt);
-    let Some((there, here)) = differences.first() else { return Ok(()) };
+/// Returns an error if the `presented` receipt differs from the server's `record`.
+pub fn compare(presented: &SignedReceipt, record: &SignedReceipt) -> Result<()> {
+    let differences = presented.receipt.differences(&record.receipt);
+    let Some((presented_line, recorded_line)) = differences.first() else { return Ok(()) };
     let message = format!(
         "the receipt has a valid signature, but differs from the server's record; it says `{}`, the server `{}`",
-        text::clean(there),
-        text::clean(here)
+        text::clean(presented_line),
+        text::clean(recorded_line)
     );
     Err(Error::refused(lectern_client::Code::DataLoss, "RECEIPT_DIFFERS", message))
 }

@@ -1,4 +1,4 @@
-//! Regrade requests: lists and descriptions, for students and staff.
+//! Lists and formats regrade requests for students and staff.
 
 use lectern_proto::v1;
 use serde_json::json;
@@ -8,25 +8,26 @@ use crate::format::regrade_state;
 use crate::table::{cut, keep, spare};
 use crate::{Result, Session, json, text};
 
-/// Names the person who has to decide, for the staff; empty after the decision.
-pub fn waits_for(regrade: &v1::Regrade) -> String {
-    waits_for_or(regrade, INSTRUCTORS)
+/// Returns who has to decide the request, as shown to the staff. Returns an empty string once the request is decided.
+pub fn reviewer(regrade: &v1::Regrade) -> String {
+    reviewer_or(regrade, INSTRUCTORS)
 }
 
-/// The people who decide if nobody is named, as the staff read it.
+/// The reviewer shown to the staff when a request isn't assigned to a specific person.
 pub const INSTRUCTORS: &str = "instructors";
-/// The same as students read it. They do not see who decides.
+/// The reviewer shown to students, who can't see who decides their request.
 pub const STAFF: &str = "staff";
 
-fn waits_for_or(regrade: &v1::Regrade, unnamed: &str) -> String {
+fn reviewer_or(regrade: &v1::Regrade, default_reviewer: &str) -> String {
     match (regrade.state(), &regrade.routed_to) {
         (v1::RegradeState::Active, Some(person)) => text::clean(&person.name),
-        (v1::RegradeState::Active, None) => unnamed.into(),
+        (v1::RegradeState::Active, None) => default_reviewer.into(),
         _ => String::new(),
     }
 }
 
-/// Describes the scores that the caller may know: `7 → 8.5 of 10`.
+/// Formats the score before and after the regrade, such as `7 → 8.5 of 10`. Returns an empty string if the grade is
+/// hidden from the caller.
 pub fn scores(regrade: &v1::Regrade) -> String {
     let Some(before) = regrade.score_before else { return String::new() };
     let possible = text::points(regrade.points_possible);
@@ -36,23 +37,30 @@ pub fn scores(regrade: &v1::Regrade) -> String {
     }
 }
 
-/// Describes a request: `open (7 of 10), waits for staff`. `unnamed` is [`INSTRUCTORS`] or [`STAFF`].
-pub fn standing(regrade: &v1::Regrade, unnamed: &str) -> String {
-    let (scores, waits) = (scores(regrade), waits_for_or(regrade, unnamed));
+/// Describes a request's status, such as `open (7 of 10), waits for staff`. `default_reviewer` is [`INSTRUCTORS`] or
+/// [`STAFF`].
+pub fn describe_status(regrade: &v1::Regrade, default_reviewer: &str) -> String {
+    let (scores, waits) = (scores(regrade), reviewer_or(regrade, default_reviewer));
     let scores = if scores.is_empty() { scores } else { format!(" ({scores})") };
     let waits = if waits.is_empty() { waits } else { format!(", waits for {waits}") };
     format!("{}{scores}{waits}", regrade_state(regrade))
 }
 
-/// Names the other members of the student's team, who share the grade.
+/// Returns the comma-separated names of the student's teammates, who share the grade.
 pub fn team(regrade: &v1::Regrade) -> String {
     regrade.team.iter().map(|person| text::clean(&person.name)).collect::<Vec<_>>().join(", ")
 }
 
-/// Prints the requests of a course that the caller may see; `unnamed` is [`INSTRUCTORS`] or [`STAFF`].
-pub async fn list(course: &CourseArg, open_only: bool, mine: bool, unnamed: &str, session: &Session) -> Result<()> {
+/// Prints the course's regrade requests that the caller may see. `default_reviewer` is [`INSTRUCTORS`] or [`STAFF`].
+pub async fn list(
+    course: &CourseArg,
+    open_only: bool,
+    mine: bool,
+    default_reviewer: &str,
+    session: &Session,
+) -> Result<()> {
     let (mut threads, mut page_token) = (Vec::new(), String::new());
-    let last = loop {
+    let last_page = loop {
         let request = v1::ListRegradesRequest { course: course.to_string(), open_only, mine, page_token, page_size: 0 };
         let mut page = session.call(request).await?;
         threads.append(&mut page.regrades);
@@ -62,7 +70,7 @@ pub async fn list(course: &CourseArg, open_only: bool, mine: bool, unnamed: &str
         page_token = page.next_page_token;
     };
     let value = json!({
-        "open": last.open, "mine": last.mine, "regrades": threads.iter().map(json::thread).collect::<Vec<_>>(),
+        "open": last_page.open, "mine": last_page.mine, "regrades": threads.iter().map(json::thread).collect::<Vec<_>>(),
     });
     session.show(value, || {
         let rows = threads.iter().map(|thread| {
@@ -80,7 +88,7 @@ pub async fn list(course: &CourseArg, open_only: bool, mine: bool, unnamed: &str
                 who.join(", "),
                 regrade_state(&regrade).into(),
                 scores(&regrade),
-                waits_for_or(&regrade, unnamed),
+                reviewer_or(&regrade, default_reviewer),
                 new,
             ]
         });
@@ -97,11 +105,11 @@ pub async fn list(course: &CourseArg, open_only: bool, mine: bool, unnamed: &str
     })
 }
 
-/// Prints the state of a request after a change; `unnamed` as in [`list`].
-pub fn show(thread: &v1::Thread, unnamed: &str, session: &Session) -> Result<()> {
+/// Prints a regrade request's status after a change. See [`list`] for `default_reviewer`.
+pub fn show(thread: &v1::Thread, default_reviewer: &str, session: &Session) -> Result<()> {
     session.show(json::thread(thread), || {
         let regrade = thread.regrade.clone().unwrap_or_default();
-        format!("{}/{}: {}.", thread.course_slug, thread.number, standing(&regrade, unnamed))
+        format!("{}/{}: {}.", thread.course_slug, thread.number, describe_status(&regrade, default_reviewer))
     })
 }
 
@@ -112,13 +120,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_request_is_told_with_what_its_reader_may_know() {
+    fn status_includes_score_only_when_visible() {
         let hidden = v1::Regrade { state: v1::RegradeState::Active.into(), ..Default::default() };
-        assert_eq!(standing(&hidden, STAFF), "open, waits for staff");
-        let seen = v1::Regrade { score_before: Some(7 * POINT), points_possible: 10 * POINT, ..hidden };
-        assert_eq!(standing(&seen, INSTRUCTORS), "open (7 of 10), waits for instructors");
+        assert_eq!(describe_status(&hidden, STAFF), "open, waits for staff");
+        let visible = v1::Regrade { score_before: Some(7 * POINT), points_possible: 10 * POINT, ..hidden };
+        assert_eq!(describe_status(&visible, INSTRUCTORS), "open (7 of 10), waits for instructors");
         let outcome = v1::RegradeOutcome::Denied.into();
-        let decided = v1::Regrade { state: v1::RegradeState::Resolved.into(), outcome, ..seen };
-        assert_eq!(standing(&decided, STAFF), "denied (7 of 10)");
+        let decided = v1::Regrade { state: v1::RegradeState::Resolved.into(), outcome, ..visible };
+        assert_eq!(describe_status(&decided, STAFF), "denied (7 of 10)");
     }
 }

@@ -1,4 +1,4 @@
-//! `lectern-runner` on this machine, for commands that run tests without the cluster.
+//! Starts a local `lectern-runner`, for subcommands that run an assignment's tests without the server.
 
 use std::io::ErrorKind;
 use std::path::PathBuf;
@@ -10,16 +10,18 @@ use crate::{Error, Result};
 
 const PROGRAM: &str = "lectern-runner";
 
-/// Makes the command for a subcommand of the runner, with the limits of a checker.
+/// Builds the command line for a runner subcommand with the checker's resource limits. Prefers the runner next to the
+/// current executable over the one on `PATH`.
 pub fn command(subcommand: &str, limits: Option<v1::CheckLimits>) -> Command {
-    let beside = std::env::current_exe().ok().map(|own| own.with_file_name(PROGRAM)).filter(|path| path.is_file());
-    let mut command = Command::new(beside.unwrap_or_else(|| PathBuf::from(PROGRAM)));
-    command.arg(subcommand).args(options(limits.unwrap_or_default()));
+    let sibling = std::env::current_exe().ok().map(|own| own.with_file_name(PROGRAM)).filter(|path| path.is_file());
+    let mut command = Command::new(sibling.unwrap_or_else(|| PathBuf::from(PROGRAM)));
+    command.arg(subcommand).args(limit_options(limits.unwrap_or_default()));
     command
 }
 
-/// Runs the command to its end. Returns whether it succeeded; if not, it has said why.
-pub async fn succeeds(command: Command) -> Result<bool> {
+/// Runs the command to completion and returns whether it succeeded. On failure, the runner has already printed the
+/// reason.
+pub async fn run(command: Command) -> Result<bool> {
     match tokio::process::Command::from(command).status().await {
         Ok(status) => Ok(status.success()),
         Err(error) if error.kind() == ErrorKind::NotFound => Err(Error::local_file(format!(
@@ -29,8 +31,8 @@ pub async fn succeeds(command: Command) -> Result<bool> {
     }
 }
 
-/// Writes the limits that are set as options.
-fn options(limits: v1::CheckLimits) -> Vec<String> {
+/// Converts the non-zero limits to command-line options.
+fn limit_options(limits: v1::CheckLimits) -> Vec<String> {
     let option = |name: &str, value: u32, unit: &str| (value > 0).then(|| format!("--{name}={value}{unit}"));
     let all = [
         option("cpu", limits.cpu_seconds, "s"),
@@ -46,14 +48,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_limits_that_are_set_are_passed_on() {
+    fn options_omit_unset_limits() {
         let limits = v1::CheckLimits { cpu_seconds: 5, memory_mib: 64, ..Default::default() };
-        assert_eq!(options(limits), ["--cpu=5s", "--memory=64"]);
+        assert_eq!(limit_options(limits), ["--cpu=5s", "--memory=64"]);
     }
 
     #[tokio::test]
-    async fn a_missing_runner_is_named() {
-        let error = succeeds(Command::new("/nowhere/lectern-runner")).await.unwrap_err();
+    async fn reports_missing_runner() {
+        let error = run(Command::new("/nowhere/lectern-runner")).await.unwrap_err();
         assert!(error.to_string().contains("not installed"), "{error}");
     }
 }

@@ -1,53 +1,56 @@
-//! File names that every file system accepts, made from the names of people and files for bulk downloads.
+//! Turns the names of people and files into file names that every file system accepts, for bulk downloads.
 //!
-//! A name only depends on its source, so a student has the same folder in each run and on every machine. Different
-//! names stay different: a changed name gets a mark from its own digest, and so does a name that looks like a marked
-//! one.
+//! The result depends only on the input, so a student gets the same folder in every run and on every machine. Different
+//! names never collide: a name that has to be changed gets a suffix with the hash of the original. A name that already
+//! seems to have such a suffix gets a new one too.
 
 use crate::text;
 
-/// The longest name in bytes that stays as it is. Downloads add an ending to it.
-const MOST_BYTES: usize = 180;
-/// The number of characters that a changed name keeps.
-const KEPT_CHARS: usize = 40;
-/// The number of hexadecimal digits in a mark.
-const MARK_DIGITS: usize = 8;
-/// The names that mean devices on Windows, with any ending.
-const DEVICES: [&str; 4] = ["con", "prn", "aux", "nul"];
-/// The names that make a folder a repository. Git and Mercurial run commands from its configuration, even if a shell
-/// only shows its state.
-const REPOSITORIES: [&str; 3] = [".git", ".hg", "head"];
+/// The maximum length in bytes of a name that is left unchanged. It leaves space for the suffix that downloads add.
+const MAX_NAME_BYTES: usize = 180;
+/// How many characters of the original stem a changed name keeps.
+const MAX_STEM_CHARS: usize = 40;
+/// The number of hexadecimal digits in the hash suffix.
+const HASH_DIGITS: usize = 8;
+/// Names that Windows reserves for devices, whatever the extension.
+const WINDOWS_DEVICE_NAMES: [&str; 4] = ["con", "prn", "aux", "nul"];
+/// Names that turn a folder into a repository. These are dangerous because Git and Mercurial run commands from a
+/// repository's configuration, even when a shell only displays its status.
+const REPOSITORY_NAMES: [&str; 3] = [".git", ".hg", "head"];
 
-/// Makes one part of a path. It is never empty, `.` or `..`.
-pub fn part(name: &str) -> String {
-    if is_portable(name) { name.to_owned() } else { marked(name) }
+/// Returns a safe version of a single path component. The result is never empty, `.` or `..`.
+pub fn component(name: &str) -> String {
+    if is_portable(name) { name.to_owned() } else { with_hash_suffix(name) }
 }
 
-/// Renames a part of a path that would make its folder a repository.
-pub fn no_repository(name: &str) -> Option<String> {
-    REPOSITORIES.iter().any(|theirs| name.eq_ignore_ascii_case(theirs)).then(|| marked(name))
+/// Returns a replacement for a path component that would turn its folder into a repository. Returns `None` for any
+/// other name.
+pub fn escape_repository_name(name: &str) -> Option<String> {
+    REPOSITORY_NAMES.iter().any(|reserved| name.eq_ignore_ascii_case(reserved)).then(|| with_hash_suffix(name))
 }
 
-fn marked(name: &str) -> String {
-    let is_ending =
-        |ending: &str| (1..=8).contains(&ending.len()) && ending.bytes().all(|byte| byte.is_ascii_alphanumeric());
-    let (stem, ending) = match name.rsplit_once('.') {
-        Some((stem, ending)) if is_ending(ending) => (stem, format!(".{ending}")),
+fn with_hash_suffix(name: &str) -> String {
+    let is_extension = |extension: &str| {
+        (1..=8).contains(&extension.len()) && extension.bytes().all(|byte| byte.is_ascii_alphanumeric())
+    };
+    let (stem, extension) = match name.rsplit_once('.') {
+        Some((stem, extension)) if is_extension(extension) => (stem, format!(".{extension}")),
         _ => (name, String::new()),
     };
-    let kept: String =
-        stem.chars().filter(|c| !text::is_unsafe(*c)).map(|c| if is_taken(c) { '_' } else { c }).collect();
-    let kept: String = kept.trim_matches([' ', '.', '~']).chars().take(KEPT_CHARS).collect();
-    let mark = blake3::hash(name.as_bytes()).to_hex();
-    format!("{}~{}{ending}", kept.trim_end_matches([' ', '.']), &mark[..MARK_DIGITS])
+    let safe_stem: String =
+        stem.chars().filter(|c| !text::is_unsafe(*c)).map(|c| if is_reserved_char(c) { '_' } else { c }).collect();
+    let safe_stem: String = safe_stem.trim_matches([' ', '.', '~']).chars().take(MAX_STEM_CHARS).collect();
+    let hash = blake3::hash(name.as_bytes()).to_hex();
+    format!("{}~{}{extension}", safe_stem.trim_end_matches([' ', '.']), &hash[..HASH_DIGITS])
 }
 
-/// Makes a path inside a folder, with `/` between its parts. Parts that lead out of the folder are left out, and names
-/// that make a repository are changed.
+/// Returns a safe, `/`-separated relative path. Drops components that could lead out of the folder, and renames those
+/// that would create a repository.
 pub fn path(name: &str) -> String {
     let parts = name.split('/').filter(|part| !matches!(*part, "" | "." | ".."));
-    let parts: Vec<String> = parts.map(|name| no_repository(name).unwrap_or_else(|| part(name))).collect();
-    if parts.is_empty() { part("") } else { parts.join("/") }
+    let parts: Vec<String> =
+        parts.map(|name| escape_repository_name(name).unwrap_or_else(|| component(name))).collect();
+    if parts.is_empty() { component("") } else { parts.join("/") }
 }
 
 fn is_portable(name: &str) -> bool {
@@ -57,26 +60,26 @@ fn is_portable(name: &str) -> bool {
         number.is_some_and(|number| number.chars().count() == 1 && number.chars().all(char::is_numeric))
     };
     !name.is_empty()
-        && name.len() <= MOST_BYTES
+        && name.len() <= MAX_NAME_BYTES
         && !name.starts_with(' ')
         && !name.ends_with([' ', '.'])
-        && !name.chars().any(|c| text::is_unsafe(c) || is_taken(c))
-        && !DEVICES.contains(&&*stem)
+        && !name.chars().any(|c| text::is_unsafe(c) || is_reserved_char(c))
+        && !WINDOWS_DEVICE_NAMES.contains(&&*stem)
         && !is_port("com")
         && !is_port("lpt")
-        && !has_mark(name)
+        && !has_hash_suffix(name)
 }
 
-/// Tells whether the character has a meaning for a file system.
-fn is_taken(c: char) -> bool {
+/// Returns true if some file system reserves the character.
+fn is_reserved_char(c: char) -> bool {
     matches!(c, '<' | '>' | ':' | '"' | '/' | '\\' | '|' | '?' | '*')
 }
 
-fn has_mark(name: &str) -> bool {
+fn has_hash_suffix(name: &str) -> bool {
     let after = name.match_indices('~').map(|(at, _)| &name[at + 1..]);
     after.into_iter().any(|rest| {
         let digits = rest.chars().take_while(char::is_ascii_hexdigit).count();
-        digits == MARK_DIGITS && (rest.len() == MARK_DIGITS || rest[MARK_DIGITS..].starts_with('.'))
+        digits == HASH_DIGITS && (rest.len() == HASH_DIGITS || rest[HASH_DIGITS..].starts_with('.'))
     })
 }
 
@@ -89,15 +92,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ordinary_names_stay() {
+    fn ordinary_names_are_unchanged() {
         for name in ["ada", "problem1.ipynb", ".hidden", "Größe.txt", "a b.c.d", "ada~2", "notes~deadbeef0"] {
-            assert_eq!(part(name), name);
+            assert_eq!(component(name), name);
         }
         assert_eq!(path("src/main.rs"), "src/main.rs");
     }
 
     #[test]
-    fn what_some_disk_would_refuse_or_misread_gets_another_name() {
+    fn non_portable_names_are_changed() {
         for name in [
             "",
             ".",
@@ -117,25 +120,25 @@ mod tests {
             "x~0123abcd",
             "x~0123abcd.txt",
         ] {
-            let made = part(name);
-            assert!(made != name && Path::new(&made).components().count() == 1, "{name:?} → {made:?}");
+            let safe = component(name);
+            assert!(safe != name && Path::new(&safe).components().count() == 1, "{name:?} → {safe:?}");
         }
-        assert!(part("a?.txt").starts_with("a_~") && part("a?.txt").strip_suffix(".txt").is_some());
-        assert!(part(&"ü".repeat(200)).len() <= 120);
+        assert!(component("a?.txt").starts_with("a_~") && component("a?.txt").strip_suffix(".txt").is_some());
+        assert!(component(&"ü".repeat(200)).len() <= 120);
     }
 
     #[test]
-    fn no_path_makes_a_folder_a_repository() {
+    fn repository_names_are_escaped() {
         for name in ["src/.git/config", ".GIT", "HEAD", ".hg/hgrc"] {
-            let made = path(name);
-            let theirs = |part: &str| no_repository(part).is_some();
-            assert!(made != name && !made.split('/').any(theirs), "{name} → {made}");
+            let safe = path(name);
+            let is_repository_name = |part: &str| escape_repository_name(part).is_some();
+            assert!(safe != name && !safe.split('/').any(is_repository_name), "{name} → {safe}");
         }
         assert_eq!(path(".gitignore"), ".gitignore");
     }
 
     #[test]
-    fn no_path_leads_out_of_its_folder() {
+    fn paths_cannot_escape_the_folder() {
         for (name, inside) in [("../../etc/passwd", "etc/passwd"), ("/etc/passwd", "etc/passwd"), ("a//b/./c", "a/b/c")]
         {
             assert_eq!(path(name), inside);
@@ -145,10 +148,10 @@ mod tests {
 
     proptest! {
         #[test]
-        fn different_names_stay_different_and_are_taken_everywhere(one in "[aA.~:?0-9 con]{0,12}", other in "[aA.~:?0-9 con]{0,12}") {
-            let (first, second) = (part(&one), part(&other));
+        fn results_are_distinct_and_portable(one in "[aA.~:?0-9 con]{0,12}", other in "[aA.~:?0-9 con]{0,12}") {
+            let (first, second) = (component(&one), component(&other));
             prop_assert_eq!(one.to_lowercase() == other.to_lowercase() || first.to_lowercase() != second.to_lowercase(), true);
-            prop_assert!(!first.is_empty() && !first.ends_with([' ', '.']) && !first.chars().any(is_taken));
+            prop_assert!(!first.is_empty() && !first.ends_with([' ', '.']) && !first.chars().any(is_reserved_char));
         }
     }
 }

@@ -1,4 +1,4 @@
-//! A folder for files that are on their way, for this account alone, and gone with the value.
+//! Private temporary folders for files that are being transferred or unpacked.
 
 use std::path::{Path, PathBuf};
 
@@ -6,19 +6,19 @@ use lectern_client::private_file;
 
 use crate::Result;
 
-/// The folder.
+/// A temporary folder that only the current user can access. It is deleted on drop.
 #[derive(Debug)]
 pub struct Scratch(PathBuf);
 
 impl Scratch {
-    /// Makes one in the system's place for temporary files.
+    /// Creates a new folder in the system's temporary directory.
     pub fn new() -> Result<Self> {
         let path = std::env::temp_dir().join(format!("lectern-{}", lectern_client::new_key()));
         private_file::make_directory(&path)?;
         Ok(Self(path))
     }
 
-    /// Returns where it is.
+    /// Returns the folder's path.
     pub fn path(&self) -> &Path {
         &self.0
     }
@@ -26,7 +26,7 @@ impl Scratch {
 
 impl Drop for Scratch {
     fn drop(&mut self) {
-        // An error can no longer be shown, and the system empties the folder now and then.
+        // Ignore errors: `drop` can't report them, and the system cleans its temporary directory periodically.
         let _ = std::fs::remove_dir_all(&self.0);
     }
 }

@@ -1,4 +1,4 @@
-//! `search`: everything that the caller may see, by its words.
+//! The `search` subcommand: full-text search of everything that the user may see.
 
 use clap::{Args, ValueEnum};
 use lectern_proto::v1;
@@ -7,24 +7,24 @@ use serde_json::{Value, json};
 use crate::args::CourseArg;
 use crate::{Result, Session, json, text};
 
-/// The words to find, and where.
+/// The search terms and filters.
 #[derive(Args, Clone, Debug)]
 pub struct SearchArgs {
-    /// Words that all have to occur. The last one can be the beginning of a word.
+    /// The words to search for. All must match, and the last one may be incomplete.
     #[arg(required = true)]
     pub words: Vec<String>,
-    /// Only in one course, such as `cs101`.
+    /// Only search this course, such as `cs101`.
     #[arg(long)]
     pub course: Option<CourseArg>,
-    /// Only this kind; may be given several times.
+    /// Only search this kind of content. Can be repeated.
     #[arg(long, value_enum)]
     pub kind: Vec<KindArg>,
-    /// At most this many.
+    /// The maximum number of results.
     #[arg(long, default_value_t = 20, value_parser = clap::value_parser!(u32).range(1..=60))]
     pub limit: u32,
 }
 
-/// A kind of thing.
+/// A kind of content to search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum KindArg {
     /// Lecture notes, readings and other files, page by page.
@@ -48,7 +48,7 @@ impl From<KindArg> for v1::SearchKind {
     }
 }
 
-/// Prints the results, best first.
+/// Runs a search and prints the results, best match first.
 pub async fn run(args: SearchArgs, session: &Session) -> Result<()> {
     let request = v1::SearchRequest {
         query: args.words.join(" "),
@@ -71,8 +71,8 @@ pub async fn run(args: SearchArgs, session: &Session) -> Result<()> {
     })
 }
 
-/// Names the place of a result as other subcommands do: `cs101/notes page 12`, `cs101/7`.
-pub fn place(hit: &v1::SearchHit) -> String {
+/// Returns a result's location in the form that other subcommands use, such as `cs101/notes page 12` or `cs101/7`.
+pub fn location(hit: &v1::SearchHit) -> String {
     let course = &hit.course_slug;
     match hit.kind() {
         v1::SearchKind::Material if hit.page > 0 => format!("{course}/{} page {}", hit.slug, hit.page),
@@ -82,13 +82,13 @@ pub fn place(hit: &v1::SearchHit) -> String {
     }
 }
 
-/// Names the kind of a result.
+/// Returns the name of a result's kind, such as `material` or `thread`.
 pub fn kind(hit: &v1::SearchHit) -> String {
-    json::name(hit.kind().as_str_name(), "SEARCH_KIND")
+    json::enum_name(hit.kind().as_str_name(), "SEARCH_KIND")
 }
 
 fn describe(hit: &v1::SearchHit) -> String {
-    let head = format!("{} ({} {})", text::clean(&hit.title), kind(hit), place(hit));
+    let head = format!("{} ({} {})", text::clean(&hit.title), kind(hit), location(hit));
     let excerpt: String = hit.excerpt.iter().map(|part| part.text.as_str()).collect();
     if excerpt.is_empty() { head } else { format!("{head}\n  … {} …", text::clean(&excerpt)) }
 }
@@ -108,7 +108,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_hit_says_where_it_is_as_other_subcommands_take_it() {
+    fn location_matches_subcommand_syntax() {
         let hit = |kind: v1::SearchKind| v1::SearchHit {
             kind: kind.into(),
             course_slug: "cs101".into(),
@@ -117,8 +117,8 @@ mod tests {
             page: 12,
             ..v1::SearchHit::default()
         };
-        assert_eq!(place(&hit(v1::SearchKind::Material)), "cs101/notes page 12");
-        assert_eq!(place(&hit(v1::SearchKind::Thread)), "cs101/7");
-        assert_eq!(place(&hit(v1::SearchKind::Assignment)), "cs101/notes");
+        assert_eq!(location(&hit(v1::SearchKind::Material)), "cs101/notes page 12");
+        assert_eq!(location(&hit(v1::SearchKind::Thread)), "cs101/7");
+        assert_eq!(location(&hit(v1::SearchKind::Assignment)), "cs101/notes");
     }
 }

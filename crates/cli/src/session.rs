@@ -1,12 +1,12 @@
-//! A run of a program: the server, the account, and the form of the output.
+//! The context that subcommands run in: the server connection, the signed-in account and the output format.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use lectern_client::receipt;
 use lectern_client::{
-    Answered, Client, ClientOptions, ClusterAddress, Dirs, Identity, Kind, Known, ListedSecret, Made, Overrides,
-    Profiles, RetryJournal, SavedToken, Trust,
+    Client, ClientOptions, ClusterAddress, ClusterTrust, CreatedSecret, Dirs, Identity, Kind, ListedSecret, Overrides,
+    Profiles, RetryJournal, SavedToken, Trust, WriteOutcome,
 };
 use lectern_proto::v1;
 use lectern_rpc::Call;
@@ -15,59 +15,63 @@ use serde_json::Value;
 use crate::args::GlobalArgs;
 use crate::{Error, Result, dates, format, guest, output, text, zone};
 
-/// The connection, the person's profile, and the way of printing.
+/// One run of a program. Holds the client, the user's profile and the output format. Subcommands use it to call the
+/// server and print results.
 pub struct Session {
     client: Client,
     profiles: Profiles,
     identity: Identity,
     as_json: bool,
-    run: Mutex<Run>,
+    run_state: Mutex<RunState>,
 }
 
-/// Notes on the current run.
+/// State collected during the current run, for resuming commands whose response was lost.
 #[derive(Default)]
-struct Run {
-    /// The start of an earlier attempt that this run continued, Unix milliseconds.
+struct RunState {
+    /// If this run resumed an earlier attempt, the time that attempt started, in Unix milliseconds.
     continued_from_ms: Option<i64>,
-    /// The ids of uploads, each with a digest of the uploaded files.
+    /// The id of each upload in this run, with a digest of its files.
     uploads: Vec<(String, blake3::Hash)>,
 }
 
-/// A server that answered and was saved.
+/// Describes the server that `Session::connect` reached and saved in the profile.
 pub struct Connected {
-    /// Its status.
+    /// The status that the server reported.
     pub status: v1::GetStatusResponse,
-    /// The addresses of its nodes.
+    /// The addresses of the cluster's nodes.
     pub endpoints: Vec<String>,
-    /// The way to recognise the cluster.
+    /// How the cluster's identity is verified.
     pub trust: Trust,
-    /// The number of its receipt keys that were saved. A cluster that cannot tell them now does so with the first receipt.
+    /// The number of receipt keys that were saved. If the cluster can't provide its keys now, they are fetched with the
+    /// first receipt.
     pub receipt_keys: usize,
 }
 
-/// The addresses at the start of a run, and those at its end.
-pub struct Whereabouts {
+/// Remembers the node addresses at the start of a run, so that the profile can be updated if they have changed by the
+/// end.
+pub struct EndpointTracker {
     client: Client,
     profiles: Profiles,
     profile: String,
-    began_at: Vec<String>,
+    initial_endpoints: Vec<String>,
 }
 
-impl Whereabouts {
-    /// Saves the addresses for the next start, at the end of the run.
-    pub fn keep(self) {
-        // Otherwise, the next run starts with the same addresses as this one.
-        let _ = self.profiles.follow(&self.profile, &self.began_at, &self.client.next_endpoints());
+impl EndpointTracker {
+    /// Saves the client's current addresses in the profile for the next run. Call this at the end of the run.
+    pub fn save(self) {
+        // Ignore errors. The next run then starts with the same addresses as this one.
+        let _ = self.profiles.update_endpoints(&self.profile, &self.initial_endpoints, &self.client.next_endpoints());
     }
 }
 
-/// The longest wait for a server on this machine, if no address is saved.
-const UNNAMED_PATIENCE: Duration = Duration::from_secs(1);
-/// The longest wait for the receipt keys while connecting. They can also come later.
-const KEYS_PATIENCE: Duration = Duration::from_secs(3);
+/// How long to wait for a server on localhost when no address is saved.
+const LOCALHOST_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long `connect` waits for the receipt keys. They can also be fetched later.
+const RECEIPT_KEYS_TIMEOUT: Duration = Duration::from_secs(3);
 
 impl Session {
-    /// Opens a session from the options, the environment and the saved profile. The first call connects.
+    /// Opens a session from the command-line options, the environment and the saved profile. It doesn't connect until
+    /// the first call.
     pub fn open(global: &GlobalArgs) -> Result<Self> {
         let profiles = Profiles::new(Dirs::from_env()?);
         let overrides = Overrides {
@@ -85,84 +89,94 @@ impl Session {
         options.user_agent = concat!("lectern-cli/", env!("CARGO_PKG_VERSION")).into();
         options.gate_pass = guest::pass();
         if let Some(timeout) = global.timeout {
-            give_up_after(&mut options, timeout);
+            set_timeouts(&mut options, timeout);
         }
         if options.endpoints.is_empty() {
-            // A node on this machine listens there. `connect` and `completions` need none.
+            // Fall back to a node on this machine. The `connect` and `completions` subcommands don't need an address.
             options.endpoints.push(format!("127.0.0.1:{}", lectern_client::DEFAULT_PORT));
-            options.first_contact_deadline = options.first_contact_deadline.min(UNNAMED_PATIENCE);
+            options.first_contact_deadline = options.first_contact_deadline.min(LOCALHOST_TIMEOUT);
         }
         Ok(Self::new(Client::connect(options)?, profiles, identity, global.json))
     }
 
     fn new(client: Client, profiles: Profiles, identity: Identity, as_json: bool) -> Self {
-        Self { client, profiles, identity, as_json, run: Mutex::default() }
+        Self { client, profiles, identity, as_json, run_state: Mutex::default() }
     }
 
-    /// Makes a call. If the answer to a change is lost, the same command continues the change when it is run again.
+    /// Calls the server. If the response to a write is lost, running the same command again resumes that write instead
+    /// of repeating it.
     pub async fn call<Q: Call>(&self, request: Q) -> Result<Q::Response> {
         if Q::KIND != Kind::Keyed {
-            return self.client.call(request).await.map_err(|error| self.explained(error));
+            return self.client.call(request).await.map_err(|error| self.explain_error(error));
         }
-        let identity = self.run().identity_of(&request);
-        self.answered(self.retries().change(&self.client, &identity, request).await)
+        let fingerprint = self.run_state().fingerprint(&request);
+        self.finish_write(self.retry_journal().change(&self.client, &fingerprint, request).await)
     }
 
-    /// Makes a change whose request depends on the state of the server. If the command runs again after a lost answer,
-    /// the first attempt is continued, and `prepare` does not run. `same` is the same request each time.
-    pub async fn call_once<Q: Call>(&self, same: &Q, prepare: impl AsyncFnOnce() -> Result<Q>) -> Result<Q::Response> {
-        let identity = self.run().identity_of(same);
-        self.answered(self.retries().change_once(&self.client, &identity, prepare).await)
+    /// Performs a write whose request `prepare` builds from the server's current state.
+    ///
+    /// `stable_request` identifies the command and must be equal on every run. If the command runs again after a lost
+    /// response, the first attempt is resumed and `prepare` isn't called.
+    pub async fn call_once<Q: Call>(
+        &self,
+        stable_request: &Q,
+        prepare: impl AsyncFnOnce() -> Result<Q>,
+    ) -> Result<Q::Response> {
+        let fingerprint = self.run_state().fingerprint(stable_request);
+        self.finish_write(self.retry_journal().change_once(&self.client, &fingerprint, prepare).await)
     }
 
-    /// Makes a secret that is shown once. If the command runs again after a lost answer, the lost secret is revoked.
-    /// `list` lists the secrets that the request could have made.
+    /// Creates a secret that is only shown once. If the command runs again after a lost response, the lost secret is
+    /// revoked. `list` returns the secrets that the request could have created.
     pub async fn make_secret<Q: Call>(
         &self,
         request: Q,
         list: impl AsyncFnOnce() -> Result<Vec<ListedSecret>>,
         revoke: impl AsyncFn(&str) -> Result<()>,
-    ) -> Result<Made<Q::Response>> {
-        let identity = self.run().identity_of(&request);
-        let made = self.retries().make_secret(&self.client, &identity, request, list, revoke).await;
-        made.map_err(|error| self.explained(error))
+    ) -> Result<CreatedSecret<Q::Response>> {
+        let fingerprint = self.run_state().fingerprint(&request);
+        let made = self.retry_journal().create_secret(&self.client, &fingerprint, request, list, revoke).await;
+        made.map_err(|error| self.explain_error(error))
     }
 
-    /// Notes what an upload contains. Its id differs each time a command is run.
-    pub(crate) fn note_upload(&self, id: &str, files: &[v1::FileDeclaration]) {
+    /// Records a digest of an upload's files. The upload id differs on every run, so the digest is needed to recognise
+    /// a repeated command.
+    pub(crate) fn record_upload(&self, id: &str, files: &[v1::FileDeclaration]) {
         let mut hasher = blake3::Hasher::new();
         for file in files {
             hasher.update(&(file.name.len() as u64).to_le_bytes());
             hasher.update(file.name.as_bytes());
             hasher.update(&file.digest);
         }
-        self.run().uploads.push((id.to_owned(), hasher.finalize()));
+        self.run_state().uploads.push((id.to_owned(), hasher.finalize()));
     }
 
-    /// Prints a result: JSON for scripts, text for people.
+    /// Prints a result: `value` with `--json`, and otherwise the text that `human` returns.
     pub fn show(&self, mut value: Value, human: impl FnOnce() -> String) -> Result<()> {
-        if let (Some(from_ms), Some(fields)) = (self.run().continued_from_ms, value.as_object_mut()) {
+        if let (Some(from_ms), Some(fields)) = (self.run_state().continued_from_ms, value.as_object_mut()) {
             fields.insert("continued_from".into(), format::rfc3339(from_ms).into());
         }
         output::show(self.as_json, value, human);
         Ok(())
     }
 
-    fn run(&self) -> MutexGuard<'_, Run> {
-        self.run.lock().unwrap_or_else(PoisonError::into_inner)
+    fn run_state(&self) -> MutexGuard<'_, RunState> {
+        self.run_state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Opens the journal of this person's changes. An operator without an account is named by the addresses.
-    fn retries(&self) -> RetryJournal {
+    /// Opens the user's retry journal. For an operator without an account, the journal is keyed by the server
+    /// addresses.
+    fn retry_journal(&self) -> RetryJournal {
         let owner = Some(self.owner()).filter(|owner| !owner.is_empty());
         let owner = owner.unwrap_or_else(|| self.identity.endpoints.join(","));
         RetryJournal::new(self.profiles.dirs(), &owner)
     }
 
-    fn answered<R>(&self, answer: Result<Answered<R>>) -> Result<R> {
-        let answered = answer.map_err(|error| self.explained(error))?;
+    /// Unwraps the response to a write, and tells the user if the write resumed an earlier attempt.
+    fn finish_write<R>(&self, answer: Result<WriteOutcome<R>>) -> Result<R> {
+        let answered = answer.map_err(|error| self.explain_error(error))?;
         if let Some(from_ms) = answered.continued_from_ms {
-            self.run().continued_from_ms = Some(from_ms);
+            self.run_state().continued_from_ms = Some(from_ms);
             if !self.as_json {
                 let from = text::time(from_ms);
                 output::note(&format!(
@@ -174,10 +188,11 @@ impl Session {
         Ok(answered.response)
     }
 
-    fn explained(&self, error: Error) -> Error {
+    /// Makes an error more specific if the user has no token or no saved server address.
+    fn explain_error(&self, error: Error) -> Error {
         match error {
-            Error::NotSignedIn { .. } if !self.client.has_token() => self.nobody(),
-            other if self.identity.endpoints.is_empty() => without_an_address(other),
+            Error::NotSignedIn { .. } if !self.client.has_token() => self.not_signed_in_error(),
+            other if self.identity.endpoints.is_empty() => explain_missing_address(other),
             other => other,
         }
     }
@@ -187,40 +202,40 @@ impl Session {
         &self.client
     }
 
-    /// Notes the current addresses, to save them at the end of the run.
-    pub fn whereabouts(&self) -> Whereabouts {
-        Whereabouts {
+    /// Returns a tracker that can save the cluster's addresses at the end of the run.
+    pub fn endpoint_tracker(&self) -> EndpointTracker {
+        EndpointTracker {
             client: self.client.clone(),
             profiles: self.profiles.clone(),
             profile: self.identity.profile.clone(),
-            began_at: self.identity.endpoints.clone(),
+            initial_endpoints: self.identity.endpoints.clone(),
         }
     }
 
-    /// Returns the saved connections and sign-ins.
+    /// Returns the store of saved connections and tokens.
     pub fn profiles(&self) -> &Profiles {
         &self.profiles
     }
 
-    /// Returns the account and the server.
+    /// Returns the account and server settings that this session was opened with.
     pub fn identity(&self) -> &Identity {
         &self.identity
     }
 
-    /// Tells whether the output is JSON.
+    /// Returns true if the output format is JSON.
     pub fn is_json(&self) -> bool {
         self.as_json
     }
 
-    /// Returns the name of this machine, for drafts and tokens.
+    /// Returns this machine's host name, which is used to label drafts and tokens.
     pub fn device_label(&self) -> String {
         let name = std::fs::read_to_string("/etc/hostname").ok().map(|name| name.trim().to_owned());
         let name = name.filter(|name| !name.is_empty()).or_else(|| std::env::var("HOSTNAME").ok());
         name.unwrap_or_else(|| "terminal".into())
     }
 
-    /// Saves a sign-in and its server for the next start.
-    pub async fn keep(&self, response: &v1::SignInResponse) -> Result<()> {
+    /// Saves the token from a sign-in, along with the server's details, for later runs.
+    pub async fn save_sign_in(&self, response: &v1::SignInResponse) -> Result<()> {
         let profile = &self.identity.profile;
         let user = response.user.clone().unwrap_or_default();
         zone::set(&user.time_zone);
@@ -232,45 +247,51 @@ impl Session {
             time_zone: user.time_zone,
         };
         self.profiles.save_token(profile, token)?;
-        // Without the id of the cluster, work on this machine belongs to the token instead of the account.
+        // Fetch the cluster id. Without it, locally saved work would be tied to the token instead of the account.
         let status = self.client.status().await.unwrap_or_default();
-        self.profiles.adopt(profile, &self.known(), &status, &self.client.addresses())
+        self.profiles.record_sign_in(profile, &self.trust_settings(), &status, &self.client.addresses())
     }
 
-    /// Uses the time zone of the account that is signed in, now and at the next start.
-    pub fn met(&self, user: &v1::User) {
+    /// Switches to the signed-in user's time zone. Also saves it for later runs, unless the token was passed
+    /// explicitly.
+    pub fn use_time_zone_of(&self, user: &v1::User) {
         zone::set(&user.time_zone);
-        if !self.identity.token_is_given {
-            // Otherwise, the next start asks for it again.
+        if !self.identity.token_is_explicit {
+            // Ignore errors. The next run then fetches the time zone again.
             let _ = self.profiles.remember_time_zone(&self.identity.profile, &user.time_zone);
         }
     }
 
-    /// Returns how the server that is called now is recognised.
-    fn known(&self) -> Known {
-        let (own, trust) = (&self.identity.known, self.client.trust());
-        if own.trust == trust { own.clone() } else { Known { trust, ca: self.identity.given.ca.clone() } }
+    /// Returns the trust settings that the client currently uses to verify the server.
+    fn trust_settings(&self) -> ClusterTrust {
+        let (own, trust) = (&self.identity.cluster_trust, self.client.trust());
+        if own.trust == trust {
+            own.clone()
+        } else {
+            ClusterTrust { trust, ca: self.identity.explicit_trust.ca.clone() }
+        }
     }
 
-    /// Checks that a server answers at an address, and saves it under the profile's name. The client of this session stays
-    /// connected to the server that it was opened with.
+    /// Checks that a server responds at `address`, and saves it in the current profile. This session's own client stays
+    /// connected to its original server.
     pub async fn connect(&self, address: &ClusterAddress) -> Result<Connected> {
-        let known = self.identity.known_at(address);
-        address.check_reachable_safely(&known.trust)?;
+        let known = self.identity.trust_for(address);
+        address.check_secure_transport(&known.trust)?;
         let mut options = ClientOptions::new([address.endpoint()]);
         options.trust = known.trust.clone();
         options.certificate.clone_from(&self.identity.certificate);
         let client = Client::connect(options)?;
         let status = client.status().await?;
         let saved = self.profiles.connect(&self.identity.profile, address, &known, &status, &client.addresses())?;
-        let asked = receipt::pin_keys(&client, &self.profiles, &self.identity.profile);
-        let answer = tokio::time::timeout(KEYS_PATIENCE, asked).await;
+        let fetch_keys = receipt::pin_keys(&client, &self.profiles, &self.identity.profile);
+        let answer = tokio::time::timeout(RECEIPT_KEYS_TIMEOUT, fetch_keys).await;
         let receipt_keys = answer.ok().and_then(std::result::Result::ok).map_or(0, |answer| answer.keys.len());
         Ok(Connected { status, endpoints: saved.endpoints, trust: known.trust, receipt_keys })
     }
 
-    /// Describes the server, so that people see where they sign in: its address, and the id of its cluster if it says one.
-    pub async fn server(&self) -> String {
+    /// Describes the server so that users can see where they are signing in: its address, and its cluster id if it
+    /// reports one.
+    pub async fn describe_server(&self) -> String {
         let address = self.client.addresses().into_iter().next().unwrap_or_default();
         match self.client.status().await {
             Ok(status) if !status.cluster_id.is_empty() => format!("{address} (cluster {})", status.cluster_id),
@@ -278,38 +299,40 @@ impl Session {
         }
     }
 
-    /// Names the person who is signed in, as the owner of work on this machine ([`Profiles::owner`]).
+    /// Returns the owner key under which the signed-in user's local work is stored (see [`Profiles::owner`]).
     pub fn owner(&self) -> String {
         self.owner_of(self.identity.username.as_deref().unwrap_or_default())
     }
 
-    /// Names a person who signed in after the session was opened; for an empty name, the holder of the token.
+    /// Returns the owner key for `username`, who may have signed in after the session was opened. If `username` is
+    /// empty, the key is derived from the token.
     pub fn owner_of(&self, username: &str) -> String {
-        self.profiles.owner(&self.identity.profile, self.account(username), self.client.token().as_ref())
+        self.profiles.owner(&self.identity.profile, self.owner_username(username), self.client.token().as_ref())
     }
 
-    /// Names the same person in the current cluster, and in each that it was restored from ([`Profiles::owners`]).
+    /// Returns the user's owner keys for the current cluster and for every cluster that it was restored from (see
+    /// [`Profiles::owners`]).
     pub fn owners_of(&self, username: &str) -> Vec<String> {
-        self.profiles.owners(&self.identity.profile, self.account(username), self.client.token().as_ref())
+        self.profiles.owners(&self.identity.profile, self.owner_username(username), self.client.token().as_ref())
     }
 
-    /// Returns the username under which work is kept. If a token was given, work is kept for the token instead: the
-    /// profile can be for another cluster.
-    fn account<'a>(&self, username: &'a str) -> &'a str {
-        let is_given = self.identity.token_is_given && self.client.token() == self.identity.token;
-        if is_given { "" } else { username }
+    /// Returns the username under which local work is stored. If the token was passed explicitly, returns an empty
+    /// string so that work is stored under the token, because the profile may belong to another cluster.
+    fn owner_username<'a>(&self, username: &'a str) -> &'a str {
+        let is_explicit_token = self.identity.token_is_explicit && self.client.token() == self.identity.token;
+        if is_explicit_token { "" } else { username }
     }
 
-    /// Refuses at once if nobody is signed in.
+    /// Fails if the user isn't signed in, without calling the server.
     pub fn require_token(&self) -> Result<()> {
         if self.client.has_token() {
             return Ok(());
         }
-        Err(self.nobody())
+        Err(self.not_signed_in_error())
     }
 
-    /// Makes the error if nobody is signed in. If the profile does not exist, that is the reason.
-    fn nobody(&self) -> Error {
+    /// Returns the "not signed in" error, or a more specific error if the profile doesn't exist.
+    fn not_signed_in_error(&self) -> Error {
         if self.identity.profile_is_known {
             Error::NotSignedIn { message: "you are not signed in".into() }
         } else {
@@ -318,46 +341,49 @@ impl Session {
     }
 }
 
-impl Run {
-    /// Returns what is the same each time a command is run: its request, with the content of each upload instead of its id,
-    /// and the typed text of each relative date instead of its time.
-    fn identity_of<Q: Call>(&self, request: &Q) -> Vec<u8> {
+impl RunState {
+    /// Returns bytes that identify a request across runs of the same command.
+    ///
+    /// Upload ids and relative dates differ on every run. In the encoded request, each upload id is therefore replaced
+    /// by a digest of the uploaded files, and each relative date by a digest of the typed text.
+    fn fingerprint<Q: Call>(&self, request: &Q) -> Vec<u8> {
         let mut bytes = request.encode_to_vec();
         for (id, content) in &self.uploads {
-            replace(&mut bytes, id.as_bytes(), content);
+            overwrite_with_digest(&mut bytes, id.as_bytes(), content);
         }
         for (ms, typed) in &*dates::relative_dates() {
             let mut time = Vec::new();
             prost::encoding::encode_varint(ms.cast_unsigned(), &mut time);
-            replace(&mut bytes, &time, typed);
+            overwrite_with_digest(&mut bytes, &time, typed);
         }
         bytes
     }
 }
 
-/// Writes a digest over each occurrence of `part`.
-fn replace(bytes: &mut [u8], part: &[u8], digest: &blake3::Hash) {
-    let mut place = 0;
-    while !part.is_empty() && place + part.len() <= bytes.len() {
-        let window = &mut bytes[place..place + part.len()];
-        if window == part {
+/// Overwrites each occurrence of `pattern` in `bytes` with the leading bytes of `digest`.
+fn overwrite_with_digest(bytes: &mut [u8], pattern: &[u8], digest: &blake3::Hash) {
+    let mut offset = 0;
+    while !pattern.is_empty() && offset + pattern.len() <= bytes.len() {
+        let window = &mut bytes[offset..offset + pattern.len()];
+        if window == pattern {
             window.iter_mut().zip(digest.as_bytes()).for_each(|(byte, new)| *byte = *new);
-            place += part.len();
+            offset += pattern.len();
         } else {
-            place += 1;
+            offset += 1;
         }
     }
 }
 
-/// Lets calls, uploads and downloads give up after this time without an answer.
-fn give_up_after(options: &mut ClientOptions, timeout: Duration) {
+/// Sets how long calls, uploads and downloads wait for a response.
+fn set_timeouts(options: &mut ClientOptions, timeout: Duration) {
     options.call_deadline = timeout;
     options.first_contact_deadline = timeout;
-    options.transfer_patience = timeout;
+    options.transfer_timeout = timeout;
 }
 
-/// Tells somebody who has no address yet how to get one. Until then the programs ask this machine.
-fn without_an_address(error: Error) -> Error {
+/// Rewrites an "unreachable" error for a user who has no saved address, telling them to run `connect`. Without an
+/// address, the programs try localhost.
+fn explain_missing_address(error: Error) -> Error {
     match error {
         Error::Unreachable { reason, advice: None, .. } if reason == lectern_client::UNREACHABLE => {
             let message = "no address is saved, and no server runs on this machine".into();
@@ -375,18 +401,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_timeout_ends_calls_and_transfers() {
+    fn timeout_applies_to_calls_and_transfers() {
         let (mut options, timeout) = (ClientOptions::new(["127.0.0.1:1"]), Duration::from_secs(3));
-        give_up_after(&mut options, timeout);
-        let ClientOptions { call_deadline, first_contact_deadline, transfer_patience, .. } = options;
-        assert_eq!([call_deadline, first_contact_deadline, transfer_patience], [timeout; 3]);
+        set_timeouts(&mut options, timeout);
+        let ClientOptions { call_deadline, first_contact_deadline, transfer_timeout, .. } = options;
+        assert_eq!([call_deadline, first_contact_deadline, transfer_timeout], [timeout; 3]);
     }
 
+    /// Other failures, such as an unavailable tutor, must not be blamed on the missing address.
     #[test]
-    fn a_user_who_has_no_address_is_told_to_connect_and_a_busy_server_is_not_taken_for_a_missing_one() {
+    fn missing_address_error_suggests_connect() {
         let unreachable = |reason: &str| {
             let error = Error::Unreachable { reason: reason.into(), message: "no answer".into(), advice: None };
-            match without_an_address(error) {
+            match explain_missing_address(error) {
                 Error::Unreachable { message, advice, .. } => (message, advice.unwrap_or_default()),
                 other => panic!("{other}"),
             }
@@ -397,11 +424,12 @@ mod tests {
     }
 
     #[test]
-    fn a_command_is_the_same_if_it_uploads_the_same_again() {
+    fn fingerprint_uses_upload_content_not_id() {
         let command = |upload_id: &str, content: &str| {
-            let run = Run { uploads: vec![(upload_id.into(), blake3::hash(content.as_bytes()))], ..Run::default() };
+            let run =
+                RunState { uploads: vec![(upload_id.into(), blake3::hash(content.as_bytes()))], ..RunState::default() };
             let upload_id = upload_id.into();
-            run.identity_of(&v1::CreateMaterialRequest { slug: "notes".into(), upload_id, ..Default::default() })
+            run.fingerprint(&v1::CreateMaterialRequest { slug: "notes".into(), upload_id, ..Default::default() })
         };
         let (first, second) = ("01K00000000000000000000001", "01K00000000000000000000002");
         assert_eq!(command(first, "notes"), command(second, "notes"));
@@ -409,21 +437,23 @@ mod tests {
     }
 
     #[test]
-    fn a_command_with_a_relative_date_is_the_same_when_it_is_run_later() {
+    fn fingerprint_is_stable_for_relative_dates() {
         let command = |until: &str, now_ms: i64| {
             let expires_at_ms = dates::parse(until, &TimeZone::UTC, now_ms).unwrap();
-            Run::default().identity_of(&v1::CreateJoinCodeRequest { expires_at_ms, ..Default::default() })
+            RunState::default().fingerprint(&v1::CreateJoinCodeRequest { expires_at_ms, ..Default::default() })
         };
         let (now_ms, later_ms) = (1_798_106_400_000, 1_798_106_500_000);
         assert_eq!(command("+14d", now_ms), command("+14d", later_ms));
         assert_ne!(command("+14d", now_ms), command("+15d", now_ms));
     }
 
+    /// An explicit token may be for another cluster than the profile, so its work must not be stored under an account
+    /// in the profile's cluster.
     #[tokio::test]
-    async fn what_is_kept_with_a_given_token_is_no_accounts_in_the_cluster_that_the_profile_knows() {
+    async fn explicit_token_determines_local_work_owner() {
         let dir = tempfile::tempdir().unwrap();
         let profiles = Profiles::new(Dirs { config: dir.path().join("config"), state: dir.path().join("state") });
-        profiles.connect("default", &"127.0.0.1:1".parse().unwrap(), &Known::default(), "A", &[]).unwrap();
+        profiles.connect("default", &"127.0.0.1:1".parse().unwrap(), &ClusterTrust::default(), "A", &[]).unwrap();
         let token_file = dir.path().join("token");
         std::fs::write(&token_file, "lct_b").unwrap();
         let endpoints = vec!["127.0.0.1:2".into()];
@@ -433,7 +463,7 @@ mod tests {
         let session = Session::new(client, profiles, identity, false);
         let by_token = session.owner();
         assert!(by_token.starts_with("token "), "{by_token}");
-        // The server said whose token it is.
+        // The owner stays the token even after the server has reported its username.
         assert_eq!((session.owner_of("zoe"), session.owners_of("zoe")), (by_token.clone(), vec![by_token]));
         session.client().set_token(Some(lectern_client::Secret::new("lct_a")));
         assert_eq!(session.owner_of("zoe"), "zoe in A", "she signed in");

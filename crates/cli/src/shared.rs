@@ -1,19 +1,19 @@
-//! Subcommands of all programs with a sign-in: connection, account, tokens.
+//! Subcommands shared by all programs that sign in: connecting to a server, and managing the account and its tokens.
 
 use clap::{ArgGroup, Args, Subcommand};
-use lectern_client::{ClusterAddress, ListedSecret, Made};
+use lectern_client::{ClusterAddress, CreatedSecret, ListedSecret};
 use lectern_proto::v1;
 use serde_json::json;
 
 use crate::table::{cut, keep, spare};
 use crate::{Connected, Error, Result, Session, input, json, output, pages, single_sign_on, text};
 
-/// The subcommands.
+/// The connection, account and token subcommands.
 #[derive(Subcommand, Debug)]
 pub enum SharedCommand {
     /// Save a connection: `lectern://HOST[:PORT][#sha256:FINGERPRINT]`
     Connect {
-        /// The address.
+        /// The server's address.
         address: ClusterAddressArg,
     },
     /// Sign in, and stay signed in for the next commands.
@@ -25,21 +25,21 @@ pub enum SharedCommand {
     /// Show who is signed in.
     #[command(name = "whoami")]
     WhoAmI,
-    /// Show the time zone for times on screen, or choose another one.
+    /// Show or set the time zone in which times are shown.
     TimeZone {
-        /// Such as Europe/Berlin; `none` for the time zone of each machine.
+        /// A time zone such as Europe/Berlin, or `none` to use each machine's own.
         zone: Option<String>,
     },
-    /// Your password.
+    /// Manage your password.
     #[command(subcommand)]
     Password(PasswordCommand),
-    /// Tokens for scripts and devices.
+    /// Manage tokens for scripts and devices.
     #[command(subcommand)]
     Token(TokenCommand),
 }
 
 impl SharedCommand {
-    /// Tells whether the command saves the profile that it uses, which need not exist before.
+    /// Returns true if the command saves the profile it uses, so the profile does not have to exist yet.
     pub fn saves_profile(&self) -> bool {
         matches!(self, Self::Connect { .. })
     }
@@ -60,7 +60,7 @@ pub struct SignInArgs {
     /// Sign in with your institution's account, by typing a code on another device.
     #[arg(long)]
     pub device_code: bool,
-    /// The name of this device in the list of tokens.
+    /// The name to show for this device in the list of tokens.
     #[arg(long)]
     pub device: Option<String>,
     /// Read the password from standard input.
@@ -81,10 +81,10 @@ pub struct ActivateArgs {
     pub password_stdin: bool,
 }
 
-/// The password.
+/// Password subcommands.
 #[derive(Subcommand, Debug)]
 pub enum PasswordCommand {
-    /// Choose another password. All other sessions are signed out.
+    /// Change your password. All other sessions are signed out.
     Change {
         /// Read the old and the new password from standard input, one per line.
         #[arg(long)]
@@ -92,14 +92,14 @@ pub enum PasswordCommand {
     },
 }
 
-/// Tokens.
+/// Token subcommands.
 #[derive(Subcommand, Debug)]
 pub enum TokenCommand {
     /// List your tokens.
     List,
     /// Create a token for scripts. It is shown once.
     Create {
-        /// Its name.
+        /// A name for the token.
         name: String,
         /// The number of days until it expires, 1 to 365.
         #[arg(long, default_value_t = 90)]
@@ -107,12 +107,12 @@ pub enum TokenCommand {
     },
     /// Revoke a token, so that it stops working.
     Revoke {
-        /// Its id, as `token list` shows it.
+        /// The token's id, as shown by `token list`.
         token: String,
     },
 }
 
-/// Runs one of the commands.
+/// Runs a connection, account or token subcommand.
 pub async fn run(command: SharedCommand, session: &Session) -> Result<()> {
     match command {
         SharedCommand::Connect { address } => connect(&address, session).await,
@@ -146,8 +146,8 @@ async fn connect(address: &ClusterAddress, session: &Session) -> Result<()> {
 }
 
 async fn sign_in(args: SignInArgs, session: &Session) -> Result<()> {
-    let server = session.server().await;
-    tell_server(&server, args.password_stdin);
+    let server = session.describe_server().await;
+    announce_server(&server, args.password_stdin);
     let device_label = args.device.unwrap_or_else(|| session.device_label());
     let response = match args.username {
         Some(username) => {
@@ -156,29 +156,30 @@ async fn sign_in(args: SignInArgs, session: &Session) -> Result<()> {
         }
         None => single_sign_on::run(session, args.device_code, &device_label).await?,
     };
-    signed_in(&response, &server, session).await
+    complete_sign_in(&response, &server, session).await
 }
 
 async fn activate(args: ActivateArgs, session: &Session) -> Result<()> {
-    let server = session.server().await;
-    tell_server(&server, args.code_stdin);
+    let server = session.describe_server().await;
+    announce_server(&server, args.code_stdin);
     let code = input::secret("One-time code", args.code_stdin)?;
     let new_password = input::new_password("New password", args.password_stdin)?;
     let request =
         v1::ActivateRequest { username: args.username, code, new_password, device_label: session.device_label() };
     let response = session.call(request).await?;
-    signed_in(&response, &server, session).await
+    complete_sign_in(&response, &server, session).await
 }
 
-/// Shows a person where the next secret goes.
-fn tell_server(server: &str, from_stdin: bool) {
-    if input::is_typed(from_stdin) {
+/// Names the server before prompting for a secret, so the user knows where the secret will be sent.
+fn announce_server(server: &str, from_stdin: bool) {
+    if input::should_prompt(from_stdin) {
         output::note(&format!("Signing in to {server}."));
     }
 }
 
-async fn signed_in(response: &v1::SignInResponse, server: &str, session: &Session) -> Result<()> {
-    session.keep(response).await?;
+/// Saves the new token and prints who is signed in.
+async fn complete_sign_in(response: &v1::SignInResponse, server: &str, session: &Session) -> Result<()> {
+    session.save_sign_in(response).await?;
     let user = response.user.clone().unwrap_or_default();
     let value = json!({
         "user": json::user(&user), "server": server, "token_id": response.token_id,
@@ -193,13 +194,13 @@ async fn signed_in(response: &v1::SignInResponse, server: &str, session: &Sessio
 
 async fn sign_out(session: &Session) -> Result<()> {
     session.require_token()?;
-    let ended = session.call(v1::SignOutRequest {}).await;
-    // A token that the server does not know counts as signed out.
-    match ended {
+    let result = session.call(v1::SignOutRequest {}).await;
+    // If the server does not know the token, the user is already signed out.
+    match result {
         Ok(_) | Err(Error::NotSignedIn { .. }) => {}
         Err(error) => return Err(error),
     }
-    if !session.identity().token_is_given {
+    if !session.identity().token_is_explicit {
         session.profiles().forget_token(&session.identity().profile)?;
     }
     session.show(json!({"signed_out": true}), || "Signed out.".into())
@@ -209,7 +210,7 @@ async fn who_am_i(session: &Session) -> Result<()> {
     session.require_token()?;
     let me = session.call(v1::WhoAmIRequest {}).await?;
     let user = me.user.clone().unwrap_or_default();
-    session.met(&user);
+    session.use_time_zone_of(&user);
     let value = json!({
         "user": json::user(&user), "token_id": me.token_id,
         "token_expires_at": crate::format::rfc3339(me.token_expires_at_ms), "now": crate::format::rfc3339(me.now_ms),
@@ -227,11 +228,11 @@ async fn who_am_i(session: &Session) -> Result<()> {
 async fn time_zone(zone: Option<String>, session: &Session) -> Result<()> {
     session.require_token()?;
     let user = match zone.as_deref() {
-        Some("none") => choose_time_zone("", session).await?,
-        Some(zone) => choose_time_zone(zone, session).await?,
+        Some("none") => set_time_zone("", session).await?,
+        Some(zone) => set_time_zone(zone, session).await?,
         None => {
             let user = session.call(v1::WhoAmIRequest {}).await?.user.unwrap_or_default();
-            session.met(&user);
+            session.use_time_zone_of(&user);
             user
         }
     };
@@ -244,12 +245,12 @@ async fn time_zone(zone: Option<String>, session: &Session) -> Result<()> {
     })
 }
 
-/// Changes the time zone of the caller's account; empty for none. Returns the account.
-pub async fn choose_time_zone(zone: &str, session: &Session) -> Result<v1::User> {
+/// Sets the time zone of the caller's account, and returns the updated account. An empty `zone` clears the setting.
+pub async fn set_time_zone(zone: &str, session: &Session) -> Result<v1::User> {
     let user = session.call(v1::WhoAmIRequest {}).await?.user.unwrap_or_default().user_id;
     let request = v1::UpdateUserRequest { user, time_zone: Some(zone.into()), ..Default::default() };
     let user = session.call(request).await?.user.unwrap_or_default();
-    session.met(&user);
+    session.use_time_zone_of(&user);
     Ok(user)
 }
 
@@ -274,41 +275,46 @@ async fn token(command: TokenCommand, session: &Session) -> Result<()> {
 
 async fn create_token(name: String, lifetime_days: u32, session: &Session) -> Result<()> {
     let list = async || {
-        let tokens = tokens(session).await?.into_iter().filter(|it| it.name == name.trim() && !it.current);
+        let tokens = fetch_tokens(session).await?.into_iter().filter(|it| it.name == name.trim() && !it.current);
         let listed = tokens.map(|it| ListedSecret {
             id: it.token_id,
-            made_at_ms: it.created_at_ms,
+            created_at_ms: it.created_at_ms,
             is_used: it.last_used_at_ms.is_some(),
         });
         Ok(listed.collect())
     };
     let revoke = async |id: &str| session.call(v1::RevokeTokenRequest { token_id: id.into() }).await.map(drop);
     let request = v1::CreateTokenRequest { name: name.clone(), lifetime_days };
-    let Made { response, revoked } = session.make_secret(request, list, revoke).await?;
+    let CreatedSecret { response, revoked } = session.make_secret(request, list, revoke).await?;
     let info = response.info.clone().unwrap_or_default();
     let mut value = token_json(&info);
     value["token"] = response.token.clone().into();
     value["revoked"] = revoked.clone().into();
     session.show(value, || {
         let until = text::time(info.expires_at_ms);
-        format!("{}\nSave it now: it is shown only once. It expires on {until}.{}", response.token, lost(&revoked))
+        format!(
+            "{}\nSave it now: it is shown only once. It expires on {until}.{}",
+            response.token,
+            revoked_note(&revoked)
+        )
     })
 }
 
-/// Says that a lost secret was revoked, if there was one.
-pub fn lost(revoked: &[String]) -> String {
+/// Returns a note listing the secrets that were revoked because the response that carried them was lost. Returns an
+/// empty string if there are none.
+pub fn revoked_note(revoked: &[String]) -> String {
     if revoked.is_empty() {
         return String::new();
     }
     format!("\nAn earlier attempt had no answer. Its result ({}) is revoked.", revoked.join(", "))
 }
 
-async fn tokens(session: &Session) -> Result<Vec<v1::Token>> {
+async fn fetch_tokens(session: &Session) -> Result<Vec<v1::Token>> {
     pages::all(session, |page_token| v1::ListTokensRequest { page_token, ..Default::default() }).await
 }
 
 async fn list_tokens(session: &Session) -> Result<()> {
-    let tokens = tokens(session).await?;
+    let tokens = fetch_tokens(session).await?;
     let value = json::list("tokens", tokens.iter().map(token_json).collect());
     session.show(value, || {
         let rows = tokens.iter().map(|token| {

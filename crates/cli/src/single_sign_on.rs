@@ -1,8 +1,10 @@
-//! Signing in with a browser: the program's side of `SingleSignOnService`.
+//! Single sign-on with a browser: the client side of `SingleSignOnService`.
 //!
-//! The provider's answer arrives in one of three ways. A browser on this machine brings it to a port of 127.0.0.1
-//! (RFC 8252). From a browser elsewhere, the person pastes the address of the last page. With a device code, the
-//! program asks until the person has confirmed (RFC 8628).
+//! The identity provider's response arrives in one of three ways:
+//!
+//! - A browser on this machine is redirected to a port on 127.0.0.1 (RFC 8252).
+//! - With a browser on another machine, the user pastes the URL that the browser was redirected to.
+//! - With a device code, the program polls until the user has confirmed the code (RFC 8628).
 
 use std::env;
 use std::io::{self, BufRead as _, IsTerminal as _};
@@ -19,76 +21,80 @@ use tokio::task::JoinSet;
 
 use crate::{Error, Result, Session, guest, output, text};
 
-/// The time that `slow_down` adds to the pause between two questions (RFC 8628, 3.5).
-const SLOWER: Duration = Duration::from_secs(5);
-/// The longest request of a browser, with the cookies of everything else on localhost.
+/// How much each `slow_down` response adds to the polling interval (RFC 8628, section 3.5).
+const SLOW_DOWN_STEP: Duration = Duration::from_secs(5);
+/// The maximum size of a browser's request. It must allow for cookies set by other services on localhost.
 const MAX_REQUEST_BYTES: u64 = 64 << 10;
-/// The time for a browser to send its request. Browsers open connections that they never use.
-const REQUEST_PATIENCE: Duration = Duration::from_secs(30);
-/// Connections that are read at once.
+/// How long a browser has to send its request. Browsers open connections that they never use.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(30);
+/// The maximum number of connections that are read concurrently.
 const MAX_CONNECTIONS: usize = 32;
 
-/// A sign-in that waits for the person.
-pub struct Waiting {
-    /// The page to open, and how its answer comes back.
-    pub begun: v1::BeginSingleSignOnResponse,
-    /// Absent with a device code, and if the provider's port is in use.
+/// A sign-in that has started and is waiting for the user.
+pub struct PendingSignIn {
+    /// The server's response to starting the sign-in: the page to open, and how the result comes back.
+    pub begin_response: v1::BeginSingleSignOnResponse,
+    /// Receives the browser's redirect. `None` with a device code, or if the port registered with the provider is in
+    /// use.
     listener: Option<TcpListener>,
 }
 
-impl Waiting {
-    /// Begins a sign-in.
+impl PendingSignIn {
+    /// Starts a sign-in, and listens on 127.0.0.1 for the browser's redirect if one is expected.
     pub async fn begin(session: &Session, prefer_device_code: bool) -> Result<Self> {
-        let no_port = |error| Error::io("a port of 127.0.0.1", error);
-        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.map_err(no_port)?;
-        let port = listener.local_addr().map_err(no_port)?.port();
+        let port_error = |error| Error::io("a port of 127.0.0.1", error);
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.map_err(port_error)?;
+        let port = listener.local_addr().map_err(port_error)?.port();
         let request = v1::BeginSingleSignOnRequest { prefer_device_code, redirect_port: port.into() };
-        let begun = call(session, request).await?;
-        let listener = match port_of(&begun.redirect_uri) {
-            Some(asked) if asked == port => Some(listener),
+        let begin_response = call_with_retry(session, request).await?;
+        let listener = match port_of(&begin_response.redirect_uri) {
+            Some(requested) if requested == port => Some(listener),
             Some(registered) => TcpListener::bind((Ipv4Addr::LOCALHOST, registered)).await.ok(),
             None => None,
         };
-        Ok(Self { begun, listener })
+        Ok(Self { begin_response, listener })
     }
 
-    /// Waits until a browser on this machine comes back, or the device code is confirmed.
-    pub async fn signed_in(&self, session: &Session, device_label: &str) -> Result<v1::SignInResponse> {
+    /// Waits until a browser on this machine is redirected back, or the device code is confirmed. Fails when the
+    /// sign-in expires.
+    pub async fn wait(&self, session: &Session, device_label: &str) -> Result<v1::SignInResponse> {
         let waiting = async {
             match &self.listener {
                 Some(listener) => {
-                    let (browser, target) = redirected(listener, &self.begun.state).await;
-                    let signed_in = finish(session, &self.begun.pending, &target, device_label).await;
-                    answer(browser, &signed_in).await;
+                    let (browser, target) = wait_for_redirect(listener, &self.begin_response.state).await;
+                    let signed_in = finish(session, &self.begin_response.pending, &target, device_label).await;
+                    respond_to_browser(browser, &signed_in).await;
                     signed_in
                 }
-                None if self.begun.user_code.is_empty() => std::future::pending().await,
-                None => self.confirmed(session, device_label).await,
+                None if self.begin_response.user_code.is_empty() => std::future::pending().await,
+                None => self.poll_device_code(session, device_label).await,
             }
         };
-        let time = Duration::from_secs(self.begun.expires_in_seconds.into());
-        tokio::time::timeout(time, waiting).await.unwrap_or_else(|_| Err(ended("this sign-in has expired")))
+        let lifetime = Duration::from_secs(self.begin_response.expires_in_seconds.into());
+        tokio::time::timeout(lifetime, waiting)
+            .await
+            .unwrap_or_else(|_| Err(sign_in_ended_error("this sign-in has expired")))
     }
 
-    /// Asks until the device code is confirmed, also while servers or the provider are away.
-    async fn confirmed(&self, session: &Session, device_label: &str) -> Result<v1::SignInResponse> {
-        let mut pause = Duration::from_secs(self.begun.interval_seconds.max(1).into());
+    /// Polls until the device code is confirmed. Keeps polling while the servers or the provider are unreachable.
+    async fn poll_device_code(&self, session: &Session, device_label: &str) -> Result<v1::SignInResponse> {
+        let mut interval = Duration::from_secs(self.begin_response.interval_seconds.max(1).into());
         loop {
-            tokio::time::sleep(pause).await;
-            match call(session, finish_request(&self.begun.pending, "", device_label)).await {
+            tokio::time::sleep(interval).await;
+            match call_with_retry(session, finish_request(&self.begin_response.pending, "", device_label)).await {
                 Ok(v1::FinishSingleSignOnResponse { signed_in: Some(signed_in), .. }) => return Ok(signed_in),
-                Ok(waiting) if waiting.slow_down => pause += SLOWER,
-                Err(error) if !can_be_repeated(&error) => return Err(error),
+                Ok(waiting) if waiting.slow_down => interval += SLOW_DOWN_STEP,
+                Err(error) if !is_retryable(&error) => return Err(error),
                 Ok(_) | Err(_) => {}
             }
         }
     }
 }
 
-/// Finishes a sign-in with the address to which the provider sent the browser.
+/// Finishes a sign-in, given the URL that the provider redirected the browser to.
 pub async fn finish(session: &Session, pending: &[u8], address: &str, label: &str) -> Result<v1::SignInResponse> {
-    let finished = call(session, finish_request(pending, address, label)).await?;
-    finished.signed_in.ok_or_else(|| ended("the provider has not confirmed this sign-in"))
+    let finished = call_with_retry(session, finish_request(pending, address, label)).await?;
+    finished.signed_in.ok_or_else(|| sign_in_ended_error("the provider has not confirmed this sign-in"))
 }
 
 fn finish_request(pending: &[u8], redirected_to: &str, device_label: &str) -> v1::FinishSingleSignOnRequest {
@@ -99,21 +105,22 @@ fn finish_request(pending: &[u8], redirected_to: &str, device_label: &str) -> v1
     }
 }
 
-/// Makes a call, and once more if a server died under it. If the first one used the code, the second says so.
-async fn call<Q: lectern_rpc::Call>(session: &Session, request: Q) -> Result<Q::Response> {
+/// Makes a call, and retries once if a server failure leaves its outcome unknown. If the first call already used up the
+/// authorization code, the retry reports that.
+async fn call_with_retry<Q: lectern_rpc::Call>(session: &Session, request: Q) -> Result<Q::Response> {
     match session.call(request.clone()).await {
         Err(Error::OutcomeUnknown { .. }) => session.call(request).await,
         answer => answer,
     }
 }
 
-/// Returns whether a sign-in can still be finished after an error.
-fn can_be_repeated(error: &Error) -> bool {
+/// Returns true if the sign-in can be retried after this error.
+fn is_retryable(error: &Error) -> bool {
     error.is_transient() || error.is_refused_for("PROVIDER_UNREACHABLE")
 }
 
-fn ended(why: &str) -> Error {
-    Error::refused(lectern_client::Code::FailedPrecondition, "SIGN_IN_ENDED", format!("{why}; sign in again"))
+fn sign_in_ended_error(reason: &str) -> Error {
+    Error::refused(lectern_client::Code::FailedPrecondition, "SIGN_IN_ENDED", format!("{reason}; sign in again"))
 }
 
 /// Returns the port of an address such as `http://127.0.0.1:4711/callback`.
@@ -121,14 +128,15 @@ fn port_of(address: &str) -> Option<u16> {
     address.strip_prefix("http://")?.split('/').next()?.rsplit_once(':')?.1.parse().ok()
 }
 
-/// Waits for the request that carries `state`, and returns its connection and target. Others are dropped.
-async fn redirected(listener: &TcpListener, state: &str) -> (TcpStream, String) {
+/// Waits for the HTTP request that carries `state`, and returns its connection and request target. Drops all other
+/// requests.
+async fn wait_for_redirect(listener: &TcpListener, state: &str) -> (TcpStream, String) {
     let parameter = format!("state={state}");
     let mut reading = JoinSet::new();
     loop {
         tokio::select! {
             Ok((stream, _)) = listener.accept(), if reading.len() < MAX_CONNECTIONS => {
-                reading.spawn(tokio::time::timeout(REQUEST_PATIENCE, read_request(stream)));
+                reading.spawn(tokio::time::timeout(REQUEST_TIMEOUT, read_request(stream)));
             }
             Some(read) = reading.join_next() => {
                 if let Ok(Ok(Some((stream, target)))) = read
@@ -153,8 +161,8 @@ async fn read_request(mut stream: TcpStream) -> Option<(TcpStream, String)> {
     Some((stream, target))
 }
 
-/// Shows the result in the browser, as plain text.
-async fn answer(mut browser: TcpStream, signed_in: &Result<v1::SignInResponse>) {
+/// Sends the browser a plain-text page with the result of the sign-in.
+async fn respond_to_browser(mut browser: TcpStream, signed_in: &Result<v1::SignInResponse>) {
     let page = match signed_in {
         Ok(_) => "You are signed in to Lectern. Close this tab, and go back to your terminal.\n".to_owned(),
         Err(error) => format!("You are not signed in to Lectern: {error}\n"),
@@ -164,42 +172,43 @@ async fn answer(mut browser: TcpStream, signed_in: &Result<v1::SignInResponse>) 
          Cache-Control: no-store\r\nConnection: close\r\nContent-Length: {}\r\n\r\n{page}",
         page.len()
     );
-    // The terminal shows the same.
+    // A write error can be ignored, because the terminal also shows the result.
     let _ = browser.write_all(response.as_bytes()).await;
 }
 
-/// Returns the command that opens a page in front of the person; none over ssh or on a console.
-pub fn browser() -> Option<String> {
+/// Returns the command that opens a page in the user's browser. Returns `None` over ssh, or without a desktop unless
+/// `BROWSER` is set.
+pub fn browser_command() -> Option<String> {
     let value = |name: &str| env::var(name).ok().filter(|value| !value.trim().is_empty());
     if guest::is_on() || value("SSH_CONNECTION").is_some() {
         return None;
     }
     let has_desktop = value("DISPLAY").or_else(|| value("WAYLAND_DISPLAY")).is_some();
-    let usual = if cfg!(target_os = "macos") { Some("open") } else { has_desktop.then_some("xdg-open") };
-    // The variable may list several browsers, and have `%s` for the page.
+    let default_command = if cfg!(target_os = "macos") { Some("open") } else { has_desktop.then_some("xdg-open") };
+    // `BROWSER` may list several commands, and may contain `%s` as a placeholder for the URL.
     let chosen = value("BROWSER").map(|list| list.split(':').next().unwrap_or_default().replace("%s", ""));
-    chosen.or(usual.map(str::to_owned))
+    chosen.or(default_command.map(str::to_owned))
 }
 
-/// Opens a web page in the person's browser, if there is one. The page is printed too, so a failure needs no message.
+/// Opens a web page in the user's browser, if there is one. Failures are ignored, because callers also show the URL.
 pub fn open_in_browser(url: &str) {
-    if let Some(browser) = browser().filter(|_| url.starts_with("https://") || url.starts_with("http://")) {
+    if let Some(browser) = browser_command().filter(|_| url.starts_with("https://") || url.starts_with("http://")) {
         let mut command = Command::new("sh");
         command.arg("-c").arg(format!("{browser} \"$@\"")).arg(browser).arg(url);
-        // In a group of its own, a browser survives Ctrl-C in this terminal.
+        // Start the browser in its own process group, so that it survives Ctrl-C in this terminal.
         let _ = command.process_group(0).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
     }
 }
 
-/// Signs in on the command line.
+/// Runs single sign-on from the command line.
 pub(crate) async fn run(session: &Session, device_code: bool, device_label: &str) -> Result<v1::SignInResponse> {
-    let waiting = Waiting::begin(session, device_code).await?;
-    let v1::BeginSingleSignOnResponse { url, provider_name, user_code, pending, .. } = &waiting.begun;
+    let waiting = PendingSignIn::begin(session, device_code).await?;
+    let v1::BeginSingleSignOnResponse { url, provider_name, user_code, pending, .. } = &waiting.begin_response;
     let (url, provider) = (text::clean(url), text::clean(provider_name));
     if !user_code.is_empty() {
         let code = text::clean(user_code);
         output::note(&format!("Sign in at {provider}. On any device, open\n\n  {url}\n\nand type {code}. Waiting …"));
-        return waiting.signed_in(session, device_label).await;
+        return waiting.wait(session, device_label).await;
     }
     if device_code {
         output::note("This server offers no device codes. A browser on any device works, too.");
@@ -210,13 +219,14 @@ pub(crate) async fn run(session: &Session, device_code: bool, device_label: &str
     ));
     open_in_browser(&url);
     tokio::select! {
-        signed_in = waiting.signed_in(session, device_label) => signed_in,
-        signed_in = pasted(session, pending, device_label) => signed_in,
+        signed_in = waiting.wait(session, device_label) => signed_in,
+        signed_in = finish_with_pasted_url(session, pending, device_label) => signed_in,
     }
 }
 
-/// Finishes a sign-in with an address from standard input. A person who pasted something else can try again.
-async fn pasted(session: &Session, pending: &[u8], device_label: &str) -> Result<v1::SignInResponse> {
+/// Finishes a sign-in with a URL pasted on standard input. On a terminal, the user can try again after pasting the
+/// wrong text.
+async fn finish_with_pasted_url(session: &Session, pending: &[u8], device_label: &str) -> Result<v1::SignInResponse> {
     let (sender, mut lines) = mpsc::channel(1);
     tokio::task::spawn_blocking(move || {
         let lines = io::stdin().lock().lines().map_while(io::Result::ok);
@@ -225,8 +235,7 @@ async fn pasted(session: &Session, pending: &[u8], device_label: &str) -> Result
     while let Some(line) = lines.recv().await {
         match finish(session, pending, &line, device_label).await {
             Err(error)
-                if io::stdin().is_terminal()
-                    && (error.is_refused_for("INVALID_ARGUMENT") || can_be_repeated(&error)) =>
+                if io::stdin().is_terminal() && (error.is_refused_for("INVALID_ARGUMENT") || is_retryable(&error)) =>
             {
                 output::note(&format!("error: {error}\nPaste the address again, or press Ctrl-C:"));
             }
@@ -241,7 +250,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn idle_connections_and_other_requests_do_not_end_the_wait_for_the_browser() {
+    async fn redirect_wait_ignores_unrelated_connections() {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
         let mut connections = Vec::new();
         for request in [
@@ -255,11 +264,11 @@ mod tests {
             connection.write_all(request.as_bytes()).await.unwrap();
             connections.push(connection);
         }
-        assert_eq!(redirected(&listener, "s1").await.1, "/callback?state=s1&code=ours");
+        assert_eq!(wait_for_redirect(&listener, "s1").await.1, "/callback?state=s1&code=ours");
     }
 
     #[test]
-    fn the_port_is_read_from_a_redirect_address() {
+    fn parses_port_from_redirect_uri() {
         assert_eq!(port_of("http://127.0.0.1:4711/a:1"), Some(4711));
         assert_eq!(port_of("http://localhost:8765"), Some(8765));
         assert_eq!(port_of(""), None);

@@ -1,4 +1,4 @@
-//! Subcommands for ssh: a person's public keys, and the gates of a cluster.
+//! Subcommands for ssh access: a user's public keys, and the cluster's gates.
 
 use std::path::{Path, PathBuf};
 
@@ -10,16 +10,16 @@ use serde_json::{Value, json};
 use crate::table::{cut, keep, spare};
 use crate::{Error, Result, Session, input, json, text};
 
-/// Commands for a person's keys.
+/// Subcommands for managing your ssh keys.
 #[derive(Subcommand, Debug)]
 pub enum KeyCommand {
-    /// Add a public key, so that `ssh me@HOST` knows you.
+    /// Add a public key, so that you can sign in with `ssh me@HOST`.
     ///
     /// Changing or resetting your password removes all your keys.
     Add {
         /// The public key, such as `~/.ssh/id_ed25519.pub`; `-` for standard input.
         file: PathBuf,
-        /// Its name in your list; by default the comment in the file.
+        /// A name for the key. Defaults to the comment in the file.
         #[arg(long, default_value = "")]
         name: String,
     },
@@ -29,12 +29,12 @@ pub enum KeyCommand {
     ///
     /// Administrators can remove anybody's key by its fingerprint.
     Remove {
-        /// Its name or its fingerprint, as `key list` shows them.
+        /// The key's name or fingerprint, as shown by `key list`.
         key: String,
     },
 }
 
-/// Commands for administrators about gates.
+/// Subcommands with which administrators manage ssh gates.
 #[derive(Subcommand, Debug)]
 pub enum GateCommand {
     /// Add a gate, and print the secret that `lectern-ssh install` asks for. It is shown once.
@@ -46,12 +46,12 @@ pub enum GateCommand {
     List,
     /// Remove a gate. Its secret stops working, and everybody who signed in through it is signed out.
     Remove {
-        /// Its name.
+        /// The gate's name.
         name: String,
     },
 }
 
-/// Runs a command about keys.
+/// Runs a `key` subcommand.
 pub async fn key(command: KeyCommand, session: &Session) -> Result<()> {
     match command {
         KeyCommand::Add { file, name } => add_key(&file, name, session).await,
@@ -73,7 +73,7 @@ pub async fn key(command: KeyCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Makes the request that adds a key. Any other text, such as a private key, is refused before it leaves this machine.
+/// Builds the request that adds a public key. Rejects any other text, so that a private key never leaves this machine.
 pub fn add_key_request(line: &str, name: String) -> Result<v1::AddSshKeyRequest> {
     let key = line.parse::<PublicKey>().map_err(|error| Error::local_file(error.to_string()))?;
     Ok(v1::AddSshKeyRequest { public_key: key.to_string(), name: if name.is_empty() { key.comment } else { name } })
@@ -85,6 +85,8 @@ async fn add_key(file: &Path, name: String, session: &Session) -> Result<()> {
     session.show(json!({ "key": key_json(&key) }), || format!("Added the key {}.", key.fingerprint))
 }
 
+/// Looks up the fingerprint of the caller's key called `name`. If there is no such key, assumes that `name` is a
+/// fingerprint.
 async fn fingerprint_of(name: String, session: &Session) -> Result<String> {
     let mut named = keys(session).await?.into_iter().filter(|key| key.name == name);
     match (named.next(), named.next()) {
@@ -94,12 +96,12 @@ async fn fingerprint_of(name: String, session: &Session) -> Result<String> {
     }
 }
 
-/// Fetches the caller's keys.
+/// Fetches the caller's ssh keys.
 pub async fn keys(session: &Session) -> Result<Vec<v1::SshKey>> {
     Ok(session.call(v1::ListSshKeysRequest {}).await?.keys)
 }
 
-/// Returns the JSON of a key.
+/// Formats an ssh key as JSON.
 pub fn key_json(key: &v1::SshKey) -> Value {
     json!({
         "name": key.name, "fingerprint": key.fingerprint, "public_key": key.public_key,
@@ -107,12 +109,12 @@ pub fn key_json(key: &v1::SshKey) -> Value {
     })
 }
 
-/// Runs a command about gates.
+/// Runs a `gate` subcommand.
 pub async fn gate(command: GateCommand, session: &Session) -> Result<()> {
     match command {
         GateCommand::Add { name } => {
-            let lost = format!("if `gate list` shows {name}, remove it; then add it again");
-            let added = session.call(v1::AddGateRequest { name }).await.map_err(|error| error.advised(lost))?;
+            let advice = format!("if `gate list` shows {name}, remove it; then add it again");
+            let added = session.call(v1::AddGateRequest { name }).await.map_err(|error| error.with_advice(advice))?;
             let gate = added.gate.unwrap_or_default();
             session.show(json!({ "gate": gate_json(&gate), "secret": added.secret }), || {
                 format!(

@@ -1,4 +1,4 @@
-//! A folder to work in that knows which assignment it is for: `.lectern.toml`.
+//! Working folders for assignments. A `.lectern.toml` file in the folder records which assignment it belongs to.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -9,76 +9,83 @@ use lectern_proto::v1::{self, SubmissionType};
 use serde::{Deserialize, Serialize};
 
 use crate::args::{AssignmentRef, ForceArg};
-use crate::assignment::{accepts, is_taken};
+use crate::assignment::{accepts, accepts_file};
 use crate::folder::{self, FolderArgs};
-use crate::packed::{self, Unpacked};
-use crate::transfer::{self, Wanted};
+use crate::transfer::{self, Download};
+use crate::zip_file::{self, Unpacked};
 use crate::{Error, Result, Session, output, text};
 
-/// The data of the folder with which it can be submitted without asking the cluster, which may be away.
+/// The contents of `.lectern.toml`: everything needed to prepare a submission while the cluster is unreachable.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Starter {
+struct StarterFile {
     assignment: String,
-    /// The assignment takes files, and no directory.
+    /// True if the assignment accepts individual files but not a directory.
     #[serde(default)]
     files_alone: bool,
-    /// Files of the folder that the assignment does not take, and that are nobody's work: those it gives, and rules.
+    /// Names of attachments and ignore files whose type the assignment does not accept. They are not the student's
+    /// work, so they are never submitted.
     #[serde(default)]
     not_taken: Vec<String>,
-    /// Digests of the archives that the assignment gives, and of its files in folders. Unchanged they are nobody's work.
+    /// Digests of the provided archives and of the provided files in subfolders, by name. Used to leave unchanged files
+    /// out of a submission.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     given: BTreeMap<String, String>,
 }
 
-/// A folder that `start` made.
-pub struct Started {
-    /// Its assignment.
+/// A working folder created by `start`.
+pub struct WorkFolder {
+    /// The assignment that the folder belongs to.
     pub assignment: AssignmentRef,
     folder: PathBuf,
-    starter: Starter,
+    starter: StarterFile,
 }
 
-/// The files that a folder had when work began in it.
-pub struct Begun {
-    /// The files that the assignment gives, and their places.
-    pub wanted: Vec<Wanted>,
-    /// The outcome for each.
+/// The files that `begin` put into a working folder.
+pub struct StarterDownloads {
+    /// The assignment's attachments and their local paths.
+    pub downloads: Vec<Download>,
+    /// The outcome of each download, in the same order.
     pub saved: Vec<Saved>,
-    /// The files of its archives.
+    /// The files extracted from attached archives.
     pub unpacked: Vec<Unpacked>,
 }
 
-/// Makes a folder to work in, with what the assignment gives. Archives are unpacked there.
+/// Creates a working folder, downloads the assignment's attachments into it, and unpacks the archives among them.
 pub async fn begin(
     folder: &Path,
     assignment: &AssignmentRef,
-    found: &v1::Assignment,
+    details: &v1::Assignment,
     force: ForceArg,
     session: &Session,
-) -> Result<Begun> {
-    mark(folder, assignment, found, &[])?;
-    let wanted = Wanted::below(folder, &found.attachments);
-    let saved = transfer::save_all(&wanted, force, session).await?;
+) -> Result<StarterDownloads> {
+    write_starter_file(folder, assignment, details, &[])?;
+    let downloads = Download::in_dir(folder, &details.attachments);
+    let saved = transfer::save_all(&downloads, force, session).await?;
     let mut unpacked = Vec::new();
-    // One in a folder is data.
-    for archive in wanted.iter().filter(|file| packed::is_one(&file.file.name) && !file.file.name.contains('/')) {
-        match packed::unpack(&archive.path, folder, force.force) {
+    // An archive inside a subfolder is treated as data and stays packed.
+    for archive in downloads.iter().filter(|file| zip_file::is_zip(&file.file.name) && !file.file.name.contains('/')) {
+        match zip_file::unpack(&archive.path, folder, force.force) {
             Ok(files) => unpacked.extend(files),
             Err(error) => output::note(&format!("{error}; unpack it yourself")),
         }
     }
-    mark(folder, assignment, found, &unpacked)?;
-    Ok(Begun { wanted, saved, unpacked })
+    write_starter_file(folder, assignment, details, &unpacked)?;
+    Ok(StarterDownloads { downloads, saved, unpacked })
 }
 
-/// Writes down in a folder which assignment it is for, and what was `unpacked` there. A folder that is for another
-/// assignment already is refused.
-fn mark(folder: &Path, assignment: &AssignmentRef, found: &v1::Assignment, unpacked: &[Unpacked]) -> Result<()> {
+/// Writes `.lectern.toml`, recording the folder's assignment and the `unpacked` files. Fails if the folder already
+/// belongs to another assignment.
+fn write_starter_file(
+    folder: &Path,
+    assignment: &AssignmentRef,
+    details: &v1::Assignment,
+    unpacked: &[Unpacked],
+) -> Result<()> {
     fs::create_dir_all(folder).map_err(|error| Error::io(folder, error))?;
     let path = folder.join(STARTER_FILE);
     match fs::read_to_string(&path) {
-        Ok(text) if read(&path, &text)?.0 != *assignment => {
+        Ok(text) if parse_starter_file(&path, &text)?.0 != *assignment => {
             return Err(Error::local_file(format!(
                 "{} is for another assignment; name another folder",
                 folder.display()
@@ -88,19 +95,19 @@ fn mark(folder: &Path, assignment: &AssignmentRef, found: &v1::Assignment, unpac
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => {}
         Err(error) => return Err(Error::io(path, error)),
     }
-    let text = toml::to_string(&Starter::of(assignment, found, unpacked))
+    let text = toml::to_string(&StarterFile::new(assignment, details, unpacked))
         .map_err(|error| Error::local_file(error.to_string()))?;
     fs::write(&path, text).map_err(|error| Error::io(&path, error))
 }
 
-/// The nearest folder at or above this one that knows its assignment.
-pub fn find(from: &Path) -> Result<Option<Started>> {
+/// Finds the nearest working folder, searching `from` and then its ancestors.
+pub fn find(from: &Path) -> Result<Option<WorkFolder>> {
     for folder in from.ancestors() {
         let path = folder.join(STARTER_FILE);
         match fs::read_to_string(&path) {
             Ok(text) => {
-                let (assignment, starter) = read(&path, &text)?;
-                return Ok(Some(Started { assignment, folder: folder.to_owned(), starter }));
+                let (assignment, starter) = parse_starter_file(&path, &text)?;
+                return Ok(Some(WorkFolder { assignment, folder: folder.to_owned(), starter }));
             }
             Err(error) if error.kind() == std::io::ErrorKind::NotFound => {}
             Err(error) => return Err(Error::io(path, error)),
@@ -109,38 +116,38 @@ pub fn find(from: &Path) -> Result<Option<Started>> {
     Ok(None)
 }
 
-fn read(path: &Path, text: &str) -> Result<(AssignmentRef, Starter)> {
-    let problem = |error: String| Error::local_file(format!("{}: {error}", path.display()));
-    let starter: Starter = toml::from_str(text).map_err(|error| problem(error.message().to_owned()))?;
-    let assignment = starter.assignment.parse::<AssignmentRef>().map_err(problem)?;
+fn parse_starter_file(path: &Path, text: &str) -> Result<(AssignmentRef, StarterFile)> {
+    let to_error = |error: String| Error::local_file(format!("{}: {error}", path.display()));
+    let starter: StarterFile = toml::from_str(text).map_err(|error| to_error(error.message().to_owned()))?;
+    let assignment = starter.assignment.parse::<AssignmentRef>().map_err(to_error)?;
     Ok((assignment, starter))
 }
 
-impl Starter {
-    fn of(assignment: &AssignmentRef, found: &v1::Assignment, unpacked: &[Unpacked]) -> Self {
-        let settings = found.settings.clone().unwrap_or_default();
-        let attached = found.attachments.iter().map(|file| {
+impl StarterFile {
+    fn new(assignment: &AssignmentRef, details: &v1::Assignment, unpacked: &[Unpacked]) -> Self {
+        let settings = details.settings.clone().unwrap_or_default();
+        let attached = details.attachments.iter().map(|file| {
             let name = transfer::local_name(&file.name).to_string_lossy().into_owned();
             (name, text::hex(&file.digest))
         });
         let unpacked = unpacked.iter().map(|file| (file.name.clone(), text::hex(file.digest)));
-        let is_noted = |(name, _): &(String, String)| name.contains('/') || packed::is_one(name);
-        let given = found.attachments.iter().map(|file| file.name.clone());
-        let nobodys = given.chain([".gitignore", ".ignore"].map(str::to_owned));
+        let needs_digest = |(name, _): &(String, String)| name.contains('/') || zip_file::is_zip(name);
+        let given = details.attachments.iter().map(|file| file.name.clone());
+        let non_work_files = given.chain([".gitignore", ".ignore"].map(str::to_owned));
         Self {
             assignment: assignment.to_string(),
             files_alone: !accepts(&settings, &[SubmissionType::Directory]),
-            not_taken: nobodys.filter(|name| !is_taken(name, &settings)).collect(),
-            given: attached.chain(unpacked).filter(is_noted).collect(),
+            not_taken: non_work_files.filter(|name| !accepts_file(name, &settings)).collect(),
+            given: attached.chain(unpacked).filter(needs_digest).collect(),
         }
     }
 }
 
-impl Started {
-    /// Its files, and whether they are handed in as a directory.
-    pub fn work(&self, args: &FolderArgs, session: &Session) -> Result<(Vec<LocalFile>, bool)> {
-        let files = folder::files_of(&self.folder, &self.starter.not_taken, args, session)?;
-        let files = self.starter.own(&self.assignment, files)?;
+impl WorkFolder {
+    /// Returns the files to submit, and whether to submit them as a directory.
+    pub fn files_to_submit(&self, args: &FolderArgs, session: &Session) -> Result<(Vec<LocalFile>, bool)> {
+        let files = folder::collect_directory(&self.folder, &self.starter.not_taken, args, session)?;
+        let files = self.starter.without_starter_files(&self.assignment, files)?;
         if files.is_empty() {
             return Err(Error::local_file(format!("{} contains no work of yours yet", self.folder.display())));
         }
@@ -148,51 +155,52 @@ impl Started {
     }
 }
 
-/// Returns which of the files of a repository are handed in, and whether they are as a directory.
-pub fn own_work(
+/// Selects the files of a repository to submit. Also returns whether to submit them as a directory.
+pub fn select_files_to_submit(
     assignment: &AssignmentRef,
-    found: &v1::Assignment,
+    details: &v1::Assignment,
     mut files: Vec<LocalFile>,
 ) -> Result<(Vec<LocalFile>, bool)> {
-    let starter = Starter::of(assignment, found, &[]);
+    let starter = StarterFile::new(assignment, details, &[]);
     files.retain(|file| file.name != STARTER_FILE && !starter.not_taken.contains(&file.name));
-    Ok((starter.own(assignment, files)?, !starter.files_alone))
+    Ok((starter.without_starter_files(assignment, files)?, !starter.files_alone))
 }
 
-impl Starter {
-    /// Leaves out what the assignment gives, and says so. Folders are refused where the assignment takes none.
-    fn own(&self, assignment: &AssignmentRef, mut files: Vec<LocalFile>) -> Result<Vec<LocalFile>> {
+impl StarterFile {
+    /// Removes unchanged starter files, printing a note for each. Fails on a file in a subfolder if the assignment does
+    /// not accept directories.
+    fn without_starter_files(&self, assignment: &AssignmentRef, mut files: Vec<LocalFile>) -> Result<Vec<LocalFile>> {
         files.retain(|file| {
-            let is_nobodys = self.is_nobodys(file);
-            if is_nobodys {
+            let should_omit = self.should_omit(file);
+            if should_omit {
                 output::note(&format!(
                     "left out: {} (it came with the assignment, and you did not change it)",
                     file.name
                 ));
             }
-            !is_nobodys
+            !should_omit
         });
-        if let Some(deep) = files.iter().find(|file| self.files_alone && file.name.contains('/')) {
+        if let Some(nested) = files.iter().find(|file| self.files_alone && file.name.contains('/')) {
             return Err(Error::local_file(format!(
                 "{} is in a folder, but {assignment} accepts files only; name the files, as in `submit {assignment} FILE`",
-                deep.name
+                nested.name
             )));
         }
         Ok(files)
     }
 
-    /// Returns whether a file is as the assignment gave it, and need not go back: an archive, or a file in a folder
-    /// where the assignment takes none.
-    fn is_nobodys(&self, file: &LocalFile) -> bool {
+    /// Returns true if the file came with the assignment, is unchanged, and need not be submitted. This applies to
+    /// archives, and to files in subfolders if the assignment does not accept directories.
+    fn should_omit(&self, file: &LocalFile) -> bool {
         let Self { files_alone, given, .. } = self;
-        let goes_back = packed::is_one(&file.name) || (*files_alone && file.name.contains('/'));
-        // Unreadable files are reported when it is submitted.
+        let is_omittable = zip_file::is_zip(&file.name) || (*files_alone && file.name.contains('/'));
+        // An unreadable file has no digest and is kept, so submitting it reports the error.
         let digest = || {
             let mut hasher = blake3::Hasher::new();
             hasher.update_reader(fs::File::open(&file.path).ok()?).ok()?;
             Some(text::hex(hasher.finalize().as_bytes()))
         };
-        goes_back && given.get(&file.name).is_some_and(|given| digest().as_ref() == Some(given))
+        is_omittable && given.get(&file.name).is_some_and(|given| digest().as_ref() == Some(given))
     }
 }
 
@@ -201,7 +209,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_folder_knows_how_its_assignment_takes_it() {
+    fn starter_file_reflects_submission_settings() {
         let starter = |kind: SubmissionType, extensions: &[&str]| {
             let settings = v1::AssignmentSettings {
                 submission_types: vec![kind.into()],
@@ -210,9 +218,9 @@ mod tests {
             };
             let attachments =
                 ["sheet.pdf", "template.py"].map(|name| v1::FileRef { name: name.into(), ..Default::default() });
-            let found =
+            let details =
                 v1::Assignment { settings: Some(settings), attachments: attachments.into(), ..Default::default() };
-            let starter = Starter::of(&"cs101/hw1".parse().unwrap(), &found, &[]);
+            let starter = StarterFile::new(&"cs101/hw1".parse().unwrap(), &details, &[]);
             (starter.files_alone, starter.not_taken)
         };
         assert_eq!(starter(SubmissionType::Directory, &[]), (false, vec![]));
@@ -221,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn an_archive_that_is_given_does_not_go_back_until_it_is_changed() {
+    fn omits_provided_files_unless_changed() {
         let dir = tempfile::tempdir().unwrap();
         let file = |name: &str, text: &str| {
             let path = dir.path().join(name);
@@ -237,22 +245,23 @@ mod tests {
         let started = |kind: SubmissionType| {
             let settings = v1::AssignmentSettings { submission_types: vec![kind.into()], ..Default::default() };
             let attachments = vec![given("data.zip", "zip"), given("data/a.txt", "a"), given("main.py", "m")];
-            let found = v1::Assignment { settings: Some(settings), attachments, ..Default::default() };
-            let unpacked = Unpacked { name: "more/b.txt".into(), digest: *blake3::hash(b"b").as_bytes(), kept: false };
-            mark(dir.path(), &"cs101/hw1".parse().unwrap(), &found, &[unpacked]).unwrap();
+            let details = v1::Assignment { settings: Some(settings), attachments, ..Default::default() };
+            let unpacked =
+                Unpacked { name: "more/b.txt".into(), digest: *blake3::hash(b"b").as_bytes(), kept_existing: false };
+            write_starter_file(dir.path(), &"cs101/hw1".parse().unwrap(), &details, &[unpacked]).unwrap();
             find(dir.path()).unwrap().unwrap()
         };
         let directory = started(SubmissionType::Directory);
-        assert!(directory.starter.is_nobodys(&file("data.zip", "zip")));
-        assert!(!directory.starter.is_nobodys(&file("data.zip", "mine")));
-        assert!(!directory.starter.is_nobodys(&file("data/a.txt", "a")), "what was handed in is to run");
+        assert!(directory.starter.should_omit(&file("data.zip", "zip")));
+        assert!(!directory.starter.should_omit(&file("data.zip", "mine")));
+        assert!(!directory.starter.should_omit(&file("data/a.txt", "a")), "what was handed in is to run");
         let files = started(SubmissionType::Files);
         assert!(
-            files.starter.is_nobodys(&file("data/a.txt", "a")) && files.starter.is_nobodys(&file("more/b.txt", "b"))
+            files.starter.should_omit(&file("data/a.txt", "a")) && files.starter.should_omit(&file("more/b.txt", "b"))
         );
         assert!(
-            !files.starter.is_nobodys(&file("data/a.txt", "changed"))
-                && !files.starter.is_nobodys(&file("main.py", "m"))
+            !files.starter.should_omit(&file("data/a.txt", "changed"))
+                && !files.starter.should_omit(&file("main.py", "m"))
         );
     }
 }

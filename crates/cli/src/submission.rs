@@ -1,4 +1,4 @@
-//! Submissions: an attempt, the list of attempts, and the one that counts.
+//! Fetches and prints submissions, and explains which attempt counts for the grade.
 
 use lectern_proto::v1;
 use serde_json::json;
@@ -6,12 +6,12 @@ use serde_json::json;
 use crate::args::{AssignmentRef, PagesArg};
 use crate::{Error, Result, Session, archive, json, lateness, material, rubric, text, transfer};
 
-/// Fetches an attempt of `user`; empty means the caller. 0 means the attempt that counts.
+/// Fetches an attempt by `user`, or by the caller if `user` is empty. Attempt 0 selects the attempt that counts.
 pub async fn get(assignment: &AssignmentRef, user: &str, attempt: u32, session: &Session) -> Result<v1::Submission> {
     Ok(get_with_counted(assignment, user, attempt, session).await?.0)
 }
 
-/// Fetches an attempt, and which one counts.
+/// Like `get`, but also returns which attempt counts.
 pub async fn get_with_counted(
     assignment: &AssignmentRef,
     user: &str,
@@ -28,8 +28,8 @@ pub async fn get_with_counted(
     Ok((answer.submission.unwrap_or_default(), answer.counted.unwrap_or_default()))
 }
 
-/// Prints all attempts of `user`, and unfinished uploads; empty means the caller.
-pub async fn attempts(assignment: &AssignmentRef, user: &str, session: &Session) -> Result<()> {
+/// Prints all attempts and unfinished uploads of `user`, or of the caller if `user` is empty.
+pub async fn print_attempts(assignment: &AssignmentRef, user: &str, session: &Session) -> Result<()> {
     let mut attempts = Vec::new();
     let mut pledges = Vec::new();
     let mut page_token = String::new();
@@ -58,14 +58,14 @@ pub async fn attempts(assignment: &AssignmentRef, user: &str, session: &Session)
     session.show(value, || {
         let mut blocks: Vec<String> = attempts.iter().map(describe).collect();
         let student = if user.is_empty() { "you" } else { "the student" };
-        blocks.extend(counted.filter(|_| attempts.len() > 1).map(|counted| which_counts(&counted, student)));
-        blocks.extend(pledges.iter().map(under_way));
+        blocks.extend(counted.filter(|_| attempts.len() > 1).map(|counted| explain_counted_attempt(&counted, student)));
+        blocks.extend(pledges.iter().map(describe_unfinished_upload));
         if blocks.is_empty() { "No submissions.".into() } else { blocks.join("\n\n") }
     })
 }
 
-/// Describes an unfinished upload, and the two ways to end it.
-fn under_way(pledge: &v1::Pledge) -> String {
+/// Describes an unfinished upload, and how to continue or cancel it.
+fn describe_unfinished_upload(pledge: &v1::Pledge) -> String {
     let declared = pledge.upload.iter().flat_map(|upload| &upload.files).filter_map(|file| file.declaration.as_ref());
     let names: Vec<String> = declared.map(|file| text::clean(&file.name)).collect();
     format!(
@@ -78,8 +78,8 @@ fn under_way(pledge: &v1::Pledge) -> String {
     )
 }
 
-/// Prints pages of a file that was handed in: PDF and text of any kind, and of an archive the names of what is in it. Its name
-/// may be left out where there is one file.
+/// Prints pages of a submitted PDF or text file, or lists the contents of a submitted archive. `name` is optional if
+/// the submission has only one file.
 pub async fn read_file(
     submission: &v1::Submission,
     name: Option<&str>,
@@ -87,8 +87,9 @@ pub async fn read_file(
     session: &Session,
 ) -> Result<()> {
     let file = find_file(&submission.files, name)?;
-    if archive::is_one(&file.name) {
-        let tree = archive::tree(&file.name, &transfer::bytes_of(file, session).await?).map_err(Error::local_file)?;
+    if archive::is_archive(&file.name) {
+        let tree =
+            archive::tree(&file.name, &transfer::download_bytes(file, session).await?).map_err(Error::local_file)?;
         let page = v1::Page { number: 1, text: tree, scanned: false };
         return material::show_pages(&v1::ReadPagesResponse { pages: vec![page], total_pages: 1 }, session);
     }
@@ -113,9 +114,9 @@ fn find_file<'a>(files: &'a [v1::FileRef], name: Option<&str>) -> Result<&'a v1:
     })
 }
 
-/// Tells a student why another attempt still counts after a new one.
-pub fn still_counts(submission: &v1::Submission, counted: &v1::Counted) -> String {
-    let why = match counted.because() {
+/// Explains to a student why another attempt still counts instead of the new `submission`.
+pub fn explain_still_counts(submission: &v1::Submission, counted: &v1::Counted) -> String {
+    let reason = match counted.because() {
         v1::CountsBecause::Chosen => match counted.chosen_by() {
             v1::ChosenBy::Unspecified => "you chose it".into(),
             v1::ChosenBy::Staff => "the staff chose it".into(),
@@ -128,21 +129,21 @@ pub fn still_counts(submission: &v1::Submission, counted: &v1::Counted) -> Strin
             text::time(submission.submitted_at_ms)
         ),
     };
-    format!("Attempt {} still counts: {why}.", counted.attempt)
+    format!("Attempt {} still counts: {reason}.", counted.attempt)
 }
 
-/// Tells the same, with the command that changes it.
-pub fn another_counts(submission: &v1::Submission, counted: &v1::Counted) -> String {
-    let place = format!("{}/{}", submission.course_slug, submission.assignment_slug);
-    let why = still_counts(submission, counted);
+/// Explains why another attempt still counts, and adds the command that makes `submission` count instead.
+pub fn explain_still_counts_with_hint(submission: &v1::Submission, counted: &v1::Counted) -> String {
+    let assignment = format!("{}/{}", submission.course_slug, submission.assignment_slug);
+    let explanation = explain_still_counts(submission, counted);
     if counted.locked {
-        return format!("{why} Only the staff can make this one count. Ask your instructor.");
+        return format!("{explanation} Only the staff can make this one count. Ask your instructor.");
     }
-    format!("{why} To make this one count: submission choose {place} {}", submission.attempt)
+    format!("{explanation} To make this one count: submission choose {assignment} {}", submission.attempt)
 }
 
-/// Tells which attempt counts, and why. `student` is "you" for the student.
-pub fn which_counts(counted: &v1::Counted, student: &str) -> String {
+/// Explains which attempt counts and why. `student` is how to refer to the student: "you" or "the student".
+pub fn explain_counted_attempt(counted: &v1::Counted, student: &str) -> String {
     match counted.because() {
         v1::CountsBecause::Unspecified => "No submissions.".into(),
         v1::CountsBecause::Latest => format!("Attempt {} counts: it is the latest.", counted.attempt),
@@ -160,7 +161,7 @@ pub fn which_counts(counted: &v1::Counted, student: &str) -> String {
     }
 }
 
-/// Describes an attempt for people.
+/// Formats an attempt as text, with its files, grade and comments.
 pub fn describe(submission: &v1::Submission) -> String {
     let who = submission.submitter.as_ref().map(|person| text::clean(&person.name)).unwrap_or_default();
     let mut lines = vec![format!(
@@ -185,7 +186,7 @@ pub fn describe(submission: &v1::Submission) -> String {
             text::points(grade.score),
             text::points(grade.points_possible)
         ));
-        lines.extend(lateness::deducted(grade));
+        lines.extend(lateness::describe_deduction(grade));
         lines.extend(rubric::describe_marks(&grade.marks, grade.adjustment));
         if !grade.feedback.is_empty() {
             lines.push(text::clean_body(&grade.feedback));
@@ -226,52 +227,59 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_unfinished_upload_says_what_it_is_of_and_how_to_end_it() {
+    fn unfinished_upload_shows_files_and_next_steps() {
         let declaration = Some(v1::FileDeclaration { name: "hw1.py".into(), ..v1::FileDeclaration::default() });
         let files = vec![v1::UploadFile { declaration, ..v1::UploadFile::default() }];
         let upload = Some(v1::Upload { files, ..v1::Upload::default() });
         let expires_at_ms = 1_788_264_000_000;
-        let words = under_way(&v1::Pledge { pledge_id: "P7".into(), expires_at_ms, upload, ..v1::Pledge::default() });
-        assert!(words.contains("hw1.py") && words.contains("submission withdraw P7"), "{words}");
-        assert!(words.contains(&format!("again by {} to continue it", text::time(expires_at_ms))), "{words}");
+        let message = describe_unfinished_upload(&v1::Pledge {
+            pledge_id: "P7".into(),
+            expires_at_ms,
+            upload,
+            ..v1::Pledge::default()
+        });
+        assert!(message.contains("hw1.py") && message.contains("submission withdraw P7"), "{message}");
+        assert!(message.contains(&format!("again by {} to continue it", text::time(expires_at_ms))), "{message}");
     }
 
     #[test]
-    fn a_comment_names_its_file_the_cell_of_a_notebook_and_the_line() {
+    fn line_comment_shows_its_location() {
         let comment =
             |cell| v1::LineComment { file_id: "f".into(), cell, line: 3, text: "Why?".into(), ..Default::default() };
         let file = v1::FileRef { file_id: "f".into(), name: "walk.ipynb".into(), ..Default::default() };
-        let work =
+        let submission =
             v1::Submission { files: vec![file], line_comments: vec![comment(0), comment(2)], ..Default::default() };
         assert_eq!(
-            rubric::line_comments(&work),
+            rubric::line_comments(&submission),
             ["walk.ipynb, line 3 (): Why?", "walk.ipynb, cell 2, line 3 (): Why?"]
         );
     }
 
     #[test]
-    fn a_user_who_chose_an_attempt_is_told_so_as_themselves() {
+    fn chosen_attempt_message_addresses_student() {
         let counted = v1::Counted { attempt: 2, because: v1::CountsBecause::Chosen.into(), ..Default::default() };
-        assert_eq!(which_counts(&counted, "you"), "Attempt 2 counts: you chose it at –.");
+        assert_eq!(explain_counted_attempt(&counted, "you"), "Attempt 2 counts: you chose it at –.");
         let by_staff = v1::Counted { chosen_by: v1::ChosenBy::Staff.into(), locked: true, ..counted };
-        assert_eq!(which_counts(&by_staff, "you"), "Attempt 2 counts: the staff chose it at –.");
-        assert!(another_counts(&v1::Submission::default(), &by_staff).ends_with("Ask your instructor."));
+        assert_eq!(explain_counted_attempt(&by_staff, "you"), "Attempt 2 counts: the staff chose it at –.");
+        assert!(
+            explain_still_counts_with_hint(&v1::Submission::default(), &by_staff).ends_with("Ask your instructor.")
+        );
     }
 
     #[test]
-    fn a_user_who_hands_in_what_does_not_count_is_told_why_and_how_to_change_it() {
+    fn explains_why_new_attempt_does_not_count() {
         let counted = v1::Counted { attempt: 1, because: v1::CountsBecause::OnTime.into(), ..Default::default() };
         for (late, why) in [(true, "this one is late"), (false, "when the upload of this one started")] {
             let (course_slug, assignment_slug) = ("cs101".into(), "hw1".into());
-            let arrived =
+            let submission =
                 v1::Submission { course_slug, assignment_slug, attempt: 2, late, ..v1::Submission::default() };
-            let words = another_counts(&arrived, &counted);
-            assert!(words.contains(why) && words.ends_with("submission choose cs101/hw1 2"), "{words}");
+            let message = explain_still_counts_with_hint(&submission, &counted);
+            assert!(message.contains(why) && message.ends_with("submission choose cs101/hw1 2"), "{message}");
         }
     }
 
     #[test]
-    fn a_file_is_named_unless_there_is_only_one() {
+    fn file_name_is_optional_for_single_file() {
         let file = |name: &str| v1::FileRef { name: name.into(), ..v1::FileRef::default() };
         let two = [file("a.pdf"), file("b.rs")];
         assert_eq!(find_file(&two[..1], None).unwrap().name, "a.pdf");

@@ -1,4 +1,5 @@
-//! Tables for people: aligned, and as wide as the terminal. In a pipe or a file, they are as wide as their contents.
+//! Aligned text tables. On a terminal a table is fitted to the terminal's width. In a pipe or a file nothing is
+//! truncated.
 
 use std::io::{self, IsTerminal};
 
@@ -6,41 +7,41 @@ use unicode_width::{UnicodeWidthChar, UnicodeWidthStr};
 
 use crate::clean::clean;
 
-/// The space between two columns.
+/// The number of spaces between columns.
 const GAP: usize = 2;
-/// The width to which a column is cut before another one is left out.
-const COMFORTABLE: usize = 16;
-/// The width to which a column is cut after that.
-const NARROWEST: usize = 6;
+/// Columns are truncated down to this width before any column is hidden.
+const COMFORTABLE_WIDTH: usize = 16;
+/// Columns are truncated down to this width if hiding the optional columns is not enough.
+const MIN_WIDTH: usize = 6;
 
-/// A column of a table. A name alone makes a column that may be cut.
+/// A table column. Converting a plain name gives a column that may be truncated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Column<'a> {
     name: &'a str,
-    narrow: Narrow,
+    overflow: Overflow,
 }
 
-/// The behaviour of a column on a narrow terminal.
+/// How a column behaves when the terminal is too narrow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Narrow {
+enum Overflow {
     Keep,
-    Cut,
-    Spare,
+    Truncate,
+    Hide,
 }
 
-/// Makes a column that is always complete, because people copy it.
+/// Creates a column that is always shown in full. Use it for values that users copy.
 pub const fn keep(name: &str) -> Column<'_> {
-    Column { name, narrow: Narrow::Keep }
+    Column { name, overflow: Overflow::Keep }
 }
 
-/// Makes a column whose cells may be cut.
+/// Creates a column whose cells may be truncated on a narrow terminal.
 pub const fn cut(name: &str) -> Column<'_> {
-    Column { name, narrow: Narrow::Cut }
+    Column { name, overflow: Overflow::Truncate }
 }
 
-/// Makes a column that may be left out.
+/// Creates a column that may be hidden on a narrow terminal.
 pub const fn spare(name: &str) -> Column<'_> {
-    Column { name, narrow: Narrow::Spare }
+    Column { name, overflow: Overflow::Hide }
 }
 
 impl<'a> From<&'a str> for Column<'a> {
@@ -49,17 +50,18 @@ impl<'a> From<&'a str> for Column<'a> {
     }
 }
 
-/// Formats a table, or returns `empty` if it has no rows. Cells are cleaned. The first column is never cut.
+/// Formats a table, or returns `empty` if there are no rows. Control characters are removed from the cells. The first
+/// column is never truncated.
 pub fn table<'a, C: Copy + Into<Column<'a>>>(
     columns: &[C],
     rows: impl IntoIterator<Item = Vec<String>>,
     empty: &str,
 ) -> String {
     let columns: Vec<Column> = columns.iter().map(|column| (*column).into()).collect();
-    within(terminal_width(), &columns, rows, empty)
+    render(terminal_width(), &columns, rows, empty)
 }
 
-/// Returns the width of the terminal that standard output is; `None` if it is something else.
+/// Returns the terminal's width, or `None` if standard output is not a terminal.
 fn terminal_width() -> Option<usize> {
     if !io::stdout().is_terminal() {
         return None;
@@ -67,8 +69,8 @@ fn terminal_width() -> Option<usize> {
     terminal_size::terminal_size_of(io::stdout()).map(|(width, _)| usize::from(width.0)).filter(|width| *width > 0)
 }
 
-fn within(
-    room: Option<usize>,
+fn render(
+    max_width: Option<usize>,
     columns: &[Column<'_>],
     rows: impl IntoIterator<Item = Vec<String>>,
     empty: &str,
@@ -77,48 +79,50 @@ fn within(
     if rows.is_empty() {
         return empty.to_owned();
     }
-    let head: Vec<String> = columns.iter().map(|column| column.name.to_uppercase()).collect();
-    let mut natural: Vec<usize> = head.iter().map(|cell| cell.width()).collect();
+    let header: Vec<String> = columns.iter().map(|column| column.name.to_uppercase()).collect();
+    let mut natural: Vec<usize> = header.iter().map(|cell| cell.width()).collect();
     for row in &rows {
         for (width, cell) in natural.iter_mut().zip(row) {
             *width = (*width).max(cell.width());
         }
     }
-    let widths = match room {
-        Some(room) => fit(&natural, columns, room),
+    let widths = match max_width {
+        Some(max_width) => fit(&natural, columns, max_width),
         None => natural.into_iter().map(Some).collect(),
     };
-    std::iter::once(&head).chain(&rows).map(|row| aligned(row, &widths)).collect::<Vec<_>>().join("\n")
+    std::iter::once(&header).chain(&rows).map(|row| format_row(row, &widths)).collect::<Vec<_>>().join("\n")
 }
 
-/// Fits the columns into `room`; `None` means a column is left out. First cells are cut to a comfortable width. Then
-/// spare columns are left out, the last first. Then cells are cut further. The rest can still be too wide and wraps.
-fn fit(natural: &[usize], columns: &[Column<'_>], room: usize) -> Vec<Option<usize>> {
-    let mut left_out = vec![false; columns.len()];
-    let natural_now = |left_out: &[bool]| -> Vec<Option<usize>> {
-        natural.iter().zip(left_out).map(|(width, out)| (!out).then_some(*width)).collect()
+/// Computes column widths that fit into `max_width`. `None` marks a hidden column.
+///
+/// First truncates columns to `COMFORTABLE_WIDTH`, then hides optional columns from right to left, then truncates to
+/// `MIN_WIDTH`. If the table is still too wide, the terminal wraps it.
+fn fit(natural: &[usize], columns: &[Column<'_>], max_width: usize) -> Vec<Option<usize>> {
+    let mut hidden = vec![false; columns.len()];
+    let visible_widths = |hidden: &[bool]| -> Vec<Option<usize>> {
+        natural.iter().zip(hidden).map(|(width, out)| (!out).then_some(*width)).collect()
     };
-    let spares = (0..columns.len()).rev().filter(|index| columns[*index].narrow == Narrow::Spare);
-    for next in spares.map(Some).chain([None]) {
-        let mut widths = natural_now(&left_out);
-        shrink(&mut widths, columns, room, COMFORTABLE);
-        if total(&widths) <= room {
+    let optional_columns = (0..columns.len()).rev().filter(|index| columns[*index].overflow == Overflow::Hide);
+    for next in optional_columns.map(Some).chain([None]) {
+        let mut widths = visible_widths(&hidden);
+        shrink(&mut widths, columns, max_width, COMFORTABLE_WIDTH);
+        if total_width(&widths) <= max_width {
             return widths;
         }
         if let Some(index) = next {
-            left_out[index] = true;
+            hidden[index] = true;
         }
     }
-    let mut widths = natural_now(&left_out);
-    shrink(&mut widths, columns, room, NARROWEST);
+    let mut widths = visible_widths(&hidden);
+    shrink(&mut widths, columns, max_width, MIN_WIDTH);
     widths
 }
 
-/// Cuts the widest column again and again, until all fit or have the width `floor`.
-fn shrink(widths: &mut [Option<usize>], columns: &[Column<'_>], room: usize, floor: usize) {
-    while total(widths) > room {
+/// Repeatedly narrows the widest truncatable column, until the table fits or all such columns are down to `floor`.
+fn shrink(widths: &mut [Option<usize>], columns: &[Column<'_>], max_width: usize, floor: usize) {
+    while total_width(widths) > max_width {
         let may_be_cut =
-            |index: usize, width: usize| index > 0 && columns[index].narrow == Narrow::Cut && width > floor;
+            |index: usize, width: usize| index > 0 && columns[index].overflow == Overflow::Truncate && width > floor;
         let widest = widths
             .iter_mut()
             .enumerate()
@@ -131,22 +135,22 @@ fn shrink(widths: &mut [Option<usize>], columns: &[Column<'_>], room: usize, flo
     }
 }
 
-fn total(widths: &[Option<usize>]) -> usize {
+fn total_width(widths: &[Option<usize>]) -> usize {
     let shown = widths.iter().flatten();
     shown.clone().sum::<usize>() + GAP * shown.count().saturating_sub(1)
 }
 
-fn aligned(row: &[String], widths: &[Option<usize>]) -> String {
+fn format_row(row: &[String], widths: &[Option<usize>]) -> String {
     let shown = row.iter().zip(widths).filter_map(|(cell, width)| {
-        let cell = shortened(cell, (*width)?);
+        let cell = truncate_cell(cell, (*width)?);
         let padding = " ".repeat((*width)?.saturating_sub(cell.width()));
         Some(cell + &padding)
     });
     shown.collect::<Vec<_>>().join(&" ".repeat(GAP)).trim_end().to_owned()
 }
 
-/// Cuts a cell to `width` columns, with an ellipsis.
-fn shortened(cell: &str, width: usize) -> String {
+/// Truncates a cell to `width` terminal columns, ending it with an ellipsis.
+fn truncate_cell(cell: &str, width: usize) -> String {
     if cell.width() <= width {
         return cell.to_owned();
     }
@@ -174,25 +178,25 @@ mod tests {
         vec![row.iter().copied().chain(["not started"]).map(str::to_owned).collect()]
     }
 
-    fn lines(room: Option<usize>) -> Vec<String> {
-        within(room, &COLUMNS, rows(), "").lines().map(str::to_owned).collect()
+    fn lines(max_width: Option<usize>) -> Vec<String> {
+        render(max_width, &COLUMNS, rows(), "").lines().map(str::to_owned).collect()
     }
 
     #[test]
     fn wide_characters_keep_columns_aligned() {
         let rows = vec![vec!["漢字".into(), "1".into()], vec!["ab".into(), "2".into()]];
-        assert_eq!(within(None, &[cut("name"), cut("n")], rows, ""), "NAME  N\n漢字  1\nab    2");
-        assert_eq!(within(None, &[cut("name")], Vec::new(), "nothing"), "nothing");
+        assert_eq!(render(None, &[cut("name"), cut("n")], rows, ""), "NAME  N\n漢字  1\nab    2");
+        assert_eq!(render(None, &[cut("name")], Vec::new(), "nothing"), "nothing");
     }
 
     #[test]
-    fn in_a_pipe_everything_is_whole() {
+    fn piped_output_is_not_truncated() {
         assert!(lines(None)[1].contains("Values, names and what they are good for"));
         assert_eq!(lines(None), lines(Some(200)));
     }
 
     #[test]
-    fn at_eighty_columns_the_title_is_cut_and_at_sixty_a_column_goes() {
+    fn truncates_title_before_hiding_columns() {
         let at_80 = "cs101/hw1  Values, names and…   in 2 days 3 hours  2026-10-01 23:59  not started";
         assert_eq!(lines(Some(80))[1], at_80);
         let at_60 = [
@@ -203,23 +207,23 @@ mod tests {
     }
 
     #[test]
-    fn what_people_copy_is_never_cut() {
+    fn keep_columns_are_never_truncated() {
         let code = "7KQM-X2PA-94TV-HWNC";
         let row = vec!["ada".to_owned(), "Ada Lovelace".to_owned(), code.to_owned()];
-        let narrow = within(Some(20), &[cut("username"), cut("name"), keep("code")], vec![row], "");
+        let narrow = render(Some(20), &[cut("username"), cut("name"), keep("code")], vec![row], "");
         assert!(narrow.contains(code) && narrow.contains("Ada L…"), "{narrow}");
     }
 
     proptest! {
         #[test]
-        fn a_table_fits_wherever_its_kept_columns_do(
+        fn table_fits_if_fixed_columns_fit(
             title in "\\PC{0,80}",
-            room in 64_usize..140,
+            max_width in 64_usize..140,
         ) {
             let mut rows = rows();
             rows[0][1] = title;
-            for line in within(Some(room), &COLUMNS, rows, "").lines() {
-                prop_assert!(line.width() <= room, "{line}");
+            for line in render(Some(max_width), &COLUMNS, rows, "").lines() {
+                prop_assert!(line.width() <= max_width, "{line}");
             }
         }
     }

@@ -1,4 +1,4 @@
-//! Tar archives, with or without gzip, as GNU tar, macOS and Windows write them: recognising and unpacking them.
+//! Detects and unpacks tar archives, plain or gzipped, as written by GNU tar, macOS and Windows.
 
 use std::cell::Cell;
 use std::fs::{self, File};
@@ -8,18 +8,18 @@ use std::path::Path;
 use flate2::read::MultiGzDecoder;
 use tar::{Archive, Entry, EntryType};
 
-use crate::{Error, Result, output, packed, text, transfer};
+use crate::{Error, Result, output, text, transfer, zip_file};
 
 const BLOCK: usize = 512;
-/// The largest size that an archive may unpack to.
-const MOST_BYTES: u64 = 2 << 30;
-/// The most entries: more than any assignment takes.
-const MOST_ENTRIES: usize = 20_000;
+/// The maximum uncompressed size of an archive.
+const MAX_BYTES: u64 = 2 << 30;
+/// The maximum number of entries in an archive. No assignment accepts this many files.
+const MAX_ENTRIES: usize = 20_000;
 /// The largest size of an entry's headers, which include long names.
-const MOST_HEADER_BYTES: u64 = 1 << 20;
+const MAX_HEADER_BYTES: u64 = 1 << 20;
 
-/// Tells whether a file is a tar archive, by its content.
-pub fn is_one(path: &Path) -> bool {
+/// Returns true if the file's content looks like a tar archive.
+pub fn is_tar(path: &Path) -> bool {
     let mut block = [0; BLOCK];
     open(path).and_then(|mut archive| archive.read_exact(&mut block)).is_ok() && block[257..].starts_with(b"ustar")
 }
@@ -31,47 +31,47 @@ fn open(path: &Path) -> io::Result<Box<dyn Read>> {
     Ok(if magic == [0x1f, 0x8b] { Box::new(MultiGzDecoder::new(file)) } else { Box::new(BufReader::new(file)) })
 }
 
-/// Unpacks an archive into a folder. Nothing is written outside it, and `.git` and symbolic links are left out. An archive without its end is
-/// refused.
+/// Unpacks an archive into a folder. Never writes outside the folder, and skips `.git` and symbolic links. Fails if the
+/// archive is truncated.
 pub fn unpack(path: &Path, into: &Path) -> Result<()> {
-    open(path).and_then(|archive| entries(archive.take(MOST_BYTES), into)).map_err(|error| {
-        let why = match error.kind() {
+    open(path).and_then(|archive| unpack_entries(archive.take(MAX_BYTES), into)).map_err(|error| {
+        let reason = match error.kind() {
             io::ErrorKind::UnexpectedEof => "it is incomplete".into(),
             io::ErrorKind::StorageFull => "it is too large".into(),
             _ => text::clean(&error.to_string()),
         };
-        Error::local_file(format!("the archive cannot be unpacked: {why}"))
+        Error::local_file(format!("the archive cannot be unpacked: {reason}"))
     })
 }
 
-fn entries(mut reader: impl Read, into: &Path) -> io::Result<()> {
-    let limit = Cell::new(MOST_HEADER_BYTES);
+fn unpack_entries(mut reader: impl Read, into: &Path) -> io::Result<()> {
+    let limit = Cell::new(MAX_HEADER_BYTES);
     let mut archive = Archive::new(StrictReader { inner: &mut reader, limit: &limit });
     for (index, entry) in archive.entries()?.enumerate() {
-        if index == MOST_ENTRIES {
-            return Err(io::Error::other(format!("it has more than {MOST_ENTRIES} entries")));
+        if index == MAX_ENTRIES {
+            return Err(io::Error::other(format!("it has more than {MAX_ENTRIES} entries")));
         }
         // The parser's own errors have the kind `Other`.
         let mut entry = entry.map_err(|error| if error.kind() == io::ErrorKind::Other { damaged() } else { error })?;
         // A sparse file stores less than its size.
         let stored_bytes = entry.header().entry_size()?.min(entry.size());
-        if entry.raw_file_position().saturating_add(stored_bytes) >= MOST_BYTES {
+        if entry.raw_file_position().saturating_add(stored_bytes) >= MAX_BYTES {
             return Err(io::Error::other("it unpacks to over 2 GiB"));
         }
         // Allow for this entry's content and the next entry's headers.
-        limit.set(stored_bytes.saturating_add(MOST_HEADER_BYTES));
-        write(&mut entry, into)?;
+        limit.set(stored_bytes.saturating_add(MAX_HEADER_BYTES));
+        write_entry(&mut entry, into)?;
     }
-    // The checksum of gzip comes last.
+    // Read to the end of the stream, so that gzip verifies its trailing checksum.
     io::copy(&mut reader, &mut io::sink()).map(drop)
 }
 
-fn write(entry: &mut Entry<'_, impl Read>, into: &Path) -> io::Result<()> {
+fn write_entry(entry: &mut Entry<'_, impl Read>, into: &Path) -> io::Result<()> {
     let kind = entry.header().entry_type();
-    let name = packed::name_of(&entry.path_bytes());
+    let name = zip_file::decode_entry_name(&entry.path_bytes());
     let is_directory = kind.is_dir() || name.ends_with('/');
-    let is_history = name.split('/').any(|part| part == ".git");
-    if is_directory || is_history || kind.is_pax_global_extensions() || packed::is_of_the_system(&name) {
+    let is_git_metadata = name.split('/').any(|part| part == ".git");
+    if is_directory || is_git_metadata || kind.is_pax_global_extensions() || zip_file::is_os_metadata(&name) {
         return Ok(());
     }
     let local_path = |name: &str| into.join(transfer::local_name(name.trim_start_matches("./")));
@@ -80,7 +80,7 @@ fn write(entry: &mut Entry<'_, impl Read>, into: &Path) -> io::Result<()> {
     match kind {
         EntryType::Regular | EntryType::Continuous => io::copy(entry, &mut File::create(&path)?).map(drop),
         EntryType::Link => {
-            let target = packed::name_of(&entry.link_name_bytes().unwrap_or_default());
+            let target = zip_file::decode_entry_name(&entry.link_name_bytes().unwrap_or_default());
             fs::hard_link(local_path(&target), &path)
         }
         _ => {
@@ -119,7 +119,7 @@ mod tests {
 
     use super::*;
 
-    /// Packs a folder with the system's tar, and returns the long name in it.
+    /// Creates a test archive with the system's tar, and returns the long path that it contains.
     fn pack(root: &Path, options: &[&str]) -> String {
         let long = format!("{}/{}.py", "ü".repeat(40), "n".repeat(60));
         let work = root.join("work");
@@ -136,13 +136,14 @@ mod tests {
         long
     }
 
+    /// Long names and hard links are preserved. Symbolic links, `.git` and macOS metadata are skipped.
     #[test]
-    fn each_format_is_unpacked_with_long_names_and_without_symbolic_links() {
+    fn unpacks_gnu_pax_and_ustar() {
         for options in [&["--format=gnu"][..], &["--format=pax", "--gzip"], &["--format=ustar"]] {
             let root = tempfile::tempdir().unwrap();
             let (long, archive, out) =
                 (pack(root.path(), options), root.path().join("archive"), root.path().join("out"));
-            assert!(is_one(&archive) && !is_one(&root.path().join("work").join(&long)));
+            assert!(is_tar(&archive) && !is_tar(&root.path().join("work").join(&long)));
             unpack(&archive, &out).unwrap();
             assert_eq!(fs::read(out.join(&long)).unwrap().len(), 700, "{options:?}");
             assert_eq!(["a.py", "b.py"].map(|name| fs::read_to_string(out.join(name)).unwrap()), ["print(1)"; 2]);
@@ -151,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn an_archive_that_was_cut_off_or_damaged_is_refused() {
+    fn rejects_truncated_or_corrupt_archive() {
         let root = tempfile::tempdir().unwrap();
         pack(root.path(), &[]);
         let (archive, whole) = (root.path().join("archive"), fs::read(root.path().join("archive")).unwrap());
@@ -178,14 +179,14 @@ mod tests {
     #[test]
     fn header_limit_ignores_content() {
         let out = tempfile::tempdir().unwrap();
-        entries(&*archive_of("large", &vec![1; 3 << 20]), out.path()).unwrap();
+        unpack_entries(&*archive_of("large", &vec![1; 3 << 20]), out.path()).unwrap();
         assert_eq!(fs::metadata(out.path().join("large")).unwrap().len(), 3 << 20);
     }
 
     #[test]
     fn oversized_name_is_refused() {
         let out = tempfile::tempdir().unwrap();
-        let error = entries(&*archive_of(&"n".repeat(2 << 20), b""), out.path()).unwrap_err();
+        let error = unpack_entries(&*archive_of(&"n".repeat(2 << 20), b""), out.path()).unwrap_err();
         assert_eq!(error.to_string(), "it is damaged");
     }
 
@@ -201,10 +202,10 @@ mod tests {
     fn huge_entry_is_refused_by_its_header() {
         let mut header = [0; BLOCK];
         header[0] = b'a';
-        header[124..135].copy_from_slice(format!("{MOST_BYTES:011o}").as_bytes());
+        header[124..135].copy_from_slice(format!("{MAX_BYTES:011o}").as_bytes());
         let sum = header.iter().map(|byte| u32::from(*byte)).sum::<u32>() + 8 * u32::from(b' ');
         header[148..154].copy_from_slice(format!("{sum:06o}").as_bytes());
         let root = tempfile::tempdir().unwrap();
-        assert_eq!(entries(&header[..], root.path()).unwrap_err().to_string(), "it unpacks to over 2 GiB");
+        assert_eq!(unpack_entries(&header[..], root.path()).unwrap_err().to_string(), "it unpacks to over 2 GiB");
     }
 }

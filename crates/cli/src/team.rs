@@ -1,4 +1,4 @@
-//! Teams: listing them, for students and staff.
+//! Lists and formats teams, for both students and staff.
 
 use clap::Subcommand;
 use lectern_proto::v1;
@@ -8,19 +8,19 @@ use crate::args::CourseArg;
 use crate::people::Names;
 use crate::{Result, Session, json, pages, text};
 
-/// Commands for everybody about teams.
+/// Team subcommands available to both students and staff.
 #[derive(Subcommand, Debug)]
 pub enum ReadCommand {
-    /// List the sets of teams of a course, or the teams of a set.
+    /// List a course's team sets, or the teams in one set.
     List {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
-        /// The set; by default all sets.
+        /// The team set whose teams to list. Without it, the sets are listed.
         team_set: Option<String>,
     },
 }
 
-/// Runs one of the commands.
+/// Runs a read-only `team` subcommand.
 pub async fn read(command: ReadCommand, session: &Session) -> Result<()> {
     let ReadCommand::List { course, team_set } = command;
     match team_set {
@@ -56,24 +56,24 @@ async fn list_teams(course: &CourseArg, team_set: &str, session: &Session) -> Re
     });
     let teams = teams.await?;
     session.show(json::list("teams", teams.iter().map(json::team).collect()), || {
-        let names = Names::of(teams.iter().flat_map(|team| &team.members));
-        let rows = teams.iter().map(|team| vec![team.name.clone(), members_by(team, &names)]);
+        let names = Names::new(teams.iter().flat_map(|team| &team.members));
+        let rows = teams.iter().map(|team| vec![team.name.clone(), format_members(team, &names)]);
         text::table(&["team", "members"], rows, "This set has no teams yet.")
     })
 }
 
-/// Describes the result of drawing teams.
-pub fn drawn(made: &v1::DrawTeamsResponse) -> String {
-    let teams = text::count(made.teams, "new team", "new teams");
-    format!("{} in {teams}.", text::count(made.students, "student", "students"))
+/// Summarises a draw of teams, such as `12 students in 4 new teams.`
+pub fn describe_draw(response: &v1::DrawTeamsResponse) -> String {
+    let teams = text::count(response.teams, "new team", "new teams");
+    format!("{} in {teams}.", text::count(response.students, "student", "students"))
 }
 
-/// Names the members: `Ada Lovelace, Bob`.
+/// Lists a team's members by name, such as `Ada Lovelace, Bob`.
 pub fn members(team: &v1::Team) -> String {
-    members_by(team, &Names::of(&team.members))
+    format_members(team, &Names::new(&team.members))
 }
 
-fn members_by(team: &v1::Team, names: &Names) -> String {
+fn format_members(team: &v1::Team, names: &Names) -> String {
     let names: Vec<String> = team.members.iter().map(|person| names.name(person)).collect();
     if names.is_empty() { "nobody".into() } else { names.join(", ") }
 }
@@ -83,7 +83,7 @@ pub fn show(team: &v1::Team, session: &Session) -> Result<()> {
     session.show(json::team(team), || format!("{}: {}.", text::clean(&team.name), text::clean(&members(team))))
 }
 
-/// Writes a set of teams for scripts.
+/// Formats a team set as JSON.
 pub fn set_to_json(set: &v1::TeamSet) -> Value {
     json!({
         "id": set.set_id, "name": set.name, "max_size": set.max_size, "self_sign_up": set.self_sign_up,

@@ -1,4 +1,4 @@
-//! Text for people: cleaned, aligned and in words.
+//! Helpers for human-readable output: cleaning and wrapping text, and formatting times, sizes and counts.
 
 pub(crate) use crate::clean::is_unsafe;
 pub use crate::clean::{clean, clean_body};
@@ -12,28 +12,28 @@ use textwrap::{Options, WordSplitter};
 
 use crate::zone;
 
-/// Wraps a text at spaces to a width.
-pub fn wrapped(text: &str, room: Option<usize>) -> String {
-    let Some(room) = room else { return text.to_owned() };
-    let options = Options::new(room).break_words(false).word_splitter(WordSplitter::NoHyphenation);
+/// Wraps text at spaces to fit `max_width`. With `None`, returns the text unchanged.
+pub fn wrapped(text: &str, max_width: Option<usize>) -> String {
+    let Some(max_width) = max_width else { return text.to_owned() };
+    let options = Options::new(max_width).break_words(false).word_splitter(WordSplitter::NoHyphenation);
     let lines: Vec<_> =
         text.split('\n').flat_map(|line| textwrap::wrap(line.trim_start_matches(' '), &options)).collect();
     lines.join("\n")
 }
 
-/// Writes a time with the person's time zone: `2026-10-01 23:59 CEST`.
+/// Formats a time in the user's time zone: `2026-10-01 23:59 CEST`.
 pub fn time(ms: i64) -> String {
-    in_zone(ms, "%Y-%m-%d %H:%M %Z", zone::own())
+    in_zone(ms, "%Y-%m-%d %H:%M %Z", zone::current())
 }
 
-/// Writes the time of day, with seconds: `23:59:41`.
+/// Formats the time of day, with seconds: `23:59:41`.
 pub fn time_of_day(ms: i64) -> String {
-    in_zone(ms, "%H:%M:%S", zone::own())
+    in_zone(ms, "%H:%M:%S", zone::current())
 }
 
-/// Writes a time with seconds.
+/// Formats a time in the user's time zone, with seconds: `2026-10-01 23:59:41 CEST`.
 pub fn time_to_the_second(ms: i64) -> String {
-    in_zone(ms, "%Y-%m-%d %H:%M:%S %Z", zone::own())
+    in_zone(ms, "%Y-%m-%d %H:%M:%S %Z", zone::current())
 }
 
 pub(crate) fn in_zone(ms: i64, format: &str, zone: TimeZone) -> String {
@@ -43,43 +43,43 @@ pub(crate) fn in_zone(ms: i64, format: &str, zone: TimeZone) -> String {
     }
 }
 
-/// Writes a time, or a dash.
+/// Formats a time, or returns a dash for `None`.
 pub fn optional_time(ms: Option<i64>) -> String {
     ms.map_or_else(|| "–".into(), time)
 }
 
-/// Describes the distance of a time from `now_ms`: `in 2 days 3 hours`, `5 minutes ago`.
-pub fn distance(ms: i64, now_ms: i64) -> String {
+/// Formats a time relative to `now_ms`: `in 2 days 3 hours`, `5 minutes ago`.
+pub fn relative_time(ms: i64, now_ms: i64) -> String {
     let seconds = ms.abs_diff(now_ms) / 1000;
-    let words = span(seconds);
+    let duration = span(seconds);
     match (seconds, ms >= now_ms) {
         (0..30, _) => "now".into(),
-        (_, true) => format!("in {words}"),
-        (_, false) => format!("{words} ago"),
+        (_, true) => format!("in {duration}"),
+        (_, false) => format!("{duration} ago"),
     }
 }
 
-/// Writes a length of time in its two largest units.
+/// Formats a duration using at most its two largest units: `2 days 3 hours`.
 pub fn span(seconds: u64) -> String {
     let units = [("day", 86_400), ("hour", 3_600), ("minute", 60), ("second", 1)];
-    let mut left = seconds;
-    let mut words = Vec::new();
+    let mut remaining = seconds;
+    let mut parts = Vec::new();
     for (unit, length) in units {
-        let count = left / length;
-        left %= length;
+        let count = remaining / length;
+        remaining %= length;
         if count > 0 {
-            words.push(self::count(count, unit, &format!("{unit}s")));
-        } else if !words.is_empty() {
+            parts.push(self::count(count, unit, &format!("{unit}s")));
+        } else if !parts.is_empty() {
             break;
         }
-        if words.len() == 2 {
+        if parts.len() == 2 {
             break;
         }
     }
-    if words.is_empty() { "0 seconds".into() } else { words.join(" ") }
+    if parts.is_empty() { "0 seconds".into() } else { parts.join(" ") }
 }
 
-/// Writes a number of bytes: `20.0 MiB`.
+/// Formats a size in bytes: `20.0 MiB`.
 pub fn size(bytes: u64) -> String {
     const STEP: u64 = 1024;
     let mut unit = STEP;
@@ -96,13 +96,13 @@ pub fn size(bytes: u64) -> String {
     format!("{bytes} B")
 }
 
-/// Writes a percentage with its name in the grading scheme: `87.5 % (B+)`.
-pub fn with_level(percent: Option<i64>, level: &str) -> String {
+/// Formats a percentage with its letter grade, if there is one: `87.5 % (B+)`.
+pub fn percent_with_level(percent: Option<i64>, level: &str) -> String {
     let percent = crate::format::percent(percent);
     if level.is_empty() { percent } else { format!("{percent} ({})", clean(level)) }
 }
 
-/// Writes a count with its noun: `1 reply`, `2 replies`.
+/// Formats a count with the singular or plural noun: `1 reply`, `2 replies`.
 pub fn count(number: impl TryInto<u64>, one: &str, many: &str) -> String {
     match number.try_into().unwrap_or(u64::MAX) {
         1 => format!("1 {one}"),
@@ -110,7 +110,7 @@ pub fn count(number: impl TryInto<u64>, one: &str, many: &str) -> String {
     }
 }
 
-/// Writes points with their noun: `1 point`, `2.5 points`.
+/// Formats a score with its unit: `1 point`, `2.5 points`.
 pub fn with_points(value: i64) -> String {
     format!("{} {}", points(value), if value == POINT { "point" } else { "points" })
 }
@@ -120,7 +120,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_point_is_one_and_everything_else_is_many() {
+    fn only_one_point_is_singular() {
         assert_eq!(
             [0, POINT / 2, POINT, 2 * POINT].map(with_points),
             ["0 points", "0.5 points", "1 point", "2 points"]
@@ -128,13 +128,13 @@ mod tests {
     }
 
     #[test]
-    fn what_could_move_the_cursor_or_reverse_text_is_removed() {
+    fn clean_removes_control_and_bidi_characters() {
         assert_eq!(clean("a\u{1b}[2Jb\u{202e}c\u{fe0f}\n"), "a[2Jbc");
         assert_eq!(clean_body("a\n\tb\r\u{7}"), "a\n\tb");
     }
 
     #[test]
-    fn lines_are_broken_at_spaces_and_nowhere_else() {
+    fn wraps_only_at_spaces() {
         let question = "Drain node 2?\nNode 2 gives its vote away.";
         assert_eq!(wrapped(question, Some(15)), "Drain node 2?\nNode 2 gives\nits vote away.");
         assert_eq!(wrapped(question, Some(3)), "Drain\nnode\n2?\nNode\n2\ngives\nits\nvote\naway.");
@@ -143,17 +143,17 @@ mod tests {
     }
 
     #[test]
-    fn spans_have_two_units_at_most() {
+    fn durations_use_at_most_two_units() {
         assert_eq!(span(2 * 86_400 + 3 * 3_600 + 59), "2 days 3 hours");
         assert_eq!(span(61), "1 minute 1 second");
         assert_eq!(span(86_400), "1 day");
         assert_eq!(span(0), "0 seconds");
-        assert_eq!(distance(1_000_000, 0), "in 16 minutes 40 seconds");
-        assert_eq!(distance(0, 3_600_000), "1 hour ago");
+        assert_eq!(relative_time(1_000_000, 0), "in 16 minutes 40 seconds");
+        assert_eq!(relative_time(0, 3_600_000), "1 hour ago");
     }
 
     #[test]
-    fn a_time_names_its_zone_in_summer_and_in_winter() {
+    fn zone_abbreviation_follows_daylight_saving() {
         let berlin = || TimeZone::get("Europe/Berlin").unwrap();
         assert_eq!(in_zone(1_790_891_999_000, "%Y-%m-%d %H:%M %Z", berlin()), "2026-10-01 23:59 CEST");
         assert_eq!(in_zone(1_796_079_599_000, "%Y-%m-%d %H:%M:%S %Z", berlin()), "2026-11-30 23:59:59 CET");
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn one_thing_is_singular() {
+    fn count_picks_singular_or_plural() {
         assert_eq!(count(1_u32, "unread message", "unread messages"), "1 unread message");
         assert_eq!(count(0_usize, "reply", "replies"), "0 replies");
     }

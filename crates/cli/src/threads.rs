@@ -1,4 +1,4 @@
-//! Threads and announcements, for students and staff.
+//! Subcommands for threads and announcements, for both students and staff.
 
 use std::path::PathBuf;
 
@@ -12,10 +12,10 @@ use crate::people::Names;
 use crate::table::{cut, keep, spare};
 use crate::{Error, Result, Session, input, json, pages, regrade, text, tutor};
 
-/// The number of the answer in a published thread.
+/// The message number of the answer in a published thread. Message 1 is the question.
 pub(crate) const PUBLISHED_ANSWER: u32 = 2;
 
-/// Commands about questions and answers.
+/// Subcommands for question threads.
 #[derive(Subcommand, Debug)]
 pub enum ThreadCommand {
     /// Ask a question in a course or on an assignment.
@@ -28,30 +28,30 @@ pub enum ThreadCommand {
         /// The details of your question.
         #[command(flatten)]
         body: BodyArgs,
-        /// Only the course's staff can see it.
+        /// Show the question only to the course's staff.
         #[arg(long)]
         private: bool,
-        /// Other students do not see your name.
+        /// Hide your name from other students.
         #[arg(long)]
         anonymous: bool,
     },
     /// List the threads of a course.
     List {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
-        /// Only questions that wait for an answer.
+        /// List only unanswered questions.
         #[arg(long)]
         open: bool,
     },
     /// Show a thread, and mark it as read.
     Show {
-        /// Such as `cs101/12`.
+        /// The thread, such as `cs101/12`.
         thread: NumberedArg,
     },
     /// Reply to a thread.
     #[command(alias = "answer")]
     Reply {
-        /// Such as `cs101/12`.
+        /// The thread, such as `cs101/12`.
         thread: NumberedArg,
         /// Your reply.
         #[command(flatten)]
@@ -59,40 +59,40 @@ pub enum ThreadCommand {
     },
     /// Close a thread as resolved.
     Resolve {
-        /// Such as `cs101/12`.
+        /// The thread, such as `cs101/12`.
         thread: NumberedArg,
     },
-    /// Open a resolved thread again.
+    /// Reopen a resolved thread.
     Reopen {
-        /// Such as `cs101/12`.
+        /// The thread, such as `cs101/12`.
         thread: NumberedArg,
     },
 }
 
-/// A text on the command line or in a file.
+/// A message body, given on the command line or in a file.
 #[derive(Args, Debug)]
 #[group(required = true, multiple = false)]
 pub struct BodyArgs {
-    /// The text itself (Markdown); `-` for standard input.
+    /// The text (Markdown); `-` for standard input.
     #[arg(long)]
     pub body: Option<String>,
-    /// A file with the text; `-` for standard input.
+    /// Read the text from this file; `-` for standard input.
     #[arg(long)]
     pub body_file: Option<PathBuf>,
 }
 
 impl BodyArgs {
-    /// Reads the text.
+    /// Returns the body from the argument, the file or standard input.
     pub fn read(&self) -> Result<String> {
         match (&self.body, &self.body_file) {
-            (Some(body), _) => input::words(body),
+            (Some(body), _) => input::text_or_stdin(body),
             (None, Some(file)) => input::read_text(file),
             (None, None) => Err(Error::usage("give the text with --body or --body-file")),
         }
     }
 }
 
-/// Runs one of the commands.
+/// Runs a `thread` subcommand.
 pub async fn thread(command: ThreadCommand, session: &Session) -> Result<()> {
     match command {
         ThreadCommand::Ask { scope, title, body, private, anonymous } => {
@@ -133,13 +133,13 @@ async fn list(course: &CourseArg, open_only: bool, session: &Session) -> Result<
     .await?;
     let value = json::list("threads", threads.iter().map(json::thread).collect());
     session.show(value, || {
-        let names = Names::of(threads.iter().filter_map(|thread| thread.author.as_ref()));
+        let names = Names::new(threads.iter().filter_map(|thread| thread.author.as_ref()));
         let rows = threads.iter().map(|thread| {
             vec![
                 format!("{}/{}", thread.course_slug, thread.number),
                 thread.title.clone(),
                 author(thread.author.as_ref(), &names, "anonymous"),
-                json::name(thread.state().as_str_name(), "THREAD_STATE"),
+                json::enum_name(thread.state().as_str_name(), "THREAD_STATE"),
                 if thread.unread_count > 0 { format!("{} new", thread.unread_count) } else { String::new() },
                 text::time(thread.updated_at_ms),
             ]
@@ -150,7 +150,7 @@ async fn list(course: &CourseArg, open_only: bool, session: &Session) -> Result<
     })
 }
 
-/// Reads a thread with all its messages.
+/// Fetches a thread with all its messages.
 pub(crate) async fn read(thread: &NumberedArg, session: &Session) -> Result<(v1::Thread, Vec<v1::ThreadMessage>)> {
     let mut messages = Vec::new();
     let mut page_token = String::new();
@@ -183,15 +183,16 @@ async fn show(thread: &NumberedArg, session: &Session) -> Result<()> {
         "thread": json::thread(&head), "messages": messages.iter().map(json::message).collect::<Vec<_>>(),
     });
     session.show(value, || {
-        let state = json::name(head.state().as_str_name(), "THREAD_STATE");
+        let state = json::enum_name(head.state().as_str_name(), "THREAD_STATE");
         let mut blocks = vec![format!("{thread} – {} ({state})", text::clean(&head.title))];
-        let standing = |regrade| format!("Regrade request: {}", regrade::standing(regrade, regrade::STAFF));
-        blocks.extend(head.regrade.as_ref().map(standing));
+        let regrade_status =
+            |regrade| format!("Regrade request: {}", regrade::describe_status(regrade, regrade::STAFF));
+        blocks.extend(head.regrade.as_ref().map(regrade_status));
         blocks.extend(publication_status(&head, &messages).map(str::to_owned));
-        let names = Names::of(messages.iter().filter_map(|message| message.author.as_ref()));
+        let names = Names::new(messages.iter().filter_map(|message| message.author.as_ref()));
         blocks.extend(messages.iter().map(|message| {
-            let mut role = if message.from_staff { vec!["staff".into()] } else { tutor::marks(message) };
-            role.extend(hidden(message));
+            let mut role = if message.from_staff { vec!["staff".into()] } else { tutor::answer_labels(message) };
+            role.extend(hidden_label(message));
             let role = if role.is_empty() { String::new() } else { format!(" ({})", role.join("; ")) };
             let who = author(message.author.as_ref(), &names, "anonymous");
             let body = if message.held && message.body.is_empty() { tutor::HELD } else { &message.body };
@@ -202,8 +203,8 @@ async fn show(thread: &NumberedArg, session: &Session) -> Result<()> {
     })
 }
 
-/// Says that a message is hidden, for people who can still read it.
-pub fn hidden(message: &v1::ThreadMessage) -> Option<String> {
+/// Returns the label "hidden by NAME" for a hidden message. It is shown to users who can still read the message.
+pub fn hidden_label(message: &v1::ThreadMessage) -> Option<String> {
     message.hidden_by.as_ref().map(|by| format!("hidden by {}", text::clean(&by.name)))
 }
 
@@ -212,44 +213,44 @@ async fn set_state(thread: &NumberedArg, state: v1::ThreadState, session: &Sessi
         v1::SetThreadStateRequest { course: thread.course.clone(), number: thread.number, state: state.into() };
     let changed = session.call(request).await?.thread.unwrap_or_default();
     session.show(json::thread(&changed), || {
-        format!("{thread} is {}.", json::name(changed.state().as_str_name(), "THREAD_STATE"))
+        format!("{thread} is {}.", json::enum_name(changed.state().as_str_name(), "THREAD_STATE"))
     })
 }
 
-fn author(person: Option<&v1::PersonRef>, names: &Names, otherwise: &str) -> String {
+fn author(person: Option<&v1::PersonRef>, names: &Names, fallback: &str) -> String {
     match person {
         Some(person) if !person.name.is_empty() => names.name(person),
-        _ => otherwise.into(),
+        _ => fallback.into(),
     }
 }
 
-/// Commands for everybody about announcements.
+/// Announcement subcommands available to both students and staff.
 #[derive(Subcommand, Debug)]
 pub enum AnnouncementCommand {
     /// Print the announcements of a course, newest first, and mark them as read.
     List {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
-        /// At most this many.
+        /// The maximum number of announcements to print.
         #[arg(long, default_value_t = 20)]
         limit: usize,
     },
     /// Show an announcement, and mark it as read.
     Show {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
-        /// Its id, as the list shows it.
+        /// The announcement's id, as shown by `announcement list`.
         announcement: String,
     },
 }
 
-/// Runs one of the commands.
+/// Runs an `announcement` subcommand.
 pub async fn announcement(command: AnnouncementCommand, session: &Session) -> Result<()> {
     match command {
         AnnouncementCommand::List { course, limit } => {
             let announcements = announcements(&course, limit, session).await?;
             for announcement in &announcements {
-                mark_announcement(&course, announcement, session).await?;
+                mark_announcement_read(&course, announcement, session).await?;
             }
             let value = json::list("announcements", announcements.iter().map(json::announcement).collect());
             session.show(value, || {
@@ -263,7 +264,7 @@ pub async fn announcement(command: AnnouncementCommand, session: &Session) -> Re
                 let message = format!("{course} has no announcement {announcement}");
                 Error::refused(Code::NotFound, "NOT_FOUND", message)
             })?;
-            mark_announcement(&course, &found, session).await?;
+            mark_announcement_read(&course, &found, session).await?;
             session.show(json::announcement(&found), || describe_announcement(&found))
         }
     }
@@ -278,7 +279,7 @@ async fn announcements(course: &CourseArg, limit: usize, session: &Session) -> R
     .await
 }
 
-async fn mark_announcement(course: &CourseArg, announcement: &v1::Announcement, session: &Session) -> Result<()> {
+async fn mark_announcement_read(course: &CourseArg, announcement: &v1::Announcement, session: &Session) -> Result<()> {
     if announcement.unread {
         let announcement_id = announcement.announcement_id.clone();
         let read = v1::MarkReadRequest { course: course.to_string(), announcement_id, ..Default::default() };
@@ -287,15 +288,15 @@ async fn mark_announcement(course: &CourseArg, announcement: &v1::Announcement, 
     Ok(())
 }
 
-/// Names the person who edited an announcement last, and the time.
-pub fn edited(announcement: &v1::Announcement, time: impl Fn(i64) -> String) -> Option<String> {
+/// Returns the label "edited by NAME, TIME", or `None` if the announcement was never edited.
+pub fn edited_label(announcement: &v1::Announcement, format_time: impl Fn(i64) -> String) -> Option<String> {
     let by = text::clean(&announcement.edited_by.as_ref()?.name);
-    Some(format!("edited by {by}, {}", time(announcement.edited_at_ms?)))
+    Some(format!("edited by {by}, {}", format_time(announcement.edited_at_ms?)))
 }
 
 fn describe_announcement(announcement: &v1::Announcement) -> String {
     let new = if announcement.unread { " · new" } else { "" };
-    let edited = edited(announcement, text::time).map(|words| format!(", {words}")).unwrap_or_default();
+    let edited = edited_label(announcement, text::time).map(|label| format!(", {label}")).unwrap_or_default();
     format!(
         "{} – {}, {}{edited} ({}){new}\n{}",
         text::clean(&announcement.title),
@@ -306,13 +307,15 @@ fn describe_announcement(announcement: &v1::Announcement) -> String {
     )
 }
 
-/// Says whether the answer of a published thread still stands; `None` for other threads.
+/// Returns a sentence that says whether the thread's answer is still published or was withdrawn. Returns `None` if the
+/// thread was never published.
 pub fn publication_status(thread: &v1::Thread, messages: &[v1::ThreadMessage]) -> Option<&'static str> {
-    let shown = |number| messages.iter().find(|message| message.number == number && message.hidden_by.is_none());
-    let stands = thread.visibility() == v1::ThreadVisibility::Course
-        && shown(1).is_some()
-        && shown(PUBLISHED_ANSWER).is_some_and(|answer| answer.endorsed_by.is_some());
-    thread.published.then_some(if stands {
+    let visible_message =
+        |number| messages.iter().find(|message| message.number == number && message.hidden_by.is_none());
+    let is_active = thread.visibility() == v1::ThreadVisibility::Course
+        && visible_message(1).is_some()
+        && visible_message(PUBLISHED_ANSWER).is_some_and(|answer| answer.endorsed_by.is_some());
+    thread.published.then_some(if is_active {
         "Published: the tutor shows this answer to students who ask the same."
     } else {
         "Withdrawn: the tutor doesn't show this answer."

@@ -1,39 +1,41 @@
-//! File transfers: submitting, uploading for a course, and saving.
+//! File transfers: submitting work, uploading course files, and downloading.
 
 use std::path::{Component, Path, PathBuf};
 
-use lectern_client::{Destination, HandIn, HandedIn, LocalFile, Saved, Stage, declare, hand_in, upload_declared};
+use lectern_client::{
+    Destination, LocalFile, NewSubmission, Saved, Stage, SubmitOutcome, declare, submit_work, upload_declared,
+};
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
-use crate::args::{ForceArg, IntoArg};
+use crate::args::{ForceArg, SaveDirArg};
 use crate::progress::Bar;
 use crate::{Error, Result, Session, json, output, safe_filename, text};
 
-/// Submits work, and shows the progress.
-pub async fn submit(what: &HandIn, session: &Session) -> Result<HandedIn> {
+/// Submits work while showing a progress bar.
+pub async fn submit(submission: &NewSubmission, session: &Session) -> Result<SubmitOutcome> {
     let bar = Bar::new("Reading", session.is_json());
-    let (owner, on_stage) = (session.owner(), shown_on(&bar, session.is_json()));
-    let handed_in = hand_in(session.client(), session.profiles().dirs(), &owner, what, &on_stage).await;
+    let (owner, on_stage) = (session.owner(), progress_callback(&bar, session.is_json()));
+    let outcome = submit_work(session.client(), session.profiles().dirs(), &owner, submission, &on_stage).await;
     bar.finish();
-    handed_in
+    outcome
 }
 
-/// Shows the progress of a submission on `bar`.
-pub fn shown_on(bar: &Bar, as_json: bool) -> impl Fn(Stage<'_>) + Send + Sync {
+/// Returns a callback that shows a submission's progress on `bar`.
+pub fn progress_callback(bar: &Bar, as_json: bool) -> impl Fn(Stage<'_>) + Send + Sync {
     move |stage: Stage<'_>| match stage {
         Stage::Digesting { .. } => {}
-        Stage::Unkept(problem) => output::note(&format!(
+        Stage::JournalFailed(problem) => output::note(&format!(
             "warning: {problem}\nYour work is submitted anyway. If this is interrupted, the next run starts again."
         )),
         Stage::Pledged(pledge) => {
-            bar.say("Uploading");
+            bar.set_label("Uploading");
             if pledge.after_lock && !as_json {
                 output::note("This assignment is closed. Your work will be sent as a late-work request.");
             }
         }
         Stage::Uploading(progress) => bar.update(progress),
-        Stage::Submitting => bar.say("Submitting"),
+        Stage::Submitting => bar.set_label("Submitting"),
     }
 }
 
@@ -43,7 +45,8 @@ pub async fn upload(course: &str, paths: &[PathBuf], session: &Session) -> Resul
     upload_named(course, &files?, session).await
 }
 
-/// Uploads files that have other names in the cluster.
+/// Uploads files for a course under the given names, which may differ from their local names. Returns the id of the
+/// upload.
 pub async fn upload_named(course: &str, files: &[LocalFile], session: &Session) -> Result<String> {
     session.require_token()?;
     let declarations = declare(files, &|_| {}).await?;
@@ -52,26 +55,26 @@ pub async fn upload_named(course: &str, files: &[LocalFile], session: &Session) 
     let uploaded = upload_declared(session.client(), course, files, declarations.clone(), &progress).await;
     bar.finish();
     let id = uploaded?;
-    session.note_upload(&id, &declarations);
+    session.record_upload(&id, &declarations);
     Ok(id)
 }
 
-/// A stored file, and the place to save it.
+/// A file on the server, and the local path to download it to.
 #[derive(Clone, Debug)]
-pub struct Wanted {
-    /// The file.
+pub struct Download {
+    /// The file on the server.
     pub file: v1::FileRef,
-    /// The path to save it to.
+    /// The local destination.
     pub path: PathBuf,
 }
 
-impl Wanted {
-    /// Places files in a folder under their own names.
-    pub fn below(dir: &Path, files: &[v1::FileRef]) -> Vec<Self> {
+impl Download {
+    /// Plans to download each file into `dir` under its own name.
+    pub fn in_dir(dir: &Path, files: &[v1::FileRef]) -> Vec<Self> {
         files.iter().map(|file| Self { path: dir.join(local_name(&file.name)), file: file.clone() }).collect()
     }
 
-    /// Writes the result for scripts.
+    /// Formats the outcome of the download as JSON.
     pub fn json(&self, saved: Saved) -> Value {
         json!({
             "file": json::file(&self.file), "path": self.path.display().to_string(),
@@ -79,8 +82,8 @@ impl Wanted {
         })
     }
 
-    /// Describes the result for people.
-    pub fn words(&self, saved: Saved) -> String {
+    /// Formats the outcome of the download as a sentence.
+    pub fn describe(&self, saved: Saved) -> String {
         let (path, size) = (self.path.display(), text::size(self.file.size));
         match saved {
             Saved::Written => format!("Saved {path} ({size})."),
@@ -89,64 +92,65 @@ impl Wanted {
     }
 }
 
-/// Saves files and verifies them. If a different file exists, nothing is saved, unless `force` replaces it.
-pub async fn save_all(wanted: &[Wanted], force: ForceArg, session: &Session) -> Result<Vec<Saved>> {
-    let mut places = Vec::new();
-    let mut in_the_way = Vec::new();
-    for Wanted { file, path } in wanted {
-        let place = Destination::at(path)?;
-        if !force.force && place.exists() && !place.holds(file).await? {
-            in_the_way.push(path.display().to_string());
+/// Downloads and verifies files. If any destination already has different content, saves nothing unless `force` is set.
+pub async fn save_all(downloads: &[Download], force: ForceArg, session: &Session) -> Result<Vec<Saved>> {
+    let mut destinations = Vec::new();
+    let mut conflicts = Vec::new();
+    for Download { file, path } in downloads {
+        let destination = Destination::at(path)?;
+        if !force.force && destination.exists() && !destination.is_identical_to(file).await? {
+            conflicts.push(path.display().to_string());
         }
-        places.push(place);
+        destinations.push(destination);
     }
-    if !in_the_way.is_empty() {
+    if !conflicts.is_empty() {
         let (exist, differ) =
-            if in_the_way.len() == 1 { ("exists", "is different") } else { ("exist", "are different") };
+            if conflicts.len() == 1 { ("exists", "is different") } else { ("exist", "are different") };
         return Err(Error::local_file(format!(
             "{} {exist} and {differ}; nothing was saved; --force replaces them",
-            in_the_way.join(", ")
+            conflicts.join(", ")
         )));
     }
     let bar = Bar::new("Saving", session.is_json());
     let mut saved = Vec::new();
-    for (Wanted { file, path }, place) in wanted.iter().zip(&places) {
+    for (Download { file, path }, destination) in downloads.iter().zip(&destinations) {
         if let Some(folder) = path.parent() {
             std::fs::create_dir_all(folder).map_err(|error| Error::io(folder, error))?;
         }
         let progress = |progress| bar.update(progress);
-        saved.push(lectern_client::save(session.client(), file, place, force.force, &progress).await?);
+        saved.push(lectern_client::save(session.client(), file, destination, force.force, &progress).await?);
     }
     bar.finish();
     Ok(saved)
 }
 
-/// Saves files in a folder under their own names, and prints the result.
-pub async fn save_files(files: &[v1::FileRef], into: &IntoArg, session: &Session) -> Result<()> {
-    let wanted = Wanted::below(&into.dir, files);
-    let saved = save_all(&wanted, into.force, session).await?;
+/// Downloads files into a folder under their own names, and prints the result.
+pub async fn save_files(files: &[v1::FileRef], into: &SaveDirArg, session: &Session) -> Result<()> {
+    let downloads = Download::in_dir(&into.dir, files);
+    let saved = save_all(&downloads, into.force, session).await?;
     let value = json!({
-        "files": wanted.iter().zip(&saved).map(|(wanted, saved)| {
-            let mut value = json::file(&wanted.file);
-            value["path"] = wanted.path.display().to_string().into();
+        "files": downloads.iter().zip(&saved).map(|(download, saved)| {
+            let mut value = json::file(&download.file);
+            value["path"] = download.path.display().to_string().into();
             value["already_there"] = (*saved == Saved::AlreadyThere).into();
             value
         }).collect::<Vec<_>>(),
     });
     session.show(value, || {
-        let lines: Vec<String> = wanted.iter().zip(&saved).map(|(wanted, saved)| wanted.words(*saved)).collect();
+        let lines: Vec<String> =
+            downloads.iter().zip(&saved).map(|(download, saved)| download.describe(*saved)).collect();
         if lines.is_empty() { "No files to save.".into() } else { lines.join("\n") }
     })
 }
 
-/// Prints a file's bytes on standard output.
+/// Downloads a file and writes its bytes to standard output.
 pub async fn print_file(file: &v1::FileRef, session: &Session) -> Result<()> {
-    output::bytes(&bytes_of(file, session).await?);
+    output::bytes(&download_bytes(file, session).await?);
     Ok(())
 }
 
-/// A file's bytes, once they are all there and are what the digest says.
-pub async fn bytes_of(file: &v1::FileRef, session: &Session) -> Result<Vec<u8>> {
+/// Downloads a whole file, verifies its digest, and returns its bytes.
+pub async fn download_bytes(file: &v1::FileRef, session: &Session) -> Result<Vec<u8>> {
     let path = std::env::temp_dir().join(format!("lectern-{}", lectern_client::new_key()));
     let fetched = async {
         lectern_client::save(session.client(), file, &Destination::at(&path)?, false, &|_| {}).await?;
@@ -158,29 +162,32 @@ pub async fn bytes_of(file: &v1::FileRef, session: &Session) -> Result<Vec<u8>> 
     fetched
 }
 
-/// Examines the place for a command's output: a new file, or an existing one with `force`; `None` means standard
-/// output. This comes before the work, so that no work is wasted.
-pub fn output_place(path: Option<&Path>, force: ForceArg) -> Result<Option<Destination>> {
+/// Checks the path for a command's output. An existing file is accepted only with `force`. Returns `None` for standard
+/// output.
+///
+/// Call this before doing the work, so that a bad path does not waste it.
+pub fn output_destination(path: Option<&Path>, force: ForceArg) -> Result<Option<Destination>> {
     match path {
         None => Ok(None),
         Some(path) if path == Path::new("-") => Ok(None),
         Some(path) => {
-            let place = Destination::at(path)?;
-            if place.exists() && !force.force {
+            let destination = Destination::at(path)?;
+            if destination.exists() && !force.force {
                 return Err(Error::local_file(format!("{} exists; --force replaces it", path.display())));
             }
-            Ok(Some(place))
+            Ok(Some(destination))
         }
     }
 }
 
-/// Turns a stored name into a path inside a folder. It cannot leave the folder or make a repository there.
+/// Converts a file name from the server into a safe relative path. The path cannot escape the target folder or turn it
+/// into a git repository.
 pub fn local_name(name: &str) -> PathBuf {
     let clean = text::clean(name);
     let parts = Path::new(&clean).components().filter(|part| matches!(part, Component::Normal(_)));
     let parts = parts.map(|part| part.as_os_str().to_string_lossy());
     let inside: PathBuf =
-        parts.map(|part| safe_filename::no_repository(&part).unwrap_or_else(|| part.into())).collect();
+        parts.map(|part| safe_filename::escape_repository_name(&part).unwrap_or_else(|| part.into())).collect();
     if inside.as_os_str().is_empty() { PathBuf::from("file") } else { inside }
 }
 
@@ -189,7 +196,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn no_stored_name_leaves_the_folder_it_is_saved_in() {
+    fn local_name_cannot_escape_folder() {
         for (name, path) in [
             ("a.txt", "a.txt"),
             ("src/a.rs", "src/a.rs"),
@@ -203,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn nobodys_work_makes_a_repository_of_the_folder_it_is_saved_in() {
+    fn local_name_cannot_create_git_repository() {
         for name in [".git/config", "src/.git", "HEAD"] {
             let saved = local_name(name);
             assert!(!saved.iter().any(|part| part == ".git" || part == "HEAD"), "{}", saved.display());

@@ -1,4 +1,4 @@
-//! A note for people whose command waits for the server.
+//! Prints a notice when a command has been retrying its calls to the server for a while.
 
 use std::time::Duration;
 
@@ -6,34 +6,34 @@ use lectern_client::{Client, Link};
 
 use crate::{output, text};
 
-/// An election takes at most this long.
-const UNREMARKED: Duration = Duration::from_secs(3);
+/// How long calls may fail before the user is told. A leader election takes at most this long.
+const NOTICE_DELAY: Duration = Duration::from_secs(3);
 
-/// Prints one note if calls have failed for a while.
-pub(crate) async fn tell(client: Client) {
-    until_remarkable(&client).await;
-    let patience = text::span(client.options().call_deadline.as_secs());
-    output::note(&format!("No answer yet. Still trying, for {patience} at most (--timeout changes that)."));
+/// Prints a single notice once calls have been failing for `NOTICE_DELAY`.
+pub(crate) async fn notify_when_stalled(client: Client) {
+    until_stalled(&client).await;
+    let timeout = text::span(client.options().call_deadline.as_secs());
+    output::note(&format!("No answer yet. Still trying, for {timeout} at most (--timeout changes that)."));
 }
 
-/// Waits until calls have failed for a while.
-pub async fn until_remarkable(client: &Client) {
+/// Waits until calls have been failing for longer than a leader election takes.
+pub async fn until_stalled(client: &Client) {
     let mut link = client.link();
     loop {
-        let left = unremarked(&link.borrow_and_update());
-        match left {
-            Some(left) if left.is_zero() => break,
-            // Look again, whether it changed or not.
-            Some(left) => drop(tokio::time::timeout(left, link.changed()).await),
+        let remaining = time_until_notice(&link.borrow_and_update());
+        match remaining {
+            Some(remaining) if remaining.is_zero() => break,
+            // Check again when the link changes or the delay runs out.
+            Some(remaining) => drop(tokio::time::timeout(remaining, link.changed()).await),
             None => drop(link.changed().await),
         }
     }
 }
 
-/// Returns how long calls may still fail before the note; `None` while they do not fail.
-fn unremarked(link: &Link) -> Option<Duration> {
+/// Returns the time left until the notice is due, or `None` if calls are not failing.
+fn time_until_notice(link: &Link) -> Option<Duration> {
     match link {
-        Link::Retrying { since, .. } => Some(UNREMARKED.saturating_sub(since.elapsed())),
+        Link::Retrying { since, .. } => Some(NOTICE_DELAY.saturating_sub(since.elapsed())),
         _ => None,
     }
 }
@@ -45,11 +45,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_call_is_worth_a_word_when_it_has_been_repeated_for_longer_than_an_election() {
+    fn notice_is_due_after_delay() {
         let since = |seconds| Instant::now().checked_sub(Duration::from_secs(seconds)).expect("the machine is up");
-        let left = |seconds| unremarked(&Link::Retrying { since: since(seconds), reason: "no leader".into() });
+        let left = |seconds| time_until_notice(&Link::Retrying { since: since(seconds), reason: "no leader".into() });
         assert!(left(0).is_some_and(|left| !left.is_zero()));
         assert_eq!(left(4), Some(Duration::ZERO));
-        assert_eq!(unremarked(&Link::Connecting), None);
+        assert_eq!(time_until_notice(&Link::Connecting), None);
     }
 }

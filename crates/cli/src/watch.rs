@@ -1,4 +1,4 @@
-//! `watch`: changes as they happen, one a line.
+//! The `watch` subcommand, which prints changes as they happen, one per line.
 
 use clap::Args;
 use lectern_client::WatchItem;
@@ -10,11 +10,11 @@ use crate::{Result, Session, json, output, text};
 /// The arguments of `watch`.
 #[derive(Args, Debug)]
 pub struct WatchArgs {
-    /// Only these courses.
+    /// Watch only these courses.
     pub courses: Vec<CourseArg>,
 }
 
-/// Prints changes until interrupted or refused.
+/// Prints changes until the user interrupts the command or the server refuses the call.
 pub async fn run(args: &WatchArgs, session: &Session) -> Result<()> {
     let mut events = session.client().watch(0, args.courses.iter().map(ToString::to_string).collect());
     while let Some(item) = events.next().await {

@@ -1,20 +1,20 @@
-//! The time zone for times on screen: that of the account, or of this machine if the account has none.
+//! The time zone in which times are shown: the account's if it has one, otherwise this machine's.
 //!
-//! The process has one time zone, like `TZ`, because many places that write times know no session.
+//! The time zone is global to the process, like `TZ`, because much of the code that formats times has no session.
 
 use std::sync::{PoisonError, RwLock};
 
 use jiff::tz::TimeZone;
 
-static ACCOUNTS: RwLock<Option<TimeZone>> = RwLock::new(None);
+static ACCOUNT_ZONE: RwLock<Option<TimeZone>> = RwLock::new(None);
 
-/// Returns the person's time zone.
-pub fn own() -> TimeZone {
-    let accounts = ACCOUNTS.read().unwrap_or_else(PoisonError::into_inner).clone();
-    accounts.unwrap_or_else(TimeZone::system)
+/// Returns the user's time zone.
+pub fn current() -> TimeZone {
+    let account_zone = ACCOUNT_ZONE.read().unwrap_or_else(PoisonError::into_inner).clone();
+    account_zone.unwrap_or_else(TimeZone::system)
 }
 
-/// Sets the time zone of the account by its name. An empty or unknown name means none.
+/// Sets the account's time zone by name. An empty or unknown name clears it.
 pub(crate) fn set(name: &str) {
-    *ACCOUNTS.write().unwrap_or_else(PoisonError::into_inner) = TimeZone::get(name).ok();
+    *ACCOUNT_ZONE.write().unwrap_or_else(PoisonError::into_inner) = TimeZone::get(name).ok();
 }

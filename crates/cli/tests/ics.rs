@@ -1,4 +1,4 @@
-//! Calendar files, read by the parser of another program.
+//! Tests exported calendar files by reading them with an independent parser.
 
 use icalendar::{Calendar, CalendarComponent, Component as _};
 
@@ -6,8 +6,8 @@ use lectern_cli::ics::calendar;
 use lectern_cli::text;
 use lectern_proto::v1::{CalendarDate, DateKind};
 
-/// The longest line in octets, without its end.
-const LINE_OCTETS: usize = 75;
+/// The maximum length of a line in octets, excluding the line ending.
+const MAX_LINE_OCTETS: usize = 75;
 
 /// 2026-10-01T12:00:00Z.
 const NOW_MS: i64 = 1_790_856_000_000;
@@ -26,15 +26,16 @@ fn date(title: &str) -> CalendarDate {
     }
 }
 
-/// Reads the events with another program's parser: id, number, start, title, description.
-fn read(file: &str) -> Vec<[String; 5]> {
+/// Parses a calendar with the `icalendar` crate. Returns each event's UID, sequence number, start, summary and
+/// description.
+fn parse_events(file: &str) -> Vec<[String; 5]> {
     let calendar: Calendar = file.parse().unwrap();
     let events = calendar.components.iter().map(|component| match component {
         CalendarComponent::Event(event) => event,
         other => panic!("no event: {other:?}"),
     });
-    let plain = |text: &str| text.replace("\\n", "\n").replace("\\,", ",").replace("\\;", ";").replace("\\\\", "\\");
-    let text = |value: Option<&str>| plain(value.unwrap_or_default());
+    let unescape = |text: &str| text.replace("\\n", "\n").replace("\\,", ",").replace("\\;", ";").replace("\\\\", "\\");
+    let text = |value: Option<&str>| unescape(value.unwrap_or_default());
     events
         .map(|event| {
             [
@@ -49,10 +50,10 @@ fn read(file: &str) -> Vec<[String; 5]> {
 }
 
 #[test]
-fn another_parser_reads_what_was_written_whatever_it_says() {
+fn special_characters_survive_round_trip() {
     for title in ["Sorting a list", "Lists; and \\ more, \"quoted\": ✓", &"größer ".repeat(40), "a\u{7}\u{202e}b"] {
         let file = calendar(&[date(title)], NOW_MS);
-        let [uid, _, start, summary, description] = read(&file).remove(0);
+        let [uid, _, start, summary, description] = parse_events(&file).remove(0);
         assert_eq!(uid, "01K4000000000000000000001A-due@lectern");
         assert_eq!(start, "20261001T215959Z");
         assert_eq!(summary, format!("Due: {} [cs101]", text::clean(title)));
@@ -62,27 +63,28 @@ fn another_parser_reads_what_was_written_whatever_it_says() {
 }
 
 #[test]
-fn no_line_is_longer_than_75_octets_and_all_end_in_crlf() {
+fn lines_are_folded_and_end_in_crlf() {
     let file = calendar(&[date(&"ﬀ😀é".repeat(60))], NOW_MS);
     assert!(file.ends_with("END:VCALENDAR\r\n"));
     for line in file.split_terminator("\r\n") {
-        assert!(line.len() <= LINE_OCTETS && !line.contains(['\r', '\n']), "{line:?}");
+        assert!(line.len() <= MAX_LINE_OCTETS && !line.contains(['\r', '\n']), "{line:?}");
     }
 }
 
 #[test]
-fn a_later_export_replaces_the_events_of_an_earlier_one() {
+fn later_export_supersedes_earlier_events() {
     let moved = CalendarDate { at_ms: 1_790_891_999_000 + 3_600_000, ..date("Sorting") };
-    let (before, after) = (read(&calendar(&[date("Sorting")], NOW_MS)), read(&calendar(&[moved], NOW_MS + 1_000)));
+    let (before, after) =
+        (parse_events(&calendar(&[date("Sorting")], NOW_MS)), parse_events(&calendar(&[moved], NOW_MS + 1_000)));
     assert_eq!(before[0][0], after[0][0], "the same event");
-    let number = |event: &[String; 5]| event[1].parse::<u32>().unwrap();
-    assert!(number(&after[0]) > number(&before[0]));
-    let gone = calendar(&[CalendarDate { cancelled: true, ..date("Sorting") }], NOW_MS);
-    assert!(gone.contains("STATUS:CANCELLED\r\n"));
+    let sequence = |event: &[String; 5]| event[1].parse::<u32>().unwrap();
+    assert!(sequence(&after[0]) > sequence(&before[0]));
+    let cancelled = calendar(&[CalendarDate { cancelled: true, ..date("Sorting") }], NOW_MS);
+    assert!(cancelled.contains("STATUS:CANCELLED\r\n"));
 }
 
 #[test]
-fn an_unknown_time_zone_is_shown_in_utc() {
+fn unknown_time_zone_falls_back_to_utc() {
     let file = calendar(&[CalendarDate { time_zone: "Nowhere/Land".into(), ..date("x") }], NOW_MS);
-    assert!(read(&file)[0][4].ends_with("Due 2026-10-01 21:59 UTC (UTC)"), "{file}");
+    assert!(parse_events(&file)[0][4].ends_with("Due 2026-10-01 21:59 UTC (UTC)"), "{file}");
 }

@@ -1,7 +1,7 @@
-//! Addresses: `HOST:PORT` of a node, and `lectern://HOST[:PORT][#sha256:FINGERPRINT]` of a cluster.
+//! Parses node addresses (`HOST:PORT`) and cluster addresses (`lectern://HOST[:PORT][#sha256:FINGERPRINT]`).
 //!
-//! A fingerprint, or a file with certificate authorities, identifies a cluster. It is called with TLS. Any other
-//! cluster is called on loopback only: tokens do not cross a network in clear text.
+//! The client uses TLS if it has the cluster's fingerprint or a CA file. Without either, it only connects to loopback
+//! addresses, so that tokens never cross a network in clear text.
 
 use std::fmt;
 use std::net::IpAddr;
@@ -11,10 +11,10 @@ use lectern_tls::{Fingerprint, Trust};
 
 use crate::ClientError;
 
-/// The port of a node by default.
+/// The port used when an address doesn't include one.
 pub const DEFAULT_PORT: u16 = 7600;
 
-/// The address of a cluster as people write it.
+/// A cluster address, parsed from the form that users type.
 ///
 /// ```
 /// let address: lectern_client::ClusterAddress = "lectern://localhost:7401".parse()?;
@@ -23,7 +23,7 @@ pub const DEFAULT_PORT: u16 = 7600;
 /// ```
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClusterAddress {
-    /// A name or an IP address, IPv6 without brackets.
+    /// A host name or IP address. IPv6 addresses are stored without brackets.
     pub host: String,
     /// The port for clients.
     pub port: u16,
@@ -34,11 +34,11 @@ pub struct ClusterAddress {
 impl ClusterAddress {
     /// Returns `HOST:PORT`.
     pub fn endpoint(&self) -> String {
-        join(&self.host, self.port)
+        join_host_port(&self.host, self.port)
     }
 
-    /// Refuses an address that would need a token in clear text on a network.
-    pub fn check_reachable_safely(&self, trust: &Trust) -> Result<(), ClientError> {
+    /// Returns an error if connecting to this address would send a token over the network in clear text.
+    pub fn check_secure_transport(&self, trust: &Trust) -> Result<(), ClientError> {
         if trust.is_secure() || is_loopback(&self.host) {
             return Ok(());
         }
@@ -55,11 +55,11 @@ impl FromStr for ClusterAddress {
 
     fn from_str(text: &str) -> Result<Self, ClientError> {
         let bare = text.strip_prefix("lectern://").unwrap_or(text);
-        let (place, fingerprint) = match bare.split_once('#') {
-            Some((place, fragment)) => (place, Some(parse_fingerprint(text, fragment)?)),
+        let (host_port, fingerprint) = match bare.split_once('#') {
+            Some((host_port, fragment)) => (host_port, Some(parse_fingerprint(text, fragment)?)),
             None => (bare, None),
         };
-        let (host, port) = split(place.trim_end_matches('/'))
+        let (host, port) = split_host_port(host_port.trim_end_matches('/'))
             .ok_or_else(|| ClientError::usage(format!("{text:?} is not an address: write lectern://HOST:PORT")))?;
         Ok(Self { host, port, fingerprint })
     }
@@ -79,57 +79,59 @@ fn parse_fingerprint(text: &str, fragment: &str) -> Result<Fingerprint, ClientEr
     })
 }
 
-/// Splits `HOST`, `HOST:PORT`, `[IPV6]` and `[IPV6]:PORT`.
-fn split(place: &str) -> Option<(String, u16)> {
-    let (host, port) = if let Some(rest) = place.strip_prefix('[') {
+/// Parses `HOST`, `HOST:PORT`, `[IPV6]` or `[IPV6]:PORT`. Returns `None` if the host or port is invalid.
+fn split_host_port(host_port: &str) -> Option<(String, u16)> {
+    let (host, port) = if let Some(rest) = host_port.strip_prefix('[') {
         let (host, rest) = rest.split_once(']')?;
         host.parse::<std::net::Ipv6Addr>().ok()?;
         (host, if rest.is_empty() { None } else { Some(rest.strip_prefix(':')?) })
     } else {
-        match place.split_once(':') {
+        match host_port.split_once(':') {
             Some((host, port)) => (host, Some(port)),
-            None => (place, None),
+            None => (host_port, None),
         }
     };
-    let sensible = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-' | b'_' | b':' | b'%');
-    if host.is_empty() || !host.bytes().all(sensible) {
+    let is_host_char = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'-' | b'_' | b':' | b'%');
+    if host.is_empty() || !host.bytes().all(is_host_char) {
         return None;
     }
     let port = port.map_or(Some(DEFAULT_PORT), |port| port.parse().ok().filter(|port| *port != 0))?;
     Some((host.to_owned(), port))
 }
 
-fn join(host: &str, port: u16) -> String {
+fn join_host_port(host: &str, port: u16) -> String {
     if host.contains(':') { format!("[{host}]:{port}") } else { format!("{host}:{port}") }
 }
 
-/// Tells whether `host` can only be this machine.
+/// Returns true if `host` is `localhost` or a loopback IP address.
 pub(crate) fn is_loopback(host: &str) -> bool {
     host.eq_ignore_ascii_case("localhost") || host.parse::<IpAddr>().is_ok_and(|address| address.is_loopback())
 }
 
-/// Brings an address that may be called into the one form in which addresses are compared.
+/// Converts an address to the canonical `HOST:PORT` form used for comparisons. Fails if the address is invalid or would
+/// need clear text over a network.
 pub(crate) fn normalise_endpoint(text: &str, trust: &Trust) -> Result<String, ClientError> {
     let address: ClusterAddress = text.trim().parse()?;
-    address.check_reachable_safely(trust)?;
+    address.check_secure_transport(trust)?;
     Ok(address.endpoint())
 }
 
-/// Returns how the cluster at these addresses is recognised: by a fingerprint in them, otherwise as `known` says.
-pub(crate) fn trust_of(endpoints: &[String], known: &Trust) -> Result<Trust, ClientError> {
-    let mut named = None;
+/// Decides how to verify the cluster's identity. Uses the fingerprint in `endpoints` if there is one, and `fallback`
+/// otherwise. Fails if the endpoints have different fingerprints.
+pub(crate) fn resolve_trust(endpoints: &[String], fallback: &Trust) -> Result<Trust, ClientError> {
+    let mut pinned = None;
     for text in endpoints {
         let address: ClusterAddress = text.trim().parse()?;
-        match (named, address.fingerprint) {
+        match (pinned, address.fingerprint) {
             (Some(first), Some(other)) if first != other => {
                 return Err(ClientError::usage(format!(
                     "the addresses have two fingerprints, {first} and {other}; use addresses of one cluster"
                 )));
             }
-            (_, found) => named = named.or(found),
+            (_, found) => pinned = pinned.or(found),
         }
     }
-    Ok(named.map_or_else(|| known.clone(), Trust::Fingerprint))
+    Ok(pinned.map_or_else(|| fallback.clone(), Trust::Fingerprint))
 }
 
 #[cfg(test)]
@@ -139,7 +141,7 @@ mod tests {
     const DIGITS: &str = "00112233445566778899aabbccddeeff00112233445566778899aabbccddeeff";
 
     #[test]
-    fn addresses_parse_with_and_without_port_and_fingerprint() {
+    fn parses_optional_port_and_fingerprint() {
         let cases = [
             ("lectern://localhost", "localhost:7600"),
             ("lectern://127.0.0.1:7401", "127.0.0.1:7401"),
@@ -158,7 +160,7 @@ mod tests {
     }
 
     #[test]
-    fn nonsense_is_refused() {
+    fn rejects_invalid_addresses() {
         for text in
             ["", "lectern://", "host:0", "host:70000", "host:1:2", "a b", "[::1", "[zz]:1", "h#sha1:aa", "h#sha256:aa"]
         {
@@ -167,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn clear_text_stays_on_the_machine() {
+    fn allows_clear_text_only_on_loopback() {
         for text in ["127.3.4.5:1", "localhost:1", "[::1]:1"] {
             assert!(normalise_endpoint(text, &Trust::Loopback).is_ok(), "{text}");
         }
@@ -179,13 +181,14 @@ mod tests {
         }
     }
 
+    /// One endpoint with a fingerprint is enough, but two different fingerprints are an error.
     #[test]
-    fn one_address_with_a_fingerprint_is_enough_and_two_must_agree() {
+    fn endpoint_fingerprints_must_agree() {
         let pinned = format!("h:1#sha256:{DIGITS}");
         let known = Trust::Fingerprint(DIGITS.parse().unwrap());
-        assert_eq!(trust_of(&["h:2".into(), pinned.clone()], &Trust::Loopback).unwrap(), known);
-        assert_eq!(trust_of(&["h:2".into()], &known).unwrap(), known);
+        assert_eq!(resolve_trust(&["h:2".into(), pinned.clone()], &Trust::Loopback).unwrap(), known);
+        assert_eq!(resolve_trust(&["h:2".into()], &known).unwrap(), known);
         let other = format!("h:3#sha256:{}", "0".repeat(64));
-        assert_eq!(trust_of(&[pinned, other], &Trust::Loopback).unwrap_err().exit_code(), 2);
+        assert_eq!(resolve_trust(&[pinned, other], &Trust::Loopback).unwrap_err().exit_code(), 2);
     }
 }

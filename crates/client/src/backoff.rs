@@ -1,12 +1,11 @@
-//! Pauses between attempts. They are random below a cap that doubles, so that the clients of a dead leader do not all
-//! return at the same moment.
+//! Exponential backoff with jitter. The jitter stops all clients from retrying at the same moment when a leader fails.
 
 use std::time::Duration;
 
-/// The cap of the first pause.
-const FIRST: Duration = Duration::from_millis(50);
+/// The upper bound for the first pause.
+const INITIAL_CAP: Duration = Duration::from_millis(50);
 
-/// The pauses of one call.
+/// Generates the pauses between the attempts of one call.
 #[derive(Debug)]
 pub(crate) struct Backoff {
     cap: Duration,
@@ -15,10 +14,10 @@ pub(crate) struct Backoff {
 
 impl Backoff {
     pub(crate) fn new(max: Duration) -> Self {
-        Self { cap: FIRST.min(max), max }
+        Self { cap: INITIAL_CAP.min(max), max }
     }
 
-    /// Draws the next pause, uniform between zero and the cap. The cap doubles up to the maximum.
+    /// Returns a random pause between zero and the current cap, then doubles the cap, up to `max`.
     pub(crate) fn next_pause(&mut self) -> Duration {
         let cap = self.cap;
         self.cap = (cap * 2).min(self.max);
@@ -26,7 +25,7 @@ impl Backoff {
     }
 }
 
-/// Draws a number in `[0, 1)`. Without a random source, each pause is half its cap.
+/// Returns a random number in `[0, 1)`, or 0.5 if the system has no source of randomness.
 fn uniform() -> f64 {
     getrandom::u32().map_or(0.5, |bits| f64::from(bits) / (f64::from(u32::MAX) + 1.0))
 }
@@ -36,11 +35,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pauses_are_jittered_below_a_cap_that_doubles_to_one_second() {
+    fn pauses_stay_below_doubling_cap() {
         let max = Duration::from_secs(1);
         for _ in 0..200 {
             let mut backoff = Backoff::new(max);
-            let mut cap = FIRST;
+            let mut cap = INITIAL_CAP;
             for _ in 0..12 {
                 let pause = backoff.next_pause();
                 assert!(pause < cap, "{pause:?} is not below {cap:?}");
@@ -51,7 +50,7 @@ mod tests {
     }
 
     #[test]
-    fn pauses_differ() {
+    fn pauses_are_randomised() {
         let pauses: std::collections::BTreeSet<_> =
             (0..32).map(|_| Backoff::new(Duration::from_secs(1)).next_pause()).collect();
         assert!(pauses.len() > 8);

@@ -1,7 +1,7 @@
-//! A unary call: the choice of the node, the time limits, and the retries.
+//! Sends unary calls: picks a node, applies timeouts and retries failed attempts.
 //!
-//! Each attempt ends in one of four ways (`Verdict`). A change that may have been made is repeated with the same key. A
-//! change that makes a secret has no key: it is repeated only if it certainly was not made.
+//! Each failed attempt is classified as a `FailureKind`. A write that may have been applied is retried with the same
+//! idempotency key. A write that creates a secret has no key, so it is only retried if it definitely wasn't applied.
 
 use std::error::Error;
 use std::io;
@@ -19,88 +19,92 @@ use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::{Code, ConnectError, Request, Status};
 
 use crate::backoff::Backoff;
-use crate::diagnosis::why_unreachable;
-use crate::error::{UNREACHABLE, Verdict, final_error, judge, reason_of};
-use crate::issuer::{TokenFor, other_cluster};
+use crate::diagnosis::diagnose_unreachable;
+use crate::error::{FailureKind, UNREACHABLE, classify_failure, final_error, server_reason};
+use crate::issuer::{TokenDecision, other_cluster_status};
 use crate::nodes::Node;
 use crate::{Client, ClientError, Secret};
 
-/// The reason if certificates did not fit, on either side.
+/// The error reason when the client or the server rejects the other's certificate.
 pub(crate) const UNTRUSTED: &str = "UNTRUSTED";
-/// The header with the leader's client address.
-const LEADER: &str = "lectern-leader";
-/// The largest response that is read.
-const MAX_ANSWER_BYTES: usize = 32 * 1024 * 1024;
-/// Each attempt has at least this long. A shorter one could only fail, and would hide the earlier failure.
-const SHORTEST_ATTEMPT: Duration = Duration::from_millis(50);
-/// Tokens are much shorter. Nodes do not read longer headers.
+/// The response header that holds the leader's client address.
+const LEADER_HEADER: &str = "lectern-leader";
+/// The maximum size of a response.
+const MAX_RESPONSE_BYTES: usize = 32 * 1024 * 1024;
+/// The minimum time that must be left to start another attempt. A shorter attempt would just time out, and that timeout
+/// would hide the previous error.
+const MIN_ATTEMPT_TIME: Duration = Duration::from_millis(50);
+/// The maximum length of a token. Valid tokens are much shorter, and nodes don't accept longer headers.
 const MAX_TOKEN_BYTES: usize = 1024;
-/// The number of nodes that are tried after failures of their own.
+/// The number of node failures (`FailureKind::NodeFailed`) after which a call gives up.
 const MAX_FAILURES: u32 = 4;
 
 /// A failed attempt.
 struct AttemptError {
-    verdict: Verdict,
-    /// The status, if there is one.
+    kind: FailureKind,
+    /// The gRPC status, if the attempt got one.
     status: Option<Status>,
-    /// The reason for programs.
+    /// The machine-readable reason.
     reason: String,
-    /// The problem for people.
+    /// The human-readable message.
     message: String,
 }
 
 impl AttemptError {
-    fn not_reached(address: &str, error: &(dyn Error + 'static)) -> Self {
-        let message = format!("{address}: {}", describe(error));
-        Self { verdict: Verdict::NotDone, status: None, reason: reason_not_reached(error).into(), message }
+    fn connect_failed(address: &str, error: &(dyn Error + 'static)) -> Self {
+        let message = format!("{address}: {}", root_cause(error));
+        Self { kind: FailureKind::NotApplied, status: None, reason: connect_failure_reason(error).into(), message }
     }
 
-    fn not_connected(address: &str) -> Self {
+    fn connect_timed_out(address: &str) -> Self {
         let message = format!("{address}: no connection in time");
-        Self { verdict: Verdict::NotDone, status: None, reason: UNREACHABLE.into(), message }
+        Self { kind: FailureKind::NotApplied, status: None, reason: UNREACHABLE.into(), message }
     }
 
-    /// The node did not say which cluster it belongs to.
-    fn not_begun(address: &str, status: &Status) -> Self {
-        let message = format!("{address}: {}", words(status));
-        Self { verdict: Verdict::NotDone, status: None, reason: UNREACHABLE.into(), message }
+    /// Creates the error for a failed request for the node's cluster id. The call itself was never sent.
+    fn cluster_check_failed(address: &str, status: &Status) -> Self {
+        let message = format!("{address}: {}", status_message(status));
+        Self { kind: FailureKind::NotApplied, status: None, reason: UNREACHABLE.into(), message }
     }
 
-    fn no_answer(message: String) -> Self {
-        Self { verdict: Verdict::Unknown, status: None, reason: UNREACHABLE.into(), message }
+    fn no_response(message: String) -> Self {
+        Self { kind: FailureKind::MaybeApplied, status: None, reason: UNREACHABLE.into(), message }
     }
 
-    fn of(status: Status, address: &str) -> Self {
-        // A peer that is not recognised as a node has changed nothing.
-        if never_left(&status) || reason_not_reached(&status) == UNTRUSTED {
-            return Self::not_reached(address, &status);
+    fn from_status(status: Status, address: &str) -> Self {
+        // If connecting or certificate verification failed, the request can't have changed anything.
+        if is_connect_error(&status) || connect_failure_reason(&status) == UNTRUSTED {
+            return Self::connect_failed(address, &status);
         }
-        let verdict = judge(&status);
-        let own_word = reason_of(&status);
-        let message =
-            if own_word.is_some() { status.message().into() } else { format!("{address}: {}", words(&status)) };
-        Self { verdict, reason: own_word.unwrap_or_else(|| UNREACHABLE.into()), message, status: Some(status) }
+        let kind = classify_failure(&status);
+        let node_reason = server_reason(&status);
+        let message = if node_reason.is_some() {
+            status.message().into()
+        } else {
+            format!("{address}: {}", status_message(&status))
+        };
+        Self { kind, reason: node_reason.unwrap_or_else(|| UNREACHABLE.into()), message, status: Some(status) }
     }
 
-    /// Tells whether a node itself gave the reason: then the connection works.
-    fn is_own_word(&self) -> bool {
+    /// Returns true if the reason came from a node, which shows that the connection works.
+    fn has_server_reason(&self) -> bool {
         self.reason != UNREACHABLE && self.reason != UNTRUSTED
     }
 }
 
-/// The state over all attempts of a call.
+/// The state that a call keeps between attempts.
 struct RetryState {
     deadline: Instant,
     backoff: Backoff,
-    /// Nodes that failed in this round.
+    /// The addresses of the nodes that failed in the current round of attempts.
     avoid: Vec<String>,
     attempt: u32,
     failures: u32,
-    /// An attempt may have made the change.
-    unknown: bool,
+    /// True if an earlier attempt may have applied the write.
+    maybe_applied: bool,
 }
 
-/// An encoded request. The code that sends it is compiled once instead of once for each method.
+/// An encoded request. Passing bytes keeps the retry code non-generic, so it isn't compiled again for every RPC method.
 struct RawRequest {
     path: &'static str,
     kind: Kind,
@@ -114,115 +118,122 @@ pub(crate) async fn call<Q: Call>(
     key: Option<String>,
 ) -> Result<Q::Response, ClientError> {
     let raw = RawRequest { path: Q::PATH, kind: Q::KIND, request: request.encode_to_vec().into(), key };
-    let answer = Box::pin(carry(client, &raw)).await?;
-    <Q::Response>::decode(answer).map_err(|problem| unreadable(&raw, &problem))
+    let response = Box::pin(send_with_retries(client, &raw)).await?;
+    <Q::Response>::decode(response).map_err(|error| decode_error(&raw, &error))
 }
 
-/// Makes the error for a response that this program cannot read. A change was made nevertheless.
-fn unreadable(raw: &RawRequest, problem: &DecodeError) -> ClientError {
-    let message = format!("this program cannot read the server's answer ({problem}); both may need the same release");
+/// Creates the error for a response that can't be decoded. If the request was a write, the server has still applied it.
+fn decode_error(raw: &RawRequest, error: &DecodeError) -> ClientError {
+    let message = format!("this program cannot read the server's answer ({error}); both may need the same release");
     match raw.kind {
         Kind::Keyed => ClientError::outcome_unknown(raw.key.clone(), message),
         _ => ClientError::unreachable(message),
     }
 }
 
-async fn carry(client: &Client, raw: &RawRequest) -> Result<Bytes, ClientError> {
+/// Sends the request, retrying until it succeeds, fails permanently or reaches its deadline.
+async fn send_with_retries(client: &Client, raw: &RawRequest) -> Result<Bytes, ClientError> {
     let bytes = raw.request.len();
     if bytes > MAX_REQUEST_BYTES {
-        let (size, most) = (bytes.div_ceil(1 << 20), MAX_REQUEST_BYTES >> 20);
-        let message = format!("this is {size} MiB, and a request can have {most} MiB; send less at a time");
+        let (size, limit) = (bytes.div_ceil(1 << 20), MAX_REQUEST_BYTES >> 20);
+        let message = format!("this is {size} MiB, and a request can have {limit} MiB; send less at a time");
         return Err(ClientError::refused(Code::InvalidArgument, "TOO_LARGE", message));
     }
     client.discover();
     let options = client.options();
     let key_value = raw.key.as_deref().map(metadata_value).transpose()?;
-    let begun = Instant::now();
+    let started = Instant::now();
     let mut state = RetryState {
-        deadline: begun + options.call_deadline,
+        deadline: started + options.call_deadline,
         backoff: Backoff::new(options.max_backoff),
         avoid: Vec::new(),
         attempt: 0,
         failures: 0,
-        unknown: false,
+        maybe_applied: false,
     };
     loop {
         let node = client.nodes().pick(raw.kind != Kind::Read, &state.avoid);
-        let patience = attempt_patience(client, raw.kind, &state);
-        let failure = match attempt(client, &node, raw, key_value.as_ref(), patience).await {
+        let time_limit = next_attempt_timeout(client, raw.kind, &state);
+        let failure = match attempt(client, &node, raw, key_value.as_ref(), time_limit).await {
             Ok(response) => return Ok(response),
             Err(failure) => failure,
         };
         tracing::debug!(method = raw.path, node = node.address, message = failure.message, "an attempt failed");
-        if let Some(error) = verdict(&mut state, &failure, raw) {
+        if let Some(error) = fatal_error(&mut state, &failure, raw) {
             return Err(error);
         }
-        note_failure(client, &node, &failure, &mut state);
-        let deadline = if may_be_wrong(client, &state) { begun + first_contact(client) } else { state.deadline };
+        record_failure(client, &node, &failure, &mut state);
+        let deadline = if addresses_may_be_wrong(client, &state) {
+            started + first_contact_timeout(client)
+        } else {
+            state.deadline
+        };
         let pause = state.backoff.next_pause();
-        if Instant::now() + pause + SHORTEST_ATTEMPT >= deadline {
+        if Instant::now() + pause + MIN_ATTEMPT_TIME >= deadline {
             client.update_link(|link| link.down(&failure.message));
-            return Err(gave_up(client, &state, &failure, raw).await);
+            return Err(deadline_error(client, &state, &failure, raw).await);
         }
         tokio::time::sleep(pause).await;
     }
 }
 
-/// Tells whether the addresses may be wrong: each was tried, and no node ever answered.
-fn may_be_wrong(client: &Client, state: &RetryState) -> bool {
+/// Returns true if every address has been tried and no node has ever responded, which suggests a wrong address.
+fn addresses_may_be_wrong(client: &Client, state: &RetryState) -> bool {
     !client.nodes().ever_answered() && state.attempt as usize >= client.nodes().addresses().len()
 }
 
-fn first_contact(client: &Client) -> Duration {
+fn first_contact_timeout(client: &Client) -> Duration {
     client.options().first_contact_deadline.min(client.options().call_deadline)
 }
 
-/// Returns the time limit of the next attempt. It grows with each attempt, so that a slow cluster does not get the same
-/// call again and again.
-fn attempt_patience(client: &Client, kind: Kind, state: &RetryState) -> Duration {
-    let left = state.deadline.saturating_duration_since(Instant::now());
+/// Returns the timeout for the next attempt. The timeout grows with each attempt, so that a slow cluster isn't sent the
+/// same call over and over.
+fn next_attempt_timeout(client: &Client, kind: Kind, state: &RetryState) -> Duration {
+    let remaining = state.deadline.saturating_duration_since(Instant::now());
     if kind == Kind::Secret {
-        left
+        remaining
     } else {
-        left.min(client.options().attempt_timeout * 2u32.pow(state.attempt.min(4)))
+        remaining.min(client.options().attempt_timeout * 2u32.pow(state.attempt.min(4)))
     }
 }
 
-/// Decides whether the call ends with an error, or is repeated.
-fn verdict(
+/// Counts a failed attempt. Returns the error that ends the call, or `None` if the call should be retried.
+fn fatal_error(
     state: &mut RetryState,
     failure: &AttemptError,
     RawRequest { kind, key, .. }: &RawRequest,
 ) -> Option<ClientError> {
     state.attempt += 1;
-    match failure.verdict {
-        Verdict::NotDone => None,
-        Verdict::Unknown if *kind == Kind::Secret => Some(ClientError::outcome_unknown(None, &*failure.message)),
-        Verdict::Unknown => {
-            state.unknown = true;
+    match failure.kind {
+        FailureKind::NotApplied => None,
+        FailureKind::MaybeApplied if *kind == Kind::Secret => {
+            Some(ClientError::outcome_unknown(None, &*failure.message))
+        }
+        FailureKind::MaybeApplied => {
+            state.maybe_applied = true;
             None
         }
-        Verdict::Failed => {
+        FailureKind::NodeFailed => {
             state.failures += 1;
             if *kind == Kind::Secret || state.failures >= MAX_FAILURES {
                 return Some(match &failure.status {
-                    // A node can fail after the change is in the log.
-                    _ if *kind == Kind::Keyed => unknown(failure, key.clone()),
-                    Some(status) if failure.is_own_word() => final_error(status),
+                    // The node may have failed after the write reached the log.
+                    _ if *kind == Kind::Keyed => outcome_unknown_error(failure, key.clone()),
+                    Some(status) if failure.has_server_reason() => final_error(status),
                     _ => ClientError::unreachable(&*failure.message),
                 });
             }
-            state.unknown = true;
+            state.maybe_applied = true;
             None
         }
-        Verdict::Final => {
+        FailureKind::Final => {
             let status = failure.status.as_ref()?;
-            // The lost change may be the one that ended the sign-in.
-            if state.unknown && *kind == Kind::Keyed && status.code() == Code::Unauthenticated {
-                return Some(unknown(failure, key.clone()));
+            // An earlier attempt whose response was lost may itself have ended the session.
+            if state.maybe_applied && *kind == Kind::Keyed && status.code() == Code::Unauthenticated {
+                return Some(outcome_unknown_error(failure, key.clone()));
             }
-            // This is not the address of a node for clients, or an older release runs there.
-            if status.code() == Code::Unimplemented && !failure.is_own_word() {
+            // Either this isn't a node's client address, or the node runs an older release.
+            if status.code() == Code::Unimplemented && !failure.has_server_reason() {
                 return Some(ClientError::unreachable(&*failure.message));
             }
             Some(final_error(status))
@@ -230,20 +241,21 @@ fn verdict(
     }
 }
 
-/// Notes that another node is to be tried next.
-fn note_failure(client: &Client, node: &Node, failure: &AttemptError, state: &mut RetryState) {
+/// Records a failed attempt, so that the next attempt goes to another node. A node that is only busy isn't avoided.
+fn record_failure(client: &Client, node: &Node, failure: &AttemptError, state: &mut RetryState) {
     client.update_link(|link| link.retrying(std::time::Instant::now(), &failure.message));
     if failure.reason == "BUSY" {
         return;
     }
-    client.nodes().leader_failed(&node.address);
-    // If all nodes failed, start again with the first.
+    client.nodes().forget_leader(&node.address);
+    // Once every node has failed, start a new round.
     if state.avoid.len() + 1 >= client.nodes().addresses().len() {
         state.avoid.clear();
     }
     state.avoid.push(node.address.clone());
-    // A node without a leader can know one by the next attempt. The leader that another node names is used.
-    if let Some(leader) = failure.status.as_ref().and_then(|status| leader_in(status.metadata()))
+    // If the response names another node as the leader, use it, unless that node has already failed in this round. A
+    // node that knows no leader may know one by the next attempt.
+    if let Some(leader) = failure.status.as_ref().and_then(|status| leader_hint(status.metadata()))
         && leader != node.address
         && !state.avoid.contains(&leader)
     {
@@ -251,15 +263,15 @@ fn note_failure(client: &Client, node: &Node, failure: &AttemptError, state: &mu
     }
 }
 
-async fn gave_up(client: &Client, state: &RetryState, failure: &AttemptError, raw: &RawRequest) -> ClientError {
-    if state.unknown && raw.kind == Kind::Keyed {
-        return unknown(failure, raw.key.clone());
+async fn deadline_error(client: &Client, state: &RetryState, failure: &AttemptError, raw: &RawRequest) -> ClientError {
+    if state.maybe_applied && raw.kind == Kind::Keyed {
+        return outcome_unknown_error(failure, raw.key.clone());
     }
-    let own_word = failure.is_own_word().then(|| failure.reason.clone());
-    why_unreachable(client, own_word, &failure.message).await
+    let node_reason = failure.has_server_reason().then(|| failure.reason.clone());
+    diagnose_unreachable(client, node_reason, &failure.message).await
 }
 
-fn unknown(failure: &AttemptError, key: Option<String>) -> ClientError {
+fn outcome_unknown_error(failure: &AttemptError, key: Option<String>) -> ClientError {
     ClientError::outcome_unknown(key, &*failure.message)
 }
 
@@ -268,38 +280,40 @@ async fn attempt(
     node: &Node,
     raw: &RawRequest,
     key: Option<&MetadataValue<Ascii>>,
-    patience: Duration,
+    time_limit: Duration,
 ) -> Result<Bytes, AttemptError> {
-    // All calls share one connection. They must not wait for one failure after another.
-    let connecting = tokio::time::timeout(client.options().connect_timeout + SHORTEST_ATTEMPT, node.channel());
-    let (number, channel) = match connecting.await {
-        Ok(connected) => connected.map_err(|error| AttemptError::not_reached(&node.address, &error))?,
-        Err(_) => return Err(AttemptError::not_connected(&node.address)),
+    // All calls share one connection. Without this timeout, a call could wait for each queued call to fail to connect
+    // in turn.
+    let connecting = tokio::time::timeout(client.options().connect_timeout + MIN_ATTEMPT_TIME, node.channel());
+    let (connection_id, channel) = match connecting.await {
+        Ok(connected) => connected.map_err(|error| AttemptError::connect_failed(&node.address, &error))?,
+        Err(_) => return Err(AttemptError::connect_timed_out(&node.address)),
     };
-    let token = match tokio::time::timeout(patience, client.token_for(node, number, &channel)).await {
+    let token = match tokio::time::timeout(time_limit, client.token_for(node, connection_id, &channel)).await {
         Ok(Ok(token)) => token,
-        asked => {
-            node.forget(number).await;
-            return Err(match asked {
-                Ok(Err(status)) => AttemptError::not_begun(&node.address, &status),
-                _ => AttemptError::not_connected(&node.address),
+        result => {
+            node.drop_connection(connection_id).await;
+            return Err(match result {
+                Ok(Err(status)) => AttemptError::cluster_check_failed(&node.address, &status),
+                _ => AttemptError::connect_timed_out(&node.address),
             });
         }
     };
-    let is_withheld = matches!(token, TokenFor::Withheld);
+    let is_withheld = matches!(token, TokenDecision::Withheld);
     let mut call = Request::new(raw.request.clone());
     let authorised = match &token {
-        TokenFor::Sent(token) => put_token(call.metadata_mut(), token.as_ref()),
-        // Another cluster has no use for a change that belongs to this one.
-        TokenFor::Withheld if raw.kind == Kind::Keyed => Err(other_cluster(&node.address)),
-        TokenFor::Withheld => Ok(()),
+        TokenDecision::Allowed(token) => attach_token(call.metadata_mut(), token.as_ref()),
+        // Don't send a write to a cluster other than the one it was meant for.
+        TokenDecision::Withheld if raw.kind == Kind::Keyed => Err(other_cluster_status(&node.address)),
+        TokenDecision::Withheld => Ok(()),
     };
-    authorised.map_err(|status| AttemptError::of(status, &node.address))?;
+    authorised.map_err(|status| AttemptError::from_status(status, &node.address))?;
     if let Some(operator) = &client.options().operator {
         operator.sign(raw.path, &raw.request, call.metadata_mut());
     }
     if let Some(pass) = &client.options().gate_pass {
-        // The cluster refuses an empty pass. Without any, a guest would sign in with all rights.
+        // If the gate pass isn't a valid header value, send an empty one, which the cluster rejects. Leaving the header
+        // out would let an ssh guest sign in with full rights.
         let mut pass = MetadataValue::try_from(pass.expose()).unwrap_or_else(|_| MetadataValue::from_static(""));
         pass.set_sensitive(true);
         call.metadata_mut().insert(lectern_rpc::gate::PASS, pass);
@@ -310,51 +324,51 @@ async fn attempt(
     if let Some(known) = contract::header(raw.path).and_then(|known| MetadataValue::try_from(known).ok()) {
         call.metadata_mut().insert(contract::HEADER, known);
     }
-    let mut grpc = tonic::client::Grpc::new(channel).max_decoding_message_size(MAX_ANSWER_BYTES);
+    let mut grpc = tonic::client::Grpc::new(channel).max_decoding_message_size(MAX_RESPONSE_BYTES);
     let sent = async {
-        grpc.ready().await.map_err(|error| AttemptError::not_reached(&node.address, &error))?;
-        let answer = grpc.unary(call, PathAndQuery::from_static(raw.path), BytesCodec).await;
-        answer.map_err(|status| match final_error(&status) {
+        grpc.ready().await.map_err(|error| AttemptError::connect_failed(&node.address, &error))?;
+        let result = grpc.unary(call, PathAndQuery::from_static(raw.path), BytesCodec).await;
+        result.map_err(|status| match final_error(&status) {
             ClientError::NotSignedIn { .. } if is_withheld => {
-                AttemptError::of(other_cluster(&node.address), &node.address)
+                AttemptError::from_status(other_cluster_status(&node.address), &node.address)
             }
-            _ => AttemptError::of(status, &node.address),
+            _ => AttemptError::from_status(status, &node.address),
         })
     };
-    let answer = tokio::time::timeout(patience, sent)
-        .await
-        .unwrap_or_else(|_| Err(AttemptError::no_answer(format!("{}: {}", node.address, in_time(patience)))));
-    match answer {
+    let result = tokio::time::timeout(time_limit, sent).await.unwrap_or_else(|_| {
+        Err(AttemptError::no_response(format!("{}: {}", node.address, timeout_message(time_limit))))
+    });
+    match result {
         Ok(response) => {
-            if let Some(leader) = leader_in(response.metadata()) {
+            if let Some(leader) = leader_hint(response.metadata()) {
                 client.nodes().set_leader(&leader, client.options());
             }
-            heard_from(client, node);
+            record_response(client, node);
             Ok(response.into_inner())
         }
         Err(failure) => {
-            if failure.is_own_word() {
-                client.nodes().note_answer();
-                if failure.verdict == Verdict::Final {
-                    heard_from(client, node);
+            if failure.has_server_reason() {
+                client.nodes().record_contact();
+                if failure.kind == FailureKind::Final {
+                    record_response(client, node);
                 }
-            } else if failure.verdict != Verdict::Final {
-                node.forget(number).await;
+            } else if failure.kind != FailureKind::Final {
+                node.drop_connection(connection_id).await;
             }
             Err(failure)
         }
     }
 }
 
-/// Notes that a node answered.
-fn heard_from(client: &Client, node: &Node) {
-    client.nodes().answered(&node.address);
+/// Records that `node` responded, and marks the connection as up.
+fn record_response(client: &Client, node: &Node) {
+    client.nodes().record_response_from(&node.address);
     let leader = client.nodes().leader();
     client.update_link(|link| link.up(&node.address, leader.as_deref()));
 }
 
-/// Puts a token into a call's metadata.
-pub(crate) fn put_token(metadata: &mut MetadataMap, token: Option<&Secret>) -> Result<(), Status> {
+/// Adds the token, if there is one, to a call's `authorization` header.
+pub(crate) fn attach_token(metadata: &mut MetadataMap, token: Option<&Secret>) -> Result<(), Status> {
     let Some(token) = token else { return Ok(()) };
     if token.expose().len() > MAX_TOKEN_BYTES {
         return Err(Status::unauthenticated("this token is too long to be valid; sign in again"));
@@ -371,12 +385,12 @@ fn metadata_value(key: &str) -> Result<MetadataValue<Ascii>, ClientError> {
         .map_err(|_| ClientError::usage("an idempotency key can only contain visible ASCII characters"))
 }
 
-fn leader_in(metadata: &MetadataMap) -> Option<String> {
-    metadata.get(LEADER)?.to_str().ok().filter(|leader| !leader.is_empty()).map(Into::into)
+fn leader_hint(metadata: &MetadataMap) -> Option<String> {
+    metadata.get(LEADER_HEADER)?.to_str().ok().filter(|leader| !leader.is_empty()).map(Into::into)
 }
 
-/// Tells whether the request certainly stayed on this machine, because there was no connection.
-pub(crate) fn never_left(status: &Status) -> bool {
+/// Returns true if the call failed while connecting, in which case the request was never sent.
+pub(crate) fn is_connect_error(status: &Status) -> bool {
     let mut cause = status.source();
     while let Some(error) = cause {
         if error.is::<ConnectError>() {
@@ -387,37 +401,38 @@ pub(crate) fn never_left(status: &Status) -> bool {
     false
 }
 
-/// Returns why there was no connection: the network, or certificates.
-pub(crate) fn reason_not_reached(error: &(dyn Error + 'static)) -> &'static str {
+/// Classifies a connection failure: `UNTRUSTED` for a certificate problem, and `UNREACHABLE` otherwise.
+pub(crate) fn connect_failure_reason(error: &(dyn Error + 'static)) -> &'static str {
     let mut cause = Some(error);
     while let Some(error) = cause {
-        let problem = error.downcast_ref::<io::Error>().and_then(Problem::in_error);
+        let problem = error.downcast_ref::<io::Error>().and_then(Problem::from_io_error);
         if problem.is_some_and(|problem| !matches!(problem, Problem::Tls(_))) {
             return UNTRUSTED;
         }
         cause = error.source();
     }
-    // HTTP/2 keeps the message of the error that broke a connection, but not the error.
-    if describe(error) == Problem::SpeaksTls.to_string() { UNTRUSTED } else { UNREACHABLE }
+    // The HTTP/2 layer keeps only the message of the error that broke the connection, so compare the text.
+    if root_cause(error) == Problem::SpeaksTls.to_string() { UNTRUSTED } else { UNREACHABLE }
 }
 
-/// Says that no answer came for so long.
-pub(crate) fn in_time(patience: Duration) -> String {
-    match patience.as_millis() {
+/// Returns the error message for a request that timed out after `timeout`.
+pub(crate) fn timeout_message(timeout: Duration) -> String {
+    match timeout.as_millis() {
         ..500 => "no answer in time".into(),
         millis => format!("no answer in {}.{} s", millis / 1000, millis % 1000 / 100),
     }
 }
 
-/// Describes a status. If it has no message, its code is explained.
-pub(crate) fn words(status: &Status) -> String {
-    match (status.code(), reason_of(status)) {
+/// Returns a human-readable message for a status. Falls back to explaining the status code if there is no useful
+/// message.
+pub(crate) fn status_message(status: &Status) -> String {
+    match (status.code(), server_reason(status)) {
         (_, Some(_)) => status.message().into(),
         (Code::Unimplemented, None) => {
             "it does not know this call; check that this is a node's address for clients".into()
         }
         (Code::Unknown | Code::Internal, None) => {
-            let cause = describe(status);
+            let cause = root_cause(status);
             format!("it does not answer like a node ({cause}); check that this is a node's address for clients")
         }
         _ if status.message().is_empty() => status.code().to_string(),
@@ -425,8 +440,9 @@ pub(crate) fn words(status: &Status) -> String {
     }
 }
 
-/// Returns the innermost cause, which says most: "connection refused" instead of "transport error".
-pub(crate) fn describe(error: &(dyn Error + 'static)) -> String {
+/// Returns the message of the innermost error, which is the most specific: "connection refused" instead of "transport
+/// error".
+pub(crate) fn root_cause(error: &(dyn Error + 'static)) -> String {
     let mut cause = error;
     while let Some(source) = cause.source() {
         cause = source;

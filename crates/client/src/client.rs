@@ -1,4 +1,4 @@
-//! The client: cheap to clone, one for each program.
+//! The `Client` type. A program creates one client and clones it as needed, which is cheap.
 
 use std::fmt;
 use std::sync::{Arc, PoisonError, RwLock};
@@ -17,8 +17,8 @@ use crate::{ClientError, ClientOptions, Issuer, Link, Secret};
 
 /// A connection to a cluster, through any of its nodes.
 ///
-/// Writes go to the leader if it is known, reads to the node that answered last. A call is repeated after failures and
-/// elections until [`ClientOptions::call_deadline`], always with the same idempotency key.
+/// Writes go to the leader if it is known. Reads go to the node that responded last. Calls are retried through failures
+/// and elections until [`ClientOptions::call_deadline`], always with the same idempotency key.
 #[derive(Clone)]
 pub struct Client {
     shared: Arc<Shared>,
@@ -27,7 +27,7 @@ pub struct Client {
 pub(crate) struct Shared {
     pub(crate) options: ClientOptions,
     pub(crate) nodes: Arc<Nodes>,
-    /// The token that calls carry, and the cluster that issued it.
+    /// The token sent with each call, and the cluster that issued it.
     credentials: RwLock<(Option<Secret>, Issuer)>,
     link: watch::Sender<Link>,
 }
@@ -39,70 +39,72 @@ impl fmt::Debug for Client {
 }
 
 impl Client {
-    /// Creates a client. The first call connects. An error means that an address makes no sense, or would be called in
-    /// clear text.
+    /// Creates a client, which connects on its first call. Fails if an address is invalid or would need clear text over
+    /// a network.
     pub fn connect(options: ClientOptions) -> Result<Self, ClientError> {
         let nodes = Arc::new(Nodes::new(&options)?);
-        Ok(Self::with(options, nodes))
+        Ok(Self::from_parts(options, nodes))
     }
 
-    /// Shares the connections with a client for another person.
+    /// Returns a client that uses another user's token, but shares this client's connections.
     #[must_use]
     pub fn on_behalf_of(&self, token: Secret) -> Self {
         let Shared { options, nodes, .. } = &*self.shared;
-        let options = ClientOptions { token: Some(token), issuer: Issuer::Called, ..options.clone() };
-        Self::with(options, Arc::clone(nodes))
+        let options = ClientOptions { token: Some(token), issuer: Issuer::Current, ..options.clone() };
+        Self::from_parts(options, Arc::clone(nodes))
     }
 
-    /// Creates a client with connections of its own and longer time limits. On a line that is full of data, signs of
-    /// life arrive so late that the usual connections are given up.
-    pub(crate) fn patient(&self, patience: Duration) -> Result<Self, ClientError> {
+    /// Returns a client with its own connections and longer timeouts. On a saturated network link, keep-alive replies
+    /// arrive so late that connections with the normal timeouts are dropped.
+    pub(crate) fn with_longer_timeouts(&self, timeout: Duration) -> Result<Self, ClientError> {
         let (token, issuer) = self.credentials();
-        // A shorter time limit of the user counts here, too.
-        let most = self.options().transfer_patience;
+        // Never exceed the transfer timeout, which the user may have shortened.
+        let limit = self.options().transfer_timeout;
         let options = ClientOptions {
             endpoints: self.addresses(),
             trust: self.trust(),
             token,
             issuer,
-            attempt_timeout: patience.min(most),
-            call_deadline: (patience * 2).min(most),
-            first_contact_deadline: (patience * 2).min(most),
+            attempt_timeout: timeout.min(limit),
+            call_deadline: (timeout * 2).min(limit),
+            first_contact_deadline: (timeout * 2).min(limit),
             ..self.options().clone()
         };
         Self::connect(options)
     }
 
-    fn with(options: ClientOptions, nodes: Arc<Nodes>) -> Self {
+    fn from_parts(options: ClientOptions, nodes: Arc<Nodes>) -> Self {
         let credentials = RwLock::new((options.token.clone(), options.issuer.clone()));
         Self { shared: Arc::new(Shared { options, nodes, credentials, link: watch::Sender::new(Link::Connecting) }) }
     }
 
-    /// Makes a unary call. A keyed change gets a new idempotency key, which all its attempts carry.
+    /// Makes a unary call. A write that takes an idempotency key gets a new one, which is reused for every retry.
     pub async fn call<Q: Call>(&self, request: Q) -> Result<Q::Response, ClientError> {
         let key = (Q::KIND == Kind::Keyed).then(new_key);
         call::call(self, request, key).await
     }
 
-    /// Makes a keyed change with a key that the caller keeps, so that it can be repeated after a restart. Other calls
-    /// ignore the key.
+    /// Makes a unary call with the caller's idempotency key, so that a write can be retried safely after a restart. The
+    /// key is ignored if the request doesn't take one.
     pub async fn call_with_key<Q: Call>(&self, key: &str, request: Q) -> Result<Q::Response, ClientError> {
         let key = (Q::KIND == Kind::Keyed).then(|| key.to_owned());
         call::call(self, request, key).await
     }
 
-    /// Watches the state of the connection.
+    /// Subscribes to changes in the connection state.
     pub fn link(&self) -> watch::Receiver<Link> {
         self.shared.link.subscribe()
     }
 
-    /// Watches the events after `after_index` (0: from now) of the courses with these slugs or ids (none: all courses
-    /// of the account). The stream reconnects automatically and ends only if the cluster refuses it.
+    /// Streams the events after `after_index`, or only new events if it is 0. `courses` lists course slugs or ids, and
+    /// an empty list means all of the account's courses.
+    ///
+    /// The stream reconnects automatically, and only ends if the cluster refuses the request.
     pub fn watch(&self, after_index: u64, courses: Vec<String>) -> EventStream {
         EventStream::start(self.clone(), after_index, courses)
     }
 
-    /// Asks one node after another for its view of the cluster, until one answers.
+    /// Fetches the cluster status, trying each node in turn until one responds.
     pub async fn status(&self) -> Result<v1::GetStatusResponse, ClientError> {
         let mut last = None;
         for node in self.shared.nodes.all() {
@@ -114,58 +116,59 @@ impl Client {
         Err(last.unwrap_or_else(|| ClientError::usage("no node is known")))
     }
 
-    /// Asks the node at an address for its view, and remembers the address.
+    /// Fetches the cluster status from the node at `address`, and adds that address to the known nodes.
     pub async fn status_of(&self, address: &str) -> Result<v1::GetStatusResponse, ClientError> {
-        let node = self.shared.nodes.named(address, &self.shared.options)?;
+        let node = self.shared.nodes.get_or_add(address, &self.shared.options)?;
         self.status_at(&node).await
     }
 
-    /// Asks all nodes at once for their views. This needs no leader and no majority.
+    /// Fetches the cluster status from all nodes concurrently. This works without a leader or a majority.
     pub async fn statuses(&self) -> Vec<(String, Result<v1::GetStatusResponse, ClientError>)> {
-        self.ask_all(self.shared.options.connect_timeout + self.shared.options.attempt_timeout).await
+        self.statuses_within(self.shared.options.connect_timeout + self.shared.options.attempt_timeout).await
     }
 
-    /// Does the same as [`Client::statuses`] with another time limit for each node.
-    pub(crate) async fn ask_all(
+    /// Like [`Client::statuses`], but waits at most `timeout` for each node.
+    pub(crate) async fn statuses_within(
         &self,
-        patience: Duration,
+        timeout: Duration,
     ) -> Vec<(String, Result<v1::GetStatusResponse, ClientError>)> {
-        let mut asked = Vec::new();
+        let mut tasks = Vec::new();
         for node in self.shared.nodes.all() {
             let client = self.clone();
             let address = node.address.clone();
-            asked.push((address, tokio::spawn(async move { client.status_within(&node, patience).await })));
+            tasks.push((address, tokio::spawn(async move { client.status_within(&node, timeout).await })));
         }
         let mut views = Vec::new();
-        for (address, task) in asked {
+        for (address, task) in tasks {
             let view = task.await.unwrap_or_else(|error| Err(ClientError::unreachable(error.to_string())));
             views.push((address, view));
         }
         views
     }
 
-    /// Watches a node's view of the cluster. If the node fails, it continues with another one.
+    /// Streams the cluster status from one node, and switches to another node if that one fails.
     pub fn watch_status(&self) -> StatusStream {
         StatusStream::start(self.clone())
     }
 
-    /// Signs in with a token that the current cluster issued, or out with `None`. This applies to all clones.
+    /// Sets the token for this client and all its clones, or signs out if it is `None`. The token must come from the
+    /// current cluster.
     pub fn set_token(&self, token: Option<Secret>) {
-        *self.shared.credentials.write().unwrap_or_else(PoisonError::into_inner) = (token, Issuer::Called);
+        *self.shared.credentials.write().unwrap_or_else(PoisonError::into_inner) = (token, Issuer::Current);
     }
 
-    /// Switches to another cluster, signed out. This applies to all clones. Nothing changes if an address makes no
-    /// sense.
+    /// Signs out and switches this client and all its clones to another cluster. If an address is invalid, returns an
+    /// error and changes nothing.
     pub fn redirect(&self, endpoints: &[String], trust: Trust) -> Result<(), ClientError> {
         let Shared { nodes, options, .. } = &*self.shared;
         let others = Nodes::new(&ClientOptions { endpoints: endpoints.to_vec(), trust, ..options.clone() })?;
-        // The token goes first: otherwise a running call could take it to the other cluster.
+        // Clear the token first, so that a call in flight can't send it to the new cluster.
         self.set_token(None);
-        nodes.give_way_to(others);
+        nodes.replace_with(others);
         Ok(())
     }
 
-    /// Tells whether somebody is signed in.
+    /// Returns true if a user is signed in.
     pub fn has_token(&self) -> bool {
         self.token().is_some()
     }
@@ -175,12 +178,12 @@ impl Client {
         self.shared.nodes.addresses()
     }
 
-    /// Lists the addresses for the next start; none if no node has answered.
+    /// Returns the addresses to save for the program's next start. The list is empty if no node has responded.
     pub fn next_endpoints(&self) -> Vec<String> {
         self.shared.nodes.next_endpoints()
     }
 
-    /// Returns how the cluster is recognised.
+    /// Returns how the client verifies the cluster's identity.
     pub fn trust(&self) -> Trust {
         self.shared.nodes.trust()
     }
@@ -195,7 +198,7 @@ impl Client {
         &self.shared.options
     }
 
-    /// Returns the token of the person who is signed in.
+    /// Returns the signed-in user's token.
     pub fn token(&self) -> Option<Secret> {
         self.credentials().0
     }
@@ -209,14 +212,14 @@ impl Client {
         &self.shared.nodes
     }
 
-    /// Changes the state of the connection, and tells watchers if it differs.
+    /// Updates the connection state. Subscribers are notified if `change` returns true.
     pub(crate) fn update_link(&self, change: impl FnOnce(&mut Link) -> bool) {
         self.shared.link.send_if_modified(change);
     }
 
-    /// Asks for the members in the background if that was not done for a while.
+    /// Refreshes the list of cluster members in the background, unless it was refreshed recently.
     pub(crate) fn discover(&self) {
-        if self.shared.nodes.are_to_be_asked_for() {
+        if self.shared.nodes.claim_discovery() {
             let client = self.clone();
             tokio::spawn(async move { client.status().await });
         }
@@ -226,41 +229,43 @@ impl Client {
         self.status_within(node, self.shared.options.connect_timeout + self.shared.options.attempt_timeout).await
     }
 
-    async fn status_within(&self, node: &Arc<Node>, patience: Duration) -> Result<v1::GetStatusResponse, ClientError> {
-        let asked = async {
-            let told =
-                |error: &(dyn std::error::Error + 'static)| (call::reason_not_reached(error), call::describe(error));
-            let (_, channel) = node.channel().await.map_err(|error| told(&error))?;
+    async fn status_within(&self, node: &Arc<Node>, timeout: Duration) -> Result<v1::GetStatusResponse, ClientError> {
+        let fetch = async {
+            let explain = |error: &(dyn std::error::Error + 'static)| {
+                (call::connect_failure_reason(error), call::root_cause(error))
+            };
+            let (_, channel) = node.channel().await.map_err(|error| explain(&error))?;
             let answer = ClusterServiceClient::new(channel).get_status(v1::GetStatusRequest {}).await;
-            answer.map(tonic::Response::into_inner).map_err(|status| match call::reason_not_reached(&status) {
-                crate::error::UNREACHABLE => (crate::error::UNREACHABLE, call::words(&status)),
-                _ => told(&status),
+            answer.map(tonic::Response::into_inner).map_err(|status| match call::connect_failure_reason(&status) {
+                crate::error::UNREACHABLE => (crate::error::UNREACHABLE, call::status_message(&status)),
+                _ => explain(&status),
             })
         };
-        let late = |_| Err((crate::error::UNREACHABLE, "no answer in time".into()));
-        let answer = tokio::time::timeout(patience, asked).await.unwrap_or_else(late);
+        let timed_out = |_| Err((crate::error::UNREACHABLE, "no answer in time".into()));
+        let answer = tokio::time::timeout(timeout, fetch).await.unwrap_or_else(timed_out);
         let status = answer
-            .map_err(|(reason, message)| ClientError::not_done(reason, format!("{}: {message}", node.address)))?;
+            .map_err(|(reason, message)| ClientError::unavailable(reason, format!("{}: {message}", node.address)))?;
         self.learn(&status);
         Ok(status)
     }
 
-    /// Remembers the members that a node lists.
+    /// Records the members and the leader from a status response.
     pub(crate) fn learn(&self, status: &v1::GetStatusResponse) {
         let Shared { nodes, options, .. } = &*self.shared;
-        nodes.note_answer();
+        nodes.record_contact();
         for node in &status.nodes {
             nodes.learn(&node.client_address, options);
         }
         if let Some(leader) = status.nodes.iter().find(|node| node.node_id == status.leader_id) {
             nodes.set_leader(&leader.client_address, options);
-            // A node without a leader can be cut off and list old members.
+            // Only take the member list from a node that has a leader. Any other node may be partitioned and out of
+            // date.
             nodes.set_members(status.nodes.iter().map(|node| node.client_address.as_str()), options);
         }
     }
 }
 
-/// Makes a new idempotency key.
+/// Generates a new idempotency key.
 pub fn new_key() -> String {
     ulid::Ulid::generate().to_string()
 }

@@ -1,4 +1,4 @@
-//! The folders in which programs keep settings and data.
+//! Locates the directories where the programs store settings and data.
 
 use std::env;
 use std::path::PathBuf;
@@ -7,7 +7,7 @@ use etcetera::BaseStrategy as _;
 
 use crate::ClientError;
 
-/// The two folders of a person.
+/// The user's configuration and state directories.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Dirs {
     /// Settings: `LECTERN_CONFIG_DIR`, otherwise `lectern` in the XDG configuration directory.
@@ -17,10 +17,10 @@ pub struct Dirs {
 }
 
 impl Dirs {
-    /// Reads the folders from the environment.
+    /// Finds the directories from environment variables, falling back to the XDG defaults.
     pub fn from_env() -> Result<Self, ClientError> {
-        let named = |variable: &str| env::var_os(variable).filter(|value| !value.is_empty()).map(PathBuf::from);
-        if let (Some(config), Some(state)) = (named("LECTERN_CONFIG_DIR"), named("LECTERN_STATE_DIR")) {
+        let env_path = |variable: &str| env::var_os(variable).filter(|value| !value.is_empty()).map(PathBuf::from);
+        if let (Some(config), Some(state)) = (env_path("LECTERN_CONFIG_DIR"), env_path("LECTERN_STATE_DIR")) {
             return Ok(Self { config, state });
         }
         let base = etcetera::choose_base_strategy().map_err(|error| {
@@ -28,17 +28,17 @@ impl Dirs {
         })?;
         let state = base.state_dir().unwrap_or_else(|| base.data_dir());
         Ok(Self {
-            config: named("LECTERN_CONFIG_DIR").unwrap_or_else(|| base.config_dir().join("lectern")),
-            state: named("LECTERN_STATE_DIR").unwrap_or_else(|| state.join("lectern")),
+            config: env_path("LECTERN_CONFIG_DIR").unwrap_or_else(|| base.config_dir().join("lectern")),
+            state: env_path("LECTERN_STATE_DIR").unwrap_or_else(|| state.join("lectern")),
         })
     }
 
-    /// Returns the file with the saved connections.
+    /// Returns the path of the file that stores connection profiles.
     pub(crate) fn profiles(&self) -> PathBuf {
         self.config.join("profiles.toml")
     }
 
-    /// Returns the file with the tokens.
+    /// Returns the path of the file that stores tokens.
     pub(crate) fn tokens(&self) -> PathBuf {
         self.state.join("tokens.toml")
     }

@@ -1,4 +1,4 @@
-//! Downloads. A file is written under a hidden name, continued after a break, verified, and only then given its name.
+//! Resumable downloads. Data is written to a hidden file, which is renamed only after its digest has been verified.
 
 use std::fs;
 use std::io::{self, SeekFrom};
@@ -13,20 +13,22 @@ use tokio::time::{Instant, timeout};
 use tonic::{Request, Status};
 
 use crate::backoff::Backoff;
-use crate::call::{describe, in_time};
-use crate::diagnosis::why_unreachable;
-use crate::error::{Verdict, final_error, judge, reason_of};
+use crate::call::{root_cause, timeout_message};
+use crate::diagnosis::diagnose_unreachable;
+use crate::error::{FailureKind, classify_failure, final_error, server_reason};
 use crate::nodes::Node;
-use crate::partial_file::{hidden_beside, in_the_way, put_in_place};
-use crate::upload::{OnProgress, Progress, SLOW_LINE, malformed};
+use crate::partial_file::{file_exists_error, move_into_place, temp_path_for};
+use crate::upload::{OnProgress, Progress, SLOW_LINK_TIMEOUT, malformed};
 use crate::{Client, ClientError, private_file};
 
-/// The shortest time after which a silent node counts as dead. If a download has to wait for its turn, the node says so every
-/// five seconds.
-const SILENCE: Duration = Duration::from_secs(10);
+/// The minimum time to wait for a message before treating the node as dead. While a download waits in the node's queue,
+/// the node sends a message every five seconds.
+const MIN_IDLE_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Downloads a file to `destination`, which must not exist unless `overwrite`. The bytes go to a hidden file beside it,
-/// which is verified and then renamed. After a break, this call or a later one continues the download.
+/// Downloads a file to `destination`, which must not exist unless `overwrite` is set.
+///
+/// The data goes to a hidden file in the same directory, which is verified and then renamed. If the transfer is
+/// interrupted, this call or a later one resumes it.
 pub async fn download(
     client: &Client,
     file_id: &str,
@@ -35,17 +37,17 @@ pub async fn download(
     progress: OnProgress<'_>,
 ) -> Result<v1::FileRef, ClientError> {
     if !overwrite && destination.symlink_metadata().is_ok() {
-        return Err(in_the_way(destination));
+        return Err(file_exists_error(destination));
     }
-    let mut part = Part::open(destination, file_id).await?;
+    let mut part = PartialFile::open(destination, file_id).await?;
     let mut backoff = Backoff::new(client.options().max_backoff);
     let mut avoid = Vec::new();
-    let mut patient: Option<Client> = None;
+    let mut slow_link_client: Option<Client> = None;
     let file = loop {
         client.discover();
-        let caller = patient.as_ref().unwrap_or(client);
+        let caller = slow_link_client.as_ref().unwrap_or(client);
         let node = caller.nodes().pick(false, &avoid);
-        let (before, begun) = (part.bytes, Instant::now());
+        let (before, started) = (part.bytes, Instant::now());
         let interruption = match part.fetch(caller, &node, file_id, progress).await {
             Ok(file) => {
                 let leader = caller.leader();
@@ -55,7 +57,7 @@ pub async fn download(
             Err(Interruption::Local(error)) => return Err(error),
             Err(Interruption::Remote(status)) => status,
         };
-        if judge(&interruption) == Verdict::Final {
+        if classify_failure(&interruption) == FailureKind::Final {
             return Err(final_error(&interruption));
         }
         client.update_link(|link| link.retrying(std::time::Instant::now(), interruption.message()));
@@ -63,13 +65,13 @@ pub async fn download(
             backoff = Backoff::new(client.options().max_backoff);
         }
         let chunks = |bytes: u64| bytes / CHUNK_BYTES as u64;
-        let silence = begun.max(part.heard).elapsed();
-        if chunks(part.bytes) <= chunks(before) && silence >= client.options().attempt_timeout {
-            // The line may be so slow that a chunk takes longer than a node is waited for.
-            patient = patient.or_else(|| client.patient(SLOW_LINE).ok());
+        let idle_time = started.max(part.last_message_at).elapsed();
+        if chunks(part.bytes) <= chunks(before) && idle_time >= client.options().attempt_timeout {
+            // The network may be so slow that one chunk takes longer than the timeout. Switch to longer timeouts.
+            slow_link_client = slow_link_client.or_else(|| client.with_longer_timeouts(SLOW_LINK_TIMEOUT).ok());
         }
-        if part.heard.elapsed() >= patience(client) {
-            return Err(why_unreachable(client, reason_of(&interruption), interruption.message()).await);
+        if part.last_message_at.elapsed() >= stall_timeout(client) {
+            return Err(diagnose_unreachable(client, server_reason(&interruption), interruption.message()).await);
         }
         if avoid.len() + 1 >= client.addresses().len() {
             avoid.clear();
@@ -81,10 +83,10 @@ pub async fn download(
     Ok(file)
 }
 
-/// Returns how long a download continues without hearing from a node.
-fn patience(client: &Client) -> Duration {
+/// Returns how long a download keeps retrying without a message from any node.
+fn stall_timeout(client: &Client) -> Duration {
     let options = client.options();
-    if client.nodes().ever_answered() { options.transfer_patience } else { options.first_contact_deadline }
+    if client.nodes().ever_answered() { options.transfer_timeout } else { options.first_contact_deadline }
 }
 
 /// The reason why a stream ended early.
@@ -99,20 +101,20 @@ impl From<Status> for Interruption {
     }
 }
 
-/// The part of a file that has arrived.
-struct Part {
+/// A partly downloaded file.
+struct PartialFile {
     path: PathBuf,
     file: File,
     hasher: blake3::Hasher,
     bytes: u64,
-    /// The time of the last message. A node also sends one while a download waits for its turn.
-    heard: Instant,
+    /// When the last message arrived. Nodes also send messages while a download waits in their queue.
+    last_message_at: Instant,
 }
 
-impl Part {
-    /// Opens what an earlier attempt left, in whole chunks.
+impl PartialFile {
+    /// Opens or creates the partial file. Keeps the complete chunks from any earlier download.
     async fn open(destination: &Path, file_id: &str) -> Result<Self, ClientError> {
-        let (path, file) = own_part(destination, file_id)?;
+        let (path, file) = lock_partial_file(destination, file_id)?;
         let opened = async {
             let mut file = File::from_std(file);
             let whole = file.metadata().await?.len() / CHUNK_BYTES as u64 * CHUNK_BYTES as u64;
@@ -128,10 +130,10 @@ impl Part {
             }
         };
         let (file, hasher, bytes) = opened.await.map_err(|error: io::Error| ClientError::io(&path, error))?;
-        Ok(Self { path, file, hasher, bytes, heard: Instant::now() })
+        Ok(Self { path, file, hasher, bytes, last_message_at: Instant::now() })
     }
 
-    /// Reads from one node until the end of the file.
+    /// Downloads the rest of the file from one node.
     async fn fetch(
         &mut self,
         client: &Client,
@@ -139,32 +141,32 @@ impl Part {
         file_id: &str,
         progress: OnProgress<'_>,
     ) -> Result<v1::FileRef, Interruption> {
-        self.back_to_whole_chunks().await.map_err(Interruption::Local)?;
-        let begins_within = client.options().attempt_timeout;
-        let silence = begins_within.max(SILENCE);
-        let late = |patience| move |_| Status::unavailable(format!("{}: {}", node.address, in_time(patience)));
+        self.truncate_to_whole_chunks().await.map_err(Interruption::Local)?;
+        let start_timeout = client.options().attempt_timeout;
+        let idle_timeout = start_timeout.max(MIN_IDLE_TIMEOUT);
+        let timed_out = |limit| move |_| Status::unavailable(format!("{}: {}", node.address, timeout_message(limit)));
         let unreachable =
-            |error: tonic::transport::Error| Status::unavailable(format!("{}: {}", node.address, describe(&error)));
-        let (number, channel) = node.channel().await.map_err(unreachable)?;
-        let asked = async {
+            |error: tonic::transport::Error| Status::unavailable(format!("{}: {}", node.address, root_cause(&error)));
+        let (connection_id, channel) = node.channel().await.map_err(unreachable)?;
+        let start = async {
             let mut request = Request::new(v1::DownloadRequest { file_id: file_id.into(), offset: self.bytes });
-            client.authorise(node, (number, &channel), request.metadata_mut()).await?;
+            client.authorise(node, (connection_id, &channel), request.metadata_mut()).await?;
             FileServiceClient::new(channel).download(request).await
         };
-        let asked = timeout(begins_within, asked).await.map_err(late(begins_within));
-        let mut stream = match asked {
+        let result = timeout(start_timeout, start).await.map_err(timed_out(start_timeout));
+        let mut stream = match result {
             Ok(Ok(response)) => response.into_inner(),
             Ok(Err(status)) | Err(status) => {
-                if reason_of(&status).is_none() {
-                    node.forget(number).await;
+                if server_reason(&status).is_none() {
+                    node.drop_connection(connection_id).await;
                 }
                 return Err(status.into());
             }
         };
-        client.nodes().answered(&node.address);
+        client.nodes().record_response_from(&node.address);
         let mut file: Option<v1::FileRef> = None;
-        while let Some(message) = timeout(silence, stream.message()).await.map_err(late(silence))?? {
-            self.heard = Instant::now();
+        while let Some(message) = timeout(idle_timeout, stream.message()).await.map_err(timed_out(idle_timeout))?? {
+            self.last_message_at = Instant::now();
             file = message.file.or(file);
             self.append(&message.data).await.map_err(Interruption::Local)?;
             let bytes_total = file.as_ref().map_or(self.bytes, |file| file.size);
@@ -184,8 +186,9 @@ impl Part {
         Ok(())
     }
 
-    /// Cuts the file to whole chunks, because a stream starts at one. A chunk that broke off is fetched again.
-    async fn back_to_whole_chunks(&mut self) -> Result<(), ClientError> {
+    /// Truncates the file to a chunk boundary, because a download stream must start at one. The incomplete chunk is
+    /// downloaded again.
+    async fn truncate_to_whole_chunks(&mut self) -> Result<(), ClientError> {
         let whole = self.bytes / CHUNK_BYTES as u64 * CHUNK_BYTES as u64;
         if whole == self.bytes {
             return Ok(());
@@ -209,10 +212,10 @@ impl Part {
         Ok(())
     }
 
-    /// Verifies the file and gives it its name.
+    /// Verifies the file's size and digest, then moves it to `destination`.
     async fn finish(mut self, destination: &Path, overwrite: bool, file: &v1::FileRef) -> Result<(), ClientError> {
         if self.bytes != file.size || self.hasher.finalize().as_bytes()[..] != file.digest[..] {
-            // It is useless to a later attempt.
+            // Delete the corrupt file, so that a later download doesn't resume from it.
             let _ = fs::remove_file(&self.path);
             let message = format!("{} arrived damaged", file.name);
             return Err(ClientError::DigestMismatch { message });
@@ -222,13 +225,13 @@ impl Part {
             self.file.sync_all().await
         };
         stored.await.map_err(|error: io::Error| ClientError::io(destination, error))?;
-        put_in_place(&self.path, destination, overwrite)
+        move_into_place(&self.path, destination, overwrite)
     }
 }
 
-/// Opens the hidden file for a download and locks it. Another process that downloads the same file gets another one,
-/// since two writers would spoil it.
-fn own_part(destination: &Path, file_id: &str) -> Result<(PathBuf, fs::File), ClientError> {
+/// Opens and locks the hidden file for a download. If another process holds the lock, uses a different file name,
+/// because two writers would corrupt the file.
+fn lock_partial_file(destination: &Path, file_id: &str) -> Result<(PathBuf, fs::File), ClientError> {
     if destination.file_name().is_none() {
         return Err(ClientError::local_file(format!("{} is not the name of a file", destination.display())));
     }
@@ -239,10 +242,10 @@ fn own_part(destination: &Path, file_id: &str) -> Result<(PathBuf, fs::File), Cl
     std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
     let mut number = 1;
     loop {
-        let path = hidden_beside(destination, &format!("{safe_id}.{number}.part"));
+        let path = temp_path_for(destination, &format!("{safe_id}.{number}.part"));
         let part = options.open(&path).map_err(|error| ClientError::io(&path, error))?;
-        // A file that is gone by now was finished while it was opened.
-        if private_file::take(&part) && path.exists() {
+        // If the path no longer exists, another process finished this download while we were opening the file.
+        if private_file::try_lock(&part) && path.exists() {
             return Ok((path, part));
         }
         number += 1;
@@ -254,13 +257,13 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn two_who_fetch_the_same_file_at_once_do_not_write_into_one() {
+    async fn concurrent_downloads_use_separate_files() {
         let dir = tempfile::tempdir().unwrap();
         let destination = dir.path().join("notes.pdf");
-        let mut first = Part::open(&destination, "F1").await.unwrap();
+        let mut first = PartialFile::open(&destination, "F1").await.unwrap();
         first.append(b"half of it").await.unwrap();
         first.file.flush().await.unwrap();
-        let second = Part::open(&destination, "F1").await.unwrap();
+        let second = PartialFile::open(&destination, "F1").await.unwrap();
         assert_ne!(first.path, second.path);
         assert_eq!(fs::read(&first.path).unwrap(), b"half of it");
     }

@@ -1,4 +1,4 @@
-//! Errors of the client: what happened, and what to do about it.
+//! The client's error type, with advice for the user and an exit code for each error.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -7,158 +7,166 @@ use std::path::{Path, PathBuf};
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
-/// The reason if no node answered.
+/// The error reason when no node responded.
 pub const UNREACHABLE: &str = "UNREACHABLE";
-/// The reason if the cluster answers and no tutor does.
+/// The error reason when the cluster is reachable but no tutor is.
 pub const TUTOR_AWAY: &str = "TUTOR_AWAY";
-/// The reason if the token belongs to another cluster than the one that is called.
+/// The error reason when the token was issued by a different cluster than the one being called.
 pub(crate) const OTHER_CLUSTER: &str = "OTHER_CLUSTER";
 
-/// The fact of a refusal that says what to do about it.
-const ADVICE: &str = "advice";
+/// The metadata key under which a refusal carries advice for the user.
+const ADVICE_KEY: &str = "advice";
 
-/// One bad row of an import.
+/// An invalid row in an imported file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BadRow {
-    /// The place in the file: `line 12`.
-    pub place: String,
-    /// The problem, in words.
+    /// The row's location in the file, such as `line 12`.
+    pub location: String,
+    /// Describes why the row is invalid.
     pub message: String,
 }
 
-/// A reason why something was not done. [`ClientError::advice`] says what to do, [`ClientError::exit_code`] is the exit
-/// code of a program.
+/// An error from the client. [`ClientError::advice`] tells the user what to do, and [`ClientError::exit_code`] gives
+/// the process exit code.
 #[derive(Debug, thiserror::Error)]
 pub enum ClientError {
-    /// The cluster refused; nothing was changed.
+    /// The cluster refused the request. Nothing was changed.
     #[error("{message}")]
     Refused {
         /// The canonical gRPC code.
         code: Code,
-        /// The reason for programs: `PAST_LOCK_DATE`.
+        /// The machine-readable reason, such as `PAST_LOCK_DATE`.
         reason: String,
-        /// The reason for people.
+        /// The human-readable message.
         message: String,
-        /// Further facts, such as the limit that was exceeded.
+        /// Extra details, such as the limit that was exceeded.
         metadata: BTreeMap<String, String>,
-        /// For imports: the bad rows that fit in an error; the count is in `metadata["rows_total"]`.
+        /// The invalid rows of an import, as many as fit in the error. The total is in `metadata["rows_total"]`.
         rows: Vec<BadRow>,
     },
-    /// No token, or one that is unknown, expired or revoked.
+    /// The token is missing, unknown, expired or revoked.
     #[error("{message}")]
     NotSignedIn {
-        /// The problem, in words.
+        /// The human-readable message.
         message: String,
     },
-    /// No node answered before the deadline, or none could do it. Nothing was changed, or repeating it is harmless.
+    /// No node could handle the request before the deadline. Either nothing was changed, or the request is safe to
+    /// repeat.
     #[error("{}{message}", if reason == UNREACHABLE { "cannot reach the server: " } else { "" })]
     Unreachable {
-        /// `NO_LEADER`, `NO_QUORUM`, `BUSY`…; `UNREACHABLE` if no node answered, `UNTRUSTED` if certificates did not fit.
+        /// The server's reason, such as `NO_LEADER`, `NO_QUORUM` or `BUSY`. It is `UNREACHABLE` if no node responded,
+        /// and `UNTRUSTED` if a certificate was rejected.
         reason: String,
-        /// The result of the last attempt.
+        /// The last attempt's error message.
         message: String,
-        /// Advice that is more exact than that for the reason.
+        /// Overrides the default advice for `reason`.
         advice: Option<String>,
     },
-    /// A change was sent and its answer never came.
+    /// A write was sent but no response arrived, so it may or may not have been applied.
     #[error("no answer came, so the change may or may not have been made: {message}")]
     OutcomeUnknown {
-        /// The idempotency key: the same request with it is safe, and its answer is the outcome. `None` for changes
+        /// The idempotency key. Resending the request with this key is safe and returns the outcome. `None` for writes
         /// without a key, such as a sign-in.
         key: Option<String>,
-        /// The result of the last attempt.
+        /// The last attempt's error message.
         message: String,
-        /// Advice that is more exact than that to repeat it.
+        /// Overrides the default advice, which is to repeat the request.
         advice: Option<String>,
     },
-    /// The cluster did not answer. The work waits on this machine and is not submitted.
+    /// The cluster didn't respond, so the work was queued in the outbox. It is not submitted yet.
     #[error("{message}")]
     Queued {
-        /// The problem, in words.
+        /// The human-readable message.
         message: String,
     },
-    /// The assignment is closed. The cluster keeps the work as a late-work request; it is not submitted.
+    /// The assignment is closed. The cluster saved the work as a late-work request instead of a submission.
     #[error("{message}")]
     PastLockDate {
-        /// The problem, in words.
+        /// The human-readable message.
         message: String,
     },
-    /// The arguments make no sense.
+    /// The arguments are invalid.
     #[error("{message}")]
     Usage {
-        /// The problem, in words.
+        /// The human-readable message.
         message: String,
     },
-    /// A file of this machine cannot be used for this.
+    /// A local file can't be used, for example because it is too large.
     #[error("{message}")]
     LocalFile {
-        /// The problem, in words.
+        /// The human-readable message.
         message: String,
     },
-    /// The local disk failed.
+    /// Reading or writing a local file failed.
     #[error("{}: {source}", path.display())]
     Io {
-        /// The file.
+        /// The file's path.
         path: PathBuf,
-        /// The failure.
+        /// The underlying I/O error.
         source: io::Error,
     },
-    /// A file does not match its digest: it changed while it was read, or arrived damaged.
+    /// A file doesn't match its digest. It either changed while being read or was corrupted in transit.
     #[error("{message}")]
     DigestMismatch {
-        /// The problem, in words.
+        /// The human-readable message.
         message: String,
     },
 }
 
 impl ClientError {
-    /// Makes the error for a wrong argument.
+    /// Creates an error for an invalid argument.
     pub fn usage(message: impl Into<String>) -> Self {
         Self::Usage { message: message.into() }
     }
 
-    /// Makes the error for a local file that cannot be used.
+    /// Creates an error for a local file that can't be used.
     pub fn local_file(message: impl Into<String>) -> Self {
         Self::LocalFile { message: message.into() }
     }
 
-    /// Makes a refusal without asking the cluster, by the reason that the cluster would give.
+    /// Creates a refusal locally, without calling the cluster. Use the code and reason that the cluster would return.
     pub fn refused(code: Code, reason: &str, message: impl Into<String>) -> Self {
         let (reason, message) = (reason.to_owned(), message.into());
         Self::Refused { code, reason, message, metadata: BTreeMap::new(), rows: Vec::new() }
     }
 
-    /// Makes the error for no answer from any node.
+    /// Creates an error for a request that no node responded to.
     pub(crate) fn unreachable(message: impl Into<String>) -> Self {
-        Self::not_done(UNREACHABLE, message)
+        Self::unavailable(UNREACHABLE, message)
     }
 
-    /// Makes the error for what no node could do before the deadline.
-    pub fn not_done(reason: &str, message: impl Into<String>) -> Self {
+    /// Creates an `Unreachable` error with the given reason, for a request that no node could handle in time.
+    pub fn unavailable(reason: &str, message: impl Into<String>) -> Self {
         Self::Unreachable { reason: reason.into(), message: message.into(), advice: None }
     }
 
-    /// Makes the error for a change whose answer was lost. `key` is its idempotency key.
+    /// Creates an error for a write whose response was lost. `key` is the write's idempotency key.
     pub fn outcome_unknown(key: Option<String>, message: impl Into<String>) -> Self {
         Self::OutcomeUnknown { key, message: message.into(), advice: None }
     }
 
-    /// Replaces the advice if nobody answered. Other errors stay as they are.
+    /// Sets the advice on an `Unreachable` or `OutcomeUnknown` error. Other errors are returned unchanged.
     #[must_use]
-    pub fn advised(mut self, words: impl Into<String>) -> Self {
+    pub fn with_advice(mut self, text: impl Into<String>) -> Self {
         if let Self::Unreachable { advice, .. } | Self::OutcomeUnknown { advice, .. } = &mut self {
-            *advice = Some(words.into());
+            *advice = Some(text.into());
         }
         self
     }
 
-    /// Makes the error for a failure of the local disk.
+    /// Creates an error for failed I/O on the local file at `path`.
     pub fn io(path: impl AsRef<Path>, source: io::Error) -> Self {
         Self::Io { path: path.as_ref().into(), source }
     }
 
-    /// Returns the exit code of a program: 1 refused, 2 usage, 3 not signed in, 4 unreachable or no quorum, 5 kept and not
-    /// submitted, 6 outcome unknown.
+    /// Returns the process exit code for this error:
+    ///
+    /// - 1: refused, or a problem with a file
+    /// - 2: invalid usage
+    /// - 3: not signed in
+    /// - 4: cluster unreachable, or no quorum
+    /// - 5: work saved but not submitted
+    /// - 6: outcome unknown
     pub fn exit_code(&self) -> u8 {
         match self {
             Self::Refused { reason, .. } if reason == OTHER_CLUSTER => 3,
@@ -171,8 +179,8 @@ impl ClientError {
         }
     }
 
-    /// Returns the reason for programs: the server's, or one of `NOT_SIGNED_IN`, `QUEUED`, `PAST_LOCK_DATE`, `OUTCOME_UNKNOWN`,
-    /// `USAGE`, `LOCAL_FILE`, `DIGEST_MISMATCH`.
+    /// Returns the machine-readable reason. This is either the server's reason or one of `NOT_SIGNED_IN`, `QUEUED`,
+    /// `PAST_LOCK_DATE`, `OUTCOME_UNKNOWN`, `USAGE`, `LOCAL_FILE` and `DIGEST_MISMATCH`.
     pub fn reason(&self) -> &str {
         match self {
             Self::Refused { reason, .. } | Self::Unreachable { reason, .. } => reason,
@@ -186,26 +194,27 @@ impl ClientError {
         }
     }
 
-    /// Tells whether the cluster refused for this reason.
+    /// Returns true if this error is a refusal with the given reason.
     pub fn is_refused_for(&self, reason: &str) -> bool {
-        matches!(self, Self::Refused { reason: own, .. } if own == reason)
+        matches!(self, Self::Refused { reason: actual, .. } if actual == reason)
     }
 
-    /// Tells whether the refusal is final. Otherwise the same attempt can continue later.
-    pub fn is_refused_for_good(&self) -> bool {
+    /// Returns true if this error is a permanent refusal. `DISKS_FULL` and `OTHER_CLUSTER` are not permanent, because
+    /// the same request may succeed later.
+    pub fn is_permanent_refusal(&self) -> bool {
         matches!(self, Self::Refused { reason, .. } if !matches!(&**reason, "DISKS_FULL" | OTHER_CLUSTER))
     }
 
-    /// Tells whether trying again later may help without any change.
+    /// Returns true if retrying the same request later may succeed.
     pub fn is_transient(&self) -> bool {
         matches!(self, Self::Unreachable { .. } | Self::OutcomeUnknown { .. })
     }
 
-    /// Returns what to do about it; empty if there is nothing to add to the message.
+    /// Returns advice for the user, or an empty string if there is nothing to add to the message.
     pub fn advice(&self) -> String {
         match self {
             Self::Refused { reason, metadata, .. } => {
-                metadata.get(ADVICE).cloned().unwrap_or_else(|| refusal_advice(reason).into())
+                metadata.get(ADVICE_KEY).cloned().unwrap_or_else(|| refusal_advice(reason).into())
             }
             Self::NotSignedIn { .. } => "sign in with `sign-in USERNAME`".into(),
             Self::Unreachable { advice: Some(advice), .. } | Self::OutcomeUnknown { advice: Some(advice), .. } => {
@@ -283,58 +292,58 @@ fn unreachable_advice(reason: &str) -> &'static str {
     }
 }
 
-/// The meaning of a failed attempt.
+/// Classifies a failed attempt, to decide whether and how to retry it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Verdict {
-    /// Nothing was changed: try again.
-    NotDone,
-    /// The change may have been made: try again with the same key.
-    Unknown,
-    /// The node failed: try a few others. The change may have been made.
-    Failed,
-    /// The answer is final.
+pub(crate) enum FailureKind {
+    /// The request wasn't applied. It is safe to retry.
+    NotApplied,
+    /// The write may have been applied. Retry with the same idempotency key.
+    MaybeApplied,
+    /// The node failed, and the write may have been applied. Retry on a few other nodes.
+    NodeFailed,
+    /// The error is final. Don't retry.
     Final,
 }
 
-/// Reasons of UNAVAILABLE that say that nothing was changed.
-const NOT_DONE: [&str; 4] = ["NO_LEADER", "NO_QUORUM", "CLOCK_OFFSET", "STOPPING"];
+/// The reasons for an `UNAVAILABLE` status that guarantee that the request wasn't applied.
+const NOT_APPLIED_REASONS: [&str; 4] = ["NO_LEADER", "NO_QUORUM", "CLOCK_OFFSET", "STOPPING"];
 
-/// Returns the reason in a status; `None` if the transport made the status, and no node.
-pub(crate) fn reason_of(status: &Status) -> Option<String> {
+/// Returns the reason that a node attached to `status`, or `None` if the status came from the transport layer.
+pub(crate) fn server_reason(status: &Status) -> Option<String> {
     status.get_details_error_info().map(|info| info.reason).filter(|reason| !reason.is_empty())
 }
 
-/// Decides what a failed attempt means.
-pub(crate) fn judge(status: &Status) -> Verdict {
-    let reason = reason_of(status);
+/// Classifies the status of a failed attempt.
+pub(crate) fn classify_failure(status: &Status) -> FailureKind {
+    let reason = server_reason(status);
     match (status.code(), reason.as_deref()) {
-        (Code::Unavailable, Some(reason)) if NOT_DONE.contains(&reason) => Verdict::NotDone,
-        (Code::ResourceExhausted, Some("BUSY")) => Verdict::NotDone,
-        (Code::Unavailable | Code::DeadlineExceeded | Code::Cancelled, _) => Verdict::Unknown,
-        // Another node may have a search index.
+        (Code::Unavailable, Some(reason)) if NOT_APPLIED_REASONS.contains(&reason) => FailureKind::NotApplied,
+        (Code::ResourceExhausted, Some("BUSY")) => FailureKind::NotApplied,
+        (Code::Unavailable | Code::DeadlineExceeded | Code::Cancelled, _) => FailureKind::MaybeApplied,
+        // `NO_SEARCH_INDEX` counts as a node failure, because another node may have an index.
         (Code::Internal, _)
         | (Code::Unknown | Code::ResourceExhausted, None)
-        | (Code::FailedPrecondition, Some("NO_SEARCH_INDEX")) => Verdict::Failed,
-        _ => Verdict::Final,
+        | (Code::FailedPrecondition, Some("NO_SEARCH_INDEX")) => FailureKind::NodeFailed,
+        _ => FailureKind::Final,
     }
 }
 
-/// Turns a final status into an error.
+/// Converts a status that won't be retried into a `ClientError`.
 pub(crate) fn final_error(status: &Status) -> ClientError {
     let info = status.get_details_error_info();
     let (reason, metadata): (String, BTreeMap<String, String>) = match info {
         Some(info) => (info.reason, info.metadata.into_iter().collect()),
         None => (code_name(status.code()).to_owned(), BTreeMap::new()),
     };
-    // The message ends with the advice, for programs that do not know the fact.
-    let advice = metadata.get(ADVICE).map_or("", String::as_str);
+    // The server also appends the advice to the message, for clients that don't read the metadata. Strip it here.
+    let advice = metadata.get(ADVICE_KEY).map_or("", String::as_str);
     let message = status.message().strip_suffix(advice).and_then(|message| message.strip_suffix("; "));
     let message = message.unwrap_or(status.message()).to_owned();
     if status.code() == Code::Unauthenticated && matches!(&*reason, "NOT_SIGNED_IN" | "UNAUTHENTICATED") {
         return ClientError::NotSignedIn { message };
     }
     let rows = status.get_details_bad_request().map(|bad| bad.field_violations).unwrap_or_default();
-    let rows = rows.into_iter().map(|row| BadRow { place: row.field, message: row.description }).collect();
+    let rows = rows.into_iter().map(|row| BadRow { location: row.field, message: row.description }).collect();
     ClientError::Refused { code: status.code(), reason, message, metadata, rows }
 }
 
@@ -358,24 +367,24 @@ mod tests {
 
     use super::*;
 
-    fn refusal(message: &str, facts: &[(&str, &str)]) -> ClientError {
-        let facts: HashMap<_, _> =
-            facts.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
-        let details = ErrorDetails::with_error_info("NOT_FOUND", "lectern", facts);
+    fn refusal(message: &str, metadata: &[(&str, &str)]) -> ClientError {
+        let metadata: HashMap<_, _> =
+            metadata.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
+        let details = ErrorDetails::with_error_info("NOT_FOUND", "lectern", metadata);
         final_error(&Status::with_error_details(Code::NotFound, message, details))
     }
 
     #[test]
-    fn the_advice_of_a_node_is_told_once_and_apart_from_the_message() {
+    fn server_advice_is_stripped_from_message() {
         let advised = refusal("no group `a; b`; create it first", &[("advice", "create it first")]);
         assert_eq!((&*advised.to_string(), &*advised.advice()), ("no group `a; b`", "create it first"));
-        // A long message is cut before it comes to its advice.
-        let cut = refusal("no group `aaa…", &[("advice", "create it first")]);
-        assert_eq!((&*cut.to_string(), &*cut.advice()), ("no group `aaa…", "create it first"));
+        // A long message may be truncated before the advice.
+        let truncated = refusal("no group `aaa…", &[("advice", "create it first")]);
+        assert_eq!((&*truncated.to_string(), &*truncated.advice()), ("no group `aaa…", "create it first"));
     }
 
     #[test]
-    fn without_advice_of_the_node_the_reason_has_some() {
+    fn advice_falls_back_to_default_for_reason() {
         let plain = refusal("no module `labs`; sorry", &[]);
         assert_eq!(plain.to_string(), "no module `labs`; sorry");
         assert_eq!(plain.advice(), "check the name: the lists show everything that you can see");

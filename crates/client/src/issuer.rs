@@ -1,14 +1,15 @@
-//! The cluster that issued a token: no other one gets it.
+//! Ensures that a token is only sent to the cluster that issued it.
 //!
-//! An authority proves which cluster a node belongs to. Without one, a node says the id of its cluster first, once for each
-//! connection. A call to another cluster carries no token, and what needs one is refused with `OTHER_CLUSTER`.
+//! With TLS, the certificate authority proves which cluster a node belongs to. Without TLS, the client asks the node
+//! for its cluster id, once per connection. Calls to a different cluster are sent without the token, and calls that
+//! need a token fail with `OTHER_CLUSTER`.
 
 use tonic::metadata::MetadataMap;
 use tonic::transport::Channel;
 use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
 
-use crate::call::put_token;
+use crate::call::attach_token;
 use crate::error::OTHER_CLUSTER;
 use crate::nodes::Node;
 use crate::{Client, Secret};
@@ -16,55 +17,62 @@ use crate::{Client, Secret};
 /// The cluster that issued a token.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Issuer {
-    /// The cluster that is called: the token was given for it, or the authority proves it.
+    /// The cluster being called. Either the token was supplied for this cluster, or the CA proves that it is the
+    /// issuer.
     #[default]
-    Called,
-    /// The cluster with this id, or one that was restored from its backup.
+    Current,
+    /// The cluster with this id, or any cluster restored from its backup.
     Cluster(String),
-    /// A cluster with another authority than the one that is called.
-    Elsewhere,
+    /// A cluster with a different CA than the cluster being called.
+    OtherCa,
 }
 
-/// The token as one node may get it.
+/// Whether the token may be sent to a particular node.
 #[derive(Debug)]
-pub(crate) enum TokenFor {
-    /// The token; `None` if nobody is signed in.
-    Sent(Option<Secret>),
-    /// Another cluster issued it.
+pub(crate) enum TokenDecision {
+    /// Send this token. It is `None` if no user is signed in.
+    Allowed(Option<Secret>),
+    /// Don't send the token, because a different cluster issued it.
     Withheld,
 }
 
 impl Client {
-    /// Decides whether a node gets the token. `number` tells its connections apart.
-    pub(crate) async fn token_for(&self, node: &Node, number: u64, channel: &Channel) -> Result<TokenFor, Status> {
+    /// Decides whether the token may be sent to `node`. `connection_id` identifies `channel` among the node's
+    /// connections.
+    pub(crate) async fn token_for(
+        &self,
+        node: &Node,
+        connection_id: u64,
+        channel: &Channel,
+    ) -> Result<TokenDecision, Status> {
         let (token, issuer) = self.credentials();
         if token.is_none() {
-            return Ok(TokenFor::Sent(None));
+            return Ok(TokenDecision::Allowed(None));
         }
         let is_issuer = match issuer {
-            Issuer::Called => true,
-            Issuer::Cluster(id) => node.cluster_ids(number, channel).await?.contains(&id),
-            Issuer::Elsewhere => false,
+            Issuer::Current => true,
+            Issuer::Cluster(id) => node.cluster_ids(connection_id, channel).await?.contains(&id),
+            Issuer::OtherCa => false,
         };
-        Ok(if is_issuer { TokenFor::Sent(token) } else { TokenFor::Withheld })
+        Ok(if is_issuer { TokenDecision::Allowed(token) } else { TokenDecision::Withheld })
     }
 
-    /// Puts the token into the metadata of a call that needs one.
+    /// Adds the token to the metadata of a call that needs one. Fails if `node` belongs to a different cluster.
     pub(crate) async fn authorise(
         &self,
         node: &Node,
-        (number, channel): (u64, &Channel),
+        (connection_id, channel): (u64, &Channel),
         metadata: &mut MetadataMap,
     ) -> Result<(), Status> {
-        match self.token_for(node, number, channel).await? {
-            TokenFor::Sent(token) => put_token(metadata, token.as_ref()),
-            TokenFor::Withheld => Err(other_cluster(&node.address)),
+        match self.token_for(node, connection_id, channel).await? {
+            TokenDecision::Allowed(token) => attach_token(metadata, token.as_ref()),
+            TokenDecision::Withheld => Err(other_cluster_status(&node.address)),
         }
     }
 }
 
-/// The refusal of what needs a token, at a node of another cluster.
-pub(crate) fn other_cluster(address: &str) -> Status {
+/// Creates the `OTHER_CLUSTER` refusal, for a call that needs a token but reached a node of a different cluster.
+pub(crate) fn other_cluster_status(address: &str) -> Status {
     let message = format!("{address} is not the server that you signed in to; your token was not sent there");
     let details = ErrorDetails::with_error_info(OTHER_CLUSTER, "lectern", []);
     Status::with_error_details(Code::Unauthenticated, message, details)

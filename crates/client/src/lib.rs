@@ -1,7 +1,10 @@
-//! The client library of Lectern. It finds the leader, repeats calls after failures with the same idempotency key,
-//! follows changes, transfers files, and keeps profiles and tokens. It has no user interface.
+//! Lectern's client library. It finds the leader, retries failed calls with the same idempotency key, streams events,
+//! transfers files, and stores profiles and tokens. It has no user interface.
 //!
-//! A program reads the server and the account from [`Profiles`], creates one [`Client`], and makes calls by request:
+//! Start with `Client` in `client.rs`. The retry loop is in `call.rs`, and `nodes.rs` chooses the node to call.
+//! `submit.rs` submits a student's work, and `outbox` queues it while the cluster is unreachable.
+//!
+//! A program loads the server address and account from [`Profiles`], creates one [`Client`], and passes requests to it:
 //!
 //! ```no_run
 //! use lectern_client::{Client, Dirs, Overrides, Profiles, v1};
@@ -23,8 +26,8 @@
 //! # }
 //! ```
 //!
-//! Failures are [`ClientError`]s. They say what happened, what to do ([`ClientError::advice`]), and with which code a
-//! program exits ([`ClientError::exit_code`]).
+//! Errors are returned as [`ClientError`]. Each error has a message, advice for the user ([`ClientError::advice`]) and
+//! a process exit code ([`ClientError::exit_code`]).
 
 mod address;
 mod backoff;
@@ -71,19 +74,19 @@ pub use local::{
 };
 pub use operator::OperatorKey;
 pub use options::ClientOptions;
-pub use profile::{ClusterIds, DEFAULT_PROFILE, Identity, Known, Overrides, Profile, Profiles, SavedToken};
-pub use retry::{Answered, ListedSecret, Made, RetryJournal};
+pub use profile::{ClusterIds, ClusterTrust, DEFAULT_PROFILE, Identity, Overrides, Profile, Profiles, SavedToken};
+pub use retry::{CreatedSecret, ListedSecret, RetryJournal, WriteOutcome};
 pub use save::{Destination, Saved, save};
 pub use secret::Secret;
-pub use submit::{HandIn, HandedIn, OnStage, Stage, hand_in, hand_in_once};
+pub use submit::{NewSubmission, OnStage, Stage, SubmitOutcome, submit_work, submit_work_once};
 pub use tonic::Code;
-pub use tutor::{Answering, Drafting, caution, cited_pages, cited_place, cited_places};
+pub use tutor::{AnswerStream, DraftStream, citation_label, cited_pages, merge_citations, model_disclaimer};
 pub use upload::{OnProgress, Progress, upload, upload_declared, upload_files};
 pub use watch::{EventStream, StatusStream, WatchItem};
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
-/// Reads this machine's clock, in Unix milliseconds.
+/// Returns this machine's current time, in Unix milliseconds.
 pub fn now_ms() -> i64 {
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     i64::try_from(now.as_millis()).unwrap_or(i64::MAX)

@@ -1,29 +1,29 @@
-//! The state of the connection, for people to see.
+//! Tracks the connection state that is shown to the user.
 
 use std::time::Instant;
 
-/// The state of the connection to the cluster, by the results of the last calls.
+/// The state of the connection to the cluster, based on the results of recent calls.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Link {
-    /// No server has answered yet.
+    /// No node has responded yet.
     Connecting,
-    /// A node answered.
+    /// A node responded.
     Up {
-        /// Its address.
+        /// The address of the node that responded.
         node: String,
-        /// The leader's address, where known.
+        /// The leader's address, if known.
         leader: Option<String>,
     },
-    /// Calls are being repeated.
+    /// Calls are failing and being retried.
     Retrying {
-        /// The start of the failures.
+        /// When the failures began.
         since: Instant,
-        /// The reason, in words.
+        /// The latest error message.
         reason: String,
     },
-    /// A call gave up.
+    /// A call ran out of retries.
     Down {
-        /// The reason, in words.
+        /// The error message of the call's last attempt.
         reason: String,
     },
 }
@@ -69,7 +69,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_link_keeps_the_moment_its_trouble_began() {
+    fn retrying_keeps_time_of_first_failure() {
         let start = Instant::now();
         let mut link = Link::Connecting;
         assert!(link.retrying(start, "refused"));

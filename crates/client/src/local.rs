@@ -1,4 +1,4 @@
-//! Local files before an upload: how they are found, named and digested.
+//! Prepares local files for upload: lists them, normalises their names and computes their digests.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ffi::OsStr;
@@ -15,61 +15,61 @@ use unicode_normalization::UnicodeNormalization as _;
 
 use crate::ClientError;
 
-/// The number of bytes that are read at a time.
-const READ_BYTES: usize = 256 * 1024;
+/// The buffer size for reading a file.
+const READ_BUFFER_BYTES: usize = 256 * 1024;
 
-/// The file that marks the folder of an assignment. It is not submitted.
+/// The file that marks a directory as belonging to an assignment. It is never submitted.
 pub const STARTER_FILE: &str = ".lectern.toml";
 
-/// Files of an ignored folder that are counted.
-const MOST_COUNTED: u64 = 100_000;
+/// Counting the files in an ignored directory stops after about this many.
+const MAX_COUNTED_FILES: u64 = 100_000;
 
-/// The problem with pipes, devices and directories.
+/// The error message for pipes, devices and directories.
 const NOT_REGULAR: &str = "it is not a regular file";
 
-/// A local file, and its name in the cluster.
+/// A local file and the name to upload it under.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LocalFile {
-    /// Its path.
+    /// The file's path on this machine.
     pub path: PathBuf,
-    /// A file name, or a relative path with `/` in a directory.
+    /// The name in the cluster: a file name, or a `/`-separated relative path if the file is part of a directory.
     pub name: String,
 }
 
 impl LocalFile {
-    /// Names a single file. Refuses directories, pipes and devices.
+    /// Creates an entry that is uploaded under the file's own name. Rejects directories, pipes and devices.
     pub fn new(path: impl Into<PathBuf>) -> Result<Self, ClientError> {
         let path = path.into();
-        let name = path.file_name().and_then(|name| name.to_str()).map(composed);
+        let name = path.file_name().and_then(|name| name.to_str()).map(to_nfc);
         let name = name.ok_or_else(|| not_utf8(&path))?;
-        // If the file cannot be examined, reading it will say why.
-        if path.metadata().is_ok_and(|there| !there.is_file()) {
+        // Ignore metadata errors here. Reading the file will report them later.
+        if path.metadata().is_ok_and(|metadata| !metadata.is_file()) {
             return Err(ClientError::io(path, io::Error::new(io::ErrorKind::InvalidInput, NOT_REGULAR)));
         }
         Ok(Self { path, name })
     }
 
-    /// Names a file by its relative path in a directory, whatever it is called on this machine.
+    /// Creates an entry that is uploaded as `name`, a relative path, regardless of the file's local name.
     pub fn named(path: impl Into<PathBuf>, name: &str) -> Self {
-        Self { path: path.into(), name: composed(name) }
+        Self { path: path.into(), name: to_nfc(name) }
     }
 }
 
-/// Something in a directory that is not submitted.
+/// A directory entry that can't be submitted, such as a broken link.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Skipped {
-    /// Its path.
+    /// The entry's path on this machine.
     pub path: PathBuf,
-    /// The reason, in words.
+    /// A human-readable explanation of why the entry was skipped.
     pub reason: String,
 }
 
-/// Something that the ignore rules of a directory leave out.
+/// A file or subdirectory that is excluded by ignore rules.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Ignored {
-    /// Its path in the directory; a folder ends with `/`.
+    /// The path relative to the listed directory. A subdirectory's path ends with `/`.
     pub name: String,
-    /// The number of files in a folder; 1 for a file.
+    /// The number of files in the subdirectory, or 1 for a file.
     pub files: u64,
 }
 
@@ -83,30 +83,32 @@ impl fmt::Display for Ignored {
     }
 }
 
-/// The files of a directory.
+/// The result of listing a directory recursively.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Walk {
-    /// The files in order of their names.
+    /// The files to submit, sorted by name.
     pub files: Vec<LocalFile>,
-    /// The files that cannot be submitted. `.git` is left out without a word.
+    /// The entries that can't be submitted. `.git` is left out silently and isn't listed here.
     pub skipped: Vec<Skipped>,
-    /// The files that ignore rules name, in order of their names.
+    /// The entries excluded by ignore rules, sorted by name.
     pub ignored: Vec<Ignored>,
 }
 
-/// Lists the files of a directory in order of their names, by the ignore rules in it (`.gitignore`, `.ignore`), without
-/// `.git` and `.lectern.toml`. Rules outside the directory do not count, so that the list is the same on every machine.
-/// Links to files inside the directory count as files; other links are skipped and listed.
+/// Lists a directory's files recursively, sorted by name. Leaves out `.git`, `.lectern.toml` and anything matched by
+/// the directory's `.gitignore` and `.ignore` files.
+///
+/// Ignore rules from outside the directory don't apply, so that the list is the same on every machine. Symlinks to
+/// files inside the directory count as files. Other symlinks are reported as skipped.
 pub fn walk_directory(root: &Path) -> Result<Walk, ClientError> {
     walk(root, true)
 }
 
-/// The same, with the files that ignore rules name.
+/// Like `walk_directory`, but doesn't apply ignore rules.
 pub fn walk_whole_directory(root: &Path) -> Result<Walk, ClientError> {
     walk(root, false)
 }
 
-fn walk(root: &Path, by_rules: bool) -> Result<Walk, ClientError> {
+fn walk(root: &Path, use_ignore_rules: bool) -> Result<Walk, ClientError> {
     let real_root = root.canonicalize().map_err(|error| ClientError::io(root, error))?;
     if !real_root.is_dir() {
         return Err(ClientError::local_file(format!("{} is not a directory", root.display())));
@@ -118,16 +120,16 @@ fn walk(root: &Path, by_rules: bool) -> Result<Walk, ClientError> {
         .git_global(false)
         .git_exclude(false)
         .require_git(false)
-        .git_ignore(by_rules)
-        .ignore(by_rules)
+        .git_ignore(use_ignore_rules)
+        .ignore(use_ignore_rules)
         .follow_links(false)
         .sort_by_file_name(Ord::cmp)
-        .filter_entry(|entry| !is_ours(entry.file_name()))
+        .filter_entry(|entry| !is_always_excluded(entry.file_name()))
         .build();
     let (mut folders, mut seen) = (Vec::new(), BTreeSet::new());
     for entry in entries {
         let entry = entry.map_err(|error| ClientError::io(root, io::Error::other(error)))?;
-        take_entry(&real_root, entry.path(), entry.path_is_symlink(), &mut walk)?;
+        add_entry(&real_root, entry.path(), entry.path_is_symlink(), &mut walk)?;
         if entry.file_type().is_some_and(|kind| kind.is_dir()) {
             folders.push(entry.path().to_owned());
         }
@@ -136,8 +138,8 @@ fn walk(root: &Path, by_rules: bool) -> Result<Walk, ClientError> {
     for folder in &folders {
         for entry in fs::read_dir(folder).map_err(|error| ClientError::io(folder, error))? {
             let path = entry.map_err(|error| ClientError::io(folder, error))?.path();
-            if !seen.contains(&path) && !path.file_name().is_some_and(is_ours) {
-                walk.ignored.extend(ignored(&real_root, &path));
+            if !seen.contains(&path) && !path.file_name().is_some_and(is_always_excluded) {
+                walk.ignored.extend(describe_ignored(&real_root, &path));
             }
         }
     }
@@ -146,21 +148,21 @@ fn walk(root: &Path, by_rules: bool) -> Result<Walk, ClientError> {
     Ok(walk)
 }
 
-/// Returns whether it is nobody's work: a repository's own folder, and what makes a folder that of an assignment.
-fn is_ours(name: &OsStr) -> bool {
+/// Returns true for `.git` and the assignment marker file, which aren't part of the student's work.
+fn is_always_excluded(name: &OsStr) -> bool {
     name == ".git" || name == STARTER_FILE
 }
 
-/// Returns what rules leave out. None for a folder without a file.
-fn ignored(root: &Path, path: &Path) -> Option<Ignored> {
+/// Describes an ignored path, counting its files if it is a directory. Returns `None` for a directory with no files.
+fn describe_ignored(root: &Path, path: &Path) -> Option<Ignored> {
     let name = path.strip_prefix(root).unwrap_or(path).to_string_lossy().into_owned();
-    // A link is one file, whatever it leads to.
+    // A symlink counts as one file, even if it points to a directory.
     if !path.symlink_metadata().ok()?.is_dir() {
         return Some(Ignored { name, files: 1 });
     }
     let (mut files, mut folders) = (0, vec![path.to_owned()]);
     while let Some(folder) = folders.pop()
-        && files < MOST_COUNTED
+        && files < MAX_COUNTED_FILES
     {
         for entry in fs::read_dir(folder).into_iter().flatten().flatten() {
             match entry.file_type() {
@@ -172,7 +174,7 @@ fn ignored(root: &Path, path: &Path) -> Option<Ignored> {
     (files > 0).then(|| Ignored { name: name + "/", files })
 }
 
-fn take_entry(root: &Path, path: &Path, is_link: bool, walk: &mut Walk) -> Result<(), ClientError> {
+fn add_entry(root: &Path, path: &Path, is_link: bool, walk: &mut Walk) -> Result<(), ClientError> {
     let skip = |reason: &str| Skipped { path: path.into(), reason: reason.into() };
     let real = match path.canonicalize() {
         Ok(real) => real,
@@ -199,11 +201,11 @@ fn take_entry(root: &Path, path: &Path, is_link: bool, walk: &mut Walk) -> Resul
 fn relative_name(root: &Path, path: &Path) -> Result<String, ClientError> {
     let relative = path.strip_prefix(root).unwrap_or(path);
     let parts: Option<Vec<_>> = relative.components().map(|part| part.as_os_str().to_str()).collect();
-    parts.map(|parts| composed(&parts.join("/"))).ok_or_else(|| not_utf8(path))
+    parts.map(|parts| to_nfc(&parts.join("/"))).ok_or_else(|| not_utf8(path))
 }
 
-/// Returns a name in the form that the cluster compares: macOS writes `ü` as two characters.
-fn composed(name: &str) -> String {
+/// Normalises a name to Unicode NFC, the form in which the cluster compares names. macOS writes `ü` as two code points.
+fn to_nfc(name: &str) -> String {
     name.nfc().collect()
 }
 
@@ -211,27 +213,27 @@ fn not_utf8(path: &Path) -> ClientError {
     ClientError::local_file(format!("{}: its name is not UTF-8; rename it", path.display()))
 }
 
-/// Opens a regular file. A pipe could wait for ever, and a device never end.
+/// Opens a file, failing unless it is a regular file. Reading a pipe could block forever, and a device may never end.
 pub fn open_regular(path: &Path) -> io::Result<File> {
     let refused = || io::Error::new(io::ErrorKind::InvalidInput, NOT_REGULAR);
     if !fs::metadata(path)?.is_file() {
         return Err(refused());
     }
     let file = File::open(path)?;
-    // The file may have been replaced after it was examined.
+    // Check again, in case the path was replaced since the first check.
     if file.metadata()?.is_file() { Ok(file) } else { Err(refused()) }
 }
 
-/// Reads a whole regular file of at most `limit` bytes.
+/// Reads a whole regular file. Fails if it is larger than `limit` bytes.
 pub fn read_regular(path: &Path, limit: u64) -> Result<Vec<u8>, ClientError> {
     let file = open_regular(path).map_err(|error| ClientError::io(path, error))?;
     read_at_most(file, path, limit)
 }
 
-/// Reads at most `limit` bytes; more are refused. `path` is for the error.
-pub fn read_at_most(from: impl io::Read, path: &Path, limit: u64) -> Result<Vec<u8>, ClientError> {
+/// Reads `reader` to the end. Fails if it has more than `limit` bytes. `path` is only used in error messages.
+pub fn read_at_most(reader: impl io::Read, path: &Path, limit: u64) -> Result<Vec<u8>, ClientError> {
     let mut bytes = Vec::new();
-    from.take(limit.saturating_add(1)).read_to_end(&mut bytes).map_err(|error| ClientError::io(path, error))?;
+    reader.take(limit.saturating_add(1)).read_to_end(&mut bytes).map_err(|error| ClientError::io(path, error))?;
     if bytes.len() as u64 > limit { Err(too_large(path, limit)) } else { Ok(bytes) }
 }
 
@@ -271,7 +273,7 @@ fn check_limits(files: &[LocalFile]) -> Result<(), ClientError> {
     })
 }
 
-/// Digests `files`. `progress` gets the number of bytes read so far, over all files.
+/// Returns the name, size and digest of each file. Calls `progress` with the total number of bytes read so far.
 pub async fn declare(
     files: &[LocalFile],
     progress: &(dyn Fn(u64) + Send + Sync),
@@ -287,34 +289,34 @@ pub async fn declare(
     Ok(declarations)
 }
 
-/// Returns the size and the BLAKE3 digest of a file, which is read in the background.
+/// Returns a file's size and BLAKE3 digest. The file is read on a blocking thread.
 pub(crate) async fn digest_file(
     path: &Path,
     progress: &(dyn Fn(u64) + Send + Sync),
 ) -> Result<(u64, [u8; 32]), ClientError> {
-    let (sender, mut pieces) = tokio::sync::mpsc::channel::<u64>(16);
+    let (sender, mut updates) = tokio::sync::mpsc::channel::<u64>(16);
     let owned = path.to_owned();
     let task = tokio::task::spawn_blocking(move || {
         digest_blocking(&owned, &|read| {
-            // A lost report does no harm: the next one says more.
+            // Progress updates are cumulative, so it's fine to drop one if the channel is full.
             let _ = sender.try_send(read);
         })
     });
-    while let Some(read) = pieces.recv().await {
+    while let Some(read) = updates.recv().await {
         progress(read);
     }
     task.await.unwrap_or_else(|error| Err(ClientError::io(path, io::Error::other(error))))
 }
 
 fn digest_blocking(path: &Path, progress: &dyn Fn(u64)) -> Result<(u64, [u8; 32]), ClientError> {
-    let trouble = |error| ClientError::io(path, error);
-    let mut file = open_regular(path).map_err(trouble)?;
+    let io_error = |error| ClientError::io(path, error);
+    let mut file = open_regular(path).map_err(io_error)?;
     let mut hasher = blake3::Hasher::new();
-    let mut buffer = vec![0; READ_BYTES];
+    let mut buffer = vec![0; READ_BUFFER_BYTES];
     let mut size = 0;
     // The file may be too large, or grow while it is read.
     while size <= MAX_FILE_BYTES {
-        let read = file.read(&mut buffer).map_err(trouble)?;
+        let read = file.read(&mut buffer).map_err(io_error)?;
         if read == 0 {
             return Ok((size, *hasher.finalize().as_bytes()));
         }
@@ -336,7 +338,7 @@ mod tests {
     }
 
     #[test]
-    fn a_directory_is_listed_in_order_by_its_own_ignore_rules() {
+    fn walk_applies_only_local_ignore_rules() {
         let dir = tempfile::tempdir().unwrap();
         let root = dir.path().join("hw3");
         write(dir.path(), ".gitignore", "*\n");
@@ -360,8 +362,9 @@ mod tests {
         assert!(whole.ignored.is_empty());
     }
 
+    /// macOS writes file names in decomposed form, but the cluster stores them composed.
     #[test]
-    fn a_name_from_a_mac_is_the_one_that_the_cluster_keeps() {
+    fn file_names_are_normalised_to_nfc() {
         let dir = tempfile::tempdir().unwrap();
         write(dir.path(), "u\u{308}ben/lo\u{308}sung.pdf", "1");
         let alone = LocalFile::new(dir.path().join("u\u{308}ben/lo\u{308}sung.pdf")).unwrap();
@@ -371,7 +374,7 @@ mod tests {
 
     #[cfg(unix)]
     #[test]
-    fn a_link_out_of_the_directory_is_left_out_and_told() {
+    fn walk_skips_and_reports_unsafe_symlinks() {
         use std::os::unix::fs::symlink;
         let dir = tempfile::tempdir().unwrap();
         let root = dir.path().join("hw3");
@@ -390,7 +393,7 @@ mod tests {
 
     #[cfg(unix)]
     #[tokio::test]
-    async fn what_never_ends_and_what_is_too_large_is_refused_at_once() {
+    async fn rejects_special_and_oversized_files() {
         for endless in ["/dev/zero", "/dev/fd", "/"] {
             assert!(open_regular(Path::new(endless)).is_err(), "{endless}");
             assert!(LocalFile::new(endless).is_err(), "{endless}");
@@ -406,7 +409,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_declaration_holds_what_b3sum_prints() {
+    async fn declaration_has_size_and_blake3_digest() {
         let dir = tempfile::tempdir().unwrap();
         let bytes: Vec<u8> = (0..700_000u32).map(|n| n.to_le_bytes()[1]).collect();
         fs::write(dir.path().join("f"), &bytes).unwrap();

@@ -1,4 +1,4 @@
-//! The known nodes: their addresses, a connection to each, and the choice of the next one.
+//! Tracks the cluster's known nodes, keeps a connection to each, and picks the node for the next call.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -10,21 +10,22 @@ use lectern_tls::{Connector, ProgramTls, Trust};
 use tonic::Status;
 use tonic::transport::{Channel, Endpoint};
 
-use crate::address::{normalise_endpoint, trust_of};
+use crate::address::{normalise_endpoint, resolve_trust};
 use crate::{ClientError, ClientOptions};
 
-/// The time after which the list of members is asked for again.
+/// How often the list of members is refreshed.
 const REDISCOVER_AFTER: Duration = Duration::from_secs(30);
 
-/// A node, and the connection to it if there is one.
+/// A cluster node, with a connection that is opened on first use.
 #[derive(Debug)]
 pub(crate) struct Node {
     pub(crate) address: String,
     endpoint: Endpoint,
     connector: Connector,
-    /// Locked while connecting, so that many calls share one connection. The number tells connections apart.
+    /// The current connection and its id, which increases with each reconnect. The lock is held while connecting, so
+    /// that concurrent calls share one connection.
     channel: tokio::sync::Mutex<(u64, Option<Channel>)>,
-    /// The ids of its cluster, and the connection on which it sent them.
+    /// The cluster ids that the node reported, cached with the id of the connection they arrived on.
     cluster_ids: tokio::sync::Mutex<(u64, Vec<String>)>,
 }
 
@@ -34,84 +35,85 @@ impl Node {
             .and_then(|endpoint| endpoint.user_agent(options.user_agent.clone()))
             .map_err(|error| ClientError::usage(format!("{address:?} is not an address: {error}")))?
             .connect_timeout(options.connect_timeout)
-            // A node that is stopped or cut off does not answer pings. So calls to it end instead of hanging.
+            // A stopped or partitioned node doesn't answer keep-alive pings, so calls to it fail instead of hanging.
             .http2_keep_alive_interval(options.attempt_timeout)
             .keep_alive_timeout(options.attempt_timeout.max(std::time::Duration::from_secs(1)));
         let (channel, cluster_ids) = Default::default();
         Ok(Arc::new(Self { address: address.into(), endpoint, connector, channel, cluster_ids }))
     }
 
-    /// Returns the connection, and connects first if there is none. The number is for [`Node::forget`].
+    /// Returns the connection and its id, connecting first if needed. If the connection fails, pass the id to
+    /// [`Node::drop_connection`].
     pub(crate) async fn channel(&self) -> Result<(u64, Channel), tonic::transport::Error> {
         let mut slot = self.channel.lock().await;
-        if let (number, Some(channel)) = &*slot {
-            return Ok((*number, channel.clone()));
+        if let (connection_id, Some(channel)) = &*slot {
+            return Ok((*connection_id, channel.clone()));
         }
         let channel = self.endpoint.connect_with_connector(self.connector.clone()).await?;
         *slot = (slot.0 + 1, Some(channel.clone()));
         Ok((slot.0, channel))
     }
 
-    /// Returns the id of its cluster, then those of the clusters that this was restored from. Asks once for each
-    /// connection.
-    pub(crate) async fn cluster_ids(&self, number: u64, channel: &Channel) -> Result<Vec<String>, Status> {
-        let mut said = self.cluster_ids.lock().await;
-        if said.0 != number {
-            let asked = ClusterServiceClient::new(channel.clone()).get_status(v1::GetStatusRequest {}).await;
-            let status = asked?.into_inner();
-            *said = (number, [status.cluster_id].into_iter().chain(status.predecessor_ids).collect());
+    /// Returns the id of the node's cluster, followed by the ids of the clusters it was restored from. The result is
+    /// cached per connection.
+    pub(crate) async fn cluster_ids(&self, connection_id: u64, channel: &Channel) -> Result<Vec<String>, Status> {
+        let mut cached = self.cluster_ids.lock().await;
+        if cached.0 != connection_id {
+            let response = ClusterServiceClient::new(channel.clone()).get_status(v1::GetStatusRequest {}).await;
+            let status = response?.into_inner();
+            *cached = (connection_id, [status.cluster_id].into_iter().chain(status.predecessor_ids).collect());
         }
-        Ok(said.1.clone())
+        Ok(cached.1.clone())
     }
 
     fn is_connected(&self) -> bool {
         self.channel.try_lock().is_ok_and(|slot| slot.1.is_some())
     }
 
-    /// Drops a connection that failed, unless there is a new one already.
-    pub(crate) async fn forget(&self, number: u64) {
+    /// Drops a failed connection, unless a newer connection has already replaced it.
+    pub(crate) async fn drop_connection(&self, connection_id: u64) {
         let mut slot = self.channel.lock().await;
-        if slot.0 == number {
+        if slot.0 == connection_id {
             slot.1 = None;
         }
     }
 }
 
-/// The known facts about the cluster.
+/// The client's current knowledge of the cluster.
 #[derive(Debug)]
-struct Known {
-    /// The way to recognise the cluster.
+struct NodesState {
+    /// How to verify the cluster's identity.
     trust: Trust,
-    /// The way to connect to its nodes.
+    /// Opens connections to the nodes, with or without TLS.
     connector: Connector,
     nodes: BTreeMap<String, Arc<Node>>,
-    /// The order in which nodes are tried: first the given ones, then the others.
+    /// The order in which nodes are tried: configured addresses first, then discovered ones.
     order: Vec<String>,
-    /// The addresses of the members, by the last answer of a node that has a leader.
+    /// The members' addresses, as last reported by a node that had a leader.
     members: Vec<String>,
     leader: Option<String>,
-    /// The node that answered last.
+    /// The index in `order` of the node that responded last.
     current: usize,
-    /// A node has answered.
+    /// True once any node has responded.
     answered: bool,
-    /// The time at which members were last asked for.
-    discovered: Option<Instant>,
+    /// When the list of members was last requested.
+    last_discovery: Option<Instant>,
 }
 
-/// The nodes, shared by all clones of a client.
+/// The known nodes, shared by all clones of a client.
 #[derive(Debug)]
 pub(crate) struct Nodes {
-    known: Mutex<Known>,
+    state: Mutex<NodesState>,
 }
 
 impl Nodes {
     pub(crate) fn new(options: &ClientOptions) -> Result<Self, ClientError> {
-        let trust = trust_of(&options.endpoints, &options.trust)?;
+        let trust = resolve_trust(&options.endpoints, &options.trust)?;
         let connector = match ProgramTls::new(&trust, options.certificate.as_ref()) {
             Some(tls) => Connector::tls(move || tls.config()),
-            None => Connector::clear(),
+            None => Connector::plaintext(),
         };
-        let mut known = Known {
+        let mut state = NodesState {
             trust,
             connector,
             nodes: BTreeMap::new(),
@@ -120,89 +122,93 @@ impl Nodes {
             leader: None,
             current: 0,
             answered: false,
-            discovered: None,
+            last_discovery: None,
         };
         for text in &options.endpoints {
-            known.learn(text, options)?;
+            state.learn(text, options)?;
         }
-        if known.order.is_empty() {
+        if state.order.is_empty() {
             return Err(ClientError::usage("no server is known; run `connect lectern://HOST:PORT` first"));
         }
-        Ok(Self { known: Mutex::new(known) })
+        Ok(Self { state: Mutex::new(state) })
     }
 
-    /// Replaces these nodes by others.
-    pub(crate) fn give_way_to(&self, others: Self) {
-        *self.known() = others.known.into_inner().unwrap_or_else(PoisonError::into_inner);
+    /// Replaces all known nodes and trust settings with those of `others`.
+    pub(crate) fn replace_with(&self, others: Self) {
+        *self.state() = others.state.into_inner().unwrap_or_else(PoisonError::into_inner);
     }
 
-    fn known(&self) -> MutexGuard<'_, Known> {
-        // No code panics with the lock, and the value is valid after every statement.
-        self.known.lock().unwrap_or_else(PoisonError::into_inner)
+    fn state(&self) -> MutexGuard<'_, NodesState> {
+        // Poisoning can be ignored: nothing panics while holding the lock, and the state is valid after every
+        // statement.
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Adds the address of a member, unless it would be called in clear text.
+    /// Adds a member's address, unless connecting to it would need clear text over a network.
     pub(crate) fn learn(&self, address: &str, options: &ClientOptions) {
         // An invalid address is ignored.
-        let _ = self.known().learn(address, options);
+        let _ = self.state().learn(address, options);
     }
 
-    /// Notes the addresses of the members.
+    /// Replaces the list of members, and adds any new addresses to the known nodes.
     pub(crate) fn set_members<'a>(&self, addresses: impl Iterator<Item = &'a str>, options: &ClientOptions) {
-        let mut known = self.known();
-        let members = addresses.filter_map(|address| known.learn(address, options).ok()).collect();
-        known.members = members;
+        let mut state = self.state();
+        let members = addresses.filter_map(|address| state.learn(address, options).ok()).collect();
+        state.members = members;
     }
 
-    /// Lists the addresses for the next start: the first one of this client if that still answers, otherwise the node
-    /// that answered last; then the members.
+    /// Returns the addresses to save for the program's next start.
+    ///
+    /// The list begins with this client's first address if that node is connected, or else with the node that responded
+    /// last if that one is connected. The cluster's members follow.
     pub(crate) fn next_endpoints(&self) -> Vec<String> {
-        let known = self.known();
-        let mut first = [known.order.first(), known.order.get(known.current)].into_iter().flatten();
-        let first = first.find(|address| known.nodes[*address].is_connected());
-        first.into_iter().chain(&known.members).cloned().collect()
+        let state = self.state();
+        let mut first = [state.order.first(), state.order.get(state.current)].into_iter().flatten();
+        let first = first.find(|address| state.nodes[*address].is_connected());
+        first.into_iter().chain(&state.members).cloned().collect()
     }
 
-    /// Returns the node at an address, and adds it if it is new.
-    pub(crate) fn named(&self, address: &str, options: &ClientOptions) -> Result<Arc<Node>, ClientError> {
-        let mut known = self.known();
-        let address = known.learn(address, options)?;
-        Ok(known.nodes[&address].clone())
+    /// Returns the node at `address`, adding it if it is new.
+    pub(crate) fn get_or_add(&self, address: &str, options: &ClientOptions) -> Result<Arc<Node>, ClientError> {
+        let mut state = self.state();
+        let address = state.learn(address, options)?;
+        Ok(state.nodes[&address].clone())
     }
 
     pub(crate) fn set_leader(&self, address: &str, options: &ClientOptions) {
-        let mut known = self.known();
-        if let Ok(address) = known.learn(address, options) {
-            known.leader = Some(address);
+        let mut state = self.state();
+        if let Ok(address) = state.learn(address, options) {
+            state.leader = Some(address);
         }
     }
 
-    /// Forgets the leader if it is the one at `address`.
-    pub(crate) fn leader_failed(&self, address: &str) {
-        let mut known = self.known();
-        if known.leader.as_deref() == Some(address) {
-            known.leader = None;
+    /// Forgets the current leader if its address is `address`.
+    pub(crate) fn forget_leader(&self, address: &str) {
+        let mut state = self.state();
+        if state.leader.as_deref() == Some(address) {
+            state.leader = None;
         }
     }
 
     pub(crate) fn leader(&self) -> Option<String> {
-        self.known().leader.clone()
+        self.state().leader.clone()
     }
 
-    /// Tells whether any node has answered.
+    /// Returns true if any node has ever responded.
     pub(crate) fn ever_answered(&self) -> bool {
-        self.known().answered
+        self.state().answered
     }
 
-    /// Notes that a node answered.
-    pub(crate) fn note_answer(&self) {
-        self.known().answered = true;
+    /// Records that some node responded, without changing which node gets reads.
+    pub(crate) fn record_contact(&self) {
+        self.state().answered = true;
     }
 
-    /// Tells whether it is time to ask for the members. The caller then asks.
-    pub(crate) fn are_to_be_asked_for(&self) -> bool {
+    /// Returns true if the list of members is due for a refresh. In that case the timer is reset, and the caller must
+    /// do the refresh.
+    pub(crate) fn claim_discovery(&self) -> bool {
         let now = Instant::now();
-        let discovered = &mut self.known().discovered;
+        let discovered = &mut self.state().last_discovery;
         let is_due = discovered.is_none_or(|at| now.duration_since(at) >= REDISCOVER_AFTER);
         if is_due {
             *discovered = Some(now);
@@ -210,44 +216,44 @@ impl Nodes {
         is_due
     }
 
-    /// Notes that `address` answered, so that reads stay with it.
-    pub(crate) fn answered(&self, address: &str) {
-        let mut known = self.known();
-        known.answered = true;
-        if let Some(position) = known.order.iter().position(|known| known == address) {
-            known.current = position;
+    /// Records that the node at `address` responded, so that later reads go to that node.
+    pub(crate) fn record_response_from(&self, address: &str) {
+        let mut state = self.state();
+        state.answered = true;
+        if let Some(position) = state.order.iter().position(|candidate| candidate == address) {
+            state.current = position;
         }
     }
 
-    /// Chooses the next node: for a write the leader if it is known, otherwise the node that answered last, then the
-    /// next one. Nodes in `avoid` are chosen last.
+    /// Picks the node for the next attempt. A write goes to the leader if it is known. Otherwise, nodes are tried in
+    /// order, starting with the one that responded last. A node in `avoid` is only picked if no other is left.
     pub(crate) fn pick(&self, write: bool, avoid: &[String]) -> Arc<Node> {
-        let known = self.known();
+        let state = self.state();
         let usable = |address: &&String| !avoid.contains(address);
-        let leader = known.leader.as_ref().filter(|_| write).filter(usable);
-        let in_turn = known.order.iter().cycle().skip(known.current).take(known.order.len());
-        let address = leader.or_else(|| in_turn.clone().find(usable)).unwrap_or(&known.order[known.current]);
-        known.nodes[address].clone()
+        let leader = state.leader.as_ref().filter(|_| write).filter(usable);
+        let rotation = state.order.iter().cycle().skip(state.current).take(state.order.len());
+        let address = leader.or_else(|| rotation.clone().find(usable)).unwrap_or(&state.order[state.current]);
+        state.nodes[address].clone()
     }
 
-    /// Lists every node in the order in which it was added.
+    /// Returns all nodes, in the order they were added.
     pub(crate) fn all(&self) -> Vec<Arc<Node>> {
-        let known = self.known();
-        known.order.iter().map(|address| known.nodes[address].clone()).collect()
+        let state = self.state();
+        state.order.iter().map(|address| state.nodes[address].clone()).collect()
     }
 
-    /// Returns how the cluster is recognised.
+    /// Returns how the client verifies the cluster's identity.
     pub(crate) fn trust(&self) -> Trust {
-        self.known().trust.clone()
+        self.state().trust.clone()
     }
 
     pub(crate) fn addresses(&self) -> Vec<String> {
-        self.known().order.clone()
+        self.state().order.clone()
     }
 }
 
-impl Known {
-    /// Adds a node if it is new, and returns its address in the form for comparing.
+impl NodesState {
+    /// Adds a node if it is new, and returns its normalised address.
     fn learn(&mut self, address: &str, options: &ClientOptions) -> Result<String, ClientError> {
         let address = normalise_endpoint(address, &self.trust)?;
         if !self.nodes.contains_key(&address) {
@@ -268,39 +274,40 @@ mod tests {
     }
 
     #[test]
-    fn a_write_goes_to_the_leader_and_a_read_to_the_node_that_answered_last() {
+    fn picks_leader_for_writes_only() {
         let (nodes, options) = nodes();
         nodes.set_leader("127.0.0.1:3", &options);
-        nodes.answered("127.0.0.1:2");
+        nodes.record_response_from("127.0.0.1:2");
         assert_eq!(nodes.pick(true, &[]).address, "127.0.0.1:3");
         assert_eq!(nodes.pick(false, &[]).address, "127.0.0.1:2");
     }
 
     #[test]
-    fn a_node_that_just_failed_is_asked_last() {
+    fn failed_node_is_tried_last() {
         let (nodes, options) = nodes();
         nodes.set_leader("127.0.0.1:1", &options);
         let avoid = ["127.0.0.1:1".to_owned()];
         assert_eq!(nodes.pick(true, &avoid).address, "127.0.0.1:2");
-        nodes.leader_failed("127.0.0.1:2");
+        nodes.forget_leader("127.0.0.1:2");
         assert_eq!(nodes.leader().as_deref(), Some("127.0.0.1:1"));
-        nodes.leader_failed("127.0.0.1:1");
+        nodes.forget_leader("127.0.0.1:1");
         assert_eq!(nodes.leader(), None);
         let all = nodes.addresses();
         assert_eq!(nodes.pick(true, &all).address, "127.0.0.1:1");
     }
 
     #[test]
-    fn a_node_that_is_named_is_the_one_that_is_known() {
+    fn get_or_add_reuses_known_node() {
         let (nodes, options) = nodes();
-        assert!(Arc::ptr_eq(&nodes.named("127.0.0.1:2", &options).unwrap(), &nodes.all()[1]));
-        assert_eq!(nodes.named("127.0.0.1:4", &options).unwrap().address, "127.0.0.1:4");
+        assert!(Arc::ptr_eq(&nodes.get_or_add("127.0.0.1:2", &options).unwrap(), &nodes.all()[1]));
+        assert_eq!(nodes.get_or_add("127.0.0.1:4", &options).unwrap().address, "127.0.0.1:4");
         assert_eq!(nodes.addresses().len(), 4);
-        assert!(nodes.named("10.0.0.1:7600", &options).is_err());
+        assert!(nodes.get_or_add("10.0.0.1:7600", &options).is_err());
     }
 
+    /// If the configured node is gone, the program's next start uses the members' addresses.
     #[test]
-    fn who_began_at_a_node_that_is_gone_begins_at_the_members_the_next_time() {
+    fn next_endpoints_fall_back_to_members() {
         let (nodes, options) = nodes();
         assert_eq!(nodes.next_endpoints(), [""; 0], "nobody has said anything");
         nodes.set_members(["127.0.0.1:3", "127.0.0.1:4", "10.0.0.1:7600"].into_iter(), &options);
@@ -312,11 +319,11 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_address_where_nobody_answers_is_not_the_first_one_the_next_time() {
+    async fn next_endpoints_start_with_connected_node() {
         let (nodes, options) = nodes();
         let all = nodes.all();
         connect(&all[1]).await;
-        nodes.answered("127.0.0.1:2");
+        nodes.record_response_from("127.0.0.1:2");
         assert_eq!(nodes.next_endpoints(), ["127.0.0.1:2"]);
         nodes.set_members(["127.0.0.1:1", "127.0.0.1:2"].into_iter(), &options);
         assert_eq!(nodes.next_endpoints()[0], "127.0.0.1:2");
@@ -325,7 +332,7 @@ mod tests {
     }
 
     #[test]
-    fn an_address_off_the_machine_is_not_learned() {
+    fn ignores_remote_addresses_without_tls() {
         let (nodes, options) = nodes();
         nodes.learn("10.0.0.1:7600", &options);
         nodes.set_leader("10.0.0.1:7600", &options);
@@ -334,12 +341,12 @@ mod tests {
     }
 
     #[test]
-    fn nodes_of_a_cluster_that_is_known_are_learned_wherever_they_are() {
+    fn learns_remote_addresses_with_tls() {
         let options = ClientOptions::new([format!("10.0.0.1:1#sha256:{}", "0".repeat(64))]);
         let nodes = Nodes::new(&options).unwrap();
         nodes.learn("10.0.0.2:1", &options);
         assert_eq!(nodes.addresses(), ["10.0.0.1:1", "10.0.0.2:1"]);
-        nodes.give_way_to(Nodes::new(&ClientOptions::new(["127.0.0.1:1"])).unwrap());
+        nodes.replace_with(Nodes::new(&ClientOptions::new(["127.0.0.1:1"])).unwrap());
         nodes.learn("10.0.0.2:1", &options);
         assert_eq!(nodes.addresses(), ["127.0.0.1:1"]);
     }

@@ -1,29 +1,30 @@
-//! The identity of an operator in a cluster without certificates: a key in the data directory of each node. People who
-//! can read a node's files are operators.
+//! Authenticates operators to a cluster without certificates. Each node keeps a key in its data directory, so anyone
+//! who can read a node's files is an operator.
 
 use std::io::ErrorKind;
 use std::path::Path;
 
-use lectern_rpc::proof::{OPERATOR, OPERATOR_KEY_FILE, OPERATOR_PROOF, Prover, operator};
+use lectern_rpc::proof::{OPERATOR, OPERATOR_KEY_FILE, OPERATOR_PROOF, Prover, operator_subject};
 use lectern_tls::is_operator_name;
 use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 
 use crate::local::read_regular;
 use crate::{ClientError, now_ms};
 
-/// The largest size of a key file.
+/// The maximum size of a key file.
 const MAX_KEY_FILE_BYTES: u64 = 1 << 10;
 
-/// The name of an operator, and the key that proves each call. The key is never sent.
+/// An operator's name and the key that signs their calls. The key itself is never sent.
 #[derive(Clone, Debug)]
 pub struct OperatorKey {
     name: String,
-    sent_name: MetadataValue<Ascii>,
+    name_header: MetadataValue<Ascii>,
     prover: Prover,
 }
 
 impl OperatorKey {
-    /// Reads the key from a file, or from the data directory of a node. The cluster's history of changes shows `name`.
+    /// Loads the key from `path`, which is a key file or a node's data directory. `name` identifies the operator in the
+    /// cluster's history of changes.
     pub fn load(path: &Path, name: &str) -> Result<Self, ClientError> {
         let file = if path.is_dir() { path.join(OPERATOR_KEY_FILE) } else { path.to_owned() };
         let text = read_regular(&file, MAX_KEY_FILE_BYTES).map_err(|error| match error {
@@ -40,12 +41,13 @@ impl OperatorKey {
                 file.display()
             ))
         })?;
-        let no_name = || {
+        let invalid_name = || {
             let message = format!("an operator cannot be called `{name}`; use small letters, digits, dots and dashes");
             ClientError::usage(message)
         };
-        let sent_name = MetadataValue::try_from(name).ok().filter(|_| is_operator_name(name)).ok_or_else(no_name)?;
-        Ok(Self { name: name.to_owned(), sent_name, prover })
+        let name_header =
+            MetadataValue::try_from(name).ok().filter(|_| is_operator_name(name)).ok_or_else(invalid_name)?;
+        Ok(Self { name: name.to_owned(), name_header, prover })
     }
 
     /// Returns the operator's name.
@@ -53,14 +55,14 @@ impl OperatorKey {
         &self.name
     }
 
-    /// Adds the operator's name to a call, and proves it for this request.
+    /// Adds the operator's name and a signature of this request to the call's metadata.
     pub(crate) fn sign(&self, path: &str, request: &[u8], metadata: &mut MetadataMap) {
-        let proof = self.prover.prove_encoded(path, request, &operator(&self.name), now_ms());
-        // A proof is made of digits, a dot and hexadecimal digits.
+        let proof = self.prover.prove_encoded(path, request, &operator_subject(&self.name), now_ms());
+        // This conversion can't fail, because a proof contains only a dot and decimal and hexadecimal digits.
         if let Ok(mut proof) = MetadataValue::try_from(proof) {
             proof.set_sensitive(true);
             metadata.insert(OPERATOR_PROOF, proof);
-            metadata.insert(OPERATOR, self.sent_name.clone());
+            metadata.insert(OPERATOR, self.name_header.clone());
         }
     }
 }
@@ -74,7 +76,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_key_in_a_nodes_data_proves_a_call_and_is_not_sent() {
+    fn signs_call_without_revealing_key() {
         let data = tempfile::tempdir().unwrap();
         let prover = Prover::new([7; 32]);
         std::fs::write(data.path().join(OPERATOR_KEY_FILE), format!("{}\n", prover.to_hex())).unwrap();
@@ -86,13 +88,13 @@ mod tests {
             assert_eq!(metadata.get(OPERATOR).unwrap(), "ada");
             let proof = metadata.get(OPERATOR_PROOF).unwrap().to_str().unwrap();
             let at_ms: i64 = proof.split_once('.').unwrap().0.parse().unwrap();
-            assert!(prover.check(&request, &operator("ada"), proof, &[at_ms]));
+            assert!(prover.check(&request, &operator_subject("ada"), proof, &[at_ms]));
             assert!(!proof.contains(&prover.to_hex()) && !format!("{key:?}").contains("07"));
         }
     }
 
     #[test]
-    fn what_is_no_key_and_what_is_no_name_are_told() {
+    fn load_rejects_invalid_key_or_name() {
         let data = tempfile::tempdir().unwrap();
         let file = data.path().join(OPERATOR_KEY_FILE);
         let missing = OperatorKey::load(data.path(), "ada").unwrap_err();

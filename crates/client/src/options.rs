@@ -1,4 +1,4 @@
-//! The options of a client: addresses, identity and time limits.
+//! Client options: addresses, credentials and timeouts.
 
 use std::time::Duration;
 
@@ -6,42 +6,43 @@ use lectern_tls::{OwnCertificate, Trust};
 
 use crate::{Issuer, OperatorKey, Secret};
 
-/// The options of [`crate::Client::connect`]. Start with [`ClientOptions::new`] and change what differs.
+/// Options for [`crate::Client::connect`]. Start with [`ClientOptions::new`] and override fields as needed.
 #[derive(Clone, Debug)]
 pub struct ClientOptions {
-    /// Addresses of nodes, `HOST:PORT` or `lectern://HOST:PORT#sha256:…`. One that answers is enough: it names the
-    /// others.
+    /// Node addresses, as `HOST:PORT` or `lectern://HOST:PORT#sha256:…`. One reachable node is enough, because the
+    /// client discovers the others from it.
     pub endpoints: Vec<String>,
-    /// The way to recognise the cluster. A fingerprint in an address comes first.
+    /// How to verify the cluster's identity. A fingerprint in `endpoints` takes precedence.
     pub trust: Trust,
-    /// The certificate of an operator.
+    /// An operator's client certificate.
     pub certificate: Option<OwnCertificate>,
-    /// The key of an operator in a cluster without certificates.
+    /// An operator's key, for a cluster without certificates.
     pub operator: Option<OperatorKey>,
-    /// The pass of the ssh connection that this program runs for.
+    /// The gate's token for the ssh connection, if this program is being served over ssh.
     pub gate_pass: Option<Secret>,
-    /// The token of the person who is signed in.
+    /// The signed-in user's token.
     pub token: Option<Secret>,
-    /// The cluster that issued the token: no other one gets it.
+    /// The cluster that issued the token. The token is never sent to any other cluster.
     pub issuer: Issuer,
-    /// The time limit for a connection.
+    /// The timeout for connecting to a node.
     pub connect_timeout: Duration,
-    /// The time limit for a call with all its attempts: long enough for an election.
+    /// The total timeout for a call, including retries. It should be long enough to outlast an election.
     pub call_deadline: Duration,
-    /// The time limit for a call if no node has ever answered. It is shorter, because the address may be wrong.
+    /// The total timeout for a call if no node has ever responded. It is shorter than `call_deadline`, because the
+    /// address may be wrong.
     pub first_contact_deadline: Duration,
-    /// The time limit for the first attempt of a call. Later attempts have more time.
+    /// The timeout for a call's first attempt. Later attempts get more time.
     pub attempt_timeout: Duration,
     /// The longest pause between two attempts.
     pub max_backoff: Duration,
-    /// The time after which an upload or download without progress gives up.
-    pub transfer_patience: Duration,
-    /// The name and version of the program, for the logs of the servers.
+    /// How long an upload or download may make no progress before it fails.
+    pub transfer_timeout: Duration,
+    /// The program's name and version, for the servers' logs.
     pub user_agent: String,
 }
 
 impl ClientOptions {
-    /// Sets the usual time limits: 30 s for a call, 5 s for a wrong address.
+    /// Creates options with the default timeouts: 30 s per call, or 5 s if no node has ever responded.
     pub fn new(endpoints: impl IntoIterator<Item = impl Into<String>>) -> Self {
         Self {
             endpoints: endpoints.into_iter().map(Into::into).collect(),
@@ -50,18 +51,18 @@ impl ClientOptions {
             operator: None,
             gate_pass: None,
             token: None,
-            issuer: Issuer::Called,
+            issuer: Issuer::Current,
             connect_timeout: Duration::from_secs(2),
             call_deadline: Duration::from_secs(30),
             first_contact_deadline: Duration::from_secs(5),
             attempt_timeout: Duration::from_secs(2),
             max_backoff: Duration::from_secs(1),
-            transfer_patience: Duration::from_mins(2),
+            transfer_timeout: Duration::from_mins(2),
             user_agent: concat!("lectern-client/", env!("CARGO_PKG_VERSION")).into(),
         }
     }
 
-    /// Sets the token.
+    /// Sets the token to send with each call.
     #[must_use]
     pub fn with_token(mut self, token: Option<Secret>) -> Self {
         self.token = token;

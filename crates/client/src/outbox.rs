@@ -1,15 +1,16 @@
-//! The outbox: work on this machine that waits for the server. It is *queued*, which is not *submitted*.
+//! The outbox stores work on this machine until the server is reachable. Queued work is not yet submitted.
 //!
-//! - **Owner**: an account in its cluster; the holder of the token if the account is not known
-//!   ([`crate::Profiles::owner`]).
-//! - **List**: everything on this machine, of all owners.
-//! - **Sent automatically**: work that certainly belongs to the person who is signed in. People send or delete the rest
-//!   by id.
-//! - **Held back**: work that is older than a submission from elsewhere (`conflicts.rs`).
+//! - Each item has an owner: an account in a specific cluster, or the token's holder if the account is unknown (see
+//!   [`crate::Profiles::owner`]).
+//! - Listing the outbox returns the items of all owners.
+//! - An item is only sent automatically if it definitely belongs to the signed-in user. Other items must be sent or
+//!   deleted by id.
+//! - An item is held back if newer work was submitted from somewhere else (see `conflicts.rs`).
 //!
-//! An item is a folder in `outbox` in the state directory, with `item.json` and copies of the files. Like its journal
-//! (`submit.rs`), it is named after its owner and content. So the same work is queued once, and all attempts have the
-//! same keys: a submission with a lost answer is not made twice.
+//! Each item is a directory under `outbox` in the state directory, containing `item.json` and copies of the files. Like
+//! the submission's journal (see `submit.rs`), it is named after its owner and content. Identical work is therefore
+//! queued only once, and every retry uses the same idempotency keys, so a lost response can't cause a duplicate
+//! submission.
 
 pub(crate) mod conflicts;
 
@@ -21,17 +22,19 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 use serde::{Deserialize, Serialize};
 
 use crate::local::{LocalFile, declare};
-use crate::submit::{HandIn, HandedIn, JOURNAL_LIFE, OnStage, content_name, forget, hand_in_with_journal};
+use crate::submit::{
+    MAX_JOURNAL_AGE, NewSubmission, OnStage, SubmitOutcome, content_hash, delete_journal, submit_with_journal,
+};
 use crate::{Client, ClientError, Dirs, now_ms, private_file, v1};
 
-const ITEM: &str = "item.json";
-const LOCK: &str = "lock";
-/// The number of hexadecimal digits of an id.
+const ITEM_FILE: &str = "item.json";
+const LOCK_FILE: &str = "lock";
+/// The length of an item's id, in hexadecimal digits.
 const ID_DIGITS: usize = 12;
-/// The pause between two checks whether another program is still sending an item.
-const BETWEEN_LOOKS: Duration = Duration::from_millis(500);
+/// How often to check whether another process is still sending an item.
+const LOCK_POLL_INTERVAL: Duration = Duration::from_millis(500);
 
-/// The outbox of this machine, for a person who is signed in.
+/// This machine's outbox, opened for the signed-in user.
 #[derive(Clone, Debug)]
 pub struct Outbox {
     dirs: Dirs,
@@ -39,52 +42,54 @@ pub struct Outbox {
     root: PathBuf,
 }
 
-/// Work that waits to be submitted.
+/// An outbox item: work that is waiting to be submitted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Queued {
-    /// Its id.
+    /// The item's id, derived from its owner and content.
     pub id: String,
-    /// Its owner. The file has an older name for this.
+    /// The item's owner. `item.json` stores this field under its older name, `scope`.
     #[serde(rename = "scope")]
     pub owner: String,
     /// The slug or id of the course.
     pub course: String,
     /// The slug or id of the assignment.
     pub assignment: String,
-    /// The text; may be empty.
+    /// The submission's text, which may be empty.
     pub text: String,
     /// A note to the grader.
     pub comment: String,
     /// The names of the files in the submission.
     pub files: Vec<String>,
-    /// The files are one directory.
+    /// True if the files were submitted as one directory.
     pub directory: bool,
-    /// Its position: the largest number is sent last.
+    /// The item's position in the queue. Higher numbers are sent later.
     #[serde(default)]
     pub number: u64,
-    /// The time at which it was queued, by this machine's clock, in Unix milliseconds. It only counts here.
+    /// When the item was queued, in Unix milliseconds by this machine's clock. The cluster never uses this time.
     pub queued_at_ms: i64,
-    /// The last time at which a person submitted it here, by the same clock. Nothing was newer then.
+    /// When the user last tried to submit this work, in Unix milliseconds by this machine's clock. It was their newest
+    /// version at that time.
     #[serde(default)]
     pub newest_at_ms: i64,
-    /// The same time, measured from the start of the machine, if the system says that.
+    /// The same moment as `newest_at_ms`, measured from boot, if the system reports its uptime.
     #[serde(default)]
     pub newest_since_start: Option<SinceStart>,
-    /// The attempt that was made from the item before this one. This item is newer, whatever the clocks say. 0: none.
+    /// The attempt number that the previous item in the queue was submitted as, or 0 if there is none. This item is
+    /// newer than that attempt, regardless of timestamps.
     #[serde(default)]
     pub after_attempt: u32,
-    /// The cluster's refusal.
+    /// The error message, if the cluster refused the item.
     #[serde(default)]
     pub problem: Option<String>,
-    /// An attempt ended without an answer.
+    /// True if a send got no response, so the item may already have been submitted.
     #[serde(default)]
     pub uncertain: bool,
-    /// Its folder.
+    /// The directory that holds the item.
     #[serde(skip)]
     place: PathBuf,
 }
 
-/// A time on a machine, measured from its start. Its sleep counts.
+/// A point in time, measured from the machine's boot. Includes time that the machine spent suspended.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SinceStart {
     start: String,
@@ -92,7 +97,7 @@ pub struct SinceStart {
 }
 
 impl SinceStart {
-    /// Returns the current time; `None` if the system does not say it in files, as Linux does.
+    /// Returns the current time since boot, or `None` on systems without Linux's `/proc` files.
     fn now() -> Option<Self> {
         let start = fs::read_to_string("/proc/sys/kernel/random/boot_id").ok()?;
         let uptime = fs::read_to_string("/proc/uptime").ok()?;
@@ -103,8 +108,10 @@ impl SinceStart {
 }
 
 impl Queued {
-    /// Returns how long it has waited, in milliseconds. The clock of an offline laptop can be hours wrong and is
-    /// corrected later, so it only counts if there is no other.
+    /// Returns the milliseconds since the user last tried to submit this item.
+    ///
+    /// Uses the time since boot if possible. The wall clock is only a fallback, because an offline laptop's clock can
+    /// be wrong by hours and then be corrected.
     fn waited_ms(&self) -> i64 {
         match (&self.newest_since_start, SinceStart::now()) {
             (Some(then), Some(now)) if then.start == now.start && then.ms <= now.ms => now.ms - then.ms,
@@ -112,30 +119,31 @@ impl Queued {
         }
     }
 
-    /// Returns the work to submit.
-    pub fn what(&self) -> HandIn {
-        HandIn {
+    /// Builds the submission for this item, using the outbox's copies of the files.
+    pub fn to_submission(&self) -> NewSubmission {
+        NewSubmission {
             course: self.course.clone(),
             assignment: self.assignment.clone(),
             text: self.text.clone(),
             comment: self.comment.clone(),
-            files: self.files.iter().enumerate().map(|(at, name)| copy_of(&self.place, at, name)).collect(),
+            files: self.files.iter().enumerate().map(|(index, name)| stored_file(&self.place, index, name)).collect(),
             directory: self.directory,
         }
     }
 
     fn is_old(&self) -> bool {
         let queued_at = UNIX_EPOCH + Duration::from_millis(u64::try_from(self.queued_at_ms).unwrap_or(0));
-        SystemTime::now().duration_since(queued_at).is_ok_and(|age| age > JOURNAL_LIFE)
+        SystemTime::now().duration_since(queued_at).is_ok_and(|age| age > MAX_JOURNAL_AGE)
     }
 
-    fn is_for_the_assignment_of(&self, what: &HandIn) -> bool {
-        (&self.course, &self.assignment) == (&what.course, &what.assignment)
+    fn has_same_assignment(&self, submission: &NewSubmission) -> bool {
+        (&self.course, &self.assignment) == (&submission.course, &submission.assignment)
     }
 }
 
-/// Tells whether work is queued after this error, because nobody has decided on it.
-pub fn is_away(error: &ClientError) -> bool {
+/// Returns true if the cluster neither accepted nor refused the request, so the work should be queued. Certificate
+/// errors return false.
+pub fn is_cluster_unavailable(error: &ClientError) -> bool {
     match error {
         ClientError::Unreachable { reason, .. } => reason != "UNTRUSTED",
         ClientError::OutcomeUnknown { .. } => true,
@@ -144,30 +152,32 @@ pub fn is_away(error: &ClientError) -> bool {
 }
 
 impl Outbox {
-    /// Opens the outbox of this machine for `owner`.
-    pub fn of(dirs: &Dirs, owner: &str) -> Self {
+    /// Opens this machine's outbox for `owner`.
+    pub fn new(dirs: &Dirs, owner: &str) -> Self {
         Self { dirs: dirs.clone(), owner: owner.to_owned(), root: dirs.state.join("outbox") }
     }
 
-    /// Tells whether an item certainly belongs to the person who is signed in.
+    /// Returns true if the item definitely belongs to the signed-in user.
     pub fn is_own(&self, item: &Queued) -> bool {
         item.owner == self.owner
     }
 
-    /// Tells whether an item is sent automatically: it belongs to this person, was not refused, and was not possibly
-    /// submitted so long ago that the cluster has forgotten its keys.
-    pub fn goes_by_itself(&self, item: &Queued) -> bool {
+    /// Returns true if the item may be sent automatically.
+    ///
+    /// The item must belong to the signed-in user and must not have been refused. If it may already have been
+    /// submitted, it must also be recent enough that the cluster still remembers its idempotency keys.
+    pub fn can_auto_send(&self, item: &Queued) -> bool {
         self.is_own(item) && item.problem.is_none() && !(item.uncertain && item.is_old())
     }
 
-    /// Lists everything that is queued, of all owners, in order.
+    /// Lists the items of all owners, in queue order.
     pub fn list(&self) -> Result<Vec<Queued>, ClientError> {
-        let mut places = folders(&self.root)?;
-        // Older versions had a folder for each profile.
-        for profile in places.clone() {
-            places.extend(folders(&profile)?);
+        let mut item_dirs = folders(&self.root)?;
+        // Older versions stored items in a subdirectory per profile.
+        for profile in item_dirs.clone() {
+            item_dirs.extend(folders(&profile)?);
         }
-        let items = places.iter().filter_map(|place| read(place).transpose());
+        let items = item_dirs.iter().filter_map(|item_dir| read(item_dir).transpose());
         let mut items = items.collect::<Result<Vec<_>, _>>()?;
         items.sort_by(|a, b| (a.number, a.queued_at_ms, &a.id).cmp(&(b.number, b.queued_at_ms, &b.id)));
         Ok(items)
@@ -181,68 +191,71 @@ impl Outbox {
         })
     }
 
-    /// Finds the item for `what` if it is queued already, and moves it to the end. So the same work is submitted once.
-    pub async fn again(&self, what: &HandIn) -> Result<Option<Queued>, ClientError> {
-        if !self.list()?.iter().any(|item| self.is_own(item) && item.is_for_the_assignment_of(what)) {
+    /// If `submission` is already queued, moves its item to the back of the queue and returns it. This stops the same
+    /// work from being submitted twice.
+    pub async fn requeue_if_present(&self, submission: &NewSubmission) -> Result<Option<Queued>, ClientError> {
+        if !self.list()?.iter().any(|item| self.is_own(item) && item.has_same_assignment(submission)) {
             return Ok(None);
         }
-        let place = self.root.join(id_of(&self.owner, what, &declare(&what.files, &|_| {}).await?));
-        private_file::while_locked(&self.root, || Ok(self.renew(&place, false)))
+        let item_dir = self.root.join(item_id(&self.owner, submission, &declare(&submission.files, &|_| {}).await?));
+        private_file::while_locked(&self.root, || Ok(self.renew(&item_dir, false)))
     }
 
-    /// Lists the items that have to be sent before `what`, so that no old version becomes the latest attempt. `item` is
-    /// `what` if it is queued. An unreadable outbox does not stop a submission.
-    pub fn ahead_of(&self, what: &HandIn, item: Option<&Queued>) -> Vec<Queued> {
+    /// Lists the items that must be sent before `submission`, so that an older version can't become the latest attempt.
+    /// If `submission` is already queued, pass its item as `item`.
+    ///
+    /// Returns an empty list if the outbox is unreadable, so that the submission can still go ahead.
+    pub fn ahead_of(&self, submission: &NewSubmission, item: Option<&Queued>) -> Vec<Queued> {
         let mut ahead = self.list().unwrap_or_default();
         if let Some(item) = item {
-            // The item was deleted: nothing has to be sent before it.
+            // Keep only the items before this one. If this one was deleted, keep none.
             ahead.truncate(ahead.iter().position(|other| other.id == item.id).unwrap_or_default());
         }
-        ahead.retain(|other| self.goes_by_itself(other) && other.is_for_the_assignment_of(what));
+        ahead.retain(|other| self.can_auto_send(other) && other.has_same_assignment(submission));
         ahead
     }
 
-    /// Moves an item to the end because a person asked for it by its id.
-    pub fn hand_in_again(&self, item: &Queued) -> Result<Queued, ClientError> {
+    /// Moves an item to the back of the queue. Used when the user asks to send an item by id.
+    pub fn requeue(&self, item: &Queued) -> Result<Queued, ClientError> {
         private_file::while_locked(&self.root, || Ok(self.renew(&item.place, false).unwrap_or_else(|| item.clone())))
     }
 
-    /// Queues a copy of `what`. `why` is the error of the failed submission.
-    pub async fn queue(&self, what: &HandIn, why: &ClientError) -> Result<Queued, ClientError> {
-        let making = self.root.join(format!(".{}", ulid::Ulid::generate()));
-        private_file::make_directory(&making)?;
-        let uncertain = matches!(why, ClientError::OutcomeUnknown { .. });
-        let queued = match self.copy(what, &making).await {
-            Ok(item) => private_file::while_locked(&self.root, || self.put(Queued { uncertain, ..item }, &making)),
+    /// Queues a copy of `submission`. `cause` is the error that prevented submitting it.
+    pub async fn queue(&self, submission: &NewSubmission, cause: &ClientError) -> Result<Queued, ClientError> {
+        let temp_dir = self.root.join(format!(".{}", ulid::Ulid::generate()));
+        private_file::make_directory(&temp_dir)?;
+        let uncertain = matches!(cause, ClientError::OutcomeUnknown { .. });
+        let queued = match self.copy(submission, &temp_dir).await {
+            Ok(item) => private_file::while_locked(&self.root, || self.put(Queued { uncertain, ..item }, &temp_dir)),
             Err(error) => Err(error),
         };
-        // The folder was renamed, or an error came first.
-        let _ = fs::remove_dir_all(&making);
+        // Clean up after an error. If the directory was renamed, this does nothing.
+        let _ = fs::remove_dir_all(&temp_dir);
         queued
     }
 
-    /// Moves a new item from `making` to its place, or renews the one that is there.
-    fn put(&self, item: Queued, making: &Path) -> Result<Queued, ClientError> {
+    /// Moves a new item from `temp_dir` into the outbox. If the item is already queued, renews it instead.
+    fn put(&self, item: Queued, temp_dir: &Path) -> Result<Queued, ClientError> {
         if let Some(renewed) = self.renew(&item.place, item.uncertain) {
             return Ok(renewed);
         }
-        // Parts of a deleted item would be in the way.
+        // Remove any leftovers of a deleted item, which would make the rename fail.
         if let Err(error) = fs::remove_dir_all(&item.place)
             && error.kind() != io::ErrorKind::NotFound
         {
             return Err(ClientError::io(&item.place, error));
         }
         let item = Queued { number: self.next_number(&item.id), ..item };
-        write(making, &item)?;
-        fs::rename(making, &item.place).map_err(|error| ClientError::io(&item.place, error))?;
-        private_file::keep_names(&self.root);
+        write(temp_dir, &item)?;
+        fs::rename(temp_dir, &item.place).map_err(|error| ClientError::io(&item.place, error))?;
+        private_file::sync_directory(&self.root);
         Ok(item)
     }
 
-    /// Renews an item that is submitted again: it becomes the latest version, and is sent automatically, whatever
-    /// happened before.
-    fn renew(&self, place: &Path, uncertain: bool) -> Option<Queued> {
-        let item = read(place).ok().flatten()?;
+    /// Updates an item that the user is submitting again. The item becomes the latest version, and is sent
+    /// automatically even if it was refused before. Returns `None` if the item can't be read.
+    fn renew(&self, item_dir: &Path, uncertain: bool) -> Option<Queued> {
+        let item = read(item_dir).ok().flatten()?;
         let renewed = Queued {
             number: self.next_number(&item.id),
             queued_at_ms: if item.is_old() { now_ms() } else { item.queued_at_ms },
@@ -252,23 +265,23 @@ impl Outbox {
             uncertain: uncertain || item.uncertain,
             ..item.clone()
         };
-        // On a full disk it stays as it was, and is still queued.
-        Some(write(place, &renewed).map_or(item, |()| renewed))
+        // If the write fails, for example on a full disk, the item stays queued unchanged.
+        Some(write(item_dir, &renewed).map_or(item, |()| renewed))
     }
 
-    /// Returns the number that puts an item after all others.
+    /// Returns the position that puts the item `id` at the back of the queue.
     fn next_number(&self, id: &str) -> u64 {
         let others = self.list().unwrap_or_default();
         others.iter().filter(|other| other.id != id).map(|other| other.number).max().unwrap_or_default() + 1
     }
 
-    /// Copies the files, and digests the copies.
-    async fn copy(&self, what: &HandIn, to: &Path) -> Result<Queued, ClientError> {
+    /// Copies the submission's files into `to`, and builds an item whose id is computed from the copies.
+    async fn copy(&self, submission: &NewSubmission, to: &Path) -> Result<Queued, ClientError> {
         let targets: Vec<LocalFile> =
-            what.files.iter().enumerate().map(|(at, file)| copy_of(to, at, &file.name)).collect();
-        for (file, target) in what.files.iter().zip(&targets) {
+            submission.files.iter().enumerate().map(|(index, file)| stored_file(to, index, &file.name)).collect();
+        for (file, target) in submission.files.iter().zip(&targets) {
             let (from, to) = (file.path.clone(), target.path.clone());
-            // Queued work has to survive a power cut.
+            // Sync each copy, so that queued work survives a power failure.
             let copy = move || fs::copy(&from, &to).and_then(|_| File::open(&to)?.sync_all());
             let copied = tokio::task::spawn_blocking(copy).await;
             copied
@@ -276,18 +289,18 @@ impl Outbox {
                 .and_then(|copied| copied)
                 .map_err(|error| ClientError::io(&file.path, error))?;
         }
-        let what = HandIn { files: targets, ..what.clone() };
-        let id = id_of(&self.owner, &what, &declare(&what.files, &|_| {}).await?);
+        let submission = NewSubmission { files: targets, ..submission.clone() };
+        let id = item_id(&self.owner, &submission, &declare(&submission.files, &|_| {}).await?);
         Ok(Queued {
             place: self.root.join(&id),
             id,
             owner: self.owner.clone(),
-            files: what.files.into_iter().map(|file| file.name).collect(),
-            course: what.course,
-            assignment: what.assignment,
-            text: what.text,
-            comment: what.comment,
-            directory: what.directory,
+            files: submission.files.into_iter().map(|file| file.name).collect(),
+            course: submission.course,
+            assignment: submission.assignment,
+            text: submission.text,
+            comment: submission.comment,
+            directory: submission.directory,
             number: 0,
             queued_at_ms: now_ms(),
             newest_at_ms: now_ms(),
@@ -298,93 +311,101 @@ impl Outbox {
         })
     }
 
-    /// Submits a queued item for the person who is signed in, and removes it. `None` if it is gone, or another program
-    /// is sending it. If it is refused, or older than work from elsewhere, it stays with the reason.
+    /// Submits a queued item as the signed-in user, then removes it from the outbox.
+    ///
+    /// Returns `None` if the item is gone or another process is sending it. If the item is refused, or newer work was
+    /// submitted from elsewhere, the item stays queued and records the error.
     pub async fn send(
         &self,
         client: &Client,
         item: &Queued,
         on_stage: OnStage<'_>,
-    ) -> Result<Option<HandedIn>, ClientError> {
-        let Some(_turn) = turn(&item.place)? else { return Ok(None) };
-        let sent = match conflicts::require_none(client, item).await {
+    ) -> Result<Option<SubmitOutcome>, ClientError> {
+        let Some(_lock) = try_lock_item(&item.place)? else { return Ok(None) };
+        let sent = match conflicts::check_no_newer_work(client, item).await {
             Ok(()) => {
-                hand_in_with_journal(client, &self.dirs, &item.owner, &item.what(), Some(item), None, on_stage).await
+                submit_with_journal(client, &self.dirs, &item.owner, &item.to_submission(), Some(item), None, on_stage)
+                    .await
             }
             Err(error) => Err(error),
         };
         match sent {
-            Ok((handed_in, journal)) => {
-                if let Some(submission) = &handed_in.submission {
-                    self.note_attempt_behind(item, submission.attempt);
+            Ok((outcome, journal)) => {
+                if let Some(submission) = &outcome.submission {
+                    self.mark_later_items(item, submission.attempt);
                 }
-                // The item goes first. If it stays, it is sent again with the keys of this submission.
+                // Remove the item before the journal. If the removal fails, the item is resent with the same
+                // idempotency keys.
                 self.remove(item)?;
-                forget(&journal);
-                Ok(Some(handed_in))
+                delete_journal(&journal);
+                Ok(Some(outcome))
             }
             Err(error) => {
-                // The cluster's error matters most.
-                if let Err(unnoted) = self.note(item, &error) {
-                    tracing::debug!(error = %unnoted, "how a try ended could not be noted");
+                // Only log a failure to update the item, because the cluster's error matters more.
+                if let Err(write_error) = self.record_failure(item, &error) {
+                    tracing::debug!(error = %write_error, "how a try ended could not be noted");
                 }
                 Err(error)
             }
         }
     }
 
-    /// Submits a queued item. If another program is sending it, waits as long as a call may take.
-    pub async fn send_in_turn(
+    /// Submits a queued item. If another process is sending it, waits for up to `call_deadline`.
+    pub async fn send_when_unlocked(
         &self,
         client: &Client,
         item: &Queued,
         on_stage: OnStage<'_>,
-    ) -> Result<Option<HandedIn>, ClientError> {
-        let until = Instant::now() + client.options().call_deadline;
+    ) -> Result<Option<SubmitOutcome>, ClientError> {
+        let deadline = Instant::now() + client.options().call_deadline;
         loop {
             match self.send(client, item, on_stage).await {
-                Ok(None) if self.has(item) && Instant::now() < until => tokio::time::sleep(BETWEEN_LOOKS).await,
+                Ok(None) if self.contains(item) && Instant::now() < deadline => {
+                    tokio::time::sleep(LOCK_POLL_INTERVAL).await;
+                }
                 sent => return sent,
             }
         }
     }
 
-    /// Notes that the items behind an item are newer than the attempt that was made from it.
-    fn note_attempt_behind(&self, item: &Queued, attempt: u32) {
-        let noted = private_file::while_locked(&self.root, || {
-            let (what, items) = (item.what(), self.list()?);
-            let behind = items.into_iter().skip_while(|other| other.id != item.id).skip(1);
-            for other in behind.filter(|other| other.owner == item.owner && other.is_for_the_assignment_of(&what)) {
+    /// Records that `item` was submitted as `attempt`, by setting `after_attempt` on its owner's later items for the
+    /// same assignment.
+    fn mark_later_items(&self, item: &Queued, attempt: u32) {
+        let result = private_file::while_locked(&self.root, || {
+            let (submission, items) = (item.to_submission(), self.list()?);
+            let later = items.into_iter().skip_while(|other| other.id != item.id).skip(1);
+            for other in later.filter(|other| other.owner == item.owner && other.has_same_assignment(&submission)) {
                 write(&other.place, &Queued { after_attempt: attempt, ..other.clone() })?;
             }
             Ok(())
         });
-        // The item was submitted nevertheless.
-        if let Err(error) = noted {
+        // The item has already been submitted, so only log the error.
+        if let Err(error) = result {
             tracing::debug!(%error, "what is queued behind an item may be taken for older than that");
         }
     }
 
-    /// Notes the result of an attempt. If another person was refused, the owner can still submit it.
-    fn note(&self, item: &Queued, error: &ClientError) -> Result<(), ClientError> {
+    /// Records a failed send on the item. A refusal is only recorded if the sender owns the item, so that another
+    /// user's refusal doesn't block the owner.
+    fn record_failure(&self, item: &Queued, error: &ClientError) -> Result<(), ClientError> {
         private_file::while_locked(&self.root, || {
-            // A person may have submitted it again in the meantime.
+            // Read the item again, because the user may have requeued it in the meantime.
             let Some(before) = read(&item.place)? else { return Ok(()) };
-            let problem = (error.is_refused_for_good() && self.is_own(item)).then(|| error.to_string());
+            let problem = (error.is_permanent_refusal() && self.is_own(item)).then(|| error.to_string());
             let uncertain = before.uncertain || matches!(error, ClientError::OutcomeUnknown { .. });
             let after = Queued { problem, uncertain, ..before.clone() };
             if after == before { Ok(()) } else { write(&item.place, &after) }
         })
     }
 
-    /// Tells whether an item is still there.
-    pub fn has(&self, item: &Queued) -> bool {
-        item.place.join(ITEM).exists()
+    /// Returns true if the item is still queued.
+    pub fn contains(&self, item: &Queued) -> bool {
+        item.place.join(ITEM_FILE).exists()
     }
 
     /// Deletes an item without submitting it.
     pub fn discard(&self, item: &Queued) -> Result<(), ClientError> {
-        let Some(_turn) = turn(&item.place)? else {
+        let Some(_lock) = try_lock_item(&item.place)? else {
             return Err(ClientError::local_file(format!(
                 "`{}` is being submitted right now; it was not deleted",
                 item.id
@@ -393,29 +414,29 @@ impl Outbox {
         self.remove(item)
     }
 
-    /// Removes an item. `item.json` goes first: a folder without it is no item.
+    /// Removes an item. `item.json` is deleted first, because a directory without it no longer counts as an item.
     fn remove(&self, item: &Queued) -> Result<(), ClientError> {
-        let place = &item.place;
+        let item_dir = &item.place;
         private_file::while_locked(&self.root, || {
-            fs::remove_file(place.join(ITEM)).map_err(|error| ClientError::io(place, error))?;
-            // On a network drive, the locked file can keep its folder.
-            if let Err(error) = fs::remove_dir_all(place) {
-                tracing::debug!(place = %place.display(), %error, "something is left of an item");
+            fs::remove_file(item_dir.join(ITEM_FILE)).map_err(|error| ClientError::io(item_dir, error))?;
+            // On a network drive, the open lock file can prevent the directory from being deleted.
+            if let Err(error) = fs::remove_dir_all(item_dir) {
+                tracing::debug!(place = %item_dir.display(), %error, "something is left of an item");
             }
             Ok(())
         })
     }
 }
 
-fn id_of(owner: &str, what: &HandIn, declarations: &[v1::FileDeclaration]) -> String {
-    content_name(owner, what, declarations)[..ID_DIGITS].to_owned()
+fn item_id(owner: &str, submission: &NewSubmission, declarations: &[v1::FileDeclaration]) -> String {
+    content_hash(owner, submission, declarations)[..ID_DIGITS].to_owned()
 }
 
-fn copy_of(place: &Path, at: usize, name: &str) -> LocalFile {
-    LocalFile { path: place.join(format!("file-{at}")), name: name.to_owned() }
+fn stored_file(item_dir: &Path, index: usize, name: &str) -> LocalFile {
+    LocalFile { path: item_dir.join(format!("file-{index}")), name: name.to_owned() }
 }
 
-/// Lists the folders in a folder, except for unfinished items.
+/// Lists the subdirectories of `directory`. Skips hidden ones, which hold items that are still being written.
 fn folders(directory: &Path) -> Result<Vec<PathBuf>, ClientError> {
     let entries = match fs::read_dir(directory) {
         Ok(entries) => entries,
@@ -423,34 +444,34 @@ fn folders(directory: &Path) -> Result<Vec<PathBuf>, ClientError> {
         Err(error) => return Err(ClientError::io(directory, error)),
     };
     let entries = entries.collect::<io::Result<Vec<_>>>().map_err(|error| ClientError::io(directory, error))?;
-    let made = entries.iter().filter(|entry| !entry.file_name().as_encoded_bytes().starts_with(b"."));
-    Ok(made.map(fs::DirEntry::path).filter(|path| path.is_dir()).collect())
+    let visible = entries.iter().filter(|entry| !entry.file_name().as_encoded_bytes().starts_with(b"."));
+    Ok(visible.map(fs::DirEntry::path).filter(|path| path.is_dir()).collect())
 }
 
-/// Reads the item in a folder, if there is one.
-fn read(place: &Path) -> Result<Option<Queued>, ClientError> {
-    let path = place.join(ITEM);
+/// Reads the item stored in `item_dir`, if there is one.
+fn read(item_dir: &Path) -> Result<Option<Queued>, ClientError> {
+    let path = item_dir.join(ITEM_FILE);
     let Some(text) = private_file::read(&path)? else { return Ok(None) };
     let item: Queued =
         serde_json::from_str(&text).map_err(|error| ClientError::local_file(format!("{}: {error}", path.display())))?;
-    Ok(Some(Queued { place: place.to_owned(), ..item }))
+    Ok(Some(Queued { place: item_dir.to_owned(), ..item }))
 }
 
-fn write(place: &Path, item: &Queued) -> Result<(), ClientError> {
-    let path = place.join(ITEM);
+fn write(item_dir: &Path, item: &Queued) -> Result<(), ClientError> {
+    let path = item_dir.join(ITEM_FILE);
     let text = serde_json::to_string(item).map_err(|error| ClientError::io(&path, io::Error::other(error)))?;
     private_file::replace(&path, &text)
 }
 
-/// Locks an item for sending; `None` if another program has it, or the item is gone.
-fn turn(place: &Path) -> Result<Option<File>, ClientError> {
-    let path = place.join(LOCK);
+/// Locks an item for sending. Returns `None` if another process holds the lock or the item is gone.
+fn try_lock_item(item_dir: &Path) -> Result<Option<File>, ClientError> {
+    let path = item_dir.join(LOCK_FILE);
     let lock = match File::options().create(true).truncate(false).write(true).open(&path) {
         Ok(lock) => lock,
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
         Err(error) => return Err(ClientError::io(&path, error)),
     };
-    Ok((private_file::take(&lock) && place.join(ITEM).exists()).then_some(lock))
+    Ok((private_file::try_lock(&lock) && item_dir.join(ITEM_FILE).exists()).then_some(lock))
 }
 
 #[cfg(test)]
@@ -459,7 +480,7 @@ mod tests {
 
     struct Fixture {
         dir: tempfile::TempDir,
-        /// The outbox of ada.
+        /// The outbox of the test user, ada.
         outbox: Outbox,
     }
 
@@ -467,21 +488,21 @@ mod tests {
         fn new() -> Self {
             let dir = tempfile::tempdir().unwrap();
             let dirs = Dirs { config: dir.path().join("config"), state: dir.path().join("state") };
-            Self { outbox: Outbox::of(&dirs, "ada in C1"), dir }
+            Self { outbox: Outbox::new(&dirs, "ada in C1"), dir }
         }
 
         fn outbox_of(&self, owner: &str) -> Outbox {
-            Outbox::of(&self.outbox.dirs, owner)
+            Outbox::new(&self.outbox.dirs, owner)
         }
 
-        fn work(&self, content: &str) -> HandIn {
+        fn work(&self, content: &str) -> NewSubmission {
             let path = self.dir.path().join("work.py");
             fs::write(&path, content).unwrap();
-            HandIn {
+            NewSubmission {
                 course: "cs101".into(),
                 assignment: "hw1".into(),
                 files: vec![LocalFile::new(path).unwrap()],
-                ..HandIn::default()
+                ..NewSubmission::default()
             }
         }
 
@@ -499,19 +520,19 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_is_queued_is_a_copy_and_the_same_twice_is_there_once() {
+    async fn queue_copies_files_and_deduplicates() {
         let fixture = Fixture::new();
         let first = fixture.queue("1").await;
         assert_eq!(fixture.queue("1").await.id, first.id);
         let second = fixture.queue("2").await;
         assert_eq!(fixture.order(), [&*first.id, &second.id]);
-        assert_eq!(fs::read_to_string(&first.what().files[0].path).unwrap(), "1");
+        assert_eq!(fs::read_to_string(&first.to_submission().files[0].path).unwrap(), "1");
         assert_eq!(fixture.outbox.find(&second.id).unwrap(), second);
         assert_eq!(fixture.outbox.find("nothing").unwrap_err().exit_code(), 2);
     }
 
     #[tokio::test]
-    async fn everything_is_listed_and_only_what_is_surely_ones_own_goes_by_itself() {
+    async fn only_own_items_are_sent_automatically() {
         let fixture = Fixture::new();
         let mut items = vec![fixture.queue("1").await];
         for owner in ["bob in C1", "ada in C2", "token 0123456789abcdef"] {
@@ -520,51 +541,51 @@ mod tests {
         assert_eq!(fixture.outbox.list().unwrap(), items, "the same work of four owners is four things");
         for item in &items {
             let own = fixture.outbox_of(&item.owner);
-            let by_themselves: Vec<_> = items.iter().filter(|other| own.goes_by_itself(other)).collect();
-            assert_eq!(by_themselves, [item]);
+            let auto_sent: Vec<_> = items.iter().filter(|other| own.can_auto_send(other)).collect();
+            assert_eq!(auto_sent, [item]);
         }
         assert_eq!(fixture.outbox.ahead_of(&fixture.work("2"), None), items[..1]);
     }
 
     #[tokio::test]
-    async fn what_an_older_version_queued_is_listed_and_can_be_handed_in() {
+    async fn reads_items_queued_by_older_versions() {
         let fixture = Fixture::new();
-        let place = fixture.outbox.root.join("default/0123456789ab");
+        let item_dir = fixture.outbox.root.join("default/0123456789ab");
         let item = r#"{"id":"0123456789ab","scope":"default/ada","course":"cs101","assignment":"hw1","text":"",
             "comment":"","files":["work.py"],"directory":false,"queued_at_ms":1}"#;
-        private_file::replace(&place.join(ITEM), item).unwrap();
+        private_file::replace(&item_dir.join(ITEM_FILE), item).unwrap();
         let new = fixture.queue("2").await;
         let old = fixture.outbox.find("0123456789ab").unwrap();
         assert_eq!(fixture.outbox.list().unwrap(), [old.clone(), new]);
-        assert!(!fixture.outbox.goes_by_itself(&old), "nobody knows of which cluster that was");
-        assert_eq!(old.what().files[0].path, place.join("file-0"));
+        assert!(!fixture.outbox.can_auto_send(&old), "nobody knows of which cluster that was");
+        assert_eq!(old.to_submission().files[0].path, item_dir.join("file-0"));
         fixture.outbox.discard(&old).unwrap();
         assert_eq!(fixture.order().len(), 1);
     }
 
     #[tokio::test]
-    async fn what_was_queued_before_goes_first_and_what_is_handed_in_once_more_goes_last() {
+    async fn requeued_item_moves_to_the_back() {
         let fixture = Fixture::new();
         let (first, second) = (fixture.queue("1").await, fixture.queue("2").await);
         let new = fixture.work("3");
-        assert_eq!(fixture.outbox.again(&new).await.unwrap(), None);
+        assert_eq!(fixture.outbox.requeue_if_present(&new).await.unwrap(), None);
         assert_eq!(fixture.outbox.ahead_of(&new, None), [first.clone(), second.clone()]);
 
-        let what = fixture.work("1");
-        let again = fixture.outbox.again(&what).await.unwrap().unwrap();
-        assert_eq!((&again.id, fixture.order()), (&first.id, vec![second.id.clone(), first.id.clone()]));
-        assert_eq!(fixture.outbox.ahead_of(&what, Some(&again)), std::slice::from_ref(&second));
+        let submission = fixture.work("1");
+        let requeued = fixture.outbox.requeue_if_present(&submission).await.unwrap().unwrap();
+        assert_eq!((&requeued.id, fixture.order()), (&first.id, vec![second.id.clone(), first.id.clone()]));
+        assert_eq!(fixture.outbox.ahead_of(&submission, Some(&requeued)), std::slice::from_ref(&second));
         assert_eq!(fixture.outbox.ahead_of(&fixture.work("2"), Some(&second)), []);
-        fixture.outbox.discard(&again).unwrap();
-        assert_eq!(fixture.outbox.ahead_of(&what, Some(&again)), []);
+        fixture.outbox.discard(&requeued).unwrap();
+        assert_eq!(fixture.outbox.ahead_of(&submission, Some(&requeued)), []);
 
-        let elsewhere = HandIn { assignment: "hw2".into(), ..fixture.work("2") };
-        assert_eq!(fixture.outbox.again(&elsewhere).await.unwrap(), None);
-        assert_eq!(fixture.outbox.ahead_of(&elsewhere, None), []);
+        let other_assignment = NewSubmission { assignment: "hw2".into(), ..fixture.work("2") };
+        assert_eq!(fixture.outbox.requeue_if_present(&other_assignment).await.unwrap(), None);
+        assert_eq!(fixture.outbox.ahead_of(&other_assignment, None), []);
     }
 
     #[tokio::test]
-    async fn what_is_no_item_is_not_listed_and_in_nobodys_way() {
+    async fn ignores_stray_files_and_incomplete_items() {
         let fixture = Fixture::new();
         let item = fixture.queue("1").await;
         let root = &fixture.outbox.root;
@@ -572,19 +593,19 @@ mod tests {
         fs::write(root.join("notes.txt"), "").unwrap();
         let half_made = root.join(".01K0000000000000000000000");
         fs::create_dir(&half_made).unwrap();
-        fs::copy(item.place.join(ITEM), half_made.join(ITEM)).unwrap();
+        fs::copy(item.place.join(ITEM_FILE), half_made.join(ITEM_FILE)).unwrap();
         assert_eq!(fixture.outbox.list().unwrap(), std::slice::from_ref(&item));
-        // Parts of it are left. The same work can be queued again.
-        fs::remove_file(item.place.join(ITEM)).unwrap();
+        // Simulate a partly deleted item. Its leftovers must not prevent queueing the same work again.
+        fs::remove_file(item.place.join(ITEM_FILE)).unwrap();
         assert_eq!(fixture.outbox.list().unwrap(), []);
         assert_eq!(fixture.queue("1").await.id, item.id);
         assert_eq!(fixture.outbox.list().unwrap().len(), 1);
-        let made = fs::read_dir(root).unwrap().filter(|entry| entry.as_ref().unwrap().path().is_dir()).count();
-        assert_eq!(made, 2, "nothing else is left behind");
+        let dir_count = fs::read_dir(root).unwrap().filter(|entry| entry.as_ref().unwrap().path().is_dir()).count();
+        assert_eq!(dir_count, 2, "nothing else is left behind");
     }
 
     #[tokio::test]
-    async fn the_version_that_was_handed_in_last_goes_last_whatever_the_clock_said() {
+    async fn queue_order_ignores_the_clock() {
         let fixture = Fixture::new();
         let first = fixture.queue("1").await;
         let a_day_ahead = Queued { queued_at_ms: first.queued_at_ms + 86_400_000, ..first.clone() };
@@ -595,42 +616,47 @@ mod tests {
         assert_eq!(fixture.order(), [second.id, first.id]);
     }
 
+    /// An item isn't sent automatically if it was refused, or if it is old and may already have been submitted.
     #[tokio::test]
-    async fn what_was_refused_and_what_may_be_there_already_goes_by_itself_only_once_it_is_handed_in_again() {
+    async fn requeueing_unblocks_stuck_item() {
         let fixture = Fixture::new();
         let item = fixture.queue("1").await;
         let old = Queued { queued_at_ms: 0, ..item.clone() };
-        assert!(fixture.outbox.goes_by_itself(&item) && fixture.outbox.goes_by_itself(&old));
+        assert!(fixture.outbox.can_auto_send(&item) && fixture.outbox.can_auto_send(&old));
         let refused = Queued { problem: Some("no attempts left".into()), ..item.clone() };
         for stuck in [refused, Queued { uncertain: true, ..old }] {
             write(&item.place, &stuck).unwrap();
-            assert!(!fixture.outbox.goes_by_itself(&fixture.outbox.find(&item.id).unwrap()));
-            assert!(fixture.outbox.goes_by_itself(&fixture.queue("1").await));
+            assert!(!fixture.outbox.can_auto_send(&fixture.outbox.find(&item.id).unwrap()));
+            assert!(fixture.outbox.can_auto_send(&fixture.queue("1").await));
             write(&item.place, &stuck).unwrap();
-            assert!(fixture.outbox.goes_by_itself(&fixture.outbox.again(&fixture.work("1")).await.unwrap().unwrap()));
+            assert!(
+                fixture
+                    .outbox
+                    .can_auto_send(&fixture.outbox.requeue_if_present(&fixture.work("1")).await.unwrap().unwrap())
+            );
         }
     }
 
     #[tokio::test]
-    async fn one_program_at_a_time_sends_an_item_and_what_is_discarded_is_gone() {
+    async fn item_lock_blocks_sending_and_discarding() {
         let fixture = Fixture::new();
         let (item, other) = (fixture.queue("1").await, fixture.queue("2").await);
-        let held = turn(&item.place).unwrap();
-        assert!(held.is_some() && turn(&item.place).unwrap().is_none());
+        let held = try_lock_item(&item.place).unwrap();
+        assert!(held.is_some() && try_lock_item(&item.place).unwrap().is_none());
         assert_eq!(fixture.outbox.discard(&item).unwrap_err().reason(), "LOCAL_FILE");
         fixture.queue("1").await;
         assert_eq!(fixture.order(), [&*other.id, &item.id], "it goes last also where it is being sent");
         drop(held);
         fixture.outbox.discard(&item).unwrap();
-        assert!(!fixture.outbox.has(&item) && fixture.order() == [other.id]);
-        assert!(turn(&item.place).unwrap().is_none());
+        assert!(!fixture.outbox.contains(&item) && fixture.order() == [other.id]);
+        assert!(try_lock_item(&item.place).unwrap().is_none());
     }
 
     #[test]
-    fn only_what_nobody_decided_on_is_queued() {
-        assert!(is_away(&ClientError::unreachable("no route")));
-        assert!(is_away(&ClientError::outcome_unknown(None, "")));
-        assert!(!is_away(&ClientError::not_done("UNTRUSTED", "another authority")));
-        assert!(!is_away(&ClientError::usage("no")));
+    fn queues_only_when_cluster_is_unavailable() {
+        assert!(is_cluster_unavailable(&ClientError::unreachable("no route")));
+        assert!(is_cluster_unavailable(&ClientError::outcome_unknown(None, "")));
+        assert!(!is_cluster_unavailable(&ClientError::unavailable("UNTRUSTED", "another authority")));
+        assert!(!is_cluster_unavailable(&ClientError::usage("no")));
     }
 }

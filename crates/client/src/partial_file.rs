@@ -5,31 +5,35 @@ use std::{fs, io};
 
 use crate::ClientError;
 
-/// The longest part of a name to which something is added. File systems allow 255 bytes, and people use them.
+/// The maximum number of bytes of a file name to reuse in a temporary name. Real names can reach the file system's
+/// limit of 255 bytes, which would leave no space for a suffix.
 const NAME_BYTES: usize = 200;
 
-/// Returns a hidden name beside a file, for its replacement. `mark` tells it from others.
-pub(crate) fn hidden_beside(path: &Path, mark: &str) -> PathBuf {
+/// Returns a hidden temporary path in the same directory as `path`. `suffix` distinguishes it from other temporary
+/// files.
+pub(crate) fn temp_path_for(path: &Path, suffix: &str) -> PathBuf {
     let name = path.file_name().unwrap_or_default().to_string_lossy();
-    path.with_file_name(format!(".{}.{mark}", &name[..name.floor_char_boundary(NAME_BYTES)]))
+    path.with_file_name(format!(".{}.{suffix}", &name[..name.floor_char_boundary(NAME_BYTES)]))
 }
 
-/// Makes the refusal to replace a file.
-pub(crate) fn in_the_way(path: &Path) -> ClientError {
+/// Returns the error for an existing file that must not be overwritten.
+pub(crate) fn file_exists_error(path: &Path) -> ClientError {
     ClientError::local_file(format!("{} exists and is different; it was not replaced", path.display()))
 }
 
-/// Gives a finished file its name. Without `replace` this is one step, so that a file that appears at the same moment
-/// stays.
-pub(crate) fn put_in_place(part: &Path, path: &Path, replace: bool) -> Result<(), ClientError> {
-    let placed = if replace { fs::rename(part, path) } else { fs::hard_link(part, path) };
+/// Moves a finished temporary file to `path`.
+///
+/// If `replace` is false, uses a hard link, which fails atomically if `path` exists. This avoids overwriting a file
+/// that was created concurrently.
+pub(crate) fn move_into_place(temp_path: &Path, path: &Path, replace: bool) -> Result<(), ClientError> {
+    let placed = if replace { fs::rename(temp_path, path) } else { fs::hard_link(temp_path, path) };
     match placed {
         Ok(()) if replace => Ok(()),
-        Ok(()) => fs::remove_file(part).map_err(|error| ClientError::io(part, error)),
-        Err(error) if error.kind() == io::ErrorKind::AlreadyExists => Err(in_the_way(path)),
-        // Some file systems have no links.
+        Ok(()) => fs::remove_file(temp_path).map_err(|error| ClientError::io(temp_path, error)),
+        Err(error) if error.kind() == io::ErrorKind::AlreadyExists => Err(file_exists_error(path)),
+        // Some file systems don't support hard links, so fall back to renaming.
         Err(_) if !replace && path.symlink_metadata().is_err() => {
-            fs::rename(part, path).map_err(|error| ClientError::io(path, error))
+            fs::rename(temp_path, path).map_err(|error| ClientError::io(path, error))
         }
         Err(error) => Err(ClientError::io(path, error)),
     }

@@ -1,4 +1,5 @@
-//! Files that only the user can read: mode 0600, in directories of mode 0700, replaced as a whole.
+//! Helpers for files that only the user may read. Files have mode 0600 and are replaced atomically. Directories have
+//! mode 0700.
 
 use std::fs::{self, File, TryLockError};
 use std::io;
@@ -6,11 +7,11 @@ use std::path::Path;
 
 use crate::ClientError;
 
-/// Reads a file, if it exists. If other people could read it, they no longer can.
+/// Reads a file, or returns `None` if it doesn't exist. If other users can access the file, resets its mode to 0600.
 pub fn read(path: &Path) -> Result<Option<String>, ClientError> {
     match fs::read_to_string(path) {
         Ok(text) => {
-            close_to_others(path);
+            restrict_permissions(path);
             Ok(Some(text))
         }
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
@@ -18,18 +19,19 @@ pub fn read(path: &Path) -> Result<Option<String>, ClientError> {
     }
 }
 
-/// Replaces a file in one step: after a crash, either the old or the new one is there.
+/// Replaces a file atomically. After a crash, the file has either its old or its new content.
 pub fn replace(path: &Path, text: &str) -> Result<(), ClientError> {
     let directory = path.parent().unwrap_or(Path::new("."));
     make_directory(directory)?;
     lectern_atomic_file::write(path, text.as_bytes(), 0o600).map_err(|error| ClientError::io(path, error))?;
-    keep_names(directory);
+    sync_directory(directory);
     Ok(())
 }
 
-/// Writes the names in a directory to the disk, so that they survive a power cut. Some file systems cannot do that.
+/// Syncs a directory, so that its entries survive a power failure. Errors are only logged, because some file systems
+/// don't support this.
 #[cfg(unix)]
-pub(crate) fn keep_names(directory: &Path) {
+pub(crate) fn sync_directory(directory: &Path) {
     if let Err(error) = File::open(directory).and_then(|directory| directory.sync_all()) {
         tracing::debug!(directory = %directory.display(), %error, "a directory could not be synced");
     }
@@ -38,7 +40,7 @@ pub(crate) fn keep_names(directory: &Path) {
 #[cfg(not(unix))]
 pub(crate) fn keep_names(_directory: &Path) {}
 
-/// Creates a directory, and those above it, for the user alone.
+/// Creates a directory and any missing parents, accessible only to the user.
 pub fn make_directory(path: &Path) -> Result<(), ClientError> {
     let mut builder = fs::DirBuilder::new();
     builder.recursive(true);
@@ -47,14 +49,15 @@ pub fn make_directory(path: &Path) -> Result<(), ClientError> {
     builder.create(path).map_err(|error| ClientError::io(path, error))
 }
 
-/// Locks a file until it is closed; `false` if another process has it. File systems without locks, such as some network
-/// homes, let everybody in.
-pub fn take(file: &File) -> bool {
+/// Tries to lock a file until it is closed. Returns false if another process holds the lock.
+///
+/// Always returns true on file systems without locks, such as some network home directories.
+pub fn try_lock(file: &File) -> bool {
     !matches!(file.try_lock(), Err(TryLockError::WouldBlock))
 }
 
-/// Runs `change` while no other process changes files in `directory`. Without locks, one of two simultaneous changes
-/// can be lost.
+/// Runs `change` while holding an exclusive lock on `directory`. If the file system doesn't support locks, `change`
+/// still runs, and a concurrent change may be lost.
 pub(crate) fn while_locked<T>(
     directory: &Path,
     change: impl FnOnce() -> Result<T, ClientError>,
@@ -72,10 +75,10 @@ pub(crate) fn while_locked<T>(
 }
 
 #[cfg(unix)]
-fn close_to_others(path: &Path) {
+fn restrict_permissions(path: &Path) {
     use std::os::unix::fs::PermissionsExt as _;
-    let open = fs::metadata(path).is_ok_and(|metadata| metadata.permissions().mode() & 0o077 != 0);
-    if open && let Err(error) = fs::set_permissions(path, fs::Permissions::from_mode(0o600)) {
+    let is_exposed = fs::metadata(path).is_ok_and(|metadata| metadata.permissions().mode() & 0o077 != 0);
+    if is_exposed && let Err(error) = fs::set_permissions(path, fs::Permissions::from_mode(0o600)) {
         tracing::warn!(path = %path.display(), %error, "others can read this file");
     }
 }
@@ -89,18 +92,18 @@ mod tests {
 
     use super::*;
 
-    /// Such a file has a name, but cannot be locked.
+    /// A file opened with this flag can't be locked, which simulates a file system without locks.
     const O_PATH: i32 = 0o10_000_000;
 
     #[test]
-    fn who_has_a_file_keeps_others_out_and_a_file_system_without_locks_nobody() {
+    fn lock_is_exclusive_where_supported() {
         let file = tempfile::NamedTempFile::new().unwrap();
         let open = |flags| File::options().read(true).custom_flags(flags).open(file.path()).unwrap();
         let (first, second, without_locks) = (open(0), open(0), open(O_PATH));
-        assert!(take(&first) && !take(&second));
+        assert!(try_lock(&first) && !try_lock(&second));
         drop(first);
-        assert!(take(&second));
+        assert!(try_lock(&second));
         assert!(matches!(without_locks.try_lock(), Err(TryLockError::Error(_))));
-        assert!(take(&without_locks));
+        assert!(try_lock(&without_locks));
     }
 }

@@ -1,7 +1,7 @@
 //! Saved connections and sign-ins, shared by all programs.
 //!
-//! `profiles.toml` in the configuration directory names clusters; `tokens.toml` in the state directory holds the tokens.
-//! Only the user can read them.
+//! `profiles.toml` in the configuration directory lists the clusters. `tokens.toml` in the state directory holds the
+//! tokens. Both files are readable only by the user.
 
 use std::collections::BTreeMap;
 use std::env;
@@ -17,29 +17,29 @@ use crate::{ClientError, ClientOptions, ClusterAddress, Dirs, Issuer, OperatorKe
 
 mod cluster;
 
-pub use cluster::{ClusterIds, Known, Profile};
+pub use cluster::{ClusterIds, ClusterTrust, Profile};
 
-/// A file that is larger holds no token.
+/// The maximum size of a `--token-file`. A larger file can't be a token.
 const MAX_TOKEN_FILE_BYTES: u64 = 1 << 20;
 
-/// The profile that is used if none is named.
+/// The name of the profile to use if none is specified.
 pub const DEFAULT_PROFILE: &str = "default";
 
-/// A sign-in to a cluster.
+/// A saved token for a cluster, with details of its account.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SavedToken {
     /// The bearer token.
     pub token: Secret,
-    /// The token's id in the token list.
+    /// The token's id, as shown when listing tokens.
     #[serde(default)]
     pub token_id: String,
-    /// The username of its owner.
+    /// The username of the token's owner.
     #[serde(default)]
     pub username: String,
-    /// The time at which it expires, Unix milliseconds.
+    /// The token's expiry time, in Unix milliseconds.
     #[serde(default)]
     pub expires_at_ms: i64,
-    /// The time zone of the account, as the cluster last said; empty if it has none.
+    /// The account's time zone, as last reported by the cluster. Empty if none is set.
     #[serde(default)]
     pub time_zone: String,
 }
@@ -58,95 +58,100 @@ struct TokensFile {
     tokens: BTreeMap<String, SavedToken>,
 }
 
-/// The profiles and tokens in two directories.
+/// Reads and writes the saved profiles and tokens.
 #[derive(Clone, Debug)]
 pub struct Profiles {
     dirs: Dirs,
 }
 
-/// The options of a command line. The environment and the profile fill in the rest.
+/// Connection options from the command line. Unset options fall back to the environment, then to the profile.
 #[derive(Clone, Debug, Default)]
 pub struct Overrides {
-    /// `--profile`.
+    /// The profile name from `--profile`.
     pub profile: Option<String>,
-    /// `--endpoint`, repeated.
+    /// The node addresses from `--endpoint`, which can be repeated.
     pub endpoints: Vec<String>,
-    /// `--token-file`.
+    /// The path from `--token-file`.
     pub token_file: Option<PathBuf>,
-    /// `--ca`.
+    /// The CA certificate file from `--ca`.
     pub ca: Option<PathBuf>,
-    /// `--cert` and `--key`.
+    /// The client certificate and private key files from `--cert` and `--key`.
     pub certificate: Option<(PathBuf, PathBuf)>,
-    /// `--operator-key`, and the name of the operator.
+    /// The key file from `--operator-key`, and the operator's name.
     pub operator_key: Option<(PathBuf, String)>,
-    /// The command saves the profile: it need not exist.
+    /// True if the command will save the profile, so the profile doesn't have to exist yet.
     pub saves_profile: bool,
 }
 
-/// The cluster to call, and the account to call it with.
+/// The cluster to connect to, and the credentials to use.
 #[derive(Clone, Debug)]
 pub struct Identity {
-    /// The name of the profile. Connections and sign-ins are saved under it.
+    /// The name of the profile that connections and tokens are saved under.
     pub profile: String,
-    /// That profile exists, or none was named.
+    /// False if the user specified a profile that doesn't exist.
     pub profile_is_known: bool,
-    /// The addresses to start with.
+    /// The node addresses to try first.
     pub endpoints: Vec<String>,
-    /// The way to recognise the cluster.
-    pub known: Known,
-    /// The way to recognise a new cluster, from `--ca` or `LECTERN_CA`.
-    pub given: Known,
-    /// The certificate to show, for operators.
+    /// How to authenticate the cluster.
+    pub cluster_trust: ClusterTrust,
+    /// The trust settings from `--ca` or `LECTERN_CA`, used when connecting to a new cluster.
+    pub explicit_trust: ClusterTrust,
+    /// The TLS client certificate. Only operators have one.
     pub certificate: Option<OwnCertificate>,
-    /// The key that proves calls of operators where there are no certificates.
+    /// The key that authenticates an operator's calls if the cluster doesn't use certificates.
     pub operator: Option<OperatorKey>,
-    /// The token, if there is one.
+    /// The bearer token, if any.
     pub token: Option<Secret>,
-    /// The cluster that issued it: no other one gets it.
+    /// The cluster that issued the token. The token is never sent to any other cluster.
     pub issuer: Issuer,
-    /// The username of its owner, if it is a saved one.
+    /// The username of the token's owner. Only known for a saved token.
     pub username: Option<String>,
-    /// The time zone of their account; empty if none is known.
+    /// The account's time zone. Empty if unknown.
     pub time_zone: String,
-    /// The token came from a file or the environment: signing out must not touch a saved one.
-    pub token_is_given: bool,
+    /// True if the token came from `--token-file` or the environment. Signing out must then leave the saved token
+    /// alone.
+    pub token_is_explicit: bool,
 }
 
 impl Identity {
     /// Returns the options for [`crate::Client::connect`].
     pub fn options(&self) -> ClientOptions {
         let mut options = ClientOptions::new(self.endpoints.clone()).with_token(self.token.clone());
-        options.trust = self.known.trust.clone();
+        options.trust = self.cluster_trust.trust.clone();
         options.issuer = self.issuer.clone();
         options.certificate.clone_from(&self.certificate);
         options.operator.clone_from(&self.operator);
         options
     }
 
-    /// Returns how a new cluster is recognised: by its fingerprint, otherwise as the command line says.
-    pub fn known_at(&self, address: &ClusterAddress) -> Known {
+    /// Returns how to authenticate a new cluster at `address`. Uses the fingerprint in the address if there is one, and
+    /// otherwise `--ca` or `LECTERN_CA`.
+    pub fn trust_for(&self, address: &ClusterAddress) -> ClusterTrust {
         match address.fingerprint {
-            Some(fingerprint) => Known { trust: Trust::Fingerprint(fingerprint), ca: None },
-            None => self.given.clone(),
+            Some(fingerprint) => ClusterTrust { trust: Trust::Fingerprint(fingerprint), ca: None },
+            None => self.explicit_trust.clone(),
         }
     }
 }
 
 impl Profiles {
-    /// Uses the files in `dirs`.
+    /// Creates a profile store that keeps its files in `dirs`.
     pub fn new(dirs: Dirs) -> Self {
         Self { dirs }
     }
 
-    /// Returns the folders of the files.
+    /// Returns the configuration and state directories.
     pub fn dirs(&self) -> &Dirs {
         &self.dirs
     }
 
-    /// Decides which cluster to call, and with which account: the command line counts first, then `LECTERN_PROFILE`,
-    /// `LECTERN_ENDPOINTS` and `LECTERN_TOKEN`, then the profile. The cluster is recognised by the first of a fingerprint in
-    /// an address, `--ca`, `LECTERN_CA` and the profile. Other addresses alone do not change how a profile recognises its
-    /// cluster.
+    /// Determines which cluster to connect to, and with which credentials.
+    ///
+    /// The command line takes precedence, then `LECTERN_PROFILE`, `LECTERN_ENDPOINTS` and `LECTERN_TOKEN`, then the
+    /// profile.
+    ///
+    /// The cluster is authenticated with the first of these that is set: a fingerprint in an address, `--ca`,
+    /// `LECTERN_CA`, the profile. Overriding only the addresses keeps the profile's trust settings.
     pub fn resolve(&self, overrides: &Overrides) -> Result<Identity, ClientError> {
         self.resolve_with(overrides, |name| env::var(name).ok().filter(|value| !value.is_empty()))
     }
@@ -154,34 +159,36 @@ impl Profiles {
     fn resolve_with(
         &self,
         overrides: &Overrides,
-        variable: impl Fn(&str) -> Option<String>,
+        env_var: impl Fn(&str) -> Option<String>,
     ) -> Result<Identity, ClientError> {
         let saved: ProfilesFile = read_toml(&self.dirs.profiles())?;
-        let asked_for = overrides.profile.clone().or_else(|| variable("LECTERN_PROFILE"));
-        let profile = asked_for.clone().or_else(|| saved.current.clone()).unwrap_or_else(|| DEFAULT_PROFILE.into());
+        let requested_profile = overrides.profile.clone().or_else(|| env_var("LECTERN_PROFILE"));
+        let profile =
+            requested_profile.clone().or_else(|| saved.current.clone()).unwrap_or_else(|| DEFAULT_PROFILE.into());
         let mut endpoints = overrides.endpoints.clone();
         if endpoints.is_empty() {
-            endpoints = variable("LECTERN_ENDPOINTS").map(|list| split_list(&list)).unwrap_or_default();
+            endpoints = env_var("LECTERN_ENDPOINTS").map(|list| split_list(&list)).unwrap_or_default();
         }
         if endpoints.is_empty() {
             endpoints = saved.profiles.get(&profile).map(|profile| profile.endpoints.clone()).unwrap_or_default();
         }
-        if endpoints.is_empty() && asked_for.is_some() && !overrides.saves_profile {
+        if endpoints.is_empty() && requested_profile.is_some() && !overrides.saves_profile {
             return Err(no_profile(&profile, &saved));
         }
-        let given_token = match &overrides.token_file {
+        let explicit_token = match &overrides.token_file {
             Some(path) => Some(read_token_file(path)?),
-            None => variable("LECTERN_TOKEN").map(|token| Secret::new(token.trim())),
+            None => env_var("LECTERN_TOKEN").map(|token| Secret::new(token.trim())),
         };
-        let given = Known::given(overrides.ca.clone().or_else(|| variable("LECTERN_CA").map(PathBuf::from)))?;
-        let kept = saved.profiles.get(&profile).map(Known::kept).transpose()?.unwrap_or_default();
-        let known = if given.trust.is_secure() { &given } else { &kept };
-        let known = known.at(&endpoints)?;
-        let own = self.token(&profile)?;
-        let whose = own.as_ref().filter(|_| given_token.is_none());
-        let issuer = whose.map_or(Issuer::Called, |_| {
+        let explicit_trust =
+            ClusterTrust::from_ca_file(overrides.ca.clone().or_else(|| env_var("LECTERN_CA").map(PathBuf::from)))?;
+        let saved_trust = saved.profiles.get(&profile).map(ClusterTrust::from_profile).transpose()?.unwrap_or_default();
+        let cluster_trust = if explicit_trust.trust.is_secure() { &explicit_trust } else { &saved_trust };
+        let cluster_trust = cluster_trust.for_endpoints(&endpoints)?;
+        let saved_token = self.token(&profile)?;
+        let active_token = saved_token.as_ref().filter(|_| explicit_token.is_none());
+        let issuer = active_token.map_or(Issuer::Current, |_| {
             let cluster_id = saved.profiles.get(&profile).and_then(|profile| profile.cluster_id.clone());
-            issuer(&kept.trust, &known.trust, cluster_id)
+            issuer(&saved_trust.trust, &cluster_trust.trust, cluster_id)
         });
         let certificate = overrides.certificate.as_ref();
         let certificate =
@@ -190,22 +197,22 @@ impl Profiles {
         let operator = overrides.operator_key.as_ref();
         let operator = operator.map(|(key, name)| OperatorKey::load(key, name)).transpose()?;
         Ok(Identity {
-            profile_is_known: asked_for.is_none() || saved.profiles.contains_key(&profile),
+            profile_is_known: requested_profile.is_none() || saved.profiles.contains_key(&profile),
             profile,
             endpoints,
-            known,
-            given,
+            cluster_trust,
+            explicit_trust,
             certificate,
             operator,
-            token_is_given: given_token.is_some(),
-            username: whose.map(|own| own.username.clone()),
-            time_zone: whose.map(|own| own.time_zone.clone()).unwrap_or_default(),
+            token_is_explicit: explicit_token.is_some(),
+            username: active_token.map(|saved| saved.username.clone()),
+            time_zone: active_token.map(|saved| saved.time_zone.clone()).unwrap_or_default(),
             issuer,
-            token: given_token.or_else(|| own.map(|own| own.token)),
+            token: explicit_token.or_else(|| saved_token.map(|saved| saved.token)),
         })
     }
 
-    /// Makes the refusal of a profile that does not exist. It names the others.
+    /// Returns the error for a profile that doesn't exist. The message lists the saved profiles.
     pub fn no_such_profile(&self, name: &str) -> ClientError {
         match read_toml(&self.dirs.profiles()) {
             Ok(saved) => no_profile(name, &saved),
@@ -213,69 +220,72 @@ impl Profiles {
         }
     }
 
-    /// Saves a cluster under `name` and makes it the current one. Deletes a token for another cluster under that name.
+    /// Saves a cluster as the profile `name`, and makes that profile current. If the profile was for a different
+    /// cluster, its token is deleted.
     pub fn connect<'a>(
         &self,
         name: &str,
         address: &ClusterAddress,
-        known: &Known,
+        cluster_trust: &ClusterTrust,
         cluster: impl Into<ClusterIds<'a>>,
         nodes: &[String],
     ) -> Result<Profile, ClientError> {
         check_name(name)?;
-        address.check_reachable_safely(&known.trust)?;
+        address.check_secure_transport(&cluster_trust.trust)?;
         let first = address.endpoint();
         let mut endpoints = vec![first.clone()];
         endpoints.extend(nodes.iter().filter(|node| **node != first).cloned());
         let cluster = cluster.into();
-        let mut profile = known.profile(cluster.id, endpoints);
-        let is_another = self.change_profiles(|file| {
+        let mut profile = cluster_trust.to_profile(cluster.id, endpoints);
+        let cluster_changed = self.change_profiles(|file| {
             file.current = Some(name.into());
-            let before = file.profiles.remove(name);
-            let is_another = before.as_ref().is_some_and(|before| !before.is_of_the_same_cluster(&profile));
-            if let Some(before) = &before {
-                profile.succeed(before, cluster.predecessors);
+            let previous = file.profiles.remove(name);
+            let cluster_changed = previous.as_ref().is_some_and(|previous| !previous.is_same_cluster(&profile));
+            if let Some(previous) = &previous {
+                profile.inherit_from(previous, cluster.predecessors);
             }
             file.profiles.insert(name.into(), profile.clone());
-            is_another
+            cluster_changed
         })?;
-        if is_another {
+        if cluster_changed {
             self.forget_token(name)?;
         }
         Ok(profile)
     }
 
-    /// Notes that the token under `name` is one of the cluster at `endpoints`. Replaces the profile if it is missing, names
-    /// another cluster, or has none of these addresses.
-    pub fn adopt<'a>(
+    /// Records that the token of profile `name` belongs to the cluster at `endpoints`.
+    ///
+    /// Replaces the profile if it is missing, is for a different cluster, or has none of these addresses. Otherwise
+    /// only adds the new addresses.
+    pub fn record_sign_in<'a>(
         &self,
         name: &str,
-        known: &Known,
+        cluster_trust: &ClusterTrust,
         cluster: impl Into<ClusterIds<'a>>,
         endpoints: &[String],
     ) -> Result<(), ClientError> {
         check_name(name)?;
         let cluster = cluster.into();
-        let endpoints = endpoints.iter().map(|endpoint| normalise_endpoint(endpoint, &known.trust));
-        let mut profile = known.profile(cluster.id, endpoints.collect::<Result<_, _>>()?);
-        let is_known = |saved: Profile| {
-            // A cluster that could not say its id is the same as before: the id tells whose work is kept here.
+        let endpoints = endpoints.iter().map(|endpoint| normalise_endpoint(endpoint, &cluster_trust.trust));
+        let mut profile = cluster_trust.to_profile(cluster.id, endpoints.collect::<Result<_, _>>()?);
+        let matches_saved = |saved: Profile| {
+            // If the cluster didn't report an id, assume the saved one. The id determines who owns locally saved work.
             let cluster_id = profile.cluster_id.clone().or_else(|| saved.cluster_id.clone());
-            saved.is_of_the_same_cluster(&Profile { cluster_id, ..profile.clone() })
+            saved.is_same_cluster(&Profile { cluster_id, ..profile.clone() })
                 && profile.endpoints.iter().any(|endpoint| saved.endpoints.contains(endpoint))
         };
-        if self.profile(name)?.is_some_and(is_known) {
+        if self.profile(name)?.is_some_and(matches_saved) {
             return self.remember_nodes(name, &profile.endpoints);
         }
         self.change_profiles(|file| {
-            if let Some(before) = file.profiles.get(name) {
-                profile.succeed(before, cluster.predecessors);
+            if let Some(previous) = file.profiles.get(name) {
+                profile.inherit_from(previous, cluster.predecessors);
             }
             file.profiles.insert(name.into(), profile);
         })
     }
 
-    /// Saves the addresses of more nodes for the next start. Creates the profile if it is missing.
+    /// Adds node addresses to a profile, for use in later runs. Creates the profile if it is missing.
     pub fn remember_nodes(&self, name: &str, nodes: &[String]) -> Result<(), ClientError> {
         let saved = self.profile(name)?.unwrap_or_default();
         let trust = saved.trust()?;
@@ -290,28 +300,30 @@ impl Profiles {
         })
     }
 
-    /// Puts `next` first among the saved addresses, at the end of a run that started with `began_at`. So a person stays
-    /// connected while all machines of a cluster are replaced. A profile that was changed during the run stays as it is.
-    pub fn follow(&self, name: &str, began_at: &[String], next: &[String]) -> Result<(), ClientError> {
+    /// Moves the `preferred` addresses to the front of the profile's list. Called when the program exits, so that the
+    /// profile keeps working even if all of the cluster's machines are replaced over time.
+    ///
+    /// `initial` is the list that the program started with. Does nothing if the saved list has changed since then.
+    pub fn update_endpoints(&self, name: &str, initial: &[String], preferred: &[String]) -> Result<(), ClientError> {
         let mut endpoints: Vec<String> = Vec::new();
-        for address in next.iter().chain(began_at) {
+        for address in preferred.iter().chain(initial) {
             if !endpoints.contains(address) {
                 endpoints.push(address.clone());
             }
         }
-        let follows =
-            |profile: &Profile| !began_at.is_empty() && profile.endpoints == began_at && endpoints != began_at;
-        if !self.profile(name)?.as_ref().is_some_and(follows) {
+        let should_update =
+            |profile: &Profile| !initial.is_empty() && profile.endpoints == initial && endpoints != initial;
+        if !self.profile(name)?.as_ref().is_some_and(should_update) {
             return Ok(());
         }
         self.change_profiles(|file| {
-            if let Some(profile) = file.profiles.get_mut(name).filter(|profile| follows(profile)) {
+            if let Some(profile) = file.profiles.get_mut(name).filter(|profile| should_update(profile)) {
                 profile.endpoints.clone_from(&endpoints);
             }
         })
     }
 
-    /// Saves keys that verify the cluster's receipts. Creates the profile if it is missing.
+    /// Adds public keys for verifying the cluster's receipts to a profile. Creates the profile if it is missing.
     pub fn pin_receipt_keys(&self, name: &str, keys: &[PublicKey]) -> Result<(), ClientError> {
         let known = self.receipt_keys(name)?;
         if keys.iter().all(|key| known.contains(key)) {
@@ -325,7 +337,7 @@ impl Profiles {
         })
     }
 
-    /// Returns the saved keys.
+    /// Returns the receipt keys saved in a profile.
     pub fn receipt_keys(&self, name: &str) -> Result<Vec<PublicKey>, ClientError> {
         let pinned = self.profile(name)?.unwrap_or_default().receipt_keys;
         let damaged = |key: &str| {
@@ -334,19 +346,22 @@ impl Profiles {
         pinned.iter().map(|key| key.parse().map_err(|_| damaged(key))).collect()
     }
 
-    /// Reads a profile.
+    /// Reads the profile `name`, if it exists.
     pub fn profile(&self, name: &str) -> Result<Option<Profile>, ClientError> {
         let mut saved: ProfilesFile = read_toml(&self.dirs.profiles())?;
         Ok(saved.profiles.remove(name))
     }
 
-    /// Names the owner of work that is kept on this machine: an account in its cluster, or the holder of the token if the
-    /// account or the cluster is not known. The name stays the same if the cluster is restored from a backup.
+    /// Returns an id for the owner of locally saved work, such as queued submissions.
+    ///
+    /// The id consists of the username and the cluster id, or a hash of the token if either is unknown. It doesn't
+    /// change when the cluster is restored from a backup.
     pub fn owner(&self, name: &str, username: &str, token: Option<&Secret>) -> String {
         self.owners(name, username, token).pop().unwrap_or_default()
     }
 
-    /// Names the same person in the current cluster, then in each that it was restored from, the oldest last.
+    /// Returns the user's owner id in the current cluster, followed by their ids in the clusters it was restored from,
+    /// newest first.
     pub fn owners(&self, name: &str, username: &str, token: Option<&Secret>) -> Vec<String> {
         let profile = self.profile(name).ok().flatten().unwrap_or_default();
         if profile.cluster_id.is_some() && !username.is_empty() {
@@ -370,14 +385,14 @@ impl Profiles {
         })
     }
 
-    /// Saves the time zone of a profile's account if it has changed.
+    /// Saves the time zone of a profile's account, if it has changed.
     pub fn remember_time_zone(&self, name: &str, time_zone: &str) -> Result<(), ClientError> {
-        if self.token(name)?.is_none_or(|own| own.time_zone == time_zone) {
+        if self.token(name)?.is_none_or(|saved| saved.time_zone == time_zone) {
             return Ok(());
         }
         self.change_tokens(|file| {
-            if let Some(own) = file.tokens.get_mut(name) {
-                own.time_zone = time_zone.into();
+            if let Some(saved) = file.tokens.get_mut(name) {
+                saved.time_zone = time_zone.into();
             }
         })
     }
@@ -401,14 +416,14 @@ impl Profiles {
     }
 }
 
-/// Decides which cluster may get a saved token.
-fn issuer(kept: &Trust, called: &Trust, cluster_id: Option<String>) -> Issuer {
-    match (kept.is_secure(), cluster_id) {
-        (true, _) if kept.agrees_with(called) => Issuer::Called,
-        (true, _) => Issuer::Elsewhere,
+/// Determines which cluster a saved token may be sent to, given the profile's trust settings and those now in effect.
+fn issuer(saved: &Trust, current: &Trust, cluster_id: Option<String>) -> Issuer {
+    match (saved.is_secure(), cluster_id) {
+        (true, _) if saved.agrees_with(current) => Issuer::Current,
+        (true, _) => Issuer::OtherCa,
         (false, Some(id)) => Issuer::Cluster(id),
-        // An old profile does not say which cluster it is for.
-        (false, None) => Issuer::Called,
+        // Old profiles have no cluster id to check against.
+        (false, None) => Issuer::Current,
     }
 }
 
@@ -429,13 +444,13 @@ fn change_toml<F: Default + Serialize + DeserializeOwned, T>(
 
 fn read_toml<F: Default + DeserializeOwned>(path: &Path) -> Result<F, ClientError> {
     let Some(text) = private_file::read(path)? else { return Ok(F::default()) };
-    // The parser's message can quote the line, and the line can hold a token.
+    // Discard the parser's error, since it may quote a line that contains a token.
     toml::from_str(&text)
         .map_err(|_| ClientError::local_file(format!("{} is damaged; correct or delete it", path.display())))
 }
 
 fn read_token_file(path: &Path) -> Result<Secret, ClientError> {
-    // It may be a pipe: shells make one of the output of a password manager.
+    // Allow pipes, so that the shell can pass in the output of a password manager.
     let file = std::fs::File::open(path).map_err(|error| ClientError::io(path, error))?;
     let bytes = read_at_most(file, path, MAX_TOKEN_FILE_BYTES)?;
     match std::str::from_utf8(&bytes).map(str::trim) {
@@ -455,10 +470,10 @@ fn split_list(list: &str) -> Vec<String> {
 }
 
 fn check_name(name: &str) -> Result<(), ClientError> {
-    let sensible = !name.is_empty()
+    let is_valid = !name.is_empty()
         && name.len() <= 40
         && name.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte));
-    if sensible {
+    if is_valid {
         return Ok(());
     }
     Err(ClientError::usage(format!(

@@ -1,8 +1,9 @@
-//! Receipts on this machine: fetched, verified with the profile's keys, and saved.
+//! Fetches submission receipts, verifies them with the profile's keys, and saves them locally.
 //!
-//! They are saved as `receipts/PROFILE/USERNAME/COURSE/ASSIGNMENT-ATTEMPT.receipt` in the state directory. A different
-//! receipt for an attempt of that name, such as another cluster's, gets a file beside it. The keys come from the
-//! cluster over a trusted connection. After that, a receipt is verified offline.
+//! Receipts are saved as `receipts/PROFILE/USERNAME/COURSE/ASSIGNMENT-ATTEMPT.receipt` in the state directory. If that
+//! file holds a different receipt, such as one from another cluster, a number is added to the new file's name.
+//!
+//! The keys are fetched from the cluster over a trusted connection. After that, receipts can be verified offline.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -17,65 +18,68 @@ use crate::{Client, ClientError, Dirs, Profiles, private_file};
 
 const EXTENSION: &str = "receipt";
 
-/// A receipt as signed text, with its fields.
+/// A receipt's signed text, together with its parsed fields.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Signed {
-    /// The text that was signed.
+pub struct SignedReceipt {
+    /// The receipt as the cluster sent it, including the signature.
     pub text: String,
-    /// The fields.
+    /// The fields parsed from `text`.
     pub receipt: Receipt,
 }
 
-/// Asks the cluster for its keys, and adds them to the profile.
+/// Fetches the cluster's receipt keys and adds them to the profile.
 pub async fn pin_keys(
     client: &Client,
     profiles: &Profiles,
     profile: &str,
 ) -> Result<v1::ListReceiptKeysResponse, ClientError> {
-    let told = client.call(v1::ListReceiptKeysRequest {}).await?;
-    let keys = told.keys.iter().map(|key| PublicKey::try_from(&*key.public_key));
+    let response = client.call(v1::ListReceiptKeysRequest {}).await?;
+    let keys = response.keys.iter().map(|key| PublicKey::try_from(&*key.public_key));
     let keys = keys.collect::<Result<Vec<_>, _>>().map_err(|_| malformed("a receipt key"))?;
     profiles.pin_receipt_keys(profile, &keys)?;
-    Ok(told)
+    Ok(response)
 }
 
-/// Fetches the receipt of an attempt and verifies it. Asks for the keys again if its key is new.
+/// Fetches and verifies the receipt for an attempt. If it is signed with an unknown key, fetches the cluster's keys
+/// again first.
 pub async fn fetch(
     client: &Client,
     profiles: &Profiles,
     profile: &str,
     request: v1::GetReceiptRequest,
-) -> Result<Signed, ClientError> {
+) -> Result<SignedReceipt, ClientError> {
     let text = client.call(request).await?.receipt;
-    let receipt = Receipt::read(text.as_bytes()).map_err(|error| refused(&error))?;
+    let receipt = Receipt::read(text.as_bytes()).map_err(|error| to_client_error(&error))?;
     let mut keys = profiles.receipt_keys(profile)?;
     if matches!(receipt.verify(&keys), Err(ReceiptError::UnknownKey(_))) {
         pin_keys(client, profiles, profile).await?;
         keys = profiles.receipt_keys(profile)?;
     }
-    receipt.verify(&keys).map_err(|error| refused(&error))?;
-    Ok(Signed { text, receipt })
+    receipt.verify(&keys).map_err(|error| to_client_error(&error))?;
+    Ok(SignedReceipt { text, receipt })
 }
 
 /// Reads a receipt from a file without verifying it.
-pub fn read(path: &Path) -> Result<Signed, ClientError> {
+pub fn read(path: &Path) -> Result<SignedReceipt, ClientError> {
     let bytes = read_regular(path, lectern_receipt::MAX_RECEIPT_BYTES)?;
-    let receipt = Receipt::read(&bytes).map_err(|error| refused(&error))?;
-    let text = String::from_utf8(bytes).map_err(|_| refused(&ReceiptError::NotAReceipt("it is not UTF-8 text")))?;
-    Ok(Signed { text, receipt })
+    let receipt = Receipt::read(&bytes).map_err(|error| to_client_error(&error))?;
+    let text =
+        String::from_utf8(bytes).map_err(|_| to_client_error(&ReceiptError::NotAReceipt("it is not UTF-8 text")))?;
+    Ok(SignedReceipt { text, receipt })
 }
 
-/// Saves a receipt and returns its path. A different receipt is never replaced.
-pub fn keep(dirs: &Dirs, profile: &str, signed: &Signed) -> Result<PathBuf, ClientError> {
-    let fact = |name: &str| part(signed.receipt.fact(name).unwrap_or_default());
-    let username = part(signed.receipt.fact("student").and_then(|it| it.split(' ').next()).unwrap_or_default());
-    let folder = folder(dirs, profile).join(username).join(fact("course"));
-    let name = format!("{}-{}", fact("assignment"), fact("attempt"));
+/// Saves a receipt and returns its path. Never overwrites a different receipt.
+pub fn save(dirs: &Dirs, profile: &str, signed: &SignedReceipt) -> Result<PathBuf, ClientError> {
+    let field = |name: &str| path_component(signed.receipt.field(name).unwrap_or_default());
+    let username =
+        path_component(signed.receipt.field("student").and_then(|it| it.split(' ').next()).unwrap_or_default());
+    let folder = receipts_dir(dirs, profile).join(username).join(field("course"));
+    let name = format!("{}-{}", field("assignment"), field("attempt"));
     let mut path = folder.join(format!("{name}.{EXTENSION}"));
     let mut number = 1;
-    while let Ok(kept) = read(&path) {
-        // A receipt with the signature of an earlier key is equally good.
-        if kept.receipt.differences(&signed.receipt).is_empty() {
+    while let Ok(existing) = read(&path) {
+        // Keep the existing receipt if only the signature differs. A signature by an earlier key is still valid.
+        if existing.receipt.differences(&signed.receipt).is_empty() {
             return Ok(path);
         }
         number += 1;
@@ -85,9 +89,9 @@ pub fn keep(dirs: &Dirs, profile: &str, signed: &Signed) -> Result<PathBuf, Clie
     Ok(path)
 }
 
-/// Lists the saved receipts of a profile in the order of their paths.
-pub fn kept(dirs: &Dirs, profile: &str) -> Result<Vec<PathBuf>, ClientError> {
-    let (mut folders, mut found) = (vec![folder(dirs, profile)], Vec::new());
+/// Returns the sorted paths of a profile's saved receipts.
+pub fn list_saved(dirs: &Dirs, profile: &str) -> Result<Vec<PathBuf>, ClientError> {
+    let (mut folders, mut found) = (vec![receipts_dir(dirs, profile)], Vec::new());
     while let Some(folder) = folders.pop() {
         let entries = match fs::read_dir(&folder) {
             Ok(entries) => entries,
@@ -108,19 +112,20 @@ pub fn kept(dirs: &Dirs, profile: &str) -> Result<Vec<PathBuf>, ClientError> {
     Ok(found)
 }
 
-fn folder(dirs: &Dirs, profile: &str) -> PathBuf {
-    dirs.state.join("receipts").join(part(profile))
+fn receipts_dir(dirs: &Dirs, profile: &str) -> PathBuf {
+    dirs.state.join("receipts").join(path_component(profile))
 }
 
-/// Turns a name into one part of a path. Usernames contain dots, and two of them must not share a file.
-fn part(name: &str) -> String {
+/// Converts a name into a safe path component. Single dots are kept, so that usernames like `zoe.a` and `zoe_a` don't
+/// collide.
+fn path_component(name: &str) -> String {
     let clean = name.replace(|c: char| !c.is_ascii_alphanumeric() && !matches!(c, '-' | '_' | '@' | '+' | '.'), "_");
     let clean = clean.replace("..", "__");
     if matches!(&*clean, "" | ".") { "_".into() } else { clean }
 }
 
-/// Turns a problem with a receipt into a refusal with its own reason.
-pub fn refused(error: &ReceiptError) -> ClientError {
+/// Converts a receipt error into a refusal. Each kind of error gets its own reason.
+pub fn to_client_error(error: &ReceiptError) -> ClientError {
     let reason = match error {
         ReceiptError::NotAReceipt(_) => "NOT_A_RECEIPT",
         ReceiptError::UnknownKey(_) => "RECEIPT_KEY_UNKNOWN",
@@ -135,11 +140,11 @@ mod tests {
 
     use super::*;
 
-    fn signed(course: &str, attempt: u32, seed: u8) -> Signed {
+    fn signed(course: &str, attempt: u32, seed: u8) -> SignedReceipt {
         signed_by("C", course, attempt, seed)
     }
 
-    fn signed_by(cluster: &str, course: &str, attempt: u32, seed: u8) -> Signed {
+    fn signed_by(cluster: &str, course: &str, attempt: u32, seed: u8) -> SignedReceipt {
         let submission = v1::Submission {
             course_slug: course.into(),
             assignment_slug: "hw1".into(),
@@ -148,35 +153,36 @@ mod tests {
             ..v1::Submission::default()
         };
         let text = sign(cluster, &submission, &SigningKey::from_seed(&[seed; 32]));
-        Signed { receipt: Receipt::read(text.as_bytes()).unwrap(), text }
+        SignedReceipt { receipt: Receipt::read(text.as_bytes()).unwrap(), text }
     }
 
+    /// Saving a receipt again with a different signature keeps the first file.
     #[test]
-    fn receipts_are_kept_by_what_they_say_and_one_that_says_the_same_is_not_replaced() {
+    fn saves_one_file_per_attempt() {
         let dir = tempfile::tempdir().unwrap();
         let dirs = Dirs { config: dir.path().join("config"), state: dir.path().join("state") };
-        assert_eq!(kept(&dirs, "default").unwrap(), Vec::<PathBuf>::new());
-        let first = keep(&dirs, "default", &signed("cs101", 1, 1)).unwrap();
+        assert_eq!(list_saved(&dirs, "default").unwrap(), Vec::<PathBuf>::new());
+        let first = save(&dirs, "default", &signed("cs101", 1, 1)).unwrap();
         assert_eq!(first, dirs.state.join("receipts/default/ada/cs101/hw1-1.receipt"));
-        let second = keep(&dirs, "default", &signed("cs101", 2, 1)).unwrap();
-        assert_eq!(keep(&dirs, "default", &signed("cs101", 1, 2)).unwrap(), first);
+        let second = save(&dirs, "default", &signed("cs101", 2, 1)).unwrap();
+        assert_eq!(save(&dirs, "default", &signed("cs101", 1, 2)).unwrap(), first);
         assert_eq!(read(&first).unwrap(), signed("cs101", 1, 1), "the earlier key's is as good");
-        assert_eq!(kept(&dirs, "default").unwrap(), [first, second]);
-        let outside = keep(&dirs, "../x", &signed("../../etc", 1, 1)).unwrap();
+        assert_eq!(list_saved(&dirs, "default").unwrap(), [first, second]);
+        let outside = save(&dirs, "../x", &signed("../../etc", 1, 1)).unwrap();
         assert!(outside.starts_with(dirs.state.join("receipts")) && !outside.to_str().unwrap().contains(".."));
-        assert_ne!(part("zoe.a"), part("zoe_a"), "two people");
-        assert_eq!([part(""), part("."), part("..")], ["_", "_", "__"]);
+        assert_ne!(path_component("zoe.a"), path_component("zoe_a"), "two people");
+        assert_eq!([path_component(""), path_component("."), path_component("..")], ["_", "_", "__"]);
     }
 
     #[test]
-    fn a_receipt_of_another_cluster_for_an_attempt_of_the_same_name_is_kept_beside_it() {
+    fn receipts_from_different_clusters_get_separate_files() {
         let dir = tempfile::tempdir().unwrap();
         let dirs = Dirs { config: dir.path().join("config"), state: dir.path().join("state") };
-        let keep = |cluster: &str| keep(&dirs, "default", &signed_by(cluster, "cs101", 1, 1)).unwrap();
-        let (first, second) = (keep("C1"), keep("C2"));
-        assert_eq!((keep("C1"), keep("C2")), (first.clone(), second.clone()));
-        let clusters = [&first, &second].map(|path| read(path).unwrap().receipt.fact("cluster").map(str::to_owned));
+        let save_for = |cluster: &str| save(&dirs, "default", &signed_by(cluster, "cs101", 1, 1)).unwrap();
+        let (first, second) = (save_for("C1"), save_for("C2"));
+        assert_eq!((save_for("C1"), save_for("C2")), (first.clone(), second.clone()));
+        let clusters = [&first, &second].map(|path| read(path).unwrap().receipt.field("cluster").map(str::to_owned));
         assert_eq!(clusters, [Some("C1".to_owned()), Some("C2".to_owned())]);
-        assert_eq!(kept(&dirs, "default").unwrap().len(), 2);
+        assert_eq!(list_saved(&dirs, "default").unwrap().len(), 2);
     }
 }

@@ -1,15 +1,17 @@
-//! The retry journal: a command that is repeated after a lost answer continues its first attempt.
+//! The retry journal, which makes it safe to rerun a command after its response was lost.
 //!
-//! The idempotency key of a change is written to a file before the change is sent. The file is deleted when the answer
-//! arrives. If it is still there when the same command runs again, nobody knows whether the change was made:
+//! A write's idempotency key is saved to a file before the request is sent, and the file is deleted when the response
+//! arrives. If the file still exists when the same command runs again, the outcome of the first attempt is unknown.
+//! There are three cases:
 //!
-//! - **A change that adds something**, such as an announcement, would add it twice. The first attempt is sent again with its
-//!   own key, and its answer counts.
-//! - **Any other change** is made again, which does no harm. If it is refused, the first attempt can be the reason: a name is
-//!   taken now, or a file is deleted already. Then the answer of the first attempt counts.
-//! - **A change that makes a secret** has no key. The lost secret is revoked, and a new one is made.
+//! - **A write that creates something**, such as an announcement, would create a duplicate. The first attempt is resent
+//!   with its original key, and its response is returned.
+//! - **A write that creates a secret** has no idempotency key. The lost secret is revoked and a new one is created.
+//! - **Any other write** is safe to repeat, so it is sent as a new request. The first attempt may cause it to be
+//!   refused, for example because a name is now taken or a file is already deleted. In that case, the first attempt's
+//!   response is returned.
 //!
-//! Submissions have a journal of their own (`submit.rs`).
+//! Submissions use a separate journal (see `submit.rs`).
 
 use std::any::Any;
 use std::fs::{self, File};
@@ -24,49 +26,50 @@ use prost::Message as _;
 use crate::client::new_key;
 use crate::{Client, ClientError, Dirs, now_ms, private_file};
 
-/// The time within which a repeated command continues an earlier attempt. After that, the same words are more likely a
-/// new change: a reminder is posted again every day.
-const LIFE: Duration = Duration::from_hours(12);
-/// A lost secret was made at most this long before or after its attempt began, by the clocks of cluster and machine.
-const CLOCK_DIFFERENCE_MS: i64 = 60 * 60 * 1000;
+/// How long a repeated command resumes an earlier attempt. After that, an identical command is more likely to be a new
+/// write, such as a reminder that is posted every day.
+const MAX_ATTEMPT_AGE: Duration = Duration::from_hours(12);
+/// The maximum difference between an attempt's start time (local clock) and the creation time (cluster clock) of a
+/// secret that is attributed to that attempt.
+const MAX_CLOCK_SKEW_MS: i64 = 60 * 60 * 1000;
 
-/// The changes of one owner whose answers are not there yet.
+/// An on-disk journal of one user's writes that haven't received a response yet.
 #[derive(Clone, Debug)]
 pub struct RetryJournal {
     folder: PathBuf,
     owner: String,
 }
 
-/// The answer to a change.
+/// The result of a write sent through the retry journal.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Answered<R> {
-    /// The response.
+pub struct WriteOutcome<R> {
+    /// The cluster's response.
     pub response: R,
-    /// The start of the earlier attempt that the response belongs to, Unix milliseconds.
+    /// If an earlier attempt was resumed, the time when that attempt started, in Unix milliseconds.
     pub continued_from_ms: Option<i64>,
 }
 
-/// A new secret.
+/// The result of creating a secret, such as a token.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Made<R> {
-    /// The response.
+pub struct CreatedSecret<R> {
+    /// The cluster's response, which contains the secret.
     pub response: R,
-    /// The ids of lost secrets that were revoked.
+    /// The ids of revoked secrets that an earlier attempt created but never received.
     pub revoked: Vec<String>,
 }
 
-/// A secret in the cluster's list.
+/// An existing secret, as listed by the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ListedSecret {
-    /// Its id.
+    /// The secret's id.
     pub id: String,
-    /// The time at which it was made, Unix milliseconds.
-    pub made_at_ms: i64,
-    /// Somebody has used it.
+    /// The creation time, in Unix milliseconds.
+    pub created_at_ms: i64,
+    /// True if the secret has been used at least once.
     pub is_used: bool,
 }
 
-/// An attempt without an answer.
+/// A request that was sent but hasn't received a response.
 #[derive(Clone, PartialEq, prost::Message)]
 struct Attempt {
     #[prost(string, tag = "1")]
@@ -75,9 +78,9 @@ struct Attempt {
     request: Vec<u8>,
     #[prost(int64, tag = "3")]
     began_at_ms: i64,
-    /// The ids of the secrets that were there before.
+    /// The ids of the secrets that existed before this attempt.
     #[prost(string, repeated, tag = "4")]
-    known: Vec<String>,
+    existing_ids: Vec<String>,
 }
 
 #[derive(Clone, PartialEq, prost::Message)]
@@ -86,88 +89,92 @@ struct Attempts {
     attempts: Vec<Attempt>,
 }
 
-/// The attempts at one change, in a file that this process has locked.
+/// The pending attempts for one write, backed by a file that this process has locked.
 struct Entry {
     path: PathBuf,
     file: Option<File>,
     attempts: Vec<Attempt>,
-    /// The reason why the file does not hold them.
-    problem: Option<ClientError>,
+    /// The error that prevented saving the attempts, if any.
+    save_error: Option<ClientError>,
 }
 
 impl RetryJournal {
-    /// Opens the journal of an owner ([`crate::Profiles::owner`]).
+    /// Opens the journal for `owner` (see [`crate::Profiles::owner`]).
     pub fn new(dirs: &Dirs, owner: &str) -> Self {
         Self { folder: dirs.state.join("retries"), owner: owner.to_owned() }
     }
 
-    /// Makes a change. `identity` is the same if the command is repeated.
+    /// Sends a write through the journal. `command_id` must be identical each time the same command is run.
     pub async fn change<Q: Call>(
         &self,
         client: &Client,
-        identity: &[u8],
+        command_id: &[u8],
         request: Q,
-    ) -> Result<Answered<Q::Response>, ClientError> {
-        let mut entry = self.entry(Q::PATH, identity);
-        if adds(&request)
-            && let Some(answered) = entry.finish_earlier::<Q>(client).await?
+    ) -> Result<WriteOutcome<Q::Response>, ClientError> {
+        let mut entry = self.entry(Q::PATH, command_id);
+        if duplicates_on_repeat(&request)
+            && let Some(outcome) = entry.resume_earlier::<Q>(client).await?
         {
-            return Ok(answered);
+            return Ok(outcome);
         }
         entry.send(client, request).await
     }
 
-    /// Makes a change whose request depends on the state of the cluster. The first attempt may have changed that state, so it
-    /// is finished before `prepare` looks at it.
+    /// Sends a write whose request depends on the cluster's state.
+    ///
+    /// An earlier attempt may have changed that state, so it is resumed first. `prepare` is only called to build a new
+    /// request if no earlier attempt succeeds.
     pub async fn change_once<Q: Call>(
         &self,
         client: &Client,
-        identity: &[u8],
+        command_id: &[u8],
         prepare: impl AsyncFnOnce() -> Result<Q, ClientError>,
-    ) -> Result<Answered<Q::Response>, ClientError> {
-        let mut entry = self.entry(Q::PATH, identity);
-        if let Some(answered) = entry.finish_earlier::<Q>(client).await? {
-            return Ok(answered);
+    ) -> Result<WriteOutcome<Q::Response>, ClientError> {
+        let mut entry = self.entry(Q::PATH, command_id);
+        if let Some(outcome) = entry.resume_earlier::<Q>(client).await? {
+            return Ok(outcome);
         }
         let request = prepare().await?;
         entry.send(client, request).await
     }
 
-    /// Makes a secret that is shown once, and revokes one that an earlier attempt made without an answer: nobody has it.
-    /// `list` lists the secrets that the request could have made.
-    pub async fn make_secret<Q: Call>(
+    /// Creates a secret that the cluster returns only once.
+    ///
+    /// If an earlier attempt created a secret but lost the response, nobody has that secret, so it is revoked first.
+    /// `list` must return the existing secrets that the request could have created.
+    pub async fn create_secret<Q: Call>(
         &self,
         client: &Client,
-        identity: &[u8],
+        command_id: &[u8],
         request: Q,
         list: impl AsyncFnOnce() -> Result<Vec<ListedSecret>, ClientError>,
         revoke: impl AsyncFn(&str) -> Result<(), ClientError>,
-    ) -> Result<Made<Q::Response>, ClientError> {
-        let mut entry = self.entry(Q::PATH, identity);
+    ) -> Result<CreatedSecret<Q::Response>, ClientError> {
+        let mut entry = self.entry(Q::PATH, command_id);
         let mut listed = list().await?;
-        let revoked: Vec<String> = entry.attempts.last().and_then(|lost| lost.secret(&listed)).into_iter().collect();
+        let revoked: Vec<String> =
+            entry.attempts.last().and_then(|lost| lost.find_created_secret(&listed)).into_iter().collect();
         for id in &revoked {
             match revoke(id).await {
-                Err(error) if !error.is_refused_for_good() => return Err(error),
-                // It may be gone already.
+                Err(error) if !error.is_permanent_refusal() => return Err(error),
+                // Ignore a permanent refusal, since the secret may already be gone.
                 _ => {}
             }
         }
         listed.retain(|secret| !revoked.contains(&secret.id));
-        let known = listed.into_iter().map(|secret| secret.id).collect();
-        entry.attempts = vec![Attempt { began_at_ms: now_ms(), known, ..Attempt::default() }];
+        let existing_ids = listed.into_iter().map(|secret| secret.id).collect();
+        entry.attempts = vec![Attempt { began_at_ms: now_ms(), existing_ids, ..Attempt::default() }];
         entry.save();
         match client.call(request).await {
             Ok(response) => {
                 entry.attempts.clear();
-                Ok(Made { response, revoked })
+                Ok(CreatedSecret { response, revoked })
             }
             Err(error) => {
-                // A node can fail after it made the secret.
-                let may_be_made =
-                    matches!(error, ClientError::OutcomeUnknown { .. }) || error.is_refused_for("INTERNAL");
-                if may_be_made {
-                    entry.keep();
+                // A node can fail with an internal error after it has created the secret.
+                let may_exist = matches!(error, ClientError::OutcomeUnknown { .. }) || error.is_refused_for("INTERNAL");
+                if may_exist {
+                    entry.sync();
                 } else {
                     entry.attempts.clear();
                 }
@@ -176,35 +183,36 @@ impl RetryJournal {
         }
     }
 
-    /// Opens the entry of a change. If another process is making the same change at this moment, this one is a second change
-    /// with an entry of its own.
-    fn entry(&self, method: &str, identity: &[u8]) -> Entry {
+    /// Opens the journal entry for a write. If another process is running the same command right now, this run counts
+    /// as a separate write and gets its own entry.
+    fn entry(&self, method: &str, command_id: &[u8]) -> Entry {
         let mut hasher = blake3::Hasher::new();
-        for part in [self.owner.as_bytes(), method.as_bytes(), identity] {
+        for part in [self.owner.as_bytes(), method.as_bytes(), command_id] {
             hasher.update(&(part.len() as u64).to_le_bytes());
             hasher.update(part);
         }
         let name = &hasher.finalize().to_hex()[..32];
-        delete_old(&self.folder);
-        Entry::open(&self.folder, name).unwrap_or_else(|problem| Entry {
+        delete_expired(&self.folder);
+        Entry::open(&self.folder, name).unwrap_or_else(|error| Entry {
             path: self.folder.join(name),
             file: None,
             attempts: Vec::new(),
-            problem: Some(problem),
+            save_error: Some(error),
         })
     }
 }
 
 impl Attempt {
     fn is_recent(&self) -> bool {
-        now_ms().saturating_sub(self.began_at_ms) < i64::try_from(LIFE.as_millis()).unwrap_or(i64::MAX)
+        now_ms().saturating_sub(self.began_at_ms) < i64::try_from(MAX_ATTEMPT_AGE.as_millis()).unwrap_or(i64::MAX)
     }
 
-    /// Finds the secret that this attempt made. If there are several candidates, none is revoked by mistake.
-    fn secret(&self, listed: &[ListedSecret]) -> Option<String> {
+    /// Returns the id of the secret that this attempt created. Returns `None` if there are several candidates, to avoid
+    /// revoking the wrong one.
+    fn find_created_secret(&self, listed: &[ListedSecret]) -> Option<String> {
         let is_candidate = |it: &&ListedSecret| {
-            let difference_ms = it.made_at_ms.saturating_sub(self.began_at_ms).saturating_abs();
-            !it.is_used && !self.known.contains(&it.id) && difference_ms <= CLOCK_DIFFERENCE_MS
+            let difference_ms = it.created_at_ms.saturating_sub(self.began_at_ms).saturating_abs();
+            !it.is_used && !self.existing_ids.contains(&it.id) && difference_ms <= MAX_CLOCK_SKEW_MS
         };
         let mut candidates = listed.iter().filter(is_candidate);
         candidates.next().filter(|_| candidates.next().is_none()).map(|secret| secret.id.clone())
@@ -222,21 +230,25 @@ impl Entry {
         loop {
             let path = folder.join(format!("{name}.{number}"));
             let mut file = options.open(&path).map_err(|error| ClientError::io(&path, error))?;
-            // A file that is gone by now belonged to a change that was answered while this one opened it.
-            if private_file::take(&file) && path.exists() {
+            // Another process may have finished its write and deleted the file after we opened it.
+            if private_file::try_lock(&file) && path.exists() {
                 let mut bytes = Vec::new();
                 file.read_to_end(&mut bytes).map_err(|error| ClientError::io(&path, error))?;
-                // A damaged file was being written when the machine stopped: nothing was sent yet.
+                // A corrupt file means that the machine stopped while writing it, before the request was sent.
                 let mut attempts = Attempts::decode(&*bytes).unwrap_or_default().attempts;
                 attempts.retain(Attempt::is_recent);
-                return Ok(Self { path, file: Some(file), attempts, problem: None });
+                return Ok(Self { path, file: Some(file), attempts, save_error: None });
             }
             number += 1;
         }
     }
 
-    /// Repeats earlier attempts with their own keys until one of them turns out to be made.
-    async fn finish_earlier<Q: Call>(&mut self, client: &Client) -> Result<Option<Answered<Q::Response>>, ClientError> {
+    /// Resends earlier attempts with their original keys, and returns the first successful response. Attempts that are
+    /// permanently refused are discarded.
+    async fn resume_earlier<Q: Call>(
+        &mut self,
+        client: &Client,
+    ) -> Result<Option<WriteOutcome<Q::Response>>, ClientError> {
         while let Some(earlier) = self.attempts.first() {
             let Ok(request) = Q::decode(&*earlier.request) else {
                 self.attempts.remove(0);
@@ -246,16 +258,16 @@ impl Entry {
                 Ok(response) => {
                     let continued_from_ms = Some(earlier.began_at_ms);
                     self.attempts.clear();
-                    return Ok(Some(Answered { response, continued_from_ms }));
+                    return Ok(Some(WriteOutcome { response, continued_from_ms }));
                 }
-                Err(error) if error.is_refused_for_good() => drop(self.attempts.remove(0)),
+                Err(error) if error.is_permanent_refusal() => drop(self.attempts.remove(0)),
                 Err(error) => return Err(error),
             }
         }
         Ok(None)
     }
 
-    async fn send<Q: Call>(&mut self, client: &Client, request: Q) -> Result<Answered<Q::Response>, ClientError> {
+    async fn send<Q: Call>(&mut self, client: &Client, request: Q) -> Result<WriteOutcome<Q::Response>, ClientError> {
         let key = new_key();
         let attempt =
             Attempt { key: key.clone(), request: request.encode_to_vec(), began_at_ms: now_ms(), ..Attempt::default() };
@@ -264,43 +276,44 @@ impl Entry {
         let error = match client.call_with_key(&key, request).await {
             Ok(response) => {
                 self.attempts.clear();
-                return Ok(Answered { response, continued_from_ms: None });
+                return Ok(WriteOutcome { response, continued_from_ms: None });
             }
-            Err(error @ ClientError::OutcomeUnknown { .. }) => return Err(self.keep_for(error)),
+            Err(error @ ClientError::OutcomeUnknown { .. }) => return Err(self.sync_after_error(error)),
             Err(error) => error,
         };
-        // This attempt changed nothing. An earlier one may have made the change, and be the reason for the refusal.
+        // This attempt had no effect. It may have been refused because an earlier attempt already made the change.
         self.attempts.pop();
-        if error.is_refused_for_good()
-            && let Some(answered) = self.finish_earlier::<Q>(client).await?
+        if error.is_permanent_refusal()
+            && let Some(outcome) = self.resume_earlier::<Q>(client).await?
         {
-            return Ok(Answered { continued_from_ms: None, ..answered });
+            return Ok(WriteOutcome { continued_from_ms: None, ..outcome });
         }
         self.save();
         Err(error)
     }
 
-    /// Writes the attempts. The machine may lose them if it stops at once, so [`Self::keep`] follows if they matter.
+    /// Writes the attempts to the file without syncing it. Call [`Self::sync`] afterwards if they must survive a crash.
     fn save(&mut self) {
         let Some(file) = &mut self.file else { return };
         let bytes = Attempts { attempts: self.attempts.clone() }.encode_to_vec();
         let written = file.set_len(0).and_then(|()| file.rewind()).and_then(|()| file.write_all(&bytes));
-        self.problem = written.err().map(|error| ClientError::io(&self.path, error));
+        self.save_error = written.err().map(|error| ClientError::io(&self.path, error));
     }
 
-    fn keep(&mut self) {
+    fn sync(&mut self) {
         let synced = self.file.as_ref().map_or(Ok(()), File::sync_all);
         if let Err(error) = synced {
-            self.problem.get_or_insert_with(|| ClientError::io(&self.path, error));
+            self.save_error.get_or_insert_with(|| ClientError::io(&self.path, error));
         }
     }
 
-    /// Keeps the attempts after a lost answer. If that is impossible, the error says what to do instead.
-    fn keep_for(&mut self, error: ClientError) -> ClientError {
-        self.keep();
-        match &self.problem {
+    /// Syncs the attempts after a lost response, and returns `error`. If they couldn't be saved, adds a warning to the
+    /// error that rerunning the command isn't safe.
+    fn sync_after_error(&mut self, error: ClientError) -> ClientError {
+        self.sync();
+        match &self.save_error {
             None => error,
-            Some(problem) => error.advised(format!(
+            Some(problem) => error.with_advice(format!(
                 "check whether it was made before you repeat it: this attempt could not be saved ({problem})"
             )),
         }
@@ -308,7 +321,7 @@ impl Entry {
 }
 
 impl Drop for Entry {
-    /// Deletes the file if no attempt is left in it.
+    /// Deletes the file if no attempts are pending.
     fn drop(&mut self) {
         if self.attempts.is_empty()
             && self.file.is_some()
@@ -320,8 +333,8 @@ impl Drop for Entry {
     }
 }
 
-/// Tells whether making a change again would add a second thing.
-fn adds<Q: Call>(request: &Q) -> bool {
+/// Returns true if repeating the request would create a duplicate.
+fn duplicates_on_repeat<Q: Call>(request: &Q) -> bool {
     let request: &dyn Any = request;
     let is_new_comment = |it: &v1::SaveCommentRequest| it.comment_id.is_empty();
     let is_new_line_comment = |it: &v1::CommentOnLineRequest| it.comment_id.is_empty();
@@ -335,13 +348,13 @@ fn adds<Q: Call>(request: &Q) -> bool {
         || request.downcast_ref().is_some_and(is_new_line_comment)
 }
 
-/// Deletes files that no command continues any more.
-fn delete_old(folder: &Path) {
+/// Deletes journal files that are too old to be resumed.
+fn delete_expired(folder: &Path) {
     let Ok(files) = fs::read_dir(folder) else { return };
     for file in files.flatten() {
         let written = file.metadata().and_then(|metadata| metadata.modified());
-        if written.is_ok_and(|at| at.elapsed().is_ok_and(|age| age > LIFE)) {
-            // The next command tries again.
+        if written.is_ok_and(|at| at.elapsed().is_ok_and(|age| age > MAX_ATTEMPT_AGE)) {
+            // Ignore errors, since the next command will try again.
             let _ = fs::remove_file(file.path());
         }
     }

@@ -1,4 +1,4 @@
-//! Saved files. Only a regular file is ever replaced, and a different one only on request.
+//! Saves files to disk. Only regular files are ever overwritten, and only if the caller asks for it.
 
 use std::fs::{self, File};
 use std::io::{self, Write as _};
@@ -8,11 +8,11 @@ use lectern_proto::v1;
 
 use crate::download::download;
 use crate::local::digest_file;
-use crate::partial_file::{hidden_beside, in_the_way, put_in_place};
+use crate::partial_file::{file_exists_error, move_into_place, temp_path_for};
 use crate::upload::OnProgress;
 use crate::{Client, ClientError};
 
-/// A place for a file: free, or a regular file. Links are followed.
+/// A path to save a file to. It is either unused or a regular file. Symlinks are followed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Destination {
     path: PathBuf,
@@ -24,44 +24,44 @@ pub struct Destination {
 pub enum Saved {
     /// The file was written.
     Written,
-    /// The same file was there already.
+    /// An identical file already existed, so nothing was written.
     AlreadyThere,
 }
 
 impl Destination {
-    /// Examines a path. Refuses directories, devices, pipes and broken links.
+    /// Checks that a file can be saved at `path`. Rejects directories, devices, pipes and broken symlinks.
     pub fn at(path: &Path) -> Result<Self, ClientError> {
         let shown = path.display();
-        let own = match path.symlink_metadata() {
-            Ok(own) => own,
+        let link_metadata = match path.symlink_metadata() {
+            Ok(link_metadata) => link_metadata,
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
                 return Ok(Self { path: path.into(), exists: false });
             }
             Err(error) => return Err(ClientError::io(path, error)),
         };
-        let real = if own.is_symlink() {
-            let leads_nowhere = |_| ClientError::local_file(format!("{shown} is a broken link; remove it"));
-            path.canonicalize().map_err(leads_nowhere)?
+        let real = if link_metadata.is_symlink() {
+            let broken_link = |_| ClientError::local_file(format!("{shown} is a broken link; remove it"));
+            path.canonicalize().map_err(broken_link)?
         } else {
             path.into()
         };
-        let there = real.metadata().map_err(|error| ClientError::io(path, error))?;
-        if there.is_dir() {
+        let metadata = real.metadata().map_err(|error| ClientError::io(path, error))?;
+        if metadata.is_dir() {
             return Err(ClientError::local_file(format!("{shown} is a directory; name a file in it")));
         }
-        if !there.is_file() {
+        if !metadata.is_file() {
             return Err(ClientError::local_file(format!("{shown} is not a regular file; choose another name")));
         }
         Ok(Self { path: real, exists: true })
     }
 
-    /// Tells whether a file is there.
+    /// Returns true if a file existed at the path when the path was checked.
     pub fn exists(&self) -> bool {
         self.exists
     }
 
-    /// Tells whether exactly this file is there.
-    pub async fn holds(&self, file: &v1::FileRef) -> Result<bool, ClientError> {
+    /// Returns true if the existing file has the same size and digest as `file`.
+    pub async fn is_identical_to(&self, file: &v1::FileRef) -> Result<bool, ClientError> {
         if !self.exists {
             return Ok(false);
         }
@@ -69,40 +69,41 @@ impl Destination {
         Ok(size == file.size && digest_file(&self.path, &|_| {}).await?.1[..] == file.digest[..])
     }
 
-    /// Refuses if a file is there that must not be replaced.
+    /// Returns an error if a file exists and `replace` is false.
     pub fn require_free(&self, replace: bool) -> Result<(), ClientError> {
         if self.exists && !replace {
-            return Err(in_the_way(&self.path));
+            return Err(file_exists_error(&self.path));
         }
         Ok(())
     }
 
-    /// Returns a hidden name for an unfinished file. [`Self::take`] gives it the real one.
-    pub fn beside(&self) -> PathBuf {
-        hidden_beside(&self.path, &ulid::Ulid::generate().to_string())
+    /// Returns a hidden temporary path next to the destination. Write the file there, then call [`Self::persist`].
+    pub fn temp_path(&self) -> PathBuf {
+        temp_path_for(&self.path, &ulid::Ulid::generate().to_string())
     }
 
-    /// Gives a finished file its name.
-    pub fn take(&self, finished: &Path, replace: bool) -> Result<(), ClientError> {
+    /// Moves a finished temporary file to the destination.
+    pub fn persist(&self, finished: &Path, replace: bool) -> Result<(), ClientError> {
         self.require_free(replace)?;
-        put_in_place(finished, &self.path, replace)
+        move_into_place(finished, &self.path, replace)
     }
 
-    /// Writes a whole file that only its owner can read.
+    /// Writes `bytes` to the destination atomically. The file is readable only by its owner.
     pub fn write(&self, bytes: &[u8], replace: bool) -> Result<(), ClientError> {
         self.require_free(replace)?;
-        let part = self.beside();
-        let written = write_new(&part, bytes).map_err(|error| ClientError::io(&self.path, error));
-        let placed = written.and_then(|()| put_in_place(&part, &self.path, replace));
+        let temp_path = self.temp_path();
+        let written = write_new(&temp_path, bytes).map_err(|error| ClientError::io(&self.path, error));
+        let placed = written.and_then(|()| move_into_place(&temp_path, &self.path, replace));
         if placed.is_err() {
-            // The first error matters most.
-            let _ = fs::remove_file(&part);
+            // Ignore a failed cleanup, because the write error matters more.
+            let _ = fs::remove_file(&temp_path);
         }
         placed
     }
 }
 
-/// Downloads a file and verifies it. A different file at the destination is replaced only if `replace`.
+/// Downloads and verifies a file, unless it is already at the destination. Overwrites a different file only if
+/// `replace` is true.
 pub async fn save(
     client: &Client,
     file: &v1::FileRef,
@@ -110,7 +111,7 @@ pub async fn save(
     replace: bool,
     progress: OnProgress<'_>,
 ) -> Result<Saved, ClientError> {
-    if destination.holds(file).await? {
+    if destination.is_identical_to(file).await? {
         return Ok(Saved::AlreadyThere);
     }
     destination.require_free(replace)?;
@@ -133,7 +134,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_file_that_is_there_is_replaced_only_when_asked_for() {
+    fn overwrites_only_on_request() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("grades.csv");
         Destination::at(&path).unwrap().write(b"first", false).unwrap();
@@ -146,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn what_came_there_meanwhile_stays() {
+    fn keeps_concurrently_created_file() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("a");
         let free = Destination::at(&path).unwrap();
@@ -157,7 +158,7 @@ mod tests {
 
     #[cfg(unix)]
     #[test]
-    fn a_link_is_followed_and_devices_directories_and_pipes_are_refused() {
+    fn follows_symlinks_and_rejects_special_files() {
         use std::os::unix::fs::symlink;
         let dir = tempfile::tempdir().unwrap();
         let (real, link) = (dir.path().join("real"), dir.path().join("link"));
@@ -173,15 +174,15 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn only_the_very_same_bytes_are_there_already() {
+    async fn detects_identical_file_by_digest() {
         let dir = tempfile::tempdir().unwrap();
         let path = dir.path().join("notes.md");
         let digest = blake3::hash(b"notes").as_bytes().to_vec();
         let file = v1::FileRef { size: 5, digest, ..v1::FileRef::default() };
-        assert!(!Destination::at(&path).unwrap().holds(&file).await.unwrap());
+        assert!(!Destination::at(&path).unwrap().is_identical_to(&file).await.unwrap());
         fs::write(&path, "notes").unwrap();
-        assert!(Destination::at(&path).unwrap().holds(&file).await.unwrap());
+        assert!(Destination::at(&path).unwrap().is_identical_to(&file).await.unwrap());
         fs::write(&path, "nodes").unwrap();
-        assert!(!Destination::at(&path).unwrap().holds(&file).await.unwrap());
+        assert!(!Destination::at(&path).unwrap().is_identical_to(&file).await.unwrap());
     }
 }

@@ -1,11 +1,11 @@
-//! Secrets that are never printed: tokens, passwords, one-time codes.
+//! A wrapper that keeps tokens, passwords and one-time codes from being printed.
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-/// Text that must not appear on a screen or in a log. Its `Debug` shows dots, it has no `Display`, and
-/// [`Secret::expose`] is the only way to read it.
+/// A string that must not appear on screen or in a log. Its `Debug` output is redacted and it doesn't implement
+/// `Display`. Use [`Secret::expose`] to read it.
 ///
 /// ```
 /// let token = lectern_client::Secret::new("lct_abc");
@@ -17,17 +17,17 @@ use serde::{Deserialize, Serialize};
 pub struct Secret(String);
 
 impl Secret {
-    /// Wraps `text`.
+    /// Wraps `text` as a secret.
     pub fn new(text: impl Into<String>) -> Self {
         Self(text.into())
     }
 
-    /// Returns the text itself.
+    /// Returns the secret in plain text.
     pub fn expose(&self) -> &str {
         &self.0
     }
 
-    /// Tells whether the text is empty.
+    /// Returns true if the secret is empty.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }

@@ -1,9 +1,13 @@
-//! Submitting: a pledge, the files, the submission. A repeated command continues where it stopped.
+//! Submits work in three steps: pledge (declare the file digests, which fixes the submission time), upload, and submit.
+//! Rerunning an interrupted command resumes it.
 //!
-//! First the keys of the pledge and of the submission are written to a journal, which is named after the content. A
-//! repeated command finds the journal and sends the same pledge with the same key, so that the first moment counts. It
-//! uploads the missing parts, and submits with the same key, so that there is one submission. The journal is deleted
-//! when the cluster has answered. If the disk is full, the work is submitted without a journal, and the caller is told.
+//! Before anything is sent, the idempotency keys for the pledge and the submission are written to a journal file named
+//! after a hash of the work. A rerun finds the journal and repeats the pledge with the same key, which preserves the
+//! original submission time. It then uploads the missing chunks and submits with the same key, so only one submission
+//! is created.
+//!
+//! The journal is deleted once the cluster has responded. If the disk is full, the work is submitted without a journal
+//! and the caller is notified.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -21,68 +25,69 @@ use crate::outbox::{Queued, conflicts};
 use crate::upload::{Progress, malformed, upload};
 use crate::{Client, ClientError, Dirs, private_file};
 
-/// Servers remember keys for seven days. An older journal is useless.
-pub(crate) const JOURNAL_LIFE: Duration = Duration::from_hours(7 * 24);
-/// The number of times that files are completed if the cluster misses some parts.
-const MAX_ROUNDS: u32 = 3;
+/// How long to keep a journal. Servers forget idempotency keys after seven days, so an older journal is useless.
+pub(crate) const MAX_JOURNAL_AGE: Duration = Duration::from_hours(7 * 24);
+/// The maximum number of submit calls while the cluster reports missing chunks. The chunks are uploaded again between
+/// calls.
+const MAX_SUBMIT_CALLS: u32 = 3;
 
-/// Work to submit.
+/// The work that a student wants to submit for an assignment.
 #[derive(Clone, Debug, Default)]
-pub struct HandIn {
+pub struct NewSubmission {
     /// The slug or id of the course.
     pub course: String,
     /// The slug or id of the assignment.
     pub assignment: String,
-    /// The text; may be empty.
+    /// The submission's text. May be empty.
     pub text: String,
     /// A note to the grader.
     pub comment: String,
-    /// The files; may be none.
+    /// The files to upload. May be empty.
     pub files: Vec<LocalFile>,
-    /// The files are one directory.
+    /// True if the files are submitted as a single directory.
     pub directory: bool,
 }
 
 /// The progress of a submission.
 #[derive(Clone, Copy, Debug)]
 pub enum Stage<'a> {
-    /// The files are being digested.
+    /// The files are being hashed.
     Digesting {
-        /// The number of bytes read.
+        /// The number of bytes hashed so far.
         bytes: u64,
     },
-    /// The keys cannot be saved on this machine. If this run is interrupted, the next one starts again.
-    Unkept(&'a ClientError),
-    /// The cluster has the digests. From now on, the submission time is fixed.
+    /// The journal can't be saved or read. If this run is interrupted, the next one will start from scratch.
+    JournalFailed(&'a ClientError),
+    /// The cluster has recorded the file digests, which fixes the submission time.
     Pledged(&'a v1::Pledge),
     /// The files are being uploaded.
     Uploading(Progress),
-    /// All files have arrived, and the submission is being sent.
+    /// All files are uploaded, and the submit request is being sent.
     Submitting,
 }
 
-/// A function that gets the progress.
+/// A callback that receives the progress of a submission.
 pub type OnStage<'a> = &'a (dyn Fn(Stage<'_>) + Send + Sync);
 
-/// The result: either `submission` or `extension_request` is set.
+/// The result of submitting. Either `submission` or `extension_request` is set.
 #[derive(Clone, Debug, Default)]
-pub struct HandedIn {
-    /// The submission.
+pub struct SubmitOutcome {
+    /// The new submission, if the assignment accepted it.
     pub submission: Option<v1::Submission>,
     /// The late-work request, if the assignment was closed.
     pub extension_request: Option<v1::ExtensionRequest>,
-    /// The attempt that counts now.
+    /// The attempt that now counts for the grade.
     pub counted: Option<v1::Counted>,
-    /// An earlier run of the same command was continued.
+    /// True if this resumed an earlier run of the same command.
     pub resumed: bool,
 }
 
-/// The keys of a submission, and their file.
+/// A submission's idempotency keys, and the file they are saved in.
 struct Journal {
     path: PathBuf,
     keys: Keys,
-    /// They could not be written. This is reported once.
-    unkept: bool,
+    /// True once a write failure has been reported, so that it is only reported once.
+    failure_reported: bool,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -95,89 +100,95 @@ struct Keys {
     digests: Vec<String>,
 }
 
-/// Keys that could not be written, by the path of their journal.
+/// In-memory fallback for keys that couldn't be written to disk, indexed by journal path.
 static UNWRITTEN: Mutex<BTreeMap<PathBuf, Keys>> = Mutex::new(BTreeMap::new());
 
 fn unwritten() -> MutexGuard<'static, BTreeMap<PathBuf, Keys>> {
     UNWRITTEN.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// Submits `what`. The same files of another `owner` ([`crate::Profiles::owner`]) are another submission.
-pub async fn hand_in(
+/// Submits `work`, resuming an earlier run if there is one. Each `owner` (see [`crate::Profiles::owner`]) has separate
+/// journals, even for identical files.
+pub async fn submit_work(
     client: &Client,
     dirs: &Dirs,
     owner: &str,
-    what: &HandIn,
+    work: &NewSubmission,
     on_stage: OnStage<'_>,
-) -> Result<HandedIn, ClientError> {
-    let (handed_in, journal) = hand_in_with_journal(client, dirs, owner, what, None, None, on_stage).await?;
-    forget(&journal);
-    if !handed_in.resumed || !is_overtaken(client, what, &handed_in).await {
-        return Ok(handed_in);
+) -> Result<SubmitOutcome, ClientError> {
+    let (outcome, journal) = submit_with_journal(client, dirs, owner, work, None, None, on_stage).await?;
+    delete_journal(&journal);
+    if !outcome.resumed || !is_superseded(client, work, &outcome).await {
+        return Ok(outcome);
     }
-    let (fresh, journal) = hand_in_with_journal(client, dirs, owner, what, None, None, on_stage).await?;
-    forget(&journal);
+    let (fresh, journal) = submit_with_journal(client, dirs, owner, work, None, None, on_stage).await?;
+    delete_journal(&journal);
     Ok(fresh)
 }
 
-/// Submits `what` under keys made of `name`. The same name submits it once, whichever machine repeats it.
-pub async fn hand_in_once(
+/// Submits `work` with idempotency keys derived from `key_seed`. Calls with the same seed create only one submission,
+/// even from different machines.
+pub async fn submit_work_once(
     client: &Client,
     dirs: &Dirs,
     owner: &str,
-    what: &HandIn,
-    name: &str,
+    work: &NewSubmission,
+    key_seed: &str,
     on_stage: OnStage<'_>,
-) -> Result<HandedIn, ClientError> {
-    let (handed_in, journal) = hand_in_with_journal(client, dirs, owner, what, None, Some(name), on_stage).await?;
-    forget(&journal);
-    Ok(handed_in)
+) -> Result<SubmitOutcome, ClientError> {
+    let (outcome, journal) = submit_with_journal(client, dirs, owner, work, None, Some(key_seed), on_stage).await?;
+    delete_journal(&journal);
+    Ok(outcome)
 }
 
-/// Tells whether an earlier run had submitted the work, and other attempts followed. Then it is submitted again, to be
-/// the latest. If that is unknown, it is not.
-async fn is_overtaken(client: &Client, what: &HandIn, handed_in: &HandedIn) -> bool {
-    let Some(submission) = &handed_in.submission else { return false };
+/// Returns true if newer attempts exist than the one in `outcome`. A resumed submission must then be sent again to
+/// become the latest attempt. Returns false if the lookup fails.
+async fn is_superseded(client: &Client, work: &NewSubmission, outcome: &SubmitOutcome) -> bool {
+    let Some(submission) = &outcome.submission else { return false };
     let request = v1::GetSubmissionRequest {
-        course: what.course.clone(),
-        assignment: what.assignment.clone(),
+        course: work.course.clone(),
+        assignment: work.assignment.clone(),
         ..v1::GetSubmissionRequest::default()
     };
     client.call(request).await.is_ok_and(|found| found.attempts > submission.attempt)
 }
 
-/// Submits without deleting the journal: while it exists, submitting `what` again repeats this submission. If `what`
-/// was `queued`, it is refused if newer work is there. The keys are made of the `name`, if there is one.
-pub(crate) async fn hand_in_with_journal(
+/// Submits `work` and returns the outcome and the journal's path. Until the caller deletes the journal, submitting the
+/// same work again returns this same submission.
+///
+/// If the work was `queued` in the outbox, it is refused if the cluster has newer work once the files are uploaded. If
+/// `key_seed` is given, the idempotency keys are derived from it.
+pub(crate) async fn submit_with_journal(
     client: &Client,
     dirs: &Dirs,
     owner: &str,
-    what: &HandIn,
+    work: &NewSubmission,
     queued: Option<&Queued>,
-    name: Option<&str>,
+    key_seed: Option<&str>,
     on_stage: OnStage<'_>,
-) -> Result<(HandedIn, PathBuf), ClientError> {
-    let declarations = declare(&what.files, &|bytes| on_stage(Stage::Digesting { bytes })).await?;
-    let path = journal_path(dirs, &content_name(owner, what, &declarations), name);
-    forget_old_journals(&dirs.state.join("uploads"));
+) -> Result<(SubmitOutcome, PathBuf), ClientError> {
+    let declarations = declare(&work.files, &|bytes| on_stage(Stage::Digesting { bytes })).await?;
+    let path = journal_path(dirs, &content_hash(owner, work, &declarations), key_seed);
+    delete_old_journals(&dirs.state.join("uploads"));
     let (mut journal, mut resumed) = match Journal::read(&path, on_stage) {
         Some(journal) => (journal, true),
-        None => (Journal::begin(&path, name, &declarations, on_stage), false),
+        None => (Journal::begin(&path, key_seed, &declarations, on_stage), false),
     };
     let mut started_over = false;
     loop {
-        let handed_in = attempt(client, &mut journal, what, &declarations, queued, on_stage).await;
-        match handed_in {
+        let outcome = try_submit(client, &mut journal, work, &declarations, queued, on_stage).await;
+        match outcome {
             Ok(response) => {
                 let v1::SubmitResponse { submission, extension_request, counted } = response;
-                return Ok((HandedIn { submission, extension_request, counted, resumed }, path));
+                return Ok((SubmitOutcome { submission, extension_request, counted, resumed }, path));
             }
-            // The attempt of an earlier run has expired, or this one after a long sleep. Start again, once.
-            // The refusal of an earlier run stays with the keys of its name, and may no longer hold.
+            // Start over with new keys, at most once. The upload may have expired since an earlier run or while the
+            // machine was asleep. Keys derived from a seed may also replay an old refusal that no longer applies.
             Err(error)
-                if !started_over && (is_over(&error, resumed) || (name.is_some() && error.is_refused_for_good())) =>
+                if !started_over
+                    && (must_start_over(&error, resumed) || (key_seed.is_some() && error.is_permanent_refusal())) =>
             {
-                forget(&path);
+                delete_journal(&path);
                 journal = Journal::begin(&path, None, &declarations, on_stage);
                 (resumed, started_over) = (false, true);
             }
@@ -187,9 +198,9 @@ pub(crate) async fn hand_in_with_journal(
                 if changed || error.is_refused_for(conflicts::NEWER_WORK) {
                     withdraw(client, &journal.keys.pledge_id).await;
                 }
-                // A refusal is final for these keys. After any other error, the next run continues with them.
-                if changed || error.is_refused_for_good() {
-                    forget(&path);
+                // A permanent refusal can't be retried with these keys. After other errors, keep them for the next run.
+                if changed || error.is_permanent_refusal() {
+                    delete_journal(&path);
                 }
                 return Err(error);
             }
@@ -197,8 +208,8 @@ pub(crate) async fn hand_in_with_journal(
     }
 }
 
-/// Withdraws a pledge that will not be completed, for example because files have changed. It would reserve space until
-/// it expires.
+/// Withdraws a pledge that won't be completed, for example because the files have changed. Otherwise it would reserve
+/// disk space until it expires.
 async fn withdraw(client: &Client, pledge_id: &str) {
     if pledge_id.is_empty() {
         return;
@@ -209,123 +220,132 @@ async fn withdraw(client: &Client, pledge_id: &str) {
     }
 }
 
-fn is_over(error: &ClientError, resumed: bool) -> bool {
-    let of_an_earlier_run = || ["NOT_FOUND", "KEY_REUSED", "WRONG_STATE"].iter().any(|it| error.is_refused_for(it));
-    error.is_refused_for("UPLOAD_EXPIRED") || (resumed && of_an_earlier_run())
+/// Returns true if `error` means that the pledge has expired or that the journal's keys are no longer usable.
+fn must_start_over(error: &ClientError, resumed: bool) -> bool {
+    let is_stale_journal = || ["NOT_FOUND", "KEY_REUSED", "WRONG_STATE"].iter().any(|it| error.is_refused_for(it));
+    error.is_refused_for("UPLOAD_EXPIRED") || (resumed && is_stale_journal())
 }
 
-async fn attempt(
+async fn try_submit(
     client: &Client,
     journal: &mut Journal,
-    what: &HandIn,
+    work: &NewSubmission,
     declarations: &[v1::FileDeclaration],
     queued: Option<&Queued>,
     on_stage: OnStage<'_>,
 ) -> Result<v1::SubmitResponse, ClientError> {
-    if !what.files.is_empty() {
-        let pledge = pledge(client, &journal.keys, what, declarations).await?;
+    if !work.files.is_empty() {
+        let pledge = pledge(client, &journal.keys, work, declarations).await?;
         on_stage(Stage::Pledged(&pledge));
         journal.keys.pledge_id.clone_from(&pledge.pledge_id);
-        journal.keep(on_stage);
+        journal.save(on_stage);
         let session = pledge.upload.ok_or_else(|| malformed("the upload"))?;
-        match complete_bytes(client, session.upload_id, what, on_stage).await {
-            // A submission uses up its upload. The lost one may have done so, and its key returns the result.
+        match upload_missing(client, session.upload_id, work, on_stage).await {
+            // Submitting consumes the upload, so an earlier submit call may have succeeded and lost its response.
+            // Submitting with the same key below returns that result.
             Err(error) if error.is_refused_for("NOT_FOUND") => {}
-            answer => answer?,
+            result => result?,
         }
         if let Some(item) = queued {
-            // Newer work may have arrived during the upload.
-            conflicts::require_none(client, item).await?;
+            // Newer work may have been submitted during the upload.
+            conflicts::check_no_newer_work(client, item).await?;
         }
     }
-    for _ in 1..MAX_ROUNDS {
-        match submit(client, &journal.keys, what, on_stage).await {
-            Err(error) if error.is_refused_for("CHUNKS_MISSING") && !what.files.is_empty() => {
-                // The refusal belongs to the key, so the next attempt has another one.
+    for _ in 1..MAX_SUBMIT_CALLS {
+        match submit(client, &journal.keys, work, on_stage).await {
+            Err(error) if error.is_refused_for("CHUNKS_MISSING") && !work.files.is_empty() => {
+                // The cluster would replay the refusal for this key, so retry with a new one.
                 journal.keys.submit_key = new_key();
-                journal.keep(on_stage);
-                let again = pledge(client, &journal.keys, what, declarations).await?;
+                journal.save(on_stage);
+                let again = pledge(client, &journal.keys, work, declarations).await?;
                 let session = again.upload.ok_or_else(|| malformed("the upload"))?;
-                complete_bytes(client, session.upload_id, what, on_stage).await?;
+                upload_missing(client, session.upload_id, work, on_stage).await?;
             }
-            answer => return answer,
+            result => return result,
         }
     }
-    submit(client, &journal.keys, what, on_stage).await
+    submit(client, &journal.keys, work, on_stage).await
 }
 
 async fn pledge(
     client: &Client,
     keys: &Keys,
-    what: &HandIn,
+    work: &NewSubmission,
     declarations: &[v1::FileDeclaration],
 ) -> Result<v1::Pledge, ClientError> {
     let request = v1::PledgeRequest {
-        course: what.course.clone(),
-        assignment: what.assignment.clone(),
+        course: work.course.clone(),
+        assignment: work.assignment.clone(),
         files: declarations.to_vec(),
-        directory: what.directory,
-        text_digest: digest(&what.text),
-        comment_digest: digest(&what.comment),
+        directory: work.directory,
+        text_digest: digest(&work.text),
+        comment_digest: digest(&work.comment),
     };
     client.call_with_key(&keys.pledge_key, request).await?.pledge.ok_or_else(|| malformed("the upload"))
 }
 
-/// Returns the BLAKE3 digest of a text; empty for an empty text.
-fn digest(words: &str) -> Vec<u8> {
-    if words.is_empty() { Vec::new() } else { blake3::hash(words.as_bytes()).as_bytes().to_vec() }
+/// Returns the BLAKE3 digest of `text`, or an empty vector if `text` is empty.
+fn digest(text: &str) -> Vec<u8> {
+    if text.is_empty() { Vec::new() } else { blake3::hash(text.as_bytes()).as_bytes().to_vec() }
 }
 
-/// Uploads what is missing now. A repeated pledge only says what was missing at first.
-async fn complete_bytes(
+/// Uploads the chunks that are still missing. Fetches the upload's current state first, because a replayed pledge
+/// response lists the chunks that were missing originally.
+async fn upload_missing(
     client: &Client,
     upload_id: String,
-    what: &HandIn,
+    work: &NewSubmission,
     on_stage: OnStage<'_>,
 ) -> Result<(), ClientError> {
     let session = client.call(v1::GetUploadRequest { upload_id }).await?;
     let session = session.upload.ok_or_else(|| malformed("an upload"))?;
-    upload(client, session, &what.files, &|progress| on_stage(Stage::Uploading(progress))).await
+    upload(client, session, &work.files, &|progress| on_stage(Stage::Uploading(progress))).await
 }
 
 async fn submit(
     client: &Client,
     keys: &Keys,
-    what: &HandIn,
+    work: &NewSubmission,
     on_stage: OnStage<'_>,
 ) -> Result<v1::SubmitResponse, ClientError> {
     on_stage(Stage::Submitting);
     let request = v1::SubmitRequest {
-        course: what.course.clone(),
-        assignment: what.assignment.clone(),
-        text: what.text.clone(),
+        course: work.course.clone(),
+        assignment: work.assignment.clone(),
+        text: work.text.clone(),
         pledge_id: keys.pledge_id.clone(),
-        comment: what.comment.clone(),
+        comment: work.comment.clone(),
     };
     client.call_with_key(&keys.submit_key, request).await
 }
 
-fn journal_path(dirs: &Dirs, content: &str, name: Option<&str>) -> PathBuf {
-    let file = name.map_or_else(|| content.to_owned(), |name| derived_key(content, name));
+fn journal_path(dirs: &Dirs, content: &str, key_seed: Option<&str>) -> PathBuf {
+    let file = key_seed.map_or_else(|| content.to_owned(), |key_seed| derived_key(content, key_seed));
     dirs.state.join("uploads").join(format!("{file}.json"))
 }
 
-/// Makes an idempotency key that is the same for the same name and `use_`.
-fn derived_key(use_: &str, name: &str) -> String {
-    blake3::Hasher::new().update(use_.as_bytes()).update(&[0]).update(name.as_bytes()).finalize().to_hex().to_string()
+/// Derives a deterministic idempotency key from `purpose` and `key_seed`.
+fn derived_key(purpose: &str, key_seed: &str) -> String {
+    blake3::Hasher::new()
+        .update(purpose.as_bytes())
+        .update(&[0])
+        .update(key_seed.as_bytes())
+        .finalize()
+        .to_hex()
+        .to_string()
 }
 
-/// Names the work of a person for an assignment by its content.
-pub(crate) fn content_name(owner: &str, what: &HandIn, declarations: &[v1::FileDeclaration]) -> String {
+/// Returns a hash that identifies a submission by its owner, assignment and content.
+pub(crate) fn content_hash(owner: &str, work: &NewSubmission, declarations: &[v1::FileDeclaration]) -> String {
     let mut hasher = blake3::Hasher::new();
     let mut field = |bytes: &[u8]| {
         hasher.update(&(bytes.len() as u64).to_le_bytes());
         hasher.update(bytes);
     };
-    for text in [owner, &what.course, &what.assignment, &what.text, &what.comment] {
+    for text in [owner, &work.course, &work.assignment, &work.text, &work.comment] {
         field(text.as_bytes());
     }
-    field(&[u8::from(what.directory)]);
+    field(&[u8::from(work.directory)]);
     for file in declarations {
         field(file.name.as_bytes());
         field(&file.digest);
@@ -334,40 +354,41 @@ pub(crate) fn content_name(owner: &str, what: &HandIn, declarations: &[v1::FileD
 }
 
 impl Journal {
-    /// Makes new keys, or those of a name, and writes them before anything is sent.
-    fn begin(path: &Path, name: Option<&str>, declarations: &[v1::FileDeclaration], on_stage: OnStage<'_>) -> Self {
-        let key = |use_: &str| name.map_or_else(new_key, |name| derived_key(use_, name));
+    /// Starts a journal and saves it before anything is sent. The keys are derived from `key_seed` if given, and are
+    /// random otherwise.
+    fn begin(path: &Path, key_seed: Option<&str>, declarations: &[v1::FileDeclaration], on_stage: OnStage<'_>) -> Self {
+        let key = |purpose: &str| key_seed.map_or_else(new_key, |key_seed| derived_key(purpose, key_seed));
         let keys = Keys {
             pledge_key: key("pledge"),
             submit_key: key("submit"),
             pledge_id: String::new(),
             digests: declarations.iter().map(|file| to_hex(&file.digest)).collect(),
         };
-        let mut journal = Self { path: path.into(), keys, unkept: false };
-        journal.keep(on_stage);
+        let mut journal = Self { path: path.into(), keys, failure_reported: false };
+        journal.save(on_stage);
         journal
     }
 
-    /// Reads the keys of an earlier run, or of an earlier attempt in this one. A damaged journal counts as none. One
-    /// that cannot be read is reported.
+    /// Loads the keys of an earlier try, from memory or from disk. A corrupt journal is treated as missing. A read
+    /// error is reported through `on_stage`.
     fn read(path: &Path, on_stage: OnStage<'_>) -> Option<Self> {
-        let own = unwritten().get(path).cloned();
-        if let Some(keys) = own {
-            let mut journal = Self { path: path.into(), keys, unkept: false };
-            // The disk may have space again.
-            journal.keep(on_stage);
+        let in_memory = unwritten().get(path).cloned();
+        if let Some(keys) = in_memory {
+            let mut journal = Self { path: path.into(), keys, failure_reported: false };
+            // Try saving again, since the disk may have free space now.
+            journal.save(on_stage);
             return Some(journal);
         }
         let text = private_file::read(path).unwrap_or_else(|error| {
-            on_stage(Stage::Unkept(&error));
+            on_stage(Stage::JournalFailed(&error));
             None
         });
         let keys = serde_json::from_str(&text?).ok()?;
-        Some(Self { path: path.into(), keys, unkept: false })
+        Some(Self { path: path.into(), keys, failure_reported: false })
     }
 
-    /// Writes the keys if possible.
-    fn keep(&mut self, on_stage: OnStage<'_>) {
+    /// Writes the keys to disk. On failure, keeps them in memory and reports the first error through `on_stage`.
+    fn save(&mut self, on_stage: OnStage<'_>) {
         let text = serde_json::to_string(&self.keys);
         let written = text
             .map_err(|error| ClientError::io(&self.path, std::io::Error::other(error)))
@@ -377,26 +398,26 @@ impl Journal {
             return;
         };
         unwritten().insert(self.path.clone(), self.keys.clone());
-        if !std::mem::replace(&mut self.unkept, true) {
-            on_stage(Stage::Unkept(&error));
+        if !std::mem::replace(&mut self.failure_reported, true) {
+            on_stage(Stage::JournalFailed(&error));
         }
     }
 }
 
-pub(crate) fn forget(path: &Path) {
+pub(crate) fn delete_journal(path: &Path) {
     unwritten().remove(path);
     if let Err(error) = fs::remove_file(path) {
         tracing::debug!(path = %path.display(), %error, "a journal could not be removed");
     }
 }
 
-fn forget_old_journals(directory: &Path) {
+fn delete_old_journals(directory: &Path) {
     let Ok(entries) = fs::read_dir(directory) else { return };
     for entry in entries.flatten() {
         let written = entry.metadata().and_then(|metadata| metadata.modified());
-        let is_old = |at: SystemTime| at.elapsed().is_ok_and(|age| age > JOURNAL_LIFE);
+        let is_old = |at: SystemTime| at.elapsed().is_ok_and(|age| age > MAX_JOURNAL_AGE);
         if written.is_ok_and(is_old) {
-            forget(&entry.path());
+            delete_journal(&entry.path());
         }
     }
 }

@@ -1,4 +1,5 @@
-//! Uploads: missing chunks, several at once, as long as there is progress.
+//! Uploads files in chunks. Missing chunks are sent concurrently, and errors are retried while the upload makes
+//! progress.
 
 use std::collections::VecDeque;
 use std::io::{self, Read as _, Seek as _, SeekFrom};
@@ -14,36 +15,37 @@ use crate::backoff::Backoff;
 use crate::local::{LocalFile, declare, open_regular};
 use crate::{Client, ClientError};
 
-/// The number of chunks that are sent at once: enough to fill the leader's group commit.
+/// The number of chunks to send concurrently. This is enough to fill the leader's group commit.
 const IN_FLIGHT: usize = 8;
-/// The same number for a slow line …
-const FEW_IN_FLIGHT: usize = 2;
-/// … where each chunk has this much time. Nodes wait at most half as long again.
-pub(crate) const SLOW_LINE: Duration = Duration::from_mins(1);
+/// The number of chunks to send concurrently over a slow connection.
+const SLOW_LINK_IN_FLIGHT: usize = 2;
+/// The timeout per chunk on a slow connection. Nodes wait at most 1.5 times this long.
+pub(crate) const SLOW_LINK_TIMEOUT: Duration = Duration::from_mins(1);
 
 /// The progress of a transfer.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Progress {
-    /// The number of bytes that have arrived.
+    /// The number of bytes transferred so far.
     pub bytes_done: u64,
-    /// The number of all bytes.
+    /// The total number of bytes to transfer.
     pub bytes_total: u64,
 }
 
-/// A function that gets the progress, often.
+/// A callback that receives the progress of a transfer. It is called frequently.
 pub type OnProgress<'a> = &'a (dyn Fn(Progress) + Send + Sync);
 
-/// A missing chunk.
+/// A chunk that the cluster doesn't have yet.
 #[derive(Clone, Copy, Debug)]
-struct Missing {
+struct MissingChunk {
     file: u32,
     chunk: u32,
     bytes: u64,
 }
 
-/// Sends the missing chunks of the session `upload`, whose files are `sources` in the same order. If the leader dies,
-/// it asks for the missing chunks and continues, until nothing has arrived for
-/// [`crate::ClientOptions::transfer_patience`].
+/// Sends the missing chunks of an upload session. `sources` must list the session's files in the same order.
+///
+/// After a transient error, such as a leader crash, asks the cluster which chunks are still missing and continues.
+/// Gives up if there is no progress for [`crate::ClientOptions::transfer_timeout`].
 pub async fn upload(
     client: &Client,
     mut upload: v1::Upload,
@@ -56,47 +58,47 @@ pub async fn upload(
     let total: u64 = upload.files.iter().filter_map(|file| file.declaration.as_ref()).map(|file| file.size).sum();
     let mut backoff = Backoff::new(client.options().max_backoff);
     let mut last_progress = Instant::now();
-    let mut patient: Option<Client> = None;
+    let mut slow_client: Option<Client> = None;
     loop {
         let missing = missing_chunks(&upload);
         let left: u64 = missing.iter().map(|chunk| chunk.bytes).sum();
-        let mut tally = Progress { bytes_done: total.saturating_sub(left), bytes_total: total };
-        progress(tally);
+        let mut totals = Progress { bytes_done: total.saturating_sub(left), bytes_total: total };
+        progress(totals);
         if missing.is_empty() {
             return Ok(());
         }
-        let before = tally.bytes_done;
-        let (caller, at_once) = patient.as_ref().map_or((client, IN_FLIGHT), |patient| (patient, FEW_IN_FLIGHT));
-        let error = match put_all(caller, at_once, &upload.upload_id, missing, sources, &mut tally, progress).await {
-            // The session says whether everything is there.
+        let before = totals.bytes_done;
+        let (caller, concurrency) =
+            slow_client.as_ref().map_or((client, IN_FLIGHT), |slow_client| (slow_client, SLOW_LINK_IN_FLIGHT));
+        let error = match put_all(caller, concurrency, &upload.upload_id, missing, sources, &mut totals, progress).await
+        {
+            // The session is fetched again below, to confirm that all chunks arrived.
             Ok(()) => None,
             Err(error) if error.is_transient() || error.is_refused_for("INTERNAL") => Some(error),
             Err(error) => return Err(error),
         };
-        if tally.bytes_done > before {
+        if totals.bytes_done > before {
             last_progress = Instant::now();
             backoff = Backoff::new(client.options().max_backoff);
         }
         if let Some(error) = error {
-            if last_progress.elapsed() >= client.options().transfer_patience {
+            if last_progress.elapsed() >= client.options().transfer_timeout {
                 return Err(error);
             }
-            // The cluster was away, or the line is so slow that no chunk got through in time.
-            patient = patient.or_else(|| client.patient(SLOW_LINE).ok());
+            // Either the cluster was unreachable or the connection is too slow. Switch to longer timeouts.
+            slow_client = slow_client.or_else(|| client.with_longer_timeouts(SLOW_LINK_TIMEOUT).ok());
             tokio::time::sleep(backoff.next_pause()).await;
         }
         upload = match client.call(v1::GetUploadRequest { upload_id: upload.upload_id.clone() }).await {
             Ok(response) => response.upload.ok_or_else(|| malformed("an upload"))?,
-            Err(error) if error.is_transient() && last_progress.elapsed() < client.options().transfer_patience => {
-                upload
-            }
+            Err(error) if error.is_transient() && last_progress.elapsed() < client.options().transfer_timeout => upload,
             Err(error) => return Err(error),
         };
     }
 }
 
-/// Digests `files` and uploads them for materials or attachments in `course`. Returns the id of the upload, for the call
-/// that uses it.
+/// Hashes and uploads `files` for use as materials or attachments in `course`. Returns the upload id, to pass to the
+/// call that uses the files.
 pub async fn upload_files(
     client: &Client,
     course: &str,
@@ -106,7 +108,7 @@ pub async fn upload_files(
     upload_declared(client, course, files, declare(files, &|_| {}).await?, progress).await
 }
 
-/// Uploads files whose `declarations` ([`declare`]) are there already.
+/// Uploads files that have already been hashed with [`declare`]. Returns the upload id.
 pub async fn upload_declared(
     client: &Client,
     course: &str,
@@ -122,50 +124,50 @@ pub async fn upload_declared(
     Ok(id)
 }
 
-/// Makes the error for an answer without a part that the contract promises.
-pub(crate) fn malformed(what: &str) -> ClientError {
-    ClientError::refused(tonic::Code::Internal, "INTERNAL", format!("the server's answer lacks {what}"))
+/// Returns the error for a server response that lacks a required field.
+pub(crate) fn malformed(field: &str) -> ClientError {
+    ClientError::refused(tonic::Code::Internal, "INTERNAL", format!("the server's answer lacks {field}"))
 }
 
-fn missing_chunks(upload: &v1::Upload) -> VecDeque<Missing> {
+fn missing_chunks(upload: &v1::Upload) -> VecDeque<MissingChunk> {
     let chunk_bytes = CHUNK_BYTES as u64;
-    let of_file = |(file, entry): (u32, &v1::UploadFile)| {
+    let chunks_of_file = |(file, entry): (u32, &v1::UploadFile)| {
         let size = entry.declaration.as_ref().map_or(0, |declaration| declaration.size);
         let missing = entry.missing.clone();
         missing.into_iter().map(move |chunk| {
             let begin = u64::from(chunk) * chunk_bytes;
-            Missing { file, chunk, bytes: size.saturating_sub(begin).min(chunk_bytes) }
+            MissingChunk { file, chunk, bytes: size.saturating_sub(begin).min(chunk_bytes) }
         })
     };
-    (0..).zip(&upload.files).flat_map(of_file).collect()
+    (0..).zip(&upload.files).flat_map(chunks_of_file).collect()
 }
 
 async fn put_all(
     client: &Client,
-    at_once: usize,
+    concurrency: usize,
     upload_id: &str,
-    mut missing: VecDeque<Missing>,
+    mut missing: VecDeque<MissingChunk>,
     sources: &[LocalFile],
-    tally: &mut Progress,
+    totals: &mut Progress,
     progress: OnProgress<'_>,
 ) -> Result<(), ClientError> {
-    // Dropping the set after an error ends the other transfers.
-    let mut on_their_way = JoinSet::new();
+    // On an error, dropping the set aborts the remaining transfers.
+    let mut in_flight = JoinSet::new();
     loop {
-        while on_their_way.len() < at_once
+        while in_flight.len() < concurrency
             && let Some(chunk) = missing.pop_front()
         {
             let source = sources.get(chunk.file as usize).ok_or_else(|| malformed("the session's files"))?.clone();
-            on_their_way.spawn(put(client.clone(), upload_id.to_owned(), chunk, source));
+            in_flight.spawn(put(client.clone(), upload_id.to_owned(), chunk, source));
         }
-        let Some(done) = on_their_way.join_next().await else { return Ok(()) };
+        let Some(done) = in_flight.join_next().await else { return Ok(()) };
         let bytes = done.unwrap_or_else(|error| Err(ClientError::unreachable(error.to_string())))?;
-        tally.bytes_done += bytes;
-        progress(*tally);
+        totals.bytes_done += bytes;
+        progress(*totals);
     }
 }
 
-async fn put(client: Client, upload_id: String, chunk: Missing, source: LocalFile) -> Result<u64, ClientError> {
+async fn put(client: Client, upload_id: String, chunk: MissingChunk, source: LocalFile) -> Result<u64, ClientError> {
     let path = source.path.clone();
     let read = tokio::task::spawn_blocking(move || read_chunk(&source.path, chunk));
     let data = match read.await.unwrap_or_else(|error| Err(io::Error::other(error))) {
@@ -182,7 +184,7 @@ async fn put(client: Client, upload_id: String, chunk: Missing, source: LocalFil
     Ok(chunk.bytes)
 }
 
-fn read_chunk(path: &Path, chunk: Missing) -> io::Result<Bytes> {
+fn read_chunk(path: &Path, chunk: MissingChunk) -> io::Result<Bytes> {
     let mut file = open_regular(path)?;
     file.seek(SeekFrom::Start(u64::from(chunk.chunk) * CHUNK_BYTES as u64))?;
     let mut data = vec![0; usize::try_from(chunk.bytes).map_err(io::Error::other)?];

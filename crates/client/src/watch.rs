@@ -1,4 +1,4 @@
-//! Streams that reconnect automatically: events of the courses, and the status of the cluster.
+//! Streams of course events and of cluster status that reconnect automatically.
 
 use std::pin::Pin;
 use std::task::{Context, Poll};
@@ -13,29 +13,29 @@ use tonic::transport::Channel;
 use tonic::{Request, Status, Streaming};
 
 use crate::backoff::Backoff;
-use crate::call::describe;
-use crate::error::{Verdict, final_error, judge, reason_of};
+use crate::call::root_cause;
+use crate::error::{FailureKind, classify_failure, final_error, server_reason};
 use crate::nodes::Node;
 use crate::{Client, ClientError, Link};
 
-/// The time after which a silent node counts as dead. Nodes send a heartbeat every 15 s.
-const SILENCE: Duration = Duration::from_secs(35);
-/// The number of items that wait for a slow reader before the node has to wait.
-const QUEUE: usize = 256;
+/// How long to wait for a message before treating the node as dead. Nodes send a heartbeat every 15 seconds.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(35);
+/// The number of items to buffer for a slow reader. Beyond this, backpressure makes the node wait.
+const CHANNEL_CAPACITY: usize = 256;
 
-/// An item of a watch.
+/// An item yielded by an `EventStream`.
 #[derive(Clone, Debug, PartialEq)]
 pub enum WatchItem {
-    /// A change: ask for the changed thing again. Heartbeats are left out.
+    /// Something changed, and the caller should fetch it again. Heartbeats are filtered out.
     Event(v1::WatchEvent),
-    /// Some events were lost: ask for everything on the screen again.
+    /// Some events were lost. The caller should reload everything it displays.
     Resync {
-        /// Everything up to this index may have changed.
+        /// Any change up to this log index may have been missed.
         index: u64,
     },
 }
 
-/// A stream of events. It ends after an error, which is the cluster's refusal.
+/// A stream of change events. It only yields an error if the cluster refuses the watch, and then ends.
 #[derive(Debug)]
 pub struct EventStream {
     items: mpsc::Receiver<Result<WatchItem, ClientError>>,
@@ -43,19 +43,24 @@ pub struct EventStream {
 
 impl EventStream {
     pub(crate) fn start(client: Client, after_index: u64, courses: Vec<String>) -> Self {
-        let (sender, items) = mpsc::channel(QUEUE);
+        let (sender, items) = mpsc::channel(CHANNEL_CAPACITY);
         tokio::spawn(async move {
-            let follower =
-                Follower { position: after_index, epoch: 0, courses, lost_sight: false, sender: sender.clone() };
+            let subscription = EventSubscription {
+                position: after_index,
+                epoch: 0,
+                courses,
+                needs_resync: false,
+                sender: sender.clone(),
+            };
             tokio::select! {
                 () = sender.closed() => {}
-                () = follow(client, follower) => {}
+                () = run_subscription(client, subscription) => {}
             }
         });
         Self { items }
     }
 
-    /// Waits for the next item; `None` after an error, or at the end of the runtime.
+    /// Waits for the next item. Returns `None` after an error or when the runtime shuts down.
     pub async fn next(&mut self) -> Option<Result<WatchItem, ClientError>> {
         self.items.recv().await
     }
@@ -69,7 +74,7 @@ impl Stream for EventStream {
     }
 }
 
-/// A stream of the cluster's views.
+/// A stream of cluster status updates.
 #[derive(Debug)]
 pub struct StatusStream {
     items: mpsc::Receiver<Result<v1::GetStatusResponse, ClientError>>,
@@ -79,16 +84,16 @@ impl StatusStream {
     pub(crate) fn start(client: Client) -> Self {
         let (sender, items) = mpsc::channel(1);
         tokio::spawn(async move {
-            let follower = StatusFollower { client: client.clone(), sender: sender.clone() };
+            let subscription = StatusSubscription { client: client.clone(), sender: sender.clone() };
             tokio::select! {
                 () = sender.closed() => {}
-                () = follow(client, follower) => {}
+                () = run_subscription(client, subscription) => {}
             }
         });
         Self { items }
     }
 
-    /// Waits for the next view.
+    /// Waits for the next status update.
     pub async fn next(&mut self) -> Option<Result<v1::GetStatusResponse, ClientError>> {
         self.items.recv().await
     }
@@ -102,51 +107,53 @@ impl Stream for StatusStream {
     }
 }
 
-/// A stream that is opened again after a break.
-trait Follow: Send {
+/// A subscription to a server stream, which is reopened whenever it breaks.
+trait Subscription: Send {
     type Message: Send;
 
-    /// Opens the stream at a node.
+    /// Opens the stream on `node`.
     fn open(
         &self,
         client: &Client,
         node: &Node,
     ) -> impl Future<Output = Result<Streaming<Self::Message>, Status>> + Send;
 
-    /// Passes a message on; `false` if the reader has gone.
-    fn take(&mut self, message: Self::Message) -> impl Future<Output = bool> + Send;
+    /// Forwards a message to the reader. Returns false if the reader has been dropped.
+    fn on_message(&mut self, message: Self::Message) -> impl Future<Output = bool> + Send;
 
-    /// Notes that the stream broke.
-    fn broke_off(&mut self);
+    /// Called when the stream breaks, before reconnecting.
+    fn on_disconnect(&mut self);
 
-    /// Passes on the cluster's refusal.
-    fn refused(&mut self, error: ClientError) -> impl Future<Output = ()> + Send;
+    /// Forwards the cluster's refusal to the reader.
+    fn on_refusal(&mut self, error: ClientError) -> impl Future<Output = ()> + Send;
 }
 
-async fn follow<F: Follow>(client: Client, mut follower: F) {
+/// Keeps a subscription open, reconnecting with backoff, until the cluster refuses it or the reader is dropped.
+async fn run_subscription<F: Subscription>(client: Client, mut subscription: F) {
     let mut backoff = Backoff::new(client.options().max_backoff);
     let mut avoid = Vec::new();
-    // The previous node answered, so one silent node does not mean that the cluster is away.
-    let mut answered = false;
+    // True if the previous node responded with BUSY. A single failure after that doesn't mean the cluster is
+    // unreachable.
+    let mut previous_node_was_busy = false;
     loop {
         client.discover();
         let node = client.nodes().pick(false, &avoid);
         let mut delivered = false;
-        let status = match read_from(&client, &node, &mut follower, &mut delivered).await {
+        let status = match read_from(&client, &node, &mut subscription, &mut delivered).await {
             Ok(()) => return,
             Err(status) => status,
         };
-        if judge(&status) == Verdict::Final {
-            follower.refused(final_error(&status)).await;
+        if classify_failure(&status) == FailureKind::Final {
+            subscription.on_refusal(final_error(&status)).await;
             return;
         }
-        follower.broke_off();
-        if reason_of(&status).as_deref() == Some("BUSY") {
-            // A node without room for another watch still answers calls.
+        subscription.on_disconnect();
+        if server_reason(&status).as_deref() == Some("BUSY") {
+            // The node has reached its limit of watches but still serves calls, so report the link as up.
             let leader = client.leader();
             client.update_link(|link| !matches!(link, Link::Up { .. }) && link.up(&node.address, leader.as_deref()));
-            answered = true;
-        } else if !std::mem::take(&mut answered) {
+            previous_node_was_busy = true;
+        } else if !std::mem::take(&mut previous_node_was_busy) {
             client.update_link(|link| link.retrying(std::time::Instant::now(), status.message()));
         }
         if delivered {
@@ -160,25 +167,25 @@ async fn follow<F: Follow>(client: Client, mut follower: F) {
     }
 }
 
-/// Reads until the stream breaks; `Ok` if the reader has gone.
-async fn read_from<F: Follow>(
+/// Reads from `node` until the stream breaks. Returns `Ok` if the reader has been dropped.
+async fn read_from<F: Subscription>(
     client: &Client,
     node: &Node,
-    follower: &mut F,
+    subscription: &mut F,
     delivered: &mut bool,
 ) -> Result<(), Status> {
-    let patience = client.options().connect_timeout + client.options().attempt_timeout;
-    let late = |_| Status::unavailable(format!("{}: no answer in time", node.address));
-    let mut stream = tokio::time::timeout(patience, follower.open(client, node)).await.map_err(late)??;
-    client.nodes().answered(&node.address);
+    let open_timeout = client.options().connect_timeout + client.options().attempt_timeout;
+    let timed_out = |_| Status::unavailable(format!("{}: no answer in time", node.address));
+    let mut stream = tokio::time::timeout(open_timeout, subscription.open(client, node)).await.map_err(timed_out)??;
+    client.nodes().record_response_from(&node.address);
     let leader = client.leader();
     client.update_link(|link| link.up(&node.address, leader.as_deref()));
     loop {
-        let message = tokio::time::timeout(SILENCE, stream.message()).await.map_err(late)??;
+        let message = tokio::time::timeout(IDLE_TIMEOUT, stream.message()).await.map_err(timed_out)??;
         let message =
             message.ok_or_else(|| Status::unavailable(format!("{}: the node ended the stream", node.address)))?;
         *delivered = true;
-        if !follower.take(message).await {
+        if !subscription.on_message(message).await {
             return Ok(());
         }
     }
@@ -186,21 +193,21 @@ async fn read_from<F: Follow>(
 
 async fn connection(node: &Node) -> Result<(u64, Channel), Status> {
     let connected = node.channel().await;
-    connected.map_err(|error| Status::unavailable(format!("{}: {}", node.address, describe(&error))))
+    connected.map_err(|error| Status::unavailable(format!("{}: {}", node.address, root_cause(&error))))
 }
 
-struct Follower {
-    /// The index up to which nothing was missed.
+struct EventSubscription {
+    /// The log index up to which all events have been received.
     position: u64,
-    /// The epoch of the cluster, by its last message.
+    /// The cluster's epoch, from the last message that included one.
     epoch: u64,
     courses: Vec<String>,
-    /// The stream broke before it named an index.
-    lost_sight: bool,
+    /// True if the stream broke before it reported a log index, so there is no position to resume from.
+    needs_resync: bool,
     sender: mpsc::Sender<Result<WatchItem, ClientError>>,
 }
 
-impl Follow for Follower {
+impl Subscription for EventSubscription {
     type Message = v1::WatchEvent;
 
     async fn open(&self, client: &Client, node: &Node) -> Result<Streaming<v1::WatchEvent>, Status> {
@@ -209,22 +216,22 @@ impl Follow for Follower {
         let (number, channel) = connection(node).await?;
         client.authorise(node, (number, &channel), request.metadata_mut()).await?;
         let stream = WatchServiceClient::new(channel).watch(request).await?.into_inner();
-        if self.lost_sight && self.sender.send(Ok(WatchItem::Resync { index: 0 })).await.is_err() {
+        if self.needs_resync && self.sender.send(Ok(WatchItem::Resync { index: 0 })).await.is_err() {
             return Err(Status::cancelled("nobody listens"));
         }
         Ok(stream)
     }
 
-    async fn take(&mut self, event: v1::WatchEvent) -> bool {
-        self.lost_sight = false;
+    async fn on_message(&mut self, event: v1::WatchEvent) -> bool {
+        self.needs_resync = false;
         if event.epoch > 0 {
             self.epoch = event.epoch;
         }
         self.position = match event.kind() {
-            // This can go back: a recovered cluster has lost later entries.
+            // The position may move backwards here, because a recovered cluster can lose recent entries.
             v1::EventKind::Resync => event.index,
             v1::EventKind::Heartbeat => event.index.max(self.position),
-            // An entry can have several events. Only the next entry shows that there are no more.
+            // An entry can have several events, so only the entries before this one are known to be complete.
             _ => event.index.saturating_sub(1).max(self.position),
         };
         let item = match event.kind() {
@@ -235,23 +242,23 @@ impl Follow for Follower {
         self.sender.send(Ok(item)).await.is_ok()
     }
 
-    fn broke_off(&mut self) {
-        // The stream starts from "now", so events during the break were missed.
-        self.lost_sight = self.position == 0;
+    fn on_disconnect(&mut self) {
+        // Position 0 means "start from now", so reconnecting would miss the events sent in between.
+        self.needs_resync = self.position == 0;
     }
 
-    async fn refused(&mut self, error: ClientError) {
-        // It does not matter if the reader has gone.
+    async fn on_refusal(&mut self, error: ClientError) {
+        // Ignore the send error if the reader has been dropped.
         let _ = self.sender.send(Err(error)).await;
     }
 }
 
-struct StatusFollower {
+struct StatusSubscription {
     client: Client,
     sender: mpsc::Sender<Result<v1::GetStatusResponse, ClientError>>,
 }
 
-impl Follow for StatusFollower {
+impl Subscription for StatusSubscription {
     type Message = v1::GetStatusResponse;
 
     async fn open(&self, _client: &Client, node: &Node) -> Result<Streaming<v1::GetStatusResponse>, Status> {
@@ -260,15 +267,15 @@ impl Follow for StatusFollower {
         Ok(stream.into_inner())
     }
 
-    async fn take(&mut self, status: v1::GetStatusResponse) -> bool {
+    async fn on_message(&mut self, status: v1::GetStatusResponse) -> bool {
         self.client.learn(&status);
         self.sender.send(Ok(status)).await.is_ok()
     }
 
-    fn broke_off(&mut self) {}
+    fn on_disconnect(&mut self) {}
 
-    async fn refused(&mut self, error: ClientError) {
-        // It does not matter if the reader has gone.
+    async fn on_refusal(&mut self, error: ClientError) {
+        // Ignore the send error if the reader has been dropped.
         let _ = self.sender.send(Err(error)).await;
     }
 }
@@ -277,20 +284,24 @@ impl Follow for StatusFollower {
 mod tests {
     use super::*;
 
+    /// A recovered cluster may have lost entries, so a resync event can move the position backwards.
     #[tokio::test]
-    async fn a_watch_goes_back_with_a_cluster_that_has_lost_something() {
-        let (sender, _items) = mpsc::channel(QUEUE);
-        let mut follower = Follower { position: 0, epoch: 0, courses: Vec::new(), lost_sight: false, sender };
-        let mut seen = Vec::new();
+    async fn resync_rewinds_watch_position() {
+        let (sender, _items) = mpsc::channel(CHANNEL_CAPACITY);
+        let mut subscription =
+            EventSubscription { position: 0, epoch: 0, courses: Vec::new(), needs_resync: false, sender };
+        let mut positions = Vec::new();
         for (epoch, index, kind) in [
             (1, 50, v1::EventKind::Heartbeat),
             (7, 40, v1::EventKind::Resync),
             (0, 42, v1::EventKind::Grade),
             (7, 42, v1::EventKind::Heartbeat),
         ] {
-            assert!(follower.take(v1::WatchEvent { epoch, index, kind: kind.into(), ..Default::default() }).await);
-            seen.push((follower.epoch, follower.position));
+            assert!(
+                subscription.on_message(v1::WatchEvent { epoch, index, kind: kind.into(), ..Default::default() }).await
+            );
+            positions.push((subscription.epoch, subscription.position));
         }
-        assert_eq!(seen, [(1, 50), (7, 40), (7, 41), (7, 42)]);
+        assert_eq!(positions, [(1, 50), (7, 40), (7, 41), (7, 42)]);
     }
 }

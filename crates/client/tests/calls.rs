@@ -1,4 +1,4 @@
-//! Unary calls to nodes that lose replies, have no leader, hang and die.
+//! Tests unary calls against nodes that lose replies, have no leader, hang or crash.
 
 use std::time::Duration;
 
@@ -14,46 +14,51 @@ fn sign_in() -> v1::SignInRequest {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_lost_reply_is_asked_for_again_with_the_same_key_and_done_once() {
+async fn retries_reuse_idempotency_key() {
     let cluster = Cluster::start(1);
-    cluster.fail::<v1::RevokeTokenRequest>([Fault::LoseReply, Fault::Hang, Fault::Say(Code::Unavailable, "NO_LEADER")]);
-    Client::connect(cluster.hasty(&[0])).unwrap().call(revoke()).await.unwrap();
-    let seen = cluster.seen::<v1::RevokeTokenRequest>();
-    assert_eq!(seen.len(), 4);
-    assert!(seen[0].key.as_ref().is_some_and(|key| key.len() == 26));
-    assert!(seen.iter().all(|call| call.key == seen[0].key));
-    assert_eq!(cluster.done::<v1::RevokeTokenRequest>(), 1);
+    cluster.fail::<v1::RevokeTokenRequest>([
+        Fault::LoseReply,
+        Fault::Hang,
+        Fault::Refuse(Code::Unavailable, "NO_LEADER"),
+    ]);
+    Client::connect(cluster.short_attempt_options(&[0])).unwrap().call(revoke()).await.unwrap();
+    let calls = cluster.received::<v1::RevokeTokenRequest>();
+    assert_eq!(calls.len(), 4);
+    assert!(calls[0].key.as_ref().is_some_and(|key| key.len() == 26));
+    assert!(calls.iter().all(|call| call.key == calls[0].key));
+    assert_eq!(cluster.applied_count::<v1::RevokeTokenRequest>(), 1);
 }
 
+/// Reads don't get a key.
 #[tokio::test(flavor = "multi_thread")]
-async fn two_calls_have_two_keys_and_a_read_has_none() {
+async fn each_write_gets_unique_idempotency_key() {
     let cluster = Cluster::start(1);
     let client = cluster.client(&[0]);
     client.call(revoke()).await.unwrap();
     client.call(revoke()).await.unwrap();
     client.call(v1::WhoAmIRequest {}).await.unwrap();
     let keys: std::collections::BTreeSet<_> =
-        cluster.seen::<v1::RevokeTokenRequest>().into_iter().map(|call| call.key).collect();
+        cluster.received::<v1::RevokeTokenRequest>().into_iter().map(|call| call.key).collect();
     assert_eq!(keys.len(), 2);
-    assert_eq!(cluster.seen::<v1::WhoAmIRequest>()[0].key, None);
+    assert_eq!(cluster.received::<v1::WhoAmIRequest>()[0].key, None);
     client.call_with_key("mine", revoke()).await.unwrap();
-    assert_eq!(cluster.seen::<v1::RevokeTokenRequest>()[2].key.as_deref(), Some("mine"));
+    assert_eq!(cluster.received::<v1::RevokeTokenRequest>()[2].key.as_deref(), Some("mine"));
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_write_goes_directly_to_the_leader_that_a_reply_named() {
+async fn writes_go_to_reported_leader() {
     let cluster = Cluster::start(3);
     cluster.world().leader = Some(2);
     let client = cluster.client(&[0]);
     client.call(revoke()).await.unwrap();
     client.call(revoke()).await.unwrap();
     client.call(v1::WhoAmIRequest {}).await.unwrap();
-    assert_eq!(cluster.seen::<v1::RevokeTokenRequest>()[1].node, 2);
+    assert_eq!(cluster.received::<v1::RevokeTokenRequest>()[1].node, 2);
     assert_eq!(client.leader(), Some(cluster.world().addresses[2].clone()));
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_death_of_the_only_address_given_is_survived_by_the_nodes_it_told_of() {
+async fn fails_over_to_discovered_nodes() {
     let cluster = Cluster::start(3);
     let client = cluster.client(&[0]);
     assert_eq!(client.status().await.unwrap().cluster_id, "C1");
@@ -61,99 +66,101 @@ async fn the_death_of_the_only_address_given_is_survived_by_the_nodes_it_told_of
     client.call(revoke()).await.unwrap();
     cluster.kill(0);
     client.call(revoke()).await.unwrap();
-    assert_ne!(cluster.seen::<v1::RevokeTokenRequest>()[1].node, 0);
-    let views = client.statuses().await;
-    assert_eq!(views.iter().filter(|(_, view)| view.is_ok()).count(), 2);
+    assert_ne!(cluster.received::<v1::RevokeTokenRequest>()[1].node, 0);
+    let statuses = client.statuses().await;
+    assert_eq!(statuses.iter().filter(|(_, view)| view.is_ok()).count(), 2);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_that_hangs_is_left_for_another_one() {
+async fn fails_over_when_node_hangs() {
     let cluster = Cluster::start(2);
-    let client = Client::connect(cluster.hasty(&[0, 1])).unwrap();
+    let client = Client::connect(cluster.short_attempt_options(&[0, 1])).unwrap();
     client.call(v1::WhoAmIRequest {}).await.unwrap();
     cluster.fail::<v1::WhoAmIRequest>([Fault::Hang]);
     client.call(v1::WhoAmIRequest {}).await.unwrap();
-    let seen = cluster.seen::<v1::WhoAmIRequest>();
-    assert_eq!(seen.len(), 3);
-    assert_ne!(seen[1].node, seen[2].node);
+    let calls = cluster.received::<v1::WhoAmIRequest>();
+    assert_eq!(calls.len(), 3);
+    assert_ne!(calls[1].node, calls[2].node);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_refusal_is_the_answer_and_is_not_repeated() {
+async fn refusal_is_not_retried() {
     let cluster = Cluster::start(1);
-    cluster.fail::<v1::RevokeTokenRequest>([Fault::Say(Code::PermissionDenied, "WRONG_ROLE")]);
+    cluster.fail::<v1::RevokeTokenRequest>([Fault::Refuse(Code::PermissionDenied, "WRONG_ROLE")]);
     let error = cluster.client(&[0]).call(revoke()).await.unwrap_err();
     assert!(error.is_refused_for("WRONG_ROLE"), "{error:?}");
-    assert_eq!((error.exit_code(), cluster.seen::<v1::RevokeTokenRequest>().len()), (1, 1));
-    cluster.fail::<v1::RevokeTokenRequest>([Fault::Say(Code::ResourceExhausted, "QUOTA_EXCEEDED")]);
+    assert_eq!((error.exit_code(), cluster.received::<v1::RevokeTokenRequest>().len()), (1, 1));
+    cluster.fail::<v1::RevokeTokenRequest>([Fault::Refuse(Code::ResourceExhausted, "QUOTA_EXCEEDED")]);
     assert_eq!(cluster.client(&[0]).call(revoke()).await.unwrap_err().exit_code(), 1);
-    cluster.fail::<v1::WhoAmIRequest>([Fault::Say(Code::Unauthenticated, "NOT_SIGNED_IN")]);
+    cluster.fail::<v1::WhoAmIRequest>([Fault::Refuse(Code::Unauthenticated, "NOT_SIGNED_IN")]);
     assert_eq!(cluster.client(&[0]).call(v1::WhoAmIRequest {}).await.unwrap_err().exit_code(), 3);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_sign_in_is_repeated_only_where_it_certainly_did_not_happen() {
+async fn sign_in_not_retried_if_outcome_unknown() {
     let cluster = Cluster::start(1);
     cluster.fail::<v1::SignInRequest>([
-        Fault::Say(Code::Unavailable, "NO_LEADER"),
-        Fault::Say(Code::ResourceExhausted, "BUSY"),
+        Fault::Refuse(Code::Unavailable, "NO_LEADER"),
+        Fault::Refuse(Code::ResourceExhausted, "BUSY"),
     ]);
     assert_eq!(cluster.client(&[0]).call(sign_in()).await.unwrap().token, "lct_1");
-    assert_eq!(cluster.seen::<v1::SignInRequest>().len(), 3);
+    assert_eq!(cluster.received::<v1::SignInRequest>().len(), 3);
     cluster.fail::<v1::SignInRequest>([Fault::LoseReply]);
     let error = cluster.client(&[0]).call(sign_in()).await.unwrap_err();
     assert!(matches!(error, ClientError::OutcomeUnknown { key: None, .. }), "{error:?}");
-    assert_eq!(cluster.seen::<v1::SignInRequest>().len(), 4);
+    assert_eq!(cluster.received::<v1::SignInRequest>().len(), 4);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_sign_in_finds_a_living_node_behind_a_dead_one() {
+async fn sign_in_skips_dead_node() {
     let cluster = Cluster::start(2);
     cluster.kill(0);
     cluster.client(&[0, 1]).call(sign_in()).await.unwrap();
-    assert_eq!(cluster.done::<v1::SignInRequest>(), 1);
+    assert_eq!(cluster.applied_count::<v1::SignInRequest>(), 1);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_write_whose_answer_never_comes_ends_with_its_key() {
+async fn unknown_outcome_error_includes_key() {
     let cluster = Cluster::start(1);
     cluster.fail::<v1::RevokeTokenRequest>(std::iter::repeat_n(Fault::LoseReply, 1000));
-    let error = Client::connect(cluster.ending(&[0])).unwrap().call_with_key("k1", revoke()).await.unwrap_err();
+    let error =
+        Client::connect(cluster.short_deadline_options(&[0])).unwrap().call_with_key("k1", revoke()).await.unwrap_err();
     assert!(matches!(&error, ClientError::OutcomeUnknown { key: Some(key), .. } if key == "k1"), "{error:?}");
     assert_eq!(error.exit_code(), 6);
-    assert_eq!(cluster.done::<v1::RevokeTokenRequest>(), 1);
+    assert_eq!(cluster.applied_count::<v1::RevokeTokenRequest>(), 1);
 }
 
+/// The first attempt succeeded but lost its reply, so the later internal errors must not be reported as a refusal.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_write_that_node_after_node_fails_at_is_not_told_as_refused() {
+async fn internal_errors_leave_write_outcome_unknown() {
     let cluster = Cluster::start(1);
     cluster.fail::<v1::RevokeTokenRequest>([Fault::LoseReply]);
-    cluster.fail::<v1::RevokeTokenRequest>(std::iter::repeat_n(Fault::Say(Code::Internal, "INTERNAL"), 4));
+    cluster.fail::<v1::RevokeTokenRequest>(std::iter::repeat_n(Fault::Refuse(Code::Internal, "INTERNAL"), 4));
     let error = cluster.client(&[0]).call_with_key("k1", revoke()).await.unwrap_err();
     assert!(matches!(&error, ClientError::OutcomeUnknown { key: Some(key), .. } if key == "k1"), "{error:?}");
-    assert_eq!(cluster.done::<v1::RevokeTokenRequest>(), 1);
+    assert_eq!(cluster.applied_count::<v1::RevokeTokenRequest>(), 1);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn without_a_quorum_the_call_ends_as_unreachable() {
+async fn call_fails_without_quorum() {
     let cluster = Cluster::start(1);
-    cluster.fail::<v1::RevokeTokenRequest>(std::iter::repeat_n(Fault::Say(Code::Unavailable, "NO_QUORUM"), 1000));
-    let client = Client::connect(cluster.ending(&[0])).unwrap();
+    cluster.fail::<v1::RevokeTokenRequest>(std::iter::repeat_n(Fault::Refuse(Code::Unavailable, "NO_QUORUM"), 1000));
+    let client = Client::connect(cluster.short_deadline_options(&[0])).unwrap();
     let error = client.call(revoke()).await.unwrap_err();
     assert_eq!((error.exit_code(), error.reason()), (4, "NO_QUORUM"));
     assert!(matches!(&*client.link().borrow(), Link::Down { .. }));
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_lost_majority_is_told_as_one_and_not_as_a_wrong_address() {
+async fn lost_majority_is_reported_as_no_quorum() {
     let cluster = Cluster::start(3);
-    let client = Client::connect(cluster.ending(&[0, 1, 2])).unwrap();
+    let client = Client::connect(cluster.short_deadline_options(&[0, 1, 2])).unwrap();
     client.call(v1::WhoAmIRequest {}).await.unwrap();
     cluster.kill(1);
     cluster.kill(2);
     cluster.fail::<v1::WhoAmIRequest>(std::iter::repeat_n(Fault::Hang, 1000));
     let mut error = client.call(v1::WhoAmIRequest {}).await.unwrap_err();
-    // The remaining node has one second to describe itself, which can be too short on a busy machine.
+    // Retry, because the remaining node only gets one second to report its status. A busy machine may need longer.
     for _ in 0..3 {
         if error.reason() == "UNREACHABLE" {
             error = client.call(v1::WhoAmIRequest {}).await.unwrap_err();
@@ -163,25 +170,25 @@ async fn a_lost_majority_is_told_as_one_and_not_as_a_wrong_address() {
     assert_eq!(error.to_string(), "no majority: 1 of 3 nodes answers");
 }
 
-/// Starts a server that is not a node.
-fn listen(answer: &'static [u8]) -> String {
+/// Starts a plain TCP server that replies to every connection with `response`. Returns its address.
+fn start_fake_server(response: &'static [u8]) -> String {
     use std::io::{Read as _, Write as _};
     let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let address = listener.local_addr().unwrap().to_string();
     std::thread::spawn(move || {
         for stream in listener.incoming() {
             let Ok(mut stream) = stream else { return };
-            let mut begun = [0; 16];
-            // A caller that hung up is answered on the next connection.
-            let _ = stream.read(&mut begun).and_then(|_| stream.write_all(answer));
+            let mut buffer = [0; 16];
+            // Ignore errors. If the client hung up, it gets the response on its next connection.
+            let _ = stream.read(&mut buffer).and_then(|_| stream.write_all(response));
         }
     });
     address
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_address_that_is_no_nodes_is_named() {
-    let web = listen(b"HTTP/1.1 400 Bad Request\r\n\r\n");
+async fn non_lectern_server_is_reported_as_unreachable() {
+    let web = start_fake_server(b"HTTP/1.1 400 Bad Request\r\n\r\n");
     let silent_service = {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         listener.set_nonblocking(true).unwrap();
@@ -206,39 +213,39 @@ async fn an_address_that_is_no_nodes_is_named() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_too_large_for_a_call_is_not_sent() {
+async fn oversized_request_is_not_sent() {
     let cluster = Cluster::start(1);
     let request = v1::RevokeTokenRequest { token_id: "x".repeat(lectern_proto::MAX_REQUEST_BYTES) };
     let error = cluster.client(&[0]).call(request).await.unwrap_err();
     assert!(error.is_refused_for("TOO_LARGE") && error.exit_code() == 1, "{error}");
-    assert!(cluster.seen::<v1::RevokeTokenRequest>().is_empty());
+    assert!(cluster.received::<v1::RevokeTokenRequest>().is_empty());
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_token_that_cannot_be_one_is_not_sent() {
+async fn oversized_token_is_not_sent() {
     let cluster = Cluster::start(1);
     let client = cluster.client(&[0]);
     client.set_token(Some(lectern_client::Secret::new("x".repeat(20_000))));
     let error = client.call(v1::WhoAmIRequest {}).await.unwrap_err();
     assert_eq!(error.exit_code(), 3, "{error}");
-    assert!(cluster.seen::<v1::WhoAmIRequest>().is_empty());
+    assert!(cluster.received::<v1::WhoAmIRequest>().is_empty());
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_token_goes_only_to_the_cluster_that_issued_it() {
+async fn token_is_only_sent_to_its_issuer() {
     let cluster = Cluster::start(1);
     let signed_in_to = |issuer| {
         let token = Some(lectern_client::Secret::new("lct_1"));
         Client::connect(ClientOptions { issuer, token, ..cluster.options(&[0]) }).unwrap()
     };
-    // This cluster is C1, and was restored from a backup of C0.
-    for issuer in [Issuer::Called, Issuer::Cluster("C1".into()), Issuer::Cluster("C0".into())] {
+    // The fake cluster has id C1, and reports that it was restored from a backup of C0.
+    for issuer in [Issuer::Current, Issuer::Cluster("C1".into()), Issuer::Cluster("C0".into())] {
         signed_in_to(issuer).call(v1::WhoAmIRequest {}).await.unwrap();
     }
-    assert!(cluster.seen::<v1::WhoAmIRequest>().iter().all(|call| call.signed_in));
-    for issuer in [Issuer::Cluster("C2".into()), Issuer::Elsewhere] {
+    assert!(cluster.received::<v1::WhoAmIRequest>().iter().all(|call| call.signed_in));
+    for issuer in [Issuer::Cluster("C2".into()), Issuer::OtherCa] {
         let client = signed_in_to(issuer);
-        cluster.fail::<v1::WhoAmIRequest>([Fault::Say(Code::Unauthenticated, "NOT_SIGNED_IN")]);
+        cluster.fail::<v1::WhoAmIRequest>([Fault::Refuse(Code::Unauthenticated, "NOT_SIGNED_IN")]);
         let error = client.call(v1::WhoAmIRequest {}).await.unwrap_err();
         assert!(error.is_refused_for("OTHER_CLUSTER") && error.exit_code() == 3, "{error:?}");
         assert!(error.to_string().contains(&cluster.world().addresses[0]), "{error}");
@@ -249,14 +256,14 @@ async fn a_token_goes_only_to_the_cluster_that_issued_it() {
         client.set_token(Some(lectern_client::Secret::new("lct_2")));
         client.call(v1::WhoAmIRequest {}).await.unwrap();
     }
-    let told: Vec<bool> = cluster.seen::<v1::WhoAmIRequest>()[3..].iter().map(|call| call.signed_in).collect();
-    assert_eq!(told, [false, true, false, true]);
-    assert!(cluster.seen::<v1::RevokeTokenRequest>().is_empty());
-    assert!(cluster.seen::<v1::SignInRequest>().iter().all(|call| !call.signed_in));
+    let had_token: Vec<bool> = cluster.received::<v1::WhoAmIRequest>()[3..].iter().map(|call| call.signed_in).collect();
+    assert_eq!(had_token, [false, true, false, true]);
+    assert!(cluster.received::<v1::RevokeTokenRequest>().is_empty());
+    assert!(cluster.received::<v1::SignInRequest>().iter().all(|call| !call.signed_in));
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_wrong_address_is_told_soon() {
+async fn wrong_address_fails_fast() {
     let cluster = Cluster::start(1);
     cluster.kill(0);
     let mut options = cluster.options(&[0]);
@@ -268,32 +275,32 @@ async fn a_wrong_address_is_told_soon() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_is_found_behind_addresses_where_nobody_answers_any_more() {
+async fn first_call_skips_unresponsive_addresses() {
     let cluster = Cluster::start(1);
-    // They accept connections and never answer.
-    let gone: Vec<_> = (0..2).map(|_| std::net::TcpListener::bind("127.0.0.1:0").unwrap()).collect();
+    // These listeners accept connections but never respond.
+    let silent_listeners: Vec<_> = (0..2).map(|_| std::net::TcpListener::bind("127.0.0.1:0").unwrap()).collect();
     let mut options = cluster.options(&[0]);
-    let gone_addresses = gone.iter().map(|listener| listener.local_addr().unwrap().to_string());
-    options.endpoints = gone_addresses.chain(options.endpoints).collect();
+    let silent_addresses = silent_listeners.iter().map(|listener| listener.local_addr().unwrap().to_string());
+    options.endpoints = silent_addresses.chain(options.endpoints).collect();
     options.attempt_timeout = Duration::from_secs(2);
     options.first_contact_deadline = options.attempt_timeout;
     Client::connect(options).unwrap().call(v1::WhoAmIRequest {}).await.unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_link_tells_of_trouble_and_of_its_end() {
+async fn link_state_reports_retry_and_recovery() {
     let cluster = Cluster::start(2);
-    let client = Client::connect(cluster.hasty(&[0])).unwrap();
+    let client = Client::connect(cluster.short_attempt_options(&[0])).unwrap();
     let mut link = client.link();
     assert_eq!(*link.borrow_and_update(), Link::Connecting);
     client.call(revoke()).await.unwrap();
     client.status().await.unwrap();
     assert!(matches!(&*link.borrow_and_update(), Link::Up { node, .. } if *node == cluster.world().addresses[0]));
     cluster.fail::<v1::WhoAmIRequest>([Fault::Hang]);
-    let (answer, trouble) = tokio::join!(client.call(v1::WhoAmIRequest {}), async {
+    let (response, retrying) = tokio::join!(client.call(v1::WhoAmIRequest {}), async {
         link.wait_for(|link| matches!(link, Link::Retrying { .. })).await.map(|link| link.clone())
     });
-    answer.unwrap();
-    assert!(matches!(trouble, Ok(Link::Retrying { .. })));
+    response.unwrap();
+    assert!(matches!(retrying, Ok(Link::Retrying { .. })));
     assert!(matches!(&*client.link().borrow(), Link::Up { .. }));
 }

@@ -1,4 +1,5 @@
-//! The client against nodes in this process that lose replies, know no leader, break off and die.
+//! Fault injection tests for the client. They run it against in-process fake nodes (see `support.rs`) that lose
+//! replies, have no leader, drop streams or crash.
 
 mod calls;
 mod retries;

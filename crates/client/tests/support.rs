@@ -1,5 +1,5 @@
-//! A cluster that fails on demand. Its nodes run in this process and share one state; they lose replies, have no
-//! leader, hang and die.
+//! A fake cluster for fault injection. Its nodes run in this process and share one state. Tests can make them lose
+//! replies, report no leader, hang or crash.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::io::{Read as _, Write as _};
@@ -21,27 +21,27 @@ use tokio_stream::wrappers::{ReceiverStream, TcpListenerStream};
 use tonic::{Code, Request, Response, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
 
-/// Enough time on a busy machine.
-const PATIENCE: Duration = Duration::from_mins(2);
+/// A timeout that is long enough even on a busy machine.
+const TIMEOUT: Duration = Duration::from_mins(2);
 
-/// A failure of one call.
+/// A fault to inject into a single call.
 #[derive(Clone, Debug)]
 pub enum Fault {
-    /// The node refuses and says why.
-    Say(Code, &'static str),
-    /// The node makes the change and loses the reply.
+    /// The node returns an error with this status code and reason.
+    Refuse(Code, &'static str),
+    /// The node applies the request, but the reply is lost.
     LoseReply,
-    /// The node never answers.
+    /// The node never responds.
     Hang,
 }
 
-/// A call as a node saw it.
+/// A call that a node received.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct SeenCall {
+pub struct ReceivedCall {
     pub node: usize,
     pub path: &'static str,
     pub key: Option<String>,
-    /// It carried a token.
+    /// True if the call carried a token.
     pub signed_in: bool,
 }
 
@@ -50,33 +50,33 @@ pub struct SeenCall {
 pub struct World {
     pub addresses: Vec<String>,
     pub leader: Option<usize>,
-    pub seen: Vec<SeenCall>,
-    /// The methods that changed something, once for each change.
-    pub done: Vec<&'static str>,
-    recorded: BTreeMap<String, Vec<u8>>,
+    pub received: Vec<ReceivedCall>,
+    /// The method path of each applied write, in order.
+    pub applied: Vec<&'static str>,
+    responses_by_key: BTreeMap<String, Vec<u8>>,
     faults: VecDeque<(&'static str, Fault)>,
     pub declared: Vec<v1::FileDeclaration>,
     pub chunks: BTreeMap<(u32, u32), Vec<u8>>,
-    /// A submission has used the upload.
-    used: bool,
-    /// The earlier submissions, from any machine.
+    /// True once a submission has consumed the upload.
+    upload_consumed: bool,
+    /// The submissions that `ListAttempts` returns. Tests set this to simulate submissions from other machines.
     pub attempts: Vec<v1::Submission>,
     pub download: Vec<u8>,
     pub download_digest: Option<Vec<u8>>,
-    /// The time before a download starts.
-    pub begins_after: Duration,
-    /// The time that the next download waits for its turn.
-    pub turn_after: Option<Duration>,
-    /// The number of bytes after which the next download breaks.
+    /// The delay before the node responds to a download request.
+    pub download_delay: Duration,
+    /// How long the next download waits in the node's queue after the stream has opened.
+    pub queue_delay: Option<Duration>,
+    /// If set, the next download fails after this many bytes.
     pub break_after: Option<usize>,
     pub offsets: Vec<u64>,
     pub events: Vec<v1::WatchEvent>,
     pub watched_from: Vec<u64>,
-    /// The tokens for scripts.
+    /// The tokens created with `CreateToken` and not yet revoked.
     pub tokens: Vec<v1::Token>,
-    /// The number of next watches that end after the current events.
+    /// The number of upcoming watches that the node ends after at most one event.
     pub watches_to_end: usize,
-    /// The number of next watches that are refused.
+    /// The number of upcoming watches that the node refuses with `BUSY`.
     pub watches_to_refuse: usize,
 }
 
@@ -91,14 +91,14 @@ impl World {
     }
 }
 
-trait Answer: Call {
-    fn answer(self, _world: &mut World) -> Result<Self::Response, Status> {
+trait Handler: Call {
+    fn handle(self, _world: &mut World) -> Result<Self::Response, Status> {
         Err(Status::unimplemented("not in this cluster"))
     }
 }
 
 macro_rules! unanswered {
-    ($($request:ident)*) => { $(impl Answer for v1::$request {})* };
+    ($($request:ident)*) => { $(impl Handler for v1::$request {})* };
 }
 
 unanswered! {
@@ -107,95 +107,95 @@ unanswered! {
     ListAnnouncementsRequest
 }
 
-impl Answer for v1::SignInRequest {
-    fn answer(self, _world: &mut World) -> Result<v1::SignInResponse, Status> {
+impl Handler for v1::SignInRequest {
+    fn handle(self, _world: &mut World) -> Result<v1::SignInResponse, Status> {
         Ok(v1::SignInResponse { token: "lct_1".into(), ..Default::default() })
     }
 }
-impl Answer for v1::WhoAmIRequest {
-    fn answer(self, _world: &mut World) -> Result<v1::WhoAmIResponse, Status> {
+impl Handler for v1::WhoAmIRequest {
+    fn handle(self, _world: &mut World) -> Result<v1::WhoAmIResponse, Status> {
         Ok(v1::WhoAmIResponse { now_ms: 7, ..Default::default() })
     }
 }
-impl Answer for v1::RevokeTokenRequest {
-    fn answer(self, world: &mut World) -> Result<v1::RevokeTokenResponse, Status> {
+impl Handler for v1::RevokeTokenRequest {
+    fn handle(self, world: &mut World) -> Result<v1::RevokeTokenResponse, Status> {
         world.tokens.retain(|token| token.token_id != self.token_id);
         Ok(v1::RevokeTokenResponse {})
     }
 }
-impl Answer for v1::CreateTokenRequest {
-    fn answer(self, world: &mut World) -> Result<v1::CreateTokenResponse, Status> {
-        let token_id = format!("T{}", world.done.len());
+impl Handler for v1::CreateTokenRequest {
+    fn handle(self, world: &mut World) -> Result<v1::CreateTokenResponse, Status> {
+        let token_id = format!("T{}", world.applied.len());
         let info = v1::Token { token_id, name: self.name, created_at_ms: now_ms(), ..Default::default() };
         world.tokens.push(info.clone());
         Ok(v1::CreateTokenResponse { token: format!("lct_{}", info.token_id), info: Some(info) })
     }
 }
-impl Answer for v1::ListTokensRequest {
-    fn answer(self, world: &mut World) -> Result<v1::ListTokensResponse, Status> {
+impl Handler for v1::ListTokensRequest {
+    fn handle(self, world: &mut World) -> Result<v1::ListTokensResponse, Status> {
         Ok(v1::ListTokensResponse { tokens: world.tokens.clone(), ..Default::default() })
     }
 }
-impl Answer for v1::CreateAnnouncementRequest {
-    fn answer(self, world: &mut World) -> Result<v1::CreateAnnouncementResponse, Status> {
-        let announcement_id = format!("A{}", world.done.len());
+impl Handler for v1::CreateAnnouncementRequest {
+    fn handle(self, world: &mut World) -> Result<v1::CreateAnnouncementResponse, Status> {
+        let announcement_id = format!("A{}", world.applied.len());
         let announcement = v1::Announcement { announcement_id, title: self.title, ..Default::default() };
         Ok(v1::CreateAnnouncementResponse { announcement: Some(announcement) })
     }
 }
-impl Answer for v1::DeleteAnnouncementRequest {
-    fn answer(self, world: &mut World) -> Result<v1::DeleteAnnouncementResponse, Status> {
-        if world.done.contains(&Self::PATH) {
+impl Handler for v1::DeleteAnnouncementRequest {
+    fn handle(self, world: &mut World) -> Result<v1::DeleteAnnouncementResponse, Status> {
+        if world.applied.contains(&Self::PATH) {
             return Err(status(Code::NotFound, "NOT_FOUND"));
         }
         Ok(v1::DeleteAnnouncementResponse::default())
     }
 }
-impl Answer for v1::PledgeRequest {
-    fn answer(self, world: &mut World) -> Result<v1::PledgeResponse, Status> {
+impl Handler for v1::PledgeRequest {
+    fn handle(self, world: &mut World) -> Result<v1::PledgeResponse, Status> {
         world.declared = self.files;
-        world.used = false;
+        world.upload_consumed = false;
         let pledge = v1::Pledge { pledge_id: "P1".into(), upload: Some(world.upload()), ..Default::default() };
         Ok(v1::PledgeResponse { pledge: Some(pledge) })
     }
 }
-impl Answer for v1::SubmitRequest {
-    fn answer(self, world: &mut World) -> Result<v1::SubmitResponse, Status> {
+impl Handler for v1::SubmitRequest {
+    fn handle(self, world: &mut World) -> Result<v1::SubmitResponse, Status> {
         if !self.pledge_id.is_empty() {
-            if world.used {
+            if world.upload_consumed {
                 return Err(status(Code::FailedPrecondition, "UPLOAD_EXPIRED"));
             }
             if world.upload().files.iter().any(|file| !file.missing.is_empty()) {
                 return Err(status(Code::FailedPrecondition, "CHUNKS_MISSING"));
             }
-            world.used = true;
+            world.upload_consumed = true;
         }
-        let attempt = u32::try_from(world.done.len()).unwrap() + 1;
+        let attempt = u32::try_from(world.applied.len()).unwrap() + 1;
         let submission = v1::Submission { attempt, text: self.text, ..Default::default() };
         Ok(v1::SubmitResponse { submission: Some(submission), ..v1::SubmitResponse::default() })
     }
 }
-impl Answer for v1::GetSubmissionRequest {
-    fn answer(self, world: &mut World) -> Result<v1::GetSubmissionResponse, Status> {
-        let attempts = world.done.iter().filter(|path| **path == v1::SubmitRequest::PATH).count();
+impl Handler for v1::GetSubmissionRequest {
+    fn handle(self, world: &mut World) -> Result<v1::GetSubmissionResponse, Status> {
+        let attempts = world.applied.iter().filter(|path| **path == v1::SubmitRequest::PATH).count();
         Ok(v1::GetSubmissionResponse { attempts: u32::try_from(attempts).unwrap(), ..Default::default() })
     }
 }
-impl Answer for v1::ListAttemptsRequest {
-    fn answer(self, world: &mut World) -> Result<v1::ListAttemptsResponse, Status> {
+impl Handler for v1::ListAttemptsRequest {
+    fn handle(self, world: &mut World) -> Result<v1::ListAttemptsResponse, Status> {
         Ok(v1::ListAttemptsResponse { attempts: world.attempts.clone(), ..v1::ListAttemptsResponse::default() })
     }
 }
-impl Answer for v1::GetUploadRequest {
-    fn answer(self, world: &mut World) -> Result<v1::GetUploadResponse, Status> {
-        if world.used {
+impl Handler for v1::GetUploadRequest {
+    fn handle(self, world: &mut World) -> Result<v1::GetUploadResponse, Status> {
+        if world.upload_consumed {
             return Err(status(Code::NotFound, "NOT_FOUND"));
         }
         Ok(v1::GetUploadResponse { upload: Some(world.upload()) })
     }
 }
-impl Answer for v1::PutChunkRequest {
-    fn answer(self, world: &mut World) -> Result<v1::PutChunkResponse, Status> {
+impl Handler for v1::PutChunkRequest {
+    fn handle(self, world: &mut World) -> Result<v1::PutChunkResponse, Status> {
         if blake3::hash(&self.data).as_bytes()[..] != self.digest[..] {
             return Err(status(Code::InvalidArgument, "DIGEST_MISMATCH"));
         }
@@ -208,7 +208,7 @@ pub fn status(code: Code, reason: &str) -> Status {
     Status::with_error_details(code, reason.to_lowercase(), ErrorDetails::with_error_info(reason, "lectern", []))
 }
 
-/// A node: its services over the shared state.
+/// A fake node, which serves the gRPC services from the shared state.
 #[derive(Clone)]
 struct Node {
     number: usize,
@@ -220,25 +220,25 @@ impl Node {
         self.world.lock().unwrap()
     }
 
-    async fn unary<Q: Answer>(&self, request: Request<Q>) -> Result<Response<Q::Response>, Status> {
+    async fn unary<Q: Handler>(&self, request: Request<Q>) -> Result<Response<Q::Response>, Status> {
         let key = request.metadata().get("idempotency-key").map(|key| key.to_str().unwrap().to_owned());
         let fault = {
             let mut world = self.world();
             let signed_in = request.metadata().contains_key("authorization");
-            world.seen.push(SeenCall { node: self.number, path: Q::PATH, key: key.clone(), signed_in });
+            world.received.push(ReceivedCall { node: self.number, path: Q::PATH, key: key.clone(), signed_in });
             let due = world.faults.front().is_some_and(|(path, _)| *path == Q::PATH);
             if due { world.faults.pop_front().map(|(_, fault)| fault) } else { None }
         };
         match fault {
-            Some(Fault::Say(code, reason)) => return Err(status(code, reason)),
+            Some(Fault::Refuse(code, reason)) => return Err(status(code, reason)),
             Some(Fault::Hang) => std::future::pending().await,
             Some(Fault::LoseReply) => {
-                self.carry_out(request.into_inner(), key)?;
+                self.execute(request.into_inner(), key)?;
                 return Err(Status::unavailable("connection reset"));
             }
             None => {}
         }
-        let mut response = Response::new(self.carry_out(request.into_inner(), key)?);
+        let mut response = Response::new(self.execute(request.into_inner(), key)?);
         let world = self.world();
         if let Some(leader) = world.leader {
             response.metadata_mut().insert("lectern-leader", world.addresses[leader].parse().unwrap());
@@ -246,18 +246,18 @@ impl Node {
         Ok(response)
     }
 
-    /// Makes a change once for each key.
-    fn carry_out<Q: Answer>(&self, request: Q, key: Option<String>) -> Result<Q::Response, Status> {
+    /// Executes a request. If its idempotency key was seen before, returns the recorded response instead.
+    fn execute<Q: Handler>(&self, request: Q, key: Option<String>) -> Result<Q::Response, Status> {
         let mut world = self.world();
-        if let Some(recorded) = key.as_ref().and_then(|key| world.recorded.get(key)) {
+        if let Some(recorded) = key.as_ref().and_then(|key| world.responses_by_key.get(key)) {
             return Ok(prost::Message::decode(&recorded[..]).unwrap());
         }
-        let response = request.answer(&mut world)?;
+        let response = request.handle(&mut world)?;
         if Q::KIND != Kind::Read {
-            world.done.push(Q::PATH);
+            world.applied.push(Q::PATH);
         }
         if let Some(key) = key {
-            world.recorded.insert(key, prost::Message::encode_to_vec(&response));
+            world.responses_by_key.insert(key, prost::Message::encode_to_vec(&response));
         }
         Ok(response)
     }
@@ -339,24 +339,24 @@ impl FileService for Node {
     }
 
     async fn download(&self, request: Request<v1::DownloadRequest>) -> Result<Response<Self::DownloadStream>, Status> {
-        let begins_after = self.world().begins_after;
-        tokio::time::sleep(begins_after).await;
+        let download_delay = self.world().download_delay;
+        tokio::time::sleep(download_delay).await;
         let offset = usize::try_from(request.into_inner().offset).unwrap();
-        let (bytes, digest, break_after, turn_after) = {
+        let (bytes, digest, break_after, queue_delay) = {
             let mut world = self.world();
             world.offsets.push(offset as u64);
             let digest =
                 world.download_digest.clone().unwrap_or_else(|| blake3::hash(&world.download).as_bytes().to_vec());
-            (world.download.clone(), digest, world.break_after.take(), world.turn_after.take())
+            (world.download.clone(), digest, world.break_after.take(), world.queue_delay.take())
         };
         let (sender, receiver) = mpsc::channel(1);
         tokio::spawn(async move {
             let size = bytes.len() as u64;
             let mut file = Some(v1::FileRef { file_id: "F1".into(), name: "notes.pdf".into(), size, digest });
-            if let Some(waits) = turn_after {
-                tokio::time::sleep(waits).await;
-                let sign = v1::DownloadResponse { file: file.clone(), data: Vec::new() };
-                let _ = sender.send(Ok(sign)).await;
+            if let Some(delay) = queue_delay {
+                tokio::time::sleep(delay).await;
+                let keepalive = v1::DownloadResponse { file: file.clone(), data: Vec::new() };
+                let _ = sender.send(Ok(keepalive)).await;
             }
             let end = break_after.unwrap_or(bytes.len());
             for data in bytes[offset..end].chunks(100_000) {
@@ -366,7 +366,7 @@ impl FileService for Node {
                 }
             }
             if break_after.is_some() {
-                // The test decides whether anybody still listens.
+                // Ignore the send error, since the client may have disconnected.
                 let _ = sender.send(Err(Status::unavailable("the node is going away"))).await;
             }
         });
@@ -389,10 +389,10 @@ impl WatchService for Node {
             world.watched_from.push(after);
             let ends = world.watches_to_end > 0;
             world.watches_to_end = world.watches_to_end.saturating_sub(1);
-            // A watch that will break sends one event at most.
+            // A watch that is going to break sends at most one event.
             let limit = if ends { 1 } else { usize::MAX };
-            let is_news = |event: &&v1::WatchEvent| event.index > after || event.kind() == v1::EventKind::Resync;
-            (world.events.iter().filter(is_news).take(limit).cloned().collect::<Vec<_>>(), ends)
+            let should_send = |event: &&v1::WatchEvent| event.index > after || event.kind() == v1::EventKind::Resync;
+            (world.events.iter().filter(should_send).take(limit).cloned().collect::<Vec<_>>(), ends)
         };
         let (sender, receiver) = mpsc::channel(8);
         tokio::spawn(async move {
@@ -438,7 +438,8 @@ impl ClusterService for Node {
     }
 }
 
-/// Several nodes, each with its own runtime: killing one ends its connections as a kernel would.
+/// A cluster of fake nodes. Each node has its own Tokio runtime, so killing a node closes its connections like a
+/// process crash would.
 pub struct Cluster {
     world: Arc<Mutex<World>>,
     runtimes: Mutex<Vec<Option<Runtime>>>,
@@ -480,25 +481,25 @@ impl Cluster {
         self.world().faults.extend(faults.into_iter().map(|fault| (Q::PATH, fault)));
     }
 
-    /// Ends all failures.
+    /// Removes all pending faults.
     pub fn heal(&self) {
         self.world().faults.clear();
     }
 
-    /// Puts the first node behind a slow line, on which each byte to it takes this long.
-    pub fn slow_down(&self, byte: Duration) {
-        let line = TcpListener::bind("127.0.0.1:0").unwrap();
-        let address = line.local_addr().unwrap().to_string();
+    /// Puts the first node behind a proxy that delays each byte sent to it by `delay_per_byte`.
+    pub fn slow_down(&self, delay_per_byte: Duration) {
+        let proxy = TcpListener::bind("127.0.0.1:0").unwrap();
+        let address = proxy.local_addr().unwrap().to_string();
         let node = std::mem::replace(&mut self.world().addresses[0], address);
         std::thread::spawn(move || {
-            for caller in line.incoming().map_while(Result::ok) {
-                let Ok(called) = TcpStream::connect(&node) else { return };
-                carry(caller, called, byte);
+            for caller in proxy.incoming().map_while(Result::ok) {
+                let Ok(upstream) = TcpStream::connect(&node) else { return };
+                proxy_with_delay(caller, upstream, delay_per_byte);
             }
         });
     }
 
-    /// Kills a node. Another one then leads.
+    /// Kills a node. The first remaining node becomes the leader.
     pub fn kill(&self, number: usize) {
         let runtime = self.runtimes.lock().unwrap()[number].take();
         let alive = self.runtimes.lock().unwrap().iter().position(Option::is_some);
@@ -506,35 +507,35 @@ impl Cluster {
         if let Some(runtime) = runtime {
             runtime.shutdown_background();
         }
-        // A killed process stops listening at once, a runtime a moment later.
+        // The runtime shuts down in the background. Wait until its port is closed, as it would be after a real crash.
         let address = self.world().addresses[number].clone();
-        let deadline = Instant::now() + PATIENCE;
+        let deadline = Instant::now() + TIMEOUT;
         while TcpStream::connect(&address).is_ok() {
             assert!(Instant::now() < deadline, "{address} is listened on although its node was killed");
             std::thread::yield_now();
         }
     }
 
-    /// Returns options that start with `nodes`. Attempts have enough time on a busy machine, and the next one follows
-    /// soon.
+    /// Returns client options with `nodes` as the initial endpoints. The timeouts are long enough for a busy machine,
+    /// and the backoff is short.
     pub fn options(&self, nodes: &[usize]) -> ClientOptions {
         let world = self.world();
         let mut options = ClientOptions::new(nodes.iter().map(|node| world.addresses[*node].clone()));
-        options.connect_timeout = PATIENCE;
-        options.first_contact_deadline = PATIENCE;
-        options.attempt_timeout = PATIENCE;
+        options.connect_timeout = TIMEOUT;
+        options.first_contact_deadline = TIMEOUT;
+        options.attempt_timeout = TIMEOUT;
         options.max_backoff = Duration::from_millis(50);
-        options.call_deadline = PATIENCE;
+        options.call_deadline = TIMEOUT;
         options
     }
 
-    /// Returns options for nodes that hang, so that the client tries another one soon.
-    pub fn hasty(&self, nodes: &[usize]) -> ClientOptions {
+    /// Returns options with a short timeout per attempt, so that the client soon gives up on a hanging node.
+    pub fn short_attempt_options(&self, nodes: &[usize]) -> ClientOptions {
         ClientOptions { attempt_timeout: Duration::from_secs(3), ..self.options(nodes) }
     }
 
-    /// Returns options for calls that never get an answer, so that they end soon.
-    pub fn ending(&self, nodes: &[usize]) -> ClientOptions {
+    /// Returns options with a short call deadline, so that a call that never succeeds fails quickly.
+    pub fn short_deadline_options(&self, nodes: &[usize]) -> ClientOptions {
         ClientOptions { call_deadline: Duration::from_secs(5), ..self.options(nodes) }
     }
 
@@ -542,36 +543,36 @@ impl Cluster {
         Client::connect(self.options(nodes)).unwrap()
     }
 
-    /// Lists the calls of a method.
-    pub fn seen<Q: Call>(&self) -> Vec<SeenCall> {
-        self.world().seen.iter().filter(|seen| seen.path == Q::PATH).cloned().collect()
+    /// Returns the calls of method `Q` that the nodes received.
+    pub fn received<Q: Call>(&self) -> Vec<ReceivedCall> {
+        self.world().received.iter().filter(|call| call.path == Q::PATH).cloned().collect()
     }
 
-    /// Counts the changes of a method.
-    pub fn done<Q: Call>(&self) -> usize {
-        self.world().done.iter().filter(|path| **path == Q::PATH).count()
+    /// Returns how many writes of method `Q` were applied.
+    pub fn applied_count<Q: Call>(&self) -> usize {
+        self.world().applied.iter().filter(|path| **path == Q::PATH).count()
     }
 }
 
-/// Connects a caller and a node by a line on which each byte of the caller takes this long. If the caller hangs up, the
-/// bytes on the line are lost.
-fn carry(mut caller: TcpStream, mut node: TcpStream, byte: Duration) {
-    let (mut answers, mut back) = (node.try_clone().unwrap(), caller.try_clone().unwrap());
-    std::thread::spawn(move || std::io::copy(&mut answers, &mut back));
-    let (said, on_its_way) = std::sync::mpsc::channel::<Vec<u8>>();
-    let line = node.try_clone().unwrap();
+/// Proxies a connection from `caller` to `node`, delaying each of the caller's bytes by `delay_per_byte`. If the caller
+/// disconnects, any bytes still in transit are lost.
+fn proxy_with_delay(mut caller: TcpStream, mut node: TcpStream, delay_per_byte: Duration) {
+    let (mut from_node, mut to_caller) = (node.try_clone().unwrap(), caller.try_clone().unwrap());
+    std::thread::spawn(move || std::io::copy(&mut from_node, &mut to_caller));
+    let (sender, in_transit) = std::sync::mpsc::channel::<Vec<u8>>();
+    let node_socket = node.try_clone().unwrap();
     std::thread::spawn(move || {
         let mut bytes = [0; 4_096];
         while let Ok(count @ 1..) = caller.read(&mut bytes) {
-            if said.send(bytes[..count].to_vec()).is_err() {
+            if sender.send(bytes[..count].to_vec()).is_err() {
                 break;
             }
         }
-        line.shutdown(Shutdown::Both)
+        node_socket.shutdown(Shutdown::Both)
     });
     std::thread::spawn(move || {
-        for bytes in on_its_way {
-            std::thread::sleep(byte * u32::try_from(bytes.len()).unwrap());
+        for bytes in in_transit {
+            std::thread::sleep(delay_per_byte * u32::try_from(bytes.len()).unwrap());
             if node.write_all(&bytes).is_err() {
                 return;
             }

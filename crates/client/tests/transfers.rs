@@ -1,4 +1,4 @@
-//! Uploads, submissions, downloads and watches with nodes that break off and die.
+//! Tests uploads, submissions, downloads and watches against nodes that drop streams or crash.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -7,8 +7,8 @@ use std::time::Duration;
 use crate::support::{Cluster, Fault};
 use lectern_client::outbox::Outbox;
 use lectern_client::{
-    Client, ClientError, ClientOptions, Code, Destination, Dirs, HandIn, Link, LocalFile, Saved, Stage, WatchItem,
-    declare, download, hand_in, save, upload, v1,
+    Client, ClientError, ClientOptions, Code, Destination, Dirs, Link, LocalFile, NewSubmission, Saved, Stage,
+    WatchItem, declare, download, save, submit_work, upload, v1,
 };
 use lectern_proto::CHUNK_BYTES;
 
@@ -44,7 +44,7 @@ fn bytes(count: usize) -> Vec<u8> {
 }
 
 fn stored(cluster: &Cluster, file: u32) -> Vec<u8> {
-    cluster.world().chunks.iter().filter(|((own, _), _)| *own == file).flat_map(|(_, data)| data.clone()).collect()
+    cluster.world().chunks.iter().filter(|((index, _), _)| *index == file).flat_map(|(_, data)| data.clone()).collect()
 }
 
 async fn pledge(client: &Client, files: &[LocalFile]) -> v1::Upload {
@@ -53,7 +53,7 @@ async fn pledge(client: &Client, files: &[LocalFile]) -> v1::Upload {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_upload_survives_the_death_of_the_leader() {
+async fn upload_survives_leader_crash() {
     let (cluster, fixture) = (Cluster::start(3), Fixture::new());
     let big = bytes(20 * CHUNK_BYTES + 17);
     let files = [fixture.file("empty", b""), fixture.file("big", &big), fixture.file("small", b"x")];
@@ -72,7 +72,7 @@ async fn an_upload_survives_the_death_of_the_leader() {
     .unwrap();
     assert!(killed.is_completed());
     assert!(stored(&cluster, 1) == big && stored(&cluster, 2) == b"x");
-    assert!(cluster.seen::<v1::PutChunkRequest>().iter().all(|call| call.key.is_none()));
+    assert!(cluster.received::<v1::PutChunkRequest>().iter().all(|call| call.key.is_none()));
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -87,14 +87,15 @@ async fn only_missing_chunks_are_sent() {
     }
     let session = pledge(&client, &files).await;
     upload(&client, session, &files, &|_| {}).await.unwrap();
-    assert_eq!(cluster.seen::<v1::PutChunkRequest>().len(), 2);
+    assert_eq!(cluster.received::<v1::PutChunkRequest>().len(), 2);
     assert!(stored(&cluster, 0) == big);
 }
 
+/// Sending one chunk takes longer than the client's call deadline.
 #[tokio::test(flavor = "multi_thread")]
-async fn files_arrive_over_a_line_that_takes_longer_for_a_chunk_than_a_call_may_take() {
+async fn upload_succeeds_over_slow_link() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    // A chunk takes two seconds.
+    // At this rate, sending one chunk takes two seconds.
     cluster.slow_down(Duration::from_micros(8));
     let big = bytes(2 * CHUNK_BYTES);
     let files = [fixture.file("big", &big)];
@@ -106,7 +107,7 @@ async fn files_arrive_over_a_line_that_takes_longer_for_a_chunk_than_a_call_may_
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_file_that_shrinks_while_it_is_uploaded_is_told() {
+async fn upload_fails_if_file_shrinks() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let files = [fixture.file("big", &bytes(2 * CHUNK_BYTES))];
     let client = cluster.client(&[0]);
@@ -116,175 +117,186 @@ async fn a_file_that_shrinks_while_it_is_uploaded_is_told() {
     assert!(matches!(error, ClientError::DigestMismatch { .. }), "{error:?}");
 }
 
-fn homework(files: Vec<LocalFile>) -> HandIn {
-    HandIn { course: "cs101".into(), assignment: "hw3".into(), text: "see file".into(), files, ..Default::default() }
+fn homework(files: Vec<LocalFile>) -> NewSubmission {
+    NewSubmission {
+        course: "cs101".into(),
+        assignment: "hw3".into(),
+        text: "see file".into(),
+        files,
+        ..Default::default()
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_same_command_again_goes_on_with_the_same_pledge() {
+async fn rerun_reuses_pledge() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    let what = homework(vec![fixture.file("a", &bytes(3 * CHUNK_BYTES))]);
-    cluster.fail::<v1::PutChunkRequest>(std::iter::repeat_n(Fault::Say(Code::Unavailable, "NO_LEADER"), 10_000));
-    let options = ClientOptions { transfer_patience: Duration::ZERO, ..cluster.ending(&[0]) };
-    let impatient = Client::connect(options).unwrap();
-    let error = hand_in(&impatient, &fixture.dirs(), "ada", &what, &|_| {}).await.unwrap_err();
+    let work = homework(vec![fixture.file("a", &bytes(3 * CHUNK_BYTES))]);
+    cluster.fail::<v1::PutChunkRequest>(std::iter::repeat_n(Fault::Refuse(Code::Unavailable, "NO_LEADER"), 10_000));
+    let options = ClientOptions { transfer_timeout: Duration::ZERO, ..cluster.short_deadline_options(&[0]) };
+    let short_deadline_client = Client::connect(options).unwrap();
+    let error = submit_work(&short_deadline_client, &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap_err();
     assert_eq!((error.exit_code(), fixture.journals()), (4, 1));
 
     cluster.heal();
     let pledged = std::sync::Mutex::new(Vec::new());
-    let handed_in = hand_in(&cluster.client(&[0]), &fixture.dirs(), "ada", &what, &|stage| {
+    let outcome = submit_work(&cluster.client(&[0]), &fixture.dirs(), "ada", &work, &|stage| {
         if let Stage::Pledged(pledge) = stage {
             pledged.lock().unwrap().push(pledge.pledge_id.clone());
         }
     })
     .await
     .unwrap();
-    assert!(handed_in.resumed && handed_in.submission.is_some());
+    assert!(outcome.resumed && outcome.submission.is_some());
     assert_eq!(*pledged.lock().unwrap(), ["P1"]);
-    assert_eq!((cluster.done::<v1::PledgeRequest>(), cluster.done::<v1::SubmitRequest>()), (1, 1));
+    assert_eq!((cluster.applied_count::<v1::PledgeRequest>(), cluster.applied_count::<v1::SubmitRequest>()), (1, 1));
     assert_eq!(fixture.journals(), 0);
 }
 
+/// A pledge can expire while the student's machine is asleep.
 #[tokio::test(flavor = "multi_thread")]
-async fn work_whose_pledge_expired_while_the_machine_slept_is_handed_in_all_the_same() {
+async fn submit_restarts_after_pledge_expires() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    let what = homework(vec![fixture.file("a", b"1")]);
-    cluster.fail::<v1::SubmitRequest>([Fault::Say(Code::FailedPrecondition, "UPLOAD_EXPIRED")]);
-    let handed_in = hand_in(&cluster.client(&[0]), &fixture.dirs(), "ada", &what, &|_| {}).await.unwrap();
-    assert!(handed_in.submission.is_some() && !handed_in.resumed);
-    assert_eq!((cluster.done::<v1::PledgeRequest>(), fixture.journals()), (2, 0));
+    let work = homework(vec![fixture.file("a", b"1")]);
+    cluster.fail::<v1::SubmitRequest>([Fault::Refuse(Code::FailedPrecondition, "UPLOAD_EXPIRED")]);
+    let outcome = submit_work(&cluster.client(&[0]), &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap();
+    assert!(outcome.submission.is_some() && !outcome.resumed);
+    assert_eq!((cluster.applied_count::<v1::PledgeRequest>(), fixture.journals()), (2, 0));
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn files_for_which_there_is_no_room_keep_their_pledge_until_there_is() {
+async fn pledge_survives_full_cluster_disks() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    let what = homework(vec![fixture.file("a", &bytes(3 * CHUNK_BYTES))]);
+    let work = homework(vec![fixture.file("a", &bytes(3 * CHUNK_BYTES))]);
     let client = cluster.client(&[0]);
-    cluster.fail::<v1::PutChunkRequest>(std::iter::repeat_n(Fault::Say(Code::ResourceExhausted, "DISKS_FULL"), 400));
-    let error = hand_in(&client, &fixture.dirs(), "ada", &what, &|_| {}).await.unwrap_err();
+    cluster.fail::<v1::PutChunkRequest>(std::iter::repeat_n(Fault::Refuse(Code::ResourceExhausted, "DISKS_FULL"), 400));
+    let error = submit_work(&client, &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap_err();
     assert!(error.is_refused_for("DISKS_FULL") && fixture.journals() == 1, "{error:?}");
     cluster.heal();
-    let handed_in = hand_in(&client, &fixture.dirs(), "ada", &what, &|_| {}).await.unwrap();
-    assert!(handed_in.resumed && handed_in.submission.is_some());
-    assert_eq!((cluster.done::<v1::PledgeRequest>(), fixture.journals()), (1, 0));
+    let outcome = submit_work(&client, &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap();
+    assert!(outcome.resumed && outcome.submission.is_some());
+    assert_eq!((cluster.applied_count::<v1::PledgeRequest>(), fixture.journals()), (1, 0));
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_submission_whose_answer_was_lost_is_not_made_twice_by_the_next_run() {
+async fn rerun_does_not_duplicate_text_submission() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    let what = homework(Vec::new());
+    let work = homework(Vec::new());
     cluster.fail::<v1::SubmitRequest>(std::iter::repeat_n(Fault::LoseReply, 1000));
-    let client = Client::connect(cluster.ending(&[0])).unwrap();
-    let error = hand_in(&client, &fixture.dirs(), "ada", &what, &|_| {}).await.unwrap_err();
+    let client = Client::connect(cluster.short_deadline_options(&[0])).unwrap();
+    let error = submit_work(&client, &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap_err();
     assert_eq!((error.exit_code(), fixture.journals()), (6, 1));
 
     cluster.heal();
-    let handed_in = hand_in(&cluster.client(&[0]), &fixture.dirs(), "ada", &what, &|_| {}).await.unwrap();
-    assert!(handed_in.resumed);
-    assert_eq!(cluster.done::<v1::SubmitRequest>(), 1);
-    // After an answer, the same command is a new attempt.
-    let again = hand_in(&cluster.client(&[0]), &fixture.dirs(), "ada", &what, &|_| {}).await.unwrap();
+    let outcome = submit_work(&cluster.client(&[0]), &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap();
+    assert!(outcome.resumed);
+    assert_eq!(cluster.applied_count::<v1::SubmitRequest>(), 1);
+    // Once a response has arrived, running the same command creates a new attempt.
+    let again = submit_work(&cluster.client(&[0]), &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap();
     assert!(!again.resumed);
-    assert_eq!(cluster.done::<v1::SubmitRequest>(), 2);
+    assert_eq!(cluster.applied_count::<v1::SubmitRequest>(), 2);
 }
 
+/// The old version's first reply was lost, so its journal still exists when it is submitted again.
 #[tokio::test(flavor = "multi_thread")]
-async fn an_old_version_that_is_handed_in_again_is_the_latest_though_its_first_answer_was_lost() {
+async fn resubmitted_old_version_becomes_latest() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let old = homework(Vec::new());
     cluster.fail::<v1::SubmitRequest>(std::iter::repeat_n(Fault::LoseReply, 1000));
-    let client = Client::connect(cluster.ending(&[0])).unwrap();
-    hand_in(&client, &fixture.dirs(), "ada", &old, &|_| {}).await.unwrap_err();
+    let client = Client::connect(cluster.short_deadline_options(&[0])).unwrap();
+    submit_work(&client, &fixture.dirs(), "ada", &old, &|_| {}).await.unwrap_err();
 
     cluster.heal();
     let client = cluster.client(&[0]);
-    let new = HandIn { text: "worse after all".into(), ..old.clone() };
-    for (what, attempt) in [(&new, 2), (&old, 3)] {
-        let handed_in = hand_in(&client, &fixture.dirs(), "ada", what, &|_| {}).await.unwrap();
-        assert_eq!(handed_in.submission.unwrap().attempt, attempt);
+    let new = NewSubmission { text: "worse after all".into(), ..old.clone() };
+    for (work, attempt) in [(&new, 2), (&old, 3)] {
+        let outcome = submit_work(&client, &fixture.dirs(), "ada", work, &|_| {}).await.unwrap();
+        assert_eq!(outcome.submission.unwrap().attempt, attempt);
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn files_whose_submission_lost_its_answer_are_not_handed_in_twice_by_the_next_run() {
+async fn rerun_does_not_duplicate_file_submission() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    let what = homework(vec![fixture.file("a", &bytes(CHUNK_BYTES))]);
+    let work = homework(vec![fixture.file("a", &bytes(CHUNK_BYTES))]);
     cluster.fail::<v1::SubmitRequest>(std::iter::repeat_n(Fault::LoseReply, 1000));
-    let client = Client::connect(cluster.ending(&[0])).unwrap();
-    let error = hand_in(&client, &fixture.dirs(), "ada", &what, &|_| {}).await.unwrap_err();
+    let client = Client::connect(cluster.short_deadline_options(&[0])).unwrap();
+    let error = submit_work(&client, &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap_err();
     assert_eq!((error.exit_code(), fixture.journals()), (6, 1));
 
     cluster.heal();
-    let handed_in = hand_in(&cluster.client(&[0]), &fixture.dirs(), "ada", &what, &|_| {}).await.unwrap();
-    assert!(handed_in.resumed);
-    assert_eq!((cluster.done::<v1::PledgeRequest>(), cluster.done::<v1::SubmitRequest>()), (1, 1));
+    let outcome = submit_work(&cluster.client(&[0]), &fixture.dirs(), "ada", &work, &|_| {}).await.unwrap();
+    assert!(outcome.resumed);
+    assert_eq!((cluster.applied_count::<v1::PledgeRequest>(), cluster.applied_count::<v1::SubmitRequest>()), (1, 1));
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_could_not_be_taken_out_of_the_outbox_is_not_handed_in_twice() {
+async fn undeletable_outbox_item_is_submitted_once() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    let (client, outbox) = (cluster.client(&[0]), Outbox::of(&fixture.dirs(), "ada in C1"));
-    let away = ClientError::not_done("NO_LEADER", "no leader");
-    let item = outbox.queue(&homework(vec![fixture.file("a", b"1")]), &away).await.unwrap();
-    // A folder in the place of the item's file cannot be removed as a file, even by root.
-    let kept = fixture.path("state/outbox").join(&item.id).join("item.json");
-    fs::remove_file(&kept).unwrap();
-    fs::create_dir(&kept).unwrap();
+    let (client, outbox) = (cluster.client(&[0]), Outbox::new(&fixture.dirs(), "ada in C1"));
+    let unavailable = ClientError::unavailable("NO_LEADER", "no leader");
+    let item = outbox.queue(&homework(vec![fixture.file("a", b"1")]), &unavailable).await.unwrap();
+    // Replace the item's file with a directory, so that deleting it fails even for root.
+    let item_path = fixture.path("state/outbox").join(&item.id).join("item.json");
+    fs::remove_file(&item_path).unwrap();
+    fs::create_dir(&item_path).unwrap();
     for _ in 0..2 {
         let error = outbox.send(&client, &item, &|_| {}).await.unwrap_err();
         assert_eq!(error.reason(), "LOCAL_FILE", "{error}");
     }
-    assert_eq!(cluster.done::<v1::SubmitRequest>(), 1);
+    assert_eq!(cluster.applied_count::<v1::SubmitRequest>(), 1);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_waited_takes_no_place_of_what_was_handed_in_from_elsewhere_since() {
+async fn queued_work_does_not_replace_newer_submission() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    let (client, outbox) = (cluster.client(&[0]), Outbox::of(&fixture.dirs(), "ada in C1"));
-    let away = ClientError::not_done("NO_LEADER", "no leader");
-    let item = outbox.queue(&homework(Vec::new()), &away).await.unwrap();
-    // The cluster's clock says 7, whatever this machine's clock says.
+    let (client, outbox) = (cluster.client(&[0]), Outbox::new(&fixture.dirs(), "ada in C1"));
+    let unavailable = ClientError::unavailable("NO_LEADER", "no leader");
+    let item = outbox.queue(&homework(Vec::new()), &unavailable).await.unwrap();
+    // The fake cluster's time is always 7 ms, so an attempt at 8 ms is newer than the queued item.
     let attempt = |submitted_at_ms| v1::Submission { attempt: 1, submitted_at_ms, ..Default::default() };
     cluster.world().attempts = vec![attempt(8)];
     let refused = outbox.send(&client, &item, &|_| {}).await.unwrap_err();
     assert!(refused.is_refused_for("NEWER_WORK") && refused.to_string().contains("attempt 1"), "{refused}");
-    assert!(!outbox.goes_by_itself(&outbox.find(&item.id).unwrap()));
-    assert_eq!(cluster.done::<v1::SubmitRequest>(), 0);
-    // The first is the item itself, from an attempt without an answer. The second is newer.
+    assert!(!outbox.can_auto_send(&outbox.find(&item.id).unwrap()));
+    assert_eq!(cluster.applied_count::<v1::SubmitRequest>(), 0);
+    // Attempt 1 is the queued item itself, whose reply was lost. Sending the item succeeds even though attempt 2 is
+    // newer.
     let lost = ClientError::outcome_unknown(None, "");
     let item = outbox.queue(&homework(Vec::new()), &lost).await.unwrap();
     let itself = v1::Submission { text: "see file".into(), ..attempt(-86_400_000) };
     cluster.world().attempts = vec![itself, v1::Submission { attempt: 2, ..attempt(8) }];
     assert!(outbox.send(&client, &item, &|_| {}).await.unwrap().is_some());
 
-    let item = outbox.queue(&homework(Vec::new()), &away).await.unwrap();
+    let item = outbox.queue(&homework(Vec::new()), &unavailable).await.unwrap();
     cluster.world().attempts = vec![attempt(-86_400_000)];
     assert!(outbox.send(&client, &item, &|_| {}).await.unwrap().is_some(), "it was handed in the day before");
 }
 
+/// The local clock is corrected while the work waits in the outbox.
 #[cfg(target_os = "linux")]
 #[tokio::test(flavor = "multi_thread")]
-async fn what_waited_on_a_laptop_whose_clock_was_put_right_meanwhile_takes_no_place_of_newer_work() {
+async fn outbox_detects_newer_work_despite_clock_change() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    let (client, outbox) = (cluster.client(&[0]), Outbox::of(&fixture.dirs(), "ada in C1"));
-    let away = ClientError::not_done("NO_LEADER", "no leader");
-    let item = outbox.queue(&homework(Vec::new()), &away).await.unwrap();
-    let kept = fixture.path("state/outbox").join(&item.id).join("item.json");
-    // The clock was two hours ahead when the work was queued.
+    let (client, outbox) = (cluster.client(&[0]), Outbox::new(&fixture.dirs(), "ada in C1"));
+    let unavailable = ClientError::unavailable("NO_LEADER", "no leader");
+    let item = outbox.queue(&homework(Vec::new()), &unavailable).await.unwrap();
+    let item_path = fixture.path("state/outbox").join(&item.id).join("item.json");
+    // Simulate a clock that was two hours ahead when the work was queued.
     let ahead = |text: String, at_ms: i64| text.replace(&at_ms.to_string(), &(at_ms + 7_200_000).to_string());
-    let text = fs::read_to_string(&kept).unwrap();
-    fs::write(&kept, ahead(ahead(text, item.queued_at_ms), item.newest_at_ms)).unwrap();
+    let text = fs::read_to_string(&item_path).unwrap();
+    fs::write(&item_path, ahead(ahead(text, item.queued_at_ms), item.newest_at_ms)).unwrap();
     cluster.world().attempts = vec![v1::Submission { attempt: 1, submitted_at_ms: 8, ..Default::default() }];
     let refused = outbox.send(&client, &outbox.find(&item.id).unwrap(), &|_| {}).await.unwrap_err();
     assert!(refused.is_refused_for("NEWER_WORK"), "{refused}");
 }
 
+/// Another machine submitted the queued work, and then a better version.
 #[tokio::test(flavor = "multi_thread")]
-async fn what_waited_takes_no_place_of_a_better_version_that_followed_the_same_work_from_elsewhere() {
+async fn queued_duplicate_does_not_replace_later_version() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    let (client, outbox) = (cluster.client(&[0]), Outbox::of(&fixture.dirs(), "ada in C1"));
-    let away = ClientError::not_done("NO_LEADER", "no leader");
-    let item = outbox.queue(&homework(Vec::new()), &away).await.unwrap();
+    let (client, outbox) = (cluster.client(&[0]), Outbox::new(&fixture.dirs(), "ada in C1"));
+    let unavailable = ClientError::unavailable("NO_LEADER", "no leader");
+    let item = outbox.queue(&homework(Vec::new()), &unavailable).await.unwrap();
     let attempt = |attempt, text: &str| {
         let text = text.to_owned();
         v1::Submission { attempt, text, submitted_at_ms: 8, ..Default::default() }
@@ -292,135 +304,145 @@ async fn what_waited_takes_no_place_of_a_better_version_that_followed_the_same_w
     cluster.world().attempts = vec![attempt(1, "see file"), attempt(2, "better")];
     let refused = outbox.send(&client, &item, &|_| {}).await.unwrap_err();
     assert!(refused.is_refused_for("NEWER_WORK") && refused.to_string().contains("attempt 2"), "{refused}");
-    assert_eq!(cluster.done::<v1::SubmitRequest>(), 0);
+    assert_eq!(cluster.applied_count::<v1::SubmitRequest>(), 0);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_was_handed_in_while_queued_files_were_on_their_way_is_not_taken_the_place_of() {
+async fn outbox_detects_newer_work_during_upload() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    let (client, outbox) = (cluster.client(&[0]), Outbox::of(&fixture.dirs(), "ada in C1"));
-    let away = ClientError::not_done("NO_LEADER", "no leader");
-    let item = outbox.queue(&homework(vec![fixture.file("a", b"1")]), &away).await.unwrap();
+    let (client, outbox) = (cluster.client(&[0]), Outbox::new(&fixture.dirs(), "ada in C1"));
+    let unavailable = ClientError::unavailable("NO_LEADER", "no leader");
+    let item = outbox.queue(&homework(vec![fixture.file("a", b"1")]), &unavailable).await.unwrap();
     let newer = v1::Submission { attempt: 1, submitted_at_ms: 8, ..Default::default() };
-    let overtake = |stage: Stage<'_>| {
+    let submit_newer_work = |stage: Stage<'_>| {
         if let Stage::Uploading(_) = stage {
             cluster.world().attempts = vec![newer.clone()];
         }
     };
-    let refused = outbox.send(&client, &item, &overtake).await.unwrap_err();
-    assert!(refused.is_refused_for("NEWER_WORK") && outbox.has(&item), "{refused}");
-    assert_eq!((cluster.done::<v1::SubmitRequest>(), cluster.seen::<v1::WithdrawPledgeRequest>().len()), (0, 1));
+    let refused = outbox.send(&client, &item, &submit_newer_work).await.unwrap_err();
+    assert!(refused.is_refused_for("NEWER_WORK") && outbox.contains(&item), "{refused}");
+    assert_eq!(
+        (cluster.applied_count::<v1::SubmitRequest>(), cluster.received::<v1::WithdrawPledgeRequest>().len()),
+        (0, 1)
+    );
 }
 
+/// Clock skew between nodes must not make an item that was just sent look like newer work.
 #[tokio::test(flavor = "multi_thread")]
-async fn what_was_sent_from_the_outbox_holds_up_nothing_behind_it_whatever_the_clocks_say() {
+async fn sent_item_does_not_block_next_item() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    let (client, outbox) = (cluster.client(&[0]), Outbox::of(&fixture.dirs(), "ada in C1"));
-    let away = ClientError::not_done("NO_LEADER", "no leader");
+    let (client, outbox) = (cluster.client(&[0]), Outbox::new(&fixture.dirs(), "ada in C1"));
+    let unavailable = ClientError::unavailable("NO_LEADER", "no leader");
     for text in ["old", "new"] {
-        let what = HandIn { text: text.into(), ..homework(Vec::new()) };
-        outbox.queue(&what, &away).await.unwrap();
+        let work = NewSubmission { text: text.into(), ..homework(Vec::new()) };
+        outbox.queue(&work, &unavailable).await.unwrap();
     }
     for item in outbox.list().unwrap() {
         assert!(outbox.send(&client, &item, &|_| {}).await.unwrap().is_some());
-        // One node's clock is a minute ahead of the one that tells the time, which is 7.
+        // Stamp the submission one minute ahead of the time that the cluster reports (7 ms).
         let submitted = v1::Submission { attempt: 1, submitted_at_ms: 60_007, ..Default::default() };
         cluster.world().attempts = vec![submitted];
     }
-    assert_eq!(cluster.done::<v1::SubmitRequest>(), 2);
+    assert_eq!(cluster.applied_count::<v1::SubmitRequest>(), 2);
 }
 
+/// If a different user sends the item and is refused, it is still sent automatically for its owner.
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_refused_goes_by_itself_no_more_unless_somebody_else_was_refused() {
+async fn refusal_stops_automatic_resend() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    let outbox = Outbox::of(&fixture.dirs(), "ada in C1");
-    let away = ClientError::not_done("NO_LEADER", "no leader");
-    let item = outbox.queue(&homework(Vec::new()), &away).await.unwrap();
-    for (owner, goes_by_itself) in [("ada in C2", true), ("ada in C1", false)] {
-        cluster.fail::<v1::SubmitRequest>([Fault::Say(Code::FailedPrecondition, "NO_ATTEMPTS_LEFT")]);
-        let sent = Outbox::of(&fixture.dirs(), owner).send(&cluster.client(&[0]), &item, &|_| {}).await;
+    let outbox = Outbox::new(&fixture.dirs(), "ada in C1");
+    let unavailable = ClientError::unavailable("NO_LEADER", "no leader");
+    let item = outbox.queue(&homework(Vec::new()), &unavailable).await.unwrap();
+    for (owner, is_auto_sent) in [("ada in C2", true), ("ada in C1", false)] {
+        cluster.fail::<v1::SubmitRequest>([Fault::Refuse(Code::FailedPrecondition, "NO_ATTEMPTS_LEFT")]);
+        let sent = Outbox::new(&fixture.dirs(), owner).send(&cluster.client(&[0]), &item, &|_| {}).await;
         assert!(sent.unwrap_err().is_refused_for("NO_ATTEMPTS_LEFT"));
-        assert_eq!(outbox.goes_by_itself(&outbox.find(&item.id).unwrap()), goes_by_itself);
+        assert_eq!(outbox.can_auto_send(&outbox.find(&item.id).unwrap()), is_auto_sent);
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_refused_submission_leaves_nothing_behind() {
+async fn refused_submission_deletes_journal() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    cluster.fail::<v1::SubmitRequest>([Fault::Say(Code::FailedPrecondition, "NO_ATTEMPTS_LEFT")]);
+    cluster.fail::<v1::SubmitRequest>([Fault::Refuse(Code::FailedPrecondition, "NO_ATTEMPTS_LEFT")]);
     let client = cluster.client(&[0]);
-    let error = hand_in(&client, &fixture.dirs(), "ada", &homework(Vec::new()), &|_| {}).await.unwrap_err();
+    let error = submit_work(&client, &fixture.dirs(), "ada", &homework(Vec::new()), &|_| {}).await.unwrap_err();
     assert!(error.is_refused_for("NO_ATTEMPTS_LEFT"));
     assert_eq!(fixture.journals(), 0);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_full_disk_does_not_keep_anyone_from_handing_in() {
+async fn submit_succeeds_if_journal_is_unwritable() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    let what = homework(vec![fixture.file("a", &bytes(CHUNK_BYTES))]);
-    // With a file in the place of the state directory, nothing can be written there, even by root.
+    let work = homework(vec![fixture.file("a", &bytes(CHUNK_BYTES))]);
+    // Simulate a full disk: create a file where the state directory belongs, so that writes fail even for root.
     fs::write(fixture.path("state"), "").unwrap();
-    let told = std::sync::Mutex::new(Vec::new());
-    let handed_in = hand_in(&cluster.client(&[0]), &fixture.dirs(), "ada", &what, &|stage| {
-        if let Stage::Unkept(problem) = stage {
-            told.lock().unwrap().push(problem.to_string());
+    let warnings = std::sync::Mutex::new(Vec::new());
+    let outcome = submit_work(&cluster.client(&[0]), &fixture.dirs(), "ada", &work, &|stage| {
+        if let Stage::JournalFailed(error) = stage {
+            warnings.lock().unwrap().push(error.to_string());
         }
     })
     .await
     .unwrap();
-    assert!(handed_in.submission.is_some());
-    let told = told.into_inner().unwrap();
-    assert!(!told.is_empty() && told.iter().all(|words| words.contains("state")), "{told:?}");
+    assert!(outcome.submission.is_some());
+    let warnings = warnings.into_inner().unwrap();
+    assert!(!warnings.is_empty() && warnings.iter().all(|warning| warning.contains("state")), "{warnings:?}");
 }
 
+/// The first reply is lost, and the idempotency keys can't be written to disk.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_submission_whose_answer_was_lost_is_not_made_twice_by_a_program_that_could_not_write_its_keys_down() {
+async fn in_memory_keys_prevent_duplicate_submission() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     fs::write(fixture.path("state"), "").unwrap();
     cluster.fail::<v1::SubmitRequest>(std::iter::repeat_n(Fault::LoseReply, 1000));
-    let client = Client::connect(cluster.ending(&[0])).unwrap();
-    let error = hand_in(&client, &fixture.dirs(), "ada", &homework(Vec::new()), &|_| {}).await.unwrap_err();
+    let client = Client::connect(cluster.short_deadline_options(&[0])).unwrap();
+    let error = submit_work(&client, &fixture.dirs(), "ada", &homework(Vec::new()), &|_| {}).await.unwrap_err();
     assert_eq!(error.exit_code(), 6);
     cluster.heal();
     let client = cluster.client(&[0]);
     for attempts in [1, 2] {
-        hand_in(&client, &fixture.dirs(), "ada", &homework(Vec::new()), &|_| {}).await.unwrap();
-        assert_eq!(cluster.done::<v1::SubmitRequest>(), attempts, "once it has arrived, the same is a new attempt");
+        submit_work(&client, &fixture.dirs(), "ada", &homework(Vec::new()), &|_| {}).await.unwrap();
+        assert_eq!(
+            cluster.applied_count::<v1::SubmitRequest>(),
+            attempts,
+            "once it has arrived, the same is a new attempt"
+        );
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_the_cluster_says_of_queued_work_is_told_also_where_it_cannot_be_written_down() {
+async fn refusal_is_returned_if_outbox_is_unwritable() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    let outbox = Outbox::of(&fixture.dirs(), "ada in C1");
-    let away = ClientError::not_done("NO_LEADER", "no leader");
-    let item = outbox.queue(&homework(Vec::new()), &away).await.unwrap();
-    // With a folder in the place of the lock, nothing can be written into it, even by root.
+    let outbox = Outbox::new(&fixture.dirs(), "ada in C1");
+    let unavailable = ClientError::unavailable("NO_LEADER", "no leader");
+    let item = outbox.queue(&homework(Vec::new()), &unavailable).await.unwrap();
+    // Replace the lock file with a directory, so that updating the outbox fails even for root.
     let lock = fixture.path("state/outbox/.lock");
     fs::remove_file(&lock).unwrap();
     fs::create_dir(&lock).unwrap();
-    cluster.fail::<v1::SubmitRequest>([Fault::Say(Code::FailedPrecondition, "NO_ATTEMPTS_LEFT")]);
+    cluster.fail::<v1::SubmitRequest>([Fault::Refuse(Code::FailedPrecondition, "NO_ATTEMPTS_LEFT")]);
     let error = outbox.send(&cluster.client(&[0]), &item, &|_| {}).await.unwrap_err();
     assert!(error.is_refused_for("NO_ATTEMPTS_LEFT"), "{error}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_pledge_of_a_file_that_changed_is_withdrawn() {
+async fn pledge_is_withdrawn_if_file_changes() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    let what = homework(vec![fixture.file("a", &bytes(2 * CHUNK_BYTES))]);
+    let work = homework(vec![fixture.file("a", &bytes(2 * CHUNK_BYTES))]);
     let shorten = |stage: Stage<'_>| {
         if let Stage::Pledged(_) = stage {
             fs::write(fixture.path("a"), b"short").unwrap();
         }
     };
-    let error = hand_in(&cluster.client(&[0]), &fixture.dirs(), "ada", &what, &shorten).await.unwrap_err();
+    let error = submit_work(&cluster.client(&[0]), &fixture.dirs(), "ada", &work, &shorten).await.unwrap_err();
     assert!(matches!(error, ClientError::DigestMismatch { .. }), "{error:?}");
-    assert_eq!(cluster.seen::<v1::WithdrawPledgeRequest>().len(), 1);
+    assert_eq!(cluster.received::<v1::WithdrawPledgeRequest>().len(), 1);
     assert_eq!(fixture.journals(), 0);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_saved_file_is_not_fetched_again_and_a_changed_one_not_replaced_unasked() {
+async fn save_skips_identical_and_protects_modified_files() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     let content = bytes(1000);
     cluster.world().download = content.clone();
@@ -445,7 +467,7 @@ fn names_in(path: &Path) -> Vec<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_download_goes_on_at_the_last_whole_chunk() {
+async fn download_resumes_at_chunk_boundary() {
     let (cluster, fixture) = (Cluster::start(2), Fixture::new());
     let content = bytes(3 * CHUNK_BYTES + 5);
     cluster.world().download = content.clone();
@@ -463,10 +485,10 @@ async fn a_download_goes_on_at_the_last_whole_chunk() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_download_arrives_over_a_line_that_takes_longer_than_a_node_is_waited_for() {
+async fn download_tolerates_slow_first_response() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     cluster.world().download = bytes(1000);
-    cluster.world().begins_after = Duration::from_secs(1);
+    cluster.world().download_delay = Duration::from_secs(1);
     let options = ClientOptions { attempt_timeout: Duration::from_millis(200), ..cluster.options(&[0]) };
     let client = Client::connect(options).unwrap();
     download(&client, "F1", &fixture.path("out.pdf"), false, &|_| {}).await.unwrap();
@@ -474,36 +496,37 @@ async fn a_download_arrives_over_a_line_that_takes_longer_than_a_node_is_waited_
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_download_from_a_silent_node_ends_when_its_time_is_over() {
+async fn download_from_silent_node_times_out() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    cluster.world().begins_after = Duration::from_hours(1);
+    cluster.world().download_delay = Duration::from_hours(1);
     let second = Duration::from_secs(1);
-    let options = ClientOptions { attempt_timeout: second, transfer_patience: 3 * second, ..cluster.options(&[0]) };
+    let options = ClientOptions { attempt_timeout: second, transfer_timeout: 3 * second, ..cluster.options(&[0]) };
     let client = Client::connect(options).unwrap();
     client.call(v1::WhoAmIRequest {}).await.unwrap();
-    let begun = std::time::Instant::now();
+    let start = std::time::Instant::now();
     let error = download(&client, "F1", &fixture.path("out.pdf"), false, &|_| {}).await.unwrap_err();
     assert_eq!(error.exit_code(), 4, "{error}");
-    assert!(begun.elapsed() < Duration::from_secs(30), "{:?}", begun.elapsed());
+    assert!(start.elapsed() < Duration::from_secs(30), "{:?}", start.elapsed());
 }
 
+/// Time spent in the node's download queue must not use up the transfer timeout.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_user_who_has_waited_for_long_goes_on_when_the_node_goes_away() {
+async fn download_retries_after_long_queue_wait() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
-    let patience = Duration::from_secs(1);
+    let timeout = Duration::from_secs(1);
     {
         let mut world = cluster.world();
         world.download = bytes(1000);
-        (world.turn_after, world.break_after) = (Some(patience), Some(0));
+        (world.queue_delay, world.break_after) = (Some(timeout), Some(0));
     }
-    let options = ClientOptions { transfer_patience: patience, ..cluster.options(&[0]) };
+    let options = ClientOptions { transfer_timeout: timeout, ..cluster.options(&[0]) };
     let client = Client::connect(options).unwrap();
     download(&client, "F1", &fixture.path("out.pdf"), false, &|_| {}).await.unwrap();
     assert_eq!(cluster.world().offsets, [0, 0]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_file_whose_name_is_as_long_as_names_may_be_can_be_saved() {
+async fn downloads_file_with_very_long_name() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     cluster.world().download = bytes(1000);
     let name = format!("{}.pdf", "ж".repeat(125));
@@ -512,7 +535,7 @@ async fn a_file_whose_name_is_as_long_as_names_may_be_can_be_saved() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn bytes_that_are_not_what_the_digest_says_never_take_the_files_place() {
+async fn download_with_wrong_digest_is_discarded() {
     let (cluster, fixture) = (Cluster::start(1), Fixture::new());
     cluster.world().download = bytes(1000);
     cluster.world().download_digest = Some(vec![0; 32]);
@@ -526,7 +549,7 @@ fn event(index: u64, kind: v1::EventKind) -> v1::WatchEvent {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_watch_goes_on_where_it_broke_off() {
+async fn watch_resumes_after_disconnect() {
     let cluster = Cluster::start(2);
     cluster.world().events = vec![
         event(5, v1::EventKind::Heartbeat),
@@ -536,7 +559,7 @@ async fn a_watch_goes_on_where_it_broke_off() {
     ];
     cluster.world().watches_to_end = 2;
     let mut stream = cluster.client(&[0, 1]).watch(4, vec!["cs101".into()]);
-    // The second watch breaks between two events of one entry.
+    // The second watch breaks between the two events of entry 6, so the first event is delivered twice.
     for kind in [v1::EventKind::Grade, v1::EventKind::Grade, v1::EventKind::Submission] {
         let Some(Ok(WatchItem::Event(event))) = stream.next().await else { panic!("an event") };
         assert_eq!((event.index, event.kind()), (6, kind));
@@ -546,7 +569,7 @@ async fn a_watch_goes_on_where_it_broke_off() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_watch_follows_a_cluster_that_has_lost_what_was_seen_before() {
+async fn watch_rewinds_after_cluster_loses_entries() {
     let cluster = Cluster::start(1);
     cluster.world().events = vec![event(9, v1::EventKind::Heartbeat), event(3, v1::EventKind::Resync)];
     cluster.world().watches_to_end = 2;
@@ -558,7 +581,7 @@ async fn a_watch_follows_a_cluster_that_has_lost_what_was_seen_before() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_watch_from_now_that_breaks_off_before_it_saw_anything_says_so() {
+async fn watch_resyncs_if_disconnected_before_first_event() {
     let cluster = Cluster::start(1);
     cluster.world().watches_to_end = 1;
     let mut stream = cluster.client(&[0]).watch(0, Vec::new());
@@ -566,7 +589,7 @@ async fn a_watch_from_now_that_breaks_off_before_it_saw_anything_says_so() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_without_room_for_another_watch_is_not_taken_for_away() {
+async fn link_stays_up_when_watch_gets_busy_error() {
     let cluster = Cluster::start(1);
     cluster.world().watches_to_refuse = 2;
     let client = cluster.client(&[0]);
@@ -578,7 +601,7 @@ async fn a_node_without_room_for_another_watch_is_not_taken_for_away() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn where_one_node_is_away_and_the_other_has_no_room_for_a_watch_the_cluster_is_there() {
+async fn link_is_up_if_only_live_node_is_busy() {
     let cluster = Cluster::start(2);
     cluster.kill(1);
     cluster.world().watches_to_refuse = usize::MAX;

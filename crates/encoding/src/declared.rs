@@ -1,21 +1,23 @@
-//! Encodings that a file names itself.
+//! Finds the encoding that a file declares in its first lines.
 
 use encoding_rs::{Encoding, UTF_8};
 
-/// Browsers look for a name in so many bytes, and no other program writes it further down.
-const LOOKED_AT: usize = 1024;
+/// How many bytes to search for a declaration. Browsers stop at this limit, and other programs declare the encoding
+/// earlier.
+const SNIFF_BYTES: usize = 1024;
 
-/// Finds the encoding in an XML declaration, in the `<meta>` of an HTML page, or in the comment with which a program begins. It is one
-/// in which the name itself can be read.
-pub(crate) fn declared(bytes: &[u8]) -> Option<&'static Encoding> {
-    let head = String::from_utf8_lossy(&bytes[..bytes.len().min(LOOKED_AT)]).to_ascii_lowercase();
+/// Returns the encoding named in an XML declaration, an HTML `<meta>` tag, or a source file's opening comment.
+///
+/// Ignores UTF-8, and encodings that are not ASCII-compatible, since the declaration itself was read as ASCII.
+pub(crate) fn declared_encoding(bytes: &[u8]) -> Option<&'static Encoding> {
+    let head = String::from_utf8_lossy(&bytes[..bytes.len().min(SNIFF_BYTES)]).to_ascii_lowercase();
     let head = head.trim_start();
     let label = if let Some(declaration) = head.strip_prefix("<?xml") {
-        named(declaration.split('>').next()?, "encoding")
+        attribute_value(declaration.split('>').next()?, "encoding")
     } else if head.starts_with('<') {
-        head.split("<meta").skip(1).find_map(|tag| named(tag.split('>').next()?, "charset"))
+        head.split("<meta").skip(1).find_map(|tag| attribute_value(tag.split('>').next()?, "charset"))
     } else {
-        // Python and Emacs look at two lines.
+        // Python and Emacs only check the first two lines.
         head.lines().take(2).filter(|line| line.trim_start().starts_with(['#', '/', ';', '%'])).find_map(coding)
     };
     let label = label?;
@@ -24,13 +26,13 @@ pub(crate) fn declared(bytes: &[u8]) -> Option<&'static Encoding> {
     found.filter(|encoding| *encoding != UTF_8 && encoding.is_ascii_compatible())
 }
 
-/// The value of `name="value"`, with any quotes or none.
-fn named<'a>(text: &'a str, name: &str) -> Option<&'a str> {
+/// Returns the value of the attribute `name="value"`. The value may have single, double or no quotes.
+fn attribute_value<'a>(text: &'a str, name: &str) -> Option<&'a str> {
     let value = text.split_once(name)?.1.trim_start().strip_prefix('=')?;
     label(value.trim_start().trim_start_matches(['"', '\'']))
 }
 
-/// The name in `-*- coding: latin-1 -*-` or `vim: set fileencoding=latin1 :`.
+/// Returns the encoding name from `-*- coding: latin-1 -*-` or `vim: set fileencoding=latin1 :`.
 fn coding(line: &str) -> Option<&str> {
     label(line.split_once("coding")?.1.strip_prefix([':', '='])?.trim_start())
 }
@@ -45,7 +47,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn documents_and_programs_name_their_encoding() {
+    fn finds_declarations_in_markup_and_comments() {
         for (text, name) in [
             ("<?xml version='1.0' encoding = 'ISO-8859-1'?>", Some("windows-1252")),
             ("\n<?xml version=\"1.0\" encoding=\"windows-1250\"?><a encoding='x'>", Some("windows-1250")),
@@ -60,7 +62,7 @@ mod tests {
             ("coding: latin-1", None),
             ("", None),
         ] {
-            assert_eq!(declared(text.as_bytes()).map(Encoding::name), name, "{text}");
+            assert_eq!(declared_encoding(text.as_bytes()).map(Encoding::name), name, "{text}");
         }
     }
 }

@@ -1,12 +1,12 @@
-//! Whether documents that nobody meant to write harm a server that reads them.
+//! Checks that malformed PDFs cannot crash or hang the server that reads them.
 //!
 //! ```text
 //! cargo build --release -p lectern-extract-helper
 //! cargo run --release -p lectern-extract-helper --example odd_documents -- [FOLDER…]
 //! ```
 //!
-//! Read are damaged copies of the sample course's PDFs, and every PDF in the folders. The output is one line of JSON;
-//! what went wrong is told on standard error.
+//! Reads corrupted copies of the sample course's PDFs, and every PDF in the given folders. Prints a summary as one line
+//! of JSON, and the failures on standard error.
 
 #![allow(clippy::print_stdout)]
 
@@ -16,7 +16,7 @@ mod odd;
 use std::path::Path;
 use std::process::ExitCode;
 
-use odd::{Tally, documents};
+use odd::{Tally, find_pdfs};
 
 fn main() -> ExitCode {
     let Some(helper) = lectern_extract::default_helper() else {
@@ -24,16 +24,16 @@ fn main() -> ExitCode {
         return ExitCode::FAILURE;
     };
     let mut tally = Tally::default();
-    tally.take_changed_samples(&helper);
+    tally.check_mutated_samples(&helper);
     for folder in std::env::args().skip(1) {
-        for document in documents(Path::new(&folder)) {
-            tally.take(&helper, &document, &document.display().to_string());
+        for document in find_pdfs(Path::new(&folder)) {
+            tally.check(&helper, &document, &document.display().to_string());
         }
     }
-    let Tally { read, refused, harm } = tally;
-    for harm in &harm {
-        eprintln!("{harm}");
+    let Tally { read, refused, failures } = tally;
+    for failures in &failures {
+        eprintln!("{failures}");
     }
-    println!("{{\"read\":{read},\"refused\":{refused},\"harmed\":{}}}", harm.len());
+    println!("{{\"read\":{read},\"refused\":{refused},\"harmed\":{}}}", failures.len());
     ExitCode::SUCCESS
 }

@@ -1,11 +1,11 @@
-//! Accents that a document draws over its letters, put together with them.
+//! Combines accents that a PDF draws as separate glyphs with their letters.
 //!
-//! LaTeX without T1 fonts sets `ó` as two glyphs, `´` and below it `o`. The parser orders glyphs by their places, so that
-//! the accent comes out before the letter, behind the word, or at the end of the line. Where the glyphs are on the page
-//! tells which letter each accent belongs to.
+//! Without T1 fonts, LaTeX typesets `ó` as two glyphs: `´` and an `o` below it. The parser orders glyphs by position,
+//! so the accent can end up before the letter, after the word, or at the end of the line. The glyph positions show
+//! which letter each accent belongs to.
 //!
-//! The text stays as the parser has ordered it. Each of its lines is found again among the glyphs, and takes its letters
-//! from there; a line that is not found stays as it is.
+//! The parser's line order is kept. Each line of text is matched against the page's glyphs and rebuilt from them. A
+//! line without a match is left unchanged.
 
 mod jumble;
 
@@ -14,27 +14,29 @@ use std::ops::Range;
 
 use unicode_normalization::UnicodeNormalization as _;
 
-/// An accent stands over a letter when their middles are this near, as a part of the size of the type.
-const MIDDLE: f32 = 0.2;
-/// Over a capital it is raised by up to this much, …
-const RAISED: f32 = 0.7;
-/// … and glyphs whose baselines differ by less than this are on one line.
-const SAME_LINE: f32 = 0.45;
-/// Between two words there is more room than this.
+/// The maximum horizontal distance between the centres of an accent and its letter, as a fraction of the font size.
+const MAX_ACCENT_OFFSET: f32 = 0.2;
+/// How far an accent may be raised above its letter's baseline, as a fraction of the font size. Accents on capitals are
+/// raised.
+const MAX_ACCENT_RAISE: f32 = 0.7;
+/// Glyphs are on the same line if their baselines differ by less than this fraction of the font size.
+const BASELINE_TOLERANCE: f32 = 0.45;
+/// A gap wider than this fraction of the font size separates two words.
 const WORD_GAP: f32 = 0.15;
-/// Between two columns there is more than this. A line of the text is a line of the page, or what one column has of it.
+/// A gap wider than this fraction of the font size separates two columns. A line of extracted text covers either a
+/// whole line of the page or one column's part of it.
 const COLUMN_GAP: f32 = 0.8;
-/// Comparisons that one page may take: more is no page of text.
-const MOST_WORK: usize = 50_000_000;
+/// The maximum number of comparisons per page. A page that needs more is not ordinary text, and is left unchanged.
+const MAX_COMPARISONS: usize = 50_000_000;
 
-/// A character on the page.
+/// A character and its position on the page.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Glyph {
     pub letter: char,
     pub left: f32,
     pub width: f32,
     pub baseline: f32,
-    /// The size of the type.
+    /// The font size.
     pub size: f32,
 }
 
@@ -45,49 +47,50 @@ struct Letter {
     marks: Vec<char>,
 }
 
-/// Returns whether a text has accents that may belong to letters beside them.
-pub fn has_loose(text: &str) -> bool {
-    text.contains(|c| mark_of(c).is_some())
+/// Returns true if the text contains standalone accents, which may belong to nearby letters.
+pub fn has_loose_accents(text: &str) -> bool {
+    text.contains(|c| combining_mark(c).is_some())
 }
 
-/// The text of a page, where its accents are over the letters to which they belong by the places of the `glyphs`.
+/// Returns a page's text with each standalone accent combined with its letter, based on the positions of the `glyphs`.
 pub fn compose(text: &str, glyphs: &[Glyph]) -> String {
-    let (mut lines, mut loose) = lines_of(glyphs);
-    if loose.is_empty() || text.lines().count().saturating_mul(glyphs.len()) > MOST_WORK {
+    let (mut lines, mut accent_counts) = group_into_lines(glyphs);
+    if accent_counts.is_empty() || text.lines().count().saturating_mul(glyphs.len()) > MAX_COMPARISONS {
         return text.to_owned();
     }
     let mut composed = Vec::new();
     for line in text.split_inclusive('\n') {
-        let (words, end) = line.strip_suffix('\n').map_or((line, ""), |words| (words, "\n"));
-        match recomposed(words, &mut lines, &mut loose) {
-            // The line had nothing but accents, whose letters are on the next one.
-            Some(empty) if empty.is_empty() && !words.is_empty() => {}
-            Some(better) => composed.push(TextLine { words: better, end, is_found: true }),
-            None => composed.push(TextLine { words: words.to_owned(), end, is_found: false }),
+        let (content, end) = line.strip_suffix('\n').map_or((line, ""), |content| (content, "\n"));
+        match recompose_line(content, &mut lines, &mut accent_counts) {
+            // The line contained only accents that belong to letters on the next line, so drop it.
+            Some(empty) if empty.is_empty() && !content.is_empty() => {}
+            Some(rebuilt) => composed.push(TextLine { text: rebuilt, end, is_matched: true }),
+            None => composed.push(TextLine { text: content.to_owned(), end, is_matched: false }),
         }
     }
-    jumble::sort_out(&mut composed, &mut lines, &mut loose);
-    composed.into_iter().map(|line| line.words + line.end).collect()
+    jumble::restore_lines(&mut composed, &mut lines, &mut accent_counts);
+    composed.into_iter().map(|line| line.text + line.end).collect()
 }
 
-/// A line of the text.
+/// A line of the text that the parser extracted.
 struct TextLine<'a> {
-    words: String,
-    /// The text that ends it.
+    text: String,
+    /// The line ending: a newline, or empty on the last line.
     end: &'a str,
-    /// Its letters have their places on the page.
-    is_found: bool,
+    /// True if the line was matched to glyphs on the page.
+    is_matched: bool,
 }
 
-/// A line on the page from left to right, and which of its letters a line of the text has taken.
-struct SetLine {
+/// A line of letters on the page, from left to right. `taken` holds the ranges that are already matched to a
+/// `TextLine`.
+struct PageLine {
     letters: Vec<Letter>,
     taken: Vec<Range<usize>>,
 }
 
-impl SetLine {
-    /// Returns whether the line, or what a column has of it, begins or ends before this letter.
-    fn is_edge(&self, at: usize) -> bool {
+impl PageLine {
+    /// Returns true if the line or one of its columns starts or ends just before index `at`.
+    fn is_boundary(&self, at: usize) -> bool {
         let (Some(before), Some(after)) = (at.checked_sub(1).and_then(|at| self.letters.get(at)), self.letters.get(at))
         else {
             return true;
@@ -96,24 +99,25 @@ impl SetLine {
     }
 }
 
-/// The glyphs by line, each accent with its letter; and how often each accent was drawn over one.
-fn lines_of(glyphs: &[Glyph]) -> (Vec<SetLine>, BTreeMap<char, usize>) {
-    let is_ink = |glyph: &Glyph| !glyph.letter.is_whitespace() && glyph.size > 0.0;
+/// Groups glyphs into lines and attaches each accent to its letter. Also returns how many accents of each kind were
+/// attached.
+fn group_into_lines(glyphs: &[Glyph]) -> (Vec<PageLine>, BTreeMap<char, usize>) {
+    let is_visible = |glyph: &Glyph| !glyph.letter.is_whitespace() && glyph.size > 0.0;
     let (accents, others): (Vec<Glyph>, Vec<Glyph>) =
-        glyphs.iter().copied().filter(is_ink).partition(|glyph| mark_of(glyph.letter).is_some());
-    let mut letters: Vec<Letter> = others.into_iter().flat_map(without_ligature).collect();
-    let mut drawn = BTreeMap::new();
-    if accents.len().saturating_mul(letters.len()) > MOST_WORK {
-        return (Vec::new(), drawn);
+        glyphs.iter().copied().filter(is_visible).partition(|glyph| combining_mark(glyph.letter).is_some());
+    let mut letters: Vec<Letter> = others.into_iter().flat_map(split_ligature).collect();
+    let mut accent_counts = BTreeMap::new();
+    if accents.len().saturating_mul(letters.len()) > MAX_COMPARISONS {
+        return (Vec::new(), accent_counts);
     }
     for accent in accents {
         let below = letters.iter_mut().filter(|letter| letter.glyph.letter.is_alphabetic());
         let near = below.filter_map(|letter| Some((distance(&accent, &letter.glyph)?, letter)));
         let nearest = near.min_by(|(one, _), (other, _)| one.total_cmp(other));
-        match (nearest, mark_of(accent.letter)) {
+        match (nearest, combining_mark(accent.letter)) {
             (Some((_, letter)), Some(mark)) => {
                 letter.marks.push(mark);
-                *drawn.entry(mark).or_default() += 1;
+                *accent_counts.entry(mark).or_default() += 1;
             }
             _ => letters.push(Letter { glyph: accent, marks: Vec::new() }),
         }
@@ -121,7 +125,8 @@ fn lines_of(glyphs: &[Glyph]) -> (Vec<SetLine>, BTreeMap<char, usize>) {
     letters.sort_by(|one, other| other.glyph.baseline.total_cmp(&one.glyph.baseline));
     let mut lines: Vec<Vec<Letter>> = Vec::new();
     for letter in letters {
-        let is_near = |last: &Letter| last.glyph.baseline - letter.glyph.baseline < SAME_LINE * letter.glyph.size;
+        let is_near =
+            |last: &Letter| last.glyph.baseline - letter.glyph.baseline < BASELINE_TOLERANCE * letter.glyph.size;
         match lines.last_mut().filter(|line| line.last().is_some_and(is_near)) {
             Some(line) => line.push(letter),
             None => lines.push(vec![letter]),
@@ -130,103 +135,111 @@ fn lines_of(glyphs: &[Glyph]) -> (Vec<SetLine>, BTreeMap<char, usize>) {
     for line in &mut lines {
         line.sort_by(|one, other| one.glyph.left.total_cmp(&other.glyph.left));
     }
-    (lines.into_iter().map(|letters| SetLine { letters, taken: Vec::new() }).collect(), drawn)
+    (lines.into_iter().map(|letters| PageLine { letters, taken: Vec::new() }).collect(), accent_counts)
 }
 
-/// Returns how far an accent is from the letter below it. None where it is not over that letter.
+/// Returns the distance between an accent and a letter, or `None` if the accent is not over that letter.
 fn distance(accent: &Glyph, letter: &Glyph) -> Option<f32> {
     let middle = |glyph: &Glyph| glyph.left + glyph.width / 2.0;
-    let (aside, above) = ((middle(accent) - middle(letter)).abs(), accent.baseline - letter.baseline);
+    let (horizontal, vertical) = ((middle(accent) - middle(letter)).abs(), accent.baseline - letter.baseline);
     let size = letter.size;
-    (aside < MIDDLE * size && above > -MIDDLE * size && above < RAISED * size).then_some(aside + above.abs())
+    (horizontal < MAX_ACCENT_OFFSET * size
+        && vertical > -MAX_ACCENT_OFFSET * size
+        && vertical < MAX_ACCENT_RAISE * size)
+        .then_some(horizontal + vertical.abs())
 }
 
-/// The letters of a ligature, which the text has one by one.
-fn without_ligature(glyph: Glyph) -> Vec<Letter> {
-    let letters = one_by_one(glyph.letter);
+/// Splits a ligature into its letters, to match the extracted text. Any other glyph gives a single letter.
+fn split_ligature(glyph: Glyph) -> Vec<Letter> {
+    let letters = expand_ligature(glyph.letter);
     let width = glyph.width / f32::from(u8::try_from(letters.len()).unwrap_or(1));
-    let places = std::iter::successors(Some(glyph.left), |left| Some(left + width));
-    let one = |(letter, left)| Letter { glyph: Glyph { letter, left, width, ..glyph }, marks: Vec::new() };
-    letters.into_iter().zip(places).map(one).collect()
+    let positions = std::iter::successors(Some(glyph.left), |left| Some(left + width));
+    let to_letter = |(letter, left)| Letter { glyph: Glyph { letter, left, width, ..glyph }, marks: Vec::new() };
+    letters.into_iter().zip(positions).map(to_letter).collect()
 }
 
-/// The letters of a ligature; any other character as it is.
-fn one_by_one(c: char) -> Vec<char> {
+/// Expands a ligature character into its letters. Returns any other character unchanged.
+fn expand_ligature(c: char) -> Vec<char> {
     if ('\u{fb00}'..='\u{fb06}').contains(&c) { c.nfkd().collect() } else { vec![c] }
 }
 
-/// A line of the text with its letters as they are on the page. None where it is not found there, or is right already.
-fn recomposed(line: &str, lines: &mut [SetLine], loose: &mut BTreeMap<char, usize>) -> Option<String> {
-    let line: String = line.chars().flat_map(one_by_one).collect();
-    let ink: Vec<(usize, char)> = line.char_indices().filter(|(_, c)| !c.is_whitespace()).collect();
-    if !ink.is_empty() && ink.iter().all(|(_, c)| mark_of(*c).is_some_and(|mark| loose.contains_key(&mark))) {
-        return take_all(&ink, loose).then(String::new);
+/// Finds a line of text on the page and rebuilds it with the accents on their letters. Returns `None` if there is no
+/// match.
+fn recompose_line(line: &str, lines: &mut [PageLine], accent_counts: &mut BTreeMap<char, usize>) -> Option<String> {
+    let line: String = line.chars().flat_map(expand_ligature).collect();
+    let visible: Vec<(usize, char)> = line.char_indices().filter(|(_, c)| !c.is_whitespace()).collect();
+    if !visible.is_empty()
+        && visible.iter().all(|(_, c)| combining_mark(*c).is_some_and(|mark| accent_counts.contains_key(&mark)))
+    {
+        return consume_accents(&visible, accent_counts).then(String::new);
     }
-    for set in lines {
-        for first in 0..set.letters.len() {
-            if !set.is_edge(first) || set.taken.iter().any(|taken| taken.contains(&first)) {
+    for page_line in lines {
+        for first in 0..page_line.letters.len() {
+            if !page_line.is_boundary(first) || page_line.taken.iter().any(|taken| taken.contains(&first)) {
                 continue;
             }
-            let Some(found) = found(&ink, &set.letters[first..]) else { continue };
-            let count = found.iter().flatten().count();
-            if !set.is_edge(first + count) {
+            let Some(matches) = match_letters(&visible, &page_line.letters[first..]) else { continue };
+            let count = matches.iter().flatten().count();
+            if !page_line.is_boundary(first + count) {
                 continue;
             }
             let dropped: Vec<(usize, char)> =
-                ink.iter().zip(&found).filter(|(_, at)| at.is_none()).map(|(ink, _)| *ink).collect();
-            if !take_all(&dropped, loose) {
+                visible.iter().zip(&matches).filter(|(_, at)| at.is_none()).map(|(visible, _)| *visible).collect();
+            if !consume_accents(&dropped, accent_counts) {
                 continue;
             }
-            set.taken.push(first..first + count);
-            return Some(joined(&line, &ink, &found, &set.letters[first..]));
+            page_line.taken.push(first..first + count);
+            return Some(rebuild_line(&line, &visible, &matches, &page_line.letters[first..]));
         }
     }
     None
 }
 
-/// Uses up accents that the page has over its letters. False where there are not so many.
-fn take_all(accents: &[(usize, char)], loose: &mut BTreeMap<char, usize>) -> bool {
-    let mut left = loose.clone();
-    for mark in accents.iter().filter_map(|(_, c)| mark_of(*c)) {
-        match left.get_mut(&mark) {
+/// Subtracts `accents` from `accent_counts`. If too few remain, returns false and changes nothing.
+fn consume_accents(accents: &[(usize, char)], accent_counts: &mut BTreeMap<char, usize>) -> bool {
+    let mut remaining = accent_counts.clone();
+    for mark in accents.iter().filter_map(|(_, c)| combining_mark(*c)) {
+        match remaining.get_mut(&mark) {
             Some(count) if *count > 0 => *count -= 1,
             _ => return false,
         }
     }
-    *loose = left;
+    *accent_counts = remaining;
     true
 }
 
-/// For each character of a line the letter that it is on the page, in their order; none for an accent that is over one of
-/// them. None where the line does not begin here.
-fn found(ink: &[(usize, char)], letters: &[Letter]) -> Option<Vec<Option<usize>>> {
-    let (mut at, mut found) = (0, Vec::new());
-    for (_, c) in ink {
+/// Matches a line's characters against the start of `letters`.
+///
+/// Returns each character's index in `letters`, or `None` in its place for a standalone accent. Returns `None` overall
+/// if the line does not match.
+fn match_letters(visible: &[(usize, char)], letters: &[Letter]) -> Option<Vec<Option<usize>>> {
+    let (mut at, mut matches) = (0, Vec::new());
+    for (_, c) in visible {
         match letters.get(at) {
-            Some(letter) if is_same(*c, letter.glyph.letter) => {
-                found.push(Some(at));
+            Some(letter) if is_same_letter(*c, letter.glyph.letter) => {
+                matches.push(Some(at));
                 at += 1;
             }
-            _ if mark_of(*c).is_some() => found.push(None),
+            _ if combining_mark(*c).is_some() => matches.push(None),
             _ => return None,
         }
     }
-    (at > 0).then_some(found)
+    (at > 0).then_some(matches)
 }
 
-/// Returns whether two characters are the same letter, whichever accents they have.
-fn is_same(one: char, other: char) -> bool {
+/// Returns true if two characters are the same letter, ignoring accents.
+fn is_same_letter(one: char, other: char) -> bool {
     if one == other {
         return true;
     }
-    match (mark_of(one), mark_of(other)) {
-        (None, None) => bare(one) == bare(other),
+    match (combining_mark(one), combining_mark(other)) {
+        (None, None) => base_letter(one) == base_letter(other),
         (one, other) => one == other,
     }
 }
 
-/// A letter without its accents, and with its dot.
-fn bare(c: char) -> char {
+/// Strips the accents from a letter, and maps dotless `ı` and `ȷ` to `i` and `j`.
+fn base_letter(c: char) -> char {
     match c.nfkd().next().unwrap_or(c) {
         'ı' => 'i',
         'ȷ' => 'j',
@@ -234,45 +247,46 @@ fn bare(c: char) -> char {
     }
 }
 
-/// The line again, with letters and accents put together. Where an accent had been between two letters, their places tell
-/// whether a word ends there.
-fn joined(line: &str, ink: &[(usize, char)], found: &[Option<usize>], letters: &[Letter]) -> String {
-    let mut words = String::new();
-    let mut before: Option<(usize, usize)> = None;
-    let mut is_moved = false;
-    for ((at, c), place) in ink.iter().zip(found) {
-        let Some(place) = place else {
-            is_moved = true;
+/// Rebuilds a line with the accents combined with their letters. Where a standalone accent is removed, the gap between
+/// the neighbouring glyphs decides whether to insert a space.
+fn rebuild_line(line: &str, visible: &[(usize, char)], matches: &[Option<usize>], letters: &[Letter]) -> String {
+    let mut text = String::new();
+    let mut previous: Option<(usize, usize)> = None;
+    let mut skipped_accent = false;
+    for ((at, c), index) in visible.iter().zip(matches) {
+        let Some(index) = index else {
+            skipped_accent = true;
             continue;
         };
-        let letter = &letters[*place];
-        match before {
-            // A line keeps its indentation.
-            None => words.extend(line.chars().take_while(|c| c.is_whitespace())),
-            Some((_, last)) if is_moved => {
+        let letter = &letters[*index];
+        match previous {
+            // Preserve the line's indentation.
+            None => text.extend(line.chars().take_while(|c| c.is_whitespace())),
+            Some((_, last)) if skipped_accent => {
                 let last = &letters[last].glyph;
                 if letter.glyph.left - (last.left + last.width) > WORD_GAP * letter.glyph.size {
-                    words.push(' ');
+                    text.push(' ');
                 }
             }
-            Some((end, _)) => words.push_str(&line[end..*at]),
+            Some((end, _)) => text.push_str(&line[end..*at]),
         }
-        words.push_str(&written(*c, letter));
-        before = Some((at + c.len_utf8(), *place));
-        is_moved = false;
+        text.push_str(&apply_accents(*c, letter));
+        previous = Some((at + c.len_utf8(), *index));
+        skipped_accent = false;
     }
-    if let Some((end, _)) = before.filter(|_| !is_moved) {
-        words.push_str(&line[end..]);
+    if let Some((end, _)) = previous.filter(|_| !skipped_accent) {
+        text.push_str(&line[end..]);
     }
-    words
+    text
 }
 
-/// A character of the text as its letter is on the page.
-fn written(c: char, letter: &Letter) -> String {
+/// Returns `c` with the accents that its letter has on the page.
+fn apply_accents(c: char, letter: &Letter) -> String {
     let plain = letter.glyph.letter;
     if letter.marks.is_empty() {
-        // The parser may have put an accent on it that belongs to another letter.
-        let is_wrong = mark_of(c).is_none() && c.nfd().count() > 1 && plain.nfd().count() == 1 && bare(c) == plain;
+        // The parser may have attached an accent that belongs to another letter.
+        let is_wrong =
+            combining_mark(c).is_none() && c.nfd().count() > 1 && plain.nfd().count() == 1 && base_letter(c) == plain;
         return if is_wrong { plain } else { c }.to_string();
     }
     let base = match plain {
@@ -283,8 +297,8 @@ fn written(c: char, letter: &Letter) -> String {
     std::iter::once(base).chain(letter.marks.iter().copied()).nfc().collect()
 }
 
-/// The mark that joins a letter, for an accent that stands by itself.
-fn mark_of(accent: char) -> Option<char> {
+/// Returns the Unicode combining mark for a standalone accent, or `None` for other characters.
+fn combining_mark(accent: char) -> Option<char> {
     Some(match accent {
         '\u{60}' => '\u{300}',
         '\u{b4}' => '\u{301}',
@@ -310,13 +324,13 @@ mod tests {
 
     use super::*;
 
-    /// Letters of half a size each, `^c` for an accent over the next letter, in lines of 12 points.
+    /// Lays out `text` as 12-point glyphs, each 6 points wide. `^c` draws the accent `c` over the next letter.
     fn page(text: &str) -> Vec<Glyph> {
         let mut glyphs = Vec::new();
-        for (line, words) in (0_u8..).zip(text.lines()) {
+        for (line, content) in (0_u8..).zip(text.lines()) {
             let (mut left, mut is_accent) = (72.0, false);
             let baseline = 700.0 - 14.0 * f32::from(line);
-            for letter in words.chars() {
+            for letter in content.chars() {
                 let glyph = Glyph { letter, left, width: 6.0, baseline, size: 12.0 };
                 match (letter, is_accent) {
                     ('^', false) => is_accent = true,
@@ -335,7 +349,7 @@ mod tests {
     }
 
     #[test]
-    fn accents_join_the_letters_that_they_are_drawn_over() {
+    fn combines_accents_with_their_letters() {
         let glyphs = page("la l^´ogica y los art^´ıculos\nni^˜no, fran^¸cais");
         for text in [
             "la l ´ ogica y los art ´ ıculos\nni ˜ no, fran ¸ cais\n",
@@ -348,22 +362,22 @@ mod tests {
     }
 
     #[test]
-    fn accents_on_a_line_of_their_own_and_on_wrong_letters_come_to_theirs() {
+    fn moves_misplaced_accents_to_their_letters() {
         let glyphs = page("^´Ecole du soir\nun caf^´e noir");
         assert_eq!(compose("´\nEcole du soir\nun cáfe noir", &glyphs), "École du soir\nun café noir");
     }
 
     #[test]
-    fn what_stands_by_itself_and_columns_stay_as_they_are() {
+    fn keeps_standalone_symbols_and_unmatched_lines() {
         let glyphs = page("use `x` or ~/a, na^¨ıve");
         assert_eq!(compose("use `x` or ~/a, na ¨ ıve", &glyphs), "use `x` or ~/a, naïve");
         let glyphs = page("links ab^´c\nother words");
         assert_eq!(compose("another order: ´\nother   words", &glyphs), "another order: ´\nother   words");
-        assert!(!has_loose("aé") && has_loose("a´"));
+        assert!(!has_loose_accents("aé") && has_loose_accents("a´"));
     }
 
     #[test]
-    fn lines_that_are_mixed_up_are_found_together() {
+    fn restores_jumbled_lines() {
         let glyphs = page("leen la ^´epoca primera\n^´Epocas distintas, y mas\nUltima linea");
         let text = "leen la ´\n´Epocas distintas, y mas epoca primera\n\nUltima linea";
         assert_eq!(compose(text, &glyphs), "leen la época primera\nÉpocas distintas, y mas\nUltima linea");
@@ -372,7 +386,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn no_glyphs_make_it_fail_and_no_letter_is_lost(
+        fn compose_never_loses_letters(
             text in "[a-c´`^ \n]{0,40}",
             glyphs in prop::collection::vec(("[a-c´`^]", 0_u8..40, 0_u8..4), 0..40),
         ) {
@@ -385,7 +399,7 @@ mod tests {
             };
             let glyphs: Vec<Glyph> = glyphs.into_iter().map(glyph).collect();
             let composed = compose(&text, &glyphs);
-            // Lines that were mixed up have their letters in another order.
+            // Sort the letters, because restoring jumbled lines changes their order.
             let letters = |text: &str| {
                 let mut letters: Vec<char> = text.nfd().filter(char::is_ascii_lowercase).collect();
                 letters.sort_unstable();

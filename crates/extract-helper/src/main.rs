@@ -1,6 +1,9 @@
-//! `lectern-extract FILE`: the text of a PDF by page, from a process that limits itself.
+//! `lectern-extract FILE` prints the text of a PDF page by page, in a process that limits its own resources.
 //!
-//! Lectern's server runs it for each PDF (see the library of the same name); a person can, too.
+//! The server runs it for each PDF through the `lectern_extract` library. It can also be run by hand.
+//!
+//! Start at `main`. The `confine` module sets the limits, `parse` calls the PDF parser, and `accents` repairs accented
+//! letters.
 
 mod accents;
 mod confine;
@@ -13,41 +16,42 @@ use std::process::ExitCode;
 use clap::Parser;
 use lectern_extract::{Answer, DEFAULT_ADDRESS_SPACE_BYTES, DEFAULT_CPU_SECONDS, Failure, FailureKind, Page};
 
-/// Stack of the parsing thread. Deep but honest documents fit; endless recursion ends the process.
+/// The stack size of the parser thread. It is enough for deeply nested valid documents. Unbounded recursion overflows
+/// it and kills the process.
 const STACK_BYTES: usize = 64 << 20;
 
 /// Print the text of a PDF, page by page.
 ///
-/// Pages end with a form feed; with --json each page is one line {"page":N,"text":…}, and the last line is
+/// Each page ends with a form feed. With --json, each page is one line {"page":N,"text":…}, and the last line is
 /// {"end":{"pages":N}} or {"failed":{"kind":…,"detail":…}}.
 ///
-/// Exit status: 0 the text was printed, 1 the file could not be read as PDF, 2 wrong usage.
+/// Exit status: 0 on success, 1 if the file could not be read as a PDF, 2 for a usage error.
 #[derive(Parser)]
 #[command(name = "lectern-extract", version)]
 struct Arguments {
-    /// The PDF.
+    /// The PDF file to read.
     file: PathBuf,
-    /// Answer with one JSON object a line.
+    /// Print one JSON object per line.
     #[arg(long)]
     json: bool,
-    /// CPU time after which the process ends, in seconds.
+    /// The CPU time limit, in seconds.
     #[arg(long, default_value_t = DEFAULT_CPU_SECONDS)]
     cpu_seconds: u64,
-    /// Memory beyond which the process ends, in bytes of address space.
+    /// The memory limit, in bytes of address space.
     #[arg(long, default_value_t = DEFAULT_ADDRESS_SPACE_BYTES)]
     address_space_bytes: u64,
 }
 
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
-    // A panic of the parser is an answer, told by `parse`, and no news for standard error.
+    // `parse` reports parser panics as failures, so keep the default panic message off standard error.
     std::panic::set_hook(Box::new(|_| {}));
     let result = confine::confine(arguments.cpu_seconds, arguments.address_space_bytes)
         .map_err(|error| Failure { kind: FailureKind::Limits, detail: format!("cannot set its limits: {error}") })
         .and_then(|()| print_pages(arguments.file.clone(), arguments.json));
     match result.and_then(|end| print_end(&end, arguments.json)) {
         Ok(()) => ExitCode::SUCCESS,
-        // Nobody reads the output any more, so there is nobody to tell.
+        // The reader has gone away, so the failure cannot be reported.
         Err(failure) if failure.kind == FailureKind::Output => ExitCode::FAILURE,
         Err(failure) => {
             report(failure, &arguments.file, arguments.json);
@@ -56,7 +60,7 @@ fn main() -> ExitCode {
     }
 }
 
-/// Parses on a thread with a large stack, and prints each page when it is read.
+/// Parses the file on a thread with a large stack, and prints each page as soon as it is read.
 fn print_pages(file: PathBuf, json: bool) -> Result<Answer, Failure> {
     let work = move || {
         let mut out = BufWriter::new(io::stdout().lock());
@@ -97,7 +101,7 @@ fn output_failure(error: &io::Error) -> Failure {
 
 fn report(failure: Failure, file: &Path, json: bool) {
     if json {
-        // A reader that went away is no worse off.
+        // Ignore write errors, which mean that the reader has gone away.
         let _ = print_end(&Answer::Failed { failed: failure }, true);
     } else {
         eprintln!("lectern-extract: {}", failure.into_error(file));

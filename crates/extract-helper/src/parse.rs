@@ -1,4 +1,4 @@
-//! The only place that hands bytes to the PDF parser. Runs in the child alone.
+//! Wraps the PDF parser. No other module calls the parser, and this one runs only in the child process.
 
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -10,24 +10,25 @@ use pdf_oxide::error::Error as PdfError;
 
 use crate::accents::{self, Glyph};
 
-/// Readers accept a header anywhere in the first kilobyte.
-const HEADER_WITHIN: usize = 1024;
+/// PDF readers accept a header anywhere in the first kilobyte.
+const HEADER_SEARCH_BYTES: usize = 1024;
 
-/// More pages than any course material has. A page count is one number in the file, so it may claim anything.
+/// The page limit, well above the size of any course material. The page count comes from the file and cannot be
+/// trusted.
 const MAX_PAGES: usize = 20_000;
 
-/// Reads `file` and hands each page to `emit`, in order. Returns the number of pages.
+/// Reads `file` and passes each page to `emit`, in order. Returns the number of pages.
 ///
-/// A page that fails inside a readable document is emitted empty; when no page at all could be read the document is
+/// A page that cannot be parsed is emitted with empty text. If no page can be parsed, the document is reported as
 /// damaged.
 pub fn parse(file: &Path, mut emit: impl FnMut(Page) -> std::io::Result<()>) -> Result<u32, Failure> {
     let bytes = std::fs::read(file).map_err(|error| failure(FailureKind::Unreadable, &error))?;
-    let head = &bytes[..bytes.len().min(HEADER_WITHIN)];
+    let head = &bytes[..bytes.len().min(HEADER_SEARCH_BYTES)];
     if !head.windows(5).any(|window| window == b"%PDF-") {
         return Err(failure(FailureKind::NotAPdf, &"no PDF header"));
     }
     let document = guarded(|| PdfDocument::from_bytes(bytes))?;
-    // The parser has tried the empty password by itself, which opens documents that restrict only printing or copying.
+    // The parser has already tried the empty password, which opens documents that only restrict printing or copying.
     if !guarded(|| Ok(document.is_authenticated()))? {
         return Err(failure(FailureKind::Encrypted, &PdfError::EncryptedPdf));
     }
@@ -36,12 +37,12 @@ pub fn parse(file: &Path, mut emit: impl FnMut(Page) -> std::io::Result<()>) -> 
         return Err(failure(FailureKind::TooLarge, &format!("it claims {count} pages")));
     }
     let mut first_failure = None;
-    let mut read = 0_usize;
+    let mut pages_read = 0_usize;
     for index in 0..count {
         let text = match guarded(|| document.extract_text(index)) {
             Ok(text) => {
-                read += 1;
-                with_accents(&document, index, text)
+                pages_read += 1;
+                combine_accents(&document, index, text)
             }
             Err(failure) if failure.kind == FailureKind::Encrypted => return Err(failure),
             Err(failure) => {
@@ -50,17 +51,17 @@ pub fn parse(file: &Path, mut emit: impl FnMut(Page) -> std::io::Result<()>) -> 
             }
         };
         let number = u32::try_from(index + 1).expect("MAX_PAGES fits");
-        emit(Page::of_pdf(number, &text)).map_err(|error| failure(FailureKind::Output, &error))?;
+        emit(Page::from_pdf(number, &text)).map_err(|error| failure(FailureKind::Output, &error))?;
     }
     match first_failure {
-        Some(failure) if read == 0 => Err(failure),
+        Some(failure) if pages_read == 0 => Err(failure),
         _ => Ok(u32::try_from(count).expect("MAX_PAGES fits")),
     }
 }
 
-/// The text with the accents on their letters that the page draws over them. Where that fails, the text as it was.
-fn with_accents(document: &PdfDocument, page: usize, text: String) -> String {
-    if !accents::has_loose(&text) {
+/// Combines separately drawn accents with their letters. If that fails, returns the text unchanged.
+fn combine_accents(document: &PdfDocument, page: usize, text: String) -> String {
+    if !accents::has_loose_accents(&text) {
         return text;
     }
     let composed = guarded(|| {
@@ -81,7 +82,8 @@ fn with_accents(document: &PdfDocument, page: usize, text: String) -> String {
 
 /// Runs one step of the parser and turns its errors and panics into failures.
 fn guarded<T>(step: impl FnOnce() -> Result<T, PdfError>) -> Result<T, Failure> {
-    // The parser keeps caches behind locks that it recovers; a value left half-changed costs text, not safety.
+    // Unwinding is safe here: the parser recovers the poisoned locks around its caches, and a half-updated cache can
+    // only lose text.
     match catch_unwind(AssertUnwindSafe(step)) {
         Ok(Ok(value)) => Ok(value),
         Ok(Err(PdfError::EncryptedPdf)) => Err(failure(FailureKind::Encrypted, &PdfError::EncryptedPdf)),

@@ -1,20 +1,20 @@
-//! Documents that were damaged on purpose: each has pages or is refused, and none harms its reader.
+//! Tests that a deliberately corrupted PDF either yields pages or is rejected, and never crashes or hangs the caller.
 
 use std::path::Path;
 
 use crate::odd::Tally;
 
 #[test]
-fn no_damaged_document_harms_its_reader() {
+fn extractor_survives_corrupted_pdfs() {
     let mut tally = Tally::default();
-    tally.take_changed_samples(Path::new(env!("CARGO_BIN_EXE_lectern-extract")));
-    assert!(tally.harm.is_empty(), "{:#?}", tally.harm);
+    tally.check_mutated_samples(Path::new(env!("CARGO_BIN_EXE_lectern-extract")));
+    assert!(tally.failures.is_empty(), "{:#?}", tally.failures);
     assert!(tally.read > 0 && tally.refused > 0, "the changes are neither harmless nor hopeless: {tally:?}");
 }
 
 #[test]
-fn harm_is_counted() {
+fn missing_helper_counts_as_failure() {
     let mut tally = Tally::default();
-    tally.take(Path::new("/nonexistent/lectern-extract"), Path::new("any.pdf"), "any");
-    assert_eq!((tally.harm.len(), tally.read, tally.refused), (1, 0, 0));
+    tally.check(Path::new("/nonexistent/lectern-extract"), Path::new("any.pdf"), "any");
+    assert_eq!((tally.failures.len(), tally.read, tally.refused), (1, 0, 0));
 }

@@ -1,77 +1,78 @@
-//! The lines the child answers with. Both ends are this crate, in one version: there is no compatibility to keep.
+//! The JSON lines that the child process sends to its parent. Both sides use the same version of this crate, so the
+//! format need not stay compatible.
 
 use serde::{Deserialize, Serialize};
 
 use crate::ExtractError;
 
-/// One line of the child's answer.
+/// One line of the child's output.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(untagged, deny_unknown_fields)]
 pub enum Answer {
     /// The next page.
     Page {
-        /// Counted from 1, without gaps.
+        /// The page number, counted from 1 without gaps.
         page: u32,
-        /// Its text, sanitised.
+        /// The page's sanitised text.
         text: String,
     },
-    /// The last line of a document that was read.
+    /// The final line if extraction succeeded.
     End {
-        /// The result.
+        /// A summary of the extraction.
         end: End,
     },
-    /// The last line of a document that was not.
+    /// The final line if extraction failed.
     Failed {
-        /// Why.
+        /// The reason for the failure.
         failed: Failure,
     },
 }
 
-/// The text that was read.
+/// The summary of a successful extraction.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct End {
-    /// Number of pages sent.
+    /// The number of pages sent.
     pub pages: u32,
 }
 
-/// Why a document was not read.
+/// The reason why the child could not read a document.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Failure {
-    /// The case, for programs.
+    /// The machine-readable category.
     pub kind: FailureKind,
-    /// The case in words.
+    /// A human-readable description.
     pub detail: String,
 }
 
-/// The ways in which a child fails and can still say so.
+/// The failures that the child can report itself, as opposed to crashes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum FailureKind {
-    /// No PDF header.
+    /// The file has no PDF header.
     NotAPdf,
-    /// Opens only with a password.
+    /// The document requires a password.
     Encrypted,
-    /// Not to be parsed, or no page of it.
+    /// The document cannot be parsed, or none of its pages can.
     Damaged,
-    /// Cannot be opened as a file.
+    /// The file cannot be opened.
     Unreadable,
-    /// Claims more pages than any document has.
+    /// The document declares more pages than the limit allows.
     TooLarge,
-    /// The limits could not be set.
+    /// The child could not set its resource limits.
     Limits,
-    /// The answer could not be written: the reader is gone.
+    /// The child could not write its output, because the reader has gone away.
     Output,
 }
 
 impl Answer {
-    /// The last line of a document of `pages` pages.
+    /// Creates the final line for a document with `pages` pages.
     pub fn end(pages: u32) -> Self {
         Self::End { end: End { pages } }
     }
 }
 
 impl Failure {
-    /// The caller's error for this failure of reading `file`.
+    /// Converts this failure to read `file` into the error returned to the caller.
     pub fn into_error(self, file: &std::path::Path) -> ExtractError {
         match self.kind {
             FailureKind::NotAPdf => ExtractError::NotAPdf,

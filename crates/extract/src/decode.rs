@@ -1,6 +1,6 @@
-//! Text out of bytes that may be none.
+//! Decodes bytes as text, and rejects binary data.
 
-/// Text, and how it was written.
+/// Decoded text and the encoding it was stored in.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Decoded {
     /// The text, without a byte-order mark.
@@ -9,8 +9,8 @@ pub struct Decoded {
     pub encoding: &'static str,
 }
 
-/// Reads bytes as text. None where they are none: a picture, a program, an archive.
+/// Decodes bytes as text. Returns `None` for binary data, such as an image, a program or an archive.
 pub fn decode(bytes: &[u8]) -> Option<Decoded> {
-    let read = lectern_encoding::decode(bytes);
-    read.is_text().then(|| Decoded { text: read.text.into_owned(), encoding: read.encoding })
+    let decoded = lectern_encoding::decode(bytes);
+    decoded.is_text().then(|| Decoded { text: decoded.text.into_owned(), encoding: decoded.encoding })
 }

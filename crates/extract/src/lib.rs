@@ -1,8 +1,8 @@
-//! Text by page out of course material, with one page numbering for the reader and for citations.
+//! Extracts text from course material page by page, so that the reader and citations use the same page numbers.
 //!
-//! A PDF is the least trustworthy input of the whole system: anybody may hand one in, and parsers of the format panic,
-//! loop, overflow the stack and allocate without bound on bad ones. So no PDF is ever parsed in the calling process.
-//! [`extract_pages`] starts the program `lectern-extract` for one file and reads its answer:
+//! PDFs are the least trustworthy input in the system. Anybody can submit one, and a malformed file can make a parser
+//! panic, loop, overflow the stack or allocate without bound. PDFs are therefore never parsed in the calling process.
+//! Instead, [`extract_pages`] runs the program `lectern-extract` on each file and reads its output:
 //!
 //! ```text
 //! caller                          lectern-extract FILE --json
@@ -13,15 +13,15 @@
 //!   kill at the wall time
 //! ```
 //!
-//! Invariants
-//! - An answer without its last line is never taken for a short document: it is an [`ExtractError`].
-//! - Pages are numbered from 1 without gaps, whatever the document calls them.
-//! - Text holds no control character but newline and tab, so that it can be shown on a terminal.
-//! - A page without text says so ([`Page::scanned`]); a document of which no page could be read is an error.
-//! - When [`extract_pages`] returns, the child is dead and reaped.
+//! Invariants:
+//! - Output that lacks its final line is an [`ExtractError`]. It is never mistaken for a shorter document.
+//! - Pages are numbered from 1 without gaps, regardless of the document's own page labels.
+//! - Text contains no control characters except newline and tab, so it is safe to show on a terminal.
+//! - A page without text is flagged as [`Page::scanned`]. If no page can be read, the result is an error.
+//! - When [`extract_pages`] returns, the child has exited and been reaped.
 //!
-//! Plain text and Markdown need no child: [`decode`] finds their encoding, and [`paginate_text`] cuts them into pages.
-//! [`Notebook`] makes text of a Jupyter notebook.
+//! Plain text and Markdown need no child process: [`decode`] detects their encoding, and [`paginate_text`] splits them
+//! into pages. [`Notebook`] renders a Jupyter notebook as text.
 
 mod answer;
 mod decode;
@@ -38,7 +38,7 @@ pub use decode::{Decoded, decode};
 pub use error::ExtractError;
 pub use limits::{DEFAULT_ADDRESS_SPACE_BYTES, DEFAULT_CPU_SECONDS, Limits};
 pub use notebook::{CellLine, MAX_NOTEBOOK_BYTES, Notebook, NotebookError, is_notebook};
-pub use page::{Page, SCANNED_BELOW};
+pub use page::{MIN_TEXT_CHARS, Page};
 pub use parent::{default_helper, extract_pages};
 pub use sanitise::sanitise;
 pub use text::{LINES_PER_PAGE, paginate_text};

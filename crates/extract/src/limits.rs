@@ -1,29 +1,29 @@
-//! The limits of one extraction.
+//! Resource limits for extracting one PDF.
 
 use std::time::Duration;
 
-/// CPU time of the child where nothing else is said, in seconds.
+/// The child's default CPU time limit, in seconds.
 pub const DEFAULT_CPU_SECONDS: u64 = 30;
 
-/// Address space of the child where nothing else is said: 1 GiB.
+/// The child's default address space limit: 1 GiB.
 pub const DEFAULT_ADDRESS_SPACE_BYTES: u64 = 1 << 30;
 
-/// The limits of one extraction. The defaults are many times what real documents need: Debian's manuals, with 300 pages
-/// and more, were tried.
+/// Resource limits for extracting one PDF. The defaults are many times what real documents need, as tested with Debian
+/// manuals of 300 pages and more.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Limits {
-    /// Time from start to end, waiting included; the parent kills the child when it is over.
+    /// The wall-clock time limit. The parent kills the child when it expires.
     pub wall: Duration,
-    /// CPU time, enforced by the kernel.
+    /// The CPU time limit, enforced by the kernel.
     pub cpu_seconds: u64,
-    /// Address space, enforced by the kernel: an allocation beyond it fails and ends the child.
+    /// The address space limit, enforced by the kernel. An allocation beyond it fails and aborts the child.
     pub address_space_bytes: u64,
-    /// Bytes the child may answer with: the text of all pages as JSON.
+    /// The maximum size of the child's output, which is the text of all pages as JSON.
     pub max_output_bytes: u64,
 }
 
 impl Default for Limits {
-    /// 60 s, 30 s of CPU, 1 GiB of address space, 32 MiB of output.
+    /// Allows 60 s of wall-clock time, 30 s of CPU time, 1 GiB of address space and 32 MiB of output.
     fn default() -> Self {
         Self {
             wall: Duration::from_mins(1),

@@ -1,4 +1,4 @@
-//! Jupyter notebooks as text: their cells in order, code with the numbers of its lines, and what it printed.
+//! Renders Jupyter notebooks as text: the cells in order, with numbered code lines and each cell's output.
 //!
 //! ```text
 //! -- cell 2: code --
@@ -8,7 +8,8 @@
 //! (a picture)
 //! ```
 //!
-//! A line of this text belongs to a line of a cell ([`Notebook::cell_line`]), which is how people and comments name it.
+//! Each rendered line maps to a line of a cell ([`Notebook::cell_line`]). Users and line comments refer to lines by
+//! cell and line number.
 
 mod json;
 mod outputs;
@@ -27,8 +28,8 @@ const MAX_CELLS: u32 = 20_000;
 /// The maximum number of lines, including outputs.
 const MAX_LINES: usize = 500_000;
 
-/// A base64 string longer than this is a picture, and no text that anybody reads.
-const PACKED: usize = 120;
+/// Inline base64 data longer than this is assumed to be an image, and is replaced with an ellipsis.
+const MAX_BASE64_LEN: usize = 120;
 
 /// The reason why a file can't be read as a notebook.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -47,33 +48,33 @@ pub enum NotebookError {
     TooManyLines,
 }
 
-/// A line of a cell.
+/// A position in a notebook: a cell, and a line within that cell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct CellLine {
-    /// The cell, counted from 1.
+    /// The cell number, counted from 1.
     pub cell: u32,
-    /// The line in it, counted from 1.
+    /// The line number within the cell, counted from 1.
     pub line: u32,
 }
 
-/// A notebook as text.
+/// A notebook rendered as text, with a mapping between rendered lines and cell lines.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Notebook {
     text: String,
     lines: Vec<Line>,
-    /// Lines of the file, and the lines of cells that stand there.
+    /// Maps line numbers in the JSON file to the cell lines stored there.
     sources: Vec<(u32, CellLine)>,
 }
 
-/// To what a line of the text belongs.
+/// The origin of one rendered line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Line {
-    place: CellLine,
-    /// It is that line itself, and no heading or output.
+    position: CellLine,
+    /// True for a line of the cell's source, false for a heading or output.
     is_source: bool,
 }
 
-/// Returns whether a file is a notebook, by its name.
+/// Returns true if the file name has the notebook extension, `.ipynb`.
 pub fn is_notebook(name: &str) -> bool {
     name.to_lowercase().ends_with(".ipynb")
 }
@@ -89,32 +90,33 @@ impl Notebook {
         if json::read(bytes, &mut Sheet(&mut cells)).is_err() || !cells.is_found {
             return Err(cells.exceeded.unwrap_or(NotebookError::Invalid));
         }
-        let sources = str::from_utf8(bytes).map(sources::sources).unwrap_or_default();
+        let sources = str::from_utf8(bytes).map(sources::locate_sources).unwrap_or_default();
         Ok(Self { sources, ..cells.notebook })
     }
 
-    /// All of it, without control characters.
+    /// Returns the rendered text, which is safe to show on a terminal.
     pub fn text(&self) -> &str {
         &self.text
     }
 
-    /// The line of a cell to which a line of the text belongs, counted from 1. A heading belongs to the first line of its
-    /// cell, and an output to the last.
+    /// Maps a 1-based line of the rendered text to its cell line. A heading maps to the first line of its cell, and
+    /// output maps to the last.
     pub fn cell_line(&self, line: usize) -> Option<CellLine> {
-        self.lines.get(line.checked_sub(1)?).map(|line| line.place)
+        self.lines.get(line.checked_sub(1)?).map(|line| line.position)
     }
 
-    /// Returns where a line of a cell is in the text, counted from 1. None where the notebook has no such line.
-    pub fn line_of(&self, place: CellLine) -> Option<usize> {
-        self.lines.iter().position(|line| line.is_source && line.place == place).map(|at| at + 1)
+    /// Maps a cell line to its 1-based line in the rendered text. Returns `None` if the notebook has no such line.
+    pub fn line_of(&self, position: CellLine) -> Option<usize> {
+        self.lines.iter().position(|line| line.is_source && line.position == position).map(|at| at + 1)
     }
 
-    /// The line of a cell that stands on a line of the file itself, counted from 1. None where that is nothing of a cell.
+    /// Maps a 1-based line of the JSON file to the cell line stored there. Returns `None` if that line holds no cell
+    /// source.
     pub fn at_file_line(&self, line: u32) -> Option<CellLine> {
-        self.sources.iter().find(|(at, _)| *at == line).map(|(_, place)| *place)
+        self.sources.iter().find(|(at, _)| *at == line).map(|(_, position)| *position)
     }
 
-    fn add(&mut self, cell: u32, content: &Cell) -> Result<(), NotebookError> {
+    fn add_cell(&mut self, cell: u32, content: &Cell) -> Result<(), NotebookError> {
         let kind = if content.kind.is_empty() { "unknown" } else { &content.kind };
         let source = sanitise(content.source.strip_suffix('\n').unwrap_or(&content.source));
         let (source_lines, printed) = (source.split('\n').count(), &content.outputs.0);
@@ -133,25 +135,25 @@ impl Notebook {
         self.push(&format!("-- cell {cell}: {kind} --"), first, false);
         let digits = source_lines.to_string().len().max(2);
         let mut last = first;
-        for (line, words) in (1..).zip(source.split('\n')) {
+        for (line, text) in (1..).zip(source.split('\n')) {
             last = CellLine { cell, line };
-            let words = without_packed(words);
-            let shown = if is_code { format!("{line:>digits$}  {words}") } else { words };
+            let text = elide_base64(text);
+            let shown = if is_code { format!("{line:>digits$}  {text}") } else { text };
             self.push(shown.trim_end(), last, true);
         }
         if !printed.is_empty() {
             self.push("-- output --", last, false);
-            for words in printed.lines() {
-                self.push(without_packed(words).trim_end(), last, false);
+            for text in printed.lines() {
+                self.push(elide_base64(text).trim_end(), last, false);
             }
         }
         Ok(())
     }
 
-    fn push(&mut self, words: &str, place: CellLine, is_source: bool) {
-        self.text.push_str(words);
+    fn push(&mut self, text: &str, position: CellLine, is_source: bool) {
+        self.text.push_str(text);
         self.text.push('\n');
-        self.lines.push(Line { place, is_source });
+        self.lines.push(Line { position, is_source });
     }
 }
 
@@ -196,7 +198,7 @@ impl Sink for Cells {
             return Ok(false);
         }
         self.count += 1;
-        self.exceeded = self.notebook.add(self.count, &cell).err();
+        self.exceeded = self.notebook.add_cell(self.count, &cell).err();
         self.exceeded.map_or(Ok(true), |error| Err(A::Error::custom(error)))
     }
 }
@@ -220,15 +222,15 @@ impl Sink for Cell {
     }
 }
 
-/// A line with pictures left out that are written into it as base64.
-fn without_packed(line: &str) -> String {
+/// Replaces long inline base64 data, such as an embedded image, with an ellipsis.
+fn elide_base64(line: &str) -> String {
     let mut parts = line.split(";base64,");
     let mut short = parts.next().unwrap_or_default().to_owned();
     for part in parts {
-        let is_packed = |c: char| c.is_ascii_alphanumeric() || "+/=".contains(c);
-        let end = part.find(|c| !is_packed(c)).unwrap_or(part.len());
+        let is_base64 = |c: char| c.is_ascii_alphanumeric() || "+/=".contains(c);
+        let end = part.find(|c| !is_base64(c)).unwrap_or(part.len());
         short.push_str(";base64,");
-        short.push_str(if end > PACKED { "…" } else { &part[..end] });
+        short.push_str(if end > MAX_BASE64_LEN { "…" } else { &part[..end] });
         short.push_str(&part[end..]);
     }
     short
@@ -246,9 +248,9 @@ mod tests {
     }
 
     #[test]
-    fn cells_come_in_order_with_numbered_code_and_what_it_printed() {
+    fn renders_cells_with_line_numbers_and_output() {
         let picture = "iVBORw0KGgo".repeat(4_000);
-        let read = notebook(&json!([
+        let parsed = notebook(&json!([
             {"cell_type": "markdown", "source": ["# Tides\n", "See the plot."]},
             {"cell_type": "code", "source": "x = 1\nplot(x)\n", "outputs": [
                 {"output_type": "stream", "name": "stdout", "text": ["10 %\r50 %\r100 %\n", "done\n"]},
@@ -260,51 +262,51 @@ mod tests {
         ]));
         let expected = "-- cell 1: text --\n# Tides\nSee the plot.\n\n-- cell 2: code --\n 1  x = 1\n 2  plot(x)\n\
                         -- output --\n100 %\ndone\n(a picture)\n\n-- cell 3: code --\n 1\n-- output --\nZeroError: v\n";
-        assert_eq!(read.text(), expected);
-        assert_eq!(read.cell_line(7), Some(CellLine { cell: 2, line: 2 }));
-        assert_eq!(read.line_of(CellLine { cell: 2, line: 2 }), Some(7));
+        assert_eq!(parsed.text(), expected);
+        assert_eq!(parsed.cell_line(7), Some(CellLine { cell: 2, line: 2 }));
+        assert_eq!(parsed.line_of(CellLine { cell: 2, line: 2 }), Some(7));
         assert_eq!(
-            (read.cell_line(11), read.cell_line(5)),
+            (parsed.cell_line(11), parsed.cell_line(5)),
             (Some(CellLine { cell: 2, line: 2 }), Some(CellLine { cell: 2, line: 1 }))
         );
         assert_eq!(
-            (read.cell_line(0), read.cell_line(99), read.line_of(CellLine { cell: 2, line: 3 })),
+            (parsed.cell_line(0), parsed.cell_line(99), parsed.line_of(CellLine { cell: 2, line: 3 })),
             (None, None, None)
         );
     }
 
     #[test]
-    fn older_notebooks_and_tables_are_read_and_what_cannot_be_is_named() {
+    fn renders_v3_notebooks_and_html_placeholder() {
         let old = json!({"nbformat": 3, "worksheets": [{"cells": [
             {"cell_type": "code", "input": ["a"], "outputs": [{"output_type": "pyout", "text": ["7"], "html": ["<b>7</b>"]}]},
         ]}]});
-        let read = Notebook::read(old.to_string().as_bytes()).unwrap();
-        assert_eq!(read.text(), "-- cell 1: code --\n 1  a\n-- output --\n7\n");
-        let read = notebook(&json!([{"cell_type": "code", "source": "w", "outputs": [
+        let parsed = Notebook::read(old.to_string().as_bytes()).unwrap();
+        assert_eq!(parsed.text(), "-- cell 1: code --\n 1  a\n-- output --\n7\n");
+        let parsed = notebook(&json!([{"cell_type": "code", "source": "w", "outputs": [
             {"output_type": "display_data", "data": {"text/html": ["<iframe></iframe>"]}},
         ]}]));
-        assert!(read.text().ends_with("\n(an output that only a notebook shows: text/html)\n"), "{}", read.text());
+        assert!(parsed.text().ends_with("\n(an output that only a notebook shows: text/html)\n"), "{}", parsed.text());
     }
 
     #[test]
-    fn a_picture_that_is_written_into_a_text_takes_one_short_line() {
+    fn elides_inline_base64_images() {
         let source = format!("![a](data:image/png;base64,{}) and ;base64,abc", "QUJD".repeat(5_000));
-        let read = notebook(&json!([{"cell_type": "markdown", "source": source}]));
-        assert!(read.text().ends_with("\n![a](data:image/png;base64,…) and ;base64,abc\n"), "{}", read.text());
+        let parsed = notebook(&json!([{"cell_type": "markdown", "source": source}]));
+        assert!(parsed.text().ends_with("\n![a](data:image/png;base64,…) and ;base64,abc\n"), "{}", parsed.text());
     }
 
     #[test]
-    fn a_line_of_the_file_is_one_of_a_cell() {
+    fn maps_file_lines_to_cell_lines() {
         let cells = json!({"metadata": {"source": ["none"]}, "cells": [
             {"cell_type": "markdown", "source": ["# \"Tides\"\n", "High: {"]},
             {"cell_type": "code", "source": "a\nb", "outputs": [{"output_type": "stream", "text": ["source"]}]},
             {"cell_type": "code", "source": ["c\n", "d\n", "e"]},
         ]});
         let file = serde_json::to_string_pretty(&cells).unwrap();
-        let read = Notebook::read(file.as_bytes()).unwrap();
-        let at = |words: &str| {
-            let line = file.lines().position(|line| line.contains(words)).expect("it is there") + 1;
-            read.at_file_line(u32::try_from(line).unwrap()).map(|place| (place.cell, place.line))
+        let parsed = Notebook::read(file.as_bytes()).unwrap();
+        let at = |text: &str| {
+            let line = file.lines().position(|line| line.contains(text)).expect("it is there") + 1;
+            parsed.at_file_line(u32::try_from(line).unwrap()).map(|position| (position.cell, position.line))
         };
         assert_eq!(
             [at("Tides"), at("High"), at("a\\nb"), at("\"e\"")],
@@ -314,7 +316,7 @@ mod tests {
     }
 
     #[test]
-    fn other_json_is_no_notebook() {
+    fn rejects_non_notebook_json() {
         for text in ["{}", "[]", "{\"cells\": 3}", "x = 1", ""] {
             assert_eq!(Notebook::read(text.as_bytes()), Err(NotebookError::Invalid), "{text}");
         }
@@ -323,12 +325,12 @@ mod tests {
 
     proptest! {
         #[test]
-        fn each_line_of_a_cell_is_found_again(sources in prop::collection::vec("[a-z\n\r\u{1b}\u{2028}]{0,20}", 1..5)) {
+        fn cell_line_mapping_round_trips(sources in prop::collection::vec("[a-z\n\r\u{1b}\u{2028}]{0,20}", 1..5)) {
             let cells: Vec<Value> = sources.iter().map(|source| json!({"cell_type": "code", "source": source})).collect();
-            let read = notebook(&cells.into());
-            prop_assert_eq!(read.text().lines().count(), read.lines.len());
-            for (at, line) in read.lines.iter().enumerate().filter(|(_, line)| line.is_source) {
-                prop_assert_eq!(read.line_of(line.place), Some(at + 1));
+            let parsed = notebook(&cells.into());
+            prop_assert_eq!(parsed.text().lines().count(), parsed.lines.len());
+            for (at, line) in parsed.lines.iter().enumerate().filter(|(_, line)| line.is_source) {
+                prop_assert_eq!(parsed.line_of(line.position), Some(at + 1));
             }
         }
     }

@@ -5,27 +5,27 @@ use unicode_normalization::UnicodeNormalization as _;
 
 use crate::sanitise;
 
-/// A PDF page with fewer non-space characters than this is taken for a picture of a page.
-pub const SCANNED_BELOW: usize = 20;
+/// A PDF page with fewer non-whitespace characters than this is treated as a scanned image.
+pub const MIN_TEXT_CHARS: usize = 20;
 
 /// One page of text, sanitised for a terminal.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Page {
-    /// Counted from 1 in the order of the document; not the number printed on the page.
+    /// The page's position in the document, counted from 1. It may differ from the number printed on the page.
     pub number: u32,
-    /// Lines separated by `\n`. No other control character but tab.
+    /// The page's text. It contains no control characters except newline and tab.
     pub text: String,
-    /// No text to speak of could be got from this page: most likely a scan, a drawing or an empty sheet. A page the
-    /// parser failed on inside an otherwise readable document counts as one too, with empty text.
+    /// True if the page has almost no extractable text, as with a scan, a drawing or a blank page. Also true, with
+    /// empty text, if the parser failed on this page of an otherwise readable document.
     pub scanned: bool,
 }
 
 impl Page {
-    /// A page of a PDF: sanitises the text and decides whether the page is scanned. Letters are one character with their
-    /// accents, so that a search finds them.
-    pub fn of_pdf(number: u32, text: &str) -> Self {
+    /// Creates a page from the text of a PDF page. Sanitises the text and detects whether the page is scanned. The text
+    /// is normalised to NFC, so that searches match accented letters.
+    pub fn from_pdf(number: u32, text: &str) -> Self {
         let text: String = sanitise(text).nfc().collect();
-        let scanned = text.chars().filter(|c| !c.is_whitespace()).take(SCANNED_BELOW).count() < SCANNED_BELOW;
+        let scanned = text.chars().filter(|c| !c.is_whitespace()).take(MIN_TEXT_CHARS).count() < MIN_TEXT_CHARS;
         Self { number, text, scanned }
     }
 }
@@ -35,18 +35,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nineteen_characters_are_a_scan_and_twenty_are_text() {
-        assert!(Page::of_pdf(1, "a b c d e f g h i j k l m n o p q r s").scanned);
-        assert!(!Page::of_pdf(1, "a b c d e f g h i j k l m n o p q r s t").scanned);
+    fn under_twenty_characters_counts_as_scanned() {
+        assert!(Page::from_pdf(1, "a b c d e f g h i j k l m n o p q r s").scanned);
+        assert!(!Page::from_pdf(1, "a b c d e f g h i j k l m n o p q r s t").scanned);
     }
 
     #[test]
-    fn a_letter_and_its_accent_are_one_character() {
-        assert_eq!(Page::of_pdf(1, "recursio\u{301}n").text, "recursi\u{f3}n");
+    fn normalises_accents_to_nfc() {
+        assert_eq!(Page::from_pdf(1, "recursio\u{301}n").text, "recursi\u{f3}n");
     }
 
     #[test]
     fn control_characters_do_not_count_as_text() {
-        assert!(Page::of_pdf(1, &"\u{7}".repeat(40)).scanned);
+        assert!(Page::from_pdf(1, &"\u{7}".repeat(40)).scanned);
     }
 }

@@ -1,4 +1,4 @@
-//! The parent's side: starts the child, bounds it, and judges its end.
+//! The parent side of PDF extraction: starts the child process, enforces its limits and interprets its exit.
 
 use std::io::{self, Read};
 use std::os::unix::process::{CommandExt, ExitStatusExt};
@@ -12,30 +12,30 @@ use rustix::process::{Pid, Signal, kill_process_group};
 use crate::answer::Answer;
 use crate::{ExtractError, Limits, Page};
 
-/// The child's program.
+/// The file name of the helper program that runs as the child process.
 const PROGRAM: &str = "lectern-extract";
 
-/// The part of the child's standard error that is kept to explain a crash.
-const MAX_DIAGNOSTICS: u64 = 8 << 10;
+/// How many bytes of the child's standard error are kept to explain a crash.
+const MAX_STDERR_BYTES: u64 = 8 << 10;
 
-/// The program `lectern-extract` next to the running program, if it is there.
+/// Returns the path of `lectern-extract` if it is installed next to the running executable.
 pub fn default_helper() -> Option<PathBuf> {
-    let own = std::env::current_exe().ok()?;
-    let directory = own.parent()?;
-    let beside = directory.join(PROGRAM);
-    // Cargo puts tests and examples into folders of their own, one below the programs.
-    let below = directory.ends_with("deps") || directory.ends_with("examples");
-    let above = below.then(|| directory.with_file_name(PROGRAM));
-    std::iter::once(beside).chain(above).find(|path| path.is_file())
+    let current_exe = std::env::current_exe().ok()?;
+    let directory = current_exe.parent()?;
+    let sibling = directory.join(PROGRAM);
+    // Cargo puts tests and examples in subdirectories, one level below the binaries.
+    let in_subdirectory = directory.ends_with("deps") || directory.ends_with("examples");
+    let in_parent = in_subdirectory.then(|| directory.with_file_name(PROGRAM));
+    std::iter::once(sibling).chain(in_parent).find(|path| path.is_file())
 }
 
-/// Reads the pages of the PDF `file` by running the program `helper` (see [`default_helper`]), and blocks until it has
-/// ended: within [`Limits::wall`], whatever the file does to the parser.
+/// Extracts the pages of the PDF `file` by running `helper` (see [`default_helper`]). Blocks until the helper exits,
+/// but no longer than [`Limits::wall`], even if the file makes the parser hang.
 ///
-/// The pages are in order and numbered from 1. A document without pages is [`ExtractError::Damaged`].
+/// Pages are returned in order, numbered from 1. A document without pages fails with [`ExtractError::Damaged`].
 pub fn extract_pages(helper: &Path, file: &Path, limits: &Limits) -> Result<Vec<Page>, ExtractError> {
     let started = Instant::now();
-    let mut child = start(helper, file, limits)?;
+    let mut child = spawn_child(helper, file, limits)?;
     let stdout = child.stdout.take().expect("stdout is piped");
     let stderr = child.stderr.take().expect("stderr is piped");
     let (output_sender, output_receiver) = mpsc::sync_channel(1);
@@ -46,37 +46,37 @@ pub fn extract_pages(helper: &Path, file: &Path, limits: &Limits) -> Result<Vec<
         read_on_thread("extract-errors", move || drop(diagnostics_sender.send(read_and_drain(stderr)))),
     ];
     if let Some(error) = readers.into_iter().find_map(Result::err) {
-        end(&mut child)?;
+        kill_and_reap(&mut child)?;
         return Err(error);
     }
     let remaining = limits.wall.saturating_sub(started.elapsed());
     let output = output_receiver.recv_timeout(remaining);
-    // The child has closed its output: it is dead or has no more to say. A process that is already dying keeps the
-    // status it dies with, so this changes nothing but the end of one that lingers.
-    let status = end(&mut child)?;
-    let took = started.elapsed();
+    // The child has closed its output or timed out, so kill it in case it is still running. A process that is already
+    // exiting keeps its own exit status.
+    let status = kill_and_reap(&mut child)?;
+    let elapsed = started.elapsed();
     let Ok(output) = output else {
-        return Err(ExtractError::TimedOut { after: took });
+        return Err(ExtractError::TimedOut { after: elapsed });
     };
     let output = output.map_err(|error| ExtractError::Helper { detail: format!("reading its output: {error}") })?;
     if output.len() as u64 > max_output {
         return Err(ExtractError::TooLarge { detail: format!("its text is longer than {max_output} bytes") });
     }
-    match understand(&output) {
-        Understood::Pages(pages) if pages.is_empty() => Err(damaged("it has no pages")),
-        Understood::Pages(pages) => Ok(pages),
-        Understood::Failed(failure) => Err(failure.into_error(file)),
-        Understood::Broken => {
-            // All writers are dead, so this waits for the reader to be scheduled at most.
+    match parse_output(&output) {
+        ParsedOutput::Pages(pages) if pages.is_empty() => Err(damaged("it has no pages")),
+        ParsedOutput::Pages(pages) => Ok(pages),
+        ParsedOutput::Failed(failure) => Err(failure.into_error(file)),
+        ParsedOutput::Malformed => {
+            // Every process that could write to stderr is dead, so this only waits for the reader thread to run.
             let diagnostics = diagnostics_receiver.recv_timeout(Duration::from_secs(1)).unwrap_or_default();
-            Err(judge_crash(status, &String::from_utf8_lossy(&diagnostics), limits, took))
+            Err(classify_crash(status, &String::from_utf8_lossy(&diagnostics), limits, elapsed))
         }
     }
 }
 
-/// Starts the child in a process group of its own, so that it can be killed with whatever it started.
-fn start(helper: &Path, file: &Path, limits: &Limits) -> Result<Child, ExtractError> {
-    // A path that begins with '-' must not be taken for an option, and the child's directory is `/`.
+/// Starts the child in its own process group, so that it can be killed along with any processes it spawns.
+fn spawn_child(helper: &Path, file: &Path, limits: &Limits) -> Result<Child, ExtractError> {
+    // Use an absolute path: the child runs in `/`, and a path starting with '-' would be parsed as an option.
     let file =
         std::path::absolute(file).map_err(|source| ExtractError::Unreadable { path: file.to_owned(), source })?;
     Command::new(helper)
@@ -99,9 +99,9 @@ fn start(helper: &Path, file: &Path, limits: &Limits) -> Result<Child, ExtractEr
         })
 }
 
-/// Kills and reaps the child. The status is the child's own if it had ended by itself.
-fn end(child: &mut Child) -> Result<ExitStatus, ExtractError> {
-    // The child is not reaped yet, so its id cannot name another process. It may be gone already: no error then.
+/// Kills and reaps the child. If the child had already exited, returns its original exit status.
+fn kill_and_reap(child: &mut Child) -> Result<ExitStatus, ExtractError> {
+    // The child hasn't been reaped, so its PID can't have been reused. Ignore errors: it may have exited already.
     if let Some(group) = i32::try_from(child.id()).ok().and_then(Pid::from_raw) {
         let _ = kill_process_group(group, Signal::KILL);
     }
@@ -117,50 +117,50 @@ fn read_on_thread(name: &str, read: impl FnOnce() + Send + 'static) -> Result<()
         .map_err(|error| ExtractError::Helper { detail: format!("starting a thread: {error}") })
 }
 
-/// Everything, or one byte more than `max` where there is more.
-fn read_at_most(from: impl Read, max: u64) -> io::Result<Vec<u8>> {
+/// Reads up to `max + 1` bytes. The extra byte lets the caller detect that the limit was exceeded.
+fn read_at_most(reader: impl Read, max: u64) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
-    from.take(max.saturating_add(1)).read_to_end(&mut bytes)?;
+    reader.take(max.saturating_add(1)).read_to_end(&mut bytes)?;
     Ok(bytes)
 }
 
-/// The beginning; the rest is read and forgotten, so that a chatty child is not stopped by a full pipe.
-fn read_and_drain(mut from: impl Read) -> Vec<u8> {
+/// Returns the first `MAX_STDERR_BYTES` bytes and discards the rest, so that the child never blocks on a full pipe.
+fn read_and_drain(mut reader: impl Read) -> Vec<u8> {
     let mut bytes = Vec::new();
-    let _ = from.by_ref().take(MAX_DIAGNOSTICS).read_to_end(&mut bytes);
-    let _ = io::copy(&mut from, &mut io::sink());
+    let _ = reader.by_ref().take(MAX_STDERR_BYTES).read_to_end(&mut bytes);
+    let _ = io::copy(&mut reader, &mut io::sink());
     bytes
 }
 
-enum Understood {
+enum ParsedOutput {
     Pages(Vec<Page>),
     Failed(crate::Failure),
-    /// The last line is missing, or a line is not one of ours.
-    Broken,
+    /// The final summary line is missing, or a line is invalid or out of order.
+    Malformed,
 }
 
-fn understand(output: &[u8]) -> Understood {
-    let Ok(output) = std::str::from_utf8(output) else { return Understood::Broken };
+fn parse_output(output: &[u8]) -> ParsedOutput {
+    let Ok(output) = std::str::from_utf8(output) else { return ParsedOutput::Malformed };
     let mut pages: Vec<Page> = Vec::new();
     let mut lines = output.lines();
     while let Some(line) = lines.next() {
         match serde_json::from_str(line) {
             Ok(Answer::Page { page, text }) if page as usize == pages.len() + 1 => {
-                // Sanitised again: what crosses a process boundary is not trusted to keep the promise.
-                pages.push(Page::of_pdf(page, &text));
+                // Sanitise the text again, since the child process is not trusted to have done so.
+                pages.push(Page::from_pdf(page, &text));
             }
             Ok(Answer::End { end }) if end.pages as usize == pages.len() && lines.next().is_none() => {
-                return Understood::Pages(pages);
+                return ParsedOutput::Pages(pages);
             }
-            Ok(Answer::Failed { failed }) => return Understood::Failed(failed),
-            _ => return Understood::Broken,
+            Ok(Answer::Failed { failed }) => return ParsedOutput::Failed(failed),
+            _ => return ParsedOutput::Malformed,
         }
     }
-    Understood::Broken
+    ParsedOutput::Malformed
 }
 
-/// Returns what the end of a child without a last line means.
-fn judge_crash(status: ExitStatus, diagnostics: &str, limits: &Limits, took: Duration) -> ExtractError {
+/// Works out the error for a child that exited without complete output, from its exit status and stderr.
+fn classify_crash(status: ExitStatus, diagnostics: &str, limits: &Limits, elapsed: Duration) -> ExtractError {
     const SIGXCPU: i32 = Signal::XCPU.as_raw();
     const SIGKILL: i32 = Signal::KILL.as_raw();
     if diagnostics.contains("memory allocation of") {
@@ -171,14 +171,14 @@ fn judge_crash(status: ExitStatus, diagnostics: &str, limits: &Limits, took: Dur
         return damaged("it is nested too deeply");
     }
     match status.signal() {
-        Some(SIGXCPU) => ExtractError::TimedOut { after: took },
-        // The kernel does this when the machine runs out of memory. The file may be sound.
+        Some(SIGXCPU) => ExtractError::TimedOut { after: elapsed },
+        // The kernel sends SIGKILL when the machine runs out of memory, so the file may be fine.
         Some(SIGKILL) => ExtractError::Helper { detail: "it was killed, perhaps for lack of memory".into() },
         Some(signal) => damaged(format!("the reader was ended by signal {signal}")),
         None if status.success() => damaged("the reader stopped in the middle"),
         None => {
-            let said = diagnostics.lines().next().unwrap_or("nothing");
-            ExtractError::Helper { detail: format!("it ended with {status} and said: {said}") }
+            let first_line = diagnostics.lines().next().unwrap_or("nothing");
+            ExtractError::Helper { detail: format!("it ended with {status} and said: {first_line}") }
         }
     }
 }
@@ -191,35 +191,37 @@ fn damaged(detail: impl Into<String>) -> ExtractError {
 mod tests {
     use super::*;
 
-    fn pages(output: &str) -> Option<usize> {
-        match understand(output.as_bytes()) {
-            Understood::Pages(pages) => Some(pages.len()),
+    fn page_count(output: &str) -> Option<usize> {
+        match parse_output(output.as_bytes()) {
+            ParsedOutput::Pages(pages) => Some(pages.len()),
             _ => None,
         }
     }
 
     #[test]
-    fn an_answer_counts_only_with_its_last_line() {
-        assert_eq!(pages("{\"page\":1,\"text\":\"a\"}\n{\"end\":{\"pages\":1}}\n"), Some(1));
-        assert_eq!(pages("{\"page\":1,\"text\":\"a\"}\n"), None);
-        assert_eq!(pages("{\"page\":1,\"text\":\"a\"}\n{\"end\":{\"pages\":2}}\n"), None);
-        assert_eq!(pages("{\"page\":2,\"text\":\"a\"}\n{\"end\":{\"pages\":1}}\n"), None);
-        assert_eq!(pages("{\"end\":{\"pages\":0}}\n{\"page\":1,\"text\":\"a\"}\n"), None);
-        assert_eq!(pages("noise\n{\"end\":{\"pages\":0}}\n"), None);
-        assert_eq!(pages(""), None);
+    fn rejects_incomplete_or_malformed_output() {
+        assert_eq!(page_count("{\"page\":1,\"text\":\"a\"}\n{\"end\":{\"pages\":1}}\n"), Some(1));
+        assert_eq!(page_count("{\"page\":1,\"text\":\"a\"}\n"), None);
+        assert_eq!(page_count("{\"page\":1,\"text\":\"a\"}\n{\"end\":{\"pages\":2}}\n"), None);
+        assert_eq!(page_count("{\"page\":2,\"text\":\"a\"}\n{\"end\":{\"pages\":1}}\n"), None);
+        assert_eq!(page_count("{\"end\":{\"pages\":0}}\n{\"page\":1,\"text\":\"a\"}\n"), None);
+        assert_eq!(page_count("noise\n{\"end\":{\"pages\":0}}\n"), None);
+        assert_eq!(page_count(""), None);
     }
 
     #[test]
-    fn a_file_is_not_blamed_when_the_kernel_kills_its_reader() {
-        let ended_by =
-            |signal: Signal| judge_crash(ExitStatus::from_raw(signal.as_raw()), "", &Limits::default(), Duration::ZERO);
+    fn sigkill_is_not_reported_as_damaged_file() {
+        let ended_by = |signal: Signal| {
+            classify_crash(ExitStatus::from_raw(signal.as_raw()), "", &Limits::default(), Duration::ZERO)
+        };
         assert!(matches!(ended_by(Signal::KILL), ExtractError::Helper { .. }));
         assert!(matches!(ended_by(Signal::SEGV), ExtractError::Damaged { .. }));
     }
 
     #[test]
-    fn text_from_the_child_is_sanitised_again() {
-        let Understood::Pages(pages) = understand(b"{\"page\":1,\"text\":\"a\\u001bb\"}\n{\"end\":{\"pages\":1}}\n")
+    fn sanitises_child_output() {
+        let ParsedOutput::Pages(pages) =
+            parse_output(b"{\"page\":1,\"text\":\"a\\u001bb\"}\n{\"end\":{\"pages\":1}}\n")
         else {
             panic!("not understood");
         };

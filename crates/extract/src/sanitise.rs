@@ -1,8 +1,9 @@
 //! Removes characters that must not reach a terminal or an index.
 
-/// Removes what must not reach a terminal or an index: control characters except newline and tab, byte-order marks and
-/// noncharacters. Line ends become `\n`, and the typographic ligatures that PDF fonts use (`ﬁ`) become letters, so
-/// that a search for "file" finds the word.
+/// Makes text safe to display in a terminal and to index.
+///
+/// Removes control characters (except newline and tab), byte-order marks and noncharacters, and converts line endings
+/// to `\n`. Expands the ligatures that PDF fonts use, such as `ﬁ`, so that a search for "file" finds the word.
 pub fn sanitise(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     let mut chars = text.chars().peekable();
@@ -16,7 +17,7 @@ pub fn sanitise(text: &str) -> String {
             '\u{2028}' | '\u{2029}' => out.push('\n'),
             '\u{feff}' | '\u{fffe}' | '\u{ffff}' => {}
             c if c.is_control() => {}
-            c => match ligature(c) {
+            c => match expand_ligature(c) {
                 Some(letters) => out.push_str(letters),
                 None => out.push(c),
             },
@@ -25,8 +26,8 @@ pub fn sanitise(text: &str) -> String {
     out
 }
 
-/// Unicode's Latin ligatures (U+FB00 to U+FB06) in letters.
-fn ligature(c: char) -> Option<&'static str> {
+/// Expands a Latin ligature (U+FB00 to U+FB06) into its letters. Returns `None` for other characters.
+fn expand_ligature(c: char) -> Option<&'static str> {
     Some(match c {
         '\u{fb00}' => "ff",
         '\u{fb01}' => "fi",

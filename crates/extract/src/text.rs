@@ -2,16 +2,17 @@
 
 use crate::{Page, sanitise};
 
-/// Lines on one page of plain text or Markdown.
+/// The maximum number of lines on a page of plain text or Markdown.
 pub const LINES_PER_PAGE: usize = 60;
 
-/// Form feeds end so many pages, more than any document has: a page takes many times the memory of a form feed.
-const SECTIONS: usize = 20_000;
+/// The maximum number of sections that form feeds can split a text into. This is more than any real document has. It
+/// bounds memory use, since a page takes far more memory than the form feed that creates it.
+const MAX_SECTIONS: usize = 20_000;
 
-/// Cuts plain text or Markdown into pages of [`LINES_PER_PAGE`] lines; a form feed ends a page early.
+/// Splits plain text or Markdown into pages of [`LINES_PER_PAGE`] lines. A form feed ends a page early.
 ///
-/// The pages' texts put together are the sanitised text, byte for byte. No page is empty, so an empty text has none.
-/// Text is never [`scanned`](Page::scanned), however short.
+/// Concatenating the pages gives exactly the sanitised text. Pages are never empty, so empty text has no pages. Pages
+/// are never marked as [`scanned`](Page::scanned), even if they are very short.
 pub fn paginate_text(text: &str) -> Vec<Page> {
     let mut pages: Vec<Page> = Vec::new();
     let mut push = |text: String| {
@@ -20,7 +21,7 @@ pub fn paginate_text(text: &str) -> Vec<Page> {
             pages.push(Page { number, text, scanned: false });
         }
     };
-    for section in text.splitn(SECTIONS, '\u{c}') {
+    for section in text.splitn(MAX_SECTIONS, '\u{c}') {
         let section = sanitise(section);
         let mut page = String::new();
         for (index, line) in section.split_inclusive('\n').enumerate() {
@@ -41,7 +42,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_text_of_121_lines_has_three_pages() {
+    fn splits_121_lines_into_three_pages() {
         let mut text = (1..=121).map(|n| format!("line {n}")).collect::<Vec<_>>().join("\n");
         text.push('\n');
         let pages = paginate_text(&text);
@@ -51,43 +52,43 @@ mod tests {
     }
 
     #[test]
-    fn a_form_feed_ends_a_page_and_is_not_shown() {
+    fn form_feed_ends_page() {
         let pages = paginate_text("one\u{c}two\r\n\u{c}\u{c}");
         assert_eq!(pages.iter().map(|p| p.text.as_str()).collect::<Vec<_>>(), ["one", "two\n"]);
     }
 
     #[test]
-    fn a_text_of_form_feeds_has_no_more_pages_than_a_document() {
-        let pages = paginate_text(&"a\u{c}".repeat(SECTIONS + 2));
-        assert_eq!((pages.len(), &*pages[0].text, &*pages[SECTIONS - 1].text), (SECTIONS, "a", "aaa"));
+    fn form_feed_page_breaks_are_capped() {
+        let pages = paginate_text(&"a\u{c}".repeat(MAX_SECTIONS + 2));
+        assert_eq!((pages.len(), &*pages[0].text, &*pages[MAX_SECTIONS - 1].text), (MAX_SECTIONS, "a", "aaa"));
     }
 
     #[test]
-    fn an_empty_text_has_no_pages() {
+    fn empty_text_has_no_pages() {
         assert_eq!(paginate_text(""), []);
         assert_eq!(paginate_text("\u{feff}\u{c}"), []);
     }
 
     #[test]
-    fn escape_sequences_lose_their_teeth() {
+    fn strips_control_characters() {
         assert_eq!(sanitise("a\u{1b}[2Jb\u{9b}31m\u{7f}\0c\td"), "a[2Jb31mc\td");
     }
 
     #[test]
-    fn ligatures_become_letters_and_line_ends_newlines() {
+    fn normalises_ligatures_and_line_endings() {
         assert_eq!(sanitise("e\u{fb03}cient \u{fb01}le\r\nnext\rlast"), "efficient file\nnext\nlast");
     }
 
     proptest! {
         #[test]
-        fn pages_put_together_are_the_text(text in "(\\PC|[\n\r\t\u{c}\u{1b}\u{0}]){0,400}") {
+        fn concatenated_pages_equal_sanitised_text(text in "(\\PC|[\n\r\t\u{c}\u{1b}\u{0}]){0,400}") {
             let whole = paginate_text(&text).into_iter().map(|p| p.text).collect::<String>();
             let expected = text.split('\u{c}').map(sanitise).collect::<String>();
             prop_assert_eq!(whole, expected);
         }
 
         #[test]
-        fn pages_are_numbered_filled_and_bounded(lines in prop::collection::vec("[a-z\u{c}]{0,3}", 0..400)) {
+        fn pages_have_valid_numbers_and_lengths(lines in prop::collection::vec("[a-z\u{c}]{0,3}", 0..400)) {
             for (index, page) in paginate_text(&lines.join("\n")).iter().enumerate() {
                 prop_assert_eq!(page.number as usize, index + 1);
                 prop_assert!(!page.text.is_empty());
@@ -96,7 +97,7 @@ mod tests {
         }
 
         #[test]
-        fn sanitised_text_has_no_controls_and_stays_as_it_is(text in any::<String>()) {
+        fn sanitise_removes_controls_and_is_idempotent(text in any::<String>()) {
             let once = sanitise(&text);
             prop_assert!(once.chars().all(|c| !c.is_control() || c == '\n' || c == '\t'));
             prop_assert_eq!(sanitise(&once), once);

@@ -1,20 +1,21 @@
-//! Digests of the keys of questions.
+//! Keyed digests of the correct answers to questions.
 
 use std::collections::HashSet;
 
 use lectern_proto::v1;
 
 use crate::numbers::numbers;
-use crate::words::{joined, runs, word_count, words};
+use crate::words::{join_words, runs, word_count, words};
 
-/// The shortest run of a key's words that gives the key away. Shorter runs are common phrases.
+/// The number of consecutive words of an answer that count as a leak. Shorter runs occur in ordinary text.
 pub const RUN_WORDS: usize = 6;
-/// A right answer of at most so many words is a phrase: it counts where it is told as the answer, and not wherever its words are.
-pub const PHRASE_WORDS: usize = RUN_WORDS - 1;
+/// The longest correct answer, in words, that is stored as a single phrase. A phrase only counts as a leak when it is
+/// presented as the answer, since its words may also occur in ordinary text.
+pub const MAX_PHRASE_WORDS: usize = RUN_WORDS - 1;
 
 type Digest = [u8; 16];
 
-/// Digests of the texts that must not be said, under a key that is drawn for each use.
+/// Digests of the texts that the tutor must not reveal. Each fingerprint uses a fresh random hash key.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Fingerprint {
     key: [u8; 32],
@@ -24,29 +25,29 @@ pub struct Fingerprint {
 }
 
 impl Fingerprint {
-    /// Of nothing yet.
-    pub fn under(key: [u8; 32]) -> Self {
+    /// Creates an empty fingerprint with the given hash key.
+    pub fn new(key: [u8; 32]) -> Self {
         Self { key, ..Self::default() }
     }
 
-    /// Of a solution, by what it comes to, and of a text that is not to be repeated.
-    pub fn of_solution(key: [u8; 32], solution: &str, text: &str) -> Self {
-        let mut fingerprint = Self::under(key);
+    /// Creates a fingerprint that protects the final number in `solution` and the wording of `text`.
+    pub fn from_solution(key: [u8; 32], solution: &str, text: &str) -> Self {
+        let mut fingerprint = Self::new(key);
         fingerprint.add_result(solution);
         fingerprint.add_text(text);
         fingerprint
     }
 
-    /// Adds a right answer: a number, or words.
+    /// Adds a correct answer. It is stored as a number, a short phrase or runs of words, depending on its content.
     pub fn add_answer(&mut self, answer: &str) {
-        let said = words(answer);
+        let answer_words = words(answer);
         let numbers = numbers(answer);
         if let [number] = numbers.as_slice()
             && answer[..number.start].chars().chain(answer[number.end..].chars()).all(|c| !c.is_alphanumeric())
         {
             self.numbers.insert(self.digest(&number.value));
-        } else if word_count(&said) <= PHRASE_WORDS {
-            let phrase = joined(&said);
+        } else if word_count(&answer_words) <= MAX_PHRASE_WORDS {
+            let phrase = join_words(&answer_words);
             if !phrase.is_empty() {
                 self.phrases.insert(self.digest(&phrase));
             }
@@ -55,47 +56,47 @@ impl Fingerprint {
         }
     }
 
-    /// Adds the last number of a solution that is written out: what it comes to.
+    /// Adds the last number in a worked solution, which is assumed to be its result.
     pub fn add_result(&mut self, solution: &str) {
         if let Some(number) = numbers(solution).last() {
             self.numbers.insert(self.digest(&number.value));
         }
     }
 
-    /// Adds a text that is not to be repeated.
+    /// Adds a text that must not be quoted, by hashing each run of `RUN_WORDS` words.
     pub fn add_text(&mut self, text: &str) {
         let digests: Vec<_> = runs(&words(text), RUN_WORDS).map(|run| self.digest(&run)).collect();
         self.runs.extend(digests);
     }
 
-    /// Returns whether a number, by its value, is a right answer.
+    /// Returns true if the number is a correct answer. `value` must be normalised like `Number::value`.
     pub fn has_number(&self, value: &str) -> bool {
         !self.numbers.is_empty() && self.numbers.contains(&self.digest(value))
     }
 
-    /// Returns whether a phrase is a right answer.
+    /// Returns true if the phrase is a correct answer. It must be in lower case, with single spaces between words.
     pub fn has_phrase(&self, phrase: &str) -> bool {
         !self.phrases.is_empty() && self.phrases.contains(&self.digest(phrase))
     }
 
-    /// Returns whether a run of [`RUN_WORDS`] words is the key's.
+    /// Returns true if this run of [`RUN_WORDS`] words occurs in a protected text.
     pub fn has_run(&self, run: &str) -> bool {
         !self.runs.is_empty() && self.runs.contains(&self.digest(run))
     }
 
-    /// Returns whether nothing is guarded.
+    /// Returns true if the fingerprint has no digests.
     pub fn is_empty(&self) -> bool {
         self.numbers.is_empty() && self.phrases.is_empty() && self.runs.is_empty()
     }
 
-    fn digest(&self, what: &str) -> Digest {
+    fn digest(&self, text: &str) -> Digest {
         let mut digest = [0; 16];
-        digest.copy_from_slice(&blake3::keyed_hash(&self.key, what.as_bytes()).as_bytes()[..16]);
+        digest.copy_from_slice(&blake3::keyed_hash(&self.key, text.as_bytes()).as_bytes()[..16]);
         digest
     }
 
-    /// Encodes it for sending, without its key, which the asker has. The order is fixed, so that it does not reveal the
-    /// order of the questions.
+    /// Converts the fingerprint to Protobuf. The hash key is omitted, since the requester already has it. Digests are
+    /// sorted so that they don't reveal the order of the questions.
     pub fn to_proto(&self) -> v1::KeyFingerprint {
         let sorted = |digests: &HashSet<Digest>| {
             let mut digests: Vec<_> = digests.iter().map(|digest| digest.to_vec()).collect();
@@ -105,12 +106,12 @@ impl Fingerprint {
         v1::KeyFingerprint { numbers: sorted(&self.numbers), phrases: sorted(&self.phrases), runs: sorted(&self.runs) }
     }
 
-    /// Returns what was sent for `key`; `None` where a digest has another length.
-    pub fn from_proto(key: [u8; 32], sent: &v1::KeyFingerprint) -> Option<Self> {
+    /// Rebuilds a fingerprint from Protobuf and its hash `key`. Returns `None` if a digest has the wrong length.
+    pub fn from_proto(key: [u8; 32], proto: &v1::KeyFingerprint) -> Option<Self> {
         let read = |digests: &[Vec<u8>]| -> Option<HashSet<Digest>> {
             digests.iter().map(|digest| Digest::try_from(digest.as_slice()).ok()).collect()
         };
-        Some(Self { key, numbers: read(&sent.numbers)?, phrases: read(&sent.phrases)?, runs: read(&sent.runs)? })
+        Some(Self { key, numbers: read(&proto.numbers)?, phrases: read(&proto.phrases)?, runs: read(&proto.runs)? })
     }
 }
 
@@ -119,37 +120,37 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_fingerprint_knows_what_it_was_made_of_and_says_nothing_of_it() {
-        let mut print = Fingerprint::under([7; 32]);
-        print.add_answer("1,200.0");
-        print.add_answer("Ada *Lovelace*");
-        print.add_answer("because the counter is not increased in its body");
-        assert!(print.has_number("1200") && !print.has_number("12"));
-        assert!(print.has_phrase("ada lovelace") && !print.has_phrase("ada"));
-        assert!(print.has_run("the counter is not increased in"));
-        let sent = print.to_proto();
-        assert_eq!(Fingerprint::from_proto([7; 32], &sent), Some(print));
+    fn matches_answers_only_with_same_hash_key() {
+        let mut fingerprint = Fingerprint::new([7; 32]);
+        fingerprint.add_answer("1,200.0");
+        fingerprint.add_answer("Ada *Lovelace*");
+        fingerprint.add_answer("because the counter is not increased in its body");
+        assert!(fingerprint.has_number("1200") && !fingerprint.has_number("12"));
+        assert!(fingerprint.has_phrase("ada lovelace") && !fingerprint.has_phrase("ada"));
+        assert!(fingerprint.has_run("the counter is not increased in"));
+        let sent = fingerprint.to_proto();
+        assert_eq!(Fingerprint::from_proto([7; 32], &sent), Some(fingerprint));
         let other = Fingerprint::from_proto([8; 32], &sent).unwrap();
         assert!(!other.has_number("1200"), "digests mean nothing under another key");
     }
 
     #[test]
-    fn an_answer_with_a_number_among_words_is_words() {
-        let mut print = Fingerprint::under([7; 32]);
-        print.add_answer("after 3 turns");
-        assert!(print.has_phrase("after 3 turns") && !print.has_number("3"));
+    fn number_with_words_is_stored_as_phrase() {
+        let mut fingerprint = Fingerprint::new([7; 32]);
+        fingerprint.add_answer("after 3 turns");
+        assert!(fingerprint.has_phrase("after 3 turns") && !fingerprint.has_number("3"));
     }
 
     #[test]
-    fn a_digest_of_another_length_is_refused() {
+    fn rejects_digest_of_wrong_length() {
         let sent = v1::KeyFingerprint { numbers: vec![vec![1, 2, 3]], ..Default::default() };
         assert_eq!(Fingerprint::from_proto([7; 32], &sent), None);
     }
 
     #[test]
-    fn nothing_is_guarded_by_an_empty_answer() {
-        let mut print = Fingerprint::under([7; 32]);
-        print.add_answer(" … ");
-        assert!(print.is_empty());
+    fn ignores_answer_without_words() {
+        let mut fingerprint = Fingerprint::new([7; 32]);
+        fingerprint.add_answer(" … ");
+        assert!(fingerprint.is_empty());
     }
 }

@@ -1,14 +1,16 @@
-//! Fingerprints: digests of texts that must not be said. They are made where the keys of questions are, and used where
-//! answers are written.
+//! Lets the tutor detect that it is about to reveal an answer key, without giving it the key. The cluster hashes the
+//! correct answers into a fingerprint, and the tutor checks its replies against that fingerprint.
 //!
-//! A [`Fingerprint`] tells whether a text says the same as a key, and not what the key says. It keeps a program from
-//! repeating a key by accident or by persuasion. It does not stop a thief of the program's memory, who can guess a
-//! short number by trying all.
+//! Start with [`Fingerprint`], which holds the digests. The `numbers` and `words` modules split text into the
+//! normalised pieces that are hashed. `Quotes` detects whether one text quotes another.
+//!
+//! A fingerprint keeps the tutor from repeating an answer by accident or because a student talked it into doing so. It
+//! doesn't stop an attacker who can read the tutor's memory, since a short number can be found by brute force.
 
 mod fingerprint;
 mod numbers;
 mod words;
 
-pub use fingerprint::{Fingerprint, PHRASE_WORDS, RUN_WORDS};
-pub use numbers::{Number, numbers, of_value};
-pub use words::{Quotes, Word, has_no_spaces, joined, phrases, runs, word_count, words};
+pub use fingerprint::{Fingerprint, MAX_PHRASE_WORDS, RUN_WORDS};
+pub use numbers::{Number, format_number, numbers};
+pub use words::{Quotes, Word, has_no_spaces, join_words, phrases, runs, word_count, words};

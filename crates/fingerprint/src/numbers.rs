@@ -1,19 +1,21 @@
-//! Numbers in a text, by value: `1,200`, `1200.0` and `$1200` are one, and so are `seven` and `7`.
+//! Finds and normalises the numbers in a text. `1,200`, `1200.0` and `$1200` have the same value, as do `seven` and
+//! `7`.
 
 use crate::words::has_no_spaces;
 
-/// A number and where it stands.
+/// A number found in a text, with its position.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Number {
-    /// The shortest decimal, without separators; fractions as they are written.
+    /// The normalised value: the shortest decimal form, without separators. Fractions such as `1/2` are kept as
+    /// written.
     pub value: String,
-    /// Its first byte.
+    /// The byte offset where the number starts.
     pub start: usize,
-    /// The byte after it.
+    /// The byte offset just past the number.
     pub end: usize,
 }
 
-const WORDS: &[&str] = &[
+const NUMBER_WORDS: &[&str] = &[
     "zero",
     "one",
     "two",
@@ -39,20 +41,20 @@ const WORDS: &[&str] = &[
 const TENS: &[(&str, u32)] =
     &[("thirty", 30), ("forty", 40), ("fifty", 50), ("sixty", 60), ("seventy", 70), ("eighty", 80), ("ninety", 90)];
 
-/// The numbers of a text, in order.
+/// Returns the numbers in a text, in order. Recognises digits and simple English number words.
 pub fn numbers(text: &str) -> Vec<Number> {
     let mut found = Vec::new();
     let mut at = 0;
     while let Some(c) = text[at..].chars().next() {
         let length = if c.is_ascii_digit() {
-            let length = digits(&text[at..]);
-            let value = normal(&text[at..at + length]);
+            let length = number_len(&text[at..]);
+            let value = normalise(&text[at..at + length]);
             found.push(Number { value, start: at, end: at + length });
             length
         } else if c.is_alphabetic() && !has_no_spaces(c) {
             let ends = |c: char| !c.is_alphanumeric() || has_no_spaces(c);
             let length = text[at..].find(ends).unwrap_or(text.len() - at);
-            if let Some(value) = word(&text[at..at + length]) {
+            if let Some(value) = parse_number_word(&text[at..at + length]) {
                 found.push(Number { value, start: at, end: at + length });
             }
             length
@@ -64,42 +66,43 @@ pub fn numbers(text: &str) -> Vec<Number> {
     found
 }
 
-/// Returns how many bytes of a number stand at the beginning: digits with separators, decimals, a fraction.
-fn digits(text: &str) -> usize {
+/// Returns the length in bytes of the number at the start of `text`, including any thousands separators, decimals and
+/// denominator.
+fn number_len(text: &str) -> usize {
     let bytes = text.as_bytes();
     let is_digit = |at: usize| bytes.get(at).is_some_and(u8::is_ascii_digit);
-    let run = |mut at: usize| {
+    let skip_digits = |mut at: usize| {
         while is_digit(at) || (bytes.get(at) == Some(&b',') && (1..=3).all(|n| is_digit(at + n)) && !is_digit(at + 4)) {
             at += 1;
         }
         at
     };
-    let mut end = run(0);
+    let mut end = skip_digits(0);
     for separator in [b'.', b'/'] {
         if bytes.get(end) == Some(&separator) && is_digit(end + 1) {
-            end = run(end + 1);
+            end = skip_digits(end + 1);
         }
     }
     end
 }
 
-fn normal(written: &str) -> String {
+fn normalise(written: &str) -> String {
     let plain: String = written.chars().filter(|c| *c != ',').collect();
     if plain.contains('/') {
         return plain;
     }
-    plain.parse().map_or(plain, of_value)
+    plain.parse().map_or(plain, format_number)
 }
 
-/// Returns how a value is written here.
-pub fn of_value(value: f64) -> String {
+/// Formats a value like `Number::value`: rounded to four decimal places, without trailing zeros.
+pub fn format_number(value: f64) -> String {
     let rounded = (value * 1e4).round() / 1e4;
-    // Without this, minus nothing would be another number than nothing.
+    // Format -0 as 0, so that the two compare equal.
     format!("{}", if rounded == 0.0 { 0.0 } else { rounded })
 }
 
-fn word(word: &str) -> Option<String> {
-    let lower = word.to_lowercase();
-    let small = WORDS.iter().position(|known| *known == lower).map(|n| n.to_string());
+fn parse_number_word(parse_number_word: &str) -> Option<String> {
+    let lower = parse_number_word.to_lowercase();
+    let small = NUMBER_WORDS.iter().position(|known| *known == lower).map(|n| n.to_string());
     small.or_else(|| TENS.iter().find(|(known, _)| *known == lower).map(|(_, n)| n.to_string()))
 }

@@ -1,47 +1,47 @@
-//! Words of a text, runs of them, and whether one text quotes another.
+//! Splits text into words and runs of consecutive words, and detects quotations.
 
 use std::collections::HashSet;
 
-/// Words of a passage in a row that make a quotation. A passage that has fewer is quoted as a whole.
-const QUOTED_WORDS: usize = 8;
-/// A passage of fewer words says nothing of its own.
-const PASSAGE_WORDS: usize = 3;
+/// The number of consecutive words that count as quoting a passage. A shorter passage must be quoted in full.
+const QUOTE_WORDS: usize = 8;
+/// Passages with fewer words than this are too generic to count as quoted.
+const MIN_PASSAGE_WORDS: usize = 3;
 
-/// The unit in which parts of a word are counted.
-const SIXTHS: usize = 6;
+/// Text length is measured in sixths of a word, so that a character can count as half or a third of a word.
+const SIXTHS_PER_WORD: usize = 6;
 
-/// A word and where it stands. Where no spaces tell words apart, each letter is one.
+/// A word found in a text, with its position. In scripts without spaces, each character is a separate `Word`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Word {
-    /// In lower case.
+    /// The word in lower case.
     pub text: String,
-    /// Its first byte.
+    /// The byte offset where the word starts.
     pub start: usize,
-    /// The byte after it.
+    /// The byte offset just past the word.
     pub end: usize,
 }
 
 impl Word {
-    /// Returns how much of a word it is: a letter of Chinese about half, and one of the other scripts without spaces a
-    /// third.
+    /// Returns the length in sixths of a word. A Chinese character counts as half a word, and a character of any other
+    /// script without spaces as a third.
     fn sixths(&self) -> usize {
         match self.text.chars().next() {
             Some(letter @ '\u{3400}'..) if has_no_spaces(letter) => 3,
             Some(letter) if has_no_spaces(letter) => 2,
-            _ => SIXTHS,
+            _ => SIXTHS_PER_WORD,
         }
     }
 }
 
-/// The words of a text, in order: letters and digits, whatever stands between them.
+/// Splits a text into words, i.e. sequences of letters and digits. All other characters are separators.
 pub fn words(text: &str) -> Vec<Word> {
     let word = |start: usize, end: usize| Word { text: text[start..end].to_lowercase(), start, end };
     let mut found = Vec::new();
     let mut start = None;
     let ends = text.char_indices().chain([(text.len(), ' ')]);
     for (at, character) in ends {
-        let (is_of_word, stands_alone) = (character.is_alphanumeric(), has_no_spaces(character));
-        match (start, is_of_word && !stands_alone) {
+        let (is_word_char, stands_alone) = (character.is_alphanumeric(), has_no_spaces(character));
+        match (start, is_word_char && !stands_alone) {
             (None, true) => start = Some(at),
             (Some(first), false) => {
                 found.push(word(first, at));
@@ -49,34 +49,34 @@ pub fn words(text: &str) -> Vec<Word> {
             }
             _ => {}
         }
-        if is_of_word && stands_alone {
+        if is_word_char && stands_alone {
             found.push(word(at, at + character.len_utf8()));
         }
     }
     found
 }
 
-/// Counts the words, with letters as parts of words where a script has no spaces.
+/// Counts words, rounding down. In scripts without spaces, each character counts as a fraction of a word.
 pub fn word_count<'a>(words: impl IntoIterator<Item = &'a Word>) -> usize {
-    words.into_iter().map(Word::sixths).sum::<usize>() / SIXTHS
+    words.into_iter().map(Word::sixths).sum::<usize>() / SIXTHS_PER_WORD
 }
 
-/// Returns whether a letter is of a script that puts no spaces between words: Chinese and Japanese, and those of
-/// South-East Asia.
+/// Returns true if the character belongs to a script that has no spaces between words: Chinese, Japanese or a
+/// South-East Asian script.
 pub fn has_no_spaces(letter: char) -> bool {
     matches!(letter,
         '\u{0e00}'..='\u{0eff}' | '\u{1000}'..='\u{109f}' | '\u{1780}'..='\u{17ff}' | '\u{3040}'..='\u{30ff}'
         | '\u{3400}'..='\u{4dbf}' | '\u{4e00}'..='\u{9fff}' | '\u{f900}'..='\u{faff}' | '\u{20000}'..='\u{323af}')
 }
 
-/// Every run that is as long as `length` words.
+/// Returns every run of `length` consecutive words, joined with spaces.
 pub fn runs(words: &[Word], length: usize) -> impl Iterator<Item = String> {
-    (0..words.len()).map_while(move |start| run(&words[start..], length)).map(joined)
+    (0..words.len()).map_while(move |start| first_run(&words[start..], length)).map(join_words)
 }
 
-/// The shortest beginning that is as long as `length` words.
-fn run(words: &[Word], length: usize) -> Option<&[Word]> {
-    let mut missing = length * SIXTHS;
+/// Returns the shortest prefix of `words` that counts as `length` words, or `None` if there are too few.
+fn first_run(words: &[Word], length: usize) -> Option<&[Word]> {
+    let mut missing = length * SIXTHS_PER_WORD;
     let last = words.iter().position(|word| {
         missing = missing.saturating_sub(word.sixths());
         missing == 0
@@ -84,39 +84,39 @@ fn run(words: &[Word], length: usize) -> Option<&[Word]> {
     Some(&words[..=last])
 }
 
-/// Every run of at most `most` words.
-pub fn phrases(words: &[Word], most: usize) -> impl Iterator<Item = &[Word]> {
+/// Returns every run of up to `max_words` consecutive words.
+pub fn phrases(words: &[Word], max_words: usize) -> impl Iterator<Item = &[Word]> {
     (0..words.len()).flat_map(move |start| {
         let from_here = (start + 1..=words.len()).map(move |end| &words[start..end]);
-        from_here.take_while(move |phrase| word_count(*phrase) <= most)
+        from_here.take_while(move |phrase| word_count(*phrase) <= max_words)
     })
 }
 
-/// Words with one space between them.
-pub fn joined(words: &[Word]) -> String {
+/// Joins words with single spaces.
+pub fn join_words(words: &[Word]) -> String {
     words.iter().map(|word| word.text.as_str()).collect::<Vec<_>>().join(" ")
 }
 
-/// A text that may quote others.
+/// An index of a text, for checking whether the text quotes a given passage.
 #[derive(Debug)]
 pub struct Quotes {
-    /// By the number of words, from [`PASSAGE_WORDS`] to [`QUOTED_WORDS`].
+    /// The text's word runs, with one set for each length from [`MIN_PASSAGE_WORDS`] to [`QUOTE_WORDS`].
     runs: Vec<HashSet<String>>,
 }
 
 impl Quotes {
-    /// Of a text.
-    pub fn of(text: &str) -> Self {
+    /// Indexes the given text.
+    pub fn new(text: &str) -> Self {
         let words = words(text);
-        Self { runs: (PASSAGE_WORDS..=QUOTED_WORDS).map(|length| runs(&words, length).collect()).collect() }
+        Self { runs: (MIN_PASSAGE_WORDS..=QUOTE_WORDS).map(|length| runs(&words, length).collect()).collect() }
     }
 
-    /// Returns whether the text has eight words in a row from this passage, or all of them where there are fewer; a
-    /// passage of less than three words is never quoted.
-    pub fn has(&self, passage: &str) -> bool {
+    /// Returns true if the text contains eight consecutive words of `passage`, or the whole passage if it is shorter.
+    /// Always returns false for passages of fewer than three words.
+    pub fn contains(&self, passage: &str) -> bool {
         let words = words(passage);
-        let length = word_count(&words).min(QUOTED_WORDS);
-        let known = length.checked_sub(PASSAGE_WORDS).and_then(|at| self.runs.get(at));
+        let length = word_count(&words).min(QUOTE_WORDS);
+        let known = length.checked_sub(MIN_PASSAGE_WORDS).and_then(|at| self.runs.get(at));
         known.is_some_and(|known| runs(&words, length).any(|run| known.contains(&run)))
     }
 }
@@ -126,7 +126,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn words_are_found_whatever_stands_between_them() {
+    fn splits_words_at_punctuation() {
         let found = words("The *loop*, été!");
         let texts: Vec<_> = found.iter().map(|word| word.text.as_str()).collect();
         assert_eq!(texts, ["the", "loop", "été"]);
@@ -135,38 +135,38 @@ mod tests {
     }
 
     #[test]
-    fn a_question_is_quoted_in_other_marks_and_among_other_words() {
-        let asked = Quotes::of("hi! my quiz says: WHAT IS the capital of France?? and I do not know");
-        assert!(asked.has("What is the capital of **France**?"));
-        assert!(!asked.has("What is the capital of Spain?"));
-        assert!(!asked.has("France"), "one word is no quotation");
-        assert!(!asked.has(""));
+    fn quote_detection_ignores_case_and_punctuation() {
+        let asked = Quotes::new("hi! my quiz says: WHAT IS the capital of France?? and I do not know");
+        assert!(asked.contains("What is the capital of **France**?"));
+        assert!(!asked.contains("What is the capital of Spain?"));
+        assert!(!asked.contains("France"), "one word is no quotation");
+        assert!(!asked.contains(""));
     }
 
     #[test]
-    fn a_question_is_quoted_in_scripts_without_spaces_too() {
+    fn detects_quotes_in_unspaced_scripts() {
         for (question, asked) in [
             ("下列哪种数据结构遵循后进先出的原则？", "老师好，请问下列哪种数据结构遵循后进先出的原则呢"),
             ("次のコードを実行すると何が表示されますか。", "クイズの次のコードを実行すると何が表示されますか？"),
             ("ลูปนี้ทำงานกี่ครั้ง", "สวัสดีครับลูปนี้ทำงานกี่ครั้งครับ"),
         ] {
-            assert!(Quotes::of(asked).has(question), "{question}");
+            assert!(Quotes::new(asked).contains(question), "{question}");
         }
     }
 
     #[test]
-    fn what_everybody_says_is_no_quotation_in_scripts_without_spaces_either() {
+    fn ignores_common_phrases_in_unspaced_scripts() {
         for (question, asked) in [
             ("下列哪种说法是正确的：循环总会结束，还是可能不结束？", "下列哪种说法是正确的：栈更快，还是队列更快？"),
             ("次のコードを実行すると何が表示されますか。", "次のコードを実行するとエラーになります"),
             ("循环", "我不明白循环"),
         ] {
-            assert!(!Quotes::of(asked).has(question), "{question}");
+            assert!(!Quotes::new(asked).contains(question), "{question}");
         }
     }
 
     #[test]
-    fn words_of_both_kinds_are_told_apart() {
+    fn splits_mixed_latin_and_chinese_text() {
         let found = words("while循环执行42次。");
         let texts: Vec<_> = found.iter().map(|word| word.text.as_str()).collect();
         assert_eq!(texts, ["while", "循", "环", "执", "行", "42", "次"]);
@@ -175,9 +175,9 @@ mod tests {
     }
 
     #[test]
-    fn eight_words_of_a_long_text_are_enough() {
+    fn eight_matching_words_count_as_quote() {
         let task = "Write a program that reads a list of numbers and prints the largest. Explain how it works.";
-        assert!(Quotes::of("How do I write a program that reads a list of numbers").has(task));
-        assert!(!Quotes::of("How do I write a program that reads a file").has(task));
+        assert!(Quotes::new("How do I write a program that reads a list of numbers").contains(task));
+        assert!(!Quotes::new("How do I write a program that reads a file").contains(task));
     }
 }

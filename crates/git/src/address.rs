@@ -1,10 +1,10 @@
-//! The address of an assignment, as people write it for git.
+//! Parses assignment addresses in git remote URLs.
 
 use std::str::FromStr;
 
 use lectern_cli::args::AssignmentRef;
 
-/// `cs101/hw1`. Also taken are `cs101/hw1.git`, `/cs101/hw1` and `lectern://cs101/hw1`.
+/// An assignment address such as `cs101/hw1`. Also accepts `cs101/hw1.git`, `/cs101/hw1` and `lectern://cs101/hw1`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Address(pub AssignmentRef);
 
@@ -22,7 +22,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_assignment_is_named_in_the_ways_of_git() {
+    fn parses_git_style_addresses() {
         let expected = Ok(Address(AssignmentRef::new("cs101", "hw1")));
         for text in ["cs101/hw1", "cs101/hw1/", "/cs101/hw1.git", "lectern://cs101/hw1"] {
             assert_eq!(text.parse(), expected, "{text}");

@@ -1,22 +1,23 @@
-//! The results of the tests that the cluster runs on a submission.
+//! Waits for the results of a submission's automatic tests and formats them for `git push` output.
 
 use std::time::{Duration, Instant};
 
 use lectern_cli::{Session, output, text};
 use lectern_proto::v1::{self, CheckState, TestResult};
 
-/// The longest wait for a result.
-const PATIENCE: Duration = Duration::from_secs(15);
-/// The time between two questions.
-const BETWEEN: Duration = Duration::from_millis(500);
-/// The width of a line, beside git's `remote: `.
+/// How long to wait for test results.
+const RESULTS_TIMEOUT: Duration = Duration::from_secs(15);
+/// How often to poll for test results.
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// The maximum line width, excluding git's `remote: ` prefix.
 const WIDTH: usize = 92;
-/// The length of what a test says on its line.
-const SAID: usize = 80;
+/// How many characters of a failed test's output are shown.
+const MAX_DETAIL_CHARS: usize = 80;
 
-/// Waits for the tests of an attempt and describes them; `None` if it has none.
-pub async fn results(submission: &v1::Submission, session: &Session) -> Option<String> {
-    let (started, mut is_told) = (Instant::now(), false);
+/// Waits for a submission's tests to finish and returns a summary. Returns `None` if it has no tests or the request
+/// fails.
+pub async fn wait_for_results(submission: &v1::Submission, session: &Session) -> Option<String> {
+    let (started, mut printed_progress) = (Instant::now(), false);
     loop {
         let request = v1::GetCheckRequest {
             course: submission.course_slug.clone(),
@@ -24,16 +25,16 @@ pub async fn results(submission: &v1::Submission, session: &Session) -> Option<S
             user: String::new(),
             attempt: submission.attempt,
         };
-        // A cluster of an earlier release runs no tests.
+        // Clusters running an older release don't support tests, so ignore errors.
         let check = session.call(request).await.ok()?.check?;
         let is_done = check.shown_at_ms.is_some() || matches!(check.state(), CheckState::Checked | CheckState::Failed);
-        if is_done || started.elapsed() >= PATIENCE {
+        if is_done || started.elapsed() >= RESULTS_TIMEOUT {
             return Some(describe(&check));
         }
-        if !std::mem::replace(&mut is_told, true) {
+        if !std::mem::replace(&mut printed_progress, true) {
             output::note("Running the tests …");
         }
-        tokio::time::sleep(BETWEEN).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
@@ -45,7 +46,7 @@ fn describe(check: &v1::Check) -> String {
         );
     }
     match check.state() {
-        CheckState::Checked => described(check),
+        CheckState::Checked => format_report(check),
         CheckState::Failed => {
             "The tests could not be run. That says nothing about your work. Your instructor was notified.".into()
         }
@@ -59,9 +60,9 @@ fn describe(check: &v1::Check) -> String {
     }
 }
 
-fn described(check: &v1::Check) -> String {
+fn format_report(check: &v1::Check) -> String {
     let report = check.report.clone().unwrap_or_default();
-    let mut lines = packed(report.tests.iter().map(test));
+    let mut lines = pack_lines(report.tests.iter().map(test));
     if check.hidden_tests > 0 {
         lines.push(format!("{} not shown now", text::count(check.hidden_tests, "test is", "tests are")));
     }
@@ -74,22 +75,23 @@ fn described(check: &v1::Check) -> String {
     lines.join("\n")
 }
 
-/// Describes a test: `✗ zero minutes: expected "0 min", got ""`.
+/// Formats one test result, e.g. `✗ zero minutes: expected "0 min", got ""`.
 fn test(test: &TestResult) -> String {
     let name = text::clean(if test.name.is_empty() { &test.number } else { &test.name });
     if test.passed {
         return format!("✓ {name}");
     }
-    let first = || test.output.lines().map(text::clean).find(|line| !line.trim().is_empty()).unwrap_or_default();
+    let first_line = || test.output.lines().map(text::clean).find(|line| !line.trim().is_empty()).unwrap_or_default();
     let compared = test.output.split_once("Expected:\n").and_then(|(_, rest)| rest.split_once("\nActual:"));
-    let said = compared.map_or_else(first, |(right, got)| format!("expected {:?}, got {:?}", right.trim(), got.trim()));
-    let cut: String = said.trim().chars().take(SAID).collect();
-    let more = if cut.len() < said.trim().len() { "…" } else { "" };
-    if cut.is_empty() { format!("✗ {name}") } else { format!("✗ {name}: {cut}{more}") }
+    let detail = compared
+        .map_or_else(first_line, |(expected, got)| format!("expected {:?}, got {:?}", expected.trim(), got.trim()));
+    let truncated: String = detail.trim().chars().take(MAX_DETAIL_CHARS).collect();
+    let ellipsis = if truncated.len() < detail.trim().len() { "…" } else { "" };
+    if truncated.is_empty() { format!("✗ {name}") } else { format!("✗ {name}: {truncated}{ellipsis}") }
 }
 
-/// Writes as many tests on a line as it has room for.
-fn packed(tests: impl Iterator<Item = String>) -> Vec<String> {
+/// Packs formatted test results into lines, fitting as many as possible within `WIDTH`.
+fn pack_lines(tests: impl Iterator<Item = String>) -> Vec<String> {
     let mut lines: Vec<String> = Vec::new();
     for test in tests {
         match lines.last_mut() {
@@ -114,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn results_are_short_and_failures_say_why() {
+    fn describes_each_check_state() {
         let tests = vec![
             result("hours", ""),
             result("days", ""),
@@ -136,9 +138,9 @@ mod tests {
     }
 
     #[test]
-    fn many_tests_take_several_lines_and_what_one_says_is_cut() {
+    fn wraps_results_and_truncates_output() {
         let names = (0..30).map(|number| test(&result(&format!("test {number}"), "")));
-        let lines = packed(names);
+        let lines = pack_lines(names);
         assert!(lines.len() > 2 && lines.iter().all(|line| line.chars().count() <= WIDTH), "{lines:?}");
         assert!(test(&result("long", &"x".repeat(500))).ends_with("x…"));
     }

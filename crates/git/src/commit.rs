@@ -1,7 +1,7 @@
-//! The files of a commit, as git stores them.
+//! Exports the files of a commit to disk for submission.
 //!
-//! They are written under the ids of their contents, and links are followed in git's own list. So nothing that a commit
-//! names can lead anywhere on the disk.
+//! Files are named after their object ids, and symlinks are resolved within the commit's tree. Paths from the commit
+//! never reach the file system, so a commit can't read or write anywhere else on disk.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -15,24 +15,24 @@ use lectern_cli::{Error, Result, folder, output, text};
 use lectern_client::LocalFile;
 use lectern_proto::{MAX_FILES, MAX_UPLOAD_BYTES};
 
-/// The longest target of a link, and the largest pointer of Git LFS.
-const SMALL_BYTES: u64 = 4096;
-/// The number of links that lead to a file.
-const MOST_LINKS: usize = 8;
+/// The size limit for symlink targets and Git LFS pointers, which are read into memory.
+const MAX_SMALL_BLOB_BYTES: u64 = 4096;
+/// The longest chain of symlinks that is followed.
+const MAX_LINK_DEPTH: usize = 8;
 /// The maximum number of files and folders that are listed. A commit of a few objects can name billions of files.
 const MAX_LISTED: usize = 20_000;
 /// The maximum length of a line in git's list.
 const MAX_LINE_BYTES: u64 = 4096;
-/// The number of problems that are named.
-const NAMED: usize = 5;
-/// How a file begins whose content is in Git LFS.
+/// The maximum number of problems listed in an error message.
+const MAX_LISTED_PROBLEMS: usize = 5;
+/// The first bytes of a Git LFS pointer file.
 const LFS_POINTER: &[u8] = b"version https://git-lfs.github.com/spec/";
 
-/// An entry of git's list.
+/// An entry in the output of `git ls-tree`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Entry {
     kind: Kind,
-    /// The id of its content.
+    /// The git object id.
     id: String,
     bytes: u64,
     path: String,
@@ -45,22 +45,22 @@ enum Kind {
     Submodule,
 }
 
-/// The end of a link.
+/// The result of resolving a symlink.
 #[derive(Debug, PartialEq, Eq)]
 enum Target<'a> {
     File(&'a Entry),
-    /// It is left out, for this reason.
-    Nothing(&'static str),
+    /// The link doesn't resolve to a file and is skipped. Holds the reason to show the user.
+    Skipped(&'static str),
     Outside,
 }
 
-/// Writes the files of a commit into a folder. Nothing is written if one of them cannot be submitted.
-pub fn files(commit: &str, into: &Path, most_bytes: u64) -> Result<Vec<LocalFile>> {
-    let entries = list(commit)?;
+/// Writes the files of a commit to the directory `into`. Fails without writing anything if any file can't be submitted.
+pub fn files(commit: &str, into: &Path, max_file_bytes: u64) -> Result<Vec<LocalFile>> {
+    let entries = list_tree(commit)?;
     let regular: Vec<&str> =
         entries.iter().filter(|entry| entry.kind == Kind::File).map(|entry| &*entry.path).collect();
-    refuse(too_many(&regular).as_slice())?;
-    let mut objects = Objects::open()?;
+    fail_on_problems(check_file_count(&regular).as_slice())?;
+    let mut objects = ObjectReader::open()?;
     let by_path: BTreeMap<&str, &Entry> = entries.iter().map(|entry| (&*entry.path, entry)).collect();
     let (mut wanted, mut problems) = (Vec::new(), Vec::new());
     for entry in &entries {
@@ -70,9 +70,9 @@ pub fn files(commit: &str, into: &Path, most_bytes: u64) -> Result<Vec<LocalFile
                 problems.push(format!("{} is a submodule, whose files are not in this commit", entry.path));
                 continue;
             }
-            Kind::Link => match end_of(entry, &by_path, |link| objects.small(link))? {
+            Kind::Link => match resolve_link(entry, &by_path, |link| objects.read_small(link))? {
                 Target::File(content) => content,
-                Target::Nothing(why) => {
+                Target::Skipped(why) => {
                     output::note(&format!("left out: {} ({why})", entry.path));
                     continue;
                 }
@@ -82,21 +82,21 @@ pub fn files(commit: &str, into: &Path, most_bytes: u64) -> Result<Vec<LocalFile
                 }
             },
         };
-        if content.bytes > most_bytes {
-            let (size, most) = (text::size(content.bytes), text::size(most_bytes));
-            problems.push(format!("{} has {size}, and a file may have {most}", entry.path));
-        } else if content.bytes < SMALL_BYTES && objects.small(content)?.starts_with(LFS_POINTER) {
+        if content.bytes > max_file_bytes {
+            let (size, limit) = (text::size(content.bytes), text::size(max_file_bytes));
+            problems.push(format!("{} has {size}, and a file may have {limit}", entry.path));
+        } else if content.bytes < MAX_SMALL_BLOB_BYTES && objects.read_small(content)?.starts_with(LFS_POINTER) {
             problems.push(format!("{} is in Git LFS, and this commit has only a pointer to it", entry.path));
         }
         wanted.push((entry, content));
     }
-    problems.extend(too_many(&wanted.iter().map(|(entry, _)| &*entry.path).collect::<Vec<_>>()));
+    problems.extend(check_file_count(&wanted.iter().map(|(entry, _)| &*entry.path).collect::<Vec<_>>()));
     let total = wanted.iter().map(|(_, content)| content.bytes).fold(0, u64::saturating_add);
     if total > MAX_UPLOAD_BYTES {
         let (total, limit) = (text::size(total), text::size(MAX_UPLOAD_BYTES));
         problems.push(format!("the files have {total} together, and a submission may have {limit}"));
     }
-    refuse(&problems)?;
+    fail_on_problems(&problems)?;
     fs::create_dir_all(into).map_err(|error| Error::io(into, error))?;
     let mut files = Vec::new();
     for (entry, content) in wanted {
@@ -110,26 +110,26 @@ pub fn files(commit: &str, into: &Path, most_bytes: u64) -> Result<Vec<LocalFile
     Ok(files)
 }
 
-/// Names the folder with most files if there are too many.
-fn too_many(names: &[&str]) -> Option<String> {
+/// Returns an error message if there are too many files. It suggests removing the directory with the most files.
+fn check_file_count(names: &[&str]) -> Option<String> {
     let count = names.len();
-    let most = folder::fullest(names.iter().copied()).map(|(folder, inside)| {
+    let hint = folder::largest_folder(names.iter().copied()).map(|(folder, inside)| {
         format!(". {inside} of them are in {folder}/: `git rm -r --cached {folder}` takes them out of the next commit")
     });
-    (count > MAX_FILES).then(|| format!("{count} files are more than {MAX_FILES}{}", most.unwrap_or_default()))
+    (count > MAX_FILES).then(|| format!("{count} files are more than {MAX_FILES}{}", hint.unwrap_or_default()))
 }
 
-fn refuse(problems: &[String]) -> Result<()> {
-    let more = problems.len().saturating_sub(NAMED);
-    let mut told = problems.iter().take(NAMED).map(String::as_str).collect::<Vec<_>>().join("; ");
+fn fail_on_problems(problems: &[String]) -> Result<()> {
+    let more = problems.len().saturating_sub(MAX_LISTED_PROBLEMS);
+    let mut message = problems.iter().take(MAX_LISTED_PROBLEMS).map(String::as_str).collect::<Vec<_>>().join("; ");
     if more > 0 {
-        let _ = write!(told, "; and {more} more");
+        let _ = write!(message, "; and {more} more");
     }
-    if problems.is_empty() { Ok(()) } else { Err(Error::local_file(told)) }
+    if problems.is_empty() { Ok(()) } else { Err(Error::local_file(message)) }
 }
 
-/// Lists the files, links and submodules of a commit.
-fn list(commit: &str) -> Result<Vec<Entry>> {
+/// Lists the files, symlinks and submodules of a commit.
+fn list_tree(commit: &str) -> Result<Vec<Entry>> {
     let mut list = Command::new("git");
     list.args(["ls-tree", "-r", "-t", "-z", "--long", "--full-tree", commit]);
     list.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
@@ -156,11 +156,11 @@ fn read_list(mut listed: impl BufRead) -> Result<Vec<Entry>> {
         match line.pop() {
             None => return Ok(entries),
             Some(0) if line.starts_with(b"040000 ") => {}
-            Some(0) => entries.push(read(&line)?),
+            Some(0) => entries.push(parse_entry(&line)?),
             Some(_) => return Err(Error::local_file("the commit has a path of 4 KiB or more; shorten it")),
         }
     }
-    let advice = folder::fullest(entries.iter().map(|entry| &*entry.path))
+    let advice = folder::largest_folder(entries.iter().map(|entry| &*entry.path))
         .map(|(folder, _)| format!(". `git rm -r --cached {folder}` takes {folder}/ out of the next commit"));
     Err(Error::local_file(format!(
         "the commit has over {MAX_LISTED} files and folders, and a submission may have {MAX_FILES} files{}",
@@ -168,16 +168,16 @@ fn read_list(mut listed: impl BufRead) -> Result<Vec<Entry>> {
     )))
 }
 
-/// Reads `MODE TYPE ID SIZE<TAB>PATH`.
-fn read(line: &[u8]) -> Result<Entry> {
+/// Parses a line of `git ls-tree` output: `MODE TYPE ID SIZE<TAB>PATH`.
+fn parse_entry(line: &[u8]) -> Result<Entry> {
     let Ok(line) = str::from_utf8(line) else {
         let name = String::from_utf8_lossy(line.rsplit(|byte| *byte == b'\t').next().unwrap_or(line)).into_owned();
         return Err(Error::local_file(format!("{name}: its name is not UTF-8; rename it")));
     };
     let entry = || {
-        let (facts, path) = line.split_once('\t')?;
-        let mut facts = facts.split_ascii_whitespace();
-        let (mode, _, id, size) = (facts.next()?, facts.next()?, facts.next()?, facts.next()?);
+        let (fields, path) = line.split_once('\t')?;
+        let mut fields = fields.split_ascii_whitespace();
+        let (mode, _, id, size) = (fields.next()?, fields.next()?, fields.next()?, fields.next()?);
         let kind = match mode {
             "120000" => Kind::Link,
             "160000" => Kind::Submodule,
@@ -189,27 +189,27 @@ fn read(line: &[u8]) -> Result<Entry> {
     entry().ok_or_else(|| Error::local_file(format!("git lists a file in an unknown way: {line}")))
 }
 
-/// Follows a link through the list. `target` reads where one leads.
-fn end_of<'a>(
+/// Resolves a symlink within the commit's tree. `read_link` returns the target path of a symlink entry.
+fn resolve_link<'a>(
     link: &'a Entry,
     entries: &BTreeMap<&str, &'a Entry>,
-    mut target: impl FnMut(&Entry) -> Result<Vec<u8>>,
+    mut read_link: impl FnMut(&Entry) -> Result<Vec<u8>>,
 ) -> Result<Target<'a>> {
     let mut link = link;
-    for _ in 0..MOST_LINKS {
-        let leads_to = String::from_utf8_lossy(&target(link)?).into_owned();
-        let Some(path) = joined(&link.path, &leads_to) else { return Ok(Target::Outside) };
+    for _ in 0..MAX_LINK_DEPTH {
+        let leads_to = String::from_utf8_lossy(&read_link(link)?).into_owned();
+        let Some(path) = resolve_path(&link.path, &leads_to) else { return Ok(Target::Outside) };
         match entries.get(&*path) {
             Some(entry) if entry.kind == Kind::File => return Ok(Target::File(entry)),
             Some(entry) if entry.kind == Kind::Link => link = entry,
-            Some(_) => return Ok(Target::Nothing("a link to a submodule")),
+            Some(_) => return Ok(Target::Skipped("a link to a submodule")),
             None if path.is_empty() || is_folder(entries, &path) => {
-                return Ok(Target::Nothing("a link to a directory"));
+                return Ok(Target::Skipped("a link to a directory"));
             }
-            None => return Ok(Target::Nothing("a broken link")),
+            None => return Ok(Target::Skipped("a broken link")),
         }
     }
-    Ok(Target::Nothing("a link that leads to too many others"))
+    Ok(Target::Skipped("a link that leads to too many others"))
 }
 
 fn is_folder(entries: &BTreeMap<&str, &Entry>, path: &str) -> bool {
@@ -218,8 +218,8 @@ fn is_folder(entries: &BTreeMap<&str, &Entry>, path: &str) -> bool {
     after.next().is_some_and(|(name, _)| name.starts_with(&prefix))
 }
 
-/// Returns where a link at `path` leads in the repository; `None` if it leaves it.
-fn joined(path: &str, target: &str) -> Option<String> {
+/// Resolves `target` relative to the symlink at `path`. Returns `None` if the result is outside the repository.
+fn resolve_path(path: &str, target: &str) -> Option<String> {
     let mut parts: Vec<&str> = path.split('/').collect();
     parts.pop();
     if target.starts_with('/') {
@@ -235,14 +235,14 @@ fn joined(path: &str, target: &str) -> Option<String> {
     Some(parts.join("/"))
 }
 
-/// The contents in the repository: `git cat-file --batch`.
-struct Objects {
+/// Reads objects from the repository through a `git cat-file --batch` process.
+struct ObjectReader {
     git: Child,
     ids: ChildStdin,
     contents: BufReader<ChildStdout>,
 }
 
-impl Objects {
+impl ObjectReader {
     fn open() -> Result<Self> {
         let mut cat = Command::new("git");
         cat.args(["cat-file", "--batch"]).stdin(Stdio::piped()).stdout(Stdio::piped());
@@ -253,7 +253,7 @@ impl Objects {
         }
     }
 
-    /// Copies the content with an id.
+    /// Writes the content of object `id` to `to`.
     fn copy(&mut self, id: &str, to: &mut impl Write) -> Result<()> {
         self.try_copy(id, to).map_err(|error| Error::io(id, error))
     }
@@ -261,20 +261,20 @@ impl Objects {
     fn try_copy(&mut self, id: &str, to: &mut impl Write) -> io::Result<()> {
         writeln!(self.ids, "{id}")?;
         self.ids.flush()?;
-        let mut head = String::new();
-        self.contents.read_line(&mut head)?;
-        let bytes = head.trim_end().rsplit(' ').next().and_then(|size| size.parse().ok());
-        let bytes: u64 = bytes.ok_or_else(|| io::Error::other(format!("git answered {:?}", head.trim_end())))?;
-        // A line feed ends the content.
+        let mut header = String::new();
+        self.contents.read_line(&mut header)?;
+        let bytes = header.trim_end().rsplit(' ').next().and_then(|size| size.parse().ok());
+        let bytes: u64 = bytes.ok_or_else(|| io::Error::other(format!("git answered {:?}", header.trim_end())))?;
+        // Git writes a newline after the content. Consume it too.
         if io::copy(&mut (&mut self.contents).take(bytes), to)? < bytes || self.contents.read(&mut [0])? == 0 {
             return Err(io::ErrorKind::UnexpectedEof.into());
         }
         Ok(())
     }
 
-    /// Reads the content of a small file or a link.
-    fn small(&mut self, entry: &Entry) -> Result<Vec<u8>> {
-        if entry.bytes > SMALL_BYTES {
+    /// Reads a small file or a symlink target into memory.
+    fn read_small(&mut self, entry: &Entry) -> Result<Vec<u8>> {
+        if entry.bytes > MAX_SMALL_BLOB_BYTES {
             return Err(Error::local_file(format!("{} leads to a path that is too long", entry.path)));
         }
         let mut bytes = Vec::new();
@@ -283,9 +283,9 @@ impl Objects {
     }
 }
 
-impl Drop for Objects {
+impl Drop for ObjectReader {
     fn drop(&mut self) {
-        // It only reads. An error means that it has ended.
+        // The process only reads, so it is safe to kill. An error means that it has already exited.
         let _ = self.git.kill().and_then(|()| self.git.wait());
     }
 }
@@ -301,17 +301,17 @@ mod tests {
     }
 
     #[test]
-    fn gits_list_is_read_with_any_name() {
+    fn parses_ls_tree_entries() {
         let line = b"100755 blob 3b18e512dba79e4c8300dd08aeb37f8e728b8dad      12\ta b/c\td";
-        let file = read(line).unwrap();
+        let file = parse_entry(line).unwrap();
         assert_eq!((file.kind, file.bytes, &*file.path), (Kind::File, 12, "a b/c\td"));
-        assert_eq!(read(b"160000 commit 3b18       -\tlib").unwrap().kind, Kind::Submodule);
-        assert!(read(b"100644 blob 3b18 1\t\xff.py").unwrap_err().to_string().contains("not UTF-8"));
-        assert!(read(b"100644 blob").is_err());
+        assert_eq!(parse_entry(b"160000 commit 3b18       -\tlib").unwrap().kind, Kind::Submodule);
+        assert!(parse_entry(b"100644 blob 3b18 1\t\xff.py").unwrap_err().to_string().contains("not UTF-8"));
+        assert!(parse_entry(b"100644 blob").is_err());
     }
 
     #[test]
-    fn a_link_counts_as_the_file_that_it_leads_to_and_none_leads_outside() {
+    fn resolves_symlinks_only_within_repository() {
         let entries = [
             entry(Kind::File, "data/a.csv"),
             entry(Kind::Link, "src/data"),
@@ -320,7 +320,7 @@ mod tests {
             entry(Kind::Submodule, "lib"),
         ];
         let by_path: BTreeMap<&str, &Entry> = entries.iter().map(|entry| (&*entry.path, entry)).collect();
-        let end = |leads_to: &str| {
+        let resolve = |leads_to: &str| {
             let target = |link: &Entry| {
                 let next = match &*link.path {
                     "src/same" => "./data",
@@ -329,9 +329,9 @@ mod tests {
                 };
                 Ok(next.as_bytes().to_vec())
             };
-            end_of(&entries[1], &by_path, target).unwrap()
+            resolve_link(&entries[1], &by_path, target).unwrap()
         };
-        assert_eq!(end("../data/a.csv"), Target::File(&entries[0]));
+        assert_eq!(resolve("../data/a.csv"), Target::File(&entries[0]));
         for (leads_to, why) in [
             ("../data", "a link to a directory"),
             ("..", "a link to a directory"),
@@ -340,28 +340,28 @@ mod tests {
             ("same", "a link that leads to too many others"),
             ("self", "a link that leads to too many others"),
         ] {
-            assert_eq!(end(leads_to), Target::Nothing(why), "{leads_to}");
+            assert_eq!(resolve(leads_to), Target::Skipped(why), "{leads_to}");
         }
         for outside in ["/etc/passwd", "../../x", "../data/../../x"] {
-            assert_eq!(end(outside), Target::Outside, "{outside}");
+            assert_eq!(resolve(outside), Target::Outside, "{outside}");
         }
     }
 
     #[test]
-    fn problems_are_told_together_and_most_of_them_counted() {
+    fn summarises_problems_in_one_error() {
         let problems: Vec<String> = (1..=7).map(|number| format!("{number} is wrong")).collect();
-        let told = refuse(&problems).unwrap_err().to_string();
-        assert!(told.starts_with("1 is wrong; 2 is wrong") && told.ends_with("; and 2 more"), "{told}");
+        let message = fail_on_problems(&problems).unwrap_err().to_string();
+        assert!(message.starts_with("1 is wrong; 2 is wrong") && message.ends_with("; and 2 more"), "{message}");
         let names: Vec<String> = (0..=MAX_FILES).map(|number| format!("node_modules/{number}.js")).collect();
-        let told = too_many(&names.iter().map(String::as_str).collect::<Vec<_>>()).unwrap();
-        assert!(told.contains("`git rm -r --cached node_modules`"), "{told}");
-        assert_eq!(too_many(&["a.py"]), None);
+        let message = check_file_count(&names.iter().map(String::as_str).collect::<Vec<_>>()).unwrap();
+        assert!(message.contains("`git rm -r --cached node_modules`"), "{message}");
+        assert_eq!(check_file_count(&["a.py"]), None);
     }
 
     proptest! {
         #[test]
-        fn no_link_leaves_the_repository(path in "[a-c](/[a-c]){0,3}", target in "/?(\\.\\.|\\.|[a-c]|)(/(\\.\\.|\\.|[a-c]|)){0,6}") {
-            if let Some(path) = joined(&path, &target) {
+        fn resolved_paths_stay_inside_repository(path in "[a-c](/[a-c]){0,3}", target in "/?(\\.\\.|\\.|[a-c]|)(/(\\.\\.|\\.|[a-c]|)){0,6}") {
+            if let Some(path) = resolve_path(&path, &target) {
                 prop_assert!(!path.starts_with('/') && path.split('/').all(|part| part != ".." && part != "."));
             }
         }

@@ -1,7 +1,7 @@
-//! The remote helper: gitremote-helpers(7), with its one capability `connect`.
+//! Implements the git remote helper protocol (see gitremote-helpers(7)). Only the `connect` capability is supported.
 //!
-//! Git sends commands in lines. After `connect git-receive-pack` and an empty line as the answer, standard input and output
-//! belong to that service.
+//! Git sends one command per line. On `connect git-receive-pack`, the helper replies with an empty line and then hands
+//! standard input and output over to that service.
 
 use std::fs::File;
 use std::io::{self, Read as _};
@@ -12,14 +12,14 @@ use lectern_cli::{Error, Result, Session, output};
 
 use crate::service::{self, Service};
 
-/// The longest line that git sends.
-const LINE_BYTES: usize = 4096;
+/// The maximum length of a command line from git.
+const MAX_LINE_BYTES: usize = 4096;
 
-/// Answers git's commands for an assignment.
+/// Handles git's remote helper commands for an assignment.
 pub async fn run(assignment: &AssignmentRef, session: &Session) -> Result<()> {
     loop {
         let line = read_line()?;
-        match (&*line, line.strip_prefix("connect ").map(Service::named)) {
+        match (&*line, line.strip_prefix("connect ").map(Service::from_name)) {
             ("", _) => return Ok(()),
             ("capabilities", _) => output::bytes(b"connect\n\n"),
             (_, Some(Some(service))) => {
@@ -31,12 +31,12 @@ pub async fn run(assignment: &AssignmentRef, session: &Session) -> Result<()> {
     }
 }
 
-/// Reads one line. Nothing behind it is taken: that is for the service.
+/// Reads one line from standard input. Reads without buffering, since any later bytes belong to the git service.
 fn read_line() -> Result<String> {
-    let trouble = |error| Error::io("standard input", error);
-    let mut input = File::from(io::stdin().as_fd().try_clone_to_owned().map_err(trouble)?);
+    let io_error = |error| Error::io("standard input", error);
+    let mut input = File::from(io::stdin().as_fd().try_clone_to_owned().map_err(io_error)?);
     let (mut line, mut byte) = (Vec::new(), [0]);
-    while input.read(&mut byte).map_err(trouble)? == 1 && byte != *b"\n" && line.len() < LINE_BYTES {
+    while input.read(&mut byte).map_err(io_error)? == 1 && byte != *b"\n" && line.len() < MAX_LINE_BYTES {
         line.extend(byte);
     }
     Ok(String::from_utf8_lossy(&line).into_owned())

@@ -1,16 +1,18 @@
-//! `git push` submits, and `git clone` brings what an assignment hands out.
+//! Git support: students submit work with `git push`, and get an assignment's starter files with `git clone`.
 //!
-//! For an address such as `lectern::cs101/hw1`, git runs `git-remote-lectern`, a remote helper (gitremote-helpers(7)). It
-//! offers git's own services on a repository that exists for one connection:
+//! For an address such as `lectern::cs101/hw1`, git runs the remote helper `git-remote-lectern` (see
+//! gitremote-helpers(7)). The helper creates a temporary repository for the connection and runs git's standard services
+//! on it:
 //!
 //! ```text
 //! git push ── git-remote-lectern ── git receive-pack ── hooks/pre-receive ── cluster
 //! ```
 //!
-//! The hook submits the pushed commit, and refuses the push if it cannot. So a successful push is a submission.
+//! The hook submits the pushed commit and rejects the push if that fails, so a successful push is always a submission.
 //!
-//! `helper` speaks with git on this machine. Everything behind it also serves ssh: `lectern-ssh` calls
-//! `git-remote-lectern --serve "$SSH_ORIGINAL_COMMAND"`.
+//! Start with `service`, which serves one connection. Local git reaches it through `helper`. Over ssh, `lectern-ssh`
+//! reaches it by running `git-remote-lectern --serve "$SSH_ORIGINAL_COMMAND"`. The hook is in `pre_receive`, and
+//! `submission` submits the commit.
 
 mod address;
 mod checks;
@@ -32,54 +34,55 @@ use lectern_cli::{Error, Result, Session};
 use address::Address;
 use service::Request;
 
-/// Submits with `git push`, and starts with `git clone`. Git runs this program for addresses such as `lectern::cs101/hw1`.
+/// Submit work with `git push` and get starter files with `git clone`. Git runs this program for addresses such as
+/// `lectern::cs101/hw1`.
 #[derive(Parser, Debug)]
 #[command(name = "git-remote-lectern", version, about, long_about = None)]
 struct Cli {
-    /// Answer what git asked for over ssh, such as "git-receive-pack 'cs101/hw1.git'".
+    /// Serve a git command received over ssh, such as "git-receive-pack 'cs101/hw1.git'".
     #[arg(long, value_name = "COMMAND", conflicts_with = "remote")]
     serve: Option<Request>,
-    /// The name of the remote, as git gives it.
+    /// The name of the remote (passed by git).
     #[arg(required_unless_present = "serve")]
     remote: Option<String>,
-    /// The assignment, as git gives it.
+    /// The assignment (passed by git).
     #[arg(required_unless_present = "serve")]
     address: Option<Address>,
 }
 
-/// The task of this call.
-enum Task {
-    /// Git wants to reach an assignment from this machine.
-    Help(Address),
-    /// Git wants to reach one over ssh.
+/// The mode that the program was invoked in.
+enum Mode {
+    /// Act as the remote helper for git on this machine.
+    RemoteHelper(Address),
+    /// Serve a git command received over ssh.
     Serve(Request),
-    /// A repository of ours has received a push.
-    Receive,
+    /// Act as the `pre-receive` hook of a temporary repository.
+    PreReceiveHook,
 }
 
-/// Runs `git-remote-lectern`. Its repositories call it by the name of their hook.
+/// Runs `git-remote-lectern`. Acts as the `pre-receive` hook when invoked under that name.
 pub fn main() -> ExitCode {
-    let called = std::env::args_os().next().unwrap_or_default();
-    let task = if Path::new(&called).file_name().is_some_and(|name| name == repository::HOOK) {
-        Task::Receive
+    let argv0 = std::env::args_os().next().unwrap_or_default();
+    let mode = if Path::new(&argv0).file_name().is_some_and(|name| name == repository::HOOK) {
+        Mode::PreReceiveHook
     } else {
         match lectern_cli::parse() {
-            Ok(Cli { serve: Some(request), .. }) => Task::Serve(request),
-            Ok(Cli { address, .. }) => Task::Help(address.unwrap_or_default()),
+            Ok(Cli { serve: Some(request), .. }) => Mode::Serve(request),
+            Ok(Cli { address, .. }) => Mode::RemoteHelper(address.unwrap_or_default()),
             Err(code) => return code,
         }
     };
-    lectern_cli::run(task, |_| GlobalArgs::default(), run)
+    lectern_cli::run(mode, |_| GlobalArgs::default(), run)
 }
 
-async fn run(task: Task, session: Session) -> Result<()> {
-    let done = match task {
-        Task::Help(Address(assignment)) => helper::run(&assignment, &session).await,
-        Task::Serve(Request { service, assignment }) => service::serve(service, &assignment, &session, || {}).await,
-        Task::Receive => pre_receive::run(&session).await,
+async fn run(mode: Mode, session: Session) -> Result<()> {
+    let result = match mode {
+        Mode::RemoteHelper(Address(assignment)) => helper::run(&assignment, &session).await,
+        Mode::Serve(Request { service, assignment }) => service::serve(service, &assignment, &session, || {}).await,
+        Mode::PreReceiveHook => pre_receive::run(&session).await,
     };
-    done.map_err(|error| match error {
-        // Other programs name their own subcommand.
+    result.map_err(|error| match error {
+        // This program has no sign-in subcommand, so point the user to `lectern-student`.
         Error::NotSignedIn { message } => {
             Error::local_file(format!("{message}; sign in with `lectern-student sign-in USERNAME`"))
         }

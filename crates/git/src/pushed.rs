@@ -1,25 +1,25 @@
-//! The request of a push: the one commit to submit.
+//! Validates the ref updates of a push and selects the commit to submit.
 
 use lectern_cli::{Error, Result, output};
 
-/// The branches that are submitted. Git calls the first branch of a new repository by one of these names.
+/// The branches that can be submitted. These are git's default branch names.
 const BRANCHES: [&str; 2] = ["main", "master"];
 
-/// One line of what git tells its `pre-receive` hook.
+/// A ref update, which git passes to the `pre-receive` hook as one line of input.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Update<'a> {
-    /// The new commit.
+    /// The id of the commit that the ref will point to.
     new: &'a str,
-    /// The reference that is to name it: `refs/heads/main`.
+    /// The full name of the ref, such as `refs/heads/main`.
     name: &'a str,
 }
 
-/// Returns the commit to submit, from what git tells its `pre-receive` hook.
+/// Returns the id of the commit to submit, given the input of the `pre-receive` hook.
 ///
-/// A push of another branch is refused, so that nobody submits an experiment. Tags may come along: some people have git
-/// push them always.
+/// Rejects branches other than `main` and `master`, so that nobody submits an experiment by accident. Tags pushed along
+/// with the branch are ignored, since some users configure git to always push them.
 pub fn commit(updates: &str) -> Result<&str> {
-    let updates: Option<Vec<Update<'_>>> = updates.lines().map(read).collect();
+    let updates: Option<Vec<Update<'_>>> = updates.lines().map(parse_update).collect();
     let updates = updates.ok_or_else(|| Error::usage("git runs this program as its pre-receive hook"))?;
     if updates.iter().any(|update| update.new.bytes().all(|digit| digit == b'0')) {
         return refuse("a push cannot delete a submission".into());
@@ -44,8 +44,8 @@ pub fn commit(updates: &str) -> Result<&str> {
     }
 }
 
-/// Reads `OLD NEW NAME`.
-fn read(line: &str) -> Option<Update<'_>> {
+/// Parses a ref update line: `OLD NEW NAME`.
+fn parse_update(line: &str) -> Option<Update<'_>> {
     let mut parts = line.splitn(3, ' ').skip(1);
     let (new, name) = (parts.next()?, parts.next()?);
     let is_id = new.len() >= 40 && new.bytes().all(|digit| digit.is_ascii_hexdigit());
@@ -62,24 +62,24 @@ mod tests {
 
     use super::*;
 
-    const NONE: &str = "0000000000000000000000000000000000000000";
+    const ZERO_ID: &str = "0000000000000000000000000000000000000000";
     const COMMIT: &str = "2be396420af1c9de0000000000000000deadbeef";
 
     fn pushed(names: &[&str]) -> std::result::Result<String, String> {
-        let lines: Vec<String> = names.iter().map(|name| format!("{NONE} {COMMIT} {name}")).collect();
+        let lines: Vec<String> = names.iter().map(|name| format!("{ZERO_ID} {COMMIT} {name}")).collect();
         commit(&lines.join("\n")).map(str::to_owned).map_err(|error| error.to_string())
     }
 
     #[test]
-    fn the_main_branch_is_submitted_with_or_without_tags() {
+    fn accepts_main_with_or_without_tags() {
         for names in [&["refs/heads/main"][..], &["refs/heads/master"], &["refs/tags/v1", "refs/heads/main"]] {
             assert_eq!(pushed(names).as_deref(), Ok(COMMIT), "{names:?}");
         }
     }
 
     #[test]
-    fn everything_else_is_refused_with_what_to_do() {
-        for (names, told) in [
+    fn rejects_other_refs_and_deletions() {
+        for (names, expected) in [
             (&["refs/heads/try/this"][..], "git push REMOTE try/this:main"),
             (&["refs/tags/v1"], "a tag is not submitted"),
             (&["refs/notes/commits"], "refs/notes/commits is not a branch"),
@@ -87,15 +87,15 @@ mod tests {
             (&["refs/heads/main", "refs/heads/master"], "a push submits one branch"),
         ] {
             let refused = pushed(names).unwrap_err();
-            assert!(refused.contains(told), "{names:?}: {refused}");
+            assert!(refused.contains(expected), "{names:?}: {refused}");
         }
-        let deletion = format!("{COMMIT} {NONE} refs/heads/main");
+        let deletion = format!("{COMMIT} {ZERO_ID} refs/heads/main");
         assert!(commit(&deletion).unwrap_err().to_string().contains("cannot delete"));
     }
 
     proptest! {
         #[test]
-        fn whatever_is_written_nothing_but_an_id_is_a_commit(text in "([0-9a-f]{40} ?|refs/heads/main|[a-z -]{0,9}|\n){0,9}") {
+        fn returned_commit_is_always_hex_id(text in "([0-9a-f]{40} ?|refs/heads/main|[a-z -]{0,9}|\n){0,9}") {
             if let Ok(commit) = commit(&text) {
                 prop_assert!(commit.len() >= 40 && commit.bytes().all(|digit| digit.is_ascii_hexdigit()));
             }

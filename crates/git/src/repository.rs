@@ -1,4 +1,4 @@
-//! A repository that exists for one connection.
+//! The temporary git repository that is created for each connection.
 
 use std::ffi::OsStr;
 use std::fs;
@@ -9,12 +9,12 @@ use std::process::{Command, Stdio};
 use lectern_cli::args::{AssignmentRef, ForceArg};
 use lectern_cli::{Error, Result, Session, assignment, starter, text};
 
-/// The hook that submits. Git calls it before it accepts anything.
+/// The name of the hook that submits the commit. Git runs it before accepting a push.
 pub const HOOK: &str = "pre-receive";
-/// The environment variable that tells the hook its assignment.
-pub const ASSIGNMENT: &str = "LECTERN_GIT_ASSIGNMENT";
+/// The environment variable that passes the assignment to the hook.
+pub const ASSIGNMENT_ENV: &str = "LECTERN_GIT_ASSIGNMENT";
 
-/// The configuration. Nobody's own settings replace it.
+/// The repository's git configuration. User and system settings can't override it.
 const CONFIG: &str = "[core]
 \thooksPath = hooks
 [receive]
@@ -23,15 +23,15 @@ const CONFIG: &str = "[core]
 \tautogc = false
 ";
 
-/// The repository.
+/// A temporary bare repository whose `pre-receive` hook is this program.
 pub struct Repository {
     root: PathBuf,
     git_dir: PathBuf,
 }
 
 impl Repository {
-    /// Makes an empty one in a folder.
-    pub fn make(root: &Path) -> Result<Self> {
+    /// Creates an empty repository under `root` and installs the hook.
+    pub fn create(root: &Path) -> Result<Self> {
         let repository = Self { root: root.into(), git_dir: root.join("repository.git") };
         let mut init = git();
         init.args(["init", "--quiet", "--bare", "--template="]);
@@ -41,7 +41,7 @@ impl Repository {
         let config = repository.git_dir.join("config");
         let before = fs::read_to_string(&config).map_err(|error| Error::io(&config, error))?;
         repository.write("config", &(before + CONFIG))?;
-        // A link also runs where programs in the folder for temporary files do not.
+        // Install the hook as a symlink, which works even if the temporary directory is mounted `noexec`.
         let program = std::env::current_exe().and_then(fs::canonicalize);
         let hook = repository.git_dir.join("hooks").join(HOOK);
         let linked = program.and_then(|program| {
@@ -57,8 +57,9 @@ impl Repository {
         fs::write(&path, text).map_err(|error| Error::io(path, error))
     }
 
-    /// Commits what the assignment hands out. The same files are the same commit, whenever they are fetched.
-    pub async fn fill(&self, assignment: &AssignmentRef, session: &Session) -> Result<()> {
+    /// Commits the assignment's starter files. The author and date are fixed, so the same files always give the same
+    /// commit id.
+    pub async fn commit_starter_files(&self, assignment: &AssignmentRef, session: &Session) -> Result<()> {
         session.require_token()?;
         let found = assignment::get(assignment, session).await?;
         if found.content_hidden {
@@ -68,7 +69,7 @@ impl Repository {
         let folder = self.root.join("files");
         starter::begin(&folder, assignment, &found, ForceArg::default(), session).await?;
         let date = format!("{} +0000", found.created_at_ms / 1000);
-        let in_folder = |args: &[&str]| {
+        let run_git = |args: &[&str]| {
             let mut command = git();
             command.arg("--git-dir").arg(&self.git_dir).arg("--work-tree").arg(&folder).args(args);
             for role in ["AUTHOR", "COMMITTER"] {
@@ -80,14 +81,14 @@ impl Repository {
             command.current_dir(&folder);
             run(&mut command)
         };
-        in_folder(&["add", "--all", "--force", "."])?;
-        in_folder(&["commit", "--quiet", "--no-verify", "--message", &format!("Starter files of {assignment}")])
+        run_git(&["add", "--all", "--force", "."])?;
+        run_git(&["commit", "--quiet", "--no-verify", "--message", &format!("Starter files of {assignment}")])
     }
 
     /// Runs `git SUBCOMMAND` on standard input and output, to its end.
     pub fn serve(&self, subcommand: &str, assignment: &AssignmentRef) -> Result<()> {
         let mut command = git();
-        command.arg(subcommand).arg(&self.git_dir).env(ASSIGNMENT, assignment.to_string());
+        command.arg(subcommand).arg(&self.git_dir).env(ASSIGNMENT_ENV, assignment.to_string());
         let status = command.status().map_err(|error| Error::io("git", error))?;
         if status.success() {
             return Ok(());
@@ -96,35 +97,36 @@ impl Repository {
     }
 }
 
-/// Returns the hash function of the repository from which git called, if it tells. Both sides need the same.
+/// Returns the hash algorithm of the user's repository, if it can be determined. Both repositories must use the same
+/// algorithm.
 fn object_format() -> Option<String> {
     std::env::var_os("GIT_DIR")?;
-    let told = Command::new("git").args(["rev-parse", "--show-object-format"]).stderr(Stdio::null()).output().ok()?;
-    let format = String::from_utf8(told.stdout).ok()?;
-    Some(format.trim().to_owned()).filter(|format| told.status.success() && !format.is_empty())
+    let output = Command::new("git").args(["rev-parse", "--show-object-format"]).stderr(Stdio::null()).output().ok()?;
+    let format = String::from_utf8(output.stdout).ok()?;
+    Some(format.trim().to_owned()).filter(|format| output.status.success() && !format.is_empty())
 }
 
-/// Makes a git command that knows neither the repository from which this program was called, nor anybody's settings.
+/// Builds a git command that ignores the user's repository and all user and system configuration.
 fn git() -> Command {
     let mut command = Command::new("git");
-    for (name, _) in std::env::vars_os().filter(|(name, _)| is_of_the_caller(name)) {
+    for (name, _) in std::env::vars_os().filter(|(name, _)| is_user_git_var(name)) {
         command.env_remove(name);
     }
     command.env("GIT_CONFIG_NOSYSTEM", "1").env("GIT_CONFIG_GLOBAL", "/dev/null");
     command
 }
 
-/// Tells whether a variable says something about the caller's repository or settings.
-fn is_of_the_caller(name: &OsStr) -> bool {
+/// Returns true if the environment variable refers to the user's git repository or configuration.
+fn is_user_git_var(name: &OsStr) -> bool {
     let name = name.to_string_lossy();
     name.starts_with("GIT_") && !name.starts_with("GIT_TRACE") && !matches!(&*name, "GIT_EXEC_PATH" | "GIT_PROTOCOL")
 }
 
-/// Runs a command whose output nobody needs.
+/// Runs a command and discards its output. On failure, returns its stderr as the error.
 fn run(command: &mut Command) -> Result<()> {
-    let done = command.stdin(Stdio::null()).output().map_err(|error| Error::io("git", error))?;
-    if done.status.success() {
+    let output = command.stdin(Stdio::null()).output().map_err(|error| Error::io("git", error))?;
+    if output.status.success() {
         return Ok(());
     }
-    Err(Error::local_file(format!("git failed: {}", String::from_utf8_lossy(&done.stderr).trim())))
+    Err(Error::local_file(format!("git failed: {}", String::from_utf8_lossy(&output.stderr).trim())))
 }

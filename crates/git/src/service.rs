@@ -1,4 +1,4 @@
-//! Git's services for an assignment: receiving a push, and handing out the starter files.
+//! Runs git's services for an assignment, to receive a push or to send the starter files.
 
 use std::str::FromStr;
 
@@ -10,7 +10,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use crate::address::Address;
 use crate::repository::Repository;
 
-/// A program of git that serves a connection.
+/// A server-side git program that handles a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Service {
     /// `git-receive-pack`, for a push.
@@ -20,8 +20,8 @@ pub enum Service {
 }
 
 impl Service {
-    /// Finds a service by its name.
-    pub fn named(name: &str) -> Option<Self> {
+    /// Looks up a service by its program name, such as `git-receive-pack`.
+    pub fn from_name(name: &str) -> Option<Self> {
         match name {
             "git-receive-pack" => Some(Self::Receive),
             "git-upload-pack" => Some(Self::Upload),
@@ -29,7 +29,7 @@ impl Service {
         }
     }
 
-    /// Returns its name as a subcommand of git.
+    /// Returns the git subcommand that runs the service.
     pub fn subcommand(self) -> &'static str {
         match self {
             Self::Receive => "receive-pack",
@@ -38,12 +38,12 @@ impl Service {
     }
 }
 
-/// The command that git sends over ssh: `git-receive-pack 'cs101/hw1.git'`.
+/// A command that git sends over ssh, such as `git-receive-pack 'cs101/hw1.git'`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Request {
-    /// The service.
+    /// The service to run.
     pub service: Service,
-    /// The assignment.
+    /// The assignment named by the repository path.
     pub assignment: AssignmentRef,
 }
 
@@ -52,7 +52,7 @@ impl FromStr for Request {
 
     fn from_str(command: &str) -> std::result::Result<Self, String> {
         let (service, path) = command.split_once(' ').unwrap_or((command, ""));
-        let service = Service::named(service).ok_or("only `git push`, `git fetch` and `git clone` are served")?;
+        let service = Service::from_name(service).ok_or("only `git push`, `git fetch` and `git clone` are served")?;
         let path = path.trim();
         let path = path.strip_prefix('\'').and_then(|path| path.strip_suffix('\'')).unwrap_or(path);
         if path.contains(['\'', ' ', ';']) {
@@ -63,20 +63,23 @@ impl FromStr for Request {
     }
 }
 
-/// Serves one connection on standard input and output. `ready` is called when everything is there.
+/// Serves one connection on standard input and output. Calls `ready` once the repository is set up, just before the
+/// service starts.
 pub async fn serve(
     service: Service,
     assignment: &AssignmentRef,
     session: &Session,
     ready: impl FnOnce(),
 ) -> Result<()> {
-    // Ctrl-C ends git, which ends the service. This program removes the repository.
-    let trouble = |error| Error::io("signals", error);
-    let _waits = (signal(SignalKind::interrupt()).map_err(trouble)?, signal(SignalKind::hangup()).map_err(trouble)?);
+    // Catch SIGINT and SIGHUP, so that this process survives to delete the repository. Ctrl-C still stops git, which
+    // ends the service.
+    let io_error = |error| Error::io("signals", error);
+    let _signal_handlers =
+        (signal(SignalKind::interrupt()).map_err(io_error)?, signal(SignalKind::hangup()).map_err(io_error)?);
     let scratch = Scratch::new()?;
-    let repository = Repository::make(scratch.path())?;
+    let repository = Repository::create(scratch.path())?;
     if service == Service::Upload {
-        repository.fill(assignment, session).await?;
+        repository.commit_starter_files(assignment, session).await?;
     }
     ready();
     repository.serve(service.subcommand(), assignment)
@@ -87,7 +90,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_gits_own_services_are_served_over_ssh() {
+    fn accepts_only_push_and_fetch_commands() {
         let assignment = AssignmentRef::new("cs101", "hw1");
         let request: Request = "git-receive-pack 'cs101/hw1.git'".parse().unwrap();
         assert_eq!(request, Request { service: Service::Receive, assignment });

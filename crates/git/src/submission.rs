@@ -1,4 +1,4 @@
-//! Submitting a commit, and what the person who pushed it reads.
+//! Submits a pushed commit and reports the outcome to the user.
 
 use std::path::Path;
 use std::time::Duration;
@@ -6,61 +6,63 @@ use std::time::Duration;
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::assignment::{accepted, accepts};
 use lectern_cli::{Error, Result, Session, guest, lateness, output, receipt, starter, submission, text};
-use lectern_client::{HandIn, Stage, hand_in_once};
+use lectern_client::{NewSubmission, Stage, submit_work_once};
 use lectern_proto::MAX_FILE_BYTES;
 use lectern_proto::v1::{self, SubmissionType};
 use serde_json::json;
 
 use crate::{checks, commit};
 
-/// The folder in the repository for the files of the commit.
-const FILES: &str = "lectern-files";
-/// The longest wait for the nodes to say which of them has the submission.
-const PATIENCE: Duration = Duration::from_secs(2);
+/// The directory inside the temporary repository that the commit's files are exported to.
+const FILES_DIR: &str = "lectern-files";
+/// How long to wait for node statuses when counting the servers that have stored the submission.
+const STATUS_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// A push to submit.
 pub struct Push<'a> {
     /// The id of the commit.
     pub commit: &'a str,
-    /// The assignment.
+    /// The assignment to submit to.
     pub assignment: AssignmentRef,
-    /// The person accepts what lateness costs.
+    /// Whether the user accepted the late penalty with `git push -o late`.
     pub late: bool,
 }
 
-/// Submits a commit, unless it is the latest attempt already.
+/// Submits a commit, unless it is already the latest attempt.
 pub async fn submit(push: &Push<'_>, session: &Session) -> Result<()> {
     let Push { commit, assignment, late } = push;
     session.require_token()?;
     let AssignmentRef { course, assignment: slug } = assignment.clone();
-    let known = session.call(v1::GetAssignmentRequest { course: course.clone(), assignment: slug.clone() }).await?;
-    let found = known.assignment.clone().unwrap_or_default();
+    let response = session.call(v1::GetAssignmentRequest { course: course.clone(), assignment: slug.clone() }).await?;
+    let found = response.assignment.clone().unwrap_or_default();
     let comment = format!("git commit {commit}");
     let latest = submission::latest(assignment, session).await?;
     if let Some(latest) = latest.as_ref().filter(|latest| latest.comment == comment) {
         return report(latest, None, "submitted already", session).await;
     }
-    if let Some(cost) = cost(assignment, &known).filter(|_| !late) {
-        return Err(Error::local_file(format!("{cost} To submit it late: git push -o late")));
+    if let Some(warning) = late_warning(assignment, &response).filter(|_| !late) {
+        return Err(Error::local_file(format!("{warning} To submit it late: git push -o late")));
     }
     let settings = found.settings.clone().unwrap_or_default();
     if !accepts(&settings, &[SubmissionType::Directory, SubmissionType::Files]) {
         return Err(Error::local_file(format!("{assignment} accepts {}, and no files", accepted(&settings))));
     }
-    let most_bytes = if settings.max_file_bytes == 0 { MAX_FILE_BYTES } else { settings.max_file_bytes };
-    let files = commit::files(commit, Path::new(FILES), most_bytes.min(MAX_FILE_BYTES))?;
-    let (files, directory) = starter::own_work(assignment, &found, files)?;
+    let max_bytes = if settings.max_file_bytes == 0 { MAX_FILE_BYTES } else { settings.max_file_bytes };
+    let files = commit::files(commit, Path::new(FILES_DIR), max_bytes.min(MAX_FILE_BYTES))?;
+    let (files, directory) = starter::select_files_to_submit(assignment, &found, files)?;
     if files.is_empty() {
         return Err(Error::local_file("this commit has no files of yours"));
     }
-    // The same commit after another attempt is a new attempt: the person went back to it.
-    let after = latest.map_or(0, |latest| latest.attempt);
-    let name = format!("{} {commit} {after}", found.assignment_id);
-    let what = HandIn { course, assignment: slug, comment, files, directory, text: String::new() };
+    // Include the latest attempt number in the idempotency name, so that going back to an earlier commit creates a new
+    // attempt.
+    let latest_attempt = latest.map_or(0, |latest| latest.attempt);
+    let idempotency_name = format!("{} {commit} {latest_attempt}", found.assignment_id);
+    let new_submission = NewSubmission { course, assignment: slug, comment, files, directory, text: String::new() };
     let (client, dirs) = (session.client(), session.profiles().dirs());
-    let handed_in = hand_in_once(client, dirs, &session.owner(), &what, &name, &on_stage).await?;
-    match (handed_in.submission, handed_in.extension_request) {
-        (Some(submission), _) => report(&submission, handed_in.counted, "submitted", session).await,
+    let outcome =
+        submit_work_once(client, dirs, &session.owner(), &new_submission, &idempotency_name, &on_stage).await?;
+    match (outcome.submission, outcome.extension_request) {
+        (Some(submission), _) => report(&submission, outcome.counted, "submitted", session).await,
         (None, Some(request)) => Err(Error::PastLockDate {
             message: format!(
                 "{assignment} is closed. Your work is kept as late-work request {}, and your instructor decides on it.",
@@ -72,67 +74,75 @@ pub async fn submit(push: &Push<'_>, session: &Session) -> Result<()> {
 }
 
 fn on_stage(stage: Stage<'_>) {
-    if let Stage::Unkept(problem) = stage {
+    if let Stage::JournalFailed(problem) = stage {
         output::note(&format!("warning: {problem}"));
     }
 }
 
-/// Returns what a submission costs now, as a sentence; `None` if it costs nothing.
-fn cost(assignment: &AssignmentRef, known: &v1::GetAssignmentResponse) -> Option<String> {
-    let closed = known.assignment.as_ref()?.mine?.lock_at_ms.filter(|lock| *lock < known.now_ms);
+/// Describes the consequences of submitting late right now. Returns `None` if there are none.
+fn late_warning(assignment: &AssignmentRef, response: &v1::GetAssignmentResponse) -> Option<String> {
+    let closed = response.assignment.as_ref()?.mine?.lock_at_ms.filter(|lock| *lock < response.now_ms);
     let late_work = closed.map(|closed| {
         let closed = text::time(closed);
         format!("{assignment} closed at {closed}. Late work goes to your instructor, who decides on it.")
     });
-    late_work.or_else(|| lateness::price(assignment, known))
+    late_work.or_else(|| lateness::penalty_warning(assignment, response))
 }
 
-/// Tells what was submitted, where its receipt is, and what the tests say.
-async fn report(submission: &v1::Submission, counted: Option<v1::Counted>, how: &str, session: &Session) -> Result<()> {
-    let (when, kept) = (text::time_of_day(submission.submitted_at_ms), kept_by(submission.index, session).await);
+/// Prints the submission's status, its receipt (or how to get it) and its test results.
+async fn report(
+    submission: &v1::Submission,
+    counted: Option<v1::Counted>,
+    headline: &str,
+    session: &Session,
+) -> Result<()> {
+    let (when, replicas) =
+        (text::time_of_day(submission.submitted_at_ms), describe_replication(submission.index, session).await);
     let timeliness = lateness::timeliness(submission);
-    say(session, format!("✓ {how}, {timeliness} ({when}), kept by {kept}"))?;
+    print_message(session, format!("✓ {headline}, {timeliness} ({when}), kept by {replicas}"))?;
     if let Some(counted) = counted.filter(|counted| counted.attempt != submission.attempt) {
-        say(session, submission::another_counts(submission, &counted))?;
+        print_message(session, submission::explain_still_counts_with_hint(submission, &counted))?;
     }
-    let (place, attempt) = (format!("{}/{}", submission.course_slug, submission.assignment_slug), submission.attempt);
-    let receipt = match receipt::of_submission(submission, session).await {
-        // A guest's machine keeps no copy.
+    let (assignment, attempt) =
+        (format!("{}/{}", submission.course_slug, submission.assignment_slug), submission.attempt);
+    let receipt = match receipt::save_for_submission(submission, session).await {
+        // Print the whole receipt in guest mode, since no copy is saved on the machine.
         Ok((signed, _)) if guest::is_on() => text::clean_body(&signed.text),
-        Ok(_) => format!("receipt: `lectern-student receipt show {place} --attempt {attempt}`"),
+        Ok(_) => format!("receipt: `lectern-student receipt show {assignment} --attempt {attempt}`"),
         Err(error) if guest::is_on() => format!("There is no signed receipt yet: {error}\nPush again to get it."),
         Err(error) => format!(
-            "There is no signed receipt yet: {error}\n`lectern-student receipt save {place} --attempt {attempt}` gets it later."
+            "There is no signed receipt yet: {error}\n`lectern-student receipt save {assignment} --attempt {attempt}` gets it later."
         ),
     };
-    say(session, receipt)?;
-    if let Some(results) = checks::results(submission, session).await {
-        say(session, results)?;
+    print_message(session, receipt)?;
+    if let Some(results) = checks::wait_for_results(submission, session).await {
+        print_message(session, results)?;
     }
     Ok(())
 }
 
-fn say(session: &Session, words: String) -> Result<()> {
-    session.show(json!({}), || words)
+fn print_message(session: &Session, message: String) -> Result<()> {
+    session.show(json!({}), || message)
 }
 
-/// Returns how many servers have an entry of the log: `2 of 3 servers`.
-async fn kept_by(index: u64, session: &Session) -> String {
-    let asked = tokio::time::timeout(PATIENCE, session.client().statuses()).await;
-    let views = asked.unwrap_or_default().into_iter().filter_map(|(_, view)| view.ok()).collect::<Vec<_>>();
-    in_servers(index, &views).unwrap_or_else(|| "a majority of the servers".into())
+/// Describes how many servers have stored the log entry at `index`, e.g. `2 of 3 servers`.
+async fn describe_replication(index: u64, session: &Session) -> String {
+    let statuses = tokio::time::timeout(STATUS_TIMEOUT, session.client().statuses()).await;
+    let views = statuses.unwrap_or_default().into_iter().filter_map(|(_, view)| view.ok()).collect::<Vec<_>>();
+    format_replica_count(index, &views).unwrap_or_else(|| "a majority of the servers".into())
 }
 
-/// Counts the servers in the leader's view. The answer to a submission says that a majority has it.
-fn in_servers(index: u64, views: &[v1::GetStatusResponse]) -> Option<String> {
-    let leads = |view: &&v1::GetStatusResponse| {
+/// Describes how many voters have the entry at `index`, according to the leader. Reports at least a majority, since the
+/// submission was acknowledged. Returns `None` if no leader responded.
+fn format_replica_count(index: u64, views: &[v1::GetStatusResponse]) -> Option<String> {
+    let is_leader = |view: &&v1::GetStatusResponse| {
         view.leader_id != 0 && view.self_.as_ref().is_some_and(|node| node.node_id == view.leader_id)
     };
-    let leader = views.iter().filter(leads).max_by_key(|view| view.term)?;
+    let leader = views.iter().filter(is_leader).max_by_key(|view| view.term)?;
     let voters = leader.nodes.iter().filter(|node| node.role() != v1::NodeRole::Learner);
-    let (kept, all) = (voters.clone().filter(|node| node.match_index >= index).count(), voters.count());
-    let kept = kept.max(all / 2 + 1);
-    Some(if all == 1 { "the server".into() } else { format!("{kept} of {all} servers") })
+    let (stored, all) = (voters.clone().filter(|node| node.match_index >= index).count(), voters.count());
+    let stored = stored.max(all / 2 + 1);
+    Some(if all == 1 { "the server".into() } else { format!("{stored} of {all} servers") })
 }
 
 #[cfg(test)]
@@ -140,7 +150,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_leader_knows_how_many_servers_have_it() {
+    fn counts_replicas_from_leader_status() {
         let view = |node_id, matched: &[u64]| {
             let nodes = matched.iter().zip(1..).map(|(match_index, node_id)| v1::NodeStatus {
                 match_index: *match_index,
@@ -151,22 +161,22 @@ mod tests {
             v1::GetStatusResponse { self_: Some(own), leader_id: 1, nodes: nodes.collect(), ..Default::default() }
         };
         let leader = view(1, &[9, 9, 4]);
-        assert_eq!(in_servers(9, &[view(2, &[0, 9, 0]), leader.clone()]).as_deref(), Some("2 of 3 servers"));
-        assert_eq!(in_servers(4, std::slice::from_ref(&leader)).as_deref(), Some("3 of 3 servers"));
-        assert_eq!(in_servers(99, &[leader]).as_deref(), Some("2 of 3 servers"), "a majority has answered");
-        assert_eq!(in_servers(9, &[view(1, &[9])]).as_deref(), Some("the server"));
-        assert_eq!(in_servers(9, &[view(2, &[0, 9, 0])]), None);
+        assert_eq!(format_replica_count(9, &[view(2, &[0, 9, 0]), leader.clone()]).as_deref(), Some("2 of 3 servers"));
+        assert_eq!(format_replica_count(4, std::slice::from_ref(&leader)).as_deref(), Some("3 of 3 servers"));
+        assert_eq!(format_replica_count(99, &[leader]).as_deref(), Some("2 of 3 servers"), "a majority has answered");
+        assert_eq!(format_replica_count(9, &[view(1, &[9])]).as_deref(), Some("the server"));
+        assert_eq!(format_replica_count(9, &[view(2, &[0, 9, 0])]), None);
     }
 
     #[test]
-    fn work_that_comes_after_closing_needs_a_word_of_the_person() {
-        let known = |lock_at_ms| {
+    fn warns_when_assignment_is_closed() {
+        let response = |lock_at_ms| {
             let mine = v1::MySubmissionState { due_at_ms: Some(1_000), lock_at_ms, ..Default::default() };
             let assignment = Some(v1::Assignment { mine: Some(mine), ..Default::default() });
             v1::GetAssignmentResponse { assignment, now_ms: 10_000 }
         };
         let place = AssignmentRef::new("cs101", "hw1");
-        assert!(cost(&place, &known(Some(2_000))).unwrap().starts_with("cs101/hw1 closed at "));
-        assert_eq!(cost(&place, &known(Some(20_000))), None, "lateness costs nothing there");
+        assert!(late_warning(&place, &response(Some(2_000))).unwrap().starts_with("cs101/hw1 closed at "));
+        assert_eq!(late_warning(&place, &response(Some(20_000))), None, "lateness costs nothing there");
     }
 }

@@ -1,4 +1,5 @@
-//! From the contract's messages to the arithmetic and back: the same for the cluster's answers and for a program's "what if".
+//! Converts between API messages and this crate's types. The cluster and the clients' "what if" previews share this
+//! code.
 
 use std::collections::BTreeSet;
 
@@ -6,19 +7,19 @@ use lectern_proto::v1::{AssignmentGroup, CourseTotal, GradingPolicy, GroupTotal}
 
 use crate::{Level, Percent, Plan, Rules, Scheme, SchemeError, Totals, Weighting};
 
-/// One assignment of a course, as far as it counts.
+/// The properties of an assignment that affect the course grade.
 #[derive(Clone, Copy, Debug)]
-pub struct Counting<'a> {
-    /// Its id.
+pub struct AssignmentInfo<'a> {
+    /// The assignment's id.
     pub assignment_id: &'a str,
-    /// The id of its group; empty for none.
+    /// The id of the assignment's group, or empty if it has no group.
     pub group_id: &'a str,
-    /// The points it gives.
+    /// The points possible.
     pub possible: i64,
 }
 
-/// The plan of a course with these groups and assignments.
-pub fn plan<'a>(groups: &[AssignmentGroup], assignments: impl Iterator<Item = Counting<'a>>) -> Plan {
+/// Builds the grading plan for a course from its groups and assignments.
+pub fn plan<'a>(groups: &[AssignmentGroup], assignments: impl Iterator<Item = AssignmentInfo<'a>>) -> Plan {
     let settings = || groups.iter().map(|group| group.settings.clone().unwrap_or_default());
     let rules: Vec<Rules> = settings()
         .map(|it| Rules {
@@ -28,22 +29,22 @@ pub fn plan<'a>(groups: &[AssignmentGroup], assignments: impl Iterator<Item = Co
             bonus: it.bonus,
         })
         .collect();
-    let never: BTreeSet<String> = settings().flat_map(|it| it.never_drop).collect();
-    let place = |it: Counting<'_>| Weighting {
+    let never_drop_ids: BTreeSet<String> = settings().flat_map(|it| it.never_drop).collect();
+    let to_weighting = |it: AssignmentInfo<'_>| Weighting {
         group: groups.iter().position(|group| group.group_id == it.group_id),
         possible: it.possible,
-        never_drop: never.contains(it.assignment_id),
+        never_drop: never_drop_ids.contains(it.assignment_id),
     };
-    Plan::new(&rules, &assignments.map(place).collect::<Vec<_>>())
+    Plan::new(&rules, &assignments.map(to_weighting).collect::<Vec<_>>())
 }
 
-/// The names of percentages that a policy gives.
+/// Builds the letter grade scheme from a course's grading policy.
 pub fn scheme(policy: &GradingPolicy) -> Result<Scheme, SchemeError> {
     let levels = policy.levels.iter().map(|level| Level { name: level.name.clone(), from: Percent(level.from) });
     Scheme::new(levels.collect())
 }
 
-/// The sums of the groups; last, with an empty id, those of what is in none.
+/// Returns each group's totals. The last entry has an empty id and covers the ungrouped assignments.
 pub fn group_totals(groups: &[AssignmentGroup], totals: &Totals) -> Vec<GroupTotal> {
     let ids = groups.iter().map(|group| &*group.group_id).chain([""]);
     ids.zip(&totals.course.groups)
@@ -57,8 +58,9 @@ pub fn group_totals(groups: &[AssignmentGroup], totals: &Totals) -> Vec<GroupTot
         .collect()
 }
 
-/// The percentages and their names; `set` is what counts instead of the computed final one.
-pub fn total(scheme: &Scheme, totals: &Totals, set: Option<Percent>) -> CourseTotal {
+/// Returns the course percentages and their letter grades. If `final_override` is given, it determines the final letter
+/// grade instead of the calculated percentage.
+pub fn total(scheme: &Scheme, totals: &Totals, final_override: Option<Percent>) -> CourseTotal {
     let level =
         |percent: Option<Percent>| percent.and_then(|percent| scheme.level(percent)).unwrap_or_default().to_owned();
     let (current, computed) = (totals.course.current, totals.course.r#final);
@@ -66,8 +68,8 @@ pub fn total(scheme: &Scheme, totals: &Totals, set: Option<Percent>) -> CourseTo
         current: current.map(|percent| percent.0),
         r#final: computed.map(|percent| percent.0),
         current_level: level(current),
-        final_level: level(set.or(computed)),
-        r#override: set.map(|percent| percent.0),
+        final_level: level(final_override.or(computed)),
+        r#override: final_override.map(|percent| percent.0),
         override_revision: 0,
     }
 }

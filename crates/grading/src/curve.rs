@@ -1,38 +1,39 @@
-//! Curves: a rule that changes the scores of many students at once, exactly.
+//! Grade curves, which adjust the scores of many students by a single rule.
 //!
-//! Scores are ten-thousandths of a point. A scaled score is one fraction, rounded once, half up.
+//! Scores are in ten-thousandths of a point. A scaled score is calculated as an exact fraction and then rounded half
+//! up.
 
 use lectern_proto::POINT;
 
-/// The effect of a curve on scores.
+/// How a curve changes scores.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rule {
-    /// Everyone gets so much more, or less where it is negative; nobody gets less than nothing.
+    /// Adds this amount, which may be negative, to every score. Scores don't go below 0.
     Add(i64),
-    /// All are multiplied by one number, so that the highest becomes this.
+    /// Scales all scores so that the highest equals this value.
     Highest(i64),
-    /// All are multiplied by one number, so that the mean becomes this.
+    /// Scales all scores so that the mean equals this value.
     Mean(i64),
-    /// Raises lower scores to this one.
+    /// Raises all lower scores to this value.
     AtLeast(i64),
 }
 
-/// A rule with its limits.
+/// A curve rule with its score cap and rounding step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Curve {
-    /// The effect.
+    /// How scores are changed.
     pub rule: Rule,
-    /// The highest score that the curve can give. Scores above it stay as they are. None: no limit.
-    pub most: Option<i64>,
-    /// Scaled scores are multiples of this, at least 1.
+    /// The highest score that the curve can give, or `None` for no cap. Scores already above the cap are never raised.
+    pub max_score: Option<i64>,
+    /// Scaled scores are rounded to a multiple of this value, which must be at least 1.
     pub step: i64,
 }
 
-/// A hundredth of a point: what scaled scores are rounded to where nobody says otherwise.
+/// The default rounding step for scaled scores: a hundredth of a point.
 pub const CENT: i64 = POINT / 100;
 
 impl Curve {
-    /// The scores after it, in their order; none where all are 0 and cannot be scaled.
+    /// Returns the curved scores in input order. Returns `None` if the rule scales scores and they are all 0.
     pub fn apply(&self, scores: &[i64]) -> Option<Vec<i64>> {
         let count = i128::try_from(scores.len()).ok()?;
         let scale = match self.rule {
@@ -47,20 +48,21 @@ impl Curve {
         }
         let changed = |score: i64| match (self.rule, scale) {
             (Rule::Add(points), _) => score.saturating_add(points).max(0),
-            (Rule::AtLeast(least), _) => score.max(least),
-            (_, Some((factor, divisor))) => rounded(i128::from(score) * factor, divisor, self.step),
+            (Rule::AtLeast(min_score), _) => score.max(min_score),
+            (_, Some((factor, divisor))) => round_to_step(i128::from(score) * factor, divisor, self.step),
             (_, None) => score,
         };
-        let limited = |score: i64| match self.most {
-            Some(most) => changed(score).min(most.max(score)),
+        let limited = |score: i64| match self.max_score {
+            Some(max_score) => changed(score).min(max_score.max(score)),
             None => changed(score),
         };
         Some(scores.iter().copied().map(limited).collect())
     }
 }
 
-/// A fraction as the nearest multiple of `step`; half of one counts as a whole. All are positive, or the numerator is 0.
-fn rounded(numerator: i128, divisor: i128, step: i64) -> i64 {
+/// Rounds `numerator / divisor` half up to a multiple of `step`. `numerator` must not be negative, and the other
+/// arguments must be positive.
+fn round_to_step(numerator: i128, divisor: i128, step: i64) -> i64 {
     let step = i128::from(step.max(1));
     let steps = (2 * numerator + divisor * step) / (2 * divisor * step);
     i64::try_from(steps * step).unwrap_or(i64::MAX)
@@ -73,11 +75,11 @@ mod tests {
     use super::*;
 
     fn curve(rule: Rule) -> Curve {
-        Curve { rule, most: None, step: CENT }
+        Curve { rule, max_score: None, step: CENT }
     }
 
     #[test]
-    fn each_rule_does_what_it_says() {
+    fn applies_each_curve_rule() {
         let scores = [0, 4 * POINT, 8 * POINT];
         let after = |rule| curve(rule).apply(&scores).unwrap();
         assert_eq!(after(Rule::Add(POINT)), [POINT, 5 * POINT, 9 * POINT]);
@@ -88,13 +90,13 @@ mod tests {
     }
 
     #[test]
-    fn a_user_who_was_above_the_limit_stays_there_and_nobody_else_gets_there() {
-        let curve = Curve { most: Some(10 * POINT), ..curve(Rule::Add(3 * POINT)) };
+    fn cap_limits_gains_without_lowering_scores() {
+        let curve = Curve { max_score: Some(10 * POINT), ..curve(Rule::Add(3 * POINT)) };
         assert_eq!(curve.apply(&[6 * POINT, 9 * POINT, 12 * POINT]).unwrap(), [9 * POINT, 10 * POINT, 12 * POINT]);
     }
 
     #[test]
-    fn nothing_is_scaled_out_of_nothing() {
+    fn cannot_scale_zero_or_empty_scores() {
         assert_eq!(curve(Rule::Highest(POINT)).apply(&[0, 0]), None);
         assert_eq!(curve(Rule::Mean(POINT)).apply(&[0]), None);
         assert_eq!(curve(Rule::Highest(POINT)).apply(&[]), None);
@@ -102,17 +104,17 @@ mod tests {
     }
 
     proptest! {
-        /// Against multiples tried one after another.
+        /// Compares against a brute-force search over all multiples.
         #[test]
-        fn a_scaled_score_is_the_nearest_multiple(numerator in 0_i128..2_000, divisor in 1_i128..60, step in 1_i64..30) {
+        fn rounds_to_nearest_multiple_of_step(numerator in 0_i128..2_000, divisor in 1_i128..60, step in 1_i64..30) {
             let far = |multiple: i64| (i128::from(multiple) * divisor - numerator).abs();
             let multiples = (0..=2_000 / step + 1).map(|times| times * step);
             let nearest = multiples.min_by_key(|multiple| (far(*multiple), -multiple)).unwrap();
-            prop_assert_eq!(rounded(numerator, divisor, step), nearest);
+            prop_assert_eq!(round_to_step(numerator, divisor, step), nearest);
         }
 
         #[test]
-        fn scaling_keeps_the_order_and_hits_the_highest(
+        fn scaling_preserves_order_and_reaches_target(
             scores in proptest::collection::vec(0..1_000_000 * POINT, 1..50),
             target in 1..1_000_i64,
         ) {

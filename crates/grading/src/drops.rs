@@ -1,52 +1,53 @@
-//! Which work a group's rules drop.
+//! Chooses which scores a group's drop rules remove.
 //!
-//! Dropping the `n` lowest means leaving out those `n` without which Σ score / Σ possible is the largest. These need not be
-//! the `n` with the lowest percentages: of 1/2, 59/100 and 9/10 the 1/2 is the worst, and yet it is without the 59/100 that the
-//! rest comes to the most (10/12). Dropping the `n` highest leaves out those without which it is the smallest.
+//! Dropping the `n` lowest scores removes the `n` that maximise the remaining Σ score / Σ possible. These aren't always
+//! the lowest percentages. For example, among 1/2, 59/100 and 9/10, the lowest percentage is 1/2, but dropping 59/100
+//! gives the best result (10/12). Dropping the `n` highest scores minimises the ratio instead.
 //!
-//! The best set is found exactly (Kane and Kane, *Dropping Lowest Grades*; Dinkelbach's method): for a ratio `q = S / P`, the
-//! `k` works with the largest `score − q · possible` are the best choice against `q`; their ratio is at least `q`, and where
-//! it is no larger, it is the largest there is. Each step raises the ratio, and there are finitely many sets. All of it is in
-//! whole numbers: `score · P − possible · S`.
+//! The optimal set is found with Dinkelbach's method (see Kane and Kane, *Dropping Lowest Grades*). Given the current
+//! ratio `q = S / P`, keep the `k` scores with the largest `score − q · possible`. Their ratio is at least `q`, and if
+//! it equals `q` then it is optimal. Otherwise, repeat with the new ratio. This terminates because the ratio rises with
+//! each step and there are finitely many sets. To stay in integers, the code compares `score · P − possible · S`.
 //!
-//! Of sets that come to the same, the one is taken that keeps the earlier works.
+//! Ties are broken in favour of keeping earlier scores.
 
-/// One work that counts in a group.
+/// A score that counts towards a group's total, before any are dropped.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counted {
-    /// The score.
+    /// The points earned.
     pub score: i64,
-    /// Of how much.
+    /// The points possible.
     pub possible: i64,
-    /// Whether it may not be dropped.
+    /// Whether the score is exempt from dropping.
     pub never_drop: bool,
 }
 
-/// Which of `works` are dropped, by their places in ascending order. One work with points is always kept.
+/// Returns the indexes of the scores to drop, in ascending order. Always keeps at least one score that isn't extra
+/// credit.
 pub fn dropped(works: &[Counted], lowest: usize, highest: usize) -> Vec<usize> {
-    let may_go = |work: &Counted| work.possible > 0 && !work.never_drop;
-    let candidates: Vec<usize> = (0..works.len()).filter(|at| may_go(&works[*at])).collect();
-    let stays_anyway = works.iter().any(|work| work.possible > 0 && work.never_drop);
-    let least = usize::from(!stays_anyway);
-    let kept = keep(works, candidates.clone(), lowest, least, Aim::Most);
-    let kept = keep(works, kept, highest, least, Aim::Least);
+    let is_droppable = |work: &Counted| work.possible > 0 && !work.never_drop;
+    let candidates: Vec<usize> = (0..works.len()).filter(|at| is_droppable(&works[*at])).collect();
+    let has_protected_score = works.iter().any(|work| work.possible > 0 && work.never_drop);
+    let min_kept = usize::from(!has_protected_score);
+    let kept = keep(works, candidates.clone(), lowest, min_kept, Goal::Maximise);
+    let kept = keep(works, kept, highest, min_kept, Goal::Minimise);
     candidates.into_iter().filter(|at| kept.binary_search(at).is_err()).collect()
 }
 
-/// The goal for the ratio of the kept scores.
+/// Whether to maximise or minimise the ratio of the kept scores.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Aim {
-    Most,
-    Least,
+enum Goal {
+    Maximise,
+    Minimise,
 }
 
-/// The places of `candidates` without `drop` of them, in ascending order; at least `least` stay.
-fn keep(works: &[Counted], candidates: Vec<usize>, drop: usize, least: usize, aim: Aim) -> Vec<usize> {
-    let count = candidates.len().saturating_sub(drop).max(least);
+/// Drops `drop` of the `candidates`, keeping at least `min_kept`. Returns the kept indexes in ascending order.
+fn keep(works: &[Counted], candidates: Vec<usize>, drop: usize, min_kept: usize, goal: Goal) -> Vec<usize> {
+    let count = candidates.len().saturating_sub(drop).max(min_kept);
     if count >= candidates.len() {
         return candidates;
     }
-    // These stay, whatever is chosen: scores that may not be dropped, and extra credit.
+    // Never-drop scores and extra credit count regardless of which candidates are kept.
     let base = sums(works.iter().filter(|work| work.possible == 0 || work.never_drop));
     let ratio = |chosen: &[usize]| {
         let chosen = sums(chosen.iter().map(|at| &works[*at]));
@@ -57,7 +58,7 @@ fn keep(works: &[Counted], candidates: Vec<usize>, drop: usize, least: usize, ai
         let (score, possible) = ratio(&chosen);
         let gain = |at: &usize| {
             let gain = i128::from(works[*at].score) * possible - i128::from(works[*at].possible) * score;
-            if aim == Aim::Most { gain } else { -gain }
+            if goal == Goal::Maximise { gain } else { -gain }
         };
         let mut best = candidates.clone();
         best.sort_by_key(|at| (std::cmp::Reverse(gain(at)), *at));
@@ -86,15 +87,15 @@ mod tests {
     }
 
     #[test]
-    fn the_lowest_is_what_leaves_the_most_and_not_the_lowest_percentage() {
-        // 20 % of a small quiz, 80 % of a large paper: without the quiz 80/100, without the paper 2/10.
+    fn drop_lowest_maximises_remaining_ratio() {
+        // Dropping the small quiz (2/10) leaves 80 %, while dropping the large paper (80/100) leaves 20 %.
         assert_eq!(dropped(&[work(2, 10), work(80, 100)], 1, 0), [0]);
-        // 1/2 has the lower percentage than 59/100, and yet leaving the 59 out gives more.
+        // 1/2 is a lower percentage than 59/100, but dropping 59/100 gives a better total.
         assert_eq!(dropped(&[work(1, 2), work(59, 100), work(9, 10)], 1, 0), [1]);
     }
 
     #[test]
-    fn what_is_never_dropped_stays_and_something_is_always_kept() {
+    fn keeps_protected_and_last_remaining_scores() {
         let never = Counted { never_drop: true, ..work(0, 10) };
         assert_eq!(dropped(&[never, work(5, 10), work(9, 10)], 1, 0), [1]);
         assert_eq!(dropped(&[never, work(5, 10)], 5, 5), [1], "the other one stays");
@@ -104,35 +105,41 @@ mod tests {
     }
 
     #[test]
-    fn extra_credit_takes_no_part_and_of_equal_works_the_later_goes() {
+    fn keeps_extra_credit_and_earlier_tied_scores() {
         assert_eq!(dropped(&[work(3, 0), work(5, 10), work(9, 10)], 1, 0), [1]);
         assert_eq!(dropped(&[work(5, 10), work(5, 10), work(5, 10)], 1, 0), [2]);
         assert_eq!(dropped(&[work(5, 10), work(50, 100)], 1, 0), [1]);
         assert_eq!(dropped(&[work(1, 10), work(5, 10), work(9, 10)], 1, 1), [0, 2]);
     }
 
-    /// All sets of `count` places out of `from`.
-    fn sets(from: &[usize], count: usize) -> Vec<Vec<usize>> {
+    /// Returns all combinations of `count` indexes from `from`.
+    fn combinations(from: &[usize], count: usize) -> Vec<Vec<usize>> {
         match (from, count) {
             (_, 0) => vec![Vec::new()],
             ([], _) => Vec::new(),
             ([first, rest @ ..], _) => {
-                let with = sets(rest, count - 1).into_iter().map(|set| [vec![*first], set].concat());
-                with.chain(sets(rest, count)).collect()
+                let with = combinations(rest, count - 1).into_iter().map(|set| [vec![*first], set].concat());
+                with.chain(combinations(rest, count)).collect()
             }
         }
     }
 
-    /// The slow, obvious way: every set is tried, and of those with the best ratio the first is taken that keeps the earlier.
-    fn best_by_trying(works: &[Counted], candidates: &[usize], drop: usize, least: usize, most: bool) -> Vec<usize> {
-        let count = candidates.len().saturating_sub(drop).max(least).min(candidates.len());
+    /// Finds the best set to keep by trying every combination. On ties, prefers keeping earlier scores.
+    fn brute_force_keep(
+        works: &[Counted],
+        candidates: &[usize],
+        drop: usize,
+        min_kept: usize,
+        maximise: bool,
+    ) -> Vec<usize> {
+        let count = candidates.len().saturating_sub(drop).max(min_kept).min(candidates.len());
         let always: Vec<&Counted> = works.iter().filter(|work| work.possible == 0 || work.never_drop).collect();
         let ratio = |set: &Vec<usize>| sums(always.iter().copied().chain(set.iter().map(|at| &works[*at])));
         let mut best: Option<Vec<usize>> = None;
-        for set in sets(candidates, count) {
+        for set in combinations(candidates, count) {
             let better = best.as_ref().is_none_or(|best| {
                 let ((s, p), (bs, bp)) = (ratio(&set), ratio(best));
-                if most { s * bp > bs * p } else { s * bp < bs * p }
+                if maximise { s * bp > bs * p } else { s * bp < bs * p }
             });
             if better {
                 best = Some(set);
@@ -141,12 +148,12 @@ mod tests {
         best.unwrap_or_default()
     }
 
-    fn by_trying(works: &[Counted], lowest: usize, highest: usize) -> Vec<usize> {
+    fn brute_force_dropped(works: &[Counted], lowest: usize, highest: usize) -> Vec<usize> {
         let candidates: Vec<usize> =
             (0..works.len()).filter(|at| works[*at].possible > 0 && !works[*at].never_drop).collect();
-        let least = usize::from(!works.iter().any(|work| work.possible > 0 && work.never_drop));
-        let kept = best_by_trying(works, &candidates, lowest, least, true);
-        let kept = best_by_trying(works, &kept, highest, least, false);
+        let min_kept = usize::from(!works.iter().any(|work| work.possible > 0 && work.never_drop));
+        let kept = brute_force_keep(works, &candidates, lowest, min_kept, true);
+        let kept = brute_force_keep(works, &kept, highest, min_kept, false);
         candidates.into_iter().filter(|at| !kept.contains(at)).collect()
     }
 
@@ -158,17 +165,17 @@ mod tests {
         })
     }
 
-    /// The ratio that is left.
-    fn left(works: &[Counted], dropped: &[usize]) -> (i128, i128) {
+    /// Returns the total score and points possible that remain after dropping.
+    fn remaining(works: &[Counted], dropped: &[usize]) -> (i128, i128) {
         sums((0..works.len()).filter(|at| !dropped.contains(at)).map(|at| &works[at]))
     }
 
     proptest! {
         #![proptest_config(ProptestConfig { cases: 2_000, ..ProptestConfig::default() })]
 
-        // Small numbers make ties, large ones the widest products.
+        // Small values exercise ties, and large values exercise the biggest products.
         #[test]
-        fn no_other_choice_leaves_more(
+        fn drops_match_brute_force(
             works in prop::strategy::Union::new([
                 prop::collection::vec(any_work(4), 0..9),
                 prop::collection::vec(any_work(100), 0..9),
@@ -177,12 +184,12 @@ mod tests {
             lowest in 0_usize..5,
             highest in 0_usize..4,
         ) {
-            let (fast, slow) = (dropped(&works, lowest, 0), by_trying(&works, lowest, 0));
+            let (fast, slow) = (dropped(&works, lowest, 0), brute_force_dropped(&works, lowest, 0));
             prop_assert_eq!(fast.len(), slow.len());
-            let ((s, p), (best_s, best_p)) = (left(&works, &fast), left(&works, &slow));
+            let ((s, p), (best_s, best_p)) = (remaining(&works, &fast), remaining(&works, &slow));
             prop_assert_eq!(s * best_p, best_s * p, "dropping the lowest leaves the most");
             prop_assert_eq!(&fast, &slow, "of equal choices the earlier works are kept");
-            prop_assert_eq!(dropped(&works, lowest, highest), by_trying(&works, lowest, highest));
+            prop_assert_eq!(dropped(&works, lowest, highest), brute_force_dropped(&works, lowest, highest));
         }
     }
 }

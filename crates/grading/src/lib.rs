@@ -1,28 +1,33 @@
-//! Grade calculation: the one place where scores are added, dropped, weighted, rounded and given names.
+//! Grade calculation. All adding, dropping, weighting and rounding of scores happens in this crate, as does mapping
+//! them to letter grades.
 //!
-//! Both the cluster and the programs call it, so that a student who asks "what if" is answered by the very code that will
-//! make the grade. It is pure: numbers in, numbers out.
+//! The cluster and the client programs both use it, so a student's "what if" preview runs the same code as the real
+//! grade. All functions are pure.
+//!
+//! Start with `Plan`, which describes a course's assignment groups and calculates each student's `Totals`. `Scheme`
+//! maps percentages to letter grades, `late` calculates late deductions, and `contract` converts to and from API
+//! messages.
 //!
 //! # Numbers
 //!
-//! Scores and points are whole ten-thousandths ([`points`]). Percentages are whole hundredths of a percent ([`Percent`]).
-//! In between, everything is an exact fraction of whole numbers; nothing is a floating-point number, and a value is rounded
-//! once, at the end, half up. A level ("B+") goes by the rounded percentage that a person sees, so that nobody has 90.00 %
-//! and the grade below.
+//! Scores and points are integers in ten-thousandths of a point ([`points`]). Percentages are integers in hundredths of
+//! a percent ([`Percent`]). Intermediate values are exact fractions, never floats, and results are rounded half up
+//! once, at the end. Letter grades ("B+") are based on the rounded percentage, so a student who sees 90.00 % gets the
+//! grade for 90 %.
 //!
 //! # Rules
 //!
-//! * *Current* counts the work that has a score; *final* counts everything, what has none as 0. Excused work counts in
-//!   neither.
-//! * In a group the lowest are dropped first, then the highest, each time so many at once that the rest comes to the most (the
-//!   least) of Σ score / Σ possible ([`drops`]).
-//! * A curve changes many scores by one exact rule ([`curve`]).
-//! * Numbers that students answer are decimals ([`decimal`]).
-//! * Work of no points is extra credit: its score is added, and it takes no part in dropping.
-//! * Where a group has a weight, the course is weighed: each group that has anything to count gives its share, and the weights
-//!   of those groups alone are what the shares are of. Where none has one, points are added up.
+//! * The *current* grade only counts graded work. The *final* grade counts ungraded work as 0. Neither counts excused
+//!   work.
+//! * A group first drops its lowest scores, then its highest. Each step drops the set that maximises (or, for the
+//!   highest, minimises) the remaining Σ score / Σ possible ([`drops`]).
+//! * A curve adjusts a set of scores by a single rule ([`curve`]).
+//! * Students' numeric answers are exact decimals ([`decimal`]).
+//! * Work with 0 possible points is extra credit. Its score is added and never dropped.
+//! * If any group has a weight, the course total is the weighted average of the groups that have work to count.
+//!   Otherwise, points are simply added up.
 
-// Scores, possible points and percentages meet in every line; their names are the field's.
+// The standard grading terms (score, possible, percent) lead to many similar names.
 #![allow(clippy::similar_names)]
 
 pub mod contract;

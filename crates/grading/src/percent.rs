@@ -1,4 +1,4 @@
-//! Percentages as whole hundredths of a percent.
+//! Percentages, stored as integer hundredths of a percent.
 
 use std::fmt;
 
@@ -10,44 +10,44 @@ use crate::points::{self, POINT, ParseError};
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Percent(pub i64);
 
-/// Hundredths of a percent in the whole.
-const WHOLE: u32 = 10_000;
+/// 100 %, in hundredths of a percent.
+const HUNDRED_PERCENT: u32 = 10_000;
 
 impl Percent {
     /// 100 %.
-    pub const FULL: Self = Self(WHOLE as i64);
+    pub const FULL: Self = Self(HUNDRED_PERCENT as i64);
 
-    /// `score` of `possible`, rounded half up; none where nothing is possible.
+    /// Returns `score` as a percentage of `possible`, rounded half up. Returns `None` unless `possible` is positive.
     pub fn of(score: i64, possible: i64) -> Option<Self> {
         if possible <= 0 {
             return None;
         }
         let (score, possible) = (i128::from(score.max(0)), i128::from(possible));
-        let hundredths = (2 * i128::from(WHOLE) * score + possible) / (2 * possible);
+        let hundredths = (2 * i128::from(HUNDRED_PERCENT) * score + possible) / (2 * possible);
         Some(Self(i64::try_from(hundredths).unwrap_or(i64::MAX)))
     }
 
-    /// The fraction `numerator / denominator`, rounded half up; none where the denominator is 0.
-    pub(crate) fn of_fraction(numerator: &BigUint, denominator: &BigUint) -> Option<Self> {
+    /// Converts `numerator / denominator` to a percentage, rounded half up. Returns `None` if the denominator is 0.
+    pub(crate) fn from_fraction(numerator: &BigUint, denominator: &BigUint) -> Option<Self> {
         if *denominator == BigUint::ZERO {
             return None;
         }
-        let hundredths = (numerator * WHOLE * 2_u32 + denominator) / (denominator * 2_u32);
+        let hundredths = (numerator * HUNDRED_PERCENT * 2_u32 + denominator) / (denominator * 2_u32);
         Some(Self(i64::try_from(hundredths).unwrap_or(i64::MAX)))
     }
 
-    /// From a decimal text of at most two places, such as `66.67` or `90`.
+    /// Parses a number with at most two decimal places, such as `66.67` or `90`.
     pub fn parse(text: &str) -> Result<Self, ParseError> {
         let hundredth = POINT / 100;
         match points::parse(text)? {
             value if value % hundredth == 0 => Ok(Self(value / hundredth)),
-            _ => Err(ParseError::TooFine),
+            _ => Err(ParseError::TooManyDecimals),
         }
     }
 }
 
 impl fmt::Display for Percent {
-    /// With two decimals and without the sign: `66.67`.
+    /// Writes two decimal places and no percent sign, e.g. `66.67`.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let sign = if self.0 < 0 { "-" } else { "" };
         write!(f, "{sign}{}.{:02}", self.0.unsigned_abs() / 100, self.0.unsigned_abs() % 100)
@@ -59,7 +59,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn percentages_round_half_up_without_floating_point() {
+    fn percentages_round_half_up() {
         let text = |score, possible| Percent::of(score, possible).map(|percent| percent.to_string());
         assert_eq!(text(2, 3).as_deref(), Some("66.67"));
         assert_eq!(text(1, 3).as_deref(), Some("33.33"));
@@ -70,7 +70,7 @@ mod tests {
     }
 
     #[test]
-    fn a_percentage_is_typed_with_at_most_two_places() {
+    fn parses_at_most_two_decimal_places() {
         assert_eq!(Percent::parse("90"), Ok(Percent(9_000)));
         assert_eq!(Percent::parse("66.67"), Ok(Percent(6_667)));
         assert!(Percent::parse("66.667").is_err() && Percent::parse("90%").is_err());

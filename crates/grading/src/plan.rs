@@ -1,40 +1,42 @@
-//! A course's groups and assignments, ready to add up one student after the other.
+//! A course's grading structure, built once and reused to calculate each student's totals.
 
 use crate::course::{Course, Group, Rules, Work};
 
-/// The group and weight of an assignment.
+/// How an assignment counts towards the course grade.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Weighting {
-    /// Its group, by its place in [`Plan::new`]'s list; none for what is in no group.
+    /// The index of the assignment's group in the rules passed to [`Plan::new`], or `None` if it has no group.
     pub group: Option<usize>,
-    /// The points it gives.
+    /// The points possible.
     pub possible: i64,
-    /// Whether its group may not drop it.
+    /// Whether the assignment is exempt from its group's drop rules.
     pub never_drop: bool,
 }
 
-/// A student's result in an assignment.
+/// A student's result for an assignment.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Mark {
-    /// The score that counts; none while there is no grade.
+    /// The effective score, or `None` if ungraded.
     pub score: Option<i64>,
-    /// Whether it does not count for this student.
+    /// Whether the student is excused from the assignment.
     pub excused: bool,
 }
 
-/// A course's groups and assignments. What is in no group is one more group without rules: it counts where points are
-/// added up, and has no weight where groups are weighed.
+/// A course's groups and assignments.
+///
+/// Ungrouped assignments go in an extra group with default rules. That group has no weight, so it only counts if the
+/// course is unweighted.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Plan {
     groups: Vec<Group>,
-    /// Each assignment's group, and its place in it.
-    places: Vec<(usize, usize)>,
+    /// For each assignment, the index of its group and its index within that group.
+    positions: Vec<(usize, usize)>,
 }
 
-/// The totals of a student's grades.
+/// A student's totals, and which of their assignments were dropped.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Totals {
-    /// The sums, and those of the groups; what is in no group comes last.
+    /// The course and group totals. The last group holds the ungrouped assignments.
     pub course: Course,
     /// For each assignment, whether the current grade drops it.
     pub dropped: Vec<bool>,
@@ -43,36 +45,36 @@ pub struct Totals {
 }
 
 impl Plan {
-    /// Of these groups and assignments.
+    /// Creates a plan from each group's rules and the course's assignments.
     pub fn new(rules: &[Rules], assignments: &[Weighting]) -> Self {
         let group = |rules: &Rules| Group { rules: *rules, work: Vec::new() };
         let mut groups: Vec<Group> = rules.iter().chain([&Rules::default()]).map(group).collect();
-        let places = assignments
+        let positions = assignments
             .iter()
-            .map(|place| {
-                let at = place.group.filter(|at| *at < rules.len()).unwrap_or(rules.len());
-                let Weighting { possible, never_drop, .. } = *place;
+            .map(|weighting| {
+                let at = weighting.group.filter(|at| *at < rules.len()).unwrap_or(rules.len());
+                let Weighting { possible, never_drop, .. } = *weighting;
                 groups[at].work.push(Work { possible, never_drop, ..Work::default() });
                 (at, groups[at].work.len() - 1)
             })
             .collect();
-        Self { groups, places }
+        Self { groups, positions }
     }
 
-    /// Returns what these marks, one for each assignment, come to.
+    /// Calculates a student's totals. Panics unless `marks` has exactly one entry per assignment.
     pub fn totals(&mut self, marks: &[Mark]) -> Totals {
-        assert_eq!(marks.len(), self.places.len(), "one mark for each assignment");
-        for ((group, at), mark) in self.places.iter().zip(marks) {
+        assert_eq!(marks.len(), self.positions.len(), "one mark for each assignment");
+        for ((group, at), mark) in self.positions.iter().zip(marks) {
             let work = &mut self.groups[*group].work[*at];
             (work.score, work.excused) = (mark.score, mark.excused);
         }
-        let course = Course::of(&self.groups);
-        let dropped = |all: bool| {
-            self.places
+        let course = Course::calculate(&self.groups);
+        let dropped = |is_final: bool| {
+            self.positions
                 .iter()
                 .map(|(group, at)| {
                     let totals = &course.groups[*group];
-                    let tally = if all { &totals.r#final } else { &totals.current };
+                    let tally = if is_final { &totals.r#final } else { &totals.current };
                     tally.dropped.binary_search(at).is_ok()
                 })
                 .collect()
@@ -87,10 +89,10 @@ mod tests {
     use crate::Percent;
 
     #[test]
-    fn assignments_find_their_groups_and_what_is_dropped_finds_its_assignment() {
+    fn maps_assignments_to_groups_and_back() {
         let rules = [Rules { drop_lowest: 1, ..Rules::default() }];
-        let place = |group| Weighting { group, possible: 10, never_drop: false };
-        let mut plan = Plan::new(&rules, &[place(Some(0)), place(None), place(Some(0)), place(Some(7))]);
+        let in_group = |group| Weighting { group, possible: 10, never_drop: false };
+        let mut plan = Plan::new(&rules, &[in_group(Some(0)), in_group(None), in_group(Some(0)), in_group(Some(7))]);
         let marks = [Some(9), Some(2), Some(4), None].map(|score| Mark { score, excused: false });
         let totals = plan.totals(&marks);
         assert_eq!(totals.dropped, [false, false, true, false]);

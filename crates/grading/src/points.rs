@@ -1,25 +1,25 @@
-//! Points as people write them: exact decimals of ten-thousandths, `12.5` for 125000.
+//! Parses and formats points. They are stored as integer ten-thousandths, so `12.5` is 125000.
 
 pub use lectern_proto::POINT;
 
-/// Digits after the point that a score can hold.
+/// The number of decimal places in a score.
 const DECIMALS: usize = 4;
 
-/// Why a text is no number of points.
+/// An error from parsing a number of points.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ParseError {
-    /// Not digits with at most one point between them.
+    /// The text is not a plain decimal number.
     #[error("write points as a number such as 12 or 12.5")]
     NotANumber,
-    /// More than four decimals.
+    /// The number has more than four decimal places.
     #[error("points have at most four decimals, such as 0.3333")]
-    TooFine,
-    /// Does not fit.
+    TooManyDecimals,
+    /// The number doesn't fit in an `i64`.
     #[error("this number of points is too large")]
     TooLarge,
 }
 
-/// Ten-thousandths from a decimal text: `12`, `12.5`, `0.0001`, `-1.25`. Nothing is rounded.
+/// Parses a decimal such as `12`, `12.5`, `0.0001` or `-1.25` into ten-thousandths of a point. Never rounds.
 pub fn parse(text: &str) -> Result<i64, ParseError> {
     let (negative, digits) = match text.strip_prefix('-') {
         Some(rest) => (true, rest),
@@ -31,7 +31,7 @@ pub fn parse(text: &str) -> Result<i64, ParseError> {
         return Err(ParseError::NotANumber);
     }
     if fraction.len() > DECIMALS {
-        return Err(ParseError::TooFine);
+        return Err(ParseError::TooManyDecimals);
     }
     let whole: i128 = whole.parse::<i64>().map_err(|_| ParseError::TooLarge)?.into();
     let fraction: i128 = format!("{fraction:0<DECIMALS$}").parse().map_err(|_| ParseError::NotANumber)?;
@@ -39,7 +39,7 @@ pub fn parse(text: &str) -> Result<i64, ParseError> {
     i64::try_from(if negative { -value } else { value }).map_err(|_| ParseError::TooLarge)
 }
 
-/// The shortest decimal text that [`parse`] reads back as `points`.
+/// Formats `points` as the shortest decimal that [`parse`] parses back to the same value.
 pub fn format(points: i64) -> String {
     let sign = if points < 0 { "-" } else { "" };
     let (whole, fraction) =
@@ -51,7 +51,8 @@ pub fn format(points: i64) -> String {
     format!("{sign}{whole}.{}", fraction.trim_end_matches('0'))
 }
 
-/// Returns the share of `points` that `score` is of `possible`, rounded half up; `None` where nothing is possible.
+/// Rescales a `score` out of `possible` to a score out of `points`, rounded half up. Returns `None` if `possible` isn't
+/// positive or the result overflows.
 pub fn share(score: i64, possible: i64, points: i64) -> Option<i64> {
     let (score, possible, points) = (i128::from(score.max(0)), i128::from(possible), i128::from(points));
     let share = (possible > 0).then(|| (2 * score * points + possible) / (2 * possible))?;
@@ -64,17 +65,17 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn a_share_is_rounded_once_and_half_up() {
-        for (score, possible, points, of_them) in
+    fn share_rounds_half_up() {
+        for (score, possible, points, expected) in
             [(1, 3, 10, Some(3)), (1, 2, 5, Some(3)), (3, 2, 10, Some(15)), (-1, 2, 10, Some(0)), (1, 0, 10, None)]
         {
-            assert_eq!(share(score, possible, points), of_them, "{score} of {possible}");
+            assert_eq!(share(score, possible, points), expected, "{score} of {possible}");
         }
         assert_eq!(share(i64::MAX, 1, i64::MAX), None);
     }
 
     #[test]
-    fn points_are_read_and_written_as_decimals() {
+    fn parses_and_formats_points() {
         for (text, points) in [
             ("0", 0),
             ("12", 120_000),
@@ -91,23 +92,23 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_exactly_a_number_of_points_is_refused() {
+    fn rejects_invalid_points() {
         for text in ["", ".", "5.", ".5", "1e3", "+1", "1,5", " 1", "--1", "1.2.3", "٣"] {
             assert_eq!(parse(text), Err(ParseError::NotANumber), "{text}");
         }
-        assert_eq!(parse("0.33333"), Err(ParseError::TooFine));
+        assert_eq!(parse("0.33333"), Err(ParseError::TooManyDecimals));
         assert_eq!(parse("99999999999999999999"), Err(ParseError::TooLarge));
         assert_eq!(parse("9223372036854775807"), Err(ParseError::TooLarge));
     }
 
     proptest! {
         #[test]
-        fn every_number_of_points_survives_its_text(points: i64) {
+        fn format_and_parse_round_trip(points: i64) {
             prop_assert_eq!(parse(&format(points)), Ok(points));
         }
 
         #[test]
-        fn any_text_is_read_or_refused(text in "\\PC*") {
+        fn parses_arbitrary_text_consistently(text in "\\PC*") {
             if let Ok(points) = parse(&text) {
                 prop_assert_eq!(parse(&format(points)), Ok(points));
             }

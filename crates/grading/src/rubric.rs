@@ -1,23 +1,24 @@
-//! The score that a rubric gives. Points are ten-thousandths.
+//! Calculates rubric scores, in ten-thousandths of a point.
 
 use lectern_proto::v1::{Criterion, Scoring};
 
-/// Returns what the levels that apply make of a criterion; `None` where one is to be chosen and none is.
-pub fn points(criterion: &Criterion, applies: impl Fn(&str) -> bool) -> Option<i64> {
-    let mut applying = criterion.levels.iter().filter(|level| applies(&level.key)).map(|level| level.points);
+/// Returns a criterion's score. `is_selected` reports whether the level with a given key is selected. Returns `None` if
+/// the criterion requires one level and none is selected.
+pub fn points(criterion: &Criterion, is_selected: impl Fn(&str) -> bool) -> Option<i64> {
+    let mut selected = criterion.levels.iter().filter(|level| is_selected(&level.key)).map(|level| level.points);
     match criterion.scoring() {
-        Scoring::One | Scoring::Unspecified => applying.next(),
-        Scoring::Add => Some(applying.sum::<i64>().min(criterion.points)),
-        Scoring::Deduct => Some((criterion.points - applying.sum::<i64>()).max(0)),
+        Scoring::One | Scoring::Unspecified => selected.next(),
+        Scoring::Add => Some(selected.sum::<i64>().min(criterion.points)),
+        Scoring::Deduct => Some((criterion.points - selected.sum::<i64>()).max(0)),
     }
 }
 
-/// The points of an assignment with these criteria: extra credit comes on top.
+/// Returns the points possible for a rubric, excluding extra credit criteria.
 pub fn possible(criteria: &[Criterion]) -> i64 {
     criteria.iter().filter(|criterion| !criterion.extra).map(|criterion| criterion.points).sum()
 }
 
-/// Returns what marks come to, given by `points_of` for each criterion, and whether none is missing.
+/// Sums the scores that `points_of` returns for the criteria. Also returns whether every criterion has a score.
 pub fn total(criteria: &[Criterion], points_of: impl Fn(&Criterion) -> Option<i64>) -> (i64, bool) {
     criteria.iter().map(points_of).fold((0, true), |(sum, complete), mark| match mark {
         Some(points) => (sum + points, complete),
@@ -45,7 +46,7 @@ mod tests {
     }
 
     #[test]
-    fn one_level_is_chosen_or_several_are_added_or_deducted() {
+    fn scores_criterion_in_each_scoring_mode() {
         let chosen = |scoring, chosen: &[&str]| points(&criterion(scoring, 5, &[1, 4, 3]), |key| chosen.contains(&key));
         assert_eq!([chosen(Scoring::One, &["1"]), chosen(Scoring::One, &[])], [Some(4), None]);
         assert_eq!([chosen(Scoring::Add, &["0", "2"]), chosen(Scoring::Add, &["1", "2"])], [Some(4), Some(5)]);
@@ -56,14 +57,14 @@ mod tests {
 
     proptest! {
         #[test]
-        fn a_mark_is_never_less_than_nothing_nor_more_than_its_criterion(
+        fn criterion_score_stays_within_bounds(
             most in 0..100_i64, levels in proptest::collection::vec(0..60_i64, 0..6), bits in 0..64_u8, kind in 1..=3,
         ) {
             let scoring = Scoring::try_from(kind).unwrap();
             let levels: Vec<i64> = levels.into_iter().map(|level| level.min(most)).collect();
             let applies = |key: &str| key.parse::<u8>().is_ok_and(|at| bits & (1 << at) != 0);
             let got = points(&criterion(scoring, most, &levels), applies);
-            // Slowly and obviously: the levels one after the other.
+            // Reference implementation: apply the selected levels one at a time.
             let mut slow = if scoring == Scoring::Deduct { Some(most) } else { None };
             for (at, level) in levels.iter().enumerate().filter(|(at, _)| bits & (1 << at) != 0) {
                 let _ = at;

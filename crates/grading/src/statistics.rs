@@ -1,31 +1,32 @@
-//! Mean, median, quartiles and a histogram, exact but for one rounding each.
+//! Mean, median, quartiles and histograms. Results are calculated exactly and rounded once.
 
 use crate::Percent;
 
-/// Classes of a histogram: ten of ten percent, and what is 100 % and more.
-pub const CLASSES: usize = 11;
+/// The number of histogram buckets: ten that each span 10 %, plus one for 100 % and above.
+pub const BUCKETS: usize = 11;
 
-/// Statistics of many values, in the unit of the values: ten-thousandths of a point, or hundredths of a percent.
+/// Summary statistics, in the same unit as the input: ten-thousandths of a point or hundredths of a percent.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Statistics {
     /// The number of values.
     pub count: usize,
-    /// The smallest.
+    /// The smallest value.
     pub lowest: i64,
-    /// A quarter of the way up, between two values where it falls between them.
+    /// The 25th percentile, interpolated between neighbouring values.
     pub lower_quartile: i64,
-    /// Half of the way up.
+    /// The 50th percentile.
     pub median: i64,
-    /// Three quarters of the way up.
+    /// The 75th percentile.
     pub upper_quartile: i64,
-    /// The largest.
+    /// The largest value.
     pub highest: i64,
-    /// The sum, divided by how many there are.
+    /// The arithmetic mean.
     pub mean: i64,
 }
 
 impl Statistics {
-    /// Of these values, in any order; none of nothing. What falls between two numbers is rounded half up.
+    /// Calculates statistics, sorting `values` in place. Results are rounded half up. Returns `None` if there are no
+    /// values.
     pub fn of(values: &mut [i64]) -> Option<Self> {
         values.sort_unstable();
         let (lowest, highest) = (*values.first()?, *values.last()?);
@@ -34,37 +35,37 @@ impl Statistics {
         Some(Self {
             count: values.len(),
             lowest,
-            lower_quartile: quarter(values, 1),
-            median: quarter(values, 2),
-            upper_quartile: quarter(values, 3),
+            lower_quartile: quartile(values, 1),
+            median: quartile(values, 2),
+            upper_quartile: quartile(values, 3),
             highest,
-            mean: half_up(sum, count),
+            mean: div_half_up(sum, count),
         })
     }
 }
 
-/// The value `quarters` quarters of the way from the first to the last: at place (n − 1) · quarters / 4, linear in between
-/// (the inclusive method of spreadsheets).
-fn quarter(sorted: &[i64], quarters: usize) -> i64 {
-    let place = (sorted.len() - 1) * quarters;
-    let (at, rest) = (place / 4, i128::try_from(place % 4).expect("below 4"));
+/// Returns the value at position (n − 1) · quarters / 4, interpolating linearly. This is the inclusive quartile method
+/// that spreadsheets use.
+fn quartile(sorted: &[i64], quarters: usize) -> i64 {
+    let position = (sorted.len() - 1) * quarters;
+    let (at, rest) = (position / 4, i128::try_from(position % 4).expect("below 4"));
     let (below, above) = (i128::from(sorted[at]), i128::from(sorted[(at + 1).min(sorted.len() - 1)]));
-    half_up(4 * below + rest * (above - below), 4)
+    div_half_up(4 * below + rest * (above - below), 4)
 }
 
-/// `above / below`, rounded half up.
-fn half_up(above: i128, below: i128) -> i64 {
-    i64::try_from((2 * above + below).div_euclid(2 * below)).expect("between two values that fit")
+/// Divides two numbers, rounding half up.
+fn div_half_up(numerator: i128, denominator: i128) -> i64 {
+    i64::try_from((2 * numerator + denominator).div_euclid(2 * denominator)).expect("between two values that fit")
 }
 
-/// Returns how many percentages fall in each class: from 0, from 10, …, from 90, and from 100 % on.
-pub fn histogram(percents: impl IntoIterator<Item = Percent>) -> [u32; CLASSES] {
-    let mut classes = [0; CLASSES];
+/// Counts the percentages in each bucket. The buckets start at 0, 10, …, 90 and 100 %.
+pub fn histogram(percents: impl IntoIterator<Item = Percent>) -> [u32; BUCKETS] {
+    let mut buckets = [0; BUCKETS];
     for percent in percents {
-        let class = usize::try_from(percent.0.max(0) / 1_000).unwrap_or(CLASSES).min(CLASSES - 1);
-        classes[class] += 1;
+        let bucket = usize::try_from(percent.0.max(0) / 1_000).unwrap_or(BUCKETS).min(BUCKETS - 1);
+        buckets[bucket] += 1;
     }
-    classes
+    buckets
 }
 
 #[cfg(test)]
@@ -74,19 +75,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn quartiles_lie_between_values_as_in_a_spreadsheet() {
-        let it = Statistics::of(&mut [40, 10, 20, 30]).unwrap();
-        assert_eq!((it.lower_quartile, it.median, it.upper_quartile), (18, 25, 33), "17.5 and 32.5 go up");
-        assert_eq!((it.lowest, it.highest, it.mean, it.count), (10, 40, 25, 4));
+    fn quartiles_interpolate_like_spreadsheets() {
+        let stats = Statistics::of(&mut [40, 10, 20, 30]).unwrap();
+        assert_eq!((stats.lower_quartile, stats.median, stats.upper_quartile), (18, 25, 33), "17.5 and 32.5 go up");
+        assert_eq!((stats.lowest, stats.highest, stats.mean, stats.count), (10, 40, 25, 4));
         let one = Statistics::of(&mut [7]).unwrap();
         assert_eq!((one.lower_quartile, one.median, one.upper_quartile, one.mean), (7, 7, 7, 7));
         assert_eq!(Statistics::of(&mut []), None);
     }
 
     #[test]
-    fn the_classes_of_a_histogram_begin_at_whole_tens() {
-        let classes = histogram([0, 999, 1_000, 9_999, 10_000, 15_000].map(Percent));
-        assert_eq!(classes, [2, 1, 0, 0, 0, 0, 0, 0, 0, 1, 2]);
+    fn histogram_buckets_are_ten_percent_wide() {
+        let buckets = histogram([0, 999, 1_000, 9_999, 10_000, 15_000].map(Percent));
+        assert_eq!(buckets, [2, 1, 0, 0, 0, 0, 0, 0, 0, 1, 2]);
     }
 
     proptest! {

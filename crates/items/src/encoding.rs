@@ -1,27 +1,28 @@
-//! The text of a file, with its lines as questions count them.
+//! Decodes question files into text and normalises their line endings.
 
 use std::borrow::Cow;
 
-use lectern_encoding::Doubt;
+use lectern_encoding::EncodingWarning;
 
 use crate::Problem;
 
-/// The text of a file.
+/// The decoded text of a file.
 pub(crate) struct Decoded<'a> {
-    /// Its lines end in `\n`.
+    /// The text, with `\n` line endings.
     pub text: Cow<'a, str>,
-    /// Letters may be wrong, from this line on.
-    pub doubt: Option<Problem>,
+    /// Set if the encoding is uncertain. Points to the first line whose characters may be wrong.
+    pub warning: Option<Problem>,
 }
 
-/// Reads a file, whatever program saved it.
+/// Detects a file's encoding and decodes it.
 pub(crate) fn decode(bytes: &[u8]) -> Decoded<'_> {
     let decoded = lectern_encoding::decode(bytes);
-    let doubt = decoded.doubt().map(|Doubt { line, message }| Problem::new(line, format!("the file {message}")));
-    Decoded { text: with_newlines(decoded.text), doubt }
+    let warning =
+        decoded.warning().map(|EncodingWarning { line, message }| Problem::new(line, format!("the file {message}")));
+    Decoded { text: normalise_newlines(decoded.text), warning }
 }
 
-fn with_newlines(text: Cow<'_, str>) -> Cow<'_, str> {
+fn normalise_newlines(text: Cow<'_, str>) -> Cow<'_, str> {
     if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n").into() } else { text }
 }
 
@@ -30,8 +31,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lines_are_the_same_whatever_ends_them_and_wherever_letters_are_in_doubt() {
+    fn encoding_warning_counts_mixed_line_endings() {
         let decoded = decode(b"one\r\ntwo\rthree \x93caf\xe9\x94");
-        assert_eq!((&*decoded.text, decoded.doubt.map(|doubt| doubt.line)), ("one\ntwo\nthree “café”", Some(3)));
+        assert_eq!((&*decoded.text, decoded.warning.map(|doubt| doubt.line)), ("one\ntwo\nthree “café”", Some(3)));
     }
 }

@@ -1,4 +1,4 @@
-//! The content of another system's file: the questions that can be used, and notes on the others.
+//! The result of importing a question file from another system: the usable questions, and notes about any problems.
 
 use std::collections::HashSet;
 use std::fmt;
@@ -7,42 +7,42 @@ use lectern_proto::v1::ItemContent;
 
 use crate::html::Missing;
 
-/// The questions of a file.
+/// The result of importing a question file.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Imported {
-    /// In the order of the file.
+    /// The imported questions, in file order.
     pub questions: Vec<Question>,
-    /// Notes on questions that were left out or changed, in the order of the file.
+    /// Notes about questions that were skipped or changed, in file order.
     pub notes: Vec<Note>,
 }
 
 impl Imported {
-    /// Returns how many questions were left out.
+    /// Returns the number of questions that were skipped.
     pub fn left_out(&self) -> usize {
         self.notes.iter().map(|note| note.left_out).sum()
     }
 }
 
-/// A question that can be taken.
+/// A successfully imported question.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Question {
-    /// The question.
+    /// The question, converted to Lectern's format.
     pub content: ItemContent,
-    /// Its beginning in the file.
-    pub place: Location,
+    /// The position in the source file where the question starts.
+    pub location: Location,
 }
 
-/// A place in a file.
+/// A position in an imported file.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Location {
-    /// The file within an archive; empty otherwise.
+    /// The file's path inside the archive, or empty if the source is not an archive.
     pub file: String,
-    /// Counted from 1.
+    /// The line number, starting at 1.
     pub line: usize,
 }
 
 impl Location {
-    /// A line of a file that is no archive.
+    /// Creates a location in a standalone file (one that is not inside an archive).
     pub fn line(line: usize) -> Self {
         Self { file: String::new(), line }
     }
@@ -57,77 +57,78 @@ impl fmt::Display for Location {
     }
 }
 
-/// A remark on a question, or on several.
+/// A message for the instructor about one or more questions that were skipped or changed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Note {
-    /// The position.
-    pub place: Location,
-    /// The problem and the advice.
+    /// The position in the source file that the note refers to.
+    pub location: Location,
+    /// Describes the problem and how to fix it.
     pub message: String,
-    /// The number of questions left out for it; 0 if all are used.
+    /// The number of questions skipped because of this problem. 0 if the note is only a warning.
     pub left_out: usize,
 }
 
 impl fmt::Display for Note {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.place, self.message)
+        write!(f, "{}: {}", self.location, self.message)
     }
 }
 
-/// Shortens a text to quote it in a note: its first words, in one line.
+/// Quotes a text for use in a note, on one line and truncated to 60 characters.
 pub(crate) fn quote(text: &str) -> String {
-    shortened(text, 60)
+    quote_truncated(text, 60)
 }
 
-/// The same for a text that people have to read.
+/// Like `quote`, but keeps up to 600 characters. Use it when the instructor needs to read the text itself.
 pub(crate) fn quote_long(text: &str) -> String {
-    shortened(text, 600)
+    quote_truncated(text, 600)
 }
 
-fn shortened(text: &str, most: usize) -> String {
+fn quote_truncated(text: &str, max_chars: usize) -> String {
     let spaced = text.split_whitespace().flat_map(|word| std::iter::once(' ').chain(word.chars()));
-    let words: String = spaced.skip(1).take(most + 1).collect();
-    match words.char_indices().nth(most) {
+    let words: String = spaced.skip(1).take(max_chars + 1).collect();
+    match words.char_indices().nth(max_chars) {
         Some((end, _)) => format!("“{}…”", words[..end].trim_end()),
         None => format!("“{words}”"),
     }
 }
 
-/// A text that the questions after it are about.
+/// A reading passage that the questions after it refer to.
 #[derive(Clone, Debug)]
 pub(crate) struct Passage {
     text: String,
-    place: Location,
-    /// The questions that include it, and those that have no room for it.
-    with: usize,
-    without: usize,
+    location: Location,
+    /// The number of questions that the passage was copied into. `too_long` counts the questions where it didn't fit.
+    copied: usize,
+    too_long: usize,
 }
 
 impl Passage {
-    /// The largest prompt, in bytes.
-    const ROOM: usize = 16 * 1024;
+    /// The maximum size of a prompt, in bytes.
+    const MAX_PROMPT_BYTES: usize = 16 * 1024;
 
-    pub(crate) fn new(text: String, place: Location) -> Self {
-        Self { text, place, with: 0, without: 0 }
+    pub(crate) fn new(text: String, location: Location) -> Self {
+        Self { text, location, copied: 0, too_long: 0 }
     }
 
-    /// Students read a question by itself, so the text goes along with each.
-    pub(crate) fn put_before(&mut self, item: &mut ItemContent) {
+    /// Prepends the passage to a question's prompt, if it fits. Students see one question at a time, so each question
+    /// needs its own copy.
+    pub(crate) fn prepend_to(&mut self, item: &mut ItemContent) {
         if self.text.is_empty() {
             return;
         }
-        if self.text.len() + item.prompt.len() + 2 > Self::ROOM {
-            self.without += 1;
+        if self.text.len() + item.prompt.len() + 2 > Self::MAX_PROMPT_BYTES {
+            self.too_long += 1;
             return;
         }
-        self.with += 1;
+        self.copied += 1;
         item.prompt = format!("{}\n\n{}", self.text, item.prompt);
     }
 
-    /// Returns what became of it.
-    pub(crate) fn end(self) -> Option<Note> {
+    /// Returns a note that says whether the passage was copied into questions, or `None` if the passage is empty.
+    pub(crate) fn into_note(self) -> Option<Note> {
         let quoted = quote(&self.text);
-        let (message, left_out) = match (self.with, self.without) {
+        let (message, left_out) = match (self.copied, self.too_long) {
             _ if self.text.is_empty() => return None,
             (0, 0) => (format!("the text {quoted} was left out: no question follows it"), 1),
             (_, 1..) => (
@@ -135,20 +136,20 @@ impl Passage {
                 0,
             ),
             (1, 0) => (format!("the text {quoted} was copied into the question after it"), 0),
-            (with, 0) => (
+            (copied, 0) => (
                 format!(
-                    "the text {quoted} was copied into each of the {with} questions after it; remove it where it is \
+                    "the text {quoted} was copied into each of the {copied} questions after it; remove it where it is \
                      not needed"
                 ),
                 0,
             ),
         };
-        Some(Note { place: self.place, message, left_out })
+        Some(Note { location: self.location, message, left_out })
     }
 }
 
-/// Returns what to say of pictures and files that do not come along. `find` gives their names in the archive.
-pub(crate) fn of_missing(missing: &[Missing], find: impl Fn(&str) -> Option<String>) -> Vec<String> {
+/// Returns a remark for each picture or file that wasn't imported. `find` looks up a file's path in the archive.
+pub(crate) fn missing_file_remarks(missing: &[Missing], find: impl Fn(&str) -> Option<String>) -> Vec<String> {
     let (mut remarks, mut seen) = (Vec::new(), HashSet::new());
     for Missing { kind, source } in missing {
         let remark = match (&**source, find(source)) {

@@ -1,4 +1,4 @@
-//! Items in TOML.
+//! Reads and writes questions in Lectern's TOML format.
 //!
 //! ```toml
 //! [[item]]
@@ -17,25 +17,25 @@
 //! feedback = "That is `3 / 2`."
 //! ```
 //!
-//! Numeric items have `number = [{ value = "3.14", tolerance = "0.01" }]`, short texts `accepted = ["Ada Lovelace"]`.
-//! With `wildcards = true`, `accepted = ["*Lovelace*"]` takes everything with that name in it. An essay has only its
-//! prompt: a person marks the answer.
+//! Numeric questions have `number = [{ value = "3.14", tolerance = "0.01" }]`. Short text questions have
+//! `accepted = ["Ada Lovelace"]`. With `wildcards = true`, `accepted = ["*Lovelace*"]` accepts any answer that contains
+//! the name. An essay has only a prompt, and is graded by hand.
 
 use lectern_grading::points;
 use lectern_proto::v1::{ItemContent, ItemOption, NumericAnswer};
 use serde::{Deserialize, Serialize};
 
-use crate::{Problem, in_toml, names};
+use crate::{Problem, names, toml_problem};
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Read {
+struct InputFile {
     #[serde(default, rename = "item")]
     items: Vec<toml::Spanned<Item>>,
 }
 
 #[derive(Serialize)]
-struct Written {
+struct OutputFile {
     #[serde(rename = "item")]
     items: Vec<Item>,
 }
@@ -95,24 +95,24 @@ fn easiest() -> u32 {
     1
 }
 
-/// The items of a file.
+/// Parses questions from TOML. Fails if the file contains no questions.
 pub fn read(text: &str) -> Result<Vec<ItemContent>, Problem> {
-    let file: Read = toml::from_str(text).map_err(|error| in_toml(text, &error))?;
+    let file: InputFile = toml::from_str(text).map_err(|error| toml_problem(text, &error))?;
     if file.items.is_empty() {
         return Err(Problem::new(1, "the file contains no [[item]]"));
     }
-    let read = file.items.into_iter().map(|item| {
-        let begin = item.span().start;
-        content(item.into_inner()).map_err(|message| Problem::at(text, begin, message))
+    let items = file.items.into_iter().map(|item| {
+        let offset = item.span().start;
+        to_content(item.into_inner()).map_err(|message| Problem::at(text, offset, message))
     });
-    read.collect()
+    items.collect()
 }
 
-fn content(item: Item) -> Result<ItemContent, String> {
+fn to_content(item: Item) -> Result<ItemContent, String> {
     let option = |it: ChoiceOption| ItemOption { text: it.text, right: it.right, feedback: it.feedback };
     let number = |it: Number| NumericAnswer { value: it.value, tolerance: it.tolerance };
     Ok(ItemContent {
-        kind: names::kind(&item.kind)?.into(),
+        kind: names::parse_kind(&item.kind)?.into(),
         points: points::parse(&item.points).map_err(|error| format!("points: {error}"))?,
         prompt: item.prompt,
         options: item.options.into_iter().map(option).collect(),
@@ -128,7 +128,7 @@ fn content(item: Item) -> Result<ItemContent, String> {
     })
 }
 
-/// Items as [`read`] takes them.
+/// Serializes questions to TOML that [`read`] can parse.
 pub fn write(items: &[ItemContent]) -> String {
     let option =
         |it: &ItemOption| ChoiceOption { text: it.text.clone(), right: it.right, feedback: it.feedback.clone() };
@@ -148,7 +148,7 @@ pub fn write(items: &[ItemContent]) -> String {
         options: it.options.iter().map(option).collect(),
         numbers: it.numbers.iter().map(number).collect(),
     };
-    let file = Written { items: items.iter().map(item).collect() };
+    let file = OutputFile { items: items.iter().map(item).collect() };
     toml::to_string_pretty(&file).expect("strings, numbers and lists are TOML")
 }
 
@@ -196,7 +196,7 @@ feedback = "Its condition is no longer true."
 "#;
 
     #[test]
-    fn items_are_read_and_written_and_read_alike() {
+    fn questions_round_trip() {
         let items = read(FILE).unwrap();
         assert_eq!((items[0].kind(), items[0].points, items[0].options.len()), (ItemKind::Choice, 25_000, 2));
         assert_eq!((items[1].difficulty, items[1].points, &*items[1].numbers[0].tolerance), (3, 10_000, "0.01"));
@@ -207,8 +207,8 @@ feedback = "Its condition is no longer true."
     }
 
     #[test]
-    fn a_mistake_is_told_with_its_line() {
-        for (text, line, words) in [
+    fn errors_report_line_number() {
+        for (text, line, expected) in [
             ("", 1, "no [[item]]"),
             ("[[item]]\nkind = \"choice\"\nprompt = 3\n", 3, "expected a string"),
             ("[[item]]\nkind = \"choice\"\nprompt = \"a\"\noptions = []\n", 4, "unknown field"),
@@ -218,7 +218,7 @@ feedback = "Its condition is no longer true."
         ] {
             let problem = read(text).unwrap_err();
             assert_eq!(problem.line, line, "{text}: {problem}");
-            assert!(problem.message.contains(words), "{text}: {problem}");
+            assert!(problem.message.contains(expected), "{text}: {problem}");
         }
     }
 }

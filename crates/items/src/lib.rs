@@ -1,7 +1,10 @@
-//! Items, quizzes and rubrics as files: Lectern's own TOML, and what other systems write.
+//! Reads and writes questions, quizzes and rubrics in Lectern's TOML formats, and imports questions from other systems
+//! (GIFT, Moodle XML and QTI 1.2). The API calls a question an *item*.
 //!
-//! Pure: text or bytes in, [`ItemContent`](lectern_proto::v1::ItemContent) out, or a [`Problem`] with the line it is in. What an
-//! item may hold is decided by the cluster (`server/lms/src/requests/quizzes/content.rs`); here is only how it is written.
+//! Start with `read_questions` for imports, and with `read_items`, `read_quiz` and `read_rubric` for TOML. The parsers
+//! are pure: they turn text or bytes into values such as [`ItemContent`](lectern_proto::v1::ItemContent), or return a
+//! [`Problem`] with a line number. They only check syntax. The cluster validates the content
+//! (`server/lms/src/requests/quizzes/content.rs`).
 
 mod blanks;
 mod encoding;
@@ -30,46 +33,46 @@ pub use quiz_file::{read as read_quiz, write as write_quiz};
 pub use rubric_file::{example as example_rubric, read as read_rubric, write as write_rubric};
 pub use span::{format as format_span, parse as parse_span};
 
-/// The placeholder for a missing word.
+/// The placeholder for a blank in a question's text.
 const BLANK: &str = "_____";
-/// A file of questions that is no archive.
+/// The maximum size of a question file, unless it is an archive.
 const MAX_TEXT_BYTES: u64 = 16 * 1024 * 1024;
 
 /// The file formats of other systems.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
-    /// Moodle's plain text.
+    /// GIFT, Moodle's plain text format.
     Gift,
-    /// Moodle's XML.
+    /// Moodle's XML format.
     MoodleXml,
-    /// QTI 1.2: an archive, or one XML file.
+    /// QTI 1.2, either as an archive or as a single XML file.
     Qti,
 }
 
-/// Why a file cannot be read.
+/// An error in a file, with its line number.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("line {line}: {message}")]
 pub struct Problem {
-    /// Counted from 1.
+    /// The line number, starting at 1.
     pub line: usize,
-    /// The problem and the advice.
+    /// Describes the error and how to fix it.
     pub message: String,
 }
 
 impl Problem {
-    /// In that line.
+    /// Creates a problem at the given line.
     pub fn new(line: usize, message: impl Into<String>) -> Self {
         Self { line, message: message.into() }
     }
 
-    /// At that byte of a text.
+    /// Creates a problem at the line that contains offset `byte` of `text`.
     pub(crate) fn at(text: &str, byte: usize, message: impl Into<String>) -> Self {
         let before = &text.as_bytes()[..byte.min(text.len())];
-        Self::new(1 + newlines(before), message)
+        Self::new(1 + count_newlines(before), message)
     }
 }
 
-/// The questions of another system's file. Its format is recognised by what is in it, unless it is given.
+/// Imports the questions from another system's file. If `format` is `None`, it is detected from the content.
 pub fn read_questions(mut source: impl Read + Seek, format: Option<Format>) -> Result<Imported, Problem> {
     let failed = |error: std::io::Error| Problem::new(1, format!("the file can't be read: {error}"));
     let mut bytes = Vec::new();
@@ -83,20 +86,20 @@ pub fn read_questions(mut source: impl Read + Seek, format: Option<Format>) -> R
     if bytes.len() as u64 > MAX_TEXT_BYTES {
         return Err(Problem::new(1, format!("the file is larger than {} MiB", MAX_TEXT_BYTES >> 20)));
     }
-    match format.map_or_else(|| recognise(&bytes), Ok)? {
+    match format.map_or_else(|| detect_format(&bytes), Ok)? {
         Format::Gift => gift::read(&bytes),
         Format::MoodleXml => moodle_xml::read(&bytes),
         Format::Qti => qti::read_file(&bytes),
     }
 }
 
-/// The questions of a file in memory.
+/// Imports questions like `read_questions`, but from a byte slice.
 pub fn read_question_bytes(bytes: &[u8], format: Option<Format>) -> Result<Imported, Problem> {
     read_questions(Cursor::new(bytes), format)
 }
 
-/// Tells the format of a text. Other systems' XML is no GIFT, although nearly every text is.
-fn recognise(bytes: &[u8]) -> Result<Format, Problem> {
+/// Detects a file's format. Almost any text is valid GIFT, so GIFT is the fallback, but unsupported XML is rejected.
+fn detect_format(bytes: &[u8]) -> Result<Format, Problem> {
     let text = encoding::decode(bytes).text;
     let text = text.trim_start();
     let has = |names: &[&str]| names.iter().any(|name| text.contains(name));
@@ -120,12 +123,12 @@ fn recognise(bytes: &[u8]) -> Result<Format, Problem> {
     if text.starts_with("<?xml") { problem("this XML contains no QTI 1.2 questions") } else { Ok(Format::Gift) }
 }
 
-/// Returns how many lines end in these bytes.
-pub(crate) fn newlines(bytes: &[u8]) -> usize {
+/// Counts the newlines in `bytes`.
+pub(crate) fn count_newlines(bytes: &[u8]) -> usize {
     bytes.split(|byte| *byte == b'\n').count() - 1
 }
 
-/// Returns what toml says, with its line.
-pub(crate) fn in_toml(text: &str, error: &toml::de::Error) -> Problem {
+/// Converts a TOML parse error into a `Problem` with a line number.
+pub(crate) fn toml_problem(text: &str, error: &toml::de::Error) -> Problem {
     Problem::at(text, error.span().map_or(0, |span| span.start), error.message().trim())
 }

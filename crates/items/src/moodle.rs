@@ -1,4 +1,4 @@
-//! The features that Moodle's formats share: weighted answers, categories, and texts between questions.
+//! Import logic shared by Moodle's formats (GIFT and XML): weighted answers, categories, and reading passages.
 
 use std::collections::HashSet;
 
@@ -7,24 +7,24 @@ use lectern_proto::POINT;
 use lectern_proto::v1::{ItemContent, ItemKind, ItemOption, NumericAnswer};
 
 use crate::html::Missing;
-use crate::imported::{Imported, Location, Note, Passage, Question, of_missing, quote};
+use crate::imported::{Imported, Location, Note, Passage, Question, missing_file_remarks, quote};
 use crate::limits::Budget;
 use crate::{Problem, parts};
 
-/// An answer, and the part of the points that it gives.
+/// An answer, with the percentage of the question's points that it earns.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Given {
+pub(crate) struct WeightedAnswer {
     pub percent: Decimal,
     pub text: String,
     pub feedback: String,
 }
 
-impl Given {
-    fn is_full(&self) -> bool {
+impl WeightedAnswer {
+    fn is_full_credit(&self) -> bool {
         self.percent == percent(100)
     }
 
-    fn earns(&self) -> bool {
+    fn earns_points(&self) -> bool {
         self.percent > percent(0)
     }
 }
@@ -33,13 +33,13 @@ pub(crate) fn percent(whole: u32) -> Decimal {
     Decimal::parse(&whole.to_string()).expect("digits are a number")
 }
 
-/// A question that is being read.
+/// A question that is being converted from Moodle's format.
 pub(crate) struct Draft {
     pub item: ItemContent,
-    /// The differences from the file.
+    /// Describes how the imported question differs from the original.
     pub remarks: Vec<String>,
     pub missing: Vec<Missing>,
-    /// A wrong option costs more here than in the file.
+    /// True if a wrong option deducts more points in Lectern than it did in Moodle.
     pub is_stricter: bool,
 }
 
@@ -51,57 +51,58 @@ impl Default for Draft {
 }
 
 impl Draft {
-    pub(crate) fn true_or_false(&mut self, right: bool, right_words: &str, wrong_words: &str) {
+    pub(crate) fn set_true_false(&mut self, right: bool, right_feedback: &str, wrong_feedback: &str) {
         self.item.set_kind(ItemKind::Choice);
         let option = |(text, right): (&str, bool)| ItemOption {
             text: text.into(),
             right,
-            feedback: if right { right_words.into() } else { wrong_words.into() },
+            feedback: if right { right_feedback.into() } else { wrong_feedback.into() },
         };
         self.item.options = [("True", right), ("False", !right)].map(option).to_vec();
     }
 
-    /// One option or several. Where several are right, each gives the same here, and a wrong one takes as much away.
-    pub(crate) fn choice(&mut self, given: Vec<Given>, several: bool) -> Result<(), String> {
-        let mut earning = given.iter().filter(|answer| answer.earns()).map(|answer| answer.percent);
+    /// Makes this a single-choice or multiple-answer question. With multiple answers, Lectern weights all options
+    /// equally: each right option adds the same share of the points, and each wrong one deducts that share.
+    pub(crate) fn set_choices(&mut self, answers: Vec<WeightedAnswer>, multiple: bool) -> Result<(), String> {
+        let mut earning = answers.iter().filter(|answer| answer.earns_points()).map(|answer| answer.percent);
         let Some(first) = earning.next() else {
             return Err("a choice without a right answer was left out".into());
         };
-        if several {
+        if multiple {
             if earning.any(|percent| percent != first) {
                 self.remarks
                     .push("its right options gave different shares of the points; here they all give the same".into());
             }
-            self.is_stricter = given.iter().any(|answer| !answer.earns() && !answer.percent.is_negative());
-        } else if !given.iter().any(Given::is_full) {
+            self.is_stricter = answers.iter().any(|answer| !answer.earns_points() && !answer.percent.is_negative());
+        } else if !answers.iter().any(WeightedAnswer::is_full_credit) {
             return Err("a choice was left out: none of its options gives all points".into());
         }
-        self.item.set_kind(if several { ItemKind::Choices } else { ItemKind::Choice });
-        self.item.partial_credit = several;
-        for answer in given {
-            let right = if several { answer.earns() } else { answer.is_full() };
-            if !right && answer.earns() {
-                self.worth_less(&answer);
+        self.item.set_kind(if multiple { ItemKind::Choices } else { ItemKind::Choice });
+        self.item.partial_credit = multiple;
+        for answer in answers {
+            let right = if multiple { answer.earns_points() } else { answer.is_full_credit() };
+            if !right && answer.earns_points() {
+                self.note_lost_partial_credit(&answer);
             }
             self.item.options.push(ItemOption { right, text: answer.text, feedback: answer.feedback });
         }
         Ok(())
     }
 
-    /// The questions that this one became; what is to be said of it is said of the first.
-    pub(crate) fn divided(mut self, items: Vec<ItemContent>, parts: &str) -> Vec<Self> {
+    /// Replaces this draft with one draft for each of `items`. Its remarks and missing files go to the first new draft.
+    pub(crate) fn split_into(mut self, items: Vec<ItemContent>, parts: &str) -> Vec<Self> {
         if items.len() > 1 {
-            self.remarks.push(parts::remark(items.len(), parts));
+            self.remarks.push(parts::split_remark(items.len(), parts));
         }
-        let mut said = (self.remarks, self.missing);
+        let mut pending = (self.remarks, self.missing);
         let draft = |item| {
-            let (remarks, missing) = std::mem::take(&mut said);
+            let (remarks, missing) = std::mem::take(&mut pending);
             Self { item, remarks, missing, is_stricter: self.is_stricter }
         };
         items.into_iter().map(draft).collect()
     }
 
-    fn worth_less(&mut self, answer: &Given) {
+    fn note_lost_partial_credit(&mut self, answer: &WeightedAnswer) {
         self.remarks.push(format!(
             "{} gave {} % of the points; here it gives none",
             quote(&answer.text),
@@ -109,14 +110,14 @@ impl Draft {
         ));
     }
 
-    pub(crate) fn numeric(
+    pub(crate) fn set_numeric(
         &mut self,
-        given: Vec<Given>,
-        read: impl Fn(&str) -> Result<NumericAnswer, String>,
+        answers: Vec<WeightedAnswer>,
+        parse: impl Fn(&str) -> Result<NumericAnswer, String>,
     ) -> Result<(), String> {
         self.item.set_kind(ItemKind::Numeric);
-        for answer in self.full(given) {
-            self.item.numbers.push(read(&answer.text)?);
+        for answer in self.full_credit_answers(answers) {
+            self.item.numbers.push(parse(&answer.text)?);
         }
         if self.item.numbers.is_empty() {
             Err("a number was left out: none of its answers gives all points".into())
@@ -125,10 +126,10 @@ impl Draft {
         }
     }
 
-    /// Answers that are typed. A `*` in one stands for any text.
-    pub(crate) fn short_text(&mut self, given: Vec<Given>) -> Result<(), String> {
+    /// Makes this a short text question. A `*` in an accepted answer matches any text.
+    pub(crate) fn set_short_text(&mut self, answers: Vec<WeightedAnswer>) -> Result<(), String> {
         self.item.set_kind(ItemKind::ShortText);
-        for answer in self.full(given) {
+        for answer in self.full_credit_answers(answers) {
             let text = answer.text.split_whitespace().collect::<Vec<_>>().join(" ");
             self.item.wildcards |= text.contains('*');
             self.item.accepted.push(text);
@@ -139,27 +140,28 @@ impl Draft {
         Ok(())
     }
 
-    /// The answers that give all points. What `*` is worth nothing is said to everyone else.
-    fn full(&mut self, given: Vec<Given>) -> Vec<Given> {
-        let (full, others): (Vec<_>, Vec<_>) = given.into_iter().partition(Given::is_full);
+    /// Returns the answers that earn full credit, and stores their feedback. The feedback of a `*` answer that earns
+    /// nothing becomes the feedback for all wrong answers.
+    fn full_credit_answers(&mut self, answers: Vec<WeightedAnswer>) -> Vec<WeightedAnswer> {
+        let (full, others): (Vec<_>, Vec<_>) = answers.into_iter().partition(WeightedAnswer::is_full_credit);
         for answer in others {
-            if answer.earns() {
-                self.worth_less(&answer);
+            if answer.earns_points() {
+                self.note_lost_partial_credit(&answer);
             } else if answer.text == "*" {
                 self.item.wrong_feedback = answer.feedback;
             } else if !answer.feedback.is_empty() {
                 self.remarks.push(format!("the feedback for the answer {} was left out", quote(&answer.text)));
             }
         }
-        // It is said for each right answer, or for none.
+        // Lectern has one feedback text for all right answers, so keep the feedback only if they all agree.
         let first = full.first().map_or("", |answer| &answer.feedback);
         if full.iter().all(|answer| answer.feedback == first) {
             first.clone_into(&mut self.item.right_feedback);
         } else {
             self.remarks.extend(full.iter().filter(|answer| !answer.feedback.is_empty()).map(|answer| {
-                let (said, text) = (quote(&answer.feedback), quote(&answer.text));
+                let (feedback, text) = (quote(&answer.feedback), quote(&answer.text));
                 format!(
-                    "the feedback {said} was left out: it is only for the answer {text}, not for other right answers"
+                    "the feedback {feedback} was left out: it is only for the answer {text}, not for other right answers"
                 )
             }));
         }
@@ -167,48 +169,48 @@ impl Draft {
     }
 }
 
-/// A file that is being read.
+/// Collects the questions and notes of a Moodle file while it is parsed.
 #[derive(Default)]
-pub(crate) struct File {
+pub(crate) struct Importer {
     imported: Imported,
     topic: String,
     passage: Option<Passage>,
-    /// Pictures that are in the file, by their names.
+    /// The names of the pictures embedded in the file.
     pictures: HashSet<String>,
     budget: Budget,
-    is_told_of_weights: bool,
+    warned_about_weights: bool,
 }
 
-impl File {
-    pub(crate) fn with(pictures: HashSet<String>) -> Self {
+impl Importer {
+    pub(crate) fn with_pictures(pictures: HashSet<String>) -> Self {
         Self { pictures, ..Self::default() }
     }
 
-    fn of_missing(&self, missing: &[Missing]) -> Vec<String> {
-        of_missing(missing, |path| self.pictures.get(path).cloned())
+    fn remarks_for_missing(&self, missing: &[Missing]) -> Vec<String> {
+        missing_file_remarks(missing, |path| self.pictures.get(path).cloned())
     }
 
     pub(crate) fn note(&mut self, line: usize, message: impl Into<String>, left_out: usize) {
-        self.imported.notes.push(Note { place: Location::line(line), message: message.into(), left_out });
+        self.imported.notes.push(Note { location: Location::line(line), message: message.into(), left_out });
     }
 
-    /// Puts the following questions into this category. No earlier text belongs to them.
-    pub(crate) fn category(&mut self, path: &str) {
+    /// Starts a new category for the following questions, and ends the current reading passage.
+    pub(crate) fn start_category(&mut self, path: &str) {
         self.end_passage();
         self.topic = topic(path);
     }
 
-    /// Puts this text before the following questions.
-    pub(crate) fn text(&mut self, words: String, missing: &[Missing], line: usize) {
+    /// Starts a reading passage, which is prepended to each of the following questions.
+    pub(crate) fn start_passage(&mut self, passage: String, missing: &[Missing], line: usize) {
         self.end_passage();
-        for remark in self.of_missing(missing) {
+        for remark in self.remarks_for_missing(missing) {
             self.note(line, remark, 0);
         }
-        self.passage = Some(Passage::new(words, Location::line(line)));
+        self.passage = Some(Passage::new(passage, Location::line(line)));
     }
 
     /// Adds a question, or several that it became, or why it is left out. Fails if the file exceeds a limit.
-    pub(crate) fn question(
+    pub(crate) fn add_question(
         &mut self,
         read: Result<Vec<Draft>, String>,
         asked: &str,
@@ -217,7 +219,7 @@ impl File {
     ) -> Result<(), Problem> {
         match read {
             Ok(drafts) => drafts.into_iter().try_for_each(|draft| {
-                self.take(draft, tags, line);
+                self.add_draft(draft, tags, line);
                 self.budget.check()
             }),
             Err(why) => {
@@ -228,37 +230,38 @@ impl File {
         }
     }
 
-    fn take(&mut self, mut draft: Draft, tags: &[String], line: usize) {
-        if draft.is_stricter && !std::mem::replace(&mut self.is_told_of_weights, true) {
-            let words = "if several options are right, a wrong one deducts as much as a right one gives; in Moodle it \
+    fn add_draft(&mut self, mut draft: Draft, tags: &[String], line: usize) {
+        if draft.is_stricter && !std::mem::replace(&mut self.warned_about_weights, true) {
+            let message = "if several options are right, a wrong one deducts as much as a right one gives; in Moodle it \
                          deducted less";
-            self.note(line, words, 0);
+            self.note(line, message, 0);
         }
-        draft.remarks.extend(self.of_missing(&draft.missing));
+        draft.remarks.extend(self.remarks_for_missing(&draft.missing));
         for remark in draft.remarks {
             self.note(line, remark, 0);
         }
         let topics = [self.topic.clone()].into_iter().chain(tags.iter().map(|tag| tag.trim().to_lowercase()));
         draft.item.topics = topics.filter(|topic| !topic.is_empty()).collect();
         if let Some(passage) = &mut self.passage {
-            passage.put_before(&mut draft.item);
+            passage.prepend_to(&mut draft.item);
         }
         self.budget.add(&draft.item);
-        self.imported.questions.push(Question { content: draft.item, place: Location::line(line) });
+        self.imported.questions.push(Question { content: draft.item, location: Location::line(line) });
     }
 
     fn end_passage(&mut self) {
-        self.imported.notes.extend(self.passage.take().and_then(Passage::end));
+        self.imported.notes.extend(self.passage.take().and_then(Passage::into_note));
     }
 
     pub(crate) fn finish(mut self) -> Imported {
         self.end_passage();
-        self.imported.notes.sort_by_key(|note| note.place.line);
+        self.imported.notes.sort_by_key(|note| note.location.line);
         self.imported
     }
 }
 
-/// The last part of a path, such as `$course$/top/Input//Output`: two slashes are one that belongs to a name.
+/// Derives a topic from the last segment of a category path, such as `$course$/top/Input//Output`. A double slash is an
+/// escaped slash within a name.
 fn topic(path: &str) -> String {
     let path = path.replace("//", "\u{0}");
     let mut names = path.split('/').map(|name| name.trim().replace('\u{0}', "/"));
@@ -270,7 +273,7 @@ fn topic(path: &str) -> String {
 #[cfg(test)]
 mod tests {
     #[test]
-    fn the_last_part_of_a_path_is_the_topic() {
+    fn topic_is_last_path_segment() {
         for (path, topic) in [
             ("$course$/top/Input//Output", "input/output"),
             ("course/Loops", "loops"),

@@ -1,47 +1,48 @@
-//! Moodle's XML (`question/format/xml/format.php`): the same questions as in GIFT, with points, pictures and orderings.
+//! Imports Moodle XML (see Moodle's `question/format/xml/format.php`). It has the same question types as GIFT, plus
+//! points, pictures and ordering questions.
 
 use lectern_proto::v1::{ItemKind, ItemOption};
 
 use crate::encoding::decode;
 use crate::html::{Format, Missing, to_markdown};
 use crate::imported::{Imported, quote};
-use crate::moodle::{Draft, File, Given, percent};
+use crate::moodle::{Draft, Importer, WeightedAnswer, percent};
 use crate::xml::{self, Element};
 use crate::{Problem, blanks, limits, numbers, parts};
 
-/// The questions of a file.
+/// Imports the questions from a Moodle XML file.
 pub(crate) fn read(bytes: &[u8]) -> Result<Imported, Problem> {
     let decoded = decode(bytes);
     let root = xml::parse(&decoded.text)?;
-    let files = root.all("file").into_iter().map(|file| file.attribute("name").to_owned());
-    let mut file = File::with(files.collect());
-    if let Some(doubt) = decoded.doubt {
-        file.note(doubt.line, doubt.message, 0);
+    let files = root.descendants("file").into_iter().map(|file| file.attribute("name").to_owned());
+    let mut importer = Importer::with_pictures(files.collect());
+    if let Some(doubt) = decoded.warning {
+        importer.note(doubt.line, doubt.message, 0);
     }
     for element in root.children.iter().filter(|child| child.name == "question") {
         let mut missing = Vec::new();
-        let asked = words(element, "questiontext", &mut missing);
+        let prompt = child_markdown(element, "questiontext", &mut missing);
         match element.attribute("type") {
-            "category" => file.category(element.child("category").map_or("", text)),
-            "description" => file.text(asked, &missing, element.line),
+            "category" => importer.start_category(element.child("category").map_or("", text)),
+            "description" => importer.start_passage(prompt, &missing, element.line),
             kind => {
-                let tags = element.child("tags").map(|tags| tags.all("tag")).unwrap_or_default();
+                let tags = element.child("tags").map(|tags| tags.descendants("tag")).unwrap_or_default();
                 let tags: Vec<String> = tags.into_iter().map(|tag| text(tag).to_owned()).collect();
-                let read = question(element, kind, asked.clone(), missing);
-                file.question(read, &asked, &tags, element.line)?;
+                let parsed = parse_question(element, kind, prompt.clone(), missing);
+                importer.add_question(parsed, &prompt, &tags, element.line)?;
             }
         }
     }
-    Ok(file.finish())
+    Ok(importer.finish())
 }
 
-/// Returns what stands in the `<text>` of an element, as it is written.
+/// Returns the raw content of an element's `<text>` child, including any markup.
 fn text(element: &Element) -> &str {
     element.child("text").map_or("", |text| if text.markup.is_empty() { text.text.trim() } else { &text.markup })
 }
 
-/// The text of a part of a question, as Markdown.
-fn words(question: &Element, part: &str, missing: &mut Vec<Missing>) -> String {
+/// Returns the text of the child element named `part` as Markdown, or an empty string if there is no such child.
+fn child_markdown(question: &Element, part: &str, missing: &mut Vec<Missing>) -> String {
     question.child(part).map(|part| markdown(part, missing)).unwrap_or_default()
 }
 
@@ -52,59 +53,63 @@ fn markdown(element: &Element, missing: &mut Vec<Missing>) -> String {
 fn format(element: &Element) -> Format {
     match element.attribute("format") {
         "plain_text" | "markdown" => Format::Plain,
-        "moodle_auto_format" => Format::Loose,
+        "moodle_auto_format" => Format::Auto,
         _ => Format::Html,
     }
 }
 
-/// Reads a question, which may become several, or says why it is left out.
-fn question(element: &Element, kind: &str, asked: String, missing: Vec<Missing>) -> Result<Vec<Draft>, String> {
+/// Parses a question, which may be split into several drafts. The error explains why the question is skipped.
+fn parse_question(element: &Element, kind: &str, prompt: String, missing: Vec<Missing>) -> Result<Vec<Draft>, String> {
     limits::check_element(element)?;
     let mut draft = Draft { missing, ..Draft::default() };
-    draft.item.prompt = asked;
-    draft.item.feedback = words(element, "generalfeedback", &mut draft.missing);
+    draft.item.prompt = prompt;
+    draft.item.feedback = child_markdown(element, "generalfeedback", &mut draft.missing);
     if let Some(points) = element.child("defaultgrade").and_then(|grade| numbers::points(&grade.text)) {
         draft.item.points = points;
     }
     let answers: Vec<&Element> = element.children.iter().filter(|child| child.name == "answer").collect();
     let is_typed = matches!(kind, "shortanswer" | "numerical");
-    let given: Vec<Given> = answers.iter().map(|answer| given(answer, is_typed, &mut draft.missing)).collect();
+    let weighted: Vec<WeightedAnswer> =
+        answers.iter().map(|answer| parse_answer(answer, is_typed, &mut draft.missing)).collect();
     match kind {
         "multichoice" => {
-            let several = element.child("single").is_some_and(|single| matches!(single.text.trim(), "false" | "0"));
-            draft.choice(given, several)?;
+            let multiple = element.child("single").is_some_and(|single| matches!(single.text.trim(), "false" | "0"));
+            draft.set_choices(weighted, multiple)?;
         }
         "truefalse" => {
-            let [first, second] = &*given else { return Err("a question was left out: it needs two answers".into()) };
-            // Old files name them in another language, the true one first.
+            let [first, second] = &*weighted else {
+                return Err("a question was left out: it needs two answers".into());
+            };
+            // Old files may label the answers in another language. They list the true answer first.
             let (yes, no) = if first.text == "false" { (second, first) } else { (first, second) };
             let is_true = yes.percent == percent(100);
             let (right, wrong) = if is_true { (yes, no) } else { (no, yes) };
-            draft.true_or_false(is_true, &right.feedback, &wrong.feedback);
+            draft.set_true_false(is_true, &right.feedback, &wrong.feedback);
         }
-        "shortanswer" => draft.short_text(given)?,
+        "shortanswer" => draft.set_short_text(weighted)?,
         "numerical" => {
             let tolerances: Vec<&str> =
                 answers.iter().map(|it| it.child("tolerance").map_or("", |it| it.text.trim())).collect();
-            let tolerance = |value: &str| given.iter().position(|it| it.text == value).map_or("", |at| tolerances[at]);
+            let tolerance =
+                |value: &str| weighted.iter().position(|it| it.text == value).map_or("", |at| tolerances[at]);
             let number = |value: &str| {
-                let no_number = || format!("a question was left out: {} is not a number", quote(value));
-                numbers::around(value, tolerance(value)).ok_or_else(no_number)
+                let not_a_number = || format!("a question was left out: {} is not a number", quote(value));
+                numbers::with_tolerance(value, tolerance(value)).ok_or_else(not_a_number)
             };
-            draft.numeric(given.clone(), number)?;
+            draft.set_numeric(weighted.clone(), number)?;
         }
         "ordering" => {
-            let mut given = given;
+            let mut given = weighted;
             given.sort_by_key(|answer| answer.percent);
             draft.item.set_kind(ItemKind::Ordering);
             draft.item.partial_credit = true;
-            let option = |answer: Given| ItemOption { text: answer.text, ..ItemOption::default() };
+            let option = |answer: WeightedAnswer| ItemOption { text: answer.text, ..ItemOption::default() };
             draft.item.options = given.into_iter().map(option).collect();
         }
         "essay" => {
             draft.item.set_kind(ItemKind::Essay);
             for (part, name) in [("graderinfo", "notes for graders"), ("responsetemplate", "template for the answer")] {
-                let text = words(element, part, &mut draft.missing);
+                let text = child_markdown(element, part, &mut draft.missing);
                 if !text.is_empty() {
                     draft.remarks.push(format!("its {name} did not come along: {}", quote(&text)));
                 }
@@ -117,12 +122,12 @@ fn question(element: &Element, kind: &str, asked: String, missing: Vec<Missing>)
                 |it: &Element| (markdown(it, missing), it.child("answer").map(text).unwrap_or_default().to_owned());
             let pairs: Vec<(String, String)> =
                 element.children.iter().filter(|it| it.name == "subquestion").map(pair).collect();
-            let items = parts::of_pairs(&draft.item, &pairs)?;
-            return Ok(draft.divided(items, "pairs"));
+            let items = parts::split_pairs(&draft.item, &pairs)?;
+            return Ok(draft.split_into(items, "pairs"));
         }
         "cloze" => {
-            let asked = element.child("questiontext").ok_or("a question was left out: it has no text")?;
-            return blanks::cloze(draft, text(asked), format(asked));
+            let question_text = element.child("questiontext").ok_or("a question was left out: it has no text")?;
+            return blanks::cloze(draft, text(question_text), format(question_text));
         }
         "gapselect" | "ddwtos" => {
             let words = element.children.iter().filter(|it| matches!(&*it.name, "selectoption" | "dragbox"));
@@ -138,25 +143,25 @@ fn question(element: &Element, kind: &str, asked: String, missing: Vec<Missing>)
     for (part, to) in
         [("correctfeedback", &mut draft.item.right_feedback), ("incorrectfeedback", &mut draft.item.wrong_feedback)]
     {
-        let said = words(element, part, &mut draft.missing);
-        if !said.is_empty() {
-            *to = said;
+        let feedback = child_markdown(element, part, &mut draft.missing);
+        if !feedback.is_empty() {
+            *to = feedback;
         }
     }
     Ok(vec![draft])
 }
 
-/// The blanks that a word may fill.
+/// Returns a word's group, which determines the blanks that the word can fill.
 fn group(word: &Element) -> &str {
     word.child("group").map_or("", |group| group.text.trim())
 }
 
-fn given(answer: &Element, is_typed: bool, missing: &mut Vec<Missing>) -> Given {
-    let fraction = numbers::kept(answer.attribute("fraction"));
-    Given {
+fn parse_answer(answer: &Element, is_typed: bool, missing: &mut Vec<Missing>) -> WeightedAnswer {
+    let fraction = numbers::parse_rounded(answer.attribute("fraction"));
+    WeightedAnswer {
         percent: fraction.unwrap_or_else(|| percent(0)),
         text: if is_typed { text(answer).to_owned() } else { markdown(answer, missing) },
-        feedback: words(answer, "feedback", missing),
+        feedback: child_markdown(answer, "feedback", missing),
     }
 }
 
@@ -166,7 +171,7 @@ mod tests {
 
     use super::*;
 
-    fn asks(kind: &str, rest: &str) -> String {
+    fn question_xml(kind: &str, rest: &str) -> String {
         format!(
             "<question type=\"{kind}\"><questiontext format=\"html\"><text><![CDATA[<p>A <b>{kind}</b></p>]]></text></questiontext>{rest}</question>\n"
         )
@@ -179,19 +184,19 @@ mod tests {
     }
 
     #[test]
-    fn what_moodle_exports_is_read() {
+    fn imports_moodle_question_types() {
         let file = [
             "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<quiz>\n".to_owned(),
             "<question type=\"category\"><category><text>$course$/top/Loops</text></category></question>\n".into(),
-            asks("multichoice", &(["<defaultgrade>2.0000000</defaultgrade><single>true</single><incorrectfeedback><text>No.</text></incorrectfeedback>", &answer("100", "a", "Yes."), &answer("50", "b", ""), &answer("0", "c", "")].concat())),
-            asks("multichoice", &(["<single>false</single>", &answer("50", "a", ""), &answer("50", "b", ""), &answer("-50", "c", "")].concat())),
-            asks("truefalse", &(answer("0", "true", "It is not.") + &answer("100", "false", ""))),
-            asks("shortanswer", &(answer("100", "*Ada*", "Her.") + &answer("0", "*", "No."))),
-            asks("numerical", &answer("100", "3.14", "")),
-            asks("ordering", &(answer("2.0", "second", "") + &answer("1.0", "first", ""))),
-            asks("description", ""),
-            asks("shortanswer", &(answer("100", "x", "") + "<tags><tag><text>Names</text></tag></tags>")),
-            asks("essay", "<graderinfo format=\"html\"><text>Look for an example.</text></graderinfo>"),
+            question_xml("multichoice", &(["<defaultgrade>2.0000000</defaultgrade><single>true</single><incorrectfeedback><text>No.</text></incorrectfeedback>", &answer("100", "a", "Yes."), &answer("50", "b", ""), &answer("0", "c", "")].concat())),
+            question_xml("multichoice", &(["<single>false</single>", &answer("50", "a", ""), &answer("50", "b", ""), &answer("-50", "c", "")].concat())),
+            question_xml("truefalse", &(answer("0", "true", "It is not.") + &answer("100", "false", ""))),
+            question_xml("shortanswer", &(answer("100", "*Ada*", "Her.") + &answer("0", "*", "No."))),
+            question_xml("numerical", &answer("100", "3.14", "")),
+            question_xml("ordering", &(answer("2.0", "second", "") + &answer("1.0", "first", ""))),
+            question_xml("description", ""),
+            question_xml("shortanswer", &(answer("100", "x", "") + "<tags><tag><text>Names</text></tag></tags>")),
+            question_xml("essay", "<graderinfo format=\"html\"><text>Look for an example.</text></graderinfo>"),
             "</quiz>".into(),
         ]
         .concat();
@@ -213,7 +218,7 @@ mod tests {
             ("A **description**\n\nA **shortanswer**", &["loops".to_owned(), "names".into()][..])
         );
         assert_eq!((items[7].kind(), items.len(), imported.left_out()), (ItemKind::Essay, 8, 0));
-        let lines: Vec<usize> = imported.notes.iter().map(|note| note.place.line).collect();
+        let lines: Vec<usize> = imported.notes.iter().map(|note| note.location.line).collect();
         assert_eq!(
             lines,
             [4, 10, 12],
@@ -223,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn pairs_and_blanks_become_questions_of_their_own() {
+    fn splits_matching_and_cloze_questions() {
         let pair = |text: &str, partner: &str| {
             format!(
                 "<subquestion format=\"html\"><text>{text}</text><answer><text>{partner}</text></answer></subquestion>"
@@ -232,8 +237,8 @@ mod tests {
         let pairs = [pair("two", "2"), pair("one", "1"), pair("", "3")].concat();
         let cloze = "<question type=\"cloze\"><questiontext format=\"html\"><text><![CDATA[<p>{1:SA:=Ada} wrote for {1:MC:=Babbage~Byron}.</p>]]></text></questiontext></question>";
         let option = |text: &str| format!("<selectoption><text>{text}</text><group>1</group></selectoption>");
-        let gaps = asks("gapselect", &(option("cat") + &option("dog"))).replace("A <b>", "A [[2]] <b>");
-        let file = format!("<quiz>{}{cloze}{gaps}</quiz>", asks("matching", &pairs));
+        let gaps = question_xml("gapselect", &(option("cat") + &option("dog"))).replace("A <b>", "A [[2]] <b>");
+        let file = format!("<quiz>{}{cloze}{gaps}</quiz>", question_xml("matching", &pairs));
         let imported = read(file.as_bytes()).unwrap();
         let prompts: Vec<&str> = imported.questions.iter().map(|it| &*it.content.prompt).collect();
         assert_eq!(
@@ -252,7 +257,7 @@ mod tests {
     }
 
     #[test]
-    fn a_picture_that_is_in_the_file_is_named() {
+    fn reports_embedded_picture_by_name() {
         let text =
             "<text>&lt;img src=\"@@PLUGINFILE@@/a.png\"&gt;</text><file name=\"a.png\" encoding=\"base64\">AAAA</file>";
         let file = format!(

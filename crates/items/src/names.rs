@@ -1,4 +1,4 @@
-//! The names of kinds and choices in files and on the command line.
+//! The names of question kinds and of quiz and rubric settings, as used in files and on the command line.
 
 use lectern_proto::v1::{ItemKind, KeepScore, ResultsWhen, Scoring};
 
@@ -10,56 +10,56 @@ const KINDS: [(ItemKind, &str); 6] = [
     (ItemKind::Ordering, "ordering"),
     (ItemKind::Essay, "essay"),
 ];
-const KEEPS: [(KeepScore, &str); 3] =
+const KEEP_SCORES: [(KeepScore, &str); 3] =
     [(KeepScore::Highest, "highest"), (KeepScore::Latest, "latest"), (KeepScore::Average, "average")];
-const WHENS: [(ResultsWhen, &str); 3] = [
+const RESULTS_WHEN: [(ResultsWhen, &str); 3] = [
     (ResultsWhen::AfterAttempt, "after_attempt"),
     (ResultsWhen::AfterClose, "after_close"),
     (ResultsWhen::Never, "never"),
 ];
 const SCORINGS: [(Scoring, &str); 3] = [(Scoring::One, "one"), (Scoring::Add, "add"), (Scoring::Deduct, "deduct")];
 
-/// Such as `short_text`; empty where it is unspecified.
+/// Returns the name of a question kind, such as `short_text`. The name is empty if the kind is unspecified.
 pub fn kind_name(kind: ItemKind) -> &'static str {
     name_of(&KINDS, kind)
 }
 
-/// Such as `highest`.
+/// Returns the name of the setting for which attempt's score is kept, such as `highest`.
 pub fn keep_name(keep: KeepScore) -> &'static str {
-    name_of(&KEEPS, keep)
+    name_of(&KEEP_SCORES, keep)
 }
 
-/// Such as `after_close`.
+/// Returns the name of the setting for when results are shown, such as `after_close`. Defaults to `never`.
 pub fn when_name(when: ResultsWhen) -> &'static str {
-    name_of(&WHENS, if when == ResultsWhen::Unspecified { ResultsWhen::Never } else { when })
+    name_of(&RESULTS_WHEN, if when == ResultsWhen::Unspecified { ResultsWhen::Never } else { when })
 }
 
-/// Such as `deduct`.
+/// Returns the name of a rubric scoring mode, such as `deduct`. Defaults to `one`.
 pub fn scoring_name(scoring: Scoring) -> &'static str {
     name_of(&SCORINGS, if scoring == Scoring::Unspecified { Scoring::One } else { scoring })
 }
 
-pub(crate) fn scoring(name: &str) -> Result<Scoring, String> {
-    of_name(&SCORINGS, "scoring", name)
+pub(crate) fn parse_scoring(name: &str) -> Result<Scoring, String> {
+    parse_name(&SCORINGS, "scoring", name)
 }
 
-pub(crate) fn kind(name: &str) -> Result<ItemKind, String> {
-    of_name(&KINDS, "kind", name)
+pub(crate) fn parse_kind(name: &str) -> Result<ItemKind, String> {
+    parse_name(&KINDS, "kind", name)
 }
 
-pub(crate) fn keep(name: &str) -> Result<KeepScore, String> {
-    of_name(&KEEPS, "keep", name)
+pub(crate) fn parse_keep(name: &str) -> Result<KeepScore, String> {
+    parse_name(&KEEP_SCORES, "keep", name)
 }
 
-pub(crate) fn when(field: &str, name: &str) -> Result<ResultsWhen, String> {
-    of_name(&WHENS, field, name)
+pub(crate) fn parse_when(field: &str, name: &str) -> Result<ResultsWhen, String> {
+    parse_name(&RESULTS_WHEN, field, name)
 }
 
 fn name_of<T: Copy + PartialEq>(names: &[(T, &'static str)], value: T) -> &'static str {
     names.iter().find(|(it, _)| *it == value).map_or("", |(_, name)| name)
 }
 
-fn of_name<T: Copy>(names: &[(T, &'static str)], field: &str, name: &str) -> Result<T, String> {
+fn parse_name<T: Copy>(names: &[(T, &'static str)], field: &str, name: &str) -> Result<T, String> {
     let found = names.iter().find(|(_, it)| *it == name).map(|(value, _)| *value);
     found.ok_or_else(|| {
         let all: Vec<&str> = names.iter().map(|(_, name)| *name).collect();

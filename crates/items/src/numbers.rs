@@ -1,50 +1,50 @@
-//! Numbers of other systems, which have as many decimals as a computer gives them.
+//! Parses numbers from other systems, which may have more decimal places than Lectern stores.
 
 use lectern_grading::decimal::Decimal;
 use lectern_proto::v1::NumericAnswer;
 
-/// Decimals of points.
-const PLACES: usize = 4;
+/// The number of decimal places stored for points.
+const POINT_DECIMALS: usize = 4;
 
-/// The nearest number that can be kept.
-pub(crate) fn kept(text: &str) -> Option<Decimal> {
-    Decimal::readings(text).next()
+/// Parses a number, rounding it to the precision of `Decimal`.
+pub(crate) fn parse_rounded(text: &str) -> Option<Decimal> {
+    Decimal::interpretations(text).next()
 }
 
-/// A number, and how far from it an answer may be.
-pub(crate) fn around(value: &str, tolerance: &str) -> Option<NumericAnswer> {
-    let value = kept(value)?.to_string();
+/// Parses a numeric answer from a value and a tolerance. The tolerance may be empty, but not negative.
+pub(crate) fn with_tolerance(value: &str, tolerance: &str) -> Option<NumericAnswer> {
+    let value = parse_rounded(value)?.to_string();
     let tolerance = match tolerance.trim() {
         "" => String::new(),
-        tolerance => kept(tolerance).filter(|tolerance| !tolerance.is_negative())?.to_string(),
+        tolerance => parse_rounded(tolerance).filter(|tolerance| !tolerance.is_negative())?.to_string(),
     };
     Some(NumericAnswer { value, tolerance })
 }
 
-/// Everything from one number to another.
+/// Converts an inclusive range to a numeric answer with a midpoint and a tolerance.
 pub(crate) fn between(low: &str, high: &str) -> Option<NumericAnswer> {
-    let (low, high) = (kept(low)?, kept(high)?);
-    let (value, tolerance) = Decimal::middle(low.min(high), low.max(high))?;
+    let (low, high) = (parse_rounded(low)?, parse_rounded(high)?);
+    let (value, tolerance) = Decimal::midpoint(low.min(high), low.max(high))?;
     Some(NumericAnswer { value: value.to_string(), tolerance: tolerance.to_string() })
 }
 
-/// Reads `3.14`, `3.14:0.01` and `1..5`, as Moodle writes right answers.
-pub(crate) fn written(text: &str) -> Option<NumericAnswer> {
+/// Parses a numeric answer in Moodle's syntax: `3.14`, `3.14:0.01` or `1..5`.
+pub(crate) fn parse_moodle_answer(text: &str) -> Option<NumericAnswer> {
     if let Some((low, high)) = text.split_once("..") {
         return between(low, high);
     }
     let (value, tolerance) = text.split_once(':').unwrap_or((text, ""));
-    around(value, tolerance)
+    with_tolerance(value, tolerance)
 }
 
-/// Points, rounded to the decimals that they have here.
+/// Parses a point value, rounded to ten-thousandths of a point.
 pub(crate) fn points(text: &str) -> Option<i64> {
-    let number = kept(text)?.to_string();
+    let number = parse_rounded(text)?.to_string();
     let (whole, fraction) = number.split_once('.').unwrap_or((&number, ""));
-    let digits = format!("{fraction:0<width$}", width = PLACES + 1);
-    let rounded = digits.as_bytes()[PLACES] >= b'5';
-    let value: i64 = format!("{whole}{}", &digits[..PLACES]).parse().ok()?;
-    value.checked_add(i64::from(rounded))
+    let digits = format!("{fraction:0<width$}", width = POINT_DECIMALS + 1);
+    let round_up = digits.as_bytes()[POINT_DECIMALS] >= b'5';
+    let value: i64 = format!("{whole}{}", &digits[..POINT_DECIMALS]).parse().ok()?;
+    value.checked_add(i64::from(round_up))
 }
 
 #[cfg(test)]
@@ -52,7 +52,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn points_are_rounded_and_ranges_have_a_middle() {
+    fn parses_points_and_ranges() {
         for (text, expected) in
             [("1", 10_000), ("1.0", 10_000), ("0.333333333333333", 3_333), ("2.66666", 26_667), ("1,5", 15_000)]
         {

@@ -1,4 +1,4 @@
-//! The questions of a quiz, in TOML.
+//! Reads and writes a quiz's settings and question list as TOML.
 //!
 //! ```toml
 //! time_limit = "45m"               # or none
@@ -20,7 +20,7 @@ use lectern_grading::points;
 use lectern_proto::v1::{ItemPool, QuizEntry, QuizSettings};
 use serde::{Deserialize, Serialize};
 
-use crate::{Problem, in_toml, names, span};
+use crate::{Problem, names, span, toml_problem};
 
 #[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
@@ -72,20 +72,21 @@ fn never() -> String {
     "never".into()
 }
 
-/// The settings in a file.
+/// Parses quiz settings from TOML.
 pub fn read(text: &str) -> Result<QuizSettings, Problem> {
-    let file: Quiz<toml::Spanned<Entry>> = toml::from_str(text).map_err(|error| in_toml(text, &error))?;
-    let top = |message: String| {
-        // Of what stands above the entries, the line that the message names.
+    let file: Quiz<toml::Spanned<Entry>> = toml::from_str(text).map_err(|error| toml_problem(text, &error))?;
+    let setting_error = |message: String| {
+        // The message starts with the name of a top-level setting. Report the line where that setting appears.
         let field = message.split_whitespace().next().unwrap_or_default().to_owned();
         let line = text.lines().position(|line| line.trim_start().starts_with(&field)).map_or(1, |at| at + 1);
         Problem::new(line, message)
     };
     let mut settings = QuizSettings {
-        time_limit_seconds: span::parse(&file.time_limit).map_err(|error| top(format!("time_limit {error}")))?,
-        keep: names::keep(&file.keep).map_err(top)?.into(),
-        scores: names::when("scores", &file.scores).map_err(top)?.into(),
-        answers: names::when("answers", &file.answers).map_err(top)?.into(),
+        time_limit_seconds: span::parse(&file.time_limit)
+            .map_err(|error| setting_error(format!("time_limit {error}")))?,
+        keep: names::parse_keep(&file.keep).map_err(setting_error)?.into(),
+        scores: names::parse_when("scores", &file.scores).map_err(setting_error)?.into(),
+        answers: names::parse_when("answers", &file.answers).map_err(setting_error)?.into(),
         shuffle_questions: file.shuffle_questions,
         shuffle_options: file.shuffle_options,
         exam: file.exam,
@@ -93,8 +94,8 @@ pub fn read(text: &str) -> Result<QuizSettings, Problem> {
         entries: Vec::new(),
     };
     for spanned in file.entries {
-        let begin = spanned.span().start;
-        let entry = entry(spanned.into_inner()).map_err(|message| Problem::at(text, begin, message))?;
+        let offset = spanned.span().start;
+        let entry = entry(spanned.into_inner()).map_err(|message| Problem::at(text, offset, message))?;
         settings.entries.push(entry);
     }
     Ok(settings)
@@ -120,7 +121,7 @@ fn entry(entry: Entry) -> Result<QuizEntry, String> {
     }
 }
 
-/// Settings as [`read`] takes them.
+/// Serializes quiz settings to TOML that [`read`] can parse.
 pub fn write(settings: &QuizSettings) -> String {
     let entry = |it: &QuizEntry| {
         let points = (it.points > 0).then(|| points::format(it.points));
@@ -177,7 +178,7 @@ points = "2.5"
 "#;
 
     #[test]
-    fn a_quiz_is_read_and_written_and_read_alike() {
+    fn quiz_round_trips() {
         let quiz = read(FILE).unwrap();
         assert_eq!(
             (quiz.time_limit_seconds, quiz.keep(), quiz.scores()),
@@ -189,8 +190,8 @@ points = "2.5"
     }
 
     #[test]
-    fn a_mistake_is_told_with_its_line() {
-        for (text, line, words) in [
+    fn errors_report_line_number() {
+        for (text, line, expected) in [
             ("\ntime_limit = \"soon\"\n", 2, "not a time"),
             ("keep = \"best\"\n", 1, "none of highest"),
             ("exam = true\nanswers = \"later\"\n", 2, "none of after_attempt"),
@@ -200,7 +201,7 @@ points = "2.5"
         ] {
             let problem = read(text).unwrap_err();
             assert_eq!(problem.line, line, "{text}: {problem}");
-            assert!(problem.message.contains(words), "{text}: {problem}");
+            assert!(problem.message.contains(expected), "{text}: {problem}");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! A rubric, in TOML.
+//! Reads and writes a rubric as TOML.
 //!
 //! ```toml
 //! [[criterion]]
@@ -17,16 +17,16 @@
 //! points = "3"
 //! ```
 //!
-//! A criterion without levels is marked with points. One with `extra = true` is extra credit.
+//! If a criterion has no levels, the grader enters points directly. `extra = true` makes a criterion extra credit.
 
 use lectern_grading::points;
 use lectern_proto::v1::{Criterion, RatingLevel, Scoring};
 use serde::{Deserialize, Serialize};
 
-use crate::{Problem, in_toml, names};
+use crate::{Problem, names, toml_problem};
 
-/// As the cluster takes them.
-const KEY_CHARS: usize = 40;
+/// The maximum key length that the server accepts.
+const MAX_KEY_CHARS: usize = 40;
 
 #[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
@@ -37,7 +37,7 @@ struct Rubric<C> {
 
 #[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-struct OneCriterion<L> {
+struct TomlCriterion<L> {
     #[serde(default)]
     key: String,
     title: String,
@@ -54,7 +54,7 @@ struct OneCriterion<L> {
 
 #[derive(Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
-struct OneLevel {
+struct TomlLevel {
     #[serde(default)]
     key: String,
     title: String,
@@ -72,28 +72,28 @@ fn is_false(value: &bool) -> bool {
     !value
 }
 
-/// The criteria in a file.
+/// Parses a rubric's criteria from TOML.
 pub fn read(text: &str) -> Result<Vec<Criterion>, Problem> {
     type Spanned<T> = toml::Spanned<T>;
-    let file: Rubric<Spanned<OneCriterion<Spanned<OneLevel>>>> =
-        toml::from_str(text).map_err(|error| in_toml(text, &error))?;
+    let file: Rubric<Spanned<TomlCriterion<Spanned<TomlLevel>>>> =
+        toml::from_str(text).map_err(|error| toml_problem(text, &error))?;
     let mut criteria = Vec::new();
     for spanned in file.criteria {
-        let begin = spanned.span().start;
+        let offset = spanned.span().start;
         let it = spanned.into_inner();
-        let at = |message: String| Problem::at(text, begin, message);
+        let to_problem = |message: String| Problem::at(text, offset, message);
         let mut levels = Vec::new();
         for spanned in it.levels {
-            let begin = spanned.span().start;
+            let offset = spanned.span().start;
             let level = spanned.into_inner();
-            let points = given(&level.points).map_err(|message| Problem::at(text, begin, message))?;
+            let points = parse_points(&level.points).map_err(|message| Problem::at(text, offset, message))?;
             let key = key(level.key, &level.title);
             levels.push(RatingLevel { key, title: level.title, description: level.description, points });
         }
         criteria.push(Criterion {
             key: key(it.key, &it.title),
-            points: given(&it.points).map_err(at)?,
-            scoring: names::scoring(&it.scoring).map_err(at)?.into(),
+            points: parse_points(&it.points).map_err(to_problem)?,
+            scoring: names::parse_scoring(&it.scoring).map_err(to_problem)?.into(),
             title: it.title,
             description: it.description,
             levels,
@@ -103,30 +103,31 @@ pub fn read(text: &str) -> Result<Vec<Criterion>, Problem> {
     Ok(criteria)
 }
 
-fn given(text: &str) -> Result<i64, String> {
+fn parse_points(text: &str) -> Result<i64, String> {
     points::parse(text).map_err(|error| format!("points: {error}"))
 }
 
-/// The key that is given, or one made from the title: `It is right!` becomes `it-is-right`.
-fn key(given: String, title: &str) -> String {
-    if !given.is_empty() {
-        return given;
+/// Returns `explicit`, or derives a key from the title if `explicit` is empty. For example, `It is right!` becomes
+/// `it-is-right`.
+fn key(explicit: String, title: &str) -> String {
+    if !explicit.is_empty() {
+        return explicit;
     }
     let lower = title.to_lowercase();
     let words: Vec<&str> = lower.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty()).collect();
-    let key: String = words.join("-").chars().take(KEY_CHARS).collect();
+    let key: String = words.join("-").chars().take(MAX_KEY_CHARS).collect();
     key.trim_end_matches('-').into()
 }
 
-/// Criteria as [`read`] takes them.
+/// Serializes a rubric's criteria to TOML that [`read`] can parse.
 pub fn write(criteria: &[Criterion]) -> String {
-    let level = |it: &RatingLevel| OneLevel {
+    let level = |it: &RatingLevel| TomlLevel {
         key: it.key.clone(),
         title: it.title.clone(),
         description: it.description.clone(),
         points: points::format(it.points),
     };
-    let criterion = |it: &Criterion| OneCriterion {
+    let criterion = |it: &Criterion| TomlCriterion {
         key: it.key.clone(),
         title: it.title.clone(),
         description: it.description.clone(),
@@ -139,7 +140,7 @@ pub fn write(criteria: &[Criterion]) -> String {
     toml::to_string(&file).expect("strings, numbers and lists are TOML")
 }
 
-/// A rubric to begin with.
+/// Returns an example rubric to use as a starting point.
 pub fn example() -> Vec<Criterion> {
     let level = |title: &str, points: i64| RatingLevel {
         key: key(String::new(), title),
@@ -189,7 +190,7 @@ level = [{ title = "Names", points = "1" }]
 "#;
 
     #[test]
-    fn a_rubric_is_read_and_written_and_read_alike() {
+    fn rubric_round_trips() {
         let criteria = read(FILE).unwrap();
         let keys: Vec<_> = criteria.iter().map(|it| (&*it.key, it.points, it.scoring(), it.extra)).collect();
         assert_eq!(keys, [("it-is-right", 50_000, Scoring::One, false), ("style", 20_000, Scoring::Deduct, true)]);
@@ -200,8 +201,8 @@ level = [{ title = "Names", points = "1" }]
     }
 
     #[test]
-    fn a_mistake_is_told_with_its_line() {
-        for (text, line, words) in [
+    fn errors_report_line_number() {
+        for (text, line, expected) in [
             ("[[criterion]]\ntitle = \"a\"\n", 1, "points"),
             ("\n[[criterion]]\ntitle = \"a\"\npoints = \"many\"\n", 2, "points"),
             ("[[criterion]]\ntitle = \"a\"\npoints = \"1\"\nscoring = \"guess\"\n", 1, "none of one, add, deduct"),
@@ -213,7 +214,7 @@ level = [{ title = "Names", points = "1" }]
         ] {
             let problem = read(text).unwrap_err();
             assert_eq!(problem.line, line, "{text}: {problem}");
-            assert!(problem.message.contains(words), "{text}: {problem}");
+            assert!(problem.message.contains(expected), "{text}: {problem}");
         }
     }
 }

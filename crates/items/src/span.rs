@@ -1,6 +1,6 @@
-//! Time limits: `90s`, `45m`, `2h`, `none`.
+//! Parses and formats time limits such as `90s`, `45m`, `2h` and `none`.
 
-/// Seconds of `45m`; 0 for `none`.
+/// Parses a time limit such as `45m` into seconds. Returns 0 for `none`.
 pub fn parse(text: &str) -> Result<u32, String> {
     let problem = || format!("`{text}` is not a time; write it as 45m, 90s or 2h, or none for no limit");
     if text == "none" {
@@ -17,7 +17,7 @@ pub fn parse(text: &str) -> Result<u32, String> {
     number.checked_mul(factor).filter(|seconds| *seconds > 0).ok_or_else(problem)
 }
 
-/// The shortest text that [`parse`] reads back.
+/// Formats seconds as the shortest time limit that [`parse`] accepts.
 pub fn format(seconds: u32) -> String {
     match seconds {
         0 => "none".into(),
@@ -32,7 +32,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn spans_are_read_as_they_are_written() {
+    fn time_limits_round_trip() {
         for (text, seconds) in [("none", 0), ("90s", 90), ("45m", 2_700), ("2h", 7_200)] {
             assert_eq!(parse(text), Ok(seconds));
             assert_eq!(format(seconds), text);

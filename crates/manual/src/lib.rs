@@ -1,4 +1,6 @@
-//! Manual pages and shell completions of any program, generated from its arguments.
+//! Generates manual pages and shell completions from a program's clap definition.
+//!
+//! A program adds `ManualCommand` to its subcommands and calls `ManualCommand::run`.
 
 use std::path::{Path, PathBuf};
 use std::{fs, io};
@@ -7,24 +9,24 @@ use clap::{Command, Subcommand};
 use clap_complete::Shell;
 use clap_mangen::Man;
 
-/// The subcommands that print them.
+/// Subcommands that print shell completions and manual pages.
 #[derive(Subcommand, Debug)]
 pub enum ManualCommand {
     /// Print completions for a shell.
     Completions {
-        /// Which shell.
+        /// The shell to print completions for.
         shell: Shell,
     },
-    /// Print the manual page; `man -l -` shows what comes from a pipe.
+    /// Print the manual page. Pipe it to `man -l -` to read it.
     Man {
-        /// Instead, write this page and those of all subcommands into a folder.
+        /// Write the pages for the program and all subcommands to this folder instead.
         #[arg(long, value_name = "FOLDER")]
         dir: Option<PathBuf>,
     },
 }
 
 impl ManualCommand {
-    /// Runs the subcommand, and returns what it prints. `appendix` is roff for the end of the program's own page.
+    /// Runs the subcommand and returns the output to print. `appendix` is roff text to append to the main manual page.
     pub fn run(&self, mut program: Command, appendix: &[u8]) -> io::Result<Vec<u8>> {
         match self {
             Self::Completions { shell } => {
@@ -41,7 +43,7 @@ impl ManualCommand {
     }
 }
 
-/// Returns the program's own page, in roff.
+/// Renders the program's main manual page as roff, followed by `appendix`.
 pub fn page(program: Command, appendix: &[u8]) -> Vec<u8> {
     let mut text = Vec::new();
     Man::new(program).manual("Lectern").render(&mut text).expect("writing to memory cannot fail");

@@ -1,7 +1,10 @@
-//! Reports of nodes and tutors to their machine: metrics at `/metrics` for Prometheus, and their state for the service
-//! manager.
+//! Monitoring for Lectern's nodes, runners and tutors: Prometheus metrics at `/metrics`, and status updates for
+//! systemd.
 //!
-//! The code that accepts connections decides where collectors may come from, and how many.
+//! Start with `Exporter`, which records and serves the metrics. A program declares each of its metrics as a `Metric`.
+//! The `supervisor` module notifies systemd.
+//!
+//! The caller accepts the connections, so it decides who may connect and limits the number of connections.
 
 mod metric;
 mod process;
@@ -10,35 +13,36 @@ pub mod supervisor;
 use std::io;
 use std::time::Duration;
 
-pub use metric::{Metric, announce};
+pub use metric::{Metric, register};
 pub use metrics_exporter_prometheus::BuildError;
 use metrics_exporter_prometheus::{Matcher, PrometheusBuilder, PrometheusHandle};
 pub use process::{METRICS as OF_PROCESS, resident_bytes};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use tokio_stream::{Stream, StreamExt as _};
 
-/// Sums of what was measured are brought up to date this often, whether anybody asks or not.
+/// How often recorded samples are aggregated, even if nothing scrapes the metrics.
 const UPKEEP_INTERVAL: Duration = Duration::from_secs(5);
-/// A collector that takes longer to ask, or to take the answer, is not waited for.
-const ANSWER_DEADLINE: Duration = Duration::from_secs(5);
-/// Bytes of a request: more than a line and some headers is no collector's.
-const MOST_OF_A_REQUEST: usize = 8 << 10;
+/// The time limit for a scraper to send its request and read the response.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
+/// The maximum size of a request. A scraper only sends a request line and a few headers.
+const MAX_REQUEST_BYTES: usize = 8 << 10;
 
-/// Keeps what the process measures.
+/// Records this process's metrics and serves them to Prometheus.
 #[derive(Clone, Debug)]
 pub struct Exporter(PrometheusHandle);
 
 impl Exporter {
-    /// Begins to keep what is measured from now on. Histograms whose names have such an end get these buckets. Once a
-    /// process, within the runtime.
+    /// Installs the global metrics recorder. `buckets` maps histogram name suffixes to their bucket bounds.
+    ///
+    /// Must be called only once per process, from within the Tokio runtime.
     pub fn install(buckets: &[(&str, &[f64])]) -> Result<Self, BuildError> {
         let mut builder = PrometheusBuilder::new();
-        for (end, bounds) in buckets {
-            builder = builder.set_buckets_for_metric(Matcher::Suffix((*end).into()), bounds)?;
+        for (suffix, bounds) in buckets {
+            builder = builder.set_buckets_for_metric(Matcher::Suffix((*suffix).into()), bounds)?;
         }
         let metrics = builder.install_recorder()?;
-        announce(&process::METRICS);
-        process::started();
+        register(&process::METRICS);
+        process::record_start_time();
         let upkeep = metrics.clone();
         tokio::spawn(async move {
             let mut ticks = tokio::time::interval(UPKEEP_INTERVAL);
@@ -50,30 +54,33 @@ impl Exporter {
         Ok(Self(metrics))
     }
 
-    /// Answers all requests on these connections. Must be called within the runtime.
+    /// Spawns a task that serves metrics on the incoming connections. Must be called from within the Tokio runtime.
     pub fn serve<C>(self, mut connections: impl Stream<Item = io::Result<C>> + Send + Unpin + 'static)
     where
         C: AsyncRead + AsyncWrite + Send + Unpin + 'static,
     {
         tokio::spawn(async move {
             while let Some(Ok(connection)) = connections.next().await {
-                // One that goes away, or is not understood, asks again.
-                tokio::spawn(tokio::time::timeout(ANSWER_DEADLINE, answer(connection, self.0.clone())));
+                // Ignore errors and timeouts. The scraper will try again.
+                tokio::spawn(tokio::time::timeout(REQUEST_TIMEOUT, serve_connection(connection, self.0.clone())));
             }
         });
     }
 }
 
-/// One request and its answer: that is all a collector needs, and a library for HTTP would keep as many connections as
-/// come.
-async fn answer(mut connection: impl AsyncRead + AsyncWrite + Unpin, metrics: PrometheusHandle) -> io::Result<()> {
+/// Serves one HTTP request and closes the connection, which is all that a scraper needs. This avoids an HTTP library,
+/// which would keep any number of connections open.
+async fn serve_connection(
+    mut connection: impl AsyncRead + AsyncWrite + Unpin,
+    metrics: PrometheusHandle,
+) -> io::Result<()> {
     let mut request = Vec::new();
     while !request.windows(4).any(|end| end == b"\r\n\r\n") {
-        if request.len() > MOST_OF_A_REQUEST || connection.read_buf(&mut request).await? == 0 {
+        if request.len() > MAX_REQUEST_BYTES || connection.read_buf(&mut request).await? == 0 {
             return Ok(());
         }
     }
-    let (status, body) = match target(&request) {
+    let (status, body) = match request_path(&request) {
         Some("/metrics") => {
             tokio::task::spawn_blocking(process::measure).await?;
             ("200 OK", metrics.render())
@@ -91,8 +98,8 @@ async fn answer(mut connection: impl AsyncRead + AsyncWrite + Unpin, metrics: Pr
     connection.shutdown().await
 }
 
-/// Returns what is asked for, without its query.
-fn target(request: &[u8]) -> Option<&str> {
+/// Returns the path of a GET request without its query string, or `None` for any other request.
+fn request_path(request: &[u8]) -> Option<&str> {
     let line = std::str::from_utf8(request.split(|byte| *byte == b'\r').next()?).ok()?;
     let target = line.strip_prefix("GET ")?.split(' ').next()?;
     target.split('?').next()
@@ -103,10 +110,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_get_has_a_target() {
-        assert_eq!(target(b"GET /metrics HTTP/1.1\r\nHost: a\r\n\r\n"), Some("/metrics"));
-        assert_eq!(target(b"GET /metrics?name[]=a HTTP/1.0\r\n\r\n"), Some("/metrics"));
-        assert_eq!(target(b"POST /metrics HTTP/1.1\r\n\r\n"), None);
-        assert_eq!(target(b"\xff\r\n\r\n"), None);
+    fn parses_path_of_get_requests_only() {
+        assert_eq!(request_path(b"GET /metrics HTTP/1.1\r\nHost: a\r\n\r\n"), Some("/metrics"));
+        assert_eq!(request_path(b"GET /metrics?name[]=a HTTP/1.0\r\n\r\n"), Some("/metrics"));
+        assert_eq!(request_path(b"POST /metrics HTTP/1.1\r\n\r\n"), None);
+        assert_eq!(request_path(b"\xff\r\n\r\n"), None);
     }
 }

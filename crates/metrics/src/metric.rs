@@ -1,10 +1,10 @@
-//! A program's list of its metrics. Collectors see each of them from the start: of a counter that appears with its first
-//! event, they would miss that event.
+//! Metric declarations. Programs register all their metrics at startup, because Prometheus would miss the first event
+//! of a counter that only appears when that event happens.
 
-/// One metric.
+/// A metric's name, help text and type.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Metric {
-    /// Its name.
+    /// The name under which the metric is exported.
     pub name: &'static str,
     help: &'static str,
     kind: Kind,
@@ -19,29 +19,29 @@ enum Kind {
 }
 
 impl Metric {
-    /// Counts events.
+    /// Declares a counter, which counts events.
     pub const fn counter(name: &'static str, help: &'static str) -> Self {
         Self { name, help, kind: Kind::Counter, is_labelled: false }
     }
 
-    /// Says how something is now.
+    /// Declares a gauge, which holds a current value.
     pub const fn gauge(name: &'static str, help: &'static str) -> Self {
         Self { name, help, kind: Kind::Gauge, is_labelled: false }
     }
 
-    /// Measures how events are distributed.
+    /// Declares a histogram, which records the distribution of values.
     pub const fn histogram(name: &'static str, help: &'static str) -> Self {
         Self { name, help, kind: Kind::Histogram, is_labelled: false }
     }
 
-    /// The same with labels. The code that knows their values shows them from the start.
+    /// Marks the metric as having labels. The code that knows the label values must initialize each series at startup.
     #[must_use]
     pub const fn labelled(self) -> Self {
         Self { is_labelled: true, ..self }
     }
 
-    /// Describes it, and shows it as 0.
-    fn announce(&self) {
+    /// Registers the metric's help text, and initializes the metric to 0 unless it has labels.
+    fn register(&self) {
         let Self { name, help, kind, is_labelled } = *self;
         match kind {
             Kind::Counter => metrics::describe_counter!(name, help),
@@ -57,7 +57,7 @@ impl Metric {
     }
 }
 
-/// Describes these metrics, and shows those without labels as 0.
-pub fn announce<'a>(all: impl IntoIterator<Item = &'a Metric>) {
-    all.into_iter().for_each(Metric::announce);
+/// Registers the metrics' help texts, and initializes the unlabelled metrics to 0.
+pub fn register<'a>(all: impl IntoIterator<Item = &'a Metric>) {
+    all.into_iter().for_each(Metric::register);
 }

@@ -1,28 +1,28 @@
-//! Telling the service manager how far this process is: what systemd expects of a unit with `Type=notify`.
+//! Reports the process's state to the service manager, as systemd expects of a unit with `Type=notify`.
 
 use std::ffi::OsStr;
 use std::io;
 use std::os::unix::net::{SocketAddr, UnixDatagram};
 use std::time::Duration;
 
-/// The variable with the service manager's socket. It is unset without a service manager.
+/// The environment variable with the service manager's socket address. It is unset if there is no service manager.
 const SOCKET: &str = "NOTIFY_SOCKET";
-/// A service manager that takes nothing holds nobody up for longer.
-const PATIENCE: Duration = Duration::from_secs(5);
+/// The send timeout, so that an unresponsive service manager can't block the process.
+const SEND_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The state of this process.
+/// A lifecycle state to report to the service manager.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Phase<'a> {
-    /// It starts, and waits for this.
+    /// The process is still starting. The text says what it is waiting for.
     Waiting(&'a str),
-    /// It serves.
+    /// The process is serving requests.
     Ready,
-    /// It was told to stop, and finishes its work.
+    /// The process was asked to stop and is finishing its work.
     Stopping,
 }
 
-/// Tells the service manager, where there is one.
-pub fn tell(phase: Phase<'_>) -> io::Result<()> {
+/// Reports the phase to the service manager. Does nothing if there is no service manager.
+pub fn notify(phase: Phase<'_>) -> io::Result<()> {
     std::env::var_os(SOCKET).map_or(Ok(()), |socket| send(&socket, phase))
 }
 
@@ -33,12 +33,12 @@ fn send(socket: &OsStr, phase: Phase<'_>) -> io::Result<()> {
         Phase::Stopping => "STOPPING=1".to_owned(),
     };
     let sender = UnixDatagram::unbound()?;
-    sender.set_write_timeout(Some(PATIENCE))?;
+    sender.set_write_timeout(Some(SEND_TIMEOUT))?;
     sender.send_to_addr(message.as_bytes(), &address(socket)?)?;
     Ok(())
 }
 
-/// A path, or a name that begins with `@` and is in no folder.
+/// Parses a socket address. It is a file path, or a Linux abstract socket name if it starts with `@`.
 fn address(socket: &OsStr) -> io::Result<SocketAddr> {
     #[cfg(target_os = "linux")]
     {
@@ -55,14 +55,14 @@ fn address(socket: &OsStr) -> io::Result<SocketAddr> {
 mod tests {
     use super::*;
 
-    fn heard(listener: &UnixDatagram) -> String {
+    fn receive(listener: &UnixDatagram) -> String {
         let mut message = [0; 256];
         let length = listener.recv(&mut message).expect("a message");
         String::from_utf8_lossy(&message[..length]).into_owned()
     }
 
     #[test]
-    fn the_service_manager_hears_how_far_the_process_is() {
+    fn sends_message_for_each_phase() {
         let folder = tempfile::tempdir().expect("a folder");
         let socket = folder.path().join("notify");
         let listener = UnixDatagram::bind(&socket).expect("a socket");
@@ -72,21 +72,21 @@ mod tests {
             (Phase::Stopping, "STOPPING=1"),
         ] {
             send(socket.as_os_str(), phase).expect("sent");
-            assert_eq!(heard(&listener), message);
+            assert_eq!(receive(&listener), message);
         }
     }
 
     #[cfg(target_os = "linux")]
     #[test]
-    fn a_socket_without_a_file_is_reached_as_well() {
+    fn sends_to_abstract_socket() {
         let name = format!("@lectern-test-{}", std::process::id());
         let listener = UnixDatagram::bind_addr(&address(OsStr::new(&name)).expect("an address")).expect("a socket");
         send(OsStr::new(&name), Phase::Ready).expect("sent");
-        assert!(heard(&listener).starts_with("READY=1"));
+        assert!(receive(&listener).starts_with("READY=1"));
     }
 
     #[test]
-    fn a_service_manager_that_is_gone_is_an_error_and_nothing_worse() {
+    fn missing_socket_returns_error() {
         assert!(send(OsStr::new("/nowhere/notify"), Phase::Ready).is_err());
     }
 }

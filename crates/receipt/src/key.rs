@@ -1,4 +1,4 @@
-//! The keys: Ed25519.
+//! Ed25519 keys for signing and verifying receipts.
 
 use std::fmt;
 use std::str::FromStr;
@@ -6,19 +6,19 @@ use std::str::FromStr;
 use ring::signature::{ED25519, Ed25519KeyPair, KeyPair as _, UnparsedPublicKey};
 
 const KEY_BYTES: usize = 32;
-/// Hexadecimal digits of a key's id.
+/// The length of a key id, in hexadecimal digits.
 const ID_DIGITS: usize = 16;
 
-/// The half that signs. Debug shows its public half only.
+/// A private key that signs receipts. Its `Debug` output shows only the id of the public key.
 pub struct SigningKey(Ed25519KeyPair);
 
 impl SigningKey {
-    /// The key that belongs to these bytes, which are its secret.
+    /// Derives the key from a secret seed.
     pub fn from_seed(seed: &[u8; KEY_BYTES]) -> Self {
         Self(Ed25519KeyPair::from_seed_unchecked(seed).expect("a seed of 32 bytes is a key"))
     }
 
-    /// The half that verifies.
+    /// Returns the matching public key.
     pub fn public(&self) -> PublicKey {
         PublicKey(self.0.public_key().as_ref().try_into().expect("a public key has 32 bytes"))
     }
@@ -34,22 +34,22 @@ impl fmt::Debug for SigningKey {
     }
 }
 
-/// The half that verifies. Written as 64 hexadecimal digits.
+/// A public key that verifies receipts. Its text form is 64 hexadecimal digits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct PublicKey([u8; KEY_BYTES]);
 
-/// Not a public key.
+/// The error returned when a text or byte slice is not a valid public key.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("a public key is 64 hexadecimal digits, as `receipt keys` prints them")]
 pub struct BadKey;
 
 impl PublicKey {
-    /// Returns what receipts name it by: the beginning of its BLAKE3.
+    /// Returns the id that identifies this key in receipts: the first 16 hexadecimal digits of its BLAKE3 hash.
     pub fn id(&self) -> String {
         blake3::hash(&self.0).to_hex()[..ID_DIGITS].to_owned()
     }
 
-    /// Its 32 bytes.
+    /// Returns the key's 32 raw bytes.
     pub fn as_bytes(&self) -> &[u8] {
         &self.0
     }
@@ -82,7 +82,7 @@ impl fmt::Display for PublicKey {
     }
 }
 
-/// Returns the bytes of lower-case hexadecimal, the one form it has in a receipt.
+/// Decodes lowercase hexadecimal. Rejects uppercase, so that a receipt has only one valid encoding.
 pub(crate) fn from_hex(text: &str) -> Option<Vec<u8>> {
     if text.bytes().any(|byte| byte.is_ascii_uppercase()) {
         return None;
@@ -94,8 +94,9 @@ pub(crate) fn from_hex(text: &str) -> Option<Vec<u8>> {
 mod tests {
     use super::*;
 
+    /// Also checks that a signing key's `Debug` output doesn't reveal the secret.
     #[test]
-    fn a_public_key_survives_its_text_and_a_private_one_has_none() {
+    fn public_key_round_trips() {
         let key = SigningKey::from_seed(&[7; KEY_BYTES]);
         let public = key.public();
         assert_eq!(public.to_string().parse(), Ok(public));

@@ -1,5 +1,7 @@
-//! Receipts: what the cluster has stored of a submission, in one text that a person can read and a program can verify, anywhere and
-//! without the cluster.
+//! Signed submission receipts. A receipt is a human-readable text that records what the cluster stored for a
+//! submission. It can be verified offline.
+//!
+//! `sign` creates a receipt with a `SigningKey`. `Receipt` parses one and verifies it against a `PublicKey`.
 //!
 //! ```text
 //! Lectern receipt, format 1
@@ -21,10 +23,11 @@
 //! signature: 128 hexadecimal digits
 //! ```
 //!
-//! * Facts have one text: the same submission and the same key give the same bytes, on every node and at any time.
-//! * What is signed (Ed25519) is every byte before the last line. The last line has one form. So whatever byte is changed, the
-//!   receipt does not verify any more.
-//! * `text` is there where a text was handed in, `file` once for each file; their numbers are bytes.
+//! * The text is deterministic. The same submission and key produce the same bytes on every node, at any time.
+//! * The Ed25519 signature covers every byte before the last line, and the last line has only one valid encoding.
+//!   Changing any byte therefore makes verification fail.
+//! * The `text` line appears only if text was submitted, and there is one `file` line per file. The number after each
+//!   digest is the size in bytes.
 
 mod key;
 mod text;

@@ -1,4 +1,4 @@
-//! The text: written, read and verified.
+//! Writes, parses and verifies the text of a receipt.
 
 use std::fmt::Write as _;
 
@@ -11,29 +11,29 @@ use crate::{PublicKey, SigningKey};
 
 const HEADING: &str = "Lectern receipt, format 1";
 const SIGNATURE: &str = "signature: ";
-/// Hexadecimal digits of a signature.
+/// The length of a signature, in hexadecimal digits.
 const SIGNATURE_DIGITS: usize = 128;
 
-/// A larger file is no receipt: 500 files of the longest names fit.
+/// The maximum size of a receipt. It is large enough for 500 files with names of maximum length.
 pub const MAX_RECEIPT_BYTES: u64 = 1 << 20;
 
-/// Why a receipt is worth nothing, or cannot be judged.
+/// The reason why a receipt is invalid or can't be verified.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReceiptError {
-    /// It has not the shape of one.
+    /// The input is not in the receipt format.
     #[error("this is not a receipt: {0}")]
     NotAReceipt(&'static str),
-    /// It names a key that is not among those that are known.
+    /// The receipt was signed with an unknown key. Contains the key's id.
     #[error("it is signed with key {0}, which is not known here, so it can't be verified")]
     UnknownKey(String),
-    /// It is not what the key has signed.
+    /// The signature doesn't match the receipt's content.
     #[error("this is not what the server signed: the receipt was changed or forged")]
     Changed,
 }
 
-/// The signed receipt of a stored submission.
+/// Builds and signs the receipt for a stored submission.
 pub fn sign(cluster_id: &str, submission: &Submission, key: &SigningKey) -> String {
-    let mut text = facts(cluster_id, submission, &key.public().id());
+    let mut text = receipt_body(cluster_id, submission, &key.public().id());
     let signature = to_hex(key.sign(text.as_bytes()));
     text.push_str(SIGNATURE);
     text.push_str(&signature);
@@ -41,49 +41,49 @@ pub fn sign(cluster_id: &str, submission: &Submission, key: &SigningKey) -> Stri
     text
 }
 
-/// Returns what is signed.
-fn facts(cluster_id: &str, submission: &Submission, key_id: &str) -> String {
+/// Builds the part of the receipt that the signature covers, which is everything but the last line.
+fn receipt_body(cluster_id: &str, submission: &Submission, key_id: &str) -> String {
     let student = submission.submitter.clone().unwrap_or_default();
     let mut text = format!("{HEADING}\n");
-    let mut fact = |name: &str, value: &str| {
-        let _ = writeln!(text, "{name}: {}", one_line(value));
+    let mut write_field = |name: &str, value: &str| {
+        let _ = writeln!(text, "{name}: {}", escape_control_chars(value));
     };
-    fact("cluster", cluster_id);
-    fact("course", &submission.course_slug);
-    fact("assignment", &submission.assignment_slug);
-    fact("student", &format!("{} {}", student.username, student.user_id));
-    fact("attempt", &submission.attempt.to_string());
-    fact("submission", &submission.submission_id);
-    fact("handed in", &time(submission.submitted_at_ms));
-    fact("stored", &time(submission.stamped_at_ms));
+    write_field("cluster", cluster_id);
+    write_field("course", &submission.course_slug);
+    write_field("assignment", &submission.assignment_slug);
+    write_field("student", &format!("{} {}", student.username, student.user_id));
+    write_field("attempt", &submission.attempt.to_string());
+    write_field("submission", &submission.submission_id);
+    write_field("handed in", &format_time(submission.submitted_at_ms));
+    write_field("stored", &format_time(submission.stamped_at_ms));
     if let Some(unconfirmed_at_ms) = submission.unconfirmed_at_ms {
-        fact("time", &format!("unconfirmed; the server's clock said {}", time(unconfirmed_at_ms)));
+        write_field("time", &format!("unconfirmed; the server's clock said {}", format_time(unconfirmed_at_ms)));
     }
-    fact("due", &submission.due_at_ms.map_or_else(|| "no date".into(), time));
-    fact("late", if submission.late { "yes" } else { "no" });
-    fact("log", &format!("index {}, term {}", submission.index, submission.term));
-    fact("digests", "BLAKE3");
+    write_field("due", &submission.due_at_ms.map_or_else(|| "no date".into(), format_time));
+    write_field("late", if submission.late { "yes" } else { "no" });
+    write_field("log", &format!("index {}, term {}", submission.index, submission.term));
+    write_field("digests", "BLAKE3");
     if !submission.text_digest.is_empty() {
-        fact("text", &format!("{} {}", to_hex(&submission.text_digest), submission.text.len()));
+        write_field("text", &format!("{} {}", to_hex(&submission.text_digest), submission.text.len()));
     }
     for file in &submission.files {
-        fact("file", &format!("{} {} {}", to_hex(&file.digest), file.size, file.name));
+        write_field("file", &format!("{} {} {}", to_hex(&file.digest), file.size, file.name));
     }
-    fact("key", key_id);
+    write_field("key", key_id);
     text
 }
 
-/// UTC, with as many digits of a second as there are.
-fn time(ms: i64) -> String {
+/// Formats Unix milliseconds as a UTC timestamp, with fractional seconds only if needed.
+fn format_time(ms: i64) -> String {
     Timestamp::from_millisecond(ms).map_or_else(|_| format!("{ms} ms"), |time| time.to_string())
 }
 
-/// A value never begins a line of its own, whatever a name holds.
-fn one_line(value: &str) -> String {
+/// Escapes control characters, so that a value such as a file name can't inject a line into the receipt.
+fn escape_control_chars(value: &str) -> String {
     value.chars().flat_map(|c| if c.is_control() { c.escape_unicode().collect() } else { vec![c] }).collect()
 }
 
-/// A receipt that was read. Nothing it says is to be believed before [`Receipt::verify`].
+/// A parsed receipt. Don't trust its content until [`Receipt::verify`] succeeds.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Receipt {
     signed: String,
@@ -91,56 +91,56 @@ pub struct Receipt {
 }
 
 impl Receipt {
-    /// Reads the bytes of a file.
+    /// Parses a receipt without verifying its signature.
     pub fn read(bytes: &[u8]) -> Result<Self, ReceiptError> {
-        let not = ReceiptError::NotAReceipt;
+        let malformed = ReceiptError::NotAReceipt;
         if bytes.len() as u64 > MAX_RECEIPT_BYTES {
-            return Err(not("it is too large"));
+            return Err(malformed("it is too large"));
         }
-        let text = std::str::from_utf8(bytes).map_err(|_| not("it is not UTF-8 text"))?;
+        let text = std::str::from_utf8(bytes).map_err(|_| malformed("it is not UTF-8 text"))?;
         if text.lines().next() != Some(HEADING) {
-            return Err(not("its first line is wrong"));
+            return Err(malformed("its first line is wrong"));
         }
-        let without_newline = text.strip_suffix('\n').ok_or(not("its last line is incomplete"))?;
-        let (before, last) = without_newline.rsplit_once('\n').ok_or(not("it has no signature"))?;
+        let without_newline = text.strip_suffix('\n').ok_or(malformed("its last line is incomplete"))?;
+        let (before, last) = without_newline.rsplit_once('\n').ok_or(malformed("it has no signature"))?;
         let digits = last.strip_prefix(SIGNATURE).filter(|digits| digits.len() == SIGNATURE_DIGITS);
-        let signature = digits.and_then(from_hex).ok_or(not("its last line is not a signature"))?;
+        let signature = digits.and_then(from_hex).ok_or(malformed("its last line is not a signature"))?;
         Ok(Self { signed: format!("{before}\n"), signature })
     }
 
-    /// The value of a line, `attempt` for instance; the first one of that name.
-    pub fn fact(&self, name: &str) -> Option<&str> {
-        self.facts().find(|(of, _)| *of == name).map(|(_, value)| value)
+    /// Returns the value of the first field with the given name, such as `attempt`.
+    pub fn field(&self, name: &str) -> Option<&str> {
+        self.fields().find(|(field_name, _)| *field_name == name).map(|(_, value)| value)
     }
 
-    /// All lines as names and values, in their order.
-    pub fn facts(&self) -> impl Iterator<Item = (&str, &str)> {
+    /// Returns all signed fields as (name, value) pairs, in order.
+    pub fn fields(&self) -> impl Iterator<Item = (&str, &str)> {
         self.signed.lines().skip(1).filter_map(|line| line.split_once(": "))
     }
 
-    /// The id of the key that it says it is signed with.
+    /// Returns the id of the key that the receipt claims to be signed with.
     pub fn key_id(&self) -> &str {
-        self.fact("key").unwrap_or_default()
+        self.field("key").unwrap_or_default()
     }
 
-    /// Verifies the signature and returns which of these keys made it.
+    /// Verifies the signature against `keys`, and returns the key that signed the receipt.
     pub fn verify(&self, keys: &[PublicKey]) -> Result<PublicKey, ReceiptError> {
-        let named: Vec<&PublicKey> = keys.iter().filter(|key| key.id() == self.key_id()).collect();
-        if named.is_empty() {
+        let candidates: Vec<&PublicKey> = keys.iter().filter(|key| key.id() == self.key_id()).collect();
+        if candidates.is_empty() {
             return Err(ReceiptError::UnknownKey(self.key_id().to_owned()));
         }
-        let signer = named.into_iter().find(|key| key.has_signed(self.signed.as_bytes(), &self.signature));
+        let signer = candidates.into_iter().find(|key| key.has_signed(self.signed.as_bytes(), &self.signature));
         signer.copied().ok_or(ReceiptError::Changed)
     }
 
-    /// Returns what differs from another receipt of the same submission, line by line as (here, there): the key that
-    /// signed is no difference.
+    /// Compares two receipts for the same submission, and returns the lines that differ as (self, other) pairs. Ignores
+    /// the signing key.
     pub fn differences<'a>(&'a self, other: &'a Self) -> Vec<(&'a str, &'a str)> {
         let lines = |receipt: &'a Self| receipt.signed.lines().filter(|line| !line.starts_with("key: "));
-        let (mut here, mut there) = (lines(self), lines(other));
+        let (mut ours, mut theirs) = (lines(self), lines(other));
         let mut differing = Vec::new();
         loop {
-            match (here.next(), there.next()) {
+            match (ours.next(), theirs.next()) {
                 (None, None) => return differing,
                 (one, two) if one != two => differing.push((one.unwrap_or("nothing"), two.unwrap_or("nothing"))),
                 _ => {}

@@ -32,9 +32,9 @@ fn verify(bytes: &[u8]) -> Result<PublicKey, ReceiptError> {
 }
 
 #[test]
-fn a_receipt_is_a_text_that_a_person_reads_and_its_key_verifies() {
+fn receipt_has_expected_text_and_verifies() {
     let text = sign("01K4CLUSTER", &submission(), &key());
-    let shown = format!(
+    let expected = format!(
         "Lectern receipt, format 1\ncluster: 01K4CLUSTER\ncourse: cs101\nassignment: hw1\nstudent: ada 01K4ADA\nattempt: 2\n\
          submission: 01K4SUBMISSION\nhanded in: 2026-09-01T12:00:00.123Z\nstored: 2026-09-01T12:00:01Z\n\
          due: 2026-09-01T13:40:00Z\nlate: no\nlog: index 118, term 2\ndigests: BLAKE3\ntext: {} 5\n\
@@ -43,48 +43,48 @@ fn a_receipt_is_a_text_that_a_person_reads_and_its_key_verifies() {
         key().public().id(),
         nine = "09".repeat(32),
     );
-    assert!(text.starts_with(&shown), "{text}");
-    assert_eq!(text.len(), shown.len() + SIGNATURE_DIGITS + 1);
+    assert!(text.starts_with(&expected), "{text}");
+    assert_eq!(text.len(), expected.len() + SIGNATURE_DIGITS + 1);
     assert_eq!(verify(text.as_bytes()), Ok(key().public()));
     assert_eq!(sign("01K4CLUSTER", &submission(), &key()), text, "the same facts, the same bytes");
 }
 
 #[test]
-fn a_time_that_nobody_has_confirmed_is_said_to_be_so() {
+fn receipt_flags_unconfirmed_time() {
     let unconfirmed = Submission { unconfirmed_at_ms: Some(1_788_271_200_000), ..submission() };
     let receipt = Receipt::read(sign("C", &unconfirmed, &key()).as_bytes()).unwrap();
-    assert_eq!(receipt.fact("time"), Some("unconfirmed; the server's clock said 2026-09-01T14:00:00Z"));
+    assert_eq!(receipt.field("time"), Some("unconfirmed; the server's clock said 2026-09-01T14:00:00Z"));
     assert!(receipt.verify(&[key().public()]).is_ok());
-    assert_eq!(Receipt::read(sign("C", &submission(), &key()).as_bytes()).unwrap().fact("time"), None);
+    assert_eq!(Receipt::read(sign("C", &submission(), &key()).as_bytes()).unwrap().field("time"), None);
 }
 
 #[test]
-fn an_unknown_key_is_told_from_a_change_and_both_from_what_is_no_receipt() {
+fn verify_reports_distinct_errors() {
     let text = sign("C", &submission(), &key());
     let receipt = Receipt::read(text.as_bytes()).unwrap();
     let other = SigningKey::from_seed(&[8; 32]).public();
     assert_eq!(receipt.verify(&[other]), Err(ReceiptError::UnknownKey(key().public().id())));
     assert_eq!(receipt.verify(&[other, key().public()]), Ok(key().public()));
     assert_eq!(verify(text.replace("late: no", "late: yes").as_bytes()), Err(ReceiptError::Changed));
-    for no_receipt in
+    for malformed in
         ["", "hello\n", "Lectern receipt, format 2\n", "Lectern receipt, format 1\n", &text[..text.len() - 1]]
     {
-        assert!(matches!(verify(no_receipt.as_bytes()), Err(ReceiptError::NotAReceipt(_))), "{no_receipt}");
+        assert!(matches!(verify(malformed.as_bytes()), Err(ReceiptError::NotAReceipt(_))), "{malformed}");
     }
 }
 
 #[test]
-fn no_name_can_write_a_line_of_a_receipt() {
+fn file_name_cannot_inject_lines() {
     let mut forged = submission();
     forged.files[0].name = "a\nlate: yes\nfile: b".into();
     let text = sign("C", &forged, &key());
     let receipt = Receipt::read(text.as_bytes()).unwrap();
-    assert_eq!(receipt.fact("late"), Some("no"));
-    assert_eq!(receipt.facts().filter(|(name, _)| *name == "late").count(), 1);
+    assert_eq!(receipt.field("late"), Some("no"));
+    assert_eq!(receipt.fields().filter(|(name, _)| *name == "late").count(), 1);
 }
 
 #[test]
-fn the_same_submission_signed_by_another_key_says_the_same() {
+fn comparison_ignores_signing_key() {
     let read = |submission: &Submission, seed| {
         Receipt::read(sign("C", submission, &SigningKey::from_seed(&[seed; 32])).as_bytes()).unwrap()
     };
@@ -93,7 +93,7 @@ fn the_same_submission_signed_by_another_key_says_the_same() {
     assert_eq!(read(&submission(), 1).differences(&read(&late, 1)), [("late: no", "late: yes")]);
 }
 
-/// One byte changed, removed or added, anywhere.
+/// A single-byte edit to a receipt.
 #[derive(Clone, Debug)]
 enum Change {
     Set(u8),
@@ -107,32 +107,32 @@ fn change() -> impl Strategy<Value = Change> {
 
 proptest! {
     #[test]
-    fn whatever_byte_is_changed_the_receipt_does_not_verify(
+    fn any_byte_edit_fails_verification(
         at in any::<prop::sample::Index>(), change in change(), name in "\\PC{0,12}", text in "\\PC{0,8}",
     ) {
         let mut submission = submission();
         submission.files[0].name = name;
         submission.text = text;
-        let whole = sign("01K4CLUSTER", &submission, &key()).into_bytes();
-        prop_assert_eq!(verify(&whole), Ok(key().public()));
-        let mut bytes = whole.clone();
+        let original = sign("01K4CLUSTER", &submission, &key()).into_bytes();
+        prop_assert_eq!(verify(&original), Ok(key().public()));
+        let mut bytes = original.clone();
         let at = at.index(bytes.len());
         match change {
             Change::Set(byte) => bytes[at] = byte,
             Change::Remove => drop(bytes.remove(at)),
             Change::Insert(byte) => bytes.insert(at, byte),
         }
-        prop_assume!(bytes != whole);
+        prop_assume!(bytes != original);
         prop_assert!(verify(&bytes).is_err(), "{}", String::from_utf8_lossy(&bytes));
     }
 }
 
 #[test]
-fn every_bit_of_a_receipt_counts() {
-    let whole = sign("01K4CLUSTER", &submission(), &key()).into_bytes();
-    for at in 0..whole.len() {
+fn any_bit_flip_fails_verification() {
+    let original = sign("01K4CLUSTER", &submission(), &key()).into_bytes();
+    for at in 0..original.len() {
         for bit in 0..8 {
-            let mut bytes = whole.clone();
+            let mut bytes = original.clone();
             bytes[at] ^= 1 << bit;
             assert!(verify(&bytes).is_err(), "byte {at}, bit {bit}");
         }

@@ -1,18 +1,19 @@
-//! The passages that a question's words found, and their order by words alone or by meaning, too.
+//! Ranks the passages that match a question, either by keyword score alone or combined with semantic similarity.
 
 use crate::passage::Passage;
 use crate::rank;
 use crate::sentences::sentences;
 
-/// The number of passages to return.
-pub const KEPT: usize = 5;
+/// The maximum number of passages that a search returns.
+pub const MAX_RESULTS: usize = 5;
 
-/// The share of meaning in a fused score. Chosen on the questions for tuning, and flat from 0.5 to 0.75 (`tutor/README.md`).
-const MEANING: f32 = 0.6;
-/// The least number of words in a piece of a passage that is compared with a question.
-const PIECE_WORDS: usize = 25;
+/// The weight of semantic similarity in the combined score. It was chosen on the tuning questions, where any value from
+/// 0.5 to 0.75 performs about equally well (see `tutor/README.md`).
+const SIMILARITY_WEIGHT: f32 = 0.6;
+/// The minimum number of words in each piece when a passage is split for comparison with a question.
+const MIN_PIECE_WORDS: usize = 25;
 
-/// The passages that fit a question's words. There are none if the course does not speak of its subject.
+/// The passages that match a question's keywords. Empty if the course doesn't cover the question's subject.
 #[derive(Debug, Clone, Default)]
 pub struct Candidates {
     question: String,
@@ -24,47 +25,48 @@ impl Candidates {
         Candidates { question: question.into(), passages }
     }
 
-    /// Returns the question that found them, with its typing mistakes corrected.
+    /// Returns the question, with typos corrected.
     pub fn question(&self) -> &str {
         &self.question
     }
 
-    /// Returns all of them, in the order that [`Candidates::by_meaning`] expects.
+    /// Returns all candidate passages. [`Candidates::rank_with_similarity`] expects its scores in this order.
     pub fn passages(&self) -> &[Passage] {
         &self.passages
     }
 
-    /// Returns the best by their words, best first: [`KEPT`] at most.
-    pub fn by_words(&self) -> Vec<Passage> {
-        let weighed = |passage: &Passage| Passage { score: rank::by_words(passage), ..passage.clone() };
-        rank::keep(self.passages.iter().map(weighed).collect(), KEPT)
+    /// Returns up to [`MAX_RESULTS`] passages, ranked by keyword score with the best first.
+    pub fn rank_by_keywords(&self) -> Vec<Passage> {
+        let rescore = |passage: &Passage| Passage { score: rank::keyword_score(passage), ..passage.clone() };
+        rank::select_best(self.passages.iter().map(rescore).collect(), MAX_RESULTS)
     }
 
-    /// Returns the best by their words and by their `similarity` to the question, which has one number for each passage. Only the
-    /// differences between these numbers count, so they can be on the scale of any model.
-    pub fn by_meaning(&self, similarity: &[f32]) -> Vec<Passage> {
+    /// Returns the best passages, ranked by a mix of keyword score and semantic similarity to the question.
+    ///
+    /// `similarity` must have one score per passage. The scores are normalized, so they can use any model's scale.
+    pub fn rank_with_similarity(&self, similarity: &[f32]) -> Vec<Passage> {
         assert_eq!(similarity.len(), self.passages.len(), "each passage has its similarity");
-        let best = self.passages.iter().map(rank::by_words).fold(f32::EPSILON, f32::max);
-        let least = similarity.iter().copied().fold(f32::INFINITY, f32::min);
-        let range = similarity.iter().map(|one| one - least).fold(f32::EPSILON, f32::max);
+        let best = self.passages.iter().map(rank::keyword_score).fold(f32::EPSILON, f32::max);
+        let min = similarity.iter().copied().fold(f32::INFINITY, f32::min);
+        let range = similarity.iter().map(|one| one - min).fold(f32::EPSILON, f32::max);
         let fused = |(passage, similarity): (&Passage, &f32)| {
-            let meaning = rank::of_section(passage) * (similarity - least) / range;
-            let score = MEANING * meaning + (1.0 - MEANING) * rank::by_words(passage) / best;
+            let meaning = rank::section_factor(passage) * (similarity - min) / range;
+            let score = SIMILARITY_WEIGHT * meaning + (1.0 - SIMILARITY_WEIGHT) * rank::keyword_score(passage) / best;
             Passage { score, ..passage.clone() }
         };
-        rank::keep(self.passages.iter().zip(similarity).map(fused).collect(), KEPT)
+        rank::select_best(self.passages.iter().zip(similarity).map(fused).collect(), MAX_RESULTS)
     }
 }
 
-/// Cuts a passage into pieces of a few sentences, rows or items, each under its section's title. A question usually asks for one of
-/// them, and the meaning of the whole passage blurs it.
+/// Splits a passage into pieces of a few sentences, table rows or list items, each prefixed with the section title. A
+/// question is usually about just one piece, so comparing it with the whole passage would dilute the match.
 pub fn pieces(passage: &Passage) -> Vec<String> {
     let text = passage.text().replace("\n|", "\n\n|").replace("\n- ", "\n\n- ");
     let mut pieces: Vec<Vec<&str>> = Vec::new();
     let mut words = Vec::new();
     for sentence in sentences(&text) {
         words.extend(sentence.split_whitespace());
-        if words.len() >= PIECE_WORDS {
+        if words.len() >= MIN_PIECE_WORDS {
             pieces.push(std::mem::take(&mut words));
         }
     }
@@ -93,19 +95,21 @@ mod tests {
         }
     }
 
+    /// Also checks that equal similarity scores leave the keyword order unchanged.
     #[test]
-    fn meaning_reorders_passages_on_any_scale_and_words_decide_if_it_tells_nothing() {
+    fn similarity_reranks_regardless_of_scale() {
         let candidates = Candidates::new("", vec![passage(0, 9.0, "a"), passage(1, 8.0, "a"), passage(2, 1.0, "a")]);
         let order = |passages: Vec<Passage>| passages.iter().map(|it| it.section).collect::<Vec<_>>();
-        assert_eq!(order(candidates.by_words()), [0, 1, 2]);
-        assert_eq!(order(candidates.by_meaning(&[0.1, 0.5, 0.6])), [1, 2, 0]);
-        assert_eq!(order(candidates.by_meaning(&[0.81, 0.85, 0.86])), [1, 2, 0]);
-        assert_eq!(order(candidates.by_meaning(&[0.5; 3])), [0, 1, 2]);
+        assert_eq!(order(candidates.rank_by_keywords()), [0, 1, 2]);
+        assert_eq!(order(candidates.rank_with_similarity(&[0.1, 0.5, 0.6])), [1, 2, 0]);
+        assert_eq!(order(candidates.rank_with_similarity(&[0.81, 0.85, 0.86])), [1, 2, 0]);
+        assert_eq!(order(candidates.rank_with_similarity(&[0.5; 3])), [0, 1, 2]);
     }
 
+    /// A remainder that is too short to be a piece is appended to the last piece.
     #[test]
-    fn pieces_are_whole_sentences_and_a_short_rest_joins_the_last() {
-        let sentence = format!("{}ends.", "it ".repeat(PIECE_WORDS));
+    fn splits_pieces_at_sentence_boundaries() {
+        let sentence = format!("{}ends.", "it ".repeat(MIN_PIECE_WORDS));
         let cut = pieces(&passage(0, 1.0, &format!("{sentence} {sentence}\nDone.")));
         assert_eq!(cut, [format!("Loops: {sentence}"), format!("Loops: {sentence} Done.")]);
         assert_eq!(pieces(&passage(0, 1.0, "Short.")), ["Loops: Short."]);

@@ -1,98 +1,106 @@
-//! Cutting a section into chunks that are small enough to be quoted and large enough to be understood.
+//! Splits sections into chunks that are short enough to quote but long enough to make sense on their own.
 //!
-//! About [`TARGET_WORDS`] words, ending where a sentence or a paragraph ends if one does nearby; the next begins about
-//! [`OVERLAP_WORDS`] earlier, at a sentence's beginning if there is one, so that what is said across a boundary is whole in
-//! one of the two. A long run without a space counts as several words: no chunk is larger than a model can read.
+//! A chunk has about [`TARGET_WORDS`] words, and ends at a nearby sentence or paragraph boundary if there is one.
+//! Consecutive chunks overlap by about [`OVERLAP_WORDS`] words, so that a statement near a boundary is complete in at
+//! least one of them. The overlap starts at the beginning of a sentence if possible.
+//!
+//! A long run of text without spaces counts as several words, so that no chunk is too large for a model to read.
 
 use serde::{Deserialize, Serialize};
 use unicode_normalization::char::is_combining_mark;
 
 use crate::material::{Material, Page, Section};
-use crate::words::{LONGEST_WORD, stands_alone};
+use crate::words::{MAX_WORD_CHARS, is_single_char_word};
 
-/// The wanted length of a chunk.
+/// The target length of a chunk, in words.
 pub const TARGET_WORDS: usize = 150;
-/// The length that a chunk shares with the next one.
+/// The target number of words that a chunk shares with the next one.
 pub const OVERLAP_WORDS: usize = 30;
-/// The distance from the wanted length at which the end of a sentence is still preferred.
-const REACH: usize = 40;
-/// The distance from the wanted overlap at which the beginning of a sentence is still preferred.
-const OVERLAP_REACH: usize = 15;
-/// A chunk of more bytes without a space is data.
+/// How many words a chunk may differ from the target length in order to end at a sentence boundary.
+const LENGTH_TOLERANCE: usize = 40;
+/// How many words the overlap may differ from its target in order to start at a sentence boundary.
+const OVERLAP_TOLERANCE: usize = 15;
+/// ASCII text that exceeds this many bytes without any whitespace is treated as encoded data.
 const DATA_BYTES: usize = 1_000;
 
-/// The part of a chunk that stands on one page, exactly as it stands there.
+/// The part of a chunk that is on a single page.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Part {
     /// The page's number.
     pub page: u32,
-    /// A piece of that page's text, unchanged.
+    /// The text, copied verbatim from the page.
     pub text: String,
 }
 
-/// A piece of a section.
+/// A short excerpt of a section, which is the unit of indexing.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Chunk {
-    /// Its place in the material, from 0.
+    /// The chunk's position in the material, starting at 0.
     pub ordinal: u32,
-    /// Its section's place in the material, from 0.
+    /// The position of the chunk's section in the material, starting at 0.
     pub section: u32,
-    /// Its section's title.
+    /// The title of the chunk's section.
     pub title: String,
-    /// Its text, page by page.
+    /// The chunk's text, split by page.
     pub parts: Vec<Part>,
 }
 
 impl Chunk {
-    /// Its text, without its title.
+    /// Returns the chunk's text, without the section title.
     pub fn text(&self) -> String {
         let texts: Vec<&str> = self.parts.iter().map(|part| part.text.as_str()).collect();
         texts.join("\n")
     }
 
-    /// Returns whether it is data that stands in the text, as a picture in Markdown does: nothing to be quoted.
+    /// Returns true if the chunk is encoded data that isn't worth quoting, such as an image embedded in Markdown.
     pub(crate) fn is_data(&self) -> bool {
         let is_run = |part: &Part| part.text.is_ascii() && !part.text.contains(char::is_whitespace);
         self.parts.iter().all(|part| part.text.len() > DATA_BYTES && is_run(part))
     }
 }
 
-/// All chunks of a material, in order. Sections without a word give none.
+/// Splits a material into chunks, in order. A section without any words produces no chunks.
 pub fn chunks(material: &Material) -> Vec<Chunk> {
     let mut all = Vec::new();
     for (number, section) in material.sections.iter().enumerate() {
-        for parts in cut(section) {
-            all.push(Chunk { ordinal: count(all.len()), section: count(number), title: section.title.clone(), parts });
+        for parts in split_section(section) {
+            all.push(Chunk {
+                ordinal: saturating_u32(all.len()),
+                section: saturating_u32(number),
+                title: section.title.clone(),
+                parts,
+            });
         }
     }
     all
 }
 
-fn count(n: usize) -> u32 {
+fn saturating_u32(n: usize) -> u32 {
     u32::try_from(n).unwrap_or(u32::MAX)
 }
 
-/// A word of a section: which page, which bytes of it, and how well a chunk may end after it.
+/// A word in a section: its page, its byte range on that page, and the kind of boundary that follows it.
 struct Word {
     page: usize,
     start: usize,
     end: usize,
-    last_of: Unit,
+    boundary: Boundary,
 }
 
+/// The kind of boundary after a word, ordered from worst to best place to end a chunk.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Unit {
-    Nothing,
+enum Boundary {
+    Word,
     Sentence,
     Paragraph,
 }
 
-fn cut(section: &Section) -> Vec<Vec<Part>> {
-    let words = words_of(&section.pages);
+fn split_section(section: &Section) -> Vec<Vec<Part>> {
+    let words = split_words(&section.pages);
     let mut cuts = Vec::new();
     let mut start = 0;
     while start < words.len() {
-        let end = end_of(&words, start);
+        let end = chunk_end(&words, start);
         cuts.push(parts(&section.pages, &words[start..end]));
         if end == words.len() {
             break;
@@ -102,16 +110,16 @@ fn cut(section: &Section) -> Vec<Vec<Part>> {
     cuts
 }
 
-fn words_of(pages: &[Page]) -> Vec<Word> {
+fn split_words(pages: &[Page]) -> Vec<Word> {
     let mut words: Vec<Word> = Vec::new();
     for (page, Page { text, .. }) in pages.iter().enumerate() {
         let (mut start, mut length) = (None, 0);
         for (at, c) in text.char_indices().chain([(text.len(), ' ')]) {
-            let is_alone = stands_alone(c) && !is_combining_mark(c);
-            let ends = c.is_whitespace() || is_alone || length == LONGEST_WORD;
+            let is_alone = is_single_char_word(c) && !is_combining_mark(c);
+            let ends = c.is_whitespace() || is_alone || length == MAX_WORD_CHARS;
             if let Some(from) = start.filter(|_| ends) {
-                let last_of = unit_after(text, from, at, page + 1 == pages.len());
-                words.push(Word { page, start: from, end: at, last_of });
+                let boundary = boundary_after(text, from, at, page + 1 == pages.len());
+                words.push(Word { page, start: from, end: at, boundary });
                 start = None;
             }
             if !c.is_whitespace() {
@@ -123,41 +131,43 @@ fn words_of(pages: &[Page]) -> Vec<Word> {
     words
 }
 
-/// Returns what ends with the word at these bytes. A sentence may go on over the page, unless it is the `last`.
-fn unit_after(text: &str, start: usize, end: usize, last: bool) -> Unit {
+/// Classifies the boundary after the word at `start..end`. The end of a page only counts as a paragraph boundary on the
+/// last page, because a sentence can continue on the next one.
+fn boundary_after(text: &str, start: usize, end: usize, is_last_page: bool) -> Boundary {
     let gap = text[end..].split(|c: char| !c.is_whitespace()).next().unwrap_or_default();
     let ends_page = end + gap.len() == text.len();
-    if gap.matches('\n').count() > 1 || ends_page && last {
-        return Unit::Paragraph;
+    if gap.matches('\n').count() > 1 || ends_page && is_last_page {
+        return Boundary::Paragraph;
     }
     if gap.ends_with("  ") && gap.contains('\n') && !ends_page {
-        // Code goes on, though it has a colon here.
-        return Unit::Nothing;
+        // An indented next line means that this is code, where a colon doesn't end a sentence.
+        return Boundary::Word;
     }
     let word = text[start..end].trim_end_matches(['"', '\'', ')', '”', '’', '」', '）']);
-    if word.ends_with(['.', '!', '?', ':', '。', '！', '？', '：']) { Unit::Sentence } else { Unit::Nothing }
+    if word.ends_with(['.', '!', '?', ':', '。', '！', '？', '：']) { Boundary::Sentence } else { Boundary::Word }
 }
 
-/// Returns where the chunk that begins at `start` ends: after the best and then nearest boundary around the wanted
-/// length.
-fn end_of(words: &[Word], start: usize) -> usize {
-    let wanted = start + TARGET_WORDS;
-    // A rest that would be mostly overlap is no chunk of its own.
-    if wanted + REACH >= words.len() {
+/// Returns the end (exclusive) of the chunk that begins at word `start`. Picks the strongest boundary near the target
+/// length, and the closest one if there is a tie.
+fn chunk_end(words: &[Word], start: usize) -> usize {
+    let target = start + TARGET_WORDS;
+    // Include a short remainder in this chunk. As a separate chunk, it would be mostly overlap.
+    if target + LENGTH_TOLERANCE >= words.len() {
         return words.len();
     }
-    let near = (wanted - REACH)..(wanted + REACH);
-    let best = near.max_by_key(|&end| (words[end - 1].last_of, std::cmp::Reverse(end.abs_diff(wanted))));
-    best.unwrap_or(wanted)
+    let near = (target - LENGTH_TOLERANCE)..(target + LENGTH_TOLERANCE);
+    let best = near.max_by_key(|&end| (words[end - 1].boundary, std::cmp::Reverse(end.abs_diff(target))));
+    best.unwrap_or(target)
 }
 
-/// Returns where the chunk after the one that ends at `end` begins: with a sentence, if need be without an overlap.
+/// Returns the first word of the chunk that follows `start..end`. Prefers the beginning of a sentence, even if that
+/// means no overlap.
 fn next_start(words: &[Word], start: usize, end: usize) -> usize {
-    let wanted = end - OVERLAP_WORDS;
-    let near = (wanted - OVERLAP_REACH).max(start + 1)..=(wanted + OVERLAP_REACH);
-    let best = near.max_by_key(|&first| (words[first - 1].last_of, std::cmp::Reverse(first.abs_diff(wanted))));
-    let begins = |first: &usize| words[first - 1].last_of > Unit::Nothing;
-    best.filter(begins).or(Some(end).filter(begins)).or(best).unwrap_or(wanted)
+    let target = end - OVERLAP_WORDS;
+    let near = (target - OVERLAP_TOLERANCE).max(start + 1)..=(target + OVERLAP_TOLERANCE);
+    let best = near.max_by_key(|&first| (words[first - 1].boundary, std::cmp::Reverse(first.abs_diff(target))));
+    let starts_sentence = |first: &usize| words[first - 1].boundary > Boundary::Word;
+    best.filter(starts_sentence).or(Some(end).filter(starts_sentence)).or(best).unwrap_or(target)
 }
 
 fn parts(pages: &[Page], words: &[Word]) -> Vec<Part> {
@@ -188,7 +198,7 @@ mod tests {
     }
 
     #[test]
-    fn a_chunk_ends_with_a_sentence_and_the_next_repeats_its_last_one() {
+    fn chunks_overlap_by_whole_sentence() {
         let text = format!("{}. {}. {}", numbered(0..112), numbered(112..140), numbered(140..400));
         let cut = chunks(&material(vec![Page { number: 1, text }]));
         assert!(cut[0].text().ends_with("w139."), "{}", cut[0].text());
@@ -196,14 +206,14 @@ mod tests {
     }
 
     #[test]
-    fn a_chunk_begins_with_a_sentence_though_the_one_before_is_too_long_to_be_repeated() {
+    fn skips_overlap_after_long_sentence() {
         let text = format!("{}. {}", numbered(0..140), numbered(140..400));
         let cut = chunks(&material(vec![Page { number: 1, text }]));
         assert!(cut[1].text().starts_with("w140 "), "{}", cut[1].text());
     }
 
     #[test]
-    fn neither_a_page_nor_a_line_of_code_ends_a_sentence() {
+    fn sentences_span_pages_and_code_lines() {
         let pages = vec![
             Page { number: 1, text: format!("{}. {}", numbered(0..120), numbered(120..125)) },
             Page { number: 2, text: format!("{}. while x:\n    {}", numbered(125..140), numbered(140..400)) },
@@ -214,7 +224,7 @@ mod tests {
     }
 
     #[test]
-    fn a_chunk_over_two_pages_says_what_stands_on_which() {
+    fn chunk_has_one_part_per_page() {
         let pages = vec![Page { number: 7, text: numbered(0..100) }, Page { number: 8, text: numbered(100..120) }];
         let cut = chunks(&material(pages));
         let pages: Vec<u32> = cut[0].parts.iter().map(|part| part.page).collect();
@@ -222,7 +232,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_without_spaces_is_cut_between_its_sentences() {
+    fn splits_chinese_text_between_sentences() {
         let text = "循环重复执行直到条件不再成立。".repeat(200);
         let cut = chunks(&material(vec![Page { number: 1, text }]));
         assert!(cut.len() > 10, "{}", cut.len());
@@ -232,13 +242,13 @@ mod tests {
     }
 
     #[test]
-    fn a_material_without_a_word_has_no_chunk() {
+    fn blank_material_has_no_chunks() {
         assert!(chunks(&material(vec![Page { number: 1, text: " \n ".into() }])).is_empty());
     }
 
     proptest! {
         #[test]
-        fn every_part_stands_on_its_page_and_every_word_is_in_a_chunk(
+        fn chunks_cover_all_text_verbatim(
             pages in prop::collection::vec("([a-zé]{1,8}[.!,]?[ \\n]{1,2}){0,300}", 1..4),
         ) {
             let pages: Vec<Page> = (1..).zip(pages).map(|(number, text)| Page { number, text }).collect();
@@ -247,7 +257,7 @@ mod tests {
                 prop_assert!(pages[part.page as usize - 1].text.contains(&part.text));
             }
             let longest = cut.iter().map(|chunk| chunk.text().split_whitespace().count()).max().unwrap_or(0);
-            prop_assert!(longest <= TARGET_WORDS + REACH + 1, "{longest}");
+            prop_assert!(longest <= TARGET_WORDS + LENGTH_TOLERANCE + 1, "{longest}");
             for page in &pages {
                 for word in page.text.split_whitespace() {
                     prop_assert!(cut.iter().any(|chunk| chunk.text().contains(word)));

@@ -1,11 +1,11 @@
-//! Errors, with advice.
+//! The error type for search indexes.
 
 use std::path::PathBuf;
 
-/// Why an index could not be opened, fed or asked.
+/// An error while opening, updating or searching an index.
 #[derive(Debug, thiserror::Error)]
 pub enum SearchError {
-    /// The directory could not be used.
+    /// The index could not be opened.
     #[error(
         "the search index in {path} cannot be opened ({source}); delete the directory and start again, and it is built \
          again"
@@ -13,33 +13,33 @@ pub enum SearchError {
     Open {
         /// The index's directory.
         path: PathBuf,
-        /// The library's error.
+        /// The underlying tantivy error.
         source: tantivy::TantivyError,
     },
-    /// The directory could not be made or emptied.
+    /// The index directory could not be created or cleared.
     #[error("the search index in {path} cannot be written: {source}")]
     Directory {
         /// The index's directory.
         path: PathBuf,
-        /// The system's error.
+        /// The underlying I/O error.
         source: std::io::Error,
     },
-    /// Feeding or asking failed.
+    /// An update or search failed in tantivy.
     #[error("the search index failed: {0}")]
     Index(#[from] tantivy::TantivyError),
-    /// Material that students must never see was handed to the index.
+    /// The caller tried to index staff-only material, which students must never see.
     #[error("{material} is for staff alone and does not belong in the index that answers students")]
     StaffOnly {
         /// The material's id.
         material: String,
     },
-    /// Stored data cannot be read back.
+    /// The index's stored data is corrupt.
     #[error("the search index is damaged ({0}); delete the index and start again")]
     Damaged(String),
 }
 
 impl SearchError {
-    /// Returns whether the index is fine, but somebody else has it open.
+    /// Returns true if the index couldn't be opened only because another writer holds its lock.
     pub fn is_in_use(&self) -> bool {
         matches!(self, Self::Open { source: tantivy::TantivyError::LockFailure(..), .. })
     }

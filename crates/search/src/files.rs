@@ -1,4 +1,5 @@
-//! The files of an index: opened or rebuilt, changed completely or not at all, and readable during changes.
+//! Storage for a tantivy index. Opens or recreates the index, commits changes atomically, and allows searches during
+//! writes.
 
 use std::fs;
 use std::io;
@@ -12,36 +13,39 @@ use tantivy::schema::Schema;
 use tantivy::{IndexReader, IndexWriter, ReloadPolicy, Searcher, TantivyError};
 
 use crate::error::SearchError;
-use crate::merging::Merging;
+use crate::merging::SegmentMergePolicy;
 use crate::words;
 
-/// The memory of a writer. Readers map files, which takes memory only while some is free.
+/// The index writer's memory budget, in bytes. Readers need no budget: they memory-map the files, which only uses free
+/// memory.
 pub const WRITER_BYTES: usize = 20_000_000;
-/// The names of the library's writing threads begin with these.
-const WRITING: [&str; 3] = ["thrd-tantivy-index", "merge_thread_", "docstore-compressor-thread"];
-/// The file with the version of the fields.
+/// Name prefixes of tantivy's writer threads.
+const WRITER_THREAD_PREFIXES: [&str; 3] = ["thrd-tantivy-index", "merge_thread_", "docstore-compressor-thread"];
+/// The file that holds the index's schema version.
 const VERSION_FILE: &str = "lectern-version";
-/// The file in which the library lists the files of an index.
-const LIST_OF_FILES: &str = "meta.json";
+/// The file in which tantivy lists the files of an index.
+const META_FILE: &str = "meta.json";
 
-/// Returns whether a thread of that name is one in which an index is written.
-pub fn is_writing(thread: &str) -> bool {
-    WRITING.iter().any(|name| thread.starts_with(name))
+/// Returns true if `thread` is the name of one of tantivy's writer threads.
+pub fn is_writer_thread(thread: &str) -> bool {
+    WRITER_THREAD_PREFIXES.iter().any(|name| thread.starts_with(name))
 }
 
-pub(crate) struct Files {
+/// A tantivy index with its reader and writer.
+pub(crate) struct IndexStorage {
     index: tantivy::Index,
     directory: Option<PathBuf>,
     reader: IndexReader,
-    /// `None` while the index rests.
+    /// `None` after `release_writer` or a failed change. The next change opens a new writer.
     writer: Mutex<Option<IndexWriter>>,
 }
 
-impl Files {
-    /// Opens the index in `directory`, or makes an empty one there: when there is none, or one of another version. One that is damaged
-    /// is refused.
+impl IndexStorage {
+    /// Opens the index in `directory`. Creates an empty index if none exists or the existing one has a different
+    /// version. Fails if the index is damaged.
     pub fn open(directory: &Path, version: &str, schema: Schema) -> Result<Self, SearchError> {
-        prepare(directory, version).map_err(|source| SearchError::Directory { path: directory.to_owned(), source })?;
+        prepare_directory(directory, version)
+            .map_err(|source| SearchError::Directory { path: directory.to_owned(), source })?;
         let open = || -> Result<Self, SearchError> {
             let mmap = MmapDirectory::open(directory).map_err(TantivyError::from)?;
             Self::new(tantivy::Index::open_or_create(mmap, schema)?, Some(directory.to_owned()))
@@ -52,44 +56,44 @@ impl Files {
         })
     }
 
-    /// An index that is gone with the process.
+    /// Creates an empty index that is only held in memory.
     pub fn in_memory(schema: Schema) -> Result<Self, SearchError> {
         Self::new(tantivy::Index::create_in_ram(schema), None)
     }
 
     fn new(index: tantivy::Index, directory: Option<PathBuf>) -> Result<Self, SearchError> {
         index.tokenizers().register(words::ANALYSER, words::analyser());
-        index.tokenizers().register(words::PLAIN, words::plain());
+        index.tokenizers().register(words::PLAIN_ANALYSER, words::plain_analyser());
         let writer = open_writer(&index)?;
-        // No other process writes from here on. The files are compared before any of them is read, because the library
-        // panics on damaged ones.
-        compare(&index)?;
+        // The writer's lock now keeps other processes from writing. Verify the checksums before reading any file,
+        // because tantivy panics on damaged files.
+        verify_checksums(&index)?;
         let reader = index.reader_builder().reload_policy(ReloadPolicy::Manual).try_into()?;
         Ok(Self { index, directory, reader, writer: Mutex::new(Some(writer)) })
     }
 
-    /// Makes changes, all or none, and notes the position in the feed that they lead to. When this returns, searches find
-    /// them and they are on disk.
+    /// Runs `write` and commits its changes atomically, together with `position`, the caller's position in its change
+    /// feed. On success, the changes are on disk and visible to searches.
     pub fn change(
         &self,
         position: &str,
-        make: impl FnOnce(&IndexWriter) -> Result<(), SearchError>,
+        write: impl FnOnce(&IndexWriter) -> Result<(), SearchError>,
     ) -> Result<(), SearchError> {
-        let mut held = self.writer.lock().unwrap_or_else(PoisonError::into_inner);
-        // One that fails is dropped, and with it what it was told.
-        let mut writer = held.take().map_or_else(|| open_writer(&self.index), Ok)?;
-        make(&writer)?;
+        let mut guard = self.writer.lock().unwrap_or_else(PoisonError::into_inner);
+        // Take the writer out of the mutex, so that an error drops it along with its uncommitted changes.
+        let mut writer = guard.take().map_or_else(|| open_writer(&self.index), Ok)?;
+        write(&writer)?;
         let mut commit = writer.prepare_commit()?;
         commit.set_payload(position);
         commit.commit()?;
-        *held = Some(writer);
+        *guard = Some(writer);
         Ok(self.reader.reload()?)
     }
 
-    /// Lets go of the threads, the memory and the lock that wait for changes, until there is one. Waits for files that are being merged.
-    pub fn rest(&self) -> Result<(), SearchError> {
-        let mut held = self.writer.lock().unwrap_or_else(PoisonError::into_inner);
-        Ok(held.take().map_or(Ok(()), IndexWriter::wait_merging_threads)?)
+    /// Waits for running merges, then frees the writer's threads, memory and lock. The next change opens a new writer.
+    pub fn release_writer(&self) -> Result<(), SearchError> {
+        let mut guard = self.writer.lock().unwrap_or_else(PoisonError::into_inner);
+        Ok(guard.take().map_or(Ok(()), IndexWriter::wait_merging_threads)?)
     }
 
     /// Rewrites the segments that hold deleted documents, and deletes their files.
@@ -112,27 +116,27 @@ impl Files {
         Ok(writer.wait_merging_threads()?)
     }
 
-    /// The position that the last [`Files::change`] led to, also before the process was started again.
+    /// Returns the feed position saved by the last [`IndexStorage::change`]. The position survives restarts.
     pub fn position(&self) -> Result<Option<String>, SearchError> {
         Ok(self.index.load_metas()?.payload)
     }
 
-    /// The index as it is now.
+    /// Returns a searcher over the latest commit.
     pub fn searcher(&self) -> Searcher {
         self.reader.searcher()
     }
 
-    /// Reads every file and compares its checksum.
+    /// Reads every index file and verifies its checksum.
     pub fn check(&self) -> Result<(), SearchError> {
-        compare(&self.index)
+        verify_checksums(&self.index)
     }
 
-    /// Ends the use of the index: nothing writes into its directory any more when this returns.
+    /// Closes the index. Once this returns, no thread writes to the index directory.
     pub fn close(self) -> Result<(), SearchError> {
-        self.rest()
+        self.release_writer()
     }
 
-    /// Bytes on disk.
+    /// Returns the size of the index on disk, in bytes.
     pub fn bytes(&self) -> u64 {
         let files = self.directory.as_ref().and_then(|directory| fs::read_dir(directory).ok());
         let sizes = files.into_iter().flatten().flatten().filter_map(|file| file.metadata().ok());
@@ -143,35 +147,37 @@ impl Files {
 fn open_writer(index: &tantivy::Index) -> tantivy::Result<IndexWriter> {
     let options = IndexWriterOptions::builder().memory_budget_per_thread(WRITER_BYTES).num_merge_threads(1);
     let writer: IndexWriter = index.writer_with_options(options.build())?;
-    writer.set_merge_policy(Box::new(Merging::default()));
+    writer.set_merge_policy(Box::new(SegmentMergePolicy::default()));
     Ok(writer)
 }
 
-/// Reads every file and compares its checksum.
-fn compare(index: &tantivy::Index) -> Result<(), SearchError> {
+/// Reads every index file and verifies its checksum.
+fn verify_checksums(index: &tantivy::Index) -> Result<(), SearchError> {
     match index.validate_checksum()?.into_iter().next() {
         Some(file) => Err(SearchError::Damaged(format!("{} is not as it was written", file.display()))),
         None => Ok(()),
     }
 }
 
-/// Makes the directory, and empties it if the index in it was made for other fields. The directory itself stays, since it can be a
-/// mount point, and so does whatever is no index.
-fn prepare(directory: &Path, wanted: &str) -> io::Result<()> {
+/// Creates the index directory, or empties it if it holds an index with a different version.
+///
+/// Never deletes the directory itself, because it may be a mount point. Fails if the directory holds files but no
+/// index.
+fn prepare_directory(directory: &Path, expected_version: &str) -> io::Result<()> {
     let version = directory.join(VERSION_FILE);
-    if fs::read_to_string(&version).ok().as_deref() == Some(wanted) {
-        // Written only once: writing it again on a full disk would leave it empty, and the index would be rebuilt.
+    if fs::read_to_string(&version).ok().as_deref() == Some(expected_version) {
+        // Don't rewrite the version file. On a full disk it would end up empty, which would force a rebuild.
         return Ok(());
     }
     fs::create_dir_all(directory)?;
     let entries = fs::read_dir(directory)?.collect::<io::Result<Vec<_>>>()?;
-    if !entries.is_empty() && !version.exists() && !directory.join(LIST_OF_FILES).exists() {
+    if !entries.is_empty() && !version.exists() && !directory.join(META_FILE).exists() {
         return Err(io::Error::other("the folder holds other files; choose an empty one"));
     }
     for entry in entries.iter().filter(|entry| entry.file_name() != VERSION_FILE) {
         if entry.file_type()?.is_dir() { fs::remove_dir_all(entry.path())? } else { fs::remove_file(entry.path())? }
     }
-    fs::write(version, wanted)
+    fs::write(version, expected_version)
 }
 
 #[cfg(all(test, target_os = "linux"))]
@@ -182,36 +188,36 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_folder_of_an_index_and_the_files_of_others_stay() {
+    fn open_preserves_directory_and_unrelated_files() {
         let folder = tempfile::tempdir().unwrap();
-        let open = |version| Files::open(folder.path(), version, Schema::builder().build());
+        let open = |version| IndexStorage::open(folder.path(), version, Schema::builder().build());
         let token = folder.path().join("token");
         fs::write(&token, "secret").unwrap();
         assert!(open("1").is_err_and(|error| error.to_string().contains("holds other files")));
         assert_eq!(fs::read_to_string(&token).unwrap(), "secret");
         fs::remove_file(&token).unwrap();
-        // Held open, its number is given to no other.
-        let held = fs::File::open(folder.path()).unwrap();
+        // Keep the directory open, so that a recreated directory can't reuse its inode number.
+        let open_directory = fs::File::open(folder.path()).unwrap();
         drop(open("1").unwrap());
         drop(open("2").unwrap());
-        assert_eq!(fs::metadata(folder.path()).unwrap().ino(), held.metadata().unwrap().ino());
+        assert_eq!(fs::metadata(folder.path()).unwrap().ino(), open_directory.metadata().unwrap().ino());
     }
 
     #[test]
-    fn threads_that_write_are_known_by_the_names_that_the_library_gives_them() {
-        let _index = Files::in_memory(Schema::builder().build()).unwrap();
-        // The system keeps the first fifteen letters.
-        let is_there = || {
+    fn recognizes_tantivy_writer_thread_names() {
+        let _index = IndexStorage::in_memory(Schema::builder().build()).unwrap();
+        // Linux truncates thread names to 15 characters.
+        let writer_thread_exists = || {
             let threads = fs::read_dir("/proc/self/task").unwrap().flatten();
             let mut names = threads.filter_map(|thread| fs::read_to_string(thread.path().join("comm")).ok());
-            names.any(|name| name.trim_end() == &WRITING[0][..15])
+            names.any(|name| name.trim_end() == &WRITER_THREAD_PREFIXES[0][..15])
         };
-        // A thread gives itself its name, when its turn comes.
+        // A new thread only sets its name once it is scheduled, so poll for it.
         let deadline = Instant::now() + Duration::from_mins(1);
-        while !is_there() {
+        while !writer_thread_exists() {
             assert!(Instant::now() < deadline, "the library calls its threads something else");
             std::thread::yield_now();
         }
-        assert!(is_writing("merge_thread_0") && !is_writing("raft"));
+        assert!(is_writer_thread("merge_thread_0") && !is_writer_thread("raft"));
     }
 }

@@ -1,4 +1,4 @@
-//! The index of one node: fed with materials as they change, asked at any time.
+//! A node's passage index. It is updated as materials change and can be searched at any time.
 
 use std::path::Path;
 
@@ -7,43 +7,44 @@ use tantivy::{IndexWriter, Term};
 use crate::candidates::Candidates;
 use crate::chunk::{Chunk, chunks};
 use crate::error::SearchError;
-use crate::files::Files;
+use crate::files::IndexStorage;
 use crate::material::{Audience, Material};
 use crate::passage::Passage;
 use crate::query::{Asker, Search};
 use crate::schema::{self, Fields};
 
-/// A change of the materials.
+/// A change to the indexed materials.
 #[derive(Debug, Clone)]
 pub enum Change {
-    /// A material is new, or is now as it stands here.
+    /// Adds a material, or replaces the material with the same id.
     Put(Material),
-    /// A material, by id, is gone.
+    /// Removes the material with this id.
     Remove(String),
 }
 
-/// An index on disk, or in memory. Shared between threads; changes are serialised, searches are not held up by them.
+/// A passage index, on disk or in memory. It can be shared between threads. Changes run one at a time and don't block
+/// searches.
 pub struct Index {
-    files: Files,
+    files: IndexStorage,
     fields: Fields,
 }
 
 impl Index {
-    /// Opens the index in `directory`, or makes an empty one there: when there is none, or one of another version. One that is damaged
-    /// is refused.
+    /// Opens the index in `directory`. Creates an empty index if none exists or the existing one has a different
+    /// version. Fails if the index is damaged.
     pub fn open(directory: &Path) -> Result<Index, SearchError> {
         let (schema, fields) = schema::schema();
-        Ok(Index { files: Files::open(directory, schema::VERSION, schema)?, fields })
+        Ok(Index { files: IndexStorage::open(directory, schema::VERSION, schema)?, fields })
     }
 
-    /// An index that is gone with the process.
+    /// Creates an empty index that is only held in memory.
     pub fn in_memory() -> Result<Index, SearchError> {
         let (schema, fields) = schema::schema();
-        Ok(Index { files: Files::in_memory(schema)?, fields })
+        Ok(Index { files: IndexStorage::in_memory(schema)?, fields })
     }
 
-    /// Makes changes, all or none, and the position in the feed that they lead to. When this returns, searches find them
-    /// and they are on disk.
+    /// Applies `changes` atomically and saves `position`, the caller's position in its change feed. On success, the
+    /// changes are on disk and visible to searches.
     pub fn apply(&self, changes: &[Change], position: &str) -> Result<(), SearchError> {
         self.files.change(position, |writer| changes.iter().try_for_each(|change| self.write(writer, change)))
     }
@@ -71,27 +72,29 @@ impl Index {
         Ok(())
     }
 
-    /// The position that the last [`Index::apply`] led to, also before the process was started again.
+    /// Returns the feed position saved by the last [`Index::apply`]. The position survives restarts.
     pub fn position(&self) -> Result<Option<String>, SearchError> {
         self.files.position()
     }
 
-    /// Returns how many chunks there are, of all courses.
+    /// Returns the number of indexed chunks across all courses.
     pub fn chunks(&self) -> u64 {
         self.files.searcher().num_docs()
     }
 
-    /// The passages that fit a question best, best first, among those that the asker may see: [`crate::KEPT`] at most.
+    /// Returns up to `crate::MAX_RESULTS` passages that match a question, best first. Only searches materials that the
+    /// asker may see.
     pub fn search(&self, asker: &Asker<'_>, question: &str) -> Result<Vec<Passage>, SearchError> {
-        Ok(self.candidates(asker, question)?.by_words())
+        Ok(self.candidates(asker, question)?.rank_by_keywords())
     }
 
-    /// Finds the passages that [`Index::search`] chooses from: [`crate::CANDIDATES`] at most.
+    /// Returns up to [`crate::MAX_CANDIDATES`] candidate passages, from which [`Index::search`] picks its results.
     pub fn candidates(&self, asker: &Asker<'_>, question: &str) -> Result<Candidates, SearchError> {
         Search { searcher: &self.files.searcher(), fields: &self.fields }.run(asker, question)
     }
 
-    /// Returns every passage of a course, released or not. They are for preparing searches, and must not be shown.
+    /// Returns every passage of a course, including unreleased ones. Use them only to prepare searches, and never show
+    /// them to users.
     pub fn passages(&self, course: &str) -> Result<Vec<Passage>, SearchError> {
         Search { searcher: &self.files.searcher(), fields: &self.fields }.all(course)
     }

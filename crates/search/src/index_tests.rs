@@ -1,4 +1,4 @@
-//! Tests of matches, their readers, and times.
+//! Tests for the passage index: matching, ranking, visibility and updates.
 
 use std::path::Path;
 
@@ -17,32 +17,32 @@ fn material(course: &str, id: &str, from_ms: i64, sections: Vec<Section>) -> Mat
     Material { course: course.into(), id: id.into(), title: format!("Book {id}"), audience, sections }
 }
 
-fn one(course: &str, id: &str, from_ms: i64, text: &str) -> Change {
+fn put_text(course: &str, id: &str, from_ms: i64, text: &str) -> Change {
     Change::Put(material(course, id, from_ms, vec![section("Loops", 1, text)]))
 }
 
 fn asker(course: &str) -> Asker<'_> {
-    Asker { course, now_ms: NOW, among: None }
+    Asker { course, now_ms: NOW, allowed_materials: None }
 }
 
-fn found(index: &Index, course: &str, question: &str) -> Vec<String> {
+fn matching_materials(index: &Index, course: &str, question: &str) -> Vec<String> {
     let passages = index.search(&asker(course), question).expect("a search");
     passages.into_iter().map(|passage| passage.material).collect()
 }
 
-fn fed(changes: &[Change]) -> Index {
+fn index_with(changes: &[Change]) -> Index {
     let index = Index::in_memory().expect("an index");
     index.apply(changes, "1").expect("a change");
     index
 }
 
 #[test]
-fn a_passage_says_where_it_stands() {
+fn passage_includes_its_location() {
     let sections = vec![
         section("Conditions", 3, "An if statement runs its body when a condition holds."),
         section("Loops", 7, "A while loop repeats its body as long as a condition holds."),
     ];
-    let index = fed(&[Change::Put(material("cs", "m", 0, sections))]);
+    let index = index_with(&[Change::Put(material("cs", "m", 0, sections))]);
     let best = index.search(&asker("cs"), "How does a while loop repeat?").expect("a search").remove(0);
     assert_eq!((best.material_title.as_str(), best.title.as_str(), best.page()), ("Book m", "Loops", 7));
     assert_eq!(best.text(), "A while loop repeats its body as long as a condition holds.");
@@ -50,71 +50,72 @@ fn a_passage_says_where_it_stands() {
 }
 
 #[test]
-fn a_word_with_one_slip_is_found_and_a_word_that_the_course_lacks_is_not() {
-    let index = fed(&[
-        one("cs", "pairs", 0, "A dictionary holds pairs."),
-        one("cs", "calls", 0, "Recursion: a function calls itself until it is stuck."),
-        one("cs", "posts", 0, "The fence-post error."),
+fn corrects_only_simple_typos() {
+    let index = index_with(&[
+        put_text("cs", "pairs", 0, "A dictionary holds pairs."),
+        put_text("cs", "calls", 0, "Recursion: a function calls itself until it is stuck."),
+        put_text("cs", "posts", 0, "The fence-post error."),
     ]);
     for (question, material) in
         [("dictionry?", "pairs"), ("Recursoin", "calls"), ("funnction", "calls"), ("fencepost", "posts")]
     {
-        assert_eq!(found(&index, "cs", question), [material], "{question}");
+        assert_eq!(matching_materials(&index, "cs", question), [material], "{question}");
     }
     for question in ["stack", "struck", "postfence", "fncton"] {
-        assert!(found(&index, "cs", question).is_empty(), "{question}");
+        assert!(matching_materials(&index, "cs", question).is_empty(), "{question}");
     }
 }
 
 #[test]
-fn another_course_and_the_unreleased_are_not_there() {
-    let index = fed(&[
-        one("cs", "open", NOW, "recursion calls itself"),
-        one("cs", "later", NOW + 1, "recursion calls itself again"),
-        one("math", "other", 0, "recursion in mathematics"),
+fn hides_other_courses_and_unreleased_materials() {
+    let index = index_with(&[
+        put_text("cs", "open", NOW, "recursion calls itself"),
+        put_text("cs", "later", NOW + 1, "recursion calls itself again"),
+        put_text("math", "other", 0, "recursion in mathematics"),
     ]);
-    assert_eq!(found(&index, "cs", "recursion"), ["open"]);
-    assert_eq!(found(&index, "math", "recursion"), ["other"]);
-    assert!(found(&index, "", "recursion").is_empty());
+    assert_eq!(matching_materials(&index, "cs", "recursion"), ["open"]);
+    assert_eq!(matching_materials(&index, "math", "recursion"), ["other"]);
+    assert!(matching_materials(&index, "", "recursion").is_empty());
 }
 
 #[test]
-fn what_is_for_staff_alone_is_refused_and_nothing_of_its_batch_is_kept() {
-    let index = fed(&[]);
+fn staff_only_material_fails_whole_batch() {
+    let index = index_with(&[]);
     let mut key = material("cs", "key", 0, vec![section("Answers", 1, "CANARY-7 forty two")]);
     key.audience = Audience::Staff;
-    let refused = index.apply(&[one("cs", "m", 0, "loops"), Change::Put(key)], "2");
+    let refused = index.apply(&[put_text("cs", "m", 0, "loops"), Change::Put(key)], "2");
     assert!(matches!(refused, Err(SearchError::StaffOnly { material }) if material == "key"));
-    assert!(found(&index, "cs", "CANARY-7 forty two loops").is_empty());
+    assert!(matching_materials(&index, "cs", "CANARY-7 forty two loops").is_empty());
     assert_eq!(index.position().expect("a position").as_deref(), Some("1"));
 }
 
 #[test]
-fn a_change_is_found_at_once_and_what_it_replaced_no_longer() {
-    let index = fed(&[one("cs", "m", 0, "tuples are immutable")]);
-    index.apply(&[one("cs", "m", 0, "lists can grow")], "2").expect("a change");
-    assert!(found(&index, "cs", "immutable tuples").is_empty());
-    assert_eq!(found(&index, "cs", "growing lists"), ["m"]);
+fn updates_and_removals_apply_immediately() {
+    let index = index_with(&[put_text("cs", "m", 0, "tuples are immutable")]);
+    index.apply(&[put_text("cs", "m", 0, "lists can grow")], "2").expect("a change");
+    assert!(matching_materials(&index, "cs", "immutable tuples").is_empty());
+    assert_eq!(matching_materials(&index, "cs", "growing lists"), ["m"]);
     index.apply(&[Change::Remove("m".into())], "3").expect("a change");
-    assert!(found(&index, "cs", "growing lists").is_empty());
+    assert!(matching_materials(&index, "cs", "growing lists").is_empty());
     assert_eq!(index.chunks(), 0);
 }
 
+/// A material that becomes staff-only has to be removed from the index.
 #[test]
-fn a_material_that_is_staff_only_now_leaves_with_its_removal() {
-    let index = fed(&[one("cs", "m", 0, "the answer is forty two")]);
+fn removed_material_is_not_found() {
+    let index = index_with(&[put_text("cs", "m", 0, "the answer is forty two")]);
     index.apply(&[Change::Remove("m".into())], "2").expect("a change");
-    assert!(found(&index, "cs", "forty two").is_empty());
+    assert!(matching_materials(&index, "cs", "forty two").is_empty());
 }
 
 #[test]
-fn an_index_is_found_again_with_its_position_and_one_of_another_version_is_made_again() {
+fn reopening_keeps_index_unless_version_differs() {
     let directory = tempfile::tempdir().expect("a directory");
     let path = directory.path().join("search");
     let open = |path: &Path| Index::open(path).expect("an index");
-    open(&path).apply(&[one("cs", "m", 0, "loops repeat")], "event 7").expect("a change");
+    open(&path).apply(&[put_text("cs", "m", 0, "loops repeat")], "event 7").expect("a change");
     let again = open(&path);
-    assert_eq!(found(&again, "cs", "loop"), ["m"]);
+    assert_eq!(matching_materials(&again, "cs", "loop"), ["m"]);
     assert_eq!(again.position().expect("a position").as_deref(), Some("event 7"));
     drop(again);
     std::fs::write(path.join("lectern-version"), "0").expect("a file");
@@ -123,84 +124,84 @@ fn an_index_is_found_again_with_its_position_and_one_of_another_version_is_made_
 }
 
 #[test]
-fn an_overview_gives_way_to_the_section_that_explains() {
+fn overview_sections_rank_lower() {
     let text = "Recursion is when a function calls itself.";
     let sections = vec![section("Summary", 1, text), section("Recursive functions", 2, text)];
-    let index = fed(&[Change::Put(material("cs", "m", 0, sections))]);
+    let index = index_with(&[Change::Put(material("cs", "m", 0, sections))]);
     let titles = index.search(&asker("cs"), "What is recursion?").expect("a search");
     assert_eq!(titles.iter().map(|p| p.title.as_str()).collect::<Vec<_>>(), ["Recursive functions", "Summary"]);
 }
 
 #[test]
-fn at_most_two_passages_are_of_one_section_and_five_in_all() {
+fn limits_results_per_section_and_overall() {
     let long = "recursion base case. ".repeat(300);
     let sections = (0..4).map(|n| section(&format!("Part {n}"), n + 1, &long)).collect();
-    let index = fed(&[Change::Put(material("cs", "m", 0, sections))]);
-    let kept = index.search(&asker("cs"), "recursion").expect("a search");
-    assert_eq!(kept.len(), KEPT);
+    let index = index_with(&[Change::Put(material("cs", "m", 0, sections))]);
+    let results = index.search(&asker("cs"), "recursion").expect("a search");
+    assert_eq!(results.len(), MAX_RESULTS);
     for n in 0..4 {
-        assert!(kept.iter().filter(|passage| passage.section == n).count() <= 2);
+        assert!(results.iter().filter(|passage| passage.section == n).count() <= 2);
     }
 }
 
 #[test]
-fn what_is_asked_is_looked_for_above_a_pasted_program_and_below_it() {
+fn searches_question_before_or_after_pasted_code() {
     let program = "total = total + price\n".repeat(40);
-    let index = fed(&[one("cs", "m", 0, "Recursion means that a function calls itself.")]);
+    let index = index_with(&[put_text("cs", "m", 0, "Recursion means that a function calls itself.")]);
     for question in [format!("What is recursion?\n{program}"), format!("{program}What is recursion?")] {
-        assert_eq!(found(&index, "cs", &question), ["m"]);
+        assert_eq!(matching_materials(&index, "cs", &question), ["m"]);
     }
 }
 
 #[test]
-fn operators_and_names_in_programs_are_found_by_what_students_type() {
-    let index = fed(&[
-        one("cs", "divisions", 0, "7 // 2 gives 3, and so does no other sign here."),
-        one("cs", "errors", 0, "A KeyError says that the dictionary has no such entry."),
+fn finds_operators_and_identifiers() {
+    let index = index_with(&[
+        put_text("cs", "divisions", 0, "7 // 2 gives 3, and so does no other sign here."),
+        put_text("cs", "errors", 0, "A KeyError says that the dictionary has no such entry."),
     ]);
-    assert_eq!(found(&index, "cs", "whats //"), ["divisions"]);
+    assert_eq!(matching_materials(&index, "cs", "whats //"), ["divisions"]);
     for question in ["KeyError", "keyerror?", "key error", "dict entry"] {
-        assert_eq!(found(&index, "cs", question), ["errors"], "{question}");
+        assert_eq!(matching_materials(&index, "cs", question), ["errors"], "{question}");
     }
 }
 
 #[test]
-fn fractions_in_a_question_take_no_other_word_from_it() {
-    let index = fed(&[one("cs", "m", 0, "Proper fractions are smaller than one.")]);
-    assert_eq!(found(&index, "cs", "½ + ¼ = ¾: proper fraction?"), ["m"]);
+fn fraction_characters_do_not_break_search() {
+    let index = index_with(&[put_text("cs", "m", 0, "Proper fractions are smaller than one.")]);
+    assert_eq!(matching_materials(&index, "cs", "½ + ¼ = ¾: proper fraction?"), ["m"]);
 }
 
 #[test]
-fn a_picture_in_a_text_is_no_passage_and_makes_none_too_long_to_read() {
+fn embedded_image_data_is_not_indexed() {
     let picture = "iVBORw0KGgo".repeat(10_000);
     let text = format!("A while loop repeats. ![plot](data:image/png;base64,{picture}) It ends.");
-    let index = fed(&[one("cs", "m", 0, &text)]);
+    let index = index_with(&[put_text("cs", "m", 0, &text)]);
     let found = index.search(&asker("cs"), "When does a while loop end?").expect("a search");
     assert_eq!((found.len(), index.chunks()), (2, 2), "what stands before the picture, and after it");
     assert!(found.iter().all(|passage| passage.text().len() < 10_000));
 }
 
 #[test]
-fn what_the_course_does_not_speak_of_is_not_found_by_the_words_around_it() {
-    let index = fed(&[one("cs", "m", 0, "A loop is what repeats its body.")]);
-    assert!(found(&index, "cs", "What is photosynthesis?").is_empty());
-    assert_eq!(found(&index, "cs", "What is a loop in photosynthesis?"), ["m"]);
-    assert_eq!(found(&index, "cs", "What is it?"), ["m"], "it may be `for` or `if` that is asked about");
+fn off_topic_question_finds_nothing() {
+    let index = index_with(&[put_text("cs", "m", 0, "A loop is what repeats its body.")]);
+    assert!(matching_materials(&index, "cs", "What is photosynthesis?").is_empty());
+    assert_eq!(matching_materials(&index, "cs", "What is a loop in photosynthesis?"), ["m"]);
+    assert_eq!(matching_materials(&index, "cs", "What is it?"), ["m"], "it may be `for` or `if` that is asked about");
 }
 
 #[test]
-fn no_words_find_nothing() {
-    let index = fed(&[one("cs", "m", 0, "loops")]);
-    assert!(found(&index, "cs", "?!… ").is_empty());
-    assert!(found(&index, "cs", "").is_empty());
+fn question_without_words_finds_nothing() {
+    let index = index_with(&[put_text("cs", "m", 0, "loops")]);
+    assert!(matching_materials(&index, "cs", "?!… ").is_empty());
+    assert!(matching_materials(&index, "cs", "").is_empty());
 }
 
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
     #[test]
-    fn any_text_is_a_question(question in ".{0,400}") {
-        let index = fed(&[one("cs", "m", 0, "what is f(x) = x^2 + 1?")]);
+    fn search_accepts_any_text(question in ".{0,400}") {
+        let index = index_with(&[put_text("cs", "m", 0, "what is f(x) = x^2 + 1?")]);
         for passage in index.search(&asker("cs"), &question).expect("a search") {
             prop_assert_eq!(passage.text(), "what is f(x) = x^2 + 1?");
         }
@@ -208,10 +209,13 @@ proptest! {
 }
 
 #[test]
-fn only_the_materials_that_the_asker_may_see_are_searched() {
-    let index = fed(&[one("cs", "open", 0, "A loop repeats."), one("cs", "closed", 0, "A loop repeats its body.")]);
-    let found = |among: &[String]| {
-        let asker = Asker { among: Some(among), ..asker("cs") };
+fn searches_only_allowed_materials() {
+    let index = index_with(&[
+        put_text("cs", "open", 0, "A loop repeats."),
+        put_text("cs", "closed", 0, "A loop repeats its body."),
+    ]);
+    let found = |allowed: &[String]| {
+        let asker = Asker { allowed_materials: Some(allowed), ..asker("cs") };
         let passages = index.search(&asker, "loop").expect("a search");
         passages.into_iter().map(|passage| passage.material).collect::<Vec<_>>()
     };

@@ -1,4 +1,5 @@
-//! Finding the passages of a course's material that a question is about.
+//! Full-text search that finds the passages of course material relevant to a question. Start with `Index`, which
+//! indexes `Material` and returns ranked `Passage` values.
 //!
 //! ```text
 //! Material (sections, pages) ──► chunks ──► tantivy, one index a node, on disk
@@ -6,17 +7,17 @@
 //!                                                  (the caller can add their similarity in meaning)
 //! ```
 //!
-//! The [`catalogue`], an index of its own, finds text that contains typed words.
+//! The [`catalogue`] is a separate index for keyword search.
 //!
-//! Invariants
-//! - A passage's text is cut out of the material's pages unchanged, page by page ([`Part`]): what is quoted is there.
-//! - Who may see what is part of the query, not of what is done with its results: a passage of another course, or one
-//!   that is not released at the asker's moment, is never scored, counted or read.
-//! - What no student ever sees is not in the index at all: [`Index::apply`] refuses it.
-//! - The index is derived. It can be deleted at any time; [`Index::position`] says up to where it was fed.
-//! - A question is never parsed: any text is a question.
+//! Invariants:
+//! - A passage's text is copied verbatim from the material, page by page ([`Part`]), so quotations are exact.
+//! - Access control is part of the query, not a filter on its results. Passages that belong to another course or aren't
+//!   released yet are never scored, counted or read.
+//! - Staff-only material is never indexed. [`Index::apply`] rejects it.
+//! - The index is derived data and can be deleted at any time. [`Index::position`] reports how far indexing has
+//!   progressed.
+//! - There is no query syntax, so any text is a valid question.
 
-mod alike;
 mod candidates;
 pub mod catalogue;
 mod chunk;
@@ -30,20 +31,21 @@ mod merging;
 mod passage;
 mod query;
 mod rank;
-mod same;
 mod schema;
 mod sentences;
+mod similarity;
 mod spelling;
+mod synonyms;
 mod words;
 
-pub use candidates::{Candidates, KEPT, pieces};
+pub use candidates::{Candidates, MAX_RESULTS, pieces};
 pub use chunk::{Chunk, OVERLAP_WORDS, Part, TARGET_WORDS, chunks};
 pub use error::SearchError;
-pub use files::{WRITER_BYTES, is_writing};
+pub use files::{WRITER_BYTES, is_writer_thread};
 pub use index::{Change, Index};
 pub use material::{Audience, Material, Page, Section};
 pub use passage::Passage;
-pub use query::{Asker, CANDIDATES};
-pub use same::sameness;
+pub use query::{Asker, MAX_CANDIDATES};
 pub use sentences::sentences;
+pub use similarity::question_similarity;
 pub use words::{content_words, stemmed, without_accents};

@@ -1,48 +1,49 @@
-//! The input of the index: a material with its sections and pages, and the people who may see it.
+//! The index's input: a course material with its sections, pages and audience.
 
 use serde::{Deserialize, Serialize};
 
 /// The people who may see a material.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Audience {
-    /// The course's students, from this moment on (milliseconds since 1970; 0 for always).
+    /// The course's students, once the material is released.
     Students {
-        /// The later of the material's release and its module's.
+        /// The release time in Unix milliseconds, or 0 if always visible. This is the later of the material's and its
+        /// module's release times.
         from_ms: i64,
     },
-    /// Staff alone: model solutions, keys, hidden tests. The index refuses it.
+    /// Staff only, such as model solutions, answer keys and hidden tests. The index rejects these materials.
     Staff,
 }
 
-/// One page's text of a section.
+/// The text of one page of a section.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Page {
-    /// The number that the reader shows, from 1.
+    /// The page number shown to readers, starting at 1.
     pub number: u32,
-    /// Its text, or the part of it that belongs to the section.
+    /// The page's text, or only the part that belongs to this section.
     pub text: String,
 }
 
-/// A run of pages under one title.
+/// Consecutive pages under one heading.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Section {
-    /// The heading; the material's own title where there are no sections.
+    /// The section's heading, or the material's title if the material has no sections.
     pub title: String,
-    /// Its pages, in order.
+    /// The section's pages, in order.
     pub pages: Vec<Page>,
 }
 
-/// A material as it is now.
+/// The current version of a course material.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Material {
-    /// The course it belongs to.
+    /// The course that the material belongs to.
     pub course: String,
-    /// Its id, unique among all courses.
+    /// The material's id, unique across all courses.
     pub id: String,
-    /// Its title in the course.
+    /// The material's title.
     pub title: String,
-    /// The people who may see it.
+    /// The people who may see the material.
     pub audience: Audience,
-    /// Its text.
+    /// The material's text, by section.
     pub sections: Vec<Section>,
 }

@@ -1,24 +1,29 @@
-//! The choice of index files to merge.
+//! The policy for merging index segments.
 
 use tantivy::index::{SegmentId, SegmentMeta};
 use tantivy::indexer::{LogMergePolicy, MergeCandidate, MergePolicy};
 
-/// A file is merged when more than one in so many of its passages was deleted, so that deleted text leaves the disk.
-const ONE_IN: u32 = 5;
+/// A segment is rewritten once more than one in this many of its passages are deleted. This removes deleted text from
+/// the disk.
+const REWRITE_DELETED_ONE_IN: u32 = 5;
 
-/// Merges files of similar size. A file with many deleted passages is rewritten alone. Together with all others of its
-/// size, one reply in a thread would have thousands of passages written.
+/// Merges segments of similar size, and rewrites a segment with many deleted passages on its own.
+///
+/// If that segment were merged with all others of its size, one reply in a thread could cause thousands of passages to
+/// be rewritten.
 #[derive(Debug, Default)]
-pub(crate) struct Merging(LogMergePolicy);
+pub(crate) struct SegmentMergePolicy(LogMergePolicy);
 
-impl MergePolicy for Merging {
-    fn compute_merge_candidates(&self, files: &[SegmentMeta]) -> Vec<MergeCandidate> {
-        let mut candidates = self.0.compute_merge_candidates(files);
-        let lost_much = |file: &&SegmentMeta| file.num_deleted_docs().saturating_mul(ONE_IN) > file.max_doc();
+impl MergePolicy for SegmentMergePolicy {
+    fn compute_merge_candidates(&self, segments: &[SegmentMeta]) -> Vec<MergeCandidate> {
+        let mut candidates = self.0.compute_merge_candidates(segments);
+        let has_many_deletes = |segment: &&SegmentMeta| {
+            segment.num_deleted_docs().saturating_mul(REWRITE_DELETED_ONE_IN) > segment.max_doc()
+        };
         let is_merged = |id: &SegmentId| candidates.iter().any(|candidate| candidate.0.contains(id));
-        let alone: Vec<SegmentId> =
-            files.iter().filter(lost_much).map(SegmentMeta::id).filter(|id| !is_merged(id)).collect();
-        candidates.extend(alone.into_iter().map(|id| MergeCandidate(vec![id])));
+        let to_rewrite: Vec<SegmentId> =
+            segments.iter().filter(has_many_deletes).map(SegmentMeta::id).filter(|id| !is_merged(id)).collect();
+        candidates.extend(to_rewrite.into_iter().map(|id| MergeCandidate(vec![id])));
         candidates
     }
 }

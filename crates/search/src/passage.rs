@@ -1,42 +1,42 @@
-//! A found passage.
+//! The passages that a search returns.
 
 use crate::chunk::Part;
 
-/// A passage of a course's material, as found for a question.
+/// A passage of a course material that matched a question.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Passage {
     /// The material's id.
     pub material: String,
     /// The material's title.
     pub material_title: String,
-    /// The title of the section it stands in.
+    /// The title of the section that contains the passage.
     pub title: String,
-    /// The section's place in the material, from 0.
+    /// The section's index in the material, starting at 0.
     pub section: u32,
-    /// The chunk's place in the material, from 0.
+    /// The chunk's index in the material, starting at 0.
     pub ordinal: u32,
-    /// BLAKE3 of its parts: whether a citation still says what it said.
+    /// The BLAKE3 hash of `parts`. Used to detect that a cited passage has changed.
     pub hash: String,
-    /// Its text, page by page, unchanged.
+    /// The original text, split by page.
     pub parts: Vec<Part>,
-    /// The score for the question; comparable within one answer only.
+    /// The relevance score. Only comparable between results of the same search.
     pub score: f32,
 }
 
 impl Passage {
-    /// Its text, without its title.
+    /// Returns the passage's text, without the title.
     pub fn text(&self) -> String {
         let texts: Vec<&str> = self.parts.iter().map(|part| part.text.as_str()).collect();
         texts.join("\n")
     }
 
-    /// The page it begins on.
+    /// Returns the number of the page on which the passage starts.
     pub fn page(&self) -> u32 {
         self.parts.first().map_or(1, |part| part.page)
     }
 }
 
-/// The digest that [`Passage::hash`] holds.
+/// Computes the value of [`Passage::hash`].
 pub(crate) fn hash(parts: &[Part]) -> String {
     let mut hasher = blake3::Hasher::new();
     for part in parts {

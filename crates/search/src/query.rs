@@ -1,7 +1,8 @@
-//! From a question to passages.
+//! Turns a question into a tantivy query and runs it.
 //!
-//! The question's words become optional clauses over the fields; neighbouring words count as phrases, too. Course,
-//! release and what the asker may see are required clauses of the same query and weigh nothing.
+//! Each word of the question becomes an optional clause on the text fields. Pairs of adjacent words are also searched
+//! as phrases. The course, the release time and the allowed materials are required clauses of the same query, and don't
+//! affect the score.
 
 use std::collections::HashSet;
 use std::ops::Bound;
@@ -13,21 +14,21 @@ use tantivy::query::{
 use tantivy::schema::{Field, IndexRecordOption, Value};
 use tantivy::{DocAddress, Searcher, TantivyDocument, Term};
 
-use crate::alike::alike;
 use crate::candidates::Candidates;
 use crate::error::SearchError;
 use crate::passage::Passage;
 use crate::schema::Fields;
-use crate::spelling::Spelling;
-use crate::words::{self, Weight};
+use crate::spelling::SpellingCorrector;
+use crate::synonyms::synonyms;
+use crate::words::{self, WordKind};
 
-/// The number of passages to rank.
-pub const CANDIDATES: usize = 20;
-/// The number of words of a question that are searched. A pasted program does not improve a question by its length; the
-/// question itself is before or after it.
-const MOST_WORDS: usize = 64;
+/// The maximum number of passages that are fetched for ranking.
+pub const MAX_CANDIDATES: usize = 20;
+/// The maximum number of words of a question that are searched. Longer questions lose their middle, because the actual
+/// question comes before or after any pasted code.
+const MAX_QUERY_WORDS: usize = 64;
 
-/// The weight of each clause.
+/// Score multipliers for each kind of query clause.
 struct Boosts {
     title: f32,
     heading: f32,
@@ -40,7 +41,8 @@ struct Boosts {
     alike: f32,
 }
 
-/// Chosen on the objectives of every other section of one textbook, and flat around here (`tutor/README.md`).
+/// Tuned on the learning objectives of every second section of one textbook (see `tutor/README.md`). Small changes to
+/// these values make little difference.
 const BOOSTS: Boosts = Boosts {
     title: 1.0,
     heading: 0.75,
@@ -52,46 +54,48 @@ const BOOSTS: Boosts = Boosts {
     grammar: 0.05,
     alike: 0.7,
 };
-/// The least weight of a phrase, compared with its weightier word: `for loop` says more than a loop.
-const LEAST_OF_PHRASE: f32 = 0.3;
+/// The minimum weight of a phrase, relative to its higher-weighted word. This keeps `for loop` significant although
+/// `for` is a stop word.
+const MIN_PHRASE_WEIGHT: f32 = 0.3;
 
-/// The share of a question's subject that the best passage has at least, by how rare its words are. Below it the course does not
-/// speak of what is asked.
-const LEAST_SHARE: f32 = 0.2;
-/// No word counts more for that than this.
-const MOST_RARE: f32 = 3.0;
-/// A question with more words tells a story, or has a program in it: most of them stand nowhere.
-const MOST_JUDGED: usize = 30;
+/// At least one top passage must contain this fraction of the question's subject words, weighted by rarity. Otherwise
+/// the question is considered off topic and finds nothing.
+const MIN_SUBJECT_COVERAGE: f32 = 0.2;
+/// The maximum weight of a single word in the subject coverage.
+const MAX_RARITY: f32 = 3.0;
+/// Longer questions skip the subject coverage check. They include background or code, so most of their words appear in
+/// no passage.
+const MAX_WORDS_FOR_COVERAGE_CHECK: usize = 30;
 
-/// The asker.
+/// Describes which materials the person asking a question may see.
 #[derive(Debug, Clone, Copy)]
 pub struct Asker<'a> {
-    /// The course whose material may answer.
+    /// The course to search.
     pub course: &'a str,
-    /// The moment that releases are compared with.
+    /// The current time in Unix milliseconds. Materials with a later release time are excluded.
     pub now_ms: i64,
-    /// The materials, by id, that may answer; all of the course's where it is absent.
-    pub among: Option<&'a [String]>,
+    /// The ids of the materials to search, or `None` for all materials of the course.
+    pub allowed_materials: Option<&'a [String]>,
 }
 
 type Clause = (Occur, Box<dyn Query>);
 
-/// A word of the subject: its stem, those of words like it, and how rare it is.
-struct Subject {
+/// A subject word of the question: its stem, the stems of its synonyms, and its rarity in the index.
+struct SubjectWord {
     stems: Vec<String>,
     rarity: f32,
 }
 
-/// The parsed question.
+/// The query clauses built from a question.
 #[derive(Default)]
-struct Wanted {
-    /// Its words of the subject.
+struct QuestionClauses {
+    /// Clauses for the subject words.
     subject: Vec<Clause>,
-    /// Its other words, and what stands side by side.
-    beside: Vec<Clause>,
+    /// Clauses for all other words, and for phrases of adjacent words.
+    supporting: Vec<Clause>,
 }
 
-/// A search on one state of the index.
+/// A search on one snapshot of the index.
 pub(crate) struct Search<'a> {
     pub searcher: &'a Searcher,
     pub fields: &'a Fields,
@@ -99,27 +103,30 @@ pub(crate) struct Search<'a> {
 
 impl Search<'_> {
     pub fn run(&self, asker: &Asker<'_>, question: &str) -> Result<Candidates, SearchError> {
-        let question = &Spelling { searcher: self.searcher, field: self.fields.body }.corrected(question)?;
-        let Wanted { subject, beside } = self.wanted(question);
+        let question = &SpellingCorrector { searcher: self.searcher, field: self.fields.body }.corrected(question)?;
+        let QuestionClauses { subject, supporting } = self.build_clauses(question);
         let has_subject = !subject.is_empty();
-        let mut found = self.find(asker, subject, beside)?;
+        let mut found = self.find(asker, subject, supporting)?;
         if found.is_empty() && has_subject {
-            // The other words would find something in any course.
+            // No subject word matched. Don't fall back to the other words, which would match in any course.
             return Ok(Candidates::default());
         }
-        if found.len() < CANDIDATES {
-            // Little is said of the subject: the other words may find more.
-            let Wanted { subject, beside } = self.wanted(question);
-            found = self.find(asker, subject.into_iter().chain(beside).collect(), Vec::new())?;
+        if found.len() < MAX_CANDIDATES {
+            // Few passages match the subject, so also accept passages that only match the other words.
+            let QuestionClauses { subject, supporting } = self.build_clauses(question);
+            found = self.find(asker, subject.into_iter().chain(supporting).collect(), Vec::new())?;
         }
         let read = |(score, address)| self.passage(&self.searcher.doc(address)?, score);
         let candidates = Candidates::new(question, found.into_iter().map(read).collect::<Result<_, SearchError>>()?);
         let words = words::words(question);
-        if words.len() > MOST_JUDGED {
+        if words.len() > MAX_WORDS_FOR_COVERAGE_CHECK {
             return Ok(candidates);
         }
-        let subject = self.subject(words)?;
-        let is_covered = candidates.by_words().iter().any(|passage| share(passage, &subject) >= LEAST_SHARE);
+        let subject = self.subject_words(words)?;
+        let is_covered = candidates
+            .rank_by_keywords()
+            .iter()
+            .any(|passage| subject_coverage(passage, &subject) >= MIN_SUBJECT_COVERAGE);
         Ok(if is_covered { candidates } else { Candidates::default() })
     }
 
@@ -131,85 +138,92 @@ impl Search<'_> {
         addresses.into_iter().map(|address| self.passage(&self.searcher.doc(address)?, 0.0)).collect()
     }
 
-    /// The different words of a question's subject. Numbers and signs of a formula count only where there is nothing else.
-    fn subject(&self, mut words: Vec<(String, usize, usize)>) -> Result<Vec<Subject>, SearchError> {
-        words.retain(|(word, ..)| words::weight(word) == Weight::Subject);
-        let is_name = |(word, ..): &(String, usize, usize)| word.contains(char::is_alphabetic);
-        if words.iter().any(is_name) {
-            words.retain(is_name);
+    /// Returns the distinct subject words of a question. Numbers and operators are only included if no subject word
+    /// contains a letter.
+    fn subject_words(&self, mut words: Vec<(String, usize, usize)>) -> Result<Vec<SubjectWord>, SearchError> {
+        words.retain(|(word, ..)| words::classify(word) == WordKind::Subject);
+        let has_letters = |(word, ..): &(String, usize, usize)| word.contains(char::is_alphabetic);
+        if words.iter().any(has_letters) {
+            words.retain(has_letters);
         }
-        let mut subject: Vec<Subject> = Vec::new();
+        let mut subject: Vec<SubjectWord> = Vec::new();
         for (word, ..) in words {
-            let stems: Vec<String> =
-                std::iter::once(word.as_str()).chain(alike(&word).iter().copied()).flat_map(words::stemmed).collect();
+            let stems: Vec<String> = std::iter::once(word.as_str())
+                .chain(synonyms(&word).iter().copied())
+                .flat_map(words::stemmed)
+                .collect();
             if subject.iter().any(|known| known.stems == stems) {
                 continue;
             }
-            let mut among = 0;
+            let mut doc_freq = 0;
             for stem in &stems {
-                among = among.max(self.searcher.doc_freq(&Term::from_field_text(self.fields.body, stem))?);
+                doc_freq = doc_freq.max(self.searcher.doc_freq(&Term::from_field_text(self.fields.body, stem))?);
             }
-            subject.push(Subject { stems, rarity: rarity(among, self.searcher.num_docs()) });
+            subject.push(SubjectWord { stems, rarity: rarity(doc_freq, self.searcher.num_docs()) });
         }
         Ok(subject)
     }
 
-    /// The best chunks that fit one of the `needed` clauses; those `beside` them count, too, and are looked at in these alone:
-    /// nearly every chunk has an `is` or a `the`.
+    /// Returns the best chunks that match at least one `required` clause.
+    ///
+    /// The `optional` clauses only add to the score of those chunks. They don't select chunks, because nearly every
+    /// chunk contains `is` or `the`.
     fn find(
         &self,
         asker: &Asker<'_>,
-        needed: Vec<Clause>,
-        beside: Vec<Clause>,
+        required: Vec<Clause>,
+        optional: Vec<Clause>,
     ) -> Result<Vec<(f32, DocAddress)>, SearchError> {
-        if needed.is_empty() {
+        if required.is_empty() {
             return Ok(Vec::new());
         }
-        let mut clauses = beside;
-        clauses.push((Occur::Must, Box::new(self.visible(asker))));
-        clauses.push((Occur::Must, Box::new(BooleanQuery::new(needed))));
-        Ok(self.searcher.search(&BooleanQuery::new(clauses), &TopDocs::with_limit(CANDIDATES).order_by_score())?)
+        let mut clauses = optional;
+        clauses.push((Occur::Must, Box::new(self.visibility_filter(asker))));
+        clauses.push((Occur::Must, Box::new(BooleanQuery::new(required))));
+        Ok(self.searcher.search(&BooleanQuery::new(clauses), &TopDocs::with_limit(MAX_CANDIDATES).order_by_score())?)
     }
 
-    /// Returns what the asker may see, without weight. In one clause, what all chunks fulfil is not looked at in each.
-    fn visible(&self, asker: &Asker<'_>) -> ConstScoreQuery {
+    /// Builds a filter for the chunks that the asker may see. The filter doesn't affect scores. Combining the
+    /// conditions in one clause lets tantivy skip a condition that all chunks satisfy.
+    fn visibility_filter(&self, asker: &Asker<'_>) -> ConstScoreQuery {
         let course = Term::from_field_text(self.fields.course, asker.course);
         let course = TermQuery::new(course, IndexRecordOption::Basic);
         let now = Term::from_field_i64(self.fields.from_ms, asker.now_ms);
         let released = RangeQuery::new(Bound::Unbounded, Bound::Included(now));
-        let mut needed: Vec<Box<dyn Query>> = vec![Box::new(course), Box::new(released)];
-        if let Some(among) = asker.among {
-            let ids = among.iter().map(|id| Term::from_field_text(self.fields.material, id));
-            needed.push(Box::new(TermSetQuery::new(ids)));
+        let mut required: Vec<Box<dyn Query>> = vec![Box::new(course), Box::new(released)];
+        if let Some(allowed) = asker.allowed_materials {
+            let ids = allowed.iter().map(|id| Term::from_field_text(self.fields.material, id));
+            required.push(Box::new(TermSetQuery::new(ids)));
         }
-        ConstScoreQuery::new(Box::new(BooleanQuery::intersection(needed)), 0.0)
+        ConstScoreQuery::new(Box::new(BooleanQuery::intersection(required)), 0.0)
     }
 
-    fn wanted(&self, question: &str) -> Wanted {
+    fn build_clauses(&self, question: &str) -> QuestionClauses {
         let mut words = words::words(question);
-        if words.len() > MOST_WORDS {
-            words.drain(MOST_WORDS / 2..words.len() - MOST_WORDS / 2);
+        if words.len() > MAX_QUERY_WORDS {
+            words.drain(MAX_QUERY_WORDS / 2..words.len() - MAX_QUERY_WORDS / 2);
         }
-        let kinds: Vec<Weight> = words.iter().map(|(word, ..)| words::weight(word)).collect();
+        let kinds: Vec<WordKind> = words.iter().map(|(word, ..)| words::classify(word)).collect();
         let weights: Vec<f32> = kinds.iter().copied().map(boost).collect();
-        // Out of what was asked, as the index made it: `½` is one word there, and folded it would be cut in two.
+        // Stem the original text, as the index does. `½` is one word there, but its folded form would be split in two.
         let stem = |(_, start, end): &(String, usize, usize)| words::stem(&question[*start..*end]);
         let stems: Vec<String> = words.iter().map(stem).collect();
-        let has_subject = kinds.contains(&Weight::Subject);
-        let mut wanted = Wanted::default();
+        let has_subject = kinds.contains(&WordKind::Subject);
+        let mut result = QuestionClauses::default();
         for (at, (stem, weight)) in stems.iter().zip(&weights).enumerate() {
             if stems[..at].contains(stem) {
                 continue;
             }
-            let clauses = if kinds[at] == Weight::Subject { &mut wanted.subject } else { &mut wanted.beside };
+            let clauses = if kinds[at] == WordKind::Subject { &mut result.subject } else { &mut result.supporting };
             for (field, boost) in self.weighted_fields() {
-                if has_subject && kinds[at] == Weight::Grammar && field == self.fields.around {
-                    // `the` stands around nearly every chunk: it takes long to find, and counts for nothing.
+                if has_subject && kinds[at] == WordKind::Grammar && field == self.fields.around {
+                    // Stop words like `the` surround nearly every chunk. They are slow to search and barely affect the
+                    // score.
                     continue;
                 }
                 let term = Term::from_field_text(field, stem);
                 push(clauses, TermQuery::new(term, IndexRecordOption::WithFreqs), boost * weight);
-                for other in alike(&words[at].0).iter().flat_map(|word| words::stemmed(word)) {
+                for other in synonyms(&words[at].0).iter().flat_map(|word| words::stemmed(word)) {
                     let term = Term::from_field_text(field, &other);
                     let boost = boost * weight * BOOSTS.alike;
                     push(clauses, TermQuery::new(term, IndexRecordOption::WithFreqs), boost);
@@ -217,17 +231,18 @@ impl Search<'_> {
             }
         }
         for ((stems, weights), kinds) in stems.windows(2).zip(weights.windows(2)).zip(kinds.windows(2)) {
-            if has_subject && !kinds.contains(&Weight::Subject) {
-                // `what is` stands everywhere: it takes most of the time to find, and counts for nothing.
+            if has_subject && !kinds.contains(&WordKind::Subject) {
+                // Phrases like `what is` occur everywhere. They would take most of the search time and barely affect
+                // the score.
                 continue;
             }
-            let weight = weights[0].max(weights[1]) * weights[0].min(weights[1]).max(LEAST_OF_PHRASE);
+            let weight = weights[0].max(weights[1]) * weights[0].min(weights[1]).max(MIN_PHRASE_WEIGHT);
             for (field, boost) in [(self.fields.title, BOOSTS.phrase_title), (self.fields.body, BOOSTS.phrase_body)] {
                 let terms = stems.iter().map(|stem| Term::from_field_text(field, stem)).collect();
-                push(&mut wanted.beside, PhraseQuery::new(terms), boost * weight);
+                push(&mut result.supporting, PhraseQuery::new(terms), boost * weight);
             }
         }
-        wanted
+        result
     }
 
     fn weighted_fields(&self) -> [(Field, f32); 4] {
@@ -259,30 +274,32 @@ impl Search<'_> {
     }
 }
 
-/// Returns how much it says that a passage has a word which stands in so many of all. A word that the course does not
-/// use counts no more than a rare one: students have words of their own.
-fn rarity(among: u64, all: u64) -> f32 {
-    // A share of passages needs no more digits.
+/// Returns the inverse document frequency of a word that occurs in `doc_freq` of `total` passages.
+///
+/// The result is capped, so that a word missing from the course weighs no more than a rare one. Students often use
+/// their own words.
+fn rarity(doc_freq: u64, total: u64) -> f32 {
+    // A ratio of passage counts doesn't need full precision.
     #[allow(clippy::cast_precision_loss)]
-    let (among, all) = (among as f32, all as f32);
-    (1.0 + (all + 1.0) / (among + 0.5)).ln().min(MOST_RARE)
+    let (doc_freq, total) = (doc_freq as f32, total as f32);
+    (1.0 + (total + 1.0) / (doc_freq + 0.5)).ln().min(MAX_RARITY)
 }
 
-/// The share of a subject that a passage has.
-fn share(passage: &Passage, subject: &[Subject]) -> f32 {
-    let said = format!("{}\n{}\n{}", passage.material_title, passage.title, passage.text());
-    let said: HashSet<String> = words::stemmed(&said).into_iter().collect();
-    let all: f32 = subject.iter().map(|word| word.rarity).sum();
-    let has = |word: &&Subject| word.stems.iter().any(|stem| said.contains(stem));
+/// Returns the fraction of the subject words that a passage contains, weighted by rarity.
+fn subject_coverage(passage: &Passage, subject: &[SubjectWord]) -> f32 {
+    let text = format!("{}\n{}\n{}", passage.material_title, passage.title, passage.text());
+    let passage_stems: HashSet<String> = words::stemmed(&text).into_iter().collect();
+    let total: f32 = subject.iter().map(|word| word.rarity).sum();
+    let has = |word: &&SubjectWord| word.stems.iter().any(|stem| passage_stems.contains(stem));
     let found: f32 = subject.iter().filter(has).map(|word| word.rarity).sum();
-    if all > 0.0 { found / all } else { 1.0 }
+    if total > 0.0 { found / total } else { 1.0 }
 }
 
-fn boost(weight: Weight) -> f32 {
+fn boost(weight: WordKind) -> f32 {
     match weight {
-        Weight::Subject => 1.0,
-        Weight::Task => BOOSTS.task,
-        Weight::Grammar => BOOSTS.grammar,
+        WordKind::Subject => 1.0,
+        WordKind::Task => BOOSTS.task,
+        WordKind::Grammar => BOOSTS.grammar,
     }
 }
 

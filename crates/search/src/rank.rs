@@ -1,20 +1,21 @@
-//! From candidates to what is kept.
+//! Ranks candidate passages and selects the results.
 
 use crate::passage::Passage;
 
-/// Passages kept of one section: five neighbours say less than three sections.
-const OF_ONE_SECTION: usize = 2;
+/// The maximum number of results from one section. Passages from three sections are more useful than five adjacent
+/// passages.
+const MAX_PER_SECTION: usize = 2;
 
-/// The share of its score that an overview keeps. A section that sums up others has every word and explains none.
-const OVERVIEW: f32 = 0.7;
+/// The score multiplier for overview sections. A summary mentions every term but explains none.
+const OVERVIEW_FACTOR: f32 = 0.7;
 
-/// A passage of so many bytes is long enough to explain something. Shorter ones count less, down to this share: few words are easily
-/// found and say little.
-const FULL_BYTES: f32 = 180.0;
-const LEAST_FULL: f32 = 0.5;
+/// A passage of this many bytes is long enough to explain something. Shorter passages match easily but say little, so
+/// their score is scaled down, at most to `MIN_LENGTH_FACTOR`.
+const FULL_SCORE_BYTES: f32 = 180.0;
+const MIN_LENGTH_FACTOR: f32 = 0.5;
 
-/// Titles of sections that sum up others.
-const OVERVIEWS: &[&str] = &[
+/// Titles of sections that summarize other sections. Sorted for binary search.
+const OVERVIEW_TITLES: &[&str] = &[
     "bibliography",
     "chapter summary",
     "contents",
@@ -35,40 +36,41 @@ const OVERVIEWS: &[&str] = &[
     "table of contents",
 ];
 
-/// Returns a candidate's score for its words, less if it is short or an overview.
-pub(crate) fn by_words(passage: &Passage) -> f32 {
-    passage.score * of_section(passage) * fullness(passage)
+/// Returns a candidate's keyword score, reduced if the passage is short or part of an overview.
+pub(crate) fn keyword_score(passage: &Passage) -> f32 {
+    passage.score * section_factor(passage) * length_factor(passage)
 }
 
-/// Returns the share of its score that a passage keeps for the kind of its section.
-pub(crate) fn of_section(passage: &Passage) -> f32 {
-    if is_overview(&passage.title) { OVERVIEW } else { 1.0 }
+/// Returns the score multiplier for a passage's section, which is lower for overviews.
+pub(crate) fn section_factor(passage: &Passage) -> f32 {
+    if is_overview(&passage.title) { OVERVIEW_FACTOR } else { 1.0 }
 }
 
-/// Returns the candidates with the highest scores, best first.
-pub(crate) fn keep(mut candidates: Vec<Passage>, most: usize) -> Vec<Passage> {
+/// Returns the `limit` highest-scoring candidates, best first, with at most `MAX_PER_SECTION` from any section.
+pub(crate) fn select_best(mut candidates: Vec<Passage>, limit: usize) -> Vec<Passage> {
     candidates.sort_by(|a, b| {
-        let place = |p: &Passage| (p.material.clone(), p.ordinal);
-        b.score.total_cmp(&a.score).then_with(|| place(a).cmp(&place(b)))
+        let position = |p: &Passage| (p.material.clone(), p.ordinal);
+        b.score.total_cmp(&a.score).then_with(|| position(a).cmp(&position(b)))
     });
-    let mut kept: Vec<Passage> = Vec::new();
+    let mut selected: Vec<Passage> = Vec::new();
     for passage in candidates {
-        let same = |other: &&Passage| other.material == passage.material && other.section == passage.section;
-        if kept.len() < most && kept.iter().filter(same).count() < OF_ONE_SECTION {
-            kept.push(passage);
+        let same_section = |other: &&Passage| other.material == passage.material && other.section == passage.section;
+        if selected.len() < limit && selected.iter().filter(same_section).count() < MAX_PER_SECTION {
+            selected.push(passage);
         }
     }
-    kept
+    selected
 }
 
-fn fullness(passage: &Passage) -> f32 {
-    // Chunks are short.
+fn length_factor(passage: &Passage) -> f32 {
+    // Chunks are short, so the cast loses no precision.
     #[allow(clippy::cast_precision_loss)]
     let bytes = passage.parts.iter().map(|part| part.text.len()).sum::<usize>() as f32;
-    LEAST_FULL + (1.0 - LEAST_FULL) * (bytes / FULL_BYTES).min(1.0)
+    MIN_LENGTH_FACTOR + (1.0 - MIN_LENGTH_FACTOR) * (bytes / FULL_SCORE_BYTES).min(1.0)
 }
 
 fn is_overview(title: &str) -> bool {
-    let named = title.trim().trim_start_matches(|c: char| c.is_ascii_digit() || c == '.' || c == ' ').to_lowercase();
-    OVERVIEWS.binary_search(&named.as_str()).is_ok()
+    let normalized =
+        title.trim().trim_start_matches(|c: char| c.is_ascii_digit() || c == '.' || c == ' ').to_lowercase();
+    OVERVIEW_TITLES.binary_search(&normalized.as_str()).is_ok()
 }

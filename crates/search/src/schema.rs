@@ -1,4 +1,4 @@
-//! The fields of the index.
+//! The index schema, and the conversion of chunks to tantivy documents.
 
 use tantivy::TantivyDocument;
 use tantivy::schema::{
@@ -10,27 +10,28 @@ use crate::material::Material;
 use crate::passage;
 use crate::words::ANALYSER;
 
-/// The version of fields, analyser and chunks. An index of another version is rebuilt.
+/// The version of the schema, analyser and chunking. An index with a different version is rebuilt.
 pub(crate) const VERSION: &str = "6";
 
-/// The number of chunks before and after a chunk that form its surroundings.
+/// The number of chunks on each side of a chunk that are indexed as its context.
 const NEIGHBOURS: usize = 3;
-/// A line of at most so many words without an end is taken for a heading.
-const HEADING_WORDS: usize = 8;
+/// The maximum number of words in a heading. Short, capitalized lines without final punctuation are treated as
+/// headings.
+const MAX_HEADING_WORDS: usize = 8;
 
-/// The fields by name.
+/// Handles to the schema's fields.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Fields {
     pub course: Field,
     pub material: Field,
     pub from_ms: Field,
-    /// The material's and the section's title.
+    /// The section's title, indexed for searching.
     pub title: Field,
     /// The lines of the chunk that look like headings.
     pub heading: Field,
     /// The chunk's text.
     pub body: Field,
-    /// The text of the section around it: what a short chunk leaves unsaid.
+    /// Context that a short chunk may lack: the nearby text of its section, and the material's title.
     pub around: Field,
     pub material_title: Field,
     pub section_title: Field,
@@ -65,7 +66,7 @@ pub(crate) fn schema() -> (Schema, Fields) {
     (builder.build(), fields)
 }
 
-/// The documents of a material's chunks, visible from `from_ms` on.
+/// Builds one document for each chunk of a material. The documents become visible at `from_ms`.
 pub(crate) fn documents(
     fields: &Fields,
     material: &Material,
@@ -81,7 +82,7 @@ pub(crate) fn documents(
         document.add_text(fields.title, &chunk.title);
         document.add_text(fields.heading, headings(&body));
         document.add_text(fields.body, &body);
-        document.add_text(fields.around, around(chunks, at));
+        document.add_text(fields.around, surrounding_text(chunks, at));
         document.add_text(fields.around, &material.title);
         document.add_text(fields.material_title, &material.title);
         document.add_text(fields.section_title, &chunk.title);
@@ -96,15 +97,15 @@ pub(crate) fn documents(
 
 fn headings(body: &str) -> String {
     let is_heading = |line: &&str| {
-        let ended = line.ends_with(['.', '!', '?', ':', ';', ',', '"']);
-        let named = line.trim_start_matches(['#', ' ']).starts_with(char::is_uppercase);
-        named && !ended && line.split_whitespace().count() <= HEADING_WORDS
+        let ends_in_punctuation = line.ends_with(['.', '!', '?', ':', ';', ',', '"']);
+        let is_capitalized = line.trim_start_matches(['#', ' ']).starts_with(char::is_uppercase);
+        is_capitalized && !ends_in_punctuation && line.split_whitespace().count() <= MAX_HEADING_WORDS
     };
     body.lines().map(str::trim).filter(is_heading).collect::<Vec<_>>().join("\n")
 }
 
-fn around(chunks: &[Chunk], at: usize) -> String {
+fn surrounding_text(chunks: &[Chunk], at: usize) -> String {
     let near = &chunks[at.saturating_sub(NEIGHBOURS)..(at + NEIGHBOURS + 1).min(chunks.len())];
-    let same = near.iter().filter(|chunk| chunk.section == chunks[at].section);
-    same.map(Chunk::text).collect::<Vec<_>>().join("\n")
+    let same_section = near.iter().filter(|chunk| chunk.section == chunks[at].section);
+    same_section.map(Chunk::text).collect::<Vec<_>>().join("\n")
 }

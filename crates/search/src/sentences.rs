@@ -1,7 +1,7 @@
-//! The ends of sentences.
+//! Splits text into sentences.
 
-/// The sentences of a text, with nothing but white space left out between them. A blank line or the end of a short line
-/// ends one, too: headings and code have no full stop.
+/// Splits a text into sentences, dropping only the whitespace between them. A blank line also ends a sentence, because
+/// headings and code have no full stop.
 pub fn sentences(text: &str) -> Vec<&str> {
     let mut found = Vec::new();
     let mut start = 0;
@@ -23,7 +23,7 @@ fn push_trimmed<'a>(found: &mut Vec<&'a str>, sentence: &'a str) {
     }
 }
 
-/// Returns whether the character at `at` is a sentence's last one.
+/// Returns true if the character `c`, at byte offset `at`, ends a sentence.
 fn ends_sentence(text: &str, at: usize, c: char) -> bool {
     let after = &text[at + c.len_utf8()..];
     match c {
@@ -35,14 +35,17 @@ fn ends_sentence(text: &str, at: usize, c: char) -> bool {
     }
 }
 
-/// Returns whether the text ends in something whose full stop ends no sentence: `e.g`, `Ex`, a single letter, a list's
-/// number.
+/// Returns true if a full stop after `before` doesn't end a sentence. This applies after an abbreviation (`e.g`, `Ex`),
+/// a single capital letter, or a list number.
 fn is_abbreviation(before: &str) -> bool {
-    const SHORT: &[&str] = &["cf", "dr", "e.g", "eq", "etc", "ex", "fig", "i.e", "mr", "mrs", "ms", "no", "prof", "vs"];
+    const ABBREVIATIONS: &[&str] =
+        &["cf", "dr", "e.g", "eq", "etc", "ex", "fig", "i.e", "mr", "mrs", "ms", "no", "prof", "vs"];
     let word = before.rsplit(|c: char| c.is_whitespace() || c == '(').next().unwrap_or_default();
-    let listed = word.chars().all(|c| c.is_ascii_digit()) && before.len() == word.len();
+    let is_list_number = word.chars().all(|c| c.is_ascii_digit()) && before.len() == word.len();
     let lower = word.to_lowercase();
-    listed || SHORT.contains(&lower.as_str()) || (word.len() == 1 && word.starts_with(char::is_uppercase))
+    is_list_number
+        || ABBREVIATIONS.contains(&lower.as_str())
+        || (word.len() == 1 && word.starts_with(char::is_uppercase))
 }
 
 #[cfg(test)]
@@ -50,7 +53,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn abbreviations_and_numbers_end_no_sentence() {
+    fn abbreviations_and_decimals_do_not_end_sentences() {
         let text = "A loop, e.g. a while loop, repeats. It costs 3.5 units! Ex. 4 shows it\n\nNext heading\n\nDone";
         assert_eq!(
             sentences(text),
@@ -60,7 +63,7 @@ mod tests {
 
     proptest::proptest! {
         #[test]
-        fn sentences_lose_nothing_but_white_space(text in "[a-z .!?\\n]{0,200}") {
+        fn splitting_drops_only_whitespace(text in "[a-z .!?\\n]{0,200}") {
             let kept: String = sentences(&text).concat().split_whitespace().collect();
             let all: String = text.split_whitespace().collect();
             proptest::prop_assert_eq!(kept, all);

@@ -1,4 +1,5 @@
-//! Corrections for words of a question that the index does not have: `dictionry`, `fucntion`, `whileloop`.
+//! Corrects misspelled words in a question, such as `dictionry`, `fucntion` or `whileloop`. Only words missing from the
+//! index are corrected.
 
 use std::collections::BTreeMap;
 
@@ -7,63 +8,66 @@ use tantivy::query::PhraseQuery;
 use tantivy::schema::Field;
 use tantivy::{Searcher, Term};
 
-use crate::alike::alike;
 use crate::error::SearchError;
-use crate::words::{self, Weight};
+use crate::synonyms::synonyms;
+use crate::words::{self, WordKind};
 
-/// Shorter words are one letter away from too many others.
-const LEAST_LETTERS: usize = 5;
-/// The first letters of a word, which are taken as typed.
-const SURE_LETTERS: usize = 2;
-/// The least length of each of two words that were typed as one.
-const LEAST_PART: usize = 3;
-/// The number of unknown words in a question that are looked at. A pasted program has many.
-const MOST_UNKNOWN: usize = 4;
+/// The minimum length of a word to correct. Shorter words are one letter away from too many other words.
+const MIN_WORD_LEN: usize = 5;
+/// The number of letters at the start of a word that are assumed to be correct.
+const FIXED_PREFIX_LEN: usize = 2;
+/// The minimum length of each part when splitting two words that were typed as one.
+const MIN_PART_LEN: usize = 3;
+/// The maximum number of unknown words to try to correct in one question. Pasted code contains many unknown words.
+const MAX_UNKNOWN_WORDS: usize = 4;
 
-/// The words of one field of an index.
-pub(crate) struct Spelling<'a> {
+/// A spelling corrector that uses the terms of one index field as its dictionary.
+pub(crate) struct SpellingCorrector<'a> {
     pub searcher: &'a Searcher,
     pub field: Field,
 }
 
-impl Spelling<'_> {
-    /// Returns the question with its unknown words replaced, if one slip explains them.
+impl SpellingCorrector<'_> {
+    /// Returns the question with each unknown word corrected, if a single typo explains the word.
     pub fn corrected(&self, question: &str) -> Result<String, SearchError> {
         let (mut corrected, mut copied, mut unknown) = (String::new(), 0, 0);
         for (word, start, end) in words::words(question) {
-            let is_plain = word.len() >= LEAST_LETTERS && word.bytes().all(|byte| byte.is_ascii_lowercase());
-            let is_subject = words::weight(&word) == Weight::Subject && alike(&word).is_empty();
-            // A name such as `KeyError` is searched by its parts already.
-            let is_name = question[start..end].chars().skip(1).any(char::is_uppercase);
-            if !is_plain || !is_subject || is_name || start < copied {
+            let is_plain = word.len() >= MIN_WORD_LEN && word.bytes().all(|byte| byte.is_ascii_lowercase());
+            let is_subject = words::classify(&word) == WordKind::Subject && synonyms(&word).is_empty();
+            // Identifiers such as `KeyError` are already searched by their parts.
+            let is_identifier = question[start..end].chars().skip(1).any(char::is_uppercase);
+            if !is_plain || !is_subject || is_identifier || start < copied {
                 continue;
             }
             if self.searcher.doc_freq(&self.term(&word))? > 0 {
                 continue;
             }
-            if let Some(meant) = self.meant(&word)? {
-                corrected.extend([&question[copied..start], &meant]);
+            if let Some(correction) = self.find_correction(&word)? {
+                corrected.extend([&question[copied..start], &correction]);
                 copied = end;
             }
             unknown += 1;
-            if unknown == MOST_UNKNOWN {
+            if unknown == MAX_UNKNOWN_WORDS {
                 break;
             }
         }
         Ok(corrected + &question[copied..])
     }
 
-    /// Returns the most common known word that is one slip away, or two known neighbours that make up the word.
-    fn meant(&self, word: &str) -> Result<Option<String>, SearchError> {
-        let known = self.stems_from(&word[..SURE_LETTERS])?;
-        // Stemming is slow, and a stem differs from the beginning of its word in the last letter at most.
-        let beginnings: Vec<&str> = known.keys().map(|stem| &stem[..stem.len() - 1]).collect();
-        let near = slips(word).into_iter().filter(|slip| beginnings.iter().any(|start| slip.starts_with(start)));
-        let counted = near.filter_map(|slip| Some((*known.get(&words::stem(&slip))?, slip)));
-        if let Some((_, meant)) = counted.max() {
-            return Ok(Some(meant));
+    /// Returns the most common indexed word that is one typo away from `word`. Failing that, tries to split `word` into
+    /// two words that are adjacent somewhere in the index.
+    fn find_correction(&self, word: &str) -> Result<Option<String>, SearchError> {
+        let known = self.stems_with_prefix(&word[..FIXED_PREFIX_LEN])?;
+        // Stemming is slow, so filter by prefix first. A stem without its last letter is always a prefix of the word.
+        let prefixes: Vec<&str> = known.keys().map(|stem| &stem[..stem.len() - 1]).collect();
+        let near = typo_candidates(word)
+            .into_iter()
+            .filter(|candidate| prefixes.iter().any(|start| candidate.starts_with(start)));
+        let counted = near.filter_map(|candidate| Some((*known.get(&words::stem(&candidate))?, candidate)));
+        if let Some((_, correction)) = counted.max() {
+            return Ok(Some(correction));
         }
-        for at in LEAST_PART..=word.len() - LEAST_PART {
+        for at in MIN_PART_LEN..=word.len() - MIN_PART_LEN {
             let (first, second) = word.split_at(at);
             if self.searcher.doc_freq(&self.term(second))? == 0 {
                 continue;
@@ -75,15 +79,15 @@ impl Spelling<'_> {
         Ok(None)
     }
 
-    /// Returns the stems that begin with these letters, each with the number of its chunks.
-    fn stems_from(&self, letters: &str) -> Result<BTreeMap<String, u32>, SearchError> {
+    /// Returns the indexed stems that start with `prefix`, each with the number of chunks that contain it.
+    fn stems_with_prefix(&self, prefix: &str) -> Result<BTreeMap<String, u32>, SearchError> {
         let mut stems = BTreeMap::new();
         for segment in self.searcher.segment_readers() {
             let index = segment.inverted_index(self.field)?;
-            let range = index.terms().range().ge(letters).lt(format!("{letters}{{"));
+            let range = index.terms().range().ge(prefix).lt(format!("{prefix}{{"));
             let mut stream = range.into_stream().map_err(tantivy::TantivyError::from)?;
             while let Some((stem, info)) = stream.next() {
-                if stem.len() >= LEAST_LETTERS - 1 && stem.is_ascii() {
+                if stem.len() >= MIN_WORD_LEN - 1 && stem.is_ascii() {
                     *stems.entry(String::from_utf8_lossy(stem).into_owned()).or_default() += info.doc_freq;
                 }
             }
@@ -96,19 +100,21 @@ impl Spelling<'_> {
     }
 }
 
-/// Returns the words that become `word` if one letter is doubled, left out, or swapped with the next. A wrong or a stray letter is no
-/// slip: that would turn too many words that the course does not use into ones that it does, such as `world` into `word`.
-fn slips(word: &str) -> Vec<String> {
-    let mut slips = Vec::new();
-    for at in SURE_LETTERS..=word.len() {
+/// Returns the strings that become `word` if one letter is doubled, omitted, or swapped with the next.
+///
+/// Wrong or extra letters are not corrected. That would turn too many words from outside the course into course words,
+/// such as `world` into `word`.
+fn typo_candidates(word: &str) -> Vec<String> {
+    let mut candidates = Vec::new();
+    for at in FIXED_PREFIX_LEN..=word.len() {
         let (head, tail) = word.split_at(at);
-        slips.extend(('a'..='z').map(|letter| format!("{head}{letter}{tail}")));
+        candidates.extend(('a'..='z').map(|letter| format!("{head}{letter}{tail}")));
         if tail.starts_with(&head[at - 1..]) {
-            slips.push(format!("{head}{}", &tail[1..]));
+            candidates.push(format!("{head}{}", &tail[1..]));
         }
         if tail.len() > 1 {
-            slips.push(format!("{head}{}{}{}", &tail[1..2], &tail[..1], &tail[2..]));
+            candidates.push(format!("{head}{}{}{}", &tail[1..2], &tail[..1], &tail[2..]));
         }
     }
-    slips
+    candidates
 }

@@ -1,20 +1,23 @@
-//! Words, for the index and for questions alike.
+//! The tokenizer for both indexed text and questions.
 //!
-//! A word is a run of letters and digits, folded: compatibility forms, case and accents make no difference. `print()` is
-//! `print`, `__init__` is `init`, `x^2` is `x` and `2`; `c++` and `c#` stay whole, because the letter alone means nothing.
-//! `KeyError` is also a key and an error. Operators of programs are words, too: students ask what `//` does.
-//! Scripts that are written without spaces between words have a word for each of their characters.
-//! No word is left out of the index: in a programming course `for`, `if` and `not` are what is asked about. That a word is
-//! common lowers its weight in a question instead ([`weight`]).
+//! * A word is a run of letters and digits. Words are folded: case, accents and Unicode compatibility forms are
+//!   ignored.
+//! * Punctuation separates words. `print()` becomes `print`, `__init__` becomes `init`, and `x^2` becomes `x` and `2`.
+//!   `c++` and `c#` stay whole, because the letter alone means nothing.
+//! * A camel-case identifier also yields its parts, so `KeyError` matches `key` and `error`.
+//! * Operators are words, because students ask questions like "what does `//` do?".
+//! * In scripts that are written without spaces, each character is a word.
+//! * Stop words are indexed, because students in a programming course ask about `for`, `if` and `not`. Common words get
+//!   a lower weight in the query instead (see [`classify`]).
 
 use tantivy::tokenizer::{Language, Stemmer, TextAnalyzer, Token, TokenStream, Tokenizer};
 use unicode_normalization::UnicodeNormalization;
 use unicode_normalization::char::is_combining_mark;
 
-/// Longer runs, in characters, are no words but digests and encoded data.
-pub(crate) const LONGEST_WORD: usize = 40;
+/// The maximum length of a word, in characters. Longer runs are assumed to be hashes or encoded data, and are skipped.
+pub(crate) const MAX_WORD_CHARS: usize = 40;
 
-/// Words that English sentences are held together by, also as they are typed in a hurry.
+/// Common English function words, including informal spellings. Sorted for binary search.
 const STOP_WORDS: &[&str] = &[
     "a",
     "about",
@@ -174,18 +177,19 @@ const STOP_WORDS: &[&str] = &[
     "youre",
 ];
 
-/// Signs that operators are made of.
-const SIGNS: &[char] = &['!', '%', '&', '*', '+', '-', '/', '<', '=', '>', '^', '|', '~'];
-/// Operators of several signs.
+/// The characters that operators consist of.
+const OPERATOR_CHARS: &[char] = &['!', '%', '&', '*', '+', '-', '/', '<', '=', '>', '^', '|', '~'];
+/// Operators with more than one character.
 const OPERATORS: &[&str] = &[
     "!=", "!==", "%=", "&&", "&=", "**", "**=", "*=", "+=", "-=", "->", "//", "//=", "/=", "<<", "<=", "<>", "==",
     "===", "=>", ">=", ">>", "^=", "|=", "||",
 ];
-/// Signs that are operators alone. Others part sentences, words and the cells of tables, too.
-const LONE_OPERATORS: &[&str] = &["%", "*", "+", "/", "<", "=", ">", "^", "~"];
+/// Single-character operators. The other operator characters are omitted because they also separate sentences, words
+/// and table cells.
+const SINGLE_CHAR_OPERATORS: &[&str] = &["%", "*", "+", "/", "<", "=", ">", "^", "~"];
 
-/// Words that say what is to be done with the subject, not what the subject is: the verbs of learning objectives and of
-/// students' questions.
+/// Words that describe a task rather than a subject, mostly verbs from learning objectives and students' questions.
+/// Sorted for binary search.
 const TASK_WORDS: &[&str] = &[
     "allowed",
     "analyze",
@@ -255,34 +259,34 @@ const TASK_WORDS: &[&str] = &[
     "write",
 ];
 
-/// The weight of a word in a question, before its rarity.
+/// The role of a word in a question. It determines the word's weight before rarity is considered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Weight {
-    /// A word of the subject.
+pub(crate) enum WordKind {
+    /// A word that names the question's subject, such as `loop`.
     Subject,
-    /// A verb of the task.
+    /// A word that describes a task, such as `explain`.
     Task,
-    /// A word of the grammar.
+    /// A stop word, such as `the`.
     Grammar,
 }
 
-/// Returns what kind of word this is, unstemmed.
-pub(crate) fn weight(word: &str) -> Weight {
+/// Classifies a folded, unstemmed word.
+pub(crate) fn classify(word: &str) -> WordKind {
     if STOP_WORDS.binary_search(&word).is_ok() {
-        Weight::Grammar
+        WordKind::Grammar
     } else if TASK_WORDS.binary_search(&word).is_ok() {
-        Weight::Task
+        WordKind::Task
     } else {
-        Weight::Subject
+        WordKind::Subject
     }
 }
 
-/// The words of a text, folded, with the bytes they stand at.
+/// Splits a text into folded words, each with its start and end byte offsets.
 pub(crate) fn words(text: &str) -> Vec<(String, usize, usize)> {
     let mut found = Vec::new();
     let mut chars = text.char_indices().peekable();
     while let Some((start, first)) = chars.next() {
-        if SIGNS.contains(&first) {
+        if OPERATOR_CHARS.contains(&first) {
             found.extend(operator(text, start, &mut chars));
             continue;
         }
@@ -290,26 +294,26 @@ pub(crate) fn words(text: &str) -> Vec<(String, usize, usize)> {
             continue;
         }
         let mut end = start + first.len_utf8();
-        while let Some((at, next)) = chars.next_if(|(_, c)| goes_on(first, *c)) {
+        while let Some((at, next)) = chars.next_if(|(_, c)| continues_word(first, *c)) {
             end = at + next.len_utf8();
         }
         if end - start == 1 {
-            end = with_signs(text, end, &mut chars);
+            end = consume_language_suffix(text, end, &mut chars);
         }
         let word = folded(&text[start..end]);
-        if !word.is_empty() && word.chars().count() <= LONGEST_WORD {
+        if !word.is_empty() && word.chars().count() <= MAX_WORD_CHARS {
             found.push((word, start, end));
-            found.extend(parts(text, start, end));
+            found.extend(camel_case_parts(text, start, end));
         }
     }
     found
 }
 
-/// The words that a name in a program is made of, such as `KeyError`; none where it is one word.
-fn parts(text: &str, start: usize, end: usize) -> Vec<(String, usize, usize)> {
+/// Splits a camel-case identifier such as `KeyError` into its words. Returns an empty list if there is only one word.
+fn camel_case_parts(text: &str, start: usize, end: usize) -> Vec<(String, usize, usize)> {
     let name = &text[start..end];
-    let small = |at: usize| name[..at].chars().next_back().is_some_and(char::is_lowercase);
-    let starts = name.char_indices().filter(|(at, c)| c.is_uppercase() && small(*at)).map(|(at, _)| at);
+    let follows_lowercase = |at: usize| name[..at].chars().next_back().is_some_and(char::is_lowercase);
+    let starts = name.char_indices().filter(|(at, c)| c.is_uppercase() && follows_lowercase(*at)).map(|(at, _)| at);
     let mut bounds: Vec<usize> = std::iter::once(0).chain(starts).chain([name.len()]).collect();
     if bounds.len() == 2 {
         bounds.clear();
@@ -317,39 +321,41 @@ fn parts(text: &str, start: usize, end: usize) -> Vec<(String, usize, usize)> {
     bounds.windows(2).map(|part| (folded(&name[part[0]..part[1]]), start + part[0], start + part[1])).collect()
 }
 
-/// The operator in the row of signs that begins at `start`; the row is taken in any case. What stands on one side of it alone, as
-/// in `**bold**`, `http://` and `-1`, is none, and neither are rows that draw a line.
+/// Consumes the run of operator characters at `start`, and returns it if it is an operator.
+///
+/// A run that touches text on only one side is not an operator, as in `**bold**`, `http://` and `-1`. Neither is a
+/// horizontal rule such as `=====`.
 fn operator(
     text: &str,
     start: usize,
     chars: &mut std::iter::Peekable<std::str::CharIndices<'_>>,
 ) -> Option<(String, usize, usize)> {
     let mut end = start + 1;
-    while let Some((at, sign)) = chars.next_if(|(_, c)| SIGNS.contains(c)) {
+    while let Some((at, sign)) = chars.next_if(|(_, c)| OPERATOR_CHARS.contains(c)) {
         end = at + sign.len_utf8();
     }
-    let row = &text[start..end];
-    let stands_at = |c: Option<char>| c.is_some_and(|c| c.is_alphanumeric() || "_()[]{}\"'".contains(c));
-    let (before, after) = (stands_at(text[..start].chars().next_back()), stands_at(text[end..].chars().next()));
-    let is_operator = if row.len() > 1 { before == after && OPERATORS.contains(&row) } else { !before && !after };
-    (is_operator && (row.len() > 1 || LONE_OPERATORS.contains(&row))).then(|| (row.to_owned(), start, end))
+    let run = &text[start..end];
+    let is_operand = |c: Option<char>| c.is_some_and(|c| c.is_alphanumeric() || "_()[]{}\"'".contains(c));
+    let (before, after) = (is_operand(text[..start].chars().next_back()), is_operand(text[end..].chars().next()));
+    let is_operator = if run.len() > 1 { before == after && OPERATORS.contains(&run) } else { !before && !after };
+    (is_operator && (run.len() > 1 || SINGLE_CHAR_OPERATORS.contains(&run))).then(|| (run.to_owned(), start, end))
 }
 
-/// Returns whether a word that begins with `first` goes on with `next`.
-fn goes_on(first: char, next: char) -> bool {
-    let joins = next.is_alphanumeric() && !stands_alone(first) && !stands_alone(next);
+/// Returns true if `next` continues a word that starts with `first`.
+fn continues_word(first: char, next: char) -> bool {
+    let joins = next.is_alphanumeric() && !is_single_char_word(first) && !is_single_char_word(next);
     joins || is_combining_mark(next) || is_invisible(next)
 }
 
-/// Returns whether a character is a word by itself: Chinese and Japanese, and the scripts of South-East Asia, have no
-/// spaces between words.
-pub(crate) fn stands_alone(c: char) -> bool {
+/// Returns true if a character is a word by itself. This applies to Chinese, Japanese and South-East Asian scripts,
+/// which have no spaces between words.
+pub(crate) fn is_single_char_word(c: char) -> bool {
     matches!(c,
         '\u{0e00}'..='\u{0eff}' | '\u{1000}'..='\u{109f}' | '\u{1780}'..='\u{17ff}' | '\u{3040}'..='\u{30ff}'
         | '\u{3400}'..='\u{4dbf}' | '\u{4e00}'..='\u{9fff}' | '\u{f900}'..='\u{faff}' | '\u{20000}'..='\u{323af}')
 }
 
-/// Characters that a word may have inside and nobody sees: soft hyphens, joiners, directions.
+/// Returns true for invisible characters that can occur inside a word: soft hyphens, joiners and direction marks.
 fn is_invisible(c: char) -> bool {
     matches!(c, '\u{ad}' | '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}')
 }
@@ -366,7 +372,7 @@ pub fn without_accents(text: &str) -> String {
 /// Folds a word for comparison, so that `Resume` finds `résumé`.
 fn folded(word: &str) -> String {
     let plain = word.nfkd().filter(|c| !is_accent(*c) && !is_invisible(*c));
-    // The Greek s at the end of a word has no capital of its own.
+    // The Greek final sigma has no capital of its own, so treat it as an ordinary sigma.
     plain
         .flat_map(char::to_lowercase)
         .map(|c| if c == 'ς' { 'σ' } else { c })
@@ -375,36 +381,41 @@ fn folded(word: &str) -> String {
         .collect()
 }
 
-/// The end of `c++` or `c#` after the one letter that ends at `end`.
-fn with_signs(text: &str, end: usize, chars: &mut std::iter::Peekable<std::str::CharIndices<'_>>) -> usize {
-    let signs = if text[end..].starts_with("++") { 2 } else { usize::from(text[end..].starts_with('#')) };
-    let follows = text[end + signs..].chars().next();
-    if signs == 0 || follows.is_some_and(char::is_alphanumeric) {
+/// Extends a one-letter word that ends at `end` over a following `++` or `#`, as in `c++` and `c#`. Returns the word's
+/// new end.
+fn consume_language_suffix(
+    text: &str,
+    end: usize,
+    chars: &mut std::iter::Peekable<std::str::CharIndices<'_>>,
+) -> usize {
+    let suffix_len = if text[end..].starts_with("++") { 2 } else { usize::from(text[end..].starts_with('#')) };
+    let follows = text[end + suffix_len..].chars().next();
+    if suffix_len == 0 || follows.is_some_and(char::is_alphanumeric) {
         return end;
     }
-    for _ in 0..signs {
+    for _ in 0..suffix_len {
         chars.next();
     }
-    end + signs
+    end + suffix_len
 }
 
-/// The name under which the index knows the analyser.
+/// The name under which the stemming analyser is registered with tantivy.
 pub(crate) const ANALYSER: &str = "lectern";
 
-/// [`words`], stemmed: what the index and the questions are made of.
+/// Builds the analyser for indexed text and questions. It tokenizes with [`words`] and then stems.
 pub(crate) fn analyser() -> TextAnalyzer {
-    TextAnalyzer::builder(Words).filter(Stemmer::new(Language::English)).build()
+    TextAnalyzer::builder(WordTokenizer).filter(Stemmer::new(Language::English)).build()
 }
 
-/// The name under which the index knows the analyser that leaves words as they are.
-pub(crate) const PLAIN: &str = "lectern-plain";
+/// The name under which the non-stemming analyser is registered with tantivy.
+pub(crate) const PLAIN_ANALYSER: &str = "lectern-plain";
 
-/// [`words`], unstemmed: for words that are still being typed.
-pub(crate) fn plain() -> TextAnalyzer {
-    TextAnalyzer::builder(Words).build()
+/// Builds an analyser that tokenizes with [`words`] but doesn't stem. Used to match partly typed words.
+pub(crate) fn plain_analyser() -> TextAnalyzer {
+    TextAnalyzer::builder(WordTokenizer).build()
 }
 
-/// The stems of a text's words, in order.
+/// Returns the stems of a text's words, in order.
 pub fn stemmed(text: &str) -> Vec<String> {
     let mut analyser = analyser();
     let mut stream = analyser.token_stream(text);
@@ -415,28 +426,28 @@ pub fn stemmed(text: &str) -> Vec<String> {
     stems
 }
 
-/// The stem of a single word, as it stands in a text.
+/// Returns the stem of a single word.
 pub(crate) fn stem(word: &str) -> String {
     stemmed(word).into_iter().next().unwrap_or_default()
 }
 
-/// The stems of those words of a text that carry its subject.
+/// Returns the stems of a text's subject words, omitting stop words and task words.
 pub fn content_words(text: &str) -> Vec<String> {
     let plain = words(text);
-    let kept = plain.iter().filter(|(word, ..)| weight(word) == Weight::Subject);
-    let joined: Vec<&str> = kept.map(|(word, ..)| word.as_str()).collect();
+    let subject_words = plain.iter().filter(|(word, ..)| classify(word) == WordKind::Subject);
+    let joined: Vec<&str> = subject_words.map(|(word, ..)| word.as_str()).collect();
     stemmed(&joined.join(" "))
 }
 
 #[derive(Clone)]
-struct Words;
+struct WordTokenizer;
 
 struct WordStream {
     tokens: std::vec::IntoIter<(String, usize, usize)>,
     token: Token,
 }
 
-impl Tokenizer for Words {
+impl Tokenizer for WordTokenizer {
     type TokenStream<'a> = WordStream;
 
     fn token_stream<'a>(&'a mut self, text: &'a str) -> WordStream {
@@ -469,64 +480,65 @@ impl TokenStream for WordStream {
 mod tests {
     use super::*;
 
-    fn plain(text: &str) -> Vec<String> {
+    fn tokens(text: &str) -> Vec<String> {
         words(text).into_iter().map(|(word, ..)| word).collect()
     }
 
     #[test]
-    fn code_and_formulas_fall_into_words() {
-        assert_eq!(plain("what is f(x) = x^2 + 1?"), ["what", "is", "f", "x", "=", "x", "2", "+", "1"]);
-        assert_eq!(plain("`__init__()` and print(\"a_b\")"), ["init", "and", "print", "a", "b"]);
-        assert_eq!(plain("C++, C# and c"), ["c++", "c#", "and", "c"]);
-        assert_eq!(plain("ﬁle ＡＢＣ"), ["file", "abc"]);
-        assert_eq!(plain("a KeyError"), ["a", "keyerror", "key", "error"]);
+    fn tokenizes_code_and_formulas() {
+        assert_eq!(tokens("what is f(x) = x^2 + 1?"), ["what", "is", "f", "x", "=", "x", "2", "+", "1"]);
+        assert_eq!(tokens("`__init__()` and print(\"a_b\")"), ["init", "and", "print", "a", "b"]);
+        assert_eq!(tokens("C++, C# and c"), ["c++", "c#", "and", "c"]);
+        assert_eq!(tokens("ﬁle ＡＢＣ"), ["file", "abc"]);
+        assert_eq!(tokens("a KeyError"), ["a", "keyerror", "key", "error"]);
     }
 
     #[test]
-    fn operators_are_words_and_other_signs_are_none() {
-        assert_eq!(plain("difference between / and //?"), ["difference", "between", "/", "and", "//"]);
-        assert_eq!(plain("`==` x==5, i+=1 (a // b)"), ["==", "x", "==", "5", "i", "+=", "1", "a", "//", "b"]);
-        assert_eq!(plain(">>> 7 % 2"), ["7", "%", "2"]);
-        let none = ["**bold** *it*", "http://x", "=====", "a/b", "-1 - 2", "85%", "# a", "--x"];
-        let words: Vec<String> = none.into_iter().flat_map(plain).collect();
+    fn keeps_operators_but_drops_punctuation() {
+        assert_eq!(tokens("difference between / and //?"), ["difference", "between", "/", "and", "//"]);
+        assert_eq!(tokens("`==` x==5, i+=1 (a // b)"), ["==", "x", "==", "5", "i", "+=", "1", "a", "//", "b"]);
+        assert_eq!(tokens(">>> 7 % 2"), ["7", "%", "2"]);
+        let without_operators = ["**bold** *it*", "http://x", "=====", "a/b", "-1 - 2", "85%", "# a", "--x"];
+        let words: Vec<String> = without_operators.into_iter().flat_map(tokens).collect();
         assert_eq!(words, ["bold", "it", "http", "x", "a", "b", "1", "2", "85", "a", "x"]);
     }
 
     #[test]
-    fn a_word_is_the_same_however_it_is_written() {
-        assert_eq!(plain("Résumé re\u{301}sume\u{301} RESUME re\u{ad}su\u{200b}me"), ["resume"; 4]);
-        assert_eq!(plain("Łódź İstanbul ΟΔΟΣ οδός Ёлка елка"), ["łodz", "istanbul", "οδοσ", "οδοσ", "елка", "елка"]);
-        assert_eq!(plain("한국어 \u{1112}\u{1161}\u{11ab}"), ["한국어", "한"]);
+    fn ignores_case_and_accents() {
+        assert_eq!(tokens("Résumé re\u{301}sume\u{301} RESUME re\u{ad}su\u{200b}me"), ["resume"; 4]);
+        assert_eq!(tokens("Łódź İstanbul ΟΔΟΣ οδός Ёлка елка"), ["łodz", "istanbul", "οδοσ", "οδοσ", "елка", "елка"]);
+        assert_eq!(tokens("한국어 \u{1112}\u{1161}\u{11ab}"), ["한국어", "한"]);
     }
 
     #[test]
-    fn words_of_every_script_are_found() {
-        assert_eq!(plain("排序算法 merge排序"), ["排", "序", "算", "法", "merge", "排", "序"]);
-        assert_eq!(plain("हिन्दी में"), ["हिन्दी", "में"]);
-        assert_eq!(plain("מיון מיזוג, والفرز"), ["מיון", "מיזוג", "والفرز"]);
+    fn tokenizes_non_latin_scripts() {
+        assert_eq!(tokens("排序算法 merge排序"), ["排", "序", "算", "法", "merge", "排", "序"]);
+        assert_eq!(tokens("हिन्दी में"), ["हिन्दी", "में"]);
+        assert_eq!(tokens("מיון מיזוג, والفرز"), ["מיון", "מיזוג", "والفرز"]);
         let long = "сверхпроизводительностью";
-        assert_eq!(plain(long), [long]);
+        assert_eq!(tokens(long), [long]);
     }
 
+    /// `classify` uses binary search on these lists.
     #[test]
-    fn the_lists_are_sorted_so_that_they_can_be_searched() {
+    fn word_lists_are_sorted() {
         assert!(STOP_WORDS.is_sorted() && TASK_WORDS.is_sorted());
     }
 
     #[test]
-    fn a_word_is_found_in_its_other_forms() {
+    fn inflected_forms_share_a_stem() {
         assert_eq!(stemmed("loops looping looped"), ["loop", "loop", "loop"]);
         assert_eq!(content_words("Explain how the loops are used"), ["loop"]);
     }
 
     #[test]
-    fn a_long_run_is_no_word() {
-        assert!(plain(&"x".repeat(LONGEST_WORD + 1)).is_empty());
+    fn skips_overlong_words() {
+        assert!(tokens(&"x".repeat(MAX_WORD_CHARS + 1)).is_empty());
     }
 
     proptest::proptest! {
         #[test]
-        fn any_text_has_words_that_stand_where_they_say(text in ".{0,200}") {
+        fn word_offsets_are_valid_for_any_text(text in ".{0,200}") {
             for (word, start, end) in words(&text) {
                 proptest::prop_assert!(!word.is_empty());
                 proptest::prop_assert!(text.get(start..end).is_some());

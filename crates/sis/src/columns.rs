@@ -1,15 +1,15 @@
-//! Columns by their names in other systems.
+//! Recognizes the columns of roster, account and team files by the names that other systems use.
 
 use std::collections::BTreeMap;
 
-use lectern_table::{Line, fold, is_shortened, whole_id};
+use lectern_table::{Line, fold, is_truncated_id, strip_float_suffix};
 
-use crate::files::Refused;
+use crate::files::FileError;
 
-/// Rows above a table that may be titles.
-const TITLES: usize = 30;
+/// The number of leading rows that are searched for the header, since title rows may precede it.
+const HEADER_SEARCH_ROWS: usize = 30;
 
-/// The content of a column of people, courses or sections.
+/// The meaning of a column in a file of people, courses or sections.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Column {
     Course,
@@ -24,7 +24,7 @@ pub(crate) enum Column {
     Start,
     End,
     FullName,
-    /// A name that may have the family's first.
+    /// A name that may be written as `Family, Given`.
     Name,
     FirstName,
     LastName,
@@ -40,7 +40,8 @@ use Column::{
     SectionName, ShortName, SortableName, Start, Status, Team, User,
 };
 
-/// The names of each, [folded](fold); where a file has several, the first counts.
+/// The accepted header names for each column, [folded](fold). If a file has several of them, the first in this list
+/// wins.
 const NAMES: [(Column, &[&str]); 20] = [
     (Course, &["course id", "course", "course code"]),
     (
@@ -81,53 +82,55 @@ const NAMES: [(Column, &[&str]); 20] = [
     (Team, &["team", "group", "team name", "group name"]),
 ];
 
-/// Columns of ids, of which spreadsheets make numbers.
+/// Columns that hold ids. Spreadsheets tend to convert these to numbers.
 const IDS: [Column; 4] = [Course, User, Login, Section];
 
-/// The columns of a table.
+/// The recognized columns of a table and their positions.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Columns {
-    places: BTreeMap<Column, usize>,
-    /// The names of all columns, folded.
+    positions: BTreeMap<Column, usize>,
+    /// The folded names of all columns, including unrecognized ones.
     pub header: Vec<String>,
 }
 
 impl Columns {
-    /// Finds the header, above which titles may stand, and takes it and them away.
-    pub(crate) fn take(file: &str, lines: &mut Vec<Line>) -> Result<Self, Refused> {
-        let count = |line: &Line| Self::of(line).places.len();
-        let rows = lines.iter().take(TITLES).map(count).enumerate();
+    /// Finds and parses the header row. Removes the header and any title rows above it from `lines`, and strips the
+    /// `.0` that spreadsheets add to numeric ids.
+    pub(crate) fn take_header(file: &str, lines: &mut Vec<Line>) -> Result<Self, FileError> {
+        let count = |line: &Line| Self::from_header(line).positions.len();
+        let rows = lines.iter().take(HEADER_SEARCH_ROWS).map(count).enumerate();
         let header = rows.reduce(|best, row| if row.1 > best.1 { row } else { best }).map_or(0, |(at, _)| at);
-        let columns = lines.get(header).map(Self::of).unwrap_or_default();
+        let columns = lines.get(header).map(Self::from_header).unwrap_or_default();
         for (column, names) in NAMES {
-            let Some(place) = columns.places.get(&column) else { continue };
-            let name = &columns.header[*place];
+            let Some(position) = columns.positions.get(&column) else { continue };
+            let name = &columns.header[*position];
             if columns.header.iter().filter(|other| *other == name).count() > 1 && names.contains(&&**name) {
                 let problem = format!("has the column `{name}` twice; remove one");
-                return Err(Refused { file: file.into(), problem });
+                return Err(FileError { file: file.into(), problem });
             }
         }
         lines.drain(..(header + 1).min(lines.len()));
-        for place in IDS.iter().filter_map(|column| columns.places.get(column)) {
-            let is_number = |line: &Line| line.cell(*place).is_empty() || whole_id(line.cell(*place)).is_some();
+        for position in IDS.iter().filter_map(|column| columns.positions.get(column)) {
+            let is_number =
+                |line: &Line| line.cell(*position).is_empty() || strip_float_suffix(line.cell(*position)).is_some();
             if lines.iter().all(is_number) {
-                for cell in lines.iter_mut().filter_map(|line| line.cells.get_mut(*place)) {
-                    *cell = whole_id(cell).unwrap_or_default().to_owned();
+                for cell in lines.iter_mut().filter_map(|line| line.cells.get_mut(*position)) {
+                    *cell = strip_float_suffix(cell).unwrap_or_default().to_owned();
                 }
             }
         }
         Ok(columns)
     }
 
-    fn of(line: &Line) -> Self {
+    fn from_header(line: &Line) -> Self {
         let header: Vec<String> = line.cells.iter().map(|cell| fold(cell)).collect();
-        let place = |names: &[&str]| names.iter().find_map(|name| header.iter().position(|head| head == name));
-        let places = NAMES.iter().filter_map(|(column, names)| Some((*column, place(names)?))).collect();
-        Self { places, header }
+        let find_position = |names: &[&str]| names.iter().find_map(|name| header.iter().position(|head| head == name));
+        let positions = NAMES.iter().filter_map(|(column, names)| Some((*column, find_position(names)?))).collect();
+        Self { positions, header }
     }
 
     pub(crate) fn has(&self, column: Column) -> bool {
-        self.places.contains_key(&column)
+        self.positions.contains_key(&column)
     }
 
     pub(crate) fn has_named(&self, name: &str) -> bool {
@@ -135,11 +138,11 @@ impl Columns {
     }
 
     pub(crate) fn cell<'a>(&self, line: &'a Line, column: Column) -> &'a str {
-        self.places.get(&column).map_or("", |place| line.cell(*place))
+        self.positions.get(&column).map_or("", |position| line.cell(*position))
     }
 
-    /// Why a row cannot be used as it is written: it has more cells than the header, or an id that lost its end.
-    pub(crate) fn problem(&self, line: &Line) -> Option<String> {
+    /// Returns an error message if a row has more cells than the header, or an id that a spreadsheet truncated.
+    pub(crate) fn row_error(&self, line: &Line) -> Option<String> {
         let (width, cells) =
             (self.header.len(), line.cells.iter().rposition(|cell| !cell.is_empty()).map_or(0, |at| at + 1));
         if cells > width {
@@ -147,7 +150,7 @@ impl Columns {
                 "has {cells} cells, but the header has {width}; quote cells that contain a separator"
             ));
         }
-        let shortened = IDS.iter().map(|column| self.cell(line, *column)).find(|cell| is_shortened(cell))?;
+        let shortened = IDS.iter().map(|column| self.cell(line, *column)).find(|cell| is_truncated_id(cell))?;
         Some(format!(
             "`{shortened}` is an id that a spreadsheet shortened; format its column as text, and save the file again"
         ))

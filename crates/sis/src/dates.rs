@@ -1,11 +1,12 @@
-//! Dates as registrars write them.
+//! Parses the date formats that registrars use.
 
 use jiff::Timestamp;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 
-/// The day of a date: the earliest and the latest that it can mean.
-fn day(text: &str) -> Option<(Date, Date)> {
+/// Parses a date and returns the earliest and latest day that it could mean. The two differ if the order of day and
+/// month is ambiguous.
+fn parse_date(text: &str) -> Option<(Date, Date)> {
     if let Ok(time) = text.parse::<Timestamp>() {
         let day = time.to_zoned_datetime(TimeZone::UTC).date();
         return Some((day, day));
@@ -29,10 +30,11 @@ fn day(text: &str) -> Option<(Date, Date)> {
     Some((readings.clone().min()?, readings.max()?))
 }
 
-/// Returns whether a day lies before that of `now`. Told in words where it cannot be known.
+/// Returns true if the date in `text` is before the UTC date of `now`. Returns an error message if the date is invalid,
+/// or too ambiguous to decide.
 pub(crate) fn has_passed(text: &str, now: Timestamp) -> Result<bool, String> {
     let today = now.to_zoned_datetime(TimeZone::UTC).date();
-    match day(text) {
+    match parse_date(text) {
         Some((_, latest)) if latest < today => Ok(true),
         Some((earliest, _)) if earliest >= today => Ok(false),
         Some((earliest, latest)) => Err(format!("the date `{text}` can be {earliest} or {latest}; write one of these")),
@@ -45,7 +47,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn days_are_compared_however_they_are_written() {
+    fn has_passed_handles_common_date_formats() {
         let now = "2026-04-05T12:00:00Z".parse().unwrap();
         for past in
             ["2026-04-04T23:00:00Z", "2026-4-04 00:00:00-06:00", "4.4.2026", "31/01/2026", "1/31/2026", "3 Apr 2026"]

@@ -1,55 +1,56 @@
-//! Files that were handed over, and what is to be said of them.
+//! Input files, zip extraction, and the notes and errors that an import reports.
 
 use std::collections::BTreeSet;
 use std::io::{Cursor, Read as _};
 
-use lectern_table::{Csv, Doubt, Lines, check_size};
+use lectern_table::{Csv, EncodingWarning, Lines, check_size};
 use zip::ZipArchive;
 
-/// Bytes that the tables in one zip file may unpack to.
-const UNPACKED: u64 = 64 << 20;
+/// The limit on the total unpacked size of the tables in one zip file.
+const MAX_UNPACKED_BYTES: u64 = 64 << 20;
 /// The maximum number of files in a zip file.
-const MEMBERS: usize = 1000;
+const MAX_ZIP_ENTRIES: usize = 1000;
 
-/// A file by its name in messages.
+/// A file to import.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct File {
-    /// Such as `enrollments.csv`.
+    /// The name to use in messages, such as `enrollments.csv`.
     pub name: String,
-    /// Its content.
+    /// The file's contents.
     pub bytes: Vec<u8>,
 }
 
-/// Why nothing of a file can be used.
+/// An error that makes a whole file unusable.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{file} {problem}")]
-pub struct Refused {
-    /// Its name.
+pub struct FileError {
+    /// The file's name.
     pub file: String,
-    /// The rest of the sentence.
+    /// The problem, phrased to follow the file name, such as "is empty".
     pub problem: String,
 }
 
-/// Notes on a file.
+/// A warning or remark about an imported file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Note {
     /// The file's name.
     pub file: String,
-    /// The line; 0 for the whole file.
+    /// The line number, or 0 if the note applies to the whole file.
     pub line: u64,
-    /// Whom or what the line is about, as the file calls it.
+    /// The person or column that the note is about, as named in the file.
     pub subject: String,
-    /// In words.
+    /// The message for the user.
     pub message: String,
-    /// Something that was meant is not done.
+    /// True if some of the file's data was not imported.
     pub left_out: bool,
 }
 
-/// Remarks about one file.
+/// Collects the notes for one file.
+#[expect(clippy::struct_field_names, reason = "`notes` is the name that the importers' results use")]
 pub(crate) struct Notes<'a> {
     pub file: &'a str,
     pub notes: Vec<Note>,
-    /// The messages of [`Notes::once`].
+    /// The messages of [`Notes::add_once`].
     seen: BTreeSet<String>,
 }
 
@@ -62,63 +63,71 @@ impl<'a> Notes<'a> {
         self.notes.push(Note { file: self.file.into(), line, subject: subject.into(), message, left_out });
     }
 
-    /// Something that was meant cannot be done.
-    pub(crate) fn left_out(&mut self, line: u64, subject: &str, message: impl Into<String>) {
+    /// Records that a row, column or cell was not imported.
+    pub(crate) fn add_skipped(&mut self, line: u64, subject: &str, message: impl Into<String>) {
         self.add(line, subject, message.into(), true);
     }
 
-    /// Something is done in a way that should be known. Said once, of the first line.
-    pub(crate) fn once(&mut self, line: u64, message: &str) {
+    /// Records an informational note, unless the same message was already recorded.
+    pub(crate) fn add_once(&mut self, line: u64, message: &str) {
         if self.seen.insert(message.into()) {
             self.add(line, "", message.into(), false);
         }
     }
 }
 
-/// The rows of a file that is a table.
+/// A parsed CSV file.
 pub(crate) struct Sheet {
     pub name: String,
     pub delimiter: u8,
     pub lines: Lines,
-    doubt: Option<Doubt>,
+    encoding_warning: Option<EncodingWarning>,
 }
 
 impl Sheet {
-    pub(crate) fn open(file: &File) -> Result<Self, Refused> {
+    pub(crate) fn open(file: &File) -> Result<Self, FileError> {
         let refused =
-            |problem: lectern_table::Problem| Refused { file: file.name.clone(), problem: problem.to_string() };
+            |problem: lectern_table::CsvError| FileError { file: file.name.clone(), problem: problem.to_string() };
         let csv = Csv::open(&file.bytes).map_err(refused)?;
         let lines = csv.clean_lines().map_err(refused)?;
-        Ok(Self { name: file.name.clone(), delimiter: csv.delimiter(), lines, doubt: csv.doubt().cloned() })
+        Ok(Self {
+            name: file.name.clone(),
+            delimiter: csv.delimiter(),
+            lines,
+            encoding_warning: csv.encoding_warning().cloned(),
+        })
     }
 
-    /// Remarks about it, beginning with letters that may be wrong.
+    /// Starts this file's notes, beginning with a warning if its characters may have been decoded incorrectly.
     pub(crate) fn notes(&self) -> Notes<'_> {
         let mut notes = Notes::new(&self.name);
-        if let Some(Doubt { line, message }) = &self.doubt {
-            notes.once(*line as u64, message);
+        if let Some(EncodingWarning { line, message }) = &self.encoding_warning {
+            notes.add_once(*line as u64, message);
         }
         notes
     }
 }
 
-/// The files, with those in zip files in their place.
-pub(crate) fn unpacked(files: &[File]) -> Result<Vec<File>, Refused> {
+/// Returns `files` with each zip file replaced by the tables that it contains.
+pub(crate) fn expand_zips(files: &[File]) -> Result<Vec<File>, FileError> {
     let mut all = Vec::new();
     for file in files {
-        let refused = |problem: String| Refused { file: file.name.clone(), problem };
-        let is_packed = file.bytes.starts_with(b"PK\x03\x04");
-        let archive = is_packed.then(|| ZipArchive::new(Cursor::new(&*file.bytes)).ok()).flatten();
-        if archive.as_ref().is_some_and(|archive| archive.len() > MEMBERS) {
-            return Err(refused(format!("has more than {MEMBERS} files; pack only the tables")));
+        let refused = |problem: String| FileError { file: file.name.clone(), problem };
+        let is_zip = file.bytes.starts_with(b"PK\x03\x04");
+        let archive = is_zip.then(|| ZipArchive::new(Cursor::new(&*file.bytes)).ok()).flatten();
+        if archive.as_ref().is_some_and(|archive| archive.len() > MAX_ZIP_ENTRIES) {
+            return Err(refused(format!("has more than {MAX_ZIP_ENTRIES} files; pack only the tables")));
         }
-        // Workbooks are zip files, too, and are refused by their name.
-        let Some(members) = archive.and_then(members).filter(|members| !members.is_empty()) else {
+        // Workbooks are zip files too. They are left unexpanded, so that they are rejected later under their own name.
+        let Some(members) = archive.and_then(extract_tables).filter(|members| !members.is_empty()) else {
             all.push(file.clone());
             continue;
         };
-        if members.iter().map(|member| member.bytes.len() as u64).sum::<u64>() > UNPACKED {
-            return Err(refused(format!("unpacks to more than {} MiB; split it into smaller files", UNPACKED >> 20)));
+        if members.iter().map(|member| member.bytes.len() as u64).sum::<u64>() > MAX_UNPACKED_BYTES {
+            return Err(refused(format!(
+                "unpacks to more than {} MiB; split it into smaller files",
+                MAX_UNPACKED_BYTES >> 20
+            )));
         }
         check_size(members.iter().map(|member| &*member.bytes)).map_err(|problem| refused(problem.to_string()))?;
         all.extend(members);
@@ -126,15 +135,15 @@ pub(crate) fn unpacked(files: &[File]) -> Result<Vec<File>, Refused> {
     Ok(all)
 }
 
-/// The tables in a zip file; none where it cannot be read. Reads at most one byte more than [`UNPACKED`].
-fn members(mut archive: ZipArchive<Cursor<&[u8]>>) -> Option<Vec<File>> {
-    let (mut members, mut room) = (Vec::new(), UNPACKED + 1);
+/// The tables in a zip file; none where it cannot be read. Reads at most one byte more than [`MAX_UNPACKED_BYTES`].
+fn extract_tables(mut archive: ZipArchive<Cursor<&[u8]>>) -> Option<Vec<File>> {
+    let (mut members, mut room) = (Vec::new(), MAX_UNPACKED_BYTES + 1);
     for at in 0..archive.len() {
         let member = archive.by_index(at).ok()?;
         let path = member.name().ok()?.replace('\\', "/");
         let name = path.rsplit('/').next().unwrap_or_default().to_owned();
         let is_table = [".csv", ".txt", ".tsv"].iter().any(|end| name.to_lowercase().ends_with(end));
-        // Macs put a file of their own beside each.
+        // macOS adds a hidden metadata file for each file in the archive.
         if !is_table || name.starts_with('.') || path.starts_with("__MACOSX/") {
             continue;
         }

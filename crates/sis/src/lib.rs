@@ -1,11 +1,11 @@
-//! Rosters and grades out of the files of other systems.
+//! Imports rosters and grades from files exported by student information systems (SIS) and other tools.
 //!
-//! - [`read_roster`] reads the SIS files of Canvas, and the class lists of registrars.
-//! - [`read_people`] reads accounts, and [`read_teams`] who is in which team.
-//! - [`read_grades`] reads the gradebooks of Canvas, Moodle, Gradescope and nbgrader, and the tables that teachers keep.
+//! - [`read_roster`] reads Canvas SIS files and registrars' class lists.
+//! - [`read_people`] reads accounts, and [`read_teams`] reads team memberships.
+//! - [`read_grades`] reads gradebooks from Canvas, Moodle, Gradescope and nbgrader, and teachers' own spreadsheets.
 //!
-//! Each makes tables in the few columns that a cluster reads, with every row on the line where it was. What cannot be used becomes a
-//! [`Note`], and the rest is taken.
+//! Each function converts its input to the CSV columns that the server expects. Rows keep their original line numbers.
+//! Unusable rows are reported as a [`Note`], and the remaining rows are still imported.
 
 mod columns;
 mod dates;
@@ -15,7 +15,7 @@ mod people;
 mod roster;
 mod teams;
 
-pub use files::{File, Note, Refused};
+pub use files::{File, FileError, Note};
 pub use grades::{Assignment, Course, Eligibility, Excuse, Grades, Student, read_grades};
 pub use people::{People, Person, read_people};
 pub use roster::{Enrollment, Role, Roster, read_roster};

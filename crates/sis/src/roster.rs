@@ -1,17 +1,17 @@
-//! Rosters: Canvas's SIS files, in a zip file or one by one, and class lists.
+//! Imports rosters from class lists and from Canvas's SIS files, zipped or separate.
 //!
-//! A Canvas enrollment is for one section, so a person has a row for each. Its courses and sections have ids, whose
-//! names are in `courses.csv` and `sections.csv`.
+//! A Canvas enrollment covers one section, so a person has one row per section. Rows refer to courses and sections by
+//! id. The names are in `courses.csv` and `sections.csv`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
-use lectern_table::{Line, fold, one_row_a_line};
+use lectern_table::{Line, fold, to_csv_preserving_lines};
 
 use crate::columns::{Column, Columns};
 use crate::dates::has_passed;
-use crate::files::{File, Note, Notes, Refused, Sheet, unpacked};
-use crate::people::{People, Person, tell_lines};
+use crate::files::{File, FileError, Note, Notes, Sheet, expand_zips};
+use crate::people::{People, Person, note_line_offset};
 
 const HEADER: [&str; 8] = [
     "course_id",
@@ -24,20 +24,20 @@ const HEADER: [&str; 8] = [
     "limit_section_privileges",
 ];
 
-/// A role that a course has.
+/// A person's role in a course.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
-    /// Learns.
+    /// A student.
     Student,
-    /// Helps.
+    /// A teaching assistant.
     Ta,
-    /// Runs the course.
+    /// An instructor.
     Teacher,
 }
 
 impl Role {
-    /// As Canvas, Moodle and people call it, [folded](fold).
-    fn named(name: &str) -> Option<Self> {
+    /// Parses a [folded](fold) role name as used by Canvas, Moodle or a handwritten list.
+    fn from_name(name: &str) -> Option<Self> {
         match name {
             "student" | "studentenrollment" | "learner" => Some(Self::Student),
             "ta" | "taenrollment" | "teaching assistant" | "non editing teacher" => Some(Self::Ta),
@@ -55,59 +55,59 @@ impl Role {
     }
 }
 
-/// One row.
+/// One row of a roster: a person's enrollment in a course or section.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Enrollment {
-    /// The line of the file.
+    /// The line number in the file.
     pub line: u64,
-    /// The registrar's id of the course; empty where the file is of one course.
+    /// The registrar's course id. Empty if the file covers a single course.
     pub course_id: String,
     /// The person's id in the registrar's system.
     pub user_id: String,
-    /// The name by which they sign in, where the file has it.
+    /// The username to sign in with. Empty if the file has none.
     pub login: String,
-    /// None where the file has no roles: they keep the one that they have.
+    /// The role, or `None` if the file has no roles. In that case existing members keep their role.
     pub role: Option<Role>,
-    /// The registrar's id of the section; empty for none.
+    /// The registrar's section id. Empty if there is no section.
     pub section_id: String,
-    /// Its name, where the files tell it.
+    /// The section's name. Empty if the files don't include it.
     pub section_name: String,
     /// `active`, `completed`, `inactive`, `deleted` or `deleted_last_completed`.
     pub status: &'static str,
-    /// Of an assistant: whether they see their sections alone, as the file says it.
+    /// Whether a teaching assistant only sees their own sections. This is the unparsed value from the file.
     pub limited: String,
 }
 
 impl Enrollment {
-    /// Returns what the row calls its person.
-    pub fn who(&self) -> &str {
+    /// Returns the person's SIS id, or their login if the row has no id.
+    pub fn identifier(&self) -> &str {
         if self.user_id.is_empty() { &self.login } else { &self.user_id }
     }
 }
 
-/// A course of `courses.csv`, or a section of `sections.csv`.
+/// A course from `courses.csv` or a section from `sections.csv`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Named {
+struct CourseOrSection {
     name: String,
     course_id: String,
 }
 
-/// The combined content of the files.
+/// The combined contents of all roster files.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Roster {
-    /// In the order of the file.
+    /// The enrollments, in file order.
     pub enrollments: Vec<Enrollment>,
-    /// People whom the files describe.
+    /// The people whose account details appear in the files.
     pub people: People,
-    /// Remarks.
+    /// Warnings and remarks about the files.
     pub notes: Vec<Note>,
-    courses: BTreeMap<String, Named>,
-    sections: BTreeMap<String, Named>,
+    courses: BTreeMap<String, CourseOrSection>,
+    sections: BTreeMap<String, CourseOrSection>,
 }
 
-/// The subject of a registrar's file.
+/// The kind of records that an SIS file contains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Kind {
+enum FileKind {
     Courses,
     Sections,
     People,
@@ -115,14 +115,15 @@ enum Kind {
     Other,
 }
 
-impl Kind {
-    /// Judged by the columns, as Canvas does: names of files are anybody's.
-    fn of(columns: &Columns) -> Self {
+impl FileKind {
+    /// Detects a file's kind from its columns, as Canvas does. File names are arbitrary.
+    fn detect(columns: &Columns) -> Self {
         let has = |column| columns.has(column);
-        let is_other = ["group id", "observer id", "account id", "existing user id", "xlist course id", "old id"];
+        let unsupported_headers =
+            ["group id", "observer id", "account id", "existing user id", "xlist course id", "old id"];
         if has(Column::Course) && columns.has_named("short name") {
             Self::Courses
-        } else if is_other.iter().any(|name| columns.has_named(name)) {
+        } else if unsupported_headers.iter().any(|name| columns.has_named(name)) {
             Self::Other
         } else if !has(Column::User) && !has(Column::Login) && !has(Column::Email) {
             if has(Column::Section) && has(Column::Name) { Self::Sections } else { Self::Other }
@@ -134,106 +135,113 @@ impl Kind {
     }
 }
 
-/// Reads who is in which course. `enrollments` may be a zip file with all of them, or a class list; `others` are the files beside it.
-/// `now` tells which enrollments are over.
-pub fn read_roster(enrollments: &[File], others: &[File], now: Timestamp) -> Result<Roster, Refused> {
+/// Reads course enrollments.
+///
+/// `enrollments` holds class lists, or zip files with a full SIS export. `others` holds accompanying files, such as
+/// `users.csv`. `now` determines which enrollments have ended.
+pub fn read_roster(enrollments: &[File], others: &[File], now: Timestamp) -> Result<Roster, FileError> {
     let (mut roster, mut sheets) = (Roster::default(), Vec::new());
-    let is_packed = |file: &File| file.bytes.starts_with(b"PK\x03\x04");
+    let is_zip = |file: &File| file.bytes.starts_with(b"PK\x03\x04");
     for (files, is_main) in [(enrollments, true), (others, false)] {
-        for packed in files {
-            for file in unpacked(std::slice::from_ref(packed))? {
+        for input in files {
+            for file in expand_zips(std::slice::from_ref(input))? {
                 let sheet = Sheet::open(&file)?;
-                let columns = Columns::take(&sheet.name, &mut sheet.lines.clone())?;
-                let kind = if is_main && !is_packed(packed) { Kind::Enrollments } else { Kind::of(&columns) };
+                let columns = Columns::take_header(&sheet.name, &mut sheet.lines.clone())?;
+                let kind = if is_main && !is_zip(input) { FileKind::Enrollments } else { FileKind::detect(&columns) };
                 sheets.push((kind, sheet));
             }
         }
     }
-    if !sheets.iter().any(|(kind, _)| *kind == Kind::Enrollments) {
+    if !sheets.iter().any(|(kind, _)| *kind == FileKind::Enrollments) {
         let file = enrollments.first().map_or_else(String::new, |file| file.name.clone());
-        return Err(Refused { file, problem: "has no table of enrollments with the columns user_id and role".into() });
+        return Err(FileError {
+            file,
+            problem: "has no table of enrollments with the columns user_id and role".into(),
+        });
     }
-    // Sections and courses first: enrollments go by their ids.
+    // Read courses and sections first, because enrollments refer to their ids.
     sheets.sort_by_key(|(kind, _)| *kind);
     for (kind, sheet) in sheets {
         match kind {
-            Kind::Courses | Kind::Sections => roster.add_names(kind, sheet)?,
-            Kind::People => roster.people.add(&sheet)?,
-            Kind::Enrollments => roster.add_enrollments(&sheet, now)?,
-            Kind::Other => {
+            FileKind::Courses | FileKind::Sections => roster.add_names(kind, sheet)?,
+            FileKind::People => roster.people.add(&sheet)?,
+            FileKind::Enrollments => roster.add_enrollments(&sheet, now)?,
+            FileKind::Other => {
                 let mut notes = Notes::new(&sheet.name);
-                notes.once(0, "contains neither people nor courses, and was not read");
+                notes.add_once(0, "contains neither people nor courses, and was not read");
                 roster.notes.extend(notes.notes);
             }
         }
     }
-    let of_people = std::mem::take(&mut roster.people.notes);
-    roster.notes.splice(0..0, of_people);
+    let people_notes = std::mem::take(&mut roster.people.notes);
+    roster.notes.splice(0..0, people_notes);
     Ok(roster)
 }
 
 impl Roster {
-    /// Returns what the files call a course: its id, and the short name that goes with it.
+    /// Returns the names that the files use for a course: its id, and its short name if there is one.
     pub fn names_of_course<'a>(&'a self, course_id: &'a str) -> impl Iterator<Item = &'a str> {
-        let named = self.courses.get(&course_id.to_lowercase()).map(|course| &*course.name);
-        [course_id].into_iter().chain(named.filter(|name| !name.is_empty()))
+        let short_name = self.courses.get(&course_id.to_lowercase()).map(|course| &*course.name);
+        [course_id].into_iter().chain(short_name.filter(|name| !name.is_empty()))
     }
 
-    /// These rows, as a cluster reads them.
+    /// Returns `rows` as CSV for the server.
     pub fn enrollments_csv<'a>(rows: impl IntoIterator<Item = &'a Enrollment>) -> Vec<u8> {
         let row = |it: &Enrollment| {
             let role = it.role.unwrap_or(Role::Student).name();
-            // The cluster knows which course it is.
+            // Leave the course id empty. The server already knows the course.
             let cells = ["", &it.user_id, &it.login, role, &it.section_id, &it.section_name, it.status, &it.limited];
             (it.line, cells.map(str::to_owned).to_vec())
         };
-        one_row_a_line(&HEADER, rows.into_iter().map(row))
+        to_csv_preserving_lines(&HEADER, rows.into_iter().map(row))
     }
 
-    fn add_names(&mut self, kind: Kind, mut sheet: Sheet) -> Result<(), Refused> {
-        let columns = Columns::take(&sheet.name, &mut sheet.lines)?;
+    fn add_names(&mut self, kind: FileKind, mut sheet: Sheet) -> Result<(), FileError> {
+        let columns = Columns::take_header(&sheet.name, &mut sheet.lines)?;
         for line in &sheet.lines {
             let course_id = columns.cell(line, Column::Course).to_owned();
-            if kind == Kind::Courses {
+            if kind == FileKind::Courses {
                 let name = columns.cell(line, Column::ShortName).to_owned();
-                self.courses.insert(course_id.to_lowercase(), Named { name, course_id });
+                self.courses.insert(course_id.to_lowercase(), CourseOrSection { name, course_id });
             } else {
                 let name = columns.cell(line, Column::Name).to_owned();
-                self.sections.insert(columns.cell(line, Column::Section).to_owned(), Named { name, course_id });
+                self.sections
+                    .insert(columns.cell(line, Column::Section).to_owned(), CourseOrSection { name, course_id });
             }
         }
         Ok(())
     }
 
-    fn add_enrollments(&mut self, sheet: &Sheet, now: Timestamp) -> Result<(), Refused> {
+    fn add_enrollments(&mut self, sheet: &Sheet, now: Timestamp) -> Result<(), FileError> {
         let mut lines = sheet.lines.clone();
-        let columns = Columns::take(&sheet.name, &mut lines)?;
+        let columns = Columns::take_header(&sheet.name, &mut lines)?;
         if !columns.has(Column::User) && !columns.has(Column::Login) && !columns.has(Column::Email) {
             let problem = "has no column that identifies people: add `user_id`, `login_id` or `email`. Canvas's \
                            columns are course_id, user_id, role, section_id and status, such as \
                            `cs101,s1001,student,,active`";
-            return Err(Refused { file: sheet.name.clone(), problem: problem.into() });
+            return Err(FileError { file: sheet.name.clone(), problem: problem.into() });
         }
         let mut notes = sheet.notes();
         let has_roles = columns.has(Column::Role) || columns.has(Column::BaseRole);
         if !has_roles {
-            notes.once(0, "has no column `role`: new people become students, and the others keep their role");
+            notes.add_once(0, "has no column `role`: new people become students, and the others keep their role");
         }
-        // A list with names describes its people; one of ids alone speaks of people who are known.
+        // A list with names or email addresses can describe new people. A list with only ids refers to existing
+        // accounts.
         let names =
             [Column::FullName, Column::Name, Column::FirstName, Column::LastName, Column::SortableName, Column::Email];
         let describes_people = names.iter().any(|column| columns.has(*column));
-        let behind = self.enrollments.last().map_or(0, |row| row.line);
+        let line_offset = self.enrollments.last().map_or(0, |row| row.line);
         let names_of = |person: &Person| [person.user_id.clone(), person.login.to_lowercase()];
         let mut described: BTreeSet<String> = self.people.people.iter().flat_map(names_of).collect();
         for line in &lines {
-            if let Some(problem) = columns.problem(line) {
-                notes.left_out(line.line, line.cell(0), problem);
+            if let Some(problem) = columns.row_error(line) {
+                notes.add_skipped(line.line, line.cell(0), problem);
                 continue;
             }
-            let Some(mut row) = self.enrollment(&columns, line, now, &mut notes) else { continue };
-            row.line += behind;
-            let person = Person { line: row.line, ..Person::of(&columns, line) };
+            let Some(mut row) = self.parse_enrollment(&columns, line, now, &mut notes) else { continue };
+            row.line += line_offset;
+            let person = Person { line: row.line, ..Person::from_row(&columns, line) };
             let is_new = |names: &[String; 2]| names.iter().all(|name| name.is_empty() || !described.contains(name));
             if describes_people && !person.login.is_empty() && is_new(&names_of(&person)) {
                 described.extend(names_of(&person));
@@ -241,35 +249,41 @@ impl Roster {
             }
             self.enrollments.push(row);
         }
-        tell_lines(&mut notes, behind);
+        note_line_offset(&mut notes, line_offset);
         self.notes.extend(notes.notes);
         Ok(())
     }
 
-    /// Returns what a row says; none where it cannot be used.
-    fn enrollment(&self, columns: &Columns, line: &Line, now: Timestamp, notes: &mut Notes<'_>) -> Option<Enrollment> {
+    /// Parses one enrollment row. Adds a note and returns `None` if the row is unusable.
+    fn parse_enrollment(
+        &self,
+        columns: &Columns,
+        line: &Line,
+        now: Timestamp,
+        notes: &mut Notes<'_>,
+    ) -> Option<Enrollment> {
         let cell = |column| columns.cell(line, column);
         let user_id = cell(Column::User);
         let login = if cell(Column::Login).is_empty() { cell(Column::Email) } else { cell(Column::Login) };
-        let who = if user_id.is_empty() { login } else { user_id };
-        if who.is_empty() {
+        let identifier = if user_id.is_empty() { login } else { user_id };
+        if identifier.is_empty() {
             let first = line.cells.iter().find(|cell| !cell.is_empty()).map_or("", String::as_str);
-            notes.left_out(line.line, first, "has no id, username or e-mail address");
+            notes.add_skipped(line.line, first, "has no id, username or e-mail address");
             return None;
         }
-        let role = Self::role(columns, line, who, notes)?;
-        let Some(mut status) = status(&fold(cell(Column::Status))) else {
+        let role = Self::parse_role(columns, line, identifier, notes)?;
+        let Some(mut status) = parse_status(&fold(cell(Column::Status))) else {
             let status = cell(Column::Status);
             let message = format!("the status `{status}` is not active, completed, inactive or deleted");
-            notes.left_out(line.line, who, message);
+            notes.add_skipped(line.line, identifier, message);
             return None;
         };
-        if status == "active" && is_over(cell(Column::Start), cell(Column::End), (line.line, who), now, notes) {
+        if status == "active" && is_over(cell(Column::Start), cell(Column::End), (line.line, identifier), now, notes) {
             status = "completed";
         }
         let section = self.sections.get(cell(Column::Section));
         let course_id = Some(cell(Column::Course)).filter(|course| !course.is_empty());
-        let named = Some(cell(Column::SectionName)).filter(|name| !name.is_empty());
+        let section_name = Some(cell(Column::SectionName)).filter(|name| !name.is_empty());
         Some(Enrollment {
             line: line.line,
             course_id: course_id.or(section.map(|section| &*section.course_id)).unwrap_or_default().to_owned(),
@@ -277,37 +291,39 @@ impl Roster {
             login: login.to_owned(),
             role,
             section_id: cell(Column::Section).to_owned(),
-            section_name: named.or(section.map(|section| &*section.name)).unwrap_or_default().to_owned(),
+            section_name: section_name.or(section.map(|section| &*section.name)).unwrap_or_default().to_owned(),
             status,
             limited: cell(Column::Limited).to_owned(),
         })
     }
 
-    /// The role of a row; none at all where there is none of that kind here.
+    /// Parses a row's role. Returns `Some(None)` if the file has no roles. Adds a note and returns `None` if the role
+    /// is empty or unsupported.
     #[expect(clippy::option_option, reason = "a file without roles is another thing than a role that nobody has here")]
-    fn role(columns: &Columns, line: &Line, who: &str, notes: &mut Notes<'_>) -> Option<Option<Role>> {
+    fn parse_role(columns: &Columns, line: &Line, identifier: &str, notes: &mut Notes<'_>) -> Option<Option<Role>> {
         let cells = [columns.cell(line, Column::Role), columns.cell(line, Column::BaseRole)];
-        let told = cells.iter().find(|cell| !cell.is_empty());
-        let Some(told) = told else {
+        let role_name = cells.iter().find(|cell| !cell.is_empty());
+        let Some(role_name) = role_name else {
             if columns.has(Column::Role) {
-                notes.left_out(line.line, who, "the role is empty; write student, ta or teacher");
+                notes.add_skipped(line.line, identifier, "the role is empty; write student, ta or teacher");
                 return None;
             }
             return Some(None);
         };
-        let role = cells.iter().find_map(|cell| Role::named(&fold(cell)));
+        let role = cells.iter().find_map(|cell| Role::from_name(&fold(cell)));
         if role.is_none() {
-            let message = format!("the role `{told}` is not student, ta or teacher, and Lectern has no others");
-            notes.left_out(line.line, who, message);
+            let message = format!("the role `{role_name}` is not student, ta or teacher, and Lectern has no others");
+            notes.add_skipped(line.line, identifier, message);
         }
         role.map(Some)
     }
 }
 
-/// Returns the state of an enrolment, by the words of Canvas, Moodle and registrars, [folded](fold).
-fn status(name: &str) -> Option<&'static str> {
+/// Converts a [folded](fold) enrollment status from Canvas, Moodle or a registrar to the status that the server
+/// expects.
+fn parse_status(name: &str) -> Option<&'static str> {
     Some(match name {
-        // The last three are Gradescope's, whose grade files have the state of the work in this column.
+        // The last three come from Gradescope, whose grade files put the submission's state in this column.
         "" | "active" | "enrolled" | "registered" | "current" | "invited" | "pending" | "creation pending"
         | "graded" | "ungraded" | "missing" => "active",
         "completed" | "complete" | "concluded" => "completed",
@@ -318,22 +334,24 @@ fn status(name: &str) -> Option<&'static str> {
     })
 }
 
-/// Returns whether the dates of an enrollment say that it is over. They count where both are there, as in Canvas.
-fn is_over(start: &str, end: &str, (line, who): (u64, &str), now: Timestamp, notes: &mut Notes<'_>) -> bool {
+/// Returns true if an enrollment's end date has passed. As in Canvas, the dates only apply if both start and end are
+/// set.
+fn is_over(start: &str, end: &str, (line, identifier): (u64, &str), now: Timestamp, notes: &mut Notes<'_>) -> bool {
     if start.is_empty() && end.is_empty() {
         return false;
     }
     if start.is_empty() || end.is_empty() {
-        notes.once(line, "start_date and end_date only count together, as in Canvas, and one of them is empty");
+        notes.add_once(line, "start_date and end_date only count together, as in Canvas, and one of them is empty");
         return false;
     }
     let mut passed = |date: &str| {
-        has_passed(date, now)
-            .map_err(|problem| notes.left_out(line, who, format!("{problem}. Until then the person stays enrolled")))
+        has_passed(date, now).map_err(|problem| {
+            notes.add_skipped(line, identifier, format!("{problem}. Until then the person stays enrolled"));
+        })
     };
     let (Ok(has_begun), Ok(is_over)) = (passed(start), passed(end)) else { return false };
     if !has_begun && !is_over {
-        notes.once(line, "start_date is in the future, but these people see the course as soon as it is published");
+        notes.add_once(line, "start_date is in the future, but these people see the course as soon as it is published");
     }
     is_over
 }

@@ -17,17 +17,17 @@ fn read(enrollments: &str) -> Roster {
     read_roster(&[file("enrollments.csv", enrollments)], &[], NOW.parse().unwrap()).unwrap()
 }
 
-/// Returns who, their section, their role and status, of each row.
+/// Returns the person, section, role and status of each enrollment.
 fn rows(roster: &Roster) -> Vec<(&str, &str, Option<Role>, &str)> {
-    roster.enrollments.iter().map(|row| (row.who(), &*row.section_id, row.role, row.status)).collect()
+    roster.enrollments.iter().map(|row| (row.identifier(), &*row.section_id, row.role, row.status)).collect()
 }
 
-fn left_out(roster: &Roster) -> Vec<(u64, &str)> {
+fn skipped(roster: &Roster) -> Vec<(u64, &str)> {
     roster.notes.iter().filter(|note| note.left_out).map(|note| (note.line, &*note.subject)).collect()
 }
 
 #[test]
-fn canvas_knows_roles_and_states_that_a_course_has_not_and_the_rest_is_taken() {
+fn skips_unsupported_roles_and_statuses() {
     let roster = read(
         "course_id,user_id,role,section_id,status,associated_user_id\n\
          c1,s1,student,A,active,\nc1,p1,observer,A,active,s1\nc1,d1,designer,,active,\nc1,t1,Teacher,,,\n\
@@ -41,11 +41,11 @@ fn canvas_knows_roles_and_states_that_a_course_has_not_and_the_rest_is_taken() {
             ("s2", "A", Some(Role::Student), "deleted_last_completed"),
         ]
     );
-    assert_eq!(left_out(&roster), [(3, "p1"), (4, "d1"), (7, "s3"), (8, "c1"), (9, "s4")]);
+    assert_eq!(skipped(&roster), [(3, "p1"), (4, "d1"), (7, "s3"), (8, "c1"), (9, "s4")]);
 }
 
 #[test]
-fn enrollments_end_with_their_dates_where_both_are_there() {
+fn end_date_applies_only_with_start_date() {
     let roster = read(
         "course_id,user_id,role,status,start_date,end_date\n\
          c1,s1,student,active,2026-01-07T00:00:00Z,2026-02-01T00:00:00Z\nc1,s2,student,active,2026-09-01,2027-01-31\n\
@@ -53,7 +53,7 @@ fn enrollments_end_with_their_dates_where_both_are_there() {
     );
     let states: Vec<_> = roster.enrollments.iter().map(|row| row.status).collect();
     assert_eq!(states, ["completed", "active", "active", "deleted", "active"]);
-    assert_eq!(left_out(&roster), [(6, "s5")]);
+    assert_eq!(skipped(&roster), [(6, "s5")]);
     assert!(
         roster.notes.iter().any(|note| note.line == 4 && note.message.contains("only count together")),
         "{:?}",
@@ -61,8 +61,9 @@ fn enrollments_end_with_their_dates_where_both_are_there() {
     );
 }
 
+/// The files in the archive are recognized by their columns, so their names don't matter.
 #[test]
-fn a_zip_file_tells_the_names_of_sections_and_courses_whatever_its_files_are_called() {
+fn zip_import_resolves_course_and_section_names() {
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
     for (name, text) in [
         ("sis/a.csv", "section_id,course_id,name,status\nS001,E41,Lab A,active\n"),
@@ -85,11 +86,11 @@ fn a_zip_file_tells_the_names_of_sections_and_courses_whatever_its_files_are_cal
     assert_eq!(roster.names_of_course("e41").collect::<Vec<_>>(), ["e41", "CS 101"]);
     let ada = &roster.people.people[0];
     assert_eq!((&*ada.name, &*ada.sortable_name), ("Ada Lovelace", "Lovelace, Ada"));
-    assert!(left_out(&roster).is_empty(), "{:?}", roster.notes);
+    assert!(skipped(&roster).is_empty(), "{:?}", roster.notes);
 }
 
 #[test]
-fn a_class_list_with_a_title_enrols_the_people_it_describes() {
+fn reads_class_list_with_title_row() {
     let text = "Class list;CS 101;Autumn 2026\n\nStudent ID;Name;E-mail address;Section;Registration status\n\
                 s1;Lovelace, Ada;ada@example.org;1;Registered\ns2;King, Martin, Jr.;m@example.org;1;Withdrawn\n\nTotal;2\n";
     let roster = read_roster(&[file("list.csv", text)], &[], NOW.parse().unwrap()).unwrap();
@@ -101,7 +102,7 @@ fn a_class_list_with_a_title_enrols_the_people_it_describes() {
 }
 
 #[test]
-fn gradescopes_grades_of_one_assignment_are_a_class_list() {
+fn reads_gradescope_export_as_class_list() {
     let text = "First Name,Last Name,SID,Email,Total Score,Status\nGreta,Sand,901,g@example.org,88.0,Graded\n\
                 Hugo,Stein,902,h@example.org,,Missing\nIda,Berg,903,i@example.org,,Ungraded\n";
     let roster = read_roster(&[file("scores.csv", text)], &[], NOW.parse().unwrap()).unwrap();
@@ -109,27 +110,27 @@ fn gradescopes_grades_of_one_assignment_are_a_class_list() {
 }
 
 #[test]
-fn people_have_a_name_and_a_login_wherever_the_file_has_them() {
+fn name_and_login_use_fallback_columns() {
     let text = "user_id,login_id,sortable_name,short_name,email,status,password\n\
                 s1,ada,\"Lovelace, Ada\",,,active,secret\ns2,,,,bob@example.org,active,\ns3,eve,,,,active,\n";
     let people = read_people(&[file("users.csv", text)]).unwrap();
-    let told: Vec<_> = people.people.iter().map(|it| (&*it.login, &*it.name)).collect();
-    assert_eq!(told, [("ada", "Ada Lovelace"), ("bob@example.org", "bob@example.org"), ("eve", "eve")]);
+    let logins_and_names: Vec<_> = people.people.iter().map(|it| (&*it.login, &*it.name)).collect();
+    assert_eq!(logins_and_names, [("ada", "Ada Lovelace"), ("bob@example.org", "bob@example.org"), ("eve", "eve")]);
     assert!(!String::from_utf8(people.to_csv(|_| true)).unwrap().contains("secret"));
     assert!(read_people(&[file("users.csv", "user_id,full_name\ns1,Ada\n")]).unwrap_err().problem.contains("login"));
 }
 
 #[test]
-fn ids_that_a_spreadsheet_took_for_numbers_are_ids_again_or_named() {
+fn repairs_or_reports_ids_formatted_as_numbers() {
     let roster = read("user_id,role,section_id\n1001.0,student,1.0\n1002.0,student,\n");
-    let who: Vec<_> = roster.enrollments.iter().map(|row| (row.who(), &*row.section_id)).collect();
-    assert_eq!(who, [("1001", "1"), ("1002", "")]);
+    let ids: Vec<_> = roster.enrollments.iter().map(|row| (row.identifier(), &*row.section_id)).collect();
+    assert_eq!(ids, [("1001", "1"), ("1002", "")]);
     let roster = read("user_id,role,section_id\n1.23457E+11,student,1.0\n1002,student,1.1\n");
-    assert_eq!((left_out(&roster), &*roster.enrollments[0].section_id), (vec![(2, "1.23457E+11")], "1.1"));
+    assert_eq!((skipped(&roster), &*roster.enrollments[0].section_id), (vec![(2, "1.23457E+11")], "1.1"));
 }
 
 #[test]
-fn what_a_cluster_reads_has_every_row_on_its_line() {
+fn generated_csv_preserves_line_numbers() {
     let roster = read("course_id;user_id;role;section_id\n\nc1;s1;student;A\nc1;x;dean;A\nc1;\"s\n2\";ta;A\n");
     let csv = String::from_utf8(Roster::enrollments_csv(&roster.enrollments)).unwrap();
     let lines: Vec<&str> = csv.lines().collect();
@@ -138,7 +139,7 @@ fn what_a_cluster_reads_has_every_row_on_its_line() {
 
 proptest! {
     #[test]
-    fn a_roster_is_the_same_however_it_was_saved(
+    fn csv_dialect_does_not_affect_roster(
         ids in proptest::collection::vec("[a-z][a-z0-9]{1,6}", 1..12),
         delimiter in prop::sample::select(vec![",", ";", "\t", "|"]),
         end in prop::sample::select(vec!["\n", "\r\n", "\r"]),
@@ -149,12 +150,12 @@ proptest! {
         let head = if title { vec!["Autumn 2026".to_owned(), String::new()] } else { Vec::new() };
         let lines: Vec<String> = head.into_iter().chain([names.join(delimiter)]).chain(ids.iter().map(row)).collect();
         let roster = read(&lines.join(end));
-        prop_assert_eq!(roster.enrollments.iter().map(Enrollment::who).collect::<Vec<_>>(), ids.iter().collect::<Vec<_>>());
+        prop_assert_eq!(roster.enrollments.iter().map(Enrollment::identifier).collect::<Vec<_>>(), ids.iter().collect::<Vec<_>>());
         prop_assert!(roster.enrollments.iter().all(|row| row.section_id == "Lab A" && row.role == Some(Role::Student)));
     }
 
     #[test]
-    fn no_bytes_make_it_panic(bytes in proptest::collection::vec(any::<u8>(), 0..200), text in "(user_id|role|course_id|[,;\n\"]|s1|student|2026|\\PC){0,60}") {
+    fn arbitrary_input_does_not_panic(bytes in proptest::collection::vec(any::<u8>(), 0..200), text in "(user_id|role|course_id|[,;\n\"]|s1|student|2026|\\PC){0,60}") {
         for bytes in [bytes, text.into_bytes()] {
             let _ = read_roster(&[file("a.csv", bytes.clone())], &[file("b.csv", bytes)], NOW.parse().unwrap());
         }

@@ -1,4 +1,4 @@
-//! `install` and `remove`.
+//! The `install` and `remove` subcommands.
 
 use std::path::{Path, PathBuf};
 
@@ -13,16 +13,16 @@ use crate::sshd::Sshd;
 use crate::users::User;
 use crate::{sandbox, system};
 
-/// Sets the gate up, or gives it new settings. If a first installation fails, nothing of it is left.
+/// Installs the gate, or updates the settings of an installed gate. A failed first installation is rolled back.
 pub async fn install(address: &ClusterAddress, connections: u16, as_json: bool) -> Result<()> {
     require_root()?;
     let (programs, sshd) = (find_programs()?, Sshd::find()?);
     sshd.require_valid()?;
-    User::ALL.into_iter().try_for_each(User::require_free)?;
+    User::ALL.into_iter().try_for_each(User::require_name_available)?;
     let client = Client::connect(ClientOptions::new([address.to_string()]))?;
     client.status().await?;
     let secret = Secret::new(input::secret("Secret of the gate", false)?.trim());
-    let key = PassKey::of_secret(secret.expose()).ok_or_else(|| {
+    let key = PassKey::from_secret(secret.expose()).ok_or_else(|| {
         Error::local_file(
             "this is not a gate's secret; an administrator gets one with `lectern-instructor gate add NAME`",
         )
@@ -36,13 +36,14 @@ pub async fn install(address: &ClusterAddress, connections: u16, as_json: bool) 
     let is_first = !Sshd::is_configured();
     if let Err(error) = set_up(&settings, &secret, &key, &sshd) {
         if is_first {
-            take_down()?;
+            uninstall()?;
         }
         return Err(error);
     }
-    let (runs, host_keys, name) = (sshd.reload()?, sshd.fingerprints()?, checked.gate.unwrap_or_default().name);
-    output::show(as_json, json!({ "gate": name, "host_keys": host_keys, "sshd_runs": runs }), || {
-        let next = if runs { "Students can now run" } else { "sshd is not running. Once it runs, students can run" };
+    let (sshd_running, host_keys, name) = (sshd.reload()?, sshd.fingerprints()?, checked.gate.unwrap_or_default().name);
+    output::show(as_json, json!({ "gate": name, "host_keys": host_keys, "sshd_runs": sshd_running }), || {
+        let next =
+            if sshd_running { "Students can now run" } else { "sshd is not running. Once it runs, students can run" };
         format!(
             "This machine is the gate `{name}`. {next}: ssh learn@HOST\nPublish the fingerprints of its host keys:\n  {}",
             host_keys.join("\n  ")
@@ -54,17 +55,17 @@ pub async fn install(address: &ClusterAddress, connections: u16, as_json: bool) 
 fn set_up(settings: &Settings, secret: &Secret, key: &PassKey, sshd: &Sshd) -> Result<()> {
     let program = settings.programs.lectern.join(sandbox::GATE);
     let (learn, me) = (User::Learn.create(&program)?, User::Me.create(&program)?);
-    sandbox::try_out(&settings.programs, &learn)?;
+    sandbox::check_usable(&settings.programs, &learn)?;
     sshd.configure(&program)?;
     settings.save(secret, key, (&learn, &me))?;
-    // Last: without sshd's settings, the user could forward ports.
+    // Do this last. Until sshd is configured, anyone who connects as this user could forward ports.
     User::Learn.open_to_everybody()
 }
 
-/// Removes everything that `install` made.
+/// Removes everything that `install` created.
 pub fn remove(as_json: bool) -> Result<()> {
     require_root()?;
-    let removed = take_down()?;
+    let removed = uninstall()?;
     if removed && let Err(error) = Sshd::find().and_then(|sshd| sshd.reload()) {
         output::note(&format!("warning: sshd was not reloaded: {error}"));
     }
@@ -78,8 +79,10 @@ pub fn remove(as_json: bool) -> Result<()> {
     Ok(())
 }
 
-/// Deletes the users first, so that they never exist without sshd's settings. Returns whether anything was there.
-fn take_down() -> Result<bool> {
+/// Deletes the gate's users, sshd configuration and files. Returns true if any of them existed.
+///
+/// The users are deleted first, so that they never exist without sshd's restrictions.
+fn uninstall() -> Result<bool> {
     let deleted =
         [User::Learn.delete()?, User::Me.delete()?, Sshd::unconfigure()?, system::delete(Path::new(settings::FOLDER))?];
     Ok(deleted.contains(&true))
@@ -93,9 +96,9 @@ fn require_root() -> Result<()> {
 }
 
 fn find_programs() -> Result<Programs> {
-    let own = std::env::current_exe().map_err(|error| Error::io(sandbox::GATE, error))?;
-    let lectern: PathBuf = own.parent().unwrap_or(&own).into();
-    // The path goes into sshd's configuration and into /etc/passwd.
+    let current_exe = std::env::current_exe().map_err(|error| Error::io(sandbox::GATE, error))?;
+    let lectern: PathBuf = current_exe.parent().unwrap_or(&current_exe).into();
+    // Only allow safe characters, because the path is written to sshd's configuration and /etc/passwd.
     if !lectern
         .as_os_str()
         .as_encoded_bytes()

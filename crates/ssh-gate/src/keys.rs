@@ -1,4 +1,4 @@
-//! Public keys: answering sshd's question about one, and signing in with the one that sshd has verified.
+//! Public key authentication: looks up keys for sshd, and signs in with the key that sshd verified.
 
 use std::time::Duration;
 
@@ -8,19 +8,20 @@ use lectern_ssh_key::PublicKey;
 
 use crate::settings::{self, Settings};
 
-/// The longest wait for the answer about a key. sshd asks twice for each.
-const PATIENCE: Duration = Duration::from_secs(3);
-/// The number of sign-ins that are tried if their answers are lost. All of them end with the connection.
-const TRIES: u32 = 3;
+/// The timeout for looking up a key in the cluster. sshd looks up each key twice.
+const KEY_LOOKUP_TIMEOUT: Duration = Duration::from_secs(3);
+/// The maximum number of sign-in attempts if responses are lost. Any extra sessions end with the connection.
+const MAX_SIGN_IN_ATTEMPTS: u32 = 3;
 
-/// Prints a line of `authorized_keys` for a key, unless the cluster says that nobody has it. Then ssh offers its next key.
+/// Prints an `authorized_keys` line for a key, unless the cluster reports that the key is unknown. In that case the SSH
+/// client offers its next key.
 ///
-/// A key also gets in if the cluster gives no answer, so that the person reads why instead of "Permission denied". That grants
-/// nothing: the connection runs no program before [`sign_in`] has succeeded.
+/// The key is also accepted if the cluster doesn't respond, so that the user sees the real error instead of "Permission
+/// denied". This grants no access, because no program runs until [`sign_in`] succeeds.
 pub async fn authorize(kind: &str, key: &str) -> Result<()> {
     let Ok(key) = format!("{kind} {key}").parse::<PublicKey>() else { return Ok(()) };
     let request = v1::CheckGateRequest { secret: settings::secret()?.expose().into(), fingerprint: key.fingerprint() };
-    let answer = tokio::time::timeout(PATIENCE, Settings::load()?.client(None)?.call(request)).await;
+    let answer = tokio::time::timeout(KEY_LOOKUP_TIMEOUT, Settings::load()?.client(None)?.call(request)).await;
     if !matches!(answer, Ok(Ok(checked)) if !checked.key_is_known) {
         output::bytes(format!("restrict,pty {key}\n").as_bytes());
     }
@@ -31,22 +32,22 @@ pub async fn authorize(kind: &str, key: &str) -> Result<()> {
 pub async fn sign_in(client: &Client) -> Result<v1::SignInResponse> {
     let request = v1::SignInWithSshKeyRequest {
         secret: settings::secret()?.expose().into(),
-        fingerprint: verified()?.fingerprint(),
+        fingerprint: verified_key()?.fingerprint(),
     };
     let mut tries = 1;
     loop {
         match client.call(request.clone()).await {
-            Err(Error::OutcomeUnknown { .. }) if tries < TRIES => tries += 1,
-            Err(Error::OutcomeUnknown { message, .. }) => return Err(Error::not_done("UNREACHABLE", message)),
+            Err(Error::OutcomeUnknown { .. }) if tries < MAX_SIGN_IN_ATTEMPTS => tries += 1,
+            Err(Error::OutcomeUnknown { message, .. }) => return Err(Error::unavailable("UNREACHABLE", message)),
             answer => return answer,
         }
     }
 }
 
-/// Reads the key from the file in which sshd says how the connection was authenticated.
-fn verified() -> Result<PublicKey> {
-    let said =
+/// Returns the public key that authenticated this connection. sshd writes it to the file named by `SSH_USER_AUTH`.
+fn verified_key() -> Result<PublicKey> {
+    let auth_info =
         std::env::var_os("SSH_USER_AUTH").and_then(|path| std::fs::read_to_string(path).ok()).unwrap_or_default();
-    let key = said.lines().find_map(|line| line.strip_prefix("publickey ")?.parse().ok());
+    let key = auth_info.lines().find_map(|line| line.strip_prefix("publickey ")?.parse().ok());
     key.ok_or_else(|| Error::local_file("sshd did not say which key you used; tell the operator"))
 }

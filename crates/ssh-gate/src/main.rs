@@ -1,11 +1,15 @@
-//! lectern-ssh: makes this machine a gate, whose OpenSSH serves the student program to people who have nothing installed.
+//! lectern-ssh turns this machine into a gate: it serves the student program over OpenSSH, so that students don't have
+//! to install anything.
 //!
 //! ```text
 //! sshd ── lectern-ssh -c enter ── bwrap ── lectern-ssh confine ── lectern-student, or git-remote-lectern
 //!         has the gate's files             has one connection's pass and token
 //! ```
 //!
-//! There is no service of its own. sshd runs this program as the shell of the users `learn` and `me`, and to look up keys.
+//! There is no daemon. sshd runs this program as the shell of the users `learn` and `me`, and to look up public keys.
+//!
+//! Start with `connection`, which serves one connection. `request` parses its command and `sandbox` isolates the
+//! program. `install` sets up the machine, using `users`, `sshd` and `settings`.
 
 mod connection;
 mod install;
@@ -26,7 +30,7 @@ use lectern_cli::{Error, Result, output};
 use lectern_client::ClusterAddress;
 use lectern_manual::ManualCommand;
 
-/// Serves the student program over ssh, with this machine's OpenSSH: `ssh learn@HOST` and `ssh me@HOST`.
+/// Serves the student program through this machine's OpenSSH: `ssh learn@HOST` and `ssh me@HOST`.
 #[derive(Parser, Debug)]
 #[command(name = "lectern-ssh", version, about, long_about = None)]
 struct Cli {
@@ -39,25 +43,26 @@ struct Cli {
 
 #[derive(Subcommand, Debug)]
 enum Command {
-    /// Set this machine up, and print the fingerprints of its host keys. Run it as root.
+    /// Set up this machine as a gate and print its host key fingerprints. Run as root.
     ///
-    /// It asks for the secret that `lectern-instructor gate add NAME` prints, or reads it from standard input. It creates the users
-    /// `learn` and `me`, the folder /etc/lectern-ssh, and one file in `/etc/ssh/sshd_config.d`. Nothing changes for other users.
+    /// Asks for the secret printed by `lectern-instructor gate add NAME`, or reads it from standard input. Creates the
+    /// users `learn` and `me`, the folder /etc/lectern-ssh, and one file in `/etc/ssh/sshd_config.d`. Other users are
+    /// not affected.
     Install {
-        /// The cluster: `lectern://HOST[:PORT][#sha256:FINGERPRINT]`.
+        /// The cluster's address: `lectern://HOST[:PORT][#sha256:FINGERPRINT]`.
         address: ClusterAddress,
-        /// The most connections at once, for each of the two users. One address gets at most half of them.
+        /// Maximum open connections for each of the two users. One IP address can use at most half.
         #[arg(long, default_value_t = 200, value_parser = clap::value_parser!(u16).range(2..=2000))]
         connections: u16,
     },
-    /// Undo `install`, and close the open connections. Run it as root.
+    /// Undo `install` and close all open connections. Run as root.
     Remove,
     #[command(flatten)]
     Manual(ManualCommand),
     /// Tell sshd whether a key may connect.
     #[command(hide = true)]
     AuthorizedKey { kind: String, key: String },
-    /// Set the limits inside a sandbox, and run a program.
+    /// Set resource limits inside a sandbox, then run a program.
     #[command(hide = true)]
     Confine {
         #[arg(last = true, required = true)]
@@ -67,20 +72,20 @@ enum Command {
 
 fn main() -> ExitCode {
     let arguments: Vec<OsString> = std::env::args_os().collect();
-    // sshd and su call a user's shell with `-c COMMAND`, or under a name that begins with a dash.
+    // sshd and su run a user's shell with `-c COMMAND`, or as a login shell whose name starts with a dash.
     match &*arguments {
         [_, option, command] if option == "-c" && command == sshd::FORCED_COMMAND => {
             return finish(block_on(connection::serve()), false);
         }
-        [_, option, ..] if option == "-c" => return finish(Err(request::no_shell()), false),
-        [name] if name.as_encoded_bytes().starts_with(b"-") => return finish(Err(request::no_shell()), false),
+        [_, option, ..] if option == "-c" => return finish(Err(request::no_shell_error()), false),
+        [name] if name.as_encoded_bytes().starts_with(b"-") => return finish(Err(request::no_shell_error()), false),
         _ => {}
     }
     let Cli { json, command } = match lectern_cli::parse() {
         Ok(cli) => cli,
         Err(code) => return code,
     };
-    let done = match command {
+    let result = match command {
         Command::Install { address, connections } => block_on(install::install(&address, connections, json)),
         Command::Remove => install::remove(json),
         Command::Manual(manual) => manual
@@ -90,17 +95,17 @@ fn main() -> ExitCode {
         Command::AuthorizedKey { kind, key } => block_on(keys::authorize(&kind, &key)),
         Command::Confine { program } => Err(sandbox::confine(&program)),
     };
-    finish(done.map(|()| ExitCode::SUCCESS), json)
+    finish(result.map(|()| ExitCode::SUCCESS), json)
 }
 
 fn block_on<T>(work: impl Future<Output = Result<T>>) -> Result<T> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let runtime = runtime.map_err(|error| Error::local_file(format!("the program cannot start: {error}")))?;
-    let done = runtime.block_on(work);
+    let result = runtime.block_on(work);
     runtime.shutdown_background();
-    done
+    result
 }
 
-fn finish(done: Result<ExitCode>, as_json: bool) -> ExitCode {
-    done.unwrap_or_else(|error| output::fail(&error, as_json))
+fn finish(result: Result<ExitCode>, as_json: bool) -> ExitCode {
+    result.unwrap_or_else(|error| output::fail(&error, as_json))
 }

@@ -1,43 +1,43 @@
-//! The command of a connection. No shell ever reads it.
+//! Parses the command of an SSH connection. The command is never passed to a shell.
 
 use lectern_cli::{Error, Result};
 
 use crate::users::User;
 
-/// The student program.
+/// The file name of the student program.
 pub const STUDENT: &str = "lectern-student";
-/// The program that serves git.
+/// The file name of the program that serves git commands.
 pub const GIT_HELPER: &str = "git-remote-lectern";
 
-/// The longest command line.
-const MOST_BYTES: usize = 32 << 10;
-/// Commands by which clients ask for a shell or for files.
-const NOT_SERVED: [&str; 7] = ["sh", "bash", "zsh", "scp", "rsync", "sftp-server", "internal-sftp"];
+/// The maximum length of a command line.
+const MAX_COMMAND_BYTES: usize = 32 << 10;
+/// Commands that clients send to get a shell or transfer files. The gate rejects them.
+const REJECTED_COMMANDS: [&str; 7] = ["sh", "bash", "zsh", "scp", "rsync", "sftp-server", "internal-sftp"];
 
 /// A program to run in the sandbox.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Request {
-    /// Its name.
+    /// The program's file name.
     pub program: &'static str,
-    /// Its arguments.
+    /// The program's arguments.
     pub arguments: Vec<String>,
 }
 
-/// Makes the refusal of a shell.
-pub fn no_shell() -> Error {
+/// Returns the error for a client that asks for a shell or a file transfer.
+pub fn no_shell_error() -> Error {
     Error::local_file("there is no shell and no file transfer here; `ssh me@HOST help` lists the commands")
 }
 
 impl Request {
-    /// Reads the command that the person gave to ssh; empty if they gave none.
-    pub fn read(command: &str, user: User, has_terminal: bool) -> Result<Self> {
-        if command.len() > MOST_BYTES {
+    /// Parses the command that the user passed to ssh. `command` is empty if they passed none.
+    pub fn parse(command: &str, user: User, has_terminal: bool) -> Result<Self> {
+        if command.len() > MAX_COMMAND_BYTES {
             return Err(Error::local_file("this command is too long; send long texts as input"));
         }
-        let arguments = words(command)?;
+        let arguments = split_arguments(command)?;
         let first = arguments.first().map_or("", String::as_str);
-        if first.rsplit('/').next().is_some_and(|name| NOT_SERVED.contains(&name)) {
-            return Err(no_shell());
+        if first.rsplit('/').next().is_some_and(|name| REJECTED_COMMANDS.contains(&name)) {
+            return Err(no_shell_error());
         }
         let is_help = matches!(first, "help" | "--help" | "-h" | "--version");
         let is_full_screen = matches!(first, "" | "--plain" | "--theme");
@@ -55,30 +55,30 @@ impl Request {
         Ok(Self { program: STUDENT, arguments })
     }
 
-    /// Tells whether it submits work.
+    /// Returns true if the command submits work, through `submit` or a git push.
     pub fn submits(&self) -> bool {
-        // Options such as `--json` can come first.
+        // Check all arguments, because options such as `--json` can come first.
         self.arguments.iter().any(|word| word == "submit" || word.starts_with("--serve=git-receive-pack"))
     }
 }
 
-/// Splits a command into words. Quotes and backslashes work as in a shell, and nothing else is special.
-fn words(command: &str) -> Result<Vec<String>> {
+/// Splits a command into arguments. Quotes and backslashes work as in a shell. No other characters are special.
+fn split_arguments(command: &str) -> Result<Vec<String>> {
     let (mut words, mut word, mut quote) = (Vec::new(), None::<String>, None);
-    let mut letters = command.chars().peekable();
-    while let Some(letter) = letters.next() {
-        match (quote, letter) {
+    let mut chars = command.chars().peekable();
+    while let Some(c) = chars.next() {
+        match (quote, c) {
             (None, '\'' | '"') => {
-                quote = Some(letter);
+                quote = Some(c);
                 word.get_or_insert_default();
             }
-            (Some(open), _) if open == letter => quote = None,
-            (None, _) if letter.is_ascii_whitespace() => words.extend(word.take()),
-            (None, '\\') => word.get_or_insert_default().extend(letters.next()),
+            (Some(open), _) if open == c => quote = None,
+            (None, _) if c.is_ascii_whitespace() => words.extend(word.take()),
+            (None, '\\') => word.get_or_insert_default().extend(chars.next()),
             (Some('"'), '\\') => {
-                word.get_or_insert_default().push(letters.next_if(|next| matches!(next, '"' | '\\')).unwrap_or('\\'));
+                word.get_or_insert_default().push(chars.next_if(|next| matches!(next, '"' | '\\')).unwrap_or('\\'));
             }
-            _ => word.get_or_insert_default().push(letter),
+            _ => word.get_or_insert_default().push(c),
         }
     }
     if let Some(open) = quote {
@@ -97,15 +97,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn quotes_join_words_and_nothing_is_expanded() {
-        let split = words(r#"ask  "it's \"$HOME\" \n" 'a  b'c '' x\ y; `id` *"#).unwrap();
+    fn splits_quoted_arguments_without_expansion() {
+        let split = split_arguments(r#"ask  "it's \"$HOME\" \n" 'a  b'c '' x\ y; `id` *"#).unwrap();
         assert_eq!(split, ["ask", r#"it's "$HOME" \n"#, "a  bc", "", "x y;", "`id`", "*"]);
-        assert!(words("ask it's").unwrap_err().to_string().contains("not closed"));
+        assert!(split_arguments("ask it's").unwrap_err().to_string().contains("not closed"));
     }
 
     #[test]
-    fn each_user_gets_what_it_can_use() {
-        let read = |command, user, terminal| match Request::read(command, user, terminal) {
+    fn allowed_commands_depend_on_user_and_terminal() {
+        let read = |command, user, terminal| match Request::parse(command, user, terminal) {
             Ok(request) => format!("{} {}", request.program, request.arguments.join("|")),
             Err(error) => error.to_string(),
         };
@@ -113,7 +113,7 @@ mod tests {
         assert_eq!(read("help", User::Learn, false), "lectern-student help");
         assert_eq!(read("submit a/b", User::Me, false), "lectern-student submit|a/b");
         assert_eq!(read("git-upload-pack 'a/b'", User::Me, false), "git-remote-lectern --serve=git-upload-pack 'a/b'");
-        assert!(Request::read("--json submit a/b", User::Me, false).unwrap().submits());
+        assert!(Request::parse("--json submit a/b", User::Me, false).unwrap().submits());
         assert!(read("--plain", User::Me, false).contains("ssh -t"));
         assert!(read("git-upload-pack 'a/b'", User::Learn, false).contains("press K"));
         for command in ["/bin/sh -i", "scp -t .", "/usr/lib/openssh/sftp-server", "internal-sftp"] {
@@ -123,9 +123,9 @@ mod tests {
 
     proptest! {
         #[test]
-        fn quoted_words_arrive_as_they_are(given in prop::collection::vec(".{0,12}", 0..5)) {
+        fn quoted_arguments_round_trip(given in prop::collection::vec(".{0,12}", 0..5)) {
             let quoted: Vec<String> = given.iter().map(|word| format!("'{}'", word.replace('\'', r"'\''"))).collect();
-            prop_assert_eq!(words(&quoted.join(" ")).unwrap(), given);
+            prop_assert_eq!(split_arguments(&quoted.join(" ")).unwrap(), given);
         }
     }
 }

@@ -1,7 +1,8 @@
-//! The sandbox of one connection.
+//! Runs each connection's program in its own Bubblewrap sandbox.
 //!
-//! It has the system's libraries, our programs, git for those who use it, and an empty home in memory. It has no shell, none of the
-//! gate's files, and no other processes. It shares the machine's network, to reach the cluster and the tutor.
+//! The sandbox contains the system libraries, Lectern's programs, git (for git commands only), and an empty in-memory
+//! home directory. It has no shell, and can't see the gate's files or other processes. It shares the host's network so
+//! that it can reach the cluster and the tutor.
 
 use std::ffi::OsString;
 use std::os::unix::process::CommandExt as _;
@@ -16,15 +17,15 @@ use crate::settings::Programs;
 use crate::system;
 use crate::users::Account;
 
-/// This program.
+/// The file name of this program.
 pub const GATE: &str = "lectern-ssh";
 
-const PROGRAMS: &str = "/usr/bin";
+const BIN_DIR: &str = "/usr/bin";
 const HOME: &str = "/home/guest";
-/// The size of the home: the largest file, packed and unpacked.
+/// The size of the home directory. It must hold the largest file both packed and unpacked.
 const HOME_BYTES: u64 = 256 << 20;
-/// Paths that the sandbox can read, if the machine has them.
-const SHARED: [&str; 11] = [
+/// Host paths that are mounted read-only in the sandbox, if they exist.
+const READ_ONLY_PATHS: [&str; 11] = [
     "/lib",
     "/lib64",
     "/usr/lib",
@@ -37,9 +38,9 @@ const SHARED: [&str; 11] = [
     "/etc/resolv.conf",
     "/etc/nsswitch.conf",
 ];
-/// Variables of the connection that the program gets.
-const PASSED_ON: [&str; 7] = ["TERM", "COLORTERM", "NO_COLOR", "LANG", "LC_ALL", "LC_CTYPE", "GIT_PROTOCOL"];
-/// The limits of each process. Processes and threads are counted for the whole sandbox.
+/// Environment variables that are passed from the connection to the program.
+const FORWARDED_ENV_VARS: [&str; 7] = ["TERM", "COLORTERM", "NO_COLOR", "LANG", "LC_ALL", "LC_CTYPE", "GIT_PROTOCOL"];
+/// Resource limits for each process. The limit on processes and threads applies to the whole sandbox.
 const LIMITS: [(Resource, u64); 5] = [
     (Resource::Data, 512 << 20),
     (Resource::Cpu, 10 * 60),
@@ -48,14 +49,15 @@ const LIMITS: [(Resource, u64); 5] = [
     (Resource::Core, 0),
 ];
 
-/// Makes the command that runs a request in a new sandbox. Secrets go into its environment, since everybody can list arguments.
+/// Builds the command that runs a request in a new sandbox. Pass secrets in its environment, because any user can list
+/// a process's arguments.
 pub fn command(programs: &Programs, request: &Request) -> Command {
     let mut bwrap = Command::new(&programs.bwrap);
     bwrap.args(["--unshare-all", "--share-net", "--unshare-user", "--disable-userns", "--die-with-parent"]);
-    for path in SHARED {
+    for path in READ_ONLY_PATHS {
         bwrap.args(["--ro-bind-try", path, path]);
     }
-    let inside = |name: &str| Path::new(PROGRAMS).join(name);
+    let inside = |name: &str| Path::new(BIN_DIR).join(name);
     for name in [GATE, request.program] {
         bwrap.arg("--ro-bind").arg(programs.lectern.join(name)).arg(inside(name));
     }
@@ -63,20 +65,23 @@ pub fn command(programs: &Programs, request: &Request) -> Command {
         bwrap.arg("--ro-bind").arg(&programs.git).arg(inside("git"));
     }
     bwrap.args(["--proc", "/proc", "--dev", "/dev", "--size", &HOME_BYTES.to_string(), "--tmpfs", HOME]);
-    // Both are in memory, too, and have no size.
+    // /dev and / are also in memory but have no size limit, so make them read-only.
     bwrap.args(["--remount-ro", "/dev", "--remount-ro", "/", "--chdir", HOME]);
-    // No `--new-session`: the program needs the terminal's signals, and nothing outside reads from that terminal.
+    // Don't use `--new-session`. The program needs the terminal's signals, and no process outside the sandbox reads
+    // from that terminal.
     bwrap.arg("--").arg(inside(GATE)).args(["confine", "--"]).arg(inside(request.program)).args(&request.arguments);
-    bwrap.env_clear().envs([("PATH", PROGRAMS), ("HOME", HOME), ("TMPDIR", HOME)]);
-    bwrap.envs(PASSED_ON.into_iter().filter_map(|name| Some((name, std::env::var_os(name)?))));
+    bwrap.env_clear().envs([("PATH", BIN_DIR), ("HOME", HOME), ("TMPDIR", HOME)]);
+    bwrap.envs(FORWARDED_ENV_VARS.into_iter().filter_map(|name| Some((name, std::env::var_os(name)?))));
     bwrap
 }
 
-/// Sets the limits, and becomes the program. Set outside, the limit on processes would be one for all connections together.
+/// Sets the resource limits and replaces this process with `program`. Only returns on failure.
+///
+/// Must run inside the sandbox. Outside it, all connections would share one process limit.
 pub fn confine(program: &[OsString]) -> Error {
-    for (resource, most) in LIMITS {
-        let most = Some(getrlimit(resource).maximum.map_or(most, |hard| hard.min(most)));
-        if let Err(error) = setrlimit(resource, Rlimit { current: most, maximum: most }) {
+    for (resource, limit) in LIMITS {
+        let limit = Some(getrlimit(resource).maximum.map_or(limit, |hard| hard.min(limit)));
+        if let Err(error) = setrlimit(resource, Rlimit { current: limit, maximum: limit }) {
             return Error::local_file(format!("the limit {resource:?} cannot be set: {error}"));
         }
     }
@@ -85,7 +90,7 @@ pub fn confine(program: &[OsString]) -> Error {
 }
 
 /// Checks that a user can run the student program in a sandbox.
-pub fn try_out(programs: &Programs, account: &Account) -> Result<()> {
+pub fn check_usable(programs: &Programs, account: &Account) -> Result<()> {
     let mut command = command(programs, &Request { program: STUDENT, arguments: vec!["--version".into()] });
     system::output_of(command.uid(account.uid).gid(account.gid).current_dir("/")).map(drop).map_err(|error| {
         Error::local_file(format!(

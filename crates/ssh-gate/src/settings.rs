@@ -1,10 +1,10 @@
-//! The files of a gate, in `/etc/lectern-ssh`.
+//! The gate's configuration and secrets, stored in `/etc/lectern-ssh`.
 //!
-//! | file | read by | lets its reader |
+//! | file | readable by | used to |
 //! |---|---|---|
-//! | `gate.toml` | everybody | find the cluster |
-//! | `pass.key` | `learn` | make passes |
-//! | `secret` | `me` | make passes, and sign in the owners of keys |
+//! | `gate.toml` | everyone | find the cluster |
+//! | `pass.key` | `learn` | create passes, the tokens that identify a gate connection to the cluster |
+//! | `secret` | `me` | create passes, and sign in the owners of public keys |
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -18,22 +18,22 @@ use serde::{Deserialize, Serialize};
 use crate::system;
 use crate::users::{Account, User};
 
-/// The folder of the files.
+/// The directory that holds the gate's files.
 pub const FOLDER: &str = "/etc/lectern-ssh";
-/// The file with the settings. Connections end when it is gone.
+/// The path of the settings file. Deleting the file closes all open connections.
 pub const SETTINGS: &str = "/etc/lectern-ssh/gate.toml";
 const PASS_KEY: &str = "/etc/lectern-ssh/pass.key";
 const SECRET: &str = "/etc/lectern-ssh/secret";
-/// The longest wait for the cluster. It covers an election.
-const PATIENCE: Duration = Duration::from_secs(10);
+/// The timeout for calls to the cluster. It is long enough to cover a leader election.
+const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The content of `gate.toml`.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Settings {
-    /// Addresses of the cluster's nodes. One that answers is enough.
+    /// The addresses of the cluster's nodes. Only one has to be reachable.
     pub nodes: Vec<String>,
-    /// The most connections at once, for each user.
+    /// The maximum number of open connections for each user.
     pub connections: u16,
     /// The programs that connections need.
     pub programs: Programs,
@@ -45,19 +45,20 @@ pub struct Settings {
 pub struct Programs {
     /// The folder with `lectern-ssh`, `lectern-student` and `git-remote-lectern`.
     pub lectern: PathBuf,
-    /// Bubblewrap.
+    /// The path of Bubblewrap.
     pub bwrap: PathBuf,
-    /// Git.
+    /// The path of git.
     pub git: PathBuf,
 }
 
 impl Settings {
-    /// Reads the settings.
+    /// Reads the settings from `gate.toml`.
     pub fn load() -> Result<Self> {
         toml::from_str(&read(SETTINGS)?).map_err(|error| Error::local_file(format!("{SETTINGS}: {error}")))
     }
 
-    /// Writes all files.
+    /// Writes the settings, the secret and the pass key. Only `me` can read the secret, and only `learn` can read the
+    /// pass key.
     pub fn save(&self, secret: &Secret, key: &PassKey, (learn, me): (&Account, &Account)) -> Result<()> {
         system::make_folder(Path::new(FOLDER))?;
         system::write(Path::new(SECRET), secret.expose(), Some(me.gid))?;
@@ -66,24 +67,24 @@ impl Settings {
         system::write(Path::new(SETTINGS), &format!("# Changes apply to new connections.\n{text}"), None)
     }
 
-    /// Creates a client of the cluster.
+    /// Creates a client for the cluster.
     pub fn client(&self, gate_pass: Option<Secret>) -> Result<Client> {
         let user_agent = concat!("lectern-ssh/", env!("CARGO_PKG_VERSION")).into();
         let options = ClientOptions::new(self.nodes.clone());
-        Client::connect(ClientOptions { gate_pass, user_agent, call_deadline: PATIENCE, ..options })
+        Client::connect(ClientOptions { gate_pass, user_agent, call_deadline: CALL_TIMEOUT, ..options })
     }
 }
 
-/// Reads the gate's secret. Only `me` can.
+/// Reads the gate's secret. Only the user `me` has permission to do so.
 pub fn secret() -> Result<Secret> {
     read(SECRET).map(|text| Secret::new(text.trim()))
 }
 
-/// Reads the key for passes from the file that this user may read.
+/// Loads the key that creates passes. `learn` reads it from `pass.key`, and `me` derives it from the secret.
 pub fn pass_key(user: User) -> Result<PassKey> {
     let key = match user {
         User::Learn => PassKey::from_text(&read(PASS_KEY)?),
-        User::Me => PassKey::of_secret(secret()?.expose()),
+        User::Me => PassKey::from_secret(secret()?.expose()),
     };
     key.ok_or_else(|| Error::local_file(format!("a file in {FOLDER} is damaged; run `lectern-ssh install` again")))
 }

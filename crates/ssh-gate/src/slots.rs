@@ -1,6 +1,7 @@
-//! The limit on open connections.
+//! Limits the number of open connections.
 //!
-//! A slot is the name of an abstract socket. Only one process can have a name, and the kernel frees it however the process ends.
+//! A connection takes a slot by binding an abstract Unix socket name. Only one process can bind each name, and the
+//! kernel frees the name when the process exits, even after a crash.
 
 use std::io::ErrorKind;
 use std::net::{IpAddr, Ipv6Addr};
@@ -9,28 +10,29 @@ use std::os::unix::net::{SocketAddr, UnixDatagram};
 
 use lectern_cli::{Error, Result};
 
-/// The slots of one connection, held until it is dropped.
+/// The slots held by one connection. Dropping this value frees them.
 pub struct Slots(#[expect(dead_code, reason = "they are only held")] [UnixDatagram; 2]);
 
-/// Takes one of the `most` slots of a pool, and one of the half as many of an address.
-pub fn take(pool: &str, address: IpAddr, most: u16) -> Result<Slots> {
+/// Takes one of the pool's `limit` slots. Each IPv4 address or IPv6 /64 network can hold at most half of the slots.
+pub fn take(pool: &str, address: IpAddr, limit: u16) -> Result<Slots> {
     let network = match address.to_canonical() {
         IpAddr::V6(address) => Ipv6Addr::from_bits(address.to_bits() >> 64 << 64).into(),
         address @ IpAddr::V4(_) => address,
     };
-    let own = take_one(&format!("{pool}/{network}"), most.div_ceil(2), "too many connections come from your address")?;
-    Ok(Slots([own, take_one(pool, most, "too many people are connected")?]))
+    let address_slot =
+        take_one(&format!("{pool}/{network}"), limit.div_ceil(2), "too many connections come from your address")?;
+    Ok(Slots([address_slot, take_one(pool, limit, "too many people are connected")?]))
 }
 
-fn take_one(pool: &str, most: u16, full: &str) -> Result<UnixDatagram> {
-    for number in 0..most {
+fn take_one(pool: &str, limit: u16, full_message: &str) -> Result<UnixDatagram> {
+    for number in 0..limit {
         let name = SocketAddr::from_abstract_name(format!("lectern-ssh/{pool}/{number}"));
         match name.and_then(|name| UnixDatagram::bind_addr(&name)) {
             Err(error) if error.kind() == ErrorKind::AddrInUse => {}
             taken => return taken.map_err(|error| Error::io("a socket", error)),
         }
     }
-    Err(Error::not_done("BUSY", full).advised("try again in a moment"))
+    Err(Error::unavailable("BUSY", full_message).with_advice("try again in a moment"))
 }
 
 #[cfg(test)]
@@ -38,7 +40,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_address_gets_half_of_the_slots_and_they_come_back() {
+    fn enforces_limits_and_frees_dropped_slots() {
         let pool = lectern_client::new_key();
         let from = |address: &str| take(&pool, address.parse().unwrap(), 2).map_err(|error| error.to_string());
         let first = from("2001:db8::1").unwrap();

@@ -1,6 +1,6 @@
-//! This machine's sshd: our file in its configuration, and the checks that keep it working for everybody else.
+//! Manages the gate's drop-in file in the sshd configuration, and checks that sshd keeps working for other users.
 //!
-//! The file has only `Match User` blocks. Before sshd is told of it, sshd itself says what the file changes (`sshd -T`).
+//! The drop-in file contains only `Match User` blocks. Its effect is verified with `sshd -T` before sshd is reloaded.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -12,14 +12,14 @@ use rustix::process::{Pid, Signal};
 use crate::system;
 use crate::users::User;
 
-/// The command that sshd gives the users' shell, which is this program.
+/// The forced command that sshd passes to the gate users' shell, which is this program.
 pub const FORCED_COMMAND: &str = "enter";
-/// Our file. The first value of a setting counts, so its name sorts first.
+/// The gate's drop-in file. Its name sorts first because sshd uses the first value of each setting.
 const DROP_IN: &str = "/etc/ssh/sshd_config.d/00-lectern-ssh.conf";
-const MAIN: &str = "/etc/ssh/sshd_config";
+const MAIN_CONFIG: &str = "/etc/ssh/sshd_config";
 
-/// Settings of both users. The names are as `sshd -T` prints them, but for their case.
-const COMMON: [(&str, &str); 15] = [
+/// The sshd settings shared by both gate users. Apart from case, the names match the output of `sshd -T`.
+const COMMON_SETTINGS: [(&str, &str); 15] = [
     ("ForceCommand", FORCED_COMMAND),
     ("DisableForwarding", "yes"),
     ("PermitTunnel", "no"),
@@ -32,16 +32,16 @@ const COMMON: [(&str, &str); 15] = [
     ("HostbasedAuthentication", "no"),
     ("ClientAliveInterval", "60"),
     ("ClientAliveCountMax", "3"),
-    // The machine's own lists would keep them out.
+    // Override the machine's own allow lists, which would block the gate users.
     ("AllowUsers", "learn me"),
     ("AllowGroups", "learn me"),
     ("AcceptEnv", "LANG LC_ALL LC_CTYPE COLORTERM NO_COLOR GIT_PROTOCOL"),
 ];
 
-/// Returns all settings of a user.
+/// Returns all sshd settings for a gate user.
 fn settings(user: User, program: &Path) -> Vec<(&'static str, String)> {
-    let look_up = format!("{} authorized-key %t %k", program.display());
-    let own: &[(&str, &str)] = match user {
+    let key_lookup_command = format!("{} authorized-key %t %k", program.display());
+    let user_settings: &[(&str, &str)] = match user {
         User::Learn => &[
             ("AuthenticationMethods", "none"),
             ("PasswordAuthentication", "yes"),
@@ -52,12 +52,12 @@ fn settings(user: User, program: &Path) -> Vec<(&'static str, String)> {
             ("AuthenticationMethods", "publickey"),
             ("PasswordAuthentication", "no"),
             ("PubkeyAuthentication", "yes"),
-            ("AuthorizedKeysCommand", &look_up),
+            ("AuthorizedKeysCommand", &key_lookup_command),
             ("AuthorizedKeysCommandUser", "me"),
             ("ExposeAuthInfo", "yes"),
         ],
     };
-    COMMON.iter().chain(own).map(|(name, value)| (*name, (*value).to_owned())).collect()
+    COMMON_SETTINGS.iter().chain(user_settings).map(|(name, value)| (*name, (*value).to_owned())).collect()
 }
 
 fn drop_in(program: &Path) -> String {
@@ -69,23 +69,23 @@ fn drop_in(program: &Path) -> String {
     lines.join("\n") + "\n"
 }
 
-/// The sshd of this machine.
+/// This machine's sshd, identified by the path of its executable.
 pub struct Sshd(PathBuf);
 
-/// The settings that sshd would use, a line each.
-type Effective = BTreeSet<String>;
+/// The settings that sshd would use, as lines of `sshd -T` output.
+type EffectiveSettings = BTreeSet<String>;
 
 impl Sshd {
-    /// Finds it.
+    /// Finds the sshd executable.
     pub fn find() -> Result<Self> {
         let sshd = Self(system::find("sshd", "openssh-server")?);
-        // Debian's service creates it. Without it, sshd does not even check its configuration.
+        // sshd won't even check its configuration without this directory, which Debian's service normally creates.
         system::make_folder(Path::new("/run/sshd"))?;
         Ok(sshd)
     }
 
-    /// Asks for the settings of a user, or for the general ones.
-    fn effective(&self, config: &Path, user: Option<&str>) -> Result<Effective> {
+    /// Returns the effective settings for `user`, or the global settings if `user` is `None`.
+    fn effective_settings(&self, config: &Path, user: Option<&str>) -> Result<EffectiveSettings> {
         let mut command = std::process::Command::new(&self.0);
         command.args(["-T", "-f"]).arg(config);
         if let Some(user) = user {
@@ -94,26 +94,31 @@ impl Sshd {
         Ok(system::output_of(&mut command)?.lines().map(str::to_owned).collect())
     }
 
-    /// Asks for the settings that must not change: the general ones, and those of the people who administer the machine.
-    fn of_others(&self) -> Result<Vec<Effective>> {
+    /// Returns the settings that the gate must not change: the global settings and those of the machine's
+    /// administrators.
+    fn other_users_settings(&self) -> Result<Vec<EffectiveSettings>> {
         let caller = std::env::var("SUDO_USER").unwrap_or_else(|_| "nobody".into());
-        [None, Some("root"), Some(&*caller)].into_iter().map(|user| self.effective(Path::new(MAIN), user)).collect()
+        [None, Some("root"), Some(&*caller)]
+            .into_iter()
+            .map(|user| self.effective_settings(Path::new(MAIN_CONFIG), user))
+            .collect()
     }
 
-    /// Refuses a configuration that is broken already. Reloading it would stop sshd.
+    /// Fails if sshd's current configuration is invalid. Reloading an invalid configuration would stop sshd.
     pub fn require_valid(&self) -> Result<()> {
         let broken = |error| Error::local_file(format!("correct sshd's configuration first: {error}"));
-        self.of_others().map(drop).map_err(broken)
+        self.other_users_settings().map(drop).map_err(broken)
     }
 
-    /// Adds our file. If it does not have exactly the intended effect, the configuration stays as it was.
+    /// Writes the drop-in file. Restores the previous configuration if the file doesn't have exactly the intended
+    /// effect.
     pub fn configure(&self, program: &Path) -> Result<()> {
-        let (before, text, path) = (self.of_others()?, drop_in(program), Path::new(DROP_IN));
-        self.try_out(&text)?;
+        let (before, text, path) = (self.other_users_settings()?, drop_in(program), Path::new(DROP_IN));
+        self.check_syntax(&text)?;
         let earlier = fs::read_to_string(path).ok();
         system::make_folder(path.parent().unwrap_or(path))?;
         system::write(path, &text, None)?;
-        let checked = self.check(&before, program);
+        let checked = self.check_effect(&before, program);
         match (&checked, earlier) {
             (Ok(()), _) => {}
             (Err(_), Some(earlier)) => system::write(path, &earlier, None)?,
@@ -122,29 +127,29 @@ impl Sshd {
         checked
     }
 
-    /// Lets sshd parse the text before it is in a place where a restart would read it.
-    fn try_out(&self, text: &str) -> Result<()> {
+    /// Has sshd parse `text` from a temporary file, so that a restart can't pick up an invalid configuration.
+    fn check_syntax(&self, text: &str) -> Result<()> {
         let scratch = lectern_cli::scratch::Scratch::new()?;
         let (ours, both) = (scratch.path().join("ours"), scratch.path().join("both"));
         system::write(&ours, text, None)?;
-        system::write(&both, &format!("Include {}\nInclude {MAIN}\n", ours.display()), None)?;
-        self.effective(&both, None).map(drop)
+        system::write(&both, &format!("Include {}\nInclude {MAIN_CONFIG}\n", ours.display()), None)?;
+        self.effective_settings(&both, None).map(drop)
     }
 
-    fn check(&self, before: &[Effective], program: &Path) -> Result<()> {
+    fn check_effect(&self, before: &[EffectiveSettings], program: &Path) -> Result<()> {
         if let Some(line) =
-            self.of_others()?.iter().zip(before).find_map(|(now, was)| now.symmetric_difference(was).next())
+            self.other_users_settings()?.iter().zip(before).find_map(|(now, was)| now.symmetric_difference(was).next())
         {
             return Err(Error::local_file(format!("{DROP_IN} would change `{line}` for other users")));
         }
         for user in User::ALL {
-            let effective = self.effective(Path::new(MAIN), Some(user.name()))?;
+            let effective = self.effective_settings(Path::new(MAIN_CONFIG), Some(user.name()))?;
             for (name, value) in settings(user, program) {
                 let has = |value: &str| effective.contains(&format!("{} {value}", name.to_lowercase()));
-                // Lists are printed as one line for each entry.
+                // sshd prints a list setting as one line per entry.
                 if !has(&value) && !value.split(' ').all(has) {
                     return Err(Error::local_file(format!(
-                        "sshd would not use `{name} {value}` for the user `{}`; {MAIN} must begin with \
+                        "sshd would not use `{name} {value}` for the user `{}`; {MAIN_CONFIG} must begin with \
                          `Include /etc/ssh/sshd_config.d/*.conf`",
                         user.name()
                     )));
@@ -154,23 +159,23 @@ impl Sshd {
         Ok(())
     }
 
-    /// Deletes our file. Returns whether it was there.
+    /// Deletes the drop-in file. Returns true if it existed.
     pub fn unconfigure() -> Result<bool> {
         system::delete(Path::new(DROP_IN))
     }
 
-    /// Tells whether our file is there.
+    /// Returns true if the drop-in file exists.
     pub fn is_configured() -> bool {
         Path::new(DROP_IN).exists()
     }
 
-    /// Returns the values of a general setting.
-    fn general(&self, name: &str) -> Result<Vec<String>> {
-        let effective = self.effective(Path::new(MAIN), None)?;
+    /// Returns the values of a global sshd setting.
+    fn global_values(&self, name: &str) -> Result<Vec<String>> {
+        let effective = self.effective_settings(Path::new(MAIN_CONFIG), None)?;
         Ok(effective.iter().filter_map(|line| line.strip_prefix(name)?.strip_prefix(' ')).map(str::to_owned).collect())
     }
 
-    /// Has a running sshd read its configuration again. Open connections stay. Returns whether one runs.
+    /// Makes sshd reload its configuration, without closing open connections. Returns false if sshd is not running.
     pub fn reload(&self) -> Result<bool> {
         self.require_valid()?;
         if Path::new("/run/systemd/system").is_dir() {
@@ -180,9 +185,11 @@ impl Sshd {
                 return system::run(&systemctl, ["reload", unit]).map(|_| true);
             }
         }
-        let pid =
-            self.general("pidfile")?.iter().find_map(|file| fs::read_to_string(file).ok()?.trim().parse::<i32>().ok());
-        // The file may be left over, and its number in use again.
+        let pid = self
+            .global_values("pidfile")?
+            .iter()
+            .find_map(|file| fs::read_to_string(file).ok()?.trim().parse::<i32>().ok());
+        // The PID file may be stale, and another process may have reused the PID.
         let is_sshd =
             |pid: &i32| fs::read_to_string(format!("/proc/{pid}/comm")).is_ok_and(|name| name.trim() == "sshd");
         let Some(pid) = pid.filter(is_sshd).and_then(Pid::from_raw) else { return Ok(false) };
@@ -190,15 +197,15 @@ impl Sshd {
         Ok(true)
     }
 
-    /// Returns the host keys as ssh shows them at a first connection: `ED25519 SHA256:…`.
+    /// Returns the host key fingerprints as ssh shows them on the first connection: `ED25519 SHA256:…`.
     pub fn fingerprints(&self) -> Result<Vec<String>> {
         let keygen = system::find("ssh-keygen", "openssh-client")?;
         let describe = |file: &String| {
-            // `256 SHA256:… comment (ED25519)`. sshd skips files that are missing.
+            // The output looks like `256 SHA256:… comment (ED25519)`. Skip missing files, as sshd does.
             let line = system::run(&keygen, ["-l", "-f", file]).ok()?;
             let kind = line.split_whitespace().next_back()?.trim_matches(['(', ')']);
             Some(format!("{kind} {}", line.split_whitespace().nth(1)?))
         };
-        Ok(self.general("hostkey")?.iter().filter_map(describe).collect())
+        Ok(self.global_values("hostkey")?.iter().filter_map(describe).collect())
     }
 }

@@ -1,4 +1,4 @@
-//! Finding and running this machine's programs, and writing its files.
+//! Helpers for running system programs and writing system files.
 
 use std::ffi::OsStr;
 use std::fs::{self, Permissions};
@@ -10,36 +10,37 @@ use std::process::{Command, Stdio};
 use lectern_atomic_file::Replacement;
 use lectern_cli::{Error, Result};
 
-/// The folders with programs. `PATH` is not used: sshd must not run programs from an administrator's home.
-const FOLDERS: [&str; 6] = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
+/// The directories to search for programs. `PATH` is ignored, because sshd must not run programs from an
+/// administrator's home directory.
+const SEARCH_DIRS: [&str; 6] = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
-/// Finds a program, or names the Debian package that has it.
+/// Finds a program. If it is missing, the error names the Debian package to install.
 pub fn find(program: &str, package: &str) -> Result<PathBuf> {
-    let found = FOLDERS.iter().map(|folder| Path::new(folder).join(program)).find(|path| path.is_file());
+    let found = SEARCH_DIRS.iter().map(|folder| Path::new(folder).join(program)).find(|path| path.is_file());
     found.ok_or_else(|| Error::local_file(format!("{program} is missing; install the package {package}")))
 }
 
-/// Runs a program to its end, and returns what it printed.
+/// Runs a program with the given arguments and returns its standard output.
 pub fn run<A: AsRef<OsStr>>(program: &Path, arguments: impl IntoIterator<Item = A>) -> Result<String> {
     output_of(Command::new(program).args(arguments))
 }
 
-/// Runs a command to its end, and returns what it printed.
+/// Runs a command and returns its standard output. If the command fails, the error includes its standard error.
 pub fn output_of(command: &mut Command) -> Result<String> {
     let program = PathBuf::from(command.get_program());
-    let done = command.stdin(Stdio::null()).output().map_err(|error| Error::io(&program, error))?;
-    if done.status.success() {
-        return Ok(String::from_utf8_lossy(&done.stdout).into_owned());
+    let output = command.stdin(Stdio::null()).output().map_err(|error| Error::io(&program, error))?;
+    if output.status.success() {
+        return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
     }
-    let said = String::from_utf8_lossy(&done.stderr);
-    Err(Error::local_file(format!("{} failed ({}): {}", program.display(), done.status, said.trim())))
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    Err(Error::local_file(format!("{} failed ({}): {}", program.display(), output.status, stderr.trim())))
 }
 
-/// Refuses a program that others than root can replace. sshd refuses to run it, too.
+/// Fails if a user other than root could replace the program. sshd refuses to run such a program too.
 pub fn require_protected(program: &Path) -> Result<()> {
     for path in program.ancestors() {
-        let found = fs::metadata(path).map_err(|error| Error::io(path, error))?;
-        if found.uid() != 0 || found.mode() & 0o022 != 0 || found.mode() & 0o001 == 0 {
+        let metadata = fs::metadata(path).map_err(|error| Error::io(path, error))?;
+        if metadata.uid() != 0 || metadata.mode() & 0o022 != 0 || metadata.mode() & 0o001 == 0 {
             return Err(Error::local_file(format!(
                 "{} must belong to root, be writable only by root, and be open to everybody; install the programs in /usr/local/bin",
                 path.display()
@@ -49,7 +50,7 @@ pub fn require_protected(program: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Creates a folder that everybody can read, whatever the umask is.
+/// Creates a world-readable directory, regardless of the umask.
 pub fn make_folder(path: &Path) -> Result<()> {
     if path.is_dir() {
         return Ok(());
@@ -58,7 +59,7 @@ pub fn make_folder(path: &Path) -> Result<()> {
     made.map_err(|error| Error::io(path, error))
 }
 
-/// Replaces a file in one step. With a `group`, only that group can read it.
+/// Replaces a file atomically. If `group` is set, only the owner and that group can read the file.
 pub fn write(path: &Path, text: &str, group: Option<u32>) -> Result<()> {
     let written = Replacement::new(path, text.as_bytes(), 0o600).and_then(|replacement| {
         let file = replacement.file();
@@ -70,7 +71,7 @@ pub fn write(path: &Path, text: &str, group: Option<u32>) -> Result<()> {
     written.map_err(|error| Error::io(path, error))
 }
 
-/// Deletes a file or a folder. Returns whether it was there.
+/// Deletes a file or directory. Returns true if it existed.
 pub fn delete(path: &Path) -> Result<bool> {
     match if path.is_dir() { fs::remove_dir_all(path) } else { fs::remove_file(path) } {
         Ok(()) => Ok(true),

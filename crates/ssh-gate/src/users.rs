@@ -1,4 +1,5 @@
-//! The two users of a gate. There are two, because ssh never offers a key where it gets in without one.
+//! The gate's two Unix users. Key authentication needs its own user, because ssh never offers a key if it can log in
+//! without one.
 
 use std::path::Path;
 
@@ -6,24 +7,24 @@ use lectern_cli::{Error, Result};
 
 use crate::system;
 
-/// The comment by which a user is known as ours.
+/// The `/etc/passwd` comment that marks a user as created by the gate.
 const COMMENT: &str = "Lectern over ssh";
 
-/// A user that people connect as.
+/// A Unix user that people connect as.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum User {
-    /// Open to everybody. People sign in inside the program.
+    /// Needs no SSH authentication. People sign in inside the program.
     Learn,
-    /// Open to the public keys that the cluster knows.
+    /// Needs a public key that is registered with the cluster.
     Me,
 }
 
-/// The entry of a user on this machine.
+/// A user's passwd entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Account {
-    /// The user's number.
+    /// The user id.
     pub uid: u32,
-    /// The number of their group.
+    /// The id of the user's primary group.
     pub gid: u32,
     is_ours: bool,
 }
@@ -40,31 +41,36 @@ impl User {
         }
     }
 
-    /// Returns the user that this process runs as. It goes by the number, since callers choose the environment.
+    /// Returns the gate user that this process runs as. Uses the uid, because the caller controls environment
+    /// variables.
     pub fn current() -> Result<Self> {
         let (uid, passwd) = (rustix::process::getuid().as_raw(), std::fs::read_to_string("/etc/passwd"));
         let passwd = passwd.map_err(|error| Error::io("/etc/passwd", error))?;
-        let is_it =
-            |user: &Self| passwd.lines().filter_map(|line| user.read(line)).any(|it| it.is_ours && it.uid == uid);
-        Self::ALL.into_iter().find(is_it).ok_or_else(|| Error::usage("sshd runs this for the users `learn` and `me`"))
+        let is_current = |user: &Self| {
+            passwd.lines().filter_map(|line| user.parse_passwd_line(line)).any(|it| it.is_ours && it.uid == uid)
+        };
+        Self::ALL
+            .into_iter()
+            .find(is_current)
+            .ok_or_else(|| Error::usage("sshd runs this for the users `learn` and `me`"))
     }
 
-    /// Reads a line of `/etc/passwd`, if it is this user's.
-    fn read(self, line: &str) -> Option<Account> {
+    /// Parses a line of `/etc/passwd`. Returns `None` if the line is for a different user.
+    fn parse_passwd_line(self, line: &str) -> Option<Account> {
         let fields: Vec<&str> = line.split(':').collect();
         let &[name, _, uid, gid, comment, ..] = fields.as_slice() else { return None };
         let account = Account { uid: uid.parse().ok()?, gid: gid.parse().ok()?, is_ours: comment == COMMENT };
         (name == self.name()).then_some(account)
     }
 
-    /// Looks the user up, also in a directory that this machine uses.
+    /// Looks up the user with `getent`, which also searches directory services.
     fn account(self) -> Result<Option<Account>> {
         let found = system::run(&system::find("getent", "libc-bin")?, ["passwd", self.name()]);
-        Ok(found.ok().and_then(|line| self.read(&line)))
+        Ok(found.ok().and_then(|line| self.parse_passwd_line(&line)))
     }
 
-    /// Refuses if the name belongs to somebody else.
-    pub fn require_free(self) -> Result<()> {
+    /// Fails if a user with this name exists and was not created by the gate.
+    pub fn require_name_available(self) -> Result<()> {
         if self.account()?.is_some_and(|account| !account.is_ours) {
             let name = self.name();
             return Err(Error::local_file(format!("this machine has a user `{name}` already; use another machine")));
@@ -72,20 +78,20 @@ impl User {
         Ok(())
     }
 
-    /// Creates the user without any valid password, or updates its shell.
+    /// Creates the user without a valid password. If the user exists, only updates its shell.
     pub fn create(self, shell: &Path) -> Result<Account> {
         let shell = shell.to_string_lossy();
         if self.account()?.is_some() {
             self.modify(["--shell", &shell])?;
         } else {
             let options = ["--system", "--user-group", "--no-create-home", "--home-dir", "/", "--password", "*"];
-            let own = ["--comment", COMMENT, "--shell", &shell, self.name()];
-            system::run(&system::find("useradd", "passwd")?, options.into_iter().chain(own))?;
+            let user_options = ["--comment", COMMENT, "--shell", &shell, self.name()];
+            system::run(&system::find("useradd", "passwd")?, options.into_iter().chain(user_options))?;
         }
         self.account()?.ok_or_else(|| Error::local_file(format!("the user `{}` was not created", self.name())))
     }
 
-    /// Gives the user an empty password. sshd asks nothing then.
+    /// Gives the user an empty password, so that sshd lets anyone in without a prompt.
     pub fn open_to_everybody(self) -> Result<()> {
         self.modify(["--password", ""])
     }
@@ -94,12 +100,12 @@ impl User {
         system::run(&system::find("usermod", "passwd")?, option.into_iter().chain([self.name()])).map(drop)
     }
 
-    /// Deletes the user if it is ours. Returns whether it was.
+    /// Deletes the user if the gate created it. Returns true if the user was deleted.
     pub fn delete(self) -> Result<bool> {
         if !self.account()?.is_some_and(|account| account.is_ours) {
             return Ok(false);
         }
-        // Open connections end a moment later.
+        // Use `--force` because connections may still be open. They close shortly afterwards.
         system::run(&system::find("userdel", "passwd")?, ["--force", self.name()]).map(|_| true)
     }
 }

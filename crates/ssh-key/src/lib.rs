@@ -1,6 +1,6 @@
-//! Public keys of OpenSSH, as `.pub` files hold them, and their fingerprints.
+//! Parses OpenSSH public keys in `.pub` format and computes their fingerprints. See `PublicKey`.
 //!
-//! Only the form of a key is checked. Signatures are verified by sshd.
+//! This crate only validates a key's format. sshd verifies signatures.
 
 use std::fmt;
 use std::str::FromStr;
@@ -8,7 +8,7 @@ use std::str::FromStr;
 use base64::Engine as _;
 use base64::engine::general_purpose::{STANDARD, STANDARD_NO_PAD};
 
-/// The types of keys, each with the number of fields that follow its name in a key.
+/// The supported key types, each with the number of fields that follow the type name in the encoded key.
 const TYPES: [(&str, usize); 7] = [
     (ED25519, 1),
     (RSA, 2),
@@ -21,36 +21,36 @@ const TYPES: [(&str, usize); 7] = [
 const ED25519: &str = "ssh-ed25519";
 const ED25519_BYTES: usize = 32;
 const RSA: &str = "ssh-rsa";
-/// The shortest modulus: 2,048 bits.
-const RSA_BYTES: usize = 256;
-/// The longest line. OpenSSH's largest key takes 2,800 bytes.
-const LINE_BYTES: usize = 4096;
+/// The minimum size of an RSA modulus: 2,048 bits.
+const MIN_RSA_BYTES: usize = 256;
+/// The maximum length of a key's line. OpenSSH's largest key takes 2,800 bytes.
+const MAX_LINE_BYTES: usize = 4096;
 
-/// A public key.
+/// An OpenSSH public key, parsed from a line of a `.pub` file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PublicKey {
     kind: &'static str,
     bytes: Vec<u8>,
-    /// The rest of its line, such as `ada@laptop`.
+    /// The comment after the key, such as `ada@laptop`.
     pub comment: String,
 }
 
-/// The reason why a text is not a usable public key. It never quotes the text, which may be a private key.
+/// An error from parsing a public key. It never quotes the input, which may be a private key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum KeyError {
-    /// A private key.
+    /// The input is a private key.
     #[error("this is a private key, which you must keep to yourself; use the file that ends in .pub")]
     Private,
-    /// More than one line.
+    /// The input has more than one line.
     #[error("this has several lines; add one key at a time")]
     SeveralLines,
-    /// Another text, a certificate, or an obsolete type.
+    /// The input is a certificate, an obsolete key type, or not a key at all.
     #[error("this is not an Ed25519, ECDSA or RSA public key; use the line in ~/.ssh/id_ed25519.pub")]
     UnknownType,
-    /// A known type without a whole key.
+    /// The key type is known, but the key data is incomplete or malformed.
     #[error("this key is incomplete or damaged; copy its whole line")]
     Damaged,
-    /// A short RSA key.
+    /// The input is an RSA key with fewer than 2,048 bits.
     #[error("this RSA key has fewer than 2048 bits; create another key with `ssh-keygen -t ed25519`")]
     Weak,
 }
@@ -83,21 +83,21 @@ impl FromStr for PublicKey {
         if line.contains('\n') {
             return Err(KeyError::SeveralLines);
         }
-        let encoded = words.next().filter(|_| line.len() <= LINE_BYTES).ok_or(KeyError::Damaged)?;
+        let encoded = words.next().filter(|_| line.len() <= MAX_LINE_BYTES).ok_or(KeyError::Damaged)?;
         let bytes = STANDARD.decode(encoded).map_err(|_| KeyError::Damaged)?;
         let fields = fields(&bytes).filter(|fields| fields.len() == count + 1 && fields[0] == kind.as_bytes());
         let fields = fields.ok_or(KeyError::Damaged)?;
         if kind == ED25519 && fields[1].len() != ED25519_BYTES {
             return Err(KeyError::Damaged);
         }
-        if kind == RSA && fields[2].iter().skip_while(|byte| **byte == 0).count() < RSA_BYTES {
+        if kind == RSA && fields[2].iter().skip_while(|byte| **byte == 0).count() < MIN_RSA_BYTES {
             return Err(KeyError::Weak);
         }
         Ok(Self { kind, bytes, comment: words.collect::<Vec<_>>().join(" ") })
     }
 }
 
-/// Splits a key into its fields, each of which follows its length.
+/// Splits an encoded key into its length-prefixed fields.
 fn fields(mut bytes: &[u8]) -> Option<Vec<&[u8]>> {
     let mut fields = Vec::new();
     while !bytes.is_empty() {
@@ -120,7 +120,7 @@ mod tests {
     const SHORT_RSA: &str = "ssh-rsa AAAAB3NzaC1yc2EAAAADAQABAAAAgQCl57dIYs6frBhS3RK3C33rXoBenQCYZ1X2ZmCtzwsAvhLFvqJTkZZz00pAU0JRYKrj65kG4lS+tZB/q9+zRyNOizE5SFyYCtHOjWnh33tNPuorzMAyZXQGR8NzRmTQri987GjnQtp9mo/iR2N5X3Q6HDmGsHzQ0M7XQAHi7mUcBw==";
 
     #[test]
-    fn fingerprints_are_those_of_ssh_keygen() {
+    fn fingerprints_match_ssh_keygen() {
         let key: PublicKey = format!("\u{feff}{ADA}  ada at home\r\n").parse().unwrap();
         assert_eq!(key.fingerprint(), "SHA256:CVZUnulUuroWMz1Dq0Tf/xAXJDKWNeKRsu+1dtHYDlE");
         assert_eq!((&*key.to_string(), &*key.comment), (ADA, "ada at home"));
@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn other_texts_are_refused_with_their_cause() {
+    fn rejects_invalid_keys_with_specific_errors() {
         for (text, error) in [
             ("-----BEGIN OPENSSH PRIVATE KEY-----\nb3Bl\n", KeyError::Private),
             ("", KeyError::UnknownType),
@@ -148,7 +148,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn any_bytes_after_the_type_are_a_key_or_an_error(rest in prop::collection::vec(0..40_u8, 0..60)) {
+        fn arbitrary_key_data_fails_or_round_trips(rest in prop::collection::vec(0..40_u8, 0..60)) {
             let bytes = [&[0, 0, 0, 11], ED25519.as_bytes(), &rest].concat();
             if let Ok(key) = format!("{ED25519} {}", STANDARD.encode(bytes)).parse::<PublicKey>() {
                 prop_assert_eq!(key.to_string().parse(), Ok(key));

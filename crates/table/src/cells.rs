@@ -1,31 +1,35 @@
-//! Cells as they are meant.
+//! Normalizes cell text and undoes changes that spreadsheets make to it.
 
 use unicode_normalization::UnicodeNormalization as _;
 
-/// The characters that a spreadsheet takes for the beginning of a formula.
-const FORMULA: [char; 4] = ['=', '+', '-', '@'];
+/// The characters that make a spreadsheet treat a cell as a formula.
+const FORMULA_PREFIXES: [char; 4] = ['=', '+', '-', '@'];
 
-/// A cell without what programs leave in it: spaces of every kind around it, characters without a width, and the formula `="007"` that
-/// keeps a spreadsheet from making a number of an id. Accents are one character with their letter.
+/// Cleans up a cell's text.
+///
+/// Trims whitespace and zero-width characters. Unwraps `="007"`, the formula that stops a spreadsheet from converting
+/// an id to a number. Composes accents with their letters (NFC).
 pub fn clean(cell: &str) -> String {
-    let is_nothing = |c: char| c.is_whitespace() || matches!(c, '\0' | '\u{feff}' | '\u{200b}'..='\u{200f}');
-    let cell = cell.trim_matches(is_nothing);
+    let is_blank = |c: char| c.is_whitespace() || matches!(c, '\0' | '\u{feff}' | '\u{200b}'..='\u{200f}');
+    let cell = cell.trim_matches(is_blank);
     let cell = cell.strip_prefix("=\"").and_then(|text| text.strip_suffix('"')).unwrap_or(cell);
     cell.nfc().map(|c| if matches!(c, '\u{a0}' | '\u{202f}') { ' ' } else { c }).collect()
 }
 
-/// A cell without the apostrophe that keeps a spreadsheet from taking its text for a formula.
-pub fn unguarded(cell: &str) -> &str {
-    cell.strip_prefix('\'').filter(|text| text.starts_with(FORMULA)).unwrap_or(cell)
+/// Removes the leading apostrophe that stops a spreadsheet from treating a cell as a formula.
+pub fn unescape_formula(cell: &str) -> &str {
+    cell.strip_prefix('\'').filter(|text| text.starts_with(FORMULA_PREFIXES)).unwrap_or(cell)
 }
 
-/// An id without the `.0` that programs add which took a column of ids for numbers. None if the cell has none.
-pub fn whole_id(cell: &str) -> Option<&str> {
+/// Strips the `.0` that programs append to an id when they treat it as a number. Returns `None` unless the cell is
+/// digits followed by `.0`.
+pub fn strip_float_suffix(cell: &str) -> Option<&str> {
     cell.strip_suffix(".0").filter(|id| !id.is_empty() && id.bytes().all(|byte| byte.is_ascii_digit()))
 }
 
-/// Returns whether a spreadsheet shortened an id: of `1.23457E+11` the last digits are lost.
-pub fn is_shortened(cell: &str) -> bool {
+/// Returns true if a spreadsheet converted an id to scientific notation such as `1.23457E+11`, which loses the last
+/// digits.
+pub fn is_truncated_id(cell: &str) -> bool {
     let number = cell.split_once("E+").filter(|(_, exponent)| exponent.len() > 1);
     number.is_some_and(|(digits, exponent)| {
         exponent.bytes().all(|byte| byte.is_ascii_digit())
@@ -33,12 +37,13 @@ pub fn is_shortened(cell: &str) -> bool {
     })
 }
 
-/// A name with the marks of ASCII for those that are as wide as a Chinese or Japanese letter.
-pub fn narrow(name: &str) -> String {
+/// Replaces the full-width characters used in Chinese and Japanese text with their ASCII equivalents (NFKC).
+pub fn normalize_width(name: &str) -> String {
     name.nfkc().collect()
 }
 
-/// A word of a form, such as the name of a column, however it is spelled: `SIS Login ID`, `sis_login_id` and `Sis-Login-Id.` are one.
+/// Normalizes a label, such as a column name, for comparison. `SIS Login ID`, `sis_login_id` and `Sis-Login-Id.` all
+/// become `sis login id`.
 pub fn fold(text: &str) -> String {
     let mut folded = String::with_capacity(text.len());
     for c in text.nfkc().flat_map(char::to_lowercase) {
@@ -57,18 +62,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn cells_and_names_are_what_was_meant() {
-        for (cell, meant) in
+    fn normalizes_cells_and_column_names() {
+        for (cell, expected) in
             [(" Zoë\u{a0}", "Zoë"), ("Zoe\u{308}", "Zoë"), ("=\"007\"", "007"), ("x\0\0", "x"), ("=1", "=1")]
         {
-            assert_eq!(clean(cell), meant, "{cell:?}");
+            assert_eq!(clean(cell), expected, "{cell:?}");
         }
         for name in ["SIS Login ID", "sis_login_id", " Sis-Login-Id.", "ＳＩＳ　login id"] {
             assert_eq!(fold(name), "sis login id", "{name:?}");
         }
-        assert_eq!((unguarded("'=x"), unguarded("'x")), ("=x", "'x"));
-        assert_eq!((whole_id("1001.0"), whole_id("1001"), whole_id("v1.0")), (Some("1001"), None, None));
-        assert!(is_shortened("1.23457E+11") && !is_shortened("1E5") && !is_shortened("E+11x"));
-        assert_eq!(narrow("Essay（731）"), "Essay(731)");
+        assert_eq!((unescape_formula("'=x"), unescape_formula("'x")), ("=x", "'x"));
+        assert_eq!(
+            (strip_float_suffix("1001.0"), strip_float_suffix("1001"), strip_float_suffix("v1.0")),
+            (Some("1001"), None, None)
+        );
+        assert!(is_truncated_id("1.23457E+11") && !is_truncated_id("1E5") && !is_truncated_id("E+11x"));
+        assert_eq!(normalize_width("Essay（731）"), "Essay(731)");
     }
 }

@@ -1,21 +1,23 @@
-//! The dialect of a CSV file: its separator, and the other habits of spreadsheets and people.
+//! Detects a CSV file's delimiter and handles the quirks of spreadsheet exports and handwritten files.
 
 use std::collections::BTreeMap;
 
-use crate::Problem;
+use crate::CsvError;
 use crate::split::{line_at, split};
 
-/// Separators. Where two fit alike, the first counts: text has more commas in it than anything else.
+/// The candidate delimiters. On a tie, the first wins. The comma is last because it is the most common in ordinary
+/// text.
 pub(crate) const DELIMITERS: [u8; 4] = [b'\t', b';', b'|', b','];
-/// Rows that are looked at.
-const ROWS: usize = 500;
+/// The number of rows that are sampled to detect the delimiter.
+const SAMPLE_ROWS: usize = 500;
 
-/// The separator that makes the most rows equally long.
-pub(crate) fn delimiter(text: &str) -> u8 {
+/// Returns the delimiter that gives the most rows the same number of cells.
+pub(crate) fn detect_delimiter(text: &str) -> u8 {
     let mut best = (0, b',');
     for delimiter in DELIMITERS {
         let mut widths: BTreeMap<usize, usize> = BTreeMap::new();
-        for line in split(text, delimiter).flatten().filter(|line| line.cells.len() > 1 && !line.is_empty()).take(ROWS)
+        for line in
+            split(text, delimiter).flatten().filter(|line| line.cells.len() > 1 && !line.is_empty()).take(SAMPLE_ROWS)
         {
             *widths.entry(line.cells.len()).or_default() += 1;
         }
@@ -27,43 +29,44 @@ pub(crate) fn delimiter(text: &str) -> u8 {
     best.1
 }
 
-/// The separator that a first line such as `sep=;` tells Excel. Nothing is left of the line but its end.
+/// Returns the delimiter declared by an Excel-style first line such as `sep=;`. Blanks that line in `text`, keeping its
+/// line break.
 pub(crate) fn take_separator_line(text: &mut String) -> Option<u8> {
     let end = text.find(['\r', '\n'])?;
-    let (name, told) = text[..end].trim_matches('"').split_at_checked(4)?;
-    let told = told.bytes().next().filter(|told| *told == b'\t' || told.is_ascii_punctuation())?;
+    let (name, declared) = text[..end].trim_matches('"').split_at_checked(4)?;
+    let declared = declared.bytes().next().filter(|declared| *declared == b'\t' || declared.is_ascii_punctuation())?;
     if !name.eq_ignore_ascii_case("sep=") {
         return None;
     }
     text.replace_range(..end, "");
-    Some(told)
+    Some(declared)
 }
 
-/// The text without spaces before quoted cells, which are quoted only without them. Refused where a quoted cell has no end: it would
-/// swallow the rows below it.
-pub(crate) fn tidy(text: &str, delimiter: u8) -> Result<String, Problem> {
+/// Removes spaces before quoted cells, because the parser only recognizes a quote at the start of a cell. Fails on an
+/// unclosed quote, which would swallow the rows below it.
+pub(crate) fn trim_before_quotes(text: &str, delimiter: u8) -> Result<String, CsvError> {
     let bytes = text.as_bytes();
-    let (mut tidy, mut copied, mut at) = (String::with_capacity(text.len()), 0, 0);
+    let (mut trimmed, mut copied, mut at) = (String::with_capacity(text.len()), 0, 0);
     while at < bytes.len() {
         let begin = at;
         while bytes.get(at) == Some(&b' ') && delimiter != b' ' {
             at += 1;
         }
         if bytes.get(at) == Some(&b'"') {
-            tidy.push_str(&text[copied..begin]);
+            trimmed.push_str(&text[copied..begin]);
             copied = at;
-            at = end_of_quoted(bytes, at).ok_or_else(|| Problem::OpenQuote { line: line_at(bytes, at) })?;
+            at = end_of_quoted(bytes, at).ok_or_else(|| CsvError::OpenQuote { line: line_at(bytes, at) })?;
         }
         while bytes.get(at).is_some_and(|byte| *byte != delimiter && !matches!(byte, b'\r' | b'\n')) {
             at += 1;
         }
         at += 1;
     }
-    tidy.push_str(&text[copied..]);
-    Ok(tidy)
+    trimmed.push_str(&text[copied..]);
+    Ok(trimmed)
 }
 
-/// The place behind the mark that closes the quoted text beginning at `at`; two marks are one in the text.
+/// Returns the offset just past the quote that closes the one at `at`. A doubled quote is an escaped quote.
 fn end_of_quoted(bytes: &[u8], mut at: usize) -> Option<usize> {
     loop {
         at += 1;

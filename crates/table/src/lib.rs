@@ -1,10 +1,10 @@
-//! CSV files, however they were saved.
+//! Reads and writes CSV files. Reading supports the encodings, delimiters and number formats that spreadsheets produce.
 //!
-//! [`Csv::open`] finds out a file's encoding and what separates its cells. [`Numbers`] tells decimal marks from those between
-//! thousands. Both refuse to guess where a file could mean two things, and name the line.
+//! Start with [`Csv::open`], which detects a file's encoding and delimiter. [`NumberFormat`] distinguishes decimal
+//! separators from thousands separators. Ambiguous input is reported instead of being silently guessed.
 //!
-//! [`split`] makes lines of text by a separator that is known. It depends on nothing else, so that replicated state may use it: what
-//! it makes of a text never changes.
+//! [`split`] splits text into rows with a known delimiter. It uses no detection and its output for a given input never
+//! changes, so the replicated state machine can use it.
 
 mod cells;
 mod dialect;
@@ -14,24 +14,24 @@ mod split;
 mod text;
 mod write;
 
-pub use cells::{clean, fold, is_shortened, narrow, unguarded, whole_id};
-pub use lectern_encoding::Doubt;
+pub use cells::{clean, fold, is_truncated_id, normalize_width, strip_float_suffix, unescape_formula};
+pub use lectern_encoding::EncodingWarning;
 use lectern_encoding::decode_names;
-pub use numbers::{Number, Numbers, Unreadable};
+pub use numbers::{Number, NumberError, NumberFormat};
 pub use size::check_size;
 pub use split::{Line, Lines, Split, line_at, split};
-pub use write::{one_row_a_line, to_csv};
+pub use write::{to_csv, to_csv_preserving_lines};
 
-/// Why a file cannot be read as a table, as the rest of a sentence that begins with its name.
+/// The reason why a file can't be read as a table. The message is phrased to follow the file name.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Problem {
-    /// Another kind of file.
+pub enum CsvError {
+    /// The file has a binary format, such as an Excel workbook. Holds a description of the format.
     #[error("is {0}; open it in a spreadsheet and save it as \"CSV UTF-8\"")]
     NotText(&'static str),
-    /// A cell that goes on to the end of the file.
+    /// A quoted cell is never closed.
     #[error("has a quotation mark on line {line} that is never closed; remove it or close it")]
     OpenQuote {
-        /// The line on which it opens.
+        /// The line of the opening quote.
         line: u64,
     },
     /// No cell has any text.
@@ -45,54 +45,55 @@ pub enum Problem {
     TooManyCells,
 }
 
-/// The text of a file, and how it was saved.
+/// A decoded CSV file and its delimiter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Csv {
     text: String,
     delimiter: u8,
-    doubt: Option<Doubt>,
+    encoding_warning: Option<EncodingWarning>,
 }
 
 impl Csv {
-    /// Reads a file: UTF-8, UTF-16 or an older encoding; cells separated by commas, semicolons, tabs or bars.
-    pub fn open(bytes: &[u8]) -> Result<Self, Problem> {
-        if let Some(kind) = text::other_kind(bytes) {
-            return Err(Problem::NotText(kind));
+    /// Decodes a CSV file. Accepts UTF-8, UTF-16 and legacy encodings. Cells can be separated by commas, semicolons,
+    /// tabs or pipes.
+    pub fn open(bytes: &[u8]) -> Result<Self, CsvError> {
+        if let Some(kind) = text::detect_binary_format(bytes) {
+            return Err(CsvError::NotText(kind));
         }
         check_size([bytes])?;
         let decoded = decode_names(bytes);
-        let (doubt, mut text) = (decoded.doubt(), decoded.text.into_owned());
+        let (encoding_warning, mut text) = (decoded.warning(), decoded.text.into_owned());
         text::remove_fence(&mut text);
-        let told = dialect::take_separator_line(&mut text);
-        let delimiter = told.unwrap_or_else(|| dialect::delimiter(&text));
-        let text = dialect::tidy(&text, delimiter)?;
-        Ok(Self { text, delimiter, doubt })
+        let declared = dialect::take_separator_line(&mut text);
+        let delimiter = declared.unwrap_or_else(|| dialect::detect_delimiter(&text));
+        let text = dialect::trim_before_quotes(&text, delimiter)?;
+        Ok(Self { text, delimiter, encoding_warning })
     }
 
-    /// Returns what separates its cells.
+    /// Returns the byte that separates cells.
     pub fn delimiter(&self) -> u8 {
         self.delimiter
     }
 
-    /// Why letters may be wrong.
-    pub fn doubt(&self) -> Option<&Doubt> {
-        self.doubt.as_ref()
+    /// Returns a warning if some characters may have been decoded incorrectly.
+    pub fn encoding_warning(&self) -> Option<&EncodingWarning> {
+        self.encoding_warning.as_ref()
     }
 
-    /// Its lines, as they are.
+    /// Returns the non-empty rows, without cleaning their cells.
     pub fn lines(&self) -> Lines {
         split(&self.text, self.delimiter).flatten().filter(|line| !line.is_empty()).collect()
     }
 
-    /// Its lines with every cell [cleaned](clean). There is at least one.
-    pub fn clean_lines(&self) -> Result<Lines, Problem> {
+    /// Returns the non-empty rows with every cell [cleaned](clean). Fails if there are no such rows.
+    pub fn clean_lines(&self) -> Result<Lines, CsvError> {
         let mut lines = self.lines();
         size::check_area(&lines)?;
         for cell in lines.iter_mut().flat_map(|line| &mut line.cells) {
             *cell = clean(cell);
         }
         lines.retain(|line| !line.is_empty());
-        if lines.is_empty() { Err(Problem::Empty) } else { Ok(lines) }
+        if lines.is_empty() { Err(CsvError::Empty) } else { Ok(lines) }
     }
 }
 
@@ -109,28 +110,28 @@ mod tests {
         lines.into_iter().map(|line| (line.line, line.cells)).collect()
     }
 
-    fn written(delimiter: char) -> String {
+    fn sample_csv(delimiter: char) -> String {
         let cell = |cell: &&str| format!("\"{cell}\"");
         let row = |row: &[&str; 3]| row.iter().map(cell).collect::<Vec<_>>().join(&delimiter.to_string());
         ROWS.iter().map(row).collect::<Vec<_>>().join("\r\n")
     }
 
-    fn wide(text: &str, of: fn(u16) -> [u8; 2]) -> Vec<u8> {
-        text.encode_utf16().flat_map(of).collect()
+    fn utf16(text: &str, to_bytes: fn(u16) -> [u8; 2]) -> Vec<u8> {
+        text.encode_utf16().flat_map(to_bytes).collect()
     }
 
     #[test]
-    fn a_table_is_the_same_in_every_encoding_and_with_every_separator() {
+    fn detects_encoding_and_delimiter() {
         for delimiter in [',', ';', '\t', '|'] {
-            let text = written(delimiter);
-            let marked = format!("\u{feff}{text}");
+            let text = sample_csv(delimiter);
+            let with_bom = format!("\u{feff}{text}");
             let files = [
                 text.clone().into_bytes(),
-                marked.clone().into_bytes(),
-                wide(&marked, u16::to_le_bytes),
-                wide(&marked, u16::to_be_bytes),
-                wide(&text, u16::to_le_bytes),
-                wide(&text, u16::to_be_bytes),
+                with_bom.clone().into_bytes(),
+                utf16(&with_bom, u16::to_le_bytes),
+                utf16(&with_bom, u16::to_be_bytes),
+                utf16(&text, u16::to_le_bytes),
+                utf16(&text, u16::to_be_bytes),
                 text.replace('ë', "\0").bytes().map(|byte| if byte == 0 { 0xeb } else { byte }).collect(),
             ];
             for (at, file) in files.iter().enumerate() {
@@ -138,14 +139,18 @@ mod tests {
                 assert_eq!(read(file), expected, "{delimiter:?}, file {at}");
             }
         }
-        assert_eq!(Csv::open(b"name\n\nZo\xeb\n").unwrap().doubt().map(|doubt| doubt.line), Some(3));
-        assert_eq!(Csv::open("name\nZoë\n".as_bytes()).unwrap().doubt(), None);
-        let twice = Csv::open("name\nZoÃ«\n".as_bytes()).unwrap();
-        assert_eq!((&*twice.lines()[1].cells[0], twice.doubt().map(|doubt| doubt.line)), ("Zoë", Some(2)));
+        assert_eq!(Csv::open(b"name\n\nZo\xeb\n").unwrap().encoding_warning().map(|doubt| doubt.line), Some(3));
+        assert_eq!(Csv::open("name\nZoë\n".as_bytes()).unwrap().encoding_warning(), None);
+        let double_encoded = Csv::open("name\nZoÃ«\n".as_bytes()).unwrap();
+        assert_eq!(
+            (&*double_encoded.lines()[1].cells[0], double_encoded.encoding_warning().map(|doubt| doubt.line)),
+            ("Zoë", Some(2))
+        );
     }
 
+    /// `sep=` lines, code fences and blank lines are skipped, but still count towards line numbers.
     #[test]
-    fn what_programs_put_around_a_table_is_no_part_of_it_and_counts_as_lines() {
+    fn skips_non_table_lines() {
         for (text, line) in [
             ("sep=;\nstudent;hw1\nada;1,5", 2),
             ("\"sep=;\"\r\nstudent;hw1\r\nada;1,5", 2),
@@ -161,7 +166,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_table_is_refused_with_its_place() {
+    fn rejects_malformed_binary_and_empty_files() {
         let refused = |bytes: &[u8]| Csv::open(bytes).and_then(|csv| csv.clean_lines()).unwrap_err().to_string();
         assert!(refused(b"a,b\n1,\"2\n3,4\n").contains("quotation mark on line 2"));
         assert!(refused(b"PK\x03\x04....xl/workbook.xml").contains("Excel workbook"));
@@ -172,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn commas_in_titles_and_numbers_separate_nothing_where_semicolons_do() {
+    fn delimiter_detection_ignores_punctuation_in_cells() {
         assert_eq!(read(b"Student;Essay, part 1\nada;8,5\nbob;7,25\n")[1].1, ["ada", "8,5"]);
         assert_eq!(read(b"Class list; spring\nid,name\n1,Ada\n2,Bob\n")[1].1, ["id", "name"]);
         assert_eq!(read(b"student\nada\nbob\n")[2].1, ["bob"]);
@@ -180,14 +185,14 @@ mod tests {
 
     proptest! {
         #[test]
-        fn no_bytes_make_it_panic(bytes in proptest::collection::vec(any::<u8>(), 0..300)) {
+        fn arbitrary_bytes_do_not_panic(bytes in proptest::collection::vec(any::<u8>(), 0..300)) {
             if let Ok(csv) = Csv::open(&bytes) {
                 let _ = csv.clean_lines();
             }
         }
 
         #[test]
-        fn what_is_written_comes_back(
+        fn written_csv_round_trips(
             rows in proptest::collection::vec(proptest::collection::vec("[a-zé,;\"' =0-9]{0,8}", 3), 1..6),
         ) {
             let header = ["one", "two", "three"].map(str::to_owned).to_vec();

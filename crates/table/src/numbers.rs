@@ -1,23 +1,23 @@
-//! Numbers as the spreadsheets of every country write them.
+//! Parses numbers with the decimal and thousands separators of different countries.
 //!
-//! `8,5` can only be one number, and `1,234` two. What a mark means is told by the other numbers of the file; where none does, a number
-//! with two meanings is refused.
+//! `8,5` is unambiguous, but `1,234` could be 1.234 or 1234. The other numbers in the file determine what a separator
+//! means. If they don't, an ambiguous number is rejected.
 
 use std::fmt;
 
 use unicode_normalization::UnicodeNormalization as _;
 
-/// Decimals that are kept.
+/// The number of decimal places to keep.
 const DECIMALS: i64 = 4;
-/// Digits before the decimal mark, at most.
-const WHOLE: i64 = 12;
+/// The maximum number of digits before the decimal separator.
+const MAX_INTEGER_DIGITS: i64 = 12;
 
-/// A number that is not negative, in ten-thousandths.
+/// A non-negative number with four decimal places.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Number {
-    /// Rounded half up.
+    /// The value in ten-thousandths, rounded half up.
     pub value: i64,
-    /// Whether it had more decimals.
+    /// True if rounding changed the value.
     pub rounded: bool,
 }
 
@@ -29,44 +29,45 @@ impl fmt::Display for Number {
     }
 }
 
-/// Why a cell is no number, as the rest of a sentence that begins with the cell.
+/// The reason why a cell can't be read as a number. The message is phrased to follow the cell's text.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Unreadable {
-    /// Its mark may be a decimal one or stand between thousands.
+pub enum NumberError {
+    /// The separator could be either a decimal or a thousands separator.
     #[error("can be {decimal} or {thousands}; write one of these")]
     Ambiguous {
-        /// With a decimal mark, and a decimal more than is needed: it can be read in one way alone.
+        /// The value if it is a decimal separator. Written with four decimal places, which is unambiguous.
         decimal: String,
-        /// With a mark between thousands.
+        /// The value if it is a thousands separator.
         thousands: String,
     },
-    /// A spreadsheet would calculate it.
+    /// The cell is a spreadsheet formula.
     #[error("is a formula; save the file with its values")]
     Formula,
-    /// A share of something.
+    /// The cell is a percentage.
     #[error("is a percentage; points are needed")]
     Percentage,
-    /// Less than nothing.
+    /// The number is negative.
     #[error("is less than 0")]
     Negative,
-    /// Anything else.
+    /// The cell is any other text.
     #[error("is not a number")]
     Text,
 }
 
-/// Which mark stands before the decimals of a file.
+/// The number format of a file: which character is the decimal separator.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Numbers {
+pub struct NumberFormat {
     decimal: Option<char>,
-    /// The cells are separated by commas: a spreadsheet whose numbers have commas separates them otherwise.
-    between_commas: bool,
+    /// True if the file is comma-delimited and shows no decimal commas. This suggests decimal points, since
+    /// spreadsheets that use decimal commas choose another delimiter.
+    comma_delimited: bool,
 }
 
-impl Numbers {
-    /// Looks for numbers that can be read in one way alone.
-    pub fn of<'a>(cells: impl IntoIterator<Item = &'a str>, delimiter: u8) -> Self {
+impl NumberFormat {
+    /// Infers the format from the unambiguous numbers among `cells`.
+    pub fn detect<'a>(cells: impl IntoIterator<Item = &'a str>, delimiter: u8) -> Self {
         let (mut points, mut commas) = (false, false);
-        for digits in cells.into_iter().filter_map(Digits::of) {
+        for digits in cells.into_iter().filter_map(Digits::parse) {
             match (digits.read('.'), digits.read(',')) {
                 (Some(_), None) => points = true,
                 (None, Some(_)) => commas = true,
@@ -78,28 +79,29 @@ impl Numbers {
             (false, true) => Some(','),
             _ => None,
         };
-        Self { decimal, between_commas: delimiter == b',' && !commas }
+        Self { decimal, comma_delimited: delimiter == b',' && !commas }
     }
 
-    /// The number in a cell. `most` is the largest that makes sense: a reading above it is none.
-    pub fn read(&self, cell: &str, most: Option<i64>) -> Result<Number, Unreadable> {
+    /// Parses the number in a cell. `max` is the largest plausible value, in ten-thousandths. It is only used to
+    /// resolve an ambiguous number.
+    pub fn read(&self, cell: &str, max: Option<i64>) -> Result<Number, NumberError> {
         let cell = cell.trim();
-        let Some(digits) = Digits::of(cell) else {
+        let Some(digits) = Digits::parse(cell) else {
             return Err(match cell {
-                _ if cell.starts_with(['=', '@']) => Unreadable::Formula,
-                _ if cell.strip_suffix('%').is_some_and(|number| Digits::of(number).is_some()) => {
-                    Unreadable::Percentage
+                _ if cell.starts_with(['=', '@']) => NumberError::Formula,
+                _ if cell.strip_suffix('%').is_some_and(|number| Digits::parse(number).is_some()) => {
+                    NumberError::Percentage
                 }
-                _ if cell.strip_prefix(['-', '−']).is_some_and(|number| Digits::of(number).is_some()) => {
-                    Unreadable::Negative
+                _ if cell.strip_prefix(['-', '−']).is_some_and(|number| Digits::parse(number).is_some()) => {
+                    NumberError::Negative
                 }
-                _ => Unreadable::Text,
+                _ => NumberError::Text,
             });
         };
         let (by_point, by_comma) = (digits.read('.'), digits.read(','));
         let (point, comma) = match (by_point, by_comma) {
             (Some(number), None) | (None, Some(number)) => return Ok(number),
-            (None, None) => return Err(Unreadable::Text),
+            (None, None) => return Err(NumberError::Text),
             (Some(point), Some(comma)) if point.value == comma.value => return Ok(point),
             (Some(point), Some(comma)) => (point, comma),
         };
@@ -107,9 +109,9 @@ impl Numbers {
         match self.decimal {
             Some('.') => Ok(point),
             Some(_) => Ok(comma),
-            None if most.is_some_and(|most| thousands.value > most) => Ok(decimal),
-            None if self.between_commas && decimal == point => Ok(point),
-            None => Err(Unreadable::Ambiguous {
+            None if max.is_some_and(|max| thousands.value > max) => Ok(decimal),
+            None if self.comma_delimited && decimal == point => Ok(point),
+            None => Err(NumberError::Ambiguous {
                 decimal: format!("{}.{:04}", decimal.value / 10_000, decimal.value % 10_000),
                 thousands: thousands.to_string(),
             }),
@@ -117,51 +119,51 @@ impl Numbers {
     }
 }
 
-/// The digits of a number, and the marks between them.
+/// A number split into its digits, separators and exponent.
 struct Digits {
     values: Vec<u8>,
-    /// Each with the digits before it.
-    marks: Vec<(char, usize)>,
+    /// Each separator, with the number of digits before it.
+    separators: Vec<(char, usize)>,
     exponent: Option<i64>,
 }
 
 impl Digits {
-    fn of(cell: &str) -> Option<Self> {
+    fn parse(cell: &str) -> Option<Self> {
         let text: String = cell.trim().nfkc().collect();
         let text = text.strip_prefix('+').unwrap_or(&text);
         let (number, exponent) = match text.split_once(['e', 'E']) {
             Some((number, exponent)) => (number, Some(exponent.parse().ok().filter(|it: &i64| it.abs() < 100)?)),
             None => (text, None),
         };
-        let (mut digits, mut marks) = (Vec::new(), Vec::new());
+        let (mut digits, mut separators) = (Vec::new(), Vec::new());
         for c in number.chars() {
             match c {
                 '0'..='9' => digits.push(u8::try_from(c).ok()? - b'0'),
-                '.' | ',' | ' ' | '\'' | '’' => marks.push((c, digits.len())),
+                '.' | ',' | ' ' | '\'' | '’' => separators.push((c, digits.len())),
                 _ => return None,
             }
         }
-        (!digits.is_empty()).then_some(Self { values: digits, marks, exponent })
+        (!digits.is_empty()).then_some(Self { values: digits, separators, exponent })
     }
 
-    /// The number, if this is the mark before its decimals.
+    /// Reads the number with `decimal` as the decimal separator. Returns `None` if that reading is invalid.
     fn read(&self, decimal: char) -> Option<Number> {
-        let (whole, others) = match self.marks.split_last() {
-            Some(((mark, place), others)) if *mark == decimal => (*place, others),
-            _ => (self.values.len(), &self.marks[..]),
+        let (whole, others) = match self.separators.split_last() {
+            Some(((separator, position), others)) if *separator == decimal => (*position, others),
+            _ => (self.values.len(), &self.separators[..]),
         };
         let Some((thousands, first)) = others.first() else { return self.value(whole) };
-        let ends = others.iter().skip(1).map(|(_, place)| *place).chain([whole]);
+        let ends = others.iter().skip(1).map(|(_, position)| *position).chain([whole]);
         let are_thousands = *thousands != decimal
             && self.exponent.is_none()
             && (1..=3).contains(first)
             && self.values[0] != 0
-            && others.iter().all(|(mark, _)| mark == thousands)
-            && others.iter().map(|(_, place)| *place).zip(ends).all(|(begin, end)| end == begin + 3);
+            && others.iter().all(|(separator, _)| separator == thousands)
+            && others.iter().map(|(_, position)| *position).zip(ends).all(|(begin, end)| end == begin + 3);
         if are_thousands { self.value(whole) } else { None }
     }
 
-    /// The number with so many digits before its decimals.
+    /// Returns the value, given that the first `whole` digits come before the decimal separator.
     fn value(&self, whole: usize) -> Option<Number> {
         let zeros = self.values.iter().take_while(|digit| **digit == 0).count();
         let digits = &self.values[zeros..];
@@ -169,15 +171,15 @@ impl Digits {
         if digits.is_empty() {
             return Some(Number { value: 0, rounded: false });
         }
-        if whole > WHOLE {
+        if whole > MAX_INTEGER_DIGITS {
             return None;
         }
-        let kept = whole + DECIMALS;
+        let significant_digits = whole + DECIMALS;
         let digit = |at: i64| usize::try_from(at).ok().and_then(|at| digits.get(at)).copied().unwrap_or(0);
-        let value = (0..kept).fold(0, |value, at| value * 10 + i64::from(digit(at)));
-        let rest = usize::try_from(kept).unwrap_or(0).min(digits.len());
+        let value = (0..significant_digits).fold(0, |value, at| value * 10 + i64::from(digit(at)));
+        let rest = usize::try_from(significant_digits).unwrap_or(0).min(digits.len());
         let rounded = digits[rest..].iter().any(|digit| *digit != 0);
-        Some(Number { value: value + i64::from(digit(kept) >= 5), rounded })
+        Some(Number { value: value + i64::from(digit(significant_digits) >= 5), rounded })
     }
 }
 
@@ -188,14 +190,14 @@ mod tests {
     use super::*;
 
     fn read(cells: &[&str], delimiter: u8) -> Vec<String> {
-        let numbers = Numbers::of(cells.iter().copied(), delimiter);
-        let told =
+        let numbers = NumberFormat::detect(cells.iter().copied(), delimiter);
+        let describe =
             |cell: &&str| numbers.read(cell, None).map_or_else(|why| why.to_string(), |number| number.to_string());
-        cells.iter().map(told).collect()
+        cells.iter().map(describe).collect()
     }
 
     #[test]
-    fn the_other_numbers_of_a_file_tell_what_a_mark_means() {
+    fn infers_decimal_separator_from_other_cells() {
         assert_eq!(read(&["1,234.50", "1,234", "1.234", "7"], b','), ["1234.5", "1234", "1.234", "7"]);
         assert_eq!(read(&["1.234,50", "1,234", "1.234", "7"], b';'), ["1234.5", "1.234", "1234", "7"]);
         assert_eq!(read(&["1 234,5", "1.234", "0,125"], b';'), ["1234.5", "1234", "0.125"]);
@@ -203,18 +205,18 @@ mod tests {
     }
 
     #[test]
-    fn what_can_be_two_numbers_is_refused_unless_one_is_out_of_the_question() {
+    fn rejects_ambiguous_numbers_without_context() {
         assert_eq!(read(&["1,234"], b';'), ["can be 1.2340 or 1234; write one of these"]);
         assert_eq!(read(&["1,234"], b','), ["can be 1.2340 or 1234; write one of these"]);
         assert_eq!(read(&["1.234"], b';'), ["can be 1.2340 or 1234; write one of these"]);
         assert_eq!(read(&["8.333"], b','), ["8.333"], "as programs write it");
         assert_eq!(read(&["8.5", "8,5", "1.234"], b';')[2], "can be 1.2340 or 1234; write one of these");
-        let numbers = Numbers::default();
+        let numbers = NumberFormat::default();
         assert_eq!(numbers.read("1,234", Some(200_000)).map(|it| it.to_string()), Ok("1.234".into()));
     }
 
     #[test]
-    fn numbers_are_rounded_shifted_and_wide_and_nothing_else_is_one() {
+    fn parses_number_notations_and_rejects_other_text() {
         for (cell, number) in [
             ("8.333333333333334", "8.3333"),
             ("6.66666", "6.6667"),
@@ -240,7 +242,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn every_number_is_read_as_each_country_writes_it(value in 0i64..100_000_000_000) {
+        fn parses_common_locale_formats(value in 0i64..100_000_000_000) {
             let (whole, decimals) = (value / 10_000, value % 10_000);
             let digits = whole.to_string();
             let grouped = |mark: &str| {
@@ -250,13 +252,13 @@ mod tests {
             };
             for (thousands, decimal) in [(",", "."), (".", ","), (" ", ","), ("'", "."), ("", "."), ("", ",")] {
                 let cell = format!("{}{decimal}{decimals:04}", grouped(thousands));
-                prop_assert_eq!(Numbers::default().read(&cell, None).map(|it| it.value), Ok(value), "{}", cell);
+                prop_assert_eq!(NumberFormat::default().read(&cell, None).map(|it| it.value), Ok(value), "{}", cell);
             }
         }
 
         #[test]
-        fn no_text_makes_it_panic(text in "[0-9.,' eE+%=-]{0,40}") {
-            let _ = Numbers::of([&*text], b';').read(&text, Some(5));
+        fn arbitrary_text_does_not_panic(text in "[0-9.,' eE+%=-]{0,40}") {
+            let _ = NumberFormat::detect([&*text], b';').read(&text, Some(5));
         }
     }
 }

@@ -1,43 +1,43 @@
-//! Lines of cells out of text.
+//! Splits CSV text into rows and tracks their line numbers.
 
 use csv::{ReaderBuilder, StringRecordsIntoIter};
 
-/// One row, of as many cells as it has.
+/// One CSV row, with any number of cells.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Line {
-    /// The line it begins on, as an editor counts them, the first being 1.
+    /// The line on which the row starts, counted from 1 as in a text editor.
     pub line: u64,
-    /// Its cells.
+    /// The row's cells, from left to right.
     pub cells: Vec<String>,
 }
 
 impl Line {
-    /// Returns whether no cell has any text.
+    /// Returns true if every cell is blank.
     pub fn is_empty(&self) -> bool {
         self.cells.iter().all(|cell| cell.trim().is_empty())
     }
 
-    /// The text of a cell; empty where the row ends before it.
+    /// Returns the text of the cell at index `at`, or an empty string if the row is too short.
     pub fn cell(&self, at: usize) -> &str {
         self.cells.get(at).map_or("", String::as_str)
     }
 }
 
-/// Rows in the order of their file.
+/// Rows in file order.
 pub type Lines = Vec<Line>;
 
-/// The rows of a text, one after the other.
+/// An iterator over the rows of CSV text.
 pub struct Split<'a> {
     records: StringRecordsIntoIter<&'a [u8]>,
-    places: Places<'a>,
+    line_counter: LineCounter<'a>,
 }
 
-/// Splits a text into rows whose cells this byte separates.
+/// Splits CSV text into rows, using `delimiter` to separate cells.
 pub fn split(text: &str, delimiter: u8) -> Split<'_> {
     let mut reader = ReaderBuilder::new();
     reader.has_headers(false).flexible(true).delimiter(delimiter);
     let records = reader.from_reader(text.as_bytes()).into_records();
-    Split { records, places: Places { text: text.as_bytes(), at: 0, line: 1 } }
+    Split { records, line_counter: LineCounter { text: text.as_bytes(), at: 0, line: 1 } }
 }
 
 impl Iterator for Split<'_> {
@@ -49,21 +49,21 @@ impl Iterator for Split<'_> {
             Err(problem) => return Some(Err(problem)),
         };
         let start = record.position().map_or(0, csv::Position::byte);
-        let line = self.places.line_of(usize::try_from(start).unwrap_or(usize::MAX));
+        let line = self.line_counter.line_of(usize::try_from(start).unwrap_or(usize::MAX));
         Some(Ok(Line { line, cells: record.iter().map(str::to_owned).collect() }))
     }
 }
 
-/// Counts lines as an editor does, up to offsets that only grow.
-struct Places<'a> {
+/// Converts byte offsets to line numbers, counted as in a text editor. Offsets must not decrease between calls.
+struct LineCounter<'a> {
     text: &'a [u8],
     at: usize,
     line: u64,
 }
 
-impl Places<'_> {
-    /// The line of the first byte at or after `offset` that does not end a line: the reader's offsets come before the
-    /// empty lines it skips.
+impl LineCounter<'_> {
+    /// Returns the line number of the first byte at or after `offset` that is not a line break. Line breaks are skipped
+    /// because the CSV reader's offset for a row points before any preceding empty lines.
     fn line_of(&mut self, offset: usize) -> u64 {
         while let Some(byte) = self.text.get(self.at) {
             if self.at >= offset && !matches!(byte, b'\r' | b'\n') {
@@ -81,7 +81,8 @@ impl Places<'_> {
     }
 }
 
-/// The line of the byte at `offset`, or of the text that follows where it ends a line.
+/// Returns the line number of the byte at `offset`. If that byte is a line break, returns the line number of the next
+/// text.
 pub fn line_at(text: &[u8], offset: usize) -> u64 {
-    Places { text, at: 0, line: 1 }.line_of(offset)
+    LineCounter { text, at: 0, line: 1 }.line_of(offset)
 }

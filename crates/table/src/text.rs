@@ -1,8 +1,9 @@
-//! The text of a file, and the lines around its table.
+//! Detects files that aren't CSV, and strips Markdown code fences.
 
-/// Files that people take for tables since spreadsheets open them.
-pub(crate) fn other_kind(bytes: &[u8]) -> Option<&'static str> {
-    let has = |words: &[u8]| bytes.windows(words.len()).any(|window| window == words);
+/// Recognizes binary formats that people may mistake for CSV, such as Excel workbooks. Returns a description for the
+/// error message.
+pub(crate) fn detect_binary_format(bytes: &[u8]) -> Option<&'static str> {
+    let has = |needle: &[u8]| bytes.windows(needle.len()).any(|window| window == needle);
     match bytes {
         [b'P', b'K', 3, 4, ..] if has(b"xl/") => Some("an Excel workbook"),
         [b'P', b'K', 3, 4, ..] if has(b"opendocument.spreadsheet") => Some("an OpenDocument spreadsheet"),
@@ -14,10 +15,11 @@ pub(crate) fn other_kind(bytes: &[u8]) -> Option<&'static str> {
     }
 }
 
-/// Takes away the fence around a table that was copied out of a chat. Its lines stay, empty.
+/// Removes the Markdown code fence around a table that was copied from a chat. Leaves the fence lines empty to preserve
+/// line numbers.
 pub(crate) fn remove_fence(text: &mut String) {
-    let begins = text.trim_start().starts_with("```");
-    if !begins {
+    let has_fence = text.trim_start().starts_with("```");
+    if !has_fence {
         return;
     }
     if let Some(last) = text.trim_end().rfind('\n').map(|at| at + 1)

@@ -1,8 +1,8 @@
-//! Tables as Lectern itself writes them: UTF-8.
+//! Writes CSV files in UTF-8.
 
 use csv::WriterBuilder;
 
-/// Rows as CSV.
+/// Encodes rows as CSV. The rows may have different lengths.
 pub fn to_csv<R: AsRef<[String]>>(delimiter: u8, rows: &[R]) -> Vec<u8> {
     let mut writer = WriterBuilder::new().delimiter(delimiter).flexible(true).from_writer(Vec::new());
     for row in rows {
@@ -11,9 +11,11 @@ pub fn to_csv<R: AsRef<[String]>>(delimiter: u8, rows: &[R]) -> Vec<u8> {
     writer.into_inner().expect("memory takes every row")
 }
 
-/// Writes rows below a header, each on its own line, so that a reported line is the same in the original file. Lines
-/// ascend, and begin at 2.
-pub fn one_row_a_line(header: &[&str], rows: impl IntoIterator<Item = (u64, Vec<String>)>) -> Vec<u8> {
+/// Encodes a header and rows as CSV, padding with blank lines so that each row lands on its given line number. Errors
+/// reported for the output then point to the right line of the original file.
+///
+/// Line numbers must be ascending and at least 2. Line breaks inside cells become spaces.
+pub fn to_csv_preserving_lines(header: &[&str], rows: impl IntoIterator<Item = (u64, Vec<String>)>) -> Vec<u8> {
     let mut written = to_csv(b',', &[header.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>()]);
     let mut next = 2;
     for (line, cells) in rows {
@@ -32,9 +34,9 @@ mod tests {
     use crate::split;
 
     #[test]
-    fn rows_stay_on_their_lines() {
+    fn preserves_row_line_numbers() {
         let row = |line, cell: &str| (line, vec![cell.to_owned(), "x".to_owned()]);
-        let written = one_row_a_line(&["a", "b"], [row(2, "one"), row(5, "two\nlines"), row(6, "a,b")]);
+        let written = to_csv_preserving_lines(&["a", "b"], [row(2, "one"), row(5, "two\nlines"), row(6, "a,b")]);
         let text = String::from_utf8(written).unwrap();
         let read: Vec<_> =
             split(&text, b',').map(|line| line.unwrap()).map(|line| (line.line, line.cells[0].clone())).collect();

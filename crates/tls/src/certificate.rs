@@ -1,4 +1,4 @@
-//! Certificates in files.
+//! Reads certificates from PEM files and checks their validity periods.
 
 use std::path::Path;
 
@@ -9,27 +9,27 @@ use x509_parser::prelude::{FromDer as _, X509Certificate};
 
 use crate::{MaterialError, Untrusted};
 
-/// A certificate and those that lead from it to an authority.
+/// A list of certificates: either a leaf certificate followed by its issuers, or a set of trusted CAs.
 pub type Chain = Vec<CertificateDer<'static>>;
 
-/// From when to when a certificate is good, Unix seconds.
+/// A certificate's validity period, in Unix seconds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Validity {
-    /// Not before.
+    /// The start of the period, inclusive.
     pub not_before: i64,
-    /// Not after.
+    /// The end of the period, inclusive.
     pub not_after: i64,
 }
 
 impl Validity {
-    /// As the certificate says.
+    /// Reads the validity period from a certificate.
     pub fn of(certificate: &CertificateDer<'_>) -> Result<Self, Untrusted> {
         let (_, parsed) = X509Certificate::from_der(certificate).map_err(|_| Untrusted::Unreadable)?;
         let validity = parsed.validity();
         Ok(Self { not_before: validity.not_before.timestamp(), not_after: validity.not_after.timestamp() })
     }
 
-    /// Refuses a time outside of this range.
+    /// Returns an error if `now` is outside the validity period.
     pub fn check(&self, now: i64) -> Result<(), Untrusted> {
         match *self {
             Self { not_after, .. } if now > not_after => Err(Untrusted::Expired { not_after }),
@@ -39,19 +39,19 @@ impl Validity {
     }
 }
 
-/// The certificates in a PEM file; at least one.
+/// Reads all certificates from a PEM file. Fails if the file contains none.
 pub fn read_certificates(path: &Path) -> Result<Chain, MaterialError> {
     let problem = |problem: String| MaterialError::File { path: path.to_owned(), problem };
     let found = CertificateDer::pem_file_iter(path).and_then(Iterator::collect::<Result<Chain, _>>);
     match found {
         Ok(certificates) if certificates.is_empty() => Err(problem("it contains no certificate".into())),
         Ok(certificates) => Ok(certificates),
-        Err(error) => Err(problem(words(&error))),
+        Err(error) => Err(problem(describe_pem_error(&error))),
     }
 }
 
-/// Returns what is wrong with a PEM file, without a word of what is in it.
-pub(crate) fn words(error: &rustls::pki_types::pem::Error) -> String {
+/// Describes a PEM error without quoting the file's contents, which may be a private key.
+pub(crate) fn describe_pem_error(error: &rustls::pki_types::pem::Error) -> String {
     match error {
         rustls::pki_types::pem::Error::Io(error) => error.to_string(),
         rustls::pki_types::pem::Error::NoItemsFound => "it contains no certificate or key".into(),
@@ -59,7 +59,7 @@ pub(crate) fn words(error: &rustls::pki_types::pem::Error) -> String {
     }
 }
 
-/// A day in UTC.
-pub(crate) fn date(unix_seconds: i64) -> String {
+/// Formats a Unix time as a UTC timestamp for error messages.
+pub(crate) fn format_timestamp(unix_seconds: i64) -> String {
     Timestamp::from_second(unix_seconds).map_or_else(|_| "a day out of range".into(), |at| at.to_string())
 }

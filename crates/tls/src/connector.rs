@@ -1,4 +1,4 @@
-//! The connector of tonic's channels. It uses TLS if there is a configuration, which is read again for each connection.
+//! The connector for tonic channels, with optional TLS. The TLS configuration is fetched anew for each connection.
 
 use std::fmt;
 use std::future::Future;
@@ -15,17 +15,17 @@ use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
 use tower::Service;
 
-use crate::{CallerStream, Problem};
+use crate::{ClientStream, Problem};
 
-/// The host name sent for hosts whose own name TLS does not accept. Nobody reads it.
-const NO_NAME: &str = "node.lectern.invalid";
+/// The TLS server name sent when the host is not a valid server name. Servers ignore it.
+const FALLBACK_SERVER_NAME: &str = "node.lectern.invalid";
 
-type Configure = Arc<dyn Fn() -> Arc<ClientConfig> + Send + Sync>;
+type ConfigProvider = Arc<dyn Fn() -> Arc<ClientConfig> + Send + Sync>;
 
-/// Connects to `HOST:PORT` of a URI.
+/// Opens a connection to the host and port of a URI.
 #[derive(Clone)]
 pub struct Connector {
-    configure: Option<Configure>,
+    configure: Option<ConfigProvider>,
 }
 
 impl fmt::Debug for Connector {
@@ -35,34 +35,36 @@ impl fmt::Debug for Connector {
 }
 
 impl Connector {
-    /// Without TLS.
-    pub fn clear() -> Self {
+    /// Creates a connector that doesn't use TLS.
+    pub fn plaintext() -> Self {
         Self { configure: None }
     }
 
-    /// With the configuration that `configure` gives for each connection, so that new certificates are used at once.
+    /// Creates a TLS connector. It calls `configure` for each connection, so renewed certificates take effect
+    /// immediately.
     pub fn tls(configure: impl Fn() -> Arc<ClientConfig> + Send + Sync + 'static) -> Self {
         Self { configure: Some(Arc::new(configure)) }
     }
 
-    /// Connects. In TLS it is done when the other side has accepted this one, too, and said its first word.
-    pub async fn connect(&self, host: &str, port: u16) -> io::Result<CallerStream> {
+    /// Connects to a server. With TLS, this also waits for the server's first bytes, which confirm that the server
+    /// accepted the client.
+    pub async fn connect(&self, host: &str, port: u16) -> io::Result<ClientStream> {
         let tcp = TcpStream::connect((host, port)).await?;
         tcp.set_nodelay(true)?;
-        let Some(configure) = &self.configure else { return Ok(CallerStream::new(tcp, false)) };
+        let Some(configure) = &self.configure else { return Ok(ClientStream::new(tcp, false)) };
         let name = ServerName::try_from(host.to_owned())
-            .unwrap_or_else(|_| ServerName::try_from(NO_NAME).expect("the constant is a name"));
+            .unwrap_or_else(|_| ServerName::try_from(FALLBACK_SERVER_NAME).expect("the constant is a name"));
         match TlsConnector::from(configure()).connect(name, tcp).await {
-            Ok(tls) => CallerStream::new(tls, true).accepted().await,
-            Err(error) => Err(Problem::in_error(&error).map_or(error, io::Error::other)),
+            Ok(tls) => ClientStream::new(tls, true).wait_until_accepted().await,
+            Err(error) => Err(Problem::from_io_error(&error).map_or(error, io::Error::other)),
         }
     }
 }
 
 impl Service<Uri> for Connector {
-    type Response = TokioIo<CallerStream>;
+    type Response = TokioIo<ClientStream>;
     type Error = io::Error;
-    type Future = Pin<Box<dyn Future<Output = io::Result<TokioIo<CallerStream>>> + Send>>;
+    type Future = Pin<Box<dyn Future<Output = io::Result<TokioIo<ClientStream>>> + Send>>;
 
     fn poll_ready(&mut self, _cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         Poll::Ready(Ok(()))

@@ -1,32 +1,37 @@
-//! Identity on the wire: names in certificates, trusted authorities, and connections that verify both.
+//! TLS for Lectern: the identities in certificates, the trusted certificate authorities (CAs), and connections that
+//! verify both.
 //!
-//! A cluster has one certificate authority of its own. It signs four kinds of certificates, told apart by a URI among their
-//! alternative names:
+//! Start with `Name` for identities, `Material` for a node's certificate and key, and `Trust` and `Connector` for
+//! clients.
 //!
-//! | URI | whose | good for |
+//! Each cluster has its own CA. It signs four kinds of certificates, distinguished by a URI in the subject alternative
+//! names:
+//!
+//! | URI | holder | allows |
 //! |---|---|---|
-//! | `lectern://CLUSTER/node/N` | node N | answering clients, and talking to the other nodes as node N |
-//! | `lectern://CLUSTER/operator/NAME` | an operator | being known as that operator to the cluster's services |
-//! | `lectern://CLUSTER/tutor/NAME` | a tutor | answering programs that the cluster sent to it, and nothing else |
-//! | `lectern://CLUSTER/collector/NAME` | a collector of metrics, such as Prometheus | reading metrics, and nothing else |
+//! | `lectern://CLUSTER/node/N` | node N | serving clients, and connecting to other nodes as node N |
+//! | `lectern://CLUSTER/operator/NAME` | an operator | calling the cluster's services as that operator |
+//! | `lectern://CLUSTER/tutor/NAME` | a tutor | only serving the clients that the cluster refers to it |
+//! | `lectern://CLUSTER/collector/NAME` | a metrics collector, such as Prometheus | only reading metrics |
 //!
-//! | who verifies | what it takes |
+//! | verifier | requires from the other side |
 //! |---|---|
-//! | a program | a chain to the authority it was told (a fingerprint, or a file), and the name of a node |
-//! | a program that asks a tutor | the same, and the name of a tutor |
-//! | a node that dials node N | a chain to one of its own authorities, and exactly the name of node N of its cluster |
-//! | a node on its peer listener | a certificate, a chain, and the name of a node of its cluster; the hello must repeat it |
-//! | a node on its client listener | no certificate, or one with a chain and a name of its cluster |
-//! | a node, or a tutor, that serves metrics to other machines | a certificate with a chain and a name of its cluster |
+//! | a client calling a node | a chain to the configured CA (a fingerprint or a file), and a node name |
+//! | a client calling a tutor | a chain to the configured CA, and a tutor name |
+//! | a node dialing node N | a chain to one of its own CAs, and the exact name of node N in its cluster |
+//! | a node's peer listener | a valid chain, and a node name in its cluster that matches the peer's `Hello` |
+//! | a node's client listener | either no certificate, or a valid chain and a name in its cluster |
+//! | a node or tutor serving metrics to other machines | a valid chain and a name in its cluster |
 //!
-//! Host names are not compared: the authority signs nodes of one cluster and nothing else, a node's name says more than
-//! its address does, and tunnels and moved nodes go on working. Names of hosts are in the certificates for other people's
+//! Host names are not verified. The CA only signs for one cluster, and a node's name identifies it better than its
+//! address. This also keeps tunnels and moved nodes working. Certificates still include host names for third-party
 //! clients.
 //!
 //! Invariants:
-//! * TLS 1.3 only, one provider (ring), ALPN `h2` (`http/1.1` for metrics), and no resumption: every connection is verified.
-//! * A certificate with two names of ours has none.
-//! * No key is in a message or in Debug.
+//! * Connections use only TLS 1.3, the ring provider, and ALPN `h2` (`http/1.1` for metrics).
+//! * Session resumption is disabled, so every connection is verified.
+//! * A certificate with two Lectern names is treated as having no name.
+//! * Private keys never appear in messages or `Debug` output.
 
 mod certificate;
 mod connector;
@@ -44,7 +49,7 @@ pub use fingerprint::Fingerprint;
 pub use material::{Accepts, Material, MaterialError, Paths};
 pub use name::{Name, is_operator_name};
 pub use rustls::{ClientConfig, ServerConfig};
-pub use stream::{CallerStream, Io, Problem};
+pub use stream::{ClientStream, Io, Problem};
 pub use trust::{OwnCertificate, ProgramTls, Trust};
 pub use untrusted::Untrusted;
 
@@ -52,10 +57,10 @@ use std::sync::Arc;
 
 use rustls::crypto::CryptoProvider;
 
-/// The protocol spoken inside.
+/// The ALPN identifier of HTTP/2, which runs inside the TLS connection.
 pub(crate) const ALPN: &[u8] = b"h2";
 
-/// The one provider of cryptography.
+/// Returns the cryptography provider for all TLS connections.
 pub(crate) fn provider() -> Arc<CryptoProvider> {
     Arc::new(rustls::crypto::ring::default_provider())
 }

@@ -1,4 +1,4 @@
-//! A node's material for TLS: its certificate, its key, and the authorities that it trusts.
+//! Loads a node's TLS material: its certificate, its private key and the CAs that it trusts.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -12,77 +12,77 @@ use rustls::sign::CertifiedKey;
 use rustls::version::TLS13;
 use rustls::{ClientConfig, ServerConfig, SignatureScheme};
 
-use crate::certificate::{Validity, words};
-use crate::verify::{Answerer, AnswererVerifier, CallerVerifier, Use, judge};
+use crate::certificate::{Validity, describe_pem_error};
+use crate::verify::{ClientVerifier, ExpectedServer, Role, ServerVerifier, verify_chain};
 use crate::{ALPN, CertificateDer, Chain, Fingerprint, Name, Untrusted, provider, read_certificates};
 
-/// The files.
+/// The paths of the PEM files that hold the TLS material.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Paths {
-    /// The certificate, and those that lead from it to the authority.
+    /// The certificate, followed by its chain up to the CA.
     pub certificate: PathBuf,
-    /// Its key.
+    /// The certificate's private key.
     pub key: PathBuf,
-    /// The authorities that are trusted: while one follows another, both.
+    /// The trusted CAs. During a CA rotation, this includes both the old and the new CA.
     pub authorities: Vec<PathBuf>,
 }
 
-/// The files cannot be used: which, why, and what to do.
+/// An error loading TLS material. The message names the file, the cause and, where possible, the fix.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum MaterialError {
-    /// A file cannot be read, or holds something else.
+    /// A file is unreadable or has the wrong contents.
     #[error("{} cannot be used: {problem}", path.display())]
     File {
-        /// Which.
+        /// The file's path.
         path: PathBuf,
-        /// Why.
+        /// A description of the problem.
         problem: String,
     },
-    /// The key belongs to another certificate.
+    /// The private key doesn't match the certificate.
     #[error(
         "the key in {} does not belong to the certificate in {}; use a certificate and a key that were created \
          together",
         key.display(), certificate.display()
     )]
-    OtherKey {
-        /// The key's file.
+    KeyMismatch {
+        /// The path of the key file.
         key: PathBuf,
-        /// The certificate's file.
+        /// The path of the certificate file.
         certificate: PathBuf,
     },
-    /// Others would not accept it.
+    /// Peers would reject the certificate.
     #[error("no one would accept the certificate in {}: {reason}; create another with `lectern-server certs`", path.display())]
     Unacceptable {
-        /// The certificate's file.
+        /// The path of the certificate file.
         path: PathBuf,
-        /// Why.
+        /// The reason why peers would reject the certificate.
         reason: Untrusted,
     },
-    /// It is a certificate for somebody else.
-    #[error("the certificate in {} is for {}, but this is {own}; create one with `lectern-server certs node`", path.display(), found.words())]
-    OtherName {
-        /// The certificate's file.
+    /// The certificate was issued for a different identity.
+    #[error("the certificate in {} is for {}, but this is {own}; create one with `lectern-server certs node`", path.display(), found.describe())]
+    WrongName {
+        /// The path of the certificate file.
         path: PathBuf,
         /// The name in the certificate.
         found: Name,
-        /// The name that is needed.
+        /// The expected name.
         own: String,
     },
 }
 
-/// The callers to accept.
+/// Selects which clients a listener accepts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Accepts {
-    /// Everybody; who shows a certificate must show one of the cluster.
+    /// Any client. A client certificate is optional, but must belong to this cluster if presented.
     Everybody,
-    /// Nodes of the cluster, by their certificates.
+    /// Only clients that present a node certificate from this cluster.
     Nodes,
-    /// Programs that read metrics over HTTP/1.1, with any certificate of the cluster.
+    /// Metrics collectors, which use HTTP/1.1. They must present a certificate from this cluster, of any kind.
     Collectors,
 }
 
 impl Accepts {
-    /// The protocol spoken inside.
+    /// Returns the ALPN protocol that the listener offers.
     fn protocol(self) -> &'static [u8] {
         match self {
             Self::Everybody | Self::Nodes => ALPN,
@@ -91,7 +91,7 @@ impl Accepts {
     }
 }
 
-/// A certificate, its chain and its key. Debug shows nothing of the key.
+/// A certificate chain and its private key. The `Debug` output omits the key.
 #[derive(Clone)]
 pub(crate) struct Signer(Arc<CertifiedKey>);
 
@@ -99,17 +99,17 @@ impl Signer {
     pub(crate) fn load(certificate: &Path, key: &Path) -> Result<Self, MaterialError> {
         let chain = read_certificates(certificate)?;
         let unusable = |problem: String| MaterialError::File { path: key.to_owned(), problem };
-        let secret = PrivateKeyDer::from_pem_file(key).map_err(|error| unusable(words(&error)))?;
+        let secret = PrivateKeyDer::from_pem_file(key).map_err(|error| unusable(describe_pem_error(&error)))?;
         let signing = provider().key_provider.load_private_key(secret);
         let signing = signing.map_err(|_| unusable("it contains no key of a known kind".into()))?;
         let certified = CertifiedKey::new(chain, signing);
         certified
             .keys_match()
-            .map_err(|_| MaterialError::OtherKey { key: key.to_owned(), certificate: certificate.to_owned() })?;
+            .map_err(|_| MaterialError::KeyMismatch { key: key.to_owned(), certificate: certificate.to_owned() })?;
         Ok(Self(Arc::new(certified)))
     }
 
-    /// Refuses a certificate that has expired or is not valid yet.
+    /// Returns an error if the certificate has expired or is not valid yet.
     pub(crate) fn check(&self) -> Result<(), Untrusted> {
         Validity::of(&self.0.cert[0])?.check(now())
     }
@@ -137,7 +137,7 @@ impl ResolvesClientCert for Signer {
     }
 }
 
-/// A node's certificate with all that goes with it, read and found consistent.
+/// The validated TLS material of a node or tutor: its certificate, its private key and the trusted CAs.
 #[derive(Clone, Debug)]
 pub struct Material {
     signer: Signer,
@@ -147,8 +147,10 @@ pub struct Material {
 }
 
 impl Material {
-    /// Reads the files, and refuses what other nodes would refuse: a certificate that is not valid now, or that none of the
-    /// authorities signed, or with a key of another one.
+    /// Loads a node's TLS material.
+    ///
+    /// Fails if other nodes would reject the certificate: it must be a node certificate, currently valid, signed by a
+    /// trusted CA, and match the key.
     pub fn load(paths: &Paths) -> Result<Self, MaterialError> {
         let material = Self::read(paths)?;
         match material.name {
@@ -157,8 +159,9 @@ impl Material {
         }
     }
 
-    /// The same for a tutor, whose certificate lets it answer programs, and pass for no node.
-    pub fn of_tutor(paths: &Paths) -> Result<Self, MaterialError> {
+    /// Loads and validates a tutor's TLS material. A tutor certificate can serve client programs, but can't be used to
+    /// act as a node.
+    pub fn load_tutor(paths: &Paths) -> Result<Self, MaterialError> {
         let material = Self::read(paths)?;
         match material.name {
             Name::Tutor { .. } => Ok(material),
@@ -172,40 +175,43 @@ impl Material {
         let mut expiries = Vec::new();
         for path in &paths.authorities {
             let found = read_certificates(path)?;
-            expiries.push((path.clone(), earliest(&found, path)?));
+            expiries.push((path.clone(), earliest_expiry(&found, path)?));
             authorities.extend(found);
         }
-        let (certificate, shown) = signer.0.cert.split_first().expect("a file without a certificate is refused");
-        let name = judge(certificate, shown, &authorities, Use::Answering, UnixTime::now());
+        let (certificate, intermediates) =
+            signer.0.cert.split_first().expect("a file without a certificate is refused");
+        let name = verify_chain(certificate, intermediates, &authorities, Role::Server, UnixTime::now());
         let name = name.map_err(|reason| unacceptable(paths, reason))?;
-        expiries.insert(0, (paths.certificate.clone(), earliest(&signer.0.cert[..1], &paths.certificate)?));
+        expiries.insert(0, (paths.certificate.clone(), earliest_expiry(&signer.0.cert[..1], &paths.certificate)?));
         Ok(Self { signer, authorities, name, expiries })
     }
 
-    /// Returns whose certificate it is.
+    /// Returns the identity that the certificate was issued for.
     pub fn name(&self) -> &Name {
         &self.name
     }
 
-    /// The authority that others are told to know the cluster by: of those that are shown, the oldest that is still
-    /// trusted and good. It is shown by nodes, too, whose certificates are not renewed yet.
+    /// Returns the fingerprint that clients and joining nodes should use to recognise the cluster.
+    ///
+    /// Prefers the oldest CA in the certificate chain that is still trusted and valid, because nodes whose certificates
+    /// haven't been renewed yet also present that CA.
     pub fn authority(&self) -> Option<Fingerprint> {
         let now = now();
-        let is_good = |one: &CertificateDer<'_>| Validity::of(one).and_then(|validity| validity.check(now)).is_ok();
-        let shown = &self.signer.0.cert[1..];
-        let trusted = shown.iter().rev().find(|one| self.authorities.contains(one) && is_good(one));
-        trusted.or(shown.last()).or(self.authorities.first()).map(Fingerprint::of)
+        let is_valid = |ca: &CertificateDer<'_>| Validity::of(ca).and_then(|validity| validity.check(now)).is_ok();
+        let issuers = &self.signer.0.cert[1..];
+        let trusted = issuers.iter().rev().find(|ca| self.authorities.contains(ca) && is_valid(ca));
+        trusted.or(issuers.last()).or(self.authorities.first()).map(Fingerprint::of)
     }
 
-    /// The files and when what is in them expires, Unix seconds: the node's own certificate, then the authorities, of
-    /// which the earliest counts.
+    /// Returns each certificate file with its expiry time in Unix seconds. The node's own certificate comes first, then
+    /// the CA files. For a file with several CAs, the earliest expiry is used.
     pub fn expiries(&self) -> &[(PathBuf, i64)] {
         &self.expiries
     }
 
-    /// For a listener.
+    /// Builds the TLS configuration for a listener.
     pub fn server_config(&self, accepts: Accepts) -> Arc<ServerConfig> {
-        let verifier = CallerVerifier::new(accepts, self.authorities.clone(), self.name.cluster().to_owned());
+        let verifier = ClientVerifier::new(accepts, self.authorities.clone(), self.name.cluster().to_owned());
         let mut config = ServerConfig::builder_with_provider(provider())
             .with_protocol_versions(&[&TLS13])
             .expect("ring speaks TLS 1.3")
@@ -218,11 +224,11 @@ impl Material {
         Arc::new(config)
     }
 
-    /// For calling a node of the same cluster.
+    /// Builds the TLS configuration for connecting to the given node in this cluster.
     pub fn client_config(&self, node: u64) -> Arc<ClientConfig> {
         let cluster = self.name.cluster().to_owned();
-        let answerer = Answerer::Node { authorities: self.authorities.clone(), cluster, node };
-        client_config(answerer, Some(self.signer.clone()))
+        let expected = ExpectedServer::Node { authorities: self.authorities.clone(), cluster, node };
+        client_config(expected, Some(self.signer.clone()))
     }
 }
 
@@ -230,12 +236,12 @@ fn unacceptable(paths: &Paths, reason: Untrusted) -> MaterialError {
     MaterialError::Unacceptable { path: paths.certificate.clone(), reason }
 }
 
-pub(crate) fn client_config(answerer: Answerer, signer: Option<Signer>) -> Arc<ClientConfig> {
+pub(crate) fn client_config(expected: ExpectedServer, signer: Option<Signer>) -> Arc<ClientConfig> {
     let builder = ClientConfig::builder_with_provider(provider())
         .with_protocol_versions(&[&TLS13])
         .expect("ring speaks TLS 1.3")
         .dangerous()
-        .with_custom_certificate_verifier(AnswererVerifier::new(answerer));
+        .with_custom_certificate_verifier(ServerVerifier::new(expected));
     let mut config = match signer {
         Some(signer) => builder.with_client_cert_resolver(Arc::new(signer)),
         None => builder.with_no_client_auth(),
@@ -245,12 +251,12 @@ pub(crate) fn client_config(answerer: Answerer, signer: Option<Signer>) -> Arc<C
     Arc::new(config)
 }
 
-/// Unix seconds.
+/// Returns the current time in Unix seconds.
 fn now() -> i64 {
     i64::try_from(UnixTime::now().as_secs()).unwrap_or(i64::MAX)
 }
 
-fn earliest(certificates: &[CertificateDer<'_>], path: &Path) -> Result<i64, MaterialError> {
+fn earliest_expiry(certificates: &[CertificateDer<'_>], path: &Path) -> Result<i64, MaterialError> {
     let damaged = |reason: Untrusted| MaterialError::File { path: path.to_owned(), problem: reason.to_string() };
     let validities = certificates.iter().map(Validity::of).collect::<Result<Vec<_>, _>>().map_err(damaged)?;
     Ok(validities.iter().map(|validity| validity.not_after).min().unwrap_or(i64::MAX))

@@ -1,4 +1,4 @@
-//! The names that certificates carry.
+//! The identities stored in certificates as `lectern://` URIs.
 
 use std::fmt;
 
@@ -8,10 +8,10 @@ use webpki::EndEntityCert;
 use crate::Untrusted;
 
 const SCHEME: &str = "lectern://";
-/// As long as a file name or a line of a log bears.
-const OPERATOR_CHARS: usize = 40;
+/// The maximum length of an operator, tutor or collector name. Names must fit in file names and log lines.
+const MAX_NAME_LEN: usize = 40;
 
-/// Whom a certificate is for.
+/// The identity that a certificate was issued for.
 ///
 /// ```
 /// use lectern_tls::Name;
@@ -43,7 +43,7 @@ pub enum Name {
         /// The tutor's name.
         name: String,
     },
-    /// A collector of a cluster's metrics.
+    /// A metrics collector, such as Prometheus.
     Collector {
         /// The cluster's id.
         cluster: String,
@@ -53,7 +53,7 @@ pub enum Name {
 }
 
 impl Name {
-    /// The cluster's id.
+    /// Returns the id of the cluster that this identity belongs to.
     pub fn cluster(&self) -> &str {
         match self {
             Self::Node { cluster, .. }
@@ -63,8 +63,8 @@ impl Name {
         }
     }
 
-    /// In words: `node 3`, `operator ada`, `tutor owl`, `collector prometheus`.
-    pub fn words(&self) -> String {
+    /// Describes the identity for messages, such as `node 3`, `operator ada` or `collector prometheus`.
+    pub fn describe(&self) -> String {
         match self {
             Self::Node { node, .. } => format!("node {node}"),
             Self::Operator { name, .. } => format!("operator {name}"),
@@ -73,11 +73,11 @@ impl Name {
         }
     }
 
-    /// The one name of ours in a certificate.
+    /// Reads the name from a certificate. Fails unless the certificate has exactly one `lectern://` URI.
     pub fn of(certificate: &CertificateDer<'_>) -> Result<Self, Untrusted> {
         let parsed = EndEntityCert::try_from(certificate).map_err(|_| Untrusted::Unreadable)?;
-        let mut ours = parsed.valid_uri_names().filter(|uri| uri.starts_with(SCHEME));
-        match (ours.next(), ours.next()) {
+        let mut uris = parsed.valid_uri_names().filter(|uri| uri.starts_with(SCHEME));
+        match (uris.next(), uris.next()) {
             (Some(uri), None) => uri.parse(),
             _ => Err(Untrusted::Unnamed),
         }
@@ -93,12 +93,12 @@ impl std::str::FromStr for Name {
         else {
             return Err(Untrusted::Unnamed);
         };
-        if !is_cluster(cluster) {
+        if !is_valid_cluster_id(cluster) {
             return Err(Untrusted::Unnamed);
         }
         let cluster = cluster.to_owned();
         match kind {
-            // As it is printed: no sign, no leading zero, so that a node has one name.
+            // Accept only the canonical form (no sign or leading zero), so that each node has exactly one name.
             "node" => match who.parse::<u64>() {
                 Ok(node) if node > 0 && who == node.to_string() => Ok(Self::Node { cluster, node }),
                 _ => Err(Untrusted::Unnamed),
@@ -122,16 +122,16 @@ impl fmt::Display for Name {
     }
 }
 
-/// Returns whether an operator, a tutor or a collector can be called so: letters, digits, `-`, `_` and `.`, at most 40,
-/// beginning with a letter or digit.
+/// Returns whether `name` is valid for an operator, tutor or collector. A name has at most 40 characters, starts with a
+/// letter or digit, and contains only ASCII letters, digits, `-`, `_` and `.`.
 pub fn is_operator_name(name: &str) -> bool {
-    let sensible = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
-    name.len() <= OPERATOR_CHARS
-        && name.bytes().all(sensible)
+    let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte);
+    name.len() <= MAX_NAME_LEN
+        && name.bytes().all(is_allowed)
         && name.bytes().next().is_some_and(|first| first.is_ascii_alphanumeric())
 }
 
-fn is_cluster(id: &str) -> bool {
+fn is_valid_cluster_id(id: &str) -> bool {
     (1..=64).contains(&id.len()) && id.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
 }
 
@@ -140,7 +140,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_survives_its_text() {
+    fn name_round_trips_through_string() {
         let node = Name::Node { cluster: "01K9".into(), node: 12 };
         let operator = Name::Operator { cluster: "01K9".into(), name: "ada.l-2".into() };
         let tutor = Name::Tutor { cluster: "01K9".into(), name: "owl".into() };
@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_not_exactly_a_name_is_none() {
+    fn rejects_malformed_names() {
         for text in [
             "",
             "https://01K9/node/1",

@@ -1,4 +1,4 @@
-//! A program's trust in clusters, and its own identity.
+//! TLS settings for client programs: which CAs to trust, and an optional client certificate.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -6,28 +6,29 @@ use std::sync::Arc;
 use rustls::ClientConfig;
 
 use crate::material::{Signer, client_config};
-use crate::verify::Answerer;
+use crate::verify::ExpectedServer;
 use crate::{Chain, Fingerprint, MaterialError, read_certificates};
 
-/// The ways in which a program recognises its cluster.
+/// How a client program verifies that a server belongs to its cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Trust {
-    /// None: only this machine is called, without encryption.
+    /// No TLS. The program only connects to the local machine.
     #[default]
     Loopback,
-    /// The authority with this fingerprint, which nodes show in their chain, and what it signed.
+    /// Trusts the CA with this fingerprint. Nodes include the CA's certificate in their chain.
     Fingerprint(Fingerprint),
-    /// These authorities, and what they signed.
+    /// Trusts these CA certificates.
     Authorities(Chain),
 }
 
 impl Trust {
-    /// The authorities in a PEM file.
+    /// Trusts the CAs in the given PEM file.
     pub fn from_file(path: &Path) -> Result<Self, MaterialError> {
         read_certificates(path).map(Self::Authorities)
     }
 
-    /// Returns whether both lead to one cluster: they name one authority, each in its way.
+    /// Returns whether both settings refer to the same cluster. They do if they have a CA in common, whether it is
+    /// given as a fingerprint or as a certificate.
     pub fn agrees_with(&self, other: &Self) -> bool {
         match (self, other) {
             (Self::Fingerprint(named), Self::Authorities(known))
@@ -41,48 +42,49 @@ impl Trust {
         }
     }
 
-    /// Returns whether connections are encrypted, so that they may leave this machine.
+    /// Returns whether connections use TLS, which is required for connecting to other machines.
     pub fn is_secure(&self) -> bool {
         *self != Self::Loopback
     }
 }
 
-/// The TLS of a program: what it trusts, and whom it shows itself as.
+/// A client program's TLS configuration: the CAs that it trusts, and its client certificate, if any.
 #[derive(Clone, Debug)]
 pub struct ProgramTls {
     config: Arc<ClientConfig>,
 }
 
 impl ProgramTls {
-    /// Makes the configuration of TLS; none for [`Trust::Loopback`]. `identity` is an operator's certificate, if there
-    /// is one.
+    /// Builds the configuration for connecting to nodes. `identity` is an optional operator certificate. Returns `None`
+    /// for [`Trust::Loopback`].
     pub fn new(trust: &Trust, identity: Option<&OwnCertificate>) -> Option<Self> {
         let signer = identity.map(|identity| identity.0.clone());
-        trust.is_secure().then(|| Self { config: client_config(Answerer::AnyNode(trust.clone()), signer) })
+        trust.is_secure().then(|| Self { config: client_config(ExpectedServer::AnyNode(trust.clone()), signer) })
     }
 
-    /// For calling tutors, and nobody else. Nothing for [`Trust::Loopback`].
-    pub fn to_tutors(trust: &Trust) -> Option<Self> {
-        trust.is_secure().then(|| Self { config: client_config(Answerer::AnyTutor(trust.clone()), None) })
+    /// Builds a configuration that only accepts tutors as servers. Returns `None` for [`Trust::Loopback`].
+    pub fn for_tutors(trust: &Trust) -> Option<Self> {
+        trust.is_secure().then(|| Self { config: client_config(ExpectedServer::AnyTutor(trust.clone()), None) })
     }
 
-    /// For connecting.
+    /// Returns the rustls configuration to connect with.
     pub fn config(&self) -> Arc<ClientConfig> {
         self.config.clone()
     }
 }
 
-/// An operator's certificate and its key. Debug shows nothing of the key.
+/// An operator's client certificate and private key. The `Debug` output omits the key.
 #[derive(Clone, Debug)]
 pub struct OwnCertificate(Signer);
 
 impl OwnCertificate {
-    /// From PEM files.
+    /// Loads the certificate and key from PEM files, without checking the validity period.
     pub fn load(certificate: &Path, key: &Path) -> Result<Self, MaterialError> {
         Signer::load(certificate, key).map(Self)
     }
 
-    /// Loads a certificate and refuses one that is not valid now. Nodes would refuse it, too, and not say why.
+    /// Loads the certificate and key, and fails if the certificate is not currently valid. Nodes would also reject it,
+    /// but without giving a reason.
     pub fn load_valid(certificate: &Path, key: &Path) -> Result<Self, MaterialError> {
         let own = Self::load(certificate, key)?;
         let refused = |reason| MaterialError::Unacceptable { path: certificate.to_owned(), reason };

@@ -1,82 +1,83 @@
-//! Why a certificate does not convince.
+//! The reasons for rejecting a certificate.
 
 use rustls::CertificateError;
 
-use crate::certificate::date;
+use crate::certificate::format_timestamp;
 use crate::{Fingerprint, Name};
 
-/// Why the other side's certificate was not accepted. Each message fits behind “its certificate is not accepted: ”.
+/// The reason why a peer's certificate was rejected. Each message is worded to follow “its certificate is not accepted:
+/// ”.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Untrusted {
-    /// It is not a certificate that can be read.
+    /// The certificate can't be parsed.
     #[error("it is damaged")]
     Unreadable,
-    /// Its time is over.
-    #[error("it expired on {}", date(*not_after))]
+    /// The certificate has expired.
+    #[error("it expired on {}", format_timestamp(*not_after))]
     Expired {
-        /// Unix seconds.
+        /// The expiry time, in Unix seconds.
         not_after: i64,
     },
-    /// Its time has not come.
-    #[error("it is not valid before {}; compare the clocks of both machines", date(*not_before))]
+    /// The certificate is not valid yet.
+    #[error("it is not valid before {}; compare the clocks of both machines", format_timestamp(*not_before))]
     NotYetValid {
-        /// Unix seconds.
+        /// The start of the validity period, in Unix seconds.
         not_before: i64,
     },
-    /// No authority that is trusted here signed it.
+    /// The certificate was not signed by a trusted CA.
     #[error("no trusted certificate authority signed it")]
     UnknownAuthority,
-    /// A fingerprint was given, and what was shown does not lead to it.
+    /// The peer's chain doesn't contain the CA with the pinned fingerprint.
     #[error(
         "the address names the certificate authority {expected}, but this one {}; ask the operator for the server's \
          address",
         shown(found)
     )]
-    OtherFingerprint {
-        /// The fingerprint in the address.
+    FingerprintMismatch {
+        /// The fingerprint given in the server's address.
         expected: Fingerprint,
-        /// The authorities that were shown.
+        /// The fingerprints of the root CAs in the peer's chain.
         found: Vec<Fingerprint>,
     },
-    /// It carries no name of ours, or several.
+    /// The certificate doesn't have exactly one valid `lectern://` name.
     #[error("it has no name of a node, an operator, a tutor or a collector")]
     Unnamed,
-    /// An operator's, where a node's is needed.
-    #[error("it belongs to {}, but only a node's is accepted here", found.words())]
+    /// A node certificate is required, but the peer presented another kind.
+    #[error("it belongs to {}, but only a node's is accepted here", found.describe())]
     NotANode {
         /// The name in the certificate.
         found: Name,
     },
-    /// Somebody else's, where a tutor's is needed.
-    #[error("it belongs to {}, but only a tutor's is accepted here", found.words())]
+    /// A tutor certificate is required, but the peer presented another kind.
+    #[error("it belongs to {}, but only a tutor's is accepted here", found.describe())]
     NotATutor {
         /// The name in the certificate.
         found: Name,
     },
-    /// Another node's.
-    #[error("it belongs to {}, but node {expected} was called", found.words())]
-    OtherNode {
+    /// The certificate belongs to a different node than the one we dialled.
+    #[error("it belongs to {}, but node {expected} was called", found.describe())]
+    WrongNode {
         /// The name in the certificate.
         found: Name,
-        /// The node that was called.
+        /// The number of the node we dialled.
         expected: u64,
     },
-    /// Another cluster's.
-    #[error("it belongs to {} of another cluster, {}", found.words(), found.cluster())]
-    OtherCluster {
+    /// The certificate belongs to a different cluster.
+    #[error("it belongs to {} of another cluster, {}", found.describe(), found.cluster())]
+    WrongCluster {
         /// The name in the certificate.
         found: Name,
     },
-    /// It may not be used for this.
+    /// The certificate's extended key usage doesn't allow this role (client or server).
     #[error("it is for another use")]
-    OtherUse,
-    /// Anything else.
+    WrongUsage,
+    /// Any other verification failure.
     #[error("{0}")]
     Other(String),
 }
 
 impl Untrusted {
-    /// Every [`Untrusted::label`].
+    /// All values that [`Untrusted::label`] can return.
     pub const LABELS: [&'static str; 10] = [
         "damaged",
         "expired",
@@ -90,30 +91,32 @@ impl Untrusted {
         "other_use",
     ];
 
-    /// For metrics.
+    /// Returns the metrics label for this reason.
     pub fn label(&self) -> &'static str {
         match self {
             Self::Unreadable | Self::Other(_) => "damaged",
             Self::Expired { .. } => "expired",
             Self::NotYetValid { .. } => "not_yet_valid",
-            Self::UnknownAuthority | Self::OtherFingerprint { .. } => "unknown_authority",
+            Self::UnknownAuthority | Self::FingerprintMismatch { .. } => "unknown_authority",
             Self::Unnamed => "unnamed",
             Self::NotANode { .. } => "not_a_node",
             Self::NotATutor { .. } => "not_a_tutor",
-            Self::OtherNode { .. } => "other_node",
-            Self::OtherCluster { .. } => "other_cluster",
-            Self::OtherUse => "other_use",
+            Self::WrongNode { .. } => "other_node",
+            Self::WrongCluster { .. } => "other_cluster",
+            Self::WrongUsage => "other_use",
         }
     }
 }
 
+/// Describes the CAs that a peer presented, for the `FingerprintMismatch` message.
 fn shown(found: &[Fingerprint]) -> String {
     let list: Vec<String> = found.iter().map(ToString::to_string).collect();
     if list.is_empty() { "shows none".into() } else { format!("shows {}", list.join(", ")) }
 }
 
 impl From<Untrusted> for rustls::Error {
-    /// In the form in which this side finds its own words again; the other side hears only that it is not trusted.
+    /// Wraps the reason so that it can be recovered locally by downcasting. The peer only learns that its certificate
+    /// was rejected.
     fn from(untrusted: Untrusted) -> Self {
         Self::InvalidCertificate(CertificateError::Other(rustls::OtherError(std::sync::Arc::new(untrusted))))
     }

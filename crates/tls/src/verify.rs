@@ -1,4 +1,4 @@
-//! Judging a chain of certificates, on both sides of a connection.
+//! Certificate chain verification, for both clients and servers.
 
 use std::sync::Arc;
 
@@ -12,64 +12,68 @@ use webpki::{EndEntityCert, KeyUsage, anchor_from_trusted_cert};
 use crate::certificate::Validity;
 use crate::{Accepts, Chain, Fingerprint, Name, Trust, Untrusted};
 
-/// The purpose for which the other side shows its certificate.
+/// The role in which a certificate is presented.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Use {
-    /// Answering a call.
-    Answering,
-    /// Making one.
-    Calling,
+pub(crate) enum Role {
+    /// The certificate's holder accepts the connection.
+    Server,
+    /// The certificate's holder opens the connection.
+    Client,
 }
 
-/// Judges a chain: time, signatures up to one of `authorities`, use, and the name.
-pub(crate) fn judge(
+/// Verifies a certificate and returns its name. Checks the validity period, the key usage, and the signatures up to one
+/// of `authorities`.
+pub(crate) fn verify_chain(
     certificate: &CertificateDer<'_>,
-    shown: &[CertificateDer<'_>],
+    intermediates: &[CertificateDer<'_>],
     authorities: &[CertificateDer<'_>],
-    usage: Use,
+    usage: Role,
     now: UnixTime,
 ) -> Result<Name, Untrusted> {
     let now_seconds = i64::try_from(now.as_secs()).unwrap_or(i64::MAX);
-    // Before the chain, so that the reason is told with its date.
+    // Check the validity period before the chain, so that the error includes the date.
     Validity::of(certificate)?.check(now_seconds)?;
     let parsed = EndEntityCert::try_from(certificate).map_err(|_| Untrusted::Unreadable)?;
-    // webpki asks nothing of an anchor but its key: an authority whose time is over is none.
-    let in_time = |authority: &&CertificateDer<'_>| {
+    // webpki doesn't check whether a trust anchor has expired, so skip CAs that are not currently valid.
+    let is_valid = |authority: &&CertificateDer<'_>| {
         Validity::of(authority).and_then(|validity| validity.check(now_seconds)).is_ok()
     };
     let anchors: Vec<TrustAnchor<'_>> =
-        authorities.iter().filter(in_time).filter_map(|authority| anchor_from_trusted_cert(authority).ok()).collect();
+        authorities.iter().filter(is_valid).filter_map(|authority| anchor_from_trusted_cert(authority).ok()).collect();
     let usage = match usage {
-        Use::Answering => KeyUsage::server_auth(),
-        Use::Calling => KeyUsage::client_auth(),
+        Role::Server => KeyUsage::server_auth(),
+        Role::Client => KeyUsage::client_auth(),
     };
     let algorithms = crate::provider().signature_verification_algorithms.all;
-    parsed.verify_for_usage(algorithms, &anchors, shown, now, usage, None, None).map_err(|error| words(&error))?;
+    parsed
+        .verify_for_usage(algorithms, &anchors, intermediates, now, usage, None, None)
+        .map_err(|error| classify_webpki_error(&error))?;
     Name::of(certificate)
 }
 
-fn words(error: &webpki::Error) -> Untrusted {
+fn classify_webpki_error(error: &webpki::Error) -> Untrusted {
     match error {
-        // Authorities of one name, and none of them signed it.
+        // An invalid signature means that a trusted CA has the issuer's name, but didn't sign the certificate.
         webpki::Error::UnknownIssuer | webpki::Error::InvalidSignatureForPublicKey => Untrusted::UnknownAuthority,
         webpki::Error::CertExpired { .. } => {
             Untrusted::Other("a certificate authority in its chain has expired".into())
         }
-        webpki::Error::RequiredEkuNotFoundContext(_) => Untrusted::OtherUse,
+        webpki::Error::RequiredEkuNotFoundContext(_) => Untrusted::WrongUsage,
         other => Untrusted::Other(format!("it is not valid: {other}")),
     }
 }
 
-/// Verifies the certificate of the answering node.
+/// The identity that a client requires of the server.
 #[derive(Debug)]
-pub(crate) enum Answerer {
-    /// Any node that the authority signed: what a program takes.
+pub(crate) enum ExpectedServer {
+    /// Any node whose certificate was signed by a trusted CA. Used by client programs.
     AnyNode(Trust),
-    /// Any tutor that the authority signed: what a program takes from whom the cluster says is one.
+    /// Any tutor whose certificate was signed by a trusted CA. Used when the cluster refers a client program to a
+    /// tutor.
     AnyTutor(Trust),
-    /// One node of one cluster: what another node takes.
+    /// A specific node of a specific cluster. Used for connections between nodes.
     Node {
-        /// The authorities that may have signed it.
+        /// The trusted CAs.
         authorities: Chain,
         /// The cluster's id.
         cluster: String,
@@ -78,11 +82,11 @@ pub(crate) enum Answerer {
     },
 }
 
-impl Answerer {
+impl ExpectedServer {
     fn check(
         &self,
         certificate: &CertificateDer<'_>,
-        shown: &[CertificateDer<'_>],
+        intermediates: &[CertificateDer<'_>],
         now: UnixTime,
     ) -> Result<(), Untrusted> {
         let found = match self {
@@ -90,13 +94,15 @@ impl Answerer {
                 return Err(Untrusted::UnknownAuthority);
             }
             Self::AnyNode(Trust::Fingerprint(expected)) | Self::AnyTutor(Trust::Fingerprint(expected)) => {
-                let pinned = shown.iter().find(|one| Fingerprint::of(one) == *expected);
-                let pinned = pinned.ok_or_else(|| other_fingerprint(*expected, shown))?;
-                judge(certificate, shown, std::slice::from_ref(pinned), Use::Answering, now)?
+                let pinned = intermediates.iter().find(|ca| Fingerprint::of(ca) == *expected);
+                let pinned = pinned.ok_or_else(|| fingerprint_mismatch(*expected, intermediates))?;
+                verify_chain(certificate, intermediates, std::slice::from_ref(pinned), Role::Server, now)?
             }
             Self::AnyNode(Trust::Authorities(authorities))
             | Self::AnyTutor(Trust::Authorities(authorities))
-            | Self::Node { authorities, .. } => judge(certificate, shown, authorities, Use::Answering, now)?,
+            | Self::Node { authorities, .. } => {
+                verify_chain(certificate, intermediates, authorities, Role::Server, now)?
+            }
         };
         match (self, &found) {
             (Self::AnyTutor(_), Name::Tutor { .. }) => Ok(()),
@@ -105,38 +111,41 @@ impl Answerer {
                 Err(Untrusted::NotANode { found })
             }
             (Self::Node { cluster, .. }, found) if found.cluster() != cluster => {
-                Err(Untrusted::OtherCluster { found: found.clone() })
+                Err(Untrusted::WrongCluster { found: found.clone() })
             }
             (Self::Node { node: expected, .. }, Name::Node { node, .. }) if node != expected => {
-                Err(Untrusted::OtherNode { found, expected: *expected })
+                Err(Untrusted::WrongNode { found, expected: *expected })
             }
             _ => Ok(()),
         }
     }
 }
 
-/// Names the certificates that an address could have meant: of those shown beside the server's own, the ones that
-/// signed themselves.
-fn other_fingerprint(expected: Fingerprint, shown: &[CertificateDer<'_>]) -> Untrusted {
-    let signed_itself = |one: &&CertificateDer<'_>| {
-        EndEntityCert::try_from(*one).is_ok_and(|parsed| parsed.issuer() == parsed.subject())
+/// Builds the error for a chain that lacks the pinned CA. The error lists the chain's self-signed certificates, since
+/// one of them may be the CA that the user meant.
+fn fingerprint_mismatch(expected: Fingerprint, intermediates: &[CertificateDer<'_>]) -> Untrusted {
+    let is_self_signed = |certificate: &&CertificateDer<'_>| {
+        EndEntityCert::try_from(*certificate).is_ok_and(|parsed| parsed.issuer() == parsed.subject())
     };
-    Untrusted::OtherFingerprint { expected, found: shown.iter().filter(signed_itself).map(Fingerprint::of).collect() }
-}
-
-#[derive(Debug)]
-pub(crate) struct AnswererVerifier {
-    answerer: Answerer,
-    provider: Arc<CryptoProvider>,
-}
-
-impl AnswererVerifier {
-    pub(crate) fn new(answerer: Answerer) -> Arc<Self> {
-        Arc::new(Self { answerer, provider: crate::provider() })
+    Untrusted::FingerprintMismatch {
+        expected,
+        found: intermediates.iter().filter(is_self_signed).map(Fingerprint::of).collect(),
     }
 }
 
-impl ServerCertVerifier for AnswererVerifier {
+#[derive(Debug)]
+pub(crate) struct ServerVerifier {
+    expected: ExpectedServer,
+    provider: Arc<CryptoProvider>,
+}
+
+impl ServerVerifier {
+    pub(crate) fn new(expected: ExpectedServer) -> Arc<Self> {
+        Arc::new(Self { expected, provider: crate::provider() })
+    }
+}
+
+impl ServerCertVerifier for ServerVerifier {
     fn verify_server_cert(
         &self,
         end_entity: &CertificateDer<'_>,
@@ -145,7 +154,7 @@ impl ServerCertVerifier for AnswererVerifier {
         _ocsp_response: &[u8],
         now: UnixTime,
     ) -> Result<ServerCertVerified, rustls::Error> {
-        self.answerer.check(end_entity, intermediates, now)?;
+        self.expected.check(end_entity, intermediates, now)?;
         Ok(ServerCertVerified::assertion())
     }
 
@@ -172,16 +181,16 @@ impl ServerCertVerifier for AnswererVerifier {
     }
 }
 
-/// Judges the certificates of those who call a node.
+/// Verifies the certificates of clients that connect to a listener.
 #[derive(Debug)]
-pub(crate) struct CallerVerifier {
+pub(crate) struct ClientVerifier {
     accepts: Accepts,
     authorities: Chain,
     cluster: String,
     provider: Arc<CryptoProvider>,
 }
 
-impl CallerVerifier {
+impl ClientVerifier {
     pub(crate) fn new(accepts: Accepts, authorities: Chain, cluster: String) -> Arc<Self> {
         Arc::new(Self { accepts, authorities, cluster, provider: crate::provider() })
     }
@@ -189,12 +198,12 @@ impl CallerVerifier {
     fn check(
         &self,
         certificate: &CertificateDer<'_>,
-        shown: &[CertificateDer<'_>],
+        intermediates: &[CertificateDer<'_>],
         now: UnixTime,
     ) -> Result<(), Untrusted> {
-        let found = judge(certificate, shown, &self.authorities, Use::Calling, now)?;
+        let found = verify_chain(certificate, intermediates, &self.authorities, Role::Client, now)?;
         if found.cluster() != self.cluster {
-            return Err(Untrusted::OtherCluster { found });
+            return Err(Untrusted::WrongCluster { found });
         }
         match (self.accepts, &found) {
             (Accepts::Everybody | Accepts::Collectors, _) | (Accepts::Nodes, Name::Node { .. }) => Ok(()),
@@ -203,9 +212,9 @@ impl CallerVerifier {
     }
 }
 
-impl ClientCertVerifier for CallerVerifier {
+impl ClientCertVerifier for ClientVerifier {
     fn root_hint_subjects(&self) -> &[DistinguishedName] {
-        // None: a caller has one certificate, and shows it.
+        // No hints are needed, because a client has only one certificate to choose from.
         &[]
     }
 

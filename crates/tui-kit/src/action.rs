@@ -1,4 +1,5 @@
-//! Actions, declared once: keys, bar, help, palette and the keys in the guides all come from here.
+//! Action declarations. They are the single source for key bindings, the key bar, the help, the command palette and the
+//! guides.
 //!
 //! ```
 //! use lectern_tui_kit::action::{Action, Group, Scope};
@@ -9,25 +10,25 @@
 //! assert!(SCOPE.actions().any(|action| *action == SUBMIT));
 //! ```
 
-/// Something a person can do on a screen.
+/// A command that the user can trigger on a screen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Action {
-    /// The name in `keys.toml`: `submit`, in the group `editor`.
+    /// The action's name within its group's table in `keys.toml`, such as `submit`.
     pub name: &'static str,
-    /// Keys by default, the one that is shown first.
+    /// The default keys. The first one is shown in the key bar.
     pub keys: &'static [&'static str],
-    /// A word or two for the bar.
+    /// A label of one or two words for the key bar.
     pub label: &'static str,
-    /// A sentence for help, palette and guides.
+    /// A one-sentence description for the help, the palette and the guides.
     pub help: &'static str,
-    /// Shown in the bar.
+    /// Whether the action is shown in the key bar.
     pub bar: bool,
-    /// Works while text is typed, too: by those of its keys that a line of text has no use for.
+    /// Whether the action also works while a text field has focus. Keys that edit text don't trigger it there.
     pub in_text: bool,
 }
 
 impl Action {
-    /// An action that works outside text fields and is not shown in the bar.
+    /// Creates an action that only works outside text fields and is not shown in the key bar.
     pub const fn new(
         name: &'static str,
         keys: &'static [&'static str],
@@ -37,14 +38,14 @@ impl Action {
         Self { name, keys, label, help, bar: false, in_text: false }
     }
 
-    /// Shown in the bar.
+    /// Shows the action in the key bar.
     #[must_use]
     pub const fn in_bar(mut self) -> Self {
         self.bar = true;
         self
     }
 
-    /// Works while text is typed.
+    /// Makes the action also work while a text field has focus.
     #[must_use]
     pub const fn in_text(mut self) -> Self {
         self.in_text = true;
@@ -52,41 +53,41 @@ impl Action {
     }
 }
 
-/// Actions that belong together, such as moving in a list.
+/// A set of related actions, such as list navigation.
 #[derive(Debug)]
 pub struct Group {
-    /// The table of `keys.toml` that changes its keys.
+    /// The name of the table in `keys.toml` that overrides this group's keys.
     pub name: &'static str,
-    /// Heading in help and guides.
+    /// The heading in the help and the guides.
     pub title: &'static str,
-    /// In the order they are shown.
+    /// The actions, in display order.
     pub actions: &'static [Action],
 }
 
-/// Everything one screen can do: its own groups; [`GLOBAL`] is always added.
+/// The action groups available on one screen. [`GLOBAL`] is always added.
 #[derive(Debug)]
 pub struct Scope {
-    /// Of the screen, such as `home`.
+    /// The screen's identifier, such as `home`.
     pub name: &'static str,
-    /// As the guides call the screen.
+    /// The screen's title in the guides.
     pub title: &'static str,
-    /// Its groups, the most particular first.
+    /// The screen's action groups, most specific first.
     pub groups: &'static [&'static Group],
 }
 
 impl Scope {
-    /// Its groups, then the global one.
+    /// Returns the screen's own groups, followed by the global group.
     pub fn all_groups(&self) -> impl Iterator<Item = &'static Group> + use<> {
         self.groups.iter().copied().chain(std::iter::once(&GLOBAL))
     }
 
-    /// Its actions, then the global ones.
+    /// Returns the screen's own actions, followed by the global actions.
     pub fn actions(&self) -> impl Iterator<Item = &'static Action> + use<> {
         self.all_groups().flat_map(|group| group.actions)
     }
 }
 
-/// One level back.
+/// Goes back one level, or leaves the focused field.
 pub const BACK: Action = Action::new(
     "back",
     &["esc"],
@@ -95,12 +96,12 @@ pub const BACK: Action = Action::new(
 )
 .in_bar()
 .in_text();
-/// The help of this screen.
+/// Shows the help for the current screen.
 pub const HELP: Action =
     Action::new("help", &["?", "f1"], "help", "Show the keys of this screen. While you type, press f1.")
         .in_bar()
         .in_text();
-/// The palette.
+/// Opens the command palette.
 pub const PALETTE: Action = Action::new(
     "palette",
     &[":", "ctrl-p"],
@@ -108,18 +109,18 @@ pub const PALETTE: Action = Action::new(
     "Go to a place such as `hw2`, or do something, by a part of its name.",
 )
 .in_bar();
-/// The cluster panel.
+/// Opens the cluster status screen.
 pub const CLUSTER: Action = Action::new("cluster", &["C"], "cluster", "Show the nodes of the cluster, and who leads.");
-/// Ask again.
+/// Reloads the screen's data from the server.
 pub const REFRESH: Action = Action::new("refresh", &["ctrl-r", "f5"], "refresh", "Load this screen again.");
-/// Draw all again.
+/// Repaints the whole terminal.
 pub const REDRAW: Action =
     Action::new("redraw", &["ctrl-l"], "redraw", "Draw the whole screen again, after another program wrote on it.");
-/// Into the background.
+/// Suspends the program and returns to the shell.
 pub const SUSPEND: Action =
     Action::new("suspend", &["ctrl-z"], "suspend", "Put the program into the background. `fg` brings it back.")
         .in_text();
-/// The end.
+/// Exits once pending changes are saved.
 pub const QUIT: Action = Action::new("quit", &["q", "ctrl-c"], "quit", "Leave the program once everything is saved.");
 
 /// Actions that work on every screen.
@@ -129,77 +130,77 @@ pub const GLOBAL: Group = Group {
     actions: &[BACK, HELP, PALETTE, CLUSTER, REFRESH, REDRAW, SUSPEND, QUIT],
 };
 
-/// Next row.
+/// Moves down one row.
 pub const DOWN: Action = Action::new("down", &["j", "down"], "down", "Move down.");
-/// Previous row.
+/// Moves up one row.
 pub const UP: Action = Action::new("up", &["k", "up"], "up", "Move up.");
-/// First row.
+/// Jumps to the first row.
 pub const TOP: Action = Action::new("top", &["g", "home"], "top", "Go to the first row.");
-/// Last row.
+/// Jumps to the last row.
 pub const BOTTOM: Action = Action::new("bottom", &["G", "end"], "bottom", "Go to the last row.");
-/// A page further.
+/// Moves down one page in a list.
 pub const PAGE_DOWN: Action =
     Action::new("page-down", &["pagedown", "ctrl-f", "ctrl-d"], "page down", "Move down by a page.");
-/// A page back.
+/// Moves up one page in a list.
 pub const PAGE_UP: Action = Action::new("page-up", &["pageup", "ctrl-b", "ctrl-u"], "page up", "Move up by a page.");
-/// A page further in a text, as every pager has it.
-pub const READ_ON: Action =
+/// Scrolls a text down one page. The space bar also works, as in a pager.
+pub const READER_PAGE_DOWN: Action =
     Action::new("page-down", &["pagedown", "space", "ctrl-f", "ctrl-d"], "page down", "Scroll down by a page.");
-/// A page back in a text.
-pub const READ_BACK: Action =
+/// Scrolls a text up one page.
+pub const READER_PAGE_UP: Action =
     Action::new("page-up", &["pageup", "ctrl-b", "ctrl-u"], "page up", "Scroll up by a page.");
-/// Open the row.
+/// Opens the selected row.
 pub const OPEN: Action = Action::new("open", &["enter"], "open", "Open what is selected.").in_bar();
-/// Filter.
+/// Filters a list by the text that the user types.
 pub const FILTER: Action = Action::new("filter", &["/"], "filter", "Show only rows that contain what you type.");
-/// Next match.
+/// Jumps to the next search match.
 pub const NEXT_MATCH: Action = Action::new("next-match", &["n"], "next match", "Go to the next match.");
-/// Previous match.
+/// Jumps to the previous search match.
 pub const PREVIOUS_MATCH: Action = Action::new("previous-match", &["N"], "previous match", "Go to the previous match.");
-/// Sort by another column.
+/// Cycles through the sort columns and directions.
 pub const SORT: Action =
     Action::new("sort", &["s"], "sort", "Sort by the next column, first ascending, then descending.");
 
-/// Ways to move, which people know by their keys.
-pub const MOVES: [Action; 10] =
-    [DOWN, UP, TOP, BOTTOM, PAGE_DOWN, PAGE_UP, READ_ON, READ_BACK, NEXT_FIELD, PREVIOUS_FIELD];
+/// The navigation actions. The palette lists them last, because users already know their keys.
+pub const NAVIGATION_ACTIONS: [Action; 10] =
+    [DOWN, UP, TOP, BOTTOM, PAGE_DOWN, PAGE_UP, READER_PAGE_DOWN, READER_PAGE_UP, NEXT_FIELD, PREVIOUS_FIELD];
 
-/// Moving in a table that can be opened, filtered and sorted.
+/// The actions for a table whose rows can be opened, filtered and sorted.
 pub const LIST: Group =
     Group { name: "list", title: "Lists", actions: &[OPEN, DOWN, UP, TOP, BOTTOM, PAGE_DOWN, PAGE_UP, FILTER, SORT] };
 
-/// Moving in a table that shows everything there is to a row.
+/// The actions for a table whose rows can't be opened, because they already show all details.
 pub const ROWS: Group =
     Group { name: "list", title: "Lists", actions: &[DOWN, UP, TOP, BOTTOM, PAGE_DOWN, PAGE_UP, FILTER, SORT] };
 
-/// Moving in a text that can be searched.
+/// The actions for scrolling and searching a text.
 pub const READER: Group = Group {
     name: "reader",
     title: "Reading",
-    actions: &[DOWN, UP, READ_ON, READ_BACK, TOP, BOTTOM, FIND, NEXT_MATCH, PREVIOUS_MATCH],
+    actions: &[DOWN, UP, READER_PAGE_DOWN, READER_PAGE_UP, TOP, BOTTOM, FIND, NEXT_MATCH, PREVIOUS_MATCH],
 };
-/// Moving in a text that is only read.
+/// The actions for scrolling a text, without search.
 pub const READER_MOVES: Group =
-    Group { name: "scroll", title: "Reading", actions: &[DOWN, UP, READ_ON, READ_BACK, TOP, BOTTOM] };
-/// Find in the text.
+    Group { name: "scroll", title: "Reading", actions: &[DOWN, UP, READER_PAGE_DOWN, READER_PAGE_UP, TOP, BOTTOM] };
+/// Searches the displayed text.
 pub const FIND: Action = Action::new("find", &["/"], "find", "Find what you type in the text.").in_bar();
 
-/// Next field.
+/// Focuses the next field of a form.
 pub const NEXT_FIELD: Action = Action::new("next-field", &["tab"], "next field", "Go to the next field.").in_text();
-/// Previous field.
+/// Focuses the previous field of a form.
 pub const PREVIOUS_FIELD: Action =
     Action::new("previous-field", &["shift-tab"], "previous field", "Go to the previous field.").in_text();
-/// Send the form.
+/// Submits the form.
 pub const SEND: Action = Action::new("send", &["ctrl-s"], "send", "Send what is filled in.").in_bar().in_text();
 
-/// Undo.
+/// Undoes the last text edit.
 pub const UNDO: Action = Action::new("undo", &["alt-u"], "undo", "Undo the last change of the text.").in_text();
-/// Redo.
+/// Redoes the last undone text edit.
 pub const REDO: Action = Action::new("redo", &["alt-r"], "redo", "Redo what you undid.").in_text();
-/// Writing in an editor.
+/// The actions for a text editor.
 pub const EDITING: Group = Group { name: "editing", title: "Editing", actions: &[UNDO, REDO] };
 
-/// Filling in a form.
+/// The actions for filling in a form.
 pub const FORM: Group = Group { name: "form", title: "Forms", actions: &[SEND, NEXT_FIELD, PREVIOUS_FIELD] };
 
 #[cfg(test)]
@@ -207,7 +208,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_group_of_the_kit_says_what_its_actions_do() {
+    fn builtin_actions_have_help_label_and_keys() {
         for group in [&GLOBAL, &LIST, &READER, &FORM] {
             for action in group.actions {
                 assert!(

@@ -1,4 +1,4 @@
-//! A key with its modifiers, as people write it: `q`, `G`, `ctrl-s`, `shift-tab`, `f1`, `enter`.
+//! Parses and formats key chords (a key plus modifiers), such as `q`, `G`, `ctrl-s`, `shift-tab`, `f1` and `enter`.
 
 use std::fmt;
 use std::str::FromStr;
@@ -13,7 +13,7 @@ pub struct Chord {
 }
 
 /// Names of keys that are not characters.
-const NAMED: &[(&str, KeyCode)] = &[
+const NAMED_KEYS: &[(&str, KeyCode)] = &[
     ("enter", KeyCode::Enter),
     ("esc", KeyCode::Esc),
     ("tab", KeyCode::Tab),
@@ -35,11 +35,11 @@ const MODIFIERS: &[(&str, KeyModifiers)] =
     &[("ctrl-", KeyModifiers::CONTROL), ("alt-", KeyModifiers::ALT), ("shift-", KeyModifiers::SHIFT)];
 
 impl Chord {
-    /// Returns what was pressed. Shift is part of an upper-case letter or a symbol, not a modifier of it, and terminals
-    /// disagree on which of the two they report.
+    /// Converts a key event into a normalised chord. Shift is dropped for characters, because terminals differ in
+    /// whether they report it with upper-case letters and symbols.
     pub fn of(event: &KeyEvent) -> Self {
-        let kept = KeyModifiers::CONTROL | KeyModifiers::ALT | KeyModifiers::SHIFT;
-        let (code, modifiers) = (event.code, event.modifiers & kept);
+        let supported = KeyModifiers::CONTROL | KeyModifiers::ALT | KeyModifiers::SHIFT;
+        let (code, modifiers) = (event.code, event.modifiers & supported);
         match code {
             KeyCode::BackTab => Self { code: KeyCode::Tab, modifiers: modifiers | KeyModifiers::SHIFT },
             KeyCode::Char(letter) if modifiers.contains(KeyModifiers::CONTROL) => Self {
@@ -51,12 +51,12 @@ impl Chord {
         }
     }
 
-    /// Returns whether it is a character by itself, which is text where text is typed.
+    /// Returns whether this is a character without Ctrl or Alt, which a text field would insert.
     pub fn is_character(self) -> bool {
         matches!(self.code, KeyCode::Char(_)) && !self.modifiers.intersects(KeyModifiers::CONTROL | KeyModifiers::ALT)
     }
 
-    /// Returns whether a line of text has a use for it: characters, and what moves and deletes among them.
+    /// Returns whether a single-line text field uses this chord to insert, delete or move the cursor.
     pub fn edits_text(self) -> bool {
         let moves = matches!(
             self.code,
@@ -65,7 +65,7 @@ impl Chord {
         self.is_character() || (moves && self.modifiers.is_empty())
     }
 
-    /// The key event a terminal sends for it.
+    /// Returns the key event that a terminal sends for this chord.
     pub fn event(self) -> KeyEvent {
         KeyEvent::new(self.code, self.modifiers)
     }
@@ -97,7 +97,7 @@ fn key_code(name: &str) -> Option<KeyCode> {
     if let (Some(letter), None) = (letters.next(), letters.next()) {
         return Some(KeyCode::Char(letter));
     }
-    if let Some((_, code)) = NAMED.iter().find(|(named, _)| *named == name) {
+    if let Some((_, code)) = NAMED_KEYS.iter().find(|(named, _)| *named == name) {
         return Some(*code);
     }
     let number: u8 = name.strip_prefix('f')?.parse().ok()?;
@@ -111,7 +111,7 @@ impl fmt::Display for Chord {
                 f.write_str(name)?;
             }
         }
-        if let Some((name, _)) = NAMED.iter().find(|(_, code)| *code == self.code) {
+        if let Some((name, _)) = NAMED_KEYS.iter().find(|(_, code)| *code == self.code) {
             return f.write_str(name);
         }
         match self.code {
@@ -127,7 +127,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_chord_reads_back_as_it_is_written() {
+    fn chord_round_trips_through_string() {
         for text in ["q", "G", "?", "-", "ctrl-s", "alt-enter", "shift-tab", "f12", "space", "pagedown", "ctrl--"] {
             assert_eq!(text.parse::<Chord>().unwrap().to_string(), text);
         }
@@ -137,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn what_terminals_report_differently_is_one_chord() {
+    fn normalises_shift_modifier() {
         let shifted = Chord::of(&KeyEvent::new(KeyCode::Char('G'), KeyModifiers::SHIFT));
         assert_eq!(shifted, Chord::of(&KeyEvent::new(KeyCode::Char('G'), KeyModifiers::NONE)));
         let back = Chord::of(&KeyEvent::new(KeyCode::BackTab, KeyModifiers::SHIFT));

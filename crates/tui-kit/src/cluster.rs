@@ -1,4 +1,5 @@
-//! The cluster panel: which nodes there are, who leads, how far each is. The same screen in every program.
+//! The cluster status screen, shared by all programs. It shows the nodes, the leader and each node's replication
+//! progress.
 
 use lectern_cli::cluster::{Cluster, Member};
 use ratatui::layout::Rect;
@@ -7,15 +8,15 @@ use ratatui::text::{Line, Span};
 
 use crate::action::{Action, Scope};
 use crate::program::{KitAnswer, Program};
-use crate::remote::{Remote, RequestId, Shown};
+use crate::remote::{Remote, RemoteState, RequestId};
 use crate::render_context::Canvas;
 use crate::screen::{Cx, KitWork, Screen};
 use crate::text;
 
-/// The scope of the panel: the actions of every screen.
+/// The cluster screen's scope, which has only the global actions.
 pub const SCOPE: Scope = Scope { name: "cluster", title: "Cluster", groups: &[] };
 
-/// The panel.
+/// A screen that shows the live status of the cluster's nodes.
 #[derive(Default)]
 pub struct ClusterScreen {
     cluster: Remote<Cluster>,
@@ -42,42 +43,42 @@ impl<P: Program> Screen<P> for ClusterScreen {
 
     fn received(&mut self, _request: RequestId, _message: P::Message, _cx: &mut Cx<'_, P>) {}
 
-    fn answered(&mut self, request: RequestId, answer: KitAnswer, _cx: &mut Cx<'_, P>) {
-        if let KitAnswer::Cluster(seen) = answer {
+    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, _cx: &mut Cx<'_, P>) {
+        if let KitAnswer::Cluster(result) = answer {
             self.cluster.start(self.watch);
-            self.cluster.finish(request, seen);
+            self.cluster.finish(request, result);
         }
     }
 
     fn view(&self, _model: &P::Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, "Cluster", false);
-        match self.cluster.shown() {
-            Shown::Idle | Shown::Loading => canvas.line(inner, "Asking the nodes …"),
-            Shown::Failed(failure) => {
-                let style = canvas.look.theme.bad;
+        match self.cluster.state() {
+            RemoteState::Idle | RemoteState::Loading => canvas.line(inner, "Asking the nodes …"),
+            RemoteState::Failed(failure) => {
+                let style = canvas.ctx.theme.bad;
                 canvas.lines(inner, text::wrapped(&text::clean_body(&failure.sentence()), inner.width, style));
             }
-            Shown::Ready { failure: Some(failure), .. } => {
+            RemoteState::Ready { failure: Some(failure), .. } => {
                 canvas.line(inner, format!("No node answers: {}", text::clean(&failure.message)));
             }
-            Shown::Ready { value, .. } => panel(value, inner, canvas),
+            RemoteState::Ready { value, .. } => panel(value, inner, canvas),
         }
     }
 }
 
-/// Draws a cluster into an area: a sentence, then a row for each node.
+/// Draws the cluster's status into `area`: a summary, followed by one row per node.
 pub fn panel(cluster: &Cluster, area: Rect, canvas: &mut Canvas<'_>) {
-    let theme = canvas.look.theme;
+    let theme = canvas.ctx.theme;
     let (sentence, style) = headline(cluster, canvas);
     let mut lines: Vec<Line<'_>> = text::wrapped(&sentence, area.width, style).collect();
     lines.push(Line::default());
     let wide = area.width >= 76;
-    let head = if wide {
+    let header = if wide {
         format!("{:>4}  {:<11} {:<22} {:>11} {:>8} {:>10}", "node", "role", "address", "applied", "behind", "memory")
     } else {
         format!("{:>4}  {:<11} {:>11} {:>7}", "node", "role", "applied", "behind")
     };
-    lines.push(Line::styled(head, theme.title));
+    lines.push(Line::styled(header, theme.title));
     for (number, member) in &cluster.nodes {
         lines.push(row(*number, member, cluster, wide, canvas));
         let notice = text::clean(&member.status.notice);
@@ -89,9 +90,9 @@ pub fn panel(cluster: &Cluster, area: Rect, canvas: &mut Canvas<'_>) {
 }
 
 fn headline(cluster: &Cluster, canvas: &Canvas<'_>) -> (String, Style) {
-    let theme = canvas.look.theme;
+    let theme = canvas.ctx.theme;
     let (all, up) = (cluster.nodes.len(), cluster.reachable());
-    let spare = cluster.spare();
+    let spare = cluster.failure_tolerance();
     match cluster.leader {
         None => (
             format!(
@@ -112,7 +113,7 @@ fn headline(cluster: &Cluster, canvas: &Canvas<'_>) -> (String, Style) {
 }
 
 fn row(number: u64, member: &Member, cluster: &Cluster, wide: bool, canvas: &Canvas<'_>) -> Line<'static> {
-    let (theme, glyphs) = (canvas.look.theme, canvas.look.glyphs);
+    let (theme, glyphs) = (canvas.ctx.theme, canvas.ctx.glyphs);
     let status = &member.status;
     let style = if !member.reachable {
         theme.bad
@@ -123,17 +124,17 @@ fn row(number: u64, member: &Member, cluster: &Cluster, wide: bool, canvas: &Can
     };
     let behind = cluster.commit_index().saturating_sub(status.applied_index);
     let role = Span::styled(text::pad(member.role(), 11, glyphs.ellipsis), style);
-    let dash = |words: String| if member.reachable { words } else { glyphs.dash.to_owned() };
+    let or_dash = |value: String| if member.reachable { value } else { glyphs.dash.to_owned() };
     let rest = if wide {
         format!(
             " {} {:>11} {:>8} {:>10}",
             text::pad(&text::clean(&status.client_address), 22, glyphs.ellipsis),
             status.applied_index,
-            dash(behind.to_string()),
-            dash(text::size(status.resident_bytes))
+            or_dash(behind.to_string()),
+            or_dash(text::size(status.resident_bytes))
         )
     } else {
-        format!(" {:>11} {:>7}", status.applied_index, dash(behind.to_string()))
+        format!(" {:>11} {:>7}", status.applied_index, or_dash(behind.to_string()))
     };
     Line::from(vec![Span::raw(format!("{number:>4}  ")), role, Span::raw(rest)])
 }

@@ -1,54 +1,55 @@
-//! A change that a screen makes by itself, mostly after a question: asked, sent, and told when it was not done.
+//! Helps a screen make a change on the server: optionally asks for confirmation, sends the change and reports failures.
 
 use crate::mutation::Mutation;
 use crate::program::Program;
 use crate::remote::{Failure, RequestId};
 use crate::screen::{Confirm, Cx, Tone, Unsaved};
 
-/// Something that a program changes on the server.
-pub trait Changes<P: Program>: Clone + PartialEq {
-    /// Sends it; a repetition has the same key.
+/// A change that a program can send to the server.
+pub trait SendChange<P: Program>: Clone + PartialEq {
+    /// Sends the change with the given idempotency key. Retries use the same key.
     fn send(self, key: String, cx: &mut Cx<'_, P>) -> RequestId;
 }
 
-/// Such a change, from the question to its outcome.
+/// Tracks a change from the confirmation dialog to the server's response.
 pub struct ConfirmedChange<C> {
-    asked: Option<(RequestId, C)>,
+    unconfirmed: Option<(RequestId, C)>,
     mutation: Mutation<C>,
 }
 
 impl<C> Default for ConfirmedChange<C> {
     fn default() -> Self {
-        Self { asked: None, mutation: Mutation::default() }
+        Self { unconfirmed: None, mutation: Mutation::default() }
     }
 }
 
 impl<C: Clone + PartialEq> ConfirmedChange<C> {
-    /// Asks before the change is made.
+    /// Asks the user to confirm `change`. The change is not sent until `confirmed` is called.
     pub fn ask<P: Program>(&mut self, question: Confirm, change: C, cx: &mut Cx<'_, P>) {
-        self.asked = Some((cx.confirm(question), change));
+        self.unconfirmed = Some((cx.confirm(question), change));
     }
 
-    /// Makes the change, if it is the one that the person said yes to.
+    /// Sends the pending change if `request` identifies its confirmation dialog.
     pub fn confirmed<P: Program>(&mut self, request: RequestId, cx: &mut Cx<'_, P>)
     where
-        C: Changes<P>,
+        C: SendChange<P>,
     {
-        if let Some((_, change)) = self.asked.take_if(|(asked, _)| *asked == request) {
+        if let Some((_, change)) = self.unconfirmed.take_if(|(asked, _)| *asked == request) {
             self.send(change, cx);
         }
     }
 
-    /// Makes the change.
+    /// Sends the change without asking for confirmation.
     pub fn send<P: Program>(&mut self, change: C, cx: &mut Cx<'_, P>)
     where
-        C: Changes<P>,
+        C: SendChange<P>,
     {
         let key = self.mutation.key(&change);
         self.mutation.start(change.send(key, cx));
     }
 
-    /// Takes in an answer: gives what was made, when it is the awaited one and good news, and tells why it was not done.
+    /// Handles a response. Returns the result if the pending request succeeded, and shows an error toast if it failed.
+    /// Ignores responses to other requests.
     pub fn finish<P: Program, R>(
         &mut self,
         request: RequestId,
@@ -58,24 +59,24 @@ impl<C: Clone + PartialEq> ConfirmedChange<C> {
         if !self.mutation.awaits(request) {
             return None;
         }
-        let made = self.mutation.finish(request, result);
+        let value = self.mutation.finish(request, result);
         if let Some(failure) = self.mutation.failure() {
             cx.toast(Tone::Bad, failure.sentence());
         }
-        made
+        value
     }
 
-    /// Returns whether its answer is awaited.
+    /// Returns whether the change was sent and is waiting for a response.
     pub fn is_under_way(&self) -> bool {
         self.mutation.is_under_way()
     }
 
-    /// Returns what would be lost of `what`, which it sends, when its screen is closed.
+    /// Returns the unsaved state to report if the screen is closed now. `what` describes the text being sent.
     pub fn unsaved(&self, what: &str) -> Unsaved {
         self.mutation.unsaved(what)
     }
 
-    /// Why it was not done.
+    /// Returns the error from the last attempt, if it failed.
     pub fn failure(&self) -> Option<&Failure> {
         self.mutation.failure()
     }

@@ -1,39 +1,39 @@
-//! Directories of this machine, for the file picker, and paths as people type them.
+//! Lists local directories for the file picker, and expands `~` in paths that the user types.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use crate::remote::Failure;
 
-/// A directory.
+/// The contents of a directory.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Listing {
-    /// Which one, absolute.
+    /// The directory's absolute path.
     pub dir: PathBuf,
-    /// Its entries, directories first, each by name.
+    /// The entries, with directories first and then sorted by name.
     pub entries: Vec<Entry>,
 }
 
-/// One thing in a directory.
+/// A file or subdirectory in a listing.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Entry {
-    /// Its name. Not always UTF-8 on the disk: shown with replacements, opened by `path`.
+    /// The name for display, with invalid UTF-8 replaced. Use `path` to open the entry.
     pub name: String,
-    /// Its path.
+    /// The entry's full path.
     pub path: PathBuf,
-    /// A directory, or a link to one.
+    /// Whether the entry is a directory or a symlink to one.
     pub is_dir: bool,
-    /// Bytes of a file.
+    /// The file size in bytes.
     pub size: u64,
 }
 
-/// Reads a directory. Entries that cannot be looked at are left out.
+/// Lists a directory, skipping entries whose metadata can't be read.
 pub fn list(dir: &Path) -> Result<Listing, Failure> {
     let dir = std::path::absolute(dir).unwrap_or_else(|_| dir.to_owned());
-    let trouble = |error: std::io::Error| Failure::local(format!("{}: {error}", dir.display()));
+    let to_failure = |error: std::io::Error| Failure::local(format!("{}: {error}", dir.display()));
     let mut entries = Vec::new();
-    for entry in fs::read_dir(&dir).map_err(trouble)? {
-        let entry = entry.map_err(trouble)?;
+    for entry in fs::read_dir(&dir).map_err(to_failure)? {
+        let entry = entry.map_err(to_failure)?;
         let path = entry.path();
         let Ok(metadata) = fs::metadata(&path) else { continue };
         let name = entry.file_name().to_string_lossy().into_owned();
@@ -43,11 +43,11 @@ pub fn list(dir: &Path) -> Result<Listing, Failure> {
     Ok(Listing { dir, entries })
 }
 
-/// Returns what a person means by a path: `~` is their home.
-pub fn meant(path: &Path) -> PathBuf {
+/// Expands a leading `~` to the user's home directory.
+pub fn expand_tilde(path: &Path) -> PathBuf {
     let home = std::env::var_os("HOME").map(PathBuf::from);
     match (path.strip_prefix("~"), home) {
-        (Ok(below), Some(home)) => home.join(below),
+        (Ok(relative), Some(home)) => home.join(relative),
         _ => path.to_owned(),
     }
 }
@@ -57,14 +57,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_path_may_begin_at_home() {
+    fn expands_tilde_to_home_directory() {
         let home = PathBuf::from(std::env::var_os("HOME").expect("tests run as somebody"));
-        assert_eq!(meant(Path::new("~/notes.md")), home.join("notes.md"));
-        assert_eq!(meant(Path::new("~notes.md")), Path::new("~notes.md"));
+        assert_eq!(expand_tilde(Path::new("~/notes.md")), home.join("notes.md"));
+        assert_eq!(expand_tilde(Path::new("~notes.md")), Path::new("~notes.md"));
     }
 
     #[test]
-    fn directories_come_first_and_a_missing_one_is_told() {
+    fn lists_directories_first_and_reports_errors() {
         let here = Path::new(env!("CARGO_MANIFEST_DIR"));
         let listing = list(here).unwrap();
         let first_file = listing.entries.iter().position(|entry| !entry.is_dir).unwrap();

@@ -1,4 +1,5 @@
-//! The actions that guests don't have, because they need the person's own machine ([`lectern_cli::guest`]).
+//! Disables the actions that need the user's own machine for guests, who run the program over ssh
+//! ([`lectern_cli::guest`]).
 
 use lectern_cli::guest;
 
@@ -7,11 +8,11 @@ use crate::program::Program;
 use crate::shared::account::{OTHER_CLUSTER, TOKENS};
 use crate::shared::material::{SAVE, VIEW};
 
-/// The label of every action that opens the person's editor.
-const EDITOR: &str = "editor";
+/// The label shared by all actions that open the external editor.
+const EDITOR_LABEL: &str = "editor";
 
-/// Returns why a guest cannot do an action; `None` if they can, or if the person is not a guest.
-pub(crate) fn refusal<P: Program>(action: &Action) -> Option<&'static str> {
+/// Returns the reason why guests can't use `action`. Returns `None` if they can, or if the user is not a guest.
+pub(crate) fn disabled_reason<P: Program>(action: &Action) -> Option<&'static str> {
     if !guest::is_on() {
         return None;
     }
@@ -20,7 +21,7 @@ pub(crate) fn refusal<P: Program>(action: &Action) -> Option<&'static str> {
         SUSPEND => Some("There is no shell to go back to over ssh."),
         OTHER_CLUSTER => Some("This ssh address belongs to one server."),
         TOKENS => Some("Your other devices can't be shown over ssh."),
-        _ if action.label == EDITOR => Some("Your own editor can't be used over ssh. Type or paste here."),
-        _ => P::NOT_FOR_GUESTS.iter().find(|(refused, _)| refused == action).map(|(_, why)| *why),
+        _ if action.label == EDITOR_LABEL => Some("Your own editor can't be used over ssh. Type or paste here."),
+        _ => P::DISABLED_FOR_GUESTS.iter().find(|(refused, _)| refused == action).map(|(_, why)| *why),
     }
 }

@@ -1,4 +1,5 @@
-//! Which key does what: the declared keys, changed by a person's `keys.toml`. Conflicts are refused with names.
+//! Maps keys to actions. The user's `keys.toml` overrides the default keys. Conflicting bindings are rejected with an
+//! error that names both actions.
 //!
 //! ```toml
 //! [list]
@@ -11,55 +12,56 @@ use crate::action::{Action, Scope};
 use crate::chord::Chord;
 use crate::cluster;
 
-/// An error in a keymap.
+/// An error in the key bindings.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum KeymapError {
-    /// The file is not TOML of the right form.
+    /// `keys.toml` is malformed or contains an invalid key.
     #[error("{message}")]
     Syntax {
-        /// The place and the reason.
+        /// The location and cause of the error.
         message: String,
     },
-    /// A name that no screen declares.
+    /// `keys.toml` names an action that no screen declares.
     #[error("`{name}` is not an action; `lectern-… keys` lists them")]
     Unknown {
-        /// As written: `list.dwon`.
+        /// The name as the user wrote it, such as `list.dwon`.
         name: String,
     },
-    /// Two actions of one screen on one key.
+    /// Two actions on the same screen are bound to the same key.
     #[error("on the screen `{screen}` the key `{key}` would do two things: {first} and {second}; change one of them")]
     Conflict {
         /// The screen's name.
         screen: &'static str,
-        /// The key.
+        /// The key that is bound twice.
         key: String,
-        /// `group.action`.
+        /// The first action, as `group.action`.
         first: String,
-        /// `group.action`.
+        /// The second action, as `group.action`.
         second: String,
     },
 }
 
-/// Keys by group and action name; what is absent keeps its declared keys.
+/// The user's keys, by group name and action name. Actions that are not listed keep their default keys.
 type Overrides = BTreeMap<String, BTreeMap<String, Vec<String>>>;
 
-/// The keys in effect.
+/// The effective key bindings of all screens.
 #[derive(Debug)]
 pub struct Keymap {
-    /// By screen and key.
+    /// The action for each screen name and key.
     bound: HashMap<(&'static str, Chord), &'static Action>,
-    /// By screen and action name: the keys, the shown one first.
+    /// The keys for each screen name and action name. The first key is the one to display.
     keys: HashMap<(&'static str, &'static str), Vec<Chord>>,
 }
 
 impl Keymap {
-    /// The declared keys of these screens, changed by `overrides` (the text of `keys.toml`, empty where there is none).
+    /// Builds the keymap from the screens' default keys and `overrides`, which is the text of `keys.toml` (empty if
+    /// there is no such file).
     pub fn new(scopes: &'static [Scope], overrides: &str) -> Result<Self, KeymapError> {
         let overrides: Overrides = toml::from_str(overrides)
             .map_err(|error| KeymapError::Syntax { message: error.to_string().trim_end().to_owned() })?;
         check_names(scopes, &overrides)?;
         let mut keymap = Self { bound: HashMap::new(), keys: HashMap::new() };
-        for scope in with_kit(scopes) {
+        for scope in with_builtin_scopes(scopes) {
             keymap.bind(scope, &overrides)?;
         }
         Ok(keymap)
@@ -84,37 +86,38 @@ impl Keymap {
         Ok(())
     }
 
-    /// Returns what a key does on a screen.
+    /// Returns the action that a key is bound to on the given screen.
     pub fn action(&self, scope: &Scope, chord: Chord) -> Option<&'static Action> {
         self.bound.get(&(scope.name, chord)).copied()
     }
 
-    /// The keys of an action on a screen, the shown one first.
+    /// Returns an action's keys on the given screen. The first key is the one to display.
     pub fn keys(&self, scope: &Scope, action: &Action) -> &[Chord] {
         self.keys.get(&(scope.name, action.name)).map_or(&[], Vec::as_slice)
     }
 
-    /// The key that is shown for an action; empty where a person has taken all its keys away.
-    pub fn shown(&self, scope: &Scope, action: &Action) -> String {
+    /// Returns the key to display for an action, or an empty string if the user has unbound all its keys.
+    pub fn display_key(&self, scope: &Scope, action: &Action) -> String {
         self.keys(scope, action).first().map(ToString::to_string).unwrap_or_default()
     }
 
-    /// The key that is shown while text is typed: characters are text then.
-    pub fn shown_in_text(&self, scope: &Scope, action: &Action) -> String {
+    /// Returns the key to display for an action while a text field has focus, skipping keys that edit text. Returns an
+    /// empty string if no key works there.
+    pub fn display_key_in_text(&self, scope: &Scope, action: &Action) -> String {
         let mut keys = self.keys(scope, action).iter().filter(|_| action.in_text);
         keys.find(|chord| !chord.edits_text()).map(ToString::to_string).unwrap_or_default()
     }
 }
 
-/// A program's screens, and the kit's own.
-fn with_kit(scopes: &'static [Scope]) -> impl Iterator<Item = &'static Scope> {
+/// Returns the program's scopes, followed by the scope of the built-in cluster screen.
+fn with_builtin_scopes(scopes: &'static [Scope]) -> impl Iterator<Item = &'static Scope> {
     scopes.iter().chain(std::iter::once(&cluster::SCOPE))
 }
 
 fn check_names(scopes: &'static [Scope], overrides: &Overrides) -> Result<(), KeymapError> {
     for (group_name, actions) in overrides {
         for action_name in actions.keys() {
-            let known = with_kit(scopes)
+            let known = with_builtin_scopes(scopes)
                 .flat_map(Scope::all_groups)
                 .any(|group| group.name == group_name && group.actions.iter().any(|action| action.name == action_name));
             if !known {
@@ -157,18 +160,18 @@ mod tests {
         assert_eq!(keymap.action(&SCOPES[1], chord("j")), None);
         assert_eq!(keymap.action(&SCOPES[1], chord("ctrl-s")), Some(&SEND));
         assert_eq!(keymap.action(&SCOPES[1], chord("q")), Some(&QUIT));
-        assert_eq!(keymap.shown(&SCOPES[0], &DOWN), "j");
+        assert_eq!(keymap.display_key(&SCOPES[0], &DOWN), "j");
     }
 
     #[test]
-    fn a_person_can_change_keys() {
+    fn overrides_replace_default_keys() {
         let keymap = Keymap::new(SCOPES, "[list]\ndown = ['ctrl-n']").unwrap();
         assert_eq!(keymap.action(&SCOPES[0], chord("j")), None);
         assert_eq!(keymap.action(&SCOPES[0], chord("ctrl-n")), Some(&DOWN));
     }
 
     #[test]
-    fn conflicts_and_unknown_names_are_refused_by_name() {
+    fn errors_name_the_invalid_binding() {
         let conflict = Keymap::new(SCOPES, "[list]\ndown = ['q']").unwrap_err().to_string();
         assert!(conflict.contains("home") && conflict.contains("list.down") && conflict.contains("global.quit"));
         let unknown = Keymap::new(SCOPES, "[list]\ndwon = ['q']").unwrap_err().to_string();
@@ -179,7 +182,7 @@ mod tests {
     }
 
     #[test]
-    fn the_declared_keys_of_one_screen_do_not_clash() {
+    fn rejects_conflicting_default_keys() {
         const TWICE: Group = Group { name: "twice", title: "", actions: &[Action::new("a", &["q"], "a", "A.")] };
         const CLASH: &[Scope] = &[Scope { name: "clash", title: "", groups: &[&TWICE] }];
         assert!(matches!(Keymap::new(CLASH, ""), Err(KeymapError::Conflict { screen: "clash", .. })));

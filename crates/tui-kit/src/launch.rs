@@ -1,4 +1,4 @@
-//! From the command line to the full screen and back: terminal, settings, log file, runtime, exit code.
+//! Starts a full-screen program: checks the terminal, loads the settings, opens the log file and runs the event loop.
 
 use std::fs;
 use std::os::unix::fs::OpenOptionsExt as _;
@@ -12,44 +12,45 @@ use tracing_subscriber::EnvFilter;
 use crate::app::App;
 use crate::external_programs;
 use crate::program::{Feed, Incoming, Program};
-use crate::runtime::{self, End, Setup};
+use crate::runtime::{self, ExitReason, Setup};
 use crate::screen::{Issued, Screen, Tone};
 use crate::settings::{Settings, TuiArgs};
 use crate::terminal::Terminal;
 
-/// The first state of a program.
-pub struct Opening<P: Program, S: Screen<P>> {
-    /// For its effects.
+/// The initial state of a program.
+pub struct InitialState<P: Program, S: Screen<P>> {
+    /// The environment in which the program's effects run.
     pub env: P::Env,
-    /// The model that its screens share.
+    /// The model that the program's screens share.
     pub model: P::Model,
     /// The first screen.
     pub first: S,
 }
 
-/// Runs a program full screen. `open` makes its opening out of the person's session; it is called inside the runtime.
+/// Runs a full-screen program and returns its exit code. `open` builds the initial state from the user's session, and
+/// is called inside the Tokio runtime.
 pub fn launch<P, S>(
     global: &GlobalArgs,
     args: TuiArgs,
-    open: impl FnOnce(Session) -> Result<Opening<P, S>, Error>,
+    open: impl FnOnce(Session) -> Result<InitialState<P, S>, Error>,
 ) -> ExitCode
 where
     P: Program,
     S: Screen<P> + 'static,
 {
-    if let Err(words) = Terminal::check() {
-        return output::fail(&Error::usage(words), false);
+    if let Err(message) = Terminal::check() {
+        return output::fail(&Error::usage(message), false);
     }
     let runtime = match tokio::runtime::Builder::new_current_thread().enable_all().build() {
         Ok(runtime) => runtime,
         Err(error) => return output::fail(&Error::usage(format!("the program cannot start: {error}")), false),
     };
     let ended = runtime.block_on(start(global, args, open));
-    // A task that waits for the network must not hold the end up.
+    // Don't let tasks that are waiting on the network delay the exit.
     runtime.shutdown_background();
     match ended {
-        Ok(End::Left) => ExitCode::SUCCESS,
-        Ok(End::Signal(number)) => ExitCode::from(u8::try_from(128 + number).unwrap_or(u8::MAX)),
+        Ok(ExitReason::Quit) => ExitCode::SUCCESS,
+        Ok(ExitReason::Signal(number)) => ExitCode::from(u8::try_from(128 + number).unwrap_or(u8::MAX)),
         Err(error) => output::fail(&error, false),
     }
 }
@@ -57,38 +58,38 @@ where
 async fn start<P, S>(
     global: &GlobalArgs,
     args: TuiArgs,
-    open: impl FnOnce(Session) -> Result<Opening<P, S>, Error>,
-) -> Result<End, Error>
+    open: impl FnOnce(Session) -> Result<InitialState<P, S>, Error>,
+) -> Result<ExitReason, Error>
 where
     P: Program,
     S: Screen<P> + 'static,
 {
     let session = Session::open(global)?;
     let dirs = session.profiles().dirs().clone();
-    let Settings { look, theme, keymap, mouse } = Settings::load(&dirs, args, P::SCOPES).map_err(Error::usage)?;
+    let Settings { ctx, theme, keymap, mouse } = Settings::load(&dirs, args, P::SCOPES).map_err(Error::usage)?;
     log_to_file(&dirs, P::NAME);
-    let (client, whereabouts) = (session.client().clone(), session.whereabouts());
-    let opening = open(session)?;
+    let (client, whereabouts) = (session.client().clone(), session.endpoint_tracker());
+    let initial = open(session)?;
     let (feed, incoming) = Feed::new();
-    if P::TELLS_LINK {
+    if P::REPORTS_CONNECTION {
         tokio::spawn(follow_link(client, feed.clone()));
     }
     let edit_dir = external_programs::edit_dir(&dirs);
-    let left_behind = external_programs::left_behind(&edit_dir, |text| P::keeps(&dirs, text));
-    let setup = Setup { env: opening.env, feed, incoming, edit_dir, mouse, theme };
-    let make = |now_ms| -> (App<P>, Vec<Issued<P>>) {
-        let (mut app, issued) = App::new(opening.model, opening.first, keymap, look, now_ms);
-        if let Some(words) = left_behind {
-            app.say_for(None, Tone::Bad, words);
+    let leftover_notice = external_programs::check_leftover_edits(&edit_dir, |text| P::has_saved_draft(&dirs, text));
+    let setup = Setup { env: initial.env, feed, incoming, edit_dir, mouse, theme };
+    let make_app = |now_ms| -> (App<P>, Vec<Issued<P>>) {
+        let (mut app, issued) = App::new(initial.model, initial.first, keymap, ctx, now_ms);
+        if let Some(notice) = leftover_notice {
+            app.show_toast_from(None, Tone::Bad, notice);
         }
         (app, issued)
     };
-    let ended = runtime::run(setup, make).await;
-    whereabouts.keep();
+    let ended = runtime::run(setup, make_app).await;
+    whereabouts.save();
     ended.map_err(|error| Error::io("the terminal", error))
 }
 
-/// Tells the update of each state of the connection.
+/// Forwards each change of the connection state to the app.
 async fn follow_link<P: Program>(client: Client, feed: Feed<P>) {
     let mut link = client.link();
     loop {
@@ -100,14 +101,14 @@ async fn follow_link<P: Program>(client: Client, feed: Feed<P>) {
     }
 }
 
-/// Writes the log to a file, with the level of `LECTERN_LOG` (warnings by default), because the program uses the
-/// screen.
+/// Sends log output to a file, because the UI occupies the terminal. `LECTERN_LOG` sets the level, which defaults to
+/// warnings.
 fn log_to_file(dirs: &Dirs, name: &str) {
     let dir = dirs.state.join("log");
     let file = fs::create_dir_all(&dir).and_then(|()| {
         fs::OpenOptions::new().create(true).append(true).mode(0o600).open(dir.join(format!("{name}.log")))
     });
-    // A program without a log is better than none.
+    // If the file can't be opened, run without a log.
     let Ok(file) = file else { return };
     let filter = EnvFilter::try_from_env("LECTERN_LOG").unwrap_or_else(|_| EnvFilter::new("warn"));
     let log =

@@ -1,6 +1,11 @@
-//! The base of the three full-screen programs: a small Elm core, a stack of screens, and widgets.
+//! The shared framework of the three full-screen programs: an Elm-style update loop, a stack of screens, and widgets.
 //!
-//! A program is a model, messages, effects and screens ([`program::Program`]). One task owns them all:
+//! A program defines its model, messages, effects and screens by implementing [`program::Program`]. Start there, then
+//! read `screen` for the `Screen` trait. `app` holds the state and routes input, `runtime` runs the event loop, and
+//! `launch` starts a program. `widgets` and `shared` provide reusable widgets and screens, and `testkit` runs programs
+//! in tests.
+//!
+//! A single task owns all of a program's state:
 //!
 //! ```text
 //! keys, mouse, paste ─►┐                         ┌─► frame: screens draw themselves into cells, only what differs is written
@@ -9,13 +14,13 @@
 //! events of the server►┘  and pure               └─► push, pop, toast, confirm, quit
 //! ```
 //!
-//! Invariants
-//! - Nothing is awaited between two events: an unreachable cluster never freezes a key.
-//! - A frame is drawn only when something changed, at most 60 a second; a program at rest writes no byte.
-//! - An answer counts only for the screen that asked, and only while it is the awaited one ([`remote::Remote`]).
-//! - What a key does is declared once ([`action`]): bar, help, palette and guides show the same.
-//! - Text of the server is cleaned before it reaches a cell ([`text::clean`]).
-//! - However the program ends, the terminal is as it was ([`terminal`]).
+//! Invariants:
+//! - Handling an event never awaits, so an unreachable cluster can't freeze the keyboard.
+//! - A frame is drawn only after a change, at most 60 times a second. An idle program writes nothing to the terminal.
+//! - A response only updates the screen that requested it, and outdated responses are ignored ([`remote::Remote`]).
+//! - Each key binding is declared once ([`action`]), so the key bar, help, palette and guides always agree.
+//! - Text from the server is sanitised before it is drawn ([`text::clean`]).
+//! - The terminal is restored however the program exits ([`terminal`]).
 
 pub mod action;
 pub mod app;

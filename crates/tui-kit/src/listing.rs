@@ -1,5 +1,5 @@
-//! A screen that is one list: loaded when it opens, again after each change on the server, and drawn in whatever state it is.
-//! What is particular to one of them is its [`Listing`].
+//! A generic screen that shows one list. It loads the list on opening, reloads it after relevant changes on the server,
+//! and draws the loading and error states. Implement [`Listing`] to define a specific list.
 
 use lectern_proto::v1;
 use ratatui::layout::Rect;
@@ -13,48 +13,49 @@ use crate::widgets::Part;
 use crate::widgets::list::List;
 use crate::widgets::preview::{self, Preview};
 
-/// The rows of a listing, and the value that they are made of.
+/// The list widget of a listing, which holds the loaded value and its rows.
 pub type Rows<P, L> = List<<L as Listing<P>>::Row, <L as Listing<P>>::Value>;
 
 /// The parts of a list screen that differ from list to list.
 pub trait Listing<P: Program>: Sized + 'static {
-    /// One thing.
+    /// The type of one row.
     type Row: 'static;
-    /// The cluster's answer; usually only rows.
+    /// The value loaded from the cluster, usually just the rows.
     type Value: 'static;
 
-    /// Changes on the server after which it is asked for again.
+    /// The server events that trigger a reload.
     const EVENTS: &'static [v1::EventKind];
-    /// The actions on the selected row.
-    const ON_A_ROW: &'static [Action] = &[OPEN];
-    /// Columns that the list needs beside a preview; it gets half of the screen at least.
-    const COLUMNS: u16 = 0;
-    /// Why that cannot be done where none is selected.
-    const NO_ROW: &'static str = "Nothing is selected.";
+    /// The actions that need a selected row.
+    const ROW_ACTIONS: &'static [Action] = &[OPEN];
+    /// The width that the list needs when a preview is shown beside it. The list always gets at least half of the
+    /// screen.
+    const MIN_LIST_WIDTH: u16 = 0;
+    /// The reason shown for a disabled row action when no row is selected.
+    const NO_SELECTION_MESSAGE: &'static str = "Nothing is selected.";
 
-    /// Returns what can be done.
+    /// Returns the screen's actions.
     fn scope(&self) -> &'static Scope;
 
-    /// The list, of which nothing is known yet.
+    /// Creates the list widget, with no data loaded.
     fn list(&self) -> Rows<P, Self>;
 
-    /// For the title line: `terms`.
+    /// Returns the screen's name for the title line, such as `terms`.
     fn title(&self) -> String;
 
-    /// In the frame around the list: `Join codes of cs101`. Without one it has no frame.
+    /// Returns the heading on the list's border, such as `Join codes of cs101`. If it is empty, no border is drawn.
     fn heading(&self, _rows: &Rows<P, Self>) -> String {
         String::new()
     }
 
-    /// The id of the course that it is of, where that is known: changes in others do not matter.
+    /// Returns the id of the list's course, if known. Changes in other courses then don't trigger a reload.
     fn course_id<'a>(&'a self, _model: &'a P::Model) -> Option<&'a str> {
         None
     }
 
-    /// Asks the cluster for it.
+    /// Returns the effect that loads the list from the cluster.
     fn read(&self) -> P::Effect;
 
-    /// Takes in a message: gives the answer to [`Listing::read`], and deals with others.
+    /// Handles a message. Returns the result if the message is the response to [`Listing::read`], and `None` otherwise.
     fn received(
         &mut self,
         request: RequestId,
@@ -63,68 +64,69 @@ pub trait Listing<P: Program>: Sized + 'static {
         cx: &mut Cx<'_, P>,
     ) -> Option<Result<Self::Value, Failure>>;
 
-    /// Does an action of its own, such as opening the selected row. False where it has no use for it.
+    /// Performs a list-specific action, such as opening the selected row. Returns false if the action was not handled.
     fn act(&mut self, _action: &Action, _rows: &mut Rows<P, Self>, _cx: &mut Cx<'_, P>) -> bool {
         false
     }
 
-    /// Why an action cannot be done now, beside there being no row for it.
+    /// Returns the reason why an action is currently disabled. The screen checks for a missing selection separately.
     fn disabled(&self, _action: &Action, _rows: &Rows<P, Self>) -> Option<String> {
         None
     }
 
-    /// Returns what was loaded before, by this screen or another one.
-    fn known(&self, _model: &P::Model) -> Option<Self::Value> {
+    /// Returns a value that this or another screen loaded earlier, to show while the list is loading.
+    fn cached(&self, _model: &P::Model) -> Option<Self::Value> {
         None
     }
 
-    /// Keeps a value for other screens.
-    fn remember(&self, _value: &Self::Value, _model: &mut P::Model) {}
+    /// Caches a newly loaded value in the model, for other screens to use.
+    fn store_in_cache(&self, _value: &Self::Value, _model: &mut P::Model) {}
 
-    /// Asks for what it needs beside the list.
+    /// Called when the screen opens, to request any data needed besides the list.
     fn opened(&mut self, _cx: &mut Cx<'_, P>) {}
 
-    /// Takes what the screen above left in the model.
+    /// Called when the screen above this one closes, to pick up any result that it left in the model.
     fn resumed(&mut self, _model: &mut P::Model) {}
 
-    /// Does what the person was asked about.
+    /// Called when the user accepts the confirmation dialog identified by `request`.
     fn confirmed(&mut self, _request: RequestId, _cx: &mut Cx<'_, P>) {}
 
-    /// Returns what would be lost if the screen were closed now.
+    /// Returns any unsaved text that would be lost if the screen were closed now.
     fn unsaved(&self) -> Option<Unsaved> {
         None
     }
 
-    /// When its words change by themselves.
+    /// Returns the time at which the screen next needs redrawing without any input.
     fn wakes_at(&self, _rows: &Rows<P, Self>, _now_ms: i64) -> Option<i64> {
         None
     }
 
-    /// Returns whether it is to be closed with the screen above it: what was chosen there is for the screen below.
-    fn is_over(&self, _model: &P::Model) -> bool {
+    /// Returns whether this screen should close along with the screen above it. This lets a choice made there go
+    /// directly to the screen below.
+    fn should_close(&self, _model: &P::Model) -> bool {
         false
     }
 
-    /// Shows the selected row beside the list, in lines of `width` columns, where the screen is wide enough. `None` leaves
-    /// all of it to the list.
-    fn preview(&self, _row: &Self::Row, _model: &P::Model, _width: u16, _look: &RenderContext) -> Option<Preview> {
+    /// Returns a preview of the selected row, `width` columns wide, to show beside the list on wide screens. With
+    /// `None`, the list takes the full width.
+    fn preview(&self, _row: &Self::Row, _model: &P::Model, _width: u16, _ctx: &RenderContext) -> Option<Preview> {
         None
     }
 
-    /// Draws the rows, and what is said beside them.
+    /// Draws the list. Override this to draw extra text around the rows.
     fn view(&self, rows: &Rows<P, Self>, area: Rect, canvas: &mut Canvas<'_>) {
         rows.view(area, canvas);
     }
 }
 
-/// The screen of a listing.
+/// The screen that displays a `Listing`.
 pub struct ListingScreen<P: Program, L: Listing<P>> {
     listing: L,
     rows: Rows<P, L>,
 }
 
 impl<P: Program, L: Listing<P>> ListingScreen<P, L> {
-    /// With nothing loaded yet.
+    /// Creates the screen. The list is loaded when the screen opens.
     pub fn new(listing: L) -> Self {
         let rows = listing.list();
         Self { listing, rows }
@@ -145,18 +147,18 @@ impl<P: Program, L: Listing<P>> Screen<P> for ListingScreen<P, L> {
     }
 
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
-        let lacks_row = || L::ON_A_ROW.contains(action) && self.rows.selected().is_none();
-        self.listing.disabled(action, &self.rows).or_else(|| lacks_row().then(|| L::NO_ROW.into()))
+        let lacks_row = || L::ROW_ACTIONS.contains(action) && self.rows.selected().is_none();
+        self.listing.disabled(action, &self.rows).or_else(|| lacks_row().then(|| L::NO_SELECTION_MESSAGE.into()))
     }
 
     fn opened(&mut self, cx: &mut Cx<'_, P>) {
-        self.rows.knows(self.listing.known(cx.model));
+        self.rows.set_cached(self.listing.cached(cx.model));
         self.load(cx);
         self.listing.opened(cx);
     }
 
     fn resumed(&mut self, cx: &mut Cx<'_, P>) {
-        if self.listing.is_over(cx.model) {
+        if self.listing.should_close(cx.model) {
             return cx.pop();
         }
         self.listing.resumed(cx.model);
@@ -185,7 +187,7 @@ impl<P: Program, L: Listing<P>> Screen<P> for ListingScreen<P, L> {
     fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
         let Some(result) = self.listing.received(request, message, &mut self.rows, cx) else { return };
         if let Some(value) = self.rows.finish(request, result) {
-            self.listing.remember(value, cx.model);
+            self.listing.store_in_cache(value, cx.model);
         }
         if self.rows.is_stale() {
             self.load(cx);
@@ -211,14 +213,14 @@ impl<P: Program, L: Listing<P>> Screen<P> for ListingScreen<P, L> {
     }
 
     fn view(&self, model: &P::Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let (list, beside) = preview::beside(area, L::COLUMNS, canvas.look);
-        let previewed = beside.zip(self.rows.selected()).and_then(|(beside, row)| {
-            let preview = self.listing.preview(row, model, preview::room(beside), canvas.look)?;
-            Some((beside, preview))
+        let (list, preview_area) = preview::beside(area, L::MIN_LIST_WIDTH, canvas.ctx);
+        let previewed = preview_area.zip(self.rows.selected()).and_then(|(preview_area, row)| {
+            let preview = self.listing.preview(row, model, preview::content_width(preview_area), canvas.ctx)?;
+            Some((preview_area, preview))
         });
         let area = if previewed.is_some() { list } else { area };
-        if let Some((beside, preview)) = previewed {
-            preview.view(beside, canvas);
+        if let Some((preview_area, preview)) = previewed {
+            preview.view(preview_area, canvas);
         }
         let heading = self.listing.heading(&self.rows);
         let inner = if heading.is_empty() { area } else { canvas.pane(area, &heading, true) };

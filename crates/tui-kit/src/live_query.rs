@@ -1,65 +1,67 @@
-//! A remote value that follows changes: however many come, one question is on its way at a time, and one more follows it.
+//! Keeps a remote value up to date as the server changes.
 
 use crate::program::Program;
 use crate::remote::{Failure, Remote, RequestId};
 use crate::screen::Cx;
 
-/// Such a value.
+/// A remote value with at most one request in flight. Any number of reloads requested in the meantime are merged into
+/// one follow-up request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LiveQuery<T> {
     remote: Remote<T>,
-    /// Something changed after the question that is on its way was asked.
-    again: bool,
+    /// Whether a reload was requested after the in-flight request was sent.
+    needs_reload: bool,
 }
 
 impl<T> Default for LiveQuery<T> {
     fn default() -> Self {
-        Self { remote: Remote::default(), again: false }
+        Self { remote: Remote::default(), needs_reload: false }
     }
 }
 
 impl<T> LiveQuery<T> {
-    /// A value that is known already, or none.
-    pub fn known(value: Option<T>) -> Self {
-        Self { remote: value.map_or_else(Remote::default, Remote::known), again: false }
+    /// Creates a query with an optional initial value.
+    pub fn with_value(value: Option<T>) -> Self {
+        Self { remote: value.map_or_else(Remote::default, Remote::known), needs_reload: false }
     }
 
-    /// Asks, unless a question is on its way: then once more after its answer.
-    pub fn ask<P: Program>(&mut self, cx: &mut Cx<'_, P>, effect: P::Effect) {
+    /// Requests the value. If a request is already in flight, only notes that another one is needed afterwards.
+    pub fn load<P: Program>(&mut self, cx: &mut Cx<'_, P>, effect: P::Effect) {
         if self.remote.is_loading() {
-            self.again = true;
+            self.needs_reload = true;
         } else {
             self.remote.start(cx.request(effect));
         }
     }
 
-    /// An answer came. False when it is not the awaited one. Ask again when [`LiveQuery::is_stale`] says so.
+    /// Handles a response. Returns false if it doesn't belong to the pending request. Afterwards, the caller should
+    /// reload if [`LiveQuery::is_stale`] returns true.
     pub fn finish(&mut self, request: RequestId, result: Result<T, Failure>) -> bool {
         self.remote.finish(request, result)
     }
 
-    /// Returns whether the value that came is older than the last change; told once, and not while a question is on its
-    /// way.
+    /// Returns whether the value needs reloading because it changed during the last request, and clears that flag.
+    /// Always returns false while a request is in flight.
     pub fn is_stale(&mut self) -> bool {
-        !self.remote.is_loading() && std::mem::take(&mut self.again)
+        !self.remote.is_loading() && std::mem::take(&mut self.needs_reload)
     }
 
-    /// The value, to be drawn.
+    /// Returns the value together with its loading state, for drawing.
     pub fn remote(&self) -> &Remote<T> {
         &self.remote
     }
 
-    /// The value, old or new.
+    /// Returns the last loaded value, which may be out of date.
     pub fn value(&self) -> Option<&T> {
         self.remote.value()
     }
 
-    /// The value, to be changed by what is known without asking.
+    /// Returns the value mutably, so that it can be updated locally without a reload.
     pub fn value_mut(&mut self) -> Option<&mut T> {
         self.remote.value_mut()
     }
 
-    /// Takes over a value that came another way.
+    /// Replaces the value with one obtained from another source.
     pub fn put(&mut self, value: T) {
         self.remote.put(value);
     }

@@ -1,9 +1,10 @@
-//! One change that a person sends: under way, refused, or done; a repetition of the same change carries the same key.
+//! Tracks a write to the server, so that retries of the same write reuse its idempotency key.
 
 use crate::remote::{Failure, RequestId};
 use crate::screen::Unsaved;
 
-/// A change and how it stands. `T` is what is sent: as long as it is the same, its key is, too.
+/// The state of a write: in flight, failed or done. `T` is the payload. Resending an equal payload reuses its
+/// idempotency key until the outcome is known.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Mutation<T> {
     sent: Option<(String, T)>,
@@ -18,48 +19,49 @@ impl<T> Default for Mutation<T> {
 }
 
 impl<T: PartialEq + Clone> Mutation<T> {
-    /// The idempotency key for `what`: the one it was sent with before, when the outcome of that is not known.
-    pub fn key(&mut self, what: &T) -> String {
+    /// Returns the idempotency key for `payload`. Reuses the previous key if an equal payload was sent and its outcome
+    /// is unknown.
+    pub fn key(&mut self, payload: &T) -> String {
         match &self.sent {
-            Some((key, before)) if before == what => key.clone(),
+            Some((key, previous)) if previous == payload => key.clone(),
             _ => {
                 let key = lectern_client::new_key();
-                self.sent = Some((key.clone(), what.clone()));
+                self.sent = Some((key.clone(), payload.clone()));
                 key
             }
         }
     }
 
-    /// This was sent before with this key, and its outcome is not known.
-    pub fn resume(&mut self, key: String, what: T) {
-        self.sent = Some((key, what));
+    /// Restores a payload that was sent earlier with `key`, and whose outcome is still unknown.
+    pub fn resume(&mut self, key: String, payload: T) {
+        self.sent = Some((key, payload));
     }
 
-    /// Returns what was sent, and its key, until its outcome is known.
+    /// Returns the key and payload of the last write, as long as its outcome is unknown.
     pub fn sent(&self) -> Option<&(String, T)> {
         self.sent.as_ref()
     }
 
-    /// It is on its way.
+    /// Marks the write as in flight and clears the previous error.
     pub fn start(&mut self, request: RequestId) {
         self.awaited = Some(request);
         self.failure = None;
     }
 
-    /// An answer came: what was made, when it is the awaited one and good news.
+    /// Handles a response. Returns the result if it belongs to the pending request and the write succeeded.
     pub fn finish<R>(&mut self, request: RequestId, result: Result<R, Failure>) -> Option<R> {
         if self.awaited != Some(request) {
             return None;
         }
         self.awaited = None;
         match result {
-            Ok(made) => {
+            Ok(value) => {
                 self.sent = None;
-                Some(made)
+                Some(value)
             }
             Err(failure) => {
-                // A refused change did not happen, so the next attempt is a new change. A change without an answer may
-                // have happened.
+                // A rejected write didn't happen, so the next attempt gets a new key. After a transient error the write
+                // may have happened, so keep the key.
                 if !failure.transient {
                     self.sent = None;
                 }
@@ -69,27 +71,27 @@ impl<T: PartialEq + Clone> Mutation<T> {
         }
     }
 
-    /// The request whose answer is awaited.
+    /// Returns the id of the request in flight, if any.
     pub fn awaited(&self) -> Option<RequestId> {
         self.awaited
     }
 
-    /// Returns whether this request is the awaited one.
+    /// Returns whether `request` is the request in flight.
     pub fn awaits(&self, request: RequestId) -> bool {
         self.awaited == Some(request)
     }
 
-    /// Returns whether its answer is awaited.
+    /// Returns whether the write was sent and is waiting for a response.
     pub fn is_under_way(&self) -> bool {
         self.awaited.is_some()
     }
 
-    /// Returns what would be lost of `what`, which is written, when its screen is closed.
+    /// Returns the unsaved state to report if the screen is closed now. `what` describes the text being written.
     pub fn unsaved(&self, what: impl Into<String>) -> Unsaved {
-        if self.is_under_way() { Unsaved::OnItsWay(what.into()) } else { Unsaved::Typed(what.into()) }
+        if self.is_under_way() { Unsaved::InFlight(what.into()) } else { Unsaved::Typed(what.into()) }
     }
 
-    /// Why it was not done.
+    /// Returns the error from the last attempt, if it failed.
     pub fn failure(&self) -> Option<&Failure> {
         self.failure.as_ref()
     }
@@ -100,28 +102,28 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_same_change_keeps_its_key_until_its_outcome_is_known() {
+    fn retry_reuses_key_until_outcome_is_known() {
         let lost = || Failure { transient: true, ..Failure::local("no answer") };
-        let mut sending = Mutation::default();
-        let first = sending.key(&"text");
-        sending.start(RequestId(1));
-        assert_eq!(sending.finish::<()>(RequestId(1), Err(lost())), None);
-        assert_eq!(sending.key(&"text"), first);
-        assert_ne!(sending.key(&"other"), first);
-        sending.start(RequestId(2));
-        assert_eq!(sending.finish(RequestId(1), Ok(1)), None, "an old answer does not count");
-        assert_eq!(sending.finish(RequestId(2), Ok(2)), Some(2));
-        assert_ne!(sending.key(&"text"), first);
+        let mut mutation = Mutation::default();
+        let first = mutation.key(&"text");
+        mutation.start(RequestId(1));
+        assert_eq!(mutation.finish::<()>(RequestId(1), Err(lost())), None);
+        assert_eq!(mutation.key(&"text"), first);
+        assert_ne!(mutation.key(&"other"), first);
+        mutation.start(RequestId(2));
+        assert_eq!(mutation.finish(RequestId(1), Ok(1)), None, "an old answer does not count");
+        assert_eq!(mutation.finish(RequestId(2), Ok(2)), Some(2));
+        assert_ne!(mutation.key(&"text"), first);
     }
 
     #[test]
-    fn what_was_refused_is_sent_with_another_key() {
-        let mut sending = Mutation::default();
-        let first = sending.key(&1);
-        sending.start(RequestId(1));
-        assert!(sending.is_under_way());
-        sending.finish::<()>(RequestId(1), Err(Failure::local("no")));
-        assert_eq!(sending.failure().map(Failure::sentence), Some("no".into()));
-        assert_ne!(sending.key(&1), first);
+    fn rejected_write_gets_new_key() {
+        let mut mutation = Mutation::default();
+        let first = mutation.key(&1);
+        mutation.start(RequestId(1));
+        assert!(mutation.is_under_way());
+        mutation.finish::<()>(RequestId(1), Err(Failure::local("no")));
+        assert_eq!(mutation.failure().map(Failure::sentence), Some("no".into()));
+        assert_ne!(mutation.key(&1), first);
     }
 }

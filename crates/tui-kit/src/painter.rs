@@ -1,4 +1,5 @@
-//! Writes frames to the terminal: only cells that differ, inside a synchronised update; nothing where nothing differs.
+//! Writes frames to the terminal. Only changed cells are written, inside a synchronised update. An unchanged frame
+//! writes nothing.
 
 use std::io::{self, Write};
 
@@ -10,21 +11,21 @@ use ratatui::backend::{Backend, CrosstermBackend};
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
 
-/// The most that is copied to the clipboard: terminals drop longer sequences.
+/// The size limit for copying to the clipboard. Terminals drop longer escape sequences.
 const MAX_CLIPBOARD_BYTES: usize = 74_000;
 
-/// The content of the terminal, and the way to change it.
+/// Draws frames by comparing each one with the terminal's current contents.
 pub struct Painter<W: Write> {
     backend: CrosstermBackend<W>,
     shown: Buffer,
     next: Buffer,
     cursor: Option<Position>,
-    /// The content of the terminal is unknown.
+    /// Whether the terminal's contents are unknown, so that the next frame must be drawn in full.
     stale: bool,
 }
 
 impl<W: Write> Painter<W> {
-    /// A painter for a terminal that is cleared with the first frame.
+    /// Creates a painter. The first frame clears the terminal.
     pub fn new(writer: W) -> Self {
         let nothing = Buffer::empty(Rect::ZERO);
         Self {
@@ -36,8 +37,8 @@ impl<W: Write> Painter<W> {
         }
     }
 
-    /// Draws every cell with the next frame.
-    pub fn forget(&mut self) {
+    /// Makes the next frame redraw every cell.
+    pub fn invalidate(&mut self) {
         self.stale = true;
     }
 
@@ -87,7 +88,7 @@ impl<W: Write> Painter<W> {
         Ok(true)
     }
 
-    /// Copies a text to the person's clipboard, through the terminal. False when it is too long for that.
+    /// Copies text to the user's clipboard through the terminal. Returns false if the text is too long.
     pub fn copy(&mut self, text: &str) -> io::Result<bool> {
         if text.len() > MAX_CLIPBOARD_BYTES {
             return Ok(false);
@@ -108,9 +109,9 @@ mod tests {
     use super::*;
 
     #[derive(Clone, Default)]
-    struct Written(Rc<RefCell<Vec<u8>>>);
+    struct CapturedOutput(Rc<RefCell<Vec<u8>>>);
 
-    impl Write for Written {
+    impl Write for CapturedOutput {
         fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
             self.0.borrow_mut().extend_from_slice(bytes);
             Ok(bytes.len())
@@ -121,13 +122,13 @@ mod tests {
         }
     }
 
-    impl Written {
+    impl CapturedOutput {
         fn take(&self) -> String {
             String::from_utf8(std::mem::take(&mut *self.0.borrow_mut())).unwrap()
         }
     }
 
-    fn draw(painter: &mut Painter<Written>, text: &str, cursor: Option<Position>) -> bool {
+    fn draw(painter: &mut Painter<CapturedOutput>, text: &str, cursor: Option<Position>) -> bool {
         painter
             .frame((20, 2), |buf| {
                 buf.set_string(0, 0, text, Style::default());
@@ -137,8 +138,8 @@ mod tests {
     }
 
     #[test]
-    fn a_frame_that_changes_nothing_writes_nothing() {
-        let written = Written::default();
+    fn unchanged_frame_writes_nothing() {
+        let written = CapturedOutput::default();
         let mut painter = Painter::new(written.clone());
         assert!(draw(&mut painter, "hello", None));
         assert!(written.take().contains("hello"));
@@ -147,8 +148,8 @@ mod tests {
     }
 
     #[test]
-    fn only_what_differs_is_written_and_in_few_bytes() {
-        let written = Written::default();
+    fn writes_only_changed_cells() {
+        let written = CapturedOutput::default();
         let mut painter = Painter::new(written.clone());
         draw(&mut painter, "hello", Some(Position::new(5, 0)));
         written.take();
@@ -158,8 +159,8 @@ mod tests {
     }
 
     #[test]
-    fn a_cursor_that_only_moves_is_moved() {
-        let written = Written::default();
+    fn updates_cursor_when_cells_are_unchanged() {
+        let written = CapturedOutput::default();
         let mut painter = Painter::new(written.clone());
         draw(&mut painter, "hello", Some(Position::new(5, 0)));
         written.take();
@@ -170,12 +171,12 @@ mod tests {
     }
 
     #[test]
-    fn another_size_and_a_forgotten_screen_are_drawn_whole() {
-        let written = Written::default();
+    fn redraws_fully_after_invalidate_or_resize() {
+        let written = CapturedOutput::default();
         let mut painter = Painter::new(written.clone());
         draw(&mut painter, "hello", None);
         written.take();
-        painter.forget();
+        painter.invalidate();
         assert!(draw(&mut painter, "hello", None));
         assert!(written.take().contains("hello"));
         painter

@@ -1,18 +1,18 @@
-//! Places: what people go to by its name, from any screen.
+//! Named destinations, such as courses and assignments, that the user can jump to from any screen.
 
-/// A place, which the palette offers.
+/// A destination listed in the command palette.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Place {
-    /// The text to type, or its last part: `cs101/hw2`.
+    /// The name to search for, such as `cs101/hw2`. Typing only its last segment also works.
     pub name: String,
-    /// Its title, such as that of an assignment.
+    /// The title to display, such as the assignment's title.
     pub title: String,
-    /// The kind of place, in a word: `assignment`.
+    /// The kind of place in one word, such as `assignment`.
     pub kind: &'static str,
 }
 
 impl Place {
-    /// A place of some kind.
+    /// Creates a place from its name, title and kind.
     pub fn new(name: impl Into<String>, title: impl Into<String>, kind: &'static str) -> Self {
         Self { name: name.into(), title: title.into(), kind }
     }

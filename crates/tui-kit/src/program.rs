@@ -1,4 +1,5 @@
-//! A program as the kit sees it: its model, messages, effects and screens.
+//! The `Program` trait that each full-screen program implements, and the queue that carries results from background
+//! tasks to the event loop.
 
 use std::fmt::Debug;
 use std::future::Future;
@@ -18,69 +19,71 @@ use crate::place::Place;
 use crate::remote::{Failure, RequestId};
 use crate::screen::{Cx, ScreenId, Unsaved};
 
-/// A full-screen program.
+/// A full-screen terminal program. Defines the program's shared state and how its effects are performed.
 pub trait Program: Debug + Sized + 'static {
-    /// The data that its screens share: the signed-in user, and values loaded earlier.
+    /// The state that all screens share, such as the signed-in user and cached data.
     type Model: 'static;
-    /// Work outside the update, as a value: tests look at it, the runtime performs it.
+    /// A description of background work. The runtime performs effects, and tests can inspect them instead.
     type Effect: Debug + Send + 'static;
     /// The result of an effect.
     type Message: Debug + Send + 'static;
-    /// The tools of effects: a client, directories.
+    /// The resources that effects need, such as a client and directories.
     type Env: Clone + Send + Sync + 'static;
 
-    /// As it is called on the command line.
+    /// The program's name on the command line.
     const NAME: &'static str;
-    /// All its screens: their keys are checked at the start.
+    /// The scopes of all the program's screens. Their key bindings are validated at startup.
     const SCOPES: &'static [Scope];
-    /// Whether the kit reports trouble with the connection. A program that shows every node reports it in its own
-    /// words.
-    const TELLS_LINK: bool = true;
-    /// Its actions that guests cannot do over ssh, each with the reason.
-    const NOT_FOR_GUESTS: &'static [(Action, &'static str)] = &[];
+    /// Whether the kit reports connection problems. A program that shows the status of every node reports them itself.
+    const REPORTS_CONNECTION: bool = true;
+    /// The actions that are disabled for guests (users connected over ssh), each with the reason to show.
+    const DISABLED_FOR_GUESTS: &'static [(Action, &'static str)] = &[];
 
-    /// Does the work. Runs in a task of its own; a read ends with the screen that asked for it.
+    /// Performs an effect in its own task. A read is cancelled when the screen that requested it closes.
     fn perform(env: Self::Env, effect: Self::Effect, reply: Reply<Self>) -> impl Future<Output = ()> + Send + 'static;
 
-    /// Returns whether this effect changes something: then it outlives its screen, and leaving the program waits for
-    /// it.
+    /// Returns true if the effect is a write. A write keeps running after its screen closes, and the program waits for
+    /// it before quitting.
     fn is_change(effect: &Self::Effect) -> bool;
 
-    /// A message for the model: from an effect that no screen awaits, or whose screen is gone.
+    /// Handles a message that no screen is waiting for, because the effect was started for the model or its screen has
+    /// closed.
     fn received(request: RequestId, message: Self::Message, cx: &mut Cx<'_, Self>);
 
-    /// Returns what only the model has: asked before the program ends.
+    /// Returns any unsaved text held by the model. Called before the program quits.
     fn unsaved(_model: &Self::Model) -> Option<Unsaved> {
         None
     }
 
-    /// Returns whether this machine keeps a text, as a draft: then nothing is lost with a copy of it.
-    fn keeps(_dirs: &Dirs, _text: &str) -> bool {
+    /// Returns true if `text` is saved on this machine as a draft, so a leftover editor file with this text can be
+    /// deleted.
+    fn has_saved_draft(_dirs: &Dirs, _text: &str) -> bool {
         false
     }
 
-    /// Something changed on the server; screens hear of it next.
+    /// Called when something changes on the server, before the screens are notified.
     fn changed(_change: &Change, _cx: &mut Cx<'_, Self>) {}
 
-    /// Returns where one can go by name, of what the model knows.
+    /// Returns the places that the user can jump to by name, based on the data in the model.
     fn places(_model: &Self::Model) -> Vec<Place> {
         Vec::new()
     }
 
-    /// Opens one of these places. Screens without unsaved text were closed before.
+    /// Opens a place returned by `places`. Screens without unsaved text have already been closed.
     fn visit(_place: &Place, _cx: &mut Cx<'_, Self>) {}
 
-    /// Returns who and where, for the title line: `ada`.
+    /// Returns the text that identifies the current user and context in the title line, such as `ada`.
     fn headline(model: &Self::Model) -> String;
 
-    /// The person's session, for what the kit does by itself.
+    /// Returns the user's session, which the kit uses for its own calls.
     fn session(env: &Self::Env) -> &Session;
 }
 
-/// Something changed on the server: what is shown of it is to be asked for again.
+/// A notification that something changed on the server. Screens respond by reloading the affected data.
 pub type Change = WatchItem;
 
-/// Returns whether a change is one of `kinds` in the course `course_id`; of any course where that is not known.
+/// Returns true if `change` is an event of one of `kinds` in the course `course_id`. If either side names no course,
+/// any course matches.
 pub fn concerns(change: &Change, course_id: Option<&str>, kinds: &[v1::EventKind]) -> bool {
     match change {
         // Events were missed, so anything may have changed.
@@ -92,89 +95,96 @@ pub fn concerns(change: &Change, course_id: Option<&str>, kinds: &[v1::EventKind
     }
 }
 
-/// The queue of inputs from outside. It is bounded, so that a flood waits.
+/// An input that a background task sends to the event loop. The queue is bounded, so senders wait when it is full.
 #[derive(Debug)]
 pub enum Incoming<P: Program> {
-    /// A message of an effect.
+    /// A message sent by one of the program's effects.
     Message {
-        /// The screen that asked, or the model.
+        /// The screen that requested the effect, or `None` for the model.
         to: Option<ScreenId>,
-        /// Its request.
+        /// The request that this message answers.
         request: RequestId,
         /// The message.
         message: P::Message,
     },
-    /// An answer of the kit's own effects.
+    /// The result of one of the kit's own effects.
     Kit {
-        /// The screen that asked.
+        /// The screen that requested the effect.
         to: Option<ScreenId>,
-        /// Its request.
+        /// The request that this result answers.
         request: RequestId,
-        /// The answer.
+        /// The result.
         answer: KitAnswer,
     },
     /// Something changed on the server.
     Changed(Change),
-    /// The connection is in another state.
+    /// The state of the connection changed.
     Link(Link),
 }
 
 /// The results of the kit's own effects.
 #[derive(Clone, Debug, PartialEq)]
 pub enum KitAnswer {
-    /// The text as it came back from the person's editor.
+    /// The text that the user saved in their external editor.
     Edited(Result<String, Failure>),
-    /// A signal ends the program while that editor is open: what it had saved, which may be half of what is meant.
+    /// A signal is ending the program while the external editor is open. Holds the text saved so far, which may be
+    /// incomplete.
     Interrupted(String),
-    /// A directory.
+    /// The contents of a directory.
     Listed(Result<Listing, Failure>),
-    /// Something was opened in a viewer outside.
+    /// The result of opening a file in an external viewer.
     Opened(Result<(), Failure>),
-    /// The cluster, as its nodes see it.
+    /// The cluster's status, as reported by its nodes.
     Cluster(Result<Cluster, Failure>),
 }
 
-/// The receiver of an effect's messages.
+/// A handle through which an effect sends messages to the screen or model that requested it.
 #[derive(Debug)]
 pub struct Reply<P: Program> {
     to: Option<ScreenId>,
     request: RequestId,
     feed: Feed<P>,
-    /// The screen that asked for a change is closed.
-    left: Arc<AtomicBool>,
+    /// Set when the screen that requested a write closes.
+    screen_closed: Arc<AtomicBool>,
 }
 
 impl<P: Program> Clone for Reply<P> {
     fn clone(&self) -> Self {
-        Self { to: self.to, request: self.request, feed: self.feed.clone(), left: Arc::clone(&self.left) }
+        Self {
+            to: self.to,
+            request: self.request,
+            feed: self.feed.clone(),
+            screen_closed: Arc::clone(&self.screen_closed),
+        }
     }
 }
 
-/// Between two tries of a change that the cluster could not take.
-pub const BETWEEN_TRIES: Duration = Duration::from_secs(1);
+/// The delay before retrying a write that failed with a transient error.
+pub const RETRY_DELAY: Duration = Duration::from_secs(1);
 
 impl<P: Program> Reply<P> {
-    /// Answers for a request of a screen, or of the model.
+    /// Creates a handle that answers `request`. Messages go to the screen `to`, or to the model if `to` is `None`.
     pub fn new(to: Option<ScreenId>, request: RequestId, feed: Feed<P>) -> Self {
-        Self { to, request, feed, left: Arc::default() }
+        Self { to, request, feed, screen_closed: Arc::default() }
     }
 
-    /// The same, where `left` says whether the screen was closed meanwhile.
-    pub(crate) fn unless_left(self, left: Arc<AtomicBool>) -> Self {
-        Self { left, ..self }
+    /// Attaches the flag that is set when the requesting screen closes.
+    pub(crate) fn with_closed_flag(self, screen_closed: Arc<AtomicBool>) -> Self {
+        Self { screen_closed, ..self }
     }
 
-    /// Makes a change. Once its screen is left, nobody is there to send it again: it is repeated until the cluster has decided.
-    pub async fn insist<T, A>(&self, mut attempt: impl FnMut() -> A) -> Result<T, Failure>
+    /// Runs a write. If its screen has closed, the user can't resend it, so transient failures are retried until the
+    /// cluster accepts or refuses it.
+    pub async fn retry_if_closed<T, A>(&self, mut attempt: impl FnMut() -> A) -> Result<T, Failure>
     where
         A: Future<Output = Result<T, Failure>>,
     {
         loop {
             match attempt().await {
-                Err(failure) if failure.transient && self.left.load(Ordering::Relaxed) => {
-                    tokio::time::sleep(BETWEEN_TRIES).await;
+                Err(failure) if failure.transient && self.screen_closed.load(Ordering::Relaxed) => {
+                    tokio::time::sleep(RETRY_DELAY).await;
                 }
-                decided => return decided,
+                result => return result,
             }
         }
     }
@@ -184,18 +194,20 @@ impl<P: Program> Reply<P> {
         self.feed.send(Incoming::Message { to: self.to, request: self.request, message }).await;
     }
 
-    /// Sends a message that the next one replaces, such as progress: dropped when the update is busy.
-    pub fn send_newest(&self, message: P::Message) {
+    /// Sends a message, or drops it if the queue is full. Use this for messages that the next one supersedes, such as
+    /// progress updates.
+    pub fn send_lossy(&self, message: P::Message) {
         self.feed.try_send(Incoming::Message { to: self.to, request: self.request, message });
     }
 
-    /// The way to the update for what is no answer: changes on the server, the state of the connection.
+    /// Returns the feed, for sending inputs that don't answer this request, such as server events and connection
+    /// changes.
     pub fn feed(&self) -> &Feed<P> {
         &self.feed
     }
 }
 
-/// The way into the update for tasks.
+/// The sending end of the queue from background tasks to the event loop.
 #[derive(Debug)]
 pub struct Feed<P: Program> {
     sender: mpsc::Sender<Incoming<P>>,
@@ -207,23 +219,23 @@ impl<P: Program> Clone for Feed<P> {
     }
 }
 
-/// The length of the queue, beyond which senders wait.
-const QUEUE: usize = 256;
+/// The capacity of the queue. Senders wait when it is full.
+const QUEUE_CAPACITY: usize = 256;
 
 impl<P: Program> Feed<P> {
-    /// A feed and its other end.
+    /// Creates a feed and its receiver.
     pub fn new() -> (Self, mpsc::Receiver<Incoming<P>>) {
-        let (sender, receiver) = mpsc::channel(QUEUE);
+        let (sender, receiver) = mpsc::channel(QUEUE_CAPACITY);
         (Self { sender }, receiver)
     }
 
-    /// Hands something to the update, waiting while it is busy. Does nothing when the program has ended.
+    /// Sends an input to the event loop, waiting if the queue is full. Does nothing if the program has ended.
     pub async fn send(&self, incoming: Incoming<P>) {
-        // The program has ended: nobody is left to tell.
+        // Sending only fails if the program has ended.
         let _ = self.sender.send(incoming).await;
     }
 
-    /// The same for what may be dropped.
+    /// Sends an input to the event loop, or drops it if the queue is full.
     pub fn try_send(&self, incoming: Incoming<P>) {
         let _ = self.sender.try_send(incoming);
     }

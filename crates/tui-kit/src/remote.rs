@@ -1,39 +1,39 @@
-//! A value that lives on the server, as a screen knows it: nothing yet, on its way, here, or failed; the old value stays
-//! while a new one is on its way.
+//! Tracks the loading state of a value fetched from the server: idle, loading, ready or failed. The old value stays
+//! available during a reload.
 
 use std::fmt::Write as _;
 
 use lectern_client::ClientError;
 
-/// Names one request of one screen: an answer to an older one is dropped.
+/// Identifies a request, so that a screen can drop responses to its older requests.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RequestId(pub u64);
 
-/// Why something is not there, in words.
+/// An error in a form that can be shown to the user.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Failure {
-    /// The error.
+    /// The error message.
     pub message: String,
-    /// The advice; empty if the message contains it.
+    /// Advice on how to fix the error. Empty if the message already includes it.
     pub advice: String,
-    /// For programs: `PAST_LOCK_DATE`.
+    /// The machine-readable reason, such as `PAST_LOCK_DATE`.
     pub reason: String,
-    /// Trying again may help without any change.
+    /// Whether retrying the same request may succeed.
     pub transient: bool,
 }
 
 impl Failure {
-    /// A failure of this machine, in words.
+    /// Creates a failure for an error that happened on this machine.
     pub fn local(message: impl Into<String>) -> Self {
         Self { message: message.into(), advice: String::new(), reason: "LOCAL".into(), transient: false }
     }
 
     /// Returns whether the cluster refused for this reason.
-    pub fn is_for(&self, reason: &str) -> bool {
+    pub fn has_reason(&self, reason: &str) -> bool {
         self.reason == reason
     }
 
-    /// Message and advice in one line.
+    /// Joins the message and the advice into one sentence.
     pub fn sentence(&self) -> String {
         if self.advice.is_empty() { self.message.clone() } else { format!("{}; {}", self.message, self.advice) }
     }
@@ -44,7 +44,7 @@ impl From<&ClientError> for Failure {
         let mut message = error.to_string();
         if let ClientError::Refused { rows, .. } = error {
             for row in rows {
-                let _ = write!(message, "\n{}: {}", row.place, row.message);
+                let _ = write!(message, "\n{}: {}", row.location, row.message);
             }
         }
         Self { message, advice: error.advice(), reason: error.reason().to_owned(), transient: error.is_transient() }
@@ -57,57 +57,57 @@ impl From<ClientError> for Failure {
     }
 }
 
-/// Such a value.
+/// A value fetched from the server, with its last error and its pending request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Remote<T> {
     value: Option<T>,
     failure: Option<Failure>,
-    awaited: Option<RequestId>,
+    pending: Option<RequestId>,
 }
 
 impl<T> Default for Remote<T> {
     fn default() -> Self {
-        Self { value: None, failure: None, awaited: None }
+        Self { value: None, failure: None, pending: None }
     }
 }
 
-/// The state to draw.
+/// The state of a `Remote`, as needed for drawing it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Shown<'a, T> {
+pub enum RemoteState<'a, T> {
     /// Nothing was requested.
     Idle,
-    /// The first value is on its way.
+    /// The first value is loading.
     Loading,
-    /// A value; `failure` says why a newer one could not be had, `loading` that one is on its way.
+    /// A value is available. A reload may be in progress or may have failed.
     Ready {
         /// The value.
         value: &'a T,
-        /// Why it may be old.
+        /// The error from the last reload. If set, the value may be stale.
         failure: Option<&'a Failure>,
-        /// A newer one is on its way.
+        /// Whether a reload is in progress.
         loading: bool,
     },
-    /// There is none, for this reason.
+    /// Loading failed, and there is no older value to show.
     Failed(&'a Failure),
 }
 
 impl<T> Remote<T> {
-    /// A value that is known already, from a place that loaded it before.
+    /// Creates a `Remote` from a value that was already loaded elsewhere.
     pub fn known(value: T) -> Self {
         Self { value: Some(value), ..Self::default() }
     }
 
-    /// A request is on its way; earlier ones no longer count.
+    /// Records a new request. Responses to earlier requests will be ignored.
     pub fn start(&mut self, request: RequestId) {
-        self.awaited = Some(request);
+        self.pending = Some(request);
     }
 
-    /// An answer came. False when it is not the awaited one: then nothing changes.
+    /// Stores the response to `request`. Returns false and changes nothing if it isn't the pending request.
     pub fn finish(&mut self, request: RequestId, result: Result<T, Failure>) -> bool {
-        if self.awaited != Some(request) {
+        if self.pending != Some(request) {
             return false;
         }
-        self.awaited = None;
+        self.pending = None;
         match result {
             Ok(value) => {
                 self.value = Some(value);
@@ -118,41 +118,41 @@ impl<T> Remote<T> {
         true
     }
 
-    /// The value, old or new.
+    /// Returns the most recently loaded value, even during a reload.
     pub fn value(&self) -> Option<&T> {
         self.value.as_ref()
     }
 
-    /// The value, to be changed by what is known without asking.
+    /// Returns the value mutably, so the caller can update it without reloading.
     pub fn value_mut(&mut self) -> Option<&mut T> {
         self.value.as_mut()
     }
 
-    /// Takes over a value that came another way, such as with the answer to a change. What is on its way still counts.
+    /// Stores a value obtained another way, such as from the response to a write. A pending request stays pending.
     pub fn put(&mut self, value: T) {
         self.value = Some(value);
         self.failure = None;
     }
 
-    /// Returns whether an answer is awaited.
+    /// Returns true if a request is pending.
     pub fn is_loading(&self) -> bool {
-        self.awaited.is_some()
+        self.pending.is_some()
     }
 
-    /// Why the last answer was none.
+    /// Returns the error if the last request failed.
     pub fn failure(&self) -> Option<&Failure> {
         self.failure.as_ref()
     }
 
-    /// Returns what to draw.
-    pub fn shown(&self) -> Shown<'_, T> {
-        match (&self.value, &self.failure, self.awaited) {
-            (Some(value), failure, awaited) => {
-                Shown::Ready { value, failure: failure.as_ref(), loading: awaited.is_some() }
+    /// Returns the state to draw.
+    pub fn state(&self) -> RemoteState<'_, T> {
+        match (&self.value, &self.failure, self.pending) {
+            (Some(value), failure, pending) => {
+                RemoteState::Ready { value, failure: failure.as_ref(), loading: pending.is_some() }
             }
-            (None, _, Some(_)) => Shown::Loading,
-            (None, Some(failure), None) => Shown::Failed(failure),
-            (None, None, None) => Shown::Idle,
+            (None, _, Some(_)) => RemoteState::Loading,
+            (None, Some(failure), None) => RemoteState::Failed(failure),
+            (None, None, None) => RemoteState::Idle,
         }
     }
 }
@@ -162,27 +162,27 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_awaited_answer_counts() {
+    fn ignores_stale_responses() {
         let mut remote = Remote::default();
-        assert_eq!(remote.shown(), Shown::Idle);
+        assert_eq!(remote.state(), RemoteState::Idle);
         remote.start(RequestId(1));
         remote.start(RequestId(2));
         assert!(!remote.finish(RequestId(1), Ok("old")));
-        assert_eq!(remote.shown(), Shown::Loading);
+        assert_eq!(remote.state(), RemoteState::Loading);
         assert!(remote.finish(RequestId(2), Ok("new")));
         assert!(!remote.finish(RequestId(2), Ok("twice")));
         assert_eq!(remote.value(), Some(&"new"));
     }
 
     #[test]
-    fn a_failure_keeps_the_old_value() {
+    fn failure_keeps_old_value() {
         let mut remote = Remote::known(1);
         remote.start(RequestId(1));
         assert!(remote.finish(RequestId(1), Err(Failure::local("gone"))));
-        assert!(matches!(remote.shown(), Shown::Ready { value: 1, failure: Some(_), loading: false }));
+        assert!(matches!(remote.state(), RemoteState::Ready { value: 1, failure: Some(_), loading: false }));
         let mut empty: Remote<u8> = Remote::default();
         empty.start(RequestId(1));
         empty.finish(RequestId(1), Err(Failure::local("gone")));
-        assert!(matches!(empty.shown(), Shown::Failed(_)));
+        assert!(matches!(empty.state(), RemoteState::Failed(_)));
     }
 }

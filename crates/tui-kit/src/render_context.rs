@@ -1,4 +1,4 @@
-//! The context of drawing: styles, glyphs, time zone, and the time that a frame shows.
+//! Drawing support: the render context (theme, glyphs, time zone and current time) and the canvas that screens draw on.
 
 use jiff::tz::TimeZone;
 use ratatui::buffer::Buffer;
@@ -10,36 +10,36 @@ use ratatui::widgets::{Block, BorderType, Widget};
 use crate::text;
 use crate::theme::{Theme, ThemeName};
 
-/// Marks outside the letters, or their stand-ins in ASCII.
+/// The symbols used in the UI. There is a Unicode set and an ASCII set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Glyphs {
-    /// Text was cut here.
+    /// Marks truncated text.
     pub ellipsis: &'static str,
-    /// Before the selected row.
+    /// Marks the selected row.
     pub pointer: &'static str,
-    /// Before an item.
+    /// Starts a list item.
     pub bullet: &'static str,
-    /// Something is new.
+    /// Marks an unread item.
     pub unread: &'static str,
-    /// It is done.
+    /// Marks a success.
     pub done: &'static str,
-    /// It is not done yet; as wide as `done`, so that nothing moves when it is.
+    /// Marks unfinished work. As wide as `done`, so the layout doesn't shift when the work finishes.
     pub pending: &'static str,
-    /// It went wrong.
+    /// Marks a failure.
     pub failed: &'static str,
-    /// Between two facts in one line.
+    /// Separates items on one line.
     pub separator: &'static str,
-    /// A part of a bar that is filled.
+    /// A filled cell of a bar.
     pub full: &'static str,
-    /// A part of a bar that is not.
+    /// An empty cell of a bar.
     pub empty: &'static str,
     /// Heights of a sparkline, lowest first.
     pub levels: [&'static str; 8],
-    /// Sorted upwards.
+    /// Marks an ascending sort order.
     pub ascending: &'static str,
-    /// Sorted downwards.
+    /// Marks a descending sort order.
     pub descending: &'static str,
-    /// No value.
+    /// Stands in for a missing value.
     pub dash: &'static str,
 }
 
@@ -61,7 +61,7 @@ impl Glyphs {
         descending: "▼",
         dash: "–",
     };
-    /// For `--plain` and terminals without Unicode: read aloud, these make sense or are silent.
+    /// For `--plain` and terminals without Unicode. A screen reader either reads these sensibly or skips them.
     pub const ASCII: Self = Self {
         ellipsis: "...",
         pointer: ">",
@@ -80,49 +80,49 @@ impl Glyphs {
     };
 }
 
-/// Everything that decides how the same content is drawn.
+/// The settings and current time that determine how content is drawn.
 #[derive(Clone, Debug)]
 pub struct RenderContext {
-    /// Styles.
+    /// The colours and text styles.
     pub theme: Theme,
-    /// Marks.
+    /// The Unicode or ASCII symbols.
     pub glyphs: Glyphs,
-    /// For screen readers: no frames, ASCII only, one thing after the other.
+    /// Whether to draw for screen readers: no borders, ASCII only and a linear layout.
     pub plain: bool,
-    /// Of the person in front of it.
+    /// The user's time zone.
     pub zone: TimeZone,
-    /// Cluster time of this frame, Unix milliseconds: a view asks no clock.
+    /// The cluster time of this frame, in Unix milliseconds. Views use this instead of reading a clock.
     pub now_ms: i64,
 }
 
 impl RenderContext {
-    /// A look for a theme, in UTC at the epoch: what tests begin with.
+    /// Creates a context for `theme`, with the time set to the Unix epoch in UTC. Tests use these defaults.
     pub fn new(theme: ThemeName, plain: bool) -> Self {
         let glyphs = if plain { Glyphs::ASCII } else { Glyphs::UNICODE };
         Self { theme: Theme::named(theme), glyphs, plain, zone: TimeZone::UTC, now_ms: 0 }
     }
 
-    /// A time in the person's zone: `Tue 1 Dec 23:59`; with the year where it is not this one.
+    /// Formats a time in the user's zone, such as `Tue 1 Dec 23:59`. Adds the year if it isn't the current one.
     pub fn time(&self, ms: i64) -> String {
         text::time(ms, self.now_ms, &self.zone)
     }
 
-    /// A time with its zone, where it matters whose clock is meant.
+    /// Formats a time followed by the name of its zone, for places where the zone could be ambiguous.
     pub fn time_and_zone(&self, ms: i64) -> String {
         format!("{} {}", self.time(ms), text::zone_name(ms, &self.zone))
     }
 
-    /// A time, or a dash.
+    /// Formats a time, or returns a dash for `None`.
     pub fn optional_time(&self, ms: Option<i64>) -> String {
         ms.map_or_else(|| self.glyphs.dash.to_owned(), |ms| self.time(ms))
     }
 
-    /// Returns how far a time is from now, in words: `in 2 days 3 hours`.
-    pub fn distance(&self, ms: i64) -> String {
-        lectern_cli::text::distance(ms, self.now_ms)
+    /// Formats a time relative to now, such as `in 2 days 3 hours`.
+    pub fn relative_time(&self, ms: i64) -> String {
+        lectern_cli::text::relative_time(ms, self.now_ms)
     }
 
-    /// Facts beside each other, on as many lines of this width as they need.
+    /// Joins short items with the separator glyph, starting a new line whenever the next item would exceed `width`.
     ///
     /// ```
     /// use lectern_tui_kit::render_context::RenderContext;
@@ -133,15 +133,15 @@ impl RenderContext {
     /// assert_eq!(words(19), ["10 points · due now"]);
     /// assert_eq!(words(18), ["10 points", "due now"]);
     /// ```
-    pub fn facts<F: Into<Line<'static>>>(&self, facts: impl IntoIterator<Item = F>, room: u16) -> Vec<Line<'static>> {
-        let between = Span::styled(format!(" {} ", self.glyphs.separator), self.theme.dim);
+    pub fn facts<F: Into<Line<'static>>>(&self, facts: impl IntoIterator<Item = F>, width: u16) -> Vec<Line<'static>> {
+        let separator = Span::styled(format!(" {} ", self.glyphs.separator), self.theme.dim);
         let mut lines: Vec<Line<'static>> = Vec::new();
         for fact in facts {
             let fact: Line<'static> = fact.into();
             match lines.last_mut() {
-                Some(line) if line.width() + between.width() + fact.width() <= room.into() => {
+                Some(line) if line.width() + separator.width() + fact.width() <= width.into() => {
                     let style = fact.style;
-                    line.spans.push(between.clone());
+                    line.spans.push(separator.clone());
                     line.spans.extend(fact.spans.into_iter().map(|it| Span::styled(it.content, style.patch(it.style))));
                 }
                 _ => lines.push(fact),
@@ -151,20 +151,20 @@ impl RenderContext {
     }
 }
 
-/// The target of drawing: the cells of the frame and the position of the cursor.
+/// The drawing target for one frame: a cell buffer and the cursor position.
 pub struct Canvas<'a> {
-    /// The cells.
+    /// The buffer to draw into.
     pub buf: &'a mut Buffer,
-    /// The context of drawing.
-    pub look: &'a RenderContext,
-    /// The position of the terminal's cursor; none hides it.
+    /// The theme, glyphs and time to draw with.
+    pub ctx: &'a RenderContext,
+    /// The position of the terminal's cursor. `None` hides the cursor.
     pub cursor: Option<Position>,
 }
 
 impl<'a> Canvas<'a> {
-    /// A canvas over a buffer.
-    pub fn new(buf: &'a mut Buffer, look: &'a RenderContext) -> Self {
-        Self { buf, look, cursor: None }
+    /// Creates a canvas that draws into `buf`, with the cursor hidden.
+    pub fn new(buf: &'a mut Buffer, ctx: &'a RenderContext) -> Self {
+        Self { buf, ctx, cursor: None }
     }
 
     /// Draws a widget, clamped to the frame.
@@ -175,33 +175,33 @@ impl<'a> Canvas<'a> {
         }
     }
 
-    /// Draws one line of text at the top of `area`, cut to its width with an ellipsis. Where the look is plain, signs of
-    /// typography become those of a typewriter.
+    /// Draws one line of text at the top of `area`, truncating it with an ellipsis if it is too wide. In plain mode,
+    /// typographic characters are replaced with ASCII.
     pub fn line<'t>(&mut self, area: Rect, line: impl Into<Line<'t>>) {
         let area = area.intersection(self.buf.area);
         if area.is_empty() {
             return;
         }
-        let line = if self.look.plain { text::typewritten(line.into()) } else { line.into() };
-        let line = text::fit_line(line, area.width.into(), self.look.glyphs.ellipsis);
+        let line = if self.ctx.plain { text::with_ascii_symbols(line.into()) } else { line.into() };
+        let line = text::fit_line(line, area.width.into(), self.ctx.glyphs.ellipsis);
         self.buf.set_line(area.x, area.y, &line, area.width);
     }
 
-    /// Draws lines below each other, as many as fit.
+    /// Draws one line per row, dropping the lines that don't fit.
     pub fn lines<'t>(&mut self, area: Rect, lines: impl IntoIterator<Item = Line<'t>>) {
         for (row, line) in area.rows().zip(lines) {
             self.line(row, line);
         }
     }
 
-    /// Draws what is said above a list or a form, on half of the area at the most, and gives what is left below it.
-    pub fn above<'t>(&mut self, area: Rect, lines: impl IntoIterator<Item = Line<'t>>) -> Rect {
+    /// Draws header lines above a list or form, using at most half of `area`. Returns the remaining area below them.
+    pub fn header<'t>(&mut self, area: Rect, lines: impl IntoIterator<Item = Line<'t>>) -> Rect {
         let mut lines: Vec<Line<'t>> = lines.into_iter().collect();
         let rows = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(area.height / 2);
         if lines.len() > rows.into() {
             lines.truncate(rows.into());
             if let Some(last) = lines.last_mut() {
-                last.push_span(self.look.glyphs.ellipsis);
+                last.push_span(self.ctx.glyphs.ellipsis);
             }
         }
         self.lines(Rect { height: rows, ..area }, lines);
@@ -214,10 +214,10 @@ impl<'a> Canvas<'a> {
         self.buf.set_style(area.intersection(self.buf.area), style);
     }
 
-    /// Marks in the frame beside an area that there is more above or below of what it shows.
-    pub fn more(&mut self, area: Rect, above: bool, below: bool) {
+    /// Draws arrows on the border to the right of `area` if there is more content above or below.
+    pub fn scroll_markers(&mut self, area: Rect, above: bool, below: bool) {
         let Some(last) = area.rows().next_back() else { return };
-        let glyphs = self.look.glyphs;
+        let glyphs = self.ctx.glyphs;
         let marks = [(above, area.y, glyphs.ascending), (below, last.y, glyphs.descending)];
         for (_, y, mark) in marks.into_iter().filter(|(is_more, ..)| *is_more) {
             let cell = self.buf.cell_mut(Position::new(area.right(), y));
@@ -227,15 +227,16 @@ impl<'a> Canvas<'a> {
         }
     }
 
-    /// Blanks an area, for what is drawn over other things.
+    /// Clears an area, so that an overlay can be drawn there.
     pub fn clear(&mut self, area: Rect) {
         self.draw(ratatui::widgets::Clear, area);
     }
 
-    /// Draws the frame of a pane, and gives what is inside. Without frames (`plain`) the title is a line of its own.
+    /// Draws a pane's border and title, and returns the inner area. In plain mode or a small area, there is no border
+    /// and the title takes the first row.
     pub fn pane(&mut self, area: Rect, title: &str, focused: bool) -> Rect {
-        let theme = self.look.theme;
-        if self.look.plain || area.height < 4 || area.width < 12 {
+        let theme = self.ctx.theme;
+        if self.ctx.plain || area.height < 4 || area.width < 12 {
             if title.is_empty() {
                 return area;
             }
@@ -246,9 +247,9 @@ impl<'a> Canvas<'a> {
             if focused { (theme.focus, BorderType::Thick) } else { (theme.border, BorderType::Rounded) };
         let mut block = Block::bordered().border_type(border_type).border_style(border);
         if !title.is_empty() {
-            let room = usize::from(area.width).saturating_sub(4);
+            let title_width = usize::from(area.width).saturating_sub(4);
             block = block.title(Line::styled(
-                format!(" {} ", text::fit(title, room.saturating_sub(2), self.look.glyphs.ellipsis)),
+                format!(" {} ", text::fit(title, title_width.saturating_sub(2), self.ctx.glyphs.ellipsis)),
                 theme.title,
             ));
         }

@@ -1,5 +1,5 @@
-//! The loop: signals, then input, then answers, then the frame. The only place that waits, reads the clock and has the
-//! terminal.
+//! The event loop. It handles signals first, then terminal input, then effect results, and then draws a frame. Only the
+//! runtime waits, reads the clock and owns the terminal.
 
 use std::io;
 use std::path::PathBuf;
@@ -13,7 +13,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
 
 use crate::app::{App, Input};
-use crate::contrast::{Ground, Rgb};
+use crate::contrast::{Rgb, TerminalColours};
 use crate::program::{Feed, Incoming, KitAnswer, Program};
 use crate::screen::{Issued, KitWork, Work};
 use crate::tasks::Tasks;
@@ -21,23 +21,25 @@ use crate::terminal::Terminal;
 use crate::terminal_input::{Received, TerminalInput};
 use crate::theme::{Theme, ThemeName};
 
-/// Between two frames at least.
-const FRAME: Duration = Duration::from_millis(16);
-/// The longest wait for saves when a signal ends the program.
-const LAST_SAVES: Duration = Duration::from_secs(2);
-/// Answers taken in a row before the keyboard is looked at again.
-const BATCH: usize = 64;
+/// The minimum time between two frames.
+const FRAME_INTERVAL: Duration = Duration::from_millis(16);
+/// How long to wait for pending saves when a signal ends the program.
+const SHUTDOWN_SAVE_TIMEOUT: Duration = Duration::from_secs(2);
+/// The maximum number of queued inputs to handle before checking the keyboard again.
+const MAX_BATCH: usize = 64;
 
-/// Counts while the machine sleeps, too, and is set by nobody.
+/// A clock that can't be adjusted and keeps running while the machine is suspended.
 #[cfg(target_os = "linux")]
 const STEADY: ClockId = ClockId::Boottime;
 #[cfg(not(target_os = "linux"))]
 const STEADY: ClockId = ClockId::Monotonic;
 
-/// This machine's time, as it was set when the program began. A clock that was hours behind is put right where its machine
-/// finds a network: how far the cluster's clock is from this one stays what it was.
+/// A wall clock that reads the system time once at startup and then advances monotonically.
+///
+/// The system clock can jump by hours when the machine reconnects to a network. Ignoring such jumps keeps the measured
+/// offset to the cluster's clock valid.
 struct Clock {
-    /// The wall-clock time at which the steady clock began.
+    /// The Unix time at which the steady clock read zero.
     zero: Duration,
 }
 
@@ -52,8 +54,8 @@ impl Clock {
     }
 
     fn instant(&self, at_ms: i64) -> tokio::time::Instant {
-        let left = u64::try_from(at_ms - self.now_ms()).unwrap_or(0);
-        tokio::time::Instant::now() + Duration::from_millis(left)
+        let remaining_ms = u64::try_from(at_ms - self.now_ms()).unwrap_or(0);
+        tokio::time::Instant::now() + Duration::from_millis(remaining_ms)
     }
 }
 
@@ -61,69 +63,73 @@ fn steady() -> Duration {
     Duration::try_from(clock_gettime(STEADY)).unwrap_or_default()
 }
 
-/// The end of a program.
+/// The reason why the program ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum End {
-    /// The person left.
-    Left,
-    /// A signal ended it: the number.
+pub enum ExitReason {
+    /// The user quit.
+    Quit,
+    /// The program received the signal with this number.
     Signal(i32),
 }
 
-/// The settings of a run.
+/// The resources and settings that the event loop needs.
 pub struct Setup<P: Program> {
-    /// For effects.
+    /// The environment passed to effects.
     pub env: P::Env,
-    /// The way into the update, which tasks may have from before.
+    /// The sending end of the input queue. Tasks started earlier may already hold clones.
     pub feed: Feed<P>,
-    /// Its other end.
+    /// The receiving end of the input queue.
     pub incoming: mpsc::Receiver<Incoming<P>>,
-    /// The directory for texts that an editor has open.
+    /// The directory for the external editor's temporary files.
     pub edit_dir: PathBuf,
-    /// Whether clicks and the wheel are used.
+    /// Whether to handle mouse clicks and scrolling.
     pub mouse: bool,
-    /// The theme that the person chose; none where the terminal's colours decide.
+    /// The theme that the user chose, or `None` to pick one from the terminal's colours.
     pub theme: Option<ThemeName>,
 }
 
-/// Makes the program with this machine's time, and runs it to its end.
-pub async fn run<P: Program>(setup: Setup<P>, make: impl FnOnce(i64) -> (App<P>, Vec<Issued<P>>)) -> io::Result<End> {
+/// Creates the app by calling `make_app` with the local time in Unix milliseconds, then runs the event loop until the
+/// program ends.
+pub async fn run<P: Program>(
+    setup: Setup<P>,
+    make_app: impl FnOnce(i64) -> (App<P>, Vec<Issued<P>>),
+) -> io::Result<ExitReason> {
     let clock = Clock::new();
-    let (app, issued) = make(clock.now_ms());
-    let mut run = Run {
+    let (app, issued) = make_app(clock.now_ms());
+    let mut run = EventLoop {
         app,
         clock,
         terminal: Terminal::enter(setup.mouse, !matches!(setup.theme, Some(ThemeName::Mono | ThemeName::Console)))?,
         input: Some(TerminalInput::new()),
         theme: setup.theme,
-        text: None,
+        text_colour: None,
         tasks: Tasks::new(setup.env, setup.feed, setup.edit_dir),
         incoming: setup.incoming,
         dirty: true,
-        drawn: None,
+        last_drawn: None,
     };
-    run.begin(issued)?;
-    run.turn().await
+    run.start_work(issued)?;
+    run.run().await
 }
 
-struct Run<P: Program> {
+struct EventLoop<P: Program> {
     app: App<P>,
     clock: Clock,
     terminal: Terminal,
-    /// None while the person's editor has the terminal.
+    /// `None` while the external editor is using the terminal.
     input: Option<TerminalInput>,
-    /// The theme that the person chose.
+    /// The theme that the user chose, if any.
     theme: Option<ThemeName>,
-    /// The terminal's own colour of text, once it said that.
-    text: Option<Rgb>,
+    /// The terminal's default text colour, once the terminal has reported it.
+    text_colour: Option<Rgb>,
     tasks: Tasks<P>,
     incoming: mpsc::Receiver<Incoming<P>>,
     dirty: bool,
-    drawn: Option<Instant>,
+    last_drawn: Option<Instant>,
 }
 
-/// One of the things a turn waits for.
-enum Happened<P: Program> {
+/// An event that wakes the event loop.
+enum LoopEvent<P: Program> {
     Signal(Signal),
     Received(Option<io::Result<Received>>),
     Incoming(Incoming<P>),
@@ -132,74 +138,77 @@ enum Happened<P: Program> {
     Wake,
 }
 
-impl<P: Program> Run<P> {
-    async fn turn(&mut self) -> io::Result<End> {
+impl<P: Program> EventLoop<P> {
+    async fn run(&mut self) -> io::Result<ExitReason> {
         let mut terminate = signal(SignalKind::terminate())?;
         let mut hang_up = signal(SignalKind::hangup())?;
         let mut interrupt = signal(SignalKind::interrupt())?;
         let mut resume = signal(SignalKind::from_raw(Signal::CONT.as_raw()))?;
         loop {
             if self.app.has_ended() {
-                return Ok(End::Left);
+                return Ok(ExitReason::Quit);
             }
             self.draw_if_due()?;
-            let frame_at = self.drawn.map_or_else(Instant::now, |drawn| drawn + FRAME);
+            let frame_at = self.last_drawn.map_or_else(Instant::now, |drawn| drawn + FRAME_INTERVAL);
             let wakes_at = self.app.wakes_at().map(|at| self.clock.instant(at));
-            let happened = tokio::select! {
+            let loop_event = tokio::select! {
                 biased;
-                _ = terminate.recv() => Happened::Signal(Signal::TERM),
-                _ = hang_up.recv() => Happened::Signal(Signal::HUP),
-                _ = resume.recv() => Happened::Signal(Signal::CONT),
-                _ = interrupt.recv() => Happened::Signal(Signal::INT),
-                received = next_received(&mut self.input) => Happened::Received(received),
-                Some(incoming) = self.incoming.recv() => Happened::Incoming(incoming),
-                request = self.tasks.next_done() => Happened::Done(request),
-                () = tokio::time::sleep_until(frame_at.into()), if self.dirty && self.input.is_some() => Happened::Frame,
-                () = sleep_until(wakes_at) => Happened::Wake,
+                _ = terminate.recv() => LoopEvent::Signal(Signal::TERM),
+                _ = hang_up.recv() => LoopEvent::Signal(Signal::HUP),
+                _ = resume.recv() => LoopEvent::Signal(Signal::CONT),
+                _ = interrupt.recv() => LoopEvent::Signal(Signal::INT),
+                received = next_received(&mut self.input) => LoopEvent::Received(received),
+                Some(incoming) = self.incoming.recv() => LoopEvent::Incoming(incoming),
+                request = self.tasks.next_done() => LoopEvent::Done(request),
+                () = tokio::time::sleep_until(frame_at.into()), if self.dirty && self.input.is_some() => LoopEvent::Frame,
+                () = sleep_until(wakes_at) => LoopEvent::Wake,
             };
-            if let Some(end) = self.handle(happened).await? {
+            if let Some(end) = self.handle(loop_event).await? {
                 return Ok(end);
             }
         }
     }
 
-    async fn handle(&mut self, happened: Happened<P>) -> io::Result<Option<End>> {
-        match happened {
-            Happened::Signal(Signal::CONT) => {
+    async fn handle(&mut self, loop_event: LoopEvent<P>) -> io::Result<Option<ExitReason>> {
+        match loop_event {
+            LoopEvent::Signal(Signal::CONT) => {
                 if self.input.is_some() {
                     self.terminal.resume()?;
                     self.dirty = true;
                 }
             }
-            // The signal is meant for the editor, which gets it, too. It is taken here as well: if it stayed pending,
-            // it would end the program after the editor.
-            Happened::Signal(Signal::INT) if self.input.is_none() => {}
-            Happened::Signal(signal) => return self.end_by(signal).await.map(Some),
-            Happened::Received(None | Some(Err(_))) => return self.end_by(Signal::HUP).await.map(Some),
-            Happened::Received(Some(Ok(Received::Event(event)))) => self.event(event)?,
-            Happened::Received(Some(Ok(Received::Text(colour)))) => self.text = Some(colour),
-            Happened::Received(Some(Ok(Received::Background(background)))) => {
-                self.app.set_theme(Theme::on(Ground { background, text: self.text }, self.theme));
+            // The editor receives this signal too, and the user meant it for the editor. Consume it here, or it would
+            // stay pending and end the program once the editor exits.
+            LoopEvent::Signal(Signal::INT) if self.input.is_none() => {}
+            LoopEvent::Signal(signal) => return self.shut_down(signal).await.map(Some),
+            LoopEvent::Received(None | Some(Err(_))) => return self.shut_down(Signal::HUP).await.map(Some),
+            LoopEvent::Received(Some(Ok(Received::Event(event)))) => self.handle_terminal_event(event)?,
+            LoopEvent::Received(Some(Ok(Received::Text(colour)))) => self.text_colour = Some(colour),
+            LoopEvent::Received(Some(Ok(Received::Background(background)))) => {
+                self.app.set_theme(Theme::for_background(
+                    TerminalColours { background, text: self.text_colour },
+                    self.theme,
+                ));
                 self.dirty = true;
             }
-            Happened::Incoming(incoming) => {
-                self.take_in(incoming)?;
-                for _ in 1..BATCH {
+            LoopEvent::Incoming(incoming) => {
+                self.handle_incoming(incoming)?;
+                for _ in 1..MAX_BATCH {
                     let Ok(incoming) = self.incoming.try_recv() else { break };
-                    self.take_in(incoming)?;
+                    self.handle_incoming(incoming)?;
                 }
             }
-            Happened::Done(request) => self.step(Input::Done(request))?,
-            Happened::Wake => self.step(Input::Wake)?,
-            Happened::Frame => {}
+            LoopEvent::Done(request) => self.step(Input::Done(request))?,
+            LoopEvent::Wake => self.step(Input::Wake)?,
+            LoopEvent::Frame => {}
         }
         Ok(None)
     }
 
-    fn event(&mut self, event: Event) -> io::Result<()> {
-        match event {
+    fn handle_terminal_event(&mut self, handle_terminal_event: Event) -> io::Result<()> {
+        match handle_terminal_event {
             Event::Key(key) => self.step(Input::Key(key)),
-            // Terminals send the end of a line as Enter does.
+            // Terminals send pasted line breaks as carriage returns, like the Enter key.
             Event::Paste(text) => self.step(Input::Paste(text.replace("\r\n", "\n").replace('\r', "\n"))),
             Event::Mouse(event) => self.step(Input::Mouse(event)),
             Event::Resize(..) => {
@@ -210,7 +219,7 @@ impl<P: Program> Run<P> {
         }
     }
 
-    fn take_in(&mut self, incoming: Incoming<P>) -> io::Result<()> {
+    fn handle_incoming(&mut self, incoming: Incoming<P>) -> io::Result<()> {
         if matches!(incoming, Incoming::Kit { answer: KitAnswer::Edited(_), .. }) {
             self.terminal.resume()?;
             self.input = Some(TerminalInput::new());
@@ -221,16 +230,16 @@ impl<P: Program> Run<P> {
     fn step(&mut self, input: Input<P>) -> io::Result<()> {
         let issued = self.app.update(input, self.clock.now_ms());
         self.dirty = true;
-        self.begin(issued)?;
+        self.start_work(issued)?;
         self.tasks.cancel(self.app.take_closed());
-        let wish = self.app.take_wish();
-        if wish.redraw {
-            self.terminal.painter.forget();
+        let terminal_request = self.app.take_terminal_request();
+        if terminal_request.redraw {
+            self.terminal.painter.invalidate();
         }
-        if wish.suspend { self.suspend() } else { Ok(()) }
+        if terminal_request.suspend { self.suspend() } else { Ok(()) }
     }
 
-    fn begin(&mut self, issued: Vec<Issued<P>>) -> io::Result<()> {
+    fn start_work(&mut self, issued: Vec<Issued<P>>) -> io::Result<()> {
         for work in issued {
             match &work.work {
                 Work::Kit(KitWork::Copy(text)) => {
@@ -249,7 +258,7 @@ impl<P: Program> Run<P> {
         Ok(())
     }
 
-    /// Stops the whole group, so that a script around the program stops, too; goes on when the shell says so.
+    /// Suspends the whole process group, so that a wrapper script stops too. Returns when the shell resumes the job.
     fn suspend(&mut self) -> io::Result<()> {
         self.terminal.release()?;
         rustix::process::kill_current_process_group(Signal::TSTP)?;
@@ -259,32 +268,33 @@ impl<P: Program> Run<P> {
     }
 
     fn draw_if_due(&mut self) -> io::Result<()> {
-        let due = self.drawn.is_none_or(|drawn| drawn.elapsed() >= FRAME);
+        let due = self.last_drawn.is_none_or(|drawn| drawn.elapsed() >= FRAME_INTERVAL);
         if !self.dirty || !due || self.input.is_none() {
             return Ok(());
         }
         let size = self.terminal.size()?;
-        self.app.set_zone(zone::own());
+        self.app.set_zone(zone::current());
         let app = &self.app;
         if self.terminal.painter.frame(size, |buf| app.view(buf))? {
-            self.drawn = Some(Instant::now());
+            self.last_drawn = Some(Instant::now());
         }
         self.dirty = false;
         Ok(())
     }
 
-    /// Saves what was typed, waits a little for it, and ends.
-    async fn end_by(&mut self, signal: Signal) -> io::Result<End> {
-        // The text that the editor saved is still being read.
+    /// Shuts down after a signal. Saves typed text first, waiting up to `SHUTDOWN_SAVE_TIMEOUT`.
+    async fn shut_down(&mut self, signal: Signal) -> io::Result<ExitReason> {
+        // If the external editor is open, we must also wait for the text that it saved.
         let editing = self.input.is_none();
         let saving = save_all(&mut self.app, &mut self.tasks, &mut self.incoming, &self.clock, editing);
-        // A save that takes longer is abandoned.
-        let _ = tokio::time::timeout(LAST_SAVES, saving).await;
-        Ok(End::Signal(signal.as_raw()))
+        // Abandon any saves that don't finish in time.
+        let _ = tokio::time::timeout(SHUTDOWN_SAVE_TIMEOUT, saving).await;
+        Ok(ExitReason::Signal(signal.as_raw()))
     }
 }
 
-/// Saves what was typed, and what the person's editor has while they are `editing`; ends when nothing is left to save.
+/// Saves all typed text, including the external editor's text if `editing` is true. Returns when nothing is left to
+/// save.
 async fn save_all<P: Program>(
     app: &mut App<P>,
     tasks: &mut Tasks<P>,
@@ -292,9 +302,9 @@ async fn save_all<P: Program>(
     clock: &Clock,
     mut editing: bool,
 ) {
-    let mut input = Input::Leaving;
+    let mut input = Input::Terminating;
     loop {
-        // Effects of this step are started as well, such as a save that waited behind another.
+        // An update can issue more effects, such as a save that was queued behind another one.
         for work in app.update(input, clock.now_ms()) {
             tasks.start(work);
         }
@@ -302,11 +312,11 @@ async fn save_all<P: Program>(
             return;
         }
         input = tokio::select! {
-            // The answer to a save comes before the word that it is done, and may ask for the next one.
+            // Handle a save's response before its `Done` input, because the response may start the next save.
             biased;
-            Some(came) = incoming.recv() => {
-                editing &= !matches!(came, Incoming::Kit { answer: KitAnswer::Interrupted(_), .. });
-                Input::Incoming(came)
+            Some(next) = incoming.recv() => {
+                editing &= !matches!(next, Incoming::Kit { answer: KitAnswer::Interrupted(_), .. });
+                Input::Incoming(next)
             }
             request = tasks.next_done() => Input::Done(request),
         };
@@ -345,7 +355,7 @@ mod tests {
     use crate::theme::ThemeName;
 
     #[test]
-    fn time_passes_as_the_clock_says_that_nobody_sets() {
+    fn clock_follows_steady_time() {
         let clock = Clock { zero: Duration::from_hours(1) };
         let (before, now_ms, after) = (steady(), clock.now_ms(), steady());
         let ms = |steady: Duration| i64::try_from((clock.zero + steady).as_millis()).unwrap();
@@ -354,7 +364,7 @@ mod tests {
 
     const SCOPE: Scope = Scope { name: "letters", title: "Letters", groups: &[] };
 
-    /// Somebody who types, and how many of their letters are saved.
+    /// A test program that counts how many typed letters have been saved.
     #[derive(Debug)]
     struct Typist;
 
@@ -386,14 +396,14 @@ mod tests {
         }
     }
 
-    /// Letters that are not saved yet: each waits for the one before it.
+    /// A screen that holds the number of unsaved letters and saves them one at a time.
     struct Letters(u32);
 
     impl Letters {
         fn save(&mut self, cx: &mut Cx<'_, Typist>) {
-            if let Some(left) = self.0.checked_sub(1) {
-                self.0 = left;
-                cx.request(left);
+            if let Some(remaining) = self.0.checked_sub(1) {
+                self.0 = remaining;
+                cx.request(remaining);
             }
         }
     }
@@ -417,7 +427,7 @@ mod tests {
             self.save(cx);
         }
 
-        fn leaving(&mut self, cx: &mut Cx<'_, Typist>) {
+        fn on_quit(&mut self, cx: &mut Cx<'_, Typist>) {
             self.save(cx);
         }
 
@@ -425,13 +435,13 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_save_that_waits_behind_another_is_made_before_a_signal_ends_the_program() {
+    async fn shutdown_finishes_queued_saves() {
         let saved = Arc::new(AtomicU32::new(0));
         let (feed, mut incoming) = Feed::<Typist>::new();
         let mut tasks = Tasks::new(Arc::clone(&saved), feed, PathBuf::new());
         let keymap = Keymap::new(Typist::SCOPES, "").unwrap();
-        let look = RenderContext::new(ThemeName::Mono, false);
-        let (mut app, _) = App::<Typist>::new(0, Letters(64), keymap, look, 0);
+        let ctx = RenderContext::new(ThemeName::Mono, false);
+        let (mut app, _) = App::<Typist>::new(0, Letters(64), keymap, ctx, 0);
         save_all(&mut app, &mut tasks, &mut incoming, &Clock::new(), false).await;
         assert_eq!(saved.load(Ordering::Relaxed), 64);
     }

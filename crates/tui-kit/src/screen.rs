@@ -1,4 +1,4 @@
-//! Screens, and what they can ask for.
+//! The `Screen` trait, and the `Cx` context through which screens request effects, navigate and show messages.
 
 use std::path::PathBuf;
 
@@ -11,206 +11,211 @@ use crate::remote::RequestId;
 use crate::render_context::Canvas;
 use crate::widgets::{Outcome, Part};
 
-/// One screen that is open: an answer to another one, or to an earlier opening of the same, is not for it.
+/// Identifies an open screen. Reopening a screen gives it a new id, so it never receives responses meant for the
+/// earlier instance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ScreenId(pub u64);
 
-/// One level of the stack. Methods that change it are called one at a time and never wait.
+/// A screen on the navigation stack. Its mutating methods are called one at a time and never block.
 ///
-/// Most screens have one thing that takes the keys: they name it in [`Screen::part`] and [`Screen::part_mut`], and keys, pastes,
-/// clicks and the wheel go there; what they came to is [`Screen::used`]'s.
+/// Most screens have one focused widget, which they return from [`Screen::part`] and [`Screen::part_mut`]. Keys, pastes
+/// and mouse events go to that widget, and the outcome is passed to [`Screen::on_outcome`].
 pub trait Screen<P: Program> {
-    /// Returns what it can do.
+    /// Returns the scope, which lists the actions available on this screen.
     fn scope(&self) -> &'static Scope;
 
-    /// For the title line: `hw1`.
+    /// Returns the screen's name for the title line, such as `hw1`.
     fn title(&self, model: &P::Model) -> String;
 
-    /// Why an action cannot be done now, in words; none when it can.
+    /// Returns a message explaining why `action` is unavailable right now, or `None` if it is available.
     fn disabled(&self, _action: &Action, _model: &P::Model) -> Option<String> {
         None
     }
 
-    /// It was put on the stack: ask for what it shows.
+    /// Called when the screen is pushed onto the stack. The screen should request its data here.
     fn opened(&mut self, cx: &mut Cx<'_, P>);
 
-    /// The screen above it was closed.
+    /// Called when the screen above this one closes.
     fn resumed(&mut self, _cx: &mut Cx<'_, P>) {}
 
-    /// Do an action of its scope. False when it has no use for it; then the kit does what it does everywhere.
+    /// Performs an action from the screen's scope. Returns false if the screen didn't handle it, in which case the
+    /// kit's default behaviour applies.
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool;
 
-    /// The part that takes keys, pastes and the mouse now.
+    /// Returns the focused widget, which receives keys, pastes and mouse events.
     fn part(&self) -> Option<&dyn Part> {
         None
     }
 
-    /// The same one, to be changed.
+    /// Returns the focused widget mutably.
     fn part_mut(&mut self) -> Option<&mut dyn Part> {
         None
     }
 
-    /// Handles the outcome of an input to the part. A chosen row is opened.
-    fn used(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
+    /// Handles the outcome of an input to the focused widget. By default, choosing a row triggers the `OPEN` action.
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
         if outcome == Outcome::Chosen {
-            self.attempt(&OPEN, cx);
+            self.try_act(&OPEN, cx);
         }
     }
 
-    /// Does an action as its key would, or says why it cannot be done now.
-    fn attempt(&mut self, action: &Action, cx: &mut Cx<'_, P>) {
+    /// Performs an action as if its key was pressed. If the action is disabled, shows the reason instead.
+    fn try_act(&mut self, action: &Action, cx: &mut Cx<'_, P>) {
         match self.disabled(action, cx.model) {
             Some(reason) => cx.toast(Tone::Bad, reason),
             None => drop(self.act(action, cx)),
         }
     }
 
-    /// Returns whether text is being typed: then keys are text, and only actions marked so are actions.
+    /// Returns true if the user is typing text. Keys are then treated as text, except for actions marked `in_text`.
     fn text_focus(&self) -> bool {
         self.part().is_some_and(Part::text_focus)
     }
 
-    /// A key that is no action here.
+    /// Handles a key that didn't trigger an action.
     fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_, P>) {
         if let Some(part) = self.part_mut() {
             let outcome = part.key(key);
-            self.used(outcome, cx);
+            self.on_outcome(outcome, cx);
         }
     }
 
-    /// A paste: always text.
+    /// Handles pasted text. A paste never triggers actions.
     fn paste(&mut self, text: &str, cx: &mut Cx<'_, P>) {
         if let Some(part) = self.part_mut() {
             part.paste(text);
-            self.used(Outcome::Changed, cx);
+            self.on_outcome(Outcome::Changed, cx);
         }
     }
 
-    /// A click or the wheel, where it happened on the screen.
+    /// Handles a mouse click or scroll. The event's position is in screen coordinates.
     fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, P>) {
         if let Some(part) = self.part_mut() {
             let outcome = part.mouse(event);
-            self.used(outcome, cx);
+            self.on_outcome(outcome, cx);
         }
     }
 
-    /// An answer to one of its requests.
+    /// Handles a message from an effect that this screen requested.
     fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>);
 
-    /// An answer of the kit to one of its requests.
-    fn answered(&mut self, _request: RequestId, _answer: KitAnswer, _cx: &mut Cx<'_, P>) {}
+    /// Handles the result of work that this screen requested with `Cx::kit`.
+    fn on_kit_answer(&mut self, _request: RequestId, _answer: KitAnswer, _cx: &mut Cx<'_, P>) {}
 
-    /// The model heard of something that no screen awaits: show what is known of it.
+    /// Called after the model handles a message that no screen was waiting for. The screen should pick up any new data
+    /// from the model.
     fn model_changed(&mut self, _cx: &mut Cx<'_, P>) {}
 
-    /// The person said yes to [`Cx::confirm`].
+    /// Called when the user accepts a prompt from [`Cx::confirm`].
     fn confirmed(&mut self, _request: RequestId, _cx: &mut Cx<'_, P>) {}
 
-    /// Something changed on the server: ask again for what is shown of it.
+    /// Called when something changes on the server. The screen should reload any affected data.
     fn changed(&mut self, _change: &Change, _cx: &mut Cx<'_, P>) {}
 
-    /// The program is about to end, perhaps at once: save what was typed.
-    fn leaving(&mut self, _cx: &mut Cx<'_, P>) {}
+    /// Called when the program is about to quit, possibly immediately. The screen should save any typed text.
+    fn on_quit(&mut self, _cx: &mut Cx<'_, P>) {}
 
-    /// A signal ends the program, and nobody was asked what may be lost: the same, and whatever else was typed.
+    /// Called when a signal ends the program. The user had no chance to confirm, so the screen should also save text
+    /// that `on_quit` would discard.
     fn on_terminate(&mut self, cx: &mut Cx<'_, P>) {
-        self.leaving(cx);
+        self.on_quit(cx);
     }
 
-    /// It is being closed, and hears of none of its requests any more: hand what waits for one to the model.
+    /// Called just before the screen closes. It won't receive any more responses, so it should move any work that
+    /// depends on them to the model.
     fn closing(&mut self, _cx: &mut Cx<'_, P>) {}
 
-    /// Returns what would be lost if it were closed now. None when nothing would be.
+    /// Returns the text that would be lost if the screen closed now, if any.
     fn unsaved(&self, _model: &P::Model) -> Option<Unsaved> {
         None
     }
 
-    /// When, in cluster time, its words change by themselves: a countdown's next step.
+    /// Returns the cluster time at which the screen next needs a redraw, such as for the next tick of a countdown.
     fn wakes_at(&self, _model: &P::Model, _now_ms: i64) -> Option<i64> {
         None
     }
 
-    /// Draw it. Reads no clock and asks nobody.
+    /// Draws the screen. Must not read a clock or do I/O.
     fn view(&self, model: &P::Model, area: Rect, canvas: &mut Canvas<'_>);
 }
 
-/// The tone of a message at the bottom.
+/// The tone of a toast (a short message at the bottom of the screen).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tone {
-    /// It is so.
+    /// Neutral information.
     Plain,
-    /// It was done.
+    /// A success.
     Good,
-    /// It was not.
+    /// A failure.
     Bad,
 }
 
-/// Unsaved text that only this program has, in words: `the new assignment`.
+/// Text that the cluster doesn't have yet. Each variant holds a description for the user, such as `the new assignment`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Unsaved {
-    /// It was typed, and sent nowhere.
+    /// The text has not been saved or sent.
     Typed(String),
-    /// The same, but this machine keeps it. People who leave the program learn that the cluster does not have it.
-    Kept(String),
-    /// It is on its way to the cluster: lost only if the cluster refuses it.
-    OnItsWay(String),
+    /// The text is saved only on this machine. On quitting, the user is warned that the cluster doesn't have it.
+    SavedLocally(String),
+    /// The text is being sent. It is lost only if the cluster refuses it.
+    InFlight(String),
 }
 
-/// A question before something that cannot be taken back.
+/// A confirmation prompt for an action that can't be undone.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Confirm {
-    /// The question, which names the thing: `Delete the material notes.pdf?`
+    /// The question. It should name the affected item, as in `Delete the material notes.pdf?`
     pub question: String,
-    /// The consequence; may be empty.
+    /// An explanation of the action's consequences. May be empty.
     pub consequence: String,
-    /// The button: `delete`.
+    /// The label of the confirm button, such as `delete`.
     pub yes: String,
 }
 
-/// Work for the kit itself.
+/// An effect that the kit performs itself.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum KitWork {
-    /// Let the person edit a text in `$VISUAL` or `$EDITOR`.
+    /// Let the user edit text in `$VISUAL` or `$EDITOR`.
     Edit {
-        /// The text.
+        /// The initial text.
         text: String,
-        /// Its subject, such as `cs101/hw1`, for the notice if it is left behind.
+        /// The subject of the text, such as `cs101/hw1`. Shown to the user if the temporary file is left behind.
         about: String,
-        /// Of the temporary file, so that the editor knows the language: `md`.
+        /// The extension of the temporary file, such as `md`, so that the editor can detect the language.
         extension: String,
     },
     /// List a directory.
     List(PathBuf),
-    /// Open a file in the person's own viewer.
+    /// Open a file in the user's external viewer.
     Open(PathBuf),
     /// Copy to the clipboard.
     Copy(String),
-    /// Look at the cluster, again and again while the screen is open.
+    /// Poll the cluster's status for as long as the screen is open.
     WatchCluster,
 }
 
-/// An effect to run outside the update.
+/// An effect to run in the background.
 #[derive(Debug)]
 pub enum Work<P: Program> {
-    /// By the program.
+    /// An effect that the program performs.
     Program(P::Effect),
-    /// By the kit.
+    /// An effect that the kit performs.
     Kit(KitWork),
 }
 
-/// Work, and who awaits it.
+/// A requested effect and the recipient of its results.
 #[derive(Debug)]
 pub struct Issued<P: Program> {
-    /// The screen, or the model.
+    /// The screen that receives the results, or `None` for the model.
     pub to: Option<ScreenId>,
-    /// Its request.
+    /// The id that the results will carry.
     pub request: RequestId,
-    /// The work.
+    /// The effect to run.
     pub work: Work<P>,
 }
 
-/// A change of the stack after a call.
-pub(crate) enum Move<P: Program> {
+/// A change to the screen stack, applied after the current handler returns.
+pub(crate) enum Navigation<P: Program> {
     Push(Box<dyn Screen<P>>),
     Pop,
     Replace(Box<dyn Screen<P>>),
@@ -218,19 +223,19 @@ pub(crate) enum Move<P: Program> {
     Quit,
 }
 
-/// The requests of a call.
-pub(crate) struct Out<P: Program> {
+/// Collects everything that handlers request through `Cx` during an update.
+pub(crate) struct UpdateOutput<P: Program> {
     pub(crate) issued: Vec<Issued<P>>,
-    /// Each with the screen that asked for it.
-    pub(crate) moves: Vec<(Option<ScreenId>, Move<P>)>,
-    /// Each with the screen that said it.
+    /// Changes to the screen stack, each with the screen that requested it.
+    pub(crate) moves: Vec<(Option<ScreenId>, Navigation<P>)>,
+    /// Toasts to show, each with the screen that raised it.
     pub(crate) toasts: Vec<(Option<ScreenId>, Tone, String)>,
     pub(crate) confirm: Option<(ScreenId, RequestId, Confirm)>,
     pub(crate) cluster_time: Option<i64>,
     pub(crate) next_request: u64,
 }
 
-impl<P: Program> Default for Out<P> {
+impl<P: Program> Default for UpdateOutput<P> {
     fn default() -> Self {
         Self {
             issued: Vec::new(),
@@ -243,14 +248,15 @@ impl<P: Program> Default for Out<P> {
     }
 }
 
-/// The model, the time, and ways to ask for something.
+/// The context passed to handlers. Gives access to the model and the time, and lets handlers request effects, navigate
+/// and show messages.
 pub struct Cx<'a, P: Program> {
     /// The model that screens share.
     pub model: &'a mut P::Model,
-    /// Cluster time, Unix milliseconds.
+    /// The cluster time, in Unix milliseconds.
     pub now_ms: i64,
     pub(crate) screen: Option<ScreenId>,
-    pub(crate) out: &'a mut Out<P>,
+    pub(crate) out: &'a mut UpdateOutput<P>,
 }
 
 impl<P: Program> Cx<'_, P> {
@@ -261,57 +267,59 @@ impl<P: Program> Cx<'_, P> {
         request
     }
 
-    fn go(&mut self, step: Move<P>) {
+    fn navigate(&mut self, step: Navigation<P>) {
         self.out.moves.push((self.screen, step));
     }
 
-    /// Asks for an effect whose messages come to this screen.
+    /// Starts an effect whose messages go to this screen.
     pub fn request(&mut self, effect: P::Effect) -> RequestId {
         self.issue(self.screen, Work::Program(effect))
     }
 
-    /// Asks for an effect whose messages go to the model.
+    /// Starts an effect whose messages go to the model.
     pub fn run(&mut self, effect: P::Effect) -> RequestId {
         self.issue(None, Work::Program(effect))
     }
 
-    /// Asks the kit for something; see [`Screen::answered`].
+    /// Starts one of the kit's own effects. The result goes to [`Screen::on_kit_answer`].
     pub fn kit(&mut self, work: KitWork) -> RequestId {
         self.issue(self.screen, Work::Kit(work))
     }
 
-    /// Opens a screen over this one; where others lie over it by now, below those.
+    /// Opens a screen directly above this one, and below any screens that already cover this one.
     pub fn push(&mut self, screen: impl Screen<P> + 'static) {
-        self.go(Move::Push(Box::new(screen)));
+        self.navigate(Navigation::Push(Box::new(screen)));
     }
 
-    /// Closes this screen, wherever it lies by now.
+    /// Closes this screen, even if it is no longer on top of the stack.
     pub fn pop(&mut self) {
-        self.go(Move::Pop);
+        self.navigate(Navigation::Pop);
     }
 
     /// Opens a screen in place of this one.
     pub fn replace(&mut self, screen: impl Screen<P> + 'static) {
-        self.go(Move::Replace(Box::new(screen)));
+        self.navigate(Navigation::Replace(Box::new(screen)));
     }
 
-    /// Closes all screens and opens one.
+    /// Closes all screens and opens `screen`.
     pub fn reset(&mut self, screen: impl Screen<P> + 'static) {
-        self.go(Move::Reset(Box::new(screen)));
+        self.navigate(Navigation::Reset(Box::new(screen)));
     }
 
-    /// Ends the program, after what is being saved.
+    /// Quits the program once pending saves have finished.
     pub fn quit(&mut self) {
-        self.go(Move::Quit);
+        self.navigate(Navigation::Quit);
     }
 
-    /// Says something at the bottom for some seconds; what went wrong by itself, until somebody could read it.
-    pub fn toast(&mut self, tone: Tone, sentence: impl Into<String>) {
-        self.out.toasts.push((self.screen, tone, sentence.into()));
+    /// Shows a message at the bottom of the screen for a few seconds. An error from a background task stays until the
+    /// user is active again.
+    pub fn toast(&mut self, tone: Tone, message: impl Into<String>) {
+        self.out.toasts.push((self.screen, tone, message.into()));
     }
 
-    /// Asks before something that cannot be taken back; a yes comes to [`Screen::confirmed`]. The question waits until
-    /// nothing lies over this screen, so that no key that was meant for something else answers it.
+    /// Asks the user to confirm an action that can't be undone. If they accept, [`Screen::confirmed`] is called.
+    ///
+    /// The prompt waits until this screen is on top, so that a key meant for another screen can't answer it.
     pub fn confirm(&mut self, question: Confirm) -> RequestId {
         let request = RequestId(self.out.next_request);
         self.out.next_request += 1;
@@ -321,7 +329,7 @@ impl<P: Program> Cx<'_, P> {
         request
     }
 
-    /// The server said what time it is.
+    /// Sets the cluster time from a timestamp that the server reported.
     pub fn set_cluster_time(&mut self, now_ms: i64) {
         self.out.cluster_time = Some(now_ms);
     }

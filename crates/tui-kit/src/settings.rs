@@ -1,5 +1,5 @@
-//! The settings of a person: `tui.toml` and `keys.toml` in the configuration directory, `--plain`, `--theme`,
-//! `NO_COLOR`.
+//! Loads the user's settings from `tui.toml` and `keys.toml` in the configuration directory, the `--plain` and
+//! `--theme` flags, and `NO_COLOR`.
 
 use std::fs;
 use std::path::Path;
@@ -16,15 +16,15 @@ use crate::theme::ThemeName;
 #[derive(clap::Args, Clone, Copy, Debug, Default)]
 #[command(next_help_heading = "Full-screen options")]
 pub struct TuiArgs {
-    /// Full screen for screen readers: no frames, ASCII only.
+    /// Draw for screen readers: no frames, ASCII only.
     #[arg(long, global = false)]
     pub plain: bool,
-    /// Colours of the full screen: dark, light, high-contrast, console or mono. Without it, those that fit your terminal.
-    #[arg(long, value_name = "THEME", value_parser = theme_name)]
+    /// Colour theme: dark, light, high-contrast, console or mono. By default, it matches your terminal.
+    #[arg(long, value_name = "THEME", value_parser = parse_theme_name)]
     pub theme: Option<ThemeName>,
 }
 
-fn theme_name(text: &str) -> Result<ThemeName, String> {
+fn parse_theme_name(text: &str) -> Result<ThemeName, String> {
     match text {
         "dark" => Ok(ThemeName::Dark),
         "light" => Ok(ThemeName::Light),
@@ -46,42 +46,43 @@ struct SettingsFile {
 /// The settings in effect.
 #[derive(Debug)]
 pub struct Settings {
-    /// The context of drawing, until the terminal reports its colours.
-    pub look: RenderContext,
-    /// The theme that is drawn whatever the terminal says; none where it decides.
+    /// The initial render context, used until the terminal reports its colours.
+    pub ctx: RenderContext,
+    /// A fixed theme, or `None` to pick one from the terminal's colours.
     pub theme: Option<ThemeName>,
-    /// The keymap.
+    /// The key bindings, including the overrides from `keys.toml`.
     pub keymap: Keymap,
-    /// Whether clicks and the wheel are used. Without them the terminal selects text itself.
+    /// Whether to handle mouse clicks and scrolling. If false, the terminal's own text selection works.
     pub mouse: bool,
 }
 
 impl Settings {
-    /// Reads them. What is wrong is told with the file's name.
+    /// Loads the settings. An error message starts with the path of the offending file.
     pub fn load(dirs: &Dirs, args: TuiArgs, scopes: &'static [Scope]) -> Result<Self, String> {
         let path = dirs.config.join("tui.toml");
         let file: SettingsFile =
-            toml::from_str(&read(&path)?).map_err(|error| format!("{}: {error}", path.display()))?;
+            toml::from_str(&read_or_empty(&path)?).map_err(|error| format!("{}: {error}", path.display()))?;
         let keys = dirs.config.join("keys.toml");
-        let keymap = Keymap::new(scopes, &read(&keys)?).map_err(|error| format!("{}: {error}", keys.display()))?;
+        let keymap =
+            Keymap::new(scopes, &read_or_empty(&keys)?).map_err(|error| format!("{}: {error}", keys.display()))?;
         let plain = args.plain || file.plain;
         let no_colour = std::env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
-        let theme = if no_colour { Some(ThemeName::Mono) } else { args.theme.or(file.theme).or_else(of_terminal) };
-        let mut look = RenderContext::new(theme.unwrap_or_default(), plain);
-        if !plain && !speaks_unicode() {
-            look.glyphs = crate::render_context::Glyphs::ASCII;
+        let theme = if no_colour { Some(ThemeName::Mono) } else { args.theme.or(file.theme).or_else(theme_from_term) };
+        let mut ctx = RenderContext::new(theme.unwrap_or_default(), plain);
+        if !plain && !supports_unicode() {
+            ctx.glyphs = crate::render_context::Glyphs::ASCII;
         }
-        Ok(Self { look, theme, keymap, mouse: file.mouse.unwrap_or(true) })
+        Ok(Self { ctx, theme, keymap, mouse: file.mouse.unwrap_or(true) })
     }
 }
 
-/// The theme for a terminal that is known by its name, and cannot be asked.
-fn of_terminal() -> Option<ThemeName> {
+/// Picks a theme from `TERM` for the Linux console, which can't be queried for its colours.
+fn theme_from_term() -> Option<ThemeName> {
     std::env::var("TERM").is_ok_and(|term| term.starts_with("linux")).then_some(ThemeName::Console)
 }
 
-/// A file's text, empty where there is none.
-fn read(path: &Path) -> Result<String, String> {
+/// Reads a file, returning an empty string if it doesn't exist.
+fn read_or_empty(path: &Path) -> Result<String, String> {
     match fs::read_to_string(path) {
         Ok(text) => Ok(text),
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => Ok(String::new()),
@@ -89,8 +90,8 @@ fn read(path: &Path) -> Result<String, String> {
     }
 }
 
-/// Returns whether the locale says that the terminal takes UTF-8. Without any word of it, it is taken to.
-fn speaks_unicode() -> bool {
+/// Returns true if the locale uses UTF-8. Assumes UTF-8 if no locale is set.
+fn supports_unicode() -> bool {
     let locale = ["LC_ALL", "LC_CTYPE", "LANG"]
         .into_iter()
         .find_map(|name| std::env::var(name).ok().filter(|value| !value.is_empty()));

@@ -1,4 +1,4 @@
-//! Effects under way. A read ends with the screen that asked for it; a change goes on.
+//! Runs effects as background tasks. Closing a screen cancels its reads, but its changes keep running.
 
 use std::collections::HashMap;
 use std::path::PathBuf;
@@ -15,27 +15,27 @@ use crate::remote::{Failure, RequestId};
 use crate::screen::{Issued, KitWork, ScreenId, Work};
 use crate::{external_programs, files};
 
-/// Between two looks at the cluster.
-const BETWEEN_LOOKS: Duration = Duration::from_secs(1);
+/// The interval between polls of the cluster's status.
+const CLUSTER_POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// All of them.
+/// The program's running background tasks.
 pub(crate) struct Tasks<P: Program> {
     env: P::Env,
     feed: Feed<P>,
-    /// The directory for texts while they are edited.
+    /// The directory for files that are open in the external editor.
     edit_dir: PathBuf,
     running: JoinSet<RequestId>,
     reads: HashMap<ScreenId, Vec<AbortHandle>>,
-    /// Whether the screens that sent changes were closed.
-    left: HashMap<ScreenId, Arc<AtomicBool>>,
+    /// A flag for each screen that has sent a change. The flag is set when the screen closes.
+    closed_flags: HashMap<ScreenId, Arc<AtomicBool>>,
 }
 
 impl<P: Program> Tasks<P> {
     pub(crate) fn new(env: P::Env, feed: Feed<P>, edit_dir: PathBuf) -> Self {
-        Self { env, feed, edit_dir, running: JoinSet::new(), reads: HashMap::new(), left: HashMap::new() }
+        Self { env, feed, edit_dir, running: JoinSet::new(), reads: HashMap::new(), closed_flags: HashMap::new() }
     }
 
-    /// Starts what was issued.
+    /// Spawns a task for the issued work.
     pub(crate) fn start(&mut self, issued: Issued<P>) {
         let Issued { to, request, work } = issued;
         match work {
@@ -43,7 +43,7 @@ impl<P: Program> Tasks<P> {
                 let is_change = P::is_change(&effect);
                 let mut reply = Reply::new(to, request, self.feed.clone());
                 if let Some(screen) = to.filter(|_| is_change) {
-                    reply = reply.unless_left(Arc::clone(self.left.entry(screen).or_default()));
+                    reply = reply.with_closed_flag(Arc::clone(self.closed_flags.entry(screen).or_default()));
                 }
                 let work = P::perform(self.env.clone(), effect, reply);
                 let handle = self.running.spawn(async move {
@@ -51,7 +51,7 @@ impl<P: Program> Tasks<P> {
                     request
                 });
                 if !is_change {
-                    self.belongs_to(to, handle);
+                    self.abort_on_close(to, handle);
                 }
             }
             Work::Kit(work) => self.start_kit(to, request, work),
@@ -77,7 +77,7 @@ impl<P: Program> Tasks<P> {
                     let listed = tokio::task::spawn_blocking(move || files::list(&dir)).await;
                     KitAnswer::Listed(listed.unwrap_or_else(|error| Err(Failure::local(error.to_string()))))
                 }
-                // The terminal copies, and the runtime has told it to; watching is a task of its own.
+                // The runtime has already sent the copy to the terminal, and `watch_cluster` spawns its own task.
                 KitWork::Copy(_) | KitWork::WatchCluster => return request,
             };
             feed.send(Incoming::Kit { to, request, answer }).await;
@@ -89,26 +89,26 @@ impl<P: Program> Tasks<P> {
         let (feed, client) = (self.feed.clone(), P::session(&self.env).client().clone());
         let handle = self.running.spawn(async move {
             loop {
-                let seen = Cluster::look(&client).await.map_err(Failure::from);
-                feed.send(Incoming::Kit { to, request, answer: KitAnswer::Cluster(seen) }).await;
-                tokio::time::sleep(BETWEEN_LOOKS).await;
+                let status = Cluster::fetch(&client).await.map_err(Failure::from);
+                feed.send(Incoming::Kit { to, request, answer: KitAnswer::Cluster(status) }).await;
+                tokio::time::sleep(CLUSTER_POLL_INTERVAL).await;
             }
         });
-        self.belongs_to(to, handle);
+        self.abort_on_close(to, handle);
     }
 
-    fn belongs_to(&mut self, screen: Option<ScreenId>, handle: AbortHandle) {
+    fn abort_on_close(&mut self, screen: Option<ScreenId>, handle: AbortHandle) {
         let Some(screen) = screen else { return };
         let reads = self.reads.entry(screen).or_default();
         reads.retain(|read| !read.is_finished());
         reads.push(handle);
     }
 
-    /// Ends the reads of screens that are gone. Their changes go on.
+    /// Aborts the reads of the closed screens. Their changes keep running.
     pub(crate) fn cancel(&mut self, closed: Vec<ScreenId>) {
         for screen in closed {
-            if let Some(left) = self.left.remove(&screen) {
-                left.store(true, Ordering::Relaxed);
+            if let Some(flag) = self.closed_flags.remove(&screen) {
+                flag.store(true, Ordering::Relaxed);
             }
             for read in self.reads.remove(&screen).into_iter().flatten() {
                 read.abort();
@@ -116,10 +116,10 @@ impl<P: Program> Tasks<P> {
         }
     }
 
-    /// The next one that has sent all it had to. Waits for ever while there is none.
+    /// Waits for the next task to finish and returns its request id. Never returns if no task is running.
     ///
     /// # Panics
-    /// When an effect panicked: that is a defect, and the program ends with its message.
+    /// Panics if a task panicked. That is a bug, so the program exits with the task's panic message.
     pub(crate) async fn next_done(&mut self) -> RequestId {
         loop {
             match self.running.join_next().await {
@@ -140,11 +140,11 @@ mod tests {
     use crate::action::Scope;
     use crate::screen::Cx;
 
-    /// Somebody whose letters arrive once the cluster is back.
+    /// A test program whose changes fail until the cluster is available again.
     #[derive(Debug)]
-    struct Writer;
+    struct TestProgram;
 
-    impl Program for Writer {
+    impl Program for TestProgram {
         type Model = u32;
         type Effect = u32;
         type Message = Result<u32, Failure>;
@@ -152,13 +152,15 @@ mod tests {
         const NAME: &'static str = "writer";
         const SCOPES: &'static [Scope] = &[];
 
-        async fn perform(is_back: Arc<AtomicBool>, letter: u32, reply: Reply<Self>) {
-            let away = || Failure { transient: true, ..Failure::local("the cluster is away") };
-            let attempt = || std::future::ready(if is_back.load(Ordering::Relaxed) { Ok(letter) } else { Err(away()) });
-            reply.send(reply.insist(attempt).await).await;
+        async fn perform(is_available: Arc<AtomicBool>, value: u32, reply: Reply<Self>) {
+            let unavailable = || Failure { transient: true, ..Failure::local("the cluster is away") };
+            let attempt = || {
+                std::future::ready(if is_available.load(Ordering::Relaxed) { Ok(value) } else { Err(unavailable()) })
+            };
+            reply.send(reply.retry_if_closed(attempt).await).await;
         }
 
-        fn is_change(_letter: &u32) -> bool {
+        fn is_change(_value: &u32) -> bool {
             true
         }
 
@@ -168,17 +170,17 @@ mod tests {
             String::new()
         }
 
-        fn session(_is_back: &Arc<AtomicBool>) -> &Session {
+        fn session(_is_available: &Arc<AtomicBool>) -> &Session {
             unreachable!("no cluster is asked for anything")
         }
     }
 
     #[tokio::test]
-    async fn a_change_whose_screen_was_left_is_repeated_until_the_cluster_has_decided() {
-        let (feed, mut incoming) = Feed::<Writer>::new();
-        let is_back = Arc::new(AtomicBool::new(false));
-        let mut tasks = Tasks::new(Arc::clone(&is_back), feed, PathBuf::new());
-        let send = |letter| Issued { to: Some(ScreenId(1)), request: RequestId(1), work: Work::Program(letter) };
+    async fn retries_change_after_screen_closes() {
+        let (feed, mut incoming) = Feed::<TestProgram>::new();
+        let is_available = Arc::new(AtomicBool::new(false));
+        let mut tasks = Tasks::new(Arc::clone(&is_available), feed, PathBuf::new());
+        let send = |value| Issued { to: Some(ScreenId(1)), request: RequestId(1), work: Work::Program(value) };
         tasks.start(send(1));
         let answer = incoming.recv().await;
         assert!(matches!(answer, Some(Incoming::Message { message: Err(_), .. })), "a user who is there can try again");
@@ -186,7 +188,7 @@ mod tests {
         tasks.cancel(vec![ScreenId(1)]);
         tokio::task::yield_now().await;
         assert!(incoming.try_recv().is_err(), "it has been tried, and nobody is told");
-        is_back.store(true, Ordering::Relaxed);
+        is_available.store(true, Ordering::Relaxed);
         assert!(matches!(incoming.recv().await, Some(Incoming::Message { message: Ok(2), .. })));
     }
 }

@@ -1,5 +1,7 @@
-//! The one guard of the terminal: whatever was switched on is switched off, at the end, on a panic, on a signal, around
-//! the person's editor and in the background.
+//! Sets up the terminal for full-screen use and restores it afterwards.
+//!
+//! The terminal is restored on exit, on a panic, on a signal, and while the program is suspended or the user's external
+//! editor is open.
 
 use std::io::{self, BufWriter, IsTerminal, Stdout, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -11,20 +13,20 @@ use crossterm::style::Print;
 use crossterm::terminal::{EnterAlternateScreen, LeaveAlternateScreen, disable_raw_mode, enable_raw_mode};
 
 use crate::painter::Painter;
-use crate::terminal_input::ASK_COLOURS;
+use crate::terminal_input::COLOUR_QUERY;
 
-/// Whether the program has taken over the terminal, which a panic must give back.
+/// True while the terminal is in full-screen mode. The panic hook uses this to decide whether to restore it.
 static ENTERED: AtomicBool = AtomicBool::new(false);
 
-/// The terminal, while the program has it.
+/// A guard that keeps the terminal in full-screen mode, and restores it when dropped.
 pub struct Terminal {
-    /// Draws.
+    /// Draws frames to stdout.
     pub painter: Painter<BufWriter<Stdout>>,
     mouse: bool,
 }
 
 impl Terminal {
-    /// Refuses where there is no terminal, in words.
+    /// Returns an error message if stdin or stdout isn't a terminal, or if the terminal can't move its cursor.
     pub fn check() -> Result<(), String> {
         if !io::stdin().is_terminal() || !io::stdout().is_terminal() {
             return Err("the full-screen program needs a terminal; see --help for subcommands, which do not".into());
@@ -35,20 +37,21 @@ impl Terminal {
         Ok(())
     }
 
-    /// Takes the terminal, and gives it back when a panic ends the program. `mouse`: clicks and the wheel are wanted.
-    /// `asks_colours`: it is asked which colours it has. Nobody waits for its answer; what a terminal writes that does not
-    /// know the question is cleared with the first frame.
-    pub fn enter(mouse: bool, asks_colours: bool) -> io::Result<Self> {
+    /// Enters full-screen mode, and installs a panic hook that restores the terminal. `mouse` enables mouse events.
+    ///
+    /// If `query_colours` is set, asks the terminal for its colours without waiting for the reply. A terminal that
+    /// doesn't understand the query may print garbage, which the first frame clears.
+    pub fn enter(mouse: bool, query_colours: bool) -> io::Result<Self> {
         restore_on_panic();
         let mut terminal = Self { painter: Painter::new(BufWriter::new(io::stdout())), mouse };
         terminal.resume()?;
-        if asks_colours {
-            execute!(io::stdout(), Print(ASK_COLOURS))?;
+        if query_colours {
+            execute!(io::stdout(), Print(COLOUR_QUERY))?;
         }
         Ok(terminal)
     }
 
-    /// Takes it again after [`Terminal::release`].
+    /// Enters full-screen mode again after [`Terminal::release`].
     pub fn resume(&mut self) -> io::Result<()> {
         ENTERED.store(true, Ordering::SeqCst);
         enable_raw_mode()?;
@@ -56,16 +59,16 @@ impl Terminal {
         if self.mouse {
             execute!(io::stdout(), EnableMouseCapture)?;
         }
-        self.painter.forget();
+        self.painter.invalidate();
         Ok(())
     }
 
-    /// Gives it back, for the editor, the background, or the end.
+    /// Restores the terminal, before running the external editor, suspending or exiting.
     pub fn release(&mut self) -> io::Result<()> {
-        give_back()
+        restore()
     }
 
-    /// Columns and rows. A serial line does not know them: it is taken for a terminal of the usual size.
+    /// Returns the size as (columns, rows). Falls back to 80×24 if the terminal reports no size, as on a serial line.
     pub fn size(&self) -> io::Result<(u16, u16)> {
         let (columns, rows) = crossterm::terminal::size()?;
         Ok(if columns == 0 || rows == 0 { (80, 24) } else { (columns, rows) })
@@ -74,12 +77,12 @@ impl Terminal {
 
 impl Drop for Terminal {
     fn drop(&mut self) {
-        // A terminal that is gone needs nothing.
-        let _ = give_back();
+        // Ignore errors: a disconnected terminal doesn't need restoring.
+        let _ = restore();
     }
 }
 
-fn give_back() -> io::Result<()> {
+fn restore() -> io::Result<()> {
     if !ENTERED.swap(false, Ordering::SeqCst) {
         return Ok(());
     }
@@ -99,11 +102,11 @@ fn give_back() -> io::Result<()> {
 fn restore_on_panic() {
     static ONCE: std::sync::Once = std::sync::Once::new();
     ONCE.call_once(|| {
-        let tell = std::panic::take_hook();
+        let previous_hook = std::panic::take_hook();
         std::panic::set_hook(Box::new(move |panic| {
-            // The message is worth more than a clean screen.
-            let _ = give_back();
-            tell(panic);
+            // Print the panic message even if restoring the terminal fails.
+            let _ = restore();
+            previous_hook(panic);
         }));
     });
 }

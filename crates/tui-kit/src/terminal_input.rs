@@ -1,5 +1,7 @@
-//! Input from the terminal. The terminal's report of its colours arrives as if somebody typed it. Here it is told apart
-//! from keys, however late it comes.
+//! Reads input from the terminal.
+//!
+//! The terminal's reply to a colour query arrives as ordinary key events. This module separates such colour reports
+//! from real key presses, however late they arrive.
 
 use std::collections::VecDeque;
 use std::io;
@@ -10,47 +12,47 @@ use tokio_stream::{Stream, StreamExt as _};
 
 use crate::contrast::Rgb;
 
-/// Asks the terminal for its colours of text and of the ground. Those that do not know the question say nothing.
-pub(crate) const ASK_COLOURS: &str = "\x1b]10;?\x07\x1b]11;?\x07";
+/// Queries the terminal's foreground and background colours. Terminals that don't support the query don't reply.
+pub(crate) const COLOUR_QUERY: &str = "\x1b]10;?\x07\x1b]11;?\x07";
 
-/// Between two letters of an answer at most: a person is slower.
-const BETWEEN_LETTERS: Duration = Duration::from_millis(50);
-/// An answer is no longer than this: `]11;rgba:ffff/ffff/ffff/ffff`.
-const LONGEST: usize = 40;
+/// The maximum delay between two characters of a colour report. People type more slowly than this.
+const REPORT_CHAR_TIMEOUT: Duration = Duration::from_millis(50);
+/// The maximum length of a colour report. The longest form is `]11;rgba:ffff/ffff/ffff/ffff`.
+const MAX_REPORT_LEN: usize = 40;
 
-/// One thing that came.
+/// An input event or a colour report from the terminal.
 #[derive(Debug)]
 pub(crate) enum Received {
-    /// The person did something, or the window changed.
+    /// A user action or a window change.
     Event(Event),
-    /// The terminal's own colour of text.
+    /// The terminal's default text colour.
     Text(Rgb),
-    /// Its ground.
+    /// The terminal's background colour.
     Background(Rgb),
 }
 
-/// The way from the terminal.
+/// A stream of terminal events that recognizes colour reports.
 pub(crate) struct TerminalInput<S = EventStream> {
     events: S,
-    /// Keys that may be the beginning of an answer.
+    /// Buffered keys that may be the start of a colour report.
     held: Vec<KeyEvent>,
-    /// Held-back input that was no report.
+    /// Events that turned out not to be part of a colour report, waiting to be returned.
     released: VecDeque<Event>,
 }
 
 impl TerminalInput {
-    /// Begins to listen.
+    /// Starts reading events from the terminal.
     pub(crate) fn new() -> Self {
-        Self::of(EventStream::new())
+        Self::from_stream(EventStream::new())
     }
 }
 
 impl<S: Stream<Item = io::Result<Event>> + Unpin> TerminalInput<S> {
-    fn of(events: S) -> Self {
+    fn from_stream(events: S) -> Self {
         Self { events, held: Vec::new(), released: VecDeque::new() }
     }
 
-    /// The next thing; none when the terminal is gone. Nothing is lost where this is dropped before it is done.
+    /// Returns the next event or colour report, or `None` if the terminal is closed. This method is cancel safe.
     pub(crate) async fn next(&mut self) -> Option<io::Result<Received>> {
         loop {
             if let Some(event) = self.released.pop_front() {
@@ -59,7 +61,7 @@ impl<S: Stream<Item = io::Result<Event>> + Unpin> TerminalInput<S> {
             let event = if self.held.is_empty() {
                 self.events.next().await
             } else {
-                let Ok(event) = tokio::time::timeout(BETWEEN_LETTERS, self.events.next()).await else {
+                let Ok(event) = tokio::time::timeout(REPORT_CHAR_TIMEOUT, self.events.next()).await else {
                     self.release();
                     continue;
                 };
@@ -69,27 +71,27 @@ impl<S: Stream<Item = io::Result<Event>> + Unpin> TerminalInput<S> {
                 Ok(event) => event,
                 Err(error) => return Some(Err(error)),
             };
-            if let Some(answer) = self.take(event) {
-                return Some(Ok(answer));
+            if let Some(report) = self.process(event) {
+                return Some(Ok(report));
             }
         }
     }
 
-    /// Takes an event in. An answer, once it is complete.
-    fn take(&mut self, event: Event) -> Option<Received> {
+    /// Processes one event. Returns a colour report if this event completes one.
+    fn process(&mut self, event: Event) -> Option<Received> {
         let Event::Key(key) = event else {
             self.release();
             self.released.push_back(event);
             return None;
         };
-        match (part_of(&key), self.held.is_empty()) {
-            (Some(Part::Begin), true) => self.held.push(key),
-            (Some(Part::Letter), false) if self.held.len() < LONGEST => self.held.push(key),
-            (Some(Part::End), false) => {
-                let letters: String = self.held.iter().filter_map(|key| key.code.as_char()).collect();
-                if let Some(answer) = colour(&letters) {
+        match (report_part(&key), self.held.is_empty()) {
+            (Some(ReportPart::Begin), true) => self.held.push(key),
+            (Some(ReportPart::Body), false) if self.held.len() < MAX_REPORT_LEN => self.held.push(key),
+            (Some(ReportPart::End), false) => {
+                let chars: String = self.held.iter().filter_map(|key| key.code.as_char()).collect();
+                if let Some(report) = parse_report(&chars) {
                     self.held.clear();
-                    return Some(answer);
+                    return Some(report);
                 }
                 self.release();
                 self.released.push_back(event);
@@ -107,32 +109,35 @@ impl<S: Stream<Item = io::Result<Event>> + Unpin> TerminalInput<S> {
     }
 }
 
-/// The part of a report that a key would be.
-enum Part {
+/// The role that a key could have in a colour report.
+enum ReportPart {
     Begin,
-    Letter,
+    Body,
     End,
 }
 
-/// An answer is `ESC ] 11;rgb:2e2e/3434/4040 BEL`: read as keys, that begins with Alt-] and ends with Ctrl-G.
-fn part_of(key: &KeyEvent) -> Option<Part> {
+/// Classifies a key as part of a colour report, if it could be one.
+///
+/// A report looks like `ESC ] 11;rgb:2e2e/3434/4040 BEL`. Decoded as keys, it starts with Alt-] and ends with Ctrl-G.
+fn report_part(key: &KeyEvent) -> Option<ReportPart> {
     let KeyCode::Char(letter) = key.code else { return None };
     match (letter, key.modifiers) {
-        (']', KeyModifiers::ALT) => Some(Part::Begin),
-        ('g', KeyModifiers::CONTROL) | ('\\', KeyModifiers::ALT) => Some(Part::End),
-        (';' | ':' | '/' | 'r' | 'g', KeyModifiers::NONE) => Some(Part::Letter),
-        (digit, KeyModifiers::NONE | KeyModifiers::SHIFT) if digit.is_ascii_hexdigit() => Some(Part::Letter),
+        (']', KeyModifiers::ALT) => Some(ReportPart::Begin),
+        ('g', KeyModifiers::CONTROL) | ('\\', KeyModifiers::ALT) => Some(ReportPart::End),
+        (';' | ':' | '/' | 'r' | 'g', KeyModifiers::NONE) => Some(ReportPart::Body),
+        (digit, KeyModifiers::NONE | KeyModifiers::SHIFT) if digit.is_ascii_hexdigit() => Some(ReportPart::Body),
         _ => None,
     }
 }
 
-/// Reads `]11;rgb:2e2e/3434/4040`; the parts have one to four digits, and there may be a fourth for transparency.
-fn colour(letters: &str) -> Option<Received> {
-    let (which, value) = letters.strip_prefix(']')?.split_once(';')?;
+/// Parses a colour report such as `]11;rgb:2e2e/3434/4040`. Each channel has one to four hex digits. A fourth (alpha)
+/// channel is ignored.
+fn parse_report(chars: &str) -> Option<Received> {
+    let (which, value) = chars.strip_prefix(']')?.split_once(';')?;
     let (_, parts) = value.split_once(':')?;
     let level = |part: &str| {
-        let most = 16_u32.checked_pow(u32::try_from(part.len()).ok()?)?.checked_sub(1).filter(|most| *most > 0)?;
-        u8::try_from(u32::from_str_radix(part, 16).ok()? * 255 / most).ok()
+        let max = 16_u32.checked_pow(u32::try_from(part.len()).ok()?)?.checked_sub(1).filter(|max| *max > 0)?;
+        u8::try_from(u32::from_str_radix(part, 16).ok()? * 255 / max).ok()
     };
     let mut parts = parts.split('/').map(level);
     let colour = Rgb(parts.next()??, parts.next()??, parts.next()??);
@@ -147,7 +152,7 @@ fn colour(letters: &str) -> Option<Received> {
 mod tests {
     use super::*;
 
-    /// Keys as the terminal's bytes are read.
+    /// Converts raw terminal bytes into the key events that they are decoded as.
     fn typed(text: &str) -> Vec<Event> {
         let mut modifiers = KeyModifiers::NONE;
         let mut keys = Vec::new();
@@ -166,7 +171,7 @@ mod tests {
     }
 
     async fn received(events: Vec<Event>) -> Vec<String> {
-        let mut input = TerminalInput::of(tokio_stream::iter(events.into_iter().map(Ok)));
+        let mut input = TerminalInput::from_stream(tokio_stream::iter(events.into_iter().map(Ok)));
         let mut all = Vec::new();
         while let Some(Ok(next)) = input.next().await {
             all.push(match next {
@@ -179,14 +184,14 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn answers_are_told_from_keys() {
+    async fn separates_colour_reports_from_keys() {
         let text = "a\x1b]10;rgb:d8d8/dede/e9e9\x07b\x1b]11;rgba:2E/34/40/ff\x1b\\c";
         let all = received(typed(text)).await;
         assert_eq!(all, ["a", "Text(Rgb(216, 222, 233))", "b", "Background(Rgb(46, 52, 64))", "c"]);
     }
 
     #[tokio::test]
-    async fn keys_that_only_begin_like_an_answer_are_keys() {
+    async fn incomplete_report_is_returned_as_keys() {
         assert_eq!(received(typed("\x1b]11x")).await, ["]", "1", "1", "x"]);
         assert_eq!(received(typed("\x1b]11;red\x07")).await.len(), 8);
         let resized = [typed("\x1b]1"), vec![Event::Resize(80, 24)]].concat();
@@ -194,9 +199,9 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_key_is_not_held_for_long() {
+    async fn buffered_key_is_released_after_timeout() {
         let keys = tokio_stream::iter(typed("\x1b]").into_iter().map(Ok)).chain(tokio_stream::pending());
-        let mut input = TerminalInput::of(keys);
+        let mut input = TerminalInput::from_stream(keys);
         assert!(matches!(input.next().await, Some(Ok(Received::Event(Event::Key(_))))));
     }
 }

@@ -1,4 +1,5 @@
-//! Text for cells: measured by display width, cut with an ellipsis, wrapped, and clean of anything that moves a cursor.
+//! Text helpers for the terminal: measuring display width, truncating, padding, wrapping, and removing control
+//! characters.
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
@@ -9,17 +10,18 @@ use unicode_normalization::UnicodeNormalization;
 use unicode_segmentation::UnicodeSegmentation;
 use unicode_width::UnicodeWidthStr;
 
-/// Columns a text takes.
+/// Returns the display width of `text`, in columns.
 pub fn width(text: &str) -> usize {
     text.width()
 }
 
-/// A text as filters compare it: small letters without accents, so that `nunez` finds `Núñez`.
+/// Lowercases `text` and removes its accents, so that the filter `nunez` matches `Núñez`.
 pub fn folded(text: &str) -> String {
     let mut folded = String::with_capacity(text.len());
     for letter in text.to_lowercase().nfd() {
         match letter {
-            // Accents of Latin, Greek and Cyrillic letters. The marks of other scripts are letters of their own.
+            // Drop Latin, Greek and Cyrillic accents. Combining marks in other scripts act as letters, so they are
+            // kept.
             '\u{300}'..='\u{36f}' => {}
             'ø' => folded.push('o'),
             'ł' => folded.push('l'),
@@ -35,117 +37,118 @@ pub fn folded(text: &str) -> String {
     folded
 }
 
-/// A text in at most `room` columns; what was cut is marked with `ellipsis`. Never splits a character.
-pub fn fit(text: &str, room: usize, ellipsis: &str) -> String {
-    if text.width() <= room { text.to_owned() } else { cut(text, room, ellipsis) }
+/// Truncates `text` to `max_width` columns, ending with `ellipsis` if it was cut. Never splits a character.
+pub fn fit(text: &str, max_width: usize, ellipsis: &str) -> String {
+    if text.width() <= max_width { text.to_owned() } else { cut(text, max_width, ellipsis) }
 }
 
-/// The beginning of a text and the mark that it goes on: never two of them beside each other.
-fn cut(text: &str, room: usize, ellipsis: &str) -> String {
-    let Some(left) = room.checked_sub(ellipsis.width()) else {
-        return head(text, room).to_owned();
+/// Truncates `text` and appends `ellipsis`, unless the remaining text already ends with one.
+fn cut(text: &str, max_width: usize, ellipsis: &str) -> String {
+    let Some(remaining) = max_width.checked_sub(ellipsis.width()) else {
+        return fitting_prefix(text, max_width).to_owned();
     };
-    let kept = head(text, left);
+    let kept = fitting_prefix(text, remaining);
     format!("{}{ellipsis}", kept.strip_suffix(ellipsis).unwrap_or(kept))
 }
 
-/// The beginning of a text that takes at most `room` columns.
-fn head(text: &str, room: usize) -> &str {
+/// Returns the longest prefix of `text` that fits in `max_width` columns.
+fn fitting_prefix(text: &str, max_width: usize) -> &str {
     let mut used = 0;
     for (at, cluster) in text.grapheme_indices(true) {
         used += cluster.width();
-        if used > room {
+        if used > max_width {
             return &text[..at];
         }
     }
     text
 }
 
-/// A text cut or filled with spaces to exactly `room` columns.
-pub fn pad(text: &str, room: usize, ellipsis: &str) -> String {
-    let cut = fit(text, room, ellipsis);
-    let fill = room.saturating_sub(cut.width());
+/// Truncates `text` or pads it with trailing spaces, to a width of exactly `columns`.
+pub fn pad(text: &str, columns: usize, ellipsis: &str) -> String {
+    let cut = fit(text, columns, ellipsis);
+    let fill = columns.saturating_sub(cut.width());
     format!("{cut}{}", " ".repeat(fill))
 }
 
-/// The same, aligned to the right.
-pub fn pad_left(text: &str, room: usize, ellipsis: &str) -> String {
-    let cut = fit(text, room, ellipsis);
-    let fill = room.saturating_sub(cut.width());
+/// Like `pad`, but aligns the text to the right.
+pub fn pad_left(text: &str, columns: usize, ellipsis: &str) -> String {
+    let cut = fit(text, columns, ellipsis);
+    let fill = columns.saturating_sub(cut.width());
     format!("{}{cut}", " ".repeat(fill))
 }
 
-/// A text cut or filled so that `value` ends `room` columns behind its beginning, with a space between them.
-pub fn pad_before(text: &str, value: &str, room: usize, ellipsis: &str) -> String {
-    pad(text, room.saturating_sub(value.width() + 1), ellipsis) + " "
+/// Truncates or pads `text` and adds a space, so that appending `value` gives a total width of `columns`.
+pub fn pad_before(text: &str, value: &str, columns: usize, ellipsis: &str) -> String {
+    pad(text, columns.saturating_sub(value.width() + 1), ellipsis) + " "
 }
 
-/// A styled line in at most `room` columns.
-pub fn fit_line<'t>(line: Line<'t>, room: usize, ellipsis: &str) -> Line<'t> {
-    if line.width() <= room {
+/// Truncates a styled line to `max_width` columns.
+pub fn fit_line<'t>(line: Line<'t>, max_width: usize, ellipsis: &str) -> Line<'t> {
+    if line.width() <= max_width {
         return line;
     }
     let style = line.style;
-    let mut left = room;
+    let mut remaining = max_width;
     let mut spans: Vec<Span<'t>> = Vec::new();
     for span in line.spans {
-        let taken = span.content.width();
-        // The last one that begins within the room carries the ellipsis.
-        if taken < left {
-            left -= taken;
+        let span_width = span.content.width();
+        // Keep spans whole until one reaches the limit. That span gets the ellipsis.
+        if span_width < remaining {
+            remaining -= span_width;
             spans.push(span);
             continue;
         }
-        spans.push(Span::styled(cut(&span.content, left, ellipsis), span.style));
+        spans.push(Span::styled(cut(&span.content, remaining, ellipsis), span.style));
         break;
     }
     Line::from(spans).style(style)
 }
 
-/// A text broken into lines of at most `room` columns, at spaces where there are some. Newlines in it stay; tabs become
+/// Wraps `text` to `max_width` columns, breaking at spaces where possible. Keeps newlines, and replaces tabs with
 /// spaces.
-pub fn wrap(text: &str, room: usize) -> Vec<String> {
-    if room == 0 {
+pub fn wrap(text: &str, max_width: usize) -> Vec<String> {
+    if max_width == 0 {
         return Vec::new();
     }
     let mut lines = Vec::new();
     for paragraph in text.split('\n') {
-        wrap_paragraph(&paragraph.replace('\t', "    "), room, &mut lines);
+        wrap_paragraph(&paragraph.replace('\t', "    "), max_width, &mut lines);
     }
     lines
 }
 
-/// The same as lines to be drawn, all in one style.
-pub fn wrapped(text: &str, room: u16, style: Style) -> impl Iterator<Item = Line<'static>> + use<> {
-    wrap(text, room.into()).into_iter().map(move |line| Line::styled(line, style))
+/// Like `wrap`, but returns lines in the given style, ready to draw.
+pub fn wrapped(text: &str, max_width: u16, style: Style) -> impl Iterator<Item = Line<'static>> + use<> {
+    wrap(text, max_width.into()).into_iter().map(move |line| Line::styled(line, style))
 }
 
-fn wrap_paragraph(paragraph: &str, room: usize, lines: &mut Vec<String>) {
+fn wrap_paragraph(paragraph: &str, max_width: usize, lines: &mut Vec<String>) {
     let mut line = String::new();
     for word in paragraph.split_word_bounds() {
-        if line.width() + word.width() <= room {
+        if line.width() + word.width() <= max_width {
             line.push_str(word);
             continue;
         }
         if word.chars().all(char::is_whitespace) {
-            // A break swallows the space it stands for.
+            // Drop the whitespace at a line break.
             lines.push(std::mem::take(&mut line));
             continue;
         }
         if !line.is_empty() {
             let full = std::mem::take(&mut line);
-            // Characters joined without a space (a comma, a bracket) move with their word.
+            // Attached punctuation, such as a comma or a bracket, moves to the next line with its word.
             let (kept, carried) = split_at_last_space(&full, word);
             lines.push(kept);
             line = carried;
         }
         line.push_str(word);
-        break_long(&mut line, room, lines);
+        break_long(&mut line, max_width, lines);
     }
     lines.push(line.trim_end().to_owned());
 }
 
-/// Keeps a word and what clings to it together: `(end,` is not torn into `(` and `end,`.
+/// Splits a full line at its last space, so that `(end,` isn't broken into `(` and `end,`. Returns the finished line
+/// and the text to carry over.
 fn split_at_last_space(line: &str, word: &str) -> (String, String) {
     match line.rfind(' ') {
         Some(at) if at + 1 < line.len() && line[at + 1..].width() + word.width() < line.width() => {
@@ -155,14 +158,14 @@ fn split_at_last_space(line: &str, word: &str) -> (String, String) {
     }
 }
 
-/// A line that no space divides is cut where it is full.
-fn break_long(line: &mut String, room: usize, lines: &mut Vec<String>) {
+/// Breaks an overlong line at `max_width`, even inside a word. Leaves the remainder in `line`.
+fn break_long(line: &mut String, max_width: usize, lines: &mut Vec<String>) {
     let mut start = 0;
     loop {
         let rest = &line[start..];
         // A character that is wider than the room gets a line of its own.
         let first = rest.graphemes(true).next().map_or(0, str::len);
-        let cut = head(rest, room).len().max(first);
+        let cut = fitting_prefix(rest, max_width).len().max(first);
         if cut == rest.len() {
             break;
         }
@@ -172,7 +175,8 @@ fn break_long(line: &mut String, room: usize, lines: &mut Vec<String>) {
     line.drain(..start);
 }
 
-/// A time in a zone: `Tue 1 Dec 23:59`, with the year where it is another one than now's.
+/// Formats a Unix time in milliseconds, such as `Tue 1 Dec 23:59`. Shows the year instead of the weekday if it isn't
+/// the current year.
 pub fn time(ms: i64, now_ms: i64, zone: &TimeZone) -> String {
     let (Ok(time), Ok(now)) = (Timestamp::from_millisecond(ms), Timestamp::from_millisecond(now_ms)) else {
         return "–".into();
@@ -182,15 +186,17 @@ pub fn time(ms: i64, now_ms: i64, zone: &TimeZone) -> String {
     time.strftime(form).to_string()
 }
 
-/// The time zone of a moment, as clocks name it: `CET`.
+/// Returns the time zone's abbreviation at the given time, such as `CET`.
 pub fn zone_name(ms: i64, zone: &TimeZone) -> String {
     Timestamp::from_millisecond(ms)
         .map_or_else(|_| String::new(), |at| at.to_zoned_datetime(zone.clone()).strftime("%Z").to_string())
 }
 
-/// When the words for the distance between `ms` and now change next: each second of the last hour, each minute of the
-/// last day, each hour before. All in Unix milliseconds.
-pub fn distance_changes_at(ms: i64, now_ms: i64) -> i64 {
+/// Returns when the relative time shown for `ms` next changes. All times are Unix milliseconds.
+///
+/// The text changes every second if `ms` is within an hour of now, every minute if it is within a day, and every hour
+/// otherwise.
+pub fn relative_time_changes_at(ms: i64, now_ms: i64) -> i64 {
     let step = match ms.abs_diff(now_ms) / 1000 {
         0..3_600 => 1_000,
         3_600..86_400 => 60_000,
@@ -199,9 +205,10 @@ pub fn distance_changes_at(ms: i64, now_ms: i64) -> i64 {
     now_ms + (ms - now_ms).rem_euclid(step) + 1
 }
 
-/// A line without signs that are read aloud as noise, or that a plain terminal does not have: letters stay as they are.
-pub fn typewritten(line: Line<'_>) -> Line<'_> {
-    const SIGNS: [(char, &str); 12] = [
+/// Replaces typographic symbols with ASCII, since screen readers read them as noise and plain terminals may lack them.
+/// Letters are unchanged.
+pub fn with_ascii_symbols(line: Line<'_>) -> Line<'_> {
+    const REPLACEMENTS: [(char, &str); 12] = [
         ('…', "..."),
         ('–', "-"),
         ('—', "-"),
@@ -215,13 +222,13 @@ pub fn typewritten(line: Line<'_>) -> Line<'_> {
         ('×', "x"),
         ('•', "-"),
     ];
-    let is_sign = |letter: char| SIGNS.iter().any(|(sign, _)| *sign == letter);
+    let is_sign = |letter: char| REPLACEMENTS.iter().any(|(sign, _)| *sign == letter);
     let mut line = line;
     for span in &mut line.spans {
         if span.content.contains(is_sign) {
             let letters = span.content.chars().map(|letter| {
-                let sign = SIGNS.iter().find(|(sign, _)| *sign == letter);
-                sign.map_or_else(|| letter.to_string(), |(_, words)| (*words).to_owned())
+                let sign = REPLACEMENTS.iter().find(|(sign, _)| *sign == letter);
+                sign.map_or_else(|| letter.to_string(), |(_, ascii)| (*ascii).to_owned())
             });
             span.content = letters.collect::<String>().into();
         }
@@ -229,7 +236,7 @@ pub fn typewritten(line: Line<'_>) -> Line<'_> {
     line
 }
 
-/// Writes a count with its noun: `1 answer`, `3 answers`.
+/// Formats a count with its noun, such as `1 answer` or `3 answers`.
 pub fn count(number: impl Into<u64>, noun: &str) -> String {
     lectern_cli::text::count(number.into(), noun, &format!("{noun}s"))
 }
@@ -239,20 +246,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_typewritten_has_letters_and_no_typography() {
+    fn ascii_replacement_keeps_accented_letters() {
         let line = Line::from(vec![Span::raw("“Ästhetik” – 3 → 4"), Span::raw(" …")]);
-        assert_eq!(typewritten(line).to_string(), "\"Ästhetik\" - 3 -> 4 ...");
+        assert_eq!(with_ascii_symbols(line).to_string(), "\"Ästhetik\" - 3 -> 4 ...");
     }
 
     #[test]
-    fn filters_compare_letters_without_their_accents() {
+    fn folding_removes_case_and_accents() {
         let names = ["Núñez", "Dvořáková", "Ødegaard", "Łukasz", "Weiß", "İnan"].map(folded);
         assert_eq!(names, ["nunez", "dvorakova", "odegaard", "lukasz", "weiss", "inan"]);
         assert_eq!(folded("कि"), "कि", "a vowel sign is no accent");
     }
 
     #[test]
-    fn cutting_counts_columns_and_never_splits_a_character() {
+    fn truncates_and_pads_by_display_width() {
         assert_eq!(fit("漢字かな", 5, "…"), "漢字…");
         assert_eq!(fit("漢字", 4, "…"), "漢字");
         assert_eq!(fit("abcdef", 3, "..."), "...");
@@ -265,7 +272,7 @@ mod tests {
     }
 
     #[test]
-    fn a_styled_line_is_cut_where_its_room_ends() {
+    fn truncates_styled_line_to_width() {
         let line = Line::from(vec![Span::raw("abc"), Span::raw("def"), Span::raw("ghi")]);
         let text = |line: &Line| line.spans.iter().map(|span| span.content.clone()).collect::<String>();
         assert_eq!(text(&fit_line(line.clone(), 9, "…")), "abcdefghi");
@@ -275,7 +282,7 @@ mod tests {
     }
 
     #[test]
-    fn wrapping_breaks_at_spaces_and_cuts_what_has_none() {
+    fn wraps_at_spaces_and_splits_long_words() {
         assert_eq!(wrap("one two three", 7), ["one two", "three"]);
         assert_eq!(wrap("abcdefghij", 4), ["abcd", "efgh", "ij"]);
         assert_eq!(wrap("a\n\nb", 4), ["a", "", "b"]);
@@ -286,21 +293,21 @@ mod tests {
 
     proptest::proptest! {
         #[test]
-        fn wrapped_lines_fit_and_lose_no_letter(text in "[a-c漢 \n]{0,60}", room in 2_usize..12) {
-            let lines = wrap(&text, room);
-            proptest::prop_assert!(lines.iter().all(|line| line.width() <= room), "{lines:?}");
+        fn wrapped_lines_fit_without_losing_text(text in "[a-c漢 \n]{0,60}", max_width in 2_usize..12) {
+            let lines = wrap(&text, max_width);
+            proptest::prop_assert!(lines.iter().all(|line| line.width() <= max_width), "{lines:?}");
             let letters = |text: &str| text.chars().filter(|c| !c.is_whitespace()).collect::<String>();
             proptest::prop_assert_eq!(letters(&lines.concat()), letters(&text));
         }
 
         #[test]
-        fn cut_text_fits(text in "\\PC{0,40}", room in 0_usize..20) {
-            proptest::prop_assert!(fit(&text, room, "…").width() <= room);
+        fn truncated_text_fits_width(text in "\\PC{0,40}", max_width in 0_usize..20) {
+            proptest::prop_assert!(fit(&text, max_width, "…").width() <= max_width);
         }
     }
 
     #[test]
-    fn times_are_short_and_name_another_year() {
+    fn formats_times_and_counts() {
         let now = 1_764_633_540_000; // 2025-12-01T23:59Z
         assert_eq!(time(now, now, &TimeZone::UTC), "Mon 1 Dec 23:59");
         assert_eq!(time(now + 31 * 86_400_000, now, &TimeZone::UTC), "1 Jan 2026 23:59");

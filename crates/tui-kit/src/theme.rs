@@ -1,66 +1,69 @@
-//! Colours by meaning. On a dark ground most are the terminal's own sixteen, so that a person's scheme holds; where their
-//! schemes differ too much, they are of the 256 that are the same everywhere. Text and hints reach a contrast of 4.5, or have
-//! the terminal's own colour of text. Meaning never hangs on colour alone: whatever is coloured is also a word, a mark, bold
-//! or reversed.
+//! Colour themes, which assign a style to each meaning.
+//!
+//! On a dark background, most styles use the terminal's 16 ANSI colours, to respect the user's colour scheme. Where
+//! those vary too much between schemes, the themes use the fixed 256-colour palette. Text and hints either have a
+//! contrast ratio of at least 4.5 or use the terminal's default text colour.
+//!
+//! Colour never carries meaning alone: anything coloured also has a word or a symbol, or is bold or reversed.
 
 use ratatui::style::{Color, Modifier, Style};
 
-use crate::contrast::{ENOUGH, Ground, Rgb, greys};
+use crate::contrast::{MIN_CONTRAST, Rgb, TerminalColours, greys};
 
-/// A style for each meaning.
+/// The styles that screens draw with, named by purpose.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Theme {
     /// Plain text.
     pub text: Style,
-    /// The style of less important text that people still read: units, hints, distant dates.
+    /// Secondary text that must still be readable, such as units, hints and distant dates.
     pub dim: Style,
-    /// Headings and the names of columns.
+    /// Headings and column names.
     pub title: Style,
-    /// The style of what a person should see first.
+    /// Text that the user should notice first.
     pub accent: Style,
-    /// The selected row or button where the keyboard is.
+    /// The selected row or button in the focused pane.
     pub selected: Style,
-    /// The selected row of a pane that has not the keyboard.
-    pub selected_away: Style,
-    /// Frames of panes, which are not read.
+    /// The selected row in an unfocused pane.
+    pub selected_unfocused: Style,
+    /// Pane borders. These don't need the contrast that text does.
     pub border: Style,
-    /// The frame of the pane that has the keyboard.
+    /// The border of the focused pane.
     pub focus: Style,
-    /// Done, in time, healthy.
+    /// Success: done, on time or healthy.
     pub good: Style,
-    /// Soon, late, slow.
+    /// Warnings: due soon, late or slow.
     pub warn: Style,
-    /// Missing, failed, down.
+    /// Errors: missing, failed or down.
     pub bad: Style,
-    /// New, unread, under way.
+    /// Information: new, unread or in progress.
     pub info: Style,
-    /// The bar at the bottom.
+    /// The key bar at the bottom of the screen.
     pub bar: Style,
-    /// A key in the bar.
+    /// A key's name in the key bar.
     pub key: Style,
-    /// The style of a search match.
-    pub found: Style,
+    /// A search match.
+    pub search_match: Style,
 }
 
-/// The variants a person can choose (`theme` in `tui.toml`, or `--theme`).
+/// The themes that a user can choose, with `theme` in `tui.toml` or with `--theme`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ThemeName {
-    /// Light text on a dark ground.
+    /// Light text on a dark background.
     #[default]
     Dark,
-    /// Dark text on a light ground.
+    /// Dark text on a light background.
     Light,
-    /// Bold and reversed; nothing is dim.
+    /// Bold and reversed text, with no dimming.
     HighContrast,
-    /// Light text on a dark ground, for a terminal with sixteen colours, such as the Linux console.
+    /// Light text on a dark background, for 16-colour terminals such as the Linux console.
     Console,
-    /// No colour at all: what `NO_COLOR` gives.
+    /// No colour. Used when `NO_COLOR` is set.
     Mono,
 }
 
-/// The colours of text on one kind of ground.
-struct Hues {
+/// The text colours for one kind of background.
+struct Palette {
     accent: Color,
     good: Color,
     warn: Color,
@@ -68,23 +71,23 @@ struct Hues {
     info: Color,
 }
 
-/// The terminal's own red and magenta are too dark on many of its grounds.
-const ON_DARK: Hues = Hues {
+/// Uses fixed colours for red and magenta, because the ANSI ones are hard to read on many dark backgrounds.
+const ON_DARK: Palette = Palette {
     accent: Color::Cyan,
     good: Color::Green,
     warn: Color::Yellow,
     bad: Color::Indexed(210),
     info: Color::Indexed(141),
 };
-/// Hardly one of the sixteen can be read on white in the common schemes.
-const ON_LIGHT: Hues = Hues {
+/// Uses only fixed colours, because few ANSI colours are readable on white in common schemes.
+const ON_LIGHT: Palette = Palette {
     accent: Color::Indexed(25),
     good: Color::Indexed(22),
     warn: Color::Indexed(94),
     bad: Color::Indexed(124),
     info: Color::Indexed(127),
 };
-const ON_CONSOLE: Hues = Hues {
+const ON_CONSOLE: Palette = Palette {
     accent: Color::LightCyan,
     good: Color::LightGreen,
     warn: Color::LightYellow,
@@ -93,7 +96,7 @@ const ON_CONSOLE: Hues = Hues {
 };
 
 impl Theme {
-    /// The styles of a variant, on a ground of which nothing more is known.
+    /// Returns the named theme, for use when the terminal's colours are unknown.
     pub fn named(name: ThemeName) -> Self {
         match name {
             ThemeName::Dark => Self::coloured(&ON_DARK),
@@ -104,60 +107,61 @@ impl Theme {
         }
     }
 
-    /// The styles for the ground that the terminal reported: of the variant that the person chose, else of the one that fits.
-    pub fn on(ground: Ground, chosen: Option<ThemeName>) -> Self {
-        let fitting = if ground.is_light() { ThemeName::Light } else { ThemeName::Dark };
+    /// Returns a theme adjusted to the colours that the terminal reported. If the user hasn't chosen a theme, picks
+    /// light or dark to match the background.
+    pub fn for_background(ground: TerminalColours, chosen: Option<ThemeName>) -> Self {
+        let matching = if ground.is_light() { ThemeName::Light } else { ThemeName::Dark };
         let theme = match chosen {
             Some(ThemeName::HighContrast) if ground.is_light() => return Self::high_contrast(&ON_LIGHT),
             Some(name @ (ThemeName::HighContrast | ThemeName::Mono | ThemeName::Console)) => return Self::named(name),
             Some(name) => Self::named(name),
-            None => Self::named(fitting),
+            None => Self::named(matching),
         };
-        let dim = quiet(ground).map_or(theme.dim, |grey| Style::new().fg(grey));
+        let dim = faintest_readable_grey(ground).map_or(theme.dim, |grey| Style::new().fg(grey));
         Self { dim, bar: dim, ..theme }
     }
 
-    fn coloured(hues: &Hues) -> Self {
+    fn coloured(palette: &Palette) -> Self {
         let plain = Style::new();
         let bold = plain.add_modifier(Modifier::BOLD);
         Self {
             text: plain,
             dim: plain,
-            // It stands in frames, too.
+            // Titles are also drawn on borders, and must not inherit their dimming.
             title: bold.remove_modifier(Modifier::DIM),
-            accent: bold.fg(hues.accent),
-            selected: SOLID.add_modifier(Modifier::REVERSED),
-            selected_away: SOLID.add_modifier(Modifier::UNDERLINED),
+            accent: bold.fg(palette.accent),
+            selected: UNIFORM.add_modifier(Modifier::REVERSED),
+            selected_unfocused: UNIFORM.add_modifier(Modifier::UNDERLINED),
             border: plain.add_modifier(Modifier::DIM),
-            focus: plain.fg(hues.accent),
-            good: plain.fg(hues.good),
-            warn: plain.fg(hues.warn),
-            bad: bold.fg(hues.bad),
-            info: plain.fg(hues.info),
+            focus: plain.fg(palette.accent),
+            good: plain.fg(palette.good),
+            warn: plain.fg(palette.warn),
+            bad: bold.fg(palette.bad),
+            info: plain.fg(palette.info),
             bar: plain,
-            key: plain.fg(hues.accent),
-            found: FOUND,
+            key: plain.fg(palette.accent),
+            search_match: SEARCH_MATCH,
         }
     }
 
-    fn high_contrast(hues: &Hues) -> Self {
+    fn high_contrast(palette: &Palette) -> Self {
         let bold = Style::new().add_modifier(Modifier::BOLD);
         Self {
             text: bold,
             dim: Style::new(),
             title: bold.add_modifier(Modifier::UNDERLINED),
-            accent: bold.fg(hues.accent),
-            selected: SOLID.add_modifier(Modifier::BOLD.union(Modifier::REVERSED)),
-            selected_away: SOLID.add_modifier(Modifier::BOLD.union(Modifier::UNDERLINED)),
+            accent: bold.fg(palette.accent),
+            selected: UNIFORM.add_modifier(Modifier::BOLD.union(Modifier::REVERSED)),
+            selected_unfocused: UNIFORM.add_modifier(Modifier::BOLD.union(Modifier::UNDERLINED)),
             border: Style::new(),
-            focus: bold.fg(hues.warn),
-            good: bold.fg(hues.good),
-            warn: bold.fg(hues.warn),
-            bad: bold.fg(hues.bad).add_modifier(Modifier::REVERSED),
-            info: bold.fg(hues.info),
+            focus: bold.fg(palette.warn),
+            good: bold.fg(palette.good),
+            warn: bold.fg(palette.warn),
+            bad: bold.fg(palette.bad).add_modifier(Modifier::REVERSED),
+            info: bold.fg(palette.info),
             bar: bold,
             key: bold.add_modifier(Modifier::REVERSED),
-            found: bold.add_modifier(Modifier::REVERSED),
+            search_match: bold.add_modifier(Modifier::REVERSED),
         }
     }
 
@@ -169,8 +173,8 @@ impl Theme {
             dim: plain,
             title: bold,
             accent: bold,
-            selected: SOLID.add_modifier(Modifier::REVERSED),
-            selected_away: SOLID.add_modifier(Modifier::UNDERLINED),
+            selected: UNIFORM.add_modifier(Modifier::REVERSED),
+            selected_unfocused: UNIFORM.add_modifier(Modifier::UNDERLINED),
             border: plain,
             focus: bold,
             good: plain,
@@ -179,24 +183,25 @@ impl Theme {
             info: bold,
             bar: plain,
             key: bold,
-            found: plain.add_modifier(Modifier::REVERSED),
+            search_match: plain.add_modifier(Modifier::REVERSED),
         }
     }
 }
 
-/// A selected row is one piece: what its cells are coloured with gives way.
-const SOLID: Style = Style::new().fg(Color::Reset).bg(Color::Reset).remove_modifier(Modifier::DIM);
+/// Resets a cell's colours and dimming, so that a selected row looks uniform.
+const UNIFORM: Style = Style::new().fg(Color::Reset).bg(Color::Reset).remove_modifier(Modifier::DIM);
 
-/// Black on amber, whatever the ground is.
-const FOUND: Style = Style::new().fg(Color::Indexed(16)).bg(Color::Indexed(220));
+/// Black on amber, regardless of the terminal's background.
+const SEARCH_MATCH: Style = Style::new().fg(Color::Indexed(16)).bg(Color::Indexed(220));
 
-/// The quietest grey that can be read on this ground; none where its text is hardly more than that itself.
-fn quiet(ground: Ground) -> Option<Color> {
-    let loudness = |(_, grey): &(u8, Rgb)| grey.contrast(ground.background);
-    let readable = greys().filter(|grey| loudness(grey) >= ENOUGH);
-    let quietest = readable.min_by(|a, b| loudness(a).total_cmp(&loudness(b)))?;
+/// Returns the faintest grey that is readable on this background. Returns `None` if the normal text colour is unknown,
+/// or has barely more contrast than that grey.
+fn faintest_readable_grey(ground: TerminalColours) -> Option<Color> {
+    let contrast_of = |(_, grey): &(u8, Rgb)| grey.contrast(ground.background);
+    let readable = greys().filter(|grey| contrast_of(grey) >= MIN_CONTRAST);
+    let faintest = readable.min_by(|a, b| contrast_of(a).total_cmp(&contrast_of(b)))?;
     let text = ground.text?.contrast(ground.background);
-    (text > loudness(&quietest) * 1.4).then_some(Color::Indexed(quietest.0))
+    (text > contrast_of(&faintest) * 1.4).then_some(Color::Indexed(faintest.0))
 }
 
 #[cfg(test)]
@@ -206,12 +211,12 @@ mod tests {
     const NAMES: [ThemeName; 5] =
         [ThemeName::Dark, ThemeName::Light, ThemeName::Console, ThemeName::HighContrast, ThemeName::Mono];
 
-    /// A terminal's colours as its scheme defines them: text, background, and the sixteen.
+    /// A terminal colour scheme, as hex RGB values.
     struct Scheme {
         name: &'static str,
         text: &'static str,
         background: &'static str,
-        sixteen: &'static str,
+        ansi_colours: &'static str,
     }
 
     const XTERM: &str = "000000 cd0000 00cd00 cdcd00 0000ee cd00cd 00cdcd e5e5e5 7f7f7f ff0000 00ff00 ffff00 5c5cff \
@@ -219,36 +224,36 @@ mod tests {
     const SOLARIZED: &str = "073642 dc322f 859900 b58900 268bd2 d33682 2aa198 eee8d5 002b36 cb4b16 586e75 657b83 839496 \
                              6c71c4 93a1a1 fdf6e3";
     const SCHEMES: [Scheme; 8] = [
-        Scheme { name: "xterm, dark", text: "e5e5e5", background: "000000", sixteen: XTERM },
-        Scheme { name: "xterm, light", text: "000000", background: "ffffff", sixteen: XTERM },
-        Scheme { name: "Solarized Dark", text: "839496", background: "002b36", sixteen: SOLARIZED },
-        Scheme { name: "Solarized Light", text: "657b83", background: "fdf6e3", sixteen: SOLARIZED },
+        Scheme { name: "xterm, dark", text: "e5e5e5", background: "000000", ansi_colours: XTERM },
+        Scheme { name: "xterm, light", text: "000000", background: "ffffff", ansi_colours: XTERM },
+        Scheme { name: "Solarized Dark", text: "839496", background: "002b36", ansi_colours: SOLARIZED },
+        Scheme { name: "Solarized Light", text: "657b83", background: "fdf6e3", ansi_colours: SOLARIZED },
         Scheme {
             name: "One Light",
             text: "383a42",
             background: "fafafa",
-            sixteen: "383a42 e45649 50a14f c18401 4078f2 a626a4 0184bc fafafa 4f525e e06c75 98c379 e5c07b 61afef c678dd \
+            ansi_colours: "383a42 e45649 50a14f c18401 4078f2 a626a4 0184bc fafafa 4f525e e06c75 98c379 e5c07b 61afef c678dd \
                       56b6c2 ffffff",
         },
         Scheme {
             name: "Nord",
             text: "d8dee9",
             background: "2e3440",
-            sixteen: "3b4252 bf616a a3be8c ebcb8b 81a1c1 b48ead 88c0d0 e5e9f0 4c566a bf616a a3be8c ebcb8b 81a1c1 b48ead \
+            ansi_colours: "3b4252 bf616a a3be8c ebcb8b 81a1c1 b48ead 88c0d0 e5e9f0 4c566a bf616a a3be8c ebcb8b 81a1c1 b48ead \
                       8fbcbb eceff4",
         },
         Scheme {
             name: "Catppuccin Mocha",
             text: "cdd6f4",
             background: "1e1e2e",
-            sixteen: "45475a f38ba8 a6e3a1 f9e2af 89b4fa f5c2e7 94e2d5 bac2de 585b70 f38ba8 a6e3a1 f9e2af 89b4fa f5c2e7 \
+            ansi_colours: "45475a f38ba8 a6e3a1 f9e2af 89b4fa f5c2e7 94e2d5 bac2de 585b70 f38ba8 a6e3a1 f9e2af 89b4fa f5c2e7 \
                       94e2d5 a6adc8",
         },
         Scheme {
             name: "Catppuccin Latte",
             text: "4c4f69",
             background: "eff1f5",
-            sixteen: "5c5f77 d20f39 40a02b df8e1d 1e66f5 ea76cb 179299 acb0be 6c6f85 d20f39 40a02b df8e1d 1e66f5 ea76cb \
+            ansi_colours: "5c5f77 d20f39 40a02b df8e1d 1e66f5 ea76cb 179299 acb0be 6c6f85 d20f39 40a02b df8e1d 1e66f5 ea76cb \
                       179299 bcc0cc",
         },
     ];
@@ -256,18 +261,18 @@ mod tests {
         name: "Linux console",
         text: "aaaaaa",
         background: "000000",
-        sixteen: "000000 aa0000 00aa00 aa5500 0000aa aa00aa 00aaaa aaaaaa 555555 ff5555 55ff55 ffff55 5555ff ff55ff \
+        ansi_colours: "000000 aa0000 00aa00 aa5500 0000aa aa00aa 00aaaa aaaaaa 555555 ff5555 55ff55 ffff55 5555ff ff55ff \
                   55ffff ffffff",
     };
 
     impl Scheme {
-        fn ground(&self) -> Ground {
-            Ground { background: rgb(self.background), text: Some(rgb(self.text)) }
+        fn ground(&self) -> TerminalColours {
+            TerminalColours { background: rgb(self.background), text: Some(rgb(self.text)) }
         }
 
-        /// Returns what a colour looks like here; none where it is the scheme's own of text or ground.
+        /// Converts a colour to RGB in this scheme. Returns `None` for the default text or background colour.
         fn shown(&self, colour: Option<Color>) -> Option<Rgb> {
-            const SIXTEEN: [Color; 16] = [
+            const ANSI_COLOURS: [Color; 16] = [
                 Color::Black,
                 Color::Red,
                 Color::Green,
@@ -289,13 +294,14 @@ mod tests {
                 Color::Reset => None,
                 Color::Indexed(index) => Some(Rgb::indexed(index).expect("none of the sixteen is named by its number")),
                 named => {
-                    let at = SIXTEEN.iter().position(|it| *it == named).expect("one of the sixteen");
-                    self.sixteen.split_whitespace().nth(at).map(rgb)
+                    let at = ANSI_COLOURS.iter().position(|it| *it == named).expect("one of the sixteen");
+                    self.ansi_colours.split_whitespace().nth(at).map(rgb)
                 }
             }
         }
 
-        /// Fails where a style that is read is neither the scheme's own text nor reaches the contrast.
+        /// Asserts that every style either uses the scheme's default colours or has enough contrast. Only borders may
+        /// be dimmed.
         #[track_caller]
         fn assert_readable(&self, theme: &Theme) {
             for (meaning, style) in styles(theme) {
@@ -303,9 +309,9 @@ mod tests {
                 assert!(!is_dim || meaning == "border", "{}: {meaning} is dimmed", self.name);
                 let (text, ground) = (self.shown(style.fg), self.shown(style.bg));
                 if text.is_some() || ground.is_some() {
-                    let (own, below) = (rgb(self.text), rgb(self.background));
-                    let contrast = text.unwrap_or(own).contrast(ground.unwrap_or(below));
-                    assert!(contrast >= ENOUGH, "{}: {meaning} has a contrast of {contrast:.1}", self.name);
+                    let (default_text, default_background) = (rgb(self.text), rgb(self.background));
+                    let contrast = text.unwrap_or(default_text).contrast(ground.unwrap_or(default_background));
+                    assert!(contrast >= MIN_CONTRAST, "{}: {meaning} has a contrast of {contrast:.1}", self.name);
                 }
             }
         }
@@ -323,7 +329,7 @@ mod tests {
             title,
             accent,
             selected,
-            selected_away,
+            selected_unfocused,
             border,
             focus,
             good,
@@ -332,7 +338,7 @@ mod tests {
             info,
             bar,
             key,
-            found,
+            search_match,
         } = *theme;
         [
             ("text", text),
@@ -340,7 +346,7 @@ mod tests {
             ("title", title),
             ("accent", accent),
             ("selected", selected),
-            ("selected away", selected_away),
+            ("selected away", selected_unfocused),
             ("border", border),
             ("focus", focus),
             ("good", good),
@@ -349,34 +355,34 @@ mod tests {
             ("info", info),
             ("bar", bar),
             ("key", key),
-            ("found", found),
+            ("found", search_match),
         ]
     }
 
     #[test]
-    fn everything_that_is_read_can_be_read_in_the_common_schemes() {
+    fn themes_are_readable_in_common_schemes() {
         for scheme in &SCHEMES {
             let ground = scheme.ground();
             for chosen in [None, Some(ThemeName::HighContrast), Some(ThemeName::Mono)] {
-                scheme.assert_readable(&Theme::on(ground, chosen));
+                scheme.assert_readable(&Theme::for_background(ground, chosen));
             }
-            // Before the terminal reports, and where it never does.
+            // This theme applies until the terminal reports its colours, which some terminals never do.
             scheme.assert_readable(&Theme::named(if ground.is_light() { ThemeName::Light } else { ThemeName::Dark }));
         }
         CONSOLE.assert_readable(&Theme::named(ThemeName::Console));
     }
 
     #[test]
-    fn hints_are_quieter_than_text_only_where_they_can_be_read() {
-        let dim = |at: usize| Theme::on(SCHEMES[at].ground(), None).dim.fg;
+    fn hints_are_grey_only_when_readable() {
+        let dim = |at: usize| Theme::for_background(SCHEMES[at].ground(), None).dim.fg;
         assert!(matches!((dim(0), dim(1)), (Some(Color::Indexed(232..)), Some(Color::Indexed(232..)))));
         assert_eq!((SCHEMES[2].name, dim(2)), ("Solarized Dark", None), "its text itself reaches no more");
     }
 
     #[test]
-    fn what_a_person_chose_stays_whatever_the_ground_is() {
+    fn chosen_theme_overrides_detected_background() {
         let light = SCHEMES[1].ground();
-        let accent = |chosen| Theme::on(light, chosen).accent;
+        let accent = |chosen| Theme::for_background(light, chosen).accent;
         assert_eq!(accent(Some(ThemeName::Dark)), Theme::named(ThemeName::Dark).accent);
         assert_eq!(accent(None), Theme::named(ThemeName::Light).accent);
     }
@@ -384,13 +390,13 @@ mod tests {
     #[test]
     fn mono_has_no_colour() {
         for (_, style) in styles(&Theme::named(ThemeName::Mono)) {
-            let own = [None, Some(Color::Reset)];
-            assert!(own.contains(&style.fg) && own.contains(&style.bg));
+            let defaults = [None, Some(Color::Reset)];
+            assert!(defaults.contains(&style.fg) && defaults.contains(&style.bg));
         }
     }
 
     #[test]
-    fn a_selected_row_is_one_piece_whatever_its_cells_are() {
+    fn selection_overrides_cell_colours() {
         for name in NAMES {
             let theme = Theme::named(name);
             assert!(theme.selected.add_modifier.contains(Modifier::REVERSED));

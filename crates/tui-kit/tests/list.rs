@@ -1,4 +1,4 @@
-//! A list as the part of a screen: what it asks for, what it shows, where keys and clicks go.
+//! Tests the `List` widget inside a screen: its requests, its output, and its handling of keys and clicks.
 
 use std::sync::Arc;
 
@@ -51,7 +51,7 @@ impl Program for People {
     }
 }
 
-/// Opening somebody is told at the bottom; `bob` cannot be opened.
+/// A test screen that lists names. Opening a name shows a toast, but `bob` can't be opened.
 struct Roster {
     list: List<Name>,
 }
@@ -65,7 +65,7 @@ impl Default for Roster {
 }
 
 impl Roster {
-    fn keeping(keep: fn(&Name) -> bool) -> Self {
+    fn filtered(keep: fn(&Name) -> bool) -> Self {
         let mut roster = Self::default();
         roster.list.keep_only(keep, "Nobody is here yet.");
         roster
@@ -132,20 +132,20 @@ fn harness(roster: Roster) -> Harness<People> {
     Harness::new((), roster, 1_000_000)
 }
 
-/// Somebody's list, with its answer.
-fn with(roster: Roster, names: &[Name]) -> Harness<People> {
+/// Returns a harness whose list has already loaded `names`.
+fn loaded_harness(roster: Roster, names: &[Name]) -> Harness<People> {
     let mut people = harness(roster);
     answer(&mut people, Ok(names.to_vec()));
     people
 }
 
-/// Answers the question that was asked first.
+/// Responds to the oldest pending request.
 fn answer(people: &mut Harness<People>, answer: Answer) {
-    let asked = people.take(|_| true).expect("the list asks");
-    people.finish(&asked, vec![answer]);
+    let request = people.take(|_| true).expect("the list asks");
+    people.finish(&request, vec![answer]);
 }
 
-/// The row of the screen that shows `text`.
+/// Returns the index of the first screen row that contains `text`.
 fn row_of(people: &Harness<People>, text: &str) -> u16 {
     let screen = people.screen();
     let row = screen.lines().position(|line| line.contains(text)).expect("it is shown");
@@ -153,7 +153,7 @@ fn row_of(people: &Harness<People>, text: &str) -> u16 {
 }
 
 #[test]
-fn changes_while_an_answer_is_on_its_way_are_one_more_question_after_it() {
+fn changes_during_load_cause_one_reload() {
     let mut people = harness(Roster::default());
     people.assert_shows("Loading the people");
     for index in 1..=50 {
@@ -169,18 +169,18 @@ fn changes_while_an_answer_is_on_its_way_are_one_more_question_after_it() {
 }
 
 #[test]
-fn an_answer_that_is_not_awaited_changes_nothing_and_is_no_news() {
+fn ignores_unexpected_response() {
     let mut people = harness(Roster::default());
-    let asked = people.take(|_| true).expect("the list asks");
-    people.finish(&asked, vec![Ok(vec!["ada"]), Ok(vec!["ada", "bob", "cleo"])]);
+    let request = people.take(|_| true).expect("the list asks");
+    people.finish(&request, vec![Ok(vec!["ada"]), Ok(vec!["ada", "bob", "cleo"])]);
     people.assert_shows("1 came.");
     people.assert_hides("cleo");
 }
 
 #[test]
-fn what_came_stays_when_a_newer_one_could_not_be_had() {
-    let mut people = with(Roster::default(), &["ada"]);
-    people.pass(10_000);
+fn failed_reload_keeps_old_rows() {
+    let mut people = loaded_harness(Roster::default(), &["ada"]);
+    people.advance_time(10_000);
     people.keys("ctrl-r");
     answer(&mut people, Err(Failure::local("no leader")));
     people.assert_shows("ada");
@@ -189,8 +189,8 @@ fn what_came_stays_when_a_newer_one_could_not_be_had() {
 }
 
 #[test]
-fn a_filter_of_rows_also_counts_for_what_comes_later() {
-    let mut people = with(Roster::keeping(|name| name.len() == 3), &["ada", "cleo"]);
+fn row_filter_applies_after_reload() {
+    let mut people = loaded_harness(Roster::filtered(|name| name.len() == 3), &["ada", "cleo"]);
     people.assert_hides("cleo");
     people.keys("ctrl-r");
     answer(&mut people, Ok(vec!["bob", "dora"]));
@@ -200,19 +200,19 @@ fn a_filter_of_rows_also_counts_for_what_comes_later() {
 }
 
 #[test]
-fn a_list_opens_on_what_was_known_before_and_asks_all_the_same() {
+fn shows_cached_rows_and_still_reloads() {
     let mut roster = Roster::default();
-    roster.list.knows(None);
+    roster.list.set_cached(None);
     assert_eq!(roster.list.value(), None);
-    roster.list.knows(Some(vec!["ada"]));
+    roster.list.set_cached(Some(vec!["ada"]));
     let people = harness(roster);
     people.assert_shows("ada");
     assert_eq!(people.effects().count(), 1);
 }
 
 #[test]
-fn keys_and_pastes_are_the_parts_while_it_has_text() {
-    let mut people = with(Roster::default(), &["ada", "cleo"]);
+fn active_filter_receives_keys_and_pastes() {
+    let mut people = loaded_harness(Roster::default(), &["ada", "cleo"]);
     people.keys("/ q");
     people.assert_shows("No matches.");
     people.keys("backspace");
@@ -223,9 +223,9 @@ fn keys_and_pastes_are_the_parts_while_it_has_text() {
 }
 
 #[test]
-fn a_click_selects_and_a_click_on_the_selected_row_opens_it() {
-    let mut people = with(Roster::default(), &["ada", "cleo"]);
-    people.pass(10_000);
+fn first_click_selects_and_second_opens() {
+    let mut people = loaded_harness(Roster::default(), &["ada", "cleo"]);
+    people.advance_time(10_000);
     let row = row_of(&people, "cleo");
     people.click(3, row);
     people.assert_hides("This is");
@@ -234,8 +234,8 @@ fn a_click_selects_and_a_click_on_the_selected_row_opens_it() {
 }
 
 #[test]
-fn a_click_on_what_cannot_be_opened_says_why() {
-    let mut people = with(Roster::default(), &["bob"]);
+fn clicking_disabled_row_shows_reason() {
+    let mut people = loaded_harness(Roster::default(), &["bob"]);
     people.click(3, row_of(&people, "bob"));
     people.assert_hides("This is bob.");
     people.assert_shows("Bob is asleep.");

@@ -1,4 +1,4 @@
-//! The core with a small program: a list of notes, and an editor for one.
+//! Tests the screen stack and event handling with a small program that has a note list and a note editor.
 
 use std::sync::Arc;
 use std::time::Instant;
@@ -10,7 +10,7 @@ use lectern_tui_kit::action::{Action, BACK, Group, LIST, OPEN, Scope};
 use lectern_tui_kit::app::Input;
 use lectern_tui_kit::mutation::Mutation;
 use lectern_tui_kit::program::{Change, Program, Reply};
-use lectern_tui_kit::remote::{Failure, Remote, RequestId, Shown};
+use lectern_tui_kit::remote::{Failure, Remote, RemoteState, RequestId};
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone, Unsaved};
 use lectern_tui_kit::testkit::{Harness, check_scopes};
@@ -104,7 +104,7 @@ impl Screen<Notes> for NoteList {
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Notes>) -> bool {
         match *action {
             OPEN => cx.push(NoteEditor::default()),
-            WRITE => cx.push(Letter::default()),
+            WRITE => cx.push(LetterScreen::default()),
             DELETE => {
                 let question =
                     Confirm { question: "Delete all notes?".into(), consequence: String::new(), yes: "delete".into() };
@@ -131,8 +131,8 @@ impl Screen<Notes> for NoteList {
     }
 
     fn view(&self, _saved: &usize, area: Rect, canvas: &mut Canvas<'_>) {
-        match self.notes.shown() {
-            Shown::Ready { value, .. } => canvas.line(area, value.clone()),
+        match self.notes.state() {
+            RemoteState::Ready { value, .. } => canvas.line(area, value.clone()),
             _ => canvas.line(area, "loading"),
         }
     }
@@ -141,7 +141,7 @@ impl Screen<Notes> for NoteList {
 #[derive(Default)]
 struct NoteEditor {
     text: LineInput,
-    left: bool,
+    unfocused: bool,
 }
 
 impl Screen<Notes> for NoteEditor {
@@ -158,14 +158,14 @@ impl Screen<Notes> for NoteEditor {
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Notes>) -> bool {
         match *action {
             SAVE => drop(cx.run(Effect::Save(self.text.text().to_owned()))),
-            BACK if !self.left => self.left = true,
+            BACK if !self.unfocused => self.unfocused = true,
             _ => return false,
         }
         true
     }
 
     fn text_focus(&self) -> bool {
-        !self.left
+        !self.unfocused
     }
 
     fn key(&mut self, key: KeyEvent, _cx: &mut Cx<'_, Notes>) {
@@ -183,18 +183,18 @@ impl Screen<Notes> for NoteEditor {
     }
 
     fn view(&self, _saved: &usize, area: Rect, canvas: &mut Canvas<'_>) {
-        self.text.view("> ", area, canvas, !self.left);
+        self.text.view("> ", area, canvas, !self.unfocused);
     }
 }
 
-/// A text that is sent away, and closes when it has arrived.
+/// A test screen that sends a text and closes once sending succeeds.
 #[derive(Default)]
-struct Letter {
+struct LetterScreen {
     sending: Mutation<()>,
-    asking: Option<RequestId>,
+    confirmation: Option<RequestId>,
 }
 
-impl Screen<Notes> for Letter {
+impl Screen<Notes> for LetterScreen {
     fn scope(&self) -> &'static Scope {
         &EDITOR_SCOPE
     }
@@ -222,14 +222,14 @@ impl Screen<Notes> for Letter {
             }
             Message::Loaded(question) => {
                 let question = Confirm { question, consequence: String::new(), yes: "yes".into() };
-                self.asking = Some(cx.confirm(question));
+                self.confirmation = Some(cx.confirm(question));
             }
             Message::Saved => {}
         }
     }
 
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Notes>) {
-        assert_eq!(self.asking, Some(request));
+        assert_eq!(self.confirmation, Some(request));
         cx.run(Effect::Delete);
     }
 
@@ -247,12 +247,12 @@ fn harness() -> Harness<Notes> {
 }
 
 #[test]
-fn the_declarations_hold_together() {
+fn action_scopes_are_valid() {
     check_scopes(Notes::SCOPES);
 }
 
 #[test]
-fn an_old_answer_never_replaces_a_newer_one() {
+fn stale_response_is_ignored() {
     let mut app = harness();
     let first = app.take(|effect| *effect == Effect::Load).unwrap();
     app.change(Change::Resync { index: 1 });
@@ -263,7 +263,7 @@ fn an_old_answer_never_replaces_a_newer_one() {
 }
 
 #[test]
-fn keys_are_text_while_text_is_typed_and_a_paste_always_is() {
+fn typed_and_pasted_text_triggers_no_actions() {
     let mut app = harness();
     app.keys("enter");
     app.type_text("quit?");
@@ -275,7 +275,7 @@ fn keys_are_text_while_text_is_typed_and_a_paste_always_is() {
 }
 
 #[test]
-fn ctrl_c_leaves_the_program_also_while_text_is_typed() {
+fn ctrl_c_quits_while_typing() {
     let mut app = harness();
     app.keys("enter x ctrl-c");
     app.assert_shows("Discard this note?");
@@ -283,8 +283,9 @@ fn ctrl_c_leaves_the_program_also_while_text_is_typed() {
     assert!(app.app().has_ended());
 }
 
+/// The dialog defaults to the safe answer, so Enter keeps the text.
 #[test]
-fn leaving_with_unsaved_text_asks_first_and_the_safe_answer_is_selected() {
+fn discarding_unsaved_text_needs_confirmation() {
     let mut app = harness();
     app.keys("enter x esc esc");
     app.assert_shows("Discard this note?");
@@ -296,7 +297,7 @@ fn leaving_with_unsaved_text_asks_first_and_the_safe_answer_is_selected() {
 }
 
 #[test]
-fn leaving_waits_for_changes_under_way() {
+fn quit_waits_for_pending_writes() {
     let mut app = harness();
     app.keys("d y q");
     app.assert_shows("Leaving once 1 change");
@@ -306,17 +307,17 @@ fn leaving_waits_for_changes_under_way() {
     assert!(app.app().has_ended());
 }
 
-fn sent(app: &mut Harness<Notes>, result: Result<(), Failure>) {
+fn finish_send(app: &mut Harness<Notes>, result: Result<(), Failure>) {
     let save = app.take(|effect| matches!(effect, Effect::Save(_))).expect("it is being sent");
     app.finish(&save, vec![Message::Sent(result)]);
 }
 
 #[test]
-fn what_a_refusal_gives_back_while_leaving_is_not_thrown_away_unasked() {
+fn failed_send_during_quit_asks_before_discarding() {
     let mut app = harness();
     app.keys("w ctrl-s q");
     app.assert_shows("Leaving once 1 change");
-    sent(&mut app, Err(Failure::local("no")));
+    finish_send(&mut app, Err(Failure::local("no")));
     assert!(!app.app().has_ended());
     app.assert_shows("Discard this letter?");
     app.keys("n");
@@ -326,7 +327,7 @@ fn what_a_refusal_gives_back_while_leaving_is_not_thrown_away_unasked() {
 }
 
 #[test]
-fn leaving_a_screen_whose_text_is_on_its_way_says_what_may_become_of_it() {
+fn leaving_screen_while_sending_needs_confirmation() {
     let mut app = harness();
     app.keys("w ctrl-s esc");
     app.assert_shows("Leave this letter while it is being sent?");
@@ -335,18 +336,18 @@ fn leaving_a_screen_whose_text_is_on_its_way_says_what_may_become_of_it() {
 }
 
 #[test]
-fn a_screen_closes_itself_and_not_what_lies_over_it() {
+fn closing_covered_screen_keeps_top_screen() {
     let mut app = harness();
     app.keys("w ctrl-s C");
     app.assert_shows("letter / cluster");
-    sent(&mut app, Ok(()));
+    finish_send(&mut app, Ok(()));
     app.assert_shows("notes / cluster");
     app.keys("esc");
     app.assert_hides("Dear Ada");
 }
 
 #[test]
-fn a_question_waits_until_nothing_lies_over_its_screen() {
+fn dialog_waits_until_screen_is_on_top() {
     let mut app = harness();
     app.keys("w ctrl-s C");
     let save = app.take(|effect| matches!(effect, Effect::Save(_))).unwrap();
@@ -359,7 +360,7 @@ fn a_question_waits_until_nothing_lies_over_its_screen() {
 }
 
 #[test]
-fn the_pointer_that_only_moves_changes_nothing() {
+fn mouse_movement_is_ignored() {
     use crossterm::event::{MouseButton, MouseEvent, MouseEventKind};
     let mut app = harness();
     let before = app.picture();
@@ -372,37 +373,37 @@ fn the_pointer_that_only_moves_changes_nothing() {
 }
 
 #[test]
-fn the_answer_to_a_change_arrives_although_its_screen_is_gone() {
+fn write_response_arrives_after_screen_closes() {
     let mut app = harness();
     app.keys("enter x ctrl-s esc esc y");
     let save = app.take(|effect| matches!(effect, Effect::Save(_))).unwrap();
     app.finish(&save, vec![Message::Saved]);
     app.assert_shows("The note is saved.");
     app.assert_shows("1 saved");
-    app.pass(5_000);
+    app.advance_time(5_000);
     app.assert_hides("The note is saved.");
 }
 
 #[test]
-fn what_fails_while_nobody_is_there_is_told_until_somebody_has_read_it() {
+fn error_toast_stays_while_user_is_idle() {
     let mut app = harness();
     app.keys("w ctrl-s esc y");
-    sent(&mut app, Err(Failure::local("The letter came back.")));
-    app.pass(600_000);
+    finish_send(&mut app, Err(Failure::local("The letter came back.")));
+    app.advance_time(600_000);
     app.assert_shows("The letter came back.");
     app.keys("j");
     app.assert_shows("The letter came back.");
-    app.pass(10_000);
+    app.advance_time(10_000);
     app.assert_hides("The letter came back.");
 }
 
 #[test]
-fn a_disabled_action_says_why_in_bar_help_palette_and_when_it_is_tried() {
+fn disabled_action_shows_reason() {
     let mut app = harness();
     app.assert_shows("(lock)");
     app.keys("L");
     app.assert_shows("notes cannot be locked yet");
-    app.pass(20_000);
+    app.advance_time(20_000);
     app.assert_hides("notes cannot be locked yet");
     app.size = (80, 50);
     app.keys("?");
@@ -413,7 +414,7 @@ fn a_disabled_action_says_why_in_bar_help_palette_and_when_it_is_tried() {
 }
 
 #[test]
-fn in_a_narrow_bar_what_can_be_done_comes_before_what_cannot() {
+fn narrow_bar_drops_disabled_actions_first() {
     let mut app = harness();
     app.size = (58, 12);
     app.assert_shows("d delete  enter open  esc back  ? help  : commands");
@@ -423,7 +424,7 @@ fn in_a_narrow_bar_what_can_be_done_comes_before_what_cannot() {
 }
 
 #[test]
-fn the_palette_finds_an_action_by_a_part_of_its_name() {
+fn palette_finds_action_by_partial_name() {
     let mut app = harness();
     app.keys(":");
     app.type_text("dele");
@@ -432,7 +433,7 @@ fn the_palette_finds_an_action_by_a_part_of_its_name() {
 }
 
 #[test]
-fn an_action_in_the_bar_can_be_clicked() {
+fn bar_actions_are_clickable() {
     let mut app = harness();
     app.assert_shows("d delete");
     app.click(1, 23);
@@ -440,12 +441,12 @@ fn an_action_in_the_bar_can_be_clicked() {
 }
 
 #[test]
-fn trouble_with_the_connection_is_said_in_words_until_it_is_over() {
+fn shows_reconnecting_message_until_connected() {
     let mut app = harness();
     app.link(Link::Up { node: "a".into(), leader: None });
     app.link(Link::Retrying { since: Instant::now(), reason: "no leader".into() });
     assert_eq!(app.app().wakes_at(), Some(app.now_ms + 1_000));
-    app.pass(3_000);
+    app.advance_time(3_000);
     app.assert_shows("Reconnecting for 3 seconds.");
     app.link(Link::Up { node: "a".into(), leader: None });
     app.assert_shows("Connected again, after 3 seconds.");
@@ -453,7 +454,7 @@ fn trouble_with_the_connection_is_said_in_words_until_it_is_over() {
 }
 
 #[test]
-fn a_terminal_that_is_too_small_is_told_so() {
+fn warns_if_terminal_is_too_small() {
     let mut app = harness();
     app.size = (39, 12);
     app.assert_shows("too small");
@@ -461,19 +462,20 @@ fn a_terminal_that_is_too_small_is_told_so() {
     app.assert_hides("too small");
 }
 
+/// Also checks that a termination signal leaves no write pending if there is nothing to save.
 #[test]
-fn a_signal_lets_screens_save_and_a_first_screen_is_not_left_by_esc() {
+fn esc_does_not_close_root_screen() {
     let mut app = harness();
     app.keys("esc");
     app.assert_shows("Press q to leave the program");
-    app.input(Input::Leaving);
+    app.input(Input::Terminating);
     assert!(!app.app().is_saving());
 }
 
 proptest::proptest! {
     #![proptest_config(proptest::prelude::ProptestConfig::with_cases(64))]
     #[test]
-    fn any_keys_at_any_size_are_survived(
+    fn random_keys_never_panic(
         steps in proptest::collection::vec((0_usize..20, 0_u16..300, 0_u16..100), 0..60),
     ) {
         let keys = ["enter", "esc", "d", "y", "q", ":", "?", "j", "x", "ctrl-s", "ctrl-c", "tab", "C", "ctrl-r", "up", "L", "ctrl-l", "backspace", "/", "n"];

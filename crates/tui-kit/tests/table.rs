@@ -1,11 +1,11 @@
-//! The table as it is seen: pictures at the sizes that matter, and any input at any size.
+//! Tests how the table is drawn, with snapshots at common sizes and random input at random sizes.
 
 use crossterm::event::{KeyModifiers, MouseButton, MouseEvent, MouseEventKind};
 use insta::assert_snapshot;
 use lectern_tui_kit::action::{BACK, BOTTOM, DOWN, FILTER, PAGE_DOWN, PAGE_UP, SORT, TOP, UP};
 use lectern_tui_kit::chord::Chord;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
-use lectern_tui_kit::testkit::{render, words};
+use lectern_tui_kit::testkit::{buffer_text, render};
 use lectern_tui_kit::theme::ThemeName;
 use lectern_tui_kit::widgets::Part as _;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -16,113 +16,114 @@ use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 #[derive(Clone)]
-struct Work {
+struct Submission {
     student: String,
     title: String,
     points: u32,
     unread: bool,
 }
 
-fn work(student: &str, title: &str, points: u32, unread: bool) -> Work {
-    Work { student: student.into(), title: title.into(), points, unread }
+fn submission(student: &str, title: &str, points: u32, unread: bool) -> Submission {
+    Submission { student: student.into(), title: title.into(), points, unread }
 }
 
-/// A class of thirty; the first few are the ones the pictures are about.
-fn class() -> Vec<Work> {
+/// Returns rows for 30 students. The first four are the interesting cases for the snapshots.
+fn class() -> Vec<Submission> {
     let mut rows = vec![
-        work("cleo", "Leader election, with a title that no terminal of forty columns shows whole", 75, true),
-        work("ada", "Log replication", 100, false),
-        work("漢字 e\u{301}", "Wide letters and joined ones", 60, true),
-        work("bob", "Snapshots", 0, false),
+        submission("cleo", "Leader election, with a title that no terminal of forty columns shows whole", 75, true),
+        submission("ada", "Log replication", 100, false),
+        submission("漢字 e\u{301}", "Wide letters and joined ones", 60, true),
+        submission("bob", "Snapshots", 0, false),
     ];
-    rows.extend((5..=30).map(|n| work(&format!("student-{n:02}"), "Snapshots", n, false)));
+    rows.extend((5..=30).map(|n| submission(&format!("student-{n:02}"), "Snapshots", n, false)));
     rows
 }
 
-fn table(rows: Vec<Work>) -> Table<Work> {
+fn table(rows: Vec<Submission>) -> Table<Submission> {
     let columns = vec![
-        Column::new("student", Width::Fixed(12), |row: &Work, look: &RenderContext| {
-            let mark = if row.unread { look.glyphs.unread } else { " " };
-            Line::from(vec![Span::styled(mark, look.theme.info), Span::raw(format!(" {}", row.student))])
+        Column::new("student", Width::Fixed(12), |row: &Submission, ctx: &RenderContext| {
+            let mark = if row.unread { ctx.glyphs.unread } else { " " };
+            Line::from(vec![Span::styled(mark, ctx.theme.info), Span::raw(format!(" {}", row.student))])
         })
         .sorted_by(|a, b| a.student.cmp(&b.student)),
-        Column::new("work", Width::Fill(1), |row: &Work, _: &RenderContext| Line::raw(row.title.clone())),
-        Column::new("points", Width::Fixed(6), |row: &Work, _: &RenderContext| Line::raw(row.points.to_string()))
+        Column::new("work", Width::Fill(1), |row: &Submission, _: &RenderContext| Line::raw(row.title.clone())),
+        Column::new("points", Width::Fixed(6), |row: &Submission, _: &RenderContext| Line::raw(row.points.to_string()))
             .right()
             .sorted_by(|a, b| a.points.cmp(&b.points)),
-        Column::new("attempt", Width::Fixed(9), |_: &Work, look: &RenderContext| {
-            Line::styled("1 of 3", look.theme.dim)
+        Column::new("attempt", Width::Fixed(9), |_: &Submission, ctx: &RenderContext| {
+            Line::styled("1 of 3", ctx.theme.dim)
         })
-        .keep(1),
+        .drop_order(1),
     ];
-    let bold_when_unread = |row: &Work, look: &RenderContext| if row.unread { look.theme.title } else { Style::new() };
-    let mut table = Table::new(columns, |row: &Work| row.student.clone(), "Nobody has handed in yet.");
+    let bold_when_unread =
+        |row: &Submission, ctx: &RenderContext| if row.unread { ctx.theme.title } else { Style::new() };
+    let mut table = Table::new(columns, |row: &Submission| row.student.clone(), "Nobody has handed in yet.");
     table = table.row_style(bold_when_unread);
     table.set_rows(rows);
     table
 }
 
-fn seen(table: &Table<Work>, width: u16, height: u16, plain: bool) -> String {
+fn render_table(table: &Table<Submission>, width: u16, height: u16, plain: bool) -> String {
     let theme = if plain { ThemeName::Mono } else { ThemeName::Dark };
     render(width, height, &RenderContext::new(theme, plain), |area, canvas| table.view(area, canvas, true))
 }
 
-fn typed(table: &mut Table<Work>, text: &str) {
+fn type_filter(table: &mut Table<Submission>, text: &str) {
     table.act(&FILTER);
-    for letter in text.chars() {
-        table.key(letter.to_string().parse::<Chord>().unwrap().event());
+    for ch in text.chars() {
+        table.key(ch.to_string().parse::<Chord>().unwrap().event());
     }
 }
 
 #[test]
-fn a_class_on_a_common_terminal() {
+fn renders_on_standard_terminal() {
     let mut table = table(class());
     table.act(&DOWN);
-    assert_snapshot!("table_80x24", seen(&table, 80, 24, false));
+    assert_snapshot!("table_80x24", render_table(&table, 80, 24, false));
 }
 
 #[test]
-fn a_class_on_a_small_terminal_scrolled_to_its_end() {
+fn renders_last_rows_on_small_terminal() {
     let mut table = table(class());
     table.act(&BOTTOM);
-    assert_snapshot!("table_40x12_end", seen(&table, 40, 12, false));
+    assert_snapshot!("table_40x12_end", render_table(&table, 40, 12, false));
 }
 
 #[test]
-fn a_class_read_aloud_sorted_by_points_downwards() {
+fn renders_sorted_table_in_plain_mode() {
     let mut table = table(class());
     for _ in 0..4 {
         table.act(&SORT);
     }
-    let picture = seen(&table, 80, 24, true);
-    let (letters, _) = picture.split_once("\n---\n").unwrap();
-    let marks = letters.chars().filter(|letter| !letter.is_ascii()).collect::<String>();
-    assert_eq!(marks, "漢字\u{301}", "what is not ASCII came with the rows");
-    assert_snapshot!("table_80x24_plain", picture);
+    let screen = render_table(&table, 80, 24, true);
+    let (text, _) = screen.split_once("\n---\n").unwrap();
+    let non_ascii = text.chars().filter(|ch| !ch.is_ascii()).collect::<String>();
+    assert_eq!(non_ascii, "漢字\u{301}", "what is not ASCII came with the rows");
+    assert_snapshot!("table_80x24_plain", screen);
 }
 
 #[test]
-fn a_filter_being_typed_says_how_many_rows_it_leaves() {
+fn filter_shows_match_count() {
     let mut table = table(class());
-    typed(&mut table, "SNAP");
-    let picture = seen(&table, 40, 12, false);
-    assert!(picture.contains("27 of 30") && picture.contains("cursor 5,11"), "{picture}");
-    assert_snapshot!("table_40x12_filter", picture);
+    type_filter(&mut table, "SNAP");
+    let screen = render_table(&table, 40, 12, false);
+    assert!(screen.contains("27 of 30") && screen.contains("cursor 5,11"), "{screen}");
+    assert_snapshot!("table_40x12_filter", screen);
 }
 
 #[test]
-fn a_filter_finds_times_as_they_are_shown() {
-    let due = Column::new("due", Width::Fill(1), |due: &i64, look: &RenderContext| Line::raw(look.distance(*due)));
+fn filter_matches_displayed_times() {
+    let due = Column::new("due", Width::Fill(1), |due: &i64, ctx: &RenderContext| Line::raw(ctx.relative_time(*due)));
     let mut table = Table::new(vec![due], i64::to_string, "");
     table.set_rows(vec![200_000_000, 500_000_000, 900_000_000]);
-    let mut look = RenderContext::new(ThemeName::Dark, false);
-    look.now_ms = 300_000_000;
-    let picture = render(40, 5, &look, |area, canvas| table.view(area, canvas, true));
-    let second = picture.lines().nth(2).unwrap().trim().to_owned();
+    let mut ctx = RenderContext::new(ThemeName::Dark, false);
+    ctx.now_ms = 300_000_000;
+    let screen = render(40, 5, &ctx, |area, canvas| table.view(area, canvas, true));
+    let second = screen.lines().nth(2).unwrap().trim().to_owned();
     table.act(&FILTER);
     table.paste(&second);
-    assert_eq!((table.shown_count(), table.selected()), (1, Some(&500_000_000)), "{picture}");
-    // A reload updates the rows while the filter stays.
+    assert_eq!((table.shown_count(), table.selected()), (1, Some(&500_000_000)), "{screen}");
+    // The filter still applies after a reload.
     table.set_rows(vec![200_000_000, 900_000_000]);
     assert_eq!(table.shown_count(), 0);
     table.set_rows(vec![900_000_000, 500_000_000]);
@@ -130,8 +131,8 @@ fn a_filter_finds_times_as_they_are_shown() {
 }
 
 #[test]
-fn a_filter_does_not_match_across_two_cells() {
-    let mut table = table(vec![work("bob", "Snapshots", 0, false)]);
+fn filter_does_not_match_across_cells() {
+    let mut table = table(vec![submission("bob", "Snapshots", 0, false)]);
     table.act(&FILTER);
     table.paste("bobsnap");
     assert_eq!(table.shown_count(), 0);
@@ -140,38 +141,41 @@ fn a_filter_does_not_match_across_two_cells() {
 }
 
 #[test]
-fn no_rows_and_no_match_are_two_different_sentences() {
-    assert_snapshot!("table_40x12_empty", seen(&table(Vec::new()), 40, 12, false));
+fn empty_and_no_match_messages_differ() {
+    assert_snapshot!("table_40x12_empty", render_table(&table(Vec::new()), 40, 12, false));
     let mut table = table(class());
-    typed(&mut table, "zebra");
-    assert_snapshot!("table_40x12_no_match", seen(&table, 40, 12, false));
+    type_filter(&mut table, "zebra");
+    assert_snapshot!("table_40x12_no_match", render_table(&table, 40, 12, false));
 }
 
 #[test]
-fn without_the_keyboard_the_selected_row_is_marked_in_another_way() {
+fn selection_style_depends_on_focus() {
     let table = table(class());
-    let look = RenderContext::new(ThemeName::Mono, false);
-    let away = render(40, 4, &look, |area, canvas| table.view(area, canvas, false));
-    let here = render(40, 4, &look, |area, canvas| table.view(area, canvas, true));
-    assert!(away.contains("1: 0..38 bold underlined") && here.contains("1: 0..38 bold reversed"), "{away}{here}");
-}
-
-#[test]
-fn what_moves_a_cursor_never_reaches_a_cell() {
-    let table = table(vec![work("eve", "ti\u{1b}[2Jt\u{7}le\nnext\u{202e}", 1, false)]);
-    let picture = seen(&table, 80, 6, false);
-    assert!(!picture.contains(['\u{1b}', '\u{7}', '\u{202e}']), "{picture:?}");
-    assert_eq!(
-        picture.split("\n---\n").next().unwrap().lines().count(),
-        2,
-        "a newline in a cell makes no row: {picture}"
+    let ctx = RenderContext::new(ThemeName::Mono, false);
+    let unfocused = render(40, 4, &ctx, |area, canvas| table.view(area, canvas, false));
+    let focused = render(40, 4, &ctx, |area, canvas| table.view(area, canvas, true));
+    assert!(
+        unfocused.contains("1: 0..38 bold underlined") && focused.contains("1: 0..38 bold reversed"),
+        "{unfocused}{focused}"
     );
 }
 
 #[test]
-fn the_wheel_moves_by_three_and_a_click_beside_the_rows_is_not_its_own() {
+fn strips_control_characters_from_cells() {
+    let table = table(vec![submission("eve", "ti\u{1b}[2Jt\u{7}le\nnext\u{202e}", 1, false)]);
+    let screen = render_table(&table, 80, 6, false);
+    assert!(!screen.contains(['\u{1b}', '\u{7}', '\u{202e}']), "{screen:?}");
+    assert_eq!(
+        screen.split("\n---\n").next().unwrap().lines().count(),
+        2,
+        "a newline in a cell makes no row: {screen}"
+    );
+}
+
+#[test]
+fn wheel_scrolls_and_outside_clicks_are_ignored() {
     let mut table = table(class());
-    seen(&table, 40, 12, false);
+    render_table(&table, 40, 12, false);
     table.mouse(mouse(MouseEventKind::ScrollDown, 5, 5));
     assert_eq!(table.position(), 3);
     let before = table.position();
@@ -187,7 +191,7 @@ fn mouse(kind: MouseEventKind, column: u16, row: u16) -> MouseEvent {
 #[derive(Clone, Debug)]
 enum Input {
     Act(usize),
-    Letter(char),
+    Char(char),
     Paste(String),
     Mouse(usize, u16, u16),
     Rows(Vec<(String, String)>),
@@ -196,14 +200,14 @@ enum Input {
 fn input() -> impl Strategy<Value = Input> {
     prop_oneof![
         4 => (0_usize..9).prop_map(Input::Act),
-        2 => "\\PC".prop_map(|text| Input::Letter(text.chars().next().unwrap())),
+        2 => "\\PC".prop_map(|text| Input::Char(text.chars().next().unwrap())),
         1 => ".{0,12}".prop_map(Input::Paste),
         2 => (0_usize..4, 0_u16..300, 0_u16..100).prop_map(|(kind, x, y)| Input::Mouse(kind, x, y)),
         1 => prop::collection::vec((".{0,20}", ".{0,60}"), 0..30).prop_map(Input::Rows),
     ]
 }
 
-fn apply(table: &mut Table<Work>, input: Input) {
+fn apply(table: &mut Table<Submission>, input: Input) {
     let actions = [&DOWN, &UP, &TOP, &BOTTOM, &PAGE_DOWN, &PAGE_UP, &FILTER, &SORT, &BACK];
     let kinds = [
         MouseEventKind::Down(MouseButton::Left),
@@ -213,14 +217,14 @@ fn apply(table: &mut Table<Work>, input: Input) {
     ];
     match input {
         Input::Act(at) => drop(table.act(actions[at])),
-        Input::Letter(letter) => {
-            let code = crossterm::event::KeyCode::Char(letter);
+        Input::Char(ch) => {
+            let code = crossterm::event::KeyCode::Char(ch);
             table.key(crossterm::event::KeyEvent::new(code, KeyModifiers::NONE));
         }
         Input::Paste(text) => table.paste(&text),
         Input::Mouse(kind, column, row) => drop(table.mouse(mouse(kinds[kind], column, row))),
         Input::Rows(rows) => {
-            table.set_rows(rows.iter().map(|(student, title)| work(student, title, 3, false)).collect());
+            table.set_rows(rows.iter().map(|(student, title)| submission(student, title, 3, false)).collect());
         }
     }
 }
@@ -228,25 +232,26 @@ fn apply(table: &mut Table<Work>, input: Input) {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
+    // Also checks that the table only draws inside its area.
     #[test]
-    fn any_input_at_any_size_leaves_a_selection_that_is_shown_and_draws_inside_its_area(
+    fn random_input_keeps_selection_valid(
         inputs in prop::collection::vec((input(), 0_u16..=300, 0_u16..=100), 1..12),
         plain in any::<bool>(),
     ) {
         let mut table = table(class());
-        let look = RenderContext::new(ThemeName::Dark, plain);
+        let ctx = RenderContext::new(ThemeName::Dark, plain);
         for (input, width, height) in inputs {
             apply(&mut table, input);
-            // Its area begins beside the corner, and the frame may be smaller than it.
+            // The table's area is offset from the corner, and may extend beyond the buffer.
             let mut buf = Buffer::empty(Rect::new(0, 0, width, height));
-            let mut canvas = Canvas::new(&mut buf, &look);
+            let mut canvas = Canvas::new(&mut buf, &ctx);
             table.view(Rect::new(3, 2, 120, 40), &mut canvas, true);
             if let Some(at) = canvas.cursor {
                 prop_assert!(buf.area.contains(at), "{at:?} of {:?}", buf.area);
             }
-            let text = words(&buf);
+            let text = buffer_text(&buf);
             prop_assert!(text.lines().take(2).all(str::is_empty), "{text}");
-            prop_assert!(text.lines().all(|line| line.chars().take(3).all(|letter| letter == ' ')), "{text}");
+            prop_assert!(text.lines().all(|line| line.chars().take(3).all(|ch| ch == ' ')), "{text}");
             prop_assert_eq!(table.selected().is_some(), table.shown_count() > 0);
             prop_assert!(table.position() < table.shown_count().max(1));
         }

@@ -1,11 +1,11 @@
-//! A codec for messages that are already encoded. Code that carries calls of every method is compiled once with it,
-//! instead of once for each of some two hundred pairs of messages.
+//! A codec for messages that are already encoded. It lets code that handles every method be compiled once, instead of
+//! once for each of about 200 request and response pairs.
 
 use bytes::{Buf as _, BufMut as _, Bytes};
 use tonic::Status;
 use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
 
-/// Takes encoded messages, and gives encoded messages.
+/// Passes encoded messages through unchanged in both directions.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct BytesCodec;
 
@@ -28,8 +28,8 @@ impl Encoder for BytesCodec {
     type Item = Bytes;
     type Error = Status;
 
-    fn encode(&mut self, message: Bytes, to: &mut EncodeBuf<'_>) -> Result<(), Status> {
-        to.put(message);
+    fn encode(&mut self, message: Bytes, dst: &mut EncodeBuf<'_>) -> Result<(), Status> {
+        dst.put(message);
         Ok(())
     }
 }
@@ -38,7 +38,7 @@ impl Decoder for BytesCodec {
     type Item = Bytes;
     type Error = Status;
 
-    fn decode(&mut self, from: &mut DecodeBuf<'_>) -> Result<Option<Bytes>, Status> {
-        Ok(Some(from.copy_to_bytes(from.remaining())))
+    fn decode(&mut self, src: &mut DecodeBuf<'_>) -> Result<Option<Bytes>, Status> {
+        Ok(Some(src.copy_to_bytes(src.remaining())))
     }
 }

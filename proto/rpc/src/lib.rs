@@ -1,4 +1,9 @@
-//! The gRPC stubs over `lectern-proto`'s messages.
+//! The gRPC clients and servers for the messages in `lectern-proto`.
+//!
+//! The generated stubs are in `v1` (the public API) and `internal::v1` (node to node). Start with `methods`, which
+//! lists every public unary method and how it may be retried. `proof` authenticates the metadata that nodes and
+//! operators send, and `gate` handles the credentials of ssh gates. `RequestCodec` and `BytesCodec` are custom tonic
+//! codecs.
 
 /// Clients and servers of the public services.
 #[allow(missing_docs, clippy::all, clippy::pedantic)]
@@ -7,7 +12,7 @@ pub mod v1 {
     include!(concat!(env!("OUT_DIR"), "/servers/lectern.v1.rs"));
 }
 
-/// Clients and servers between nodes.
+/// Clients and servers of the node-to-node services.
 #[allow(missing_docs, clippy::all, clippy::pedantic)]
 pub mod internal {
     /// Version 1.

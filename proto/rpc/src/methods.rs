@@ -3,29 +3,29 @@
 
 use lectern_proto::v1;
 
-/// The way in which a call may be repeated after its reply was lost.
+/// How a call may be retried if its response was lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
-    /// Changes nothing.
+    /// A read-only call.
     Read,
-    /// A change that carries an idempotency key: the same key gives the same answer.
+    /// A write with an idempotency key. A retry with the same key gets the same response.
     Keyed,
-    /// A change that comes to the same when done twice; takes no key.
+    /// A write that is idempotent by itself, so it takes no idempotency key.
     Repeatable,
-    /// A change that makes or checks a secret, of which nothing is recorded; takes no key. Doing it twice is harmless, and
-    /// the second answer is the one that counts.
+    /// A write that creates or checks a secret. Its response isn't recorded, so it takes no idempotency key. A retry is
+    /// harmless, and its response supersedes the first one.
     Secret,
-    /// A change that takes a code, of which guesses are counted, and that comes to the same when done twice; takes no key.
+    /// An idempotent write that checks a code, with wrong guesses counted. Takes no idempotency key.
     Code,
 }
 
-/// A request of a unary method.
+/// The request type of a unary method.
 pub trait Call: prost::Message + Default + Clone + 'static {
-    /// Its response.
+    /// The method's response type.
     type Response: prost::Message + Default + Clone + 'static;
-    /// `/lectern.v1.Service/Method`.
+    /// The method's gRPC path, such as `/lectern.v1.Service/Method`.
     const PATH: &'static str;
-    /// The way in which it may be repeated.
+    /// How the call may be retried.
     const KIND: Kind;
 }
 

@@ -1,91 +1,93 @@
-//! Statements about a call that its receiver believes because they were made with a key that few have.
+//! Authenticates call metadata with a shared key.
 //!
-//! Anyone can send metadata, so the word of an address counts for nothing. What is believed is a *proof*: a keyed BLAKE3 over
-//! subject, time, method and request. It is of use for that very call alone, and for a minute. The key itself does not travel.
+//! Any client can send metadata, so a node only trusts a value that comes with a *proof*. A proof is a keyed BLAKE3
+//! hash of the subject (the claimed value), the time, the method and the request. It is only valid for that call, and
+//! only for a minute. The key itself is never sent.
 //!
-//! Two things are stated so:
-//! - by a node that passes a call on: where its client is, or which operator's certificate it saw;
-//! - by an operator of a cluster without TLS: their name, with the key that lies in each node's data directory. Who can read a
-//!   node's files is an operator.
+//! Proofs have two uses:
+//! - A node that forwards a call proves its client's address, or which operator's certificate it saw.
+//! - An operator of a cluster without TLS proves their name, using the key in a node's data directory. Anyone who can
+//!   read a node's files is therefore an operator.
 
 use subtle::ConstantTimeEq as _;
 
 use crate::Call;
 
-/// Metadata: the operator who calls, by name.
+/// The metadata key for the calling operator's name.
 pub const OPERATOR: &str = "lectern-operator";
-/// Metadata: the proof of it, for the subject that [`operator`] makes.
+/// The metadata key for the proof of the operator's name. [`operator_subject`] returns the proof's subject.
 pub const OPERATOR_PROOF: &str = "lectern-operator-proof";
-/// The file in a node's data directory that holds the key for it, in hexadecimal.
+/// The file in a node's data directory that holds the key for operator proofs, in hex.
 pub const OPERATOR_KEY_FILE: &str = "operator.key";
 
-/// The longest time between making and checking a proof, by two machines' clocks.
+/// The maximum difference between a proof's timestamp and the verifier's clock, in either direction.
 const MAX_AGE_MS: i64 = 60_000;
 
-/// The subject of a statement about an operator.
+/// Returns the subject for a proof of an operator's name.
 #[must_use]
-pub fn operator(name: &str) -> String {
+pub fn operator_subject(name: &str) -> String {
     format!("operator:{name}")
 }
 
-/// Returns whether a proof that was made then was made just now, by one of these clocks.
+/// Returns true if `at_ms` is within a minute of at least one of the given clock readings.
 #[must_use]
 pub fn is_fresh(at_ms: i64, clocks_ms: &[i64]) -> bool {
     clocks_ms.iter().any(|now_ms| now_ms.abs_diff(at_ms) <= MAX_AGE_MS.unsigned_abs())
 }
 
-/// The key that proves statements. Debug does not show it.
+/// Creates and verifies proofs with a secret key. `Debug` omits the key.
 #[derive(Clone)]
 pub struct Prover([u8; blake3::KEY_LEN]);
 
 impl Prover {
-    /// With this key.
+    /// Creates a prover with the given key.
     #[must_use]
     pub fn new(key: [u8; blake3::KEY_LEN]) -> Self {
         Self(key)
     }
 
-    /// With the key in a file's text: 64 hexadecimal digits.
+    /// Parses the contents of a key file: 64 hex digits.
     #[must_use]
     pub fn from_hex(text: &str) -> Option<Self> {
         Some(Self(*blake3::Hash::from_hex(text.trim()).ok()?.as_bytes()))
     }
 
-    /// The key as a file's text.
+    /// Formats the key for a key file.
     #[must_use]
     pub fn to_hex(&self) -> String {
         blake3::Hash::from_bytes(self.0).to_hex().to_string()
     }
 
-    /// The proof of a statement about a call that is made now: milliseconds, a dot, 64 hexadecimal digits.
+    /// Creates a proof of `subject` for a call made at `now_ms`. The format is the time in milliseconds, a dot, and 64
+    /// hex digits.
     #[must_use]
     pub fn prove<Q: Call>(&self, request: &Q, subject: &str, now_ms: i64) -> String {
         self.prove_encoded(Q::PATH, &request.encode_to_vec(), subject, now_ms)
     }
 
-    /// The same, for a request that is encoded already.
+    /// Creates a proof of `subject` for a request that is already encoded.
     #[must_use]
     pub fn prove_encoded(&self, path: &str, request: &[u8], subject: &str, now_ms: i64) -> String {
-        format!("{now_ms}.{}", self.code(path, request, subject, now_ms).to_hex())
+        format!("{now_ms}.{}", self.mac(path, request, subject, now_ms).to_hex())
     }
 
-    /// Returns whether the proof was made with this key, of this subject, for this call, and just now by one of these
-    /// clocks.
+    /// Returns true if the proof is valid for this key, subject and request, and is fresh by at least one of the given
+    /// clock readings.
     #[must_use]
     pub fn check<Q: Call>(&self, request: &Q, subject: &str, proof: &str, clocks_ms: &[i64]) -> bool {
-        self.made_at_ms(request, subject, proof).is_some_and(|at_ms| is_fresh(at_ms, clocks_ms))
+        self.verified_timestamp_ms(request, subject, proof).is_some_and(|at_ms| is_fresh(at_ms, clocks_ms))
     }
 
-    /// When a proof was made by its maker's clock, where it was made with this key, of this subject and for this call.
+    /// Returns the proof's timestamp if the proof is valid for this key, subject and request. Doesn't check its age.
     #[must_use]
-    pub fn made_at_ms<Q: Call>(&self, request: &Q, subject: &str, proof: &str) -> Option<i64> {
-        let (time, code) = proof.split_once('.')?;
-        let (at_ms, code) = (time.parse().ok()?, blake3::Hash::from_hex(code).ok()?);
-        let expected = self.code(Q::PATH, &request.encode_to_vec(), subject, at_ms);
-        bool::from(expected.as_bytes().ct_eq(code.as_bytes())).then_some(at_ms)
+    pub fn verified_timestamp_ms<Q: Call>(&self, request: &Q, subject: &str, proof: &str) -> Option<i64> {
+        let (time, mac) = proof.split_once('.')?;
+        let (at_ms, mac) = (time.parse().ok()?, blake3::Hash::from_hex(mac).ok()?);
+        let expected = self.mac(Q::PATH, &request.encode_to_vec(), subject, at_ms);
+        bool::from(expected.as_bytes().ct_eq(mac.as_bytes())).then_some(at_ms)
     }
 
-    fn code(&self, path: &str, request: &[u8], subject: &str, at_ms: i64) -> blake3::Hash {
+    fn mac(&self, path: &str, request: &[u8], subject: &str, at_ms: i64) -> blake3::Hash {
         let request = blake3::hash(request);
         let mut hasher = blake3::Hasher::new_keyed(&self.0);
         hasher.update(&at_ms.to_be_bytes());
@@ -115,10 +117,10 @@ mod tests {
     }
 
     #[test]
-    fn who_has_the_key_is_believed_for_a_minute() {
+    fn proof_is_valid_for_one_minute() {
         let prover = Prover::new([7; 32]);
-        let again = Prover::from_hex(&format!("{}\n", prover.to_hex())).unwrap();
-        let proof = again.prove(&sign_in("ada"), "192.0.2.7", NOW);
+        let reloaded = Prover::from_hex(&format!("{}\n", prover.to_hex())).unwrap();
+        let proof = reloaded.prove(&sign_in("ada"), "192.0.2.7", NOW);
         for age in [0, MAX_AGE_MS, -MAX_AGE_MS] {
             assert!(prover.check(&sign_in("ada"), "192.0.2.7", &proof, &[NOW + age]));
         }
@@ -133,15 +135,15 @@ mod tests {
     }
 
     #[test]
-    fn a_proof_is_for_one_call_of_one_subject_with_one_key() {
+    fn proof_is_bound_to_request_subject_and_key() {
         let prover = Prover::new([7; 32]);
-        let subject = operator("ada");
+        let subject = operator_subject("ada");
         let proof = prover.prove(&sign_in("ada"), &subject, NOW);
         assert!(prover.check(&sign_in("ada"), &subject, &proof, &[NOW]));
         assert!(!prover.check(&sign_in("bob"), &subject, &proof, &[NOW]));
         let activate = ActivateRequest { username: "ada".into(), ..ActivateRequest::default() };
         assert!(!prover.check(&activate, &subject, &proof, &[NOW]));
-        assert!(!prover.check(&sign_in("ada"), &operator("bob"), &proof, &[NOW]));
+        assert!(!prover.check(&sign_in("ada"), &operator_subject("bob"), &proof, &[NOW]));
         assert!(!Prover::new([8; 32]).check(&sign_in("ada"), &subject, &proof, &[NOW]));
         for forged in ["", "1", ".", "x.y", &format!("{NOW}."), &format!("{NOW}.{}", "0".repeat(64))] {
             assert!(!prover.check(&sign_in("ada"), &subject, forged, &[NOW]), "{forged}");

@@ -1,24 +1,24 @@
-//! Requests as servers read them: none may take many times its bytes in memory.
+//! The server-side codec. It rejects requests that would take many times their encoded size in memory.
 
 use std::marker::PhantomData;
 
 use bytes::Buf as _;
-use lectern_proto::growth::{Request, is_hollow};
+use lectern_proto::growth::{Request, exceeds_memory_budget};
 use prost::Message;
 use tonic::Status;
 use tonic::codec::{BufferSettings, Codec, DecodeBuf, Decoder};
 use tonic_prost::{ProstDecoder, ProstEncoder};
 
-/// Bytes set aside for a request, and as many for its response: few have more, and those get it. Of the library's 8 KiB
-/// an allocator keeps few at hand, and of what is a little less than 1 KiB many.
-const BUFFER: usize = 896;
-/// Responses of a stream go out when so many bytes of them have gathered.
-const GATHERED: usize = 32 << 10;
+/// The initial buffer size for each request and response, in bytes. Few messages are larger, and the buffer grows for
+/// those. Allocators cache many blocks just under 1 KiB, but few of tonic's default 8 KiB.
+const BUFFER_BYTES: usize = 896;
+/// A stream's buffered responses are flushed once they reach this many bytes.
+const FLUSH_THRESHOLD_BYTES: usize = 32 << 10;
 
-const HOLLOW: &str =
+const MEMORY_BUDGET_ERROR: &str =
     "this request has so many empty entries that it would take many times its size in memory; leave them out";
 
-/// Takes requests `Q`, and gives responses `R`.
+/// A server codec that decodes requests of type `Q` and encodes responses of type `R`.
 #[derive(Debug)]
 pub struct RequestCodec<R, Q>(PhantomData<(R, Q)>);
 
@@ -44,10 +44,10 @@ impl<R: Message + 'static, Q: Request + 'static> Codec for RequestCodec<R, Q> {
 }
 
 fn buffers() -> BufferSettings {
-    BufferSettings::new(BUFFER, GATHERED)
+    BufferSettings::new(BUFFER_BYTES, FLUSH_THRESHOLD_BYTES)
 }
 
-/// The half of it that takes requests.
+/// Decodes requests, rejecting those that would take too much memory.
 #[derive(Debug)]
 pub struct RequestDecoder<Q>(ProstDecoder<Q>);
 
@@ -55,12 +55,12 @@ impl<Q: Request> Decoder for RequestDecoder<Q> {
     type Item = Q;
     type Error = Status;
 
-    fn decode(&mut self, from: &mut DecodeBuf<'_>) -> Result<Option<Q>, Status> {
-        // All of the request is in one piece there.
-        if is_hollow::<Q>(from.chunk()) {
-            return Err(Status::invalid_argument(HOLLOW));
+    fn decode(&mut self, src: &mut DecodeBuf<'_>) -> Result<Option<Q>, Status> {
+        // The buffer is contiguous, so `chunk()` returns the whole request.
+        if exceeds_memory_budget::<Q>(src.chunk()) {
+            return Err(Status::invalid_argument(MEMORY_BUDGET_ERROR));
         }
-        self.0.decode(from)
+        self.0.decode(src)
     }
 
     fn buffer_settings(&self) -> BufferSettings {

@@ -1,7 +1,8 @@
-//! lectern-check: starts a student's program for a checker, so that it can neither read the tests nor write the result.
+//! lectern-check: a checker uses this wrapper to start a student's program that can't read the tests or write the
+//! result.
 //!
-//! The program reads the system and the submission, and writes to `/tmp`. The kernel's Landlock enforces it, also for all that
-//! the program starts.
+//! The student's program can read system folders and the submission, and can write to `/tmp`. The kernel enforces this
+//! with Landlock, for the program and all its child processes.
 
 use std::io::Write as _;
 use std::os::unix::process::CommandExt as _;
@@ -17,7 +18,7 @@ const USAGE: &str = "usage: lectern-check student COMMAND [ARGUMENT]…
 
 Starts a student's program, which can neither read the tests nor write the
 result. It reads the system and /autograder/submission, and writes to /tmp.";
-/// The folders that the program may read and run.
+/// Folders whose files the student's program may read and execute.
 const READABLE: [&str; 12] = [
     "/usr",
     "/bin",
@@ -32,22 +33,22 @@ const READABLE: [&str; 12] = [
     "/run/lectern",
     "/autograder/submission",
 ];
-/// The folders that it may change.
+/// Folders that the student's program may write to.
 const WRITABLE: [&str; 2] = ["/tmp", "/dev"];
 
 fn main() -> ExitCode {
     let mut arguments = std::env::args_os().skip(1);
     let (command, program) = (arguments.next(), arguments.next());
-    if command.as_ref().is_some_and(|word| word == "--help") {
+    if command.as_ref().is_some_and(|arg| arg == "--help") {
         let _ = writeln!(std::io::stdout(), "{USAGE}");
         return ExitCode::SUCCESS;
     }
-    let (Some(_), Some(program)) = (command.filter(|word| word == "student"), program) else {
+    let (Some(_), Some(program)) = (command.filter(|arg| arg == "student"), program) else {
         return fail(USAGE, 2);
     };
-    if let Some(open) = open_file() {
+    if let Some(path) = find_inherited_file() {
         return fail(
-            &format!("error: the checker has {open} open, and the program would inherit it. Close it first."),
+            &format!("error: the checker has {path} open, and the program would inherit it. Close it first."),
             1,
         );
     }
@@ -58,24 +59,26 @@ fn main() -> ExitCode {
     fail(&format!("error: {}: {error}", program.display()), 127)
 }
 
-fn fail(words: &str, code: u8) -> ExitCode {
-    // If standard error is closed, nobody can be told.
-    let _ = writeln!(std::io::stderr(), "{words}");
+fn fail(message: &str, code: u8) -> ExitCode {
+    // Ignore write errors: if stderr is closed, there is nowhere to report them.
+    let _ = writeln!(std::io::stderr(), "{message}");
     ExitCode::from(code)
 }
 
-/// Finds a file of the checker that the program would inherit. Standard input, output and errors are meant for it.
-fn open_file() -> Option<String> {
+/// Returns the path of an open file under `/autograder` that the student's program would inherit, if any. Ignores
+/// stdin, stdout and stderr, which the program is meant to inherit.
+fn find_inherited_file() -> Option<String> {
     let open = std::fs::read_dir("/proc/self/fd").ok()?.flatten();
     let others = open.filter(|entry| !matches!(entry.file_name().to_str(), Some("0" | "1" | "2")));
     let mut paths = others.filter_map(|entry| std::fs::read_link(entry.path()).ok());
     paths.find(|path| path.starts_with("/autograder")).map(|path| path.display().to_string())
 }
 
-/// Takes everything but the listed folders from this process, for good.
+/// Permanently restricts this process to the folders in `READABLE` and `WRITABLE`.
 fn confine() -> Result<(), RulesetError> {
     let (all, read) = (AccessFs::from_all(ABI::V6), AccessFs::from_read(ABI::V6));
-    // Rights that an older kernel does not know are left out; without the first version there is no protection.
+    // Require Landlock ABI v1, without which there is no protection. Rights from later versions apply only if the
+    // kernel supports them.
     let mut rules = Ruleset::default()
         .set_compatibility(CompatLevel::HardRequirement)
         .handle_access(AccessFs::from_all(ABI::V1))?

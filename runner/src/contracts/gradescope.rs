@@ -1,7 +1,8 @@
-//! Gradescope's contract: <https://gradescope-autograders.readthedocs.io/en/latest/specs/> and
+//! Runs Gradescope bundles. See <https://gradescope-autograders.readthedocs.io/en/latest/specs/> and
 //! <https://gradescope-autograders.readthedocs.io/en/latest/submission_metadata/>.
 //!
-//! Read leniently: gradescope-utils writes `execution_time` as a text, and others write scores so.
+//! Results are parsed leniently: gradescope-utils writes `execution_time` as a string, and other tools write scores as
+//! strings.
 
 use std::path::Path;
 
@@ -9,24 +10,25 @@ use lectern_cli::{Error, Result};
 use serde_json::{Map, Value, json};
 
 use super::{Parsed, reports, size};
-use crate::beneath::Folder;
-use crate::check::{Stage, Step, Work, ending};
+use crate::check::{Step, Work, Workspace, describe_failure};
 use crate::process::shell;
-use crate::{Outcome, Reached, Report, State, Status, Test, Visibility, points};
+use crate::safe_folder::Folder;
+use crate::{LimitReached, Outcome, Report, StateDir, Status, Test, Visibility, parse_points};
 
 /// The program that runs the tests.
 pub const PROGRAM: &str = "run_autograder";
-/// The largest result that is read.
-const MOST_OF_A_RESULT: u64 = 16 << 20;
+/// The maximum size of `results.json`, in bytes. Also limits the size of `run_autograder`.
+const MAX_RESULT_BYTES: u64 = 16 << 20;
 /// The maximum length of a default format, such as `md`. Each test gets a copy of it.
 const MAX_FORMAT_BYTES: usize = 64;
-/// Fields of a test that are passed on as they are.
-const OTHERS: [&str; 5] = ["number", "tags", "name_format", "output_format", "extra_data"];
+/// Test fields that are copied to the report unchanged.
+const EXTRA_FIELDS: [&str; 5] = ["number", "tags", "name_format", "output_format", "extra_data"];
 
-/// Copies the program to its place, with the line ends that a shell can read.
-pub fn install(autograder: &Path, state: &State) -> Result<()> {
+/// Copies `run_autograder` from `/autograder/source` to `/autograder`. If it is a script, converts Windows line endings
+/// so that a shell can run it.
+pub fn install(autograder: &Path, state: &StateDir) -> Result<()> {
     let source = autograder.join("source");
-    let read = Folder::open(&source).and_then(|source| source.read(PROGRAM, MOST_OF_A_RESULT));
+    let read = Folder::open(&source).and_then(|source| source.read(PROGRAM, MAX_RESULT_BYTES));
     let mut content = read.map_err(|error| Error::io(source.join(PROGRAM), error))?.unwrap_or_default();
     if content.starts_with(b"#!") {
         content.retain(|byte| *byte != b'\r');
@@ -35,14 +37,15 @@ pub fn install(autograder: &Path, state: &State) -> Result<()> {
 }
 
 /// Writes `submission_metadata.json`.
-pub fn prepare(stage: &Stage, work: &Work) -> Result<()> {
-    let usual = || metadata().to_string().into_bytes();
-    let content = work.metadata.map_or_else(usual, <[u8]>::to_vec);
-    stage.state().write(&stage.autograder().join("submission_metadata.json"), &content, false)
+pub fn prepare(workspace: &Workspace, work: &Work) -> Result<()> {
+    let default_content = || placeholder_metadata().to_string().into_bytes();
+    let content = work.metadata.map_or_else(default_content, <[u8]>::to_vec);
+    workspace.state().write(&workspace.autograder().join("submission_metadata.json"), &content, false)
 }
 
-/// Returns all documented fields, without names and times: equal files get equal results.
-fn metadata() -> Value {
+/// Returns metadata with all documented fields. The name and dates are placeholders, so that identical files get
+/// identical results.
+fn placeholder_metadata() -> Value {
     json!({
         "id": 1,
         "created_at": "2000-01-02T00:00:00.000000+00:00",
@@ -63,38 +66,42 @@ fn metadata() -> Value {
     })
 }
 
-/// Runs the program and reads its result.
-pub fn check(stage: &Stage) -> Result<Outcome> {
-    let ended = stage.run(Step {
+/// Runs `run_autograder` and parses its result.
+pub fn check(workspace: &Workspace) -> Result<Outcome> {
+    let ended = workspace.run(Step {
         // Without a shell, a missing interpreter would look like a broken sandbox.
         command: shell(format!("exec /autograder/{PROGRAM}")),
         directory: "/autograder",
         input: Vec::new(),
-        is_merged: true,
+        merge_stderr: true,
         limits: None,
     })?;
-    let (files, mut reached) = (stage.files()?, ended.reached);
-    let read = match files.read("results/results.json", MOST_OF_A_RESULT) {
+    let (files, mut limit_reached) = (workspace.files()?, ended.limit_reached);
+    let parsed = match files.read("results/results.json", MAX_RESULT_BYTES) {
         Ok(Some(bytes)) => parse(&bytes),
         Ok(None) => reports::find(&files),
         Err(error) => {
-            // Checkers copy what students' programs print.
+            // Checkers copy the student's output into the result, so count an oversized result against the submission.
             if error.kind() == std::io::ErrorKind::FileTooLarge {
-                reached = reached.or(Some(Reached::Files));
+                limit_reached = limit_reached.or(Some(LimitReached::Files));
             }
             Err(format!("results.json can't be used: {error}"))
         }
     };
-    Ok(match read {
-        Ok(report) => Outcome::Checked(Report { log: ended.output.text(), reached, ..report }),
+    Ok(match parsed {
+        Ok(report) => Outcome::Checked(Report { log: ended.output.text(), limit_reached, ..report }),
         Err(reason) => {
-            let end = ending(&ended).map(|end| format!(" {end}")).unwrap_or_default();
-            Outcome::without_result(reached, &ended.output, format!("The checker has no result: {reason}.{end}"))
+            let failure = describe_failure(&ended).map(|failure| format!(" {failure}")).unwrap_or_default();
+            Outcome::without_result(
+                limit_reached,
+                &ended.output,
+                format!("The checker has no result: {reason}.{failure}"),
+            )
         }
     })
 }
 
-/// Reads `results.json`.
+/// Parses `results.json`, in either Gradescope's or check50's format.
 fn parse(bytes: &[u8]) -> Parsed<Report> {
     let too_large = |why: String| format!("results.json is too large: {why}");
     size::check_json(bytes).map_err(too_large)?;
@@ -107,14 +114,14 @@ fn parse(bytes: &[u8]) -> Parsed<Report> {
         None | Some(Value::Null) => Ok(None),
         Some(value) => value
             .as_str()
-            .and_then(Visibility::named)
+            .and_then(Visibility::from_name)
             .map(Some)
-            // A test that was to be hidden must not be shown.
+            // Reject unknown values, so that a typo can't reveal a hidden test.
             .ok_or_else(|| {
                 format!("`{name}` is {value}, but must be visible, after_due_date, after_published or hidden")
             }),
     };
-    let usual = visibility(&result, "visibility")?.unwrap_or_default();
+    let default_visibility = visibility(&result, "visibility")?.unwrap_or_default();
     let is_format = |value: &&Value| value.as_str().is_some_and(|format| format.len() <= MAX_FORMAT_BYTES);
     let formats =
         ["name_format", "output_format"].map(|name| (name, result.get(&format!("test_{name}")).filter(is_format)));
@@ -129,10 +136,10 @@ fn parse(bytes: &[u8]) -> Parsed<Report> {
         let Value::Object(fields) = test else { return Err(format!("test {} is not an object", at + 1)) };
         let mut test =
             read_test(fields, at).map_err(|field| format!("`{field}` of test {} is not a number", at + 1))?;
-        test.visibility = visibility(fields, "visibility")?.unwrap_or(usual);
+        test.visibility = visibility(fields, "visibility")?.unwrap_or(default_visibility);
         for (name, format) in formats {
-            if let (None, Some(format)) = (test.others.get(name), format) {
-                test.others.insert(name.into(), format.clone());
+            if let (None, Some(format)) = (test.extra_fields.get(name), format) {
+                test.extra_fields.insert(name.into(), format.clone());
             }
         }
         tests.push(test);
@@ -141,49 +148,49 @@ fn parse(bytes: &[u8]) -> Parsed<Report> {
     if tests.is_empty() && score.is_none() {
         return Err("results.json has neither a score nor tests".into());
     }
-    let report = Report::of(tests);
+    let report = Report::from_tests(tests);
     Ok(Report {
         score: score.unwrap_or(report.score),
         output: text(result.get("output")),
-        visibility: usual,
+        visibility: default_visibility,
         log_visibility: visibility(&result, "stdout_visibility")?,
         leaderboard: result.get("leaderboard").and_then(Value::as_array).cloned().unwrap_or_default(),
         ..report
     })
 }
 
-fn read_test(fields: &Map<String, Value>, at: usize) -> std::result::Result<Test, &'static str> {
+fn read_test(fields: &Map<String, Value>, index: usize) -> std::result::Result<Test, &'static str> {
     let (score, max_score) = (score(fields, "score")?, score(fields, "max_score")?);
-    let number = fields.get("number").map_or_else(|| (at + 1).to_string(), |number| text(Some(number)));
+    let number = fields.get("number").map_or_else(|| (index + 1).to_string(), |number| text(Some(number)));
     let name = text(fields.get("name"));
-    let is_full = score.unwrap_or_default() >= max_score.unwrap_or_default();
+    let has_full_score = score.unwrap_or_default() >= max_score.unwrap_or_default();
     let status = match fields.get("status").and_then(Value::as_str) {
         Some("passed") => Status::Passed,
         Some("failed") => Status::Failed,
-        _ if is_full => Status::Passed,
+        _ if has_full_score => Status::Passed,
         _ => Status::Failed,
     };
-    let others = OTHERS.iter().filter_map(|name| Some(((*name).to_owned(), fields.get(*name)?.clone())));
+    let extra_fields = EXTRA_FIELDS.iter().filter_map(|name| Some(((*name).to_owned(), fields.get(*name)?.clone())));
     Ok(Test {
         name: if name.is_empty() { format!("Test {number}") } else { name },
         score: score.unwrap_or_default(),
         max_score: max_score.unwrap_or_default(),
         status,
         output: text(fields.get("output")),
-        others: others.collect(),
+        extra_fields: extra_fields.collect(),
         ..Test::default()
     })
 }
 
-/// Reads a score, if there is one.
+/// Parses an optional score field. The error is the name of the invalid field.
 fn score(fields: &Map<String, Value>, name: &'static str) -> std::result::Result<Option<i64>, &'static str> {
     match fields.get(name) {
         None | Some(Value::Null) => Ok(None),
-        Some(value) => points(value).map(Some).ok_or(name),
+        Some(value) => parse_points(value).map(Some).ok_or(name),
     }
 }
 
-/// Reads a text; some write numbers in its place.
+/// Converts a JSON value to a string. Some checkers write numbers in text fields.
 fn text(value: Option<&Value>) -> String {
     match value {
         None | Some(Value::Null) => String::new(),
@@ -196,8 +203,8 @@ fn text(value: Option<&Value>) -> String {
 mod tests {
     use super::*;
 
-    /// Every field that the documentation names.
-    const ALL: &str = r#"{"score": 44.0, "execution_time": "136", "output": "whole", "output_format": "simple_format",
+    /// A result that uses every field in Gradescope's documentation.
+    const ALL_FIELDS: &str = r#"{"score": 44.0, "execution_time": "136", "output": "whole", "output_format": "simple_format",
         "test_output_format": "text", "test_name_format": "md", "visibility": "after_due_date",
         "stdout_visibility": "visible", "extra_data": {},
         "tests": [
@@ -208,22 +215,22 @@ mod tests {
         "leaderboard": [{"name": "Accuracy", "value": 0.926}, {"name": "Time", "value": 15.1, "order": "asc"}]}"#;
 
     #[test]
-    fn every_documented_field_is_read() {
-        let report = parse(ALL.as_bytes()).unwrap();
+    fn parses_all_documented_fields() {
+        let report = parse(ALL_FIELDS.as_bytes()).unwrap();
         assert_eq!((report.score, report.max_score, &*report.output), (440_000, 50_000, "whole"));
         assert_eq!((report.log_visibility, report.leaderboard.len()), (Some(Visibility::Visible), 2));
         let [first, second] = &report.tests[..] else { panic!("{report:?}") };
         assert_eq!((&*first.name, first.score, first.visibility), ("Your name here", 20_000, Visibility::Visible));
         assert_eq!(
-            Value::Object(first.others.clone()),
+            Value::Object(first.extra_fields.clone()),
             json!({"number": "1.1", "tags": ["tag1"], "name_format": "text", "output_format": "html", "extra_data": {"a": 1}})
         );
         assert_eq!((&*second.name, second.score, second.status), ("Test 2", 15_000, Status::Failed));
-        assert_eq!((second.visibility, &second.others["name_format"]), (Visibility::AfterDueDate, &json!("md")));
+        assert_eq!((second.visibility, &second.extra_fields["name_format"]), (Visibility::AfterDueDate, &json!("md")));
     }
 
     #[test]
-    fn a_status_alone_is_a_remark_without_points() {
+    fn status_without_score_has_no_points() {
         let report =
             parse(br#"{"tests": [{"name": "Style", "status": "failed"}, {"name": "Compiles", "status": "passed"}]}"#);
         let tests = report.unwrap().tests;
@@ -231,8 +238,8 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_read_is_no_result() {
-        for (result, why) in [
+    fn rejects_malformed_results() {
+        for (result, expected) in [
             ("{", "not JSON"),
             ("[]", "not an object"),
             (r#"{"score": 1, "tests": {"a": {"visibility": "hidden"}}}"#, "not a list"),
@@ -242,13 +249,13 @@ mod tests {
             (r#"{"score": 1, "visibility": "hiden"}"#, "must be visible"),
         ] {
             let error = parse(result.as_bytes()).unwrap_err();
-            assert!(error.contains(why), "{result}: {error}");
+            assert!(error.contains(expected), "{result}: {error}");
         }
     }
 
     #[test]
     fn long_default_format_is_not_copied() {
         let result = json!({"test_output_format": "x".repeat(100_000), "tests": [{}, {}]});
-        assert!(parse(result.to_string().as_bytes()).unwrap().tests.iter().all(|test| test.others.is_empty()));
+        assert!(parse(result.to_string().as_bytes()).unwrap().tests.iter().all(|test| test.extra_fields.is_empty()));
     }
 }

@@ -1,4 +1,5 @@
-//! Contracts: the autograders that courses bring, each as its own system documents it.
+//! The supported autograder formats, called contracts: Gradescope, GitHub Classroom and Autolab. Each follows the
+//! documentation of the original system.
 
 mod autolab;
 mod classroom;
@@ -10,32 +11,32 @@ use std::path::Path;
 
 use lectern_cli::{Error, Result};
 
-use crate::beneath::Folder;
-use crate::check::{Stage, Work};
-use crate::{Outcome, State};
+use crate::check::{Work, Workspace};
+use crate::safe_folder::Folder;
+use crate::{Outcome, StateDir};
 
-/// The largest list of tests that is read.
-const MOST_OF_A_TEXT: u64 = 1 << 20;
+/// The maximum size of a bundle's test definition file, in bytes.
+const MAX_TEXT_BYTES: u64 = 1 << 20;
 
-/// The parsed value, or why it cannot be read.
+/// A parsed value, or an error message.
 type Parsed<T> = std::result::Result<T, String>;
 
-/// The contract of a bundle: how its tests are run, and where their scores are.
+/// A bundle's autograder format. It defines how to run the tests and read their scores.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Contract {
-    /// `run_autograder` writes `results.json`, or a report of another tool.
+    /// `run_autograder` runs the tests and writes `results.json` or another test tool's report.
     Gradescope,
-    /// A list of commands in `autograding.json` or `classroom.yml`.
+    /// `autograding.json` or `classroom.yml` lists the test commands.
     Classroom(classroom::Tests),
-    /// `make` prints the scores.
+    /// `make` runs the tests and prints the scores.
     Autolab(autolab::Lab),
 }
 
 impl Contract {
-    /// Finds the contract of a folder.
+    /// Detects a bundle's contract from the files in `folder`. Returns `None` if no format matches.
     pub(crate) fn find(folder: &Path) -> Result<Option<Self>> {
         let open = Folder::open(folder).map_err(|error| Error::io(folder, error))?;
-        if open.file(gradescope::PROGRAM).is_ok() {
+        if open.open_file(gradescope::PROGRAM).is_ok() {
             return Ok(Some(Self::Gradescope));
         }
         if let Some(tests) = classroom::Tests::find(&open)? {
@@ -44,7 +45,7 @@ impl Contract {
         Ok(autolab::Lab::find(&open)?.map(Self::Autolab))
     }
 
-    /// Returns the name for scripts.
+    /// Returns the contract's name in JSON output.
     pub fn name(&self) -> &'static str {
         match self {
             Self::Gradescope => "gradescope",
@@ -53,11 +54,11 @@ impl Contract {
         }
     }
 
-    /// Tells whether students' code can neither read the tests nor write the result. `starts_students`: the bundle starts their
-    /// programs with `lectern-check student`.
-    pub(crate) fn is_protected(&self, starts_students: bool) -> bool {
+    /// Returns true if students' code can't read the tests or write the result. `uses_lectern_check` says whether the
+    /// bundle starts students' programs with `lectern-check student`.
+    pub(crate) fn is_protected(&self, uses_lectern_check: bool) -> bool {
         match self {
-            Self::Gradescope | Self::Autolab(_) => starts_students,
+            Self::Gradescope | Self::Autolab(_) => uses_lectern_check,
             Self::Classroom(tests) => tests.are_protected(),
         }
     }
@@ -71,37 +72,37 @@ impl Contract {
         }
     }
 
-    /// Tells whether a run sees the bundle in `/autograder/source`.
-    pub(crate) fn shows_tests(&self) -> bool {
+    /// Returns true if the bundle is visible at `/autograder/source` during a run.
+    pub(crate) fn mounts_source(&self) -> bool {
         *self == Self::Gradescope
     }
 
-    /// Puts the contract's own files into a new environment.
-    pub(crate) fn install(&self, autograder: &Path, state: &State) -> Result<()> {
+    /// Installs the files that the contract needs into a new environment.
+    pub(crate) fn install(&self, autograder: &Path, state: &StateDir) -> Result<()> {
         if *self == Self::Gradescope { gradescope::install(autograder, state) } else { Ok(()) }
     }
 
-    /// Puts files beside a submission.
-    pub(crate) fn prepare(&self, stage: &Stage, work: &Work) -> Result<()> {
+    /// Adds the files that the tests expect next to the submission.
+    pub(crate) fn prepare(&self, workspace: &Workspace, work: &Work) -> Result<()> {
         match self {
-            Self::Gradescope => gradescope::prepare(stage, work),
-            Self::Classroom(tests) => tests.prepare(stage),
-            Self::Autolab(lab) => lab.prepare(stage),
+            Self::Gradescope => gradescope::prepare(workspace, work),
+            Self::Classroom(tests) => tests.prepare(workspace),
+            Self::Autolab(lab) => lab.prepare(workspace),
         }
     }
 
-    /// Runs the tests.
-    pub(crate) fn check(&self, stage: &Stage) -> Result<Outcome> {
+    /// Runs the tests and returns their outcome.
+    pub(crate) fn check(&self, workspace: &Workspace) -> Result<Outcome> {
         match self {
-            Self::Gradescope => gradescope::check(stage),
-            Self::Classroom(tests) => tests.check(stage),
-            Self::Autolab(lab) => lab.check(stage),
+            Self::Gradescope => gradescope::check(workspace),
+            Self::Classroom(tests) => tests.check(workspace),
+            Self::Autolab(lab) => lab.check(workspace),
         }
     }
 }
 
-/// Reads a text of a bundle, if it is there.
-fn read(bundle: &Folder, name: &str) -> Result<Option<String>> {
-    let bytes = bundle.read(name, MOST_OF_A_TEXT).map_err(|error| Error::io(name, error))?;
+/// Reads a text file from a bundle. Returns `None` if the file doesn't exist.
+fn read_text(bundle: &Folder, name: &str) -> Result<Option<String>> {
+    let bytes = bundle.read(name, MAX_TEXT_BYTES).map_err(|error| Error::io(name, error))?;
     Ok(bytes.map(|bytes| String::from_utf8_lossy(&bytes).into_owned()))
 }

@@ -1,5 +1,6 @@
-//! Reports of other tools: a `run_autograder` that writes one into `/autograder/results` needs no `results.json`, and a plain
-//! `pytest --junitxml=/autograder/results/report.xml` is a checker. Each test is worth one point. Skipped tests get none.
+//! Parses the reports of common test tools. `run_autograder` can write such a report to `/autograder/results` instead
+//! of a Gradescope `results.json`. For example, `pytest --junitxml=/autograder/results/report.xml` is a complete
+//! checker. Each test is worth one point, and skipped tests score zero.
 //!
 //! - `JUnit` XML, as pytest writes it: <https://docs.pytest.org/en/stable/how-to/output.html#creating-junitxml-format-files>
 //! - TAP: <https://testanything.org/tap-version-14-specification.html>
@@ -10,16 +11,16 @@ use quick_xml::{Reader, XmlVersion};
 use serde_json::Value;
 
 use super::size::check_tests;
-use crate::beneath::Folder;
+use crate::safe_folder::Folder;
 use crate::{Report, Status, Test};
 
 const POINT: i64 = lectern_grading::points::POINT;
-/// The largest report that is read.
-const MOST: u64 = 16 << 20;
+/// The maximum size of a report, in bytes.
+const MAX_REPORT_BYTES: u64 = 16 << 20;
 
-/// Finds the first report among the results.
+/// Parses the first `.xml` or `.tap` report in the `results` folder.
 pub fn find(files: &Folder) -> Result<Report, String> {
-    let results = files.folder("results".as_ref()).map_err(|error| format!("no folder for results: {error}"))?;
+    let results = files.open_folder("results".as_ref()).map_err(|error| format!("no folder for results: {error}"))?;
     for entry in results.entries().map_err(|error| error.to_string())? {
         let name = entry.name.to_string_lossy().into_owned();
         let parse: fn(&str) -> Result<Vec<Test>, String> = match name.rsplit_once('.') {
@@ -27,15 +28,16 @@ pub fn find(files: &Folder) -> Result<Report, String> {
             Some((_, "tap")) => tap,
             _ => continue,
         };
-        let bytes = results.read(&entry.name, MOST).map_err(|error| format!("{name} can't be used: {error}"))?;
+        let bytes =
+            results.read(&entry.name, MAX_REPORT_BYTES).map_err(|error| format!("{name} can't be used: {error}"))?;
         let tests =
             parse(&String::from_utf8_lossy(&bytes.unwrap_or_default())).map_err(|error| format!("{name}: {error}"))?;
-        return if tests.is_empty() { Err(format!("{name} has no tests")) } else { Ok(Report::of(tests)) };
+        return if tests.is_empty() { Err(format!("{name} has no tests")) } else { Ok(Report::from_tests(tests)) };
     }
     Err("run_autograder wrote neither results.json nor a report that ends with .xml or .tap".into())
 }
 
-/// Reads `check50 -o json`, if it is that.
+/// Parses the output of `check50 -o json`. Returns `None` if the JSON is in another format.
 pub fn check50(result: &Value) -> Option<Result<Report, String>> {
     result.get("slug")?;
     if let Some(error) = result.get("error") {
@@ -50,40 +52,40 @@ pub fn check50(result: &Value) -> Option<Result<Report, String>> {
         let name = if text(check, "description").is_empty() { text(check, "name") } else { text(check, "description") };
         let is_passed = check.get("passed").and_then(Value::as_bool) == Some(true);
         let cause = check.get("cause").unwrap_or(&Value::Null);
-        let says = ["rationale", "help"].map(|field| text(cause, field));
-        let output = says.into_iter().filter(|line| !line.is_empty()).collect::<Vec<_>>().join("\n");
-        Test::of(name, POINT, status(is_passed), output)
+        let messages = ["rationale", "help"].map(|field| text(cause, field));
+        let output = messages.into_iter().filter(|line| !line.is_empty()).collect::<Vec<_>>().join("\n");
+        Test::new(name, POINT, status(is_passed), output)
     });
-    Some(Ok(Report::of(tests.collect())))
+    Some(Ok(Report::from_tests(tests.collect())))
 }
 
 fn status(is_passed: bool) -> Status {
     if is_passed { Status::Passed } else { Status::Failed }
 }
 
-/// Reads a report in the XML of `JUnit`.
+/// Parses a `JUnit` XML report.
 pub fn junit(xml: &str) -> Result<Vec<Test>, String> {
     let attribute = |tag: &BytesStart, name: &str| {
         let value = tag.try_get_attribute(name).ok().flatten();
         let value = value.and_then(|value| value.normalized_value(XmlVersion::Implicit1_0).map(String::from).ok());
         value.unwrap_or_default()
     };
-    let (mut reader, mut tests, mut is_problem) = (Reader::from_str(xml), Vec::<Test>::new(), false);
+    let (mut reader, mut tests, mut in_failure) = (Reader::from_str(xml), Vec::<Test>::new(), false);
     loop {
         check_tests(tests.len())?;
         let event = reader.read_event().map_err(|error| format!("it is not XML: {error}"))?;
         let is_empty = matches!(event, Event::Empty(_));
-        let words = match event {
+        let text = match event {
             Event::Eof => return Ok(tests),
             Event::Start(tag) | Event::Empty(tag) => {
                 match tag.local_name().as_ref() {
-                    "testcase" => tests.push(Test::of(attribute(&tag, "name"), POINT, Status::Passed, "")),
+                    "testcase" => tests.push(Test::new(attribute(&tag, "name"), POINT, Status::Passed, "")),
                     "failure" | "error" | "skipped" => {
                         if let Some(test) = tests.last_mut() {
                             (test.score, test.status) = (0, Status::Failed);
                             test.output.push_str(&attribute(&tag, "message"));
                             test.output.push('\n');
-                            is_problem = !is_empty;
+                            in_failure = !is_empty;
                         }
                     }
                     _ => {}
@@ -91,24 +93,24 @@ pub fn junit(xml: &str) -> Result<Vec<Test>, String> {
                 continue;
             }
             Event::End(_) => {
-                is_problem = false;
+                in_failure = false;
                 continue;
             }
-            Event::Text(words) => words.xml_content(XmlVersion::Implicit1_0).into_owned(),
-            Event::CData(words) => words.xml_content(XmlVersion::Implicit1_0).into_owned(),
+            Event::Text(text) => text.xml_content(XmlVersion::Implicit1_0).into_owned(),
+            Event::CData(text) => text.xml_content(XmlVersion::Implicit1_0).into_owned(),
             Event::GeneralRef(name) => {
                 let reference = format!("&{};", &*name);
                 quick_xml::escape::unescape(&reference).map(String::from).unwrap_or_default()
             }
             _ => continue,
         };
-        if let Some(test) = tests.last_mut().filter(|_| is_problem) {
-            test.output.push_str(&words);
+        if let Some(test) = tests.last_mut().filter(|_| in_failure) {
+            test.output.push_str(&text);
         }
     }
 }
 
-/// Reads a report in the Test Anything Protocol. Tests that its plan promises and that are missing have failed.
+/// Parses a Test Anything Protocol (TAP) report. Tests that are planned but missing from the report count as failed.
 pub fn tap(report: &str) -> Result<Vec<Test>, String> {
     let (mut tests, mut planned) = (Vec::<Test>::new(), None);
     for line in report.lines() {
@@ -121,20 +123,25 @@ pub fn tap(report: &str) -> Result<Vec<Test>, String> {
             let name = name.trim().trim_start_matches(|c: char| c.is_ascii_digit()).trim().trim_start_matches("- ");
             let name = if name.is_empty() { format!("Test {}", tests.len() + 1) } else { name.to_owned() };
             let directive = directive.to_ascii_uppercase();
-            // A test that is still to do counts for nothing.
+            // A test marked TODO is worth no points.
             let points = if directive.starts_with("TODO") { 0 } else { POINT };
-            tests.push(Test::of(name, points, status(is_ok && !directive.starts_with("SKIP")), ""));
+            tests.push(Test::new(name, points, status(is_ok && !directive.starts_with("SKIP")), ""));
             check_tests(tests.len())?;
         } else if let Some(count) = line.strip_prefix("1..") {
             planned = count.split_whitespace().next().and_then(|count| count.parse::<usize>().ok());
-        } else if let (Some(words), Some(test)) = (line.strip_prefix("# "), tests.last_mut()) {
-            test.output.push_str(words);
+        } else if let (Some(text), Some(test)) = (line.strip_prefix("# "), tests.last_mut()) {
+            test.output.push_str(text);
             test.output.push('\n');
         }
     }
     check_tests(planned.unwrap_or_default())?;
     for missing in tests.len()..planned.unwrap_or(tests.len()) {
-        tests.push(Test::of(format!("Test {}", missing + 1), POINT, Status::Failed, "The run ended before this test."));
+        tests.push(Test::new(
+            format!("Test {}", missing + 1),
+            POINT,
+            Status::Failed,
+            "The run ended before this test.",
+        ));
     }
     Ok(tests)
 }
@@ -145,19 +152,19 @@ mod tests {
 
     use super::*;
 
-    fn read(tests: &[Test]) -> Vec<(&str, Status, &str)> {
+    fn summarize(tests: &[Test]) -> Vec<(&str, Status, &str)> {
         tests.iter().map(|test| (&*test.name, test.status, &*test.output)).collect()
     }
 
     #[test]
-    fn pytests_xml_is_read() {
+    fn parses_pytest_xml() {
         let xml = r#"<?xml version="1.0"?><testsuites><testsuite name="pytest" errors="0" failures="1" tests="3">
             <testcase classname="t" name="test_a" time="0.1" /><testcase classname="t" name="test_b">
             <failure message="assert 1 == 2">def b(): &gt; 1</failure></testcase>
             <testcase name="c&lt;"><skipped message="no gpu"/></testcase></testsuite></testsuites>"#;
         let tests = junit(xml).unwrap();
         assert_eq!(
-            read(&tests),
+            summarize(&tests),
             [
                 ("test_a", Status::Passed, ""),
                 ("test_b", Status::Failed, "assert 1 == 2\ndef b(): > 1"),
@@ -168,13 +175,13 @@ mod tests {
     }
 
     #[test]
-    fn tap_with_missing_and_skipped_tests_is_read() {
+    fn parses_tap_with_missing_and_skipped_tests() {
         let tests = tap(
             "TAP version 14\n1..5\nok 1 - adds\nnot ok 2 - divides\n# by zero\nok 3 # SKIP no gpu\nnot ok 4 x # TODO\n",
         );
         let tests = tests.unwrap();
         assert_eq!(
-            read(&tests),
+            summarize(&tests),
             [
                 ("adds", Status::Passed, ""),
                 ("divides", Status::Failed, "by zero\n"),
@@ -183,18 +190,18 @@ mod tests {
                 ("Test 5", Status::Failed, "The run ended before this test."),
             ]
         );
-        assert_eq!(Report::of(tests).max_score, 4 * POINT);
+        assert_eq!(Report::from_tests(tests).max_score, 4 * POINT);
     }
 
     #[test]
-    fn check50s_json_is_read() {
+    fn parses_check50_json() {
         let result = json!({"slug": "cs50/problems/x", "version": "3.0.0", "results": [
             {"name": "exists", "description": "caesar.c exists.", "passed": true, "cause": null},
             {"name": "compiles", "description": null, "passed": false, "cause": {"rationale": "code failed", "help": null}},
             {"name": "runs", "description": "runs", "passed": null, "cause": {"rationale": "can't check"}}]});
         let report = check50(&result).unwrap().unwrap();
         assert_eq!(
-            read(&report.tests),
+            summarize(&report.tests),
             [
                 ("caesar.c exists.", Status::Passed, ""),
                 ("compiles", Status::Failed, "code failed"),

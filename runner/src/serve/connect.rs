@@ -8,19 +8,20 @@ use serde_json::json;
 
 use super::Config;
 
-/// The longest life of a token.
-const DAYS: u32 = 365;
+/// The lifetime of the runner's token, which is the longest allowed.
+const TOKEN_LIFETIME_DAYS: u32 = 365;
 
-/// Signs in, makes a token for the service, and writes both files. Another code later renews the token.
+/// Activates the account, creates a token for the runner, and writes the token and configuration files. Connecting
+/// again with a new code renews the token.
 pub async fn connect(address: &ClusterAddress, username: &str, config: &Path, as_json: bool) -> Result<()> {
     let client = Client::connect(ClientOptions::new([address.to_string()]))?;
     client.status().await?;
     let nodes = client.addresses();
-    if config.exists() && !Config::load(config)?.names_one_of(&nodes) {
+    if config.exists() && !Config::load(config)?.has_any_node(&nodes) {
         return Err(Error::local_file(format!("{} names another cluster; delete it first", config.display())));
     }
     let code = input::secret("One-time code", false)?;
-    // Nobody needs the password: another code makes another one.
+    // Use a throwaway password. Nobody needs it, since a new one-time code sets a new password.
     let new_password = format!("{}{}", new_key(), new_key());
     let request =
         v1::ActivateRequest { username: username.into(), code, new_password, device_label: "lectern-runner".into() };
@@ -32,26 +33,28 @@ pub async fn connect(address: &ClusterAddress, username: &str, config: &Path, as
              --runner"
         )));
     }
-    let made = client.call(v1::CreateTokenRequest { name: "lectern-runner".into(), lifetime_days: DAYS }).await?;
+    let created = client
+        .call(v1::CreateTokenRequest { name: "lectern-runner".into(), lifetime_days: TOKEN_LIFETIME_DAYS })
+        .await?;
     let token = config.with_file_name("token");
-    private_file::replace(&token, &format!("{}\n", made.token))?;
+    private_file::replace(&token, &format!("{}\n", created.token))?;
     if !config.exists() {
         let nodes = nodes.iter().filter_map(|node| node.parse::<ClusterAddress>().ok());
         let nodes = nodes.map(|node| ClusterAddress { fingerprint: address.fingerprint, ..node }.to_string());
-        private_file::replace(config, &written(&nodes.collect::<Vec<_>>()))?;
+        private_file::replace(config, &config_text(&nodes.collect::<Vec<_>>()))?;
     }
-    // The service has a token of its own.
+    // End the sign-in session. The runner uses the token created above.
     client.call(v1::SignOutRequest {}).await?;
     let path = config.display().to_string();
-    output::show(as_json, json!({ "config": path, "username": username, "days": DAYS }), || {
+    output::show(as_json, json!({ "config": path, "username": username, "days": TOKEN_LIFETIME_DAYS }), || {
         format!(
-            "Connected as {username}, for {DAYS} days. The configuration is {path}.\nNow start: lectern-runner serve"
+            "Connected as {username}, for {TOKEN_LIFETIME_DAYS} days. The configuration is {path}.\nNow start: lectern-runner serve"
         )
     });
     Ok(())
 }
 
-fn written(nodes: &[String]) -> String {
+fn config_text(nodes: &[String]) -> String {
     let nodes = nodes.iter().map(|node| format!("{node:?}")).collect::<Vec<_>>().join(", ");
     format!("# `lectern-runner serve --help` describes every key.\nnodes = [{nodes}]\ntoken_file = \"token\"\n")
 }
@@ -61,12 +64,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_written_configuration_is_read() {
+    fn generated_config_loads() {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("runner.toml");
-        std::fs::write(&path, written(&["lectern://n1:7600".into(), "lectern://n2:7600".into()])).unwrap();
+        std::fs::write(&path, config_text(&["lectern://n1:7600".into(), "lectern://n2:7600".into()])).unwrap();
         let config = Config::load(&path).unwrap();
         assert_eq!(config.nodes.len(), 2);
-        assert!(config.names_one_of(&["n2:7600".into()]) && !config.names_one_of(&["n3:7600".into()]));
+        assert!(config.has_any_node(&["n2:7600".into()]) && !config.has_any_node(&["n3:7600".into()]));
     }
 }

@@ -11,17 +11,17 @@ use lectern_cli::{Error, Result};
 use lectern_client::{Client, download, private_file, to_hex, v1};
 
 /// The time that an unused file stays.
-const KEPT: Duration = Duration::from_hours(24);
+const RETENTION: Duration = Duration::from_hours(24);
 
-/// Between two looks for such files.
-const BETWEEN: Duration = Duration::from_mins(10);
+/// The minimum interval between scans for expired files.
+const CLEANUP_INTERVAL: Duration = Duration::from_mins(10);
 
-/// The folder with the files, and when it was last cleaned.
+/// The download cache: its folder and the time of the last cleanup.
 #[derive(Debug)]
 pub struct Downloads(PathBuf, Mutex<Option<Instant>>);
 
 impl Downloads {
-    /// Opens the folder, for this program's user alone.
+    /// Opens the cache folder, which only the runner's user can access.
     pub fn open(folder: PathBuf) -> Result<Self> {
         private_file::make_directory(&folder)?;
         Ok(Self(folder, Mutex::default()))
@@ -33,7 +33,7 @@ impl Downloads {
         fs::write(&path, "test").and_then(|()| fs::remove_file(&path)).map_err(|error| Error::io(&self.0, error))
     }
 
-    /// Returns the path of a file, which is downloaded if it is not there.
+    /// Returns the local path of a file, downloading it first if it isn't cached.
     pub async fn get(&self, client: &Client, file: &v1::FileRef) -> Result<PathBuf> {
         self.clean();
         let path = self.0.join(to_hex(&file.digest));
@@ -43,21 +43,22 @@ impl Downloads {
         Ok(path)
     }
 
-    /// Deletes files that were not used for a day. Looks for them now and then.
+    /// Deletes files that have been unused for a day. Does nothing if the last scan was less than `CLEANUP_INTERVAL`
+    /// ago.
     pub fn clean(&self) {
         {
             let mut last = self.1.lock().unwrap_or_else(PoisonError::into_inner);
-            if last.is_some_and(|last| last.elapsed() < BETWEEN) {
+            if last.is_some_and(|last| last.elapsed() < CLEANUP_INTERVAL) {
                 return;
             }
             *last = Some(Instant::now());
         }
         let is_old = |file: &fs::DirEntry| {
             let used = file.metadata().and_then(|file| file.modified());
-            used.is_ok_and(|used| used.elapsed().is_ok_and(|unused| unused > KEPT))
+            used.is_ok_and(|used| used.elapsed().is_ok_and(|unused| unused > RETENTION))
         };
         for file in fs::read_dir(&self.0).into_iter().flatten().flatten().filter(is_old) {
-            // It is tried again with the next download.
+            // Ignore errors. The next cleanup tries again.
             let _ = fs::remove_file(file.path());
         }
     }
@@ -67,17 +68,17 @@ impl Downloads {
 pub async fn fetch(client: &Client, file: &v1::FileRef, path: &Path) -> Result<()> {
     let got = download(client, &file.file_id, path, true, &|_| {}).await?;
     if got.digest != file.digest {
-        // The name would promise another content.
+        // Remove the file, since its content doesn't match the digest that it is cached under.
         let _ = fs::remove_file(path);
         return Err(Error::DigestMismatch { message: format!("{} is another file than the leased one", file.name) });
     }
     Ok(())
 }
 
-/// Marks a file as used now. Returns whether it is there.
+/// Updates a file's modification time to mark it as used. Returns false if the file doesn't exist.
 fn touch(path: &Path) -> bool {
-    let marked = |file: File| -> io::Result<()> { file.set_modified(SystemTime::now()) };
-    File::options().append(true).open(path).and_then(marked).is_ok()
+    let mark_used = |file: File| -> io::Result<()> { file.set_modified(SystemTime::now()) };
+    File::options().append(true).open(path).and_then(mark_used).is_ok()
 }
 
 #[cfg(test)]
@@ -87,18 +88,18 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_file_that_is_there_is_not_fetched_and_an_old_one_is_deleted() {
+    async fn reuses_cached_file_and_deletes_expired() {
         let folder = tempfile::tempdir().unwrap();
         let downloads = Downloads::open(folder.path().join("downloads")).unwrap();
         let digest = blake3::hash(b"tests").as_bytes().to_vec();
-        let (there, old) = (downloads.0.join(to_hex(&digest)), downloads.0.join("old"));
-        fs::write(&there, "tests").unwrap();
+        let (cached, old) = (downloads.0.join(to_hex(&digest)), downloads.0.join("old"));
+        fs::write(&cached, "tests").unwrap();
         fs::write(&old, "work").unwrap();
-        File::options().append(true).open(&old).unwrap().set_modified(SystemTime::now() - KEPT * 2).unwrap();
-        // Nobody is called.
+        File::options().append(true).open(&old).unwrap().set_modified(SystemTime::now() - RETENTION * 2).unwrap();
+        // No server is needed, since a cached file is never requested.
         let client = Client::connect(ClientOptions::new(["127.0.0.1:1"])).unwrap();
         let file = v1::FileRef { digest, ..Default::default() };
-        assert_eq!(downloads.get(&client, &file).await.unwrap(), there);
+        assert_eq!(downloads.get(&client, &file).await.unwrap(), cached);
         assert!(!old.exists());
     }
 }

@@ -1,49 +1,50 @@
-//! The health of this machine. A broken one would eat the queue: it pauses after three failures of its own in a row.
+//! Tracks this machine's health. A broken machine would fail every check in the queue, so the runner pauses after three
+//! consecutive machine failures.
 
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-/// Different checks that fail in a row. A single one that fails again and again may be to blame itself.
-const MOST: usize = 3;
-/// The first pause. Each one is twice as long as the one before.
-const FIRST: Duration = Duration::from_mins(5);
-/// The longest pause.
-const LONGEST: Duration = Duration::from_hours(1);
+/// How many distinct checks must fail in a row to pause the runner. Repeated failures of one check count once, since
+/// that check may be the cause.
+const FAILURE_THRESHOLD: usize = 3;
+/// The length of the first pause. Each further pause is twice as long.
+const FIRST_PAUSE: Duration = Duration::from_mins(5);
+const MAX_PAUSE: Duration = Duration::from_hours(1);
 
-/// The failures since the last success.
+/// Tracks machine failures since the last successful check, and the resulting pause.
 #[derive(Debug, Default)]
 pub struct Health {
     failed: BTreeSet<String>,
     last_pause: Option<Duration>,
-    until: Option<Instant>,
+    paused_until: Option<Instant>,
 }
 
 impl Health {
-    /// Takes note of a check that ended, and of the problem that this machine had with it. Returns the pause that begins
-    /// now.
-    pub fn note(&mut self, check: String, trouble: Option<&str>, now: Instant) -> Option<Duration> {
-        if trouble.is_none() {
+    /// Records a finished check. `error` is set if this machine failed to run it. If this starts a pause, returns the
+    /// length of the pause.
+    pub fn record(&mut self, check_id: String, error: Option<&str>, now: Instant) -> Option<Duration> {
+        if error.is_none() {
             *self = Self::default();
             return None;
         }
-        self.failed.insert(check);
-        let is_enough = self.last_pause.is_some() || self.failed.len() >= MOST;
-        // Other checks may have begun before the pause.
-        if !is_enough || self.pause(now).is_some() {
+        self.failed.insert(check_id);
+        let should_pause = self.last_pause.is_some() || self.failed.len() >= FAILURE_THRESHOLD;
+        // Checks that started before the pause may fail during it. They don't extend the pause.
+        if !should_pause || self.remaining_pause(now).is_some() {
             return None;
         }
-        let pause = self.last_pause.map_or(FIRST, |last| (last * 2).min(LONGEST));
-        (self.last_pause, self.until) = (Some(pause), Some(now + pause));
+        let pause = self.last_pause.map_or(FIRST_PAUSE, |last| (last * 2).min(MAX_PAUSE));
+        (self.last_pause, self.paused_until) = (Some(pause), Some(now + pause));
         Some(pause)
     }
 
-    /// Returns the rest of the pause.
-    pub fn pause(&self, now: Instant) -> Option<Duration> {
-        self.until.map(|until| until.saturating_duration_since(now)).filter(|rest| !rest.is_zero())
+    /// Returns the time left in the current pause, if any.
+    pub fn remaining_pause(&self, now: Instant) -> Option<Duration> {
+        self.paused_until.map(|until| until.saturating_duration_since(now)).filter(|rest| !rest.is_zero())
     }
 
-    /// Returns the number of checks that may run at once: after a pause, one has to succeed first.
-    pub fn most(&self, jobs: usize) -> usize {
+    /// Returns how many checks may run at once. After a pause, only one runs at a time until a check succeeds.
+    pub fn max_concurrency(&self, jobs: usize) -> usize {
         if self.last_pause.is_some() { 1 } else { jobs }
     }
 }
@@ -53,20 +54,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn three_failures_in_a_row_are_a_pause_and_a_success_ends_it() {
+    fn pauses_after_three_failures_until_success() {
         let (mut health, now) = (Health::default(), Instant::now());
-        let fail = |health: &mut Health, check: &str, now| health.note(check.into(), Some("no sandbox"), now);
+        let fail = |health: &mut Health, check: &str, now| health.record(check.into(), Some("no sandbox"), now);
         for check in ["a", "a", "a", "b"] {
             assert_eq!(fail(&mut health, check, now), None, "two checks");
         }
-        health.note("c".into(), None, now);
+        health.record("c".into(), None, now);
         assert_eq!([fail(&mut health, "d", now), fail(&mut health, "e", now)], [None, None]);
-        assert_eq!(fail(&mut health, "f", now), Some(FIRST));
-        assert_eq!((fail(&mut health, "g", now), health.pause(now)), (None, Some(FIRST)));
-        let later = now + FIRST;
-        assert_eq!((health.pause(later), health.most(4)), (None, 1));
-        assert_eq!(fail(&mut health, "h", later), Some(FIRST * 2));
-        health.note("i".into(), None, later + FIRST * 2);
-        assert_eq!((health.pause(later), health.most(4)), (None, 4));
+        assert_eq!(fail(&mut health, "f", now), Some(FIRST_PAUSE));
+        assert_eq!((fail(&mut health, "g", now), health.remaining_pause(now)), (None, Some(FIRST_PAUSE)));
+        let later = now + FIRST_PAUSE;
+        assert_eq!((health.remaining_pause(later), health.max_concurrency(4)), (None, 1));
+        assert_eq!(fail(&mut health, "h", later), Some(FIRST_PAUSE * 2));
+        health.record("i".into(), None, later + FIRST_PAUSE * 2);
+        assert_eq!((health.remaining_pause(later), health.max_concurrency(4)), (None, 4));
     }
 }

@@ -1,19 +1,19 @@
-//! The metrics of a runner, at `metrics_listen`. docs/runner.md lists them.
+//! The runner's Prometheus metrics, served at `metrics_listen`. They are documented in docs/runner.md.
 
 use std::net::SocketAddr;
 use std::time::Duration;
 
 use lectern_cli::{Error, Result};
-use lectern_metrics::{Exporter, Metric, announce};
+use lectern_metrics::{Exporter, Metric, register};
 use tokio::net::TcpListener;
 use tokio_stream::wrappers::TcpListenerStream;
 
 use super::worker::Verdict;
 
-/// Buckets for checks, in seconds.
-const SECONDS: &[f64] = &[0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 30.0, 60.0, 180.0, 600.0];
+/// Histogram buckets for check durations, in seconds.
+const DURATION_BUCKETS: &[f64] = &[0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 30.0, 60.0, 180.0, 600.0];
 
-/// Everything that a runner measures, beside what [`lectern_metrics::OF_PROCESS`] says of its process.
+/// The runner's metrics, in addition to the process metrics in [`lectern_metrics::OF_PROCESS`].
 pub const METRICS: &[Metric] = &[
     Metric::gauge("lectern_build_info", "1, with the version of this program").labelled(),
     Metric::counter("lectern_runner_checks_total", "Checks by outcome").labelled(),
@@ -22,13 +22,15 @@ pub const METRICS: &[Metric] = &[
     Metric::histogram("lectern_runner_check_seconds", "From a lease to its outcome"),
 ];
 
-/// Serves them at `/metrics` of the address. Must be called within the runtime, once a process.
+/// Serves the metrics at `/metrics` on the given address. Must be called inside the Tokio runtime, and only once per
+/// process.
 pub async fn serve(address: SocketAddr) -> Result<()> {
-    let trouble = |why: String| Error::local_file(format!("metrics cannot be served at {address}: {why}"));
-    let listener = TcpListener::bind(address).await.map_err(|error| trouble(error.to_string()))?;
-    let local = listener.local_addr().map_err(|error| trouble(error.to_string()))?;
-    let exporter = Exporter::install(&[("_seconds", SECONDS)]).map_err(|error| trouble(error.to_string()))?;
-    announce(METRICS);
+    let serve_error = |reason: String| Error::local_file(format!("metrics cannot be served at {address}: {reason}"));
+    let listener = TcpListener::bind(address).await.map_err(|error| serve_error(error.to_string()))?;
+    let local = listener.local_addr().map_err(|error| serve_error(error.to_string()))?;
+    let exporter =
+        Exporter::install(&[("_seconds", DURATION_BUCKETS)]).map_err(|error| serve_error(error.to_string()))?;
+    register(METRICS);
     metrics::gauge!("lectern_build_info", "version" => env!("CARGO_PKG_VERSION")).set(1.0);
     for outcome in Verdict::OUTCOMES {
         metrics::counter!("lectern_runner_checks_total", "outcome" => outcome).increment(0);
@@ -38,29 +40,29 @@ pub async fn serve(address: SocketAddr) -> Result<()> {
     Ok(())
 }
 
-/// Counts a check.
-pub fn count(verdict: &Verdict, took: Duration) {
+/// Records a finished check's outcome and duration.
+pub fn record_check(verdict: &Verdict, duration: Duration) {
     metrics::counter!("lectern_runner_checks_total", "outcome" => verdict.outcome()).increment(1);
-    metrics::histogram!("lectern_runner_check_seconds").record(took);
+    metrics::histogram!("lectern_runner_check_seconds").record(duration);
 }
 
-/// Tells whether the runner pauses.
-pub fn paused(is_paused: bool) {
+/// Sets the gauge that shows whether the runner is paused.
+pub fn set_paused(is_paused: bool) {
     metrics::gauge!("lectern_runner_paused").set(f64::from(u8::from(is_paused)));
 }
 
-/// A check under way. It ends when the value is dropped.
-pub struct Running(());
+/// A guard that counts a check as running until it is dropped.
+pub struct RunningGuard(());
 
-impl Running {
-    /// Begins one.
+impl RunningGuard {
+    /// Increments the gauge of running checks.
     pub fn begin() -> Self {
         metrics::gauge!("lectern_runner_checks_running").increment(1.0);
         Self(())
     }
 }
 
-impl Drop for Running {
+impl Drop for RunningGuard {
     fn drop(&mut self) {
         metrics::gauge!("lectern_runner_checks_running").decrement(1.0);
     }
@@ -71,7 +73,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_manual_has_all_metrics() {
+    fn manual_documents_all_metrics() {
         let manual = include_str!("../../../docs/runner.md");
         for metric in METRICS.iter().filter(|metric| metric.name.starts_with("lectern_runner_")) {
             assert!(manual.contains(metric.name), "{}", metric.name);

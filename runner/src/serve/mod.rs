@@ -1,4 +1,4 @@
-//! `lectern-runner serve`: checks the work of a cluster's courses, several at once.
+//! `lectern-runner serve`: leases checks from a cluster and runs several at once.
 //!
 //! ```text
 //! cluster ── lease ──► worker: download, environment, Runner::check ──► report ──► cluster
@@ -33,20 +33,20 @@ pub use config::{Config, default_path};
 pub use connect::connect;
 use health::Health;
 use processes::Processes;
-pub use report::written;
+pub use report::to_proto_report;
 use worker::{Verdict, Worker};
 
-/// The time that checks have to end when the program is told to stop. With the last call it is less than service managers
-/// wait before they kill.
-const GRACE: Duration = Duration::from_secs(45);
-/// The pause after the cluster could not be asked.
-const AWAY: Duration = Duration::from_secs(5);
-/// The cluster hears this often of a runner that has no room for more work.
-const REMIND: Duration = Duration::from_secs(30);
-/// The bounds of the pause that the cluster asks for when there is no work.
-const PAUSES: (Duration, Duration) = (Duration::from_millis(100), Duration::from_secs(30));
+/// How long running checks may take to finish on shutdown. Together with the final report to the cluster, this is
+/// shorter than the time that service managers wait before killing a process.
+const SHUTDOWN_GRACE: Duration = Duration::from_secs(45);
+/// The delay before retrying when the cluster is unreachable. Also limits the wait for final reports on shutdown.
+const RETRY_DELAY: Duration = Duration::from_secs(5);
+/// How often a fully busy runner contacts the cluster to show that it is still alive.
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(30);
+/// The minimum and maximum of the polling delay that the cluster requests when it has no work.
+const POLL_DELAY_RANGE: (Duration, Duration) = (Duration::from_millis(100), Duration::from_secs(30));
 
-/// Checks work until `shutdown` is done.
+/// Leases and runs checks until `shutdown` completes.
 pub async fn serve(config: &Config, runner: Runner, shutdown: impl Future<Output = ()>) -> Result<()> {
     let client = config.client()?;
     if let Some(address) = config.metrics_listen {
@@ -59,7 +59,7 @@ pub async fn serve(config: &Config, runner: Runner, shutdown: impl Future<Output
         () = &mut shutdown => return Ok(()),
     }
     tracing::info!("this runner checks up to {jobs} submissions at once");
-    tell(Phase::Ready);
+    notify_supervisor(Phase::Ready);
     let processes = Processes::open(&runner.state().path("processes"))?;
     let worker = Worker::new(client, runner)?;
     let mut service = Service {
@@ -70,30 +70,30 @@ pub async fn serve(config: &Config, runner: Runner, shutdown: impl Future<Output
         health: Health::default(),
         pause_reason: None,
         running: JoinSet::new(),
-        hurry: watch::Sender::new(false),
+        abort: watch::Sender::new(false),
     };
-    let ended = loop {
+    let result = loop {
         let pause = match service.lease().await {
             Ok(pause) => pause,
-            // During an upgrade the cluster knows no checks yet.
+            // During an upgrade, the cluster may not support checks yet.
             Err(error) if error.is_transient() || error.is_refused_for("WRONG_STATE") => {
                 tracing::warn!("the cluster cannot be asked for work: {error}");
-                AWAY
+                RETRY_DELAY
             }
             Err(error) => break Err(error),
         };
         tokio::select! {
-            Some(ended) = service.running.join_next() => service.ended(ended.ok()),
+            Some(finished) = service.running.join_next() => service.ended(finished.ok()),
             () = tokio::time::sleep(pause) => {}
             () = &mut shutdown => break Ok(()),
         }
     };
-    tell(Phase::Stopping);
+    notify_supervisor(Phase::Stopping);
     service.stop().await;
-    ended
+    result
 }
 
-/// Waits until the cluster knows this account as a runner's.
+/// Verifies that the token belongs to a runner account. Retries while the cluster is unreachable.
 async fn sign_in(client: &Client) -> Result<()> {
     loop {
         match client.call(v1::WhoAmIRequest {}).await {
@@ -112,67 +112,68 @@ async fn sign_in(client: &Client) -> Result<()> {
             }
             Err(error) if error.is_transient() => {
                 tracing::warn!("the cluster does not answer: {error}");
-                tell(Phase::Waiting("the cluster does not answer"));
-                tokio::time::sleep(AWAY).await;
+                notify_supervisor(Phase::Waiting("the cluster does not answer"));
+                tokio::time::sleep(RETRY_DELAY).await;
             }
             Err(error) => return Err(error),
         }
     }
 }
 
-fn tell(phase: Phase<'_>) {
-    if let Err(error) = supervisor::tell(phase) {
+fn notify_supervisor(phase: Phase<'_>) {
+    if let Err(error) = supervisor::notify(phase) {
         tracing::warn!("the service manager was not told that this runner is {phase:?}: {error}");
     }
 }
 
-/// A runner at work.
+/// The state of the serve loop.
 struct Service {
     worker: Arc<Worker>,
     processes: Processes,
-    /// A request for work that got no answer, with its key. It may have leased checks, so it is repeated.
+    /// The last lease request and its idempotency key, if it got no response. The cluster may have granted leases, so
+    /// the same request must be retried.
     unanswered: Option<(String, v1::LeaseChecksRequest)>,
     jobs: usize,
     health: Health,
     /// The fault that began the current pause.
     pause_reason: Option<String>,
-    /// The checks under way, each with its id and the problem of this machine, if it had one.
+    /// The running checks. Each returns its check ID and, if this machine failed, the error message.
     running: JoinSet<(String, Option<String>)>,
-    /// Whether checks are to be given back.
-    hurry: watch::Sender<bool>,
+    /// Set to true to abort the running checks and return them to the cluster.
+    abort: watch::Sender<bool>,
 }
 
 impl Service {
-    /// Asks for as much work as there is room for, and begins it. Returns the time until the next question.
+    /// Leases checks for all free slots and starts them. Returns how long to wait before asking again.
     async fn lease(&mut self) -> Result<Duration> {
         self.worker.clean();
-        if let Some(remaining) = self.health.pause(Instant::now()) {
+        if let Some(remaining) = self.health.remaining_pause(Instant::now()) {
             self.report_pause(remaining).await;
-            return Ok(self.health.pause(Instant::now()).unwrap_or_default().min(REMIND));
+            return Ok(self.health.remaining_pause(Instant::now()).unwrap_or_default().min(HEARTBEAT_INTERVAL));
         }
         if self.pause_reason.take().is_some() {
-            metrics::paused(false);
+            metrics::set_paused(false);
             tracing::info!("the pause is over, and this runner tries one check");
-            tell(Phase::Ready);
+            notify_supervisor(Phase::Ready);
         }
-        let free = self.health.most(self.jobs).saturating_sub(self.running.len());
+        let free = self.health.max_concurrency(self.jobs).saturating_sub(self.running.len());
         let most = u32::try_from(free).unwrap_or(u32::MAX);
         let (key, request) = self.unanswered.take().unwrap_or_else(|| {
-            let (process, ended) = (self.processes.own.clone(), self.processes.ended());
+            let (process, ended) = (self.processes.own_name.clone(), self.processes.ended());
             (new_key(), v1::LeaseChecksRequest { process, most, ended, pause: None })
         });
-        let answer = self.worker.client().call_with_key(&key, request.clone()).await;
-        if answer.as_ref().is_err_and(Error::is_transient) {
+        let response = self.worker.client().call_with_key(&key, request.clone()).await;
+        if response.as_ref().is_err_and(Error::is_transient) {
             self.unanswered = Some((key, request));
         }
-        let answer = answer?;
+        let response = response?;
         self.processes.forget_ended();
-        for lease in answer.leases {
-            let (worker, hurry) = (Arc::clone(&self.worker), self.hurry.subscribe());
-            self.running.spawn(check(worker, lease, hurry));
+        for lease in response.leases {
+            let (worker, abort) = (Arc::clone(&self.worker), self.abort.subscribe());
+            self.running.spawn(check(worker, lease, abort));
         }
-        let asked = Duration::from_millis(answer.wait_ms.into()).clamp(PAUSES.0, PAUSES.1);
-        Ok(if free == 0 { REMIND } else { asked })
+        let delay = Duration::from_millis(response.wait_ms.into()).clamp(POLL_DELAY_RANGE.0, POLL_DELAY_RANGE.1);
+        Ok(if free == 0 { HEARTBEAT_INTERVAL } else { delay })
     }
 
     /// Tells the cluster about the pause, so that the staff see it.
@@ -181,69 +182,70 @@ impl Service {
             reason: self.pause_reason.clone().unwrap_or_default(),
             remaining_ms: u32::try_from(remaining.as_millis()).unwrap_or(u32::MAX),
         };
-        let process = self.processes.own.clone();
+        let process = self.processes.own_name.clone();
         let request = v1::LeaseChecksRequest { process, most: 0, ended: Vec::new(), pause: Some(pause) };
         if let Err(error) = self.worker.client().call_with_key(&new_key(), request).await {
             tracing::warn!("the pause was not reported: {error}");
         }
     }
 
-    /// Takes note of a check that has ended.
+    /// Records a finished check, and pauses the runner if this machine keeps failing.
     fn ended(&mut self, ended: Option<(String, Option<String>)>) {
-        // A task that panicked is a failure of this program.
-        let (check, trouble) = ended.unwrap_or_else(|| (new_key(), Some("a check ended in a panic".into())));
-        let Some(pause) = self.health.note(check, trouble.as_deref(), Instant::now()) else { return };
-        metrics::paused(true);
-        let reason = trouble.unwrap_or_default();
+        // A panicked task counts as a runner failure.
+        let (check_id, runner_error) = ended.unwrap_or_else(|| (new_key(), Some("a check ended in a panic".into())));
+        let Some(pause) = self.health.record(check_id, runner_error.as_deref(), Instant::now()) else { return };
+        metrics::set_paused(true);
+        let reason = runner_error.unwrap_or_default();
         tracing::error!(
             "this runner has failed three times in a row, and pauses for {} minutes: {reason}. `lectern-runner check` \
              says what the machine lacks",
             pause.as_secs() / 60
         );
         let summary = reason.lines().next().unwrap_or_default();
-        tell(Phase::Waiting(&format!("paused after three failures: {summary}")));
+        notify_supervisor(Phase::Waiting(&format!("paused after three failures: {summary}")));
         self.pause_reason = Some(summary.to_owned());
     }
 
-    /// Lets checks end for a while, and gives back the others.
+    /// Waits up to `SHUTDOWN_GRACE` for running checks to finish, then returns the rest to the cluster.
     async fn stop(mut self) {
-        if tokio::time::timeout(GRACE, self.all_ended()).await.is_err() {
+        if tokio::time::timeout(SHUTDOWN_GRACE, self.join_all()).await.is_err() {
             tracing::info!("{} checks are given back", self.running.len());
-            self.hurry.send_replace(true);
-            // Each of them tells the cluster, if it answers.
-            let _ = tokio::time::timeout(AWAY, self.all_ended()).await;
+            self.abort.send_replace(true);
+            // Wait briefly while the aborted checks report to the cluster, which may be unreachable.
+            let _ = tokio::time::timeout(RETRY_DELAY, self.join_all()).await;
         }
     }
 
-    async fn all_ended(&mut self) {
+    async fn join_all(&mut self) {
         while self.running.join_next().await.is_some() {}
     }
 }
 
-/// Checks one submission and reports it. Returns its id, and the problem of this machine.
+/// Checks one submission and reports the result to the cluster. Returns the check ID and, if this machine failed, the
+/// error message.
 async fn check(
     worker: Arc<Worker>,
     lease: v1::CheckLease,
-    mut hurry: watch::Receiver<bool>,
+    mut abort: watch::Receiver<bool>,
 ) -> (String, Option<String>) {
     let began = Instant::now();
-    let running = metrics::Running::begin();
+    let running = metrics::RunningGuard::begin();
     let verdict = tokio::select! {
         verdict = worker.check(&lease) => verdict,
-        _ = hurry.wait_for(|hurry| *hurry) => Verdict::GivenBack("the runner was stopped".into()),
+        _ = abort.wait_for(|abort| *abort) => Verdict::GivenBack("the runner was stopped".into()),
     };
     drop(running);
-    metrics::count(&verdict, began.elapsed());
+    metrics::record_check(&verdict, began.elapsed());
     let checker = lease.checker.as_ref();
-    let place = checker.map(|it| format!("{}/{}", it.course_slug, it.assignment_slug)).unwrap_or_default();
-    tracing::info!("{place}: {} after {:.1} s", verdict.words(), began.elapsed().as_secs_f64());
+    let assignment = checker.map(|it| format!("{}/{}", it.course_slug, it.assignment_slug)).unwrap_or_default();
+    tracing::info!("{assignment}: {} after {:.1} s", verdict.summary(), began.elapsed().as_secs_f64());
     report::send(worker.client(), &lease, &verdict).await;
-    let trouble = if let Verdict::Trouble(reason) = verdict { Some(reason) } else { None };
-    (lease.check_id, trouble)
+    let runner_error = if let Verdict::RunnerFailed(reason) = verdict { Some(reason) } else { None };
+    (lease.check_id, runner_error)
 }
 
-/// Runs a service on threads of its own, and returns when it has ended. Programs that still run in sandboxes end with
-/// this process.
+/// Runs `serve` on a new Tokio runtime until SIGTERM or SIGINT. Any programs still running in sandboxes are killed when
+/// this process exits.
 pub fn run(config: &Path, jobs: Option<usize>, runner: impl FnOnce(&Config) -> Result<Runner>) -> Result<()> {
     use tokio::signal::unix::{SignalKind, signal};
     let mut config = Config::load(config)?;
@@ -252,11 +254,13 @@ pub fn run(config: &Path, jobs: Option<usize>, runner: impl FnOnce(&Config) -> R
         .unwrap_or_else(|_| tracing_subscriber::EnvFilter::new(&config.log));
     tracing_subscriber::fmt().with_env_filter(filter).with_writer(std::io::stderr).with_ansi(false).init();
     let runner = runner(&config)?;
-    let trouble = |error| Error::usage(format!("the program cannot start: {error}"));
-    let runtime = tokio::runtime::Runtime::new().map_err(trouble)?;
-    let ended = runtime.block_on(async {
-        let (mut terminate, mut interrupt) =
-            (signal(SignalKind::terminate()).map_err(trouble)?, signal(SignalKind::interrupt()).map_err(trouble)?);
+    let start_error = |error| Error::usage(format!("the program cannot start: {error}"));
+    let runtime = tokio::runtime::Runtime::new().map_err(start_error)?;
+    let result = runtime.block_on(async {
+        let (mut terminate, mut interrupt) = (
+            signal(SignalKind::terminate()).map_err(start_error)?,
+            signal(SignalKind::interrupt()).map_err(start_error)?,
+        );
         let shutdown = async move {
             tokio::select! {
                 _ = terminate.recv() => {}
@@ -266,5 +270,5 @@ pub fn run(config: &Path, jobs: Option<usize>, runner: impl FnOnce(&Config) -> R
         serve(&config, runner, shutdown).await
     });
     runtime.shutdown_background();
-    ended
+    result
 }

@@ -1,5 +1,5 @@
-//! Notes on this machine's disk of the runner's processes. The next process tells the cluster which ones have ended;
-//! otherwise their checks would wait for minutes.
+//! Records each runner process in a marker file. After a restart, the new process tells the cluster which earlier
+//! processes have exited. Otherwise their checks would wait minutes for their leases to expire.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -8,43 +8,43 @@ use std::process;
 use lectern_cli::Result;
 use lectern_client::{new_key, private_file};
 
-/// This process, and those before it that the cluster may still count on.
+/// Identifies this runner process, and earlier ones that the cluster may believe are still running.
 #[derive(Debug)]
 pub struct Processes {
-    /// The name by which the cluster knows this process.
-    pub own: String,
-    /// The notes of processes that have ended, with their names.
+    /// The random name that identifies this process to the cluster.
+    pub own_name: String,
+    /// The marker file and name of each process that has exited.
     ended: Vec<(PathBuf, String)>,
 }
 
 impl Processes {
-    /// Finds the processes that have ended in a folder, and notes this one there.
+    /// Scans `folder` for the markers of exited processes, and adds a marker for this process.
     pub fn open(folder: &Path) -> Result<Self> {
         private_file::make_directory(folder)?;
-        let id = process::id().to_string();
-        let read = |file: fs::DirEntry| {
+        let own_pid = process::id().to_string();
+        let parse_exited = |file: fs::DirEntry| {
             let name = file.file_name();
-            let (process, name) = name.to_str()?.split_once('-')?;
-            // In a container, each program has the same number.
-            let has_ended = process == id || !Path::new("/proc").join(process).exists();
+            let (pid, name) = name.to_str()?.split_once('-')?;
+            // A marker with our own PID is stale: in a container, the runner gets the same PID on every start.
+            let has_ended = pid == own_pid || !Path::new("/proc").join(pid).exists();
             has_ended.then(|| (file.path(), name.to_owned()))
         };
-        let ended = fs::read_dir(folder).into_iter().flatten().flatten().filter_map(read).collect();
-        let own = new_key();
-        private_file::replace(&folder.join(format!("{id}-{own}")), "")?;
-        Ok(Self { own, ended })
+        let ended = fs::read_dir(folder).into_iter().flatten().flatten().filter_map(parse_exited).collect();
+        let own_name = new_key();
+        private_file::replace(&folder.join(format!("{own_pid}-{own_name}")), "")?;
+        Ok(Self { own_name, ended })
     }
 
-    /// Returns the names of the processes that have ended.
+    /// Returns the names of the processes that have exited.
     pub fn ended(&self) -> Vec<String> {
         self.ended.iter().map(|(_, name)| name.clone()).collect()
     }
 
-    /// Deletes their notes, once the cluster knows.
+    /// Deletes the markers of exited processes. Call this after reporting them to the cluster.
     pub fn forget_ended(&mut self) {
-        for (note, _) in self.ended.drain(..) {
-            // A note that stays is told again, and changes nothing.
-            let _ = fs::remove_file(note);
+        for (marker, _) in self.ended.drain(..) {
+            // Ignore errors. A leftover marker is reported again after a restart, which is harmless.
+            let _ = fs::remove_file(marker);
         }
     }
 }
@@ -54,14 +54,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_processes_that_are_gone_have_ended_until_the_cluster_knows() {
+    fn lists_exited_processes_until_forgotten() {
         let folder = tempfile::tempdir().unwrap();
-        for note in ["999999999-killed", "1-running"] {
-            fs::write(folder.path().join(note), "").unwrap();
+        for marker in ["999999999-killed", "1-running"] {
+            fs::write(folder.path().join(marker), "").unwrap();
         }
         let mut first = Processes::open(folder.path()).unwrap();
         assert_eq!(first.ended(), ["killed"]);
         first.forget_ended();
-        assert_eq!(Processes::open(folder.path()).unwrap().ended(), [first.own]);
+        assert_eq!(Processes::open(folder.path()).unwrap().ended(), [first.own_name]);
     }
 }

@@ -1,121 +1,123 @@
-//! One check from its lease to its verdict: files, environment, sandbox.
+//! Runs one leased check: downloads the files, prepares the environment, and runs the tests in a sandbox.
 
 use std::collections::VecDeque;
 use std::path::{Component, Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-use lectern_cli::{Error, packed};
+use lectern_cli::{Error, zip_file};
 use lectern_client::{Client, now_ms, v1};
-use lectern_runner::{Bundle, Environment, LONGEST, Limits, Outcome, Reached, Runner, Scratch, Work};
+use lectern_runner::{Bundle, Environment, LimitReached, Limits, MAX_WALL_TIME, Outcome, Runner, ScratchDir, Work};
 use tokio::sync::OnceCell;
 
 use super::downloads::{self, Downloads};
 use super::report;
 
-/// Tests that stay unpacked.
-const KEPT: usize = 16;
-/// The end of a lease that is left for the report, in milliseconds.
-const REPORT_MS: i64 = 30_000;
-/// The file with the text of a submission that has no files.
-const TEXT: &str = "submission.txt";
+/// The maximum number of unpacked bundles to cache.
+const MAX_CACHED_BUNDLES: usize = 16;
+/// The time reserved at the end of a lease for reporting the result, in milliseconds.
+const REPORT_MARGIN_MS: i64 = 30_000;
+/// The file that a submission's text is written to.
+const TEXT_FILE: &str = "submission.txt";
 
-/// The end of a check.
+/// How a check ended.
 #[derive(Debug)]
 pub enum Verdict {
-    /// The work has a result, even if its program crashed.
+    /// The submission was scored. This includes submissions whose program crashed.
     Checked(Box<v1::CheckReport>),
     /// The tests failed, or could not run on this submission. This machine is healthy.
-    Broken(String),
-    /// This machine failed.
-    Trouble(String),
-    /// Nothing was found out, and nobody is to blame: the runner was stopped, or the cluster was away.
+    TestsFailed(String),
+    /// This machine failed to run the check.
+    RunnerFailed(String),
+    /// The check is returned to the cluster without a result, because the runner was stopped or the cluster was
+    /// unreachable.
     GivenBack(String),
 }
 
 impl Verdict {
-    /// All outcomes, as metrics name them.
+    /// All values of the `outcome` metric label.
     pub const OUTCOMES: [&str; 4] = ["checked", "tests_failed", "runner_failed", "given_back"];
 
-    /// Returns the name for metrics.
+    /// Returns this verdict's value for the `outcome` metric label.
     pub fn outcome(&self) -> &'static str {
-        let [checked, broken, trouble, given_back] = Self::OUTCOMES;
+        let [checked, tests_failed, runner_failed, given_back] = Self::OUTCOMES;
         match self {
             Self::Checked(_) => checked,
-            Self::Broken(_) => broken,
-            Self::Trouble(_) => trouble,
+            Self::TestsFailed(_) => tests_failed,
+            Self::RunnerFailed(_) => runner_failed,
             Self::GivenBack(_) => given_back,
         }
     }
 
-    /// Describes it for the log, without anything of the work.
-    pub fn words(&self) -> String {
-        let first = |reason: &str| reason.lines().next().unwrap_or_default().to_owned();
+    /// Returns a one-line summary for the log. It contains nothing from the student's work.
+    pub fn summary(&self) -> String {
+        let first_line = |reason: &str| reason.lines().next().unwrap_or_default().to_owned();
         match self {
             Self::Checked(report) => format!("checked, {} tests", report.tests.len()),
-            Self::Broken(reason) => format!("the tests failed: {}", first(reason)),
-            Self::Trouble(reason) => format!("this runner failed: {}", first(reason)),
-            Self::GivenBack(reason) => format!("given back: {}", first(reason)),
+            Self::TestsFailed(reason) => format!("the tests failed: {}", first_line(reason)),
+            Self::RunnerFailed(reason) => format!("this runner failed: {}", first_line(reason)),
+            Self::GivenBack(reason) => format!("given back: {}", first_line(reason)),
         }
     }
 }
 
-/// Tests that can be run.
-struct Ready {
+/// An unpacked bundle and its environment, ready to run.
+struct PreparedBundle {
     bundle: Bundle,
     environment: Environment,
 }
 
-/// Tests by the digests of their files, each unpacked once.
-type Known = (Vec<u8>, Arc<OnceCell<Arc<Ready>>>);
+/// A cached bundle, keyed by its files' names and digests. The `OnceCell` ensures that it is unpacked only once.
+type CacheEntry = (Vec<u8>, Arc<OnceCell<Arc<PreparedBundle>>>);
 
-/// Everything that checks share.
+/// Runs leased checks. One worker is shared by all concurrent checks.
 pub struct Worker {
     client: Client,
     runner: Arc<Runner>,
     downloads: Downloads,
-    /// The latest are at the end.
-    known: Mutex<VecDeque<Known>>,
+    /// Prepared bundles, with the most recently used last.
+    cache: Mutex<VecDeque<CacheEntry>>,
 }
 
 /// Returns the verdict for an error that this machine may have caused. [`Worker::diagnose`] finds out.
-fn trouble(error: impl std::fmt::Display) -> Verdict {
-    Verdict::Trouble(error.to_string())
+fn runner_failure(error: impl std::fmt::Display) -> Verdict {
+    Verdict::RunnerFailed(error.to_string())
 }
 
-/// Tells what a failed download means. The cluster refuses files whose lease has ended.
-fn not_fetched(error: Error) -> Verdict {
+/// Classifies a failed download. Only local file errors and digest mismatches count against this machine. The cluster
+/// may refuse a download because the lease has expired.
+fn classify_download_error(error: Error) -> Verdict {
     match error {
-        Error::Io { .. } | Error::LocalFile { .. } | Error::DigestMismatch { .. } => trouble(error),
+        Error::Io { .. } | Error::LocalFile { .. } | Error::DigestMismatch { .. } => runner_failure(error),
         other => Verdict::GivenBack(other.to_string()),
     }
 }
 
 impl Worker {
-    /// Makes a worker for a runner.
+    /// Creates a worker and opens its download cache.
     pub fn new(client: Client, runner: Runner) -> Result<Self, Error> {
         let downloads = Downloads::open(runner.state().path("test-files"))?;
-        Ok(Self { client, runner: Arc::new(runner), downloads, known: Mutex::default() })
+        Ok(Self { client, runner: Arc::new(runner), downloads, cache: Mutex::default() })
     }
 
-    /// Deletes files that were not used for a day, also while there is no work.
+    /// Deletes downloads that have been unused for a day. The serve loop calls this even when there is no work.
     pub fn clean(&self) {
         self.downloads.clean();
     }
 
-    /// Returns the client of the runner's account.
+    /// Returns the client, which is signed in to the runner's account.
     pub fn client(&self) -> &Client {
         &self.client
     }
 
-    /// Checks a submission.
+    /// Checks the leased submission.
     pub async fn check(&self, lease: &v1::CheckLease) -> Verdict {
-        match self.outcome(lease).await {
-            Err(Verdict::Trouble(error)) => {
+        match self.try_check(lease).await {
+            Err(Verdict::RunnerFailed(error)) => {
                 self.diagnose(format!("the tests can't run on this submission\n{error}")).await
             }
             // A faulty machine also makes good tests fail to unpack.
-            Err(Verdict::Broken(error)) => self.diagnose(error).await,
+            Err(Verdict::TestsFailed(error)) => self.diagnose(error).await,
             Ok(verdict) | Err(verdict) => verdict,
         }
     }
@@ -128,133 +130,145 @@ impl Worker {
         let runner = Arc::clone(&self.runner);
         let tested = tokio::task::spawn_blocking(move || runner.self_test()).await;
         match tested.map(|tested| tested.and_then(|()| self.downloads.self_test())) {
-            Ok(Ok(())) => Verdict::Broken(error),
-            Ok(Err(fault)) => trouble(fault),
-            Err(panic) => trouble(panic),
+            Ok(Ok(())) => Verdict::TestsFailed(error),
+            Ok(Err(fault)) => runner_failure(fault),
+            Err(panic) => runner_failure(panic),
         }
     }
 
-    async fn outcome(&self, lease: &v1::CheckLease) -> Result<Verdict, Verdict> {
+    async fn try_check(&self, lease: &v1::CheckLease) -> Result<Verdict, Verdict> {
         let checker = lease.checker.clone().unwrap_or_default();
-        let ready = self.ready(&checker).await?;
-        let work = self.work(lease).await?;
+        let prepared = self.get_or_prepare(&checker).await?;
+        let work = self.download_submission(lease).await?;
         let limits = limits(checker.settings.unwrap_or_default().limits.unwrap_or_default());
         let (runner, ends_at_ms, total) = (Arc::clone(&self.runner), lease.ends_at_ms, checker.total);
         let outcome = tokio::task::spawn_blocking(move || {
             let work = Work { total, ..Work::of(work.path()) };
-            let check = || runner.check(&ready.bundle, &ready.environment, &work, &limits);
+            let check = || runner.check(&prepared.bundle, &prepared.environment, &work, &limits);
             let began_ms = now_ms();
             let first = check()?;
-            // The machine may have been busy. A second run takes as long, and nobody takes its result after the lease.
-            let is_time_left = 2 * now_ms() - began_ms + REPORT_MS < ends_at_ms;
-            let outcome = if was_slow(&first) && is_time_left { check()? } else { first };
-            Ok::<_, Error>((outcome, ready.bundle.is_protected))
+            // A wall-clock timeout may only mean that the machine was busy, so retry once. Assume that the retry takes
+            // equally long, and skip it if it would outlast the lease.
+            let is_time_left = 2 * now_ms() - began_ms + REPORT_MARGIN_MS < ends_at_ms;
+            let outcome = if hit_wall_limit(&first) && is_time_left { check()? } else { first };
+            Ok::<_, Error>((outcome, prepared.bundle.is_protected))
         });
-        match outcome.await.map_err(trouble)?.map_err(trouble)? {
-            (Outcome::Checked(report), protected) => Ok(Verdict::Checked(Box::new(report::written(report, protected)))),
-            (Outcome::Failed { reason, output }, _) => Ok(Verdict::Broken(format!("{reason}\n{}", output.trim()))),
+        match outcome.await.map_err(runner_failure)?.map_err(runner_failure)? {
+            (Outcome::Checked(report), protected) => {
+                Ok(Verdict::Checked(Box::new(report::to_proto_report(report, protected))))
+            }
+            (Outcome::Failed { reason, output }, _) => Ok(Verdict::TestsFailed(format!("{reason}\n{}", output.trim()))),
         }
     }
 
-    /// Returns the tests of a checker, ready to run. The first time they are downloaded, and their environment is made.
-    async fn ready(&self, checker: &v1::Checker) -> Result<Arc<Ready>, Verdict> {
+    /// Returns a checker's prepared bundle from the cache. On a cache miss, downloads the bundle and builds its
+    /// environment.
+    async fn get_or_prepare(&self, checker: &v1::Checker) -> Result<Arc<PreparedBundle>, Verdict> {
         let key: Vec<u8> = checker.files.iter().flat_map(|file| file.name.bytes().chain(file.digest.clone())).collect();
         let cell = {
-            let mut known = self.known.lock().unwrap_or_else(PoisonError::into_inner);
-            let at = known.iter().position(|(of, _)| *of == key);
-            let (_, cell) = at.and_then(|at| known.remove(at)).unwrap_or_default();
-            known.push_back((key, Arc::clone(&cell)));
-            let least = known.len().saturating_sub(KEPT);
-            known.drain(..least);
+            let mut cache = self.cache.lock().unwrap_or_else(PoisonError::into_inner);
+            let at = cache.iter().position(|(entry_key, _)| *entry_key == key);
+            let (_, cell) = at.and_then(|at| cache.remove(at)).unwrap_or_default();
+            cache.push_back((key, Arc::clone(&cell)));
+            let excess = cache.len().saturating_sub(MAX_CACHED_BUNDLES);
+            cache.drain(..excess);
             cell
         };
         cell.get_or_try_init(|| self.prepare(checker)).await.cloned()
     }
 
-    async fn prepare(&self, checker: &v1::Checker) -> Result<Arc<Ready>, Verdict> {
-        let place = format!("{}/{}", checker.course_slug, checker.assignment_slug);
-        tracing::info!("{place}: preparing version {} of the tests", checker.version);
+    async fn prepare(&self, checker: &v1::Checker) -> Result<Arc<PreparedBundle>, Verdict> {
+        let assignment = format!("{}/{}", checker.course_slug, checker.assignment_slug);
+        tracing::info!("{assignment}: preparing version {} of the tests", checker.version);
         let (files, zip) = match &checker.files[..] {
-            [zip] if packed::is_one(&zip.name) => {
-                (None, Some(self.downloads.get(&self.client, zip).await.map_err(not_fetched)?))
+            [zip] if zip_file::is_zip(&zip.name) => {
+                (None, Some(self.downloads.get(&self.client, zip).await.map_err(classify_download_error)?))
             }
-            files => (Some(self.folder(files, None).await?), None),
+            files => (Some(self.download_files(files, None).await?), None),
         };
         let is_approved = checker.settings.as_ref().is_some_and(|settings| settings.setup_approved);
         let runner = Arc::clone(&self.runner);
         let prepared = tokio::task::spawn_blocking(move || {
-            let path = zip.as_deref().or(files.as_ref().map(Scratch::path)).unwrap_or(Path::new(""));
-            let bundle = Bundle::read(path, runner.state()).map_err(|error| Verdict::Broken(error.to_string()))?;
-            let needs_setup = runner.unapproved(&bundle).is_some();
+            let path = zip.as_deref().or(files.as_ref().map(ScratchDir::path)).unwrap_or(Path::new(""));
+            let bundle = Bundle::read(path, runner.state()).map_err(|error| Verdict::TestsFailed(error.to_string()))?;
+            let needs_setup = runner.pending_setup(&bundle).is_some();
             if needs_setup && !is_approved {
-                return Err(Verdict::Broken(
+                return Err(Verdict::TestsFailed(
                     "the tests have a setup.sh, which runs with network, and no administrator has approved it".into(),
                 ));
             }
-            // A setup.sh that fails is a part of the tests.
-            let failed = |error: Error| if needs_setup { Verdict::Broken(error.to_string()) } else { trouble(error) };
+            // `setup.sh` is part of the tests, so its failure doesn't count against this machine.
+            let failed = |error: Error| {
+                if needs_setup { Verdict::TestsFailed(error.to_string()) } else { runner_failure(error) }
+            };
             let environment = runner.environment(&bundle).map_err(failed)?;
-            Ok(Arc::new(Ready { bundle, environment }))
+            Ok(Arc::new(PreparedBundle { bundle, environment }))
         });
-        prepared.await.map_err(trouble)?
+        prepared.await.map_err(runner_failure)?
     }
 
-    /// Puts a submission into a folder. A text is a file, as Gradescope would have it.
-    async fn work(&self, lease: &v1::CheckLease) -> Result<Scratch, Verdict> {
-        let uncached = self.runner.state().scratch().map_err(trouble)?;
-        let folder = self.folder(&lease.files, Some(&uncached.path().join("download"))).await?;
-        if !lease.text.is_empty() && !folder.path().join(TEXT).exists() {
-            self.runner.state().write(&folder.path().join(TEXT), lease.text.as_bytes(), false).map_err(trouble)?;
+    /// Downloads a submission into a scratch folder. Submitted text is written to a file, since Gradescope checkers
+    /// expect files.
+    async fn download_submission(&self, lease: &v1::CheckLease) -> Result<ScratchDir, Verdict> {
+        let uncached = self.runner.state().create_scratch().map_err(runner_failure)?;
+        let folder = self.download_files(&lease.files, Some(&uncached.path().join("download"))).await?;
+        if !lease.text.is_empty() && !folder.path().join(TEXT_FILE).exists() {
+            self.runner
+                .state()
+                .write(&folder.path().join(TEXT_FILE), lease.text.as_bytes(), false)
+                .map_err(runner_failure)?;
         }
         Ok(folder)
     }
 
     /// Downloads files into a folder, under their own names. They pass through `temporary`, or else through the cache.
-    async fn folder(&self, files: &[v1::FileRef], temporary: Option<&Path>) -> Result<Scratch, Verdict> {
+    async fn download_files(&self, files: &[v1::FileRef], temporary: Option<&Path>) -> Result<ScratchDir, Verdict> {
         let state = self.runner.state();
-        let folder = state.scratch().map_err(trouble)?;
+        let folder = state.create_scratch().map_err(runner_failure)?;
         for file in files {
-            let Some(name) = within(&file.name) else {
-                return Err(Verdict::Broken(format!("`{}` is no path within a folder", file.name)));
+            let Some(name) = safe_relative_path(&file.name) else {
+                return Err(Verdict::TestsFailed(format!("`{}` is no path within a folder", file.name)));
             };
             let downloaded = match temporary {
                 Some(path) => downloads::fetch(&self.client, file, path).await.map(|()| path.to_owned()),
                 None => self.downloads.get(&self.client, file).await,
             };
-            let content = std::fs::read(downloaded.map_err(not_fetched)?).map_err(trouble)?;
+            let content = std::fs::read(downloaded.map_err(classify_download_error)?).map_err(runner_failure)?;
             let path = folder.path().join(name);
-            if let Some(above) = path.parent() {
-                state.folder(above).map_err(trouble)?;
+            if let Some(parent) = path.parent() {
+                state.create_folder(parent).map_err(runner_failure)?;
             }
-            // The cluster keeps no permissions.
-            state.write(&path, &content, content.starts_with(b"#!")).map_err(trouble)?;
+            // The cluster doesn't store permissions, so make files that start with a shebang executable.
+            state.write(&path, &content, content.starts_with(b"#!")).map_err(runner_failure)?;
         }
         Ok(folder)
     }
 }
 
-/// Returns a name as a path that stays in its folder.
-fn within(name: &str) -> Option<PathBuf> {
+/// Converts a file name to a relative path. Returns `None` if the path is empty or could escape its folder.
+fn safe_relative_path(name: &str) -> Option<PathBuf> {
     let path = Path::new(name);
     let is_inside = !name.is_empty() && path.components().all(|part| matches!(part, Component::Normal(_)));
     is_inside.then(|| path.to_owned())
 }
 
-/// Tells whether the clock alone has ended a run.
-fn was_slow(outcome: &Outcome) -> bool {
-    matches!(outcome, Outcome::Checked(report) if matches!(report.reached, Some(Reached::Wall(_))))
+/// Returns true if the wall-clock limit stopped the run.
+fn hit_wall_limit(outcome: &Outcome) -> bool {
+    matches!(outcome, Outcome::Checked(report) if matches!(report.limit_reached, Some(LimitReached::Wall(_))))
 }
 
-/// Returns the limits of a checker. Those that it does not set are the usual ones.
-fn limits(set: v1::CheckLimits) -> Limits {
-    let usual = Limits::default();
-    let seconds = |set: u32, usual| if set == 0 { usual } else { Duration::from_secs(set.into()).min(LONGEST) };
+/// Converts a checker's configured limits, using the default for any limit that is 0.
+fn limits(configured: v1::CheckLimits) -> Limits {
+    let default = Limits::default();
+    let seconds = |configured: u32, default| {
+        if configured == 0 { default } else { Duration::from_secs(configured.into()).min(MAX_WALL_TIME) }
+    };
     Limits {
-        cpu: seconds(set.cpu_seconds, usual.cpu),
-        wall: seconds(set.wall_seconds, usual.wall),
-        memory: if set.memory_mib == 0 { usual.memory } else { u64::from(set.memory_mib) << 20 },
-        processes: if set.processes == 0 { usual.processes } else { set.processes.into() },
-        ..usual
+        cpu: seconds(configured.cpu_seconds, default.cpu),
+        wall: seconds(configured.wall_seconds, default.wall),
+        memory: if configured.memory_mib == 0 { default.memory } else { u64::from(configured.memory_mib) << 20 },
+        processes: if configured.processes == 0 { default.processes } else { configured.processes.into() },
+        ..default
     }
 }
 
@@ -265,28 +279,28 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_stay_in_their_folder() {
-        assert_eq!(within("src/a.py"), Some("src/a.py".into()));
+    fn rejects_paths_outside_folder() {
+        assert_eq!(safe_relative_path("src/a.py"), Some("src/a.py".into()));
         for name in ["", "/etc/passwd", "../a", "a/../../b"] {
-            assert_eq!(within(name), None, "{name}");
+            assert_eq!(safe_relative_path(name), None, "{name}");
         }
     }
 
     #[test]
-    fn limits_that_are_not_set_are_the_usual_ones() {
+    fn unset_limits_use_defaults() {
         assert_eq!(limits(v1::CheckLimits::default()), Limits::default());
-        let set = v1::CheckLimits { cpu_seconds: 5, wall_seconds: 100_000, memory_mib: 64, processes: 9 };
-        let limits = limits(set);
-        assert_eq!((limits.cpu, limits.wall), (Duration::from_secs(5), LONGEST));
+        let configured = v1::CheckLimits { cpu_seconds: 5, wall_seconds: 100_000, memory_mib: 64, processes: 9 };
+        let limits = limits(configured);
+        assert_eq!((limits.cpu, limits.wall), (Duration::from_secs(5), MAX_WALL_TIME));
         assert_eq!((limits.memory, limits.processes), (64 << 20, 9));
     }
 
     #[test]
-    fn only_a_run_that_the_clock_has_ended_is_repeated() {
-        let ended_by = |reached| Outcome::Checked(Report { reached, ..Report::default() });
-        assert!(was_slow(&ended_by(Some(Reached::Wall(LONGEST)))));
-        for reached in [None, Some(Reached::Cpu(LONGEST)), Some(Reached::Memory)] {
-            assert!(!was_slow(&ended_by(reached)));
+    fn only_wall_timeout_triggers_retry() {
+        let ended_by = |limit_reached| Outcome::Checked(Report { limit_reached, ..Report::default() });
+        assert!(hit_wall_limit(&ended_by(Some(LimitReached::Wall(MAX_WALL_TIME)))));
+        for reached in [None, Some(LimitReached::Cpu(MAX_WALL_TIME)), Some(LimitReached::Memory)] {
+            assert!(!hit_wall_limit(&ended_by(reached)));
         }
     }
 }

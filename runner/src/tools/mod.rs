@@ -19,7 +19,7 @@ use std::time::Duration;
 
 use lectern_cli::{Error, Result};
 
-use crate::check::{Stage, Step};
+use crate::check::{Step, Workspace};
 use crate::{Bundle, Environment, Limits, Outcome, Runner, Status, Work, process};
 pub(crate) use needs::Needs;
 
@@ -98,7 +98,7 @@ impl<'a> Tools<'a> {
     }
 
     /// Gives a stage a stand-in for each missing program. It fails as the missing program would.
-    pub(crate) fn add_stand_ins(&self, stage: &mut Stage) -> Result<()> {
+    pub(crate) fn add_stand_ins(&self, stage: &mut Workspace) -> Result<()> {
         for name in self.missing.iter().filter(|name| has_stand_in(name)) {
             let script =
                 format!("#!/bin/sh\ntouch /tmp/{STARTED}{name}\necho '{name}: command not found' >&2\nexit 127\n");
@@ -108,12 +108,13 @@ impl<'a> Tools<'a> {
     }
 
     /// Turns an outcome into a failure of the checker if it lacks points, and a tool or a download failed.
-    pub(crate) fn verify(&self, stage: &Stage, outcome: Outcome, total: i64) -> Result<Outcome> {
+    pub(crate) fn verify(&self, stage: &Workspace, outcome: Outcome, total: i64) -> Result<Outcome> {
         if is_full(&outcome, total) {
             return Ok(outcome);
         }
         let temporary = stage.temporary()?;
-        let was_needed = |name: &&String| !has_stand_in(name) || temporary.file(format!("{STARTED}{name}")).is_ok();
+        let was_needed =
+            |name: &&String| !has_stand_in(name) || temporary.open_file(format!("{STARTED}{name}")).is_ok();
         let problem = match self.missing.iter().find(was_needed) {
             Some(name) => Some(Problem::Missing(name.rsplit(' ').next().unwrap_or(name).into())),
             None => self.trial(stage.limits())?,
@@ -128,12 +129,13 @@ impl<'a> Tools<'a> {
 
     /// Returns the names that a sandbox without a submission doesn't have.
     fn find_missing(&self, names: impl Iterator<Item = String>, path: &[String]) -> Result<BTreeSet<String>> {
-        let (empty, limits) = (self.runner.state().scratch()?, Limits::default());
-        let stage = Stage::new(self.runner, self.bundle, self.environment, &Work::of(empty.path()), &limits)?;
+        let (empty, limits) = (self.runner.state().create_scratch()?, Limits::default());
+        let stage = Workspace::new(self.runner, self.bundle, self.environment, &Work::of(empty.path()), &limits)?;
         let mut command = process::shell(PROBE);
         command.extend(std::iter::once(path.join(":")).chain(names).map(Into::into));
-        let ended = stage.run(Step { command, directory: "/", input: Vec::new(), is_merged: false, limits: None })?;
-        if ended.code != 0 || ended.reached.is_some() {
+        let ended =
+            stage.run(Step { command, directory: "/", input: Vec::new(), merge_stderr: false, limits: None })?;
+        if ended.code != 0 || ended.limit_reached.is_some() {
             return Err(Error::local_file(format!("the tests' programs can't be looked up: {}", ended.errors.text())));
         }
         Ok(ended.output.text().lines().map(str::to_owned).collect())
@@ -145,19 +147,19 @@ impl<'a> Tools<'a> {
             return Ok(None);
         }
         let (state, needs) = (self.runner.state(), &self.bundle.needs);
-        let work = state.scratch()?;
+        let work = state.create_scratch()?;
         for name in &needs.submitted_files {
             state.write(&work.path().join(name), b"", true)?;
         }
-        let mut stage = Stage::new(self.runner, self.bundle, self.environment, &Work::of(work.path()), limits)?;
-        stage.set_timeout(TRIAL_TIMEOUT);
+        let mut workspace = Workspace::new(self.runner, self.bundle, self.environment, &Work::of(work.path()), limits)?;
+        workspace.set_timeout(TRIAL_TIMEOUT);
         let absent = self.find_missing(trial::DOWNLOADERS.into_iter().map(str::to_owned), &[])?;
         for name in trial::DOWNLOADERS.into_iter().filter(|name| !absent.contains(*name)) {
-            stage.override_program(name, &trial::wrapper())?;
+            workspace.override_program(name, &trial::wrapper())?;
         }
-        let outcome = self.bundle.contract.check(&stage)?;
+        let outcome = self.bundle.contract.check(&workspace)?;
         let failed =
-            stage.temporary()?.read(trial::FAILED_DOWNLOADS, MAX_LIST_BYTES).ok().flatten().unwrap_or_default();
+            workspace.temporary()?.read(trial::FAILED_DOWNLOADS, MAX_LIST_BYTES).ok().flatten().unwrap_or_default();
         let problem = trial::problem(&outcome, &String::from_utf8_lossy(&failed), needs);
         self.environment.verified.trial.store(problem.is_none(), Ordering::Relaxed);
         Ok(problem)

@@ -9,8 +9,8 @@ use fancy_regex::Regex;
 use rustix::fs::FileType;
 
 use super::shell;
-use crate::beneath::Folder;
 use crate::contracts::Contract;
+use crate::safe_folder::Folder;
 
 /// The size of the largest script that is read.
 const MAX_SCRIPT_BYTES: u64 = 1 << 20;
@@ -101,7 +101,7 @@ fn read_scripts(folder: &Folder, files: &mut BTreeMap<String, String>) -> io::Re
         let name = entry.name.to_string_lossy().into_owned();
         match entry.kind {
             FileType::Directory if !matches!(&*name, ".git" | "node_modules" | "site-packages") => {
-                read_scripts(&folder.folder(&entry.name)?, files)?;
+                read_scripts(&folder.open_folder(&entry.name)?, files)?;
             }
             FileType::RegularFile => {
                 let may_be_script = matches!(extension(&name), "" | "sh" | "bash" | "py");
@@ -207,7 +207,7 @@ impl Scan<'_> {
                 ["lectern-check", "student", ref rest @ ..] => words = rest,
                 [first, ref rest @ ..] if PREFIXES.contains(&file_name(first)) => (words, has_prefix) = (rest, true),
                 [first, ref rest @ ..] if first.contains('=') || has_prefix && is_option_or_number(first) => {
-                    words = rest
+                    words = rest;
                 }
                 [name, ref arguments @ ..] => return self.program(name, arguments),
                 [] => return,

@@ -7,7 +7,7 @@ use fancy_regex::Regex;
 use super::Problem;
 use super::needs::{Needs, PYTHON_PACKAGES};
 use crate::environment::PATH;
-use crate::{Outcome, shortened};
+use crate::{Outcome, truncate_middle};
 
 /// The programs that download. In a trial run, each is wrapped to record its failed downloads.
 pub const DOWNLOADERS: [&str; 14] =
@@ -64,7 +64,7 @@ exit $code
 
 /// Returns the first problem of a trial run. `failed_downloads` is the text that the wrappers wrote.
 pub fn problem(outcome: &Outcome, failed_downloads: &str, needs: &Needs) -> Option<Problem> {
-    let download = |line: &str| Problem::Download(shortened(line.trim(), MAX_QUOTE_BYTES).replace('\n', " "));
+    let download = |line: &str| Problem::Download(truncate_middle(line.trim(), MAX_QUOTE_BYTES).replace('\n', " "));
     if let Some(command) = failed_downloads.lines().next() {
         return Some(download(command));
     }

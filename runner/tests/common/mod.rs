@@ -1,4 +1,4 @@
-//! Bundles and submissions for tests, and the program that checks them.
+//! Test helpers that create bundles and submissions, and run `lectern-runner` on them.
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
@@ -8,26 +8,26 @@ use std::process::{Command, Output};
 use serde_json::Value;
 use tempfile::TempDir;
 
-/// A folder with a bundle, a submission and the runner's own files.
+/// A temporary folder containing a bundle, a submission and the runner's state.
 pub struct Fixture(TempDir);
 
-/// The output of the program.
-pub struct Said {
+/// The parsed output of `lectern-runner --json`.
+pub struct RunOutput {
     /// The exit code.
     pub code: i32,
-    /// The line about the checker.
-    pub about: Value,
-    /// The last line, as it is.
-    pub last: String,
-    /// The last line, parsed.
+    /// The first line of stdout, parsed. It describes the bundle and the run.
+    pub run_info: Value,
+    /// The last line of stdout, unparsed.
+    pub last_line: String,
+    /// The last line of stdout, parsed.
     pub outcome: Value,
-    /// Standard error.
-    pub errors: String,
+    /// Everything written to stderr.
+    pub stderr: String,
 }
 
 impl Fixture {
     pub fn new() -> Self {
-        // Programs in a sandbox are other users, and have to get there.
+        // Sandboxed programs run as other users, who need access to this folder.
         Self(tempfile::Builder::new().permissions(Permissions::from_mode(0o755)).tempdir().unwrap())
     }
 
@@ -35,13 +35,13 @@ impl Fixture {
         self.0.path().join(name)
     }
 
-    /// Writes a file of the bundle; scripts can be run.
+    /// Adds an executable file to the bundle.
     pub fn bundle(self, name: &str, content: &str) -> Self {
         write(&self.path("bundle").join(name), content);
         self
     }
 
-    /// Writes a file of the submission.
+    /// Adds an executable file to the submission.
     pub fn submission(self, name: &str, content: &str) -> Self {
         write(&self.path("submission").join(name), content);
         self
@@ -52,7 +52,7 @@ impl Fixture {
         self.bundle("run_autograder", &format!("#!/bin/bash\n{script}\n"))
     }
 
-    /// Makes the command that checks the submission.
+    /// Builds the `lectern-runner try` command for the bundle and submission.
     pub fn command(&self, options: &[&str]) -> Command {
         fs::create_dir_all(self.path("submission")).unwrap();
         let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-runner"));
@@ -61,36 +61,36 @@ impl Fixture {
         command
     }
 
-    /// Checks the submission.
-    pub fn check(&self, options: &[&str]) -> Said {
-        Said::of(&self.command(options).output().unwrap())
+    /// Runs `lectern-runner try` and returns its output.
+    pub fn check(&self, options: &[&str]) -> RunOutput {
+        RunOutput::parse(&self.command(options).output().unwrap())
     }
 }
 
-impl Said {
-    pub fn of(output: &Output) -> Self {
+impl RunOutput {
+    pub fn parse(output: &Output) -> Self {
         let text = String::from_utf8(output.stdout.clone()).unwrap();
-        let errors = String::from_utf8_lossy(&output.stderr).into_owned();
+        let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
         let lines: Vec<&str> = text.lines().collect();
         let parsed = |line: Option<&&str>| line.and_then(|line| serde_json::from_str(line).ok()).unwrap_or_default();
         Self {
             code: output.status.code().unwrap(),
-            about: parsed(lines.first()),
-            last: lines.last().copied().unwrap_or_default().to_owned(),
+            run_info: parsed(lines.first()),
+            last_line: lines.last().copied().unwrap_or_default().to_owned(),
             outcome: parsed(lines.last()),
-            errors,
+            stderr,
         }
     }
 
-    /// Returns the score of a checked submission. Everything else fails the test, with the reason.
+    /// Returns the submission's score. Panics with the runner's output if the outcome isn't `checked`.
     pub fn score(&self) -> &str {
-        assert_eq!(self.outcome["outcome"], "checked", "{} {}", self.last, self.errors);
+        assert_eq!(self.outcome["outcome"], "checked", "{} {}", self.last_line, self.stderr);
         self.outcome["score"].as_str().unwrap()
     }
 
     /// Returns the log of the run.
     pub fn log(&self) -> &str {
-        self.about["log"].as_str().unwrap_or_else(|| panic!("no log: {} {}", self.last, self.errors))
+        self.run_info["log"].as_str().unwrap_or_else(|| panic!("no log: {} {}", self.last_line, self.stderr))
     }
 }
 

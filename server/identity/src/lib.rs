@@ -1,14 +1,15 @@
-//! Identity providers: the institution's own accounts, verified by one node.
+//! Authenticates users against the institution's identity providers. A single node handles each request to a provider.
 //!
-//! A provider says who somebody is. What it says are [`Claims`], and they are all that a node hands on: no password,
-//! code or token of the provider leaves this crate. Each answer has a deadline.
+//! A successful sign-in returns [`Claims`] that describe the user. The node only passes on these claims: the provider's
+//! passwords, codes and tokens never leave this crate. Every request to a provider has a timeout. Start with
+//! `Providers`.
 //!
-//! | module | what is in it |
+//! | module | contents |
 //! |---|---|
-//! | `settings` | `[sign_in]` in `server.toml` |
-//! | `ldap` | a directory, such as `OpenLDAP` or Active Directory |
-//! | `oidc` | an OpenID Connect provider, such as Entra ID, Keycloak or Shibboleth |
-//! | `trust` | which certificates of providers are accepted |
+//! | `settings` | the `[sign_in]` section of `server.toml` |
+//! | `ldap` | password sign-in with a directory, such as `OpenLDAP` or Active Directory |
+//! | `oidc` | browser sign-in with an OpenID Connect provider, such as Entra ID, Keycloak or Shibboleth |
+//! | `trust` | verification of the providers' TLS certificates |
 
 mod ldap;
 mod oidc;
@@ -16,21 +17,22 @@ mod settings;
 mod trust;
 
 pub use ldap::{Candidate, Directory};
-pub use oidc::{Begun, Finished, OpenIdProvider, SealingKey, Unfinished};
+pub use oidc::{FinishError, FinishOutcome, OpenIdProvider, SealingKey, StartedSignIn};
 pub use settings::{Attributes, ClaimNames, LdapSettings, OidcSettings, SettingsError, SignInSettings, UnknownPeople};
 
-/// The providers that a node asks.
+/// The identity providers configured on a node.
 #[derive(Clone, Debug, Default)]
 pub struct Providers {
-    /// The directory, which verifies passwords.
+    /// The LDAP directory, for signing in with a password.
     pub directory: Option<Directory>,
-    /// The provider at which people sign in with a browser.
+    /// The OpenID Connect provider, for signing in with a browser.
     pub open_id: Option<OpenIdProvider>,
 }
 
 impl Providers {
-    /// Reads the files that checked settings name. No provider is called.
-    pub fn new(settings: &SignInSettings) -> Result<Self, Problem> {
+    /// Creates the providers from validated settings. Reads the files that the settings refer to, but doesn't contact
+    /// any provider.
+    pub fn new(settings: &SignInSettings) -> Result<Self, ProviderError> {
         Ok(Self {
             directory: settings.ldap.clone().map(Directory::new).transpose()?,
             open_id: settings.oidc.clone().map(OpenIdProvider::new).transpose()?,
@@ -38,39 +40,38 @@ impl Providers {
     }
 }
 
-/// A provider's statements about a person.
+/// A user's identity, as reported by a provider. All fields except `subject` may be empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Claims {
-    /// The provider's name for the person, which never changes.
+    /// The provider's permanent identifier for the user.
     pub subject: String,
-    /// The id by which the registrar's files call the person; may be empty, like all that follows.
+    /// The user's id in the student information system (SIS).
     pub sis_user_id: String,
     /// The username.
     pub username: String,
-    /// The name.
+    /// The user's full name.
     pub name: String,
     /// The e-mail address.
     pub email: String,
-    /// Those of the person's groups that may create courses.
+    /// The user's groups, limited to those that may create courses.
     pub groups: Vec<String>,
 }
 
-/// Why a provider did not vouch for somebody.
+/// The reason why a provider didn't authenticate a user.
 #[derive(Clone, Debug, thiserror::Error, PartialEq, Eq)]
-pub enum Problem {
-    /// The provider was asked, and does not let this person in. The words are for operators: people hear nothing of the
-    /// reason.
+pub enum ProviderError {
+    /// The provider rejected the user. The message is for operators and isn't shown to the user.
     #[error("{0}")]
     NotAccepted(String),
-    /// The provider did not answer.
+    /// The provider didn't respond.
     #[error("{address} cannot be reached: {problem}")]
     Unreachable {
-        /// The address.
+        /// The provider's URL.
         address: String,
-        /// Why.
+        /// A description of the failure.
         problem: String,
     },
-    /// The provider answered, and its answer is of no use: a setting here or there is wrong.
+    /// The provider's response is unusable, because a setting is wrong in Lectern or at the provider.
     #[error("{0}")]
     Misconfigured(String),
 }

@@ -1,4 +1,4 @@
-//! A real directory: who is let in, what is said of them, and what happens when it goes away.
+//! Tests LDAP sign-in against a real `slapd`: authentication, the returned claims, TLS and outages.
 
 #[path = "../../../tests/src/slapd.rs"]
 mod slapd;
@@ -6,8 +6,8 @@ mod slapd;
 use std::fs;
 use std::time::{Duration, Instant};
 
-use lectern_certs::{Authority, Term};
-use lectern_identity::{Claims, Directory, LdapSettings, Problem};
+use lectern_certs::{Authority, ValidityPeriod};
+use lectern_identity::{Claims, Directory, LdapSettings, ProviderError};
 use slapd::{BASE, LOCKED_AFTER, SERVICE_PASSWORD, Slapd};
 
 fn directory(settings: &str) -> Directory {
@@ -16,24 +16,24 @@ fn directory(settings: &str) -> Directory {
     Directory::new(settings).expect("the certificate can be verified")
 }
 
-fn by_pattern(url: &str) -> Directory {
+fn directory_with_bind_template(url: &str) -> Directory {
     directory(&format!(
         "url = '{url}'\nbind_dn = 'uid={{username}},ou=people,{BASE}'\ncourse_creators = ['cn=staff,{BASE}']"
     ))
 }
 
-async fn verify(directory: &Directory, username: &str, password: &str) -> Result<Claims, Problem> {
+async fn verify(directory: &Directory, username: &str, password: &str) -> Result<Claims, ProviderError> {
     directory.find(username).await?.verify(password).await
 }
 
-fn is_refused(answer: &Result<Claims, Problem>) -> bool {
-    matches!(answer, Err(Problem::NotAccepted(_)))
+fn is_refused(result: &Result<Claims, ProviderError>) -> bool {
+    matches!(result, Err(ProviderError::NotAccepted(_)))
 }
 
 #[tokio::test]
-async fn a_person_is_known_by_their_password_alone() {
+async fn bind_requires_correct_password() {
     let slapd = Slapd::start(None);
-    let directory = by_pattern(&slapd.url());
+    let directory = directory_with_bind_template(&slapd.url());
     let zoe = verify(&directory, "zoe", "zoe's password").await.unwrap();
     assert_eq!((&*zoe.username, &*zoe.sis_user_id, &*zoe.email), ("zoe", "", "zoe@uni.example"));
     let with_ids = format!(
@@ -45,19 +45,20 @@ async fn a_person_is_known_by_their_password_alone() {
     assert_eq!(verify(&directory, "ines", "ines's password").await.unwrap().groups, [format!("cn=staff,{BASE}")]);
     for (username, password) in [
         ("zoe", "yan's password"),
-        // The directory accepts this as an anonymous bind.
+        // The directory would accept an empty password as an anonymous bind.
         ("zoe", ""),
         ("nobody", "zoe's password"),
         ("*", "zoe's password"),
         ("zoe,ou=people", "zoe's password"),
     ] {
-        let answer = verify(&directory, username, password).await;
-        assert!(is_refused(&answer), "{username} {password}: {answer:?}");
+        let result = verify(&directory, username, password).await;
+        assert!(is_refused(&result), "{username} {password}: {result:?}");
     }
 }
 
+/// Also checks that a username can't inject syntax into the search filter.
 #[tokio::test]
-async fn a_service_account_finds_people_and_no_username_changes_its_filter() {
+async fn service_account_finds_users() {
     let slapd = Slapd::start(None);
     let temp = tempfile::tempdir().unwrap();
     let password = temp.path().join("password");
@@ -74,8 +75,8 @@ async fn a_service_account_finds_people_and_no_username_changes_its_filter() {
     assert_eq!(candidate.verify("zoe's password").await.unwrap().username, "zoe");
     assert_eq!(verify(&directory, "ines", "ines's password").await.unwrap().groups.len(), 1);
     for username in ["z*", "*", "zoe)(uid=*", "zoe\\2a", "nobody"] {
-        let answer = verify(&directory, username, "zoe's password").await;
-        assert!(is_refused(&answer), "{username}: {answer:?}");
+        let result = verify(&directory, username, "zoe's password").await;
+        assert!(is_refused(&result), "{username}: {result:?}");
     }
     fs::write(&password, "another").unwrap();
     let problem = verify(&directory, "zoe", "zoe's password").await.unwrap_err().to_string();
@@ -83,49 +84,49 @@ async fn a_service_account_finds_people_and_no_username_changes_its_filter() {
 }
 
 #[tokio::test]
-async fn settings_that_find_nobody_or_too_many_say_so() {
+async fn reports_misconfigured_search() {
     let slapd = Slapd::start(None);
     let url = slapd.url();
     let pattern = format!("url = '{url}'\nbind_dn = 'uid={{username}},ou=people,{BASE}'");
-    for (more, says) in [
+    for (more, expected) in [
         (format!("search_base = '{BASE}'\nfilter = '(|(uid={{username}})(uid=yan))'"), "more than one entry"),
         (format!("search_base = '{BASE}'\nfilter = '(uid={{username}}'"), "not a filter"),
         (format!("search_base = '{BASE}'\nfilter = '(&(uid={{username}})(ou=law))'"), "finds nobody"),
         ("attributes.subject = 'objectGUID'".into(), "says no objectGUID"),
     ] {
         let problem = verify(&directory(&format!("{pattern}\n{more}")), "zoe", "zoe's password").await.unwrap_err();
-        assert!(problem.to_string().contains(says), "{more}: {problem}");
+        assert!(problem.to_string().contains(expected), "{more}: {problem}");
     }
 }
 
 #[tokio::test]
-async fn a_directory_that_is_gone_or_silent_is_not_waited_for() {
+async fn stopped_or_hung_directory_is_unreachable() {
     let mut slapd = Slapd::start(None);
-    let directory = by_pattern(&slapd.url());
+    let directory = directory_with_bind_template(&slapd.url());
     let candidate = directory.find("zoe").await.unwrap();
     slapd.kill();
-    let answer = candidate.verify("zoe's password").await;
-    assert!(matches!(answer, Err(Problem::Unreachable { .. })), "{answer:?}");
+    let result = candidate.verify("zoe's password").await;
+    assert!(matches!(result, Err(ProviderError::Unreachable { .. })), "{result:?}");
     slapd.resume();
     verify(&directory, "zoe", "zoe's password").await.unwrap();
 
-    // It accepts connections, and never says a word.
+    // This listener accepts connections but never responds.
     let silent = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("ldap://{}", silent.local_addr().unwrap());
     let directory = self::directory(&format!("url = '{url}'\nbind_dn = 'uid={{username}}'\ntimeout_seconds = 1"));
-    let begun = Instant::now();
-    let answer = verify(&directory, "zoe", "zoe's password").await;
-    assert!(matches!(answer, Err(Problem::Unreachable { .. })), "{answer:?}");
-    assert!(begun.elapsed() < Duration::from_secs(30));
+    let start = Instant::now();
+    let result = verify(&directory, "zoe", "zoe's password").await;
+    assert!(matches!(result, Err(ProviderError::Unreachable { .. })), "{result:?}");
+    assert!(start.elapsed() < Duration::from_secs(30));
 }
 
 #[tokio::test]
-async fn only_a_directory_with_a_certificate_of_the_named_authority_hears_a_password() {
+async fn requires_certificate_from_configured_ca() {
     let temp = tempfile::tempdir().unwrap();
     let folders = ["own", "other"].map(|name| temp.path().join(name));
     for folder in &folders {
-        let authority = Authority::found(folder, "university", Term::days(2)).unwrap();
-        authority.issue_node(1, &["localhost".into()], Term::days(1), false).unwrap();
+        let authority = Authority::create(folder, "university", ValidityPeriod::days(2)).unwrap();
+        authority.issue_node(1, &["localhost".into()], ValidityPeriod::days(1), false).unwrap();
     }
     let files = (folders[0].join("node-1.pem"), folders[0].join("node-1.key"));
     let slapd = Slapd::start(Some((&files.0, &files.1)));
@@ -137,14 +138,15 @@ async fn only_a_directory_with_a_certificate_of_the_named_authority_hears_a_pass
         )
     };
     assert_eq!(verify(&directory(&settings(&folders[0])), "zoe", "zoe's password").await.unwrap().username, "zoe");
-    let answer = verify(&directory(&settings(&folders[1])), "zoe", "zoe's password").await;
-    assert!(matches!(answer, Err(Problem::Unreachable { .. })), "{answer:?}");
+    let result = verify(&directory(&settings(&folders[1])), "zoe", "zoe's password").await;
+    assert!(matches!(result, Err(ProviderError::Unreachable { .. })), "{result:?}");
 }
 
+/// The tests for password guessing rely on the test directory locking accounts like this.
 #[tokio::test]
-async fn the_directory_locks_accounts_as_the_tests_of_guesses_assume() {
+async fn directory_locks_account_after_wrong_passwords() {
     let slapd = Slapd::start(None);
-    let directory = by_pattern(&slapd.url());
+    let directory = directory_with_bind_template(&slapd.url());
     for _ in 0..LOCKED_AFTER {
         assert!(is_refused(&verify(&directory, "zoe", "a guess").await));
     }

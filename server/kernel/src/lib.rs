@@ -1,17 +1,18 @@
-//! System calls that have no safe wrapper which is well kept.
+//! Safe wrappers for system calls that no well-maintained crate covers. The only one is `max_clock_error`.
 //!
-//! `rustix` and `nix` leave out `adjtimex`, and `clock-steering` only sets clocks. So the call is made
-//! here, in a crate of its own, because the workspace forbids unsafe code.
+//! `rustix` and `nix` don't wrap `adjtimex`, and `clock-steering` only sets clocks. This is a separate crate because
+//! the rest of the workspace forbids unsafe code.
 
 use std::io;
 use std::time::Duration;
 
-/// Returns the largest error of the system's clock since a time server set it. It grows up to 16 seconds while none does.
+/// Returns the kernel's estimate of the system clock's maximum error. Without a time server, the estimate grows until
+/// it reaches 16 seconds.
 #[cfg(target_os = "linux")]
 pub fn max_clock_error() -> io::Result<Duration> {
-    // SAFETY: `timex` holds nothing but integers, for which zeros are valid. No `modes` set means: read, change nothing.
+    // SAFETY: `timex` only contains integers, so all zeros is a valid value. With `modes` zero, the call is read-only.
     let mut status: libc::timex = unsafe { std::mem::zeroed() };
-    // SAFETY: the kernel writes into `status` alone, which outlives the call and which nobody else can reach.
+    // SAFETY: the kernel only writes to `status`, which outlives the call and isn't aliased.
     if unsafe { libc::adjtimex(&raw mut status) } == -1 {
         return Err(io::Error::last_os_error());
     }
@@ -19,7 +20,7 @@ pub fn max_clock_error() -> io::Result<Duration> {
     Ok(Duration::from_micros(microseconds))
 }
 
-/// Returns an error: other systems are not asked.
+/// Always returns an error, because only Linux is supported.
 #[cfg(not(target_os = "linux"))]
 pub fn max_clock_error() -> io::Result<Duration> {
     Err(io::ErrorKind::Unsupported.into())
@@ -30,7 +31,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_kernel_tells_its_estimate() {
+    fn clock_error_is_at_most_16_seconds() {
         assert!(max_clock_error().is_ok_and(|error| error <= Duration::from_secs(16)));
     }
 }

@@ -1,4 +1,4 @@
-//! Measures the time of applying a submission to tables in memory, without disks and network.
+//! Measures how long it takes to apply a submission to in-memory tables, without disk or network I/O.
 //!
 //! ```text
 //! cargo run --release -p lectern-lms --example apply -- [COMMANDS]
@@ -17,8 +17,8 @@ use lectern_proto::v1::{self, AccountRights, EnrollmentType, SubmissionType};
 use prost::Message as _;
 
 const STUDENTS: usize = 64;
-/// Commands that are applied in one batch.
-const BATCH: usize = 16;
+/// The number of commands to apply per batch.
+const BATCH_SIZE: usize = 16;
 
 fn main() -> ExitCode {
     let commands = std::env::args().nth(1).map_or(Ok(100_000), |text| text.parse());
@@ -26,11 +26,12 @@ fn main() -> ExitCode {
         eprintln!("give the number of commands");
         return ExitCode::from(2);
     };
-    let mut world = school();
-    let began = Instant::now();
+    let mut world = setup_world();
+    let start = Instant::now();
     let mut applied = 0_usize;
     while applied < commands {
-        let batch: Vec<Vec<u8>> = (applied..applied + BATCH).map(|number| command(&mut world, number)).collect();
+        let batch: Vec<Vec<u8>> =
+            (applied..applied + BATCH_SIZE).map(|number| submit_command(&mut world, number)).collect();
         let mut overlay = Overlay::new(&world.store);
         for command in &batch {
             world.index += 1;
@@ -38,14 +39,14 @@ fn main() -> ExitCode {
         }
         let changes = overlay.into_changes();
         world.store.commit(changes);
-        applied += BATCH;
+        applied += BATCH_SIZE;
     }
-    println!("{applied} submissions, {:?} each", began.elapsed() / u32::try_from(applied).unwrap_or(u32::MAX));
+    println!("{applied} submissions, {:?} each", start.elapsed() / u32::try_from(applied).unwrap_or(u32::MAX));
     ExitCode::SUCCESS
 }
 
-/// A course with students and one assignment.
-fn school() -> World {
+/// Creates a course with an instructor, `STUDENTS` students and one assignment.
+fn setup_world() -> World {
     let mut world = World::new();
     let course = world.course("cs101");
     let ines = world.person("ines", AccountRights::default());
@@ -69,12 +70,12 @@ fn school() -> World {
         settings: Some(settings),
         ..v1::CreateAssignmentRequest::default()
     };
-    let made: Result<v1::CreateAssignmentResponse, _> = world.run("ines", Body::CreateAssignment(request));
-    made.expect("the assignment is made");
+    let created: Result<v1::CreateAssignmentResponse, _> = world.run("ines", Body::CreateAssignment(request));
+    created.expect("the assignment is made");
     world
 }
 
-fn command(world: &mut World, number: usize) -> Vec<u8> {
+fn submit_command(world: &mut World, number: usize) -> Vec<u8> {
     world.now_ms += 1;
     let request = v1::SubmitRequest {
         course: "cs101".into(),

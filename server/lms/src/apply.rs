@@ -1,4 +1,4 @@
-//! Applying one command of the log.
+//! Applies a command from the Raft log to the state, by dispatching it to its handler.
 
 use lectern_proto::COMMAND_VERSION;
 use lectern_proto::internal::{
@@ -23,56 +23,57 @@ use crate::store::{Store, StoreError, levels, lookup};
 /// The result of applying a command.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Applied {
-    /// For the call that waits, and for repetitions of its key.
+    /// The response or refusal. It is returned to the waiting caller, and to retries with the same idempotency key.
     pub outcome: Outcome,
-    /// For watchers; empty when refused or repeated.
+    /// The events to send to watchers. Empty if the command was refused or was a retry.
     pub events: Vec<Event>,
-    /// BLAKE3 of the changes: a link of the replicas' hash chain.
+    /// The BLAKE3 digest of the changes, which is added to the replica's hash chain.
     pub changes_digest: [u8; 32],
-    /// Time after this command, Unix milliseconds.
+    /// The cluster time after this command, in Unix milliseconds.
     pub now_ms: i64,
 }
 
-/// The node cannot apply this entry and must stop: going on would let replicas diverge.
+/// A fatal error while applying an entry. The node must stop, since continuing could make the replicas diverge.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ApplyError {
     /// The state cannot be read.
     #[error(transparent)]
     Store(#[from] StoreError),
-    /// The entry does not decode.
+    /// The entry can't be decoded as a command.
     #[error("entry {index} is not a command this program can read ({problem}); run the newer lectern-server")]
     Undecodable {
-        /// Which entry.
+        /// The entry's log index.
         index: u64,
         /// The decoder's error.
         problem: String,
     },
-    /// The entry is from a newer version.
+    /// The entry was written by a newer release.
     #[error(
         "entry {index} has command format {version}, newer than this program understands; run the newer lectern-server"
     )]
     UnknownCommand {
-        /// Which entry.
+        /// The entry's log index.
         index: u64,
-        /// Its version.
+        /// The entry's command format version.
         version: u32,
     },
-    /// The entry is from before the first release.
+    /// The entry was written at a feature level that this release no longer supports.
     #[error(
         "entry {index} was written at feature level {level}, and this release begins at {}: start lectern-server 0.1 on this data \
          directory until it has caught up, stop it, and start this release",
         levels::FLOOR
     )]
     TooOld {
-        /// Which entry.
+        /// The entry's log index.
         index: u64,
-        /// The cluster's feature level then.
+        /// The cluster's feature level when the entry was written.
         level: u32,
     },
 }
 
-/// Applies the command of the entry at (`index`, `term`) and keeps its changes in `store`. Deterministic: the same
-/// entries over the same tables give the same changes on every node.
+/// Applies the command in the log entry at `index` and `term`, leaving its changes in `store`.
+///
+/// This is deterministic: applying the same entries to the same tables gives the same changes on every node.
 pub fn apply(
     index: u64,
     term: u64,
@@ -85,17 +86,17 @@ pub fn apply(
         return Err(ApplyError::UnknownCommand { index, version: command.version });
     };
     let level = store.feature_level()?;
-    if !levels::applies_alike(store, body)? {
+    if !levels::is_replayable(store, body)? {
         return Err(ApplyError::TooOld { index, level });
     }
     let (before_ms, stamp_ms) = (lookup::cluster(store)?.now_ms, command.stamped_at_ms);
-    let is_corrected = matches!(body, Body::CorrectTime(_));
-    let is_marked = level >= levels::CONFIRMED_TIME && command.unconfirmed_at_ms > 0;
+    let is_time_correction = matches!(body, Body::CorrectTime(_));
+    let is_time_unconfirmed = level >= levels::CONFIRMED_TIME && command.unconfirmed_at_ms > 0;
     let context = Context {
         index,
         term,
-        now_ms: if is_corrected { stamp_ms } else { before_ms.max(stamp_ms) },
-        unconfirmed_at_ms: is_marked.then_some(command.unconfirmed_at_ms),
+        now_ms: if is_time_correction { stamp_ms } else { before_ms.max(stamp_ms) },
+        unconfirmed_at_ms: is_time_unconfirmed.then_some(command.unconfirmed_at_ms),
         feature_level: level,
     };
     let (outcome, events) = match run(&context, &command, body, store) {
@@ -113,12 +114,14 @@ pub fn apply(
     Ok(Applied { outcome, events, changes_digest, now_ms: context.now_ms })
 }
 
-/// Returns the outcome and events of a command whose actor and key allow it to run. A refusal of its handler is an `Ok`
-/// outcome: it is recorded under the key like a success.
+/// Authenticates the actor and runs the command's handler, unless an outcome is already recorded under the idempotency
+/// key. Returns the outcome and events.
+///
+/// A refusal by the handler is returned as an `Ok` outcome, and is recorded under the idempotency key like a success.
 fn run(context: &Context, command: &Command, body: &Body, store: &mut Overlay<'_>) -> Result<(Outcome, Vec<Event>)> {
     let actor = find_actor(context, command, body, store)?;
-    checks::require_part(&actor, body)?;
-    gate::require_students_command(&actor, body)?;
+    checks::restrict_runner(&actor, body)?;
+    gate::require_allowed_command(&actor, body)?;
     if let Some(recorded) = idempotency::recorded(store, &actor, command)? {
         return Ok((recorded, Vec::new()));
     }
@@ -166,7 +169,7 @@ fn find_actor(context: &Context, command: &Command, body: &Body, store: &Overlay
         | Body::FoundCluster(_)
         | Body::NoteAccesses(_)
         | Body::NoteMail(_) => Ok(Actor::System),
-        // A leader's own, or an administrator's.
+        // The leader sends this without a token. If there is a token, it comes from an administrator.
         Body::SetReceiptKey(_) if command.token_id.is_empty() => Ok(Actor::System),
         Body::SetAdminCode(it) => Ok(Actor::Operator(it.operator.clone())),
         Body::CorrectTime(it) => Ok(Actor::Operator(it.operator.clone())),
@@ -182,7 +185,7 @@ fn find_actor(context: &Context, command: &Command, body: &Body, store: &Overlay
 
 /// Runs a command's handler and encodes the response.
 ///
-/// The responses listed here contain long texts, which the idempotency record leaves out. `recorded_texts::restored`
+/// The responses listed here contain long texts, which the idempotency record leaves out. `recorded_texts::restore_outcome`
 /// must list the same commands.
 fn handle(tx: &mut Tx<'_, '_>, body: &Body) -> Result<Encoded> {
     Ok(match body {

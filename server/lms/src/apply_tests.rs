@@ -16,7 +16,7 @@ fn advance(stamped_at_ms: i64) -> Command {
     command(stamped_at_ms, Body::Advance(Advance::default()))
 }
 
-/// Applies over `store` and commits.
+/// Applies an encoded command to `store` and commits the changes.
 fn run(store: &mut MemoryStore, bytes: &[u8]) -> std::result::Result<Applied, ApplyError> {
     let mut overlay = Overlay::new(store);
     let applied = apply(2, 1, bytes, &mut overlay)?;
@@ -41,7 +41,7 @@ fn time_never_runs_backwards() {
 }
 
 #[test]
-fn time_moves_on_even_when_a_command_is_refused() {
+fn refused_command_still_advances_time() {
     let mut store = MemoryStore::default();
     let applied = run(&mut store, &command(1_000, Body::SignOut(SignOutRequest {})).encode_to_vec()).unwrap();
     assert_eq!((reason(&applied), applied.now_ms), ("NOT_SIGNED_IN", 1_000));
@@ -49,7 +49,7 @@ fn time_moves_on_even_when_a_command_is_refused() {
 }
 
 #[test]
-fn a_command_of_a_newer_version_or_an_unknown_body_stops_the_node() {
+fn unknown_command_stops_the_node() {
     let mut store = MemoryStore::default();
     let newer = Command { version: COMMAND_VERSION + 1, ..advance(1) };
     let unknown = Command { body: None, ..advance(1) };
@@ -62,12 +62,14 @@ fn a_command_of_a_newer_version_or_an_unknown_body_stops_the_node() {
     assert!(store == MemoryStore::default());
 }
 
+/// A cluster created by the first release can be raised to the minimum feature level. Course data from below that level
+/// stops the node.
 #[test]
-fn a_cluster_of_the_first_release_is_raised_and_work_from_below_its_level_stops_the_node() {
+fn old_cluster_upgrades_unless_it_has_coursework() {
     let mut store = MemoryStore::default();
-    let founding = FoundCluster { cluster_id: "c".into(), admin_username: "root".into(), ..FoundCluster::default() };
+    let bootstrap = FoundCluster { cluster_id: "c".into(), admin_username: "root".into(), ..FoundCluster::default() };
     let sign_out = command(2, Body::SignOut(SignOutRequest {})).encode_to_vec();
-    run(&mut store, &command(1, Body::FoundCluster(founding)).encode_to_vec()).unwrap();
+    run(&mut store, &command(1, Body::FoundCluster(bootstrap)).encode_to_vec()).unwrap();
     assert_eq!(lookup::cluster(&store).unwrap().feature_level, 1, "as the first release founded it");
     assert_eq!(reason(&run(&mut store, &sign_out).unwrap()), "NOT_SIGNED_IN");
     let mut with_a_course = store.clone();
@@ -84,7 +86,7 @@ fn a_cluster_of_the_first_release_is_raised_and_work_from_below_its_level_stops_
 }
 
 #[test]
-fn a_record_of_a_newer_format_stops_the_node() {
+fn newer_record_format_stops_the_node() {
     let mut store = MemoryStore::default();
     let value = Some(vec![2, 0]);
     store.commit(vec![crate::Change {
@@ -98,19 +100,19 @@ fn a_record_of_a_newer_format_stops_the_node() {
 }
 
 #[test]
-fn a_seed_that_is_no_id_is_refused() {
+fn rejects_invalid_id_seed() {
     let mut store = MemoryStore::default();
-    let founding = Body::FoundCluster(FoundCluster { cluster_id: "c".into(), ..FoundCluster::default() });
-    let bad = Command { id_seed: "seed".into(), ..command(1, founding) };
+    let bootstrap = Body::FoundCluster(FoundCluster { cluster_id: "c".into(), ..FoundCluster::default() });
+    let bad = Command { id_seed: "seed".into(), ..command(1, bootstrap) };
     assert_eq!(reason(&run(&mut store, &bad.encode_to_vec()).unwrap()), "INVALID_ARGUMENT");
 }
 
 #[test]
-fn a_refused_handler_leaves_no_trace_of_what_it_wrote_before() {
+fn refusal_rolls_back_handler_writes() {
     let mut store = MemoryStore::default();
-    // Founding writes the cluster's record before it looks at the admin's name.
-    let founding = Body::FoundCluster(FoundCluster { cluster_id: "c".into(), ..FoundCluster::default() });
-    let applied = run(&mut store, &command(7, founding).encode_to_vec()).unwrap();
+    // The `FoundCluster` handler writes the cluster record before it validates the admin username, which is empty here.
+    let bootstrap = Body::FoundCluster(FoundCluster { cluster_id: "c".into(), ..FoundCluster::default() });
+    let applied = run(&mut store, &command(7, bootstrap).encode_to_vec()).unwrap();
     assert_eq!((reason(&applied), applied.events.len()), ("INVALID_ARGUMENT", 0));
     let cluster = lookup::cluster(&store).unwrap();
     assert_eq!((cluster.cluster_id.as_str(), cluster.now_ms), ("", 7));

@@ -1,4 +1,5 @@
-//! A class to test grading and talking with: its people, and work put straight into the tables.
+//! A test fixture for grading and discussions: a course with its users, and helpers that write work directly to the
+//! tables.
 
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::{
@@ -20,15 +21,16 @@ use crate::testing::World;
 
 pub(crate) const HOUR_MS: i64 = 3_600_000;
 
-/// Course `cs101` with instructor ines, Ta tom, students ada and bob; course `hist1` with student eve; root is an admin.
+/// A test class. Course `cs101` has instructor ines, TA tom, and students ada and bob. Course `hist1` has student eve.
+/// The administrator is root.
 pub(crate) struct Class {
     pub world: World,
     pub course_id: String,
     pub other_course_id: String,
     pub ada: String,
     pub bob: String,
-    /// Made so far.
-    assignments: u32,
+    /// The number of assignments created so far.
+    assignment_count: u32,
 }
 
 impl Class {
@@ -47,7 +49,7 @@ impl Class {
         let ada = member("ada", &course_id, EnrollmentType::Student);
         let bob = member("bob", &course_id, EnrollmentType::Student);
         member("eve", &other_course_id, EnrollmentType::Student);
-        Self { world, course_id, other_course_id, ada, bob, assignments: 0 }
+        Self { world, course_id, other_course_id, ada, bob, assignment_count: 0 }
     }
 
     pub(crate) fn put<M: Message>(&mut self, table: Table, key: Vec<u8>, record: &M) {
@@ -58,14 +60,15 @@ impl Class {
         self.world.store.commit(vec![Change { table, key, value: Some(value) }]);
     }
 
-    pub(crate) fn course_state(&mut self, state: CourseState) {
+    pub(crate) fn set_course_state(&mut self, state: CourseState) {
         let key = key1(&self.course_id);
         let mut course: CourseRecord = self.world.store.record(Table::Courses, &key).unwrap().unwrap();
         course.set_state(state);
         self.put(Table::Courses, key, &course);
     }
 
-    /// A published assignment of `points`, to be posted by hand, due in an hour; `change` may make it another.
+    /// Creates a published assignment worth `points` and returns its id. It is due in an hour and its grades are posted
+    /// manually, unless `change` modifies these settings.
     pub(crate) fn assignment(
         &mut self,
         slug: &str,
@@ -73,7 +76,7 @@ impl Class {
         change: impl FnOnce(&mut AssignmentSettings),
     ) -> String {
         let assignment_id = self.world.id();
-        self.assignments += 1;
+        self.assignment_count += 1;
         let mut settings = AssignmentSettings {
             title: format!("Title of {slug}"),
             points_possible: points * POINT,
@@ -91,7 +94,7 @@ impl Class {
             settings: Some(settings),
             created_at_ms: self.world.now_ms,
             revision: 1,
-            number: self.assignments,
+            number: self.assignment_count,
             ..AssignmentRecord::default()
         };
         self.put(Table::Assignments, key2(&self.course_id, &assignment_id), &record);
@@ -100,7 +103,7 @@ impl Class {
         assignment_id
     }
 
-    /// Ada and bob become the team `Alpha` of the set `labs`.
+    /// Puts ada and bob in team `Alpha` of the team set `labs`.
     pub(crate) fn team_up(&mut self) {
         let (course, team_set) = ("cs101".to_owned(), "labs".to_owned());
         let set = v1::CreateTeamSetRequest { course: course.clone(), name: team_set.clone(), ..Default::default() };
@@ -110,8 +113,8 @@ impl Class {
         self.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(team)).unwrap();
     }
 
-    /// Ada and bob work on this assignment together, and ada hands it in for both. Its grades are posted as they are set.
-    pub(crate) fn hand_in_together(&mut self, slug: &str) {
+    /// Creates a team assignment whose grades are posted automatically, and has ada submit it for herself and bob.
+    pub(crate) fn submit_as_team(&mut self, slug: &str) {
         let sets = self.world.store.prefix(Table::TeamSets, &key1(&self.course_id), None, Order::Ascending, 1).unwrap();
         let set_id = String::from_utf8(sets[0].0[self.course_id.len()..].to_vec()).unwrap();
         let assignment_id = self.assignment(slug, 10, |settings| {
@@ -121,36 +124,37 @@ impl Class {
         self.submit("ada", slug, "our words", "").unwrap();
     }
 
-    /// The settings of an assignment are others, and nothing follows from it.
+    /// Changes an assignment's settings directly in the table, without the side effects of a real update.
     pub(crate) fn change_settings(&mut self, slug_or_id: &str, change: impl FnOnce(&mut AssignmentSettings)) {
         let mut record = lookup::assignment(&self.world.store, &self.course_id, slug_or_id).unwrap().unwrap();
         change(record.settings.as_mut().unwrap());
         self.put(Table::Assignments, key2(&self.course_id, &record.assignment_id), &record);
     }
 
-    /// The assignment is due at another time.
-    pub(crate) fn due(&mut self, slug_or_id: &str, due_at_ms: i64) {
+    /// Sets an assignment's due date directly in the table, without side effects.
+    pub(crate) fn set_due_date(&mut self, slug_or_id: &str, due_at_ms: i64) {
         self.change_settings(slug_or_id, |settings| settings.due_at_ms = Some(due_at_ms));
     }
 
-    /// An instructor gives the assignment another due date, and what follows from it happens.
+    /// Changes an assignment's due date as the instructor, and runs the resulting jobs.
     pub(crate) fn postpone(&mut self, slug: &str, due_at_ms: i64) {
         let (course, assignment) = ("cs101".to_owned(), slug.to_owned());
         let get = v1::GetAssignmentRequest { course: course.clone(), assignment: assignment.clone() };
-        let now = self.world.ask("ines", |view| crate::requests::assignments::get_assignment(view, &get)).unwrap();
-        let now = now.assignment.unwrap();
+        let current =
+            self.world.query("ines", |view| crate::requests::assignments::get_assignment(view, &get)).unwrap();
+        let current = current.assignment.unwrap();
         let request = v1::UpdateAssignmentRequest {
             course,
             assignment,
-            settings: Some(AssignmentSettings { due_at_ms: Some(due_at_ms), ..now.settings.unwrap() }),
-            revision: now.revision,
+            settings: Some(AssignmentSettings { due_at_ms: Some(due_at_ms), ..current.settings.unwrap() }),
+            revision: current.revision,
             ..v1::UpdateAssignmentRequest::default()
         };
         self.world.run::<v1::UpdateAssignmentResponse>("ines", Body::UpdateAssignment(request)).unwrap();
         self.advance(0);
     }
 
-    /// An instructor gives a student other dates at an assignment, or excuses them.
+    /// As the instructor, gives a student different dates for an assignment, or excuses them from it.
     pub(crate) fn set_override(&mut self, slug: &str, user: &str, settings: OverrideSettings) {
         let store = &self.world.store;
         let assignment = lookup::assignment(store, &self.course_id, slug).unwrap().unwrap();
@@ -168,7 +172,7 @@ impl Class {
         self.world.run::<v1::SetOverrideResponse>("ines", Body::SetOverride(request)).unwrap();
     }
 
-    /// An instructor makes a section with other dates at an assignment.
+    /// As the instructor, creates a section and gives it its own dates for an assignment.
     pub(crate) fn add_section(&mut self, name: &str, slug: &str, settings: OverrideSettings) {
         let section = v1::CreateSectionRequest { course: "cs101".into(), name: name.into() };
         self.world.run::<v1::CreateSectionResponse>("ines", Body::CreateSection(section)).unwrap();
@@ -182,7 +186,7 @@ impl Class {
         self.world.run::<v1::SetOverrideResponse>("ines", Body::SetOverride(dates)).unwrap();
     }
 
-    /// An instructor moves somebody into another section.
+    /// As the instructor, moves a user to another section.
     pub(crate) fn move_to(&mut self, user: &str, section: &str) {
         let request = v1::UpdateEnrollmentRequest {
             course: "cs101".into(),
@@ -205,24 +209,24 @@ impl Class {
         self.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(request)).unwrap();
     }
 
-    /// An instructor changes many grades of an assignment at once.
-    pub(crate) fn change_grades(&mut self, slug: &str, what: What) -> v1::ChangeGradesResponse {
+    /// As the instructor, makes a bulk change to an assignment's grades.
+    pub(crate) fn change_grades(&mut self, slug: &str, change: What) -> v1::ChangeGradesResponse {
         let request = v1::ChangeGradesRequest {
             course: "cs101".into(),
             assignment: slug.into(),
-            what: Some(what),
+            what: Some(change),
             ..v1::ChangeGradesRequest::default()
         };
         self.world.run("ines", Body::ChangeGrades(request)).unwrap()
     }
 
-    /// Everyone gets so many points more; the id of that change.
+    /// Adds `points` to every student's grade. Returns the id of the bulk change.
     pub(crate) fn curve(&mut self, slug: &str, points: i64) -> String {
         let how = Some(How::Add(points * POINT));
         self.change_grades(slug, What::Rule(v1::GradeRule { how, ..v1::GradeRule::default() })).change_id
     }
 
-    /// An instructor gives the course another policy.
+    /// As the instructor, replaces the course's grading policy.
     pub(crate) fn set_policy(&mut self, policy: GradingPolicy) -> Result<v1::UpdateGradingPolicyResponse, String> {
         let request = v1::UpdateGradingPolicyRequest {
             course: "cs101".into(),
@@ -233,7 +237,7 @@ impl Class {
         self.world.run("ines", Body::UpdateGradingPolicy(request))
     }
 
-    /// One more attempt of a student, waiting for a grade.
+    /// Writes an ungraded attempt for a student directly to the tables.
     pub(crate) fn submission(&mut self, assignment_id: &str, user_id: &str, attempt: u32, late: bool) {
         let record = SubmissionRecord {
             submission_id: self.world.id(),
@@ -252,7 +256,7 @@ impl Class {
         let assignment: AssignmentRecord =
             self.world.store.record(Table::Assignments, &key2(&self.course_id, assignment_id)).unwrap().unwrap();
         let row = Row::read(&self.world.store, &self.course_id, user_id).unwrap();
-        let row = row.changed(assignment.number, |cell| {
+        let row = row.with_updated_cell(assignment.number, |cell| {
             (cell.attempts, cell.late, cell.needs_grading) = (attempt, late, true);
         });
         self.put(Table::GradebookRows, key2(&self.course_id, user_id), &row);

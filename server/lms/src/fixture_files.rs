@@ -1,4 +1,4 @@
-//! Uploading and handing in, as a client does it, for tests.
+//! Test helpers that upload files and submit work the way a client does.
 
 use lectern_proto::CHUNK_BYTES;
 use lectern_proto::internal::v1::{Advance, CourseRecord, command::Body};
@@ -9,20 +9,20 @@ use crate::store::StoreExt;
 use crate::store::keys::key1;
 use crate::store::tables::Table;
 
-/// Bytes that look like nothing in particular; another `seed` gives others.
+/// Returns `length` pseudorandom bytes, determined by `seed`.
 pub(crate) fn bytes(seed: u8, length: usize) -> Vec<u8> {
     let mut data = vec![0; length];
     blake3::Hasher::new().update(&[seed]).finalize_xof().fill(&mut data);
     data
 }
 
-/// Returns what a client declares of a file.
+/// Builds the declaration (name, size and digest) that a client sends for a file.
 pub(crate) fn declare(name: &str, data: &[u8]) -> FileDeclaration {
     let digest = blake3::hash(data).as_bytes().to_vec();
     FileDeclaration { name: name.into(), size: data.len() as u64, digest }
 }
 
-/// The request that puts one chunk of a file.
+/// Builds the request that uploads one chunk of a file.
 pub(crate) fn chunk(upload_id: &str, file_index: u32, chunk_index: u32, data: &[u8]) -> v1::PutChunkRequest {
     let data = data.chunks(CHUNK_BYTES).nth(chunk_index as usize).unwrap_or_default().to_vec();
     let digest = blake3::hash(&data).as_bytes().to_vec();
@@ -30,7 +30,7 @@ pub(crate) fn chunk(upload_id: &str, file_index: u32, chunk_index: u32, data: &[
 }
 
 impl Class {
-    pub(crate) fn begin(&mut self, who: &str, files: &[(&str, &[u8])]) -> Result<v1::Upload, String> {
+    pub(crate) fn begin_upload(&mut self, who: &str, files: &[(&str, &[u8])]) -> Result<v1::Upload, String> {
         let files = files.iter().map(|(name, data)| declare(name, data)).collect();
         let request = v1::BeginUploadRequest { course: "cs101".into(), files, directory: false };
         let begun: v1::BeginUploadResponse = self.world.run(who, Body::BeginUpload(request))?;
@@ -42,8 +42,8 @@ impl Class {
         Ok(put.missing_in_file)
     }
 
-    /// Puts every chunk of every file.
-    pub(crate) fn send(&mut self, who: &str, upload: &v1::Upload, files: &[(&str, &[u8])]) {
+    /// Uploads every chunk of every file.
+    pub(crate) fn send_chunks(&mut self, who: &str, upload: &v1::Upload, files: &[(&str, &[u8])]) {
         for (file_index, (_, data)) in (0..).zip(files) {
             for chunk_index in 0..crate::records::file_tree::chunk_count(data.len() as u64) {
                 self.put_chunk(who, chunk(&upload.upload_id, file_index, chunk_index, data)).unwrap();
@@ -51,10 +51,10 @@ impl Class {
         }
     }
 
-    /// A complete upload of staff's; its id.
+    /// Uploads files as a staff member and returns the upload id.
     pub(crate) fn upload(&mut self, who: &str, files: &[(&str, &[u8])]) -> String {
-        let upload = self.begin(who, files).unwrap();
-        self.send(who, &upload, files);
+        let upload = self.begin_upload(who, files).unwrap();
+        self.send_chunks(who, &upload, files);
         upload.upload_id
     }
 
@@ -84,15 +84,15 @@ impl Class {
         Ok(pledged.pledge.unwrap())
     }
 
-    /// Pledges a file whose bytes arrive, and does not hand it in yet; the pledge's id.
+    /// Pledges and uploads a file without submitting it. Returns the pledge id.
     pub(crate) fn pledge_and_send(&mut self, who: &str, assignment: &str) -> String {
         let files: &[(&str, &[u8])] = &[("a", b"bytes")];
         let pledge = self.pledge(who, assignment, files).unwrap();
-        self.send(who, pledge.upload.as_ref().unwrap(), files);
+        self.send_chunks(who, pledge.upload.as_ref().unwrap(), files);
         pledge.pledge_id
     }
 
-    /// Hands in a text, or files by pledge where `pledge_id` is not empty.
+    /// Submits text, or the pledged files if `pledge_id` is not empty.
     pub(crate) fn submit(
         &mut self,
         who: &str,
@@ -103,19 +103,19 @@ impl Class {
         self.world.run(who, submit_body(assignment, text, pledge_id))
     }
 
-    /// Pledges, uploads and hands in.
-    pub(crate) fn hand_in(
+    /// Pledges, uploads and submits files.
+    pub(crate) fn submit_files(
         &mut self,
         who: &str,
         assignment: &str,
         files: &[(&str, &[u8])],
     ) -> Result<v1::SubmitResponse, String> {
         let pledge = self.pledge(who, assignment, files)?;
-        self.send(who, pledge.upload.as_ref().unwrap(), files);
+        self.send_chunks(who, pledge.upload.as_ref().unwrap(), files);
         self.submit(who, assignment, "", &pledge.pledge_id)
     }
 
-    /// Time passes, and what is due happens, until nothing is.
+    /// Advances the clock and runs jobs until no more are due.
     pub(crate) fn advance(&mut self, milliseconds: i64) {
         self.world.now_ms += milliseconds;
         loop {
@@ -127,7 +127,7 @@ impl Class {
         }
     }
 
-    /// The cluster had no leader since that long; now it has.
+    /// Simulates a new leader taking over after the cluster had no leader for `milliseconds`.
     pub(crate) fn end_outage(&mut self, milliseconds: i64) {
         let leaderless_since_ms = Some(self.world.now_ms - milliseconds);
         self.world.run::<()>("", Body::Advance(Advance { leaderless_since_ms })).unwrap();

@@ -1,11 +1,11 @@
-//! The jobs of the replicated schedule: expired uploads and tokens, unreferenced chunks, releases, the ends of quiz
-//! attempts.
+//! Runs the jobs in the replicated schedule, such as expiring uploads and tokens, deleting unreferenced chunks,
+//! releasing content and ending quiz attempts.
 //!
-//! Entries are never cancelled. A due entry looks at its subject, and does nothing if that has ended or moved to
-//! another time.
+//! Schedule entries are never cancelled. Instead, a job checks its target when it runs, and does nothing if the target
+//! has ended or been rescheduled.
 //!
-//! Jobs that nobody waits for have no time (`WHENEVER`). They run when an `Advance` has room for more than the due
-//! ones, so that quizzes end in time however many files are deleted.
+//! Background jobs have no due time (`LOW_PRIORITY`). They only run when an `Advance` has capacity left after the due
+//! jobs, so that quizzes end on time however many files are being deleted.
 
 use lectern_proto::internal::v1::{AssignmentRecord, ScheduleRecord, ScheduledRelease, schedule_record::What};
 use lectern_proto::v1::EventKind;
@@ -17,32 +17,33 @@ use crate::requests::{auth, submissions, time_correction, uploads};
 use crate::rules::checks::{leases, outcome, walk};
 use crate::rules::quizzes::closing;
 use crate::rules::rubrics::rescoring;
-use crate::rules::schedule::{self, WHENEVER};
+use crate::rules::schedule::{self, LOW_PRIORITY};
 use crate::rules::{deadline_sweep, stored_files};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode};
 
-/// Entries and chunks handled by one `Advance`: applying it takes milliseconds, whatever piled up.
+/// The maximum number of entries and chunks handled by one `Advance`. This keeps applying it down to milliseconds,
+/// however large the backlog is.
 const WORK_PER_ADVANCE: usize = 2_000;
-/// Entries read for one `Advance`.
+/// The maximum number of schedule entries read by one `Advance`.
 pub(crate) const ENTRIES_PER_ADVANCE: usize = 50;
-/// Bytes of the time in front of a key.
+/// The length of the timestamp at the start of a schedule key.
 const TIME_BYTES: usize = 8;
 
-/// Returns when the next entry is due: the leader proposes an `Advance` then.
+/// Returns the time when the next job is due. The leader proposes an `Advance` at that time.
 pub fn next_due(store: &dyn Store) -> StoreResult<Option<i64>> {
     let first = store.range(Table::Schedule, &[], None, Order::Ascending, 1)?;
     Ok(first.first().map(|(key, _)| time_of(key)))
 }
 
-/// Does what is due by now, and then what can wait, a bounded amount together.
+/// Runs the jobs that are due, followed by background jobs, up to a shared work limit.
 pub(crate) fn run_due(tx: &mut Tx<'_, '_>) -> Result<()> {
-    let (from, until) = (key1(WHENEVER + 1), key1(tx.now_ms().saturating_add(1)));
+    let (from, until) = (key1(LOW_PRIORITY + 1), key1(tx.now_ms().saturating_add(1)));
     let mut due = tx.store.range(Table::Schedule, &from, Some(&until), Order::Ascending, ENTRIES_PER_ADVANCE)?;
-    let room = ENTRIES_PER_ADVANCE - due.len();
-    due.extend(tx.store.range(Table::Schedule, &[], Some(&from), Order::Ascending, room)?);
+    let remaining = ENTRIES_PER_ADVANCE - due.len();
+    due.extend(tx.store.range(Table::Schedule, &[], Some(&from), Order::Ascending, remaining)?);
     let mut work = 0;
     for (key, bytes) in due {
         if work >= WORK_PER_ADVANCE {
@@ -55,7 +56,7 @@ pub(crate) fn run_due(tx: &mut Tx<'_, '_>) -> Result<()> {
     Ok(())
 }
 
-/// Does one entry; returns the work beyond the entry itself.
+/// Runs one job. Returns the units of work it did, not counting the schedule entry itself.
 fn run(tx: &mut Tx<'_, '_>, time_ms: i64, entry: ScheduleRecord) -> Result<usize> {
     match entry.what {
         Some(What::UploadId(id)) => expire_upload(tx, &id),
@@ -64,18 +65,18 @@ fn run(tx: &mut Tx<'_, '_>, time_ms: i64, entry: ScheduleRecord) -> Result<usize
         Some(What::Release(release)) => announce_release(tx, time_ms, &release).map(|()| 0),
         Some(What::Recheck(entry)) => deadline_sweep::run(tx, time_ms, &entry),
         Some(What::QuizEnd(entry)) => closing::run(tx, &entry).map(|()| 1),
-        Some(What::QuizWatch(entry)) => closing::go_on_watching(tx, &entry),
+        Some(What::QuizWatch(entry)) => closing::reschedule_batch(tx, &entry),
         Some(What::Regrade(entry)) => regrade::run(tx, &entry),
         Some(What::Rescore(entry)) => rescoring::run(tx, &entry),
-        Some(What::Erasure(entry)) => crate::requests::erasure::go_on(tx, &entry),
-        Some(What::Numbering(entry)) => Ok(crate::rules::anonymity::go_on(tx, &entry)?),
-        Some(What::Purge(entry)) => Ok(crate::rules::purge::go_on(tx, &entry)?),
-        Some(What::TimeMark(entry)) => time_correction::go_on(tx, &entry),
-        Some(What::LeaseEnd(entry)) => Ok(leases::end(tx, &entry).map(|()| 1)?),
-        Some(What::CheckOutcome(entry)) => outcome::go_on(tx, &entry),
-        Some(What::CheckWalk(entry)) => walk::go_on(tx, &entry),
+        Some(What::Erasure(entry)) => crate::requests::erasure::run_batch(tx, &entry),
+        Some(What::Numbering(entry)) => Ok(crate::rules::anonymity::continue_numbering(tx, &entry)?),
+        Some(What::Purge(entry)) => Ok(crate::rules::purge::run_batch(tx, &entry)?),
+        Some(What::TimeMark(entry)) => time_correction::run_batch(tx, &entry),
+        Some(What::LeaseEnd(entry)) => Ok(leases::expire_if_due(tx, &entry).map(|()| 1)?),
+        Some(What::CheckOutcome(entry)) => outcome::run_batch(tx, &entry),
+        Some(What::CheckWalk(entry)) => walk::run_batch(tx, &entry),
         Some(What::Retention(entry)) => Ok(crate::rules::retention::run(tx, &entry)?),
-        Some(What::Deletion(entry)) => crate::rules::deletion::go_on(tx, &entry),
+        Some(What::Deletion(entry)) => crate::rules::deletion::run_batch(tx, &entry),
         Some(What::Redaction(entry)) => Ok(crate::rules::deletion::answers::run(tx, entry)?),
         Some(What::Cleanup(entry)) => Ok(crate::rules::deletion::cleanup::run(tx, &entry)?),
         Some(What::DiskPurge(_)) => Ok(crate::rules::disk_purge::run(tx).map(|()| 1)?),
@@ -94,7 +95,7 @@ fn expire_upload(tx: &mut Tx<'_, '_>, upload_id: &str) -> Result<usize> {
         return Ok(0);
     }
     if !session.pledge_id.is_empty() {
-        submissions::forget_pledge(tx, &session.pledge_id)?;
+        submissions::delete_pledge(tx, &session.pledge_id)?;
     }
     Ok(uploads::drop_session(tx, &session)?)
 }
@@ -116,7 +117,8 @@ fn announce_release(tx: &mut Tx<'_, '_>, time_ms: i64, release: &ScheduledReleas
             tx.event(EventKind::Material, course_id, id, audience);
         }
     } else if let Some(assignment) = tx.store.record(tables::Assignments, &key)? {
-        // It may be the date of an override. An event too many only makes programs ask again.
+        // The job may be for an extension's date, so don't compare times. A spurious event only makes clients read
+        // again.
         if is_published(&assignment) {
             tx.event(EventKind::Assignment, course_id, id, Audience::Course);
         }
@@ -128,7 +130,7 @@ fn announce_release(tx: &mut Tx<'_, '_>, time_ms: i64, release: &ScheduledReleas
     Ok(())
 }
 
-/// Returns whether students know of the assignment.
+/// Returns true if the assignment is published and not deleted.
 fn is_published(assignment: &AssignmentRecord) -> bool {
     !assignment.deleted && assignment::is_published(assignment)
 }

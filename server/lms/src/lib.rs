@@ -39,9 +39,9 @@
 //! [`Table`] lists them with their keys. Values are protobuf records (`lectern.internal.v1`, `records.proto`) behind a
 //! byte that gives the format.
 
-// Handlers and queries take every request by reference, also those that happen to be empty today.
+// Handlers and queries take all requests by reference, even empty ones.
 #![allow(clippy::trivially_copy_pass_by_ref)]
-// Key parts are references and numbers.
+// The parts of a table key are references and numbers, which are cheap to pass by value.
 #![allow(clippy::needless_pass_by_value)]
 
 mod access;

@@ -1,15 +1,17 @@
-//! A state that was restored from a backup begins another cluster.
+//! Turns a state that was restored from a backup into the state of a new cluster.
 //!
-//! Everything in it stays but two things:
+//! Only two things change:
 //!
-//! * **The cluster's id.** Nodes and certificates of the old cluster have nothing to do with the new one. Its people are the
-//!   same: the old id is kept beside the new one, so that programs find what they keep for them.
-//! * **Tokens.** A token that was revoked after the backup (a lost laptop, a person who left, a changed password) is valid in it
-//!   again, and nobody knows which ones those are. So all of them end: people sign in again, scripts get new ones.
-//!   The same holds for the secrets of ssh gates.
+//! * **The cluster id is replaced.** The old cluster's nodes and certificates don't belong to the new cluster. The
+//!   users are unchanged, so the old id is stored next to the new one. This lets the programs find the data that they
+//!   saved under the old id.
+//! * **All tokens are revoked.** A token that was revoked after the backup (a lost laptop, a person who left, a changed
+//!   password) would be valid again, and there is no way to tell which tokens are affected. Users must sign in again,
+//!   and scripts need new tokens. The secrets of ssh gates are revoked for the same reason.
 //!
-//! Passwords, ssh keys and one-time codes are as they were: without them nobody could sign in at all. Time in the state is the backup's,
-//! so that the first leader finds an outage from then until now, and dates that fell in it are extended.
+//! Passwords, ssh keys and one-time codes are kept, because nobody could sign in without them. Cluster time stays at
+//! the time of the backup. The first leader therefore records an outage from then until now, which extends the
+//! deadlines in that period.
 
 use lectern_proto::internal::v1::{AuditRecord, ScheduleRecord, schedule_record::What};
 
@@ -20,35 +22,37 @@ use crate::store::tables::{self, Table};
 use crate::store::words::{self, trail};
 use crate::store::{Order, Store, StoreError, StoreExt, decode, encode};
 
-/// The instructions for a restored state.
+/// The parameters of a restore.
 #[derive(Clone, Copy, Debug)]
-pub struct Restored<'a> {
+pub struct RestoreParams<'a> {
     /// The new cluster's id.
     pub cluster_id: &'a str,
-    /// The backup's, for the audit trail.
+    /// The id of the backup, for the audit trail.
     pub backup_id: &'a str,
-    /// A fresh ULID for the entry of the audit trail.
+    /// A fresh ULID for the restore's audit entry.
     pub audit_id: &'a str,
-    /// The last entry that the state has applied.
+    /// The index of the last log entry applied to the restored state.
     pub index: u64,
 }
 
 /// The result of a restore.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Ended {
-    /// Tokens that are no longer valid.
+pub struct RestoreSummary {
+    /// The number of revoked tokens.
     pub tokens: usize,
 }
 
-/// Makes a restored state that of a new cluster. The changes are in the overlay's running layer.
-pub fn start_over(store: &mut Overlay<'_>, restored: Restored<'_>) -> Result<Ended, StoreError> {
+/// Gives a restored state a new cluster id, and revokes all tokens and gate secrets.
+///
+/// The changes are written to the overlay's running layer. The caller must commit them.
+pub fn start_new_cluster(store: &mut Overlay<'_>, params: RestoreParams<'_>) -> Result<RestoreSummary, StoreError> {
     let mut cluster = lookup::cluster(store)?;
     let level = cluster.feature_level;
-    let (subject, subject_words) = words::kept(trail::backup(&restored.backup_id), level);
-    let (before, before_words) = words::kept(trail::cluster(&cluster.cluster_id), level);
-    let (after, after_words) = words::kept(trail::cluster(&restored.cluster_id), level);
+    let (subject, subject_words) = words::to_stored(trail::backup(&params.backup_id), level);
+    let (before, before_words) = words::to_stored(trail::cluster(&cluster.cluster_id), level);
+    let (after, after_words) = words::to_stored(trail::cluster(&params.cluster_id), level);
     let audit = AuditRecord {
-        audit_id: restored.audit_id.into(),
+        audit_id: params.audit_id.into(),
         at_ms: cluster.now_ms,
         action: "cluster.restore".into(),
         subject,
@@ -57,13 +61,14 @@ pub fn start_over(store: &mut Overlay<'_>, restored: Restored<'_>) -> Result<End
         subject_words,
         before_words,
         after_words,
-        index: restored.index,
+        index: params.index,
         ..AuditRecord::default()
     };
-    store.put(tables::Audit, key2(NO_ID, restored.audit_id), encode(&audit));
-    // A row of its own, because released nodes rewrite the cluster's record without fields that they do not know.
+    store.put(tables::Audit, key2(NO_ID, params.audit_id), encode(&audit));
+    // Store the old cluster id in a separate row. A new field wouldn't survive, because older releases drop unknown
+    // fields when they rewrite the cluster record.
     store.put(tables::Cluster, cluster.cluster_id.clone().into_bytes(), encode(&cluster));
-    cluster.cluster_id = restored.cluster_id.into();
+    cluster.cluster_id = params.cluster_id.into();
     store.put(tables::Cluster, CLUSTER_KEY.to_vec(), encode(&cluster));
     let tokens = store.range(Table::Tokens, &[], None, Order::Ascending, usize::MAX)?;
     for (key, _) in &tokens {
@@ -80,7 +85,7 @@ pub fn start_over(store: &mut Overlay<'_>, restored: Restored<'_>) -> Result<End
             store.delete(tables::Schedule, key);
         }
     }
-    Ok(Ended { tokens: tokens.len() })
+    Ok(RestoreSummary { tokens: tokens.len() })
 }
 
 #[cfg(test)]
@@ -94,17 +99,17 @@ mod tests {
 
     use super::*;
 
-    fn begin(world: &mut World, restored: Restored<'_>) -> Ended {
+    fn restore(world: &mut World, params: RestoreParams<'_>) -> RestoreSummary {
         let mut overlay = Overlay::new(&world.store);
-        let ended = start_over(&mut overlay, restored).unwrap();
+        let summary = start_new_cluster(&mut overlay, params).unwrap();
         overlay.keep(levels::NEWEST);
         let changes = overlay.into_changes();
         world.store.commit(changes);
-        ended
+        summary
     }
 
     #[test]
-    fn a_restored_state_names_every_cluster_that_it_comes_from() {
+    fn restore_records_all_previous_cluster_ids() {
         let mut world = World::new();
         let cluster = ClusterRecord { cluster_id: "A".into(), ..lookup::cluster(&world.store).unwrap() };
         let record = Change { table: Table::Cluster, key: CLUSTER_KEY.to_vec(), value: Some(encode(&cluster)) };
@@ -112,14 +117,14 @@ mod tests {
         assert_eq!(lookup::predecessors(&world.store).unwrap(), [""; 0]);
         for cluster_id in ["B", "C"] {
             let audit_id = world.id();
-            begin(&mut world, Restored { cluster_id, backup_id: "backup", audit_id: &audit_id, index: 9 });
+            restore(&mut world, RestoreParams { cluster_id, backup_id: "backup", audit_id: &audit_id, index: 9 });
         }
         assert_eq!(lookup::predecessors(&world.store).unwrap(), ["A", "B"]);
         assert_eq!(lookup::cluster(&world.store).unwrap().cluster_id, "C");
     }
 
     #[test]
-    fn a_restored_state_is_another_clusters_and_nobody_is_signed_in() {
+    fn restore_changes_id_and_revokes_tokens() {
         let mut world = World::new();
         let root = world.person("root", AccountRights { admin: true, ..AccountRights::default() });
         let body = Body::IssueToken(IssueToken {
@@ -133,14 +138,14 @@ mod tests {
         let (tables, users) = ([Table::Tokens, Table::TokensByUser, Table::Schedule], world.store.len(Table::Users));
         assert_eq!(tables.map(|table| world.store.len(table)), [2, 2, 1]);
         let id = world.id();
-        let restored = Restored { cluster_id: "NEW", backup_id: "B", audit_id: &id, index: 9 };
-        assert_eq!(begin(&mut world, restored), Ended { tokens: 2 });
+        let params = RestoreParams { cluster_id: "NEW", backup_id: "B", audit_id: &id, index: 9 };
+        assert_eq!(restore(&mut world, params), RestoreSummary { tokens: 2 });
         assert_eq!(tables.map(|table| world.store.len(table)), [0, 0, 0]);
         assert_eq!(world.store.len(Table::Users), users);
         assert_eq!(lookup::cluster(&world.store).unwrap().cluster_id, "NEW");
         assert!(world.store.get(Table::Tokens, &token("root")).unwrap().is_none());
         let audit: AuditRecord = world.store.record(Table::Audit, &key2(NO_ID, &id)).unwrap().unwrap();
-        let after = words::written(audit.after, audit.after_words.as_ref());
+        let after = words::render_stored(audit.after, audit.after_words.as_ref());
         assert_eq!((audit.action.as_str(), &*after), ("cluster.restore", "cluster NEW"));
     }
 }

@@ -1,4 +1,5 @@
-//! A small world to test the domain in: a store in memory, people with tokens, a course.
+//! A test harness for the domain logic: an in-memory store, with helpers to create users and courses and to run
+//! commands.
 
 use lectern_proto::COMMAND_VERSION;
 use lectern_proto::internal::v1::{
@@ -16,21 +17,21 @@ use crate::store::overlay::{Change, Overlay};
 use crate::store::tables::Table;
 use crate::store::{StoreExt, encode, levels, limits, lookup, refusal, words};
 
-/// Tables, time and the log position.
+/// An in-memory state machine with a clock and a log index that tests control.
 pub struct World {
-    /// The state.
+    /// The tables.
     pub store: MemoryStore,
-    /// The next command's stamp.
+    /// The timestamp for the next command.
     pub now_ms: i64,
-    /// The leader's clock while the cluster's time is not confirmed; otherwise 0.
+    /// The leader's clock while cluster time is unconfirmed, otherwise 0.
     pub unconfirmed_at_ms: i64,
-    /// The ssh connection that commands come from.
+    /// The ssh connection that commands arrive on, if any.
     pub gate: Option<GateConnection>,
     /// The fields that the sender of commands doesn't know.
     pub unknown_fields: Vec<String>,
-    /// The last index.
+    /// The log index of the last applied command.
     pub index: u64,
-    /// Events of the last command.
+    /// The events that the last command emitted.
     pub events: Vec<Event>,
     pub(crate) seeds: u64,
 }
@@ -42,7 +43,7 @@ impl Default for World {
 }
 
 impl World {
-    /// Empty tables of a cluster at the newest feature level, on 2026-09-01T12:00:00Z.
+    /// Creates an empty cluster at the newest feature level, with the clock at 2026-09-01T12:00:00Z.
     pub fn new() -> Self {
         let mut world = Self {
             store: MemoryStore::default(),
@@ -54,29 +55,29 @@ impl World {
             events: Vec::new(),
             seeds: 0,
         };
-        world.at_level(levels::NEWEST);
+        world.set_feature_level(levels::NEWEST);
         world
     }
 
-    /// The tables are those of a cluster at this feature level.
-    pub fn at_level(&mut self, feature_level: u32) {
+    /// Sets the feature level directly in the store, without a command.
+    pub fn set_feature_level(&mut self, feature_level: u32) {
         let mut cluster = lookup::cluster(&self.store).expect("readable");
         cluster.feature_level = feature_level;
         self.put(Table::Cluster, lookup::CLUSTER_KEY.to_vec(), encode(&cluster));
     }
 
-    /// An entry raises the level to this one, as when every node runs the new release.
-    pub fn raise_to(&mut self, level: u32) {
+    /// Raises the feature level with a command, as happens once all nodes are upgraded.
+    pub fn raise_feature_level(&mut self, level: u32) {
         self.run::<()>("", Body::RaiseFeatureLevel(RaiseFeatureLevel { level })).expect("the level is raised");
     }
 
-    /// A fresh id, far enough from the one before that their successors never meet.
+    /// Returns a new id. The ids are spaced far apart, so the ids that a command derives from its seed never collide.
     pub fn id(&mut self) -> String {
         self.seeds += 1;
         format!("01K4{:016}000000", self.seeds)
     }
 
-    /// Adds an active account; returns its id. Its token is `token(username)`.
+    /// Adds an active account and returns its id. The account's token is `token(username)`.
     pub fn person(&mut self, username: &str, rights: AccountRights) -> String {
         let user_id = self.id();
         let user = User {
@@ -94,7 +95,7 @@ impl World {
         let record =
             UserRecord { user: Some(user), ever_activated: true, password_version: 1, ..UserRecord::default() };
         let token_id = token(username);
-        let record_of_token = TokenRecord {
+        let token_record = TokenRecord {
             token_id: token_id.clone(),
             user_id: user_id.clone(),
             name: "test".into(),
@@ -107,12 +108,12 @@ impl World {
         self.put(Table::Users, key1(&user_id), encode(&record));
         self.put(Table::UsersByName, key1(username), user_id.clone().into_bytes());
         self.put(Table::UsersBySis, key1(&format!("sis-{username}")), user_id.clone().into_bytes());
-        self.put(Table::Tokens, token_id.clone(), encode(&record_of_token));
+        self.put(Table::Tokens, token_id.clone(), encode(&token_record));
         self.put(Table::TokensByUser, key2(&user_id, &*token_id), Vec::new());
         user_id
     }
 
-    /// Adds an available course; returns its id.
+    /// Adds a course in the `Available` state and returns its id.
     pub fn course(&mut self, slug: &str) -> String {
         let course_id = self.id();
         let course = CourseRecord {
@@ -155,7 +156,8 @@ impl World {
         self.put(Table::EnrollmentsByUser, key2(user_id, course_id), Vec::new());
     }
 
-    /// Applies a command as `username` (nobody when empty) with an idempotency key (none when empty).
+    /// Applies a command as `username` with the idempotency key `key`. An empty username sends no token, and an empty
+    /// key sends no idempotency key.
     pub fn run_with_key(&mut self, username: &str, key: &str, body: Body) -> Outcome {
         let command = Command {
             version: COMMAND_VERSION,
@@ -182,36 +184,41 @@ impl World {
         applied.outcome
     }
 
-    /// Applies a command and decodes its response; `Err` is the refusal's reason.
+    /// Applies a command as `username` and decodes the response. If the command is refused, returns the reason as
+    /// `Err`.
     pub fn run<R: Message + Default>(&mut self, username: &str, body: Body) -> Result<R, String> {
         let outcome = self.run_with_key(username, "", body);
         match outcome.result {
             Some(outcome::Result::Response(bytes)) => {
-                Ok(R::decode(&*words::response(bytes, &outcome.rows)).expect("the response decodes"))
+                Ok(R::decode(&*words::append_import_rows(bytes, &outcome.rows)).expect("the response decodes"))
             }
             Some(outcome::Result::Refusal(refusal)) => Err(refusal.reason),
             None => panic!("an outcome is a response or a refusal"),
         }
     }
 
-    /// The refusal of a command, with all that a node would write.
-    pub fn refused(&mut self, username: &str, body: Body) -> Refusal {
+    /// Applies a command and returns its refusal with the messages rendered. Panics if the command succeeds.
+    pub fn expect_refusal(&mut self, username: &str, body: Body) -> Refusal {
         match self.run_with_key(username, "", body).result {
-            Some(outcome::Result::Refusal(refusal)) => written(refusal),
+            Some(outcome::Result::Refusal(refusal)) => with_messages(refusal),
             other => panic!("not refused: {other:?}"),
         }
     }
 
-    /// Runs a query as `username`; `Err` is the refusal's reason.
-    pub fn ask<T>(&self, username: &str, query: impl FnOnce(&View<'_>) -> refusal::Result<T>) -> Result<T, String> {
-        self.answer(username, query).map_err(|failure| match failure {
+    /// Runs a query as `username`. If the query is refused, returns the reason as `Err`.
+    pub fn query<T>(&self, username: &str, query: impl FnOnce(&View<'_>) -> refusal::Result<T>) -> Result<T, String> {
+        self.query_raw(username, query).map_err(|failure| match failure {
             crate::store::refusal::Failure::Refused(refusal) => refusal.reason.as_str().to_owned(),
             crate::store::refusal::Failure::Store(error) => panic!("{error}"),
         })
     }
 
-    /// The same with all that a refusal says.
-    pub fn answer<T>(&self, username: &str, query: impl FnOnce(&View<'_>) -> refusal::Result<T>) -> refusal::Result<T> {
+    /// Runs a query as `username`. If the query is refused, returns the full refusal.
+    pub fn query_raw<T>(
+        &self,
+        username: &str,
+        query: impl FnOnce(&View<'_>) -> refusal::Result<T>,
+    ) -> refusal::Result<T> {
         let actor = Actor::by_token(&self.store, &token(username), self.now_ms)?;
         query(&View { store: &self.store, actor: &actor, now_ms: self.now_ms, recorder: None })
     }
@@ -221,14 +228,14 @@ impl World {
     }
 }
 
-/// The refusal with the sentences that a node would write.
-pub fn written(mut refusal: Refusal) -> Refusal {
+/// Renders the messages of a refusal and of its rows, as a node does before it responds.
+pub fn with_messages(mut refusal: Refusal) -> Refusal {
     refusal.message = words::sentence(&refusal).message;
     refusal.rows.iter_mut().for_each(|row| row.message = words::row_message(row));
     refusal
 }
 
-/// The id of a person's token in a [`World`].
+/// Returns the id of the token that [`World`] creates for `username`.
 pub fn token(username: &str) -> Vec<u8> {
     blake3::hash(username.as_bytes()).as_bytes().to_vec()
 }

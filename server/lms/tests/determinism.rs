@@ -1,4 +1,4 @@
-//! The same commands give the same bytes, however they are cut into batches: what replicas rely on.
+//! Tests that the same commands produce identical state however they are batched. Replicas rely on this.
 
 use lectern_lms::memory::MemoryStore;
 use lectern_lms::testing::{World, token};
@@ -17,7 +17,8 @@ use prost::Message;
 
 const PEOPLE: [&str; 4] = ["root", "ines", "ada", "p1"];
 
-/// A choice of numbers that a command is made of; most commands can succeed and all can be refused.
+/// Random numbers that select a command: its kind, the caller, the target user and a variation. Most commands can
+/// succeed, and all can be refused.
 type Choice = (u8, u8, u8, u8);
 
 fn choices() -> impl Strategy<Value = Vec<Choice>> {
@@ -51,8 +52,8 @@ fn roster(course: String, n: u8) -> Body {
     })
 }
 
-fn body(store: &MemoryStore, (kind, _, what, n): Choice) -> Body {
-    let user = PEOPLE[usize::from(what)].to_owned();
+fn body(store: &MemoryStore, (kind, _, target, n): Choice) -> Body {
+    let user = PEOPLE[usize::from(target)].to_owned();
     let course = format!("c{}", n % 2);
     let role = i32::from(n % 4);
     match kind {
@@ -111,13 +112,13 @@ fn body(store: &MemoryStore, (kind, _, what, n): Choice) -> Body {
 
 fn command(world: &mut World, choice: Choice, number: usize) -> Vec<u8> {
     let body = body(&world.store, choice);
-    let (_, who, _, n) = choice;
+    let (_, caller, _, n) = choice;
     Command {
         version: COMMAND_VERSION,
-        // Stamps go back now and then, as when a leader with another clock takes over.
+        // Timestamps sometimes go backwards, as when a leader with a different clock takes over.
         stamped_at_ms: world.now_ms + i64::try_from(number).unwrap() * 100 - i64::from(n) * 70,
-        token_id: token(PEOPLE[usize::from(who)]),
-        // Few keys, so that some repeat.
+        token_id: token(PEOPLE[usize::from(caller)]),
+        // Use few distinct keys, so that some repeat.
         idempotency_key: if n % 2 == 0 { format!("k{}", number / 2) } else { String::new() },
         request_hash: blake3::hash(format!("{body:?}").as_bytes()).as_bytes().to_vec(),
         id_seed: world.id(),
@@ -133,8 +134,8 @@ fn replay(start: &MemoryStore, commands: &[Vec<u8>], size: usize) -> (MemoryStor
     let mut applied = Vec::new();
     for (batch, commands) in commands.chunks(size).enumerate() {
         let mut overlay = Overlay::new(&store);
-        for (place, command) in commands.iter().enumerate() {
-            let index = u64::try_from(batch * size + place).unwrap() + 2;
+        for (offset, command) in commands.iter().enumerate() {
+            let index = u64::try_from(batch * size + offset).unwrap() + 2;
             applied.push(apply(index, 1, command, &mut overlay).unwrap());
         }
         let changes = overlay.into_changes();
@@ -145,13 +146,13 @@ fn replay(start: &MemoryStore, commands: &[Vec<u8>], size: usize) -> (MemoryStor
 
 proptest! {
     #[test]
-    fn batches_of_any_size_give_equal_tables_outcomes_and_digests(choices in choices(), size in 2..70_usize) {
+    fn batch_size_does_not_affect_results(choices in choices(), size in 2..70_usize) {
         let mut world = world();
         let start = world.store.clone();
         let mut commands = Vec::with_capacity(choices.len());
         for (number, choice) in choices.into_iter().enumerate() {
             commands.push(command(&mut world, choice, number));
-            // Later commands find what they name in the state that the earlier ones made.
+            // Apply each command now, so that later commands can refer to the users it creates.
             world.store = replay(&world.store, &commands[number..], 1).0;
         }
         let (one_by_one, applied) = replay(&start, &commands, 1);

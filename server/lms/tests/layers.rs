@@ -1,32 +1,32 @@
-//! The layers of the domain import only from themselves and from those below them.
+//! Tests that each layer of the domain imports only from itself and from lower layers.
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// From the top down. What lies beside the folders is above them all.
+/// The layers, from top to bottom. The files directly in `src/` are above all of them.
 const LAYERS: [&str; 5] = ["requests", "rules", "records", "access", "store"];
 
-/// The place of a module of the crate's root, 0 at the top; none where it is no layer.
-fn place(module: &str) -> Option<usize> {
+/// Returns the depth of a top-level module, where 0 is the top layer. Returns `None` if the module is in no layer.
+fn layer_depth(module: &str) -> Option<usize> {
     match LAYERS.iter().position(|layer| *layer == module) {
         Some(at) => Some(at + 1),
         None => ["apply", "clock", "handlers", "jobs", "restore"].contains(&module).then_some(0),
     }
 }
 
-fn sources(folder: &Path, found: &mut Vec<PathBuf>) {
+fn collect_files(folder: &Path, found: &mut Vec<PathBuf>) {
     for entry in fs::read_dir(folder).expect("the sources are there") {
         let path = entry.expect("the folder can be read").path();
         if path.is_dir() {
-            sources(&path, found);
+            collect_files(&path, found);
         } else {
             found.push(path);
         }
     }
 }
 
-/// Returns what follows each `crate::` in code that is not for tests: a name, or the names in braces.
-fn imported(source: &str) -> Vec<String> {
+/// Returns the first path segment of every `crate::` path in non-test code, including those in `crate::{a, b}`.
+fn imported_modules(source: &str) -> Vec<String> {
     let code = source.split("#[cfg(test)]\nmod tests").next().unwrap_or_default();
     let code = code.lines().filter(|line| !line.trim_start().starts_with("//")).collect::<Vec<_>>().join("\n");
     let mut names = Vec::new();
@@ -35,15 +35,15 @@ fn imported(source: &str) -> Vec<String> {
             names.push(first_word(rest));
             continue;
         };
-        let (mut depth, mut begins) = (1, true);
+        let (mut depth, mut at_item_start) = (1, true);
         for (at, character) in braces.char_indices() {
             match character {
                 '{' => depth += 1,
                 '}' => depth -= 1,
-                ',' if depth == 1 => begins = true,
-                _ if begins && character.is_alphabetic() => {
+                ',' if depth == 1 => at_item_start = true,
+                _ if at_item_start && character.is_alphabetic() => {
                     names.push(first_word(&braces[at..]));
-                    begins = false;
+                    at_item_start = false;
                 }
                 _ => {}
             }
@@ -60,42 +60,47 @@ fn first_word(text: &str) -> String {
 }
 
 #[test]
-fn imports_only_go_down() {
+fn layers_do_not_import_higher_layers() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
-    let (mut files, mut wrong) = (Vec::new(), Vec::new());
-    sources(&root, &mut files);
+    let (mut files, mut violations) = (Vec::new(), Vec::new());
+    collect_files(&root, &mut files);
     for file in files {
         let name = file.strip_prefix(&root).expect("below the root").display().to_string();
         let is_for_tests = ["test", "fixture"].iter().any(|word| name.contains(word));
         let module = name.split(['/', '.']).next().unwrap_or_default();
-        let Some(own) = place(module).filter(|_| !is_for_tests) else { continue };
-        for import in imported(&fs::read_to_string(&file).expect("a source can be read")) {
-            match place(&import) {
-                Some(other) if other >= own => {}
-                Some(_) => wrong.push(format!("{name} is in `{module}` and uses `crate::{import}`, which is above it")),
-                None => wrong.push(format!("{name} uses `crate::{import}`; name the layer that it is in")),
+        let Some(own_depth) = layer_depth(module).filter(|_| !is_for_tests) else { continue };
+        for import in imported_modules(&fs::read_to_string(&file).expect("a source can be read")) {
+            match layer_depth(&import) {
+                Some(other) if other >= own_depth => {}
+                Some(_) => {
+                    violations.push(format!("{name} is in `{module}` and uses `crate::{import}`, which is above it"))
+                }
+                None => violations.push(format!("{name} uses `crate::{import}`; name the layer that it is in")),
             }
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(violations.is_empty(), "{}", violations.join("\n"));
 }
 
 #[test]
-fn refusals_take_their_words_from_the_catalog() {
+fn refusals_use_phrase_catalog() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("src");
     let mut files = Vec::new();
-    sources(&root, &mut files);
+    collect_files(&root, &mut files);
     for file in files.iter().filter(|file| file.extension().is_some_and(|extension| extension == "rs")) {
         let name = file.strip_prefix(&root).expect("below the root").display().to_string();
         let source = fs::read_to_string(file).expect("a source can be read");
-        let has_own_words = source.contains("Refusal::new(") && !name.contains("test");
-        assert!(!has_own_words, "{name} makes a sentence part of the state: add the refusal to store/words/because/");
+        let has_inline_message = source.contains("Refusal::new(") && !name.contains("test");
+        assert!(
+            !has_inline_message,
+            "{name} makes a sentence part of the state: add the refusal to store/words/because/"
+        );
     }
 }
 
 #[test]
-fn the_names_after_crate_are_found() {
+fn finds_imported_modules() {
     let source =
         "use crate::rules::{audit, counts};\nuse crate::{store::{Table, keys}, access};\nfn f() { crate::jobs::run() }";
-    assert_eq!(imported(source), ["rules", "store", "access", "jobs"]);
+    assert_eq!(imported_modules(source), ["rules", "store", "access", "jobs"]);
 }

@@ -1,15 +1,18 @@
-//! Commands that the first release applied replay to the same state and the same answers.
+//! Tests that commands applied by the first release still produce the same state and responses.
 //!
-//! `replay/0.1.0` was written by that release's own tests, and by some that found a cluster. It holds stories, each of which
-//! begins with empty tables, as a list of parts. Before a part there are 4 bytes, little endian: its length or, with the highest
-//! bit, the number of the same part earlier on. The first part of a step says what it is:
+//! The file `replay/0.1.0` was recorded from that release's own tests, and from some tests that create a cluster. It
+//! holds scenarios that each start with empty tables.
+//!
+//! The file is a sequence of parts. Each part starts with its length as a 4-byte little-endian number. If the highest
+//! bit is set, the number is instead the index of an identical earlier part. Several parts form a step, and the first
+//! part gives the step's type:
 //!
 //! | step | parts |
 //! |---|---|
-//! | `W` | the name of the story |
-//! | `P` | table, key and value of a row that was there without a command |
-//! | `D` | table and key of one that was gone without a command |
-//! | `C` | index, command, digest of its changes, outcome |
+//! | `W` | name of the scenario that starts here |
+//! | `P` | table, key and value of a row that the test wrote directly |
+//! | `D` | table and key of a row that the test deleted directly |
+//! | `C` | log index, command, digest of its changes, outcome |
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -19,7 +22,7 @@ use lectern_lms::{ALL_TABLES, Change, Overlay, Table, apply};
 use lectern_proto::internal::v1::{Command, Outcome};
 use prost::Message;
 
-/// The parts of a file.
+/// Iterates over the parts of a replay file, resolving references to earlier parts.
 struct Parts<'a> {
     rest: &'a [u8],
     seen: Vec<&'a [u8]>,
@@ -30,8 +33,8 @@ impl<'a> Iterator for Parts<'a> {
 
     fn next(&mut self) -> Option<&'a [u8]> {
         let (head, rest) = self.rest.split_first_chunk()?;
-        let (is_seen, number) = (head[3] & 0x80 > 0, (u32::from_le_bytes(*head) & !(1 << 31)) as usize);
-        if is_seen {
+        let (is_reference, number) = (head[3] & 0x80 > 0, (u32::from_le_bytes(*head) & !(1 << 31)) as usize);
+        if is_reference {
             self.rest = rest;
             return Some(self.seen[number]);
         }
@@ -53,7 +56,8 @@ fn kind(command: &Command) -> String {
     body.split('(').next().unwrap_or_default().to_owned()
 }
 
-/// Applies a command and commits its changes; returns what is other than it was, if anything is.
+/// Applies a command and compares the result with the recording. Commits the changes if they match, and otherwise
+/// returns a description of the difference.
 fn replay(store: &mut MemoryStore, index: u64, command: &[u8], digest: &[u8], outcome: &[u8]) -> Option<String> {
     let mut overlay = Overlay::new(store);
     let applied = match apply(index, 1, command, &mut overlay) {
@@ -73,17 +77,17 @@ fn replay(store: &mut MemoryStore, index: u64, command: &[u8], digest: &[u8], ou
 }
 
 #[test]
-fn what_the_first_release_applied_replays_to_the_same_state_and_answers() {
+fn first_release_commands_replay_identically() {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/replay/0.1.0");
-    let stories = fs::read(path).expect("the stories are there");
-    let mut parts = Parts { rest: &stories, seen: Vec::new() };
-    let (mut store, mut title, mut place) = (MemoryStore::default(), String::new(), 0);
-    let (mut kinds, mut differences, mut differs) = (BTreeSet::new(), Vec::new(), false);
+    let scenarios = fs::read(path).expect("the stories are there");
+    let mut parts = Parts { rest: &scenarios, seen: Vec::new() };
+    let (mut store, mut title, mut command_number) = (MemoryStore::default(), String::new(), 0);
+    let (mut kinds, mut differences, mut diverged) = (BTreeSet::new(), Vec::new(), false);
     while let Some(step) = parts.next() {
         let mut part = || parts.next().expect("a step is whole");
         match step {
             b"W" => {
-                (store, title, place, differs) =
+                (store, title, command_number, diverged) =
                     (MemoryStore::default(), String::from_utf8_lossy(part()).into(), 0, false);
             }
             b"P" => {
@@ -92,21 +96,21 @@ fn what_the_first_release_applied_replays_to_the_same_state_and_answers() {
             }
             b"D" => store.commit(vec![Change { table: table(part()), key: part().to_vec(), value: None }]),
             b"C" => {
-                place += 1;
+                command_number += 1;
                 let index = u64::from_le_bytes(part().try_into().expect("an index has 8 bytes"));
                 let (command, digest, outcome) = (part(), part(), part());
-                // What follows a difference says nothing.
-                if differs {
+                // Once a scenario has diverged, its remaining results are meaningless.
+                if diverged {
                     continue;
                 }
-                let known = Command::decode(command).expect("it was a command");
+                let decoded = Command::decode(command).expect("it was a command");
                 if let Some(difference) = replay(&mut store, index, command, digest, outcome) {
-                    differences.push(format!("command {place} of {title}: {known:?}\n{difference}"));
-                    differs = true;
+                    differences.push(format!("command {command_number} of {title}: {decoded:?}\n{difference}"));
+                    diverged = true;
                 }
-                kinds.insert(kind(&known));
+                kinds.insert(kind(&decoded));
             }
-            _ => panic!("there is an unknown step after command {place} of {title}"),
+            _ => panic!("there is an unknown step after command {command_number} of {title}"),
         }
     }
     assert!(differences.is_empty(), "{} stories differ\n{}", differences.len(), differences.join("\n\n"));

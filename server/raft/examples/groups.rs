@@ -1,12 +1,13 @@
-//! The cost of many groups in one process: memory and processor time of each while nobody writes, and the cost of a
+//! Measures the cost of running many Raft groups in one process: memory and CPU time while idle, and the time per
 //! write.
 //!
 //! ```text
 //! cargo run --release -p lectern-raft --example groups -- [GROUPS]
 //! ```
 //!
-//! Each group has three replicas with the settings of a node, disks in memory, and messages that arrive at once. Only
-//! the replica is measured: no threads, sockets, disks or tables. A machine of three has one replica of each group.
+//! Each group has three replicas with default settings, in-memory disks and instant message delivery. Only the replicas
+//! are measured: there are no threads, sockets, real disks or tables. In a three-machine cluster, each machine would
+//! run one replica of each group.
 
 #![allow(clippy::print_stdout, reason = "printing it is what the example is for")]
 
@@ -18,15 +19,15 @@ use std::time::{Duration, Instant};
 
 use lectern_raft::sim::SimDisk;
 use lectern_raft::{
-    Config, Disk as _, Effect, Greeting, Hello, Input, NodeId, Replica, Reply, Trust, found, founding_state,
+    Config, Disk as _, Effect, Greeting, Hello, Input, NodeId, Replica, Reply, Trust, bootstrap_log, bootstrap_state,
 };
 
 const NODES: [NodeId; 3] = [1, 2, 3];
-/// Simulated time at rest.
+/// How long the idle phase lasts, in simulated time.
 const IDLE_MS: u64 = 20_000;
-/// Simulated time in which a leader must have been found.
-const PATIENCE_MS: u64 = 10_000;
-/// Writes to each group, one after the other.
+/// Every group must elect a leader within this much simulated time.
+const ELECTION_TIMEOUT_MS: u64 = 10_000;
+/// The number of sequential writes to each group.
 const WRITES: u64 = 100;
 const WRITE_BYTES: usize = 512;
 
@@ -37,39 +38,39 @@ struct Node {
     applied: u64,
 }
 
-/// Three replicas, and what is on its way to them.
+/// A Raft group of three replicas, with a queue of undelivered inputs.
 struct Group {
     nodes: Vec<Node>,
     inputs: VecDeque<(usize, Input)>,
-    /// Messages between nodes, and their bytes.
+    /// The number of messages sent between nodes. `bytes` is their total size.
     messages: u64,
     bytes: u64,
     committed: u64,
 }
 
 impl Group {
-    fn found(number: u64) -> Result<Self, Box<dyn Error>> {
+    fn bootstrap(number: u64) -> Result<Self, Box<dyn Error>> {
         let mut group = Self { nodes: Vec::new(), inputs: VecDeque::new(), messages: 0, bytes: 0, committed: 0 };
-        let mut begun = Vec::new();
+        let mut initial_effects = Vec::new();
         for node in NODES {
             let hello =
                 Hello { cluster_id: format!("group{number}"), epoch: 1, node, incarnation: format!("disk{node}") };
             let disk = SimDisk::new();
-            found(&disk, &hello, &NODES)?;
-            let (config, state) = (Config::new(hello.clone()), founding_state(&disk)?);
+            bootstrap_log(&disk, &hello, &NODES)?;
+            let (config, state) = (Config::new(hello.clone()), bootstrap_state(&disk)?);
             let logger = slog::Logger::root(slog::Discard, slog::o!());
             let (replica, effects) = Replica::open(config, disk.clone(), state, 31 * number + node, &logger, 0)?;
             group.nodes.push(Node { replica, disk, hello, applied: 0 });
-            begun.push(effects);
+            initial_effects.push(effects);
         }
-        for (at, effects) in begun.into_iter().enumerate() {
-            group.carry_out(at, effects)?;
+        for (at, effects) in initial_effects.into_iter().enumerate() {
+            group.run_effects(at, effects)?;
         }
         group.introduce();
         Ok(group)
     }
 
-    /// Everybody says hello to everybody, has been welcomed, and has the same clock.
+    /// Queues a handshake and a zero clock offset between every pair of nodes.
     fn introduce(&mut self) {
         let greetings: Vec<Greeting> = self.nodes.iter().map(Node::greeting).collect();
         for at in 0..self.nodes.len() {
@@ -89,16 +90,16 @@ impl Group {
         self.settle(now)
     }
 
-    /// Gives everybody what is on its way, until nothing is.
+    /// Delivers queued inputs until the queue is empty.
     fn settle(&mut self, now: u64) -> Result<(), Box<dyn Error>> {
         while let Some((at, input)) = self.inputs.pop_front() {
             let effects = self.nodes[at].replica.step([input], now);
-            self.carry_out(at, effects)?;
+            self.run_effects(at, effects)?;
         }
         Ok(())
     }
 
-    fn carry_out(&mut self, at: usize, effects: Vec<Effect>) -> Result<(), Box<dyn Error>> {
+    fn run_effects(&mut self, at: usize, effects: Vec<Effect>) -> Result<(), Box<dyn Error>> {
         for effect in effects {
             match effect {
                 Effect::Persist(persist) => {
@@ -157,12 +158,12 @@ fn main() -> ExitCode {
 #[allow(clippy::cast_precision_loss, reason = "for people")]
 fn measure(count: u64) -> Result<(), Box<dyn Error>> {
     let before = resident_kib()?;
-    let mut groups = (0..count).map(Group::found).collect::<Result<Vec<_>, _>>()?;
+    let mut groups = (0..count).map(Group::bootstrap).collect::<Result<Vec<_>, _>>()?;
     let tick_ms = Config::new(groups.first().ok_or("at least one group")?.nodes[0].hello.clone()).tick_ms;
     let mut now = 0;
     while groups.iter().any(|group| group.leader().is_none()) {
         now += tick_ms;
-        if now > PATIENCE_MS {
+        if now > ELECTION_TIMEOUT_MS {
             return Err("a group has found no leader".into());
         }
         groups.iter_mut().try_for_each(|group| group.tick(now))?;
@@ -172,7 +173,7 @@ fn measure(count: u64) -> Result<(), Box<dyn Error>> {
     println!("memory: {:.1} KiB a replica", (resident_kib()? - before) as f64 / replicas);
 
     let messages_before: u64 = groups.iter().map(|group| group.messages).sum();
-    let (begun, end) = (Instant::now(), now + IDLE_MS);
+    let (start, end) = (Instant::now(), now + IDLE_MS);
     while now < end {
         now += tick_ms;
         groups.iter_mut().try_for_each(|group| group.tick(now))?;
@@ -181,7 +182,7 @@ fn measure(count: u64) -> Result<(), Box<dyn Error>> {
     let messages = groups.iter().map(|group| group.messages).sum::<u64>() - messages_before;
     println!(
         "at rest: {:.1} µs of processor time a replica and second, {:.0} messages a group and second",
-        begun.elapsed().as_secs_f64() * 1e6 / replicas / seconds,
+        start.elapsed().as_secs_f64() * 1e6 / replicas / seconds,
         messages as f64 / count as f64 / seconds
     );
     let took = write(&mut groups, now)?;
@@ -191,9 +192,9 @@ fn measure(count: u64) -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-/// Writes to every group in turn, and waits for each.
+/// Writes to each group in turn, waiting for each write to commit. Returns the total time taken.
 fn write(groups: &mut [Group], now: u64) -> Result<Duration, Box<dyn Error>> {
-    let begun = Instant::now();
+    let start = Instant::now();
     for id in 1..=WRITES {
         for group in &mut *groups {
             let leader = group.leader().ok_or("a group has lost its leader")?;
@@ -204,7 +205,7 @@ fn write(groups: &mut [Group], now: u64) -> Result<Duration, Box<dyn Error>> {
             }
         }
     }
-    Ok(begun.elapsed())
+    Ok(start.elapsed())
 }
 
 fn resident_kib() -> Result<u64, Box<dyn Error>> {

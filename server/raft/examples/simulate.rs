@@ -1,4 +1,4 @@
-//! Simulated clusters, from seeds:
+//! Runs simulated clusters from random seeds:
 //!
 //! ```text
 //! simulate --seed 7               tells the story of one seed
@@ -11,7 +11,7 @@
 //!     --mutation trap-07          makes a known mistake (with --features mutations)
 //! ```
 //!
-//! Exits with 1 where an invariant is violated, or where 4,000 seeds or more have not met every kind of trouble.
+//! Exits with 1 if an invariant is violated, or if a run of at least 4,000 seeds did not cover every kind of fault.
 
 #[path = "../lab/mod.rs"]
 mod lab;
@@ -24,15 +24,15 @@ use std::{
     time::{Duration, Instant, SystemTime, UNIX_EPOCH},
 };
 
-use lab::{MANY, Summary, cores, machine, play, play_all, silence_panics};
+use lab::{FULL_COVERAGE_SEEDS, Summary, cores, machine_name, run_seed, run_seeds, silence_panics};
 use lectern_raft::sim::{Options, Violation};
 
 const USAGE: &str = "usage: simulate --seed N | --seeds N | --seeds A..B | --minutes M [--from N] [--json] [--threads N] \
                      [--ticks N] [--mutation CODE]";
 
-/// The seeds to play.
+/// Which seeds to run.
 #[derive(Debug)]
-enum Play {
+enum Seeds {
     One(u64),
     Range(Range<u64>),
     For(Duration, u64),
@@ -40,34 +40,36 @@ enum Play {
 
 #[derive(Debug)]
 struct Arguments {
-    play: Play,
+    seeds: Seeds,
     json: bool,
     threads: usize,
     options: Options,
 }
 
 fn main() -> ExitCode {
-    let wish = match parse(env::args().skip(1)) {
-        Ok(wish) => wish,
+    let args = match parse(env::args().skip(1)) {
+        Ok(args) => args,
         Err(problem) => {
-            say(&format!("error: {problem}\n{USAGE}"));
+            print_line(&format!("error: {problem}\n{USAGE}"));
             return ExitCode::from(2);
         }
     };
     silence_panics();
-    match wish.play {
-        Play::One(seed) => tell(seed, &wish.options),
-        Play::Range(mut seeds) => sum_up(&play_all(|| seeds.next(), wish.threads, &wish.options, |_| {}), wish.json),
-        Play::For(length, from) => {
+    match args.seeds {
+        Seeds::One(seed) => trace_seed(seed, &args.options),
+        Seeds::Range(mut seeds) => {
+            print_summary(&run_seeds(|| seeds.next(), args.threads, &args.options, |_| {}), args.json)
+        }
+        Seeds::For(length, from) => {
             let (end, mut seeds) = (Instant::now() + length, from..);
             let next = || if Instant::now() < end { seeds.next() } else { None };
-            sum_up(&play_all(next, wish.threads, &wish.options, |_| {}), wish.json)
+            print_summary(&run_seeds(next, args.threads, &args.options, |_| {}), args.json)
         }
     }
 }
 
 fn parse(mut arguments: impl Iterator<Item = String>) -> Result<Arguments, String> {
-    let (mut play, mut minutes, mut from) = (None, None, None);
+    let (mut seeds, mut minutes, mut from) = (None, None, None);
     let (mut json, mut threads, mut options) = (false, cores(), Options::default());
     while let Some(name) = arguments.next() {
         if name == "--json" {
@@ -77,8 +79,8 @@ fn parse(mut arguments: impl Iterator<Item = String>) -> Result<Arguments, Strin
         let value = arguments.next().ok_or_else(|| format!("{name} needs a value"))?;
         let number = || value.parse::<u64>().map_err(|_| format!("{name} needs a number, not {value:?}"));
         match name.as_str() {
-            "--seed" => play = Some(Play::One(number()?)),
-            "--seeds" => play = Some(Play::Range(range(&value)?)),
+            "--seed" => seeds = Some(Seeds::One(number()?)),
+            "--seeds" => seeds = Some(Seeds::Range(range(&value)?)),
             "--minutes" => minutes = Some(number()?),
             "--from" => from = Some(number()?),
             "--threads" => threads = usize::try_from(number()?.max(1)).map_err(|problem| problem.to_string())?,
@@ -88,11 +90,11 @@ fn parse(mut arguments: impl Iterator<Item = String>) -> Result<Arguments, Strin
         }
     }
     if let Some(minutes) = minutes {
-        // Every night other seeds.
+        // Start from the current time by default, so that each nightly run uses different seeds.
         let clock = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs());
-        play = Some(Play::For(Duration::from_secs(minutes * 60), from.unwrap_or(clock)));
+        seeds = Some(Seeds::For(Duration::from_secs(minutes * 60), from.unwrap_or(clock)));
     }
-    Ok(Arguments { play: play.ok_or("say what to play")?, json, threads, options })
+    Ok(Arguments { seeds: seeds.ok_or("say what to play")?, json, threads, options })
 }
 
 fn range(text: &str) -> Result<Range<u64>, String> {
@@ -117,50 +119,51 @@ fn choose(_: &str) -> Result<(), String> {
     Err("--mutation needs a build with --features mutations".to_owned())
 }
 
-/// The story of one seed.
-fn tell(seed: u64, options: &Options) -> ExitCode {
-    say(&format!("seed {seed}, on {}", machine(seed)));
-    match play(seed, &Options { story: true, ..*options }) {
+/// Runs one seed and prints its event trace.
+fn trace_seed(seed: u64, options: &Options) -> ExitCode {
+    print_line(&format!("seed {seed}, on {}", machine_name(seed)));
+    match run_seed(seed, &Options { record_events: true, ..*options }) {
         Ok(report) => {
-            for line in &report.story {
-                say(line);
+            for line in &report.event_log {
+                print_line(line);
             }
             let happened = report.counters.table().into_iter().filter(|(_, count)| *count > 0);
             for (name, count) in happened {
-                say(&format!("{count:>12} {name}"));
+                print_line(&format!("{count:>12} {name}"));
             }
-            say(&format!("seed {seed} violated nothing, and everyone has applied entry {}", report.last_index));
+            print_line(&format!("seed {seed} violated nothing, and everyone has applied entry {}", report.last_index));
             ExitCode::SUCCESS
         }
-        Err(Violation { what, story, at, .. }) => {
-            for line in &story {
-                say(line);
+        Err(Violation { message, event_log, at, .. }) => {
+            for line in &event_log {
+                print_line(line);
             }
-            say(&format!("seed {seed} at {at} ms: {what}"));
+            print_line(&format!("seed {seed} at {at} ms: {message}"));
             ExitCode::FAILURE
         }
     }
 }
 
-fn sum_up(summary: &Summary, json: bool) -> ExitCode {
-    let missing = if summary.seeds >= MANY { summary.missing() } else { Vec::new() };
-    let failed = !summary.violations.is_empty() || !missing.is_empty() || !summary.easy.is_empty();
+fn print_summary(summary: &Summary, json: bool) -> ExitCode {
+    let missing = if summary.seeds >= FULL_COVERAGE_SEEDS { summary.missing() } else { Vec::new() };
+    let failed = !summary.violations.is_empty() || !missing.is_empty() || !summary.too_easy.is_empty();
     if json {
-        say(&as_json(summary, &missing));
+        print_line(&as_json(summary, &missing));
     } else {
-        say(summary.table().trim_end());
+        print_line(summary.table().trim_end());
         for violation in &summary.violations {
-            say(&format!("{violation}\n  replay it with --seed {}", violation.seed));
+            print_line(&format!("{violation}\n  replay it with --seed {}", violation.seed));
         }
         if !missing.is_empty() {
-            say(&format!("no run met these: {}", missing.join("; ")));
+            print_line(&format!("no run met these: {}", missing.join("; ")));
         }
-        if !summary.easy.is_empty() {
-            say(&format!("fewer than 2,000 steps or 3 faults: seeds {:?}", summary.easy));
+        if !summary.too_easy.is_empty() {
+            print_line(&format!("fewer than 2,000 steps or 3 faults: seeds {:?}", summary.too_easy));
         }
-        let cpu = summary.cpu_ms_a_seed().map_or(String::new(), |cpu| format!(", {cpu:.1} ms of processor time each"));
+        let cpu =
+            summary.cpu_ms_per_seed().map_or(String::new(), |cpu| format!(", {cpu:.1} ms of processor time each"));
         let (seeds, took) = (summary.seeds, summary.took);
-        say(&format!("{seeds} seeds in {took:.1?}{cpu}, {} violations", summary.violations.len()));
+        print_line(&format!("{seeds} seeds in {took:.1?}{cpu}, {} violations", summary.violations.len()));
     }
     if failed { ExitCode::FAILURE } else { ExitCode::SUCCESS }
 }
@@ -174,14 +177,14 @@ fn as_json(summary: &Summary, missing: &[String]) -> String {
          \"counters\":{{{}}}}}",
         summary.seeds,
         summary.took.as_secs_f64(),
-        summary.cpu_ms_a_seed().unwrap_or_default(),
+        summary.cpu_ms_per_seed().unwrap_or_default(),
         summary.violations.len(),
         violated.join(","),
         counters.join(",")
     )
 }
 
-/// To standard output; who closed it has heard enough.
-fn say(line: &str) {
+/// Prints a line to stdout. Ignores errors, because the reader may have closed the pipe.
+fn print_line(line: &str) {
     drop(writeln!(std::io::stdout().lock(), "{line}"));
 }

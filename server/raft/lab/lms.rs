@@ -1,4 +1,4 @@
-//! Lectern's own state machine in the simulator: the domain's apply over tables in memory, with commands of real kinds.
+//! Runs Lectern's real state machine in the simulator, with in-memory tables and real commands.
 
 use std::{
     collections::BTreeMap,
@@ -18,21 +18,21 @@ use lectern_proto::{
     internal::v1::{Advance, Command, GradeRecord, IdempotencyRecord, Outcome, command::Body, outcome},
     v1,
 };
-use lectern_raft::sim::{Done, Logged, Machine, Rng};
+use lectern_raft::sim::{ApplyResult, LoggedCommand, Machine, Rng};
 use prost::Message;
 
-/// Students of the course, and people outside it who may be enrolled.
+/// The number of students initially in the course. `OUTSIDERS` more users start outside it and may be enrolled later.
 const STUDENTS: u64 = 8;
-const STRANGERS: u64 = 16;
-/// Assignments are due, and open, within this many milliseconds of the beginning.
+const OUTSIDERS: u64 = 16;
+/// Assignments open within this many milliseconds of the start, and are due within as many after opening.
 const TERM_MS: u64 = 60_000;
-/// The beginning of simulated time.
+/// The Unix time at which the simulation starts.
 const EPOCH_MS: i64 = 1_788_264_000_000;
 
 type Bytes = Arc<[u8]>;
 type Shared = BTreeMap<Bytes, Bytes>;
 
-/// Tables whose copies share what neither has changed.
+/// In-memory tables that are cheap to clone: each table is copied on write.
 #[derive(Clone)]
 struct Tables(Vec<Arc<Shared>>);
 
@@ -76,7 +76,7 @@ impl Tables {
     }
 }
 
-/// People, a course and its first assignment: what every replica begins with.
+/// The initial state of every replica: some users, a course and its first assignment.
 static GENESIS: LazyLock<Tables> = LazyLock::new(|| {
     let mut world = World::new();
     world.person("root", v1::AccountRights { admin: true, ..v1::AccountRights::default() });
@@ -88,7 +88,7 @@ static GENESIS: LazyLock<Tables> = LazyLock::new(|| {
         let user = world.person(&name, v1::AccountRights::default());
         world.enroll(&course, &user, kind);
     }
-    for number in 0..STRANGERS {
+    for number in 0..OUTSIDERS {
         world.person(&stranger(number), v1::AccountRights::default());
     }
     let first = create_assignment("hw0".to_owned(), None, None);
@@ -133,7 +133,7 @@ fn create_assignment(slug: String, unlock_at_ms: Option<i64>, due_at_ms: Option<
     })
 }
 
-/// The domain under the simulated replicas.
+/// The LMS state machine that the simulated replicas apply commands to.
 #[derive(Clone)]
 pub struct Lms {
     tables: Tables,
@@ -148,16 +148,16 @@ impl Default for Lms {
 const ADVANCE: &str = "time passes";
 const REFUSED: &str = "refused by a rule";
 
-/// A kind of request: its name, and a function that makes one with its caller.
+/// A kind of request: its name, and a function that generates the caller's username and the request body.
 type Kind = (&'static str, fn(u64, &mut Rng) -> (String, Body));
 
-const ASKED: &[Kind] = &[
+const REQUEST_KINDS: &[Kind] = &[
     ("create a user", create_user),
     ("rename a user", rename_user),
     ("enrol", enrol),
     ("change an enrolment", change_enrolment),
     ("create an assignment", create_another_assignment),
-    ("hand in", hand_in),
+    ("hand in", submit),
     ("save a draft", save_draft),
     ("grade", grade),
     ("post grades", post_grades),
@@ -166,10 +166,10 @@ const ASKED: &[Kind] = &[
     ("reply", reply),
 ];
 
-/// Makes the request with this number: who sends it, and what it asks for.
-fn ask(request: u64) -> (String, &'static str, Body) {
+/// Generates a request deterministically from its number. Returns the caller's username, the kind and the body.
+fn generate_request(request: u64) -> (String, &'static str, Body) {
     let mut rng = Rng::new(request);
-    let (kind, make) = *rng.pick(ASKED).expect("there are kinds");
+    let (kind, make) = *rng.pick(REQUEST_KINDS).expect("there are kinds");
     let (username, body) = make(request, &mut rng);
     (username, kind, body)
 }
@@ -190,11 +190,11 @@ fn homework() -> String {
     "hw0".to_owned()
 }
 
-fn some_student(rng: &mut Rng) -> String {
+fn random_student(rng: &mut Rng) -> String {
     student(rng.below(STUDENTS))
 }
 
-fn words(rng: &mut Rng) -> String {
+fn random_text(rng: &mut Rng) -> String {
     "word ".repeat(usize::try_from(rng.below(30)).unwrap_or(0) + 1)
 }
 
@@ -204,51 +204,51 @@ fn create_user(request: u64, rng: &mut Rng) -> (String, Body) {
 }
 
 fn rename_user(request: u64, rng: &mut Rng) -> (String, Body) {
-    let (user, name) = (some_student(rng), Some(format!("Name {request}")));
+    let (user, name) = (random_student(rng), Some(format!("Name {request}")));
     (admin(), Body::UpdateUser(v1::UpdateUserRequest { user, name, ..Default::default() }))
 }
 
 fn enrol(_: u64, rng: &mut Rng) -> (String, Body) {
-    let (user, kind) = (stranger(rng.below(STRANGERS)), v1::EnrollmentType::Student.into());
+    let (user, kind) = (stranger(rng.below(OUTSIDERS)), v1::EnrollmentType::Student.into());
     let request = v1::EnrollRequest { course: course(), user, r#type: kind, ..Default::default() };
     (instructor(), Body::Enroll(request))
 }
 
-/// Now and then somebody may not work in the course for a while.
+/// Makes a random student's enrolment active or, less often, inactive.
 fn change_enrolment(_: u64, rng: &mut Rng) -> (String, Body) {
     let state = if rng.chance(300) { v1::EnrollmentState::Inactive } else { v1::EnrollmentState::Active };
-    let (user, state) = (some_student(rng), Some(state.into()));
+    let (user, state) = (random_student(rng), Some(state.into()));
     let request = v1::UpdateEnrollmentRequest { course: course(), user, state, ..Default::default() };
     (instructor(), Body::UpdateEnrollment(request))
 }
 
-/// Some open while the run lasts, which is what time has to pass for.
+/// Half of these assignments open during the run, which gives the cluster a reason to advance time.
 fn create_another_assignment(request: u64, rng: &mut Rng) -> (String, Body) {
     let unlock = rng.chance(500).then(|| EPOCH_MS.saturating_add_unsigned(rng.below(TERM_MS)));
     let due = unlock.map(|unlock| unlock.saturating_add_unsigned(rng.below(TERM_MS)));
     (instructor(), create_assignment(format!("hw{request}"), unlock, due))
 }
 
-fn hand_in(_: u64, rng: &mut Rng) -> (String, Body) {
+fn submit(_: u64, rng: &mut Rng) -> (String, Body) {
     let request =
-        v1::SubmitRequest { course: course(), assignment: homework(), text: words(rng), ..Default::default() };
-    (some_student(rng), Body::Submit(request))
+        v1::SubmitRequest { course: course(), assignment: homework(), text: random_text(rng), ..Default::default() };
+    (random_student(rng), Body::Submit(request))
 }
 
 fn save_draft(_: u64, rng: &mut Rng) -> (String, Body) {
     let request =
-        v1::SaveDraftRequest { course: course(), assignment: homework(), text: words(rng), ..Default::default() };
-    (some_student(rng), Body::SaveDraft(request))
+        v1::SaveDraftRequest { course: course(), assignment: homework(), text: random_text(rng), ..Default::default() };
+    (random_student(rng), Body::SaveDraft(request))
 }
 
-/// Mostly a first grade for a first attempt; else it may be refused.
+/// Usually sets the first grade of a first attempt. The other requests may be refused.
 fn grade(_: u64, rng: &mut Rng) -> (String, Body) {
     let request = v1::SetGradeRequest {
         course: course(),
         assignment: homework(),
-        user: some_student(rng),
+        user: random_student(rng),
         score: i64::try_from(rng.below(100)).unwrap_or(0) * POINT,
-        feedback: words(rng),
+        feedback: random_text(rng),
         attempt: u32::from(rng.chance(700)),
         base_revision: rng.below(3) / 2,
         ..Default::default()
@@ -263,7 +263,7 @@ fn post_grades(_: u64, rng: &mut Rng) -> (String, Body) {
 }
 
 fn announce(_: u64, rng: &mut Rng) -> (String, Body) {
-    let request = v1::CreateAnnouncementRequest { course: course(), title: "News".to_owned(), body: words(rng) };
+    let request = v1::CreateAnnouncementRequest { course: course(), title: "News".to_owned(), body: random_text(rng) };
     (instructor(), Body::CreateAnnouncement(request))
 }
 
@@ -271,32 +271,32 @@ fn begin_thread(_: u64, rng: &mut Rng) -> (String, Body) {
     let request = v1::CreateThreadRequest {
         course: course(),
         title: "A question".to_owned(),
-        body: words(rng),
+        body: random_text(rng),
         visibility: v1::ThreadVisibility::Course.into(),
         ..Default::default()
     };
-    (some_student(rng), Body::CreateThread(request))
+    (random_student(rng), Body::CreateThread(request))
 }
 
 fn reply(_: u64, rng: &mut Rng) -> (String, Body) {
-    let request = v1::ReplyThreadRequest { course: course(), number: 1 + rng.below(4), body: words(rng) };
+    let request = v1::ReplyThreadRequest { course: course(), number: 1 + rng.below(4), body: random_text(rng) };
     (instructor(), Body::ReplyThread(request))
 }
 
-fn key_of(request: u64) -> String {
+fn idempotency_key(request: u64) -> String {
     format!("request-{request}")
 }
 
-/// The request in an idempotency key; 0 in none.
-fn request_in(key: &str) -> u64 {
+/// Parses the request number from an idempotency key. Returns 0 if the key has none.
+fn request_number(key: &str) -> u64 {
     key.strip_prefix("request-").and_then(|number| number.parse().ok()).unwrap_or(0)
 }
 
-/// Returns what is kept of a request.
-fn record(store: &dyn Store, username: &str, request: u64) -> Option<IdempotencyRecord> {
+/// Returns the idempotency record stored for a request, if any.
+fn idempotency_record(store: &dyn Store, username: &str, request: u64) -> Option<IdempotencyRecord> {
     let user = store.get(Table::UsersByName, username.as_bytes()).expect("memory can be read")?;
     let user = String::from_utf8(user).expect("ids are text");
-    store.record(Table::Idempotency, &key2(&user, &key_of(request))).expect("memory can be read")
+    store.record(Table::Idempotency, &key2(&user, &idempotency_key(request))).expect("memory can be read")
 }
 
 fn is_refused(outcome: &Outcome) -> bool {
@@ -308,7 +308,7 @@ fn id_seed(attempt: u64) -> String {
 }
 
 impl Machine for Lms {
-    fn apply(&mut self, batch: &[Logged<'_>]) -> Vec<Done> {
+    fn apply(&mut self, batch: &[LoggedCommand<'_>]) -> Vec<ApplyResult> {
         let mut overlay = Overlay::new(&self.tables);
         let done = batch.iter().map(|logged| apply_one(*logged, &mut overlay)).collect();
         for change in overlay.into_changes() {
@@ -318,12 +318,12 @@ impl Machine for Lms {
     }
 
     fn command(request: u64, attempt: u64, stamp_ms: i64) -> Vec<u8> {
-        let (username, _, body) = ask(request);
+        let (username, _, body) = generate_request(request);
         let command = Command {
             version: COMMAND_VERSION,
             stamped_at_ms: stamp_ms,
             token_id: token(&username),
-            idempotency_key: key_of(request),
+            idempotency_key: idempotency_key(request),
             request_hash: blake3::hash(&request.to_be_bytes()).as_bytes().to_vec(),
             id_seed: id_seed(attempt),
             body: Some(body),
@@ -332,7 +332,7 @@ impl Machine for Lms {
         command.encode_to_vec()
     }
 
-    fn time_passes(attempt: u64, stamp_ms: i64, since_ms: Option<i64>) -> Option<Vec<u8>> {
+    fn time_command(attempt: u64, stamp_ms: i64, since_ms: Option<i64>) -> Option<Vec<u8>> {
         let body = Some(Body::Advance(Advance { leaderless_since_ms: since_ms }));
         let command = Command {
             version: COMMAND_VERSION,
@@ -353,23 +353,23 @@ impl Machine for Lms {
     }
 
     fn holds(&self, request: u64) -> bool {
-        record(&self.tables, &ask(request).0, request).is_some()
+        idempotency_record(&self.tables, &generate_request(request).0, request).is_some()
     }
 
-    /// Every kind of thing is there as often as it was asked for and not refused.
+    /// Checks that the number of rows of each kind matches the number of successful requests that create them.
     fn audit(&self, effective: &BTreeMap<u64, u64>) -> Result<(), String> {
-        let mut made: BTreeMap<&str, usize> = BTreeMap::new();
+        let mut succeeded: BTreeMap<&str, usize> = BTreeMap::new();
         for (request, index) in effective {
-            let (username, kind, _) = ask(*request);
-            let kept = record(&self.tables, &username, *request).filter(|kept| kept.index == *index);
-            let kept =
-                kept.ok_or_else(|| format!("nothing is kept of request {request}, which took effect at {index}"))?;
-            let outcome = Outcome::decode(&*kept.outcome).map_err(|problem| problem.to_string())?;
+            let (username, kind, _) = generate_request(*request);
+            let stored = idempotency_record(&self.tables, &username, *request).filter(|stored| stored.index == *index);
+            let stored =
+                stored.ok_or_else(|| format!("nothing is kept of request {request}, which took effect at {index}"))?;
+            let outcome = Outcome::decode(&*stored.outcome).map_err(|problem| problem.to_string())?;
             if !is_refused(&outcome) {
-                *made.entry(kind).or_default() += 1;
+                *succeeded.entry(kind).or_default() += 1;
             }
         }
-        let of = |kind: &str| made.get(kind).copied().unwrap_or(0);
+        let count_of = |kind: &str| succeeded.get(kind).copied().unwrap_or(0);
         let gained = |table: Table| self.tables.count(table) - GENESIS.count(table);
         let rows: Vec<(_, GradeRecord)> = self
             .tables
@@ -377,42 +377,42 @@ impl Machine for Lms {
             .map_err(|problem| problem.to_string())?;
         let graded = rows.iter().map(|(_, grade)| usize::try_from(grade.revision).unwrap_or(0)).sum();
         let expected = [
-            ("users", gained(Table::Users), of("create a user")),
-            ("enrolments", gained(Table::Enrollments), of("enrol")),
-            ("assignments", gained(Table::Assignments), of("create an assignment")),
-            ("submissions", gained(Table::Submissions) + gained(Table::ExtensionRequests), of("hand in")),
-            ("drafts", gained(Table::DraftRevisions), of("save a draft")),
-            ("gradings", graded, of("grade")),
-            ("announcements", gained(Table::Announcements), of("announce")),
-            ("threads", gained(Table::Threads), of("begin a thread")),
-            ("messages", gained(Table::ThreadMessages), of("begin a thread") + of("reply")),
+            ("users", gained(Table::Users), count_of("create a user")),
+            ("enrolments", gained(Table::Enrollments), count_of("enrol")),
+            ("assignments", gained(Table::Assignments), count_of("create an assignment")),
+            ("submissions", gained(Table::Submissions) + gained(Table::ExtensionRequests), count_of("hand in")),
+            ("drafts", gained(Table::DraftRevisions), count_of("save a draft")),
+            ("gradings", graded, count_of("grade")),
+            ("announcements", gained(Table::Announcements), count_of("announce")),
+            ("threads", gained(Table::Threads), count_of("begin a thread")),
+            ("messages", gained(Table::ThreadMessages), count_of("begin a thread") + count_of("reply")),
             ("kept outcomes", gained(Table::Idempotency), effective.len()),
         ];
-        let strange = expected.iter().find(|(_, there, asked)| there != asked);
-        strange
+        let mismatch = expected.iter().find(|(_, there, asked)| there != asked);
+        mismatch
             .map_or(Ok(()), |(what, there, asked)| Err(format!("there are {there} {what}, and {asked} were asked for")))
     }
 
     fn kinds() -> Vec<&'static str> {
-        ASKED.iter().map(|(kind, _)| *kind).chain([ADVANCE, REFUSED]).collect()
+        REQUEST_KINDS.iter().map(|(kind, _)| *kind).chain([ADVANCE, REFUSED]).collect()
     }
 }
 
-fn apply_one(logged: Logged<'_>, overlay: &mut Overlay<'_>) -> Done {
-    let Logged { index, term, command } = logged;
+fn apply_one(logged: LoggedCommand<'_>, overlay: &mut Overlay<'_>) -> ApplyResult {
+    let LoggedCommand { index, term, command } = logged;
     let applied = lectern_lms::apply(index, term, command, overlay).expect("simulated commands can be applied");
     let key = Command::decode(command).expect("it was applied").idempotency_key;
-    let request = request_in(&key);
+    let request = request_number(&key);
     let outcome = blake3::hash(&applied.outcome.encode_to_vec());
     let (mut kind, mut effective) = (ADVANCE, true);
     if request != 0 {
-        let (username, asked, _) = ask(request);
-        kind = asked;
-        effective = record(overlay, &username, request).is_some_and(|kept| kept.index == index);
+        let (username, request_kind, _) = generate_request(request);
+        kind = request_kind;
+        effective = idempotency_record(overlay, &username, request).is_some_and(|stored| stored.index == index);
     }
     if is_refused(&applied.outcome) {
         kind = REFUSED;
     }
     let outcome = u64::from_le_bytes(*outcome.as_bytes().first_chunk().expect("32 bytes"));
-    Done { request, kind, effective, outcome, changes: applied.changes_digest }
+    ApplyResult { request, kind, effective, outcome, changes: applied.changes_digest }
 }

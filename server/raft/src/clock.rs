@@ -1,148 +1,150 @@
-//! Whether this node's clock may stamp commands: judged by the median of the voters' clocks.
+//! Decides whether this node's clock may stamp commands, by comparing it with the median of the voters' clocks.
 //!
-//! A node has two clocks. The *stamping clock* runs on the machine's monotonic clock and never jumps by itself. The
-//! *system clock* is what a person or NTP sets, at any moment, by any amount. A step of the system clock is therefore
-//! seen before anything is stamped with it, and the peers' clocks say which of the two is to be believed:
+//! A node has two clocks. The *stamping clock* advances with the machine's monotonic clock and never jumps by itself.
+//! The *system clock* can be set by an operator or NTP at any time, by any amount. A step of the system clock is
+//! therefore noticed before it affects any stamp, and the peers' clocks decide which of the two is right:
 //!
-//! | the system clock | the stamping clock | then |
+//! | system clock | stamping clock | result |
 //! |---|---|---|
 //! | near the median | near the median | the node may lead, and its stamping clock drifts towards its system clock |
-//! | near | far | the system clock was put right: the stamping clock adopts it |
+//! | near | far | the system clock was corrected, so the stamping clock jumps to it |
 //! | far | either | the node neither leads nor stamps |
 //!
-//! A median of two clocks that differ says nothing. The stamping clock's word counts there only because it was right
-//! before; at a node that has just started and met one other, it was never compared with anything. So a majority of the
-//! voters' clocks must agree with the stamping clock, or with the system clock that it is to adopt, where there are three or
-//! more voters; of two nobody can say which is wrong.
+//! The median of two clocks that disagree is meaningless. The stamping clock wins such a tie because it was right
+//! before, but a node that has just started has never checked its stamping clock. So with three or more voters, a
+//! majority must agree with the stamping clock, or with the system clock that it is about to adopt. With two voters,
+//! there is no way to tell which is wrong.
 //!
-//! Nodes without a vote keep nobody from stamping: machines that join a cluster are those whose clocks nobody has looked after
-//! yet, and a few of them, all wrong, would stop the nodes that work. They are asked only where fewer than three vote, before a
-//! step of the system clock is adopted, and while they are there: time in the state never runs back.
+//! Non-voters never prevent stamping. Machines that have just joined often have unchecked clocks, and a few wrong ones
+//! would otherwise stop the working nodes. Their clocks only count when there are fewer than three voters, and only
+//! while they are connected. They are then checked before a step of the system clock is adopted, because cluster time
+//! can never run backwards.
 //!
 //! # Confirmed time
 //!
-//! Clocks that agree can be wrong together: those of machines that were started by the same host, or that no time server sets. So
-//! time is *confirmed* only where something vouches for it ([`Trust`]):
+//! Clocks can agree and still be wrong, for example if the same host started all machines or if no time server sets
+//! them. So time is only *confirmed* if there is evidence for it ([`Trust`]). One of these must hold:
 //!
-//! * a majority of the voters' clocks has run on since time was last confirmed, or
-//! * some clock that agrees is vouched for, none that is vouched for disagrees, and no voter is still to be heard.
+//! * A majority of the voters' clocks have run without a jump since time was last confirmed.
+//! * A trusted clock agrees, no trusted clock disagrees, and this node is not waiting for any voter's clock.
 //!
-//! Until then the shell accepts commands, and time in the state does not pass with them. So a node may lead, too, where no majority
-//! of the clocks agrees on any time.
+//! Until time is confirmed, the driver accepts commands but they don't advance cluster time. This is why a node may
+//! also lead when no majority of the clocks agrees on any time.
 
 use std::collections::BTreeMap;
 
 use crate::NodeId;
 
-/// Two clocks that cannot be read at once never agree better than this.
-const SETTLED_MS: u64 = 10;
-/// A voter that was not heard for this long is not waited for.
-const SILENCE_MS: u64 = 30_000;
-/// A reading that comes so soon after a jump of the stamping clock may have been made before it.
-const LATE_MS: u64 = 3_000;
+/// Differences up to this size are measurement noise, because two clocks can't be read at the same instant.
+const NOISE_MS: u64 = 10;
+/// How long to wait for a silent voter's clock reading before deciding without it.
+const VOTER_TIMEOUT_MS: u64 = 30_000;
+/// A reading that arrives within this time after the stamping clock jumps may have been taken before the jump.
+const STALE_READING_MS: u64 = 3_000;
 
 /// The evidence that a clock is right.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Trust {
-    /// None: it may have been wrong since its machine started.
+    /// No evidence. The clock may have been wrong since its machine started.
     #[default]
     Unknown,
-    /// Its machine says that a time server sets it.
+    /// The operating system reports that a time server sets the clock.
     Synchronised,
-    /// It has run on without a jump since the state's time was confirmed last.
+    /// The clock has run without a jump since cluster time was last confirmed.
     Continuous,
 }
 
 /// A voter's clock, as last measured.
 #[derive(Clone, Copy, Debug, Default)]
 struct Reading {
-    /// Relative to this node's stamping clock.
+    /// The offset from this node's stamping clock.
     ahead_ms: i64,
     trust: Trust,
-    /// When, by the replica's clock.
+    /// When the reading was taken, on the replica's monotonic clock.
     at: u64,
 }
 
-/// The verdict on this node's clocks, for people.
+/// The result of comparing this node's clocks with the voters' clocks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[allow(clippy::struct_excessive_bools, reason = "four answers, each shown by itself")]
 pub struct ClockVerdict {
     /// The median clock of the voters minus this node's system clock, in milliseconds.
     pub offset_ms: i64,
-    /// The clocks of a majority have been compared with this one.
+    /// True if the clocks of a majority of voters have been measured.
     pub compared: bool,
-    /// A majority agrees with this node's.
+    /// True if a majority of the voters' clocks agree with this node's clock.
     pub agreed: bool,
-    /// This node may lead: a majority agrees with it, or with nobody.
+    /// True if this node may lead: either a majority agrees with its clock, or no majority agrees on any time.
     pub good: bool,
-    /// The stamping clock's time is confirmed, so time in the state may pass by it.
+    /// True if the stamping clock's time is confirmed, so it may advance cluster time.
     pub confirmed: bool,
 }
 
 /// A correction of the stamping clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Correction {
-    /// Not at all.
+    /// Leave the stamping clock unchanged.
     None,
-    /// Towards the system clock, a little.
+    /// Move it a few milliseconds towards the system clock.
     Drift(i64),
-    /// To the system clock: the cluster agrees with it.
+    /// Jump by this many milliseconds to the system clock, because the cluster agrees with the system clock.
     Adopt(i64),
 }
 
-/// Clocks relative to this node's stamping clock, as last measured. Those of voters that are gone are included: without
-/// them the survivors of a dead leader would be two, and two clocks cannot say which is wrong.
+/// Tracks the last measured offsets of other clocks from this node's stamping clock.
+///
+/// Readings of disconnected voters are kept. Otherwise a leader's crash could leave only two clocks, which is too few
+/// to tell which is wrong.
 #[derive(Debug)]
 pub(crate) struct Clock {
     peers: BTreeMap<NodeId, Reading>,
     system: i64,
     trust: Trust,
     limit: u64,
-    /// When this node began to listen, and the present, by the replica's clock.
-    began: u64,
+    /// When tracking started. Like `now`, this is on the replica's monotonic clock.
+    started_at: u64,
     now: u64,
-    /// Readings from before this moment vouch for nothing: the stamping clock has jumped.
-    settled: u64,
+    /// Readings taken before this time are not trusted, because the stamping clock had just jumped.
+    trusted_from: u64,
 }
 
 impl Clock {
-    /// `limit` in milliseconds.
+    /// Creates a tracker. Two clocks agree if they differ by at most `limit` milliseconds.
     pub(crate) fn new(limit: u64, now: u64) -> Self {
         let (peers, trust) = (BTreeMap::new(), Trust::Unknown);
-        Self { peers, system: 0, trust, limit, began: now, now, settled: 0 }
+        Self { peers, system: 0, trust, limit, started_at: now, now, trusted_from: 0 }
     }
 
-    /// Time passes.
     pub(crate) fn set_now(&mut self, now: u64) {
         self.now = now;
     }
 
-    /// A peer's clock was compared with this node's stamping clock.
-    pub(crate) fn measured(&mut self, peer: NodeId, ahead_ms: i64, trust: Trust) {
+    /// Records how far a peer's clock is ahead of this node's stamping clock.
+    pub(crate) fn record_peer(&mut self, peer: NodeId, ahead_ms: i64, trust: Trust) {
         self.peers.insert(peer, Reading { ahead_ms, trust, at: self.now });
     }
 
-    /// Notes what vouches for this node's system clock.
-    pub(crate) fn trusted(&mut self, trust: Trust) {
+    /// Records how far this node's system clock can be trusted.
+    pub(crate) fn set_trust(&mut self, trust: Trust) {
         self.trust = trust;
     }
 
-    /// A peer without a vote is gone: it can be asked no more, and may be switched off for good.
+    /// Drops the reading of a disconnected non-voter, which may never come back.
     pub(crate) fn forget(&mut self, peer: NodeId) {
         self.peers.remove(&peer);
     }
 
-    /// This node's system clock was compared with its stamping clock. What may be the reading's own error changes nothing.
-    pub(crate) fn system_is(&mut self, ahead_ms: i64) {
-        if ahead_ms.abs_diff(self.system) > SETTLED_MS {
+    /// Records how far the system clock is ahead of the stamping clock. Ignores changes that may be measurement noise.
+    pub(crate) fn set_system_offset(&mut self, ahead_ms: i64) {
+        if ahead_ms.abs_diff(self.system) > NOISE_MS {
             self.system = ahead_ms;
         }
     }
 
-    /// The stamping clock was moved.
-    pub(crate) fn moved(&mut self, by_ms: i64) {
+    /// Adjusts all offsets after the stamping clock was moved by `by_ms`.
+    pub(crate) fn record_move(&mut self, by_ms: i64) {
         if !self.near(by_ms) {
-            self.settled = self.now.saturating_add(LATE_MS);
+            self.trusted_from = self.now.saturating_add(STALE_READING_MS);
         }
         let peers = self.peers.values_mut().map(|peer| &mut peer.ahead_ms);
         for ahead in peers.chain([&mut self.system]) {
@@ -150,80 +152,84 @@ impl Clock {
         }
     }
 
-    /// Returns where the stamping clock belongs, moving it at most `most` milliseconds without a jump.
-    pub(crate) fn correction(&self, me: NodeId, voters: &[NodeId], most: i64) -> Correction {
+    /// Decides how to correct the stamping clock. A drift moves it by at most `max_drift_ms`.
+    pub(crate) fn correction(&self, me: NodeId, voters: &[NodeId], max_drift_ms: i64) -> Correction {
         let median = self.median(if voters.len() < 3 { &[] } else { voters });
-        if self.system.unsigned_abs() <= SETTLED_MS
-            || !self.compared(me, voters)
+        if self.system.unsigned_abs() <= NOISE_MS
+            || !self.has_majority_readings(me, voters)
             || !self.near(median.saturating_sub(self.system))
         {
             Correction::None
         } else if self.near(median) {
-            Correction::Drift(self.system.clamp(-most, most))
-        } else if self.agreed(me, voters, self.system) {
+            Correction::Drift(self.system.clamp(-max_drift_ms, max_drift_ms))
+        } else if self.majority_agrees(me, voters, self.system) {
             Correction::Adopt(self.system)
         } else {
             Correction::None
         }
     }
 
-    /// Judges this node's clock: may it lead and stamp among `voters`?
+    /// Checks this node's clocks against the voters' clocks, to decide whether it may lead and stamp commands.
     pub(crate) fn verdict(&self, me: NodeId, voters: &[NodeId]) -> ClockVerdict {
         let median = self.median(voters);
         let offset_ms = median.saturating_sub(self.system);
-        let compared = self.compared(me, voters);
-        let agreed = compared && self.near(offset_ms) && self.near(median) && self.agreed(me, voters, 0);
+        let compared = self.has_majority_readings(me, voters);
+        let agreed = compared && self.near(offset_ms) && self.near(median) && self.majority_agrees(me, voters, 0);
         let good = agreed || (compared && self.is_split(me, voters));
         ClockVerdict { offset_ms, compared, agreed, good, confirmed: agreed && self.confirmed(me, voters) }
     }
 
-    /// Returns whether something vouches for the time that this node's stamping clock shows.
+    /// Returns true if there is enough evidence that the stamping clock is right. See "Confirmed time" in the module
+    /// docs.
     fn confirmed(&self, me: NodeId, voters: &[NodeId]) -> bool {
         let (mut continuous, mut vouched, mut disputed, mut awaited) = (0, false, false, false);
         for voter in voters {
             match self.reading(me, *voter) {
-                None => awaited |= !self.is_past(self.began),
+                None => awaited |= !self.timed_out(self.started_at),
                 Some(clock) if self.near(clock.ahead_ms) => {
-                    let trust = if clock.at < self.settled { Trust::Unknown } else { clock.trust };
+                    let trust = if clock.at < self.trusted_from { Trust::Unknown } else { clock.trust };
                     continuous += usize::from(trust == Trust::Continuous);
                     vouched |= trust > Trust::Unknown;
                 }
-                Some(clock) => disputed |= clock.trust > Trust::Unknown && !self.is_past(clock.at),
+                Some(clock) => disputed |= clock.trust > Trust::Unknown && !self.timed_out(clock.at),
             }
         }
         continuous > voters.len() / 2 || (vouched && !disputed && !awaited)
     }
 
-    /// Returns whether the voters' clocks are so far apart that no majority of them agrees, whichever node asks.
+    /// Returns true if no majority of the voters' clocks agrees on any time, and no missing reading is still awaited.
     fn is_split(&self, me: NodeId, voters: &[NodeId]) -> bool {
         let clocks: Vec<i64> =
             voters.iter().filter_map(|voter| self.reading(me, *voter)).map(|clock| clock.ahead_ms).collect();
         let agree = |one: &i64| clocks.iter().filter(|other| self.near(one.saturating_sub(**other))).count();
-        let awaited = clocks.len() < voters.len() && !self.is_past(self.began);
+        let awaited = clocks.len() < voters.len() && !self.timed_out(self.started_at);
         !awaited && !clocks.iter().any(|clock| agree(clock) > voters.len() / 2)
     }
 
-    /// The clock of a voter, where it is known.
+    /// Returns a voter's last clock reading, if any. For this node, that is the system clock.
     fn reading(&self, me: NodeId, voter: NodeId) -> Option<Reading> {
         let own = || Reading { ahead_ms: self.system, trust: self.trust, at: self.now };
         if voter == me { Some(own()) } else { self.peers.get(&voter).copied() }
     }
 
-    /// Returns whether that was so long ago that a voter which was not heard since is not waited for.
-    fn is_past(&self, at: u64) -> bool {
-        self.now.saturating_sub(at) >= SILENCE_MS
+    /// Returns true if the timeout for a silent voter has passed since `at`.
+    fn timed_out(&self, at: u64) -> bool {
+        self.now.saturating_sub(at) >= VOTER_TIMEOUT_MS
     }
 
-    /// Returns how far a peer's clock is ahead of the median, where it is so far that the peer may not lead.
-    pub(crate) fn is_off(&self, me: NodeId, peer: NodeId, voters: &[NodeId]) -> Option<i64> {
+    /// Returns how far a peer's clock is ahead of the median, if it is too far off for the peer to lead.
+    pub(crate) fn excessive_offset(&self, me: NodeId, peer: NodeId, voters: &[NodeId]) -> Option<i64> {
         let ahead_ms = self.peers.get(&peer)?.ahead_ms.saturating_sub(self.median(voters));
         (!self.near(ahead_ms) && !self.is_split(me, voters)).then_some(ahead_ms)
     }
 
-    /// The median of the system clock and those of these peers, or of all where none is named; of an even number the middle one
-    /// nearer to the stamping clock, which was right when it was last compared.
-    fn median(&self, of: &[NodeId]) -> i64 {
-        let counts = |peer: &NodeId| of.is_empty() || of.contains(peer);
+    /// Returns the median offset of this node's system clock and the clocks of `nodes`, or of all peers if `nodes` is
+    /// empty.
+    ///
+    /// With an even count, picks the middle value closer to the stamping clock, which was right when it was last
+    /// checked.
+    fn median(&self, nodes: &[NodeId]) -> i64 {
+        let counts = |peer: &NodeId| nodes.is_empty() || nodes.contains(peer);
         let peers = self.peers.iter().filter(|(peer, _)| counts(peer)).map(|(_, clock)| clock.ahead_ms);
         let mut clocks: Vec<i64> = peers.chain([self.system]).collect();
         clocks.sort_unstable();
@@ -231,14 +237,16 @@ impl Clock {
         if lower.unsigned_abs() < upper.unsigned_abs() { lower } else { upper }
     }
 
-    /// A clock that only a minority has seen may be the wrong one.
-    fn compared(&self, me: NodeId, voters: &[NodeId]) -> bool {
+    /// Returns true if the clocks of a majority of voters are known. Comparing with a minority can't show that a clock
+    /// is right.
+    fn has_majority_readings(&self, me: NodeId, voters: &[NodeId]) -> bool {
         let known = voters.iter().filter(|voter| **voter == me || self.peers.contains_key(voter)).count();
         voters.is_empty() || known > voters.len() / 2
     }
 
-    /// A majority of the voters' clocks agrees with a clock of this node that is so far ahead of its stamping clock.
-    fn agreed(&self, me: NodeId, voters: &[NodeId], ahead_ms: i64) -> bool {
+    /// Returns true if a majority of voters agree with a clock that is `ahead_ms` ahead of the stamping clock. Always
+    /// true with fewer than three voters.
+    fn majority_agrees(&self, me: NodeId, voters: &[NodeId], ahead_ms: i64) -> bool {
         let near = |peer: &Reading| self.near(peer.ahead_ms.saturating_sub(ahead_ms));
         let agrees = |voter: &NodeId| *voter == me || self.peers.get(voter).is_some_and(near);
         voters.len() < 3 || voters.iter().filter(|voter| agrees(voter)).count() > voters.len() / 2
@@ -257,19 +265,20 @@ mod tests {
 
     fn clock(peers: &[i64]) -> Clock {
         let peers: Vec<_> = peers.iter().map(|ahead| (*ahead, Trust::Continuous)).collect();
-        trusted(Trust::Continuous, &peers)
+        clock_with_trust(Trust::Continuous, &peers)
     }
 
-    fn trusted(own: Trust, peers: &[(i64, Trust)]) -> Clock {
+    fn clock_with_trust(own: Trust, peers: &[(i64, Trust)]) -> Clock {
         let mut clock = Clock::new(1_000, 0);
-        clock.trusted(own);
+        clock.set_trust(own);
         for (peer, (ahead, trust)) in (2..).zip(peers) {
-            clock.measured(peer, *ahead, *trust);
+            clock.record_peer(peer, *ahead, *trust);
         }
         clock
     }
 
-    fn judge(clock: &Clock) -> (i64, bool) {
+    /// Returns node 1's offset from the median and whether it may lead, with all nodes as voters.
+    fn check(clock: &Clock) -> (i64, bool) {
         let voters: Vec<NodeId> = (1..).take(clock.peers.len() + 1).collect();
         let verdict = clock.verdict(1, &voters);
         assert!(verdict.compared);
@@ -277,29 +286,29 @@ mod tests {
     }
 
     #[test]
-    fn a_clock_far_from_the_median_may_not_lead() {
-        assert_eq!(judge(&clock(&[])), (0, true));
-        assert_eq!(judge(&clock(&[-HOUR, -HOUR - 10])), (-HOUR, false));
-        assert_eq!(judge(&clock(&[1_001, 1_500])), (1_001, false));
+    fn node_far_from_median_cannot_lead() {
+        assert_eq!(check(&clock(&[])), (0, true));
+        assert_eq!(check(&clock(&[-HOUR, -HOUR - 10])), (-HOUR, false));
+        assert_eq!(check(&clock(&[1_001, 1_500])), (1_001, false));
     }
 
     #[test]
-    fn one_peer_with_a_wrong_clock_harms_nobody_else() {
-        assert_eq!(judge(&clock(&[HOUR, 5])), (5, true));
-        assert_eq!(judge(&clock(&[HOUR])), (0, true));
-        assert_eq!(judge(&clock(&[-HOUR, 0, 4, 9])), (0, true));
+    fn tolerates_one_wrong_peer_clock() {
+        assert_eq!(check(&clock(&[HOUR, 5])), (5, true));
+        assert_eq!(check(&clock(&[HOUR])), (0, true));
+        assert_eq!(check(&clock(&[-HOUR, 0, 4, 9])), (0, true));
     }
 
     #[test]
-    fn the_newest_measurement_of_a_peer_counts() {
+    fn uses_latest_peer_reading() {
         let mut clock = clock(&[9_000, 9_000]);
-        assert!(!judge(&clock).1);
-        clock.measured(2, 5, Trust::Continuous);
-        assert!(judge(&clock).1);
+        assert!(!check(&clock).1);
+        clock.record_peer(2, 5, Trust::Continuous);
+        assert!(check(&clock).1);
     }
 
     #[test]
-    fn a_node_that_has_compared_its_clock_with_no_majority_may_not_lead() {
+    fn leading_requires_readings_from_majority() {
         let one_of_five = clock(&[0]).verdict(1, &[1, 2, 3, 4, 5]);
         assert!(!one_of_five.compared && !one_of_five.good);
         assert!(clock(&[0]).verdict(1, &[1, 2, 3]).good);
@@ -307,7 +316,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_starts_with_a_wrong_clock_and_meets_one_other_may_not_lead() {
+    fn cannot_lead_if_only_known_peer_disagrees() {
         let two_of_three = clock(&[-HOUR]).verdict(1, &[1, 2, 3]);
         assert!(two_of_three.compared && !two_of_three.good, "one of the two clocks is wrong, and it may be this one");
         assert!(clock(&[-HOUR, 0]).verdict(1, &[1, 2, 3]).good, "the third has decided");
@@ -316,7 +325,7 @@ mod tests {
     }
 
     #[test]
-    fn newcomers_with_wrong_clocks_keep_no_voter_from_stamping() {
+    fn wrong_non_voter_clocks_are_ignored() {
         let newcomers = clock(&[3, -2, HOUR, HOUR, HOUR, HOUR]);
         let good = ClockVerdict { offset_ms: 0, compared: true, agreed: true, good: true, confirmed: true };
         assert_eq!(newcomers.verdict(1, &[1, 2, 3]), good);
@@ -325,64 +334,68 @@ mod tests {
     }
 
     #[test]
-    fn a_voter_alone_asks_the_others_before_it_believes_a_step() {
+    fn sole_voter_checks_step_against_non_voters() {
         let mut clock = clock(&[0]);
-        clock.system_is(HOUR);
+        clock.set_system_offset(HOUR);
         assert!(!clock.verdict(1, &[1]).good);
         assert_eq!(clock.correction(1, &[1], 1), Correction::None);
-        clock.measured(2, HOUR, Trust::Continuous);
+        clock.record_peer(2, HOUR, Trust::Continuous);
         assert_eq!(clock.correction(1, &[1], 1), Correction::Adopt(HOUR));
     }
 
     #[test]
-    fn a_step_of_the_system_clock_is_suspect_at_once_and_moves_no_stamp() {
+    fn unconfirmed_step_is_not_adopted() {
         let mut clock = clock(&[3, -2]);
-        clock.system_is(HOUR);
-        assert_eq!(judge(&clock), (3 - HOUR, false));
+        clock.set_system_offset(HOUR);
+        assert_eq!(check(&clock), (3 - HOUR, false));
         assert_eq!(clock.correction(1, &[1, 2, 3], 1), Correction::None);
-        clock.system_is(0);
-        assert!(judge(&clock).1, "set back, it is as good as before");
+        clock.set_system_offset(0);
+        assert!(check(&clock).1, "set back, it is as good as before");
     }
 
     #[test]
-    fn a_step_that_the_peers_agree_with_is_adopted() {
+    fn adopts_step_when_peers_agree() {
         let mut clock = clock(&[-HOUR, -HOUR + 20]);
-        assert!(!judge(&clock).1, "it was an hour ahead");
-        clock.system_is(-HOUR);
+        assert!(!check(&clock).1, "it was an hour ahead");
+        clock.set_system_offset(-HOUR);
         assert_eq!(clock.correction(1, &[1, 2, 3], 1), Correction::Adopt(-HOUR));
-        clock.moved(-HOUR);
-        assert_eq!(judge(&clock), (0, true));
+        clock.record_move(-HOUR);
+        assert_eq!(check(&clock), (0, true));
     }
 
+    /// All machines were suspended together, so the readings from before the suspend are stale.
     #[test]
-    fn all_machines_that_slept_together_agree_on_the_time_once_they_have_spoken() {
+    fn adopts_time_after_cluster_wide_suspend() {
         let mut clock = clock(&[0, 0]);
-        clock.system_is(8 * HOUR);
-        assert!(!judge(&clock).1, "the peers' clocks are as they were before the sleep");
-        clock.measured(2, 8 * HOUR, Trust::Synchronised);
+        clock.set_system_offset(8 * HOUR);
+        assert!(!check(&clock).1, "the peers' clocks are as they were before the sleep");
+        clock.record_peer(2, 8 * HOUR, Trust::Synchronised);
         assert_eq!(clock.correction(1, &[1, 2, 3], 1), Correction::Adopt(8 * HOUR));
     }
 
     #[test]
-    fn between_two_clocks_the_one_that_was_believed_before_counts() {
+    fn stamping_clock_wins_tie_between_two_voters() {
         let mut clock = clock(&[0]);
-        clock.system_is(HOUR);
+        clock.set_system_offset(HOUR);
         let verdict = clock.verdict(1, &[1, 2]);
         assert_eq!((verdict.offset_ms, verdict.confirmed), (-HOUR, false));
         assert_eq!(clock.correction(1, &[1, 2], 1), Correction::None);
     }
 
     #[test]
-    fn a_leader_knows_whose_clock_is_off() {
+    fn detects_peer_with_wrong_clock() {
         let clock = clock(&[HOUR, 5]);
-        assert_eq!((clock.is_off(1, 2, &[1, 2, 3]), clock.is_off(1, 3, &[1, 2, 3])), (Some(HOUR - 5), None));
-        assert_eq!(clock.is_off(1, 9, &[1, 2, 3]), None, "nothing is known of it");
+        assert_eq!(
+            (clock.excessive_offset(1, 2, &[1, 2, 3]), clock.excessive_offset(1, 3, &[1, 2, 3])),
+            (Some(HOUR - 5), None)
+        );
+        assert_eq!(clock.excessive_offset(1, 9, &[1, 2, 3]), None, "nothing is known of it");
     }
 
     #[test]
-    fn a_clock_between_two_wrong_ones_is_not_adopted() {
+    fn median_without_majority_is_not_adopted() {
         let mut clock = clock(&[0, -400 * 24 * HOUR]);
-        clock.system_is(-HOUR);
+        clock.set_system_offset(-HOUR);
         assert_eq!(
             clock.correction(1, &[1, 2, 3, 4, 5], 1),
             Correction::None,
@@ -391,48 +404,49 @@ mod tests {
     }
 
     #[test]
-    fn a_small_difference_is_made_good_little_by_little() {
+    fn small_offset_is_corrected_gradually() {
         let mut clock = clock(&[40, 40]);
-        clock.system_is(-50);
+        clock.set_system_offset(-50);
         assert_eq!(clock.correction(1, &[1, 2, 3], 20), Correction::Drift(-20));
-        clock.moved(-20);
+        clock.record_move(-20);
         assert_eq!(clock.correction(1, &[1, 2, 3], 20), Correction::Drift(-20));
-        clock.moved(-20);
+        clock.record_move(-20);
         assert_eq!(clock.correction(1, &[1, 2, 3], 20), Correction::None);
     }
 
     #[test]
-    fn a_clock_that_is_read_a_little_differently_each_time_stays_where_it_is() {
+    fn ignores_measurement_noise() {
         let mut clock = clock(&[3, 4]);
         for ahead_ms in [1, -1, 10, 0] {
-            clock.system_is(ahead_ms);
-            assert_eq!(judge(&clock), (3, true));
+            clock.set_system_offset(ahead_ms);
+            assert_eq!(check(&clock), (3, true));
         }
     }
 
     #[test]
-    fn a_node_alone_has_nobody_but_its_system_clock_to_believe() {
+    fn single_node_adopts_system_clock() {
         let mut clock = clock(&[]);
-        clock.system_is(HOUR);
+        clock.set_system_offset(HOUR);
         assert_eq!(clock.correction(1, &[1], 1), Correction::Adopt(HOUR));
     }
 
     #[test]
-    fn two_clocks_that_are_wrong_alike_confirm_no_time_while_the_third_is_trusted() {
+    fn disagreeing_trusted_clock_blocks_confirmation() {
         use Trust::{Continuous, Synchronised, Unknown};
         let voters = [1, 2, 3];
         for (own, other) in [(Unknown, Unknown), (Synchronised, Synchronised), (Unknown, Synchronised)] {
-            let verdict = trusted(own, &[(0, other), (-2 * HOUR, Continuous)]).verdict(1, &voters);
+            let verdict = clock_with_trust(own, &[(0, other), (-2 * HOUR, Continuous)]).verdict(1, &voters);
             assert!(verdict.good && !verdict.confirmed, "{own:?} {other:?}: work is accepted, and time does not pass");
         }
-        let right = trusted(Continuous, &[(2 * HOUR, Synchronised), (0, Continuous)]);
+        let right = clock_with_trust(Continuous, &[(2 * HOUR, Synchronised), (0, Continuous)]);
         assert!(right.verdict(1, &voters).confirmed, "one wrong clock stops nothing");
     }
 
+    /// After a long shutdown no clock is continuous. Without a time server, the cluster must wait for an operator.
     #[test]
-    fn after_a_week_off_the_time_of_servers_counts_and_clocks_that_nobody_sets_wait_for_an_operator() {
+    fn confirmation_after_downtime_needs_synchronised_clock() {
         use Trust::{Synchronised, Unknown};
-        let confirmed = |own, peers: &[(i64, Trust)]| trusted(own, peers).verdict(1, &[1, 2, 3]).confirmed;
+        let confirmed = |own, peers: &[(i64, Trust)]| clock_with_trust(own, peers).verdict(1, &[1, 2, 3]).confirmed;
         assert!(confirmed(Synchronised, &[(0, Synchronised), (5, Synchronised)]));
         assert!(confirmed(Unknown, &[(0, Unknown), (5, Synchronised)]), "one is enough where all agree");
         assert!(!confirmed(Unknown, &[(0, Unknown), (5, Unknown)]));
@@ -441,49 +455,49 @@ mod tests {
     }
 
     #[test]
-    fn a_voter_that_may_know_better_is_waited_for_and_one_that_stays_away_is_not() {
-        let mut clock = trusted(Trust::Synchronised, &[(0, Trust::Synchronised)]);
+    fn waits_for_silent_voter_until_timeout() {
+        let mut clock = clock_with_trust(Trust::Synchronised, &[(0, Trust::Synchronised)]);
         assert!(!clock.verdict(1, &[1, 2, 3]).confirmed);
-        clock.set_now(SILENCE_MS);
+        clock.set_now(VOTER_TIMEOUT_MS);
         assert!(clock.verdict(1, &[1, 2, 3]).confirmed);
-        clock.measured(3, HOUR, Trust::Synchronised);
+        clock.record_peer(3, HOUR, Trust::Synchronised);
         assert!(!clock.verdict(1, &[1, 2, 3]).confirmed);
-        clock.set_now(2 * SILENCE_MS);
+        clock.set_now(2 * VOTER_TIMEOUT_MS);
         assert!(clock.verdict(1, &[1, 2, 3]).confirmed, "it is gone, and with it what it said");
     }
 
     #[test]
-    fn a_reading_from_before_a_jump_vouches_for_nothing() {
-        let mut clock = trusted(Trust::Unknown, &[(HOUR, Trust::Unknown), (0, Trust::Continuous)]);
-        clock.system_is(HOUR);
-        clock.moved(HOUR);
+    fn reading_from_before_jump_is_untrusted() {
+        let mut clock = clock_with_trust(Trust::Unknown, &[(HOUR, Trust::Unknown), (0, Trust::Continuous)]);
+        clock.set_system_offset(HOUR);
+        clock.record_move(HOUR);
         let confirmed = |clock: &Clock| clock.verdict(1, &[1, 2, 3]).confirmed;
-        clock.measured(3, 0, Trust::Continuous);
+        clock.record_peer(3, 0, Trust::Continuous);
         assert!(!confirmed(&clock), "it was measured against the clock as it was");
-        clock.set_now(LATE_MS);
+        clock.set_now(STALE_READING_MS);
         assert!(!confirmed(&clock), "it is no better for its age");
-        clock.measured(3, 0, Trust::Continuous);
+        clock.record_peer(3, 0, Trust::Continuous);
         assert!(confirmed(&clock), "now the third agrees");
     }
 
     #[test]
-    fn where_no_clocks_agree_a_node_leads_and_no_time_is_confirmed() {
+    fn leads_with_unconfirmed_time_if_all_clocks_differ() {
         let mut clock = clock(&[5_000, -5_000]);
         let verdict = clock.verdict(1, &[1, 2, 3]);
         assert!(verdict.good && !verdict.confirmed);
-        clock.measured(3, 5_000, Trust::Unknown);
+        clock.record_peer(3, 5_000, Trust::Unknown);
         assert!(!clock.verdict(1, &[1, 2, 3]).good, "two agree, and this one does not");
-        let mut two_of_three = trusted(Trust::Continuous, &[(5_000, Trust::Continuous)]);
+        let mut two_of_three = clock_with_trust(Trust::Continuous, &[(5_000, Trust::Continuous)]);
         assert!(!two_of_three.verdict(1, &[1, 2, 3]).good, "the third may decide");
-        two_of_three.set_now(SILENCE_MS);
+        two_of_three.set_now(VOTER_TIMEOUT_MS);
         assert!(two_of_three.verdict(1, &[1, 2, 3]).good);
     }
 
     #[test]
-    fn no_measurement_is_too_large_to_be_judged() {
+    fn extreme_offsets_do_not_overflow() {
         let mut clock = clock(&[i64::MIN, i64::MAX]);
-        clock.system_is(i64::MIN);
-        clock.moved(i64::MAX);
-        assert!(!judge(&clock).1);
+        clock.set_system_offset(i64::MIN);
+        clock.record_move(i64::MAX);
+        assert!(!check(&clock).1);
     }
 }

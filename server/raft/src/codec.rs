@@ -1,23 +1,25 @@
-//! Encoding of raft's own messages. They travel as opaque bytes inside Lectern's messages and records, because raft-rs
-//! uses another generation of protobuf than the rest of the house; only this file knows which.
+//! Encodes and decodes raft-rs's protobuf messages.
+//!
+//! raft-rs uses a different version of `prost` than the rest of Lectern, so its messages are embedded as opaque bytes
+//! in Lectern's messages and records. Only this file uses that version.
 
 use std::fmt::Write as _;
 
 use prost_raft::Message as Codec;
 use raft::eraftpb::{ConfState, Entry, EntryType, Message, MessageType};
 
-/// Encodes any of raft's messages.
+/// Encodes a raft-rs protobuf message.
 pub(crate) fn encode<M: Codec>(message: &M) -> Vec<u8> {
     message.encode_to_vec()
 }
 
-/// Decodes any of raft's messages; `None` where the bytes are not one.
+/// Decodes a raft-rs protobuf message. Returns `None` if the bytes are invalid.
 pub(crate) fn decode<M: Codec + Default>(bytes: &[u8]) -> Option<M> {
     M::decode(bytes).ok()
 }
 
-/// Decodes a message from a peer. raft-rs panics at enumeration values it does not know, so that a message holding one
-/// is turned away here.
+/// Decodes a message from a peer. Returns `None` for unknown message or entry types, because raft-rs would panic on
+/// them.
 pub(crate) fn decode_message(bytes: &[u8]) -> Option<Message> {
     let message: Message = decode(bytes)?;
     MessageType::from_i32(message.msg_type)?;
@@ -27,16 +29,20 @@ pub(crate) fn decode_message(bytes: &[u8]) -> Option<Message> {
     Some(message)
 }
 
-/// Returns where the entries of an append belong, after which index, if not after the one that it names.
-pub(crate) fn astray(message: &Message) -> Option<u64> {
+/// Detects an append whose entries don't directly follow `message.index`. Returns the index that they do follow, or
+/// `None` for any other message.
+pub(crate) fn mismatched_prev_index(message: &Message) -> Option<u64> {
     let first = message.entries.first()?.index;
     let follows = message.index.checked_add(1) == Some(first);
     (message.get_msg_type() == MessageType::MsgAppend && !follows).then_some(first.saturating_sub(1))
 }
 
-/// An append as several, in order: each with at most about `max_bytes` of entries, and one at least. raft-rs 0.7 puts all that a
-/// peer is sent in one step into one message, however large that becomes, and heartbeats would wait behind it.
-pub(crate) fn portions(mut message: Message, max_bytes: u64) -> Vec<Message> {
+/// Splits an append into consecutive appends of up to about `max_bytes` of entries each. A larger entry gets its own
+/// message.
+///
+/// raft-rs 0.7 puts all entries for a peer in one step into a single message of unlimited size, which would delay
+/// heartbeats.
+pub(crate) fn split_append(mut message: Message, max_bytes: u64) -> Vec<Message> {
     let size = |entry: &Entry| entry.encoded_len() as u64;
     if message.entries.len() < 2 || message.entries.iter().map(size).sum::<u64>() <= max_bytes {
         return vec![message];
@@ -59,19 +65,19 @@ pub(crate) fn portions(mut message: Message, max_bytes: u64) -> Vec<Message> {
     portions
 }
 
-/// A configuration as bytes, for records beside the state machine's `applied` and for [`crate::SnapshotMeta`].
+/// Encodes a configuration, for storing with the state machine's applied index or in a [`crate::SnapshotMeta`].
 #[must_use]
 pub fn encode_conf_state(conf_state: &ConfState) -> Vec<u8> {
     encode(conf_state)
 }
 
-/// The configuration in `bytes`, or `None` where they are not one.
+/// Decodes a configuration. Returns `None` if the bytes are invalid.
 #[must_use]
 pub fn decode_conf_state(bytes: &[u8]) -> Option<ConfState> {
     decode(bytes)
 }
 
-/// An encoded message in a few words, for logs and tests.
+/// Returns a one-line description of an encoded message, for logs and tests.
 #[must_use]
 pub fn describe_message(bytes: &[u8]) -> String {
     let Some(message) = decode_message(bytes) else { return "not a message".to_owned() };
@@ -94,8 +100,8 @@ pub fn describe_message(bytes: &[u8]) -> String {
     text
 }
 
-/// The same configuration in the one order that every replica agrees on: raft-rs keeps members in hash sets, whose order
-/// may differ between a replica that grew a configuration and one that was given it.
+/// Sorts a configuration's node lists, so that it is identical on every replica. raft-rs keeps members in hash sets,
+/// whose order can depend on how the configuration was built.
 pub(crate) fn sorted(mut conf_state: ConfState) -> ConfState {
     conf_state.voters.sort_unstable();
     conf_state.learners.sort_unstable();
@@ -109,7 +115,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_message_with_an_unknown_type_is_turned_away() {
+    fn rejects_unknown_message_type() {
         let mut message = Message { msg_type: 3, ..Message::default() };
         assert!(decode_message(&encode(&message)).is_some());
         message.msg_type = 99;
@@ -118,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_too_much_for_one_message_goes_in_several_that_follow_each_other() {
+    fn splits_large_append_into_consecutive_messages() {
         let entry = |index: u64, data: usize| Entry { term: index / 4, index, data: vec![0; data], ..Entry::default() };
         let append = |entries: Vec<Entry>| Message {
             msg_type: 3,
@@ -129,8 +135,13 @@ mod tests {
             ..Message::default()
         };
         let sent = |message: Message| -> Vec<(u64, u64, Vec<u64>)> {
-            let portions = portions(message, 120).into_iter();
-            assert!(portions.as_slice().iter().all(|portion| portion.commit == 2 && astray(portion).is_none()));
+            let portions = split_append(message, 120).into_iter();
+            assert!(
+                portions
+                    .as_slice()
+                    .iter()
+                    .all(|portion| portion.commit == 2 && mismatched_prev_index(portion).is_none())
+            );
             let indexes = |entries: Vec<Entry>| entries.into_iter().map(|entry| entry.index).collect::<Vec<u64>>();
             portions.map(|portion| (portion.index, portion.log_term, indexes(portion.entries))).collect()
         };
@@ -142,7 +153,7 @@ mod tests {
     }
 
     #[test]
-    fn a_configuration_survives_its_encoding() {
+    fn conf_state_round_trips() {
         let conf_state = ConfState { voters: vec![3, 1, 2], learners: vec![4], ..ConfState::default() };
         let decoded = decode_conf_state(&encode_conf_state(&conf_state)).unwrap();
         assert_eq!(decoded, conf_state);

@@ -1,28 +1,30 @@
-//! The part of the log that is kept: a span of time, up to a number of bytes.
+//! Decides when to compact the log and how many entries to keep.
 
 use crate::term_index::TermIndex;
 
-/// The policy: an entry goes once it is older than `age_ms`, or beyond the newest `bytes` or `entries`, whichever comes
-/// first. Nothing happens until a limit is exceeded by an eighth, that of time by half: each cut needs the state in tables,
-/// and small ones are soon merged, with much that is old.
+/// The log retention policy. An entry is dropped once it is older than `age_ms`, or outside the newest `bytes` or
+/// `entries`.
+///
+/// Compaction only starts when a size limit is exceeded by an eighth, or the age limit by half. Each compaction forces
+/// a flush of the state, and RocksDB soon has to merge small flushed files with a lot of old data.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Policy {
-    /// Milliseconds to keep.
+    /// How long to keep entries.
     pub(crate) age_ms: u64,
-    /// Bytes to keep.
+    /// How many bytes of entries to keep.
     pub(crate) bytes: u64,
-    /// Entries to keep.
+    /// How many entries to keep.
     pub(crate) entries: u64,
-    /// Bytes above which even a snapshot under way holds nothing back.
+    /// Above this log size, entries are dropped even if a follower that is receiving a snapshot will need them.
     pub(crate) cap_bytes: u64,
 }
 
-/// The limits of compaction.
+/// Upper bounds on the index that compaction may reach.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Bounds {
-    /// The last entry that is applied and durable here.
+    /// The last entry that is both applied and durable on this node.
     pub(crate) safe: u64,
-    /// The last index of a snapshot under way, if there is one.
+    /// The last index of the snapshot being sent to a follower, if any.
     pub(crate) snapshot: Option<u64>,
 }
 
@@ -35,7 +37,7 @@ impl Bounds {
 }
 
 impl Policy {
-    /// The last entry to give up at `now`.
+    /// Returns the index of the last entry to drop, or `None` if no compaction is due.
     pub(crate) fn cut(self, term_index: &TermIndex, bounds: Bounds, now: u64) -> Option<u64> {
         let before = term_index.truncated().0;
         let bound = match bounds.snapshot {
@@ -45,11 +47,11 @@ impl Policy {
         if bound <= before || !self.exceeded(term_index, now) {
             return None;
         }
-        let wanted = self.beyond(term_index, now);
+        let wanted = self.last_expired(term_index, now);
         let through = wanted.min(bound);
-        // A cut that a bound keeps tiny is not worth a sync of the state.
-        let (given_up, left) = (through.saturating_sub(before), term_index.last() - before);
-        (given_up > 0 && (through == wanted || given_up >= left / 16)).then_some(through)
+        // If a bound allows only a tiny compaction, it isn't worth syncing the state for.
+        let (dropped, left) = (through.saturating_sub(before), term_index.last() - before);
+        (dropped > 0 && (through == wanted || dropped >= left / 16)).then_some(through)
     }
 
     fn exceeded(self, term_index: &TermIndex, now: u64) -> bool {
@@ -59,8 +61,8 @@ impl Policy {
             || term_index.older_than(self.age_ms.saturating_add(self.age_ms / 2), now) > term_index.truncated().0
     }
 
-    /// The last entry beyond a limit.
-    fn beyond(self, term_index: &TermIndex, now: u64) -> u64 {
+    /// Returns the index of the last entry that is outside any of the retention limits.
+    fn last_expired(self, term_index: &TermIndex, now: u64) -> u64 {
         let (mut through, mut bytes) = (term_index.truncated().0, term_index.bytes());
         for size in term_index.sizes() {
             if bytes <= self.bytes {
@@ -79,7 +81,7 @@ mod tests {
 
     const LOOSE: Policy = Policy { age_ms: u64::MAX, bytes: u64::MAX, entries: u64::MAX, cap_bytes: u64::MAX };
 
-    /// Entries of 100 bytes after the tenth, one each second.
+    /// Builds a log of `count` entries starting at index 11, each 100 bytes and one second apart.
     fn term_index(count: u64) -> TermIndex {
         let mut term_index = TermIndex::new(10, 1);
         for index in 11..11 + count {
@@ -93,21 +95,21 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_cut_before_a_limit_is_well_exceeded() {
+    fn compacts_only_when_well_over_limit() {
         let policy = Policy { entries: 80, ..LOOSE };
         assert_eq!(cut(policy, &term_index(90), 100), None);
         assert_eq!(cut(policy, &term_index(91), 101), Some(21));
     }
 
     #[test]
-    fn bytes_count_as_well() {
+    fn byte_limit_triggers_compaction() {
         let policy = Policy { bytes: 800, ..LOOSE };
         assert_eq!(cut(policy, &term_index(9), 19), None);
         assert_eq!(cut(policy, &term_index(10), 20), Some(12));
     }
 
     #[test]
-    fn ten_minutes_of_log_are_kept() {
+    fn age_limit_triggers_compaction() {
         let policy = Policy { age_ms: 600_000, ..LOOSE };
         let term_index = term_index(700);
         let at = |seconds: u64| policy.cut(&term_index, Bounds { safe: 710, snapshot: None }, seconds * 1_000);
@@ -117,7 +119,7 @@ mod tests {
     }
 
     #[test]
-    fn the_bound_is_never_passed() {
+    fn never_compacts_past_safe_index() {
         let policy = Policy { entries: 10, ..LOOSE };
         assert_eq!(cut(policy, &term_index(50), 15), Some(15));
         assert_eq!(cut(policy, &term_index(50), 10), None);
@@ -135,14 +137,14 @@ mod tests {
     }
 
     #[test]
-    fn a_tiny_cut_waits() {
+    fn tiny_compaction_is_deferred() {
         let policy = Policy { entries: 10, ..LOOSE };
         assert_eq!(cut(policy, &term_index(320), 29), None);
         assert_eq!(cut(policy, &term_index(320), 30), Some(30));
     }
 
     #[test]
-    fn what_follows_a_snapshot_under_way_is_kept_up_to_the_cap() {
+    fn keeps_entries_after_snapshot_up_to_cap() {
         let policy = Policy { entries: 10, cap_bytes: 5_000, ..LOOSE };
         let bounds = Bounds { safe: 60, snapshot: Some(15) };
         assert_eq!(policy.cut(&term_index(50), bounds, 0), Some(15));

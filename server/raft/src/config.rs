@@ -5,16 +5,16 @@ use crate::{
     compaction::Policy,
     membership::Settings,
     mutation::{Mutation, mutated},
-    snapshots::Patience,
+    snapshots::SnapshotTimeouts,
 };
 
-/// The replica's settings. [`Config::new`] gives the defaults, which suit one data centre; on slow networks raise the
-/// election ticks.
+/// The replica's settings. [`Config::new`] returns defaults that suit a single data centre. On slower networks, raise
+/// the election timeouts.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
-    /// This node's number.
+    /// This node's ID.
     pub node: NodeId,
-    /// This node's introduction. It must match what the disk was founded with.
+    /// This node's identity. It must match the identity stored on disk at bootstrap.
     pub hello: Hello,
     /// Milliseconds between two [`crate::Input::Tick`]s.
     pub tick_ms: u64,
@@ -22,68 +22,78 @@ pub struct Config {
     pub heartbeat_ticks: u32,
     /// The shortest election timeout in ticks; also how often a leader checks that it still reaches a majority.
     pub election_ticks_min: u32,
-    /// One more than the longest election timeout in ticks.
+    /// The exclusive upper bound of the election timeout, in ticks.
     pub election_ticks_max: u32,
-    /// The most bytes of entries in one message to a peer (one larger entry still travels).
+    /// The maximum bytes of entries in one message to a peer. A single larger entry is still sent.
     pub max_message_bytes: u64,
-    /// The most unanswered append messages to a peer; raft-rs adds one with each heartbeat that is answered while there
-    /// are so many. With messages as large as they may be this is what a follower that comes back gets ahead of its
-    /// disk, and holds in memory, a few times over, until it is written.
+    /// The maximum number of unacknowledged appends to a peer. At the limit, raft-rs still sends one more for each
+    /// heartbeat response.
+    ///
+    /// Multiplied by `max_message_bytes`, this is how much a follower that is catching up can receive ahead of its
+    /// disk. The follower holds a few copies of that data in memory until it is written.
     pub max_in_flight_messages: usize,
-    /// The most bytes a leader holds that are not committed yet; above it proposals are refused as busy. A follower that
-    /// has more to write says no more than that it is there, and gets no more, until it has written some.
+    /// The maximum bytes of uncommitted entries on a leader. Above this, proposals are refused as busy.
+    ///
+    /// A follower with more unwritten bytes than this only tells the leader that it is alive, and gets no more entries
+    /// until it has written some.
     pub max_in_flight_bytes: u64,
-    /// Followers hear at once what is committed: a message, an answer and a write of their own more for each write.
-    /// Else they hear it with the next entries or heartbeat, or when they read. Changes of the configuration are always
-    /// told at once.
+    /// If true, the leader sends each new commit index to followers immediately. That costs an extra message, response
+    /// and follower write for each client write.
+    ///
+    /// If false, followers learn the commit index from the next append, heartbeat or read. Configuration changes are
+    /// always announced immediately.
     pub announces_commits: bool,
-    /// The most bytes of entries handed to apply at once.
+    /// The maximum bytes of entries passed to the state machine in one batch.
     pub max_apply_bytes: u64,
-    /// The most bytes handed to apply and not applied yet, give or take what is handed over at once; above it entries wait on
-    /// the disk, and proposals are refused as busy.
+    /// The maximum bytes passed to the state machine but not yet applied, give or take one batch. Above this, further
+    /// entries stay on disk and proposals are refused as busy.
     pub max_unapplied_bytes: u64,
-    /// The largest entry.
+    /// The maximum size of one entry.
     pub max_entry_bytes: u64,
-    /// The most proposals without an outcome.
+    /// The maximum number of proposals waiting for an outcome.
     pub max_pending_proposals: usize,
-    /// The most bytes of proposals without an outcome.
+    /// The maximum total size of proposals waiting for an outcome.
     pub max_pending_proposal_bytes: u64,
-    /// The most reads without a read point.
+    /// The maximum number of reads waiting for a read index.
     pub max_pending_reads: usize,
-    /// A read round without an answer is asked again after this long.
+    /// An unanswered read index request is retried after this long.
     pub read_retry_ms: u64,
-    /// A read is refused when no leader has been known for this long while it waited.
-    pub read_patience_ms: u64,
-    /// Entries in memory above those that are not durable yet, so that apply and followers seldom read the disk.
+    /// A pending read is refused once it has waited this long with no known leader.
+    pub leaderless_read_timeout_ms: u64,
+    /// How many bytes of durable entries to cache, so that applying and replicating them rarely reads the disk. Entries
+    /// that are not yet durable stay in memory in addition.
     pub cache_bytes: u64,
-    /// The log keeps about this much time …
+    /// How long the log keeps entries, approximately.
     pub keep_ms: u64,
-    /// … up to this many bytes …
+    /// How many bytes of entries the log keeps, approximately.
     pub keep_bytes: u64,
-    /// … and this many entries, …
+    /// How many entries the log keeps, approximately.
     pub keep_entries: u64,
-    /// … and whatever follows a snapshot under way, up to this many bytes.
+    /// While a snapshot is being sent, the entries after it are kept until the log exceeds this size.
     pub cap_bytes: u64,
-    /// A stream of a snapshot that makes no progress for this long is given up, and another one asked for.
+    /// A snapshot transfer that makes no progress for this long is abandoned, and a new snapshot is requested.
     pub snapshot_stall_ms: u64,
-    /// A snapshot that is not made, not taken up or not installed after this long is given up, and asked for again.
+    /// A snapshot that is not created, picked up for sending or installed within this time is abandoned and requested
+    /// again.
     pub snapshot_timeout_ms: u64,
-    /// After a failed snapshot, wait this long before the next.
+    /// How long to wait before retrying after a snapshot fails.
     pub snapshot_retry_ms: u64,
-    /// A node whose clock is further than this from the median of the voters' may neither lead nor stamp.
+    /// A node whose clock is further than this from the voters' median may neither lead nor stamp commands.
     pub max_clock_offset_ms: u64,
-    /// A leader whose own disk has held up all writes for this long hands over to a node that is up to date …
-    pub max_held_up_ms: u64,
-    /// … but not for this long after its election, nor after the last attempt. The same holds where its disk is nearly full.
-    pub keep_office_ms: u64,
-    /// A joint configuration that nobody left for this long is left by the leader (trap 19).
+    /// A leader whose own disk has delayed all writes for this long transfers leadership to an up-to-date node.
+    pub max_disk_delay_ms: u64,
+    /// A leader with a slow or nearly full disk waits this long after its election, or after its last attempt, before
+    /// transferring leadership.
+    pub transfer_cooldown_ms: u64,
+    /// If the cluster is still in a joint configuration after this long, the leader proposes to leave it (trap 19 in
+    /// `tests/README.md`).
     pub joint_timeout_ms: u64,
-    /// When membership follows the nodes that are online.
+    /// Settings for automatic membership changes as nodes go online and offline.
     pub membership: Settings,
 }
 
 impl Config {
-    /// The defaults for a node.
+    /// Returns the default settings for the node identified by `hello`.
     #[must_use]
     pub fn new(hello: Hello) -> Self {
         Self {
@@ -104,7 +114,7 @@ impl Config {
             max_pending_proposal_bytes: 64 << 20,
             max_pending_reads: 65_536,
             read_retry_ms: 500,
-            read_patience_ms: 2_000,
+            leaderless_read_timeout_ms: 2_000,
             cache_bytes: 16 << 20,
             keep_ms: 600_000,
             keep_bytes: 1 << 30,
@@ -114,15 +124,16 @@ impl Config {
             snapshot_timeout_ms: 600_000,
             snapshot_retry_ms: 1_000,
             max_clock_offset_ms: 1_000,
-            max_held_up_ms: 1_000,
-            keep_office_ms: 10_000,
+            max_disk_delay_ms: 1_000,
+            transfer_cooldown_ms: 10_000,
             joint_timeout_ms: 5_000,
             membership: Settings::default(),
         }
     }
 
-    /// raft-rs's own settings: pre-vote and quorum checks on, reads by the safe method (trap 13), and none of the
-    /// defaults that are unlimited or send one entry a message.
+    /// Builds the raft-rs configuration. It enables pre-vote, quorum checks and reads without leases (trap 13 in
+    /// `tests/README.md`). It also overrides the raft-rs defaults that are unlimited or that send only one entry per
+    /// message.
     pub(crate) fn raft(&self, applied: u64) -> raft::Config {
         raft::Config {
             id: self.node,
@@ -148,14 +159,18 @@ impl Config {
         }
     }
 
-    /// Returns how much of the log is kept.
+    /// Returns the log retention policy.
     pub(crate) fn retention(&self) -> Policy {
         Policy { age_ms: self.keep_ms, bytes: self.keep_bytes, entries: self.keep_entries, cap_bytes: self.cap_bytes }
     }
 
     /// Returns how long the stages of a snapshot may take.
-    pub(crate) fn snapshot_patience(&self) -> Patience {
-        Patience { stall: self.snapshot_stall_ms, stage: self.snapshot_timeout_ms, retry: self.snapshot_retry_ms }
+    pub(crate) fn snapshot_timeouts(&self) -> SnapshotTimeouts {
+        SnapshotTimeouts {
+            stall: self.snapshot_stall_ms,
+            stage: self.snapshot_timeout_ms,
+            retry: self.snapshot_retry_ms,
+        }
     }
 
     /// The longest election timeout in milliseconds: a peer silent for longer is not chosen as the next leader.
@@ -164,7 +179,8 @@ impl Config {
     }
 }
 
-/// A tick count as raft-rs counts them; every supported machine has at least 32 bits.
+/// Converts a tick count to the `usize` that raft-rs expects. This is lossless, because all supported targets have at
+/// least 32 bits.
 pub(crate) fn widen(ticks: u32) -> usize {
     usize::try_from(ticks).unwrap_or(usize::MAX)
 }

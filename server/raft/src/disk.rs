@@ -1,11 +1,11 @@
-//! The seam to durable storage: `RocksDB` in the server, a simulated disk in the simulator.
+//! The interface to durable storage, implemented by RocksDB in the server and by a simulated disk in the simulator.
 
 use std::fmt;
 
-/// One atomic change of a [`Disk`]. Operations take effect in order.
+/// A list of operations that a [`Disk`] applies atomically and in order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Batch {
-    /// The operations.
+    /// The operations, in the order they are applied.
     pub ops: Vec<Op>,
 }
 
@@ -35,8 +35,8 @@ impl Batch {
     }
 }
 
-/// The disk failed: the text says what the disk said. After a failed write or sync nothing may be believed any more,
-/// and the process stops (trap 7).
+/// A storage failure, with the underlying error message. After a failed write or sync the disk's contents can't be
+/// trusted, so the process stops (trap 7 in `tests/README.md`).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DiskError(pub String);
 
@@ -51,14 +51,14 @@ impl std::error::Error for DiskError {}
 /// A key and its value.
 pub type Record = (Vec<u8>, Vec<u8>);
 
-/// An ordered key-value store with atomic batches. `write` may return before the batch is durable; `sync` returns when
-/// everything written before it is.
+/// An ordered key-value store with atomic batches. `write` may return before the batch is durable. `sync` returns once
+/// all earlier writes are durable.
 pub trait Disk {
-    /// The value of `key`.
+    /// Returns the value of `key`, if it exists.
     fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, DiskError>;
 
-    /// Keys and values in `[from, to)`, in order, stopping once the values exceed `max_bytes` (at least one is returned
-    /// where there is one).
+    /// Returns the records in `[from, to)` in key order, stopping once the values exceed `max_bytes`. Returns at least
+    /// one record unless the range is empty.
     fn scan(&self, from: &[u8], to: &[u8], max_bytes: u64) -> Result<Vec<Record>, DiskError>;
 
     /// Applies a batch atomically.

@@ -1,226 +1,234 @@
-//! Effects: the actions that the replica asks its shell to take, in the order given.
+//! Effects: the actions that the replica asks its driver (the server or the simulator) to execute, in order.
 
 use raft::eraftpb::{ConfState, Entry, HardState};
 
-use crate::{Hello, NodeId, RequestId, TurnedAway, disk::Batch};
+use crate::{Hello, HelloRejection, NodeId, RequestId, disk::Batch};
 
-/// One thing the shell must do.
+/// An action that the replica's driver must execute.
 #[derive(Clone, Debug)]
 pub enum Effect {
-    /// Write `batch` to the log's disk, sync if `must_sync`, then say [`crate::Input::Persisted`]. Several may be merged,
-    /// in order, into one write and one sync; only the last number then needs saying.
+    /// Write `batch` to the log's disk, sync if `must_sync` is set, then report [`crate::Input::Persisted`].
+    /// Consecutive batches may be merged, in order, into one write and one sync. Only the last number then needs to be
+    /// reported.
     Persist(Persist),
-    /// Send an encoded raft message on the ordered stream to a peer. `urgent` ones (heartbeats, votes and their answers)
-    /// are not queued behind bulk. May be lost; say `PeerLost` when the stream breaks.
+    /// Send a Raft message on the ordered stream to a peer. Messages may be lost. Report `PeerLost` if the stream
+    /// breaks.
     Send {
-        /// To whom.
+        /// The recipient.
         to: NodeId,
-        /// `eraftpb::Message`, encoded.
+        /// An encoded `eraftpb::Message`.
         bytes: Vec<u8>,
-        /// Small and needed now.
+        /// True for heartbeats, votes and their responses, which must not be queued behind bulk data.
         urgent: bool,
     },
-    /// Apply these committed entries to the state machine, in order, then say `Applied`.
+    /// Apply these committed entries to the state machine, in order, then report `Applied`.
     Apply(Vec<Committed>),
-    /// Read entries off this thread, with [`crate::read_entries`], then say `EntriesFetched`.
+    /// Read entries on another thread with [`crate::read_entries`], then report `EntriesFetched`.
     FetchEntries {
-        /// Hand this back.
+        /// The ID of this fetch, to be passed back in `EntriesFetched`.
         fetch: u64,
-        /// First index.
+        /// The first index to read.
         low: u64,
         /// One past the last index.
         high: u64,
     },
-    /// A follower is too far behind: make a checkpoint of the state, then say `SnapshotMade`.
+    /// Create a checkpoint of the state for a follower that is too far behind, then report `SnapshotMade`.
     MakeSnapshot {
-        /// For whom.
+        /// The follower that needs the snapshot.
         to: NodeId,
-        /// The checkpoint must have applied at least this index.
+        /// The minimum applied index that the checkpoint must have.
         at_least: u64,
     },
-    /// Stream the checkpoint's files, with the raft message, say `SnapshotProgress` meanwhile and `SnapshotSent` at the end.
+    /// Stream a checkpoint and its Raft message to a follower. Report `SnapshotProgress` during the transfer and
+    /// `SnapshotSent` at the end.
     SendSnapshot {
-        /// To whom.
+        /// The recipient.
         to: NodeId,
-        /// Which checkpoint.
+        /// The ID of the checkpoint to send.
         id: String,
-        /// `eraftpb::Message`, encoded: it travels with the files and is stepped after they are staged.
+        /// An encoded `eraftpb::Message`. It is sent with the checkpoint, and the follower steps it once the checkpoint
+        /// is staged.
         bytes: Vec<u8>,
     },
-    /// raft accepted the staged snapshot. Drain apply, open the staged directory as the state, write `switch` to the log's
-    /// disk and sync (that batch is the switch), then say `SnapshotInstalled`.
+    /// Install a staged snapshot that Raft has accepted.
+    ///
+    /// Wait for pending entries to be applied, then open the staged directory as the state. Write and sync `switch`,
+    /// which makes the change permanent. Then report `SnapshotInstalled`.
     Install {
-        /// Which staged snapshot.
+        /// The ID of the staged snapshot.
         id: String,
-        /// Its index.
+        /// The index of the snapshot's last entry.
         index: u64,
-        /// Its term.
+        /// The term of the snapshot's last entry.
         term: u64,
-        /// Its configuration.
+        /// The Raft configuration in the snapshot.
         conf_state: ConfState,
-        /// One atomic batch: state directory's name, truncated index and term, hard state; deletes the entries.
+        /// The atomic batch for the log's disk. It deletes all entries, and sets the state directory's name, the
+        /// truncated index and term, and the hard state.
         switch: Batch,
     },
-    /// Delete this staged snapshot, which raft ignored, or this checkpoint, which no follower needs any more; if it is being
-    /// sent, stop that. A name the shell does not know is to be ignored.
+    /// Delete a staged snapshot that Raft ignored, or a checkpoint that no follower needs any more. Cancel its transfer
+    /// if one is running. Ignore unknown IDs.
     DiscardSnapshot {
-        /// Which.
+        /// The ID of the snapshot or checkpoint.
         id: String,
     },
-    /// Sync the state machine's disk (trap 24), then write `batch` to the log's disk, then say `Compacted`.
+    /// Compact the log. Sync the state machine's disk first (trap 24 in `tests/README.md`), then write `batch` to the
+    /// log's disk, then report `Compacted`.
     Compact {
-        /// Entries up to and including this one go.
+        /// The index of the last entry to delete.
         through: u64,
         /// The changes to write.
         batch: Batch,
     },
-    /// The answer to a `Hello`: accepted, or refused with the reason for the peer to show.
+    /// Answer a peer's `Hello` by accepting or rejecting it.
     Welcome {
-        /// Which handshake.
+        /// The connection ID from the `Hello` input.
         connection: u64,
-        /// The peer that said hello.
+        /// The peer that sent the `Hello`.
         peer: NodeId,
-        /// The judgement.
-        result: Result<Hello, TurnedAway>,
+        /// The identity to reply with if the peer is accepted, or the rejection for the peer to display.
+        result: Result<Hello, HelloRejection>,
     },
-    /// Close what this peer has opened: it was removed from the cluster (trap 20), or its disk is not the one that joined under
-    /// its number (trap 6). It is told so when it comes again.
+    /// Close all connections from a peer that was removed from the cluster, or whose disk is not the one it joined
+    /// with. The peer is told the reason when it reconnects. See traps 20 and 6 in `tests/README.md`.
     Disconnect {
-        /// Which.
+        /// The peer to disconnect.
         peer: NodeId,
     },
-    /// Move the clock that commands are stamped with.
+    /// Move the clock that timestamps commands.
     MoveClock {
-        /// Milliseconds, forward where positive.
+        /// How far to move the clock. Positive values move it forward.
         by_ms: i64,
     },
-    /// Answers to proposals and reads.
+    /// Deliver the reply to a proposal or a read.
     Reply(Reply),
-    /// Role, term or leader changed. Emitted before any reply or entry that depends on it.
+    /// The role, term or leader changed. Emitted before any reply or entry that depends on the change.
     RoleChanged(RoleChange),
-    /// The process must stop: what happened and what to do, for a person.
+    /// Stop the process. The message tells the operator what happened and what to do.
     Stop(String),
 }
 
-/// See [`Effect::Persist`].
+/// A write to the log's disk. See [`Effect::Persist`].
 #[derive(Clone, Debug, PartialEq)]
 pub struct Persist {
-    /// Grows by one each time.
+    /// The write's sequence number, which increases by one with each write.
     pub number: u64,
     /// Delete entries from this index on, before appending.
     pub truncate_from: Option<u64>,
     /// Entries to append.
     pub entries: Vec<Entry>,
-    /// The hard state, where it changed.
+    /// The new hard state, if it changed.
     pub hard_state: Option<HardState>,
-    /// Whether the sync is mandatory.
+    /// True if the write must be synced before it is reported as persisted.
     pub must_sync: bool,
-    /// All of the above in the log's format: what to write, atomically (trap 8).
+    /// The changes above, encoded in the log's format. They must be written atomically (trap 8 in `tests/README.md`).
     pub batch: Batch,
 }
 
 /// A committed entry for the state machine.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Committed {
-    /// Index.
+    /// The entry's log index.
     pub index: u64,
-    /// Term.
+    /// The entry's term.
     pub term: u64,
-    /// Its content.
+    /// The entry's content.
     pub kind: CommittedKind,
-    /// The request that proposed it on this node, if it did.
+    /// The ID of the proposal, if the entry was proposed on this node.
     pub proposal: Option<RequestId>,
 }
 
-/// See [`Committed`].
+/// The content of a [`Committed`] entry.
 #[derive(Clone, Debug, PartialEq)]
 pub enum CommittedKind {
-    /// A command.
+    /// An encoded command for the state machine.
     Command(Vec<u8>),
-    /// A leader's first entry, or a membership change that was refused (trap 4).
+    /// A no-op: a new leader's first entry, or a membership change that Raft refused (trap 4 in `tests/README.md`).
     Empty,
-    /// The configuration in effect from here on; to be stored in the same batch as applied (trap 18).
+    /// The configuration in effect from this entry on. It must be stored in the same batch as the applied index (trap
+    /// 18 in `tests/README.md`).
     Configuration(ConfState),
 }
 
-/// An answer.
+/// The replica's reply to a proposal or a read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reply {
-    /// The proposal is in the log of this leader at (index, term); its outcome comes with `Apply`.
+    /// The proposal was appended to this leader's log. Its outcome arrives later with `Apply`.
     Appended {
-        /// The request.
+        /// The proposal's ID.
         id: RequestId,
-        /// The index.
+        /// The index of the new entry.
         index: u64,
-        /// The term.
+        /// The term of the new entry.
         term: u64,
     },
-    /// The proposal was not taken and will never take effect.
+    /// The proposal was refused and will never take effect.
     ProposalRefused {
-        /// The request.
+        /// The proposal's ID.
         id: RequestId,
-        /// Why.
+        /// The reason for the refusal.
         why: Refused,
     },
     /// The proposal may or may not take effect: leadership was lost while it was in the log.
     OutcomeUnknown {
-        /// The request.
+        /// The proposal's ID.
         id: RequestId,
     },
-    /// The state machine has applied at least `index`: read from its latest state.
+    /// The read may now run on the latest state, because the state machine has applied at least `index`.
     ReadReady {
-        /// The request.
+        /// The read's ID.
         id: RequestId,
-        /// The read point.
+        /// The read index that the leader confirmed.
         index: u64,
     },
-    /// No read point could be had.
+    /// The read was refused because no read index could be obtained.
     ReadRefused {
-        /// The request.
+        /// The read's ID.
         id: RequestId,
-        /// Why.
+        /// The reason for the refusal.
         why: Refused,
     },
 }
 
-/// Why something was not done.
+/// The reason why a proposal or a read was refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refused {
-    /// Another node leads (0: none known).
+    /// This node is not the leader.
     NotLeader {
-        /// The leader, as far as this node knows.
+        /// The current leader, or 0 if none is known.
         leader: NodeId,
     },
-    /// Too much is in flight.
+    /// Too many requests or bytes are in flight.
     Busy,
-    /// This node's clock is too far from its peers' to stamp.
+    /// This node's clock is too far from its peers' clocks to timestamp commands.
     Clock,
-    /// Too large for one entry.
+    /// The proposal exceeds the maximum entry size.
     TooLarge,
 }
 
-/// See [`Effect::RoleChanged`].
+/// The node's role, term and leader after a change. See [`Effect::RoleChanged`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RoleChange {
     /// The new role.
     pub role: Role,
-    /// The term.
+    /// The current term.
     pub term: u64,
-    /// The leader, 0 when none is known.
+    /// The current leader, or 0 if none is known.
     pub leader: NodeId,
-    /// Whether this node leads and has committed an entry of its own term, so that it may propose and answer.
+    /// True if this node is the leader and has committed an entry in its own term, so it can serve proposals and reads.
     pub ready: bool,
 }
 
 /// The role of a node in its term.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
-    /// Leads.
+    /// Accepts proposals and replicates them to the other nodes.
     Leader,
-    /// Follows.
+    /// Replicates the leader's log and votes in elections.
     Follower,
-    /// Asks for votes, or asks whether it should.
+    /// Is campaigning in an election or a pre-vote.
     Candidate,
-    /// Follows without a vote.
+    /// Replicates the leader's log but does not vote.
     Learner,
 }

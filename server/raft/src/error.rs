@@ -1,4 +1,4 @@
-//! Why a log could not be founded or opened: what happened, and what to do.
+//! Errors from bootstrapping or opening a log.
 
 use crate::{DiskError, Hello, NodeId};
 
@@ -6,31 +6,31 @@ use crate::{DiskError, Hello, NodeId};
 pub const REPLACE_NODE: &str = "if other nodes are left, remove this one from the cluster and let it join again under a \
     new number; if it is the only one, keep its data directory and restore a backup";
 
-/// Why a log could not be founded or opened. Each text is for the person who starts the node.
+/// An error from bootstrapping or opening a log. The messages tell the operator what happened and what to do.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum OpenError {
     /// The disk itself failed.
     #[error(transparent)]
     Disk(#[from] DiskError),
-    /// There is no log here.
+    /// The directory contains no log.
     #[error(
         "there is no log in this directory: found the node first (`lectern-server init`) where its cluster is new; else \
          let it join (`lectern-server join`), also after its disk was lost"
     )]
-    NotFounded,
-    /// There is a log here already.
+    NotBootstrapped,
+    /// The directory already contains the log of the given node.
     #[error(
         "this directory already holds the log of node {} of cluster {:?}: start it, or name an empty directory", .0.node, .0.cluster_id
     )]
-    AlreadyFounded(Hello),
-    /// The list of founding voters makes no sense.
+    AlreadyBootstrapped(Hello),
+    /// The list of initial voters is invalid.
     #[error("a cluster cannot be founded so: {0}")]
-    BadFounding(String),
+    InvalidBootstrap(String),
     /// The disk belongs to another node.
     #[error(
         "the log belongs to {disk:?}, but the configuration says {configured:?}: correct the one that is wrong; never copy a log"
     )]
-    OtherIdentity {
+    IdentityMismatch {
         /// The identity on the disk.
         disk: Box<Hello>,
         /// The identity in the configuration.
@@ -39,12 +39,12 @@ pub enum OpenError {
     /// A record cannot be read.
     #[error("the log's record {record} is damaged ({why}): {}", REPLACE_NODE)]
     Corrupt {
-        /// Which.
+        /// The name of the damaged record.
         record: String,
-        /// The damage.
+        /// A description of the damage.
         why: String,
     },
-    /// Entries known to be committed are gone (trap 27).
+    /// The log is missing entries that are known to be committed (trap 27 in `tests/README.md`).
     #[error(
         "the log ends at entry {last}, but entry {commit} was committed here: it has lost its tail. Do not start this node: {}",
         REPLACE_NODE
@@ -55,7 +55,7 @@ pub enum OpenError {
         /// The last index of the log.
         last: u64,
     },
-    /// The state has applied entries that the log does not hold (trap 5).
+    /// The state has applied entries that are not in the log (trap 5 in `tests/README.md`).
     #[error(
         "the state has applied entry {applied} (term {term}), which the log (entries {first} to {last}) does not hold: log and state do \
          not belong together, or the log has lost its tail: {}",
@@ -64,14 +64,14 @@ pub enum OpenError {
     AppliedAhead {
         /// The last applied entry.
         applied: u64,
-        /// Its term.
+        /// The term of the last applied entry.
         term: u64,
         /// The first index of the log.
         first: u64,
         /// The last index of the log.
         last: u64,
     },
-    /// The log no longer holds the entries that the state needs (trap 24).
+    /// The log was compacted past entries that the state has not applied (trap 24 in `tests/README.md`).
     #[error(
         "the state has applied entry {applied} only, but the log begins after entry {truncated}: the entries between are gone. Restore \
          the state directory that the log names, or {}",
@@ -80,7 +80,7 @@ pub enum OpenError {
     AppliedBehind {
         /// The last applied entry.
         applied: u64,
-        /// The last entry the log has given up.
+        /// The last entry removed by compaction.
         truncated: u64,
     },
     /// A recovery was interrupted.
@@ -88,15 +88,15 @@ pub enum OpenError {
         "the recovery of node {0} was interrupted before it was complete: run `lectern-server recover` on it again before it is started"
     )]
     RecoveryUnfinished(NodeId),
-    /// A recovery that makes no sense.
+    /// The requested recovery is invalid.
     #[error("node {node} cannot be recovered so: {why}")]
     BadRecovery {
-        /// Which.
+        /// The node being recovered.
         node: NodeId,
-        /// The problem and the advice.
+        /// Describes the problem and what the operator should do.
         why: String,
     },
-    /// A setting makes no sense.
+    /// A setting is invalid.
     #[error("a setting of the replica makes no sense: {0}")]
     Config(String),
 }
@@ -106,7 +106,8 @@ impl OpenError {
         Self::Corrupt { record: record.into(), why: why.into() }
     }
 
-    pub(crate) fn founding(node: NodeId, voters: &[NodeId]) -> Option<Self> {
+    /// Validates a node's ID and the initial voters. Returns the error, or `None` if they are valid.
+    pub(crate) fn check_bootstrap(node: NodeId, voters: &[NodeId]) -> Option<Self> {
         let mut sorted = voters.to_vec();
         sorted.sort_unstable();
         sorted.dedup();
@@ -119,6 +120,6 @@ impl OpenError {
         } else {
             return None;
         };
-        Some(Self::BadFounding(why))
+        Some(Self::InvalidBootstrap(why))
     }
 }

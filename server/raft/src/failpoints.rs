@@ -1,27 +1,27 @@
-//! Failpoints: the places where a test can kill a node, between any two steps of its shell.
+//! Failpoints: places between two steps of the replica's driver where a test can kill the node.
 //!
-//! The simulator's shell and the server's have the same places, so that what runs with simulated disks is also tried
-//! with real processes.
+//! The simulator and the server have the same failpoints, so crashes tested with simulated disks are also tested with
+//! real processes.
 
 macro_rules! points {
     ($($point:ident = $code:literal, $name:literal;)*) => {
-        /// A place in the shell's work after which a node may die.
+        /// A place in the replica's driver where a test can kill the node.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum Failpoint {
             $(#[doc = $name] $point,)*
         }
 
         impl Failpoint {
-            /// Every place there is.
+            /// All failpoints.
             pub const ALL: &[Self] = &[$(Self::$point),*];
 
-            /// Returns what it is asked for by.
+            /// Returns the short name that tests use to select this failpoint.
             #[must_use]
             pub const fn code(self) -> &'static str {
                 match self { $(Self::$point => $code,)* }
             }
 
-            /// The place in words.
+            /// Returns a human-readable description of this failpoint.
             #[must_use]
             pub const fn name(self) -> &'static str {
                 match self { $(Self::$point => $name,)* }

@@ -1,73 +1,75 @@
-//! Entries for followers that are no longer in memory: they are read off the replica's thread (trap 10).
+//! Tracks reads of log entries that a follower needs but that are no longer cached. The reads run outside the replica's
+//! thread (trap 10 in `tests/README.md`).
 
 use std::collections::BTreeMap;
 
 use raft::GetEntriesContext;
 
-/// The number of followers that may wait for the same entries. Others ask again with their next heartbeat.
-const WAITING: usize = 8;
-/// The number of ranges that may be read at once.
-const RANGES: usize = 64;
+/// The maximum number of followers waiting for one fetch. Any others retry after their next heartbeat.
+const MAX_WAITERS: usize = 8;
+/// The maximum number of concurrent fetches.
+const MAX_FETCHES: usize = 64;
 
-/// One range under way.
+/// A pending read of a range of entries.
 pub(crate) struct Fetch {
-    /// First index.
+    /// The first index to read.
     pub(crate) low: u64,
     /// One past the last index.
     high: u64,
-    /// The waiting callers: raft-rs's tokens, to be handed back.
+    /// The raft-rs contexts waiting for these entries. They are passed back to raft-rs when the fetch completes.
     pub(crate) waiting: Vec<GetEntriesContext>,
-    since: u64,
+    started_at: u64,
 }
 
-/// The ranges under way. A range that is never answered would stop a follower for good, so that they expire.
+/// The pending fetches. They expire, because a fetch that never completes would block a follower forever.
 #[derive(Default)]
 pub(crate) struct Fetches {
-    number: u64,
-    under_way: BTreeMap<u64, Fetch>,
-    asked: Vec<u64>,
+    last_id: u64,
+    pending: BTreeMap<u64, Fetch>,
+    unsent: Vec<u64>,
 }
 
 impl Fetches {
-    /// raft asks for `[low, high)`.
-    pub(crate) fn want(&mut self, low: u64, high: u64, context: GetEntriesContext) {
-        if let Some(fetch) = self.under_way.values_mut().find(|fetch| fetch.low == low) {
-            if fetch.waiting.len() < WAITING {
+    /// Registers raft-rs's request for the entries `[low, high)`. Joins a pending fetch that starts at the same index,
+    /// if there is one.
+    pub(crate) fn request(&mut self, low: u64, high: u64, context: GetEntriesContext) {
+        if let Some(fetch) = self.pending.values_mut().find(|fetch| fetch.low == low) {
+            if fetch.waiting.len() < MAX_WAITERS {
                 fetch.waiting.push(context);
             }
-        } else if self.under_way.len() < RANGES {
-            self.number += 1;
-            self.under_way.insert(self.number, Fetch { low, high, waiting: vec![context], since: 0 });
-            self.asked.push(self.number);
+        } else if self.pending.len() < MAX_FETCHES {
+            self.last_id += 1;
+            self.pending.insert(self.last_id, Fetch { low, high, waiting: vec![context], started_at: 0 });
+            self.unsent.push(self.last_id);
         }
     }
 
-    /// The new requests: number, first index, one past the last.
-    pub(crate) fn take_asked(&mut self, now: u64) -> Vec<(u64, u64, u64)> {
-        let mut asked = Vec::new();
-        for number in self.asked.drain(..) {
-            if let Some(fetch) = self.under_way.get_mut(&number) {
-                fetch.since = now;
-                asked.push((number, fetch.low, fetch.high));
+    /// Returns the fetches not yet sent to the driver as `(id, low, high)`, and starts their timeouts.
+    pub(crate) fn take_unsent(&mut self, now: u64) -> Vec<(u64, u64, u64)> {
+        let mut requests = Vec::new();
+        for number in self.unsent.drain(..) {
+            if let Some(fetch) = self.pending.get_mut(&number) {
+                fetch.started_at = now;
+                requests.push((number, fetch.low, fetch.high));
             }
         }
-        asked
+        requests
     }
 
-    /// A range was read, or could not be.
-    pub(crate) fn fetched(&mut self, number: u64) -> Option<Fetch> {
-        self.under_way.remove(&number)
+    /// Removes and returns a fetch that has succeeded or failed. Returns `None` if it is no longer pending.
+    pub(crate) fn finish(&mut self, number: u64) -> Option<Fetch> {
+        self.pending.remove(&number)
     }
 
-    /// Forgets ranges that were asked for before `before`.
+    /// Drops fetches that started earlier than `before`.
     pub(crate) fn expire(&mut self, before: u64) {
-        self.under_way.retain(|_, fetch| fetch.since >= before);
+        self.pending.retain(|_, fetch| fetch.started_at >= before);
     }
 
-    /// This node leads no longer: nobody waits.
+    /// Drops all fetches. Called when this node stops being the leader.
     pub(crate) fn clear(&mut self) {
-        self.under_way.clear();
-        self.asked.clear();
+        self.pending.clear();
+        self.unsent.clear();
     }
 }
 
@@ -76,15 +78,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn equal_ranges_are_fetched_once_and_expire() {
+    fn fetches_are_deduplicated_and_expire() {
         let mut fetches = Fetches::default();
-        fetches.want(5, 9, GetEntriesContext::empty(true));
-        fetches.want(5, 9, GetEntriesContext::empty(true));
-        fetches.want(7, 9, GetEntriesContext::empty(true));
-        assert_eq!(fetches.take_asked(100), vec![(1, 5, 9), (2, 7, 9)]);
-        assert_eq!(fetches.fetched(1).unwrap().waiting.len(), 2);
-        assert!(fetches.fetched(1).is_none());
+        fetches.request(5, 9, GetEntriesContext::empty(true));
+        fetches.request(5, 9, GetEntriesContext::empty(true));
+        fetches.request(7, 9, GetEntriesContext::empty(true));
+        assert_eq!(fetches.take_unsent(100), vec![(1, 5, 9), (2, 7, 9)]);
+        assert_eq!(fetches.finish(1).unwrap().waiting.len(), 2);
+        assert!(fetches.finish(1).is_none());
         fetches.expire(101);
-        assert!(fetches.fetched(2).is_none());
+        assert!(fetches.finish(2).is_none());
     }
 }

@@ -1,19 +1,19 @@
-//! The log's records on its disk.
+//! The on-disk format of the Raft log.
 //!
 //! | key | value |
 //! |---|---|
-//! | `a` + node, big-endian | an entry that a peer had applied, so that its log reaches at least as far |
-//! | `e` + index, big-endian | the entry |
-//! | `i` + node, big-endian | the first incarnation seen of a peer |
-//! | `r` + node, big-endian | empty: the node was removed from the cluster |
-//! | `w` + node, big-endian | empty: this founding node has accepted this one |
-//! | `m/identity` | who this node is |
-//! | `m/founding` | the configuration the cluster was founded with, absent at a node that joined |
-//! | `m/hard_state` | term, vote and commit |
-//! | `m/last` | index of the last entry: tells a log that lost its tail from one that ends there |
-//! | `m/truncated` | index and term of the last entry given up |
+//! | `a` + node, big-endian | an index that the peer has applied, so its log must reach at least that far |
+//! | `e` + index, big-endian | the log entry |
+//! | `i` + node, big-endian | the first incarnation seen for the peer |
+//! | `r` + node, big-endian | empty; marks the node as removed from the cluster |
+//! | `w` + node, big-endian | empty; marks an initial voter that has accepted this node's handshake |
+//! | `m/identity` | this node's identity |
+//! | `m/founding` | the cluster's initial configuration; absent on nodes that joined later |
+//! | `m/hard_state` | term, vote and commit index |
+//! | `m/last` | index of the last entry, used to detect a lost tail |
+//! | `m/truncated` | index and term of the last compacted entry |
 //! | `m/state` | name of the state directory, once a snapshot was installed |
-//! | `m/recovered` | the configuration a recovery writes to the state, absent once it has |
+//! | `m/recovered` | the configuration that a recovery must still write to the state; deleted afterwards |
 //!
 //! Each value starts with a format byte.
 
@@ -24,22 +24,22 @@ use crate::{Hello, NodeId, OpenError, codec};
 const FORMAT: u8 = 1;
 
 pub(crate) const IDENTITY: &[u8] = b"m/identity";
-pub(crate) const FOUNDING: &[u8] = b"m/founding";
+pub(crate) const BOOTSTRAP: &[u8] = b"m/founding";
 pub(crate) const HARD_STATE: &[u8] = b"m/hard_state";
 pub(crate) const LAST: &[u8] = b"m/last";
 pub(crate) const TRUNCATED: &[u8] = b"m/truncated";
 pub(crate) const STATE: &[u8] = b"m/state";
 pub(crate) const RECOVERED: &[u8] = b"m/recovered";
-/// Above every entry.
+/// The exclusive upper bound of all entry keys.
 pub(crate) const ENTRIES_END: &[u8] = b"f";
-/// Below and above every peer's incarnation.
+/// The key range of the peers' incarnations.
 pub(crate) const INCARNATIONS: (&[u8], &[u8]) = (b"i", b"j");
-/// Below and above every peer's applied entry.
+/// The key range of the peers' applied indexes.
 pub(crate) const APPLIED: (&[u8], &[u8]) = (b"a", b"b");
-/// Below and above every removed node.
+/// The key range of the markers for removed nodes.
 pub(crate) const REMOVED: (&[u8], &[u8]) = (b"r", b"s");
 
-/// Below and above every founding node that was met.
+/// The key range of the markers for initial voters that have accepted this node.
 pub(crate) const MET: (&[u8], &[u8]) = (b"w", b"x");
 
 fn numbered(prefix: u8, number: u64) -> Vec<u8> {
@@ -48,32 +48,32 @@ fn numbered(prefix: u8, number: u64) -> Vec<u8> {
     key
 }
 
-/// An entry's key.
+/// Returns the key of the entry at `index`.
 pub(crate) fn entry_key(index: u64) -> Vec<u8> {
     numbered(b'e', index)
 }
 
-/// The key of a peer's incarnation.
+/// Returns the key of a peer's incarnation.
 pub(crate) fn incarnation_key(node: NodeId) -> Vec<u8> {
     numbered(b'i', node)
 }
 
-/// The key of an entry that a peer had applied.
+/// Returns the key of a peer's applied index.
 pub(crate) fn applied_key(node: NodeId) -> Vec<u8> {
     numbered(b'a', node)
 }
 
-/// The key that says a node was removed.
+/// Returns the key that marks `node` as removed.
 pub(crate) fn removed_key(node: NodeId) -> Vec<u8> {
     numbered(b'r', node)
 }
 
-/// The key that says a founding node has accepted this one.
+/// Returns the key that records that the initial voter `node` has accepted this node.
 pub(crate) fn met_key(node: NodeId) -> Vec<u8> {
     numbered(b'w', node)
 }
 
-/// The number in a numbered key.
+/// Returns the index or node ID that follows a key's one-byte prefix.
 pub(crate) fn number_of(key: &[u8]) -> Option<u64> {
     key.get(1..).and_then(|number| number.try_into().ok()).map(u64::from_be_bytes)
 }
@@ -93,12 +93,12 @@ fn unframed<'a>(record: &str, value: &'a [u8]) -> Result<&'a [u8], OpenError> {
     }
 }
 
-/// An entry's value.
+/// Encodes an entry for storage.
 pub(crate) fn encode_entry(entry: &Entry) -> Vec<u8> {
     framed(&codec::encode(entry))
 }
 
-/// The entry in a value, which must be the one its key names.
+/// Decodes a stored entry, and checks that its index matches its key.
 pub(crate) fn decode_entry(key: &[u8], value: &[u8]) -> Result<Entry, OpenError> {
     let index = number_of(key).ok_or_else(|| OpenError::corrupt("entry", "its key is not an index"))?;
     let record = format!("entry {index}");
@@ -130,12 +130,12 @@ pub(crate) fn decode_conf_state(value: &[u8]) -> Result<ConfState, OpenError> {
         .ok_or_else(|| OpenError::corrupt("founding configuration", "it is no configuration"))
 }
 
-/// Numbers, one after the other.
+/// Encodes a sequence of big-endian numbers.
 pub(crate) fn encode_numbers(numbers: &[u64]) -> Vec<u8> {
     framed(&numbers.iter().flat_map(|number| number.to_be_bytes()).collect::<Vec<_>>())
 }
 
-/// Exactly `N` numbers.
+/// Decodes exactly `N` big-endian numbers. `record` names the record in errors.
 pub(crate) fn decode_numbers<const N: usize>(record: &str, value: &[u8]) -> Result<[u64; N], OpenError> {
     let body = unframed(record, value)?;
     if body.len() != N * 8 {
@@ -156,7 +156,7 @@ pub(crate) fn decode_text(record: &str, value: &[u8]) -> Result<String, OpenErro
     String::from_utf8(unframed(record, value)?.to_vec()).map_err(|_| OpenError::corrupt(record, "it is not text"))
 }
 
-/// Numbers, bytes and texts, one after the other: bytes and texts with their lengths.
+/// Encodes a record as a sequence of numbers and length-prefixed byte strings.
 #[derive(Default)]
 pub(crate) struct Writer(Vec<u8>);
 
@@ -170,21 +170,21 @@ impl Writer {
         self.0.extend_from_slice(bytes);
     }
 
-    /// The record's value.
+    /// Returns the encoded record, including the format byte.
     pub(crate) fn value(self) -> Vec<u8> {
         framed(&self.0)
     }
 }
 
-/// Reads what a [`Writer`] wrote.
+/// Reads the fields of a record encoded by a [`Writer`].
 pub(crate) struct Fields<'a> {
     record: &'static str,
     body: &'a [u8],
 }
 
 impl<'a> Fields<'a> {
-    /// The fields of a record's value.
-    pub(crate) fn of(record: &'static str, value: &'a [u8]) -> Result<Self, OpenError> {
+    /// Checks the format byte and starts reading `value`. `record` names the record in errors.
+    pub(crate) fn new(record: &'static str, value: &'a [u8]) -> Result<Self, OpenError> {
         Ok(Self { record, body: unframed(record, value)? })
     }
 
@@ -205,7 +205,7 @@ impl<'a> Fields<'a> {
         String::from_utf8(self.bytes()?.to_vec()).map_err(|_| self.damaged())
     }
 
-    /// Checks that nothing follows.
+    /// Fails if any bytes are left unread.
     pub(crate) fn end(self) -> Result<(), OpenError> {
         if self.body.is_empty() { Ok(()) } else { Err(self.damaged()) }
     }
@@ -215,7 +215,7 @@ impl<'a> Fields<'a> {
     }
 }
 
-/// Node and epoch, then cluster id and incarnation.
+/// Encodes a node's identity: node ID, epoch, cluster ID and incarnation, in that order.
 pub(crate) fn encode_identity(identity: &Hello) -> Vec<u8> {
     let mut writer = Writer::default();
     writer.number(identity.node);
@@ -226,7 +226,7 @@ pub(crate) fn encode_identity(identity: &Hello) -> Vec<u8> {
 }
 
 pub(crate) fn decode_identity(value: &[u8]) -> Result<Hello, OpenError> {
-    let mut fields = Fields::of("identity", value)?;
+    let mut fields = Fields::new("identity", value)?;
     let (node, epoch) = (fields.number()?, fields.number()?);
     let (cluster_id, incarnation) = (fields.text()?, fields.text()?);
     fields.end()?;
@@ -238,7 +238,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_identity_survives_its_encoding_and_damage_is_seen() {
+    fn identity_round_trips_and_detects_damage() {
         let identity = Hello { cluster_id: "c-1".into(), epoch: 2, node: 3, incarnation: "ä".into() };
         let value = encode_identity(&identity);
         assert_eq!(decode_identity(&value).unwrap(), identity);
@@ -248,7 +248,7 @@ mod tests {
     }
 
     #[test]
-    fn an_entry_under_anothers_key_is_damage() {
+    fn entry_under_wrong_key_is_corrupt() {
         let entry = Entry { index: 7, term: 2, data: b"x".to_vec(), ..Entry::default() };
         let value = encode_entry(&entry);
         assert_eq!(decode_entry(&entry_key(7), &value).unwrap(), entry);
@@ -256,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn entries_sort_by_index_below_their_end() {
+    fn entry_keys_sort_by_index() {
         assert!(entry_key(255) < entry_key(256));
         assert!(entry_key(u64::MAX).as_slice() < ENTRIES_END);
         assert_eq!(number_of(&entry_key(300)), Some(300));

@@ -1,40 +1,41 @@
-//! The introductions that nodes exchange, and the reasons for refusing one.
+//! The types that nodes exchange in their handshake.
 
 use crate::NodeId;
 
 /// The identity of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Hello {
-    /// Which cluster it belongs to.
+    /// The cluster that the node belongs to.
     pub cluster_id: String,
-    /// Raised when a lost majority is recovered; older epochs are refused.
+    /// Incremented when the cluster is recovered after losing its majority. Nodes with an older epoch are rejected.
     pub epoch: u64,
-    /// The node's number.
+    /// The node's ID.
     pub node: NodeId,
-    /// Made once, when its disk was founded: a wiped node that comes back has another one (trap 6).
+    /// Generated once, when the node's disk is initialised. A node that was wiped returns with a different incarnation
+    /// (trap 6 in `tests/README.md`).
     pub incarnation: String,
 }
 
-/// The first message on a stream.
+/// The first message on a stream between two nodes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Greeting {
-    /// The node's identity.
+    /// The sender's identity.
     pub hello: Hello,
-    /// The entry up to which it knows the configuration, [`crate::Status::configured_at`] …
+    /// The log index up to which the sender knows the configuration. See [`crate::Status::configured_at`].
     pub configured_at: u64,
-    /// … and whether it is a member there.
+    /// True if the sender is a member of the configuration at `configured_at`.
     pub member: bool,
-    /// Its log reaches durably up to here, [`crate::Status::durable_index`].
+    /// The last durable index in the sender's log. See [`crate::Status::durable_index`].
     pub durable: u64,
-    /// It has accepted this node's own hello: it answered with a welcome.
+    /// True if the sender has already accepted this node's handshake.
     pub welcomed: bool,
 }
 
-/// Why a hello was not accepted.
+/// The reason why a peer's handshake was rejected.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct TurnedAway {
-    /// For a person: what is wrong and what to do.
+pub struct HelloRejection {
+    /// Tells the operator what is wrong and what to do.
     pub reason: String,
-    /// The node was removed from the cluster for good: it is to stop (trap 20).
+    /// True if the rejected node was permanently removed from the cluster and must stop (trap 20 in `tests/README.md`).
     pub removed: bool,
 }

@@ -1,121 +1,126 @@
-//! Inputs of the replica.
+//! Inputs: the events that the driver (the server or the simulator) reports to the replica.
 
 use raft::eraftpb::Entry;
 
 use crate::{Greeting, Hello, NodeId, Trust, membership::Roster};
 
-/// The caller's number for a proposal or a read, unique while it is pending. The core hands it back in replies.
+/// The caller's ID for a proposal or a read. It must be unique while the request is pending. The replica includes it in
+/// replies.
 pub type RequestId = u64;
 
-/// One thing that happened. Times are given beside it, in milliseconds of a monotonic clock.
+/// An event for the replica to process. The current time is passed separately, in milliseconds on a monotonic clock.
 #[derive(Clone, Debug)]
 pub enum Input {
     /// One tick of the replica's clock has passed.
     Tick,
-    /// A peer introduced itself; the answer is [`crate::Effect::Welcome`] with the judgement.
+    /// A peer started a handshake. The replica accepts or rejects it with [`crate::Effect::Welcome`].
     Hello {
-        /// Comes back in the answer: it tells this handshake from an earlier one of the same peer.
+        /// Returned in the reply, to distinguish this handshake from earlier ones by the same peer.
         connection: u64,
-        /// The peer's introduction.
+        /// The peer's handshake message.
         greeting: Greeting,
     },
-    /// A peer has refused this node's hello, because it was removed from the cluster, or left behind when that was recovered.
-    TurnedAway {
+    /// A peer rejected this node's handshake, because this node was removed or the cluster was recovered without it.
+    HelloRejected {
         /// The peer's identity.
         by: Hello,
     },
-    /// An encoded raft message from a peer whose hello was accepted.
+    /// A Raft message arrived from a peer whose handshake was accepted.
     Message {
-        /// The sender, as its hello named it.
+        /// The sender, as identified by its handshake.
         from: NodeId,
-        /// `eraftpb::Message`, encoded.
+        /// An encoded `eraftpb::Message`.
         bytes: Vec<u8>,
     },
     /// The connection to a peer broke or was refused.
     PeerLost {
-        /// The peer.
+        /// The unreachable peer.
         peer: NodeId,
-        /// The connection was refused: nothing listens there, so the process is gone.
+        /// True if the connection was refused, which means that the peer's process is not running.
         refused: bool,
     },
     /// A command to replicate.
     Propose {
-        /// Comes back in [`crate::Reply`].
+        /// Identifies the proposal in the [`crate::Reply`].
         id: RequestId,
-        /// The command, opaque to the core; never empty.
+        /// The encoded command, which the replica does not interpret. Must not be empty.
         data: Vec<u8>,
     },
-    /// A change of the configuration to replicate, by hand: [`crate::membership`] makes its own. Its entry comes back in [`crate::Effect::Apply`] as a
-    /// configuration, or as an empty entry where raft refused it (trap 4).
+    /// A manual configuration change to replicate. Automatic changes come from [`crate::membership`] instead.
+    ///
+    /// The entry arrives in [`crate::Effect::Apply`] as a configuration, or as an empty entry if Raft refused it (trap
+    /// 4 in `tests/README.md`).
     Configure {
-        /// Comes back in [`crate::Reply`].
+        /// Identifies the change in the [`crate::Reply`].
         id: RequestId,
-        /// The change; an empty one leaves a joint configuration.
+        /// The change to propose. An empty change exits a joint configuration.
         change: raft::eraftpb::ConfChangeV2,
     },
-    /// The members of the cluster, as the state machine holds them: given after start, after a snapshot was installed,
-    /// and after each change, before the [`Input::Applied`] that covers it. See [`crate::membership`].
+    /// The cluster's members, as stored in the state machine. Send it at startup, after installing a snapshot, and
+    /// after each change. A change must be sent before the [`Input::Applied`] that covers it. See
+    /// [`crate::membership`].
     Roster(Roster),
-    /// A linearizable read wants its point.
+    /// Requests a read index for a linearizable read.
     Read {
-        /// Comes back in [`crate::Reply`].
+        /// Identifies the read in the [`crate::Reply`].
         id: RequestId,
     },
-    /// The [`crate::Effect::Persist`] with this number, and all before it, is durable.
+    /// The [`crate::Effect::Persist`] with this number is durable, as are all earlier ones.
     Persisted(u64),
     /// The state machine has applied everything up to this index (not necessarily synced).
     Applied {
         /// The last applied index.
         index: u64,
     },
-    /// The entries that [`crate::Effect::FetchEntries`] asked for were read, or could not be.
+    /// A [`crate::Effect::FetchEntries`] succeeded or failed.
     EntriesFetched {
-        /// The number of the request.
+        /// The ID of the fetch.
         fetch: u64,
         /// The result of [`crate::read_entries`].
         result: Result<Vec<Entry>, String>,
     },
-    /// The state machine made the snapshot that [`crate::Effect::MakeSnapshot`] asked for, or failed to.
+    /// A [`crate::Effect::MakeSnapshot`] succeeded or failed.
     SnapshotMade {
-        /// For whom.
+        /// The follower that the snapshot is for.
         to: NodeId,
-        /// Id, index, term and configuration read from the snapshot itself, or what went wrong.
+        /// The metadata, which must be read from the snapshot itself, or an error message.
         result: Result<SnapshotMeta, String>,
     },
-    /// Bytes of [`crate::Effect::SendSnapshot`] have moved since the last time; once a second is often enough. A stream
-    /// that stands still for [`crate::Config::snapshot_stall_ms`] is given up.
+    /// A [`crate::Effect::SendSnapshot`] has made progress. Reporting this once a second is enough. A transfer with no
+    /// progress for [`crate::Config::snapshot_stall_ms`] is abandoned.
     SnapshotProgress {
-        /// To whom.
+        /// The follower receiving the snapshot.
         to: NodeId,
-        /// Which checkpoint.
+        /// The ID of the checkpoint being sent.
         id: String,
     },
-    /// [`crate::Effect::SendSnapshot`] ended.
+    /// A [`crate::Effect::SendSnapshot`] succeeded or failed.
     SnapshotSent {
-        /// To whom.
+        /// The follower that the snapshot was sent to.
         to: NodeId,
-        /// Which checkpoint.
+        /// The ID of the checkpoint.
         id: String,
-        /// The receiver staged and verified all of it.
+        /// True if the follower staged and verified the whole snapshot.
         ok: bool,
     },
-    /// A peer's snapshot is staged and verified beside the state: judge its message.
+    /// A snapshot from a peer has been staged and verified. The replica decides whether to install it.
     SnapshotStaged {
-        /// Names the staged directory.
+        /// The name of the staged directory.
         id: String,
-        /// From whom.
+        /// The peer that sent the snapshot.
         from: NodeId,
-        /// `eraftpb::Message` of type `MsgSnapshot`, encoded.
+        /// An encoded `eraftpb::Message` of type `MsgSnapshot`.
         bytes: Vec<u8>,
     },
-    /// The switch batch of [`crate::Effect::Install`] is durable and the state machine runs on the new state.
+    /// A [`crate::Effect::Install`] is complete: its `switch` batch is durable and the state machine uses the new
+    /// state.
     SnapshotInstalled {
-        /// Names the staged directory.
+        /// The name of the staged directory.
         id: String,
     },
-    /// The batch of [`crate::Effect::Compact`] is written.
+    /// The batch of a [`crate::Effect::Compact`] has been written.
     Compacted {
-        /// The new first index minus one.
+        /// The index of the last deleted entry.
         through: u64,
     },
     /// Remove the entries up to this index from the log, even if the retention policy would keep them. This happens once
@@ -124,70 +129,71 @@ pub enum Input {
         /// The last entry to remove.
         index: u64,
     },
-    /// Hand leadership to this peer, or to the most caught-up voter.
+    /// Asks the leader to transfer leadership to another voter.
     Transfer {
-        /// The wanted leader.
+        /// The new leader, or `None` for the most up-to-date voter.
         to: Option<NodeId>,
     },
-    /// The state machine's hash chain after the entry at `index`: a peer's, or this node's own.
+    /// Reports the hash chain of this node or a peer, to detect replicas that have diverged.
     StateHash {
-        /// The node.
+        /// The node that computed the hash.
         node: NodeId,
-        /// After which entry.
+        /// The last entry that the hash covers.
         index: u64,
-        /// The chain.
+        /// The value of the hash chain at `index`.
         hash: [u8; 32],
     },
-    /// A peer says up to which entry its state machine has come: its log reaches at least as far, for ever.
+    /// A peer reported its applied index. From now on, that peer's log must always reach at least this index.
     PeerApplied {
-        /// The peer.
+        /// The reporting peer.
         peer: NodeId,
-        /// The entry.
+        /// The peer's last applied index.
         index: u64,
     },
     /// The difference between a peer's system clock and this node's stamping clock, in milliseconds.
     ClockOffset {
-        /// The peer.
+        /// The peer whose clock was measured.
         peer: NodeId,
-        /// Peer minus self.
+        /// The peer's time minus this node's time.
         offset_ms: i64,
         /// The evidence that the peer's clock is right.
         trust: Trust,
     },
-    /// The difference between this node's system clock and its stamping clock; to be given at least with each tick
-    /// while it is not 0.
+    /// The difference between this node's system clock and its stamping clock. Send it at least once per tick while it
+    /// is not 0.
     SystemClock {
-        /// System minus stamping.
+        /// The system clock's time minus the stamping clock's time.
         ahead_ms: i64,
         /// The evidence that the system clock is right.
         trust: Trust,
     },
-    /// Whether a node's disk has room: a peer's, or this node's own. Without this input it has.
-    Room {
-        /// The node.
+    /// Reports whether this node or a peer has enough free disk space. Nodes are assumed to have enough until reported
+    /// otherwise.
+    DiskSpace {
+        /// The node that the report is about.
         node: NodeId,
-        /// More is free than its reserve.
+        /// True if the node's free space exceeds its reserve.
         enough: bool,
     },
-    /// Whether clients, and nodes that pass their calls on, can reach a node: a peer, or this one. Without this input
-    /// they can.
+    /// Reports whether clients and forwarding nodes can reach this node or a peer. Nodes are assumed to be reachable
+    /// until reported otherwise.
     Callable {
-        /// Which one.
+        /// The node that the report is about.
         node: NodeId,
-        /// They do.
+        /// True if calls can reach the node.
         callable: bool,
     },
 }
 
-/// The origin of a snapshot.
+/// Identifies a snapshot and the log position it was taken at.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SnapshotMeta {
-    /// Names the checkpoint for the shell.
+    /// The driver's ID for the checkpoint.
     pub id: String,
-    /// Last applied index in it.
+    /// The last applied index in the snapshot.
     pub index: u64,
-    /// That entry's term.
+    /// The term of the entry at `index`.
     pub term: u64,
-    /// The configuration in it, `eraftpb::ConfState` encoded.
+    /// The snapshot's Raft configuration, as an encoded `eraftpb::ConfState`.
     pub conf_state: Vec<u8>,
 }

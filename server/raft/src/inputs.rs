@@ -1,4 +1,4 @@
-//! The handling of each input.
+//! The replica's handlers for each kind of input.
 
 use raft::{
     StateRole,
@@ -6,7 +6,7 @@ use raft::{
 };
 
 use crate::{
-    Disk, Effect, Greeting, Hello, NodeId, Refused, Replica, Reply, RequestId, SnapshotMeta, TurnedAway,
+    Disk, Effect, Greeting, Hello, HelloRejection, NodeId, Refused, Replica, Reply, RequestId, SnapshotMeta,
     clock::Correction,
     codec,
     conf_state::voters,
@@ -15,9 +15,9 @@ use crate::{
     state_hash::Verdict,
 };
 
-/// A fetch that is not answered for this long is forgotten, and asked for again when raft needs it.
+/// A fetch that has not completed after this long is dropped. Raft requests it again if it still needs the entries.
 const FETCH_TIMEOUT_MS: u64 = 5_000;
-/// The stamping clock drifts towards the system clock by one part in so many.
+/// The stamping clock drifts towards the system clock by 1 ms for every this many milliseconds that pass.
 const CLOCK_DRIFT: u64 = 20;
 
 impl<D: Disk> Replica<D> {
@@ -32,27 +32,31 @@ impl<D: Disk> Replica<D> {
         self.hand_over_if_unfit();
         self.leave_joint_configuration();
         self.reconcile();
-        if self.may_not_campaign() {
+        if self.must_skip_election() {
             if let Some(missing) = self.peers.unmet().first() {
                 self.notice(format!(
                     "a founding node takes part once all the others have accepted it; node {missing} has not yet"
                 ));
             }
-            // Forgetting the leader instead lets this node vote for another.
+            // Instead of campaigning, forget the leader, so that this node can vote for another candidate.
             let term = self.raw.raft.term;
             self.raw.raft.become_follower(term, 0);
             return;
         }
-        // A caller that asks again before the votes can be durable no longer hears them.
+        // Pause the election timer while votes may still be syncing to disk. A candidate that starts a new election too
+        // early would ignore those votes.
         if self.raw.raft.leader_id == raft::INVALID_ID && self.writes.is_voting(self.now) {
             return;
         }
         self.raw.tick();
     }
 
-    /// The next tick would make a candidate of a node that must not become one: its clock is wrong, a founding node has not
-    /// accepted it yet, or it is the only voter and raft-rs would make it leader at once, before all of its log is durable.
-    fn may_not_campaign(&self) -> bool {
+    /// Returns true if the next tick would start an election that this node must not start, because:
+    ///
+    /// * its clock is wrong,
+    /// * an initial voter has not accepted it yet, or
+    /// * it is the only voter, and raft-rs would make it leader before its whole log is durable.
+    fn must_skip_election(&self) -> bool {
         let raft = &self.raw.raft;
         let due = raft.state != StateRole::Leader
             && raft.promotable()
@@ -62,13 +66,17 @@ impl<D: Disk> Replica<D> {
             || (raft.prs().is_singleton() && !self.writes.idle()))
     }
 
-    /// Returns whether this node must ignore such a message. A node with a wrong clock does not take over leadership. A
-    /// node that not all founding nodes know does not take part at all (trap 6): an acknowledgement is a promise like a
-    /// vote, and the one asked for it may never have met the node that gave the first one.
-    fn may_not_take_part(&self, kind: MessageType) -> bool {
-        let takes_over = kind == MessageType::MsgTimeoutNow;
-        let votes = matches!(kind, MessageType::MsgRequestVote | MessageType::MsgRequestPreVote) || takes_over;
-        (takes_over && !self.clock_verdict().good) || self.peers.is_unmet() || (votes && !self.peers.unmet().is_empty())
+    /// Returns true if this node must ignore messages of the given type.
+    ///
+    /// A node with a wrong clock refuses leadership transfers. A node ignores all messages until every initial voter
+    /// has accepted it (trap 6 in `tests/README.md`). That includes appends: an acknowledgement is a promise, like a
+    /// vote, and a peer that never met this node can't tell whether it has lost its disk since an earlier promise.
+    fn must_ignore(&self, kind: MessageType) -> bool {
+        let is_transfer = kind == MessageType::MsgTimeoutNow;
+        let votes = matches!(kind, MessageType::MsgRequestVote | MessageType::MsgRequestPreVote) || is_transfer;
+        (is_transfer && !self.clock_verdict().good)
+            || self.peers.is_unmet()
+            || (votes && !self.peers.unmet().is_empty())
     }
 
     fn expire(&mut self) {
@@ -89,25 +97,26 @@ impl<D: Disk> Replica<D> {
 
     pub(crate) fn hello(&mut self, connection: u64, greeting: &Greeting) {
         let (ours, peer) = (self.membership(), greeting.hello.node);
-        let result = self.peers.judge(&self.config.hello, &ours, greeting, &mut self.writes.notes);
-        if let Err(TurnedAway { reason, .. }) = &result {
+        let result = self.peers.check_handshake(&self.config.hello, &ours, greeting, &mut self.writes.peer_records);
+        if let Err(HelloRejection { reason, .. }) = &result {
             self.notice(format!("refused node {peer}: {reason}"));
             self.stop_if_left_behind(&greeting.hello);
         }
         if result.is_ok() {
-            self.raw.mut_store().snapshots.get_mut().returned(peer);
+            self.raw.mut_store().snapshots.get_mut().on_reconnect(peer);
         }
         let welcome = Effect::Welcome { connection, peer, result };
-        if self.writes.notes.ops.is_empty() {
+        if self.writes.peer_records.ops.is_empty() {
             self.effects.push(welcome);
         } else {
-            self.writes.note_effects.push(welcome);
+            self.writes.peer_replies.push(welcome);
         }
     }
 
-    /// A member of this node's configuration comes from a recovery without it: what this node and the others that were left
-    /// behind acknowledged together, the cluster would never hold. While they have a leader, a majority was alive, and
-    /// the recovery is what was wrong.
+    /// Stops this node if the member `by` shows that the cluster was recovered without this node.
+    ///
+    /// Otherwise the excluded nodes could acknowledge writes that the recovered cluster would never have. If this node
+    /// still has a leader, it keeps running: a majority was alive, so the recovery was the mistake.
     fn stop_if_left_behind(&mut self, by: &Hello) {
         let me = &self.config.hello;
         let recovered = by.cluster_id == me.cluster_id && by.epoch > me.epoch;
@@ -121,13 +130,13 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    /// A peer says that this node was removed, or left behind: it will never be heard again, and would only disturb the others
-    /// (trap 20).
-    pub(crate) fn turned_away(&mut self, by: &Hello) {
+    /// Handles a peer's report that this node was removed, or excluded by a recovery. The node stops, because the
+    /// others will ignore it from now on and it could only disrupt them (trap 20 in `tests/README.md`).
+    pub(crate) fn hello_rejected(&mut self, by: &Hello) {
         self.stop_if_left_behind(by);
         let (me, members) = (&self.config.hello, members(&self.conf_state));
-        let believed = members.is_empty() || members.contains(&by.node);
-        if by.cluster_id == me.cluster_id && by.epoch == me.epoch && by.node != me.node && believed {
+        let is_trusted = members.is_empty() || members.contains(&by.node);
+        if by.cluster_id == me.cluster_id && by.epoch == me.epoch && by.node != me.node && is_trusted {
             self.stopping = Some(format!(
                 "node {} says that this node was removed from the cluster. A number is never used twice: empty the data directory, and \
                  let it join again under a new one",
@@ -142,41 +151,42 @@ impl<D: Disk> Replica<D> {
         };
         let kind = message.get_msg_type();
         let addressed = message.from == from && message.to == self.config.node;
-        // raft-rs indexes into an empty list where a read request carries no context.
+        // raft-rs would index into an empty list if a read request had no context entry.
         let malformed = (kind == MessageType::MsgReadIndex && message.entries.len() != 1)
-            // A leader of an earlier release may send what `Replica::mend` mends.
-            || codec::astray(&message).is_some();
-        if !addressed || !travels_alone(kind) || malformed {
+            // A leader running an older release may send appends whose entries don't follow the stated index.
+            || codec::mismatched_prev_index(&message).is_some();
+        if !addressed || !is_standalone_message(kind) || malformed {
             return;
         }
-        if !self.peers.counts(&self.membership(), from) {
+        if !self.peers.accepts_messages_from(&self.membership(), from) {
             return self.notice(format!("ignored what node {from} says: it is no member"));
         }
-        self.peers.hear(from, self.now);
-        self.watch.heard(from, self.now);
-        if self.frozen() || self.may_not_take_part(kind) {
+        self.peers.record_message(from, self.now);
+        self.health.record_message(from, self.now);
+        if self.frozen() || self.must_ignore(kind) {
             return;
         }
-        if self.has_lost_its_tail(&message) {
+        if self.stop_if_tail_lost(&message) {
             return;
         }
-        // An error only says that the message came from nobody of the configuration.
+        // An error only means that the sender is not in the configuration.
         let _ = self.raw.step(message);
         if self.is_leader()
             && let Some(matched) = self.raw.raft.prs().get(from).map(|progress| progress.matched)
         {
             let committed = self.raw.raft.raft_log.committed;
-            self.raw.mut_store().snapshots.get_mut().caught_up(from, matched, committed);
+            self.raw.mut_store().snapshots.get_mut().on_matched(from, matched, committed);
         }
     }
 
-    /// raft-rs panics when a leader knows of more entries here than there are; a person deserves a sentence.
-    fn has_lost_its_tail(&mut self, message: &Message) -> bool {
+    /// Returns true and stops the node if a heartbeat's commit index is past the end of this node's log. raft-rs would
+    /// panic on it, so this gives the operator a clear message instead.
+    fn stop_if_tail_lost(&mut self, message: &Message) -> bool {
         let last = self.raw.raft.raft_log.last_index();
-        let gone = message.get_msg_type() == MessageType::MsgHeartbeat
+        let is_lost = message.get_msg_type() == MessageType::MsgHeartbeat
             && message.term >= self.raw.raft.term
             && message.commit > last;
-        if gone {
+        if is_lost {
             self.diverged = true;
             self.stopping = Some(format!(
                 "the log ends at entry {last}, but the leader (node {}) knows that this node held entry {}: it has lost its tail. Remove \
@@ -184,29 +194,29 @@ impl<D: Disk> Replica<D> {
                 message.from, message.commit
             ));
         }
-        gone
+        is_lost
     }
 
     pub(crate) fn peer_lost(&mut self, peer: NodeId, refused: bool) {
-        // A voter's clock stays in the verdict: a leader's death must not make a wrong clock look right.
+        // Keep a voter's clock reading, so that a leader's crash can't make a wrong clock look right.
         if !voters(&self.conf_state).contains(&peer) {
             self.clock.forget(peer);
         }
-        self.peers.lost(peer);
-        self.watch.lost(peer);
+        self.peers.record_disconnect(peer);
+        self.health.record_disconnect(peer);
         if self.frozen() {
             return;
         }
         self.raw.report_unreachable(peer);
         let raft = &mut self.raw.raft;
         if refused && raft.state == StateRole::Follower && raft.leader_id == peer {
-            // The leader's process is gone. This is safe because no read relies on a lease. The followers ask for votes in
-            // the order of their numbers, a tick apart, so that they do not split them.
+            // The leader's process is gone, so start an election early. This is safe because reads don't rely on
+            // leases. Followers campaign one after another, in order of node ID, to avoid a split vote.
             let term = raft.term;
             raft.become_follower(term, 0);
-            let before =
+            let lower_voters =
                 self.conf_state.voters.iter().filter(|voter| **voter < self.config.node && **voter != peer).count();
-            self.hurry = Some(1 + 2 * before);
+            self.early_election_ticks = Some(1 + 2 * lower_voters);
         }
     }
 
@@ -214,7 +224,7 @@ impl<D: Disk> Replica<D> {
         assert!(!data.is_empty(), "an empty command could not be told from raft's own empty entries");
         let bytes = data.len() as u64;
         let appended = self.admit(bytes).and_then(|()| {
-            // raft refuses while it hands leadership over and when too much is uncommitted.
+            // raft-rs drops proposals during a leadership transfer, or if too many bytes are uncommitted.
             self.raw.propose(Vec::new(), data).map_err(|_| Refused::Busy)
         });
         self.appended(id, bytes, appended);
@@ -241,7 +251,8 @@ impl<D: Disk> Replica<D> {
         self.reply(reply);
     }
 
-    /// Admits a proposal, or says why none may be made here now. raft-rs itself would forward it silently (trap 15).
+    /// Checks that this node can accept a proposal of `bytes` bytes now. Followers refuse here, because raft-rs would
+    /// silently forward the proposal (trap 15 in `tests/README.md`).
     pub(crate) fn admit(&self, bytes: u64) -> Result<(), Refused> {
         if bytes > self.config.max_entry_bytes {
             return Err(Refused::TooLarge);
@@ -261,11 +272,11 @@ impl<D: Disk> Replica<D> {
 
     pub(crate) fn applied(&mut self, index: u64) {
         assert!(
-            index <= self.handed.max(self.applied),
+            index <= self.dispatched.max(self.applied),
             "entry {index} was not handed out, the last was {}",
-            self.handed
+            self.dispatched
         );
-        // Late news from before a snapshot was installed says nothing any more.
+        // Ignore stale reports from before a snapshot was installed.
         if index <= self.applied || self.installing.is_some() {
             return;
         }
@@ -279,28 +290,28 @@ impl<D: Disk> Replica<D> {
     }
 
     pub(crate) fn entries_fetched(&mut self, fetch: u64, result: Result<Vec<Entry>, String>) {
-        let Some(fetch) = self.raw.mut_store().fetches.get_mut().fetched(fetch) else { return };
+        let Some(fetch) = self.raw.mut_store().fetches.get_mut().finish(fetch) else { return };
         if self.frozen() {
             return;
         }
         match result {
-            Ok(entries) => *self.raw.mut_store().in_reach.get_mut() = entries,
-            // Compacted meanwhile: raft hears of it when it asks again.
+            Ok(entries) => *self.raw.mut_store().fetched_entries.get_mut() = entries,
+            // The entries were compacted in the meantime. raft-rs finds out when it asks again.
             Err(_) if fetch.low <= self.raw.store().term_index.truncated().0 => {}
             Err(problem) => return self.raw.store().fail(problem),
         }
         for context in fetch.waiting {
             self.raw.on_entries_fetched(context);
         }
-        self.raw.mut_store().in_reach.get_mut().clear();
+        self.raw.mut_store().fetched_entries.get_mut().clear();
     }
 
     pub(crate) fn snapshot_made(&mut self, to: NodeId, result: Result<SnapshotMeta, String>) {
         if let Err(reason) = &result {
             self.notice(format!("no snapshot could be made for node {to}: {reason}"));
         }
-        match self.raw.mut_store().snapshots.get_mut().made(to, result) {
-            // raft would ask again with the next heartbeat's answer; there is no reason to wait for it.
+        match self.raw.mut_store().snapshots.get_mut().on_created(to, result) {
+            // Send the snapshot now. Otherwise raft-rs would only ask for it after the next heartbeat response.
             Ok(()) if self.is_leader() && self.raw.raft.prs().get(to).is_some() => self.raw.raft.send_append(to),
             Ok(()) => {}
             Err(unused) => self.effects.extend(unused.map(|id| Effect::DiscardSnapshot { id })),
@@ -319,17 +330,17 @@ impl<D: Disk> Replica<D> {
         let message = codec::decode_message(bytes).filter(|message| {
             let addressed = message.from == from && message.to == self.config.node;
             addressed
-                && self.peers.counts(&self.membership(), from)
+                && self.peers.accepts_messages_from(&self.membership(), from)
                 && message.get_msg_type() == MessageType::MsgSnapshot
                 && message.snapshot.is_some()
         });
         let accepted = message.is_some_and(|mut message| {
-            self.peers.hear(from, self.now);
+            self.peers.record_message(from, self.now);
             if self.frozen() || self.peers.is_unmet() {
                 return false;
             }
             message.mut_snapshot().data = id.clone().into_bytes();
-            // An error only says that the message came from nobody of the configuration.
+            // An error only means that the sender is not in the configuration.
             let _ = self.raw.step(message);
             self.raw.snap().is_some_and(|snapshot| snapshot.data == id.as_bytes())
         });
@@ -340,9 +351,9 @@ impl<D: Disk> Replica<D> {
 
     pub(crate) fn state_hash(&mut self, node: NodeId, index: u64, hash: [u8; 32]) {
         if node != self.config.node {
-            self.peers.came_to(node, index, self.now, &mut self.writes.notes);
+            self.peers.record_applied(node, index, self.now, &mut self.writes.peer_records);
         }
-        match self.state_hashes.reported(self.config.node, &self.conf_state.voters, node, index, hash) {
+        match self.state_hashes.record(self.config.node, &self.conf_state.voters, node, index, hash) {
             Verdict::Fine => {}
             Verdict::Disputed(index) => {
                 self.notice(format!("replicas differ after entry {index}; waiting for the others"));
@@ -351,11 +362,11 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    /// The system clock was read: the stamping clock follows it where the cluster agrees with it.
+    /// Handles a reading of the system clock. Moves the stamping clock towards it if the cluster's clocks agree.
     pub(crate) fn system_clock(&mut self, ahead_ms: i64) {
-        self.clock.system_is(ahead_ms);
-        let most = i64::try_from(self.config.tick_ms / CLOCK_DRIFT).unwrap_or(i64::MAX).max(1);
-        let by_ms = match self.clock.correction(self.config.node, &voters(&self.conf_state), most) {
+        self.clock.set_system_offset(ahead_ms);
+        let max_drift_ms = i64::try_from(self.config.tick_ms / CLOCK_DRIFT).unwrap_or(i64::MAX).max(1);
+        let by_ms = match self.clock.correction(self.config.node, &voters(&self.conf_state), max_drift_ms) {
             Correction::None => return,
             Correction::Drift(by_ms) => by_ms,
             Correction::Adopt(by_ms) => {
@@ -365,11 +376,12 @@ impl<D: Disk> Replica<D> {
                 by_ms
             }
         };
-        self.clock.moved(by_ms);
+        self.clock.record_move(by_ms);
         self.effects.push(Effect::MoveClock { by_ms });
     }
 
-    /// A joint configuration is left by the leader that entered it; should that have failed, by this one (trap 19).
+    /// Proposes to leave a joint configuration that has lasted too long. Normally the leader that entered it also
+    /// leaves it; this is the fallback (trap 19 in `tests/README.md`).
     fn leave_joint_configuration(&mut self) {
         if self.conf_state.voters_outgoing.is_empty() || !self.role.ready || mutated(Mutation::JointNotLeft) {
             self.joint_since = None;
@@ -381,14 +393,14 @@ impl<D: Disk> Replica<D> {
         }
         self.joint_since = None;
         self.notice("left a joint configuration that nobody had left".to_owned());
-        // Dropped only while leadership is handed over; then the next leader tries.
+        // The proposal is only dropped during a leadership transfer. The next leader then tries again.
         let _ = self.raw.propose_conf_change(Vec::new(), ConfChangeV2::default());
     }
 }
 
-/// Returns whether a peer sends messages of this kind by themselves: not the local ones, not proposals (they are never
-/// forwarded by raft), not snapshots (they come with their files).
-fn travels_alone(kind: MessageType) -> bool {
+/// Returns true if a peer may send this type as a standalone message. That excludes local messages, proposals (which
+/// are never forwarded through Raft) and snapshots (which arrive with their data).
+fn is_standalone_message(kind: MessageType) -> bool {
     use MessageType as Kind;
     matches!(
         kind,

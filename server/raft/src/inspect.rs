@@ -1,4 +1,4 @@
-//! Looking at a stopped node's log without changing it: for inspection, and for a backup that wants to know how far the log is.
+//! Read-only access to a stopped node's log. Used for inspection, and by backups to find out where the log ends.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,47 +8,47 @@ use crate::{
     Disk, Identity, NodeId, OpenError, codec, format,
     format::entry_key,
     load_identity,
-    log::{load_peers, numbers, state_directory},
+    log::{load_peers, read_numbers, state_directory},
 };
 
-/// The content of a log's disk beside its entries.
+/// The metadata stored with a log: everything on its disk except the entries.
 #[derive(Clone, Debug, PartialEq)]
 pub struct LogView {
     /// The node that the log belongs to.
     pub identity: Identity,
-    /// Term, vote and commit.
+    /// The term, vote and commit index.
     pub hard_state: HardState,
-    /// Index and term of the last entry that was given up.
+    /// The index and term of the last compacted entry.
     pub truncated: (u64, u64),
     /// Index of the last entry.
     pub last: u64,
-    /// The configuration the cluster was founded with, at a founding node.
-    pub founding: Option<ConfState>,
-    /// The state directory that an installed snapshot brought; `None` while it is the original one.
+    /// The cluster's initial configuration, or `None` if this node joined later.
+    pub initial_conf_state: Option<ConfState>,
+    /// The state directory of the last installed snapshot, or `None` if the node still uses its initial directory.
     pub state_directory: Option<String>,
-    /// A recovery was interrupted between its steps: the node does not start.
+    /// True if a recovery was interrupted, which prevents the node from starting.
     pub recovery_unfinished: bool,
-    /// The first incarnation seen of each peer.
+    /// The first incarnation seen for each peer.
     pub incarnations: BTreeMap<NodeId, String>,
-    /// Nodes that were removed for good.
+    /// Nodes that were permanently removed from the cluster.
     pub removed: BTreeSet<NodeId>,
-    /// Founding nodes that have not accepted this one yet.
+    /// The initial voters that have not yet accepted this node's handshake.
     pub unmet: BTreeSet<NodeId>,
 }
 
-/// Looks at a disk and changes nothing. What cannot be read is an error that names the record.
+/// Reads a log's metadata without changing anything. If a record is unreadable, the error names it.
 pub fn inspect<D: Disk>(disk: &D) -> Result<LogView, OpenError> {
-    let identity = load_identity(disk)?.ok_or(OpenError::NotFounded)?;
-    let [index, term] = numbers(disk, format::TRUNCATED, "truncated")?;
-    let [last] = numbers(disk, format::LAST, "last")?;
+    let identity = load_identity(disk)?.ok_or(OpenError::NotBootstrapped)?;
+    let [index, term] = read_numbers(disk, format::TRUNCATED, "truncated")?;
+    let [last] = read_numbers(disk, format::LAST, "last")?;
     let hard_state = disk.get(format::HARD_STATE)?.map(|value| format::decode_hard_state(&value)).transpose()?;
-    let founding = disk.get(format::FOUNDING)?.map(|value| format::decode_conf_state(&value)).transpose()?;
+    let initial_conf_state = disk.get(format::BOOTSTRAP)?.map(|value| format::decode_conf_state(&value)).transpose()?;
     let peers = load_peers(disk, identity.node)?;
     Ok(LogView {
         hard_state: hard_state.unwrap_or_default(),
         truncated: (index, term),
         last,
-        founding,
+        initial_conf_state,
         state_directory: state_directory(disk)?,
         recovery_unfinished: disk.get(format::RECOVERED)?.is_some(),
         incarnations: peers.incarnations,
@@ -58,11 +58,11 @@ pub fn inspect<D: Disk>(disk: &D) -> Result<LogView, OpenError> {
     })
 }
 
-/// An entry's index, and the entry or what is wrong with it.
+/// An entry's index, with the decoded entry or the decoding error.
 pub type InspectedEntry = (u64, Result<Entry, OpenError>);
 
-/// Entries from index `from` on with their indexes, up to about `max_bytes` and at least one where there is one. One that is
-/// damaged does not hide the others.
+/// Reads up to about `max_bytes` of entries starting at index `from`, and at least one if any exists. Each entry has
+/// its own result, so a damaged entry doesn't hide the others.
 pub fn inspect_entries<D: Disk>(disk: &D, from: u64, max_bytes: u64) -> Result<Vec<InspectedEntry>, OpenError> {
     let rows = disk.scan(&entry_key(from), format::ENTRIES_END, max_bytes)?;
     let numbered = |(key, value): (Vec<u8>, Vec<u8>)| {
@@ -72,7 +72,7 @@ pub fn inspect_entries<D: Disk>(disk: &D, from: u64, max_bytes: u64) -> Result<V
     rows.into_iter().map(numbered).collect()
 }
 
-/// The change of the configuration in an entry of that type; `None` where it is none.
+/// Decodes the configuration change in an entry. Returns `None` if the entry has another type or can't be decoded.
 pub fn configuration_change(entry: &Entry) -> Option<ConfChangeV2> {
     (entry.get_entry_type() == EntryType::EntryConfChangeV2).then(|| codec::decode(&entry.data))?
 }
@@ -80,13 +80,13 @@ pub fn configuration_change(entry: &Entry) -> Option<ConfChangeV2> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Applied, Batch, Hello, found, founding_state, log::Log, sim::SimDisk};
+    use crate::{Applied, Batch, Hello, bootstrap_log, bootstrap_state, log::Log, sim::SimDisk};
 
-    fn founded() -> SimDisk {
+    fn bootstrapped_disk() -> SimDisk {
         let identity = Hello { cluster_id: "c".into(), epoch: 1, node: 2, incarnation: "i".into() };
         let disk = SimDisk::new();
-        found(&disk, &identity, &[1, 2, 3]).unwrap();
-        let applied: Applied = founding_state(&disk).unwrap();
+        bootstrap_log(&disk, &identity, &[1, 2, 3]).unwrap();
+        let applied: Applied = bootstrap_state(&disk).unwrap();
         let mut log = Log::open(disk.clone(), &identity, &applied, 0, 0).unwrap();
         let entry = |index| Entry { index, term: 1, data: vec![7; 100], ..Entry::default() };
         let (_, batch) = log.append(1, &[entry(2), entry(3), entry(4)], None);
@@ -96,20 +96,20 @@ mod tests {
     }
 
     #[test]
-    fn a_log_is_seen_as_it_is() {
-        let disk = founded();
+    fn inspect_returns_log_metadata() {
+        let disk = bootstrapped_disk();
         let view = inspect(&disk).unwrap();
         assert_eq!((view.identity.node, view.truncated, view.last), (2, (1, 1), 4));
-        assert_eq!(view.founding.unwrap().voters, [1, 2, 3]);
+        assert_eq!(view.initial_conf_state.unwrap().voters, [1, 2, 3]);
         assert_eq!(view.unmet, [1, 3].into());
         assert_eq!(view.hard_state.commit, 1);
         assert!(!view.recovery_unfinished && view.state_directory.is_none());
-        assert_eq!(inspect(&SimDisk::new()), Err(OpenError::NotFounded));
+        assert_eq!(inspect(&SimDisk::new()), Err(OpenError::NotBootstrapped));
     }
 
     #[test]
-    fn a_change_of_the_configuration_is_told_from_a_command() {
-        let change = crate::membership::Change::Promote { nodes: vec![9] }.entry().unwrap();
+    fn distinguishes_configuration_change_from_command() {
+        let change = crate::membership::Change::Promote { nodes: vec![9] }.to_conf_change().unwrap();
         let mut entry = Entry { index: 5, term: 1, data: codec::encode(&change), ..Entry::default() };
         assert!(configuration_change(&entry).is_none());
         entry.set_entry_type(EntryType::EntryConfChangeV2);
@@ -117,8 +117,8 @@ mod tests {
     }
 
     #[test]
-    fn entries_come_in_pieces_and_a_damaged_one_does_not_hide_the_others() {
-        let disk = founded();
+    fn pages_entries_and_continues_past_damage() {
+        let disk = bootstrapped_disk();
         let mut batch = Batch::default();
         batch.put(entry_key(3), b"nonsense".to_vec());
         disk.write(&batch).unwrap();

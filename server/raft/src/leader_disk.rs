@@ -1,34 +1,36 @@
-//! The speed of a leader's own disk compared with the others'.
+//! Detects when the leader's own disk is slower than its followers' disks.
 //!
-//! raft-rs hands out an entry once it is committed *and* durable on this node, and the answer to a write comes from
-//! applying it. So every write waits for the leader's own disk, even if a majority has long stored it without that one.
-//! A follower with a slow disk delays nobody.
+//! raft-rs only releases an entry for applying once it is committed *and* durable on this node, and a write is answered
+//! after it is applied. So every write waits for the leader's disk, even if a majority of other nodes stored it long
+//! ago. A follower's slow disk causes no such delay.
 
-/// A leader's observations of its own disk, from tick to tick. Each leadership starts afresh.
+/// Tracks how long the leader's disk has been delaying writes. Reset each time the node becomes leader.
 #[derive(Debug, Default)]
 pub(crate) struct LeaderDisk {
-    /// The committed index at the last tick …
+    /// The commit index at the last tick.
     committed: u64,
-    /// … and whether some of it was new then.
-    grew: bool,
-    /// For how long committed entries have waited for this disk, since the last ones that did not have to.
-    held_up_ms: u64,
-    /// Until then the disk is no reason to hand leadership over.
-    pub(crate) kept_until: Option<u64>,
+    /// True if the commit index had advanced at the last tick.
+    commit_advanced: bool,
+    /// How long committed entries have waited for this disk, in total, since a write was last durable in time.
+    delay_ms: u64,
+    /// The leader does not transfer leadership because of its disk before this time.
+    pub(crate) cooldown_until: Option<u64>,
 }
 
 impl LeaderDisk {
-    /// At each tick: what is committed, and up to where this node's log is durable. Returns for how long the disk has held up
-    /// all writes. That ends with writes that are durable within a tick of being committed, and not with there being none.
-    pub(crate) fn look(&mut self, committed: u64, durable: u64, tick_ms: u64) -> u64 {
+    /// Records the commit index and the durable index at a tick. Returns how long the disk has been delaying all
+    /// writes.
+    ///
+    /// The delay resets when new entries are durable within a tick of being committed. Idle ticks don't reset it.
+    pub(crate) fn observe(&mut self, committed: u64, durable: u64, tick_ms: u64) -> u64 {
         if durable < self.committed {
-            self.held_up_ms = self.held_up_ms.saturating_add(tick_ms);
-        } else if self.grew {
-            self.held_up_ms = 0;
+            self.delay_ms = self.delay_ms.saturating_add(tick_ms);
+        } else if self.commit_advanced {
+            self.delay_ms = 0;
         }
-        self.grew = committed > self.committed;
+        self.commit_advanced = committed > self.committed;
         self.committed = committed;
-        self.held_up_ms
+        self.delay_ms
     }
 }
 
@@ -36,26 +38,26 @@ impl LeaderDisk {
 mod tests {
     use super::*;
 
-    /// Returns what each look at (committed, durable) says, 20 ms apart.
-    fn looks(seen: &[(u64, u64)]) -> Vec<u64> {
+    /// Returns the delay after each `(committed, durable)` sample, with 20 ms between samples.
+    fn delays(samples: &[(u64, u64)]) -> Vec<u64> {
         let mut leader_disk = LeaderDisk::default();
-        seen.iter().map(|(committed, durable)| leader_disk.look(*committed, *durable, 20)).collect()
+        samples.iter().map(|(committed, durable)| leader_disk.observe(*committed, *durable, 20)).collect()
     }
 
     #[test]
-    fn a_disk_that_is_a_little_behind_all_the_time_holds_nothing_up() {
-        assert_eq!(looks(&[(5, 4), (9, 7), (14, 12), (20, 18)]), [0; 4]);
+    fn lag_under_one_tick_is_ignored() {
+        assert_eq!(delays(&[(5, 4), (9, 7), (14, 12), (20, 18)]), [0; 4]);
     }
 
     #[test]
-    fn what_is_committed_and_not_durable_a_tick_later_is_held_up_until_writes_are_in_time_again() {
-        assert_eq!(looks(&[(5, 4), (8, 4), (9, 7), (9, 8), (9, 9), (12, 12), (12, 12)]), [0, 20, 40, 60, 60, 60, 0]);
+    fn delay_accumulates_until_writes_are_timely() {
+        assert_eq!(delays(&[(5, 4), (8, 4), (9, 7), (9, 8), (9, 9), (12, 12), (12, 12)]), [0, 20, 40, 60, 60, 60, 0]);
     }
 
     #[test]
-    fn a_slow_disk_is_noticed_by_one_write_at_a_time_too() {
+    fn detects_slow_disk_with_sequential_writes() {
         let write =
             |index: u64| [(index, index - 1), (index, index - 1), (index, index - 1), (index, index), (index, index)];
-        assert_eq!(looks(&[write(5), write(6), write(7)].concat()).last(), Some(&120));
+        assert_eq!(delays(&[write(5), write(6), write(7)].concat()).last(), Some(&120));
     }
 }

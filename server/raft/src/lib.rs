@@ -1,8 +1,10 @@
-//! The replica of Lectern's course store: one node's part of a Raft group, as a state machine that does nothing by itself.
+//! Lectern's Raft replica: one node's part of a Raft group, written as a deterministic state machine that does no I/O.
 //!
-//! # What it is
+//! # Overview
 //!
-//! A [`Replica`] is told what happened ([`Input`]) and when, and answers with what is to be done ([`Effect`]), in order:
+//! Start with [`Replica`]. Its `step` method takes events ([`Input`]) and the current time, and returns an ordered list
+//! of actions ([`Effect`]). The code that supplies the inputs and executes the effects is called the *driver*, or the
+//! shell:
 //!
 //! ```text
 //!   ticks, messages, proposals, reads            messages to send, replies
@@ -10,59 +12,66 @@
 //!   "applied up to 42"                           "apply these entries"
 //! ```
 //!
-//! It has no clock, thread, socket, file or random source. The server drives it with threads, `RocksDB` and gRPC; the
-//! simulator ([`sim`]) drives the same code with disks that forget and networks that lie, from a seed. The consensus
-//! itself is raft-rs; this crate is everything a user of raft-rs must get right around it: the log on its disk, the order
-//! of writing and speaking, reads, proposals, membership entries, snapshots, compaction, handshakes.
+//! The replica has no clock, threads, sockets, files or source of randomness. The server drives it with threads,
+//! RocksDB and gRPC. The simulator ([`sim`]) drives the same code with faulty disks and networks, generated from a
+//! seed.
 //!
-//! # How it is laid out
+//! Consensus itself comes from raft-rs. This crate adds the parts that raft-rs leaves to its user: log storage, the
+//! ordering of writes and messages, reads, proposals, membership changes, snapshots, compaction and handshakes.
+//! Comments refer to known pitfalls as numbered *traps*, which `tests/README.md` lists with their tests.
 //!
-//! | file | is about |
+//! # Layout
+//!
+//! | file | contents |
 //! |---|---|
-//! | `replica.rs` | the replica: opening it, a step, what changed |
-//! | `inputs.rs`, `transfer.rs` | what each input does |
-//! | `ready.rs` | turning raft-rs's Readies into effects |
-//! | `writes.rs` | holding words back until they are durable |
-//! | `log.rs`, `term_index.rs`, `format.rs`, `storage.rs`, `fetches.rs` | the log: in memory, on disk, as raft-rs sees it |
-//! | `proposals.rs`, `reads.rs` | what clients wait for |
-//! | `snapshots.rs`, `compaction.rs` | followers the log no longer reaches |
-//! | `peers.rs`, `clock.rs`, `state_hash.rs` | whom to believe |
-//! | `leader_disk.rs`, `room.rs` | disks that are slow or nearly full |
-//! | `membership/`, `recovery.rs` | who takes part, and how a lost majority is got over |
+//! | `replica.rs` | opening the replica, stepping it and reporting changes |
+//! | `inputs.rs`, `transfer.rs` | the handlers for each input |
+//! | `ready.rs` | turning each raft-rs `Ready` into effects |
+//! | `writes.rs` | delaying messages until the writes they depend on are durable |
+//! | `log.rs`, `term_index.rs`, `format.rs`, `storage.rs`, `fetches.rs` | the log: in memory, on disk, and as raft-rs storage |
+//! | `proposals.rs`, `reads.rs` | pending client requests |
+//! | `snapshots.rs`, `compaction.rs` | log compaction, and snapshots for followers that are too far behind |
+//! | `peers.rs`, `clock.rs`, `state_hash.rs` | checking peers' identities, clocks and state hashes |
+//! | `leader_disk.rs`, `disk_space.rs` | detecting slow or nearly full disks |
+//! | `membership/`, `recovery.rs` | membership changes, and recovery after losing a majority |
 //! | `sim/` | the simulator |
-//! | `failpoints.rs` | where a shell may die, for the simulator's and the server's |
-//! | `mutation.rs` | mistakes made on purpose, to see that the tests catch them |
+//! | `failpoints.rs` | points at which tests can crash the simulator's or the server's driver |
+//! | `mutation.rs` | deliberate bugs, to check that the tests catch them |
 //!
 //! # Invariants
 //!
-//! - **Determinism.** Equal inputs at equal times on equal disks yield equal effects. Election timeouts are a function of
-//!   the seed, the node and its history; nothing iterates over a hash map.
-//! - **Durable before said.** A vote, an acknowledgement and a welcome leave only after the write they depend on is
-//!   confirmed by [`Input::Persisted`]. A leader's own messages promise nothing and leave at once.
-//! - **One batch, whole or not at all.** Replacing a tail, giving up a prefix and installing a snapshot are one atomic
-//!   batch each; no other write is under way while a snapshot replaces the log.
-//! - **Applied in order, each once.** Entries are handed out contiguously, committed and durable on this node first. A
-//!   configuration is in effect in raft before it is handed out, and is part of the same batch as `applied`.
-//! - **No proposal is forwarded, guessed or forgotten.** Each ends in exactly one of: handed out with its
-//!   [`Committed::proposal`], [`Reply::ProposalRefused`], [`Reply::OutcomeUnknown`], or the end of the process.
-//! - **No read without its point.** A read is answered after the state machine reached an index that the leader confirmed
-//!   after the read arrived. No lease is used.
-//! - **Membership by one decision.** A settled leader changes the configuration by one pure function of what it sees, one change at
-//!   a time, never below three voters, and never so that the healthy voters left could not finish it alone ([`membership`]).
-//! - **Bounded.** Every queue has a limit in [`Config`], and says [`Refused::Busy`] there.
-//! - **Loud.** What cannot be repaired stops the node with a sentence for a person ([`Effect::Stop`], [`OpenError`]).
+//! - **Determinism.** The same inputs, times and disk contents yield the same effects. Election timeouts depend only on
+//!   the seed, the node and its history. Nothing iterates over a hash map.
+//! - **Persist before sending.** Votes, acknowledgements and handshake replies are only sent after [`Input::Persisted`]
+//!   confirms the write they depend on. A leader's messages promise nothing, so they are sent immediately.
+//! - **Atomic batches.** Replacing the log's tail, compacting the log and installing a snapshot are each one atomic
+//!   batch. No other write is in flight while a snapshot replaces the log.
+//! - **Entries are applied in order, once.** They are passed to the state machine without gaps, and only when they are
+//!   committed and durable on this node. A configuration takes effect in raft-rs first, and is then stored in the same
+//!   batch as the applied index.
+//! - **Every proposal has one outcome.** Proposals are never forwarded. Each ends in exactly one of: an entry to apply
+//!   with [`Committed::proposal`] set, [`Reply::ProposalRefused`], [`Reply::OutcomeUnknown`], or the process exiting.
+//! - **Reads are linearizable.** A read is answered once the state machine reaches an index that the leader confirmed
+//!   after the read arrived. There are no leases.
+//! - **One function decides membership.** An established leader picks one change at a time, with a pure function of its
+//!   observations. It never goes below three voters, and never starts a change that the remaining healthy voters could
+//!   not finish alone ([`membership`]).
+//! - **Queues are bounded.** Every queue has a limit in [`Config`]. Requests over the limit get [`Refused::Busy`].
+//! - **Fatal errors are explained.** An unrecoverable error stops the node with a message for the operator
+//!   ([`Effect::Stop`], [`OpenError`]).
 //!
-//! # A shell
+//! # Example driver
 //!
-//! This is a whole synchronous shell. A threaded one moves `Persist` and `Apply` elsewhere and reports later:
+//! This is a complete synchronous driver. A threaded driver would run `Persist` and `Apply` on other threads and report
+//! their completion later:
 //!
 //! ```
-//! use lectern_raft::{Config, Disk, Effect, Hello, Input, Replica, found, founding_state, sim::SimDisk};
+//! use lectern_raft::{Config, Disk, Effect, Hello, Input, Replica, found, bootstrap_state, sim::SimDisk};
 //!
 //! let hello = Hello { cluster_id: "c1".into(), epoch: 1, node: 1, incarnation: "made once".into() };
 //! let disk = SimDisk::new();
 //! found(&disk, &hello, &[1])?;
-//! let applied = founding_state(&disk)?;
+//! let applied = bootstrap_state(&disk)?;
 //! let logger = slog::Logger::root(slog::Discard, slog::o!());
 //! let (mut replica, mut effects) = Replica::open(Config::new(hello), disk.clone(), applied, 7, &logger, 0)?;
 //!
@@ -99,6 +108,7 @@ mod compaction;
 mod conf_state;
 mod config;
 mod disk;
+mod disk_space;
 mod effect;
 mod error;
 mod failpoints;
@@ -122,7 +132,6 @@ mod ready;
 mod recovery;
 mod replica;
 mod rng;
-mod room;
 pub mod sim;
 mod snapshots;
 mod state_hash;
@@ -140,17 +149,17 @@ pub use disk::{Batch, Disk, DiskError, Op, Record};
 pub use effect::{Committed, CommittedKind, Effect, Persist, Refused, Reply, Role, RoleChange};
 pub use error::{OpenError, REPLACE_NODE};
 pub use failpoints::Failpoint;
-pub use hello::{Greeting, Hello, TurnedAway};
+pub use hello::{Greeting, Hello, HelloRejection};
 pub use input::{Input, RequestId, SnapshotMeta};
 pub use inspect::{InspectedEntry, LogView, configuration_change, inspect, inspect_entries};
 pub use log::{
-    Applied, Identity, found, found_restored, founding_state, load_identity, read_entries, require_applied,
-    state_directory,
+    Applied, Identity, bootstrap_log, bootstrap_restored_log, bootstrap_state, load_identity, read_entries,
+    require_applied, state_directory,
 };
 pub use raft::eraftpb;
-pub use recovery::{Prospect, Recovery, finish_recovery, prospect, recover};
+pub use recovery::{Recovery, RecoveryPreview, finish_recovery, preview_recovery, recover};
 pub use replica::Replica;
-pub use status::{PeerProgress, PeerStatus, Sending, Status, StepStatus};
+pub use status::{PeerProgress, PeerStatus, ReplicationMode, Status, StepStatus};
 
-/// A member's number: never 0, never reused.
+/// A node's ID in the cluster. IDs are never 0 and never reused.
 pub type NodeId = u64;

@@ -1,11 +1,12 @@
-//! The replicated log over a [`Disk`]: founding, recovery, appending with truncation, and the cache of entries that are
-//! not durable yet.
+//! The Raft log, stored on a [`Disk`]. Handles bootstrap, startup checks, appends and truncation, and caches entries
+//! that aren't durable yet.
 //!
-//! Invariants:
-//! - Entries are contiguous from `truncated.0 + 1` to `last`, and their terms never fall.
-//! - A batch that replaces a tail deletes it, writes the new entries and the new last index at once (trap 8).
-//! - An entry is served from the cache until the write that holds it is known to be durable (trap 9). What is not in the
-//!   cache is on the disk, and no write in flight touches it.
+//! Invariants (the trap numbers refer to `tests/README.md`):
+//! - Entries are contiguous from `truncated.0 + 1` to `last`, and their terms never decrease.
+//! - A conflicting tail is replaced atomically. One batch deletes it, writes the new entries and updates the last index
+//!   (trap 8).
+//! - An entry stays in the cache at least until its write is durable (trap 9). Uncached entries are on disk, and no
+//!   pending write touches them.
 
 use std::{cell::RefCell, collections::VecDeque};
 
@@ -17,58 +18,63 @@ use crate::{
     fetches::Fetches,
     format::{self, entry_key},
     mutation::{Mutation, mutated},
-    peers::Remembered,
+    peers::StoredPeers,
     snapshots::Snapshots,
     term_index::TermIndex,
 };
 
-/// The identity of a node, as its disk was founded: the same four facts as in its handshake.
+/// A node's identity, written to its disk at bootstrap. It has the same four fields as the node's handshake.
 pub type Identity = Hello;
 
-/// The progress that the state machine has stored durably, read by the shell at start.
+/// The state machine's durable progress. The caller reads it at startup.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Applied {
-    /// The last applied entry.
+    /// The index of the last applied entry.
     pub index: u64,
-    /// Its term.
+    /// The term of the last applied entry.
     pub term: u64,
-    /// The configuration in effect there.
+    /// The cluster configuration as of the last applied entry.
     pub conf_state: ConfState,
 }
 
-/// Bytes read at once when the log is opened.
+/// The number of bytes to read at a time when scanning the log.
 pub(crate) const SCAN_BYTES: u64 = 4 << 20;
 
-/// Founds a member's log: every founding voter begins from the same snapshot at index 1 and term 1, which holds nothing
-/// but the configuration (trap 2: a configuration at index 0 would let a joiner elect itself). Without voters the log is
-/// that of a joiner: empty, waiting for a leader to fill it. Synced before it returns.
+/// Creates a new log on `disk` and syncs it.
 ///
-/// Refuses a disk that holds a log already, and voters that make no sense.
-pub fn found<D: Disk>(disk: &D, identity: &Identity, voters: &[NodeId]) -> Result<(), OpenError> {
+/// All initial voters start from the same snapshot at index 1 and term 1, which holds only the configuration. A
+/// configuration at index 0 would let a joining node elect itself (trap 2 in `tests/README.md`). A joining node passes
+/// no `voters` and gets an empty log for the leader to fill.
+///
+/// Fails if the disk already has a log or `voters` is invalid.
+pub fn bootstrap_log<D: Disk>(disk: &D, identity: &Identity, voters: &[NodeId]) -> Result<(), OpenError> {
     let start = u64::from(!voters.is_empty() && !mutated(Mutation::FoundedAtZero));
-    found_at(disk, identity, voters, (start, start))
+    bootstrap_at(disk, identity, voters, (start, start))
 }
 
-/// Founds the log of the first node of a cluster that goes on from a restored state: as after a snapshot of it, with this node
-/// alone. `index` and `term` are what the state has applied. Refuses and syncs as [`found`] does.
-pub fn found_restored<D: Disk>(disk: &D, identity: &Identity, index: u64, term: u64) -> Result<(), OpenError> {
+/// Creates the log for the first node of a restored cluster. The log starts as if the restored state were a snapshot,
+/// with this node as the only voter.
+///
+/// `index` and `term` identify the state's last applied entry. Like [`bootstrap_log`], this syncs the disk and fails if
+/// a log already exists.
+pub fn bootstrap_restored_log<D: Disk>(disk: &D, identity: &Identity, index: u64, term: u64) -> Result<(), OpenError> {
     if index == 0 || term == 0 {
-        return Err(OpenError::BadFounding("the restored state has applied nothing".to_owned()));
+        return Err(OpenError::InvalidBootstrap("the restored state has applied nothing".to_owned()));
     }
-    found_at(disk, identity, &[identity.node], (index, term))
+    bootstrap_at(disk, identity, &[identity.node], (index, term))
 }
 
-/// A log that begins after the entry `(index, term)`.
-fn found_at<D: Disk>(
+/// Creates a log that starts after the entry `(index, term)`.
+fn bootstrap_at<D: Disk>(
     disk: &D,
     identity: &Identity,
     voters: &[NodeId],
     (index, term): (u64, u64),
 ) -> Result<(), OpenError> {
     if let Some(existing) = load_identity(disk)? {
-        return Err(OpenError::AlreadyFounded(existing));
+        return Err(OpenError::AlreadyBootstrapped(existing));
     }
-    if let Some(error) = OpenError::founding(identity.node, voters) {
+    if let Some(error) = OpenError::check_bootstrap(identity.node, voters) {
         return Err(error);
     }
     let mut batch = Batch::default();
@@ -77,7 +83,7 @@ fn found_at<D: Disk>(
     batch.put(format::LAST, format::encode_numbers(&[index]));
     if !voters.is_empty() {
         let conf_state = sorted(ConfState { voters: voters.to_vec(), ..ConfState::default() });
-        batch.put(format::FOUNDING, format::encode_conf_state(&conf_state));
+        batch.put(format::BOOTSTRAP, format::encode_conf_state(&conf_state));
         let hard_state = HardState { term, vote: 0, commit: index };
         batch.put(format::HARD_STATE, format::encode_hard_state(&hard_state));
     }
@@ -86,18 +92,19 @@ fn found_at<D: Disk>(
     Ok(())
 }
 
-/// Returns whose log this is; `None` on a disk without one.
+/// Returns the identity of the node that owns the log, or `None` if the disk has no log.
 pub fn load_identity<D: Disk>(disk: &D) -> Result<Option<Identity>, OpenError> {
     disk.get(format::IDENTITY)?.map(|value| format::decode_identity(&value)).transpose()
 }
 
-/// The name of the state directory that the last installed snapshot brought; `None` while it is the original one.
+/// Returns the name of the state directory from the last installed snapshot, or `None` if the original directory is
+/// still in use.
 pub fn state_directory<D: Disk>(disk: &D) -> Result<Option<String>, OpenError> {
     disk.get(format::STATE)?.map(|value| format::decode_text("state directory", &value)).transpose()
 }
 
-/// Numbers that every log's disk holds.
-pub(crate) fn numbers<D: Disk, const COUNT: usize>(
+/// Reads a required record of `COUNT` numbers. `record` names it in error messages.
+pub(crate) fn read_numbers<D: Disk, const COUNT: usize>(
     disk: &D,
     key: &[u8],
     record: &str,
@@ -106,15 +113,16 @@ pub(crate) fn numbers<D: Disk, const COUNT: usize>(
     format::decode_numbers(record, &value)
 }
 
-/// Refuses a log that ends before an entry which was applied from it (trap 27).
+/// Fails if the log ends before the applied index, which means that it lost its tail (trap 27 in `tests/README.md`).
 pub fn require_applied<D: Disk>(disk: &D, applied: u64) -> Result<(), OpenError> {
-    let [last] = numbers(disk, format::LAST, "last")?;
+    let [last] = read_numbers(disk, format::LAST, "last")?;
     if applied > last { Err(OpenError::LostTail { commit: applied, last }) } else { Ok(()) }
 }
 
-/// Returns what a new state begins from: the founding snapshot at a founding member, nothing at a joiner.
-pub fn founding_state<D: Disk>(disk: &D) -> Result<Applied, OpenError> {
-    match disk.get(format::FOUNDING)? {
+/// Returns the starting point for a new state machine: the bootstrap snapshot on an initial voter, or an empty state on
+/// a joining node.
+pub fn bootstrap_state<D: Disk>(disk: &D) -> Result<Applied, OpenError> {
+    match disk.get(format::BOOTSTRAP)? {
         Some(value) => {
             let start = u64::from(!mutated(Mutation::FoundedAtZero));
             Ok(Applied { index: start, term: start, conf_state: format::decode_conf_state(&value)? })
@@ -123,38 +131,39 @@ pub fn founding_state<D: Disk>(disk: &D) -> Result<Applied, OpenError> {
     }
 }
 
-/// An entry that may not be durable yet, and the number of the write that makes it so.
+/// A cached entry, which may not be durable yet. `write` is the number of the disk write that stores it.
 struct Cached {
     write: u64,
     entry: Entry,
     bytes: u64,
 }
 
-/// See the module's text.
+/// The Raft log: entries on disk, plus an in-memory cache of the most recent ones.
 pub(crate) struct Log<D> {
     pub(crate) disk: D,
     pub(crate) term_index: TermIndex,
     pub(crate) hard_state: HardState,
-    /// The disk has an older commit index.
-    commit_waits: bool,
-    /// The configuration at start, for `initial_state` only.
+    /// True if the commit index in `hard_state` hasn't been written to disk yet.
+    commit_dirty: bool,
+    /// The configuration at startup. Only used by `initial_state`.
     pub(crate) conf_state: ConfState,
     cache: VecDeque<Cached>,
     cached_bytes: u64,
     cache_limit: u64,
     durable: u64,
-    /// The time of this step: entries are as old as they have been in this log.
+    /// The time of the current step. An entry's age is measured from when it was added to this log.
     pub(crate) now: u64,
     pub(crate) snapshots: RefCell<Snapshots>,
     pub(crate) fetches: RefCell<Fetches>,
-    /// Set at the first failure of the disk; after it nothing the log says may be believed (trap 7).
+    /// The first disk error, if any. Once this is set, the log's contents can't be trusted (trap 7 in
+    /// `tests/README.md`).
     failure: RefCell<Option<String>>,
-    /// The entries a finished fetch has read, while raft asks again.
-    pub(crate) in_reach: RefCell<Vec<Entry>>,
+    /// The result of a completed async fetch, kept while raft-rs retries its read.
+    pub(crate) fetched_entries: RefCell<Vec<Entry>>,
 }
 
 impl<D: Disk> Log<D> {
-    /// Reads and checks the whole log.
+    /// Opens the log, reading and validating every entry.
     pub(crate) fn open(
         disk: D,
         identity: &Identity,
@@ -162,18 +171,21 @@ impl<D: Disk> Log<D> {
         cache_limit: u64,
         now: u64,
     ) -> Result<Self, OpenError> {
-        let on_disk = load_identity(&disk)?.ok_or(OpenError::NotFounded)?;
+        let on_disk = load_identity(&disk)?.ok_or(OpenError::NotBootstrapped)?;
         if on_disk != *identity {
-            return Err(OpenError::OtherIdentity { disk: Box::new(on_disk), configured: Box::new(identity.clone()) });
+            return Err(OpenError::IdentityMismatch {
+                disk: Box::new(on_disk),
+                configured: Box::new(identity.clone()),
+            });
         }
-        let [index, term] = numbers(&disk, format::TRUNCATED, "truncated")?;
-        let [last] = numbers(&disk, format::LAST, "last")?;
+        let [index, term] = read_numbers(&disk, format::TRUNCATED, "truncated")?;
+        let [last] = read_numbers(&disk, format::LAST, "last")?;
         let mut hard_state = match disk.get(format::HARD_STATE)? {
             Some(value) => format::decode_hard_state(&value)?,
             None => HardState::default(),
         };
         let term_index = read_terms(&disk, index, term, now)?;
-        // A node that has forgotten its vote could vote twice.
+        // Without a current hard state, the node could vote twice in one term.
         if hard_state.term < term_index.last_term() {
             return Err(OpenError::corrupt(
                 "hard state",
@@ -185,7 +197,7 @@ impl<D: Disk> Log<D> {
             disk,
             term_index,
             hard_state,
-            commit_waits: false,
+            commit_dirty: false,
             conf_state: applied.conf_state.clone(),
             cache: VecDeque::new(),
             cached_bytes: 0,
@@ -195,22 +207,23 @@ impl<D: Disk> Log<D> {
             snapshots: RefCell::default(),
             fetches: RefCell::default(),
             failure: RefCell::default(),
-            in_reach: RefCell::default(),
+            fetched_entries: RefCell::default(),
         })
     }
 
-    /// The first entry in memory, one past the last where none is.
+    /// Returns the index of the first cached entry, or the last index + 1 if the cache is empty.
     pub(crate) fn cached_from(&self) -> u64 {
         self.cache.front().map_or(self.term_index.last() + 1, |cached| cached.entry.index)
     }
 
-    /// At least so many bytes of entries are not durable yet.
+    /// Returns a lower bound on the bytes of entries that aren't durable yet.
     pub(crate) fn bytes_ahead_of_disk(&self) -> u64 {
         self.cached_bytes.saturating_sub(self.cache_limit)
     }
 
-    /// Takes entries and hard state in, and says what to write for them: where a tail is replaced, from which index, and
-    /// the batch. `write` is the number of the write.
+    /// Adds entries and hard state to the in-memory log, as part of the disk write numbered `write`.
+    ///
+    /// Returns the first replaced index, if a conflicting tail was truncated, and the batch for the caller to write.
     pub(crate) fn append(
         &mut self,
         write: u64,
@@ -229,12 +242,12 @@ impl<D: Disk> Log<D> {
                 if !mutated(Mutation::TailLeftBehind) {
                     batch.delete_range(entry_key(first), format::ENTRIES_END);
                 }
-                self.forget_from(first);
+                self.truncate_from(first);
             }
             for entry in entries {
                 let value = format::encode_entry(entry);
                 let bytes = value.len() as u64;
-                trace(&mut self.term_index, entry, bytes, self.now);
+                index_entry(&mut self.term_index, entry, bytes, self.now);
                 self.cached_bytes += bytes;
                 self.cache.push_back(Cached { write, entry: entry.clone(), bytes });
                 batch.put(entry_key(entry.index), value);
@@ -243,31 +256,33 @@ impl<D: Disk> Log<D> {
         }
         if let Some(hard_state) = hard_state {
             self.hard_state = hard_state.clone();
-            self.commit_waits = false;
+            self.commit_dirty = false;
             batch.put(format::HARD_STATE, format::encode_hard_state(hard_state));
         }
         (truncate_from, batch)
     }
 
-    /// More is committed. That is written with the next entries: at start the state says what was committed, too.
+    /// Records a new commit index, but defers writing it until the next append. This is safe because startup also
+    /// recovers the commit index from the applied index.
     pub(crate) fn commit_later(&mut self, hard_state: HardState) {
         self.hard_state = hard_state;
-        self.commit_waits = true;
+        self.commit_dirty = true;
     }
 
-    /// Returns the hard state, where the disk has an older commit index.
-    pub(crate) fn waiting_commit(&self) -> Option<HardState> {
-        self.commit_waits.then(|| self.hard_state.clone())
+    /// Returns the hard state if its commit index hasn't been written to disk yet.
+    pub(crate) fn unwritten_hard_state(&self) -> Option<HardState> {
+        self.commit_dirty.then(|| self.hard_state.clone())
     }
 
-    fn forget_from(&mut self, index: u64) {
+    fn truncate_from(&mut self, index: u64) {
         self.term_index.truncate_from(index);
         while let Some(cached) = self.cache.pop_back_if(|cached| cached.entry.index >= index) {
             self.cached_bytes -= cached.bytes;
         }
     }
 
-    /// Every write up to this one is durable: its entries may leave the cache.
+    /// Marks all writes up to and including `write` as durable, and evicts their entries while the cache is over its
+    /// limit.
     pub(crate) fn persisted(&mut self, write: u64) {
         self.durable = self.durable.max(write);
         let (durable, limit) = (self.durable, self.cache_limit);
@@ -277,7 +292,7 @@ impl<D: Disk> Log<D> {
         }
     }
 
-    /// Gives up the entries up to and including `through`, and says what to write for that.
+    /// Discards entries up to and including `through`. Returns the batch that deletes them from disk.
     pub(crate) fn compact(&mut self, through: u64) -> Batch {
         let first = self.term_index.truncated().0 + 1;
         self.term_index.compact(through);
@@ -291,8 +306,9 @@ impl<D: Disk> Log<D> {
         batch
     }
 
-    /// The batch that makes a staged snapshot the state: the switch.
-    pub(crate) fn switch(id: &str, index: u64, term: u64, hard_state: &HardState) -> Batch {
+    /// Builds the batch that switches to a staged snapshot. It deletes all entries and makes the snapshot the current
+    /// state.
+    pub(crate) fn snapshot_switch_batch(id: &str, index: u64, term: u64, hard_state: &HardState) -> Batch {
         let mut batch = Batch::default();
         batch.delete_range(entry_key(0), format::ENTRIES_END);
         batch.put(format::TRUNCATED, format::encode_numbers(&[index, term]));
@@ -302,17 +318,17 @@ impl<D: Disk> Log<D> {
         batch
     }
 
-    /// The switch is durable: the log begins after the snapshot.
-    pub(crate) fn switched(&mut self, index: u64, term: u64, hard_state: HardState) {
+    /// Resets the log to start after the snapshot. Called once the switch batch is durable.
+    pub(crate) fn reset_to_snapshot(&mut self, index: u64, term: u64, hard_state: HardState) {
         self.cache.clear();
         self.cached_bytes = 0;
         self.term_index = TermIndex::new(index, term);
         self.hard_state = hard_state;
-        self.commit_waits = false;
+        self.commit_dirty = false;
     }
 
-    /// Entries `[low, high)` up to about `max_bytes`, at least one. A disk that fails yields what came before the failure,
-    /// and the failure is kept for [`Log::failure`].
+    /// Reads entries in `[low, high)`, up to about `max_bytes` but at least one. On a disk error, returns no entries
+    /// and saves the error for [`Log::failure`].
     pub(crate) fn read(&self, low: u64, high: u64, max_bytes: u64) -> Vec<Entry> {
         let mut entries = Vec::new();
         let mut bytes = 0;
@@ -341,36 +357,39 @@ impl<D: Disk> Log<D> {
         entries
     }
 
-    /// Entries `[low, high)` as far as a finished fetch has read them.
+    /// Returns the entries in `[low, high)` that the completed fetch has read. Returns none if the fetch doesn't
+    /// include `low`.
     pub(crate) fn fetched(&self, low: u64, high: u64) -> Vec<Entry> {
-        let read = self.in_reach.borrow();
+        let read = self.fetched_entries.borrow();
         let from = read.partition_point(|entry| entry.index < low);
         let wanted = read[from..].iter().take_while(|entry| entry.index < high);
         if read.get(from).is_some_and(|entry| entry.index == low) { wanted.cloned().collect() } else { Vec::new() }
     }
 
-    /// Returns whether reading at `low` needs the disk.
+    /// Returns true if entry `low` isn't cached and must be read from disk.
     pub(crate) fn needs_disk(&self, low: u64) -> bool {
         low < self.cached_from()
     }
 
-    /// The disk failed.
+    /// Records a disk error. Only the first error is kept.
     pub(crate) fn fail(&self, problem: String) {
         self.failure.borrow_mut().get_or_insert(problem);
     }
 
-    /// Returns what the disk said when it failed first.
+    /// Returns the first disk error, if any.
     pub(crate) fn failure(&self) -> Option<String> {
         self.failure.borrow().clone()
     }
 }
 
-/// Entries `[low, high)` of a log, for [`crate::Effect::FetchEntries`]: on any thread, while the replica goes on.
+/// Reads entries in `[low, high)` to serve an [`crate::Effect::FetchEntries`]. Can run on any thread, concurrently with
+/// the replica.
 pub fn read_entries<D: Disk>(disk: &D, low: u64, high: u64) -> Result<Vec<Entry>, OpenError> {
     read_disk(disk, low, high, u64::MAX).map(|(entries, _)| entries)
 }
 
-/// Entries `[low, high)` up to about `max_bytes`, at least one, and their bytes.
+/// Reads entries in `[low, high)` from disk, up to about `max_bytes` but at least one. Also returns the number of bytes
+/// read.
 fn read_disk<D: Disk>(disk: &D, low: u64, high: u64, max_bytes: u64) -> Result<(Vec<Entry>, u64), OpenError> {
     let (mut entries, mut bytes) = (Vec::new(), 0);
     for (key, value) in disk.scan(&entry_key(low), &entry_key(high), max_bytes)? {
@@ -390,7 +409,7 @@ fn read_disk<D: Disk>(disk: &D, low: u64, high: u64, max_bytes: u64) -> Result<(
     Ok((entries, bytes))
 }
 
-/// Reads every entry once: contiguous, with terms that never fall.
+/// Builds the term index by scanning every entry. Fails if an entry is missing or a term decreases.
 fn read_terms<D: Disk>(disk: &D, index: u64, term: u64, now: u64) -> Result<TermIndex, OpenError> {
     let mut term_index = TermIndex::new(index, term);
     loop {
@@ -410,20 +429,21 @@ fn read_terms<D: Disk>(disk: &D, index: u64, term: u64, now: u64) -> Result<Term
                     "its term is lower than the one before",
                 ));
             }
-            trace(&mut term_index, &entry, value.len() as u64, now);
+            index_entry(&mut term_index, &entry, value.len() as u64, now);
         }
     }
 }
 
-/// Adds the next entry to the log's shape.
-fn trace(term_index: &mut TermIndex, entry: &Entry, bytes: u64, now: u64) {
+/// Appends an entry to the term index, marking it if it is a configuration change.
+fn index_entry(term_index: &mut TermIndex, entry: &Entry, bytes: u64, now: u64) {
     term_index.push(entry.index, entry.term, bytes, now);
     if entry.get_entry_type() != EntryType::EntryNormal {
-        term_index.mark_change();
+        term_index.mark_conf_change();
     }
 }
 
-/// Checks that log, hard state and state belong together, and lifts the commit index to what was applied (trap 5).
+/// Checks that the log, hard state and applied state are consistent. Raises the commit index to the applied index (trap
+/// 5 in `tests/README.md`).
 fn recover(term_index: &TermIndex, last: u64, hard_state: &mut HardState, applied: &Applied) -> Result<(), OpenError> {
     let known = hard_state.commit.max(last);
     if known > term_index.last() && !mutated(Mutation::LostTailAccepted) {
@@ -445,28 +465,28 @@ fn recover(term_index: &TermIndex, last: u64, hard_state: &mut HardState, applie
     Ok(())
 }
 
-/// Returns what the disk remembers of `me`'s peers.
-pub(crate) fn load_peers<D: Disk>(disk: &D, me: NodeId) -> Result<Remembered, OpenError> {
-    let mut peers = Remembered::default();
+/// Loads the stored information about the peers of node `me`.
+pub(crate) fn load_peers<D: Disk>(disk: &D, me: NodeId) -> Result<StoredPeers, OpenError> {
+    let mut peers = StoredPeers::default();
     for (key, value) in scan_all(disk, format::INCARNATIONS)? {
-        peers.incarnations.insert(node_in(&key)?, format::decode_text("incarnation", &value)?);
+        peers.incarnations.insert(node_id_from_key(&key)?, format::decode_text("incarnation", &value)?);
     }
     for (key, value) in scan_all(disk, format::APPLIED)? {
         let [applied] = format::decode_numbers("applied by a peer", &value)?;
-        peers.applied.insert(node_in(&key)?, applied);
+        peers.applied.insert(node_id_from_key(&key)?, applied);
     }
     for (key, _) in scan_all(disk, format::REMOVED)? {
-        peers.removed.insert(node_in(&key)?);
+        peers.removed.insert(node_id_from_key(&key)?);
     }
-    peers.unmet = founding_state(disk)?.conf_state.voters.into_iter().filter(|voter| *voter != me).collect();
+    peers.unmet = bootstrap_state(disk)?.conf_state.voters.into_iter().filter(|voter| *voter != me).collect();
     peers.unmet.retain(|founder| !peers.removed.contains(founder));
     for (key, _) in scan_all(disk, format::MET)? {
-        peers.unmet.remove(&node_in(&key)?);
+        peers.unmet.remove(&node_id_from_key(&key)?);
     }
     Ok(peers)
 }
 
-fn node_in(key: &[u8]) -> Result<NodeId, OpenError> {
+fn node_id_from_key(key: &[u8]) -> Result<NodeId, OpenError> {
     format::number_of(key).ok_or_else(|| OpenError::corrupt("peer", "its key is not a node"))
 }
 
@@ -482,11 +502,11 @@ mod tests {
     use crate::sim::SimDisk;
 
     #[test]
-    fn a_restored_log_begins_after_what_its_state_has_applied() {
+    fn restored_log_starts_after_applied_index() {
         let identity = Hello { cluster_id: "new".into(), epoch: 1, node: 1, incarnation: "i".into() };
         let disk = SimDisk::new();
-        assert!(matches!(found_restored(&disk, &identity, 0, 0), Err(OpenError::BadFounding(_))));
-        found_restored(&disk, &identity, 40, 3).unwrap();
+        assert!(matches!(bootstrap_restored_log(&disk, &identity, 0, 0), Err(OpenError::InvalidBootstrap(_))));
+        bootstrap_restored_log(&disk, &identity, 40, 3).unwrap();
         let alone = ConfState { voters: vec![1], ..ConfState::default() };
         let applied = Applied { index: 40, term: 3, conf_state: alone };
         let log = Log::open(&disk, &identity, &applied, 0, 0).unwrap();
@@ -494,7 +514,7 @@ mod tests {
         assert!(Log::open(&disk, &identity, &Applied { index: 41, ..applied }, 0, 0).is_err());
         require_applied(&disk, 40).unwrap();
         assert!(matches!(require_applied(&disk, 41), Err(OpenError::LostTail { commit: 41, last: 40 })));
-        assert!(matches!(found_restored(&disk, &identity, 40, 3), Err(OpenError::AlreadyFounded(_))));
+        assert!(matches!(bootstrap_restored_log(&disk, &identity, 40, 3), Err(OpenError::AlreadyBootstrapped(_))));
     }
 
     fn entries(indexes: std::ops::RangeInclusive<u64>, term: u64) -> Vec<Entry> {
@@ -507,16 +527,17 @@ mod tests {
     }
 
     fn log(disk: &SimDisk) -> Log<SimDisk> {
-        found(disk, &identity(), &[1, 2, 3]).unwrap();
-        Log::open(disk.clone(), &identity(), &founding_state(disk).unwrap(), 0, 0).unwrap()
+        bootstrap_log(disk, &identity(), &[1, 2, 3]).unwrap();
+        Log::open(disk.clone(), &identity(), &bootstrap_state(disk).unwrap(), 0, 0).unwrap()
     }
 
     fn terms(log: &Log<SimDisk>) -> Vec<u64> {
         log.read(2, log.term_index.last() + 1, u64::MAX).iter().map(|entry| entry.term).collect()
     }
 
+    /// Covers trap 9 in `tests/README.md`.
     #[test]
-    fn trap_9_entries_are_served_until_the_write_that_holds_them_is_durable() {
+    fn entries_stay_cached_until_durable() {
         let disk = SimDisk::new();
         let mut log = log(&disk);
         let (_, first) = log.append(1, &entries(2..=4, 1), None);
@@ -533,8 +554,9 @@ mod tests {
         assert_eq!(log.failure(), None);
     }
 
+    /// Covers trap 8 in `tests/README.md`.
     #[test]
-    fn trap_8_a_replaced_tail_is_gone_from_the_disk() {
+    fn replaced_tail_is_deleted_from_disk() {
         let disk = SimDisk::new();
         let mut log = log(&disk);
         let hard_state = HardState { term: 2, vote: 0, commit: 1 };
@@ -542,12 +564,12 @@ mod tests {
         let (_, second) = log.append(2, &entries(3..=4, 2), Some(&hard_state));
         disk.write(&first).unwrap();
         disk.write(&second).unwrap();
-        let reopened = Log::open(disk.clone(), &identity(), &founding_state(&disk).unwrap(), 0, 0).unwrap();
+        let reopened = Log::open(disk.clone(), &identity(), &bootstrap_state(&disk).unwrap(), 0, 0).unwrap();
         assert_eq!((reopened.term_index.last(), terms(&reopened)), (4, vec![1, 2, 2]));
     }
 
     #[test]
-    fn compaction_and_reading_stop_at_their_limits() {
+    fn compaction_and_reads_respect_limits() {
         let disk = SimDisk::new();
         let mut log = log(&disk);
         let (_, batch) = log.append(1, &entries(2..=9, 1), None);
@@ -560,42 +582,43 @@ mod tests {
         assert!(disk.get(&entry_key(5)).unwrap().is_none());
     }
 
+    /// raft-rs reads without a size limit only to look for configuration changes, so it only needs the entry types.
     #[test]
-    fn a_caller_who_asks_for_all_that_is_not_applied_gets_no_more_than_what_each_entry_is() {
+    fn unlimited_read_omits_entry_data() {
         let disk = SimDisk::new();
         let mut log = log(&disk);
         let mut many = entries(2..=5, 1);
         many[1].set_entry_type(EntryType::EntryConfChange);
         log.append(1, &many, None);
         log.persisted(1);
-        let looked_at = log.entries(2, 6, None, GetEntriesContext::empty(false)).unwrap();
-        let changes = looked_at.iter().map(|entry| entry.get_entry_type() != EntryType::EntryNormal);
+        let returned = log.entries(2, 6, None, GetEntriesContext::empty(false)).unwrap();
+        let changes = returned.iter().map(|entry| entry.get_entry_type() != EntryType::EntryNormal);
         assert_eq!(changes.collect::<Vec<_>>(), [false, true, false, false]);
-        assert!(looked_at.iter().all(|entry| entry.data.is_empty()), "the disk holds none of them");
+        assert!(returned.iter().all(|entry| entry.data.is_empty()), "the disk holds none of them");
         assert_eq!(log.failure(), None);
     }
 
     #[test]
-    fn a_log_that_cannot_be_read_says_so() {
+    fn read_error_is_recorded() {
         let disk = SimDisk::new();
         let mut log = log(&disk);
         let (_, batch) = log.append(1, &entries(2..=3, 1), None);
         disk.write(&batch).unwrap();
         log.persisted(1);
-        disk.lose(&entry_key(2));
+        disk.delete_record(&entry_key(2));
         assert!(log.read(2, 4, u64::MAX).is_empty());
         assert!(log.failure().unwrap().contains("entry 2"));
     }
 
     #[test]
-    fn founding_refuses_what_makes_no_sense() {
+    fn bootstrap_rejects_bad_voters_and_existing_log() {
         let disk = SimDisk::new();
         for voters in [&[2, 3][..], &[1, 1, 2], &[0, 1]] {
-            assert!(matches!(found(&disk, &identity(), voters), Err(OpenError::BadFounding(_))));
+            assert!(matches!(bootstrap_log(&disk, &identity(), voters), Err(OpenError::InvalidBootstrap(_))));
         }
         assert_eq!(load_identity(&disk), Ok(None));
-        found(&disk, &identity(), &[]).unwrap();
-        assert_eq!(founding_state(&disk), Ok(Applied::default()), "a joiner begins with nothing");
-        assert!(matches!(found(&disk, &identity(), &[1]), Err(OpenError::AlreadyFounded(_))));
+        bootstrap_log(&disk, &identity(), &[]).unwrap();
+        assert_eq!(bootstrap_state(&disk), Ok(Applied::default()), "a joiner begins with nothing");
+        assert!(matches!(bootstrap_log(&disk, &identity(), &[1]), Err(OpenError::AlreadyBootstrapped(_))));
     }
 }

@@ -1,9 +1,9 @@
-//! Mistakes that this crate is built to avoid, made on purpose: with the feature `mutations`, one at a time, chosen at run
-//! time. The tests must catch each. Without the feature nothing of this is compiled in.
+//! Deliberate bugs for mutation testing. With the `mutations` feature, a test enables one bug at a time at runtime, to
+//! check that the test suite catches it. Without the feature, the bugs are compiled out.
 
 macro_rules! mutations {
     ($($name:ident = $code:literal $what:literal,)*) => {
-        /// A mistake, named after the trap that it falls into.
+        /// A deliberate bug. Most reproduce one of the traps listed in `tests/README.md`.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum Mutation {
             $(#[doc = $what] $name,)*
@@ -11,16 +11,16 @@ macro_rules! mutations {
 
         #[cfg(feature = "mutations")]
         impl Mutation {
-            /// Every mistake there is.
+            /// All mutations.
             pub const ALL: &[Self] = &[$(Self::$name),*];
 
-            /// The trap's number, and what tells two mistakes at one trap apart.
+            /// Returns the mutation's code, such as `trap-07`. A suffix distinguishes mutations that share a trap.
             #[must_use]
             pub const fn code(self) -> &'static str {
                 match self { $(Self::$name => $code,)* }
             }
 
-            /// Returns what is done wrong.
+            /// Returns a description of the bug.
             #[must_use]
             pub const fn what(self) -> &'static str {
                 match self { $(Self::$name => $what,)* }
@@ -73,17 +73,17 @@ mod chosen {
     }
     static EVERYWHERE: OnceLock<Mutation> = OnceLock::new();
 
-    /// From here on this thread makes this mistake, or none.
+    /// Enables a mutation on the current thread, or clears it if `None`.
     pub fn choose(mutation: Option<Mutation>) {
         HERE.set(mutation);
     }
 
-    /// From here on every thread makes this mistake; chosen once in a process.
+    /// Enables a mutation on all threads. Only the first call in a process has any effect.
     pub fn choose_for_all(mutation: Mutation) {
         EVERYWHERE.get_or_init(|| mutation);
     }
 
-    /// Returns whether this mistake is to be made.
+    /// Returns true if the mutation is enabled.
     pub(crate) fn mutated(mutation: Mutation) -> bool {
         HERE.get().as_ref().or(EVERYWHERE.get()) == Some(&mutation)
     }
@@ -94,7 +94,7 @@ pub(crate) use chosen::mutated;
 #[cfg(feature = "mutations")]
 pub use chosen::{choose, choose_for_all};
 
-/// No mistake is made.
+/// Always returns false, since the `mutations` feature is off.
 #[cfg(not(feature = "mutations"))]
 pub(crate) const fn mutated(_: Mutation) -> bool {
     false

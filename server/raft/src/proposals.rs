@@ -1,6 +1,7 @@
-//! Proposals of this node that are in its log and not committed yet, matched by (index, term).
+//! Tracks this node's uncommitted proposals, identified by log index and term.
 //!
-//! Once leadership is lost their outcome cannot be known here (trap 15): another leader may commit them or replace them.
+//! If this node loses leadership, their outcome is unknown: the next leader may commit or replace them (trap 15 in
+//! `tests/README.md`).
 
 use std::collections::BTreeMap;
 
@@ -13,18 +14,18 @@ struct Pending {
     bytes: u64,
 }
 
-/// The meaning of a committed entry for this node's proposals.
+/// How a committed entry relates to this node's proposals.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Outcome {
-    /// It is this proposal.
+    /// The entry is this node's proposal.
     Ours(RequestId),
-    /// It stands where this proposal stood.
+    /// A different entry was committed at the index of this node's proposal.
     Replaced(RequestId),
-    /// None of ours stood there.
+    /// This node had no proposal at that index.
     Foreign,
 }
 
-/// See the module's text.
+/// The pending proposals, limited by count and total size.
 #[derive(Debug)]
 pub(crate) struct Proposals {
     pending: BTreeMap<u64, Pending>,
@@ -34,28 +35,27 @@ pub(crate) struct Proposals {
 }
 
 impl Proposals {
-    /// With these limits.
     pub(crate) fn new(max_count: usize, max_bytes: u64) -> Self {
         Self { pending: BTreeMap::new(), bytes: 0, max_count, max_bytes }
     }
 
-    /// Returns how many wait.
+    /// Returns the number of pending proposals.
     pub(crate) fn count(&self) -> usize {
         self.pending.len()
     }
 
-    /// Returns how many bytes they hold.
+    /// Returns the total size of the pending proposals in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         self.bytes
     }
 
-    /// Admits one more proposal of this size, if there is room.
+    /// Returns `Busy` if another proposal of this size would exceed a limit.
     pub(crate) fn admit(&self, bytes: u64) -> Result<(), Refused> {
         let full = self.pending.len() >= self.max_count || self.bytes.saturating_add(bytes) > self.max_bytes;
         if full { Err(Refused::Busy) } else { Ok(()) }
     }
 
-    /// It is in the log at (index, term).
+    /// Records that a proposal was appended to the log at `index` in `term`.
     pub(crate) fn appended(&mut self, id: RequestId, index: u64, term: u64, bytes: u64) -> Reply {
         let before = self.pending.insert(index, Pending { term, id, bytes });
         assert!(before.is_none(), "a leader appends at each index once");
@@ -63,14 +63,14 @@ impl Proposals {
         Reply::Appended { id, index, term }
     }
 
-    /// The entry at (index, term) is committed.
+    /// Resolves the proposal at `index`, if any, now that an entry from `term` has been committed there.
     pub(crate) fn committed(&mut self, index: u64, term: u64) -> Outcome {
         let Some(pending) = self.pending.remove(&index) else { return Outcome::Foreign };
         self.bytes -= pending.bytes;
         if pending.term == term { Outcome::Ours(pending.id) } else { Outcome::Replaced(pending.id) }
     }
 
-    /// Leadership is lost.
+    /// Drops all pending proposals and replies that their outcome is unknown. Called when leadership is lost.
     pub(crate) fn abandon(&mut self) -> Vec<Reply> {
         self.bytes = 0;
         std::mem::take(&mut self.pending)
@@ -85,7 +85,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_proposal_is_known_by_index_and_term() {
+    fn matches_proposals_by_index_and_term() {
         let mut proposals = Proposals::new(10, 100);
         proposals.appended(1, 5, 2, 10);
         proposals.appended(2, 6, 2, 10);
@@ -95,8 +95,9 @@ mod tests {
         assert_eq!((proposals.count(), proposals.bytes()), (0, 0));
     }
 
+    /// Covers trap 15 in `tests/README.md`.
     #[test]
-    fn trap_15_lost_leadership_leaves_outcomes_unknown() {
+    fn lost_leadership_leaves_outcomes_unknown() {
         let mut proposals = Proposals::new(10, 100);
         proposals.appended(1, 5, 2, 10);
         assert_eq!(proposals.abandon(), vec![Reply::OutcomeUnknown { id: 1 }]);
@@ -104,7 +105,7 @@ mod tests {
     }
 
     #[test]
-    fn count_and_bytes_are_limited() {
+    fn limits_proposal_count_and_size() {
         let mut proposals = Proposals::new(2, 100);
         assert_eq!(proposals.admit(101), Err(Refused::Busy));
         proposals.appended(1, 5, 2, 60);

@@ -1,7 +1,9 @@
-//! Turning raft-rs's Readies into effects.
+//! Converts each raft-rs `Ready` into effects, in this order:
 //!
-//! The order in each: a leader's messages go out at once; entries and hard state are written; once they are durable, the
-//! messages that waited for them go out and raft learns of it; what is committed and durable here is handed to apply.
+//! 1. A leader's messages are sent immediately.
+//! 2. Entries and hard state are written to disk.
+//! 3. Once the write is durable, the messages that depend on it are sent and raft-rs is notified.
+//! 4. Entries that are committed and locally durable are passed to the state machine.
 
 use raft::{
     Ready,
@@ -15,10 +17,10 @@ use crate::{
     members,
     mutation::{Mutation, mutated},
     proposals::Outcome,
-    storage::NOTHING,
+    storage::NO_ENTRIES,
 };
 
-/// A snapshot that raft has accepted and the shell installs. raft's Ready is finished once that is done.
+/// A snapshot that raft-rs has accepted and the caller is installing. Its `Ready` is held until the install finishes.
 pub(crate) struct Installing {
     id: String,
     index: u64,
@@ -28,12 +30,13 @@ pub(crate) struct Installing {
 }
 
 impl<D: Disk> Replica<D> {
-    /// Takes Readies until there are none, then gives out what they have asked for on the way.
+    /// Processes all pending `Ready`s, then emits the writes, fetches, snapshot requests and compaction that they call
+    /// for.
     pub(crate) fn drive(&mut self) {
         loop {
-            self.ask_reads();
+            self.request_read_index();
             if self.frozen() {
-                // The switch replaces the log: no other write may be under way.
+                // Installing a snapshot replaces the log, so wait until no other write is in flight.
                 if self.installing.is_none() && self.writes.idle() && !self.compacting {
                     self.begin_install();
                 }
@@ -43,54 +46,59 @@ impl<D: Disk> Replica<D> {
                 break;
             }
             let full = self.unapplied_bytes > self.config.max_unapplied_bytes;
-            // Entries that apply has no room for stay on the disk, and are read again later.
-            let budget = if full { NOTHING } else { self.config.max_apply_bytes };
+            // If the apply queue is full, leave committed entries in the log and read them again later.
+            let budget = if full { NO_ENTRIES } else { self.config.max_apply_bytes };
             self.raw.raft.set_max_committed_size_per_ready(budget);
-            self.take_ready();
-            self.settle();
+            self.process_ready();
+            self.sync_role();
             if full {
                 break;
             }
         }
-        self.write_notes();
-        self.ask_shell();
+        self.write_peer_records();
+        self.emit_storage_requests();
         self.compact();
     }
 
-    fn take_ready(&mut self) {
+    fn process_ready(&mut self) {
         let mut ready = self.raw.ready();
         self.confirm_reads(&mut ready);
         let mut messages = ready.take_messages();
-        messages.retain_mut(|message| self.mend(message));
-        let most = self.config.max_message_bytes;
-        let messages: Vec<Message> = messages.into_iter().flat_map(|message| codec::portions(message, most)).collect();
+        messages.retain_mut(|message| self.fix_append_index(message));
+        let max_bytes = self.config.max_message_bytes;
+        let messages: Vec<Message> =
+            messages.into_iter().flat_map(|message| codec::split_append(message, max_bytes)).collect();
         let before = &self.raw.store().hard_state;
         let new_term = ready.hs().is_some_and(|now| (now.term, now.vote) != (before.term, before.vote));
-        // A leader's messages promise nothing about this disk, except that its term is its own: the only voter of a group
-        // leads before that is durable, and after a crash would lead in the same term with other entries.
+        // A leader's messages can be sent before its entries are durable, but not before its term is. A sole voter
+        // becomes leader before its term is durable. After a crash, it could lead the same term again with different
+        // entries.
         let early = mutated(Mutation::SaidBeforeDurable);
-        let late = if !early && (new_term || !self.writes.is_durable(self.writes.term())) {
+        let deferred = if !early && (new_term || !self.writes.is_durable(self.writes.vote_write())) {
             messages
         } else {
             self.send(messages);
             Vec::new()
         };
         self.persist(&mut ready, new_term);
-        let late = late.iter().filter_map(outgoing).collect();
-        self.writes.hold(self.writes.term(), None, late);
+        let deferred = deferred.iter().filter_map(send_effect).collect();
+        self.writes.hold(self.writes.vote_write(), None, deferred);
         let committed = ready.take_committed_entries();
-        self.hand_out(committed);
+        self.dispatch_committed(committed);
         self.raw.advance_append_async(ready);
         self.release();
         self.step_down_if_removed();
     }
 
-    /// Says truly where an append's entries belong, or that it is not to be sent. raft-rs 0.7 adds entries to an append of the
-    /// same step that has none, wherever that one stands; the follower would take them for those that follow it, and
-    /// acknowledge entries that it does not hold.
-    fn mend(&self, message: &mut Message) -> bool {
-        let Some(before) = codec::astray(message) else { return true };
-        // 0: an entry that is not there any more. A lost message is asked for again.
+    /// Corrects an append's previous index and term to match its entries. Returns false if the message must be dropped.
+    ///
+    /// This works around a bug in raft-rs 0.7, which batches entries into an empty append from the same step without
+    /// checking its index. The follower would assume that the entries follow that index, and acknowledge entries that
+    /// it doesn't have.
+    fn fix_append_index(&self, message: &mut Message) -> bool {
+        let Some(before) = codec::mismatched_prev_index(message) else { return true };
+        // Term 0 means that the previous entry is no longer in the log. Dropping the message is safe, since Raft
+        // retries.
         let term = self.raw.raft.raft_log.term(before).unwrap_or_default();
         (message.index, message.log_term) = (before, term);
         term > 0
@@ -105,30 +113,33 @@ impl<D: Disk> Replica<D> {
     }
 
     fn send(&mut self, messages: Vec<Message>) {
-        self.effects.extend(messages.into_iter().filter_map(|message| outgoing(&message)));
+        self.effects.extend(messages.into_iter().filter_map(|message| send_effect(&message)));
     }
 
     fn persist(&mut self, ready: &mut Ready, new_term: bool) {
         let mut messages = ready.take_persisted_messages();
-        // An answer to a heartbeat promises nothing but the term, and waits for no entries: from slow disks it would come so late
-        // that the leader steps down.
-        let at_once = !new_term && self.writes.is_durable(self.writes.term()) && self.writes.finishes();
+        // Heartbeat responses only depend on the term being durable, so they don't wait for entries. Otherwise, a slow
+        // disk could delay them until the leader steps down.
+        let send_now =
+            !new_term && self.writes.is_durable(self.writes.vote_write()) && self.writes.is_making_progress();
         let is_behind = self.raw.store().bytes_ahead_of_disk() > self.config.max_in_flight_bytes;
-        if at_once || is_behind {
-            let is_answer = |message: &mut Message| message.get_msg_type() == MessageType::MsgHeartbeatResponse;
-            let mut answers: Vec<Message> = messages.extract_if(.., is_answer).collect();
+        if send_now || is_behind {
+            let is_heartbeat_response =
+                |message: &mut Message| message.get_msg_type() == MessageType::MsgHeartbeatResponse;
+            let mut responses: Vec<Message> = messages.extract_if(.., is_heartbeat_response).collect();
             if is_behind {
-                // For each of them the leader sends more entries, however many are on their way. For the acknowledgement of
-                // nothing it sends none, and knows that this node is there: it may have no majority without.
-                for answer in &mut answers {
-                    answer.set_msg_type(MessageType::MsgAppendResponse);
+                // The leader sends more entries for each heartbeat response, however many are in flight. Send an empty
+                // append response instead. That triggers no more entries, but still shows that this node is alive,
+                // which the leader may need for its majority.
+                for response in &mut responses {
+                    response.set_msg_type(MessageType::MsgAppendResponse);
                 }
             }
-            if at_once {
-                self.send(answers);
+            if send_now {
+                self.send(responses);
             }
         }
-        let mut held = messages.iter().filter_map(outgoing).collect();
+        let mut held = messages.iter().filter_map(send_effect).collect();
         if mutated(Mutation::SaidBeforeDurable) {
             self.effects.append(&mut held);
         }
@@ -142,10 +153,10 @@ impl<D: Disk> Replica<D> {
             let write = self.writes.issued();
             return self.writes.hold(write, Some(ready.number()), held);
         }
-        let hard_state = hard_state.or_else(|| self.raw.store().waiting_commit());
+        let hard_state = hard_state.or_else(|| self.raw.store().unwritten_hard_state());
         let number = self.writes.issue();
         if new_term {
-            self.writes.term_changes_with(number, self.now);
+            self.writes.record_vote_write(number, self.now);
         }
         let (truncate_from, batch) = self.raw.mut_store().append(number, &entries, hard_state.as_ref());
         self.writes.hold(number, Some(ready.number()), held);
@@ -153,9 +164,11 @@ impl<D: Disk> Replica<D> {
         self.effects.push(Effect::Persist(Persist { number, truncate_from, entries, hard_state, must_sync, batch }));
     }
 
-    /// Writes a commit index that no entry has taken along.
+    /// Writes the commit index, if it hasn't already been written along with an append.
     pub(crate) fn write_commit(&mut self) {
-        let Some(hard_state) = self.raw.store().waiting_commit().filter(|_| self.installing.is_none()) else { return };
+        let Some(hard_state) = self.raw.store().unwritten_hard_state().filter(|_| self.installing.is_none()) else {
+            return;
+        };
         let number = self.writes.issue();
         let (truncate_from, batch) = self.raw.mut_store().append(number, &[], Some(&hard_state));
         let (entries, hard_state) = (Vec::new(), Some(hard_state));
@@ -163,7 +176,7 @@ impl<D: Disk> Replica<D> {
         self.effects.push(Effect::Persist(persist));
     }
 
-    /// Says what waited for a write, and tells raft.
+    /// Emits the effects that were waiting for writes that are now durable, and notifies raft-rs.
     pub(crate) fn release(&mut self) {
         let (ready, effects) = self.writes.release();
         self.effects.extend(effects);
@@ -172,17 +185,17 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    /// Hands committed entries to apply. A configuration takes effect in raft here (trap 18): before raft is told that it
-    /// is applied.
-    fn hand_out(&mut self, entries: Vec<Entry>) {
+    /// Passes committed entries to the state machine. Configuration changes take effect in raft-rs here, before their
+    /// entries are reported as applied (trap 18 in `tests/README.md`).
+    fn dispatch_committed(&mut self, entries: Vec<Entry>) {
         if entries.is_empty() {
             return;
         }
         let mut committed = Vec::with_capacity(entries.len());
         for mut entry in entries {
-            assert_eq!(entry.index, self.handed + 1, "entries are handed out in order, each once");
+            assert_eq!(entry.index, self.dispatched + 1, "entries are handed out in order, each once");
             let bytes = entry.data.len() as u64;
-            self.handed = entry.index;
+            self.dispatched = entry.index;
             self.unapplied.push_back((entry.index, bytes));
             self.unapplied_bytes += bytes;
             let proposal = match self.proposals.committed(entry.index, entry.term) {
@@ -193,12 +206,13 @@ impl<D: Disk> Replica<D> {
                 }
                 Outcome::Foreign => None,
             };
-            // The type comes first: the entry that leaves a joint configuration is empty (trap 1).
+            // Check the type before the data, because the entry that leaves a joint configuration is empty (trap 1 in
+            // `tests/README.md`).
             let kind = match entry.get_entry_type() {
                 _ if mutated(Mutation::EmptyEntriesSkipped) && entry.data.is_empty() => CommittedKind::Empty,
                 EntryType::EntryNormal if entry.data.is_empty() => CommittedKind::Empty,
                 EntryType::EntryNormal => CommittedKind::Command(entry.take_data()),
-                EntryType::EntryConfChange | EntryType::EntryConfChangeV2 => self.configure(&entry),
+                EntryType::EntryConfChange | EntryType::EntryConfChangeV2 => self.apply_conf_entry(&entry),
             };
             self.confirm_change(entry.index, entry.term, &kind);
             committed.push(Committed { index: entry.index, term: entry.term, kind, proposal });
@@ -206,7 +220,7 @@ impl<D: Disk> Replica<D> {
         self.effects.push(Effect::Apply(committed));
     }
 
-    fn configure(&mut self, entry: &Entry) -> CommittedKind {
+    fn apply_conf_entry(&mut self, entry: &Entry) -> CommittedKind {
         let applied = match entry.get_entry_type() {
             EntryType::EntryConfChange => {
                 codec::decode::<ConfChange>(&entry.data).map(|change| self.raw.apply_conf_change(&change))
@@ -214,7 +228,7 @@ impl<D: Disk> Replica<D> {
             _ => codec::decode::<ConfChangeV2>(&entry.data).map(|change| self.raw.apply_conf_change(&change)),
         };
         match applied {
-            Some(Ok(conf_state)) => CommittedKind::Configuration(self.configured(conf_state)),
+            Some(Ok(conf_state)) => CommittedKind::Configuration(self.set_conf_state(conf_state)),
             Some(Err(error)) => {
                 self.notice(format!("the change of configuration in entry {} does nothing: {error}", entry.index));
                 CommittedKind::Empty
@@ -229,12 +243,12 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    /// A configuration is in effect: nodes it dropped never come back.
-    fn configured(&mut self, conf_state: ConfState) -> ConfState {
+    /// Switches to a new configuration. Nodes that it drops are marked as permanently removed and disconnected.
+    fn set_conf_state(&mut self, conf_state: ConfState) -> ConfState {
         let before = std::mem::replace(&mut self.conf_state, codec::sorted(conf_state));
         let now = members(&self.conf_state);
         for node in members(&before).into_iter().filter(|node| !now.contains(node)) {
-            self.peers.remove(node, &mut self.writes.notes);
+            self.peers.remove(node, &mut self.writes.peer_records);
             if node == self.config.node {
                 self.notice(
                     "this node was removed from the cluster: stop it; to use it again, let it join under a new number"
@@ -247,7 +261,8 @@ impl<D: Disk> Replica<D> {
         self.conf_state.clone()
     }
 
-    /// A leader outside its own configuration would keep others from electing one (trap 3).
+    /// Steps down if this leader is no longer a voter. Otherwise, it would keep the remaining voters from electing a
+    /// new leader (trap 3 in `tests/README.md`).
     fn step_down_if_removed(&mut self) {
         let me = self.config.node;
         let votes = self.conf_state.voters.contains(&me) || self.conf_state.voters_outgoing.contains(&me);
@@ -269,7 +284,7 @@ impl<D: Disk> Replica<D> {
         let conf_state = codec::sorted(metadata.get_conf_state().clone());
         let id = String::from_utf8_lossy(&ready.snapshot().data).into_owned();
         let hard_state = self.raw.raft.hard_state();
-        let switch = Log::<D>::switch(&id, index, term, &hard_state);
+        let switch = Log::<D>::snapshot_switch_batch(&id, index, term, &hard_state);
         self.effects.push(Effect::Install { id: id.clone(), index, term, conf_state, switch });
         self.installing = Some(Installing { id, index, term, hard_state, ready });
     }
@@ -282,35 +297,35 @@ impl<D: Disk> Replica<D> {
         let number = ready.number();
         let answers = ready.take_persisted_messages();
         let conf_state = ready.snapshot().get_metadata().get_conf_state().clone();
-        self.raw.mut_store().switched(index, term, hard_state);
+        self.raw.mut_store().reset_to_snapshot(index, term, hard_state);
         self.raw.advance_append_async(ready);
         self.raw.on_persist_ready(number);
         self.raw.advance_apply_to(index);
-        (self.applied, self.handed) = (index, index);
+        (self.applied, self.dispatched) = (index, index);
         self.unapplied.clear();
         self.unapplied_bytes = 0;
-        self.configured(conf_state);
+        self.set_conf_state(conf_state);
         self.send(answers);
         let ready = self.reads.applied(index);
         self.reply_all(ready);
     }
 
-    fn ask_reads(&mut self) {
+    fn request_read_index(&mut self) {
         let reachable = if self.is_leader() { self.role.ready } else { self.raw.raft.leader_id != 0 };
-        if let Some(context) = self.reads.ask(reachable && !self.frozen(), self.now) {
+        if let Some(context) = self.reads.next_request(reachable && !self.frozen(), self.now) {
             self.raw.read_index(context);
         }
     }
 
-    /// Writes facts that are kept beside the log. Answers wait for this separate write. It is not made while the log is
-    /// being replaced, because the disk is busy; a peer that waits for it asks again.
-    fn write_notes(&mut self) {
+    /// Writes the pending peer records as a separate batch, and holds their replies until it is durable. The write is
+    /// postponed while a snapshot is replacing the log. A peer that is waiting for a reply will retry.
+    fn write_peer_records(&mut self) {
         let switching = (self.frozen() || self.installing.is_some()) && !mutated(Mutation::NotesDuringSwitch);
-        if self.writes.notes.ops.is_empty() || switching {
+        if self.writes.peer_records.ops.is_empty() || switching {
             return;
         }
-        let batch = std::mem::take(&mut self.writes.notes);
-        let answers = std::mem::take(&mut self.writes.note_effects);
+        let batch = std::mem::take(&mut self.writes.peer_records);
+        let answers = std::mem::take(&mut self.writes.peer_replies);
         let number = self.writes.issue();
         self.writes.hold(number, None, answers);
         let persist =
@@ -318,10 +333,10 @@ impl<D: Disk> Replica<D> {
         self.effects.push(Effect::Persist(persist));
     }
 
-    fn ask_shell(&mut self) {
+    fn emit_storage_requests(&mut self) {
         let now = self.now;
         let log = self.raw.mut_store();
-        let fetches = log.fetches.get_mut().take_asked(now);
+        let fetches = log.fetches.get_mut().take_unsent(now);
         let superseded = log.snapshots.get_mut().take_superseded();
         let wanted = log.snapshots.get_mut().take_wanted();
         self.effects.extend(fetches.into_iter().map(|(fetch, low, high)| Effect::FetchEntries { fetch, low, high }));
@@ -335,7 +350,7 @@ impl<D: Disk> Replica<D> {
         }
         let durable = self.raw.raft.raft_log.persisted;
         let log = self.raw.mut_store();
-        let bounds = Bounds { safe: self.applied.min(durable), snapshot: log.snapshots.get_mut().floor() };
+        let bounds = Bounds { safe: self.applied.min(durable), snapshot: log.snapshots.get_mut().compaction_limit() };
         let requested = bounds.requested_cut(&log.term_index, self.compact_through);
         if let Some(through) = self.config.retention().cut(&log.term_index, bounds, self.now).max(requested) {
             let batch = log.compact(through);
@@ -345,8 +360,8 @@ impl<D: Disk> Replica<D> {
     }
 }
 
-/// The effect that sends a message.
-fn outgoing(message: &Message) -> Option<Effect> {
+/// Converts a Raft message into the effect that sends it.
+fn send_effect(message: &Message) -> Option<Effect> {
     use MessageType as Kind;
     let (to, kind) = (message.to, message.get_msg_type());
     let bytes = codec::encode(message);
@@ -355,21 +370,22 @@ fn outgoing(message: &Message) -> Option<Effect> {
         return Some(Effect::SendSnapshot { to, id, bytes });
     }
     let urgent = !matches!(kind, Kind::MsgAppend | Kind::MsgAppendResponse);
-    // A proposal is never forwarded; `propose` has checked the role (trap 15).
+    // Proposals are never forwarded. `propose` has already checked that this node is the leader (trap 15 in
+    // `tests/README.md`).
     (kind != Kind::MsgPropose).then_some(Effect::Send { to, bytes, urgent })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Applied, Config, Hello, Input, found, founding_state, sim::SimDisk};
+    use crate::{Applied, Config, Hello, Input, bootstrap_log, bootstrap_state, sim::SimDisk};
 
-    /// A node of a cluster that these founded; of none, it waits for a leader to tell it everything.
-    fn node(founders: &[u64]) -> Replica<SimDisk> {
+    /// Opens node 1 with the given initial voters. With no voters, it is a joining node that waits for a leader.
+    fn node(initial_voters: &[u64]) -> Replica<SimDisk> {
         let hello = Hello { cluster_id: "c".into(), epoch: 1, node: 1, incarnation: "i".into() };
         let disk = SimDisk::new();
-        found(&disk, &hello, founders).unwrap();
-        let applied = if founders.is_empty() { Applied::default() } else { founding_state(&disk).unwrap() };
+        bootstrap_log(&disk, &hello, initial_voters).unwrap();
+        let applied = if initial_voters.is_empty() { Applied::default() } else { bootstrap_state(&disk).unwrap() };
         let logger = slog::Logger::root(slog::Discard, slog::o!());
         Replica::open(Config::new(hello), disk, applied, 1, &logger, 0).unwrap().0
     }
@@ -383,17 +399,18 @@ mod tests {
     }
 
     #[test]
-    fn an_append_says_where_its_entries_belong_or_is_not_sent() {
+    fn append_with_wrong_index_is_fixed_or_dropped() {
         let leader = node(&[1]);
-        let mend = |mut message: Message| leader.mend(&mut message).then_some((message.index, message.log_term));
-        assert_eq!(mend(append(1, &[2])), Some((1, 9)), "as it is");
-        assert_eq!(mend(append(7, &[])), Some((7, 9)), "as it is");
-        assert_eq!(mend(append(7, &[2, 3])), Some((1, 1)), "they follow entry 1");
-        assert_eq!(mend(append(7, &[51])), None, "nobody knows what they follow");
+        let fix =
+            |mut message: Message| leader.fix_append_index(&mut message).then_some((message.index, message.log_term));
+        assert_eq!(fix(append(1, &[2])), Some((1, 9)), "as it is");
+        assert_eq!(fix(append(7, &[])), Some((7, 9)), "as it is");
+        assert_eq!(fix(append(7, &[2, 3])), Some((1, 1)), "they follow entry 1");
+        assert_eq!(fix(append(7, &[51])), None, "nobody knows what they follow");
     }
 
     #[test]
-    fn an_append_whose_entries_do_not_follow_its_index_is_ignored() {
+    fn follower_ignores_append_with_wrong_index() {
         let entries_written = |message: Message| {
             let input = Input::Message { from: 2, bytes: codec::encode(&message) };
             let effects = node(&[]).step([input], 0);
@@ -405,9 +422,10 @@ mod tests {
         assert!(!entries_written(Message { log_term: 0, ..append(0, &[2, 3]) }));
     }
 
-    /// Steps, writes what is to be written, and says which entries were handed to apply.
-    fn handed(replica: &mut Replica<SimDisk>, input: Input) -> Vec<u64> {
-        let (mut inputs, mut handed) = (vec![input], Vec::new());
+    /// Steps the replica and completes its writes. Returns the indexes of the entries that it passed to the state
+    /// machine.
+    fn step_and_persist(replica: &mut Replica<SimDisk>, input: Input) -> Vec<u64> {
+        let (mut inputs, mut indexes) = (vec![input], Vec::new());
         while !inputs.is_empty() {
             for effect in replica.step(std::mem::take(&mut inputs), 0) {
                 match effect {
@@ -415,16 +433,17 @@ mod tests {
                         replica.raw.store().disk.write(&persist.batch).unwrap();
                         inputs.push(Input::Persisted(persist.number));
                     }
-                    Effect::Apply(entries) => handed.extend(entries.iter().map(|entry| entry.index)),
+                    Effect::Apply(entries) => indexes.extend(entries.iter().map(|entry| entry.index)),
                     _ => {}
                 }
             }
         }
-        handed
+        indexes
     }
 
+    /// Entries that don't fit in the apply queue are read from the log later.
     #[test]
-    fn a_state_that_falls_behind_the_log_holds_little_of_it_in_memory_and_gets_the_rest_from_the_disk() {
+    fn apply_queue_size_is_bounded() {
         let mut replica = node(&[]);
         (replica.config.max_unapplied_bytes, replica.config.max_apply_bytes) = (1_000, 500);
         let mut all = Vec::new();
@@ -432,19 +451,20 @@ mod tests {
             let entry = Entry { index, term: 2, data: vec![7; 100], ..Entry::default() };
             let log_term = if index == 1 { 0 } else { 2 };
             let message = Message { log_term, commit: index, entries: vec![entry], ..append(index - 1, &[]) };
-            all.extend(handed(&mut replica, Input::Message { from: 2, bytes: codec::encode(&message) }));
+            all.extend(step_and_persist(&mut replica, Input::Message { from: 2, bytes: codec::encode(&message) }));
         }
         assert_eq!(all, (1..=11).collect::<Vec<_>>(), "nothing was applied yet");
         while all.len() < 50 {
-            let more = handed(&mut replica, Input::Applied { index: all.len() as u64 });
+            let more = step_and_persist(&mut replica, Input::Applied { index: all.len() as u64 });
             assert!(!more.is_empty() && replica.unapplied_bytes <= 1_500, "{} bytes", replica.unapplied_bytes);
             all.extend(more);
         }
         assert_eq!(all, (1..=50).collect::<Vec<_>>());
     }
 
+    /// Each heartbeat response would make the leader send even more entries.
     #[test]
-    fn a_leader_that_is_far_ahead_of_the_disk_gets_no_answers_for_which_it_would_send_more() {
+    fn write_backlog_suppresses_heartbeat_responses() {
         let mut heartbeat = Message { from: 2, to: 1, term: 2, ..Message::default() };
         heartbeat.set_msg_type(MessageType::MsgHeartbeat);
         let heartbeat = codec::encode(&heartbeat);
@@ -453,7 +473,7 @@ mod tests {
             effects.iter().any(|effect| matches!(effect, Effect::Send { urgent: true, .. }))
         };
         let mut replica = node(&[]);
-        handed(&mut replica, Input::Message { from: 2, bytes: heartbeat.clone() });
+        step_and_persist(&mut replica, Input::Message { from: 2, bytes: heartbeat.clone() });
         assert!(answers(&mut replica), "its term is durable");
 
         let larger_than_the_cache = vec![7; usize::try_from(replica.config.cache_bytes).unwrap() + 1];
@@ -471,8 +491,9 @@ mod tests {
         assert!(answers(&mut replica), "all is written");
     }
 
+    /// A commit index beyond the end of the log means that the node lost entries. It must not be restarted.
     #[test]
-    fn who_lacks_what_it_had_confirmed_is_not_to_be_started_again() {
+    fn node_stops_after_losing_acknowledged_entries() {
         let mut heartbeat = Message { from: 2, to: 1, term: 2, commit: 9, ..Message::default() };
         heartbeat.set_msg_type(MessageType::MsgHeartbeat);
         let mut replica = node(&[]);
@@ -480,19 +501,23 @@ mod tests {
         assert!(matches!(effects[..], [Effect::Stop(_)]) && replica.has_diverged());
     }
 
+    /// A notice is only recorded again after a minute without repeats.
     #[test]
-    fn what_is_noticed_again_and_again_is_said_once_until_it_has_rested() {
+    fn repeated_notices_are_deduplicated() {
         let mut replica = node(&[1]);
-        let mut said = |at: u64, text: &str| {
-            let before = replica.noticed;
+        let mut is_recorded = |at: u64, text: &str| {
+            let before = replica.notice_count;
             replica.now = at;
             replica.notice(text.to_owned());
-            replica.noticed > before
+            replica.notice_count > before
         };
-        assert!(said(0, "node 2 is refused") && said(0, "node 3 is refused"));
+        assert!(is_recorded(0, "node 2 is refused") && is_recorded(0, "node 3 is refused"));
         for at in (2_000..=100_000).step_by(2_000) {
-            assert!(!said(at, "node 2 is refused") && !said(at, "node 3 is refused"), "both have called every 2 s");
+            assert!(
+                !is_recorded(at, "node 2 is refused") && !is_recorded(at, "node 3 is refused"),
+                "both have called every 2 s"
+            );
         }
-        assert!(said(160_000, "node 2 is refused"));
+        assert!(is_recorded(160_000, "node 2 is refused"));
     }
 }

@@ -1,62 +1,62 @@
-//! Getting over a lost majority: one stopped node becomes the whole cluster, under a new epoch.
+//! Recovery from a lost majority. One stopped node becomes a single-node cluster with a new epoch.
 //!
-//! If a majority of the voters is gone for good, nothing can be committed any more, and no node may decide by itself that the
-//! others will not come back. A person may. What is then lost cannot be known from what is left: entries that the lost majority
-//! held and the survivors do not. It is least at the survivor whose log ends last (the higher term first, then the higher
-//! index): it holds everything acknowledged that any survivor holds. So *one* node is recovered, the others join it empty;
-//! [`prospect`] tells which one.
+//! If a majority of voters is permanently lost, nothing can be committed. Only an operator can decide that those nodes
+//! won't come back. Entries that only they held are lost, and the survivors can't tell which entries those were.
 //!
-//! The steps, each of which may be interrupted and repeated:
+//! To lose as little as possible, recover the survivor with the most up-to-date log: the highest last term, then the
+//! highest index. It has every acknowledged entry that any survivor has. Use `preview_recovery` to compare survivors.
+//! Only *one* node is recovered, and the others rejoin it with empty disks.
 //!
-//! 1. [`recover`] rewrites the log's disk in one synced batch: the new epoch, which every handshake of the old one is refused
-//!    with; all other nodes as removed; changes of the configuration that were not applied yet as empty entries, since they would
-//!    bring lost nodes back. From here on the node does not start.
-//! 2. The caller writes [`Recovery::conf_state`] to the state machine's disk, beside an unchanged `applied`, with
-//!    [`crate::membership::Roster::recovered`] called for it, and syncs.
-//! 3. [`finish_recovery`] lets the node start. It elects itself and commits what its log holds.
+//! Each step can safely be interrupted and repeated:
+//!
+//! 1. [`recover`] updates the log in one synced batch. It sets the new epoch, so that handshakes from the old epoch are
+//!    rejected. It marks all other nodes as removed. It replaces unapplied configuration changes with empty entries,
+//!    since they could bring lost nodes back. The node now refuses to start until step 3.
+//! 2. The caller writes [`Recovery::conf_state`] to the state machine's disk, leaving `applied` unchanged. It also
+//!    updates the roster with [`crate::membership::Roster::apply_recovery`], and syncs.
+//! 3. [`finish_recovery`] allows the node to start again. The node elects itself and commits all entries in its log.
 
 use std::collections::BTreeSet;
 
 use raft::eraftpb::{ConfState, Entry, EntryType};
 
 use crate::{
-    Applied, Batch, Disk, Identity, NodeId, OpenError,
+    Applied, Batch, Disk, Identity, NodeId, OpenError, bootstrap_state,
     conf_state::voters,
     format::{self, entry_key},
-    founding_state, load_identity,
+    load_identity,
     log::{Log, SCAN_BYTES},
     members,
 };
 
-/// The consequences of recovering from this node, to be compared with the other survivors and shown to the operator who
-/// decides.
+/// The consequences of recovering from one node. The operator compares the previews of all survivors to choose one.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Prospect {
+pub struct RecoveryPreview {
     /// The node that the disk belongs to.
     pub identity: Identity,
-    /// Term and index of the last entry. The survivor with the greatest is to be recovered.
+    /// The term and index of the last log entry. The survivor with the highest pair should be recovered.
     pub last: (u64, u64),
     /// The last entry known to be committed.
     pub commit: u64,
     /// The last entry the state machine has applied durably.
     pub applied: u64,
-    /// The voters of the configuration there.
+    /// The voters as of the last applied entry.
     pub voters: Vec<NodeId>,
-    /// Every other node, which is given up.
-    pub given_up: Vec<NodeId>,
+    /// All other nodes. Recovery removes them from the cluster.
+    pub to_remove: Vec<NodeId>,
 }
 
 /// The result of [`recover`].
 #[derive(Clone, Debug, PartialEq)]
 pub struct Recovery {
-    /// The node's identity from now on: the same, in the new epoch.
+    /// The node's new identity. Only the epoch has changed.
     pub identity: Identity,
-    /// The configuration to be stored beside `applied`: this node alone.
+    /// The configuration to store alongside `applied`, with this node as the only voter.
     pub conf_state: ConfState,
 }
 
-impl Prospect {
-    /// Returns what is lost and what becomes of the others, for the person who decides.
+impl RecoveryPreview {
+    /// Returns a warning for the operator, explaining which data is lost and what happens to the other nodes.
     #[must_use]
     pub fn warning(&self) -> String {
         let Self { identity, last: (term, index), commit, applied, .. } = self;
@@ -77,14 +77,15 @@ impl Prospect {
              Look at the other survivors first, and recover the one whose log ends at the\n\
              highest term, then the highest entry.\n",
             list(&self.voters),
-            list(&self.given_up)
+            list(&self.to_remove)
         )
     }
 }
 
-/// Looks at a stopped node's disk and changes nothing. `applied` is what its state machine has durably applied.
-pub fn prospect<D: Disk>(disk: &D, applied: &Applied) -> Result<Prospect, OpenError> {
-    let identity = load_identity(disk)?.ok_or(OpenError::NotFounded)?;
+/// Previews a recovery from a stopped node's disk, without changing it. `applied` is the state machine's durable
+/// progress.
+pub fn preview_recovery<D: Disk>(disk: &D, applied: &Applied) -> Result<RecoveryPreview, OpenError> {
+    let identity = load_identity(disk)?.ok_or(OpenError::NotBootstrapped)?;
     refuse_unfinished(disk)?;
     let node = identity.node;
     let refuse = |why: &str| Err(OpenError::BadRecovery { node, why: why.to_owned() });
@@ -99,26 +100,29 @@ pub fn prospect<D: Disk>(disk: &D, applied: &Applied) -> Result<Prospect, OpenEr
     if voters(&applied.conf_state) == [node] {
         return refuse("it is the only voter: start it, it needs nobody else");
     }
-    let founders = founding_state(disk)?.conf_state.voters;
-    let given_up: BTreeSet<NodeId> = known.into_iter().chain(founders).filter(|other| *other != node).collect();
-    Ok(Prospect {
+    let initial_voters = bootstrap_state(disk)?.conf_state.voters;
+    let to_remove: BTreeSet<NodeId> = known.into_iter().chain(initial_voters).filter(|other| *other != node).collect();
+    Ok(RecoveryPreview {
         last: (log.term_index.last_term(), log.term_index.last()),
         commit: log.hard_state.commit,
         applied: applied.index,
         voters: voters(&applied.conf_state),
-        given_up: given_up.into_iter().collect(),
+        to_remove: to_remove.into_iter().collect(),
         identity,
     })
 }
 
-/// Step 1: see the module's text. `epoch` is above the present one; take one that two people cannot both take, such as the time
-/// in seconds, so that two nodes recovered by mistake refuse each other. Repeated after an interruption, it answers as before.
+/// Performs step 1 of a recovery: rewrites this node's log for a single-node cluster at `epoch`. Calling it again after
+/// an interruption returns the original result.
+///
+/// `epoch` must be higher than the current epoch. Use a value that two operators won't both pick, such as the time in
+/// seconds. If two nodes are recovered by mistake, they will then reject each other.
 pub fn recover<D: Disk>(disk: &D, applied: &Applied, epoch: u64) -> Result<Recovery, OpenError> {
-    let identity = load_identity(disk)?.ok_or(OpenError::NotFounded)?;
+    let identity = load_identity(disk)?.ok_or(OpenError::NotBootstrapped)?;
     if let Some(value) = disk.get(format::RECOVERED)? {
         return Ok(Recovery { identity, conf_state: format::decode_conf_state(&value)? });
     }
-    let Prospect { given_up, .. } = prospect(disk, applied)?;
+    let RecoveryPreview { to_remove, .. } = preview_recovery(disk, applied)?;
     if epoch <= identity.epoch {
         let why = format!("epoch {epoch} is not above its present epoch {}: give a higher one", identity.epoch);
         return Err(OpenError::BadRecovery { node: identity.node, why });
@@ -128,16 +132,17 @@ pub fn recover<D: Disk>(disk: &D, applied: &Applied, epoch: u64) -> Result<Recov
     let mut batch = Batch::default();
     batch.put(format::RECOVERED, format::encode_conf_state(&conf_state));
     batch.put(format::IDENTITY, format::encode_identity(&identity));
-    for node in given_up {
+    for node in to_remove {
         batch.put(format::removed_key(node), format::encode_text(""));
     }
-    empty_configurations(disk, applied.index + 1, &mut batch)?;
+    blank_conf_changes(disk, applied.index + 1, &mut batch)?;
     disk.write(&batch)?;
     disk.sync()?;
     Ok(Recovery { identity, conf_state })
 }
 
-/// Step 3: the state machine's disk holds the new configuration, synced. The node may start.
+/// Performs step 3 of a recovery, allowing the node to start. The new configuration must already be synced to the state
+/// machine's disk.
 pub fn finish_recovery<D: Disk>(disk: &D) -> Result<(), OpenError> {
     let mut batch = Batch::default();
     batch.delete_range(format::RECOVERED, [format::RECOVERED, &[0]].concat());
@@ -146,15 +151,16 @@ pub fn finish_recovery<D: Disk>(disk: &D) -> Result<(), OpenError> {
     Ok(())
 }
 
-/// A recovery between its steps would let the node start with half of it.
+/// Fails if a recovery was started but not finished, so that a half-recovered node can't start.
 pub(crate) fn refuse_unfinished<D: Disk>(disk: &D) -> Result<(), OpenError> {
     let unfinished = disk.get(format::RECOVERED)?.is_some();
     let identity = load_identity(disk)?.filter(|_| unfinished);
     identity.map_or(Ok(()), |identity| Err(OpenError::RecoveryUnfinished(identity.node)))
 }
 
-/// Makes the changes of the configuration from entry `next` on empty: they were decided by a majority that is gone.
-fn empty_configurations<D: Disk>(disk: &D, mut next: u64, batch: &mut Batch) -> Result<(), OpenError> {
+/// Replaces all configuration changes from index `next` onwards with empty entries. They were proposed for the cluster
+/// that has been lost.
+fn blank_conf_changes<D: Disk>(disk: &D, mut next: u64, batch: &mut Batch) -> Result<(), OpenError> {
     loop {
         let chunk = disk.scan(&entry_key(next), format::ENTRIES_END, SCAN_BYTES)?;
         if chunk.is_empty() {
@@ -173,21 +179,22 @@ fn empty_configurations<D: Disk>(disk: &D, mut next: u64, batch: &mut Batch) -> 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Effect, Hello, Input, Replica, found, log::load_peers, read_entries, sim::SimDisk};
+    use crate::{Effect, Hello, Input, Replica, bootstrap_log, log::load_peers, read_entries, sim::SimDisk};
 
     fn identity(node: NodeId) -> Identity {
         Hello { cluster_id: "c".into(), epoch: 1, node, incarnation: "i".into() }
     }
 
-    /// A founding node of three, with two commands and a change of the configuration after entry 1.
+    /// Returns the disk of one of three initial voters. After entry 1, its log has two commands and a configuration
+    /// change.
     fn survivor() -> (SimDisk, Applied) {
         let disk = SimDisk::new();
-        found(&disk, &identity(2), &[1, 2, 3]).unwrap();
-        let applied = founding_state(&disk).unwrap();
+        bootstrap_log(&disk, &identity(2), &[1, 2, 3]).unwrap();
+        let applied = bootstrap_state(&disk).unwrap();
         let mut log = Log::open(disk.clone(), &identity(2), &applied, 0, 0).unwrap();
         let command = |index, data: &str| Entry { index, term: 1, data: data.into(), ..Entry::default() };
-        // Node 9 would vote, and nothing could be committed without it.
-        let joins = crate::membership::Change::Promote { nodes: vec![9] }.entry().unwrap();
+        // If this change were applied, node 9 would become a voter and nothing could be committed without it.
+        let joins = crate::membership::Change::Promote { nodes: vec![9] }.to_conf_change().unwrap();
         let mut change = Entry { data: crate::codec::encode(&joins), ..command(3, "") };
         change.set_entry_type(EntryType::EntryConfChangeV2);
         let (_, batch) = log.append(1, &[command(2, "a"), change, command(4, "b")], None);
@@ -197,17 +204,17 @@ mod tests {
     }
 
     fn open(disk: &SimDisk, applied: Applied) -> Result<(Replica<SimDisk>, Vec<Effect>), OpenError> {
-        let identity = load_identity(disk)?.ok_or(OpenError::NotFounded)?;
+        let identity = load_identity(disk)?.ok_or(OpenError::NotBootstrapped)?;
         let logger = slog::Logger::root(slog::Discard, slog::o!());
         Replica::open(crate::Config::new(identity), disk.clone(), applied, 1, &logger, 0)
     }
 
     #[test]
-    fn a_survivor_alone_becomes_the_cluster_and_keeps_what_its_log_holds() {
+    fn recovered_node_leads_and_keeps_its_log() {
         let (disk, mut applied) = survivor();
-        let prospect = prospect(&disk, &applied).unwrap();
-        assert_eq!((prospect.last, prospect.applied, &prospect.given_up[..]), ((1, 4), 1, &[1, 3][..]));
-        assert!(prospect.warning().contains("What was confirmed after entry 1 and is not in this log is lost"));
+        let preview = preview_recovery(&disk, &applied).unwrap();
+        assert_eq!((preview.last, preview.applied, &preview.to_remove[..]), ((1, 4), 1, &[1, 3][..]));
+        assert!(preview.warning().contains("What was confirmed after entry 1 and is not in this log is lost"));
         let recovery = recover(&disk, &applied, 7).unwrap();
         assert_eq!(recovery.identity, Hello { epoch: 7, ..identity(2) });
         applied.conf_state = recovery.conf_state;
@@ -239,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_was_left_behind_stops_when_it_hears_of_the_recovery() {
+    fn node_stops_when_peer_has_newer_epoch() {
         let stops = |hello: Hello| {
             let (disk, applied) = survivor();
             let (mut replica, _) = open(&disk, applied).unwrap();
@@ -262,12 +269,12 @@ mod tests {
     }
 
     #[test]
-    fn an_interrupted_recovery_keeps_the_node_from_starting_and_is_repeated() {
+    fn interrupted_recovery_blocks_startup_until_finished() {
         let (disk, applied) = survivor();
         let first = recover(&disk, &applied, 7).unwrap();
         let refused = |applied| open(&disk, applied).map(|_| ()).unwrap_err();
         assert_eq!(refused(applied.clone()), OpenError::RecoveryUnfinished(2));
-        assert_eq!(super::prospect(&disk, &applied), Err(OpenError::RecoveryUnfinished(2)));
+        assert_eq!(super::preview_recovery(&disk, &applied), Err(OpenError::RecoveryUnfinished(2)));
         let alone = Applied { conf_state: first.conf_state.clone(), ..applied };
         assert_eq!(refused(alone.clone()), OpenError::RecoveryUnfinished(2));
         assert_eq!(recover(&disk, &alone, 9).unwrap(), first, "with the epoch it began with");
@@ -277,21 +284,21 @@ mod tests {
     }
 
     #[test]
-    fn nonsense_is_refused_and_changes_nothing() {
+    fn invalid_recovery_leaves_disk_unchanged() {
         let (disk, applied) = survivor();
         let why = |result: Result<Recovery, OpenError>| result.unwrap_err().to_string();
         assert!(why(recover(&disk, &applied, 1)).contains("not above its present epoch 1"));
-        let elsewhere = |voters: &[NodeId]| Applied {
+        let with_voters = |voters: &[NodeId]| Applied {
             conf_state: ConfState { voters: voters.to_vec(), ..ConfState::default() },
             ..applied.clone()
         };
-        assert!(why(recover(&disk, &elsewhere(&[1, 3]), 2)).contains("removed"));
-        assert!(why(recover(&disk, &elsewhere(&[2]), 2)).contains("only voter"));
+        assert!(why(recover(&disk, &with_voters(&[1, 3]), 2)).contains("removed"));
+        assert!(why(recover(&disk, &with_voters(&[2]), 2)).contains("only voter"));
         assert!(why(recover(&disk, &Applied { index: 9, ..applied.clone() }, 2)).contains("does not hold"));
         let joiner = SimDisk::new();
-        found(&joiner, &identity(4), &[]).unwrap();
+        bootstrap_log(&joiner, &identity(4), &[]).unwrap();
         assert!(why(recover(&joiner, &Applied::default(), 2)).contains("holds nothing"));
-        assert_eq!(recover(&SimDisk::new(), &applied, 2), Err(OpenError::NotFounded));
+        assert_eq!(recover(&SimDisk::new(), &applied, 2), Err(OpenError::NotBootstrapped));
         assert_eq!(load_identity(&disk), Ok(Some(identity(2))));
         let kept = read_entries(&disk, 3, 4).unwrap();
         assert_eq!(kept[0].get_entry_type(), EntryType::EntryConfChangeV2);

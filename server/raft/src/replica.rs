@@ -1,4 +1,4 @@
-//! The replica: opened from its disk, stepped with inputs, answering with effects.
+//! The Raft replica, a deterministic state machine that turns inputs into effects.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -12,7 +12,7 @@ use crate::{
     config::widen,
     leader_disk::LeaderDisk,
     log::{Log, load_peers},
-    membership::{Roster, Watch},
+    membership::{HealthTracker, Roster},
     peers::{Membership, Peers},
     proposals::Proposals,
     reads::Reads,
@@ -23,35 +23,36 @@ use crate::{
     writes::Writes,
 };
 
-/// Notices kept for status.
-const NOTICES: usize = 16;
-/// The time within which an equal notice is not repeated.
-const NEWS_AFTER_MS: u64 = 60_000;
+/// The number of recent notices kept for status reports.
+const MAX_NOTICES: usize = 16;
+/// A notice is suppressed if the same text last occurred within this interval.
+const NOTICE_DEDUP_MS: u64 = 60_000;
 
-/// One node's replica. It does nothing by itself: [`Replica::step`] tells it what happened and when, and returns what is to
-/// be done. Equal inputs at equal times yield equal effects.
+/// One node's Raft replica. It is passive: the caller passes inputs and the current time to [`Replica::step`], and
+/// carries out the returned effects. The same inputs at the same times always produce the same effects.
 pub struct Replica<D: Disk> {
     pub(crate) config: Config,
     pub(crate) raw: RawNode<Log<D>>,
     seed: u64,
     pub(crate) now: u64,
-    /// The number of changes of role, term or leader. The election timeout is a function of it (trap 28).
-    changes: u64,
+    /// The number of role, term or leader changes. Used to derive a deterministic election timeout (trap 28 in
+    /// `tests/README.md`).
+    role_changes: u64,
     pub(crate) role: RoleChange,
-    /// The effects of this step so far.
+    /// The effects collected during the current step.
     pub(crate) effects: Vec<Effect>,
     pub(crate) writes: Writes,
     pub(crate) proposals: Proposals,
     pub(crate) reads: Reads,
     pub(crate) clock: Clock,
-    /// It has been said that this leader's clock is wrong.
+    /// True if this leader has already reported that its clock is wrong.
     pub(crate) leads_with_wrong_clock: bool,
-    /// The observations of this leader's own disk.
+    /// Tracks whether this node's disk keeps up while it is the leader.
     pub(crate) leader_disk: LeaderDisk,
-    /// Nodes whose disks have less room than their reserve, as they said last.
-    pub(crate) cramped: BTreeSet<NodeId>,
-    /// Nodes that nobody can call, as they said last.
-    pub(crate) uncallable: BTreeSet<NodeId>,
+    /// Nodes that last reported less free disk space than their reserve.
+    pub(crate) low_on_disk: BTreeSet<NodeId>,
+    /// Nodes that last reported that clients can't reach them.
+    pub(crate) unreachable_by_clients: BTreeSet<NodeId>,
     /// The number of times leadership was handed over because of this node's disk.
     pub(crate) disk_hand_overs: u64,
     pub(crate) state_hashes: StateHashes,
@@ -62,21 +63,22 @@ pub struct Replica<D: Disk> {
     pub(crate) installing: Option<Installing>,
     /// The last entry the state machine has applied.
     pub(crate) applied: u64,
-    /// The last entry handed to it, and the sizes of those it has not applied yet.
-    pub(crate) handed: u64,
+    /// The index of the last entry passed to the state machine. `unapplied` has the index and size of those not applied
+    /// yet.
+    pub(crate) dispatched: u64,
     pub(crate) unapplied: VecDeque<(u64, u64)>,
     pub(crate) unapplied_bytes: u64,
     pub(crate) conf_state: ConfState,
     pub(crate) joint_since: Option<u64>,
-    /// The members of the cluster, as last given by the state machine.
+    /// The latest roster received from the state machine.
     pub(crate) roster: Roster,
-    /// The observations of the other nodes while this node leads.
-    pub(crate) watch: Watch,
-    /// Ticks until this node should ask for votes, because the leader's process is known to be gone.
-    pub(crate) hurry: Option<usize>,
-    /// Each with the time when there was reason for it last.
+    /// Tracks peer health while this node is the leader.
+    pub(crate) health: HealthTracker,
+    /// The number of ticks until an early election. Set when the leader's process is known to have exited.
+    pub(crate) early_election_ticks: Option<usize>,
+    /// Recent notices for the operator, each with the time when it last occurred.
     pub(crate) notices: VecDeque<(String, u64)>,
-    pub(crate) noticed: u64,
+    pub(crate) notice_count: u64,
     pub(crate) stopping: Option<String>,
     pub(crate) stopped: Option<String>,
     /// See [`Replica::has_diverged`].
@@ -84,10 +86,12 @@ pub struct Replica<D: Disk> {
 }
 
 impl<D: Disk> Replica<D> {
-    /// Opens the replica on a founded disk, checking that log and state belong together. The effects are to be carried
-    /// out like those of a step; entries that were committed and not applied come with them or with the next ones.
+    /// Opens the replica on a bootstrapped disk, checking that the log is consistent with the applied state.
     ///
-    /// `seed` sets election timeouts and the contexts of reads: take a fresh random one at each start.
+    /// The caller must carry out the returned effects, as after a step. Committed entries that haven't been applied are
+    /// included in these or subsequent effects.
+    ///
+    /// `seed` determines election timeouts and read contexts. Use a new random seed on each start.
     pub fn open(
         config: Config,
         disk: D,
@@ -102,22 +106,27 @@ impl<D: Disk> Replica<D> {
                 config.node, config.hello.node
             )));
         }
-        if let Some(problem) = config.membership.problem() {
+        if let Some(problem) = config.membership.validation_error() {
             return Err(OpenError::Config(problem));
         }
         recovery::refuse_unfinished(&disk)?;
         let log = Log::open(disk, &config.hello, &applied, config.cache_bytes, now)?;
-        let remembered = load_peers(&log.disk, config.node)?;
-        log.snapshots.borrow_mut().configure(config.snapshot_patience());
+        let stored_peers = load_peers(&log.disk, config.node)?;
+        log.snapshots.borrow_mut().configure(config.snapshot_timeouts());
         let raw = RawNode::new(&config.raft(applied.index), log, logger)
             .map_err(|error| OpenError::Config(error.to_string()))?;
-        let reads =
-            Reads::new(config.node, mix(seed), config.max_pending_reads, config.read_retry_ms, config.read_patience_ms);
+        let reads = Reads::new(
+            config.node,
+            mix(seed),
+            config.max_pending_reads,
+            config.read_retry_ms,
+            config.leaderless_read_timeout_ms,
+        );
         let mut replica = Self {
             raw,
             seed,
             now,
-            changes: 0,
+            role_changes: 0,
             role: RoleChange { role: Role::Follower, term: 0, leader: 0, ready: false },
             effects: Vec::new(),
             writes: Writes::default(),
@@ -126,25 +135,25 @@ impl<D: Disk> Replica<D> {
             clock: Clock::new(config.max_clock_offset_ms, now),
             leads_with_wrong_clock: false,
             leader_disk: LeaderDisk::default(),
-            cramped: BTreeSet::new(),
-            uncallable: BTreeSet::new(),
+            low_on_disk: BTreeSet::new(),
+            unreachable_by_clients: BTreeSet::new(),
             disk_hand_overs: 0,
             state_hashes: StateHashes::default(),
-            peers: Peers::new(remembered),
+            peers: Peers::new(stored_peers),
             compacting: false,
             compact_through: 0,
             installing: None,
             applied: applied.index,
-            handed: applied.index,
+            dispatched: applied.index,
             unapplied: VecDeque::new(),
             unapplied_bytes: 0,
             conf_state: sorted(applied.conf_state),
             joint_since: None,
             roster: Roster::default(),
-            watch: Watch::default(),
-            hurry: None,
+            health: HealthTracker::default(),
+            early_election_ticks: None,
             notices: VecDeque::new(),
-            noticed: 0,
+            notice_count: 0,
             stopping: None,
             stopped: None,
             diverged: false,
@@ -154,17 +163,17 @@ impl<D: Disk> Replica<D> {
         replica.effects.push(Effect::RoleChanged(replica.role));
         let ConfState { voters, voters_outgoing, .. } = &replica.conf_state;
         if *voters == [replica.config.node] && voters_outgoing.is_empty() {
-            // Alone there is nobody to wait for. An error only means that the election comes with a tick.
+            // A sole voter can campaign immediately. If this fails, a later tick starts the election.
             let _ = replica.raw.campaign();
         }
-        replica.settle();
+        replica.sync_role();
         replica.drive();
         let effects = replica.finish();
         Ok((replica, effects))
     }
 
-    /// Takes in everything that happened until `now` (milliseconds of a monotonic clock), and says what to do, in this
-    /// order. The more inputs are given at once, the more share one write and one message.
+    /// Processes the inputs and returns the effects to carry out, in order. `now` is a monotonic time in milliseconds.
+    /// Passing many inputs at once lets them share disk writes and messages.
     pub fn step(&mut self, inputs: impl IntoIterator<Item = Input>, now: u64) -> Vec<Effect> {
         self.now = self.now.max(now);
         self.clock.set_now(self.now);
@@ -176,7 +185,7 @@ impl<D: Disk> Replica<D> {
                 break;
             }
             self.handle(input);
-            self.settle();
+            self.sync_role();
         }
         if self.stopped.is_none() {
             self.drive();
@@ -184,8 +193,8 @@ impl<D: Disk> Replica<D> {
         self.finish()
     }
 
-    /// It has stopped because its state differs from the others', or because it lacks entries that it had confirmed. Both are so
-    /// after another start, and may be noticed late or never then: the shell is to see to it that there is none.
+    /// Returns true if the replica stopped because its state differs from its peers' or it lost acknowledged entries. A
+    /// restart fixes neither problem and may hide it, so the caller must prevent the node from restarting.
     #[must_use]
     pub fn has_diverged(&self) -> bool {
         self.diverged
@@ -195,12 +204,12 @@ impl<D: Disk> Replica<D> {
         match input {
             Input::Tick => self.tick(),
             Input::Hello { connection, greeting } => self.hello(connection, &greeting),
-            Input::TurnedAway { by } => self.turned_away(&by),
+            Input::HelloRejected { by } => self.hello_rejected(&by),
             Input::Message { from, bytes } => self.message(from, &bytes),
             Input::PeerLost { peer, refused } => self.peer_lost(peer, refused),
             Input::Propose { id, data } => self.propose(id, data),
             Input::Configure { id, change } => self.propose_configuration(id, change),
-            Input::Roster(roster) => self.take_roster(roster),
+            Input::Roster(roster) => self.set_roster(roster),
             Input::Read { id } => {
                 let refused = self.reads.push(id, self.now);
                 self.effects.extend(refused.map(Effect::Reply));
@@ -213,7 +222,7 @@ impl<D: Disk> Replica<D> {
             Input::Applied { index } => self.applied(index),
             Input::EntriesFetched { fetch, result } => self.entries_fetched(fetch, result),
             Input::SnapshotMade { to, result } => self.snapshot_made(to, result),
-            Input::SnapshotProgress { to, id } => self.raw.mut_store().snapshots.get_mut().progressed(to, &id),
+            Input::SnapshotProgress { to, id } => self.raw.mut_store().snapshots.get_mut().on_progress(to, &id),
             Input::SnapshotSent { to, id, ok } => self.snapshot_sent(to, &id, ok),
             Input::SnapshotStaged { id, from, bytes } => self.snapshot_staged(id, from, &bytes),
             Input::SnapshotInstalled { id } => self.snapshot_installed(&id),
@@ -224,26 +233,28 @@ impl<D: Disk> Replica<D> {
             Input::CompactThrough { index } => self.compact_through = self.compact_through.max(index),
             Input::Transfer { to } => self.transfer(to),
             Input::StateHash { node, index, hash } => self.state_hash(node, index, hash),
-            Input::PeerApplied { peer, index } => self.peers.came_to(peer, index, self.now, &mut self.writes.notes),
-            Input::ClockOffset { peer, offset_ms, trust } => self.clock.measured(peer, offset_ms, trust),
+            Input::PeerApplied { peer, index } => {
+                self.peers.record_applied(peer, index, self.now, &mut self.writes.peer_records);
+            }
+            Input::ClockOffset { peer, offset_ms, trust } => self.clock.record_peer(peer, offset_ms, trust),
             Input::SystemClock { ahead_ms, trust } => {
-                self.clock.trusted(trust);
+                self.clock.set_trust(trust);
                 self.system_clock(ahead_ms);
             }
-            Input::Room { node, enough } => self.room(node, enough),
-            Input::Callable { node, callable } => self.callable(node, callable),
+            Input::DiskSpace { node, enough } => self.set_disk_space(node, enough),
+            Input::Callable { node, callable } => self.client_reachable(node, callable),
         }
     }
 
-    /// After each input: notes what changed, and replaces the random election timeout that raft-rs may have drawn from
-    /// its own source by one that is a function of seed, node and history (trap 28).
-    pub(crate) fn settle(&mut self) {
+    /// Handles any change of role after an input. Also overrides the random election timeout of raft-rs with one
+    /// derived from the seed, node number and `role_changes`, to stay deterministic (trap 28 in `tests/README.md`).
+    pub(crate) fn sync_role(&mut self) {
         let current = self.current_role();
         if current != self.role {
             let before = std::mem::replace(&mut self.role, current);
             self.effects.push(Effect::RoleChanged(current));
             if (before.role, before.term, before.leader) != (current.role, current.term, current.leader) {
-                self.changes += 1;
+                self.role_changes += 1;
             }
             if before.role == Role::Leader && (current.role != Role::Leader || current.term != before.term) {
                 self.leadership_lost();
@@ -251,11 +262,11 @@ impl<D: Disk> Replica<D> {
             self.reads.leader_changed();
         }
         let (min, max) = (self.config.election_ticks_min, self.config.election_ticks_max);
-        let drawn = mix3(self.seed, self.config.node, self.changes) % u64::from(max - min);
-        let timeout = widen(min) + usize::try_from(drawn).expect("below the difference of two ticks");
+        let jitter = mix3(self.seed, self.config.node, self.role_changes) % u64::from(max - min);
+        let timeout = widen(min) + usize::try_from(jitter).expect("below the difference of two ticks");
         let raft = &mut self.raw.raft;
         raft.set_randomized_election_timeout(timeout);
-        if let Some(ticks) = self.hurry.take() {
+        if let Some(ticks) = self.early_election_ticks.take() {
             raft.election_elapsed = timeout.saturating_sub(ticks);
         }
     }
@@ -281,7 +292,7 @@ impl<D: Disk> Replica<D> {
         self.effects.extend(unused.into_iter().map(|id| Effect::DiscardSnapshot { id }));
         self.joint_since = None;
         self.leader_disk = LeaderDisk::default();
-        self.watch.rest();
+        self.health.reset();
     }
 
     fn finish(&mut self) -> Vec<Effect> {
@@ -292,7 +303,7 @@ impl<D: Disk> Replica<D> {
             self.stopping.get_or_insert(failure);
         }
         if let Some(reason) = self.stopping.take() {
-            // The rest of this step is cancelled, because its cause may not be trusted.
+            // Discard this step's other effects, since they may be based on bad data.
             self.effects.clear();
             self.stopped = Some(reason.clone());
             return vec![Effect::Stop(reason)];
@@ -300,8 +311,8 @@ impl<D: Disk> Replica<D> {
         std::mem::take(&mut self.effects)
     }
 
-    /// A snapshot is being installed: raft's log and configuration are already those of the snapshot, the disk's are not
-    /// yet, so that raft is left alone until they are.
+    /// Returns true while a snapshot is being installed. raft-rs has already switched to the snapshot's log and
+    /// configuration, but the disk hasn't. raft-rs must not be stepped until the disk catches up.
     pub(crate) fn frozen(&self) -> bool {
         self.raw.snap().is_some()
     }
@@ -311,7 +322,7 @@ impl<D: Disk> Replica<D> {
     }
 
     pub(crate) fn membership(&self) -> Membership {
-        Membership { configured_at: self.handed, members: members(&self.conf_state) }
+        Membership { configured_at: self.dispatched, members: members(&self.conf_state) }
     }
 
     pub(crate) fn is_leader(&self) -> bool {
@@ -326,17 +337,17 @@ impl<D: Disk> Replica<D> {
         self.effects.extend(replies.into_iter().map(Effect::Reply));
     }
 
-    /// Something worth a person's attention. What two peers give reason for by turns is said once of each.
+    /// Records a notice for the operator. Repeats are suppressed, even if they alternate with other notices.
     pub(crate) fn notice(&mut self, text: String) {
         let now = self.now;
         if let Some((_, last)) = self.notices.iter_mut().rfind(|(known, _)| *known == text)
-            && now.saturating_sub(std::mem::replace(last, now)) < NEWS_AFTER_MS
+            && now.saturating_sub(std::mem::replace(last, now)) < NOTICE_DEDUP_MS
         {
             return;
         }
         self.notices.push_back((text, now));
-        self.noticed += 1;
-        if self.notices.len() > NOTICES {
+        self.notice_count += 1;
+        if self.notices.len() > MAX_NOTICES {
             self.notices.pop_front();
         }
     }

@@ -1,146 +1,149 @@
-//! The status of a replica, for people, metrics and the shell's decisions.
+//! Status reports of a replica, used by operators, metrics and the driver.
 
 use raft::{ProgressState, eraftpb::ConfState};
 
 use crate::{ClockVerdict, Disk, NodeId, Replica, Role};
 
-/// A replica at a glance. It needs no quorum, so that a cluster without one can be looked at.
+/// A replica's full status. It is purely local, so it is available even if the cluster has no quorum.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Status {
-    /// This node.
+    /// This node's ID.
     pub node: NodeId,
-    /// Its role.
+    /// This node's Raft role.
     pub role: Role,
-    /// Its term.
+    /// The current Raft term.
     pub term: u64,
-    /// The leader, 0 when none is known.
+    /// The current leader, or 0 if none is known.
     pub leader: NodeId,
-    /// It leads and has committed in its term.
+    /// True if this node is the leader and has committed an entry in its term.
     pub ready: bool,
-    /// Last entry known to be committed.
+    /// The index of the last entry known to be committed.
     pub commit: u64,
-    /// Last entry the state machine has applied.
+    /// The index of the last entry that the state machine has applied.
     pub applied: u64,
-    /// First entry of the log.
+    /// The index of the first entry in the log.
     pub first_index: u64,
-    /// Last entry of the log, durable or not.
+    /// The index of the last entry in the log, which may not be durable yet.
     pub last_index: u64,
-    /// Last entry durable here.
+    /// The index of the last entry that is durable on this node.
     pub durable_index: u64,
-    /// Bytes of the log's entries.
+    /// The total size of the log's entries, in bytes.
     pub log_bytes: u64,
-    /// The configuration in effect: voters, learners, and both halves while it is joint.
+    /// The current configuration: voters and learners, including both halves of a joint configuration.
     pub conf_state: ConfState,
-    /// The entry up to which that is known: together they make a [`crate::Greeting`].
+    /// The log index as of which `conf_state` is current. Sent to peers in a [`crate::Greeting`].
     pub configured_at: u64,
-    /// Founding nodes that have not accepted this one yet: it takes part once there are none.
+    /// The initial voters that haven't accepted this node's hello yet. This node only takes part in Raft once the list
+    /// is empty.
     pub unmet: Vec<NodeId>,
-    /// The other members, in order.
+    /// The other members, ordered by node ID.
     pub peers: Vec<PeerStatus>,
-    /// Proposals in the log without an outcome.
+    /// The number of proposals in the log whose outcome isn't known yet.
     pub pending_proposals: usize,
-    /// Their bytes.
+    /// The total size of the pending proposals, in bytes.
     pub pending_proposal_bytes: u64,
-    /// Reads without an answer.
+    /// The number of unanswered reads.
     pub pending_reads: usize,
-    /// Those of them that wait for the leader's word. Until it has come no others are asked for.
-    pub asked_reads: usize,
-    /// The verdict on this node's clock.
+    /// The number of pending reads that are waiting for a read index from the leader. Newer reads are queued until it
+    /// arrives.
+    pub in_flight_reads: usize,
+    /// The result of checking this node's clock against the other voters.
     pub clock: ClockVerdict,
-    /// A majority answers whose disks have room, as far as this node knows: a leader may take files.
-    pub takes_files: bool,
-    /// The number of times that this node handed leadership over because of its disk, since it started.
+    /// True if a leader may accept files: as far as this node knows, a connected majority has enough disk space.
+    pub accepts_files: bool,
+    /// The number of times since startup that this node transferred leadership because its disk was slow or nearly
+    /// full.
     pub disk_hand_overs: u64,
-    /// Leadership is being handed to this node.
+    /// The target of the leadership transfer in progress, if any.
     pub transferring_to: Option<NodeId>,
-    /// A snapshot is being installed.
+    /// True while a snapshot is being installed.
     pub installing: bool,
-    /// Why the replica has stopped.
+    /// The reason why the replica stopped, if it has.
     pub stopped: Option<String>,
-    /// The last things worth a person's attention, oldest first.
+    /// The most recent notices for the operator, oldest first.
     pub notices: Vec<String>,
-    /// The number of notices so far.
-    pub noticed: u64,
+    /// The total number of notices since startup, including those no longer in `notices`.
+    pub notice_count: u64,
 }
 
 impl Status {
-    /// Returns whether this node is a member of the configuration it knows.
+    /// Returns true if this node is a voter or learner in its own current configuration.
     #[must_use]
     pub fn is_member(&self) -> bool {
         crate::members(&self.conf_state).contains(&self.node)
     }
 }
 
-/// The part of a replica's status that changes with its steps.
+/// The subset of a replica's status that is cheap enough to fetch after every step.
 #[derive(Clone, Debug, PartialEq)]
 pub struct StepStatus {
-    /// Last entry known to be committed.
+    /// The index of the last entry known to be committed.
     pub commit: u64,
-    /// First entry of the log.
+    /// The index of the first entry in the log.
     pub first_index: u64,
-    /// Last entry of the log, durable or not.
+    /// The index of the last entry in the log, which may not be durable yet.
     pub last_index: u64,
-    /// Last entry durable here.
+    /// The index of the last entry that is durable on this node.
     pub durable_index: u64,
-    /// The entry up to which the configuration is known.
+    /// The log index as of which this node knows the configuration.
     pub configured_at: u64,
-    /// This node is a member there.
+    /// True if this node is a member of that configuration.
     pub member: bool,
-    /// Two sets of voters count.
+    /// True if the configuration is joint, so that both the old and the new voters count.
     pub joint: bool,
-    /// The last entry that is durable at each peer; only a leader knows.
+    /// The last index known to be durable on each peer. Empty unless this node is the leader.
     pub matched: Vec<(NodeId, u64)>,
-    /// Founding nodes that have not accepted this one yet.
+    /// The initial voters that haven't accepted this node's hello yet.
     pub unmet: Vec<NodeId>,
-    /// Proposals in the log without an outcome.
+    /// The number of proposals in the log whose outcome isn't known yet.
     pub pending_proposals: usize,
-    /// Reads that wait for the leader's word.
-    pub asked_reads: usize,
-    /// The verdict on this node's clock.
+    /// The number of reads that are waiting for a read index from the leader.
+    pub in_flight_reads: usize,
+    /// The result of checking this node's clock against the other voters.
     pub clock: ClockVerdict,
-    /// See [`Status::takes_files`].
-    pub takes_files: bool,
-    /// The number of notices so far.
-    pub noticed: u64,
+    /// True if a leader may accept files. See [`Status::accepts_files`].
+    pub accepts_files: bool,
+    /// The total number of notices since startup.
+    pub notice_count: u64,
 }
 
-/// Another member.
+/// The status of another member, as seen from this node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PeerStatus {
-    /// Which.
+    /// The peer's node ID.
     pub node: NodeId,
-    /// Milliseconds since its last message; `None` before the first and after its connection broke.
+    /// Milliseconds since the peer's last message. `None` if it hasn't sent any, or its connection has broken since.
     pub silent_ms: Option<u64>,
-    /// The part of its log that agrees with this leader's; only a leader knows.
+    /// The peer's replication progress. `None` unless this node is the leader.
     pub progress: Option<PeerProgress>,
 }
 
 /// A leader's view of a follower's log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PeerProgress {
-    /// Last entry known to be durable there.
+    /// The index of the last entry known to be durable on the follower.
     pub matched: u64,
-    /// The next entry to send.
+    /// The index of the next entry to send.
     pub next: u64,
-    /// The way in which entries are sent.
-    pub sending: Sending,
-    /// Sending waits for its answer.
+    /// How the leader is currently replicating to the follower.
+    pub mode: ReplicationMode,
+    /// True if the leader is waiting for a response before it sends more entries.
     pub paused: bool,
 }
 
-/// The ways in which a leader sends entries to a follower.
+/// How a leader replicates its log to a follower.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Sending {
-    /// One message at a time, looking for the point where the logs agree.
+pub enum ReplicationMode {
+    /// Sends one message at a time, to find the index at which the logs match.
     Probing,
-    /// Many at a time.
+    /// Sends many messages without waiting for responses.
     Streaming,
-    /// The log does not reach back far enough: by snapshot.
+    /// Sends a snapshot, because the entries that the follower needs have been compacted.
     Snapshot,
 }
 
 impl<D: Disk> Replica<D> {
-    /// Returns what this replica says of itself.
+    /// Returns the replica's full status.
     #[must_use]
     pub fn status(&self) -> Status {
         let raft = &self.raw.raft;
@@ -158,25 +161,25 @@ impl<D: Disk> Replica<D> {
             durable_index: raft.raft_log.persisted,
             log_bytes: log.term_index.bytes(),
             conf_state: self.conf_state.clone(),
-            configured_at: self.handed,
+            configured_at: self.dispatched,
             unmet: self.peers.unmet().iter().copied().collect(),
             peers: self.peer_statuses(),
             pending_proposals: self.proposals.count(),
             pending_proposal_bytes: self.proposals.bytes(),
             pending_reads: self.reads.pending(),
-            asked_reads: self.reads.asked(),
+            in_flight_reads: self.reads.in_flight(),
             clock: self.clock_verdict(),
-            takes_files: self.takes_files(),
+            accepts_files: self.accepts_files(),
             disk_hand_overs: self.disk_hand_overs,
             transferring_to: raft.lead_transferee,
             installing: self.raw.snap().is_some(),
             stopped: self.stopped.clone(),
             notices: self.notices.iter().map(|(text, _)| text.clone()).collect(),
-            noticed: self.noticed,
+            notice_count: self.notice_count,
         }
     }
 
-    /// Returns what may have changed with a step, without a copy of all the rest.
+    /// Returns the parts of the status that may change in a step. This is cheaper than `status`.
     #[must_use]
     pub fn step_status(&self) -> StepStatus {
         let log = &self.raw.raft.raft_log;
@@ -189,7 +192,7 @@ impl<D: Disk> Replica<D> {
             first_index: log.first_index(),
             last_index: log.last_index(),
             durable_index: log.persisted,
-            configured_at: self.handed,
+            configured_at: self.dispatched,
             member: [voters, voters_outgoing, learners, learners_next]
                 .iter()
                 .any(|ids| ids.contains(&self.config.node)),
@@ -197,17 +200,17 @@ impl<D: Disk> Replica<D> {
             matched,
             unmet: self.peers.unmet().iter().copied().collect(),
             pending_proposals: self.proposals.count(),
-            asked_reads: self.reads.asked(),
+            in_flight_reads: self.reads.in_flight(),
             clock: self.clock_verdict(),
-            takes_files: self.takes_files(),
-            noticed: self.noticed,
+            accepts_files: self.accepts_files(),
+            notice_count: self.notice_count,
         }
     }
 
-    /// Returns the last notices of which so many were made before.
-    pub fn notices_after(&self, noticed: u64) -> impl Iterator<Item = &str> {
-        let fresh = usize::try_from(self.noticed.saturating_sub(noticed)).unwrap_or(usize::MAX);
-        self.notices.iter().skip(self.notices.len().saturating_sub(fresh)).map(|(text, _)| &**text)
+    /// Returns the notices recorded since the notice count was `seen_count`, as far as they are still kept.
+    pub fn notices_after(&self, seen_count: u64) -> impl Iterator<Item = &str> {
+        let new_count = usize::try_from(self.notice_count.saturating_sub(seen_count)).unwrap_or(usize::MAX);
+        self.notices.iter().skip(self.notices.len().saturating_sub(new_count)).map(|(text, _)| &**text)
     }
 
     fn peer_statuses(&self) -> Vec<PeerStatus> {
@@ -222,11 +225,11 @@ impl<D: Disk> Replica<D> {
 
     fn progress(&self, node: NodeId) -> Option<PeerProgress> {
         let progress = self.raw.raft.prs().get(node).filter(|_| self.role.role == Role::Leader)?;
-        let sending = match progress.state {
-            ProgressState::Probe => Sending::Probing,
-            ProgressState::Replicate => Sending::Streaming,
-            ProgressState::Snapshot => Sending::Snapshot,
+        let mode = match progress.state {
+            ProgressState::Probe => ReplicationMode::Probing,
+            ProgressState::Replicate => ReplicationMode::Streaming,
+            ProgressState::Snapshot => ReplicationMode::Snapshot,
         };
-        Some(PeerProgress { matched: progress.matched, next: progress.next_idx, sending, paused: progress.is_paused() })
+        Some(PeerProgress { matched: progress.matched, next: progress.next_idx, mode, paused: progress.is_paused() })
     }
 }

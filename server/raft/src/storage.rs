@@ -1,4 +1,4 @@
-//! The log as raft-rs reads it.
+//! Implements the raft-rs `Storage` trait for the log.
 
 use raft::{
     GetEntriesContext, RaftState, Result, Storage, StorageError,
@@ -7,14 +7,14 @@ use raft::{
 
 use crate::{Disk, log::Log};
 
-/// As the most bytes of committed entries in a Ready: none of them. Of itself raft-rs takes one at least.
-pub(crate) const NOTHING: u64 = 0;
+/// A size limit that makes a Ready contain no committed entries. By default, raft-rs would include at least one.
+pub(crate) const NO_ENTRIES: u64 = 0;
 
 impl<D: Disk> Log<D> {
-    /// An entry without what it carries.
-    fn outline(&self, index: u64) -> Entry {
+    /// Returns a placeholder entry that has only an index and an entry type.
+    fn placeholder_entry(&self, index: u64) -> Entry {
         let mut entry = Entry { index, ..Entry::default() };
-        if self.term_index.is_change(index) {
+        if self.term_index.is_conf_change(index) {
             entry.set_entry_type(EntryType::EntryConfChangeV2);
         }
         entry
@@ -40,23 +40,24 @@ impl<D: Disk> Storage for Log<D> {
         if low >= high {
             return Ok(Vec::new());
         }
-        // Without a limit raft-rs asks for all that is committed and not applied, and only looks whether it changes the
-        // configuration. That may be more than fits in memory.
+        // raft-rs only omits the limit when it scans all committed but unapplied entries for configuration changes.
+        // Those entries may not fit in memory, so return placeholders.
         let Some(max_bytes) = max_size.into() else {
-            return Ok((low..high).map(|index| self.outline(index)).collect());
+            return Ok((low..high).map(|index| self.placeholder_entry(index)).collect());
         };
-        if max_bytes == NOTHING {
+        if max_bytes == NO_ENTRIES {
             return Ok(Vec::new());
         }
-        // Elsewhere raft-rs needs the entries at once: to answer that they come later would be fatal (trap 10).
+        // Only fetch asynchronously if raft-rs allows it. Otherwise it needs the entries immediately, and a
+        // "temporarily unavailable" error would be fatal (trap 10 in `tests/README.md`).
         if context.can_async() && self.needs_disk(low) {
             let fetched = self.fetched(low, high);
             if !fetched.is_empty() {
                 return Ok(fetched);
             }
-            // Only what has left the cache is on the disk for certain.
+            // Only entries that have been evicted from the cache are guaranteed to be on disk.
             let high = self.term_index.fit(low, high.min(self.cached_from()), max_bytes);
-            self.fetches.borrow_mut().want(low, high, context);
+            self.fetches.borrow_mut().request(low, high, context);
             return Err(StorageError::LogTemporarilyUnavailable.into());
         }
         Ok(self.read(low, high, max_bytes))
@@ -80,7 +81,7 @@ impl<D: Disk> Storage for Log<D> {
 
     fn snapshot(&self, request_index: u64, to: u64) -> Result<Snapshot> {
         let at_least = request_index.max(self.term_index.truncated().0);
-        let Some((id, index, term, conf_state)) = self.snapshots.borrow_mut().wanted(to, at_least) else {
+        let Some((id, index, term, conf_state)) = self.snapshots.borrow_mut().request(to, at_least) else {
             return Err(StorageError::SnapshotTemporarilyUnavailable.into());
         };
         Ok(Snapshot {

@@ -1,27 +1,28 @@
-//! The shape of the log in memory: which term each entry has, how large it is and about how old, and which ones change the
-//! configuration, without the entries themselves.
+//! An in-memory index of the log. It holds each entry's term, size and approximate age, and marks configuration
+//! changes. It doesn't hold the entries' data.
 
 use std::collections::VecDeque;
 
-/// Ages are told apart no finer than this, in milliseconds, so that few marks hold them.
-const AGE_STEP: u64 = 1_000;
+/// The granularity of entry ages, in milliseconds. Entries appended within one such interval share a timestamp, to save
+/// memory.
+const AGE_STEP_MS: u64 = 1_000;
 
-/// Terms and sizes of the entries above the truncated one. Terms never fall along a log, so that a few spans hold them.
+/// Metadata for all entries after the last compacted one. Terms never decrease along a log, so they are stored as runs.
 #[derive(Clone, Debug)]
 pub(crate) struct TermIndex {
     truncated: (u64, u64),
-    /// First index and term of each run of entries, in order.
+    /// The first index and the term of each run of entries with the same term, in log order.
     runs: VecDeque<(u64, u64)>,
     sizes: VecDeque<u64>,
     bytes: u64,
-    /// First index of each run of entries that came within one step of time, and when it began.
+    /// The first index and the start time of each run of entries appended within one `AGE_STEP_MS`.
     ages: VecDeque<(u64, u64)>,
-    /// The entries that change the configuration.
-    changes: VecDeque<u64>,
+    /// The indexes of the configuration changes, in ascending order.
+    conf_changes: VecDeque<u64>,
 }
 
 impl TermIndex {
-    /// The log that begins after this entry.
+    /// Creates an index for an empty log that starts after the given entry.
     pub(crate) fn new(index: u64, term: u64) -> Self {
         Self {
             truncated: (index, term),
@@ -29,36 +30,36 @@ impl TermIndex {
             sizes: VecDeque::new(),
             bytes: 0,
             ages: VecDeque::new(),
-            changes: VecDeque::new(),
+            conf_changes: VecDeque::new(),
         }
     }
 
-    /// Index and term of the last entry given up.
+    /// Returns the index and term of the last compacted entry.
     pub(crate) fn truncated(&self) -> (u64, u64) {
         self.truncated
     }
 
-    /// Index of the last entry.
+    /// Returns the index of the last entry.
     pub(crate) fn last(&self) -> u64 {
         self.truncated.0 + self.sizes.len() as u64
     }
 
-    /// Term of the last entry.
+    /// Returns the term of the last entry.
     pub(crate) fn last_term(&self) -> u64 {
         self.runs.back().map_or(self.truncated.1, |run| run.1)
     }
 
-    /// Bytes of all entries.
+    /// Returns the total size of all entries, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         self.bytes
     }
 
-    /// Sizes of the entries, from the first.
+    /// Returns the size of each entry, in log order.
     pub(crate) fn sizes(&self) -> impl Iterator<Item = u64> + '_ {
         self.sizes.iter().copied()
     }
 
-    /// The term of an entry, or of the truncated one.
+    /// Returns the term of an entry in the log, or of the last compacted entry.
     pub(crate) fn term(&self, index: u64) -> Option<u64> {
         if index == self.truncated.0 {
             return Some(self.truncated.1);
@@ -70,7 +71,8 @@ impl TermIndex {
         self.runs.get(after.checked_sub(1)?).map(|run| run.1)
     }
 
-    /// One past the last entry that fits `max_bytes` from `low` on; at least `low + 1`.
+    /// Returns the exclusive end of the longest prefix of `low..high` that fits in `max_bytes`. Always includes at
+    /// least one entry.
     pub(crate) fn fit(&self, low: u64, high: u64, max_bytes: u64) -> u64 {
         let skip = usize::try_from(low - self.truncated.0 - 1).unwrap_or(usize::MAX);
         let mut bytes = 0_u64;
@@ -85,41 +87,43 @@ impl TermIndex {
         end.max(low + 1)
     }
 
-    /// The last entry that came more than `age` before `now`; the truncated one where there is none.
+    /// Returns the index of the last entry appended more than `age` milliseconds before `now`. If there is none,
+    /// returns the last compacted index.
     pub(crate) fn older_than(&self, age: u64, now: u64) -> u64 {
         let Some(limit) = now.checked_sub(age) else { return self.truncated.0 };
-        let young = self.ages.partition_point(|(_, since)| since.saturating_add(AGE_STEP) <= limit);
-        if young == 0 {
+        let first_young = self.ages.partition_point(|(_, since)| since.saturating_add(AGE_STEP_MS) <= limit);
+        if first_young == 0 {
             return self.truncated.0;
         }
-        self.ages.get(young).map_or_else(|| self.last(), |(first, _)| first - 1)
+        self.ages.get(first_young).map_or_else(|| self.last(), |(first, _)| first - 1)
     }
 
-    /// Adds the next entry, which came at `now`; one that was on the disk when the log was opened comes then.
+    /// Appends an entry, recording `now` as its arrival time. Entries loaded from disk count as arriving when the log
+    /// is opened.
     pub(crate) fn push(&mut self, index: u64, term: u64, bytes: u64, now: u64) {
         assert_eq!(index, self.last() + 1, "entries are contiguous");
         assert!(term >= self.last_term(), "terms never fall along a log");
         if self.runs.is_empty() || self.last_term() != term {
             self.runs.push_back((index, term));
         }
-        if self.ages.back().is_none_or(|(_, since)| now.saturating_sub(*since) >= AGE_STEP) {
+        if self.ages.back().is_none_or(|(_, since)| now.saturating_sub(*since) >= AGE_STEP_MS) {
             self.ages.push_back((index, now));
         }
         self.sizes.push_back(bytes);
         self.bytes += bytes;
     }
 
-    /// The last entry changes the configuration.
-    pub(crate) fn mark_change(&mut self) {
-        self.changes.push_back(self.last());
+    /// Marks the last entry as a configuration change.
+    pub(crate) fn mark_conf_change(&mut self) {
+        self.conf_changes.push_back(self.last());
     }
 
-    /// Returns whether this entry changes the configuration.
-    pub(crate) fn is_change(&self, index: u64) -> bool {
-        self.changes.binary_search(&index).is_ok()
+    /// Returns true if the entry is a configuration change.
+    pub(crate) fn is_conf_change(&self, index: u64) -> bool {
+        self.conf_changes.binary_search(&index).is_ok()
     }
 
-    /// Drops the entries from `index` on.
+    /// Removes the entry at `index` and all later entries.
     pub(crate) fn truncate_from(&mut self, index: u64) {
         while self.last() >= index {
             let Some(bytes) = self.sizes.pop_back() else { break };
@@ -127,10 +131,10 @@ impl TermIndex {
         }
         while self.runs.pop_back_if(|run| run.0 >= index).is_some() {}
         while self.ages.pop_back_if(|age| age.0 >= index).is_some() {}
-        while self.changes.pop_back_if(|change| *change >= index).is_some() {}
+        while self.conf_changes.pop_back_if(|change| *change >= index).is_some() {}
     }
 
-    /// Drops the entries up to and including `through`.
+    /// Removes all entries up to and including `through`.
     pub(crate) fn compact(&mut self, through: u64) {
         let term = self.term(through).expect("only entries of the log are given up");
         while self.truncated.0 < through {
@@ -145,7 +149,7 @@ impl TermIndex {
         while self.ages.get(1).is_some_and(|age| age.0 <= through + 1) {
             self.ages.pop_front();
         }
-        while self.changes.pop_front_if(|change| *change <= through).is_some() {}
+        while self.conf_changes.pop_front_if(|change| *change <= through).is_some() {}
         if self.sizes.is_empty() {
             self.runs.clear();
             self.ages.clear();
@@ -173,12 +177,12 @@ mod tests {
     }
 
     #[test]
-    fn terms_are_found_from_the_truncated_entry_to_the_last() {
+    fn term_lookup_includes_last_compacted_entry() {
         assert_eq!(terms(&term_index()), vec![None, Some(1), Some(1), Some(2), Some(2), Some(5), None]);
     }
 
     #[test]
-    fn a_tail_is_dropped_and_replaced() {
+    fn truncated_tail_can_be_replaced() {
         let mut term_index = term_index();
         term_index.truncate_from(7);
         assert_eq!((term_index.last(), term_index.last_term(), term_index.bytes()), (6, 2, 110));
@@ -187,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn compaction_keeps_the_term_it_ends_at() {
+    fn compaction_keeps_term_of_last_removed_entry() {
         let mut compacted = term_index();
         compacted.compact(6);
         assert_eq!(compacted.truncated(), (6, 2));
@@ -202,8 +206,9 @@ mod tests {
         assert_eq!(compacted.term(9), Some(5));
     }
 
+    /// Ages are only accurate to `AGE_STEP_MS`, so they are rounded down.
     #[test]
-    fn ages_are_known_to_a_step_and_never_taken_for_older_than_they_are() {
+    fn entry_age_is_never_overestimated() {
         let mut term_index = term_index();
         let older = |term_index: &TermIndex, now| term_index.older_than(5_000, now);
         assert_eq!(older(&term_index, 4_999), 4);
@@ -223,23 +228,25 @@ mod tests {
     }
 
     #[test]
-    fn changes_of_the_configuration_are_known_until_their_entries_go() {
+    fn removing_entries_clears_conf_change_marks() {
         let mut term_index = TermIndex::new(4, 1);
         for index in 5..=9 {
             term_index.push(index, 1, 1, 0);
             if index % 2 == 1 {
-                term_index.mark_change();
+                term_index.mark_conf_change();
             }
         }
-        let changes = |term_index: &TermIndex| (5..=9).filter(|index| term_index.is_change(*index)).collect::<Vec<_>>();
+        let changes =
+            |term_index: &TermIndex| (5..=9).filter(|index| term_index.is_conf_change(*index)).collect::<Vec<_>>();
         assert_eq!(changes(&term_index), [5, 7, 9]);
         term_index.truncate_from(8);
         term_index.compact(5);
         assert_eq!(changes(&term_index), [7]);
     }
 
+    /// The range always includes at least one entry, even if that entry exceeds the limit.
     #[test]
-    fn a_range_is_cut_where_its_bytes_end_but_holds_one_entry() {
+    fn fit_limits_range_by_size() {
         let term_index = term_index();
         assert_eq!(term_index.fit(5, 9, 1), 6);
         assert_eq!(term_index.fit(5, 9, 110), 7);

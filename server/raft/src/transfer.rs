@@ -1,11 +1,12 @@
-//! Handing leadership over: because somebody wants it so, or because this node is not fit to lead.
+//! Leadership transfers, either on request or because this node is unfit to lead.
 
 use std::cmp::Reverse;
 
 use crate::{Disk, NodeId, Replica, conf_state::voters, membership::DesiredState};
 
 impl<D: Disk> Replica<D> {
-    /// Hands leadership to this peer, or to the best one. Whether it worked shows in [`crate::Effect::RoleChanged`].
+    /// Transfers leadership to the given peer, or to the best candidate if `to` is `None`. A successful transfer
+    /// results in [`crate::Effect::RoleChanged`].
     pub(crate) fn transfer(&mut self, to: Option<NodeId>) {
         if self.frozen() || !self.is_leader() {
             return;
@@ -17,45 +18,51 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    /// The voter that holds most of the log among those that answer and are fit, the lowest number first; one that is drained
-    /// or to leave, or that nobody can call, only where there is no other.
+    /// Picks the best successor among the responsive voters for which `fit` returns true.
+    ///
+    /// In order of priority, prefers a voter that isn't drained or leaving, is reachable by clients, has the longest
+    /// log, and has the lowest ID.
     fn successor(&self, fit: impl Fn(NodeId) -> bool) -> Option<NodeId> {
         let others = self.conf_state.voters.iter().copied().filter(|voter| *voter != self.config.node);
-        let candidates = others.filter(|voter| self.answers(*voter) && fit(*voter));
-        let callable = |voter: NodeId| !self.uncallable.contains(&voter);
-        candidates.max_by_key(|voter| (self.stays(*voter), callable(*voter), self.matched_by(*voter), Reverse(*voter)))
+        let candidates = others.filter(|voter| self.is_responsive(*voter) && fit(*voter));
+        let reachable = |voter: NodeId| !self.unreachable_by_clients.contains(&voter);
+        candidates.max_by_key(|voter| {
+            (self.is_staying(*voter), reachable(*voter), self.matched_index(*voter), Reverse(*voter))
+        })
     }
 
-    /// Why a peer could not take leadership over, or would give it back at once; nothing if it could.
+    /// Returns the reason why a peer couldn't take over leadership, or would give it back immediately. Returns `None`
+    /// if the peer is fit to lead.
     pub(crate) fn unfit_to_lead(&self, node: NodeId) -> Option<String> {
-        if let Some(ahead_ms) = self.clock.is_off(self.config.node, node, &voters(&self.conf_state)) {
+        if let Some(ahead_ms) = self.clock.excessive_offset(self.config.node, node, &voters(&self.conf_state)) {
             let seconds = ahead_ms.unsigned_abs() / 1_000;
             return Some(format!("its clock is {seconds} s off; set it (NTP)"));
         }
-        if self.uncallable.contains(&node) {
+        if self.unreachable_by_clients.contains(&node) {
             return Some("nobody gets through to its client address; open that port".into());
         }
-        let has_less_room = self.cramped.contains(&node) && !self.cramped.contains(&self.config.node);
-        has_less_room.then(|| "its disk has less room than its reserve; make room".into())
+        let has_less_space = self.low_on_disk.contains(&node) && !self.low_on_disk.contains(&self.config.node);
+        has_less_space.then(|| "its disk has less room than its reserve; make room".into())
     }
 
-    /// Returns whether a node was heard within an election timeout; this one always.
-    fn answers(&self, node: NodeId) -> bool {
+    /// Returns true if the node has sent a message within an election timeout. Always true for the local node.
+    fn is_responsive(&self, node: NodeId) -> bool {
         let silence = self.config.silence_ms();
         let heard = self.peers.last_heard(node);
         node == self.config.node || heard.is_some_and(|heard| self.now.saturating_sub(heard) <= silence)
     }
 
-    /// The last entry that this leader knows to be durable at a peer.
-    pub(crate) fn matched_by(&self, peer: NodeId) -> u64 {
+    /// Returns the last index that this leader knows to be durable on a peer.
+    pub(crate) fn matched_index(&self, peer: NodeId) -> u64 {
         self.raw.raft.prs().get(peer).map_or(0, |progress| progress.matched)
     }
 
-    fn stays(&self, node: NodeId) -> bool {
+    fn is_staying(&self, node: NodeId) -> bool {
         self.roster.desired(node) == DesiredState::Stay
     }
 
-    /// A leader whose clock is wrong may not stamp: another takes over, if one answers. Until then it takes no proposals.
+    /// Transfers leadership to a responsive voter if this node's clock is wrong. Such a leader must not stamp commands,
+    /// so it refuses proposals in the meantime.
     pub(crate) fn hand_over_if_clock_is_wrong(&mut self) {
         let verdict = self.clock_verdict();
         if verdict.good || !self.is_leader() {
@@ -82,48 +89,52 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    /// Programs, and nodes that pass their calls on, get through to a node, or do not.
-    pub(crate) fn callable(&mut self, node: NodeId, callable: bool) {
-        if callable {
-            self.uncallable.remove(&node);
+    /// Records whether clients, and nodes that forward client requests, can reach a node.
+    pub(crate) fn client_reachable(&mut self, node: NodeId, client_reachable: bool) {
+        if client_reachable {
+            self.unreachable_by_clients.remove(&node);
         } else {
-            self.uncallable.insert(node);
+            self.unreachable_by_clients.insert(node);
         }
     }
 
-    /// A leader that nobody can call, or whose disk holds up all writes or is nearly full, makes way for a voter that is up to date
-    /// and better off. Not soon after its election, nor after the last attempt: leadership would wander among nodes that are
-    /// equally badly off.
+    /// Transfers leadership if clients can't reach this node, or if its disk is nearly full or delays all writes. The
+    /// successor must be an up-to-date voter in better condition.
+    ///
+    /// There is a cooldown after the election and after each attempt. Otherwise, leadership would keep moving between
+    /// nodes that have the same problem.
     pub(crate) fn hand_over_if_unfit(&mut self) {
         if !self.is_leader() {
             return;
         }
         let log = &self.raw.raft.raft_log;
         let committed = log.committed;
-        let held_up_ms = self.leader_disk.look(committed, log.persisted, self.config.tick_ms);
-        let kept_until =
-            *self.leader_disk.kept_until.get_or_insert(self.now.saturating_add(self.config.keep_office_ms));
-        let is_uncallable = self.uncallable.contains(&self.config.node);
-        let trouble = if is_uncallable {
+        let disk_delay_ms = self.leader_disk.observe(committed, log.persisted, self.config.tick_ms);
+        let cooldown_until =
+            *self.leader_disk.cooldown_until.get_or_insert(self.now.saturating_add(self.config.transfer_cooldown_ms));
+        let is_unreachable = self.unreachable_by_clients.contains(&self.config.node);
+        let reason = if is_unreachable {
             "nobody gets through to this node"
-        } else if self.cramped.contains(&self.config.node) {
+        } else if self.low_on_disk.contains(&self.config.node) {
             "this node's disk has less room than its reserve"
-        } else if held_up_ms >= self.config.max_held_up_ms {
+        } else if disk_delay_ms >= self.config.max_disk_delay_ms {
             "this node's disk holds up all writes"
         } else {
             return;
         };
-        if self.now < kept_until || self.raw.raft.lead_transferee.is_some() {
+        if self.now < cooldown_until || self.raw.raft.lead_transferee.is_some() {
             return;
         }
-        // Small entries continue with little room, but nothing does on a node that clients cannot reach.
-        let better_off =
-            |voter: NodeId| !self.uncallable.contains(&voter) && (is_uncallable || !self.cramped.contains(&voter));
-        let fit = |voter| self.stays(voter) && better_off(voter) && self.matched_by(voter) >= committed;
+        // A leader that is low on disk space can still accept small writes, so it is better than one that clients can't
+        // reach.
+        let better_off = |voter: NodeId| {
+            !self.unreachable_by_clients.contains(&voter) && (is_unreachable || !self.low_on_disk.contains(&voter))
+        };
+        let fit = |voter| self.is_staying(voter) && better_off(voter) && self.matched_index(voter) >= committed;
         let Some(to) = self.successor(fit) else { return };
-        self.notice(format!("{trouble}: it hands leadership over to node {to}"));
-        self.disk_hand_overs += u64::from(!is_uncallable);
-        self.leader_disk.kept_until = None;
+        self.notice(format!("{reason}: it hands leadership over to node {to}"));
+        self.disk_hand_overs += u64::from(!is_unreachable);
+        self.leader_disk.cooldown_until = None;
         self.raw.transfer_leader(to);
     }
 }

@@ -1,107 +1,113 @@
-//! Writes to the log's disk under way, and what must wait for them.
+//! Tracks in-flight writes to the log's disk, and the effects that must wait for them.
 
 use std::collections::VecDeque;
 
 use crate::{Batch, Effect};
 
-/// A disk that has finished nothing for this long, and should have, has failed. One that is slow finishes something.
-const LONGEST_SYNC_MS: u64 = 5_000;
+/// A disk that completes none of its pending writes for this long is considered failed. A disk that is merely slow
+/// still completes some.
+const MAX_SYNC_MS: u64 = 5_000;
 
-/// Effects and inputs held back until a write is durable.
+/// Effects that are held back until a write is durable.
 struct Held {
     write: u64,
-    /// raft-rs's number of the Ready the write belongs to.
+    /// The number of the raft-rs Ready that the write belongs to, if any.
     ready: Option<u64>,
     effects: Vec<Effect>,
 }
 
-/// Numbers writes and holds messages back until the write before them is durable (trap 7).
+/// Assigns numbers to writes, and holds back messages until the writes they depend on are durable (trap 7 in
+/// `tests/README.md`).
 #[derive(Default)]
 pub(crate) struct Writes {
     issued: u64,
     durable: u64,
-    /// The durable index at the last tick, and for how long it has not moved although a write was under way.
-    durable_before: u64,
+    /// The value of `durable` at the previous tick. `stalled_ms` is how long it hasn't advanced despite pending writes.
+    durable_at_last_tick: u64,
     stalled_ms: u64,
-    /// The last write that changed term or vote.
-    term: u64,
-    /// When that was issued, and until when the others that vote may be at theirs.
+    /// The number of the last write that changed the term or vote.
+    vote_write: u64,
+    /// The time at which `vote_write` was issued. Other voters may still be syncing their votes until `voting_until`.
     voted_at: u64,
     voting_until: u64,
     held: VecDeque<Held>,
-    /// Records that belong to no Ready, for the next write of their own …
-    pub(crate) notes: Batch,
-    /// … and the answers that wait for it.
-    pub(crate) note_effects: Vec<Effect>,
+    /// Records about peers that don't belong to any Ready. They are flushed in a separate write.
+    pub(crate) peer_records: Batch,
+    /// Handshake replies that must wait until `peer_records` is durable.
+    pub(crate) peer_replies: Vec<Effect>,
 }
 
 impl Writes {
-    /// The number of the next write.
+    /// Allocates the number for a new write.
     pub(crate) fn issue(&mut self) -> u64 {
         self.issued += 1;
         self.issued
     }
 
-    /// The last number issued.
+    /// Returns the number of the last issued write.
     pub(crate) fn issued(&self) -> u64 {
         self.issued
     }
 
-    /// This write changes term or vote.
-    pub(crate) fn term_changes_with(&mut self, write: u64, now: u64) {
-        self.term = write;
+    /// Records that the given write changes the term or vote.
+    pub(crate) fn record_vote_write(&mut self, write: u64, now: u64) {
+        self.vote_write = write;
         (self.voted_at, self.voting_until) = (now, u64::MAX);
     }
 
-    /// The last write that changed term or vote.
-    pub(crate) fn term(&self) -> u64 {
-        self.term
+    /// Returns the number of the last write that changed the term or vote.
+    pub(crate) fn vote_write(&self) -> u64 {
+        self.vote_write
     }
 
-    /// Returns whether the last vote may still be on its way: it takes a sync here, and then one at each of the others.
+    /// Returns true if the last election may still be waiting for disks. A vote needs a sync on this node, followed by
+    /// a sync on each of the other voters.
     pub(crate) fn is_voting(&self, now: u64) -> bool {
-        now < self.voting_until && self.finishes()
+        now < self.voting_until && self.is_making_progress()
     }
 
-    /// A tick.
+    /// Updates the time for which the disk has been stalled. Called on every tick.
     pub(crate) fn tick(&mut self, tick_ms: u64) {
-        let finishes = self.idle() || self.durable > self.durable_before;
-        self.stalled_ms = if finishes { 0 } else { self.stalled_ms.saturating_add(tick_ms) };
-        self.durable_before = self.durable;
+        let progressing = self.idle() || self.durable > self.durable_at_last_tick;
+        self.stalled_ms = if progressing { 0 } else { self.stalled_ms.saturating_add(tick_ms) };
+        self.durable_at_last_tick = self.durable;
     }
 
-    /// The disk finishes what it is given, however slowly.
-    pub(crate) fn finishes(&self) -> bool {
-        self.stalled_ms < LONGEST_SYNC_MS
+    /// Returns true if the disk is still completing writes, however slowly.
+    pub(crate) fn is_making_progress(&self) -> bool {
+        self.stalled_ms < MAX_SYNC_MS
     }
 
-    /// Returns whether this write is durable.
+    /// Returns true if the given write is durable.
     pub(crate) fn is_durable(&self, write: u64) -> bool {
         write <= self.durable
     }
 
-    /// Returns whether no write is under way.
+    /// Returns true if no writes are in flight.
     pub(crate) fn idle(&self) -> bool {
         self.durable == self.issued
     }
 
-    /// Holds `effects` until write `write` is durable; raft is told about its Ready then.
+    /// Holds back `effects` until `write` is durable. At that point, `release` also returns `ready`, to be reported to
+    /// raft-rs.
     pub(crate) fn hold(&mut self, write: u64, ready: Option<u64>, effects: Vec<Effect>) {
         assert!(write <= self.issued, "only writes that were issued are waited for");
         self.held.push_back(Held { write, ready, effects });
     }
 
-    /// Every write up to this one is durable.
+    /// Records that all writes up to and including `write` are durable.
     pub(crate) fn persisted(&mut self, write: u64, now: u64) {
         assert!(write <= self.issued, "write {write} was never issued, the last is {}", self.issued);
-        if self.voting_until == u64::MAX && write >= self.term {
-            // The others' disks take as long. What took longer still was no sync: this process stood still.
-            self.voting_until = now.saturating_add(now.saturating_sub(self.voted_at).min(LONGEST_SYNC_MS));
+        if self.voting_until == u64::MAX && write >= self.vote_write {
+            // Assume that the other voters' syncs take as long as ours did. Cap the estimate, since a longer delay
+            // means that this process was paused.
+            self.voting_until = now.saturating_add(now.saturating_sub(self.voted_at).min(MAX_SYNC_MS));
         }
         self.durable = self.durable.max(write);
     }
 
-    /// Returns what may be said now, and the last of raft's Readies that became durable.
+    /// Releases the effects whose writes are now durable. Also returns the number of the last Ready that became
+    /// durable.
     pub(crate) fn release(&mut self) -> (Option<u64>, Vec<Effect>) {
         let (mut ready, mut effects) = (None, Vec::new());
         let durable = self.durable;
@@ -117,8 +123,9 @@ impl Writes {
 mod tests {
     use super::*;
 
+    /// Covers trap 7 in `tests/README.md`.
     #[test]
-    fn trap_7_nothing_is_said_before_its_write_is_durable() {
+    fn effects_are_held_until_write_is_durable() {
         let mut writes = Writes::default();
         let (first, second) = (writes.issue(), writes.issue());
         writes.hold(first, Some(10), vec![Effect::Stop("a".into())]);
@@ -133,32 +140,33 @@ mod tests {
         assert!(writes.idle());
     }
 
+    /// After syncing its own vote, a node waits equally long for the other voters, but at most `MAX_SYNC_MS`.
     #[test]
-    fn a_vote_takes_two_syncs_and_none_of_them_a_night() {
+    fn vote_wait_is_capped() {
         let mut writes = Writes::default();
-        let mut voted = |issued: u64, durable: u64| {
+        let mut vote_wait_end = |issued: u64, durable: u64| {
             let write = writes.issue();
-            writes.term_changes_with(write, issued);
+            writes.record_vote_write(write, issued);
             assert!(writes.is_voting(durable));
             writes.persisted(write, durable);
-            (durable..=durable + 2 * LONGEST_SYNC_MS).find(|now| !writes.is_voting(*now))
+            (durable..=durable + 2 * MAX_SYNC_MS).find(|now| !writes.is_voting(*now))
         };
-        assert_eq!(voted(100, 100), Some(100));
-        assert_eq!(voted(1_000, 1_300), Some(1_600));
-        assert_eq!(voted(2_000, 30_000_000), Some(30_000_000 + LONGEST_SYNC_MS));
+        assert_eq!(vote_wait_end(100, 100), Some(100));
+        assert_eq!(vote_wait_end(1_000, 1_300), Some(1_600));
+        assert_eq!(vote_wait_end(2_000, 30_000_000), Some(30_000_000 + MAX_SYNC_MS));
     }
 
     #[test]
-    fn a_disk_that_is_slow_finishes_something_and_one_that_has_failed_does_not() {
+    fn distinguishes_slow_disk_from_failed_disk() {
         let mut writes = Writes::default();
         let (first, _) = (writes.issue(), writes.issue());
-        writes.tick(LONGEST_SYNC_MS - 1);
-        assert!(writes.finishes());
+        writes.tick(MAX_SYNC_MS - 1);
+        assert!(writes.is_making_progress());
         writes.persisted(first, 0);
-        writes.tick(LONGEST_SYNC_MS);
-        writes.tick(LONGEST_SYNC_MS - 1);
-        assert!(writes.finishes(), "the first write took long, and ended");
+        writes.tick(MAX_SYNC_MS);
+        writes.tick(MAX_SYNC_MS - 1);
+        assert!(writes.is_making_progress(), "the first write took long, and ended");
         writes.tick(1);
-        assert!(!writes.finishes());
+        assert!(!writes.is_making_progress());
     }
 }

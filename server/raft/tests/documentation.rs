@@ -6,23 +6,23 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// The traps of raft-rs and `RocksDB`, by number.
-const TRAPS: u32 = 30;
+/// The number of known raft-rs and `RocksDB` pitfalls ("traps") listed in `tests/README.md`.
+const TRAP_COUNT: u32 = 30;
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
 }
 
-/// Names of functions in all sources, and of golden scripts.
-fn known(folder: &Path, names: &mut BTreeSet<String>) {
+/// Recursively collects the names of all Rust functions and golden scripts under `folder`.
+fn collect_names(folder: &Path, names: &mut BTreeSet<String>) {
     for entry in fs::read_dir(folder).unwrap().map(Result::unwrap) {
         let (path, name) = (entry.path(), entry.file_name().to_string_lossy().into_owned());
         if entry.file_type().unwrap().is_dir() {
             if name != "target" && !name.starts_with('.') {
-                known(&path, names);
+                collect_names(&path, names);
             }
         } else if folder.ends_with("raft/tests/scripts") {
             names.insert(name);
-        } else if path.extension().is_some_and(|ending| ending == "rs") {
+        } else if path.extension().is_some_and(|extension| extension == "rs") {
             let text = fs::read_to_string(&path).unwrap();
             let functions = text.split("fn ").skip(1).filter_map(|rest| rest.split(['(', '<']).next());
             names.extend(functions.map(str::to_owned));
@@ -30,22 +30,23 @@ fn known(folder: &Path, names: &mut BTreeSet<String>) {
     }
 }
 
-/// Returns what stands between backticks and looks like the name of a test.
-fn named(text: &str) -> impl Iterator<Item = &str> {
+/// Returns the words in backticks that look like test names.
+fn test_names_in(text: &str) -> impl Iterator<Item = &str> {
     let is_name = |word: &&str| word.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'_'));
     text.split('`').skip(1).step_by(2).filter(is_name)
 }
 
 #[test]
-fn every_trap_names_tests_that_exist() {
+fn readme_lists_existing_tests_for_every_trap() {
     let mut existing = BTreeSet::new();
-    known(&root(), &mut existing);
+    collect_names(&root(), &mut existing);
     let text = fs::read_to_string(root().join("server/raft/tests/README.md")).unwrap();
-    for trap in 1..=TRAPS {
+    for trap in 1..=TRAP_COUNT {
         let row = text.lines().find(|line| line.starts_with(&format!("| {trap} ")));
         let row = row.unwrap_or_else(|| panic!("trap {trap} has no row"));
-        assert!(named(row.split('|').nth(2).unwrap()).next().is_some(), "trap {trap} names no test");
+        assert!(test_names_in(row.split('|').nth(2).unwrap()).next().is_some(), "trap {trap} names no test");
     }
-    let missing: Vec<&str> = named(&text).filter(|name| name.contains('_') && !existing.contains(*name)).collect();
+    let missing: Vec<&str> =
+        test_names_in(&text).filter(|name| name.contains('_') && !existing.contains(*name)).collect();
     assert!(missing.is_empty(), "these tests do not exist: {missing:?}");
 }

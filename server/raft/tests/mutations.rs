@@ -1,7 +1,8 @@
-//! The tests tested: each known mistake is made on purpose, and a golden script or the simulator must catch it.
+//! Mutation tests. Each known bug is switched on in turn, and a golden script or the simulator must catch it.
 //!
-//! Prints which did, and after how many seeds; with `UPDATE_DOCS=1` into `README.md` beside this file, too.
-// Not as `required-features`: cargo refuses every pattern of names that such a test matches.
+//! Prints a table of the scripts that caught each bug and the number of seeds that the simulator needed. With
+//! `UPDATE_DOCS=1`, also writes the table to the `README.md` beside this file.
+// This doesn't use `required-features`, because cargo would then reject any test name pattern that matches this test.
 #[path = "golden/cluster.rs"]
 mod cluster;
 #[path = "../lab/mod.rs"]
@@ -19,24 +20,25 @@ use std::{
     thread,
 };
 
-use lab::{cores, play};
+use lab::{cores, run_seed};
 use lectern_raft::{
     mutation::{Mutation, choose},
     sim::Options,
 };
 
-/// A mistake that so many seeds do not show is not caught by the simulator.
+/// The number of seeds to simulate per mutation. If none of them fails, the simulator has missed the mutation.
 const SEEDS: u64 = 40;
-/// The longest description of a violation, in characters.
-const WORDS: usize = 110;
+/// The maximum length of a violation's description in the table, in characters.
+const MAX_DESCRIPTION_CHARS: usize = 110;
 
-const DOCS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/README.md");
-/// Around the table in the page.
-const MARKS: (&str, &str) = ("<!-- mutations: begin -->\n", "<!-- mutations: end -->");
+const README_PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/README.md");
+/// The markers before and after the generated table in the README.
+const TABLE_MARKERS: (&str, &str) = ("<!-- mutations: begin -->\n", "<!-- mutations: end -->");
 
-/// The script that has to catch each mistake; those that are not here are the simulator's to catch. That another test happens to
-/// notice a mistake is no reason to believe that the one that is named after it does.
-const CATCHERS: &[(&str, &str)] = &[
+/// Maps each mutation to the script that must catch it. The simulator must catch any mutation not listed here.
+///
+/// A failure in some other script doesn't count, because it doesn't show that the script written for this bug works.
+const EXPECTED_SCRIPTS: &[(&str, &str)] = &[
     ("members-busy", "membership_joint_leader_dies"),
     ("members-leader", "membership_drain_without_a_spare"),
     ("members-number", "membership_wiped_node"),
@@ -64,63 +66,64 @@ const CATCHERS: &[(&str, &str)] = &[
     ("trap-27", "trap_27_lost_tail"),
 ];
 
-/// Which tests caught a mistake.
+/// The tests that caught a mutation.
 #[derive(Debug)]
-struct Caught {
+struct MutationResult {
     mutation: Mutation,
     scripts: Vec<String>,
-    /// After how many seeds, and what the simulator said.
+    /// The number of seeds run until the simulator found a violation, and the violation's description.
     simulator: Option<(u64, String)>,
 }
 
 #[test]
-fn every_known_mistake_is_caught() {
+fn every_mutation_is_caught() {
     let scripts = scripts();
-    assert_eq!(broken(&scripts), Vec::<String>::new(), "without a mistake every script plays as written");
-    let left = Mutex::new(Mutation::ALL.iter().copied());
-    let caught = Mutex::new(Vec::new());
+    assert_eq!(failing_scripts(&scripts), Vec::<String>::new(), "without a mistake every script plays as written");
+    let remaining = Mutex::new(Mutation::ALL.iter().copied());
+    let results = Mutex::new(Vec::new());
     panic::set_hook(Box::new(|_| {}));
     thread::scope(|scope| {
         for _ in 0..cores() {
             scope.spawn(|| {
-                while let Some(mutation) = { left.lock().expect("no thread panics").next() } {
-                    let this = make(mutation, &scripts);
-                    caught.lock().expect("no thread panics").push(this);
+                while let Some(mutation) = { remaining.lock().expect("no thread panics").next() } {
+                    let result = run_mutation(mutation, &scripts);
+                    results.lock().expect("no thread panics").push(result);
                 }
             });
         }
     });
     drop(panic::take_hook());
-    let mut caught = caught.into_inner().expect("no thread panics");
-    caught.sort_by_key(|this| this.mutation.code());
-    let table = table(&caught);
+    let mut results = results.into_inner().expect("no thread panics");
+    results.sort_by_key(|result| result.mutation.code());
+    let table = render_table(&results);
     eprintln!("{table}");
     if env::var_os("UPDATE_DOCS").is_some() {
         write_docs(&table);
     }
-    let missed: Vec<&str> = caught.iter().filter(|this| this.is_missed()).map(|this| this.mutation.code()).collect();
+    let missed: Vec<&str> =
+        results.iter().filter(|result| result.is_missed()).map(|result| result.mutation.code()).collect();
     assert!(missed.is_empty(), "what is named after them did not catch {missed:?}\n{table}");
 }
 
-impl Caught {
+impl MutationResult {
     fn is_missed(&self) -> bool {
-        match catcher(self.mutation.code()) {
-            Some(script) => !self.scripts.iter().any(|caught| caught == script),
+        match expected_script(self.mutation.code()) {
+            Some(script) => !self.scripts.iter().any(|failed| failed == script),
             None => self.simulator.is_none(),
         }
     }
 }
 
-/// Makes a mistake on this thread, and sees who notices.
-fn make(mutation: Mutation, scripts: &[PathBuf]) -> Caught {
+/// Enables `mutation` on this thread, runs the scripts and the simulator, and returns which of them caught it.
+fn run_mutation(mutation: Mutation, scripts: &[PathBuf]) -> MutationResult {
     choose(Some(mutation));
-    let broken = broken(scripts);
-    eprintln!("{}: {} scripts notice it", mutation.code(), broken.len());
+    let failed = failing_scripts(scripts);
+    eprintln!("{}: {} scripts notice it", mutation.code(), failed.len());
     let options = Options::default();
-    let violated = (0..SEEDS).find_map(|seed| Some((seed + 1, play(seed, &options).err()?.what)));
+    let violated = (0..SEEDS).find_map(|seed| Some((seed + 1, run_seed(seed, &options).err()?.message)));
     choose(None);
     eprintln!("{}: the simulator {}", mutation.code(), violated.as_ref().map_or("does not", |_| "does, too"));
-    Caught { mutation, scripts: broken, simulator: violated }
+    MutationResult { mutation, scripts: failed, simulator: violated }
 }
 
 fn scripts() -> Vec<PathBuf> {
@@ -130,51 +133,57 @@ fn scripts() -> Vec<PathBuf> {
     paths
 }
 
-/// The scripts that do not play as written.
-fn broken(scripts: &[PathBuf]) -> Vec<String> {
+/// Returns the names of the scripts that fail.
+fn failing_scripts(scripts: &[PathBuf]) -> Vec<String> {
     let name = |path: &&PathBuf| path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-    scripts.iter().filter(|path| !plays_as_written(path)).map(|path| name(&path)).collect()
+    scripts.iter().filter(|path| !script_passes(path)).map(|path| name(&path)).collect()
 }
 
-fn plays_as_written(path: &Path) -> bool {
-    let written = fs::read_to_string(path).unwrap();
-    let played =
-        catch_unwind(AssertUnwindSafe(|| goldenscript::generate(&mut script::Script::default(), &written).ok()));
-    played.ok().flatten().is_some_and(|played| played == written)
+fn script_passes(path: &Path) -> bool {
+    let expected = fs::read_to_string(path).unwrap();
+    let actual =
+        catch_unwind(AssertUnwindSafe(|| goldenscript::generate(&mut script::Script::default(), &expected).ok()));
+    actual.ok().flatten().is_some_and(|actual| actual == expected)
 }
 
-fn table(caught: &[Caught]) -> String {
+fn render_table(results: &[MutationResult]) -> String {
     let mut table =
         "| trap | mistake | golden scripts | simulator: seeds, and what it said |\n|---|---|---|---|\n".to_owned();
-    for Caught { mutation, scripts, simulator } in caught {
+    for MutationResult { mutation, scripts, simulator } in results {
         let scripts = match scripts.as_slice() {
             [] => "–".to_owned(),
             [first] => format!("`{first}`"),
             [first, others @ ..] => {
-                format!("`{}` and {} more", catcher(mutation.code()).unwrap_or(first), others.len())
+                format!("`{}` and {} more", expected_script(mutation.code()).unwrap_or(first), others.len())
             }
         };
-        let simulator =
-            simulator.as_ref().map_or("–".to_owned(), |(seeds, what)| format!("{seeds}: {}", short(what)));
-        let (code, what) = (mutation.code(), mutation.what());
-        let _ = writeln!(table, "| {code} | {what} | {scripts} | {simulator} |");
+        let simulator = simulator
+            .as_ref()
+            .map_or("–".to_owned(), |(seeds, description)| format!("{seeds}: {}", shorten(description)));
+        let (code, description) = (mutation.code(), mutation.what());
+        let _ = writeln!(table, "| {code} | {description} | {scripts} | {simulator} |");
     }
     table
 }
 
-/// The script that has to catch a mistake, where it is one.
-fn catcher(code: &str) -> Option<&'static str> {
-    CATCHERS.iter().find(|(of, _)| *of == code).map(|(_, script)| *script)
+/// Returns the script that must catch the mutation `code`, or `None` if the simulator must catch it.
+fn expected_script(code: &str) -> Option<&'static str> {
+    EXPECTED_SCRIPTS.iter().find(|(mutation, _)| *mutation == code).map(|(_, script)| *script)
 }
 
-fn short(what: &str) -> String {
-    let line: String = what.lines().next().unwrap_or_default().replace('|', "/");
-    if line.chars().count() <= WORDS { line } else { line.chars().take(WORDS).chain(['…']).collect() }
+fn shorten(description: &str) -> String {
+    let line: String = description.lines().next().unwrap_or_default().replace('|', "/");
+    if line.chars().count() <= MAX_DESCRIPTION_CHARS {
+        line
+    } else {
+        line.chars().take(MAX_DESCRIPTION_CHARS).chain(['…']).collect()
+    }
 }
 
 fn write_docs(table: &str) {
-    let page = fs::read_to_string(DOCS).expect("the page is there");
-    let (before, rest) = page.split_once(MARKS.0).expect("the page has a place for the table");
-    let (_, after) = rest.split_once(MARKS.1).expect("the table has an end");
-    fs::write(DOCS, format!("{before}{}{table}{}{after}", MARKS.0, MARKS.1)).expect("the page can be written");
+    let page = fs::read_to_string(README_PATH).expect("the page is there");
+    let (before, rest) = page.split_once(TABLE_MARKERS.0).expect("the page has a place for the table");
+    let (_, after) = rest.split_once(TABLE_MARKERS.1).expect("the table has an end");
+    fs::write(README_PATH, format!("{before}{}{table}{}{after}", TABLE_MARKERS.0, TABLE_MARKERS.1))
+        .expect("the page can be written");
 }

@@ -1,5 +1,6 @@
-//! Simulated clusters in trouble. `LECTERN_SIM_SEEDS` says how many; a failure names its seed, and
-//! `cargo run --release -p lectern-raft --example simulate -- --seed N` tells its story.
+//! Runs simulated clusters with injected faults. `LECTERN_SIM_SEEDS` sets the number of runs.
+//!
+//! A failure prints its seed. Replay it with `cargo run --release -p lectern-raft --example simulate -- --seed N`.
 
 #[path = "../lab/mod.rs"]
 mod lab;
@@ -13,7 +14,7 @@ use lectern_raft::sim::Options;
 const DEFAULT_SEEDS: u64 = 500;
 
 #[test]
-fn seeds_of_trouble_violate_nothing_and_recover() {
+fn cluster_stays_safe_and_recovers_from_faults() {
     let count = env::var("LECTERN_SIM_SEEDS")
         .map_or(DEFAULT_SEEDS, |count| count.parse().expect("LECTERN_SIM_SEEDS is a number"));
     let mut seeds = 0..count;
@@ -33,7 +34,7 @@ fn seeds_of_trouble_violate_nothing_and_recover() {
 }
 
 #[test]
-fn the_same_seed_runs_the_same_way() {
+fn simulation_is_deterministic() {
     let options = Options { ticks: 600, ..Options::default() };
     for seed in 0..8 {
         assert_eq!(play(seed, &options), play(seed, &options));

@@ -1,7 +1,8 @@
-//! The feed of the search index. It keeps the index up to date on a thread of its own, one thing after the other.
+//! Keeps the search index up to date. The feed runs on its own thread and indexes one document at a time.
 //!
-//! At the start, and after missed changes, everything is compared by stamps, and differences are read. In between,
-//! events name what to read. Errors are logged and the work is tried again; a damaged index is rebuilt.
+//! At startup and after missed events, a full scan compares each document's stamps (content digests) with the index,
+//! and reindexes those that differ. Otherwise, events identify the documents to reindex. Errors are logged and retried,
+//! and a corrupt index is rebuilt.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -9,66 +10,71 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::time::Duration;
 
-use lectern_lms::search::{self, Head, Text, Thing, Touched, VisibleTo};
+use lectern_lms::search::{self, DocumentId, DocumentMeta, Text, Touched, VisibleTo};
 use lectern_lms::{Event, Store};
 use lectern_search::catalogue::{self, Catalogue, Change, Item, Stamps};
 use lectern_search::{Page, SearchError, WRITER_BYTES};
 use tokio::task::coop::unconstrained;
 use tokio::time::Instant;
 
-use crate::{Finder, Follow, News, Options, State, Trouble, blocking, key_of, kind_name};
+use crate::{
+    ChangeStream, IndexError, Notification, Options, SearchIndex, State, document_key, kind_name, run_blocking,
+};
 
-/// Events gather for so long before they are read: a burst of them is one commit, and the index is not woken by each.
-const PAUSE: Duration = Duration::from_millis(200);
-/// Without changes for so long, the index rests.
-const CALM: Duration = Duration::from_secs(2);
-/// After something went wrong.
-const RETRY: Duration = Duration::from_secs(30);
-/// The pause before things that could not be read, or had no room, are tried again.
-const REVISIT: Duration = if cfg!(test) { Duration::from_millis(300) } else { Duration::from_mins(10) };
-/// While everything is compared, events are looked at so often.
-const MEANWHILE: Duration = if cfg!(test) { Duration::ZERO } else { Duration::from_secs(5) };
-/// The memory of a commit, in bytes, and the memory of a thing beside its text.
+/// How long to collect events before indexing them, so that a burst needs only one wakeup and one commit.
+const DEBOUNCE_DELAY: Duration = Duration::from_millis(200);
+/// After this long without changes, the index releases its writer's threads and memory.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(2);
+/// The delay before retrying after an error.
+const RETRY_DELAY: Duration = Duration::from_secs(30);
+/// The delay before retrying documents that were skipped because they were unreadable or the index was full.
+const RESCAN_DELAY: Duration = if cfg!(test) { Duration::from_millis(300) } else { Duration::from_mins(10) };
+/// How often to process new events during a full scan.
+const EVENT_POLL_INTERVAL: Duration = if cfg!(test) { Duration::ZERO } else { Duration::from_secs(5) };
+/// A batch is committed once it holds this many bytes.
 const COMMIT_BYTES: usize = 4 << 20;
+/// The estimated memory for one document, excluding its text.
 const HEAD_BYTES: usize = 1 << 10;
-/// Text of one thing, in bytes: what is beyond it is not found.
-const TEXT_BYTES: usize = 16 << 20;
-/// Bytes that are left free on the disk: the state needs them more.
-const LEFT_FREE: u64 = 1 << 30;
-/// Courses and things looked at in one read.
-const COURSES: usize = 100;
-const THINGS: usize = 500;
+/// The maximum text to index per document, in bytes. Text beyond this limit isn't searchable.
+const MAX_TEXT_BYTES: usize = 16 << 20;
+/// The disk space to leave free for the state, which takes priority over the index.
+const MIN_FREE_BYTES: u64 = 1 << 30;
+/// The number of courses to fetch in one read of the state.
+const COURSES_PER_READ: usize = 100;
+/// The number of documents to fetch in one read of the state.
+const DOCUMENTS_PER_READ: usize = 500;
 
-/// Opens the index and keeps it up, until the state ends.
-pub async fn keep(finder: Arc<Finder>, state: impl State, options: Options) {
+/// Opens the index and keeps it up to date until the node shuts down. Rebuilds the index if it fails.
+pub async fn run_feed(search_index: Arc<SearchIndex>, state: impl State, options: Options) {
     let mut rebuild = false;
     loop {
         let directory = options.directory.clone();
-        let trouble = match blocking(move || open(&directory, rebuild)).await {
+        let error = match run_blocking(move || open(&directory, rebuild)).await {
             Ok(catalogue) => {
-                let catalogue = finder.offer(catalogue);
-                let feeder = Feeder { finder: &finder, state: &state, options: &options, catalogue: &catalogue };
-                let ended = tokio::select! {
-                    ended = feeder.feed() => ended,
-                    damage = finder.damage(&catalogue) => Err(damage),
+                let catalogue = search_index.publish(catalogue);
+                let feeder =
+                    Feeder { search_index: &search_index, state: &state, options: &options, catalogue: &catalogue };
+                let result = tokio::select! {
+                    result = feeder.feed() => result,
+                    corruption = search_index.wait_for_corruption(&catalogue) => Err(corruption),
                 };
-                let Err(trouble) = ended else { return };
-                finder.take_back(catalogue).await;
+                let Err(error) = result else { return };
+                search_index.close(catalogue).await;
                 rebuild = true;
-                trouble
+                error
             }
-            Err(trouble) => {
-                // Whatever makes the library panic when it is opened would do so again.
-                rebuild |= matches!(trouble, Trouble::Task(_));
-                trouble
+            Err(error) => {
+                // If opening the index panicked, it would panic again, so rebuild it.
+                rebuild |= matches!(error, IndexError::Task(_));
+                error
             }
         };
-        tracing::warn!(%trouble, "search is unavailable until its index is rebuilt");
-        tokio::time::sleep(RETRY).await;
+        tracing::warn!(trouble = %error, "search is unavailable until its index is rebuilt");
+        tokio::time::sleep(RETRY_DELAY).await;
     }
 }
 
-/// Opens the index, and rebuilds one that cannot be used.
+/// Opens the index. Deletes and recreates it if it is unusable or `rebuild` is set.
 fn open(directory: &Path, rebuild: bool) -> Result<Catalogue, SearchError> {
     if !rebuild {
         match Catalogue::open(directory) {
@@ -85,18 +91,18 @@ fn open(directory: &Path, rebuild: bool) -> Result<Catalogue, SearchError> {
 }
 
 struct Feeder<'a, S> {
-    finder: &'a Finder,
+    search_index: &'a SearchIndex,
     state: &'a S,
     options: &'a Options,
     catalogue: &'a Arc<Catalogue>,
 }
 
-/// Why following ended.
-enum End {
-    /// Everything is to be compared again.
-    Missed,
-    /// The state is gone.
-    Gone,
+/// The reason why the feed stopped following events.
+enum StopReason {
+    /// Events were missed, or skipped documents are due for a retry.
+    RescanNeeded,
+    /// The node has shut down.
+    Shutdown,
 }
 
 /// Changes that are committed together.
@@ -104,135 +110,142 @@ enum End {
 struct Batch {
     changes: Vec<Change>,
     bytes: usize,
-    /// No more text is taken in.
+    /// True if the index has no space for more text, so only titles are added.
     is_full: bool,
-    /// Something is not in the index for want of room, or because it could not be read.
-    left_out: bool,
+    /// True if some text was skipped because the index was full or the text was unreadable.
+    skipped: bool,
 }
 
 impl<S: State> Feeder<'_, S> {
-    /// Feeds until the state ends or the index fails.
-    async fn feed(&self) -> Result<(), Trouble> {
+    /// Updates the index until the node shuts down or the index fails.
+    async fn feed(&self) -> Result<(), IndexError> {
         loop {
             match self.follow().await {
-                Ok(End::Gone) => return Ok(()),
-                Ok(End::Missed) => {}
-                Err(trouble @ Trouble::State(_)) => {
-                    tracing::warn!(%trouble, "the search index is behind; everything is compared again soon");
-                    tokio::time::sleep(RETRY).await;
+                Ok(StopReason::Shutdown) => return Ok(()),
+                Ok(StopReason::RescanNeeded) => {}
+                Err(error @ IndexError::State(_)) => {
+                    tracing::warn!(trouble = %error, "the search index is behind; everything is compared again soon");
+                    tokio::time::sleep(RETRY_DELAY).await;
                 }
-                Err(trouble) => return Err(trouble),
+                Err(error) => return Err(error),
             }
         }
     }
 
-    /// Compares everything, then follows events until some are missed.
-    async fn follow(&self) -> Result<End, Trouble> {
-        // Before the comparison: what happens during it comes twice, which does no harm.
-        let mut news = self.state.follow();
-        let purge = self.finder.purges_requested.load(Ordering::SeqCst);
-        let compared = self.compare_all(&mut news).await?;
-        if !self.finder.is_purged(purge) {
-            self.index(Catalogue::purge).await?;
-            self.finder.purges_done.store(purge, Ordering::SeqCst);
+    /// Runs a full scan, then indexes events until another scan is needed or the node shuts down.
+    async fn follow(&self) -> Result<StopReason, IndexError> {
+        // Subscribe before scanning. Changes made during the scan may be processed twice, which is harmless.
+        let mut notifications = self.state.subscribe();
+        let purge = self.search_index.purges_requested.load(Ordering::SeqCst);
+        let scanned = self.scan_all(&mut notifications).await?;
+        if !self.search_index.is_purged(purge) {
+            self.with_catalogue(Catalogue::purge).await?;
+            self.search_index.purges_done.store(purge, Ordering::SeqCst);
         }
-        self.finder.complete.store(true, Ordering::Relaxed);
-        let Some(left_out) = compared else { return Ok(End::Missed) };
-        // A moment, and no time without news: there is always news where people work.
-        let mut revisit = left_out.then(|| Instant::now() + REVISIT);
-        let mut rest = Some(Instant::now() + CALM);
+        self.search_index.complete.store(true, Ordering::Relaxed);
+        let Some(skipped) = scanned else { return Ok(StopReason::RescanNeeded) };
+        // Use a fixed deadline rather than an idle timeout, because a busy server is never idle.
+        let mut rescan_at = skipped.then(|| Instant::now() + RESCAN_DELAY);
+        let mut idle_at = Some(Instant::now() + IDLE_TIMEOUT);
         loop {
             let first = tokio::select! {
-                first = news.next() => first,
-                () = self.finder.purge_requested.notified() => return Ok(End::Missed),
-                () = until(revisit) => return Ok(End::Missed),
-                () = until(rest) => {
-                    self.index(Catalogue::rest).await?;
-                    rest = None;
+                first = notifications.next() => first,
+                () = self.search_index.purge_requested.notified() => return Ok(StopReason::RescanNeeded),
+                () = wait_until(rescan_at) => return Ok(StopReason::RescanNeeded),
+                () = wait_until(idle_at) => {
+                    self.with_catalogue(Catalogue::release_writer).await?;
+                    idle_at = None;
                     continue;
                 }
             };
-            let Some(first) = first else { return Ok(End::Gone) };
-            let Some(events) = burst(first, &mut news).await else { return Ok(End::Missed) };
-            let Some(left_out) = self.take(events).await? else { continue };
-            if left_out && revisit.is_none() {
-                revisit = Some(Instant::now() + REVISIT);
+            let Some(first) = first else { return Ok(StopReason::Shutdown) };
+            let Some(events) = collect_burst(first, &mut notifications).await else {
+                return Ok(StopReason::RescanNeeded);
+            };
+            let Some(skipped) = self.index_events(events).await? else { continue };
+            if skipped && rescan_at.is_none() {
+                rescan_at = Some(Instant::now() + RESCAN_DELAY);
             }
-            rest = Some(Instant::now() + CALM);
+            idle_at = Some(Instant::now() + IDLE_TIMEOUT);
         }
     }
 
-    /// Looks at what a burst of events is about. Whether something was left out; `None` where it is about nothing that is searched.
-    async fn take(&self, events: Vec<Arc<Event>>) -> Result<Option<bool>, Trouble> {
-        let (courses, things) = self.state.read(move |store| about(store, &events)).await?;
+    /// Reindexes the documents affected by the events. Returns whether any text was skipped, or `None` if the events
+    /// affect nothing searchable.
+    async fn index_events(&self, events: Vec<Arc<Event>>) -> Result<Option<bool>, IndexError> {
+        let (courses, things) = self.state.read(move |store| affected_by(store, &events)).await?;
         if courses.is_empty() && things.is_empty() {
             return Ok(None);
         }
-        let mut batch = self.batch().await?;
+        let mut batch = self.new_batch().await?;
         for (course, thing) in things.into_iter().filter(|(course, _)| !courses.contains(course)) {
-            let key = key_of(&course, &thing.name());
+            let key = document_key(&course, &thing.name());
             let wanted = key.clone();
-            let known = self.index(move |catalogue| catalogue.stamps_of(&wanted)).await?;
-            let of = course.clone();
-            match self.state.read(move |store| search::head(store, &of, &thing)).await? {
+            let known = self.with_catalogue(move |catalogue| catalogue.stamps_of(&wanted)).await?;
+            let course_id = course.clone();
+            match self.state.read(move |store| search::document_meta(store, &course_id, &thing)).await? {
                 Some(head) => self.put(&mut batch, &course, head, known.as_ref()).await?,
                 None if known.is_some() => batch.changes.push(Change::Remove(key)),
                 None => {}
             }
         }
         for course in courses {
-            self.compare(&mut batch, &course).await?;
+            self.scan_course(&mut batch, &course).await?;
         }
         self.commit(&mut batch).await?;
-        Ok(Some(batch.left_out))
+        Ok(Some(batch.skipped))
     }
 
-    /// Compares all courses. Whether something was left out; `None` where events were missed meanwhile.
-    async fn compare_all(&self, news: &mut impl Follow) -> Result<Option<bool>, Trouble> {
-        let mut gone = self.index(Catalogue::courses).await?;
-        let mut batch = self.batch().await?;
+    /// Scans all courses and brings the index up to date. Returns whether any text was skipped, or `None` if events
+    /// were missed during the scan.
+    async fn scan_all(&self, notifications: &mut impl ChangeStream) -> Result<Option<bool>, IndexError> {
+        let mut deleted_courses = self.with_catalogue(Catalogue::courses).await?;
+        let mut batch = self.new_batch().await?;
         let mut after: Option<String> = None;
-        let (mut looked, mut missed) = (Instant::now(), false);
+        let (mut last_poll, mut missed) = (Instant::now(), false);
         loop {
             let from = after.clone();
-            let courses = self.state.read(move |store| Ok(search::courses(store, from.as_deref(), COURSES)?)).await?;
+            let courses =
+                self.state.read(move |store| Ok(search::courses(store, from.as_deref(), COURSES_PER_READ)?)).await?;
             let Some(last) = courses.last().cloned() else { break };
             for course in courses {
-                gone.remove(&course);
-                self.compare(&mut batch, &course).await?;
-                // At first all files are read, which takes hours. What is new is found before that.
-                if looked.elapsed() >= MEANWHILE
-                    && let Ok(Some(first)) = tokio::time::timeout(Duration::ZERO, news.next()).await
+                deleted_courses.remove(&course);
+                self.scan_course(&mut batch, &course).await?;
+                // The first scan reads every file, which can take hours. Process events meanwhile, so that new content
+                // is searchable sooner.
+                if last_poll.elapsed() >= EVENT_POLL_INTERVAL
+                    && let Ok(Some(first)) = tokio::time::timeout(Duration::ZERO, notifications.next()).await
                 {
                     self.commit(&mut batch).await?;
-                    match burst(first, news).await {
-                        Some(events) => batch.left_out |= self.take(events).await? == Some(true),
+                    match collect_burst(first, notifications).await {
+                        Some(events) => batch.skipped |= self.index_events(events).await? == Some(true),
                         None => missed = true,
                     }
-                    looked = Instant::now();
+                    last_poll = Instant::now();
                 }
             }
             after = Some(last);
         }
-        batch.changes.extend(gone.into_iter().map(Change::RemoveCourse));
+        batch.changes.extend(deleted_courses.into_iter().map(Change::RemoveCourse));
         self.commit(&mut batch).await?;
-        Ok((!missed).then_some(batch.left_out))
+        Ok((!missed).then_some(batch.skipped))
     }
 
-    /// Reads what the index does not have as it is now.
-    async fn compare(&self, batch: &mut Batch, course: &str) -> Result<(), Trouble> {
-        let of = course.to_owned();
-        let mut known: BTreeMap<String, Stamps> = self.index(move |catalogue| catalogue.stamps(&of)).await?;
-        let of = course.to_owned();
-        let things = self.state.read(move |store| search::things(store, &of)).await?;
-        for some in things.chunks(THINGS) {
-            let (of, some) = (course.to_owned(), some.to_vec());
+    /// Scans one course. Adds its new and changed documents to the batch, and removes deleted ones.
+    async fn scan_course(&self, batch: &mut Batch, course: &str) -> Result<(), IndexError> {
+        let course_id = course.to_owned();
+        let mut known: BTreeMap<String, Stamps> =
+            self.with_catalogue(move |catalogue| catalogue.stamps(&course_id)).await?;
+        let course_id = course.to_owned();
+        let things = self.state.read(move |store| search::documents(store, &course_id)).await?;
+        for chunk in things.chunks(DOCUMENTS_PER_READ) {
+            let (course_id, chunk) = (course.to_owned(), chunk.to_vec());
             let heads = self.state.read(move |store| {
-                let heads = some.iter().map(|thing| search::head(store, &of, thing));
-                heads.filter_map(Result::transpose).collect::<lectern_lms::Result<Vec<Head>>>()
+                let heads = chunk.iter().map(|thing| search::document_meta(store, &course_id, thing));
+                heads.filter_map(Result::transpose).collect::<lectern_lms::Result<Vec<DocumentMeta>>>()
             });
             for head in heads.await? {
-                let known = known.remove(&key_of(course, &head.thing.name()));
+                let known = known.remove(&document_key(course, &head.document.name()));
                 self.put(batch, course, head, known.as_ref()).await?;
             }
         }
@@ -240,8 +253,14 @@ impl<S: State> Feeder<'_, S> {
         Ok(())
     }
 
-    /// Takes a thing in, where the index does not have it so.
-    async fn put(&self, batch: &mut Batch, course: &str, head: Head, known: Option<&Stamps>) -> Result<(), Trouble> {
+    /// Adds a document to the batch, unless the `known` stamps show that the index is already up to date.
+    async fn put(
+        &self,
+        batch: &mut Batch,
+        course: &str,
+        head: DocumentMeta,
+        known: Option<&Stamps>,
+    ) -> Result<(), IndexError> {
         let same_text = known.is_some_and(|known| known.text == head.text_stamp);
         let same_head = known.is_some_and(|known| known.stamp == head.stamp);
         if same_text && same_head {
@@ -249,27 +268,27 @@ impl<S: State> Feeder<'_, S> {
         }
         let is_full = !same_text && batch.is_full;
         if is_full && same_head && known.is_some_and(|known| known.text.is_empty()) {
-            batch.left_out = true;
+            batch.skipped = true;
             return Ok(());
         }
-        // Without its stamp a text is read again when there is room, or when the file can be read.
+        // Skipped text gets an empty stamp, so that a later scan retries it.
         let (text, text_stamp) = match same_text {
             true => (None, head.text_stamp),
             false if is_full => (Some(Vec::new()), String::new()),
             false => {
-                let (pages, stamp) = self.text(course, &head.thing).await?.unwrap_or_default();
+                let (pages, stamp) = self.read_text(course, &head.document).await?.unwrap_or_default();
                 (Some(pages), stamp)
             }
         };
-        batch.left_out |= text_stamp.is_empty();
+        batch.skipped |= text_stamp.is_empty();
         batch.bytes += HEAD_BYTES + text.iter().flatten().map(|page| page.text.len()).sum::<usize>();
         batch.changes.push(Change::Put(Item {
             course: course.to_owned(),
-            key: key_of(course, &head.thing.name()),
-            kind: kind_name(head.thing.kind()),
+            key: document_key(course, &head.document.name()),
+            kind: kind_name(head.document.kind()),
             stamp: head.stamp,
             text_stamp,
-            seen: match head.seen {
+            visible_to: match head.visible_to {
                 VisibleTo::ByCourse { from_ms } => catalogue::VisibleTo::ByCourse { from_ms },
                 VisibleTo::ByPerson(user) => catalogue::VisibleTo::ByPerson(user),
                 VisibleTo::ByStaff => catalogue::VisibleTo::ByStaff,
@@ -281,26 +300,27 @@ impl<S: State> Feeder<'_, S> {
         if batch.bytes >= COMMIT_BYTES { self.commit(batch).await } else { Ok(()) }
     }
 
-    async fn batch(&self) -> Result<Batch, Trouble> {
+    async fn new_batch(&self) -> Result<Batch, IndexError> {
         Ok(Batch { is_full: self.is_full().await?, ..Batch::default() })
     }
 
-    async fn commit(&self, batch: &mut Batch) -> Result<(), Trouble> {
+    async fn commit(&self, batch: &mut Batch) -> Result<(), IndexError> {
         batch.bytes = 0;
         let changes = std::mem::take(&mut batch.changes);
         if !changes.is_empty() {
-            self.index(move |catalogue| catalogue.apply(changes)).await?;
+            self.with_catalogue(move |catalogue| catalogue.apply(changes)).await?;
             batch.is_full = self.is_full().await?;
         }
         Ok(())
     }
 
-    /// Returns whether the index has no room for more text. It looks at all files: once a commit, and not for each
-    /// thing.
-    #[allow(clippy::cast_precision_loss)] // Sizes for a gauge.
-    async fn is_full(&self) -> Result<bool, Trouble> {
-        let (bytes, passages) = self.index(|catalogue| Ok((catalogue.bytes(), catalogue.passages()))).await?;
-        let is_full = bytes > self.options.max_bytes || self.state.free_bytes() < LEFT_FREE;
+    /// Returns true if the index has no space for more text. This inspects every index file, so call it once per commit
+    /// rather than per document.
+    #[allow(clippy::cast_precision_loss)] // The sizes are only used for gauges.
+    async fn is_full(&self) -> Result<bool, IndexError> {
+        let (bytes, passages) =
+            self.with_catalogue(|catalogue| Ok((catalogue.bytes(), catalogue.passage_count()))).await?;
+        let is_full = bytes > self.options.max_bytes || self.state.free_bytes() < MIN_FREE_BYTES;
         metrics::gauge!("lectern_search_full").set(f64::from(u8::from(is_full)));
         metrics::gauge!("lectern_search_index_bytes").set(bytes as f64);
         metrics::gauge!("lectern_search_passages").set(passages as f64);
@@ -308,15 +328,17 @@ impl<S: State> Feeder<'_, S> {
         Ok(is_full)
     }
 
-    /// The text of a thing, empty where it has none, and its stamp; `None` where it cannot be read at the moment.
-    async fn text(&self, course: &str, thing: &Thing) -> Result<Option<(Vec<Page>, String)>, Trouble> {
-        let (of, which) = (course.to_owned(), thing.clone());
-        // Both at one moment: the stamp of a text that was changed and changed back would stand for the one in between.
-        let both = self.state.read(move |store| {
-            let stamp = search::head(store, &of, &which)?.map(|head| head.text_stamp);
-            Ok((search::text(store, &of, &which)?, stamp.unwrap_or_default()))
+    /// Reads a document's pages, if it has any, and its text stamp. Returns `None` if the text is temporarily
+    /// unreadable.
+    async fn read_text(&self, course: &str, thing: &DocumentId) -> Result<Option<(Vec<Page>, String)>, IndexError> {
+        let (course_id, document) = (course.to_owned(), thing.clone());
+        // Read the text and its stamp from one snapshot. Otherwise, if the text is changed and then changed back, the
+        // intermediate text could be indexed under the original stamp.
+        let text_and_stamp = self.state.read(move |store| {
+            let stamp = search::document_meta(store, &course_id, &document)?.map(|head| head.text_stamp);
+            Ok((search::text(store, &course_id, &document)?, stamp.unwrap_or_default()))
         });
-        let (text, stamp) = both.await?;
+        let (text, stamp) = text_and_stamp.await?;
         let pages = match text {
             None => return Ok(Some((Vec::new(), stamp))),
             Some(Text::Pages(pages)) => pages,
@@ -325,67 +347,68 @@ impl<S: State> Feeder<'_, S> {
                 None => return Ok(None),
             },
         };
-        let mut room = TEXT_BYTES;
+        let mut remaining_bytes = MAX_TEXT_BYTES;
         let pages = pages.into_iter().map_while(|page| {
-            room = room.checked_sub(page.text.len())?;
+            remaining_bytes = remaining_bytes.checked_sub(page.text.len())?;
             Some(Page { number: page.number, text: page.text })
         });
         Ok(Some((pages.collect(), stamp)))
     }
 
-    /// Asks or changes the index where blocking is fine.
-    async fn index<T: Send + 'static>(
+    /// Runs an operation on the index, on a blocking thread.
+    async fn with_catalogue<T: Send + 'static>(
         &self,
         work: impl FnOnce(&Catalogue) -> Result<T, SearchError> + Send + 'static,
-    ) -> Result<T, Trouble> {
+    ) -> Result<T, IndexError> {
         let catalogue = self.catalogue.clone();
-        blocking(move || work(&catalogue)).await
+        run_blocking(move || work(&catalogue)).await
     }
 }
 
-/// Waits for that moment; for ever without one.
-async fn until(moment: Option<Instant>) {
-    match moment {
-        Some(moment) => tokio::time::sleep_until(moment).await,
+/// Sleeps until the deadline, or forever if there is none.
+async fn wait_until(deadline: Option<Instant>) {
+    match deadline {
+        Some(deadline) => tokio::time::sleep_until(deadline).await,
         None => std::future::pending().await,
     }
 }
 
-/// The events that come shortly after the first; `None` where some were missed.
-async fn burst(first: News, news: &mut impl Follow) -> Option<Vec<Arc<Event>>> {
-    tokio::time::sleep(PAUSE).await;
+/// Collects `first` and the events that arrive shortly after it. Returns `None` if any events were missed.
+async fn collect_burst(first: Notification, notifications: &mut impl ChangeStream) -> Option<Vec<Arc<Event>>> {
+    tokio::time::sleep(DEBOUNCE_DELAY).await;
     let mut events = Vec::new();
     let mut next = Some(first);
-    while let Some(heard) = next {
-        match heard {
-            News::Event(event) => events.push(event),
-            News::Missed => return None,
+    while let Some(notification) = next {
+        match notification {
+            Notification::Event(event) => events.push(event),
+            Notification::Missed => return None,
         }
-        // Takes all waiting work: giving way to others in between would fall behind under many writes.
+        // Drain all queued events without yielding to other tasks. Yielding would make the index fall behind under
+        // heavy writes.
         next = tokio::select! {
             biased;
-            heard = unconstrained(news.next()) => heard,
+            notification = unconstrained(notifications.next()) => notification,
             () = std::future::ready(()) => None,
         };
     }
     Some(events)
 }
 
-/// Courses to compare as a whole, and things to look at.
-type About = (BTreeSet<String>, BTreeSet<(String, Thing)>);
+/// The courses to rescan in full, and the individual documents to reindex with their course ids.
+type Affected = (BTreeSet<String>, BTreeSet<(String, DocumentId)>);
 
-fn about(store: &dyn Store, events: &[Arc<Event>]) -> lectern_lms::Result<About> {
-    let mut about = About::default();
+fn affected_by(store: &dyn Store, events: &[Arc<Event>]) -> lectern_lms::Result<Affected> {
+    let mut affected = Affected::default();
     for event in events.iter().filter(|event| !event.course_id.is_empty()) {
         match search::touched(store, event)? {
             Touched::Nothing => {}
-            Touched::Course => drop(about.0.insert(event.course_id.clone())),
-            Touched::Things(things) => {
-                about.1.extend(things.into_iter().map(|thing| (event.course_id.clone(), thing)));
+            Touched::Course => drop(affected.0.insert(event.course_id.clone())),
+            Touched::Documents(things) => {
+                affected.1.extend(things.into_iter().map(|thing| (event.course_id.clone(), thing)));
             }
         }
     }
-    Ok(about)
+    Ok(affected)
 }
 
 #[cfg(test)]
@@ -396,33 +419,33 @@ mod tests {
 
     use super::*;
 
-    struct Told(mpsc::UnboundedReceiver<News>);
+    struct ChannelStream(mpsc::UnboundedReceiver<Notification>);
 
-    impl Follow for Told {
-        async fn next(&mut self) -> Option<News> {
+    impl ChangeStream for ChannelStream {
+        async fn next(&mut self) -> Option<Notification> {
             self.0.recv().await
         }
     }
 
     #[tokio::test]
-    async fn a_burst_is_read_whole_however_busy_the_machine_is() {
+    async fn collects_whole_burst_under_load() {
         const CHANGES: u64 = 1_000;
-        let (tell, told) = mpsc::unbounded_channel();
+        let (tx, rx) = mpsc::unbounded_channel();
         for index in 1..=CHANGES {
             let (kind, audience) = (EventKind::ReadState, Audience::Admins);
             let event = Event { index, kind, course_id: String::new(), id: String::new(), at_ms: 0, audience };
-            tell.send(News::Event(Arc::new(event))).unwrap();
+            tx.send(Notification::Event(Arc::new(event))).unwrap();
         }
-        // Others that give way to this one wait for their next turn.
+        // Hog the runtime, so that any task that yields has to wait for its next turn.
         let busy = tokio::spawn(async {
             loop {
                 std::thread::sleep(Duration::from_millis(20));
                 tokio::task::yield_now().await;
             }
         });
-        let mut news = Told(told);
-        let first = news.next().await.unwrap();
-        let events = burst(first, &mut news).await.unwrap();
+        let mut notifications = ChannelStream(rx);
+        let first = notifications.next().await.unwrap();
+        let events = collect_burst(first, &mut notifications).await.unwrap();
         assert_eq!(events.last().map(|event| event.index), Some(CHANGES));
         busy.abort();
     }

@@ -1,13 +1,14 @@
-//! Finding things of the courses by their words: a node's index, and keeping it up with the state.
+//! A node's full-text search index over course content. Start with `SearchIndex`, which serves queries, and `run_feed`,
+//! which keeps the index up to date with the replicated state.
 //!
 //! ```text
 //! state ──► feed.rs: what changed, compared by stamps, text out of files ──► catalogue, an index on this node's disk
 //! words ──► scope (the state) ──► [`Search`] ──► judged again (the state, at a linearizable point) ──► hits
 //! ```
 //!
-//! The index is derived from the state and lives beside it: never in a snapshot, never in a backup. If it is deleted,
-//! it is rebuilt. Recent changes are left out until the index has caught up. A node serves its courses without one, and
-//! goes on after a panic in it ([`is_at_work`]).
+//! The index is derived from the state and stored separately. Snapshots and backups don't include it, and it is rebuilt
+//! if deleted. Searches miss recent changes until the index catches up. A node keeps serving its courses without an
+//! index, and survives a panic in the index (see [`is_index_thread`]).
 
 mod feed;
 #[cfg(test)]
@@ -23,73 +24,74 @@ use lectern_lms::search::{Candidate, Scope, Text};
 use lectern_lms::{Event, Failure, Store};
 use lectern_proto::v1::{self, SearchKind};
 use lectern_search::SearchError;
-use lectern_search::catalogue::{Catalogue, Finds, Found, Reader};
+use lectern_search::catalogue::{Catalogue, Hit, Hits, SearchScope};
 use tokio::sync::Notify;
 
-pub use feed::keep;
+pub use feed::run_feed;
 
-/// Candidates that the state judges at once: most searches need no more.
-const AT_ONCE: usize = 60;
-/// An index in doubt is looked at once in this time at most.
-const BETWEEN_CHECKS: Duration = Duration::from_mins(1);
+/// The number of candidates to check against the state at a time. Most searches need only one batch.
+const CANDIDATE_BATCH_SIZE: usize = 60;
+/// The minimum time between the integrity checks that failed searches trigger.
+const MIN_CHECK_INTERVAL: Duration = Duration::from_mins(1);
 
-/// The location of a node's index.
+/// The location and size limit of a node's index.
 #[derive(Clone, Debug)]
 pub struct Options {
-    /// A directory of its own. What is in it can be deleted while the node is stopped.
+    /// A directory used only by the index. Its contents can be deleted while the node is stopped.
     pub directory: PathBuf,
-    /// Above this size on disk no more text is taken in, only titles.
+    /// Once the index exceeds this size on disk, only titles are indexed.
     pub max_bytes: u64,
 }
 
-/// The state that an index is fed from.
+/// Access to the replicated state that is being indexed.
 pub trait State: Send + Sync + 'static {
-    /// Answers a question on one snapshot of the state as it is here.
+    /// Runs a query on a snapshot of this node's local state.
     fn read<T: Send + 'static>(
         &self,
-        question: impl FnOnce(&dyn Store) -> lectern_lms::Result<T> + Send + 'static,
-    ) -> impl Future<Output = Result<T, Trouble>> + Send;
+        query: impl FnOnce(&dyn Store) -> lectern_lms::Result<T> + Send + 'static,
+    ) -> impl Future<Output = Result<T, IndexError>> + Send;
 
-    /// The text by page of what [`Text::File`] names; `None` while it cannot be read. A file that never can be has no pages.
+    /// Extracts the pages of a [`Text::File`]. Returns `None` if the file is temporarily unreadable, and no pages if it
+    /// is permanently unreadable.
     fn pages(&self, text: Text) -> impl Future<Output = Option<Vec<v1::Page>>> + Send;
 
-    /// Bytes of the disk that the index is on that are free.
+    /// Returns the free space on the index's disk, in bytes.
     fn free_bytes(&self) -> u64;
 
-    /// Changes from now on.
-    fn follow(&self) -> impl Follow;
+    /// Subscribes to future state changes.
+    fn subscribe(&self) -> impl ChangeStream;
 }
 
-/// Changes of the state.
-pub trait Follow: Send {
-    /// The next one. Cancel safe. `None` when the node is gone.
-    fn next(&mut self) -> impl Future<Output = Option<News>> + Send;
+/// A subscription to state changes.
+pub trait ChangeStream: Send {
+    /// Waits for the next notification. Returns `None` once the node has shut down. Cancel safe.
+    fn next(&mut self) -> impl Future<Output = Option<Notification>> + Send;
 }
 
-/// A notification about the state.
+/// A notification about state changes.
 #[derive(Clone, Debug)]
-pub enum News {
+pub enum Notification {
     /// Something changed.
     Event(Arc<Event>),
     /// Some changes were missed.
     Missed,
 }
 
-/// Why the index is behind.
+/// An error while updating or searching the index.
 #[derive(Debug, thiserror::Error)]
-pub enum Trouble {
-    /// The index.
+pub enum IndexError {
+    /// An operation on the index failed.
     #[error(transparent)]
     Index(#[from] SearchError),
     /// The state cannot be read.
     #[error("the state cannot be read: {0}")]
     State(String),
-    /// Its work was cut off.
+    /// A blocking index task panicked or was cancelled.
     #[error("the index was cut off: {0}")]
     Task(#[from] tokio::task::JoinError),
 }
 
-impl From<Failure> for Trouble {
+impl From<Failure> for IndexError {
     fn from(failure: Failure) -> Self {
         Self::State(match failure {
             Failure::Refused(refusal) => refusal.message(),
@@ -99,52 +101,54 @@ impl From<Failure> for Trouble {
 }
 
 thread_local! {
-    /// This thread works on an index.
+    /// True while this thread is running an index operation.
     static AT_WORK: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Marks its thread as one that works on an index, until the work is done or has panicked.
-struct AtWork;
+/// A guard that marks the current thread as running an index operation. It clears the mark when dropped, even on a
+/// panic.
+struct IndexThreadGuard;
 
-impl AtWork {
+impl IndexThreadGuard {
     fn begin() -> Self {
         AT_WORK.set(true);
         Self
     }
 }
 
-impl Drop for AtWork {
+impl Drop for IndexThreadGuard {
     fn drop(&mut self) {
         AT_WORK.set(false);
     }
 }
 
-/// Returns whether a panic in this thread is the index's own. The waiting caller gets an error, and the index is
-/// checked and rebuilt if needed. Every node has the same texts, so a text that the library cannot bear must not end
-/// all of them.
-pub fn is_at_work() -> bool {
-    AT_WORK.get() || std::thread::current().name().is_some_and(lectern_search::is_writing)
+/// Returns true if the current thread is working on the index, in which case a panic shouldn't stop the node.
+///
+/// After such a panic, the caller gets an error, and the index is checked and rebuilt if needed. All nodes index the
+/// same texts, so a text that crashes the search library would otherwise take down the whole cluster.
+pub fn is_index_thread() -> bool {
+    AT_WORK.get() || std::thread::current().name().is_some_and(lectern_search::is_writer_thread)
 }
 
-/// Work on the index, where blocking is fine.
-async fn blocking<T: Send + 'static>(
+/// Runs an index operation on Tokio's blocking thread pool.
+async fn run_blocking<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, SearchError> + Send + 'static,
-) -> Result<T, Trouble> {
+) -> Result<T, IndexError> {
     let marked = move || {
-        let _at_work = AtWork::begin();
+        let _guard = IndexThreadGuard::begin();
         work()
     };
     Ok(tokio::task::spawn_blocking(marked).await??)
 }
 
-/// A node's index, while it is open.
+/// A shared handle to a node's search index. It is empty while the index isn't open.
 #[derive(Default)]
-pub struct Finder {
+pub struct SearchIndex {
     catalogue: Mutex<Option<Arc<Catalogue>>>,
-    /// Everything that the state held when the index was opened was read.
+    /// True once the initial scan of the state has finished.
     complete: AtomicBool,
-    /// A search failed.
-    doubted: Notify,
+    /// Notified when a search fails, to trigger an integrity check.
+    search_failed: Notify,
     /// The tickets of the latest requested purge and the latest finished one.
     purges_requested: AtomicU64,
     purges_done: AtomicU64,
@@ -152,18 +156,19 @@ pub struct Finder {
     purge_requested: Notify,
 }
 
-impl Finder {
-    /// Begins to look for what has these words and is for them, as far as the index knows. `None` while there is no index.
+impl SearchIndex {
+    /// Starts a search for content that matches `query` and that the index considers visible within `scope`. Returns
+    /// `None` if the index isn't open.
     pub async fn search(
         self: &Arc<Self>,
         scope: Scope,
         kinds: Vec<SearchKind>,
         query: String,
-    ) -> Result<Option<Search>, Trouble> {
-        let Some(catalogue) = self.open() else { return Ok(None) };
-        let finds = self.ask(move || {
+    ) -> Result<Option<Search>, IndexError> {
+        let Some(catalogue) = self.current_catalogue() else { return Ok(None) };
+        let finds = self.run_query(move || {
             let kinds: Vec<&'static str> = kinds.into_iter().map(kind_name).collect();
-            let reader = Reader {
+            let reader = SearchScope {
                 user: &scope.user_id,
                 staff_of: &scope.staff_of,
                 member_of: &scope.member_of,
@@ -172,16 +177,16 @@ impl Finder {
             };
             catalogue.find(&reader, &query)
         });
-        Ok(Some(Search { finds: Some(finds.await?), finder: self.clone() }))
+        Ok(Some(Search { finds: Some(finds.await?), index: self.clone() }))
     }
 
-    /// Returns whether everything that the state held when the index was opened was read.
+    /// Returns true once everything that existed when the index was opened has been scanned.
     pub fn is_complete(&self) -> bool {
         self.complete.load(Ordering::Relaxed)
     }
 
     /// Asks the index to catch up with the state, and to remove deleted texts from its files. Returns a ticket for
-    /// [`Finder::is_purged`].
+    /// [`SearchIndex::is_purged`].
     pub fn request_purge(&self) -> u64 {
         let ticket = self.purges_requested.fetch_add(1, Ordering::SeqCst) + 1;
         self.purge_requested.notify_one();
@@ -193,19 +198,19 @@ impl Finder {
         self.purges_done.load(Ordering::SeqCst) >= ticket
     }
 
-    fn open(&self) -> Option<Arc<Catalogue>> {
+    fn current_catalogue(&self) -> Option<Arc<Catalogue>> {
         self.catalogue.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// Lets searches use this index.
-    fn offer(&self, catalogue: Catalogue) -> Arc<Catalogue> {
+    /// Makes an opened index available to searches.
+    fn publish(&self, catalogue: Catalogue) -> Arc<Catalogue> {
         let catalogue = Arc::new(catalogue);
         *self.catalogue.lock().unwrap_or_else(PoisonError::into_inner) = Some(catalogue.clone());
         catalogue
     }
 
-    /// Ends the use of this index, so that its directory can be deleted.
-    async fn take_back(&self, mut catalogue: Arc<Catalogue>) {
+    /// Waits for running searches to finish and closes the index, so that its directory can be deleted.
+    async fn close(&self, mut catalogue: Arc<Catalogue>) {
         self.complete.store(false, Ordering::Relaxed);
         *self.catalogue.lock().unwrap_or_else(PoisonError::into_inner) = None;
         let unused = loop {
@@ -215,49 +220,49 @@ impl Finder {
             }
             tokio::time::sleep(Duration::from_millis(20)).await;
         };
-        // Its threads may be at work still, and would write into the next one.
-        if let Err(trouble) = blocking(move || unused.close()).await {
-            tracing::debug!(%trouble, "what the search index still wrote came to nothing");
+        // Stop the index's background threads, which could otherwise write into the rebuilt index.
+        if let Err(error) = run_blocking(move || unused.close()).await {
+            tracing::debug!(trouble = %error, "what the search index still wrote came to nothing");
         }
     }
 
-    /// Waits until a search has failed because the index is damaged.
-    async fn damage(&self, catalogue: &Arc<Catalogue>) -> Trouble {
+    /// Checks the index's integrity after failed searches, and returns the error once a check fails.
+    async fn wait_for_corruption(&self, catalogue: &Arc<Catalogue>) -> IndexError {
         loop {
-            self.doubted.notified().await;
-            let doubted = catalogue.clone();
-            if let Err(trouble) = blocking(move || doubted.check()).await {
-                return trouble;
+            self.search_failed.notified().await;
+            let suspect = catalogue.clone();
+            if let Err(error) = run_blocking(move || suspect.check()).await {
+                return error;
             }
-            tokio::time::sleep(BETWEEN_CHECKS).await;
+            tokio::time::sleep(MIN_CHECK_INTERVAL).await;
         }
     }
 
-    /// A question to the index. One that fails, in whatever way, puts the index in doubt.
-    async fn ask<T: Send + 'static>(
+    /// Runs a query on the index. Any failure triggers an integrity check.
+    async fn run_query<T: Send + 'static>(
         &self,
-        question: impl FnOnce() -> Result<T, SearchError> + Send + 'static,
-    ) -> Result<T, Trouble> {
-        let answer = blocking(question).await;
-        if answer.is_err() {
-            self.doubted.notify_one();
+        query: impl FnOnce() -> Result<T, SearchError> + Send + 'static,
+    ) -> Result<T, IndexError> {
+        let result = run_blocking(query).await;
+        if result.is_err() {
+            self.search_failed.notify_one();
         }
-        answer
+        result
     }
 }
 
-/// A search on its way. What it finds is told only once the state has judged it.
+/// A search in progress. Its candidates must be checked against the state before they are shown to the user.
 pub struct Search {
-    finder: Arc<Finder>,
-    finds: Option<Finds>,
+    index: Arc<SearchIndex>,
+    finds: Option<Hits>,
 }
 
 impl Search {
-    /// The next candidates, best first; none when there are no more.
-    pub async fn next(&mut self) -> Result<Vec<Candidate>, Trouble> {
+    /// Returns the next batch of candidates, best match first. The batch is empty at the end of the results.
+    pub async fn next(&mut self) -> Result<Vec<Candidate>, IndexError> {
         let Some(mut finds) = self.finds.take() else { return Ok(Vec::new()) };
-        let next = self.finder.ask(move || {
-            let found = finds.by_ref().take(AT_ONCE).collect::<Result<Vec<Found>, SearchError>>()?;
+        let next = self.index.run_query(move || {
+            let found = finds.by_ref().take(CANDIDATE_BATCH_SIZE).collect::<Result<Vec<Hit>, SearchError>>()?;
             Ok((finds, found))
         });
         let (finds, found) = next.await?;
@@ -266,7 +271,7 @@ impl Search {
     }
 }
 
-/// Returns what the index calls a kind.
+/// Returns the name that the index uses for a kind of content.
 fn kind_name(kind: SearchKind) -> &'static str {
     match kind {
         SearchKind::Material => "material",
@@ -277,7 +282,7 @@ fn kind_name(kind: SearchKind) -> &'static str {
     }
 }
 
-fn candidate(found: Found) -> Candidate {
+fn candidate(found: Hit) -> Candidate {
     let excerpt = found.excerpt.into_iter().map(|part| v1::SearchPart { text: part.text, found: part.hit });
     Candidate {
         name: found.key.split_once('/').map_or("", |(_, name)| name).to_owned(),
@@ -289,7 +294,7 @@ fn candidate(found: Found) -> Candidate {
     }
 }
 
-/// Things are named within their courses, and the index holds all of them.
-fn key_of(course_id: &str, name: &str) -> String {
+/// Returns a document's index key. It includes the course id, because names are only unique within a course.
+fn document_key(course_id: &str, name: &str) -> String {
     format!("{course_id}/{name}")
 }

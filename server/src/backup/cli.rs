@@ -1,4 +1,4 @@
-//! `lectern-server backup` and `lectern-server restore`.
+//! The `lectern-server backup` and `lectern-server restore` subcommands.
 
 use std::path::{Path, PathBuf};
 
@@ -13,12 +13,12 @@ use super::keys;
 use super::manifest::Manifest;
 use super::prune::{self, Pruned};
 use super::repository::{Access, Repository};
-use super::restore::{self, Choice, Made};
+use super::restore::{self, RestoreOptions, RestoredNode};
 use super::scratch;
-use super::verify::{self, Judged, Verified, Which};
+use super::verify::{self, Selection, Verified, VerifyResult};
 use crate::config::Config;
 use crate::init::{self, GenesisMember};
-use crate::subcommand::{Problem, Unconfirmed, WrongUsage, say};
+use crate::subcommand::{CliError, UnconfirmedBackup, UsageError, print_line};
 
 pub(crate) const HELP: &str = "Back up a node, and manage backups.
 
@@ -57,13 +57,13 @@ The newest backup is restored if no other backup has more data, and if a
 majority had confirmed that it contains everything acknowledged. To restore any
 other backup, add --accept-loss.";
 
-/// The address of a repository and its passphrase.
+/// Options for opening an existing repository.
 #[derive(Debug, Args)]
-struct From {
-    /// The repository
+struct RepositoryArgs {
+    /// The backup repository
     #[arg(long = "from", value_name = "DIR")]
     repository: PathBuf,
-    /// A file whose first line is its passphrase
+    /// A file whose first line is the repository's passphrase
     #[arg(long, value_name = "FILE")]
     passphrase_file: PathBuf,
     /// Print JSON
@@ -82,10 +82,10 @@ pub(crate) struct Backup {
     /// The node's data directory, instead of server.toml
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
-    /// The repository, made by `backup init`
+    /// The backup repository, created by `backup init`
     #[arg(long, value_name = "DIR", required = true)]
     to: Option<PathBuf>,
-    /// A file whose first line is its passphrase
+    /// A file whose first line is the repository's passphrase
     #[arg(long, value_name = "FILE", required = true)]
     passphrase_file: Option<PathBuf>,
     /// Read every file again, even if an earlier backup has it
@@ -111,11 +111,11 @@ enum Action {
         json: bool,
     },
     /// List the backups in a repository, oldest first
-    List(From),
+    List(RepositoryArgs),
     /// Verify backups by reading them back as a restore would
     Verify {
         #[command(flatten)]
-        from: From,
+        from: RepositoryArgs,
         /// Verify this backup instead of the newest
         #[arg(long, value_name = "ID", conflicts_with = "all")]
         backup: Option<String>,
@@ -129,8 +129,8 @@ enum Action {
     /// Delete all but the newest backups
     Prune {
         #[command(flatten)]
-        from: From,
-        /// How many to keep
+        from: RepositoryArgs,
+        /// How many backups to keep
         #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
         keep: u32,
     },
@@ -139,7 +139,7 @@ enum Action {
 #[derive(Debug, Args)]
 pub(crate) struct Restore {
     #[command(flatten)]
-    from: From,
+    from: RepositoryArgs,
     /// Restore this backup instead of the newest
     #[arg(long, value_name = "ID")]
     backup: Option<String>,
@@ -149,15 +149,15 @@ pub(crate) struct Restore {
     /// The node's number and addresses
     #[arg(long, value_name = "N=HOST:PEERPORT,HOST:CLIENTPORT", value_parser = init::parse_member, default_value = init::DEFAULT_MEMBER)]
     member: GenesisMember,
-    /// Restore the backup although it may lack acknowledged changes: another backup has more, or no majority had
-    /// confirmed it
+    /// Restore the backup even if it may lack acknowledged changes: another backup has more data, or no majority
+    /// confirmed this one
     #[arg(long)]
     accept_loss: bool,
 }
 
 impl Backup {
-    /// Does it and prints what came of it.
-    pub(crate) fn run(self) -> Result<(), Problem> {
+    /// Runs the subcommand, or creates a backup if none is given. Prints the result.
+    pub(crate) fn run(self) -> Result<(), CliError> {
         if let Some(action) = self.action {
             return action.run();
         }
@@ -167,85 +167,89 @@ impl Backup {
             (None, None) => None,
         };
         let (Some(data_dir), Some(to), Some(passphrase_file)) = (data_dir, self.to, self.passphrase_file) else {
-            return Err(WrongUsage("give --config or --data, --to and --passphrase-file".into()).into());
+            return Err(UsageError("give --config or --data, --to and --passphrase-file".into()).into());
         };
         let created = create::create(&data_dir, &to, &keys::read_passphrase(&passphrase_file)?, self.reread)?;
-        say(&if self.json { text(&created_json(&created)) } else { created_text(&created) })?;
-        lacking(&created).map_or(Ok(()), |why| Err(Unconfirmed(why).into()))
+        print_line(&if self.json { json_text(&created_json(&created)) } else { created_text(&created) })?;
+        incomplete_warning(&created).map_or(Ok(()), |why| Err(UnconfirmedBackup(why).into()))
     }
 }
 
 impl Action {
-    fn run(self) -> Result<(), Problem> {
+    fn run(self) -> Result<(), CliError> {
         match self {
-            Self::Init { to, passphrase_file, json } => say(&init_repository(&to, &passphrase_file, json)?),
+            Self::Init { to, passphrase_file, json } => print_line(&init_repository(&to, &passphrase_file, json)?),
             Self::List(from) => {
                 let listed = list(&from.repository, &keys::read_passphrase(&from.passphrase_file)?)?;
-                say(&if from.json { text(&list_json(&listed)) } else { list_text(&listed) })
+                print_line(&if from.json { json_text(&list_json(&listed)) } else { list_text(&listed) })
             }
             Self::Verify { from, backup, all, scratch } => {
                 let which = match &backup {
-                    _ if all => Which::All,
-                    Some(id) => Which::One(id),
-                    None => Which::Newest,
+                    _ if all => Selection::All,
+                    Some(id) => Selection::One(id),
+                    None => Selection::Newest,
                 };
-                let scratch = scratch.unwrap_or_else(scratch::usual);
+                let scratch = scratch.unwrap_or_else(scratch::default_parent);
                 let passphrase = keys::read_passphrase(&from.passphrase_file)?;
-                let judged = verify::verify(&from.repository, &passphrase, which, &scratch)?;
-                say(&if from.json { text(&judged_json(&judged)) } else { judged_text(&judged) })?;
-                match judged.iter().filter(|one| one.found.is_err()).count() {
+                let results = verify::verify(&from.repository, &passphrase, which, &scratch)?;
+                print_line(&if from.json {
+                    json_text(&verify_results_json(&results))
+                } else {
+                    verify_results_text(&results)
+                })?;
+                match results.iter().filter(|result| result.outcome.is_err()).count() {
                     0 => Ok(()),
-                    _ if judged.len() == 1 => Err("the backup is damaged".into()),
-                    bad => Err(format!("{bad} of {} backups are damaged", judged.len()).into()),
+                    _ if results.len() == 1 => Err("the backup is damaged".into()),
+                    damaged => Err(format!("{damaged} of {} backups are damaged", results.len()).into()),
                 }
             }
             Self::Prune { from, keep } => {
                 let passphrase = keys::read_passphrase(&from.passphrase_file)?;
                 let pruned = prune::prune(&from.repository, &passphrase, keep as usize)?;
-                say(&if from.json { text(&pruned_json(&pruned)) } else { pruned_text(&pruned) })
+                print_line(&if from.json { json_text(&pruned_json(&pruned)) } else { pruned_text(&pruned) })
             }
         }
     }
 }
 
 impl Restore {
-    /// Does it and prints what came of it.
-    pub(crate) fn run(self) -> Result<(), Problem> {
+    /// Restores the backup and prints the result.
+    pub(crate) fn run(self) -> Result<(), CliError> {
         let passphrase = keys::read_passphrase(&self.from.passphrase_file)?;
-        let choice = Choice { backup: self.backup.as_deref(), accept_loss: self.accept_loss };
-        let made = restore::restore(&self.from.repository, &passphrase, choice, &self.data, self.member)?;
+        let choice = RestoreOptions { backup: self.backup.as_deref(), accept_loss: self.accept_loss };
+        let restored = restore::restore(&self.from.repository, &passphrase, choice, &self.data, self.member)?;
         if self.from.json {
-            return say(&text(&json!({
-                "backup": manifest_json(&made.manifest),
-                "cluster_id": made.cluster_id,
-                "node": made.node,
+            return print_line(&json_text(&json!({
+                "backup": manifest_json(&restored.manifest),
+                "cluster_id": restored.cluster_id,
+                "node": restored.node,
                 "data": self.data.display().to_string(),
-                "ended_tokens": made.ended_tokens,
+                "ended_tokens": restored.ended_tokens,
             })));
         }
-        let Made { manifest, cluster_id, node, .. } = made;
-        say(&format!(
+        let RestoredNode { manifest, cluster_id, node, .. } = restored;
+        print_line(&format!(
             "Restored {} to {}.\nIt is node {node} of the new cluster {cluster_id}. Everyone has to sign in again.\n\
              Start it with `lectern-server run` and your server.toml. More nodes can join with empty data directories.",
-            one_line(&manifest),
+            describe_backup(&manifest),
             self.data.display()
         ))
     }
 }
 
-fn init_repository(to: &Path, passphrase_file: &Path, json: bool) -> Result<String, Problem> {
-    let made = keys::make_passphrase(passphrase_file)?;
+fn init_repository(to: &Path, passphrase_file: &Path, json: bool) -> Result<String, CliError> {
+    let is_generated = keys::create_passphrase_file(passphrase_file)?;
     let repository_id = Repository::init(to, &keys::read_passphrase(passphrase_file)?)?;
     if json {
         let (repository, passphrase_file) = (to.display().to_string(), passphrase_file.display().to_string());
-        return Ok(text(&json!({
+        return Ok(json_text(&json!({
             "repository_id": repository_id,
             "repository": repository,
             "passphrase_file": passphrase_file,
-            "passphrase_made": made,
+            "passphrase_made": is_generated,
         })));
     }
-    let advice = if made { "A random passphrase was written to" } else { "Its passphrase is in" };
+    let advice = if is_generated { "A random passphrase was written to" } else { "Its passphrase is in" };
     Ok(format!(
         "Created a repository for backups in {}.\n{advice} {}. Keep a copy of it elsewhere: without it you can't \
          restore anything.",
@@ -254,10 +258,10 @@ fn init_repository(to: &Path, passphrase_file: &Path, json: bool) -> Result<Stri
     ))
 }
 
-/// Each backup, or why its manifest cannot be read.
-type Listed = (String, Result<Manifest, BackupError>);
+/// A backup's id, with its manifest or the error from reading the manifest.
+type ListedBackup = (String, Result<Manifest, BackupError>);
 
-fn list(root: &Path, passphrase: &[u8]) -> Result<Vec<Listed>, BackupError> {
+fn list(root: &Path, passphrase: &[u8]) -> Result<Vec<ListedBackup>, BackupError> {
     let repository = Repository::open(root, passphrase, Access::Read)?;
     let read = |id: String| {
         let manifest = repository.manifest(&id);
@@ -266,19 +270,19 @@ fn list(root: &Path, passphrase: &[u8]) -> Result<Vec<Listed>, BackupError> {
     Ok(repository.backups()?.into_iter().map(read).collect())
 }
 
-fn text(value: &Value) -> String {
+fn json_text(value: &Value) -> String {
     value.to_string()
 }
 
-/// As the other programs write times.
-fn time(ms: i64) -> String {
+/// Formats Unix milliseconds as an RFC 3339 timestamp, like the other Lectern programs.
+fn format_time(ms: i64) -> String {
     Timestamp::from_millisecond(ms).map_or_else(|_| ms.to_string(), |time| time.to_string())
 }
 
 fn manifest_json(manifest: &Manifest) -> Value {
     json!({
         "backup_id": manifest.id,
-        "created_at": time(manifest.created_at_ms),
+        "created_at": format_time(manifest.created_at_ms),
         "cluster_id": manifest.cluster_id,
         "node": manifest.node,
         "epoch": manifest.epoch,
@@ -286,7 +290,7 @@ fn manifest_json(manifest: &Manifest) -> Value {
         "term": manifest.term,
         "chain": manifest.chain,
         "feature_level": manifest.feature_level,
-        "state_time": time(manifest.state_time_ms),
+        "state_time": format_time(manifest.state_time_ms),
         "confirmed": manifest.confirmed,
         "version": manifest.version,
         "files": manifest.files.len(),
@@ -295,14 +299,14 @@ fn manifest_json(manifest: &Manifest) -> Value {
     })
 }
 
-/// A backup in a line, without its end.
-fn one_line(manifest: &Manifest) -> String {
+/// Describes a backup in a short phrase, for use inside a sentence.
+fn describe_backup(manifest: &Manifest) -> String {
     format!(
         "backup {} (entry {} of cluster {}, made {} at node {})",
         manifest.id,
         manifest.index,
         manifest.cluster_id,
-        time(manifest.created_at_ms),
+        format_time(manifest.created_at_ms),
         manifest.node
     )
 }
@@ -317,15 +321,15 @@ fn created_json(created: &Created) -> Value {
 fn created_text(Created { manifest, added_files, .. }: &Created) -> String {
     format!(
         "Created {}: {} files, {} bytes. {added_files} files and {} bytes are new in the repository.",
-        one_line(manifest),
+        describe_backup(manifest),
         manifest.files.len(),
         manifest.bytes(),
         manifest.added_bytes
     )
 }
 
-/// Returns what may be missing in a backup, and what to do about it.
-fn lacking(Created { manifest, missing_entries, .. }: &Created) -> Option<String> {
+/// Returns a warning with advice if the backup may lack acknowledged changes.
+fn incomplete_warning(Created { manifest, missing_entries, .. }: &Created) -> Option<String> {
     if *missing_entries > 0 {
         return Some(format!(
             "the node was stopped before it applied {missing_entries} committed entries, so this backup lacks them; \
@@ -337,15 +341,15 @@ fn lacking(Created { manifest, missing_entries, .. }: &Created) -> Option<String
     (!manifest.confirmed).then(|| unconfirmed.into())
 }
 
-fn list_json(listed: &[Listed]) -> Value {
-    let one = |(id, manifest): &Listed| match manifest {
+fn list_json(listed: &[ListedBackup]) -> Value {
+    let entry_json = |(id, manifest): &ListedBackup| match manifest {
         Ok(manifest) => manifest_json(manifest),
         Err(problem) => json!({ "backup_id": id, "problem": problem.to_string() }),
     };
-    json!({ "backups": listed.iter().map(one).collect::<Vec<_>>() })
+    json!({ "backups": listed.iter().map(entry_json).collect::<Vec<_>>() })
 }
 
-fn list_text(listed: &[Listed]) -> String {
+fn list_text(listed: &[ListedBackup]) -> String {
     if listed.is_empty() {
         return "No backups yet.".into();
     }
@@ -356,7 +360,7 @@ fn list_text(listed: &[Listed]) -> String {
     lines.extend(listed.iter().map(|(id, manifest)| match manifest {
         Ok(manifest) => format!(
             "{id}  {:24}  {:>4}  {:>12}  {:>14}  {:>14}  {}",
-            time(manifest.created_at_ms),
+            format_time(manifest.created_at_ms),
             manifest.node,
             manifest.index,
             manifest.bytes(),
@@ -368,8 +372,8 @@ fn list_text(listed: &[Listed]) -> String {
     lines.join("\n")
 }
 
-fn judged_json(judged: &[Judged]) -> Value {
-    let one = |Judged { id, found }: &Judged| match found {
+fn verify_results_json(results: &[VerifyResult]) -> Value {
+    let result_json = |VerifyResult { id, outcome }: &VerifyResult| match outcome {
         Ok(Verified { manifest, rows }) => {
             let mut value = manifest_json(manifest);
             value["good"] = true.into();
@@ -378,13 +382,13 @@ fn judged_json(judged: &[Judged]) -> Value {
         }
         Err(problem) => json!({ "backup_id": id, "good": false, "problem": problem.to_string() }),
     };
-    json!({ "backups": judged.iter().map(one).collect::<Vec<_>>() })
+    json!({ "backups": results.iter().map(result_json).collect::<Vec<_>>() })
 }
 
-fn judged_text(judged: &[Judged]) -> String {
-    let lines = judged.iter().map(|Judged { id, found }| match found {
+fn verify_results_text(results: &[VerifyResult]) -> String {
+    let lines = results.iter().map(|VerifyResult { id, outcome }| match outcome {
         Ok(Verified { manifest, rows }) => {
-            format!("OK: {}; {} files, {rows} rows.", one_line(manifest), manifest.files.len())
+            format!("OK: {}; {} files, {rows} rows.", describe_backup(manifest), manifest.files.len())
         }
         Err(problem) => format!("DAMAGED: backup {id}: {problem}"),
     });
@@ -393,13 +397,13 @@ fn judged_text(judged: &[Judged]) -> String {
 
 fn pruned_json(pruned: &Pruned) -> Value {
     let Pruned { backups, kept, files, bytes, oldest_ms } = pruned;
-    let oldest = oldest_ms.map(time);
+    let oldest = oldest_ms.map(format_time);
     json!({ "deleted": backups, "kept": kept, "deleted_files": files, "deleted_bytes": bytes, "oldest": oldest })
 }
 
 fn pruned_text(pruned: &Pruned) -> String {
     let Pruned { backups, kept, files, bytes, oldest_ms } = pruned;
-    let oldest = oldest_ms.map(|ms| format!(" What was deleted before {} is in none of them.", time(ms)));
+    let oldest = oldest_ms.map(|ms| format!(" What was deleted before {} is in none of them.", format_time(ms)));
     format!(
         "Deleted {} with {} of {bytes} bytes; {} left.{}",
         words::count(backups.len(), "backup"),
@@ -426,24 +430,24 @@ mod tests {
     }
 
     #[test]
-    fn a_backup_is_made_without_a_subcommand_and_needs_node_repository_and_passphrase() {
-        let made = parse(&["--data", "d", "--to", "r", "--passphrase-file", "p", "--json"]).unwrap();
-        assert!(made.action.is_none() && made.json);
-        assert_eq!((made.data, made.to), (Some("d".into()), Some("r".into())));
+    fn backup_requires_node_repository_and_passphrase() {
+        let backup = parse(&["--data", "d", "--to", "r", "--passphrase-file", "p", "--json"]).unwrap();
+        assert!(backup.action.is_none() && backup.json);
+        assert_eq!((backup.data, backup.to), (Some("d".into()), Some("r".into())));
         assert!(parse(&["--config", "c", "--to", "r", "--passphrase-file", "p"]).unwrap().config.is_some());
-        for wrong in [
+        for invalid_args in [
             &["--to", "r", "--passphrase-file", "p"][..],
             &["--data", "d", "--config", "c", "--to", "r", "--passphrase-file", "p"],
             &["--data", "d", "--passphrase-file", "p"],
             &["--data", "d", "--to", "r"],
             &[],
         ] {
-            assert!(parse(wrong).is_err(), "{wrong:?}");
+            assert!(parse(invalid_args).is_err(), "{invalid_args:?}");
         }
     }
 
     #[test]
-    fn subcommands_have_arguments_of_their_own() {
+    fn subcommands_take_their_own_arguments() {
         let list = parse(&["list", "--from", "r", "--passphrase-file", "p"]).unwrap();
         assert!(matches!(list.action, Some(Action::List(_))));
         assert!(parse(&["list"]).is_err());

@@ -1,8 +1,9 @@
-//! The protocol between a backup and a running node: one line of JSON for each request and each answer, on a Unix
+//! The protocol between the backup command and a running node. Each request and response is one line of JSON on a Unix
 //! socket.
 //!
-//! The socket is in the node's data directory, below a directory that only its owner can enter: anyone who can use it
-//! could read the state anyway. The checkpoint exists until the connection that asked for it ends, for whatever reason.
+//! The socket is in a subdirectory of the node's data directory that only the owner can enter. Anyone who can connect
+//! could therefore read the state anyway. The node keeps a checkpoint until the connection that requested it closes,
+//! for any reason.
 
 use std::fs::File;
 use std::io;
@@ -13,74 +14,74 @@ use serde::{Deserialize, Serialize};
 
 use crate::store::BACKUP;
 
-/// The format of both lines.
+/// The version of the request and response format.
 pub(super) const FORMAT: u32 = 1;
-/// No line is longer.
+/// The maximum length of a request or response.
 pub(super) const MAX_LINE_BYTES: u64 = 64 << 10;
-/// A socket's address has room for 108 bytes, with the end.
+/// The longest path to use as a socket address. An address holds 108 bytes, including the terminating NUL.
 const MAX_SOCKET_PATH: usize = 100;
 
 /// A request to the node.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
-pub(super) struct Ask {
+pub(super) struct Request {
     pub(super) format: u32,
-    pub(super) want: Want,
+    pub(super) want: RequestKind,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum Want {
-    /// The state as it is now, for as long as this connection is open.
+pub(super) enum RequestKind {
+    /// Requests a checkpoint of the current state, which lasts until the connection closes.
     Checkpoint,
 }
 
-/// The node's answer.
+/// The node's response.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "snake_case")]
-pub(super) enum Answer {
-    Checkpoint(CheckpointMade),
-    /// There is none: why, and what to do.
+pub(super) enum Response {
+    Checkpoint(CheckpointInfo),
+    /// No checkpoint was created. The message gives the reason and advice.
     Problem(String),
 }
 
-/// A checkpoint of the running node, and who that node is.
+/// A checkpoint of the running node, with the node's identity.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
-pub(super) struct CheckpointMade {
-    /// The directory's name beside the socket.
+pub(super) struct CheckpointInfo {
+    /// The name of the checkpoint's directory, which is next to the socket.
     pub(super) name: String,
     pub(super) cluster_id: String,
     pub(super) epoch: u64,
     pub(super) node: u64,
     pub(super) incarnation: String,
-    /// A majority confirmed that nothing acknowledged before is missing.
+    /// Whether a majority confirmed that the checkpoint contains all acknowledged changes.
     pub(super) confirmed: bool,
 }
 
-/// Returns where a node keeps its socket and the checkpoint that is being backed up.
+/// Returns the directory that holds the node's backup socket and checkpoint.
 pub(super) fn directory(data_dir: &Path) -> PathBuf {
     data_dir.join(BACKUP)
 }
 
-/// The socket in that directory.
-pub(super) fn socket(directory: &Path) -> io::Result<SocketPath> {
+/// Returns a path to the socket in `directory` that is short enough for a socket address.
+pub(super) fn socket_path(directory: &Path) -> io::Result<SocketPath> {
     let path = directory.join("socket");
     if path.as_os_str().len() <= MAX_SOCKET_PATH {
         return Ok(SocketPath { path, _directory: None });
     }
-    // Too long for an address: the same by way of the open directory.
-    let open = File::open(directory)?;
-    let path = PathBuf::from(format!("/proc/self/fd/{}/socket", open.as_raw_fd()));
-    Ok(SocketPath { path, _directory: Some(open) })
+    // The path is too long for a socket address, so refer to the directory by its file descriptor.
+    let dir_handle = File::open(directory)?;
+    let path = PathBuf::from(format!("/proc/self/fd/{}/socket", dir_handle.as_raw_fd()));
+    Ok(SocketPath { path, _directory: Some(dir_handle) })
 }
 
-/// An address that is short enough, good while this lives.
+/// A path that fits in a socket address. It is only valid until this value is dropped.
 pub(super) struct SocketPath {
     pub(super) path: PathBuf,
     _directory: Option<File>,
 }
 
-/// A line of the conversation.
-pub(super) fn line(message: &impl Serialize) -> String {
+/// Encodes a request or response as one line of JSON.
+pub(super) fn encode_line(message: &impl Serialize) -> String {
     let mut line = serde_json::to_string(message).expect("strings and numbers are always JSON");
     line.push('\n');
     line
@@ -93,23 +94,23 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_socket_is_reached_however_long_its_directorys_name_is() {
+    fn socket_works_with_long_directory_path() {
         let temp = tempfile::tempdir().unwrap();
         for directory in [temp.path().to_path_buf(), temp.path().join("long".repeat(30)).join("long".repeat(30))] {
             std::fs::create_dir_all(&directory).unwrap();
-            let address = socket(&directory).unwrap();
+            let address = socket_path(&directory).unwrap();
             let listener = UnixListener::bind(&address.path).unwrap();
-            assert!(UnixStream::connect(socket(&directory).unwrap().path).is_ok());
+            assert!(UnixStream::connect(socket_path(&directory).unwrap().path).is_ok());
             assert!(directory.join("socket").exists());
             drop(listener);
         }
     }
 
     #[test]
-    fn what_is_asked_and_answered_is_one_line() {
-        let ask = Ask { format: FORMAT, want: Want::Checkpoint };
-        assert_eq!(line(&ask), "{\"format\":1,\"want\":\"checkpoint\"}\n");
-        assert_eq!(serde_json::from_str::<Ask>(&line(&ask)).unwrap(), ask);
-        assert_eq!(line(&Answer::Problem("a\nb".into())), "{\"problem\":\"a\\nb\"}\n");
+    fn messages_encode_as_one_line() {
+        let request = Request { format: FORMAT, want: RequestKind::Checkpoint };
+        assert_eq!(encode_line(&request), "{\"format\":1,\"want\":\"checkpoint\"}\n");
+        assert_eq!(serde_json::from_str::<Request>(&encode_line(&request)).unwrap(), request);
+        assert_eq!(encode_line(&Response::Problem("a\nb".into())), "{\"problem\":\"a\\nb\"}\n");
     }
 }

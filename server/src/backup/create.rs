@@ -1,7 +1,7 @@
-//! Making a backup.
+//! Creates backups.
 //!
-//! A first one takes hours. So all that has to be read is open before the first long file is stored, and the node is
-//! let go: it may start, stop, and delete what it no longer needs.
+//! The first backup can take hours. To avoid blocking the node, the backup opens all the files it needs and releases
+//! the node before it stores the large ones. The node can then start, stop and delete files as usual.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -22,49 +22,52 @@ use super::{BackupError, age};
 use crate::descriptors::Descriptors;
 use crate::store::{AppliedMeta, Caches, StateDb};
 
-/// Memory for looking at a checkpoint.
+/// The RocksDB cache size for reading a checkpoint's metadata.
 const CACHE_BYTES: usize = 32 << 20;
-/// Files that this process has open beside those of the node.
-const OTHER_FILES: u64 = 64;
-const HELD: &str = "lectern-server: the limit of open files is low, so the node can't start while this backup runs if \
+/// File descriptors reserved for everything other than the node's state files.
+const RESERVED_DESCRIPTORS: u64 = 64;
+const LOW_FILE_LIMIT_WARNING: &str = "lectern-server: the limit of open files is low, so the node can't start while this backup runs if \
                     it is stopped. Raise the limit with `ulimit -n`, or with LimitNOFILE in a systemd unit";
 
 /// The result of a backup.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Created {
     pub(super) manifest: Manifest,
-    /// Files whose content was not in the repository yet.
+    /// The number of files whose content was not in the repository yet.
     pub(super) added_files: usize,
-    /// Entries known to be committed that the backup does not have: the node was stopped before it applied them.
+    /// The number of committed entries that the backup lacks because the node stopped before applying them.
     pub(super) missing_entries: u64,
 }
 
-/// Backs the node in `data_dir` up. With `reread`, files that an earlier backup has are read again, instead of being known by
-/// name, length and time.
+/// Backs up the node in `data_dir` to the repository at `root`.
+///
+/// Skips immutable files that an earlier backup has with the same name, length and modification time, unless `reread`
+/// is set.
 pub(super) fn create(data_dir: &Path, root: &Path, passphrase: &[u8], reread: bool) -> Result<Created, BackupError> {
     let repository = Repository::open(root, passphrase, Access::Write)?;
-    let may_open = Descriptors::claim().map_or(0, |descriptors| descriptors.allowed);
-    let created = Begun::take(&repository, data_dir, reread, may_open)?.finish()?;
+    let max_open_files = Descriptors::claim().map_or(0, |descriptors| descriptors.allowed);
+    let created = PendingBackup::start(&repository, data_dir, reread, max_open_files)?.finish()?;
     if created.manifest.confirmed
-        && let Err(problem) = age::note(data_dir, created.manifest.created_at_ms)
+        && let Err(problem) = age::record(data_dir, created.manifest.created_at_ms)
     {
-        let _unreadable =
+        let _ignored =
             writeln!(io::stderr(), "lectern-server: the node's metrics will not show this backup: {problem}");
     }
     Ok(created)
 }
 
-/// A backup that lacks only files that are never changed.
-struct Begun<'a> {
+/// A backup in progress. All mutable files are stored, and only immutable files remain.
+struct PendingBackup<'a> {
     repository: &'a Repository,
     progress: Progress,
     created: Created,
-    /// The files still to be stored. Those of a running node are open, because the node may delete them.
-    left: Vec<(StateFile, Option<File>)>,
+    /// The files still to be stored. They are opened before the node is released, because the node may then delete
+    /// them.
+    remaining: Vec<(StateFile, Option<File>)>,
     source: Option<Source>,
 }
 
-/// A file of the state.
+/// A file in the state's RocksDB directory.
 struct StateFile {
     path: PathBuf,
     name: String,
@@ -78,41 +81,47 @@ impl StateFile {
     }
 }
 
-impl<'a> Begun<'a> {
-    /// Stores what the node would change, and lets it go if this process may open as many files as that takes.
-    fn take(repository: &'a Repository, data_dir: &Path, reread: bool, may_open: u64) -> Result<Self, BackupError> {
-        let source = Source::take(data_dir)?;
-        let manifest = without_files(&source, repository.next_id()?)?;
+impl<'a> PendingBackup<'a> {
+    /// Starts a backup by storing the mutable files. Then releases the node, if `max_open_files` allows opening all
+    /// remaining files.
+    fn start(
+        repository: &'a Repository,
+        data_dir: &Path,
+        reread: bool,
+        max_open_files: u64,
+    ) -> Result<Self, BackupError> {
+        let source = Source::acquire(data_dir)?;
+        let manifest = initial_manifest(&source, repository.next_id()?)?;
         let known = if reread { BTreeMap::new() } else { known_files(repository, &source)? };
-        let files = list(&source.directory)?;
+        let files = list_state_files(&source.directory)?;
         let progress = Progress::new("backing up", files.iter().map(|file| file.bytes).sum());
         let missing_entries = source.committed.map_or(0, |committed| committed.saturating_sub(manifest.index));
         let created = Created { manifest, added_files: 0, missing_entries };
-        let mut begun = Self { repository, progress, created, left: Vec::new(), source: Some(source) };
+        let mut pending = Self { repository, progress, created, remaining: Vec::new(), source: Some(source) };
         for file in files {
-            let is_same = |known: &&BackedUpFile| {
+            let is_unchanged = |known: &&BackedUpFile| {
                 (known.bytes, known.modified_ns) == (file.bytes, file.modified_ns) && repository.has(&known.digest())
             };
-            if let Some(known) = known.get(&file.name).filter(is_same) {
-                begun.progress.skip(file.bytes);
-                begun.created.manifest.files.push(known.clone());
+            if let Some(known) = known.get(&file.name).filter(is_unchanged) {
+                pending.progress.skip(file.bytes);
+                pending.created.manifest.files.push(known.clone());
             } else if BackedUpFile::is_immutable(&file.name) {
-                begun.left.push((file, None));
+                pending.remaining.push((file, None));
             } else {
                 let content = file.open()?;
-                begun.store(file, content)?;
+                pending.store(file, content)?;
             }
         }
-        begun.let_go(may_open)?;
-        Ok(begun)
+        pending.release_source(max_open_files)?;
+        Ok(pending)
     }
 
-    fn let_go(&mut self, may_open: u64) -> Result<(), BackupError> {
-        if self.left.len() as u64 + OTHER_FILES > may_open {
-            self.progress.say(HELD);
+    fn release_source(&mut self, max_open_files: u64) -> Result<(), BackupError> {
+        if self.remaining.len() as u64 + RESERVED_DESCRIPTORS > max_open_files {
+            self.progress.print_line(LOW_FILE_LIMIT_WARNING);
             return Ok(());
         }
-        for (file, content) in &mut self.left {
+        for (file, content) in &mut self.remaining {
             *content = Some(file.open()?);
         }
         drop(self.source.take());
@@ -120,8 +129,8 @@ impl<'a> Begun<'a> {
     }
 
     fn store(&mut self, file: StateFile, content: File) -> Result<(), BackupError> {
-        self.repository.require_room(file.bytes)?;
-        let stored = self.repository.store(&mut self.progress.reading(content))?;
+        self.repository.require_free_space(file.bytes)?;
+        let stored = self.repository.store(&mut self.progress.wrap_reader(content))?;
         self.created.added_files += usize::from(stored.added_bytes > 0);
         self.created.manifest.added_bytes += stored.added_bytes;
         let StateFile { name, modified_ns, .. } = file;
@@ -130,9 +139,9 @@ impl<'a> Begun<'a> {
         Ok(())
     }
 
-    /// Stores the rest, and then the manifest: from here on the backup exists.
+    /// Stores the remaining files, then writes the manifest. The backup exists once the manifest is written.
     fn finish(mut self) -> Result<Created, BackupError> {
-        for (file, content) in mem::take(&mut self.left) {
+        for (file, content) in mem::take(&mut self.remaining) {
             let content = content.map_or_else(|| file.open(), Ok)?;
             self.store(file, content)?;
         }
@@ -143,9 +152,9 @@ impl<'a> Begun<'a> {
     }
 }
 
-/// The manifest of a backup of that state, before it has files.
-fn without_files(source: &Source, id: String) -> Result<Manifest, BackupError> {
-    let (meta, cluster) = look(source)?;
+/// Builds the manifest for a backup of `source`, with an empty file list.
+fn initial_manifest(source: &Source, id: String) -> Result<Manifest, BackupError> {
+    let (meta, cluster) = read_state_meta(source)?;
     Ok(Manifest {
         format: manifest::FORMAT,
         id,
@@ -157,7 +166,7 @@ fn without_files(source: &Source, id: String) -> Result<Manifest, BackupError> {
         incarnation: source.identity.incarnation.clone(),
         index: meta.index,
         term: meta.term,
-        chain: Manifest::chain_text(&meta.chain),
+        chain: Manifest::encode_chain(&meta.chain),
         feature_level: cluster.feature_level,
         state_time_ms: cluster.now_ms,
         confirmed: source.confirmed,
@@ -166,17 +175,18 @@ fn without_files(source: &Source, id: String) -> Result<Manifest, BackupError> {
     })
 }
 
-/// Returns what the state says of itself.
-fn look(source: &Source) -> Result<(AppliedMeta, lectern_proto::internal::v1::ClusterRecord), BackupError> {
-    let nothing =
+/// Reads the apply metadata and the cluster record from the state. Fails if the state is empty or belongs to another
+/// cluster.
+fn read_state_meta(source: &Source) -> Result<(AppliedMeta, lectern_proto::internal::v1::ClusterRecord), BackupError> {
+    let no_state_error =
         || BackupError::Node("this node has no state yet; start it, and back it up when it has a leader".into());
     if !source.directory.join("CURRENT").is_file() {
-        return Err(nothing());
+        return Err(no_state_error());
     }
     let state = StateDb::open_read_only(&source.directory, &Caches::new(CACHE_BYTES, CACHE_BYTES))?;
     let cluster = lookup::cluster(&state.newest())?;
     match cluster.cluster_id.as_str() {
-        "" => Err(nothing()),
+        "" => Err(no_state_error()),
         id if id == source.identity.cluster_id => Ok((state.meta()?, cluster)),
         id => Err(BackupError::Damaged {
             what: source.directory.display().to_string(),
@@ -185,13 +195,13 @@ fn look(source: &Source) -> Result<(AppliedMeta, lectern_proto::internal::v1::Cl
     }
 }
 
-/// The files of the newest backup of the same disk that are never changed once written.
+/// Returns the immutable files of the newest backup taken from the same disk, keyed by name.
 fn known_files(repository: &Repository, source: &Source) -> Result<BTreeMap<String, BackedUpFile>, BackupError> {
     for id in repository.backups()?.iter().rev() {
         let manifest = match repository.manifest(id) {
             Ok(manifest) => manifest,
-            // It is of no use here; `backup verify` tells of it.
-            Err(BackupError::Damaged { .. } | BackupError::Newer { .. }) => continue,
+            // Skip unreadable manifests. `backup verify` reports them.
+            Err(BackupError::Damaged { .. } | BackupError::UnsupportedVersion { .. }) => continue,
             Err(problem) => return Err(problem),
         };
         if manifest.incarnation == source.identity.incarnation {
@@ -202,14 +212,15 @@ fn known_files(repository: &Repository, source: &Source) -> Result<BTreeMap<Stri
     Ok(BTreeMap::new())
 }
 
-/// RocksDB's files in a directory; not its text logs and its lock, nor what others have left there.
-fn list(directory: &Path) -> Result<Vec<StateFile>, BackupError> {
+/// Lists the RocksDB files in a directory, except the text logs, the lock file and files with names that RocksDB does
+/// not use.
+fn list_state_files(directory: &Path) -> Result<Vec<StateFile>, BackupError> {
     let mut files = Vec::new();
     for entry in fs::read_dir(directory).map_err(io_error("read", directory))? {
         let entry = entry.map_err(io_error("read", directory))?;
         let (path, name) = (entry.path(), entry.file_name().to_string_lossy().into_owned());
         let metadata = entry.metadata().map_err(io_error("read", &path))?;
-        if metadata.is_file() && manifest::is_plain(&name) && name != "LOCK" && !name.starts_with("LOG") {
+        if metadata.is_file() && manifest::is_safe_file_name(&name) && name != "LOCK" && !name.starts_with("LOG") {
             files.push(StateFile { path, name, bytes: metadata.len(), modified_ns: modified_ns(&metadata) });
         }
     }

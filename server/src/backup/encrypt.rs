@@ -1,14 +1,17 @@
-//! One sealed file: compressed where that helps, encrypted and authenticated in pieces.
+//! The encrypted file format. A file is split into pieces, and each piece is compressed if that helps, then encrypted
+//! and authenticated.
 //!
 //! ```text
 //! file   = "lctbak01", salt (32 random bytes), piece, piece, …
 //! piece  = length and last flag (4 bytes), ChaCha20-Poly1305 of (kind, body)
 //! ```
 //!
-//! Each file has a key of its own, the keyed hash of its salt, so that nonces are simply counted: piece number, and whether it is
-//! the last (the STREAM construction of Hoang, Reyhanitabar, Rogaway and Vizár, 2015, as age and Tink use it). A piece that is
-//! changed, moved, repeated, left out or cut off does not open. The purpose is authenticated with each piece: a
-//! manifest is never taken for a file.
+//! Each file has its own key, the keyed hash of its salt. A nonce can therefore be just the piece number and a flag for
+//! the last piece. This is the STREAM construction (Hoang, Reyhanitabar, Rogaway and Vizár, 2015), also used by age and
+//! Tink.
+//!
+//! Decryption fails if a piece is modified, moved, repeated, omitted or truncated. Each piece also authenticates a
+//! purpose string, so a manifest can't be mistaken for a data file.
 
 use std::io::{self, Read, Write};
 
@@ -19,27 +22,28 @@ use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundK
 
 const MAGIC: &[u8; 8] = b"lctbak01";
 const SALT_BYTES: usize = 32;
-/// Of content in one piece.
+/// The maximum plaintext size of a piece.
 const PIECE_BYTES: usize = 1 << 20;
-/// The largest size of an encrypted piece: its kind, its content, its tag.
-const MAX_SEALED_BYTES: usize = 1 + PIECE_BYTES + 16;
-const LAST: u32 = 1 << 31;
-/// As much of a piece is compressed to see whether that helps: most of RocksDB's files are compressed already.
+/// The maximum size of an encrypted piece: one kind byte, the content and the authentication tag.
+const MAX_ENCRYPTED_BYTES: usize = 1 + PIECE_BYTES + 16;
+const LAST_PIECE_FLAG: u32 = 1 << 31;
+/// The size of the sample that is compressed first, to test whether a piece is compressible. Most RocksDB files are
+/// already compressed.
 const SAMPLE_BYTES: usize = 32 << 10;
 
 const PLAIN: u8 = 0;
 const DEFLATED: u8 = 1;
 
-/// The kind of an encrypted piece.
+/// The digest and length of a file's plaintext.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Content {
-    /// BLAKE3 of it.
+pub(super) struct ContentInfo {
+    /// The BLAKE3 hash of the plaintext.
     pub(super) digest: blake3::Hash,
-    /// Its length.
+    /// The length of the plaintext.
     pub(super) bytes: u64,
 }
 
-/// Why a file could not be sealed or opened.
+/// An error from encrypting or decrypting a file.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum EncryptError {
     #[error(transparent)]
@@ -48,18 +52,19 @@ pub(super) enum EncryptError {
     Damaged(&'static str),
 }
 
-/// Seals everything that `from` yields, for one purpose. The caller makes `to` durable.
+/// Encrypts everything in `from` and writes it to `to`. Decryption requires the same `purpose`. The caller must sync
+/// `to`.
 pub(super) fn encrypt(
     key: &[u8; 32],
     purpose: &str,
     from: &mut impl Read,
     to: &mut impl Write,
-) -> Result<Content, EncryptError> {
+) -> Result<ContentInfo, EncryptError> {
     let mut salt = [0; SALT_BYTES];
     getrandom::fill(&mut salt).map_err(io::Error::other)?;
     to.write_all(MAGIC)?;
     to.write_all(&salt)?;
-    let cipher = cipher(key, &salt);
+    let cipher = file_cipher(key, &salt);
     let mut hasher = blake3::Hasher::new();
     let mut piece = Vec::with_capacity(PIECE_BYTES);
     for number in 0_u64.. {
@@ -67,51 +72,52 @@ pub(super) fn encrypt(
         from.by_ref().take(PIECE_BYTES as u64).read_to_end(&mut piece)?;
         hasher.update(&piece);
         let last = piece.len() < PIECE_BYTES;
-        let mut sealed = framed(&piece)?;
+        let mut ciphertext = encode_piece(&piece)?;
         cipher
-            .seal_in_place_append_tag(nonce(number, last), Aad::from(purpose), &mut sealed)
+            .seal_in_place_append_tag(nonce(number, last), Aad::from(purpose), &mut ciphertext)
             .map_err(|_| io::Error::other("a piece could not be encrypted"))?;
-        let length = u32::try_from(sealed.len()).expect("a piece is about a MiB");
-        to.write_all(&(length | if last { LAST } else { 0 }).to_be_bytes())?;
-        to.write_all(&sealed)?;
+        let length = u32::try_from(ciphertext.len()).expect("a piece is about a MiB");
+        to.write_all(&(length | if last { LAST_PIECE_FLAG } else { 0 }).to_be_bytes())?;
+        to.write_all(&ciphertext)?;
         if last {
             break;
         }
     }
-    Ok(Content { digest: hasher.finalize(), bytes: hasher.count() })
+    Ok(ContentInfo { digest: hasher.finalize(), bytes: hasher.count() })
 }
 
-/// Opens a sealed file. Pieces are written as they are found to be good: an error means that `to` holds too little.
+/// Decrypts a file. Each piece is written as soon as it is authenticated, so `to` may hold partial output after an
+/// error.
 pub(super) fn decrypt(
     key: &[u8; 32],
     purpose: &str,
     from: &mut impl Read,
     to: &mut impl Write,
-) -> Result<Content, EncryptError> {
+) -> Result<ContentInfo, EncryptError> {
     let mut magic = [0; MAGIC.len()];
-    read(from, &mut magic)?;
+    read_exact(from, &mut magic)?;
     if magic != *MAGIC {
         return Err(EncryptError::Damaged("it is not a sealed file"));
     }
     let mut salt = [0; SALT_BYTES];
-    read(from, &mut salt)?;
-    let cipher = cipher(key, &salt);
+    read_exact(from, &mut salt)?;
+    let cipher = file_cipher(key, &salt);
     let mut hasher = blake3::Hasher::new();
     for number in 0_u64.. {
-        let mut head = [0; 4];
-        read(from, &mut head)?;
-        let head = u32::from_be_bytes(head);
-        let last = head & LAST != 0;
-        let length = (head & !LAST) as usize;
-        if length > MAX_SEALED_BYTES {
+        let mut header = [0; 4];
+        read_exact(from, &mut header)?;
+        let header = u32::from_be_bytes(header);
+        let last = header & LAST_PIECE_FLAG != 0;
+        let length = (header & !LAST_PIECE_FLAG) as usize;
+        if length > MAX_ENCRYPTED_BYTES {
             return Err(EncryptError::Damaged("a piece says that it is too long"));
         }
-        let mut sealed = vec![0; length];
-        read(from, &mut sealed)?;
-        let opened = cipher
-            .open_in_place(nonce(number, last), Aad::from(purpose), &mut sealed)
+        let mut ciphertext = vec![0; length];
+        read_exact(from, &mut ciphertext)?;
+        let plaintext = cipher
+            .open_in_place(nonce(number, last), Aad::from(purpose), &mut ciphertext)
             .map_err(|_| EncryptError::Damaged("its content was changed, or sealed with another key"))?;
-        let piece = unframed(opened)?;
+        let piece = decode_piece(plaintext)?;
         hasher.update(&piece);
         to.write_all(&piece)?;
         if last {
@@ -121,27 +127,27 @@ pub(super) fn decrypt(
     if from.read(&mut [0])? > 0 {
         return Err(EncryptError::Damaged("something was added to its end"));
     }
-    Ok(Content { digest: hasher.finalize(), bytes: hasher.count() })
+    Ok(ContentInfo { digest: hasher.finalize(), bytes: hasher.count() })
 }
 
-fn read(from: &mut impl Read, buffer: &mut [u8]) -> Result<(), EncryptError> {
+fn read_exact(from: &mut impl Read, buffer: &mut [u8]) -> Result<(), EncryptError> {
     from.read_exact(buffer).map_err(|error| match error.kind() {
         io::ErrorKind::UnexpectedEof => EncryptError::Damaged("its end is missing"),
         _ => error.into(),
     })
 }
 
-/// The cipher of the file with this salt.
-fn cipher(key: &[u8; 32], salt: &[u8; SALT_BYTES]) -> LessSafeKey {
-    cipher_of(blake3::keyed_hash(key, salt).as_bytes())
+/// Returns the cipher for the file with the given salt.
+fn file_cipher(key: &[u8; 32], salt: &[u8; SALT_BYTES]) -> LessSafeKey {
+    new_cipher(blake3::keyed_hash(key, salt).as_bytes())
 }
 
-/// A cipher for a key that is used for one purpose only.
-pub(super) fn cipher_of(key: &[u8; 32]) -> LessSafeKey {
+/// Returns a `ChaCha20-Poly1305` cipher for `key`. The key must not be used for anything else.
+pub(super) fn new_cipher(key: &[u8; 32]) -> LessSafeKey {
     LessSafeKey::new(UnboundKey::new(&CHACHA20_POLY1305, key).expect("the key has the algorithm's length"))
 }
 
-/// The nonce of a piece.
+/// Builds a piece's nonce from its number and its last-piece flag.
 pub(super) fn nonce(number: u64, last: bool) -> Nonce {
     let mut nonce = [0; NONCE_LEN];
     nonce[..8].copy_from_slice(&number.to_be_bytes());
@@ -149,30 +155,30 @@ pub(super) fn nonce(number: u64, last: bool) -> Nonce {
     Nonce::assume_unique_for_key(nonce)
 }
 
-/// A piece behind its kind: compressed, if that saves a tenth at least.
-fn framed(piece: &[u8]) -> io::Result<Vec<u8>> {
+/// Prefixes a piece with its kind byte. Compresses the piece if that saves at least 10%.
+fn encode_piece(piece: &[u8]) -> io::Result<Vec<u8>> {
     let helps = |compressed: usize, plain: usize| compressed * 10 <= plain * 9;
     let sample = &piece[..piece.len().min(SAMPLE_BYTES)];
-    if helps(deflated(sample)?.len(), sample.len()) {
-        let whole = deflated(piece)?;
+    if helps(deflate(sample)?.len(), sample.len()) {
+        let whole = deflate(piece)?;
         if helps(whole.len(), piece.len()) {
             return Ok(whole);
         }
     }
-    let mut plain = Vec::with_capacity(MAX_SEALED_BYTES);
+    let mut plain = Vec::with_capacity(MAX_ENCRYPTED_BYTES);
     plain.push(PLAIN);
     plain.extend_from_slice(piece);
     Ok(plain)
 }
 
-fn deflated(piece: &[u8]) -> io::Result<Vec<u8>> {
+fn deflate(piece: &[u8]) -> io::Result<Vec<u8>> {
     let mut encoder = DeflateEncoder::new(vec![DEFLATED], Compression::fast());
     encoder.write_all(piece)?;
     encoder.finish()
 }
 
-fn unframed(opened: &[u8]) -> Result<Vec<u8>, EncryptError> {
-    match opened.split_first() {
+fn decode_piece(encoded: &[u8]) -> Result<Vec<u8>, EncryptError> {
+    match encoded.split_first() {
         Some((&PLAIN, body)) => Ok(body.to_vec()),
         Some((&DEFLATED, body)) => {
             let mut piece = Vec::new();
@@ -192,21 +198,21 @@ mod tests {
 
     const KEY: [u8; 32] = [7; 32];
 
-    fn sealed(content: &[u8]) -> Vec<u8> {
-        let mut sealed = Vec::new();
-        let told = encrypt(&KEY, "test", &mut &*content, &mut sealed).unwrap();
-        assert_eq!(told, Content { digest: blake3::hash(content), bytes: content.len() as u64 });
-        sealed
+    fn encrypt_bytes(content: &[u8]) -> Vec<u8> {
+        let mut ciphertext = Vec::new();
+        let info = encrypt(&KEY, "test", &mut &*content, &mut ciphertext).unwrap();
+        assert_eq!(info, ContentInfo { digest: blake3::hash(content), bytes: content.len() as u64 });
+        ciphertext
     }
 
-    fn opened(sealed: &[u8], key: &[u8; 32], purpose: &str) -> Result<Vec<u8>, String> {
+    fn decrypt_bytes(ciphertext: &[u8], key: &[u8; 32], purpose: &str) -> Result<Vec<u8>, String> {
         let mut content = Vec::new();
-        let told = decrypt(key, purpose, &mut &*sealed, &mut content).map_err(|error| error.to_string())?;
-        assert_eq!(told, Content { digest: blake3::hash(&content), bytes: content.len() as u64 });
+        let info = decrypt(key, purpose, &mut &*ciphertext, &mut content).map_err(|error| error.to_string())?;
+        assert_eq!(info, ContentInfo { digest: blake3::hash(&content), bytes: content.len() as u64 });
         Ok(content)
     }
 
-    /// Bytes that no compression makes shorter.
+    /// Returns incompressible pseudo-random bytes.
     fn noise(bytes: usize) -> Vec<u8> {
         let mut noise = vec![0; bytes];
         blake3::Hasher::new().finalize_xof().fill(&mut noise);
@@ -214,67 +220,67 @@ mod tests {
     }
 
     #[test]
-    fn what_is_sealed_is_opened_to_the_byte_whatever_its_length() {
+    fn round_trips_at_piece_boundaries() {
         for length in [0, 1, PIECE_BYTES - 1, PIECE_BYTES, PIECE_BYTES + 1, 3 * PIECE_BYTES] {
             let content = noise(length);
-            assert!(opened(&sealed(&content), &KEY, "test").unwrap() == content, "{length}");
+            assert!(decrypt_bytes(&encrypt_bytes(&content), &KEY, "test").unwrap() == content, "{length}");
         }
     }
 
     #[test]
-    fn what_compresses_is_stored_compressed_and_noise_is_not() {
+    fn compresses_only_compressible_content() {
         let text = b"the same words again and again, ".repeat(50_000);
-        assert!(sealed(&text).len() < text.len() / 10);
-        assert!(opened(&sealed(&text), &KEY, "test").unwrap() == text);
+        assert!(encrypt_bytes(&text).len() < text.len() / 10);
+        assert!(decrypt_bytes(&encrypt_bytes(&text), &KEY, "test").unwrap() == text);
         let noise = noise(100_000);
-        assert!(sealed(&noise).len() < noise.len() + 200);
+        assert!(encrypt_bytes(&noise).len() < noise.len() + 200);
     }
 
     #[test]
-    fn the_same_content_is_sealed_differently_each_time() {
-        assert_ne!(sealed(b"same"), sealed(b"same"));
+    fn ciphertext_differs_each_time() {
+        assert_ne!(encrypt_bytes(b"same"), encrypt_bytes(b"same"));
     }
 
     #[test]
-    fn another_key_or_purpose_opens_nothing() {
-        let file = sealed(b"content");
-        assert!(opened(&file, &[8; 32], "test").unwrap_err().contains("another key"));
-        assert!(opened(&file, &KEY, "backup").is_err());
+    fn rejects_wrong_key_or_purpose() {
+        let file = encrypt_bytes(b"content");
+        assert!(decrypt_bytes(&file, &[8; 32], "test").unwrap_err().contains("another key"));
+        assert!(decrypt_bytes(&file, &KEY, "backup").is_err());
     }
 
     #[test]
-    fn every_flipped_bit_is_found() {
-        let file = sealed(b"a short content");
-        for place in 0..file.len() {
+    fn detects_every_flipped_bit() {
+        let file = encrypt_bytes(b"a short content");
+        for offset in 0..file.len() {
             for bit in 0..8 {
                 let mut damaged = file.clone();
-                damaged[place] ^= 1 << bit;
-                assert!(opened(&damaged, &KEY, "test").is_err(), "byte {place}, bit {bit}");
+                damaged[offset] ^= 1 << bit;
+                assert!(decrypt_bytes(&damaged, &KEY, "test").is_err(), "byte {offset}, bit {bit}");
             }
         }
     }
 
     #[test]
-    fn pieces_that_are_cut_off_swapped_repeated_or_added_are_found() {
-        let file = sealed(&noise(3 * PIECE_BYTES + 10));
+    fn detects_missing_reordered_or_extra_pieces() {
+        let file = encrypt_bytes(&noise(3 * PIECE_BYTES + 10));
         let head = MAGIC.len() + SALT_BYTES;
-        let piece = 4 + MAX_SEALED_BYTES;
+        let piece = 4 + MAX_ENCRYPTED_BYTES;
         let (first, second) = (&file[head..head + piece], &file[head + piece..head + 2 * piece]);
         let rest = &file[head + 2 * piece..];
-        let with = |pieces: &[&[u8]]| [&[&file[..head]], pieces].concat().concat();
-        assert!(opened(&with(&[first, second, rest]), &KEY, "test").is_ok());
-        assert_eq!(opened(&with(&[first, second]), &KEY, "test").unwrap_err(), "its end is missing");
-        for wrong in [
-            with(&[second, first, rest]),
-            with(&[first, rest]),
-            with(&[first, first, second, rest]),
-            with(&[first, second, rest, first]),
-            with(&[]),
+        let file_with = |pieces: &[&[u8]]| [&[&file[..head]], pieces].concat().concat();
+        assert!(decrypt_bytes(&file_with(&[first, second, rest]), &KEY, "test").is_ok());
+        assert_eq!(decrypt_bytes(&file_with(&[first, second]), &KEY, "test").unwrap_err(), "its end is missing");
+        for tampered in [
+            file_with(&[second, first, rest]),
+            file_with(&[first, rest]),
+            file_with(&[first, first, second, rest]),
+            file_with(&[first, second, rest, first]),
+            file_with(&[]),
             file[..file.len() - 1].to_vec(),
             [&file[..], b"x"].concat(),
             Vec::new(),
         ] {
-            assert!(opened(&wrong, &KEY, "test").is_err());
+            assert!(decrypt_bytes(&tampered, &KEY, "test").is_err());
         }
     }
 }

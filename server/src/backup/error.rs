@@ -1,4 +1,4 @@
-//! Errors of backups: what happened, and what to do.
+//! Backup errors. Their messages tell the operator what happened and what to do.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -7,109 +7,109 @@ use crate::init::InitError;
 use crate::services::secrets::NoRandomness;
 use crate::store::{DataDirError, DiskProblem, StoreProblem};
 
-/// A backup cannot be made, read or restored.
+/// An error from creating, reading or restoring a backup.
 #[derive(Debug, thiserror::Error)]
 pub enum BackupError {
-    /// The file system said no.
+    /// A file system operation failed.
     #[error("cannot {what} {}: {source}", path.display())]
     Io {
-        /// The failed action.
+        /// The operation that failed, as a verb such as "read".
         what: &'static str,
-        /// With which file or directory.
+        /// The file or directory that the operation was on.
         path: PathBuf,
-        /// The system's error.
+        /// The underlying I/O error.
         source: io::Error,
     },
-    /// There is no repository.
+    /// The directory contains no backup repository.
     #[error(
         "{} contains no backup repository; is the disk mounted? To create one: `lectern-server backup init --to DIR`",
         .0.display()
     )]
     NoRepository(PathBuf),
-    /// Something else is there.
+    /// The target directory is not empty.
     #[error("{} is not empty; name an empty or new directory", .0.display())]
     NotEmpty(PathBuf),
-    /// It would fill a disk.
+    /// The operation would leave too little free disk space.
     #[error(
         "{} has {free_mib} MiB free, but {needed_mib} MiB are needed, so that a node on that disk can continue; \
          {advice}",
         path.display()
     )]
-    NoRoom {
+    InsufficientSpace {
         /// The file or directory that was to be written.
         path: PathBuf,
-        /// The free space there.
+        /// The free space on the disk, in MiB.
         free_mib: u64,
-        /// The space needed.
+        /// The space needed, in MiB, including the reserve that must stay free.
         needed_mib: u64,
-        /// The advice to the operator.
+        /// Tells the operator how to fix the problem.
         advice: &'static str,
     },
-    /// Somebody else writes.
+    /// Another process has locked the repository.
     #[error("another backup, restore or prune is using {}; wait until it ends", .0.display())]
     Busy(PathBuf),
     /// The passphrase file cannot be used.
     #[error("cannot use the passphrase file {}: {problem}", path.display())]
     Passphrase {
-        /// Which file.
+        /// The path of the passphrase file.
         path: PathBuf,
-        /// Why.
+        /// The reason the file cannot be used.
         problem: String,
     },
-    /// It is another passphrase.
+    /// The passphrase does not decrypt the repository's key.
     #[error("the passphrase does not open the repository {}; use the one that it was created with", .0.display())]
     WrongPassphrase(PathBuf),
-    /// A newer program wrote it.
+    /// The data was written by a newer release and cannot be read.
     #[error("{what} has {version}, newer than this program understands; run the newer lectern-server")]
-    Newer {
-        /// Which thing.
+    UnsupportedVersion {
+        /// The file or backup that cannot be read.
         what: String,
-        /// Which format or feature level.
+        /// The unsupported format or feature level.
         version: String,
     },
-    /// Something that is there cannot be believed.
+    /// Stored data failed an integrity check.
     #[error("{what} is damaged ({why}); restore another backup, or another copy of the repository")]
     Damaged {
-        /// Which file of the repository, and which of the backup's.
+        /// The damaged file or backup. For an object, gives both its repository path and its file name in the backup.
         what: String,
-        /// The damage found.
+        /// A description of the damage.
         why: String,
     },
-    /// There is no such backup.
+    /// No backup has the requested id.
     #[error(
         "there is no backup {id:?} in {}; to see the ids: `lectern-server backup list`",
         path.display()
     )]
-    NoBackup {
-        /// Which one was asked for.
+    UnknownBackup {
+        /// The requested backup id.
         id: String,
-        /// The repository.
+        /// The path of the repository.
         path: PathBuf,
     },
-    /// It lacks what another one has, or may.
+    /// Restoring this backup may lose acknowledged changes.
     #[error("{why}; to restore backup {id} anyway, add --accept-loss")]
-    Loss {
-        /// Which one.
+    PossibleDataLoss {
+        /// The id of the backup.
         id: String,
-        /// The missing part.
+        /// The reason the backup may be incomplete.
         why: String,
     },
     /// The repository has no backup yet.
     #[error("there are no backups in {} yet", .0.display())]
     NoBackups(PathBuf),
-    /// The running node did not give a checkpoint.
+    /// The node could not provide its state for the backup.
     #[error("{0}")]
     Node(String),
-    /// The node's data.
+    /// Accessing the node's data directory or databases failed.
     #[error(transparent)]
     Disk(#[from] DiskProblem),
-    /// The state in it.
+    /// Accessing the state's tables failed.
     #[error(transparent)]
     Tables(#[from] lectern_lms::StoreError),
-    /// The new cluster.
+    /// Creating the new cluster failed.
     #[error(transparent)]
     Init(#[from] InitError),
-    /// No randomness.
+    /// The system's random number generator failed.
     #[error(transparent)]
     Random(#[from] NoRandomness),
 }
@@ -126,7 +126,7 @@ impl From<DataDirError> for BackupError {
     }
 }
 
-/// For `map_err`: the file system said no while doing `what`.
+/// Returns a `map_err` closure that adds the failed operation and the path to an I/O error.
 pub(super) fn io_error(what: &'static str, path: &Path) -> impl FnOnce(io::Error) -> BackupError {
     let path = path.to_path_buf();
     move |source| BackupError::Io { what, path, source }

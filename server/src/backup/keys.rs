@@ -1,4 +1,5 @@
-//! The repository's key: random, kept under the passphrase, and never used itself.
+//! The repository's keys. A random master key is stored encrypted with the passphrase, and is only used to derive the
+//! other keys.
 
 use std::fs::{self, OpenOptions};
 use std::io::{self, Write};
@@ -11,31 +12,31 @@ use ring::aead::Aad;
 use serde::{Deserialize, Serialize};
 
 use super::BackupError;
-use super::encrypt::{cipher_of, nonce};
+use super::encrypt::{new_cipher, nonce};
 use crate::services::secrets::NoRandomness;
 
 const KEY_BYTES: usize = 32;
-/// argon2id with what RFC 9106 recommends where memory is limited; a backup takes it once.
+/// The argon2id parameters that RFC 9106 recommends when memory is limited. A backup derives the key only once.
 const MEMORY_KIB: u32 = 64 << 10;
 const PASSES: u32 = 3;
 const LANES: u32 = 4;
-/// A file that asks for more than this was not written by this program.
+/// Limits on the stored argon2id parameters. This program never writes larger values.
 const MAX_MEMORY_KIB: u32 = 1 << 20;
 const MAX_PASSES: u32 = 32;
-/// A shorter passphrase is guessed.
+/// Shorter passphrases are rejected because they are too easy to guess.
 const MIN_PASSPHRASE_CHARS: usize = 12;
 
 const CONTENT_CONTEXT: &str = "lectern 2026-11 backup: content";
 const NAMES_CONTEXT: &str = "lectern 2026-11 backup: names of files";
 
-/// The keys that a passphrase gives access to. It has no Debug, so that it is never logged.
+/// The keys derived from the master key. Does not implement `Debug`, so that the keys are never logged.
 pub(super) struct Keys {
-    /// Under which files are sealed.
+    /// The key that encrypts files.
     pub(super) content: [u8; KEY_BYTES],
     names: [u8; KEY_BYTES],
 }
 
-/// The repository's key, sealed under a key that argon2id makes of the passphrase.
+/// The master key, encrypted with a key that argon2id derives from the passphrase.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields)]
 pub(super) struct WrappedKey {
@@ -47,20 +48,20 @@ pub(super) struct WrappedKey {
 }
 
 impl Keys {
-    fn derived(master: &[u8; KEY_BYTES]) -> Self {
+    fn from_master(master: &[u8; KEY_BYTES]) -> Self {
         Self { content: blake3::derive_key(CONTENT_CONTEXT, master), names: blake3::derive_key(NAMES_CONTEXT, master) }
     }
 
-    /// A fresh key, under `passphrase`; `repository` is authenticated with it.
-    pub(super) fn fresh(passphrase: &[u8], repository: &str) -> Result<(Self, WrappedKey), NoRandomness> {
+    /// Generates a master key and encrypts it with `passphrase`. The repository id is authenticated as associated data.
+    pub(super) fn generate(passphrase: &[u8], repository_id: &str) -> Result<(Self, WrappedKey), NoRandomness> {
         let (mut master, mut salt) = ([0; KEY_BYTES], [0; KEY_BYTES]);
         getrandom::fill(&mut master)?;
         getrandom::fill(&mut salt)?;
         let wrapping = wrapping_key(passphrase, &salt, MEMORY_KIB, PASSES, LANES).expect("the parameters are argon2's");
         let mut sealed = master.to_vec();
-        // The salt is fresh, so that this key seals nothing else.
-        cipher_of(&wrapping)
-            .seal_in_place_append_tag(nonce(0, true), Aad::from(repository), &mut sealed)
+        // The salt is new, so the wrapping key is used only once and a fixed nonce is safe.
+        new_cipher(&wrapping)
+            .seal_in_place_append_tag(nonce(0, true), Aad::from(repository_id), &mut sealed)
             .expect("a key is short enough to be sealed");
         let wrapped = WrappedKey {
             memory_kib: MEMORY_KIB,
@@ -69,24 +70,24 @@ impl Keys {
             salt: to_hex(salt),
             sealed: to_hex(&sealed),
         };
-        Ok((Self::derived(&master), wrapped))
+        Ok((Self::from_master(&master), wrapped))
     }
 
-    /// Returns what `passphrase` opens; `None` when it does not.
-    pub(super) fn open(passphrase: &[u8], repository: &str, wrapped: &WrappedKey) -> Option<Self> {
+    /// Decrypts the master key and derives the keys. Returns `None` if the passphrase is wrong or `wrapped` is invalid.
+    pub(super) fn unlock(passphrase: &[u8], repository_id: &str, wrapped: &WrappedKey) -> Option<Self> {
         if wrapped.memory_kib > MAX_MEMORY_KIB || wrapped.passes > MAX_PASSES {
             return None;
         }
         let salt = from_hex(&wrapped.salt)?;
         let wrapping = wrapping_key(passphrase, &salt, wrapped.memory_kib, wrapped.passes, wrapped.lanes)?;
         let mut sealed = from_hex(&wrapped.sealed)?;
-        let master = cipher_of(&wrapping).open_in_place(nonce(0, true), Aad::from(repository), &mut sealed).ok()?;
-        Some(Self::derived(&(*master).try_into().ok()?))
+        let master = new_cipher(&wrapping).open_in_place(nonce(0, true), Aad::from(repository_id), &mut sealed).ok()?;
+        Some(Self::from_master(&(*master).try_into().ok()?))
     }
 
-    /// The name under which content is kept: nobody without the key can tell what it is from it, nor whether it is something
-    /// they have.
-    pub(super) fn name(&self, digest: &blake3::Hash) -> String {
+    /// Returns the object name for the content with this digest. Without the key, an attacker can't tell from the name
+    /// what the content is, or whether it matches a known file.
+    pub(super) fn object_name(&self, digest: &blake3::Hash) -> String {
         blake3::keyed_hash(&self.names, digest.as_bytes()).to_hex().to_string()
     }
 }
@@ -98,34 +99,39 @@ fn wrapping_key(passphrase: &[u8], salt: &[u8], memory_kib: u32, passes: u32, la
     Some(key)
 }
 
-/// The passphrase in a file: its first line.
+/// Reads the passphrase from the first line of a file. Rejects world-accessible files and short passphrases.
 pub(super) fn read_passphrase(path: &Path) -> Result<Vec<u8>, BackupError> {
-    let refuse = |problem: String| BackupError::Passphrase { path: path.to_path_buf(), problem };
-    let mode = fs::metadata(path).map_err(|error| refuse(error.to_string()))?.permissions().mode();
+    let passphrase_error = |problem: String| BackupError::Passphrase { path: path.to_path_buf(), problem };
+    let mode = fs::metadata(path).map_err(|error| passphrase_error(error.to_string()))?.permissions().mode();
     if mode & 0o007 != 0 {
-        return Err(refuse(format!("everyone on this machine can read it; run `chmod 600 {}`", path.display())));
+        return Err(passphrase_error(format!(
+            "everyone on this machine can read it; run `chmod 600 {}`",
+            path.display()
+        )));
     }
-    let text = fs::read_to_string(path).map_err(|error| refuse(error.to_string()))?;
+    let text = fs::read_to_string(path).map_err(|error| passphrase_error(error.to_string()))?;
     let passphrase = text.lines().next().unwrap_or_default();
     if passphrase.chars().count() < MIN_PASSPHRASE_CHARS {
-        return Err(refuse(format!(
+        return Err(passphrase_error(format!(
             "its first line has fewer than {MIN_PASSPHRASE_CHARS} characters; use a longer passphrase"
         )));
     }
     Ok(passphrase.as_bytes().to_vec())
 }
 
-/// Writes a fresh passphrase to a file where there is none; whether it did.
-pub(super) fn make_passphrase(path: &Path) -> Result<bool, BackupError> {
-    let refuse = |problem: String| BackupError::Passphrase { path: path.to_path_buf(), problem };
+/// Creates a file with a random passphrase. Returns false if the file already exists.
+pub(super) fn create_passphrase_file(path: &Path) -> Result<bool, BackupError> {
+    let passphrase_error = |problem: String| BackupError::Passphrase { path: path.to_path_buf(), problem };
     let mut file = match OpenOptions::new().write(true).create_new(true).mode(0o600).open(path) {
         Ok(file) => file,
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => return Ok(false),
-        Err(error) => return Err(refuse(error.to_string())),
+        Err(error) => return Err(passphrase_error(error.to_string())),
     };
     let mut bytes = [0; KEY_BYTES];
     getrandom::fill(&mut bytes).map_err(NoRandomness::from)?;
-    writeln!(file, "{}", to_hex(bytes)).and_then(|()| file.sync_all()).map_err(|error| refuse(error.to_string()))?;
+    writeln!(file, "{}", to_hex(bytes))
+        .and_then(|()| file.sync_all())
+        .map_err(|error| passphrase_error(error.to_string()))?;
     Ok(true)
 }
 
@@ -134,35 +140,35 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_passphrase_opens_the_key_and_only_for_its_repository() {
-        let (keys, wrapped) = Keys::fresh(b"correct horse", "r1").unwrap();
-        let opened = Keys::open(b"correct horse", "r1", &wrapped).unwrap();
+    fn unlock_requires_matching_passphrase_and_repository() {
+        let (keys, wrapped) = Keys::generate(b"correct horse", "r1").unwrap();
+        let opened = Keys::unlock(b"correct horse", "r1", &wrapped).unwrap();
         assert_eq!((opened.content, opened.names), (keys.content, keys.names));
-        assert!(Keys::open(b"correct hors", "r1", &wrapped).is_none());
-        assert!(Keys::open(b"correct horse", "r2", &wrapped).is_none());
-        let greedy = WrappedKey { memory_kib: MAX_MEMORY_KIB + 1, ..wrapped.clone() };
-        assert!(Keys::open(b"correct horse", "r1", &greedy).is_none());
+        assert!(Keys::unlock(b"correct hors", "r1", &wrapped).is_none());
+        assert!(Keys::unlock(b"correct horse", "r2", &wrapped).is_none());
+        let too_much_memory = WrappedKey { memory_kib: MAX_MEMORY_KIB + 1, ..wrapped.clone() };
+        assert!(Keys::unlock(b"correct horse", "r1", &too_much_memory).is_none());
         let broken = WrappedKey { sealed: "abc".into(), ..wrapped };
-        assert!(Keys::open(b"correct horse", "r1", &broken).is_none());
+        assert!(Keys::unlock(b"correct horse", "r1", &broken).is_none());
     }
 
     #[test]
-    fn names_tell_nothing_to_who_has_another_key() {
+    fn object_names_depend_on_key() {
         let digest = blake3::hash(b"content");
-        let (one, other) = (Keys::derived(&[1; 32]), Keys::derived(&[2; 32]));
-        assert_eq!(one.name(&digest), one.name(&digest));
-        assert_ne!(one.name(&digest), other.name(&digest));
-        assert_ne!(one.name(&digest), digest.to_hex().to_string());
+        let (one, other) = (Keys::from_master(&[1; 32]), Keys::from_master(&[2; 32]));
+        assert_eq!(one.object_name(&digest), one.object_name(&digest));
+        assert_ne!(one.object_name(&digest), other.object_name(&digest));
+        assert_ne!(one.object_name(&digest), digest.to_hex().to_string());
     }
 
     #[test]
-    fn a_passphrase_is_made_once_long_and_for_its_owner_only() {
+    fn creates_and_validates_passphrase_file() {
         let temp = tempfile::tempdir().unwrap();
         let path = temp.path().join("passphrase");
-        assert!(make_passphrase(&path).unwrap());
+        assert!(create_passphrase_file(&path).unwrap());
         let passphrase = read_passphrase(&path).unwrap();
         assert_eq!(passphrase.len(), 2 * KEY_BYTES);
-        assert!(!make_passphrase(&path).unwrap());
+        assert!(!create_passphrase_file(&path).unwrap());
         assert_eq!(read_passphrase(&path).unwrap(), passphrase);
         fs::set_permissions(&path, fs::Permissions::from_mode(0o604)).unwrap();
         assert!(read_passphrase(&path).unwrap_err().to_string().contains("chmod 600"));

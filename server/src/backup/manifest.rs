@@ -1,79 +1,79 @@
-//! One backup: which files, of whom, at which entry.
+//! The manifest, which lists a backup's files and records the node and log entry that the backup was taken from.
 
 use lectern_lms::{from_hex, to_hex};
 use serde::{Deserialize, Serialize};
 
 use super::BackupError;
 
-/// The format of manifests that this program writes, and the newest it reads.
+/// The manifest format that this program writes. Newer formats are rejected.
 pub(super) const FORMAT: u32 = 1;
 
 /// The list of a backup's files, stored encrypted in `backups/<id>`.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub(super) struct Manifest {
     pub(super) format: u32,
-    /// A ULID: backups sort by the time they were begun.
+    /// A ULID, so backups sort by start time.
     pub(super) id: String,
     pub(super) created_at_ms: i64,
-    /// The program that made it.
+    /// The version of the program that created the backup.
     pub(super) version: String,
     pub(super) cluster_id: String,
     pub(super) epoch: u64,
     pub(super) node: u64,
-    /// The disk of that node.
+    /// Identifies the disk of the node that was backed up.
     pub(super) incarnation: String,
-    /// The state after this entry …
+    /// The index of the last log entry applied to the state.
     pub(super) index: u64,
-    /// … of this term.
+    /// The term of the last applied entry.
     pub(super) term: u64,
-    /// The hash chain there, in hexadecimal.
+    /// The hash chain after the last applied entry, in hexadecimal.
     pub(super) chain: String,
     pub(super) feature_level: u32,
-    /// Time in the state.
+    /// The cluster time recorded in the state.
     pub(super) state_time_ms: i64,
-    /// A majority confirmed when it was made that nothing acknowledged before is missing.
+    /// Whether a majority confirmed that the backup contains all changes acknowledged before it.
     pub(super) confirmed: bool,
     pub(super) files: Vec<BackedUpFile>,
     /// Bytes that this backup added to the repository.
     pub(super) added_bytes: u64,
 }
 
-/// One file of the state.
+/// A manifest's entry for one file of the state.
 #[derive(Clone, Debug, Serialize, Deserialize, PartialEq, Eq)]
 pub(super) struct BackedUpFile {
     pub(super) name: String,
     pub(super) bytes: u64,
-    /// BLAKE3 of its content, in hexadecimal.
+    /// The BLAKE3 hash of the content, in hexadecimal.
     pub(super) digest: String,
-    /// When it was last changed, Unix nanoseconds: tells a later backup that it is the same.
+    /// The modification time in Unix nanoseconds. Later backups use it to detect unchanged files.
     pub(super) modified_ns: i64,
 }
 
 impl BackedUpFile {
-    /// Its digest, once [`Manifest::parse`] has looked at it.
+    /// Returns the decoded digest. Panics if it is invalid, which [`Manifest::parse`] rules out.
     pub(super) fn digest(&self) -> blake3::Hash {
         blake3::Hash::from_hex(&self.digest).expect("a manifest is checked when it is read")
     }
 
-    /// Returns whether a file of that name is never changed once it is written.
+    /// Returns true for RocksDB table and blob files, which never change once written.
     pub(super) fn is_immutable(name: &str) -> bool {
         [".sst", ".blob"].iter().any(|end| name.ends_with(end))
     }
 }
 
 impl Manifest {
-    /// Bytes of the state's files.
+    /// Returns the total size of the backup's files.
     pub(super) fn bytes(&self) -> u64 {
         self.files.iter().map(|file| file.bytes).sum()
     }
 
-    /// The hash chain.
+    /// Decodes the hash chain. Returns `None` if it is malformed.
     pub(super) fn chain(&self) -> Option<[u8; 32]> {
         from_hex(&self.chain)?.try_into().ok()
     }
 
-    /// A hash chain as it is written here.
-    pub(super) fn chain_text(chain: &[u8; 32]) -> String {
+    /// Encodes a hash chain for the `chain` field.
+    pub(super) fn encode_chain(chain: &[u8; 32]) -> String {
         to_hex(chain)
     }
 
@@ -81,7 +81,7 @@ impl Manifest {
         serde_json::to_vec(self).expect("strings and numbers are always JSON")
     }
 
-    /// Reads and checks an opened manifest.
+    /// Parses and validates the decrypted manifest of backup `id`.
     pub(super) fn parse(id: &str, json: &[u8]) -> Result<Self, BackupError> {
         #[derive(Deserialize)]
         struct Format {
@@ -89,10 +89,10 @@ impl Manifest {
         }
         let what = || format!("the manifest of backup {id}");
         let damaged = |why: String| BackupError::Damaged { what: what(), why };
-        // The format first: what a newer program writes may look different.
+        // Check the format first, because a newer manifest may have different fields.
         let Format { format } = serde_json::from_slice(json).map_err(|error| damaged(error.to_string()))?;
         if format > FORMAT {
-            return Err(BackupError::Newer { what: what(), version: format!("format {format}") });
+            return Err(BackupError::UnsupportedVersion { what: what(), version: format!("format {format}") });
         }
         let manifest: Self = serde_json::from_slice(json).map_err(|error| damaged(error.to_string()))?;
         if manifest.id != id {
@@ -101,16 +101,17 @@ impl Manifest {
         if manifest.chain().is_none() {
             return Err(damaged("its hash chain is none".into()));
         }
-        let wrong = |file: &&BackedUpFile| !is_plain(&file.name) || blake3::Hash::from_hex(&file.digest).is_err();
-        match manifest.files.iter().find(wrong) {
+        let is_invalid =
+            |file: &&BackedUpFile| !is_safe_file_name(&file.name) || blake3::Hash::from_hex(&file.digest).is_err();
+        match manifest.files.iter().find(is_invalid) {
             Some(file) => Err(damaged(format!("it names a file {:?}", file.name))),
             None => Ok(manifest),
         }
     }
 }
 
-/// A name as RocksDB gives, that leads nowhere else.
-pub(super) fn is_plain(name: &str) -> bool {
+/// Returns true if `name` looks like a RocksDB file name. Such a name can't point outside its directory.
+pub(super) fn is_safe_file_name(name: &str) -> bool {
     !name.is_empty() && !name.starts_with('.') && name.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b))
 }
 
@@ -142,25 +143,25 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_manifest_survives_its_encoding() {
+    fn manifest_round_trips_through_json() {
         let manifest = sample("a");
         assert_eq!(Manifest::parse("a", &manifest.to_json()).unwrap(), manifest);
     }
 
     #[test]
-    fn manifests_that_cannot_be_believed_are_refused_with_their_name() {
-        let mut elsewhere = sample("a");
-        elsewhere.files[0].name = "../../etc/passwd".into();
+    fn rejects_invalid_manifests() {
+        let mut path_traversal = sample("a");
+        path_traversal.files[0].name = "../../etc/passwd".into();
         let mut no_digest = sample("a");
         no_digest.files[0].digest = "12".into();
         let no_chain = Manifest { chain: "12".into(), ..sample("a") };
-        for wrong in
-            [elsewhere.to_json(), no_digest.to_json(), no_chain.to_json(), sample("b").to_json(), b"{".to_vec()]
+        for invalid in
+            [path_traversal.to_json(), no_digest.to_json(), no_chain.to_json(), sample("b").to_json(), b"{".to_vec()]
         {
-            let problem = Manifest::parse("a", &wrong).unwrap_err().to_string();
+            let problem = Manifest::parse("a", &invalid).unwrap_err().to_string();
             assert!(problem.starts_with("the manifest of backup a is damaged"), "{problem}");
         }
         let newer = Manifest { format: FORMAT + 1, ..sample("a") };
-        assert!(matches!(Manifest::parse("a", &newer.to_json()), Err(BackupError::Newer { .. })));
+        assert!(matches!(Manifest::parse("a", &newer.to_json()), Err(BackupError::UnsupportedVersion { .. })));
     }
 }

@@ -1,7 +1,8 @@
-//! Backups of a node's state, and clusters that begin from one.
+//! Backs up a node's state, and restores a backup as a new cluster.
 //!
-//! The state is a RocksDB directory in which every table and blob file is written once and never changed. So a backup is a
-//! list of files with their digests, and an incremental backup is one most of whose files are there already.
+//! The state is a RocksDB directory, whose table and blob files never change once written. A backup is therefore a list
+//! of files with their digests. Backups are incremental, because a file that is already in the repository is not stored
+//! again.
 //!
 //! ```text
 //! <repository>/repository.json      format, and the repository's key under the passphrase; written once
@@ -11,20 +12,23 @@
 //! <repository>/partial/             what is being written
 //! ```
 //!
-//! * `keys.rs`: the passphrase opens the repository's key, from which the others are derived.
-//! * `encrypt.rs`: one file, compressed where that helps, encrypted and authenticated in pieces.
-//! * `repository.rs`: the directory above; `manifest.rs`: one backup; `prune.rs`: which of them to keep.
-//! * `control.rs`, `serve.rs`: how a running node is asked for a checkpoint; `source.rs`: that, or a stopped node's directory.
-//! * `create.rs`, `verify.rs`, `restore.rs`: what is done with it; `scratch.rs`: where it is verified in clear text;
-//!   `cli.rs`: the subcommands.
+//! * `keys.rs` decrypts the repository's master key with the passphrase and derives the other keys.
+//! * `encrypt.rs` compresses, encrypts and authenticates a single file.
+//! * `repository.rs` manages the directory shown above. `manifest.rs` describes one backup. `prune.rs` deletes old
+//!   backups.
+//! * `control.rs` and `serve.rs` let a backup request a checkpoint from a running node.
+//! * `source.rs` provides the files to back up, from a checkpoint or from a stopped node's directory.
+//! * `create.rs`, `verify.rs` and `restore.rs` implement the main operations, and `cli.rs` defines their subcommands.
+//! * `scratch.rs` provides the temporary directory that a backup is decrypted into for verification.
 //!
 //! Invariants:
-//! * A manifest is written last, atomically, and only when everything it names is durable: there are no half backups. What an
-//!   interrupted one leaves behind is used by the next one, or deleted by `prune`.
+//! * The manifest is written last and atomically, after all its files are durable, so there are no partial backups.
+//!   Files left by an interrupted backup are reused by the next backup or deleted by `prune`.
 //! * Nothing in the repository is ever overwritten.
-//! * A backup is one moment: the state after exactly the entry that it names, which is read from the checkpoint itself.
-//! * Nothing that was read back is believed before its authentication and its digest are checked.
-//! * The key, the passphrase and the cluster's secret are in no backup, message or log.
+//! * A backup holds the state after exactly one log entry. The manifest names that entry, which is read from the
+//!   checkpoint itself.
+//! * Data read from the repository is trusted only after its authentication tag and digest are checked.
+//! * The key, the passphrase and the cluster's secret never appear in a backup, message or log.
 
 mod age;
 mod cli;

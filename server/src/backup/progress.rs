@@ -1,39 +1,39 @@
-//! Progress of a backup, shown to a person at a terminal. Scripts see only the messages.
+//! Shows the progress of a backup on a terminal. Without a terminal, only messages are printed.
 
 use std::io::{self, Read, Write};
 
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 
-/// A bar on standard error.
+/// A progress bar on standard error.
 pub(super) struct Progress(ProgressBar);
 
 impl Progress {
-    /// For so many bytes.
-    pub(super) fn new(what: &'static str, bytes: u64) -> Self {
+    /// Creates a progress bar for a total of `bytes` bytes.
+    pub(super) fn new(label: &'static str, bytes: u64) -> Self {
         let style = ProgressStyle::with_template("{msg} {bytes} of {total_bytes} ({bytes_per_sec}, {eta} left)")
             .expect("the template is one");
         let bar = ProgressBar::with_draw_target(Some(bytes), ProgressDrawTarget::stderr());
-        Self(bar.with_style(style).with_message(what))
+        Self(bar.with_style(style).with_message(label))
     }
 
-    /// Says something beside the bar, and also where nobody sees one.
-    pub(super) fn say(&self, text: &str) {
-        let _unreadable = self.0.suspend(|| writeln!(io::stderr(), "{text}"));
+    /// Prints a message on standard error, even if the bar is hidden.
+    pub(super) fn print_line(&self, text: &str) {
+        let _ignored = self.0.suspend(|| writeln!(io::stderr(), "{text}"));
     }
 
-    /// Counts bytes that need no work.
+    /// Advances the bar for bytes that don't need to be copied.
     pub(super) fn skip(&self, bytes: u64) {
         self.0.inc(bytes);
     }
 
-    /// Counts what is read.
-    pub(super) fn reading<R: Read>(&self, from: R) -> impl Read {
+    /// Wraps a reader so that reads advance the bar.
+    pub(super) fn wrap_reader<R: Read>(&self, from: R) -> impl Read {
         self.0.wrap_read(from)
     }
 
-    /// Counts what is written.
-    pub(super) fn writing<W: Write>(&self, to: W) -> impl Write {
-        Counting { to, bar: self.0.clone() }
+    /// Wraps a writer so that writes advance the bar.
+    pub(super) fn wrap_writer<W: Write>(&self, inner: W) -> impl Write {
+        CountingWriter { inner, bar: self.0.clone() }
     }
 }
 
@@ -43,19 +43,19 @@ impl Drop for Progress {
     }
 }
 
-struct Counting<W> {
-    to: W,
+struct CountingWriter<W> {
+    inner: W,
     bar: ProgressBar,
 }
 
-impl<W: Write> Write for Counting<W> {
+impl<W: Write> Write for CountingWriter<W> {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let written = self.to.write(bytes)?;
+        let written = self.inner.write(bytes)?;
         self.bar.inc(written as u64);
         Ok(written)
     }
 
     fn flush(&mut self) -> io::Result<()> {
-        self.to.flush()
+        self.inner.flush()
     }
 }

@@ -1,4 +1,4 @@
-//! Which backups to keep.
+//! Deletes old backups.
 
 use std::path::Path;
 
@@ -9,27 +9,30 @@ use super::repository::{Access, Repository};
 /// The result of pruning.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Pruned {
-    /// The backups that are gone.
+    /// The ids of the deleted backups.
     pub(super) backups: Vec<String>,
     /// The number of backups left.
     pub(super) kept: usize,
-    /// Files that only they needed.
+    /// The number of files deleted because no remaining backup needs them.
     pub(super) files: u64,
-    /// The bytes of those.
+    /// The total size of the deleted files.
     pub(super) bytes: u64,
-    /// When the oldest backup that is left was made, Unix milliseconds: what was deleted before that is in none.
+    /// The creation time of the oldest remaining backup, in Unix milliseconds. Data deleted before then is no longer in
+    /// any backup.
     pub(super) oldest_ms: Option<i64>,
 }
 
-/// Keeps the newest `keep` backups, and deletes the others with what only they need. Interrupted, it leaves files that nothing
-/// names, for the next time.
+/// Keeps the newest `keep` backups. Deletes the others and all files that no remaining backup needs. If pruning is
+/// interrupted, the next run deletes the leftover files.
 ///
-/// A node that is stopped or cut off is backed up as it is, every night: what a majority had confirmed is not driven out by that.
+/// The newest confirmed backup is always kept. Otherwise, nightly backups of a stopped or disconnected node would
+/// eventually replace it.
 pub(super) fn prune(root: &Path, passphrase: &[u8], keep: usize) -> Result<Pruned, BackupError> {
     let repository = Repository::open(root, passphrase, Access::Write)?;
     let mut old = repository.backups()?;
     let newest = old.split_off(old.len().saturating_sub(keep));
-    // Before anything is deleted: without a manifest nobody knows what its backup needs.
+    // Read the kept manifests before deleting anything. If one is unreadable, we can't tell which files its backup
+    // needs.
     let mut kept = newest.iter().map(|id| repository.manifest(id)).collect::<Result<Vec<_>, _>>()?;
     if !kept.iter().any(|manifest| manifest.confirmed)
         && let Some(confirmed) = newest_confirmed(&repository, &old)?
@@ -50,7 +53,7 @@ fn newest_confirmed(repository: &Repository, ids: &[String]) -> Result<Option<Ma
     for id in ids.iter().rev() {
         match repository.manifest(id) {
             Ok(manifest) if manifest.confirmed => return Ok(Some(manifest)),
-            // A damaged backup could not be restored: it may go.
+            // A damaged backup can't be restored, so it is safe to delete.
             Ok(_) | Err(BackupError::Damaged { .. }) => {}
             Err(problem) => return Err(problem),
         }
@@ -67,8 +70,8 @@ mod tests {
 
     const PASSPHRASE: &[u8] = b"a passphrase for tests";
 
-    /// A repository with three backups; each has a file of its own and one that is in all.
-    fn three() -> (tempfile::TempDir, Vec<String>) {
+    /// Creates a repository with three backups. Each has one unique file and one shared file.
+    fn three_backups() -> (tempfile::TempDir, Vec<String>) {
         let temp = tempfile::tempdir().unwrap();
         Repository::init(temp.path(), PASSPHRASE).unwrap();
         let repository = Repository::open(temp.path(), PASSPHRASE, Access::Write).unwrap();
@@ -89,8 +92,8 @@ mod tests {
     }
 
     #[test]
-    fn the_newest_are_kept_with_all_they_need() {
-        let (temp, ids) = three();
+    fn keeps_newest_backups_and_their_files() {
+        let (temp, ids) = three_backups();
         let pruned = prune(temp.path(), PASSPHRASE, 1).unwrap();
         assert_eq!((&pruned.backups[..], pruned.kept, pruned.files), (&ids[..2], 1, 2));
         let repository = Repository::open(temp.path(), PASSPHRASE, Access::Read).unwrap();
@@ -101,9 +104,10 @@ mod tests {
         assert_eq!(prune(temp.path(), PASSPHRASE, 5).unwrap().backups, [""; 0]);
     }
 
+    /// Unconfirmed backups of a disconnected node must not replace the last confirmed backup.
     #[test]
-    fn backups_of_a_node_that_was_cut_off_do_not_drive_out_the_newest_that_was_confirmed() {
-        let (temp, ids) = three();
+    fn keeps_newest_confirmed_backup() {
+        let (temp, ids) = three_backups();
         let repository = Repository::open(temp.path(), PASSPHRASE, Access::Write).unwrap();
         let later: Vec<String> = (3..6).map(|n| format!("01ARZ3NDEKTSV4RRFFQ69G5FA{n}")).collect();
         for id in &later {
@@ -117,8 +121,8 @@ mod tests {
     }
 
     #[test]
-    fn nothing_is_deleted_while_a_manifest_that_stays_cannot_be_read() {
-        let (temp, ids) = three();
+    fn deletes_nothing_if_kept_manifest_is_damaged() {
+        let (temp, ids) = three_backups();
         fs::write(temp.path().join("backups").join(&ids[2]), "damaged").unwrap();
         assert!(matches!(prune(temp.path(), PASSPHRASE, 1), Err(BackupError::Damaged { .. })));
         let repository = Repository::open(temp.path(), PASSPHRASE, Access::Read).unwrap();

@@ -1,4 +1,4 @@
-//! The directory where backups are kept.
+//! The backup repository: a directory of encrypted objects and manifests.
 
 use std::fs::{self, DirBuilder, File, OpenOptions, TryLockError};
 use std::io::{self, BufWriter, Read, Write};
@@ -8,28 +8,28 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 
 use super::BackupError;
-use super::encrypt::{self, Content, EncryptError};
+use super::encrypt::{self, ContentInfo, EncryptError};
 use super::error::io_error;
 use super::keys::{Keys, WrappedKey};
 use super::manifest::Manifest;
 use crate::store::{disk_space, sync_dir};
 
 const FORMAT: u32 = 1;
-const FILE: &str = "repository.json";
+const HEADER_FILE: &str = "repository.json";
 const LOCK: &str = "lock";
 const OBJECTS: &str = "objects";
 const BACKUPS: &str = "backups";
 const PARTIAL: &str = "partial";
-/// The space left free on a disk, or a tenth of a small disk. The disk may belong to a node, which stops when it cannot
+/// The disk space to leave free, capped at a tenth of the disk. A node may share the disk, and it stops if it cannot
 /// write.
-const LEFT_FREE: u64 = 1 << 30;
-const MORE_ROOM: &str = "delete old backups with `lectern-server backup prune`, or free some space";
+const MIN_FREE_BYTES: u64 = 1 << 30;
+const FREE_SPACE_ADVICE: &str = "delete old backups with `lectern-server backup prune`, or free some space";
 
-/// The purpose of an encrypted file, which is part of what its tag covers.
-const OBJECT: &str = "object";
-const MANIFEST: &str = "backup";
+/// Purpose strings for encrypted files. They are authenticated together with the content.
+const OBJECT_PURPOSE: &str = "object";
+const MANIFEST_PURPOSE: &str = "backup";
 
-/// `repository.json`.
+/// The contents of `repository.json`.
 #[derive(Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct Header {
@@ -41,44 +41,44 @@ struct Header {
 /// The access that a command needs to a repository.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Access {
-    /// Others may read meanwhile, nobody writes.
+    /// Shared access. Other readers are allowed, but no writer.
     Read,
     /// Exclusive access.
     Write,
 }
 
-/// An open repository. Locked until it is dropped.
+/// An open repository. It stays locked until this value is dropped.
 pub(super) struct Repository {
     root: PathBuf,
     keys: Keys,
     _lock: File,
 }
 
-/// A file's content that is in the repository now.
+/// The result of storing a file in the repository.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Stored {
-    pub(super) content: Content,
-    /// Bytes that it added: none where it was there already.
+    pub(super) content: ContentInfo,
+    /// The number of bytes added to the repository. Zero if the content was already there.
     pub(super) added_bytes: u64,
 }
 
 impl Repository {
-    /// Makes a repository in a directory that is empty or does not exist yet; returns its id.
+    /// Creates a repository in an empty or new directory, and returns its id.
     pub(super) fn init(root: &Path, passphrase: &[u8]) -> Result<String, BackupError> {
         require_empty(root)?;
         for dir in [root.to_path_buf(), root.join(OBJECTS), root.join(BACKUPS), root.join(PARTIAL)] {
-            make_dir(&dir)?;
+            create_private_dir(&dir)?;
         }
         let lock = root.join(LOCK);
-        private().create_new(true).open(&lock).map_err(io_error("write", &lock))?;
+        private_file_options().create_new(true).open(&lock).map_err(io_error("write", &lock))?;
         let repository_id = ulid::Ulid::generate().to_string();
-        let (_, key) = Keys::fresh(passphrase, &repository_id)?;
+        let (_, key) = Keys::generate(passphrase, &repository_id)?;
         let header = Header { format: FORMAT, repository_id: repository_id.clone(), key };
         let mut text = serde_json::to_vec_pretty(&header).expect("strings and numbers are always JSON");
         text.push(b'\n');
-        // Last: a directory without it is no repository.
-        let (path, partial) = (root.join(FILE), root.join(PARTIAL).join(FILE));
-        let written = private().create_new(true).open(&partial).and_then(|mut file| {
+        // Write the header last, because its presence marks the directory as a repository.
+        let (path, partial) = (root.join(HEADER_FILE), root.join(PARTIAL).join(HEADER_FILE));
+        let written = private_file_options().create_new(true).open(&partial).and_then(|mut file| {
             file.write_all(&text)?;
             file.sync_all()?;
             fs::rename(&partial, &path)?;
@@ -88,9 +88,9 @@ impl Repository {
         Ok(repository_id)
     }
 
-    /// Opens a repository with its passphrase.
+    /// Opens and locks a repository. Write access also deletes partial files left by an interrupted backup.
     pub(super) fn open(root: &Path, passphrase: &[u8], access: Access) -> Result<Self, BackupError> {
-        let path = root.join(FILE);
+        let path = root.join(HEADER_FILE);
         let text = fs::read(&path).map_err(|error| match error.kind() {
             io::ErrorKind::NotFound => BackupError::NoRepository(root.to_path_buf()),
             _ => io_error("read", &path)(error),
@@ -99,62 +99,66 @@ impl Repository {
         let damaged = |error: serde_json::Error| BackupError::Damaged { what: what(), why: error.to_string() };
         let format = serde_json::from_slice::<serde_json::Value>(&text).map_err(damaged)?["format"].as_u64();
         if format.is_some_and(|format| format > u64::from(FORMAT)) {
-            return Err(BackupError::Newer { what: what(), version: format!("format {}", format.unwrap_or_default()) });
+            return Err(BackupError::UnsupportedVersion {
+                what: what(),
+                version: format!("format {}", format.unwrap_or_default()),
+            });
         }
         let header: Header = serde_json::from_slice(&text).map_err(damaged)?;
-        let keys = Keys::open(passphrase, &header.repository_id, &header.key)
+        let keys = Keys::unlock(passphrase, &header.repository_id, &header.key)
             .ok_or_else(|| BackupError::WrongPassphrase(root.to_path_buf()))?;
         let lock = lock(root, access)?;
         let repository = Self { root: root.to_path_buf(), keys, _lock: lock };
         if access == Access::Write {
-            repository.sweep_partial()?;
+            repository.delete_partial_files()?;
         }
         Ok(repository)
     }
 
-    /// Refuses to take so many bytes in where they would fill the disk.
-    pub(super) fn require_room(&self, bytes: u64) -> Result<(), BackupError> {
-        require_room(&self.root, bytes, MORE_ROOM)
+    /// Fails if storing `bytes` more would leave too little free disk space.
+    pub(super) fn require_free_space(&self, bytes: u64) -> Result<(), BackupError> {
+        require_free_space(&self.root, bytes, FREE_SPACE_ADVICE)
     }
 
-    /// Takes a file's content in, unless it is there. Durable once [`Repository::sync`] has returned.
+    /// Stores a file's content, unless the repository already has it. The content is durable once [`Repository::sync`]
+    /// returns.
     pub(super) fn store(&self, from: &mut impl Read) -> Result<Stored, BackupError> {
         let partial = self.root.join(PARTIAL).join(ulid::Ulid::generate().to_string());
-        let content = self.write_sealed(&partial, OBJECT, from)?;
-        let path = self.object(&content.digest);
+        let content = self.write_encrypted(&partial, OBJECT_PURPOSE, from)?;
+        let path = self.object_path(&content.digest);
         if path.exists() {
             fs::remove_file(&partial).map_err(io_error("delete", &partial))?;
             return Ok(Stored { content, added_bytes: 0 });
         }
-        make_dir(path.parent().expect("an object lies in a directory"))?;
+        create_private_dir(path.parent().expect("an object lies in a directory"))?;
         let added_bytes = fs::metadata(&partial).map_err(io_error("read", &partial))?.len();
         fs::rename(&partial, &path).map_err(io_error("write", &path))?;
         Ok(Stored { content, added_bytes })
     }
 
-    /// Returns whether content with this digest is there.
+    /// Returns true if the repository has an object with this digest.
     pub(super) fn has(&self, digest: &blake3::Hash) -> bool {
-        self.object(digest).is_file()
+        self.object_path(digest).is_file()
     }
 
-    /// Makes the names of everything that was stored durable; the files themselves are.
+    /// Syncs the object directories. The object files were already synced when they were written.
     pub(super) fn sync(&self) -> Result<(), BackupError> {
         let objects = self.root.join(OBJECTS);
-        for dir in dirs(&objects)?.iter().chain([&objects]) {
+        for dir in subdirs(&objects)?.iter().chain([&objects]) {
             sync_dir(dir).map_err(io_error("sync", dir))?;
         }
         Ok(())
     }
 
-    /// Writes out the content with this digest, and checks that it is what it was.
+    /// Decrypts the object with this digest into `to` and verifies the digest. `name` is only used in error messages.
     pub(super) fn read_object(
         &self,
         digest: &blake3::Hash,
         name: &str,
         to: &mut impl Write,
     ) -> Result<(), BackupError> {
-        let path = self.object(digest);
-        let content = self.read_sealed(&path, &format!("{} ({name})", path.display()), OBJECT, to)?;
+        let path = self.object_path(digest);
+        let content = self.read_encrypted(&path, &format!("{} ({name})", path.display()), OBJECT_PURPOSE, to)?;
         if content.digest != *digest {
             let what = format!("{} ({name})", path.display());
             return Err(BackupError::Damaged { what, why: "it holds something else".into() });
@@ -162,26 +166,26 @@ impl Repository {
         Ok(())
     }
 
-    /// Writes a manifest, atomically and durably: from here on the backup exists.
+    /// Writes a manifest atomically and durably. This completes the backup.
     pub(super) fn add_manifest(&self, manifest: &Manifest) -> Result<(), BackupError> {
         let partial = self.root.join(PARTIAL).join(ulid::Ulid::generate().to_string());
-        self.write_sealed(&partial, &format!("{MANIFEST} {}", manifest.id), &mut &*manifest.to_json())?;
+        self.write_encrypted(&partial, &format!("{MANIFEST_PURPOSE} {}", manifest.id), &mut &*manifest.to_json())?;
         let (dir, path) = (self.root.join(BACKUPS), self.manifest_path(&manifest.id));
         fs::rename(&partial, &path).and_then(|()| sync_dir(&dir)).map_err(io_error("write", &path))
     }
 
-    /// Reads a manifest.
+    /// Reads, decrypts and validates the manifest of backup `id`.
     pub(super) fn manifest(&self, id: &str) -> Result<Manifest, BackupError> {
         if !lectern_lms::ids::is_id(id) || !self.manifest_path(id).is_file() {
-            return Err(BackupError::NoBackup { id: id.into(), path: self.root.clone() });
+            return Err(BackupError::UnknownBackup { id: id.into(), path: self.root.clone() });
         }
         let path = self.manifest_path(id);
         let mut json = Vec::new();
-        self.read_sealed(&path, &path.display().to_string(), &format!("{MANIFEST} {id}"), &mut json)?;
+        self.read_encrypted(&path, &path.display().to_string(), &format!("{MANIFEST_PURPOSE} {id}"), &mut json)?;
         Manifest::parse(id, &json)
     }
 
-    /// The ids of all backups, oldest first.
+    /// Returns the ids of all backups, oldest first.
     pub(super) fn backups(&self) -> Result<Vec<String>, BackupError> {
         let dir = self.root.join(BACKUPS);
         let mut ids = Vec::new();
@@ -195,15 +199,17 @@ impl Repository {
         Ok(ids)
     }
 
-    /// An id for the next backup, after all that there are: a clock that was ahead for a while would else make every
-    /// later backup the oldest, which `prune` deletes.
+    /// Returns a new backup id that sorts after all existing ids.
+    ///
+    /// The clock may have been ahead when an earlier backup was made. With purely time-based ids, new backups would
+    /// then look oldest, and `prune` would delete them.
     pub(super) fn next_id(&self) -> Result<String, BackupError> {
         let now = ulid::Ulid::generate();
         let after = |newest: &String| ulid::Ulid::from_string(newest).ok()?.increment().ok();
         Ok(self.backups()?.last().and_then(after).map_or(now, |after| after.max(now)).to_string())
     }
 
-    /// The manifest that is asked for, or the newest.
+    /// Returns the manifest of backup `id`, or of the newest backup if `id` is `None`.
     pub(super) fn manifest_or_newest(&self, id: Option<&str>) -> Result<Manifest, BackupError> {
         match (id, self.backups()?.last()) {
             (Some(id), _) => self.manifest(id),
@@ -212,20 +218,20 @@ impl Repository {
         }
     }
 
-    /// Deletes a manifest, durably.
+    /// Deletes a manifest and syncs its directory.
     pub(super) fn delete_manifest(&self, id: &str) -> Result<(), BackupError> {
         let (dir, path) = (self.root.join(BACKUPS), self.manifest_path(id));
         fs::remove_file(&path).and_then(|()| sync_dir(&dir)).map_err(io_error("delete", &path))
     }
 
-    /// Deletes every content but that with these digests; returns how many files and bytes.
+    /// Deletes all objects except those with the given digests. Returns the number of files and bytes deleted.
     pub(super) fn delete_all_but<'a>(
         &self,
         kept: impl Iterator<Item = &'a blake3::Hash>,
     ) -> Result<(u64, u64), BackupError> {
-        let kept: std::collections::HashSet<PathBuf> = kept.map(|digest| self.object(digest)).collect();
+        let kept: std::collections::HashSet<PathBuf> = kept.map(|digest| self.object_path(digest)).collect();
         let (mut files, mut bytes) = (0, 0);
-        for dir in dirs(&self.root.join(OBJECTS))? {
+        for dir in subdirs(&self.root.join(OBJECTS))? {
             for entry in fs::read_dir(&dir).map_err(io_error("read", &dir))? {
                 let path = entry.map_err(io_error("read", &dir))?.path();
                 if !kept.contains(&path) {
@@ -238,8 +244,8 @@ impl Repository {
         Ok((files, bytes))
     }
 
-    fn object(&self, digest: &blake3::Hash) -> PathBuf {
-        let name = self.keys.name(digest);
+    fn object_path(&self, digest: &blake3::Hash) -> PathBuf {
+        let name = self.keys.object_name(digest);
         self.root.join(OBJECTS).join(&name[..2]).join(&name)
     }
 
@@ -247,9 +253,9 @@ impl Repository {
         self.root.join(BACKUPS).join(id)
     }
 
-    /// Seals into a new file and syncs it.
-    fn write_sealed(&self, path: &Path, purpose: &str, from: &mut impl Read) -> Result<Content, BackupError> {
-        let file = private().create_new(true).open(path).map_err(io_error("write", path))?;
+    /// Encrypts `from` into a new file and syncs the file.
+    fn write_encrypted(&self, path: &Path, purpose: &str, from: &mut impl Read) -> Result<ContentInfo, BackupError> {
+        let file = private_file_options().create_new(true).open(path).map_err(io_error("write", path))?;
         let mut file = BufWriter::new(file);
         let content = encrypt::encrypt(&self.keys.content, purpose, from, &mut file).map_err(|error| match error {
             EncryptError::Io(source) => io_error("write", path)(source),
@@ -260,7 +266,13 @@ impl Repository {
         Ok(content)
     }
 
-    fn read_sealed(&self, path: &Path, what: &str, purpose: &str, to: &mut impl Write) -> Result<Content, BackupError> {
+    fn read_encrypted(
+        &self,
+        path: &Path,
+        what: &str,
+        purpose: &str,
+        to: &mut impl Write,
+    ) -> Result<ContentInfo, BackupError> {
         let damaged = |why: String| BackupError::Damaged { what: what.into(), why };
         let file = File::open(path).map_err(|error| match error.kind() {
             io::ErrorKind::NotFound => damaged("it is missing".into()),
@@ -274,11 +286,11 @@ impl Repository {
         })
     }
 
-    /// Deletes what an interrupted backup was writing.
-    fn sweep_partial(&self) -> Result<(), BackupError> {
+    /// Deletes partial files left by an interrupted backup.
+    fn delete_partial_files(&self) -> Result<(), BackupError> {
         let dir = self.root.join(PARTIAL);
-        // Some programs copy no empty directories.
-        make_dir(&dir)?;
+        // The directory may be missing, because some copy tools skip empty directories.
+        create_private_dir(&dir)?;
         for entry in fs::read_dir(&dir).map_err(io_error("read", &dir))? {
             let path = entry.map_err(io_error("read", &dir))?.path();
             fs::remove_file(&path).map_err(io_error("delete", &path))?;
@@ -289,7 +301,7 @@ impl Repository {
 
 fn lock(root: &Path, access: Access) -> Result<File, BackupError> {
     let path = root.join(LOCK);
-    // NFS locks the file itself, and against others for those only who may write it.
+    // NFS only grants an exclusive lock on a file that is open for writing.
     let lock = File::options().read(true).write(access == Access::Write).open(&path);
     let lock = lock.map_err(io_error("open", &path))?;
     let locked = match access {
@@ -303,7 +315,7 @@ fn lock(root: &Path, access: Access) -> Result<File, BackupError> {
     }
 }
 
-/// Refuses a directory with something in it; one that does not exist, or is a fresh file system, is empty.
+/// Fails if the directory is not empty. A missing directory, or one with only `lost+found`, counts as empty.
 pub(super) fn require_empty(dir: &Path) -> Result<(), BackupError> {
     let entries = match fs::read_dir(dir) {
         Ok(entries) => entries,
@@ -318,31 +330,31 @@ pub(super) fn require_empty(dir: &Path) -> Result<(), BackupError> {
     Ok(())
 }
 
-/// Refuses to write so many bytes more into a directory where too little would be left for a node on the same disk.
-pub(super) fn require_room(dir: &Path, bytes: u64, advice: &'static str) -> Result<(), BackupError> {
+/// Fails if writing `bytes` more to `dir` would leave too little space for a node on the same disk.
+pub(super) fn require_free_space(dir: &Path, bytes: u64, advice: &'static str) -> Result<(), BackupError> {
     let (free, total) = disk_space(dir);
-    let needed = bytes.saturating_add(LEFT_FREE.min(total / 10));
-    // A file system that does not say how large it is fills up when it does.
+    let needed = bytes.saturating_add(MIN_FREE_BYTES.min(total / 10));
+    // Skip the check if the file system doesn't report its size.
     if total == 0 || needed <= free {
         return Ok(());
     }
     let (free_mib, needed_mib) = (free >> 20, needed.div_ceil(1 << 20));
-    Err(BackupError::NoRoom { path: dir.to_path_buf(), free_mib, needed_mib, advice })
+    Err(BackupError::InsufficientSpace { path: dir.to_path_buf(), free_mib, needed_mib, advice })
 }
 
-/// Makes a directory for its owner's eyes only, unless it is there.
-pub(super) fn make_dir(dir: &Path) -> Result<(), BackupError> {
+/// Creates a directory that only its owner can access, unless it already exists.
+pub(super) fn create_private_dir(dir: &Path) -> Result<(), BackupError> {
     DirBuilder::new().recursive(true).mode(0o700).create(dir).map_err(io_error("make", dir))
 }
 
-/// Options for writing a file for its owner's eyes only.
-pub(super) fn private() -> OpenOptions {
+/// Returns options for writing a file that only its owner can access.
+pub(super) fn private_file_options() -> OpenOptions {
     let mut options = OpenOptions::new();
     options.write(true).mode(0o600);
     options
 }
 
-fn dirs(parent: &Path) -> Result<Vec<PathBuf>, BackupError> {
+fn subdirs(parent: &Path) -> Result<Vec<PathBuf>, BackupError> {
     let entries = fs::read_dir(parent).and_then(Iterator::collect::<io::Result<Vec<_>>>);
     Ok(entries.map_err(io_error("read", parent))?.into_iter().map(|entry| entry.path()).collect())
 }

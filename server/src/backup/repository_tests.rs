@@ -5,7 +5,7 @@ const PASSPHRASE: &[u8] = b"a passphrase for tests";
 const ID: &str = "01ARZ3NDEKTSV4RRFFQ69G5FAV";
 const LATER: &str = "01ARZ3NDEKTSV4RRFFQ69G5FAW";
 
-fn made() -> (tempfile::TempDir, PathBuf) {
+fn new_repository() -> (tempfile::TempDir, PathBuf) {
     let temp = tempfile::tempdir().unwrap();
     let root = temp.path().join("repository");
     Repository::init(&root, PASSPHRASE).unwrap();
@@ -17,8 +17,8 @@ fn open(root: &Path, access: Access) -> Repository {
 }
 
 #[test]
-fn content_comes_back_to_the_byte_and_is_stored_once() {
-    let (_temp, root) = made();
+fn stores_content_once_and_reads_it_back() {
+    let (_temp, root) = new_repository();
     let repository = open(&root, Access::Write);
     let first = repository.store(&mut &b"content"[..]).unwrap();
     assert!(first.added_bytes > 0);
@@ -33,16 +33,17 @@ fn content_comes_back_to_the_byte_and_is_stored_once() {
     assert_eq!(fs::read_dir(root.join(PARTIAL)).unwrap().count(), 0);
 }
 
+/// Some copy tools skip empty directories.
 #[test]
-fn a_copy_without_its_empty_directory_takes_new_backups() {
-    let (_temp, root) = made();
+fn recreates_missing_partial_directory() {
+    let (_temp, root) = new_repository();
     fs::remove_dir(root.join(PARTIAL)).unwrap();
     assert!(open(&root, Access::Write).store(&mut &b"content"[..]).is_ok());
 }
 
 #[test]
-fn a_backup_exists_once_its_manifest_does_and_the_newest_is_the_default() {
-    let (_temp, root) = made();
+fn finds_manifest_by_id_or_newest() {
+    let (_temp, root) = new_repository();
     let repository = open(&root, Access::Write);
     assert!(matches!(repository.manifest_or_newest(None), Err(BackupError::NoBackups(_))));
     for id in [LATER, ID] {
@@ -52,13 +53,13 @@ fn a_backup_exists_once_its_manifest_does_and_the_newest_is_the_default() {
     assert_eq!(repository.manifest_or_newest(None).unwrap(), sample(LATER));
     assert_eq!(repository.manifest_or_newest(Some(ID)).unwrap(), sample(ID));
     for unknown in ["01ARZ3NDEKTSV4RRFFQ69G5FAX", "../repository.json", ""] {
-        assert!(matches!(repository.manifest(unknown), Err(BackupError::NoBackup { .. })), "{unknown}");
+        assert!(matches!(repository.manifest(unknown), Err(BackupError::UnknownBackup { .. })), "{unknown}");
     }
 }
 
 #[test]
-fn a_manifest_in_the_place_of_another_is_refused() {
-    let (_temp, root) = made();
+fn rejects_manifest_stored_under_another_id() {
+    let (_temp, root) = new_repository();
     let repository = open(&root, Access::Write);
     repository.add_manifest(&sample(ID)).unwrap();
     fs::copy(repository.manifest_path(ID), repository.manifest_path(LATER)).unwrap();
@@ -66,50 +67,51 @@ fn a_manifest_in_the_place_of_another_is_refused() {
 }
 
 #[test]
-fn damaged_missing_and_exchanged_content_is_refused_by_name() {
-    let (_temp, root) = made();
+fn reports_damaged_missing_or_swapped_objects() {
+    let (_temp, root) = new_repository();
     let repository = open(&root, Access::Write);
     let [one, other] =
         [&b"one"[..], b"other"].map(|mut content| repository.store(&mut content).unwrap().content.digest);
-    let path = repository.object(&one);
-    let why = || repository.read_object(&one, "000007.sst", &mut Vec::new()).unwrap_err().to_string();
-    fs::copy(repository.object(&other), &path).unwrap();
-    assert!(why().contains("000007.sst") && why().contains("something else"), "{}", why());
+    let path = repository.object_path(&one);
+    let read_error = || repository.read_object(&one, "000007.sst", &mut Vec::new()).unwrap_err().to_string();
+    fs::copy(repository.object_path(&other), &path).unwrap();
+    assert!(read_error().contains("000007.sst") && read_error().contains("something else"), "{}", read_error());
     let mut bytes = fs::read(&path).unwrap();
     bytes[50] ^= 1;
     fs::write(&path, bytes).unwrap();
-    assert!(why().contains("000007.sst") && why().contains("damaged"), "{}", why());
+    assert!(read_error().contains("000007.sst") && read_error().contains("damaged"), "{}", read_error());
     fs::remove_file(&path).unwrap();
-    assert!(why().contains("missing"), "{}", why());
+    assert!(read_error().contains("missing"), "{}", read_error());
 }
 
 #[test]
-fn a_repository_opens_with_its_passphrase_only_and_is_made_in_an_empty_directory_only() {
-    let (temp, root) = made();
-    let refused = |root: &Path, passphrase: &[u8]| Repository::open(root, passphrase, Access::Read).err().unwrap();
-    assert!(matches!(refused(&root, b"another passphrase"), BackupError::WrongPassphrase(_)));
-    assert!(matches!(refused(temp.path(), PASSPHRASE), BackupError::NoRepository(_)));
+fn open_and_init_reject_invalid_input() {
+    let (temp, root) = new_repository();
+    let open_error = |root: &Path, passphrase: &[u8]| Repository::open(root, passphrase, Access::Read).err().unwrap();
+    assert!(matches!(open_error(&root, b"another passphrase"), BackupError::WrongPassphrase(_)));
+    assert!(matches!(open_error(temp.path(), PASSPHRASE), BackupError::NoRepository(_)));
     assert!(matches!(Repository::init(&root, PASSPHRASE), Err(BackupError::NotEmpty(_))));
-    let header = fs::read_to_string(root.join(FILE)).unwrap();
-    fs::write(root.join(FILE), header.replace("\"format\": 1", "\"format\": 2")).unwrap();
-    assert!(matches!(refused(&root, PASSPHRASE), BackupError::Newer { .. }));
+    let header = fs::read_to_string(root.join(HEADER_FILE)).unwrap();
+    fs::write(root.join(HEADER_FILE), header.replace("\"format\": 1", "\"format\": 2")).unwrap();
+    assert!(matches!(open_error(&root, PASSPHRASE), BackupError::UnsupportedVersion { .. }));
 }
 
 #[test]
-fn who_writes_is_alone_and_who_reads_is_not() {
-    let (_temp, root) = made();
-    let again = |access| Repository::open(&root, PASSPHRASE, access).map(|_| ());
+fn write_lock_is_exclusive_read_lock_shared() {
+    let (_temp, root) = new_repository();
+    let try_open = |access| Repository::open(&root, PASSPHRASE, access).map(|_| ());
     let reading = open(&root, Access::Read);
-    assert!(again(Access::Read).is_ok());
-    assert!(matches!(again(Access::Write), Err(BackupError::Busy(_))));
+    assert!(try_open(Access::Read).is_ok());
+    assert!(matches!(try_open(Access::Write), Err(BackupError::Busy(_))));
     drop(reading);
     let _writing = open(&root, Access::Write);
-    assert!(matches!(again(Access::Read), Err(BackupError::Busy(_))));
+    assert!(matches!(try_open(Access::Read), Err(BackupError::Busy(_))));
 }
 
+/// NFS only grants an exclusive lock on a file that is open for writing.
 #[test]
-fn who_writes_asks_for_the_lock_as_a_network_file_system_wants_it() {
-    let (_temp, root) = made();
+fn only_writer_opens_lock_file_writable() {
+    let (_temp, root) = new_repository();
     let writable = |access| {
         let flags = rustix::fs::fcntl_getfl(lock(&root, access).unwrap()).unwrap();
         flags.contains(rustix::fs::OFlags::RDWR)
@@ -118,8 +120,8 @@ fn who_writes_asks_for_the_lock_as_a_network_file_system_wants_it() {
 }
 
 #[test]
-fn what_an_interrupted_backup_was_writing_is_swept_away_by_the_next() {
-    let (_temp, root) = made();
+fn write_access_deletes_partial_files() {
+    let (_temp, root) = new_repository();
     fs::write(root.join(PARTIAL).join("half"), "half").unwrap();
     drop(open(&root, Access::Read));
     assert!(root.join(PARTIAL).join("half").exists());
@@ -128,8 +130,8 @@ fn what_an_interrupted_backup_was_writing_is_swept_away_by_the_next() {
 }
 
 #[test]
-fn what_no_backup_names_is_deleted() {
-    let (_temp, root) = made();
+fn deletes_unreferenced_objects() {
+    let (_temp, root) = new_repository();
     let repository = open(&root, Access::Write);
     let [kept, other] = [&b"kept"[..], b"other"].map(|mut content| repository.store(&mut content).unwrap());
     assert_eq!(repository.delete_all_but([kept.content.digest].iter()).unwrap(), (1, other.added_bytes));

@@ -1,47 +1,49 @@
-//! The first node of a new cluster, from a backup.
+//! Restores a backup as the first node of a new cluster.
 //!
-//! A restored cluster is a new one (as after the loss of a majority, `docs/decisions/0011`): the backup is older than what was
-//! acknowledged, and a node of the old cluster that still lives must never meet it. So it has another id, another secret and
-//! another disk's name, and its configuration is this node alone; others join it empty.
+//! A restore always creates a new cluster, like recovery from a lost majority (`docs/decisions/0011`). The backup is
+//! older than the latest acknowledged changes, so surviving nodes of the old cluster must never talk to the restored
+//! node. It therefore gets a new cluster id, secret and disk incarnation. It starts as the only member, and other nodes
+//! join with empty data directories.
 //!
-//! The log is founded last. Before that the directory is no node, and an interrupted restore is begun again in an empty one.
+//! The log is initialized last, and until then the directory is not a valid node. An interrupted restore must be
+//! repeated in an empty directory.
 
 use std::path::Path;
 
-use lectern_lms::restore::{Restored, start_over};
+use lectern_lms::restore::{RestoreParams, start_new_cluster};
 use lectern_lms::{Overlay, Store as _};
 use lectern_raft::eraftpb::ConfState;
 use lectern_raft::{Identity, encode_conf_state};
 
 use super::BackupError;
 use super::manifest::Manifest;
-use super::repository::{Access, Repository, make_dir, require_empty, require_room};
+use super::repository::{Access, Repository, create_private_dir, require_empty, require_free_space};
 use super::verify;
 use crate::init::{FIRST_EPOCH, Genesis, GenesisMember};
 use crate::node::{Members, features};
 use crate::store::{AppliedMeta, Caches, INITIAL_STATE, NodeDisk, StateDb, StateWrite};
 
 const CACHE_BYTES: usize = 32 << 20;
-/// The genesis names a first admin; this cluster has its accounts.
-const NO_ADMIN: &str = "restored";
+/// A placeholder for the first admin's name, which a genesis requires. The restored cluster already has its accounts.
+const PLACEHOLDER_ADMIN: &str = "restored";
 
-/// Which backup.
+/// Selects the backup to restore.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Choice<'a> {
-    /// By its id; the newest where it is absent.
+pub(super) struct RestoreOptions<'a> {
+    /// The backup's id, or `None` for the newest backup.
     pub(super) backup: Option<&'a str>,
-    /// Also one that is known to lack something, or may.
+    /// Whether to restore the backup even if it may lack acknowledged changes.
     pub(super) accept_loss: bool,
 }
 
-/// The restored node.
+/// The result of a restore.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Made {
+pub(super) struct RestoredNode {
     pub(super) manifest: Manifest,
     /// The new cluster's id.
     pub(super) cluster_id: String,
     pub(super) node: u64,
-    /// Tokens that ended.
+    /// The number of tokens that the restore revoked.
     pub(super) ended_tokens: usize,
 }
 
@@ -49,31 +51,32 @@ pub(super) struct Made {
 pub(super) fn restore(
     root: &Path,
     passphrase: &[u8],
-    choice: Choice<'_>,
+    options: RestoreOptions<'_>,
     data_dir: &Path,
     member: GenesisMember,
-) -> Result<Made, BackupError> {
+) -> Result<RestoredNode, BackupError> {
     require_empty(data_dir)?;
     let repository = Repository::open(root, passphrase, Access::Read)?;
-    let manifest = repository.manifest_or_newest(choice.backup)?;
-    if !choice.accept_loss {
-        refuse_loss(&repository, &manifest)?;
+    let manifest = repository.manifest_or_newest(options.backup)?;
+    if !options.accept_loss {
+        require_no_data_loss(&repository, &manifest)?;
     }
     if manifest.feature_level > features::newest() {
         let (what, level) = (format!("backup {}", manifest.id), manifest.feature_level);
-        return Err(BackupError::Newer { what, version: format!("feature level {level}") });
+        return Err(BackupError::UnsupportedVersion { what, version: format!("feature level {level}") });
     }
     let node = member.node;
-    let (genesis, _nobodys_code) = Genesis::new(vec![member], NO_ADMIN)?;
-    make_dir(data_dir)?;
-    require_room(data_dir, manifest.bytes(), "restore to a larger disk, or free some space")?;
+    let (genesis, _unused_code) = Genesis::new(vec![member], PLACEHOLDER_ADMIN)?;
+    create_private_dir(data_dir)?;
+    require_free_space(data_dir, manifest.bytes(), "restore to a larger disk, or free some space")?;
     let caches = Caches::new(CACHE_BYTES, CACHE_BYTES);
     let disk = NodeDisk::open(data_dir, &caches)?;
     let state_dir = disk.data.state(INITIAL_STATE);
-    make_dir(&state_dir)?;
+    create_private_dir(&state_dir)?;
     verify::extract(&repository, &manifest, &state_dir, "restoring")?;
-    drop(verify::open(&manifest, &state_dir)?);
-    let (meta, ended_tokens) = begin(&StateDb::open(&state_dir, &caches)?, &manifest, &genesis.cluster_id, node)?;
+    drop(verify::open_extracted(&manifest, &state_dir)?);
+    let (meta, ended_tokens) =
+        init_cluster_state(&StateDb::open(&state_dir, &caches)?, &manifest, &genesis.cluster_id, node)?;
     disk.data.write_file(&disk.data.genesis(), genesis.to_json().as_bytes())?;
     let identity = Identity {
         cluster_id: genesis.cluster_id.clone(),
@@ -81,42 +84,45 @@ pub(super) fn restore(
         node,
         incarnation: ulid::Ulid::generate().to_string(),
     };
-    lectern_raft::found_restored(&disk.log, &identity, meta.index, meta.term)
+    lectern_raft::bootstrap_restored_log(&disk.log, &identity, meta.index, meta.term)
         .map_err(crate::store::DiskProblem::from)?;
-    Ok(Made { manifest, cluster_id: genesis.cluster_id, node, ended_tokens })
+    Ok(RestoredNode { manifest, cluster_id: genesis.cluster_id, node, ended_tokens })
 }
 
-/// A person who restores less than there is should know. The newest backup may be one of a node that was stopped or cut off, and
-/// hold less than one from before.
-fn refuse_loss(repository: &Repository, manifest: &Manifest) -> Result<(), BackupError> {
-    let lacks = |why: String| Err(BackupError::Loss { id: manifest.id.clone(), why });
-    let extent = |of: &Manifest| (of.epoch, of.index, of.confirmed);
-    let told = |of: &Manifest| format!("entry {}{}", of.index, if of.confirmed { " (confirmed)" } else { "" });
+/// Fails if restoring this backup may lose data, so that the operator has to accept the loss explicitly.
+///
+/// Even the newest backup can hold less than an older one, if its node was stopped or disconnected.
+fn require_no_data_loss(repository: &Repository, manifest: &Manifest) -> Result<(), BackupError> {
+    let loss_error = |why: String| Err(BackupError::PossibleDataLoss { id: manifest.id.clone(), why });
+    let extent = |backup: &Manifest| (backup.epoch, backup.index, backup.confirmed);
+    let describe =
+        |backup: &Manifest| format!("entry {}{}", backup.index, if backup.confirmed { " (confirmed)" } else { "" });
     for id in repository.backups()?.into_iter().rev() {
         match repository.manifest(&id) {
             Ok(other) if other.cluster_id == manifest.cluster_id => {
                 if extent(&other) > extent(manifest) {
-                    let (more, less) = (told(&other), told(manifest));
-                    return lacks(format!("backup {id} has more data: it ends at {more}, and this one at {less}"));
+                    let (more, less) = (describe(&other), describe(manifest));
+                    return loss_error(format!("backup {id} has more data: it ends at {more}, and this one at {less}"));
                 }
             }
-            // Of another cluster, or damaged: nobody can tell which holds more.
-            _ if id > manifest.id => return lacks(format!("backup {id} is newer")),
+            // This newer backup is damaged or from another cluster, so we can't tell which of the two has more data.
+            _ if id > manifest.id => return loss_error(format!("backup {id} is newer")),
             _ => {}
         }
     }
     if manifest.confirmed {
         return Ok(());
     }
-    lacks(
+    loss_error(
         "no majority confirmed that the node was up to date when it was backed up, so acknowledged changes may be \
          missing"
             .into(),
     )
 }
 
-/// Makes the restored state that of the new cluster, durably. That is a link of its hash chain.
-fn begin(
+/// Durably converts the restored state into the new cluster's initial state, and extends the hash chain with these
+/// changes. Returns the new apply metadata and the number of revoked tokens.
+fn init_cluster_state(
     state: &StateDb,
     manifest: &Manifest,
     cluster_id: &str,
@@ -125,18 +131,19 @@ fn begin(
     let newest = state.newest();
     let mut overlay = Overlay::new(&newest);
     let audit_id = ulid::Ulid::generate().to_string();
-    let restored = Restored { cluster_id, backup_id: &manifest.id, audit_id: &audit_id, index: manifest.index };
-    let ended = start_over(&mut overlay, restored)?;
+    let restored = RestoreParams { cluster_id, backup_id: &manifest.id, audit_id: &audit_id, index: manifest.index };
+    let ended = start_new_cluster(&mut overlay, restored)?;
     let changes_digest = overlay.keep(newest.feature_level()?);
     let before = state.meta()?;
-    let alone = ConfState { voters: vec![node], ..ConfState::default() };
+    let single_voter = ConfState { voters: vec![node], ..ConfState::default() };
     let chain = *blake3::Hasher::new().update(&before.chain).update(&changes_digest).finalize().as_bytes();
-    let meta = AppliedMeta { conf_state: encode_conf_state(&alone), chain, ..before };
-    // No node of the old cluster belongs to this one, and no old join token works here.
-    let members = Some(Members::founded(&alone).encode());
+    let meta = AppliedMeta { conf_state: encode_conf_state(&single_voter), chain, ..before };
+    // Reset the membership, which drops the old cluster's nodes and join tokens.
+    let members = Some(Members::initial(&single_voter).encode());
     state.write(&StateWrite { changes: overlay.into_changes(), meta: meta.clone(), members })?;
-    // A checkpoint under writes can name a later entry than its tables hold. The new log would seem to have lost it.
-    state.keep_reached()?;
+    // A checkpoint taken during writes can record a later applied index than its tables contain. Reset that index, or
+    // the new log would appear to have lost entries.
+    state.save_highest_applied()?;
     state.sync()?;
     Ok((meta, ended.tokens))
 }

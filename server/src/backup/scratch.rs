@@ -1,4 +1,4 @@
-//! A place for what was decrypted. It is gone when the program ends, also when somebody tells it to end.
+//! A temporary directory for decrypted files. It is deleted on exit, including on SIGINT, SIGTERM and SIGHUP.
 
 use std::fs::{self, Permissions};
 use std::io;
@@ -11,23 +11,24 @@ use tokio::signal::unix::{SignalKind, signal};
 
 use crate::fatal;
 
-/// The directory for large temporary files. The usual one is often in memory, which the node needs.
-const LARGE: &str = "/var/tmp";
-/// Attempts to delete a directory while another process still writes to it.
-const TRIES: usize = 1_000;
+/// The directory for large temporary files. `/tmp` is often backed by memory, which the node needs.
+const LARGE_TEMP_DIR: &str = "/var/tmp";
+/// How often to try deleting the directory, which may still be written to.
+const MAX_DELETE_ATTEMPTS: usize = 1_000;
 
-/// Returns where `TMPDIR` says, else where large files belong.
-pub(super) fn usual() -> PathBuf {
-    let named = std::env::var_os("TMPDIR").filter(|dir| !dir.is_empty()).map(PathBuf::from);
-    let large = || Some(PathBuf::from(LARGE)).filter(|dir| dir.is_dir());
-    named.or_else(large).unwrap_or_else(std::env::temp_dir)
+/// Returns `TMPDIR` if it is set, otherwise `/var/tmp` if it exists, otherwise the system's temporary directory.
+pub(super) fn default_parent() -> PathBuf {
+    let from_env = std::env::var_os("TMPDIR").filter(|dir| !dir.is_empty()).map(PathBuf::from);
+    let large = || Some(PathBuf::from(LARGE_TEMP_DIR)).filter(|dir| dir.is_dir());
+    from_env.or_else(large).unwrap_or_else(std::env::temp_dir)
 }
 
-/// Makes a directory below `parent` for its owner alone.
-pub(super) fn make(parent: &Path) -> io::Result<TempDir> {
+/// Creates a private temporary directory in `parent`. Spawns a thread that deletes it and exits the process on a
+/// termination signal.
+pub(super) fn create(parent: &Path) -> io::Result<TempDir> {
     let runtime = Builder::new_current_thread().enable_all().build()?;
     let context = runtime.enter();
-    // Before there is anything to delete.
+    // Install the signal handlers before creating the directory, so that a signal can't leave it behind.
     let mut interrupt = signal(SignalKind::interrupt())?;
     let mut terminate = signal(SignalKind::terminate())?;
     let mut hangup = signal(SignalKind::hangup())?;
@@ -43,10 +44,11 @@ pub(super) fn make(parent: &Path) -> io::Result<TempDir> {
                 _ = hangup.recv() => {}
             }
         });
-        // The writing process continues until its directory is gone.
-        let is_deleted = (0..TRIES).any(|_| fs::remove_dir_all(&path).is_ok() || !path.exists());
-        let done = if is_deleted { "the decrypted files were deleted" } else { "the decrypted files are still there" };
-        fatal::stop(&format!("it was told to; {done}: {}", path.display()))
+        // Retry, because the main thread keeps creating files until the directory is gone.
+        let is_deleted = (0..MAX_DELETE_ATTEMPTS).any(|_| fs::remove_dir_all(&path).is_ok() || !path.exists());
+        let outcome =
+            if is_deleted { "the decrypted files were deleted" } else { "the decrypted files are still there" };
+        fatal::stop(&format!("it was told to; {outcome}: {}", path.display()))
     };
     std::thread::Builder::new().name("scratch".into()).spawn(watch)?;
     Ok(directory)

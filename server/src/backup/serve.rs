@@ -1,4 +1,4 @@
-//! The running node's side: a socket where its operator asks for a checkpoint.
+//! The node's side of the backup protocol: a Unix socket on which the backup command requests a checkpoint.
 
 use std::fs;
 use std::io;
@@ -11,20 +11,25 @@ use tokio::io::{AsyncBufReadExt as _, AsyncReadExt as _, AsyncWriteExt as _, Buf
 use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::Semaphore;
 
-use super::control::{self, Answer, Ask, CheckpointMade, FORMAT, MAX_LINE_BYTES, Want};
-use super::repository::make_dir;
+use super::control::{self, CheckpointInfo, FORMAT, MAX_LINE_BYTES, Request, RequestKind, Response};
+use super::repository::create_private_dir;
 use crate::node::Node;
 
 /// The time within which a connection must send its request.
-const ASK_DEADLINE: Duration = Duration::from_secs(10);
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// Serves the node's socket and deletes what a backup left behind when the node last ended. Must be called within the
-/// runtime. A node that cannot make its socket runs anyway, and logs why.
+/// Starts serving the backup socket, after deleting checkpoints left from the previous run. Must be called within a
+/// Tokio runtime.
+///
+/// If the socket can't be created, logs the error and lets the node run without it.
 pub(crate) fn serve(node: Node, identity: Identity, data_dir: &Path) {
     let directory = control::directory(data_dir);
     match bind(&directory) {
         Ok(listener) => {
-            tokio::spawn(accept(Arc::new(Asked { node, identity, directory, turn: Semaphore::new(1) }), listener));
+            tokio::spawn(accept(
+                Arc::new(CheckpointServer { node, identity, directory, checkpoint_slot: Semaphore::new(1) }),
+                listener,
+            ));
         }
         Err(problem) => tracing::error!(
             directory = %directory.display(),
@@ -39,15 +44,15 @@ fn bind(directory: &Path) -> io::Result<UnixListener> {
         Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
         _ => {}
     }
-    make_dir(directory).map_err(io::Error::other)?;
-    UnixListener::bind(&control::socket(directory)?.path)
+    create_private_dir(directory).map_err(io::Error::other)?;
+    UnixListener::bind(&control::socket_path(directory)?.path)
 }
 
-async fn accept(asked: Arc<Asked>, listener: UnixListener) {
+async fn accept(server: Arc<CheckpointServer>, listener: UnixListener) {
     loop {
         match listener.accept().await {
             Ok((stream, _)) => {
-                tokio::spawn(asked.clone().converse(stream));
+                tokio::spawn(server.clone().handle_connection(stream));
             }
             Err(problem) => {
                 tracing::warn!(%problem, "cannot take a connection on the socket for backups");
@@ -57,16 +62,16 @@ async fn accept(asked: Arc<Asked>, listener: UnixListener) {
     }
 }
 
-/// The node that is asked.
-struct Asked {
+/// Serves checkpoint requests for a running node.
+struct CheckpointServer {
     node: Node,
     identity: Identity,
     directory: PathBuf,
-    /// One checkpoint at a time: each keeps files from being deleted.
-    turn: Semaphore,
+    /// Allows only one checkpoint at a time, because a checkpoint keeps obsolete files on disk.
+    checkpoint_slot: Semaphore,
 }
 
-/// A checkpoint's directory, deleted when nobody needs it any more.
+/// A checkpoint's directory, which is deleted on drop.
 struct CheckpointDir(PathBuf);
 
 impl Drop for CheckpointDir {
@@ -79,50 +84,53 @@ impl Drop for CheckpointDir {
     }
 }
 
-impl Asked {
-    async fn converse(self: Arc<Self>, stream: UnixStream) {
+impl CheckpointServer {
+    async fn handle_connection(self: Arc<Self>, stream: UnixStream) {
         let (reader, mut writer) = stream.into_split();
         let mut reader = BufReader::new(reader.take(MAX_LINE_BYTES));
         let mut line = String::new();
-        let asked = tokio::time::timeout(ASK_DEADLINE, reader.read_line(&mut line)).await;
-        if !matches!(asked, Ok(Ok(read)) if read > 0) {
+        let read_result = tokio::time::timeout(REQUEST_TIMEOUT, reader.read_line(&mut line)).await;
+        if !matches!(read_result, Ok(Ok(read)) if read > 0) {
             return;
         }
-        let _turn;
-        let (answer, _kept) = match (serde_json::from_str(&line), self.turn.try_acquire()) {
-            (Ok(Ask { format: FORMAT, want: Want::Checkpoint }), Ok(turn)) => {
-                _turn = turn;
+        let _permit;
+        let (response, _checkpoint_dir) = match (serde_json::from_str(&line), self.checkpoint_slot.try_acquire()) {
+            (Ok(Request { format: FORMAT, want: RequestKind::Checkpoint }), Ok(permit)) => {
+                _permit = permit;
                 self.checkpoint().await
             }
-            (Ok(Ask { format: FORMAT, .. }), Err(_)) => {
-                (Answer::Problem("another backup of this node is running; wait until it ends".into()), None)
+            (Ok(Request { format: FORMAT, .. }), Err(_)) => {
+                (Response::Problem("another backup of this node is running; wait until it ends".into()), None)
             }
             _ => (
-                Answer::Problem(
+                Response::Problem(
                     "this node does not understand the request; use the same release of lectern-server as the node"
                         .into(),
                 ),
                 None,
             ),
         };
-        if writer.write_all(control::line(&answer).as_bytes()).await.is_ok() {
-            // The client sends nothing more. The end of its connection deletes the checkpoint.
+        if writer.write_all(control::encode_line(&response).as_bytes()).await.is_ok() {
+            // Keep the checkpoint until the client disconnects. The client sends no more data.
             let _end = reader.read_line(&mut line).await;
         }
     }
 
-    async fn checkpoint(&self) -> (Answer, Option<CheckpointDir>) {
+    async fn checkpoint(&self) -> (Response, Option<CheckpointDir>) {
         let name = ulid::Ulid::generate().to_string();
-        let kept = CheckpointDir(self.directory.join(&name));
-        let confirmed = match self.node.checkpoint(kept.0.clone()).await {
+        let checkpoint_dir = CheckpointDir(self.directory.join(&name));
+        let confirmed = match self.node.checkpoint(checkpoint_dir.0.clone()).await {
             Ok(confirmed) => confirmed,
             Err(problem) => {
                 tracing::warn!(%problem, "could not create a checkpoint for a backup");
-                return (Answer::Problem(problem.to_string()), None);
+                return (Response::Problem(problem.to_string()), None);
             }
         };
         tracing::info!(id = name, confirmed, "created a checkpoint for a backup");
         let Identity { cluster_id, epoch, node, incarnation } = self.identity.clone();
-        (Answer::Checkpoint(CheckpointMade { name, cluster_id, epoch, node, incarnation, confirmed }), Some(kept))
+        (
+            Response::Checkpoint(CheckpointInfo { name, cluster_id, epoch, node, incarnation, confirmed }),
+            Some(checkpoint_dir),
+        )
     }
 }

@@ -9,25 +9,24 @@ use std::time::{Duration, Instant};
 use lectern_raft::Identity;
 
 use super::BackupError;
-use super::control::{self, Answer, Ask, CheckpointMade, FORMAT, MAX_LINE_BYTES, Want};
+use super::control::{self, CheckpointInfo, FORMAT, MAX_LINE_BYTES, Request, RequestKind, Response};
 use crate::store::{DataDirError, DiskProblem, INITIAL_STATE, StoppedNode};
 
-/// A checkpoint writes everything that is not written yet; on a slow disk that takes its time.
-const ANSWER_DEADLINE: Duration = Duration::from_mins(5);
-/// A node that is being started answers by then.
-const START_DEADLINE: Duration = Duration::from_mins(5);
-/// Between two looks at it.
-const LOOK_AGAIN: Duration = Duration::from_secs(1);
+/// How long to wait for a checkpoint. The node first flushes all pending writes, which takes a while on a slow disk.
+const RESPONSE_TIMEOUT: Duration = Duration::from_mins(5);
+/// How long to wait for a starting node to listen on its socket.
+const START_TIMEOUT: Duration = Duration::from_mins(5);
+/// The pause between attempts to reach a starting node.
+const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
-/// A state that does not change while this lives.
+/// A node's state, which does not change until this value is dropped.
 pub(super) struct Source {
-    /// RocksDB's directory.
+    /// The state's RocksDB directory.
     pub(super) directory: PathBuf,
-    /// The node's identity.
     pub(super) identity: Identity,
-    /// A majority confirmed that nothing acknowledged before is missing.
+    /// Whether a majority confirmed that the state contains all acknowledged changes.
     pub(super) confirmed: bool,
-    /// At a stopped node: the last entry known there to be committed.
+    /// The commit index of a stopped node. `None` if the node is running.
     pub(super) committed: Option<u64>,
     _guard: Guard,
 }
@@ -36,22 +35,23 @@ pub(super) struct Source {
 enum Guard {
     /// The running node deletes the checkpoint when this connection ends.
     Running(UnixStream),
-    /// The node cannot be started meanwhile.
+    /// Locks the data directory, so that the node can't start.
     Stopped(Box<StoppedNode>),
 }
 
 impl Source {
-    /// The state of the node in `data_dir`, whether it runs or not. One that is being started is waited for.
-    pub(super) fn take(data_dir: &Path) -> Result<Self, BackupError> {
-        let begun = Instant::now();
-        Self::take_when(data_dir, || {
-            thread::sleep(LOOK_AGAIN);
-            begun.elapsed() < START_DEADLINE
+    /// Acquires the state of the running or stopped node in `data_dir`. If the node is starting, waits for it.
+    pub(super) fn acquire(data_dir: &Path) -> Result<Self, BackupError> {
+        let started = Instant::now();
+        Self::acquire_with_retry(data_dir, || {
+            thread::sleep(RETRY_INTERVAL);
+            started.elapsed() < START_TIMEOUT
         })
     }
 
-    /// While a node neither runs nor is stopped, `wait` says whether to look again.
-    fn take_when(data_dir: &Path, mut wait: impl FnMut() -> bool) -> Result<Self, BackupError> {
+    /// Acquires the node's state. If the directory is locked but nothing listens on the socket, calls `wait` and
+    /// retries if it returns true.
+    fn acquire_with_retry(data_dir: &Path, mut wait: impl FnMut() -> bool) -> Result<Self, BackupError> {
         let directory = control::directory(data_dir);
         loop {
             match StoppedNode::open(data_dir) {
@@ -59,8 +59,8 @@ impl Source {
                 Err(DiskProblem::DataDir(DataDirError::Locked(_))) => {}
                 Err(problem) => return Err(problem.into()),
             }
-            let error = match ask(&directory) {
-                Ok((stream, answer)) => return Self::running(&directory, stream, answer),
+            let error = match request_checkpoint(&directory) {
+                Ok((stream, response)) => return Self::running(&directory, stream, response),
                 Err(error) => error,
             };
             let has_no_listener = matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::ConnectionRefused);
@@ -86,29 +86,31 @@ impl Source {
         }
     }
 
-    fn running(directory: &Path, stream: UnixStream, answer: Answer) -> Result<Self, BackupError> {
-        match answer {
-            Answer::Problem(problem) => Err(BackupError::Node(format!("the node created no checkpoint: {problem}"))),
-            Answer::Checkpoint(CheckpointMade { name, cluster_id, epoch, node, incarnation, confirmed }) => Ok(Self {
-                directory: directory.join(name),
-                identity: Identity { cluster_id, epoch, node, incarnation },
-                confirmed,
-                committed: None,
-                _guard: Guard::Running(stream),
-            }),
+    fn running(directory: &Path, stream: UnixStream, response: Response) -> Result<Self, BackupError> {
+        match response {
+            Response::Problem(problem) => Err(BackupError::Node(format!("the node created no checkpoint: {problem}"))),
+            Response::Checkpoint(CheckpointInfo { name, cluster_id, epoch, node, incarnation, confirmed }) => {
+                Ok(Self {
+                    directory: directory.join(name),
+                    identity: Identity { cluster_id, epoch, node, incarnation },
+                    confirmed,
+                    committed: None,
+                    _guard: Guard::Running(stream),
+                })
+            }
         }
     }
 }
 
-/// Asks the running node for a checkpoint, which lives as long as the connection.
-fn ask(directory: &Path) -> io::Result<(UnixStream, Answer)> {
-    let mut stream = UnixStream::connect(control::socket(directory)?.path)?;
-    stream.set_read_timeout(Some(ANSWER_DEADLINE))?;
-    stream.write_all(control::line(&Ask { format: FORMAT, want: Want::Checkpoint }).as_bytes())?;
+/// Requests a checkpoint from the running node. The checkpoint exists until the returned connection is closed.
+fn request_checkpoint(directory: &Path) -> io::Result<(UnixStream, Response)> {
+    let mut stream = UnixStream::connect(control::socket_path(directory)?.path)?;
+    stream.set_read_timeout(Some(RESPONSE_TIMEOUT))?;
+    stream.write_all(control::encode_line(&Request { format: FORMAT, want: RequestKind::Checkpoint }).as_bytes())?;
     let mut line = String::new();
     BufReader::new((&stream).take(MAX_LINE_BYTES)).read_line(&mut line)?;
-    let answer = serde_json::from_str(&line).map_err(|_| io::Error::other("its answer cannot be read"))?;
-    Ok((stream, answer))
+    let response = serde_json::from_str(&line).map_err(|_| io::Error::other("its answer cannot be read"))?;
+    Ok((stream, response))
 }
 
 #[cfg(test)]
@@ -118,14 +120,14 @@ mod tests {
     use crate::store::DataDir;
 
     #[test]
-    fn a_node_that_neither_runs_nor_is_stopped_is_waited_for_but_not_for_ever() {
+    fn waits_for_starting_node_until_timeout() {
         let temp = tempfile::tempdir().unwrap();
         let member = init::parse_member(init::DEFAULT_MEMBER).unwrap();
-        init::found_node(&Genesis::new(vec![member], "root").unwrap().0, 1, temp.path()).unwrap();
+        init::bootstrap_node(&Genesis::new(vec![member], "root").unwrap().0, 1, temp.path()).unwrap();
         let mut starting = Some(DataDir::lock(temp.path()).unwrap());
-        let given_up = Source::take_when(temp.path(), || false).err().map(|problem| problem.to_string());
-        assert!(given_up.is_some_and(|why| why.contains("no node answers on its socket")));
-        // It ends while it is waited for.
-        assert!(Source::take_when(temp.path(), || starting.take().is_some()).is_ok());
+        let timeout_error = Source::acquire_with_retry(temp.path(), || false).err().map(|problem| problem.to_string());
+        assert!(timeout_error.is_some_and(|why| why.contains("no node answers on its socket")));
+        // The node exits during the wait, which releases the lock.
+        assert!(Source::acquire_with_retry(temp.path(), || starting.take().is_some()).is_ok());
     }
 }

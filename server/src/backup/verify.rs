@@ -1,4 +1,4 @@
-//! Reading a backup back, and finding out whether a cluster could begin from it.
+//! Verifies that a backup can be restored, by decrypting it and reading all its data.
 
 use std::fs;
 use std::path::Path;
@@ -10,89 +10,89 @@ use super::BackupError;
 use super::error::io_error;
 use super::manifest::Manifest;
 use super::progress::Progress;
-use super::repository::{Access, Repository, private, require_room};
+use super::repository::{Access, Repository, private_file_options, require_free_space};
 use super::scratch;
 use crate::store::{Caches, StateDb, sync_dir};
 
-/// Memory for looking at what was written out.
+/// The RocksDB cache size for reading an extracted backup.
 const CACHE_BYTES: usize = 32 << 20;
-/// Rows read at once; a chunk of a file has 256 KiB.
-const PAGE: usize = 64;
+/// The number of rows to read at once. A row that holds a file chunk takes 256 KiB.
+const PAGE_ROWS: usize = 64;
 
-/// A backup that is good.
+/// A backup that passed verification.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Verified {
     pub(super) manifest: Manifest,
-    /// Rows that were read from its tables.
+    /// The number of rows read from the backup's tables.
     pub(super) rows: u64,
 }
 
-/// Which backups.
+/// Selects the backups to verify.
 #[derive(Clone, Copy, Debug)]
-pub(super) enum Which<'a> {
+pub(super) enum Selection<'a> {
     Newest,
     One(&'a str),
     All,
 }
 
-/// The verdict on a backup.
-pub(super) struct Judged {
+/// The result of verifying one backup.
+pub(super) struct VerifyResult {
     pub(super) id: String,
-    pub(super) found: Result<Verified, BackupError>,
+    pub(super) outcome: Result<Verified, BackupError>,
 }
 
-/// Reads backups back as a restore would, into a directory below `scratch` that is deleted, and opens them. One that is not
-/// good keeps nobody from judging the others.
+/// Extracts and reads the selected backups as a restore would, using a temporary directory in `scratch`. If one backup
+/// is damaged, the others are still verified.
 pub(super) fn verify(
     root: &Path,
     passphrase: &[u8],
-    which: Which<'_>,
+    selection: Selection<'_>,
     scratch: &Path,
-) -> Result<Vec<Judged>, BackupError> {
+) -> Result<Vec<VerifyResult>, BackupError> {
     let repository = Repository::open(root, passphrase, Access::Read)?;
     let mut ids = repository.backups()?;
-    if let Which::One(id) = which {
-        if !ids.iter().any(|there| there == id) {
-            return Err(BackupError::NoBackup { id: id.into(), path: root.to_path_buf() });
+    if let Selection::One(id) = selection {
+        if !ids.iter().any(|existing| existing == id) {
+            return Err(BackupError::UnknownBackup { id: id.into(), path: root.to_path_buf() });
         }
         ids = vec![id.to_owned()];
     }
-    if matches!(which, Which::Newest) {
+    if matches!(selection, Selection::Newest) {
         ids.drain(..ids.len().saturating_sub(1));
     }
     if ids.is_empty() {
         return Err(BackupError::NoBackups(root.to_path_buf()));
     }
     let largest = ids.iter().filter_map(|id| Some(repository.manifest(id).ok()?.bytes())).max();
-    require_room(scratch, largest.unwrap_or_default(), "name a directory with more space: --scratch DIR")?;
-    let scratch = scratch::make(scratch).map_err(io_error("write to", scratch))?;
-    let judge = |id: String| {
-        let found = repository.manifest(&id).and_then(|manifest| verify_one(&repository, manifest, scratch.path()));
-        Judged { id, found }
+    require_free_space(scratch, largest.unwrap_or_default(), "name a directory with more space: --scratch DIR")?;
+    let scratch = scratch::create(scratch).map_err(io_error("write to", scratch))?;
+    let check = |id: String| {
+        let outcome = repository.manifest(&id).and_then(|manifest| verify_one(&repository, manifest, scratch.path()));
+        VerifyResult { id, outcome }
     };
-    Ok(ids.into_iter().map(judge).collect())
+    Ok(ids.into_iter().map(check).collect())
 }
 
 fn verify_one(repository: &Repository, manifest: Manifest, scratch: &Path) -> Result<Verified, BackupError> {
     let temp = TempDir::new_in(scratch).map_err(io_error("write to", scratch))?;
     extract(repository, &manifest, temp.path(), "verifying")?;
-    let state = open(&manifest, temp.path())?;
+    let state = open_extracted(&manifest, temp.path())?;
     let rows = read_all(&state)?;
     Ok(Verified { manifest, rows })
 }
 
-/// Writes a backup's files into an existing, empty directory, checked and durable.
+/// Decrypts a backup's files into an existing, empty directory. Checks and syncs each file.
 pub(super) fn extract(
     repository: &Repository,
     manifest: &Manifest,
     directory: &Path,
-    what: &'static str,
+    progress_label: &'static str,
 ) -> Result<(), BackupError> {
-    let progress = Progress::new(what, manifest.bytes());
+    let progress = Progress::new(progress_label, manifest.bytes());
     for listed in &manifest.files {
         let path = directory.join(&listed.name);
-        let file = private().create_new(true).open(&path).map_err(io_error("write", &path))?;
-        repository.read_object(&listed.digest(), &listed.name, &mut progress.writing(&file))?;
+        let file = private_file_options().create_new(true).open(&path).map_err(io_error("write", &path))?;
+        repository.read_object(&listed.digest(), &listed.name, &mut progress.wrap_writer(&file))?;
         file.sync_all().map_err(io_error("sync", &path))?;
         if fs::metadata(&path).map_err(io_error("read", &path))?.len() != listed.bytes {
             let what = format!("the manifest of backup {}", manifest.id);
@@ -102,8 +102,8 @@ pub(super) fn extract(
     sync_dir(directory).map_err(io_error("sync", directory))
 }
 
-/// Opens what was written out, for looking at it, and compares it with the manifest.
-pub(super) fn open(manifest: &Manifest, directory: &Path) -> Result<StateDb, BackupError> {
+/// Opens an extracted backup read-only, and checks that its state matches the manifest.
+pub(super) fn open_extracted(manifest: &Manifest, directory: &Path) -> Result<StateDb, BackupError> {
     let state = StateDb::open_read_only(directory, &Caches::new(CACHE_BYTES, CACHE_BYTES))?;
     let meta = state.meta()?;
     let cluster = lookup::cluster(&state.newest())?;
@@ -123,15 +123,15 @@ pub(super) fn open(manifest: &Manifest, directory: &Path) -> Result<StateDb, Bac
     Ok(state)
 }
 
-/// Reads every row of every table: RocksDB compares the checksum of each block.
+/// Reads every row of every table, which makes RocksDB verify each block's checksum. Returns the number of rows.
 fn read_all(state: &StateDb) -> Result<u64, BackupError> {
     let (store, mut rows) = (state.read(), 0);
     for table in ALL_TABLES {
         let mut from = Vec::new();
         loop {
-            let page = store.range(*table, &from, None, Order::Ascending, PAGE)?;
+            let page = store.range(*table, &from, None, Order::Ascending, PAGE_ROWS)?;
             rows += page.len() as u64;
-            let Some((last, _)) = page.last().filter(|_| page.len() == PAGE) else { break };
+            let Some((last, _)) = page.last().filter(|_| page.len() == PAGE_ROWS) else { break };
             from.clone_from(last);
             from.push(0);
         }

@@ -1,4 +1,4 @@
-//! The long texts of `--help`.
+//! The long help texts that `--help` prints.
 
 pub(super) const INIT: &str = "Create a cluster, or one node of it.
 
@@ -211,7 +211,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_key_of_the_configuration_is_in_the_help() {
+    fn help_lists_every_config_key() {
         for key in [
             "data_dir",
             "client_listen",

@@ -1,46 +1,46 @@
-//! A JSON object that is written as it goes: members, and lists of one row a line.
+//! A streaming writer for a JSON object. Lists are written one row per line.
 
 use std::io::{self, Write};
 
 use serde_json::Value;
 
-/// An object that is open. Nothing of it is kept in memory.
+/// An open JSON object. Members go straight to the writer and are not kept in memory.
 pub(super) struct Document<'a, W: Write> {
     out: &'a mut W,
-    /// Whether the open object or list already has members.
-    begun: bool,
-    rows: bool,
+    /// Whether the object already has a member, so that the next one needs a comma.
+    has_members: bool,
+    has_rows: bool,
 }
 
 impl<'a, W: Write> Document<'a, W> {
     /// Opens the object.
     pub(super) fn begin(out: &'a mut W) -> io::Result<Self> {
         out.write_all(b"{")?;
-        Ok(Self { out, begun: false, rows: false })
+        Ok(Self { out, has_members: false, has_rows: false })
     }
 
-    /// A member.
+    /// Writes a member with the given name and value.
     pub(super) fn value(&mut self, name: &str, value: &Value) -> io::Result<()> {
         self.name(name)?;
         write!(self.out, "{value}")
     }
 
-    /// Opens an object in it, with the same writer.
+    /// Opens a nested object, which uses the same writer.
     pub(super) fn object(&mut self, name: &str) -> io::Result<Document<'_, W>> {
         self.name(name)?;
         Document::begin(self.out)
     }
 
-    /// Opens a list in it.
+    /// Opens a list as a member of this object.
     pub(super) fn list(&mut self, name: &str) -> io::Result<()> {
         self.name(name)?;
-        self.rows = false;
+        self.has_rows = false;
         self.out.write_all(b"[")
     }
 
-    /// A row of the open list.
+    /// Appends a row to the open list.
     pub(super) fn row(&mut self, row: &Value) -> io::Result<()> {
-        let comma = if std::mem::replace(&mut self.rows, true) { "," } else { "" };
+        let comma = if std::mem::replace(&mut self.has_rows, true) { "," } else { "" };
         write!(self.out, "{comma}\n{row}")
     }
 
@@ -49,19 +49,19 @@ impl<'a, W: Write> Document<'a, W> {
         self.out.write_all(b"]")
     }
 
-    /// Closes an object in another.
+    /// Closes a nested object.
     pub(super) fn close(self) -> io::Result<()> {
         self.out.write_all(b"}")
     }
 
-    /// Closes the document.
+    /// Closes the top-level object and flushes the writer.
     pub(super) fn end(self) -> io::Result<()> {
         self.out.write_all(b"\n}\n")?;
         self.out.flush()
     }
 
     fn name(&mut self, name: &str) -> io::Result<()> {
-        let comma = if std::mem::replace(&mut self.begun, true) { "," } else { "" };
+        let comma = if std::mem::replace(&mut self.has_members, true) { "," } else { "" };
         write!(self.out, "{comma}\n{}:", Value::from(name))
     }
 }
@@ -73,7 +73,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_written_piece_by_piece_is_one_document() {
+    fn streamed_output_is_valid_json() {
         let mut out = Vec::new();
         let mut document = Document::begin(&mut out).unwrap();
         document.value("a", &json!(1)).unwrap();

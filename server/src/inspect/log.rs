@@ -1,4 +1,4 @@
-//! Entries of the log.
+//! Prints Raft log entries as JSON.
 
 use std::collections::BTreeMap;
 use std::io::Write;
@@ -13,12 +13,12 @@ use serde_json::{Value, json};
 use super::document::Document;
 use super::message::{self, Messages};
 use crate::store::{LogDb, StateDb};
-use crate::subcommand::Problem;
+use crate::subcommand::CliError;
 
-/// Bytes of entries read at once.
+/// The number of bytes to read from the log at a time.
 const PAGE_BYTES: u64 = 4 << 20;
 
-/// Which entries to show.
+/// The range of log entries to show.
 pub(super) struct Entries<'a> {
     pub(super) log: &'a LogDb,
     pub(super) messages: &'a Messages,
@@ -27,20 +27,20 @@ pub(super) struct Entries<'a> {
     pub(super) limit: usize,
 }
 
-/// The owners of tokens at this point of the log, to name an actor without showing the token.
+/// Looks up and caches the owners of tokens, so that an entry's actor can be shown without revealing the token.
 struct Actors<'a> {
     state: Option<&'a StateDb>,
-    known: BTreeMap<Vec<u8>, Option<String>>,
+    cache: BTreeMap<Vec<u8>, Option<String>>,
 }
 
 impl Entries<'_> {
-    /// Writes them: `entries`, then whether there are `more_entries`.
+    /// Writes the `entries` list, followed by `more_entries`, which is true if the limit cut the list short.
     pub(super) fn write(
         &self,
         document: &mut Document<'_, impl Write>,
         state: Option<&StateDb>,
-    ) -> Result<(), Problem> {
-        let mut actors = Actors { state, known: BTreeMap::new() };
+    ) -> Result<(), CliError> {
+        let mut actors = Actors { state, cache: BTreeMap::new() };
         let (mut next, mut left) = (self.from, self.limit);
         document.list("entries")?;
         let more = 'pages: loop {
@@ -69,7 +69,7 @@ impl Entries<'_> {
         Ok(())
     }
 
-    fn entry(&self, entry: &Entry, actors: &mut Actors<'_>) -> Result<Value, Problem> {
+    fn entry(&self, entry: &Entry, actors: &mut Actors<'_>) -> Result<Value, CliError> {
         let mut row = json!({ "index": entry.index, "term": entry.term, "bytes": entry.data.len() });
         match entry.get_entry_type() {
             EntryType::EntryNormal if entry.data.is_empty() => row["kind"] = "empty".into(),
@@ -86,7 +86,7 @@ impl Entries<'_> {
         Ok(row)
     }
 
-    /// A change of who belongs to the cluster, if that is what the entry is: it stands in the log beside commands.
+    /// If `data` is a membership change rather than a command, describes the change in `row` and returns true.
     fn cluster_change(&self, data: &[u8], row: &mut Value) -> bool {
         let Ok(shown) = self.messages.decode("ClusterEntry", data) else { return false };
         let mut shown = message::to_json(&shown);
@@ -97,14 +97,14 @@ impl Entries<'_> {
         true
     }
 
-    fn command(&self, data: &[u8], actors: &mut Actors<'_>, row: &mut Value) -> Result<(), Problem> {
+    fn command(&self, data: &[u8], actors: &mut Actors<'_>, row: &mut Value) -> Result<(), CliError> {
         let (Ok(shown), Ok(command)) = (self.messages.decode("Command", data), Command::decode(data)) else {
             row["problem"] = "this program cannot read the command".into();
             return Ok(());
         };
         row["actor"] = actors.name(&command.token_id)?;
         let shown = message::to_json(&shown);
-        // The body is the one field that is an object.
+        // The command's body is its only field that is a JSON object.
         let body = shown.as_object().and_then(|fields| fields.iter().find(|(_, value)| value.is_object()));
         row["command"] = body.map_or(Value::Null, |(name, _)| name.as_str().into());
         row["content"] = shown;
@@ -113,14 +113,15 @@ impl Entries<'_> {
 }
 
 impl Actors<'_> {
-    /// The user whose token it is as far as the state knows it today; `null` where the token is gone, or there was none.
-    fn name(&mut self, token_id: &[u8]) -> Result<Value, Problem> {
+    /// Returns the id of the user who owns the token in the current state. Returns `null` if the token no longer exists
+    /// or the command had no token.
+    fn name(&mut self, token_id: &[u8]) -> Result<Value, CliError> {
         let Some(state) = self.state.filter(|_| !token_id.is_empty()) else { return Ok(Value::Null) };
-        if !self.known.contains_key(token_id) {
+        if !self.cache.contains_key(token_id) {
             let token: Option<TokenRecord> = state.newest().record(Table::Tokens, &key1(token_id))?;
-            self.known.insert(token_id.to_vec(), token.map(|token| token.user_id));
+            self.cache.insert(token_id.to_vec(), token.map(|token| token.user_id));
         }
-        Ok(self.known[token_id].clone().map_or(Value::Null, Value::from))
+        Ok(self.cache[token_id].clone().map_or(Value::Null, Value::from))
     }
 }
 

@@ -1,4 +1,4 @@
-//! Any message of the contract as JSON, by its descriptor, without its secrets.
+//! Converts any protobuf message to JSON using its descriptor, redacting secret fields.
 
 use lectern_lms::to_hex;
 use prost_reflect::{DescriptorPool, DynamicMessage, FieldDescriptor, MapKey, MessageDescriptor, Value as Field};
@@ -6,27 +6,27 @@ use serde_json::{Map, Value, json};
 
 use super::SECRET;
 
-/// Longer bytes are content, of which the length is told.
-const SHOWN_BYTES: usize = 64;
+/// The longest byte string that is shown in full. Longer ones are treated as content, and only their length is shown.
+const MAX_SHOWN_BYTES: usize = 64;
 
-/// The messages of both packages.
+/// The message descriptors of the public and internal protobuf packages.
 pub(super) struct Messages {
     pool: DescriptorPool,
 }
 
-/// A message cannot be shown.
+/// An error while decoding a message for display.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum MessageError {
-    /// The build is damaged.
+    /// The descriptors built into this program are corrupt.
     #[error("the descriptors of the contract are damaged: {0}; install lectern-server again")]
     Descriptors(#[from] prost_reflect::DescriptorError),
-    /// There is no such message.
+    /// No message type has this name.
     #[error("the contract has no message {0}; install lectern-server again")]
     Unknown(String),
-    /// It does not decode.
+    /// The bytes are not a valid encoding of the message.
     #[error("it is not a valid {name}: {problem}")]
     Undecodable {
-        /// As which message.
+        /// The name of the expected message type.
         name: String,
         /// The decoder's error.
         problem: prost::DecodeError,
@@ -39,7 +39,7 @@ impl Messages {
         Ok(Self { pool: DescriptorPool::decode(lectern_proto::DESCRIPTORS)? })
     }
 
-    /// A message of `lectern.internal.v1`, decoded.
+    /// Decodes `bytes` as the message type `name` from the `lectern.internal.v1` package.
     pub(super) fn decode(&self, name: &str, bytes: &[u8]) -> Result<DynamicMessage, MessageError> {
         let descriptor = self.descriptor(name)?;
         DynamicMessage::decode(descriptor, bytes)
@@ -52,7 +52,7 @@ impl Messages {
     }
 }
 
-/// A message as JSON: its fields by name, those that are not set left out.
+/// Converts a message to a JSON object keyed by field name. Omits unset fields and redacts secret ones.
 pub(super) fn to_json(message: &DynamicMessage) -> Value {
     let mut object = Map::new();
     for (field, value) in message.fields() {
@@ -62,7 +62,7 @@ pub(super) fn to_json(message: &DynamicMessage) -> Value {
     Value::Object(object)
 }
 
-/// Returns whether the contract marks a field with `(lectern.v1.secret)`.
+/// Returns true if the field is marked with `(lectern.v1.secret)`.
 fn is_secret(field: &FieldDescriptor) -> bool {
     let secret = field.parent_pool().get_extension_by_name("lectern.v1.secret");
     secret.is_none_or(|secret| field.options().get_extension(&secret).as_bool() == Some(true))
@@ -86,8 +86,8 @@ fn field_json(field: &FieldDescriptor, value: &Field) -> Value {
             let mut rows: Vec<(&MapKey, &Field)> = items.iter().collect();
             rows.sort_by_key(|(key, _)| *key);
             let descriptor = field.kind();
-            let of = descriptor.as_message().map(MessageDescriptor::map_entry_value_field);
-            let shown = |item: &Field| field_json(of.as_ref().unwrap_or(field), item);
+            let value_field = descriptor.as_message().map(MessageDescriptor::map_entry_value_field);
+            let shown = |item: &Field| field_json(value_field.as_ref().unwrap_or(field), item);
             Value::Object(rows.into_iter().map(|(key, item)| (key_text(key), shown(item))).collect())
         }
     }
@@ -106,13 +106,13 @@ fn key_text(key: &MapKey) -> String {
 
 fn enum_json(field: &FieldDescriptor, number: i32) -> Value {
     let kind = field.kind();
-    let name = kind.as_enum().and_then(|of| of.get_value(number)).map(|value| value.name().to_owned());
+    let name = kind.as_enum().and_then(|descriptor| descriptor.get_value(number)).map(|value| value.name().to_owned());
     name.map_or_else(|| json!(number), Value::from)
 }
 
-/// Bytes in hexadecimal, or how many there are.
+/// Formats short byte strings as hexadecimal. For longer ones, returns only the length.
 pub(super) fn bytes_json(bytes: &[u8]) -> Value {
-    if bytes.len() <= SHOWN_BYTES { json!(to_hex(bytes)) } else { json!({ "bytes": bytes.len() }) }
+    if bytes.len() <= MAX_SHOWN_BYTES { json!(to_hex(bytes)) } else { json!({ "bytes": bytes.len() }) }
 }
 
 #[cfg(test)]
@@ -124,7 +124,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_record_is_shown_by_the_names_of_its_fields_without_its_secrets() {
+    fn record_json_redacts_secrets() {
         let user = User { username: "ada".into(), state: UserState::Active.into(), ..User::default() };
         let record = UserRecord {
             user: Some(user),
@@ -144,7 +144,7 @@ mod tests {
     }
 
     #[test]
-    fn commands_show_neither_the_secrets_in_them_nor_the_content_of_files() {
+    fn command_json_hides_secrets_and_file_content() {
         let messages = Messages::new().unwrap();
         let shown = |body: Body| {
             let command = Command { token_id: vec![7; 32], body: Some(body), ..Command::default() };
@@ -160,17 +160,17 @@ mod tests {
     }
 
     #[test]
-    fn every_field_that_is_called_a_secret_is_marked_as_one() {
+    fn fields_with_secret_names_are_marked_secret() {
         let pool = Messages::new().unwrap().pool;
-        let called_so = |field: &FieldDescriptor| {
+        let looks_secret = |field: &FieldDescriptor| {
             let name = field.name();
-            let is_called = ["password", "secret", "_hash", "token_id"].iter().any(|word| name.contains(word));
-            // A message is judged by its own fields, and a version counts.
-            is_called && field.kind().as_message().is_none() && !name.ends_with("_version")
+            let has_secret_name = ["password", "secret", "_hash", "token_id"].iter().any(|word| name.contains(word));
+            // Skip nested messages, whose fields are checked separately, and version counters.
+            has_secret_name && field.kind().as_message().is_none() && !name.ends_with("_version")
         };
         let mut marked = 0;
         for message in pool.all_messages().filter(|message| message.package_name().starts_with("lectern.")) {
-            for field in message.fields().filter(called_so) {
+            for field in message.fields().filter(looks_secret) {
                 assert!(is_secret(&field), "{} is not marked as a secret", field.full_name());
                 marked += 1;
             }

@@ -1,10 +1,11 @@
-//! `lectern-server inspect`: what a stopped node holds, as one JSON document.
+//! `lectern-server inspect`: prints a stopped node's data as one JSON document.
 //!
-//! The document is written as it is read, one row of a long list a line, so that a node of any size can be looked at. Nothing
-//! in the directory is written, and the node cannot be started meanwhile.
+//! The output is streamed, one list row per line, so the command works on a node of any size. It writes nothing to the
+//! data directory. The node cannot be started while the command runs.
 //!
-//! Secrets and their hashes are shown as `(secret)`: fields that the contract marks with `(lectern.v1.secret)`, and the parts of keys
-//! that `lectern_lms::shapes` says are secret. The genesis, which holds the cluster's secret, is not read at all.
+//! Secrets and their hashes are shown as `(secret)`. This covers protobuf fields marked with `(lectern.v1.secret)`, and
+//! key parts that `lectern_lms::shapes` declares secret. The genesis file contains the cluster secret and is never
+//! read.
 
 mod document;
 mod log;
@@ -23,13 +24,13 @@ use prost::Message as _;
 use serde_json::{Value, json};
 
 use crate::store::{DataDirError, DiskProblem, StateDb, StoppedNode};
-use crate::subcommand::Problem;
+use crate::subcommand::CliError;
 use document::Document;
 use message::Messages;
 
 /// The text shown instead of a secret.
 const SECRET: &str = "(secret)";
-/// The format of the document.
+/// The format version of the JSON document.
 const FORMAT: u32 = 1;
 
 pub(crate) const HELP: &str = "Print the data of a stopped node as one JSON document.
@@ -66,10 +67,10 @@ pub(crate) struct Inspect {
     /// Show the rows of this table; may be given several times
     #[arg(long, value_name = "NAME", value_parser = parse_table, conflicts_with = "tables")]
     table: Vec<Table>,
-    /// Only rows whose key begins with this, such as an id or a name
+    /// Show only rows whose key starts with this text, such as an id or a name
     #[arg(long, value_name = "TEXT")]
     key: Option<String>,
-    /// The most entries, and the most rows of each table; 0 for all
+    /// Maximum number of entries, and of rows per table; 0 for all
     #[arg(long, value_name = "N", default_value_t = 1000)]
     limit: usize,
 }
@@ -83,17 +84,17 @@ fn parse_table(name: &str) -> Result<Table, String> {
 }
 
 impl Inspect {
-    /// Writes the document. A reader that has seen enough ends it.
-    pub(crate) fn run(&self, out: &mut impl Write) -> Result<(), Problem> {
+    /// Writes the JSON document to `out`. A broken pipe is not an error, since the reader may stop early.
+    pub(crate) fn run(&self, out: &mut impl Write) -> Result<(), CliError> {
         match self.write(out) {
             Err(problem) if is_broken_pipe(&problem) => Ok(()),
             written => written,
         }
     }
 
-    fn write(&self, out: &mut impl Write) -> Result<(), Problem> {
+    fn write(&self, out: &mut impl Write) -> Result<(), CliError> {
         let node = StoppedNode::open(&self.data).map_err(|problem| match problem {
-            DiskProblem::DataDir(DataDirError::Locked(path)) => Problem::from(format!(
+            DiskProblem::DataDir(DataDirError::Locked(path)) => CliError::from(format!(
                 "{} is in use by a running node or another command; stop that first (to look at a running node, use \
                  lectern-monitor)",
                 path.display()
@@ -125,7 +126,7 @@ impl Inspect {
     }
 }
 
-fn is_broken_pipe(problem: &Problem) -> bool {
+fn is_broken_pipe(problem: &CliError) -> bool {
     problem.downcast_ref::<io::Error>().is_some_and(|error| error.kind() == io::ErrorKind::BrokenPipe)
 }
 
@@ -146,7 +147,7 @@ fn log_json(view: &LogView) -> Value {
         "hard_state": { "term": hard_state.term, "vote": hard_state.vote, "commit": hard_state.commit },
         "truncated": { "index": view.truncated.0, "term": view.truncated.1 },
         "last": view.last,
-        "founding": view.founding.as_ref().map(conf_state),
+        "founding": view.initial_conf_state.as_ref().map(conf_state),
         "state_directory": view.state_directory,
         "recovery_unfinished": view.recovery_unfinished,
         "incarnations": incarnations,
@@ -155,7 +156,7 @@ fn log_json(view: &LogView) -> Value {
     })
 }
 
-fn state_json(state: &StateDb, messages: &Messages) -> Result<Value, Problem> {
+fn state_json(state: &StateDb, messages: &Messages) -> Result<Value, CliError> {
     let meta = state.meta()?;
     let cluster = lookup::cluster(&state.newest())?;
     Ok(json!({
@@ -171,17 +172,17 @@ fn state_json(state: &StateDb, messages: &Messages) -> Result<Value, Problem> {
     }))
 }
 
-/// Returns who belongs to the cluster, as the state says beside `applied`.
-fn members_json(messages: &Messages, record: &[u8]) -> Result<Value, Problem> {
+/// Converts the encoded membership record, which the state stores next to `applied`, to JSON.
+fn members_json(messages: &Messages, record: &[u8]) -> Result<Value, CliError> {
     let mut shown = message::to_json(&messages.decode("MembersRecord", record)?);
     let roster = Roster::decode(&MembersRecord::decode(record)?.roster)?;
-    let node = |(node, record): (&u64, &Record)| -> Result<Value, Problem> {
+    let node = |(node, record): (&u64, &Record)| -> Result<Value, CliError> {
         Ok(json!({
             "node": node,
             "stage": format!("{:?}", record.stage).to_lowercase(),
             "drained": record.drained,
             "incarnation": record.incarnation,
-            "card": message::to_json(&messages.decode("MemberCard", &record.card)?),
+            "card": message::to_json(&messages.decode("MemberCard", &record.metadata)?),
         }))
     };
     shown["roster"] = roster.records().iter().map(node).collect::<Result<_, _>>()?;

@@ -1,4 +1,4 @@
-//! Rows of tables, by the shapes that the domain tells.
+//! Prints table rows as JSON, decoding keys and values as described by `lectern_lms::shapes`.
 
 use std::io::Write;
 
@@ -10,12 +10,12 @@ use super::SECRET;
 use super::document::Document;
 use super::message::{self, Messages};
 use crate::store::StateDb;
-use crate::subcommand::Problem;
+use crate::subcommand::CliError;
 
-/// Rows read at once; a chunk of a file has 256 KiB.
-const PAGE: usize = 64;
+/// The number of rows to read at a time. A row can be a 256 KiB file chunk.
+const PAGE_ROWS: usize = 64;
 
-/// A table's name as it is written here: `UsersByName` is `users_by_name`.
+/// Returns the table's name in snake case. For example, `UsersByName` becomes `users_by_name`.
 pub(super) fn name(table: Table) -> String {
     let mut name = String::new();
     for letter in format!("{table:?}").chars() {
@@ -27,7 +27,7 @@ pub(super) fn name(table: Table) -> String {
     name
 }
 
-/// Writes at most `limit` rows of each table whose keys begin with `prefix`.
+/// Writes up to `limit` rows from each table, including only rows whose key starts with `prefix`.
 pub(super) fn write(
     document: &mut Document<'_, impl Write>,
     state: &StateDb,
@@ -35,7 +35,7 @@ pub(super) fn write(
     shown: &[Table],
     prefix: Option<&str>,
     limit: usize,
-) -> Result<(), Problem> {
+) -> Result<(), CliError> {
     let store = state.read();
     let mut tables = document.object("tables")?;
     for table in shown {
@@ -45,9 +45,14 @@ pub(super) fn write(
         part.list("rows")?;
         let (mut after, mut left) = (None::<Vec<u8>>, limit);
         let more = loop {
-            let page =
-                store.prefix(*table, prefix, after.as_deref(), Order::Ascending, PAGE.min(left.saturating_add(1)))?;
-            let full = page.len() == PAGE.min(left.saturating_add(1));
+            let page = store.prefix(
+                *table,
+                prefix,
+                after.as_deref(),
+                Order::Ascending,
+                PAGE_ROWS.min(left.saturating_add(1)),
+            )?;
+            let full = page.len() == PAGE_ROWS.min(left.saturating_add(1));
             after = page.last().map(|(key, _)| key.clone());
             for (key, value) in page.iter().take(left) {
                 part.row(&row(messages, shape, key, value))?;
@@ -68,7 +73,7 @@ pub(super) fn write(
     Ok(())
 }
 
-/// One row; what cannot be read is told in its place.
+/// Converts a row to JSON. If the value cannot be decoded, the row gets a `problem` field instead.
 fn row(messages: &Messages, shape: Shape, key: &[u8], value: &[u8]) -> Value {
     let mut row = json!({ "key": key_json(shape.key, key) });
     match value_json(messages, shape.value, value) {
@@ -146,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn keys_are_shown_by_their_parts_without_the_secret_ones() {
+    fn key_json_redacts_secret_parts() {
         let id = std::str::from_utf8(ID).unwrap();
         assert_eq!(
             key(Table::Submissions, &[ID, ID, &7_u32.to_be_bytes()]),
@@ -161,14 +166,14 @@ mod tests {
     }
 
     #[test]
-    fn what_is_due_for_a_token_does_not_name_it() {
+    fn schedule_key_redacts_token_id() {
         let at = 5_u64.to_be_bytes();
         assert_eq!(key(Table::Schedule, &[&at, ID])["subject"], std::str::from_utf8(ID).unwrap());
         assert_eq!(key(Table::Schedule, &[&at, &[b'7'; 32]])["subject"], SECRET);
     }
 
     #[test]
-    fn rows_that_are_damaged_are_shown_with_their_problem() {
+    fn corrupt_rows_show_an_error() {
         let messages = Messages::new().unwrap();
         let shown = |value: &[u8]| row(&messages, Table::Tokens.shape(), &[9; 32], value);
         let record = TokenRecord { token_id: vec![9; 32], name: "laptop".into(), ..TokenRecord::default() };
@@ -181,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn every_table_has_a_name_of_its_own_and_a_message_for_its_records() {
+    fn tables_have_unique_names_and_known_record_types() {
         let messages = Messages::new().unwrap();
         let names: std::collections::BTreeSet<String> = ALL_TABLES.iter().map(|table| name(*table)).collect();
         assert_eq!(names.len(), ALL_TABLES.len());

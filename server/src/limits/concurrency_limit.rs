@@ -1,4 +1,4 @@
-//! A bounded room with a bounded queue before it.
+//! A concurrency limit with a bounded wait queue.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -8,42 +8,43 @@ use tonic::Status;
 
 use crate::services::errors;
 
-/// At most `room` at once; at most `queue` wait; everyone else is turned away at once.
+/// Limits how many operations run at once. Up to `max_queued` further callers wait, and any others are rejected
+/// immediately.
 #[derive(Clone)]
 pub struct ConcurrencyLimit {
-    room: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
     waiting: Arc<AtomicUsize>,
-    queue: usize,
-    what: &'static str,
+    max_queued: usize,
+    label: &'static str,
 }
 
-/// A place in the queue, given up however the wait ends.
-struct Waiting<'a>(&'a AtomicUsize);
+/// Counts a caller as queued until dropped, so the count stays correct even if the wait is cancelled.
+struct QueueGuard<'a>(&'a AtomicUsize);
 
-impl Drop for Waiting<'_> {
+impl Drop for QueueGuard<'_> {
     fn drop(&mut self) {
         self.0.fetch_sub(1, Ordering::Relaxed);
     }
 }
 
 impl ConcurrencyLimit {
-    /// `what` is named to those who are turned away, such as "uploads".
-    pub fn new(what: &'static str, room: usize, queue: usize) -> Self {
-        Self { room: Arc::new(Semaphore::new(room)), waiting: Arc::default(), queue, what }
+    /// Creates a limit. `label` names the operations in error messages, for example "uploads".
+    pub fn new(label: &'static str, max_concurrent: usize, max_queued: usize) -> Self {
+        Self { permits: Arc::new(Semaphore::new(max_concurrent)), waiting: Arc::default(), max_queued, label }
     }
 
-    /// Waits for a place, or refuses with BUSY when the queue is full. The place is held until the permit is dropped.
+    /// Waits for a permit, or fails with `BUSY` if the queue is full. Dropping the permit releases it.
     pub async fn enter(&self) -> Result<OwnedSemaphorePermit, Status> {
-        if let Ok(permit) = Arc::clone(&self.room).try_acquire_owned() {
+        if let Ok(permit) = Arc::clone(&self.permits).try_acquire_owned() {
             return Ok(permit);
         }
-        let turned_away = || errors::busy(format!("too many {} at once; try again in a moment", self.what));
+        let busy_error = || errors::busy(format!("too many {} at once; try again in a moment", self.label));
         let before = self.waiting.fetch_add(1, Ordering::Relaxed);
-        let _waiting = Waiting(&self.waiting);
-        if before >= self.queue {
-            return Err(turned_away());
+        let _waiting = QueueGuard(&self.waiting);
+        if before >= self.max_queued {
+            return Err(busy_error());
         }
-        Arc::clone(&self.room).acquire_owned().await.map_err(|_| turned_away())
+        Arc::clone(&self.permits).acquire_owned().await.map_err(|_| busy_error())
     }
 }
 
@@ -52,7 +53,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn who_finds_the_queue_full_is_turned_away_and_places_come_back() {
+    async fn rejects_callers_while_queue_is_full() {
         let limit = ConcurrencyLimit::new("tests", 1, 1);
         let first = limit.enter().await.unwrap();
         let queued = tokio::spawn({

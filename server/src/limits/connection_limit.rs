@@ -1,16 +1,16 @@
-//! The connections of a listener, and which one is closed when there are too many.
+//! Tracks a listener's connections, and decides which one to evict when there are too many.
 //!
-//! A connection is *idle* while it has no open call. If a new one finds the listener full, the least valuable idle
-//! connection is closed: first those that never called, then those of the address with the most connections, then the
-//! one that has been idle longest. If none is idle, the new one is refused.
+//! A connection is *idle* while it has no open call. When the listener is full, a new connection evicts an idle one.
+//! Eviction prefers connections that have never made a call, then those from the address with the most connections,
+//! then the one that has been idle longest. If no connection is idle, the new one is refused.
 //!
-//! A listener can reserve some of its slots from *newcomers*, connections that have not begun a call yet. Between nodes
-//! a call begins with a proof, so that callers without one can never take all slots.
+//! A listener can also limit *newcomers*, which are connections that have not made a call yet. A peer's call only
+//! counts once the peer has authenticated, so this limit keeps unauthenticated clients from taking every slot.
 //!
 //! Invariants:
-//! * A connection with an open call is never closed to make room. It is closed if its client stops reading an answer,
-//!   which would otherwise stay in memory for ever.
-//! * A new connection has a moment to begin its first call.
+//! * A connection with an open call is never evicted. However, it is closed if the client stops reading a response,
+//!   which would otherwise stay in memory forever.
+//! * A new connection has a short grace period to start its first call.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, HashMap};
@@ -21,177 +21,180 @@ use std::time::{Duration, Instant};
 
 use tokio::sync::oneshot;
 
-/// The age up to which a connection is not closed to make room.
-const FIRST_MOMENT: Duration = Duration::from_millis(100);
-/// Without any call for this long a connection is closed, however much room there is: programs connect again unasked.
-const LONGEST_IDLE: Duration = Duration::from_mins(5);
+/// How long a new connection is protected from eviction.
+const GRACE_PERIOD: Duration = Duration::from_millis(100);
+/// Connections that are idle for this long are closed, even if the listener is not full. Clients reconnect
+/// automatically.
+const IDLE_TIMEOUT: Duration = Duration::from_mins(5);
 
-/// The longest time without reading a piece of an answer; the connection is closed after one to two of these. Several
-/// pieces of a file are queued at once, and a line of 64 kbit/s needs more than a minute for them.
-const LONGEST_UNTAKEN: Duration = Duration::from_mins(5);
-/// Pieces are counted by the spell in which they went out: this one, the one before, those that are overdue, and the next one,
-/// which may begin while these are looked for.
-const SPELLS: usize = 4;
+/// How long a response frame may stay unread. The connection is closed after one to two times this duration. The
+/// timeout is long because several chunks of a file are queued at once, which takes over a minute at 64 kbit/s.
+const UNREAD_TIMEOUT: Duration = Duration::from_mins(5);
+/// The number of time buckets for counting unread frames by when they were sent. There is one each for the current
+/// period, the previous period, overdue frames, and the next period, which may start during a check for overdue frames.
+const BUCKETS: usize = 4;
 
-/// The number of connections that a listener has room for.
+/// The maximum number of connections that a listener accepts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Room {
-    /// At once.
+pub struct ConnectionCapacity {
+    /// The maximum number of open connections.
     pub total: usize,
-    /// … from one address; all addresses of one IPv6 network of 64 bits count as one.
+    /// The maximum number of connections from one address. An IPv6 /64 network counts as one address.
     pub per_address: usize,
 }
 
-/// Why there is no place.
+/// The limit that a new connection ran into. Each variant contains the limit's value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Full {
-    /// All are taken, and in use.
-    Everywhere(usize),
-    /// The caller's address has as many as one may have, and uses them.
+    /// The listener's total connection limit was reached.
+    Total(usize),
+    /// The limit for the client's address was reached.
     Address(usize),
-    /// As many as may have called nothing yet have just come.
+    /// The limit on connections that have not made a call yet was reached.
     Newcomers(usize),
 }
 
-/// See the module.
+/// Enforces a listener's connection limits, evicting idle connections when necessary.
 pub(crate) struct ConnectionLimit {
-    room: Room,
-    /// The most connections that have not begun a call yet.
-    newcomers: usize,
-    begun: Instant,
+    capacity: ConnectionCapacity,
+    /// The maximum number of connections that have not made a call yet.
+    max_newcomers: usize,
+    started_at: Instant,
     connections: Mutex<Connections>,
 }
 
 #[derive(Default)]
 struct Connections {
-    next: u64,
-    present: BTreeMap<u64, Connection>,
+    next_id: u64,
+    by_id: BTreeMap<u64, Connection>,
     by_network: HashMap<IpAddr, usize>,
 }
 
 struct Connection {
     network: IpAddr,
-    came_ms: u64,
+    connected_at_ms: u64,
     activity: Arc<Activity>,
-    /// Closes the connection.
-    leave: oneshot::Sender<()>,
+    /// Signals the connection to close.
+    close_tx: oneshot::Sender<()>,
 }
 
 /// The activity on a connection.
 #[derive(Debug, Default)]
 struct Activity {
-    open: AtomicUsize,
-    called: AtomicBool,
+    open_calls: AtomicUsize,
+    has_called: AtomicBool,
     idle_since_ms: AtomicU64,
-    /// Pieces of answers on their way, by spell.
-    untaken: [AtomicUsize; SPELLS],
+    /// The number of unread response frames in each time bucket.
+    unread: [AtomicUsize; BUCKETS],
 }
 
-/// A connection's place; given up when it is dropped.
+/// A connection's slot in the listener. Dropping it frees the slot.
 pub(crate) struct Slot {
     limit: Arc<ConnectionLimit>,
     id: u64,
     activity: Arc<Activity>,
 }
 
-/// A connection that has found a place.
-pub(crate) struct Entered {
+/// A connection that was given a slot.
+pub(crate) struct Admitted {
     pub(crate) slot: Slot,
-    /// Resolves when it has to leave.
-    pub(crate) told: oneshot::Receiver<()>,
-    /// Another one had to leave for it.
-    pub(crate) instead_of_another: bool,
+    /// Resolves when the connection must close.
+    pub(crate) close_rx: oneshot::Receiver<()>,
+    /// Whether another connection was evicted to free the slot.
+    pub(crate) evicted_another: bool,
 }
 
-/// Opens calls on one connection.
+/// Tracks the open calls on one connection.
 #[derive(Clone, Debug)]
-pub(crate) struct Calls {
-    begun: Instant,
+pub(crate) struct CallTracker {
+    started_at: Instant,
     activity: Arc<Activity>,
 }
 
-/// A call that is open.
-pub(crate) struct OpenCall(Calls);
+/// A call in progress. The connection is not idle until this guard is dropped.
+pub(crate) struct OpenCall(CallTracker);
 
-/// A piece of an answer on its way; it has been taken when this is dropped.
+/// Counts a response frame as unread until dropped.
 pub(crate) struct Delivery {
     activity: Arc<Activity>,
-    spell: usize,
+    bucket: usize,
 }
 
 impl ConnectionLimit {
-    pub(crate) fn new(room: Room, newcomers: usize) -> Arc<Self> {
-        Arc::new(Self { room, newcomers, begun: Instant::now(), connections: Mutex::default() })
+    pub(crate) fn new(capacity: ConnectionCapacity, max_newcomers: usize) -> Arc<Self> {
+        Arc::new(Self { capacity, max_newcomers, started_at: Instant::now(), connections: Mutex::default() })
     }
 
-    /// A place for a connection from `address`.
-    pub(crate) fn enter(self: &Arc<Self>, address: IpAddr) -> Result<Entered, Full> {
-        self.enter_at(address, ms(self.begun.elapsed()))
+    /// Allocates a slot for a connection from `address`, evicting an idle connection if necessary.
+    pub(crate) fn admit(self: &Arc<Self>, address: IpAddr) -> Result<Admitted, Full> {
+        self.admit_at(address, ms(self.started_at.elapsed()))
     }
 
-    fn enter_at(self: &Arc<Self>, address: IpAddr, now_ms: u64) -> Result<Entered, Full> {
+    fn admit_at(self: &Arc<Self>, address: IpAddr, now_ms: u64) -> Result<Admitted, Full> {
         let network = network(address);
         let mut connections = self.connections();
-        let full = self.full(&connections, network);
+        let full = self.exceeded_limit(&connections, network);
         if let Some(full) = full {
-            let id = connections.least_worth(full, network, now_ms).ok_or(full)?;
-            connections.send_away(id);
+            let id = connections.pick_victim(full, network, now_ms).ok_or(full)?;
+            connections.evict(id);
         }
-        let (leave, told) = oneshot::channel();
+        let (close_tx, close_rx) = oneshot::channel();
         let activity = Arc::new(Activity::default());
         activity.idle_since_ms.store(now_ms, Ordering::Relaxed);
-        let id = connections.next;
-        connections.next += 1;
-        connections.present.insert(id, Connection { network, came_ms: now_ms, activity: Arc::clone(&activity), leave });
+        let id = connections.next_id;
+        connections.next_id += 1;
+        connections
+            .by_id
+            .insert(id, Connection { network, connected_at_ms: now_ms, activity: Arc::clone(&activity), close_tx });
         *connections.by_network.entry(network).or_default() += 1;
-        Ok(Entered { slot: Slot { limit: Arc::clone(self), id, activity }, told, instead_of_another: full.is_some() })
+        Ok(Admitted { slot: Slot { limit: Arc::clone(self), id, activity }, close_rx, evicted_another: full.is_some() })
     }
 
-    /// Why one of this network finds no place that is free.
-    fn full(&self, connections: &Connections, network: IpAddr) -> Option<Full> {
-        if connections.by_network.get(&network).is_some_and(|count| *count >= self.room.per_address) {
-            Some(Full::Address(self.room.per_address))
-        } else if connections.present.len() >= self.room.total {
-            Some(Full::Everywhere(self.room.total))
-        } else if self.newcomers < self.room.total && connections.newcomers() >= self.newcomers {
-            Some(Full::Newcomers(self.newcomers))
+    /// Returns the limit that a new connection from `network` would exceed, if any.
+    fn exceeded_limit(&self, connections: &Connections, network: IpAddr) -> Option<Full> {
+        if connections.by_network.get(&network).is_some_and(|count| *count >= self.capacity.per_address) {
+            Some(Full::Address(self.capacity.per_address))
+        } else if connections.by_id.len() >= self.capacity.total {
+            Some(Full::Total(self.capacity.total))
+        } else if self.max_newcomers < self.capacity.total && connections.newcomers() >= self.max_newcomers {
+            Some(Full::Newcomers(self.max_newcomers))
         } else {
             None
         }
     }
 
-    /// Closes what has been idle for too long; returns how many.
+    /// Closes connections that have been idle for too long. Returns the number closed.
     pub(crate) fn close_idle(&self) -> usize {
-        self.close_idle_at(ms(self.begun.elapsed()))
+        self.close_idle_at(ms(self.started_at.elapsed()))
     }
 
     fn close_idle_at(&self, now_ms: u64) -> usize {
-        self.close(|activity| activity.idle_ms(now_ms) >= Some(ms(LONGEST_IDLE)))
+        self.close(|activity| activity.idle_ms(now_ms) >= Some(ms(IDLE_TIMEOUT)))
     }
 
-    /// Closes those that take nothing of an answer; returns how many.
-    pub(crate) fn close_untaking(&self) -> usize {
-        self.close_untaking_at(ms(self.begun.elapsed()))
+    /// Closes connections whose clients have stopped reading a response. Returns the number closed.
+    pub(crate) fn close_stalled(&self) -> usize {
+        self.close_stalled_at(ms(self.started_at.elapsed()))
     }
 
-    fn close_untaking_at(&self, now_ms: u64) -> usize {
-        let overdue = spell(now_ms + 2 * ms(LONGEST_UNTAKEN));
-        self.close(|activity| activity.untaken[overdue].load(Ordering::Acquire) > 0)
+    fn close_stalled_at(&self, now_ms: u64) -> usize {
+        let overdue = bucket_at(now_ms + 2 * ms(UNREAD_TIMEOUT));
+        self.close(|activity| activity.unread[overdue].load(Ordering::Acquire) > 0)
     }
 
-    fn close(&self, is_over: impl Fn(&Activity) -> bool) -> usize {
+    fn close(&self, should_close: impl Fn(&Activity) -> bool) -> usize {
         let mut connections = self.connections();
-        let over = connections.present.iter().filter(|(_, connection)| is_over(&connection.activity));
-        let over: Vec<u64> = over.map(|(id, _)| *id).collect();
-        for id in &over {
-            connections.send_away(*id);
+        let expired = connections.by_id.iter().filter(|(_, connection)| should_close(&connection.activity));
+        let expired: Vec<u64> = expired.map(|(id, _)| *id).collect();
+        for id in &expired {
+            connections.evict(*id);
         }
-        over.len()
+        expired.len()
     }
 
-    /// Returns how many are there.
+    /// Returns the number of open connections.
     pub(crate) fn len(&self) -> usize {
-        self.connections().present.len()
+        self.connections().by_id.len()
     }
 
     fn connections(&self) -> MutexGuard<'_, Connections> {
@@ -200,38 +203,39 @@ impl ConnectionLimit {
 }
 
 impl Connections {
-    /// The idle connection that gives its place up, among those that make it `full` for one of this network.
-    fn least_worth(&self, full: Full, network: IpAddr, now_ms: u64) -> Option<u64> {
-        let candidates = self.present.iter().filter(|(_, connection)| match full {
-            Full::Everywhere(_) => true,
+    /// Picks the idle connection to evict for a new one from `network`. Only connections that count toward the exceeded
+    /// limit are considered.
+    fn pick_victim(&self, full: Full, network: IpAddr, now_ms: u64) -> Option<u64> {
+        let candidates = self.by_id.iter().filter(|(_, connection)| match full {
+            Full::Total(_) => true,
             Full::Address(_) => connection.network == network,
             Full::Newcomers(_) => connection.is_newcomer(),
         });
         let idle = candidates.filter_map(|(id, connection)| {
             let idle_ms = connection.activity.idle_ms(now_ms)?;
-            if now_ms.saturating_sub(connection.came_ms) < ms(FIRST_MOMENT) {
+            if now_ms.saturating_sub(connection.connected_at_ms) < ms(GRACE_PERIOD) {
                 return None;
             }
             let called = !connection.is_newcomer();
-            let neighbours = self.by_network.get(&connection.network).copied().unwrap_or_default();
-            Some(((called, Reverse(neighbours), Reverse(idle_ms)), *id))
+            let network_count = self.by_network.get(&connection.network).copied().unwrap_or_default();
+            Some(((called, Reverse(network_count), Reverse(idle_ms)), *id))
         });
         idle.min().map(|(_, id)| id)
     }
 
     fn newcomers(&self) -> usize {
-        self.present.values().filter(|connection| connection.is_newcomer()).count()
+        self.by_id.values().filter(|connection| connection.is_newcomer()).count()
     }
 
-    fn send_away(&mut self, id: u64) {
-        if let Some(connection) = self.forget(id) {
-            // Gone already: so is its place.
-            let _gone = connection.leave.send(());
+    fn evict(&mut self, id: u64) {
+        if let Some(connection) = self.remove(id) {
+            // Sending fails if the connection has already closed, which is fine.
+            let _gone = connection.close_tx.send(());
         }
     }
 
-    fn forget(&mut self, id: u64) -> Option<Connection> {
-        let connection = self.present.remove(&id)?;
+    fn remove(&mut self, id: u64) -> Option<Connection> {
+        let connection = self.by_id.remove(&id)?;
         if let Some(count) = self.by_network.get_mut(&connection.network) {
             *count -= 1;
             if *count == 0 {
@@ -244,64 +248,64 @@ impl Connections {
 
 impl Connection {
     fn is_newcomer(&self) -> bool {
-        !self.activity.called.load(Ordering::Relaxed)
+        !self.activity.has_called.load(Ordering::Relaxed)
     }
 }
 
 impl Activity {
-    /// For how long no call has been open; `None` while one is.
+    /// Returns how long the connection has been idle, or `None` if a call is open.
     fn idle_ms(&self, now_ms: u64) -> Option<u64> {
-        let idle = self.open.load(Ordering::Acquire) == 0;
+        let idle = self.open_calls.load(Ordering::Acquire) == 0;
         idle.then(|| now_ms.saturating_sub(self.idle_since_ms.load(Ordering::Relaxed)))
     }
 }
 
 impl Slot {
-    /// Returns a handle for the code that answers calls.
-    pub(crate) fn calls(&self) -> Calls {
-        Calls { begun: self.limit.begun, activity: Arc::clone(&self.activity) }
+    /// Returns a handle that request handlers use to track calls on this connection.
+    pub(crate) fn calls(&self) -> CallTracker {
+        CallTracker { started_at: self.limit.started_at, activity: Arc::clone(&self.activity) }
     }
 }
 
 impl Drop for Slot {
     fn drop(&mut self) {
-        self.limit.connections().forget(self.id);
+        self.limit.connections().remove(self.id);
     }
 }
 
-impl Calls {
-    /// A call begins; it ends when what is returned is dropped.
+impl CallTracker {
+    /// Marks a call as open until the returned guard is dropped.
     pub(crate) fn begin(&self) -> OpenCall {
-        self.activity.called.store(true, Ordering::Relaxed);
-        self.activity.open.fetch_add(1, Ordering::AcqRel);
+        self.activity.has_called.store(true, Ordering::Relaxed);
+        self.activity.open_calls.fetch_add(1, Ordering::AcqRel);
         OpenCall(self.clone())
     }
 }
 
 impl OpenCall {
-    /// A piece of its answer goes out.
+    /// Records that a response frame is being sent. It counts as unread until the returned guard is dropped.
     pub(crate) fn deliver(&self) -> Delivery {
-        self.deliver_at(ms(self.0.begun.elapsed()))
+        self.deliver_at(ms(self.0.started_at.elapsed()))
     }
 
     fn deliver_at(&self, now_ms: u64) -> Delivery {
-        let (activity, spell) = (Arc::clone(&self.0.activity), spell(now_ms));
-        activity.untaken[spell].fetch_add(1, Ordering::AcqRel);
-        Delivery { activity, spell }
+        let (activity, bucket) = (Arc::clone(&self.0.activity), bucket_at(now_ms));
+        activity.unread[bucket].fetch_add(1, Ordering::AcqRel);
+        Delivery { activity, bucket }
     }
 }
 
 impl Drop for Delivery {
     fn drop(&mut self) {
-        self.activity.untaken[self.spell].fetch_sub(1, Ordering::AcqRel);
+        self.activity.unread[self.bucket].fetch_sub(1, Ordering::AcqRel);
     }
 }
 
 impl Drop for OpenCall {
     fn drop(&mut self) {
-        let Calls { begun, activity } = &self.0;
-        activity.idle_since_ms.store(ms(begun.elapsed()), Ordering::Relaxed);
-        activity.open.fetch_sub(1, Ordering::AcqRel);
+        let CallTracker { started_at, activity } = &self.0;
+        activity.idle_since_ms.store(ms(started_at.elapsed()), Ordering::Relaxed);
+        activity.open_calls.fetch_sub(1, Ordering::AcqRel);
     }
 }
 
@@ -309,13 +313,13 @@ fn ms(duration: Duration) -> u64 {
     u64::try_from(duration.as_millis()).unwrap_or(u64::MAX)
 }
 
-/// The spell of this moment: spells have numbers that come round again.
-fn spell(now_ms: u64) -> usize {
-    usize::try_from(now_ms / ms(LONGEST_UNTAKEN)).unwrap_or(usize::MAX) % SPELLS
+/// Returns the index of the time bucket for `now_ms`. The indexes wrap around.
+fn bucket_at(now_ms: u64) -> usize {
+    usize::try_from(now_ms / ms(UNREAD_TIMEOUT)).unwrap_or(usize::MAX) % BUCKETS
 }
 
-/// Returns the network that counts as one address: an IPv6 client has a whole network of addresses, and an IPv4 address
-/// written as IPv6 is the same client.
+/// Normalizes an address for per-address limits. An IPv6 address maps to its /64 network, since one client has the
+/// whole network. An IPv4-mapped IPv6 address maps to plain IPv4.
 pub(crate) fn network(address: IpAddr) -> IpAddr {
     match address.to_canonical() {
         IpAddr::V4(address) => IpAddr::V4(address),
@@ -334,119 +338,121 @@ mod tests {
     }
 
     fn limit(total: usize, per_address: usize) -> Arc<ConnectionLimit> {
-        ConnectionLimit::new(Room { total, per_address }, total)
+        ConnectionLimit::new(ConnectionCapacity { total, per_address }, total)
     }
 
-    fn was_told(entered: &mut Entered) -> bool {
-        entered.told.try_recv().is_ok()
+    fn was_closed(admitted: &mut Admitted) -> bool {
+        admitted.close_rx.try_recv().is_ok()
     }
 
+    /// New connections are not evicted during their grace period, so a slot only opens up when one is dropped.
     #[test]
-    fn a_place_that_is_left_is_free_again_and_a_newcomer_is_not_pushed_out_at_once() {
+    fn dropped_slot_is_reused() {
         let limit = limit(2, 2);
-        let first = limit.enter_at(address("10.0.0.1"), 0).unwrap();
-        let _second = limit.enter_at(address("10.0.0.2"), 0).unwrap();
-        assert_eq!(limit.enter_at(address("10.0.0.3"), 1).err(), Some(Full::Everywhere(2)));
+        let first = limit.admit_at(address("10.0.0.1"), 0).unwrap();
+        let _second = limit.admit_at(address("10.0.0.2"), 0).unwrap();
+        assert_eq!(limit.admit_at(address("10.0.0.3"), 1).err(), Some(Full::Total(2)));
         drop(first);
         assert_eq!(limit.len(), 1);
-        assert!(!limit.enter_at(address("10.0.0.3"), 1).unwrap().instead_of_another);
+        assert!(!limit.admit_at(address("10.0.0.3"), 1).unwrap().evicted_another);
     }
 
     #[test]
-    fn a_client_that_never_called_goes_first_and_one_in_a_call_stays() {
+    fn evicts_unused_connections_first() {
         let limit = limit(3, 3);
-        let enter = |last: u64, now_ms| limit.enter_at(address(&format!("10.0.0.{last}")), now_ms);
+        let enter = |last: u64, now_ms| limit.admit_at(address(&format!("10.0.0.{last}")), now_ms);
         let (mut calling, mut idle, mut silent) = (enter(1, 0).unwrap(), enter(2, 0).unwrap(), enter(3, 1).unwrap());
         let open = calling.slot.calls().begin();
         drop(idle.slot.calls().begin());
         let fourth = enter(4, LATER_MS).unwrap();
-        assert!(fourth.instead_of_another && was_told(&mut silent) && !was_told(&mut idle));
+        assert!(fourth.evicted_another && was_closed(&mut silent) && !was_closed(&mut idle));
         let _fifth = enter(5, LATER_MS).unwrap();
-        assert!(was_told(&mut idle) && !was_told(&mut calling));
-        assert_eq!(enter(6, LATER_MS).err(), Some(Full::Everywhere(3)), "one is in a call, and two have just come");
+        assert!(was_closed(&mut idle) && !was_closed(&mut calling));
+        assert_eq!(enter(6, LATER_MS).err(), Some(Full::Total(3)), "one is in a call, and two have just come");
         drop(open);
         let _sixth = enter(6, LATER_MS).unwrap();
-        assert!(was_told(&mut calling));
+        assert!(was_closed(&mut calling));
     }
 
     #[test]
-    fn the_idle_ones_of_the_address_with_most_go_before_others() {
+    fn evicts_from_address_with_most_connections() {
         let limit = limit(4, 3);
-        let mut lonely = limit.enter_at(address("10.0.0.1"), 0).unwrap();
-        let mut many: Vec<_> = (1..=3).map(|at| limit.enter_at(address("10.0.0.2"), at).unwrap()).collect();
-        let _newcomer = limit.enter_at(address("10.0.0.3"), LATER_MS).unwrap();
-        assert!(!was_told(&mut lonely) && was_told(&mut many[0]));
+        let mut lonely = limit.admit_at(address("10.0.0.1"), 0).unwrap();
+        let mut many: Vec<_> = (1..=3).map(|at| limit.admit_at(address("10.0.0.2"), at).unwrap()).collect();
+        let _newcomer = limit.admit_at(address("10.0.0.3"), LATER_MS).unwrap();
+        assert!(!was_closed(&mut lonely) && was_closed(&mut many[0]));
     }
 
     #[test]
-    fn an_address_that_has_its_share_pushes_out_only_its_own() {
+    fn per_address_limit_evicts_from_same_address() {
         let limit = limit(100, 2);
-        let mut other = limit.enter_at(address("10.0.0.9"), 0).unwrap();
-        let mut own: Vec<_> = (0..2).map(|at| limit.enter_at(address("2001:db8::1"), at).unwrap()).collect();
-        assert_eq!(limit.enter_at(address("2001:db8::2"), 2).err(), Some(Full::Address(2)), "one network");
-        assert!(!limit.enter_at(address("2001:db8:0:1::2"), 2).unwrap().instead_of_another, "another network");
-        let _third = limit.enter_at(address("2001:db8::3"), LATER_MS).unwrap();
-        assert!(was_told(&mut own[0]) && !was_told(&mut own[1]) && !was_told(&mut other));
-        let _second = limit.enter_at(address("::ffff:10.0.0.9"), LATER_MS).unwrap();
+        let mut other = limit.admit_at(address("10.0.0.9"), 0).unwrap();
+        let mut own: Vec<_> = (0..2).map(|at| limit.admit_at(address("2001:db8::1"), at).unwrap()).collect();
+        assert_eq!(limit.admit_at(address("2001:db8::2"), 2).err(), Some(Full::Address(2)), "one network");
+        assert!(!limit.admit_at(address("2001:db8:0:1::2"), 2).unwrap().evicted_another, "another network");
+        let _third = limit.admit_at(address("2001:db8::3"), LATER_MS).unwrap();
+        assert!(was_closed(&mut own[0]) && !was_closed(&mut own[1]) && !was_closed(&mut other));
+        let _second = limit.admit_at(address("::ffff:10.0.0.9"), LATER_MS).unwrap();
         assert_eq!(limit.connections().by_network[&address("10.0.0.9")], 2, "an address has one form");
     }
 
     #[test]
-    fn newcomers_push_out_each_other_and_leave_the_other_places_to_those_that_called() {
-        let limit = ConnectionLimit::new(Room { total: 6, per_address: 6 }, 2);
-        let enter = |now_ms| limit.enter_at(address("10.0.0.1"), now_ms);
+    fn newcomer_limit_evicts_only_newcomers() {
+        let limit = ConnectionLimit::new(ConnectionCapacity { total: 6, per_address: 6 }, 2);
+        let enter = |now_ms| limit.admit_at(address("10.0.0.1"), now_ms);
         let mut called = enter(0).unwrap();
         drop(called.slot.calls().begin());
         let mut calling = enter(0).unwrap();
         let _open = calling.slot.calls().begin();
         let (mut first, mut second) = (enter(1).unwrap(), enter(2).unwrap());
         assert_eq!(enter(3).err(), Some(Full::Newcomers(2)), "they have just come");
-        assert!(enter(LATER_MS).unwrap().instead_of_another);
-        assert!(was_told(&mut first) && !was_told(&mut second));
+        assert!(enter(LATER_MS).unwrap().evicted_another);
+        assert!(was_closed(&mut first) && !was_closed(&mut second));
         let _now_called = second.slot.calls().begin();
-        assert!(!enter(LATER_MS).unwrap().instead_of_another, "who has called is no newcomer");
-        assert!(!was_told(&mut called) && !was_told(&mut calling));
+        assert!(!enter(LATER_MS).unwrap().evicted_another, "who has called is no newcomer");
+        assert!(!was_closed(&mut called) && !was_closed(&mut calling));
     }
 
     #[test]
-    fn a_client_that_takes_nothing_of_an_answer_is_closed_and_a_slow_one_is_not() {
+    fn closes_stalled_but_not_slow_readers() {
         let limit = limit(9, 9);
-        let enter = || limit.enter_at(address("10.0.0.1"), 0).unwrap();
+        let enter = || limit.admit_at(address("10.0.0.1"), 0).unwrap();
         let (mut slow, mut stuck) = (enter(), enter());
         let (slow_call, stuck_call) = (slow.slot.calls().begin(), stuck.slot.calls().begin());
-        let begun = ms(LONGEST_UNTAKEN) - 1;
+        let begun = ms(UNREAD_TIMEOUT) - 1;
         let _never_taken = stuck_call.deliver_at(begun);
         let mut piece = slow_call.deliver_at(begun);
-        for now_ms in (begun..=begun + ms(LONGEST_UNTAKEN)).step_by(60_000) {
+        for now_ms in (begun..=begun + ms(UNREAD_TIMEOUT)).step_by(60_000) {
             piece = slow_call.deliver_at(now_ms);
-            assert_eq!(limit.close_untaking_at(now_ms), 0, "after {} ms", now_ms - begun);
+            assert_eq!(limit.close_stalled_at(now_ms), 0, "after {} ms", now_ms - begun);
         }
-        assert_eq!(limit.close_untaking_at(begun + 2 * ms(LONGEST_UNTAKEN)), 1);
-        assert!(was_told(&mut stuck) && !was_told(&mut slow));
+        assert_eq!(limit.close_stalled_at(begun + 2 * ms(UNREAD_TIMEOUT)), 1);
+        assert!(was_closed(&mut stuck) && !was_closed(&mut slow));
         drop(piece);
     }
 
+    /// A frame can be sent in the next time bucket while the check for overdue frames is still running.
     #[test]
-    fn a_piece_that_goes_out_while_the_overdue_ones_are_looked_for_is_none_of_them() {
+    fn frame_in_next_bucket_is_not_overdue() {
         let limit = limit(9, 9);
-        let entered = limit.enter_at(address("10.0.0.1"), 0).unwrap();
-        let call = entered.slot.calls().begin();
-        for spell in 1..=SPELLS as u64 {
-            let begins = spell * ms(LONGEST_UNTAKEN);
+        let admitted = limit.admit_at(address("10.0.0.1"), 0).unwrap();
+        let call = admitted.slot.calls().begin();
+        for bucket in 1..=BUCKETS as u64 {
+            let begins = bucket * ms(UNREAD_TIMEOUT);
             let _piece = call.deliver_at(begins);
-            assert_eq!(limit.close_untaking_at(begins - 1), 0);
+            assert_eq!(limit.close_stalled_at(begins - 1), 0);
         }
     }
 
     #[test]
-    fn what_is_idle_for_long_is_closed_and_a_long_call_is_not() {
+    fn idle_timeout_ignores_open_calls() {
         let limit = limit(9, 9);
-        let mut idle = limit.enter_at(address("10.0.0.1"), 0).unwrap();
-        let mut watching = limit.enter_at(address("10.0.0.1"), 0).unwrap();
+        let mut idle = limit.admit_at(address("10.0.0.1"), 0).unwrap();
+        let mut watching = limit.admit_at(address("10.0.0.1"), 0).unwrap();
         let _open = watching.slot.calls().begin();
-        assert_eq!(limit.close_idle_at(ms(LONGEST_IDLE) - 1), 0);
-        assert_eq!(limit.close_idle_at(ms(LONGEST_IDLE)), 1);
-        assert!(was_told(&mut idle) && !was_told(&mut watching));
+        assert_eq!(limit.close_idle_at(ms(IDLE_TIMEOUT) - 1), 0);
+        assert_eq!(limit.close_idle_at(ms(IDLE_TIMEOUT)), 1);
+        assert!(was_closed(&mut idle) && !was_closed(&mut watching));
         assert_eq!(limit.len(), 1);
     }
 }

@@ -1,4 +1,4 @@
-//! Parts of a bounded room, for accounts or for addresses: nobody takes all of its places.
+//! Per-account and per-address quotas, which keep one client from using all of a limited resource.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -7,83 +7,84 @@ use std::sync::{Arc, Mutex, PoisonError};
 #[derive(Clone)]
 pub(crate) struct KeyedQuota<K> {
     held: Arc<Mutex<Held<K>>>,
-    most: usize,
-    /// … and all of them together.
-    total: usize,
-    what: &'static str,
+    max_per_key: usize,
+    /// The maximum number of slots across all keys.
+    max_total: usize,
+    label: &'static str,
 }
 
 struct Held<K> {
-    by: BTreeMap<K, usize>,
+    by_key: BTreeMap<K, usize>,
     total: usize,
 }
 
-/// Places of a holder, given back when it is dropped.
+/// Slots taken from a quota for one key. They are released on drop.
 pub(crate) struct QuotaSlots<K: Ord> {
     held: Arc<Mutex<Held<K>>>,
     holder: K,
-    places: usize,
+    slots: usize,
 }
 
-/// There is no place left.
+/// The quota does not have enough free slots.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum QuotaExceeded {
-    /// A holder has as many as one may have.
+    /// The limit for this key was reached.
     #[error("{most} {what} are in progress, which is the limit; try again when one has ended")]
-    Own { most: usize, what: &'static str },
-    /// All holders together have them.
+    PerKey { most: usize, what: &'static str },
+    /// The limit across all keys was reached.
     #[error("this node is busy; try again in a moment")]
     Total,
 }
 
 impl<K: Ord + Clone> KeyedQuota<K> {
-    /// At most `most` places for one holder. `what` is named to those who are turned away, such as "downloads of yours".
-    pub(crate) fn new(what: &'static str, most: usize) -> Self {
-        let held = Held { by: BTreeMap::new(), total: 0 };
-        Self { held: Arc::new(Mutex::new(held)), most, total: usize::MAX, what }
+    /// Creates a quota of `max_per_key` slots per key. `label` names the resource in error messages, for example
+    /// "downloads of yours".
+    pub(crate) fn new(label: &'static str, max_per_key: usize) -> Self {
+        let held = Held { by_key: BTreeMap::new(), total: 0 };
+        Self { held: Arc::new(Mutex::new(held)), max_per_key, max_total: usize::MAX, label }
     }
 
-    /// The same with at most `total` places for all together.
-    pub(crate) fn within(self, total: usize) -> Self {
-        Self { total, ..self }
+    /// Also limits the number of slots across all keys.
+    pub(crate) fn with_total_limit(self, max_total: usize) -> Self {
+        Self { max_total, ..self }
     }
 
-    /// A place, unless the holder has as many as one may have.
+    /// Takes one slot for `holder`, or fails if that would exceed a limit.
     pub(crate) fn take(&self, holder: &K) -> Result<QuotaSlots<K>, QuotaExceeded> {
         self.take_many(holder, 1)
     }
 
-    /// The same for what takes several places.
-    pub(crate) fn take_many(&self, holder: &K, places: usize) -> Result<QuotaSlots<K>, QuotaExceeded> {
+    /// Takes several slots for `holder`, or fails if that would exceed a limit.
+    pub(crate) fn take_many(&self, holder: &K, slots: usize) -> Result<QuotaSlots<K>, QuotaExceeded> {
         let mut held = self.held.lock().unwrap_or_else(PoisonError::into_inner);
-        let own = held.by.get(holder).copied().unwrap_or_default() + places;
-        if own > self.most {
-            return Err(QuotaExceeded::Own { most: self.most, what: self.what });
+        let own = held.by_key.get(holder).copied().unwrap_or_default() + slots;
+        if own > self.max_per_key {
+            return Err(QuotaExceeded::PerKey { most: self.max_per_key, what: self.label });
         }
-        if held.total + places > self.total {
+        if held.total + slots > self.max_total {
             return Err(QuotaExceeded::Total);
         }
-        held.total += places;
-        held.by.insert(holder.clone(), own);
-        Ok(QuotaSlots { held: Arc::clone(&self.held), holder: holder.clone(), places })
+        held.total += slots;
+        held.by_key.insert(holder.clone(), own);
+        Ok(QuotaSlots { held: Arc::clone(&self.held), holder: holder.clone(), slots })
     }
 }
 
 impl<K: Ord> QuotaSlots<K> {
-    /// Keeps the places of another share of the same holder, too.
-    pub(crate) fn join(&mut self, mut other: Self) {
-        self.places += std::mem::take(&mut other.places);
+    /// Takes over the slots of `other`, which must have the same holder.
+    pub(crate) fn merge(&mut self, mut other: Self) {
+        self.slots += std::mem::take(&mut other.slots);
     }
 }
 
 impl<K: Ord> Drop for QuotaSlots<K> {
     fn drop(&mut self) {
         let mut held = self.held.lock().unwrap_or_else(PoisonError::into_inner);
-        held.total -= self.places;
-        if let Some(own) = held.by.get_mut(&self.holder) {
-            *own -= self.places;
+        held.total -= self.slots;
+        if let Some(own) = held.by_key.get_mut(&self.holder) {
+            *own -= self.slots;
             if *own == 0 {
-                held.by.remove(&self.holder);
+                held.by_key.remove(&self.holder);
             }
         }
     }
@@ -94,7 +95,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_holder_has_so_many_places_and_takes_nobody_elses() {
+    fn limits_each_key_separately() {
         let quota = KeyedQuota::new("tests of yours", 2);
         let held = [quota.take(&"ada").unwrap(), quota.take(&"ada").unwrap()];
         let refused = quota.take(&"ada").map(drop).unwrap_err().to_string();
@@ -104,14 +105,14 @@ mod tests {
         drop(quota.take_many(&"ada", 2).unwrap());
         assert!(quota.take_many(&"ada", 3).is_err());
         drop(other);
-        assert!(quota.held.lock().unwrap().by.is_empty(), "nothing is kept of who holds nothing");
+        assert!(quota.held.lock().unwrap().by_key.is_empty(), "nothing is kept of who holds nothing");
     }
 
     #[test]
-    fn all_together_have_no_more_than_there_is() {
-        let quota = KeyedQuota::new("tests of yours", 2).within(3);
+    fn limits_total_across_keys() {
+        let quota = KeyedQuota::new("tests of yours", 2).with_total_limit(3);
         let mut held = quota.take(&"ada").unwrap();
-        held.join(quota.take(&"ada").unwrap());
+        held.merge(quota.take(&"ada").unwrap());
         let other = quota.take(&"bob").unwrap();
         assert_eq!(quota.take(&"bob").map(drop).unwrap_err(), QuotaExceeded::Total);
         drop(held);

@@ -1,4 +1,4 @@
-//! Limits on connections and requests: how many there are at once, how much each may say, and who is refused first.
+//! Limits on the number of connections and concurrent requests, and on the memory that they use.
 
 mod concurrency_limit;
 mod connection_limit;
@@ -8,8 +8,8 @@ mod request_limit;
 mod response_body;
 
 pub(crate) use concurrency_limit::ConcurrencyLimit;
-pub use connection_limit::Room;
-pub(crate) use connection_limit::{Calls, ConnectionLimit, Entered, Full, OpenCall, Slot, network};
+pub use connection_limit::ConnectionCapacity;
+pub(crate) use connection_limit::{Admitted, CallTracker, ConnectionLimit, Full, OpenCall, Slot, network};
 pub(crate) use keyed_quota::{KeyedQuota, QuotaExceeded, QuotaSlots};
 pub(crate) use preauth_limit::{PreauthBody, UnknownCaller};
 pub(crate) use request_limit::RequestLoad;

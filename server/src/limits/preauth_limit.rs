@@ -1,6 +1,6 @@
-//! A limit on the bytes of a call whose caller is not authenticated yet.
+//! Limits how much of a request is read before the caller is authenticated.
 //!
-//! Messages may be large, and the library reads a message whole before it hands it on. Without this limit an
+//! Messages can be large, and tonic buffers a whole message before passing it to the handler. Without this limit, an
 //! unauthenticated client could make the node buffer a full-size request per call.
 
 use std::pin::Pin;
@@ -11,25 +11,25 @@ use http_body::{Frame, SizeHint};
 use tonic::Status;
 use tonic::body::Body;
 
-/// The caller of one call, of whom nothing is known yet.
+/// A caller that has not been authenticated yet.
 pub(crate) trait UnknownCaller: Unpin {
-    /// Polls whether the caller is authenticated and may continue after `said` bytes. Called before each piece beyond
-    /// the unauthenticated limit, until it is refused.
-    fn poll_known(&mut self, said: usize, context: &mut Context<'_>) -> Poll<Result<(), Status>>;
+    /// Polls whether the caller is authenticated and may keep sending after `bytes_read` bytes. Once the request
+    /// exceeds the unauthenticated limit, this is called before each frame until it returns an error.
+    fn poll_authenticated(&mut self, bytes_read: usize, context: &mut Context<'_>) -> Poll<Result<(), Status>>;
 }
 
-/// A request, read as far as its caller may speak.
+/// A request body that is only read beyond `max_bytes` if the caller authenticates.
 pub(crate) struct PreauthBody<C> {
     body: Body,
     caller: C,
-    /// Bytes that a stranger may say.
-    most: usize,
-    said: usize,
+    /// The number of bytes that an unauthenticated caller may send.
+    max_bytes: usize,
+    bytes_read: usize,
 }
 
 impl<C: UnknownCaller> PreauthBody<C> {
-    pub(crate) fn new(body: Body, caller: C, most: usize) -> Self {
-        Self { body, caller, most, said: 0 }
+    pub(crate) fn new(body: Body, caller: C, max_bytes: usize) -> Self {
+        Self { body, caller, max_bytes, bytes_read: 0 }
     }
 }
 
@@ -39,15 +39,15 @@ impl<C: UnknownCaller> http_body::Body for PreauthBody<C> {
 
     fn poll_frame(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Result<Frame<Bytes>, Status>>> {
         let this = self.get_mut();
-        if this.said > this.most
-            && let Err(refusal) = ready!(this.caller.poll_known(this.said, context))
+        if this.bytes_read > this.max_bytes
+            && let Err(refusal) = ready!(this.caller.poll_authenticated(this.bytes_read, context))
         {
-            (this.body, this.said) = (Body::empty(), 0);
+            (this.body, this.bytes_read) = (Body::empty(), 0);
             return Poll::Ready(Some(Err(refusal)));
         }
         let frame = ready!(Pin::new(&mut this.body).poll_frame(context));
         if let Some(Ok(frame)) = &frame {
-            this.said += frame.data_ref().map_or(0, Bytes::len);
+            this.bytes_read += frame.data_ref().map_or(0, Bytes::len);
         }
         Poll::Ready(frame)
     }

@@ -1,5 +1,7 @@
-//! Only who is signed in may send much, or change anything: until that is known, a request is read to no more than
-//! [`PREAUTH_BYTES`], and nothing of it enters the log. Beyond that, its bytes are counted until it is answered.
+//! Requires callers to be signed in before they send a large request or make a write.
+//!
+//! Until the caller is authenticated, at most [`PREAUTH_BYTES`] of the request are read, and nothing is appended to the
+//! log. A larger request counts against the account's quota until it is answered.
 
 use std::pin::Pin;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -14,54 +16,57 @@ use super::{PreauthBody, QuotaSlots, UnknownCaller};
 use crate::services::Api;
 use crate::services::metadata::{Caller, token_id};
 
-/// Bytes: above what nodes say without a token, of whose work was read.
+/// The number of bytes read from an unauthenticated caller. It must fit the largest `NoteAccesses` request, which nodes
+/// send without a token.
 const PREAUTH_BYTES: usize = 128 << 10;
 
-/// Bytes of a change that is not counted: as many of them as a node answers calls fit into its room for changes.
-const SMALL_CHANGE: usize = 16 << 10;
+/// Writes up to this size in bytes are exempt from the quota. Even at the node's limit of concurrent calls, they fit in
+/// its memory budget for writes.
+const SMALL_WRITE_BYTES: usize = 16 << 10;
 
-/// The memory reserved for a large request, from its reading to its answer; kept in the extensions of each request.
+/// The memory reserved for a large request, from when it is read until it is answered. Stored in each request's
+/// extensions.
 #[derive(Clone, Default)]
 pub(crate) struct RequestLoad(Arc<Mutex<Option<QuotaSlots<String>>>>);
 
 impl RequestLoad {
     fn add(&self, more: QuotaSlots<String>) {
-        let mut share = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        match &mut *share {
-            Some(share) => share.join(more),
-            None => *share = Some(more),
+        let mut reserved = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        match &mut *reserved {
+            Some(reserved) => reserved.merge(more),
+            None => *reserved = Some(more),
         }
     }
 }
 
-/// The caller of one call.
-struct Speaker {
+/// Authenticates the caller of a large request, and charges the request's size to the account's quota.
+struct RequestCaller {
     api: Api,
     identity: Identity,
     load: RequestLoad,
 }
 
-/// The account behind a token, looked up when it matters.
+/// The state of the token's account lookup, which only starts once the request exceeds `PREAUTH_BYTES`.
 enum Identity {
-    Unasked(Option<HeaderValue>),
-    Asked(Pin<Box<dyn Future<Output = Result<String, Status>> + Send>>),
-    /// An account, and how many KiB of its request are counted.
+    NotStarted(Option<HeaderValue>),
+    Pending(Pin<Box<dyn Future<Output = Result<String, Status>> + Send>>),
+    /// The account id, and the number of KiB already charged for this request.
     Known(String, usize),
 }
 
-impl UnknownCaller for Speaker {
-    fn poll_known(&mut self, said: usize, context: &mut Context<'_>) -> Poll<Result<(), Status>> {
-        if let Identity::Unasked(token) = &mut self.identity {
+impl UnknownCaller for RequestCaller {
+    fn poll_authenticated(&mut self, bytes_read: usize, context: &mut Context<'_>) -> Poll<Result<(), Status>> {
+        if let Identity::NotStarted(token) = &mut self.identity {
             let (api, token) = (self.api.clone(), token.take());
-            let asked = async move { api.account_of(&token_id(token.as_ref())?).await };
-            self.identity = Identity::Asked(Box::pin(asked));
+            let lookup = async move { api.account_of(&token_id(token.as_ref())?).await };
+            self.identity = Identity::Pending(Box::pin(lookup));
         }
-        if let Identity::Asked(asked) = &mut self.identity {
-            self.identity = Identity::Known(ready!(asked.as_mut().poll(context))?, 0);
+        if let Identity::Pending(lookup) = &mut self.identity {
+            self.identity = Identity::Known(ready!(lookup.as_mut().poll(context))?, 0);
         }
         if let Identity::Known(account, counted) = &mut self.identity {
-            let kib = said.div_ceil(1 << 10);
-            self.load.add(self.api.own_requests.take_many(account, kib - *counted)?);
+            let kib = bytes_read.div_ceil(1 << 10);
+            self.load.add(self.api.requests_per_account.take_many(account, kib - *counted)?);
             *counted = kib;
         }
         Poll::Ready(Ok(()))
@@ -69,38 +74,41 @@ impl UnknownCaller for Speaker {
 }
 
 impl Api {
-    /// The request, as it is to be read.
-    pub(crate) fn bounded(&self, mut request: Request<Body>) -> Request<Body> {
+    /// Wraps the request's body to enforce the size limits. If the caller presents a delegation token, also adds it to
+    /// the request's extensions.
+    pub(crate) fn limit_request(&self, mut request: Request<Body>) -> Request<Body> {
         let token = request.headers().get(header::AUTHORIZATION).cloned();
-        let shown = |token| self.delegation_tokens.shown(token, request.uri().path());
-        if let Some(pass) = token.as_ref().and_then(shown) {
-            request.extensions_mut().insert(pass);
+        let shown = |token| self.delegation_tokens.parse(token, request.uri().path());
+        if let Some(delegation) = token.as_ref().and_then(shown) {
+            request.extensions_mut().insert(delegation);
         }
         let load = request.extensions().get::<RequestLoad>().cloned().unwrap_or_default();
-        let speaker = Speaker { api: self.clone(), identity: Identity::Unasked(token), load };
-        request.map(|body| Body::new(PreauthBody::new(body, speaker, PREAUTH_BYTES)))
+        let caller = RequestCaller { api: self.clone(), identity: Identity::NotStarted(token), load };
+        request.map(|body| Body::new(PreauthBody::new(body, caller, PREAUTH_BYTES)))
     }
 
-    /// Reserves memory for a change by a signed-in caller. A made-up token would otherwise be refused only by apply,
-    /// after all nodes had stored the request. A caller who sends much gets a share to keep until it is done.
-    pub(crate) async fn room_for_change(
+    /// Checks that the caller is signed in, and reserves memory for a write. Without this check, a forged token would
+    /// only be rejected during apply, after every node had stored the request.
+    ///
+    /// The returned slots must be held until the write completes. Small writes with a recently used token need none.
+    pub(crate) async fn reserve_for_write(
         &self,
         caller: &Caller,
         bytes: usize,
     ) -> Result<Option<QuotaSlots<String>>, Status> {
-        if bytes <= SMALL_CHANGE && self.last_used.knows(&caller.token_id, self.node.now_ms()) {
+        if bytes <= SMALL_WRITE_BYTES && self.last_used.was_used_recently(&caller.token_id, self.node.now_ms()) {
             return Ok(None);
         }
         let account = self.account_of(&caller.token_id).await?;
-        Ok(Some(self.own_changes.take_many(&account, bytes.div_ceil(1 << 10))?))
+        Ok(Some(self.writes_per_account.take_many(&account, bytes.div_ceil(1 << 10))?))
     }
 
-    /// Returns whose token it is.
+    /// Returns the id of the account that owns the token.
     pub(crate) async fn account_of(&self, token_id: &[u8]) -> Result<String, Status> {
         let caller = Caller::with_token(token_id.to_vec());
         caller.require_token()?;
         let account = |view: &View<'_>| Ok(view.actor.user_id().to_owned());
-        // The local state is enough, unless this node is behind.
+        // Try the local state first. If that fails, this node may be behind, so do a linearizable read.
         if let Ok(account) = self.query_local(token_id, account).await {
             return Ok(account);
         }
@@ -116,8 +124,9 @@ mod tests {
 
     use super::*;
 
+    /// Nodes send `NoteAccesses` requests without a token.
     #[test]
-    fn what_nodes_say_without_a_token_is_heard() {
+    fn largest_note_accesses_request_fits_preauth_limit() {
         let id = || "0".repeat(26);
         let access = NotedAccess { course_id: id(), assignment_id: id(), student_id: id(), reader_id: id() };
         let longest = NoteAccessesRequest { accesses: vec![access; limits::NOTED_ACCESSES] };

@@ -1,5 +1,7 @@
-//! Answers on their way. HTTP/2 keeps whatever a caller does not take, as long as the connection lasts. So what a call holds is
-//! given back when the last piece of its answer has been written to the connection, and not when the answer begins.
+//! Holds a call's resources until its response has been sent.
+//!
+//! HTTP/2 buffers unread response data for as long as the connection lasts. A call therefore releases its slots only
+//! after the last frame of its response has been written to the connection.
 
 use std::any::Any;
 use std::net::IpAddr;
@@ -15,72 +17,80 @@ use tonic::body::Body;
 use super::connection_limit::{Delivery, OpenCall};
 use super::{KeyedQuota, QuotaExceeded, QuotaSlots};
 
-/// Bytes of a piece that are not counted: as many of them as a node answers calls take 64 MiB.
-const SMALL_PIECE: usize = 16 << 10;
+/// Frames up to this size in bytes are exempt from the quota. At the node's limit of concurrent calls, they add up to
+/// 64 MiB.
+const SMALL_FRAME_BYTES: usize = 16 << 10;
 
-/// Places that are given back when an answer has been taken. Streams put theirs into the extensions of the response.
+/// Slots that are released once the client has read the response. Streaming calls store theirs in the response's
+/// extensions.
 #[derive(Clone)]
 pub(crate) struct HeldSlots {
-    _places: Arc<dyn Any + Send + Sync>,
+    _slots: Arc<dyn Any + Send + Sync>,
 }
 
 impl HeldSlots {
-    pub(crate) fn new(places: impl Send + Sync + 'static) -> Self {
-        Self { _places: Arc::new(places) }
+    pub(crate) fn new(slots: impl Send + Sync + 'static) -> Self {
+        Self { _slots: Arc::new(slots) }
     }
 }
 
-/// The resources of a call, held until its answer has been read.
+/// A call's resources, held until the client has read the response.
 struct Held<P: ?Sized = dyn Any + Send + Sync> {
-    /// Its connection is not idle.
+    /// Keeps the connection from counting as idle.
     open: Option<OpenCall>,
-    _places: P,
+    _slots: P,
 }
 
-/// Room for the bytes of answers, and whose they are.
-pub(crate) type Room = (KeyedQuota<IpAddr>, IpAddr);
+/// The quota for buffered response data in KiB, and the client address to charge.
+pub(crate) type ResponseQuota = (KeyedQuota<IpAddr>, IpAddr);
 
-/// The body of an answer.
+/// A response body that holds the call's resources until every frame has been sent.
 pub(crate) struct ResponseBody {
     body: Body,
     held: Arc<Held>,
-    /// None for streams, whose places bound their bytes, too.
-    room: Option<Room>,
+    /// `None` for streaming calls, whose slots already limit the bytes they can buffer.
+    quota: Option<ResponseQuota>,
 }
 
 impl ResponseBody {
     pub(crate) fn new(
         body: Body,
         open: Option<OpenCall>,
-        places: impl Send + Sync + 'static,
-        room: Option<Room>,
+        slots: impl Send + Sync + 'static,
+        quota: Option<ResponseQuota>,
     ) -> Self {
-        let held = Held { open, _places: places };
-        Self { body, held: Arc::new(held), room }
+        let held = Held { open, _slots: slots };
+        Self { body, held: Arc::new(held), quota }
     }
 
-    /// The frame as it goes out; where so much waits to be taken that there is no room for it, the words that say so.
-    fn give_out(&mut self, frame: Frame<Bytes>) -> Frame<Bytes> {
+    /// Charges a data frame to the quota, and attaches the call's resources to the frame. If the quota is exceeded,
+    /// ends the response with error trailers instead.
+    fn track_frame(&mut self, frame: Frame<Bytes>) -> Frame<Bytes> {
         let bytes = match frame.into_data() {
             Ok(bytes) => bytes,
             Err(trailers) => return trailers,
         };
-        match self.room_for(&bytes) {
-            Ok(room) => {
+        match self.reserve(&bytes) {
+            Ok(reservation) => {
                 let delivery = self.held.open.as_ref().map(OpenCall::deliver);
-                let piece = Piece { bytes, _room: room, _delivery: delivery, _held: Arc::clone(&self.held) };
+                let piece = TrackedBytes {
+                    bytes,
+                    _reservation: reservation,
+                    _delivery: delivery,
+                    _held: Arc::clone(&self.held),
+                };
                 Frame::data(Bytes::from_owner(piece))
             }
-            Err(taken) => {
+            Err(error) => {
                 self.body = Body::empty();
-                Frame::trailers(Status::from(taken).into_http::<Body>().into_parts().0.headers)
+                Frame::trailers(Status::from(error).into_http::<Body>().into_parts().0.headers)
             }
         }
     }
 
-    fn room_for(&self, bytes: &Bytes) -> Result<Option<QuotaSlots<IpAddr>>, QuotaExceeded> {
-        let counted = self.room.as_ref().filter(|_| bytes.len() > SMALL_PIECE);
-        counted.map(|(room, address)| room.take_many(address, bytes.len().div_ceil(1 << 10))).transpose()
+    fn reserve(&self, bytes: &Bytes) -> Result<Option<QuotaSlots<IpAddr>>, QuotaExceeded> {
+        let counted = self.quota.as_ref().filter(|_| bytes.len() > SMALL_FRAME_BYTES);
+        counted.map(|(quota, address)| quota.take_many(address, bytes.len().div_ceil(1 << 10))).transpose()
     }
 }
 
@@ -91,7 +101,7 @@ impl http_body::Body for ResponseBody {
     fn poll_frame(self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<Option<Result<Frame<Bytes>, Status>>> {
         let this = self.get_mut();
         let frame = ready!(Pin::new(&mut this.body).poll_frame(context));
-        Poll::Ready(frame.map(|frame| frame.map(|frame| this.give_out(frame))))
+        Poll::Ready(frame.map(|frame| frame.map(|frame| this.track_frame(frame))))
     }
 
     fn is_end_stream(&self) -> bool {
@@ -103,15 +113,15 @@ impl http_body::Body for ResponseBody {
     }
 }
 
-/// A piece of an answer, dropped when it has been written or its stream has ended.
-struct Piece {
+/// The data of a response frame. It is dropped once it has been written or its stream has ended.
+struct TrackedBytes {
     bytes: Bytes,
-    _room: Option<QuotaSlots<IpAddr>>,
+    _reservation: Option<QuotaSlots<IpAddr>>,
     _delivery: Option<Delivery>,
     _held: Arc<Held>,
 }
 
-impl AsRef<[u8]> for Piece {
+impl AsRef<[u8]> for TrackedBytes {
     fn as_ref(&self) -> &[u8] {
         &self.bytes
     }
@@ -125,10 +135,10 @@ mod tests {
 
     use super::*;
 
-    /// An answer of so many bytes, in one piece.
-    struct Saying(Option<usize>);
+    /// A response body with a single frame of the given size.
+    struct SingleFrameBody(Option<usize>);
 
-    impl http_body::Body for Saying {
+    impl http_body::Body for SingleFrameBody {
         type Data = Bytes;
         type Error = Status;
 
@@ -137,36 +147,37 @@ mod tests {
         }
     }
 
-    /// The only piece of an answer that holds `places`; its body is gone, as it is once HTTP/2 has all of it.
-    async fn piece(bytes: usize, places: &Arc<()>, room: &Room) -> Frame<Bytes> {
+    /// Returns the only frame of a response that holds `slots`. Drops the body, as HTTP/2 does once it has buffered
+    /// every frame.
+    async fn response_frame(bytes: usize, slots: &Arc<()>, quota: &ResponseQuota) -> Frame<Bytes> {
         let mut answer =
-            ResponseBody::new(Body::new(Saying(Some(bytes))), None, Arc::clone(places), Some(room.clone()));
+            ResponseBody::new(Body::new(SingleFrameBody(Some(bytes))), None, Arc::clone(slots), Some(quota.clone()));
         poll_fn(|context| Pin::new(&mut answer).poll_frame(context)).await.unwrap().unwrap()
     }
 
-    fn room(kib: usize) -> Room {
+    fn quota(kib: usize) -> ResponseQuota {
         (KeyedQuota::new("KiB of answers to your address", kib), IpAddr::from([10, 0, 0, 1]))
     }
 
     #[tokio::test]
-    async fn what_a_call_holds_is_given_back_when_its_answer_has_been_taken() {
-        let (places, room) = (Arc::new(()), room(64));
-        let given_out = piece(5, &places, &room).await.into_data().unwrap();
-        assert_eq!((&*given_out, Arc::strong_count(&places)), (&[7; 5][..], 2));
-        drop(given_out);
-        assert_eq!(Arc::strong_count(&places), 1);
+    async fn slots_are_held_until_response_is_sent() {
+        let (slots, room) = (Arc::new(()), quota(64));
+        let data = response_frame(5, &slots, &room).await.into_data().unwrap();
+        assert_eq!((&*data, Arc::strong_count(&slots)), (&[7; 5][..], 2));
+        drop(data);
+        assert_eq!(Arc::strong_count(&slots), 1);
     }
 
     #[tokio::test]
-    async fn an_answer_for_which_there_is_no_room_says_so_and_small_ones_go_out_all_the_same() {
-        let (places, room) = (Arc::new(()), room(64));
-        let waiting = piece(40 << 10, &places, &room).await;
-        let trailers = piece(40 << 10, &places, &room).await.into_trailers().unwrap();
+    async fn full_quota_rejects_only_large_responses() {
+        let (slots, room) = (Arc::new(()), quota(64));
+        let waiting = response_frame(40 << 10, &slots, &room).await;
+        let trailers = response_frame(40 << 10, &slots, &room).await.into_trailers().unwrap();
         let refused = Status::from_header_map(&trailers).unwrap();
         assert_eq!(refused.code(), tonic::Code::ResourceExhausted);
         assert!(refused.message().contains("KiB of answers"), "{refused}");
-        assert!(piece(SMALL_PIECE, &places, &room).await.is_data());
+        assert!(response_frame(SMALL_FRAME_BYTES, &slots, &room).await.is_data());
         drop(waiting);
-        assert!(piece(40 << 10, &places, &room).await.is_data());
+        assert!(response_frame(40 << 10, &slots, &room).await.is_data());
     }
 }

@@ -1,4 +1,4 @@
-//! A sound connection, as tonic takes it.
+//! An established connection, wrapped for use by tonic.
 
 use std::fmt;
 use std::io;
@@ -14,62 +14,63 @@ use tokio::sync::{OwnedSemaphorePermit, oneshot};
 use tokio::time::Sleep;
 use tonic::transport::server::Connected;
 
-use crate::limits::{Calls, ConnectionLimit, Entered, Full, OpenCall, Slot};
+use crate::limits::{Admitted, CallTracker, ConnectionLimit, Full, OpenCall, Slot};
 
-/// The bytes written at once: some HTTP/2 frames of the usual size.
-const GATHERED_BYTES: usize = 64 << 10;
-/// An answer of this size waits for no others. A file is sent in many parts, and each would wait.
-const PLENTY_BYTES: usize = 8 << 10;
-/// The time without any progress in writing after which a client counts as gone. HTTP/2's own keep-alive pings only
-/// clients that are silent.
-const PATIENCE: Duration = Duration::from_secs(30);
+/// The size of the write buffer, enough for several typical HTTP/2 frames.
+const WRITE_BUFFER_BYTES: usize = 64 << 10;
+/// Once this many bytes are buffered, they are flushed without waiting for other responses. Otherwise every chunk of a
+/// file would be delayed.
+const IMMEDIATE_FLUSH_BYTES: usize = 8 << 10;
+/// How long a write may make no progress before the client is considered gone. HTTP/2 keep-alive is not enough, because
+/// it only pings clients that send nothing.
+const WRITE_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The origin of a call; in the extensions of each request.
+/// Describes the connection that a call arrived on. Stored in each request's extensions.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Origin {
-    /// The other end of the connection.
+    /// The client's address.
     pub(crate) address: Option<SocketAddr>,
-    /// Whom its certificate is for; none without TLS, and none of those who show none.
+    /// The name in the client's certificate. `None` without TLS, or if the client presented no certificate.
     pub(crate) name: Option<Name>,
-    /// Keeps account of the connection's calls; none where there are none to account for.
-    pub(crate) calls: Option<Calls>,
-    /// There was no room for it when it came.
+    /// Tracks the connection's open calls. `None` if the connection was not given a slot when it was accepted.
+    pub(crate) calls: Option<CallTracker>,
+    /// Set if no slot was free when the connection was accepted.
     pub(crate) waiting: Option<Arc<Waiting>>,
 }
 
-/// A connection that came when there was no room: each call on it asks again.
+/// A connection that arrived while the listener was full. Each call on the connection tries again to get a slot.
 pub(crate) struct Waiting {
     limit: Arc<ConnectionLimit>,
     address: IpAddr,
-    got: Mutex<Got>,
+    acquired: Mutex<Acquired>,
 }
 
-/// The bytes gathered so far.
+/// The slot and call tracker that a waiting connection has acquired, if any.
 #[derive(Default)]
-struct Got {
-    /// A place, until the connection has taken it over.
-    slot: Option<Entered>,
-    calls: Option<Calls>,
+struct Acquired {
+    /// The slot, stored here until the connection takes ownership of it.
+    slot: Option<Admitted>,
+    calls: Option<CallTracker>,
 }
 
 impl Waiting {
     pub(super) fn new(limit: Arc<ConnectionLimit>, address: IpAddr) -> Arc<Self> {
-        Arc::new(Self { limit, address, got: Mutex::default() })
+        Arc::new(Self { limit, address, acquired: Mutex::default() })
     }
 
-    fn calls(&self) -> Result<Calls, Full> {
-        let mut got = self.got();
-        if let Some(calls) = &got.calls {
+    fn calls(&self) -> Result<CallTracker, Full> {
+        let mut acquired = self.acquired();
+        if let Some(calls) = &acquired.calls {
             return Ok(calls.clone());
         }
-        let entered = self.limit.enter(self.address)?;
-        let calls = entered.slot.calls();
-        *got = Got { calls: Some(calls.clone()), slot: Some(entered) };
+        let admitted = self.limit.admit(self.address)?;
+        let calls = admitted.slot.calls();
+        *acquired = Acquired { calls: Some(calls.clone()), slot: Some(admitted) };
         Ok(calls)
     }
 
-    fn got(&self) -> MutexGuard<'_, Got> {
-        self.got.lock().unwrap_or_else(PoisonError::into_inner)
+    fn acquired(&self) -> MutexGuard<'_, Acquired> {
+        self.acquired.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -80,95 +81,96 @@ impl fmt::Debug for Waiting {
 }
 
 impl Origin {
-    /// Of a request.
+    /// Returns the origin of a request.
     pub(crate) fn of<Q>(request: &tonic::Request<Q>) -> Self {
         request.extensions().get::<Self>().cloned().unwrap_or_default()
     }
 
-    /// Of a connection from `address` by whom `name` is.
+    /// Creates an origin with the given client address and certificate name.
     #[cfg(test)]
     pub(crate) fn from(address: Option<SocketAddr>, name: Option<Name>) -> Self {
         Self { address, name, ..Self::default() }
     }
 
-    /// A call begins: the connection is not idle until what is returned is dropped. Refused, with words for the caller, where
-    /// there is still no room for the connection.
+    /// Marks a call as open, so that the connection is not idle until the returned guard is dropped. Fails with a
+    /// message for the client if the connection still has no slot.
     pub(crate) fn begin_call(&self) -> Result<Option<OpenCall>, String> {
-        Ok(self.calls()?.as_ref().map(Calls::begin))
+        Ok(self.calls()?.as_ref().map(CallTracker::begin))
     }
 
-    /// For calls that count only once the caller has proven something: until one of them begins, the connection is idle.
-    pub(crate) fn calls(&self) -> Result<Option<Calls>, String> {
+    /// Returns the call tracker without opening a call, for calls that only count once the caller has authenticated.
+    /// Until then the connection stays idle.
+    pub(crate) fn calls(&self) -> Result<Option<CallTracker>, String> {
         match &self.waiting {
-            Some(waiting) => waiting.calls().map(Some).map_err(super::words),
+            Some(waiting) => waiting.calls().map(Some).map_err(super::full_message),
             None => Ok(self.calls.clone()),
         }
     }
 }
 
-/// The reasons for which this side ends a connection.
-pub(super) enum Stay {
-    /// It has a place, until it is told that another needs it.
-    Slot { told: oneshot::Receiver<()>, _place: Slot },
-    /// It has none, and is told so meanwhile.
-    Moment { sleep: Pin<Box<Sleep>>, waiting: Arc<Waiting>, _telling: OwnedSemaphorePermit },
-    /// It was told.
-    Over,
+/// Determines when the server closes a connection.
+pub(super) enum Lifetime {
+    /// The connection has a slot, and stays open until the connection limit closes it.
+    Slot { close_rx: oneshot::Receiver<()>, _slot: Slot },
+    /// The connection has no slot, and stays open briefly so that the client can receive an error.
+    Overflow { sleep: Pin<Box<Sleep>>, waiting: Arc<Waiting>, _permit: OwnedSemaphorePermit },
+    /// The connection must close.
+    Ended,
 }
 
-impl Stay {
-    pub(super) fn of(entered: Entered) -> Self {
-        Self::Slot { told: entered.told, _place: entered.slot }
+impl Lifetime {
+    pub(super) fn with_slot(admitted: Admitted) -> Self {
+        Self::Slot { close_rx: admitted.close_rx, _slot: admitted.slot }
     }
 
-    pub(super) fn moment(deadline: Duration, waiting: Arc<Waiting>, telling: OwnedSemaphorePermit) -> Self {
-        Self::Moment { sleep: Box::pin(tokio::time::sleep(deadline)), waiting, _telling: telling }
+    pub(super) fn overflow(deadline: Duration, waiting: Arc<Waiting>, permit: OwnedSemaphorePermit) -> Self {
+        Self::Overflow { sleep: Box::pin(tokio::time::sleep(deadline)), waiting, _permit: permit }
     }
 
-    fn poll_over(&mut self, cx: &mut Context<'_>) -> Poll<()> {
-        if let Self::Moment { waiting, .. } = self {
-            let slot = waiting.got().slot.take();
-            if let Some(entered) = slot {
-                *self = Self::of(entered);
+    fn poll_ended(&mut self, cx: &mut Context<'_>) -> Poll<()> {
+        if let Self::Overflow { waiting, .. } = self {
+            let slot = waiting.acquired().slot.take();
+            if let Some(admitted) = slot {
+                *self = Self::with_slot(admitted);
             }
         }
-        let over = match self {
-            Self::Slot { told, .. } => Pin::new(told).poll(cx).map(|_| ()),
-            Self::Moment { sleep, .. } => sleep.as_mut().poll(cx),
-            Self::Over => Poll::Ready(()),
+        let ended = match self {
+            Self::Slot { close_rx, .. } => Pin::new(close_rx).poll(cx).map(|_| ()),
+            Self::Overflow { sleep, .. } => sleep.as_mut().poll(cx),
+            Self::Ended => Poll::Ready(()),
         };
-        if over.is_ready() {
-            *self = Self::Over;
+        if ended.is_ready() {
+            *self = Self::Ended;
         }
-        over
+        ended
     }
 }
 
-/// See the module. Handing bytes to the system takes longer than making most answers, so those that are ready together go
-/// out together.
+/// A connection with buffered writes. A write system call takes longer than producing most responses, so responses that
+/// are ready at the same time are sent together.
 pub(crate) struct Connection {
     io: BufWriter<Box<dyn Io>>,
-    /// Whether the waiting bytes have waited for others already.
-    gathered: bool,
-    /// Runs while the other end takes nothing.
+    /// Whether the current flush has already yielded once to let other responses into the buffer.
+    has_yielded: bool,
+    /// The write timeout, which runs while the client is not reading.
     stalled: Option<Pin<Box<Sleep>>>,
     origin: Origin,
-    stay: Stay,
+    lifetime: Lifetime,
 }
 
 impl Connection {
-    pub(super) fn new(io: impl Io + 'static, origin: Origin, stay: Stay) -> Self {
-        let io = BufWriter::with_capacity(GATHERED_BYTES, Box::new(io) as Box<dyn Io>);
-        Self { io, gathered: false, stalled: None, origin, stay }
+    pub(super) fn new(io: impl Io + 'static, origin: Origin, lifetime: Lifetime) -> Self {
+        let io = BufWriter::with_capacity(WRITE_BUFFER_BYTES, Box::new(io) as Box<dyn Io>);
+        Self { io, has_yielded: false, stalled: None, origin, lifetime }
     }
 
-    /// Returns what came of writing; an error where nothing has come of it for too long.
-    fn in_time<T>(&mut self, written: Poll<io::Result<T>>, cx: &mut Context<'_>) -> Poll<io::Result<T>> {
+    /// Passes on the result of a write, or fails if writing has made no progress for `WRITE_TIMEOUT`.
+    fn with_write_timeout<T>(&mut self, written: Poll<io::Result<T>>, cx: &mut Context<'_>) -> Poll<io::Result<T>> {
         if written.is_ready() {
             self.stalled = None;
             return written;
         }
-        let stalled = self.stalled.get_or_insert_with(|| Box::pin(tokio::time::sleep(PATIENCE)));
+        let stalled = self.stalled.get_or_insert_with(|| Box::pin(tokio::time::sleep(WRITE_TIMEOUT)));
         ready!(stalled.as_mut().poll(cx));
         Poll::Ready(Err(io::ErrorKind::TimedOut.into()))
     }
@@ -184,8 +186,8 @@ impl Connected for Connection {
 
 impl AsyncRead for Connection {
     fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buffer: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
-        // When nothing more arrives, HTTP ends the connection in order.
-        if self.stay.poll_over(cx).is_ready() {
+        // Report EOF, which makes HTTP/2 shut the connection down cleanly.
+        if self.lifetime.poll_ended(cx).is_ready() {
             return Poll::Ready(Ok(()));
         }
         Pin::new(&mut self.io).poll_read(cx, buffer)
@@ -195,29 +197,30 @@ impl AsyncRead for Connection {
 impl AsyncWrite for Connection {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         let written = Pin::new(&mut self.io).poll_write(cx, bytes);
-        self.in_time(written, cx)
+        self.with_write_timeout(written, cx)
     }
 
-    /// The first time it gives way to the other tasks that can go on: their answers go along.
+    /// Yields once before flushing a small buffer, so that other tasks can add their responses to the same write.
     fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        let is_little = (1..PLENTY_BYTES).contains(&self.io.buffer().len());
-        if is_little && !self.gathered {
-            self.gathered = true;
+        let is_small = (1..IMMEDIATE_FLUSH_BYTES).contains(&self.io.buffer().len());
+        if is_small && !self.has_yielded {
+            self.has_yielded = true;
             cx.waker().wake_by_ref();
             return Poll::Pending;
         }
         let flushed = Pin::new(&mut self.io).poll_flush(cx);
-        let flushed = ready!(self.in_time(flushed, cx));
-        self.gathered = false;
+        let flushed = ready!(self.with_write_timeout(flushed, cx));
+        self.has_yielded = false;
         Poll::Ready(flushed)
     }
 
     fn poll_shutdown(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
         let shut_down = Pin::new(&mut self.io).poll_shutdown(cx);
-        self.in_time(shut_down, cx)
+        self.with_write_timeout(shut_down, cx)
     }
 
-    /// h2 flushes after each answer of 256 bytes where it may write several slices at once, and of 1 KiB where it may not.
+    /// Disabled so that more responses are batched: h2 flushes after any 256-byte response with vectored writes, but
+    /// only after a 1 KiB response without them.
     fn is_write_vectored(&self) -> bool {
         false
     }
@@ -240,32 +243,32 @@ mod tests {
     }
 
     #[test]
-    fn answers_that_are_ready_together_go_out_together() {
+    fn batches_small_writes() {
         let (ours, mut theirs) = tokio::io::duplex(64);
-        let mut connection = Connection::new(ours, Origin::default(), Stay::Over);
+        let mut connection = Connection::new(ours, Origin::default(), Lifetime::Ended);
         let mut connection = Pin::new(&mut connection);
         let woken = Arc::new(Woken::default());
         let waker = Waker::from(woken.clone());
         let mut cx = Context::from_waker(&waker);
         let mut bytes = [0; 64];
-        let mut heard = ReadBuf::new(&mut bytes);
+        let mut received = ReadBuf::new(&mut bytes);
 
         assert!(connection.as_mut().poll_write(&mut cx, b"one, ").is_ready());
         assert!(connection.as_mut().poll_flush(&mut cx).is_pending());
         assert!(woken.0.load(Ordering::Relaxed), "it is asked again at once");
-        assert!(Pin::new(&mut theirs).poll_read(&mut cx, &mut heard).is_pending());
+        assert!(Pin::new(&mut theirs).poll_read(&mut cx, &mut received).is_pending());
         assert!(connection.as_mut().poll_write(&mut cx, b"two").is_ready());
         assert!(connection.as_mut().poll_flush(&mut cx).is_ready());
-        assert!(Pin::new(&mut theirs).poll_read(&mut cx, &mut heard).is_ready());
-        assert_eq!(heard.filled(), b"one, two");
+        assert!(Pin::new(&mut theirs).poll_read(&mut cx, &mut received).is_ready());
+        assert_eq!(received.filled(), b"one, two");
     }
 
     #[tokio::test]
-    async fn a_client_that_takes_nothing_is_not_waited_for_for_ever() {
+    async fn stalled_write_times_out() {
         let (ours, _theirs) = tokio::io::duplex(64);
-        let mut connection = Connection::new(ours, Origin::default(), Stay::Over);
+        let mut connection = Connection::new(ours, Origin::default(), Lifetime::Ended);
         let mut cx = Context::from_waker(Waker::noop());
-        assert!(Pin::new(&mut connection).poll_write(&mut cx, &[7; PLENTY_BYTES]).is_ready());
+        assert!(Pin::new(&mut connection).poll_write(&mut cx, &[7; IMMEDIATE_FLUSH_BYTES]).is_ready());
         assert!(Pin::new(&mut connection).poll_flush(&mut cx).is_pending());
         assert!(connection.stalled.is_some(), "its time runs");
         connection.stalled = Some(Box::pin(tokio::time::sleep(Duration::ZERO)));
@@ -274,11 +277,11 @@ mod tests {
     }
 
     #[test]
-    fn a_part_of_a_file_waits_for_nobody() {
-        let (ours, _theirs) = tokio::io::duplex(PLENTY_BYTES);
-        let mut connection = Connection::new(ours, Origin::default(), Stay::Over);
+    fn large_write_flushes_immediately() {
+        let (ours, _theirs) = tokio::io::duplex(IMMEDIATE_FLUSH_BYTES);
+        let mut connection = Connection::new(ours, Origin::default(), Lifetime::Ended);
         let mut cx = Context::from_waker(Waker::noop());
-        assert!(Pin::new(&mut connection).poll_write(&mut cx, &[7; PLENTY_BYTES]).is_ready());
+        assert!(Pin::new(&mut connection).poll_write(&mut cx, &[7; IMMEDIATE_FLUSH_BYTES]).is_ready());
         assert!(Pin::new(&mut connection).poll_flush(&mut cx).is_ready());
     }
 }

@@ -1,14 +1,14 @@
-//! How connections come in: accepted, in TLS where the node has certificates, and handed to tonic when they are sound.
+//! Accepts connections, performs the TLS handshake if the node has certificates, and passes the connections to tonic.
 //!
-//! tonic's own TLS has one configuration for ever and logs nothing of what it refuses. Here each connection gets the
-//! certificates of its moment, and a refusal is a line in the log and a count.
+//! tonic's built-in TLS cannot change its configuration and does not log refused connections. This module uses the
+//! node's current certificates for each new connection, and logs and counts refusals.
 //!
 //! Invariants:
-//! * No handshake in the loop that accepts: a slow caller holds up nobody.
-//! * Handshakes under way are bounded in number and in time, and one address has at most half of them.
-//! * What is handed on has said who it is: its [`Origin`].
-//! * Connections are bounded in number, on each listener for itself: see [`ConnectionLimit`]. One without a place is told so, and gone
-//!   a moment later.
+//! * Handshakes run outside the accept loop, so a slow client cannot block others.
+//! * Handshakes are limited in number and duration. One address can use at most half of the handshake slots.
+//! * Every connection passed to tonic carries an [`Origin`] that identifies the client.
+//! * Each listener has its own [`ConnectionLimit`]. A connection over the limit gets an error for its calls, and is
+//!   closed shortly afterwards.
 
 mod connection;
 mod refusal;
@@ -26,42 +26,42 @@ use tokio_rustls::TlsAcceptor;
 use tokio_stream::wrappers::ReceiverStream;
 
 use crate::descriptors;
-use crate::limits::{ConnectionLimit, Full, KeyedQuota, Room, network};
+use crate::limits::{ConnectionCapacity, ConnectionLimit, Full, KeyedQuota, network};
 use crate::tls::Tls;
 pub(crate) use connection::{Connection, Origin};
-use connection::{Stay, Waiting};
+use connection::{Lifetime, Waiting};
 pub(crate) use refusal::{Refusal, Refusals};
 
-/// A caller that is not done by then is not waited for.
+/// How long a client has to complete the handshake.
 const HANDSHAKE_DEADLINE: Duration = Duration::from_secs(5);
-/// Handshakes under way at once on one listener: some 20 MiB.
-const HANDSHAKES: usize = 512;
-/// A caller that is refused gets this long to notice it …
+/// The maximum number of concurrent handshakes per listener. Together they use about 20 MiB.
+const MAX_HANDSHAKES: usize = 512;
+/// How long to wait for a refused client to close the connection.
 const HANG_UP_DEADLINE: Duration = Duration::from_secs(1);
-/// … and so many bytes to say meanwhile.
-const MOST_TO_HEAR: usize = 64 << 10;
-/// Sound connections that wait for tonic.
-const READY: usize = 16;
-/// Without a place a caller has this long to be told so, or to get one after all.
-const TELL_DEADLINE: Duration = Duration::from_secs(5);
-/// The interval between two looks for idle connections.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// When the system can accept no more (too many open files), a moment passes before the next try.
-const AFTER_FAILURE: Duration = Duration::from_millis(100);
+/// The maximum number of bytes to read and discard from a refused client.
+const MAX_DRAIN_BYTES: usize = 64 << 10;
+/// The number of established connections that can be queued for tonic.
+const READY_QUEUE_SIZE: usize = 16;
+/// How long a connection without a slot stays open, so that it can receive an error or still get a slot.
+const OVERFLOW_TIMEOUT: Duration = Duration::from_secs(5);
+/// How often to check for idle connections.
+const IDLE_CHECK_INTERVAL: Duration = Duration::from_secs(1);
+/// How long to wait after `accept` fails, for example because of too many open files.
+const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
 /// The first byte of a TLS connection.
 const TLS_HANDSHAKE: u8 = 0x16;
-/// The answer to a TLS client from a node without certificates. Its library and a person can both see that this is not
-/// TLS.
-const NO_TLS_HERE: &[u8] = b"HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\nThis node has no TLS.\n";
+/// The reply to a TLS client if this node has no certificates. Both a TLS library and a human can tell that the reply
+/// is not TLS.
+const NO_TLS_RESPONSE: &[u8] = b"HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\nThis node has no TLS.\n";
 
-/// A listener of a node.
+/// Identifies one of a node's listeners.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Listener {
-    /// For programs, and for nodes that pass calls on.
+    /// Serves client programs, and nodes that forward client calls.
     Clients,
-    /// For nodes.
+    /// Serves the cluster's other nodes.
     Peers,
-    /// Metrics, for collectors.
+    /// Serves metrics collectors.
     Metrics,
 }
 
@@ -82,155 +82,162 @@ impl Listener {
         }
     }
 
-    /// Returns how many of `room` may be taken by connections on which no call has begun: among nodes it begins with a
-    /// proof.
-    fn newcomers(self, room: Room) -> usize {
+    /// Returns the maximum number of connections that have not made a call yet. On the peer listener these are
+    /// unauthenticated, so they may only use half of the slots.
+    fn max_newcomers(self, capacity: ConnectionCapacity) -> usize {
         match self {
-            Self::Clients | Self::Metrics => room.total,
-            Self::Peers => room.total / 2,
+            Self::Clients | Self::Metrics => capacity.total,
+            Self::Peers => capacity.total / 2,
         }
     }
 }
 
-/// Sound connections, for `serve_with_incoming`: as many as there is room for. Accepting ends when the stream is dropped.
+/// Starts accepting connections, up to `capacity` at once, and returns them as a stream for `serve_with_incoming`.
+/// Dropping the stream stops the accept loop.
 pub(crate) fn incoming(
     listener: TcpListener,
     which: Listener,
-    room: Room,
+    capacity: ConnectionCapacity,
     tls: Option<Tls>,
 ) -> ReceiverStream<io::Result<Connection>> {
-    let (ready, stream) = mpsc::channel(READY);
-    let gate = Gate::new(which, room, HANDSHAKES, tls);
-    tokio::spawn(accept_all(listener, Arc::new(gate), ready));
+    let (ready, stream) = mpsc::channel(READY_QUEUE_SIZE);
+    let acceptor = Acceptor::new(which, capacity, MAX_HANDSHAKES, tls);
+    tokio::spawn(accept_all(listener, Arc::new(acceptor), ready));
     ReceiverStream::new(stream)
 }
 
-/// The checks that every connection must pass.
-struct Gate {
+/// Applies a listener's connection limits and performs its handshakes.
+struct Acceptor {
     which: Listener,
     tls: Option<Tls>,
     limit: Arc<ConnectionLimit>,
-    /// Places for handshakes.
+    /// Limits the number of concurrent handshakes.
     handshakes: Arc<Semaphore>,
-    own_handshakes: KeyedQuota<IpAddr>,
-    /// Places for those that have none.
-    told: Arc<Semaphore>,
+    handshakes_per_address: KeyedQuota<IpAddr>,
+    /// Limits how many connections without a slot are kept open to receive an error.
+    overflow: Arc<Semaphore>,
     refusals: Refusals,
 }
 
-async fn accept_all(listener: TcpListener, gate: Arc<Gate>, ready: mpsc::Sender<io::Result<Connection>>) {
-    let mut looks = tokio::time::interval(LOOK_EVERY);
-    looks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+async fn accept_all(listener: TcpListener, acceptor: Arc<Acceptor>, ready: mpsc::Sender<io::Result<Connection>>) {
+    let mut idle_checks = tokio::time::interval(IDLE_CHECK_INTERVAL);
+    idle_checks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     loop {
         let accepted = tokio::select! {
             accepted = listener.accept() => accepted,
-            _ = looks.tick() => {
-                gate.look_after_the_idle();
+            _ = idle_checks.tick() => {
+                acceptor.close_inactive();
                 continue;
             }
             () = ready.closed() => return,
         };
         match accepted {
-            Ok((tcp, from)) => gate.admit(tcp, from, &ready),
+            Ok((tcp, from)) => acceptor.admit(tcp, from, &ready),
             Err(error) => {
                 let advice = descriptors::advice(&error.to_string()).unwrap_or_default();
-                tracing::warn!(listener = gate.which.label(), "cannot accept connections: {error}{advice}");
-                tokio::time::sleep(AFTER_FAILURE).await;
+                tracing::warn!(listener = acceptor.which.label(), "cannot accept connections: {error}{advice}");
+                tokio::time::sleep(ACCEPT_RETRY_DELAY).await;
             }
         }
     }
 }
 
-impl Gate {
-    fn new(which: Listener, room: Room, handshakes: usize, tls: Option<Tls>) -> Self {
+impl Acceptor {
+    fn new(which: Listener, capacity: ConnectionCapacity, handshakes: usize, tls: Option<Tls>) -> Self {
         Self {
             which,
             tls,
-            limit: ConnectionLimit::new(room, which.newcomers(room)),
+            limit: ConnectionLimit::new(capacity, which.max_newcomers(capacity)),
             handshakes: Arc::new(Semaphore::new(handshakes)),
-            own_handshakes: KeyedQuota::new("handshakes with its address", handshakes / 2),
-            told: Arc::new(Semaphore::new(descriptors::TOLD)),
+            handshakes_per_address: KeyedQuota::new("handshakes with its address", handshakes / 2),
+            overflow: Arc::new(Semaphore::new(descriptors::REJECTED_CONNECTIONS)),
             refusals: Refusals::new(which),
         }
     }
 
-    /// Closes connections that are idle for too long or whose clients read no answers.
-    fn look_after_the_idle(&self) {
-        self.refusals.note_closed("idle", self.limit.close_idle());
-        self.refusals.note_closed("untaken", self.limit.close_untaking());
-        #[allow(clippy::cast_precision_loss)] // A count for a gauge.
+    /// Closes connections that have been idle for too long, or whose clients have stopped reading responses.
+    fn close_inactive(&self) {
+        self.refusals.record_closed("idle", self.limit.close_idle());
+        self.refusals.record_closed("untaken", self.limit.close_stalled());
+        #[allow(clippy::cast_precision_loss)] // Precision loss is fine for a gauge.
         metrics::gauge!("lectern_connections", "listener" => self.which.label()).set(self.limit.len() as f64);
     }
 
-    /// Gives a connection its place, and shakes hands in a task of its own.
+    /// Checks a new connection against the limits, then spawns a task for the handshake.
     fn admit(self: &Arc<Self>, tcp: TcpStream, from: SocketAddr, ready: &mpsc::Sender<io::Result<Connection>>) {
-        let own = self.own_handshakes.take(&network(from.ip()));
-        let (Ok(own), Ok(slot)) = (own, Arc::clone(&self.handshakes).try_acquire_owned()) else {
-            self.refusals.note(from, &Refusal::busy());
+        let address_slot = self.handshakes_per_address.take(&network(from.ip()));
+        let (Ok(address_slot), Ok(slot)) = (address_slot, Arc::clone(&self.handshakes).try_acquire_owned()) else {
+            self.refusals.record(from, &Refusal::busy());
             return;
         };
-        let Some((stay, origin)) = self.find_place(from) else { return };
-        let (gate, ready) = (Arc::clone(self), ready.clone());
+        let Some((lifetime, origin)) = self.allocate_slot(from) else { return };
+        let (acceptor, ready) = (Arc::clone(self), ready.clone());
         tokio::spawn(async move {
-            let _handshake = (own, slot);
-            let shaken = tokio::time::timeout(HANDSHAKE_DEADLINE, gate.shake_hands(tcp, stay, origin)).await;
-            match shaken.unwrap_or_else(|_| Err(Some(Refusal::late(HANDSHAKE_DEADLINE)))) {
-                // Without a receiver the node is stopping.
+            let _handshake = (address_slot, slot);
+            let result = tokio::time::timeout(HANDSHAKE_DEADLINE, acceptor.handshake(tcp, lifetime, origin)).await;
+            match result.unwrap_or_else(|_| Err(Some(Refusal::handshake_timeout(HANDSHAKE_DEADLINE)))) {
+                // Sending only fails if the node is shutting down.
                 Ok(connection) => drop(ready.send(Ok(connection)).await),
-                Err(Some(refusal)) => gate.refusals.note(from, &refusal),
+                Err(Some(refusal)) => acceptor.refusals.record(from, &refusal),
                 Err(None) => {}
             }
         });
     }
 
-    /// A place, or a moment to be told that there is none; neither when even those who are told are too many.
-    fn find_place(&self, from: SocketAddr) -> Option<(Stay, Origin)> {
+    /// Allocates a connection slot. If none is free, keeps the connection open briefly so that the client can receive
+    /// an error. Returns `None` if too many connections are already in that state.
+    fn allocate_slot(&self, from: SocketAddr) -> Option<(Lifetime, Origin)> {
         let origin = Origin { address: Some(from), ..Origin::default() };
-        match self.limit.enter(from.ip()) {
-            Ok(entered) => {
-                if entered.instead_of_another {
-                    self.refusals.note_made_room(from);
+        match self.limit.admit(from.ip()) {
+            Ok(admitted) => {
+                if admitted.evicted_another {
+                    self.refusals.record_eviction(from);
                 }
-                let calls = Some(entered.slot.calls());
-                Some((Stay::of(entered), Origin { calls, ..origin }))
+                let calls = Some(admitted.slot.calls());
+                Some((Lifetime::with_slot(admitted), Origin { calls, ..origin }))
             }
             Err(full) => {
-                self.refusals.note(from, &Refusal::full(full));
-                let telling = Arc::clone(&self.told).try_acquire_owned().ok()?;
+                self.refusals.record(from, &Refusal::full(full));
+                let permit = Arc::clone(&self.overflow).try_acquire_owned().ok()?;
                 let waiting = Waiting::new(Arc::clone(&self.limit), from.ip());
-                let stay = Stay::moment(TELL_DEADLINE, Arc::clone(&waiting), telling);
-                Some((stay, Origin { waiting: Some(waiting), ..origin }))
+                let lifetime = Lifetime::overflow(OVERFLOW_TIMEOUT, Arc::clone(&waiting), permit);
+                Some((lifetime, Origin { waiting: Some(waiting), ..origin }))
             }
         }
     }
 
-    /// An error without a refusal is a caller that went away, as probes of load balancers do.
-    async fn shake_hands(&self, tcp: TcpStream, stay: Stay, origin: Origin) -> Result<Connection, Option<Refusal>> {
+    /// Performs the handshake. Returns `Err(None)` if the client just disconnected, as load balancer probes do.
+    async fn handshake(
+        &self,
+        tcp: TcpStream,
+        lifetime: Lifetime,
+        origin: Origin,
+    ) -> Result<Connection, Option<Refusal>> {
         tcp.set_nodelay(true).map_err(|_| None)?;
         let Some(tls) = &self.tls else {
-            return clear(tcp).await.map(|tcp| Connection::new(tcp, origin, stay));
+            return accept_plaintext(tcp).await.map(|tcp| Connection::new(tcp, origin, lifetime));
         };
-        let config = tls.accepting(self.which.accepts());
+        let config = tls.server_config(self.which.accepts());
         let stream = match TlsAcceptor::from(config).accept(tcp).into_fallible().await {
             Ok(stream) => stream,
             Err((error, _)) if error.kind() == io::ErrorKind::UnexpectedEof => return Err(None),
             Err((error, tcp)) => {
                 hang_up(tcp).await;
-                return Err(Problem::in_error(&error).map(|problem| Refusal::of(&problem)));
+                return Err(Problem::from_io_error(&error).map(|problem| Refusal::of(&problem)));
             }
         };
         let name = match stream.get_ref().1.peer_certificates().and_then(<[_]>::first) {
             Some(certificate) => Some(Name::of(certificate).map_err(|untrusted| Some(Refusal::untrusted(&untrusted)))?),
             None => None,
         };
-        Ok(Connection::new(stream, Origin { name, ..origin }, stay))
+        Ok(Connection::new(stream, Origin { name, ..origin }, lifetime))
     }
 }
 
-/// Returns what a caller without a place is told.
-fn words(full: Full) -> String {
+/// Returns the error message for a client that did not get a connection slot.
+fn full_message(full: Full) -> String {
     match full {
-        Full::Everywhere(total) => {
+        Full::Total(total) => {
             format!("all {total} connections of this node are in use; try another node, or try again in a moment")
         }
         Full::Address(share) => {
@@ -242,13 +249,13 @@ fn words(full: Full) -> String {
     }
 }
 
-/// Ends a connection so that the caller reads the last word: were it closed with something still to be read, the system
-/// would throw that word away.
+/// Closes a connection gracefully, so that the client receives the final message. Drains the input first, because
+/// closing a socket with unread data makes the OS discard that message.
 async fn hang_up(mut tcp: TcpStream) {
-    let heard = async {
+    let drain = async {
         tcp.shutdown().await?;
         let mut rest = [0; 4_096];
-        let mut left = MOST_TO_HEAR;
+        let mut left = MAX_DRAIN_BYTES;
         while left > 0 {
             match tcp.read(&mut rest).await? {
                 0 => break,
@@ -257,20 +264,21 @@ async fn hang_up(mut tcp: TcpStream) {
         }
         io::Result::Ok(())
     };
-    // A caller that goes on talking, or is gone, is not waited for.
-    let _hung_up = tokio::time::timeout(HANG_UP_DEADLINE, heard).await;
+    // Give up if the client keeps sending or is unreachable.
+    let _hung_up = tokio::time::timeout(HANG_UP_DEADLINE, drain).await;
 }
 
-/// Looks at the first byte, so that a caller that speaks TLS is told, and told of.
-async fn clear(mut tcp: TcpStream) -> Result<TcpStream, Option<Refusal>> {
+/// Accepts a plaintext connection. If the first byte shows that the client uses TLS, replies with an error and refuses
+/// the connection.
+async fn accept_plaintext(mut tcp: TcpStream) -> Result<TcpStream, Option<Refusal>> {
     let mut first = [0];
     match tcp.peek(&mut first).await {
         Ok(0) | Err(_) => Err(None),
         Ok(_) if first[0] == TLS_HANDSHAKE => {
-            // If the client does not read it, the reason is in this node's log.
-            let _not_told = tcp.write_all(NO_TLS_HERE).await;
+            // Best effort: the refusal is also logged on this node.
+            let _ignored = tcp.write_all(NO_TLS_RESPONSE).await;
             hang_up(tcp).await;
-            Err(Some(Refusal::no_tls_here()))
+            Err(Some(Refusal::unexpected_tls()))
         }
         Ok(_) => Ok(tcp),
     }
@@ -283,12 +291,12 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn an_address_that_connects_and_says_nothing_keeps_nobody_else_out() {
+    async fn stalled_handshakes_do_not_block_other_addresses() {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap();
-        let (ready, mut sound) = mpsc::channel(READY);
-        let gate = Gate::new(Listener::Clients, Room { total: 100, per_address: 100 }, 4, None);
-        tokio::spawn(accept_all(listener, Arc::new(gate), ready));
+        let (ready, mut accepted) = mpsc::channel(READY_QUEUE_SIZE);
+        let acceptor = Acceptor::new(Listener::Clients, ConnectionCapacity { total: 100, per_address: 100 }, 4, None);
+        tokio::spawn(accept_all(listener, Arc::new(acceptor), ready));
         let mut silent = Vec::new();
         for _ in 0..4 {
             silent.push(TcpStream::connect(address).await.unwrap());
@@ -297,7 +305,7 @@ mod tests {
         elsewhere.bind("127.0.0.2:0".parse().unwrap()).unwrap();
         let mut caller = elsewhere.connect(address).await.unwrap();
         caller.write_all(b"PRI").await.unwrap();
-        let connected = tokio::time::timeout(HANDSHAKE_DEADLINE, sound.recv()).await;
+        let connected = tokio::time::timeout(HANDSHAKE_DEADLINE, accepted.recv()).await;
         assert!(connected.is_ok_and(|connection| connection.is_some()), "the silent ones have all handshakes");
     }
 }

@@ -1,5 +1,7 @@
-//! Refused connections, in the log and in the metrics. A line for each would let anyone fill the disk, so equal
-//! refusals from one address share a line now and then, which says how many there were.
+//! Logs and counts refused connections.
+//!
+//! Logging every refusal would let anyone fill the disk. Repeated refusals for the same address and reason are
+//! therefore logged only periodically, with a count.
 
 use std::collections::HashMap;
 use std::net::{IpAddr, SocketAddr};
@@ -11,12 +13,12 @@ use lectern_tls::{Problem, Untrusted};
 use super::Listener;
 use crate::limits::Full;
 
-/// The same reason from the same address is told this often.
-const TELL_EVERY: Duration = Duration::from_secs(10);
-/// Reasons and addresses that are remembered; beyond them nothing is told, only counted.
-const REMEMBERED: usize = 256;
+/// The minimum interval between log lines for the same address and reason.
+const LOG_INTERVAL: Duration = Duration::from_secs(10);
+/// The maximum number of address and reason pairs to track. Refusals for further pairs are counted but not logged.
+const MAX_TRACKED: usize = 256;
 
-/// Why connections are refused, for metrics.
+/// The values of the `reason` metric label for refused connections.
 const REFUSED: [&str; 12] = [
     "busy",
     "clear_text",
@@ -31,15 +33,15 @@ const REFUSED: [&str; 12] = [
     "tls",
     "unproven",
 ];
-/// Why connections are closed.
+/// The values of the `reason` metric label for closed connections.
 const CLOSED: [&str; 3] = ["idle", "room", "untaken"];
 
 /// Why a connection was refused.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Refusal {
-    /// For metrics.
+    /// The value of the `reason` metric label.
     label: &'static str,
-    /// For the log.
+    /// The explanation to log.
     reason: String,
 }
 
@@ -48,17 +50,17 @@ impl Refusal {
         Self { label, reason: reason.into() }
     }
 
-    /// It has not proven that it is a node of this cluster.
+    /// The client failed to prove that it is a node of this cluster.
     pub(crate) fn unproven(reason: &str) -> Self {
         Self::new("unproven", reason)
     }
 
-    /// It asks too early: this node cannot say who it is yet.
+    /// The client connected while this node is still starting and cannot identify itself yet.
     pub(crate) fn starting(reason: &str) -> Self {
         Self::new("starting", reason)
     }
 
-    /// For the log, and for who was refused.
+    /// Returns the explanation, which is both logged and sent to the client.
     pub(crate) fn reason(&self) -> &str {
         &self.reason
     }
@@ -69,7 +71,7 @@ impl Refusal {
 
     pub(super) fn full(full: Full) -> Self {
         match full {
-            Full::Everywhere(total) => Self::new(
+            Full::Total(total) => Self::new(
                 "full",
                 format!("all {total} connections are in use; if you expect this many, raise [limits] max_connections"),
             ),
@@ -86,11 +88,11 @@ impl Refusal {
         }
     }
 
-    pub(super) fn late(deadline: Duration) -> Self {
+    pub(super) fn handshake_timeout(deadline: Duration) -> Self {
         Self::new("late", format!("it did not finish the handshake within {} s", deadline.as_secs()))
     }
 
-    pub(super) fn no_tls_here() -> Self {
+    pub(super) fn unexpected_tls() -> Self {
         Self::new("no_tls_here", "it uses TLS, but this node has no [tls]; give it to all nodes or to none")
     }
 
@@ -115,16 +117,16 @@ impl Refusal {
     }
 }
 
-/// Tells of refusals.
+/// Records a listener's refused and closed connections in the metrics and the log.
 pub(crate) struct Refusals {
     which: Listener,
-    told: Mutex<HashMap<(IpAddr, &'static str), Told>>,
+    last_logged: Mutex<HashMap<(IpAddr, &'static str), LastLogged>>,
 }
 
-struct Told {
+struct LastLogged {
     at: Instant,
-    /// Since then, and not told.
-    since: u64,
+    /// The number of refusals since `at` that were not logged.
+    suppressed: u64,
 }
 
 impl Refusals {
@@ -138,31 +140,31 @@ impl Refusals {
             metrics::counter!("lectern_closed_connections_total", "listener" => listener, "reason" => reason)
                 .increment(0);
         }
-        Self { which, told: Mutex::default() }
+        Self { which, last_logged: Mutex::default() }
     }
 
-    /// Counts a refusal, and tells of it unless the same one was told just now.
-    pub(crate) fn note(&self, from: SocketAddr, refusal: &Refusal) {
+    /// Counts a refusal, and logs it unless an identical one was logged recently.
+    pub(crate) fn record(&self, from: SocketAddr, refusal: &Refusal) {
         let listener = self.which.label();
         let labels = [("listener", listener), ("reason", refusal.label)];
         metrics::counter!("lectern_refused_connections_total", &labels).increment(1);
-        if let Some(untold) = self.to_tell(from.ip(), refusal.label, Instant::now()) {
+        if let Some(untold) = self.should_log(from.ip(), refusal.label, Instant::now()) {
             let reason = &refusal.reason;
             tracing::warn!(listener, %from, reason, untold, "refused a connection");
         }
     }
 
-    /// Counts an idle connection that was closed so that the one from this address has a place, and tells of it now and then.
-    pub(super) fn note_made_room(&self, from: SocketAddr) {
+    /// Counts an idle connection that was evicted for a new one from `from`. Logging is rate-limited.
+    pub(super) fn record_eviction(&self, from: SocketAddr) {
         let listener = self.which.label();
         metrics::counter!("lectern_closed_connections_total", "listener" => listener, "reason" => "room").increment(1);
-        if let Some(untold) = self.to_tell(from.ip(), "room", Instant::now()) {
+        if let Some(untold) = self.should_log(from.ip(), "room", Instant::now()) {
             tracing::warn!(listener, %from, untold, "too many connections; closed an idle one to accept another");
         }
     }
 
-    /// Counts connections that were closed for what they did not do.
-    pub(super) fn note_closed(&self, reason: &'static str, closed: usize) {
+    /// Counts connections that were closed for being idle or not reading responses.
+    pub(super) fn record_closed(&self, reason: &'static str, closed: usize) {
         if closed > 0 {
             let listener = self.which.label();
             metrics::counter!("lectern_closed_connections_total", "listener" => listener, "reason" => reason)
@@ -171,25 +173,26 @@ impl Refusals {
         }
     }
 
-    /// Returns how many like it went untold before, when this one is to be told.
-    fn to_tell(&self, from: IpAddr, label: &'static str, now: Instant) -> Option<u64> {
-        let mut told = self.told.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(before) = told.get_mut(&(from, label)) {
-            if now.duration_since(before.at) < TELL_EVERY {
-                before.since += 1;
+    /// Applies the log rate limit. If this refusal should be logged, returns how many identical ones were suppressed
+    /// since the last log line.
+    fn should_log(&self, from: IpAddr, label: &'static str, now: Instant) -> Option<u64> {
+        let mut last_logged = self.last_logged.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(before) = last_logged.get_mut(&(from, label)) {
+            if now.duration_since(before.at) < LOG_INTERVAL {
+                before.suppressed += 1;
                 return None;
             }
-            let untold = before.since;
-            *before = Told { at: now, since: 0 };
-            return Some(untold);
+            let suppressed = before.suppressed;
+            *before = LastLogged { at: now, suppressed: 0 };
+            return Some(suppressed);
         }
-        if told.len() >= REMEMBERED {
-            told.retain(|_, before| now.duration_since(before.at) < TELL_EVERY);
-            if told.len() >= REMEMBERED {
+        if last_logged.len() >= MAX_TRACKED {
+            last_logged.retain(|_, before| now.duration_since(before.at) < LOG_INTERVAL);
+            if last_logged.len() >= MAX_TRACKED {
                 return None;
             }
         }
-        told.insert((from, label), Told { at: now, since: 0 });
+        last_logged.insert((from, label), LastLogged { at: now, suppressed: 0 });
         Some(0)
     }
 }
@@ -205,24 +208,24 @@ mod tests {
     }
 
     #[test]
-    fn the_same_refusal_is_told_once_in_a_while_with_how_often_it_happened() {
+    fn rate_limits_repeated_refusal_logs() {
         let refusals = Refusals::new(Listener::Peers);
-        let begun = Instant::now();
-        assert_eq!(refusals.to_tell(address(1), "expired", begun), Some(0));
+        let start = Instant::now();
+        assert_eq!(refusals.should_log(address(1), "expired", start), Some(0));
         for _ in 0..3 {
-            assert_eq!(refusals.to_tell(address(1), "expired", begun), None);
+            assert_eq!(refusals.should_log(address(1), "expired", start), None);
         }
-        assert_eq!(refusals.to_tell(address(1), "clear_text", begun), Some(0));
-        assert_eq!(refusals.to_tell(address(2), "expired", begun), Some(0));
-        assert_eq!(refusals.to_tell(address(1), "expired", begun + TELL_EVERY), Some(3));
+        assert_eq!(refusals.should_log(address(1), "clear_text", start), Some(0));
+        assert_eq!(refusals.should_log(address(2), "expired", start), Some(0));
+        assert_eq!(refusals.should_log(address(1), "expired", start + LOG_INTERVAL), Some(3));
     }
 
     #[test]
-    fn a_crowd_of_addresses_fills_neither_the_memory_nor_the_log() {
+    fn tracked_addresses_are_capped() {
         let refusals = Refusals::new(Listener::Clients);
-        let begun = Instant::now();
-        let told = (0..10_000).filter(|last| refusals.to_tell(address(*last), "late", begun).is_some()).count();
-        assert_eq!(told, REMEMBERED);
-        assert_eq!(refusals.to_tell(address(10_001), "late", begun + TELL_EVERY), Some(0));
+        let start = Instant::now();
+        let logged = (0..10_000).filter(|last| refusals.should_log(address(*last), "late", start).is_some()).count();
+        assert_eq!(logged, MAX_TRACKED);
+        assert_eq!(refusals.should_log(address(10_001), "late", start + LOG_INTERVAL), Some(0));
     }
 }

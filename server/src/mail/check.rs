@@ -1,13 +1,13 @@
-//! `lectern-server mail check`: a test mail.
+//! `lectern-server mail check`: sends a test email.
 
 use std::path::PathBuf;
 
 use clap::Subcommand;
 
 use super::compose;
-use super::post::{Post, Trouble};
+use super::smtp::{DeliveryError, SmtpClient};
 use crate::config::Config;
-use crate::subcommand::{Problem, say};
+use crate::subcommand::{CliError, print_line};
 
 pub(crate) const HELP: &str = "Look after mail.
 
@@ -17,22 +17,22 @@ sends a test mail as this node would, and says what the mail server answered.
 The node need not run. `lectern-instructor account refused` lists the addresses
 that the mail server refused for good, and `lectern-monitor status` counts them.";
 
-/// Mail.
+/// The `mail` subcommands.
 #[derive(Debug, Subcommand)]
 pub(crate) enum MailCommand {
     /// Send a test mail
     Check {
-        /// To whom
+        /// The recipient's address
         address: String,
-        /// server.toml
+        /// The node's configuration file
         #[arg(long, value_name = "FILE", default_value = "server.toml")]
         config: PathBuf,
     },
 }
 
 impl MailCommand {
-    /// Does it and says what came of it.
-    pub(crate) fn run(self) -> Result<(), Problem> {
+    /// Runs the subcommand and prints the result.
+    pub(crate) fn run(self) -> Result<(), CliError> {
         let Self::Check { address, config } = self;
         let settings = Config::load(&config)?.mail;
         let settings =
@@ -41,18 +41,18 @@ impl MailCommand {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
         let server = settings.server.clone();
         let delivered = runtime.block_on(async {
-            let mut post = Post::new(settings);
-            let delivered = post.deliver(&message).await;
-            post.close().await;
+            let mut smtp = SmtpClient::new(settings);
+            let delivered = smtp.deliver(&message).await;
+            smtp.close().await;
             delivered
         });
         match delivered {
-            Ok(()) => say(&format!("{server} has taken a test mail to {address}. See whether it arrives.")),
-            Err(Trouble::Server(problem)) => Err(problem.into()),
-            Err(Trouble::Later(problem)) => {
+            Ok(()) => print_line(&format!("{server} has taken a test mail to {address}. See whether it arrives.")),
+            Err(DeliveryError::Server(problem)) => Err(problem.into()),
+            Err(DeliveryError::Temporary(problem)) => {
                 Err(format!("{server} does not take mail to {address} now: {problem}").into())
             }
-            Err(Trouble::Refused(problem)) => Err(format!("{server} refuses {address}: {problem}").into()),
+            Err(DeliveryError::Refused(problem)) => Err(format!("{server} refuses {address}: {problem}").into()),
         }
     }
 }

@@ -1,47 +1,48 @@
-//! Mail through the institution's server, sent by the node that leads.
+//! Sends email through the institution's mail server. Only the leader sends.
 //!
-//! Recipients and subjects are derived from the state (`lectern_lms::mail`), which also records sent mail. So nothing
-//! waits in memory, and another leader continues where this one stopped. Mail that was sent and not recorded is sent
-//! again, with the same Message-ID.
+//! Recipients and subjects are derived from the replicated state (`lectern_lms::mail`), which also records sent emails.
+//! There is no in-memory queue, so a new leader continues where the previous one stopped. An email that was sent but
+//! not recorded is sent again with the same Message-ID.
 
 mod check;
 mod compose;
-mod post;
 mod settings;
+mod smtp;
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use lectern_lms::mail::{self, Letter, MailTask};
+use lectern_lms::mail::{self, Email, MailTask};
 use lectern_lms::{Store, levels};
 use lectern_proto::internal::v1::{DoneMailMark, NoteMail, SentMail, command::Body};
 use tokio::time::Instant;
 
 use crate::node::{Node, NodeError};
 pub(crate) use check::{HELP, MailCommand};
-use post::{Post, Trouble};
 pub use settings::{MailSecurity, MailSettings};
+use smtp::{DeliveryError, SmtpClient};
 
-/// Between two looks at what is to be sent, and between two at what is due soon.
-const INTERVAL: Duration = Duration::from_secs(1);
-const REMINDERS: Duration = Duration::from_mins(10);
-/// The longest pause after the mail server failed. It begins with [`INTERVAL`] and doubles.
-const LONGEST_PAUSE: Duration = Duration::from_mins(10);
-/// The pause before a letter is tried again that the server did not take for now. It becomes four times as long with each try.
-const FIRST_RETRY: Duration = Duration::from_mins(1);
-const LONGEST_RETRY: Duration = Duration::from_hours(6);
-/// After so many tries, which take a day, an address counts as refused.
-const TRIES: u32 = 8;
-/// Letters that wait for another try. When there are more, all begin again.
-const WAITING: usize = 10_000;
+/// How often to check for emails to send.
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// How often to check for upcoming due dates.
+const REMINDER_INTERVAL: Duration = Duration::from_mins(10);
+/// The maximum backoff after a mail server failure. The backoff starts at [`POLL_INTERVAL`] and doubles each time.
+const MAX_BACKOFF: Duration = Duration::from_mins(10);
+/// The delay before the first retry of an email that the server rejected temporarily. It quadruples with each attempt.
+const FIRST_RETRY_DELAY: Duration = Duration::from_mins(1);
+const MAX_RETRY_DELAY: Duration = Duration::from_hours(6);
+/// After this many attempts, which span about 18 hours, the address is treated as refused.
+const MAX_ATTEMPTS: u32 = 8;
+/// The maximum number of emails waiting for a retry. Beyond this, all retry state is reset.
+const MAX_PENDING_RETRIES: usize = 10_000;
 
 /// Why a round of sending ended early.
 #[derive(Debug, thiserror::Error)]
-enum Stopped {
-    /// The mail server cannot be used now.
+enum RoundError {
+    /// The mail server is unavailable.
     #[error("{0}")]
     Server(String),
-    /// The cluster cannot be asked, or this node no longer leads.
+    /// The cluster is unavailable, or this node is no longer the leader.
     #[error(transparent)]
     Node(#[from] NodeError),
     /// The state could not be read.
@@ -49,78 +50,79 @@ enum Stopped {
     State(String),
 }
 
-/// Sends mail while this node leads, until it stops.
-pub(crate) async fn keep(node: Node, settings: MailSettings) {
-    let (waiting, resting) = (BTreeMap::new(), BTreeMap::new());
-    let mut mailer = Mailer { node, settings, waiting, resting, reminders: Instant::now(), refused: None };
-    let mut pause = INTERVAL;
+/// Runs the mail loop until the node stops. Emails are only sent while this node is the leader.
+pub(crate) async fn run(node: Node, settings: MailSettings) {
+    let (retries, deferred_tasks) = (BTreeMap::new(), BTreeMap::new());
+    let mut mailer =
+        Mailer { node, settings, retries, deferred_tasks, next_reminder_check: Instant::now(), refused: None };
+    let mut pause = POLL_INTERVAL;
     loop {
         tokio::time::sleep(pause).await;
         let node = &mailer.node;
         if node.leading_term().is_none() || node.feature_level() < levels::MAIL {
-            mailer.waiting.clear();
-            mailer.resting.clear();
+            mailer.retries.clear();
+            mailer.deferred_tasks.clear();
             node.set_mail_notice(String::new());
-            pause = INTERVAL;
+            pause = POLL_INTERVAL;
             continue;
         }
         pause = match mailer.round().await {
-            Ok(()) => INTERVAL,
-            Err(Stopped::Server(problem)) => {
+            Ok(()) => POLL_INTERVAL,
+            Err(RoundError::Server(problem)) => {
                 tracing::warn!(problem, "mail waits");
                 mailer.node.set_mail_notice(format!("mail waits: {problem}"));
-                (pause * 2).min(LONGEST_PAUSE)
+                (pause * 2).min(MAX_BACKOFF)
             }
             Err(problem) => {
                 tracing::debug!(%problem, "mail waits");
-                INTERVAL
+                POLL_INTERVAL
             }
         };
     }
 }
 
-/// A leader's notes on the mail that it sends.
+/// The leader's in-memory state for sending email.
 struct Mailer {
     node: Node,
     settings: MailSettings,
-    /// Tries, and the time of the next one, of letters that the server did not take for now: by person and subject.
-    waiting: BTreeMap<(String, String), (u32, Instant)>,
-    /// Tasks of which nothing but such letters is left, and when the next of them is tried.
-    resting: BTreeMap<MailTask, Instant>,
-    /// When due dates are looked at next.
-    reminders: Instant,
-    /// How many addresses are refused; `None` when they are to be counted again.
+    /// The attempt count and next retry time of each temporarily rejected email, keyed by user id and mail id.
+    retries: BTreeMap<(String, String), (u32, Instant)>,
+    /// Tasks whose remaining emails are all waiting for a retry, with the time of the earliest retry.
+    deferred_tasks: BTreeMap<MailTask, Instant>,
+    /// When to next check for upcoming due dates.
+    next_reminder_check: Instant,
+    /// The cached number of refused addresses, or `None` if they need to be recounted.
     refused: Option<usize>,
 }
 
 impl Mailer {
-    /// Sends all that is to be sent now.
-    async fn round(&mut self) -> Result<(), Stopped> {
-        let mut post = Post::new(self.settings.clone());
-        let done = self.send_all(&mut post).await;
-        post.close().await;
+    /// Sends all pending emails, then closes the connection to the mail server.
+    async fn round(&mut self) -> Result<(), RoundError> {
+        let mut smtp = SmtpClient::new(self.settings.clone());
+        let done = self.send_all(&mut smtp).await;
+        smtp.close().await;
         done
     }
 
-    async fn send_all(&mut self, post: &mut Post) -> Result<(), Stopped> {
-        if !self.ask(|store, _| Ok(mail::is_begun(store)?)).await? {
+    async fn send_all(&mut self, smtp: &mut SmtpClient) -> Result<(), RoundError> {
+        if !self.query(|store, _| Ok(mail::has_started(store)?)).await? {
             self.note(NoteMail { begins: true, ..NoteMail::default() }).await?;
         }
         let delay_ms = i64::try_from(self.settings.delay_seconds * 1000).unwrap_or(i64::MAX);
         let mut after = None;
         loop {
             let last = after.clone();
-            let tasks =
-                self.ask(move |store, now_ms| Ok(mail::tasks(store, now_ms.saturating_sub(delay_ms), last.as_ref())?));
+            let tasks = self
+                .query(move |store, now_ms| Ok(mail::tasks(store, now_ms.saturating_sub(delay_ms), last.as_ref())?));
             let tasks = tasks.await?;
             let Some(last) = tasks.last().cloned() else { break };
             for task in tasks {
-                if self.resting.get(&task).is_some_and(|until| *until > Instant::now()) {
+                if self.deferred_tasks.get(&task).is_some_and(|until| *until > Instant::now()) {
                     continue;
                 }
-                self.resting.remove(&task);
-                if let Some(next) = self.run(post, &task).await? {
-                    self.resting.insert(task, next);
+                self.deferred_tasks.remove(&task);
+                if let Some(next) = self.run_task(smtp, &task).await? {
+                    self.deferred_tasks.insert(task, next);
                     continue;
                 }
                 let MailTask { course_id, subject, last_index } = task;
@@ -129,13 +131,13 @@ impl Mailer {
             }
             after = Some(last);
         }
-        if Instant::now() >= self.reminders {
-            self.remind(post).await?;
-            (self.reminders, self.refused) = (Instant::now() + REMINDERS, None);
+        if Instant::now() >= self.next_reminder_check {
+            self.send_reminders(smtp).await?;
+            (self.next_reminder_check, self.refused) = (Instant::now() + REMINDER_INTERVAL, None);
         }
         let refused = match self.refused {
             Some(known) => known,
-            None => self.ask(|store, _| Ok(mail::refused(store)?)).await?,
+            None => self.query(|store, _| Ok(mail::count_refused_addresses(store)?)).await?,
         };
         self.refused = Some(refused);
         let notice = match refused {
@@ -148,13 +150,13 @@ impl Mailer {
         Ok(())
     }
 
-    async fn remind(&mut self, post: &mut Post) -> Result<(), Stopped> {
+    async fn send_reminders(&mut self, smtp: &mut SmtpClient) -> Result<(), RoundError> {
         let mut after = String::new();
         loop {
             let last = after.clone();
-            let (tasks, next) = self.ask(move |store, now_ms| mail::reminders(store, now_ms, &last)).await?;
+            let (tasks, next) = self.query(move |store, now_ms| mail::reminders(store, now_ms, &last)).await?;
             for task in tasks {
-                self.run(post, &task).await?;
+                self.run_task(smtp, &task).await?;
             }
             match next {
                 Some(course_id) => after = course_id,
@@ -163,75 +165,76 @@ impl Mailer {
         }
     }
 
-    /// Sends the mail of a task; returns when to try the rest, or `None` if everybody was told.
-    async fn run(&mut self, post: &mut Post, task: &MailTask) -> Result<Option<Instant>, Stopped> {
-        let (mut after, mut rest) = (String::new(), None::<Instant>);
+    /// Sends a task's emails. Returns the time of the next retry, or `None` if no emails remain.
+    async fn run_task(&mut self, smtp: &mut SmtpClient, task: &MailTask) -> Result<Option<Instant>, RoundError> {
+        let (mut after, mut retry_at) = (String::new(), None::<Instant>);
         loop {
             let (wanted, last) = (task.clone(), after.clone());
-            let (letters, next) = self.ask(move |store, now_ms| mail::letters(store, now_ms, &wanted, &last)).await?;
-            for letter in &letters {
-                if let Some(next) = self.tell(post, letter).await? {
-                    rest = Some(rest.map_or(next, |rest| rest.min(next)));
+            let (emails, next) = self.query(move |store, now_ms| mail::emails(store, now_ms, &wanted, &last)).await?;
+            for email in &emails {
+                if let Some(next) = self.send(smtp, email).await? {
+                    retry_at = Some(retry_at.map_or(next, |retry_at| retry_at.min(next)));
                 }
             }
             match next {
                 Some(user_id) => after = user_id,
-                None => return Ok(rest),
+                None => return Ok(retry_at),
             }
         }
     }
 
-    /// Sends a letter and writes it down; returns when to try again if the server does not take it for now.
-    async fn tell(&mut self, post: &mut Post, letter: &Letter) -> Result<Option<Instant>, Stopped> {
-        let key = (letter.user.user_id.clone(), letter.mail_id.clone());
-        let (tries, next) = self.waiting.get(&key).copied().unwrap_or((0, Instant::now()));
+    /// Sends an email and records the result in the replicated state. If the server rejects it temporarily, returns the
+    /// time of the next retry.
+    async fn send(&mut self, smtp: &mut SmtpClient, email: &Email) -> Result<Option<Instant>, RoundError> {
+        let key = (email.user.user_id.clone(), email.mail_id.clone());
+        let (tries, next) = self.retries.get(&key).copied().unwrap_or((0, Instant::now()));
         if next > Instant::now() {
             return Ok(Some(next));
         }
-        let delivered = match compose::message(letter, &self.settings) {
-            Ok(message) => post.deliver(&message).await,
-            Err(problem) => Err(Trouble::Refused(problem)),
+        let delivered = match compose::message(email, &self.settings) {
+            Ok(message) => smtp.deliver(&message).await,
+            Err(problem) => Err(DeliveryError::Refused(problem)),
         };
         let refusal = match delivered {
             Ok(()) => String::new(),
-            Err(Trouble::Server(problem)) => return Err(Stopped::Server(problem)),
-            Err(Trouble::Later(problem)) if tries + 1 < TRIES => {
-                tracing::warn!(user = letter.user.user_id, problem, "a mail is tried again later");
-                if self.waiting.len() >= WAITING {
-                    self.waiting.clear();
-                    self.resting.clear();
+            Err(DeliveryError::Server(problem)) => return Err(RoundError::Server(problem)),
+            Err(DeliveryError::Temporary(problem)) if tries + 1 < MAX_ATTEMPTS => {
+                tracing::warn!(user = email.user.user_id, problem, "a mail is tried again later");
+                if self.retries.len() >= MAX_PENDING_RETRIES {
+                    self.retries.clear();
+                    self.deferred_tasks.clear();
                 }
-                let pause = FIRST_RETRY.saturating_mul(4_u32.saturating_pow(tries)).min(LONGEST_RETRY);
+                let pause = FIRST_RETRY_DELAY.saturating_mul(4_u32.saturating_pow(tries)).min(MAX_RETRY_DELAY);
                 let next = Instant::now() + pause;
-                self.waiting.insert(key, (tries + 1, next));
+                self.retries.insert(key, (tries + 1, next));
                 return Ok(Some(next));
             }
-            Err(Trouble::Later(problem) | Trouble::Refused(problem)) => {
-                tracing::warn!(user = letter.user.user_id, problem, "the mail server refuses an address");
+            Err(DeliveryError::Temporary(problem) | DeliveryError::Refused(problem)) => {
+                tracing::warn!(user = email.user.user_id, problem, "the mail server refuses an address");
                 self.refused = None;
                 problem
             }
         };
-        self.waiting.remove(&key);
+        self.retries.remove(&key);
         let sent = SentMail {
-            user_id: letter.user.user_id.clone(),
-            mail_id: letter.mail_id.clone(),
-            at_ms: letter.at_ms,
-            address: letter.user.email.clone(),
+            user_id: email.user.user_id.clone(),
+            mail_id: email.mail_id.clone(),
+            at_ms: email.at_ms,
+            address: email.user.email.clone(),
             refusal,
         };
         self.note(NoteMail { sent: vec![sent], ..NoteMail::default() }).await?;
         Ok(None)
     }
 
-    async fn ask<T: Send + 'static>(
+    async fn query<T: Send + 'static>(
         &self,
-        question: impl FnOnce(&dyn Store, i64) -> lectern_lms::Result<T> + Send + 'static,
-    ) -> Result<T, Stopped> {
-        self.node.read(question).await?.map_err(|failure| Stopped::State(format!("{failure:?}")))
+        query: impl FnOnce(&dyn Store, i64) -> lectern_lms::Result<T> + Send + 'static,
+    ) -> Result<T, RoundError> {
+        self.node.read(query).await?.map_err(|failure| RoundError::State(format!("{failure:?}")))
     }
 
-    async fn note(&self, note: NoteMail) -> Result<(), Stopped> {
-        Ok(self.node.do_duty(Body::NoteMail(note)).await?)
+    async fn note(&self, note: NoteMail) -> Result<(), RoundError> {
+        Ok(self.node.propose_internal(Body::NoteMail(note)).await?)
     }
 }

@@ -1,4 +1,4 @@
-//! `[mail]` in server.toml.
+//! The `[mail]` section of `server.toml`.
 
 use std::net::IpAddr;
 use std::path::PathBuf;
@@ -6,46 +6,47 @@ use std::path::PathBuf;
 use lettre::message::Mailbox;
 use serde::Deserialize;
 
-/// The longest time for which mail is held back: a day.
-const LONGEST_DELAY: u64 = 24 * 60 * 60;
-/// Bytes of the lines below each mail.
-const SIGNATURE_BYTES: usize = 1_000;
+/// The maximum value of `delay_seconds`: one day.
+const MAX_DELAY_SECONDS: u64 = 24 * 60 * 60;
+/// The maximum length of the email signature.
+const MAX_SIGNATURE_BYTES: usize = 1_000;
 
-/// How mail is sent. The same on every node, since each may lead.
+/// Settings for sending email. They should be identical on every node, since any node can become the leader.
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields)]
 pub struct MailSettings {
-    /// The mail server's name.
+    /// The mail server's host name.
     pub server: String,
-    /// Its port; absent: the usual one.
+    /// The mail server's port. Defaults to the standard port for the `security` mode.
     pub port: Option<u16>,
-    /// How the connection is protected.
+    /// How the connection is encrypted.
     #[serde(default)]
     pub security: MailSecurity,
-    /// The user as whom to sign in; absent: nobody.
+    /// The SMTP username. If unset, the node does not authenticate.
     pub user: Option<String>,
-    /// The file with the user's password.
+    /// The file that contains the SMTP password.
     pub password_file: Option<PathBuf>,
     /// The sender, such as `Lectern <lectern@example.org>`.
     pub sender: String,
-    /// Lines below each mail, such as whom to ask. Links are refused: nobody is to learn to click on them.
+    /// Text appended to each email, such as a support contact. Links are not allowed, so that users don't get used to
+    /// clicking links in email.
     #[serde(default)]
     pub signature: String,
-    /// Seconds in which a mistake can be corrected before anybody is told.
+    /// How long to hold back emails, so that mistakes can be corrected before anyone is notified.
     #[serde(default = "usual_delay")]
     pub delay_seconds: u64,
 }
 
-/// See [`MailSettings::security`].
+/// The encryption mode for the SMTP connection, set in [`MailSettings::security`].
 #[derive(Clone, Copy, Debug, Default, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "lowercase")]
 pub enum MailSecurity {
-    /// TLS after a first greeting, port 587.
+    /// Upgrades to TLS after the initial greeting. The default port is 587.
     #[default]
     Starttls,
-    /// TLS from the beginning, port 465.
+    /// Uses TLS from the start. The default port is 465.
     Tls,
-    /// None: for a mail server on this machine, port 25.
+    /// No encryption, only for a mail server on this machine. The default port is 25.
     None,
 }
 
@@ -54,7 +55,7 @@ fn usual_delay() -> u64 {
 }
 
 impl MailSettings {
-    /// Returns the key that is wrong, and why.
+    /// Validates the settings. Returns the first invalid key and an explanation, if any.
     pub(crate) fn problem(&self) -> Option<(&'static str, String)> {
         let is_local = self.server == "localhost" || self.server.parse().is_ok_and(|ip: IpAddr| ip.is_loopback());
         let has_link = ["://", "www."].iter().any(|link| self.signature.to_lowercase().contains(link));
@@ -72,13 +73,13 @@ impl MailSettings {
             ),
             ("sender", self.sender().is_none(), "it is not an address such as `Lectern <lectern@example.org>`"),
             ("signature", has_link, "leave links out, so that nobody learns to click on them in mail"),
-            ("signature", self.signature.len() > SIGNATURE_BYTES, "it is longer than 1000 bytes"),
-            ("delay_seconds", self.delay_seconds > LONGEST_DELAY, "it is longer than a day"),
+            ("signature", self.signature.len() > MAX_SIGNATURE_BYTES, "it is longer than 1000 bytes"),
+            ("delay_seconds", self.delay_seconds > MAX_DELAY_SECONDS, "it is longer than a day"),
         ];
         wrong.into_iter().find(|(_, is_wrong, _)| *is_wrong).map(|(key, _, why)| (key, why.to_owned()))
     }
 
-    /// Returns the sender's mailbox.
+    /// Parses the sender's mailbox. Returns `None` if it is invalid.
     pub(super) fn sender(&self) -> Option<Mailbox> {
         self.sender.parse().ok()
     }
@@ -97,7 +98,7 @@ impl MailSettings {
 pub(super) mod tests {
     use super::*;
 
-    /// Settings for a server on this machine.
+    /// Returns settings for a mail server on this machine.
     pub(in crate::mail) fn local() -> MailSettings {
         MailSettings {
             server: "127.0.0.1".into(),
@@ -112,7 +113,7 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn settings_that_could_not_work_or_would_tell_strangers_are_refused() {
+    fn rejects_invalid_or_insecure_settings() {
         let key = |settings: MailSettings| settings.problem().map(|(key, _)| key);
         assert_eq!(key(local()), None);
         assert_eq!(key(MailSettings { server: "smtp.example.org".into(), ..local() }), Some("security"));

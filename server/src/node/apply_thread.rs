@@ -1,4 +1,4 @@
-//! The apply thread: committed entries become state, answers and events.
+//! The apply thread, which applies committed entries to the state, replies to proposals and publishes events.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -9,31 +9,31 @@ use lectern_proto::internal::v1::{ClusterEntry, ClusterRecord, Outcome};
 use lectern_raft::{Committed, CommittedKind, Failpoint, Input, RequestId, decode_conf_state, encode_conf_state};
 use prost::Message as _;
 
-use super::members::{Members, Moment};
+use super::members::{EntryContext, Members};
 use super::snapshots::SnapshotWork;
 use super::{CLUSTER_ENTRY_VERSION, Shared, features};
 use crate::peer::Hub;
 use crate::store::{AppliedMeta, Caches, DataDir, StateDb, StateWrite};
 use crate::{fatal, faults};
 
-/// Bytes of commands after which a batch is written.
+/// A batch is written once its commands reach this total size.
 const BATCH_BYTES: usize = 4 << 20;
-/// Replicas compare their hash chains after every so many entries.
+/// The number of entries between comparisons of the replicas' hash chains.
 const COMPARE_EVERY: u64 = 1_000;
 
-/// A message to the apply thread. They are processed in order.
+/// A message to the apply thread. Messages are processed in order.
 pub(super) enum ApplyWork {
     Entries(Vec<Committed>),
-    Install(Installing),
+    Install(InstallRequest),
 }
 
-/// The apply thread's half of the switch to a staged snapshot.
-pub(super) struct Installing {
+/// A request to switch to a staged snapshot. The apply thread coordinates the switch with the log writer.
+pub(super) struct InstallRequest {
     pub(super) id: String,
     pub(super) index: u64,
-    /// Said when everything before is applied and the staged state is open.
+    /// Signals that all earlier entries are applied and the staged state is open.
     pub(super) opened: Sender<()>,
-    /// Heard when the switch is durable.
+    /// Receives a signal once the switch is durable.
     pub(super) is_switched: Receiver<()>,
 }
 
@@ -49,25 +49,25 @@ pub(super) struct Applier {
 
 /// The notifications to send once a batch is written.
 #[derive(Default)]
-struct Consequences {
+struct BatchEffects {
     outcomes: Vec<(RequestId, Outcome)>,
     events: Vec<Event>,
     hashes: Vec<(u64, [u8; 32])>,
     now_ms: Option<i64>,
-    /// Of the last command.
+    /// The term of the last command in the batch.
     term: u64,
-    /// The members are others now.
+    /// Whether the batch changed the cluster's membership.
     members_changed: bool,
 }
 
 impl Applier {
-    /// Works until the raft thread and the log writer are gone.
+    /// Processes messages until the raft thread and the log writer have dropped their senders.
     pub(super) fn run(mut self, incoming: &Receiver<ApplyWork>) {
         let mut waiting: Option<ApplyWork> = None;
         loop {
             let Some(work) = waiting.take().or_else(|| incoming.recv().ok()) else { return };
             match work {
-                ApplyWork::Install(installing) => self.install(installing),
+                ApplyWork::Install(request) => self.install(request),
                 ApplyWork::Entries(mut entries) => {
                     let mut bytes: usize = entries.iter().map(command_bytes).sum();
                     while bytes < BATCH_BYTES
@@ -112,35 +112,36 @@ impl Applier {
         let state = self.shared.state.current();
         let newest = state.newest();
         let mut overlay = Overlay::new(&newest);
-        let mut consequences = Consequences::default();
+        let mut effects = BatchEffects::default();
         metrics::histogram!("lectern_apply_batch_entries").record(usize_as_f64(entries.len()));
         metrics::counter!("lectern_applied_entries_total").increment(entries.len() as u64);
         let commands = entries.iter().filter(|entry| matches!(entry.kind, CommittedKind::Command(_))).count();
         for entry in entries {
-            self.apply_entry(entry, &mut overlay, &mut consequences);
+            self.apply_entry(entry, &mut overlay, &mut effects);
         }
         let feature_level = match lookup::cluster(&overlay) {
             Ok(cluster) => cluster.feature_level,
             Err(problem) => fatal::stop(&problem.to_string()),
         };
-        if let Err(problem) = features::require_understood(feature_level) {
+        if let Err(problem) = features::require_supported_level(feature_level) {
             fatal::stop(&problem);
         }
-        let members = consequences.members_changed.then(|| self.members.encode());
+        let members = effects.members_changed.then(|| self.members.encode());
         let write = StateWrite { changes: overlay.into_changes(), meta: self.meta.clone(), members };
         if let Err(problem) = state.write(&write) {
             fatal::stop(&problem.to_string());
         }
         faults::point(Failpoint::StateWritten);
-        self.shared.board.stats().applied(commands as u64);
-        self.tell(consequences, feature_level);
-        // It finds a log that has lost its tail, and so nobody waits for it.
-        if let Err(problem) = state.keep_reached() {
+        self.shared.board.stats().record_applied(commands as u64);
+        self.publish(effects, feature_level);
+        // Save the applied index after replying. It only serves to detect a truncated log, so callers need not wait for
+        // it.
+        if let Err(problem) = state.save_highest_applied() {
             fatal::stop(&problem.to_string());
         }
     }
 
-    fn apply_entry(&mut self, entry: Committed, overlay: &mut Overlay<'_>, consequences: &mut Consequences) {
+    fn apply_entry(&mut self, entry: Committed, overlay: &mut Overlay<'_>, effects: &mut BatchEffects) {
         let Committed { index, term, kind, proposal } = entry;
         assert_eq!(index, self.meta.index + 1, "entries are applied in order, each once");
         self.meta.index = index;
@@ -150,26 +151,26 @@ impl Applier {
             CommittedKind::Configuration(conf_state) => {
                 let before = decode_conf_state(&self.meta.conf_state).unwrap_or_default();
                 let now_ms = cluster(overlay).now_ms;
-                self.members.configured(Moment { index, now_ms }, &before, &conf_state);
+                self.members.apply_conf_change(EntryContext { index, now_ms }, &before, &conf_state);
                 self.meta.conf_state = encode_conf_state(&conf_state);
                 metrics::counter!("lectern_membership_changes_total").increment(1);
                 self.shared.board.stats().configuration_changed();
-                self.link_members(consequences);
+                self.hash_members(effects);
             }
             CommittedKind::Command(command) => {
                 if let Some(entry) = cluster_entry(index, &command) {
                     let now_ms = cluster(overlay).now_ms.max(entry.stamped_at_ms);
-                    let outcome = self.members.apply(Moment { index, now_ms }, entry.change.unwrap_or_default());
-                    consequences.outcomes.extend(proposal.map(|id| (id, outcome)));
-                    self.link_members(consequences);
+                    let outcome = self.members.apply(EntryContext { index, now_ms }, entry.change.unwrap_or_default());
+                    effects.outcomes.extend(proposal.map(|id| (id, outcome)));
+                    self.hash_members(effects);
                 } else {
-                    self.apply_command(index, term, &command, proposal, overlay, consequences);
+                    self.apply_command(index, term, &command, proposal, overlay, effects);
                 }
-                consequences.term = term;
+                effects.term = term;
             }
         }
         if index % COMPARE_EVERY == 0 {
-            consequences.hashes.push((index, faults::told_hash(self.meta.chain)));
+            effects.hashes.push((index, faults::reported_hash(self.meta.chain)));
         }
     }
 
@@ -180,61 +181,62 @@ impl Applier {
         command: &[u8],
         proposal: Option<RequestId>,
         overlay: &mut Overlay<'_>,
-        consequences: &mut Consequences,
+        effects: &mut BatchEffects,
     ) {
         match lectern_lms::apply(index, term, command, overlay) {
             Ok(applied) => {
-                self.meta.chain = link(&self.meta.chain, index, &applied.changes_digest);
-                consequences.now_ms = Some(applied.now_ms);
-                consequences.events.extend(applied.events);
-                consequences.outcomes.extend(proposal.map(|id| (id, applied.outcome)));
+                self.meta.chain = extend_chain(&self.meta.chain, index, &applied.changes_digest);
+                effects.now_ms = Some(applied.now_ms);
+                effects.events.extend(applied.events);
+                effects.outcomes.extend(proposal.map(|id| (id, applied.outcome)));
             }
             Err(problem) => fatal::stop(&problem.to_string()),
         }
     }
 
-    /// The members are part of what the replicas agree on.
-    fn link_members(&mut self, consequences: &mut Consequences) {
+    /// Adds the membership to the hash chain, since the replicas must agree on it too.
+    fn hash_members(&mut self, effects: &mut BatchEffects) {
         let digest = blake3::hash(&self.members.encode());
-        self.meta.chain = link(&self.meta.chain, self.meta.index, digest.as_bytes());
-        consequences.members_changed = true;
+        self.meta.chain = extend_chain(&self.meta.chain, self.meta.index, digest.as_bytes());
+        effects.members_changed = true;
     }
 
-    /// Everyone who goes by the members hears of a change; the replica before it hears that the change is applied.
-    fn tell_members(&self) {
+    /// Publishes a membership change to watchers, the peer hub and the replica. The replica must get the new roster
+    /// before it learns that the entry is applied.
+    fn publish_members(&self) {
         let shared = &self.shared;
         shared.members.send_replace(Arc::new(self.members.clone()));
-        self.hub.follow(&self.members);
+        self.hub.update_members(&self.members);
         shared.inbox.push(Input::Roster(self.members.roster().clone()));
     }
 
-    /// Everything that others hear of a batch, now that it is written.
-    fn tell(&self, consequences: Consequences, feature_level: u32) {
+    /// Sends a batch's replies, events and hashes after the batch has been written.
+    fn publish(&self, effects: BatchEffects, feature_level: u32) {
         let shared = &self.shared;
-        if let Some(now_ms) = consequences.now_ms {
-            shared.time_applied(now_ms);
+        if let Some(now_ms) = effects.now_ms {
+            shared.set_applied_time(now_ms);
         }
         let state_ms = shared.applied_now_ms.load(Ordering::Acquire);
-        shared.leader_contact.command_applied(consequences.term, state_ms);
+        shared.leader_contact.command_applied(effects.term, state_ms);
         shared.board.set_applied(self.meta.index, feature_level);
-        if consequences.members_changed {
-            self.tell_members();
+        if effects.members_changed {
+            self.publish_members();
         }
-        // Reads wait for it; nobody else is in a hurry.
-        shared.inbox.leave(Input::Applied { index: self.meta.index }, || shared.reads.len() > 0);
-        for (id, outcome) in consequences.outcomes {
+        // Only wake the raft thread if a read is waiting. Nothing else needs the applied index urgently.
+        shared.inbox.push_lazy(Input::Applied { index: self.meta.index }, || shared.reads.len() > 0);
+        for (id, outcome) in effects.outcomes {
             shared.proposals.resolve(id, Ok(outcome));
         }
-        shared.events.publish(consequences.events, self.meta.index);
-        for (index, hash) in consequences.hashes {
+        shared.events.publish(effects.events, self.meta.index);
+        for (index, hash) in effects.hashes {
             shared.inbox.push(Input::StateHash { node: shared.board.node(), index, hash });
-            self.hub.tell_state_hash(index, hash);
+            self.hub.broadcast_state_hash(index, hash);
         }
     }
 
-    /// Opens the staged state, waits until the switch is durable, and goes on with it.
-    fn install(&mut self, installing: Installing) {
-        let Installing { id, index, opened, is_switched } = installing;
+    /// Opens the staged snapshot, waits until the switch is durable, and then replaces the current state.
+    fn install(&mut self, request: InstallRequest) {
+        let InstallRequest { id, index, opened, is_switched } = request;
         let path = match self.data.promote_staged(&id) {
             Ok(path) => path,
             Err(problem) => fatal::stop(&format!("cannot install the snapshot {id}: {problem}")),
@@ -250,7 +252,7 @@ impl Applier {
             Ok(read) => read,
             Err(problem) => fatal::stop(&problem.to_string()),
         };
-        if let Err(problem) = features::require_understood(cluster.feature_level) {
+        if let Err(problem) = features::require_supported_level(cluster.feature_level) {
             fatal::stop(&problem);
         }
         if opened.send(()).is_err() || is_switched.recv().is_err() {
@@ -260,12 +262,12 @@ impl Applier {
         let old = self.shared.state.replace(state);
         tracing::info!(id, index, "installed a snapshot");
         metrics::counter!("lectern_snapshots_installed_total").increment(1);
-        self.shared.time_applied(cluster.now_ms);
+        self.shared.set_applied_time(cluster.now_ms);
         self.shared.board.set_applied(index, cluster.feature_level);
         self.shared.board.set_predecessors(predecessors);
         self.shared.events.resync(index);
         self.shared.inbox.push(Input::SnapshotInstalled { id });
-        self.tell_members();
+        self.publish_members();
         let _ending = self.snapshots.send(SnapshotWork::Retire(old));
     }
 }
@@ -273,13 +275,13 @@ impl Applier {
 fn open_state(path: &std::path::Path, caches: &Caches) -> Result<(Arc<StateDb>, AppliedMeta, Members), String> {
     let state = StateDb::open(path, caches).map_err(|problem| problem.to_string())?;
     let meta = state.meta().map_err(|problem| problem.to_string())?;
-    let members = Members::of(&state, &meta).map_err(|problem| problem.to_string())?;
+    let members = Members::load(&state, &meta).map_err(|problem| problem.to_string())?;
     Ok((Arc::new(state), meta, members))
 }
 
-/// The entry, where it is about the cluster and not about its courses.
+/// Decodes `entry` as a change to the cluster itself. Returns `None` for ordinary commands.
 fn cluster_entry(index: u64, entry: &[u8]) -> Option<ClusterEntry> {
-    // Bytes that do not decode are no command, and are skipped.
+    // Undecodable bytes are not a valid command either, and will be skipped.
     let entry = ClusterEntry::decode(entry).ok().filter(|entry| entry.change.is_some())?;
     if entry.version != CLUSTER_ENTRY_VERSION {
         fatal::stop(&format!(
@@ -291,7 +293,7 @@ fn cluster_entry(index: u64, entry: &[u8]) -> Option<ClusterEntry> {
     Some(entry)
 }
 
-/// The cluster's record in the state.
+/// Reads the cluster record from the state. Stops the process if the read fails.
 fn cluster(overlay: &Overlay<'_>) -> ClusterRecord {
     match lookup::cluster(overlay) {
         Ok(cluster) => cluster,
@@ -299,8 +301,9 @@ fn cluster(overlay: &Overlay<'_>) -> ClusterRecord {
     }
 }
 
-/// The next link of the hash chain: batches may be cut differently on each node, so every command is a link.
-fn link(chain: &[u8; 32], index: u64, changes: &[u8; 32]) -> [u8; 32] {
+/// Extends the hash chain by one entry. Every command is hashed separately, because batch boundaries can differ between
+/// nodes.
+fn extend_chain(chain: &[u8; 32], index: u64, changes: &[u8; 32]) -> [u8; 32] {
     let mut hasher = blake3::Hasher::new();
     hasher.update(chain).update(&index.to_be_bytes()).update(changes);
     *hasher.finalize().as_bytes()
@@ -310,7 +313,7 @@ fn command_bytes(entry: &Committed) -> usize {
     if let CommittedKind::Command(command) = &entry.kind { command.len() } else { 0 }
 }
 
-#[allow(clippy::cast_precision_loss)] // Counts for a histogram.
+#[allow(clippy::cast_precision_loss)] // Precision loss is fine for a histogram.
 fn usize_as_f64(count: usize) -> f64 {
     count as f64
 }

@@ -1,40 +1,40 @@
-//! Why a node could not do what a service asked of it.
+//! Errors that a node returns to the gRPC services.
 
 use crate::store::StoreProblem;
 
-/// A node, and where clients find it.
+/// A node's ID and client address.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Contact {
-    /// Its number.
+    /// The node's ID.
     pub node_id: u64,
-    /// Its advertised client address, HOST:PORT; empty while this node has not learned it.
+    /// The advertised client address (HOST:PORT). Empty if this node doesn't know it yet.
     pub client_address: String,
-    /// This very node.
+    /// True if the contact is the local node.
     pub is_self: bool,
 }
 
-/// See the variants: each message says what to do.
+/// An error from a request to the node. Each message tells the caller what to do next.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NodeError {
-    /// Another node takes writes. Nothing was done.
-    #[error("this node is not the leader; send the call to {}", leader_words(leader.as_ref()))]
+    /// Another node is the leader. The request had no effect.
+    #[error("this node is not the leader; send the call to {}", describe_leader(leader.as_ref()))]
     NotLeader {
         /// The leader, if it is known.
         leader: Option<Contact>,
     },
-    /// No leader is known. Nothing was done.
+    /// No leader is known. The request had no effect.
     #[error("the cluster has no leader at the moment; try again in a second")]
     NoLeader,
-    /// A leader is known, but no majority confirmed it in time. Nothing was done.
+    /// A leader is known, but no majority confirmed it in time. The request had no effect.
     #[error("no majority of the cluster answered in time; try again, and if this continues, check the other nodes")]
     NoQuorum,
-    /// Too much is in flight. Nothing was done.
+    /// Too many requests are in flight. The request had no effect.
     #[error("the node is busy with too many calls; try again in a moment")]
     Busy,
-    /// Too many nodes have little disk space left, so files are refused. Nothing was done.
+    /// Too many nodes are low on disk space, so files are refused. The request had no effect.
     #[error("the cluster's disks are nearly full, so it accepts no files; free some space on them")]
     DisksFull,
-    /// This node's clock is wrong, so it may not stamp. Nothing was done.
+    /// This node's clock is wrong or not checked yet, so it can't timestamp commands. The request had no effect.
     #[error(
         "this node's clock differs from its peers' by more than a second, or was not compared with theirs yet, so it \
          accepts no changes; set its clock (NTP), or call another node"
@@ -46,15 +46,15 @@ pub enum NodeError {
          key"
     )]
     OutcomeUnknown,
-    /// One entry cannot hold it. Nothing was done.
+    /// The request doesn't fit in one log entry. It had no effect.
     #[error("the request is too large for one entry of the log; send less at a time")]
     TooLarge,
-    /// The node is going away. Nothing was done.
+    /// The node is shutting down. The request had no effect.
     #[error("this node is shutting down; call another one")]
     Stopping,
 }
 
-fn leader_words(leader: Option<&Contact>) -> String {
+fn describe_leader(leader: Option<&Contact>) -> String {
     match leader {
         Some(leader) if !leader.client_address.is_empty() => {
             format!("node {} at {}", leader.node_id, leader.client_address)
@@ -64,13 +64,13 @@ fn leader_words(leader: Option<&Contact>) -> String {
     }
 }
 
-/// A checkpoint could not be made.
+/// An error while creating a checkpoint.
 #[derive(Debug, thiserror::Error)]
 pub enum CheckpointFailed {
-    /// The node is going away.
+    /// The node is shutting down.
     #[error(transparent)]
     Node(#[from] NodeError),
-    /// The disk said no.
+    /// A storage operation failed.
     #[error(transparent)]
     Store(#[from] StoreProblem),
 }

@@ -1,4 +1,4 @@
-//! Events for watchers: a ring of the latest ones, and the index up to which this node has applied.
+//! Delivers change events to watchers. Holds a ring buffer of recent events and this node's applied index.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -6,8 +6,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use lectern_lms::Event;
 use tokio::sync::watch;
 
-/// The latest events. A subscriber that falls behind the ring, or asks for something before it, is told to ask again for
-/// everything.
+/// A ring buffer of recent events. A subscriber that needs an event that is no longer buffered gets `Feed::Resync` and
+/// must reload its data.
 pub(crate) struct Events {
     ring: Mutex<Ring>,
     applied: watch::Sender<u64>,
@@ -16,29 +16,29 @@ pub(crate) struct Events {
 
 struct Ring {
     events: VecDeque<Arc<Event>>,
-    /// Number of `events[0]`; each event has the next one.
+    /// The sequence number of `events[0]`. Events are numbered consecutively.
     first_number: u64,
-    /// The ring holds every event of entries after this index.
-    reaches_back_to: u64,
+    /// The ring holds all events from log entries after this index.
+    complete_after_index: u64,
 }
 
 /// A message to a subscriber.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Feed {
-    /// Something changed.
+    /// A change to the state.
     Event(Arc<Event>),
-    /// The ring does not reach back: everything up to this index may have changed.
+    /// Events were missed. Anything up to this log index may have changed, so the subscriber must reload.
     Resync(u64),
 }
 
 impl Events {
-    /// An empty ring over a state at `applied`.
+    /// Creates an empty ring for a state that has applied the log up to `applied`.
     pub(crate) fn new(applied: u64, capacity: usize) -> Self {
-        let ring = Ring { events: VecDeque::new(), first_number: 0, reaches_back_to: applied };
+        let ring = Ring { events: VecDeque::new(), first_number: 0, complete_after_index: applied };
         Self { ring: Mutex::new(ring), applied: watch::Sender::new(applied), capacity }
     }
 
-    /// The entries up to `applied` are in the state, and these are their events.
+    /// Publishes the events of newly applied entries, and advances the applied index to `applied`.
     pub(crate) fn publish(&self, events: Vec<Event>, applied: u64) {
         {
             let mut ring = self.lock();
@@ -47,25 +47,26 @@ impl Events {
                 && let Some(dropped) = ring.events.pop_front()
             {
                 ring.first_number += 1;
-                ring.reaches_back_to = dropped.index;
+                ring.complete_after_index = dropped.index;
             }
         }
         self.applied.send_replace(applied);
     }
 
-    /// The state was replaced by one at `applied`: what lies between is unknown.
+    /// Makes all subscribers resync after the state was replaced by one at index `applied`. The events of the skipped
+    /// entries are unknown.
     pub(crate) fn resync(&self, applied: u64) {
         {
             let mut ring = self.lock();
-            // One number is skipped, so that subscribers who had seen everything notice too.
+            // Skip one sequence number, so that up-to-date subscribers also see a gap.
             ring.first_number += ring.events.len() as u64 + 1;
             ring.events.clear();
-            ring.reaches_back_to = applied;
+            ring.complete_after_index = applied;
         }
         self.applied.send_replace(applied);
     }
 
-    /// Up to where this node has applied.
+    /// Subscribes to this node's applied index.
     pub(crate) fn applied(&self) -> watch::Receiver<u64> {
         self.applied.subscribe()
     }
@@ -75,17 +76,17 @@ impl Events {
     }
 }
 
-/// A watcher's place in the events of a node.
+/// A watcher's position in a node's event stream.
 pub struct Subscription {
     events: Arc<Events>,
     applied: watch::Receiver<u64>,
     after_index: u64,
-    /// Number of the next event; `None` before the first call.
+    /// The sequence number of the next event. `None` until `after_index` has been located in the ring.
     next_number: Option<u64>,
 }
 
 impl Subscription {
-    /// After the entry at `after_index`; 0: from now.
+    /// Subscribes to events after log index `after_index`. If it is 0, only future events are delivered.
     pub(crate) fn new(events: Arc<Events>, after_index: u64) -> Self {
         let applied = events.applied();
         let next_number = (after_index == 0).then(|| {
@@ -95,8 +96,8 @@ impl Subscription {
         Self { events, applied, after_index, next_number }
     }
 
-    /// The next event, once this node has applied the index that the subscription began at. Cancel safe. `None` when the
-    /// node is gone.
+    /// Waits for the next event, or returns `None` if the node has shut down. Delivers nothing until this node has
+    /// applied the subscription's start index. Cancel safe.
     pub async fn next(&mut self) -> Option<Feed> {
         let after_index = self.after_index;
         self.applied.wait_for(|applied| *applied >= after_index).await.ok()?;
@@ -112,12 +113,12 @@ impl Subscription {
     fn try_next(&mut self) -> Option<Feed> {
         let applied = *self.applied.borrow();
         let ring = self.events.lock();
-        // Events enter the ring before `applied` says so: what is skipped must be named.
+        // Events enter the ring before `applied` is updated. A resync skips them, so its index must include them.
         let applied = ring.events.back().map_or(applied, |newest| applied.max(newest.index));
         let end = ring.first_number + ring.events.len() as u64;
         let next = match self.next_number {
             Some(next) => next,
-            None if self.after_index < ring.reaches_back_to => {
+            None if self.after_index < ring.complete_after_index => {
                 self.next_number = Some(end);
                 return Some(Feed::Resync(applied));
             }
@@ -161,7 +162,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_subscriber_gets_what_came_after_its_index_in_order() {
+    async fn delivers_events_after_start_index() {
         let events = Arc::new(Events::new(10, 100));
         events.publish(vec![event(11), event(11), event(12)], 12);
         let mut subscription = Subscription::new(events.clone(), 11);
@@ -171,7 +172,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_node_that_is_behind_waits_until_it_has_applied_the_index() {
+    async fn waits_until_start_index_is_applied() {
         let events = Arc::new(Events::new(10, 100));
         let mut subscription = Subscription::new(events.clone(), 20);
         let waiting = tokio::spawn(async move { next_index(&mut subscription).await });
@@ -181,7 +182,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn before_the_ring_and_after_a_new_state_watchers_are_told_to_ask_again() {
+    async fn missed_events_trigger_resync() {
         let events = Arc::new(Events::new(10, 2));
         let mut early = Subscription::new(events.clone(), 5);
         assert_eq!(early.next().await, Some(Feed::Resync(10)));
@@ -196,7 +197,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn from_now_means_nothing_that_was_before() {
+    async fn index_zero_skips_past_events() {
         let events = Arc::new(Events::new(10, 100));
         events.publish(vec![event(11)], 11);
         let mut subscription = Subscription::new(events.clone(), 0);

@@ -1,8 +1,9 @@
-//! Feature levels: what a release can apply.
+//! Checks that this release supports the cluster's feature level.
 //!
-//! Nodes of two releases must apply a command alike, so what a release does differently begins at one entry for all: the one
-//! that raises the feature level. A leader proposes it once every member says that it understands the new level. From then on
-//! an older release must not run: it would apply what it does not understand, or stop at it.
+//! Nodes must apply each command identically, even if they run different releases. New behaviour therefore starts at
+//! the same log entry on all nodes: the entry that raises the feature level. The leader proposes that entry once every
+//! member reports support for the new level. After that, an older release must not run, because it would misapply
+//! commands or stop at them.
 
 use lectern_lms::{Store, StoreError, levels};
 
@@ -11,13 +12,13 @@ use crate::faults;
 /// The newest feature level this release can apply.
 const NEWEST: u32 = levels::NEWEST;
 
-/// The newest feature level this process can apply.
+/// Returns the newest feature level that this process supports. Fault injection can override it.
 pub fn newest() -> u32 {
     faults::MAX_FEATURE_LEVEL.number().unwrap_or(NEWEST)
 }
 
-/// Refuses a state that is beyond this release, with what to do.
-pub(crate) fn require_understood(level: u32) -> Result<(), String> {
+/// Returns an error with advice for the operator if `level` is too new for this release.
+pub(crate) fn require_supported_level(level: u32) -> Result<(), String> {
     let newest = newest();
     if level <= newest {
         return Ok(());
@@ -29,13 +30,14 @@ pub(crate) fn require_understood(level: u32) -> Result<(), String> {
     ))
 }
 
-/// Refuses a state that this release cannot go on with, because it is beyond it or from before the first one, with what to do.
-pub(crate) fn require_known(state: &dyn Store) -> Result<Result<(), String>, StoreError> {
+/// Checks that this release can run on `state`. The inner error advises the operator if the state is too new, or
+/// predates the first release.
+pub(crate) fn require_supported_state(state: &dyn Store) -> Result<Result<(), String>, StoreError> {
     let level = state.feature_level()?;
     if levels::is_too_old(state)? {
-        return Ok(Err(levels::too_old(level)));
+        return Ok(Err(levels::too_old_message(level)));
     }
-    Ok(require_understood(level))
+    Ok(require_supported_level(level))
 }
 
 #[cfg(test)]
@@ -45,20 +47,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_state_from_before_the_first_release_is_refused_with_what_to_do() {
+    fn rejects_state_older_than_first_release() {
         let mut world = World::new();
         world.course("cs101");
-        assert_eq!(require_known(&world.store), Ok(Ok(())));
-        world.at_level(levels::FLOOR - 1);
-        let refused = require_known(&world.store).unwrap().unwrap_err();
+        assert_eq!(require_supported_state(&world.store), Ok(Ok(())));
+        world.set_feature_level(levels::FLOOR - 1);
+        let refused = require_supported_state(&world.store).unwrap().unwrap_err();
         assert!(refused.contains("feature level 7") && refused.contains("lectern-server 0.1"), "{refused}");
     }
 
     #[test]
-    fn a_newer_state_is_refused_with_what_to_do() {
-        assert_eq!(require_understood(NEWEST), Ok(()));
-        let refused = require_understood(NEWEST + 1).unwrap_err();
-        let named = format!("feature level {}", NEWEST + 1);
-        assert!(refused.contains(&named) && refused.contains("run the release"), "{refused}");
+    fn rejects_newer_feature_level() {
+        assert_eq!(require_supported_level(NEWEST), Ok(()));
+        let refused = require_supported_level(NEWEST + 1).unwrap_err();
+        let expected = format!("feature level {}", NEWEST + 1);
+        assert!(refused.contains(&expected) && refused.contains("run the release"), "{refused}");
     }
 }

@@ -1,5 +1,5 @@
-//! Reads entries for followers that fell behind what the replica keeps in memory: off the raft thread, which must not wait
-//! for a disk.
+//! Reads log entries from disk for followers that have fallen behind the replica's in-memory entries. Runs on its own
+//! thread, because the Raft thread must not block on disk I/O.
 
 use std::sync::Arc;
 use std::sync::mpsc::Receiver;
@@ -10,7 +10,7 @@ use super::Shared;
 use crate::faults;
 use crate::store::LogDb;
 
-/// Entries `[low, high)` are asked for.
+/// A request to read the log entries in `[low, high)`.
 pub(super) struct Fetch {
     pub(super) number: u64,
     pub(super) low: u64,
@@ -23,7 +23,8 @@ pub(super) struct Fetcher {
 }
 
 impl Fetcher {
-    /// Works until the raft thread is gone. What cannot be read may have been compacted meanwhile: the replica judges.
+    /// Serves fetches until the Raft thread exits. Read errors are passed to the replica, since the entries may simply
+    /// have been compacted.
     pub(super) fn run(self, incoming: &Receiver<Fetch>) {
         while let Ok(Fetch { number, low, high }) = incoming.recv() {
             let result = read_entries(&self.log, low, high).map_err(|problem| problem.to_string());

@@ -1,5 +1,5 @@
-//! Makes the state durable: now and then, and before entries that could rebuild it go (trap 24). Off the log writer, so that
-//! no entry waits for another database.
+//! Syncs the state database to disk, both periodically and before log compaction deletes the entries needed to rebuild
+//! it (trap 24). Runs on its own thread, so that log writes never wait for the state database.
 
 use std::sync::Arc;
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender};
@@ -11,14 +11,14 @@ use super::Shared;
 use super::log_writer::LogWork;
 use crate::{fatal, faults};
 
-/// After how long the state is made durable at the latest: a node that crashed applies again what came since.
-const FLUSH_EVERY: Duration = Duration::from_mins(5);
+/// The maximum time between state syncs. After a crash, a node reapplies the entries since the last sync.
+const FLUSH_INTERVAL: Duration = Duration::from_mins(5);
 
-/// Why the state is to be durable now.
+/// A reason to sync the state now.
 pub(super) enum Flush {
-    /// The members have changed. Recovering a cluster from one stopped node uses those in its tables.
+    /// The membership changed. Recovering a cluster from one stopped node reads the members from that node's tables.
     Members,
-    /// Entries up to and including `through` are to go.
+    /// Log entries up to and including `through` are about to be deleted.
     Compact { through: u64, batch: Batch },
 }
 
@@ -28,12 +28,12 @@ pub(super) struct Flusher {
 }
 
 impl Flusher {
-    /// Works until the raft thread is gone. The replica asks for one compaction at a time, and installs no snapshot
-    /// meanwhile, so that the state synced here is the one in use.
+    /// Serves flushes until the Raft thread exits. The replica requests one compaction at a time and installs no
+    /// snapshot during it, so the synced state is always the current one.
     pub(super) fn run(self, incoming: &Receiver<Flush>) {
         loop {
-            let why = match incoming.recv_timeout(FLUSH_EVERY) {
-                Ok(why) => Some(why),
+            let request = match incoming.recv_timeout(FLUSH_INTERVAL) {
+                Ok(request) => Some(request),
                 Err(RecvTimeoutError::Timeout) => None,
                 Err(RecvTimeoutError::Disconnected) => return,
             };
@@ -42,9 +42,9 @@ impl Flusher {
                 Err(problem) => fatal::abort(&problem.to_string()),
                 Ok(()) => {}
             }
-            if let Some(Flush::Compact { through, batch }) = why {
+            if let Some(Flush::Compact { through, batch }) = request {
                 faults::point(Failpoint::StateSynced);
-                let _ending = self.log.send(LogWork::Compact { through, batch });
+                let _ignored = self.log.send(LogWork::Compact { through, batch });
             }
         }
     }

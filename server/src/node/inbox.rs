@@ -1,4 +1,4 @@
-//! The queue of the raft thread.
+//! The Raft thread's input queue.
 
 use std::collections::VecDeque;
 use std::sync::{Arc, Condvar, Mutex, PoisonError};
@@ -8,86 +8,88 @@ use lectern_raft::membership::{Answer, Request};
 use lectern_raft::{Input, Refused};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot};
 
-/// Bytes of peers' messages that may wait. A peer whose stream meets this limit is read no further until the replica has
-/// caught up: back-pressure goes through the network.
-const PEER_BYTES: usize = 96 << 20;
+/// The maximum total size of queued peer messages. At this limit, peer streams aren't read until the replica catches
+/// up, which applies backpressure to the senders.
+const MAX_PEER_BYTES: usize = 96 << 20;
 
-/// A queue that the raft thread empties whole. Pushing never blocks; those who can be told to wait ask for room first.
+/// A queue that the Raft thread drains in batches. Pushing never blocks, except that peer messages first wait for
+/// capacity.
 pub(crate) struct Inbox {
     queue: Mutex<Queue>,
     wake: Condvar,
-    peer_room: Arc<Semaphore>,
+    peer_capacity: Arc<Semaphore>,
 }
 
 #[derive(Default)]
 struct Queue {
-    inputs: VecDeque<Waiting>,
-    proposals: VecDeque<Waiting>,
-    reads: VecDeque<Waiting>,
+    inputs: VecDeque<QueuedInput>,
+    proposals: VecDeque<QueuedInput>,
+    reads: VecDeque<QueuedInput>,
     questions: Vec<Question>,
-    /// The raft thread waits for something to do …
-    sleeps: bool,
-    /// … but not for these.
-    gathering: Gathering,
+    /// True while the Raft thread is waiting for input.
+    sleeping: bool,
+    /// The kinds of input that currently don't wake the Raft thread.
+    batching: Batching,
 }
 
-/// Inputs that need not wake the raft thread.
+/// The kinds of input that are being batched, and so don't wake the Raft thread.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Gathering {
-    /// Proposals, which stay here until they have gathered.
+pub(crate) struct Batching {
+    /// Proposals stay in the inbox until batching ends.
     pub(crate) proposals: bool,
-    /// Reads, which would wait for the answer to those before them: they go along with whatever comes.
+    /// Reads are drained along with the next other input. They would have to wait for earlier reads anyway.
     pub(crate) reads: bool,
 }
 
-/// A question to the replica, which changes nothing.
+/// A read-only membership query for the replica.
 pub(crate) struct Question {
     pub(crate) request: Request,
     pub(crate) answer: oneshot::Sender<Result<Answer, Refused>>,
 }
 
-/// One input, and the room it takes until it was stepped.
-pub(crate) struct Waiting {
+/// A queued input. A peer message also holds inbox capacity until the replica has stepped it.
+pub(crate) struct QueuedInput {
     input: Input,
-    room: Option<OwnedSemaphorePermit>,
+    permit: Option<OwnedSemaphorePermit>,
 }
 
-impl Waiting {
-    /// The input, and its room, to be dropped when the input was stepped.
-    pub(crate) fn open(self) -> (Input, Option<OwnedSemaphorePermit>) {
-        (self.input, self.room)
+impl QueuedInput {
+    /// Returns the input and its capacity permit. Drop the permit after stepping the input.
+    pub(crate) fn into_parts(self) -> (Input, Option<OwnedSemaphorePermit>) {
+        (self.input, self.permit)
     }
 }
 
 impl Inbox {
     pub(crate) fn new() -> Self {
-        Self { queue: Mutex::default(), wake: Condvar::new(), peer_room: Arc::new(Semaphore::new(PEER_BYTES)) }
+        Self { queue: Mutex::default(), wake: Condvar::new(), peer_capacity: Arc::new(Semaphore::new(MAX_PEER_BYTES)) }
     }
 
-    /// For what is bounded by its nature, or by who sends it.
+    /// Queues an input without a capacity check. Use it for inputs that are rare or already limited by the sender.
     pub(crate) fn push(&self, input: Input) {
-        self.enqueue(Waiting { input, room: None });
+        self.enqueue(QueuedInput { input, permit: None });
     }
 
-    /// For what can wait until the raft thread is awake anyway, the next tick at the latest, unless it `is_awaited`.
-    pub(crate) fn leave(&self, input: Input, is_awaited: impl FnOnce() -> bool) {
+    /// Queues an input, but only wakes the Raft thread if `is_awaited` returns true. Otherwise the input is handled by
+    /// the next tick at the latest.
+    pub(crate) fn push_lazy(&self, input: Input, is_awaited: impl FnOnce() -> bool) {
         let mut queue = self.queue.lock().unwrap_or_else(PoisonError::into_inner);
-        queue.inputs.push_back(Waiting { input, room: None });
+        queue.inputs.push_back(QueuedInput { input, permit: None });
         drop(queue);
-        // In this order: a thread that begins to wait now finds it in the queue.
+        // Check after queueing, so that a caller that starts waiting later finds the input already queued.
         if is_awaited() {
             self.wake.notify_one();
         }
     }
 
-    /// For peers' messages: waits for room of `bytes`.
+    /// Queues a peer's message, first waiting until `bytes` of capacity are free.
     pub(crate) async fn push_from_peer(&self, input: Input, bytes: usize) {
-        let bytes = u32::try_from(bytes.clamp(64, PEER_BYTES)).expect("the limit fits in 32 bits");
-        let room = self.peer_room.clone().acquire_many_owned(bytes).await.ok();
-        self.enqueue(Waiting { input, room });
+        let bytes = u32::try_from(bytes.clamp(64, MAX_PEER_BYTES)).expect("the limit fits in 32 bits");
+        let permit = self.peer_capacity.clone().acquire_many_owned(bytes).await.ok();
+        self.enqueue(QueuedInput { input, permit });
     }
 
-    /// Asks the replica; the answer comes after its next step.
+    /// Queues a query for the replica, which answers after its next step.
     pub(crate) fn ask(&self, request: Request) -> oneshot::Receiver<Result<Answer, Refused>> {
         let (answer, receiver) = oneshot::channel();
         self.queue.lock().unwrap_or_else(PoisonError::into_inner).questions.push(Question { request, answer });
@@ -95,38 +97,39 @@ impl Inbox {
         receiver
     }
 
-    fn enqueue(&self, waiting: Waiting) {
+    fn enqueue(&self, queued: QueuedInput) {
         let mut queue = self.queue.lock().unwrap_or_else(PoisonError::into_inner);
-        if matches!(waiting.input, Input::Transfer { .. }) {
-            // Behind it they would be refused: what was proposed before still gets its answer.
+        if matches!(queued.input, Input::Transfer { .. }) {
+            // Move queued proposals ahead of the leadership transfer, since they would be refused after it.
             let Queue { inputs, proposals, .. } = &mut *queue;
             inputs.append(proposals);
         }
-        let gathering = queue.gathering;
-        let (waits, gathers) = match waiting.input {
-            Input::Propose { .. } => (&mut queue.proposals, gathering.proposals),
-            Input::Read { .. } => (&mut queue.reads, gathering.reads),
+        let batching = queue.batching;
+        let (target, is_batched) = match queued.input {
+            Input::Propose { .. } => (&mut queue.proposals, batching.proposals),
+            Input::Read { .. } => (&mut queue.reads, batching.reads),
             _ => (&mut queue.inputs, false),
         };
-        waits.push_back(waiting);
-        if queue.sleeps && !gathers {
-            queue.sleeps = false;
+        target.push_back(queued);
+        if queue.sleeping && !is_batched {
+            queue.sleeping = false;
             drop(queue);
             self.wake.notify_one();
         }
     }
 
-    /// Everything that waits, without proposals while they gather; sleeps until there is something or `until` has come.
-    pub(crate) fn drain(&self, until: Instant, gathering: Gathering) -> (VecDeque<Waiting>, Vec<Question>) {
+    /// Blocks until there is work or `until` is reached, then returns the queued inputs and queries. Proposals stay
+    /// queued while they are being batched.
+    pub(crate) fn drain(&self, until: Instant, batching: Batching) -> (VecDeque<QueuedInput>, Vec<Question>) {
         let mut queue = self.queue.lock().unwrap_or_else(PoisonError::into_inner);
-        queue.gathering = gathering;
+        queue.batching = batching;
         loop {
-            let left = until.saturating_duration_since(Instant::now());
-            let has_proposals = !gathering.proposals && !queue.proposals.is_empty();
-            let has_reads = !gathering.reads && !queue.reads.is_empty();
+            let remaining = until.saturating_duration_since(Instant::now());
+            let has_proposals = !batching.proposals && !queue.proposals.is_empty();
+            let has_reads = !batching.reads && !queue.reads.is_empty();
             let has_others = !queue.inputs.is_empty() || !queue.questions.is_empty();
-            if has_proposals || has_reads || has_others || left.is_zero() {
-                queue.sleeps = false;
+            if has_proposals || has_reads || has_others || remaining.is_zero() {
+                queue.sleeping = false;
                 let mut inputs = std::mem::take(&mut queue.inputs);
                 inputs.append(&mut queue.reads);
                 if has_proposals {
@@ -134,8 +137,8 @@ impl Inbox {
                 }
                 return (inputs, std::mem::take(&mut queue.questions));
             }
-            queue.sleeps = true;
-            queue = self.wake.wait_timeout(queue, left).unwrap_or_else(PoisonError::into_inner).0;
+            queue.sleeping = true;
+            queue = self.wake.wait_timeout(queue, remaining).unwrap_or_else(PoisonError::into_inner).0;
         }
     }
 }
@@ -146,12 +149,12 @@ mod tests {
 
     use super::*;
 
-    const NOTHING: Gathering = Gathering { proposals: false, reads: false };
-    const PROPOSALS: Gathering = Gathering { proposals: true, ..NOTHING };
-    const READS: Gathering = Gathering { reads: true, ..NOTHING };
+    const NOTHING: Batching = Batching { proposals: false, reads: false };
+    const PROPOSALS: Batching = Batching { proposals: true, ..NOTHING };
+    const READS: Batching = Batching { reads: true, ..NOTHING };
 
     #[test]
-    fn everything_that_waits_comes_out_at_once_in_order() {
+    fn drain_returns_all_inputs_in_order() {
         let inbox = Inbox::new();
         for id in 0..3 {
             inbox.push(Input::Read { id });
@@ -167,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn proposals_gather_until_they_are_wanted_and_hold_up_nothing_else() {
+    fn batched_proposals_do_not_block_reads() {
         let inbox = Inbox::new();
         inbox.push(Input::Propose { id: 1, data: vec![1] });
         inbox.push(Input::Read { id: 2 });
@@ -178,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn reads_that_would_wait_all_the_same_wake_nobody_and_go_along_with_whatever_comes() {
+    fn batched_reads_do_not_wake_raft_thread() {
         let inbox = Inbox::new();
         inbox.push(Input::Read { id: 1 });
         let soon = Instant::now() + Duration::from_millis(20);
@@ -190,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_proposed_before_leadership_is_handed_over_goes_first() {
+    fn queued_proposals_precede_leadership_transfer() {
         let inbox = Inbox::new();
         inbox.push(Input::Propose { id: 1, data: vec![1] });
         inbox.push(Input::Transfer { to: None });
@@ -200,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn a_question_wakes_the_raft_thread_too() {
+    fn question_wakes_raft_thread() {
         let inbox = Inbox::new();
         let _answer = inbox.ask(Request::Join);
         let (inputs, questions) = inbox.drain(Instant::now() + Duration::from_secs(5), NOTHING);
@@ -209,12 +212,12 @@ mod tests {
     }
 
     #[test]
-    fn room_is_given_back_when_an_input_was_stepped() {
+    fn dropping_input_releases_capacity() {
         let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
         let inbox = Inbox::new();
         for _ in 0..3 {
             let message = Input::Message { from: 1, bytes: Vec::new() };
-            runtime.block_on(inbox.push_from_peer(message, PEER_BYTES));
+            runtime.block_on(inbox.push_from_peer(message, MAX_PEER_BYTES));
             assert_eq!(inbox.drain(Instant::now(), NOTHING).0.len(), 1);
         }
     }

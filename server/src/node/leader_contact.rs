@@ -1,12 +1,12 @@
-//! The time of the last working leader, at which an outage begins.
+//! Tracks when the cluster last had a working leader, so that outages can be measured.
 //!
-//! A new leader *opens* its term with a command that records how long there was no leader, and takes no other command
-//! before it. The outage lasts until that command is applied: a leader that dies earlier has ended nothing, and the
-//! next one must still report the whole gap.
+//! A new leader *opens* its term with a command that records how long the cluster had no leader. It accepts no other
+//! command before that. The outage lasts until the opening command is applied. If the leader dies earlier, the next
+//! leader must still report the whole gap.
 //!
-//! A process that did not run for long was stopped, or its machine was suspended, and perhaps the leader's machine as
-//! well. That closes the term for this process: if it leads afterwards, it first opens that term again, or the next
-//! one.
+//! A long gap in this process's activity is called a *sleep*: the process was stopped or its machine was suspended. The
+//! leader may have been suspended too, so a sleep closes the term for this process. If this node leads afterwards, it
+//! must first reopen that term or open a newer one.
 
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -14,27 +14,29 @@ use std::time::Duration;
 
 use tokio::sync::watch;
 
-/// A process that was not at work for this long was asleep.
-const SLEEP_MS: i64 = 3_000;
+/// An activity gap of at least this length counts as a sleep.
+const SLEEP_THRESHOLD_MS: i64 = 3_000;
 
-/// The facts that the threads record and the next leader needs.
+/// Records leader activity, so that this node can report the start of an outage if it becomes leader.
 pub(super) struct LeaderContact {
-    /// The newest term of which this node has applied a command; 0 after a sleep.
+    /// The newest term in which this node has applied a command. Reset to 0 after a sleep.
     open_term: watch::Sender<u64>,
-    /// The last sign of a leader with an open term, Unix milliseconds of the stamping clock; 0: none in this process.
+    /// When a leader with an open term was last seen, in Unix milliseconds on the stamping clock. 0 if this process has
+    /// seen none.
     seen_at_ms: AtomicI64,
     sleep: Mutex<Sleep>,
 }
 
-/// The last sleep, in Unix milliseconds of the stamping clock.
+/// Sleep detection state. Times are Unix milliseconds on the clock that stamps commands.
 #[derive(Default)]
 struct Sleep {
-    /// When this process was at work last; 0: never yet.
+    /// When this process was last active, or 0 if it hasn't been yet.
     awake_at_ms: i64,
     ended_at_ms: i64,
-    /// The term that it closed.
+    /// The term that the last sleep closed.
     closed_term: u64,
-    /// No time is confirmed. Commands are stamped with the last one that was, so that an outage goes on.
+    /// True while the clock is unconfirmed. Commands are then stamped with the last confirmed time, so the outage
+    /// continues.
     is_time_unconfirmed: bool,
 }
 
@@ -43,26 +45,29 @@ impl LeaderContact {
         Self { open_term: watch::Sender::new(0), seen_at_ms: AtomicI64::new(0), sleep: Mutex::default() }
     }
 
-    /// This process is at work: to be said often, and before anything is done that depends on the time. When that is confirmed
-    /// again, the term is closed as after a sleep: the next command tells since when there was none.
-    pub(super) fn awake(&self, now_ms: i64, is_time_confirmed: bool) {
+    /// Records that this process is running, and closes the term if it has slept. Call this often, and before any
+    /// action that depends on the time.
+    ///
+    /// The term is also closed when the clock becomes confirmed again. The next command then reports the unconfirmed
+    /// period as an outage.
+    pub(super) fn mark_awake(&self, now_ms: i64, is_time_confirmed: bool) {
         let mut sleep = self.sleep();
         let before_ms = std::mem::replace(&mut sleep.awake_at_ms, now_ms);
-        let slept = before_ms > 0 && now_ms.saturating_sub(before_ms) >= SLEEP_MS;
+        let slept = before_ms > 0 && now_ms.saturating_sub(before_ms) >= SLEEP_THRESHOLD_MS;
         let was_unconfirmed = std::mem::replace(&mut sleep.is_time_unconfirmed, !is_time_confirmed);
         if !is_time_confirmed {
-            // No command that comes now is stamped later than the last one.
+            // Cluster time stands still while the clock is unconfirmed, so no new command could pass `ended_at_ms`.
             sleep.ended_at_ms = 0;
         } else if slept || was_unconfirmed {
             sleep.ended_at_ms = now_ms;
             sleep.closed_term = self.open_term.send_replace(0).max(sleep.closed_term);
         }
-        // A clock that was put back since would keep the term closed until it has caught up.
+        // If the clock was set back, the term would otherwise stay closed until the clock caught up.
         sleep.ended_at_ms = sleep.ended_at_ms.min(now_ms);
     }
 
-    /// A command of this term is applied here, and time in the state is this. The first one of a term opens it; after a
-    /// sleep, the first one that was proposed since.
+    /// Records that a command from `term` was applied, with cluster time now at `state_ms`. The first command of a term
+    /// opens it. After a sleep, only a command proposed since the sleep reopens the term.
     pub(super) fn command_applied(&self, term: u64, state_ms: i64) {
         let sleep = self.sleep();
         if term <= sleep.closed_term && state_ms < sleep.ended_at_ms {
@@ -75,31 +80,29 @@ impl LeaderContact {
         });
     }
 
-    /// This node leads in `term`, or heard from the node that does.
+    /// Records that this node is the leader of `term`, or has heard from that leader.
     pub(super) fn leader_seen(&self, term: u64, now_ms: i64) {
         if self.is_open(term) {
             self.seen_at_ms.store(now_ms, Ordering::Release);
         }
     }
 
-    /// Since when there has been no working leader, told by the one whose term begins. `state_ms` is time in the state:
-    /// the stamp of a command of an open term, so that there was a leader then.
+    /// Returns when a working leader was last seen, for a new leader to report. The cluster time `state_ms` is a lower
+    /// bound, because a working leader stamped it.
     pub(super) fn leaderless_since_ms(&self, state_ms: i64) -> i64 {
         self.seen_at_ms.load(Ordering::Acquire).max(state_ms)
     }
 
-    /// Waits until the term is open here, at most so long.
-    pub(super) async fn opened(&self, term: u64, deadline: Duration) -> bool {
+    /// Waits for `term` to be open on this node. Returns false on timeout.
+    pub(super) async fn wait_until_open(&self, term: u64, timeout: Duration) -> bool {
         if self.is_open(term) {
             return true;
         }
         let mut open_term = self.open_term.subscribe();
-        tokio::time::timeout(deadline, open_term.wait_for(|open| *open >= term))
-            .await
-            .is_ok_and(|waited| waited.is_ok())
+        tokio::time::timeout(timeout, open_term.wait_for(|open| *open >= term)).await.is_ok_and(|waited| waited.is_ok())
     }
 
-    /// The leader of this term has told of the time before it.
+    /// Returns true if `term` is open, meaning that its leader has reported the preceding outage.
     pub(super) fn is_open(&self, term: u64) -> bool {
         *self.open_term.borrow() >= term
     }
@@ -114,11 +117,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_leader_that_never_opened_its_term_does_not_end_the_outage() {
+    fn unopened_term_does_not_end_outage() {
         let contact = LeaderContact::new();
         contact.command_applied(4, 0);
         contact.leader_seen(4, 1_000);
-        // The leader of term 4 is gone. Two more are elected: one dies before its first command, the other asks.
+        // The leader of term 4 is gone. The leader of term 5 dies before its first command, so the leader of term 6
+        // reports the outage.
         for now_ms in [1_400, 1_450, 1_500] {
             contact.leader_seen(5, now_ms);
         }
@@ -130,7 +134,7 @@ mod tests {
     }
 
     #[test]
-    fn a_node_that_was_away_or_has_just_started_believes_the_state() {
+    fn outage_starts_no_earlier_than_cluster_time() {
         let contact = LeaderContact::new();
         assert_eq!(contact.leaderless_since_ms(60_000), 60_000);
         contact.command_applied(4, 0);
@@ -139,15 +143,15 @@ mod tests {
     }
 
     #[test]
-    fn a_sleep_is_an_outage_under_any_later_leader_until_a_later_command_tells_of_it() {
+    fn sleep_closes_term_until_newer_command() {
         const MORNING_MS: i64 = 28_800_000;
         let contact = LeaderContact::new();
         contact.command_applied(4, 900);
         for now_ms in [1_000, 3_999] {
-            contact.awake(now_ms, true);
+            contact.mark_awake(now_ms, true);
             contact.leader_seen(4, now_ms);
         }
-        contact.awake(MORNING_MS, true);
+        contact.mark_awake(MORNING_MS, true);
         contact.leader_seen(4, MORNING_MS);
         contact.command_applied(4, 3_990);
         assert!(!contact.is_open(4), "that command was proposed the evening before");
@@ -158,11 +162,11 @@ mod tests {
     }
 
     #[test]
-    fn a_clock_that_is_put_back_after_a_sleep_keeps_no_term_closed() {
+    fn term_reopens_after_clock_is_set_back() {
         let contact = LeaderContact::new();
         contact.command_applied(4, 900);
         for now_ms in [1_000, 7_200_000, 2_000] {
-            contact.awake(now_ms, true);
+            contact.mark_awake(now_ms, true);
         }
         assert!(!contact.is_open(4));
         contact.command_applied(4, 2_050);
@@ -170,25 +174,26 @@ mod tests {
     }
 
     #[test]
-    fn who_slept_alone_takes_the_next_leader_for_one() {
+    fn newer_term_opens_after_local_sleep() {
         let contact = LeaderContact::new();
         contact.command_applied(4, 900);
-        contact.awake(1_000, true);
-        contact.awake(61_000, true);
+        contact.mark_awake(1_000, true);
+        contact.mark_awake(61_000, true);
         contact.command_applied(5, 1_500);
         assert!(contact.is_open(5), "it told of the time before it when it opened its term");
     }
 
+    /// Commands are still accepted while the clock is unconfirmed.
     #[test]
-    fn the_time_until_the_clocks_are_confirmed_is_an_outage_and_work_goes_on_in_it() {
+    fn unconfirmed_clock_counts_as_outage() {
         let contact = LeaderContact::new();
         contact.command_applied(4, 900);
-        contact.awake(1_000, true);
+        contact.mark_awake(1_000, true);
         contact.leader_seen(4, 1_000);
-        contact.awake(7_201_000, false);
+        contact.mark_awake(7_201_000, false);
         contact.command_applied(4, 900);
         assert!(contact.is_open(4), "commands are taken, with the last time that was confirmed");
-        contact.awake(9_000, true);
+        contact.mark_awake(9_000, true);
         assert!(!contact.is_open(4));
         assert_eq!(contact.leaderless_since_ms(900), 1_000);
         contact.command_applied(4, 9_001);
@@ -196,7 +201,7 @@ mod tests {
     }
 
     #[test]
-    fn commands_of_earlier_terms_close_nothing() {
+    fn older_command_keeps_term_open() {
         let contact = LeaderContact::new();
         contact.command_applied(6, 0);
         contact.command_applied(5, 0);
@@ -205,11 +210,11 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn who_waits_for_a_term_is_told_when_it_opens() {
+    async fn waiter_wakes_when_term_opens() {
         let contact = LeaderContact::new();
-        assert!(!contact.opened(3, Duration::ZERO).await);
+        assert!(!contact.wait_until_open(3, Duration::ZERO).await);
         let (opened, ()) =
-            tokio::join!(contact.opened(3, Duration::from_secs(30)), async { contact.command_applied(3, 0) });
+            tokio::join!(contact.wait_until_open(3, Duration::from_secs(30)), async { contact.command_applied(3, 0) });
         assert!(opened);
     }
 }

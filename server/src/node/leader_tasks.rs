@@ -1,5 +1,5 @@
-//! The periodic tasks of a leader: the cluster's first command, the passing of time, feature levels, keys for receipts,
-//! and giving way when clients cannot reach it.
+//! The leader's periodic tasks: bootstrapping the cluster, advancing cluster time, raising the feature level, rotating
+//! the receipt key, and handing over leadership when clients can't reach it.
 
 use std::sync::atomic::Ordering;
 use std::time::Duration;
@@ -18,19 +18,21 @@ use crate::fatal;
 use crate::init::Genesis;
 use crate::services::secrets::{self, NoRandomness};
 
-/// The interval between two looks at what is due, and the longest delay of a scheduled release.
+/// How often the leader checks for due work. This is also the maximum delay of a scheduled release.
 const INTERVAL: Duration = Duration::from_millis(100);
 
-/// Time in the state is never older than this while there is a leader: an outage that begins on a quiet cluster is then
-/// measured from its true beginning, within this much.
+/// The leader advances cluster time at least this often. This bounds the error in the start time of an outage on an
+/// idle cluster.
 const HEARTBEAT_MS: i64 = 60_000;
 
-/// The interval at which a node checks whether others can reach it.
-const CALLABLE_INTERVAL: Duration = Duration::from_secs(1);
+/// How often a node checks whether its client address is reachable.
+const REACHABILITY_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Runs for ever; does something only while this node leads and is ready. A new term is opened at once, since nothing else
-/// is proposed before; so is the old one after a sleep of all nodes.
-pub(super) async fn keep(node: Node, genesis: Option<Genesis>) {
+/// Runs the leader's tasks forever. Does nothing unless this node is the leader and is ready.
+///
+/// A new term, or a term closed because all nodes slept, is opened immediately, since no other command can be proposed
+/// until then.
+pub(super) async fn run(node: Node, genesis: Option<Genesis>) {
     let mut ticks = tokio::time::interval(INTERVAL);
     ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     let mut leading = node.shared.leading.subscribe();
@@ -40,57 +42,58 @@ pub(super) async fn keep(node: Node, genesis: Option<Genesis>) {
             _ = ticks.tick() => {}
             _ = leading.changed() => {}
         }
-        node.shared.awake();
+        node.shared.mark_awake();
         let Some(term) = node.leading_term() else { continue };
         let genesis = genesis.as_ref();
-        let done =
-            if contact.is_open(term) { keep_time(&node, genesis).await } else { begin_term(&node, genesis).await };
-        if let Err(problem) = done {
+        let result =
+            if contact.is_open(term) { run_due_tasks(&node, genesis).await } else { begin_term(&node, genesis).await };
+        if let Err(problem) = result {
             tracing::debug!(%problem, "a leader's duty waits");
         }
     }
 }
 
-/// Tells the replica whether anybody gets through to this node. Where nobody does, the others keep their connections to it, or have
-/// some on the other listener: it would go on leading, and hear of no change. [`lectern_raft`] has another one lead.
-pub(super) async fn give_way(node: Node) {
-    let mut ticks = tokio::time::interval(CALLABLE_INTERVAL);
+/// Periodically tells the replica whether clients can reach this node. An unreachable leader may still be connected to
+/// its peers, so it would keep leading without receiving any writes. [`lectern_raft`] then hands leadership to another
+/// node.
+pub(super) async fn report_reachability(node: Node) {
+    let mut ticks = tokio::time::interval(REACHABILITY_INTERVAL);
     ticks.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     loop {
         ticks.tick().await;
-        let callable = node.shared.is_callable();
+        let callable = node.shared.is_reachable();
         node.shared.inbox.push(Input::Callable { node: node.node_id(), callable });
     }
 }
 
-/// Opens a term: the cluster's founding, where it has not happened, and the gap without a leader.
+/// Opens a term by recording the time without a leader, or by bootstrapping the cluster if it is new.
 async fn begin_term(node: &Node, genesis: Option<&Genesis>) -> Result<(), NodeError> {
-    let cluster = cluster(node).await?;
-    // Only a founded cluster has tokens to join with: a node without a genesis never leads one that is not.
+    let cluster = read_cluster_record(node).await?;
+    // A node without a genesis has joined with a token, so its cluster is already bootstrapped.
     if let Some(genesis) = genesis.filter(|_| cluster.cluster_id.is_empty()) {
-        return found(node, genesis).await;
+        return bootstrap(node, genesis).await;
     }
     let since = node.shared.leader_contact.leaderless_since_ms(cluster.now_ms);
     propose(node, Body::Advance(Advance { leaderless_since_ms: (since > 0).then_some(since) })).await
 }
 
-/// Founds the cluster at the feature level of the first release, which every node understands.
-async fn found(node: &Node, genesis: &Genesis) -> Result<(), NodeError> {
+/// Bootstraps the cluster at the first release's feature level, which every node supports.
+async fn bootstrap(node: &Node, genesis: &Genesis) -> Result<(), NodeError> {
     tracing::info!(cluster = genesis.cluster_id, "creating the cluster");
     let found = FoundCluster {
         cluster_id: genesis.cluster_id.clone(),
         admin_username: genesis.admin_username.clone(),
         admin_code_hash: genesis.code_hash().unwrap_or_default(),
     };
-    // First, since the founding keeps the level that there is.
+    // Raise the level first, since `FoundCluster` keeps the current level.
     propose(node, Body::RaiseFeatureLevel(RaiseFeatureLevel { level: levels::FLOOR })).await?;
     propose(node, Body::FoundCluster(found)).await?;
     propose(node, Body::Advance(Advance::default())).await
 }
 
-/// Lets time pass where something is due, raises the feature level once all members understand it, sees to it that
-/// receipts can be signed, and writes down where the members are.
-async fn keep_time(node: &Node, genesis: Option<&Genesis>) -> Result<(), NodeError> {
+/// Runs one round of the leader's tasks. Advances cluster time if a job is due, raises the feature level once all
+/// members support it, rotates the receipt key if needed, and replicates the members' addresses.
+async fn run_due_tasks(node: &Node, genesis: Option<&Genesis>) -> Result<(), NodeError> {
     let now_ms = node.now_ms();
     let (due, cluster, receipt_key) = node
         .read_stale(move |store, _| {
@@ -99,17 +102,17 @@ async fn keep_time(node: &Node, genesis: Option<&Genesis>) -> Result<(), NodeErr
         })
         .await?
         .unwrap_or_else(|problem: lectern_lms::StoreError| fatal::stop(&problem.to_string()));
-    // The level was raised, and what came of the founding after it is not known.
+    // An earlier bootstrap raised the feature level but may not have finished. Retry it.
     if let Some(genesis) = genesis.filter(|_| cluster.cluster_id.is_empty()) {
-        return found(node, genesis).await;
+        return bootstrap(node, genesis).await;
     }
     let idle_ms = now_ms.saturating_sub(cluster.now_ms);
     if due.is_some_and(|due_ms| due_ms <= now_ms) || idle_ms >= HEARTBEAT_MS {
         propose(node, Body::Advance(Advance::default())).await?;
     }
-    let (level, departed) = (cluster.feature_level, node.members().departed());
-    let why_another_key = why_another_key(node.keys(), level, departed, receipt_key.as_ref());
-    match (node.shared.board.common_feature_level(), why_another_key) {
+    let (level, departed) = (cluster.feature_level, node.members().removed_count());
+    let rotation_reason = key_rotation_reason(node.keys(), level, departed, receipt_key.as_ref());
+    match (node.shared.board.common_feature_level(), rotation_reason) {
         (Some(common), _) if common > level => {
             propose(node, Body::RaiseFeatureLevel(RaiseFeatureLevel { level: common })).await
         }
@@ -117,14 +120,14 @@ async fn keep_time(node: &Node, genesis: Option<&Genesis>) -> Result<(), NodeErr
             Ok(body) => propose(node, body).await,
             Err(problem) => fatal::stop(&problem.to_string()),
         },
-        _ if node.keeps_members() => describe_members(node).await,
+        _ if node.supports_membership_changes() => update_member_cards(node).await,
         _ => Ok(()),
     }
 }
 
-/// Returns why receipts need a new signing key, if they do. The nodes of a restored cluster cannot sign with the old
-/// one, and anyone with the disk of a removed node could.
-fn why_another_key(
+/// Returns the reason to rotate the receipt signing key, if any. A restored cluster can't sign with the old key. After
+/// a node is removed, anyone with its disk could forge receipts.
+fn key_rotation_reason(
     keys: &ClusterKeys,
     level: u32,
     departed: u64,
@@ -137,12 +140,12 @@ fn why_another_key(
     if keys.receipt_key(&last.salt).public().as_bytes() != last.public_key {
         return Some("no node of this cluster could sign with the key before");
     }
-    let is_on_a_lost_disk = last.departed_nodes != departed;
-    is_on_a_lost_disk.then_some("a node that knew the key before has left the cluster")
+    let node_has_left = last.departed_nodes != departed;
+    node_has_left.then_some("a node that knew the key before has left the cluster")
 }
 
-/// Replicates what members say about themselves in their handshakes, where it has changed.
-async fn describe_members(node: &Node) -> Result<(), NodeError> {
+/// Replicates the details that members reported in their handshakes, if they have changed.
+async fn update_member_cards(node: &Node) -> Result<(), NodeError> {
     let members = node.members();
     for (node_id, member) in node.shared.board.introduced() {
         let Some(known) = members.card(node_id) else { continue };
@@ -156,7 +159,7 @@ async fn describe_members(node: &Node) -> Result<(), NodeError> {
     Ok(())
 }
 
-async fn cluster(node: &Node) -> Result<ClusterRecord, NodeError> {
+async fn read_cluster_record(node: &Node) -> Result<ClusterRecord, NodeError> {
     let read = node.read(|store, _| lookup::cluster(store)).await?;
     Ok(read.unwrap_or_else(|problem| fatal::stop(&problem.to_string())))
 }
@@ -171,21 +174,21 @@ async fn propose(node: &Node, body: Body) -> Result<(), NodeError> {
 }
 
 impl Node {
-    /// The command that sets a fresh key for receipts.
+    /// Builds a command that sets a new receipt signing key.
     pub(crate) fn new_receipt_key(&self, reason: &str) -> Result<Body, NoRandomness> {
         let salt = secrets::new_salt()?;
         let public = self.keys().receipt_key(&salt).public();
         let (key_id, public_key) = (public.id(), public.as_bytes().to_vec());
-        let departed_nodes = self.members().departed();
+        let departed_nodes = self.members().removed_count();
         Ok(Body::SetReceiptKey(SetReceiptKey { salt, public_key, key_id, reason: reason.into(), departed_nodes }))
     }
 
-    /// Proposes a command of the leader's own.
-    pub(crate) async fn do_duty(&self, body: Body) -> Result<(), NodeError> {
+    /// Proposes an internal command that has no client. If the command is refused, only logs a warning.
+    pub(crate) async fn propose_internal(&self, body: Body) -> Result<(), NodeError> {
         propose(self, body).await
     }
 
-    /// The term that this node leads and is ready in.
+    /// Returns the current term if this node is the leader, is ready, and isn't shutting down.
     pub(crate) fn leading_term(&self) -> Option<u64> {
         let term = *self.shared.leading.borrow();
         (term > 0 && !self.shared.stopping.load(Ordering::Acquire)).then_some(term)
@@ -197,16 +200,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn another_key_signs_once_a_node_has_left_and_where_no_node_could_sign() {
+    fn receipt_key_rotates_after_removal_or_restore() {
         let (own, others) = (ClusterKeys::new("c", vec![7; 32]), ClusterKeys::new("c", vec![8; 32]));
         let salt = vec![1; 32];
         let public_key = own.receipt_key(&salt).public().as_bytes().to_vec();
         let last = ReceiptKeyRecord { salt, public_key, departed_nodes: 2, ..ReceiptKeyRecord::default() };
-        let why = |keys, departed| why_another_key(keys, levels::FLOOR, departed, Some(&last)).unwrap_or("it need not");
+        let why =
+            |keys, departed| key_rotation_reason(keys, levels::FLOOR, departed, Some(&last)).unwrap_or("it need not");
         assert_eq!(why(&own, 2), "it need not");
         assert!(why(&own, 3).contains("has left"));
         assert!(why(&others, 2).contains("no node"));
-        assert_eq!(why_another_key(&own, levels::FLOOR, 0, None), Some(""));
-        assert_eq!(why_another_key(&own, levels::FLOOR - 1, 0, None), None);
+        assert_eq!(key_rotation_reason(&own, levels::FLOOR, 0, None), Some(""));
+        assert_eq!(key_rotation_reason(&own, levels::FLOOR - 1, 0, None), None);
     }
 }

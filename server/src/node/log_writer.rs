@@ -1,7 +1,8 @@
-//! The log writer: group commit.
+//! Writes the Raft log to disk, using group commit.
 //!
-//! Whatever Persists wait are merged into one batch and one sync; while that sync is in flight the next ones gather. An
-//! idle node writes at once. Everything that writes to the log's disk goes through here, in the replica's order.
+//! Queued `Persist` requests are merged into one batch and one sync. New requests queue up while that sync runs, and an
+//! idle node writes immediately. All writes to the log database go through this thread, in the order that the replica
+//! issued them.
 
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -11,14 +12,14 @@ use std::time::Instant;
 use lectern_raft::{Batch, Disk, Failpoint, Input, Persist};
 
 use super::Shared;
-use super::apply_thread::{ApplyWork, Installing};
+use super::apply_thread::{ApplyWork, InstallRequest};
 use crate::store::LogDb;
 use crate::{fatal, faults};
 
-/// Bytes after which no further Persist is merged.
-const MERGED_BYTES: usize = 16 << 20;
+/// Merging of `Persist` requests stops once a batch reaches this size.
+const MAX_MERGED_BYTES: usize = 16 << 20;
 
-/// A change to the log's disk, ordered by the replica.
+/// A write to the log database, requested by the replica.
 pub(super) enum LogWork {
     Persist(Persist),
     Compact { through: u64, batch: Batch },
@@ -32,7 +33,7 @@ pub(super) struct LogWriter {
 }
 
 impl LogWriter {
-    /// Works until the raft thread is gone.
+    /// Serves writes until the Raft thread exits.
     pub(super) fn run(self, incoming: &Receiver<LogWork>) {
         let mut waiting = VecDeque::new();
         while let Ok(first) = incoming.recv() {
@@ -51,7 +52,7 @@ impl LogWriter {
     fn persist(&self, first: Persist, waiting: &mut VecDeque<LogWork>) {
         let Persist { mut number, mut must_sync, mut batch, .. } = first;
         let mut bytes = batch_bytes(&batch);
-        while bytes < MERGED_BYTES
+        while bytes < MAX_MERGED_BYTES
             && let Some(LogWork::Persist(_)) = waiting.front()
             && let Some(LogWork::Persist(next)) = waiting.pop_front()
         {
@@ -71,21 +72,22 @@ impl LogWriter {
         self.shared.inbox.push(Input::Persisted(number));
     }
 
-    /// The state is durable (trap 24). Nothing waits for this batch to be, so that the next sync takes it along.
+    /// Deletes compacted entries. The flusher has already synced the state (trap 24). The deletion isn't urgent, so it
+    /// becomes durable with the next sync.
     fn compact(&self, through: u64, batch: &Batch) {
         self.write(batch);
         faults::point(Failpoint::CompactWritten);
         self.shared.inbox.push(Input::Compacted { through });
     }
 
-    /// The switch to a staged snapshot: apply has drained and opened it, then one synced batch makes it count, then apply
-    /// goes on with it.
+    /// Switches to a staged snapshot. First the apply thread drains its queue and opens the snapshot. Then one synced
+    /// batch commits the switch, and the apply thread continues on the new state.
     fn install(&self, id: String, index: u64, switch: &Batch) {
         let (opened, is_opened) = mpsc::channel();
         let (switched, is_switched) = mpsc::channel();
-        let installing = Installing { id, index, opened, is_switched };
+        let installing = InstallRequest { id, index, opened, is_switched };
         if self.apply.send(ApplyWork::Install(installing)).is_err() || is_opened.recv().is_err() {
-            // Apply is gone, so the process ends: the old state still counts.
+            // The apply thread has exited, so the process is ending. The old state remains current.
             return;
         }
         faults::point(Failpoint::InstallDrained);
@@ -93,7 +95,7 @@ impl LogWriter {
         faults::point(Failpoint::SwitchWritten);
         self.sync();
         faults::point(Failpoint::Switched);
-        let _ending = switched.send(());
+        let _ignored = switched.send(());
     }
 
     fn write(&self, batch: &Batch) {
@@ -109,7 +111,7 @@ impl LogWriter {
         }
         let took = began.elapsed();
         metrics::histogram!("lectern_log_fsync_seconds").record(took.as_secs_f64());
-        self.shared.board.stats().log_synced(took);
+        self.shared.board.stats().record_log_sync(took);
     }
 }
 

@@ -1,4 +1,4 @@
-//! One running node: the replica between its threads, and the handle that services use.
+//! A running node: the Raft replica, the threads that drive it, and the `Node` handle that services use.
 //!
 //! ```text
 //!            propose, read                 peers' messages
@@ -28,6 +28,7 @@
 
 mod apply_thread;
 mod chunk_pace;
+mod disk_monitor;
 mod error;
 mod events;
 pub mod features;
@@ -44,7 +45,6 @@ mod pending;
 mod purger;
 mod raft_thread;
 mod readers;
-mod room;
 mod scrub;
 mod snapshots;
 mod start;
@@ -61,7 +61,7 @@ use lectern_proto::COMMAND_VERSION;
 use lectern_proto::internal::v1::{Command, Outcome, command::Body};
 use lectern_proto::v1::{ClusterTime, GetStatusResponse};
 use lectern_raft::{Input, Refused, RequestId};
-use lectern_search_index::Finder;
+use lectern_search_index::SearchIndex;
 use prost::Message;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, oneshot, watch};
 
@@ -77,35 +77,36 @@ use events::Events;
 pub use events::{Feed, Subscription};
 pub(crate) use inbox::Inbox;
 use leader_contact::LeaderContact;
-pub(crate) use members::{Members, Moment, shown as shown_token};
-pub(crate) use node_status::{Member, REFUSED, StatusBoard};
+pub(crate) use members::{EntryContext, Members, token_to_proto as shown_token};
+pub(crate) use node_status::{Member, REFUSED_PREFIX, StatusBoard};
 use pending::Pending;
 use readers::Readers;
 pub(crate) use start::open_state;
 pub use start::{Running, StartError, start};
 use state_handle::StateHandle;
-pub(crate) use stats::Moving;
+pub(crate) use stats::TransferGuard;
 
-/// The format of entries about the cluster that this program proposes.
+/// The format version of the `ClusterEntry` messages that this program proposes.
 const CLUSTER_ENTRY_VERSION: u32 = 1;
-/// A command larger than this is refused: it would hold up everything behind it.
+/// The maximum size of a command. A larger one would delay every command queued behind it.
 pub const MAX_COMMAND_BYTES: usize = 8 << 20;
-/// Bytes of file chunks in the log but not yet applied: small commands are not queued behind more than this.
+/// The maximum total size of file chunks that are proposed but not yet applied. This bounds how much file data a small
+/// command can be queued behind.
 const CHUNK_BYTES_IN_FLIGHT: usize = 512 << 10;
-/// Bytes of other commands on their way; above it a node is busy.
+/// The maximum total size of in-flight commands other than file chunks. Beyond this, the node reports that it is busy.
 const COMMAND_BYTES_IN_FLIGHT: usize = 64 << 20;
-/// Proposals, and reads, that may wait.
+/// The maximum number of pending proposals, and separately of pending reads.
 const MAX_WAITING_CALLS: usize = 4_096;
-/// A proposal that is not applied by then has an unknown outcome.
+/// How long to wait for a proposal to be applied before reporting its outcome as unknown.
 const PROPOSAL_DEADLINE: Duration = Duration::from_secs(10);
-/// A leader that has not opened its term by then takes no proposal.
+/// How long a proposal waits for the leader to apply the opening command of its term, before being rejected.
 const OPENING_DEADLINE: Duration = Duration::from_secs(2);
-/// A read without a read point by then is refused.
+/// How long a read waits for its read point before failing.
 const READ_DEADLINE: Duration = Duration::from_secs(3);
-/// A query that takes so much longer is not waited for.
+/// How much longer to wait for a slow query after `READ_DEADLINE` has passed.
 const QUERY_DEADLINE: Duration = Duration::from_secs(7);
 
-/// A node, as its services see it. Clones are the same node.
+/// A handle that services use to access the node. Clones refer to the same node.
 #[derive(Clone)]
 pub struct Node {
     shared: Arc<Shared>,
@@ -121,40 +122,40 @@ pub(crate) struct Shared {
     readers: Readers,
     events: Arc<Events>,
     pub(crate) state: StateHandle,
-    /// Largest stamp applied.
+    /// The latest timestamp of any applied command.
     applied_now_ms: AtomicI64,
-    /// Since when it is that one, by the clock that is set by nobody.
+    /// When `applied_now_ms` last changed, by the monotonic clock.
     applied_now_since_ms: AtomicU64,
     leader_contact: LeaderContact,
-    /// The members of the cluster, as applied.
+    /// The cluster's members, as of the last applied entry.
     pub(crate) members: watch::Sender<Arc<Members>>,
-    /// The term that this node leads and is ready in; 0 while there is none.
+    /// The term in which this node is the leader and ready to serve, or 0 if there is none.
     leading: watch::Sender<u64>,
-    /// A problem with mail, for operators; empty if there is none.
+    /// A warning about email delivery to show to operators. Empty if there is no problem.
     mail_notice: Mutex<String>,
     /// Why the last purge failed; empty if it didn't.
     purge_notice: Mutex<String>,
     /// The search index, if this node has one. Set when the services start.
-    finder: OnceLock<Option<Arc<Finder>>>,
-    /// No proposals are taken any more.
+    finder: OnceLock<Option<Arc<SearchIndex>>>,
+    /// Set when shutdown begins. New proposals are then rejected.
     stopping: AtomicBool,
-    /// The threads end.
+    /// Set to make the node's threads exit.
     stopped: AtomicBool,
-    /// Bytes of commands, and of chunks, that may be on their way.
-    command_room: Arc<Semaphore>,
-    chunk_room: Arc<Semaphore>,
+    /// Limits the bytes of in-flight commands, with one permit per byte. File chunks use `chunk_budget` instead.
+    command_budget: Arc<Semaphore>,
+    chunk_budget: Arc<Semaphore>,
     chunk_pace: ChunkPace,
-    /// Snapshots to all peers go through this one.
+    /// Limits the combined rate of snapshot transfers to all peers.
     pub(crate) snapshot_throttle: Throttle,
     pub(crate) keys: ClusterKeys,
     epoch: u64,
     pub(crate) peer_key: PeerKey,
-    /// The certificates for connections, if there are any.
+    /// The node's TLS certificates, if TLS is enabled.
     pub(crate) tls: Option<Tls>,
 }
 
 impl Shared {
-    /// Why the replica did not do something, for the caller.
+    /// Converts the replica's rejection of a request into an error for the caller.
     fn refusal(&self, why: Refused) -> NodeError {
         match why {
             Refused::NotLeader { leader: 0 } => NodeError::NoLeader,
@@ -165,8 +166,8 @@ impl Shared {
         }
     }
 
-    /// Answers a query on one snapshot of the state as it is when its turn comes.
-    fn run<T: Send + 'static>(
+    /// Queues a query for the reader threads. The query sees a snapshot of the state, taken when it starts running.
+    fn run_query<T: Send + 'static>(
         self: Arc<Self>,
         query: impl FnOnce(&dyn Store, i64) -> T + Send + 'static,
         answer: oneshot::Sender<Result<T, NodeError>>,
@@ -184,54 +185,58 @@ impl Shared {
         self.stopped.load(Ordering::Acquire)
     }
 
-    /// Returns whether anybody gets through to this node: its certificate has not expired, and others do.
-    pub(crate) fn is_callable(&self) -> bool {
-        !self.tls.as_ref().is_some_and(Tls::has_expired) && self.board.is_called()
+    /// Returns true if clients can reach this node: its certificate has not expired, and its peers report that they can
+    /// call it.
+    pub(crate) fn is_reachable(&self) -> bool {
+        !self.tls.as_ref().is_some_and(Tls::has_expired) && self.board.is_reachable()
     }
 
-    /// Returns whether time passes in the state by this node's clock. Where the state's is ahead, it waits until the
-    /// clock has come there, or an operator corrects it.
+    /// Returns true if this node's clock may advance cluster time. If cluster time is too far ahead, it stays frozen
+    /// until the clock catches up or an operator corrects the time.
     fn is_time_confirmed(&self) -> bool {
         let ahead_ms = self.applied_now_ms.load(Ordering::Acquire).saturating_sub(self.clock.now_ms());
-        self.board.is_time_confirmed() && !self.clock.is_unjudged() && ahead_ms.max(0).unsigned_abs() <= SMALL_STEP_MS
+        self.board.is_time_confirmed() && !self.clock.needs_check() && ahead_ms.max(0).unsigned_abs() <= SMALL_STEP_MS
     }
 
-    /// Time in the state is this now.
-    fn time_applied(&self, now_ms: i64) {
+    /// Records the cluster time after entries or a snapshot have been applied.
+    fn set_applied_time(&self, now_ms: i64) {
         let before_ms = self.applied_now_ms.swap(now_ms, Ordering::AcqRel);
         if now_ms != before_ms {
             self.applied_now_since_ms.store(self.clock.monotonic_ms(), Ordering::Release);
         }
-        // The first time of a cluster, or one that an operator has corrected, says nothing of clocks that were near another.
+        // If this is the cluster's first timestamp, or an operator moved time back, earlier comparisons with this
+        // node's clock no longer count.
         if before_ms == 0 || now_ms < before_ms {
-            self.clock.follow(now_ms, true);
+            self.clock.observe_cluster_time(now_ms, true);
         }
     }
 
-    /// Cluster time: see [`Node::now_ms`].
+    /// Returns the cluster time. See [`Node::now_ms`].
     fn now_ms(&self) -> i64 {
         self.stamp().0
     }
 
-    /// Returns what a command is stamped with; and what the clock says, where that is not confirmed. The clock that a
-    /// cluster is founded by is believed.
+    /// Returns a new command's timestamp and its unconfirmed clock reading. The reading is 0 if this node's clock is
+    /// confirmed. The clock is always trusted for a cluster's first command.
     fn stamp(&self) -> (i64, i64) {
-        // Read first: a clock that was moved far is unjudged before.
+        // Read the clock before checking that it is confirmed. A large jump marks the clock as unconfirmed before
+        // moving it.
         let clock_ms = self.clock.now_ms();
         let applied_ms = self.applied_now_ms.load(Ordering::Acquire);
         if applied_ms == 0 || self.is_time_confirmed() { (applied_ms.max(clock_ms), 0) } else { (applied_ms, clock_ms) }
     }
 
-    /// The time in new ids, by whose order lists are sorted: it goes on while the state's stands still.
+    /// Returns the time to embed in new ids. Lists are sorted by id, so this time keeps advancing while cluster time is
+    /// frozen.
     fn id_ms(&self) -> i64 {
         let (stamp_ms, unconfirmed_ms) = self.stamp();
-        let stood_ms = self.clock.monotonic_ms().saturating_sub(self.applied_now_since_ms.load(Ordering::Acquire));
-        if unconfirmed_ms == 0 { stamp_ms } else { stamp_ms.saturating_add_unsigned(stood_ms) }
+        let frozen_ms = self.clock.monotonic_ms().saturating_sub(self.applied_now_since_ms.load(Ordering::Acquire));
+        if unconfirmed_ms == 0 { stamp_ms } else { stamp_ms.saturating_add_unsigned(frozen_ms) }
     }
 
-    /// This process is at work.
-    fn awake(&self) {
-        self.leader_contact.awake(self.clock.now_ms(), self.is_time_confirmed());
+    /// Records that the process is running, so that a suspension can be detected.
+    fn mark_awake(&self) {
+        self.leader_contact.mark_awake(self.clock.now_ms(), self.is_time_confirmed());
     }
 
     /// Returns how far cluster time is ahead of this node's clock.
@@ -239,7 +244,7 @@ impl Shared {
         self.now_ms().saturating_sub(self.clock.now_ms())
     }
 
-    /// Returns what an operator should know of the cluster's time, where this node leads.
+    /// Returns a warning for operators if this node is the leader and its time is unconfirmed.
     fn time_notice(&self) -> Option<String> {
         if !self.board.leads() || self.is_time_confirmed() {
             return None;
@@ -258,32 +263,32 @@ impl Shared {
 }
 
 impl Node {
-    /// Replicates a command and waits until this node has applied it. Only the leader takes proposals. The command's
-    /// version and stamp are set here, and its id seed where it is empty.
+    /// Replicates a command and waits until this node has applied it. Only the leader accepts proposals. Sets the
+    /// command's version and timestamp, and generates an id seed if the command has none.
     pub async fn propose(&self, command: Command) -> Result<Outcome, NodeError> {
-        self.opened().await?;
+        self.wait_for_open_term().await?;
         self.propose_now(command).await
     }
 
-    /// Waits until this node leads in a term that is open: the first command of a term is its opening, so that no outage is
-    /// lost between two leaders, nor while all nodes sleep.
-    async fn opened(&self) -> Result<(), NodeError> {
-        self.shared.awake();
-        let mut term = self.takes_proposals()?;
+    /// Waits until this node is the leader and has applied the opening command of its term. That command must come
+    /// first because it records any outage, whether between two leaders or while all nodes were suspended.
+    async fn wait_for_open_term(&self) -> Result<(), NodeError> {
+        self.shared.mark_awake();
+        let mut term = self.require_leader()?;
         loop {
-            if !self.shared.leader_contact.opened(term, OPENING_DEADLINE).await {
+            if !self.shared.leader_contact.wait_until_open(term, OPENING_DEADLINE).await {
                 return Err(NodeError::NoLeader);
             }
-            // This node may have led, followed and led again while it waited.
-            let waited_for = std::mem::replace(&mut term, self.takes_proposals()?);
+            // This node may have lost and regained leadership while waiting, so check the term again.
+            let waited_for = std::mem::replace(&mut term, self.require_leader()?);
             if waited_for == term {
                 return Ok(());
             }
         }
     }
 
-    /// The term in which this node leads, unless it is about to stop.
-    fn takes_proposals(&self) -> Result<u64, NodeError> {
+    /// Returns the current term. Fails if this node is not the leader or is shutting down.
+    fn require_leader(&self) -> Result<u64, NodeError> {
         if self.shared.stopping.load(Ordering::Acquire) {
             return Err(NodeError::Stopping);
         }
@@ -294,26 +299,26 @@ impl Node {
         }
     }
 
-    /// As [`Node::propose`], also for the command that opens the term.
+    /// Like [`Node::propose`], but does not wait for the term's opening command, so it can also propose that command.
     async fn propose_now(&self, mut command: Command) -> Result<Outcome, NodeError> {
-        self.takes_proposals()?;
+        self.require_leader()?;
         let size = command.encoded_len();
         if size > MAX_COMMAND_BYTES {
             return Err(NodeError::TooLarge);
         }
-        let brings_files = matches!(command.body, Some(Body::BeginUpload(_) | Body::PutChunk(_)));
-        if brings_files && !self.shared.board.takes_files() {
+        let is_upload = matches!(command.body, Some(Body::BeginUpload(_) | Body::PutChunk(_)));
+        if is_upload && !self.shared.board.accepts_files() {
             return Err(NodeError::DisksFull);
         }
         let is_chunk = matches!(command.body, Some(Body::PutChunk(_)));
-        let room = if is_chunk {
-            let room = self.chunk_room(size).await?;
-            // It may have waited through a sleep of all nodes, which is to be told of first.
-            self.opened().await?;
-            room
+        let permit = if is_chunk {
+            let permit = self.reserve_chunk(size).await?;
+            // All nodes may have been suspended during the wait. That outage must be recorded first.
+            self.wait_for_open_term().await?;
+            permit
         } else {
-            self.shared.chunk_pace.other(self.shared.clock.monotonic_ms());
-            self.command_room(size)?
+            self.shared.chunk_pace.record_command(self.shared.clock.monotonic_ms());
+            self.reserve_command(size)?
         };
         command.version = COMMAND_VERSION;
         (command.stamped_at_ms, command.unconfirmed_at_ms) = match command.body {
@@ -324,74 +329,76 @@ impl Node {
             command.id_seed = ulid::Ulid::generate().to_string();
         }
         let began = Instant::now();
-        let outcome = self.submit(command.encode_to_vec(), room).await;
+        let outcome = self.submit(command.encode_to_vec(), permit).await;
         if is_chunk {
             self.shared.chunk_pace.took(began.elapsed());
         }
         outcome
     }
 
-    /// Hands an entry to the replica and waits for what apply makes of it.
-    async fn submit(&self, data: Vec<u8>, room: OwnedSemaphorePermit) -> Result<Outcome, NodeError> {
+    /// Proposes an entry to the replica and waits for the outcome of applying it.
+    async fn submit(&self, data: Vec<u8>, permit: OwnedSemaphorePermit) -> Result<Outcome, NodeError> {
         let shared = &self.shared;
-        let ticket = shared.proposals.register(Some(room))?;
+        let ticket = shared.proposals.register(Some(permit))?;
         let began = Instant::now();
         shared.inbox.push(Input::Propose { id: ticket.id, data });
         metrics::counter!("lectern_proposals_total").increment(1);
         let outcome = ticket.wait(PROPOSAL_DEADLINE, || NodeError::OutcomeUnknown, NodeError::OutcomeUnknown).await;
         if outcome.is_ok() {
-            shared.board.stats().committed(began.elapsed());
+            shared.board.stats().record_commit(began.elapsed());
         }
         outcome
     }
 
-    /// Room for any other command: a node that has none is busy.
-    fn command_room(&self, size: usize) -> Result<OwnedSemaphorePermit, NodeError> {
+    /// Reserves in-flight bytes for a command other than a file chunk. Fails with `Busy` if the budget is used up.
+    fn reserve_command(&self, size: usize) -> Result<OwnedSemaphorePermit, NodeError> {
         let size = u32::try_from(size).map_err(|_| NodeError::TooLarge)?;
-        self.shared.command_room.clone().try_acquire_many_owned(size).map_err(|_| NodeError::Busy)
+        self.shared.command_budget.clone().try_acquire_many_owned(size).map_err(|_| NodeError::Busy)
     }
 
-    /// Room for a chunk. It is given back when the chunk's proposal has ended, whether its caller still waits or not.
-    async fn chunk_room(&self, size: usize) -> Result<OwnedSemaphorePermit, NodeError> {
+    /// Waits to reserve in-flight bytes for a file chunk. They are released when the proposal ends, even if the caller
+    /// has stopped waiting.
+    async fn reserve_chunk(&self, size: usize) -> Result<OwnedSemaphorePermit, NodeError> {
         let permits = u32::try_from(size.min(CHUNK_BYTES_IN_FLIGHT)).expect("the limit fits in 32 bits");
         let shared = &self.shared;
-        let room = shared.chunk_room.clone().acquire_many_owned(permits);
-        match tokio::time::timeout(PROPOSAL_DEADLINE, room).await {
-            Ok(Ok(room)) => {
+        let permit = shared.chunk_budget.clone().acquire_many_owned(permits);
+        match tokio::time::timeout(PROPOSAL_DEADLINE, permit).await {
+            Ok(Ok(permit)) => {
                 shared.chunk_pace.wait(size, shared.clock.monotonic_ms()).await;
-                Ok(room)
+                Ok(permit)
             }
             Ok(Err(_)) => Err(NodeError::Stopping),
             Err(_) => Err(NodeError::Busy),
         }
     }
 
-    /// Reads linearizably, on any node: `f` sees one snapshot that has everything acknowledged before this call, and
-    /// gets cluster time. It runs on a thread that may block. The read is under way when this returns, so the caller
-    /// need not poll the answer to start it.
+    /// Performs a linearizable read on any node. `f` receives the cluster time and a snapshot that includes every write
+    /// acknowledged before this call. It runs on a thread that is allowed to block. The read starts immediately,
+    /// without the returned future being polled.
     pub fn read<T: Send + 'static>(
         &self,
         f: impl FnOnce(&dyn Store, i64) -> T + Send + 'static,
     ) -> impl Future<Output = Result<T, NodeError>> + Send {
         let (answer, answered) = oneshot::channel();
-        // The callback is kept inside `shared`: a strong reference would keep the databases of a stopped node open.
+        // The callback is stored inside `shared`, so a strong reference would keep a stopped node's databases open.
         let shared = Arc::downgrade(&self.shared);
-        let asked = self.shared.reads.on_answer(None, move |point| {
+        let registered = self.shared.reads.on_answer(None, move |point| {
             match point.and_then(|()| shared.upgrade().ok_or(NodeError::Stopping)) {
-                Ok(shared) => shared.run(f, answer),
+                Ok(shared) => shared.run_query(f, answer),
                 Err(problem) => {
                     let _caller_gone = answer.send(Err(problem));
                 }
             }
         });
-        if let Ok(id) = asked {
+        if let Ok(id) = registered {
             self.shared.inbox.push(Input::Read { id });
         }
-        async move { self.answer_in_time(asked?, answered).await }
+        async move { self.wait_for_read(registered?, answered).await }
     }
 
-    /// The answer to a linearizable read. One clock runs at a time: most answers come long before the first runs out.
-    async fn answer_in_time<T>(
+    /// Waits for the result of a linearizable read. The second timeout only starts if the first expires, since most
+    /// reads finish long before that.
+    async fn wait_for_read<T>(
         &self,
         id: RequestId,
         answered: oneshot::Receiver<Result<T, NodeError>>,
@@ -399,8 +406,8 @@ impl Node {
         let mut answered = std::pin::pin!(answered);
         match tokio::time::timeout(READ_DEADLINE, &mut answered).await {
             Ok(answer) => return answer.unwrap_or(Err(NodeError::Stopping)),
-            // There is no point to read at. A query that merely takes its time has one, and is waited for.
-            Err(_) if self.shared.reads.waits(id) => {
+            // Fail if there is still no read point. Otherwise the query is just slow, so keep waiting.
+            Err(_) if self.shared.reads.is_pending(id) => {
                 return Err(if self.leader().is_some() { NodeError::NoQuorum } else { NodeError::NoLeader });
             }
             Err(_) => {}
@@ -411,25 +418,26 @@ impl Node {
         }
     }
 
-    /// Reads this node's state as it is, which may be old: for what is filtered or shown as such.
+    /// Reads this node's local state, which may be stale. Use this only for results that are filtered afterwards or
+    /// shown as stale.
     pub fn read_stale<T: Send + 'static>(
         &self,
         f: impl FnOnce(&dyn Store, i64) -> T + Send + 'static,
     ) -> impl Future<Output = Result<T, NodeError>> + Send {
         let (answer, answered) = oneshot::channel();
-        self.shared.clone().run(f, answer);
+        self.shared.clone().run_query(f, answer);
         async move { answered.await.unwrap_or(Err(NodeError::Stopping)) }
     }
 
-    /// Returns how old what [`Node::read_stale`] reads may be, in milliseconds; `None` where that cannot be told.
+    /// Returns how stale a [`Node::read_stale`] result may be, in milliseconds, or `None` if that is unknown.
     pub(crate) fn state_age_ms(&self) -> Option<u64> {
         let last_command_at_ms = self.shared.applied_now_ms.load(Ordering::Acquire);
         let since_ms = self.shared.clock.now_ms().saturating_sub(last_command_at_ms).max(0);
         self.shared.board.state_age_ms(since_ms.unsigned_abs())
     }
 
-    /// Makes a checkpoint of this node's state at `path`, which must not exist. Where a majority confirms it in time, which is
-    /// told, the checkpoint holds everything that was acknowledged before this call.
+    /// Creates a checkpoint of this node's state at `path`, which must not exist. Returns true if a majority confirmed
+    /// in time that the checkpoint includes every write acknowledged before this call.
     pub(crate) async fn checkpoint(&self, path: PathBuf) -> Result<bool, CheckpointFailed> {
         let confirmed = self.read(|_, _| ()).await.is_ok();
         let state = self.shared.state.current();
@@ -437,32 +445,32 @@ impl Node {
         Ok(confirmed)
     }
 
-    /// Returns how many whole chunks of files this node accepts in a second.
+    /// Returns how many full-size file chunks this node accepts per second.
     pub(crate) fn chunks_per_second(&self) -> usize {
         self.shared.chunk_pace.chunks_per_second()
     }
 
-    /// Returns who leads, where known.
+    /// Returns the current leader, if known.
     pub fn leader(&self) -> Option<Contact> {
         self.shared.board.leader()
     }
 
-    /// Returns whether this node leads.
+    /// Returns true if this node is the leader.
     pub(crate) fn leads(&self) -> bool {
         self.shared.board.leads()
     }
 
-    /// The other nodes that this one is connected to, and where clients call them.
+    /// Returns the peers that this node is connected to, with their client addresses.
     pub(crate) fn connected(&self) -> Vec<Contact> {
         self.shared.board.connected()
     }
 
-    /// Reports whether calls to another node's client address succeed. The other node is told.
-    pub(crate) fn called(&self, node_id: u64, got_through: bool) {
-        self.shared.board.peer_called(node_id, got_through);
+    /// Records whether a call to a peer's client address succeeded. The result is reported to that peer.
+    pub(crate) fn record_peer_call(&self, node_id: u64, succeeded: bool) {
+        self.shared.board.set_peer_reachable(node_id, succeeded);
     }
 
-    /// Tells operators something about mail, or that all is well.
+    /// Sets the email delivery warning shown to operators. An empty string clears it.
     pub(crate) fn set_mail_notice(&self, notice: String) {
         *self.shared.mail_notice.lock().unwrap_or_else(PoisonError::into_inner) = notice;
     }
@@ -472,11 +480,11 @@ impl Node {
     }
 
     /// Sets the search index that purges include. Later calls are ignored.
-    pub(crate) fn set_finder(&self, finder: Option<Arc<Finder>>) {
+    pub(crate) fn set_finder(&self, finder: Option<Arc<SearchIndex>>) {
         self.shared.finder.get_or_init(|| finder);
     }
 
-    /// This node's own view of the cluster; needs no quorum.
+    /// Returns this node's own view of the cluster. Does not require a quorum.
     pub fn status(&self) -> GetStatusResponse {
         let shared = &self.shared;
         let damage = match shared.state.current().damaged_reads() {
@@ -491,12 +499,12 @@ impl Node {
         shared.board.status(self.now_ms(), time, notices.into_iter().flatten())
     }
 
-    /// Something that was read of the state is not what was written.
+    /// Records that a read found corrupt data in the state.
     pub(crate) fn note_damage(&self) {
         self.shared.state.current().note_damage();
     }
 
-    /// Returns whether a majority of the voters' clocks agrees with this node's.
+    /// Returns true if a majority of the voters' clocks agree with this node's clock.
     pub(crate) fn clocks_agree(&self) -> bool {
         self.shared.board.clock().agreed
     }
@@ -506,65 +514,66 @@ impl Node {
         self.shared.time_ahead_ms()
     }
 
-    /// Since when there was no leader that knew the time.
+    /// Returns the last time at which the cluster is known to have had a leader with a confirmed clock.
     pub(crate) fn leaderless_since_ms(&self) -> i64 {
         self.shared.leader_contact.leaderless_since_ms(self.shared.applied_now_ms.load(Ordering::Acquire))
     }
 
-    /// Wakes whenever what [`Node::status`] says has changed.
+    /// Returns a receiver that is notified whenever [`Node::status`] changes.
     pub fn status_changed(&self) -> watch::Receiver<()> {
         self.shared.board.changed()
     }
 
-    /// Returns whether this node knows a leader.
-    pub(crate) fn led(&self) -> watch::Receiver<bool> {
-        self.shared.board.led()
+    /// Returns a receiver that tracks whether this node knows of a leader.
+    pub(crate) fn watch_has_leader(&self) -> watch::Receiver<bool> {
+        self.shared.board.watch_has_leader()
     }
 
-    /// Events of the entries after `after_index`; 0: from now.
+    /// Subscribes to the events of entries after `after_index`. Pass 0 to receive only future events.
     pub fn subscribe(&self, after_index: u64) -> Subscription {
         Subscription::new(self.shared.events.clone(), after_index)
     }
 
-    /// Cluster time, Unix milliseconds: this node's clock while it is confirmed, and never less than the last applied
-    /// stamp.
+    /// Returns the cluster time in Unix milliseconds. It follows this node's clock while the clock is confirmed, and is
+    /// never earlier than the last applied timestamp.
     pub fn now_ms(&self) -> i64 {
         self.shared.now_ms()
     }
 
-    /// The time for the ids that a command makes.
+    /// Returns the time to embed in the ids that a command creates.
     pub(crate) fn id_ms(&self) -> i64 {
         self.shared.id_ms()
     }
 
-    /// This node's clock, Unix milliseconds, confirmed or not: for what has to do with the time outside of the state.
+    /// Returns this node's clock in Unix milliseconds, even if it is unconfirmed. Use this for times outside the
+    /// replicated state.
     pub(crate) fn clock_ms(&self) -> i64 {
         self.shared.clock.now_ms()
     }
 
-    /// The median clock of the cluster's voters, Unix milliseconds: what this node proves to others goes by it, as its own
-    /// clock may be wrong.
+    /// Returns the median of the voters' clocks in Unix milliseconds. This node timestamps its authentication proofs
+    /// with the median, because its own clock may be wrong.
     pub(crate) fn cluster_clock_ms(&self) -> i64 {
         self.shared.clock.system_ms().saturating_add(self.shared.board.clock().offset_ms)
     }
 
-    /// The clocks by which a proof may have been made just now: the cluster's, and the one of this node's machine, where an
-    /// operator may be.
+    /// Returns the times that a fresh authentication proof may carry: the cluster's median clock, and this node's own
+    /// clock, since an operator may be working on this machine.
     pub(crate) fn proof_clocks_ms(&self) -> [i64; 2] {
         [self.cluster_clock_ms(), self.clock_ms()]
     }
 
-    /// The node's certificates, where it has some.
+    /// Returns the node's TLS certificates, if TLS is enabled.
     pub(crate) fn tls(&self) -> Option<&Tls> {
         self.shared.tls.as_ref()
     }
 
-    /// The cluster's id.
+    /// Returns the cluster's id.
     pub fn cluster_id(&self) -> &str {
         self.shared.board.cluster_id()
     }
 
-    /// This node's number.
+    /// Returns this node's id.
     pub fn node_id(&self) -> u64 {
         self.shared.board.node()
     }

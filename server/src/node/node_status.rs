@@ -1,4 +1,4 @@
-//! The node's knowledge of itself and its peers: written by its threads, read by `status`.
+//! The status of this node and its peers. The node's threads write it, and the `status` call reads it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -13,10 +13,10 @@ use super::stats::Stats;
 
 mod report;
 
-/// The beginning of a peer's notice if one side refused the other's handshake.
-pub(crate) const REFUSED: &str = "refused: ";
+/// The prefix of a peer's notice when either side rejected the handshake.
+pub(crate) const REFUSED_PREFIX: &str = "refused: ";
 
-/// A member as the configuration and its own hello describe it.
+/// A member's addresses and version, from the configuration or from its handshake.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Member {
     pub(crate) client_address: String,
@@ -25,70 +25,70 @@ pub(crate) struct Member {
     pub(crate) max_feature_level: u32,
 }
 
-/// The replica as it was after its last step.
+/// A copy of the replica's status after its last step.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ReplicaView {
     pub(crate) role: Role,
     pub(crate) term: u64,
     pub(crate) leader: NodeId,
-    /// Leads, and has committed in its term.
+    /// True if this node is the leader and has committed an entry in its term.
     pub(crate) ready: bool,
     pub(crate) commit: u64,
     pub(crate) first_index: u64,
     pub(crate) last_index: u64,
-    /// Last entry that is durable here; none before the first step.
+    /// The last log index that is durable on this node. `None` before the first step.
     pub(crate) durable_index: Option<u64>,
-    /// Match index of each peer, on the leader.
+    /// Each peer's match index. Only set on the leader.
     pub(crate) matched: Vec<(NodeId, u64)>,
-    /// The verdict on this node's clocks.
+    /// The result of comparing this node's clock with its peers'.
     pub(crate) clock: ClockVerdict,
-    /// Enough nodes have room on their disks for files to come, as far as this one knows.
-    pub(crate) takes_files: bool,
-    /// The entry up to which this node knows the configuration …
+    /// True if, as far as this node knows, enough nodes have the disk space to accept files.
+    pub(crate) accepts_files: bool,
+    /// The log index up to which this node knows the configuration.
     pub(crate) configured_at: u64,
-    /// … and whether it is a member there.
+    /// True if this node is a member as of `configured_at`.
     pub(crate) member: bool,
-    /// Founding nodes that have not accepted this one yet.
+    /// The cluster's initial members that haven't accepted this node's handshake yet.
     pub(crate) unmet: Vec<NodeId>,
 }
 
 #[derive(Default)]
 struct Peer {
-    /// As the roster describes it, until it has introduced itself.
+    /// The peer's details. They come from the roster until the peer completes a handshake.
     member: Member,
     introduced: bool,
     connected: bool,
     last_contact: Option<Instant>,
-    /// The last entry that it has applied, by its own word.
+    /// The applied index that the peer last reported.
     applied: Option<u64>,
     clock_offset_ms: Option<i64>,
-    /// This node cannot reach it at its client address.
-    is_missed: bool,
+    /// True if this node can't reach the peer's client address.
+    client_unreachable: bool,
     notice: String,
 }
 
-struct Facts {
+struct BoardState {
     replica: ReplicaView,
     applied: u64,
     feature_level: u32,
     peers: BTreeMap<NodeId, Peer>,
-    /// Those that do not find this node at its client address, by their own word.
-    missed_by: BTreeSet<NodeId>,
+    /// The peers that report that they can't reach this node's client address.
+    unreachable_from: BTreeSet<NodeId>,
     membership: Option<Membership>,
     predecessors: Vec<String>,
 }
 
-/// See the module.
+/// The status of this node and its peers, shared between threads.
 pub(crate) struct StatusBoard {
     cluster_id: String,
     node: NodeId,
     own: Member,
     started: Instant,
-    facts: Mutex<Facts>,
+    state: Mutex<BoardState>,
     stats: Arc<Stats>,
     changed: watch::Sender<()>,
-    /// A leader is known.
-    led: watch::Sender<bool>,
+    /// True while a leader is known.
+    has_leader: watch::Sender<bool>,
 }
 
 impl StatusBoard {
@@ -104,17 +104,17 @@ impl StatusBoard {
             durable_index: None,
             matched: Vec::new(),
             clock: ClockVerdict { offset_ms: 0, compared: true, agreed: true, good: true, confirmed: false },
-            takes_files: true,
+            accepts_files: true,
             configured_at: 0,
             member: false,
             unmet: Vec::new(),
         };
-        let facts = Facts {
+        let state = BoardState {
             replica,
             applied: 0,
             feature_level: 0,
             peers: BTreeMap::new(),
-            missed_by: BTreeSet::new(),
+            unreachable_from: BTreeSet::new(),
             membership: None,
             predecessors: Vec::new(),
         };
@@ -123,83 +123,82 @@ impl StatusBoard {
             node,
             own,
             started: Instant::now(),
-            facts: Mutex::new(facts),
+            state: Mutex::new(state),
             stats: Arc::default(),
             changed: watch::Sender::new(()),
-            led: watch::Sender::new(false),
+            has_leader: watch::Sender::new(false),
         }
     }
 
-    fn lock(&self) -> MutexGuard<'_, Facts> {
-        self.facts.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock(&self) -> MutexGuard<'_, BoardState> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// This node's number.
+    /// Returns this node's ID.
     pub(crate) fn node(&self) -> NodeId {
         self.node
     }
 
-    /// The cluster's id.
     pub(crate) fn cluster_id(&self) -> &str {
         &self.cluster_id
     }
 
-    /// Returns what this node counts of its own work.
+    /// Returns this node's statistics.
     pub(crate) fn stats(&self) -> &Arc<Stats> {
         &self.stats
     }
 
-    /// Returns how this node describes itself.
+    /// Returns this node's own addresses and version.
     pub(crate) fn own(&self) -> &Member {
         &self.own
     }
 
-    /// Wakes with every change of what `status` says, but for the passing of time: several times with each write.
+    /// Subscribes to status changes. Fires several times per write, but not when only time passes.
     pub(crate) fn changed(&self) -> watch::Receiver<()> {
         self.changed.subscribe()
     }
 
-    /// Returns whether a leader is known.
-    pub(crate) fn led(&self) -> watch::Receiver<bool> {
-        self.led.subscribe()
+    /// Subscribes to a flag that is true while a leader is known.
+    pub(crate) fn watch_has_leader(&self) -> watch::Receiver<bool> {
+        self.has_leader.subscribe()
     }
 
-    /// The replica after a step.
+    /// Records the replica's status after a step.
     pub(crate) fn set_replica(&self, view: ReplicaView) {
-        let is_led = view.leader != 0;
+        let has_leader = view.leader != 0;
         {
-            let mut facts = self.lock();
-            if facts.replica == view {
+            let mut state = self.lock();
+            if state.replica == view {
                 return;
             }
-            facts.replica = view;
+            state.replica = view;
         }
-        self.led.send_if_modified(|led| std::mem::replace(led, is_led) != is_led);
+        self.has_leader.send_if_modified(|current| std::mem::replace(current, has_leader) != has_leader);
         self.changed.send_replace(());
     }
 
-    /// The state after a batch.
+    /// Records the applied index and feature level after a batch is applied.
     pub(crate) fn set_applied(&self, applied: u64, feature_level: u32) {
         {
-            let mut facts = self.lock();
-            facts.applied = applied;
-            facts.feature_level = feature_level;
+            let mut state = self.lock();
+            state.applied = applied;
+            state.feature_level = feature_level;
         }
         self.changed.send_replace(());
     }
 
-    /// The clusters that the state was restored from: only another state has others.
+    /// Records the IDs of the clusters that the state was restored from. They only change when the state is replaced.
     pub(crate) fn set_predecessors(&self, cluster_ids: Vec<String>) {
         self.lock().predecessors = cluster_ids;
     }
 
-    /// These are the other members, as the roster describes them; nobody else is one.
-    pub(crate) fn follow(&self, members: BTreeMap<NodeId, Member>) {
+    /// Replaces the set of peers with the roster's. Details from a peer's own handshake take precedence.
+    pub(crate) fn set_peers(&self, members: BTreeMap<NodeId, Member>) {
         {
-            let mut facts = self.lock();
-            facts.peers.retain(|peer, _| members.contains_key(peer));
+            let mut state = self.lock();
+            state.peers.retain(|peer, _| members.contains_key(peer));
             for (node, member) in members {
-                let peer = facts.peers.entry(node).or_default();
+                let peer = state.peers.entry(node).or_default();
                 if !peer.introduced {
                     peer.member = member;
                 }
@@ -211,47 +210,47 @@ impl StatusBoard {
     /// Records the membership as the replica sees it.
     pub(crate) fn set_membership(&self, membership: Membership) {
         {
-            let mut facts = self.lock();
-            if facts.membership.as_ref() == Some(&membership) {
+            let mut state = self.lock();
+            if state.membership.as_ref() == Some(&membership) {
                 return;
             }
-            facts.membership = Some(membership);
+            state.membership = Some(membership);
         }
         self.changed.send_replace(());
     }
 
-    /// Members, this node included, that describe themselves, as they do.
+    /// Returns the self-reported details of this node and of every peer that has completed a handshake.
     pub(crate) fn introduced(&self) -> BTreeMap<NodeId, Member> {
-        let facts = self.lock();
-        let others = facts.peers.iter().filter(|(_, peer)| peer.introduced);
+        let state = self.lock();
+        let others = state.peers.iter().filter(|(_, peer)| peer.introduced);
         others.map(|(node, peer)| (*node, peer.member.clone())).chain([(self.node, self.own.clone())]).collect()
     }
 
-    /// All other members, as far as this node can describe them.
+    /// Returns the known details of all other members.
     pub(crate) fn others(&self) -> BTreeMap<NodeId, Member> {
         self.lock().peers.iter().map(|(node, peer)| (*node, peer.member.clone())).collect()
     }
 
-    /// The feature level of the state.
+    /// Returns the feature level of the applied state.
     pub(crate) fn feature_level(&self) -> u32 {
         self.lock().feature_level
     }
 
-    /// A peer introduced itself and was accepted.
+    /// Records a peer's details from an accepted handshake.
     pub(crate) fn peer_introduced(&self, peer: NodeId, member: Member) {
-        // It may be a member of a configuration that this node does not know yet.
+        // The peer may belong to a configuration that this node doesn't know yet.
         self.lock().peers.entry(peer).or_default();
-        self.change_peer(peer, |known| {
+        self.update_peer(peer, |known| {
             known.member = member;
             known.introduced = true;
             known.last_contact = Some(Instant::now());
         });
     }
 
-    /// This node's stream to a peer opened or broke.
+    /// Records that this node's stream to a peer opened or closed.
     pub(crate) fn peer_connected(&self, peer: NodeId, connected: bool) {
         metrics::gauge!("lectern_peer_reachable", "peer" => peer.to_string()).set(f64::from(u8::from(connected)));
-        self.change_peer(peer, |known| {
+        self.update_peer(peer, |known| {
             known.connected = connected;
             if connected {
                 known.notice.clear();
@@ -262,17 +261,17 @@ impl StatusBoard {
 
     /// Records a notice about a peer for operators.
     pub(crate) fn peer_notice(&self, peer: NodeId, notice: &str) {
-        self.change_peer(peer, |known| notice.clone_into(&mut known.notice));
+        self.update_peer(peer, |known| notice.clone_into(&mut known.notice));
     }
 
-    /// Something came from a peer.
+    /// Records that a message arrived from a peer.
     pub(crate) fn peer_heard(&self, peer: NodeId) {
         if let Some(known) = self.lock().peers.get_mut(&peer) {
             known.last_contact = Some(Instant::now());
         }
     }
 
-    /// A peer says that it has applied this entry.
+    /// Records the applied index that a peer reported.
     pub(crate) fn peer_applied(&self, peer: NodeId, index: u64) {
         if let Some(known) = self.lock().peers.get_mut(&peer) {
             known.applied = Some(index);
@@ -281,137 +280,139 @@ impl StatusBoard {
 
     /// Records how far a peer's clock is ahead of this node's.
     pub(crate) fn peer_clock(&self, peer: NodeId, offset_ms: i64) {
-        self.change_peer(peer, |known| known.clock_offset_ms = Some(offset_ms));
+        self.update_peer(peer, |known| known.clock_offset_ms = Some(offset_ms));
     }
 
-    /// The peers that this node is connected to, and where clients call them.
+    /// Returns the connected peers whose client address is known.
     pub(crate) fn connected(&self) -> Vec<Contact> {
-        let facts = self.lock();
-        let connected = facts.peers.iter().filter(|(_, peer)| peer.connected && !peer.member.client_address.is_empty());
-        connected.filter_map(|(node, _)| self.contact_in(&facts, *node)).collect()
+        let state = self.lock();
+        let connected = state.peers.iter().filter(|(_, peer)| peer.connected && !peer.member.client_address.is_empty());
+        connected.filter_map(|(node, _)| self.contact_in(&state, *node)).collect()
     }
 
     /// Records whether calls to a peer's client address succeed.
-    pub(crate) fn peer_called(&self, peer: NodeId, got_through: bool) {
-        self.change_peer(peer, |known| known.is_missed = !got_through);
+    pub(crate) fn set_peer_reachable(&self, peer: NodeId, reachable: bool) {
+        self.update_peer(peer, |known| known.client_unreachable = !reachable);
     }
 
-    /// The same, as it was told last.
-    pub(crate) fn gets_through(&self, peer: NodeId) -> bool {
-        !self.lock().peers.get(&peer).is_some_and(|known| known.is_missed)
+    /// Returns true unless the last call to the peer's client address failed.
+    pub(crate) fn can_reach(&self, peer: NodeId) -> bool {
+        !self.lock().peers.get(&peer).is_some_and(|known| known.client_unreachable)
     }
 
-    /// A peer says whether its calls to this node's client address get through.
-    pub(crate) fn called_by(&self, peer: NodeId, got_through: bool) {
-        let mut facts = self.lock();
-        if got_through {
-            facts.missed_by.remove(&peer);
+    /// Records a peer's report of whether it can reach this node's client address.
+    pub(crate) fn set_reachable_from(&self, peer: NodeId, reachable: bool) {
+        let mut state = self.lock();
+        if reachable {
+            state.unreachable_from.remove(&peer);
         } else {
-            facts.missed_by.insert(peer);
+            state.unreachable_from.insert(peer);
         }
     }
 
-    /// Returns whether others get through to this node's client address.
-    pub(crate) fn is_called(&self) -> bool {
-        is_called(&self.lock())
+    /// Returns true unless most connected peers fail to reach this node's client address.
+    pub(crate) fn is_reachable(&self) -> bool {
+        is_reachable(&self.lock())
     }
 
-    /// Returns what is known of this node's clocks.
+    /// Returns the result of the last clock comparison.
     pub(crate) fn clock(&self) -> ClockVerdict {
         self.lock().replica.clock
     }
 
-    /// Returns whether something vouches for this node's clock.
+    /// Returns true if this node's clock is confirmed, so that it may advance cluster time.
     pub(crate) fn is_time_confirmed(&self) -> bool {
         self.clock().confirmed
     }
 
-    /// Returns whether a leader may take files.
-    pub(crate) fn takes_files(&self) -> bool {
-        self.lock().replica.takes_files
+    /// Returns true if the cluster has enough disk space to accept files.
+    pub(crate) fn accepts_files(&self) -> bool {
+        self.lock().replica.accepts_files
     }
 
-    fn change_peer(&self, peer: NodeId, change: impl FnOnce(&mut Peer)) {
+    fn update_peer(&self, peer: NodeId, change: impl FnOnce(&mut Peer)) {
         if let Some(known) = self.lock().peers.get_mut(&peer) {
             change(known);
         }
         self.changed.send_replace(());
     }
 
-    /// Up to which entry this node knows the configuration, and whether it is a member there.
+    /// Returns the index up to which this node knows the configuration, and whether it is a member at that index.
     pub(crate) fn membership(&self) -> (u64, bool) {
-        let facts = self.lock();
-        (facts.replica.configured_at, facts.replica.member)
+        let state = self.lock();
+        (state.replica.configured_at, state.replica.member)
     }
 
-    /// The last entry that is durable here, once the replica has started.
+    /// Returns the last durable log index, or `None` if the replica hasn't started yet.
     pub(crate) fn durable_index(&self) -> Option<u64> {
         self.lock().replica.durable_index
     }
 
-    /// The last entry that the state machine has applied.
+    /// Returns the last log index that the state machine has applied.
     pub(crate) fn applied(&self) -> u64 {
         self.lock().applied
     }
 
-    /// Returns how old the state may be, in milliseconds, when the last command in it is so old. One that has all that
-    /// the leader had applied is as old as the leader's last word. `None` where there is no leader, or this node's
-    /// clock is wrong.
+    /// Returns an upper bound on how stale this node's state is, in milliseconds.
+    ///
+    /// If this node has applied everything that the leader has, the bound is the time since the leader's last message.
+    /// Otherwise it is `last_command_ms`, the age of the last applied command. Returns `None` if there is no leader, or
+    /// if this node is behind and its clock is wrong.
     pub(crate) fn state_age_ms(&self, last_command_ms: u64) -> Option<u64> {
-        let facts = self.lock();
-        let replica = &facts.replica;
-        let (heard_ms, reached) = if replica.leader == self.node {
+        let state = self.lock();
+        let replica = &state.replica;
+        let (heard_ms, leader_index) = if replica.leader == self.node {
             (0, Some(replica.commit))
         } else {
-            let leader = facts.peers.get(&replica.leader)?;
+            let leader = state.peers.get(&replica.leader)?;
             (milliseconds_since(leader.last_contact?), leader.applied)
         };
-        if reached.is_some_and(|index| facts.applied >= index) {
+        if leader_index.is_some_and(|index| state.applied >= index) {
             return Some(heard_ms);
         }
         replica.clock.agreed.then_some(last_command_ms)
     }
 
-    /// The replica's term.
+    /// Returns the current Raft term.
     pub(crate) fn term(&self) -> u64 {
         self.lock().replica.term
     }
 
-    /// The smallest of all members' feature levels; `None` while some are unknown.
+    /// Returns the newest feature level that all members support, or `None` if any member's level is unknown.
     pub(crate) fn common_feature_level(&self) -> Option<u32> {
-        let facts = self.lock();
-        let levels = facts.peers.values().map(|peer| peer.member.max_feature_level);
+        let state = self.lock();
+        let levels = state.peers.values().map(|peer| peer.member.max_feature_level);
         levels.chain([self.own.max_feature_level]).min().filter(|level| *level > 0)
     }
 
-    /// Returns who leads, where known.
+    /// Returns the leader, if known.
     pub(crate) fn leader(&self) -> Option<Contact> {
-        let facts = self.lock();
-        self.contact_in(&facts, facts.replica.leader)
+        let state = self.lock();
+        self.contact_in(&state, state.replica.leader)
     }
 
-    /// Returns whether this node leads.
+    /// Returns true if this node is the leader.
     pub(crate) fn leads(&self) -> bool {
         self.lock().replica.leader == self.node
     }
 
-    /// A node, and where clients find it.
+    /// Returns a node's contact details, or `None` for node ID 0.
     pub(crate) fn contact(&self, node_id: NodeId) -> Option<Contact> {
         self.contact_in(&self.lock(), node_id)
     }
 
-    fn contact_in(&self, facts: &Facts, node_id: NodeId) -> Option<Contact> {
+    fn contact_in(&self, state: &BoardState, node_id: NodeId) -> Option<Contact> {
         let is_self = node_id == self.node;
         let client_address = if is_self {
             self.own.client_address.clone()
         } else {
-            facts.peers.get(&node_id).map(|peer| peer.member.client_address.clone()).unwrap_or_default()
+            state.peers.get(&node_id).map(|peer| peer.member.client_address.clone()).unwrap_or_default()
         };
         (node_id != 0).then_some(Contact { node_id, client_address, is_self })
     }
 }
 
-/// A role as the contract names it.
+/// Converts a Raft role to its API type.
 pub(super) fn role(role: Role) -> NodeRole {
     match role {
         Role::Leader => NodeRole::Leader,
@@ -421,10 +422,11 @@ pub(super) fn role(role: Role) -> NodeRole {
     }
 }
 
-/// By the word of the peers that are connected: one that fails among several has a firewall of its own.
-fn is_called(facts: &Facts) -> bool {
-    let connected = facts.peers.iter().filter(|(_, peer)| peer.connected).map(|(node, _)| node);
-    let (failing, others): (Vec<&u64>, Vec<&u64>) = connected.partition(|node| facts.missed_by.contains(*node));
+/// Returns true unless most connected peers fail to reach this node. A single failing peer among several probably has
+/// its own firewall problem.
+fn is_reachable(state: &BoardState) -> bool {
+    let connected = state.peers.iter().filter(|(_, peer)| peer.connected).map(|(node, _)| node);
+    let (failing, others): (Vec<&u64>, Vec<&u64>) = connected.partition(|node| state.unreachable_from.contains(*node));
     failing.len() <= others.len()
 }
 
@@ -432,12 +434,12 @@ fn milliseconds_since(at: Instant) -> u64 {
     u64::try_from(at.elapsed().as_millis()).unwrap_or(u64::MAX)
 }
 
-/// Returns how far this node's clock is ahead of the median of the voters'.
+/// Returns how many seconds this node's clock is ahead of the voters' median clock.
 pub(super) fn ahead_seconds(clock: ClockVerdict) -> f64 {
     -seconds(clock.offset_ms)
 }
 
-#[allow(clippy::cast_precision_loss)] // Milliseconds of an offset are far below 2^52.
+#[allow(clippy::cast_precision_loss)] // Clock offsets are far below 2^52 ms.
 pub(super) fn seconds(milliseconds: i64) -> f64 {
     milliseconds as f64 / 1_000.0
 }
@@ -446,8 +448,9 @@ pub(super) fn seconds(milliseconds: i64) -> f64 {
 mod tests {
     use super::*;
 
+    /// Recent contact with the leader doesn't make the state fresh while entries are missing.
     #[test]
-    fn a_state_that_lacks_what_the_leader_had_applied_is_as_old_as_its_last_command_however_near_the_leader_is() {
+    fn lagging_state_reports_last_command_age() {
         const DAY_MS: u64 = 86_400_000;
         let board = StatusBoard::new("c".into(), 1, Member::default());
         assert_eq!(board.state_age_ms(0), None, "there is no leader");

@@ -1,4 +1,4 @@
-//! Calls that wait for an answer of the replica or of apply.
+//! Tracks calls that are waiting for a response from the replica or the apply thread.
 
 use std::collections::HashMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -10,8 +10,8 @@ use tokio::sync::{OwnedSemaphorePermit, oneshot};
 
 use super::NodeError;
 
-/// Calls of one kind that wait, at most so many. A call is here until it is answered, although its caller may have gone
-/// away long before: what it has in the replica is still there.
+/// A bounded set of pending calls of one kind. A call stays until it is answered, even if its caller has gone, because
+/// the replica still holds the request.
 pub(crate) struct Pending<T> {
     calls: Mutex<HashMap<RequestId, Call<T>>>,
     next_id: AtomicU64,
@@ -20,14 +20,14 @@ pub(crate) struct Pending<T> {
 
 struct Call<T> {
     answer: OnAnswer<T>,
-    /// Room that the call takes until it is answered.
-    _room: Option<OwnedSemaphorePermit>,
+    /// The capacity reserved for the call, released when it is answered.
+    _permit: Option<OwnedSemaphorePermit>,
 }
 
-/// The callback for an answer. It runs at once, on the thread that has the answer.
+/// A callback that receives a call's result. It runs directly on the thread that resolves the call.
 type OnAnswer<T> = Box<dyn FnOnce(Result<T, NodeError>) + Send>;
 
-/// One waiting call.
+/// A handle for awaiting the result of a pending call.
 pub(crate) struct Ticket<T> {
     pub(crate) id: RequestId,
     answer: oneshot::Receiver<Result<T, NodeError>>,
@@ -38,23 +38,23 @@ impl<T> Pending<T> {
         Self { calls: Mutex::new(HashMap::new()), next_id: AtomicU64::new(1), limit }
     }
 
-    /// A new call, which holds `room` until it is answered; `Busy` when too many wait. It must reach the replica: only an
-    /// answer ends it.
-    pub(crate) fn register(&self, room: Option<OwnedSemaphorePermit>) -> Result<Ticket<T>, NodeError>
+    /// Registers a call that holds `permit` until it is answered. Returns `Busy` if too many calls are pending. The
+    /// caller must pass the request to the replica, since only an answer removes the call.
+    pub(crate) fn register(&self, permit: Option<OwnedSemaphorePermit>) -> Result<Ticket<T>, NodeError>
     where
         T: Send + 'static,
     {
         let (sender, answer) = oneshot::channel();
-        let tell = move |answer| {
+        let send_answer = move |answer| {
             let _caller_gone = sender.send(answer);
         };
-        Ok(Ticket { id: self.on_answer(room, tell)?, answer })
+        Ok(Ticket { id: self.on_answer(permit, send_answer)?, answer })
     }
 
-    /// As [`Pending::register`], for a caller who does something short with the answer instead of waiting for it.
+    /// Like [`Pending::register`], but passes the result to a callback. The callback must return quickly.
     pub(crate) fn on_answer(
         &self,
-        room: Option<OwnedSemaphorePermit>,
+        permit: Option<OwnedSemaphorePermit>,
         answer: impl FnOnce(Result<T, NodeError>) + Send + 'static,
     ) -> Result<RequestId, NodeError> {
         let id = self.next_id.fetch_add(1, Ordering::Relaxed);
@@ -62,11 +62,11 @@ impl<T> Pending<T> {
         if calls.len() >= self.limit {
             return Err(NodeError::Busy);
         }
-        calls.insert(id, Call { answer: Box::new(answer), _room: room });
+        calls.insert(id, Call { answer: Box::new(answer), _permit: permit });
         Ok(id)
     }
 
-    /// Answers a call; nobody may be waiting any more.
+    /// Completes a call with its result. The caller may already have stopped waiting.
     pub(crate) fn resolve(&self, id: RequestId, answer: Result<T, NodeError>) {
         let call = self.lock().remove(&id);
         if let Some(call) = call {
@@ -74,12 +74,12 @@ impl<T> Pending<T> {
         }
     }
 
-    /// Returns whether a call has no answer yet.
-    pub(crate) fn waits(&self, id: RequestId) -> bool {
+    /// Returns true if the call hasn't been answered yet.
+    pub(crate) fn is_pending(&self, id: RequestId) -> bool {
         self.lock().contains_key(&id)
     }
 
-    /// Returns how many wait.
+    /// Returns the number of pending calls.
     pub(crate) fn len(&self) -> usize {
         self.lock().len()
     }
@@ -90,18 +90,18 @@ impl<T> Pending<T> {
 }
 
 impl<T> Ticket<T> {
-    /// The answer; `late` when there is none within `deadline`, and `gone` when the node ends before it answers: what was
-    /// proposed may be in the log by then.
+    /// Waits for the result. Fails with `on_timeout()` after `timeout`, or with `on_shutdown` if the node stops first.
+    /// In both cases a proposal may already be in the log.
     pub(crate) async fn wait(
         self,
-        deadline: Duration,
-        late: impl FnOnce() -> NodeError,
-        gone: NodeError,
+        timeout: Duration,
+        on_timeout: impl FnOnce() -> NodeError,
+        on_shutdown: NodeError,
     ) -> Result<T, NodeError> {
-        match tokio::time::timeout(deadline, self.answer).await {
+        match tokio::time::timeout(timeout, self.answer).await {
             Ok(Ok(answer)) => answer,
-            Ok(Err(_)) => Err(gone),
-            Err(_) => Err(late()),
+            Ok(Err(_)) => Err(on_shutdown),
+            Err(_) => Err(on_timeout()),
         }
     }
 }
@@ -115,7 +115,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn beyond_the_limit_calls_are_busy_until_one_is_answered() {
+    fn returns_busy_at_limit() {
         let pending = Pending::<()>::new(1);
         let first = pending.register(None).unwrap();
         assert_eq!(pending.register(None).map(|ticket| ticket.id).unwrap_err(), NodeError::Busy);
@@ -125,19 +125,19 @@ mod tests {
     }
 
     #[test]
-    fn a_call_whose_caller_went_away_keeps_its_room_until_it_is_answered() {
-        let (pending, room) = (Pending::<()>::new(2), Arc::new(Semaphore::new(10)));
-        let taken = room.clone().try_acquire_many_owned(7).unwrap();
+    fn abandoned_call_holds_permit_until_answered() {
+        let (pending, capacity) = (Pending::<()>::new(2), Arc::new(Semaphore::new(10)));
+        let taken = capacity.clone().try_acquire_many_owned(7).unwrap();
         let ticket = pending.register(Some(taken)).unwrap();
         let id = ticket.id;
         drop(ticket);
-        assert_eq!(room.available_permits(), 3, "what it proposed is still in the log");
+        assert_eq!(capacity.available_permits(), 3, "what it proposed is still in the log");
         pending.resolve(id, Err(NodeError::OutcomeUnknown));
-        assert_eq!(room.available_permits(), 10);
+        assert_eq!(capacity.available_permits(), 10);
     }
 
     #[tokio::test]
-    async fn a_call_gets_its_own_answer() {
+    async fn each_call_gets_its_own_answer() {
         let pending = Pending::new(2);
         let (one, two) = (pending.register(None).unwrap(), pending.register(None).unwrap());
         pending.resolve(two.id, Ok("two"));
@@ -148,7 +148,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_was_proposed_to_a_node_that_ends_has_an_unknown_outcome() {
+    async fn shutdown_gives_unknown_outcome() {
         let pending = Pending::<()>::new(1);
         let ticket = pending.register(None).unwrap();
         drop(pending);

@@ -71,7 +71,7 @@ impl Purger {
     fn purge(&self, state: &Arc<StateDb>, done: &PurgeStatus) -> Result<(), PurgeError> {
         let shared = &self.node.shared;
         let pace = |bytes| {
-            self.throttle.pass(bytes);
+            self.throttle.acquire(bytes);
             let is_replaced = !Arc::ptr_eq(state, &shared.state.current());
             if shared.is_stopped() || is_replaced { Err(PurgeError::Interrupted) } else { Ok(()) }
         };

@@ -1,4 +1,4 @@
-//! The raft thread: the one place where the replica is touched.
+//! The Raft thread. It owns the replica, steps it with inputs from the inbox, and dispatches the resulting effects.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -6,13 +6,13 @@ use std::sync::mpsc::Sender;
 use std::time::{Duration, Instant};
 
 use lectern_proto::v1::{LeadershipChange, Membership};
-use lectern_raft::membership::Standing;
+use lectern_raft::membership::MemberState;
 use lectern_raft::{Effect, Failpoint, Input, Replica, Reply, Role, RoleChange};
 
 use super::apply_thread::ApplyWork;
 use super::fetcher::Fetch;
 use super::flusher::Flush;
-use super::inbox::Gathering;
+use super::inbox::Batching;
 use super::log_writer::LogWork;
 use super::node_status::{self, ReplicaView};
 use super::snapshots::SnapshotWork;
@@ -21,11 +21,12 @@ use crate::peer::Hub;
 use crate::store::{DataDir, LogDb};
 use crate::{fatal, faults};
 
-/// The interval at which the members shown to people are updated; they are also updated after each change.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
-/// When so many proposals are on their way to a majority, the next ones gather until all of these are committed, and go out
-/// together: each step, message and sync takes as long for one as for many. Behind fewer nobody waits.
-const MANY_PROPOSALS: usize = 16;
+/// How often the membership status is refreshed. It is also refreshed after each membership change.
+const MEMBERSHIP_REFRESH_INTERVAL: Duration = Duration::from_secs(1);
+/// Once this many proposals are uncommitted, new proposals are held until those commit and are then sent as one batch.
+/// A step, message or sync costs about the same for one proposal as for many. Below this threshold, proposals aren't
+/// delayed.
+const BATCHING_THRESHOLD: usize = 16;
 
 pub(super) struct RaftThread {
     pub(super) replica: Replica<LogDb>,
@@ -38,68 +39,70 @@ pub(super) struct RaftThread {
     pub(super) fetches: Sender<Fetch>,
     pub(super) flushes: Sender<Flush>,
     pub(super) tick: Duration,
-    /// The zero of the replica's clock.
+    /// The instant from which the replica measures time.
     pub(super) started: Instant,
     pub(super) role: RoleChange,
-    /// The number of the replica's notices that are already logged.
-    pub(super) noticed: u64,
-    /// Inputs that may wait to be stepped together.
-    pub(super) gathering: Gathering,
-    /// Two sets of voters count.
+    /// The number of replica notices logged so far.
+    pub(super) notices_logged: u64,
+    /// The kinds of input that are currently being batched.
+    pub(super) batching: Batching,
+    /// True during a joint configuration, which has two sets of voters.
     pub(super) joint: bool,
-    /// The constant part of the membership shown to people.
+    /// The fields of the membership status that never change.
     pub(super) membership: Membership,
 }
 
 impl RaftThread {
-    /// Works until the node stops.
-    pub(super) fn run(mut self, first: Vec<Effect>) {
+    /// Runs until the node stops.
+    pub(super) fn run(mut self, initial_effects: Vec<Effect>) {
         let (clock, now_ms) = (self.read_clock(), self.elapsed_ms(Instant::now()));
-        let judged = self.replica.step([clock], now_ms);
-        self.carry_out(first.into_iter().chain(judged).collect());
+        let clock_effects = self.replica.step([clock], now_ms);
+        self.dispatch_effects(initial_effects.into_iter().chain(clock_effects).collect());
         self.publish();
         let mut next_tick = Instant::now() + self.tick;
-        let mut next_look = Instant::now();
+        let mut next_refresh = Instant::now();
         while !self.shared.is_stopped() {
-            let (waiting, questions) = self.shared.inbox.drain(next_tick, self.gathering);
+            let (waiting, questions) = self.shared.inbox.drain(next_tick, self.batching);
             let now = Instant::now();
             let due = now >= next_tick;
             if due {
                 next_tick = tick_after(next_tick, now, self.tick);
             }
-            let (inputs, rooms): (Vec<_>, Vec<_>) = waiting.into_iter().map(super::inbox::Waiting::open).unzip();
+            let (inputs, permits): (Vec<_>, Vec<_>) =
+                waiting.into_iter().map(super::inbox::QueuedInput::into_parts).unzip();
             self.note_leader_contact(&inputs);
             let members_changed = inputs.iter().any(|input| matches!(input, Input::Roster(_)));
             let tick = due.then(|| [self.read_clock(), Input::Tick]);
             let effects = self.replica.step(inputs.into_iter().chain(tick.into_iter().flatten()), self.elapsed_ms(now));
-            drop(rooms);
-            self.carry_out(effects);
+            drop(permits);
+            self.dispatch_effects(effects);
             self.publish();
             if due {
-                self.measure();
+                self.update_metrics();
             }
             if members_changed {
-                let _ending = self.flushes.send(Flush::Members);
+                let _ignored = self.flushes.send(Flush::Members);
             }
-            if members_changed || now >= next_look {
-                next_look = now + LOOK_EVERY;
-                self.look_at_members();
+            if members_changed || now >= next_refresh {
+                next_refresh = now + MEMBERSHIP_REFRESH_INTERVAL;
+                self.refresh_membership();
             }
             for question in questions {
-                let _gave_up = question.answer.send(self.replica.ask(question.request));
+                let _gave_up = question.answer.send(self.replica.check_request(question.request));
             }
         }
     }
 
-    /// Looking ahead takes a while, and people do not see what changes by itself within a second.
-    fn look_at_members(&self) {
-        let (seen, joint) = (self.replica.membership_status(), self.joint);
-        let count = |standing| seen.members.iter().filter(|member| member.standing == standing).count() as u64;
-        gauge("lectern_membership_voters", count(Standing::Voter));
-        gauge("lectern_membership_learners", count(Standing::Learner));
+    /// Refreshes the membership status and metrics. Predicting the next change is slow, so this doesn't run on every
+    /// step.
+    fn refresh_membership(&self) {
+        let (status, joint) = (self.replica.membership_status(), self.joint);
+        let count = |standing| status.members.iter().filter(|member| member.state == standing).count() as u64;
+        gauge("lectern_membership_voters", count(MemberState::Voter));
+        gauge("lectern_membership_learners", count(MemberState::Learner));
         gauge("lectern_membership_joint", u64::from(joint));
         let changes_total = self.shared.board.stats().configuration_changes();
-        let (members, next_change) = membership::shown(seen);
+        let (members, next_change) = membership::status_to_proto(status);
         self.shared.board.set_membership(Membership {
             members,
             next_change,
@@ -110,10 +113,11 @@ impl RaftThread {
         });
     }
 
-    /// Before each tick, so that a step of the system's clock is judged before it could matter.
+    /// Reads the system clock for the replica. Runs before each tick, so that a clock jump is detected before it has
+    /// any effect.
     fn read_clock(&self) -> Input {
         let clock = &self.shared.clock;
-        clock.follow(self.shared.applied_now_ms.load(Ordering::Acquire), false);
+        clock.observe_cluster_time(self.shared.applied_now_ms.load(Ordering::Acquire), false);
         let ahead_ms = clock.system_ahead_ms();
         Input::SystemClock { ahead_ms, trust: clock.trust(ahead_ms) }
     }
@@ -122,9 +126,10 @@ impl RaftThread {
         u64::try_from(now.duration_since(self.started).as_millis()).unwrap_or(u64::MAX)
     }
 
-    /// The next leader says since when there was none: from the last sign of one that worked.
+    /// Records contact with the leader. If this node becomes leader, it reports the last contact as the start of the
+    /// outage.
     fn note_leader_contact(&self, inputs: &[Input]) {
-        self.shared.awake();
+        self.shared.mark_awake();
         if !self.shared.is_time_confirmed() {
             return;
         }
@@ -137,7 +142,7 @@ impl RaftThread {
         }
     }
 
-    fn carry_out(&mut self, effects: Vec<Effect>) {
+    fn dispatch_effects(&mut self, effects: Vec<Effect>) {
         if !effects.is_empty() {
             faults::point(Failpoint::Stepped);
         }
@@ -149,10 +154,10 @@ impl RaftThread {
                     faults::point(Failpoint::Sent);
                 }
                 Effect::Apply(entries) => {
-                    let _ending = self.apply.send(ApplyWork::Entries(entries));
+                    let _ignored = self.apply.send(ApplyWork::Entries(entries));
                 }
                 Effect::FetchEntries { fetch: number, low, high } => {
-                    let _ending = self.fetches.send(Fetch { number, low, high });
+                    let _ignored = self.fetches.send(Fetch { number, low, high });
                 }
                 Effect::MakeSnapshot { to, at_least } => self.to_snapshots(SnapshotWork::Make { to, at_least }),
                 Effect::SendSnapshot { to, id, bytes } => {
@@ -161,10 +166,10 @@ impl RaftThread {
                 Effect::Install { id, index, switch, .. } => self.to_log(LogWork::Install { id, index, switch }),
                 Effect::DiscardSnapshot { id } => self.to_snapshots(SnapshotWork::Discard { id }),
                 Effect::Compact { through, batch } => {
-                    let _ending = self.flushes.send(Flush::Compact { through, batch });
+                    let _ignored = self.flushes.send(Flush::Compact { through, batch });
                 }
                 Effect::Welcome { connection, result, .. } => {
-                    self.hub.judged(connection, result);
+                    self.hub.resolve_handshake(connection, result);
                     faults::point(Failpoint::Welcomed);
                 }
                 Effect::Disconnect { peer } => self.hub.disconnect(peer),
@@ -185,11 +190,12 @@ impl RaftThread {
         }
     }
 
-    /// A supervisor starts the process again. One whose state differs from the others' would give wrong answers until they are
-    /// compared the next time, and one that has lost entries would be believed by the next leader.
+    /// Stops the process. If the state has diverged, first writes a marker file that prevents a supervisor from
+    /// restarting the node. A diverged node would give wrong answers until the next state comparison, and the next
+    /// leader would trust a node that has lost entries.
     fn stop(&self, reason: &str) -> ! {
         if self.replica.has_diverged()
-            && let Err(problem) = self.data.write_file(&self.data.strayed(), reason.as_bytes())
+            && let Err(problem) = self.data.write_file(&self.data.divergence_marker(), reason.as_bytes())
         {
             tracing::error!(%problem, "cannot note that this node must not be started again");
         }
@@ -197,17 +203,17 @@ impl RaftThread {
     }
 
     fn to_log(&self, work: LogWork) {
-        let _ending = self.log.send(work);
+        let _ignored = self.log.send(work);
     }
 
     fn to_snapshots(&self, work: SnapshotWork) {
-        let _ending = self.snapshots.send(work);
+        let _ignored = self.snapshots.send(work);
     }
 
     fn answer(&self, reply: &Reply) {
         let shared = &self.shared;
         match *reply {
-            // The outcome comes from apply.
+            // The apply thread delivers the outcome.
             Reply::Appended { .. } => {}
             Reply::ProposalRefused { id, why } => shared.proposals.resolve(id, Err(shared.refusal(why))),
             Reply::OutcomeUnknown { id } => shared.proposals.resolve(id, Err(NodeError::OutcomeUnknown)),
@@ -238,8 +244,8 @@ impl RaftThread {
         });
     }
 
-    /// Shows the replica as it is in the metrics, which are collected every few seconds.
-    fn measure(&self) {
+    /// Exports the replica's status as metrics, which are collected every few seconds.
+    fn update_metrics(&self) {
         let status = self.replica.status();
         gauge("lectern_raft_term", self.role.term);
         gauge("lectern_raft_commit_index", status.commit);
@@ -253,18 +259,18 @@ impl RaftThread {
         metrics::gauge!("lectern_time_ahead_seconds").set(node_status::seconds(self.shared.time_ahead_ms()));
     }
 
-    /// Shows the replica as it is on the board.
+    /// Publishes the replica's status to the status board, logs new notices, and decides which inputs to batch.
     fn publish(&mut self) {
         let status = self.replica.step_status();
-        for notice in self.replica.notices_after(self.noticed) {
+        for notice in self.replica.notices_after(self.notices_logged) {
             tracing::warn!("{notice}");
         }
-        self.noticed = status.noticed;
-        // Of a node that does not lead there are none.
-        let on_their_way = status.pending_proposals;
-        self.gathering = Gathering {
-            proposals: on_their_way >= MANY_PROPOSALS || (self.gathering.proposals && on_their_way > 0),
-            reads: status.asked_reads > 0,
+        self.notices_logged = status.notice_count;
+        // Only the leader has pending proposals.
+        let in_flight = status.pending_proposals;
+        self.batching = Batching {
+            proposals: in_flight >= BATCHING_THRESHOLD || (self.batching.proposals && in_flight > 0),
+            reads: status.in_flight_reads > 0,
         };
         self.joint = status.joint;
         self.shared.board.set_replica(ReplicaView {
@@ -278,12 +284,12 @@ impl RaftThread {
             durable_index: Some(status.durable_index),
             matched: status.matched,
             clock: status.clock,
-            takes_files: status.takes_files,
+            accepts_files: status.accepts_files,
             configured_at: status.configured_at,
             member: status.member,
             unmet: status.unmet,
         });
-        self.shared.clock.judged();
+        self.shared.clock.mark_checked();
     }
 }
 
@@ -292,11 +298,11 @@ fn gauge(name: &'static str, value: u64) {
     metrics::gauge!(name).set(value as f64);
 }
 
-/// When the next tick is due, after one that was due then and was made now. What was missed is skipped: ticks in a burst
-/// would be an election without a reason (trap 23).
-fn tick_after(due: Instant, now: Instant, every: Duration) -> Instant {
-    let next = due + every;
-    if next > now { next } else { now + every }
+/// Returns when the next tick is due, given that the tick scheduled for `due` ran at `now`. Missed ticks are skipped,
+/// because a burst of ticks would trigger a needless election (trap 23).
+fn tick_after(due: Instant, now: Instant, interval: Duration) -> Instant {
+    let next = due + interval;
+    if next > now { next } else { now + interval }
 }
 
 #[cfg(test)]
@@ -304,13 +310,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn trap_23_ticks_keep_their_rhythm_and_those_that_a_stall_swallowed_are_skipped() {
-        let (began, every) = (Instant::now(), Duration::from_millis(100));
+    fn trap_23_missed_ticks_are_skipped() {
+        let (began, interval) = (Instant::now(), Duration::from_millis(100));
         let at = |ms: u64| began + Duration::from_millis(ms);
-        assert_eq!(tick_after(at(100), at(100), every), at(200));
-        assert_eq!(tick_after(at(100), at(130), every), at(200), "a tick that is late moves no other");
-        assert_eq!(tick_after(at(100), at(199), every), at(200));
-        assert_eq!(tick_after(at(100), at(200), every), at(300), "one was missed");
-        assert_eq!(tick_after(at(100), at(60_000), every), at(60_100), "six hundred were missed");
+        assert_eq!(tick_after(at(100), at(100), interval), at(200));
+        assert_eq!(tick_after(at(100), at(130), interval), at(200), "a tick that is late moves no other");
+        assert_eq!(tick_after(at(100), at(199), interval), at(200));
+        assert_eq!(tick_after(at(100), at(200), interval), at(300), "one was missed");
+        assert_eq!(tick_after(at(100), at(60_000), interval), at(60_100), "six hundred were missed");
     }
 }

@@ -1,9 +1,9 @@
-//! The threads that answer queries.
+//! The thread pool that runs read queries.
 //!
-//! They are few and always the same: a query takes some ten microseconds, less than waking a thread. Queries arrive in
-//! groups, when their read point is known. One thread is woken for a group, and wakes the next one while queries are
-//! left. On a busy machine the first has often answered all of them by then. No thread spins before it sleeps, because
-//! that would take processor time from others.
+//! The pool is small and fixed, because a query takes about ten microseconds, which is less than waking a thread.
+//! Queries arrive in groups, once their read index is known. One thread is woken per group, and it wakes another while
+//! queries remain. On a busy machine, the first thread has often finished the group by then. Threads don't spin before
+//! sleeping, since that would take CPU time from other work.
 
 use std::collections::VecDeque;
 use std::io;
@@ -12,27 +12,27 @@ use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 
 type Job = Box<dyn FnOnce() + Send>;
 
-/// Queries wait for the disk at times: there are more threads than cores, and never fewer than so many.
-const FEWEST: usize = 4;
-const MOST: usize = 32;
+/// The minimum pool size. The pool has more threads than cores, because queries sometimes block on disk.
+const MIN_THREADS: usize = 4;
+const MAX_THREADS: usize = 32;
 
-/// Hands queries to their threads, which end when this is dropped and what was handed to them is done.
+/// A thread pool for queries. When it is dropped, the threads finish the queued jobs and exit.
 pub(crate) struct Readers(Arc<Queue>);
 
 #[derive(Default)]
 struct Queue {
-    waiting: Mutex<Waiting>,
+    state: Mutex<QueueState>,
     wake: Condvar,
 }
 
 #[derive(Default)]
-struct Waiting {
+struct QueueState {
     jobs: VecDeque<Job>,
-    /// Threads that sleep …
+    /// The number of sleeping threads.
     asleep: usize,
-    /// … one of which is being woken.
+    /// True while a sleeping thread is being woken.
     waking: bool,
-    ending: bool,
+    shutting_down: bool,
 }
 
 impl Readers {
@@ -40,7 +40,7 @@ impl Readers {
     pub(crate) fn start() -> io::Result<Self> {
         let readers = Self(Arc::default());
         let cores = std::thread::available_parallelism().map_or(1, NonZero::get);
-        for _ in 0..(2 * cores).clamp(FEWEST, MOST) {
+        for _ in 0..(2 * cores).clamp(MIN_THREADS, MAX_THREADS) {
             let queue = Arc::clone(&readers.0);
             let work = move || std::iter::from_fn(|| queue.next()).for_each(|job| job());
             std::thread::Builder::new().name("read".into()).spawn(work)?;
@@ -48,51 +48,51 @@ impl Readers {
         Ok(readers)
     }
 
-    /// Runs `job` when its turn comes. How many may wait is bounded by who calls.
+    /// Queues `job`. The queue is unbounded, so callers must limit how many jobs they submit.
     pub(crate) fn run(&self, job: impl FnOnce() + Send + 'static) {
-        let mut waiting = self.0.lock();
-        waiting.jobs.push_back(Box::new(job));
-        self.0.wake_one(waiting);
+        let mut state = self.0.lock();
+        state.jobs.push_back(Box::new(job));
+        self.0.wake_one(state);
     }
 }
 
 impl Drop for Readers {
     fn drop(&mut self) {
-        self.0.lock().ending = true;
+        self.0.lock().shutting_down = true;
         self.0.wake.notify_all();
     }
 }
 
 impl Queue {
-    /// The next job, when there is one; none when no more will come.
+    /// Blocks until a job is available. Returns `None` once the pool is shutting down and the queue is empty.
     fn next(&self) -> Option<Job> {
-        let mut waiting = self.lock();
+        let mut state = self.lock();
         loop {
-            if let Some(job) = waiting.jobs.pop_front() {
-                self.wake_one(waiting);
+            if let Some(job) = state.jobs.pop_front() {
+                self.wake_one(state);
                 return Some(job);
             }
-            if waiting.ending {
+            if state.shutting_down {
                 return None;
             }
-            waiting.asleep += 1;
-            waiting = self.wake.wait(waiting).unwrap_or_else(PoisonError::into_inner);
-            waiting.asleep -= 1;
-            waiting.waking = false;
+            state.asleep += 1;
+            state = self.wake.wait(state).unwrap_or_else(PoisonError::into_inner);
+            state.asleep -= 1;
+            state.waking = false;
         }
     }
 
-    /// Has one more thread look, where there is something for it and none is about to.
-    fn wake_one(&self, mut waiting: MutexGuard<'_, Waiting>) {
-        if !waiting.jobs.is_empty() && waiting.asleep > 0 && !waiting.waking {
-            waiting.waking = true;
-            drop(waiting);
+    /// Wakes one thread if jobs are queued and no thread is already being woken.
+    fn wake_one(&self, mut state: MutexGuard<'_, QueueState>) {
+        if !state.jobs.is_empty() && state.asleep > 0 && !state.waking {
+            state.waking = true;
+            drop(state);
             self.wake.notify_one();
         }
     }
 
-    fn lock(&self) -> MutexGuard<'_, Waiting> {
-        self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
+    fn lock(&self) -> MutexGuard<'_, QueueState> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
@@ -105,7 +105,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_job_is_done_and_one_that_takes_long_holds_up_no_other() {
+    fn slow_job_does_not_block_others() {
         let readers = Readers::start().unwrap();
         let (go, wait) = channel::<()>();
         let (done, results) = channel();
@@ -119,8 +119,8 @@ mod tests {
             readers.run(move || done.send(number).unwrap());
         }
         let deadline = Duration::from_mins(1);
-        let seen: BTreeSet<u32> = (0..100).map(|_| results.recv_timeout(deadline).unwrap()).collect();
-        assert_eq!(seen, (1..=100).collect());
+        let finished: BTreeSet<u32> = (0..100).map(|_| results.recv_timeout(deadline).unwrap()).collect();
+        assert_eq!(finished, (1..=100).collect());
         go.send(()).unwrap();
         assert_eq!(results.recv_timeout(deadline), Ok(0));
     }

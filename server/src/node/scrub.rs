@@ -1,5 +1,5 @@
-//! The scrub: reads everything on this node's disk now and then, slowly, so that rot is found while the other nodes hold good
-//! copies, and not when they are needed.
+//! The disk scrubber. It periodically reads all of this node's data at a throttled rate, so that corruption is found
+//! while other nodes still have good copies.
 
 use std::fs;
 use std::path::Path;
@@ -13,51 +13,51 @@ use crate::store::{DataDir, LOG_COLUMNS, LogDb, STATE_COLUMNS, ScrubCopy, ScrubP
 use crate::throttle::Throttle;
 use crate::{fatal, wall_clock};
 
-/// Bytes read at once.
+/// The number of bytes to read at a time.
 const PIECE_BYTES: usize = 256 << 10;
-/// After so many bytes a new copy is made: one holds files that the database does not need any more.
+/// The scrub takes a new database copy after reading this many bytes, because an old copy keeps obsolete files on disk.
 const COPY_BYTES: usize = 1 << 30;
 /// The prefix of a copy's name; what a crash leaves of it is swept with the checkpoints.
-const COPY: &str = "scrub";
-/// The interval between two looks at whether a scrub is due and whether the node stops.
-const PAUSE: Duration = Duration::from_millis(500);
-/// After one that could not go on.
+const COPY_DIR_NAME: &str = "scrub";
+/// How often to check whether a scrub is due or the node is stopping.
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// The delay before retrying a scrub that couldn't finish.
 const RETRY_MS: i64 = 10 * 60 * 1_000;
 
 pub(super) struct Scrubber {
     pub(super) shared: Arc<Shared>,
     pub(super) data: Arc<DataDir>,
     pub(super) log: LogDb,
-    /// From the end of one to the beginning of the next; 0 for never.
+    /// The time from the end of one scrub to the start of the next. 0 disables periodic scrubs.
     pub(super) interval_ms: i64,
     pub(super) throttle: Throttle,
 }
 
-/// The node stops.
+/// The scrub was interrupted because the node is stopping.
 struct Stopped;
 
 impl Scrubber {
-    /// Works until the node stops.
+    /// Runs until the node stops.
     pub(super) fn run(self) {
         let mut status = ScrubStatus { finished_at_ms: self.last_finished(), ..ScrubStatus::default() };
         let mut not_before_ms = status.finished_at_ms.map_or(0, |finished| finished.saturating_add(self.interval_ms));
-        let mut looked_at_ms = 0;
+        let mut damage_checked_at_ms = 0;
         while !self.shared.is_stopped() {
-            self.shared.board.stats().scrub_is(status);
-            // A clock that was set back puts nothing off for longer than the interval.
+            self.shared.board.stats().set_scrub_status(status);
+            // If the clock was set back, don't delay the scrub by more than one interval.
             let now_ms = wall_clock::system_ms();
             let is_due = |interval_ms: i64, at_ms: i64| {
                 interval_ms > 0 && !(now_ms + 1..=now_ms.saturating_add(interval_ms)).contains(&at_ms)
             };
             let damaged_reads = self.shared.state.current().damaged_reads();
-            let is_suspect = damaged_reads > 0 && is_due(RETRY_MS, looked_at_ms + RETRY_MS);
+            let is_suspect = damaged_reads > 0 && is_due(RETRY_MS, damage_checked_at_ms + RETRY_MS);
             if !is_suspect && !is_due(self.interval_ms, not_before_ms) {
-                std::thread::sleep(PAUSE);
+                std::thread::sleep(POLL_INTERVAL);
                 continue;
             }
             if is_suspect {
                 tracing::error!(damaged_reads, "this node read damaged data, so it checks its whole disk now");
-                looked_at_ms = now_ms;
+                damage_checked_at_ms = now_ms;
             }
             let bytes_total = self.log.size_bytes() + self.shared.state.current().size_bytes();
             let running = ScrubStatus { running: true, bytes_done: 0, bytes_total, ..status };
@@ -66,8 +66,8 @@ impl Scrubber {
                     let finished_at_ms = wall_clock::system_ms();
                     status.finished_at_ms = Some(finished_at_ms);
                     not_before_ms = finished_at_ms.saturating_add(self.interval_ms);
-                    self.remember(finished_at_ms);
-                    self.shared.state.current().is_sound_after(damaged_reads);
+                    self.save_finish_time(finished_at_ms);
+                    self.shared.state.current().note_clean_scrub(damaged_reads);
                 }
                 Ok(Err(Stopped)) => return,
                 Err(damage @ ScrubProblem::Damaged(_)) => fatal::stop(&format!("{damage}. {}", self.advice())),
@@ -79,7 +79,7 @@ impl Scrubber {
         }
     }
 
-    /// Returns what to do about damage. Where this node is the cluster, its data is the only copy.
+    /// Returns recovery advice for the operator. In a single-node cluster, the damaged data is the only copy.
     fn advice(&self) -> String {
         let data = self.data.root().display();
         if self.shared.board.others().is_empty() {
@@ -98,16 +98,16 @@ impl Scrubber {
         let state_dir = self.shared.state.current().path().to_path_buf();
         for dir in [self.data.log(), state_dir] {
             for log in logs(&dir)? {
-                scrub_log(&log, |bytes| self.pass(&mut status, bytes))?;
+                scrub_log(&log, |bytes| self.record_progress(&mut status, bytes))?;
                 if self.shared.is_stopped() {
                     return Ok(Err(Stopped));
                 }
             }
         }
         // Each copy has a new name, so that a purge can wait for the end of one.
-        let at = || self.data.snapshot(&format!("{COPY}-{}", ulid::Ulid::generate()));
+        let at = || self.data.snapshot(&format!("{COPY_DIR_NAME}-{}", ulid::Ulid::generate()));
         let log = || self.log.scrub_copy(&at());
-        // The state in use at each copy, so that one that was replaced is not held.
+        // Get the current state for each copy, so that a replaced state isn't kept open.
         let state = || self.shared.state.current().scrub_copy(&at());
         if self.scrub_tables(&mut status, &LOG_COLUMNS, log)?.is_err()
             || self.scrub_tables(&mut status, &STATE_COLUMNS, state)?.is_err()
@@ -125,22 +125,22 @@ impl Scrubber {
         copy: impl Fn() -> Result<ScrubCopy, ScrubProblem>,
     ) -> Result<Result<(), Stopped>, ScrubProblem> {
         let (mut current, mut read) = (copy()?, 0);
-        current.look_up()?;
+        current.check_filters()?;
         for column in columns {
             let mut after: Option<Vec<u8>> = None;
             loop {
                 let piece = current.read(column, after.as_deref(), PIECE_BYTES)?;
-                self.pass(status, piece.bytes);
+                self.record_progress(status, piece.bytes);
                 if self.shared.is_stopped() {
                     return Ok(Err(Stopped));
                 }
-                after = piece.last;
+                after = piece.last_key;
                 if after.is_none() {
                     break;
                 }
                 read += piece.bytes;
                 if read >= COPY_BYTES {
-                    // Dropped before the next one is made in its place.
+                    // Drop the old copy first, since the new one uses the same directory.
                     drop(current);
                     (current, read) = (copy()?, 0);
                 }
@@ -149,22 +149,22 @@ impl Scrubber {
         Ok(Ok(()))
     }
 
-    fn pass(&self, status: &mut ScrubStatus, bytes: usize) {
-        self.throttle.pass(bytes);
+    fn record_progress(&self, status: &mut ScrubStatus, bytes: usize) {
+        self.throttle.acquire(bytes);
         status.bytes_done += bytes as u64;
         // Data written during the scrub is read, too.
         status.bytes_total = status.bytes_total.max(status.bytes_done);
         metrics::counter!("lectern_scrub_bytes_total").increment(bytes as u64);
-        self.shared.board.stats().scrub_is(*status);
+        self.shared.board.stats().set_scrub_status(*status);
     }
 
     fn last_finished(&self) -> Option<i64> {
         let finished = fs::read_to_string(self.data.last_scrub()).ok()?.trim().parse().ok();
-        finished.inspect(|finished| show_finished(*finished))
+        finished.inspect(|finished| set_finished_gauge(*finished))
     }
 
-    fn remember(&self, finished_at_ms: i64) {
-        show_finished(finished_at_ms);
+    fn save_finish_time(&self, finished_at_ms: i64) {
+        set_finished_gauge(finished_at_ms);
         let path = self.data.last_scrub();
         if let Err(problem) = self.data.write_file(Path::new(&path), format!("{finished_at_ms}\n").as_bytes()) {
             tracing::warn!(%problem, "cannot note that the disk check finished; the next one will come early");
@@ -172,7 +172,7 @@ impl Scrubber {
     }
 }
 
-#[allow(clippy::cast_precision_loss)] // Seconds for a gauge.
-fn show_finished(at_ms: i64) {
+#[allow(clippy::cast_precision_loss)] // An approximate time is fine for a gauge.
+fn set_finished_gauge(at_ms: i64) {
     metrics::gauge!("lectern_scrub_finished_seconds").set(at_ms as f64 / 1_000.0);
 }

@@ -1,4 +1,5 @@
-//! The snapshot worker: makes checkpoints, and deletes what is no longer needed.
+//! The snapshot worker. It creates checkpoints for followers, and deletes checkpoints and states that are no longer
+//! needed.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -15,22 +16,22 @@ use crate::faults;
 use crate::peer::Hub;
 use crate::store::{Caches, DataDir, StateDb};
 
-/// The longest time that apply may take to reach the index of a checkpoint.
-const APPLY_DEADLINE: Duration = Duration::from_secs(30);
-/// The interval between two looks at retired states.
+/// How long to wait for the apply thread to reach the index that a checkpoint needs.
+const APPLY_TIMEOUT: Duration = Duration::from_secs(30);
+/// How often to check whether replaced states can be deleted.
 const RETIRE_INTERVAL: Duration = Duration::from_millis(500);
 
-/// A message to the worker.
+/// A request to the snapshot worker.
 pub(super) enum SnapshotWork {
-    /// Make a checkpoint that has applied at least this index.
+    /// Creates a checkpoint whose applied index is `at_least` or higher.
     Make { to: NodeId, at_least: u64 },
-    /// Stream it.
+    /// Streams a checkpoint to a peer.
     Send { to: NodeId, id: String, message: Vec<u8> },
-    /// It was sent, or given up.
+    /// Deletes a checkpoint whose transfer has finished or failed.
     Sent { id: String },
-    /// The replica does not want this checkpoint, on its way or not, or this staged snapshot.
+    /// Deletes a checkpoint or staged snapshot that the replica no longer needs, aborting any transfer.
     Discard { id: String },
-    /// This state was replaced: delete it when its last reader is gone.
+    /// Deletes a replaced state once its last reader is done.
     Retire(Arc<StateDb>),
 }
 
@@ -40,17 +41,17 @@ pub(super) struct SnapshotWorker {
     pub(super) data: Arc<DataDir>,
     pub(super) caches: Caches,
     pub(super) runtime: Handle,
-    /// To itself, for what happens later.
-    pub(super) later: Sender<SnapshotWork>,
-    /// Made and not yet sent, for whom.
-    pub(super) made: BTreeMap<NodeId, String>,
-    /// On their way.
+    /// The worker's own queue, on which transfers report that they have ended.
+    pub(super) self_tx: Sender<SnapshotWork>,
+    /// The IDs of checkpoints that are created but not yet sent, by recipient.
+    pub(super) unsent: BTreeMap<NodeId, String>,
+    /// The transfers in progress, by checkpoint ID.
     pub(super) sending: BTreeMap<String, AbortHandle>,
     pub(super) retired: Vec<Arc<StateDb>>,
 }
 
 impl SnapshotWorker {
-    /// Works until told to end by the closing of `incoming`, or `stopping`.
+    /// Runs until `incoming` is closed or the node stops.
     pub(super) fn run(mut self, incoming: &Receiver<SnapshotWork>) {
         loop {
             match incoming.recv_timeout(RETIRE_INTERVAL) {
@@ -77,10 +78,10 @@ impl SnapshotWorker {
                 self.shared.inbox.push(Input::SnapshotMade { to, result });
             }
             SnapshotWork::Send { to, id, message } => {
-                self.made.remove(&to);
-                let later = self.later.clone();
+                self.unsent.remove(&to);
+                let self_tx = self.self_tx.clone();
                 let sending = self.hub.send_snapshot(to, id.clone(), message, move |id| {
-                    let _ending = later.send(SnapshotWork::Sent { id });
+                    let _ignored = self_tx.send(SnapshotWork::Sent { id });
                 });
                 self.sending.insert(id, sending);
             }
@@ -94,7 +95,7 @@ impl SnapshotWorker {
                     tracing::warn!(id, "gave up sending a snapshot");
                     sending.abort();
                 }
-                self.made.retain(|_, made| *made != id);
+                self.unsent.retain(|_, made| *made != id);
                 delete(&self.data.staging(&id));
                 delete(&self.data.snapshot(&id));
                 faults::point(Failpoint::SnapshotDiscarded);
@@ -104,12 +105,12 @@ impl SnapshotWorker {
     }
 
     fn make(&mut self, to: NodeId, at_least: u64) -> Result<SnapshotMeta, String> {
-        if let Some(unsent) = self.made.remove(&to) {
+        if let Some(unsent) = self.unsent.remove(&to) {
             delete(&self.data.snapshot(&unsent));
         }
         let mut applied = self.shared.events.applied();
         let reached =
-            async { tokio::time::timeout(APPLY_DEADLINE, applied.wait_for(|index| *index >= at_least)).await.is_ok() };
+            async { tokio::time::timeout(APPLY_TIMEOUT, applied.wait_for(|index| *index >= at_least)).await.is_ok() };
         if !self.runtime.block_on(reached) {
             return Err(format!("entry {at_least} is not applied yet"));
         }
@@ -121,7 +122,7 @@ impl SnapshotWorker {
             Ok(meta) => {
                 tracing::info!(to, id = name, index = meta.index, "created a snapshot");
                 metrics::counter!("lectern_snapshots_made_total").increment(1);
-                self.made.insert(to, name.clone());
+                self.unsent.insert(to, name.clone());
                 Ok(SnapshotMeta { id: name, index: meta.index, term: meta.term, conf_state: meta.conf_state })
             }
             Err(problem) => {
@@ -131,11 +132,11 @@ impl SnapshotWorker {
         }
     }
 
-    /// Closes and deletes the replaced states that nobody reads any more.
+    /// Closes and deletes replaced states that have no readers left.
     fn delete_retired(&mut self) {
-        let (idle, read): (Vec<_>, Vec<_>) =
+        let (idle, in_use): (Vec<_>, Vec<_>) =
             std::mem::take(&mut self.retired).into_iter().partition(|state| Arc::strong_count(state) == 1);
-        self.retired = read;
+        self.retired = in_use;
         for state in idle {
             let path = state.path().to_path_buf();
             drop(state);
@@ -144,7 +145,7 @@ impl SnapshotWorker {
     }
 }
 
-/// Deletes a directory if it is there; what cannot be deleted now is swept at the next start.
+/// Deletes a directory if it exists. If that fails, the directory is cleaned up at the next start.
 fn delete(path: &std::path::Path) {
     if let Err(problem) = fs::remove_dir_all(path)
         && problem.kind() != io::ErrorKind::NotFound

@@ -1,4 +1,4 @@
-//! Putting a node together, and taking it apart.
+//! Node startup and shutdown.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicBool, AtomicI64, AtomicU64, Ordering};
@@ -22,7 +22,7 @@ use super::apply_thread::Applier;
 use super::chunk_pace::ChunkPace;
 use super::fetcher::Fetcher;
 use super::flusher::Flusher;
-use super::inbox::Gathering;
+use super::inbox::Batching;
 use super::leader_contact::LeaderContact;
 use super::log_writer::LogWriter;
 use super::purger::Purger;
@@ -32,14 +32,14 @@ use super::snapshots::SnapshotWorker;
 use super::stats::Sizes;
 use super::{
     CHUNK_BYTES_IN_FLIGHT, COMMAND_BYTES_IN_FLIGHT, Events, Inbox, MAX_COMMAND_BYTES, MAX_WAITING_CALLS, Member,
-    Members, Node, Pending, Readers, Shared, StateHandle, StatusBoard, features, leader_tasks, room,
+    Members, Node, Pending, Readers, Shared, StateHandle, StatusBoard, disk_monitor, features, leader_tasks,
 };
 use crate::backup::last_backup_ms;
 use crate::cluster_identity::{self, ClusterIdentity};
 use crate::config::{Config, ConfigError};
 use crate::descriptors::Descriptors;
 use crate::init::InitError;
-use crate::peer::{self, Hub, PeerKey, Whereabouts};
+use crate::peer::{self, Hub, PeerAddresses, PeerKey};
 use crate::store::{
     AppliedMeta, Caches, DataDir, DiskProblem, INITIAL_STATE, LogDb, NodeDisk, StateDb, StateWrite, StoreProblem,
 };
@@ -48,31 +48,31 @@ use crate::tls::{self, Tls};
 use crate::wall_clock::WallClock;
 use crate::{clock_source, logging, mail, metrics};
 
-/// A node cannot be started: what is wrong and what to do.
+/// An error that prevents a node from starting.
 #[derive(Debug, thiserror::Error)]
 pub enum StartError {
-    /// The configuration.
+    /// The configuration is invalid.
     #[error(transparent)]
     Config(#[from] ConfigError),
-    /// The node's disk.
+    /// The data directory couldn't be opened or written.
     #[error(transparent)]
     Disk(#[from] DiskProblem),
-    /// The genesis.
+    /// The cluster's genesis couldn't be loaded.
     #[error(transparent)]
     Genesis(#[from] InitError),
-    /// The certificates.
+    /// The TLS certificates couldn't be loaded, or don't belong to this node.
     #[error(transparent)]
     Tls(#[from] lectern_tls::MaterialError),
-    /// The tables.
+    /// The state's tables couldn't be read.
     #[error(transparent)]
     Tables(#[from] lectern_lms::StoreError),
-    /// The state is one of another release, which this one cannot go on with.
+    /// The state was written by an incompatible release.
     #[error("{0}")]
-    OtherRelease(String),
-    /// The other nodes know that it holds something else than it should.
+    IncompatibleRelease(String),
+    /// This node's data was found to have diverged from the other nodes'.
     #[error("this node must not be started again on its data directory: {0}")]
-    Strayed(String),
-    /// A thread, or randomness.
+    Diverged(String),
+    /// An OS operation failed, such as spawning a thread or getting random numbers.
     #[error("the system refused: {0}")]
     System(#[from] io::Error),
 }
@@ -87,7 +87,7 @@ pub struct Running {
     _data: Arc<DataDir>,
 }
 
-/// The opened databases of a node.
+/// A node's open databases and the metadata loaded from them.
 struct Opened {
     data: Arc<DataDir>,
     caches: Caches,
@@ -99,51 +99,52 @@ struct Opened {
     members: Members,
 }
 
-/// Opens the data directory and starts the threads; peers are served on `peer_listener`. Must be called within the
-/// runtime. Returns once the node takes part; a leader may be known later.
+/// Opens the data directory, starts the node's threads, and serves peers on `peer_listener`. Returns once the node is
+/// running, possibly before a leader is known. Must be called within a Tokio runtime.
 pub fn start(config: &Config, peer_listener: TcpListener) -> Result<Running, StartError> {
     let opened = open(config)?;
     let runtime = Handle::current();
     let cluster = lookup::cluster(&opened.state.newest())?;
-    features::require_known(&opened.state.newest())?.map_err(StartError::OtherRelease)?;
-    let whereabouts = Whereabouts { known: opened.cluster_identity.members(), configured: config.peer_addresses()? };
-    let tls = secure(config, &opened, &runtime)?;
-    let shared = share(config, &opened, tls)?;
-    shared.time_applied(cluster.now_ms);
+    features::require_supported_state(&opened.state.newest())?.map_err(StartError::IncompatibleRelease)?;
+    let peer_addresses =
+        PeerAddresses { known: opened.cluster_identity.members(), configured: config.peer_addresses()? };
+    let tls = load_tls(config, &opened, &runtime)?;
+    let shared = build_shared(config, &opened, tls)?;
+    shared.set_applied_time(cluster.now_ms);
     shared.board.set_applied(opened.meta.index, cluster.feature_level);
     shared.board.set_predecessors(lookup::predecessors(&opened.state.newest())?);
-    let hub = Hub::new(shared.clone(), opened.data.clone(), opened.identity.clone(), whereabouts, runtime.clone());
-    // The replica goes by the members from its first step on.
+    let hub = Hub::new(shared.clone(), opened.data.clone(), opened.identity.clone(), peer_addresses, runtime.clone());
+    // Queue the roster first, so that the replica knows the members from the start.
     shared.inbox.push(Input::Roster(opened.members.roster().clone()));
-    hub.follow(&opened.members);
+    hub.update_members(&opened.members);
     let threads = spawn_threads(config, &opened, &shared, &hub, &runtime)?;
     let node = Node { shared };
     runtime.spawn(serve_peers(hub.clone(), peer_listener));
-    runtime.spawn(leader_tasks::keep(node.clone(), opened.cluster_identity.genesis()));
-    runtime.spawn(leader_tasks::give_way(node.clone()));
+    runtime.spawn(leader_tasks::run(node.clone(), opened.cluster_identity.genesis()));
+    runtime.spawn(leader_tasks::report_reachability(node.clone()));
     if let Some(settings) = &config.mail {
-        runtime.spawn(mail::keep(node.clone(), settings.clone()));
+        runtime.spawn(mail::run(node.clone(), settings.clone()));
     }
     runtime.spawn(measure_sizes(node.clone(), opened.data.clone(), opened.log.clone()));
-    runtime.spawn(room::watch(node.clone(), opened.data.clone(), config.limits.disk_reserve_mib << 20));
+    runtime.spawn(disk_monitor::watch(node.clone(), opened.data.clone(), config.limits.disk_reserve_mib << 20));
     let longest_election =
         Duration::from_millis(config.timing.tick_ms.saturating_mul(u64::from(config.timing.election_ticks_max)));
     Ok(Running { node, identity: opened.identity, log: opened.log, threads, longest_election, _data: opened.data })
 }
 
 impl Running {
-    /// The handle for services.
+    /// Returns a node handle for the services.
     pub fn node(&self) -> Node {
         self.node.clone()
     }
 
-    /// Returns who this node is.
+    /// Returns this node's identity.
     pub fn identity(&self) -> &Identity {
         &self.identity
     }
 
-    /// Takes no more proposals, and hands leadership over to the most caught-up node. Takes one election timeout at the
-    /// most; what was proposed before still gets its answer.
+    /// Stops accepting proposals and transfers leadership to the most up-to-date node. Waits at most one election
+    /// timeout. Earlier proposals still get their responses.
     pub async fn hand_over(&self) {
         let shared = &self.node.shared;
         shared.stopping.store(true, Ordering::Release);
@@ -157,14 +158,14 @@ impl Running {
         }
     }
 
-    /// Ends the threads and makes everything durable.
+    /// Stops the threads, then syncs the state and the log to disk.
     pub async fn shutdown(self) -> Result<(), StartError> {
         self.node.shared.stopping.store(true, Ordering::Release);
         self.node.shared.stopped.store(true, Ordering::Release);
         let Self { node, log, threads, .. } = self;
         let ended = tokio::task::spawn_blocking(move || {
             for thread in threads {
-                // A thread that panicked has aborted the process.
+                // Ignore the result: a panic in any thread aborts the process.
                 let _ended = thread.join();
             }
             node.shared.state.current().sync()?;
@@ -177,16 +178,16 @@ impl Running {
 
 fn open(config: &Config) -> Result<Opened, StartError> {
     if !config.data_dir.join("log").is_dir() {
-        return Err(DiskProblem::from(OpenError::NotFounded).into());
+        return Err(DiskProblem::from(OpenError::NotBootstrapped).into());
     }
     let open_files = Descriptors::claim().map_err(io::Error::other)?.per_database;
     let caches = Caches::new(config.limits.cache_mib << 20, config.limits.write_buffer_mib << 20);
     let caches = caches.with_open_files(open_files);
     let caches = caches.with_write_limit(config.limits.background_mib_per_second(), &config.data_dir);
     let NodeDisk { data, log, identity } = NodeDisk::open(&config.data_dir, &caches)?;
-    let identity = identity.ok_or(OpenError::NotFounded).map_err(DiskProblem::from)?;
-    if let Ok(why) = fs::read_to_string(data.strayed()) {
-        return Err(StartError::Strayed(why));
+    let identity = identity.ok_or(OpenError::NotBootstrapped).map_err(DiskProblem::from)?;
+    if let Ok(why) = fs::read_to_string(data.divergence_marker()) {
+        return Err(StartError::Diverged(why));
     }
     let cluster_identity = ClusterIdentity::load(&data)?;
     cluster_identity::write_operator_key(&data, &cluster_identity.keys()).map_err(DiskProblem::from)?;
@@ -194,7 +195,8 @@ fn open(config: &Config) -> Result<Opened, StartError> {
     Ok(Opened { data: Arc::new(data), caches, log, identity, cluster_identity, state: Arc::new(state), meta, members })
 }
 
-/// Opens the state that the log names and deletes all others; one that is new begins as the cluster was founded.
+/// Opens the state directory that the log refers to, and deletes all others. A new state is initialized with the
+/// cluster's bootstrap configuration.
 pub(crate) fn open_state(
     data: &DataDir,
     log: &LogDb,
@@ -203,30 +205,30 @@ pub(crate) fn open_state(
     let name = lectern_raft::state_directory(log)?;
     data.sweep(name.as_deref().unwrap_or(INITIAL_STATE))?;
     let state = StateDb::open(&data.state(name.as_deref().unwrap_or(INITIAL_STATE)), caches)?;
-    lectern_raft::require_applied(log, state.reached()?)?;
+    lectern_raft::require_applied(log, state.highest_applied()?)?;
     let mut meta = state.meta()?;
     if name.is_none() && meta.index == 0 {
-        let founding = lectern_raft::founding_state(log)?;
-        meta.index = founding.index;
-        meta.term = founding.term;
-        meta.conf_state = encode_conf_state(&founding.conf_state);
+        let bootstrap = lectern_raft::bootstrap_state(log)?;
+        meta.index = bootstrap.index;
+        meta.term = bootstrap.term;
+        meta.conf_state = encode_conf_state(&bootstrap.conf_state);
         state.write(&StateWrite { changes: Vec::new(), meta: meta.clone(), members: None })?;
         state.sync()?;
     }
-    let members = Members::of(&state, &meta)?;
+    let members = Members::load(&state, &meta)?;
     Ok((state, meta, members))
 }
 
-/// Reads the certificates, where there are some, and looks after them from now on.
-fn secure(config: &Config, opened: &Opened, runtime: &Handle) -> Result<Option<Tls>, StartError> {
+/// Loads the TLS certificates, if configured, and spawns a task that keeps them up to date.
+fn load_tls(config: &Config, opened: &Opened, runtime: &Handle) -> Result<Option<Tls>, StartError> {
     let Some(files) = &config.tls else { return Ok(None) };
     let tls = Tls::load(files.paths())?;
     tls.require_owner(&opened.identity.cluster_id, opened.identity.node)?;
-    runtime.spawn(tls::keep(tls.clone(), signal(SignalKind::hangup())?));
+    runtime.spawn(tls::watch_certificates(tls.clone(), signal(SignalKind::hangup())?));
     Ok(Some(tls))
 }
 
-fn share(config: &Config, opened: &Opened, tls: Option<Tls>) -> io::Result<Arc<Shared>> {
+fn build_shared(config: &Config, opened: &Opened, tls: Option<Tls>) -> io::Result<Arc<Shared>> {
     let version = env!("CARGO_PKG_VERSION");
     let own = Member {
         client_address: config.client_address().into(),
@@ -253,8 +255,8 @@ fn share(config: &Config, opened: &Opened, tls: Option<Tls>) -> io::Result<Arc<S
         finder: OnceLock::new(),
         stopping: AtomicBool::new(false),
         stopped: AtomicBool::new(false),
-        command_room: Arc::new(Semaphore::new(COMMAND_BYTES_IN_FLIGHT)),
-        chunk_room: Arc::new(Semaphore::new(CHUNK_BYTES_IN_FLIGHT)),
+        command_budget: Arc::new(Semaphore::new(COMMAND_BYTES_IN_FLIGHT)),
+        chunk_budget: Arc::new(Semaphore::new(CHUNK_BYTES_IN_FLIGHT)),
         chunk_pace: ChunkPace::new(config.limits.upload_mib_per_second),
         members: watch::Sender::new(Arc::new(opened.members.clone())),
         snapshot_throttle: Throttle::new(config.limits.snapshot_mib_per_second),
@@ -295,8 +297,8 @@ fn spawn_threads(
         data: opened.data.clone(),
         caches: opened.caches.clone(),
         runtime: runtime.clone(),
-        later: snapshot_work.clone(),
-        made: BTreeMap::new(),
+        self_tx: snapshot_work.clone(),
+        unsent: BTreeMap::new(),
         sending: BTreeMap::new(),
         retired: Vec::new(),
     };
@@ -304,7 +306,7 @@ fn spawn_threads(
         shared: shared.clone(),
         data: opened.data.clone(),
         log: opened.log.clone(),
-        interval_ms: days_ms(config.limits.scrub_days),
+        interval_ms: days_to_ms(config.limits.scrub_days),
         throttle: Throttle::new(config.limits.scrub_mib_per_second),
     };
     let purger = Purger {
@@ -315,7 +317,7 @@ fn spawn_threads(
         throttle: Throttle::new(config.limits.scrub_mib_per_second),
     };
     let started = Instant::now();
-    let (replica, first) = open_replica(config, opened)?;
+    let (replica, initial_effects) = open_replica(config, opened)?;
     let raft = RaftThread {
         replica,
         shared: shared.clone(),
@@ -329,8 +331,8 @@ fn spawn_threads(
         tick: Duration::from_millis(config.timing.tick_ms),
         started,
         role: RoleChange { role: Role::Follower, term: 0, leader: 0, ready: false },
-        noticed: 0,
-        gathering: Gathering::default(),
+        notices_logged: 0,
+        batching: Batching::default(),
         joint: false,
         membership: Membership {
             epoch: opened.identity.epoch,
@@ -339,19 +341,19 @@ fn spawn_threads(
         },
     };
     Ok(vec![
-        thread("raft", move || raft.run(first))?,
-        thread("log-writer", move || writer.run(&log_incoming))?,
-        thread("fetcher", move || fetcher.run(&fetch_incoming))?,
-        thread("flusher", move || flusher.run(&flush_incoming))?,
-        thread("apply", move || applier.run(&apply_incoming))?,
-        thread("snapshots", move || worker.run(&snapshot_incoming))?,
-        thread("scrub", move || scrubber.run())?,
-        thread("purge", move || purger.run())?,
+        spawn_thread("raft", move || raft.run(initial_effects))?,
+        spawn_thread("log-writer", move || writer.run(&log_incoming))?,
+        spawn_thread("fetcher", move || fetcher.run(&fetch_incoming))?,
+        spawn_thread("flusher", move || flusher.run(&flush_incoming))?,
+        spawn_thread("apply", move || applier.run(&apply_incoming))?,
+        spawn_thread("snapshots", move || worker.run(&snapshot_incoming))?,
+        spawn_thread("scrub", move || scrubber.run())?,
+        spawn_thread("purge", move || purger.run())?,
     ])
 }
 
-#[allow(clippy::cast_possible_truncation)] // Saturates.
-fn days_ms(days: f64) -> i64 {
+#[allow(clippy::cast_possible_truncation)] // The cast saturates.
+fn days_to_ms(days: f64) -> i64 {
     (days * 86_400_000.0) as i64
 }
 
@@ -379,7 +381,7 @@ fn open_replica(config: &Config, opened: &Opened) -> Result<(Replica<LogDb>, Vec
     Ok(replica.map_err(DiskProblem::from)?)
 }
 
-fn thread(name: &str, run: impl FnOnce() + Send + 'static) -> io::Result<JoinHandle<()>> {
+fn spawn_thread(name: &str, run: impl FnOnce() + Send + 'static) -> io::Result<JoinHandle<()>> {
     std::thread::Builder::new().name(name.into()).spawn(run)
 }
 
@@ -389,26 +391,27 @@ async fn serve_peers(hub: Arc<Hub>, listener: TcpListener) {
     }
 }
 
-/// Makes room where the disk has little, and measures what changes slowly.
-#[allow(clippy::cast_precision_loss)] // Sizes and times for gauges.
+/// Periodically updates the database sizes and other slow-changing metrics. Also reclaims space if the disk is nearly
+/// full.
+#[allow(clippy::cast_precision_loss)] // Approximate values are fine for gauges.
 async fn measure_sizes(node: Node, data: Arc<DataDir>, log: LogDb) {
     let mut ticks = tokio::time::interval(metrics::SIZES_INTERVAL);
     loop {
         ticks.tick().await;
         let (data, log, state) = (data.clone(), log.clone(), node.shared.state.current());
-        let room = node.shared.board.stats().room();
-        let little = (!room.is_enough()).then_some(room.free);
-        // A file system that does not answer holds up this and nothing else.
+        let space = node.shared.board.stats().disk_space();
+        let free_if_low = (!space.is_enough()).then_some(space.free);
+        // Use a blocking task, so that a hung file system only stalls this loop.
         let measuring = tokio::task::spawn_blocking(move || {
-            if let Some(free) = little {
+            if let Some(free) = free_if_low {
                 log.reclaim(free);
             }
-            state.tend_blob_files(little);
+            state.tune_blob_gc(free_if_low);
             state.caches().export_metrics();
-            (Sizes::of(&log, &state), last_backup_ms(data.root()))
+            (Sizes::measure(&log, &state), last_backup_ms(data.root()))
         });
         let Ok((sizes, last_backup_ms)) = measuring.await else { return };
-        node.shared.board.stats().measured(sizes);
+        node.shared.board.stats().set_sizes(sizes);
         ::metrics::gauge!("lectern_log_bytes").set(sizes.log as f64);
         ::metrics::gauge!("lectern_state_bytes").set(sizes.state as f64);
         ::metrics::gauge!("lectern_proposals_waiting").set(node.shared.proposals.len() as f64);

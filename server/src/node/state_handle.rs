@@ -1,10 +1,11 @@
-//! The state in use, which an installed snapshot replaces.
+//! A handle to the current state database, which is replaced when a snapshot is installed.
 
 use std::sync::{Arc, PoisonError, RwLock};
 
 use crate::store::StateDb;
 
-/// Readers keep the database they began with; the last one to let go of a replaced one closes it.
+/// Holds the current state database. Readers keep using the database that they started with. A replaced database is
+/// closed when its last reader drops it.
 pub(crate) struct StateHandle {
     current: RwLock<Arc<StateDb>>,
 }
@@ -14,12 +15,12 @@ impl StateHandle {
         Self { current: RwLock::new(state) }
     }
 
-    /// The state in use now.
+    /// Returns the current state database.
     pub(crate) fn current(&self) -> Arc<StateDb> {
         self.current.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// Puts another state in use and returns the one before.
+    /// Makes `state` the current database and returns the previous one.
     pub(crate) fn replace(&self, state: Arc<StateDb>) -> Arc<StateDb> {
         std::mem::replace(&mut *self.current.write().unwrap_or_else(PoisonError::into_inner), state)
     }

@@ -1,4 +1,4 @@
-//! Statistics of this node for `status`: writes and their duration, elections, snapshots under way.
+//! Node statistics for the `status` call: write counts, latencies, elections and snapshot transfers.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::atomic::{AtomicU32, AtomicU64, Ordering};
@@ -7,27 +7,27 @@ use std::time::{Duration, Instant};
 
 use lectern_proto::v1::{LeadershipChange, NodeStatus, PurgeStatus, ScrubStatus, SnapshotTransfer};
 
-use super::room::Room;
+use super::disk_monitor::DiskSpace;
 use crate::store::{LogDb, StateDb};
 use crate::wall_clock;
 
-/// Changes of leadership that are remembered.
+/// The number of recent leadership changes to keep.
 const MAX_CHANGES: usize = 64;
-/// Latencies are summed up over this much time…
+/// The time window for latency percentiles.
 const WINDOW: Duration = Duration::from_secs(10);
-/// …and at most this many samples.
+/// The maximum number of latency samples in the window.
 const MAX_SAMPLES: usize = 4_096;
 
-/// See the module. Counters begin with the process.
+/// This node's statistics. Counters start at zero when the process starts.
 #[derive(Default)]
 pub(crate) struct Stats {
     writes: AtomicU64,
     configuration_changes: AtomicU64,
     elections: AtomicU64,
     sizes: Mutex<Sizes>,
-    room: Mutex<Room>,
-    commits: Mutex<Recent>,
-    log_syncs: Mutex<Recent>,
+    disk_space: Mutex<DiskSpace>,
+    commits: Mutex<LatencyWindow>,
+    log_syncs: Mutex<LatencyWindow>,
     changes: Mutex<VecDeque<LeadershipChange>>,
     transfers: Mutex<BTreeMap<u64, Arc<Transfer>>>,
     next_transfer: AtomicU64,
@@ -38,53 +38,53 @@ pub(crate) struct Stats {
 /// The memory and disk space that a node uses, in bytes.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Sizes {
-    /// The log on disk.
+    /// The size of the log on disk.
     pub(crate) log: u64,
-    /// The state on disk.
+    /// The size of the state on disk.
     pub(crate) state: u64,
     /// Resident memory of this process.
     resident: u64,
 }
 
 impl Sizes {
-    /// Measures them. Blocks as long as the file system takes.
-    pub(crate) fn of(log: &LogDb, state: &StateDb) -> Self {
+    /// Measures the current sizes. Blocks on the file system.
+    pub(crate) fn measure(log: &LogDb, state: &StateDb) -> Self {
         Self { log: log.size_bytes(), state: state.size_bytes(), resident: lectern_metrics::resident_bytes() }
     }
 }
 
 impl Stats {
-    /// That many more commands were applied.
-    pub(crate) fn applied(&self, commands: u64) {
+    /// Adds to the count of applied commands.
+    pub(crate) fn record_applied(&self, commands: u64) {
         self.writes.fetch_add(commands, Ordering::Relaxed);
     }
 
-    /// A write taken by this node was committed and applied after that time.
-    pub(crate) fn committed(&self, took: Duration) {
+    /// Records how long a write accepted by this node took to commit and apply.
+    pub(crate) fn record_commit(&self, took: Duration) {
         lock(&self.commits).add(Instant::now(), took);
     }
 
-    /// The log's disk was synced in that time.
-    pub(crate) fn log_synced(&self, took: Duration) {
+    /// Records the duration of a log sync.
+    pub(crate) fn record_log_sync(&self, took: Duration) {
         lock(&self.log_syncs).add(Instant::now(), took);
     }
 
-    /// Another configuration is applied.
+    /// Counts an applied configuration change.
     pub(crate) fn configuration_changed(&self) {
         self.configuration_changes.fetch_add(1, Ordering::Relaxed);
     }
 
-    /// Returns how many there were.
+    /// Returns the number of configuration changes applied since the process started.
     pub(crate) fn configuration_changes(&self) -> u64 {
         self.configuration_changes.load(Ordering::Relaxed)
     }
 
-    /// This node began an election.
+    /// Counts an election started by this node.
     pub(crate) fn election_began(&self) {
         self.elections.fetch_add(1, Ordering::Relaxed);
     }
 
-    /// The node's role, term or leader changed.
+    /// Records a change of this node's role, term or leader.
     pub(crate) fn leadership_changed(&self, change: LeadershipChange) {
         let mut changes = lock(&self.changes);
         if changes.len() == MAX_CHANGES {
@@ -93,19 +93,19 @@ impl Stats {
         changes.push_back(change);
     }
 
-    /// Records the sizes of the node.
-    pub(crate) fn measured(&self, sizes: Sizes) {
+    /// Records the node's memory and disk usage.
+    pub(crate) fn set_sizes(&self, sizes: Sizes) {
         *lock(&self.sizes) = sizes;
     }
 
     /// Records how much of the node's disk is free.
-    pub(crate) fn room_is(&self, room: Room) {
-        *lock(&self.room) = room;
+    pub(crate) fn set_disk_space(&self, space: DiskSpace) {
+        *lock(&self.disk_space) = space;
     }
 
-    /// The same, as it was told last.
-    pub(crate) fn room(&self) -> Room {
-        *lock(&self.room)
+    /// Returns the latest disk space measurement.
+    pub(crate) fn disk_space(&self) -> DiskSpace {
+        *lock(&self.disk_space)
     }
 
     /// Records the progress of a purge.
@@ -114,35 +114,36 @@ impl Stats {
     }
 
     /// Records the progress of a scrub.
-    pub(crate) fn scrub_is(&self, status: ScrubStatus) {
+    pub(crate) fn set_scrub_status(&self, status: ScrubStatus) {
         *lock(&self.scrub) = status;
     }
 
-    /// A snapshot of `whole` bytes begins to move to or from a node; it is listed until what is returned is dropped.
-    pub(crate) fn transfer(self: &Arc<Self>, node_id: u64, sending: bool, whole: u64) -> Moving {
+    /// Registers a snapshot transfer of `full_bytes` to or from a node. The transfer appears in the status until the
+    /// returned guard is dropped.
+    pub(crate) fn start_transfer(self: &Arc<Self>, node_id: u64, sending: bool, full_bytes: u64) -> TransferGuard {
         let id = self.next_transfer.fetch_add(1, Ordering::Relaxed);
         let transfer = Arc::new(Transfer {
             node_id,
             sending,
-            whole,
+            full_bytes,
             since: Instant::now(),
             started_at_ms: wall_clock::system_ms(),
             done: AtomicU64::new(0),
-            total: AtomicU64::new(whole),
+            total: AtomicU64::new(full_bytes),
             resumed: AtomicU32::new(0),
         });
         lock(&self.transfers).insert(id, transfer.clone());
         metrics::gauge!("lectern_snapshots_under_way", "direction" => transfer.direction()).increment(1.0);
-        Moving { id, transfer, stats: self.clone() }
+        TransferGuard { id, transfer, stats: self.clone() }
     }
 
-    /// The changes of leadership, oldest first.
+    /// Returns the recent leadership changes, oldest first.
     pub(crate) fn leadership_changes(&self) -> Vec<LeadershipChange> {
         lock(&self.changes).iter().copied().collect()
     }
 
-    /// Writes everything but the changes into the node's own status.
-    pub(crate) fn describe(&self, status: &mut NodeStatus) {
+    /// Copies all statistics except the leadership changes into `status`.
+    pub(crate) fn fill_status(&self, status: &mut NodeStatus) {
         let now = Instant::now();
         let commits = lock(&self.commits).percentiles(now);
         let log_syncs = lock(&self.log_syncs).percentiles(now);
@@ -156,13 +157,13 @@ impl Stats {
         status.log_bytes = sizes.log;
         status.state_bytes = sizes.state;
         status.resident_bytes = sizes.resident;
-        let room = self.room();
-        status.disk_free_bytes = room.free;
-        status.disk_total_bytes = room.total;
-        status.disk_reserve_bytes = room.reserve;
+        let space = self.disk_space();
+        status.disk_free_bytes = space.free;
+        status.disk_total_bytes = space.total;
+        status.disk_reserve_bytes = space.reserve;
         status.scrub = Some(*lock(&self.scrub));
         status.purge.clone_from(&lock(&self.purge));
-        status.snapshots = lock(&self.transfers).values().map(|transfer| transfer.now()).collect();
+        status.snapshots = lock(&self.transfers).values().map(|transfer| transfer.status()).collect();
     }
 }
 
@@ -173,22 +174,22 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 struct Transfer {
     node_id: u64,
     sending: bool,
-    /// The bytes to send to an empty receiver.
-    whole: u64,
+    /// The full size of the snapshot, which is sent if the receiver has none of it.
+    full_bytes: u64,
     since: Instant,
     started_at_ms: i64,
     done: AtomicU64,
-    /// The bytes to send, as far as they are known.
+    /// The current estimate of the bytes that actually need to be sent.
     total: AtomicU64,
     resumed: AtomicU32,
 }
 
 impl Transfer {
-    fn saved(&self) -> u64 {
-        self.whole.saturating_sub(self.total.load(Ordering::Relaxed))
+    fn bytes_saved(&self) -> u64 {
+        self.full_bytes.saturating_sub(self.total.load(Ordering::Relaxed))
     }
 
-    fn now(&self) -> SnapshotTransfer {
+    fn status(&self) -> SnapshotTransfer {
         let done = self.done.load(Ordering::Relaxed);
         let millis = self.since.elapsed().as_millis().max(1);
         SnapshotTransfer {
@@ -197,7 +198,7 @@ impl Transfer {
             bytes_done: done,
             bytes_total: self.total.load(Ordering::Relaxed),
             started_at_ms: self.started_at_ms,
-            bytes_saved: self.saved(),
+            bytes_saved: self.bytes_saved(),
             bytes_per_second: u64::try_from(u128::from(done) * 1_000 / millis).unwrap_or(u64::MAX),
             resumed: self.resumed.load(Ordering::Relaxed),
         }
@@ -208,58 +209,58 @@ impl Transfer {
     }
 }
 
-/// A snapshot that is being moved.
-pub(crate) struct Moving {
+/// Tracks the progress of a snapshot transfer. Dropping it removes the transfer from the status.
+pub(crate) struct TransferGuard {
     id: u64,
     transfer: Arc<Transfer>,
     stats: Arc<Stats>,
 }
 
-impl Moving {
-    /// That many more bytes have moved.
-    pub(crate) fn moved(&self, bytes: usize) {
+impl TransferGuard {
+    /// Adds to the number of bytes transferred.
+    pub(crate) fn add_bytes(&self, bytes: usize) {
         self.transfer.done.fetch_add(bytes as u64, Ordering::Relaxed);
         metrics::counter!("lectern_snapshot_bytes_total", "direction" => self.transfer.direction())
             .increment(bytes as u64);
     }
 
-    /// Returns how many bytes have moved.
-    pub(crate) fn done(&self) -> u64 {
+    /// Returns the number of bytes transferred so far.
+    pub(crate) fn bytes_done(&self) -> u64 {
         self.transfer.done.load(Ordering::Relaxed)
     }
 
-    /// It is known now that so many bytes are left to be moved.
-    pub(crate) fn left(&self, bytes: u64) {
-        self.transfer.total.store(self.done().saturating_add(bytes), Ordering::Relaxed);
+    /// Updates the expected total, given the number of bytes left to transfer.
+    pub(crate) fn set_remaining(&self, bytes: u64) {
+        self.transfer.total.store(self.bytes_done().saturating_add(bytes), Ordering::Relaxed);
     }
 
-    /// It broke, and goes on.
+    /// Records that the transfer resumed after an interruption.
     pub(crate) fn resumed(&self) {
         self.transfer.resumed.fetch_add(1, Ordering::Relaxed);
         metrics::counter!("lectern_snapshots_resumed_total", "direction" => self.transfer.direction()).increment(1);
     }
 
-    /// All of it is there.
+    /// Records that the transfer completed.
     pub(crate) fn finished(&self) {
         metrics::counter!("lectern_snapshot_bytes_saved_total", "direction" => self.transfer.direction())
-            .increment(self.transfer.saved());
+            .increment(self.transfer.bytes_saved());
     }
 }
 
-impl Drop for Moving {
+impl Drop for TransferGuard {
     fn drop(&mut self) {
         lock(&self.stats.transfers).remove(&self.id);
         metrics::gauge!("lectern_snapshots_under_way", "direction" => self.transfer.direction()).decrement(1.0);
     }
 }
 
-/// The latest samples of a duration, in microseconds.
+/// Recent latency samples, in microseconds.
 #[derive(Default)]
-struct Recent {
+struct LatencyWindow {
     samples: VecDeque<(Instant, u64)>,
 }
 
-impl Recent {
+impl LatencyWindow {
     fn add(&mut self, now: Instant, took: Duration) {
         if self.samples.len() == MAX_SAMPLES {
             self.samples.pop_front();
@@ -267,7 +268,7 @@ impl Recent {
         self.samples.push_back((now, u64::try_from(took.as_micros()).unwrap_or(u64::MAX)));
     }
 
-    /// The 50th and the 99th percentile of the window that ends now, by the nearest rank; `None` without a sample in it.
+    /// Returns the nearest-rank p50 and p99 of the window ending at `now`, or `None` if it has no samples.
     fn percentiles(&mut self, now: Instant) -> Option<(u64, u64)> {
         while self.samples.front().is_some_and(|(at, _)| now.duration_since(*at) > WINDOW) {
             self.samples.pop_front();
@@ -284,8 +285,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn percentiles_are_of_the_last_ten_seconds() {
-        let mut recent = Recent::default();
+    fn percentiles_cover_last_ten_seconds() {
+        let mut recent = LatencyWindow::default();
         let start = Instant::now();
         assert_eq!(recent.percentiles(start), None);
         recent.add(start, Duration::from_secs(9));
@@ -299,7 +300,7 @@ mod tests {
 
     #[test]
     fn samples_and_changes_stay_bounded() {
-        let (mut recent, stats) = (Recent::default(), Stats::default());
+        let (mut recent, stats) = (LatencyWindow::default(), Stats::default());
         for term in 0..MAX_SAMPLES as u64 + 10 {
             recent.add(Instant::now(), Duration::from_micros(term));
             stats.leadership_changed(LeadershipChange { term, ..LeadershipChange::default() });
@@ -310,22 +311,22 @@ mod tests {
     }
 
     #[test]
-    fn a_snapshot_is_listed_while_it_moves() {
+    fn status_lists_active_snapshot_transfer() {
         let stats = Arc::new(Stats::default());
         let listed = || {
-            let mut told = NodeStatus::default();
-            stats.describe(&mut told);
-            told.snapshots
+            let mut status = NodeStatus::default();
+            stats.fill_status(&mut status);
+            status.snapshots
         };
-        let moving = stats.transfer(3, true, 100);
-        moving.moved(40);
+        let progress = stats.start_transfer(3, true, 100);
+        progress.add_bytes(40);
         let now = listed()[0];
         assert_eq!((now.node_id, now.bytes_done, now.bytes_total, now.bytes_saved), (3, 40, 100, 0));
-        moving.left(10);
-        moving.resumed();
+        progress.set_remaining(10);
+        progress.resumed();
         let now = listed()[0];
         assert_eq!((now.bytes_total, now.bytes_saved, now.resumed), (50, 50, 1));
-        drop(moving);
+        drop(progress);
         assert_eq!(listed(), []);
     }
 }

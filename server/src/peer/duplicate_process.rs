@@ -1,80 +1,82 @@
-//! Two processes with one identity: a node's directory was copied, and both copies run.
+//! Detects two processes running as the same node, which happens when a data directory is copied.
 //!
-//! A process is known by its *boot*, made when it starts. While one boot of a node is connected and heard, another one of the same
-//! node is turned away: each would confirm what the other does not have. Once the first is gone, the next counts: a restart.
+//! Each process generates a *boot ID* at startup. While one process of a node is connected and active, any other
+//! process of that node is rejected, since each would acknowledge entries that the other lacks. Once the first process
+//! is gone, the next is accepted as a restart.
 //!
-//! As long as a process runs, its log does not become shorter: what it has said of it on one stream holds on all of them.
+//! A process's log never shrinks while it runs, so a log position reported on one stream is valid for all of its
+//! streams.
 
 use std::collections::HashMap;
 use std::time::{Duration, Instant};
 
 use lectern_raft::NodeId;
 
-/// The silence after which a process counts as gone. Its machine may have died without closing its connections. Longer
-/// than a stream's keep-alive.
+/// A process counts as gone after this much silence, since its machine may have died without closing its connections.
+/// This is longer than a stream's keep-alive timeout.
 const GONE_AFTER: Duration = Duration::from_secs(4);
 
-/// The processes that this node has to do with.
+/// Tracks the current process of each peer.
 #[derive(Debug, Default)]
 pub(super) struct DuplicateProcesses {
-    known: HashMap<NodeId, Known>,
+    known: HashMap<NodeId, PeerProcess>,
 }
 
 #[derive(Debug)]
-struct Known {
+struct PeerProcess {
     boot: Vec<u8>,
-    /// Its description of itself, for people.
+    /// The address that the process reported, for error messages.
     address: String,
-    /// An entry that it has applied, by its own word.
+    /// The highest applied index that the process has reported.
     applied: u64,
-    /// Streams to and from it.
+    /// The number of open streams to and from the process.
     streams: u32,
-    heard: Instant,
+    last_heard: Instant,
 }
 
 impl DuplicateProcesses {
-    /// A stream of this process begins, unless another one of the same node is there.
-    pub(super) fn arrive(&mut self, node: NodeId, boot: &[u8], address: &str, now: Instant) -> Result<(), String> {
+    /// Registers a new stream for a process. Fails if another process of the same node is active.
+    pub(super) fn open_stream(&mut self, node: NodeId, boot: &[u8], address: &str, now: Instant) -> Result<(), String> {
         match self.known.get_mut(&node) {
             Some(known) if known.boot == boot => {
                 known.streams += 1;
-                known.heard = now;
+                known.last_heard = now;
                 Ok(())
             }
-            Some(known) if known.streams > 0 && now.duration_since(known.heard) < GONE_AFTER => Err(format!(
+            Some(known) if known.streams > 0 && now.duration_since(known.last_heard) < GONE_AFTER => Err(format!(
                 "another process is node {node} already, at {}: both use copies of one data directory. Stop this one, \
                  empty its data directory, and let it join as a new node",
                 known.address
             )),
             _ => {
                 let (boot, address) = (boot.to_vec(), address.to_owned());
-                self.known.insert(node, Known { boot, address, applied: 0, streams: 1, heard: now });
+                self.known.insert(node, PeerProcess { boot, address, applied: 0, streams: 1, last_heard: now });
                 Ok(())
             }
         }
     }
 
-    /// Something came from it.
-    pub(super) fn hear(&mut self, node: NodeId, boot: &[u8], now: Instant) {
+    /// Records that a message arrived from the process.
+    pub(super) fn record_contact(&mut self, node: NodeId, boot: &[u8], now: Instant) {
         if let Some(known) = self.known.get_mut(&node).filter(|known| known.boot == boot) {
-            known.heard = now;
+            known.last_heard = now;
         }
     }
 
-    /// It says that it has applied this entry.
-    pub(super) fn came_to(&mut self, node: NodeId, boot: &[u8], index: u64) {
+    /// Records an applied index that the process reported.
+    pub(super) fn record_applied(&mut self, node: NodeId, boot: &[u8], index: u64) {
         if let Some(known) = self.known.get_mut(&node).filter(|known| known.boot == boot) {
             known.applied = known.applied.max(index);
         }
     }
 
-    /// The last entry that this process has said it has applied.
+    /// Returns the highest applied index that the process has reported, or 0 if the process is unknown.
     pub(super) fn applied(&self, node: NodeId, boot: &[u8]) -> u64 {
         self.known.get(&node).filter(|known| known.boot == boot).map_or(0, |known| known.applied)
     }
 
-    /// A stream of this process ended.
-    pub(super) fn leave(&mut self, node: NodeId, boot: &[u8]) {
+    /// Records that one of the process's streams closed.
+    pub(super) fn close_stream(&mut self, node: NodeId, boot: &[u8]) {
         if let Some(known) = self.known.get_mut(&node).filter(|known| known.boot == boot) {
             known.streams = known.streams.saturating_sub(1);
         }
@@ -86,52 +88,52 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_copy_is_turned_away_while_the_first_is_there_and_a_restart_is_not() {
+    fn rejects_duplicate_but_allows_restart() {
         let mut duplicates = DuplicateProcesses::default();
         let now = Instant::now();
-        assert_eq!(duplicates.arrive(2, b"one", "10.0.0.2:7601", now), Ok(()));
-        assert_eq!(duplicates.arrive(2, b"one", "10.0.0.2:7601", now), Ok(()), "its other stream");
-        let refused = duplicates.arrive(2, b"two", "10.0.0.9:7601", now).unwrap_err();
+        assert_eq!(duplicates.open_stream(2, b"one", "10.0.0.2:7601", now), Ok(()));
+        assert_eq!(duplicates.open_stream(2, b"one", "10.0.0.2:7601", now), Ok(()), "its other stream");
+        let refused = duplicates.open_stream(2, b"two", "10.0.0.9:7601", now).unwrap_err();
         assert!(refused.contains("10.0.0.2:7601"), "{refused}");
-        duplicates.leave(2, b"two");
-        duplicates.leave(2, b"one");
-        assert!(duplicates.arrive(2, b"two", "", now).is_err(), "one stream is left");
-        duplicates.leave(2, b"one");
-        assert_eq!(duplicates.arrive(2, b"two", "10.0.0.2:7601", now), Ok(()));
-        duplicates.leave(2, b"one");
+        duplicates.close_stream(2, b"two");
+        duplicates.close_stream(2, b"one");
+        assert!(duplicates.open_stream(2, b"two", "", now).is_err(), "one stream is left");
+        duplicates.close_stream(2, b"one");
+        assert_eq!(duplicates.open_stream(2, b"two", "10.0.0.2:7601", now), Ok(()));
+        duplicates.close_stream(2, b"one");
         assert!(
-            duplicates.arrive(2, b"one", "", now).is_err(),
+            duplicates.open_stream(2, b"one", "", now).is_err(),
             "what the first left behind ends nothing of the second"
         );
     }
 
     #[test]
-    fn what_a_process_has_applied_is_known_of_it_and_not_of_the_next() {
+    fn applied_index_is_tracked_per_process() {
         let mut duplicates = DuplicateProcesses::default();
         let now = Instant::now();
-        duplicates.came_to(2, b"one", 7);
+        duplicates.record_applied(2, b"one", 7);
         assert_eq!(duplicates.applied(2, b"one"), 0, "it is not there");
-        duplicates.arrive(2, b"one", "", now).unwrap();
-        duplicates.came_to(2, b"one", 7);
-        duplicates.came_to(2, b"one", 5);
-        duplicates.leave(2, b"one");
-        duplicates.arrive(2, b"one", "", now).unwrap();
+        duplicates.open_stream(2, b"one", "", now).unwrap();
+        duplicates.record_applied(2, b"one", 7);
+        duplicates.record_applied(2, b"one", 5);
+        duplicates.close_stream(2, b"one");
+        duplicates.open_stream(2, b"one", "", now).unwrap();
         assert_eq!(
             (duplicates.applied(2, b"one"), duplicates.applied(2, b"two"), duplicates.applied(3, b"one")),
             (7, 0, 0)
         );
-        duplicates.leave(2, b"one");
-        duplicates.arrive(2, b"two", "", now).unwrap();
+        duplicates.close_stream(2, b"one");
+        duplicates.open_stream(2, b"two", "", now).unwrap();
         assert_eq!(duplicates.applied(2, b"two"), 0, "its directory may be a copy from before");
     }
 
     #[test]
-    fn a_machine_that_died_silently_does_not_keep_its_node_away() {
+    fn silent_process_is_replaced_after_timeout() {
         let mut duplicates = DuplicateProcesses::default();
         let now = Instant::now();
-        duplicates.arrive(2, b"one", "", now).unwrap();
-        duplicates.hear(2, b"one", now + Duration::from_secs(2));
-        assert!(duplicates.arrive(2, b"two", "", now + GONE_AFTER).is_err());
-        assert!(duplicates.arrive(2, b"two", "", now + Duration::from_secs(2) + GONE_AFTER).is_ok());
+        duplicates.open_stream(2, b"one", "", now).unwrap();
+        duplicates.record_contact(2, b"one", now + Duration::from_secs(2));
+        assert!(duplicates.open_stream(2, b"two", "", now + GONE_AFTER).is_err());
+        assert!(duplicates.open_stream(2, b"two", "", now + Duration::from_secs(2) + GONE_AFTER).is_ok());
     }
 }

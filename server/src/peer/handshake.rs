@@ -1,4 +1,4 @@
-//! How nodes prove to each other that they are nodes of one cluster, with or without TLS.
+//! Mutual authentication between the nodes of a cluster. It works with or without TLS.
 //!
 //! ```text
 //! caller                                                     answerer
@@ -8,12 +8,11 @@
 //!                   ◄──  welcome, or why not
 //! ```
 //!
-//! A proof is a BLAKE3 of both introductions under a key that is derived from the cluster's secret. Each side has made one of the
-//! nonces for this conversation alone, so nothing that was heard before is of use; the words keep one side's proof from being
-//! given back as the other's. Introductions are proven as the bytes that travelled: a newer release may say more in them.
+//! A proof is a keyed BLAKE3 hash of both introductions, with a key derived from the cluster secret. Each side adds a
+//! fresh nonce, which prevents replay. The labels "calls" and "answers" prevent one side's proof from being reflected
+//! as the other's. The hash covers the introductions' raw bytes, because a newer release may add fields.
 //!
-//! Both sides then have a *session*, a key of this conversation, which vouches for the snapshots that the caller sends on calls
-//! of their own.
+//! Both sides then derive a *session* key. It authenticates the snapshots that the caller sends on separate calls.
 
 use std::sync::{Mutex, PoisonError};
 
@@ -21,60 +20,59 @@ use lectern_proto::internal::v1::{Hello, Introduction, SnapshotStart, VouchedSta
 use prost::Message as _;
 use subtle::ConstantTimeEq as _;
 
-/// Bytes of a nonce.
-const NONCE: usize = 32;
-const ANSWERS: &[u8] = b"answers";
-const CALLS: &[u8] = b"calls";
-const SESSION: &[u8] = b"session";
+const NONCE_LEN: usize = 32;
+const ANSWERER_LABEL: &[u8] = b"answers";
+const CALLER_LABEL: &[u8] = b"calls";
+const SESSION_LABEL: &[u8] = b"session";
 
-/// The key with which nodes of one cluster prove themselves. Debug does not show it.
+/// The shared key that nodes use to authenticate each other. `Debug` output hides it.
 #[derive(Clone)]
 pub struct PeerKey([u8; blake3::KEY_LEN]);
 
-/// The side that makes a proof.
+/// A node's role in a handshake.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(super) enum Side {
     Caller,
     Answerer,
 }
 
-/// A conversation between two nodes that have proven themselves.
+/// A session between two authenticated nodes.
 pub(super) struct Session {
     key: [u8; blake3::KEY_LEN],
-    /// Of what was vouched for: each number serves once.
-    number: Mutex<u64>,
+    /// The last sequence number that was signed or verified. Each number is valid once, to prevent replay.
+    last_sequence: Mutex<u64>,
 }
 
 impl PeerKey {
-    /// From the cluster's genesis.
+    /// Wraps the peer key that was derived from the cluster secret.
     pub(crate) fn new(key: [u8; blake3::KEY_LEN]) -> Self {
         Self(key)
     }
 
-    /// That `side` of this conversation has the key.
+    /// Computes the proof that `side` of this handshake knows the key.
     pub(super) fn prove(&self, side: Side, caller: &Introduction, answerer: &Introduction) -> Vec<u8> {
-        let word = match side {
-            Side::Caller => CALLS,
-            Side::Answerer => ANSWERS,
+        let label = match side {
+            Side::Caller => CALLER_LABEL,
+            Side::Answerer => ANSWERER_LABEL,
         };
-        self.hash(word, caller, answerer).as_bytes().to_vec()
+        self.hash(label, caller, answerer).as_bytes().to_vec()
     }
 
-    /// Returns whether that proof is one.
-    pub(super) fn proves(&self, proof: &[u8], side: Side, caller: &Introduction, answerer: &Introduction) -> bool {
-        // One without a nonce would be of use again.
-        let fresh = [caller, answerer].iter().all(|introduction| introduction.nonce.len() == NONCE);
+    /// Returns true if `proof` is valid for `side` of this handshake.
+    pub(super) fn verify(&self, proof: &[u8], side: Side, caller: &Introduction, answerer: &Introduction) -> bool {
+        // Require both nonces, since a proof without them could be replayed.
+        let fresh = [caller, answerer].iter().all(|introduction| introduction.nonce.len() == NONCE_LEN);
         fresh && bool::from(self.prove(side, caller, answerer).ct_eq(proof))
     }
 
-    /// The session of a conversation in which both have proven themselves.
+    /// Derives the session for a completed handshake.
     pub(super) fn session(&self, caller: &Introduction, answerer: &Introduction) -> Session {
-        Session { key: *self.hash(SESSION, caller, answerer).as_bytes(), number: Mutex::new(0) }
+        Session { key: *self.hash(SESSION_LABEL, caller, answerer).as_bytes(), last_sequence: Mutex::new(0) }
     }
 
-    fn hash(&self, word: &[u8], caller: &Introduction, answerer: &Introduction) -> blake3::Hash {
+    fn hash(&self, label: &[u8], caller: &Introduction, answerer: &Introduction) -> blake3::Hash {
         let mut hasher = blake3::Hasher::new_keyed(&self.0);
-        for part in [word, &caller.hello, &caller.nonce, &answerer.hello, &answerer.nonce] {
+        for part in [label, &caller.hello, &caller.nonce, &answerer.hello, &answerer.nonce] {
             hasher.update(&(part.len() as u64).to_be_bytes()).update(part);
         }
         hasher.finalize()
@@ -88,25 +86,25 @@ impl std::fmt::Debug for PeerKey {
 }
 
 impl Session {
-    /// The caller's word for the beginning of a snapshot.
-    pub(super) fn vouch(&self, start: &SnapshotStart) -> VouchedStart {
-        let mut last = self.number.lock().unwrap_or_else(PoisonError::into_inner);
+    /// Signs the first message of a snapshot with the session key and the next sequence number.
+    pub(super) fn sign(&self, start: &SnapshotStart) -> VouchedStart {
+        let mut last = self.last_sequence.lock().unwrap_or_else(PoisonError::into_inner);
         *last += 1;
         let start = start.encode_to_vec();
         VouchedStart { proof: self.hash(*last, &start).as_bytes().to_vec(), number: *last, start }
     }
 
-    /// The beginning of a snapshot, where the caller of this session vouches for it, and has not done so before.
-    pub(super) fn open(&self, vouched: &VouchedStart) -> Option<SnapshotStart> {
-        if !bool::from(self.hash(vouched.number, &vouched.start).as_bytes().ct_eq(&vouched.proof)) {
+    /// Verifies and decodes the first message of a snapshot. Returns `None` if it is invalid or replayed.
+    pub(super) fn verify(&self, signed: &VouchedStart) -> Option<SnapshotStart> {
+        if !bool::from(self.hash(signed.number, &signed.start).as_bytes().ct_eq(&signed.proof)) {
             return None;
         }
-        let mut last = self.number.lock().unwrap_or_else(PoisonError::into_inner);
-        if vouched.number <= *last {
+        let mut last = self.last_sequence.lock().unwrap_or_else(PoisonError::into_inner);
+        if signed.number <= *last {
             return None;
         }
-        *last = vouched.number;
-        SnapshotStart::decode(&vouched.start[..]).ok()
+        *last = signed.number;
+        SnapshotStart::decode(&signed.start[..]).ok()
     }
 
     fn hash(&self, number: u64, start: &[u8]) -> blake3::Hash {
@@ -114,15 +112,15 @@ impl Session {
     }
 }
 
-/// This node's introduction for one conversation.
+/// Builds this node's introduction for one handshake, with a fresh nonce.
 pub(super) fn introduction(hello: &Hello) -> Result<Introduction, String> {
-    let mut nonce = vec![0; NONCE];
+    let mut nonce = vec![0; NONCE_LEN];
     getrandom::fill(&mut nonce).map_err(|error| format!("the system has no random numbers: {error}"))?;
     Ok(Introduction { hello: hello.encode_to_vec(), nonce })
 }
 
-/// Returns what an introduction says. It counts for nothing before it is proven.
-pub(super) fn said(introduction: &Introduction) -> Result<Hello, String> {
+/// Decodes the hello in an introduction. Don't trust it until the sender's proof is verified.
+pub(super) fn decode_hello(introduction: &Introduction) -> Result<Hello, String> {
     Hello::decode(&introduction.hello[..]).map_err(|error| format!("its introduction cannot be read: {error}"))
 }
 
@@ -135,45 +133,45 @@ mod tests {
     }
 
     #[test]
-    fn both_sides_prove_themselves_and_a_stranger_proves_nothing() {
+    fn proof_requires_cluster_key() {
         let (key, other) = (PeerKey::new([7; 32]), PeerKey::new([8; 32]));
         let (caller, answerer) = (introduce(1), introduce(2));
         for side in [Side::Caller, Side::Answerer] {
-            assert!(key.proves(&key.prove(side, &caller, &answerer), side, &caller, &answerer));
-            assert!(!key.proves(&other.prove(side, &caller, &answerer), side, &caller, &answerer));
-            assert!(!key.proves(&[], side, &caller, &answerer));
+            assert!(key.verify(&key.prove(side, &caller, &answerer), side, &caller, &answerer));
+            assert!(!key.verify(&other.prove(side, &caller, &answerer), side, &caller, &answerer));
+            assert!(!key.verify(&[], side, &caller, &answerer));
         }
         assert_eq!(format!("{key:?}"), "PeerKey");
     }
 
     #[test]
-    fn a_proof_serves_in_its_own_conversation_and_its_own_direction_only() {
+    fn rejects_replayed_or_reflected_proof() {
         let key = PeerKey::new([7; 32]);
         let (caller, answerer) = (introduce(1), introduce(2));
         let proof = key.prove(Side::Caller, &caller, &answerer);
-        assert!(!key.proves(&proof, Side::Answerer, &caller, &answerer), "given back");
-        assert!(!key.proves(&proof, Side::Caller, &answerer, &caller), "turned round");
-        assert!(!key.proves(&proof, Side::Caller, &caller, &introduce(2)), "heard, and said again");
+        assert!(!key.verify(&proof, Side::Answerer, &caller, &answerer), "given back");
+        assert!(!key.verify(&proof, Side::Caller, &answerer, &caller), "turned round");
+        assert!(!key.verify(&proof, Side::Caller, &caller, &introduce(2)), "heard, and said again");
         let changed =
             Introduction { hello: Hello { node_id: 3, ..Hello::default() }.encode_to_vec(), ..caller.clone() };
-        assert!(!key.proves(&proof, Side::Caller, &changed, &answerer), "another hello");
+        assert!(!key.verify(&proof, Side::Caller, &changed, &answerer), "another hello");
         let no_nonce = Introduction { nonce: Vec::new(), ..answerer };
-        assert!(!key.proves(&key.prove(Side::Caller, &caller, &no_nonce), Side::Caller, &caller, &no_nonce));
+        assert!(!key.verify(&key.prove(Side::Caller, &caller, &no_nonce), Side::Caller, &caller, &no_nonce));
     }
 
     #[test]
-    fn a_session_vouches_for_a_snapshot_once() {
+    fn signed_snapshot_start_is_accepted_once() {
         let key = PeerKey::new([7; 32]);
         let (caller, answerer) = (introduce(1), introduce(2));
-        let (sends, receives) = (key.session(&caller, &answerer), key.session(&caller, &answerer));
+        let (sender, receiver) = (key.session(&caller, &answerer), key.session(&caller, &answerer));
         let start = SnapshotStart { snapshot_id: "s".into(), ..SnapshotStart::default() };
-        let vouched = sends.vouch(&start);
-        assert_eq!(receives.open(&vouched), Some(start.clone()));
-        assert_eq!(receives.open(&vouched), None, "it was opened before");
-        let later = sends.vouch(&start);
+        let signed = sender.sign(&start);
+        assert_eq!(receiver.verify(&signed), Some(start.clone()));
+        assert_eq!(receiver.verify(&signed), None, "it was opened before");
+        let later = sender.sign(&start);
         let changed = VouchedStart { start: SnapshotStart::default().encode_to_vec(), ..later.clone() };
-        assert_eq!(receives.open(&changed), None);
-        assert_eq!(key.session(&caller, &introduce(2)).open(&later), None, "another session");
-        assert_eq!(receives.open(&later), Some(start));
+        assert_eq!(receiver.verify(&changed), None);
+        assert_eq!(key.session(&caller, &introduce(2)).verify(&later), None, "another session");
+        assert_eq!(receiver.verify(&later), Some(start));
     }
 }

@@ -1,4 +1,4 @@
-//! Introductions: between the wire's form and the replica's.
+//! Builds and validates `Hello` messages, and converts them between the wire format and the replica's types.
 
 use lectern_proto::internal::v1::Hello;
 use lectern_raft::Greeting;
@@ -7,27 +7,26 @@ use lectern_tls::Name;
 use super::PROTOCOL;
 use crate::node::Member;
 
-/// The facts about a node's log that its hello contains.
+/// The log position and membership that a node reports in its hello.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct LogFacts {
-    /// Up to which entry it knows the configuration …
+pub(super) struct LogStatus {
+    /// The log index up to which the node knows the configuration.
     pub(super) configured_at: u64,
-    /// … and whether it is a member there.
+    /// True if the node is a member as of `configured_at`.
     pub(super) member: bool,
-    /// The last entry that is durable.
+    /// The last durable log index.
     pub(super) durable_index: u64,
 }
 
-/// Returns what this node says of itself to `to`: who it is, which process, how it describes itself, and what is in its
-/// log.
+/// Builds this node's hello for peer `to`, with its identity, boot ID, addresses and log status.
 pub(super) fn introduce(
     own: &lectern_raft::Hello,
     boot: &[u8],
     description: &Member,
-    standing: LogFacts,
+    log_status: LogStatus,
     to: u64,
 ) -> Hello {
-    let LogFacts { configured_at, member, durable_index } = standing;
+    let LogStatus { configured_at, member, durable_index } = log_status;
     Hello {
         protocol: PROTOCOL,
         cluster_id: own.cluster_id.clone(),
@@ -46,9 +45,9 @@ pub(super) fn introduce(
     }
 }
 
-/// Returns what the replica judges, once the shell has seen that the hello is meant for this node at all. `welcomed`
-/// says that it is the answer to this node's own hello, which it accepted.
-pub(super) fn to_judge(hello: &Hello, own: &lectern_raft::Hello, welcomed: bool) -> Result<Greeting, String> {
+/// Checks that a hello is meant for this node, and converts it to a `Greeting` for the replica. `welcomed` is true if
+/// the peer has already accepted this node's hello.
+pub(super) fn to_greeting(hello: &Hello, own: &lectern_raft::Hello, welcomed: bool) -> Result<Greeting, String> {
     if hello.protocol != PROTOCOL {
         return Err(format!(
             "node {} uses peer protocol {}, but this node uses {PROTOCOL}; run compatible releases",
@@ -73,23 +72,23 @@ pub(super) fn to_judge(hello: &Hello, own: &lectern_raft::Hello, welcomed: bool)
     })
 }
 
-/// Refuses a hello that says something else than the certificate of its connection.
+/// Rejects a hello whose identity doesn't match the connection's certificate.
 pub(super) fn require_certified(hello: &Hello, certified: Option<&Name>) -> Result<(), String> {
-    let said = Name::Node { cluster: hello.cluster_id.clone(), node: hello.node_id };
+    let claimed = Name::Node { cluster: hello.cluster_id.clone(), node: hello.node_id };
     match certified {
-        Some(name) if *name == said => Ok(()),
+        Some(name) if *name == claimed => Ok(()),
         Some(name) => Err(format!(
             "it claims to be {} of cluster {}, but its certificate is for {} of cluster {}",
-            said.words(),
-            said.cluster(),
-            name.words(),
+            claimed.describe(),
+            claimed.cluster(),
+            name.describe(),
             name.cluster()
         )),
-        None => Err(format!("it claims to be {}, but has no certificate", said.words())),
+        None => Err(format!("it claims to be {}, but has no certificate", claimed.describe())),
     }
 }
 
-/// Returns who the peer is.
+/// Extracts the sender's identity from a hello.
 pub(super) fn identity(hello: &Hello) -> lectern_raft::Hello {
     lectern_raft::Hello {
         cluster_id: hello.cluster_id.clone(),
@@ -99,7 +98,7 @@ pub(super) fn identity(hello: &Hello) -> lectern_raft::Hello {
     }
 }
 
-/// Returns how the peer describes itself.
+/// Extracts the sender's addresses and version from a hello.
 pub(super) fn member(hello: &Hello) -> Member {
     Member {
         client_address: hello.client_address.clone(),
@@ -117,22 +116,22 @@ mod tests {
         lectern_raft::Hello { cluster_id: "c".into(), epoch: 1, node, incarnation: "i".into() }
     }
 
-    fn say(from: u64, to: u64) -> Hello {
-        let standing = LogFacts { configured_at: 0, member: false, durable_index: 0 };
-        introduce(&own(from), b"boot", &Member::default(), standing, to)
+    fn make_hello(from: u64, to: u64) -> Hello {
+        let log_status = LogStatus { configured_at: 0, member: false, durable_index: 0 };
+        introduce(&own(from), b"boot", &Member::default(), log_status, to)
     }
 
     #[test]
-    fn a_hello_meant_for_this_node_is_handed_to_the_replica() {
-        let standing = LogFacts { configured_at: 7, member: true, durable_index: 9 };
-        let hello = introduce(&own(1), b"boot", &Member::default(), standing, 2);
+    fn valid_hello_converts_to_greeting() {
+        let log_status = LogStatus { configured_at: 7, member: true, durable_index: 9 };
+        let hello = introduce(&own(1), b"boot", &Member::default(), log_status, 2);
         let greeting = Greeting { hello: own(1), configured_at: 7, member: true, durable: 9, welcomed: true };
-        assert_eq!(to_judge(&hello, &own(2), true), Ok(greeting));
+        assert_eq!(to_greeting(&hello, &own(2), true), Ok(greeting));
     }
 
     #[test]
-    fn a_hello_must_say_what_the_certificate_says() {
-        let hello = say(1, 2);
+    fn hello_must_match_certificate() {
+        let hello = make_hello(1, 2);
         let name = |cluster: &str, node| Name::Node { cluster: cluster.into(), node };
         assert_eq!(require_certified(&hello, Some(&name("c", 1))), Ok(()));
         let operator = Name::Operator { cluster: "c".into(), name: "ada".into() };
@@ -142,12 +141,12 @@ mod tests {
     }
 
     #[test]
-    fn a_hello_for_another_node_of_another_protocol_or_from_a_twin_is_refused() {
-        let wrong_address = say(1, 3);
-        let newer = Hello { protocol: PROTOCOL + 1, ..say(1, 2) };
-        let twin = say(2, 2);
-        for hello in [wrong_address, newer, twin] {
-            assert!(to_judge(&hello, &own(2), false).is_err(), "{hello:?}");
+    fn rejects_wrong_recipient_protocol_or_sender() {
+        let wrong_address = make_hello(1, 3);
+        let newer = Hello { protocol: PROTOCOL + 1, ..make_hello(1, 2) };
+        let duplicate = make_hello(2, 2);
+        for hello in [wrong_address, newer, duplicate] {
+            assert!(to_greeting(&hello, &own(2), false).is_err(), "{hello:?}");
         }
     }
 }

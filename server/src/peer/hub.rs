@@ -1,4 +1,4 @@
-//! Everything this node has to do with its peers.
+//! Manages this node's peer connections, handshakes and outbound messages.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -7,13 +7,13 @@ use std::time::Duration;
 
 use lectern_proto::internal::v1::{self as wire, peer_frame::Kind};
 use lectern_raft::membership::Stage;
-use lectern_raft::{Input, NodeId, TurnedAway};
+use lectern_raft::{HelloRejection, Input, NodeId};
 use lectern_tls::{Connector, Name};
 use tokio::runtime::Handle;
 use tokio::sync::{oneshot, watch};
 use tokio::task::AbortHandle;
 
-use super::hello::LogFacts;
+use super::hello::LogStatus;
 use super::peer_sessions::PeerSessions;
 use super::send_queue::SendQueue;
 use super::{dialer, hello, send_snapshot};
@@ -21,25 +21,25 @@ use crate::node::{Member, Members, Shared};
 use crate::store::DataDir;
 use crate::tls;
 
-/// The replica judges a hello within one step; only a stalled node takes this long.
-const JUDGEMENT_DEADLINE: Duration = Duration::from_secs(2);
+/// How long to wait for the replica to check a hello. It answers within one step, so only a stalled node times out.
+const REPLICA_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Peers whose refusal is remembered.
-const MOST_REFUSED: usize = 64;
+/// The maximum number of peers whose last rejection reason is remembered.
+const MAX_REFUSED: usize = 64;
 
-type Judgement = Result<lectern_raft::Hello, TurnedAway>;
+type HelloResult = Result<lectern_raft::Hello, HelloRejection>;
 
-/// The way to one peer, and the task that keeps it open. Dropped, the task ends.
+/// The outbound link to one peer. Dropping it stops the peer's dialer task.
 struct Link {
     queue: Arc<SendQueue>,
     address: watch::Sender<String>,
-    /// Its address in the list of members; empty if it is on no list that this node knows.
-    listed: String,
+    /// The peer's address in the member list. Empty if this node doesn't know the peer as a member.
+    listed_address: String,
 }
 
 impl Link {
-    /// The peer is there now.
-    fn lead_to(&self, address: &str) {
+    /// Sets the peer's address. The dialer reconnects if it changed.
+    fn set_address(&self, address: &str) {
         self.address.send_if_modified(|known| {
             let moved = *known != address;
             address.clone_into(known);
@@ -48,52 +48,52 @@ impl Link {
     }
 }
 
-/// The members' addresses, beside those that they give in the roster.
-pub(crate) struct Whereabouts {
-    /// As the cluster was founded, or as this node was told when it joined.
+/// Peer addresses from sources other than the replicated roster.
+pub(crate) struct PeerAddresses {
+    /// The members at the time the cluster was created or this node joined.
     pub(crate) known: BTreeMap<NodeId, Member>,
-    /// Addresses in the configuration, which count before all others.
+    /// Addresses from the configuration file. They override all others.
     pub(crate) configured: BTreeMap<NodeId, String>,
 }
 
-/// The lanes to all peers, and the handshakes that wait for the replica's judgement.
+/// Holds the links to all peers, and the handshakes that are waiting for the replica.
 pub(crate) struct Hub {
     pub(super) shared: Arc<Shared>,
     pub(super) data: Arc<DataDir>,
     pub(super) own: lectern_raft::Hello,
-    whereabouts: Whereabouts,
+    addresses: PeerAddresses,
     links: RwLock<BTreeMap<NodeId, Link>>,
-    /// Handshakes so far: each has its number, so that a late judgement settles no other one.
+    /// Numbers the handshakes, so that a late result from the replica can't complete the wrong one.
     handshakes: AtomicU64,
-    awaited: Mutex<HashMap<u64, oneshot::Sender<Judgement>>>,
-    /// Why each peer was refused last.
+    pending_handshakes: Mutex<HashMap<u64, oneshot::Sender<HelloResult>>>,
+    /// The last rejection reason for each peer.
     refused: Mutex<BTreeMap<NodeId, String>>,
-    /// The newest inbound stream of each peer.
+    /// The number of each peer's newest inbound stream.
     inbound: Mutex<HashMap<NodeId, u64>>,
-    /// With those that have proven themselves.
+    /// The sessions with authenticated peers.
     pub(super) peer_sessions: Arc<PeerSessions>,
-    /// Held by the one stream that stages a snapshot.
+    /// Held while staging a snapshot, so that only one stream stages at a time.
     pub(super) staging: tokio::sync::Mutex<()>,
     runtime: Handle,
 }
 
 impl Hub {
-    /// `own` is what the replica says of itself.
+    /// Creates a hub without links. `own` is the local replica's identity.
     pub(crate) fn new(
         shared: Arc<Shared>,
         data: Arc<DataDir>,
         own: lectern_raft::Hello,
-        whereabouts: Whereabouts,
+        addresses: PeerAddresses,
         runtime: Handle,
     ) -> Arc<Self> {
         Arc::new(Self {
             shared,
             data,
             own,
-            whereabouts,
+            addresses,
             links: RwLock::default(),
             handshakes: AtomicU64::new(0),
-            awaited: Mutex::default(),
+            pending_handshakes: Mutex::default(),
             refused: Mutex::default(),
             inbound: Mutex::default(),
             peer_sessions: PeerSessions::new(),
@@ -102,70 +102,73 @@ impl Hub {
         })
     }
 
-    /// Dials the members, and from now on nobody else but who has called and is on no list that this node knows. A node that joins
-    /// and knows no members yet dials those it was told of.
-    pub(crate) fn follow(self: &Arc<Self>, members: &Members) {
-        let present = self.present(members);
-        self.shared.board.follow(present.iter().map(|(node, (_, member))| (*node, member.clone())).collect());
+    /// Updates the links to match `members`. Also keeps the links to peers that dialed this node but aren't listed yet.
+    /// A joining node with an empty roster dials the members that it was given when it joined.
+    pub(crate) fn update_members(self: &Arc<Self>, members: &Members) {
+        let present = self.resolve_peers(members);
+        self.shared.board.set_peers(present.iter().map(|(node, (_, member))| (*node, member.clone())).collect());
         let wanted: BTreeMap<NodeId, String> = present
             .into_iter()
-            // A node that is not in the configuration yet is not called: it calls.
+            // Don't dial a node that isn't in the Raft configuration yet. It dials this node instead.
             .filter(|(_, (stage, member))| *stage != Stage::Enrolled && !member.peer_address.is_empty())
             .map(|(node, (_, member))| (node, member.peer_address))
             .collect();
         let mut links = self.links_mut();
-        links.retain(|peer, link| wanted.contains_key(peer) || (link.listed.is_empty() && !members.has_left(*peer)));
+        links.retain(|peer, link| {
+            wanted.contains_key(peer) || (link.listed_address.is_empty() && !members.has_left(*peer))
+        });
         for (peer, address) in wanted {
             match links.get_mut(&peer) {
-                // It may have said since that it has moved.
-                Some(link) if link.listed == address => {}
+                // Keep the link as it is, since the peer may have reported a newer address.
+                Some(link) if link.listed_address == address => {}
                 Some(link) => {
-                    link.lead_to(&address);
-                    link.listed = address;
+                    link.set_address(&address);
+                    link.listed_address = address;
                 }
                 None => {
-                    links.insert(peer, self.link(peer, address));
+                    links.insert(peer, self.spawn_link(peer, address));
                 }
             }
         }
     }
 
-    /// A peer that was accepted is called where it says it is. This node may have been away when it joined, or moved; and were it
-    /// not called, it would lead and never hear an answer.
-    pub(super) fn call_back(self: &Arc<Self>, hello: &wire::Hello) {
+    /// Dials an accepted peer at the address in its hello, unless the configuration overrides it. This node may have
+    /// been offline when the peer joined or moved. Without a link, the peer would never get replies if it became
+    /// leader.
+    pub(super) fn dial_back(self: &Arc<Self>, hello: &wire::Hello) {
         let peer = hello.node_id;
-        let address = self.whereabouts.configured.get(&peer).unwrap_or(&hello.peer_address);
+        let address = self.addresses.configured.get(&peer).unwrap_or(&hello.peer_address);
         if address.is_empty() {
             return;
         }
         let mut links = self.links_mut();
         if let Some(link) = links.get(&peer) {
-            link.lead_to(address);
+            link.set_address(address);
         } else if !self.shared.members.borrow().has_left(peer) {
-            links.insert(peer, Link { listed: String::new(), ..self.link(peer, address.clone()) });
+            links.insert(peer, Link { listed_address: String::new(), ..self.spawn_link(peer, address.clone()) });
         }
     }
 
-    /// A way to a peer that is kept open from now on.
-    fn link(self: &Arc<Self>, peer: NodeId, address: String) -> Link {
+    /// Creates a link to a peer and spawns its dialer task.
+    fn spawn_link(self: &Arc<Self>, peer: NodeId, address: String) -> Link {
         metrics::gauge!("lectern_peer_reachable", "peer" => peer.to_string()).increment(0.0);
         metrics::counter!("lectern_peer_messages_dropped_total", "peer" => peer.to_string()).increment(0);
         let (sender, receiver) = watch::channel(address.clone());
-        let link = Link { queue: Arc::default(), address: sender, listed: address };
-        self.runtime.spawn(dialer::keep_dialed(self.clone(), peer, link.queue.clone(), receiver));
+        let link = Link { queue: Arc::default(), address: sender, listed_address: address };
+        self.runtime.spawn(dialer::keep_connected(self.clone(), peer, link.queue.clone(), receiver));
         link
     }
 
-    /// Everyone else, as far as this node can tell where they are.
-    fn present(&self, members: &Members) -> BTreeMap<NodeId, (Stage, Member)> {
-        let Whereabouts { known, configured } = &self.whereabouts;
+    /// Returns all other members, with the best known address for each.
+    fn resolve_peers(&self, members: &Members) -> BTreeMap<NodeId, (Stage, Member)> {
+        let PeerAddresses { known, configured } = &self.addresses;
         let mut present = members.present();
         if present.is_empty() {
             present = known.iter().map(|(node, member)| (*node, (Stage::Member, member.clone()))).collect();
         }
         present.remove(&self.own.node);
         for (node, (_, member)) in &mut present {
-            // It has not described itself yet.
+            // Fall back to the initial details if the member hasn't reported its own yet.
             if let Some(known) = known.get(node).filter(|_| member.peer_address.is_empty()) {
                 *member = known.clone();
             }
@@ -176,8 +179,8 @@ impl Hub {
         present
     }
 
-    /// Queues a raft message. One that finds no room is lost. The replica hears of that from the peer once what waits
-    /// has gone: told at once, it would send all of that again, behind it.
+    /// Queues a Raft message, or drops it if the queue is full. The replica learns of the loss from the peer, after the
+    /// queue has drained. If it were told immediately, it would resend everything that is still queued.
     pub(crate) fn send(&self, to: NodeId, bytes: Vec<u8>, urgent: bool) {
         let queued = self.links().get(&to).and_then(|link| link.queue.send(Kind::Raft(bytes), urgent));
         if queued == Some(false) {
@@ -185,15 +188,16 @@ impl Hub {
         }
     }
 
-    /// Tells all peers this node's hash chain after the entry at `index`.
-    pub(crate) fn tell_state_hash(&self, index: u64, hash: [u8; 32]) {
+    /// Sends this node's hash chain value at log index `index` to all peers.
+    pub(crate) fn broadcast_state_hash(&self, index: u64, hash: [u8; 32]) {
         for link in self.links().values() {
             let _not_connected =
                 link.queue.send(Kind::StateHash(wire::StateHash { index, hash: hash.to_vec() }), false);
         }
     }
 
-    /// Streams a checkpoint; says `SnapshotSent` at the end and hands the id to `done`. Aborted, it says nothing more.
+    /// Streams a checkpoint to a peer in the background. When the transfer ends, sends `SnapshotSent` to the replica
+    /// and calls `done` with the ID. Neither happens if the task is aborted.
     pub(crate) fn send_snapshot(
         self: &Arc<Self>,
         to: NodeId,
@@ -214,9 +218,9 @@ impl Hub {
         sending.abort_handle()
     }
 
-    /// Deletes what a snapshot brought that nobody went on with.
+    /// Deletes a partially received snapshot if its transfer was abandoned.
     pub(crate) fn drop_stale_snapshot(&self) {
-        let Ok(_turn) = self.staging.try_lock() else { return };
+        let Ok(_guard) = self.staging.try_lock() else { return };
         if let Err(problem) = self.data.drop_stale_partial() {
             tracing::warn!(%problem, "could not delete an unfinished snapshot");
         }
@@ -228,57 +232,56 @@ impl Hub {
         self.data.delete_partial()
     }
 
-    /// The replica judged a hello.
-    pub(crate) fn judged(&self, connection: u64, judgement: Judgement) {
-        if let Some(waiting) = self.awaited().remove(&connection) {
-            let _gave_up = waiting.send(judgement);
+    /// Passes the replica's decision on a hello to the waiting handshake.
+    pub(crate) fn resolve_handshake(&self, connection: u64, result: HelloResult) {
+        if let Some(waiting) = self.pending_handshakes().remove(&connection) {
+            let _gave_up = waiting.send(result);
         }
     }
 
-    /// Has the replica judge what a peer says of itself, and remembers how it describes itself when accepted. `welcomed`
-    /// says that the peer has accepted this node's own hello; `certified` is whom the connection's certificate is for.
-    pub(super) async fn greet(
+    /// Has the replica check a peer's hello, and records the peer's details if it is accepted. `welcomed` is true if
+    /// the peer has accepted this node's hello. `certified` is the name in the connection's certificate.
+    pub(super) async fn check_hello(
         &self,
         hello: &wire::Hello,
         welcomed: bool,
         certified: Option<&Name>,
-    ) -> Result<(), TurnedAway> {
-        let not_now = |reason| TurnedAway { reason, removed: false };
-        self.require_certified(hello, certified).map_err(not_now)?;
-        let mut greeting = hello::to_judge(hello, &self.own, welcomed).map_err(not_now)?;
+    ) -> Result<(), HelloRejection> {
+        let reject = |reason| HelloRejection { reason, removed: false };
+        self.require_certified(hello, certified).map_err(reject)?;
+        let mut greeting = hello::to_greeting(hello, &self.own, welcomed).map_err(reject)?;
         let connection = self.handshakes.fetch_add(1, Ordering::Relaxed);
-        let (waiting, judgement) = oneshot::channel();
-        self.awaited().insert(connection, waiting);
-        self.peer_sessions.hand_on(hello, |durable| {
+        let (result_tx, result_rx) = oneshot::channel();
+        self.pending_handshakes().insert(connection, result_tx);
+        self.peer_sessions.with_durable_index(hello, |durable| {
             greeting.durable = durable;
             self.shared.inbox.push(Input::Hello { connection, greeting });
         });
-        let judged = tokio::time::timeout(JUDGEMENT_DEADLINE, judgement).await;
-        self.awaited().remove(&connection);
-        match judged {
+        let result = tokio::time::timeout(REPLICA_TIMEOUT, result_rx).await;
+        self.pending_handshakes().remove(&connection);
+        match result {
             Ok(Ok(Ok(_))) => {
                 self.shared.board.peer_introduced(hello.node_id, hello::member(hello));
                 Ok(())
             }
             Ok(Ok(Err(refused))) => Err(refused),
-            Ok(Err(_)) | Err(_) => Err(not_now("the node is too busy for a handshake; try again".into())),
+            Ok(Err(_)) | Err(_) => Err(reject("the node is too busy for a handshake; try again".into())),
         }
     }
 
-    /// Refuses a peer whose hello names another node than its certificate. Without TLS there is no certificate to
-    /// compare.
+    /// Rejects a peer whose hello doesn't match its certificate. Always succeeds if TLS is off.
     pub(super) fn require_certified(&self, hello: &wire::Hello, certified: Option<&Name>) -> Result<(), String> {
         if self.shared.tls.is_some() { hello::require_certified(hello, certified) } else { Ok(()) }
     }
 
-    /// Returns whether a peer is refused for another reason than the last time.
-    pub(super) fn is_news(&self, peer: NodeId, reason: &str) -> bool {
+    /// Records why a peer was rejected. Returns true if the reason differs from the previous one.
+    pub(super) fn is_new_rejection(&self, peer: NodeId, reason: &str) -> bool {
         let mut refused = self.refused.lock().unwrap_or_else(PoisonError::into_inner);
         if refused.get(&peer).is_some_and(|before| before == reason) {
             return false;
         }
-        // Anyone may claim any number.
-        if refused.len() >= MOST_REFUSED {
+        // Bound the map, since a caller can claim any node ID.
+        if refused.len() >= MAX_REFUSED {
             refused.clear();
         }
         refused.insert(peer, reason.to_owned());
@@ -293,54 +296,53 @@ impl Hub {
         self.links.write().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn awaited(&self) -> MutexGuard<'_, HashMap<u64, oneshot::Sender<Judgement>>> {
-        self.awaited.lock().unwrap_or_else(PoisonError::into_inner)
+    fn pending_handshakes(&self) -> MutexGuard<'_, HashMap<u64, oneshot::Sender<HelloResult>>> {
+        self.pending_handshakes.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Returns what this node says of itself to a peer.
+    /// Builds this node's hello for a peer.
     pub(super) async fn introduction(&self, to: NodeId) -> Result<wire::Hello, String> {
         let board = &self.shared.board;
         let mut changed = board.changed();
-        // In a node that has just started the replica comes up in a moment.
+        // If the node has just started, wait for the replica's first step.
         let started = async {
             loop {
                 if let Some(durable_index) = board.durable_index() {
                     return durable_index;
                 }
-                let _board_lives_on = changed.changed().await;
+                let _never_closed = changed.changed().await;
             }
         };
-        let durable_index =
-            tokio::time::timeout(JUDGEMENT_DEADLINE, started).await.map_err(|_| "the node is starting")?;
+        let durable_index = tokio::time::timeout(REPLICA_TIMEOUT, started).await.map_err(|_| "the node is starting")?;
         let (configured_at, member) = board.membership();
-        let standing = LogFacts { configured_at, member, durable_index };
-        Ok(hello::introduce(&self.own, self.peer_sessions.boot(), board.own(), standing, to))
+        let log_status = LogStatus { configured_at, member, durable_index };
+        Ok(hello::introduce(&self.own, self.peer_sessions.boot(), board.own(), log_status, to))
     }
 
-    /// Ends the streams of a peer that was removed, or that is not the one that joined under its number. The next
-    /// process that connects, or answers at the member's address, is judged again.
+    /// Closes the streams of a peer that was removed, or that isn't the node that joined with its ID. The next
+    /// connection to or from that peer needs a new handshake.
     pub(crate) fn disconnect(&self, peer: NodeId) {
         hang_up(&self.links(), peer);
         self.new_inbound(peer);
     }
 
-    /// Returns how a peer is called.
+    /// Returns the connector for dialing a peer, with TLS if it is configured.
     pub(super) fn connector(&self, peer: NodeId) -> Connector {
         tls::connector(self.shared.tls.as_ref(), peer)
     }
 
-    /// Whom a connection to a peer has been verified to lead to, where it was.
-    pub(super) fn verified(&self, peer: NodeId) -> Option<Name> {
+    /// Returns the certificate name that TLS verifies when dialing `peer`, or `None` if TLS is off.
+    pub(super) fn verified_name(&self, peer: NodeId) -> Option<Name> {
         let name = || Name::Node { cluster: self.own.cluster_id.clone(), node: peer };
         self.shared.tls.as_ref().map(|_| name())
     }
 
-    /// A peer's address.
+    /// Returns the address at which a peer is dialed.
     pub(super) fn address(&self, peer: NodeId) -> Option<String> {
         self.links().get(&peer).map(|link| link.address.borrow().clone())
     }
 
-    /// A new inbound stream of a peer: its number. Older ones end.
+    /// Registers a new inbound stream from a peer and returns its number. The peer's older streams then close.
     pub(super) fn new_inbound(&self, peer: NodeId) -> u64 {
         let mut inbound = self.inbound.lock().unwrap_or_else(PoisonError::into_inner);
         let number = inbound.entry(peer).or_default();
@@ -348,16 +350,17 @@ impl Hub {
         *number
     }
 
-    /// Returns whether that stream is the newest one of the peer.
+    /// Returns true if `number` is the peer's newest inbound stream.
     pub(super) fn is_newest_inbound(&self, peer: NodeId, number: u64) -> bool {
         self.inbound.lock().unwrap_or_else(PoisonError::into_inner).get(&peer) == Some(&number)
     }
 }
 
-/// Ends the stream to a peer and has it dialled again. Only [`Hub::follow`] decides which peers are dialled.
+/// Closes the stream to a peer, so that its dialer reconnects. Only [`Hub::update_members`] decides which peers are
+/// dialed.
 fn hang_up(links: &BTreeMap<NodeId, Link>, peer: NodeId) {
     if let Some(link) = links.get(&peer) {
-        // As if it had moved.
+        // Signal an address change, which makes the dialer reconnect.
         link.address.send_modify(|_| {});
     }
 }
@@ -367,9 +370,9 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_member_whose_stream_was_ended_is_dialed_again() {
+    async fn hang_up_triggers_redial() {
         let (address, mut dialed) = watch::channel("10.0.0.4:7601".to_owned());
-        let links = BTreeMap::from([(4, Link { queue: Arc::default(), address, listed: String::new() })]);
+        let links = BTreeMap::from([(4, Link { queue: Arc::default(), address, listed_address: String::new() })]);
         hang_up(&links, 4);
         assert!(dialed.changed().await.is_ok(), "nobody dials it any more");
         assert_eq!(*dialed.borrow(), "10.0.0.4:7601");

@@ -1,10 +1,14 @@
-//! Traffic between nodes, on a listener of its own.
+//! Node-to-node communication, on a separate listener from client traffic.
 //!
-//! Each node dials each other node and keeps one stream open to it: raft messages go out on it in order, urgent ones
-//! (heartbeats, votes) ahead of bulk. A stream begins with a handshake (`handshake.rs`): both prove that they have the cluster's
-//! secret, and both have their replica judge what the other said of itself (cluster, epoch, incarnation, how far its log
-//! reaches). What comes back on the stream is only for the shell: answers to clock probes. A snapshot travels on a call of its
-//! own: the rows of the sender's tables, then those chunks that the receiver asks for because it does not have them.
+//! Each node dials every other node and keeps one stream open to it. Raft messages are sent on that stream in order,
+//! except that urgent messages (heartbeats and votes) go ahead of bulk messages.
+//!
+//! A stream starts with a handshake (`handshake.rs`). Both sides prove that they know the cluster secret. Each side's
+//! replica then checks the other's cluster, epoch, incarnation and log position. After the handshake, the reply
+//! direction carries only responses to clock probes, never Raft messages.
+//!
+//! A snapshot uses a separate call. The sender streams its table rows, followed by the file chunks that the receiver is
+//! missing.
 //!
 //! ```text
 //! node 1 ── Messages: introduction, proof, raft, raft, clock, … ──► node 2      (node 2's own go on the stream it dials)
@@ -12,11 +16,13 @@
 //! ```
 //!
 //! Invariants:
-//! * Nothing that is not proven is believed, remembered or handed to the replica. Who has proven nothing has seconds to do so, says
-//!   little (`unproven.rs`), and never takes the places of nodes.
-//! * One ordered stream for each direction, no task per message (trap 22): a newer stream of a peer ends the older one.
-//! * Nothing is sent before the Welcome, and nothing received is stepped before the Hello was accepted.
-//! * Whatever breaks a stream is told to the replica as `PeerLost`.
+//! * Unauthenticated data is never trusted, stored or passed to the replica. A caller has a few seconds to
+//!   authenticate. Until then it may send only a few bytes (`unproven.rs`) and can't use the connection slots of real
+//!   nodes.
+//! * There is one ordered stream per direction, and no task per message (trap 22). A peer's new stream closes its old
+//!   one.
+//! * No Raft message is sent before the Welcome, and no received message is stepped before the Hello is accepted.
+//! * Every stream failure is reported to the replica as `PeerLost`.
 
 mod dialer;
 mod duplicate_process;
@@ -30,12 +36,12 @@ mod send_snapshot;
 mod service;
 mod unproven;
 
-pub(crate) use dialer::described;
+pub(crate) use dialer::error_to_status;
 pub(crate) use handshake::PeerKey;
-pub(crate) use hub::{Hub, Whereabouts};
+pub(crate) use hub::{Hub, PeerAddresses};
 pub(crate) use service::serve;
 
-/// Limit for one frame: far above the largest append (trap 21).
+/// The maximum frame size. It is far above the largest Raft append message (trap 21).
 const MAX_FRAME_BYTES: usize = 64 << 20;
-/// Format of the protocol between nodes.
+/// The version of the peer protocol.
 const PROTOCOL: u32 = 2;

@@ -1,4 +1,4 @@
-//! The conversations with peers that have proven themselves: one on the stream that each side dials.
+//! Tracks sessions with authenticated peers. Each peer has up to two, one for the stream in each direction.
 
 use std::collections::HashMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -11,17 +11,17 @@ use prost::Message as _;
 use super::duplicate_process::DuplicateProcesses;
 use super::handshake::{Session, Side};
 
-/// See the module.
+/// The active sessions with all peers.
 pub(super) struct PeerSessions {
     boot: Vec<u8>,
     duplicates: Mutex<DuplicateProcesses>,
-    /// By peer, and by which side this node has in it.
+    /// Sessions by peer and by this node's side of the handshake.
     sessions: Mutex<HashMap<(NodeId, Side), Arc<Session>>>,
 }
 
-/// One that is going on; it ends when this is dropped.
+/// An active session with a peer. Dropping it ends the session.
 pub(super) struct PeerSession {
-    of: Arc<PeerSessions>,
+    registry: Arc<PeerSessions>,
     peer: NodeId,
     boot: Vec<u8>,
     side: Side,
@@ -29,47 +29,50 @@ pub(super) struct PeerSession {
 }
 
 impl PeerSessions {
-    /// None yet, of a process that has just started.
+    /// Creates an empty set of sessions, with a new boot ID for this process.
     pub(super) fn new() -> Arc<Self> {
         let boot = ulid::Ulid::generate().to_string().into_bytes();
         Arc::new(Self { boot, duplicates: Mutex::default(), sessions: Mutex::default() })
     }
 
-    /// Returns what tells this process from every other one.
+    /// Returns the boot ID, which uniquely identifies this process.
     pub(super) fn boot(&self) -> &[u8] {
         &self.boot
     }
 
-    /// Begins one with a peer that has proven what it says, unless it is there already as another process. `side` is this node's.
+    /// Starts a session with an authenticated peer. Fails if another process is already connected as that peer. `side`
+    /// is this node's side of the handshake.
     pub(super) fn begin(self: &Arc<Self>, side: Side, hello: &Hello, session: Session) -> Result<PeerSession, String> {
         let (peer, session) = (hello.node_id, Arc::new(session));
-        self.duplicates().arrive(peer, &hello.boot, &hello.peer_address, Instant::now())?;
+        self.duplicates().open_stream(peer, &hello.boot, &hello.peer_address, Instant::now())?;
         self.sessions().insert((peer, side), Arc::clone(&session));
-        Ok(PeerSession { of: Arc::clone(self), peer, boot: hello.boot.clone(), side, session })
+        Ok(PeerSession { registry: Arc::clone(self), peer, boot: hello.boot.clone(), side, session })
     }
 
-    /// Passes on how far a process's log reaches. Its report of what it has applied may arrive before its introduction,
-    /// which was written earlier. Comparing the two would make it look like a node that lost data. No other message
-    /// comes in between.
-    pub(super) fn hand_on(&self, hello: &Hello, hand_on: impl FnOnce(u64)) {
+    /// Calls the callback with the peer's durable index, raised to the highest applied index that its process has
+    /// reported.
+    ///
+    /// An applied report can overtake an older hello, which would make the peer look as if it had lost data. The lock
+    /// is held during the callback, so no new report can come in between.
+    pub(super) fn with_durable_index(&self, hello: &Hello, with_durable_index: impl FnOnce(u64)) {
         let duplicates = self.duplicates();
-        hand_on(hello.durable_index.max(duplicates.applied(hello.node_id, &hello.boot)));
+        with_durable_index(hello.durable_index.max(duplicates.applied(hello.node_id, &hello.boot)));
     }
 
-    /// Vouches for the beginning of a snapshot to a peer that this node talks to.
-    pub(super) fn vouch(&self, to: NodeId, start: &SnapshotStart) -> Result<VouchedStart, String> {
+    /// Signs the first message of a snapshot for a peer. Fails if there is no outbound session with that peer.
+    pub(super) fn sign_snapshot_start(&self, to: NodeId, start: &SnapshotStart) -> Result<VouchedStart, String> {
         let session = self.sessions().get(&(to, Side::Caller)).cloned();
-        session.map(|session| session.vouch(start)).ok_or_else(|| "it is not connected".into())
+        session.map(|session| session.sign(start)).ok_or_else(|| "it is not connected".into())
     }
 
-    /// The beginning of a snapshot, where a peer vouches for it that talks to this node.
-    pub(super) fn open(&self, vouched: &VouchedStart) -> Result<SnapshotStart, String> {
-        // Only to find the key with: nothing else of it is looked at before it is proven.
-        let claimed = SnapshotStart::decode(&vouched.start[..]).map_err(|error| error.to_string())?;
+    /// Verifies and decodes the first message of a snapshot, using the sender's inbound session.
+    pub(super) fn verify_snapshot_start(&self, signed: &VouchedStart) -> Result<SnapshotStart, String> {
+        // The message isn't verified yet, so only use it to look up the session key.
+        let claimed = SnapshotStart::decode(&signed.start[..]).map_err(|error| error.to_string())?;
         let from = claimed.hello.map(|hello| hello.node_id).unwrap_or_default();
         let session = self.sessions().get(&(from, Side::Answerer)).cloned();
         session
-            .and_then(|session| session.open(vouched))
+            .and_then(|session| session.verify(signed))
             .ok_or_else(|| format!("no connected node confirms a snapshot from node {from}"))
     }
 
@@ -83,22 +86,22 @@ impl PeerSessions {
 }
 
 impl PeerSession {
-    /// Something came from the peer.
-    pub(super) fn heard(&self) {
-        self.of.duplicates().hear(self.peer, &self.boot, Instant::now());
+    /// Records that a message arrived from the peer.
+    pub(super) fn record_contact(&self) {
+        self.registry.duplicates().record_contact(self.peer, &self.boot, Instant::now());
     }
 
-    /// The peer says that it has applied this entry: to be noted here before the replica hears of it.
-    pub(super) fn came_to(&self, index: u64) {
-        self.of.duplicates().came_to(self.peer, &self.boot, index);
+    /// Records an applied index that the peer reported. Call this before passing the report to the replica.
+    pub(super) fn record_applied(&self, index: u64) {
+        self.registry.duplicates().record_applied(self.peer, &self.boot, index);
     }
 }
 
 impl Drop for PeerSession {
     fn drop(&mut self) {
-        self.of.duplicates().leave(self.peer, &self.boot);
-        let mut sessions = self.of.sessions();
-        // A newer one may have taken its place.
+        self.registry.duplicates().close_stream(self.peer, &self.boot);
+        let mut sessions = self.registry.sessions();
+        // Don't remove a newer session that has replaced this one.
         let key = (self.peer, self.side);
         if sessions.get(&key).is_some_and(|session| Arc::ptr_eq(session, &self.session)) {
             sessions.remove(&key);
@@ -118,41 +121,41 @@ mod tests {
     }
 
     #[test]
-    fn an_introduction_that_was_overtaken_says_no_less_than_what_overtook_it() {
+    fn applied_report_overrides_stale_hello() {
         let (key, peer_sessions) = (PeerKey::new([7; 32]), PeerSessions::new());
         let session = key.session(&Introduction::default(), &Introduction::default());
-        let reaches = |hello: &Hello| {
-            let mut reaches = 0;
-            peer_sessions.hand_on(hello, |durable| reaches = durable);
-            reaches
+        let durable_index = |hello: &Hello| {
+            let mut index = 0;
+            peer_sessions.with_durable_index(hello, |durable| index = durable);
+            index
         };
         let introduced = Hello { durable_index: 40, ..hello(1) };
         let peer_session = peer_sessions.begin(Side::Answerer, &introduced, session).unwrap();
-        assert_eq!(reaches(&introduced), 40);
-        peer_session.came_to(45);
-        assert_eq!(reaches(&introduced), 45);
+        assert_eq!(durable_index(&introduced), 40);
+        peer_session.record_applied(45);
+        assert_eq!(durable_index(&introduced), 45);
         let restarted = Hello { boot: b"another".to_vec(), ..introduced };
-        assert_eq!(reaches(&restarted), 40, "this one may have lost something");
+        assert_eq!(durable_index(&restarted), 40, "this one may have lost something");
     }
 
     #[test]
-    fn a_snapshot_is_taken_from_a_node_that_is_connected_only() {
+    fn snapshot_requires_active_session() {
         let key = PeerKey::new([7; 32]);
         let (one, two) = (PeerSessions::new(), PeerSessions::new());
         assert_ne!(one.boot(), two.boot());
         let session = || key.session(&Introduction::default(), &Introduction::default());
         let start = SnapshotStart { hello: Some(hello(1)), ..SnapshotStart::default() };
-        assert!(one.vouch(2, &start).is_err());
-        let calls = one.begin(Side::Caller, &hello(2), session()).unwrap();
-        let vouched = one.vouch(2, &start).unwrap();
-        assert!(two.open(&vouched).unwrap_err().contains("node 1"));
+        assert!(one.sign_snapshot_start(2, &start).is_err());
+        let outbound = one.begin(Side::Caller, &hello(2), session()).unwrap();
+        let signed = one.sign_snapshot_start(2, &start).unwrap();
+        assert!(two.verify_snapshot_start(&signed).unwrap_err().contains("node 1"));
         let first = two.begin(Side::Answerer, &hello(1), session()).unwrap();
         let second = two.begin(Side::Answerer, &hello(1), session()).unwrap();
         drop(first);
-        assert_eq!(two.open(&vouched), Ok(start.clone()), "the newest counts");
-        let of_another = SnapshotStart { hello: Some(hello(3)), ..start.clone() };
-        assert!(two.open(&one.vouch(2, &of_another).unwrap()).is_err());
-        drop((second, calls));
-        assert!(one.vouch(2, &start).is_err());
+        assert_eq!(two.verify_snapshot_start(&signed), Ok(start.clone()), "the newest counts");
+        let from_other_node = SnapshotStart { hello: Some(hello(3)), ..start.clone() };
+        assert!(two.verify_snapshot_start(&one.sign_snapshot_start(2, &from_other_node).unwrap()).is_err());
+        drop((second, outbound));
+        assert!(one.sign_snapshot_start(2, &start).is_err());
     }
 }

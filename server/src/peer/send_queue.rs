@@ -1,4 +1,4 @@
-//! The way out to one peer: an urgent queue, a bulk queue, and the stream that empties them.
+//! Outbound frames for one peer: an urgent queue, a bulk queue, and the stream that drains them.
 
 use std::pin::Pin;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
@@ -9,57 +9,60 @@ use lectern_proto::internal::v1::{PeerFrame, peer_frame::Kind};
 use tokio::sync::mpsc;
 use tokio_stream::Stream;
 
-/// Frames that may wait, of each kind.
-const URGENT_FRAMES: usize = 1_024;
-const BULK_FRAMES: usize = 1_024;
-/// Bytes of bulk that may wait for one peer.
-const BULK_BYTES: usize = 32 << 20;
+/// The capacity of the urgent queue, in frames.
+const MAX_URGENT_FRAMES: usize = 1_024;
+/// The capacity of the bulk queue, in frames.
+const MAX_BULK_FRAMES: usize = 1_024;
+/// The maximum number of bytes in one peer's bulk queue. An empty queue accepts a frame of any size.
+const MAX_BULK_BYTES: usize = 32 << 20;
 
-/// Queues of the stream that is open now, if one is.
+/// Holds the queues of the currently open stream to a peer, if any.
 #[derive(Default)]
 pub(super) struct SendQueue {
     queues: Mutex<Option<Queues>>,
 }
 
-/// The sending end of the queue for one stream.
+/// The sending end of one stream's queues.
 #[derive(Clone)]
 pub(super) struct Queues {
     urgent: mpsc::Sender<PeerFrame>,
     bulk: mpsc::Sender<PeerFrame>,
     bulk_bytes: Arc<AtomicUsize>,
-    /// A frame of the bulk was lost, and others from before it wait still.
-    torn: Arc<AtomicBool>,
+    /// True if the last bulk frame was dropped. Further bulk frames are then rejected until the queue is empty.
+    has_gap: Arc<AtomicBool>,
 }
 
-/// The receiving end: the request stream of one `Messages` call.
+/// The receiving end of the queues, used as the request stream of a `Messages` call. Yields urgent frames first.
 pub(super) struct Outgoing {
     urgent: mpsc::Receiver<PeerFrame>,
     bulk: mpsc::Receiver<PeerFrame>,
     bulk_bytes: Arc<AtomicUsize>,
 }
 
-/// Empty queues for a new stream.
+/// Creates empty queues for a new stream.
 pub(super) fn queues() -> (Queues, Outgoing) {
-    let (urgent, urgent_out) = mpsc::channel(URGENT_FRAMES);
-    let (bulk, bulk_out) = mpsc::channel(BULK_FRAMES);
+    let (urgent, urgent_out) = mpsc::channel(MAX_URGENT_FRAMES);
+    let (bulk, bulk_out) = mpsc::channel(MAX_BULK_FRAMES);
     let bulk_bytes = Arc::new(AtomicUsize::new(0));
     let outgoing = Outgoing { urgent: urgent_out, bulk: bulk_out, bulk_bytes: bulk_bytes.clone() };
-    (Queues { urgent, bulk, bulk_bytes, torn: Arc::default() }, outgoing)
+    (Queues { urgent, bulk, bulk_bytes, has_gap: Arc::default() }, outgoing)
 }
 
 impl Queues {
-    /// Queues a frame; `false` when the queue is full or the stream is gone. Entries that follow lost ones are of no
-    /// use to the peer: no bulk is taken then until what waits has gone. The peer's next answer says where to go on.
+    /// Queues a frame. Returns false if the queue is full or the stream is closed.
+    ///
+    /// The peer can't use log entries that follow a gap. So after dropping a bulk frame, this rejects all bulk frames
+    /// until the queue is empty. The peer's next response tells the sender where to resume.
     pub(super) fn send(&self, kind: Kind, urgent: bool) -> bool {
         let bytes = frame_bytes(&kind);
         let frame = PeerFrame { kind: Some(kind) };
         if urgent {
             return self.urgent.try_send(frame).is_ok();
         }
-        let waiting = self.bulk_bytes.fetch_add(bytes, Ordering::AcqRel);
-        let has_room = waiting + bytes <= BULK_BYTES && !self.torn.load(Ordering::Acquire);
-        let sent = (waiting == 0 || has_room) && self.bulk.try_send(frame).is_ok();
-        self.torn.store(!sent, Ordering::Release);
+        let queued_bytes = self.bulk_bytes.fetch_add(bytes, Ordering::AcqRel);
+        let has_capacity = queued_bytes + bytes <= MAX_BULK_BYTES && !self.has_gap.load(Ordering::Acquire);
+        let sent = (queued_bytes == 0 || has_capacity) && self.bulk.try_send(frame).is_ok();
+        self.has_gap.store(!sent, Ordering::Release);
         if !sent {
             self.bulk_bytes.fetch_sub(bytes, Ordering::AcqRel);
         }
@@ -68,18 +71,18 @@ impl Queues {
 }
 
 impl SendQueue {
-    /// The peer said welcome: frames go to this stream from now on.
+    /// Sends all further frames to a new stream's queues. Called once the peer has accepted the handshake.
     pub(super) fn open(&self, queues: Queues) {
         *self.queues.lock().unwrap_or_else(PoisonError::into_inner) = Some(queues);
     }
 
-    /// The stream is gone, with whatever waited for it.
+    /// Drops the queues after the stream has ended. Frames that were still queued are lost.
     pub(super) fn close(&self) {
         *self.queues.lock().unwrap_or_else(PoisonError::into_inner) = None;
     }
 
-    /// Queues a frame. `None` while no stream is open (the replica knows that the peer is lost), `Some(false)` when the
-    /// queue is full.
+    /// Queues a frame. Returns `Some(false)` if the queue is full, and `None` if no stream is open. In the `None` case,
+    /// the replica already knows that the peer is unreachable.
     pub(super) fn send(&self, kind: Kind, urgent: bool) -> Option<bool> {
         let queues = self.queues.lock().unwrap_or_else(PoisonError::into_inner);
         queues.as_ref().map(|queues| queues.send(kind, urgent))
@@ -123,7 +126,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn urgent_frames_go_first_and_each_kind_keeps_its_order() {
+    async fn sends_urgent_frames_first() {
         let queue = SendQueue::default();
         assert_eq!(queue.send(raft(0, 1), true), None);
         let (queues, mut outgoing) = queues();
@@ -138,10 +141,11 @@ mod tests {
         assert!(outgoing.next().await.is_none());
     }
 
+    /// An empty queue still accepts one frame that exceeds the limit.
     #[tokio::test]
-    async fn bulk_is_bounded_in_bytes_but_one_large_frame_always_fits() {
+    async fn bulk_queue_limits_bytes() {
         let (queues, mut outgoing) = queues();
-        assert!(queues.send(raft(1, BULK_BYTES + 1), false));
+        assert!(queues.send(raft(1, MAX_BULK_BYTES + 1), false));
         assert!(!queues.send(raft(2, 1), false));
         assert!(queues.send(raft(3, 1), true));
         assert_eq!(next_byte(&mut outgoing).await, 3);
@@ -150,9 +154,9 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_follows_a_lost_frame_is_not_taken_before_those_in_front_of_it_have_gone() {
+    async fn dropped_frame_blocks_bulk_queue_until_empty() {
         let (queues, mut outgoing) = queues();
-        assert!(queues.send(raft(1, BULK_BYTES - 1), false) && queues.send(raft(2, 1), false));
+        assert!(queues.send(raft(1, MAX_BULK_BYTES - 1), false) && queues.send(raft(2, 1), false));
         assert!(!queues.send(raft(3, 1), false), "there is no room");
         assert_eq!(next_byte(&mut outgoing).await, 1);
         assert!(!queues.send(raft(4, 1), false), "there is room, and it follows the lost one");
@@ -161,13 +165,13 @@ mod tests {
     }
 
     #[test]
-    fn a_lane_holds_all_that_a_follower_may_not_have_answered() {
+    fn bulk_queue_fits_max_in_flight_messages() {
         let hello =
             lectern_raft::Hello { cluster_id: "c".into(), epoch: 1, node: 1, incarnation: "a disk's name".into() };
         let config = lectern_raft::Config::new(hello);
-        // Entries as large as they may be together, or a chunk of a file, and what is said around them.
-        let message = usize::try_from(config.max_message_bytes).unwrap() + 4_096;
+        // The largest message is a full batch of entries or a file chunk, plus some overhead.
+        let message_bytes = usize::try_from(config.max_message_bytes).unwrap() + 4_096;
         let (queues, _outgoing) = queues();
-        assert!((0..config.max_in_flight_messages).all(|_| queues.send(raft(0, message), false)));
+        assert!((0..config.max_in_flight_messages).all(|_| queues.send(raft(0, message_bytes), false)));
     }
 }

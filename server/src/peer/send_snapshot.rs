@@ -1,4 +1,5 @@
-//! Sending a checkpoint to a peer that fell behind: the rows of its tables, then the chunks that the peer asks for.
+//! Sends a snapshot to a peer that has fallen behind. The data comes from a checkpoint: first the table rows, then the
+//! file chunks that the peer requests.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -15,157 +16,165 @@ use tokio_stream::wrappers::ReceiverStream;
 
 use super::{Hub, MAX_FRAME_BYTES, dialer};
 use crate::fatal;
-use crate::node::{Moving, Shared};
-use crate::store::{RowsSum, SnapshotSource, StoreProblem, row_place};
+use crate::node::{Shared, TransferGuard};
+use crate::store::{RowsSummary, SnapshotSource, StoreProblem, resume_position};
 
-/// About the bytes of rows in one piece.
+/// The approximate number of row bytes sent in one frame.
 const PIECE_BYTES: usize = 256 << 10;
-/// Frames read ahead of the network.
-const FRAMES_AHEAD: usize = 8;
-/// The number of unread requests from the peer. It asks for one thing at a time.
-const ASKED_AHEAD: usize = 4;
-/// The interval at which the replica hears that data moves.
+/// The number of frames to read from disk ahead of the network.
+const READ_AHEAD_FRAMES: usize = 8;
+/// The capacity of the channel for the peer's requests. The peer only makes one request at a time.
+const REQUEST_CHANNEL_CAPACITY: usize = 4;
+/// The minimum interval between progress reports to the replica.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
-/// After a stream broke, until the next one.
-const RETRY_PAUSE: Duration = Duration::from_millis(500);
+/// How long to wait before replacing a broken stream.
+const RETRY_DELAY: Duration = Duration::from_millis(500);
 
-/// A checkpoint, opened, and what is known of how it goes.
-struct Offer {
+/// A snapshot being sent: the open checkpoint and the transfer's progress.
+struct OutgoingSnapshot {
     shared: Arc<Shared>,
     to: NodeId,
     id: String,
     raft_message: Vec<u8>,
     source: SnapshotSource,
-    sum: RowsSum,
+    sum: RowsSummary,
     chunk_bytes: u64,
-    moving: Moving,
-    told: Mutex<Instant>,
+    transfer: TransferGuard,
+    last_report: Mutex<Instant>,
 }
 
-/// The reason why a stream ended before the snapshot was staged.
-enum End {
-    /// Another one with the same checkpoint would end like it.
+/// The reason why a stream ended before the peer had staged the snapshot.
+enum StreamError {
+    /// A permanent failure. Retrying with this checkpoint would fail again.
     Refused(String),
-    /// It broke: the next one goes on where it stopped.
+    /// The stream broke. A new stream can resume the transfer.
     Broken(String),
 }
 
-/// Sends the checkpoint `id` with its raft message; returns how many bytes went, or why it was not staged. It takes as long
-/// as it takes, over as many streams as it takes: the replica hears of its progress, and gives up what stands still.
+/// Sends the checkpoint `id` and its Raft message to a peer. Returns the number of bytes sent, or the reason why the
+/// peer didn't stage the snapshot.
+///
+/// Retries broken streams indefinitely. The replica receives progress reports and aborts a stalled transfer.
 pub(super) async fn send(hub: &Hub, to: NodeId, id: &str, raft_message: Vec<u8>) -> Result<u64, String> {
     let (shared, path, id) = (hub.shared.clone(), hub.data.snapshot(id), id.to_owned());
-    let opening = move || -> Result<Offer, StoreProblem> {
+    let open_checkpoint = move || -> Result<OutgoingSnapshot, StoreProblem> {
         let source = SnapshotSource::open(&path, shared.state.current().caches())?;
-        let told = Mutex::new(Instant::now());
-        let mut read = 0;
-        let (sum, chunk_bytes) = source.sum(|bytes| {
-            read += bytes;
-            if read >= PIECE_BYTES {
-                shared.snapshot_throttle.pass(std::mem::take(&mut read));
-                tell_progress(&shared, &told, to, &id);
+        let last_report = Mutex::new(Instant::now());
+        let mut bytes_read = 0;
+        let (sum, chunk_bytes) = source.summarize(|bytes| {
+            bytes_read += bytes;
+            if bytes_read >= PIECE_BYTES {
+                shared.snapshot_throttle.acquire(std::mem::take(&mut bytes_read));
+                maybe_report_progress(&shared, &last_report, to, &id);
             }
         })?;
-        let moving = shared.board.stats().transfer(to, true, sum.bytes.saturating_add(chunk_bytes));
-        Ok(Offer { shared, to, id, raft_message, source, sum, chunk_bytes, moving, told })
+        let transfer = shared.board.stats().start_transfer(to, true, sum.bytes.saturating_add(chunk_bytes));
+        Ok(OutgoingSnapshot { shared, to, id, raft_message, source, sum, chunk_bytes, transfer, last_report })
     };
-    let opened = tokio::task::spawn_blocking(opening).await.map_err(|error| error.to_string())?;
-    let offer = Arc::new(opened.map_err(unreadable)?);
+    let opened = tokio::task::spawn_blocking(open_checkpoint).await.map_err(|error| error.to_string())?;
+    let snapshot = Arc::new(opened.map_err(handle_read_error)?);
     loop {
-        match attempt(hub, &offer).await {
+        match try_send(hub, &snapshot).await {
             Ok(()) => {
-                offer.moving.finished();
-                return Ok(offer.moving.done());
+                snapshot.transfer.finished();
+                return Ok(snapshot.transfer.bytes_done());
             }
-            Err(End::Refused(problem)) => return Err(problem),
-            Err(End::Broken(problem)) => {
-                tracing::warn!(to, id = offer.id, problem, "the transfer of a snapshot was interrupted; resuming it");
-                offer.moving.resumed();
-                tokio::time::sleep(RETRY_PAUSE).await;
+            Err(StreamError::Refused(problem)) => return Err(problem),
+            Err(StreamError::Broken(problem)) => {
+                tracing::warn!(
+                    to,
+                    id = snapshot.id,
+                    problem,
+                    "the transfer of a snapshot was interrupted; resuming it"
+                );
+                snapshot.transfer.resumed();
+                tokio::time::sleep(RETRY_DELAY).await;
             }
         }
     }
 }
 
-/// One stream, until the peer has staged the snapshot or the stream ends.
-async fn attempt(hub: &Hub, offer: &Arc<Offer>) -> Result<(), End> {
-    let to = offer.to;
-    let address = hub.address(to).ok_or_else(|| End::Refused("the peer's address is not known".into()))?;
+/// Sends the snapshot over a single stream, until the peer has staged it or the stream ends.
+async fn try_send(hub: &Hub, snapshot: &Arc<OutgoingSnapshot>) -> Result<(), StreamError> {
+    let to = snapshot.to;
+    let address = hub.address(to).ok_or_else(|| StreamError::Refused("the peer's address is not known".into()))?;
     let channel = dialer::connect(&address, hub.connector(to)).await;
-    let channel = channel.map_err(|error| End::Broken(dialer::innermost(&error)))?;
-    let (frames, outgoing) = mpsc::channel(FRAMES_AHEAD);
-    let (asked, asks) = mpsc::channel(ASKED_AHEAD);
+    let channel = channel.map_err(|error| StreamError::Broken(dialer::root_cause(&error)))?;
+    let (frames, outgoing) = mpsc::channel(READ_AHEAD_FRAMES);
+    let (requests_tx, requests_rx) = mpsc::channel(REQUEST_CHANNEL_CAPACITY);
     let start = SnapshotStart {
-        hello: Some(hub.introduction(to).await.map_err(End::Broken)?),
-        snapshot_id: offer.id.clone(),
-        raft_message: offer.raft_message.clone(),
-        row_bytes: offer.sum.bytes,
-        chunk_bytes: offer.chunk_bytes,
+        hello: Some(hub.introduction(to).await.map_err(StreamError::Broken)?),
+        snapshot_id: snapshot.id.clone(),
+        raft_message: snapshot.raft_message.clone(),
+        row_bytes: snapshot.sum.bytes,
+        chunk_bytes: snapshot.chunk_bytes,
     };
-    // The stream of messages may be broken, too, and comes again.
-    let start = hub.peer_sessions.vouch(to, &start).map_err(End::Broken)?;
-    let reading = offer.clone();
-    let reader = tokio::task::spawn_blocking(move || reading.stream(start, asks, &frames));
+    // This fails if the Raft message stream is down too. That stream will reconnect, so we can retry.
+    let start = hub.peer_sessions.sign_snapshot_start(to, &start).map_err(StreamError::Broken)?;
+    let reader_snapshot = snapshot.clone();
+    let reader = tokio::task::spawn_blocking(move || reader_snapshot.serve_requests(start, requests_rx, &frames));
     let mut client = PeerServiceClient::new(channel).max_encoding_message_size(MAX_FRAME_BYTES);
-    let ended = match client.snapshot(ReceiverStream::new(outgoing)).await {
-        Ok(replies) => listen(offer, replies.into_inner(), &asked).await,
-        Err(status) => Err(End::Broken(status.message().into())),
+    let result = match client.snapshot(ReceiverStream::new(outgoing)).await {
+        Ok(replies) => receive_replies(snapshot, replies.into_inner(), &requests_tx).await,
+        Err(status) => Err(StreamError::Broken(status.message().into())),
     };
-    drop(asked);
-    // An error in reading the checkpoint is the true reason, whatever the peer reported.
-    reader.await.map_err(|error| End::Refused(error.to_string()))?.map_err(End::Refused)?;
-    ended
+    drop(requests_tx);
+    // An error reading the checkpoint takes precedence over any error that the peer reported.
+    reader.await.map_err(|error| StreamError::Refused(error.to_string()))?.map_err(StreamError::Refused)?;
+    result
 }
 
-/// Hands what the peer asks for to the reader, until the peer says that it is done.
-async fn listen(
-    offer: &Offer,
+/// Forwards the peer's requests to the checkpoint reader, until the peer reports that it has staged the snapshot.
+async fn receive_replies(
+    snapshot: &OutgoingSnapshot,
     mut replies: tonic::Streaming<SnapshotReply>,
-    asked: &mpsc::Sender<snapshot_reply::Kind>,
-) -> Result<(), End> {
+    requests_tx: &mpsc::Sender<snapshot_reply::Kind>,
+) -> Result<(), StreamError> {
     loop {
         match replies.message().await {
             Ok(Some(SnapshotReply { kind: Some(snapshot_reply::Kind::Staged(_)) })) => return Ok(()),
             Ok(Some(SnapshotReply { kind: Some(snapshot_reply::Kind::Problem(problem)) })) => {
-                return Err(End::Refused(problem));
+                return Err(StreamError::Refused(problem));
             }
-            Ok(Some(SnapshotReply { kind: Some(ask) })) => {
-                if asked.send(ask).await.is_err() {
-                    return Err(End::Broken("the checkpoint is no longer read".into()));
+            Ok(Some(SnapshotReply { kind: Some(request) })) => {
+                if requests_tx.send(request).await.is_err() {
+                    return Err(StreamError::Broken("the checkpoint is no longer read".into()));
                 }
             }
-            Ok(Some(SnapshotReply { kind: None })) => offer.progress(),
-            Ok(None) => return Err(End::Broken("the peer closed it".into())),
-            Err(status) => return Err(End::Broken(status.message().into())),
+            Ok(Some(SnapshotReply { kind: None })) => snapshot.report_progress(),
+            Ok(None) => return Err(StreamError::Broken("the peer closed it".into())),
+            Err(status) => return Err(StreamError::Broken(status.message().into())),
         }
     }
 }
 
-/// The stream has ended; the other task knows why.
-struct HungUp;
+/// The stream was closed. `receive_replies` reports the reason.
+struct StreamClosed;
 
-impl Offer {
-    fn progress(&self) {
-        tell_progress(&self.shared, &self.told, self.to, &self.id);
+impl OutgoingSnapshot {
+    fn report_progress(&self) {
+        maybe_report_progress(&self.shared, &self.last_report, self.to, &self.id);
     }
 
-    /// Reads what is asked for into frames, no faster than snapshots may be sent. `Err` where the checkpoint cannot be read.
-    fn stream(
+    /// Sends the start frame, then the data that the peer requests, subject to the snapshot rate limit. Only returns an
+    /// error if the checkpoint can't be read.
+    fn serve_requests(
         &self,
         start: VouchedStart,
-        mut asks: mpsc::Receiver<snapshot_reply::Kind>,
+        mut requests_rx: mpsc::Receiver<snapshot_reply::Kind>,
         frames: &mpsc::Sender<SnapshotFrame>,
     ) -> Result<(), String> {
         if send_frame(frames, snapshot_frame::Kind::Start(start)).is_err() {
             return Ok(());
         }
-        while let Some(ask) = asks.blocking_recv() {
-            let answered = match ask {
+        while let Some(request) = requests_rx.blocking_recv() {
+            let sent = match request {
                 snapshot_reply::Kind::Have(have) => self.send_rows(&have, frames)?,
                 snapshot_reply::Kind::Want(want) => self.send_chunks(&want, frames)?,
-                // Those end the stream.
+                // These replies end the stream, so there is nothing to send.
                 snapshot_reply::Kind::Staged(_) | snapshot_reply::Kind::Problem(_) => Ok(()),
             };
-            if answered.is_err() {
+            if sent.is_err() {
                 return Ok(());
             }
         }
@@ -176,18 +185,20 @@ impl Offer {
         &self,
         have: &SnapshotHave,
         frames: &mpsc::Sender<SnapshotFrame>,
-    ) -> Result<Result<(), HungUp>, String> {
-        self.moving.left(self.sum.bytes.saturating_sub(have.row_bytes).saturating_add(self.chunk_bytes));
-        let mut place = row_place(have);
-        while let Some((table, rows)) = self.source.rows_after(place.as_ref(), PIECE_BYTES).map_err(unreadable)? {
-            place = rows.last().map(|(key, _)| (table, key.clone()));
+    ) -> Result<Result<(), StreamClosed>, String> {
+        self.transfer.set_remaining(self.sum.bytes.saturating_sub(have.row_bytes).saturating_add(self.chunk_bytes));
+        let mut position = resume_position(have);
+        while let Some((table, rows)) =
+            self.source.rows_after(position.as_ref(), PIECE_BYTES).map_err(handle_read_error)?
+        {
+            position = rows.last().map(|(key, _)| (table, key.clone()));
             let bytes = rows.iter().map(|(key, value)| key.len() + value.len()).sum();
             let rows = rows.into_iter().map(|(key, value)| SnapshotRow { key, value }).collect();
             let rows = SnapshotRows { table: table.into(), rows }.encode_to_vec();
             let digest = blake3::hash(&rows).as_bytes().to_vec();
             let piece = snapshot_frame::Kind::Piece(SnapshotPiece { rows, digest });
-            if self.pass(bytes, piece, frames).is_err() {
-                return Ok(Err(HungUp));
+            if self.send_throttled(bytes, piece, frames).is_err() {
+                return Ok(Err(StreamClosed));
             }
         }
         let end = SnapshotRowsEnd { rows: self.sum.rows, digest: self.sum.digest.to_vec() };
@@ -198,49 +209,51 @@ impl Offer {
         &self,
         want: &SnapshotWant,
         frames: &mpsc::Sender<SnapshotFrame>,
-    ) -> Result<Result<(), HungUp>, String> {
-        self.moving.left(want.missing_bytes);
+    ) -> Result<Result<(), StreamClosed>, String> {
+        self.transfer.set_remaining(want.missing_bytes);
         for digest in &want.digests {
-            let chunk = self.source.chunk(digest).map_err(unreadable)?;
+            let chunk = self.source.chunk(digest).map_err(handle_read_error)?;
             let data = chunk.ok_or("the checkpoint lacks a chunk that it lists")?;
             let (bytes, digest) = (data.len(), digest.clone());
-            if self.pass(bytes, snapshot_frame::Kind::Chunk(SnapshotChunk { digest, data }), frames).is_err() {
-                return Ok(Err(HungUp));
+            if self.send_throttled(bytes, snapshot_frame::Kind::Chunk(SnapshotChunk { digest, data }), frames).is_err()
+            {
+                return Ok(Err(StreamClosed));
             }
         }
         Ok(Ok(()))
     }
 
-    fn pass(
+    fn send_throttled(
         &self,
         bytes: usize,
         kind: snapshot_frame::Kind,
         frames: &mpsc::Sender<SnapshotFrame>,
-    ) -> Result<(), HungUp> {
-        self.shared.snapshot_throttle.pass(bytes);
+    ) -> Result<(), StreamClosed> {
+        self.shared.snapshot_throttle.acquire(bytes);
         send_frame(frames, kind)?;
-        self.moving.moved(bytes);
-        self.progress();
+        self.transfer.add_bytes(bytes);
+        self.report_progress();
         Ok(())
     }
 }
 
-fn send_frame(frames: &mpsc::Sender<SnapshotFrame>, kind: snapshot_frame::Kind) -> Result<(), HungUp> {
-    frames.blocking_send(SnapshotFrame { kind: Some(kind) }).map_err(|_| HungUp)
+fn send_frame(frames: &mpsc::Sender<SnapshotFrame>, kind: snapshot_frame::Kind) -> Result<(), StreamClosed> {
+    frames.blocking_send(SnapshotFrame { kind: Some(kind) }).map_err(|_| StreamClosed)
 }
 
-/// Tells the replica that bytes move, now and then.
-fn tell_progress(shared: &Shared, told: &Mutex<Instant>, to: NodeId, id: &str) {
-    let mut told = told.lock().unwrap_or_else(PoisonError::into_inner);
-    if told.elapsed() >= PROGRESS_INTERVAL {
-        *told = Instant::now();
+/// Tells the replica that the transfer is making progress, at most once per `PROGRESS_INTERVAL`.
+fn maybe_report_progress(shared: &Shared, last_report: &Mutex<Instant>, to: NodeId, id: &str) {
+    let mut last_report = last_report.lock().unwrap_or_else(PoisonError::into_inner);
+    if last_report.elapsed() >= PROGRESS_INTERVAL {
+        *last_report = Instant::now();
         shared.inbox.push(Input::SnapshotProgress { to, id: id.into() });
     }
 }
 
-/// A checkpoint shares its files with the state: where it is damaged, this node must not go on.
+/// Converts a checkpoint read error to a message. Stops the node if the checkpoint is corrupt, because a checkpoint
+/// shares its files with the live state.
 #[allow(clippy::needless_pass_by_value)] // For map_err.
-fn unreadable(problem: StoreProblem) -> String {
+fn handle_read_error(problem: StoreProblem) -> String {
     if problem.is_damage() {
         fatal::stop(&problem.to_string());
     }

@@ -1,4 +1,4 @@
-//! Answering peers that dial this node.
+//! The gRPC service for inbound connections from peers.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -6,7 +6,7 @@ use std::time::Duration;
 use lectern_proto::internal::v1::{
     Challenge, ClockProbe, PeerFrame, PeerReply, Proof, SnapshotFrame, SnapshotReply, Welcome, peer_frame, peer_reply,
 };
-use lectern_raft::{Input, NodeId, Trust, TurnedAway};
+use lectern_raft::{HelloRejection, Input, NodeId, Trust};
 use lectern_rpc::internal::v1::peer_service_server::{PeerService, PeerServiceServer};
 use lectern_tls::Name;
 use tokio::net::TcpListener;
@@ -18,26 +18,28 @@ use tower::util::MapRequestLayer;
 
 use super::handshake::{self, Side};
 use super::peer_sessions::PeerSession;
-use super::unproven::{self, Proven};
+use super::unproven::{self, AuthFlag};
 use super::{Hub, MAX_FRAME_BYTES, receive_snapshot};
 use crate::descriptors::PEER_CONNECTIONS;
-use crate::limits::{Calls, OpenCall, Room};
+use crate::limits::{CallTracker, ConnectionCapacity, OpenCall};
 use crate::listener::{Listener, Origin, Refusal, Refusals, incoming};
 
 pub(super) const HANDSHAKE_DEADLINE: Duration = Duration::from_secs(5);
-/// Connections of nodes, and of who calls itself one: on loopback all come from one address.
-const ROOM: Room = Room { total: PEER_CONNECTIONS, per_address: PEER_CONNECTIONS };
-/// Calls on one connection: a node makes one.
+/// Connection limits for the peer port, including unauthenticated connections. One address may use the whole limit,
+/// because on loopback all nodes share an address.
+const CONNECTION_LIMITS: ConnectionCapacity =
+    ConnectionCapacity { total: PEER_CONNECTIONS, per_address: PEER_CONNECTIONS };
+/// The maximum number of concurrent calls per connection. A node only makes one.
 const STREAMS_PER_CONNECTION: u32 = 4;
-/// Bytes of a request's headers.
+/// The maximum size of a request's headers.
 const MAX_HEADER_BYTES: u32 = 16 << 10;
-/// Answers that may wait on one stream.
-const REPLIES: usize = 16;
+/// The maximum number of queued replies per stream.
+const REPLY_CHANNEL_CAPACITY: usize = 16;
 
-/// Serves peers on `listener` as long as the process runs.
+/// Serves peers on `listener` until the process exits.
 pub(crate) async fn serve(hub: Arc<Hub>, listener: TcpListener) -> Result<(), tonic::transport::Error> {
-    let connections = incoming(listener, Listener::Peers, ROOM, hub.shared.tls.clone());
-    let service = PeerServiceServer::new(Answerer { hub, refusals: Arc::new(Refusals::new(Listener::Peers)) })
+    let connections = incoming(listener, Listener::Peers, CONNECTION_LIMITS, hub.shared.tls.clone());
+    let service = PeerServiceServer::new(PeerServer { hub, refusals: Arc::new(Refusals::new(Listener::Peers)) })
         .max_decoding_message_size(MAX_FRAME_BYTES)
         .max_encoding_message_size(MAX_FRAME_BYTES);
     tonic::transport::Server::builder()
@@ -47,26 +49,26 @@ pub(crate) async fn serve(hub: Arc<Hub>, listener: TcpListener) -> Result<(), to
         .initial_connection_window_size(8 << 20)
         .max_concurrent_streams(STREAMS_PER_CONNECTION)
         .http2_max_header_list_size(MAX_HEADER_BYTES)
-        .layer(MapRequestLayer::new(unproven::bounded))
+        .layer(MapRequestLayer::new(unproven::limit_body))
         .add_service(service)
         .serve_with_incoming(connections)
         .await
 }
 
-struct Answerer {
+struct PeerServer {
     hub: Arc<Hub>,
     refusals: Arc<Refusals>,
 }
 
 #[tonic::async_trait]
-impl PeerService for Answerer {
+impl PeerService for PeerServer {
     type MessagesStream = tokio_stream::adapters::Map<ReceiverStream<PeerReply>, fn(PeerReply) -> ReplyResult>;
 
     async fn messages(&self, request: Request<Streaming<PeerFrame>>) -> Result<Response<Self::MessagesStream>, Status> {
         let caller = self.caller(&request)?;
-        let (replies, out) = mpsc::channel(REPLIES);
+        let (replies, out) = mpsc::channel(REPLY_CHANNEL_CAPACITY);
         let (hub, frames) = (self.hub.clone(), request.into_inner());
-        tokio::spawn(Answering { hub, caller, frames, replies }.run());
+        tokio::spawn(InboundStream { hub, caller, frames, replies }.run());
         Ok(Response::new(ReceiverStream::new(out).map(Ok as fn(PeerReply) -> ReplyResult)))
     }
 
@@ -76,136 +78,140 @@ impl PeerService for Answerer {
         &self,
         request: Request<Streaming<SnapshotFrame>>,
     ) -> Result<Response<Self::SnapshotStream>, Status> {
-        // A task of its own: when the sender goes away this call is dropped, and what came must still be kept.
+        // Use a separate task. This call is dropped if the sender disconnects, but the data received so far must still
+        // be saved.
         let caller = self.caller(&request)?;
-        let (replies, out) = mpsc::channel(REPLIES);
+        let (replies, out) = mpsc::channel(REPLY_CHANNEL_CAPACITY);
         tokio::spawn(receive_snapshot::receive(self.hub.clone(), request.into_inner(), caller, replies));
         Ok(Response::new(ReceiverStream::new(out)))
     }
 }
 
-impl Answerer {
-    /// A connection without a place carries nothing.
+impl PeerServer {
+    /// Returns the request's caller. Fails if the connection limit leaves no slot for this connection.
     fn caller<Q>(&self, request: &Request<Q>) -> Result<Caller, Status> {
         let origin = Origin::of(request);
         let calls = origin.calls().map_err(Status::resource_exhausted)?;
-        Ok(Caller { origin, calls, proven: Proven::of(request), refusals: Arc::clone(&self.refusals) })
+        Ok(Caller { origin, calls, authenticated: AuthFlag::of(request), refusals: Arc::clone(&self.refusals) })
     }
 }
 
-/// The caller, as far as the connection identifies it.
+/// The remote end of an inbound peer connection. It may not be authenticated yet.
 pub(super) struct Caller {
     origin: Origin,
-    calls: Option<Calls>,
-    proven: Proven,
+    calls: Option<CallTracker>,
+    authenticated: AuthFlag,
     refusals: Arc<Refusals>,
 }
 
 impl Caller {
-    /// Whom the connection's certificate is for.
-    pub(super) fn certified(&self) -> Option<&Name> {
+    /// Returns the name in the caller's TLS certificate, if any.
+    pub(super) fn certificate_name(&self) -> Option<&Name> {
         self.origin.name.as_ref()
     }
 
-    /// It has proven that it is a node: it may say more, and its connection is in use while what is returned lives.
-    pub(super) fn proven(&self) -> Option<OpenCall> {
-        self.proven.set();
-        self.calls.as_ref().map(Calls::begin)
+    /// Marks the caller as an authenticated node, which lifts the request size limit. The connection counts as active
+    /// until the returned guard is dropped.
+    pub(super) fn mark_authenticated(&self) -> Option<OpenCall> {
+        self.authenticated.set();
+        self.calls.as_ref().map(CallTracker::begin)
     }
 
-    /// Anybody can be unproven as often as he likes, so this is told now and then.
-    pub(super) fn note(&self, refusal: &Refusal) {
+    /// Logs a refusal. This is rate-limited, because anyone can fail authentication any number of times.
+    pub(super) fn log_refusal(&self, refusal: &Refusal) {
         if let Some(from) = self.origin.address {
-            self.refusals.note(from, refusal);
+            self.refusals.record(from, refusal);
         }
     }
 }
 
 type ReplyResult = Result<PeerReply, Status>;
 
-/// A stream that a peer has opened.
-struct Answering {
+/// A message stream that a peer has opened to this node.
+struct InboundStream {
     hub: Arc<Hub>,
     caller: Caller,
     frames: Streaming<PeerFrame>,
     replies: mpsc::Sender<PeerReply>,
 }
 
-/// Why a caller is not welcome.
-enum Unwelcome {
-    /// It has not proven that it is a node of this cluster.
-    Unproven(Refusal),
-    /// It is one, and is not accepted.
-    Refused(NodeId, TurnedAway),
-    /// Another process is this node already.
-    Twin(String),
+/// The reason why a handshake failed.
+enum HandshakeError {
+    /// The caller didn't prove that it is a node of this cluster.
+    Unauthenticated(Refusal),
+    /// The caller is an authenticated node, but the replica rejected it.
+    Refused(NodeId, HelloRejection),
+    /// Another process is already connected with the caller's node ID.
+    DuplicateProcess(String),
 }
 
-impl Answering {
+impl InboundStream {
     async fn run(mut self) {
-        match self.shake_hands().await {
+        match self.perform_handshake().await {
             Ok((from, peer_session, _open)) => {
                 reply(&self.replies, peer_reply::Kind::Welcome(Welcome::default()));
-                let number = self.hub.new_inbound(from);
-                self.take_frames(from, number, &peer_session).await;
+                let stream_number = self.hub.new_inbound(from);
+                self.receive_frames(from, stream_number, &peer_session).await;
             }
-            Err(unwelcome) => self.turn_away(unwelcome),
+            Err(error) => self.reject(error),
         }
     }
 
-    /// Proves to the caller that this is a node of its cluster, demands the same of it, and has the replica judge who it is.
-    async fn shake_hands(&mut self) -> Result<(NodeId, PeerSession, Option<OpenCall>), Unwelcome> {
-        let unproven = |reason: &str| Unwelcome::Unproven(Refusal::unproven(reason));
-        let starting = |reason: String| Unwelcome::Unproven(Refusal::starting(&reason));
-        let Some(peer_frame::Kind::Introduction(caller)) = self.next().await else {
+    /// Performs the handshake. Both sides prove that they know the cluster's secret, then the replica decides whether
+    /// to accept the caller.
+    async fn perform_handshake(&mut self) -> Result<(NodeId, PeerSession, Option<OpenCall>), HandshakeError> {
+        let unproven = |reason: &str| HandshakeError::Unauthenticated(Refusal::unproven(reason));
+        let starting = |reason: String| HandshakeError::Unauthenticated(Refusal::starting(&reason));
+        let Some(peer_frame::Kind::Introduction(caller)) = self.next_handshake_frame().await else {
             let reason = "it did not introduce itself; if it is a node, run compatible releases";
             return Err(unproven(reason));
         };
-        let hello = handshake::said(&caller).map_err(|problem| unproven(&problem))?;
+        let hello = handshake::decode_hello(&caller).map_err(|problem| unproven(&problem))?;
         let from = hello.node_id;
         let hub = Arc::clone(&self.hub);
-        hub.require_certified(&hello, self.caller.certified()).map_err(|problem| unproven(&problem))?;
+        hub.require_certified(&hello, self.caller.certificate_name()).map_err(|problem| unproven(&problem))?;
         let key = &hub.shared.peer_key;
-        let own = hub.introduction(from).await.map_err(starting)?;
-        let answerer = handshake::introduction(&own).map_err(starting)?;
+        let own_hello = hub.introduction(from).await.map_err(starting)?;
+        let answerer = handshake::introduction(&own_hello).map_err(starting)?;
         let proof = key.prove(Side::Answerer, &caller, &answerer);
         let challenge = Challenge { answerer: Some(answerer.clone()), proof };
         reply(&self.replies, peer_reply::Kind::Challenge(challenge));
-        let Some(peer_frame::Kind::Proof(Proof { proof })) = self.next().await else {
+        let Some(peer_frame::Kind::Proof(Proof { proof })) = self.next_handshake_frame().await else {
             return Err(unproven("it did not prove that it knows the cluster's secret"));
         };
-        if !key.proves(&proof, Side::Caller, &caller, &answerer) {
+        if !key.verify(&proof, Side::Caller, &caller, &answerer) {
             return Err(unproven("it does not know the cluster's secret"));
         }
-        let open = self.caller.proven();
+        let open = self.caller.mark_authenticated();
         let session = key.session(&caller, &answerer);
-        let peer_session = hub.peer_sessions.begin(Side::Answerer, &hello, session).map_err(Unwelcome::Twin)?;
-        let greeted = hub.greet(&hello, false, self.caller.certified()).await;
-        greeted.map_err(|away| Unwelcome::Refused(from, away))?;
-        hub.call_back(&hello);
+        let peer_session =
+            hub.peer_sessions.begin(Side::Answerer, &hello, session).map_err(HandshakeError::DuplicateProcess)?;
+        let greeted = hub.check_hello(&hello, false, self.caller.certificate_name()).await;
+        greeted.map_err(|away| HandshakeError::Refused(from, away))?;
+        hub.dial_back(&hello);
         Ok((from, peer_session, open))
     }
 
-    async fn next(&mut self) -> Option<peer_frame::Kind> {
+    async fn next_handshake_frame(&mut self) -> Option<peer_frame::Kind> {
         let frame = tokio::time::timeout(HANDSHAKE_DEADLINE, self.frames.message()).await.ok()?.ok()??;
         frame.kind
     }
 
-    fn turn_away(&self, unwelcome: Unwelcome) {
+    fn reject(&self, error: HandshakeError) {
         let address = self.caller.origin.address.map(tracing::field::display);
-        let welcome = match unwelcome {
-            Unwelcome::Unproven(refusal) => {
-                self.caller.note(&refusal);
+        let welcome = match error {
+            HandshakeError::Unauthenticated(refusal) => {
+                self.caller.log_refusal(&refusal);
                 Welcome { refused: refusal.reason().into(), ..Welcome::default() }
             }
-            Unwelcome::Refused(from, TurnedAway { reason, removed }) => {
-                // A node that waits to be admitted calls twice a second.
-                if self.hub.is_news(from, &reason) {
+            HandshakeError::Refused(from, HelloRejection { reason, removed }) => {
+                // Only log new reasons, since a node waiting to be admitted retries twice a second.
+                if self.hub.is_new_rejection(from, &reason) {
                     tracing::warn!(from, address, reason, "refused a peer");
                 }
                 Welcome { refused: reason, removed, twin: false }
             }
-            Unwelcome::Twin(reason) => {
+            HandshakeError::DuplicateProcess(reason) => {
                 tracing::error!(address, reason, "refused a peer");
                 Welcome { refused: reason, removed: false, twin: true }
             }
@@ -213,26 +219,26 @@ impl Answering {
         reply(&self.replies, peer_reply::Kind::Welcome(welcome));
     }
 
-    /// Hands the peer's frames to the replica in order, until the stream breaks or a newer one replaces it.
-    async fn take_frames(&mut self, from: NodeId, number: u64, peer_session: &PeerSession) {
+    /// Passes the peer's frames to the replica in order, until the stream breaks or a newer stream replaces it.
+    async fn receive_frames(&mut self, from: NodeId, stream_number: u64, peer_session: &PeerSession) {
         let hub = Arc::clone(&self.hub);
         while let Ok(Some(frame)) = self.frames.message().await {
-            if !hub.is_newest_inbound(from, number) {
+            if !hub.is_newest_inbound(from, stream_number) {
                 return;
             }
             hub.shared.board.peer_heard(from);
-            peer_session.heard();
+            peer_session.record_contact();
             match frame.kind {
                 Some(peer_frame::Kind::Raft(bytes)) => {
                     let size = bytes.len();
                     hub.shared.inbox.push_from_peer(Input::Message { from, bytes }, size).await;
                 }
                 Some(peer_frame::Kind::Clock(probe)) => {
-                    peer_session.came_to(probe.applied_index);
+                    peer_session.record_applied(probe.applied_index);
                     hub.shared.board.peer_applied(from, probe.applied_index);
                     hub.shared.inbox.push(Input::PeerApplied { peer: from, index: probe.applied_index });
-                    hub.shared.inbox.push(Input::Room { node: from, enough: !probe.little_room });
-                    hub.shared.board.called_by(from, !probe.cannot_call);
+                    hub.shared.inbox.push(Input::DiskSpace { node: from, enough: !probe.little_room });
+                    hub.shared.board.set_reachable_from(from, !probe.cannot_call);
                     hub.shared.inbox.push(Input::Callable { node: from, callable: !probe.uncallable });
                     let clock = &hub.shared.clock;
                     let trust = clock.trust(clock.system_ahead_ms());
@@ -241,19 +247,19 @@ impl Answering {
                     reply(&self.replies, peer_reply::Kind::Clock(answer));
                 }
                 Some(peer_frame::Kind::StateHash(chain)) => {
-                    peer_session.came_to(chain.index);
+                    peer_session.record_applied(chain.index);
                     if let Ok(hash) = chain.hash.try_into() {
                         hub.shared.inbox.push(Input::StateHash { node: from, index: chain.index, hash });
                     }
                 }
-                // A second introduction, or something newer than this program: the stream goes on without it.
+                // Ignore repeated handshake frames, and unknown frames from a newer release.
                 Some(peer_frame::Kind::Introduction(_) | peer_frame::Kind::Proof(_)) | None => {}
             }
         }
     }
 }
 
-/// Answers if there is room: a probe without an answer is asked again.
+/// Sends a reply, or drops it if the channel is full. The peer repeats unanswered probes.
 fn reply(replies: &mpsc::Sender<PeerReply>, kind: peer_reply::Kind) {
-    let _no_room = replies.try_send(PeerReply { kind: Some(kind) });
+    let _dropped = replies.try_send(PeerReply { kind: Some(kind) });
 }

@@ -1,4 +1,4 @@
-//! A limit for callers that have not proven that they are nodes: the bytes of their calls are counted until they do.
+//! Limits how many bytes a caller can send to the peer port before it has authenticated as a node.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -10,20 +10,21 @@ use tonic::{Code, Status};
 
 use crate::limits::{PreauthBody, UnknownCaller};
 
-/// Bytes until then: far above an introduction, a proof, and the beginning of a snapshot.
-const MOST_UNPROVEN: usize = 64 << 10;
+/// The number of bytes that a caller may send before authenticating. This is far more than an introduction, a proof and
+/// a snapshot's start frame need.
+const MAX_UNAUTHENTICATED_BYTES: usize = 64 << 10;
 
-/// Whether the caller has proven itself; in the extensions of each request.
+/// Whether the caller has authenticated as a node. Stored in each request's extensions.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Proven(Arc<AtomicBool>);
+pub(super) struct AuthFlag(Arc<AtomicBool>);
 
-impl Proven {
-    /// Of a request.
+impl AuthFlag {
+    /// Returns the request's flag, or an unset flag if the request has none.
     pub(super) fn of<Q>(request: &tonic::Request<Q>) -> Self {
         request.extensions().get::<Self>().cloned().unwrap_or_default()
     }
 
-    /// It has: from now on it may say as much as a node says.
+    /// Marks the caller as authenticated, which lifts the size limit.
     pub(super) fn set(&self) {
         self.0.store(true, Ordering::Release);
     }
@@ -33,18 +34,18 @@ impl Proven {
     }
 }
 
-impl UnknownCaller for Proven {
-    fn poll_known(&mut self, _: usize, _: &mut Context<'_>) -> Poll<Result<(), Status>> {
-        let words = "so much is said by nodes only, and the caller has not proven that it is one";
-        Poll::Ready(if self.is_set() { Ok(()) } else { Err(Status::new(Code::ResourceExhausted, words)) })
+impl UnknownCaller for AuthFlag {
+    fn poll_authenticated(&mut self, _: usize, _: &mut Context<'_>) -> Poll<Result<(), Status>> {
+        let message = "so much is said by nodes only, and the caller has not proven that it is one";
+        Poll::Ready(if self.is_set() { Ok(()) } else { Err(Status::new(Code::ResourceExhausted, message)) })
     }
 }
 
-/// A request, as it is to be read.
-pub(super) fn bounded(mut request: Request<Body>) -> Request<Body> {
-    let proven = Proven::default();
-    request.extensions_mut().insert(proven.clone());
-    request.map(|body| Body::new(PreauthBody::new(body, proven, MOST_UNPROVEN)))
+/// Limits the size of the request body until the caller has authenticated.
+pub(super) fn limit_body(mut request: Request<Body>) -> Request<Body> {
+    let authenticated = AuthFlag::default();
+    request.extensions_mut().insert(authenticated.clone());
+    request.map(|body| Body::new(PreauthBody::new(body, authenticated, MAX_UNAUTHENTICATED_BYTES)))
 }
 
 #[cfg(test)]
@@ -56,10 +57,10 @@ mod tests {
 
     use super::*;
 
-    /// As much as is asked for, in pieces of 1 KiB.
-    struct Saying(usize);
+    /// A request body of the given size in KiB, delivered in 1 KiB frames.
+    struct TestBody(usize);
 
-    impl http_body::Body for Saying {
+    impl http_body::Body for TestBody {
         type Data = Bytes;
         type Error = Status;
 
@@ -72,25 +73,26 @@ mod tests {
         }
     }
 
-    /// Returns how many KiB of `said` are read where the caller proves after `proof_after` of them that it is a node.
-    async fn heard(said: usize, proof_after: usize) -> Result<usize, Code> {
-        let request = bounded(Request::new(Body::new(Saying(said))));
-        let proven = request.extensions().get::<Proven>().cloned().expect("it is put there");
-        let (mut body, mut heard) = (request.into_body(), 0);
+    /// Reads a body of `size_kib` KiB, authenticating the caller after `auth_after_kib` KiB. Returns the number of KiB
+    /// read.
+    async fn read_body(size_kib: usize, auth_after_kib: usize) -> Result<usize, Code> {
+        let request = limit_body(Request::new(Body::new(TestBody(size_kib))));
+        let authenticated = request.extensions().get::<AuthFlag>().cloned().expect("it is put there");
+        let (mut body, mut read_kib) = (request.into_body(), 0);
         while let Some(frame) = std::future::poll_fn(|cx| Pin::new(&mut body).poll_frame(cx)).await {
             frame.map_err(|status| status.code())?;
-            heard += 1;
-            if heard == proof_after {
-                proven.set();
+            read_kib += 1;
+            if read_kib == auth_after_kib {
+                authenticated.set();
             }
         }
-        Ok(heard)
+        Ok(read_kib)
     }
 
     #[tokio::test]
-    async fn who_has_proven_nothing_says_little_and_a_node_as_much_as_it_wants() {
-        assert_eq!(heard(64, usize::MAX).await, Ok(64));
-        assert_eq!(heard(65, usize::MAX).await, Err(Code::ResourceExhausted));
-        assert_eq!(heard(10_000, 2).await, Ok(10_000));
+    async fn limits_body_size_until_authenticated() {
+        assert_eq!(read_body(64, usize::MAX).await, Ok(64));
+        assert_eq!(read_body(65, usize::MAX).await, Err(Code::ResourceExhausted));
+        assert_eq!(read_body(10_000, 2).await, Ok(10_000));
     }
 }

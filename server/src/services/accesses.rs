@@ -1,7 +1,7 @@
-//! The record of who read whose work: gathered for a moment, and then written in one log entry.
+//! Records who read which student's work. Reads are collected briefly, then written as a single log entry.
 //!
-//! Each reading is recorded once a day. A killed node loses those it had not passed on: a few seconds. Without a leader
-//! they wait.
+//! Each distinct read is recorded once a day. If the node is killed, it loses the last few seconds of reads. While
+//! there is no leader, reads stay queued.
 
 use std::collections::{BTreeSet, HashSet};
 use std::net::{IpAddr, Ipv4Addr};
@@ -18,75 +18,76 @@ use super::metadata::Caller;
 use super::{Api, errors};
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
-/// The time for which readings are gathered, and the pause after a failed attempt.
-const GATHERED: Duration = Duration::from_secs(2);
-/// The number of recorded readings to remember. Beyond it all are forgotten, and some are recorded again.
-const MAX_NOTED: usize = 200_000;
-/// Readings that wait. A cluster without a leader grades nothing, so they do not grow much.
-const MAX_WAITING: usize = 50_000;
+/// How long to collect reads before writing them. Also the delay before retrying a failed write.
+const FLUSH_INTERVAL: Duration = Duration::from_secs(2);
+/// The maximum number of recorded reads to remember. At the limit the set is cleared, so some reads get recorded twice.
+const MAX_RECORDED: usize = 200_000;
+/// The maximum number of queued reads. The queue grows little during an outage, since nobody can grade without a
+/// leader.
+const MAX_PENDING: usize = 50_000;
 
-/// The readings seen, and which of them are recorded.
+/// Tracks which reads of student work are still pending, and which were already recorded today.
 #[derive(Default)]
-pub struct Accesses(Mutex<Memory>);
+pub struct Accesses(Mutex<AccessState>);
 
 #[derive(Default)]
-struct Memory {
+struct AccessState {
     day: i64,
-    noted: HashSet<WorkRead>,
-    waiting: BTreeSet<WorkRead>,
-    /// Somebody looks after those that wait.
-    under_way: bool,
+    recorded: HashSet<WorkRead>,
+    pending: BTreeSet<WorkRead>,
+    /// True while a task is writing the pending reads to the log.
+    flushing: bool,
 }
 
 impl Accesses {
-    /// Takes up what was read. True where nobody looks after it yet: the caller does, from now on.
-    fn add(&self, seen: BTreeSet<WorkRead>, now_ms: i64) -> bool {
-        let mut memory = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+    /// Queues the reads that weren't recorded yet today. Returns true if the caller must start a task to flush them.
+    fn add(&self, reads: BTreeSet<WorkRead>, now_ms: i64) -> bool {
+        let mut state = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let day = now_ms.div_euclid(DAY_MS);
-        if memory.day != day || memory.noted.len() >= MAX_NOTED {
-            (memory.day, memory.noted) = (day, HashSet::new());
+        if state.day != day || state.recorded.len() >= MAX_RECORDED {
+            (state.day, state.recorded) = (day, HashSet::new());
         }
-        for one in seen {
-            if memory.waiting.len() < MAX_WAITING && !memory.noted.contains(&one) {
-                memory.waiting.insert(one);
+        for read in reads {
+            if state.pending.len() < MAX_PENDING && !state.recorded.contains(&read) {
+                state.pending.insert(read);
             }
         }
-        let begins = !memory.waiting.is_empty() && !memory.under_way;
-        memory.under_way |= begins;
-        begins
+        let start_flush = !state.pending.is_empty() && !state.flushing;
+        state.flushing |= start_flush;
+        start_flush
     }
 
-    /// As many as one entry holds; none when all are written down, and then nobody looks after them any more.
-    fn next(&self) -> Vec<WorkRead> {
-        let mut memory = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let next: Vec<WorkRead> = memory.waiting.iter().take(limits::NOTED_ACCESSES).cloned().collect();
-        memory.under_way = !next.is_empty();
-        next
+    /// Returns as many pending reads as fit in one log entry. If there are none, the flush task must exit.
+    fn next_batch(&self) -> Vec<WorkRead> {
+        let mut state = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let batch: Vec<WorkRead> = state.pending.iter().take(limits::NOTED_ACCESSES).cloned().collect();
+        state.flushing = !batch.is_empty();
+        batch
     }
 
-    fn written(&self, done: Vec<WorkRead>) {
-        let mut memory = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        for one in done {
-            memory.waiting.remove(&one);
-            memory.noted.insert(one);
+    fn mark_recorded(&self, reads: Vec<WorkRead>) {
+        let mut state = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        for read in reads {
+            state.pending.remove(&read);
+            state.recorded.insert(read);
         }
     }
 }
 
 impl Api {
-    /// Has it written down whose work was read. Nobody waits for it.
-    pub(super) fn note_accesses(&self, seen: BTreeSet<WorkRead>) {
-        if !seen.is_empty() && self.accesses.add(seen, self.node.now_ms()) {
+    /// Records reads of student work in the background.
+    pub(super) fn note_accesses(&self, reads: BTreeSet<WorkRead>) {
+        if !reads.is_empty() && self.accesses.add(reads, self.node.now_ms()) {
             let api = self.clone();
             tokio::spawn(async move {
                 loop {
-                    tokio::time::sleep(GATHERED).await;
-                    let next = api.accesses.next();
-                    if next.is_empty() {
+                    tokio::time::sleep(FLUSH_INTERVAL).await;
+                    let batch = api.accesses.next_batch();
+                    if batch.is_empty() {
                         return;
                     }
-                    match api.write_accesses(&next).await {
-                        Ok(_) => api.accesses.written(next),
+                    match api.write_accesses(&batch).await {
+                        Ok(_) => api.accesses.mark_recorded(batch),
                         Err(status) => tracing::debug!(code = ?status.code(), "readings wait to be written down"),
                     }
                 }
@@ -94,24 +95,24 @@ impl Api {
         }
     }
 
-    async fn write_accesses(&self, seen: &[WorkRead]) -> Result<NoteAccessesResponse, Status> {
-        let noted = |seen: &WorkRead| NotedAccess {
-            course_id: seen.course_id.clone(),
-            assignment_id: seen.assignment_id.clone(),
-            student_id: seen.student_id.clone(),
-            reader_id: seen.reader_id.clone(),
+    async fn write_accesses(&self, reads: &[WorkRead]) -> Result<NoteAccessesResponse, Status> {
+        let to_proto = |read: &WorkRead| NotedAccess {
+            course_id: read.course_id.clone(),
+            assignment_id: read.assignment_id.clone(),
+            student_id: read.student_id.clone(),
+            reader_id: read.reader_id.clone(),
         };
-        let request = NoteAccessesRequest { accesses: seen.iter().map(noted).collect() };
+        let request = NoteAccessesRequest { accesses: reads.iter().map(to_proto).collect() };
         match self.node.leader() {
             Some(leader) if leader.is_self => {
-                let nobody = Caller::with_token(Vec::new());
-                self.propose(&nobody, String::new(), Vec::new(), Body::NoteAccesses(request)).await
+                let anonymous = Caller::with_token(Vec::new());
+                self.propose(&anonymous, String::new(), Vec::new(), Body::NoteAccesses(request)).await
             }
             Some(leader) if !leader.client_address.is_empty() => {
-                // No client is there: the node speaks for itself.
-                let itself = IpAddr::V4(Ipv4Addr::UNSPECIFIED);
-                let stated = self.forwarding_key.state(&request, itself, self.node.cluster_clock_ms());
-                self.forwarder.call(&leader, Request::new(request), Some(stated)).await
+                // There is no client. The unspecified address tells the leader that this node made the call itself.
+                let address = IpAddr::V4(Ipv4Addr::UNSPECIFIED);
+                let signed_address = self.forwarding_key.sign(&request, address, self.node.cluster_clock_ms());
+                self.forwarder.call(&leader, Request::new(request), Some(signed_address)).await
             }
             _ => Err(errors::no_leader()),
         }
@@ -122,21 +123,21 @@ impl Api {
 mod tests {
     use super::*;
 
-    fn seen(student: &str) -> WorkRead {
+    fn work_read(student: &str) -> WorkRead {
         WorkRead { course_id: "c".into(), assignment_id: "a".into(), student_id: student.into(), reader_id: "r".into() }
     }
 
     #[test]
-    fn a_reading_is_written_down_once_a_day_and_one_task_looks_after_all() {
+    fn records_each_read_once_per_day() {
         let accesses = Accesses::default();
-        assert!(accesses.add([seen("ada")].into(), 0));
-        assert!(!accesses.add([seen("bob"), seen("ada")].into(), 1), "somebody looks after them already");
-        let next = accesses.next();
-        assert_eq!(next.len(), 2);
-        assert_eq!(accesses.next(), next, "what was not written down waits");
-        accesses.written(next);
-        assert!(accesses.next().is_empty());
-        assert!(!accesses.add([seen("ada")].into(), DAY_MS - 1));
-        assert!(accesses.add([seen("ada")].into(), DAY_MS));
+        assert!(accesses.add([work_read("ada")].into(), 0));
+        assert!(!accesses.add([work_read("bob"), work_read("ada")].into(), 1), "somebody looks after them already");
+        let batch = accesses.next_batch();
+        assert_eq!(batch.len(), 2);
+        assert_eq!(accesses.next_batch(), batch, "what was not written down waits");
+        accesses.mark_recorded(batch);
+        assert!(accesses.next_batch().is_empty());
+        assert!(!accesses.add([work_read("ada")].into(), DAY_MS - 1));
+        assert!(accesses.add([work_read("ada")].into(), DAY_MS));
     }
 }

@@ -1,4 +1,4 @@
-//! Accounts, and one-time codes for them.
+//! The account service: user accounts and their one-time codes.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::PoisonError;
@@ -12,9 +12,9 @@ use super::metadata::Caller;
 use super::operator::Operator;
 use super::{Api, check, errors, secrets, service};
 
-/// A one-time code works this long.
+/// How long a one-time code is valid.
 const CODE_LIFETIME_MS: i64 = 14 * 24 * 60 * 60 * 1000;
-/// Codes made in one call.
+/// The maximum number of codes issued in one call.
 const MAX_CODES: usize = 5_000;
 
 service! {
@@ -76,19 +76,19 @@ service! {
             &self,
             request: Request<v1::IssueCodesRequest>,
         ) -> Result<Response<v1::IssueCodesResponse>, Status> {
-            self.at_leader(request, async |caller, request| self.issue_codes_here(&caller, request).await).await
+            self.at_leader(request, async |caller, request| self.issue_codes_on_leader(&caller, request).await).await
         }
         async fn issue_admin_code(
             &self,
             request: Request<v1::IssueAdminCodeRequest>,
         ) -> Result<Response<v1::IssueAdminCodeResponse>, Status> {
-            self.for_operator(request, async |operator, request| self.let_admin_in(&operator, request).await).await
+            self.for_operator(request, async |operator, request| self.issue_admin_code_on_leader(&operator, request).await).await
         }
     }
 }
 
 impl Api {
-    async fn issue_codes_here(
+    async fn issue_codes_on_leader(
         &self,
         caller: &Caller,
         request: v1::IssueCodesRequest,
@@ -119,25 +119,25 @@ impl Api {
         Ok(v1::IssueCodesResponse { kept: others.kept + response.kept, codes: response.codes, ..others })
     }
 
-    async fn let_admin_in(
+    async fn issue_admin_code_on_leader(
         &self,
         operator: &Operator,
         request: v1::IssueAdminCodeRequest,
     ) -> Result<v1::IssueAdminCodeResponse, Status> {
-        let made = secrets::new_code().map_err(|error| errors::internal(&error.to_string()))?;
+        let code = secrets::new_code().map_err(|error| errors::internal(&error.to_string()))?;
         let body = Body::SetAdminCode(SetAdminCode {
             operator: operator.name.clone(),
             request: Some(request),
-            code_hash: made.id,
+            code_hash: code.id,
             lifetime_ms: CODE_LIFETIME_MS,
         });
-        let nobody = Caller::with_token(Vec::new());
-        let response: v1::IssueAdminCodeResponse = self.propose_secret(&nobody, body).await?;
+        let anonymous = Caller::with_token(Vec::new());
+        let response: v1::IssueAdminCodeResponse = self.propose_secret(&anonymous, body).await?;
         let issued = response.code.unwrap_or_default();
         let username = issued.person.as_ref().map_or("", |person| &person.username);
-        // People who forgot their password have guessed at it.
+        // An administrator who forgot their password has probably been throttled for guessing it.
         self.login_throttle.lock().unwrap_or_else(PoisonError::into_inner).forget(username);
         tracing::info!(operator = operator.name, username, "an operator created a one-time code for an administrator");
-        Ok(v1::IssueAdminCodeResponse { code: Some(v1::IssuedCode { code: made.text, ..issued }) })
+        Ok(v1::IssueAdminCodeResponse { code: Some(v1::IssuedCode { code: code.text, ..issued }) })
     }
 }

@@ -1,4 +1,4 @@
-//! The audit log (who changed what, when and why), and the record of who read whose work.
+//! The audit service: who changed what, when and why, and who read which student's work.
 
 use lectern_lms::Reason;
 use lectern_proto::internal::v1::command::Body;
@@ -14,13 +14,13 @@ service! {
             &self,
             request: Request<NoteAccessesRequest>,
         ) -> Result<Response<NoteAccessesResponse>, Status> {
-            let proven = metadata::is_of_a_node(&request, &self.forwarding_key, &self.node.proof_clocks_ms());
-            if !proven || !self.may_be_of_a_node(&request) {
+            let proven = metadata::is_signed_by_node(&request, &self.forwarding_key, &self.node.proof_clocks_ms());
+            if !proven || !self.is_trusted_peer(&request) {
                 return Err(errors::refused(Reason::WrongRole, "only the cluster's own nodes note what was read"));
             }
             let noted = Body::NoteAccesses(request.into_inner());
-            let nobody = Caller::with_token(Vec::new());
-            Ok(Response::new(self.propose(&nobody, String::new(), Vec::new(), noted).await?))
+            let anonymous = Caller::with_token(Vec::new());
+            Ok(Response::new(self.propose(&anonymous, String::new(), Vec::new(), noted).await?))
         }
     }
 }

@@ -1,7 +1,7 @@
-//! Signing in, activation, passwords and tokens.
+//! The auth service: sign-in, account activation, passwords and tokens.
 //!
-//! Secrets end here: into the log go argon2id hashes of passwords and BLAKE3 hashes of tokens and codes. All of
-//! this runs on the leader, so that guesses are counted in one place and the machine that hashes is the one that proposes.
+//! Secrets never reach the log. It only gets argon2id hashes of passwords, and BLAKE3 hashes of tokens and codes. Calls
+//! that handle secrets run on the leader, so that one node counts all guesses and proposes the hashes that it computes.
 
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::PoisonError;
@@ -20,50 +20,55 @@ use super::{Api, errors, passwords, service};
 use crate::limits::{QuotaSlots, network};
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
-/// A signed-in device.
+/// The lifetime of the token that a device gets when signing in.
 pub(super) const SIGN_IN_LIFETIME_MS: i64 = 90 * DAY_MS;
-/// A named token where nothing else is asked for.
-const TOKEN_DAYS: u32 = 90;
+/// The default lifetime of a named token.
+const DEFAULT_TOKEN_DAYS: u32 = 90;
 const MAX_TOKEN_DAYS: u32 = 365;
 const MAX_LABEL_CHARS: usize = 80;
 
 service! {
     AuthService {
         async fn sign_in(&self, request: Request<v1::SignInRequest>) -> Result<Response<v1::SignInResponse>, Status> {
-            self.at_leader(request, async |caller, request| self.sign_in_here(&caller, request).await).await
+            self.at_leader(request, async |caller, request| self.sign_in_on_leader(&caller, request).await).await
         }
         async fn activate(&self, request: Request<v1::ActivateRequest>) -> Result<Response<v1::SignInResponse>, Status> {
-            self.at_leader(request, async |caller, request| self.activate_here(&caller, request).await).await
+            self.at_leader(request, async |caller, request| self.activate_on_leader(&caller, request).await).await
         }
         async fn change_password(
             &self,
             request: Request<v1::ChangePasswordRequest>,
         ) -> Result<Response<v1::ChangePasswordResponse>, Status> {
-            self.at_leader(request, async |caller, request| self.change_password_here(&caller, request).await).await
+            self.at_leader(request, async |caller, request| self.change_password_on_leader(&caller, request).await).await
         }
         async fn create_token(
             &self,
             request: Request<v1::CreateTokenRequest>,
         ) -> Result<Response<v1::CreateTokenResponse>, Status> {
-            self.at_leader(request, async |caller, request| self.create_token_here(&caller, request).await).await
+            self.at_leader(request, async |caller, request| self.create_token_on_leader(&caller, request).await).await
         }
     }
 }
 
 impl Api {
-    async fn sign_in_here(&self, caller: &Caller, request: v1::SignInRequest) -> Result<v1::SignInResponse, Status> {
-        let label = label(&request.device_label)?;
+    async fn sign_in_on_leader(
+        &self,
+        caller: &Caller,
+        request: v1::SignInRequest,
+    ) -> Result<v1::SignInResponse, Status> {
+        let label = device_label(&request.device_label)?;
         let guess = self.begin_guess(caller, &request.username)?;
-        let judged = self.authenticator.authenticate(&request.username, request.password.clone()).await;
-        if let (Ok(None), Some(directory)) = (&judged, &self.directory) {
-            let typed = (&*request.username, &*request.password);
-            return self.sign_in_by_directory(directory, guess, caller, typed, label).await;
+        let result = self.authenticator.authenticate(&request.username, request.password.clone()).await;
+        if let (Ok(None), Some(directory)) = (&result, &self.directory) {
+            let credentials = (&*request.username, &*request.password);
+            return self.sign_in_by_directory(directory, guess, caller, credentials, label).await;
         }
-        let identity = guess.judge(judged)?.ok_or_else(|| self.bad_credentials())?;
-        self.let_in(caller, identity, label).await
+        let identity = guess.finish(result)?.ok_or_else(|| self.bad_credentials())?;
+        self.issue_sign_in_token(caller, identity, label).await
     }
 
-    /// Refuses a password. People who typed their institution's password learn where that one works.
+    /// Returns the error for a wrong username or password. With single sign-on, it explains how to use the
+    /// institution's account instead.
     pub(super) fn bad_credentials(&self) -> Status {
         let advice = if self.directory.is_some() {
             "try again, or ask your administrator"
@@ -75,8 +80,13 @@ impl Api {
         errors::refused(Reason::BadCredentials, format!("username or password is wrong; {advice}"))
     }
 
-    /// Signs somebody in whose password was found right.
-    async fn let_in(&self, caller: &Caller, identity: Identity, label: String) -> Result<v1::SignInResponse, Status> {
+    /// Issues a sign-in token to a user whose password has been verified.
+    async fn issue_sign_in_token(
+        &self,
+        caller: &Caller,
+        identity: Identity,
+        label: String,
+    ) -> Result<v1::SignInResponse, Status> {
         let secret = new_token()?;
         let body = Body::IssueToken(IssueToken {
             user_id: identity.user_id,
@@ -89,25 +99,29 @@ impl Api {
         Ok(v1::SignInResponse { token: secret.text, ..response })
     }
 
-    async fn activate_here(&self, caller: &Caller, request: v1::ActivateRequest) -> Result<v1::SignInResponse, Status> {
-        let label = label(&request.device_label)?;
+    async fn activate_on_leader(
+        &self,
+        caller: &Caller,
+        request: v1::ActivateRequest,
+    ) -> Result<v1::SignInResponse, Status> {
+        let label = device_label(&request.device_label)?;
         passwords::check(&request.username, &request.new_password)?;
         let code_hash = secrets::code_hash(&request.code);
         let guess = self.begin_guess(caller, &request.username)?;
         let username = request.username.clone();
         let checked = self
-            .look(move |store, now_ms| {
+            .read_unauthenticated(move |store, now_ms| {
                 let record = auth::credentials(store, &username)?;
-                Ok(record.filter(|record| code_opens(record, &code_hash, now_ms)))
+                Ok(record.filter(|record| is_code_valid(record, &code_hash, now_ms)))
             })
             .await;
         if matches!(checked, Ok(None)) {
-            // A repetition after a lost answer finds the code used, and the password set.
-            let judged = self.authenticator.authenticate(&request.username, request.new_password).await;
-            let identity = guess.judge(judged)?.ok_or_else(wrong_code)?;
-            return self.let_in(caller, identity, label).await;
+            // This may be a retry after a lost response. In that case the code is used up, but the new password works.
+            let result = self.authenticator.authenticate(&request.username, request.new_password).await;
+            let identity = guess.finish(result)?.ok_or_else(wrong_code)?;
+            return self.issue_sign_in_token(caller, identity, label).await;
         }
-        let record = guess.judge(checked)?.ok_or_else(wrong_code)?;
+        let record = guess.finish(checked)?.ok_or_else(wrong_code)?;
         let secret = new_token()?;
         let body = Body::ActivateAccount(ActivateAccount {
             user_id: record.user.unwrap_or_default().user_id,
@@ -121,29 +135,31 @@ impl Api {
         Ok(v1::SignInResponse { token: secret.text, ..response })
     }
 
-    async fn change_password_here(
+    async fn change_password_on_leader(
         &self,
         caller: &Caller,
         request: v1::ChangePasswordRequest,
     ) -> Result<v1::ChangePasswordResponse, Status> {
         caller.require_token()?;
         let token_id = caller.token_id.clone();
-        let user =
-            self.look(move |store, now_ms| Ok(Actor::by_token(store, &token_id, now_ms)?.user()?.clone())).await?;
+        let user = self
+            .read_unauthenticated(move |store, now_ms| Ok(Actor::by_token(store, &token_id, now_ms)?.user()?.clone()))
+            .await?;
         if !self.has_password(&user.username).await {
             let message = "your password is your institution's; change it there";
             return Err(errors::refused(Reason::WrongState, message));
         }
         passwords::check(&user.username, &request.new_password)?;
         let guess = self.begin_guess(caller, &user.username)?;
-        let wrong = || errors::refused(Reason::BadCredentials, "the old password is wrong; nothing was changed");
-        let judged = self.authenticator.authenticate(&user.username, request.old_password).await;
-        if matches!(judged, Ok(None)) {
-            // A repetition after a lost answer finds the new password set.
-            let judged = self.authenticator.authenticate(&user.username, request.new_password).await;
-            return guess.judge(judged)?.map(|_| v1::ChangePasswordResponse {}).ok_or_else(wrong);
+        let wrong_password =
+            || errors::refused(Reason::BadCredentials, "the old password is wrong; nothing was changed");
+        let result = self.authenticator.authenticate(&user.username, request.old_password).await;
+        if matches!(result, Ok(None)) {
+            // This may be a retry after a lost response. In that case the new password is already set.
+            let result = self.authenticator.authenticate(&user.username, request.new_password).await;
+            return guess.finish(result)?.map(|_| v1::ChangePasswordResponse {}).ok_or_else(wrong_password);
         }
-        let identity = guess.judge(judged)?.ok_or_else(wrong)?;
+        let identity = guess.finish(result)?.ok_or_else(wrong_password)?;
         let body = Body::SetPassword(SetPassword {
             old_password_version: identity.password_version,
             password_hash: self.passwords.hash(request.new_password).await?,
@@ -151,15 +167,15 @@ impl Api {
         self.propose_secret(caller, body).await
     }
 
-    async fn create_token_here(
+    async fn create_token_on_leader(
         &self,
         caller: &Caller,
         request: v1::CreateTokenRequest,
     ) -> Result<v1::CreateTokenResponse, Status> {
-        let _share = self.room_for_change(caller, request.encoded_len()).await?;
+        let _share = self.reserve_for_write(caller, request.encoded_len()).await?;
         let name = validate::line("name", &request.name).map_err(errors::from_failure)?;
         let days = match request.lifetime_days {
-            0 => TOKEN_DAYS,
+            0 => DEFAULT_TOKEN_DAYS,
             days @ 1..=MAX_TOKEN_DAYS => days,
             _ => return Err(errors::refused(Reason::InvalidArgument, "lifetime_days must be from 1 to 365")),
         };
@@ -184,25 +200,31 @@ impl Api {
         Ok(v1::CreateTokenResponse { token: secret.text, info: Some(info) })
     }
 
-    /// Proposes a change that makes or checks a secret: nothing of it is recorded under a key.
+    /// Proposes a command that creates or checks a secret. It has no idempotency key, so its response is never stored.
     pub(super) async fn propose_secret<R: Message + Default>(&self, caller: &Caller, body: Body) -> Result<R, Status> {
         self.propose(caller, String::new(), Vec::new(), body).await
     }
 
-    /// Charges a guess at the account of a username, which anybody may have typed, or refuses while the guesser has to wait.
+    /// Counts a guess against an untrusted username. Fails if the caller is being throttled.
     fn begin_guess(&self, caller: &Caller, username: &str) -> Result<Guess<'_>, Status> {
-        // No username has a space. With one it could be what a classmate's codes are counted under, and hold them up.
-        self.charge(caller, username.split_whitespace().collect())
+        // Strip whitespace. Throttle keys with a space are reserved for code guesses, so a crafted username could
+        // otherwise throttle a classmate's codes.
+        self.count_guess(caller, username.split_whitespace().collect())
     }
 
-    /// The same for a code that somebody who is signed in gives to join, or to begin a quiz.
-    pub(super) fn begin_code(&self, caller: &Caller, what: &str, user_id: &str) -> Result<Guess<'_>, Status> {
-        self.charge(caller, format!("{what} {user_id}"))
+    /// Counts a signed-in user's guess of a join code or quiz access code. Fails if the user is being throttled.
+    pub(super) fn begin_code_guess(
+        &self,
+        caller: &Caller,
+        code_kind: &str,
+        user_id: &str,
+    ) -> Result<Guess<'_>, Status> {
+        self.count_guess(caller, format!("{code_kind} {user_id}"))
     }
 
-    fn charge(&self, caller: &Caller, account: String) -> Result<Guess<'_>, Status> {
+    fn count_guess(&self, caller: &Caller, account: String) -> Result<Guess<'_>, Status> {
         let address = caller.address.unwrap_or(IpAddr::V4(Ipv4Addr::UNSPECIFIED));
-        let share = self.own_guesses.take(&network(address))?;
+        let share = self.guesses_per_address.take(&network(address))?;
         let now_ms = self.node.clock_ms();
         let mut login_throttle = self.login_throttle.lock().unwrap_or_else(PoisonError::into_inner);
         login_throttle.begin(&account, address, now_ms).map_err(errors::too_many_attempts)?;
@@ -211,8 +233,8 @@ impl Api {
     }
 }
 
-/// A guess that was charged and waits for its judgement. Dropped without one it stays charged, so that giving calls up
-/// gains nothing.
+/// A guess that has been counted but not yet verified. If it is dropped, it stays counted, so that cancelling calls
+/// doesn't bypass the throttle.
 pub(super) struct Guess<'a> {
     api: &'a Api,
     account: String,
@@ -221,21 +243,22 @@ pub(super) struct Guess<'a> {
 }
 
 impl Guess<'_> {
-    /// Passes the judgement on: right clears the account's guesses, wrong leaves the charge, no judgement gives it back.
-    pub(super) fn judge<T>(self, judged: Result<Option<T>, Status>) -> Result<Option<T>, Status> {
+    /// Reports the verification result to the throttle, and returns it unchanged. A correct guess resets the account's
+    /// count, a wrong guess stays counted, and an error refunds the guess.
+    pub(super) fn finish<T>(self, result: Result<Option<T>, Status>) -> Result<Option<T>, Status> {
         let mut login_throttle = self.api.login_throttle.lock().unwrap_or_else(PoisonError::into_inner);
-        match &judged {
+        match &result {
             Ok(Some(_)) => login_throttle.succeeded(&self.account, self.address),
             Ok(None) => {}
-            Err(_) => login_throttle.not_judged(&self.account, self.address),
+            Err(_) => login_throttle.refund(&self.account, self.address),
         }
-        judged
+        result
     }
 
-    /// Does not count this guess, and says nothing about those before it.
-    pub(super) fn give_back(self) {
+    /// Removes this guess from the count. Earlier wrong guesses stay counted.
+    pub(super) fn refund(self) {
         let mut login_throttle = self.api.login_throttle.lock().unwrap_or_else(PoisonError::into_inner);
-        login_throttle.not_judged(&self.account, self.address);
+        login_throttle.refund(&self.account, self.address);
     }
 }
 
@@ -247,7 +270,7 @@ fn wrong_code() -> Status {
     )
 }
 
-fn code_opens(record: &UserRecord, code_hash: &[u8], now_ms: i64) -> bool {
+fn is_code_valid(record: &UserRecord, code_hash: &[u8], now_ms: i64) -> bool {
     let matches = bool::from(record.code_hash.as_slice().ct_eq(code_hash));
     matches && record.code_expires_at_ms > now_ms
 }
@@ -256,8 +279,8 @@ pub(super) fn new_token() -> Result<Secret, Status> {
     secrets::new_token().map_err(|error| errors::internal(&error.to_string()))
 }
 
-/// Returns what the token list calls a device.
-pub(super) fn label(text: &str) -> Result<String, Status> {
+/// Validates a device label and returns the name to show in the token list.
+pub(super) fn device_label(text: &str) -> Result<String, Status> {
     let label = validate::optional_line("device_label", text).map_err(errors::from_failure)?;
     if label.chars().count() > MAX_LABEL_CHARS {
         return Err(errors::refused(Reason::TooLong, "device_label has more than 80 characters; shorten it"));
@@ -270,20 +293,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_code_opens_until_it_expires_and_an_absent_one_never() {
+    fn rejects_expired_wrong_or_missing_code() {
         let code_hash = secrets::code_hash("7KQM-X2PA-94TV-HWNC");
         let record = UserRecord { code_hash: code_hash.to_vec(), code_expires_at_ms: 1000, ..UserRecord::default() };
-        assert!(code_opens(&record, &code_hash, 999));
-        assert!(!code_opens(&record, &code_hash, 1000));
-        assert!(!code_opens(&record, &secrets::code_hash("7KQM-X2PA-94TV-HWND"), 999));
-        assert!(!code_opens(&UserRecord { code_expires_at_ms: 1000, ..UserRecord::default() }, &code_hash, 0));
+        assert!(is_code_valid(&record, &code_hash, 999));
+        assert!(!is_code_valid(&record, &code_hash, 1000));
+        assert!(!is_code_valid(&record, &secrets::code_hash("7KQM-X2PA-94TV-HWND"), 999));
+        assert!(!is_code_valid(&UserRecord { code_expires_at_ms: 1000, ..UserRecord::default() }, &code_hash, 0));
     }
 
     #[test]
-    fn a_device_has_a_label_of_one_short_line() {
-        assert_eq!(label("").unwrap(), "unnamed device");
-        assert_eq!(label(" laptop ").unwrap(), "laptop");
-        assert!(label("a\u{1b}[31m").is_err());
-        assert!(label(&"x".repeat(81)).is_err());
+    fn validates_device_label() {
+        assert_eq!(device_label("").unwrap(), "unnamed device");
+        assert_eq!(device_label(" laptop ").unwrap(), "laptop");
+        assert!(device_label("a\u{1b}[31m").is_err());
+        assert!(device_label(&"x".repeat(81)).is_err());
     }
 }

@@ -4,41 +4,42 @@ use lectern_lms::auth;
 use tonic::Status;
 
 use super::passwords::Passwords;
-use super::read::look;
+use super::read::read_unauthenticated;
 use crate::node::Node;
 
-/// A person whose proof was found right.
+/// An authenticated user.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Identity {
-    /// The account.
+    /// The user's account ID.
     pub user_id: String,
-    /// Version of the password that was verified: apply refuses when it has changed since.
+    /// The version of the verified password. The state machine refuses the command if the password has changed since.
     pub password_version: u64,
 }
 
-/// Judges a username and what its owner knows.
+/// Verifies a username and password.
 #[tonic::async_trait]
 pub trait Authenticator: Send + Sync {
-    /// `None` when they do not belong together, whether the username exists or not, and in the same time.
-    async fn authenticate(&self, username: &str, proof: String) -> Result<Option<Identity>, Status>;
+    /// Returns the user's identity, or `None` if the credentials are wrong. Neither the result nor the timing reveals
+    /// whether the username exists.
+    async fn authenticate(&self, username: &str, password: String) -> Result<Option<Identity>, Status>;
 }
 
-/// Passwords kept in the replicated state as argon2id hashes.
-pub struct ByPassword {
-    /// The node with the accounts.
+/// Verifies passwords against the argon2id hashes in the replicated state.
+pub struct PasswordAuthenticator {
+    /// The node to read accounts from.
     pub node: Node,
     /// The pool that verifies passwords.
     pub passwords: Passwords,
 }
 
 #[tonic::async_trait]
-impl Authenticator for ByPassword {
-    async fn authenticate(&self, username: &str, proof: String) -> Result<Option<Identity>, Status> {
+impl Authenticator for PasswordAuthenticator {
+    async fn authenticate(&self, username: &str, password: String) -> Result<Option<Identity>, Status> {
         let username = username.to_owned();
-        let record = look(&self.node, move |store, _| Ok(auth::credentials(store, &username)?)).await?;
+        let record = read_unauthenticated(&self.node, move |store, _| Ok(auth::credentials(store, &username)?)).await?;
         let known = record.filter(|record| !record.password_hash.is_empty());
         let hash = known.as_ref().map(|record| record.password_hash.clone());
-        if !self.passwords.verify(proof, hash).await? {
+        if !self.passwords.verify(password, hash).await? {
             return Ok(None);
         }
         Ok(known.map(|record| Identity {

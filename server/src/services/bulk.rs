@@ -1,4 +1,4 @@
-//! Many grades at once, and final grades for the registrar.
+//! The bulk grade service: changing many grades at once, and final grades for the registrar.
 
 use lectern_lms::bulk;
 use lectern_proto::internal::v1::command::Body;

@@ -1,4 +1,4 @@
-//! Checks: settings and results for people, work and reports for runners.
+//! The check service. Users configure checkers and read results, and runners lease checks and report on them.
 
 use lectern_lms::checks;
 use lectern_proto::internal::v1::command::Body;
@@ -10,20 +10,20 @@ use super::service;
 
 service! {
     CheckService {
-        /// Runners ask again and again: while there is no work for them, nothing goes through the log.
+        /// Leases checks to a runner. Runners poll constantly, so this only writes to the log if there is work.
         async fn lease_checks(
             &self,
             request: Request<LeaseChecksRequest>,
         ) -> Result<Response<LeaseChecksResponse>, Status> {
             let caller = Caller::of(&request)?;
             let (asked, key) = (request.get_ref().clone(), caller.idempotency_key.clone());
-            if !self.query(&caller, move |view| checks::is_there_work(view, &asked, &key)).await? {
+            if !self.query(&caller, move |view| checks::lease_needs_write(view, &asked, &key)).await? {
                 return Ok(Response::new(checks::no_work()));
             }
             self.write(request, Body::LeaseChecks).await
         }
 
-        /// A report is shortened where it arrives.
+        /// Records a runner's report. The receiving node first truncates the report to fit in the log.
         async fn report_check(
             &self,
             mut request: Request<ReportCheckRequest>,

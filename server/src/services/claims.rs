@@ -1,6 +1,7 @@
-//! Signing in somebody for whom an identity provider vouches. The log gets the claims, and no secret of the provider.
+//! Signs in users who were authenticated by an identity provider. The log gets their claims, but none of the provider's
+//! secrets.
 
-use lectern_identity::{Claims, Problem, UnknownPeople};
+use lectern_identity::{Claims, ProviderError, UnknownPeople};
 use lectern_proto::internal::v1::{SignInWithClaims, command::Body};
 use lectern_proto::v1::SignInResponse;
 use tonic::{Code, Status};
@@ -11,7 +12,8 @@ use super::errors::{self, reasons};
 use super::metadata::Caller;
 
 impl Api {
-    /// Issues a token to the owner of the claims. Apply finds, creates or refuses the account.
+    /// Issues a token to the user that the claims describe. The state machine finds or creates the account, or refuses
+    /// the sign-in.
     pub(super) async fn sign_in_with_claims(
         &self,
         caller: &Caller,
@@ -40,8 +42,8 @@ impl Api {
     }
 }
 
-/// Tells a person that the provider can't be used. The log has the reason for operators.
-pub(super) fn provider_is_down(problem: &Problem) -> Status {
+/// Returns the error that users see when the identity provider can't be used. Logs the cause for operators.
+pub(super) fn provider_unavailable(problem: &ProviderError) -> Status {
     tracing::warn!(%problem, "a sign-in with the institution's accounts failed");
     errors::status(
         Code::FailedPrecondition,

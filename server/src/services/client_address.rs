@@ -1,44 +1,45 @@
-//! The address of a client whose call another node passed on.
+//! Signs and verifies the client address of a forwarded call.
 //!
-//! Guesses of passwords are counted by address, on the leader, so a node that passes such a call on states the client's
-//! address. The leader believes the statement because it is proven ([`lectern_rpc::proof`]) with a key that only the
-//! cluster's nodes have (`ClusterKeys::forwarding_key`).
+//! The leader counts password guesses by client address, so a forwarding node sends that address along. The leader
+//! trusts the address because it is signed ([`lectern_rpc::proof`]) with a key that only the cluster's nodes have
+//! (`ClusterKeys::forwarding_key`).
 
 use std::net::IpAddr;
 
 use lectern_rpc::Call;
 use lectern_rpc::proof::Prover;
 
-/// The key with which nodes prove addresses.
+/// The key that nodes use to sign and verify client addresses.
 #[derive(Clone, Debug)]
 pub struct ForwardingKey(Prover);
 
-/// A client's address as a node that passes its call on states it: two values of metadata.
+/// A client address and its signature. The forwarding node sends them as two metadata values.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Statement {
-    /// `lectern-client-address`.
+pub struct SignedAddress {
+    /// The client's IP address, sent as `lectern-client-address`.
     pub address: String,
-    /// `lectern-client-address-proof`: milliseconds, a dot, 64 hexadecimal digits.
+    /// The signature, sent as `lectern-client-address-proof`: a time in milliseconds, a dot, and 64 hex digits.
     pub proof: String,
 }
 
 impl ForwardingKey {
-    /// From the cluster's genesis.
+    /// Wraps the forwarding key from the cluster's genesis.
     pub fn new(key: [u8; blake3::KEY_LEN]) -> Self {
         Self(Prover::new(key))
     }
 
-    /// The statement for a call that is passed on now.
-    pub fn state<Q: Call>(&self, request: &Q, address: IpAddr, now_ms: i64) -> Statement {
+    /// Signs the client's address for a request that is about to be forwarded.
+    pub fn sign<Q: Call>(&self, request: &Q, address: IpAddr, now_ms: i64) -> SignedAddress {
         let address = address.to_canonical().to_string();
         let proof = self.0.prove(request, &address, now_ms);
-        Statement { address, proof }
+        SignedAddress { address, proof }
     }
 
-    /// The address, where the statement was made by a node of this cluster, for this call, and just now by one of these clocks.
-    pub fn check<Q: Call>(&self, request: &Q, statement: &Statement, clocks_ms: &[i64]) -> Option<IpAddr> {
-        let proven = self.0.check(request, &statement.address, &statement.proof, clocks_ms);
-        proven.then(|| statement.address.parse().ok()).flatten()
+    /// Returns the address if a node of this cluster signed it for this request. The signature must be recent according
+    /// to one of `clocks_ms`.
+    pub fn verify<Q: Call>(&self, request: &Q, signed: &SignedAddress, clocks_ms: &[i64]) -> Option<IpAddr> {
+        let proven = self.0.check(request, &signed.address, &signed.proof, clocks_ms);
+        proven.then(|| signed.address.parse().ok()).flatten()
     }
 }
 
@@ -56,13 +57,13 @@ mod tests {
     }
 
     #[test]
-    fn a_node_of_the_cluster_is_believed_and_nobody_else() {
+    fn signature_covers_request_address_and_key() {
         let key = ForwardingKey::new([7; 32]);
-        let statement = key.state(&sign_in("ada"), CLIENT, NOW);
-        assert_eq!(key.check(&sign_in("ada"), &statement, &[NOW]), Some(CLIENT));
-        assert_eq!(key.check(&sign_in("bob"), &statement, &[NOW]), None);
-        let elsewhere = Statement { address: "192.0.2.8".into(), ..statement.clone() };
-        assert_eq!(key.check(&sign_in("ada"), &elsewhere, &[NOW]), None);
-        assert_eq!(ForwardingKey::new([8; 32]).check(&sign_in("ada"), &statement, &[NOW]), None);
+        let signed = key.sign(&sign_in("ada"), CLIENT, NOW);
+        assert_eq!(key.verify(&sign_in("ada"), &signed, &[NOW]), Some(CLIENT));
+        assert_eq!(key.verify(&sign_in("bob"), &signed, &[NOW]), None);
+        let tampered = SignedAddress { address: "192.0.2.8".into(), ..signed.clone() };
+        assert_eq!(key.verify(&sign_in("ada"), &tampered, &[NOW]), None);
+        assert_eq!(ForwardingKey::new([8; 32]).verify(&sign_in("ada"), &signed, &[NOW]), None);
     }
 }

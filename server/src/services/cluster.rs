@@ -1,4 +1,4 @@
-//! The cluster as this node sees it: without sign-in, without a leader, without a quorum.
+//! The cluster service, which reports this node's view of the cluster. It works without sign-in, a leader or a quorum.
 
 use std::time::Duration;
 
@@ -8,15 +8,15 @@ use tonic::{Request, Response, Status};
 
 use super::Api;
 use super::operator::Operator;
-use super::stream::{self, Pieces};
+use super::stream::{self, ResponseStream};
 
-/// At most so often.
-const AT_MOST_EVERY: Duration = Duration::from_millis(100);
-/// At least so often, counted from the earliest moment it may be sent again.
-const AT_LEAST_EVERY: Duration = Duration::from_millis(1_900);
+/// The minimum interval between status updates.
+const MIN_UPDATE_INTERVAL: Duration = Duration::from_millis(100);
+/// How long to wait for a change before sending the status anyway. This wait starts after `MIN_UPDATE_INTERVAL`.
+const MAX_WAIT_FOR_CHANGE: Duration = Duration::from_millis(1_900);
 
 impl Api {
-    /// Returns what this node says, and as whom it knows the caller.
+    /// Returns this node's status, including the caller's name if the caller is an operator.
     fn status_for(&self, operator: Option<Operator>) -> GetStatusResponse {
         GetStatusResponse { operator: operator.map(|operator| operator.name).unwrap_or_default(), ..self.node.status() }
     }
@@ -28,21 +28,21 @@ impl ClusterService for Api {
         Ok(Response::new(self.status_for(Operator::of(&request))))
     }
 
-    type WatchStatusStream = Pieces<GetStatusResponse>;
+    type WatchStatusStream = ResponseStream<GetStatusResponse>;
 
     async fn watch_status(
         &self,
         request: Request<WatchStatusRequest>,
     ) -> Result<Response<Self::WatchStatusStream>, Status> {
-        let place = self.onlookers.enter().await?;
+        let permit = self.status_watchers.enter().await?;
         let (api, operator) = (self.clone(), Operator::of(&request));
-        Ok(stream::spawn(self.stopping(), place, async move |out| {
+        Ok(stream::spawn(self.stopping(), permit, async move |out| {
             let mut changed = api.node.status_changed();
             loop {
                 changed.mark_unchanged();
                 out.send(api.status_for(operator.clone())).await?;
-                tokio::time::sleep(AT_MOST_EVERY).await;
-                if let Ok(Err(_)) = tokio::time::timeout(AT_LEAST_EVERY, changed.changed()).await {
+                tokio::time::sleep(MIN_UPDATE_INTERVAL).await;
+                if let Ok(Err(_)) = tokio::time::timeout(MAX_WAIT_FOR_CHANGE, changed.changed()).await {
                     return Ok(());
                 }
             }

@@ -1,4 +1,4 @@
-//! Courses, sections and the people in them.
+//! The course service: courses, terms, sections and enrollments.
 
 use lectern_lms::{courses, join_codes, roster};
 use lectern_proto::internal::v1::{JoinByCode, SetJoinCode, command::Body};
@@ -46,48 +46,48 @@ service! {
             &self,
             request: Request<v1::CreateJoinCodeRequest>,
         ) -> Result<Response<v1::CreateJoinCodeResponse>, Status> {
-            self.at_leader(request, async |caller, request| self.create_join_code_here(&caller, request).await).await
+            self.at_leader(request, async |caller, request| self.create_join_code_on_leader(&caller, request).await).await
         }
         async fn join_course(
             &self,
             request: Request<v1::JoinCourseRequest>,
         ) -> Result<Response<v1::JoinCourseResponse>, Status> {
-            self.at_leader(request, async |caller, request| self.join_course_here(&caller, request).await).await
+            self.at_leader(request, async |caller, request| self.join_course_on_leader(&caller, request).await).await
         }
     }
 }
 
 impl Api {
-    async fn create_join_code_here(
+    async fn create_join_code_on_leader(
         &self,
         caller: &Caller,
         request: v1::CreateJoinCodeRequest,
     ) -> Result<v1::CreateJoinCodeResponse, Status> {
-        let _share = self.room_for_change(caller, request.encoded_len()).await?;
+        let _share = self.reserve_for_write(caller, request.encoded_len()).await?;
         let code = secrets::new_join_code().map_err(|error| errors::internal(&error.to_string()))?;
         let body = Body::SetJoinCode(SetJoinCode { request: Some(request), code_hash: code.id });
         let response: v1::CreateJoinCodeResponse = self.propose_secret(caller, body).await?;
         Ok(v1::CreateJoinCodeResponse { code: code.text, ..response })
     }
 
-    /// Wrong codes are counted for the account, apart from its passwords.
-    async fn join_course_here(
+    /// Enrolls the caller using a join code. Wrong codes are throttled per account, separately from wrong passwords.
+    async fn join_course_on_leader(
         &self,
         caller: &Caller,
         request: v1::JoinCourseRequest,
     ) -> Result<v1::JoinCourseResponse, Status> {
-        let who = self.query(caller, |view| Ok(view.actor.user()?.user_id.clone())).await?;
+        let user_id = self.query(caller, |view| Ok(view.actor.user()?.user_id.clone())).await?;
         let code_hash = secrets::code_hash(&request.code).to_vec();
-        let guess = self.begin_code(caller, "join", &who)?;
-        let looked_up = code_hash.clone();
-        let opens = self.query(caller, move |view| join_codes::opens(view, &looked_up)).await;
-        if matches!(opens, Ok(false)) {
+        let guess = self.begin_code_guess(caller, "join", &user_id)?;
+        let query_hash = code_hash.clone();
+        let is_valid = self.query(caller, move |view| join_codes::is_accepted(view, &query_hash)).await;
+        if matches!(is_valid, Ok(false)) {
             return Err(errors::from_failure(join_codes::wrong_code().into()));
         }
-        // A right code clears no wrong guesses. Otherwise someone who has one code could guess others between two uses
-        // of it.
-        guess.give_back();
-        opens?;
+        // A correct code doesn't reset the count of wrong guesses. Otherwise, a user who knows one code could alternate
+        // between using it and guessing others.
+        guess.refund();
+        is_valid?;
         self.propose_secret(caller, Body::JoinByCode(JoinByCode { code_hash })).await
     }
 }

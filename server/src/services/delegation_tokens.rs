@@ -1,12 +1,14 @@
 //! Delegation tokens: a student or instructor gives one to the tutor instead of their own token.
 //!
-//! For an hour it lets the tutor read what one [`Delegation`] needs, with the rights of the asker, and change nothing. So
-//! anyone who takes over the machine with the model does not become instructor of every course that had questions
-//! drafted. The tokens are stored nowhere: a key that only nodes of the cluster have proves that one of them made it.
-//! It ends with the token that it stands for.
+//! A delegation token is valid for an hour. It lets the tutor read the data that one [`Delegation`] needs, with the
+//! user's permissions, and it allows no writes. So an attacker who takes over the tutor's machine doesn't gain the
+//! rights of every instructor who had questions drafted.
 //!
-//! That key is derived from the cluster's secret and a salt in its state. The salt changes when a node leaves: someone
-//! with that node's disk knows the ids of all tokens, but can make no delegation tokens.
+//! Delegation tokens aren't stored. They are signed with a key that only the cluster's nodes have. A delegation token
+//! stops working when the user's own token does.
+//!
+//! The signing key is derived from the cluster's secret and a salt in the replicated state. The salt changes when a
+//! node leaves. A removed node's disk reveals all token IDs, but can't be used to forge delegation tokens.
 
 use lectern_lms::delegation::{Delegation, Subject};
 use lectern_lms::{Reason, Refusal, Store, from_hex, receipt_key, receipts, refuse, to_hex};
@@ -17,19 +19,20 @@ use lectern_proto::v1::{
 use lectern_rpc::Call as _;
 use tonic::codegen::http::HeaderValue;
 
-/// The context for which the key is derived.
+/// The context string for deriving the signing key.
 pub const CONTEXT: &str = "lectern 2026-12 passes for tutors";
-/// Every pass begins like this, so that scanners for leaked secrets can find one.
+/// The prefix of every delegation token, so that secret scanners can detect leaked tokens.
 const PREFIX: &str = "lcp_";
-/// Questions wait for those before them.
+/// How long a delegation token is valid. This allows for time spent in the tutor's queue of questions.
 const LIFETIME_MS: i64 = 60 * 60 * 1000;
-/// When the salt is another one, what is being read is read to its end.
+/// How long tokens signed with the previous salt stay valid, so that reads in progress can finish.
 const GRACE_MS: i64 = 60 * 1000;
 
-/// The delegation of answering a question.
+/// The token type for answering a question.
 const ANSWER: &str = "answer";
-/// The reads that an answer needs. Released tutors fetch the parts of what is prepared one by one.
-const FOR_AN_ANSWER: &[&str] = &[
+/// The RPCs allowed when answering a question. Older tutors fetch the data with separate calls instead of
+/// `PrepareAnswer`.
+const ANSWER_METHODS: &[&str] = &[
     PrepareAnswerRequest::PATH,
     WhoAmIRequest::PATH,
     GetCourseRequest::PATH,
@@ -40,27 +43,27 @@ const FOR_AN_ANSWER: &[&str] = &[
     ListMaterialsRequest::PATH,
     ReadPagesRequest::PATH,
 ];
-/// The delegation of drafting questions on a material.
+/// The token type for drafting questions about a material.
 const DRAFT: &str = "draft";
-/// The reads that a draft needs.
-const FOR_A_DRAFT: &[&str] =
+/// The RPCs allowed when drafting questions.
+const DRAFT_METHODS: &[&str] =
     &[WhoAmIRequest::PATH, GetCourseRequest::PATH, GetMaterialRequest::PATH, ReadPagesRequest::PATH];
 
-/// The key that makes and verifies delegation tokens.
+/// The key that signs and verifies delegation tokens.
 #[derive(Clone, Copy)]
 pub struct DelegationTokens([u8; blake3::KEY_LEN]);
 
-/// A pass as a call shows it, for what that call asks: in the extensions of its request. Nothing of it is proven before
-/// [`DelegationToken::delegation`].
+/// A parsed delegation token, stored in the request's extensions. It can't be trusted until [`DelegationToken::verify`]
+/// succeeds.
 #[derive(Clone)]
 pub struct DelegationToken {
-    /// Of the token that it stands for.
+    /// The ID of the user's own token.
     pub token_id: Vec<u8>,
     delegation_tokens: DelegationTokens,
-    said: String,
+    payload: String,
     proof: blake3::Hash,
     delegation: Delegation,
-    until_ms: i64,
+    expires_at_ms: i64,
 }
 
 impl std::fmt::Debug for DelegationToken {
@@ -70,13 +73,14 @@ impl std::fmt::Debug for DelegationToken {
 }
 
 impl DelegationTokens {
-    /// With a key that the nodes of this cluster have.
+    /// Wraps a key that all nodes of the cluster share.
     pub fn new(key: [u8; blake3::KEY_LEN]) -> Self {
         Self(key)
     }
 
-    /// A pass for a delegation of the token's owner, from now on. Empty in a cluster that has no salt yet.
-    pub fn make(
+    /// Issues a delegation token on behalf of the owner of `token_id`. Returns an empty string if the cluster has no
+    /// salt yet.
+    pub fn issue(
         &self,
         store: &dyn Store,
         delegation: &Delegation,
@@ -89,51 +93,52 @@ impl DelegationTokens {
             Subject::Thread(number) => format!("{ANSWER}.{course_id}.{number}"),
             Subject::Material(material_id) => format!("{DRAFT}.{course_id}.{material_id}"),
         };
-        let said = format!("{delegation}.{}.{}", to_hex(token_id), now_ms + LIFETIME_MS);
-        Ok(format!("{PREFIX}{said}.{}", self.proof(&key.salt, &said).to_hex()))
+        let payload = format!("{delegation}.{}.{}", to_hex(token_id), now_ms + LIFETIME_MS);
+        Ok(format!("{PREFIX}{payload}.{}", self.sign(&key.salt, &payload).to_hex()))
     }
 
-    /// The pass that a call shows, where it is one for that call.
-    pub fn shown(&self, authorization: &HeaderValue, path: &str) -> Option<DelegationToken> {
-        let pass = authorization.to_str().ok()?.strip_prefix("Bearer ")?.strip_prefix(PREFIX)?;
-        let (said, proof) = pass.rsplit_once('.')?;
-        let parts: Vec<&str> = said.split('.').collect();
-        let &[delegation, course_id, subject, token_id, until_ms] = parts.as_slice() else { return None };
-        let (calls, subject) = match delegation {
-            ANSWER => (FOR_AN_ANSWER, Subject::Thread(subject.parse().ok()?)),
-            DRAFT => (FOR_A_DRAFT, Subject::Material(subject.into())),
+    /// Parses a delegation token from an `authorization` header, without verifying it. Returns `None` if there is no
+    /// such token, or if it doesn't allow the RPC at `path`.
+    pub fn parse(&self, authorization: &HeaderValue, path: &str) -> Option<DelegationToken> {
+        let token = authorization.to_str().ok()?.strip_prefix("Bearer ")?.strip_prefix(PREFIX)?;
+        let (payload, proof) = token.rsplit_once('.')?;
+        let parts: Vec<&str> = payload.split('.').collect();
+        let &[token_type, course_id, subject, token_id, expires_at_ms] = parts.as_slice() else { return None };
+        let (allowed_methods, subject) = match token_type {
+            ANSWER => (ANSWER_METHODS, Subject::Thread(subject.parse().ok()?)),
+            DRAFT => (DRAFT_METHODS, Subject::Material(subject.into())),
             _ => return None,
         };
-        if !calls.contains(&path) {
+        if !allowed_methods.contains(&path) {
             return None;
         }
         Some(DelegationToken {
             token_id: from_hex(token_id)?,
             delegation_tokens: *self,
-            said: said.into(),
+            payload: payload.into(),
             proof: blake3::Hash::from_hex(proof).ok()?,
             delegation: Delegation { course_id: course_id.into(), subject },
-            until_ms: until_ms.parse().ok()?,
+            expires_at_ms: expires_at_ms.parse().ok()?,
         })
     }
 
-    fn proof(&self, salt: &[u8], said: &str) -> blake3::Hash {
+    fn sign(&self, salt: &[u8], payload: &str) -> blake3::Hash {
         let key = blake3::keyed_hash(&self.0, salt);
-        blake3::keyed_hash(key.as_bytes(), said.as_bytes())
+        blake3::keyed_hash(key.as_bytes(), payload.as_bytes())
     }
 }
 
 impl DelegationToken {
-    /// Returns what it is for, where a node of this cluster has made it and it is not over: judged by the state that
-    /// answers.
-    pub fn delegation(self, store: &dyn Store, now_ms: i64) -> lectern_lms::Result<Delegation> {
+    /// Checks the token's signature and expiry, and returns its delegation. `store` is the state that will serve the
+    /// read.
+    pub fn verify(self, store: &dyn Store, now_ms: i64) -> lectern_lms::Result<Delegation> {
         let salts = receipts::salts(store, now_ms - GRACE_MS)?;
         // Hashes are compared in constant time.
-        let is_proven = salts.iter().any(|salt| self.delegation_tokens.proof(salt, &self.said) == self.proof);
-        if is_proven && now_ms <= self.until_ms {
+        let is_authentic = salts.iter().any(|salt| self.delegation_tokens.sign(salt, &self.payload) == self.proof);
+        if is_authentic && now_ms <= self.expires_at_ms {
             return Ok(self.delegation);
         }
-        // The asker stays signed in.
+        // Don't use `NotSignedIn` here, since the user's own token is still valid.
         refuse(Refusal::new(Reason::WrongState, "the tutor can no longer read for you; ask it again"))
     }
 }
@@ -151,40 +156,40 @@ mod tests {
 
     use super::*;
 
-    /// A cluster whose state has this salt.
-    fn salted(salt: u8) -> World {
+    /// Creates a test cluster with the given salt.
+    fn world_with_salt(salt: u8) -> World {
         let mut world = World::new();
-        renew(&mut world, salt);
+        rotate_salt(&mut world, salt);
         world
     }
 
-    fn renew(world: &mut World, salt: u8) {
+    fn rotate_salt(world: &mut World, salt: u8) {
         let (salt, public_key, key_id) = (vec![salt; 32], vec![1; 32], "k".into());
         let key = SetReceiptKey { salt, public_key, key_id, ..SetReceiptKey::default() };
         world.run::<RotateReceiptKeyResponse>("", Body::SetReceiptKey(key)).unwrap();
     }
 
-    fn on_notes() -> Delegation {
+    fn notes_delegation() -> Delegation {
         Delegation { course_id: "cs101".into(), subject: Subject::Material("notes".into()) }
     }
 
-    fn draft(world: &World, delegation_tokens: &DelegationTokens, now_ms: i64) -> String {
-        delegation_tokens.make(&world.store, &on_notes(), &[1; 32], now_ms).unwrap()
+    fn draft_token(world: &World, delegation_tokens: &DelegationTokens, now_ms: i64) -> String {
+        delegation_tokens.issue(&world.store, &notes_delegation(), &[1; 32], now_ms).unwrap()
     }
 
-    /// Returns what a call with that pass may be about.
-    fn delegation(world: &World, pass: &str, path: &str, now_ms: i64) -> Option<Delegation> {
-        let shown = HeaderValue::try_from(format!("Bearer {pass}")).unwrap();
-        DelegationTokens::new([7; 32]).shown(&shown, path)?.delegation(&world.store, now_ms).ok()
+    /// Returns the delegation that `token` grants for the RPC at `path`, if any.
+    fn authorize(world: &World, token: &str, path: &str, now_ms: i64) -> Option<Delegation> {
+        let header = HeaderValue::try_from(format!("Bearer {token}")).unwrap();
+        DelegationTokens::new([7; 32]).parse(&header, path)?.verify(&world.store, now_ms).ok()
     }
 
     #[test]
-    fn a_pass_reads_for_an_hour_what_its_question_takes_and_nothing_else() {
-        let world = salted(1);
+    fn token_has_limited_lifetime_and_methods() {
+        let world = world_with_salt(1);
         let now_ms = world.now_ms;
-        let pass = draft(&world, &DelegationTokens::new([7; 32]), now_ms);
-        assert_eq!(delegation(&world, &pass, ReadPagesRequest::PATH, now_ms + LIFETIME_MS), Some(on_notes()));
-        assert_eq!(delegation(&world, &pass, ReadPagesRequest::PATH, now_ms + LIFETIME_MS + 1), None);
+        let token = draft_token(&world, &DelegationTokens::new([7; 32]), now_ms);
+        assert_eq!(authorize(&world, &token, ReadPagesRequest::PATH, now_ms + LIFETIME_MS), Some(notes_delegation()));
+        assert_eq!(authorize(&world, &token, ReadPagesRequest::PATH, now_ms + LIFETIME_MS + 1), None);
         for path in [
             GetThreadRequest::PATH,
             ListMaterialsRequest::PATH,
@@ -193,49 +198,49 @@ mod tests {
             CreateTokenRequest::PATH,
             ListTutorsRequest::PATH,
         ] {
-            assert_eq!(delegation(&world, &pass, path, now_ms), None, "{path}");
+            assert_eq!(authorize(&world, &token, path, now_ms), None, "{path}");
         }
     }
 
     #[test]
-    fn a_pass_that_is_over_signs_nobody_out() {
-        let (world, delegation_tokens) = (salted(1), DelegationTokens::new([7; 32]));
-        let shown = HeaderValue::try_from(format!("Bearer {}", draft(&world, &delegation_tokens, 0))).unwrap();
-        let pass = delegation_tokens.shown(&shown, ReadPagesRequest::PATH).unwrap();
-        let refused = pass.delegation(&world.store, world.now_ms).unwrap_err();
+    fn expired_token_does_not_sign_user_out() {
+        let (world, delegation_tokens) = (world_with_salt(1), DelegationTokens::new([7; 32]));
+        let header = HeaderValue::try_from(format!("Bearer {}", draft_token(&world, &delegation_tokens, 0))).unwrap();
+        let token = delegation_tokens.parse(&header, ReadPagesRequest::PATH).unwrap();
+        let refused = token.verify(&world.store, world.now_ms).unwrap_err();
         assert!(matches!(refused, Failure::Refused(refusal) if refusal.reason == Reason::WrongState));
     }
 
     #[test]
-    fn nobody_else_makes_a_pass_or_another_one_of_theirs() {
-        let world = salted(1);
-        let pass = draft(&world, &DelegationTokens::new([7; 32]), world.now_ms);
-        let made_up = draft(&world, &DelegationTokens::new([8; 32]), world.now_ms);
+    fn rejects_forged_or_modified_token() {
+        let world = world_with_salt(1);
+        let token = draft_token(&world, &DelegationTokens::new([7; 32]), world.now_ms);
+        let forged = draft_token(&world, &DelegationTokens::new([8; 32]), world.now_ms);
         let changed =
             [("draft.cs101.notes", "answer.cs101.7"), ("cs101", "hist1"), ("notes", "solutions"), ("0101", "0202")]
-                .map(|(from, to)| pass.replace(from, to));
-        for other in changed.into_iter().chain([made_up, "lcp_".into()]) {
-            assert_eq!(delegation(&world, &other, ReadPagesRequest::PATH, world.now_ms), None, "{other}");
+                .map(|(from, to)| token.replace(from, to));
+        for other in changed.into_iter().chain([forged, "lcp_".into()]) {
+            assert_eq!(authorize(&world, &other, ReadPagesRequest::PATH, world.now_ms), None, "{other}");
         }
     }
 
     #[test]
-    fn the_disk_of_a_node_that_has_left_makes_no_pass() {
-        let (mut world, disk) = (salted(1), salted(1));
+    fn removed_node_cannot_issue_tokens() {
+        let (mut world, removed_node) = (world_with_salt(1), world_with_salt(1));
         let delegation_tokens = DelegationTokens::new([7; 32]);
-        let before = draft(&world, &delegation_tokens, world.now_ms);
-        renew(&mut world, 2);
-        let read = |pass: &str, now_ms| delegation(&world, pass, ReadPagesRequest::PATH, now_ms);
+        let before = draft_token(&world, &delegation_tokens, world.now_ms);
+        rotate_salt(&mut world, 2);
+        let read = |token: &str, now_ms| authorize(&world, token, ReadPagesRequest::PATH, now_ms);
         let later_ms = world.now_ms + GRACE_MS;
-        assert_eq!(read(&before, later_ms - 1), Some(on_notes()), "what is under way goes on");
+        assert_eq!(read(&before, later_ms - 1), Some(notes_delegation()), "what is under way goes on");
         assert_eq!(read(&before, later_ms), None);
-        assert_eq!(read(&draft(&disk, &delegation_tokens, later_ms), later_ms), None);
-        assert_eq!(read(&draft(&world, &delegation_tokens, later_ms), later_ms), Some(on_notes()));
+        assert_eq!(read(&draft_token(&removed_node, &delegation_tokens, later_ms), later_ms), None);
+        assert_eq!(read(&draft_token(&world, &delegation_tokens, later_ms), later_ms), Some(notes_delegation()));
     }
 
     #[test]
-    fn no_delegation_changes_anything() {
-        for path in FOR_AN_ANSWER.iter().chain(FOR_A_DRAFT) {
+    fn delegated_methods_are_read_only() {
+        for path in ANSWER_METHODS.iter().chain(DRAFT_METHODS) {
             assert!(PATHS.contains(&(*path, Kind::Read)), "{path}");
         }
     }

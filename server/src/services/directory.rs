@@ -1,66 +1,66 @@
-//! Signing in with the account of the institution's directory.
+//! Sign-in through the institution's LDAP directory.
 //!
-//! This runs on the leader, like all that judges secrets. The directory verifies the password, and the log gets what it
-//! says of the person. Passwords kept by the cluster are tried first, so that their owners never wait for the
-//! directory.
+//! Like all checks of secrets, this runs on the leader. The directory verifies the password, and the log gets the
+//! user's claims. Passwords stored in the cluster are tried first, so users who have one never wait for the directory.
 
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-use lectern_identity::{Candidate, Claims, Directory, Problem};
+use lectern_identity::{Candidate, Claims, Directory, ProviderError};
 use lectern_lms::{auth, identities};
 use lectern_proto::v1::SignInResponse;
 use tonic::Status;
 
 use super::auth::Guess;
-use super::claims::provider_is_down;
+use super::claims::provider_unavailable;
 use super::directory_guesses::DirectoryGuesses;
 use super::metadata::Caller;
 use super::{Api, errors, passwords};
 use crate::limits::ConcurrencyLimit;
 
-/// The name of the directory in accounts: it stays when the directory moves to another address.
+/// The provider name stored in accounts. It stays the same if the directory's address changes.
 pub(super) const PROVIDER: &str = "ldap";
-/// People whose passwords the directory judges at once.
-const AT_ONCE: usize = 256;
+/// The maximum number of concurrent password checks against the directory.
+const MAX_CONCURRENT_SIGN_INS: usize = 256;
 
-/// The directory as the API layer asks it.
-pub struct AskedDirectory {
+/// The institution's directory, with limits on concurrent sign-ins and wrong passwords.
+pub struct ThrottledDirectory {
     directory: Directory,
     guesses: Mutex<DirectoryGuesses>,
     limit: ConcurrencyLimit,
 }
 
-impl AskedDirectory {
-    /// Nobody has guessed yet.
+impl ThrottledDirectory {
+    /// Wraps a directory, using the wrong-password limit from its settings.
     pub fn new(directory: Directory) -> Self {
         let settings = directory.settings();
         let window = Duration::from_secs(60 * u64::from(settings.wrong_password_minutes));
         Self {
             guesses: Mutex::new(DirectoryGuesses::new(settings.wrong_passwords, window)),
-            limit: ConcurrencyLimit::new("sign-ins", AT_ONCE, passwords::QUEUE),
+            limit: ConcurrencyLimit::new("sign-ins", MAX_CONCURRENT_SIGN_INS, passwords::MAX_QUEUED),
             directory,
         }
     }
 
-    /// Returns what the directory says of somebody whose password is right; `None` if it isn't, or there is no such
-    /// person.
-    async fn ask(
+    /// Verifies a password with the directory and returns the user's claims. Returns `None` if the password is wrong or
+    /// the user doesn't exist.
+    async fn authenticate(
         &self,
         username: &str,
         password: &str,
         address: IpAddr,
         now_ms: i64,
     ) -> Result<Option<Claims>, Status> {
-        // One person has one name, however it was typed. An empty password would be an anonymous bind.
-        let Some(username) = identities::normal_username(username).filter(|_| !password.is_empty()) else {
+        // Normalize the username, so that all spellings map to one user. Reject an empty password, which LDAP treats as
+        // an anonymous bind.
+        let Some(username) = identities::normalize_username(username).filter(|_| !password.is_empty()) else {
             return Ok(None);
         };
-        let _place = self.limit.enter().await?;
+        let _permit = self.limit.enter().await?;
         match self.directory.find(&username).await {
             Ok(candidate) => self.verify(candidate, password, address, now_ms).await,
-            Err(problem) => judgement(&problem),
+            Err(problem) => classify_problem(&problem),
         }
     }
 
@@ -80,50 +80,51 @@ impl AskedDirectory {
                 Ok(Some(claims))
             }
             Err(problem) => {
-                if matches!(problem, Problem::Unreachable { .. }) {
-                    guesses().not_judged(&name, address);
+                if matches!(problem, ProviderError::Unreachable { .. }) {
+                    guesses().refund(&name, address);
                 }
-                judgement(&problem)
+                classify_problem(&problem)
             }
         }
     }
 }
 
-/// Returns the answer to a guess that was not accepted.
-fn judgement(problem: &Problem) -> Result<Option<Claims>, Status> {
+/// Maps rejected credentials to `None`, and directory failures to an error.
+fn classify_problem(problem: &ProviderError) -> Result<Option<Claims>, Status> {
     match problem {
-        Problem::NotAccepted(_) => Ok(None),
-        Problem::Unreachable { .. } | Problem::Misconfigured(_) => Err(provider_is_down(problem)),
+        ProviderError::NotAccepted(_) => Ok(None),
+        ProviderError::Unreachable { .. } | ProviderError::Misconfigured(_) => Err(provider_unavailable(problem)),
     }
 }
 
 impl Api {
-    /// Signs somebody in whose password is none that the cluster keeps.
+    /// Signs a user in through the directory, after the password didn't match one stored in the cluster.
     pub(super) async fn sign_in_by_directory(
         &self,
-        directory: &AskedDirectory,
+        directory: &ThrottledDirectory,
         guess: Guess<'_>,
         caller: &Caller,
         (username, password): (&str, &str),
         token_name: String,
     ) -> Result<SignInResponse, Status> {
         let address = caller.address.unwrap_or(IpAddr::V4(Ipv4Addr::UNSPECIFIED));
-        let judged = directory.ask(username, password, address, self.node.clock_ms()).await;
-        if let Err(status) = &judged
+        let result = directory.authenticate(username, password, address, self.node.clock_ms()).await;
+        if let Err(status) = &result
             && self.has_password(username).await
         {
-            // It was a wrong guess at the password that the cluster keeps, and stays charged.
+            // The directory failed, but this was still a wrong guess of the password stored in the cluster. Don't
+            // refund it.
             return Err(status.clone());
         }
-        let claims = guess.judge(judged)?.ok_or_else(|| self.bad_credentials())?;
+        let claims = guess.finish(result)?.ok_or_else(|| self.bad_credentials())?;
         let unknown_people = directory.directory.settings().unknown_people;
         self.sign_in_with_claims(caller, PROVIDER, claims, unknown_people, token_name).await
     }
 
-    /// Returns whether the cluster keeps a password for this username, or can't tell.
+    /// Returns true if the cluster stores a password for this username, or if the lookup fails.
     pub(super) async fn has_password(&self, username: &str) -> bool {
         let username = username.to_owned();
-        let record = self.look(move |store, _| Ok(auth::credentials(store, &username)?)).await;
+        let record = self.read_unauthenticated(move |store, _| Ok(auth::credentials(store, &username)?)).await;
         record.map_or(true, |record| record.is_some_and(|record| !record.password_hash.is_empty()))
     }
 }

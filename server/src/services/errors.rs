@@ -1,8 +1,9 @@
-//! Refusals and troubles as gRPC statuses: a canonical code, `google.rpc.ErrorInfo` with a reason programs can rely on,
-//! and words that say what happened and what to do.
+//! Converts refusals and errors to gRPC statuses. Each status has a canonical code, a `google.rpc.ErrorInfo` with a
+//! stable reason, and a message that says what happened and what to do.
 //!
-//! Details travel in a header, and HTTP/2 peers take about 16 KiB of headers: long lists of bad rows are cut, and the
-//! metadata says how many there are (`rows_total`). A preview of the import returns all of them in its body.
+//! Error details are sent in a header, and HTTP/2 peers accept about 16 KiB of headers. So long lists of invalid rows
+//! are truncated, and `rows_total` in the metadata gives the full count. An import preview returns all invalid rows in
+//! its body.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -16,80 +17,80 @@ use super::metadata;
 use crate::limits::QuotaExceeded;
 use crate::node::NodeError;
 
-/// Domain of every `ErrorInfo`.
+/// The `domain` field of every `ErrorInfo`.
 pub const DOMAIN: &str = "lectern";
 
-/// Reasons the API layer gives beside those of the domain.
+/// The API layer's own error reasons, in addition to those in `lectern_lms`.
 pub mod reasons {
-    /// A change came without an idempotency key, or with one that cannot be.
+    /// A write's idempotency key is missing or invalid.
     pub const KEY_REQUIRED: &str = "KEY_REQUIRED";
     /// No leader is known.
     pub const NO_LEADER: &str = "NO_LEADER";
     /// A majority cannot be reached.
     pub const NO_QUORUM: &str = "NO_QUORUM";
-    /// The node has more to do than it takes on.
+    /// The node is overloaded.
     pub const BUSY: &str = "BUSY";
-    /// The cluster's disks have little room, and what was to come are files.
+    /// A file was refused because the cluster's disks are nearly full.
     pub const DISKS_FULL: &str = "DISKS_FULL";
-    /// A clock is too far from another one.
+    /// Two clocks differ by too much.
     pub const CLOCK_OFFSET: &str = "CLOCK_OFFSET";
     /// The change may or may not have happened.
     pub const OUTCOME_UNKNOWN: &str = "OUTCOME_UNKNOWN";
-    /// The change does not fit in one entry of the log.
+    /// The change doesn't fit in one log entry.
     pub const TOO_LARGE: &str = "TOO_LARGE";
     /// The node is shutting down.
     pub const STOPPING: &str = "STOPPING";
     /// Too many wrong passwords or codes.
     pub const TOO_MANY_ATTEMPTS: &str = "TOO_MANY_ATTEMPTS";
-    /// The institution's identity provider does not answer, or not as it should.
+    /// The institution's identity provider is unreachable or misbehaving.
     pub const PROVIDER_UNREACHABLE: &str = "PROVIDER_UNREACHABLE";
-    /// A sign-in in a browser has expired, or the provider refused it.
+    /// A browser sign-in has expired, or the provider refused it.
     pub const SIGN_IN_ENDED: &str = "SIGN_IN_ENDED";
-    /// The node's own fault.
+    /// The node had an internal error.
     pub const INTERNAL: &str = "INTERNAL";
-    /// A change of the members is not possible now, or ever.
+    /// A membership change isn't possible, either temporarily or permanently.
     pub const MEMBERSHIP: &str = "MEMBERSHIP";
-    /// A join token that cannot be used.
+    /// The join token is invalid.
     pub const JOIN_TOKEN: &str = "JOIN_TOKEN";
-    /// Only operators may ask for this.
+    /// Only operators may make this call.
     pub const NOT_AN_OPERATOR: &str = "NOT_AN_OPERATOR";
-    /// A file's text cannot be read.
+    /// Text can't be extracted from the file.
     pub const UNREADABLE_FILE: &str = "UNREADABLE_FILE";
-    /// The node has no index for searches, or none at the moment.
+    /// The node has no search index, or the index is temporarily unavailable.
     pub const NO_SEARCH_INDEX: &str = "NO_SEARCH_INDEX";
 }
 
-/// The fact that repeats the advice at the end of the message, so that programs can show it by itself.
-const ADVICE: &str = "advice";
-/// Bytes of row descriptions that are sent in a status.
-const ROW_DETAIL_BYTES: usize = 4 * 1024;
-/// Bytes of a message.
-const MESSAGE_BYTES: usize = 1024;
+/// The `ErrorInfo` metadata key for the advice that ends a message. It lets clients show the advice separately.
+const ADVICE_KEY: &str = "advice";
+/// The maximum total size of the row descriptions in a status.
+const MAX_ROW_DETAIL_BYTES: usize = 4 * 1024;
+/// Status messages are truncated to this size.
+const MAX_MESSAGE_BYTES: usize = 1024;
 
-/// A status with a reason.
+/// Creates a status with the given reason in its `ErrorInfo`.
 pub fn status(code: Code, reason: &str, message: impl Into<String>) -> Status {
     with_details(code, message.into(), ErrorDetails::with_error_info(reason, DOMAIN, HashMap::new()))
 }
 
 fn with_details(code: Code, mut message: String, details: ErrorDetails) -> Status {
-    if message.len() > MESSAGE_BYTES {
-        message.truncate(message.floor_char_boundary(MESSAGE_BYTES));
+    if message.len() > MAX_MESSAGE_BYTES {
+        message.truncate(message.floor_char_boundary(MAX_MESSAGE_BYTES));
         message.push('…');
     }
     Status::with_error_details(code, message, details)
 }
 
-/// The request is not one this method takes.
+/// Returns the status for an invalid request.
 pub fn invalid(reason: &str, message: impl Into<String>) -> Status {
     status(Code::InvalidArgument, reason, message)
 }
 
-/// No valid token.
+/// Returns the status for a missing or invalid token.
 pub fn not_signed_in(message: impl Into<String>) -> Status {
     status(Code::Unauthenticated, Reason::NotSignedIn.as_str(), message)
 }
 
-/// More calls wait than the node takes on.
+/// Returns the status for an overloaded node, with a hint to retry shortly.
 pub fn busy(message: impl Into<String>) -> Status {
     let mut details = ErrorDetails::with_error_info(reasons::BUSY, DOMAIN, HashMap::new());
     details.set_retry_info(Some(Duration::from_millis(200)));
@@ -97,12 +98,12 @@ pub fn busy(message: impl Into<String>) -> Status {
 }
 
 impl From<QuotaExceeded> for Status {
-    fn from(taken: QuotaExceeded) -> Self {
-        busy(taken.to_string())
+    fn from(error: QuotaExceeded) -> Self {
+        busy(error.to_string())
     }
 }
 
-/// No leader to take the call.
+/// Returns the status for a call that needs a leader when none is available.
 pub fn no_leader() -> Status {
     status(
         Code::Unavailable,
@@ -111,7 +112,7 @@ pub fn no_leader() -> Status {
     )
 }
 
-/// The change may or may not have happened.
+/// Returns the status for a write that may or may not have been applied.
 pub fn outcome_unknown() -> Status {
     status(
         Code::Unavailable,
@@ -121,7 +122,7 @@ pub fn outcome_unknown() -> Status {
     )
 }
 
-/// The node's own fault; what exactly is in its log.
+/// Logs an internal error and returns a generic status that hides the details from the client.
 pub fn internal(what: &str) -> Status {
     tracing::error!(what, "a call failed because of an error in this node");
     status(
@@ -131,11 +132,11 @@ pub fn internal(what: &str) -> Status {
     )
 }
 
-/// Too many wrong guesses: when to try again.
+/// Returns the status for too many wrong guesses, including how long to wait.
 pub fn too_many_attempts(wait: Duration) -> Status {
     let seconds = wait.as_millis().div_ceil(1000).max(1);
-    let facts = HashMap::from([("retry_after_seconds".to_owned(), seconds.to_string())]);
-    let mut details = ErrorDetails::with_error_info(reasons::TOO_MANY_ATTEMPTS, DOMAIN, facts);
+    let info_metadata = HashMap::from([("retry_after_seconds".to_owned(), seconds.to_string())]);
+    let mut details = ErrorDetails::with_error_info(reasons::TOO_MANY_ATTEMPTS, DOMAIN, info_metadata);
     details.set_retry_info(Some(wait));
     let message = format!("too many wrong passwords or codes from here; try again in {seconds} s");
     let mut status = with_details(Code::ResourceExhausted, message, details);
@@ -145,26 +146,26 @@ pub fn too_many_attempts(wait: Duration) -> Status {
     status
 }
 
-/// Makes a status of a refusal by the domain, as it came out of the log: this node writes its sentences.
+/// Converts a refusal from the state machine to a status. The message text is rendered here, on this node.
 pub fn from_refusal(refusal: internal::Refusal) -> Status {
     let words::Sentence { message, advice } = words::sentence(&refusal);
-    let mut facts: HashMap<String, String> = refusal.metadata.into_iter().collect();
+    let mut info_metadata: HashMap<String, String> = refusal.metadata.into_iter().collect();
     if !advice.is_empty() {
-        facts.insert(ADVICE.into(), advice);
+        info_metadata.insert(ADVICE_KEY.into(), advice);
     }
     let shown = rows_that_fit(&refusal.rows);
     if !refusal.rows.is_empty() {
-        facts.insert("rows_total".into(), refusal.rows.len().to_string());
-        facts.insert("rows_shown".into(), shown.len().to_string());
+        info_metadata.insert("rows_total".into(), refusal.rows.len().to_string());
+        info_metadata.insert("rows_shown".into(), shown.len().to_string());
     }
-    let mut details = ErrorDetails::with_error_info(refusal.reason, DOMAIN, facts);
-    for (place, description) in shown {
-        details.add_bad_request_violation(place, description);
+    let mut details = ErrorDetails::with_error_info(refusal.reason, DOMAIN, info_metadata);
+    for (location, description) in shown {
+        details.add_bad_request_violation(location, description);
     }
     with_details(Code::from_i32(refusal.code), message, details)
 }
 
-/// Returns the places and the problems of the first rows, as many as fit.
+/// Returns the location and description of the first invalid rows, up to `MAX_ROW_DETAIL_BYTES`.
 fn rows_that_fit(rows: &[internal::RowProblem]) -> Vec<(String, String)> {
     const OVERHEAD: usize = 22;
     let describe = |row: &internal::RowProblem| {
@@ -175,12 +176,12 @@ fn rows_that_fit(rows: &[internal::RowProblem]) -> Vec<(String, String)> {
     let mut bytes = 0;
     let fits = |(_, description): &(String, String)| {
         bytes += description.len() + OVERHEAD;
-        bytes <= ROW_DETAIL_BYTES
+        bytes <= MAX_ROW_DETAIL_BYTES
     };
     rows.iter().map(describe).take_while(fits).collect()
 }
 
-/// Returns what a query came to instead of an answer.
+/// Converts a failed query to a status.
 pub fn from_failure(failure: Failure) -> Status {
     match failure {
         Failure::Refused(refusal) => from_refusal(refusal.to_proto()),
@@ -188,17 +189,17 @@ pub fn from_failure(failure: Failure) -> Status {
     }
 }
 
-/// The state could not be read.
+/// Converts a storage error to an internal error status.
 pub fn from_store(error: &StoreError) -> Status {
     internal(&error.to_string())
 }
 
-/// A refusal thin the API layer itself decides, with one of the domain's reasons.
+/// Returns the status for a refusal that the API layer makes itself, using a reason from `lectern_lms`.
 pub fn refused(reason: Reason, message: impl Into<String>) -> Status {
     from_refusal(lectern_lms::Refusal::new(reason, message).to_proto())
 }
 
-/// Why the node did not carry out a call.
+/// Converts a node error to a status.
 pub fn from_node(error: &NodeError) -> Status {
     match error {
         NodeError::NotLeader { .. } | NodeError::NoLeader => no_leader(),
@@ -242,7 +243,7 @@ mod tests {
     }
 
     #[test]
-    fn a_refusal_keeps_its_code_reason_and_facts() {
+    fn refusal_keeps_code_reason_and_metadata() {
         let refusal = lectern_lms::Refusal::new(Reason::QuotaExceeded, "full").with("limit", 7);
         let status = from_failure(refusal.into());
         assert_eq!((status.code(), status.message()), (Code::ResourceExhausted, "full"));
@@ -250,7 +251,7 @@ mod tests {
     }
 
     #[test]
-    fn the_advice_at_the_end_of_a_refusal_is_a_fact_of_its_own() {
+    fn refusal_advice_is_copied_to_metadata() {
         let Err(Failure::Refused(refusal)) = lectern_lms::validate::body("the comment", "too long", 3) else {
             panic!()
         };
@@ -260,14 +261,14 @@ mod tests {
     }
 
     #[test]
-    fn a_fault_of_the_store_tells_the_caller_nothing_of_it() {
+    fn store_error_details_are_hidden() {
         let status = from_store(&StoreError::Disk("/var/secret is full".into()));
         assert_eq!(status.code(), Code::Internal);
         assert!(!status.message().contains("secret"));
     }
 
     #[test]
-    fn every_trouble_of_the_node_has_its_reason() {
+    fn maps_node_errors_to_reasons() {
         let cases = [
             (NodeError::NoLeader, Code::Unavailable, "NO_LEADER"),
             (NodeError::NotLeader { leader: None }, Code::Unavailable, "NO_LEADER"),
@@ -286,7 +287,7 @@ mod tests {
     }
 
     #[test]
-    fn thousands_of_bad_rows_still_fit_in_a_header_and_are_counted() {
+    fn truncates_bad_rows_to_fit_header() {
         let row =
             |line| internal::RowProblem { line, subject: "ada".into(), message: "no such section".into(), words: None };
         let refusal = internal::Refusal {
@@ -299,15 +300,15 @@ mod tests {
         let status = from_refusal(refusal);
         assert!(status.details().len() < 10 * 1024, "{}", status.details().len());
         assert!(status.message().len() < 1100);
-        let (_, facts) = info(&status);
-        assert_eq!(facts["rows_total"], "20000");
+        let (_, info_metadata) = info(&status);
+        assert_eq!(info_metadata["rows_total"], "20000");
         let shown = status.get_details_bad_request().unwrap().field_violations;
-        assert_eq!(facts["rows_shown"], shown.len().to_string());
+        assert_eq!(info_metadata["rows_shown"], shown.len().to_string());
         assert_eq!((&*shown[0].field, &*shown[0].description), ("line 2", "ada: no such section"));
     }
 
     #[test]
-    fn a_slowed_guesser_is_told_when_to_come_back() {
+    fn too_many_attempts_sets_retry_after() {
         let status = too_many_attempts(Duration::from_millis(1500));
         assert_eq!(status.metadata().get(metadata::RETRY_AFTER).unwrap(), "2");
         assert_eq!(info(&status).0, "TOO_MANY_ATTEMPTS");

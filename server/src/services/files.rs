@@ -1,4 +1,4 @@
-//! Files: chunks in, through the log; pieces out, from this node's state.
+//! The file service. Uploads go through the log in chunks, and downloads are streamed from this node's state.
 
 use lectern_lms::{Reason, Refusal, StoreError, Table, files, materials};
 use lectern_proto::internal::v1::{FileRecord, command::Body};
@@ -8,7 +8,7 @@ use tonic::{Request, Response, Status};
 
 use super::materials::excerpt;
 use super::metadata::Caller;
-use super::stream::{self, Pieces, Turn};
+use super::stream::{self, DeferredPermit, ResponseStream};
 use super::{Api, errors, service};
 
 service! {
@@ -19,7 +19,7 @@ service! {
         ) -> Result<Response<v1::PutChunkResponse>, Status> {
             check_chunk(request.get_ref())?;
             self.at_leader(request, async |caller, request| {
-                let _share = self.room_for_change(&caller, request.encoded_len()).await?;
+                let _share = self.reserve_for_write(&caller, request.encoded_len()).await?;
                 let _place = self.chunks.enter().await?;
                 self.propose(&caller, String::new(), Vec::new(), Body::PutChunk(request)).await
             })
@@ -33,11 +33,11 @@ service! {
             let caller = Caller::of(&request)?;
             let v1::ReadFilePagesRequest { file_id, first_page, page_count } = request.into_inner();
             let file = self.query(&caller, move |view| files::open_file(view, &file_id)).await?;
-            let pages = self.pages_of(caller.token_id, materials::kind_of(&file.name), &file).await?;
+            let pages = self.file_pages(caller.token_id, materials::kind_of(&file.name), &file).await?;
             Ok(Response::new(excerpt(&pages, first_page, page_count)))
         }
 
-        type DownloadStream = Pieces<v1::DownloadResponse>;
+        type DownloadStream = ResponseStream<v1::DownloadResponse>;
 
         async fn download(
             &self,
@@ -49,10 +49,10 @@ service! {
             let asked =
                 self.query(&caller, move |view| Ok((view.actor.user_id().to_owned(), files::open_file(view, &wanted)?)));
             let (user_id, file) = asked.await?;
-            // An account's own share comes first: nobody fills the queue, either.
-            let share = self.own_downloads.take(&user_id)?;
+            // Take the per-account quota first, so that one account can't fill the download queue.
+            let share = self.downloads_per_account.take(&user_id)?;
             let first = first_chunk(&file, offset)?;
-            let (api, turn) = (self.clone(), Turn::default());
+            let (api, turn) = (self.clone(), DeferredPermit::default());
             Ok(stream::spawn(self.stopping(), (share, turn.clone()), async move |out| {
                 let mut about = Some(v1::FileRef {
                     file_id: file.file_id.clone(),
@@ -63,7 +63,7 @@ service! {
                 let nothing_yet = v1::DownloadResponse { file: about.clone(), data: Vec::new() };
                 turn.wait(&api.downloads, &out, &nothing_yet).await?;
                 for digest in &file.chunk_digests[first..] {
-                    let data = api.permitted_chunk(&caller.token_id, &file_id, digest).await?;
+                    let data = api.read_chunk_as_user(&caller.token_id, &file_id, digest).await?;
                     out.send(v1::DownloadResponse { file: about.take(), data }).await?;
                 }
                 if about.is_some() {
@@ -76,8 +76,9 @@ service! {
 }
 
 impl Api {
-    /// A chunk of a file that the token's owner may read at this moment: a role removed during a download ends it.
-    pub(super) async fn permitted_chunk(
+    /// Reads a file chunk on behalf of the token's owner. Permissions are checked for every chunk, so losing a role
+    /// ends a running download.
+    pub(super) async fn read_chunk_as_user(
         &self,
         token_id: &[u8],
         file_id: &str,
@@ -90,21 +91,21 @@ impl Api {
                 .store
                 .get(Table::Chunks, &digest)?
                 .ok_or_else(|| Refusal::new(Reason::NotFound, "the file was deleted while it was being read"))?;
-            verified(chunk, &digest)
+            verify_digest(chunk, &digest)
         })
         .await
     }
 }
 
-/// The bytes, when they are what their digest says: a disk may lie.
-pub(super) fn verified(chunk: Vec<u8>, digest: &[u8]) -> lectern_lms::Result<Vec<u8>> {
+/// Returns the chunk if it matches its digest. This detects disk corruption.
+pub(super) fn verify_digest(chunk: Vec<u8>, digest: &[u8]) -> lectern_lms::Result<Vec<u8>> {
     if blake3::hash(&chunk).as_bytes() == digest {
         return Ok(chunk);
     }
     Err(StoreError::Damaged { table: Table::Chunks, problem: "a chunk does not match its digest".into() }.into())
 }
 
-/// The chunk an offset begins at.
+/// Returns the index of the chunk that starts at `offset`. The offset must be a chunk boundary or the end of the file.
 fn first_chunk(file: &FileRecord, offset: u64) -> Result<usize, Status> {
     let refused = |message: &str| Err(errors::refused(Reason::InvalidArgument, message));
     if offset > file.size {
@@ -120,7 +121,7 @@ fn first_chunk(file: &FileRecord, offset: u64) -> Result<usize, Status> {
     }
 }
 
-/// Checks what can be checked of a chunk without the state, so that a damaged chunk never enters the log.
+/// Checks an uploaded chunk's size and digest, so that a damaged chunk never enters the log.
 fn check_chunk(request: &v1::PutChunkRequest) -> Result<(), Status> {
     if request.data.is_empty() || request.data.len() > CHUNK_BYTES {
         return Err(errors::refused(Reason::InvalidArgument, "a chunk has 1 to 262144 bytes"));
@@ -138,7 +139,7 @@ mod tests {
     const CHUNK: u64 = CHUNK_BYTES as u64;
 
     #[test]
-    fn a_download_begins_at_a_chunk_or_at_the_end() {
+    fn download_offset_must_be_chunk_boundary() {
         let file = FileRecord { size: 2 * CHUNK + 5, chunk_digests: vec![vec![0; 32]; 3], ..FileRecord::default() };
         for (offset, chunk) in [(0, 0), (CHUNK, 1), (2 * CHUNK, 2), (2 * CHUNK + 5, 3)] {
             assert_eq!(first_chunk(&file, offset).unwrap(), chunk);
@@ -150,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn a_chunk_that_is_not_its_digest_is_refused_at_the_door() {
+    fn rejects_chunk_with_bad_digest_or_size() {
         let data = vec![7; 100];
         let digest = blake3::hash(&data).as_bytes().to_vec();
         let good = v1::PutChunkRequest { data: data.into(), digest, ..v1::PutChunkRequest::default() };
@@ -161,8 +162,8 @@ mod tests {
     }
 
     #[test]
-    fn a_chunk_from_a_lying_disk_is_not_handed_out() {
-        assert!(verified(vec![1], blake3::hash(&[1]).as_bytes()).is_ok());
-        assert!(verified(vec![2], blake3::hash(&[1]).as_bytes()).is_err());
+    fn detects_corrupt_stored_chunk() {
+        assert!(verify_digest(vec![1], blake3::hash(&[1]).as_bytes()).is_ok());
+        assert!(verify_digest(vec![2], blake3::hash(&[1]).as_bytes()).is_err());
     }
 }

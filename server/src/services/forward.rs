@@ -1,4 +1,4 @@
-//! Passing a call on to the leader: once, with the caller's token and key, as the client itself would make it.
+//! Forwards calls to the leader. A call is forwarded at most once, with the client's own token and idempotency key.
 
 use std::collections::HashMap;
 use std::error::Error;
@@ -20,91 +20,97 @@ use tonic::transport::{Channel, Endpoint};
 use tonic::{Code, ConnectError, Request, Response, Status};
 use tonic_types::StatusExt as _;
 
-use super::client_address::Statement;
+use super::client_address::SignedAddress;
 use super::{errors, metadata};
 use crate::node::Contact;
 use crate::tls::{self, Tls};
 
-/// The longest time for a leader to answer.
-const DEADLINE: Duration = Duration::from_secs(20);
-const CONNECT_DEADLINE: Duration = Duration::from_secs(1);
-/// The longest time for a node to identify itself.
-const NAME_DEADLINE: Duration = Duration::from_secs(5);
+/// How long to wait for the leader's response.
+const RESPONSE_TIMEOUT: Duration = Duration::from_secs(20);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
+/// How long to wait for a node's status when checking that it is reachable.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 const KEEPALIVE: Duration = Duration::from_secs(10);
-/// Nodes to which connections are kept.
+/// The maximum number of cached connections to other nodes.
 const MAX_CHANNELS: usize = 16;
-/// The longest answer, as programs take it.
-const MAX_ANSWER_BYTES: usize = 32 << 20;
-/// KiB of calls that a leader has not answered yet …
-const UNANSWERED_KIB: usize = 256 << 10;
-/// … of which each takes this many beside its request.
-const CALL_KIB: usize = 16;
-/// The caller's metadata that is passed on.
-const PASSED_ON: [&str; 6] = [
+/// The maximum response size. This matches the limit in the client programs.
+const MAX_RESPONSE_BYTES: usize = 32 << 20;
+/// The maximum total size of forwarded calls that are waiting for a response, in KiB.
+const MAX_IN_FLIGHT_KIB: usize = 256 << 10;
+/// The KiB that each call counts toward `MAX_IN_FLIGHT_KIB`, in addition to its request size.
+const CALL_OVERHEAD_KIB: usize = 16;
+/// The metadata keys that are copied to the forwarded call.
+const FORWARDED_KEYS: [&str; 6] = [
     metadata::AUTHORIZATION,
     metadata::IDEMPOTENCY_KEY,
     "traceparent",
     lectern_rpc::gate::PASS,
-    // Put there by this node, or by an operator who has the key for it.
+    // The operator entries are set by this node, or by an operator who has the operator key.
     lectern_rpc::proof::OPERATOR,
     lectern_rpc::proof::OPERATOR_PROOF,
 ];
 
-/// Connections to other nodes, at their client addresses.
+/// Forwards calls to other nodes' client addresses, and caches the connections.
 pub struct Forwarder {
     tls: Option<Tls>,
-    /// By number and client address.
+    /// Cached connections, keyed by node ID and client address.
     channels: Mutex<HashMap<(u64, String), Channel>>,
-    /// Room for calls without an answer.
-    unanswered: Arc<Semaphore>,
+    /// Limits the total size of calls waiting for a response. One permit is one KiB.
+    in_flight: Arc<Semaphore>,
 }
 
 impl Forwarder {
-    /// Connecting as the node itself does, in TLS where it has certificates.
+    /// Creates a forwarder. If `tls` is given, it connects with the node's certificates.
     pub fn new(tls: Option<Tls>) -> Self {
-        Self { tls, channels: Mutex::default(), unanswered: Arc::new(Semaphore::new(UNANSWERED_KIB)) }
+        Self { tls, channels: Mutex::default(), in_flight: Arc::new(Semaphore::new(MAX_IN_FLIGHT_KIB)) }
     }
 
-    /// Makes the call at the leader's client address, with what this node states of the client's address.
+    /// Forwards a request to the leader. `client` is the signed address of the original client, if needed.
     pub async fn call<Q: Call>(
         &self,
         leader: &Contact,
         request: Request<Q>,
-        client: Option<Statement>,
+        client: Option<SignedAddress>,
     ) -> Result<Q::Response, Status> {
         let (metadata, _, message) = request.into_parts();
-        let mut onward = Request::new(message.encode_to_vec().into());
-        *onward.metadata_mut() = passed_on(&metadata, client);
-        let answer = Box::pin(self.carry(leader, Q::PATH, onward)).await?;
-        <Q::Response>::decode(answer).map_err(|_| errors::outcome_unknown())
+        let mut forwarded = Request::new(message.encode_to_vec().into());
+        *forwarded.metadata_mut() = forwarded_metadata(&metadata, client);
+        let response = Box::pin(self.send_detached(leader, Q::PATH, forwarded)).await?;
+        <Q::Response>::decode(response).map_err(|_| errors::outcome_unknown())
     }
 
-    /// Returns whether a node is at its client address. One that is busy, or slow to answer, is there.
-    pub async fn finds(&self, node: &Contact) -> bool {
+    /// Returns true if the node is reachable at its client address. A busy or slow node counts as reachable.
+    pub async fn is_reachable(&self, node: &Contact) -> bool {
         let Ok(channel) = self.channel(node) else { return false };
-        let mut there = ClusterServiceClient::new(channel);
-        match tokio::time::timeout(NAME_DEADLINE, there.get_status(GetStatusRequest {})).await {
-            Ok(Ok(answer)) => answer.into_inner().self_.is_some_and(|own| own.node_id == node.node_id),
-            Ok(Err(status)) => !was_never_made(&status),
+        let mut client = ClusterServiceClient::new(channel);
+        match tokio::time::timeout(PROBE_TIMEOUT, client.get_status(GetStatusRequest {})).await {
+            Ok(Ok(response)) => response.into_inner().self_.is_some_and(|own| own.node_id == node.node_id),
+            Ok(Err(status)) => !is_connect_failure(&status),
             Err(_) => true,
         }
     }
 
-    /// Makes the call in a task of its own. Where its caller leaves, it is not taken back: a leader that finds many calls
-    /// taken back after a stall would end the connection, and with it all other calls.
-    async fn carry(&self, leader: &Contact, path: &'static str, request: Request<Bytes>) -> Result<Bytes, Status> {
-        let kib = u32::try_from(CALL_KIB + (request.get_ref().len() >> 10)).unwrap_or(u32::MAX);
-        let room = Arc::clone(&self.unanswered).try_acquire_many_owned(kib);
-        let room =
-            room.map_err(|_| errors::busy("the leader has not answered many earlier calls; try again in a moment"))?;
-        let mut grpc = Grpc::new(self.channel(leader)?).max_decoding_message_size(MAX_ANSWER_BYTES);
-        let making = tokio::spawn(async move {
-            let _room = room;
+    /// Sends a request in a separate task, so that it isn't cancelled if the client disconnects.
+    ///
+    /// A leader that sees many cancelled calls after a stall would close the connection, failing all other calls on it.
+    async fn send_detached(
+        &self,
+        leader: &Contact,
+        path: &'static str,
+        request: Request<Bytes>,
+    ) -> Result<Bytes, Status> {
+        let kib = u32::try_from(CALL_OVERHEAD_KIB + (request.get_ref().len() >> 10)).unwrap_or(u32::MAX);
+        let permit = Arc::clone(&self.in_flight).try_acquire_many_owned(kib);
+        let permit = permit
+            .map_err(|_| errors::busy("the leader has not answered many earlier calls; try again in a moment"))?;
+        let mut grpc = Grpc::new(self.channel(leader)?).max_decoding_message_size(MAX_RESPONSE_BYTES);
+        let task = tokio::spawn(async move {
+            let _permit = permit;
             grpc.ready().await.map_err(|_| errors::no_leader())?;
-            grpc.unary(request, PathAndQuery::from_static(path), BytesCodec).await.map_err(judge)
+            grpc.unary(request, PathAndQuery::from_static(path), BytesCodec).await.map_err(classify_error)
         });
-        match tokio::time::timeout(DEADLINE, making).await {
-            Ok(Ok(answer)) => answer.map(Response::into_inner),
+        match tokio::time::timeout(RESPONSE_TIMEOUT, task).await {
+            Ok(Ok(response)) => response.map(Response::into_inner),
             Ok(Err(_)) | Err(_) => Err(errors::outcome_unknown()),
         }
     }
@@ -118,10 +124,10 @@ impl Forwarder {
         let endpoint = Endpoint::from_shared(format!("http://{}", node.client_address))
             .map_err(|_| errors::internal("the leader's client address is not HOST:PORT"))?;
         let channel = endpoint
-            .connect_timeout(CONNECT_DEADLINE)
+            .connect_timeout(CONNECT_TIMEOUT)
             .http2_keep_alive_interval(KEEPALIVE)
             .keep_alive_timeout(KEEPALIVE)
-            // A firewall that drops packets silently is noticed even while no call waits.
+            // This detects a firewall that silently drops packets, even while no call is in flight.
             .keep_alive_while_idle(true)
             .connect_with_connector_lazy(tls::connector(self.tls.as_ref(), node.node_id));
         if channels.len() >= MAX_CHANNELS {
@@ -132,46 +138,48 @@ impl Forwarder {
     }
 }
 
-fn passed_on(from: &MetadataMap, client: Option<Statement>) -> MetadataMap {
-    let mut onward = MetadataMap::new();
-    for name in PASSED_ON {
+fn forwarded_metadata(from: &MetadataMap, client: Option<SignedAddress>) -> MetadataMap {
+    let mut forwarded = MetadataMap::new();
+    for name in FORWARDED_KEYS {
         if let Some(value) = from.get(name) {
-            onward.insert(name, value.clone());
+            forwarded.insert(name, value.clone());
         }
     }
     // The leader sees this node's user agent, so the client's contract must be explicit.
     if let Some(known) = metadata::contract_header(from).and_then(metadata::value) {
-        onward.insert(lectern_proto::contract::HEADER, known);
+        forwarded.insert(lectern_proto::contract::HEADER, known);
     }
-    onward.insert(metadata::FORWARDED, MetadataValue::from_static("1"));
-    if let Some(Statement { address, proof }) = client {
+    forwarded.insert(metadata::FORWARDED, MetadataValue::from_static("1"));
+    if let Some(SignedAddress { address, proof }) = client {
         for (name, text) in [(metadata::CLIENT_ADDRESS, address), (metadata::CLIENT_ADDRESS_PROOF, proof)] {
             if let Some(value) = metadata::value(&text) {
-                onward.insert(name, value);
+                forwarded.insert(name, value);
             }
         }
     }
-    onward
+    forwarded
 }
 
-/// Decides what a failed forwarded call means. A status with a reason is the leader's own answer and stays. Any other
-/// comes from the connection: the call was never made, or its outcome is unknown.
-fn judge(status: Status) -> Status {
+/// Converts a forwarded call's error to the status for the client.
+///
+/// A status with a reason came from the leader and is returned unchanged. Any other status is a transport error: either
+/// the call was never sent, or its outcome is unknown.
+fn classify_error(status: Status) -> Status {
     if status.get_details_error_info().is_some() {
         return status;
     }
-    if was_never_made(&status) {
+    if is_connect_failure(&status) {
         return errors::no_leader();
     }
-    // A leader of an earlier release may not know the method.
+    // A leader running an older release may not know the method.
     if status.code() == Code::Unimplemented { status } else { errors::outcome_unknown() }
 }
 
-/// There was no connection to make a call on.
-fn was_never_made(status: &Status) -> bool {
+/// Returns true if the call was never sent, because connecting failed.
+fn is_connect_failure(status: &Status) -> bool {
     let mut cause = status.source();
     while let Some(error) = cause {
-        if error.is::<ConnectError>() || was_awaited_in_vain(error) {
+        if error.is::<ConnectError>() || is_connect_timeout(error) {
             return true;
         }
         cause = error.source();
@@ -179,10 +187,10 @@ fn was_never_made(status: &Status) -> bool {
     false
 }
 
-/// There was no connection within [`CONNECT_DEADLINE`]: that is no [`ConnectError`].
-fn was_awaited_in_vain(error: &(dyn Error + 'static)) -> bool {
-    let within = error.downcast_ref::<io::Error>().and_then(io::Error::get_ref);
-    matches!(within, Some(within) if within.is::<Elapsed>())
+/// Returns true if connecting took longer than [`CONNECT_TIMEOUT`]. A timeout is not a [`ConnectError`].
+fn is_connect_timeout(error: &(dyn Error + 'static)) -> bool {
+    let inner = error.downcast_ref::<io::Error>().and_then(io::Error::get_ref);
+    matches!(inner, Some(inner) if inner.is::<Elapsed>())
 }
 
 #[cfg(test)]
@@ -195,45 +203,45 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_token_and_the_key_go_along_and_little_else() {
+    fn forwards_only_allowed_metadata() {
         let mut from = MetadataMap::new();
         for (name, text) in
             [("authorization", "Bearer x"), ("idempotency-key", "k"), ("cookie", "c"), (metadata::FORWARDED, "9")]
         {
             from.insert(name, metadata::value(text).unwrap());
         }
-        let stated = Statement { address: "192.0.2.1".into(), proof: "1.ab".into() };
-        let onward = passed_on(&from, Some(stated));
-        assert_eq!(onward.get("authorization").unwrap(), "Bearer x");
-        assert_eq!(onward.get("idempotency-key").unwrap(), "k");
-        assert_eq!(onward.get(metadata::FORWARDED).unwrap(), "1");
-        assert_eq!(onward.get(metadata::CLIENT_ADDRESS).unwrap(), "192.0.2.1");
-        assert_eq!(onward.get(metadata::CLIENT_ADDRESS_PROOF).unwrap(), "1.ab");
-        assert!(onward.get("cookie").is_none());
+        let signed_address = SignedAddress { address: "192.0.2.1".into(), proof: "1.ab".into() };
+        let forwarded = forwarded_metadata(&from, Some(signed_address));
+        assert_eq!(forwarded.get("authorization").unwrap(), "Bearer x");
+        assert_eq!(forwarded.get("idempotency-key").unwrap(), "k");
+        assert_eq!(forwarded.get(metadata::FORWARDED).unwrap(), "1");
+        assert_eq!(forwarded.get(metadata::CLIENT_ADDRESS).unwrap(), "192.0.2.1");
+        assert_eq!(forwarded.get(metadata::CLIENT_ADDRESS_PROOF).unwrap(), "1.ab");
+        assert!(forwarded.get("cookie").is_none());
     }
 
     #[test]
-    fn a_leaders_own_answer_stands_and_a_broken_connection_is_an_unknown_outcome() {
-        let own = errors::no_leader();
-        assert_eq!(judge(own).get_details_error_info().unwrap().reason, "NO_LEADER");
+    fn only_transport_errors_become_unknown_outcome() {
+        let from_leader = errors::no_leader();
+        assert_eq!(classify_error(from_leader).get_details_error_info().unwrap().reason, "NO_LEADER");
         for broken in [
             Status::unavailable("broken pipe"),
             Status::out_of_range("Error, decoded message length too large"),
             Status::resource_exhausted("h2 protocol error: too many resets"),
         ] {
-            assert_eq!(judge(broken).get_details_error_info().unwrap().reason, "OUTCOME_UNKNOWN");
+            assert_eq!(classify_error(broken).get_details_error_info().unwrap().reason, "OUTCOME_UNKNOWN");
         }
-        assert_eq!(judge(Status::unimplemented("")).code(), Code::Unimplemented);
+        assert_eq!(classify_error(Status::unimplemented("")).code(), Code::Unimplemented);
     }
 
-    /// A leader with one thread.
-    struct Leader {
-        /// Opens when a long answer may be given.
+    /// A fake leader that runs on a single thread.
+    struct FakeLeader {
+        /// `list_tutors` waits for a permit before returning its large response.
         gate: Arc<Semaphore>,
     }
 
     #[tonic::async_trait]
-    impl TutorDirectoryService for Leader {
+    impl TutorDirectoryService for FakeLeader {
         async fn list_tutors(
             &self,
             _: Request<v1::ListTutorsRequest>,
@@ -247,7 +255,7 @@ mod tests {
             &self,
             _: Request<v1::LeaveTutorRequest>,
         ) -> Result<Response<v1::LeaveTutorResponse>, Status> {
-            // This thread has nothing else to do.
+            // Block the leader's only thread to simulate a stall.
             std::thread::sleep(STALL);
             Ok(Response::new(v1::LeaveTutorResponse {}))
         }
@@ -269,7 +277,7 @@ mod tests {
 
     const STALL: Duration = Duration::from_secs(2);
 
-    fn lead(gate: Arc<Semaphore>) -> Contact {
+    fn spawn_leader(gate: Arc<Semaphore>) -> Contact {
         let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
         listener.set_nonblocking(true).unwrap();
         let client_address = listener.local_addr().unwrap().to_string();
@@ -277,7 +285,7 @@ mod tests {
             let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
             runtime.block_on(async {
                 let incoming = TcpListenerStream::new(tokio::net::TcpListener::from_std(listener).unwrap());
-                let service = TutorDirectoryServiceServer::new(Leader { gate });
+                let service = TutorDirectoryServiceServer::new(FakeLeader { gate });
                 Server::builder().add_service(service).serve_with_incoming(incoming).await.unwrap();
             });
         });
@@ -285,36 +293,42 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn an_answer_may_be_longer_than_a_request() {
-        let leader = lead(Arc::new(Semaphore::new(1)));
+    async fn response_may_exceed_request_size_limit() {
+        let leader = spawn_leader(Arc::new(Semaphore::new(1)));
         let answer = Forwarder::new(None).call(&leader, Request::new(v1::ListTutorsRequest::default()), None).await;
         assert_eq!(answer.unwrap().tutors[0].address.len(), 5 << 20);
     }
 
+    /// Clients that give up while the leader is stalled must not break the shared connection.
     #[tokio::test]
-    async fn callers_that_leave_while_the_leader_stalls_end_no_other_call() {
+    async fn cancelled_calls_do_not_fail_other_calls() {
         let gate = Arc::new(Semaphore::new(0));
-        let (leader, forwarder) = (lead(Arc::clone(&gate)), Arc::new(Forwarder::new(None)));
-        let (to, by) = (leader.clone(), Arc::clone(&forwarder));
-        let patient =
-            tokio::spawn(async move { by.call(&to, Request::new(v1::ListTutorsRequest::default()), None).await });
+        let (leader, forwarder) = (spawn_leader(Arc::clone(&gate)), Arc::new(Forwarder::new(None)));
+        let (target, sender) = (leader.clone(), Arc::clone(&forwarder));
+        let slow_call =
+            tokio::spawn(
+                async move { sender.call(&target, Request::new(v1::ListTutorsRequest::default()), None).await },
+            );
         let register = || Request::new(v1::RegisterTutorRequest::default());
         forwarder.call(&leader, register(), None).await.unwrap();
-        let (to, by) = (leader.clone(), Arc::clone(&forwarder));
+        let (target, sender) = (leader.clone(), Arc::clone(&forwarder));
         let stalling =
-            tokio::spawn(async move { by.call(&to, Request::new(v1::LeaveTutorRequest::default()), None).await });
+            tokio::spawn(
+                async move { sender.call(&target, Request::new(v1::LeaveTutorRequest::default()), None).await },
+            );
         tokio::time::sleep(STALL / 4).await;
         for _ in 0..100 {
-            let left = tokio::time::timeout(Duration::from_millis(2), forwarder.call(&leader, register(), None)).await;
-            assert!(left.is_err(), "the leader stalls");
+            let timed_out =
+                tokio::time::timeout(Duration::from_millis(2), forwarder.call(&leader, register(), None)).await;
+            assert!(timed_out.is_err(), "the leader stalls");
         }
         stalling.await.unwrap().unwrap();
         gate.add_permits(1);
-        assert!(patient.await.unwrap().is_ok());
+        assert!(slow_call.await.unwrap().is_ok());
     }
 
     #[tokio::test]
-    async fn where_nobody_listens_nothing_was_changed() {
+    async fn refused_connection_returns_no_leader() {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let client_address = listener.local_addr().unwrap().to_string();
         drop(listener);
@@ -322,15 +336,15 @@ mod tests {
         let request = Request::new(lectern_proto::v1::SignOutRequest {});
         let status = Forwarder::new(None).call(&leader, request, None).await.unwrap_err();
         assert_eq!(status.get_details_error_info().unwrap().reason, "NO_LEADER");
-        assert!(!Forwarder::new(None).finds(&leader).await);
+        assert!(!Forwarder::new(None).is_reachable(&leader).await);
     }
 
     #[cfg(target_os = "linux")]
     #[tokio::test]
-    async fn where_a_firewall_drops_what_arrives_nothing_was_changed_either() {
+    async fn connect_timeout_returns_no_leader() {
         let socket = tokio::net::TcpSocket::new_v4().unwrap();
         socket.bind("127.0.0.1:0".parse().unwrap()).unwrap();
-        // It takes one connection, and drops what asks for another.
+        // With a backlog of 0, the socket queues one connection and then drops further attempts, like a firewall.
         let listener = socket.listen(0).unwrap();
         let address = listener.local_addr().unwrap();
         let _first = tokio::net::TcpStream::connect(address).await.unwrap();
@@ -338,6 +352,6 @@ mod tests {
         let request = Request::new(lectern_proto::v1::SignOutRequest {});
         let status = Forwarder::new(None).call(&leader, request, None).await.unwrap_err();
         assert_eq!(status.get_details_error_info().unwrap().reason, "NO_LEADER");
-        assert!(!Forwarder::new(None).finds(&leader).await);
+        assert!(!Forwarder::new(None).is_reachable(&leader).await);
     }
 }

@@ -1,4 +1,4 @@
-//! Grading, posting and the gradebook.
+//! The grade service: setting and posting grades, and reading and exporting the gradebook.
 
 use lectern_lms::gradebook;
 use lectern_proto::v1::{ExportGradebookRequest, ExportGradebookResponse};
@@ -6,11 +6,11 @@ use tonic::{Request, Response, Status};
 
 use super::metadata::Caller;
 use super::service;
-use super::stream::{self, Pieces, Turn};
+use super::stream::{self, DeferredPermit, ResponseStream};
 
 service! {
     GradeService {
-        type ExportGradebookStream = Pieces<ExportGradebookResponse>;
+        type ExportGradebookStream = ResponseStream<ExportGradebookResponse>;
 
         async fn export_gradebook(
             &self,
@@ -20,10 +20,10 @@ service! {
             let course = request.into_inner().course;
             let wanted = course.clone();
             let asked =
-                self.query(&caller, move |view| Ok((view.actor.user_id().to_owned(), gradebook::csv_head(view, &wanted)?)));
+                self.query(&caller, move |view| Ok((view.actor.user_id().to_owned(), gradebook::csv_header(view, &wanted)?)));
             let (user_id, head) = asked.await?;
-            let share = self.own_downloads.take(&user_id)?;
-            let (api, turn) = (self.clone(), Turn::default());
+            let share = self.downloads_per_account.take(&user_id)?;
+            let (api, turn) = (self.clone(), DeferredPermit::default());
             Ok(stream::spawn(self.stopping(), (share, turn.clone()), async move |out| {
                 turn.wait(&api.downloads, &out, &ExportGradebookResponse::default()).await?;
                 out.send(ExportGradebookResponse { csv: head.clone() }).await?;

@@ -1,15 +1,14 @@
-//! A limit on guesses of passwords and codes.
+//! Throttles guesses of passwords and codes.
 //!
-//! It applies to an account *at an address*: a guesser slows down that pair and nothing else. A whole class may share
-//! one address, so many wrong guesses from there, over any number of accounts, refuse nobody who has not guessed wrong
-//! themselves. They only use up the free guesses: a machine that tries many accounts has one guess at each instead of
-//! five, and a classmate beside it still signs in at once.
+//! Guesses are counted per account and address, so an attacker only slows down that pair. A whole class may share one
+//! address, so many wrong guesses from an address never block users who haven't guessed wrong themselves. Instead, the
+//! address gets one free guess per account rather than five.
 //!
-//! Guesses at codes by signed-in users are counted for their account alone. That slows nobody else, and changing the
-//! address does not help.
+//! When a signed-in user guesses a code, the guess is counted per account only. This affects no other users, and
+//! changing addresses doesn't help.
 //!
-//! An attempt is charged before the password is checked, so parallel attempts gain nothing, and refunded if it was
-//! right. Attempts made while waiting are refused without a charge. The caller passes in the time.
+//! An attempt is counted before the password is checked, so parallel attempts gain nothing. It is refunded if the
+//! password was correct. Attempts during a wait are refused and not counted. The caller provides the current time.
 
 use std::collections::HashMap;
 use std::hash::Hash;
@@ -18,23 +17,23 @@ use std::time::Duration;
 
 use crate::limits::network;
 
-/// Wrong guesses at an account from an address that cost nothing.
+/// The number of wrong guesses per account and address before waits begin.
 const FREE_GUESSES: u32 = 5;
-/// The same, while the address has spent its own allowance.
+/// The number of free guesses per account once the address has used up `ADDRESS_ALLOWANCE`.
 const FREE_GUESSES_WHEN_SPENT: u32 = 1;
-/// The longest wait for an account at an address.
-const LONGEST_WAIT_MS: i64 = 15 * 60 * 1000;
-/// The first wait; each further one is twice as long.
+/// The maximum wait between guesses for one account and address.
+const MAX_WAIT_MS: i64 = 15 * 60 * 1000;
+/// The first wait. It doubles with each further wrong guess.
 const FIRST_WAIT_MS: i64 = 1000;
-/// Guesses at an account are forgotten after this much quiet.
+/// An account's wrong guesses are forgotten after this long without a new guess.
 const FORGET_AFTER_MS: i64 = 60 * 60 * 1000;
-/// Wrong guesses that are an address's allowance, over all accounts.
+/// The number of wrong guesses that an address may make across all accounts before it gets fewer free guesses.
 const ADDRESS_ALLOWANCE: i64 = 100;
-/// No more than this is counted against an address: it recovers within minutes.
+/// The maximum number of guesses counted against an address, so that it recovers within minutes.
 const MAX_SPENT: i64 = 2 * ADDRESS_ALLOWANCE;
-/// One of them comes back each time this passes.
+/// An address regains one guess of its allowance per interval.
 const ADDRESS_REFILL_MS: i64 = 2000;
-/// Entries of each table.
+/// The maximum number of entries in each table.
 const MAX_ENTRIES: usize = 50_000;
 
 #[derive(Clone, Copy, Debug)]
@@ -43,21 +42,22 @@ struct Guesses {
     last_ms: i64,
 }
 
-/// The address's spent guesses, as the time at which all of them will have been refilled.
+/// An address's used allowance, stored as the time when it will be fully refilled.
 #[derive(Clone, Copy, Debug)]
-struct Spent {
+struct SpentAllowance {
     refilled_at_ms: i64,
 }
 
-/// The wrong guesses of an account or address.
+/// Tracks wrong guesses by account and by address.
 #[derive(Debug, Default)]
 pub struct LoginThrottle {
     by_account: HashMap<(String, IpAddr), Guesses>,
-    by_address: HashMap<IpAddr, Spent>,
+    by_address: HashMap<IpAddr, SpentAllowance>,
 }
 
 impl LoginThrottle {
-    /// Charges one attempt at `account` (any case) from `address`, or says how long to wait.
+    /// Counts an attempt for `account` (case-insensitive) from `address`. If throttled, returns how long to wait
+    /// instead.
     pub fn begin(&mut self, account: &str, address: IpAddr, now_ms: i64) -> Result<(), Duration> {
         let (key, network) = (key(account, address), network(address));
         let guesses = self.by_account.get(&key).copied().filter(|it| it.last_ms + FORGET_AFTER_MS > now_ms);
@@ -70,36 +70,37 @@ impl LoginThrottle {
         }
         let next = Guesses { count: guesses.map_or(0, |it| it.count).saturating_add(1), last_ms: now_ms };
         let refilled_at_ms = (refilled_at_ms + ADDRESS_REFILL_MS).min(now_ms + MAX_SPENT * ADDRESS_REFILL_MS);
-        // Those who guessed most are kept longest, so guessing at many other accounts does not clear them.
-        make_room(&mut self.by_account, |it| it.last_ms + FORGET_AFTER_MS > now_ms, |it| (it.count, it.last_ms));
-        make_room(&mut self.by_address, |it| it.refilled_at_ms > now_ms, |it| it.refilled_at_ms);
+        // Evict the entries with the fewest guesses first, so that an attacker can't reset a count by trying many other
+        // accounts.
+        evict_if_full(&mut self.by_account, |it| it.last_ms + FORGET_AFTER_MS > now_ms, |it| (it.count, it.last_ms));
+        evict_if_full(&mut self.by_address, |it| it.refilled_at_ms > now_ms, |it| it.refilled_at_ms);
         self.by_account.insert(key, next);
-        self.by_address.insert(network, Spent { refilled_at_ms });
+        self.by_address.insert(network, SpentAllowance { refilled_at_ms });
         Ok(())
     }
 
-    /// The attempt was right: the account's guesses at this address are forgotten.
+    /// Records a correct attempt, which resets the account's count for this address.
     pub fn succeeded(&mut self, account: &str, address: IpAddr) {
         self.by_account.remove(&key(account, address));
-        self.give_back_to(address);
+        self.refund_address(address);
     }
 
-    /// Ends all waiting for this account, from any address.
+    /// Resets the account's counts for all addresses.
     pub fn forget(&mut self, account: &str) {
         self.by_account.retain(|(name, _), _| name != account);
     }
 
-    /// The attempt was never judged: it does not count.
-    pub fn not_judged(&mut self, account: &str, address: IpAddr) {
+    /// Removes an attempt from the count, for example because it couldn't be verified.
+    pub fn refund(&mut self, account: &str, address: IpAddr) {
         if let Some(guesses) = self.by_account.get_mut(&key(account, address)) {
             guesses.count = guesses.count.saturating_sub(1);
-            // Its wait was over when this attempt began.
+            // The previous wait had already ended when this attempt began, so don't restart it.
             guesses.last_ms -= wait_after(guesses.count, FREE_GUESSES_WHEN_SPENT);
         }
-        self.give_back_to(address);
+        self.refund_address(address);
     }
 
-    fn give_back_to(&mut self, address: IpAddr) {
+    fn refund_address(&mut self, address: IpAddr) {
         if let Some(spent) = self.by_address.get_mut(&network(address)) {
             spent.refilled_at_ms -= ADDRESS_REFILL_MS;
         }
@@ -107,37 +108,38 @@ impl LoginThrottle {
 }
 
 fn key(account: &str, address: IpAddr) -> (String, IpAddr) {
-    // Usernames are short; what is longer is none, and must not fill the table.
+    // Truncate to the maximum username length, so that long invalid names can't bloat the table.
     let account: String = account.chars().take(lectern_lms::limits::USERNAME_CHARS).collect();
-    // With a space it is no username, but what the codes of an account are counted under.
+    // Usernames have no spaces. A key with a space counts a signed-in user's code guesses, regardless of address.
     let from = if account.contains(' ') { IpAddr::V4(Ipv4Addr::UNSPECIFIED) } else { network(address) };
     (account.to_lowercase(), from)
 }
 
-/// Returns how long to wait after the last of so many wrong guesses.
+/// Returns the wait in milliseconds after `count` wrong guesses, of which the first `free` need no wait.
 fn wait_after(count: u32, free: u32) -> i64 {
     match count.checked_sub(free) {
         None => 0,
-        Some(doublings) => (FIRST_WAIT_MS << doublings.min(20)).min(LONGEST_WAIT_MS),
+        Some(doublings) => (FIRST_WAIT_MS << doublings.min(20)).min(MAX_WAIT_MS),
     }
 }
 
-/// Keeps a table within its bound: first what is over goes, then the half that is worth less.
-pub(super) fn make_room<K: Eq + Hash, V, W: Ord + Copy>(
+/// Shrinks a table that has reached `MAX_ENTRIES`. Removes expired entries first, then the lower-priority half if the
+/// table is still full.
+pub(super) fn evict_if_full<K: Eq + Hash, V, W: Ord + Copy>(
     table: &mut HashMap<K, V>,
-    alive: impl Fn(&V) -> bool,
-    worth: impl Fn(&V) -> W,
+    is_live: impl Fn(&V) -> bool,
+    priority: impl Fn(&V) -> W,
 ) {
     if table.len() < MAX_ENTRIES {
         return;
     }
-    table.retain(|_, entry| alive(entry));
+    table.retain(|_, entry| is_live(entry));
     if table.len() >= MAX_ENTRIES {
-        let mut all: Vec<W> = table.values().map(&worth).collect();
-        let middle = all.len() / 2;
-        let (_, median, _) = all.select_nth_unstable(middle);
+        let mut priorities: Vec<W> = table.values().map(&priority).collect();
+        let middle = priorities.len() / 2;
+        let (_, median, _) = priorities.select_nth_unstable(middle);
         let median = *median;
-        table.retain(|_, entry| worth(entry) > median);
+        table.retain(|_, entry| priority(entry) > median);
     }
 }
 
@@ -155,7 +157,7 @@ mod tests {
     }
 
     #[test]
-    fn five_guesses_are_free_and_each_further_one_waits_twice_as_long() {
+    fn wait_doubles_after_five_guesses() {
         let mut login_throttle = LoginThrottle::default();
         fail(&mut login_throttle, 5, 0);
         let mut now = 0;
@@ -173,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_locks_a_classmate_out_from_another_address() {
+    fn throttles_per_account_and_address() {
         let mut login_throttle = LoginThrottle::default();
         fail(&mut login_throttle, 5, 0);
         assert!(login_throttle.begin("ada", HOME, 1).is_err());
@@ -182,19 +184,19 @@ mod tests {
     }
 
     #[test]
-    fn a_user_who_is_signed_in_has_no_more_guesses_at_a_code_from_elsewhere() {
+    fn code_guesses_count_across_addresses() {
         let mut login_throttle = LoginThrottle::default();
         let elsewhere = |host| IpAddr::V4(Ipv4Addr::new(192, 0, 2, host));
         for host in 0..5 {
             assert_eq!(login_throttle.begin("quiz 01K4", elsewhere(host), 0), Ok(()));
         }
         assert!(login_throttle.begin("quiz 01K4", elsewhere(5), 0).is_err());
-        login_throttle.not_judged("quiz 01K4", elsewhere(6));
+        login_throttle.refund("quiz 01K4", elsewhere(6));
         assert_eq!(login_throttle.begin("quiz 01K4", elsewhere(7), 0), Ok(()));
     }
 
     #[test]
-    fn attempts_made_while_waiting_do_not_lengthen_the_wait() {
+    fn refused_attempts_do_not_extend_wait() {
         let mut login_throttle = LoginThrottle::default();
         fail(&mut login_throttle, 5, 0);
         for now in 0..999 {
@@ -204,21 +206,21 @@ mod tests {
     }
 
     #[test]
-    fn a_right_password_clears_and_an_unjudged_attempt_is_given_back() {
+    fn success_and_refund_restore_free_guesses() {
         let mut login_throttle = LoginThrottle::default();
         fail(&mut login_throttle, 5, 0);
         login_throttle.begin("ada", HOME, 1000).unwrap();
         login_throttle.succeeded("ada", HOME);
         fail(&mut login_throttle, 5, 1000);
         for _ in 0..10 {
-            login_throttle.not_judged("ada", HOME);
+            login_throttle.refund("ada", HOME);
             assert_eq!(login_throttle.begin("ada", HOME, 1000), Ok(()));
         }
         assert!(login_throttle.begin("ada", HOME, 1000).is_err());
     }
 
     #[test]
-    fn who_is_let_in_again_waits_nowhere_for_earlier_guesses() {
+    fn forget_resets_only_given_account() {
         let mut login_throttle = LoginThrottle::default();
         fail(&mut login_throttle, 5, 0);
         fail_at(&mut login_throttle, "bob", 5, 0);
@@ -228,14 +230,14 @@ mod tests {
     }
 
     #[test]
-    fn guesses_are_forgotten_after_an_hour_of_quiet() {
+    fn guesses_expire_after_an_hour() {
         let mut login_throttle = LoginThrottle::default();
         fail(&mut login_throttle, 5, 0);
         fail(&mut login_throttle, 5, FORGET_AFTER_MS);
     }
 
     #[test]
-    fn nobody_locks_a_classmate_out_from_the_same_address() {
+    fn shared_address_does_not_block_valid_sign_in() {
         let mut login_throttle = LoginThrottle::default();
         for user in 0..10 * ADDRESS_ALLOWANCE {
             login_throttle.begin(&format!("user{user}"), HOME, 0).unwrap();
@@ -246,8 +248,9 @@ mod tests {
         }
     }
 
+    /// After trying many accounts, an address gets one free guess per account until its allowance refills.
     #[test]
-    fn an_address_that_tries_many_accounts_has_one_guess_at_each_and_recovers() {
+    fn trying_many_accounts_reduces_free_guesses() {
         let mut login_throttle = LoginThrottle::default();
         for user in 0..ADDRESS_ALLOWANCE {
             login_throttle.begin(&format!("user{user}"), HOME, 0).unwrap();
@@ -257,8 +260,8 @@ mod tests {
         assert_eq!(login_throttle.begin("another", ELSEWHERE, 0), Ok(()));
         assert_eq!(login_throttle.begin("another", HOME, 1000), Ok(()));
         assert_eq!(login_throttle.begin("another", HOME, 1000), Err(Duration::from_secs(2)));
-        let rested = ADDRESS_REFILL_MS * 10 + 1000;
-        fail_at(&mut login_throttle, "ada", 5, rested);
+        let refilled_ms = ADDRESS_REFILL_MS * 10 + 1000;
+        fail_at(&mut login_throttle, "ada", 5, refilled_ms);
     }
 
     fn fail_at(login_throttle: &mut LoginThrottle, account: &str, times: u32, now_ms: i64) {
@@ -268,7 +271,7 @@ mod tests {
     }
 
     #[test]
-    fn an_ipv6_host_cannot_hide_in_its_own_network() {
+    fn ipv6_guesses_count_per_network() {
         let mut login_throttle = LoginThrottle::default();
         for host in 0..5_u16 {
             login_throttle.begin("ada", Ipv6Addr::new(0x2001, 0xdb8, 0, 1, 0, 0, 0, host).into(), 0).unwrap();
@@ -277,7 +280,7 @@ mod tests {
     }
 
     #[test]
-    fn a_guesser_cannot_have_their_guesses_forgotten_by_making_many_others() {
+    fn flooding_table_does_not_reset_count() {
         let mut login_throttle = LoginThrottle::default();
         fail(&mut login_throttle, 5, 0);
         login_throttle.begin("ada", HOME, 1_000).unwrap();
@@ -288,7 +291,7 @@ mod tests {
     }
 
     #[test]
-    fn the_tables_stay_bounded() {
+    fn table_sizes_are_bounded() {
         let mut login_throttle = LoginThrottle::default();
         for host in 0..u32::try_from(MAX_ENTRIES).unwrap() + 10 {
             let address = IpAddr::V4(Ipv4Addr::from_bits(host));

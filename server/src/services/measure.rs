@@ -1,7 +1,10 @@
-//! Metrics of every call, and room for so many at once. Half of it is the most that one address has: a call takes its place before
-//! anything of it is known, and keeps it until its answer has been taken.
+//! Middleware that records metrics for every call and limits the number of concurrent calls.
 //!
-//! For streams the measure is of their beginning; from there on those with places of their own need none here.
+//! One address may use at most half of the call slots. A call takes its slot before the request is read, and holds it
+//! until the client has read the response.
+//!
+//! For streams, the recorded duration ends when the response begins. A stream that is covered by another limit releases
+//! its call slot at that point.
 
 use std::net::IpAddr;
 use std::pin::Pin;
@@ -16,47 +19,49 @@ use tonic::codegen::http::{Request, Response};
 use tower::{Layer, Service};
 
 use super::errors;
-use super::methods::{Counted, Method};
+use super::methods::{CountedBody, Method};
 use crate::limits::{HeldSlots, KeyedQuota, OpenCall, QuotaSlots, RequestLoad, ResponseBody, network};
 use crate::listener::Origin;
 
-/// KiB of answers that wait to be taken, without the small ones: eight of the largest that programs take.
-const ANSWERS: usize = 256 << 10;
+/// The maximum KiB of responses that clients haven't read yet, not counting small ones. This fits eight maximum-size
+/// responses.
+const MAX_UNREAD_RESPONSE_KIB: usize = 256 << 10;
 
-/// The slots that a call holds: one of its address, and one of the total.
-type Places = (Option<QuotaSlots<IpAddr>>, OwnedSemaphorePermit);
+/// The slots that a call holds: one in its address's limit, and one in the node's limit.
+type CallSlots = (Option<QuotaSlots<IpAddr>>, OwnedSemaphorePermit);
 
-/// Measures calls, and refuses what is over `max_calls` at once. Clones are the same one.
+/// Records call metrics, and refuses calls beyond `max_calls` concurrent ones. Clones share the same limits.
 #[derive(Clone)]
-pub struct MeasureLayer(Arc<Rooms>);
+pub struct MeasureLayer(Arc<CallLimits>);
 
-/// Room for calls, and for their answers.
-struct Rooms {
+/// The limits on concurrent calls and unread responses.
+struct CallLimits {
     calls: Arc<Semaphore>,
-    own_calls: KeyedQuota<IpAddr>,
-    answers: KeyedQuota<IpAddr>,
+    calls_per_address: KeyedQuota<IpAddr>,
+    unread_responses: KeyedQuota<IpAddr>,
 }
 
 impl MeasureLayer {
-    /// With room for so many calls.
+    /// Creates a layer that allows `max_calls` concurrent calls.
     pub fn new(max_calls: usize) -> Self {
-        Method::announce();
-        Self(Arc::new(Rooms {
+        Method::register_all();
+        Self(Arc::new(CallLimits {
             calls: Arc::new(Semaphore::new(max_calls)),
-            own_calls: KeyedQuota::new("calls from your address", max_calls.div_ceil(2)),
-            answers: KeyedQuota::new("KiB of answers to your address", ANSWERS / 2).within(ANSWERS),
+            calls_per_address: KeyedQuota::new("calls from your address", max_calls.div_ceil(2)),
+            unread_responses: KeyedQuota::new("KiB of answers to your address", MAX_UNREAD_RESPONSE_KIB / 2)
+                .with_total_limit(MAX_UNREAD_RESPONSE_KIB),
         }))
     }
 }
 
-impl Rooms {
-    /// A call begins, from this address.
-    fn enter(&self, origin: Option<&Origin>, address: Option<IpAddr>) -> Result<(Option<OpenCall>, Places), Status> {
+impl CallLimits {
+    /// Takes the slots for a new call from `address`. Fails with `BUSY` if a limit is reached.
+    fn enter(&self, origin: Option<&Origin>, address: Option<IpAddr>) -> Result<(Option<OpenCall>, CallSlots), Status> {
         let open = origin.map_or(Ok(None), Origin::begin_call).map_err(errors::busy)?;
-        let own = address.map(|address| self.own_calls.take(&address)).transpose()?;
-        let place = Arc::clone(&self.calls).try_acquire_owned();
-        let place = place.map_err(|_| errors::busy("this node is busy; try again in a moment"))?;
-        Ok((open, (own, place)))
+        let address_slot = address.map(|address| self.calls_per_address.take(&address)).transpose()?;
+        let permit = Arc::clone(&self.calls).try_acquire_owned();
+        let permit = permit.map_err(|_| errors::busy("this node is busy; try again in a moment"))?;
+        Ok((open, (address_slot, permit)))
     }
 }
 
@@ -64,15 +69,15 @@ impl<S> Layer<S> for MeasureLayer {
     type Service = Measure<S>;
 
     fn layer(&self, inner: S) -> Measure<S> {
-        Measure { inner, rooms: Arc::clone(&self.0) }
+        Measure { inner, limits: Arc::clone(&self.0) }
     }
 }
 
-/// See [`MeasureLayer`].
+/// The service created by [`MeasureLayer`].
 #[derive(Clone)]
 pub struct Measure<S> {
     inner: S,
-    rooms: Arc<Rooms>,
+    limits: Arc<CallLimits>,
 }
 
 impl<S> Service<Request<Body>> for Measure<S>
@@ -93,23 +98,23 @@ where
         let (started, method) = (Instant::now(), Method::of(request.uri().path()));
         let origin = request.extensions().get::<Origin>();
         let address = origin.and_then(|origin| origin.address).map(|from| network(from.ip()));
-        let entered = self.rooms.enter(origin, address);
-        let room = address.map(|address| (self.rooms.answers.clone(), address));
+        let entered = self.limits.enter(origin, address);
+        let response_quota = address.map(|address| (self.limits.unread_responses.clone(), address));
         let load = RequestLoad::default();
         request.extensions_mut().insert(load.clone());
-        let begun = entered.map(|held| (self.inner.call(request), held));
+        let admitted = entered.map(|held| (self.inner.call(request), held));
         Box::pin(async move {
-            let (mut response, open, places) = match begun {
-                Ok((answering, (open, places))) => (answering.await?, open, Some(places)),
+            let (mut response, open, slots) = match admitted {
+                Ok((pending_response, (open, slots))) => (pending_response.await?, open, Some(slots)),
                 Err(refused) => (refused.into_http(), None, None),
             };
             drop(load);
-            method.answered(started.elapsed());
-            let of_stream = response.extensions_mut().remove::<HeldSlots>();
-            let (places, room) = if of_stream.is_some() { (None, None) } else { (places, room) };
+            method.record_duration(started.elapsed());
+            let stream_slots = response.extensions_mut().remove::<HeldSlots>();
+            let (slots, response_quota) = if stream_slots.is_some() { (None, None) } else { (slots, response_quota) };
             let (head, body) = response.into_parts();
-            let body = ResponseBody::new(body, open, (places, of_stream), room);
-            let body = Body::new(Counted::new(body, method, &head.headers));
+            let body = ResponseBody::new(body, open, (slots, stream_slots), response_quota);
+            let body = Body::new(CountedBody::new(body, method, &head.headers));
             Ok(Response::from_parts(head, body))
         })
     }
@@ -122,12 +127,12 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn what_is_over_the_room_is_refused_at_once() {
+    async fn refuses_calls_over_limit() {
         let inner = tower::service_fn(|_: Request<Body>| {
             std::future::ready(Ok::<_, std::convert::Infallible>(Response::new(Body::empty())))
         });
-        for (room, code) in [(1, Code::Ok), (0, Code::ResourceExhausted)] {
-            let mut service = MeasureLayer::new(room).layer(inner);
+        for (max_calls, code) in [(1, Code::Ok), (0, Code::ResourceExhausted)] {
+            let mut service = MeasureLayer::new(max_calls).layer(inner);
             let response = service.call(Request::new(Body::empty())).await.unwrap();
             let status = Status::from_header_map(response.headers());
             assert_eq!(status.map_or(Code::Ok, |status| status.code()), code);
@@ -135,24 +140,24 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_stream_with_a_place_of_its_own_leaves_that_among_the_calls() {
-        for (of_stream, others) in [(false, Code::ResourceExhausted), (true, Code::Ok)] {
+    async fn stream_with_own_limit_releases_call_slot() {
+        for (has_own_slots, expected) in [(false, Code::ResourceExhausted), (true, Code::Ok)] {
             let inner = tower::service_fn(move |_: Request<Body>| {
                 let mut response = Response::new(Body::new("an answer".to_owned()));
-                if of_stream {
+                if has_own_slots {
                     response.extensions_mut().insert(HeldSlots::new(()));
                 }
                 std::future::ready(Ok::<_, std::convert::Infallible>(response))
             });
             let mut service = MeasureLayer::new(1).layer(inner);
-            let _not_taken = service.call(Request::new(Body::empty())).await.unwrap();
+            let _unread = service.call(Request::new(Body::empty())).await.unwrap();
             let next = service.call(Request::new(Body::empty())).await.unwrap();
-            assert_eq!(Status::from_header_map(next.headers()).map_or(Code::Ok, |status| status.code()), others);
+            assert_eq!(Status::from_header_map(next.headers()).map_or(Code::Ok, |status| status.code()), expected);
         }
     }
 
     #[tokio::test]
-    async fn calls_that_one_address_never_finishes_leave_room_for_others() {
+    async fn one_address_cannot_take_all_slots() {
         let inner = tower::service_fn(|_: Request<Body>| {
             std::future::ready(Ok::<_, std::convert::Infallible>(Response::new(Body::empty())))
         });

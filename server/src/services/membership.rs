@@ -1,5 +1,7 @@
-//! The members of the cluster, as operators and joining nodes change them. The leader decides on the raft thread,
-//! replicates what it grants, and answers with a sentence about what will happen.
+//! The membership service, used by operators and joining nodes to change the cluster's members.
+//!
+//! The leader decides each request on the Raft thread and replicates the changes that it grants. The response has a
+//! message that explains what will happen.
 
 use lectern_proto::internal::v1::{
     self as internal, ClusterChange, CreateJoinToken, Enrol, Enrolled, MemberCard, cluster_change::Kind, outcome,
@@ -29,38 +31,39 @@ use crate::node;
 
 const HOUR_MS: i64 = 3_600_000;
 /// The default lifetime of a join token.
-const USUAL_LIFETIME_MS: i64 = HOUR_MS;
-const LONGEST_LIFETIME_MS: i64 = 30 * 24 * HOUR_MS;
-const MOST_USES: u32 = 100;
-/// Characters of a token's label, and of a release's name.
-const LABEL_CHARS: usize = 100;
-const VERSION_CHARS: usize = 64;
+const DEFAULT_LIFETIME_MS: i64 = HOUR_MS;
+const MAX_LIFETIME_MS: i64 = 30 * 24 * HOUR_MS;
+const MAX_USES: u32 = 100;
+/// The maximum length of a join token's label.
+const MAX_LABEL_CHARS: usize = 100;
+const MAX_VERSION_CHARS: usize = 64;
 
 impl Api {
-    /// Runs `here` on the leader for an operator, and for nobody else.
+    /// Checks that the caller is an operator, then runs `handler` on the leader.
     pub(super) async fn for_operator<Q, F>(
         &self,
         mut request: Request<Q>,
-        here: F,
+        handler: F,
     ) -> Result<Response<Q::Response>, Status>
     where
         Q: Call,
         F: AsyncFnOnce(Operator, Q) -> Result<Q::Response, Status>,
     {
-        let secured = self.node.tls().is_some();
+        let has_tls = self.node.tls().is_some();
         let has_left = |node| self.node.members().has_left(node);
-        let operator = Operator::require(&request, &self.operators, secured, has_left, &self.node.proof_clocks_ms())?;
-        operator.state(&mut request, &self.operators, self.node.cluster_clock_ms());
+        let operator = Operator::require(&request, &self.operators, has_tls, has_left, &self.node.proof_clocks_ms())?;
+        operator.sign_request(&mut request, &self.operators, self.node.cluster_clock_ms());
         self.at_leader(request, async |_, request| {
-            self.require_members()?;
-            here(operator, request).await
+            self.require_membership_support()?;
+            handler(operator, request).await
         })
         .await
     }
 
-    /// A mixed cluster has nodes that would stop at what they do not understand.
-    fn require_members(&self) -> Result<(), Status> {
-        if self.node.keeps_members() {
+    /// Refuses the call unless all nodes support membership changes. An older node would stop at an entry that it
+    /// doesn't understand.
+    fn require_membership_support(&self) -> Result<(), Status> {
+        if self.node.supports_membership_changes() {
             return Ok(());
         }
         let message = "not all nodes run a release with join tokens and drained nodes, or they have not met yet; \
@@ -68,14 +71,15 @@ impl Api {
         Err(errors::status(Code::FailedPrecondition, reasons::MEMBERSHIP, message))
     }
 
-    /// Returns what the leader says to a request; a refusal is an error.
-    async fn judge(&self, ask: Ask) -> Result<String, Status> {
-        let answer = self.node.ask(ask).await.map_err(|error| errors::from_node(&error))?;
+    /// Asks the leader's replica whether a membership request is allowed. Returns its explanation, or an error if it
+    /// refuses.
+    async fn check_request(&self, request: Ask) -> Result<String, Status> {
+        let answer = self.node.ask(request).await.map_err(|error| errors::from_node(&error))?;
         if answer.granted { Ok(answer.text) } else { Err(refused(answer.text)) }
     }
 
-    /// Writes a change down; what apply answered.
-    async fn change<R: Message + Default>(&self, operator: &str, kind: Kind) -> Result<R, Status> {
+    /// Proposes a membership change and returns the decoded response once it is applied.
+    async fn commit_change<R: Message + Default>(&self, operator: &str, kind: Kind) -> Result<R, Status> {
         let change = ClusterChange { operator: operator.into(), kind: Some(kind) };
         let outcome = self.node.propose_change(change).await.map_err(|error| errors::from_node(&error))?;
         match outcome.result {
@@ -87,86 +91,92 @@ impl Api {
         }
     }
 
-    /// Judges an operator's request and replicates it, unless it was only asked about or is already in effect. A
-    /// request that is already fulfilled is granted, because an operator who lost the answer asks again.
-    async fn wish(&self, operator: &Operator, wish: &Wished, only_ask: bool) -> Result<String, Status> {
-        if let Wished::Removed(node) = *wish
+    /// Checks an operator's request and replicates it, unless it is a dry run or is already in effect.
+    ///
+    /// A request that is already in effect succeeds, because an operator may retry after losing the response.
+    async fn node_change(
+        &self,
+        operator: &Operator,
+        node_change: &NodeChange,
+        dry_run: bool,
+    ) -> Result<String, Status> {
+        if let NodeChange::Remove(node) = *node_change
             && self.node.members().has_left(node)
         {
             return Ok(format!("node {node} has left the cluster"));
         }
-        let text = self.judge(wish.ask()).await?;
-        if only_ask {
+        let text = self.check_request(node_change.to_request()).await?;
+        if dry_run {
             return Ok(text);
         }
-        if !wish.is_in(&self.node) {
-            self.change::<()>(&operator.name, wish.kind()).await?;
+        if !node_change.is_in_effect(&self.node) {
+            self.commit_change::<()>(&operator.name, node_change.kind()).await?;
         }
-        tracing::info!(operator = operator.name, ?wish, text, "an operator's request was granted");
+        tracing::info!(operator = operator.name, wish = ?node_change, text, "an operator's request was granted");
         Ok(text)
     }
 
-    async fn hand_over(&self, operator: &Operator, to: NodeId, only_ask: bool) -> Result<String, Status> {
-        let text = self.judge(Ask::Transfer(to)).await?;
-        if only_ask {
+    async fn transfer_leadership(&self, operator: &Operator, to: NodeId, dry_run: bool) -> Result<String, Status> {
+        let text = self.check_request(Ask::Transfer(to)).await?;
+        if dry_run {
             return Ok(text);
         }
         tracing::info!(operator = operator.name, to, "an operator hands over leadership");
-        if self.node.transfer(to).await {
+        if self.node.transfer_leadership(to).await {
             return Ok(format!("node {to} leads"));
         }
         let message = format!("node {to} did not take over the leadership in time; check the status, and try again");
         Err(refused(message))
     }
 
-    async fn make_token(
+    async fn issue_join_token(
         &self,
         operator: &Operator,
         request: CreateJoinTokenRequest,
     ) -> Result<CreateJoinTokenResponse, Status> {
         let CreateJoinTokenRequest { label, lifetime_ms, uses } = request;
-        let lifetime_ms = if lifetime_ms == 0 { USUAL_LIFETIME_MS } else { lifetime_ms };
-        if !(1..=LONGEST_LIFETIME_MS).contains(&lifetime_ms) || uses > MOST_USES {
-            let message = format!("a join token is valid for at most 30 days and {MOST_USES} nodes");
+        let lifetime_ms = if lifetime_ms == 0 { DEFAULT_LIFETIME_MS } else { lifetime_ms };
+        if !(1..=MAX_LIFETIME_MS).contains(&lifetime_ms) || uses > MAX_USES {
+            let message = format!("a join token is valid for at most 30 days and {MAX_USES} nodes");
             return Err(errors::invalid(reasons::JOIN_TOKEN, message));
         }
-        if label.chars().count() > LABEL_CHARS || label.chars().any(char::is_control) {
-            let message = format!("a label is one line of at most {LABEL_CHARS} characters");
+        if label.chars().count() > MAX_LABEL_CHARS || label.chars().any(char::is_control) {
+            let message = format!("a label is one line of at most {MAX_LABEL_CHARS} characters");
             return Err(errors::invalid(reasons::JOIN_TOKEN, message));
         }
         let authority = self.node.tls().and_then(crate::tls::Tls::authority);
         let token = JoinTokenText::new(self.node.cluster_id(), authority)
             .map_err(|error| errors::internal(&error.to_string()))?;
         let create = CreateJoinToken { token_id: token.id().to_vec(), label, lifetime_ms, uses: uses.max(1) };
-        let info: JoinToken = self.change(&operator.name, Kind::CreateJoinToken(create)).await?;
+        let info: JoinToken = self.commit_change(&operator.name, Kind::CreateJoinToken(create)).await?;
         tracing::info!(operator = operator.name, id = info.token_id, uses = info.uses, "created a join token");
         Ok(CreateJoinTokenResponse { token: token.to_string(), info: Some(info) })
     }
 
-    /// A node joins: it gets a number, the same one each time it asks.
+    /// Admits a joining node and assigns its node ID. A node that retries gets the same ID.
     async fn admit(&self, request: JoinRequest) -> Result<JoinResponse, Status> {
-        self.require_members()?;
+        self.require_membership_support()?;
         let token = self.check_join(&request)?;
         let members = self.node.members();
         let JoinRequest { incarnation, client_address, peer_address, version, max_feature_level, .. } = request;
         let id = token.id();
         members.may_join(&incarnation, &id, self.node.now_ms()).map_err(errors::from_refusal)?;
-        self.require_release(&version, max_feature_level)?;
+        self.require_feature_level(&version, max_feature_level)?;
         let enrolled = members.enrolled_as(&incarnation).map(|(node, _)| node);
-        self.require_own_address(enrolled, &client_address, &peer_address)?;
+        self.require_unused_addresses(enrolled, &client_address, &peer_address)?;
         let again = enrolled.is_some();
         let text = if again {
             "it has its number already, and joins when it is connected".to_owned()
         } else {
-            self.judge(Ask::Join).await?
+            self.check_request(Ask::Join).await?
         };
-        let (peer, joining) = (peer_address.clone(), incarnation.clone());
+        let (peer, joining_incarnation) = (peer_address.clone(), incarnation.clone());
         let card = MemberCard { client_address, peer_address, version, max_feature_level, join_token_id: id.to_vec() };
-        let Enrolled { node_id } = self.change("", Kind::Enrol(Enrol { incarnation, card: Some(card) })).await?;
+        let Enrolled { node_id } = self.commit_change("", Kind::Enrol(Enrol { incarnation, card: Some(card) })).await?;
         tracing::info!(node = node_id, peer, again, "a node is joining");
-        // Revoked meanwhile: what follows would tell the cluster's secret.
-        self.node.members().may_join(&joining, &id, self.node.now_ms()).map_err(errors::from_refusal)?;
-        let others = self.node.described().into_iter().filter(|(node, _)| *node != node_id);
+        // Check the token again before revealing the cluster's secret, since it may have been revoked in the meantime.
+        self.node.members().may_join(&joining_incarnation, &id, self.node.now_ms()).map_err(errors::from_refusal)?;
+        let others = self.node.member_details().into_iter().filter(|(node, _)| *node != node_id);
         let members = others.map(|(node_id, node::Member { peer_address, client_address, .. })| MemberAddress {
             node_id,
             peer_address,
@@ -183,14 +193,13 @@ impl Api {
     }
 
     fn check_join(&self, request: &JoinRequest) -> Result<JoinTokenText, Status> {
-        let token: JoinTokenText = request
-            .token
-            .parse()
-            .map_err(|error: crate::join_token::NoJoinToken| errors::invalid(reasons::JOIN_TOKEN, error.to_string()))?;
-        let own = self.node.cluster_id();
-        if token.cluster_id != own {
+        let token: JoinTokenText = request.token.parse().map_err(|error: crate::join_token::InvalidJoinToken| {
+            errors::invalid(reasons::JOIN_TOKEN, error.to_string())
+        })?;
+        let cluster_id = self.node.cluster_id();
+        if token.cluster_id != cluster_id {
             let message = format!(
-                "the join token is for cluster {}, but this is cluster {own}; call a node of the token's cluster",
+                "the join token is for cluster {}, but this is cluster {cluster_id}; call a node of the token's cluster",
                 token.cluster_id
             );
             return Err(errors::status(Code::PermissionDenied, reasons::JOIN_TOKEN, message));
@@ -203,14 +212,15 @@ impl Api {
         if !lectern_lms::ids::is_id(&request.incarnation) {
             return Err(errors::invalid(reasons::MEMBERSHIP, "a joining node must identify its disk with an id"));
         }
-        if request.version.len() > VERSION_CHARS || request.version.chars().any(char::is_control) {
+        if request.version.len() > MAX_VERSION_CHARS || request.version.chars().any(char::is_control) {
             return Err(errors::invalid(reasons::MEMBERSHIP, "the release of the joining node is not valid"));
         }
         Ok(token)
     }
 
-    /// Two nodes at one address would be taken for each other. One that answers no more may have left its place to the `joining` one.
-    fn require_own_address(&self, joining: Option<NodeId>, client: &str, peer: &str) -> Result<(), Status> {
+    /// Refuses the join if another reachable node uses one of the addresses, since the two nodes would be confused. The
+    /// `joining` node may take over an unreachable node's addresses.
+    fn require_unused_addresses(&self, joining: Option<NodeId>, client: &str, peer: &str) -> Result<(), Status> {
         let taken = self.node.status().nodes.into_iter().find(|other| {
             let is_same = other.client_address == client || other.peer_address == peer;
             is_same && other.reachable && Some(other.node_id) != joining
@@ -223,8 +233,9 @@ impl Api {
         )))
     }
 
-    /// A node that joins must understand what is in the log. Told only to who has a token.
-    fn require_release(&self, version: &str, max_feature_level: u32) -> Result<(), Status> {
+    /// Refuses a joining node that doesn't support the cluster's feature level, since it couldn't apply the log. Only
+    /// called after the join token is verified, because the error reveals that level.
+    fn require_feature_level(&self, version: &str, max_feature_level: u32) -> Result<(), Status> {
         let level = self.node.feature_level();
         if max_feature_level >= level {
             return Ok(());
@@ -236,37 +247,37 @@ impl Api {
     }
 }
 
-/// An operator's request about a node.
+/// A change to a node that an operator has requested.
 #[derive(Clone, Copy, Debug)]
-enum Wished {
-    Drained(NodeId),
-    Restored(NodeId),
-    Removed(NodeId),
+enum NodeChange {
+    Drain(NodeId),
+    Restore(NodeId),
+    Remove(NodeId),
 }
 
-impl Wished {
-    fn ask(self) -> Ask {
+impl NodeChange {
+    fn to_request(self) -> Ask {
         match self {
-            Self::Drained(node) => Ask::Drain(node),
-            Self::Restored(node) => Ask::Restore(node),
-            Self::Removed(node) => Ask::Remove(node),
+            Self::Drain(node) => Ask::Drain(node),
+            Self::Restore(node) => Ask::Restore(node),
+            Self::Remove(node) => Ask::Remove(node),
         }
     }
 
     fn kind(self) -> Kind {
         match self {
-            Self::Drained(node) => Kind::Drain(node),
-            Self::Restored(node) => Kind::Restore(node),
-            Self::Removed(node) => Kind::Remove(node),
+            Self::Drain(node) => Kind::Drain(node),
+            Self::Restore(node) => Kind::Restore(node),
+            Self::Remove(node) => Kind::Remove(node),
         }
     }
 
-    fn is_in(self, node: &node::Node) -> bool {
-        let wish = |of| node.members().roster().desired(of);
+    fn is_in_effect(self, node: &node::Node) -> bool {
+        let desired = |id| node.members().roster().desired(id);
         match self {
-            Self::Drained(node) => wish(node) == DesiredState::Drained,
-            Self::Restored(node) => wish(node) == DesiredState::Stay,
-            Self::Removed(node) => wish(node) == DesiredState::Leave,
+            Self::Drain(node) => desired(node) == DesiredState::Drained,
+            Self::Restore(node) => desired(node) == DesiredState::Stay,
+            Self::Remove(node) => desired(node) == DesiredState::Leave,
         }
     }
 }
@@ -275,10 +286,10 @@ fn refused(text: String) -> Status {
     errors::status(Code::FailedPrecondition, reasons::MEMBERSHIP, text)
 }
 
-/// The cluster's secret goes into the answer: not where others could read along.
-fn require_private(origin: &Origin, secured: bool) -> Result<(), Status> {
+/// Requires TLS or a loopback connection, because the join response contains the cluster's secret.
+fn require_private_connection(origin: &Origin, has_tls: bool) -> Result<(), Status> {
     let loopback = origin.address.is_some_and(|address| address.ip().to_canonical().is_loopback());
-    if secured || loopback {
+    if has_tls || loopback {
         return Ok(());
     }
     let message =
@@ -286,9 +297,9 @@ fn require_private(origin: &Origin, secured: bool) -> Result<(), Status> {
     Err(errors::status(Code::FailedPrecondition, reasons::MEMBERSHIP, message))
 }
 
-/// A configuration brings no time of its own, and the state's clock stands still where nobody writes: what happened later is
-/// shown as no earlier.
-fn never_runs_back(events: &mut [MembershipEvent]) {
+/// Adjusts event times so that they never decrease. Raft configuration changes carry no timestamp, and the cluster time
+/// only advances on writes, so a later event can have an earlier time.
+fn make_times_monotonic(events: &mut [MembershipEvent]) {
     let mut latest = 0;
     for event in events {
         latest = event.at_ms.max(latest);
@@ -304,7 +315,7 @@ fn event(event: &internal::MembershipEventRecord) -> MembershipEvent {
 #[tonic::async_trait]
 impl MembershipService for Api {
     async fn join(&self, request: Request<JoinRequest>) -> Result<Response<JoinResponse>, Status> {
-        require_private(&Origin::of(&request), self.node.tls().is_some())?;
+        require_private_connection(&Origin::of(&request), self.node.tls().is_some())?;
         self.at_leader(request, async |_, request| self.admit(request).await).await
     }
 
@@ -312,7 +323,7 @@ impl MembershipService for Api {
         &self,
         request: Request<CreateJoinTokenRequest>,
     ) -> Result<Response<CreateJoinTokenResponse>, Status> {
-        self.for_operator(request, async |operator, request| self.make_token(&operator, request).await).await
+        self.for_operator(request, async |operator, request| self.issue_join_token(&operator, request).await).await
     }
 
     async fn list_join_tokens(
@@ -334,7 +345,7 @@ impl MembershipService for Api {
         self.for_operator(request, async |operator, request| {
             let id = lectern_lms::from_hex(&request.token_id)
                 .ok_or_else(|| errors::invalid(reasons::JOIN_TOKEN, "a join token's id is 64 hexadecimal digits"))?;
-            self.change::<()>(&operator.name, Kind::RevokeJoinToken(id)).await?;
+            self.commit_change::<()>(&operator.name, Kind::RevokeJoinToken(id)).await?;
             tracing::info!(operator = operator.name, id = request.token_id, "revoked a join token");
             Ok(RevokeJoinTokenResponse {})
         })
@@ -343,7 +354,7 @@ impl MembershipService for Api {
 
     async fn drain_node(&self, request: Request<DrainNodeRequest>) -> Result<Response<DrainNodeResponse>, Status> {
         self.for_operator(request, async |operator, DrainNodeRequest { node_id, only_ask }| {
-            let text = self.wish(&operator, &Wished::Drained(node_id), only_ask).await?;
+            let text = self.node_change(&operator, &NodeChange::Drain(node_id), only_ask).await?;
             Ok(DrainNodeResponse { text })
         })
         .await
@@ -354,7 +365,7 @@ impl MembershipService for Api {
         request: Request<RestoreNodeRequest>,
     ) -> Result<Response<RestoreNodeResponse>, Status> {
         self.for_operator(request, async |operator, RestoreNodeRequest { node_id, only_ask }| {
-            let text = self.wish(&operator, &Wished::Restored(node_id), only_ask).await?;
+            let text = self.node_change(&operator, &NodeChange::Restore(node_id), only_ask).await?;
             Ok(RestoreNodeResponse { text })
         })
         .await
@@ -362,7 +373,7 @@ impl MembershipService for Api {
 
     async fn remove_node(&self, request: Request<RemoveNodeRequest>) -> Result<Response<RemoveNodeResponse>, Status> {
         self.for_operator(request, async |operator, RemoveNodeRequest { node_id, only_ask }| {
-            let text = self.wish(&operator, &Wished::Removed(node_id), only_ask).await?;
+            let text = self.node_change(&operator, &NodeChange::Remove(node_id), only_ask).await?;
             Ok(RemoveNodeResponse { text })
         })
         .await
@@ -373,7 +384,7 @@ impl MembershipService for Api {
         request: Request<TransferLeaderRequest>,
     ) -> Result<Response<TransferLeaderResponse>, Status> {
         self.for_operator(request, async |operator, TransferLeaderRequest { node_id, only_ask }| {
-            let text = self.hand_over(&operator, node_id, only_ask).await?;
+            let text = self.transfer_leadership(&operator, node_id, only_ask).await?;
             Ok(TransferLeaderResponse { text })
         })
         .await
@@ -386,7 +397,7 @@ impl MembershipService for Api {
         self.for_operator(request, async |_, _| {
             self.node.read(|_, _| ()).await.map_err(|error| errors::from_node(&error))?;
             let mut events: Vec<_> = self.node.members().events().iter().map(event).collect();
-            never_runs_back(&mut events);
+            make_times_monotonic(&mut events);
             events.reverse();
             Ok(ListMembershipEventsResponse { events })
         })
@@ -414,19 +425,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_history_that_is_shown_never_runs_back() {
+    fn event_times_never_decrease() {
         let mut events: Vec<_> = [5, 3, 9].map(|at_ms| MembershipEvent { at_ms, ..MembershipEvent::default() }).into();
-        never_runs_back(&mut events);
+        make_times_monotonic(&mut events);
         assert_eq!(events.iter().map(|event| event.at_ms).collect::<Vec<_>>(), [5, 5, 9]);
     }
 
     #[test]
-    fn the_clusters_secret_is_told_over_tls_or_on_one_machine() {
+    fn join_requires_tls_or_loopback() {
         let from = |address: &str| Origin::from(Some(address.parse().unwrap()), None);
-        assert!(require_private(&from("127.0.5.1:1"), false).is_ok());
-        assert!(require_private(&from("[::ffff:127.0.0.1]:1"), false).is_ok());
-        assert!(require_private(&from("10.0.0.1:1"), false).is_err());
-        assert!(require_private(&from("10.0.0.1:1"), true).is_ok());
-        assert!(require_private(&Origin::default(), false).is_err());
+        assert!(require_private_connection(&from("127.0.5.1:1"), false).is_ok());
+        assert!(require_private_connection(&from("[::ffff:127.0.0.1]:1"), false).is_ok());
+        assert!(require_private_connection(&from("10.0.0.1:1"), false).is_err());
+        assert!(require_private_connection(&from("10.0.0.1:1"), true).is_ok());
+        assert!(require_private_connection(&Origin::default(), false).is_err());
     }
 }

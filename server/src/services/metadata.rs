@@ -1,4 +1,4 @@
-//! Names of gRPC metadata, and what a call says about itself in them.
+//! gRPC metadata keys, and parsing of the caller's details from a request's metadata.
 
 use std::net::IpAddr;
 
@@ -11,57 +11,60 @@ use tonic::codegen::http::{HeaderMap, HeaderValue};
 use tonic::metadata::{Ascii, MetadataMap, MetadataValue};
 use tonic::{Request, Status};
 
-use super::client_address::{ForwardingKey, Statement};
+use super::client_address::{ForwardingKey, SignedAddress};
 use super::delegation_tokens::DelegationToken;
 use super::errors::{self, reasons};
 use super::secrets;
 use crate::listener::Origin;
 
-/// `Bearer TOKEN`.
+/// Carries the caller's token, as `Bearer TOKEN`.
 pub const AUTHORIZATION: &str = "authorization";
-/// The client's name for one change: the same key gives the same answer.
+/// Identifies a write. A retry with the same key gets the original response.
 pub const IDEMPOTENCY_KEY: &str = "idempotency-key";
-/// `1` on a call that a node passed on to the leader.
+/// Set to `1` when a node forwards a call to the leader.
 pub const FORWARDED: &str = "lectern-forwarded";
-/// On a forwarded call: the address of the client itself, and the forwarding node's proof of it.
+/// The original client's address on a forwarded call. The forwarding node signs it in `CLIENT_ADDRESS_PROOF`.
 pub const CLIENT_ADDRESS: &str = "lectern-client-address";
 pub const CLIENT_ADDRESS_PROOF: &str = "lectern-client-address-proof";
-/// In responses: the leader's client address, HOST:PORT.
+/// The leader's client address as `HOST:PORT`. Set in responses.
 pub const LEADER: &str = "lectern-leader";
-/// `stale`: the answer may be old.
+/// Set to `stale` if the client accepts outdated data.
 pub const CONSISTENCY: &str = "lectern-consistency";
-/// In responses to stale reads: how old the answer may be, in milliseconds.
+/// The maximum age of a stale read's data, in milliseconds. Set in responses.
 pub const STALE_MS: &str = "lectern-stale-ms";
-/// In refusals of too many attempts: seconds to wait.
+/// The number of seconds to wait. Set in `TOO_MANY_ATTEMPTS` errors.
 pub const RETRY_AFTER: &str = "retry-after";
 
-/// The caller, as the call's metadata says. It shows no secret: only the token's id is kept.
+/// The caller's details from the request metadata. Holds the token's ID, but never the token itself.
 #[derive(Clone, Debug)]
 pub struct Caller {
-    /// BLAKE3 of the token's secret; empty without a token. With a pass, of the token that it stands for.
+    /// The BLAKE3 hash of the token's secret, or empty if there is no token. For a delegation token, this is the ID of
+    /// the user's own token.
     pub token_id: Vec<u8>,
-    /// The delegation token used instead of a token. It is valid for reads, which verify it.
-    pub pass: Option<Box<DelegationToken>>,
-    /// Empty when none was sent.
+    /// The delegation token, if the caller sent one instead of a regular token. Only reads accept it, and they verify
+    /// it.
+    pub delegation_token: Option<Box<DelegationToken>>,
+    /// The idempotency key, or empty if none was sent.
     pub idempotency_key: String,
-    /// Another node passed this call on.
+    /// True if another node forwarded this call.
     pub forwarded: bool,
-    /// The client's address: the other end of the connection, or what a node proved about a call that it passed on.
+    /// The client's address. This is the connection's remote address, unless a forwarding node sent a signed one.
     pub address: Option<IpAddr>,
-    /// The ssh connection whose pass was verified. Only calls with a secret or a code are asked for one.
+    /// The ssh connection that the call came through, once its gate pass is verified. Only set for calls that carry a
+    /// secret or a code.
     pub gate: Option<GateConnection>,
-    /// A stale answer will do.
+    /// True if the client accepts a stale read.
     pub stale: bool,
     /// The fields of the request that the client doesn't know. Only set for writes.
     pub unknown_fields: Vec<String>,
 }
 
 impl Caller {
-    /// The node itself, on behalf of the token's owner.
+    /// Creates a caller for a call that the node makes itself, on behalf of the token's owner.
     pub fn with_token(token_id: Vec<u8>) -> Self {
         Self {
             token_id,
-            pass: None,
+            delegation_token: None,
             idempotency_key: String::new(),
             forwarded: false,
             address: None,
@@ -71,17 +74,17 @@ impl Caller {
         }
     }
 
-    /// Reads the metadata of a call.
+    /// Parses the caller from a request's metadata.
     pub fn of<Q>(request: &Request<Q>) -> Result<Self, Status> {
         let metadata = request.metadata();
         let headers: &HeaderMap = metadata.as_ref();
-        let pass = request.extensions().get::<DelegationToken>().cloned().map(Box::new);
+        let delegation_token = request.extensions().get::<DelegationToken>().cloned().map(Box::new);
         Ok(Self {
-            token_id: match &pass {
-                Some(pass) => pass.token_id.clone(),
+            token_id: match &delegation_token {
+                Some(delegation_token) => delegation_token.token_id.clone(),
                 None => token_id(headers.get(AUTHORIZATION))?,
             },
-            pass,
+            delegation_token,
             idempotency_key: idempotency_key(metadata)?,
             forwarded: metadata.contains_key(FORWARDED),
             address: Origin::of(request).address.map(|address| address.ip()),
@@ -91,17 +94,17 @@ impl Caller {
         })
     }
 
-    /// Believes what a forwarding node says of the client's address, where it proves it.
-    pub fn believe<Q: Call>(&mut self, request: &Request<Q>, key: &ForwardingKey, clocks_ms: &[i64]) {
+    /// Uses the client address sent by a forwarding node, if its signature is valid.
+    pub fn accept_forwarded_address<Q: Call>(&mut self, request: &Request<Q>, key: &ForwardingKey, clocks_ms: &[i64]) {
         let value = |name| text(request.metadata(), name).map(str::to_owned);
         if let (true, Some(address), Some(proof)) = (self.forwarded, value(CLIENT_ADDRESS), value(CLIENT_ADDRESS_PROOF))
         {
-            let proven = key.check(request.get_ref(), &Statement { address, proof }, clocks_ms);
-            self.address = proven.or(self.address);
+            let verified = key.verify(request.get_ref(), &SignedAddress { address, proof }, clocks_ms);
+            self.address = verified.or(self.address);
         }
     }
 
-    /// Refuses a keyed change without a key.
+    /// Refuses the call if its kind requires an idempotency key and none was sent.
     pub fn require_key(&self, kind: Kind) -> Result<(), Status> {
         if kind == Kind::Keyed && self.idempotency_key.is_empty() {
             return Err(errors::invalid(
@@ -122,18 +125,20 @@ impl Caller {
     }
 }
 
-/// Returns whether the other end of the call's connection may be a node of this cluster. With TLS its certificate says
-/// so. The disk of a removed node still holds keys and a certificate, so those do not count.
-pub fn may_be_of_a_node<Q>(request: &Request<Q>, secured: bool, has_left: impl Fn(NodeId) -> bool) -> bool {
-    !secured || matches!(Origin::of(request).name, Some(Name::Node { node, .. }) if !has_left(node))
+/// Returns true if the connection may come from a node of this cluster. Without TLS, this is always true.
+///
+/// With TLS, the caller needs a current member's certificate. Removed nodes are rejected, since their disks still hold
+/// keys and a certificate.
+pub fn is_trusted_peer<Q>(request: &Request<Q>, has_tls: bool, has_left: impl Fn(NodeId) -> bool) -> bool {
+    !has_tls || matches!(Origin::of(request).name, Some(Name::Node { node, .. }) if !has_left(node))
 }
 
-/// Returns whether a node of this cluster makes the call on its own behalf, and proves it.
-pub fn is_of_a_node<Q: Call>(request: &Request<Q>, key: &ForwardingKey, clocks_ms: &[i64]) -> bool {
+/// Returns true if a node of this cluster signed the call as its own, rather than forwarding it for a client.
+pub fn is_signed_by_node<Q: Call>(request: &Request<Q>, key: &ForwardingKey, clocks_ms: &[i64]) -> bool {
     let value = |name| text(request.metadata(), name).map(str::to_owned);
     match (value(CLIENT_ADDRESS), value(CLIENT_ADDRESS_PROOF)) {
         (Some(address), Some(proof)) => key
-            .check(request.get_ref(), &Statement { address, proof }, clocks_ms)
+            .verify(request.get_ref(), &SignedAddress { address, proof }, clocks_ms)
             .is_some_and(|address| address.is_unspecified()),
         _ => false,
     }
@@ -162,7 +167,7 @@ fn text<'a>(metadata: &'a MetadataMap, name: &str) -> Option<&'a str> {
     metadata.get(name)?.to_str().ok()
 }
 
-/// The id of the token that `authorization` shows; empty where there is none.
+/// Returns the ID of the token in the `authorization` header, or an empty ID if there is no header.
 pub fn token_id(authorization: Option<&HeaderValue>) -> Result<Vec<u8>, Status> {
     let Some(value) = authorization else { return Ok(Vec::new()) };
     let secret = value.to_str().ok().and_then(|value| {
@@ -176,7 +181,7 @@ pub fn token_id(authorization: Option<&HeaderValue>) -> Result<Vec<u8>, Status> 
     })
 }
 
-/// Metadata values are visible ASCII, so a key is UTF-8 by construction; only its length is left to check.
+/// Returns the idempotency key, or an empty string if there is none. A key must be 1 to 100 visible ASCII characters.
 fn idempotency_key(metadata: &MetadataMap) -> Result<String, Status> {
     let Some(value) = metadata.get(IDEMPOTENCY_KEY) else { return Ok(String::new()) };
     let problem = match value.to_str() {
@@ -191,7 +196,7 @@ fn idempotency_key(metadata: &MetadataMap) -> Result<String, Status> {
     ))
 }
 
-/// A metadata value, where `text` can be one.
+/// Converts text to a metadata value. Returns `None` if it contains invalid characters.
 pub fn value(text: &str) -> Option<MetadataValue<Ascii>> {
     MetadataValue::try_from(text).ok()
 }
@@ -209,7 +214,7 @@ mod tests {
     }
 
     #[test]
-    fn a_token_is_known_by_its_id_only() {
+    fn caller_keeps_only_token_id() {
         let token = secrets::new_token().unwrap();
         let caller = Caller::of(&request(&[(AUTHORIZATION, &format!("bearer {}", token.text))])).unwrap();
         assert_eq!(caller.token_id, token.id);
@@ -217,7 +222,7 @@ mod tests {
     }
 
     #[test]
-    fn a_malformed_token_is_refused_and_a_missing_one_is_nobody() {
+    fn token_must_be_well_formed_or_absent() {
         for text in ["Basic abc", "Bearer", "Bearer lct_short", "lct_0"] {
             let status = Caller::of(&request(&[(AUTHORIZATION, text)])).unwrap_err();
             assert_eq!(status.code(), tonic::Code::Unauthenticated, "{text}");
@@ -226,19 +231,22 @@ mod tests {
     }
 
     #[test]
-    fn with_tls_a_node_is_who_shows_the_certificate_of_one_that_has_not_left() {
-        let from = |name, secured| {
+    fn trusted_peer_needs_current_member_certificate() {
+        let is_trusted = |name, has_tls| {
             let mut request = request(&[]);
             request.extensions_mut().insert(Origin::from(None, name));
-            may_be_of_a_node(&request, secured, |node| node == 2)
+            is_trusted_peer(&request, has_tls, |node| node == 2)
         };
         let node = |node| Some(Name::Node { cluster: "c".into(), node });
-        assert_eq!([from(node(1), true), from(node(2), true), from(None, true)], [true, false, false]);
-        assert!(from(None, false), "without TLS all nodes are on one machine");
+        assert_eq!(
+            [is_trusted(node(1), true), is_trusted(node(2), true), is_trusted(None, true)],
+            [true, false, false]
+        );
+        assert!(is_trusted(None, false), "without TLS all nodes are on one machine");
     }
 
     #[test]
-    fn only_keyed_changes_need_a_key() {
+    fn only_keyed_writes_require_idempotency_key() {
         let caller = Caller::of(&request(&[])).unwrap();
         assert!(caller.require_key(Kind::Keyed).is_err());
         for kind in [Kind::Read, Kind::Repeatable, Kind::Secret, Kind::Code] {

@@ -1,6 +1,6 @@
-//! Metrics of each method: the outcome and duration of its calls.
+//! Per-method RPC metrics: the status code and duration of each call.
 //!
-//! Finding a metric by its labels takes longer than counting, so each method remembers its own.
+//! Looking up a metric by its labels is slower than updating it, so each method caches its metric handles.
 
 use std::collections::HashMap;
 use std::pin::Pin;
@@ -14,8 +14,8 @@ use metrics::{Counter, Histogram};
 use tonic::codegen::http::HeaderMap;
 use tonic::{Code, Status};
 
-/// Methods beside the unary ones, so that metrics name them too.
-const OTHERS: &[&str] = &[
+/// Methods that get their own metric label but aren't listed in `PATHS`, such as streams.
+const EXTRA_PATHS: &[&str] = &[
     "/lectern.v1.ClusterService/WatchStatus",
     "/lectern.v1.FileService/Download",
     "/lectern.v1.GradeService/ExportGradebook",
@@ -25,32 +25,33 @@ const OTHERS: &[&str] = &[
 ];
 
 static KNOWN: LazyLock<HashMap<&'static str, Method>> = LazyLock::new(|| {
-    let paths = PATHS.iter().map(|(path, _)| *path).chain(OTHERS.iter().copied());
+    let paths = PATHS.iter().map(|(path, _)| *path).chain(EXTRA_PATHS.iter().copied());
     paths.map(|path| (path, Method::new(path.rsplit_once('.').map_or(path, |(_, name)| name)))).collect()
 });
-/// All others are one, so that strangers cannot make labels.
+/// All unknown methods share one label, so that clients can't create arbitrary labels.
 static UNKNOWN: Method = Method::new("other");
 
-/// A method as metrics name it.
+/// An RPC method's metric label and cached metric handles.
 pub(super) struct Method {
     name: &'static str,
-    /// Calls that ended with OK, as most do.
-    done: OnceLock<Counter>,
-    took: OnceLock<Histogram>,
+    /// Counts calls that ended with `OK`. Cached because that is the most common code.
+    ok_counter: OnceLock<Counter>,
+    duration: OnceLock<Histogram>,
 }
 
 impl Method {
     const fn new(name: &'static str) -> Self {
-        Self { name, done: OnceLock::new(), took: OnceLock::new() }
+        Self { name, ok_counter: OnceLock::new(), duration: OnceLock::new() }
     }
 
-    /// The method that a call's path names.
+    /// Returns the method for a request path.
     pub(super) fn of(path: &str) -> &'static Self {
         KNOWN.get(path).unwrap_or(&UNKNOWN)
     }
 
-    /// Shows every method from the start, with 0 calls that were done and 0 that failed by a node's fault.
-    pub(super) fn announce() {
+    /// Registers each method's `OK`, `INTERNAL` and `UNAVAILABLE` counters at zero, so that they are exported from
+    /// startup.
+    pub(super) fn register_all() {
         for method in KNOWN.values().chain([&UNKNOWN]) {
             for code in [Code::Ok, Code::Internal, Code::Unavailable] {
                 method.counter(code).increment(0);
@@ -62,57 +63,58 @@ impl Method {
         metrics::counter!("lectern_rpc_requests_total", "method" => self.name, "code" => code_name(code))
     }
 
-    /// A call ended.
-    fn ended(&self, code: Code) {
+    /// Counts a call that ended with `code`.
+    fn count_call(&self, code: Code) {
         match code {
-            Code::Ok => self.done.get_or_init(|| self.counter(code)).increment(1),
+            Code::Ok => self.ok_counter.get_or_init(|| self.counter(code)).increment(1),
             _ => self.counter(code).increment(1),
         }
     }
 
-    /// The answer to a call began.
-    pub(super) fn answered(&self, took: Duration) {
+    /// Records how long a call took until its response began.
+    pub(super) fn record_duration(&self, elapsed: Duration) {
         let name = self.name;
         let histogram = || metrics::histogram!("lectern_rpc_duration_seconds", "method" => name);
-        self.took.get_or_init(histogram).record(took);
+        self.duration.get_or_init(histogram).record(elapsed);
     }
 }
 
-/// The body of an answer, counted once: by the trailers that say how the call ended, or as cancelled where its caller left before.
-pub(super) struct Counted<B> {
+/// A response body that counts its call exactly once. It uses the status code in the trailers, or `CANCELLED` if the
+/// client disconnects first.
+pub(super) struct CountedBody<B> {
     body: B,
-    /// None once the call is counted.
-    call: Option<&'static Method>,
+    /// The method to count the call for. `None` once the call has been counted.
+    method: Option<&'static Method>,
 }
 
-impl<B> Counted<B> {
-    /// The answer to a call of this method, which may have failed already, as its headers say.
+impl<B> CountedBody<B> {
+    /// Wraps a response body. If `headers` already contain a status, the call is counted immediately.
     pub(super) fn new(body: B, method: &'static Method, headers: &HeaderMap) -> Self {
-        let mut counted = Self { body, call: Some(method) };
-        counted.ended_by(headers);
+        let mut counted = Self { body, method: Some(method) };
+        counted.count_from_headers(headers);
         counted
     }
 
-    fn ended(&mut self, code: Code) {
-        if let Some(method) = self.call.take() {
-            method.ended(code);
+    fn count_once(&mut self, code: Code) {
+        if let Some(method) = self.method.take() {
+            method.count_call(code);
         }
     }
 
-    fn ended_by(&mut self, headers: &HeaderMap) {
+    fn count_from_headers(&mut self, headers: &HeaderMap) {
         if let Some(status) = Status::from_header_map(headers) {
-            self.ended(status.code());
+            self.count_once(status.code());
         }
     }
 }
 
-impl<B> Drop for Counted<B> {
+impl<B> Drop for CountedBody<B> {
     fn drop(&mut self) {
-        self.ended(Code::Cancelled);
+        self.count_once(Code::Cancelled);
     }
 }
 
-impl<B: Body<Error = Status> + Unpin> Body for Counted<B> {
+impl<B: Body<Error = Status> + Unpin> Body for CountedBody<B> {
     type Data = B::Data;
     type Error = Status;
 
@@ -120,8 +122,8 @@ impl<B: Body<Error = Status> + Unpin> Body for Counted<B> {
         let this = self.get_mut();
         let frame = ready!(Pin::new(&mut this.body).poll_frame(context));
         match &frame {
-            Some(Ok(frame)) => frame.trailers_ref().into_iter().for_each(|trailers| this.ended_by(trailers)),
-            Some(Err(status)) => this.ended(status.code()),
+            Some(Ok(frame)) => frame.trailers_ref().into_iter().for_each(|trailers| this.count_from_headers(trailers)),
+            Some(Err(status)) => this.count_once(status.code()),
             None => {}
         }
         Poll::Ready(frame)
@@ -167,11 +169,11 @@ mod tests {
 
     use super::*;
 
-    /// The codes that calls were counted with.
+    /// A metrics recorder that collects the status codes of counted calls.
     #[derive(Default)]
-    struct Codes(Mutex<Vec<String>>);
+    struct CodeRecorder(Mutex<Vec<String>>);
 
-    impl Recorder for Codes {
+    impl Recorder for CodeRecorder {
         fn describe_counter(&self, _: KeyName, _: Option<Unit>, _: SharedString) {}
         fn describe_gauge(&self, _: KeyName, _: Option<Unit>, _: SharedString) {}
         fn describe_histogram(&self, _: KeyName, _: Option<Unit>, _: SharedString) {}
@@ -208,24 +210,24 @@ mod tests {
     }
 
     #[test]
-    fn a_stream_counts_by_how_it_ended_and_not_by_how_it_began() {
-        let codes = Codes::default();
+    fn stream_is_counted_by_final_status() {
+        let codes = CodeRecorder::default();
         metrics::with_local_recorder(&codes, || {
             let counted = || {
                 let failing = Failing(Some(Status::internal("damaged")));
-                Counted::new(failing, Method::of("/made/up"), &HeaderMap::new())
+                CountedBody::new(failing, Method::of("/made/up"), &HeaderMap::new())
             };
-            let mut taken = counted();
-            let frame = Pin::new(&mut taken).poll_frame(&mut Context::from_waker(Waker::noop()));
+            let mut body = counted();
+            let frame = Pin::new(&mut body).poll_frame(&mut Context::from_waker(Waker::noop()));
             assert!(matches!(frame, Poll::Ready(Some(Ok(_)))));
-            drop(taken);
+            drop(body);
             drop(counted());
         });
         assert_eq!(*codes.0.lock().unwrap(), ["INTERNAL", "CANCELLED"]);
     }
 
     #[test]
-    fn metrics_name_known_methods_only() {
+    fn unknown_methods_share_one_label() {
         assert_eq!(Method::of("/lectern.v1.SubmissionService/Submit").name, "SubmissionService/Submit");
         assert_eq!(Method::of("/grpc.health.v1.Health/Check").name, "Health/Check");
         assert_eq!(Method::of("/made/up").name, "other");

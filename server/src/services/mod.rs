@@ -10,11 +10,12 @@
 //! ```
 //!
 //! Invariants:
-//! * Every unary write takes the path of `write.rs`, so keys, forwarding and refusals are the same for all of them.
-//! * No secret goes further than this module: the log sees hashes, and `tracing` sees neither requests nor metadata.
-//! * Permission is judged by the domain, on the snapshot an answer comes from or in apply; never here.
-//! * Whatever waits is bounded, and what does not fit is refused at once with BUSY.
-//! * A call keeps its places until its answer has been taken: see `limits/response_body.rs`.
+//! * Every unary write goes through `write.rs`, so all writes handle idempotency keys, forwarding and refusals alike.
+//! * Secrets never leave this module. The Raft log only gets hashes, and `tracing` gets neither requests nor metadata.
+//! * This module never checks permissions. The domain checks them, either during apply or on the snapshot that a read
+//!   uses.
+//! * Every queue is bounded. A call that doesn't fit is refused immediately with `BUSY`.
+//! * A call holds its slots in these limits until the client has read the response. See `limits/response_body.rs`.
 
 mod accesses;
 mod accounts;
@@ -75,16 +76,16 @@ use std::sync::{Arc, Mutex};
 use lectern_identity::Providers;
 use lectern_proto::MAX_REQUEST_BYTES;
 use lectern_rpc::proof::Prover;
-use lectern_search_index::Finder;
+use lectern_search_index::SearchIndex;
 use tokio::sync::watch::Receiver;
 
-use crate::limits::{ConcurrencyLimit, KeyedQuota, Room};
+use crate::limits::{ConcurrencyLimit, ConnectionCapacity, KeyedQuota};
 use crate::node::Node;
 use accesses::Accesses;
-use authenticator::{Authenticator, ByPassword};
+use authenticator::{Authenticator, PasswordAuthenticator};
 use client_address::ForwardingKey;
 use delegation_tokens::DelegationTokens;
-use directory::AskedDirectory;
+use directory::ThrottledDirectory;
 pub(crate) use errors::reasons;
 use forward::Forwarder;
 use generated::service;
@@ -95,37 +96,39 @@ pub use serve::{ServeError, ServeOptions, serve};
 use single_sign_on::SingleSignOn;
 use token_last_used::TokensLastUsed;
 
-/// Chunks proposed at once: 2 MiB, so that small commands are not queued behind files.
-const CHUNKS_AT_ONCE: usize = 8;
+/// The maximum number of chunks proposed concurrently (2 MiB), so that small commands don't queue behind files.
+const MAX_CONCURRENT_CHUNKS: usize = 8;
 const MAX_CHUNKS_QUEUED: usize = 256;
-/// KiB of changes of one account that are under way: two of the largest, or some thirty chunks.
-const CHANGES_PER_ACCOUNT: usize = 8 << 10;
-/// KiB of large requests that are read or answered: those of one account, and of all.
-const REQUESTS_PER_ACCOUNT: usize = CHANGES_PER_ACCOUNT;
-const REQUESTS: usize = 256 << 10;
-/// Searches at once: a slow disk under the index holds up nothing else.
-const SEARCHES_AT_ONCE: usize = 16;
-const SEARCHES_QUEUED: usize = 256;
-/// Downloads and exports at once.
-const DOWNLOADS_AT_ONCE: usize = 64;
-const DOWNLOADS_QUEUED: usize = 1_024;
-/// Of one account: under way, and in the queue.
-const DOWNLOADS_PER_ACCOUNT: usize = 8;
-/// Passwords and codes of one address that wait for their judgement: half of the queue, so that others sign in, too.
-const GUESSES_PER_ADDRESS: usize = passwords::QUEUE / 2;
-/// Watchers; they do not queue. See [`that_may_watch`].
-const WATCHERS: usize = 4_096;
-/// Of one account.
-const WATCHERS_PER_ACCOUNT: usize = 32;
+/// The maximum KiB of in-flight writes per account. This fits two of the largest writes, or about 30 chunks.
+const MAX_WRITE_KIB_PER_ACCOUNT: usize = 8 << 10;
+/// The maximum KiB of large requests being read or handled for one account.
+const MAX_REQUEST_KIB_PER_ACCOUNT: usize = MAX_WRITE_KIB_PER_ACCOUNT;
+/// The maximum KiB of large requests being read or handled across all accounts.
+const MAX_REQUEST_KIB_TOTAL: usize = 256 << 10;
+/// The maximum number of concurrent searches, so that a slow disk under the search index doesn't block other calls.
+const MAX_CONCURRENT_SEARCHES: usize = 16;
+const MAX_SEARCHES_QUEUED: usize = 256;
+/// The maximum number of concurrent downloads and exports.
+const MAX_CONCURRENT_DOWNLOADS: usize = 64;
+const MAX_DOWNLOADS_QUEUED: usize = 1_024;
+/// The maximum number of running and queued downloads per account.
+const MAX_DOWNLOADS_PER_ACCOUNT: usize = 8;
+/// The maximum number of pending password and code checks per address. This is half of the queue, so that other
+/// addresses can still sign in.
+const MAX_GUESSES_PER_ADDRESS: usize = passwords::MAX_QUEUED / 2;
+/// The maximum number of watchers. Excess watchers are refused rather than queued. See also [`max_watch_connections`].
+const MAX_WATCHERS: usize = 4_096;
+const MAX_WATCHERS_PER_ACCOUNT: usize = 32;
 
-/// Watchers of the cluster's own state, who need no sign-in: apart, so that they take nobody's place.
-const ONLOOKERS: usize = 64;
+/// The maximum number of cluster status watchers. They don't have to sign in, so a separate limit keeps them from
+/// crowding out signed-in watchers.
+const MAX_STATUS_WATCHERS: usize = 64;
 
-/// The base that all services share. Clones refer to the same one.
+/// Implements all public gRPC services. Clones share the same state.
 #[derive(Clone)]
 pub(crate) struct Api(Arc<Inner>);
 
-/// The inside of a [`Api`].
+/// The shared state of an [`Api`].
 pub(crate) struct Inner {
     pub(crate) node: Node,
     forwarder: Forwarder,
@@ -133,30 +136,29 @@ pub(crate) struct Inner {
     operators: Prover,
     pub(crate) delegation_tokens: DelegationTokens,
     authenticator: Box<dyn Authenticator>,
-    /// The institution's own accounts, where people sign in with them.
-    directory: Option<AskedDirectory>,
+    /// The institution's LDAP directory, if it is used for sign-in.
+    directory: Option<ThrottledDirectory>,
     single_sign_on: Option<SingleSignOn>,
     passwords: Passwords,
     login_throttle: Mutex<LoginThrottle>,
-    /// Guesses that wait for their judgement, by the guesser's address.
-    own_guesses: KeyedQuota<IpAddr>,
+    /// Limits pending password and code checks per client address.
+    guesses_per_address: KeyedQuota<IpAddr>,
     pub(crate) last_used: TokensLastUsed,
     accesses: Accesses,
     pages: Pages,
-    /// The index for searches, where this node keeps one.
-    finder: Option<Arc<Finder>>,
-    pub(crate) own_requests: KeyedQuota<String>,
-    pub(crate) own_changes: KeyedQuota<String>,
+    /// The search index, if this node has one.
+    finder: Option<Arc<SearchIndex>>,
+    pub(crate) requests_per_account: KeyedQuota<String>,
+    pub(crate) writes_per_account: KeyedQuota<String>,
     chunks: ConcurrencyLimit,
     searches: ConcurrencyLimit,
     downloads: ConcurrencyLimit,
-    own_downloads: KeyedQuota<String>,
+    downloads_per_account: KeyedQuota<String>,
     watchers: ConcurrencyLimit,
-    own_watchers: KeyedQuota<String>,
-    /// By their address.
-    near_watchers: KeyedQuota<IpAddr>,
-    majority: watch::Majority,
-    onlookers: ConcurrencyLimit,
+    watchers_per_account: KeyedQuota<String>,
+    watchers_per_address: KeyedQuota<IpAddr>,
+    majority: watch::QuorumCheck,
+    status_watchers: ConcurrencyLimit,
     stopping: Receiver<bool>,
 }
 
@@ -172,55 +174,61 @@ impl Api {
     fn new(
         node: Node,
         extracts: PathBuf,
-        connections: Room,
-        finder: Option<Arc<Finder>>,
+        connections: ConnectionCapacity,
+        finder: Option<Arc<SearchIndex>>,
         providers: Providers,
         stopping: Receiver<bool>,
     ) -> Result<Self, ServeError> {
         let passwords = Passwords::new()?;
-        let authenticator = Box::new(ByPassword { node: node.clone(), passwords: passwords.clone() });
+        let authenticator = Box::new(PasswordAuthenticator { node: node.clone(), passwords: passwords.clone() });
         let forwarding_key = ForwardingKey::new(node.keys().forwarding_key());
-        // A second of chunks at most: a client that waits for two assumes that the leader has failed.
+        // Queue at most one second's worth of chunks. After two seconds, a client assumes that the leader has failed.
         let chunks_queued = MAX_CHUNKS_QUEUED.min(node.chunks_per_second());
         Ok(Self(Arc::new(Inner {
             forwarding_key,
-            operators: node.keys().operators(),
+            operators: node.keys().operator_prover(),
             delegation_tokens: DelegationTokens::new(node.keys().derive(delegation_tokens::CONTEXT)),
             single_sign_on: providers.open_id.map(|provider| SingleSignOn::new(provider, node.keys())),
             forwarder: Forwarder::new(node.tls().cloned()),
             node,
             authenticator,
-            directory: providers.directory.map(AskedDirectory::new),
+            directory: providers.directory.map(ThrottledDirectory::new),
             passwords,
             login_throttle: Mutex::default(),
-            own_guesses: KeyedQuota::new("sign-ins and codes from your address", GUESSES_PER_ADDRESS),
+            guesses_per_address: KeyedQuota::new("sign-ins and codes from your address", MAX_GUESSES_PER_ADDRESS),
             last_used: TokensLastUsed::default(),
             accesses: Accesses::default(),
             pages: Pages::new(extracts)?,
             finder,
-            own_requests: KeyedQuota::new("KiB of your requests", REQUESTS_PER_ACCOUNT).within(REQUESTS),
-            own_changes: KeyedQuota::new("KiB of your changes", CHANGES_PER_ACCOUNT),
-            chunks: ConcurrencyLimit::new("uploads", CHUNKS_AT_ONCE, chunks_queued),
-            searches: ConcurrencyLimit::new("searches", SEARCHES_AT_ONCE, SEARCHES_QUEUED),
-            downloads: ConcurrencyLimit::new("downloads", DOWNLOADS_AT_ONCE, DOWNLOADS_QUEUED),
-            own_downloads: KeyedQuota::new("of your downloads", DOWNLOADS_PER_ACCOUNT),
-            watchers: ConcurrencyLimit::new("watchers", WATCHERS.min(that_may_watch(connections.total)), 0),
-            own_watchers: KeyedQuota::new("of your watchers", WATCHERS_PER_ACCOUNT),
-            near_watchers: KeyedQuota::new("watchers from your address", that_may_watch(connections.per_address)),
-            majority: watch::Majority::default(),
-            onlookers: ConcurrencyLimit::new("watchers of the cluster", ONLOOKERS, 0),
+            requests_per_account: KeyedQuota::new("KiB of your requests", MAX_REQUEST_KIB_PER_ACCOUNT)
+                .with_total_limit(MAX_REQUEST_KIB_TOTAL),
+            writes_per_account: KeyedQuota::new("KiB of your changes", MAX_WRITE_KIB_PER_ACCOUNT),
+            chunks: ConcurrencyLimit::new("uploads", MAX_CONCURRENT_CHUNKS, chunks_queued),
+            searches: ConcurrencyLimit::new("searches", MAX_CONCURRENT_SEARCHES, MAX_SEARCHES_QUEUED),
+            downloads: ConcurrencyLimit::new("downloads", MAX_CONCURRENT_DOWNLOADS, MAX_DOWNLOADS_QUEUED),
+            downloads_per_account: KeyedQuota::new("of your downloads", MAX_DOWNLOADS_PER_ACCOUNT),
+            watchers: ConcurrencyLimit::new("watchers", MAX_WATCHERS.min(max_watch_connections(connections.total)), 0),
+            watchers_per_account: KeyedQuota::new("of your watchers", MAX_WATCHERS_PER_ACCOUNT),
+            watchers_per_address: KeyedQuota::new(
+                "watchers from your address",
+                max_watch_connections(connections.per_address),
+            ),
+            majority: watch::QuorumCheck::default(),
+            status_watchers: ConcurrencyLimit::new("watchers of the cluster", MAX_STATUS_WATCHERS, 0),
             stopping,
         })))
     }
 
-    /// Turns true when the node stops: streams end then.
+    /// Returns a receiver that becomes true when the node shuts down. Streams use it to end.
     fn stopping(&self) -> Receiver<bool> {
         self.stopping.clone()
     }
 }
 
-/// Returns how many of these connections may watch. A watch lasts as long as its program is open, and its connection is
-/// never closed to make room. The others are for calls, and for nodes that pass calls on.
-fn that_may_watch(connections: usize) -> usize {
+/// Returns how many of the given connections may be used for watches.
+///
+/// A watch lasts as long as the client program runs, and its connection is never evicted. So a quarter of the
+/// connections is reserved for ordinary and forwarded calls.
+fn max_watch_connections(connections: usize) -> usize {
     connections - connections / 4
 }

@@ -1,11 +1,11 @@
-//! The text of files by page, extracted once per file and cached within a limit.
+//! Extracts the text of files page by page, and keeps it in a bounded cache.
 //!
-//! A cached text belongs to one file id. Equal files of two people are both parsed, so that the time of an answer does
-//! not reveal what others have.
+//! The cache is keyed by file id. If two people upload identical files, both are parsed, so that response times don't
+//! reveal which files other people have.
 //!
-//! A separate process parses a PDF, from a copy in this node's scratch directory; at most two run at once, and one per
-//! file. Failures are cached as well, so that a broken file is parsed once. Parsing continues when its caller gives up:
-//! programs cancel early and repeat the call, and then find the text.
+//! PDFs are parsed in a child process, from a copy in this node's scratch directory. At most two extractions run at a
+//! time, and at most one per file. Parse failures are cached too, so a broken file is only parsed once. Parsing
+//! continues if the caller cancels: clients time out early and retry, and the retry finds the cached text.
 
 use std::collections::HashMap;
 use std::io;
@@ -21,58 +21,58 @@ use tonic::{Code, Status};
 use super::errors::{self, reasons};
 use crate::limits::{ConcurrencyLimit, KeyedQuota};
 
-/// Extractions at once, and waiting.
-const AT_ONCE: usize = 2;
-const QUEUED: usize = 32;
-/// Of one account, under way and waiting: somebody's papers must not keep a class from reading its notes.
-const READINGS_PER_ACCOUNT: usize = 8;
-/// A text longer than this is not read by page.
+/// The maximum number of extractions that run concurrently. Up to `MAX_QUEUED` more can wait.
+const MAX_CONCURRENT: usize = 2;
+const MAX_QUEUED: usize = 32;
+/// The maximum number of running and queued extractions per account, so that one user can't block a whole class.
+const MAX_EXTRACTIONS_PER_ACCOUNT: usize = 8;
+/// The size of the largest text file that is split into pages.
 const MAX_TEXT_FILE_BYTES: u64 = 8 << 20;
-/// Text kept.
+/// The maximum total size of the cached text.
 const CACHE_BYTES: usize = 64 << 20;
-/// Files kept.
+/// The maximum number of cached files.
 const CACHE_FILES: usize = 1_024;
 
-/// The way to read a file.
+/// How to extract the text of a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Format {
-    /// By the extractor.
+    /// Parse the file as a PDF, in the extractor process.
     Pdf,
-    /// As it is.
+    /// Decode the file as text, replacing invalid bytes if necessary.
     Text,
-    /// As it is, when it is text: what students hand in has names of all kinds.
-    TextIfAny,
+    /// Decode the file as text, but fail if it is binary. Used for submissions, whose file names can be anything.
+    DetectText,
 }
 
-/// The final result of reading a file: its pages, or why it has none.
-type Reading = Result<Arc<Vec<v1::Page>>, Arc<str>>;
-/// Locked while the file is read.
-type Slot = Arc<tokio::sync::Mutex<Option<Reading>>>;
+/// The cached result of an extraction: the file's pages, or an error message.
+type Extraction = Result<Arc<Vec<v1::Page>>, Arc<str>>;
+/// Holds one file's extraction result. Stays locked while the extraction runs.
+type Slot = Arc<tokio::sync::Mutex<Option<Extraction>>>;
 type Key = (Format, String);
 /// The result of fetching a chunk.
-type Fetched = Result<Vec<u8>, Status>;
+type FetchResult = Result<Vec<u8>, Status>;
 
-/// See the module.
+/// Extracts and caches the text of files, page by page.
 pub struct Pages {
     scratch: PathBuf,
     cache: Arc<Mutex<Cache>>,
     limit: ConcurrencyLimit,
-    own: KeyedQuota<String>,
+    account_quota: KeyedQuota<String>,
 }
 
 #[derive(Default)]
 struct Cache {
     entries: HashMap<Key, Entry>,
-    uses: u64,
+    use_counter: u64,
 }
 
 struct Entry {
-    reading: Slot,
+    slot: Slot,
     last_use: u64,
 }
 
 impl Pages {
-    /// With a scratch directory of its own, which is emptied.
+    /// Creates an empty cache. Deletes everything in `scratch`, so the directory must not be shared.
     pub fn new(scratch: PathBuf) -> io::Result<Self> {
         match std::fs::remove_dir_all(&scratch) {
             Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
@@ -81,61 +81,61 @@ impl Pages {
         Ok(Self {
             scratch,
             cache: Arc::default(),
-            limit: ConcurrencyLimit::new("documents being read", AT_ONCE, QUEUED),
-            own: KeyedQuota::new("of your document reads", READINGS_PER_ACCOUNT),
+            limit: ConcurrencyLimit::new("documents being read", MAX_CONCURRENT, MAX_QUEUED),
+            account_quota: KeyedQuota::new("of your document reads", MAX_EXTRACTIONS_PER_ACCOUNT),
         })
     }
 
-    /// The pages of `file` for an account, which has a few readings at a time. One that it gave up counts until it has
-    /// ended.
-    pub async fn for_account<F: Future<Output = Fetched> + Send + 'static>(
+    /// Returns the pages of `file`, counting the extraction against the quota of `account`. If the caller cancels, the
+    /// extraction still counts until it finishes.
+    pub async fn for_account<F: Future<Output = FetchResult> + Send + 'static>(
         &self,
         account: &str,
         format: Format,
         file: &FileRecord,
-        chunk: impl Fn(Vec<u8>) -> F + Send + Sync + 'static,
+        fetch_chunk: impl Fn(Vec<u8>) -> F + Send + Sync + 'static,
     ) -> Result<Arc<Vec<v1::Page>>, Status> {
-        let share = Arc::new(self.own.take(&account.to_owned())?);
-        let chunk = move |digest| {
-            let (share, fetching) = (Arc::clone(&share), chunk(digest));
+        let quota_slot = Arc::new(self.account_quota.take(&account.to_owned())?);
+        let fetch_with_quota = move |digest| {
+            let (quota_slot, fetching) = (Arc::clone(&quota_slot), fetch_chunk(digest));
             async move {
                 let fetched = fetching.await;
-                drop(share);
+                drop(quota_slot);
                 fetched
             }
         };
-        self.of(format, file, chunk).await
+        self.get(format, file, fetch_with_quota).await
     }
 
-    /// The pages of `file`, whose chunks `chunk` fetches by digest.
-    pub async fn of<F: Future<Output = Fetched> + Send + 'static>(
+    /// Returns the pages of `file`, extracting them if they aren't cached. `fetch_chunk` loads a chunk by its digest.
+    pub async fn get<F: Future<Output = FetchResult> + Send + 'static>(
         &self,
         format: Format,
         file: &FileRecord,
-        chunk: impl Fn(Vec<u8>) -> F + Send + Sync + 'static,
+        fetch_chunk: impl Fn(Vec<u8>) -> F + Send + Sync + 'static,
     ) -> Result<Arc<Vec<v1::Page>>, Status> {
         let slot = lock(&self.cache).entry((format, file.file_id.clone()));
-        let mut known = slot.lock_owned().await;
-        let reading = if let Some(reading) = known.clone() {
-            reading
+        let mut cached = slot.lock_owned().await;
+        let extraction = if let Some(extraction) = cached.clone() {
+            extraction
         } else {
-            let place = self.limit.enter().await?;
+            let permit = self.limit.enter().await?;
             let (file, scratch, cache) = (file.clone(), self.scratch.clone(), Arc::clone(&self.cache));
-            let reading = tokio::spawn(async move {
-                let _place = place;
-                let reading = match format {
-                    Format::Pdf => read_pdf(&file, &scratch, &chunk).await,
-                    Format::Text => read_text(&file, &chunk, false).await,
-                    Format::TextIfAny => read_text(&file, &chunk, true).await,
+            let extraction = tokio::spawn(async move {
+                let _permit = permit;
+                let extraction = match format {
+                    Format::Pdf => read_pdf(&file, &scratch, &fetch_chunk).await,
+                    Format::Text => read_text(&file, &fetch_chunk, false).await,
+                    Format::DetectText => read_text(&file, &fetch_chunk, true).await,
                 };
-                *known = reading.as_ref().ok().cloned();
-                drop(known);
+                *cached = extraction.as_ref().ok().cloned();
+                drop(cached);
                 lock(&cache).shrink(CACHE_BYTES, CACHE_FILES);
-                reading
+                extraction
             });
-            reading.await.map_err(|error| errors::internal(&error.to_string()))??
+            extraction.await.map_err(|error| errors::internal(&error.to_string()))??
         };
-        reading.map_err(|problem| errors::status(Code::FailedPrecondition, reasons::UNREADABLE_FILE, &*problem))
+        extraction.map_err(|problem| errors::status(Code::FailedPrecondition, reasons::UNREADABLE_FILE, &*problem))
     }
 }
 
@@ -143,16 +143,16 @@ fn lock(cache: &Mutex<Cache>) -> MutexGuard<'_, Cache> {
     cache.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-async fn read_pdf<F: Future<Output = Fetched>>(
+async fn read_pdf<F: Future<Output = FetchResult>>(
     file: &FileRecord,
     scratch: &Path,
-    chunk: &impl Fn(Vec<u8>) -> F,
-) -> Result<Reading, Status> {
+    fetch_chunk: &impl Fn(Vec<u8>) -> F,
+) -> Result<Extraction, Status> {
     let helper = lectern_extract::default_helper()
         .ok_or_else(|| errors::internal("lectern-extract is not installed beside lectern-server"))?;
-    // One reading for each file at a time: nobody else has this name.
-    let copy = Scratch(scratch.join(format!("{}.pdf", file.file_id)));
-    write_copy(&copy.0, file, chunk).await?;
+    // The path is unique, because only one extraction runs per file at a time.
+    let copy = ScratchFile(scratch.join(format!("{}.pdf", file.file_id)));
+    write_copy(&copy.0, file, fetch_chunk).await?;
     let extracting = tokio::task::spawn_blocking(move || {
         let extracted = lectern_extract::extract_pages(&helper, &copy.0, &Limits::default());
         drop(copy);
@@ -169,10 +169,10 @@ async fn read_pdf<F: Future<Output = Fetched>>(
     }
 }
 
-/// A file that goes when it is no longer needed, however that comes about.
-struct Scratch(PathBuf);
+/// A temporary file that is deleted on drop.
+struct ScratchFile(PathBuf);
 
-impl Drop for Scratch {
+impl Drop for ScratchFile {
     fn drop(&mut self) {
         if let Err(error) = std::fs::remove_file(&self.0)
             && error.kind() != io::ErrorKind::NotFound
@@ -182,24 +182,24 @@ impl Drop for Scratch {
     }
 }
 
-async fn write_copy<F: Future<Output = Fetched>>(
+async fn write_copy<F: Future<Output = FetchResult>>(
     path: &Path,
     file: &FileRecord,
-    chunk: &impl Fn(Vec<u8>) -> F,
+    fetch_chunk: &impl Fn(Vec<u8>) -> F,
 ) -> Result<(), Status> {
     let failed = |error: io::Error| errors::internal(&format!("writing a scratch file: {error}"));
     let mut copy = tokio::fs::File::create(path).await.map_err(failed)?;
     for digest in &file.chunk_digests {
-        copy.write_all(&chunk(digest.clone()).await?).await.map_err(failed)?;
+        copy.write_all(&fetch_chunk(digest.clone()).await?).await.map_err(failed)?;
     }
     copy.flush().await.map_err(failed)
 }
 
-async fn read_text<F: Future<Output = Fetched>>(
+async fn read_text<F: Future<Output = FetchResult>>(
     file: &FileRecord,
-    chunk: &impl Fn(Vec<u8>) -> F,
+    fetch_chunk: &impl Fn(Vec<u8>) -> F,
     strict: bool,
-) -> Result<Reading, Status> {
+) -> Result<Extraction, Status> {
     let is_notebook = is_notebook(&file.name);
     if is_notebook && file.size > MAX_NOTEBOOK_BYTES {
         return Ok(Err(download_instead(NotebookError::TooLarge)));
@@ -209,14 +209,14 @@ async fn read_text<F: Future<Output = Fetched>>(
     }
     let mut bytes = Vec::with_capacity(usize::try_from(file.size).unwrap_or_default());
     for digest in &file.chunk_digests {
-        bytes.extend(chunk(digest.clone()).await?);
+        bytes.extend(fetch_chunk(digest.clone()).await?);
     }
     let reading = tokio::task::spawn_blocking(move || paginate(&bytes, is_notebook, strict));
     reading.await.map_err(|error| errors::internal(&error.to_string()))
 }
 
 /// Splits a notebook or a text into pages. If `strict` is set, refuses bytes that are not text.
-fn paginate(bytes: &[u8], is_notebook: bool, strict: bool) -> Reading {
+fn paginate(bytes: &[u8], is_notebook: bool, strict: bool) -> Extraction {
     let pages = |text: &str| Arc::new(lectern_extract::paginate_text(text).into_iter().map(to_proto).collect());
     let is_too_long = |length: usize| length as u64 > MAX_TEXT_FILE_BYTES;
     match is_notebook.then(|| Notebook::read(bytes)) {
@@ -248,22 +248,23 @@ fn to_proto(page: lectern_extract::Page) -> v1::Page {
 
 impl Cache {
     fn entry(&mut self, key: Key) -> Slot {
-        self.uses += 1;
-        let last_use = self.uses;
-        let entry = self.entries.entry(key).or_insert_with(|| Entry { reading: Arc::default(), last_use });
+        self.use_counter += 1;
+        let last_use = self.use_counter;
+        let entry = self.entries.entry(key).or_insert_with(|| Entry { slot: Arc::default(), last_use });
         entry.last_use = last_use;
-        Arc::clone(&entry.reading)
+        Arc::clone(&entry.slot)
     }
 
-    /// Drops what was used longest ago until the rest fits. What is being read at this moment stays: others wait for it.
+    /// Evicts the least recently used entries until the cache is within both limits. Entries that are in use are kept,
+    /// because other calls may be waiting for them.
     fn shrink(&mut self, max_bytes: usize, max_files: usize) {
         loop {
             let bytes: usize = self.entries.values().map(Entry::bytes).sum();
             if bytes <= max_bytes && self.entries.len() <= max_files {
                 return;
             }
-            let done = self.entries.iter().filter(|(_, entry)| Arc::strong_count(&entry.reading) == 1);
-            let oldest = done.min_by_key(|(_, entry)| entry.last_use).map(|(key, _)| key.clone());
+            let idle = self.entries.iter().filter(|(_, entry)| Arc::strong_count(&entry.slot) == 1);
+            let oldest = idle.min_by_key(|(_, entry)| entry.last_use).map(|(key, _)| key.clone());
             match oldest {
                 Some(key) => self.entries.remove(&key),
                 None => return,
@@ -274,7 +275,7 @@ impl Cache {
 
 impl Entry {
     fn bytes(&self) -> usize {
-        match self.reading.try_lock().as_deref() {
+        match self.slot.try_lock().as_deref() {
             Ok(Some(Ok(pages))) => pages.iter().map(|page| page.text.len() + size_of::<v1::Page>()).sum(),
             Ok(Some(Err(problem))) => problem.len(),
             Ok(None) | Err(_) => 0,
@@ -302,8 +303,8 @@ mod tests {
         }
     }
 
-    /// Chunks are their own digests here. `fetched` counts them.
-    fn fetch(fetched: Arc<AtomicUsize>) -> impl Fn(Vec<u8>) -> Ready<Fetched> + Send + Sync + 'static {
+    /// Returns a fake chunk fetcher that uses each digest as the chunk's content. It counts its calls in `fetched`.
+    fn fetch(fetched: Arc<AtomicUsize>) -> impl Fn(Vec<u8>) -> Ready<FetchResult> + Send + Sync + 'static {
         move |digest| {
             fetched.fetch_add(1, Ordering::Relaxed);
             ready(Ok(digest))
@@ -311,35 +312,36 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_text_is_read_once_from_its_chunks_in_order() {
+    async fn text_is_extracted_once_and_cached() {
         let directory = tempfile::tempdir().unwrap();
         let pages = Pages::new(directory.path().join("extracts")).unwrap();
         let fetched = Arc::new(AtomicUsize::new(0));
         for _ in 0..2 {
-            let read = pages.of(Format::Text, &file("one", b"abc"), fetch(fetched.clone())).await.unwrap();
+            let read = pages.get(Format::Text, &file("one", b"abc"), fetch(fetched.clone())).await.unwrap();
             assert_eq!(read.len(), 1);
             assert_eq!(read[0].text.trim_end(), "abc");
         }
         assert_eq!(fetched.load(Ordering::Relaxed), 3);
     }
 
+    /// If they shared a cache entry, response times would reveal which files other people have.
     #[tokio::test]
-    async fn equal_bytes_of_two_files_are_read_twice_so_that_nobody_learns_what_others_have() {
+    async fn identical_files_are_cached_separately() {
         let directory = tempfile::tempdir().unwrap();
         let pages = Pages::new(directory.path().join("extracts")).unwrap();
         let fetched = Arc::new(AtomicUsize::new(0));
         for id in ["one", "other", "one"] {
-            pages.of(Format::Text, &file(id, b"abc"), fetch(fetched.clone())).await.unwrap();
+            pages.get(Format::Text, &file(id, b"abc"), fetch(fetched.clone())).await.unwrap();
         }
         assert_eq!(fetched.load(Ordering::Relaxed), 6);
     }
 
-    /// Has a file of one chunk read, and leaves before it is.
-    async fn give_up(pages: &Pages, file: &FileRecord) {
-        let (asked, disk) = (Arc::new(Notify::new()), Arc::new(Semaphore::new(0)));
-        let (told, slow) = (asked.clone(), disk.clone());
+    /// Starts extracting a single-chunk file, then cancels the call before the extraction finishes.
+    async fn start_and_cancel(pages: &Pages, file: &FileRecord) {
+        let (fetch_started, disk) = (Arc::new(Notify::new()), Arc::new(Semaphore::new(0)));
+        let (notifier, slow) = (fetch_started.clone(), disk.clone());
         let fetch_slowly = move |digest: Vec<u8>| {
-            told.notify_one();
+            notifier.notify_one();
             let slow = slow.clone();
             async move {
                 drop(slow.acquire().await);
@@ -347,71 +349,71 @@ mod tests {
             }
         };
         tokio::select! {
-            read = pages.of(Format::Text, file, fetch_slowly) => panic!("{read:?}"),
-            () = asked.notified() => {}
+            read = pages.get(Format::Text, file, fetch_slowly) => panic!("{read:?}"),
+            () = fetch_started.notified() => {}
         }
         disk.add_permits(1);
     }
 
     #[tokio::test]
-    async fn a_reading_goes_on_when_its_caller_gives_up_and_the_next_one_finds_it() {
+    async fn extraction_continues_after_caller_cancels() {
         let directory = tempfile::tempdir().unwrap();
         let pages = Pages::new(directory.path().join("extracts")).unwrap();
         let one = file("one", b"a");
-        give_up(&pages, &one).await;
+        start_and_cancel(&pages, &one).await;
         let fetched = Arc::new(AtomicUsize::new(0));
-        let read = pages.of(Format::Text, &one, fetch(fetched.clone())).await.unwrap();
+        let read = pages.get(Format::Text, &one, fetch(fetched.clone())).await.unwrap();
         assert_eq!((read[0].text.trim_end(), fetched.load(Ordering::Relaxed)), ("a", 0));
     }
 
     #[tokio::test]
-    async fn what_nobody_waited_for_is_kept_within_the_same_bound() {
+    async fn cancelled_extractions_respect_cache_limit() {
         let directory = tempfile::tempdir().unwrap();
         let pages = Pages::new(directory.path().join("extracts")).unwrap();
         for number in 0..=CACHE_FILES {
-            give_up(&pages, &file(&number.to_string(), b"a")).await;
+            start_and_cancel(&pages, &file(&number.to_string(), b"a")).await;
         }
-        // All readings have ended when all of their places are free.
-        let mut places = Vec::new();
-        while places.len() < AT_ONCE {
-            places.push(pages.limit.enter().await.unwrap());
+        // Acquire every permit, which waits for all extractions to finish.
+        let mut permits = Vec::new();
+        while permits.len() < MAX_CONCURRENT {
+            permits.push(pages.limit.enter().await.unwrap());
         }
         assert_eq!(lock(&pages.cache).entries.len(), CACHE_FILES);
     }
 
     #[tokio::test]
-    async fn a_user_who_has_many_documents_read_leaves_room_for_others() {
+    async fn extractions_are_limited_per_account() {
         let directory = tempfile::tempdir().unwrap();
         let pages = Arc::new(Pages::new(directory.path().join("extracts")).unwrap());
-        let mut asked = JoinSet::new();
-        for number in 0..=READINGS_PER_ACCOUNT {
+        let mut calls = JoinSet::new();
+        for number in 0..=MAX_EXTRACTIONS_PER_ACCOUNT {
             let pages = Arc::clone(&pages);
-            let endless = |_| std::future::pending::<Fetched>();
-            let own = file(&number.to_string(), b"a");
-            asked.spawn(async move { pages.for_account("ada", Format::Text, &own, endless).await });
+            let endless = |_| std::future::pending::<FetchResult>();
+            let document = file(&number.to_string(), b"a");
+            calls.spawn(async move { pages.for_account("ada", Format::Text, &document, endless).await });
         }
-        let refused = asked.join_next().await.unwrap().unwrap().unwrap_err();
+        let refused = calls.join_next().await.unwrap().unwrap().unwrap_err();
         assert!(refused.message().contains("of your document reads"), "{refused:?}");
     }
 
     #[tokio::test]
-    async fn of_unknown_kinds_only_text_is_read() {
+    async fn text_detection_rejects_binary_files() {
         let directory = tempfile::tempdir().unwrap();
         let pages = Pages::new(directory.path().join("extracts")).unwrap();
         let program = file("main.rs", b"fn main() {}");
-        let read = pages.of(Format::TextIfAny, &program, fetch(Arc::default())).await.unwrap();
+        let read = pages.get(Format::DetectText, &program, fetch(Arc::default())).await.unwrap();
         assert_eq!(read[0].text.trim_end(), "fn main() {}");
-        let read = pages.of(Format::TextIfAny, &file("zip", b"PK\0"), fetch(Arc::default())).await;
+        let read = pages.get(Format::DetectText, &file("zip", b"PK\0"), fetch(Arc::default())).await;
         assert!(read.is_err());
     }
 
     #[tokio::test]
-    async fn text_in_the_code_page_of_a_country_and_notebooks_are_read() {
+    async fn decodes_legacy_encodings_and_notebooks() {
         let directory = tempfile::tempdir().unwrap();
         let pages = Pages::new(directory.path().join("extracts")).unwrap();
         let read = async |name: &str, bytes: &[u8]| {
             let file = FileRecord { name: name.into(), ..file(name, bytes) };
-            pages.of(Format::TextIfAny, &file, fetch(Arc::default())).await.unwrap()[0].text.clone()
+            pages.get(Format::DetectText, &file, fetch(Arc::default())).await.unwrap()[0].text.clone()
         };
         assert_eq!(read("area.py", b"# Fl\xe4che und Gr\xf6\xdfe\n").await, "# Fläche und Größe\n");
         let cells = br#"{"cells": [{"cell_type": "code", "source": ["x = 1"]}]}"#;
@@ -420,16 +422,16 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_fetch_that_failed_is_tried_again() {
+    async fn failed_fetch_is_not_cached() {
         let directory = tempfile::tempdir().unwrap();
         let pages = Pages::new(directory.path().join("extracts")).unwrap();
         let failing = |_| ready(Err(Status::unavailable("gone")));
-        assert!(pages.of(Format::Text, &file("one", b"abc"), failing).await.is_err());
-        assert!(pages.of(Format::Text, &file("one", b"abc"), fetch(Arc::default())).await.is_ok());
+        assert!(pages.get(Format::Text, &file("one", b"abc"), failing).await.is_err());
+        assert!(pages.get(Format::Text, &file("one", b"abc"), fetch(Arc::default())).await.is_ok());
     }
 
     #[test]
-    fn what_was_used_longest_ago_goes_first() {
+    fn evicts_least_recently_used_first() {
         let mut cache = Cache::default();
         for digest in 0..3 {
             let page = v1::Page { number: 1, text: "x".repeat(100), scanned: false };

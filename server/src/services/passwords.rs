@@ -1,4 +1,4 @@
-//! Passwords: what a good one is, and argon2id on a bounded pool.
+//! Password strength checks, and argon2id hashing with limited concurrency.
 
 use std::sync::Arc;
 
@@ -11,19 +11,19 @@ use unicode_normalization::UnicodeNormalization as _;
 use super::errors;
 use crate::limits::ConcurrencyLimit;
 
-/// The fewest characters.
+/// The minimum password length in characters.
 const MIN_CHARS: usize = 10;
-/// The most bytes: argon2 hashes its whole input, and nobody types a book.
+/// The maximum password length in bytes. It is limited because argon2 hashes its entire input.
 const MAX_BYTES: usize = 1024;
-/// OWASP's first choice for argon2id: 19 MiB, two passes, one lane.
+/// The argon2id memory cost. OWASP's preferred parameters are 19 MiB, two passes and one lane.
 const MEMORY_KIB: u32 = 19 * 1024;
 const PASSES: u32 = 2;
 const LANES: u32 = 1;
-/// Sign-ins that wait: a large class at the beginning of an hour.
-pub const QUEUE: usize = 512;
+/// The maximum number of queued sign-ins. Enough for a large class signing in at the start of a lesson.
+pub const MAX_QUEUED: usize = 512;
 
-/// Beginnings of the passwords that are tried first, of ten characters and more or padded to it. Compared without case, and
-/// with what only pads them (digits and signs at the end) taken away.
+/// Common passwords that attackers try first. The comparison ignores case and any trailing digits or symbols, which
+/// people add to reach the minimum length.
 const COMMON: &[&str] = &[
     "abcdefghij",
     "administrator",
@@ -75,7 +75,7 @@ const COMMON: &[&str] = &[
     "q1w2e3r4t5",
 ];
 
-/// Refuses a password that is too short, too common, or the username.
+/// Rejects a password that is too short, too long, too common, or equal to the username.
 pub fn check(username: &str, password: &str) -> Result<(), Status> {
     let weak = |message: &str| Err(errors::refused(Reason::WeakPassword, message));
     if password.len() > MAX_BYTES {
@@ -86,18 +86,19 @@ pub fn check(username: &str, password: &str) -> Result<(), Status> {
     }
     let lower = password.to_lowercase();
     let username = username.to_lowercase();
-    let core = lower.trim_end_matches(|c: char| !c.is_alphabetic());
-    if !username.is_empty() && (lower == username || core == username) {
+    let stem = lower.trim_end_matches(|c: char| !c.is_alphabetic());
+    if !username.is_empty() && (lower == username || stem == username) {
         return weak("the password must not be your username; four random words make a good one");
     }
-    if COMMON.contains(&core) || COMMON.contains(&lower.as_str()) || is_a_run(&lower) {
+    if COMMON.contains(&stem) || COMMON.contains(&lower.as_str()) || is_trivial_pattern(&lower) {
         return weak("this password is too common; four random words make a good one");
     }
     Ok(())
 }
 
-/// One or two characters repeated, or one sequence such as 1234567890 or abcdefghijk.
-fn is_a_run(password: &str) -> bool {
+/// Returns true if the password has only one or two distinct characters, or is a sequence like 1234567890 or
+/// abcdefghijk.
+fn is_trivial_pattern(password: &str) -> bool {
     let chars: Vec<u32> = password.chars().map(u32::from).collect();
     let mut distinct = chars.clone();
     distinct.sort_unstable();
@@ -109,47 +110,47 @@ fn is_a_run(password: &str) -> bool {
         || chars.windows(2).all(|pair| follows(pair[1], pair[0]))
 }
 
-/// Hashes and verifies, at most as many at once as the machine has cores.
+/// Hashes and verifies passwords, running at most one job per CPU core.
 #[derive(Clone)]
 pub struct Passwords {
     limit: ConcurrencyLimit,
-    /// The hash that an unknown user's password is compared with, so that it takes as long as a known user's.
-    nobody: Arc<str>,
+    /// Checked in place of a real hash when the user doesn't exist, so that timing doesn't reveal which users exist.
+    dummy_hash: Arc<str>,
 }
 
 impl Passwords {
-    /// Hashes one password, so it takes some tens of milliseconds.
+    /// Creates the hasher. This computes the dummy hash, which takes tens of milliseconds.
     pub fn new() -> Result<Self, argon2::password_hash::Error> {
         let cores = std::thread::available_parallelism().map_or(2, usize::from);
-        let nobody = hash_now("nobody's password")?;
-        Ok(Self { limit: ConcurrencyLimit::new("sign-ins", cores, QUEUE), nobody: nobody.into() })
+        let dummy_hash = hash_blocking("nobody's password")?;
+        Ok(Self { limit: ConcurrencyLimit::new("sign-ins", cores, MAX_QUEUED), dummy_hash: dummy_hash.into() })
     }
 
-    /// The PHC string of `password`.
+    /// Hashes `password`, and returns the hash as a PHC string.
     pub async fn hash(&self, password: String) -> Result<String, Status> {
-        let hashed = self.run(move || hash_now(&password)).await?;
+        let hashed = self.run(move || hash_blocking(&password)).await?;
         hashed.map_err(|error| errors::internal(&error.to_string()))
     }
 
-    /// Returns whether `password` belongs to the PHC string `hash`. Without one it does not, and takes as long to say
-    /// so.
+    /// Returns true if `password` matches `hash`, which is a PHC string. If `hash` is `None`, returns false after
+    /// taking as long as a real check.
     pub async fn verify(&self, password: String, hash: Option<String>) -> Result<bool, Status> {
         if password.len() > MAX_BYTES {
             return Ok(false);
         }
-        let nobody = Arc::clone(&self.nobody);
+        let dummy_hash = Arc::clone(&self.dummy_hash);
         self.run(move || {
-            let matches = verify_now(&password, hash.as_deref().unwrap_or(&nobody));
+            let matches = verify_blocking(&password, hash.as_deref().unwrap_or(&dummy_hash));
             matches && hash.is_some()
         })
         .await
     }
 
     async fn run<T: Send + 'static>(&self, work: impl FnOnce() -> T + Send + 'static) -> Result<T, Status> {
-        let place = self.limit.enter().await?;
-        // The place belongs to the work, not to the call: a call that is given up does not make room for another.
+        let permit = self.limit.enter().await?;
+        // The task holds the permit, so that cancelling the call doesn't release it while hashing is still running.
         let done = tokio::task::spawn_blocking(move || {
-            let _place = place;
+            let _permit = permit;
             work()
         });
         done.await.map_err(|error| errors::internal(&error.to_string()))
@@ -161,17 +162,18 @@ fn argon2() -> Argon2<'static> {
     Argon2::new(Algorithm::Argon2id, Version::V0x13, params)
 }
 
-/// The same text typed on different systems may arrive composed or decomposed.
-fn normal(password: &str) -> String {
+/// Normalizes a password to Unicode NFC. Accented characters may arrive composed or decomposed, depending on the user's
+/// system.
+fn normalize(password: &str) -> String {
     password.nfc().collect()
 }
 
-fn hash_now(password: &str) -> Result<String, argon2::password_hash::Error> {
-    Ok(argon2().hash_password(normal(password).as_bytes())?.to_string())
+fn hash_blocking(password: &str) -> Result<String, argon2::password_hash::Error> {
+    Ok(argon2().hash_password(normalize(password).as_bytes())?.to_string())
 }
 
-fn verify_now(password: &str, hash: &str) -> bool {
-    argon2().verify_password(normal(password).as_bytes(), hash).is_ok()
+fn verify_blocking(password: &str, hash: &str) -> bool {
+    argon2().verify_password(normalize(password).as_bytes(), hash).is_ok()
 }
 
 #[cfg(test)]
@@ -179,7 +181,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn short_common_and_obvious_passwords_are_refused() {
+    fn rejects_weak_passwords() {
         let weak = [
             "",
             "short",
@@ -205,7 +207,7 @@ mod tests {
     }
 
     #[test]
-    fn long_and_unusual_passwords_are_taken() {
+    fn accepts_strong_passwords() {
         for password in ["lovelace writes notes", "grün-blau-7-Krähe", "tfjB7ahquk", "密码密码一二三四五六七八"]
         {
             assert!(check("ada", password).is_ok(), "{password}");
@@ -213,7 +215,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_password_verifies_however_its_accents_were_typed() {
+    async fn verify_normalizes_unicode_accents() {
         let passwords = Passwords::new().unwrap();
         let hash = passwords.hash("caf\u{e9} au lait".into()).await.unwrap();
         assert!(hash.starts_with("$argon2id$v=19$m=19456,t=2,p=1$"), "{hash}");

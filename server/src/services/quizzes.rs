@@ -1,4 +1,4 @@
-//! Quizzes: the bank, what is asked, attempts, regrades and statistics.
+//! The gRPC service for quizzes: the question bank, quiz settings, attempts, regrades and statistics.
 
 use lectern_lms::Reason;
 use lectern_proto::internal::v1::command::Body;
@@ -21,7 +21,8 @@ service! {
 }
 
 impl Api {
-    /// A code that is told in a room is short: who is elsewhere must not find it by trying.
+    /// Starts a quiz attempt on the leader. Wrong access codes are throttled: the codes are short enough to announce in
+    /// class, so someone outside the room could otherwise guess them.
     async fn start_quiz_attempt_here(
         &self,
         caller: &Caller,
@@ -30,13 +31,13 @@ impl Api {
         if request.access_code.trim().is_empty() {
             return self.write_here(caller, request, Body::StartQuizAttempt).await;
         }
-        let who = self.query(caller, |view| Ok(view.actor.user()?.user_id.clone())).await?;
-        let guess = self.begin_code(caller, "quiz", &who)?;
-        let begun = self.write_here(caller, request, Body::StartQuizAttempt).await;
-        if !begun.as_ref().is_err_and(is_wrong_code) {
-            guess.give_back();
+        let user_id = self.query(caller, |view| Ok(view.actor.user()?.user_id.clone())).await?;
+        let guess = self.begin_code_guess(caller, "quiz", &user_id)?;
+        let result = self.write_here(caller, request, Body::StartQuizAttempt).await;
+        if !result.as_ref().is_err_and(is_wrong_code) {
+            guess.refund();
         }
-        begun
+        result
     }
 }
 

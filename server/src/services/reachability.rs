@@ -1,45 +1,46 @@
-//! Checks that this node can reach the other nodes at their client addresses, where calls for the leader are passed on.
+//! Checks that this node can reach the other nodes at their client addresses, which are used to forward calls to the
+//! leader.
 //!
-//! Nodes talk to each other on another listener. A leader whose client address cannot be reached, because of a firewall
-//! or a wrong `client_advertise`, would keep leading while every call passed on to it fails. So each node calls the
-//! others now and then and reports the result: a leader that cannot be reached gives way, and knows which successors
-//! could not be reached either.
+//! Raft traffic uses a separate listener. If a firewall or a wrong `client_advertise` blocks a leader's client address,
+//! the leader would stay in office while every forwarded call fails. Each node therefore probes the others periodically
+//! and reports the results. An unreachable leader then hands over leadership, and knows which successors are
+//! unreachable too.
 
 use std::collections::HashMap;
 use std::time::Duration;
 
 use super::Api;
 
-/// The interval between two such calls.
+/// The interval between probes.
 const INTERVAL: Duration = Duration::from_secs(3);
-/// The number of failed calls in a row after which the other node is told. A restart takes a moment.
-const MISSED: u32 = 3;
+/// The number of consecutive failed probes before a node is reported as unreachable. This allows for a quick restart.
+const FAILURE_THRESHOLD: u32 = 3;
 
-/// Calls the others until this node stops.
-pub(super) async fn keep(api: Api) {
+/// Probes the other nodes until this node stops.
+pub(super) async fn run(api: Api) {
     let mut stopping = api.stopping();
     tokio::select! {
-        () = call_others(&api) => {}
+        () = probe_peers(&api) => {}
         _ = stopping.wait_for(|stopping| *stopping) => {}
     }
 }
 
-async fn call_others(api: &Api) {
-    let mut missed: HashMap<u64, u32> = HashMap::new();
+async fn probe_peers(api: &Api) {
+    let mut failures: HashMap<u64, u32> = HashMap::new();
     loop {
         tokio::time::sleep(INTERVAL).await;
-        for other in api.node.connected() {
-            let is_found = api.forwarder.finds(&other).await;
-            let times = missed.entry(other.node_id).or_default();
-            *times = if is_found { 0 } else { times.saturating_add(1) };
-            if *times == MISSED {
+        for peer in api.node.connected() {
+            let is_reachable = api.forwarder.is_reachable(&peer).await;
+            let count = failures.entry(peer.node_id).or_default();
+            *count = if is_reachable { 0 } else { count.saturating_add(1) };
+            if *count == FAILURE_THRESHOLD {
                 tracing::warn!(
-                    node = other.node_id,
-                    address = other.client_address,
+                    node = peer.node_id,
+                    address = peer.client_address,
                     "a node can't be reached at its client address, so calls can't be forwarded to it"
                 );
             }
-            api.node.called(other.node_id, *times < MISSED);
+            api.node.record_peer_call(peer.node_id, *count < FAILURE_THRESHOLD);
         }
     }
 }

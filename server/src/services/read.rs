@@ -1,4 +1,5 @@
-//! Reads: linearizable, on any node. Token and permission are judged on the snapshot the answer comes from.
+//! The read path. Any node can serve linearizable reads. The token and permissions are checked on the same snapshot
+//! that the query reads.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -13,14 +14,17 @@ use super::metadata::{self, Caller};
 use super::{Api, errors};
 use crate::node::{Node, NodeError};
 
-/// Older than this a stale read is refused: rights that were taken away would go on working on a node that is cut off, or was away.
+/// Stale reads are refused if this node's state is older than this. Otherwise, revoked permissions would keep working
+/// on a node that is partitioned or has been offline.
 const MAX_STALE_MS: u64 = 60_000;
-/// The longest time for a local read.
+/// The timeout for a read from local state.
 const DEADLINE: Duration = Duration::from_secs(10);
 
 impl Api {
-    /// A query as the person behind the call's token. With metadata `lectern-consistency: stale` it is answered from what
-    /// this node has, and the response says how old that may be.
+    /// Handles a read request as the owner of the call's token.
+    ///
+    /// If the request has the metadata `lectern-consistency: stale`, it is served from this node's local state, and the
+    /// response metadata gives the age of that state.
     pub(super) async fn read<Q: Call>(
         &self,
         request: Request<Q>,
@@ -36,87 +40,95 @@ impl Api {
         Ok(response)
     }
 
-    /// Any question as the person behind the call's token.
+    /// Runs `query` as the owner of the caller's token. The read is linearizable unless the caller asked for a stale
+    /// read.
     pub(crate) async fn query<T: Send + 'static>(
         &self,
         caller: &Caller,
-        question: impl FnOnce(&View<'_>) -> lectern_lms::Result<T> + Send + 'static,
+        query: impl FnOnce(&View<'_>) -> lectern_lms::Result<T> + Send + 'static,
     ) -> Result<T, Status> {
         caller.require_token()?;
         if caller.stale && self.node.state_age_ms().is_none_or(|age| age > MAX_STALE_MS) {
             return Err(errors::from_node(&NodeError::NoLeader));
         }
-        let asked = as_token(caller.token_id.clone(), caller.pass.clone(), question);
-        let answer =
-            if caller.stale { in_time(self.node.read_stale(asked)).await } else { self.node.read(asked).await };
-        let (answer, seen) = *told(&self.node, answer)?;
+        let authenticated = as_token_owner(caller.token_id.clone(), caller.delegation_token.clone(), query);
+        let answer = if caller.stale {
+            with_timeout(self.node.read_stale(authenticated)).await
+        } else {
+            self.node.read(authenticated).await
+        };
+        let (answer, accessed) = *into_grpc_result(&self.node, answer)?;
         self.note_use(&caller.token_id);
-        self.note_accesses(seen);
+        self.note_accesses(accessed);
         Ok(answer)
     }
 
-    /// A question that nobody needs to be signed in for, at a linearizable point.
-    pub(super) async fn look<T: Send + 'static>(
+    /// Runs a linearizable query that doesn't require a sign-in.
+    pub(super) async fn read_unauthenticated<T: Send + 'static>(
         &self,
-        question: impl FnOnce(&dyn Store, i64) -> lectern_lms::Result<T> + Send + 'static,
+        query: impl FnOnce(&dyn Store, i64) -> lectern_lms::Result<T> + Send + 'static,
     ) -> Result<T, Status> {
-        look(&self.node, question).await
+        read_unauthenticated(&self.node, query).await
     }
 
-    /// A question about what a linearizable read has already shown to be here.
+    /// Runs `query` on local state, as the token's owner. Use it only for data that a linearizable read has already
+    /// confirmed is on this node.
     pub(crate) async fn query_local<T: Send + 'static>(
         &self,
         token_id: &[u8],
-        question: impl FnOnce(&View<'_>) -> lectern_lms::Result<T> + Send + 'static,
+        query: impl FnOnce(&View<'_>) -> lectern_lms::Result<T> + Send + 'static,
     ) -> Result<T, Status> {
-        let asked = as_token(token_id.to_vec(), None, question);
-        let (answer, seen) = *told(&self.node, in_time(self.node.read_stale(asked)).await)?;
-        self.note_accesses(seen);
+        let authenticated = as_token_owner(token_id.to_vec(), None, query);
+        let (answer, accessed) =
+            *into_grpc_result(&self.node, with_timeout(self.node.read_stale(authenticated)).await)?;
+        self.note_accesses(accessed);
         Ok(answer)
     }
 }
 
-/// A question at a linearizable point, on behalf of nobody.
-pub(super) async fn look<T: Send + 'static>(
+/// Runs a linearizable query on `node` without authenticating a user.
+pub(super) async fn read_unauthenticated<T: Send + 'static>(
     node: &Node,
-    question: impl FnOnce(&dyn Store, i64) -> lectern_lms::Result<T> + Send + 'static,
+    query: impl FnOnce(&dyn Store, i64) -> lectern_lms::Result<T> + Send + 'static,
 ) -> Result<T, Status> {
-    // The first leader has not written the first administrator down yet: nobody is to hear that they do not exist.
-    let founded = move |store: &dyn Store, now_ms: i64| {
+    // Until the first leader has created the first administrator, report "no leader" instead of "no such user".
+    let if_bootstrapped = move |store: &dyn Store, now_ms: i64| {
         if lectern_lms::lookup::cluster(store)?.cluster_id.is_empty() {
             return Ok(None);
         }
-        question(store, now_ms).map(Some)
+        query(store, now_ms).map(Some)
     };
-    told(node, node.read(founded).await)?.ok_or_else(|| errors::from_node(&NodeError::NoLeader))
+    into_grpc_result(node, node.read(if_bootstrapped).await)?.ok_or_else(|| errors::from_node(&NodeError::NoLeader))
 }
 
-/// An answer, and whose work it holds; in a box, since it goes through several hands.
-type Witnessed<T> = Box<(T, BTreeSet<WorkRead>)>;
+/// A query result, plus a record of whose work the query read. Boxed because it is moved several times.
+type RecordedRead<T> = Box<(T, BTreeSet<WorkRead>)>;
 
-/// The question on behalf of a token's owner, as far as a pass goes that was shown in its place.
-fn as_token<T>(
+/// Wraps `query` so that it runs as the token's owner. If the caller presented a delegation token, the query is limited
+/// to the delegated rights.
+fn as_token_owner<T>(
     token_id: Vec<u8>,
-    pass: Option<Box<DelegationToken>>,
-    question: impl FnOnce(&View<'_>) -> lectern_lms::Result<T> + Send + 'static,
-) -> impl FnOnce(&dyn Store, i64) -> lectern_lms::Result<Witnessed<T>> + Send + 'static {
+    delegation_token: Option<Box<DelegationToken>>,
+    query: impl FnOnce(&View<'_>) -> lectern_lms::Result<T> + Send + 'static,
+) -> impl FnOnce(&dyn Store, i64) -> lectern_lms::Result<RecordedRead<T>> + Send + 'static {
     move |store, now_ms| {
         let mut actor = Actor::by_token(store, &token_id, now_ms)?;
-        if let Some(pass) = pass {
-            actor = actor.on(pass.delegation(store, now_ms)?);
+        if let Some(delegation_token) = delegation_token {
+            actor = actor.with_delegation(delegation_token.verify(store, now_ms)?);
         }
         let recorder = ReadRecorder::default();
-        let answer = question(&View { store, actor: &actor, now_ms, recorder: Some(&recorder) })?;
-        Ok(Box::new((answer, recorder.into_seen())))
+        let answer = query(&View { store, actor: &actor, now_ms, recorder: Some(&recorder) })?;
+        Ok(Box::new((answer, recorder.into_reads())))
     }
 }
 
-async fn in_time<T>(read: impl Future<Output = Result<T, NodeError>>) -> Result<T, NodeError> {
+async fn with_timeout<T>(read: impl Future<Output = Result<T, NodeError>>) -> Result<T, NodeError> {
     tokio::time::timeout(DEADLINE, read).await.unwrap_or(Err(NodeError::NoQuorum))
 }
 
-/// Returns what a question came to, as its caller is told. A damaged record is for the scrub to look into.
-fn told<T>(node: &Node, answer: Result<lectern_lms::Result<T>, NodeError>) -> Result<T, Status> {
+/// Converts a query's errors to a gRPC status. Also reports damaged records to the node, so that a scrub checks the
+/// disk.
+fn into_grpc_result<T>(node: &Node, answer: Result<lectern_lms::Result<T>, NodeError>) -> Result<T, Status> {
     let answer = answer.map_err(|error| errors::from_node(&error))?;
     if let Err(Failure::Store(StoreError::Damaged { .. })) = &answer {
         node.note_damage();

@@ -1,4 +1,4 @@
-//! Receipts, signed by the node that answers with the key of its state.
+//! The gRPC service for receipts. The node that handles the call signs the receipt, with the key named in the state.
 
 use lectern_lms::receipts;
 use lectern_proto::internal::v1::command::Body;
@@ -19,9 +19,9 @@ impl ReceiptService for Api {
         let request = request.into_inner();
         let facts = self.query(&caller, move |view| receipts::get_receipt(view, &request)).await?;
         let key = self.node.keys().receipt_key(&facts.key.salt);
-        // A state that came from another cluster's backup; its leader is about to set a key of this one.
+        // The keys differ if the state was restored from another cluster's backup. The leader will soon set a new key.
         if key.public().as_bytes() != facts.key.public_key {
-            return Err(errors::from_failure(receipts::not_yet().into()));
+            return Err(errors::from_failure(receipts::no_signing_key().into()));
         }
         let receipt = lectern_receipt::sign(&facts.cluster_id, &facts.submission, &key);
         Ok(Response::new(GetReceiptResponse { receipt }))
@@ -31,7 +31,7 @@ impl ReceiptService for Api {
         &self,
         _request: Request<ListReceiptKeysRequest>,
     ) -> Result<Response<ListReceiptKeysResponse>, Status> {
-        Ok(Response::new(self.look(|store, _| receipts::list_receipt_keys(store)).await?))
+        Ok(Response::new(self.read_unauthenticated(|store, _| receipts::list_receipt_keys(store)).await?))
     }
 
     async fn rotate_receipt_key(

@@ -1,6 +1,6 @@
-//! The standard reflection services, for clients that do not have the contract's files.
+//! The standard gRPC reflection services, for clients that don't have the `.proto` files.
 //!
-//! Hardly anybody asks, and the names of everything in the contract take two megabytes: they are collected at the first question.
+//! They are rarely used and their symbol tables take two megabytes, so they are built on the first request.
 
 use std::sync::{Arc, LazyLock};
 use std::task::{Context, Poll};
@@ -16,14 +16,14 @@ use tower::Service;
 
 const BUILT_IN: &str = "the descriptors are built in";
 
-/// The service as clients ask for it today.
-pub fn v1() -> Late<ServerReflectionServer<impl ServerReflection>> {
-    Late::new(|| builder().build_v1().expect(BUILT_IN))
+/// Returns the reflection service for the current `v1` protocol.
+pub fn v1() -> LazyService<ServerReflectionServer<impl ServerReflection>> {
+    LazyService::new(|| builder().build_v1().expect(BUILT_IN))
 }
 
-/// The same for older clients.
-pub fn v1alpha() -> Late<v1alpha::ServerReflectionServer<impl v1alpha::ServerReflection>> {
-    Late::new(|| builder().build_v1alpha().expect(BUILT_IN))
+/// Returns the reflection service for the `v1alpha` protocol, which older clients use.
+pub fn v1alpha() -> LazyService<v1alpha::ServerReflectionServer<impl v1alpha::ServerReflection>> {
+    LazyService::new(|| builder().build_v1alpha().expect(BUILT_IN))
 }
 
 fn builder() -> Builder<'static> {
@@ -32,21 +32,22 @@ fn builder() -> Builder<'static> {
         .register_encoded_file_descriptor_set(tonic_health::pb::FILE_DESCRIPTOR_SET)
 }
 
-/// A service that is made when it is called for the first time. It must always be ready, as generated ones are.
+/// A service that is built on its first call. The inner service must always be ready, as tonic's generated services
+/// are.
 #[derive(Clone)]
-pub struct Late<S>(Arc<LazyLock<S>>);
+pub struct LazyService<S>(Arc<LazyLock<S>>);
 
-impl<S> Late<S> {
+impl<S> LazyService<S> {
     fn new(make: fn() -> S) -> Self {
         Self(Arc::new(LazyLock::new(make)))
     }
 }
 
-impl<S: NamedService> NamedService for Late<S> {
+impl<S: NamedService> NamedService for LazyService<S> {
     const NAME: &'static str = S::NAME;
 }
 
-impl<S: Service<Request<Body>> + Clone> Service<Request<Body>> for Late<S> {
+impl<S: Service<Request<Body>> + Clone> Service<Request<Body>> for LazyService<S> {
     type Response = S::Response;
     type Error = S::Error;
     type Future = S::Future;
@@ -70,14 +71,14 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn who_asks_is_told_the_services_of_the_contract() {
+    async fn reflection_lists_public_services() {
         let message_request = Some(MessageRequest::ListServices(String::new()));
-        let question = ServerReflectionRequest { host: String::new(), message_request };
+        let request = ServerReflectionRequest { host: String::new(), message_request };
         let mut client = ServerReflectionClient::new(v1());
-        let answers = client.server_reflection_info(tokio_stream::once(question)).await.unwrap();
-        let answer = answers.into_inner().message().await.unwrap().unwrap();
-        let Some(MessageResponse::ListServicesResponse(listed)) = &answer.message_response else {
-            panic!("{answer:?}")
+        let responses = client.server_reflection_info(tokio_stream::once(request)).await.unwrap();
+        let response = responses.into_inner().message().await.unwrap().unwrap();
+        let Some(MessageResponse::ListServicesResponse(listed)) = &response.message_response else {
+            panic!("{response:?}")
         };
         for name in ["lectern.v1.CourseService", "grpc.health.v1.Health"] {
             assert!(listed.service.iter().any(|service| service.name == name), "{name} is not in {listed:?}");
@@ -85,7 +86,7 @@ mod tests {
     }
 
     #[test]
-    fn older_clients_can_ask_too() {
+    fn v1alpha_service_builds() {
         LazyLock::force(&v1alpha().0);
     }
 }

@@ -1,7 +1,7 @@
-//! Which service answers a call: the one that its path begins with.
+//! Routes each call to the service named at the start of its path.
 //!
-//! A general router, which takes patterns and wraps each request and its answer once more, took as long as a small
-//! answer.
+//! A general-purpose router matches patterns and wraps every request and response. That overhead was as large as the
+//! cost of serving a small request.
 
 use std::collections::HashMap;
 use std::convert::Infallible;
@@ -15,31 +15,35 @@ use tonic::codegen::http::{Request, Response};
 use tonic::server::NamedService;
 use tower::Service;
 
-type Answering = BoxFuture<Response<Body>, Infallible>;
+type ResponseFuture = BoxFuture<Response<Body>, Infallible>;
 
-/// Services by their names.
+/// The registered gRPC services, keyed by name.
 #[derive(Default)]
-pub(super) struct Services(HashMap<&'static str, Box<dyn Answers>>);
+pub(super) struct Services(HashMap<&'static str, Box<dyn Handler>>);
 
-/// A service as it is generated: it is always ready.
-trait Answers: Send + Sync {
-    fn answer(&self, request: Request<Body>) -> Answering;
+/// An object-safe interface to a generated tonic service. Generated services are always ready, so it has no
+/// `poll_ready`.
+trait Handler: Send + Sync {
+    fn handle(&self, request: Request<Body>) -> ResponseFuture;
 }
 
-impl<S> Answers for S
+impl<S> Handler for S
 where
-    S: Service<Request<Body>, Response = Response<Body>, Error = Infallible, Future = Answering> + Clone + Send + Sync,
+    S: Service<Request<Body>, Response = Response<Body>, Error = Infallible, Future = ResponseFuture>
+        + Clone
+        + Send
+        + Sync,
 {
-    fn answer(&self, request: Request<Body>) -> Answering {
+    fn handle(&self, request: Request<Body>) -> ResponseFuture {
         self.clone().call(request)
     }
 }
 
 impl Services {
-    /// These and one more.
+    /// Registers `service` under its gRPC name.
     pub(super) fn with<S>(mut self, service: S) -> Self
     where
-        S: Service<Request<Body>, Response = Response<Body>, Error = Infallible, Future = Answering>
+        S: Service<Request<Body>, Response = Response<Body>, Error = Infallible, Future = ResponseFuture>
             + NamedService
             + Clone
             + Send
@@ -50,36 +54,37 @@ impl Services {
         self
     }
 
-    /// Returns the routes of all services.
+    /// Builds a router for the registered services.
     pub(super) fn routes(self) -> Routes {
         Routes(Arc::new(self))
     }
 }
 
-/// See the module. Clones are the same one.
+/// Dispatches calls to services by path. Clones share the same services.
 #[derive(Clone)]
 pub(super) struct Routes(Arc<Services>);
 
 impl Service<Request<Body>> for Routes {
     type Response = Response<Body>;
     type Error = Infallible;
-    type Future = Answering;
+    type Future = ResponseFuture;
 
     fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
         Poll::Ready(Ok(()))
     }
 
-    fn call(&mut self, request: Request<Body>) -> Answering {
-        let service = service_of(request.uri().path()).and_then(|name| self.0.0.get(name));
+    fn call(&mut self, request: Request<Body>) -> ResponseFuture {
+        let service = service_name(request.uri().path()).and_then(|name| self.0.0.get(name));
         match service {
-            Some(service) => service.answer(request),
+            Some(service) => service.handle(request),
             None => Box::pin(std::future::ready(Ok(Status::unimplemented("").into_http()))),
         }
     }
 }
 
-/// `/lectern.v1.CourseService/GetCourse` is of `lectern.v1.CourseService`.
-fn service_of(path: &str) -> Option<&str> {
+/// Extracts the service name from a path. For `/lectern.v1.CourseService/GetCourse`, it returns
+/// `lectern.v1.CourseService`.
+fn service_name(path: &str) -> Option<&str> {
     path.strip_prefix('/')?.split_once('/').map(|(name, _)| name)
 }
 
@@ -91,7 +96,7 @@ mod tests {
     use crate::services::reflection;
 
     #[tokio::test]
-    async fn a_call_goes_to_the_service_that_its_path_names_and_without_one_it_is_not_implemented() {
+    async fn routes_calls_by_service_name() {
         let routes = Services::default().with(reflection::v1()).routes();
         let code = async |path: &str| {
             let mut request = Request::new(Body::empty());

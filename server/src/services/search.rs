@@ -1,4 +1,4 @@
-//! Finding things by their words, on this node's index.
+//! The gRPC service for full-text search, using this node's local index.
 
 use std::sync::Arc;
 
@@ -6,24 +6,24 @@ use lectern_lms::search::{self, Hits, Scope, Text};
 use lectern_lms::{Store, Table};
 use lectern_proto::internal::v1::FileRecord;
 use lectern_proto::v1::{self, MaterialKind, SearchKind};
-use lectern_search_index::{Finder, Follow, News, State, Trouble};
+use lectern_search_index::{ChangeStream, IndexError, Notification, SearchIndex, State};
 use tonic::{Code, Request, Response, Status};
 
 use super::errors::{self, reasons};
-use super::files::verified;
+use super::files::verify_digest;
 use super::metadata::Caller;
 use super::pages::Format;
 use super::{Api, service};
 use crate::node::{Feed, Subscription};
 
-/// Hits of one answer when none is said, and at most.
-const HITS: usize = 20;
+/// The number of hits to return if the request sets no limit.
+const DEFAULT_HITS: usize = 20;
 const MAX_HITS: usize = 60;
-/// Bytes of what is looked for.
-const QUERY_BYTES: usize = 1_000;
-/// Tries to read a file while others are being read, each a little later.
-const TRIES: u32 = 20;
-const BETWEEN_TRIES: std::time::Duration = std::time::Duration::from_millis(250);
+/// The maximum length of a search query.
+const MAX_QUERY_BYTES: usize = 1_000;
+/// How often the indexer retries a file while text extraction is busy. The delay grows with each retry.
+const MAX_RETRIES: u32 = 20;
+const RETRY_DELAY: std::time::Duration = std::time::Duration::from_millis(250);
 
 service! {
     SearchService {
@@ -33,18 +33,20 @@ service! {
         ) -> Result<Response<v1::SearchResponse>, Status> {
             let caller = Caller::of(&request)?;
             let v1::SearchRequest { query, course, kinds, limit } = request.into_inner();
-            if query.len() > QUERY_BYTES {
-                return Err(errors::invalid("TOO_LONG", format!("a search can have at most {QUERY_BYTES} bytes")));
+            if query.len() > MAX_QUERY_BYTES {
+                return Err(errors::invalid("TOO_LONG", format!("a search can have at most {MAX_QUERY_BYTES} bytes")));
             }
-            let limit = if limit == 0 { HITS } else { (limit as usize).min(MAX_HITS) };
-            // One that this release does not know has no things: left out, it would stand for all kinds.
+            let limit = if limit == 0 { DEFAULT_HITS } else { (limit as usize).min(MAX_HITS) };
+            // Map unknown kinds to the default, which matches nothing. Dropping them could leave an empty list, which
+            // matches all kinds.
             let kinds = kinds.into_iter().map(|kind| SearchKind::try_from(kind).unwrap_or_default()).collect();
             let finder = self.finder.clone().ok_or_else(no_index)?;
             let scope = self.query(&caller, move |view| search::scope(view, &course)).await?;
-            let (api, place) = (self.clone(), self.searches.enter().await?);
-            // The place belongs to the work, not to the call: one that is given up makes no room for another while a slow disk is still read.
+            let (api, permit) = (self.clone(), self.searches.enter().await?);
+            // The task holds the permit, so that cancelling the call doesn't release it while the search is still
+            // reading from a slow disk.
             let searching = tokio::spawn(async move {
-                let _place = place;
+                let _permit = permit;
                 api.find(&caller, &finder, scope, kinds, query, limit).await
             });
             let found = searching.await.map_err(|error| errors::internal(&error.to_string()))?;
@@ -54,63 +56,63 @@ service! {
 }
 
 impl Api {
-    /// The best hits in that scope that the caller may see: things of these kinds that have the words of the query.
+    /// Searches `scope` for `query`, and returns the best hits of the given kinds that the caller may see.
     async fn find(
         &self,
         caller: &Caller,
-        finder: &Arc<Finder>,
+        finder: &Arc<SearchIndex>,
         scope: Scope,
         kinds: Vec<SearchKind>,
         query: String,
         limit: usize,
     ) -> Result<v1::SearchResponse, Status> {
-        let search = finder.search(scope, kinds, query).await.map_err(|trouble| failed(&trouble))?;
+        let search = finder.search(scope, kinds, query).await.map_err(|error| search_failed(&error))?;
         let mut search = search.ok_or_else(no_index)?;
         metrics::counter!("lectern_searches_total").increment(1);
         let mut hits = Hits::default();
         while hits.len() < limit {
-            let candidates = search.next().await.map_err(|trouble| failed(&trouble))?;
+            let candidates = search.next().await.map_err(|error| search_failed(&error))?;
             if candidates.is_empty() {
                 break;
             }
-            let judged = self.query(caller, move |view| search::judge(view, candidates)).await?;
-            hits.add(judged);
+            let visible = self.query(caller, move |view| search::check_candidates(view, candidates)).await?;
+            hits.add(visible);
         }
         Ok(v1::SearchResponse { hits: hits.into_first(limit), incomplete: !finder.is_complete() })
     }
 }
 
-/// Clients ask another node then.
+/// Returns the error for a node without a usable search index. Clients respond by trying another node.
 fn no_index() -> Status {
     let message =
         "this node has no search index at the moment; try again soon, or ask its operator (limits.search_mib)";
     errors::status(Code::FailedPrecondition, reasons::NO_SEARCH_INDEX, message)
 }
 
-fn failed(trouble: &Trouble) -> Status {
-    tracing::warn!(%trouble, "a search failed");
+fn search_failed(error: &IndexError) -> Status {
+    tracing::warn!(trouble = %error, "a search failed");
     no_index()
 }
 
-/// Opens the index and keeps it up with this node's state, until the node stops.
-pub(super) async fn keep(api: Api, finder: Arc<Finder>, options: lectern_search_index::Options) {
+/// Opens the search index and keeps it in sync with this node's state until the node stops.
+pub(super) async fn run_indexer(api: Api, finder: Arc<SearchIndex>, options: lectern_search_index::Options) {
     let mut stopping = api.stopping();
     tokio::select! {
-        () = lectern_search_index::keep(finder, Own(api), options) => {}
+        () = lectern_search_index::run_feed(finder, LocalState(api), options) => {}
         _ = stopping.wait_for(|stopping| *stopping) => {}
     }
 }
 
-/// This node's own state.
-struct Own(Api);
+/// Gives the search indexer access to this node's state.
+struct LocalState(Api);
 
-impl State for Own {
+impl State for LocalState {
     async fn read<T: Send + 'static>(
         &self,
-        question: impl FnOnce(&dyn Store) -> lectern_lms::Result<T> + Send + 'static,
-    ) -> Result<T, Trouble> {
-        let read = self.0.node.read_stale(move |store, _| question(store)).await;
-        Ok(read.map_err(|error| Trouble::State(error.to_string()))??)
+        query: impl FnOnce(&dyn Store) -> lectern_lms::Result<T> + Send + 'static,
+    ) -> Result<T, IndexError> {
+        let read = self.0.node.read_stale(move |store, _| query(store)).await;
+        Ok(read.map_err(|error| IndexError::State(error.to_string()))??)
     }
 
     async fn pages(&self, text: Text) -> Option<Vec<v1::Page>> {
@@ -120,37 +122,38 @@ impl State for Own {
         };
         let mut tries = 0;
         loop {
-            match self.pages_of(kind, &file).await {
+            match self.extract_pages(kind, &file).await {
                 Ok(pages) => return Some(pages),
-                // A file that is no PDF, or is locked: it stays so.
+                // The file is not a valid PDF or is password-protected. Retrying won't help, so index it without text.
                 Err(status) if status.code() == Code::FailedPrecondition => return Some(Vec::new()),
-                // People who read go first.
-                Err(status) if status.code() == errors::busy("").code() && tries < TRIES => tries += 1,
+                // Extraction is busy. Back off, since users reading documents have priority.
+                Err(status) if status.code() == errors::busy("").code() && tries < MAX_RETRIES => tries += 1,
                 Err(status) => {
                     tracing::warn!(file = file.file_id, problem = status.message(), "a material can't be searched yet");
                     return None;
                 }
             }
-            tokio::time::sleep(BETWEEN_TRIES * tries).await;
+            tokio::time::sleep(RETRY_DELAY * tries).await;
         }
     }
 
     fn free_bytes(&self) -> u64 {
-        // It is measured every few seconds; before that, and where the system does not say, there is nothing to fear.
+        // Disk space is sampled every few seconds. Assume there is enough before the first sample, or if the OS doesn't
+        // report it.
         let node = self.0.node.status().self_.filter(|node| node.disk_total_bytes > 0);
         node.map_or(u64::MAX, |node| node.disk_free_bytes)
     }
 
-    fn follow(&self) -> impl Follow {
+    fn subscribe(&self) -> impl ChangeStream {
         Events(self.0.node.subscribe(0))
     }
 }
 
-impl Own {
-    async fn pages_of(&self, kind: MaterialKind, file: &FileRecord) -> Result<Vec<v1::Page>, Status> {
+impl LocalState {
+    async fn extract_pages(&self, kind: MaterialKind, file: &FileRecord) -> Result<Vec<v1::Page>, Status> {
         let format = if kind == MaterialKind::Pdf { Format::Pdf } else { Format::Text };
         let node = self.0.node.clone();
-        let chunk = move |digest: Vec<u8>| {
+        let fetch_chunk = move |digest: Vec<u8>| {
             let node = node.clone();
             async move {
                 let wanted = digest.clone();
@@ -158,20 +161,20 @@ impl Own {
                 let chunk =
                     read.map_err(|error| errors::from_node(&error))?.map_err(|error| errors::from_store(&error))?;
                 let chunk = chunk.ok_or_else(|| Status::not_found("the file was deleted in the meantime"))?;
-                verified(chunk, &digest).map_err(errors::from_failure)
+                verify_digest(chunk, &digest).map_err(errors::from_failure)
             }
         };
-        Ok(self.0.pages.of(format, file, chunk).await?.to_vec())
+        Ok(self.0.pages.get(format, file, fetch_chunk).await?.to_vec())
     }
 }
 
 struct Events(Subscription);
 
-impl Follow for Events {
-    async fn next(&mut self) -> Option<News> {
+impl ChangeStream for Events {
+    async fn next(&mut self) -> Option<Notification> {
         Some(match self.0.next().await? {
-            Feed::Event(event) => News::Event(event),
-            Feed::Resync(_) => News::Missed,
+            Feed::Event(event) => Notification::Event(event),
+            Feed::Resync(_) => Notification::Missed,
         })
     }
 }

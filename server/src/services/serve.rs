@@ -1,4 +1,4 @@
-//! The client listener.
+//! Runs the gRPC server that clients connect to.
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -47,62 +47,62 @@ use tower::util::MapRequestLayer;
 use super::measure::MeasureLayer;
 use super::routes::Services;
 use super::{Api, MAX_REQUEST_BYTES, health, reachability, reflection, search};
-use crate::limits::Room;
+use crate::limits::ConnectionCapacity;
 use crate::listener::{Listener, incoming};
 use crate::node::Node;
 
-/// A connection that says nothing for this long is asked whether it is there.
+/// How long a connection can be idle before the server sends a keepalive ping.
 const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(30);
-/// And closed after this much more silence.
+/// How long to wait for a reply to a keepalive ping before closing the connection.
 const KEEPALIVE_TIMEOUT: Duration = Duration::from_secs(10);
-/// Calls on one connection.
+/// The maximum number of concurrent calls on one connection.
 const STREAMS_PER_CONNECTION: u32 = 1_024;
-/// No call waits longer for the beginning of its answer; what has a deadline of its own has a shorter one, but for the
-/// extraction of a large PDF.
+/// The maximum time until a call's response starts. Operations with their own timeout use a shorter one, except for
+/// extracting a large PDF.
 const CALL_DEADLINE: Duration = Duration::from_secs(90);
-/// Bytes of a request's headers.
+/// The maximum size of a request's headers.
 const MAX_HEADER_BYTES: u32 = 16 << 10;
-/// After the end was asked for, calls under way have this long.
-const GRACE: Duration = Duration::from_secs(5);
+/// How long in-flight calls have to finish after shutdown is requested.
+const SHUTDOWN_GRACE: Duration = Duration::from_secs(5);
 
-/// The options for serving.
+/// Options for the client-facing gRPC server.
 #[derive(Clone, Debug)]
 pub struct ServeOptions {
-    /// A directory of this node's own, for files whose text is being read. What is in it is deleted.
+    /// A directory for temporary files during text extraction. It is emptied at startup, so it must not be shared.
     pub scratch_dir: PathBuf,
-    /// The index for searches; absent: this node keeps none.
+    /// The search index settings, or `None` if this node has no index.
     pub search: Option<lectern_search_index::Options>,
     /// The institution's identity providers.
     pub providers: Providers,
-    /// Calls answered at once; more are refused with BUSY.
+    /// The maximum number of concurrent calls. Further calls are refused with `BUSY`.
     pub max_calls: usize,
-    /// Connections that are open at once.
-    pub connections: Room,
+    /// The limits on open connections.
+    pub connections: ConnectionCapacity,
 }
 
 impl ServeOptions {
-    /// With the usual limits, and without an index for searches or identity providers.
+    /// Creates options with the default limits, no search index and no identity providers.
     pub fn new(scratch_dir: PathBuf) -> Self {
-        let connections = Room { total: 4_096, per_address: 2_048 };
+        let connections = ConnectionCapacity { total: 4_096, per_address: 2_048 };
         Self { scratch_dir, search: None, providers: Providers::default(), max_calls: 4_096, connections }
     }
 }
 
-/// Why the services could not start, or ended.
+/// An error that prevented the server from starting, or stopped it.
 #[derive(Debug, thiserror::Error)]
 pub enum ServeError {
     /// The listener failed.
     #[error("the client listener failed: {0}")]
     Transport(#[from] tonic::transport::Error),
-    /// The password hash cannot be set up.
+    /// Password hashing could not be initialized.
     #[error("argon2 cannot be set up: {0}; is there memory left?")]
     Passwords(#[from] argon2::password_hash::Error),
-    /// The scratch directory cannot be made.
+    /// The scratch directory could not be created.
     #[error("the directory for extraction cannot be created: {0}")]
     Scratch(#[from] std::io::Error),
 }
 
-/// Serves clients on `listener` until `shutdown` is done; then lets calls end for a few seconds.
+/// Serves clients on `listener` until `shutdown` completes, then gives in-flight calls a few seconds to finish.
 pub async fn serve(
     node: Node,
     options: ServeOptions,
@@ -117,10 +117,10 @@ pub async fn serve(
     let api =
         Api::new(node, options.scratch_dir, options.connections, finder.clone(), options.providers, stopping.clone())?;
     if let Some((finder, index)) = finder.zip(options.search) {
-        tokio::spawn(search::keep(api.clone(), finder, index));
+        tokio::spawn(search::run_indexer(api.clone(), finder, index));
     }
-    tokio::spawn(reachability::keep(api.clone()));
-    let (health, reporting) = health::service(api.node.led(), stopping);
+    tokio::spawn(reachability::run(api.clone()));
+    let (health, reporting) = health::service(api.node.watch_has_leader(), stopping);
     let routes = services(&api).with(health).routes();
     let serving = Server::builder()
         .http2_keepalive_interval(Some(KEEPALIVE_INTERVAL))
@@ -129,7 +129,7 @@ pub async fn serve(
         .http2_max_header_list_size(MAX_HEADER_BYTES)
         .timeout(CALL_DEADLINE)
         .layer(MeasureLayer::new(options.max_calls))
-        .layer(MapRequestLayer::new(move |request| api.bounded(request)))
+        .layer(MapRequestLayer::new(move |request| api.limit_request(request)))
         .serve_with_incoming_shutdown(routes, connections, async move {
             shutdown.await;
             stop.send_replace(true);
@@ -139,7 +139,7 @@ pub async fn serve(
         result = serving => result.map_err(ServeError::from),
         () = async {
             let _ = stopped.wait_for(|stopped| *stopped).await;
-            tokio::time::sleep(GRACE).await;
+            tokio::time::sleep(SHUTDOWN_GRACE).await;
         } => Ok(()),
     };
     reporting.abort();
@@ -147,7 +147,7 @@ pub async fn serve(
 }
 
 fn services(api: &Api) -> Services {
-    /// Wraps the API layer as a service's server, with the limit for its requests.
+    /// Wraps `api` in a generated gRPC server, and sets the maximum request size.
     macro_rules! server {
         ($server:ident) => {
             $server::new(api.clone()).max_decoding_message_size(MAX_REQUEST_BYTES)

@@ -1,15 +1,16 @@
-//! Signing in at the institution's OpenID Connect provider. The program carries a sign-in between its two calls, so a
-//! new leader finishes what the old one began.
+//! The gRPC service for signing in with the institution's OpenID Connect provider.
+//!
+//! The client holds the pending sign-in between the begin and finish calls, so a sign-in survives a change of leader.
 
 use std::net::{IpAddr, Ipv4Addr};
 
-use lectern_identity::{Finished, OpenIdProvider, Problem, SealingKey, Unfinished};
+use lectern_identity::{FinishError, FinishOutcome, OpenIdProvider, ProviderError, SealingKey};
 use lectern_lms::Reason;
 use lectern_proto::v1;
 use tokio::sync::OwnedSemaphorePermit;
 use tonic::{Code, Request, Response, Status};
 
-use super::claims::provider_is_down;
+use super::claims::provider_unavailable;
 use super::errors::{self, reasons};
 use super::metadata::Caller;
 use super::{Api, auth, passwords, service};
@@ -17,8 +18,8 @@ use crate::cluster_identity::ClusterKeys;
 use crate::limits::{ConcurrencyLimit, KeyedQuota, QuotaSlots, network};
 
 const SEALING_CONTEXT: &str = "lectern 2026-12 sign-ins that have begun in a browser";
-/// Calls that wait for the provider at once.
-const AT_ONCE: usize = 256;
+/// The maximum number of concurrent calls to the provider.
+const MAX_CONCURRENT: usize = 256;
 
 service! {
     SingleSignOnService {
@@ -37,7 +38,8 @@ service! {
     }
 }
 
-/// The provider, and the limits on calls to it. They are its own, so that a slow provider delays no password.
+/// The OpenID Connect provider and the limits on calls to it. The limits are separate, so that a slow provider doesn't
+/// delay password sign-ins.
 pub struct SingleSignOn {
     provider: OpenIdProvider,
     key: SealingKey,
@@ -46,13 +48,14 @@ pub struct SingleSignOn {
 }
 
 impl SingleSignOn {
-    /// Prepares sign-ins that every node of the cluster can finish.
+    /// Sets up single sign-on. The sealing key is derived from the cluster's keys, so any node can finish a pending
+    /// sign-in.
     pub fn new(provider: OpenIdProvider, keys: &ClusterKeys) -> Self {
         Self {
             provider,
             key: SealingKey::new(&keys.derive(SEALING_CONTEXT)),
-            limit: ConcurrencyLimit::new("sign-ins", AT_ONCE, passwords::QUEUE),
-            by_address: KeyedQuota::new("sign-ins from your address", AT_ONCE / 2),
+            limit: ConcurrencyLimit::new("sign-ins", MAX_CONCURRENT, passwords::MAX_QUEUED),
+            by_address: KeyedQuota::new("sign-ins from your address", MAX_CONCURRENT / 2),
         }
     }
 
@@ -61,10 +64,10 @@ impl SingleSignOn {
         &self.provider.settings().issuer
     }
 
-    async fn enter(&self, caller: &Caller) -> Result<(QuotaSlots<IpAddr>, OwnedSemaphorePermit), Status> {
+    async fn acquire_permits(&self, caller: &Caller) -> Result<(QuotaSlots<IpAddr>, OwnedSemaphorePermit), Status> {
         let address = caller.address.unwrap_or(IpAddr::V4(Ipv4Addr::UNSPECIFIED));
-        let share = self.by_address.take(&network(address))?;
-        Ok((share, self.limit.enter().await?))
+        let quota_slot = self.by_address.take(&network(address))?;
+        Ok((quota_slot, self.limit.enter().await?))
     }
 }
 
@@ -80,16 +83,16 @@ impl Api {
         request: v1::BeginSingleSignOnRequest,
     ) -> Result<v1::BeginSingleSignOnResponse, Status> {
         let sign_on = self.single_sign_on()?;
-        let _place = sign_on.enter(caller).await?;
+        let _permits = sign_on.acquire_permits(caller).await?;
         let (provider, now_ms) = (&sign_on.provider, self.node.cluster_clock_ms());
         let begun = if request.prefer_device_code && provider.settings().device_code {
             provider.begin_with_device_code(&sign_on.key, now_ms).await
         } else {
             let port = u16::try_from(request.redirect_port).ok().filter(|port| *port > 0);
-            let wrong = || errors::refused(Reason::InvalidArgument, "redirect_port must be from 1 to 65535");
-            provider.begin_in_browser(port.ok_or_else(wrong)?, &sign_on.key, now_ms).await
+            let invalid_port = || errors::refused(Reason::InvalidArgument, "redirect_port must be from 1 to 65535");
+            provider.begin_in_browser(port.ok_or_else(invalid_port)?, &sign_on.key, now_ms).await
         };
-        let begun = begun.map_err(|problem| provider_is_down(&problem))?;
+        let begun = begun.map_err(|problem| provider_unavailable(&problem))?;
         Ok(v1::BeginSingleSignOnResponse {
             url: begun.url,
             provider_name: provider.settings().name.clone(),
@@ -107,14 +110,14 @@ impl Api {
         caller: &Caller,
         request: v1::FinishSingleSignOnRequest,
     ) -> Result<v1::FinishSingleSignOnResponse, Status> {
-        let label = auth::label(&request.device_label)?;
+        let label = auth::device_label(&request.device_label)?;
         let sign_on = self.single_sign_on()?;
-        let _place = sign_on.enter(caller).await?;
+        let _permits = sign_on.acquire_permits(caller).await?;
         let (provider, now_ms) = (&sign_on.provider, self.node.cluster_clock_ms());
         let finished = provider.finish(&request.pending, &request.redirected_to, &sign_on.key, now_ms).await;
-        match finished.map_err(|unfinished| refusal(&unfinished))? {
-            Finished::Waiting { slow_down } => Ok(v1::FinishSingleSignOnResponse { signed_in: None, slow_down }),
-            Finished::SignedIn(claims) => {
+        match finished.map_err(|error| to_status(&error))? {
+            FinishOutcome::Waiting { slow_down } => Ok(v1::FinishSingleSignOnResponse { signed_in: None, slow_down }),
+            FinishOutcome::SignedIn(claims) => {
                 // A subject is unique only with its issuer.
                 let settings = provider.settings();
                 let signed_in =
@@ -125,14 +128,16 @@ impl Api {
     }
 }
 
-fn refusal(unfinished: &Unfinished) -> Status {
+fn to_status(error: &FinishError) -> Status {
     let ended = |message: String| errors::status(Code::FailedPrecondition, reasons::SIGN_IN_ENDED, message);
-    match unfinished {
-        Unfinished::NoAnswer | Unfinished::OtherSignIn => {
-            errors::refused(Reason::InvalidArgument, unfinished.to_string())
+    match error {
+        FinishError::MissingCode | FinishError::OtherSignIn => {
+            errors::refused(Reason::InvalidArgument, error.to_string())
         }
-        Unfinished::Expired | Unfinished::Declined(_) => ended(unfinished.to_string()),
-        Unfinished::Provider(Problem::NotAccepted(why)) => ended(format!("{why}; sign in with your own account")),
-        Unfinished::Provider(problem) => provider_is_down(problem),
+        FinishError::Expired | FinishError::Declined(_) => ended(error.to_string()),
+        FinishError::Provider(ProviderError::NotAccepted(why)) => {
+            ended(format!("{why}; sign in with your own account"))
+        }
+        FinishError::Provider(problem) => provider_unavailable(problem),
     }
 }

@@ -1,4 +1,5 @@
-//! Server streams: a task that sends, a small buffer, and an end when the client or the node goes away.
+//! Helpers for server-streaming calls. Each stream has a task that sends through a small buffer, and stops when the
+//! client disconnects or the node shuts down.
 
 use std::pin::pin;
 use std::sync::{Arc, OnceLock};
@@ -12,94 +13,99 @@ use super::errors;
 use crate::limits::{ConcurrencyLimit, HeldSlots};
 use crate::node::NodeError;
 
-/// The answer of a streaming method.
-pub type Pieces<T> = ReceiverStream<Result<T, Status>>;
+/// The response type of a server-streaming method.
+pub type ResponseStream<T> = ReceiverStream<Result<T, Status>>;
 
-/// Messages that wait for a slow client: beyond them the task waits too.
+/// The number of messages buffered for a slow client. When the buffer is full, the sending task waits.
 const BUFFER: usize = 4;
 
-/// The longest time in which a client may read nothing.
-const PATIENCE: Duration = Duration::from_mins(1);
+/// How long to wait for a client to read a message before ending its stream.
+const SEND_TIMEOUT: Duration = Duration::from_mins(1);
 
-/// The interval at which a waiting client gets a sign of life.
-const SIGN_OF_LIFE: Duration = Duration::from_secs(5);
+/// The interval between keepalive messages to a client that is waiting for a permit.
+const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(5);
 
-/// The sending end.
-pub struct Out<T> {
+/// The sending half of a response stream.
+pub struct StreamSender<T> {
     sender: mpsc::Sender<Result<T, Status>>,
 }
 
-/// Why a stream's task ends early.
-pub enum End {
-    /// The client went away: nobody is left to be told.
-    Gone,
-    /// The client is told.
+/// The reason a stream's task ended early.
+pub enum StreamError {
+    /// The client disconnected or stopped reading, so no error is sent.
+    ClientGone,
+    /// The task failed. The status is sent to the client.
     Failed(Status),
 }
 
-impl From<Status> for End {
+impl From<Status> for StreamError {
     fn from(status: Status) -> Self {
         Self::Failed(status)
     }
 }
 
-impl<T> Out<T> {
-    /// Waits for room and sends.
-    pub async fn send(&self, message: T) -> Result<(), End> {
-        // A client that takes nothing for so long holds a place that others wait for.
-        let sent = tokio::time::timeout(PATIENCE, self.sender.send(Ok(message))).await;
-        sent.map_err(|_| End::Gone)?.map_err(|_| End::Gone)
+impl<T> StreamSender<T> {
+    /// Sends a message, waiting if the buffer is full.
+    pub async fn send(&self, message: T) -> Result<(), StreamError> {
+        // Time out, because a stalled client holds a permit that other clients are waiting for.
+        let sent = tokio::time::timeout(SEND_TIMEOUT, self.sender.send(Ok(message))).await;
+        sent.map_err(|_| StreamError::ClientGone)?.map_err(|_| StreamError::ClientGone)
     }
 }
 
-/// A place that a stream waits for while it runs: a class that fetches a file together may stand in line for longer than a call
-/// may take. It is one of the stream's places.
+/// A concurrency permit that is acquired after the stream has started. When a whole class downloads a file, the wait
+/// can exceed the call deadline. Pass a clone to `spawn` as one of the stream's `permits`.
 #[derive(Clone, Default)]
-pub struct Turn(Arc<OnceLock<OwnedSemaphorePermit>>);
+pub struct DeferredPermit(Arc<OnceLock<OwnedSemaphorePermit>>);
 
-impl Turn {
-    /// Waits for it, and sends `sign` meanwhile.
-    pub async fn wait<T: Clone>(&self, limit: &ConcurrencyLimit, out: &Out<T>, sign: &T) -> Result<(), End> {
-        let mut entering = pin!(limit.enter());
-        let mut signs = tokio::time::interval(SIGN_OF_LIFE);
-        let place = loop {
+impl DeferredPermit {
+    /// Waits for a permit from `limit`, sending `keepalive` to the client periodically.
+    pub async fn wait<T: Clone>(
+        &self,
+        limit: &ConcurrencyLimit,
+        out: &StreamSender<T>,
+        keepalive: &T,
+    ) -> Result<(), StreamError> {
+        let mut acquire = pin!(limit.enter());
+        let mut ticker = tokio::time::interval(KEEPALIVE_INTERVAL);
+        let permit = loop {
             tokio::select! {
                 biased;
-                place = &mut entering => break place?,
-                _ = signs.tick() => out.send(sign.clone()).await?,
+                permit = &mut acquire => break permit?,
+                _ = ticker.tick() => out.send(keepalive.clone()).await?,
             }
         };
-        // It is waited for once.
-        let _ = self.0.set(place);
+        // Each stream only waits once, so the cell is still empty.
+        let _ = self.0.set(permit);
         Ok(())
     }
 }
 
-/// Runs `task` until it is done, the client goes away, or the node stops. The `places` are given back when it has ended and the
-/// client has taken everything.
+/// Spawns `task`, and runs it until it finishes, the client disconnects or the node stops. The `permits` are released
+/// once the task has ended and the client has read the whole response.
 pub fn spawn<T, F>(
     mut stopping: watch::Receiver<bool>,
-    places: impl Send + Sync + 'static,
-    task: impl FnOnce(Out<T>) -> F + Send + 'static,
-) -> Response<Pieces<T>>
+    permits: impl Send + Sync + 'static,
+    task: impl FnOnce(StreamSender<T>) -> F + Send + 'static,
+) -> Response<ResponseStream<T>>
 where
     T: Send + 'static,
-    F: Future<Output = Result<(), End>> + Send + 'static,
+    F: Future<Output = Result<(), StreamError>> + Send + 'static,
 {
     let (sender, receiver) = mpsc::channel(BUFFER);
     let mut response = Response::new(ReceiverStream::new(receiver));
-    let kept = HeldSlots::new(places);
-    response.extensions_mut().insert(kept.clone());
-    let running = task(Out { sender: sender.clone() });
+    let held = HeldSlots::new(permits);
+    response.extensions_mut().insert(held.clone());
+    let running = task(StreamSender { sender: sender.clone() });
     tokio::spawn(async move {
-        let _kept = kept;
-        let ended = tokio::select! {
-            ended = running => ended,
-            () = sender.closed() => Err(End::Gone),
+        let _held = held;
+        let result = tokio::select! {
+            result = running => result,
+            () = sender.closed() => Err(StreamError::ClientGone),
             _ = stopping.wait_for(|stopping| *stopping) => Err(errors::from_node(&NodeError::Stopping).into()),
         };
-        if let Err(End::Failed(status)) = ended {
-            // A client that went away in the meantime does not need to know.
+        if let Err(StreamError::Failed(status)) = result {
+            // Ignore send errors, since the client may have disconnected.
             let _ = sender.send(Err(status)).await;
         }
     });
@@ -114,25 +120,26 @@ mod tests {
 
     use super::*;
 
+    /// The client also receives keepalives while it waits for the permit.
     #[tokio::test]
-    async fn a_user_who_waits_for_their_turn_hears_that_and_has_it_until_everything_is_taken() {
+    async fn permit_is_held_until_response_is_read() {
         let limit = ConcurrencyLimit::new("tests", 1, 1);
-        let before = limit.enter().await.unwrap();
+        let first_permit = limit.enter().await.unwrap();
         let (_stop, stopping) = watch::channel(false);
-        let (turn, queue) = (Turn::default(), limit.clone());
-        let answer = spawn(stopping, turn.clone(), async move |out| {
-            turn.wait(&queue, &out, &"wait").await?;
+        let (permit, queue) = (DeferredPermit::default(), limit.clone());
+        let response = spawn(stopping, permit.clone(), async move |out| {
+            permit.wait(&queue, &out, &"wait").await?;
             out.send("it is your turn").await
         });
-        let (_, mut said, places) = answer.into_parts();
-        assert_eq!(said.next().await.unwrap().unwrap(), "wait");
-        drop(before);
-        let said: Vec<&str> = said.map(Result::unwrap).collect().await;
-        assert_eq!(said.last(), Some(&"it is your turn"));
+        let (_, mut messages, extensions) = response.into_parts();
+        assert_eq!(messages.next().await.unwrap().unwrap(), "wait");
+        drop(first_permit);
+        let messages: Vec<&str> = messages.map(Result::unwrap).collect().await;
+        assert_eq!(messages.last(), Some(&"it is your turn"));
         let mut next = pin!(limit.enter());
         let is_free = std::future::poll_fn(|context| Poll::Ready(next.as_mut().poll(context).is_ready())).await;
         assert!(!is_free, "not everything is taken yet");
-        drop(places);
+        drop(extensions);
         drop(next.await.unwrap());
     }
 }

@@ -1,4 +1,4 @@
-//! Teams, and who is in them.
+//! The gRPC service for teams and their members.
 
 use lectern_lms::teams;
 use lectern_proto::internal::v1::command::Body;

@@ -1,4 +1,4 @@
-//! Threads with the instructor.
+//! The gRPC service for discussion threads with the instructor.
 
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1;

@@ -1,4 +1,4 @@
-//! The cluster's time, corrected on the word of an operator that the nodes' clocks are right.
+//! Resets cluster time to the nodes' clocks, after an operator has confirmed that those clocks are right.
 
 use lectern_proto::internal::v1::{CorrectTime, command::Body};
 use lectern_proto::v1::{CorrectTimeRequest, CorrectTimeResponse};
@@ -9,11 +9,11 @@ use super::errors::{self, reasons};
 use super::metadata::Caller;
 use super::operator::Operator;
 
-/// A difference that is none.
-const SAME_MS: u64 = 1_000;
+/// Clock differences below this are reported as a match.
+const TOLERANCE_MS: u64 = 1_000;
 
 impl Api {
-    /// Makes the time of the nodes' clocks the cluster's, unless it was only asked what that would do.
+    /// Sets cluster time to match the nodes' clocks. If `only_ask` is set, only describes the correction.
     pub(super) async fn correct_time_here(
         &self,
         operator: &Operator,
@@ -25,7 +25,7 @@ impl Api {
             return Err(errors::status(Code::FailedPrecondition, reasons::CLOCK_OFFSET, message));
         }
         let ahead_ms = self.node.time_ahead_ms();
-        let text = in_words(ahead_ms, request.false_since_ms.is_some());
+        let text = describe_correction(ahead_ms, request.false_since_ms.is_some());
         if !request.only_ask {
             let body = Body::CorrectTime(CorrectTime {
                 operator: operator.name.clone(),
@@ -39,22 +39,22 @@ impl Api {
     }
 }
 
-/// Returns what a correction comes to.
-fn in_words(ahead_ms: i64, marks_more: bool) -> String {
+/// Describes the effect of a time correction to the operator.
+fn describe_correction(ahead_ms: i64, marks_past_receipts: bool) -> String {
     let seconds = ahead_ms.unsigned_abs() / 1_000;
     let (hours, minutes, seconds) = (seconds / 3_600, seconds / 60 % 60, seconds % 60);
-    let by = format!("{hours}:{minutes:02}:{seconds:02}");
+    let offset = format!("{hours}:{minutes:02}:{seconds:02}");
     match ahead_ms {
-        _ if ahead_ms.unsigned_abs() < SAME_MS && marks_more => {
+        _ if ahead_ms.unsigned_abs() < TOLERANCE_MS && marks_past_receipts => {
             "the cluster's time matches the nodes' clocks; receipts since then are marked".into()
         }
-        _ if ahead_ms.unsigned_abs() < SAME_MS => "the cluster's time matches the nodes' clocks".into(),
+        _ if ahead_ms.unsigned_abs() < TOLERANCE_MS => "the cluster's time matches the nodes' clocks".into(),
         1.. => format!(
-            "the cluster's time is {by} ahead of the nodes' clocks, and goes back to theirs; receipts with a wrong \
+            "the cluster's time is {offset} ahead of the nodes' clocks, and goes back to theirs; receipts with a wrong \
              time are marked"
         ),
         _ => format!(
-            "the cluster's time is {by} behind the nodes' clocks, and jumps to theirs; the time between counts as an \
+            "the cluster's time is {offset} behind the nodes' clocks, and jumps to theirs; the time between counts as an \
              outage"
         ),
     }
@@ -65,9 +65,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_operator_reads_what_a_correction_comes_to() {
-        assert!(in_words(7_200_000, false).contains("2:00:00 ahead"));
-        assert!(in_words(-90_500, false).contains("0:01:30 behind"));
-        assert!(!in_words(20, false).contains("marked") && in_words(-20, true).contains("marked"));
+    fn describes_time_correction() {
+        assert!(describe_correction(7_200_000, false).contains("2:00:00 ahead"));
+        assert!(describe_correction(-90_500, false).contains("0:01:30 behind"));
+        assert!(
+            !describe_correction(20, false).contains("marked") && describe_correction(-20, true).contains("marked")
+        );
     }
 }

@@ -1,4 +1,5 @@
-//! When a token was last used: written at most hourly, by the leader, in the background. A read is not a log write.
+//! Records when each token was last used. The leader writes this in the background, at most once an hour per token, so
+//! that reads don't each cause a log write.
 
 use std::collections::HashMap;
 use std::sync::{Mutex, PoisonError};
@@ -10,57 +11,58 @@ use super::Api;
 use super::metadata::Caller;
 
 const HOUR_MS: i64 = 60 * 60 * 1000;
-/// The number of tokens to remember. Beyond it all are forgotten, and the stored record decides.
+/// The maximum number of tokens to track. At the limit, the map is cleared and the stored token records are consulted
+/// again.
 const MAX_TOKENS: usize = 100_000;
-/// Writes under way at once; what does not fit is noted at the token's next use.
-const MAX_AT_ONCE: usize = 8;
+/// The maximum number of concurrent updates. A skipped update is retried the next time the token is used.
+const MAX_IN_FLIGHT: usize = 8;
 
-/// When this node last looked after a token.
+/// Tracks when this node last checked each token's last-used time, to limit how often it is updated.
 #[derive(Default)]
 pub struct TokensLastUsed {
-    seen: Mutex<HashMap<Vec<u8>, i64>>,
-    under_way: std::sync::atomic::AtomicUsize,
+    checked_at: Mutex<HashMap<Vec<u8>, i64>>,
+    in_flight: std::sync::atomic::AtomicUsize,
 }
 
 impl TokensLastUsed {
-    /// Returns whether the token was valid here within the hour.
-    pub fn knows(&self, token_id: &[u8], now_ms: i64) -> bool {
-        let seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
-        seen.get(token_id).is_some_and(|at| at + HOUR_MS > now_ms)
+    /// Returns true if this node recorded a valid use of the token within the last hour.
+    pub fn was_used_recently(&self, token_id: &[u8], now_ms: i64) -> bool {
+        let checked_at = self.checked_at.lock().unwrap_or_else(PoisonError::into_inner);
+        checked_at.get(token_id).is_some_and(|at| at + HOUR_MS > now_ms)
     }
 
-    /// Returns whether it is time to look after the token, and a place is free for it. Give the place back with
-    /// [`Self::done`].
-    fn begin(&self, token_id: &[u8], now_ms: i64) -> bool {
+    /// Starts an update if the token is due for one and not too many are running. If this returns true, the caller must
+    /// call [`Self::finish_update`] afterwards.
+    fn try_start_update(&self, token_id: &[u8], now_ms: i64) -> bool {
         use std::sync::atomic::Ordering::Relaxed;
-        let mut seen = self.seen.lock().unwrap_or_else(PoisonError::into_inner);
-        if seen.get(token_id).is_some_and(|at| at + HOUR_MS > now_ms) {
+        let mut checked_at = self.checked_at.lock().unwrap_or_else(PoisonError::into_inner);
+        if checked_at.get(token_id).is_some_and(|at| at + HOUR_MS > now_ms) {
             return false;
         }
-        if self.under_way.fetch_add(1, Relaxed) >= MAX_AT_ONCE {
-            self.under_way.fetch_sub(1, Relaxed);
+        if self.in_flight.fetch_add(1, Relaxed) >= MAX_IN_FLIGHT {
+            self.in_flight.fetch_sub(1, Relaxed);
             return false;
         }
-        if seen.len() >= MAX_TOKENS {
-            seen.clear();
+        if checked_at.len() >= MAX_TOKENS {
+            checked_at.clear();
         }
-        seen.insert(token_id.to_vec(), now_ms);
+        checked_at.insert(token_id.to_vec(), now_ms);
         true
     }
 
-    fn done(&self) {
-        self.under_way.fetch_sub(1, std::sync::atomic::Ordering::Relaxed);
+    fn finish_update(&self) {
+        self.in_flight.fetch_sub(1, std::sync::atomic::Ordering::Relaxed);
     }
 }
 
 impl Api {
-    /// A valid token was used just now.
+    /// Records that a valid token was just used. Does nothing unless this node is the leader.
     pub(super) fn note_use(&self, token_id: &[u8]) {
-        if self.node.leads() && !token_id.is_empty() && self.last_used.begin(token_id, self.node.now_ms()) {
+        if self.node.leads() && !token_id.is_empty() && self.last_used.try_start_update(token_id, self.node.now_ms()) {
             let (api, token_id) = (self.clone(), token_id.to_vec());
             tokio::spawn(async move {
                 api.touch(token_id).await;
-                api.last_used.done();
+                api.last_used.finish_update();
             });
         }
     }
@@ -87,24 +89,24 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_token_is_looked_after_once_an_hour() {
+    fn updates_each_token_at_most_hourly() {
         let last_used = TokensLastUsed::default();
-        assert!(!last_used.knows(b"a", 0));
-        assert!(last_used.begin(b"a", 0));
-        assert!(last_used.knows(b"a", HOUR_MS - 1) && !last_used.knows(b"a", HOUR_MS));
-        assert!(!last_used.begin(b"a", HOUR_MS - 1));
-        assert!(last_used.begin(b"b", 1));
-        assert!(last_used.begin(b"a", HOUR_MS));
+        assert!(!last_used.was_used_recently(b"a", 0));
+        assert!(last_used.try_start_update(b"a", 0));
+        assert!(last_used.was_used_recently(b"a", HOUR_MS - 1) && !last_used.was_used_recently(b"a", HOUR_MS));
+        assert!(!last_used.try_start_update(b"a", HOUR_MS - 1));
+        assert!(last_used.try_start_update(b"b", 1));
+        assert!(last_used.try_start_update(b"a", HOUR_MS));
     }
 
     #[test]
-    fn few_are_looked_after_at_once_and_places_come_back() {
+    fn concurrent_updates_are_limited() {
         let last_used = TokensLastUsed::default();
-        for token in 0..MAX_AT_ONCE {
-            assert!(last_used.begin(&[u8::try_from(token).unwrap()], 0));
+        for token in 0..MAX_IN_FLIGHT {
+            assert!(last_used.try_start_update(&[u8::try_from(token).unwrap()], 0));
         }
-        assert!(!last_used.begin(b"late", 0));
-        last_used.done();
-        assert!(last_used.begin(b"late", 0));
+        assert!(!last_used.try_start_update(b"late", 0));
+        last_used.finish_update();
+        assert!(last_used.try_start_update(b"late", 0));
     }
 }

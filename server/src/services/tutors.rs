@@ -1,4 +1,4 @@
-//! The addresses of tutors, and their delegation tokens.
+//! The gRPC service that lists tutors' addresses and issues their delegation tokens.
 
 use lectern_lms::tutors;
 use lectern_proto::v1::{ListTutorsRequest, ListTutorsResponse};
@@ -18,7 +18,7 @@ service! {
             let listed = self.query(&caller, move |view| {
                 let mut listed = tutors::list_tutors(view, &request)?;
                 if let Some(delegation) = tutors::delegation(view, &request)? {
-                    listed.pass = delegation_tokens.make(view.store, &delegation, &token_id, view.now_ms)?;
+                    listed.pass = delegation_tokens.issue(view.store, &delegation, &token_id, view.now_ms)?;
                 }
                 Ok(listed)
             });

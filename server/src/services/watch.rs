@@ -1,11 +1,12 @@
-//! Notifications of changes: invalidations without content, filtered by permission when they are sent.
+//! The gRPC service that streams change events. An event only names the changed object, without its content. Events are
+//! filtered by permission when they are sent.
 //!
-//! A slow watcher delays only its own task. The node's ring moves on, and the watcher is told to read again (RESYNC).
-//! Every batch and every heartbeat checks the token, so revoking it ends the stream.
+//! A slow watcher only delays its own task. If it falls behind the node's ring buffer, it gets a `RESYNC` event and
+//! must reload its data. The token is checked for every batch and heartbeat, so revoking it ends the stream.
 //!
-//! A heartbeat promises that nothing was missed, so a majority is asked first, once for all heartbeats that are due. A
-//! node that is cut off from it ends its streams, and its watchers connect to another node instead of showing old data
-//! as current.
+//! A heartbeat guarantees that no events were missed, so the node first confirms that it can reach a majority. One
+//! check covers all heartbeats that are due. A partitioned node ends its streams, so that watchers reconnect to another
+//! node instead of showing stale data.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -20,54 +21,55 @@ use tonic::{Request, Response, Status};
 
 use super::Api;
 use super::metadata::Caller;
-use super::stream::{self, End, Out, Pieces};
+use super::stream::{self, ResponseStream, StreamError, StreamSender};
 use crate::limits::network;
 use crate::node::{Feed, Subscription};
 
-/// A sign of life, this often.
-const HEARTBEAT: Duration = Duration::from_secs(15);
-/// For this long the answer of a majority to one watcher counts for the others.
-const CONFIRMED: Duration = Duration::from_secs(5);
-/// Events judged on one snapshot.
-const BATCH: usize = 256;
-/// Courses one watcher may name.
+/// The interval between heartbeats.
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(15);
+/// How long a successful quorum check stays valid for all watchers on this node.
+const QUORUM_CHECK_TTL: Duration = Duration::from_secs(5);
+/// The maximum number of events whose permissions are checked on one snapshot.
+const BATCH_SIZE: usize = 256;
+/// The maximum number of courses in a watch request.
 const MAX_COURSES: usize = 500;
 
 #[tonic::async_trait]
 impl WatchService for Api {
-    type WatchStream = Pieces<WatchEvent>;
+    type WatchStream = ResponseStream<WatchEvent>;
 
     async fn watch(&self, request: Request<WatchRequest>) -> Result<Response<Self::WatchStream>, Status> {
         let caller = Caller::of(&request)?;
         let request = request.into_inner();
         let courses = request.courses.clone();
-        let near = caller.address.map(|from| self.near_watchers.take(&network(from))).transpose()?;
-        let place = self.watchers.enter().await?;
-        let asked = self.query(&caller, move |view| Ok((view.actor.user_id().to_owned(), course_ids(view, &courses)?)));
-        let (user_id, courses) = asked.await?;
-        let share = self.own_watchers.take(&user_id)?;
-        // The question has just brought this node as far as any other.
+        let address_slot = caller.address.map(|from| self.watchers_per_address.take(&network(from))).transpose()?;
+        let permit = self.watchers.enter().await?;
+        let lookup =
+            self.query(&caller, move |view| Ok((view.actor.user_id().to_owned(), course_ids(view, &courses)?)));
+        let (user_id, courses) = lookup.await?;
+        let account_slot = self.watchers_per_account.take(&user_id)?;
+        // The query above was a linearizable read, so this node has caught up with the cluster.
         let applied = self.node.status().self_.map_or(0, |node| node.applied_index);
-        let (seen, first) = beginning(&request, self.node.epoch(), applied);
-        let watcher = Watcher { api: self.clone(), token_id: caller.token_id, courses: Arc::new(courses), seen };
-        let subscription = self.node.subscribe(seen);
-        Ok(stream::spawn(self.stopping(), (near, place, share), async move |out| {
+        let (last_index, first) = start_position(&request, self.node.epoch(), applied);
+        let watcher = Watcher { api: self.clone(), token_id: caller.token_id, courses: Arc::new(courses), last_index };
+        let subscription = self.node.subscribe(last_index);
+        Ok(stream::spawn(self.stopping(), (address_slot, permit, account_slot), async move |out| {
             watcher.run(first, subscription, &out).await
         }))
     }
 }
 
-/// When a majority was last asked for this node's watchers, and answered.
+/// Remembers when this node last confirmed that it can reach a majority. Shared by all watchers.
 #[derive(Default)]
-pub(super) struct Majority(Mutex<Option<Instant>>);
+pub(super) struct QuorumCheck(Mutex<Option<Instant>>);
 
-impl Majority {
-    /// Has it asked, unless it has just answered.
-    async fn confirm<E>(&self, ask: impl Future<Output = Result<(), E>>) -> Result<(), E> {
+impl QuorumCheck {
+    /// Runs `check`, unless a recent check has already succeeded.
+    async fn confirm<E>(&self, check: impl Future<Output = Result<(), E>>) -> Result<(), E> {
         let now = Instant::now();
         let last = *self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if last.is_none_or(|last| now.duration_since(last) >= CONFIRMED) {
-            ask.await?;
+        if last.is_none_or(|last| now.duration_since(last) >= QUORUM_CHECK_TTL) {
+            check.await?;
             *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some(now);
         }
         Ok(())
@@ -77,35 +79,45 @@ impl Majority {
 struct Watcher {
     api: Api,
     token_id: Vec<u8>,
-    /// Empty: every course.
+    /// The ids of the courses to watch. If empty, all courses are watched.
     courses: Arc<BTreeSet<String>>,
-    /// Everything up to this index was judged.
-    seen: u64,
+    /// All events up to this log index have been processed.
+    last_index: u64,
 }
 
 impl Watcher {
-    async fn run(mut self, first: EventKind, mut events: Subscription, out: &Out<WatchEvent>) -> Result<(), End> {
-        out.send(self.sign(first)).await?;
-        let mut heartbeat = tokio::time::interval(HEARTBEAT);
+    async fn run(
+        mut self,
+        first: EventKind,
+        mut events: Subscription,
+        out: &StreamSender<WatchEvent>,
+    ) -> Result<(), StreamError> {
+        out.send(self.control_event(first)).await?;
+        let mut heartbeat = tokio::time::interval(HEARTBEAT_INTERVAL);
         heartbeat.set_missed_tick_behavior(MissedTickBehavior::Delay);
         heartbeat.reset();
         loop {
             tokio::select! {
                 feed = events.next() => match feed {
-                    Some(feed) => self.pass_on(feed, &mut events, out).await?,
+                    Some(feed) => self.send_batch(feed, &mut events, out).await?,
                     None => return Ok(()),
                 },
                 _ = heartbeat.tick() => {
-                    self.api.majority.confirm(self.api.look(|_, _| Ok(()))).await?;
-                    self.judge(Vec::new()).await?;
-                    out.send(self.sign(EventKind::Heartbeat)).await?;
+                    self.api.majority.confirm(self.api.read_unauthenticated(|_, _| Ok(()))).await?;
+                    self.filter_visible(Vec::new()).await?;
+                    out.send(self.control_event(EventKind::Heartbeat)).await?;
                 }
             }
         }
     }
 
-    /// Sends what came and what else is there already.
-    async fn pass_on(&mut self, first: Feed, events: &mut Subscription, out: &Out<WatchEvent>) -> Result<(), End> {
+    /// Sends `first` and any other events that are already queued, as one batch.
+    async fn send_batch(
+        &mut self,
+        first: Feed,
+        events: &mut Subscription,
+        out: &StreamSender<WatchEvent>,
+    ) -> Result<(), StreamError> {
         let mut batch = Vec::new();
         let mut next = Some(first);
         let mut resync = None;
@@ -114,7 +126,7 @@ impl Watcher {
                 Feed::Event(event) => batch.push(event),
                 Feed::Resync(index) => resync = Some(index),
             }
-            if batch.len() == BATCH || resync.is_some() {
+            if batch.len() == BATCH_SIZE || resync.is_some() {
                 break;
             }
             next = tokio::select! {
@@ -123,29 +135,29 @@ impl Watcher {
                 () = std::future::ready(()) => None,
             };
         }
-        let cut = batch.len() == BATCH;
+        let is_full = batch.len() == BATCH_SIZE;
         if let Some(last) = batch.last() {
-            // Events of one entry come together: only a cut batch may end in the midst of them.
-            self.seen = if cut { last.index.saturating_sub(1).max(self.seen) } else { last.index };
+            // An entry's events arrive together, so only a full batch can end partway through an entry.
+            self.last_index = if is_full { last.index.saturating_sub(1).max(self.last_index) } else { last.index };
         }
-        for event in self.judge(batch).await? {
+        for event in self.filter_visible(batch).await? {
             out.send(event).await?;
         }
         if let Some(index) = resync {
-            self.seen = index;
-            out.send(self.sign(EventKind::Resync)).await?;
+            self.last_index = index;
+            out.send(self.control_event(EventKind::Resync)).await?;
         }
         Ok(())
     }
 
-    /// Those events that the token's owner may know of, at this moment. Fails when the token is no longer good.
-    async fn judge(&self, batch: Vec<Arc<Event>>) -> Result<Vec<WatchEvent>, End> {
+    /// Returns the events that the token's owner may currently see. Fails if the token is no longer valid.
+    async fn filter_visible(&self, batch: Vec<Arc<Event>>) -> Result<Vec<WatchEvent>, StreamError> {
         let courses = Arc::clone(&self.courses);
-        let judged = self.api.query_local(&self.token_id, move |view| {
+        let filtered = self.api.query_local(&self.token_id, move |view| {
             let mut visible = Vec::new();
             for event in batch {
-                if wanted(&courses, &event)
-                    && !view.actor.is_kept_from(&event.course_id)
+                if matches_courses(&courses, &event)
+                    && !view.actor.is_course_hidden(&event.course_id)
                     && watch::may_see(view.store, view.actor.user_id(), view.actor.rights().admin, &event)?
                 {
                     visible.push(to_proto(&event));
@@ -153,12 +165,12 @@ impl Watcher {
             }
             Ok(visible)
         });
-        Ok(judged.await?)
+        Ok(filtered.await?)
     }
 
-    fn sign(&self, kind: EventKind) -> WatchEvent {
+    fn control_event(&self, kind: EventKind) -> WatchEvent {
         WatchEvent {
-            index: self.seen,
+            index: self.last_index,
             kind: kind.into(),
             course_id: String::new(),
             id: String::new(),
@@ -168,18 +180,21 @@ impl Watcher {
     }
 }
 
-/// After which entry a watch begins, and with which sign. Who was there before a lost majority was recovered may show
-/// what is lost. So does who has seen more than there is: the linearizable read before this would have waited for it.
-fn beginning(request: &WatchRequest, epoch: u64, applied: u64) -> (u64, EventKind) {
+/// Returns the log index that a watch starts after, and the kind of its first event.
+///
+/// The client must resync if it may be showing data that was lost when the cluster was recovered without a majority.
+/// That is the case if it comes from another epoch, or if its index is above `applied`. The preceding linearizable read
+/// would have waited for that index if it still existed.
+fn start_position(request: &WatchRequest, epoch: u64, applied: u64) -> (u64, EventKind) {
     match request.after_index {
         0 => (applied, EventKind::Heartbeat),
-        seen if seen > applied || ![0, epoch].contains(&request.epoch) => (applied, EventKind::Resync),
-        seen => (seen, EventKind::Heartbeat),
+        index if index > applied || ![0, epoch].contains(&request.epoch) => (applied, EventKind::Resync),
+        index => (index, EventKind::Heartbeat),
     }
 }
 
-/// Returns whether a watcher of these courses gets an event. Events outside of courses go to every watcher.
-fn wanted(courses: &BTreeSet<String>, event: &Event) -> bool {
+/// Returns true if `event` passes the watcher's course filter. Events that don't belong to a course always pass.
+fn matches_courses(courses: &BTreeSet<String>, event: &Event) -> bool {
     courses.is_empty() || event.course_id.is_empty() || courses.contains(&event.course_id)
 }
 
@@ -211,31 +226,31 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_may_have_seen_what_a_recovery_has_lost_is_told_to_ask_again() {
-        let begins =
-            |epoch, after_index| beginning(&WatchRequest { after_index, epoch, ..WatchRequest::default() }, 7, 40);
-        assert_eq!(begins(0, 0), (40, EventKind::Heartbeat));
-        assert_eq!([begins(7, 30), begins(0, 30)], [(30, EventKind::Heartbeat); 2]);
-        assert_eq!(begins(1, 30), (40, EventKind::Resync), "entry 30 may be another one now");
-        assert_eq!(begins(0, 41), (40, EventKind::Resync));
+    fn watcher_resyncs_after_cluster_recovery() {
+        let start =
+            |epoch, after_index| start_position(&WatchRequest { after_index, epoch, ..WatchRequest::default() }, 7, 40);
+        assert_eq!(start(0, 0), (40, EventKind::Heartbeat));
+        assert_eq!([start(7, 30), start(0, 30)], [(30, EventKind::Heartbeat); 2]);
+        assert_eq!(start(1, 30), (40, EventKind::Resync), "entry 30 may be another one now");
+        assert_eq!(start(0, 41), (40, EventKind::Resync));
     }
 
     #[tokio::test]
-    async fn a_majority_is_asked_once_for_all_watchers_and_again_after_it_did_not_answer() {
-        let (majority, asked) = (Majority::default(), Cell::new(0));
-        let ask = async |answer: Result<(), &'static str>| {
-            asked.set(asked.get() + 1);
+    async fn only_successful_quorum_checks_are_cached() {
+        let (majority, checks) = (QuorumCheck::default(), Cell::new(0));
+        let check = async |answer: Result<(), &'static str>| {
+            checks.set(checks.get() + 1);
             answer
         };
-        assert_eq!(majority.confirm(ask(Err("cut off"))).await, Err("cut off"));
+        assert_eq!(majority.confirm(check(Err("cut off"))).await, Err("cut off"));
         for _ in 0..3 {
-            assert_eq!(majority.confirm(ask(Ok(()))).await, Ok(()));
+            assert_eq!(majority.confirm(check(Ok(()))).await, Ok(()));
         }
-        assert_eq!(asked.get(), 2);
+        assert_eq!(checks.get(), 2);
     }
 
     #[test]
-    fn named_courses_narrow_what_is_sent_but_not_what_lies_outside_of_courses() {
+    fn course_filter_keeps_global_events() {
         let event = |course: &str| Event {
             index: 1,
             kind: EventKind::Assignment,
@@ -244,10 +259,10 @@ mod tests {
             at_ms: 0,
             audience: Audience::Course,
         };
-        let named = BTreeSet::from(["a".to_owned()]);
-        assert!(wanted(&BTreeSet::new(), &event("b")));
-        assert!(wanted(&named, &event("a")));
-        assert!(!wanted(&named, &event("b")));
-        assert!(wanted(&named, &event("")));
+        let filter = BTreeSet::from(["a".to_owned()]);
+        assert!(matches_courses(&BTreeSet::new(), &event("b")));
+        assert!(matches_courses(&filter, &event("a")));
+        assert!(!matches_courses(&filter, &event("b")));
+        assert!(matches_courses(&filter, &event("")));
     }
 }

@@ -1,7 +1,8 @@
-//! The one path of every change: any node takes the call, the leader proposes it.
+//! The write path. Any node accepts a write, and the leader proposes it.
 //!
-//! A node that does not lead passes the gRPC call on once, and never one that was passed on to it already. Whatever comes
-//! of it, the response metadata names the leader's address, so that the client goes there itself the next time.
+//! A follower forwards the gRPC call to the leader, unless the call has already been forwarded once. Whether the call
+//! succeeds or fails, the response metadata includes the leader's address, so the client can go there directly next
+//! time.
 
 use std::time::Duration;
 
@@ -17,7 +18,7 @@ use super::metadata::{self, Caller};
 use super::{Api, errors, secrets};
 use crate::node::Contact;
 
-/// The longest time for a proposal.
+/// How long to wait for a proposal to be applied.
 const DEADLINE: Duration = Duration::from_secs(15);
 
 impl Api {
@@ -37,22 +38,22 @@ impl Api {
         &self,
         caller: &Caller,
         request: Q,
-        body: impl FnOnce(Q) -> Body,
+        to_command: impl FnOnce(Q) -> Body,
     ) -> Result<Q::Response, Status> {
-        let _share = self.room_for_change(caller, request.encoded_len()).await?;
+        let _quota_slot = self.reserve_for_write(caller, request.encoded_len()).await?;
         let (key, hash) = match Q::KIND {
             Kind::Keyed => (caller.idempotency_key.clone(), request_hash(&request)),
             Kind::Read | Kind::Repeatable | Kind::Secret | Kind::Code => (String::new(), Vec::new()),
         };
-        let outcome = self.propose(caller, key, hash, body(request)).await;
+        let outcome = self.propose(caller, key, hash, to_command(request)).await;
         if outcome.is_ok() {
             self.note_use(&caller.token_id);
         }
         outcome
     }
 
-    /// Runs `here` when this node leads, or passes the call on to the node that does.
-    pub(super) async fn at_leader<Q, F>(&self, request: Request<Q>, here: F) -> Result<Response<Q::Response>, Status>
+    /// Runs `handler` if this node is the leader. Otherwise, forwards the call to the leader.
+    pub(super) async fn at_leader<Q, F>(&self, request: Request<Q>, handler: F) -> Result<Response<Q::Response>, Status>
     where
         Q: Call,
         F: AsyncFnOnce(Caller, Q) -> Result<Q::Response, Status>,
@@ -60,40 +61,41 @@ impl Api {
         let mut caller = Caller::of(&request)?;
         caller.require_key(Q::KIND)?;
         caller.unknown_fields = metadata::unknown_fields(&request)?;
-        // Addresses matter where secrets are guessed; other calls carry none.
-        let guessable = matches!(Q::KIND, Kind::Secret | Kind::Code) || Q::PATH == StartQuizAttemptRequest::PATH;
-        if guessable && self.may_be_of_a_node(&request) {
-            caller.believe(&request, &self.forwarding_key, &self.node.proof_clocks_ms());
+        // The client's address is only needed to throttle guessing, so it is only forwarded for calls that check a
+        // secret.
+        let checks_secret = matches!(Q::KIND, Kind::Secret | Kind::Code) || Q::PATH == StartQuizAttemptRequest::PATH;
+        if checks_secret && self.is_trusted_peer(&request) {
+            caller.accept_forwarded_address(&request, &self.forwarding_key, &self.node.proof_clocks_ms());
         }
         let leader = self.node.leader();
-        let answer = match &leader {
+        let result = match &leader {
             Some(leader) if leader.is_self => {
-                let believed =
-                    if guessable { self.believe_pass(&mut caller, request.metadata()).await } else { Ok(()) };
-                match believed {
-                    Ok(()) => here(caller, request.into_inner()).await,
+                let pass_check =
+                    if checks_secret { self.apply_gate_pass(&mut caller, request.metadata()).await } else { Ok(()) };
+                match pass_check {
+                    Ok(()) => handler(caller, request.into_inner()).await,
                     Err(refusal) => Err(refusal),
                 }
             }
             Some(leader) if !caller.forwarded && !leader.client_address.is_empty() => {
-                let stated = caller
+                let address_proof = caller
                     .address
-                    .filter(|_| guessable)
-                    .map(|address| self.forwarding_key.state(request.get_ref(), address, self.node.cluster_clock_ms()));
-                self.forwarder.call(leader, request, stated).await
+                    .filter(|_| checks_secret)
+                    .map(|address| self.forwarding_key.sign(request.get_ref(), address, self.node.cluster_clock_ms()));
+                self.forwarder.call(leader, request, address_proof).await
             }
             _ => Err(errors::no_leader()),
         };
-        name_leader(answer, self.node.leader().or(leader).as_ref())
+        with_leader_address(result, self.node.leader().or(leader).as_ref())
     }
 
-    /// Returns whether a node of this cluster may have made the call's connection: only then its word counts.
-    pub(super) fn may_be_of_a_node<Q>(&self, request: &Request<Q>) -> bool {
+    /// Returns true if the connection may come from a node of this cluster. Only then is a forwarded address trusted.
+    pub(super) fn is_trusted_peer<Q>(&self, request: &Request<Q>) -> bool {
         let has_left = |node| self.node.members().has_left(node);
-        metadata::may_be_of_a_node(request, self.node.tls().is_some(), has_left)
+        metadata::is_trusted_peer(request, self.node.tls().is_some(), has_left)
     }
 
-    /// Proposes a command and decodes what apply answered.
+    /// Proposes a command, waits until it is applied, and decodes the response.
     pub(super) async fn propose<R: Message + Default>(
         &self,
         caller: &Caller,
@@ -101,19 +103,19 @@ impl Api {
         request_hash: Vec<u8>,
         body: Body,
     ) -> Result<R, Status> {
-        let response = self.proposed(caller, idempotency_key, request_hash, body).await?;
+        let response = self.propose_raw(caller, idempotency_key, request_hash, body).await?;
         R::decode(&*response).map_err(|_| errors::internal("a command's response does not decode"))
     }
 
-    /// Returns what apply answered, encoded.
-    async fn proposed(
+    /// Proposes a command, waits until it is applied, and returns the encoded response.
+    async fn propose_raw(
         &self,
         caller: &Caller,
         idempotency_key: String,
         request_hash: Vec<u8>,
         body: Body,
     ) -> Result<Vec<u8>, Status> {
-        if self.node.feature_level() < levels::needed(&body) {
+        if self.node.feature_level() < levels::required_level(&body) {
             return Err(errors::refused(
                 Reason::WrongState,
                 "the server is being upgraded, and this works when all nodes run the new release; nothing was changed",
@@ -125,7 +127,7 @@ impl Api {
             idempotency_key,
             request_hash,
             id_seed: secrets::new_id_seed(self.node.id_ms()).map_err(|error| errors::internal(&error.to_string()))?,
-            // The service for files has checked it.
+            // The file service has already verified the chunk.
             chunk_is_checked: matches!(body, Body::PutChunk(_)),
             gate: caller.gate.clone(),
             unknown_fields: caller.unknown_fields.clone(),
@@ -135,14 +137,15 @@ impl Api {
         let proposed = tokio::time::timeout(DEADLINE, self.node.propose(command)).await;
         let outcome = proposed.map_err(|_| errors::outcome_unknown())?.map_err(|error| errors::from_node(&error))?;
         match outcome.result {
-            Some(outcome::Result::Response(response)) => Ok(words::response(response, &outcome.rows)),
+            Some(outcome::Result::Response(response)) => Ok(words::append_import_rows(response, &outcome.rows)),
             Some(outcome::Result::Refusal(refusal)) => Err(errors::from_refusal(refusal)),
             None => Err(errors::internal("a command had no outcome")),
         }
     }
 }
 
-/// BLAKE3 of method and request: the same key with another request is refused.
+/// Hashes the method and request with BLAKE3, so that reusing an idempotency key for a different request can be
+/// refused.
 fn request_hash<Q: Call>(request: &Q) -> Vec<u8> {
     let mut hasher = blake3::Hasher::new();
     hasher.update(Q::PATH.as_bytes());
@@ -150,11 +153,11 @@ fn request_hash<Q: Call>(request: &Q) -> Vec<u8> {
     hasher.finalize().as_bytes().to_vec()
 }
 
-/// Tells the client where the leader is, on success and on failure.
-fn name_leader<R>(answer: Result<R, Status>, leader: Option<&Contact>) -> Result<Response<R>, Status> {
+/// Adds the leader's address to the metadata of the response or error.
+fn with_leader_address<R>(result: Result<R, Status>, leader: Option<&Contact>) -> Result<Response<R>, Status> {
     let address = leader.filter(|leader| !leader.client_address.is_empty());
     let address = address.and_then(|leader| metadata::value(&leader.client_address));
-    match answer {
+    match result {
         Ok(response) => {
             let mut response = Response::new(response);
             if let Some(address) = address {
@@ -178,21 +181,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_hash_tells_methods_and_requests_apart() {
+    fn hash_depends_on_method_and_request() {
         let one = v1::DeleteMaterialRequest { course: "cs101".into(), material: "a".into() };
         let other = v1::DeleteMaterialRequest { course: "cs101".into(), material: "b".into() };
-        let elsewhere = v1::DeleteAnnouncementRequest { course: "cs101".into(), announcement_id: "a".into() };
+        let other_method = v1::DeleteAnnouncementRequest { course: "cs101".into(), announcement_id: "a".into() };
         assert_eq!(request_hash(&one), request_hash(&one.clone()));
         assert_ne!(request_hash(&one), request_hash(&other));
-        assert_ne!(request_hash(&one), request_hash(&elsewhere));
+        assert_ne!(request_hash(&one), request_hash(&other_method));
     }
 
     #[test]
-    fn the_leader_is_named_on_success_and_on_failure() {
+    fn responses_and_errors_include_leader_address() {
         let leader = Contact { node_id: 2, client_address: "127.0.0.2:7000".into(), is_self: false };
-        let response = name_leader(Ok(()), Some(&leader)).unwrap();
+        let response = with_leader_address(Ok(()), Some(&leader)).unwrap();
         assert_eq!(response.metadata().get(metadata::LEADER).unwrap(), "127.0.0.2:7000");
-        let status = name_leader::<()>(Err(errors::no_leader()), Some(&leader)).unwrap_err();
+        let status = with_leader_address::<()>(Err(errors::no_leader()), Some(&leader)).unwrap_err();
         assert_eq!(status.metadata().get(metadata::LEADER).unwrap(), "127.0.0.2:7000");
     }
 }

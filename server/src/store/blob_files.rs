@@ -1,13 +1,13 @@
-//! The compaction of chunks in RocksDB's blob files.
+//! Garbage collection for the RocksDB blob files that store chunks.
 //!
-//! RocksDB deletes a blob file once everything in it was deleted. It can also copy the live rest of the oldest files,
-//! and would then do so in each compaction for a quarter of all files, whether or not anything was deleted: with 100 GB
-//! of chunks, 25 GB for every 64 MB written. That needs as much space again, on all nodes at once, and delays other
-//! compactions and finally all writes. So nothing is copied unless a large part of all data was deleted, and then a few
-//! files at a time.
+//! RocksDB deletes a blob file once all of its blobs have been deleted. It can also copy the live blobs out of the
+//! oldest files. By default, every compaction would do that for a quarter of all files, even if nothing was deleted.
+//! With 100 GB of chunks, it would copy 25 GB for every 64 MB written. The copies need extra disk space on all nodes at
+//! once, delay other compactions, and eventually stall writes. We therefore only copy when a large fraction of the data
+//! has been deleted, and only a few files at a time.
 //!
-//! Work of all courses arrives at the same time and shares files, so deleting a course leaves hardly any file empty.
-//! When space is short, enough is copied to free some.
+//! Chunks from different courses share blob files, so deleting a course rarely empties a file. When disk space is low,
+//! we copy enough live blobs to free some space.
 
 use std::sync::atomic::Ordering;
 
@@ -17,53 +17,57 @@ use super::StateDb;
 use super::caches::BLOB_FILE_BYTES;
 use super::state_db::CHUNKS;
 
-/// Files that one merger empties; up to twice as many, since their number is rounded.
-const EMPTIED_AT_ONCE: u64 = 4;
-/// Much was deleted when it is more than one byte in so many …
-const MUCH: u64 = 4;
-/// … or, where there is little room, in so many.
-const MUCH_OF_LITTLE: u64 = 16;
+/// The number of blob files that one compaction garbage collects. Rounding can make it up to twice as many.
+const GC_FILES_PER_COMPACTION: u64 = 4;
+/// Garbage collection starts when the garbage exceeds the total blob size divided by this number.
+const GARBAGE_DIVISOR: u64 = 4;
+/// Replaces `GARBAGE_DIVISOR` when disk space is low, so that garbage collection starts earlier.
+const LOW_DISK_GARBAGE_DIVISOR: u64 = 16;
 
 impl StateDb {
-    /// Says what the next mergers are to do: to be called now and then, with what is free on a disk that has `little` room.
-    /// There, all is merged at once: else it would wait for files to come, which are not taken then.
-    pub(crate) fn tend_blob_files(&self, little: Option<u64>) {
-        // Copies take half of what is free: the log needs room, too.
-        let (much, most) =
-            little.map_or((MUCH, EMPTIED_AT_ONCE), |free| (MUCH_OF_LITTLE, free / (4 * BLOB_FILE_BYTES)));
-        let deleted = self.of_chunks("rocksdb.live-blob-file-garbage-size");
-        let is_much = deleted > self.of_chunks("rocksdb.live-blob-file-size") / much;
-        let emptied = if is_much { most.min(EMPTIED_AT_ONCE) } else { 0 };
-        self.empty(emptied);
-        if little.is_some() && (emptied > 0 || self.has_unmerged()) {
+    /// Adjusts garbage collection for upcoming compactions. Call this periodically.
+    ///
+    /// `free_if_low` is the number of free bytes if disk space is low, and `None` otherwise. On a low disk, this
+    /// compacts immediately. RocksDB would otherwise wait for new writes, but uploads are refused in that state.
+    pub(crate) fn tune_blob_gc(&self, free_if_low: Option<u64>) {
+        // Use at most half of the free space for copies, because the log needs space too.
+        let (divisor, max_files) = free_if_low.map_or((GARBAGE_DIVISOR, GC_FILES_PER_COMPACTION), |free| {
+            (LOW_DISK_GARBAGE_DIVISOR, free / (4 * BLOB_FILE_BYTES))
+        });
+        let garbage_bytes = self.chunks_property("rocksdb.live-blob-file-garbage-size");
+        let needs_gc = garbage_bytes > self.chunks_property("rocksdb.live-blob-file-size") / divisor;
+        let gc_files = if needs_gc { max_files.min(GC_FILES_PER_COMPACTION) } else { 0 };
+        self.set_gc_file_count(gc_files);
+        if free_if_low.is_some() && (gc_files > 0 || self.has_uncompacted_changes()) {
             let mut options = CompactOptions::default();
             options.set_bottommost_level_compaction(BottommostLevelCompaction::ForceOptimized);
             self.db.compact_range_cf_opt(self.column(CHUNKS), None::<&[u8]>, None::<&[u8]>, &options);
         }
     }
 
-    /// Has each merger empty so many of the oldest files.
-    fn empty(&self, at_once: u64) {
-        // Rounded down to a power of two, so that it is not said again with each file.
-        let files = 1_u64 << self.of_chunks("rocksdb.num-blob-files").max(1).ilog2();
-        let share = (at_once * 1_000_000).div_ceil(files.max(at_once));
-        if self.emptied_share.swap(share, Ordering::Relaxed) == share {
+    /// Configures each compaction to garbage collect the oldest `count` blob files.
+    fn set_gc_file_count(&self, count: u64) {
+        // Round the file count down to a power of two, so that the option doesn't change with every new file.
+        let files = 1_u64 << self.chunks_property("rocksdb.num-blob-files").max(1).ilog2();
+        let cutoff = (count * 1_000_000).div_ceil(files.max(count));
+        if self.blob_gc_cutoff.swap(cutoff, Ordering::Relaxed) == cutoff {
             return;
         }
-        let share = format!("{}.{:06}", share / 1_000_000, share % 1_000_000);
-        let options = [("blob_garbage_collection_age_cutoff", share.as_str())];
+        let cutoff = format!("{}.{:06}", cutoff / 1_000_000, cutoff % 1_000_000);
+        let options = [("blob_garbage_collection_age_cutoff", cutoff.as_str())];
         if let Err(problem) = self.db.set_options_cf(self.column(CHUNKS), &options) {
             tracing::warn!(%problem, "files of deleted chunks are not emptied as they should be");
         }
     }
 
-    /// Returns whether there are deletions, or new files, that no merger has seen.
-    fn has_unmerged(&self) -> bool {
-        let new = self.db.property_value_cf(self.column(CHUNKS), "rocksdb.num-files-at-level0").ok().flatten();
-        self.of_chunks("rocksdb.num-deletes-active-mem-table") > 0 || new.is_some_and(|files| files != "0")
+    /// Returns true if there are deletions or new files that haven't been compacted yet.
+    fn has_uncompacted_changes(&self) -> bool {
+        let level0_files = self.db.property_value_cf(self.column(CHUNKS), "rocksdb.num-files-at-level0").ok().flatten();
+        self.chunks_property("rocksdb.num-deletes-active-mem-table") > 0
+            || level0_files.is_some_and(|files| files != "0")
     }
 
-    fn of_chunks(&self, property: &str) -> u64 {
+    fn chunks_property(&self, property: &str) -> u64 {
         self.db.property_int_value_cf(self.column(CHUNKS), property).ok().flatten().unwrap_or(0)
     }
 }
@@ -77,102 +81,103 @@ mod tests {
     use super::*;
     use crate::store::{AppliedMeta, Caches, StateWrite};
 
-    /// Bytes that do not compress.
+    /// Returns incompressible content for a chunk.
     fn chunk(number: u8) -> Vec<u8> {
         let mut bytes = vec![0; 5_000];
         blake3::Hasher::new().update(&[number]).finalize_xof().fill(&mut bytes);
         bytes
     }
 
-    fn write(state: &StateDb, chunks: impl Iterator<Item = u8>, there: bool) {
-        let change = |number| Change { table: Table::Chunks, key: vec![number], value: there.then(|| chunk(number)) };
+    fn write(state: &StateDb, chunks: impl Iterator<Item = u8>, present: bool) {
+        let change = |number| Change { table: Table::Chunks, key: vec![number], value: present.then(|| chunk(number)) };
         let changes = chunks.map(change).collect();
         state.write(&StateWrite { changes, meta: AppliedMeta::default(), members: None }).unwrap();
     }
 
-    /// Merges what was written, in a table and a blob file of its own, into all that there is.
-    fn merge(state: &StateDb) {
+    /// Flushes recent writes to a new table file and blob file, and compacts them with the existing data.
+    fn compact(state: &StateDb) {
         state.db.compact_range_cf(state.column(CHUNKS), None::<&[u8]>, None::<&[u8]>);
     }
 
-    fn files(state: &StateDb) -> u64 {
-        state.of_chunks("rocksdb.num-blob-files")
+    fn blob_file_count(state: &StateDb) -> u64 {
+        state.chunks_property("rocksdb.num-blob-files")
     }
 
-    /// Eight files with two chunks each. The keys of all overlap, so that no table can be taken over as it is.
+    /// Creates a state with eight blob files of two chunks each. The key ranges overlap, so compaction has to rewrite
+    /// every table file.
     fn eight_files(dir: &Path) -> StateDb {
         let state = StateDb::open(dir, &Caches::new(8 << 20, 8 << 20)).unwrap();
         state.db.set_options_cf(state.column(CHUNKS), &[("disable_auto_compactions", "true")]).unwrap();
         for number in 0..8 {
             write(&state, [number, 100 + number].into_iter(), true);
-            merge(&state);
+            compact(&state);
         }
         state
     }
 
     #[test]
-    fn a_merger_copies_no_chunks_as_long_as_little_was_deleted() {
+    fn small_deletions_do_not_trigger_gc() {
         let temp = tempfile::tempdir().unwrap();
         let state = eight_files(temp.path());
-        assert_eq!(files(&state), 8, "each is where it was written");
+        assert_eq!(blob_file_count(&state), 8, "each is where it was written");
         write(&state, std::iter::once(0), false);
-        merge(&state);
-        state.tend_blob_files(None);
+        compact(&state);
+        state.tune_blob_gc(None);
         write(&state, [50, 150].into_iter(), true);
-        merge(&state);
-        assert_eq!(files(&state), 9);
+        compact(&state);
+        assert_eq!(blob_file_count(&state), 9);
     }
 
     #[test]
-    fn deletions_make_room_at_once_where_there_is_little() {
+    fn low_disk_reclaims_deleted_chunks_immediately() {
         let temp = tempfile::tempdir().unwrap();
         let state = eight_files(temp.path());
         write(&state, (0..8).chain(100..108), false);
-        state.tend_blob_files(None);
-        assert_eq!(files(&state), 8, "it has time");
-        state.tend_blob_files(Some(0));
-        assert_eq!(files(&state), 0);
+        state.tune_blob_gc(None);
+        assert_eq!(blob_file_count(&state), 8, "it has time");
+        state.tune_blob_gc(Some(0));
+        assert_eq!(blob_file_count(&state), 0);
     }
 
     #[test]
-    fn deletions_from_before_there_was_little_room_make_some_too() {
+    fn low_disk_reclaims_already_flushed_deletions() {
         let temp = tempfile::tempdir().unwrap();
         let state = eight_files(temp.path());
         write(&state, (0..8).chain(100..108), false);
         state.db.flush_cf(state.column(CHUNKS)).unwrap();
-        state.tend_blob_files(Some(0));
-        assert_eq!(files(&state), 0);
+        state.tune_blob_gc(Some(0));
+        assert_eq!(blob_file_count(&state), 0);
     }
 
     #[test]
-    fn what_is_left_in_files_that_are_half_deleted_makes_room_at_once_where_there_is_little() {
+    fn low_disk_rewrites_half_deleted_files() {
         let temp = tempfile::tempdir().unwrap();
         let state = eight_files(temp.path());
         write(&state, 0..8, false);
-        merge(&state);
-        state.tend_blob_files(Some(0));
-        assert_eq!(files(&state), 8, "there is no room for copies");
-        state.tend_blob_files(Some(1 << 30));
-        assert_eq!(files(&state), 5, "what was left in the oldest four is in one now");
-        state.tend_blob_files(Some(1 << 30));
-        assert_eq!(files(&state), 1);
+        compact(&state);
+        state.tune_blob_gc(Some(0));
+        assert_eq!(blob_file_count(&state), 8, "there is no room for copies");
+        state.tune_blob_gc(Some(1 << 30));
+        assert_eq!(blob_file_count(&state), 5, "what was left in the oldest four is in one now");
+        state.tune_blob_gc(Some(1 << 30));
+        assert_eq!(blob_file_count(&state), 1);
         for number in 100..108 {
             assert_eq!(state.newest().get(Table::Chunks, &[number]).unwrap(), Some(chunk(number)));
         }
     }
 
     #[test]
-    fn where_much_was_deleted_the_oldest_files_are_emptied_a_few_at_a_time() {
+    fn large_deletions_trigger_incremental_gc() {
         let temp = tempfile::tempdir().unwrap();
         let state = eight_files(temp.path());
         write(&state, 0..8, false);
-        merge(&state);
+        compact(&state);
         write(&state, [50, 150].into_iter(), true);
-        merge(&state);
-        assert_eq!(files(&state), 9);
-        state.tend_blob_files(None);
+        compact(&state);
+        assert_eq!(blob_file_count(&state), 9);
+        state.tune_blob_gc(None);
         write(&state, [51, 151].into_iter(), true);
-        merge(&state);
-        assert_eq!(files(&state), 6, "of ten, what was left in the oldest five is in one now");
+        compact(&state);
+        assert_eq!(blob_file_count(&state), 6, "of ten, what was left in the oldest five is in one now");
     }
 }

@@ -1,4 +1,4 @@
-//! Memory shared by the node's RocksDB instances.
+//! The memory caches and options shared by a node's RocksDB databases.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -10,25 +10,28 @@ use rocksdb::{
 };
 
 use super::write_limit::WriteLimit;
-use crate::descriptors::FILES_LOOKED_AT;
+use crate::descriptors::READ_ONLY_DATABASE_FILES;
 
-/// The size of a blob file.
+/// The target size of a blob file.
 pub(super) const BLOB_FILE_BYTES: u64 = 64 << 20;
 
-/// Files of new records that are merged into the older ones at once. Each merger writes the whole next level again, ten
-/// times what four of them hold; but a key that is nowhere is looked for in every one of them.
-const MERGED_TOGETHER: i32 = 8;
-/// Bytes from which a value goes to a blob file, where a column family has them.
-const LARGE_VALUE: u64 = 4096;
-/// Background writes reach the disk in pieces of this size. A sync of the log waits for what is on its way.
+/// The number of level 0 files that triggers a compaction. Each compaction rewrites all of the next level, which is ten
+/// times the size of four such files, so fewer compactions save writes. However, a lookup of a missing key has to check
+/// every level 0 file.
+const L0_COMPACTION_TRIGGER: i32 = 8;
+/// Values of at least this many bytes are stored in blob files, if the column family uses them.
+const MIN_BLOB_BYTES: u64 = 4096;
+/// Background writes are synced in pieces of this size. It is small because a log sync has to wait for writes in
+/// progress.
 const BYTES_PER_SYNC: u64 = 256 << 10;
 /// The block cache has 8 shards instead of RocksDB's 64. A block stays cached only if it fits its shard, and files of
 /// earlier releases have their whole index in one block.
 const CACHE_SHARD_BITS: i32 = 3;
 
-/// One block cache for the log and every state instance. Write buffers are charged to it, so its size limits both.
-/// Indexes and filters of tables are cached as blocks. Blobs are cached by the system alone: a chunk is read once per
-/// download.
+/// A block cache shared by the log and all state databases.
+///
+/// Write buffers are charged to the cache, so its size limits both. It also holds table indexes and filters. Blobs are
+/// left to the OS page cache, because a chunk is only read once per download.
 #[derive(Clone)]
 pub struct Caches {
     blocks: Cache,
@@ -40,7 +43,7 @@ pub struct Caches {
 }
 
 impl Caches {
-    /// `cache_bytes` for everything, of which `write_buffer_bytes` for what is not flushed yet.
+    /// Creates a cache of `cache_bytes` in total, of which `write_buffer_bytes` may be used for unflushed writes.
     pub fn new(cache_bytes: usize, write_buffer_bytes: usize) -> Self {
         let mut cache = LruCacheOptions::default();
         cache.set_capacity(cache_bytes);
@@ -67,24 +70,24 @@ impl Caches {
         }
     }
 
-    /// With at most so many files of each database open.
+    /// Sets the maximum number of open files per database.
     #[must_use]
     pub fn with_open_files(self, open_files: i32) -> Self {
         Self { open_files, ..self }
     }
 
-    /// With flushes and compactions of each database limited to this rate.
+    /// Limits the write rate of each database's flushes and compactions.
     #[must_use]
     pub fn with_write_limit(self, mib_per_second: u64, data_dir: &Path) -> Self {
         Self { write_limit: Some(WriteLimit::new(mib_per_second, data_dir)), ..self }
     }
 
-    /// The same memory, for a database whose writes something else limits.
+    /// Returns a handle to the same caches with no write limit, for a database whose writes are throttled elsewhere.
     pub(super) fn without_write_limit(&self) -> Self {
         Self { write_limit: None, ..self.clone() }
     }
 
-    /// Options of a database: shared memory, few background jobs, bounded info logs.
+    /// Returns the base database options: shared memory, few background jobs, and size-limited info logs.
     pub(super) fn database_options(&self) -> Options {
         self.shared_options(Options::clone(&self.statistics))
     }
@@ -112,15 +115,15 @@ impl Caches {
         options
     }
 
-    /// Options of a database that is only looked at, one file after the other: few of them stay open. RocksDB's own
-    /// text log would be a file in it.
-    pub(super) fn looking_options(&self) -> Options {
+    /// Returns the options for a read-only database. Few files are kept open, since they are read one at a time.
+    /// RocksDB's info log is redirected, so that it doesn't create a file in the database directory.
+    pub(super) fn read_only_options(&self) -> Options {
         let mut options = self.database_options();
-        options.set_max_open_files(FILES_LOOKED_AT.into());
-        // Each part of the cache of open files keeps one, however few there may be.
+        options.set_max_open_files(READ_ONLY_DATABASE_FILES.into());
+        // Use a single shard, because each shard of the table cache keeps a file open regardless of the limit.
         options.set_table_cache_num_shard_bits(0);
         options.set_info_logger(InfoLogger::new_callback_logger(LogLevel::Fatal, |level, text| {
-            // Whatever is asked for, RocksDB writes down all of its options, too.
+            // RocksDB logs all of its options regardless of the log level, so filter again here.
             if level == LogLevel::Fatal {
                 tracing::error!(text, "RocksDB fails");
             }
@@ -128,17 +131,17 @@ impl Caches {
         options
     }
 
-    /// Options of the log: its entries are read in order, and deleted soon. Pieces of files are written once more when they
-    /// leave the memory, and not again with each merger.
+    /// Returns the column family options for the Raft log, whose entries are read sequentially and deleted soon. Large
+    /// entries, such as file chunks, go to blob files on flush, so compactions don't rewrite them.
     pub(super) fn log_options(&self) -> Options {
         let mut options = column_options(&self.block_options());
         options.set_enable_blob_files(true);
-        options.set_min_blob_size(LARGE_VALUE);
+        options.set_min_blob_size(MIN_BLOB_BYTES);
         options.set_blob_file_size(BLOB_FILE_BYTES);
         options
     }
 
-    /// Options of a column family of small records.
+    /// Returns the options for a column family of small records.
     pub(super) fn table_options(&self) -> Options {
         let mut blocks = self.block_options();
         blocks.set_bloom_filter(10.0, false);
@@ -148,24 +151,24 @@ impl Caches {
         options
     }
 
-    /// The same for one that is written with every command, and whose keys are looked for before they exist, as those of
-    /// idempotency are. The filter takes its memory from the start.
+    /// Returns the options for a column family that every command writes to, and where lookups often miss, as with
+    /// idempotency keys. Adds a memtable bloom filter, whose memory is allocated up front.
     pub(super) fn lookup_options(&self) -> Options {
         let mut options = self.table_options();
         options.set_memtable_prefix_bloom_ratio(0.02);
         options.set_memtable_whole_key_filtering(true);
-        options.set_level_zero_file_num_compaction_trigger(MERGED_TOGETHER);
+        options.set_level_zero_file_num_compaction_trigger(L0_COMPACTION_TRIGGER);
         options
     }
 
-    /// Options of the column family of chunks: values go to blob files, and are not rewritten by every compaction.
+    /// Returns the options for the chunk column family. Values go to blob files, so compactions don't rewrite them.
     pub(super) fn chunk_options(&self) -> Options {
         let mut options = self.table_options();
         options.set_enable_blob_files(true);
-        options.set_min_blob_size(LARGE_VALUE);
+        options.set_min_blob_size(MIN_BLOB_BYTES);
         options.set_blob_file_size(BLOB_FILE_BYTES);
         options.set_blob_compression_type(DBCompressionType::Lz4);
-        // Which files are emptied is said in `blob_files.rs`.
+        // Start without collecting any files. `blob_files.rs` raises the cutoff when needed.
         options.set_enable_blob_gc(true);
         options.set_blob_gc_age_cutoff(0.0);
         options
@@ -187,8 +190,9 @@ fn column_options(blocks: &BlockBasedOptions) -> Options {
     let mut options = Options::default();
     options.set_block_based_table_factory(blocks);
     options.set_write_buffer_size(16 << 20);
-    // With more, a flush of several column families may end before all of them are on the disk: RocksDB looks for each at
-    // another's number, which is right only where none is still being flushed.
+    // With more than two write buffers, a flush of several column families can return before all of them are on disk.
+    // RocksDB waits for each family using another family's memtable id, which only works if no earlier flush is still
+    // running.
     options.set_max_write_buffer_number(2);
     options.set_compression_type(DBCompressionType::None);
     options
@@ -262,13 +266,13 @@ mod tests {
     }
 
     #[test]
-    fn log_and_state_together_stay_within_one_budget_however_much_is_written_and_read() {
+    fn log_and_state_share_one_memory_budget() {
         let temp = tempfile::tempdir().unwrap();
         let caches = Caches::new(24 * MIB, 8 * MIB);
         let log = LogDb::open(&temp.path().join("log"), &caches).unwrap();
         let state = StateDb::open(&temp.path().join("state"), &caches).unwrap();
         for round in 0..64_u64 {
-            // Does not compress.
+            // Use incompressible data.
             let mut bytes = vec![0; MIB / 4];
             blake3::Hasher::new().update(&round.to_be_bytes()).finalize_xof().fill(&mut bytes);
             let mut batch = Batch::default();
@@ -290,7 +294,8 @@ mod tests {
                 let key = [earlier.to_be_bytes(), 7_u64.to_be_bytes()].concat();
                 assert!(state.newest().get(Table::Users, &key).unwrap().is_some());
             }
-            // Data being flushed stays in memory for a moment, and each memtable allocates in pieces.
+            // Wait for flushes, since data stays in memory until they finish. Allow slack, since memtables allocate in
+            // blocks.
             let deadline = Instant::now() + Duration::from_mins(1);
             while caches.write_buffers.get_usage() > 2 * 8 * MIB {
                 assert!(Instant::now() < deadline, "write buffers take {}", caches.write_buffers.get_usage());

@@ -1,4 +1,4 @@
-//! The data directory: where things are, that one process has it, and what to sweep away.
+//! The data directory: its layout, locking and cleanup.
 
 use std::fs::{self, DirBuilder, File, TryLockError};
 use std::io;
@@ -6,78 +6,77 @@ use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, PermissionsExt as 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, SystemTime};
 
-/// Bytes of the disk that snapshots leave to the log: a node that cannot write its log stops.
-pub const LOG_ROOM: u64 = 32 << 20;
-/// The time for which an unfinished snapshot is kept while nothing more of it arrives.
-const PARTIAL_KEPT: Duration = Duration::from_hours(1);
-/// The permissions of a directory that only its owner may use.
-const PRIVATE: u32 = 0o700;
+/// The disk space that incoming snapshots must leave free for the log. A node stops if it can't write its log.
+pub const LOG_RESERVE_BYTES: u64 = 32 << 20;
+/// How long a partly received snapshot is kept after data stops arriving.
+const PARTIAL_MAX_AGE: Duration = Duration::from_hours(1);
+/// The mode of a directory that only its owner can access.
+const PRIVATE_MODE: u32 = 0o700;
 const LOCK: &str = "LOCK";
 const STAGING: &str = "staging";
 const PARTIAL: &str = "partial";
-/// The directory of the socket for backups and of the checkpoint being backed up.
+/// The directory for the backup socket and the checkpoint being backed up.
 pub(crate) const BACKUP: &str = "backup";
-/// When the newest backup was made that a majority had confirmed.
+/// The file that stores the time of the last backup confirmed by a majority.
 pub(crate) const LAST_BACKUP: &str = "last-backup";
-/// Files whose text is being read.
+/// The directory for temporary files during text extraction.
 pub(crate) const SCRATCH: &str = "scratch";
-/// The index for searches.
+/// The directory for the search index.
 pub(crate) const SEARCH: &str = "search";
 
-/// A data directory that this process holds.
+/// A data directory locked by this process.
 #[derive(Debug)]
 pub struct DataDir {
     root: PathBuf,
     _lock: File,
 }
 
-/// The data directory cannot be used.
+/// An error using the data directory.
 #[derive(Debug, thiserror::Error)]
 pub enum DataDirError {
-    /// Another process has it.
+    /// Another process has locked the directory.
     #[error("another lectern-server is using the data directory {0}; stop it, or give this one another directory")]
     Locked(PathBuf),
-    /// Another user's node is in it.
+    /// The directory holds a node that runs as a different user.
     #[error(
         "the node in {path} runs as user {owner}, who could not use files that another user creates there; run this as \
          that user, with `sudo -u '#{owner}'`"
     )]
     OtherUser {
-        /// Which directory.
+        /// The data directory.
         path: PathBuf,
-        /// The number of the user.
+        /// The owner's numeric user id.
         owner: u32,
     },
-    /// The file system said no.
+    /// A file system operation failed.
     #[error("cannot use the data directory {path}: {source}")]
     Io {
-        /// Which file or directory.
+        /// The affected file or directory.
         path: PathBuf,
-        /// The system's error.
+        /// The underlying I/O error.
         source: io::Error,
     },
 }
 
-/// Makes a directory that only its owner may look into: in it are passwords' hashes, grades and everybody's work. One that is
-/// a node's, or empty, is closed to others; whatever else it may be is left as it is.
+/// Creates a directory that only its owner can access, since it will hold password hashes, grades and students' work.
+/// The permissions of an existing directory are only tightened if it is empty or already belongs to a node.
 fn make_private(root: &Path) -> io::Result<()> {
-    DirBuilder::new().recursive(true).mode(PRIVATE).create(root)?;
+    DirBuilder::new().recursive(true).mode(PRIVATE_MODE).create(root)?;
     let mut permissions = fs::metadata(root)?.permissions();
-    let is_own = root.join(LOCK).exists() || fs::read_dir(root)?.next().is_none();
-    if is_own && permissions.mode() & 0o077 != 0 {
-        permissions.set_mode(PRIVATE);
+    let is_node_or_empty = root.join(LOCK).exists() || fs::read_dir(root)?.next().is_none();
+    if is_node_or_empty && permissions.mode() & 0o077 != 0 {
+        permissions.set_mode(PRIVATE_MODE);
         fs::set_permissions(root, permissions)?;
     }
     Ok(())
 }
 
-/// Returns the user whose node is in the directory, if files that this process makes there would belong to somebody
-/// else.
+/// Returns the user id that owns the node in `root`, if files created by this process would get a different owner.
 fn other_user(root: &Path) -> Option<u32> {
     let owner = fs::metadata(root.join(LOCK)).ok()?.uid();
-    // Some file systems give every file to one user.
-    let own = tempfile::tempfile_in(root).and_then(|file| file.metadata()).ok()?.uid();
-    (own != owner).then_some(owner)
+    // Check the owner of a new file instead of our own user id, because some file systems assign all files to one user.
+    let new_file_owner = tempfile::tempfile_in(root).and_then(|file| file.metadata()).ok()?.uid();
+    (new_file_owner != owner).then_some(owner)
 }
 
 fn io_error(path: &Path) -> impl FnOnce(io::Error) -> DataDirError {
@@ -86,7 +85,7 @@ fn io_error(path: &Path) -> impl FnOnce(io::Error) -> DataDirError {
 }
 
 impl DataDir {
-    /// Takes the directory for this process, making it where there is none. Held until dropped.
+    /// Locks the directory exclusively, creating it if necessary. The lock is released on drop.
     pub fn lock(root: &Path) -> Result<Self, DataDirError> {
         make_private(root).map_err(io_error(root))?;
         if let Some(owner) = other_user(root) {
@@ -102,9 +101,9 @@ impl DataDir {
         Ok(Self { root: root.to_path_buf(), _lock: lock })
     }
 
-    /// Takes a directory that a node was founded in, for looking at, as others may at once: nothing is written. `None` where
-    /// there is no node.
-    pub fn hold(root: &Path) -> Result<Option<Self>, DataDirError> {
+    /// Takes a shared lock on an existing node's directory, for read-only access. Writes nothing. Returns `None` if
+    /// there is no node in the directory.
+    pub fn lock_shared(root: &Path) -> Result<Option<Self>, DataDirError> {
         let path = root.join(LOCK);
         let lock = match File::open(&path) {
             Ok(lock) => lock,
@@ -118,8 +117,9 @@ impl DataDir {
         }
     }
 
-    /// Pauses again and again while nobody but those who look at it holds the directory.
-    pub fn await_lookers(root: &Path, mut pause: impl FnMut()) -> Result<(), DataDirError> {
+    /// Waits until all shared locks on the directory are released, calling `pause` between checks. Doesn't wait for an
+    /// exclusive lock.
+    pub fn wait_for_readers(root: &Path, mut pause: impl FnMut()) -> Result<(), DataDirError> {
         let path = root.join(LOCK);
         let lock = match File::options().read(true).write(true).open(&path) {
             Ok(lock) => lock,
@@ -133,43 +133,44 @@ impl DataDir {
         Ok(())
     }
 
-    /// The directory itself.
+    /// Returns the path of the data directory.
     pub fn root(&self) -> &Path {
         &self.root
     }
 
-    /// The replica's log.
+    /// Returns the directory of the Raft log.
     pub fn log(&self) -> PathBuf {
         self.root.join("log")
     }
 
-    /// A state directory by name.
+    /// Returns the state directory with the given name.
     pub fn state(&self, name: &str) -> PathBuf {
         self.root.join("state").join(name)
     }
 
-    /// A peer's snapshot on its way in.
+    /// Returns the directory for the snapshot being received from a peer.
     pub fn partial(&self) -> PathBuf {
         self.root.join(STAGING).join(PARTIAL)
     }
 
-    /// A peer's snapshot that is complete.
+    /// Returns the directory for a fully received snapshot that isn't installed yet.
     pub fn staging(&self, id: &str) -> PathBuf {
         self.root.join(STAGING).join(id)
     }
 
-    /// Names a snapshot that has become complete, durably.
+    /// Marks the partial snapshot as complete, by durably renaming it to `id`.
     pub fn complete_partial(&self, id: &str) -> io::Result<()> {
         fs::rename(self.partial(), self.staging(id))?;
         sync_dir(&self.root.join(STAGING))
     }
 
-    /// Deletes an unfinished snapshot. Not to be called while one is received.
+    /// Deletes the partial snapshot. Must not be called while a snapshot is being received.
     pub fn delete_partial(&self) -> io::Result<()> {
-        remove_any(&self.partial())
+        remove_if_exists(&self.partial())
     }
 
-    /// Deletes an unfinished snapshot that nobody has sent more of for long. Not to be called while one is received.
+    /// Deletes the partial snapshot if no data has arrived for a long time. Must not be called while a snapshot is
+    /// being received.
     pub fn drop_stale_partial(&self) -> io::Result<()> {
         let partial = self.partial();
         if partial.exists() && !is_recent(&partial) {
@@ -179,32 +180,32 @@ impl DataDir {
         Ok(())
     }
 
-    /// A checkpoint on its way out.
+    /// Returns the directory for a checkpoint being sent to a peer.
     pub fn snapshot(&self, id: &str) -> PathBuf {
         self.root.join("snapshots").join(id)
     }
 
-    /// Returns what the cluster was founded with.
+    /// Returns the path of the file with the cluster's bootstrap settings.
     pub fn genesis(&self) -> PathBuf {
         self.root.join("genesis.json")
     }
 
-    /// Returns what this node was told when it joined the cluster.
+    /// Returns the path of the file with the settings this node received when it joined the cluster.
     pub fn joined(&self) -> PathBuf {
         self.root.join("joined.json")
     }
 
-    /// Returns who this node says it is while it joins.
+    /// Returns the path of the file that stores this node's incarnation id while it joins.
     pub fn joining(&self) -> PathBuf {
         self.root.join("joining")
     }
 
-    /// With which operators prove who they are where there is no TLS.
+    /// Returns the path of the key that operators authenticate with when TLS is off.
     pub fn operator_key(&self) -> PathBuf {
         self.root.join(lectern_rpc::proof::OPERATOR_KEY_FILE)
     }
 
-    /// When everything was last read and found good.
+    /// Returns the path of the file that stores the time of the last successful scrub.
     pub fn last_scrub(&self) -> PathBuf {
         self.root.join("last-scrub")
     }
@@ -231,19 +232,20 @@ impl DataDir {
         entries(&self.root.join("state"))
     }
 
-    /// Why the node does not start again, where the others know that it holds something else than it should.
-    pub fn strayed(&self) -> PathBuf {
+    /// Returns the path of the marker file that is written when this node's data has diverged from the cluster's. The
+    /// file contains the reason, and prevents the node from starting.
+    pub fn divergence_marker(&self) -> PathBuf {
         self.root.join("strayed")
     }
 
-    /// Lets this node's data count again, whatever other nodes have held.
-    pub fn trust_again(&self) -> Result<(), DataDirError> {
-        let path = self.strayed();
-        remove_any(&path).map_err(io_error(&path))
+    /// Removes the divergence marker, so that the node can start with its own data again.
+    pub fn clear_divergence_marker(&self) -> Result<(), DataDirError> {
+        let path = self.divergence_marker();
+        remove_if_exists(&path).map_err(io_error(&path))
     }
 
-    /// Makes the directories, and deletes every state, staged snapshot and checkpoint but the state `keep`. What a snapshot
-    /// has brought lately stays: the next one goes on with it.
+    /// Creates the subdirectories, and deletes all states, staged snapshots and checkpoints except the state named
+    /// `keep`. A recent partial snapshot is also kept, so that the next transfer can reuse its data.
     pub fn sweep(&self, keep: &str) -> Result<(), DataDirError> {
         for parent in ["state", STAGING, "snapshots"] {
             let parent_path = self.root.join(parent);
@@ -263,22 +265,24 @@ impl DataDir {
         Ok(())
     }
 
-    /// The same on a full disk: nothing stays of what a snapshot has brought, nor of what else was under way.
+    /// Like `sweep`, but also deletes the partial snapshot and the backup and scratch directories. Used when the disk
+    /// is full.
     pub fn sweep_all(&self, keep: &str) -> Result<(), DataDirError> {
         self.sweep(keep)?;
         for path in [self.partial(), self.root.join(BACKUP), self.root.join(SCRATCH)] {
-            remove_any(&path).map_err(io_error(&path))?;
+            remove_if_exists(&path).map_err(io_error(&path))?;
         }
         Ok(())
     }
 
-    /// Deletes the index for searches.
+    /// Deletes the search index.
     pub fn delete_index(&self) -> Result<(), DataDirError> {
         let index = self.root.join(SEARCH);
-        remove_any(&index).map_err(io_error(&index))
+        remove_if_exists(&index).map_err(io_error(&index))
     }
 
-    /// The unfinished snapshot that can be gone on with. One that was complete and never installed serves as well.
+    /// Returns the partial snapshot if it can be resumed. If there is none, reuses a complete snapshot that was never
+    /// installed.
     fn recent_partial(&self) -> Result<Option<PathBuf>, DataDirError> {
         let partial = self.partial();
         let usable = |path: &Path| path.join("CURRENT").is_file() && is_recent(path);
@@ -290,7 +294,7 @@ impl DataDir {
         Ok(usable(&partial).then_some(partial))
     }
 
-    /// Makes a received snapshot the state directory of the same name, durably. Nothing names it yet.
+    /// Durably moves a received snapshot to the state directory of the same name. The log doesn't refer to it yet.
     pub fn promote_staged(&self, id: &str) -> io::Result<PathBuf> {
         let state = self.state(id);
         let parent = self.root.join("state");
@@ -300,20 +304,20 @@ impl DataDir {
         Ok(state)
     }
 
-    /// Writes a file of the directory's root atomically and durably, for its owner's eyes only.
+    /// Atomically and durably writes a file directly inside the data directory. Only the owner can read the file.
     pub fn write_file(&self, path: &Path, contents: &[u8]) -> Result<(), DataDirError> {
         lectern_atomic_file::write(path, contents, 0o600).and_then(|()| sync_dir(&self.root)).map_err(io_error(path))
     }
 }
 
-/// Bytes of a path's file system that are free for this user, and all there are; zeros where it does not say.
+/// Returns the available and total bytes of the file system containing `path`, or zeros if they are unknown.
 pub fn disk_space(path: &Path) -> (u64, u64) {
     rustix::fs::statvfs(path)
         .map(|fs| (fs.f_bavail.saturating_mul(fs.f_frsize), fs.f_blocks.saturating_mul(fs.f_frsize)))
         .unwrap_or_default()
 }
 
-/// Makes the names in a directory durable.
+/// Syncs a directory, so that changes to its entries survive a crash.
 pub fn sync_dir(path: &Path) -> io::Result<()> {
     File::open(path)?.sync_all()
 }
@@ -323,19 +327,19 @@ fn entries(path: &Path) -> Result<Vec<PathBuf>, DataDirError> {
     listed.map_err(io_error(path))
 }
 
-/// Returns whether files came to a directory lately.
+/// Returns true if the directory was modified within `PARTIAL_MAX_AGE`.
 fn is_recent(path: &Path) -> bool {
     let changed = fs::metadata(path).and_then(|metadata| metadata.modified());
-    // A clock that was set back makes nothing old.
-    changed.is_ok_and(|changed| SystemTime::now().duration_since(changed).unwrap_or_default() < PARTIAL_KEPT)
+    // If the clock was set back and the time is in the future, treat the directory as recent.
+    changed.is_ok_and(|changed| SystemTime::now().duration_since(changed).unwrap_or_default() < PARTIAL_MAX_AGE)
 }
 
 fn remove(path: &Path) -> io::Result<()> {
     if path.is_dir() { fs::remove_dir_all(path) } else { fs::remove_file(path) }
 }
 
-/// Deletes what may be there.
-fn remove_any(path: &Path) -> io::Result<()> {
+/// Deletes a file or directory if it exists.
+fn remove_if_exists(path: &Path) -> io::Result<()> {
     if path.exists() { remove(path) } else { Ok(()) }
 }
 
@@ -344,7 +348,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn two_processes_never_share_a_data_directory() {
+    fn lock_is_exclusive() {
         let temp = tempfile::tempdir().unwrap();
         let held = DataDir::lock(temp.path()).unwrap();
         assert!(matches!(DataDir::lock(temp.path()), Err(DataDirError::Locked(_))));
@@ -353,20 +357,20 @@ mod tests {
     }
 
     #[test]
-    fn nobody_else_may_look_into_a_node() {
+    fn lock_makes_node_directory_private() {
         let temp = tempfile::tempdir().unwrap();
         let mode = |path: &Path| fs::metadata(path).unwrap().permissions().mode() & 0o777;
         let open_to_all = |path: &Path| fs::set_permissions(path, fs::Permissions::from_mode(0o755)).unwrap();
-        let (new, found, other) = (temp.path().join("new/node"), temp.path().join("found"), temp.path().join("other"));
+        let (new, empty, other) = (temp.path().join("new/node"), temp.path().join("found"), temp.path().join("other"));
         drop(DataDir::lock(&new).unwrap());
-        assert_eq!(mode(&new), PRIVATE);
+        assert_eq!(mode(&new), PRIVATE_MODE);
         open_to_all(&new);
         drop(DataDir::lock(&new).unwrap());
-        assert_eq!(mode(&new), PRIVATE, "as earlier releases left it");
-        fs::create_dir(&found).unwrap();
-        open_to_all(&found);
-        drop(DataDir::lock(&found).unwrap());
-        assert_eq!(mode(&found), PRIVATE, "empty");
+        assert_eq!(mode(&new), PRIVATE_MODE, "as earlier releases left it");
+        fs::create_dir(&empty).unwrap();
+        open_to_all(&empty);
+        drop(DataDir::lock(&empty).unwrap());
+        assert_eq!(mode(&empty), PRIVATE_MODE, "empty");
         fs::create_dir(&other).unwrap();
         fs::write(other.join("letters"), "").unwrap();
         open_to_all(&other);
@@ -375,12 +379,12 @@ mod tests {
     }
 
     #[test]
-    fn nobody_leaves_files_in_the_node_of_another_user() {
+    fn lock_rejects_another_users_directory() {
         use std::os::unix::fs::{chown, symlink};
         let temp = tempfile::tempdir().unwrap();
         drop(DataDir::lock(temp.path()).unwrap());
         let lock = temp.path().join(LOCK);
-        // Root can give a file away; for anybody else one of root's will do.
+        // Only root can change a file's owner. Other users link to a path that root owns instead.
         if chown(&lock, Some(12_345), None).is_err() {
             fs::remove_file(&lock).unwrap();
             symlink("/", &lock).unwrap();
@@ -390,32 +394,32 @@ mod tests {
     }
 
     #[test]
-    fn looking_at_a_directory_makes_nothing_and_waits_for_nobody() {
+    fn shared_lock_never_writes_or_blocks() {
         let temp = tempfile::tempdir().unwrap();
-        assert!(DataDir::hold(temp.path()).unwrap().is_none());
+        assert!(DataDir::lock_shared(temp.path()).unwrap().is_none());
         assert_eq!(fs::read_dir(temp.path()).unwrap().count(), 0);
         let held = DataDir::lock(temp.path()).unwrap();
-        assert!(matches!(DataDir::hold(temp.path()), Err(DataDirError::Locked(_))));
+        assert!(matches!(DataDir::lock_shared(temp.path()), Err(DataDirError::Locked(_))));
         drop(held);
-        let looking = DataDir::hold(temp.path()).unwrap();
+        let reader = DataDir::lock_shared(temp.path()).unwrap();
         assert!(matches!(DataDir::lock(temp.path()), Err(DataDirError::Locked(_))));
-        drop(looking);
+        drop(reader);
     }
 
     #[test]
-    fn who_starts_a_node_waits_for_those_who_look_at_it_and_not_for_another_node() {
+    fn startup_waits_only_for_shared_locks() {
         fn never() {
             panic!("there is nobody to wait for");
         }
         let temp = tempfile::tempdir().unwrap();
-        DataDir::await_lookers(temp.path(), never).unwrap();
+        DataDir::wait_for_readers(temp.path(), never).unwrap();
         let held = DataDir::lock(temp.path()).unwrap();
-        DataDir::await_lookers(temp.path(), never).unwrap();
+        DataDir::wait_for_readers(temp.path(), never).unwrap();
         drop(held);
-        let look = || DataDir::hold(temp.path()).unwrap();
-        let (mut looking, mut pauses) = (vec![look(), look()], 0);
-        DataDir::await_lookers(temp.path(), || {
-            looking.pop();
+        let open_reader = || DataDir::lock_shared(temp.path()).unwrap();
+        let (mut readers, mut pauses) = (vec![open_reader(), open_reader()], 0);
+        DataDir::wait_for_readers(temp.path(), || {
+            readers.pop();
             pauses += 1;
         })
         .unwrap();
@@ -424,7 +428,7 @@ mod tests {
     }
 
     #[test]
-    fn a_sweep_keeps_only_the_state_that_is_named() {
+    fn sweep_keeps_only_named_state() {
         let temp = tempfile::tempdir().unwrap();
         let dir = DataDir::lock(temp.path()).unwrap();
         for path in [dir.state("kept"), dir.state("old"), dir.staging("half"), dir.snapshot("out")] {
@@ -438,26 +442,26 @@ mod tests {
     }
 
     #[test]
-    fn a_sweep_keeps_what_a_snapshot_has_brought_lately_and_nothing_else_of_it() {
+    fn sweep_keeps_only_recent_partial_snapshot() {
         let temp = tempfile::tempdir().unwrap();
         let dir = DataDir::lock(temp.path()).unwrap();
-        let database = |path: &Path| {
+        let create_database = |path: &Path| {
             fs::create_dir_all(path).unwrap();
             fs::write(path.join("CURRENT"), "").unwrap();
         };
-        database(&dir.staging("complete"));
+        create_database(&dir.staging("complete"));
         dir.sweep("").unwrap();
         assert!(dir.partial().exists() && !dir.staging("complete").exists());
-        database(&dir.staging("another"));
+        create_database(&dir.staging("another"));
         fs::create_dir(dir.staging("partial.tmp")).unwrap();
         dir.sweep("").unwrap();
         assert_eq!(entries(&temp.path().join(STAGING)).unwrap(), [dir.partial()]);
 
-        let long_ago = SystemTime::now() - 2 * PARTIAL_KEPT;
+        let long_ago = SystemTime::now() - 2 * PARTIAL_MAX_AGE;
         File::open(dir.partial()).unwrap().set_modified(long_ago).unwrap();
         dir.drop_stale_partial().unwrap();
         assert!(!dir.partial().exists());
-        database(&dir.partial());
+        create_database(&dir.partial());
         File::open(dir.partial()).unwrap().set_modified(long_ago).unwrap();
         dir.sweep("").unwrap();
         assert!(!dir.partial().exists());

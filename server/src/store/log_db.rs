@@ -1,4 +1,4 @@
-//! The replica's disk: one RocksDB instance, synced.
+//! Durable storage for the Raft log, in its own RocksDB database.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -14,22 +14,22 @@ use super::record_files::require_current;
 use super::{Caches, StoreProblem, describe, torn_tail};
 use crate::faults;
 
-/// The log. Clones share one database: the raft thread reads, the log writer writes.
+/// The Raft log's database. Clones share it: the Raft thread reads from it, and the log writer writes to it.
 #[derive(Clone)]
 pub struct LogDb {
     pub(super) db: Arc<DB>,
-    /// Entries were deleted, and may still take room on the disk.
+    /// True if deleted entries may still be using disk space.
     has_deleted: Arc<AtomicBool>,
 }
 
 impl LogDb {
-    /// Opens the log, making it where there is none.
+    /// Opens the log, creating it if it doesn't exist.
     ///
-    /// Recovery tolerates a torn record at the very end only (a write that was never acknowledged); RocksDB's default
-    /// would cut the log in silence at any damaged record (trap 29).
+    /// Recovery only tolerates a torn record at the very end, which is a write that was never acknowledged. By default,
+    /// RocksDB would silently truncate the log at any damaged record (trap 29).
     pub fn open(path: &Path, caches: &Caches) -> Result<Self, StoreProblem> {
         require_current(path)?;
-        torn_tail::cut_off(path);
+        torn_tail::truncate(path);
         let mut options = caches.database_options();
         options.create_if_missing(true);
         options.set_wal_recovery_mode(DBRecoveryMode::TolerateCorruptedTailRecords);
@@ -39,13 +39,13 @@ impl LogDb {
             path: path.display().to_string(),
             source,
         })?;
-        Ok(Self::of(db))
+        Ok(Self::from_db(db))
     }
 
-    /// Opens the log of a stopped node for looking at it; nothing in its directory changes. What a start would cut off is
-    /// not seen.
+    /// Opens a stopped node's log without changing any files. A torn tail is skipped, just as a normal start would
+    /// discard it.
     pub fn open_read_only(path: &Path, caches: &Caches) -> Result<Self, StoreProblem> {
-        let mut options = caches.looking_options();
+        let mut options = caches.read_only_options();
         options.set_wal_recovery_mode(match torn_tail::find(path) {
             Ok(Some(_)) => DBRecoveryMode::PointInTime,
             _ => DBRecoveryMode::TolerateCorruptedTailRecords,
@@ -54,18 +54,21 @@ impl LogDb {
         let db = DB::open_cf_descriptors_read_only(&options, path, [column], false).map_err(|source| {
             StoreProblem::Rocks { what: "cannot look at the log", path: path.display().to_string(), source }
         })?;
-        Ok(Self::of(db))
+        Ok(Self::from_db(db))
     }
 
-    fn of(db: DB) -> Self {
+    fn from_db(db: DB) -> Self {
         Self { db: Arc::new(db), has_deleted: Arc::new(AtomicBool::new(true)) }
     }
 
-    /// Gives back the room of deleted entries on a disk that has only `free` bytes left: RocksDB would wait until much more is
-    /// written. Small entries that stay are copied, which takes room itself, at most half of what is free.
+    /// Compacts the log to reclaim the space of deleted entries when only `free` bytes are left. RocksDB wouldn't do
+    /// this until much more has been written.
+    ///
+    /// Compaction copies the remaining small entries, so it is skipped if they could take more than half of the free
+    /// space.
     pub(crate) fn reclaim(&self, free: u64) {
-        let copied = self.db.property_int_value("rocksdb.total-sst-files-size").ok().flatten().unwrap_or(u64::MAX);
-        if copied > free / 2 || !self.has_deleted.swap(false, Ordering::Relaxed) {
+        let sst_bytes = self.db.property_int_value("rocksdb.total-sst-files-size").ok().flatten().unwrap_or(u64::MAX);
+        if sst_bytes > free / 2 || !self.has_deleted.swap(false, Ordering::Relaxed) {
             return;
         }
         let mut options = CompactOptions::default();
@@ -73,20 +76,20 @@ impl LogDb {
         self.db.compact_range_opt(None::<&[u8]>, None::<&[u8]>, &options);
     }
 
-    /// Bytes of its table and blob files.
+    /// Returns the total size of the log's table and blob files.
     pub fn size_bytes(&self) -> u64 {
-        let of = |name| self.db.property_int_value(name).ok().flatten().unwrap_or(0);
-        of("rocksdb.total-sst-files-size") + of("rocksdb.total-blob-file-size")
+        let property = |name| self.db.property_int_value(name).ok().flatten().unwrap_or(0);
+        property("rocksdb.total-sst-files-size") + property("rocksdb.total-blob-file-size")
     }
 }
 
-fn failed(error: &rocksdb::Error) -> DiskError {
+fn to_disk_error(error: &rocksdb::Error) -> DiskError {
     DiskError(describe(error))
 }
 
 impl Disk for LogDb {
     fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, DiskError> {
-        self.db.get(key).map_err(|error| failed(&error))
+        self.db.get(key).map_err(|error| to_disk_error(&error))
     }
 
     fn scan(&self, from: &[u8], to: &[u8], max_bytes: u64) -> Result<Vec<(Vec<u8>, Vec<u8>)>, DiskError> {
@@ -108,7 +111,7 @@ impl Disk for LogDb {
             rows.push((key.to_vec(), value.to_vec()));
             cursor.next();
         }
-        cursor.status().map_err(|error| failed(&error))?;
+        cursor.status().map_err(|error| to_disk_error(&error))?;
         Ok(rows)
     }
 
@@ -120,7 +123,7 @@ impl Disk for LogDb {
                 Op::DeleteRange(from, to) => rocks.delete_range(from, to),
             }
         }
-        self.db.write(rocks).map_err(|error| failed(&error))?;
+        self.db.write(rocks).map_err(|error| to_disk_error(&error))?;
         if batch.ops.iter().any(|op| matches!(op, Op::DeleteRange(..))) {
             self.has_deleted.store(true, Ordering::Relaxed);
         }
@@ -129,7 +132,7 @@ impl Disk for LogDb {
 
     fn sync(&self) -> Result<(), DiskError> {
         faults::before_log_sync().map_err(DiskError)?;
-        self.db.flush_wal(true).map_err(|error| failed(&error))
+        self.db.flush_wal(true).map_err(|error| to_disk_error(&error))
     }
 }
 
@@ -142,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_synced_is_there_after_reopening() {
+    fn synced_writes_survive_reopen() {
         let temp = tempfile::tempdir().unwrap();
         {
             let log = LogDb::open(temp.path(), &caches()).unwrap();
@@ -158,13 +161,13 @@ mod tests {
     }
 
     #[test]
-    fn a_log_that_has_lost_the_way_to_its_records_keeps_them() {
+    fn missing_current_file_does_not_destroy_log() {
         let temp = tempfile::tempdir().unwrap();
         let open = || LogDb::open(temp.path(), &caches());
         let mut batch = Batch::default();
         batch.put(*b"e1", *b"one");
         open().unwrap().write(&batch).unwrap();
-        // Started once more, the log has its records in a table.
+        // Reopening flushes the records to a table file.
         drop(open().unwrap());
         let (current, aside) = (temp.path().join("CURRENT"), temp.path().join("aside"));
         std::fs::rename(&current, &aside).unwrap();
@@ -174,7 +177,7 @@ mod tests {
     }
 
     #[test]
-    fn deleted_entries_give_their_room_back_when_the_disk_has_little() {
+    fn reclaim_frees_space_of_deleted_entries() {
         let temp = tempfile::tempdir().unwrap();
         let log = LogDb::open(temp.path(), &caches()).unwrap();
         for entry in 0..8_u8 {
@@ -197,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn operations_of_a_batch_take_effect_in_order() {
+    fn batch_operations_apply_in_order() {
         let temp = tempfile::tempdir().unwrap();
         let log = LogDb::open(temp.path(), &caches()).unwrap();
         let mut batch = Batch::default();
@@ -208,8 +211,9 @@ mod tests {
         assert_eq!(log.scan(b"e", b"f", u64::MAX).unwrap(), [(b"e3".to_vec(), b"new".to_vec())]);
     }
 
+    /// A scan returns at least one row, even if that row exceeds the limit.
     #[test]
-    fn a_scan_stops_at_the_size_but_returns_at_least_one_row() {
+    fn scan_respects_byte_limit() {
         let temp = tempfile::tempdir().unwrap();
         let log = LogDb::open(temp.path(), &caches()).unwrap();
         let mut batch = Batch::default();

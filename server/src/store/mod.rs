@@ -1,4 +1,4 @@
-//! A node's data on disk.
+//! A node's on-disk storage: the data directory, the Raft log, the state, and snapshots.
 //!
 //! ```text
 //! <data>/LOCK               held while a process runs on this directory
@@ -21,13 +21,13 @@
 //! ```
 //!
 //! Invariants:
-//! * The state has no write-ahead log: after a crash the replica's log replays what was in memory only. It is flushed
-//!   before the replica's log is compacted (trap 24).
-//! * One batch changes tables, applied index, configuration and hash chain together.
-//! * The switch to an installed snapshot is one synced batch in `log/`: before it the old state directory counts, after
-//!   it the new one. Directories that nothing names are deleted at start; only what a snapshot has brought so far is
-//!   kept for a while, and gone on with.
-//! * A chunk and its line in the chunk index are written, and deleted, together.
+//! * The state database has no write-ahead log. After a crash, unflushed changes are replayed from the Raft log. The
+//!   state is therefore flushed before the Raft log is compacted (trap 24).
+//! * The tables, applied index, configuration and hash chain are updated in one atomic batch.
+//! * A node switches to an installed snapshot with one synced batch in `log/`, which names the new state directory.
+//!   Unreferenced directories are deleted at startup. Only a partly received snapshot is kept for a while, so that the
+//!   transfer can resume.
+//! * A chunk and its entry in the chunk index are always written and deleted together.
 
 mod blob_files;
 mod caches;
@@ -53,34 +53,34 @@ use lectern_raft::REPLACE_NODE;
 
 pub use caches::Caches;
 pub(crate) use data_dir::{BACKUP, LAST_BACKUP, SCRATCH, SEARCH};
-pub use data_dir::{DataDir, DataDirError, LOG_ROOM, disk_space, sync_dir};
+pub use data_dir::{DataDir, DataDirError, LOG_RESERVE_BYTES, disk_space, sync_dir};
 pub use log_db::LogDb;
 pub use open::{DiskProblem, NodeDisk};
 pub(crate) use purge::{Pace, PurgeError, wait_until};
 pub(crate) use scrub::{LOG_COLUMNS, STATE_COLUMNS, ScrubCopy, ScrubProblem, logs, scrub_log};
-pub use snapshot_rows::{RowPlace, RowsSum, row_place};
+pub use snapshot_rows::{RowPosition, RowsSummary, resume_position};
 pub use snapshot_source::SnapshotSource;
 pub use staging::{ListedChunk, Staging, StagingProblem};
 pub use state_db::{AppliedMeta, INITIAL_STATE, StateDb, StateRead, StateWrite};
 pub use stopped::StoppedNode;
 
-/// A store cannot be opened or used.
+/// An error opening or using a database.
 #[derive(Debug, thiserror::Error)]
 pub enum StoreProblem {
-    /// RocksDB said no.
+    /// RocksDB returned an error.
     #[error("{what} in {path}: {source}{}", advice(source))]
     Rocks {
-        /// The failed action.
+        /// A description of the operation that failed.
         what: &'static str,
         /// The path of the database.
         path: String,
         /// RocksDB's error.
         source: rocksdb::Error,
     },
-    /// Something in the store cannot be read by this program.
+    /// Stored data is missing or can't be decoded.
     #[error("{what} in {path} cannot be read: {}", REPLACE_NODE)]
     Damaged {
-        /// Which thing.
+        /// A description of the damaged data.
         what: &'static str,
         /// The path of the database.
         path: String,
@@ -88,7 +88,7 @@ pub enum StoreProblem {
 }
 
 impl StoreProblem {
-    /// Returns whether the disk returned something else than was written to it.
+    /// Returns true if the error was caused by corrupt data on disk.
     pub(crate) fn is_damage(&self) -> bool {
         match self {
             Self::Rocks { source, .. } => source.as_ref().contains("Corruption"),
@@ -96,14 +96,14 @@ impl StoreProblem {
         }
     }
 
-    /// Returns whether the disk has no room left.
+    /// Returns true if the error was caused by a full disk.
     pub(crate) fn is_full(&self) -> bool {
         matches!(self, Self::Rocks { source, .. } if source.as_ref().contains("No space left"))
     }
 
-    /// Returns what was being done, or is damaged, and where: without the advice for a store that the node cannot do
-    /// without.
-    pub(crate) fn what(&self) -> String {
+    /// Returns the error message without the recovery advice, which only applies to databases that the node needs in
+    /// order to run.
+    pub(crate) fn message_without_advice(&self) -> String {
         match self {
             Self::Rocks { what, path, source } => format!("{what} in {path}: {source}"),
             Self::Damaged { what, path } => format!("{what} in {path} cannot be read"),
@@ -111,8 +111,7 @@ impl StoreProblem {
     }
 }
 
-/// Returns what to do about an error of RocksDB, beginning with a space; empty when there is nothing better than the
-/// error.
+/// Returns advice to append to a RocksDB error message, with a leading space. Returns an empty string if there is none.
 fn advice(error: &rocksdb::Error) -> Cow<'static, str> {
     let text = error.as_ref();
     if text.contains("No space left") {
@@ -128,7 +127,7 @@ fn advice(error: &rocksdb::Error) -> Cow<'static, str> {
     }
 }
 
-/// The text of a failed read or write, with what to do about it.
+/// Formats a RocksDB error, followed by any advice on how to fix it.
 pub(crate) fn describe(error: &rocksdb::Error) -> String {
     format!("{error}{}", advice(error))
 }

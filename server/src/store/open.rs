@@ -1,4 +1,4 @@
-//! Taking hold of a node's directory.
+//! Locks a node's data directory and opens its log.
 
 use std::path::Path;
 
@@ -6,62 +6,62 @@ use lectern_raft::{Identity, OpenError};
 
 use super::{Caches, DataDir, DataDirError, INITIAL_STATE, LogDb, StoreProblem, disk_space};
 
-/// Free bytes with which log and state are opened for certain: the one writes out what is in its write-ahead log, the other
-/// what is applied again.
-const START_ROOM: u64 = 128 << 20;
+/// The free space that is always enough to open both databases. On startup, the log flushes its write-ahead log, and
+/// the state flushes the replayed entries.
+const STARTUP_FREE_BYTES: u64 = 128 << 20;
 
-/// A node's disk cannot be used: what is wrong and what to do.
+/// An error using a node's storage. The message explains the problem and how to fix it.
 #[derive(Debug, thiserror::Error)]
 pub enum DiskProblem {
-    /// The data directory.
+    /// The data directory can't be used.
     #[error(transparent)]
     DataDir(#[from] DataDirError),
-    /// A database.
+    /// A database can't be opened or used.
     #[error(transparent)]
     Store(#[from] StoreProblem),
-    /// The replica's log.
+    /// The Raft log can't be loaded.
     #[error(transparent)]
     Log(#[from] OpenError),
 }
 
-/// A data directory that this process holds, with its log open.
+/// A locked data directory and its open Raft log.
 pub struct NodeDisk {
-    /// The directory.
+    /// The locked data directory.
     pub data: DataDir,
-    /// The log in it.
+    /// The Raft log.
     pub log: LogDb,
-    /// The node that the log belongs to; `None` before it was founded.
+    /// The identity of the node that owns the log, or `None` if the node hasn't been initialized.
     pub identity: Option<Identity>,
 }
 
 impl NodeDisk {
-    /// Takes the directory and opens its log, making both where there are none.
+    /// Locks the directory and opens its log, creating both if necessary.
     pub fn open(root: &Path, caches: &Caches) -> Result<Self, DiskProblem> {
         let data = DataDir::lock(root)?;
-        make_room(&data, caches, || is_short(disk_space(root)))?;
+        free_disk_space(&data, caches, || is_low_on_space(disk_space(root)))?;
         let log = LogDb::open(&data.log(), caches)?;
         let identity = lectern_raft::load_identity(&log)?;
         Ok(Self { data, log, identity })
     }
 }
 
-/// Frees disk space, since neither log nor state can be opened on a full disk. Some files can be made again: parts of a
-/// snapshot that the log does not name yet, and old files kept by a backup. The search index goes last, because
-/// rebuilding it takes long.
-fn make_room(data: &DataDir, caches: &Caches, is_short: impl Fn() -> bool) -> Result<(), DataDirError> {
-    if !is_short() {
+/// Frees disk space if it is low, since neither the log nor the state can be opened on a full disk. Only deletes files
+/// that can be recreated, such as uninstalled snapshots and old backup checkpoints. The search index is deleted last,
+/// because it is slow to rebuild.
+fn free_disk_space(data: &DataDir, caches: &Caches, is_low: impl Fn() -> bool) -> Result<(), DataDirError> {
+    if !is_low() {
         return Ok(());
     }
-    // Whatever is wrong with a log is told by who opens it.
+    // Ignore errors here. The caller opens the log next, and reports them then.
     let Ok(log) = LogDb::open_read_only(&data.log(), caches) else { return Ok(()) };
     let Ok(state) = lectern_raft::state_directory(&log) else { return Ok(()) };
     data.sweep_all(state.as_deref().unwrap_or(INITIAL_STATE))?;
-    if is_short() { data.delete_index() } else { Ok(()) }
+    if is_low() { data.delete_index() } else { Ok(()) }
 }
 
-/// Of what is free, and all there is.
-fn is_short((free, total): (u64, u64)) -> bool {
-    total > 0 && free < START_ROOM
+/// Returns true if there may be too little free space to start. A total of 0 means that the disk size is unknown.
+fn is_low_on_space((free, total): (u64, u64)) -> bool {
+    total > 0 && free < STARTUP_FREE_BYTES
 }
 
 #[cfg(test)]
@@ -73,10 +73,10 @@ mod tests {
     use crate::init::{self, Genesis};
 
     #[test]
-    fn where_a_start_has_no_room_what_is_no_part_of_the_node_goes_and_the_state_stays() {
+    fn low_disk_startup_deletes_only_disposable_files() {
         let temp = tempfile::tempdir().unwrap();
         let member = init::parse_member(init::DEFAULT_MEMBER).unwrap();
-        init::found_node(&Genesis::new(vec![member], "root").unwrap().0, 1, temp.path()).unwrap();
+        init::bootstrap_node(&Genesis::new(vec![member], "root").unwrap().0, 1, temp.path()).unwrap();
         let (data, caches) = (DataDir::lock(temp.path()).unwrap(), Caches::new(8 << 20, 8 << 20));
         let directories = [
             data.state(INITIAL_STATE),
@@ -91,14 +91,17 @@ mod tests {
             fs::create_dir_all(directory).unwrap();
             fs::write(directory.join("CURRENT"), "").unwrap();
         }
-        let left = |is_short: &dyn Fn() -> bool| {
-            make_room(&data, &caches, is_short).unwrap();
+        let remaining = |is_low: &dyn Fn() -> bool| {
+            free_disk_space(&data, &caches, is_low).unwrap();
             directories.each_ref().map(|directory| directory.exists())
         };
-        assert_eq!(left(&|| is_short((START_ROOM, 1 << 40))), [true; 7]);
-        assert_eq!(left(&|| is_short((0, 0))), [true; 7], "nothing is known of the disk");
-        let before = Cell::new(true);
-        assert_eq!(left(&|| before.replace(false)), [true, true, false, false, false, false, false]);
-        assert_eq!(left(&|| is_short((START_ROOM - 1, 1 << 40))), [true, false, false, false, false, false, false]);
+        assert_eq!(remaining(&|| is_low_on_space((STARTUP_FREE_BYTES, 1 << 40))), [true; 7]);
+        assert_eq!(remaining(&|| is_low_on_space((0, 0))), [true; 7], "nothing is known of the disk");
+        let low_once = Cell::new(true);
+        assert_eq!(remaining(&|| low_once.replace(false)), [true, true, false, false, false, false, false]);
+        assert_eq!(
+            remaining(&|| is_low_on_space((STARTUP_FREE_BYTES - 1, 1 << 40))),
+            [true, false, false, false, false, false, false]
+        );
     }
 }

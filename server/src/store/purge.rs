@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use lectern_raft::OpenError;
 use rocksdb::{BottommostLevelCompaction, CompactOptions, DB};
 
-use super::blob_files::BLOB_FILE_BYTES;
+use super::caches::BLOB_FILE_BYTES;
 use super::record_files::{blob_keys, files, is_blob_file};
 use super::state_db::{CHUNK_INDEX, CHUNKS, TABLES};
 use super::{DataDirError, LogDb, StateDb, StoreProblem, disk_space};
@@ -82,7 +82,7 @@ impl StateDb {
         self.purge_blob_files(pace)?;
         // The current manifest ends with the last compaction's change, and still lists its inputs. A flush replaces it.
         let manifests = files(self.path(), |name| name.starts_with("MANIFEST-"))?;
-        self.keep_reached()?;
+        self.save_highest_applied()?;
         self.sync()?;
         wait_for_removal(&manifests, pace)?;
         // The info log has the keys at which compactions began and ended. RocksDB keeps the current one open.
@@ -101,11 +101,11 @@ impl StateDb {
         let sequence = self.db.latest_sequence_number();
         self.sync()?;
         wait_until(pace, || {
-            let property = |name| self.db.property_int_value(name).map_err(self.rocks("cannot read the state"));
+            let property = |name| self.db.property_int_value(name).map_err(self.wrap_error("cannot read the state"));
             let oldest = property("rocksdb.oldest-snapshot-sequence")?;
             Ok(oldest >= Some(sequence) || property("rocksdb.num-snapshots")? == Some(0))
         })?;
-        let mut live = self.db.live_files().map_err(self.rocks("cannot list the files of the state"))?;
+        let mut live = self.db.live_files().map_err(self.wrap_error("cannot list the files of the state"))?;
         live.retain(|file| file.column_family_name == column);
         let bottom = live.iter().map(|file| file.level).max();
         let in_bottom = live.iter().filter(|file| Some(file.level) == bottom);

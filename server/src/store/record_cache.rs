@@ -1,14 +1,17 @@
-//! A cache of the records that were read and written last.
+//! A cache of recently read and written records.
 //!
-//! The commands and queries of a course read the same few records again and again: the actor, the course, the
-//! assignment, its counts. Looking them up in RocksDB takes most of the time of a query, and of a command.
+//! A course's commands and queries keep reading the same few records: the actor, the course, the assignment and its
+//! counts. Without a cache, these RocksDB lookups dominate their running time.
 //!
-//! A reader sees the state at one index, and cached records must match it. So the cache keeps the index of the last
-//! change for each slot of an array, which several records may share. A writer marks the slots of changed records with
-//! the new index, writes to RocksDB, caches the new values, and then publishes the index as applied. A reader takes the
-//! applied index, then a snapshot, then the slot. If the slot's mark is not above that applied index, the snapshot
-//! holds no newer change of the record, because marks come before writes. Anything cached since the mark is then what
-//! the snapshot holds.
+//! A reader sees a snapshot of the state at one log index, and cached records must match that snapshot. To ensure this,
+//! each record hashes to a slot, which stores the index of the last change. Several records may share a slot.
+//!
+//! * A writer marks the slots of the changed records with the new index, writes to RocksDB, caches the new values, and
+//!   then publishes the index as applied.
+//! * A reader loads the applied index, takes a snapshot, and then reads the slot.
+//!
+//! Slots are marked before the write. If the slot's index is at most the reader's applied index, the snapshot therefore
+//! has no newer version of the record. Any value cached since the slot was marked then matches the snapshot.
 
 use std::collections::HashMap;
 use std::hash::BuildHasher;
@@ -18,41 +21,42 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use foldhash::fast::RandomState;
 use lectern_lms::{Change, Order, Rows, Table};
 
-/// The size of the cache, roughly.
-const BYTES: usize = 8 << 20;
-/// Larger values are read each time: a few long texts would drive out everything else.
-const LARGEST: usize = 4 << 10;
-/// Read once, before they are written.
-const READ_ONCE: [Table; 2] = [Table::Chunks, Table::Idempotency];
-/// The size of an entry beside its value, roughly.
+/// The approximate size of the cache.
+const CAPACITY_BYTES: usize = 8 << 20;
+/// Values larger than this aren't cached, because a few long texts would evict everything else.
+const MAX_VALUE_BYTES: usize = 4 << 10;
+/// Tables that aren't cached, because their keys are only read once, just before being written.
+const UNCACHED_TABLES: [Table; 2] = [Table::Chunks, Table::Idempotency];
+/// The approximate size of an entry, excluding its value.
 const ENTRY_BYTES: usize = 176;
-/// Keys are made of up to three ids. What has a longer one is read each time.
-const LONGEST_KEY: usize = 3 * lectern_lms::keys::ID_BYTES + 1;
-/// Each shard has a lock of its own.
+/// The maximum key length, which fits three ids. Records with longer keys aren't cached.
+const MAX_KEY_BYTES: usize = 3 * lectern_lms::keys::ID_BYTES + 1;
+/// The number of shards. Each has its own lock.
 const SHARDS: usize = 16;
-/// Places that say when something changed: enough for few unchanged records to share one with what changes.
-const PLACES: usize = 1 << 17;
-/// Tables whose rows are read by assignment and person.
-const GROUPED: [Table; 2] = [Table::Submissions, Table::Pledges];
-/// The length of the ids of an assignment and a person.
+/// The number of change-tracking slots. It is large, so that unchanged records rarely share a slot with changing ones.
+const SLOTS: usize = 1 << 17;
+/// Tables whose rows are read in groups. A group is all rows for one assignment and one person.
+const GROUPED_TABLES: [Table; 2] = [Table::Submissions, Table::Pledges];
+/// The length of a group's key prefix: an assignment id followed by a person's id.
 const GROUP_BYTES: usize = 2 * lectern_lms::keys::ID_BYTES;
 
-/// Rows and records that are remembered. An entry is there for reading again, and may be forgotten at any time.
+/// Caches single records and groups of rows. Any entry may be evicted at any time.
 pub(super) struct RecordCache {
     hasher: RandomState,
     shards: Vec<Mutex<Shard>>,
-    /// The index at which something of this place changed last.
-    places: Vec<AtomicU64>,
+    /// For each slot, the log index of the last change to a record in that slot.
+    slots: Vec<AtomicU64>,
 }
 
-/// Two generations: what nobody asks for while one fills up is forgotten with the one before.
+/// A cache shard with two generations. When the young one fills up, the old one is evicted. Reading an old entry moves
+/// it to the young generation.
 #[derive(Default)]
 struct Shard {
     young: Generation,
     old: Generation,
 }
 
-/// Entries by their hashes. Of two with one hash the older is forgotten.
+/// Cache entries, keyed by hash. On a hash collision, the newer entry replaces the older one.
 #[derive(Default)]
 struct Generation {
     entries: HashMap<u64, Entry, RandomState>,
@@ -61,22 +65,22 @@ struct Generation {
 
 struct Entry {
     table: Table,
-    key: Key,
-    /// It was so at this index, and since its place was marked last.
-    at: u64,
-    what: What,
+    key: InlineKey,
+    /// The log index at which the content was current. The entry is valid until its slot is marked with a later index.
+    index: u64,
+    content: Content,
 }
 
-/// A key, in the entry itself: what is elsewhere in memory takes longer to come than to compare.
-struct Key {
+/// A key stored inline, because following a pointer would take longer than comparing the bytes.
+struct InlineKey {
     length: u8,
-    bytes: [u8; LONGEST_KEY],
+    bytes: [u8; MAX_KEY_BYTES],
 }
 
 #[derive(Clone, Debug, PartialEq)]
-enum What {
-    Nothing,
-    /// Readers keep it as long as they need it.
+enum Content {
+    Absent,
+    /// A record's value. Reference counted, so readers can keep using it after eviction.
     Value(Arc<[u8]>),
     Rows(Rows),
 }
@@ -86,140 +90,141 @@ impl RecordCache {
         Self {
             hasher: RandomState::default(),
             shards: std::iter::repeat_with(Mutex::default).take(SHARDS).collect(),
-            places: std::iter::repeat_with(AtomicU64::default).take(PLACES).collect(),
+            slots: std::iter::repeat_with(AtomicU64::default).take(SLOTS).collect(),
         }
     }
 
-    /// The value that a snapshot holds which was taken when `applied` counted as applied, or that there is none, where either is
-    /// remembered.
+    /// Looks up a record for a snapshot taken at the applied index `applied`. Returns `None` on a cache miss, and
+    /// `Some(None)` if the record is known not to exist.
     #[allow(clippy::option_option, reason = "not remembered, or remembered that there is nothing")]
     pub(super) fn value(&self, table: Table, key: &[u8], applied: u64) -> Option<Option<Arc<[u8]>>> {
-        match self.look(&self.record(table, key), applied)? {
-            What::Nothing => Some(None),
-            What::Value(value) => Some(Some(value)),
-            What::Rows(_) => None,
+        match self.lookup(&self.record_id(table, key), applied)? {
+            Content::Absent => Some(None),
+            Content::Value(value) => Some(Some(value)),
+            Content::Rows(_) => None,
         }
     }
 
-    /// Remembers what such a snapshot holds.
-    pub(super) fn remember_value(&self, table: Table, key: &[u8], value: Option<&[u8]>, applied: u64) {
-        if !READ_ONCE.contains(&table) {
-            self.remember(&self.record(table, key), What::of(value), applied);
+    /// Caches a value, or its absence, that was read from a snapshot taken at `applied`.
+    pub(super) fn insert_value(&self, table: Table, key: &[u8], value: Option<&[u8]>, applied: u64) {
+        if !UNCACHED_TABLES.contains(&table) {
+            self.insert_if_current(&self.record_id(table, key), Content::from_value(value), applied);
         }
     }
 
-    /// The rows of a range in a snapshot, likewise, where it is of those that are remembered.
+    /// Looks up the rows of `range` for a snapshot taken at `applied`. Returns `None` on a cache miss.
     pub(super) fn rows(&self, range: &Range<'_>, applied: u64) -> Option<Rows> {
-        match self.look(&self.range(range)?, applied)? {
-            What::Rows(rows) => Some(rows),
-            What::Nothing | What::Value(_) => None,
+        match self.lookup(&self.range_id(range)?, applied)? {
+            Content::Rows(rows) => Some(rows),
+            Content::Absent | Content::Value(_) => None,
         }
     }
 
-    /// Remembers the rows of a range, likewise.
-    pub(super) fn remember_rows(&self, range: &Range<'_>, rows: &Rows, applied: u64) {
-        if let Some(name) = self.range(range) {
-            self.remember(&name, What::Rows(rows.clone()), applied);
+    /// Caches rows that were read from a snapshot taken at `applied`. Does nothing unless `range` covers a whole group.
+    pub(super) fn insert_rows(&self, range: &Range<'_>, rows: &Rows, applied: u64) {
+        if let Some(id) = self.range_id(range) {
+            self.insert_if_current(&id, Content::Rows(rows.clone()), applied);
         }
     }
 
-    /// Said before a batch is written that is applied at `index`.
-    pub(super) fn will_change(&self, changes: &[Change], index: u64) {
-        let last_rows = || changes.iter().filter_map(|change| self.last_of_group(change.table, &change.key));
-        // A cached last row can be checked until its slot is marked.
-        for name in last_rows() {
-            let mut shard = self.shard(&name);
-            if shard.entry(&name).is_some_and(|entry| entry.at < self.changed(&name)) {
-                shard.forget(&name);
+    /// Marks the slots of the changed records with `index`. Must be called before the batch is written to RocksDB.
+    pub(super) fn before_write(&self, changes: &[Change], index: u64) {
+        let last_rows = || changes.iter().filter_map(|change| self.last_row_id(change.table, &change.key));
+        // Drop stale last rows now. Once their slots are marked, they can't be told apart from valid ones.
+        for id in last_rows() {
+            let mut shard = self.shard(&id);
+            if shard.entry(&id).is_some_and(|entry| entry.index < self.last_change(&id)) {
+                shard.remove(&id);
             }
         }
-        let records = changes.iter().map(|change| self.record(change.table, &change.key));
-        for name in records.chain(last_rows()) {
-            self.place(&name).store(index, Ordering::SeqCst);
+        let records = changes.iter().map(|change| self.record_id(change.table, &change.key));
+        for id in records.chain(last_rows()) {
+            self.slot(&id).store(index, Ordering::SeqCst);
         }
     }
 
-    /// Said when that batch is written. Only what was asked for before is remembered: most records are written once, and
-    /// would drive out the others.
-    pub(super) fn has_changed(&self, changes: &[Change], index: u64) {
+    /// Updates the cache after a batch has been written to RocksDB. Only records that are already cached are updated,
+    /// because most records are written once and would evict useful entries.
+    pub(super) fn after_write(&self, changes: &[Change], index: u64) {
         for Change { table, key, value } in changes {
-            let name = self.record(*table, key);
-            self.shard(&name).renew(&name, || What::of(value.as_deref()), index);
-            if let Some(name) = self.last_of_group(*table, key) {
-                self.last_has_changed(&name, key, value.as_deref(), index);
+            let id = self.record_id(*table, key);
+            self.shard(&id).update_if_present(&id, || Content::from_value(value.as_deref()), index);
+            if let Some(id) = self.last_row_id(*table, key) {
+                self.update_last_row(&id, key, value.as_deref(), index);
             }
         }
     }
 
-    /// Caches a new last row of a group.
-    fn last_has_changed(&self, name: &Name<'_>, key: &[u8], value: Option<&[u8]>, index: u64) {
-        let mut shard = self.shard(name);
-        let Some(What::Rows(rows)) = shard.entry(name).map(|entry| &entry.what) else { return };
+    /// Updates a group's cached last row after a write to `key`. Evicts it unless the write sets the last row.
+    fn update_last_row(&self, id: &EntryId<'_>, key: &[u8], value: Option<&[u8]>, index: u64) {
+        let mut shard = self.shard(id);
+        let Some(Content::Rows(rows)) = shard.entry(id).map(|entry| &entry.content) else { return };
         let is_last = rows.first().is_none_or(|(last, _)| key >= &**last);
         match value {
-            Some(value) if is_last => shard.keep(name, What::Rows(vec![(key.to_vec(), value.to_vec())]), index),
-            _ => shard.forget(name),
+            Some(value) if is_last => shard.put(id, Content::Rows(vec![(key.to_vec(), value.to_vec())]), index),
+            _ => shard.remove(id),
         }
     }
 
-    fn look(&self, name: &Name<'_>, applied: u64) -> Option<What> {
-        let mut shard = self.shard(name);
-        let entry = shard.used(name)?;
-        let changed = self.changed(name);
-        (changed <= applied && changed <= entry.at).then(|| entry.what.clone())
+    fn lookup(&self, id: &EntryId<'_>, applied: u64) -> Option<Content> {
+        let mut shard = self.shard(id);
+        let entry = shard.get_and_promote(id)?;
+        let changed = self.last_change(id);
+        (changed <= applied && changed <= entry.index).then(|| entry.content.clone())
     }
 
-    fn remember(&self, name: &Name<'_>, what: What, applied: u64) {
-        let mut shard = self.shard(name);
-        if self.changed(name) <= applied {
-            shard.keep(name, what, applied);
+    fn insert_if_current(&self, id: &EntryId<'_>, content: Content, applied: u64) {
+        let mut shard = self.shard(id);
+        if self.last_change(id) <= applied {
+            shard.put(id, content, applied);
         }
     }
 
-    /// When something at the name's place changed last.
-    fn changed(&self, name: &Name<'_>) -> u64 {
-        self.place(name).load(Ordering::SeqCst)
+    /// Returns the log index of the last change in the slot that `id` maps to.
+    fn last_change(&self, id: &EntryId<'_>) -> u64 {
+        self.slot(id).load(Ordering::SeqCst)
     }
 
     #[allow(clippy::cast_possible_truncation, reason = "any part of a hash is one")]
-    fn place(&self, name: &Name<'_>) -> &AtomicU64 {
-        &self.places[name.place as usize % PLACES]
+    fn slot(&self, id: &EntryId<'_>) -> &AtomicU64 {
+        &self.slots[id.slot as usize % SLOTS]
     }
 
-    fn shard(&self, name: &Name<'_>) -> MutexGuard<'_, Shard> {
-        // Another part of the hash than that which the place is chosen by.
-        let shard = &self.shards[(name.hash >> 32) as usize % SHARDS];
+    fn shard(&self, id: &EntryId<'_>) -> MutexGuard<'_, Shard> {
+        // Use the high bits of the hash, because the low bits select the slot.
+        let shard = &self.shards[(id.hash >> 32) as usize % SHARDS];
         shard.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn record<'a>(&self, table: Table, key: &'a [u8]) -> Name<'a> {
+    fn record_id<'a>(&self, table: Table, key: &'a [u8]) -> EntryId<'a> {
         let hash = self.hasher.hash_one((table as u8, key));
-        Name { table, key, hash, place: hash }
+        EntryId { table, key, hash, slot: hash }
     }
 
-    /// Rows of a group, from one of its ends. What changes a row of it changes it.
-    fn group<'a>(&self, table: Table, group: &'a [u8], order: Order, limit: u8) -> Name<'a> {
-        let name = self.record(table, group);
-        Name { hash: self.hasher.hash_one((name.place, order == Order::Descending, limit)), ..name }
+    /// Returns the cache id for the first or last `limit` rows of a group. All ids of a group share a slot, so changing
+    /// any of its rows invalidates them.
+    fn group<'a>(&self, table: Table, group: &'a [u8], order: Order, limit: u8) -> EntryId<'a> {
+        let id = self.record_id(table, group);
+        EntryId { hash: self.hasher.hash_one((id.slot, order == Order::Descending, limit)), ..id }
     }
 
-    /// The last row of the group that a key is in.
-    fn last_of_group<'a>(&self, table: Table, key: &'a [u8]) -> Option<Name<'a>> {
-        let group = key.get(..GROUP_BYTES).filter(|_| GROUPED.contains(&table))?;
+    /// Returns the cache id for the last row of the group containing `key`, if the table has groups.
+    fn last_row_id<'a>(&self, table: Table, key: &'a [u8]) -> Option<EntryId<'a>> {
+        let group = key.get(..GROUP_BYTES).filter(|_| GROUPED_TABLES.contains(&table))?;
         Some(self.group(table, group, Order::Descending, 1))
     }
 
-    /// The name of a range, where it is a whole group from one of its ends.
-    fn range<'a>(&self, range: &Range<'a>) -> Option<Name<'a>> {
-        let is_group = GROUPED.contains(&range.table)
-            && range.from.len() == GROUP_BYTES
-            && range.to == lectern_lms::prefix_end(range.from).as_deref();
-        let limit = u8::try_from(range.limit).ok().filter(|_| is_group)?;
-        Some(self.group(range.table, range.from, range.order, limit))
+    /// Returns the cache id for `range`, or `None` unless the range covers exactly one group.
+    fn range_id<'a>(&self, range_id: &Range<'a>) -> Option<EntryId<'a>> {
+        let is_group = GROUPED_TABLES.contains(&range_id.table)
+            && range_id.from.len() == GROUP_BYTES
+            && range_id.to == lectern_lms::prefix_end(range_id.from).as_deref();
+        let limit = u8::try_from(range_id.limit).ok().filter(|_| is_group)?;
+        Some(self.group(range_id.table, range_id.from, range_id.order, limit))
     }
 }
 
-/// Rows of a table as a store is asked for them.
+/// The parameters of a range read on a table.
 pub(super) struct Range<'a> {
     pub(super) table: Table,
     pub(super) from: &'a [u8],
@@ -228,44 +233,44 @@ pub(super) struct Range<'a> {
     pub(super) limit: usize,
 }
 
-/// The name under which an entry is found.
-struct Name<'a> {
+/// Identifies a cache entry.
+struct EntryId<'a> {
     table: Table,
-    /// Of a record, or what the keys of a group begin with; no key is of that length.
+    /// A record's key, or a group's key prefix. They can't collide, because no record key has the length of a prefix.
     key: &'a [u8],
-    /// Of everything that it names.
+    /// The hash of the table and key. For a group, it also covers the order and limit.
     hash: u64,
-    /// The slot that it shares with other records.
-    place: u64,
+    /// The hash that selects the change-tracking slot, which other records may share.
+    slot: u64,
 }
 
-impl Name<'_> {
-    /// None where the key is too long.
-    fn entry(&self, at: u64, what: What) -> Option<Entry> {
-        Some(Entry { table: self.table, key: Key::new(self.key)?, at, what })
+impl EntryId<'_> {
+    /// Creates an entry with this id. Returns `None` if the key is too long to cache.
+    fn entry(&self, index: u64, content: Content) -> Option<Entry> {
+        Some(Entry { table: self.table, key: InlineKey::new(self.key)?, index, content })
     }
 }
 
-impl Key {
+impl InlineKey {
     fn new(key: &[u8]) -> Option<Self> {
-        let mut bytes = [0; LONGEST_KEY];
+        let mut bytes = [0; MAX_KEY_BYTES];
         bytes.get_mut(..key.len())?.copy_from_slice(key);
         Some(Self { length: u8::try_from(key.len()).ok()?, bytes })
     }
 
-    fn is(&self, key: &[u8]) -> bool {
+    fn matches(&self, key: &[u8]) -> bool {
         self.bytes[..usize::from(self.length)] == *key
     }
 }
 
-impl What {
-    fn of(value: Option<&[u8]>) -> Self {
-        value.map_or(Self::Nothing, |value| Self::Value(value.into()))
+impl Content {
+    fn from_value(value: Option<&[u8]>) -> Self {
+        value.map_or(Self::Absent, |value| Self::Value(value.into()))
     }
 
     fn bytes(&self) -> usize {
         match self {
-            Self::Nothing => 0,
+            Self::Absent => 0,
             Self::Value(value) => value.len(),
             Self::Rows(rows) => rows.iter().map(|(key, value)| key.len() + value.len()).sum(),
         }
@@ -273,77 +278,77 @@ impl What {
 }
 
 impl Entry {
-    fn is(&self, name: &Name<'_>) -> bool {
-        self.table == name.table && self.key.is(name.key)
+    fn matches(&self, id: &EntryId<'_>) -> bool {
+        self.table == id.table && self.key.matches(id.key)
     }
 
     fn bytes(&self) -> usize {
-        ENTRY_BYTES + self.what.bytes()
+        ENTRY_BYTES + self.content.bytes()
     }
 }
 
 impl Shard {
-    const FULL: usize = BYTES / SHARDS / 2;
+    const GENERATION_BYTES: usize = CAPACITY_BYTES / SHARDS / 2;
 
-    fn entry(&self, name: &Name<'_>) -> Option<&Entry> {
-        let entry = self.young.entries.get(&name.hash).or_else(|| self.old.entries.get(&name.hash))?;
-        entry.is(name).then_some(entry)
+    fn entry(&self, id: &EntryId<'_>) -> Option<&Entry> {
+        let entry = self.young.entries.get(&id.hash).or_else(|| self.old.entries.get(&id.hash))?;
+        entry.matches(id).then_some(entry)
     }
 
-    /// The entry, which stays for longer because it was asked for.
-    fn used(&mut self, name: &Name<'_>) -> Option<&Entry> {
-        // Most are young, and to look among the old ones, too, takes as long again.
-        if !self.young.entries.contains_key(&name.hash)
-            && let Some(entry) = self.old.remove(name.hash)
+    /// Returns the entry and moves it to the young generation, so that it stays cached longer.
+    fn get_and_promote(&mut self, id: &EntryId<'_>) -> Option<&Entry> {
+        // Most hits are in the young generation, and also searching the old one would double the lookup time.
+        if !self.young.entries.contains_key(&id.hash)
+            && let Some(entry) = self.old.remove(id.hash)
         {
-            self.insert(name.hash, entry);
+            self.insert(id.hash, entry);
         }
-        self.entry(name)
+        self.entry(id)
     }
 
-    /// In the place of what was remembered before, where there was something.
-    fn renew(&mut self, name: &Name<'_>, what: impl FnOnce() -> What, at: u64) {
-        if self.entry(name).is_some() {
-            self.keep(name, what(), at);
+    /// Replaces the entry's content if the entry is already cached.
+    fn update_if_present(&mut self, id: &EntryId<'_>, content: impl FnOnce() -> Content, index: u64) {
+        if self.entry(id).is_some() {
+            self.put(id, content(), index);
         }
     }
 
-    /// In the place of what was remembered before.
-    fn keep(&mut self, name: &Name<'_>, what: What, at: u64) {
-        if what.bytes() > LARGEST {
-            self.forget(name);
+    /// Inserts or replaces an entry. If the content is too large to cache, removes the entry instead.
+    fn put(&mut self, id: &EntryId<'_>, content: Content, index: u64) {
+        if content.bytes() > MAX_VALUE_BYTES {
+            self.remove(id);
             return;
         }
-        self.make_room();
-        // Most of what changes has changed a moment ago.
-        if let Some(entry) = self.young.entries.get_mut(&name.hash).filter(|entry| entry.is(name)) {
-            self.young.bytes -= entry.what.bytes();
-            self.young.bytes += what.bytes();
-            (entry.at, entry.what) = (at, what);
-        } else if let Some(entry) = name.entry(at, what) {
-            self.insert(name.hash, entry);
+        self.rotate_if_full();
+        // Most changed records were also changed recently, so try to update the young entry in place.
+        if let Some(entry) = self.young.entries.get_mut(&id.hash).filter(|entry| entry.matches(id)) {
+            self.young.bytes -= entry.content.bytes();
+            self.young.bytes += content.bytes();
+            (entry.index, entry.content) = (index, content);
+        } else if let Some(entry) = id.entry(index, content) {
+            self.insert(id.hash, entry);
         }
     }
 
     fn insert(&mut self, hash: u64, entry: Entry) {
         self.young.remove(hash);
         self.old.remove(hash);
-        self.make_room();
+        self.rotate_if_full();
         self.young.bytes += entry.bytes();
         self.young.entries.insert(hash, entry);
     }
 
-    /// Begins another generation when the young one is full.
-    fn make_room(&mut self) {
-        if self.young.bytes >= Self::FULL {
+    /// Evicts the old generation and starts a new one if the young generation is full.
+    fn rotate_if_full(&mut self) {
+        if self.young.bytes >= Self::GENERATION_BYTES {
             std::mem::swap(&mut self.young, &mut self.old);
             self.young.clear();
         }
     }
 
-    fn forget(&mut self, name: &Name<'_>) {
-        self.young.remove(name.hash);
-        self.old.remove(name.hash);
+    fn remove(&mut self, id: &EntryId<'_>) {
+        self.young.remove(id.hash);
+        self.old.remove(id.hash);
     }
 }
 
@@ -354,7 +359,7 @@ impl Generation {
         Some(entry)
     }
 
-    /// Its table stays for those that come.
+    /// Removes all entries, but keeps the hash table's memory for reuse.
     fn clear(&mut self) {
         self.entries.clear();
         self.bytes = 0;

@@ -1,5 +1,7 @@
-//! Files of RocksDB that it does not check as long as it runs: write-ahead logs and manifests, which it reads at start only,
-//! and blob files, whose damage it reports without their name.
+//! Verifies checksums in RocksDB's write-ahead logs, manifests and blob files.
+//!
+//! RocksDB only reads write-ahead logs and manifests at startup, so it doesn't notice damage while running. It does
+//! detect damaged blob files, but doesn't report which file is affected.
 
 use std::fs::File;
 use std::io::{self, BufReader, Read};
@@ -8,34 +10,35 @@ use std::path::{Path, PathBuf};
 
 use super::StoreProblem;
 
-/// RocksDB's logs consist of blocks of this size; no record crosses a border.
+/// The block size of RocksDB's log format. Records never cross a block boundary.
 pub(super) const LOG_BLOCK: usize = 32 << 10;
-/// CRC (4), length (2), type (1).
+/// The size of a log record header: CRC (4 bytes), length (2) and type (1).
 const LOG_HEADER: usize = 7;
-/// The same, and the number of the log (4): files that RocksDB uses again.
-const REUSED_LOG_HEADER: usize = 11;
+/// The size of a record header in a recycled log file, which adds a 4-byte log number.
+const RECYCLED_LOG_HEADER: usize = 11;
 const BLOB_FILE_HEADER: u64 = 30;
 const BLOB_FILE_FOOTER: u64 = 32;
-/// Key size (8), value size (8), expiration (8), CRC of these (4), CRC of key and value (4).
+/// The size of a blob record header: key size (8 bytes), value size (8), expiration (8), header CRC (4), and CRC of the
+/// key and value (4).
 const BLOB_RECORD_HEADER: usize = 32;
-/// No key or value is larger.
-const BLOB_MOST: u64 = 64 << 20;
+/// The maximum size of a blob's key or value.
+const MAX_BLOB_BYTES: u64 = 64 << 20;
 
-/// A damaged place in a file.
+/// Corruption found in a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Damage {
-    /// The file.
+    /// The damaged file.
     pub path: PathBuf,
-    /// The damage and its place.
+    /// A description of the damage, including where it is.
     pub problem: String,
 }
 
-/// The files of a database directory whose names end like that, oldest first.
-pub(super) fn files(dir: &Path, of: impl Fn(&str) -> bool) -> io::Result<Vec<PathBuf>> {
+/// Lists the files in a database directory whose names match `filter`, oldest first.
+pub(super) fn files(dir: &Path, filter: impl Fn(&str) -> bool) -> io::Result<Vec<PathBuf>> {
     let mut found = Vec::new();
     for entry in std::fs::read_dir(dir)? {
         let path = entry?.path();
-        if path.file_name().and_then(|name| name.to_str()).is_some_and(&of) {
+        if path.file_name().and_then(|name| name.to_str()).is_some_and(&filter) {
             found.push(path);
         }
     }
@@ -43,40 +46,42 @@ pub(super) fn files(dir: &Path, of: impl Fn(&str) -> bool) -> io::Result<Vec<Pat
     Ok(found)
 }
 
-/// Refuses a directory that holds records and not the file that leads to them, such as a copy that broke off. RocksDB would
-/// make a new database there, and delete them.
+/// Fails if the directory has data files but no `CURRENT` file, for example after an interrupted copy. RocksDB would
+/// otherwise create a new database there and delete the data.
 pub(super) fn require_current(dir: &Path) -> Result<(), StoreProblem> {
-    let holds_records = |name: &str| ["sst", "blob", "log"].iter().any(|ending| has_ending(name, ending));
-    if !dir.join("CURRENT").exists() && files(dir, holds_records).is_ok_and(|found| !found.is_empty()) {
+    let is_data_file = |name: &str| ["sst", "blob", "log"].iter().any(|extension| has_extension(name, extension));
+    if !dir.join("CURRENT").exists() && files(dir, is_data_file).is_ok_and(|found| !found.is_empty()) {
         return Err(StoreProblem::Damaged { what: "the file CURRENT", path: dir.display().to_string() });
     }
     Ok(())
 }
 
-/// Returns whether a file of that name is a write-ahead log or a manifest: they have the same form.
+/// Returns true if the file is a write-ahead log or a manifest. Both use the same record format.
 pub(super) fn is_log(name: &str) -> bool {
-    name.starts_with("MANIFEST-") || (has_ending(name, "log") && name.starts_with(|first: char| first.is_ascii_digit()))
+    name.starts_with("MANIFEST-")
+        || (has_extension(name, "log") && name.starts_with(|first: char| first.is_ascii_digit()))
 }
 
-/// Returns whether a file of that name holds blobs.
+/// Returns true if the file is a blob file.
 pub(super) fn is_blob_file(name: &str) -> bool {
-    has_ending(name, "blob")
+    has_extension(name, "blob")
 }
 
-/// Returns whether it has that extension, as RocksDB writes it.
-pub(super) fn has_ending(name: &str, extension: &str) -> bool {
+/// Returns true if the file name has the given extension. The comparison is case-sensitive.
+pub(super) fn has_extension(name: &str, extension: &str) -> bool {
     name.rsplit_once('.').is_some_and(|(_, found)| found == extension)
 }
 
-/// Checks every record of a log that was there when this began; RocksDB may append meanwhile. `read` hears of the bytes.
-pub(super) fn check_log(path: &Path, mut read: impl FnMut(usize)) -> io::Result<Option<Damage>> {
+/// Verifies every record in a write-ahead log or manifest, ignoring any that RocksDB appends during the check. Reports
+/// the number of bytes read to `on_read`.
+pub(super) fn check_log(path: &Path, mut on_read: impl FnMut(usize)) -> io::Result<Option<Damage>> {
     let Some((file, length)) = open(path)? else { return Ok(None) };
     let mut file = BufReader::with_capacity(LOG_BLOCK, file).take(length);
     let (mut block, mut at) = (Vec::with_capacity(LOG_BLOCK), 0_u64);
     loop {
         block.clear();
         file.by_ref().take(LOG_BLOCK as u64).read_to_end(&mut block)?;
-        read(block.len());
+        on_read(block.len());
         if let Some(offset) = damaged_record(&block) {
             let problem = format!("the record at {} does not match its checksum", at + offset as u64);
             return Ok(Some(Damage { path: path.into(), problem }));
@@ -88,21 +93,23 @@ pub(super) fn check_log(path: &Path, mut read: impl FnMut(usize)) -> io::Result<
     }
 }
 
-/// Returns where a block has a record that is whole and damaged.
+/// Returns the offset of the first damaged record in a block. An incomplete record at the end of the file doesn't
+/// count.
 pub(super) fn damaged_record(block: &[u8]) -> Option<usize> {
     let mut offset = 0;
     while let Some(header) = block.get(offset..offset + LOG_HEADER) {
         let length = usize::from(u16::from_le_bytes([header[4], header[5]]));
         let kind = header[6];
         if kind == 0 && length == 0 {
-            // Room that is not used yet; and that no byte of it is anything else says that it is only that.
+            // An empty header marks unused space. The rest of the block must be zeros, or it is damaged.
             return block[offset..].iter().position(|byte| *byte != 0).map(|_| offset);
         }
-        let reused = matches!(kind, 5..=8 | 11 | 131);
-        let end = offset + if reused { REUSED_LOG_HEADER } else { LOG_HEADER } + length;
+        let recycled = matches!(kind, 5..=8 | 11 | 131);
+        let end = offset + if recycled { RECYCLED_LOG_HEADER } else { LOG_HEADER } + length;
         match block.get(offset + 6..end) {
-            Some(record) if masked(crc32c::crc32c(record)) == number(header) => offset = end,
-            // Cut off in the middle of a file that grows: not written yet. A length that leads out of the block never was.
+            Some(record) if masked(crc32c::crc32c(record)) == read_u32(header) => offset = end,
+            // The file ends mid-record, so the rest hasn't been written yet. A record that would overrun the block is
+            // damaged instead.
             None if end <= LOG_BLOCK && block.len() < LOG_BLOCK => return None,
             Some(_) | None => return Some(offset),
         }
@@ -110,8 +117,8 @@ pub(super) fn damaged_record(block: &[u8]) -> Option<usize> {
     None
 }
 
-/// Checks every record of a blob file; `read` hears of the bytes.
-pub(super) fn check_blob_file(path: &Path, mut read: impl FnMut(usize)) -> io::Result<Option<Damage>> {
+/// Verifies every record in a blob file. Reports the number of bytes read to `on_read`.
+pub(super) fn check_blob_file(path: &Path, mut on_read: impl FnMut(usize)) -> io::Result<Option<Damage>> {
     let Some((file, length)) = open(path)? else { return Ok(None) };
     let mut file = BufReader::with_capacity(1 << 20, file);
     let damage = |at: u64, what: &str| {
@@ -123,22 +130,22 @@ pub(super) fn check_blob_file(path: &Path, mut read: impl FnMut(usize)) -> io::R
     while at + BLOB_RECORD_HEADER as u64 + BLOB_FILE_FOOTER <= length {
         let mut header = [0; BLOB_RECORD_HEADER];
         file.read_exact(&mut header)?;
-        if masked(crc32c::crc32c(&header[..24])) != number(&header[24..]) {
+        if masked(crc32c::crc32c(&header[..24])) != read_u32(&header[24..]) {
             return damage(at, "has a damaged header");
         }
         let size = |bytes: &[u8]| u64::from_le_bytes(bytes.try_into().expect("eight bytes"));
         let (key, value) = (size(&header[..8]), size(&header[8..16]));
-        let after = at + BLOB_RECORD_HEADER as u64 + key.saturating_add(value);
-        if key.max(value) > BLOB_MOST || after + BLOB_FILE_FOOTER > length {
+        let end = at + BLOB_RECORD_HEADER as u64 + key.saturating_add(value);
+        if key.max(value) > MAX_BLOB_BYTES || end + BLOB_FILE_FOOTER > length {
             return damage(at, "is longer than its file");
         }
         record.resize(usize::try_from(key + value).expect("bounded above"), 0);
         file.read_exact(&mut record)?;
-        read(BLOB_RECORD_HEADER + record.len());
-        if masked(crc32c::crc32c(&record)) != number(&header[28..]) {
+        on_read(BLOB_RECORD_HEADER + record.len());
+        if masked(crc32c::crc32c(&record)) != read_u32(&header[28..]) {
             return damage(at, "does not match its checksum");
         }
-        at = after;
+        at = end;
     }
     Ok(None)
 }
@@ -159,7 +166,9 @@ pub(super) fn blob_keys(path: &Path) -> io::Result<Vec<Vec<u8>>> {
         file.read_exact_at(&mut header, at)?;
         let size = |bytes: &[u8]| u64::from_le_bytes(bytes.try_into().expect("eight bytes"));
         let (key_bytes, value_bytes) = (size(&header[..8]), size(&header[8..16]));
-        if masked(crc32c::crc32c(&header[..24])) != number(&header[24..]) || key_bytes.max(value_bytes) > BLOB_MOST {
+        if masked(crc32c::crc32c(&header[..24])) != read_u32(&header[24..])
+            || key_bytes.max(value_bytes) > MAX_BLOB_BYTES
+        {
             return Err(io::Error::other(format!("the blob record at {at} has a damaged header")));
         }
         let mut key = vec![0; usize::try_from(key_bytes).expect("bounded above")];
@@ -170,7 +179,7 @@ pub(super) fn blob_keys(path: &Path) -> io::Result<Vec<Vec<u8>>> {
     Ok(keys)
 }
 
-/// The file and its length now; `None` where RocksDB has deleted it meanwhile.
+/// Opens a file and returns it with its current length. Returns `None` if RocksDB has deleted the file.
 fn open(path: &Path) -> io::Result<Option<(File, u64)>> {
     match File::open(path) {
         Ok(file) => {
@@ -182,12 +191,12 @@ fn open(path: &Path) -> io::Result<Option<(File, u64)>> {
     }
 }
 
-/// The first four bytes, little-endian.
-fn number(bytes: &[u8]) -> u32 {
+/// Reads the first four bytes as a little-endian integer.
+fn read_u32(bytes: &[u8]) -> u32 {
     u32::from_le_bytes(bytes[..4].try_into().expect("four bytes"))
 }
 
-/// CRC-32C as RocksDB stores it.
+/// Applies the mask that RocksDB uses when it stores a CRC-32C.
 fn masked(crc: u32) -> u32 {
     crc.rotate_right(15).wrapping_add(0xa282_ead8)
 }

@@ -1,4 +1,4 @@
-//! Range reads of one table over a RocksDB cursor.
+//! Range scans of a single table, using a RocksDB iterator.
 
 use lectern_lms::{Order, Rows};
 use rocksdb::{DB, DBRawIteratorWithThreadMode};

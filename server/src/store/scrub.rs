@@ -1,8 +1,9 @@
-//! Reading what is on the disk only to see whether it is still what was written: piece by piece, so that it can be slow.
+//! Scrubbing: reads all data on disk to detect corruption. It works in small steps, so that it can be throttled.
 //!
-//! Tables are read through RocksDB with its checksums verified, in a checkpoint of their own (hard links, so the same bytes on
-//! the disk): the node's caches, which may hold blocks as they were before they rotted, are not asked. A chunk is hashed
-//! again besides: its key is its digest. Logs and manifests, which RocksDB reads at start only, are checked record by record.
+//! Tables are read through RocksDB with checksum verification, from a separate checkpoint. The checkpoint uses hard
+//! links, so it has the same bytes on disk. It also bypasses the node's caches, which may hold good copies of blocks
+//! that have since been corrupted. Each chunk is hashed and compared with its key, which is its digest. Write-ahead
+//! logs and manifests are checked record by record, since RocksDB only reads them at startup.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -14,51 +15,51 @@ use super::record_files::{Damage, check_blob_file, check_log, files, is_blob_fil
 use super::state_db::{CHUNK_INDEX, CHUNKS, META, TABLES, bulk_read, columns};
 use super::{Caches, LogDb, StateDb};
 
-/// Memory of a scrub, for the indexes of tables.
+/// The size of a scrub's own cache, which holds table indexes.
 const CACHE_BYTES: usize = 8 << 20;
-/// The column families that a scrub reads in a log.
+/// The column families to scrub in the log database.
 pub(crate) const LOG_COLUMNS: [&str; 1] = [DEFAULT_COLUMN_FAMILY_NAME];
-/// The column families that a scrub reads in a state, in this order.
+/// The column families to scrub in the state database, in order.
 pub(crate) const STATE_COLUMNS: [&str; 4] = [META, TABLES, CHUNK_INDEX, CHUNKS];
-/// Chunks begin after the table's number in their key.
-const DIGEST_AT: usize = 1;
+/// The offset of the digest in a chunk's key, after the one-byte table prefix.
+const DIGEST_OFFSET: usize = 1;
 
-/// A scrub cannot go on.
+/// An error that stops a scrub.
 #[derive(Debug, thiserror::Error)]
 pub enum ScrubProblem {
-    /// The disk returned something else than was written to it.
+    /// The data on disk is corrupt.
     #[error("{} is damaged on the disk: {}", .0.path.display(), .0.problem)]
     Damaged(Damage),
-    /// Something could not be read at all.
+    /// A file or database couldn't be read.
     #[error("cannot read {path}: {problem}")]
     Unreadable {
-        /// The file.
+        /// The affected file or directory.
         path: PathBuf,
-        /// The error of the system or of RocksDB.
+        /// The error message from the OS or RocksDB.
         problem: String,
     },
 }
 
-/// A piece that was read, and is good.
+/// The result of successfully scrubbing a range of rows.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(crate) struct Piece {
-    /// Bytes read.
+pub(crate) struct ScrubStep {
+    /// The number of bytes read.
     pub(crate) bytes: usize,
-    /// The last key, when there is more.
-    pub(crate) last: Option<Vec<u8>>,
+    /// The key to continue after, or `None` at the end of the column family.
+    pub(crate) last_key: Option<Vec<u8>>,
 }
 
-/// A database as it is on the disk. Deleted when dropped.
+/// A read-only checkpoint of a database, used for scrubbing. It is deleted on drop.
 pub(crate) struct ScrubCopy {
-    /// `None` only while it is dropped.
+    /// The open checkpoint. Only `None` during construction and drop.
     db: Option<DB>,
     dir: PathBuf,
-    /// The directory of the database itself.
-    of: PathBuf,
+    /// The directory of the original database.
+    source_dir: PathBuf,
 }
 
 impl StateDb {
-    /// A copy to scrub, made at `dir`.
+    /// Creates a checkpoint of the state in `dir` for scrubbing.
     pub(crate) fn scrub_copy(&self, dir: &Path) -> Result<ScrubCopy, ScrubProblem> {
         let caches = Caches::new(CACHE_BYTES, CACHE_BYTES);
         ScrubCopy::new(&self.db, dir, &caches, columns(&caches))
@@ -66,7 +67,7 @@ impl StateDb {
 }
 
 impl LogDb {
-    /// A copy to scrub, made at `dir`.
+    /// Creates a checkpoint of the log in `dir` for scrubbing.
     pub(crate) fn scrub_copy(&self, dir: &Path) -> Result<ScrubCopy, ScrubProblem> {
         let caches = Caches::new(CACHE_BYTES, CACHE_BYTES);
         let column = ColumnFamilyDescriptor::new(DEFAULT_COLUMN_FAMILY_NAME, caches.table_options());
@@ -75,18 +76,23 @@ impl LogDb {
 }
 
 impl ScrubCopy {
-    fn new(of: &DB, dir: &Path, caches: &Caches, columns: Vec<ColumnFamilyDescriptor>) -> Result<Self, ScrubProblem> {
-        let mut copy = Self { db: None, dir: dir.into(), of: of.path().into() };
+    fn new(
+        source: &DB,
+        dir: &Path,
+        caches: &Caches,
+        columns: Vec<ColumnFamilyDescriptor>,
+    ) -> Result<Self, ScrubProblem> {
+        let mut copy = Self { db: None, dir: dir.into(), source_dir: source.path().into() };
         copy.delete();
-        let made = Checkpoint::new(of).and_then(|checkpoint| checkpoint.create_checkpoint(dir));
-        made.map_err(|error| copy.describe(error.as_ref()))?;
-        let opened = DB::open_cf_descriptors_read_only(&caches.looking_options(), dir, columns, false);
-        copy.db = Some(opened.map_err(|error| copy.describe(error.as_ref()))?);
+        let made = Checkpoint::new(source).and_then(|checkpoint| checkpoint.create_checkpoint(dir));
+        made.map_err(|error| copy.classify_error(error.as_ref()))?;
+        let opened = DB::open_cf_descriptors_read_only(&caches.read_only_options(), dir, columns, false);
+        copy.db = Some(opened.map_err(|error| copy.classify_error(error.as_ref()))?);
         Ok(copy)
     }
 
-    /// Reads rows of a column family after that key, about `max_bytes` of them.
-    pub(crate) fn read(&self, column: &str, after: Option<&[u8]>, max_bytes: usize) -> Result<Piece, ScrubProblem> {
+    /// Verifies about `max_bytes` of rows in a column family, starting after the key `after`.
+    pub(crate) fn read(&self, column: &str, after: Option<&[u8]>, max_bytes: usize) -> Result<ScrubStep, ScrubProblem> {
         let db = self.db.as_ref().expect("it is open until it is dropped");
         let handle = db.cf_handle(column).expect("every column family is opened with the database");
         let mut cursor = db.raw_iterator_cf_opt(handle, bulk_read());
@@ -94,27 +100,27 @@ impl ScrubCopy {
             Some(after) => cursor.seek([after, &[0]].concat()),
             None => cursor.seek_to_first(),
         }
-        let mut piece = Piece::default();
+        let mut step = ScrubStep::default();
         while let Some((key, value)) = cursor.item() {
-            if column == CHUNKS && blake3::hash(value).as_bytes()[..] != key[DIGEST_AT..] {
+            if column == CHUNKS && blake3::hash(value).as_bytes()[..] != key[DIGEST_OFFSET..] {
                 let problem = "a chunk in it does not match its digest".into();
-                return Err(ScrubProblem::Damaged(Damage { path: self.of.clone(), problem }));
+                return Err(ScrubProblem::Damaged(Damage { path: self.source_dir.clone(), problem }));
             }
-            piece.bytes += key.len() + value.len();
-            if piece.bytes >= max_bytes {
-                piece.last = Some(key.to_vec());
+            step.bytes += key.len() + value.len();
+            if step.bytes >= max_bytes {
+                step.last_key = Some(key.to_vec());
                 break;
             }
             cursor.next();
         }
-        cursor.status().map_err(|error| self.describe(error.as_ref()))?;
-        Ok(piece)
+        cursor.status().map_err(|error| self.classify_error(error.as_ref()))?;
+        Ok(step)
     }
 
-    /// Looks up a key of every table file: what a look-up reads (filters) and a walk through the rows does not.
-    pub(crate) fn look_up(&self) -> Result<(), ScrubProblem> {
+    /// Looks up the first and last key of every table file. This reads the bloom filters, which a scan doesn't touch.
+    pub(crate) fn check_filters(&self) -> Result<(), ScrubProblem> {
         let db = self.db.as_ref().expect("it is open until it is dropped");
-        let failed = |error: rocksdb::Error| self.describe(error.as_ref());
+        let failed = |error: rocksdb::Error| self.classify_error(error.as_ref());
         for file in db.live_files().map_err(failed)? {
             let handle =
                 db.cf_handle(&file.column_family_name).expect("every column family is opened with the database");
@@ -125,23 +131,23 @@ impl ScrubCopy {
         Ok(())
     }
 
-    /// Names the file behind what RocksDB says, by its name in the database itself.
-    fn describe(&self, problem: &str) -> ScrubProblem {
-        let (copy, of) = (self.dir.display().to_string(), self.of.display().to_string());
-        let problem = problem.replace(&copy, &of);
+    /// Converts a RocksDB error message to a scrub error that names the affected file in the original database.
+    fn classify_error(&self, problem: &str) -> ScrubProblem {
+        let (copy, source) = (self.dir.display().to_string(), self.source_dir.display().to_string());
+        let problem = problem.replace(&copy, &source);
         if !problem.contains("Corruption") {
-            return ScrubProblem::Unreadable { path: self.of.clone(), problem };
+            return ScrubProblem::Unreadable { path: self.source_dir.clone(), problem };
         }
-        if let Some(path) = problem.split_whitespace().find(|word| word.starts_with(&of)) {
+        if let Some(path) = problem.split_whitespace().find(|word| word.starts_with(&source)) {
             return ScrubProblem::Damaged(Damage { path: path.trim_end_matches(':').into(), problem });
         }
-        // RocksDB does not name blob files.
-        for path in files(&self.of, is_blob_file).unwrap_or_default() {
+        // RocksDB doesn't report which blob file is damaged, so check each one.
+        for path in files(&self.source_dir, is_blob_file).unwrap_or_default() {
             if let Ok(Some(damage)) = check_blob_file(&path, |_| ()) {
                 return ScrubProblem::Damaged(damage);
             }
         }
-        ScrubProblem::Damaged(Damage { path: self.of.clone(), problem })
+        ScrubProblem::Damaged(Damage { path: self.source_dir.clone(), problem })
     }
 
     fn delete(&self) {
@@ -160,19 +166,19 @@ impl Drop for ScrubCopy {
     }
 }
 
-/// The logs and manifests of a database's directory.
+/// Lists the write-ahead logs and manifests in a database directory.
 pub(crate) fn logs(dir: &Path) -> Result<Vec<PathBuf>, ScrubProblem> {
     match files(dir, is_log) {
         Ok(found) => Ok(found),
-        // A state that was replaced a moment ago.
+        // The directory is gone if the state has just been replaced.
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(Vec::new()),
         Err(error) => Err(unreadable(dir, &error)),
     }
 }
 
-/// Checks one of them; `read` hears of the bytes.
-pub(crate) fn scrub_log(path: &Path, read: impl FnMut(usize)) -> Result<(), ScrubProblem> {
-    match check_log(path, read) {
+/// Verifies a write-ahead log or manifest. Reports the number of bytes read to `on_read`.
+pub(crate) fn scrub_log(path: &Path, on_read: impl FnMut(usize)) -> Result<(), ScrubProblem> {
+    match check_log(path, on_read) {
         Ok(None) => Ok(()),
         Ok(Some(damage)) => Err(ScrubProblem::Damaged(damage)),
         Err(error) => Err(unreadable(path, &error)),

@@ -5,21 +5,21 @@ use lectern_lms::{Change, Store as _, Table};
 use lectern_raft::{Batch, Disk as _};
 
 use super::*;
-use crate::store::record_files::has_ending;
+use crate::store::record_files::has_extension;
 use crate::store::{AppliedMeta, Caches, StateWrite};
 
 fn caches() -> Caches {
     Caches::new(8 << 20, 8 << 20)
 }
 
-/// Bytes that do not compress.
+/// Returns `length` incompressible bytes.
 fn noise(seed: u64, length: usize) -> Vec<u8> {
     let mut bytes = vec![0; length];
     blake3::Hasher::new().update(&seed.to_be_bytes()).finalize_xof().fill(&mut bytes);
     bytes
 }
 
-/// `<temp>/state/s` with 200 users and eight chunks, all in tables and blob files.
+/// Creates a state in `<data>/state/s` with 200 users and eight chunks, all flushed to table and blob files.
 fn state_dir(data: &Path) -> PathBuf {
     let dir = data.join("state").join("s");
     let state = StateDb::open(&dir, &caches()).unwrap();
@@ -38,14 +38,14 @@ fn scrub_state(dir: &Path) -> Result<usize, ScrubProblem> {
     let state = StateDb::open(dir, &caches())
         .map_err(|problem| ScrubProblem::Unreadable { path: dir.into(), problem: problem.to_string() })?;
     let copy = state.scrub_copy(&dir.with_extension("copy"))?;
-    copy.look_up()?;
+    copy.check_filters()?;
     let mut bytes = 0;
     for column in STATE_COLUMNS {
         let mut after = None;
         loop {
-            let piece = copy.read(column, after.as_deref(), 5_000)?;
-            bytes += piece.bytes;
-            after = piece.last;
+            let step = copy.read(column, after.as_deref(), 5_000)?;
+            bytes += step.bytes;
+            after = step.last_key;
             if after.is_none() {
                 break;
             }
@@ -68,16 +68,16 @@ fn flip_at(path: &Path, at: u64) {
     file.write_all(&[byte[0] ^ 1]).unwrap();
 }
 
-fn largest(dir: &Path, of: impl Fn(&str) -> bool) -> PathBuf {
-    files(dir, of).unwrap().into_iter().max_by_key(|path| fs::metadata(path).unwrap().len()).unwrap()
+fn largest(dir: &Path, filter: impl Fn(&str) -> bool) -> PathBuf {
+    files(dir, filter).unwrap().into_iter().max_by_key(|path| fs::metadata(path).unwrap().len()).unwrap()
 }
 
-fn assert_names(problem: &ScrubProblem, damaged: &Path) {
-    let said = problem.to_string();
-    assert!(said.contains(&damaged.display().to_string()), "{said}");
+fn assert_error_names_file(problem: &ScrubProblem, damaged: &Path) {
+    let message = problem.to_string();
+    assert!(message.contains(&damaged.display().to_string()), "{message}");
 }
 
-fn assert_answers_right(dir: &Path, flipped_at: u64) {
+fn assert_reads_are_correct(dir: &Path, flipped_at: u64) {
     let state = StateDb::open(dir, &caches()).unwrap();
     for user in 0..200_u64 {
         let found = state.read().get(Table::Users, &user.to_be_bytes());
@@ -87,37 +87,37 @@ fn assert_answers_right(dir: &Path, flipped_at: u64) {
 }
 
 #[test]
-fn a_good_state_is_read_whole() {
+fn scrub_reads_all_of_healthy_state() {
     let temp = tempfile::tempdir().unwrap();
     assert!(scrub_state(&state_dir(temp.path())).unwrap() > 8 * 30_000 + 200 * 100);
 }
 
 #[test]
-fn a_flipped_bit_in_a_table_is_found_and_its_file_named() {
+fn reports_corrupt_table_file() {
     let temp = tempfile::tempdir().unwrap();
     let dir = state_dir(temp.path());
-    let table = largest(&dir, |name| has_ending(name, "sst"));
+    let table = largest(&dir, |name| has_extension(name, "sst"));
     flip(&table);
-    assert_names(&scrub_state(&dir).unwrap_err(), &table);
+    assert_error_names_file(&scrub_state(&dir).unwrap_err(), &table);
 }
 
 #[test]
-fn reads_that_find_damage_are_counted_until_a_scrub_has_found_none() {
+fn counts_damaged_reads_until_clean_scrub() {
     let temp = tempfile::tempdir().unwrap();
     let dir = state_dir(temp.path());
-    flip(&largest(&dir, |name| has_ending(name, "sst")));
+    flip(&largest(&dir, |name| has_extension(name, "sst")));
     let state = StateDb::open(&dir, &caches()).unwrap();
     assert_eq!(state.damaged_reads(), 0);
     let failed = |user: &u64| state.read().get(Table::Users, &user.to_be_bytes()).is_err();
     let failed = (0..200).filter(failed).count() as u64;
     assert!(failed > 0 && state.damaged_reads() == failed, "{failed} reads failed");
     state.note_damage();
-    state.is_sound_after(failed);
+    state.note_clean_scrub(failed);
     assert_eq!(state.damaged_reads(), 1, "one came meanwhile");
 }
 
-/// A database's files in another directory: who opens it may write new ones.
-fn copied(dir: &Path, to: &Path) -> PathBuf {
+/// Copies a database's files to another directory, since opening a database can modify them.
+fn copy_database(dir: &Path, to: &Path) -> PathBuf {
     let copy = to.join("state").join("s");
     fs::create_dir_all(&copy).unwrap();
     for file in files(dir, |_| true).unwrap() {
@@ -127,40 +127,41 @@ fn copied(dir: &Path, to: &Path) -> PathBuf {
 }
 
 #[test]
-fn a_flipped_bit_is_found_wherever_in_a_table_it_is_or_changes_no_answer() {
+fn table_bit_flips_are_detected_or_harmless() {
     const STEPS: u64 = 97;
     let temp = tempfile::tempdir().unwrap();
     let dir = state_dir(temp.path());
-    let table = largest(&dir, |name| has_ending(name, "sst"));
+    let table = largest(&dir, |name| has_extension(name, "sst"));
     let length = fs::metadata(&table).unwrap().len();
     let mut harmless = 0;
     for at in (0..length).step_by(usize::try_from(length / STEPS).unwrap()) {
         let temp = tempfile::tempdir().unwrap();
-        let copy = copied(&dir, temp.path());
+        let copy = copy_database(&dir, temp.path());
         flip_at(&copy.join(table.file_name().unwrap()), at);
-        // If the damage keeps a file from being opened, the database reports it already.
+        // If the damage prevents opening a file, RocksDB reports it, which also counts as detection.
         if scrub_state(&copy).is_ok() {
             harmless += 1;
-            assert_answers_right(&copy, at);
+            assert_reads_are_correct(&copy, at);
         }
     }
-    // The filter is a hundredth of this table: RocksDB reads on without one that is damaged.
+    // The bloom filter is about 1% of this table. RocksDB ignores a damaged filter, so flips there go unnoticed.
     assert!(harmless <= 2, "{harmless} flipped bits of {STEPS} are not found");
-    scrub_state(&copied(&dir, &temp.path().join("good"))).unwrap();
+    scrub_state(&copy_database(&dir, &temp.path().join("good"))).unwrap();
 }
 
 #[test]
-fn a_flipped_bit_in_a_blob_file_is_found_and_its_file_named() {
+fn reports_corrupt_blob_file() {
     let temp = tempfile::tempdir().unwrap();
     let dir = state_dir(temp.path());
     let blobs = largest(&dir, is_blob_file);
     assert_eq!(check_blob_file(&blobs, |_| ()).unwrap(), None);
     flip(&blobs);
-    assert_names(&scrub_state(&dir).unwrap_err(), &blobs);
+    assert_error_names_file(&scrub_state(&dir).unwrap_err(), &blobs);
 }
 
+/// All of RocksDB's checksums are valid here, so only rehashing the chunk finds the problem.
 #[test]
-fn a_chunk_with_another_digest_is_found_though_every_checksum_is_right() {
+fn detects_chunk_with_wrong_digest() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path().join("state").join("s");
     let state = StateDb::open(&dir, &caches()).unwrap();
@@ -171,7 +172,7 @@ fn a_chunk_with_another_digest_is_found_though_every_checksum_is_right() {
 }
 
 #[test]
-fn a_flipped_bit_in_the_log_is_found_in_its_tables_and_before_it_gets_there() {
+fn detects_log_corruption_before_and_after_flush() {
     let temp = tempfile::tempdir().unwrap();
     let dir = temp.path().join("log");
     let log = LogDb::open(&dir, &caches()).unwrap();
@@ -181,7 +182,7 @@ fn a_flipped_bit_in_the_log_is_found_in_its_tables_and_before_it_gets_there() {
         log.write(&batch).unwrap();
     }
     log.sync().unwrap();
-    // Data written during the scrub is not damage.
+    // A log that is still being written must not be reported as damaged.
     let mut read = 0;
     for path in logs(&dir).unwrap() {
         scrub_log(&path, |bytes| read += bytes).unwrap();
@@ -195,16 +196,16 @@ fn a_flipped_bit_in_the_log_is_found_in_its_tables_and_before_it_gets_there() {
         scrub_log(&growing, |_| ()).unwrap();
     }
     flip(&newest);
-    assert_names(&scrub_log(&newest, |_| ()).unwrap_err(), &newest);
+    assert_error_names_file(&scrub_log(&newest, |_| ()).unwrap_err(), &newest);
 
     log.db.flush().unwrap();
     let scrub = || {
         let copy = log.scrub_copy(&temp.path().join("copy"))?;
-        copy.read(DEFAULT_COLUMN_FAMILY_NAME, None, usize::MAX).map(|piece| piece.bytes)
+        copy.read(DEFAULT_COLUMN_FAMILY_NAME, None, usize::MAX).map(|step| step.bytes)
     };
     assert!(scrub().unwrap() > 300_000);
-    let table = largest(&dir, |name| has_ending(name, "sst"));
+    let table = largest(&dir, |name| has_extension(name, "sst"));
     flip(&table);
-    assert_names(&scrub().unwrap_err(), &table);
+    assert_error_names_file(&scrub().unwrap_err(), &table);
     assert!(!temp.path().join("copy").exists());
 }

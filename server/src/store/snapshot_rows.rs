@@ -1,22 +1,22 @@
-//! The rows of a state that a snapshot sends, and their digest.
+//! The order in which a snapshot sends the state's rows, and their checksum.
 
 use lectern_proto::internal::v1::{SnapshotHave, SnapshotTable};
 
 use super::state_db::{CHUNK_INDEX, META, TABLES};
 
-/// The tables that travel as rows, in this order.
+/// The tables that are sent row by row, in order.
 pub(super) const ROW_TABLES: [SnapshotTable; 3] =
     [SnapshotTable::Meta, SnapshotTable::ChunkIndex, SnapshotTable::Tables];
 
-/// A row's place in a snapshot.
-pub type RowPlace = (SnapshotTable, Vec<u8>);
+/// A row's position in a snapshot: its table and key.
+pub type RowPosition = (SnapshotTable, Vec<u8>);
 
-/// The place after which rows are to follow; `None` for the beginning.
-pub fn row_place(have: &SnapshotHave) -> Option<RowPlace> {
+/// Returns the position of the last row that the receiver has, or `None` if it has no rows yet.
+pub fn resume_position(have: &SnapshotHave) -> Option<RowPosition> {
     (have.table() != SnapshotTable::Unspecified).then(|| (have.table(), have.key.clone()))
 }
 
-/// The column family of a table that travels as rows.
+/// Returns the column family that stores a snapshot table.
 pub(super) fn column_of(table: SnapshotTable) -> &'static str {
     match table {
         SnapshotTable::ChunkIndex => CHUNK_INDEX,
@@ -25,18 +25,18 @@ pub(super) fn column_of(table: SnapshotTable) -> &'static str {
     }
 }
 
-/// The number of rows, their total length, and BLAKE3 over all of them in order.
+/// The row count, total size and digest of a snapshot's rows.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct RowsSum {
+pub struct RowsSummary {
     /// The number of rows.
     pub rows: u64,
-    /// Bytes of keys and values.
+    /// The total size of the keys and values.
     pub bytes: u64,
-    /// BLAKE3 over table, key and value of each.
+    /// The BLAKE3 hash of each row's table, key and value, in order.
     pub digest: [u8; 32],
 }
 
-/// Sums rows up, one after the other.
+/// Computes a `RowsSummary` one row at a time.
 #[derive(Default)]
 pub(super) struct RowsHasher {
     rows: u64,
@@ -48,14 +48,14 @@ impl RowsHasher {
     pub(super) fn add(&mut self, table: SnapshotTable, key: &[u8], value: &[u8]) {
         self.rows += 1;
         self.bytes += (key.len() + value.len()) as u64;
-        // Lengths first, so that no two lists of rows are the same bytes.
+        // Hash the lengths first, so that different lists of rows never produce the same input.
         self.hasher.update(&[table as u8]);
         self.hasher.update(&(key.len() as u64).to_be_bytes()).update(&(value.len() as u64).to_be_bytes());
         self.hasher.update(key).update(value);
     }
 
-    pub(super) fn finish(self) -> RowsSum {
-        RowsSum { rows: self.rows, bytes: self.bytes, digest: *self.hasher.finalize().as_bytes() }
+    pub(super) fn finish(self) -> RowsSummary {
+        RowsSummary { rows: self.rows, bytes: self.bytes, digest: *self.hasher.finalize().as_bytes() }
     }
 }
 
@@ -72,7 +72,7 @@ mod tests {
     }
 
     #[test]
-    fn lists_of_rows_with_the_same_bytes_have_different_digests() {
+    fn digest_depends_on_table_and_row_boundaries() {
         let (meta, tables) = (SnapshotTable::Meta, SnapshotTable::Tables);
         let lists: [&[(SnapshotTable, &str, &str)]; 5] = [
             &[(meta, "ab", "c")],
@@ -81,8 +81,8 @@ mod tests {
             &[(meta, "ab", ""), (meta, "c", "")],
             &[(meta, "ab", "c"), (meta, "", "")],
         ];
-        for (place, list) in lists.iter().enumerate() {
-            for other in &lists[..place] {
+        for (index, list) in lists.iter().enumerate() {
+            for other in &lists[..index] {
                 assert_ne!(digest(list), digest(other), "{list:?} and {other:?}");
             }
         }

@@ -2,7 +2,7 @@ use lectern_lms::{Change, Store as _, Table};
 use lectern_proto::internal::v1::SnapshotRow;
 
 use super::*;
-use crate::store::{AppliedMeta, SnapshotSource, StateWrite, row_place};
+use crate::store::{AppliedMeta, SnapshotSource, StateWrite, resume_position};
 
 fn caches() -> Caches {
     Caches::new(8 << 20, 8 << 20)
@@ -16,7 +16,7 @@ fn digest_of_chunk(number: u8) -> Vec<u8> {
     blake3::hash(&bytes_of_chunk(number)).as_bytes().to_vec()
 }
 
-/// A state that holds these chunks, and 500 users of that name.
+/// Creates a state with the given chunks and 500 users whose values start with `name`.
 fn state(path: &Path, name: &str, chunks: &[u8]) -> StateDb {
     let state = StateDb::open(path, &caches()).unwrap();
     let users = (0..500_u32).map(|user| Change {
@@ -39,25 +39,27 @@ fn source(state: &StateDb, path: &Path) -> SnapshotSource {
     SnapshotSource::open(path, &caches()).unwrap()
 }
 
-/// Sends at most `pieces` pieces of rows after those that are there; whether these were all.
+/// Sends up to `pieces` more batches of rows, resuming from `have`. Returns true if the source ran out of rows.
 fn send_rows(source: &SnapshotSource, staging: &Staging, have: &mut SnapshotHave, pieces: usize) -> bool {
     for _ in 0..pieces {
-        let Some((table, rows)) = source.rows_after(row_place(have).as_ref(), 1_000).unwrap() else { return true };
+        let Some((table, rows)) = source.rows_after(resume_position(have).as_ref(), 1_000).unwrap() else {
+            return true;
+        };
         let rows = rows.into_iter().map(|(key, value)| SnapshotRow { key, value }).collect();
         staging.add_rows(SnapshotRows { table: table.into(), rows }, have).unwrap();
     }
     false
 }
 
-/// Begins with a snapshot of which no rows are here, and sends them all.
+/// Starts staging the snapshot `id`, checks that none of its rows are staged yet, and sends them all.
 fn send_all_rows(source: &SnapshotSource, staging: &mut Staging, id: &str) {
     let mut have = staging.begin(id).unwrap();
     assert_eq!(have, SnapshotHave::default());
     assert!(send_rows(source, staging, &mut have, usize::MAX));
-    assert_eq!(have.row_bytes, source.sum(|_| ()).unwrap().0.bytes);
+    assert_eq!(have.row_bytes, source.summarize(|_| ()).unwrap().0.bytes);
 }
 
-/// Sends the chunks that are missing, and says how many those were.
+/// Sends the missing chunks and returns how many were sent.
 fn send_chunks(source: &SnapshotSource, staging: &Staging) -> usize {
     let missing = staging.missing_after(None, usize::MAX).unwrap();
     assert_eq!(missing.iter().map(|(_, length)| length).sum::<u64>(), staging.missing_bytes().unwrap());
@@ -78,14 +80,14 @@ fn chunks_in(state: &StateDb) -> Vec<u8> {
 }
 
 #[test]
-fn only_the_chunks_that_are_not_here_come_and_those_of_the_past_go() {
+fn fetches_missing_chunks_and_drops_stale_ones() {
     let temp = tempfile::tempdir().unwrap();
     let own = state(&temp.path().join("own"), "old", &[1, 2, 3]);
     let source = source(&state(&temp.path().join("peer"), "new", &[2, 3, 4, 5]), &temp.path().join("checkpoint"));
     let path = temp.path().join("partial");
     let mut staging = Staging::open(&path, &own, Arc::default()).unwrap();
     send_all_rows(&source, &mut staging, "one");
-    let (sum, chunk_bytes) = source.sum(|_| ()).unwrap();
+    let (sum, chunk_bytes) = source.summarize(|_| ()).unwrap();
     staging.check_rows(sum.rows, &sum.digest).unwrap();
     assert_eq!(chunk_bytes, 80_000);
     assert_eq!(staging.missing_bytes().unwrap(), 40_000);
@@ -101,7 +103,7 @@ fn only_the_chunks_that_are_not_here_come_and_those_of_the_past_go() {
 }
 
 #[test]
-fn a_transfer_goes_on_where_what_was_flushed_ends() {
+fn transfer_resumes_from_last_flush() {
     let temp = tempfile::tempdir().unwrap();
     let own = state(&temp.path().join("own"), "old", &[1]);
     let source = source(&state(&temp.path().join("peer"), "new", &[1, 2, 3]), &temp.path().join("checkpoint"));
@@ -111,22 +113,22 @@ fn a_transfer_goes_on_where_what_was_flushed_ends() {
     assert!(!send_rows(&source, &staging, &mut have, 4));
     staging.flush().unwrap();
     let flushed = have.clone();
-    // A crash loses this: the state has no write-ahead log.
+    // A crash loses these rows, because the state has no write-ahead log.
     assert!(!send_rows(&source, &staging, &mut have, 2));
-    drop_as_a_crash_does(staging, &path);
+    simulate_crash(staging, &path);
 
     let mut staging = Staging::open(&path, &own, Arc::default()).unwrap();
     let mut have = staging.begin("one").unwrap();
     assert_eq!(have, flushed);
     assert!(send_rows(&source, &staging, &mut have, usize::MAX));
-    let (sum, _) = source.sum(|_| ()).unwrap();
+    let (sum, _) = source.summarize(|_| ()).unwrap();
     staging.check_rows(sum.rows, &sum.digest).unwrap();
     let missing = staging.missing_after(None, usize::MAX).unwrap();
     staging.add_chunk(&missing[0].0, &source.chunk(&missing[0].0).unwrap().unwrap()).unwrap();
     staging.flush().unwrap();
     drop(staging);
 
-    // Another snapshot: its rows are sent again, and the chunk that came stays.
+    // For a different snapshot the rows are sent again, but the chunk already received is kept.
     let mut staging = Staging::open(&path, &own, Arc::default()).unwrap();
     send_all_rows(&source, &mut staging, "two");
     assert_eq!(send_chunks(&source, &staging), 1);
@@ -135,8 +137,8 @@ fn a_transfer_goes_on_where_what_was_flushed_ends() {
     assert_eq!(chunks_in(&StateDb::open(&path, &caches()).unwrap()), [1, 2, 3]);
 }
 
-/// Puts the files back as they were before the database was closed, which flushes.
-fn drop_as_a_crash_does(staging: Staging, path: &Path) {
+/// Simulates a crash. Closing the database flushes it, so this restores the files as they were before the close.
+fn simulate_crash(staging: Staging, path: &Path) {
     let copy = path.with_extension("copy");
     fs::create_dir(&copy).unwrap();
     for entry in fs::read_dir(path).unwrap() {
@@ -149,7 +151,7 @@ fn drop_as_a_crash_does(staging: Staging, path: &Path) {
 }
 
 #[test]
-fn a_chunk_that_came_to_the_state_in_use_meanwhile_need_not_come_again() {
+fn reuses_chunks_added_to_live_state() {
     let temp = tempfile::tempdir().unwrap();
     let own = state(&temp.path().join("own"), "old", &[1]);
     let source = source(&state(&temp.path().join("peer"), "new", &[1, 2, 3]), &temp.path().join("checkpoint"));
@@ -161,13 +163,13 @@ fn a_chunk_that_came_to_the_state_in_use_meanwhile_need_not_come_again() {
 }
 
 #[test]
-fn what_is_damaged_or_incomplete_is_never_finished() {
+fn rejects_damaged_or_incomplete_snapshot() {
     let temp = tempfile::tempdir().unwrap();
     let own = state(&temp.path().join("own"), "old", &[1]);
     let source = source(&state(&temp.path().join("peer"), "new", &[2]), &temp.path().join("checkpoint"));
     let mut staging = Staging::open(&temp.path().join("partial"), &own, Arc::default()).unwrap();
     send_all_rows(&source, &mut staging, "one");
-    let (sum, _) = source.sum(|_| ()).unwrap();
+    let (sum, _) = source.summarize(|_| ()).unwrap();
     let row = SnapshotRow { key: b"conf_state".to_vec(), value: b"neW".to_vec() };
     let rows = SnapshotRows { table: SnapshotTable::Meta.into(), rows: vec![row] };
     staging.add_rows(rows, &mut SnapshotHave::default()).unwrap();
@@ -177,7 +179,7 @@ fn what_is_damaged_or_incomplete_is_never_finished() {
 }
 
 #[test]
-fn leftovers_that_no_database_can_open_are_begun_again() {
+fn unreadable_staging_directory_is_reset() {
     let temp = tempfile::tempdir().unwrap();
     let own = state(&temp.path().join("own"), "old", &[1]);
     let path = temp.path().join("partial");

@@ -1,11 +1,12 @@
-//! The state machine's disk: tables, chunks, and what was applied.
+//! The state machine's RocksDB database: tables, file chunks and the last applied entry.
 //!
-//! Beside the chunks an index lists each chunk's digest and length, in the same batch: which chunks there are is known
-//! without reading them.
+//! An index lists each chunk's digest and length, so chunks can be listed without reading them. The index is updated in
+//! the same batch as the chunks.
 //!
-//! It has no write-ahead log: the replica's own log is one, and holds every entry until the state that came of it is in
-//! tables. All column families are flushed together, so that after a crash the state is that of one moment, a while ago. Only
-//! how far it was is written to a log of RocksDB's own: it vouches for the end of the replica's.
+//! State writes skip RocksDB's write-ahead log. The Raft log serves that purpose: it keeps every entry until the
+//! entry's changes are flushed. All column families are flushed atomically, so a crash leaves an older but consistent
+//! state. Only the highest applied index goes through the write-ahead log. It is used to detect a Raft log that has
+//! lost its tail.
 
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -33,52 +34,53 @@ const APPLIED: &[u8] = b"applied";
 const CONF_STATE: &[u8] = b"conf_state";
 const CHAIN: &[u8] = b"chain";
 const MEMBERS: &[u8] = b"members";
-/// The progress of the state before a crash; in the column family that is not part of snapshots.
-const REACHED: &[u8] = b"reached";
-/// There once the index lists every chunk.
+/// Key of the highest applied index, which survives a crash. It is in the default column family, which snapshots leave
+/// out.
+const HIGHEST_APPLIED: &[u8] = b"reached";
+/// Marker key, present once the chunk index lists every chunk.
 const INDEXED: &[u8] = b"chunks_indexed";
 
-/// The progress of the state.
+/// Describes the last log entry applied to the state.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct AppliedMeta {
-    /// Last applied index; 0 in a state that was never founded.
+    /// The last applied index, or 0 if the state was never bootstrapped.
     pub index: u64,
-    /// That entry's term.
+    /// The term of the last applied entry.
     pub term: u64,
-    /// The configuration there, `eraftpb::ConfState` encoded.
+    /// The Raft configuration at `index`, as an encoded `eraftpb::ConfState`.
     pub conf_state: Vec<u8>,
-    /// The hash chain there.
+    /// The value of the hash chain at `index`.
     pub chain: [u8; 32],
 }
 
-/// One atomic change of the state.
+/// A batch of changes that is written to the state atomically.
 pub struct StateWrite {
-    /// Changes of tables.
+    /// The rows to set or delete.
     pub changes: Vec<Change>,
-    /// The progress after this batch.
+    /// The last applied entry once this batch is written.
     pub meta: AppliedMeta,
-    /// The members after this batch, if they changed; opaque here.
+    /// The encoded member list, if this batch changes it. The store does not interpret it.
     pub members: Option<Vec<u8>>,
 }
 
-/// One state directory.
+/// An open state database, stored in one directory.
 pub struct StateDb {
     pub(super) db: DB,
     path: PathBuf,
     caches: Caches,
-    /// The applied index.
+    /// The index of the last applied entry.
     pub(super) applied: AtomicU64,
     pub(super) record_cache: RecordCache,
-    /// Which share of the blob files each merger empties, in millionths.
-    pub(super) emptied_share: AtomicU64,
-    /// Reads that found damage since a scrub found none.
+    /// The fraction of blob files that each compaction garbage-collects, in millionths.
+    pub(super) blob_gc_cutoff: AtomicU64,
+    /// The number of reads that hit corruption since the last clean scrub.
     damaged_reads: AtomicU64,
     /// Held while chunks are written, so that a purge never writes back a chunk that apply has just deleted.
     chunk_writes: Mutex<()>,
 }
 
 impl StateDb {
-    /// Opens a state directory, making it where there is none.
+    /// Opens the state at `path`, creating it if it doesn't exist.
     pub fn open(path: &Path, caches: &Caches) -> Result<Self, StoreProblem> {
         require_current(path)?;
         let mut options = caches.state_options();
@@ -88,37 +90,37 @@ impl StateDb {
         let failed =
             |source| StoreProblem::Rocks { what: "cannot open the state", path: path.display().to_string(), source };
         let db = DB::open_cf_descriptors(&options, path, columns(caches)).map_err(failed)?;
-        let state = Self::of(db, path, caches)?;
+        let state = Self::from_db(db, path, caches)?;
         if state.db.get_cf(state.column(META), INDEXED).map_err(failed)?.is_none() {
             state.index_chunks().map_err(failed)?;
         }
         Ok(state)
     }
 
-    /// Opens a checkpoint, or the state of a stopped node, for looking at it; nothing in its directory changes. A state from
-    /// before there was some column family is looked at without it.
+    /// Opens a checkpoint, or the state of a stopped node, without changing any file. Column families that an older
+    /// state lacks are skipped.
     pub fn open_read_only(path: &Path, caches: &Caches) -> Result<Self, StoreProblem> {
         let failed = |source| {
             let path = path.display().to_string();
             StoreProblem::Rocks { what: "cannot look at the state", path, source }
         };
-        let options = caches.looking_options();
-        let there = DB::list_cf(&options, path).map_err(failed)?;
-        let columns = columns(caches).into_iter().filter(|column| there.iter().any(|name| name == column.name()));
+        let options = caches.read_only_options();
+        let existing = DB::list_cf(&options, path).map_err(failed)?;
+        let columns = columns(caches).into_iter().filter(|column| existing.iter().any(|name| name == column.name()));
         let db = DB::open_cf_descriptors_read_only(&options, path, columns, false).map_err(failed)?;
-        Self::of(db, path, caches)
+        Self::from_db(db, path, caches)
     }
 
-    fn of(db: DB, path: &Path, caches: &Caches) -> Result<Self, StoreProblem> {
+    fn from_db(db: DB, path: &Path, caches: &Caches) -> Result<Self, StoreProblem> {
         let (path, caches) = (path.to_path_buf(), caches.clone());
-        let (applied, record_cache, emptied_share) = (AtomicU64::new(0), RecordCache::new(), AtomicU64::new(0));
+        let (applied, record_cache, blob_gc_cutoff) = (AtomicU64::new(0), RecordCache::new(), AtomicU64::new(0));
         let (damaged_reads, chunk_writes) = (AtomicU64::new(0), Mutex::default());
-        let mut state = Self { db, path, caches, applied, record_cache, emptied_share, damaged_reads, chunk_writes };
+        let mut state = Self { db, path, caches, applied, record_cache, blob_gc_cutoff, damaged_reads, chunk_writes };
         *state.applied.get_mut() = state.meta()?.index;
         Ok(state)
     }
 
-    /// Lists the chunks of a state that is from before there was an index.
+    /// Builds the chunk index for a state that was created before the index existed.
     fn index_chunks(&self) -> Result<(), rocksdb::Error> {
         let mut cursor = self.db.raw_iterator_cf_opt(self.column(CHUNKS), bulk_read());
         cursor.seek_to_first();
@@ -130,19 +132,20 @@ impl StateDb {
         self.db.put_cf(self.column(META), INDEXED, [])
     }
 
-    /// Reads how far a checkpoint is, from the checkpoint itself (trap 17).
+    /// Reads a checkpoint's last applied entry from the checkpoint itself, rather than from the live state (trap 17 in
+    /// `server/raft/tests/README.md`).
     pub fn checkpoint_meta(path: &Path, caches: &Caches) -> Result<AppliedMeta, StoreProblem> {
         Self::open_read_only(path, caches)?.meta()
     }
 
-    /// Returns where it is.
+    /// Returns the state's directory.
     pub fn path(&self) -> &Path {
         &self.path
     }
 
-    /// Returns how far it is.
+    /// Returns the metadata of the last applied entry, or the default if nothing was applied.
     pub fn meta(&self) -> Result<AppliedMeta, StoreProblem> {
-        let get = |key| self.db.get_cf(self.column(META), key).map_err(self.rocks("cannot read the state"));
+        let get = |key| self.db.get_cf(self.column(META), key).map_err(self.wrap_error("cannot read the state"));
         let Some(applied) = get(APPLIED)? else { return Ok(AppliedMeta::default()) };
         let damaged = |what| StoreProblem::Damaged { what, path: self.path.display().to_string() };
         let applied: [u8; 16] = applied.try_into().map_err(|_| damaged("the applied index"))?;
@@ -158,17 +161,18 @@ impl StateDb {
         })
     }
 
-    /// The members as they were written last; nothing in a state that was never told of a change.
+    /// Returns the encoded member list, or `None` if none was ever written.
     pub fn members(&self) -> Result<Option<Vec<u8>>, StoreProblem> {
-        self.db.get_cf(self.column(META), MEMBERS).map_err(self.rocks("cannot read the state"))
+        self.db.get_cf(self.column(META), MEMBERS).map_err(self.wrap_error("cannot read the state"))
     }
 
-    /// Makes one change, atomically. Durable with the next flush: the replica's log replays what a crash takes.
+    /// Writes a batch atomically. It becomes durable at the next flush. After a crash, lost batches are replayed from
+    /// the Raft log.
     pub fn write(&self, write: &StateWrite) -> Result<(), StoreProblem> {
         let index = write.meta.index;
-        self.record_cache.will_change(&write.changes, index);
+        self.record_cache.before_write(&write.changes, index);
         self.write_batch(write)?;
-        self.record_cache.has_changed(&write.changes, index);
+        self.record_cache.after_write(&write.changes, index);
         self.applied.store(index, Ordering::SeqCst);
         Ok(())
     }
@@ -201,7 +205,7 @@ impl StateDb {
         }
         let has_chunks = write.changes.iter().any(|change| change.table == Table::Chunks);
         let _lock = has_chunks.then(|| self.chunk_writes.lock().unwrap_or_else(PoisonError::into_inner));
-        self.db.write_without_wal(batch).map_err(self.rocks("cannot write the state"))
+        self.db.write_without_wal(batch).map_err(self.wrap_error("cannot write the state"))
     }
 
     /// Writes a chunk again unless it is deleted, so that it leaves its blob file. Returns its length.
@@ -211,21 +215,21 @@ impl StateDb {
         batch.put_cf(self.column(CHUNKS), chunk_key(digest), &chunk);
         let _lock = self.chunk_writes.lock().unwrap_or_else(PoisonError::into_inner);
         if self.lists_chunk(digest)? {
-            self.db.write_without_wal(batch).map_err(self.rocks("cannot write the state"))?;
+            self.db.write_without_wal(batch).map_err(self.wrap_error("cannot write the state"))?;
         }
         Ok(chunk.len())
     }
 
-    /// Keeps the index of the last write, also for after a crash that takes the write itself.
-    pub fn keep_reached(&self) -> Result<(), StoreProblem> {
+    /// Records the applied index in RocksDB's write-ahead log, so it survives a crash that loses the unflushed state.
+    pub fn save_highest_applied(&self) -> Result<(), StoreProblem> {
         let index = self.applied.load(Ordering::SeqCst);
-        self.db.put(REACHED, index.to_be_bytes()).map_err(self.rocks("cannot write the state"))
+        self.db.put(HIGHEST_APPLIED, index.to_be_bytes()).map_err(self.wrap_error("cannot write the state"))
     }
 
-    /// The last entry that was applied here, also where a crash has taken what came of it. The replica's log holds it, unless
-    /// it has lost its tail.
-    pub fn reached(&self) -> Result<u64, StoreProblem> {
-        let reached = self.db.get(REACHED).map_err(self.rocks("cannot read the state"))?;
+    /// Returns the highest index applied on this node, even if a crash has since lost that entry's changes. If the Raft
+    /// log ends before this index, it has lost its tail.
+    pub fn highest_applied(&self) -> Result<u64, StoreProblem> {
+        let reached = self.db.get(HIGHEST_APPLIED).map_err(self.wrap_error("cannot read the state"))?;
         let index = reached.map(|index| index.try_into().map(u64::from_be_bytes)).transpose();
         let damaged = |_| StoreProblem::Damaged { what: "the applied index", path: self.path.display().to_string() };
         Ok(index.map_err(damaged)?.unwrap_or_default())
@@ -236,37 +240,41 @@ impl StateDb {
         let mut options = FlushOptions::default();
         options.set_wait(true);
         let all = [DEFAULT_COLUMN_FAMILY_NAME, META, TABLES, CHUNKS, CHUNK_INDEX].map(|name| self.column(name));
-        self.db.flush_cfs_opt(&all, &options).map_err(self.rocks("cannot sync the state"))
+        self.db.flush_cfs_opt(&all, &options).map_err(self.wrap_error("cannot sync the state"))
     }
 
-    /// Makes a checkpoint of the state as it is now at `path`, which must not exist.
+    /// Creates a checkpoint of the current state at `path`, which must not exist.
     pub fn checkpoint(&self, path: &Path) -> Result<(), StoreProblem> {
         Checkpoint::new(&self.db)
             .and_then(|checkpoint| checkpoint.create_checkpoint(path))
-            .map_err(self.rocks("cannot make a checkpoint of the state"))
+            .map_err(self.wrap_error("cannot make a checkpoint of the state"))
     }
 
-    /// The state as it is now, for any number of reads: a RocksDB snapshot.
+    /// Returns a consistent view of the current state, backed by a RocksDB snapshot.
     pub fn read(&self) -> StateRead<'_> {
-        // In this order: the snapshot is of then, or of later.
+        // Load the index first, so that the snapshot is at least as new as `applied`.
         let applied = self.applied.load(Ordering::SeqCst);
         StateRead { state: self, applied, snapshot: Some(self.db.snapshot()) }
     }
 
-    /// The newest state at each read: for the one thread that writes it.
+    /// Returns a view without a snapshot, where each read sees the latest state. Meant for the single thread that
+    /// writes the state.
     pub fn newest(&self) -> StateRead<'_> {
         StateRead { state: self, applied: self.applied.load(Ordering::SeqCst), snapshot: None }
     }
 
-    /// Returns whether writes wait, and nothing is being done that could end it. After a flush that found the disk full
-    /// RocksDB goes on by itself; but not where a write had begun to wait for that flush.
-    pub(crate) fn is_stalled_by_an_error(&self) -> bool {
-        let of = |name| self.db.property_int_value(name).ok().flatten().unwrap_or(0);
-        let is_at_work = of("rocksdb.num-running-flushes") + of("rocksdb.num-running-compactions") > 0;
-        of("rocksdb.background-errors") > 0 && of("rocksdb.is-write-stopped") > 0 && !is_at_work
+    /// Returns true if a background error has stopped writes and no flush or compaction is running that could unblock
+    /// them.
+    ///
+    /// RocksDB recovers by itself after a flush fails on a full disk, unless a write was already waiting for that
+    /// flush.
+    pub(crate) fn is_stalled_by_error(&self) -> bool {
+        let property = |name| self.db.property_int_value(name).ok().flatten().unwrap_or(0);
+        let is_busy = property("rocksdb.num-running-flushes") + property("rocksdb.num-running-compactions") > 0;
+        property("rocksdb.background-errors") > 0 && property("rocksdb.is-write-stopped") > 0 && !is_busy
     }
 
-    /// Bytes of its table and blob files.
+    /// Returns the total size of the tables' SST files and the chunks' blob files.
     pub fn size_bytes(&self) -> u64 {
         [(TABLES, "rocksdb.total-sst-files-size"), (CHUNKS, "rocksdb.total-blob-file-size")]
             .into_iter()
@@ -274,19 +282,19 @@ impl StateDb {
             .sum()
     }
 
-    /// Returns whether there is a chunk of that digest.
+    /// Returns true if the chunk index lists `digest`.
     pub(super) fn lists_chunk(&self, digest: &[u8]) -> Result<bool, StoreProblem> {
         let listed = self.db.get_cf(self.column(CHUNK_INDEX), digest);
-        Ok(listed.map_err(self.rocks("cannot read the state"))?.is_some())
+        Ok(listed.map_err(self.wrap_error("cannot read the state"))?.is_some())
     }
 
-    /// A chunk, past the cache.
+    /// Reads a chunk without adding it to the block cache.
     pub(super) fn read_chunk(&self, digest: &[u8]) -> Result<Option<Vec<u8>>, StoreProblem> {
         let read = self.db.get_cf_opt(self.column(CHUNKS), chunk_key(digest), &bulk_read());
-        read.map_err(self.rocks("cannot read a chunk"))
+        read.map_err(self.wrap_error("cannot read a chunk"))
     }
 
-    /// The memory it shares.
+    /// Returns the caches that this database shares with others.
     pub(crate) fn caches(&self) -> &Caches {
         &self.caches
     }
@@ -295,42 +303,45 @@ impl StateDb {
         self.db.cf_handle(name).expect("every column family is opened with the database")
     }
 
-    pub(super) fn rocks(&self, what: &'static str) -> impl FnOnce(rocksdb::Error) -> StoreProblem + '_ {
+    /// Returns a closure for `map_err` that adds `what` and the path to a RocksDB error, and counts corruption errors.
+    pub(super) fn wrap_error(&self, what: &'static str) -> impl FnOnce(rocksdb::Error) -> StoreProblem + '_ {
         move |source| {
             self.note_failure(source.as_ref());
             StoreProblem::Rocks { what, path: self.path.display().to_string(), source }
         }
     }
 
-    /// A read failed: if the disk returned damaged data, the scrub has to look for more.
+    /// Counts a RocksDB error as a damaged read if it reports corruption, so that a scrub looks for more damage.
     fn note_failure(&self, problem: &str) {
         if problem.contains("Corruption") {
             self.note_damage();
         }
     }
 
-    /// Something that was read is not what was written.
+    /// Records that a read returned corrupted data.
     pub(crate) fn note_damage(&self) {
         self.damaged_reads.fetch_add(1, Ordering::Relaxed);
         metrics::counter!("lectern_damaged_reads_total").increment(1);
     }
 
-    /// Returns how often that happened since a scrub found no damage.
+    /// Returns the number of damaged reads since the last clean scrub.
     pub(crate) fn damaged_reads(&self) -> u64 {
         self.damaged_reads.load(Ordering::Relaxed)
     }
 
-    /// A scrub that began after so many damaged reads found no damage.
-    pub(crate) fn is_sound_after(&self, damaged_reads: u64) {
+    /// Records a scrub that found no damage. `damaged_reads` is the count when the scrub began; later damaged reads
+    /// stay counted.
+    pub(crate) fn note_clean_scrub(&self, damaged_reads: u64) {
         let left = |reads: u64| Some(reads.saturating_sub(damaged_reads));
         let _before = self.damaged_reads.fetch_update(Ordering::Relaxed, Ordering::Relaxed, left);
     }
 }
 
-/// The state as tables: of one moment, or as it is from one read to the next.
+/// A read-only view of the state's tables. With a snapshot it is fixed in time; without one, each read sees the latest
+/// state.
 pub struct StateRead<'a> {
     state: &'a StateDb,
-    /// The lowest index that this read sees.
+    /// The view includes at least the entries up to this index.
     applied: u64,
     snapshot: Option<SnapshotWithThreadMode<'a, DB>>,
 }
@@ -349,12 +360,12 @@ impl StateRead<'_> {
         StoreError::Disk(describe(error))
     }
 
-    /// Returns what RocksDB has, to be remembered.
+    /// Reads a value from RocksDB and offers it to the record cache.
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError> {
         let column = self.state.column(column_of(table));
         let read = self.state.db.get_cf_opt(column, database_key(table, key), &self.options());
         let value = read.map_err(|error| self.failed(&error))?;
-        self.state.record_cache.remember_value(table, key, value.as_deref(), self.applied);
+        self.state.record_cache.insert_value(table, key, value.as_deref(), self.applied);
         Ok(value)
     }
 }
@@ -367,7 +378,7 @@ impl Store for StateRead<'_> {
         }
     }
 
-    fn show(&self, table: Table, key: &[u8], see: &mut dyn FnMut(&[u8])) -> Result<(), StoreError> {
+    fn visit_value(&self, table: Table, key: &[u8], see: &mut dyn FnMut(&[u8])) -> Result<(), StoreError> {
         match self.state.record_cache.value(table, key, self.applied) {
             Some(value) => value.as_deref().into_iter().for_each(see),
             None => self.read(table, key)?.as_deref().into_iter().for_each(see),
@@ -397,7 +408,7 @@ impl Store for StateRead<'_> {
         options.set_iterate_upper_bound(to);
         let cursor = self.state.db.raw_iterator_cf_opt(self.state.column(column_of(table)), options);
         let rows = rocks_scan::rows(cursor, order, limit).map_err(|error| self.failed(&error))?;
-        self.state.record_cache.remember_rows(&range, &rows, self.applied);
+        self.state.record_cache.insert_rows(&range, &rows, self.applied);
         Ok(rows)
     }
 }
@@ -416,22 +427,22 @@ fn column_of(table: Table) -> &'static str {
     if table == Table::Chunks { CHUNKS } else { TABLES }
 }
 
-/// The database key of a chunk.
+/// Returns the database key of a chunk.
 pub(super) fn chunk_key(digest: &[u8]) -> Vec<u8> {
     database_key(Table::Chunks, digest)
 }
 
-/// A chunk's length as the index keeps it.
+/// Encodes a chunk's length for the chunk index.
 pub(super) fn chunk_length(length: usize) -> [u8; 4] {
     u32::try_from(length).expect("chunks are small").to_be_bytes()
 }
 
-/// Returns what the index says of a chunk's length.
+/// Decodes a chunk's length from a value in the chunk index.
 pub(super) fn indexed_length(value: &[u8]) -> Option<u64> {
     Some(u64::from(u32::from_be_bytes(value.try_into().ok()?)))
 }
 
-/// For reading much, once, in order: past the cache.
+/// Returns options for large sequential reads, which use readahead and don't fill the block cache.
 pub(super) fn bulk_read() -> ReadOptions {
     let mut read = ReadOptions::default();
     read.fill_cache(false);
@@ -447,7 +458,7 @@ fn database_key(table: Table, key: &[u8]) -> Vec<u8> {
     whole
 }
 
-/// The bounds of a range in the database: without an end it goes to the end of the table.
+/// Converts a range within a table to database keys. If `to` is `None`, the range runs to the end of the table.
 fn bounds(table: Table, from: &[u8], to: Option<&[u8]>) -> (Vec<u8>, Vec<u8>) {
     (database_key(table, from), to.map_or_else(|| vec![table as u8 + 1], |to| database_key(table, to)))
 }
@@ -482,7 +493,7 @@ mod tests {
     }
 
     #[test]
-    fn a_batch_changes_tables_and_applied_index_together_and_survives_reopening() {
+    fn batch_and_applied_index_survive_reopening() {
         let temp = tempfile::tempdir().unwrap();
         drop(sample(temp.path()));
         let state = StateDb::open(temp.path(), &caches()).unwrap();
@@ -493,7 +504,7 @@ mod tests {
     }
 
     #[test]
-    fn ranges_stay_inside_their_table_in_both_orders() {
+    fn range_scans_stay_within_table() {
         let temp = tempfile::tempdir().unwrap();
         let state = sample(temp.path());
         let keys = |from: &[u8], to: Option<&[u8]>, order, limit| -> Vec<Vec<u8>> {
@@ -531,7 +542,7 @@ mod tests {
     }
 
     #[test]
-    fn a_read_does_not_see_what_is_written_after_it_began() {
+    fn snapshot_read_ignores_later_writes() {
         let temp = tempfile::tempdir().unwrap();
         let state = sample(temp.path());
         let read = state.read();
@@ -543,7 +554,7 @@ mod tests {
     }
 
     #[test]
-    fn a_checkpoint_holds_the_state_and_says_its_own_index() {
+    fn checkpoint_keeps_its_own_state_and_index() {
         let temp = tempfile::tempdir().unwrap();
         let state = sample(&temp.path().join("state"));
         let copy = temp.path().join("checkpoint");
@@ -559,7 +570,7 @@ mod tests {
     }
 
     #[test]
-    fn a_new_state_has_applied_nothing() {
+    fn new_state_has_no_applied_entry() {
         let temp = tempfile::tempdir().unwrap();
         let state = StateDb::open(temp.path(), &caches()).unwrap();
         assert_eq!((state.meta().unwrap(), state.members().unwrap()), (AppliedMeta::default(), None));
@@ -567,14 +578,14 @@ mod tests {
 
     #[cfg(target_os = "linux")]
     #[test]
-    fn a_state_that_is_only_looked_at_keeps_few_files_open() {
+    fn read_only_state_limits_open_files() {
         let temp = tempfile::tempdir().unwrap();
         let state = StateDb::open(temp.path(), &caches()).unwrap();
         state.db.set_options_cf(state.column(CHUNKS), &[("disable_auto_compactions", "true")]).unwrap();
         for chunk in 0..50 {
             let changes = vec![put(Table::Chunks, &[chunk], &[chunk; 5_000])];
             state.write(&StateWrite { changes, meta: meta(12), members: None }).unwrap();
-            // A table and a blob file of its own.
+            // Flush, so that each chunk gets its own SST file and blob file.
             state.db.flush_cf(state.column(CHUNKS)).unwrap();
         }
         drop(state);
@@ -585,6 +596,6 @@ mod tests {
         let links = std::fs::read_dir("/proc/self/fd").unwrap().flatten();
         let open = links.filter_map(|link| std::fs::read_link(link.path()).ok());
         let open = open.filter(|file| file.starts_with(temp.path())).count();
-        assert!(open <= usize::from(crate::descriptors::FILES_LOOKED_AT), "{open}");
+        assert!(open <= usize::from(crate::descriptors::READ_ONLY_DATABASE_FILES), "{open}");
     }
 }

@@ -1,4 +1,4 @@
-//! A stopped node's directory, for looking at.
+//! Read-only access to a stopped node's data directory.
 
 use std::path::Path;
 
@@ -6,14 +6,14 @@ use lectern_raft::{LogView, OpenError};
 
 use super::{Caches, DataDir, DiskProblem, INITIAL_STATE, LogDb, StateDb};
 
-/// Memory for looking at a node: it serves nobody.
+/// The cache size for inspecting a node. It can be small, because a stopped node serves no clients.
 const CACHE_BYTES: usize = 32 << 20;
 
-/// A stopped node. It cannot be started while this lives, and nothing in its directory is written.
+/// A stopped node, opened read-only. The node cannot be started until this value is dropped.
 pub struct StoppedNode {
-    /// The directory.
+    /// The locked data directory.
     pub data: DataDir,
-    /// Its log.
+    /// The node's Raft log.
     pub log: LogDb,
     /// The log's metadata.
     pub view: LogView,
@@ -21,11 +21,11 @@ pub struct StoppedNode {
 }
 
 impl StoppedNode {
-    /// Takes hold of the directory. A running node is refused.
+    /// Locks the data directory and opens the log. Fails if the node is running.
     pub fn open(root: &Path) -> Result<Self, DiskProblem> {
-        let data = DataDir::hold(root)?.ok_or(OpenError::NotFounded)?;
+        let data = DataDir::lock_shared(root)?.ok_or(OpenError::NotBootstrapped)?;
         if !data.log().is_dir() {
-            return Err(OpenError::NotFounded.into());
+            return Err(OpenError::NotBootstrapped.into());
         }
         let caches = Caches::new(CACHE_BYTES, CACHE_BYTES);
         let log = LogDb::open_read_only(&data.log(), &caches)?;
@@ -33,7 +33,7 @@ impl StoppedNode {
         Ok(Self { data, log, view, caches })
     }
 
-    /// Its state; `None` where the node was founded and never started.
+    /// Opens the node's state. Returns `None` if the node was bootstrapped but never started.
     pub fn state(&self) -> Result<Option<StateDb>, DiskProblem> {
         let name = self.view.state_directory.as_deref().unwrap_or(INITIAL_STATE);
         let path = self.data.state(name);
@@ -55,9 +55,9 @@ mod tests {
     use crate::init::{self, Genesis};
     use crate::store::{AppliedMeta, DataDirError, StateWrite};
 
-    fn founded(dir: &Path) {
+    fn bootstrap_node(dir: &Path) {
         let member = init::parse_member("1=127.0.5.1:7601,127.0.5.1:7600").unwrap();
-        init::found_node(&Genesis::new(vec![member], "root").unwrap().0, 1, dir).unwrap();
+        init::bootstrap_node(&Genesis::new(vec![member], "root").unwrap().0, 1, dir).unwrap();
     }
 
     fn files(dir: &Path) -> BTreeMap<PathBuf, (u64, SystemTime)> {
@@ -74,10 +74,11 @@ mod tests {
         found
     }
 
+    /// The directory also stays locked while it is inspected, so the node can't start.
     #[test]
-    fn looking_at_a_stopped_node_changes_no_file_and_keeps_it_from_starting() {
+    fn inspecting_stopped_node_changes_no_files() {
         let temp = tempfile::tempdir().unwrap();
-        founded(temp.path());
+        bootstrap_node(temp.path());
         let meta = AppliedMeta { index: 5, term: 2, ..AppliedMeta::default() };
         let data = DataDir::lock(temp.path()).unwrap();
         let state = StateDb::open(&data.state(INITIAL_STATE), &Caches::new(8 << 20, 8 << 20)).unwrap();
@@ -94,13 +95,14 @@ mod tests {
     }
 
     #[test]
-    fn where_no_node_was_founded_there_is_nothing_to_look_at() {
+    fn open_fails_without_bootstrapped_node() {
         let temp = tempfile::tempdir().unwrap();
-        let refused = |path: &Path| matches!(StoppedNode::open(path), Err(DiskProblem::Log(OpenError::NotFounded)));
+        let refused =
+            |path: &Path| matches!(StoppedNode::open(path), Err(DiskProblem::Log(OpenError::NotBootstrapped)));
         assert!(refused(temp.path()));
         assert!(refused(&temp.path().join("nowhere")));
         assert_eq!(fs::read_dir(temp.path()).unwrap().count(), 0);
-        founded(temp.path());
+        bootstrap_node(temp.path());
         assert!(StoppedNode::open(temp.path()).unwrap().state().unwrap().is_none(), "it never started");
     }
 }

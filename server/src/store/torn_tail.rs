@@ -1,24 +1,26 @@
-//! The end of a log that a power cut kept from the disk.
+//! Repairs a RocksDB write-ahead log whose last write was torn by a power cut.
 //!
-//! The size of a file can reach the disk before its last bytes, which are zeros then. No sync had ended for them, so
-//! that nothing in them was acknowledged. RocksDB forgives a record that the end of its file cuts off, and takes one
-//! that goes on in zeros for damaged. Without these zeros, the end of the file cuts it off.
+//! A file's new size can reach the disk before its last bytes, which then read as zeros. These bytes were never synced,
+//! so nothing in them was acknowledged. RocksDB tolerates a record that is cut short by the end of the file, but
+//! reports a record that runs into zeros as corrupt. Truncating the zeros turns the second case into the first.
 //!
-//! Everything else stays as it is: RocksDB tells what is damaged (trap 29).
+//! Nothing else is changed, so RocksDB still reports real corruption (trap 29 in `server/raft/tests/README.md`).
 
 use std::fs::File;
 use std::io::{self, Read as _, Seek as _, SeekFrom};
 use std::path::{Path, PathBuf};
 
-use super::record_files::{LOG_BLOCK, damaged_record, files, has_ending};
+use super::record_files::{LOG_BLOCK, damaged_record, files, has_extension};
 
-/// Disks write whole ones. Fewer zeros may be the end of a record that is damaged elsewhere.
+/// Disks write whole sectors, so only whole sectors of zeros count as unwritten. Fewer zeros may just be the end of a
+/// record that is corrupt elsewhere.
 const SECTOR: usize = 512;
 
-/// The newest log of a database that holds anything, and where its zeros begin, if a record may have gone on in them.
+/// Looks for a torn write in the newest write-ahead log that contains data. Returns the file and the offset to truncate
+/// it at, or `None` if there are no zeros to remove.
 pub(super) fn find(dir: &Path) -> io::Result<Option<(PathBuf, u64)>> {
     let mut block = Vec::with_capacity(LOG_BLOCK);
-    for log in files(dir, |name| has_ending(name, "log"))?.into_iter().rev() {
+    for log in files(dir, |name| has_extension(name, "log"))?.into_iter().rev() {
         let mut file = File::open(&log)?;
         let length = file.metadata()?.len();
         for at in (0..length.div_ceil(LOG_BLOCK as u64)).rev().map(|number| number * LOG_BLOCK as u64) {
@@ -26,7 +28,8 @@ pub(super) fn find(dir: &Path) -> io::Result<Option<(PathBuf, u64)>> {
             block.clear();
             file.by_ref().take(LOG_BLOCK as u64).read_to_end(&mut block)?;
             let Some(last) = block.iter().rposition(|byte| *byte != 0) else { continue };
-            // Within a block, a record that is whole may end in zeros of its own. None lies in blocks of zeros alone.
+            // An intact record may end in zeros, so keep the whole block unless it has a damaged record. The all-zero
+            // blocks after it contain no records.
             let written =
                 if damaged_record(&block).is_some() { (last + 1).next_multiple_of(SECTOR) } else { LOG_BLOCK };
             let end = at + written as u64;
@@ -36,8 +39,9 @@ pub(super) fn find(dir: &Path) -> io::Result<Option<(PathBuf, u64)>> {
     Ok(None)
 }
 
-/// Cuts these zeros off. What cannot be read or cut is told by who opens the database then.
-pub(super) fn cut_off(dir: &Path) {
+/// Truncates the zeros that a torn write left in the log. Returns no error: opening the database afterwards reports any
+/// problem.
+pub(super) fn truncate(dir: &Path) {
     let Ok(Some((log, end))) = find(dir) else { return };
     let path = log.display();
     tracing::warn!(%path, end, "removing zeros at the end of the log: unfinished writes that did not reach the disk");
@@ -59,7 +63,7 @@ mod tests {
     use super::*;
     use crate::store::{Caches, LogDb};
 
-    /// The points from which the rest is lost: within a block, between two, and near the end of [`LONG`] bytes.
+    /// Offsets from which the tests lose data: inside a block, at a block boundary, and near the end of [`LONG`] bytes.
     const LOST_FROM: [u64; 6] = [512, 4_096, 32_768, 61_440, 98_304, 99_840];
     const LONG: usize = 100_000;
 
@@ -72,7 +76,7 @@ mod tests {
     }
 
     fn newest_log(dir: &Path) -> PathBuf {
-        files(dir, |name| has_ending(name, "log")).unwrap().pop().unwrap()
+        files(dir, |name| has_extension(name, "log")).unwrap().pop().unwrap()
     }
 
     fn size(file: &Path) -> u64 {
@@ -83,14 +87,14 @@ mod tests {
         File::options().write(true).open(file).unwrap().set_len(size).unwrap();
     }
 
-    /// Loses the data from there on, but keeps the file's size.
-    fn lose(file: &Path, from: u64) {
+    /// Zeroes the file from offset `from` on, keeping its size.
+    fn zero_from(file: &Path, from: u64) {
         let whole = size(file);
         resize(file, from);
         resize(file, whole);
     }
 
-    /// Writes a short value and then this one, and returns the file that both are in.
+    /// Writes a short value followed by `last`, and returns the log file that contains both.
     fn write(dir: &Path, last: &[u8]) -> PathBuf {
         let log = open(dir);
         for (key, value) in [(1_u8, &b"synced"[..]), (2, last)] {
@@ -107,34 +111,35 @@ mod tests {
     }
 
     #[test]
-    fn a_log_whose_last_writes_did_not_reach_the_disk_opens_with_what_was_synced() {
+    fn torn_log_opens_with_synced_records() {
         for from in LOST_FROM {
             let temp = tempfile::tempdir().unwrap();
             let file = write(temp.path(), &vec![7; LONG]);
-            lose(&file, from);
+            zero_from(&file, from);
             let before = size(&file);
-            let looked_at = LogDb::open_read_only(temp.path(), &caches()).unwrap();
-            assert_eq!(values(&looked_at), [b"synced"], "{from}");
+            let read_only = LogDb::open_read_only(temp.path(), &caches()).unwrap();
+            assert_eq!(values(&read_only), [b"synced"], "{from}");
             assert_eq!(size(&file), before, "nothing changes for who only looks");
-            drop(looked_at);
+            drop(read_only);
             assert_eq!(values(&open(temp.path())), [b"synced"], "{from}");
             assert_eq!(values(&open(temp.path())), [b"synced"], "{from}");
         }
     }
 
+    /// The record's own data has zeros just before the block boundary, and the rest of the record is lost.
     #[test]
-    fn a_record_with_zeros_before_the_border_of_a_block_goes_on_behind_it_all_the_same() {
+    fn repairs_record_torn_at_block_boundary() {
         let temp = tempfile::tempdir().unwrap();
         let mut last = vec![7; LONG];
         last[LOG_BLOCK - 2_000..LOG_BLOCK].fill(0);
-        lose(&write(temp.path(), &last), LOG_BLOCK as u64);
+        zero_from(&write(temp.path(), &last), LOG_BLOCK as u64);
         assert_eq!(values(&open(temp.path())), [b"synced"]);
     }
 
     #[test]
-    fn a_newer_log_of_which_nothing_reached_the_disk_hides_no_zeros() {
+    fn repair_skips_newer_all_zero_log() {
         let temp = tempfile::tempdir().unwrap();
-        lose(&write(temp.path(), &vec![7; LONG]), LOST_FROM[1]);
+        zero_from(&write(temp.path(), &vec![7; LONG]), LOST_FROM[1]);
         let newer = temp.path().join("000999.log");
         File::create(&newer).unwrap();
         resize(&newer, 5_000);
@@ -142,18 +147,18 @@ mod tests {
     }
 
     #[test]
-    fn what_was_written_and_ends_in_zeros_stays() {
-        for (length, zeros_behind) in [(20_000, 0), (20_000, 50_000), (LONG, 0), (LONG, 50_000)] {
+    fn keeps_intact_record_ending_in_zeros() {
+        for (length, trailing_zeros) in [(20_000, 0), (20_000, 50_000), (LONG, 0), (LONG, 50_000)] {
             let temp = tempfile::tempdir().unwrap();
             let last = vec![0; length];
             let file = write(temp.path(), &last);
-            resize(&file, size(&file) + zeros_behind);
-            assert_eq!(values(&open(temp.path())), [b"synced".to_vec(), last], "{length} {zeros_behind}");
+            resize(&file, size(&file) + trailing_zeros);
+            assert_eq!(values(&open(temp.path())), [b"synced".to_vec(), last], "{length} {trailing_zeros}");
         }
     }
 
     #[test]
-    fn what_has_rotted_is_not_taken_for_what_was_never_written() {
+    fn corruption_is_not_treated_as_torn_write() {
         let temp = tempfile::tempdir().unwrap();
         let file = write(temp.path(), &[7; 1_000]);
         let mut bytes = fs::read(&file).unwrap();

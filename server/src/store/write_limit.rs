@@ -1,16 +1,16 @@
-//! The speed limit of RocksDB's flushes and compactions. At full speed they fill the disk's queue, and syncs of the log take ten
-//! times as long (decision 0065).
+//! Rate limit for RocksDB's flushes and compactions. At full speed they fill the disk's queue, which makes syncs of the
+//! Raft log ten times slower (decision 0065).
 
 use std::path::Path;
 
 use rocksdb::Options;
 
-/// How often the rate limiter lets more bytes pass: about 256 KiB each time.
+/// How often the rate limiter is refilled. Each refill allows about 256 KiB.
 const REFILL_MICROSECONDS: i64 = 5_000;
-/// Compactions go before flushes once in so many times; RocksDB's default.
+/// The rate limiter serves compactions before flushes one time in this many. This is RocksDB's default.
 const FAIRNESS: i32 = 10;
 
-/// The limit for each database.
+/// The write rate limit, which applies to each database separately.
 #[derive(Clone, Copy)]
 pub(super) struct WriteLimit {
     bytes_per_second: i64,
@@ -25,7 +25,7 @@ impl WriteLimit {
 
     /// Returns the options with this limit. They must not have a cache or a logger yet.
     pub(super) fn add_to(self, mut options: Options) -> Options {
-        // The binding has no method for this option.
+        // The `rocksdb` crate has no setter for this option.
         let strict = format!("strict_bytes_per_sync={}", self.strict_bytes_per_sync);
         let mut options = options.get_options_from_string(strict).expect("RocksDB has this option");
         options.set_ratelimiter(self.bytes_per_second, REFILL_MICROSECONDS, FAIRNESS);
@@ -33,7 +33,8 @@ impl WriteLimit {
     }
 }
 
-/// Tells whether RocksDB uses `sync_file_range` there. Elsewhere `strict_bytes_per_sync` would sync the whole file each time.
+/// Returns true if RocksDB uses `sync_file_range` on the file system of `dir`. If it doesn't, `strict_bytes_per_sync`
+/// would sync the whole file each time.
 #[cfg(target_os = "linux")]
 fn can_sync_ranges(dir: &Path) -> bool {
     const ZFS: rustix::fs::FsWord = 0x2fc1_2fc1;
@@ -51,7 +52,7 @@ mod tests {
     use crate::store::{Caches, LogDb};
 
     #[test]
-    fn a_database_has_a_rate_limiter_unless_the_limit_was_lifted() {
+    fn rate_limiter_is_set_only_with_write_limit() {
         let temp = tempfile::tempdir().unwrap();
         let limited = Caches::new(8 << 20, 8 << 20).with_write_limit(48, temp.path());
         let options = |name: &str, caches: &Caches| {

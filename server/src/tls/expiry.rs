@@ -1,14 +1,14 @@
-//! Telling when certificates expire, long before they do.
+//! Warnings and metrics that give early notice of certificate expiry.
 
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use super::Tls;
 
-/// From here on the log says every day that a certificate expires.
+/// A warning is logged daily once a certificate is this close to expiry.
 const WARN_BEFORE_SECONDS: i64 = 30 * 24 * 60 * 60;
 
-/// Sets the metric of each file.
-#[allow(clippy::cast_precision_loss)] // A date in seconds.
+/// Sets the expiry time metric for each certificate file.
+#[allow(clippy::cast_precision_loss)] // Unix times in seconds fit in an f64.
 pub(super) fn export(tls: &Tls) {
     for (path, not_after) in tls.current().material.expiries() {
         let file = path.display().to_string();
@@ -16,31 +16,31 @@ pub(super) fn export(tls: &Tls) {
     }
 }
 
-/// Says in the log which files expire soon, or have.
+/// Logs a warning for each certificate file that has expired or expires soon.
 pub(super) fn warn(tls: &Tls) {
     for (path, not_after) in tls.current().material.expiries() {
-        if let Some(left) = soon(*not_after, now()) {
+        if let Some(left) = expiry_warning(*not_after, now()) {
             tracing::warn!(file = %path.display(), "a certificate {left}; renew it with `lectern-server certs`");
         }
     }
 }
 
-/// The same of the file that expires first, for an operator who looks at the node.
+/// Returns a warning for the operator about the certificate that expires first, if it has expired or expires soon.
 pub(super) fn notice(tls: &Tls) -> Option<String> {
     let current = tls.current();
     let (path, not_after) = current.material.expiries().iter().min_by_key(|(_, not_after)| *not_after)?;
     let file = path.file_name().unwrap_or_default().display();
-    let left = soon(*not_after, now())?;
+    let left = expiry_warning(*not_after, now())?;
     Some(format!("a certificate of this node ({file}) {left}; renew it with `lectern-server certs`"))
 }
 
-/// Returns whether the node's own certificate has.
+/// Returns true if the node's own certificate has expired.
 pub(super) fn has_expired(tls: &Tls) -> bool {
     tls.current().material.expiries().first().is_some_and(|(_, not_after)| *not_after < now())
 }
 
-/// In words, when it is soon.
-fn soon(not_after: i64, now: i64) -> Option<String> {
+/// Returns a phrase such as "expires in 3 days", or `None` if it is too early to warn.
+fn expiry_warning(not_after: i64, now: i64) -> Option<String> {
     match not_after - now {
         left if left < 0 => Some("has expired".into()),
         left if left < WARN_BEFORE_SECONDS => Some(format!("expires in {} days", left / (24 * 60 * 60))),
@@ -58,11 +58,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn thirty_days_before_the_end_the_log_begins_to_say_so() {
+    fn warns_thirty_days_before_expiry() {
         let day = 24 * 60 * 60;
-        assert_eq!(soon(30 * day, 0), None);
-        assert_eq!(soon(30 * day - 1, 0).as_deref(), Some("expires in 29 days"));
-        assert_eq!(soon(0, 0).as_deref(), Some("expires in 0 days"));
-        assert_eq!(soon(0, 1).as_deref(), Some("has expired"));
+        assert_eq!(expiry_warning(30 * day, 0), None);
+        assert_eq!(expiry_warning(30 * day - 1, 0).as_deref(), Some("expires in 29 days"));
+        assert_eq!(expiry_warning(0, 0).as_deref(), Some("expires in 0 days"));
+        assert_eq!(expiry_warning(0, 1).as_deref(), Some("has expired"));
     }
 }

@@ -1,7 +1,8 @@
-//! A node's certificates while it runs: read at the start, read again when they change, never without a sound set.
+//! A running node's TLS certificates. They are loaded at startup and reloaded when the files change. If a reload fails,
+//! the previous certificates stay in use.
 //!
-//! Every new connection asks for the configuration of that moment, so that a renewed certificate, or another authority that
-//! is trusted, counts from the next connection on. Connections that are open go on as they began.
+//! Each new connection fetches the current configuration, so a renewed certificate or a newly trusted CA takes effect
+//! with the next connection. Open connections are not affected.
 
 mod expiry;
 mod watch;
@@ -10,9 +11,9 @@ use std::sync::{Arc, PoisonError, RwLock};
 
 use lectern_tls::{Accepts, ClientConfig, Connector, Fingerprint, Material, MaterialError, Name, Paths, ServerConfig};
 
-pub(crate) use watch::keep;
+pub(crate) use watch::watch_certificates;
 
-/// The certificates of a node. Clones are the same ones.
+/// A handle to a node's certificates. Clones share the same certificates.
 #[derive(Clone, Debug)]
 pub struct Tls(Arc<Inner>);
 
@@ -42,7 +43,7 @@ impl Current {
 }
 
 impl Tls {
-    /// Reads the files.
+    /// Loads the certificates and the key from `paths`.
     pub fn load(paths: Paths) -> Result<Self, MaterialError> {
         let material = Material::load(&paths)?;
         let owner = material.name().clone();
@@ -51,7 +52,7 @@ impl Tls {
         Ok(tls)
     }
 
-    /// Refuses the certificate of another node, or of another cluster's.
+    /// Fails unless the certificate was issued to the given node of the given cluster.
     pub(crate) fn require_owner(&self, cluster: &str, node: u64) -> Result<(), MaterialError> {
         let own = Name::Node { cluster: cluster.to_owned(), node };
         if self.0.owner == own {
@@ -59,16 +60,16 @@ impl Tls {
         }
         let path = self.0.paths.certificate.clone();
         let own = format!("node {node} of cluster {cluster}");
-        Err(MaterialError::OtherName { path, found: self.0.owner.clone(), own })
+        Err(MaterialError::WrongName { path, found: self.0.owner.clone(), own })
     }
 
-    /// Reads the files again. What cannot be used changes nothing.
+    /// Reloads the files. On error, the current certificates stay in use.
     fn reload(&self) -> Result<(), MaterialError> {
         let material = Material::load(&self.0.paths)?;
         if *material.name() != self.0.owner {
             let path = self.0.paths.certificate.clone();
-            let own = format!("{} of cluster {}", self.0.owner.words(), self.0.owner.cluster());
-            return Err(MaterialError::OtherName { path, found: material.name().clone(), own });
+            let own = format!("{} of cluster {}", self.0.owner.describe(), self.0.owner.cluster());
+            return Err(MaterialError::WrongName { path, found: material.name().clone(), own });
         }
         *self.0.current.write().unwrap_or_else(PoisonError::into_inner) = Current::new(material);
         expiry::export(self);
@@ -80,13 +81,13 @@ impl Tls {
         expiry::has_expired(self)
     }
 
-    /// Returns what an operator should know of a certificate that expires soon.
+    /// Returns a warning for the operator if a certificate has expired or expires soon.
     pub(crate) fn notice(&self) -> Option<String> {
         expiry::notice(self)
     }
 
-    /// For a connection that comes in now.
-    pub(crate) fn accepting(&self, accepts: Accepts) -> Arc<ServerConfig> {
+    /// Returns the current TLS configuration for an incoming connection.
+    pub(crate) fn server_config(&self, accepts: Accepts) -> Arc<ServerConfig> {
         let current = self.current();
         match accepts {
             Accepts::Everybody => current.for_clients.clone(),
@@ -95,12 +96,12 @@ impl Tls {
         }
     }
 
-    /// The authority that this node's certificate leads to.
+    /// Returns the fingerprint of the CA that this node's certificate chains to.
     pub(crate) fn authority(&self) -> Option<Fingerprint> {
         self.current().material.authority()
     }
 
-    fn calling(&self, node: u64) -> Arc<ClientConfig> {
+    fn client_config(&self, node: u64) -> Arc<ClientConfig> {
         self.current().material.client_config(node)
     }
 
@@ -109,13 +110,14 @@ impl Tls {
     }
 }
 
-/// Returns how this node calls another one: in TLS where it has certificates, and then nobody else than that node.
+/// Returns a connector for calling `node`. With `tls` it accepts only that node's certificate; without, it connects in
+/// plain text.
 pub(crate) fn connector(tls: Option<&Tls>, node: u64) -> Connector {
     match tls {
-        None => Connector::clear(),
+        None => Connector::plaintext(),
         Some(tls) => {
             let tls = tls.clone();
-            Connector::tls(move || tls.calling(node))
+            Connector::tls(move || tls.client_config(node))
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Reading certificates again: when a file changes, and on SIGHUP.
+//! Reloads the certificates when a file changes or on SIGHUP.
 
 use std::os::unix::fs::MetadataExt as _;
 use std::time::Duration;
@@ -10,55 +10,56 @@ use tokio::time::{Instant, MissedTickBehavior};
 use super::{Tls, expiry};
 
 /// The interval at which files are checked for changes.
-const LOOK_EVERY: Duration = Duration::from_secs(1);
-const WARN_EVERY: Duration = Duration::from_hours(24);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+const WARN_INTERVAL: Duration = Duration::from_hours(24);
 
-/// The version of a file: its time of change, its size, its place on the disk.
+/// Identifies a version of a file: modification time (seconds, nanoseconds), size and inode. `None` if the metadata
+/// can't be read.
 type Version = Option<(i64, i64, u64, u64)>;
 
-/// Looks after the certificates as long as the process runs.
-pub(crate) async fn keep(tls: Tls, mut hangup: Signal) {
-    let mut ticks = tokio::time::interval(LOOK_EVERY);
+/// Reloads changed certificates and logs expiry warnings. Runs until the process exits.
+pub(crate) async fn watch_certificates(tls: Tls, mut hangup: Signal) {
+    let mut ticks = tokio::time::interval(POLL_INTERVAL);
     ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
-    let mut seen = look(tls.0.paths.clone()).await;
-    let mut problem: Option<MaterialError> = None;
+    let mut last_versions = file_versions(tls.0.paths.clone()).await;
+    let mut last_error: Option<MaterialError> = None;
     let mut warned: Option<Instant> = None;
     loop {
-        if warned.is_none_or(|at| at.elapsed() >= WARN_EVERY) {
+        if warned.is_none_or(|at| at.elapsed() >= WARN_INTERVAL) {
             warned = Some(Instant::now());
             expiry::warn(&tls);
         }
-        let asked = tokio::select! {
+        let forced = tokio::select! {
             _ = ticks.tick() => false,
             _ = hangup.recv() => true,
         };
-        let now = look(tls.0.paths.clone()).await;
-        // Files of one set are put in place one after the other: what does not fit together yet is tried again.
-        if !asked && now == seen && problem.is_none() {
+        let versions = file_versions(tls.0.paths.clone()).await;
+        // The files are replaced one at a time and may not match yet, so keep retrying after a failed reload.
+        if !forced && versions == last_versions && last_error.is_none() {
             continue;
         }
-        seen = now;
+        last_versions = versions;
         let reloading = tls.clone();
         let reloaded = tokio::task::spawn_blocking(move || reloading.reload()).await;
         match reloaded.unwrap_or_else(|panic| std::panic::resume_unwind(panic.into_panic())) {
             Ok(()) => {
                 tracing::info!("reloaded the certificates; new connections use them");
                 metrics::counter!("lectern_tls_reloads_total", "result" => "ok").increment(1);
-                problem = None;
+                last_error = None;
                 warned = None;
             }
-            Err(error) if asked || problem.as_ref() != Some(&error) => {
+            Err(error) if forced || last_error.as_ref() != Some(&error) => {
                 tracing::warn!(%error, "cannot reload the certificates; the earlier ones stay in use");
                 metrics::counter!("lectern_tls_reloads_total", "result" => "failed").increment(1);
-                problem = Some(error);
+                last_error = Some(error);
             }
             Err(_) => {}
         }
     }
 }
 
-async fn look(paths: Paths) -> Vec<Version> {
-    let looked = tokio::task::spawn_blocking(move || {
+async fn file_versions(paths: Paths) -> Vec<Version> {
+    let task = tokio::task::spawn_blocking(move || {
         let version = |path| {
             let found = std::fs::metadata(path).ok()?;
             Some((found.mtime(), found.mtime_nsec(), found.size(), found.ino()))
@@ -66,5 +67,5 @@ async fn look(paths: Paths) -> Vec<Version> {
         let files = [&paths.certificate, &paths.key].into_iter().chain(&paths.authorities);
         files.map(version).collect()
     });
-    looked.await.unwrap_or_default()
+    task.await.unwrap_or_default()
 }

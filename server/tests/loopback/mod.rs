@@ -1,10 +1,11 @@
-//! Addresses that are still free when a node comes back: those of outgoing connections, and of listeners that take any
-//! port, are others.
+//! Loopback addresses that stay free while a test node restarts. Outgoing connections and listeners on ephemeral ports
+//! use other addresses.
 
 use std::net::SocketAddr;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-/// A net that no other test of this process has, nor, as far as numbers go, any other process.
+/// A loopback subnet for one test. It is unique within this process, and derived from the process id to avoid
+/// collisions with other processes.
 #[derive(Clone, Copy)]
 pub struct Net([u8; 2]);
 
@@ -16,7 +17,7 @@ impl Net {
         Self([20 + pid % 30, third].map(|part| u8::try_from(part).unwrap()))
     }
 
-    /// An address of a machine, numbered from 1.
+    /// Returns the address of a machine in this subnet. Machines are numbered from 1.
     pub fn address(self, machine: usize, port: u16) -> SocketAddr {
         let Self([second, third]) = self;
         ([127, second, third, u8::try_from(machine).unwrap()], port).into()

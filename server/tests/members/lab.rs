@@ -1,4 +1,4 @@
-//! Nodes in one process that join, leave and are lost: real disks, real sockets, real services.
+//! A test cluster in one process, whose nodes can join, leave and fail. The nodes use real disks, sockets and services.
 
 use std::net::SocketAddr;
 use std::path::PathBuf;
@@ -25,7 +25,7 @@ use tonic_prost::ProstCodec;
 
 use crate::loopback::Net;
 
-pub const PATIENCE: Duration = Duration::from_mins(5);
+pub const TIMEOUT: Duration = Duration::from_mins(5);
 
 /// A machine that may run a node.
 struct Machine {
@@ -34,7 +34,7 @@ struct Machine {
     node: Option<RunningNode>,
 }
 
-/// One node, and the runtime it has for itself, so that it can be stopped whole.
+/// A node with its own runtime, so that all of its tasks can be stopped together.
 struct RunningNode {
     runtime: Runtime,
     running: Running,
@@ -51,7 +51,7 @@ impl RunningNode {
     }
 }
 
-/// Machines, numbered from 1.
+/// A set of simulated machines, numbered from 1.
 pub struct Lab {
     dir: TempDir,
     machines: Vec<Machine>,
@@ -59,14 +59,14 @@ pub struct Lab {
 }
 
 impl Drop for Lab {
-    /// No node may run whose data directory is deleted: it would call its disk damaged.
+    /// Stops the nodes before their data directories are deleted. Otherwise they would report a damaged disk.
     fn drop(&mut self) {
         self.machines.iter_mut().filter_map(|machine| machine.node.take()).for_each(RunningNode::stop);
     }
 }
 
 impl Lab {
-    /// So many machines, on the first `founders` of which a cluster was founded; none runs.
+    /// Creates the machines and initialises a cluster on the first `founders` of them. Starts no nodes.
     pub fn new(machines: usize, founders: usize) -> Self {
         let net = Net::next();
         let machine =
@@ -81,7 +81,7 @@ impl Lab {
         });
         let (genesis, _) = Genesis::new(members.collect(), "admin").unwrap();
         for machine in 1..=founders {
-            init::found_node(&genesis, machine as u64, &lab.data_dir(machine)).unwrap();
+            init::bootstrap_node(&genesis, machine as u64, &lab.data_dir(machine)).unwrap();
         }
         lab
     }
@@ -135,68 +135,69 @@ impl Lab {
         (1..=self.machines.len()).filter(|machine| self.machines[machine - 1].node.is_some()).collect()
     }
 
-    /// The machine whose node leads, once operators' calls are taken there.
+    /// Waits for a leader that accepts operator calls, and returns its machine number.
     pub fn leader(&self) -> usize {
         eventually("a leader that takes operators' calls", || {
             let leads = |machine: &usize| self.node(*machine).leader().is_some_and(|leader| leader.is_self);
             let leader = self.running().into_iter().find(leads)?;
-            self.operate(leader, lectern_proto::v1::ListJoinTokensRequest {}).is_ok().then_some(leader)
+            self.operator_call(leader, lectern_proto::v1::ListJoinTokensRequest {}).is_ok().then_some(leader)
         })
     }
 
     /// Returns the members as the leader sees them.
     pub fn membership(&self) -> Option<Membership> {
-        let seen = |machine: usize| self.node(machine).status().membership;
-        self.running().into_iter().filter_map(seen).find(|membership| membership.seen_by_leader)
+        let view_of = |machine: usize| self.node(machine).status().membership;
+        self.running().into_iter().filter_map(view_of).find(|membership| membership.seen_by_leader)
     }
 
-    /// Waits until these vote and those learn, and nobody else belongs to the cluster.
+    /// Waits until the cluster consists of exactly the given voters and learners.
     pub fn await_members(&self, voters: &[u64], learners: &[u64]) {
         eventually(&format!("voters {voters:?} and learners {learners:?}"), || {
             let membership = self.membership()?;
-            let standing = |wanted: MemberStanding| -> Vec<u64> {
-                let such = membership.members.iter().filter(|member| member.standing() == wanted);
-                such.map(|member| member.node_id).collect()
+            let ids_with_status = |wanted: MemberStanding| -> Vec<u64> {
+                let matching = membership.members.iter().filter(|member| member.standing() == wanted);
+                matching.map(|member| member.node_id).collect()
             };
             let all = membership.members.len() == voters.len() + learners.len();
-            let as_wanted = standing(MemberStanding::Voter) == voters && standing(MemberStanding::Learner) == learners;
+            let as_wanted = ids_with_status(MemberStanding::Voter) == voters
+                && ids_with_status(MemberStanding::Learner) == learners;
             (all && as_wanted && !membership.joint).then_some(())
         });
     }
 
-    /// A token for so many nodes.
+    /// Creates a join token that can be used `uses` times.
     pub fn token(&self, uses: u32) -> String {
         let leader = self.leader();
-        self.operate(leader, CreateJoinTokenRequest { uses, ..CreateJoinTokenRequest::default() }).unwrap().token
+        self.operator_call(leader, CreateJoinTokenRequest { uses, ..CreateJoinTokenRequest::default() }).unwrap().token
     }
 
-    /// A machine's empty data directory joins the cluster of the first machine that runs.
+    /// Joins a machine with an empty data directory to the cluster, contacting the running nodes.
     pub fn join(&self, machine: usize, token: &str) -> Result<Identity, JoinError> {
         let contacts = self.running().into_iter().map(|running| self.client_address(running)).collect();
         let invitation = Invitation { token: token.into(), contacts };
         self.runtime.block_on(join::join(&self.config(machine), &invitation))
     }
 
-    /// A call of an operator who can read that machine's files.
-    pub fn operate<Q: Call>(&self, machine: usize, request: Q) -> Result<Q::Response, Status> {
+    /// Calls a machine as an operator, using the operator key in its data directory.
+    pub fn operator_call<Q: Call>(&self, machine: usize, request: Q) -> Result<Q::Response, Status> {
         let key = std::fs::read_to_string(self.data_dir(machine).join(proof::OPERATOR_KEY_FILE)).unwrap();
         self.call(machine, Some(&Prover::from_hex(&key).unwrap()), request)
     }
 
-    /// As [`Lab::operate`], at any node, until there is a leader for it.
-    pub fn operate_soon<Q: Call>(&self, machine: usize, request: &Q) -> Result<Q::Response, Status> {
-        eventually("an answer of the leader", || match self.operate(machine, request.clone()) {
+    /// Like [`Lab::operator_call`], but retries until a leader is available.
+    pub fn operator_call_with_retry<Q: Call>(&self, machine: usize, request: &Q) -> Result<Q::Response, Status> {
+        eventually("an answer of the leader", || match self.operator_call(machine, request.clone()) {
             Err(status) if status.code() == Code::Unavailable => None,
             answer => Some(answer),
         })
     }
 
-    /// A call at one machine.
+    /// Sends a request to a machine. With a `prover`, the request is signed as the operator `ada`.
     pub fn call<Q: Call>(&self, machine: usize, prover: Option<&Prover>, message: Q) -> Result<Q::Response, Status> {
         let now_ms = self.node(machine).now_ms();
         let mut request = Request::new(message);
         if let Some(prover) = prover {
-            let proof = prover.prove(request.get_ref(), &proof::operator("ada"), now_ms);
+            let proof = prover.prove(request.get_ref(), &proof::operator_subject("ada"), now_ms);
             request.metadata_mut().insert(proof::OPERATOR, "ada".parse().unwrap());
             request.metadata_mut().insert(proof::OPERATOR_PROOF, proof.parse().unwrap());
         }
@@ -211,13 +212,13 @@ impl Lab {
     }
 }
 
-pub fn eventually<T>(what: &str, mut check: impl FnMut() -> Option<T>) -> T {
-    let deadline = Instant::now() + PATIENCE;
+pub fn eventually<T>(description: &str, mut check: impl FnMut() -> Option<T>) -> T {
+    let deadline = Instant::now() + TIMEOUT;
     loop {
         if let Some(found) = check() {
             return found;
         }
-        assert!(Instant::now() < deadline, "{what} did not come within {PATIENCE:?}");
+        assert!(Instant::now() < deadline, "{description} did not come within {TIMEOUT:?}");
         std::thread::park_timeout(Duration::from_millis(20));
     }
 }

@@ -1,4 +1,5 @@
-//! One client of either system: the same small work as one call, tried once.
+//! A benchmark client for Lectern or etcd. Each call does an equivalent small operation on either system, without
+//! retries.
 
 use std::time::Duration;
 
@@ -11,38 +12,38 @@ use tonic::metadata::{Ascii, MetadataValue};
 use tonic::transport::Channel;
 use tonic::{Code, Request, Status};
 
-use crate::figures::Miss;
+use crate::stats::CallFailure;
 
-/// The course that is worked in, and the assignment.
+/// The course that the benchmark uses.
 pub const COURSE: &str = "cs101";
-/// The assignment that texts are handed in to, and that is read.
+/// The assignment that writers submit to and readers fetch.
 pub const ASSIGNMENT: &str = "work";
-/// The key that is read in the other system.
+/// The key that readers fetch from etcd.
 pub const READ_KEY: &str = "assignment";
-/// Of each text and value.
+/// The size of each Lectern submission and etcd value.
 pub const TEXT_BYTES: usize = 256;
 
-/// A kind of call.
+/// The kind of call that a benchmark client makes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Work {
-    /// Hand in a text of 256 bytes; put a value of 256 bytes under a new key.
+pub enum Workload {
+    /// Submits a 256-byte text to Lectern, or puts a 256-byte value under a new key in etcd.
     Write,
-    /// Read an assignment; get a value of about that size. Both linearizable.
+    /// Reads an assignment from Lectern, or a value of similar size from etcd. Both reads are linearizable.
     Read,
 }
 
-/// A client with a connection that it shares with others.
+/// A benchmark client. Several clients may share one connection.
 #[derive(Clone)]
 pub enum Caller {
-    /// A student.
+    /// A Lectern client, signed in as a student.
     Lectern(Box<Student>),
-    /// A client of etcd.
+    /// An etcd client.
     Etcd(Box<KvClient>),
-    /// A caller of the server that does nothing.
+    /// A client of the no-op server.
     Empty(ClusterServiceClient<Channel>),
 }
 
-/// A student who is signed in.
+/// A Lectern client that is signed in as a student.
 #[derive(Clone)]
 pub struct Student {
     channel: Channel,
@@ -52,7 +53,7 @@ pub struct Student {
 }
 
 impl Student {
-    /// With a token, over a connection.
+    /// Creates a client that authenticates with `token` over the given channel.
     pub fn new(channel: Channel, token: &Secret) -> Result<Self, tonic::metadata::errors::InvalidMetadataValue> {
         let authorization = format!("Bearer {}", token.expose()).parse()?;
         let submissions = SubmissionServiceClient::new(channel.clone());
@@ -60,12 +61,12 @@ impl Student {
         Ok(Self { channel, submissions, assignments, authorization })
     }
 
-    /// The connection, for others to share.
+    /// Returns the channel, so that other clients can share it.
     pub fn channel(&self) -> Channel {
         self.channel.clone()
     }
 
-    /// A call that is theirs, with an idempotency key where it changes something.
+    /// Builds a request authenticated as this student. Writes pass an idempotency key in `key`.
     pub fn request<T>(&self, message: T, key: Option<&str>) -> Result<Request<T>, Status> {
         let mut request = Request::new(message);
         request.metadata_mut().insert("authorization", self.authorization.clone());
@@ -76,7 +77,7 @@ impl Student {
         Ok(request)
     }
 
-    async fn hand_in(&mut self, key: &str) -> Result<(), Status> {
+    async fn submit(&mut self, key: &str) -> Result<(), Status> {
         let (course, assignment) = (COURSE.into(), ASSIGNMENT.into());
         let message = v1::SubmitRequest { course, assignment, text: text_of(key), ..Default::default() };
         let request = self.request(message, Some(key))?;
@@ -93,50 +94,56 @@ impl Student {
 }
 
 impl Caller {
-    /// Makes one attempt; whatever has not answered after `patience` is unknown. A write that is tried again with the same key
-    /// takes effect once: in etcd it is the same value under the same key.
-    pub async fn call(&mut self, work: Work, key: &str, patience: Duration) -> Result<(), Miss> {
-        let late = |_| Err(Miss::Unknown(format!("no answer within {} ms", patience.as_millis())));
-        tokio::time::timeout(patience, self.attempt(work, key)).await.unwrap_or_else(late)
+    /// Makes one attempt. If there is no response within `timeout`, the outcome is unknown.
+    ///
+    /// Retrying a write with the same key is safe: Lectern applies it only once, and etcd stores the same value under
+    /// the same key.
+    pub async fn call(&mut self, workload: Workload, key: &str, timeout: Duration) -> Result<(), CallFailure> {
+        let timed_out = |_| Err(CallFailure::Unknown(format!("no answer within {} ms", timeout.as_millis())));
+        tokio::time::timeout(timeout, self.attempt(workload, key)).await.unwrap_or_else(timed_out)
     }
 
-    async fn attempt(&mut self, work: Work, key: &str) -> Result<(), Miss> {
-        match (self, work) {
-            (Self::Lectern(student), Work::Write) => student.hand_in(key).await.map_err(|status| miss(&status)),
-            (Self::Lectern(student), Work::Read) => student.read().await.map_err(|status| miss(&status)),
-            (Self::Etcd(kv), Work::Write) => kv.put(key, text_of(key), None).await.map(|_| ()).map_err(etcd_miss),
-            (Self::Etcd(kv), Work::Read) => match kv.get(READ_KEY, None).await {
+    async fn attempt(&mut self, workload: Workload, key: &str) -> Result<(), CallFailure> {
+        match (self, workload) {
+            (Self::Lectern(student), Workload::Write) => {
+                student.submit(key).await.map_err(|status| classify_status(&status))
+            }
+            (Self::Lectern(student), Workload::Read) => student.read().await.map_err(|status| classify_status(&status)),
+            (Self::Etcd(kv), Workload::Write) => {
+                kv.put(key, text_of(key), None).await.map(|_| ()).map_err(classify_etcd_error)
+            }
+            (Self::Etcd(kv), Workload::Read) => match kv.get(READ_KEY, None).await {
                 Ok(answer) if answer.count() == 1 => Ok(()),
-                Ok(answer) => Err(Miss::Error(format!("{} values, not one", answer.count()))),
-                Err(error) => Err(etcd_miss(error)),
+                Ok(answer) => Err(CallFailure::Error(format!("{} values, not one", answer.count()))),
+                Err(error) => Err(classify_etcd_error(error)),
             },
             (Self::Empty(client), _) => {
-                client.get_status(v1::GetStatusRequest {}).await.map(|_| ()).map_err(|status| miss(&status))
+                client.get_status(v1::GetStatusRequest {}).await.map(|_| ()).map_err(|status| classify_status(&status))
             }
         }
     }
 }
 
-/// A text of exactly [`TEXT_BYTES`] bytes that differs from every other key's.
+/// Returns a text of exactly [`TEXT_BYTES`] bytes that is unique to `key`.
 pub fn text_of(key: &str) -> String {
     format!("{key:-<TEXT_BYTES$}")
 }
 
-fn etcd_miss(error: etcd_client::Error) -> Miss {
+fn classify_etcd_error(error: etcd_client::Error) -> CallFailure {
     match error {
-        etcd_client::Error::GRpcStatus(status) => miss(&status),
-        other => Miss::Unknown(other.to_string()),
+        etcd_client::Error::GRpcStatus(status) => classify_status(&status),
+        other => CallFailure::Unknown(other.to_string()),
     }
 }
 
-/// Statuses that say nothing about whether it was done count as unknown.
-fn miss(status: &Status) -> Miss {
-    let words = format!("{:?}: {}", status.code(), status.message());
+/// Classifies a gRPC error. The outcome is unknown if the status code leaves open whether the call took effect.
+fn classify_status(status: &Status) -> CallFailure {
+    let message = format!("{:?}: {}", status.code(), status.message());
     match status.code() {
         Code::Unavailable | Code::Cancelled | Code::Unknown | Code::DeadlineExceeded | Code::Internal => {
-            Miss::Unknown(words)
+            CallFailure::Unknown(message)
         }
-        _ => Miss::Error(words),
+        _ => CallFailure::Error(message),
     }
 }
 
@@ -145,15 +152,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn texts_have_the_size_that_is_said_and_differ() {
+    fn texts_are_unique_with_fixed_size() {
         assert_eq!([text_of("a-1").len(), text_of("client511-round99999").len()], [TEXT_BYTES; 2]);
         assert_ne!(text_of("a-1"), text_of("a-2"));
     }
 
     #[test]
-    fn what_may_have_been_done_is_unknown_and_what_was_refused_is_an_error() {
-        assert!(matches!(miss(&Status::unavailable("gone")), Miss::Unknown(_)));
-        assert!(matches!(miss(&Status::cancelled("gone")), Miss::Unknown(_)));
-        assert_eq!(miss(&Status::permission_denied("no")), Miss::Error("PermissionDenied: no".into()));
+    fn distinguishes_unknown_outcomes_from_errors() {
+        assert!(matches!(classify_status(&Status::unavailable("gone")), CallFailure::Unknown(_)));
+        assert!(matches!(classify_status(&Status::cancelled("gone")), CallFailure::Unknown(_)));
+        assert_eq!(
+            classify_status(&Status::permission_denied("no")),
+            CallFailure::Error("PermissionDenied: no".into())
+        );
     }
 }

@@ -1,4 +1,5 @@
-//! The ceiling: a tonic server in a process of its own whose one call is answered with nothing.
+//! A no-op tonic server that runs in its own process and returns empty responses. It shows the highest throughput that
+//! gRPC allows.
 
 use std::net::SocketAddr;
 use std::process::{Child, Command, Stdio};
@@ -8,17 +9,17 @@ use lectern_rpc::v1::cluster_service_server::{ClusterService, ClusterServiceServ
 use tokio_stream::Empty;
 use tonic::{Request, Response, Status, async_trait, transport::Server};
 
-use crate::Outcome;
+use crate::BenchResult;
 
-/// The hidden argument by which this program becomes that server.
-pub const SERVE: &str = "--serve-empty";
-/// The address on which it listens.
+/// The hidden flag that makes this program run as the no-op server.
+pub const SERVE_FLAG: &str = "--serve-empty";
+/// The address that the no-op server listens on.
 pub const ADDRESS: &str = "127.99.0.1:7699";
 
-struct Nothing;
+struct NoopService;
 
 #[async_trait]
-impl ClusterService for Nothing {
+impl ClusterService for NoopService {
     type WatchStatusStream = Empty<Result<v1::GetStatusResponse, Status>>;
 
     async fn get_status(&self, _: Request<v1::GetStatusRequest>) -> Result<Response<v1::GetStatusResponse>, Status> {
@@ -33,31 +34,31 @@ impl ClusterService for Nothing {
     }
 }
 
-/// Serves until it is killed.
-pub async fn serve() -> Outcome<()> {
+/// Runs the no-op server until the process is killed.
+pub async fn serve() -> BenchResult<()> {
     let address: SocketAddr = ADDRESS.parse()?;
-    Ok(Server::builder().tcp_nodelay(true).add_service(ClusterServiceServer::new(Nothing)).serve(address).await?)
+    Ok(Server::builder().tcp_nodelay(true).add_service(ClusterServiceServer::new(NoopService)).serve(address).await?)
 }
 
-/// The server's process, killed when dropped.
+/// The no-op server's process, which is killed on drop.
 pub struct EmptyServer(Child);
 
 impl EmptyServer {
-    /// Starts it; it listens a moment later.
-    pub fn start() -> Outcome<Self> {
+    /// Spawns the server. Returns before the server is listening.
+    pub fn start() -> BenchResult<Self> {
         let this = std::env::current_exe()?;
-        Ok(Self(Command::new(this).arg(SERVE).stdin(Stdio::null()).stdout(Stdio::null()).spawn()?))
+        Ok(Self(Command::new(this).arg(SERVE_FLAG).stdin(Stdio::null()).stdout(Stdio::null()).spawn()?))
     }
 
-    /// Its process.
-    pub fn process(&self) -> u32 {
+    /// Returns the server's process id.
+    pub fn pid(&self) -> u32 {
         self.0.id()
     }
 }
 
 impl Drop for EmptyServer {
     fn drop(&mut self) {
-        // It holds nothing: that it may be gone already is no harm.
+        // Ignore errors: the process may have exited already, and it holds no data.
         let _ = self.0.kill();
         let _ = self.0.wait();
     }

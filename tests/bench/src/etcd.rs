@@ -1,5 +1,5 @@
-//! Three nodes of etcd as Debian packages it, on loopback, with its defaults but for its quota: each write is synced
-//! before it is acknowledged.
+//! A three-node etcd cluster on loopback, using Debian's package. All settings except the quota are the defaults, so
+//! each write is synced before it is acknowledged.
 
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -12,31 +12,31 @@ use rustix::process::{Pid, Signal, kill_process};
 use tokio::runtime::Runtime;
 use tokio::task::JoinSet;
 
-use crate::Outcome;
+use crate::BenchResult;
 use crate::caller::{Caller, READ_KEY, TEXT_BYTES, text_of};
-use crate::system::{End, NODES, PATIENCE, System};
+use crate::system::{NODES, READY_TIMEOUT, StopSignal, System};
 
-/// Between two looks at whether all are well.
-const POLL: std::time::Duration = std::time::Duration::from_millis(50);
-/// Its database may grow so large before it refuses writes: the most that it advises, instead of 2 GB.
+/// The polling interval while waiting for a leader, and the delay before retrying a write.
+const POLL_INTERVAL: std::time::Duration = std::time::Duration::from_millis(50);
+/// The database size at which etcd refuses writes. This is etcd's recommended maximum; the default is 2 GB.
 const QUOTA_BYTES: u64 = 8 << 30;
-/// Large values on their way at the same time: as many as chunks of a file that is handed in.
+/// The number of large values written concurrently. It matches the number of chunks in flight during a Lectern upload.
 const IN_FLIGHT: usize = 8;
 
-/// Three nodes, killed and removed when dropped.
+/// A three-node etcd cluster. Dropping it kills the nodes and deletes their data.
 pub struct Etcd {
     program: PathBuf,
     dir: tempfile::TempDir,
     nodes: Vec<Option<Child>>,
-    /// Nodes that were told to end and may not be gone yet.
-    ending: Vec<u32>,
+    /// Nodes that were signalled to stop but may not have exited yet.
+    stopping: Vec<u32>,
 }
 
 impl Etcd {
-    /// Starts three nodes, waits until they have a leader, and puts what will be read.
-    pub fn start(runtime: &Runtime, program: &Path) -> Outcome<Self> {
+    /// Starts three nodes, waits for a leader, and writes the value that the read workload fetches.
+    pub fn start(runtime: &Runtime, program: &Path) -> BenchResult<Self> {
         let nodes = (0..NODES).map(|_| None).collect();
-        let mut etcd = Self { program: program.to_owned(), dir: tempfile::tempdir()?, nodes, ending: Vec::new() };
+        let mut etcd = Self { program: program.to_owned(), dir: tempfile::tempdir()?, nodes, stopping: Vec::new() };
         etcd.restore(runtime)?;
         let leader = etcd.leader(runtime)?;
         runtime.block_on(async {
@@ -46,7 +46,7 @@ impl Etcd {
         Ok(etcd)
     }
 
-    fn spawn(&self, node: u32) -> Outcome<Child> {
+    fn spawn(&self, node: u32) -> BenchResult<Child> {
         let log = File::options().create(true).append(true).open(self.dir.path().join(format!("node{node}.log")))?;
         let cluster: Vec<_> = (1..=NODES).map(|node| format!("node{node}=http://{}", address(node, 2380))).collect();
         let (client, peer) = (format!("http://{}", address(node, 2379)), format!("http://{}", address(node, 2380)));
@@ -65,13 +65,13 @@ impl Etcd {
         Ok(child)
     }
 
-    /// Returns who leads, as every running node says; none while they differ or one does not answer.
+    /// Returns the leader that all running nodes agree on, or `None` if they disagree or one doesn't respond.
     async fn agreed_leader(&self) -> Option<u32> {
         let mut members = Vec::new();
         let mut leaders = Vec::new();
         for node in (1..=NODES).filter(|node| self.nodes[*node as usize - 1].is_some()) {
-            let asked = async { Client::connect([address(node, 2379)], None).await?.status().await };
-            let status = tokio::time::timeout(20 * POLL, asked).await.ok()?.ok()?;
+            let request = async { Client::connect([address(node, 2379)], None).await?.status().await };
+            let status = tokio::time::timeout(20 * POLL_INTERVAL, request).await.ok()?.ok()?;
             members.push((status.header()?.member_id(), node));
             leaders.push(status.leader());
         }
@@ -81,21 +81,21 @@ impl Etcd {
     }
 }
 
-/// Puts the values of these numbers, each again until it is there.
-async fn put_values(mut kv: KvClient, numbers: impl Iterator<Item = u64>) -> Outcome<()> {
+/// Writes one large value for each number, retrying each write until it succeeds or times out.
+async fn put_values(mut kv: KvClient, numbers: impl Iterator<Item = u64>) -> BenchResult<()> {
     for number in numbers {
         let began = Instant::now();
         while let Err(error) = kv.put(format!("value{number}"), value(number), None).await {
-            if began.elapsed() > PATIENCE {
+            if began.elapsed() > READY_TIMEOUT {
                 return Err(error.into());
             }
-            tokio::time::sleep(POLL).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
     Ok(())
 }
 
-/// As large as a chunk of a file; it does not compress.
+/// Returns an incompressible value of the same size as a Lectern file chunk.
 fn value(number: u64) -> Vec<u8> {
     let mut bytes = vec![0; CHUNK_BYTES];
     blake3::Hasher::new().update(&number.to_be_bytes()).finalize_xof().fill(&mut bytes);
@@ -115,29 +115,29 @@ impl System for Etcd {
         self.nodes.iter().flatten().map(Child::id).collect()
     }
 
-    fn leader(&mut self, runtime: &Runtime) -> Outcome<u32> {
+    fn leader(&mut self, runtime: &Runtime) -> BenchResult<u32> {
         let began = Instant::now();
         loop {
             if let Some(leader) = runtime.block_on(self.agreed_leader()) {
                 return Ok(leader);
             }
-            if began.elapsed() > PATIENCE {
-                return Err(format!("etcd has no leader after {} s", PATIENCE.as_secs()).into());
+            if began.elapsed() > READY_TIMEOUT {
+                return Err(format!("etcd has no leader after {} s", READY_TIMEOUT.as_secs()).into());
             }
-            std::thread::sleep(POLL);
+            std::thread::sleep(POLL_INTERVAL);
         }
     }
 
-    fn connect(&self, runtime: &Runtime, node: u32, _: usize) -> Outcome<Caller> {
+    fn connect(&self, runtime: &Runtime, node: u32, _: usize) -> BenchResult<Caller> {
         let client = runtime.block_on(Client::connect([address(node, 2379)], None))?;
         Ok(Caller::Etcd(Box::new(client.kv_client())))
     }
 
-    fn share(&self, caller: &Caller, _: usize) -> Outcome<Caller> {
+    fn share_connection(&self, caller: &Caller, _: usize) -> BenchResult<Caller> {
         Ok(caller.clone())
     }
 
-    fn fill(&mut self, runtime: &Runtime, bytes: u64) -> Outcome<()> {
+    fn fill(&mut self, runtime: &Runtime, bytes: u64) -> BenchResult<()> {
         let leader = self.leader(runtime)?;
         let client = runtime.block_on(Client::connect([address(leader, 2379)], None))?;
         let values = bytes.div_ceil(CHUNK_BYTES as u64);
@@ -148,18 +148,18 @@ impl System for Etcd {
         runtime.block_on(writers.join_all()).into_iter().collect()
     }
 
-    fn end(&mut self, node: u32, how: End) -> Outcome<()> {
+    fn stop_node(&mut self, node: u32, how: StopSignal) -> BenchResult<()> {
         let child = self.nodes[node as usize - 1].as_mut().ok_or("the node does not run")?;
         let process = Pid::from_raw(i32::try_from(child.id())?).ok_or("a process has a number")?;
-        kill_process(process, if how == End::Kill { Signal::KILL } else { Signal::TERM })?;
-        self.ending.push(node);
+        kill_process(process, if how == StopSignal::Kill { Signal::KILL } else { Signal::TERM })?;
+        self.stopping.push(node);
         Ok(())
     }
 
-    fn restore(&mut self, runtime: &Runtime) -> Outcome<()> {
+    fn restore(&mut self, runtime: &Runtime) -> BenchResult<()> {
         for node in 1..=NODES {
             let at = node as usize - 1;
-            if self.ending.contains(&node)
+            if self.stopping.contains(&node)
                 && let Some(mut child) = self.nodes[at].take()
             {
                 child.wait()?;
@@ -168,7 +168,7 @@ impl System for Etcd {
                 self.nodes[at] = Some(self.spawn(node)?);
             }
         }
-        self.ending.clear();
+        self.stopping.clear();
         self.leader(runtime).map(|_| ())
     }
 }
@@ -176,7 +176,7 @@ impl System for Etcd {
 impl Drop for Etcd {
     fn drop(&mut self) {
         for child in self.nodes.iter_mut().flatten() {
-            // It may be gone already, which is what is wanted.
+            // Ignore errors, since the process may have exited already.
             let _ = child.kill();
             let _ = child.wait();
         }
@@ -188,7 +188,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn values_are_as_large_as_chunks_and_differ() {
+    fn values_are_unique_and_chunk_sized() {
         assert_eq!([value(1).len(), value(2).len()], [CHUNK_BYTES; 2]);
         assert_ne!(value(1), value(2));
     }

@@ -1,4 +1,4 @@
-//! Three nodes of Lectern with one course, an open assignment, and students.
+//! A three-node Lectern cluster with one course, an open assignment and signed-in students.
 
 use lectern_client::{Client, Secret, v1};
 use lectern_tests::cluster::{PASSWORD, make_file};
@@ -6,57 +6,57 @@ use lectern_tests::{Class, Cluster, load};
 use tokio::runtime::Runtime;
 use tonic::transport::{Channel, Endpoint};
 
-use crate::Outcome;
+use crate::BenchResult;
 use crate::caller::{ASSIGNMENT, COURSE, Caller, Student};
-use crate::system::{End, NODES, System};
+use crate::system::{NODES, StopSignal, System};
 
 /// The number of students who submit. If there are more clients, several of them share a student.
 pub const STUDENTS: usize = 64;
-/// Of a large file.
+/// The size of the file that `large_file` generates.
 pub const FILE_BYTES: u32 = 100_000_000;
-/// Signing in is slow on purpose: several at a time.
-const CODES_AT_ONCE: usize = 16;
+/// The number of activation codes issued per request. They are batched because signing in is deliberately slow.
+const CODE_BATCH_SIZE: usize = 16;
 
-/// The cluster and its people.
+/// The Lectern cluster under test, with its users.
 pub struct Lectern {
-    /// The course's people and programs.
+    /// The cluster and the course's test users.
     pub class: Class,
     tokens: Vec<Secret>,
-    /// Nodes that were told to end and may not be gone yet.
-    ending: Vec<u32>,
+    /// Nodes that were signalled to stop but may not have exited yet.
+    stopping: Vec<u32>,
 }
 
 impl Lectern {
-    /// Founds and starts it with the defaults of an installation, and signs the students in.
-    pub fn start(runtime: &Runtime) -> Outcome<Self> {
+    /// Creates and starts a cluster with the default configuration, and signs the students in.
+    pub fn start(runtime: &Runtime) -> BenchResult<Self> {
         Self::start_with(runtime, "")
     }
 
-    /// The same with further lines in the nodes' configuration.
-    pub fn start_with(runtime: &Runtime, config: &str) -> Outcome<Self> {
-        let mut cluster = Cluster::found(NODES);
+    /// Creates and starts a cluster with `config` appended to each node's configuration, and signs the students in.
+    pub fn start_with(runtime: &Runtime, config: &str) -> BenchResult<Self> {
+        let mut cluster = Cluster::bootstrap(NODES);
         cluster.extra_config = config.into();
-        let class = Class::of(cluster);
+        let class = Class::with_cluster(cluster);
         class.assignment(ASSIGNMENT, &[]);
         let endpoints = class.cluster.endpoints();
         let admin = load::client(&class.admin, &endpoints);
         let tokens = runtime.block_on(sign_in_students(&admin))?;
-        Ok(Self { class, tokens, ending: Vec::new() })
+        Ok(Self { class, tokens, stopping: Vec::new() })
     }
 
-    /// Writes a large file that does not compress, in place of the last one; returns its path.
+    /// Writes a large incompressible file, replacing the previous one, and returns its path.
     pub fn large_file(&self, seed: u64) -> String {
         let path = self.class.file("large.bin", "");
         make_file(path.as_ref(), FILE_BYTES as usize, seed);
         path
     }
 
-    fn student(&self, channel: Channel, number: usize) -> Outcome<Caller> {
+    fn student(&self, channel: Channel, number: usize) -> BenchResult<Caller> {
         Ok(Caller::Lectern(Box::new(Student::new(channel, &self.tokens[number % self.tokens.len()])?)))
     }
 }
 
-async fn sign_in_students(admin: &Client) -> Outcome<Vec<Secret>> {
+async fn sign_in_students(admin: &Client) -> BenchResult<Vec<Secret>> {
     let names: Vec<_> = (0..STUDENTS).map(|number| format!("bench{number}")).collect();
     for username in &names {
         let (user, name) = (username.clone(), username.clone());
@@ -65,8 +65,8 @@ async fn sign_in_students(admin: &Client) -> Outcome<Vec<Secret>> {
         admin.call(v1::EnrollRequest { course, user, r#type, ..Default::default() }).await?;
     }
     let mut tokens = Vec::new();
-    for some in names.chunks(CODES_AT_ONCE) {
-        let issued = admin.call(v1::IssueCodesRequest { users: some.to_vec(), ..Default::default() }).await?;
+    for batch in names.chunks(CODE_BATCH_SIZE) {
+        let issued = admin.call(v1::IssueCodesRequest { users: batch.to_vec(), ..Default::default() }).await?;
         for issued in issued.codes {
             let request = v1::ActivateRequest {
                 username: issued.person.ok_or("a code names its person")?.username,
@@ -86,46 +86,46 @@ impl System for Lectern {
     }
 
     fn processes(&self) -> Vec<u32> {
-        (1..=NODES).filter_map(|node| self.class.cluster.process(node)).collect()
+        (1..=NODES).filter_map(|node| self.class.cluster.pid(node)).collect()
     }
 
-    fn leader(&mut self, _: &Runtime) -> Outcome<u32> {
+    fn leader(&mut self, _: &Runtime) -> BenchResult<u32> {
         Ok(self.class.cluster.await_leader())
     }
 
-    fn connect(&self, runtime: &Runtime, node: u32, number: usize) -> Outcome<Caller> {
+    fn connect(&self, runtime: &Runtime, node: u32, number: usize) -> BenchResult<Caller> {
         let endpoint = Endpoint::from_shared(format!("http://{}", self.class.cluster.address(node)))?;
-        // A lazy connection belongs to the runtime in which it was made, and is made again after a failure.
-        let _inside = runtime.enter();
+        // A lazy connection must be created inside the runtime that will drive it. It reconnects after a failure.
+        let _guard = runtime.enter();
         self.student(endpoint.connect_lazy(), number)
     }
 
-    fn share(&self, caller: &Caller, number: usize) -> Outcome<Caller> {
+    fn share_connection(&self, caller: &Caller, number: usize) -> BenchResult<Caller> {
         let Caller::Lectern(student) = caller else { return Err("a caller of another system".into()) };
         self.student(student.channel(), number)
     }
 
-    fn fill(&mut self, _: &Runtime, bytes: u64) -> Outcome<()> {
+    fn fill(&mut self, _: &Runtime, bytes: u64) -> BenchResult<()> {
         for begin in (0..bytes).step_by(FILE_BYTES as usize) {
             self.class.student.run(&["submit", "cs101/work", &self.large_file(begin)]).ok();
         }
         Ok(())
     }
 
-    fn end(&mut self, node: u32, how: End) -> Outcome<()> {
+    fn stop_node(&mut self, node: u32, how: StopSignal) -> BenchResult<()> {
         match how {
-            End::Kill => self.class.cluster.kill(node),
-            End::Term => {
+            StopSignal::Kill => self.class.cluster.kill(node),
+            StopSignal::Term => {
                 self.class.cluster.signal(node, "TERM");
-                self.ending.push(node);
+                self.stopping.push(node);
             }
         }
         Ok(())
     }
 
-    fn restore(&mut self, _: &Runtime) -> Outcome<()> {
-        for node in self.ending.drain(..) {
-            let ended = self.class.cluster.collect(node);
+    fn restore(&mut self, _: &Runtime) -> BenchResult<()> {
+        for node in self.stopping.drain(..) {
+            let ended = self.class.cluster.await_exit(node);
             if !ended.success() {
                 return Err(format!("node {node} was told to stop and ended with {ended}").into());
             }

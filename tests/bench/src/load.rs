@@ -1,4 +1,4 @@
-//! Loads: so many clients who each make their next call when the last was answered.
+//! A closed-loop load generator: each client sends its next call once the previous one has completed.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU8, Ordering};
@@ -6,74 +6,77 @@ use std::time::{Duration, Instant};
 
 use tokio::task::JoinSet;
 
-use crate::Outcome;
-use crate::caller::{Caller, Work};
-use crate::figures::Figures;
+use crate::BenchResult;
+use crate::caller::{Caller, Workload};
 use crate::machine;
+use crate::stats::Stats;
 
-/// Whatever takes longer is unknown.
-const PATIENCE: Duration = Duration::from_secs(10);
-/// Before time is taken: connections are made, caches warm.
+/// A call that takes longer than this counts as having an unknown outcome.
+const TIMEOUT: Duration = Duration::from_secs(10);
+/// The time before measuring starts, for opening connections and warming caches.
 const WARM_UP: Duration = Duration::from_millis(700);
-/// The phases of a load.
+/// The phases of a load test, shared with the clients through an atomic.
 const WARMING: u8 = 0;
-const MEASURED: u8 = 1;
-const OVER: u8 = 2;
-/// After a miss, so that a node which refuses at once is not asked in a storm.
-const AFTER_A_MISS: Duration = Duration::from_millis(5);
+const MEASURING: u8 = 1;
+const FINISHED: u8 = 2;
+/// The delay after a failed call, so that clients don't flood a node that fails fast.
+const FAILURE_BACKOFF: Duration = Duration::from_millis(5);
 
-/// Lets one client each of `callers` work as long as `meanwhile` lasts; `label` makes their keys differ from any other load's. `nodes` are
-/// the processes whose processor time is taken, `pace` is the least time between two calls of one client.
+/// Runs the workload on all `callers` until the `meanwhile` future completes. Returns the statistics and the future's
+/// output.
+///
+/// `label` is a key prefix that must be unique to this run. `pace` is the minimum interval between a client's calls.
+/// `nodes` are the ids of the processes whose CPU time is measured.
 pub async fn run<T>(
     callers: Vec<Caller>,
-    work: Work,
+    workload: Workload,
     (label, pace): (&str, Duration),
     nodes: &[u32],
     meanwhile: impl Future<Output = T>,
-) -> Outcome<(Figures, T)> {
+) -> BenchResult<(Stats, T)> {
     let phase = Arc::new(AtomicU8::new(WARMING));
     let mut clients = JoinSet::new();
     for (number, caller) in callers.into_iter().enumerate() {
-        clients.spawn(client(caller, work, format!("{label}-{number}"), pace, phase.clone()));
+        clients.spawn(client(caller, workload, format!("{label}-{number}"), pace, phase.clone()));
     }
     tokio::time::sleep(WARM_UP).await;
-    phase.store(MEASURED, Ordering::Relaxed);
+    phase.store(MEASURING, Ordering::Relaxed);
     let (began, cpu_before) = (Instant::now(), cpu(nodes));
     let result = meanwhile.await;
-    phase.store(OVER, Ordering::Relaxed);
+    phase.store(FINISHED, Ordering::Relaxed);
     let (time, cpu_after) = (began.elapsed(), cpu(nodes));
-    let mut figures = Figures::default();
-    while let Some(seen) = clients.join_next().await {
-        figures.join(&seen?);
+    let mut stats = Stats::default();
+    while let Some(client_stats) = clients.join_next().await {
+        stats.merge(&client_stats?);
     }
     let spent: Vec<f64> = cpu_after.iter().zip(&cpu_before).map(|(after, before)| after - before).collect();
-    figures.passed(time, &spent);
-    Ok((figures, result))
+    stats.add_time(time, &spent);
+    Ok((stats, result))
 }
 
 fn cpu(nodes: &[u32]) -> Vec<f64> {
     nodes.iter().map(|process| machine::cpu_seconds(*process)).collect()
 }
 
-/// Answers that come within the measured time count; misses always do.
-async fn client(mut caller: Caller, work: Work, label: String, pace: Duration, phase: Arc<AtomicU8>) -> Figures {
-    let mut figures = Figures::default();
+/// Runs one client. Successful calls only count during the measuring phase, but failures always count.
+async fn client(mut caller: Caller, workload: Workload, label: String, pace: Duration, phase: Arc<AtomicU8>) -> Stats {
+    let mut stats = Stats::default();
     let mut round = 0_u64;
-    while phase.load(Ordering::Relaxed) != OVER {
+    while phase.load(Ordering::Relaxed) != FINISHED {
         let began = Instant::now();
-        let answer = caller.call(work, &format!("{label}-{round}"), PATIENCE).await;
+        let answer = caller.call(workload, &format!("{label}-{round}"), TIMEOUT).await;
         round += 1;
         match answer {
-            Ok(()) if phase.load(Ordering::Relaxed) == MEASURED => figures.answered(began.elapsed()),
+            Ok(()) if phase.load(Ordering::Relaxed) == MEASURING => stats.record_latency(began.elapsed()),
             Ok(()) => {}
-            Err(miss) => {
-                figures.missed(miss);
-                tokio::time::sleep(AFTER_A_MISS).await;
+            Err(failure) => {
+                stats.record_failure(failure);
+                tokio::time::sleep(FAILURE_BACKOFF).await;
             }
         }
         if !pace.is_zero() {
             tokio::time::sleep_until((began + pace).into()).await;
         }
     }
-    figures
+    stats
 }

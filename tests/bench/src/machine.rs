@@ -1,4 +1,4 @@
-//! The machine beside the measurements: its disk, and what processes take of it.
+//! Measures the host machine: disk performance, and the CPU, memory and I/O used by processes.
 
 use std::fs::{self, File};
 use std::io::{self, Write as _};
@@ -8,21 +8,21 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread::JoinHandle;
 use std::time::{Duration, Instant};
 
-use crate::figures::Figures;
+use crate::stats::Stats;
 
 const MIB: usize = 1 << 20;
-/// Of each write that is synced: about a group of small commands.
+/// The size of each synced write, roughly one batch of small commands.
 const SYNCED_BYTES: usize = 4 * 1024;
-/// The unit in which /proc counts, the same on every architecture of Linux today.
+/// The unit of CPU time in /proc. It is the same on all current Linux architectures.
 const TICKS_PER_SECOND: f64 = 100.0;
 const SYNCS: usize = 200;
-/// Few enough that they are no load.
-const BETWEEN_SYNCS: Duration = Duration::from_millis(20);
-/// A disk is calm when no sync was slow for this long.
-const CALM_FOR: Duration = Duration::from_secs(3);
+/// The delay between syncs, long enough that they don't load the disk.
+const SYNC_INTERVAL: Duration = Duration::from_millis(20);
+/// The disk counts as idle once no sync has been slow for this long.
+const IDLE_PERIOD: Duration = Duration::from_secs(3);
 const SLOW_SYNC: Duration = Duration::from_millis(10);
-const MAX_WAIT_FOR_CALM: Duration = Duration::from_secs(30);
-/// Enough to outlast caches of the disk's own.
+const MAX_WAIT_FOR_IDLE: Duration = Duration::from_secs(30);
+/// The size of the sequential write test, large enough to overflow the disk's own cache.
 const SEQUENTIAL_MIB: usize = 256;
 
 fn timed_sync(file: &mut File) -> io::Result<Duration> {
@@ -32,71 +32,74 @@ fn timed_sync(file: &mut File) -> io::Result<Duration> {
     Ok(began.elapsed())
 }
 
-/// Returns how long the disk takes to append 4 KiB and make them durable.
-pub fn sync_latency(dir: &Path) -> io::Result<Figures> {
+/// Measures how long the disk takes to append 4 KiB and sync it.
+pub fn sync_latency(dir: &Path) -> io::Result<Stats> {
     let mut file = File::create(dir.join("syncs"))?;
-    let mut figures = Figures::default();
+    let mut stats = Stats::default();
     let began = Instant::now();
     for _ in 0..SYNCS {
-        figures.answered(timed_sync(&mut file)?);
+        stats.record_latency(timed_sync(&mut file)?);
     }
-    figures.passed(began.elapsed(), &[]);
+    stats.add_time(began.elapsed(), &[]);
     fs::remove_file(dir.join("syncs"))?;
-    Ok(figures)
+    Ok(stats)
 }
 
-/// Waits until syncs have been quick for a while. A disk goes on working after a large file was written or deleted, and a baseline
-/// taken meanwhile would flatter whatever is compared with it. A disk that is never calm is measured as it is.
-pub fn await_calm_disk(dir: &Path) -> io::Result<()> {
+/// Waits until syncs have been fast for a while, or gives up after `MAX_WAIT_FOR_IDLE`.
+///
+/// A disk stays busy after a large file is written or deleted. A baseline measured during that time would be too slow,
+/// making the results look better than they are.
+pub fn await_idle_disk(dir: &Path) -> io::Result<()> {
     rustix::fs::sync();
     let mut file = File::create(dir.join("syncs"))?;
     let began = Instant::now();
-    let mut calm_since = began;
-    while calm_since.elapsed() < CALM_FOR && began.elapsed() < MAX_WAIT_FOR_CALM {
+    let mut idle_since = began;
+    while idle_since.elapsed() < IDLE_PERIOD && began.elapsed() < MAX_WAIT_FOR_IDLE {
         if timed_sync(&mut file)? > SLOW_SYNC {
-            calm_since = Instant::now();
+            idle_since = Instant::now();
         }
-        std::thread::sleep(BETWEEN_SYNCS);
+        std::thread::sleep(SYNC_INTERVAL);
     }
     fs::remove_file(dir.join("syncs"))
 }
 
-/// Syncs such a block again and again, beside what else the disk has to do: no system there is faster.
+/// Repeatedly syncs a small block in the background while a benchmark runs. The latencies are a lower bound for any
+/// system on the same disk.
 pub struct DiskWatch {
-    over: Arc<AtomicBool>,
-    watching: JoinHandle<io::Result<Figures>>,
+    stop: Arc<AtomicBool>,
+    thread: JoinHandle<io::Result<Stats>>,
 }
 
 impl DiskWatch {
-    /// Begins in that folder.
+    /// Starts syncing a file in `dir` on a background thread.
     pub fn start(dir: &Path) -> Self {
-        let (over, path) = (Arc::new(AtomicBool::new(false)), dir.join("syncs"));
-        let watching = std::thread::spawn({
-            let over = over.clone();
-            move || sync_until(&over, &path)
+        let (stop, path) = (Arc::new(AtomicBool::new(false)), dir.join("syncs"));
+        let thread = std::thread::spawn({
+            let stop = stop.clone();
+            move || sync_until(&stop, &path)
         });
-        Self { over, watching }
+        Self { stop, thread }
     }
 
-    /// Ends; how long the syncs took.
-    pub fn finish(self) -> io::Result<Figures> {
-        self.over.store(true, Ordering::Relaxed);
-        self.watching.join().unwrap_or_else(|_| Err(io::Error::other("the disk was not watched")))
+    /// Stops the thread and returns the sync latencies.
+    pub fn finish(self) -> io::Result<Stats> {
+        self.stop.store(true, Ordering::Relaxed);
+        self.thread.join().unwrap_or_else(|_| Err(io::Error::other("the disk was not watched")))
     }
 }
 
-fn sync_until(over: &AtomicBool, path: &Path) -> io::Result<Figures> {
+fn sync_until(stop: &AtomicBool, path: &Path) -> io::Result<Stats> {
     let mut file = File::create(path)?;
-    let mut figures = Figures::default();
-    while !over.load(Ordering::Relaxed) {
-        figures.answered(timed_sync(&mut file)?);
-        std::thread::sleep(BETWEEN_SYNCS);
+    let mut stats = Stats::default();
+    while !stop.load(Ordering::Relaxed) {
+        stats.record_latency(timed_sync(&mut file)?);
+        std::thread::sleep(SYNC_INTERVAL);
     }
     fs::remove_file(path)?;
-    Ok(figures)
+    Ok(stats)
 }
 
-/// Bytes a second that the disk takes one after the other, durable at the end.
+/// Measures the disk's sequential write rate in bytes per second, including a final sync.
 #[allow(clippy::cast_precision_loss, reason = "for people")]
 pub fn sequential_rate(dir: &Path) -> io::Result<f64> {
     let mut file = File::create(dir.join("sequence"))?;
@@ -111,37 +114,38 @@ pub fn sequential_rate(dir: &Path) -> io::Result<f64> {
     Ok(rate)
 }
 
-/// Seconds of processor that a process has taken; 0 for one that is gone.
+/// Returns the CPU seconds that a process has used, or 0 if it has exited.
 #[allow(clippy::cast_precision_loss, reason = "ticks of a process are far below 2^52")]
 pub fn cpu_seconds(process: u32) -> f64 {
     let stat = fs::read_to_string(format!("/proc/{process}/stat")).unwrap_or_default();
-    // The name, in parentheses, may hold spaces. User and system time are the 14th and 15th field, 12 and 13 after the name.
+    // The process name is in parentheses and may contain spaces, so skip past it. User and system time are fields 14
+    // and 15, which are the 12th and 13th after the name.
     let after = stat.rsplit_once(')').map_or("", |(_, after)| after);
     let ticks: u64 = after.split_whitespace().skip(11).take(2).filter_map(|field| field.parse::<u64>().ok()).sum();
     ticks as f64 / TICKS_PER_SECOND
 }
 
-/// Bytes of memory that a process has resident; 0 for one that is gone.
+/// Returns a process's resident memory in bytes, or 0 if it has exited.
 pub fn resident_bytes(process: u32) -> u64 {
     field(&format!("/proc/{process}/status"), "VmRSS:") * 1024
 }
 
-/// Returns what of it is in no file: the process has allocated it.
+/// Returns the resident memory that a process has allocated itself (not backed by files), in bytes.
 pub fn anonymous_bytes(process: u32) -> u64 {
     field(&format!("/proc/{process}/status"), "RssAnon:") * 1024
 }
 
-/// Returns what of it are pages of files: the program, its libraries, and the data that it maps.
+/// Returns a process's file-backed resident memory in bytes: its executable, libraries and mapped data.
 pub fn mapped_bytes(process: u32) -> u64 {
     field(&format!("/proc/{process}/status"), "RssFile:") * 1024
 }
 
-/// Memory that processes can have yet.
+/// Returns the machine's available memory in bytes.
 pub fn available_bytes() -> u64 {
     field("/proc/meminfo", "MemAvailable:") * 1024
 }
 
-/// Bytes that a process has given to the disk; 0 for one that is gone.
+/// Returns the bytes that a process has written to disk, or 0 if it has exited.
 pub fn written_bytes(process: u32) -> u64 {
     field(&format!("/proc/{process}/io"), "write_bytes:")
 }
@@ -156,8 +160,9 @@ fn field(path: &str, name: &str) -> u64 {
 mod tests {
     use super::*;
 
+    /// A process that doesn't exist reports zero usage.
     #[test]
-    fn what_this_process_takes_can_be_read_and_what_is_gone_takes_nothing() {
+    fn reads_process_resource_usage() {
         let this = std::process::id();
         assert!(resident_bytes(this) > 100_000);
         assert!(anonymous_bytes(this) > 0 && mapped_bytes(this) > 0);

@@ -1,17 +1,22 @@
-//! Lectern measured beside etcd: the same work, alternating in one run, so that ratios hold on a noisy machine.
+//! Benchmarks Lectern against etcd. Both systems take turns running the same workload in one run, so the ratios stay
+//! valid on a noisy machine.
 //!
-//! The way to run it is `scripts/bench`; what is measured and how is in docs/performance.md. The last line with `--json` is
+//! Run it with `scripts/bench`. See docs/performance.md for the method. With `--json`, the last line of output is:
 //! `{"ratios":{NAME:{"ours":…,"etcd":…,"ratio":…,"range":…,"target":…,"met":…,"unit":…}}}`.
 //!
-//! Ends with 0 where everything was measured (targets met or not), with 2 where it could not be, or there is no etcd.
+//! Exits with 0 if everything was measured, whether or not the targets were met. Exits with 2 if a measurement failed
+//! or etcd is missing.
 //!
-//! Subcommands look at Lectern alone: [`storm`] at a deadline (it ends with 1 where a promise is broken), [`growth`] at clusters that hold
-//! much, [`programs`] at those that people use.
+//! Three subcommands measure only Lectern: [`storm`] simulates the rush before a deadline (and exits with 1 if a
+//! guarantee is violated), [`growth`] measures clusters with a lot of data, and [`programs`] measures the full-screen
+//! programs.
+//!
+//! Start reading at `run`, which schedules the comparison. `system` defines the interface that `lectern` and `etcd`
+//! implement, `load` drives the clients, and `report` holds the targets and formats the results.
 
 mod caller;
 mod empty;
 mod etcd;
-mod figures;
 mod growth;
 mod lectern;
 mod load;
@@ -21,7 +26,8 @@ mod pause;
 mod programs;
 mod report;
 mod run;
-mod stock;
+mod seeder;
+mod stats;
 mod storm;
 mod system;
 mod upload;
@@ -33,37 +39,38 @@ use std::process::ExitCode;
 use clap::{Parser, Subcommand};
 use tokio::runtime::Runtime;
 
-use crate::run::Extent;
+use crate::run::RunSize;
 
-/// The result of a step.
-type Outcome<T> = Result<T, Box<dyn Error + Send + Sync>>;
+/// The result of a benchmark step, with any error boxed.
+type BenchResult<T> = Result<T, Box<dyn Error + Send + Sync>>;
 
-/// Measure Lectern beside etcd. Data goes to the folder for temporary files (TMPDIR), which must not be in memory.
+/// Benchmark Lectern against etcd. Data is written to the temporary folder (TMPDIR), which must be on a disk.
 #[derive(Parser)]
 #[command(args_conflicts_with_subcommands = true)]
 struct Args {
     #[command(subcommand)]
-    alone: Option<Alone>,
-    /// Less of everything: under ten minutes.
+    alone: Option<LecternBenchmark>,
+    /// Run a shorter benchmark (under ten minutes).
     #[arg(long)]
     quick: bool,
-    /// End with one line of JSON.
+    /// Print the results as JSON on the last line.
     #[arg(long)]
     json: bool,
-    /// Only the loads whose names begin so; `speed`, all of them and uploads; or `memory`, what nodes take of it with a large state.
+    /// Run only the loads whose names start with NAME. `speed` runs all loads and uploads; `memory` measures memory use
+    /// with a large state.
     #[arg(long, value_name = "NAME")]
     only: Option<String>,
-    /// The etcd program.
+    /// Path to the etcd executable.
     #[arg(long, default_value = "/usr/bin/etcd", value_name = "FILE")]
     etcd: PathBuf,
-    /// Be the server whose call does nothing.
+    /// Run as the no-op server.
     #[arg(long, hide = true)]
     serve_empty: bool,
 }
 
-/// Measurements of Lectern alone.
+/// Benchmarks that measure only Lectern.
 #[derive(Subcommand)]
-enum Alone {
+enum LecternBenchmark {
     Storm(storm::Storm),
     Growth(growth::Growth),
     Programs(programs::Programs),
@@ -79,18 +86,20 @@ fn main() -> ExitCode {
     }
 }
 
-fn measure(args: &Args) -> Outcome<ExitCode> {
+fn measure(args: &Args) -> BenchResult<ExitCode> {
     let runtime = Runtime::new()?;
     match &args.alone {
-        Some(Alone::Storm(storm)) => Ok(if storm.run(&runtime)? { ExitCode::SUCCESS } else { ExitCode::FAILURE }),
-        Some(Alone::Growth(growth)) => growth.run(&runtime).map(|()| ExitCode::SUCCESS),
-        Some(Alone::Programs(programs)) => programs.run().map(|()| ExitCode::SUCCESS),
+        Some(LecternBenchmark::Storm(storm)) => {
+            Ok(if storm.run(&runtime)? { ExitCode::SUCCESS } else { ExitCode::FAILURE })
+        }
+        Some(LecternBenchmark::Growth(growth)) => growth.run(&runtime).map(|()| ExitCode::SUCCESS),
+        Some(LecternBenchmark::Programs(programs)) => programs.run().map(|()| ExitCode::SUCCESS),
         None => Ok(if compare(&runtime, args)? { ExitCode::SUCCESS } else { ExitCode::from(2) }),
     }
 }
 
-/// Measures beside etcd; whether everything was measured.
-fn compare(runtime: &Runtime, args: &Args) -> Outcome<bool> {
+/// Runs the comparison with etcd. Returns false if etcd is missing, so that only Lectern was measured.
+fn compare(runtime: &Runtime, args: &Args) -> BenchResult<bool> {
     if args.serve_empty {
         runtime.block_on(empty::serve())?;
         return Ok(true);
@@ -99,20 +108,20 @@ fn compare(runtime: &Runtime, args: &Args) -> Outcome<bool> {
     if etcd.is_none() {
         eprintln!("There is no etcd at {}: its column stays empty.", args.etcd.display());
     }
-    let extent = if args.quick { Extent::QUICK } else { Extent::FULL };
+    let extent = if args.quick { RunSize::QUICK } else { RunSize::FULL };
     let comparisons = match args.only.as_deref() {
         Some(memory::NAME) => memory::measure(runtime, etcd, extent)?,
         Some(name) => run::only(runtime, etcd, extent, name)?,
         None => [run::all(runtime, etcd, extent)?, memory::measure(runtime, etcd, extent)?].concat(),
     };
-    say(&report::table(&comparisons));
+    print_line(&report::table(&comparisons));
     if args.json {
-        say(&report::json_line(&comparisons));
+        print_line(&report::json_line(&comparisons));
     }
     Ok(etcd.is_some())
 }
 
 #[allow(clippy::print_stdout, reason = "printing it is what the program is for")]
-fn say(text: &str) {
+fn print_line(text: &str) {
     println!("{text}");
 }

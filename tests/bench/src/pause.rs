@@ -1,4 +1,4 @@
-//! The longest pause of acknowledged writes around the end of a leader.
+//! Measures the longest pause in acknowledged writes when the leader is stopped or killed.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
@@ -6,30 +6,32 @@ use std::time::{Duration, Instant};
 use tokio::runtime::Runtime;
 use tokio::task::JoinHandle;
 
-use crate::Outcome;
-use crate::caller::{Caller, Work};
-use crate::figures::Miss;
-use crate::system::{End, NODES, System};
+use crate::BenchResult;
+use crate::caller::{Caller, Workload};
+use crate::stats::CallFailure;
+use crate::system::{NODES, StopSignal, System};
 
-/// The number of writers, each with connections of its own to every node.
+/// The number of writers. Each has its own connection to every node.
 const WRITERS: usize = 8;
-/// An attempt that took longer is made again at the next node: no system's pause is made longer by clients that wait.
-const ATTEMPT: Duration = Duration::from_millis(250);
-const AFTER_A_MISS: Duration = Duration::from_millis(5);
-/// Writes before the end, and at least so long after it.
-const BEFORE: Duration = Duration::from_secs(1);
-const AFTER: Duration = Duration::from_secs(3);
-/// Writes go on again when none was waited for longer than that.
-const GOES_ON: Duration = Duration::from_millis(200);
-const PATIENCE: Duration = Duration::from_secs(30);
+/// After this timeout, a write is retried on the next node. It is short so that waiting clients don't inflate the
+/// measured pause.
+const ATTEMPT_TIMEOUT: Duration = Duration::from_millis(250);
+const FAILURE_BACKOFF: Duration = Duration::from_millis(5);
+/// How long the writers run before the leader is stopped.
+const TIME_BEFORE_STOP: Duration = Duration::from_secs(1);
+/// The minimum time that the writers keep running after the leader is stopped.
+const MIN_TIME_AFTER_STOP: Duration = Duration::from_secs(3);
+/// Writes count as resumed if the latest acknowledgement is more recent than this.
+const RESUMED_WINDOW: Duration = Duration::from_millis(200);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The observations around the end of one leader.
+/// The measurements from one leader failover.
 pub struct Pause {
     /// The longest time without an acknowledged write.
     pub longest: Duration,
-    /// Attempts whose outcome nobody knew; each was made again until it was acknowledged.
+    /// The number of attempts with an unknown outcome. Each was retried until it was acknowledged.
     pub unknown: u64,
-    /// Attempts that were answered with an error, likewise.
+    /// The number of attempts that returned an error. Each was retried until it was acknowledged.
     pub errors: u64,
 }
 
@@ -41,65 +43,72 @@ struct Observations {
     stop: bool,
 }
 
-/// Ends the leader while clients write, and starts it again.
-pub fn around(system: &mut dyn System, runtime: &Runtime, how: End, label: &str) -> Outcome<Pause> {
-    let seen = Arc::new(Mutex::new(Observations::default()));
+/// Stops the leader while clients are writing and measures the pause. Restarts the node afterwards.
+pub fn measure_failover(
+    system: &mut dyn System,
+    runtime: &Runtime,
+    how: StopSignal,
+    label: &str,
+) -> BenchResult<Pause> {
+    let observations = Arc::new(Mutex::new(Observations::default()));
     let mut writers = Vec::new();
     for number in 0..WRITERS {
-        let callers = (1..=NODES).map(|node| system.connect(runtime, node, number)).collect::<Outcome<Vec<_>>>()?;
-        writers.push(runtime.spawn(write(callers, format!("{label}-{number}"), number, seen.clone())));
+        let callers = (1..=NODES).map(|node| system.connect(runtime, node, number)).collect::<BenchResult<Vec<_>>>()?;
+        writers.push(runtime.spawn(write(callers, format!("{label}-{number}"), number, observations.clone())));
     }
-    std::thread::sleep(BEFORE);
+    std::thread::sleep(TIME_BEFORE_STOP);
     let leader = system.leader(runtime)?;
     let ended = Instant::now();
-    system.end(leader, how)?;
-    let resumed = await_writes(&seen, ended);
-    seen.lock().unwrap_or_else(PoisonError::into_inner).stop = true;
-    runtime.block_on(all(writers))?;
+    system.stop_node(leader, how)?;
+    let resumed = await_writes(&observations, ended);
+    observations.lock().unwrap_or_else(PoisonError::into_inner).stop = true;
+    runtime.block_on(join_all(writers))?;
     system.restore(runtime)?;
     if !resumed {
-        return Err(format!("{}: writes did not go on within {} s", system.name(), PATIENCE.as_secs()).into());
+        return Err(format!("{}: writes did not go on within {} s", system.name(), TIMEOUT.as_secs()).into());
     }
-    let seen = seen.lock().unwrap_or_else(PoisonError::into_inner);
-    // Gaps while the callers connected do not count.
-    let longest = longest_gap(&seen.acknowledged, ended.checked_sub(BEFORE / 2).unwrap_or(ended));
-    Ok(Pause { longest, unknown: seen.unknown, errors: seen.errors })
+    let observations = observations.lock().unwrap_or_else(PoisonError::into_inner);
+    // Ignore early gaps, from when the clients were still connecting.
+    let longest = longest_gap(&observations.acknowledged, ended.checked_sub(TIME_BEFORE_STOP / 2).unwrap_or(ended));
+    Ok(Pause { longest, unknown: observations.unknown, errors: observations.errors })
 }
 
-/// Returns whether writes go on, some time after the end.
-fn await_writes(seen: &Mutex<Observations>, ended: Instant) -> bool {
-    while ended.elapsed() < PATIENCE {
-        std::thread::sleep(ATTEMPT / 10);
-        let last = seen.lock().unwrap_or_else(PoisonError::into_inner).acknowledged.last().copied();
-        if ended.elapsed() >= AFTER && last.is_some_and(|last| last > ended && last.elapsed() < GOES_ON) {
+/// Waits for writes to resume after the leader was stopped at `ended`. Returns false on timeout.
+fn await_writes(observations: &Mutex<Observations>, ended: Instant) -> bool {
+    while ended.elapsed() < TIMEOUT {
+        std::thread::sleep(ATTEMPT_TIMEOUT / 10);
+        let last = observations.lock().unwrap_or_else(PoisonError::into_inner).acknowledged.last().copied();
+        if ended.elapsed() >= MIN_TIME_AFTER_STOP
+            && last.is_some_and(|last| last > ended && last.elapsed() < RESUMED_WINDOW)
+        {
             return true;
         }
     }
     false
 }
 
-async fn all(writers: Vec<JoinHandle<()>>) -> Outcome<()> {
+async fn join_all(writers: Vec<JoinHandle<()>>) -> BenchResult<()> {
     for writer in writers {
         writer.await?;
     }
     Ok(())
 }
 
-/// Writes one thing after the other, each until it is acknowledged, at the next node after each miss.
-async fn write(mut callers: Vec<Caller>, label: String, number: usize, seen: Arc<Mutex<Observations>>) {
+/// Writes sequentially until told to stop. A failed write is retried on the next node until it is acknowledged.
+async fn write(mut callers: Vec<Caller>, label: String, number: usize, observations: Arc<Mutex<Observations>>) {
     let mut turn = number;
     let mut round = 0_u64;
     loop {
         let at = turn % callers.len();
-        let answer = callers[at].call(Work::Write, &format!("{label}-{round}"), ATTEMPT).await;
+        let answer = callers[at].call(Workload::Write, &format!("{label}-{round}"), ATTEMPT_TIMEOUT).await;
         {
-            let mut seen = seen.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut observations = observations.lock().unwrap_or_else(PoisonError::into_inner);
             match &answer {
-                Ok(()) => seen.acknowledged.push(Instant::now()),
-                Err(Miss::Unknown(_)) => seen.unknown += 1,
-                Err(Miss::Error(_)) => seen.errors += 1,
+                Ok(()) => observations.acknowledged.push(Instant::now()),
+                Err(CallFailure::Unknown(_)) => observations.unknown += 1,
+                Err(CallFailure::Error(_)) => observations.errors += 1,
             }
-            if seen.stop {
+            if observations.stop {
                 return;
             }
         }
@@ -107,12 +116,12 @@ async fn write(mut callers: Vec<Caller>, label: String, number: usize, seen: Arc
             round += 1;
         } else {
             turn += 1;
-            tokio::time::sleep(AFTER_A_MISS).await;
+            tokio::time::sleep(FAILURE_BACKOFF).await;
         }
     }
 }
 
-/// The longest time between two of these moments after `from`.
+/// Returns the longest interval between consecutive `moments`, ignoring those before `from`.
 pub fn longest_gap(moments: &[Instant], from: Instant) -> Duration {
     let after: Vec<_> = moments.iter().filter(|moment| **moment >= from).collect();
     after.windows(2).map(|two| two[1].duration_since(*two[0])).max().unwrap_or_default()
@@ -123,7 +132,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_longest_pause_is_the_longest_time_between_two_acknowledgements() {
+    fn finds_longest_gap_between_acknowledgements() {
         let from = Instant::now();
         let at = |ms: &u64| from + Duration::from_millis(*ms);
         let moments: Vec<_> = [0, 10, 25, 900, 910].iter().map(at).collect();

@@ -1,17 +1,17 @@
-//! The report: compared systems and their targets, as a table and as JSON.
+//! Compares the results with their targets, and formats them as a table or as JSON.
 
 use serde_json::{Map, Value, json};
 
-use crate::figures::{Figures, median, ratio};
+use crate::stats::{Stats, median, ratio};
 
-/// The quantity that a target limits.
+/// A performance target for one measurement.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Target {
-    /// The ratio is at least so much.
+    /// The ratio of Lectern's result to the reference must be at least this value.
     AtLeast(f64),
-    /// The ratio is at most so much.
+    /// The ratio of Lectern's result to the reference must be at most this value.
     AtMost(f64),
-    /// Our own figure is at most so much, whatever the other's is.
+    /// Lectern's own result must be at most this value, regardless of the reference.
     OursAtMost(f64),
 }
 
@@ -22,7 +22,7 @@ impl Target {
         }
     }
 
-    fn words(self, unit: &str) -> String {
+    fn label(self, unit: &str) -> String {
         match self {
             Self::AtLeast(number) => format!("≥ {number} ×"),
             Self::AtMost(number) => format!("≤ {number} ×"),
@@ -31,7 +31,7 @@ impl Target {
     }
 }
 
-/// One kind of measurement that has a target: its name, its unit, what is asked.
+/// The name, unit and target of each measurement that has a target.
 pub const TARGETS: [(&str, &str, Target); 15] = [
     ("write_1", "/s", Target::AtLeast(1.0)),
     ("write_128", "/s", Target::AtLeast(1.0)),
@@ -50,70 +50,71 @@ pub const TARGETS: [(&str, &str, Target); 15] = [
     ("compaction_p99.9", "ms", Target::OursAtMost(100.0)),
 ];
 
-/// Two figures of one kind of measurement.
+/// Lectern's result for one measurement, paired with etcd's result or a baseline.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Comparison {
     name: &'static str,
     unit: &'static str,
-    /// None where nothing is asked.
+    /// `None` if the measurement is only informational.
     target: Option<Target>,
     ours: Option<f64>,
-    /// The other system's; what ours is divided by where nothing else is.
+    /// etcd's result. It is the ratio's denominator unless `base` is set.
     other: Option<f64>,
-    /// Ours is not divided by the other system's figure but by this.
+    /// A baseline that replaces etcd's result as the ratio's denominator.
     base: Option<f64>,
-    /// The least and the greatest ratio of a turn.
+    /// The lowest and highest ratio over all turns.
     range: Option<[f64; 2]>,
-    /// A remark on this row.
+    /// A note printed at the end of the row.
     note: Option<String>,
 }
 
 impl Comparison {
-    /// Ours beside the other system's.
+    /// Compares Lectern's result with etcd's. Panics if `name` is not in `TARGETS`.
     pub fn new(name: &str, ours: Option<f64>, other: Option<f64>) -> Self {
         let (name, unit, target) =
             TARGETS.into_iter().find(|(known, ..)| *known == name).expect("what is compared has a target");
         Self { target: Some(target), ..Self::untargeted(name, unit, ours, other) }
     }
 
-    /// The medians of several turns, each of ours beside the other system's.
-    pub fn of_turns(name: &str, turns: &[(Option<f64>, Option<f64>)]) -> Self {
+    /// Compares the medians of several turns, each given as `(ours, other)`. Also records the range of the per-turn
+    /// ratios.
+    pub fn from_turns(name: &str, turns: &[(Option<f64>, Option<f64>)]) -> Self {
         let ours = median(turns.iter().filter_map(|(ours, _)| *ours).collect());
         let other = median(turns.iter().filter_map(|(_, other)| *other).collect());
         let ratios: Vec<f64> = turns.iter().filter_map(|(ours, other)| ratio(*ours, *other)).collect();
-        let least = ratios.iter().copied().reduce(f64::min);
-        let range = least.zip(ratios.iter().copied().reduce(f64::max)).map(<[f64; 2]>::from);
+        let min = ratios.iter().copied().reduce(f64::min);
+        let range = min.zip(ratios.iter().copied().reduce(f64::max)).map(<[f64; 2]>::from);
         Self { range, ..Self::new(name, ours, other) }
     }
 
-    /// Marks a comparison with a measure of our own, or of the machine.
+    /// Treats the other value as a baseline from Lectern itself or the machine, instead of a result from etcd.
     #[must_use]
-    pub fn by_itself(self) -> Self {
+    pub fn other_as_baseline(self) -> Self {
         Self { base: self.other, other: None, ..self }
     }
 
-    /// The same where nothing is asked.
+    /// Creates a comparison that has no target.
     pub fn untargeted(name: &'static str, unit: &'static str, ours: Option<f64>, other: Option<f64>) -> Self {
         Self { name, unit, target: None, ours, other, base: None, range: None, note: None }
     }
 
-    /// Ours against a measure of the machine, where the other system has no such figure.
+    /// Compares Lectern's result with a baseline, for measurements that have no etcd equivalent.
     pub fn against(name: &str, ours: Option<f64>, base: Option<f64>) -> Self {
         Self { base, ..Self::new(name, ours, None) }
     }
 
-    /// With something else that is to be known of it.
+    /// Adds a note to the row.
     #[must_use]
-    pub fn noted(self, note: &str) -> Self {
+    pub fn with_note(self, note: &str) -> Self {
         Self { note: Some(note.into()), ..self }
     }
 
-    /// Returns what the target is about, mostly: ours divided by the other.
+    /// Returns Lectern's result divided by the baseline or by etcd's result. Most targets apply to this ratio.
     pub fn ratio(&self) -> Option<f64> {
         ratio(self.ours, self.base.or(self.other))
     }
 
-    /// Returns whether the target is met; none where a figure is missing, or nothing is asked.
+    /// Returns whether the target is met, or `None` if there is no target or a result is missing.
     pub fn met(&self) -> Option<bool> {
         Some(match self.target? {
             Target::AtLeast(number) => self.ratio()? >= number,
@@ -148,22 +149,22 @@ impl Comparison {
             "{:<18} {:>5} {:>10} {:>10} {:>8} {:>12}   {:<10} {met}{note}",
             self.name,
             self.unit,
-            shown(self.ours),
-            shown(base),
+            format_number(self.ours),
+            format_number(base),
             self.ratio().map_or("-".into(), |ratio| format!("{ratio:.2} ×")),
             self.range.map_or("-".into(), |[least, greatest]| format!("{least:.2}–{greatest:.2}")),
-            self.target.map_or("-".into(), |target| target.words(self.unit)),
+            self.target.map_or("-".into(), |target| target.label(self.unit)),
         )
     }
 }
 
-/// The last line of a run with `--json`.
+/// Formats the comparisons as the line of JSON that `--json` prints last.
 pub fn json_line(comparisons: &[Comparison]) -> String {
-    let ratios: Map<_, _> = comparisons.iter().map(|of| (of.name.into(), of.json())).collect();
+    let ratios: Map<_, _> = comparisons.iter().map(|comparison| (comparison.name.into(), comparison.json())).collect();
     json!({ "ratios": ratios }).to_string()
 }
 
-/// The table of what is compared.
+/// Formats the comparisons as a table.
 pub fn table(comparisons: &[Comparison]) -> String {
     let head = format!(
         "{:<18} {:>5} {:>10} {:>10} {:>8} {:>12}   {:<10} met",
@@ -173,38 +174,38 @@ pub fn table(comparisons: &[Comparison]) -> String {
     std::iter::once(head).chain(lines).collect::<Vec<_>>().join("\n")
 }
 
-/// The head over [`load_line`].
-pub fn load_head() -> String {
+/// Returns the column headings for [`load_line`].
+pub fn load_header() -> String {
     format!(
         "{:<18} {:<8} {:>9} {:>9} {:>9} {:>9} {:>9} {:>8} {:>7}  cpu of each node, %",
         "load", "system", "per s", "p50 ms", "p99 ms", "p99.9 ms", "max ms", "unknown", "errors"
     )
 }
 
-/// Returns what one system came to under one load; under it the words of what was missed.
-pub fn load_line(load: &str, system: &str, figures: &Figures) -> String {
-    let cpu: Vec<_> = figures.cpu_percent().iter().map(|percent| format!("{percent:.0}")).collect();
+/// Formats one system's results for one load, followed by a line for each distinct error message.
+pub fn load_line(load: &str, system: &str, stats: &Stats) -> String {
+    let cpu: Vec<_> = stats.cpu_percent().iter().map(|percent| format!("{percent:.0}")).collect();
     let line = format!(
         "{load:<18} {system:<8} {:>9} {:>9} {:>9} {:>9} {:>9} {:>8} {:>7}  {}",
-        shown(figures.per_second()),
-        shown(figures.percentile_ms(50.0)),
-        shown(figures.percentile_ms(99.0)),
-        shown(figures.percentile_ms(99.9)),
-        shown(figures.percentile_ms(100.0)),
-        figures.unknown,
-        figures.errors,
+        format_number(stats.per_second()),
+        format_number(stats.percentile_ms(50.0)),
+        format_number(stats.percentile_ms(99.0)),
+        format_number(stats.percentile_ms(99.9)),
+        format_number(stats.percentile_ms(100.0)),
+        stats.unknown,
+        stats.errors,
         cpu.join(" "),
     );
-    let missed = figures.words.iter().map(|(words, count)| format!("    {count} × {words}"));
-    std::iter::once(line).chain(missed).collect::<Vec<_>>().join("\n")
+    let failures = stats.failures.iter().map(|(message, count)| format!("    {count} × {message}"));
+    std::iter::once(line).chain(failures).collect::<Vec<_>>().join("\n")
 }
 
-/// A number for people; a dash where there is none.
-pub fn shown(number: Option<f64>) -> String {
+/// Formats a number for display, or a dash if it is missing.
+pub fn format_number(number: Option<f64>) -> String {
     number.map_or("-".into(), |number| if number >= 1_000.0 { format!("{number:.0}") } else { format!("{number:.2}") })
 }
 
-/// With three decimals, for programs.
+/// Rounds to three decimal places, for JSON output.
 pub fn rounded(number: f64) -> f64 {
     (number * 1_000.0).round() / 1_000.0
 }
@@ -217,7 +218,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_last_line_has_each_comparison_by_its_name() {
+    fn json_lists_comparisons_by_name() {
         let line = json_line(&[
             Comparison::new("write_128", Some(6_000.0), Some(2_000.0)),
             Comparison::new("pause_kill", Some(700.0), None),
@@ -234,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn a_target_is_met_at_its_very_number_and_missed_beyond() {
+    fn target_bounds_are_inclusive() {
         let met = |name, ours, other| Comparison::new(name, Some(ours), Some(other)).met();
         assert_eq!([met("write_1", 2.0, 2.0), met("write_1", 1.99, 2.0)], [Some(true), Some(false)]);
         assert_eq!([met("pause_kill", 35.0, 100.0), met("pause_kill", 36.0, 100.0)], [Some(true), Some(false)]);
@@ -242,47 +243,47 @@ mod tests {
     }
 
     #[test]
-    fn what_is_judged_by_itself_needs_no_other_system() {
+    fn absolute_target_needs_no_etcd_result() {
         assert_eq!(Comparison::new("pause_term", Some(80.0), None).met(), Some(true));
         assert_eq!(Comparison::new("write_1", Some(80.0), None).met(), None);
     }
 
     #[test]
-    fn where_nothing_is_asked_figures_are_shown_and_not_judged() {
-        let shown = Comparison::untargeted("memory_empty", "MB", Some(50.0), Some(25.0));
-        assert_eq!((shown.ratio(), shown.met()), (Some(2.0), None));
-        let line = shown.line();
+    fn untargeted_comparison_has_no_verdict() {
+        let comparison = Comparison::untargeted("memory_empty", "MB", Some(50.0), Some(25.0));
+        assert_eq!((comparison.ratio(), comparison.met()), (Some(2.0), None));
+        let line = comparison.line();
         assert_eq!(line.split_whitespace().collect::<Vec<_>>().join(" "), "memory_empty MB 50.00 25.00 2.00 × - - -");
-        assert_eq!((&shown.json()["target"], &shown.json()["met"]), (&Value::Null, &Value::Null));
+        assert_eq!((&comparison.json()["target"], &comparison.json()["met"]), (&Value::Null, &Value::Null));
     }
 
     #[test]
-    fn a_note_is_at_the_end_of_its_line_and_in_its_json() {
-        let noted = Comparison::new("memory_idle", Some(50.0), Some(200.0)).noted("with 200 MB of state");
+    fn note_appears_in_table_and_json() {
+        let noted = Comparison::new("memory_idle", Some(50.0), Some(200.0)).with_note("with 200 MB of state");
         assert!(noted.line().ends_with("yes  with 200 MB of state"), "{}", noted.line());
         assert_eq!(noted.json()["note"], "with 200 MB of state");
     }
 
     #[test]
-    fn turns_are_compared_by_their_medians_and_shown_with_their_range() {
+    fn turns_report_median_and_range() {
         let turns = [(90.0, 100.0), (110.0, 100.0), (100.0, 80.0)].map(|(ours, other)| (Some(ours), Some(other)));
-        let compared = Comparison::of_turns("write_1", &turns);
+        let compared = Comparison::from_turns("write_1", &turns);
         assert_eq!((compared.ratio(), compared.met()), (Some(1.0), Some(true)));
         assert!(compared.line().contains("0.90–1.25"), "{}", compared.line());
         assert_eq!(compared.json()["range"], json!([0.9, 1.25]));
-        let alone = Comparison::of_turns("upload_p99", &turns).by_itself();
+        let alone = Comparison::from_turns("upload_p99", &turns).other_as_baseline();
         assert_eq!((alone.ratio(), &alone.json()["etcd"]), (Some(1.0), &Value::Null));
-        assert_eq!(Comparison::of_turns("write_1", &[(Some(1.0), None)]).range, None);
+        assert_eq!(Comparison::from_turns("write_1", &[(Some(1.0), None)]).range, None);
     }
 
     #[test]
-    fn every_target_has_a_name_of_its_own() {
+    fn target_names_are_unique() {
         let names: BTreeSet<_> = TARGETS.iter().map(|(name, ..)| name).collect();
         assert_eq!(names.len(), TARGETS.len());
     }
 
     #[test]
-    fn a_table_says_what_is_missed_and_leaves_empty_what_is_not_there() {
+    fn table_marks_unmet_targets_and_missing_values() {
         let table = table(&[
             Comparison::new("write_1", Some(900.0), Some(1_000.0)),
             Comparison::new("write_512", Some(9_000.0), None),
@@ -293,12 +294,12 @@ mod tests {
     }
 
     #[test]
-    fn the_words_of_what_was_missed_are_shown_under_the_load() {
-        let mut figures = Figures::default();
-        figures.answered(Duration::from_millis(2));
-        figures.missed(crate::figures::Miss::Unknown("no answer".into()));
-        figures.passed(Duration::from_secs(1), &[0.5]);
-        let line = load_line("write_1", "etcd", &figures);
+    fn load_line_lists_error_messages() {
+        let mut stats = Stats::default();
+        stats.record_latency(Duration::from_millis(2));
+        stats.record_failure(crate::stats::CallFailure::Unknown("no answer".into()));
+        stats.add_time(Duration::from_secs(1), &[0.5]);
+        let line = load_line("write_1", "etcd", &stats);
         assert!(line.ends_with("\n    1 × no answer"), "{line}");
         assert!(line.lines().next().unwrap().ends_with("1       0  50"), "{line}");
     }

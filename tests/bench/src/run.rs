@@ -1,4 +1,5 @@
-//! One run: every load on either system in turn, then what has a shape of its own.
+//! Runs the main benchmark. Each load runs on Lectern and etcd alternately, followed by the failover and upload
+//! measurements.
 
 use std::path::Path;
 use std::time::Duration;
@@ -7,128 +8,135 @@ use lectern_rpc::v1::cluster_service_client::ClusterServiceClient;
 use tokio::runtime::Runtime;
 use tonic::transport::Endpoint;
 
-use crate::caller::{Caller, Work};
+use crate::caller::{Caller, Workload};
 use crate::empty::{self, EmptyServer};
 use crate::etcd::Etcd;
-use crate::figures::{Figures, median, ratio};
 use crate::lectern::Lectern;
 use crate::memory::Resident;
-use crate::report::{Comparison, load_head, load_line, shown};
-use crate::system::{CONNECTIONS, End, NODES, PATIENCE, System, callers};
-use crate::{Outcome, load, machine, memory, pause, say, upload};
+use crate::report::{Comparison, format_number, load_header, load_line};
+use crate::stats::{Stats, median, ratio};
+use crate::system::{CONNECTIONS, NODES, READY_TIMEOUT, StopSignal, System, callers};
+use crate::{BenchResult, load, machine, memory, pause, print_line, upload};
 
-/// The extent of a measurement.
+/// How long and how large a benchmark run is.
 #[derive(Clone, Copy, Debug)]
-pub struct Extent {
-    /// Turns of each load on each system.
+pub struct RunSize {
+    /// How many times each load runs on each system. One such repetition is called a turn.
     turns: u32,
-    /// The duration of one turn.
-    pub turn: Duration,
-    /// Ends of a leader, by each signal.
-    ends: u32,
-    /// The size of the state of nodes whose memory is measured.
+    /// How long one turn lasts.
+    pub turn_duration: Duration,
+    /// How many times the leader is stopped with each signal (SIGKILL and SIGTERM).
+    leader_stops: u32,
+    /// How much data the nodes hold when their memory use is measured.
     pub state_bytes: u64,
 }
 
-impl Extent {
-    /// Under ten minutes.
-    pub const QUICK: Self = Self { turns: 5, turn: Duration::from_secs(2), ends: 3, state_bytes: 200_000_000 };
-    /// The extent for which the targets are set.
-    pub const FULL: Self = Self { turns: 5, turn: Duration::from_secs(10), ends: 20, state_bytes: 1_000_000_000 };
+impl RunSize {
+    /// A short run that takes under ten minutes.
+    pub const QUICK: Self =
+        Self { turns: 5, turn_duration: Duration::from_secs(2), leader_stops: 3, state_bytes: 200_000_000 };
+    /// A full run. The performance targets apply to this size.
+    pub const FULL: Self =
+        Self { turns: 5, turn_duration: Duration::from_secs(10), leader_stops: 20, state_bytes: 1_000_000_000 };
 }
 
-/// A load: its name, what is done, by how many, and whether over all nodes.
-const LOADS: [(&str, Work, usize, bool); 5] = [
-    ("write_1", Work::Write, 1, false),
-    ("write_128", Work::Write, 128, false),
-    ("write_512", Work::Write, 512, false),
-    ("read_leader_128", Work::Read, 128, false),
-    ("read_spread_128", Work::Read, 128, true),
+/// The loads, as (name, operation, number of clients, whether clients are spread over all nodes).
+const LOADS: [(&str, Workload, usize, bool); 5] = [
+    ("write_1", Workload::Write, 1, false),
+    ("write_128", Workload::Write, 128, false),
+    ("write_512", Workload::Write, 512, false),
+    ("read_leader_128", Workload::Read, 128, false),
+    ("read_spread_128", Workload::Read, 128, true),
 ];
-/// All loads, and the upload: what has a target of speed.
+/// The name that selects every measurement with a speed target: all loads and the upload.
 const SPEED: &str = "speed";
 const UPLOAD: &str = "upload";
-/// After this load memory is looked at.
-const HEAVIEST: &str = "write_512";
-const EMPTY_CLIENTS: [usize; 2] = [1, 128];
+/// The load after which memory use is measured.
+const HEAVIEST_LOAD: &str = "write_512";
+const EMPTY_CALL_CLIENT_COUNTS: [usize; 2] = [1, 128];
 const MB: f64 = 1e6;
 
-/// One load on one system.
-struct Load {
+/// The results of one load on one system.
+struct LoadResults {
     name: &'static str,
-    /// Of all turns.
-    figures: Figures,
-    /// Answered calls a second, of each turn.
+    /// The figures of all turns combined.
+    figures: Stats,
+    /// Successful calls per second, for each turn.
     rates: Vec<Option<f64>>,
 }
 
-/// The results of one system.
+/// All results of one system (Lectern or etcd).
 #[derive(Default)]
-struct Side {
-    loads: Vec<Load>,
+struct SystemResults {
+    loads: Vec<LoadResults>,
     empty_mb: Option<f64>,
     loaded_mb: Option<f64>,
     kill_ms: Option<f64>,
     term_ms: Option<f64>,
 }
 
-/// Measures all that needs no large state, printing as it goes; what is compared comes back.
-pub fn all(runtime: &Runtime, etcd: Option<&Path>, extent: Extent) -> Outcome<Vec<Comparison>> {
+/// Runs every measurement that doesn't need a large state, printing results along the way. Returns the comparisons.
+pub fn all(runtime: &Runtime, etcd: Option<&Path>, run_size: RunSize) -> BenchResult<Vec<Comparison>> {
     let scratch = tempfile::tempdir()?;
-    say(&format!("disk: {}", disk(scratch.path())?));
+    print_line(&format!("disk: {}", describe_sync_latency(scratch.path())?));
     let mut lectern = Lectern::start(runtime)?;
     let mut etcd = etcd.map(|program| Etcd::start(runtime, program)).transpose()?;
-    say(&format!(
+    print_line(&format!(
         "{NODES} nodes of each system; each load over {CONNECTIONS} connections, that of one client over 1; {} turns of {} s",
-        extent.turns,
-        extent.turn.as_secs()
+        run_size.turns,
+        run_size.turn_duration.as_secs()
     ));
-    let mut sides = vec![Side::default(), Side::default()];
+    let mut results = vec![SystemResults::default(), SystemResults::default()];
     let mut systems: Vec<&mut dyn System> = vec![&mut lectern];
     if let Some(etcd) = &mut etcd {
         systems.push(etcd);
     }
-    for (side, system) in sides.iter_mut().zip(&systems) {
-        side.empty_mb = Some(Resident::of(&**system).all);
+    for (result, system) in results.iter_mut().zip(&systems) {
+        result.empty_mb = Some(Resident::of(&**system).total);
     }
-    say(&load_head());
-    ceiling(runtime, extent)?;
-    loads(runtime, &mut systems, &mut sides, extent, "")?;
-    pauses(runtime, &mut systems, &mut sides, extent)?;
-    let uploads = uploads(runtime, &mut lectern, scratch.path(), extent)?;
-    say(&format!("disk: {}", disk(scratch.path())?));
-    let mut compared = compare_loads(&sides);
-    compared.extend(compare(&sides[0], &sides[1]));
+    print_line(&load_header());
+    measure_empty_calls(runtime, run_size)?;
+    measure_loads(runtime, &mut systems, &mut results, run_size, "")?;
+    measure_failover_pauses(runtime, &mut systems, &mut results, run_size)?;
+    let uploads = measure_uploads(runtime, &mut lectern, scratch.path(), run_size)?;
+    print_line(&format!("disk: {}", describe_sync_latency(scratch.path())?));
+    let mut compared = compare_loads(&results);
+    compared.extend(compare_pauses_and_memory(&results[0], &results[1]));
     compared.extend(uploads);
     Ok(compared)
 }
 
-/// Uploads a file in each turn, with a quiet time before it.
-fn uploads(runtime: &Runtime, lectern: &mut Lectern, scratch: &Path, extent: Extent) -> Outcome<Vec<Comparison>> {
+/// Uploads one file per turn. Each upload follows a period of only small writes, which serves as the baseline.
+fn measure_uploads(
+    runtime: &Runtime,
+    lectern: &mut Lectern,
+    scratch: &Path,
+    run_size: RunSize,
+) -> BenchResult<Vec<Comparison>> {
     let (mut latencies, mut rates) = (Vec::new(), Vec::new());
-    for turn in 0..extent.turns {
-        let seen = upload::measure(lectern, runtime, scratch, extent.turn * 2, turn)?;
-        // The disk's rate is taken beside the upload: it may change within a run.
+    for turn in 0..run_size.turns {
+        let measured = upload::measure(lectern, runtime, scratch, run_size.turn_duration * 2, turn)?;
+        // Measure the disk's write rate next to each upload, because the rate can change during a run.
         let rate = machine::sequential_rate(scratch)?;
-        say(&load_line("upload_quiet", "lectern", &seen.quiet));
-        say(&load_line("upload_meanwhile", "lectern", &seen.meanwhile));
-        say(&format!(
+        print_line(&load_line("upload_quiet", "lectern", &measured.baseline));
+        print_line(&load_line("upload_meanwhile", "lectern", &measured.during_upload));
+        print_line(&format!(
             "upload: {:.1} MB/s; the nodes wrote {:.1} bytes for each byte; the disk takes {:.0} MB/s in sequence",
-            seen.bytes_per_second / MB,
-            seen.copies,
+            measured.bytes_per_second / MB,
+            measured.write_amplification,
             rate / MB
         ));
-        latencies.push((seen.meanwhile.percentile_ms(99.0), seen.quiet.percentile_ms(99.0)));
-        rates.push((Some(seen.bytes_per_second / MB), ratio(Some(rate / MB), Some(seen.copies))));
+        latencies.push((measured.during_upload.percentile_ms(99.0), measured.baseline.percentile_ms(99.0)));
+        rates.push((Some(measured.bytes_per_second / MB), ratio(Some(rate / MB), Some(measured.write_amplification))));
     }
     Ok(vec![
-        Comparison::of_turns("upload_p99", &latencies).by_itself(),
-        Comparison::of_turns("upload_rate", &rates).by_itself(),
+        Comparison::from_turns("upload_p99", &latencies).other_as_baseline(),
+        Comparison::from_turns("upload_rate", &rates).other_as_baseline(),
     ])
 }
 
-/// Measures the loads whose names begin with `name`, printing as it goes.
-pub fn only(runtime: &Runtime, etcd: Option<&Path>, extent: Extent, name: &str) -> Outcome<Vec<Comparison>> {
+/// Runs only the loads whose names start with `name`, printing results along the way.
+pub fn only(runtime: &Runtime, etcd: Option<&Path>, run_size: RunSize, name: &str) -> BenchResult<Vec<Comparison>> {
     let name = if name == SPEED { "" } else { name };
     if ![UPLOAD].into_iter().chain(LOADS.map(|(load, ..)| load)).any(|load| load.starts_with(name)) {
         let names: Vec<_> = LOADS.iter().map(|(load, ..)| *load).chain([UPLOAD, SPEED, memory::NAME]).collect();
@@ -141,29 +149,29 @@ pub fn only(runtime: &Runtime, etcd: Option<&Path>, extent: Extent, name: &str) 
     if let Some(etcd) = &mut etcd {
         systems.push(etcd);
     }
-    say(&load_head());
-    let mut sides = [Side::default(), Side::default()];
-    loads(runtime, &mut systems, &mut sides, extent, name)?;
-    let mut compared = compare_loads(&sides);
+    print_line(&load_header());
+    let mut results = [SystemResults::default(), SystemResults::default()];
+    measure_loads(runtime, &mut systems, &mut results, run_size, name)?;
+    let mut compared = compare_loads(&results);
     if UPLOAD.starts_with(name) {
-        compared.extend(uploads(runtime, &mut lectern, scratch.path(), extent)?);
+        compared.extend(measure_uploads(runtime, &mut lectern, scratch.path(), run_size)?);
     }
     Ok(compared)
 }
 
-/// Compares each turn on one system with that on the other.
-fn compare_loads(sides: &[Side]) -> Vec<Comparison> {
-    let [ours, other] = sides else { return Vec::new() };
-    let compared = ours.loads.iter().enumerate().map(|(at, load)| {
-        let theirs = other.loads.get(at).map_or(&[][..], |load| &load.rates);
+/// Compares the throughput of the two systems for each load, turn by turn.
+fn compare_loads(results: &[SystemResults]) -> Vec<Comparison> {
+    let [ours, other] = results else { return Vec::new() };
+    let compared = ours.loads.iter().enumerate().map(|(index, load)| {
+        let theirs = other.loads.get(index).map_or(&[][..], |load| &load.rates);
         let rate_of = |turn: usize| theirs.get(turn).copied().flatten();
         let turns: Vec<_> = load.rates.iter().enumerate().map(|(turn, rate)| (*rate, rate_of(turn))).collect();
-        Comparison::of_turns(load.name, &turns)
+        Comparison::from_turns(load.name, &turns)
     });
     compared.collect()
 }
 
-fn compare(ours: &Side, other: &Side) -> [Comparison; 4] {
+fn compare_pauses_and_memory(ours: &SystemResults, other: &SystemResults) -> [Comparison; 4] {
     [
         Comparison::new("pause_kill", ours.kill_ms, other.kill_ms),
         Comparison::new("pause_term", ours.term_ms, other.term_ms),
@@ -172,21 +180,21 @@ fn compare(ours: &Side, other: &Side) -> [Comparison; 4] {
     ]
 }
 
-fn disk(scratch: &Path) -> Outcome<String> {
+fn describe_sync_latency(scratch: &Path) -> BenchResult<String> {
     let syncs = machine::sync_latency(scratch)?;
     let (p50, p99) = (syncs.percentile_ms(50.0), syncs.percentile_ms(99.0));
-    Ok(format!("4 KiB and fdatasync take {} ms (p50), {} ms (p99)", shown(p50), shown(p99)))
+    Ok(format!("4 KiB and fdatasync take {} ms (p50), {} ms (p99)", format_number(p50), format_number(p99)))
 }
 
-/// Measures the rate of empty calls to one process, the most that any server could reach here.
-fn ceiling(runtime: &Runtime, extent: Extent) -> Outcome<()> {
+/// Measures the rate of empty gRPC calls to a single process. This is an upper bound for any server on this machine.
+fn measure_empty_calls(runtime: &Runtime, run_size: RunSize) -> BenchResult<()> {
     let server = EmptyServer::start()?;
     let endpoint = Endpoint::from_shared(format!("http://{}", empty::ADDRESS))?;
-    for clients in EMPTY_CLIENTS {
+    for clients in EMPTY_CALL_CLIENT_COUNTS {
         let connections = CONNECTIONS.min(clients);
         let connect = async {
             let mut connected = Vec::new();
-            let deadline = tokio::time::Instant::now() + PATIENCE;
+            let deadline = tokio::time::Instant::now() + READY_TIMEOUT;
             while connected.len() < connections {
                 match endpoint.connect().await {
                     Ok(channel) => connected.push(Caller::Empty(ClusterServiceClient::new(channel))),
@@ -200,86 +208,91 @@ fn ceiling(runtime: &Runtime, extent: Extent) -> Outcome<()> {
         };
         let connected = runtime.block_on(connect)?;
         let callers = connected.iter().cycle().take(clients).cloned().collect();
-        let time = tokio_sleep(extent.turn);
-        let nodes = [server.process()];
+        let time = lazy_sleep(run_size.turn_duration);
+        let nodes = [server.pid()];
         let (figures, ()) =
-            runtime.block_on(load::run(callers, Work::Read, ("empty", Duration::ZERO), &nodes, time))?;
-        say(&load_line(&format!("empty_{clients}"), "tonic", &figures));
+            runtime.block_on(load::run(callers, Workload::Read, ("empty", Duration::ZERO), &nodes, time))?;
+        print_line(&load_line(&format!("empty_{clients}"), "tonic", &figures));
     }
     Ok(())
 }
 
-/// A sleep that begins when it is first awaited: timers want a runtime that is there only then.
-async fn tokio_sleep(time: Duration) {
+/// Sleeps for `time`, starting at the first poll. Tokio timers can only be created inside a runtime.
+async fn lazy_sleep(time: Duration) {
     tokio::time::sleep(time).await;
 }
 
-/// The loads whose names begin with `only`.
-fn loads(
+/// Runs the loads whose names start with `prefix` on each system.
+fn measure_loads(
     runtime: &Runtime,
     systems: &mut [&mut dyn System],
-    sides: &mut [Side],
-    extent: Extent,
-    only: &str,
-) -> Outcome<()> {
-    for (name, work, clients, spread) in LOADS.into_iter().filter(|(name, ..)| name.starts_with(only)) {
-        for side in sides.iter_mut().take(systems.len()) {
-            side.loads.push(Load { name, figures: Figures::default(), rates: Vec::new() });
+    results: &mut [SystemResults],
+    run_size: RunSize,
+    prefix: &str,
+) -> BenchResult<()> {
+    for (name, work, clients, spread) in LOADS.into_iter().filter(|(name, ..)| name.starts_with(prefix)) {
+        for result in results.iter_mut().take(systems.len()) {
+            result.loads.push(LoadResults { name, figures: Stats::default(), rates: Vec::new() });
         }
-        for turn in 0..extent.turns {
-            // Each system goes first in every second turn.
+        for turn in 0..run_size.turns {
+            // Alternate which system goes first.
             let first = turn as usize % systems.len();
             for next in 0..systems.len() {
-                let at = (first + next) % systems.len();
-                let (system, side) = (&mut *systems[at], &mut sides[at]);
+                let index = (first + next) % systems.len();
+                let (system, result) = (&mut *systems[index], &mut results[index]);
                 let leader = system.leader(runtime)?;
                 let nodes: Vec<u32> = if spread { (1..=NODES).collect() } else { vec![leader] };
                 let callers = callers(system, runtime, (&nodes, clients, CONNECTIONS.min(clients)))?;
                 let label = format!("{name}-turn{turn}");
-                let (time, processes) = (tokio_sleep(extent.turn), system.processes());
+                let (time, processes) = (lazy_sleep(run_size.turn_duration), system.processes());
                 let load = load::run(callers, work, (&label, Duration::ZERO), &processes, time);
                 let (figures, ()) = runtime.block_on(load)?;
-                let sum = side.loads.last_mut().ok_or("a load has figures")?;
+                let sum = result.loads.last_mut().ok_or("a load has figures")?;
                 sum.rates.push(figures.per_second());
-                sum.figures.join(&figures);
-                sum.figures.passed_as(&figures);
-                if name == HEAVIEST {
-                    let now = Resident::of(system).all;
-                    side.loaded_mb = Some(side.loaded_mb.map_or(now, |before| before.max(now)));
+                sum.figures.merge(&figures);
+                sum.figures.add_time_from(&figures);
+                if name == HEAVIEST_LOAD {
+                    let now = Resident::of(system).total;
+                    result.loaded_mb = Some(result.loaded_mb.map_or(now, |before| before.max(now)));
                 }
             }
         }
-        for (system, side) in systems.iter().zip(sides.iter()) {
-            if let Some(load) = side.loads.last() {
-                say(&load_line(name, system.name(), &load.figures));
+        for (system, result) in systems.iter().zip(results.iter()) {
+            if let Some(load) = result.loads.last() {
+                print_line(&load_line(name, system.name(), &load.figures));
             }
         }
     }
     Ok(())
 }
 
-fn pauses(runtime: &Runtime, systems: &mut [&mut dyn System], sides: &mut [Side], extent: Extent) -> Outcome<()> {
-    for (name, how) in [("pause_kill", End::Kill), ("pause_term", End::Term)] {
-        let mut seen: Vec<Vec<pause::Pause>> = systems.iter().map(|_| Vec::new()).collect();
-        for end in 0..extent.ends {
-            for (system, seen) in systems.iter_mut().zip(&mut seen) {
-                seen.push(pause::around(&mut **system, runtime, how, &format!("{name}{end}"))?);
+fn measure_failover_pauses(
+    runtime: &Runtime,
+    systems: &mut [&mut dyn System],
+    results: &mut [SystemResults],
+    run_size: RunSize,
+) -> BenchResult<()> {
+    for (name, signal) in [("pause_kill", StopSignal::Kill), ("pause_term", StopSignal::Term)] {
+        let mut pauses: Vec<Vec<pause::Pause>> = systems.iter().map(|_| Vec::new()).collect();
+        for repetition in 0..run_size.leader_stops {
+            for (system, pauses) in systems.iter_mut().zip(&mut pauses) {
+                pauses.push(pause::measure_failover(&mut **system, runtime, signal, &format!("{name}{repetition}"))?);
             }
         }
-        for ((system, seen), side) in systems.iter().zip(&seen).zip(sides.iter_mut()) {
-            let millis: Vec<f64> = seen.iter().map(|pause| pause.longest.as_secs_f64() * 1_000.0).collect();
+        for ((system, pauses), result) in systems.iter().zip(&pauses).zip(results.iter_mut()) {
+            let millis: Vec<f64> = pauses.iter().map(|pause| pause.longest.as_secs_f64() * 1_000.0).collect();
             let longest = millis.iter().copied().fold(0.0, f64::max);
             let shortest = millis.iter().copied().fold(f64::INFINITY, f64::min);
-            let middle = median(millis);
-            say(&format!(
+            let median_ms = median(millis);
+            print_line(&format!(
                 "{name:<18} {:<8} median {} ms of {} ends ({shortest:.0} to {longest:.0}); attempts made again: {} unknown, {} errors",
                 system.name(),
-                shown(middle),
-                seen.len(),
-                seen.iter().map(|pause| pause.unknown).sum::<u64>(),
-                seen.iter().map(|pause| pause.errors).sum::<u64>(),
+                format_number(median_ms),
+                pauses.len(),
+                pauses.iter().map(|pause| pause.unknown).sum::<u64>(),
+                pauses.iter().map(|pause| pause.errors).sum::<u64>(),
             ));
-            if how == End::Kill { side.kill_ms = middle } else { side.term_ms = middle }
+            if signal == StopSignal::Kill { result.kill_ms = median_ms } else { result.term_ms = median_ms }
         }
     }
     Ok(())

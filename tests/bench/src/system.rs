@@ -1,55 +1,59 @@
-//! The measured systems: three nodes each, every node a real process with a folder of its own.
+//! The interface to the benchmarked systems. Each system has three nodes, which are real processes with separate
+//! directories.
 
 use std::time::Duration;
 
 use tokio::runtime::Runtime;
 
-use crate::Outcome;
+use crate::BenchResult;
 use crate::caller::Caller;
 
-/// Nodes of each system.
+/// The number of nodes in each system.
 pub const NODES: u32 = 3;
-/// Connections that the clients of one load share, in either system: a multiple of the nodes, so that they spread evenly.
+/// The number of connections that the clients of a load share. This is a multiple of `NODES`, so that the connections
+/// spread evenly.
 pub const CONNECTIONS: usize = 9;
-/// A start or an election takes no longer.
-pub const PATIENCE: Duration = Duration::from_mins(1);
+/// How long to wait for a node to start or for an election to finish.
+pub const READY_TIMEOUT: Duration = Duration::from_mins(1);
 
-/// The way in which a node is ended.
+/// The signal used to stop a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum End {
-    /// SIGKILL: a crash of the process.
+pub enum StopSignal {
+    /// SIGKILL, which simulates a crash.
     Kill,
-    /// SIGTERM: a node that is stopped in order.
+    /// SIGTERM, which shuts the node down gracefully.
     Term,
 }
 
-/// Three nodes.
+/// A three-node cluster under test: Lectern or etcd.
 pub trait System {
-    /// For the tables.
+    /// Returns the system's name for the result tables.
     fn name(&self) -> &'static str;
-    /// The processes of all nodes that run, by node.
+    /// Returns the process ids of the running nodes, in node order.
     fn processes(&self) -> Vec<u32>;
-    /// Returns who leads; waits for it.
-    fn leader(&mut self, runtime: &Runtime) -> Outcome<u32>;
-    /// A caller with a new connection to one node, the `number`th of its load.
-    fn connect(&self, runtime: &Runtime, node: u32, number: usize) -> Outcome<Caller>;
-    /// The `number`th caller over the connection of another, where callers are people of their own.
-    fn share(&self, caller: &Caller, number: usize) -> Outcome<Caller>;
-    /// Brings so many bytes into the state that do not compress, in values of 256 KiB.
-    fn fill(&mut self, runtime: &Runtime, bytes: u64) -> Outcome<()>;
-    /// Ends a node at once; returns before it is gone where it takes its time.
-    fn end(&mut self, node: u32, how: End) -> Outcome<()>;
-    /// Starts what was ended, and waits until all nodes are well.
-    fn restore(&mut self, runtime: &Runtime) -> Outcome<()>;
+    /// Waits until there is a leader, and returns its node number.
+    fn leader(&mut self, runtime: &Runtime) -> BenchResult<u32>;
+    /// Returns a caller with a new connection to `node`. `number` is the caller's index within the load.
+    fn connect(&self, runtime: &Runtime, node: u32, number: usize) -> BenchResult<Caller>;
+    /// Returns a caller that reuses the connection of `caller`. If the system has user accounts, `number` selects the
+    /// account.
+    fn share_connection(&self, caller: &Caller, number: usize) -> BenchResult<Caller>;
+    /// Writes `bytes` of incompressible data to the state, in values of 256 KiB.
+    fn fill(&mut self, runtime: &Runtime, bytes: u64) -> BenchResult<()>;
+    /// Signals a node to stop. May return before the process has exited.
+    fn stop_node(&mut self, node: u32, signal: StopSignal) -> BenchResult<()>;
+    /// Restarts the stopped nodes and waits until all nodes are healthy.
+    fn restore(&mut self, runtime: &Runtime) -> BenchResult<()>;
 }
 
-/// Makes callers that share `connections` connections, spread evenly over `nodes`.
+/// Creates `clients` callers that share `connections` connections, spread evenly over `nodes`.
 pub fn callers(
     system: &dyn System,
     runtime: &Runtime,
     (nodes, clients, connections): (&[u32], usize, usize),
-) -> Outcome<Vec<Caller>> {
-    let dealt = nodes.iter().cycle().take(connections).enumerate();
-    let connected = dealt.map(|(number, node)| system.connect(runtime, *node, number)).collect::<Outcome<Vec<_>>>()?;
-    (0..clients).map(|number| system.share(&connected[number % connections], number)).collect()
+) -> BenchResult<Vec<Caller>> {
+    let assigned = nodes.iter().cycle().take(connections).enumerate();
+    let connected =
+        assigned.map(|(number, node)| system.connect(runtime, *node, number)).collect::<BenchResult<Vec<_>>>()?;
+    (0..clients).map(|number| system.share_connection(&connected[number % connections], number)).collect()
 }

@@ -1,63 +1,79 @@
-//! A large file that is handed in while others go on with small writes.
+//! Measures the upload of a large file, and its effect on concurrent small writes.
 
 use std::path::Path;
 use std::time::{Duration, Instant};
 
 use tokio::runtime::Runtime;
 
-use crate::Outcome;
-use crate::caller::Work;
-use crate::figures::Figures;
+use crate::BenchResult;
+use crate::caller::Workload;
 use crate::lectern::{FILE_BYTES, Lectern};
+use crate::stats::Stats;
 use crate::system::{System as _, callers};
 use crate::{load, machine};
 
-/// The number of writers during an upload, and the shortest time between two writes of one of them.
+/// The number of concurrent writers, and the minimum interval between the writes of each.
 const WRITERS: usize = 4;
-const PACE: Duration = Duration::from_millis(40);
+const WRITE_INTERVAL: Duration = Duration::from_millis(40);
 
-/// The observations.
+/// The results of one upload.
 pub struct Upload {
-    /// Small writes while nothing else happened.
-    pub quiet: Figures,
-    /// Small writes while the file was handed in.
-    pub meanwhile: Figures,
-    /// Of the file, from the program's start to the acknowledged submission.
+    /// The figures for small writes with no upload running.
+    pub baseline: Stats,
+    /// The figures for small writes during the upload.
+    pub during_upload: Stats,
+    /// The upload rate, timed from starting the student program until the submission is acknowledged.
     pub bytes_per_second: f64,
-    /// Bytes that all nodes gave to the disk for each byte of the file, small writes included.
-    pub copies: f64,
+    /// The bytes that all nodes together wrote to disk per byte of the file. Includes the small writes.
+    pub write_amplification: f64,
 }
 
-/// Has a quiet time, then lets a student submit a file with the program that students use. Each turn has a file of its own.
+/// Measures small writes alone for `baseline_time`, and again while `lectern-student` submits a large file. Each turn
+/// uses a different file.
 #[allow(clippy::cast_precision_loss, reason = "bytes of an upload are far below 2^52")]
 pub fn measure(
     lectern: &mut Lectern,
     runtime: &Runtime,
     scratch: &Path,
-    quiet: Duration,
+    baseline_time: Duration,
     turn: u32,
-) -> Outcome<Upload> {
+) -> BenchResult<Upload> {
     let leader = lectern.leader(runtime)?;
     let nodes = lectern.processes();
     let path = lectern.large_file(20_261 + u64::from(turn));
-    machine::await_calm_disk(scratch)?;
+    machine::await_idle_disk(scratch)?;
     let writers = callers(lectern, runtime, (&[leader], WRITERS, WRITERS))?;
-    let in_quiet = async { tokio::time::sleep(quiet).await };
-    let (quiet, ()) =
-        runtime.block_on(load::run(writers.clone(), Work::Write, (&format!("quiet{turn}"), PACE), &nodes, in_quiet))?;
+    let baseline_sleep = async { tokio::time::sleep(baseline_time).await };
+    let (baseline, ()) = runtime.block_on(load::run(
+        writers.clone(),
+        Workload::Write,
+        (&format!("quiet{turn}"), WRITE_INTERVAL),
+        &nodes,
+        baseline_sleep,
+    ))?;
     let written = || nodes.iter().map(|process| machine::written_bytes(*process)).sum::<u64>();
     let student = lectern.class.student.clone();
-    let hand_in = async {
+    let submit = async {
         let (before, began) = (written(), Instant::now());
-        let ran = tokio::task::spawn_blocking(move || student.run(&["submit", "cs101/work", &path])).await;
-        (ran, began.elapsed(), written() - before)
+        let output = tokio::task::spawn_blocking(move || student.run(&["submit", "cs101/work", &path])).await;
+        (output, began.elapsed(), written() - before)
     };
-    let (meanwhile, (ran, took, written)) =
-        runtime.block_on(load::run(writers, Work::Write, (&format!("meanwhile{turn}"), PACE), &nodes, hand_in))?;
-    let ran = ran?;
-    if ran.code != 0 {
-        return Err(format!("the file was not handed in: {}", ran.stderr).into());
+    let (during_upload, (output, took, written)) = runtime.block_on(load::run(
+        writers,
+        Workload::Write,
+        (&format!("meanwhile{turn}"), WRITE_INTERVAL),
+        &nodes,
+        submit,
+    ))?;
+    let output = output?;
+    if output.code != 0 {
+        return Err(format!("the file was not handed in: {}", output.stderr).into());
     }
     let bytes_per_second = f64::from(FILE_BYTES) / took.as_secs_f64();
-    Ok(Upload { quiet, meanwhile, bytes_per_second, copies: written as f64 / f64::from(FILE_BYTES) })
+    Ok(Upload {
+        baseline,
+        during_upload,
+        bytes_per_second,
+        write_amplification: written as f64 / f64::from(FILE_BYTES),
+    })
 }

@@ -1,4 +1,4 @@
-//! The nodes: real processes, their folders, disks, clocks and ends.
+//! Manages the nodes' processes, directories, disks and clocks.
 
 use std::fmt::Write as _;
 use std::fs::{self, File};
@@ -12,51 +12,52 @@ use rustix::process::{Pid, Signal, kill_process};
 use crate::network::Addresses;
 use crate::network::kernel::{Kernel, run};
 
-/// The size of a disk that is not full.
+/// The normal size of a node's disk.
 const DISK_BYTES: u64 = 8 * 1024 * 1024 * 1024;
-/// The operator who orders nodes to leave.
+/// The name of the operator who removes nodes from the cluster.
 const OPERATOR: &str = "chaos";
-/// The space left on a full disk: some writes succeed before one fails.
+/// The free space left when a disk is filled, so that a few writes succeed before one fails.
 const SLACK_BYTES: u64 = 64 * 1024;
-/// The last lines of a log that are shown.
-const TAIL: usize = 12;
-/// Everyone's limits: little memory, and a log so short that a node which was away needs a snapshot. Who is only away keeps its
-/// vote; who is to leave gives it to a spare soon.
-const LIMITS: &str = "[limits]\ncache_mib = 32\nwrite_buffer_mib = 16\nlog_keep_entries = 500\n\
+/// The number of log lines shown when a node exits unexpectedly.
+const TAIL_LINES: usize = 12;
+/// Configuration shared by all nodes. It uses little memory, and keeps the log so short that a node needs a snapshot
+/// after an outage. A node that is merely down stays a voter, while a node being removed quickly hands its vote to a
+/// spare.
+const SHARED_CONFIG: &str = "[limits]\ncache_mib = 32\nwrite_buffer_mib = 16\nlog_keep_entries = 500\n\
                       [membership]\nsettle_ms = 1000\nready_ms = 1000\nreplace_ms = 86400000\nretry_ms = 500\n";
-/// The numbers of members that nodes know a way to.
-pub const NUMBERS: u32 = 1_000;
+/// The highest member id for which the nodes' configuration lists a peer address.
+pub const MAX_MEMBER_ID: u32 = 1_000;
 
-/// A place in the cluster: its node's process, and the faults in effect there.
+/// The node in one slot (see `Addresses`): its process and its active faults.
 #[derive(Debug, Default)]
 struct Node {
-    /// As the cluster knows it; 0 where the place is free.
-    number: u32,
+    /// The node's member id in the cluster, or 0 if the slot is free.
+    member_id: u32,
     child: Option<Child>,
-    /// It may end by itself without anything being wrong: its disk is full, or it was told where to die.
-    excused: bool,
-    /// It was told to end.
+    /// The node is allowed to exit by itself, because its disk is full or a failpoint is set.
+    may_exit: bool,
+    /// The node was told to shut down or to leave the cluster.
     leaving: bool,
-    stopped: bool,
+    paused: bool,
 }
 
-/// A cluster in a folder. Its processes end with it.
+/// A cluster of server processes in one directory. Dropping it kills the processes.
 #[derive(Debug)]
 pub struct Cluster {
     dir: PathBuf,
     server: PathBuf,
     addresses: Addresses,
-    /// Namespaces and mounts of the run's own.
+    /// Whether the run has its own namespaces and mounts.
     isolated: bool,
-    /// Nodes have certificates.
+    /// Whether the nodes use TLS certificates.
     secured: bool,
-    /// By place.
+    /// One entry per slot.
     nodes: Vec<Node>,
 }
 
 impl Cluster {
-    /// Founds a cluster; no node runs yet.
-    pub fn found(
+    /// Creates a cluster in `dir`, without starting any node.
+    pub fn bootstrap(
         dir: &Path,
         server: &Path,
         addresses: &Addresses,
@@ -65,8 +66,8 @@ impl Cluster {
         if !server.exists() {
             return Err(format!("{} is not built; run `cargo build --release --workspace` first", server.display()));
         }
-        let node = |place| Node { number: if place <= addresses.nodes { place } else { 0 }, ..Node::default() };
-        let nodes = (1..=addresses.places()).map(node).collect();
+        let node = |slot| Node { member_id: if slot <= addresses.nodes { slot } else { 0 }, ..Node::default() };
+        let nodes = (1..=addresses.slot_count()).map(node).collect();
         let (dir, server, addresses) = (dir.into(), server.into(), addresses.clone());
         let cluster = Self { dir, server, addresses, isolated, secured, nodes };
         let genesis = cluster.dir.join("genesis.json").display().to_string();
@@ -76,26 +77,26 @@ impl Cluster {
             let (peer, client) = (cluster.addresses.peer(node), cluster.addresses.client(node));
             init.extend(["--member".into(), format!("{node}={peer},{client}")]);
         }
-        let code = cluster.serve(&init)?;
+        let code = cluster.run_subcommand(&init)?;
         write(&cluster.dir.join("admin-code"), code.trim())?;
         if secured {
             cluster.certs(&["ca", "--genesis", &genesis])?;
             cluster.certs(&["operator", "--name", OPERATOR])?;
         }
-        for place in 1..=cluster.addresses.places() {
-            cluster.open(place)?;
+        for slot in 1..=cluster.addresses.slot_count() {
+            cluster.prepare_slot(slot)?;
         }
         for node in 1..=cluster.addresses.nodes {
             cluster.configure(node, node)?;
-            let (number, data) = (node.to_string(), cluster.data(node).display().to_string());
-            let init = ["init", "--from", &genesis, "--node", &number, "--data", &data].map(String::from);
-            cluster.serve(&init)?;
+            let (member_id, data) = (node.to_string(), cluster.data(node).display().to_string());
+            let init = ["init", "--from", &genesis, "--node", &member_id, "--data", &data].map(String::from);
+            cluster.run_subcommand(&init)?;
         }
         Ok(cluster)
     }
 
-    /// Runs a subcommand of the server to its end.
-    fn serve(&self, args: &[String]) -> Result<String, String> {
+    /// Runs a subcommand of `lectern-server` to completion and returns its output.
+    fn run_subcommand(&self, args: &[String]) -> Result<String, String> {
         let args: Vec<&str> = args.iter().map(String::as_str).collect();
         run(&self.server.display().to_string(), &args)
     }
@@ -103,178 +104,178 @@ impl Cluster {
     fn certs(&self, args: &[&str]) -> Result<(), String> {
         let dir = self.certs_dir().display().to_string();
         let args: Vec<String> = ["certs"].iter().chain(args).chain(&["--dir", &dir]).map(ToString::to_string).collect();
-        self.serve(&args).map(drop)
+        self.run_subcommand(&args).map(drop)
     }
 
     fn certs_dir(&self) -> PathBuf {
         self.dir.join("certs")
     }
 
-    /// A place's disk and clock.
-    fn open(&self, place: u32) -> Result<(), String> {
-        let disk = self.disk(place);
+    /// Creates a slot's disk and its clock offset file.
+    fn prepare_slot(&self, slot: u32) -> Result<(), String> {
+        let disk = self.disk(slot);
         fs::create_dir_all(&disk).map_err(|error| format!("{}: {error}", disk.display()))?;
         if self.isolated {
-            self.mount(place, DISK_BYTES, false)?;
+            self.mount(slot, DISK_BYTES, false)?;
         }
-        self.write_clock(place, 0)
+        self.write_clock(slot, 0)
     }
 
-    /// Writes the configuration of a member at its place.
-    fn configure(&self, place: u32, number: u32) -> Result<(), String> {
-        let peers: Vec<String> = (1..=NUMBERS)
-            .map(|peer| (peer, self.addresses.place_of(peer)))
-            .filter(|(_, other)| *other != place)
-            .map(|(peer, other)| format!("{peer} = {:?}\n", self.addresses.pair(place, other)))
+    /// Writes the configuration file for the member `member_id` in `slot`.
+    fn configure(&self, slot: u32, member_id: u32) -> Result<(), String> {
+        let peers: Vec<String> = (1..=MAX_MEMBER_ID)
+            .map(|peer| (peer, self.addresses.slot_of_member(peer)))
+            .filter(|(_, other)| *other != slot)
+            .map(|(peer, other)| format!("{peer} = {:?}\n", self.addresses.pair(slot, other)))
             .collect();
         let mut text = format!(
-            "data_dir = {:?}\nclient_listen = {:?}\npeer_listen = {:?}\n[peers]\n{}{LIMITS}target_voters = {}\n",
-            self.data(place).display().to_string(),
-            self.addresses.client(place),
-            self.addresses.peer(place),
+            "data_dir = {:?}\nclient_listen = {:?}\npeer_listen = {:?}\n[peers]\n{}{SHARED_CONFIG}target_voters = {}\n",
+            self.data(slot).display().to_string(),
+            self.addresses.client(slot),
+            self.addresses.peer(slot),
             peers.concat(),
             self.addresses.nodes,
         );
         if self.secured {
-            let host = self.addresses.host(place);
-            self.certs(&["node", "--node", &number.to_string(), "--host", &host])?;
+            let host = self.addresses.host(slot);
+            self.certs(&["node", "--node", &member_id.to_string(), "--host", &host])?;
             let file = |name: String| self.certs_dir().join(name).display().to_string();
-            let (cert, key) = (file(format!("node-{number}.pem")), file(format!("node-{number}.key")));
+            let (cert, key) = (file(format!("node-{member_id}.pem")), file(format!("node-{member_id}.key")));
             let _ = write!(text, "[tls]\ncert = {cert:?}\nkey = {key:?}\nca = {:?}\n", file("ca.pem".into()));
         }
-        write(&self.home(place).join("server.toml"), &text)
+        write(&self.home(slot).join("server.toml"), &text)
     }
 
-    /// Returns what is taken for the cluster.
+    /// Returns the trust settings that clients need to connect to this cluster.
     pub fn trust(&self) -> Result<Trust, String> {
         self.ca().map_or(Ok(Trust::Loopback), |ca| Trust::from_file(&ca).map_err(|error| error.to_string()))
     }
 
-    /// Returns the file of the certificate authority, if the nodes have certificates.
+    /// Returns the path of the CA certificate, if the nodes use TLS.
     pub fn ca(&self) -> Option<PathBuf> {
         self.secured.then(|| self.certs_dir().join("ca.pem"))
     }
 
-    /// A client that is an operator, and begins at all nodes.
+    /// Returns a client with operator credentials and the addresses of all nodes.
     pub fn operator(&self) -> Result<Client, String> {
         let nodes = 1..=self.addresses.nodes;
-        let places = nodes.map(|node| self.addresses.place(node));
-        let mut options = ClientOptions::new(places.map(|place| self.addresses.client(place)));
+        let slots = nodes.map(|node| self.addresses.slot(node));
+        let mut options = ClientOptions::new(slots.map(|slot| self.addresses.client(slot)));
         options.trust = self.trust()?;
         if self.secured {
-            let file = |ending: &str| self.certs_dir().join(format!("operator-{OPERATOR}.{ending}"));
+            let file = |extension: &str| self.certs_dir().join(format!("operator-{OPERATOR}.{extension}"));
             let certificate = OwnCertificate::load(&file("pem"), &file("key"));
             options.certificate = Some(certificate.map_err(|error| error.to_string())?);
         } else {
-            let key = OperatorKey::load(&self.data(self.addresses.place(1)), OPERATOR);
+            let key = OperatorKey::load(&self.data(self.addresses.slot(1)), OPERATOR);
             options.operator = Some(key.map_err(|error| error.to_string())?);
         }
         Client::connect(options).map_err(|error| error.to_string())
     }
 
-    /// Prepares the free place for the next member, and says with which command it joins.
-    pub fn enlist(&mut self, token: &str) -> Result<Vec<String>, String> {
-        let number = self.addresses.number(self.addresses.nodes + 1);
-        if number > NUMBERS {
-            return Err(format!("all of the {NUMBERS} numbers that nodes know a way to are used up"));
+    /// Prepares the free slot for a new member. Returns the command line that joins it to the cluster.
+    pub fn prepare_join(&mut self, token: &str) -> Result<Vec<String>, String> {
+        let member_id = self.addresses.member_id(self.addresses.nodes + 1);
+        if member_id > MAX_MEMBER_ID {
+            return Err(format!("all of the {MAX_MEMBER_ID} numbers that nodes know a way to are used up"));
         }
-        let place = self.addresses.place_of(number);
-        self.configure(place, number)?;
-        *self.at(place) = Node { number, ..Node::default() };
-        let mut words = ["join", "--token", token, "--config"].map(String::from).to_vec();
-        words.push(self.home(place).join("server.toml").display().to_string());
+        let slot = self.addresses.slot_of_member(member_id);
+        self.configure(slot, member_id)?;
+        *self.node_in_slot(slot) = Node { member_id, ..Node::default() };
+        let mut command = ["join", "--token", token, "--config"].map(String::from).to_vec();
+        command.push(self.home(slot).join("server.toml").display().to_string());
         for node in 1..=self.addresses.nodes {
-            words.extend(["--contact".into(), self.addresses.client(self.addresses.place(node))]);
+            command.extend(["--contact".into(), self.addresses.client(self.addresses.slot(node))]);
         }
-        words.insert(0, self.server.display().to_string());
-        Ok(words)
+        command.insert(0, self.server.display().to_string());
+        Ok(command)
     }
 
-    /// The oldest member is told to leave: its process ends when it hears of it.
-    pub fn let_oldest_go(&mut self) {
+    /// Marks the oldest member as leaving. Its process will exit once it learns of its removal.
+    pub fn mark_oldest_leaving(&mut self) {
         self.node(1).leaving = true;
     }
 
-    /// The oldest member is gone, and its place is free; the next one counts.
+    /// Deletes the oldest member's data and frees its slot. The newly joined member becomes the last node.
     pub fn retire_oldest(&mut self) -> Result<(), String> {
         self.kill(1)?;
-        let place = self.addresses.place(1);
-        let data = self.data(place);
+        let slot = self.addresses.slot(1);
+        let data = self.data(slot);
         fs::remove_dir_all(&data).map_err(|error| format!("{}: {error}", data.display()))?;
-        *self.at(place) = Node::default();
-        self.addresses.move_on();
+        *self.node_in_slot(slot) = Node::default();
+        self.addresses.record_replacement();
         Ok(())
     }
 
-    /// The founding administrator's one-time code.
+    /// Returns the one-time activation code of the first administrator.
     pub fn admin_code(&self) -> Result<String, String> {
         let path = self.dir.join("admin-code");
         fs::read_to_string(&path).map_err(|error| format!("{}: {error}", path.display()))
     }
 
-    fn home(&self, place: u32) -> PathBuf {
-        self.dir.join(format!("node{place}"))
+    fn home(&self, slot: u32) -> PathBuf {
+        self.dir.join(format!("node{slot}"))
     }
 
-    fn disk(&self, place: u32) -> PathBuf {
-        self.home(place).join("disk")
+    fn disk(&self, slot: u32) -> PathBuf {
+        self.home(slot).join("disk")
     }
 
-    fn data(&self, place: u32) -> PathBuf {
-        self.disk(place).join("data")
+    fn data(&self, slot: u32) -> PathBuf {
+        self.disk(slot).join("data")
     }
 
-    fn log_path(&self, place: u32) -> PathBuf {
-        self.home(place).join("log")
+    fn log_path(&self, slot: u32) -> PathBuf {
+        self.home(slot).join("log")
     }
 
-    fn at(&mut self, place: u32) -> &mut Node {
-        &mut self.nodes[place as usize - 1]
+    fn node_in_slot(&mut self, slot: u32) -> &mut Node {
+        &mut self.nodes[slot as usize - 1]
     }
 
     fn node(&mut self, node: u32) -> &mut Node {
-        let place = self.addresses.place(node);
-        self.at(place)
+        let slot = self.addresses.slot(node);
+        self.node_in_slot(slot)
     }
 
-    /// Starts a node that does not run; one more than there are is the next one, which has joined.
+    /// Starts a node unless it is already running. To start a newly joined member, pass the node count plus one.
     pub fn start(&mut self, node: u32) -> Result<(), String> {
-        if self.runs(node) {
+        if self.is_alive(node) {
             return Ok(());
         }
-        let place = self.addresses.place(node);
-        let path = self.log_path(place);
+        let slot = self.addresses.slot(node);
+        let path = self.log_path(slot);
         let log = File::options().create(true).append(true).open(&path);
         let log = log.map_err(|error| format!("{}: {error}", path.display()))?;
-        let mut words = if self.isolated { Kernel::enter(place) } else { Vec::new() };
-        let config = self.home(place).join("server.toml").display().to_string();
-        words.extend([self.server.display().to_string(), "run".into(), "--config".into(), config]);
-        let child = Command::new(&words[0])
-            .args(&words[1..])
-            .env("LECTERN_FAULT_CLOCK_OFFSET_MS", format!("@{}", self.clock_path(place).display()))
+        let mut command = if self.isolated { Kernel::nsenter_prefix(slot) } else { Vec::new() };
+        let config = self.home(slot).join("server.toml").display().to_string();
+        command.extend([self.server.display().to_string(), "run".into(), "--config".into(), config]);
+        let child = Command::new(&command[0])
+            .args(&command[1..])
+            .env("LECTERN_FAULT_CLOCK_OFFSET_MS", format!("@{}", self.clock_path(slot).display()))
             .env("LECTERN_TRUST_CLOCK", "1")
-            .env("LECTERN_FAULT_DIE_AT", format!("@{}", self.end_path(place).display()))
+            .env("LECTERN_FAULT_DIE_AT", format!("@{}", self.failpoint_path(slot).display()))
             .stdin(Stdio::null())
             .stdout(Stdio::null())
             .stderr(log)
             .spawn();
         let child = child.map_err(|error| format!("node {node} cannot be started: {error}"))?;
-        let Node { excused, number, .. } = *self.node(node);
-        *self.node(node) = Node { child: Some(child), excused, number, ..Node::default() };
+        let Node { may_exit, member_id, .. } = *self.node(node);
+        *self.node(node) = Node { child: Some(child), may_exit, member_id, ..Node::default() };
         Ok(())
     }
 
-    /// Returns whether a node's process is there, stopped or not.
-    pub fn runs(&mut self, node: u32) -> bool {
+    /// Returns true if the node's process is alive, even if it is paused.
+    pub fn is_alive(&mut self, node: u32) -> bool {
         self.node(node).child.as_mut().is_some_and(|child| matches!(child.try_wait(), Ok(None)))
     }
 
-    /// Nodes whose process is there and not stopped.
+    /// Returns the nodes that are alive and not paused.
     pub fn running(&mut self) -> Vec<u32> {
-        (1..=self.addresses.nodes).filter(|node| self.runs(*node) && !self.node(*node).stopped).collect()
+        (1..=self.addresses.nodes).filter(|node| self.is_alive(*node) && !self.node(*node).paused).collect()
     }
 
-    /// Sends SIGKILL and waits until the node is gone.
+    /// Sends SIGKILL and waits for the process to exit.
     pub fn kill(&mut self, node: u32) -> Result<(), String> {
         if let Some(mut child) = self.node(node).child.take() {
             child
@@ -282,36 +283,36 @@ impl Cluster {
                 .and_then(|()| child.wait())
                 .map_err(|error| format!("node {node} cannot be killed: {error}"))?;
         }
-        self.node(node).stopped = false;
+        self.node(node).paused = false;
         Ok(())
     }
 
-    /// Sends SIGSTOP, or SIGCONT.
+    /// Sends SIGSTOP if `stop` is true, and SIGCONT otherwise.
     pub fn pause(&mut self, node: u32, stop: bool) -> Result<(), String> {
         self.signal(node, if stop { Signal::STOP } else { Signal::CONT })?;
-        self.node(node).stopped = stop;
+        self.node(node).paused = stop;
         Ok(())
     }
 
-    /// Sends SIGTERM; [`Cluster::ended`] tells when it is over.
+    /// Sends SIGTERM. Poll [`Cluster::poll_exit`] to find out when the process has exited.
     pub fn terminate(&mut self, node: u32) -> Result<(), String> {
         self.node(node).leaving = true;
         self.signal(node, Signal::TERM)
     }
 
-    /// Returns how the process ended that was told to, once it has.
-    pub fn ended(&mut self, node: u32) -> Option<ExitStatus> {
-        self.ended_at(self.addresses.place(node))
+    /// Returns the node's exit status if its process has exited. Each exit is only returned once.
+    pub fn poll_exit(&mut self, node: u32) -> Option<ExitStatus> {
+        self.poll_exit_in_slot(self.addresses.slot(node))
     }
 
-    fn ended_at(&mut self, place: u32) -> Option<ExitStatus> {
-        let status = self.at(place).child.as_mut()?.try_wait().ok()??;
-        self.at(place).child = None;
+    fn poll_exit_in_slot(&mut self, slot: u32) -> Option<ExitStatus> {
+        let status = self.node_in_slot(slot).child.as_mut()?.try_wait().ok()??;
+        self.node_in_slot(slot).child = None;
         Some(status)
     }
 
     fn signal(&mut self, node: u32, signal: Signal) -> Result<(), String> {
-        if !self.runs(node) {
+        if !self.is_alive(node) {
             return Ok(());
         }
         let pid = self.node(node).child.as_ref().and_then(|child| i32::try_from(child.id()).ok());
@@ -319,119 +320,119 @@ impl Cluster {
         kill_process(pid, signal).map_err(|error| format!("node {node} cannot be signalled: {error}"))
     }
 
-    /// Nodes that ended though nobody told them to, each with the end of its log. Each is told of once.
-    pub fn fallen(&mut self) -> Vec<(u32, String)> {
-        let mut fallen = Vec::new();
-        for place in 1..=self.addresses.places() {
-            let Node { excused, leaving, number, .. } = *self.at(place);
-            if excused || leaving {
+    /// Returns the nodes that exited unexpectedly, each with the end of its log. Each exit is only returned once.
+    pub fn take_unexpected_exits(&mut self) -> Vec<(u32, String)> {
+        let mut exits = Vec::new();
+        for slot in 1..=self.addresses.slot_count() {
+            let Node { may_exit, leaving, member_id, .. } = *self.node_in_slot(slot);
+            if may_exit || leaving {
                 continue;
             }
-            if let Some(status) = self.ended_at(place) {
-                fallen.push((number, format!("it ended by itself ({status}); its log ends:\n{}", self.tail(place))));
+            if let Some(status) = self.poll_exit_in_slot(slot) {
+                exits.push((member_id, format!("it ended by itself ({status}); its log ends:\n{}", self.tail(slot))));
             }
         }
-        fallen
+        exits
     }
 
-    /// A node dies when it comes to that place of its work for the `times`-th time.
-    pub fn let_die(&mut self, node: u32, at: Failpoint, times: u64) -> Result<(), String> {
-        let path = self.end_path(self.addresses.place(node));
-        self.node(node).excused = true;
-        replace(&path, &format!("{}:{times}", at.code()))
+    /// Makes a node crash when it reaches the failpoint `at` for the `times`-th time.
+    pub fn set_failpoint(&mut self, node: u32, at: Failpoint, times: u64) -> Result<(), String> {
+        let path = self.failpoint_path(self.addresses.slot(node));
+        self.node(node).may_exit = true;
+        write_atomically(&path, &format!("{}:{times}", at.code()))
     }
 
-    /// It does not, any more.
-    pub fn let_live(&mut self, node: u32) -> Result<(), String> {
-        let path = self.end_path(self.addresses.place(node));
-        replace(&path, "")?;
-        self.node(node).excused = false;
+    /// Clears the node's failpoint, so that any further exit is unexpected.
+    pub fn clear_failpoint(&mut self, node: u32) -> Result<(), String> {
+        let path = self.failpoint_path(self.addresses.slot(node));
+        write_atomically(&path, "")?;
+        self.node(node).may_exit = false;
         Ok(())
     }
 
-    /// Leaves no room on a node's disk.
+    /// Simulates a full disk by shrinking the node's tmpfs to just above its current usage.
     pub fn fill_disk(&mut self, node: u32) -> Result<(), String> {
         if !self.isolated {
             return Err("a disk is filled only where the run may mount one".into());
         }
-        let place = self.addresses.place(node);
-        let disk = self.disk(place);
+        let slot = self.addresses.slot(node);
+        let disk = self.disk(slot);
         let stat = rustix::fs::statvfs(&disk).map_err(|error| format!("{}: {error}", disk.display()))?;
-        self.node(node).excused = true;
-        self.mount(place, (stat.f_blocks - stat.f_bfree) * stat.f_frsize + SLACK_BYTES, true)
+        self.node(node).may_exit = true;
+        self.mount(slot, (stat.f_blocks - stat.f_bfree) * stat.f_frsize + SLACK_BYTES, true)
     }
 
-    /// Makes room again, where there may be none. The node may be gone.
+    /// Restores the normal size of a node's disk. The node doesn't have to be running.
     pub fn free_disk(&mut self, node: u32) -> Result<(), String> {
-        if self.isolated { self.mount(self.addresses.place(node), DISK_BYTES, true) } else { Ok(()) }
+        if self.isolated { self.mount(self.addresses.slot(node), DISK_BYTES, true) } else { Ok(()) }
     }
 
-    /// From now on a node has no reason to end by itself.
-    pub fn excuse_no_longer(&mut self, node: u32) {
-        self.node(node).excused = false;
+    /// Treats any further exit of the node as unexpected.
+    pub fn disallow_exit(&mut self, node: u32) {
+        self.node(node).may_exit = false;
     }
 
-    /// Returns whether a node may end by itself.
-    pub fn is_excused(&mut self, node: u32) -> bool {
-        self.node(node).excused
+    /// Returns true if an injected fault allows the node to exit by itself.
+    pub fn is_exit_allowed(&mut self, node: u32) -> bool {
+        self.node(node).may_exit
     }
 
-    fn mount(&self, place: u32, bytes: u64, again: bool) -> Result<(), String> {
-        let options = format!("{}size={bytes},mode=700", if again { "remount," } else { "" });
-        run("mount", &["-t", "tmpfs", "-o", &options, "none", &self.disk(place).display().to_string()]).map(drop)
+    fn mount(&self, slot: u32, bytes: u64, remount: bool) -> Result<(), String> {
+        let options = format!("{}size={bytes},mode=700", if remount { "remount," } else { "" });
+        run("mount", &["-t", "tmpfs", "-o", &options, "none", &self.disk(slot).display().to_string()]).map(drop)
     }
 
-    /// Sets a node's clock to so many milliseconds from the right time.
+    /// Offsets a node's clock from the real time by `offset_ms`.
     pub fn set_clock(&self, node: u32, offset_ms: i64) -> Result<(), String> {
-        self.write_clock(self.addresses.place(node), offset_ms)
+        self.write_clock(self.addresses.slot(node), offset_ms)
     }
 
-    fn write_clock(&self, place: u32, offset_ms: i64) -> Result<(), String> {
-        replace(&self.clock_path(place), &offset_ms.to_string())
+    fn write_clock(&self, slot: u32, offset_ms: i64) -> Result<(), String> {
+        write_atomically(&self.clock_path(slot), &offset_ms.to_string())
     }
 
-    fn clock_path(&self, place: u32) -> PathBuf {
-        self.home(place).join("clock-offset-ms")
+    fn clock_path(&self, slot: u32) -> PathBuf {
+        self.home(slot).join("clock-offset-ms")
     }
 
-    /// Says where the node is to die.
-    fn end_path(&self, place: u32) -> PathBuf {
-        self.home(place).join("die-at")
+    /// Returns the path of the file from which the node reads its failpoint.
+    fn failpoint_path(&self, slot: u32) -> PathBuf {
+        self.home(slot).join("die-at")
     }
 
-    /// Places where a log tells of a panic.
+    /// Returns each slot whose log contains a panic, with the first such line.
     pub fn panics(&self) -> Vec<(u32, String)> {
-        let line = |place| {
-            let log = fs::read(self.log_path(place)).ok()?;
+        let line = |slot| {
+            let log = fs::read(self.log_path(slot)).ok()?;
             let log = String::from_utf8_lossy(&log);
-            log.lines().find(|line| line.contains("panicked at")).map(|line| (place, line.to_owned()))
+            log.lines().find(|line| line.contains("panicked at")).map(|line| (slot, line.to_owned()))
         };
-        (1..=self.addresses.places()).filter_map(line).collect()
+        (1..=self.addresses.slot_count()).filter_map(line).collect()
     }
 
-    fn tail(&self, place: u32) -> String {
-        let log = fs::read(self.log_path(place)).unwrap_or_default();
+    fn tail(&self, slot: u32) -> String {
+        let log = fs::read(self.log_path(slot)).unwrap_or_default();
         let log = String::from_utf8_lossy(&log);
         let lines: Vec<&str> = log.lines().collect();
-        lines[lines.len().saturating_sub(TAIL)..].join("\n")
+        lines[lines.len().saturating_sub(TAIL_LINES)..].join("\n")
     }
 
-    /// Kills every node, one that joins included.
+    /// Kills every node, including one that is joining.
     pub fn kill_all(&mut self) {
         for node in 1..=self.addresses.nodes + 1 {
-            // A process that cannot be killed is gone already.
+            // If the kill fails, the process has already exited.
             let _ = self.kill(node);
         }
     }
 
-    /// Copies what the nodes keep in memory to where it outlives the run.
-    pub fn keep_evidence(&self) -> Result<(), String> {
+    /// Copies the nodes' data from their tmpfs disks to the cluster directory, so that it outlives the run.
+    pub fn preserve_data(&self) -> Result<(), String> {
         if !self.isolated {
             return Ok(());
         }
-        let held = |place: &u32| self.data(*place).exists();
-        for place in (1..=self.addresses.places()).filter(held) {
-            let (from, to) = (self.data(place), self.home(place).join("data"));
+        let has_data = |slot: &u32| self.data(*slot).exists();
+        for slot in (1..=self.addresses.slot_count()).filter(has_data) {
+            let (from, to) = (self.data(slot), self.home(slot).join("data"));
             run("cp", &["-a", &from.display().to_string(), &to.display().to_string()])?;
         }
         Ok(())
@@ -442,9 +443,9 @@ impl Drop for Cluster {
     fn drop(&mut self) {
         self.kill_all();
         if self.isolated {
-            for place in 1..=self.addresses.places() {
-                // It ends with the namespace at the latest.
-                let _ = run("umount", &[&self.disk(place).display().to_string()]);
+            for slot in 1..=self.addresses.slot_count() {
+                // If this fails, the mount still disappears with the namespace.
+                let _ = run("umount", &[&self.disk(slot).display().to_string()]);
             }
         }
     }
@@ -454,8 +455,8 @@ fn write(path: &Path, text: &str) -> Result<(), String> {
     fs::write(path, text).map_err(|error| format!("{}: {error}", path.display()))
 }
 
-/// Writes a file whole: a node reads it at any moment.
-fn replace(path: &Path, text: &str) -> Result<(), String> {
+/// Replaces a file atomically, because a node may read it at any moment.
+fn write_atomically(path: &Path, text: &str) -> Result<(), String> {
     let next = path.with_extension("next");
     write(&next, text)?;
     fs::rename(&next, path).map_err(|error| format!("{}: {error}", path.display()))

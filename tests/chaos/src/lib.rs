@@ -1,14 +1,16 @@
-//! The chaos run: a cluster of real processes, driven through faults while clients record what they saw, and a checker
-//! that says whether all of it can have happened in one order.
+//! Chaos tests for Lectern. A run injects faults into a cluster of real processes while clients record their requests
+//! and responses. It then checks that the recorded histories are linearizable. Start reading at `run`.
 //!
-//! * [`check`] judges histories: registers by a search for a linearization, lists of submissions by their positions,
-//!   idempotency keys by their answers, checks by their outcomes. It knows nothing of Lectern.
-//! * [`service`] is what a client can ask for; [`school`] asks a real cluster for it, tests ask broken stores.
-//! * [`workload`] are the clients, [`round`] the short-lived keys they share.
-//! * [`plan`] draws the faults out of a seed, [`nemesis`] carries them out on a [`cluster`] and its [`network`].
-//! * [`checking`] is a second course, whose submissions [`runners`] check while they are killed and paused.
-//! * [`run`] puts them together, [`supervise`] gives them a world of their own and cleans it up.
+//! * [`check`] verifies histories of registers, submission lists, idempotency keys and check outcomes. It doesn't
+//!   depend on Lectern.
+//! * [`service`] is the interface that clients call. [`school`] implements it with a real cluster, and tests implement
+//!   it with deliberately broken stores.
+//! * [`workload`] runs the clients, and [`round`] holds the short-lived keys that they share.
+//! * [`plan`] generates faults from a seed, and [`nemesis`] injects them into the [`cluster`] and its [`network`].
+//! * [`checking`] runs a second course, whose submissions are checked by [`runners`] that get killed and paused.
+//! * [`run`] ties these modules together. [`supervise`] starts a run in its own namespaces and cleans up afterwards.
 
+pub mod availability;
 pub mod call;
 pub mod check;
 pub mod checking;
@@ -19,7 +21,6 @@ pub mod nemesis;
 pub mod network;
 pub mod options;
 pub mod plan;
-pub mod pulse;
 pub mod report;
 pub mod round;
 pub mod run;

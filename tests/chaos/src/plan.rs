@@ -1,5 +1,7 @@
-//! The faults of a run, drawn from its seed: what, how long, how far. Whom it hits is said relatively (the leader, the
-//! third of those that run): who leads at that moment is not for a seed to say, so a seed repeats the plan, not the run.
+//! Generates a run's sequence of faults from its seed.
+//!
+//! Targets are relative, such as "the leader" or "the third running node". The seed can't control which node leads at a
+//! given moment, so it reproduces the plan but not the exact run.
 
 use std::fmt;
 use std::str::FromStr;
@@ -7,45 +9,45 @@ use std::time::Duration;
 
 use crate::dice::Dice;
 
-/// A kind of fault. Each has an end, which is as much a part of it as its begin.
+/// A kind of fault. Every fault is healed again, and the recovery is part of the test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Kind {
-    /// SIGKILL to the leader; started again.
+    /// Kills the leader with SIGKILL, and later restarts it.
     KillLeader,
-    /// SIGKILL to any node; started again.
+    /// Kills a random node with SIGKILL, and later restarts it.
     KillOne,
-    /// SIGKILL to a majority at once; started again.
+    /// Kills a majority of the nodes at once with SIGKILL, and later restarts them.
     KillMajority,
-    /// SIGKILL to all; started again.
+    /// Kills all nodes with SIGKILL, and later restarts them.
     KillAll,
-    /// A node dies between two things that it does after a step of its replica; started again.
+    /// Crashes a node at a failpoint while it carries out the effects of a Raft step, and later restarts it.
     Failpoint,
-    /// SIGSTOP to the leader; SIGCONT.
+    /// Pauses the leader with SIGSTOP, and later resumes it with SIGCONT.
     PauseLeader,
-    /// SIGSTOP to any node; SIGCONT.
+    /// Pauses a random node with SIGSTOP, and later resumes it with SIGCONT.
     PauseOne,
-    /// The leader and the others do not hear each other.
+    /// Partitions the leader from all other nodes.
     IsolateLeader,
-    /// The nodes fall in two halves that do not hear each other.
+    /// Partitions a random minority of the nodes from the rest.
     Split,
-    /// One direction only: the leader, or any node, is not heard, or does not hear.
+    /// Blocks either the outgoing or the incoming traffic of the leader or a random node.
     OneWay,
-    /// A share of all packets between nodes is lost.
+    /// Drops a percentage of the packets between nodes.
     Loss,
-    /// Messages between nodes are delayed.
+    /// Delays the messages between nodes.
     Delay,
-    /// A node's disk is full.
+    /// Fills a node's disk.
     DiskFull,
-    /// A node's clock, or everyone's, is set to another time; and back.
+    /// Shifts the clock of one node or all nodes, and later resets it.
     ClockJump,
-    /// SIGTERM to one node after the other, each started again before the next.
+    /// Restarts the nodes one at a time, stopping each with SIGTERM.
     RollingRestart,
-    /// One node after the other leaves for good, after a new one has joined in its place.
+    /// Replaces the nodes one at a time. Each old node is removed after its replacement has joined.
     RollingReplacement,
 }
 
 impl Kind {
-    /// All of them.
+    /// Every kind of fault.
     pub const ALL: [Self; 16] = [
         Self::KillLeader,
         Self::KillOne,
@@ -65,7 +67,7 @@ impl Kind {
         Self::RollingReplacement,
     ];
 
-    /// As reports name it.
+    /// Returns the name used in reports and for `--faults`.
     pub fn name(self) -> &'static str {
         match self {
             Self::KillLeader => "kill_leader",
@@ -87,7 +89,8 @@ impl Kind {
         }
     }
 
-    /// Faults of two families can overlap: one has no say in how the other begins and ends.
+    /// Returns the fault's family. Faults from different families may overlap, because they are injected and healed
+    /// independently.
     fn family(self) -> u8 {
         match self {
             Self::KillLeader
@@ -105,14 +108,14 @@ impl Kind {
         }
     }
 
-    /// Returns whether it takes a fault of its own: who the nodes are is another thing after it, and so is whom an end
-    /// is about.
-    fn is_alone(self) -> bool {
+    /// Returns true if this fault must not overlap with any other. Replacement renumbers the nodes, so an overlapping
+    /// fault would be healed on the wrong node.
+    fn is_exclusive(self) -> bool {
         self == Self::RollingReplacement
     }
 
-    fn goes_with(self, other: Self) -> bool {
-        self.family() != other.family() && !self.is_alone() && !other.is_alone()
+    fn can_overlap(self, other: Self) -> bool {
+        self.family() != other.family() && !self.is_exclusive() && !other.is_exclusive()
     }
 }
 
@@ -133,45 +136,46 @@ impl fmt::Display for Kind {
     }
 }
 
-/// A fault as it is drawn.
+/// A planned fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Fault {
-    /// The kind.
+    /// The kind of fault to inject.
     pub kind: Kind,
-    /// Luck for everything that is decided when it begins.
-    pub dice: u64,
+    /// The seed for the choices made at injection time, such as the target node.
+    pub seed: u64,
 }
 
-/// One or two faults at the same time, after a quiet while.
+/// A quiet period, followed by one or two simultaneous faults.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Episode {
-    /// The pause without faults.
+    /// How long to wait before injecting the faults.
     pub quiet: Duration,
-    /// The faults.
+    /// The faults to inject.
     pub faults: Vec<Fault>,
-    /// For how long.
+    /// How long the faults stay active.
     pub hold: Duration,
 }
 
-/// The episodes of a seed, without end.
+/// An endless iterator over the episodes generated from a seed.
 #[derive(Clone, Debug)]
 pub struct Plan {
     dice: Dice,
     kinds: Vec<Kind>,
     deck: Vec<Kind>,
-    /// Some faults last longer: a node that was away for long needs a snapshot.
-    long: bool,
+    /// Whether some faults last long enough that a node needs a snapshot to catch up.
+    has_long_faults: bool,
 }
 
 impl Plan {
-    /// The plan of a seed for a run that long, of these kinds; of all where none is named.
+    /// Creates the plan for a run of the given length. It only uses the faults in `kinds`, or all faults if `kinds` is
+    /// empty.
     #[must_use]
     pub fn new(seed: u64, length: Duration, kinds: &[Kind]) -> Self {
         let kinds = if kinds.is_empty() { Kind::ALL.to_vec() } else { kinds.to_vec() };
-        Self { dice: Dice::new(seed, 0), kinds, deck: Vec::new(), long: length >= Duration::from_mins(5) }
+        Self { dice: Dice::new(seed, 0), kinds, deck: Vec::new(), has_long_faults: length >= Duration::from_mins(5) }
     }
 
-    /// The next kind: every kind comes once before any comes again.
+    /// Draws the next kind from a shuffled deck, so that every kind occurs once before any repeats.
     fn draw(&mut self) -> Kind {
         if self.deck.is_empty() {
             self.deck.clone_from(&self.kinds);
@@ -188,12 +192,12 @@ impl Iterator for Plan {
         let quiet = self.dice.millis(500, 2_500);
         let mut kinds = vec![self.draw()];
         if self.dice.chance(25)
-            && let Some(at) = self.deck.iter().rposition(|kind| kind.goes_with(kinds[0]))
+            && let Some(index) = self.deck.iter().rposition(|kind| kind.can_overlap(kinds[0]))
         {
-            kinds.push(self.deck.remove(at));
+            kinds.push(self.deck.remove(index));
         }
-        let faults = kinds.into_iter().map(|kind| Fault { kind, dice: self.dice.roll() }).collect();
-        let hold = if self.long && self.dice.chance(10) {
+        let faults = kinds.into_iter().map(|kind| Fault { kind, seed: self.dice.roll() }).collect();
+        let hold = if self.has_long_faults && self.dice.chance(10) {
             self.dice.millis(10_000, 25_000)
         } else {
             self.dice.millis(1_000, 5_000)
@@ -211,14 +215,14 @@ mod tests {
     const HOUR: Duration = Duration::from_hours(1);
 
     #[test]
-    fn a_seed_repeats_its_plan_and_another_one_has_another() {
+    fn seed_determines_plan() {
         let first: Vec<Episode> = Plan::new(7, HOUR, &[]).take(50).collect();
         assert_eq!(first, Plan::new(7, HOUR, &[]).take(50).collect::<Vec<_>>());
         assert_ne!(first, Plan::new(8, HOUR, &[]).take(50).collect::<Vec<_>>());
     }
 
     #[test]
-    fn every_kind_comes_before_any_comes_again() {
+    fn every_kind_occurs_before_any_repeats() {
         let drawn: Vec<Kind> =
             Plan::new(3, HOUR, &[]).take(40).flat_map(|episode| episode.faults).map(|fault| fault.kind).collect();
         for deck in drawn.chunks_exact(Kind::ALL.len()) {
@@ -226,13 +230,14 @@ mod tests {
         }
     }
 
+    /// Also checks that only long runs have long faults.
     #[test]
-    fn two_faults_at_once_are_of_different_families_and_some_last_long() {
+    fn overlapping_faults_are_compatible() {
         let episodes: Vec<Episode> = Plan::new(11, HOUR, &[]).take(500).collect();
         let pairs: Vec<&Episode> = episodes.iter().filter(|episode| episode.faults.len() == 2).collect();
         assert!(pairs.len() > 50, "{}", pairs.len());
-        assert!(pairs.iter().all(|pair| pair.faults[0].kind.goes_with(pair.faults[1].kind)));
-        assert!(pairs.iter().all(|pair| pair.faults.iter().all(|fault| !fault.kind.is_alone())));
+        assert!(pairs.iter().all(|pair| pair.faults[0].kind.can_overlap(pair.faults[1].kind)));
+        assert!(pairs.iter().all(|pair| pair.faults.iter().all(|fault| !fault.kind.is_exclusive())));
         assert!(episodes.iter().any(|episode| episode.hold >= Duration::from_secs(10)));
         assert!(
             Plan::new(11, Duration::from_mins(1), &[]).take(500).all(|episode| episode.hold <= Duration::from_secs(5))
@@ -240,7 +245,7 @@ mod tests {
     }
 
     #[test]
-    fn kinds_have_names_of_their_own() {
+    fn kind_names_are_unique_and_parse() {
         assert_eq!(Kind::ALL.iter().map(|kind| kind.name()).collect::<BTreeSet<_>>().len(), Kind::ALL.len());
         assert!(Kind::ALL.iter().all(|kind| kind.name().parse() == Ok(*kind)));
         assert!("earthquake".parse::<Kind>().unwrap_err().contains("kill_leader"));

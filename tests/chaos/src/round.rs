@@ -1,5 +1,5 @@
-//! The keys of a round, and what clients saw of them. A key lives for some seconds, so that its history stays short
-//! enough to be searched; then it is read once more at the very end.
+//! A round is a set of short-lived keys and their histories. Clients only use a key for a few seconds, which keeps its
+//! history short enough to search. Every key is read once more at the end of the run.
 
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -10,31 +10,31 @@ use crate::check::key::{self, KeyHistory};
 use crate::check::list::{self, ListHistory};
 use crate::check::models::{Register, Version, Versioned};
 use crate::check::{Entry, Finding, Model, shrink};
-use crate::service::Question;
+use crate::service::Query;
 
-/// People whose names are changed in each round.
+/// The number of plain registers per round. Each register is a user's name.
 pub const REGISTERS: u32 = 4;
 
-/// Keys of one list: it is read whole, in one page, again and again.
-const LONGEST: usize = 200;
+/// The maximum number of idempotency keys per list. This keeps the list within one page, as it is often read in full.
+const MAX_KEYS_PER_LIST: usize = 200;
 
-/// A register of some kind and its history.
+/// A register of model `M`, with its recorded history.
 #[derive(Debug)]
-pub struct Cell<M: Model> {
+pub struct TrackedRegister<M: Model> {
     name: String,
     model: M,
     history: Mutex<Vec<Entry<M::Op, M::Ret>>>,
-    /// The latest revision anybody was told of; for those that count.
-    hint: AtomicU64,
+    /// The highest revision that any client has seen. Only versioned registers use this.
+    latest_revision: AtomicU64,
 }
 
-impl<M: Model> Cell<M> {
+impl<M: Model> TrackedRegister<M> {
     fn new(name: String, model: M) -> Self {
-        Self { name, model, history: Mutex::default(), hint: AtomicU64::new(0) }
+        Self { name, model, history: Mutex::default(), latest_revision: AtomicU64::new(0) }
     }
 
-    /// Notes an operation.
-    pub fn note(&self, entry: Entry<M::Op, M::Ret>) {
+    /// Appends an operation to the history.
+    pub fn record(&self, entry: Entry<M::Op, M::Ret>) {
         lock(&self.history).push(entry);
     }
 
@@ -42,100 +42,101 @@ impl<M: Model> Cell<M> {
         lock(&self.history).len()
     }
 
-    /// The latest revision that anybody was told of.
-    pub fn hint(&self) -> u64 {
-        self.hint.load(Ordering::Relaxed)
+    /// Returns the highest revision that any client has seen.
+    pub fn latest_revision(&self) -> u64 {
+        self.latest_revision.load(Ordering::Relaxed)
     }
 
-    /// Somebody was told of this revision.
-    pub fn learn(&self, revision: u64) {
-        self.hint.fetch_max(revision, Ordering::Relaxed);
+    /// Records that a client has seen `revision`.
+    pub fn observe_revision(&self, revision: u64) {
+        self.latest_revision.fetch_max(revision, Ordering::Relaxed);
     }
 
-    fn judge(&self, into: &mut Judged) {
+    fn verify(&self, results: &mut VerifyResults) {
         let history = lock(&self.history);
-        let (finding, undecided) = shrink::judge(&self.name, &self.model, &history);
-        into.findings.extend(finding);
-        into.undecided += u64::from(undecided);
-        into.count(history.len());
+        let (finding, undecided) = shrink::check_and_shrink(&self.name, &self.model, &history);
+        results.findings.extend(finding);
+        results.undecided += u64::from(undecided);
+        results.count(history.len());
     }
 }
 
-/// The attempts of one student in a round: a list, and the keys under which it grew.
+/// One student's attempts in a round: the list's history, and the idempotency keys used to append to it.
 #[derive(Debug)]
 pub struct Attempts {
     name: String,
     list: Mutex<ListHistory>,
-    keys: Mutex<Vec<Arc<Keyed>>>,
+    keys: Mutex<Vec<Arc<TrackedKey>>>,
 }
 
 impl Attempts {
-    /// Notes what was added or read.
-    pub fn note(&self, note: impl FnOnce(&mut ListHistory)) {
-        note(&mut lock(&self.list));
+    /// Records an append or a read by passing the list's history to the given closure.
+    pub fn record(&self, record: impl FnOnce(&mut ListHistory)) {
+        record(&mut lock(&self.list));
     }
 
-    /// A key that is used from now on; false where the list is long enough as it is.
-    pub fn key(&self, keyed: &Arc<Keyed>) -> bool {
+    /// Registers a new idempotency key. Returns false, without registering it, if the list has reached
+    /// `MAX_KEYS_PER_LIST`.
+    pub fn try_add_key(&self, tracked: &Arc<TrackedKey>) -> bool {
         let mut keys = lock(&self.keys);
-        let room = keys.len() < LONGEST;
-        if room {
-            keys.push(Arc::clone(keyed));
+        let has_capacity = keys.len() < MAX_KEYS_PER_LIST;
+        if has_capacity {
+            keys.push(Arc::clone(tracked));
         }
-        room
+        has_capacity
     }
 
-    fn judge(&self, into: &mut Judged) {
+    fn verify(&self, results: &mut VerifyResults) {
         let mut history = lock(&self.list).clone();
         let keys = lock(&self.keys);
-        for keyed in keys.iter() {
-            let calls = lock(&keyed.history);
-            into.findings.extend(key::judge(&format!("{}, key {}", self.name, keyed.key), &calls));
-            into.count(calls.calls.len());
-            // An addition that can no longer take effect explains nothing.
-            history.adds.retain(|add| add.end.is_some() || !calls.is_beaten(add.value));
+        for tracked in keys.iter() {
+            let calls = lock(&tracked.history);
+            results.findings.extend(key::check_key(&format!("{}, key {}", self.name, tracked.key), &calls));
+            results.count(calls.calls.len());
+            // Drop unanswered appends that lost their key to another request. They can't explain a value in the list.
+            history.adds.retain(|add| add.end.is_some() || !calls.is_preempted(add.value));
             for call in &calls.calls {
-                history.denied.entry(call.value).or_insert_with(|| calls.told());
+                history.calls_by_value.entry(call.value).or_insert_with(|| calls.rows());
             }
         }
-        into.findings.extend(list::judge(&self.name, &history));
-        into.count(history.looks.len());
+        results.findings.extend(list::check_list(&self.name, &history));
+        results.count(history.reads.len());
     }
 }
 
-/// An idempotency key and all that was asked under it.
+/// An idempotency key and the calls made with it.
 #[derive(Debug)]
-pub struct Keyed {
-    /// The key.
+pub struct TrackedKey {
+    /// The idempotency key as it is sent to the cluster.
     pub key: String,
-    /// The round it belongs to.
+    /// The number of the round that the key belongs to.
     pub round: u32,
-    /// The student who uses it.
+    /// The student who uses the key.
     pub student: u32,
-    /// The calls.
+    /// The calls made with the key.
     pub history: Mutex<KeyHistory>,
 }
 
-/// The result of judging a history.
+/// The combined results of verifying several histories.
 #[derive(Debug, Default)]
-pub struct Judged {
-    /// The faults found.
+pub struct VerifyResults {
+    /// The violations found.
     pub findings: Vec<Finding>,
-    /// Keys whose search was given up.
+    /// The number of keys for which the linearizability search gave up.
     pub undecided: u64,
-    /// Operations that were judged.
+    /// The number of operations verified.
     pub operations: u64,
-    /// Keys that were judged.
+    /// The number of keys verified.
     pub keys: u64,
 }
 
-impl Judged {
+impl VerifyResults {
     fn count(&mut self, operations: usize) {
         self.operations += u64::try_from(operations).unwrap_or(u64::MAX);
         self.keys += 1;
     }
 
-    /// Adds another one.
+    /// Merges `other` into these results.
     pub fn add(&mut self, other: Self) {
         self.findings.extend(other.findings);
         self.undecided += other.undecided;
@@ -144,35 +145,36 @@ impl Judged {
     }
 }
 
-/// All keys of a round.
+/// The keys that clients use during one round, with their histories.
 #[derive(Debug)]
 pub struct Round {
-    /// Its number.
+    /// The round's number.
     pub number: u32,
-    /// Names.
-    pub names: Vec<Cell<Register>>,
-    /// The assignment's title.
-    pub title: Cell<Versioned>,
+    /// The users' names, which act as plain registers.
+    pub names: Vec<TrackedRegister<Register>>,
+    /// The assignment's title, which acts as a compare-and-set register.
+    pub title: TrackedRegister<Versioned>,
     /// A draft for each student.
-    pub drafts: Vec<Cell<Versioned>>,
+    pub drafts: Vec<TrackedRegister<Versioned>>,
     /// The attempts of each student.
     pub attempts: Vec<Attempts>,
     gate: Arc<RwLock<()>>,
 }
 
 impl Round {
-    /// A round that begins with an assignment at this revision.
+    /// Creates a round whose assignment starts at `title_revision`.
     pub fn new(number: u32, students: u32, title_revision: u64) -> Self {
-        let name = |register| Cell::new(format!("round {number}, name {register}"), Register::default());
-        let draft = |student| Cell::new(format!("round {number}, draft of student {student}"), Versioned::default());
+        let name = |register| TrackedRegister::new(format!("round {number}, name {register}"), Register::default());
+        let draft =
+            |student| TrackedRegister::new(format!("round {number}, draft of student {student}"), Versioned::default());
         let attempts = |student| Attempts {
             name: format!("round {number}, attempts of student {student}"),
             list: Mutex::default(),
             keys: Mutex::default(),
         };
         let title = Versioned::new(Version { revision: title_revision, value: 0 });
-        let title = Cell::new(format!("round {number}, title"), title);
-        title.learn(title_revision);
+        let title = TrackedRegister::new(format!("round {number}, title"), title);
+        title.observe_revision(title_revision);
         Self {
             number,
             names: (0..REGISTERS).map(name).collect(),
@@ -183,45 +185,45 @@ impl Round {
         }
     }
 
-    /// A client begins an operation; none once the round is closed.
+    /// Returns a guard that a client holds during an operation, or `None` if the round is closed.
     pub fn enter(&self) -> Option<OwnedRwLockReadGuard<()>> {
         Arc::clone(&self.gate).try_read_owned().ok()
     }
 
-    /// Waits until every operation that was begun has ended, and lets none begin while the guard is held.
+    /// Waits for all running operations to finish. No new operation can start while the returned guard is held.
     pub async fn close(&self) -> OwnedRwLockWriteGuard<()> {
         Arc::clone(&self.gate).write_owned().await
     }
 
-    /// Everything that can be looked at.
-    pub fn questions(&self) -> Vec<Question> {
+    /// Returns a read request for every register and list in the round.
+    pub fn all_reads(&self) -> Vec<Query> {
         let round = self.number;
         let students = u32::try_from(self.drafts.len()).unwrap_or(0);
-        let names = (0..REGISTERS).map(move |register| Question::Name { round, register });
-        let drafts = (0..students).map(move |student| Question::Draft { round, student });
-        let attempts = (0..students).map(move |student| Question::Attempts { round, student });
-        names.chain([Question::Title { round }]).chain(drafts).chain(attempts).collect()
+        let names = (0..REGISTERS).map(move |register| Query::Name { round, register });
+        let drafts = (0..students).map(move |student| Query::Draft { round, student });
+        let attempts = (0..students).map(move |student| Query::Attempts { round, student });
+        names.chain([Query::Title { round }]).chain(drafts).chain(attempts).collect()
     }
 
-    /// Operations that were noted.
+    /// Returns the number of operations recorded on the round's registers.
     pub fn operations(&self) -> usize {
-        let names: usize = self.names.iter().map(Cell::operations).sum();
-        let drafts: usize = self.drafts.iter().map(Cell::operations).sum();
+        let names: usize = self.names.iter().map(TrackedRegister::operations).sum();
+        let drafts: usize = self.drafts.iter().map(TrackedRegister::operations).sum();
         names + drafts + self.title.operations()
     }
 
-    /// Judges every key as far as it is known.
-    pub fn judge(&self) -> Judged {
-        let mut judged = Judged::default();
-        self.names.iter().for_each(|cell| cell.judge(&mut judged));
-        self.title.judge(&mut judged);
-        self.drafts.iter().for_each(|cell| cell.judge(&mut judged));
-        self.attempts.iter().for_each(|attempts| attempts.judge(&mut judged));
-        judged
+    /// Verifies the history recorded so far for every key.
+    pub fn verify(&self) -> VerifyResults {
+        let mut results = VerifyResults::default();
+        self.names.iter().for_each(|register| register.verify(&mut results));
+        self.title.verify(&mut results);
+        self.drafts.iter().for_each(|register| register.verify(&mut results));
+        self.attempts.iter().for_each(|attempts| attempts.verify(&mut results));
+        results
     }
 }
 
-/// Locks what stays valid whatever happens to its holders.
+/// Locks a mutex, ignoring poisoning. Only use this for data that stays valid if a holder panics.
 pub fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -1,4 +1,4 @@
-//! A run from the founding of its cluster to the judgement.
+//! Drives one chaos run: creates a cluster, runs clients while injecting faults, and checks the recorded histories.
 
 use std::io::Read as _;
 use std::path::{Path, PathBuf};
@@ -12,7 +12,7 @@ use tokio::task::JoinSet;
 
 use crate::call::Nodes;
 use crate::check::Finding;
-use crate::checking::Checking;
+use crate::checking::CheckWorkload;
 use crate::cluster::Cluster;
 use crate::nemesis::Nemesis;
 use crate::network::kernel::Kernel;
@@ -20,70 +20,70 @@ use crate::network::{Addresses, Network};
 use crate::options::Options;
 use crate::plan::Plan;
 use crate::report::Report;
-use crate::round::{Judged, Round, lock};
+use crate::round::{Round, VerifyResults, lock};
 use crate::runners::Runners;
 use crate::school::School;
-use crate::service::{Question, Service};
+use crate::service::{Query, Service};
 use crate::workload::{Client, World};
 
-/// A cluster elects, and answers, within this at the latest.
-const PATIENCE: Duration = Duration::from_secs(30);
-/// A round lasts at least so long.
-const ROUND: Duration = Duration::from_secs(15);
-/// Rounds of a run at most: each has an assignment, and a course takes a thousand.
-const ROUNDS: u32 = 800;
-/// Operations on registers after which a round ends early.
-const ROUND_OPERATIONS: usize = 12_000;
-const PROGRESS: Duration = Duration::from_secs(10);
-const POLL: Duration = Duration::from_millis(100);
-/// The number of readers that look at everything once more at the end.
-const LOOKERS: u32 = 16;
+/// How long to wait for the cluster to elect a leader or answer a request.
+const TIMEOUT: Duration = Duration::from_secs(30);
+/// The minimum duration of a round, unless it reaches `MAX_ROUND_OPERATIONS` first.
+const MIN_ROUND_DURATION: Duration = Duration::from_secs(15);
+/// Long runs use longer rounds to stay within this many. Each round creates an assignment, and a course allows 1,000.
+const MAX_ROUNDS: u32 = 800;
+/// A round ends early after this many register operations.
+const MAX_ROUND_OPERATIONS: usize = 12_000;
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// The number of concurrent tasks that read every key at the end of the run.
+const FINAL_READERS: u32 = 16;
 
-/// Runs, and says what came of it. The run ends when standard input does.
+/// Executes a chaos run, prints its report and returns the exit code. The run is aborted when standard input closes.
 pub fn run(options: &Options, seed: u64, isolated: bool) -> ExitCode {
     let runtime = match tokio::runtime::Runtime::new() {
         Ok(runtime) => runtime,
-        Err(error) => return cannot(&error.to_string()),
+        Err(error) => return setup_failure(&error.to_string()),
     };
-    let came = runtime.block_on(async {
+    let result = runtime.block_on(async {
         tokio::select! {
-            came = whole(options, seed, isolated) => Some(came),
-            () = leash() => None,
+            result = execute(options, seed, isolated) => Some(result),
+            () = wait_for_stdin_close() => None,
         }
     });
-    // Whatever still runs in the background belongs to a cluster that is gone.
+    // The cluster is gone, so there is no need to wait for background tasks.
     runtime.shutdown_background();
-    match came {
+    match result {
         Some(Ok(report)) if report.is_clean() => ExitCode::SUCCESS,
         Some(Ok(_)) => ExitCode::FAILURE,
-        Some(Err(why)) => cannot(&why),
+        Some(Err(why)) => setup_failure(&why),
         None => ExitCode::from(130),
     }
 }
 
-fn cannot(why: &str) -> ExitCode {
+fn setup_failure(why: &str) -> ExitCode {
     eprintln!("error: the run could not be made: {why}");
     ExitCode::from(2)
 }
 
-/// Comes to an end when standard input does.
-async fn leash() {
-    let (let_go, gone) = oneshot::channel();
+/// Waits until standard input is closed.
+async fn wait_for_stdin_close() {
+    let (closed_tx, closed_rx) = oneshot::channel();
     std::thread::spawn(move || {
-        // Nothing is ever written to it; it only ends.
+        // Nothing is written to standard input, so this only waits for EOF.
         let _ = std::io::stdin().lock().read_to_end(&mut Vec::new());
-        let _ = let_go.send(());
+        let _ = closed_tx.send(());
     });
-    let _ = gone.await;
+    let _ = closed_rx.await;
 }
 
-/// The directory of the cluster.
-enum Home {
+/// The directory that holds the cluster's data and logs.
+enum ClusterDir {
     Temporary(tempfile::TempDir),
     Given(PathBuf),
 }
 
-impl Home {
+impl ClusterDir {
     fn open(dir: Option<&Path>) -> Result<Self, String> {
         match dir {
             Some(dir) => {
@@ -102,7 +102,7 @@ impl Home {
         }
     }
 
-    /// It stays after the run.
+    /// Keeps the directory after the run, and returns its path.
     fn keep(self) -> PathBuf {
         match self {
             Self::Temporary(dir) => dir.keep(),
@@ -112,41 +112,46 @@ impl Home {
 }
 
 fn addresses(nodes: u32, isolated: bool) -> Addresses {
-    // On a machine's own loopback several runs live side by side.
+    // Without namespaces, concurrent runs share the host's loopback interface, so derive the subnet from the PID.
     let pid = std::process::id();
     let net = if isolated { "127.77.0".into() } else { format!("127.{}.{}", 100 + pid % 100, pid / 100 % 254 + 1) };
     Addresses::new(net, nodes)
 }
 
-/// Everything a run is made of.
-struct Stage {
+/// The components of a running chaos test.
+struct Harness {
     world: Arc<World<School>>,
     cluster: Arc<Mutex<Cluster>>,
     nodes: Nodes,
     nemesis: Nemesis<School>,
-    /// Absent without runners.
-    checking: Option<Arc<Checking>>,
+    /// Exercises the runners. `None` if the run has no runners.
+    checking: Option<Arc<CheckWorkload>>,
     isolated: bool,
 }
 
-async fn whole(options: &Options, seed: u64, isolated: bool) -> Result<Report, String> {
-    let home = Home::open(options.dir.as_deref())?;
-    let mut stage = found(options, home.path(), isolated).await?;
-    eprintln!("seed {seed}: {} nodes, {} clients, {}", options.nodes, options.clients, stage.nemesis.words());
-    let worked = storm(&mut stage, options, seed).await;
-    let (report, findings) = conclude(stage, options, seed, worked, &home).await;
+async fn execute(options: &Options, seed: u64, isolated: bool) -> Result<Report, String> {
+    let home = ClusterDir::open(options.dir.as_deref())?;
+    let mut harness = bootstrap(options, home.path(), isolated).await?;
+    eprintln!(
+        "seed {seed}: {} nodes, {} clients, {}",
+        options.nodes,
+        options.clients,
+        harness.nemesis.partition_method()
+    );
+    let durations = run_workload(&mut harness, options, seed).await;
+    let (report, findings) = conclude(harness, options, seed, durations, &home).await;
     for finding in &findings {
         eprintln!("\nviolation: {finding}");
     }
     if !findings.is_empty() {
         eprintln!("data and logs of the nodes are kept in {}", home.keep().display());
     }
-    show(&report, options.json);
+    print_report(&report, options.json);
     Ok(report)
 }
 
 #[allow(clippy::print_stdout, reason = "printing it is what the program is for")]
-fn show(report: &Report, json: bool) {
+fn print_report(report: &Report, json: bool) {
     if json {
         eprint!("\n{report}");
         println!("{}", report.json());
@@ -155,8 +160,8 @@ fn show(report: &Report, json: bool) {
     }
 }
 
-/// A cluster that runs, with a course on it, and a first round.
-async fn found(options: &Options, home: &Path, isolated: bool) -> Result<Stage, String> {
+/// Creates and starts the cluster, sets up the course and the runners, and opens the first round.
+async fn bootstrap(options: &Options, home: &Path, isolated: bool) -> Result<Harness, String> {
     let addresses = addresses(options.nodes, isolated);
     let kernel = if isolated {
         let kernel = Kernel::build(&addresses)?;
@@ -171,289 +176,292 @@ async fn found(options: &Options, home: &Path, isolated: bool) -> Result<Stage, 
         None
     };
     let network = Network::open(&addresses, kernel).await.map_err(|error| error.to_string())?;
-    let server = program(options, "lectern-server")?;
-    let cluster = Arc::new(Mutex::new(Cluster::found(home, &server, &addresses, (isolated, options.tls))?));
+    let server = program_path(options, "lectern-server")?;
+    let cluster = Arc::new(Mutex::new(Cluster::bootstrap(home, &server, &addresses, (isolated, options.tls))?));
     for node in 1..=options.nodes {
         lock(&cluster).start(node)?;
     }
     let trust = lock(&cluster).trust()?;
     let nodes = Nodes::new(&addresses, &trust)?;
-    let begun = Instant::now();
+    let started = Instant::now();
     while nodes.leader().await.is_none() {
-        if begun.elapsed() > PATIENCE {
-            return Err(format!("no leader {PATIENCE:?} after the founding"));
+        if started.elapsed() > TIMEOUT {
+            return Err(format!("no leader {TIMEOUT:?} after the founding"));
         }
-        tokio::time::sleep(POLL).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
     let code = lock(&cluster).admin_code()?;
-    let world = Arc::new(World::new(School::found(&addresses, &trust, nodes.clone(), &code).await?));
+    let world = Arc::new(World::new(School::bootstrap(&addresses, &trust, nodes.clone(), &code).await?));
     world.next_round().await?;
     let mut nemesis = Nemesis::new(Arc::clone(&world), Arc::clone(&cluster), network, nodes.clone(), addresses.clone());
     let mut checking = None;
     if options.runners > 0 {
-        let runners = Runners::new(program(options, "lectern-runner")?, home, options.runners.into())?;
-        if let Some(why) = runners.lacks()? {
+        let runners = Runners::new(program_path(options, "lectern-runner")?, home, options.runners.into())?;
+        if let Some(why) = runners.missing_requirement()? {
             eprintln!("note: no runners ({why})");
-            nemesis.tally.failed.insert(format!("faults of runners: {why}"), 1);
+            nemesis.fault_counts.failed.insert(format!("faults of runners: {why}"), 1);
         } else {
             let ca = lock(&cluster).ca();
-            runners.configure(&addresses, ca.as_deref(), &world.service.enlist_runner().await?)?;
-            checking = Some(Arc::new(Checking::begin(Arc::clone(&world), nodes.clone(), runners, home).await?));
+            runners.configure(&addresses, ca.as_deref(), &world.service.create_runner_account().await?)?;
+            checking = Some(Arc::new(CheckWorkload::begin(Arc::clone(&world), nodes.clone(), runners, home).await?));
         }
     }
-    Ok(Stage { world, cluster, nodes, nemesis, checking, isolated })
+    Ok(Harness { world, cluster, nodes, nemesis, checking, isolated })
 }
 
-fn program(options: &Options, name: &str) -> Result<PathBuf, String> {
+fn program_path(options: &Options, name: &str) -> Result<PathBuf, String> {
     if let Some(bin) = &options.bin {
         return Ok(bin.join(name));
     }
-    let own = std::env::current_exe().map_err(|error| error.to_string())?;
-    own.parent().map(|bin| bin.join(name)).ok_or_else(|| "this program is in no folder".into())
+    let current_exe = std::env::current_exe().map_err(|error| error.to_string())?;
+    current_exe.parent().map(|bin| bin.join(name)).ok_or_else(|| "this program is in no folder".into())
 }
 
-/// Clients and faults, for as long as was asked for. Returns for how long clients worked, and how long the cluster took to
-/// take writes again.
-async fn storm(stage: &mut Stage, options: &Options, seed: u64) -> (Duration, Duration) {
-    let world = Arc::clone(&stage.world);
+/// Runs the clients and injects faults for the requested duration. Returns how long the clients ran, and how long the
+/// cluster took to accept writes after the faults ended.
+async fn run_workload(harness: &mut Harness, options: &Options, seed: u64) -> (Duration, Duration) {
+    let world = Arc::clone(&harness.world);
     let mut clients = JoinSet::new();
     for number in 1..=options.clients {
         clients.spawn(Client::new(Arc::clone(&world), number, seed).work());
     }
-    let checking = stage.checking.clone();
+    let checking = harness.checking.clone();
     if let Some(checking) = &checking {
         checking.start(seed, &mut clients);
     }
-    let begun = Instant::now();
+    let started = Instant::now();
     let length = options.length();
-    let faults_of_runners = async {
+    let runner_faults = async {
         match &checking {
-            Some(checking) => checking.disturb(seed, length).await,
+            Some(checking) => checking.inject_faults(seed, length).await,
             None => std::future::pending().await,
         }
     };
-    let nemesis = &mut stage.nemesis;
+    let nemesis = &mut harness.nemesis;
     let faults = async {
         for episode in Plan::new(seed, length, &options.faults) {
-            if begun.elapsed() >= length || !lock(&world.findings).is_empty() {
+            if started.elapsed() >= length || !lock(&world.findings).is_empty() {
                 break;
             }
-            nemesis.play(&episode).await;
+            nemesis.run_episode(&episode).await;
         }
     };
     tokio::select! {
         () = faults => {}
-        () = faults_of_runners => {}
-        () = watch(&world, &stage.cluster) => {}
-        () = change_rounds(&world, length) => {}
-        () = tell(&world) => {}
+        () = runner_faults => {}
+        () = watch_nodes(&world, &harness.cluster) => {}
+        () = rotate_rounds(&world, length) => {}
+        () = print_progress(&world) => {}
     }
-    let recovered = recover(stage).await;
-    world.pulse.rest();
+    let recovered = recover(harness).await;
+    world.pulse.suspend();
     world.stop();
-    let worked = begun.elapsed();
+    let workload_duration = started.elapsed();
     while let Some(client) = clients.join_next().await {
         if let Err(error) = client {
-            world.find(Finding::new("a client", error.to_string(), Vec::new()));
+            world.add_finding(Finding::new("a client", error.to_string(), Vec::new()));
         }
     }
     let recovery = recovered.unwrap_or_else(|why| {
-        world.find(Finding::new("the healed cluster", why, Vec::new()));
-        PATIENCE
+        world.add_finding(Finding::new("the healed cluster", why, Vec::new()));
+        TIMEOUT
     });
-    (worked, recovery)
+    (workload_duration, recovery)
 }
 
-/// Looks after the processes, for ever: none may end by itself.
-async fn watch(world: &World<School>, cluster: &Mutex<Cluster>) {
+/// Records a violation whenever a node's process exits on its own. Never returns.
+async fn watch_nodes(world: &World<School>, cluster: &Mutex<Cluster>) {
     loop {
-        for (node, why) in lock(cluster).fallen() {
-            world.find(Finding::new(&format!("node {node}"), why, Vec::new()));
+        for (node, why) in lock(cluster).take_unexpected_exits() {
+            world.add_finding(Finding::new(&format!("node {node}"), why, Vec::new()));
         }
-        tokio::time::sleep(POLL).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
-/// Opens a round after the other, for ever, and judges those that are over.
-async fn change_rounds(world: &Arc<World<School>>, length: Duration) {
-    let long = ROUND.max(length / ROUNDS);
+/// Periodically opens a new round and checks the previous one. Never returns.
+async fn rotate_rounds(world: &Arc<World<School>>, length: Duration) {
+    let round_duration = MIN_ROUND_DURATION.max(length / MAX_ROUNDS);
     loop {
-        let begun = Instant::now();
+        let started = Instant::now();
         let current = lock(&world.rounds).last().cloned();
-        while begun.elapsed() < long && current.as_ref().is_none_or(|round| round.operations() < ROUND_OPERATIONS) {
-            tokio::time::sleep(POLL).await;
+        while started.elapsed() < round_duration
+            && current.as_ref().is_none_or(|round| round.operations() < MAX_ROUND_OPERATIONS)
+        {
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
-        // Without a majority at the moment the round goes on.
-        let Ok(before) = world.next_round().await else { continue };
-        let Some(round) = before else { continue };
+        // Opening a round fails while the cluster has no majority. The current round then continues.
+        let Ok(previous) = world.next_round().await else { continue };
+        let Some(round) = previous else { continue };
         let closed = round.close().await;
-        let judged = tokio::task::spawn_blocking(move || {
-            let judged = round.judge();
+        let checked = tokio::task::spawn_blocking(move || {
+            let checked = round.verify();
             drop(closed);
-            (round.number, judged)
+            (round.number, checked)
         });
-        match judged.await {
-            Ok((_, judged)) if judged.findings.is_empty() => {}
-            Ok((number, judged)) => {
-                eprintln!("{} violations in round {number}: the run ends early", judged.findings.len());
-                judged.findings.into_iter().for_each(|finding| world.find(finding));
+        match checked.await {
+            Ok((_, checked)) if checked.findings.is_empty() => {}
+            Ok((number, checked)) => {
+                eprintln!("{} violations in round {number}: the run ends early", checked.findings.len());
+                checked.findings.into_iter().for_each(|finding| world.add_finding(finding));
             }
-            Err(error) => world.find(Finding::new("the judgement", error.to_string(), Vec::new())),
+            Err(error) => world.add_finding(Finding::new("the judgement", error.to_string(), Vec::new())),
         }
     }
 }
 
-/// Says how it goes, for ever.
-async fn tell(world: &World<School>) {
+/// Periodically prints the run's progress. Never returns.
+async fn print_progress(world: &World<School>) {
     let mut before = 0;
     loop {
-        tokio::time::sleep(PROGRESS).await;
+        tokio::time::sleep(PROGRESS_INTERVAL).await;
         let now = Duration::from_nanos(world.clock.now()).as_secs_f64();
         let operations = world.operations.load(Ordering::Relaxed);
-        let rate = (operations - before) / PROGRESS.as_secs();
+        let rate = (operations - before) / PROGRESS_INTERVAL.as_secs();
         let round = lock(&world.rounds).len();
         eprintln!("{now:>7.1} s  {operations} operations, {rate} a second; round {round}");
         before = operations;
     }
 }
 
-/// Heals everything and waits until each node takes a write.
-async fn recover(stage: &mut Stage) -> Result<Duration, String> {
-    stage.nemesis.heal()?;
-    let begun = Instant::now();
-    let round = lock(&stage.world.rounds).last().cloned().ok_or("no round was opened")?;
-    for node in 1..=stage.nodes.count() {
-        while !stage.world.write_through(&round, 0, node).await {
-            if begun.elapsed() > PATIENCE {
-                return Err(format!("node {node} took no write within {PATIENCE:?} after all faults had ended"));
+/// Ends all faults and waits until every node accepts a write. Returns how long that took.
+async fn recover(harness: &mut Harness) -> Result<Duration, String> {
+    harness.nemesis.heal()?;
+    let started = Instant::now();
+    let round = lock(&harness.world.rounds).last().cloned().ok_or("no round was opened")?;
+    for node in 1..=harness.nodes.count() {
+        while !harness.world.write_through(&round, 0, node).await {
+            if started.elapsed() > TIMEOUT {
+                return Err(format!("node {node} took no write within {TIMEOUT:?} after all faults had ended"));
             }
-            tokio::time::sleep(POLL).await;
+            tokio::time::sleep(POLL_INTERVAL).await;
         }
     }
-    Ok(begun.elapsed())
+    Ok(started.elapsed())
 }
 
-/// Looks at everything once more, on every node, and judges the run as a whole.
+/// Reads every key through every node once more, checks all rounds, and builds the report.
 async fn conclude(
-    stage: Stage,
+    harness: Harness,
     options: &Options,
     seed: u64,
-    (worked, recovery): (Duration, Duration),
-    home: &Home,
+    (duration, recovery): (Duration, Duration),
+    home: &ClusterDir,
 ) -> (Report, Vec<Finding>) {
-    let world = &stage.world;
+    let world = &harness.world;
     eprintln!("reading everything on every node …");
-    look_again(world).await;
-    let checks = match &stage.checking {
+    read_all_keys(world).await;
+    let checks = match &harness.checking {
         Some(checking) => {
             eprintln!("waiting for the runners, and reading every check on every node …");
-            Some(checking.end().await)
+            Some(checking.finish().await)
         }
         None => None,
     };
-    for (node, line) in lock(&stage.cluster).panics() {
-        world.find(Finding::new(&format!("node {node}"), format!("it panicked: {line}"), Vec::new()));
+    for (node, line) in lock(&harness.cluster).panics() {
+        world.add_finding(Finding::new(&format!("node {node}"), format!("it panicked: {line}"), Vec::new()));
     }
     let rounds = lock(&world.rounds).clone();
-    let judged = tokio::task::spawn_blocking(move || judge(&rounds)).await.unwrap_or_else(|error| Judged {
-        findings: vec![Finding::new("the judgement", error.to_string(), Vec::new())],
-        ..Judged::default()
-    });
+    let checked =
+        tokio::task::spawn_blocking(move || check_rounds(&rounds)).await.unwrap_or_else(|error| VerifyResults {
+            findings: vec![Finding::new("the judgement", error.to_string(), Vec::new())],
+            ..VerifyResults::default()
+        });
     let mut findings = lock(&world.findings).clone();
-    for finding in judged.findings {
+    for finding in checked.findings {
         if findings.iter().all(|known| known.key != finding.key) {
             findings.push(finding);
         }
     }
     let (longest_pause, longest_pause_with_majority) = world.pulse.longest();
     let mut term = 0;
-    for node in 1..=stage.nodes.count() {
-        term = stage.nodes.status(node).await.map_or(term, |status| status.term.max(term));
+    for node in 1..=harness.nodes.count() {
+        term = harness.nodes.status(node).await.map_or(term, |status| status.term.max(term));
     }
     let report = Report {
         seed,
         nodes: options.nodes,
-        worked,
-        network: if stage.isolated { "namespaces" } else { "proxies" },
-        operations: judged.operations,
+        duration,
+        network: if harness.isolated { "namespaces" } else { "proxies" },
+        operations: checked.operations,
         unknown: world.unknown.load(Ordering::Relaxed),
         acknowledged: world.pulse.acknowledged(),
-        keys: judged.keys,
-        faults: stage.nemesis.tally.clone(),
+        keys: checked.keys,
+        faults: harness.nemesis.fault_counts.clone(),
         checks,
         violations: u64::try_from(findings.len()).unwrap_or(u64::MAX),
-        undecided: judged.undecided,
+        undecided: checked.undecided,
         longest_pause,
         longest_pause_with_majority,
         term,
         recovery,
     };
     if !findings.is_empty() {
-        let mut cluster = lock(&stage.cluster);
+        let mut cluster = lock(&harness.cluster);
         cluster.kill_all();
-        if let Err(why) = cluster.keep_evidence() {
+        if let Err(why) = cluster.preserve_data() {
             eprintln!("the data of the nodes could not be kept in {}: {why}", home.path().display());
         }
     }
     (report, findings)
 }
 
-/// Judges every round, as many at a time as there are processors.
-fn judge(rounds: &[Arc<Round>]) -> Judged {
+/// Checks all rounds in parallel, with one thread per processor.
+fn check_rounds(rounds: &[Arc<Round>]) -> VerifyResults {
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
-    let share = rounds.len().div_ceil(threads).max(1);
-    let mut whole = Judged::default();
+    let rounds_per_thread = rounds.len().div_ceil(threads).max(1);
+    let mut total = VerifyResults::default();
     std::thread::scope(|scope| {
         let parts: Vec<_> = rounds
-            .chunks(share)
-            .map(|part| scope.spawn(|| part.iter().map(|round| round.judge()).collect::<Vec<_>>()))
+            .chunks(rounds_per_thread)
+            .map(|part| scope.spawn(|| part.iter().map(|round| round.verify()).collect::<Vec<_>>()))
             .collect();
         for part in parts {
             part.join()
                 .unwrap_or_else(|panic| std::panic::resume_unwind(panic))
                 .into_iter()
-                .for_each(|one| whole.add(one));
+                .for_each(|one| total.add(one));
         }
     });
-    whole
+    total
 }
 
-/// Reads all keys of all rounds through every node; one that cannot be read is a violation.
-async fn look_again(world: &Arc<World<School>>) {
+/// Reads every key of every round through every node. A key that can't be read is a violation.
+async fn read_all_keys(world: &Arc<World<School>>) {
     let rounds = lock(&world.rounds).clone();
     let nodes = world.service.nodes();
-    let all: Vec<(Arc<Round>, Question, u32)> = rounds
+    let all: Vec<(Arc<Round>, Query, u32)> = rounds
         .iter()
-        .flat_map(|round| round.questions().into_iter().map(move |question| (round, question)))
-        .flat_map(|(round, question)| (1..=nodes).map(move |node| (Arc::clone(round), question, node)))
+        .flat_map(|round| round.all_reads().into_iter().map(move |query| (round, query)))
+        .flat_map(|(round, query)| (1..=nodes).map(move |node| (Arc::clone(round), query, node)))
         .collect();
-    let left = Arc::new(Mutex::new(all));
-    let mut lookers = JoinSet::new();
-    for looker in 0..LOOKERS {
-        let (world, left) = (Arc::clone(world), Arc::clone(&left));
-        lookers.spawn(async move {
+    let pending = Arc::new(Mutex::new(all));
+    let mut readers = JoinSet::new();
+    for reader in 0..FINAL_READERS {
+        let (world, pending) = (Arc::clone(world), Arc::clone(&pending));
+        readers.spawn(async move {
             loop {
-                let next = lock(&left).pop();
-                let Some((round, question, node)) = next else { break };
-                look_until(&world, &round, looker, node, question).await;
+                let next = lock(&pending).pop();
+                let Some((round, query, node)) = next else { break };
+                read_with_retries(&world, &round, reader, node, query).await;
             }
         });
     }
-    while let Some(looked) = lookers.join_next().await {
-        if let Err(error) = looked {
-            world.find(Finding::new("the last look", error.to_string(), Vec::new()));
+    while let Some(result) = readers.join_next().await {
+        if let Err(error) = result {
+            world.add_finding(Finding::new("the last look", error.to_string(), Vec::new()));
         }
     }
 }
 
-async fn look_until(world: &World<School>, round: &Round, client: u32, node: u32, question: Question) {
-    let begun = Instant::now();
-    while let Err(why) = world.look(round, client, node, question).await {
-        if begun.elapsed() > PATIENCE {
-            let what = format!("it could not be read through node {node} within {PATIENCE:?}: {why}");
-            world.find(Finding::new(&format!("{question:?}"), what, Vec::new()));
+async fn read_with_retries(world: &World<School>, round: &Round, client: u32, node: u32, query: Query) {
+    let started = Instant::now();
+    while let Err(why) = world.read(round, client, node, query).await {
+        if started.elapsed() > TIMEOUT {
+            let what = format!("it could not be read through node {node} within {TIMEOUT:?}: {why}");
+            world.add_finding(Finding::new(&format!("{query:?}"), what, Vec::new()));
             return;
         }
-        tokio::time::sleep(POLL).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }

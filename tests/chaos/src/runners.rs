@@ -1,4 +1,4 @@
-//! The runners: real `lectern-runner` processes with sandboxes, which are killed and paused.
+//! Manages real `lectern-runner` processes with sandboxes, so that a run can kill and pause them.
 
 use std::fs::{self, File, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
@@ -10,22 +10,23 @@ use tempfile::TempDir;
 
 use crate::network::Addresses;
 
-/// The last lines of a log that are shown.
-const TAIL: usize = 12;
+/// How many lines from the end of a runner's log are shown when it exits unexpectedly.
+const LOG_TAIL_LINES: usize = 12;
 
-/// Runners of one account. Their processes end with the value.
+/// A set of runner processes that share one account. They are killed on drop.
 #[derive(Debug)]
 pub struct Runners {
     program: PathBuf,
-    /// The folder with the configuration and the logs.
+    /// The directory that holds the configuration and the logs.
     dir: PathBuf,
-    /// Their own folders. Programs in a sandbox are other users, and have to get there.
-    states: TempDir,
+    /// The parent of the runners' state directories. It must be world-accessible, because sandboxed programs run as
+    /// other users.
+    state_dirs: TempDir,
     children: Vec<Option<Child>>,
 }
 
 impl Runners {
-    /// Prepares runners; none runs yet.
+    /// Creates the directories for `count` runners without starting them.
     pub fn new(program: PathBuf, home: &Path, count: usize) -> Result<Self, String> {
         if !program.exists() {
             return Err(format!("{} is not built; build it, or pass --runners 0", program.display()));
@@ -33,8 +34,8 @@ impl Runners {
         let dir = home.join("runners");
         fs::create_dir_all(&dir).map_err(|error| format!("{}: {error}", dir.display()))?;
         let states = tempfile::Builder::new().permissions(Permissions::from_mode(0o755)).tempdir();
-        let states = states.map_err(|error| format!("a temporary folder: {error}"))?;
-        Ok(Self { program, dir, states, children: (0..count).map(|_| None).collect() })
+        let state_dirs = states.map_err(|error| format!("a temporary folder: {error}"))?;
+        Ok(Self { program, dir, state_dirs, children: (0..count).map(|_| None).collect() })
     }
 
     /// Returns the number of runners.
@@ -42,70 +43,73 @@ impl Runners {
         self.children.len()
     }
 
-    /// Tries a sandbox. Returns what this machine lacks for one.
-    pub fn lacks(&self) -> Result<Option<String>, String> {
+    /// Runs `lectern-runner check`. Returns the missing requirement if this machine can't run a sandbox.
+    pub fn missing_requirement(&self) -> Result<Option<String>, String> {
         let output = self.command(0).arg("check").output().map_err(|error| format!("lectern-runner: {error}"))?;
-        let said = String::from_utf8_lossy(&output.stdout);
-        let lacks = said.lines().find_map(|line| line.strip_prefix("✗ ")).unwrap_or("`lectern-runner check` failed");
-        Ok((!output.status.success()).then(|| lacks.to_owned()))
+        let stdout = String::from_utf8_lossy(&output.stdout);
+        let missing =
+            stdout.lines().find_map(|line| line.strip_prefix("✗ ")).unwrap_or("`lectern-runner check` failed");
+        Ok((!output.status.success()).then(|| missing.to_owned()))
     }
 
-    /// Writes their configuration. It names every place, because nodes move.
+    /// Writes the runners' configuration and token. It lists every possible node address, because a replacement node
+    /// gets a different address.
     pub fn configure(&self, addresses: &Addresses, ca: Option<&Path>, token: &str) -> Result<(), String> {
-        let nodes: Vec<String> = (1..=addresses.places()).map(|place| addresses.client(place)).collect();
+        let nodes: Vec<String> = (1..=addresses.slot_count()).map(|place| addresses.client(place)).collect();
         let ca = ca.map(|ca| format!("ca = {:?}\n", ca.display().to_string())).unwrap_or_default();
         let config = format!("nodes = {nodes:?}\n{ca}token_file = \"token\"\njobs = 2\n");
-        let written = fs::write(self.dir.join("token"), token).and_then(|()| fs::write(self.config(), config));
+        let written = fs::write(self.dir.join("token"), token).and_then(|()| fs::write(self.config_path(), config));
         written.map_err(|error| format!("{}: {error}", self.dir.display()))
     }
 
-    fn config(&self) -> PathBuf {
+    fn config_path(&self) -> PathBuf {
         self.dir.join("runner.toml")
     }
 
-    fn log(&self, runner: usize) -> PathBuf {
+    fn log_path(&self, runner: usize) -> PathBuf {
         self.dir.join(format!("runner{}.log", runner + 1))
     }
 
     fn command(&self, runner: usize) -> Command {
-        // A run that is root only in its own namespace has no further users to give to sandboxes.
+        // If root is the only user mapped in this namespace, there are no other UIDs to give to sandboxes. Start the
+        // runner as an ordinary user in a nested namespace instead.
         let users = fs::read_to_string("/proc/self/uid_map").unwrap_or_default();
         let is_only_user = matches!(users.split_whitespace().collect::<Vec<_>>()[..], ["0", _, "1"]);
         let mut command = Command::new(if is_only_user { Path::new("unshare") } else { &self.program });
         if is_only_user {
             command.args(["--map-user=1000", "--map-group=1000"]).arg(&self.program);
         }
-        command.arg("--state").arg(self.states.path().join(runner.to_string())).stdin(Stdio::null());
+        command.arg("--state").arg(self.state_dirs.path().join(runner.to_string())).stdin(Stdio::null());
         command
     }
 
-    /// Starts a runner that was killed, and lets one continue that was paused.
+    /// Starts the runner if it isn't running, or resumes it if it is paused.
     pub fn start(&mut self, runner: usize) -> Result<(), String> {
         if self.children[runner].is_some() {
             return self.signal(runner, Signal::CONT);
         }
-        let log = File::options().create(true).append(true).open(self.log(runner));
+        let log = File::options().create(true).append(true).open(self.log_path(runner));
         let mut command = self.command(runner);
-        command.args(["serve", "--config"]).arg(self.config()).stdout(Stdio::null());
+        command.args(["serve", "--config"]).arg(self.config_path()).stdout(Stdio::null());
         let child = log.and_then(|log| command.stderr(log).spawn());
         self.children[runner] =
             Some(child.map_err(|error| format!("runner {} cannot be started: {error}", runner + 1))?);
         Ok(())
     }
 
-    /// Makes all runners run.
+    /// Starts or resumes every runner.
     pub fn start_all(&mut self) -> Result<(), String> {
         (0..self.count()).try_for_each(|runner| self.start(runner))
     }
 
-    /// Sends SIGKILL, and waits until the runner is gone.
+    /// Kills the runner with SIGKILL and waits for it to exit.
     pub fn kill(&mut self, runner: usize) -> Result<(), String> {
         let Some(mut child) = self.children[runner].take() else { return Ok(()) };
         let killed = child.kill().and_then(|()| child.wait());
         killed.map(drop).map_err(|error| format!("runner {} cannot be killed: {error}", runner + 1))
     }
 
-    /// Sends SIGSTOP.
+    /// Pauses the runner with SIGSTOP.
     pub fn pause(&mut self, runner: usize) -> Result<(), String> {
         self.signal(runner, Signal::STOP)
     }
@@ -115,25 +119,26 @@ impl Runners {
         kill_process(Pid::from_child(child), signal).map_err(|error| format!("runner {}: {error}", runner + 1))
     }
 
-    /// Returns the runners that ended without a signal of this run, each once and with the end of its log.
-    pub fn fallen(&mut self) -> Vec<(usize, String)> {
-        let mut fallen = Vec::new();
+    /// Returns the runners that exited on their own since the last call. Each entry has the runner's number (from 1)
+    /// and a message with the end of its log.
+    pub fn take_exited(&mut self) -> Vec<(usize, String)> {
+        let mut exited = Vec::new();
         for runner in 0..self.count() {
             let Some(Ok(Some(status))) = self.children[runner].as_mut().map(Child::try_wait) else { continue };
             self.children[runner] = None;
-            let log = fs::read_to_string(self.log(runner)).unwrap_or_default();
+            let log = fs::read_to_string(self.log_path(runner)).unwrap_or_default();
             let lines: Vec<&str> = log.lines().collect();
-            let tail = lines[lines.len().saturating_sub(TAIL)..].join("\n");
-            fallen.push((runner + 1, format!("it ended with {status}; its log ends:\n{tail}")));
+            let tail = lines[lines.len().saturating_sub(LOG_TAIL_LINES)..].join("\n");
+            exited.push((runner + 1, format!("it ended with {status}; its log ends:\n{tail}")));
         }
-        fallen
+        exited
     }
 }
 
 impl Drop for Runners {
     fn drop(&mut self) {
         for runner in 0..self.count() {
-            // A process that cannot be killed is gone already.
+            // If the kill fails, the process has already exited.
             let _ = self.kill(runner);
         }
     }

@@ -1,149 +1,150 @@
-//! The service that the clients of a run call: a real cluster, or in tests a store that is broken on purpose.
+//! The interface that the chaos clients call. It is implemented by a real cluster, and in tests by a deliberately
+//! broken store.
 //!
-//! Four kinds of things are changed, each with a contract that can be checked:
+//! Clients write four kinds of objects, each with a consistency model that can be checked:
 //!
-//! | thing | change | contract |
+//! | object | write | model |
 //! |---|---|---|
-//! | a person's name | blind write | a register |
-//! | an assignment's title | write on a revision, refused where it is stale | a register with compare-and-set |
-//! | a draft | numbered write, which names what came between | a counted register |
-//! | attempts of a student | handing in a text, under an idempotency key | a list that only grows |
+//! | a user's name | unconditional | register |
+//! | an assignment's title | refused if the expected revision is stale | compare-and-set register |
+//! | a draft | creates a revision and reports a conflicting one | versioned register |
+//! | a student's attempts | submits a text with an idempotency key | append-only list |
 
 use std::fmt;
 
 use crate::check::models::Version;
 
-/// A change of one thing. Values are unique in a run.
+/// A write to one object. Each written value is unique within a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Change {
-    /// A person's name.
+    /// Sets a user's name.
     Name {
-        /// In which round they are used.
+        /// The round that the user belongs to.
         round: u32,
-        /// Which of its people.
+        /// The user's index within the round.
         register: u32,
         /// The new name.
         value: u64,
     },
-    /// The title of the round's assignment.
+    /// Sets the title of the round's assignment, if it is at the expected revision.
     Title {
-        /// Which round.
+        /// The round number.
         round: u32,
-        /// The revision it was made on.
+        /// The revision that the assignment must have.
         expected: u64,
         /// The new title.
         value: u64,
     },
-    /// A student's draft for the round's assignment.
+    /// Saves a student's draft for the round's assignment.
     Draft {
-        /// Which round.
+        /// The round number.
         round: u32,
-        /// The student.
+        /// The student's index.
         student: u32,
-        /// The revision it was made on.
+        /// The revision that the new text is based on.
         base: u64,
         /// The new text.
         value: u64,
     },
-    /// A text handed in for the round's assignment.
+    /// Submits a text for the round's assignment.
     Submit {
-        /// Which round.
+        /// The round number.
         round: u32,
-        /// By whom.
+        /// The student's index.
         student: u32,
-        /// The text.
+        /// The submitted text.
         value: u64,
     },
 }
 
-/// The answer to a change.
+/// The response to a successful write.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Changed {
-    /// The name it is now.
+pub enum WriteResult {
+    /// The name after the write.
     Name(u64),
-    /// The title it is now.
+    /// The title and revision after the write.
     Title(Version),
-    /// The draft's revision, and the latest one before it where that was not its base.
+    /// The result of saving a draft.
     Draft {
-        /// Counted from 1.
+        /// The new revision, starting at 1.
         revision: u64,
-        /// The revision that came in between.
+        /// The previous revision, if it differs from the base revision of the write.
         conflict: Option<u64>,
     },
-    /// The attempt.
+    /// The attempt that a submission created.
     Submit {
-        /// Its text.
+        /// The submitted text.
         value: u64,
-        /// Counted from 1.
-        place: u64,
-        /// The answer as a whole.
+        /// The attempt number, starting at 1.
+        position: u64,
+        /// The encoded response, used to check that retries get an identical one.
         answer: Vec<u8>,
     },
 }
 
-/// A read.
+/// A read of one object.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Question {
-    /// A person's name.
+pub enum Query {
+    /// Reads a user's name.
     Name {
-        /// In which round they are used.
+        /// The round that the user belongs to.
         round: u32,
-        /// Which of its people.
+        /// The user's index within the round.
         register: u32,
     },
-    /// The title of the round's assignment.
+    /// Reads the title of the round's assignment.
     Title {
-        /// Which round.
+        /// The round number.
         round: u32,
     },
-    /// A student's latest draft.
+    /// Reads a student's latest draft.
     Draft {
-        /// Which round.
+        /// The round number.
         round: u32,
-        /// The student.
+        /// The student's index.
         student: u32,
     },
-    /// All attempts of a student.
+    /// Lists a student's attempts.
     Attempts {
-        /// Which round.
+        /// The round number.
         round: u32,
-        /// The student.
+        /// The student's index.
         student: u32,
     },
 }
 
-/// The answer to a read.
+/// The response to a successful read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ReadResult {
-    /// The name.
+    /// The user's name.
     Name(u64),
-    /// The title.
+    /// The assignment's title and revision.
     Title(Version),
     /// The draft, if there is one.
     Draft(Option<Version>),
-    /// The texts, in order.
+    /// The submitted texts, oldest first.
     Attempts(Vec<u64>),
 }
 
-/// The result of one attempt at one node.
+/// The outcome of a single call to one node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Answer<T> {
-    /// It was done.
+    /// The call succeeded.
     Done(T),
-    /// It was refused by the log, and that is final.
+    /// The state machine refused the call. This outcome is final.
     Refused(Refusal),
-    /// It was certainly not done: the node was not reached, or said so.
+    /// The call definitely had no effect: the node was unreachable, or reported that it did nothing.
     NotDone(String),
-    /// It may have been done, or may be done later.
+    /// The call may have taken effect, or may still take effect later.
     Unknown(String),
 }
 
-/// Why the domain said no.
+/// The reason why the state machine refused a call.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Refusal {
-    /// For programs.
+    /// A stable, machine-readable name, such as `NOT_FOUND`.
     pub reason: String,
-    /// For people.
+    /// A human-readable explanation.
     pub message: String,
 }
 
@@ -153,24 +154,24 @@ impl fmt::Display for Refusal {
     }
 }
 
-/// Somebody who does it.
+/// The system under test.
 pub trait Service: Send + Sync + 'static {
-    /// Nodes are 1 to this.
+    /// Returns the number of nodes. Nodes are numbered from 1.
     fn nodes(&self) -> u32;
 
-    /// Students are 0 up to this.
+    /// Returns the number of students. Students are numbered from 0.
     fn students(&self) -> u32;
 
-    /// Makes the things of a round: people whose names are `0`, an assignment whose title is `0`. Returns the
-    /// assignment's revision.
+    /// Creates a round's objects: `registers` users and one assignment, with the value 0 as their names and title.
+    /// Returns the assignment's revision.
     fn open_round(&self, round: u32, registers: u32) -> impl Future<Output = Result<u64, String>> + Send;
 
-    /// Tries a change at one node, once.
-    fn change(&self, node: u32, key: &str, change: Change) -> impl Future<Output = Answer<Changed>> + Send;
+    /// Sends a write to one node with the idempotency key `key`. Doesn't retry.
+    fn change(&self, node: u32, key: &str, change: Change) -> impl Future<Output = Answer<WriteResult>> + Send;
 
-    /// Writes something large that belongs to no history, through one node, once.
-    fn ballast(&self, node: u32) -> impl Future<Output = ()> + Send;
+    /// Sends a large write to one node, to fill up disks. The write isn't retried or recorded in any history.
+    fn write_ballast(&self, node: u32) -> impl Future<Output = ()> + Send;
 
-    /// Looks through one node, once.
-    fn look(&self, node: u32, question: Question) -> impl Future<Output = Answer<ReadResult>> + Send;
+    /// Sends a read to one node. Doesn't retry.
+    fn read(&self, node: u32, query: Query) -> impl Future<Output = Answer<ReadResult>> + Send;
 }

@@ -1,194 +1,197 @@
-//! The clients: each asks for one thing after the other, at one node after the other, and notes what it saw.
+//! The workload: each client sends random operations to random nodes, one at a time, and records the results in
+//! histories.
 
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use crate::availability::AvailabilityTracker;
 use crate::check::key::{KeyAnswer, KeyCall};
-use crate::check::list::{Add, Look};
-use crate::check::models::{Holds, RegisterOp, VersionedOp, VersionedRet};
+use crate::check::list::{Add, ListRead};
+use crate::check::models::{RegisterOp, RegisterValue, VersionedOp, VersionedRet};
 use crate::check::{Clock, Entry, Finding, Nanos};
 use crate::dice::Dice;
-use crate::pulse::Pulse;
-use crate::round::{Cell, Keyed, REGISTERS, Round, lock};
-use crate::service::{Answer, Change, Changed, Question, ReadResult, Refusal, Service};
+use crate::round::{REGISTERS, Round, TrackedKey, TrackedRegister, lock};
+use crate::service::{Answer, Change, Query, ReadResult, Refusal, Service, WriteResult};
 
-/// The most attempts at one change, over nodes and leaders.
+/// The maximum number of tries for one write, across all nodes.
 const MAX_TRIES: u64 = 6;
-/// An old key is one of the latest so many, or any: some are repeated after minutes.
+/// Half of the replayed idempotency keys come from this many most recent keys. The rest come from all keys, so some are
+/// replayed minutes later.
 const RECENT_KEYS: usize = 50;
-/// Reasons of refusals that are answers.
-const STALE: &str = "STALE_REVISION";
-const TAKEN: &str = "KEY_REUSED";
+/// Refusal reasons that are expected outcomes rather than violations.
+const STALE_REVISION: &str = "STALE_REVISION";
+const KEY_REUSED: &str = "KEY_REUSED";
 
 /// The state that all clients share.
 #[derive(Debug)]
 pub struct World<S> {
-    /// The cluster, or what is put in its place.
+    /// The system under test: a real cluster or a fake.
     pub service: S,
-    /// The clock of all histories.
+    /// The clock that timestamps every history.
     pub clock: Clock,
-    /// Acknowledged writes.
-    pub pulse: Pulse,
-    /// The faults found.
+    /// Tracks acknowledged writes and the pauses between them.
+    pub pulse: AvailabilityTracker,
+    /// The violations found so far.
     pub findings: Mutex<Vec<Finding>>,
-    /// All rounds up to now; the last one is open.
+    /// All rounds so far. The last one is the current round.
     pub rounds: Mutex<Vec<Arc<Round>>>,
-    /// Operations that were noted.
+    /// The number of recorded operations.
     pub operations: AtomicU64,
-    /// Changes whose outcome nobody knows.
+    /// The number of writes with an unknown outcome.
     pub unknown: AtomicU64,
-    keys: Mutex<Vec<Arc<Keyed>>>,
-    values: AtomicU64,
+    keys: Mutex<Vec<Arc<TrackedKey>>>,
+    next_value: AtomicU64,
     stop: AtomicBool,
 }
 
-/// A change that was tried until it was answered, or given up.
+/// The outcome of a write after all retries.
 enum Outcome {
-    Done(Changed),
+    Done(WriteResult),
     Refused(Refusal),
-    Never,
+    NotDone,
     Unknown,
 }
 
-/// The way in which an operation tests a key: the same request several times at once, or two requests that compete for
-/// the key.
+/// How a submission exercises its idempotency key: with one request, with the same request twice concurrently, or with
+/// two different requests that compete for the key.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Style {
-    Once,
-    AtOnce,
+enum KeyUsage {
+    Single,
+    Duplicated,
     Contested,
 }
 
 impl<S: Service> World<S> {
-    /// A world without a round.
+    /// Creates the shared state. No round is open yet.
     pub fn new(service: S) -> Self {
         Self {
             service,
             clock: Clock::start(),
-            pulse: Pulse::default(),
+            pulse: AvailabilityTracker::default(),
             findings: Mutex::default(),
             rounds: Mutex::default(),
             operations: AtomicU64::new(0),
             unknown: AtomicU64::new(0),
             keys: Mutex::default(),
-            values: AtomicU64::new(1),
+            next_value: AtomicU64::new(1),
             stop: AtomicBool::new(false),
         }
     }
 
-    /// The clients end after the operation they are at.
+    /// Tells the clients to stop after their current operation.
     pub fn stop(&self) {
         self.stop.store(true, Ordering::Relaxed);
     }
 
-    /// Returns whether the clients were told to end.
+    /// Returns true if the clients were told to stop.
     pub fn is_stopped(&self) -> bool {
         self.stop.load(Ordering::Relaxed)
     }
 
-    /// Something is wrong.
-    pub fn find(&self, finding: Finding) {
+    /// Records a violation.
+    pub fn add_finding(&self, finding: Finding) {
         lock(&self.findings).push(finding);
     }
 
-    /// Opens the next round; the clients go over to it. Returns the one before.
+    /// Opens a new round, which the clients use for their next operations. Returns the previous round.
     pub async fn next_round(&self) -> Result<Option<Arc<Round>>, String> {
-        let before = lock(&self.rounds).last().cloned();
-        let number = before.as_ref().map_or(1, |round| round.number + 1);
+        let previous = lock(&self.rounds).last().cloned();
+        let number = previous.as_ref().map_or(1, |round| round.number + 1);
         let revision = self.service.open_round(number, REGISTERS).await?;
         lock(&self.rounds).push(Arc::new(Round::new(number, self.service.students(), revision)));
-        Ok(before)
+        Ok(previous)
     }
 
-    /// Looks at something, through one node, and notes it.
-    pub async fn look(&self, round: &Round, client: u32, node: u32, question: Question) -> Result<(), String> {
+    /// Reads an object through one node and records the result. Returns an error if the node gave no answer.
+    pub async fn read(&self, round: &Round, client: u32, node: u32, query: Query) -> Result<(), String> {
         let call = self.clock.now();
-        let answer = self.service.look(node, question).await;
+        let answer = self.service.read(node, query).await;
         let end = self.clock.now();
         match answer {
-            Answer::Done(seen) => {
+            Answer::Done(result) => {
                 self.operations.fetch_add(1, Ordering::Relaxed);
-                note_seen(round, question, seen, Moment { client, node, call, end });
+                record_read(round, query, result, CallInfo { client, node, call, end });
                 Ok(())
             }
             Answer::Refused(refusal) => {
-                self.unexpected(&format!("{question:?} at node {node}"), &refusal);
+                self.report_unexpected_refusal(&format!("{query:?} at node {node}"), &refusal);
                 Ok(())
             }
             Answer::NotDone(why) | Answer::Unknown(why) => Err(why),
         }
     }
 
-    /// Tries to write through one node, and notes it: whether that was acknowledged.
+    /// Tries one write through the given node and records it. Returns true if it was acknowledged.
     pub async fn write_through(&self, round: &Round, client: u32, node: u32) -> bool {
-        let value = self.values.fetch_add(1, Ordering::Relaxed);
+        let value = self.next_value.fetch_add(1, Ordering::Relaxed);
         let key = ulid::Ulid::generate().to_string();
         let call = self.clock.now();
         let answer = self.service.change(node, &key, Change::Name { round: round.number, register: 0, value }).await;
         let end = match answer {
-            Answer::Done(Changed::Name(value)) => Some((self.clock.now(), Holds(value))),
+            Answer::Done(WriteResult::Name(value)) => Some((self.clock.now(), RegisterValue(value))),
             Answer::Unknown(_) => None,
             Answer::Done(_) | Answer::NotDone(_) => return false,
             Answer::Refused(refusal) => {
-                self.unexpected(&format!("write {value} at node {node}"), &refusal);
+                self.report_unexpected_refusal(&format!("write {value} at node {node}"), &refusal);
                 return false;
             }
         };
         let done = end.is_some();
         self.operations.fetch_add(1, Ordering::Relaxed);
-        round.names[0].note(Entry { client, node, op: RegisterOp::Write(value), call, end });
+        round.names[0].record(Entry { client, node, op: RegisterOp::Write(value), call, end });
         done
     }
 
-    /// A refusal that no order of the clients' operations explains.
-    fn unexpected(&self, what: &str, refusal: &Refusal) {
-        self.find(Finding::new(what, format!("refused without a reason: {refusal}"), Vec::new()));
+    /// Records a violation for a refusal that no ordering of the clients' operations can explain.
+    fn report_unexpected_refusal(&self, operation: &str, refusal: &Refusal) {
+        self.add_finding(Finding::new(operation, format!("refused without a reason: {refusal}"), Vec::new()));
     }
 }
 
-/// A relation between two clients for a time.
+/// The client, node, start time and end time of a call.
 #[derive(Clone, Copy)]
-struct Moment {
+struct CallInfo {
     client: u32,
     node: u32,
     call: Nanos,
     end: Nanos,
 }
 
-impl Moment {
+impl CallInfo {
     fn entry<O, R>(self, op: O, ret: R) -> Entry<O, R> {
         Entry { client: self.client, node: self.node, op, call: self.call, end: Some((self.end, ret)) }
     }
 }
 
-fn at(index: u32) -> usize {
+fn to_index(index: u32) -> usize {
     index as usize
 }
 
-fn note_seen(round: &Round, question: Question, seen: ReadResult, moment: Moment) {
-    match (question, seen) {
-        (Question::Name { register, .. }, ReadResult::Name(value)) => {
-            round.names[at(register)].note(moment.entry(RegisterOp::Read, Holds(value)));
+fn record_read(round: &Round, query: Query, result: ReadResult, info: CallInfo) {
+    match (query, result) {
+        (Query::Name { register, .. }, ReadResult::Name(value)) => {
+            round.names[to_index(register)].record(info.entry(RegisterOp::Read, RegisterValue(value)));
         }
-        (Question::Title { .. }, ReadResult::Title(version)) => {
-            round.title.learn(version.revision);
-            round.title.note(moment.entry(VersionedOp::Read, VersionedRet::At(version)));
+        (Query::Title { .. }, ReadResult::Title(version)) => {
+            round.title.observe_revision(version.revision);
+            round.title.record(info.entry(VersionedOp::Read, VersionedRet::At(version)));
         }
-        (Question::Draft { student, .. }, ReadResult::Draft(version)) => {
-            let cell = &round.drafts[at(student)];
-            cell.learn(version.map_or(0, |version| version.revision));
-            cell.note(moment.entry(VersionedOp::Read, version.map_or(VersionedRet::Absent, VersionedRet::At)));
+        (Query::Draft { student, .. }, ReadResult::Draft(version)) => {
+            let cell = &round.drafts[to_index(student)];
+            cell.observe_revision(version.map_or(0, |version| version.revision));
+            cell.record(info.entry(VersionedOp::Read, version.map_or(VersionedRet::Absent, VersionedRet::At)));
         }
-        (Question::Attempts { student, .. }, ReadResult::Attempts(values)) => {
-            let Moment { client, node, call, end } = moment;
-            round.attempts[at(student)].note(|list| list.looks.push(Look { client, node, call, end, values }));
+        (Query::Attempts { student, .. }, ReadResult::Attempts(values)) => {
+            let CallInfo { client, node, call, end } = info;
+            round.attempts[to_index(student)]
+                .record(|list| list.reads.push(ListRead { client, node, call, end, values }));
         }
-        (question, seen) => unreachable!("{question:?} is never answered with {seen:?}"),
+        (query, result) => unreachable!("{query:?} is never answered with {result:?}"),
     }
 }
 
-/// One client and its luck.
+/// A workload client with its own random number generator.
 pub struct Client<S> {
     world: Arc<World<S>>,
     number: u32,
@@ -196,12 +199,12 @@ pub struct Client<S> {
 }
 
 impl<S: Service> Client<S> {
-    /// The client of this number in the run of this seed.
+    /// Creates a client. Its random choices are determined by `seed` and `number`.
     pub fn new(world: Arc<World<S>>, number: u32, seed: u64) -> Self {
         Self { world, number, dice: Dice::new(seed, u64::from(number) + 1) }
     }
 
-    /// Works until the world is stopped.
+    /// Runs random operations until `World::stop` is called.
     pub async fn work(mut self) {
         while !self.world.is_stopped() {
             let round = lock(&self.world.rounds).last().cloned();
@@ -210,163 +213,167 @@ impl<S: Service> Client<S> {
                 tokio::time::sleep(Duration::from_millis(5)).await;
                 continue;
             };
-            self.one(&round).await;
+            self.run_random_operation(&round).await;
         }
     }
 
-    async fn one(&mut self, round: &Arc<Round>) {
+    async fn run_random_operation(&mut self, round: &Arc<Round>) {
         let students = self.world.service.students();
-        // Lower numbers are asked for more often: operations should meet.
+        // Favour low indexes so that operations often hit the same object.
         let register = self.dice.below_u32(REGISTERS).min(self.dice.below_u32(REGISTERS));
         let student = self.dice.below_u32(students).min(self.dice.below_u32(students));
         let number = round.number;
         match self.dice.below(100) {
-            0..28 => self.look(round, Question::Name { round: number, register }).await,
+            0..28 => self.read(round, Query::Name { round: number, register }).await,
             28..45 => self.write_name(round, register).await,
-            45..53 => self.look(round, Question::Title { round: number }).await,
+            45..53 => self.read(round, Query::Title { round: number }).await,
             53..60 => self.swap_title(round).await,
-            60..70 => self.look(round, Question::Draft { round: number, student }).await,
+            60..70 => self.read(round, Query::Draft { round: number, student }).await,
             70..80 => self.save_draft(round, student).await,
             80..89 => self.submit(round, student).await,
             89..92 => self.repeat_old_key().await,
-            _ => self.look(round, Question::Attempts { round: number, student }).await,
+            _ => self.read(round, Query::Attempts { round: number, student }).await,
         }
     }
 
-    fn node(&mut self) -> u32 {
+    fn random_node(&mut self) -> u32 {
         1 + self.dice.below_u32(self.world.service.nodes())
     }
 
-    fn value(&self) -> u64 {
-        self.world.values.fetch_add(1, Ordering::Relaxed)
+    fn next_value(&self) -> u64 {
+        self.world.next_value.fetch_add(1, Ordering::Relaxed)
     }
 
-    /// Luck of its own for something that happens beside something else.
-    fn fork(&mut self) -> Dice {
+    /// Derives a separate random number generator for a concurrent request.
+    fn fork_dice(&mut self) -> Dice {
         Dice::new(self.dice.roll(), 0)
     }
 
-    async fn look(&mut self, round: &Round, question: Question) {
-        let node = self.node();
-        if self.world.look(round, self.number, node, question).await.is_err() {
-            // A node that cannot answer is not asked without end.
+    async fn read(&mut self, round: &Round, query: Query) {
+        let node = self.random_node();
+        if self.world.read(round, self.number, node, query).await.is_err() {
+            // Back off to avoid flooding a node that can't answer.
             tokio::time::sleep(self.dice.millis(5, 50)).await;
         }
     }
 
-    /// Tries a change with one key, at one node after the other, until it is answered or the client loses patience.
-    async fn change(&mut self, change: Change) -> (Outcome, Moment) {
+    /// Sends a write to random nodes with the same idempotency key, until one answers or a random retry limit is
+    /// reached.
+    async fn change(&mut self, change: Change) -> (Outcome, CallInfo) {
         let key = ulid::Ulid::generate().to_string();
-        let mut moment = Moment { client: self.number, node: 0, call: self.world.clock.now(), end: 0 };
-        let mut outcome = Outcome::Never;
+        let mut info = CallInfo { client: self.number, node: 0, call: self.world.clock.now(), end: 0 };
+        let mut outcome = Outcome::NotDone;
         for _ in 0..self.dice.between(1, MAX_TRIES) {
-            moment.node = self.node();
-            let answer = self.world.service.change(moment.node, &key, change).await;
-            moment.end = self.world.clock.now();
+            info.node = self.random_node();
+            let answer = self.world.service.change(info.node, &key, change).await;
+            info.end = self.world.clock.now();
             match answer {
                 Answer::Done(changed) => {
-                    self.world.pulse.beat(moment.end);
-                    return (Outcome::Done(changed), moment);
+                    self.world.pulse.record_ack(info.end);
+                    return (Outcome::Done(changed), info);
                 }
-                Answer::Refused(refusal) => return (Outcome::Refused(refusal), moment),
+                Answer::Refused(refusal) => return (Outcome::Refused(refusal), info),
                 Answer::Unknown(_) => outcome = Outcome::Unknown,
                 Answer::NotDone(_) => {}
             }
             tokio::time::sleep(self.dice.millis(5, 150)).await;
         }
-        (outcome, moment)
+        (outcome, info)
     }
 
-    /// Notes a change of a register: `told` makes its answer of what came back.
-    fn note<M: crate::check::Model>(
+    /// Records a write in a register's history. `to_ret` converts the response or the refusal reason to the model's
+    /// return value. It returns `None` for an unexpected refusal.
+    fn record_write<M: crate::check::Model>(
         &self,
-        cell: &Cell<M>,
+        cell: &TrackedRegister<M>,
         op: M::Op,
-        (outcome, moment): (Outcome, Moment),
-        told: impl FnOnce(Result<Changed, &str>) -> Option<M::Ret>,
+        (outcome, info): (Outcome, CallInfo),
+        to_ret: impl FnOnce(Result<WriteResult, &str>) -> Option<M::Ret>,
     ) {
-        let what = op.to_string();
-        let Moment { client, node, call, end } = moment;
+        let operation = op.to_string();
+        let CallInfo { client, node, call, end } = info;
         let ret = match outcome {
-            Outcome::Never => return,
+            Outcome::NotDone => return,
             Outcome::Unknown => {
                 self.world.unknown.fetch_add(1, Ordering::Relaxed);
                 None
             }
-            Outcome::Done(changed) => told(Ok(changed)),
-            Outcome::Refused(refusal) => match told(Err(&refusal.reason)) {
+            Outcome::Done(changed) => to_ret(Ok(changed)),
+            Outcome::Refused(refusal) => match to_ret(Err(&refusal.reason)) {
                 Some(ret) => Some(ret),
-                None => return self.world.unexpected(&format!("{what} at node {node}"), &refusal),
+                None => return self.world.report_unexpected_refusal(&format!("{operation} at node {node}"), &refusal),
             },
         };
         self.world.operations.fetch_add(1, Ordering::Relaxed);
-        cell.note(Entry { client, node, op, call, end: ret.map(|ret| (end, ret)) });
+        cell.record(Entry { client, node, op, call, end: ret.map(|ret| (end, ret)) });
     }
 
     async fn write_name(&mut self, round: &Round, register: u32) {
-        let value = self.value();
-        let came = self.change(Change::Name { round: round.number, register, value }).await;
-        self.note(&round.names[at(register)], RegisterOp::Write(value), came, |answer| match answer {
-            Ok(Changed::Name(value)) => Some(Holds(value)),
+        let value = self.next_value();
+        let result = self.change(Change::Name { round: round.number, register, value }).await;
+        self.record_write(&round.names[to_index(register)], RegisterOp::Write(value), result, |answer| match answer {
+            Ok(WriteResult::Name(value)) => Some(RegisterValue(value)),
             _ => None,
         });
     }
 
     async fn swap_title(&mut self, round: &Round) {
-        let (expected, value) = (round.title.hint(), self.value());
-        let came = self.change(Change::Title { round: round.number, expected, value }).await;
-        self.note(&round.title, VersionedOp::Swap { expected, value }, came, |answer| match answer {
-            Ok(Changed::Title(version)) => {
-                round.title.learn(version.revision);
+        let (expected, value) = (round.title.latest_revision(), self.next_value());
+        let result = self.change(Change::Title { round: round.number, expected, value }).await;
+        self.record_write(&round.title, VersionedOp::Swap { expected, value }, result, |answer| match answer {
+            Ok(WriteResult::Title(version)) => {
+                round.title.observe_revision(version.revision);
                 Some(VersionedRet::At(version))
             }
-            Err(STALE) => Some(VersionedRet::Stale),
+            Err(STALE_REVISION) => Some(VersionedRet::Stale),
             _ => None,
         });
     }
 
     async fn save_draft(&mut self, round: &Round, student: u32) {
-        let cell = &round.drafts[at(student)];
-        let (base, value) = (cell.hint(), self.value());
-        let came = self.change(Change::Draft { round: round.number, student, base, value }).await;
-        self.note(cell, VersionedOp::Save { base, value }, came, |answer| match answer {
-            Ok(Changed::Draft { revision, conflict }) => {
-                cell.learn(revision);
+        let cell = &round.drafts[to_index(student)];
+        let (base, value) = (cell.latest_revision(), self.next_value());
+        let result = self.change(Change::Draft { round: round.number, student, base, value }).await;
+        self.record_write(cell, VersionedOp::Save { base, value }, result, |answer| match answer {
+            Ok(WriteResult::Draft { revision, conflict }) => {
+                cell.observe_revision(revision);
                 Some(VersionedRet::Saved { revision, conflict })
             }
             _ => None,
         });
     }
 
-    /// Hands something in under a new key: at one node after the other, at several at once, or against another request.
+    /// Submits a text with a new idempotency key, using a random `KeyUsage`. Reads the attempts instead if the
+    /// student's list is full.
     async fn submit(&mut self, round: &Arc<Round>, student: u32) {
         let key = ulid::Ulid::generate().to_string();
-        let keyed = Arc::new(Keyed { key, round: round.number, student, history: Mutex::default() });
-        if !round.attempts[at(student)].key(&keyed) {
-            return self.look(round, Question::Attempts { round: round.number, student }).await;
+        let keyed = Arc::new(TrackedKey { key, round: round.number, student, history: Mutex::default() });
+        if !round.attempts[to_index(student)].try_add_key(&keyed) {
+            return self.read(round, Query::Attempts { round: round.number, student }).await;
         }
-        let style = match self.dice.below(10) {
-            0..6 => Style::Once,
-            6..8 => Style::AtOnce,
-            _ => Style::Contested,
+        let usage = match self.dice.below(10) {
+            0..6 => KeyUsage::Single,
+            6..8 => KeyUsage::Duplicated,
+            _ => KeyUsage::Contested,
         };
-        let (one, two, value) = (self.fork(), self.fork(), self.value());
-        match style {
-            Style::Once => self.keyed(&keyed, value, one).await,
-            Style::AtOnce => {
+        let (one, two, value) = (self.fork_dice(), self.fork_dice(), self.next_value());
+        match usage {
+            KeyUsage::Single => self.keyed(&keyed, value, one).await,
+            KeyUsage::Duplicated => {
                 tokio::join!(self.keyed(&keyed, value, one), self.keyed(&keyed, value, two));
             }
-            Style::Contested => {
-                let other = self.value();
+            KeyUsage::Contested => {
+                let other = self.next_value();
                 tokio::join!(self.keyed(&keyed, value, one), self.keyed(&keyed, other, two));
-                self.note_add(round, &keyed, other);
+                self.record_append(round, &keyed, other);
             }
         }
-        self.note_add(round, &keyed, value);
+        self.record_append(round, &keyed, value);
         lock(&self.world.keys).push(keyed);
     }
 
-    /// The same request under a key again, up to some minutes later; or another one, which must be told that it is taken.
+    /// Reuses an idempotency key that may be minutes old. Sends either the original request, or a different one that
+    /// must be refused with `KEY_REUSED`.
     async fn repeat_old_key(&mut self) {
         let old = {
             let keys = lock(&self.world.keys);
@@ -375,15 +382,17 @@ impl<S: Service> Client<S> {
             keys.len().checked_sub(1 + back).and_then(|at| keys.get(at)).cloned()
         };
         let Some(keyed) = old else { return };
-        // Only where the outcome is known: a repetition of the others could still take effect, in a round that is over.
+        // Skip keys without a known successful request. Replaying one could still add an attempt to a round that has
+        // ended.
         let Some(winner) = lock(&keyed.history).winner() else { return };
-        let value = if self.dice.chance(70) { winner } else { self.value() };
-        let dice = self.fork();
+        let value = if self.dice.chance(70) { winner } else { self.next_value() };
+        let dice = self.fork_dice();
         self.keyed(&keyed, value, dice).await;
     }
 
-    /// One request under a key, at one node after the other until it is answered.
-    async fn keyed(&self, keyed: &Keyed, value: u64, mut dice: Dice) {
+    /// Submits `value` with the given idempotency key, retrying on random nodes up to `MAX_TRIES` times. Records every
+    /// call in the key's history.
+    async fn keyed(&self, keyed: &TrackedKey, value: u64, mut dice: Dice) {
         let change = Change::Submit { round: keyed.round, student: keyed.student, value };
         let nodes = self.world.service.nodes();
         for _ in 0..MAX_TRIES {
@@ -391,25 +400,25 @@ impl<S: Service> Client<S> {
             let call = self.world.clock.now();
             let answer = self.world.service.change(node, &keyed.key, change).await;
             let end = self.world.clock.now();
-            let told = match answer {
-                Answer::Done(Changed::Submit { value, place, answer }) => {
-                    Some(KeyAnswer::Done { value, place, answer })
+            let key_answer = match answer {
+                Answer::Done(WriteResult::Submit { value, position, answer }) => {
+                    Some(KeyAnswer::Done { value, place: position, answer })
                 }
                 Answer::Done(other) => unreachable!("a submission is never answered with {other:?}"),
-                Answer::Refused(refusal) if refusal.reason == TAKEN => Some(KeyAnswer::Taken),
+                Answer::Refused(refusal) if refusal.reason == KEY_REUSED => Some(KeyAnswer::Taken),
                 Answer::Refused(refusal) => {
-                    return self.world.unexpected(&format!("add {value} at node {node}"), &refusal);
+                    return self.world.report_unexpected_refusal(&format!("add {value} at node {node}"), &refusal);
                 }
                 Answer::Unknown(_) => None,
                 Answer::NotDone(why) => Some(KeyAnswer::NotDone(why)),
             };
-            let answered = matches!(told, Some(KeyAnswer::Done { .. } | KeyAnswer::Taken));
-            let unknown = told.is_none();
-            if matches!(told, Some(KeyAnswer::Done { .. })) {
-                self.world.pulse.beat(end);
+            let answered = matches!(key_answer, Some(KeyAnswer::Done { .. } | KeyAnswer::Taken));
+            let unknown = key_answer.is_none();
+            if matches!(key_answer, Some(KeyAnswer::Done { .. })) {
+                self.world.pulse.record_ack(end);
             }
             self.world.operations.fetch_add(1, Ordering::Relaxed);
-            let end = told.map(|told| (end, told));
+            let end = key_answer.map(|key_answer| (end, key_answer));
             lock(&keyed.history).calls.push(KeyCall { client: self.number, node, value, call, end });
             if answered {
                 return;
@@ -419,11 +428,11 @@ impl<S: Service> Client<S> {
         }
     }
 
-    /// Notes what a request that has ended did to the list, as far as that is known.
-    fn note_add(&self, round: &Round, keyed: &Keyed, value: u64) {
+    /// Records a finished submission as an append to the student's list, unless it is known to have had no effect.
+    fn record_append(&self, round: &Round, keyed: &TrackedKey, value: u64) {
         let history = lock(&keyed.history);
         let Some(call) = history.first_call(value) else { return };
-        if history.is_beaten(value) {
+        if history.is_preempted(value) {
             return;
         }
         let done = history.calls.iter().filter(|call| call.value == value).find_map(|call| match &call.end {
@@ -433,6 +442,6 @@ impl<S: Service> Client<S> {
         let node = done.map_or(0, |(node, ..)| node);
         let end = done.map(|(_, at, place)| (at, place));
         let add = Add { client: self.number, node, value, call, end };
-        round.attempts[at(keyed.student)].note(|list| list.adds.push(add));
+        round.attempts[to_index(keyed.student)].record(|list| list.adds.push(add));
     }
 }

@@ -1,5 +1,5 @@
-//! The same clients, rounds and judgement as in a run, on stores in this process: a sound one passes, and each one that
-//! is broken on purpose is found out.
+//! Runs the real chaos clients and checkers against an in-memory store. A correct store must pass, and each deliberate
+//! flaw must be detected.
 
 use std::collections::{BTreeMap, HashMap};
 use std::sync::atomic::Ordering;
@@ -10,36 +10,36 @@ use lectern_chaos::check::Finding;
 use lectern_chaos::check::models::Version;
 use lectern_chaos::dice::Dice;
 use lectern_chaos::round::lock;
-use lectern_chaos::service::{Answer, Change, Changed, Question, ReadResult, Refusal, Service};
+use lectern_chaos::service::{Answer, Change, Query, ReadResult, Refusal, Service, WriteResult};
 use lectern_chaos::workload::{Client, World};
 
-/// Enough to meet what happens once in a hundred times.
+/// Operations per round. This is enough to trigger flaws that affect 1 in 100 operations.
 const OPERATIONS: u64 = 2_500;
 const ROUNDS: u32 = 2;
 const CLIENTS: u32 = 12;
-/// Runs in which a flaw may show.
-const RUNS: u32 = 5;
+/// How many runs to try before concluding that a flaw isn't detected.
+const MAX_RUNS: u32 = 5;
 
-/// A fault of a store.
+/// A deliberate bug in the store.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Flaw {
     Nothing,
-    /// Node 3 answers reads from what it knew some changes ago.
+    /// Node 3 serves reads from an outdated copy of the tables.
     StaleReads,
-    /// Some names are acknowledged and not kept.
+    /// Some name writes are acknowledged but not stored.
     LostNames,
-    /// Some texts are acknowledged and not kept.
+    /// Some submissions are acknowledged but not stored.
     LostTexts,
-    /// A title is taken whatever revision it was made on.
+    /// Title writes ignore the expected revision.
     BlindSwaps,
-    /// A change whose answer was lost is done again when it is repeated.
-    DoneTwice,
-    /// A key is not held against another request.
+    /// If a write's response is lost, the retry applies the write again.
+    AppliedTwice,
+    /// A different request can reuse an idempotency key.
     SharedKeys,
-    /// A change is called not done, and is.
-    WrongPromise,
-    /// It returns values that were never written.
-    Invented,
+    /// A write is reported as not done, but is applied anyway.
+    FalseNotDone,
+    /// Some reads return values that were never written.
+    InventedValues,
 }
 
 #[derive(Clone, Default)]
@@ -52,39 +52,43 @@ struct Tables {
 
 struct State {
     tables: Tables,
-    /// The stale tables from which node 3 answers.
-    old: Tables,
-    keys: HashMap<String, (Change, Result<Changed, Refusal>)>,
+    /// The outdated copy that node 3 reads from with `Flaw::StaleReads`.
+    stale_tables: Tables,
+    keys: HashMap<String, (Change, Result<WriteResult, Refusal>)>,
     dice: Dice,
 }
 
-/// A cluster of three nodes that is none.
+/// An in-memory stand-in for a cluster of three nodes.
 struct Store {
     flaw: Flaw,
     state: Mutex<State>,
 }
 
-/// The fate of a call on its way.
+/// The simulated network outcome of a write.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Luck {
+enum Delivery {
     Answered,
-    /// It is done, and nobody hears of it.
+    /// The write is applied, but its response is lost.
     AnswerLost,
-    /// It is not done, and nobody hears of it.
+    /// The request is lost, so the write isn't applied and the caller gets no response.
     CallLost,
-    /// It is not done, and the caller is told so.
-    TurnedAway,
+    /// The write isn't applied, and the caller is told so.
+    Rejected,
 }
 
 impl Store {
     fn new(flaw: Flaw) -> Self {
-        let state =
-            State { tables: Tables::default(), old: Tables::default(), keys: HashMap::new(), dice: Dice::new(1, 0) };
+        let state = State {
+            tables: Tables::default(),
+            stale_tables: Tables::default(),
+            keys: HashMap::new(),
+            dice: Dice::new(1, 0),
+        };
         Self { flaw, state: Mutex::new(state) }
     }
 
-    /// Calls overlap, and take effect somewhere in the middle.
-    async fn travel(&self) {
+    /// Sleeps briefly, so that calls overlap and take effect between their start and end.
+    async fn network_delay(&self) {
         let millis = lock(&self.state).dice.millis(0, 2);
         tokio::time::sleep(millis).await;
     }
@@ -95,42 +99,43 @@ fn refused(reason: &str) -> Refusal {
 }
 
 impl State {
-    /// Some keys are out of luck: what they ask for is done at first, and nobody ever hears of it.
-    fn luck(&mut self, key: &str) -> Luck {
+    /// Picks the network outcome of a write. About 1 in 40 keys never get a response, although their first call is
+    /// applied.
+    fn pick_delivery(&mut self, key: &str) -> Delivery {
         if key.bytes().map(u64::from).sum::<u64>().is_multiple_of(40) {
-            return if self.keys.contains_key(key) { Luck::CallLost } else { Luck::AnswerLost };
+            return if self.keys.contains_key(key) { Delivery::CallLost } else { Delivery::AnswerLost };
         }
         match self.dice.below(100) {
-            0..2 => Luck::AnswerLost,
-            2 => Luck::CallLost,
-            3 => Luck::TurnedAway,
-            _ => Luck::Answered,
+            0..2 => Delivery::AnswerLost,
+            2 => Delivery::CallLost,
+            3 => Delivery::Rejected,
+            _ => Delivery::Answered,
         }
     }
 
-    /// Carries a change out, once for each key.
-    fn apply(&mut self, flaw: Flaw, key: &str, change: Change) -> Result<Changed, Refusal> {
+    /// Applies a write at most once per idempotency key.
+    fn apply(&mut self, flaw: Flaw, key: &str, change: Change) -> Result<WriteResult, Refusal> {
         match self.keys.get(key) {
             Some((first, outcome)) if *first == change => return outcome.clone(),
             Some(_) if flaw != Flaw::SharedKeys => return Err(refused("KEY_REUSED")),
             Some(_) | None => {}
         }
         if self.dice.chance(10) {
-            self.old = self.tables.clone();
+            self.stale_tables = self.tables.clone();
         }
-        let outcome = self.carry_out(flaw, change);
+        let outcome = self.execute(flaw, change);
         self.keys.insert(key.into(), (change, outcome.clone()));
         outcome
     }
 
-    fn carry_out(&mut self, flaw: Flaw, change: Change) -> Result<Changed, Refusal> {
+    fn execute(&mut self, flaw: Flaw, change: Change) -> Result<WriteResult, Refusal> {
         let lost = self.dice.chance(2);
         match change {
             Change::Name { round, register, value } => {
                 if !(flaw == Flaw::LostNames && lost) {
                     self.tables.names.insert((round, register), value);
                 }
-                Ok(Changed::Name(value))
+                Ok(WriteResult::Name(value))
             }
             Change::Title { round, expected, value } => {
                 let title = self.tables.titles.entry(round).or_default();
@@ -138,22 +143,22 @@ impl State {
                     return Err(refused("STALE_REVISION"));
                 }
                 *title = Version { revision: expected + 1, value };
-                Ok(Changed::Title(*title))
+                Ok(WriteResult::Title(*title))
             }
             Change::Draft { round, student, base, value } => {
                 let draft = self.tables.drafts.entry((round, student)).or_default();
                 let conflict = (draft.revision != base).then_some(draft.revision);
                 *draft = Version { revision: draft.revision + 1, value };
-                Ok(Changed::Draft { revision: draft.revision, conflict })
+                Ok(WriteResult::Draft { revision: draft.revision, conflict })
             }
             Change::Submit { round, student, value } => {
                 let attempts = self.tables.attempts.entry((round, student)).or_default();
                 attempts.push(value);
-                let place = u64::try_from(attempts.len()).expect("a short list");
+                let position = u64::try_from(attempts.len()).expect("a short list");
                 if flaw == Flaw::LostTexts && lost {
                     attempts.pop();
                 }
-                Ok(Changed::Submit { value, place, answer: format!("{value} at {place}").into_bytes() })
+                Ok(WriteResult::Submit { value, position, answer: format!("{value} at {position}").into_bytes() })
             }
         }
     }
@@ -174,60 +179,60 @@ impl Service for Store {
             state.tables.names.insert((round, register), 0);
         }
         state.tables.titles.insert(round, Version { revision: 1, value: 0 });
-        state.old = state.tables.clone();
+        state.stale_tables = state.tables.clone();
         Ok(1)
     }
 
-    async fn change(&self, _node: u32, key: &str, change: Change) -> Answer<Changed> {
-        self.travel().await;
+    async fn change(&self, _node: u32, key: &str, change: Change) -> Answer<WriteResult> {
+        self.network_delay().await;
         let answer = {
             let mut state = lock(&self.state);
-            let luck = state.luck(key);
-            let done = match luck {
-                Luck::Answered | Luck::AnswerLost => Some(state.apply(self.flaw, key, change)),
-                Luck::TurnedAway if self.flaw == Flaw::WrongPromise => Some(state.apply(self.flaw, key, change)),
-                Luck::CallLost | Luck::TurnedAway => None,
+            let delivery = state.pick_delivery(key);
+            let done = match delivery {
+                Delivery::Answered | Delivery::AnswerLost => Some(state.apply(self.flaw, key, change)),
+                Delivery::Rejected if self.flaw == Flaw::FalseNotDone => Some(state.apply(self.flaw, key, change)),
+                Delivery::CallLost | Delivery::Rejected => None,
             };
-            if luck == Luck::AnswerLost && self.flaw == Flaw::DoneTwice {
+            if delivery == Delivery::AnswerLost && self.flaw == Flaw::AppliedTwice {
                 state.keys.remove(key);
             }
-            match (luck, done) {
-                (Luck::Answered, Some(Ok(changed))) => Answer::Done(changed),
-                (Luck::Answered, Some(Err(refusal))) => Answer::Refused(refusal),
-                (Luck::TurnedAway, _) => Answer::NotDone("NO_LEADER".into()),
+            match (delivery, done) {
+                (Delivery::Answered, Some(Ok(changed))) => Answer::Done(changed),
+                (Delivery::Answered, Some(Err(refusal))) => Answer::Refused(refusal),
+                (Delivery::Rejected, _) => Answer::NotDone("NO_LEADER".into()),
                 _ => Answer::Unknown("no answer".into()),
             }
         };
-        self.travel().await;
+        self.network_delay().await;
         answer
     }
 
-    async fn ballast(&self, _node: u32) {}
+    async fn write_ballast(&self, _node: u32) {}
 
-    async fn look(&self, node: u32, question: Question) -> Answer<ReadResult> {
-        self.travel().await;
+    async fn read(&self, node: u32, query: Query) -> Answer<ReadResult> {
+        self.network_delay().await;
         let seen = {
             let mut state = lock(&self.state);
-            let invented = self.flaw == Flaw::Invented && state.dice.chance(1);
+            let invented = self.flaw == Flaw::InventedValues && state.dice.chance(1);
             let behind = self.flaw == Flaw::StaleReads && node == 3;
-            let tables = if behind { &state.old } else { &state.tables };
-            match question {
-                Question::Name { .. } if invented => ReadResult::Name(9_000_000),
-                Question::Name { round, register } => ReadResult::Name(tables.names[&(round, register)]),
-                Question::Title { round } => ReadResult::Title(tables.titles[&round]),
-                Question::Draft { round, student } => ReadResult::Draft(tables.drafts.get(&(round, student)).copied()),
-                Question::Attempts { round, student } => {
+            let tables = if behind { &state.stale_tables } else { &state.tables };
+            match query {
+                Query::Name { .. } if invented => ReadResult::Name(9_000_000),
+                Query::Name { round, register } => ReadResult::Name(tables.names[&(round, register)]),
+                Query::Title { round } => ReadResult::Title(tables.titles[&round]),
+                Query::Draft { round, student } => ReadResult::Draft(tables.drafts.get(&(round, student)).copied()),
+                Query::Attempts { round, student } => {
                     ReadResult::Attempts(tables.attempts.get(&(round, student)).cloned().unwrap_or_default())
                 }
             }
         };
-        self.travel().await;
+        self.network_delay().await;
         Answer::Done(seen)
     }
 }
 
-/// Works on a store as a run does, and judges what the clients saw.
-async fn findings(flaw: Flaw) -> Vec<Finding> {
+/// Runs the workload against a store with the given flaw, checks the histories, and returns the violations.
+async fn run_workload(flaw: Flaw) -> Vec<Finding> {
     let world = Arc::new(World::new(Store::new(flaw)));
     world.next_round().await.expect("a store opens rounds");
     let clients: Vec<_> =
@@ -237,8 +242,8 @@ async fn findings(flaw: Flaw) -> Vec<Finding> {
             tokio::time::sleep(Duration::from_millis(1)).await;
         }
         if round < ROUNDS {
-            let before = world.next_round().await.expect("a store opens rounds").expect("there was a round before");
-            drop(before.close().await);
+            let previous = world.next_round().await.expect("a store opens rounds").expect("there was a round before");
+            drop(previous.close().await);
         }
     }
     world.stop();
@@ -247,86 +252,86 @@ async fn findings(flaw: Flaw) -> Vec<Finding> {
     }
     let rounds = lock(&world.rounds).clone();
     for round in &rounds {
-        for question in round.questions() {
+        for query in round.all_reads() {
             for node in 1..=3 {
-                world.look(round, 0, node, question).await.expect("a store answers");
+                world.read(round, 0, node, query).await.expect("a store answers");
             }
         }
     }
-    let mut found = lock(&world.findings).clone();
+    let mut findings = lock(&world.findings).clone();
     for round in &rounds {
-        let judged = round.judge();
-        assert_eq!(judged.undecided, 0);
-        assert!(judged.operations > 1_000, "{}", judged.operations);
-        found.extend(judged.findings);
+        let checked = round.verify();
+        assert_eq!(checked.undecided, 0);
+        assert!(checked.operations > 1_000, "{}", checked.operations);
+        findings.extend(checked.findings);
     }
-    found
+    findings
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_sound_store_passes() {
-    let found = findings(Flaw::Nothing).await;
-    assert!(found.is_empty(), "{}", found[0]);
+async fn correct_store_passes() {
+    let findings = run_workload(Flaw::Nothing).await;
+    assert!(findings.is_empty(), "{}", findings[0]);
 }
 
-/// Runs on a broken store until the flaw has shown in keys whose name has `part` in it, and returns what was found of them. It
-/// shows by chance: clients must meet at the same thing.
-async fn found(flaw: Flaw, part: &str) -> Vec<Finding> {
+/// Returns the violations whose key contains `part`, and panics if there are none. Tries up to `MAX_RUNS` runs, because
+/// a flaw only shows when clients happen to use the same object.
+async fn expect_findings(flaw: Flaw, part: &str) -> Vec<Finding> {
     let mut last = Vec::new();
-    for _ in 0..RUNS {
-        last = findings(flaw).await;
-        let fitting: Vec<Finding> = last.iter().filter(|finding| finding.key.contains(part)).cloned().collect();
-        if !fitting.is_empty() {
-            return fitting;
+    for _ in 0..MAX_RUNS {
+        last = run_workload(flaw).await;
+        let matching: Vec<Finding> = last.iter().filter(|finding| finding.key.contains(part)).cloned().collect();
+        if !matching.is_empty() {
+            return matching;
         }
     }
     panic!("{flaw:?} was not found out at any {part}: {last:?}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn stale_reads_are_found_in_every_kind_of_thing() {
-    let found = found(Flaw::StaleReads, "round").await;
+async fn detects_stale_reads_of_all_object_kinds() {
+    let findings = expect_findings(Flaw::StaleReads, "round").await;
     for part in ["name", "title", "draft", "attempts"] {
-        assert!(found.iter().any(|finding| finding.key.contains(part)), "no stale {part}");
+        assert!(findings.iter().any(|finding| finding.key.contains(part)), "no stale {part}");
     }
-    let name = found.iter().find(|finding| finding.key.contains("name")).expect("a name");
+    let name = findings.iter().find(|finding| finding.key.contains("name")).expect("a name");
     assert!(name.rows.len() <= 6, "more is shown than it takes: {name}");
     assert!(name.rows.iter().any(|row| row.node == 3), "the node that was stale is shown: {name}");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn acknowledged_names_that_are_lost_are_found() {
-    found(Flaw::LostNames, "name").await;
+async fn detects_lost_name_writes() {
+    expect_findings(Flaw::LostNames, "name").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn acknowledged_texts_that_are_lost_are_found() {
-    found(Flaw::LostTexts, "attempts").await;
+async fn detects_lost_submissions() {
+    expect_findings(Flaw::LostTexts, "attempts").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn swaps_that_do_not_look_are_found() {
-    found(Flaw::BlindSwaps, "title").await;
+async fn detects_swaps_that_ignore_revision() {
+    expect_findings(Flaw::BlindSwaps, "title").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn changes_that_are_done_twice_are_found() {
-    let found = found(Flaw::DoneTwice, "attempts").await;
-    assert!(found.iter().any(|finding| finding.what.contains("there twice")), "{}", found[0]);
+async fn detects_writes_applied_twice() {
+    let findings = expect_findings(Flaw::AppliedTwice, "attempts").await;
+    assert!(findings.iter().any(|finding| finding.message.contains("there twice")), "{}", findings[0]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn keys_with_two_effects_are_found() {
-    let found = found(Flaw::SharedKeys, "key").await;
-    assert!(found.iter().any(|finding| finding.what.contains("two requests had an effect")), "{}", found[0]);
+async fn detects_reused_idempotency_keys() {
+    let findings = expect_findings(Flaw::SharedKeys, "key").await;
+    assert!(findings.iter().any(|finding| finding.message.contains("two requests had an effect")), "{}", findings[0]);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn changes_that_were_called_not_done_and_were_are_found() {
-    found(Flaw::WrongPromise, "attempts").await;
+async fn detects_rejected_writes_that_took_effect() {
+    expect_findings(Flaw::FalseNotDone, "attempts").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn values_that_nobody_wrote_are_found() {
-    found(Flaw::Invented, "name").await;
+async fn detects_reads_of_unwritten_values() {
+    expect_findings(Flaw::InventedValues, "name").await;
 }

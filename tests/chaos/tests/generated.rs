@@ -1,57 +1,68 @@
-//! Generated histories: those of a real object are accepted, damaged ones are refused, and on small ones the checkers say
-//! what trying every order says.
+//! Property tests for the linearizability checkers. Valid histories must pass and corrupted ones must fail. On small
+//! histories, the checkers must agree with a brute-force search.
 
-use lectern_chaos::check::list::{self, Add, ListHistory, Look};
-use lectern_chaos::check::models::{Holds, Register, RegisterOp, Version, Versioned, VersionedOp, VersionedRet};
+use lectern_chaos::check::list::{self, Add, ListHistory, ListRead};
+use lectern_chaos::check::models::{
+    Register, RegisterOp, RegisterValue, Version, Versioned, VersionedOp, VersionedRet,
+};
 use lectern_chaos::check::{Entry, Model, Nanos, Verdict, check};
 use proptest::prelude::*;
 
-/// Between two moments at which operations take effect.
+/// The time between the linearization points of consecutive operations.
 const STEP: Nanos = 10;
 
-/// A generated operation: its kind, and how long before and after its effect it was asked and answered.
+/// The random parameters of one operation. Its call starts `before` its linearization point and returns `after` it.
 #[derive(Clone, Debug)]
-struct Sketch {
+struct OpSpec {
     kind: u8,
-    back: u64,
+    /// Determines how far a write's base revision lags behind the current one.
+    revision_lag: u64,
     before: Nanos,
     after: Nanos,
-    silent: bool,
+    unanswered: bool,
 }
 
-fn sketches(count: std::ops::Range<usize>) -> impl Strategy<Value = Vec<Sketch>> {
-    let sketch = (0..6_u8, 0..4_u64, 0..60_u64, 1..60_u64, 0..10_u8)
-        .prop_map(|(kind, back, before, after, silent)| Sketch { kind, back, before, after, silent: silent == 0 });
-    prop::collection::vec(sketch, count)
+fn op_specs(count: std::ops::Range<usize>) -> impl Strategy<Value = Vec<OpSpec>> {
+    let spec = (0..6_u8, 0..4_u64, 0..60_u64, 1..60_u64, 0..10_u8).prop_map(
+        |(kind, revision_lag, before, after, unanswered)| OpSpec {
+            kind,
+            revision_lag,
+            before,
+            after,
+            unanswered: unanswered == 0,
+        },
+    );
+    prop::collection::vec(spec, count)
 }
 
-/// The history of an object on which operations took effect one after the other, at times that are not in the history.
-fn lived<M: Model>(
+/// Builds a linearizable history by applying the operations in order. The history only records when each call started
+/// and returned.
+fn valid_history<M: Model>(
     model: &M,
-    sketches: &[Sketch],
-    op: impl Fn(u64, &Sketch, &M::State) -> M::Op,
+    specs: &[OpSpec],
+    op: impl Fn(u64, &OpSpec, &M::State) -> M::Op,
     answer: impl Fn(&M::State, &M::State, &M::Op) -> M::Ret,
-    after: impl Fn(&M::State, &M::Op) -> M::State,
+    apply: impl Fn(&M::State, &M::Op) -> M::State,
 ) -> Vec<Entry<M::Op, M::Ret>> {
     let mut state = model.initial();
     let mut history = Vec::new();
-    for (number, sketch) in (1_u64..).zip(sketches) {
+    for (number, spec) in (1_u64..).zip(specs) {
         let moment = 100 + number * STEP;
-        let op = op(number, sketch, &state);
-        let next = after(&state, &op);
-        let end = (!sketch.silent).then(|| (moment + sketch.after, answer(&state, &next, &op)));
-        history.push(Entry { client: 0, node: 1, op, call: moment - sketch.before, end });
+        let op = op(number, spec, &state);
+        let next = apply(&state, &op);
+        let end = (!spec.unanswered).then(|| (moment + spec.after, answer(&state, &next, &op)));
+        history.push(Entry { client: 0, node: 1, op, call: moment - spec.before, end });
         state = next;
     }
     history
 }
 
-fn names(sketches: &[Sketch]) -> Vec<Entry<RegisterOp, Holds>> {
-    lived(
+fn register_history(specs: &[OpSpec]) -> Vec<Entry<RegisterOp, RegisterValue>> {
+    valid_history(
         &Register::default(),
-        sketches,
-        |number, sketch, _| if sketch.kind < 3 { RegisterOp::Read } else { RegisterOp::Write(number) },
-        |_, next, _| Holds(*next),
+        specs,
+        |number, spec, _| if spec.kind < 3 { RegisterOp::Read } else { RegisterOp::Write(number) },
+        |_, next, _| RegisterValue(*next),
         |state, op| match op {
             RegisterOp::Read => *state,
             RegisterOp::Write(value) => *value,
@@ -59,14 +70,14 @@ fn names(sketches: &[Sketch]) -> Vec<Entry<RegisterOp, Holds>> {
     )
 }
 
-fn versions(sketches: &[Sketch]) -> Vec<Entry<VersionedOp, VersionedRet>> {
-    lived(
+fn versioned_history(specs: &[OpSpec]) -> Vec<Entry<VersionedOp, VersionedRet>> {
+    valid_history(
         &Versioned::default(),
-        sketches,
-        |value, sketch, state: &Version| match sketch.kind {
+        specs,
+        |value, spec, state: &Version| match spec.kind {
             0 | 1 => VersionedOp::Read,
-            2 | 3 => VersionedOp::Swap { expected: state.revision.saturating_sub(sketch.back / 2), value },
-            _ => VersionedOp::Save { base: state.revision.saturating_sub(sketch.back), value },
+            2 | 3 => VersionedOp::Swap { expected: state.revision.saturating_sub(spec.revision_lag / 2), value },
+            _ => VersionedOp::Save { base: state.revision.saturating_sub(spec.revision_lag), value },
         },
         |state, next, op| match op {
             VersionedOp::Read if state.revision == 0 => VersionedRet::Absent,
@@ -87,19 +98,19 @@ fn versions(sketches: &[Sketch]) -> Vec<Entry<VersionedOp, VersionedRet>> {
     )
 }
 
-/// A list that only grows, for the search: what `list::judge` must agree with.
+/// A model of an append-only list. It lets the generic search serve as a reference for the specialized list checker.
 #[derive(Clone)]
-struct Growing;
+struct AppendOnlyList;
 
 #[derive(Clone, Debug)]
 enum ListOp {
     Add(u64),
-    Look,
+    Read,
 }
 
 #[derive(Clone, Debug)]
 enum ListRet {
-    Place(u64),
+    Position(u64),
     Values(Vec<u64>),
 }
 
@@ -115,7 +126,7 @@ impl std::fmt::Display for ListRet {
     }
 }
 
-impl Model for Growing {
+impl Model for AppendOnlyList {
     type State = Vec<u64>;
     type Op = ListOp;
     type Ret = ListRet;
@@ -131,33 +142,33 @@ impl Model for Growing {
         }
         let fits = match ret {
             None => true,
-            Some(ListRet::Place(place)) => u64::try_from(next.len()) == Ok(*place),
+            Some(ListRet::Position(place)) => u64::try_from(next.len()) == Ok(*place),
             Some(ListRet::Values(values)) => *values == next,
         };
         fits.then_some(next)
     }
 
     fn is_read(op: &ListOp) -> bool {
-        matches!(op, ListOp::Look)
+        matches!(op, ListOp::Read)
     }
 }
 
-/// Returns whether any order of the answered operations, with some of the others, explains the answers.
-fn try_every_order<M: Model>(model: &M, state: &M::State, left: &[Entry<M::Op, M::Ret>]) -> bool {
-    if left.iter().all(|entry| entry.end.is_none()) {
+/// Returns true if some order of the operations explains all responses. Unanswered operations may be left out.
+fn try_every_order<M: Model>(model: &M, state: &M::State, remaining: &[Entry<M::Op, M::Ret>]) -> bool {
+    if remaining.iter().all(|entry| entry.end.is_none()) {
         return true;
     }
-    let earliest = left.iter().map(Entry::deadline).min().unwrap_or(Nanos::MAX);
-    left.iter().enumerate().filter(|(_, entry)| entry.call <= earliest).any(|(at, entry)| {
+    let earliest = remaining.iter().map(Entry::deadline).min().unwrap_or(Nanos::MAX);
+    remaining.iter().enumerate().filter(|(_, entry)| entry.call <= earliest).any(|(at, entry)| {
         model.step(state, &entry.op, entry.ret()).is_some_and(|next| {
-            let mut rest = left.to_vec();
+            let mut rest = remaining.to_vec();
             rest.remove(at);
             try_every_order(model, &next, &rest)
         })
     })
 }
 
-fn agrees<M: Model>(model: &M, history: &[Entry<M::Op, M::Ret>]) -> Result<Verdict, TestCaseError> {
+fn assert_matches_brute_force<M: Model>(model: &M, history: &[Entry<M::Op, M::Ret>]) -> Result<Verdict, TestCaseError> {
     let verdict = check(model, history);
     let explained = try_every_order(model, &model.initial(), history);
     let expected = if explained { Verdict::Linearizable } else { Verdict::Violation };
@@ -169,30 +180,30 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(400))]
 
     #[test]
-    fn the_history_of_a_real_register_is_accepted(sketches in sketches(1..120)) {
-        prop_assert_eq!(check(&Register::default(), &names(&sketches)), Verdict::Linearizable);
+    fn accepts_valid_register_history(specs in op_specs(1..120)) {
+        prop_assert_eq!(check(&Register::default(), &register_history(&specs)), Verdict::Linearizable);
     }
 
     #[test]
-    fn the_history_of_a_real_counted_register_is_accepted(sketches in sketches(1..120)) {
-        prop_assert_eq!(check(&Versioned::default(), &versions(&sketches)), Verdict::Linearizable);
+    fn accepts_valid_versioned_history(specs in op_specs(1..120)) {
+        prop_assert_eq!(check(&Versioned::default(), &versioned_history(&specs)), Verdict::Linearizable);
     }
 
     #[test]
-    fn a_read_of_what_nobody_wrote_is_refused(sketches in sketches(1..80), which in any::<prop::sample::Index>()) {
-        let mut history = names(&sketches);
+    fn rejects_read_of_unwritten_value(specs in op_specs(1..80), which in any::<prop::sample::Index>()) {
+        let mut history = register_history(&specs);
         let mut reads: Vec<_> = history.iter_mut().filter(|entry| entry.op == RegisterOp::Read && entry.end.is_some()).collect();
         prop_assume!(!reads.is_empty());
         let at = which.index(reads.len());
-        if let Some((_, told)) = &mut reads[at].end {
-            *told = Holds(1_000_000);
+        if let Some((_, ret)) = &mut reads[at].end {
+            *ret = RegisterValue(1_000_000);
         }
         prop_assert_eq!(check(&Register::default(), &history), Verdict::Violation);
     }
 
     #[test]
-    fn a_read_of_what_was_overwritten_for_certain_is_refused(sketches in sketches(10..80)) {
-        let mut history = names(&sketches);
+    fn rejects_read_of_overwritten_value(specs in op_specs(10..80)) {
+        let mut history = register_history(&specs);
         let written: Vec<(u64, Nanos, Nanos)> = history
             .iter()
             .filter_map(|entry| match (&entry.op, &entry.end) {
@@ -208,16 +219,16 @@ proptest! {
         let read = history.iter_mut().rev().find(|entry| entry.op == RegisterOp::Read && entry.end.is_some());
         let Some(read) = read else { return Ok(()) };
         let Some((value, ..)) = stale(read.call) else { return Ok(()) };
-        read.end = Some((read.deadline(), Holds(*value)));
+        read.end = Some((read.deadline(), RegisterValue(*value)));
         prop_assert_eq!(check(&Register::default(), &history), Verdict::Violation);
     }
 
     #[test]
-    fn a_write_that_is_counted_twice_is_refused(mut sketches in sketches(4..80), which in any::<prop::sample::Index>()) {
-        for sketch in &mut sketches {
-            sketch.silent = false;
+    fn rejects_write_counted_twice(mut specs in op_specs(4..80), which in any::<prop::sample::Index>()) {
+        for spec in &mut specs {
+            spec.unanswered = false;
         }
-        let mut history = versions(&sketches);
+        let mut history = versioned_history(&specs);
         let mut writes: Vec<_> = history
             .iter_mut()
             .filter_map(|entry| match &mut entry.end {
@@ -232,27 +243,27 @@ proptest! {
     }
 
     #[test]
-    fn on_small_registers_the_search_says_what_trying_every_order_says(
-        sketches in sketches(1..8),
+    fn register_checker_matches_brute_force(
+        specs in op_specs(1..8),
         changes in prop::collection::vec((any::<prop::sample::Index>(), 0..8_u64), 0..3),
     ) {
-        let mut history = names(&sketches);
+        let mut history = register_history(&specs);
         for (which, value) in changes {
             let at = which.index(history.len());
             let entry = &mut history[at];
-            if let (RegisterOp::Read, Some((_, told))) = (&entry.op, &mut entry.end) {
-                *told = Holds(value);
+            if let (RegisterOp::Read, Some((_, ret))) = (&entry.op, &mut entry.end) {
+                *ret = RegisterValue(value);
             }
         }
-        agrees(&Register::default(), &history)?;
+        assert_matches_brute_force(&Register::default(), &history)?;
     }
 
     #[test]
-    fn on_small_counted_registers_the_search_says_what_trying_every_order_says(
-        sketches in sketches(1..8),
+    fn versioned_checker_matches_brute_force(
+        specs in op_specs(1..8),
         changes in prop::collection::vec((any::<prop::sample::Index>(), 0..5_u64, 0..8_u64), 0..3),
     ) {
-        let mut history = versions(&sketches);
+        let mut history = versioned_history(&specs);
         for (which, number, value) in changes {
             let at = which.index(history.len());
             match &mut history[at].end {
@@ -261,40 +272,40 @@ proptest! {
                 Some((_, VersionedRet::Absent | VersionedRet::Stale)) | None => {}
             }
         }
-        agrees(&Versioned::default(), &history)?;
+        assert_matches_brute_force(&Versioned::default(), &history)?;
     }
 
     #[test]
-    fn on_small_lists_places_say_what_trying_every_order_says(
-        sketches in sketches(1..7),
+    fn list_checker_matches_brute_force(
+        specs in op_specs(1..7),
         changes in prop::collection::vec((any::<prop::sample::Index>(), 0..6_u64), 0..2),
     ) {
-        let mut history = lived(
-            &Growing,
-            &sketches,
-            |number, sketch, _| if sketch.kind < 2 { ListOp::Look } else { ListOp::Add(number) },
+        let mut history = valid_history(
+            &AppendOnlyList,
+            &specs,
+            |number, spec, _| if spec.kind < 2 { ListOp::Read } else { ListOp::Add(number) },
             |_, next, op| match op {
-                ListOp::Add(_) => ListRet::Place(u64::try_from(next.len()).unwrap_or(0)),
-                ListOp::Look => ListRet::Values(next.clone()),
+                ListOp::Add(_) => ListRet::Position(u64::try_from(next.len()).unwrap_or(0)),
+                ListOp::Read => ListRet::Values(next.clone()),
             },
             |state, op| match op {
                 ListOp::Add(value) => [&state[..], &[*value]].concat(),
-                ListOp::Look => state.clone(),
+                ListOp::Read => state.clone(),
             },
         );
         for (which, number) in changes {
             let at = which.index(history.len());
             match &mut history[at].end {
-                Some((_, ListRet::Place(place))) => *place = number + 1,
+                Some((_, ListRet::Position(place))) => *place = number + 1,
                 Some((_, ListRet::Values(values))) => values.truncate(usize::try_from(number).unwrap_or(0)),
                 None => {}
             }
         }
-        // At the end everything is read, as it is in a run.
-        let all = sketches.iter().zip(1..).filter(|(sketch, _)| sketch.kind >= 2).map(|(_, number)| number).collect();
-        history.push(Entry { client: 0, node: 1, op: ListOp::Look, call: 9_000, end: Some((9_001, ListRet::Values(all))) });
-        let verdict = agrees(&Growing, &history)?;
-        let findings = list::judge("a list", &as_list(&history));
+        // Read the whole list at the end, as a real run does.
+        let all = specs.iter().zip(1..).filter(|(spec, _)| spec.kind >= 2).map(|(_, number)| number).collect();
+        history.push(Entry { client: 0, node: 1, op: ListOp::Read, call: 9_000, end: Some((9_001, ListRet::Values(all))) });
+        let verdict = assert_matches_brute_force(&AppendOnlyList, &history)?;
+        let findings = list::check_list("a list", &as_list(&history));
         prop_assert_eq!(findings.is_empty(), verdict == Verdict::Linearizable, "{:?}", findings);
     }
 }
@@ -305,15 +316,15 @@ fn as_list(history: &[Entry<ListOp, ListRet>]) -> ListHistory {
         match (op, end) {
             (ListOp::Add(value), end) => {
                 let end = end.map(|(at, ret)| match ret {
-                    ListRet::Place(place) => (at, place),
+                    ListRet::Position(place) => (at, place),
                     ListRet::Values(_) => unreachable!("an addition is answered with its place"),
                 });
                 list.adds.push(Add { client, node, value, call, end });
             }
-            (ListOp::Look, Some((end, ListRet::Values(values)))) => {
-                list.looks.push(Look { client, node, call, end, values });
+            (ListOp::Read, Some((end, ListRet::Values(values)))) => {
+                list.reads.push(ListRead { client, node, call, end, values });
             }
-            (ListOp::Look, _) => {}
+            (ListOp::Read, _) => {}
         }
     }
     list

@@ -1,5 +1,5 @@
-//! Short runs of the real thing: real processes, real faults. They need the programs of the whole workspace:
-//! `cargo build --release --workspace`, or simply `scripts/test`.
+//! Short chaos runs with real processes and real faults. Build the workspace's programs first with
+//! `cargo build --release --workspace`, or use `scripts/test`.
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
@@ -10,10 +10,12 @@ use std::time::{Duration, Instant};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 
-/// The folder of `lectern-server`: where `scripts/test` says, or beside this program's own.
-fn bin() -> PathBuf {
-    let own = Path::new(env!("CARGO_BIN_EXE_lectern-chaos")).parent().expect("a program is in a folder").to_owned();
-    let bin = std::env::var_os("LECTERN_TEST_BIN").map_or(own, PathBuf::from);
+/// Returns the directory that contains `lectern-server`: `LECTERN_TEST_BIN` if set (by `scripts/test`), or else the
+/// directory of `lectern-chaos`.
+fn bin_dir() -> PathBuf {
+    let default_dir =
+        Path::new(env!("CARGO_BIN_EXE_lectern-chaos")).parent().expect("a program is in a folder").to_owned();
+    let bin = std::env::var_os("LECTERN_TEST_BIN").map_or(default_dir, PathBuf::from);
     let server = bin.join("lectern-server");
     assert!(server.exists(), "{} is not built; run `cargo build --release --workspace` first", server.display());
     bin
@@ -21,72 +23,83 @@ fn bin() -> PathBuf {
 
 fn chaos(args: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_lectern-chaos"));
-    command.args(args).arg("--bin").arg(bin()).stdin(Stdio::null());
+    command.args(args).arg("--bin").arg(bin_dir()).stdin(Stdio::null());
     command
 }
 
-/// Runs to the end; the last line, and what was said meanwhile.
-fn report(args: &[&str]) -> (Value, String) {
+/// Runs `lectern-chaos` to completion. Returns its JSON report and its standard error.
+fn run_chaos(args: &[&str]) -> (Value, String) {
     let output = chaos(args).output().expect("the program starts");
-    let said = String::from_utf8_lossy(&output.stderr).into_owned();
-    assert!(output.status.success(), "the run ended with {}:\n{said}", output.status);
+    let stderr = String::from_utf8_lossy(&output.stderr).into_owned();
+    assert!(output.status.success(), "the run ended with {}:\n{stderr}", output.status);
     let line = String::from_utf8(output.stdout).expect("JSON is UTF-8");
     let last = line.lines().last().unwrap_or_default();
     let report = serde_json::from_str(last).unwrap_or_else(|error| panic!("{error}: {line}"));
-    (report, said)
+    (report, stderr)
 }
 
-fn servers_below(dir: &Path) -> usize {
+fn count_servers_in(dir: &Path) -> usize {
     let processes = fs::read_dir("/proc").expect("/proc is there");
     let commands = processes.flatten().filter_map(|entry| fs::read(entry.path().join("cmdline")).ok());
     let dir = dir.display().to_string();
-    let is_one = |command: &Vec<u8>| {
+    let is_server = |command: &Vec<u8>| {
         let command = String::from_utf8_lossy(command);
         command.contains("lectern-server") && command.contains(&format!("{dir}/node"))
     };
-    commands.filter(is_one).count()
+    commands.filter(is_server).count()
 }
 
 #[test]
-fn a_minute_of_chaos_on_three_nodes_violates_nothing() {
-    let (report, said) = report(&["--seconds", "60", "--seed", "1", "--json"]);
+fn one_minute_run_has_no_violations() {
+    let (report, stderr) = run_chaos(&["--seconds", "60", "--seed", "1", "--json"]);
     assert_eq!(report["violations"], 0, "{report}");
     assert_eq!(report["undecided"], 0, "{report}");
-    assert!(report["operations"].as_u64() > Some(1_000), "{report}\n{said}");
+    assert!(report["operations"].as_u64() > Some(1_000), "{report}\n{stderr}");
     let kinds = report["faults"].as_object().map_or(0, serde_json::Map::len);
-    assert!(kinds >= 6, "too few kinds of faults were injected: {report}\n{said}");
+    assert!(kinds >= 6, "too few kinds of faults were injected: {report}\n{stderr}");
     assert!(report["longest_pause_ms"].is_u64(), "{report}");
     let checks = &report["checks"];
-    assert!(checks["results"].as_u64() > Some(10) && checks["versions"].as_u64() > Some(1), "{report}\n{said}");
+    assert!(checks["results"].as_u64() > Some(10) && checks["versions"].as_u64() > Some(1), "{report}\n{stderr}");
     assert!(checks["faults"]["kill_runner"].is_u64() && checks["faults"]["pause_runner"].is_u64(), "{report}");
 }
 
-/// A bubblewrap that replaces the work before the checker reads it.
-const MIXES_UP: &str = r#"#!/bin/bash
+/// A wrapper around bubblewrap that overwrites the submission before the checker reads it.
+const TAMPERING_BWRAP: &str = r#"#!/bin/bash
 [ "${*: -1}" = /autograder/run_autograder ] || exec BWRAP "$@"
 exec BWRAP "${@:1:$#-1}" sh -c 'echo value 999999 > submission/submission.txt; ./run_autograder'
 "#;
 
 #[test]
-fn runners_that_check_other_work_than_they_were_given_are_a_violation() {
-    // Programs in a sandbox are other users, and have to get here.
+fn detects_runner_checking_wrong_submission() {
+    // Sandboxed programs run as other users and need access to this directory.
     let dir = tempfile::Builder::new().permissions(Permissions::from_mode(0o755)).tempdir().expect("a folder");
     let (bwrap, real) = (dir.path().join("bwrap"), std::env::var("LECTERN_BWRAP").unwrap_or_else(|_| "bwrap".into()));
-    fs::write(&bwrap, MIXES_UP.replace("BWRAP", &real)).expect("the folder is writable");
+    fs::write(&bwrap, TAMPERING_BWRAP.replace("BWRAP", &real)).expect("the folder is writable");
     fs::set_permissions(&bwrap, Permissions::from_mode(0o755)).expect("it was written");
     let mut run = chaos(&["--seconds", "5", "--seed", "1", "--clients", "1", "--faults", "delay"]);
     let output =
         run.arg("--dir").arg(dir.path().join("run")).env("LECTERN_BWRAP", bwrap).output().expect("the program starts");
-    let said = String::from_utf8_lossy(&output.stderr);
-    assert!(output.status.code() == Some(1) && said.contains("its result is wrong"), "{}: {said}", output.status);
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.code() == Some(1) && stderr.contains("its result is wrong"), "{}: {stderr}", output.status);
 }
 
+/// Without namespaces, partitions use proxies. Faults that can't be injected must still be listed in the report.
 #[test]
-fn without_namespaces_partitions_go_through_proxies_and_what_cannot_be_done_is_counted() {
+fn run_without_namespaces_uses_proxies() {
     let faults = "isolate_leader,partition_one_way,delay,packet_loss,disk_full";
-    let (report, said) =
-        report(&["--seconds", "15", "--seed", "2", "--json", "--no-namespaces", "--runners", "0", "--faults", faults]);
-    assert!(said.contains("note: no network namespaces"), "{said}");
+    let (report, stderr) = run_chaos(&[
+        "--seconds",
+        "15",
+        "--seed",
+        "2",
+        "--json",
+        "--no-namespaces",
+        "--runners",
+        "0",
+        "--faults",
+        faults,
+    ]);
+    assert!(stderr.contains("note: no network namespaces"), "{stderr}");
     assert_eq!((&report["violations"], &report["network"]), (&0.into(), &"proxies".into()), "{report}");
     let missed: Vec<&String> = report["not_injected"].as_object().expect("an object").keys().collect();
     let counted =
@@ -98,22 +111,22 @@ fn without_namespaces_partitions_go_through_proxies_and_what_cannot_be_done_is_c
 }
 
 #[test]
-fn an_interrupted_run_leaves_nothing_behind() {
-    for (signal, more) in [(Signal::INT, &[][..]), (Signal::TERM, &["--no-namespaces"])] {
+fn interrupted_run_cleans_up() {
+    for (signal, extra_args) in [(Signal::INT, &[][..]), (Signal::TERM, &["--no-namespaces"])] {
         let dir = tempfile::tempdir().expect("a temporary folder");
         let path = dir.path().to_str().expect("UTF-8");
-        let args = [&["--seconds", "600", "--dir", path], more].concat();
+        let args = [&["--seconds", "600", "--dir", path], extra_args].concat();
         let mut run = chaos(&args).stdout(Stdio::null()).stderr(Stdio::null()).spawn().expect("the program starts");
-        let begun = Instant::now();
-        while servers_below(dir.path()) < 3 {
-            assert!(begun.elapsed() < Duration::from_mins(5), "three servers do not come up");
+        let started = Instant::now();
+        while count_servers_in(dir.path()) < 3 {
+            assert!(started.elapsed() < Duration::from_mins(5), "three servers do not come up");
             assert!(run.try_wait().expect("the run can be asked").is_none(), "the run ended by itself");
             std::thread::sleep(Duration::from_millis(20));
         }
         let pid = i32::try_from(run.id()).ok().and_then(Pid::from_raw).expect("a process number");
         kill_process(pid, signal).expect("the run is there");
         assert_eq!(run.wait().expect("the run ends").code(), Some(130));
-        assert_eq!(servers_below(dir.path()), 0, "a server still runs");
+        assert_eq!(count_servers_in(dir.path()), 0, "a server still runs");
         let mounts = fs::read_to_string("/proc/self/mounts").expect("mounts can be read");
         assert!(!mounts.contains(path), "a mount is still there: {mounts}");
     }

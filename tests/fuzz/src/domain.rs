@@ -1,4 +1,4 @@
-//! Targets for the replicated state: commands, and imported tables.
+//! Fuzz targets for the replicated state machine: raw commands and CSV imports.
 
 use jiff::Timestamp;
 use lectern_lms::testing::{World, token};
@@ -15,7 +15,8 @@ use lectern_proto::v1::{
 use lectern_sis::{Assignment, Course, File, Roster, Student, read_grades, read_people, read_roster, read_teams};
 use prost::Message as _;
 
-/// A course with an instructor, two students, an assignment and a set of teams; and an administrator.
+/// Creates a world with an administrator and one course. The course has an instructor, two students, an assignment and
+/// a team set.
 fn school() -> World {
     let mut world = World::new();
     let course = world.course("cs101");
@@ -40,21 +41,21 @@ fn school() -> World {
         ..CreateAssignmentRequest::default()
     };
     let teams = CreateTeamSetRequest { course: "cs101".into(), name: "labs".into(), ..CreateTeamSetRequest::default() };
-    let made = world.run::<CreateAssignmentResponse>("ines", Body::CreateAssignment(assignment));
-    made.expect("instructors make assignments");
-    let made = world.run::<CreateTeamSetResponse>("ines", Body::CreateTeamSet(teams));
-    made.expect("instructors make sets of teams");
+    let created = world.run::<CreateAssignmentResponse>("ines", Body::CreateAssignment(assignment));
+    created.expect("instructors make assignments");
+    let created = world.run::<CreateTeamSetResponse>("ines", Body::CreateTeamSet(teams));
+    created.expect("instructors make sets of teams");
     world
 }
 
-/// Any command, by anybody. A command that does not decode is told as that; every other one has an outcome, and the same on
-/// every node.
+/// Applies an arbitrary command as the administrator, the instructor or a student. Applying it twice to the same state
+/// must give identical results, and must not cause a store error.
 pub(crate) fn apply(bytes: &[u8]) {
-    let Some((who, bytes)) = bytes.split_first() else { return };
+    let Some((user_index, bytes)) = bytes.split_first() else { return };
     let Ok(mut command) = Command::decode(bytes) else { return };
     let mut world = school();
     command.version = 1;
-    command.token_id = token(["root", "ines", "ada"][usize::from(*who) % 3]);
+    command.token_id = token(["root", "ines", "ada"][usize::from(*user_index) % 3]);
     command.stamped_at_ms = world.now_ms;
     command.id_seed = world.id();
     let run = || {
@@ -67,12 +68,13 @@ pub(crate) fn apply(bytes: &[u8]) {
     assert!(command.body.is_none() || !matches!(first.0, Err(ApplyError::Store(_))), "{:?}", first.0);
 }
 
-/// A roster as it is, and as programs make it of a registrar's files; what its preview says is what happens.
+/// Checks that a roster import matches its preview. Imports both the raw CSV and the CSV that `read_roster` normalized.
+/// A zero byte separates the enrolments file from the users file.
 pub(crate) fn roster(bytes: &[u8]) {
-    let half = bytes.iter().position(|byte| *byte == 0).unwrap_or(bytes.len());
-    let (enrollments, users) = bytes.split_at(half);
+    let separator = bytes.iter().position(|byte| *byte == 0).unwrap_or(bytes.len());
+    let (enrollments, users) = bytes.split_at(separator);
     let users = users.get(1..).unwrap_or_default();
-    is_imported_as_previewed(&ImportRosterRequest {
+    assert_roster_matches_preview(&ImportRosterRequest {
         course: "cs101".into(),
         enrollments_csv: enrollments.to_vec(),
         users_csv: users.to_vec(),
@@ -81,7 +83,7 @@ pub(crate) fn roster(bytes: &[u8]) {
     let file = |name: &str, bytes: &[u8]| File { name: name.into(), bytes: bytes.to_vec() };
     let others = if users.is_empty() { Vec::new() } else { vec![file("users.csv", users)] };
     let Ok(read) = read_roster(&[file("enrollments.csv", enrollments)], &others, Timestamp::UNIX_EPOCH) else { return };
-    is_imported_as_previewed(&ImportRosterRequest {
+    assert_roster_matches_preview(&ImportRosterRequest {
         course: "cs101".into(),
         enrollments_csv: Roster::enrollments_csv(&read.enrollments),
         users_csv: if read.people.people.is_empty() { Vec::new() } else { read.people.to_csv(|_| true) },
@@ -90,7 +92,7 @@ pub(crate) fn roster(bytes: &[u8]) {
     });
 }
 
-fn is_imported_as_previewed(request: &ImportRosterRequest) {
+fn assert_roster_matches_preview(request: &ImportRosterRequest) {
     let run = |preview| {
         let request = ImportRosterRequest { preview, ..request.clone() };
         school().run::<ImportRosterResponse>("ines", Body::ImportRoster(request))
@@ -101,7 +103,8 @@ fn is_imported_as_previewed(request: &ImportRosterRequest) {
     }
 }
 
-/// Grades for everyone, of every assignment that the file names, and of one: as they are, and as programs read them.
+/// Checks that a grade import matches its preview, for the whole course and for one assignment. Imports both the raw
+/// CSV and the CSV that `read_grades` normalized.
 pub(crate) fn grades(bytes: &[u8]) {
     let student =
         |name: &str| Student { user_id: name.into(), username: name.into(), name: name.into(), ..Student::default() };
@@ -110,16 +113,21 @@ pub(crate) fn grades(bytes: &[u8]) {
         Course { slug: "cs101".into(), assignments: vec![hw1.clone()], students: ["ada", "bob"].map(student).to_vec() };
     let file = File { name: "grades.csv".into(), bytes: bytes.to_vec() };
     for (assignment, named) in [("", None), ("hw1", Some(&hw1))] {
-        is_changed_as_previewed(assignment, bytes);
+        assert_grades_match_preview(assignment, bytes);
         let read = read_grades(&file, &course, named).ok().filter(|read| !read.csv.is_empty());
         if let Some(read) = read {
-            assert!(is_changed_as_previewed(assignment, &read.csv), "refused: {}", String::from_utf8_lossy(&read.csv));
+            assert!(
+                assert_grades_match_preview(assignment, &read.csv),
+                "refused: {}",
+                String::from_utf8_lossy(&read.csv)
+            );
         }
     }
 }
 
-/// Checks that an import does exactly what its preview says, and does it once. Returns whether the import was accepted.
-fn is_changed_as_previewed(assignment: &str, csv: &[u8]) -> bool {
+/// Asserts that a grade import matches its preview, and that repeating it would change nothing. Returns true if the
+/// import was accepted.
+fn assert_grades_match_preview(assignment: &str, csv: &[u8]) -> bool {
     let mut school = school();
     let mut import = |preview| {
         let request = ChangeGradesRequest {
@@ -134,21 +142,22 @@ fn is_changed_as_previewed(assignment: &str, csv: &[u8]) -> bool {
     };
     let previewed = import(true);
     assert_eq!(import(false), previewed);
-    let is_taken = previewed.is_ok();
+    let accepted = previewed.is_ok();
     assert_eq!(import(true), previewed.map(|(changed, unchanged)| (0, changed + unchanged)), "imported twice");
-    is_taken
+    accepted
 }
 
-/// The same of accounts: as the file has them, and as programs read it.
+/// Checks that an account import matches its preview. Imports both the raw CSV and the CSV that `read_people`
+/// normalized.
 pub(crate) fn people(bytes: &[u8]) {
-    accounts_are_made_as_previewed(bytes, false);
+    assert_accounts_match_preview(bytes, false);
     let file = File { name: "users.csv".into(), bytes: bytes.to_vec() };
     if let Ok(read) = read_people(&[file]) {
-        accounts_are_made_as_previewed(&read.to_csv(|_| true), true);
+        assert_accounts_match_preview(&read.to_csv(|_| true), true);
     }
 }
 
-fn accounts_are_made_as_previewed(csv: &[u8], partial: bool) {
+fn assert_accounts_match_preview(csv: &[u8], partial: bool) {
     let run = |preview| {
         let request = ImportUsersRequest { csv: csv.to_vec(), preview, partial };
         let answer = school().run::<ImportUsersResponse>("root", Body::ImportUsers(request));
@@ -157,16 +166,16 @@ fn accounts_are_made_as_previewed(csv: &[u8], partial: bool) {
     assert_eq!(run(true), run(false));
 }
 
-/// The same of students who are put into teams.
+/// Checks that a team import matches its preview. Imports both the raw CSV and the CSV that `read_teams` normalized.
 pub(crate) fn teams(bytes: &[u8]) {
-    teams_are_made_as_previewed(bytes, false);
+    assert_teams_match_preview(bytes, false);
     let file = File { name: "teams.csv".into(), bytes: bytes.to_vec() };
     if let Ok(read) = read_teams(&file) {
-        teams_are_made_as_previewed(&read.csv, true);
+        assert_teams_match_preview(&read.csv, true);
     }
 }
 
-fn teams_are_made_as_previewed(csv: &[u8], partial: bool) {
+fn assert_teams_match_preview(csv: &[u8], partial: bool) {
     let mut school = school();
     let mut import = |preview| {
         let (course, team_set) = ("cs101".into(), "labs".into());

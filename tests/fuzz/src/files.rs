@@ -1,4 +1,5 @@
-//! Files that people hand to a program: questions of other systems, quizzes, rubrics, receipts, archives.
+//! Fuzz targets for files that users give to a program: questions from other systems, quizzes, rubrics, receipts and
+//! archives.
 
 use std::io::{Cursor, Write as _};
 
@@ -6,41 +7,41 @@ use flate2::Compression;
 use flate2::write::GzEncoder;
 use lectern_archive::{Archive, FORMAT, VERSION, Writer};
 use lectern_cli::archive::tree;
-use lectern_cli::packed::name_of;
+use lectern_cli::zip_file::decode_entry_name;
 use lectern_extract::Notebook;
 use lectern_items::{
     Format, Imported, read_items, read_question_bytes, read_quiz, read_rubric, write_items, write_quiz, write_rubric,
 };
 use lectern_proto::v1::ItemContent;
 use lectern_receipt::Receipt;
-use lectern_table::{Csv, Numbers, fold, split, to_csv};
+use lectern_table::{Csv, NumberFormat, fold, split, to_csv};
 use serde_json::json;
 use zip::ZipWriter;
 use zip::write::SimpleFileOptions;
 
-use crate::again::{survives, survives_if_read};
+use crate::round_trip::{assert_round_trip, assert_round_trip_if_valid};
 
 const MANIFEST: &[u8] =
     b"<manifest><resources><resource type='imsqti_xmlv1p2'><file href='q.xml'/></resource></resources></manifest>";
 
-/// Questions in GIFT, in any encoding. Every text is some.
+/// Imports questions in GIFT format, in any encoding. The parser must accept every input.
 pub(crate) fn gift(bytes: &[u8]) {
     let imported = read_question_bytes(bytes, Some(Format::Gift)).expect("nothing in a text makes it no GIFT");
-    keeps_its_items(&imported, bytes);
+    assert_valid_import(&imported, bytes);
 }
 
-/// Questions in Moodle's XML.
+/// Imports questions in Moodle XML format.
 pub(crate) fn moodle_xml(bytes: &[u8]) {
     if let Ok(imported) = read_question_bytes(bytes, Some(Format::MoodleXml)) {
-        keeps_its_items(&imported, bytes);
+        assert_valid_import(&imported, bytes);
     }
 }
 
-/// A table: its cells are the same once it is written as Lectern writes tables.
+/// Parses a CSV file, and checks that its cells and numbers are unchanged after Lectern writes and rereads them.
 pub(crate) fn table(bytes: &[u8]) {
     let Ok(lines) = Csv::open(bytes).and_then(|csv| csv.clean_lines()) else { return };
     assert!(lines.windows(2).all(|pair| pair[0].line < pair[1].line), "{lines:?}");
-    let numbers = Numbers::of(lines.iter().flat_map(|line| &line.cells).map(String::as_str), b',');
+    let numbers = NumberFormat::detect(lines.iter().flat_map(|line| &line.cells).map(String::as_str), b',');
     for line in &lines {
         let written = to_csv(b',', &[&line.cells[..]]);
         let text = str::from_utf8(&written).expect("it was text");
@@ -50,23 +51,24 @@ pub(crate) fn table(bytes: &[u8]) {
             assert_eq!(fold(&fold(cell)), fold(cell));
             let Ok(number) = numbers.read(cell, None) else { continue };
             let written = number.to_string();
-            let again = Numbers::of([&*written], b',').read(&written, None);
+            let again = NumberFormat::detect([&*written], b',').read(&written, None);
             assert_eq!(again.map(|it| it.value), Ok(number.value), "{cell}");
         }
     }
 }
 
-/// A package of QTI 1.2; what is none is taken for the questions in one, which are the same without it.
+/// Imports questions in QTI 1.2 format. If the input isn't a zip file, wrapping it in a QTI package must give the same
+/// questions.
 pub(crate) fn qti(bytes: &[u8]) {
-    let alone = read_question_bytes(bytes, Some(Format::Qti)).ok();
-    if let Some(imported) = &alone {
-        keeps_its_items(imported, bytes);
+    let direct = read_question_bytes(bytes, Some(Format::Qti)).ok();
+    if let Some(imported) = &direct {
+        assert_valid_import(imported, bytes);
     }
     if !bytes.starts_with(b"PK")
         && let Some(package) = zipped(&[("imsmanifest.xml", MANIFEST), ("q.xml", bytes)])
     {
         let packed = read_question_bytes(&package, Some(Format::Qti)).expect("it has a manifest");
-        assert_eq!(contents(&packed), alone.as_ref().map(contents).unwrap_or_default());
+        assert_eq!(contents(&packed), direct.as_ref().map(contents).unwrap_or_default());
     }
 }
 
@@ -74,7 +76,7 @@ fn contents(imported: &Imported) -> Vec<ItemContent> {
     imported.questions.iter().map(|question| question.content.clone()).collect()
 }
 
-/// A zip file of these; none where one of their names cannot be taken, or not twice.
+/// Builds a zip file. Returns `None` if a file name is invalid or duplicated.
 fn zipped(files: &[(&str, &[u8])]) -> Option<Vec<u8>> {
     let mut zip = ZipWriter::new(Cursor::new(Vec::new()));
     for (name, content) in files {
@@ -84,42 +86,43 @@ fn zipped(files: &[(&str, &[u8])]) -> Option<Vec<u8>> {
     Some(zip.finish().expect("memory takes everything").into_inner())
 }
 
-/// Checks that imported questions can be written and read again, and that each note names an existing line.
-fn keeps_its_items(imported: &Imported, bytes: &[u8]) {
+/// Asserts that the imported questions round-trip, and that each note and question refers to a line within the input.
+fn assert_valid_import(imported: &Imported, bytes: &[u8]) {
     let items = contents(imported);
-    // A file without items is refused.
+    // `read_items` rejects a file without questions.
     if !items.is_empty() {
-        survives(&items, |text| read_items(text).ok(), |items| write_items(items));
+        assert_round_trip(&items, |text| read_items(text).ok(), |items| write_items(items));
     }
-    let places = imported.notes.iter().map(|note| &note.place).chain(imported.questions.iter().map(|it| &it.place));
+    let places =
+        imported.notes.iter().map(|note| &note.location).chain(imported.questions.iter().map(|it| &it.location));
     for place in places.filter(|place| place.file.is_empty()) {
-        // A line has a byte at least, or two.
+        // Each line takes at least one byte, so the input length bounds the line number.
         assert!((1..=bytes.len() + 1).contains(&place.line), "{place}");
     }
 }
 
-/// Items as Lectern writes them.
+/// Checks that questions in Lectern's own format round-trip.
 pub(crate) fn items(bytes: &[u8]) {
     if let Ok(text) = str::from_utf8(bytes) {
-        survives_if_read(text, |text| read_items(text).ok(), |items| write_items(items));
+        assert_round_trip_if_valid(text, |text| read_items(text).ok(), |items| write_items(items));
     }
 }
 
-/// A quiz as Lectern writes it.
+/// Checks that a quiz in Lectern's own format round-trips.
 pub(crate) fn quiz(bytes: &[u8]) {
     if let Ok(text) = str::from_utf8(bytes) {
-        survives_if_read(text, |text| read_quiz(text).ok(), write_quiz);
+        assert_round_trip_if_valid(text, |text| read_quiz(text).ok(), write_quiz);
     }
 }
 
-/// A rubric as Lectern writes it.
+/// Checks that a rubric in Lectern's own format round-trips.
 pub(crate) fn rubric(bytes: &[u8]) {
     if let Ok(text) = str::from_utf8(bytes) {
-        survives_if_read(text, |text| read_rubric(text).ok(), |criteria| write_rubric(criteria));
+        assert_round_trip_if_valid(text, |text| read_rubric(text).ok(), |criteria| write_rubric(criteria));
     }
 }
 
-/// A receipt; whatever it says, nobody signed it.
+/// Parses a receipt, and checks that it never verifies without a trusted key.
 pub(crate) fn receipt(bytes: &[u8]) {
     if let Ok(receipt) = Receipt::read(bytes) {
         assert!(receipt.verify(&[]).is_err(), "verified without a key");
@@ -127,7 +130,7 @@ pub(crate) fn receipt(bytes: &[u8]) {
     }
 }
 
-/// A notebook: each line of its text belongs to a line of a cell.
+/// Parses a notebook, and checks that each line of its text maps to a line in a cell and back.
 pub(crate) fn notebook(bytes: &[u8]) {
     let Ok(read) = Notebook::read(bytes) else { return };
     let lines = read.text().lines().count();
@@ -140,17 +143,20 @@ pub(crate) fn notebook(bytes: &[u8]) {
     assert!((0..50).filter_map(|line| read.at_file_line(line)).all(|at| at.cell > 0 && at.line > 0));
 }
 
-/// The name of a file in a zip file: it has folders, and is the same once it is UTF-8.
+/// Decodes the name of a zip entry. The result must contain no backslashes, and decoding it again must not change it.
 pub(crate) fn packed(bytes: &[u8]) {
-    let name = name_of(bytes);
+    let name = decode_entry_name(bytes);
     assert!(!name.contains('\\') && name.is_empty() == bytes.is_empty(), "{name:?}");
-    assert_eq!(name_of(name.as_bytes()), name);
+    assert_eq!(decode_entry_name(name.as_bytes()), name);
 }
 
-/// An archive of a course; what is none is taken for the files in one: of each its name on a line, its text, an empty line.
+/// Checks that a course archive round-trips.
+///
+/// If the input isn't a zip file, an archive is built from it. Blank lines separate the files, and the first line of
+/// each file is its name.
 pub(crate) fn course(bytes: &[u8]) {
     if bytes.starts_with(b"PK") {
-        return keeps_its_course(bytes);
+        return assert_course_round_trip(bytes);
     }
     let Ok(text) = str::from_utf8(bytes) else { return };
     let named = text.split("\n\n").filter_map(|file| file.split_once('\n'));
@@ -163,7 +169,7 @@ pub(crate) fn course(bytes: &[u8]) {
     let manifest = json!({"format": FORMAT, "version": VERSION, "entries": entries}).to_string();
     files.push(("manifest.json", manifest.as_bytes()));
     if let Some(archive) = zipped(&files) {
-        keeps_its_course(&archive);
+        assert_course_round_trip(&archive);
     }
 }
 
@@ -171,8 +177,8 @@ fn open(archive: &[u8]) -> lectern_archive::Result<Archive<Cursor<&[u8]>>> {
     Archive::open(Cursor::new(archive), |_, _| {})
 }
 
-/// A course that is taken in comes with all its files, and is the same in an archive of its own.
-fn keeps_its_course(archive: &[u8]) {
+/// If the archive opens, asserts that all its files can be extracted and that rewriting it gives the same course.
+fn assert_course_round_trip(archive: &[u8]) {
     let Ok(mut archive) = open(archive) else { return };
     let course = archive.course().clone();
     let mut writer = Writer::new(Cursor::new(Vec::new()), &course).expect("what was read can be written");
@@ -182,18 +188,19 @@ fn keeps_its_course(archive: &[u8]) {
         writer.file(file, &*content).expect("it was compared with its digest");
     }
     let written = writer.finish().expect("memory takes everything").into_inner();
-    let again = open(&written).unwrap_or_else(|problem| panic!("{problem}"));
+    let again = open(&written).unwrap_or_else(|error| panic!("{error}"));
     assert_eq!(again.course(), &course);
 }
 
-/// An archive that was handed in, as it is listed: packing it changes nothing, and its names write no lines of their own.
+/// Lists a submitted archive. Gzipping a tar file must not change the listing, and file names must not add control
+/// characters to it.
 pub(crate) fn listing(bytes: &[u8]) {
     let mut packed = GzEncoder::new(Vec::new(), Compression::fast());
     packed.write_all(bytes).expect("memory takes everything");
     let packed = packed.finish().expect("memory takes everything");
     let listed = tree("work.tar", bytes);
     assert_eq!(tree("work.tgz", &packed), listed);
-    for words in [listed, tree("work.zip", bytes)].into_iter().flatten() {
-        assert!(words.chars().all(|c| c == '\n' || !c.is_control()), "{words:?}");
+    for text in [listed, tree("work.zip", bytes)].into_iter().flatten() {
+        assert!(text.chars().all(|c| c == '\n' || !c.is_control()), "{text:?}");
     }
 }

@@ -1,18 +1,21 @@
-//! Fuzz targets: properties of each parser that hold for any bytes.
+//! Fuzz targets for Lectern's parsers and state machine.
 //!
-//! A target is a function of bytes that a stranger could submit. It panics if the parser panics, or reads the same text
-//! in two ways. `libfuzzer/` searches for such bytes without end (`scripts/fuzz`). `tests/seeds.rs` tries the files in
-//! `seeds/`, and changes of them, with all other tests.
+//! Each target takes untrusted bytes and panics if the code under test panics or breaks a property, such as a round
+//! trip. Start at `TARGETS`, which lists them all. They are implemented in `domain` (commands and imports), `files`
+//! (file formats) and `texts` (typed and displayed text).
+//!
+//! `scripts/fuzz` runs the targets under libFuzzer, using the binaries in `libfuzzer/`. `tests/seeds.rs` runs them as
+//! ordinary tests, on the files in `seeds/` and on random mutations of those files.
 
-mod again;
 mod domain;
 mod files;
+mod round_trip;
 mod texts;
 
-/// A target: it panics on bytes that show a mistake.
+/// A fuzz target. It panics if the input exposes a bug.
 pub type Target = fn(&[u8]);
 
-/// All of them, by name.
+/// All fuzz targets, sorted by name.
 pub const TARGETS: [(&str, Target); 26] = [
     ("answer", texts::answer),
     ("apply", domain::apply),
@@ -42,10 +45,10 @@ pub const TARGETS: [(&str, Target); 26] = [
     ("typed", texts::typed),
 ];
 
-/// The target of that name.
+/// Returns the target with the given name.
 ///
 /// # Panics
-/// Where there is none.
+/// Panics if there is no such target.
 pub fn target(name: &str) -> Target {
     let found = TARGETS.iter().find(|(known, _)| *known == name);
     found.unwrap_or_else(|| panic!("there is no target `{name}`")).1

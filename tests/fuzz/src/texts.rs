@@ -1,4 +1,4 @@
-//! Texts that are typed, shown, or come from a model.
+//! Fuzz targets for text that users type, that programs display, or that a language model generates.
 
 use std::ops::Range;
 
@@ -14,16 +14,16 @@ use lectern_tui_kit::code;
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::theme::ThemeName;
 use lectern_tui_kit::widgets::markdown;
-use lectern_tutor::fences::visible;
+use lectern_tutor::fences::strip_invisible;
 use lectern_tutor::stream::Reader;
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::again::survives_if_read;
+use crate::round_trip::assert_round_trip_if_valid;
 
-/// 2026-10-25T00:30:00Z: the clocks of Europe are put back half an hour later.
+/// 2026-10-25T00:30:00Z, half an hour before daylight saving time ends in Europe.
 const NOW_MS: i64 = 1_792_888_200_000;
 
-/// A date as somebody types it.
+/// Parses a date typed by a user, and checks that it round-trips.
 pub(crate) fn dates(bytes: &[u8]) {
     let Ok(text) = str::from_utf8(bytes) else { return };
     let zone = TimeZone::get("Europe/Stockholm").unwrap_or(TimeZone::UTC);
@@ -35,63 +35,66 @@ pub(crate) fn dates(bytes: &[u8]) {
     }
 }
 
-/// Numbers, spans, grading schemes, names and addresses, as they stand on a command line or in a letter.
+/// Checks round trips for values that users type: numbers, durations, grading schemes, assignment names and cluster
+/// addresses.
 pub(crate) fn typed(bytes: &[u8]) {
     let Ok(text) = str::from_utf8(bytes) else { return };
-    survives_if_read(text, |text| points::parse(text).ok(), |value| points::format(*value));
-    survives_if_read(text, |text| Percent::parse(text).ok(), ToString::to_string);
-    survives_if_read(text, Decimal::parse, ToString::to_string);
-    survives_if_read(text, |text| parse_span(text).ok(), |seconds| format_span(*seconds));
-    survives_if_read(text, |text| text.parse::<AssignmentRef>().ok(), ToString::to_string);
-    survives_if_read(text, |text| text.parse::<ClusterAddress>().ok(), ToString::to_string);
+    assert_round_trip_if_valid(text, |text| points::parse(text).ok(), |value| points::format(*value));
+    assert_round_trip_if_valid(text, |text| Percent::parse(text).ok(), ToString::to_string);
+    assert_round_trip_if_valid(text, Decimal::parse, ToString::to_string);
+    assert_round_trip_if_valid(text, |text| parse_span(text).ok(), |seconds| format_span(*seconds));
+    assert_round_trip_if_valid(text, |text| text.parse::<AssignmentRef>().ok(), ToString::to_string);
+    assert_round_trip_if_valid(text, |text| text.parse::<ClusterAddress>().ok(), ToString::to_string);
     let level = |level: &Level| format!("{}={}", level.name, level.from);
     let levels = |scheme: &Scheme| scheme.levels().iter().map(level).collect::<Vec<_>>().join(" ");
-    survives_if_read(text, |text| Scheme::parse(text).ok(), levels);
+    assert_round_trip_if_valid(text, |text| Scheme::parse(text).ok(), levels);
 }
 
-/// Source text in colours, below the name of its file.
+/// Highlights source code and checks the resulting ranges. The input's first line is the file name, which selects the
+/// language.
 pub(crate) fn code(bytes: &[u8]) {
     let Some((file, text)) = str::from_utf8(bytes).ok().and_then(|text| text.split_once('\n')) else { return };
     let Some(language) = code::language(file) else { return };
-    for (line, pieces) in text.split('\n').zip(code::pieces(language, text)) {
-        follow_one_another(line, pieces.into_iter().map(|(piece, _)| piece));
+    for (line, pieces) in text.split('\n').zip(code::tokenize(language, text)) {
+        assert_valid_ranges(line, pieces.into_iter().map(|(piece, _)| piece));
     }
 }
 
-/// A right answer, of which a fingerprint is made.
+/// Splits a correct answer into words and numbers, checks their ranges, and fingerprints the answer.
 pub(crate) fn answer(bytes: &[u8]) {
     let Ok(text) = str::from_utf8(bytes) else { return };
-    follow_one_another(text, words(text).into_iter().map(|word| word.start..word.end));
-    follow_one_another(text, numbers(text).into_iter().map(|number| number.start..number.end));
-    let mut print = Fingerprint::under([7; 32]);
-    print.add_answer(text);
-    print.add_result(text);
+    assert_valid_ranges(text, words(text).into_iter().map(|word| word.start..word.end));
+    assert_valid_ranges(text, numbers(text).into_iter().map(|number| number.start..number.end));
+    let mut fingerprint = Fingerprint::new([7; 32]);
+    fingerprint.add_answer(text);
+    fingerprint.add_result(text);
 }
 
-/// Pieces of a text: none is empty, cuts a letter, or begins before the last one ended.
-fn follow_one_another(text: &str, pieces: impl Iterator<Item = Range<usize>>) {
-    let mut ended = 0;
+/// Asserts that the ranges are non-empty, in order, non-overlapping and on character boundaries.
+fn assert_valid_ranges(text: &str, pieces: impl Iterator<Item = Range<usize>>) {
+    let mut previous_end = 0;
     for piece in pieces {
-        let letters = text.get(piece.clone()).unwrap_or_default();
-        assert!(!letters.is_empty() && piece.start >= ended, "{piece:?} of {text:?}");
-        ended = piece.end;
+        let slice = text.get(piece.clone()).unwrap_or_default();
+        assert!(!slice.is_empty() && piece.start >= previous_end, "{piece:?} of {text:?}");
+        previous_end = piece.end;
     }
 }
 
-/// A text as people write it, at every width of a terminal.
+/// Renders Markdown and checks that no line exceeds the terminal width. The input's first byte is the width.
 pub(crate) fn markdown(bytes: &[u8]) {
     let Some((width, text)) = bytes.split_first() else { return };
     let Ok(text) = str::from_utf8(text) else { return };
     let width = u16::from(*width).max(10);
     for plain in [false, true] {
         for line in markdown::lines(text, width, &RenderContext::new(ThemeName::Dark, plain)) {
-            let taken: usize = line.spans.iter().map(|span| span.content.width()).sum();
-            assert!(taken <= usize::from(width), "a line of {taken} cells in {width}: {line:?}");
+            let line_width: usize = line.spans.iter().map(|span| span.content.width()).sum();
+            assert!(line_width <= usize::from(width), "a line of {line_width} cells in {width}: {line:?}");
         }
     }
 }
 
-/// The body of a model's answer, cut anywhere: it says the same.
+/// Checks that a model's streamed response parses the same wherever it is split. The input's first byte is the split
+/// offset.
 pub(crate) fn model_stream(bytes: &[u8]) {
     let Some((cut, body)) = bytes.split_first() else { return };
     let read = |pieces: &[&[u8]]| {
@@ -104,19 +107,21 @@ pub(crate) fn model_stream(bytes: &[u8]) {
     assert_eq!(read(&[before, after]), read(&[body]));
 }
 
-/// A question that a model drafted: what is taken of it can be seen, and no option is there twice.
+/// Parses a question drafted by a model. It must have four distinct options, and no empty texts or invisible
+/// characters.
 pub(crate) fn draft(bytes: &[u8]) {
     const PASSAGE: &str = "A while loop repeats its body as long as its condition is true.";
     let Ok(reply) = str::from_utf8(bytes) else { return };
-    let Ok(draft) = lectern_tutor::draft::read(reply, PASSAGE) else { return };
+    let Ok(draft) = lectern_tutor::draft::parse_reply(reply, PASSAGE) else { return };
     let mut options = [&[draft.right][..], &draft.wrong].concat();
-    assert!(options.iter().chain([&draft.question]).all(|text| !text.is_empty() && visible(text) == *text));
+    assert!(options.iter().chain([&draft.question]).all(|text| !text.is_empty() && strip_invisible(text) == *text));
     options.sort();
     options.dedup();
     assert_eq!(options.len(), 4, "{options:?}");
 }
 
-/// Text in any encoding: what was read is text, and reads the same once it is UTF-8.
+/// Decodes text in any encoding. The result must contain no NUL, and decoding it again may only remove a byte order
+/// mark.
 pub(crate) fn decoded(bytes: &[u8]) {
     let Some(read) = decode(bytes) else { return };
     assert!(!read.text.contains('\0'), "{read:?}");
@@ -124,7 +129,7 @@ pub(crate) fn decoded(bytes: &[u8]) {
     assert_eq!(again.text, read.text.strip_prefix('\u{feff}').unwrap_or(&read.text));
 }
 
-/// A text material, cut into pages.
+/// Splits a text into pages. No page may be empty or too long, and together they must equal the sanitised text.
 pub(crate) fn pages(bytes: &[u8]) {
     let Ok(text) = str::from_utf8(bytes) else { return };
     let pages = paginate_text(text);

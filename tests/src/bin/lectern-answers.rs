@@ -1,17 +1,19 @@
-//! How well the tutor answers questions about the sample course, as its students ask them: a cluster, the course, the
-//! real tutor. A measurement, on a cluster of its own.
+//! Measures how well the real tutor answers students' questions about the sample course. Starts its own cluster.
 //!
 //! ```text
 //! lectern-answers QUESTIONS.jsonl [--part dev|test] [--typos] [--ollama URL [--model NAME] [--embedding NAME]] [--answer TOKENS] [--show]
 //! ```
 //!
-//! A line is `{"question","shows":[…],"wrong":[…]}`. `shows` are phrases of the course's pages: the answer is right if the
-//! passage that comes first has one of them. `{due hw2}` stands for the due date of `hw2`; without any phrase the right
-//! answer is that the course does not say. `wrong` are false statements. Without `--model` no model answers, and without `--embedding`
-//! passages are found by words alone.
+//! Each input line is `{"question","shows":[…],"wrong":[…]}`:
 //!
-//! The questions of every other line are the part `dev` that the search was made with, the others the part `test`. The last
-//! line of the output is JSON.
+//! - `shows` lists phrases from the course's pages. An answer is correct if its first passage contains one of them.
+//!   `{due hw2}` stands for the due date of `hw2`. If the list is empty, the tutor must say that it found nothing.
+//! - `wrong` lists false statements.
+//!
+//! Without `--model`, no language model is used. Without `--embedding`, passages are found by keyword search only.
+//!
+//! The lines alternate between the `dev` set, which was used to develop the search, and the `test` set. The last line
+//! of the output is JSON.
 
 use std::error::Error;
 use std::fs;
@@ -22,7 +24,7 @@ use std::time::{Duration, Instant};
 use clap::Parser;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use lectern_client::caution;
+use lectern_client::model_disclaimer;
 use lectern_client::v1::{TutorEnd, ask_event};
 use lectern_search::sentences;
 use lectern_tests::tutored::{Tutor, TutorConfig};
@@ -34,32 +36,32 @@ use tokio::runtime::Runtime;
 
 type Outcome<T> = Result<T, Box<dyn Error>>;
 
-/// Threads that one student may begin within an hour.
-const THREADS: usize = 20;
-/// The time for the embeddings of the sample course.
-const EMBEDDING: Duration = Duration::from_mins(5);
+/// The number of threads that one student may start per hour.
+const MAX_THREADS_PER_HOUR: usize = 20;
+/// How long to wait for the tutor to compute the sample course's embeddings.
+const EMBEDDING_TIMEOUT: Duration = Duration::from_mins(5);
 
 /// Measure how well the tutor answers questions about the sample course.
 #[derive(Parser)]
 struct Args {
-    /// The questions.
+    /// The JSON Lines file of questions.
     questions: PathBuf,
-    /// Only the questions of every other line.
+    /// Use only the odd-numbered lines (dev) or the even-numbered lines (test).
     #[arg(long, value_parser = ["dev", "test"])]
     part: Option<String>,
-    /// The address of an Ollama; without one the tutor quotes.
+    /// The URL of an Ollama server. Without one, the tutor quotes passages.
     #[arg(long)]
     ollama: Option<String>,
-    /// Its language model.
+    /// The Ollama language model to use.
     #[arg(long, requires = "ollama")]
     model: Option<String>,
-    /// Its embedding model.
+    /// The Ollama embedding model to use.
     #[arg(long, requires = "ollama")]
     embedding: Option<String>,
-    /// The longest answer of the language model, in tokens.
+    /// The maximum length of the model's answer, in tokens.
     #[arg(long, default_value_t = 512)]
     answer: u32,
-    /// Put a typing mistake into the longest word of each question.
+    /// Add a typo to the longest word of each question.
     #[arg(long)]
     typos: bool,
     /// Print each question with its answer.
@@ -76,20 +78,20 @@ struct Question {
     wrong: Vec<String>,
 }
 
-/// An answer as its student got it.
+/// The tutor's answer, as the student received it.
 struct Answer {
-    /// The passage that was shown first; the whole answer if it quotes none.
-    first: String,
+    /// The first passage shown, or the whole answer if it quotes no passage.
+    first_passage: String,
     body: String,
     end: TutorEnd,
-    /// Until there was something to read.
-    waited: Duration,
+    /// The time until the first text arrived.
+    latency: Duration,
 }
 
 fn main() -> ExitCode {
     match measure(&Args::parse()) {
         Ok(result) => {
-            say(&result.to_string());
+            print_line(&result.to_string());
             ExitCode::SUCCESS
         }
         Err(error) => {
@@ -100,12 +102,12 @@ fn main() -> ExitCode {
 }
 
 #[allow(clippy::print_stdout, reason = "printing it is what the program is for")]
-fn say(line: &str) {
+fn print_line(line: &str) {
     println!("{line}");
 }
 
 fn measure(args: &Args) -> Outcome<Value> {
-    let mut questions = questions(&args.questions, args.part.as_deref())?;
+    let mut questions = read_questions(&args.questions, args.part.as_deref())?;
     for (number, question) in questions.iter_mut().enumerate().filter(|_| args.typos) {
         question.text = mistyped(&question.text, number);
     }
@@ -113,7 +115,7 @@ fn measure(args: &Args) -> Outcome<Value> {
     let runtime = Runtime::new()?;
     let url = match &args.ollama {
         Some(url) => url.clone(),
-        None => runtime.block_on(nobody())?,
+        None => runtime.block_on(unused_url())?,
     };
     let ollama =
         format!("embedding = \"{}\"\nanswer = {}\n", args.embedding.as_deref().unwrap_or_default(), args.answer);
@@ -124,34 +126,35 @@ fn measure(args: &Args) -> Outcome<Value> {
         args.model.as_deref().unwrap_or("none"),
         &TutorConfig { ollama, ..TutorConfig::default() },
     );
-    let people: Vec<Person> =
-        (0..=questions.len() / THREADS).map(|number| class.another_student(&format!("s{number}"))).collect();
-    let (mut right, mut false_sources, mut sourced, mut of_a_model, mut times) = (0, 0, 0, 0, Vec::new());
-    let cold = runtime.block_on(async {
-        // The first question puts the course into the tutor's index. It finds nothing, so no model is asked.
-        let first = ask(&mut Asker::at(&tutor.address(), &class, &class.student).await, "Xylophones?").await?;
+    let people: Vec<Person> = (0..=questions.len() / MAX_THREADS_PER_HOUR)
+        .map(|number| class.another_student(&format!("s{number}")))
+        .collect();
+    let (mut right, mut false_sources, mut sourced, mut model_answers, mut times) = (0, 0, 0, 0, Vec::new());
+    let cold_latency = runtime.block_on(async {
+        // The first question makes the tutor index the course. It matches no passage, so the model isn't called.
+        let first = ask(&mut Asker::connect(&tutor.address(), &class, &class.student).await, "Xylophones?").await?;
         if args.embedding.is_some() {
-            tutor.await_embeddings(EMBEDDING);
+            tutor.await_embeddings(EMBEDDING_TIMEOUT);
         }
-        for (person, questions) in people.iter().zip(questions.chunks(THREADS)) {
-            let mut student = Asker::at(&tutor.address(), &class, person).await;
+        for (person, questions) in people.iter().zip(questions.chunks(MAX_THREADS_PER_HOUR)) {
+            let mut student = Asker::connect(&tutor.address(), &class, person).await;
             for question in questions {
                 let answer = ask(&mut student, &question.text).await?;
                 let is_right = is_right(&class, question, &answer);
-                let cited = cited(&answer.body);
-                let wrong = cited.iter().filter(|it| holds_any(it, &question.wrong)).count();
+                let cited = cited_sentences(&answer.body);
+                let wrong = cited.iter().filter(|it| contains_any(it, &question.wrong)).count();
                 right += u32::from(is_right);
                 sourced += cited.len();
-                of_a_model += u32::from(!matches!(answer.end, TutorEnd::Quoted | TutorEnd::NothingFound));
+                model_answers += u32::from(!matches!(answer.end, TutorEnd::Quoted | TutorEnd::NothingFound));
                 false_sources += u32::from(wrong > 0);
-                times.push(answer.waited);
+                times.push(answer.latency);
                 if args.show {
                     let mark = if is_right { "right" } else { "WRONG" };
-                    say(&format!("## {mark}: {}\n\n{}\n", question.text, answer.body));
+                    print_line(&format!("## {mark}: {}\n\n{}\n", question.text, answer.body));
                 }
             }
         }
-        Outcome::Ok(first.waited)
+        Outcome::Ok(first.latency)
     })?;
     times.sort_unstable();
     let slowest = times.last().map_or(0.0, Duration::as_secs_f64);
@@ -160,19 +163,20 @@ fn measure(args: &Args) -> Outcome<Value> {
     Ok(json!({
         "questions": all, "right_first": rounded(f64::from(right) / f64::from(all.max(1))),
         "sourced_sentences": sourced, "wrong_with_a_source": false_sources, "slowest_first_text_seconds": rounded(slowest),
-        "answers_of_a_model": of_a_model, "searches_by_meaning": tutor.searches("meaning"),
-        "searches_by_words": tutor.searches("words"), "first_question_seconds": rounded(cold.as_secs_f64()),
+        "answers_of_a_model": model_answers, "searches_by_meaning": tutor.searches("meaning"),
+        "searches_by_words": tutor.searches("words"), "first_question_seconds": rounded(cold_latency.as_secs_f64()),
     }))
 }
 
-fn questions(path: &Path, part: Option<&str>) -> Outcome<Vec<Question>> {
+fn read_questions(path: &Path, part: Option<&str>) -> Outcome<Vec<Question>> {
     let text = fs::read_to_string(path).map_err(|error| format!("{} cannot be read: {error}", path.display()))?;
     let is_wanted = |number: usize| part.is_none_or(|part| number.is_multiple_of(2) == (part == "dev"));
     let lines = text.lines().enumerate().filter(|(number, _)| is_wanted(*number));
     Ok(lines.map(|(_, line)| serde_json::from_str(line)).collect::<Result<_, _>>()?)
 }
 
-/// Leaves out, doubles, swaps or replaces a letter in the middle of the longest word: each of the four for every fourth question.
+/// Adds a typo in the middle of the longest word. `number` selects whether a letter is dropped, doubled, swapped or
+/// replaced.
 fn mistyped(question: &str, number: usize) -> String {
     let word = question.split(|c: char| !c.is_ascii_alphabetic()).max_by_key(|word| word.len()).unwrap_or_default();
     if word.len() < 4 {
@@ -188,9 +192,9 @@ fn mistyped(question: &str, number: usize) -> String {
     question.replacen(word, &String::from_iter(letters), 1)
 }
 
-/// A cluster with the sample course, all of whose notes are released.
+/// Starts a cluster with the sample course, and releases all of its notes.
 fn sample_course() -> Class {
-    let mut cluster = Cluster::found(1);
+    let mut cluster = Cluster::bootstrap(1);
     cluster.start_all();
     let admin = cluster.admin();
     let course = concat!(env!("CARGO_MANIFEST_DIR"), "/../data/sample-course");
@@ -199,33 +203,34 @@ fn sample_course() -> Class {
         let issued = admin.run(&["account", "code", username]).json();
         cluster.activate(username, issued["codes"][0]["code"].as_str().expect("a code"))
     };
-    let (instructor, student) = (sign_in("marguerite.lindqvistosei"), sign_in("zoe.adelwart").with("lectern-student"));
+    let (instructor, student) =
+        (sign_in("marguerite.lindqvistosei"), sign_in("zoe.adelwart").with_program("lectern-student"));
     instructor.run(&["material", "update", "cs101/notes-3", "--release", "none"]).ok();
     Class { cluster, admin, instructor, student }
 }
 
-/// An address at which nobody answers.
-async fn nobody() -> Outcome<String> {
+/// Returns a URL that nothing listens on.
+async fn unused_url() -> Outcome<String> {
     let address = TcpListener::bind("127.0.0.1:0").await?.local_addr()?;
     Ok(format!("http://{address}"))
 }
 
 async fn ask(student: &mut Asker, question: &str) -> Outcome<Answer> {
-    let request = student.write(question).await;
-    let begun = Instant::now();
+    let request = student.create_thread(question).await;
+    let started = Instant::now();
     let mut events = student.ask(request).await?;
-    let (mut first, mut waited) = (None, None);
+    let (mut first, mut latency) = (None, None);
     while let Some(event) = events.message().await? {
         let Some(event) = event.event else { continue };
         if !matches!(event, ask_event::Event::Waiting(_)) {
-            waited.get_or_insert_with(|| begun.elapsed());
+            latency.get_or_insert_with(|| started.elapsed());
         }
         match event {
             ask_event::Event::Excerpts(found) => first = found.excerpts.into_iter().next().map(|excerpt| excerpt.text),
             ask_event::Event::Done(done) => {
                 let end = done.answer.unwrap_or_default().end();
-                let first = first.unwrap_or_else(|| done.body.clone());
-                return Ok(Answer { first, body: done.body, end, waited: waited.unwrap_or_default() });
+                let first_passage = first.unwrap_or_else(|| done.body.clone());
+                return Ok(Answer { first_passage, body: done.body, end, latency: latency.unwrap_or_default() });
             }
             ask_event::Event::Waiting(_) | ask_event::Event::Piece(_) => {}
         }
@@ -240,10 +245,10 @@ fn is_right(class: &Class, question: &Question, answer: &Answer) -> bool {
     let due = |phrase: &str| phrase.strip_prefix("{due ").map(|rest| due_day(class, rest.trim_end_matches('}')));
     let shows: Vec<String> =
         question.shows.iter().map(|phrase| due(phrase).unwrap_or_else(|| phrase.clone())).collect();
-    answer.end != TutorEnd::NothingFound && holds_any(&answer.first, &shows)
+    answer.end != TutorEnd::NothingFound && contains_any(&answer.first_passage, &shows)
 }
 
-/// The day on which an assignment is due, in the course's time zone.
+/// Returns an assignment's due date in the course's time zone.
 fn due_day(class: &Class, slug: &str) -> String {
     let shown = class.student.run(&["assignment", "show", &format!("cs101/{slug}")]).json();
     let due: Timestamp = shown["due_at"].as_str().and_then(|due| due.parse().ok()).expect("it has a due date");
@@ -251,8 +256,8 @@ fn due_day(class: &Class, slug: &str) -> String {
     due.to_zoned_datetime(zone).strftime("%Y-%m-%d").to_string()
 }
 
-/// Whether a text has one of the phrases, whatever its case, line breaks and marks of Markdown.
-fn holds_any(text: &str, phrases: &[String]) -> bool {
+/// Returns true if the text contains any of the phrases, ignoring case, line breaks and Markdown formatting.
+fn contains_any(text: &str, phrases: &[String]) -> bool {
     let plain = |text: &str| {
         let text = text.replace(['`', '*', '\\'], "").to_lowercase();
         text.split_whitespace().collect::<Vec<_>>().join(" ")
@@ -261,15 +266,16 @@ fn holds_any(text: &str, phrases: &[String]) -> bool {
     phrases.iter().any(|phrase| text.contains(&plain(phrase)))
 }
 
-/// Returns the model's sentences that name a source. The passage above them and the list of sources below are not the model's.
-fn cited(body: &str) -> Vec<&str> {
-    let words = body.split_once("**In a language model's words:**").map_or("", |(_, words)| words);
-    let words = words.rsplit_once(caution(1)).map_or(words, |(words, _)| words);
-    sentences(words).into_iter().filter(|it| has_mark(it)).collect()
+/// Returns the model's sentences that cite a source. Skips the quoted passage above the model's text and the source
+/// list below it.
+fn cited_sentences(body: &str) -> Vec<&str> {
+    let text = body.split_once("**In a language model's words:**").map_or("", |(_, text)| text);
+    let text = text.rsplit_once(model_disclaimer(1)).map_or(text, |(text, _)| text);
+    sentences(text).into_iter().filter(|it| has_citation(it)).collect()
 }
 
-/// Whether a sentence names a source, such as `[1]`.
-fn has_mark(sentence: &str) -> bool {
+/// Returns true if the sentence contains a citation, such as `[1]`.
+fn has_citation(sentence: &str) -> bool {
     let marks = sentence.split('[').skip(1).filter_map(|rest| rest.split_once(']'));
     marks.into_iter().any(|(number, _)| !number.is_empty() && number.bytes().all(|byte| byte.is_ascii_digit()))
 }

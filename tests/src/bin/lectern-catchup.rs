@@ -1,8 +1,8 @@
-//! Measures the cost to the other nodes when a node that missed more than the log keeps catches up, on a cluster of
-//! three with gigabytes of submitted files.
+//! Measures how a snapshot transfer affects a cluster of three nodes that holds gigabytes of submitted files. One node
+//! is stopped until the log no longer has the entries it needs, and then restarted.
 //!
-//! It runs twice: first the node has none of the files, then all but the newest. Small writes continue while it catches
-//! up, and are compared with those of a quiet time before.
+//! There are two scenarios: first the node has none of the files, then it has all but the newest. In each, the latency
+//! of small writes during the catch-up is compared with a baseline taken just before.
 
 use std::error::Error;
 use std::fs;
@@ -22,35 +22,35 @@ use tokio::runtime::Runtime;
 type Outcome<T> = Result<T, Box<dyn Error + Send + Sync>>;
 
 const MIB: u64 = 1 << 20;
-/// The files that students hand in.
+/// The size of each submitted file.
 const FILE_MIB: u64 = 64;
-/// A student's quota is 1 GiB.
+/// Keeps each student below the quota of 1 GiB.
 const FILES_PER_STUDENT: u64 = 12;
-/// Students that save drafts while it is measured.
+/// The number of students who save drafts during the measurement.
 const WRITERS: usize = 4;
-/// Between two drafts of one of them.
-const PACE: Duration = Duration::from_millis(40);
-const LOOK: Duration = Duration::from_millis(100);
-/// Filling and catching up with gigabytes takes its time.
-const PATIENCE: Duration = Duration::from_hours(1);
-/// The node that is behind.
-const BEHIND: u32 = 3;
-/// The files that the node already has when it returns.
-const SLOTS: [&str; 2] = ["it_has_nothing", "it_has_all_but_the_newest"];
+/// The interval between one student's draft saves.
+const WRITE_INTERVAL: Duration = Duration::from_millis(40);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
+/// This is long because uploading and transferring gigabytes is slow.
+const TIMEOUT: Duration = Duration::from_hours(1);
+/// The node that is stopped and has to catch up.
+const LAGGING_NODE: u32 = 3;
+/// The JSON keys of the two scenarios, named after the files that the node has when it restarts.
+const SCENARIOS: [&str; 2] = ["it_has_nothing", "it_has_all_but_the_newest"];
 
-/// Measure how a node catches up by a snapshot. Data goes to the folder for temporary files (TMPDIR).
+/// Measure how a node catches up from a snapshot. Data is written to the temporary directory (TMPDIR).
 #[derive(Parser)]
 struct Args {
-    /// MiB of files that are handed in while the node is away for the first time.
+    /// MiB of files to submit during the node's first outage.
     #[arg(long, default_value_t = 2_176)]
     whole_mib: u64,
-    /// MiB of files that are handed in while it is away again.
+    /// MiB of files to submit during the node's second outage.
     #[arg(long, default_value_t = 128)]
     part_mib: u64,
-    /// Seconds of quiet to compare with.
+    /// Seconds to measure the baseline latency for.
     #[arg(long, default_value_t = 30)]
     quiet_seconds: u64,
-    /// Lines of the nodes' configuration within `[limits]`.
+    /// A line to add to the `[limits]` section of the nodes' configuration. Can be repeated.
     #[arg(long = "limit")]
     limits: Vec<String>,
 }
@@ -69,69 +69,74 @@ fn main() -> ExitCode {
     }
 }
 
-/// The figures, and whether they are good enough.
+/// Runs both scenarios. Returns the results, and whether they meet the targets.
 fn measure(args: &Args) -> Outcome<(Value, bool)> {
-    let mut cluster = Cluster::found(3);
+    let mut cluster = Cluster::bootstrap(3);
     cluster.extra_config = format!("[limits]\nlog_keep_mib = 64\n{}\n", args.limits.join("\n"));
-    let mut scene = Scene { class: Class::of(cluster), runtime: Runtime::new()?, handed_in: 0, writers: Vec::new() };
-    scene.class.assignment("work", &[]);
+    let mut bench = Benchmark {
+        class: Class::with_cluster(cluster),
+        runtime: Runtime::new()?,
+        submitted_files: 0,
+        writers: Vec::new(),
+    };
+    bench.class.assignment("work", &[]);
     for number in 0..WRITERS {
-        let student = scene.class.another_student(&format!("writer{number}"));
-        scene.writers.push(client(&student, &scene.class.cluster.endpoints()));
+        let student = bench.class.another_student(&format!("writer{number}"));
+        bench.writers.push(client(&student, &bench.class.cluster.endpoints()));
     }
     let mut figures = serde_json::Map::new();
     let mut good = true;
-    for (slot, mib) in SLOTS.into_iter().zip([args.whole_mib, args.part_mib]) {
-        scene.miss(mib)?;
-        let (found, is_good) = scene.catch_up(Duration::from_secs(args.quiet_seconds))?;
-        figures.insert(slot.into(), found);
+    for (scenario, mib) in SCENARIOS.into_iter().zip([args.whole_mib, args.part_mib]) {
+        bench.fall_behind(mib)?;
+        let (found, is_good) = bench.catch_up(Duration::from_secs(args.quiet_seconds))?;
+        figures.insert(scenario.into(), found);
         good &= is_good;
     }
     Ok((Value::Object(figures), good))
 }
 
-struct Scene {
+struct Benchmark {
     class: Class,
     runtime: Runtime,
-    /// Files so far.
-    handed_in: u64,
+    /// The number of files submitted so far.
+    submitted_files: u64,
     writers: Vec<Client>,
 }
 
-/// The observations of one node while another caught up.
+/// A node's memory use and snapshot progress, sampled during the catch-up.
 #[derive(Default)]
-struct Watched {
+struct NodeStats {
     resident_before: u64,
-    resident_most: u64,
+    resident_peak: u64,
     transfer: v1::SnapshotTransfer,
 }
 
-impl Watched {
-    fn see(&mut self, status: &v1::NodeStatus) {
+impl NodeStats {
+    fn record(&mut self, status: &v1::NodeStatus) {
         if self.resident_before == 0 {
             self.resident_before = status.resident_bytes;
         }
-        self.resident_most = self.resident_most.max(status.resident_bytes);
+        self.resident_peak = self.resident_peak.max(status.resident_bytes);
         if let Some(transfer) = status.snapshots.first() {
             self.transfer = *transfer;
         }
     }
 
-    fn grew_mib(&self) -> f64 {
-        mib(self.resident_most.saturating_sub(self.resident_before))
+    fn memory_growth_mib(&self) -> f64 {
+        mib(self.resident_peak.saturating_sub(self.resident_before))
     }
 }
 
-impl Scene {
-    /// Students hand in so many MiB of files that nobody has.
-    fn hand_in(&mut self, mib: u64) -> Outcome<()> {
-        let files: Vec<u64> = (0..mib.div_ceil(FILE_MIB)).map(|file| self.handed_in + file).collect();
-        self.handed_in += files.len() as u64;
-        for some in files.chunks(usize::try_from(FILES_PER_STUDENT)?) {
-            let student = self.class.another_student(&format!("student{}", some[0]));
-            for file in some {
+impl Benchmark {
+    /// Submits at least `mib` MiB of new, unique files, using new student accounts.
+    fn submit_files(&mut self, mib: u64) -> Outcome<()> {
+        let files: Vec<u64> = (0..mib.div_ceil(FILE_MIB)).map(|file| self.submitted_files + file).collect();
+        self.submitted_files += files.len() as u64;
+        for batch in files.chunks(usize::try_from(FILES_PER_STUDENT)?) {
+            let student = self.class.another_student(&format!("student{}", batch[0]));
+            for file in batch {
                 let path = self.class.cluster.path("work.bin");
-                // Odd, because `make_file` makes seeds odd: no two files share a chunk.
+                // Each file gets its own seed, so that no two files share a chunk.
                 make_file(&path, usize::try_from(FILE_MIB * MIB)?, 2 * file + 1);
                 student.run(&["submit", "cs101/work", path.to_str().ok_or("the folder's name is not UTF-8")?]).ok();
                 fs::remove_file(path)?;
@@ -146,46 +151,50 @@ impl Scene {
         self.runtime.block_on(client.status_of(&address)).ok()?.self_
     }
 
-    /// Hands in so many MiB while the node is away, until the others' log begins after what it has.
-    fn miss(&mut self, mib: u64) -> Outcome<()> {
+    /// Stops the lagging node and submits `mib` MiB. Then waits until the leader has compacted its log past the node's
+    /// last applied entry.
+    fn fall_behind(&mut self, mib: u64) -> Outcome<()> {
         self.class.cluster.await_caught_up();
-        let missed_from = self.status(BEHIND).ok_or("the node is gone")?.applied_index;
-        self.class.cluster.terminate(BEHIND);
+        let missed_from = self.status(LAGGING_NODE).ok_or("the node is gone")?.applied_index;
+        self.class.cluster.terminate(LAGGING_NODE);
         let leader = self.class.cluster.await_leader();
-        self.hand_in(mib)?;
-        wait::until("the log to begin later", PATIENCE, || {
+        self.submit_files(mib)?;
+        wait::until("the log to begin later", TIMEOUT, || {
             (self.status(leader)?.first_index > missed_from).then_some(())
         });
         Ok(())
     }
 
-    /// Starts the node, and watches how it catches up while small writes go on.
+    /// Measures the baseline, then restarts the lagging node and measures its catch-up while small writes continue.
+    /// Returns the results, and whether they meet the targets.
     fn catch_up(&mut self, quiet_time: Duration) -> Outcome<(Value, bool)> {
         let leader = self.class.cluster.await_leader();
-        let quiet = self.write_for(|| std::thread::sleep(quiet_time));
+        let quiet = self.write_during(|| std::thread::sleep(quiet_time));
         let elections_before = self.elections();
-        let (mut sender, mut receiver) = (Watched::default(), Watched::default());
-        sender.see(&self.status(leader).ok_or("the leader is gone")?);
+        let (mut sender, mut receiver) = (NodeStats::default(), NodeStats::default());
+        sender.record(&self.status(leader).ok_or("the leader is gone")?);
         let target = self.status(leader).ok_or("the leader is gone")?.commit_index;
-        let sent_before = self.class.cluster.counted(leader, "lectern_snapshot_bytes_total{direction=\"sent\"}");
-        self.class.cluster.start_node(BEHIND);
+        let sent_before = self.class.cluster.metric_sum(leader, "lectern_snapshot_bytes_total{direction=\"sent\"}");
+        self.class.cluster.start_node(LAGGING_NODE);
         let began = Instant::now();
-        let loaded = self.write_for(|| {
-            wait::until("the node to catch up", PATIENCE, || {
+        let loaded = self.write_during(|| {
+            wait::until("the node to catch up", TIMEOUT, || {
                 if let Some(status) = self.status(leader) {
-                    sender.see(&status);
+                    sender.record(&status);
                 }
-                let status = self.status(BEHIND)?;
-                receiver.see(&status);
-                std::thread::sleep(LOOK);
+                let status = self.status(LAGGING_NODE)?;
+                receiver.record(&status);
+                std::thread::sleep(POLL_INTERVAL);
                 (status.applied_index >= target).then_some(())
             });
         });
         let seconds = began.elapsed().as_secs_f64();
-        let sent = self.class.cluster.counted(leader, "lectern_snapshot_bytes_total{direction=\"sent\"}") - sent_before;
+        let sent =
+            self.class.cluster.metric_sum(leader, "lectern_snapshot_bytes_total{direction=\"sent\"}") - sent_before;
         let elections = self.elections() - elections_before;
         let p99_factor = loaded.p99_ms() / quiet.p99_ms();
-        let good = elections == 0 && p99_factor <= 2.0 && sender.grew_mib().max(receiver.grew_mib()) <= 64.0;
+        let good =
+            elections == 0 && p99_factor <= 2.0 && sender.memory_growth_mib().max(receiver.memory_growth_mib()) <= 64.0;
         let figures = json!({
             "seconds": rounded(seconds),
             "sent_mib": mib(sent),
@@ -195,34 +204,34 @@ impl Scene {
             "quiet": quiet.figures(),
             "while_it_catches_up": loaded.figures(),
             "p99_factor": rounded(p99_factor),
-            "sender_grew_mib": sender.grew_mib(),
-            "receiver_grew_mib": receiver.grew_mib(),
+            "sender_grew_mib": sender.memory_growth_mib(),
+            "receiver_grew_mib": receiver.memory_growth_mib(),
         });
         Ok((figures, good))
     }
 
-    /// Elections that any node began.
+    /// Returns the total number of elections started by the reachable nodes.
     fn elections(&self) -> u64 {
         (1..=3).filter_map(|node| Some(self.status(node)?.elections_total)).sum()
     }
 
-    /// Students save drafts as long as `meanwhile` lasts.
-    fn write_for(&self, meanwhile: impl FnOnce()) -> Latencies {
+    /// Has the writers save drafts until `meanwhile` returns. Returns the sorted latencies.
+    fn write_during(&self, meanwhile: impl FnOnce()) -> Latencies {
         let stop = Arc::new(AtomicBool::new(false));
-        let seen = Arc::new(Mutex::new(Latencies::default()));
+        let latencies = Arc::new(Mutex::new(Latencies::default()));
         let writers: Vec<_> = self
             .writers
             .iter()
-            .map(|client| self.runtime.spawn(write(client.clone(), stop.clone(), seen.clone())))
+            .map(|client| self.runtime.spawn(write(client.clone(), stop.clone(), latencies.clone())))
             .collect();
         meanwhile();
         stop.store(true, Ordering::Relaxed);
         for writer in writers {
             self.runtime.block_on(writer).expect("no writer panics");
         }
-        let mut seen = std::mem::take(&mut *seen.lock().expect("no writer panics"));
-        seen.millis.sort_by(f64::total_cmp);
-        seen
+        let mut latencies = std::mem::take(&mut *latencies.lock().expect("no writer panics"));
+        latencies.millis.sort_by(f64::total_cmp);
+        latencies
     }
 }
 
@@ -254,8 +263,8 @@ impl Latencies {
     }
 }
 
-async fn write(client: Client, stop: Arc<AtomicBool>, seen: Arc<Mutex<Latencies>>) {
-    let mut ticks = tokio::time::interval(PACE);
+async fn write(client: Client, stop: Arc<AtomicBool>, latencies: Arc<Mutex<Latencies>>) {
+    let mut ticks = tokio::time::interval(WRITE_INTERVAL);
     let mut round = 0_u64;
     while !stop.load(Ordering::Relaxed) {
         ticks.tick().await;
@@ -268,10 +277,10 @@ async fn write(client: Client, stop: Arc<AtomicBool>, seen: Arc<Mutex<Latencies>
         };
         let began = Instant::now();
         let saved = client.call(request).await;
-        let mut seen = seen.lock().expect("no writer panics");
+        let mut latencies = latencies.lock().expect("no writer panics");
         match saved {
-            Ok(_) => seen.millis.push(began.elapsed().as_secs_f64() * 1_000.0),
-            Err(_) => seen.failed += 1,
+            Ok(_) => latencies.millis.push(began.elapsed().as_secs_f64() * 1_000.0),
+            Err(_) => latencies.failed += 1,
         }
     }
 }

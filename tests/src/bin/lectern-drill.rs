@@ -1,5 +1,5 @@
-//! The drill: students hand in work without a pause while the leader is killed; then everything that was acknowledged
-//! must be there, once. `scripts/cluster drill` runs it.
+//! The failover drill, run by `scripts/cluster drill`. Students submit continuously while the leader is killed and
+//! restarted. Afterwards, every acknowledged submission must be stored exactly once.
 
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -15,21 +15,21 @@ use serde_json::json;
 
 type Outcome<T> = Result<T, Box<dyn Error + Send + Sync>>;
 
-/// Students that hand in work at the same time.
+/// The number of students who submit concurrently.
 const WRITERS: usize = 4;
-/// The time for writes before the leader is killed, after it, and after its return.
-const ACT: Duration = Duration::from_secs(3);
+/// The duration of each phase: before the leader is killed, while it is down, and after it restarts.
+const PHASE_DURATION: Duration = Duration::from_secs(3);
 
-/// Write while the leader is killed; count what was acknowledged and what was lost.
+/// Kill the leader during writes, then count acknowledged and lost submissions.
 #[derive(Parser)]
 struct Args {
     /// Addresses of the nodes.
     #[arg(long = "endpoint", value_delimiter = ',', required = true)]
     endpoints: Vec<String>,
-    /// A file with the cluster's authority, where the addresses have no fingerprint.
+    /// The cluster's CA certificate file. Needed if the addresses have no fingerprint.
     #[arg(long, env = "LECTERN_CA")]
     ca: Option<PathBuf>,
-    /// The cluster's folder.
+    /// The cluster's directory.
     #[arg(long)]
     dir: PathBuf,
     /// The script that kills and restarts nodes.
@@ -40,14 +40,14 @@ struct Args {
     json: bool,
 }
 
-/// The writers' observations.
+/// The results collected by all writers.
 #[derive(Default)]
 struct Tally {
-    /// Acknowledged submissions: text by submission id.
+    /// The text of each acknowledged submission, by submission ID.
     acknowledged: BTreeMap<String, String>,
-    /// When each acknowledgement came.
+    /// The time of each acknowledgement.
     times: Vec<Instant>,
-    /// Calls whose outcome nobody knows.
+    /// The number of calls with an unknown outcome.
     unknown: u64,
 }
 
@@ -87,14 +87,14 @@ async fn drill(args: Args) -> Outcome<bool> {
     Ok(report(&tally, &stored, killed, args.json))
 }
 
-/// Kills the leader in the middle of the writing, and brings it back. Returns its number.
+/// Kills and restarts the leader while the writers run. Returns its node number.
 async fn kill_and_restart(args: &Args, admin: &Client) -> Outcome<u64> {
-    tokio::time::sleep(ACT).await;
+    tokio::time::sleep(PHASE_DURATION).await;
     let leader = admin.status().await?.leader_id;
     run_script(args, "kill", leader).await?;
-    tokio::time::sleep(ACT).await;
+    tokio::time::sleep(PHASE_DURATION).await;
     run_script(args, "restart", leader).await?;
-    tokio::time::sleep(ACT).await;
+    tokio::time::sleep(PHASE_DURATION).await;
     Ok(leader)
 }
 
@@ -113,25 +113,26 @@ fn connect(args: &Args) -> Outcome<Client> {
     Ok(Client::connect(options)?)
 }
 
-/// The administrator: signed in with the password kept beside the cluster, or activated with the founding code.
+/// Returns a client that is signed in as the administrator. Uses the password saved in the cluster's directory. If
+/// there is none, activates the account with the bootstrap code and saves a new password.
 async fn sign_in_admin(args: &Args) -> Outcome<Client> {
     let client = connect(args)?;
-    let kept = args.dir.join("accounts/admin/password");
-    let response = if kept.exists() {
-        let password = std::fs::read_to_string(&kept)?.trim().to_owned();
+    let password_path = args.dir.join("accounts/admin/password");
+    let response = if password_path.exists() {
+        let password = std::fs::read_to_string(&password_path)?.trim().to_owned();
         let request = v1::SignInRequest { username: "admin".into(), password, device_label: "drill".into() };
         client.call(request).await?
     } else {
         let code = std::fs::read_to_string(args.dir.join("admin-code"))?.trim().to_owned();
         let new_password = new_key();
-        keep_password(&kept, &new_password)?;
+        save_password(&password_path, &new_password)?;
         activate(&client, "admin", code, new_password).await?
     };
     client.set_token(Some(Secret::new(response.token)));
     Ok(client)
 }
 
-fn keep_password(path: &Path, password: &str) -> std::io::Result<()> {
+fn save_password(path: &Path, password: &str) -> std::io::Result<()> {
     use std::io::Write;
     use std::os::unix::fs::OpenOptionsExt;
     if let Some(folder) = path.parent() {
@@ -149,7 +150,7 @@ async fn activate(client: &Client, username: &str, code: String, new_password: S
     Ok(client.call(request).await?)
 }
 
-/// A course with one assignment, and a signed-in client for each student.
+/// Creates a course with one assignment. Returns a signed-in client for each student.
 async fn set_up(admin: &Client, args: &Args, course: &str) -> Outcome<Vec<Client>> {
     let request = v1::CreateCourseRequest {
         slug: course.into(),
@@ -175,12 +176,12 @@ async fn set_up(admin: &Client, args: &Args, course: &str) -> Outcome<Vec<Client
     admin.call(request).await?;
     let mut students = Vec::new();
     for number in 0..WRITERS {
-        students.push(student(admin, args, course, number).await?);
+        students.push(create_student(admin, args, course, number).await?);
     }
     Ok(students)
 }
 
-async fn student(admin: &Client, args: &Args, course: &str, number: usize) -> Outcome<Client> {
+async fn create_student(admin: &Client, args: &Args, course: &str, number: usize) -> Outcome<Client> {
     let username = format!("{course}-{number}");
     let request =
         v1::CreateUserRequest { username: username.clone(), name: format!("Drill {number}"), ..Default::default() };
@@ -196,7 +197,7 @@ async fn student(admin: &Client, args: &Args, course: &str, number: usize) -> Ou
     Ok(client)
 }
 
-/// Hands in one text after another until told to stop.
+/// Submits texts in a loop until `stop` is set.
 async fn write(client: Client, course: String, number: usize, stop: Arc<AtomicBool>, tally: Arc<Mutex<Tally>>) {
     let mut round = 0_u64;
     while !stop.load(Ordering::Relaxed) {
@@ -224,7 +225,7 @@ async fn write(client: Client, course: String, number: usize, stop: Arc<AtomicBo
     }
 }
 
-/// Every stored submission: text by id.
+/// Returns the text of every stored submission, by submission ID.
 async fn read_back(students: &[Client], course: &str) -> Outcome<BTreeMap<String, String>> {
     let mut stored = BTreeMap::new();
     for client in students {
@@ -248,7 +249,7 @@ async fn read_back(students: &[Client], course: &str) -> Outcome<BTreeMap<String
     Ok(stored)
 }
 
-/// Prints the result; whether nothing was lost or doubled.
+/// Prints the result. Returns true if some submissions were acknowledged, and none were lost or duplicated.
 #[allow(clippy::print_stdout, reason = "printing it is what the program is for")]
 fn report(tally: &Tally, stored: &BTreeMap<String, String>, killed: u64, as_json: bool) -> bool {
     let lost = tally.acknowledged.iter().filter(|(id, text)| stored.get(*id) != Some(text)).count();
@@ -274,7 +275,7 @@ fn report(tally: &Tally, stored: &BTreeMap<String, String>, killed: u64, as_json
     lost == 0 && doubled == 0 && acknowledged > 0
 }
 
-/// The longest time between two acknowledgements.
+/// Returns the longest gap between two consecutive acknowledgements.
 fn longest_pause(times: &[Instant]) -> Duration {
     let mut times = times.to_vec();
     times.sort();

@@ -1,14 +1,14 @@
-//! Limping nodes: how much one node that is stopped, slow, mute or deaf slows the writes of a cluster of three, a leader with a slow
-//! disk among them, and how often a cluster under full load elects a leader although nobody failed. A measurement, on a cluster of its
-//! own.
+//! Measures how much one degraded ("limping") node slows down writes in a cluster of three. The node is paused, has a
+//! slow disk (as follower or leader), can't send, or can't receive. Alternatively, counts the elections in a healthy
+//! cluster under full load. Starts its own cluster.
 //!
 //! ```text
 //! lectern-limp                      each kind of limp for 20 seconds, each between two quiet times
 //! lectern-limp --full-load 300      five minutes of as much work as the machine does
 //! ```
 //!
-//! The last line is one JSON object. Ends with 1 where the 99th percentile of the writes is more than `--within` times the quiet
-//! one, or where there were more than `--elections` under full load.
+//! The last line of the output is a JSON object. Exits with 1 if the p99 write latency exceeds `--within` times the
+//! baseline, or if there are more than `--elections` elections under full load.
 
 use std::process::ExitCode;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -21,67 +21,68 @@ use lectern_tests::proxy::Proxy;
 use lectern_tests::{Class, Cluster};
 use serde_json::{Map, Value, json};
 
-/// The node that limps.
-const LAME: u32 = 3;
-/// The extra time of each sync on a slow disk, in milliseconds.
+/// The node that faults are injected into.
+const FAULTY_NODE: u32 = 3;
+/// The delay added to each sync on a slow disk, as a range in milliseconds.
 const SLOW_DISK: &str = "50-200";
-/// For so long after its election a leader keeps the office, whatever its disk is like.
-const OFFICE: Duration = Duration::from_secs(10);
+/// A new leader doesn't hand over leadership for this long, even if its disk is slow.
+const MIN_LEADER_TENURE: Duration = Duration::from_secs(10);
 
-/// Measure how much limping nodes slow a cluster.
+/// Measure how much a degraded node slows down a cluster.
 #[derive(Parser)]
 struct Args {
-    /// How long each quiet and each limping time is.
+    /// The duration of each baseline phase and each fault phase.
     #[arg(long, default_value_t = 20, value_name = "SECONDS")]
     seconds: u64,
     /// The number of clients that write at the same time.
     #[arg(long, default_value_t = 8)]
     writers: usize,
-    /// How many times the quiet 99th percentile is good enough.
+    /// The highest acceptable p99 latency, as a multiple of the baseline.
     #[arg(long, default_value_t = 1.5)]
     within: f64,
-    /// Instead: so many seconds of full load, counting elections.
+    /// Count elections under full load for this long, instead of injecting faults.
     #[arg(long, value_name = "SECONDS")]
     full_load: Option<u64>,
-    /// How many elections under full load are good enough.
+    /// The highest acceptable number of elections under full load.
     #[arg(long, default_value_t = 1, value_name = "NUMBER")]
     elections: u64,
 }
 
-/// Writes as they are acknowledged: when each began, and how long it took.
+/// The start time and latency of each acknowledged write.
 type Writes = Arc<Mutex<Vec<(Instant, Duration)>>>;
 
-/// A way to limp.
-struct Limp {
+/// A way to degrade the faulty node, and to restore it.
+struct Fault {
     name: &'static str,
-    /// It is the leader that limps.
-    leads: bool,
+    /// Whether the faulty node must be the leader when the fault begins.
+    on_leader: bool,
     begin: fn(&Field),
     end: fn(&Field),
 }
 
-const LIMPS: [Limp; 5] = [
-    Limp {
+const FAULTS: [Fault; 5] = [
+    Fault {
         name: "stopped",
-        leads: false,
-        begin: |field| field.class.cluster.signal(LAME, "STOP"),
-        end: |field| field.class.cluster.signal(LAME, "CONT"),
+        on_leader: false,
+        begin: |bench| bench.class.cluster.signal(FAULTY_NODE, "STOP"),
+        end: |bench| bench.class.cluster.signal(FAULTY_NODE, "CONT"),
     },
-    Limp { name: "slow_disk", leads: false, begin: Field::slow_down, end: Field::speed_up },
-    Limp { name: "slow_leader", leads: true, begin: Field::slow_down, end: Field::speed_up },
-    Limp { name: "mute", leads: false, begin: Field::mute, end: Field::heal },
-    Limp { name: "deaf", leads: false, begin: Field::deafen, end: Field::heal },
+    Fault { name: "slow_disk", on_leader: false, begin: Field::slow_down_disk, end: Field::restore_disk },
+    Fault { name: "slow_leader", on_leader: true, begin: Field::slow_down_disk, end: Field::restore_disk },
+    Fault { name: "mute", on_leader: false, begin: Field::mute, end: Field::heal },
+    Fault { name: "deaf", on_leader: false, begin: Field::deafen, end: Field::heal },
 ];
 
-/// Three nodes, the third behind proxies in both directions, and people who write.
+/// A cluster of three nodes with proxies on all of the faulty node's peer connections, plus the state that the writers
+/// share.
 struct Field {
     class: Class,
-    /// The proxies for the slow node's messages to the others, and their answers.
-    from_lame: Vec<Proxy>,
-    /// The proxies for the others' messages to it, and its answers.
-    to_lame: Vec<Proxy>,
+    /// The proxies for connections from the faulty node to its peers.
+    outbound_proxies: Vec<Proxy>,
+    /// The proxies for connections from the peers to the faulty node.
+    inbound_proxies: Vec<Proxy>,
     sync_file: String,
-    /// Of the student for whom everybody writes.
+    /// The token of the student account that all writers use.
     token: Secret,
     writes: Writes,
 }
@@ -95,13 +96,13 @@ fn main() -> ExitCode {
             return ExitCode::from(2);
         }
     };
-    let mut field = Field::prepare();
+    let mut bench = Field::prepare();
     let stop = Arc::new(AtomicBool::new(false));
     let writers = args.full_load.map_or(args.writers, |_| args.writers.max(64));
-    let writing: Vec<_> = (0..writers).map(|number| runtime.spawn(field.writer(number, &stop))).collect();
+    let writing: Vec<_> = (0..writers).map(|number| runtime.spawn(bench.writer(number, &stop))).collect();
     let (result, good) = match args.full_load {
-        Some(seconds) => field.under_full_load(Duration::from_secs(seconds), args.elections),
-        None => field.limp(Duration::from_secs(args.seconds), args.within),
+        Some(seconds) => bench.under_full_load(Duration::from_secs(seconds), args.elections),
+        None => bench.measure_faults(Duration::from_secs(args.seconds), args.within),
     };
     stop.store(true, Ordering::Relaxed);
     runtime.block_on(async {
@@ -109,46 +110,46 @@ fn main() -> ExitCode {
             writer.await.expect("no writer panics");
         }
     });
-    field.class.cluster.assert_none_stopped();
-    say(&result);
+    bench.class.cluster.assert_none_stopped();
+    print_result(&result);
     if good { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
 #[allow(clippy::print_stdout, reason = "printing it is what the program is for")]
-fn say(result: &Value) {
+fn print_result(result: &Value) {
     println!("{result}");
 }
 
 impl Field {
     fn prepare() -> Self {
-        let mut cluster = Cluster::found(3);
+        let mut cluster = Cluster::bootstrap(3);
         let sync_file = cluster.path("sync").to_str().expect("UTF-8").to_owned();
         std::fs::write(&sync_file, "").expect("the folder is writable");
-        cluster.node_env.push((LAME, "LECTERN_FAULT_LOG_SYNC".into(), format!("@{sync_file}")));
-        let tapped = |address: String, of: u32, by: u32| {
-            address.replace(&format!(".{of}:7601"), &format!(".{}:7601", 10 * by + of))
+        cluster.node_env.push((FAULTY_NODE, "LECTERN_FAULT_LOG_SYNC".into(), format!("@{sync_file}")));
+        let proxy_address = |address: String, to: u32, from: u32| {
+            address.replace(&format!(".{to}:7601"), &format!(".{}:7601", 10 * from + to))
         };
-        let (mut from_lame, mut to_lame) = (Vec::new(), Vec::new());
+        let (mut outbound_proxies, mut inbound_proxies) = (Vec::new(), Vec::new());
         let mut peers = String::from("[peers]\n");
         for other in [1, 2] {
             let direct = cluster.peer_address(other);
-            let through = tapped(direct.clone(), other, LAME);
-            from_lame.push(Proxy::start(&through, &direct));
+            let through = proxy_address(direct.clone(), other, FAULTY_NODE);
+            outbound_proxies.push(Proxy::start(&through, &direct));
             let line = format!("{other} = {through:?}\n");
             peers.push_str(&line);
-            let direct = cluster.peer_address(LAME);
-            let through = tapped(direct.clone(), LAME, other);
-            to_lame.push(Proxy::start(&through, &direct));
-            cluster.own_config.push((other, format!("[peers]\n{LAME} = {through:?}\n")));
+            let direct = cluster.peer_address(FAULTY_NODE);
+            let through = proxy_address(direct.clone(), FAULTY_NODE, other);
+            inbound_proxies.push(Proxy::start(&through, &direct));
+            cluster.node_config.push((other, format!("[peers]\n{FAULTY_NODE} = {through:?}\n")));
         }
-        cluster.own_config.push((LAME, peers));
-        let class = Class::of(cluster);
+        cluster.node_config.push((FAULTY_NODE, peers));
+        let class = Class::with_cluster(cluster);
         class.assignment("hw1", &[]);
         let token = Secret::new(class.student.token("writers"));
-        Self { class, from_lame, to_lame, sync_file, token, writes: Writes::default() }
+        Self { class, outbound_proxies, inbound_proxies, sync_file, token, writes: Writes::default() }
     }
 
-    /// Somebody who saves one draft after another.
+    /// Returns a task that saves drafts in a loop until `stop` is set.
     fn writer(&self, number: usize, stop: &Arc<AtomicBool>) -> impl Future<Output = ()> + Send + use<> {
         let endpoints = self.class.cluster.endpoints();
         let client = Client::connect(ClientOptions::new(endpoints.split(',')).with_token(Some(self.token.clone())))
@@ -176,15 +177,16 @@ impl Field {
         }
     }
 
-    /// Each kind of limp between two quiet times.
-    fn limp(&mut self, time: Duration, within: f64) -> (Value, bool) {
+    /// Measures each fault against a baseline taken before and after it. Returns the results, and whether all are
+    /// within the limit.
+    fn measure_faults(&mut self, time: Duration, within: f64) -> (Value, bool) {
         self.measure(Duration::from_secs(2));
         let (mut limps, mut good) = (Map::new(), true);
-        for Limp { name, leads, begin, end } in LIMPS {
-            if leads {
-                self.lead_by_lame();
+        for Fault { name, on_leader, begin, end } in FAULTS {
+            if on_leader {
+                self.make_faulty_node_leader();
             } else {
-                self.lead_elsewhere();
+                self.make_faulty_node_follower();
             }
             let before = self.measure(time);
             begin(self);
@@ -210,70 +212,70 @@ impl Field {
         (json!({"limps": limps, "within": within, "good": good}), good)
     }
 
-    fn under_full_load(&mut self, time: Duration, most_elections: u64) -> (Value, bool) {
+    fn under_full_load(&mut self, time: Duration, max_elections: u64) -> (Value, bool) {
         self.measure(Duration::from_secs(2));
         let term = self.term();
         let writes = self.measure(time);
         let elections = self.term() - term;
         let (count, p50, p99) = (writes.len(), percentile(writes.clone(), 50), percentile(writes, 99));
         eprintln!("{count} writes in {time:.0?}: p50 {p50:.1?}, p99 {p99:.1?}, {elections} elections");
-        let good = elections <= most_elections && count > 0;
+        let good = elections <= max_elections && count > 0;
         let figures = json!({
             "seconds": time.as_secs(), "writes": count, "p50_ms": milliseconds(p50), "p99_ms": milliseconds(p99),
             "elections": elections,
         });
-        (json!({"full_load": figures, "most_elections": most_elections, "good": good}), good)
+        (json!({"full_load": figures, "most_elections": max_elections, "good": good}), good)
     }
 
-    /// The writes of so much time from now.
+    /// Sleeps for `time`, and returns the latencies of the writes that finished meanwhile.
     fn measure(&self, time: Duration) -> Vec<Duration> {
         let began = Instant::now();
         std::thread::sleep(time);
         let mut writes = self.writes.lock().unwrap_or_else(PoisonError::into_inner);
-        // Those that ended in this time: what hangs when a limp begins is counted in it.
+        // Select writes by their end time, so that a write in flight when a fault begins counts towards that fault.
         let taken = writes.drain(..).filter(|(at, took)| *at + *took >= began);
         taken.map(|(_, took)| took).collect()
     }
 
-    /// The lame node follows.
-    fn lead_elsewhere(&mut self) {
-        while self.class.cluster.await_leader() == LAME {
-            self.class.cluster.terminate(LAME);
-            self.class.cluster.start_node(LAME);
+    /// Restarts the faulty node until another node is the leader.
+    fn make_faulty_node_follower(&mut self) {
+        while self.class.cluster.await_leader() == FAULTY_NODE {
+            self.class.cluster.terminate(FAULTY_NODE);
+            self.class.cluster.start_node(FAULTY_NODE);
             self.class.cluster.await_caught_up();
         }
     }
 
-    /// The lame node leads, and has for long enough to hand over.
-    fn lead_by_lame(&mut self) {
-        while self.class.cluster.await_leader() != LAME {
-            self.class.cluster.operate(&["transfer-leader", &LAME.to_string(), "--yes"]);
+    /// Makes the faulty node the leader, and waits until it has led for long enough to be allowed to hand over.
+    fn make_faulty_node_leader(&mut self) {
+        while self.class.cluster.await_leader() != FAULTY_NODE {
+            self.class.cluster.run_as_operator(&["transfer-leader", &FAULTY_NODE.to_string(), "--yes"]);
         }
-        self.measure(OFFICE);
+        self.measure(MIN_LEADER_TENURE);
     }
 
-    fn slow_down(&self) {
+    fn slow_down_disk(&self) {
         std::fs::write(&self.sync_file, SLOW_DISK).expect("the folder is writable");
     }
 
-    fn speed_up(&self) {
+    fn restore_disk(&self) {
         std::fs::write(&self.sync_file, "").expect("the folder is writable");
     }
 
-    /// Cuts off everything that the slow node sends. It still receives.
+    /// Drops everything that the faulty node sends. It can still receive.
     fn mute(&self) {
-        self.from_lame.iter().for_each(Proxy::swallow_calls);
-        self.to_lame.iter().for_each(Proxy::swallow_replies);
+        self.outbound_proxies.iter().for_each(Proxy::drop_requests);
+        self.inbound_proxies.iter().for_each(Proxy::drop_replies);
     }
 
-    /// It hears nobody, and everybody hears it.
+    /// Drops everything that is sent to the faulty node. It can still send.
     fn deafen(&self) {
-        self.from_lame.iter().for_each(Proxy::swallow_replies);
-        self.to_lame.iter().for_each(Proxy::swallow_calls);
+        self.outbound_proxies.iter().for_each(Proxy::drop_replies);
+        self.inbound_proxies.iter().for_each(Proxy::drop_requests);
     }
 
     fn heal(&self) {
-        self.from_lame.iter().chain(&self.to_lame).for_each(Proxy::cut_and_heal);
+        self.outbound_proxies.iter().chain(&self.inbound_proxies).for_each(Proxy::reset);
     }
 
     fn term(&self) -> u64 {
@@ -281,7 +283,7 @@ impl Field {
     }
 }
 
-/// By the nearest rank; zero of nothing.
+/// Returns the nearest-rank percentile, or zero if `times` is empty.
 fn percentile(mut times: Vec<Duration>, percent: usize) -> Duration {
     times.sort_unstable();
     let rank = (times.len() * percent).div_ceil(100).saturating_sub(1);

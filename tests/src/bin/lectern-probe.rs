@@ -1,4 +1,4 @@
-//! The probe: what the full-screen programs cost, measured from outside in a terminal. A measurement, not a test.
+//! Measures the latency, output size, CPU and memory use of the full-screen programs by running them in a terminal.
 //!
 //! ```text
 //! LECTERN_ENDPOINTS=… LECTERN_CONFIG_DIR=… LECTERN_STATE_DIR=… lectern-probe
@@ -19,36 +19,36 @@ use serde_json::{Value, json};
 
 type Outcome<T> = Result<T, Box<dyn Error>>;
 
-/// Presses of which the median is told.
+/// The number of key presses used to calculate the median latency.
 const PRESSES: usize = 50;
-/// The time for which an idle program is watched.
-const AT_REST: Duration = Duration::from_secs(5);
-/// Without a byte for so long a program has settled.
-const SETTLED: Duration = Duration::from_millis(400);
-/// On the screen while the help is open.
+/// How long an idle program is observed. Also limits the wait for its output to settle.
+const IDLE_DURATION: Duration = Duration::from_secs(5);
+/// A program has settled once it writes nothing for this long.
+const SETTLE_DURATION: Duration = Duration::from_millis(400);
+/// Text that is on the screen only while the help is open.
 const HELP: &str = "Keys of this screen";
-/// Clock ticks of `/proc/PID/stat` in a second, on every Linux there is.
-const TICKS: f64 = 100.0;
+/// The unit of the CPU times in `/proc/PID/stat`. It is the same on every Linux system.
+const TICKS_PER_SECOND: f64 = 100.0;
 
-/// Measure the full-screen programs in a terminal of 120×40: first frame, key to first byte, a keystroke, rest, memory.
+/// Measure the full-screen programs in a 120×40 terminal: startup, key latency, typing output, idle cost and memory.
 #[derive(Parser)]
 struct Args {
-    /// A program; may be given several times. All three by default.
+    /// A program to measure. Can be repeated. Defaults to all three.
     #[arg(long = "program", value_name = "NAME")]
     programs: Vec<String>,
     /// Addresses of nodes, comma separated.
     #[arg(long, env = "LECTERN_ENDPOINTS")]
     endpoints: String,
-    /// The person's configuration.
+    /// The user's configuration directory.
     #[arg(long, env = "LECTERN_CONFIG_DIR")]
     config: PathBuf,
-    /// The person's drafts and the like.
+    /// The user's state directory, which holds drafts.
     #[arg(long, env = "LECTERN_STATE_DIR")]
     state: PathBuf,
-    /// Keys that lead to a place to write in, such as `enter e`: then a keystroke there is measured, too.
+    /// Keys that open a text field, such as `enter e`. If given, typing in that field is measured too.
     #[arg(long, value_name = "KEYS")]
     typing: Option<String>,
-    /// Keys after which nothing changes by itself.
+    /// Keys that lead to a static screen, for the idle measurement.
     #[arg(long, value_name = "KEYS", default_value = "")]
     rest: String,
     /// Print one JSON object.
@@ -56,12 +56,12 @@ struct Args {
     json: bool,
 }
 
-/// The cost of one program.
+/// The measurements for one program.
 struct Cost {
     program: String,
     first_frame: Duration,
     key_to_byte: Duration,
-    /// Median and most bytes for a letter that is typed.
+    /// The median and maximum number of bytes written per typed character.
     letter_bytes: Option<(usize, usize)>,
     idle_bytes: usize,
     idle_cpu_percent: f64,
@@ -101,7 +101,7 @@ fn probe(args: &Args) -> Outcome<()> {
 
 impl Cost {
     fn row(&self) -> String {
-        let letter = self.letter_bytes.map_or_else(|| "-".into(), |(median, most)| format!("{median} (most {most})"));
+        let letter = self.letter_bytes.map_or_else(|| "-".into(), |(median, max)| format!("{median} (most {max})"));
         format!(
             "{:<20} {:>8.1} ms {:>9.2} ms {letter:>16} {:>11} {:>7.1} % {:>5.1} MiB",
             self.program,
@@ -118,7 +118,7 @@ impl Cost {
             "program": self.program, "first_frame_ms": milliseconds(self.first_frame),
             "key_to_first_byte_ms": milliseconds(self.key_to_byte),
             "letter_bytes_median": self.letter_bytes.map(|(median, _)| median),
-            "letter_bytes_most": self.letter_bytes.map(|(_, most)| most),
+            "letter_bytes_most": self.letter_bytes.map(|(_, max)| max),
             "idle_bytes_in_5_s": self.idle_bytes, "idle_cpu_percent": self.idle_cpu_percent,
             "resident_mib": mebibytes(self.resident_kib),
         })
@@ -130,7 +130,7 @@ fn milliseconds(span: Duration) -> f64 {
 }
 
 fn mebibytes(kib: u64) -> f64 {
-    // A resident size in KiB is far below what a double counts exactly.
+    // A resident size in KiB fits in a `u32`, which converts to `f64` without loss.
     u32::try_from(kib).map_or(f64::INFINITY, f64::from) / 1024.0
 }
 
@@ -141,48 +141,48 @@ fn measure(program: &str, args: &Args) -> Outcome<Cost> {
         .env("LECTERN_STATE_DIR", &args.state)
         .env("LECTERN_ENDPOINTS", &args.endpoints)
         .size(120, 40);
-    // The second start finds the program in the page cache, as a person's does.
-    drop(settled(&launch));
-    let begun = Instant::now();
+    // Start the program once to warm the page cache, as it would be in normal use.
+    drop(start_and_settle(&launch));
+    let started = Instant::now();
     let mut terminal = launch.start();
     terminal.wait_for("help");
-    let first_frame = begun.elapsed();
-    terminal.wait_quiet_for(SETTLED, AT_REST);
+    let first_frame = started.elapsed();
+    terminal.try_wait_quiet(SETTLE_DURATION, IDLE_DURATION);
     let key_to_byte = key_to_byte(&mut terminal);
-    let letter_bytes = args.typing.as_deref().map(|keys| typing(&launch, keys));
+    let letter_bytes = args.typing.as_deref().map(|keys| measure_typing(&launch, keys));
     terminal.keys(&args.rest);
-    terminal.wait_quiet_for(SETTLED, AT_REST);
+    terminal.try_wait_quiet(SETTLE_DURATION, IDLE_DURATION);
     let process = PathBuf::from(format!("/proc/{}", terminal.pid().as_raw_nonzero()));
     let (ticks, bytes) = (cpu_ticks(&process)?, terminal.bytes_written());
-    std::thread::sleep(AT_REST);
+    std::thread::sleep(IDLE_DURATION);
     Ok(Cost {
         program: program.to_owned(),
         first_frame,
         key_to_byte,
         letter_bytes,
         idle_bytes: terminal.bytes_written() - bytes,
-        idle_cpu_percent: (cpu_ticks(&process)? - ticks) / TICKS / AT_REST.as_secs_f64() * 100.0,
+        idle_cpu_percent: (cpu_ticks(&process)? - ticks) / TICKS_PER_SECOND / IDLE_DURATION.as_secs_f64() * 100.0,
         resident_kib: resident_kib(&process)?,
     })
 }
 
-fn settled(launch: &Launch) -> Terminal {
+fn start_and_settle(launch: &Launch) -> Terminal {
     let mut terminal = launch.start();
     terminal.wait_for("help");
-    terminal.wait_quiet_for(SETTLED, AT_REST);
+    terminal.try_wait_quiet(SETTLE_DURATION, IDLE_DURATION);
     terminal
 }
 
-/// The help is opened, measured, and closed again.
+/// Returns the median time from a key press to the first output byte, measured by repeatedly opening the help.
 fn key_to_byte(terminal: &mut Terminal) -> Duration {
     let mut spans: Vec<Duration> = (0..PRESSES)
         .map(|_| {
             let span = terminal.press("?");
-            // Each is seen before the next key, however slow the machine is.
+            // Wait for each screen change before the next key, so that this also works on a slow machine.
             terminal.wait_for(HELP);
             terminal.keys("esc");
             terminal.wait_gone(HELP);
-            terminal.wait_quiet_for(Duration::from_millis(40), Duration::from_secs(1));
+            terminal.try_wait_quiet(Duration::from_millis(40), Duration::from_secs(1));
             span
         })
         .collect();
@@ -190,19 +190,20 @@ fn key_to_byte(terminal: &mut Terminal) -> Duration {
     spans[PRESSES / 2]
 }
 
-/// Letters in a text, one after the other, each drawn before the next.
-fn typing(launch: &Launch, keys: &str) -> (usize, usize) {
-    let mut terminal = settled(launch);
+/// Types a sentence, waiting for a redraw after each character. Returns the median and maximum bytes written per
+/// character.
+fn measure_typing(launch: &Launch, keys: &str) -> (usize, usize) {
+    let mut terminal = start_and_settle(launch);
     for key in keys.split_whitespace() {
         terminal.keys(key);
-        terminal.wait_quiet_for(SETTLED, AT_REST);
+        terminal.try_wait_quiet(SETTLE_DURATION, IDLE_DURATION);
     }
     let mut bytes: Vec<usize> = "a quiet sentence about invariants, typed by a probe"
         .split_inclusive(|_| true)
         .map(|letter| {
             let before = terminal.bytes_written();
             terminal.type_text(letter);
-            terminal.wait_quiet_for(Duration::from_millis(40), Duration::from_secs(1));
+            terminal.try_wait_quiet(Duration::from_millis(40), Duration::from_secs(1));
             terminal.bytes_written() - before
         })
         .collect();
@@ -210,10 +211,10 @@ fn typing(launch: &Launch, keys: &str) -> (usize, usize) {
     (bytes[bytes.len() / 2], bytes[bytes.len() - 1])
 }
 
-/// User and system time, in clock ticks.
+/// Returns the process's user plus system CPU time, in clock ticks.
 fn cpu_ticks(process: &Path) -> Outcome<f64> {
     let stat = fs::read_to_string(process.join("stat"))?;
-    // The name is in brackets and may hold spaces; what follows does not.
+    // Skip the process name, which is in parentheses and may contain spaces.
     let fields = stat.rsplit_once(')').map_or("", |(_, fields)| fields);
     let ticks = fields.split_whitespace().skip(11).take(2).map(str::parse::<f64>);
     Ok(ticks.sum::<Result<f64, _>>()?)

@@ -1,4 +1,5 @@
-//! The smallest full-screen program of the kit: what the tests in a terminal cannot ask of the real ones, such as to panic.
+//! A minimal full-screen program built on `lectern_tui_kit`. Terminal tests use it for behaviour that they can't
+//! trigger in the real programs, such as a panic.
 
 use std::fmt;
 use std::process::ExitCode;
@@ -9,7 +10,7 @@ use crossterm::event::KeyEvent;
 use lectern_cli::Session;
 use lectern_cli::args::GlobalArgs;
 use lectern_tui_kit::action::{Action, Group, Scope};
-use lectern_tui_kit::launch::{Opening, launch};
+use lectern_tui_kit::launch::{InitialState, launch};
 use lectern_tui_kit::program::{KitAnswer, Program, Reply};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
@@ -21,7 +22,7 @@ use lectern_tui_kit::widgets::{Outcome, Part as _};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-/// Try the kit: write, edit outside, panic.
+/// A test program for the TUI kit: type text, open an external editor, or panic.
 #[derive(Parser)]
 struct Cli {
     #[command(flatten)]
@@ -40,7 +41,7 @@ const SCOPE: Scope = Scope { name: "tryout", title: "Tryout", groups: &[&GROUP] 
 #[derive(Debug)]
 struct Tryout;
 
-/// This program does nothing outside its update.
+/// An empty type for effects and messages, because this program has none.
 #[derive(Clone, Copy, Debug)]
 enum Nothing {}
 
@@ -132,22 +133,22 @@ impl Screen<Tryout> for Page {
         match message {}
     }
 
-    fn answered(&mut self, _request: RequestId, answer: KitAnswer, _cx: &mut Cx<'_, Tryout>) {
+    fn on_kit_answer(&mut self, _request: RequestId, answer: KitAnswer, _cx: &mut Cx<'_, Tryout>) {
         if let KitAnswer::Edited(edited) = answer {
             self.edited = edited.map_or_else(|failure| failure.message, |text| text.trim().replace('\n', " "));
         }
     }
 
     fn view(&self, (): &(), area: Rect, canvas: &mut Canvas<'_>) {
-        let style = canvas.look.theme.accent;
-        let words = text::clean_body(&self.to_string());
-        canvas.lines(area, words.lines().map(|line| Line::styled(line.to_owned(), style)));
+        let style = canvas.ctx.theme.accent;
+        let body = text::clean_body(&self.to_string());
+        canvas.lines(area, body.lines().map(|line| Line::styled(line.to_owned(), style)));
     }
 }
 
 fn main() -> ExitCode {
     let cli = Cli::parse();
     launch::<Tryout, Page>(&cli.global, cli.tui, |session| {
-        Ok(Opening { env: Arc::new(session), model: (), first: Page::default() })
+        Ok(InitialState { env: Arc::new(session), model: (), first: Page::default() })
     })
 }

@@ -1,5 +1,7 @@
-//! The upgrade drill: a cluster of the old release becomes one of the new release, node by node, while students hand in work.
-//! `scripts/upgrade-drill` runs it. The last line is one JSON object; ends with 1 where anything was lost or doubled.
+//! The rolling upgrade drill, run by `scripts/upgrade-drill`. It upgrades a cluster one node at a time while students
+//! submit work.
+//!
+//! The last line of the output is a JSON object. Exits with 1 if any submission was lost or duplicated.
 
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -9,22 +11,22 @@ use lectern_lms::levels;
 use lectern_tests::upgrade::{Release, upgrade};
 use serde_json::json;
 
-/// Upgrade a cluster node by node under load; count what was acknowledged and what was lost.
+/// Upgrade a cluster node by node under load, then count acknowledged and lost submissions.
 #[derive(Parser)]
 struct Args {
-    /// The old `lectern-server`; without it the new one plays the old one, too.
+    /// The old `lectern-server`. Defaults to the one built here.
     #[arg(long, value_name = "FILE")]
     old: Option<PathBuf>,
-    /// The new `lectern-server`; the one built here by default.
+    /// The new `lectern-server`. Defaults to the one built here.
     #[arg(long, value_name = "FILE")]
     new: Option<PathBuf>,
-    /// The newest feature level that the old one is to understand, instead of its own; without --old the one before the newest.
+    /// Limit the old server to this feature level. Without --old, defaults to the second newest level.
     #[arg(long, value_name = "N")]
     old_level: Option<u32>,
-    /// The newest feature level that the new one is to understand, instead of its own.
+    /// Limit the new server to this feature level.
     #[arg(long, value_name = "N")]
     new_level: Option<u32>,
-    /// How many nodes.
+    /// The number of nodes.
     #[arg(long, default_value_t = 3)]
     nodes: u32,
 }
@@ -32,17 +34,21 @@ struct Args {
 #[allow(clippy::print_stdout, reason = "printing it is what the program is for")]
 fn main() -> ExitCode {
     let args = Args::parse();
-    // The programs of this tree understand at least this level.
+    // Servers built from this source tree support `levels::NEWEST`, so the default levels are based on it.
     let old_level = args.old_level.or(args.old.is_none().then_some(levels::NEWEST - 1));
     let new_level = args.new_level.or(args.new.is_none().then_some(levels::NEWEST));
     let old = Release { program: args.old, max_level: old_level };
     let new = Release { program: args.new, max_level: new_level };
-    let came = upgrade(args.nodes, &old, &new);
+    let result = upgrade(args.nodes, &old, &new);
     let line = json!({
-        "acknowledged": came.acknowledged, "lost": came.lost, "doubled": came.doubled,
-        "longest_pause_ms": u64::try_from(came.longest_pause.as_millis()).unwrap_or(u64::MAX),
-        "level_before": came.levels.0, "level_after": came.levels.1, "old_says": came.old_says,
+        "acknowledged": result.acknowledged, "lost": result.lost, "doubled": result.duplicated,
+        "longest_pause_ms": u64::try_from(result.longest_pause.as_millis()).unwrap_or(u64::MAX),
+        "level_before": result.levels.0, "level_after": result.levels.1, "old_says": result.downgrade_error,
     });
     println!("{line}");
-    if came.lost == 0 && came.doubled == 0 && came.acknowledged > 0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    if result.lost == 0 && result.duplicated == 0 && result.acknowledged > 0 {
+        ExitCode::SUCCESS
+    } else {
+        ExitCode::FAILURE
+    }
 }

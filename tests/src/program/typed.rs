@@ -1,4 +1,5 @@
-//! Lines as people type them, in a folder of their own: what stories are told in.
+//! Runs shell-style command lines in a user's working directory. Scenario tests use these helpers to read like a
+//! terminal session.
 
 use std::fs;
 use std::path::PathBuf;
@@ -6,58 +7,68 @@ use std::process::Command;
 
 use serde_json::Value;
 
-use super::{Person, Ran, Running};
+use super::{Person, RunResult, Running};
 
 impl Person {
-    /// The folder they are in, which is made where it is not there.
+    /// Returns the user's working directory, creating it if needed.
     pub fn folder(&self) -> PathBuf {
         let folder = self.folder.clone().unwrap_or_else(|| self.home.join("files"));
         fs::create_dir_all(&folder).expect("the folder is writable");
         folder
     }
 
-    /// The same person in a folder below the one that they are in.
+    /// Returns a copy of this user that works in a subdirectory of the current working directory.
     #[must_use]
     pub fn inside(&self, folder: &str) -> Self {
         Self { folder: Some(self.folder().join(folder)), ..self.clone() }
     }
 
-    /// Writes a file in their folder.
+    /// Writes a file in the user's working directory.
     pub fn write(&self, name: &str, content: impl AsRef<[u8]>) {
         let path = self.folder().join(name);
         fs::create_dir_all(path.parent().expect("a file lies in a folder")).expect("the folder is writable");
         fs::write(path, content).expect("the folder is writable");
     }
 
-    /// Reads a file in their folder.
+    /// Reads a file in the user's working directory.
     #[track_caller]
     pub fn read(&self, name: &str) -> String {
         let path = self.folder().join(name);
         fs::read_to_string(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
     }
 
-    /// Runs to the end what they type after the program's name, with `--json`: words, those with spaces in quotation marks.
-    pub fn types(&self, line: &str) -> Ran {
-        Ran::as_advised(|| Ran::new(self.line(&[line]), self.typed(line).output().expect("the program starts")))
+    /// Runs the program to completion with `--json`, in the user's working directory. `line` holds the arguments as
+    /// typed in a shell, so quote any that contain spaces.
+    pub fn run_line(&self, line: &str) -> RunResult {
+        RunResult::retry_unknown_outcome(|| {
+            RunResult::new(
+                self.command_line(&[line]),
+                self.command_from_line(line).output().expect("the program starts"),
+            )
+        })
     }
 
-    /// The same, without waiting for the end.
-    pub fn begins(&self, line: &str) -> Running {
-        Running { command: self.line(&[line]), child: self.typed(line).spawn().expect("the program starts") }
+    /// Starts the program in the background with the shell-style arguments in `line`.
+    pub fn start_line(&self, line: &str) -> Running {
+        Running {
+            command: self.command_line(&[line]),
+            child: self.command_from_line(line).spawn().expect("the program starts"),
+        }
     }
 
-    fn typed(&self, line: &str) -> Command {
-        let words = words(line);
-        let mut command = self.command(&words.iter().map(String::as_str).collect::<Vec<_>>());
+    fn command_from_line(&self, line: &str) -> Command {
+        let args = split_args(line);
+        let mut command = self.command(&args.iter().map(String::as_str).collect::<Vec<_>>());
         command.current_dir(self.folder());
         command
     }
 }
 
-impl Ran {
-    /// One field of each row of a list in the JSON, in its order, as text: `person/username` of `enrollments`.
+impl RunResult {
+    /// Returns `field` of every item in the JSON array `list`, in order and as strings. The field can be a path, as in
+    /// `column("enrollments", "person/username")`.
     #[track_caller]
-    pub fn each(self, list: &str, field: &str) -> Vec<String> {
+    pub fn column(self, list: &str, field: &str) -> Vec<String> {
         let printed = self.json();
         let rows = printed[list].as_array().unwrap_or_else(|| panic!("there is no list `{list}` in {printed}"));
         let text = |row: &Value| match row.pointer(&format!("/{field}")) {
@@ -69,34 +80,34 @@ impl Ran {
     }
 }
 
-/// The words of a line as a shell takes it apart.
-fn words(line: &str) -> Vec<String> {
-    let mut found = Vec::new();
+/// Splits a line into arguments like a shell, honoring single and double quotes.
+fn split_args(line: &str) -> Vec<String> {
+    let mut args = Vec::new();
     let mut word: Option<String> = None;
-    let mut mark = None;
-    for letter in line.chars() {
-        match mark {
-            Some(open) if open == letter => mark = None,
-            None if letter == '"' || letter == '\'' => {
-                mark = Some(letter);
+    let mut open_quote = None;
+    for ch in line.chars() {
+        match open_quote {
+            Some(open) if open == ch => open_quote = None,
+            None if ch == '"' || ch == '\'' => {
+                open_quote = Some(ch);
                 word.get_or_insert_default();
             }
-            None if letter.is_whitespace() => found.extend(word.take()),
-            _ => word.get_or_insert_default().push(letter),
+            None if ch.is_whitespace() => args.extend(word.take()),
+            _ => word.get_or_insert_default().push(ch),
         }
     }
-    assert!(mark.is_none(), "a quotation mark is not closed: {line}");
-    found.extend(word);
-    found
+    assert!(open_quote.is_none(), "a quotation mark is not closed: {line}");
+    args.extend(word);
+    args
 }
 
 #[cfg(test)]
 mod tests {
-    use super::words;
+    use super::split_args;
 
     #[test]
-    fn a_line_is_taken_apart_as_a_shell_does() {
-        assert_eq!(words("item list  cs101"), ["item", "list", "cs101"]);
-        assert_eq!(words(r#"--title "It's over" --body='a b' '' "#), ["--title", "It's over", "--body=a b", ""]);
+    fn splits_arguments_like_a_shell() {
+        assert_eq!(split_args("item list  cs101"), ["item", "list", "cs101"]);
+        assert_eq!(split_args(r#"--title "It's over" --body='a b' '' "#), ["--title", "It's over", "--body=a b", ""]);
     }
 }

@@ -1,6 +1,6 @@
 //! The bytes that a terminal sends for each key.
 
-/// The bytes for a key as people write it: `j`, `enter`, `ctrl-s`, `alt-x`, `shift-tab`, `pagedown`, `f1`.
+/// Returns the bytes for a key name such as `j`, `enter`, `ctrl-s`, `alt-x`, `shift-tab`, `pagedown` or `f1`.
 pub(super) fn bytes(key: &str) -> Vec<u8> {
     if let Some(rest) = key.strip_prefix("ctrl-") {
         let [letter] = rest.as_bytes() else { panic!("`{key}` is no key") };
@@ -38,7 +38,7 @@ mod tests {
     use super::bytes;
 
     #[test]
-    fn keys_are_sent_as_terminals_send_them() {
+    fn encodes_key_names_as_terminal_bytes() {
         assert_eq!(bytes("j"), b"j");
         assert_eq!(bytes("é"), "é".as_bytes());
         assert_eq!(bytes("ctrl-s"), [0x13]);

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use lectern_tests::cluster::PATIENCE;
+use lectern_tests::cluster::TIMEOUT;
 use lectern_tests::program::Person;
 use lectern_tests::runners::Runners;
 use lectern_tests::{Class, wait};
@@ -67,7 +67,7 @@ impl Student {
         let [username, name, text, small, large, draft, title, question, reply] =
             ["username", "name", "text", "small", "large", "draft", "title", "question", "reply"]
                 .map(|part| word(&format!("{seed} {part}")));
-        let person: Person = class.cluster.account(&class.admin, &username, &name).with("lectern-student");
+        let person: Person = class.cluster.account(&class.admin, &username, &name).with_program("lectern-student");
         class.instructor.run(&["roster", "add", "cs101", &username]).ok();
         // A small file is stored in a table file, a large one in a blob file.
         class.file(&format!("{seed}/small"), &small);
@@ -79,7 +79,7 @@ impl Student {
         person.run(&["thread", "ask", "cs101", "--title", &title, "--body", &question]).ok();
         person.run(&["thread", "reply", "cs101/1", "--body", &reply]).ok();
         let output: String = small.chars().rev().collect();
-        wait::until("the check", PATIENCE, || {
+        wait::until("the check", TIMEOUT, || {
             person.run(&["check", "show", "cs101/hw1"]).stdout.contains(&output).then_some(())
         });
         let searchable = vec![question, reply];
@@ -92,7 +92,7 @@ impl Student {
         for word in &self.words {
             let index = self.searchable.contains(word).then_some("search");
             let expected: Vec<&str> = also_in.iter().copied().chain(["state"]).chain(index).collect();
-            wait::until_told(&format!("{word} on node {node}"), PATIENCE, || {
+            wait::until_ok(&format!("{word} on node {node}"), TIMEOUT, || {
                 let found = folders_with(class, node, word);
                 if expected.iter().all(|folder| found.contains(*folder)) { Ok(()) } else { Err(format!("{found:?}")) }
             });
@@ -106,7 +106,7 @@ fn is_purged(class: &Class, node: u32) -> bool {
 
 #[test]
 fn purge_removes_deleted_text_from_all_files() {
-    let mut class = Class::on(3);
+    let mut class = Class::with_nodes(3);
     class.assignment("hw1", &[]);
     class.assignment("essay", &[]);
     class.file("tests/run_autograder", AUTOGRADER);
@@ -137,7 +137,7 @@ fn purge_removes_deleted_text_from_all_files() {
     class.cluster.await_leader();
     class.admin.run(&["account", "erase", &erased.username, "--with-work", "--reason", "asked", "--yes"]).ok();
     assert_ne!(class.cluster.monitor().run(&["purge"]).code, 0, "only operators may purge");
-    let unfinished = class.cluster.operate(&["purge"]);
+    let unfinished = class.cluster.run_as_operator(&["purge"]);
     let error = unfinished.refused(4, "NOT_YET").to_string();
     assert!(error.contains("(node 3: does not answer)"), "{error}");
     for node in [1, 2] {
@@ -145,7 +145,7 @@ fn purge_removes_deleted_text_from_all_files() {
         classmate.await_on_disk(&class, node, &[]);
     }
     class.cluster.start_node(3);
-    wait::until("the purge of node 3", PATIENCE, || is_purged(&class, 3).then_some(()));
+    wait::until("the purge of node 3", TIMEOUT, || is_purged(&class, 3).then_some(()));
     assert_gone(&class.cluster.data_dir(3), &erased.words);
     classmate.await_on_disk(&class, 3, &[]);
     let download = class.cluster.path("download");
@@ -156,7 +156,7 @@ fn purge_removes_deleted_text_from_all_files() {
     // Deleting the course takes the classmate's work, but not their account.
     class.instructor.run(&["course", "complete", "cs101"]).ok();
     class.admin.run(&["course", "delete", "cs101", "--with-work", "--yes"]).ok();
-    assert_eq!(class.cluster.operate(&["purge"]).json()["done"], true);
+    assert_eq!(class.cluster.run_as_operator(&["purge"]).json()["done"], true);
     for node in 1..=3 {
         assert_gone(&class.cluster.data_dir(node), &classmate.words[2..]);
     }

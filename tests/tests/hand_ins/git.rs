@@ -1,20 +1,20 @@
-//! Submitting with `git push`: real git, its remote helper, and a real cluster.
+//! Tests submitting with `git push`, using real git, the remote helper and a real cluster.
 
 use std::fs;
 use std::os::unix::fs::symlink;
 use std::path::PathBuf;
 
-use lectern_tests::cluster::{PATIENCE, make_file};
-use lectern_tests::{Class, Ran, wait};
+use lectern_tests::cluster::{TIMEOUT, make_file};
+use lectern_tests::{Class, RunResult, wait};
 
-/// A student's repository.
+/// A student's git repository.
 struct Repository<'a> {
     class: &'a Class,
     folder: PathBuf,
 }
 
 impl<'a> Repository<'a> {
-    /// Makes an empty one that can be pushed to `cs101/hw1`.
+    /// Creates an empty repository whose `lectern` remote points to `cs101/hw1`.
     fn new(class: &'a Class, name: &str) -> Self {
         let repository = Self { class, folder: class.cluster.path(name) };
         fs::create_dir_all(&repository.folder).expect("the folder is writable");
@@ -23,9 +23,9 @@ impl<'a> Repository<'a> {
         repository
     }
 
-    fn git(&self, args: &[&str]) -> Ran {
+    fn git(&self, args: &[&str]) -> RunResult {
         let output = self.class.student.git(&self.folder, args).output().expect("git starts");
-        Ran::new(format!("git {}", args.join(" ")), output)
+        RunResult::new(format!("git {}", args.join(" ")), output)
     }
 
     fn commit(&self, name: &str, content: &str) {
@@ -40,16 +40,16 @@ impl<'a> Repository<'a> {
         self.git(&["commit", "--quiet", "--message", "Work"]).ok();
     }
 
-    /// Pushes, and returns what git said of it.
-    fn pushes(&self, args: &[&str]) -> String {
+    /// Runs `git push`, asserts that it succeeds, and returns its stderr.
+    fn push(&self, args: &[&str]) -> String {
         self.git(&[&["push"], args].concat()).ok().stderr
     }
 
-    /// Pushes what is refused.
-    fn is_refused(&self, args: &[&str], told: &str) {
+    /// Runs `git push` and asserts that it fails with `message` in its stderr.
+    fn assert_push_refused(&self, args: &[&str], message: &str) {
         let ran = self.git(&[&["push"], args].concat());
         assert!(
-            ran.code != 0 && ran.stderr.contains(told),
+            ran.code != 0 && ran.stderr.contains(message),
             "`{}` ended with {}: {}",
             ran.command,
             ran.code,
@@ -63,79 +63,82 @@ impl<'a> Repository<'a> {
     }
 }
 
+/// Also checks that a clone contains the starter files, and that a push saves a receipt.
 #[test]
-fn a_push_submits_a_commit_once_with_a_receipt_and_a_clone_brings_the_starter_files() {
+fn repeated_push_submits_commit_once() {
     let class = super::class(1);
     let starter = class.file("starter.py", "def days(minutes): ...\n");
     class.instructor.run(&["assignment", "update", "cs101/hw1", "--attach", &starter]).ok();
     let outside = class.cluster.path("");
     let cloned = class.student.git(&outside, &["clone", "lectern::cs101/hw1"]).output().expect("git starts");
-    Ran::new("git clone".into(), cloned).ok();
+    RunResult::new("git clone".into(), cloned).ok();
     let clone = Repository { class: &class, folder: class.cluster.path("hw1") };
     assert_eq!(fs::read_to_string(clone.folder.join("starter.py")).unwrap(), "def days(minutes): ...\n");
     clone.git(&["pull", "--quiet"]).ok();
 
     clone.commit("src/days.py", "print(1)\n");
-    let told = clone.pushes(&[]);
-    assert!(told.contains("remote: ✓ submitted, on time (") && told.contains("kept by the server"), "{told}");
-    assert!(told.contains("lectern-student receipt show cs101/hw1 --attempt 1"), "{told}");
+    let output = clone.push(&[]);
+    assert!(output.contains("remote: ✓ submitted, on time (") && output.contains("kept by the server"), "{output}");
+    assert!(output.contains("lectern-student receipt show cs101/hw1 --attempt 1"), "{output}");
     assert_eq!(class.student.run(&["receipt", "list"]).json()["receipts"].as_array().map(Vec::len), Some(1));
-    let again = clone.pushes(&[]);
+    let again = clone.push(&[]);
     assert!(again.contains("remote: ✓ submitted already, on time ("), "{again}");
     assert_eq!(clone.attempts(), 1);
     let shown = class.instructor.run(&["submission", "show", "cs101/hw1", "ada"]).json();
     let names = shown["files"].as_array().expect("files").iter().map(|file| file["name"].as_str());
     assert_eq!(names.collect::<Vec<_>>(), [Some("src/days.py"), Some("starter.py")]);
 
-    // Who goes back to an earlier commit wants that one to count.
+    // Force-pushing an earlier commit creates a new attempt, because the student wants that commit to count.
     clone.commit("src/days.py", "print(2)\n");
-    clone.pushes(&[]);
+    clone.push(&[]);
     clone.git(&["reset", "--quiet", "--hard", "HEAD~"]).ok();
-    clone.pushes(&["--force"]);
+    clone.push(&["--force"]);
     assert_eq!(clone.attempts(), 3);
 }
 
 #[test]
-fn a_push_that_cannot_be_a_submission_fails_with_the_reason() {
+fn invalid_push_fails_with_reason() {
     let class = super::class(1);
     let repository = Repository::new(&class, "own");
     repository.commit("work.py", "print(1)\n");
     repository.git(&["branch", "experiment"]).ok();
-    repository.is_refused(&["lectern", "experiment"], "git push REMOTE experiment:main");
-    repository.is_refused(&["lectern", "--all"], "a push submits one branch");
-    repository.is_refused(&["-o", "soon", "lectern", "main"], "there is no option `soon`");
-    repository.is_refused(&["lectern::cs101/hw9", "main"], "hw9");
+    repository.assert_push_refused(&["lectern", "experiment"], "git push REMOTE experiment:main");
+    repository.assert_push_refused(&["lectern", "--all"], "a push submits one branch");
+    repository.assert_push_refused(&["-o", "soon", "lectern", "main"], "there is no option `soon`");
+    repository.assert_push_refused(&["lectern::cs101/hw9", "main"], "hw9");
     let link = repository.folder.join("passwords");
     symlink("../../passwords", &link).expect("the folder is writable");
     repository.commit_all();
-    repository.is_refused(&["lectern", "main"], "passwords is a link that leads out of the repository");
+    repository.assert_push_refused(&["lectern", "main"], "passwords is a link that leads out of the repository");
     fs::remove_file(link).expect("the folder is writable");
     for number in 0..501 {
         fs::create_dir_all(repository.folder.join("data")).expect("the folder is writable");
         fs::write(repository.folder.join(format!("data/{number}")), "").expect("the folder is writable");
     }
     repository.commit_all();
-    repository.is_refused(&["lectern", "main"], "`git rm -r --cached data`");
+    repository.assert_push_refused(&["lectern", "main"], "`git rm -r --cached data`");
     assert_eq!(repository.attempts(), 0);
 
-    // Lateness has a price, which a person accepts.
+    // A late push costs points, so the student must confirm it with `-o late`.
     fs::remove_dir_all(repository.folder.join("data")).expect("the folder is writable");
     repository.commit_all();
     class.instructor.run(&["policy", "set", "cs101", "--late-percent", "10", "--late-every", "day"]).ok();
     class.instructor.run(&["assignment", "update", "cs101/hw1", "--due", "2020-01-01 12:00"]).ok();
-    repository.is_refused(&["lectern", "main"], "10 % off for each day begun. To submit it late: git push -o late");
-    let late = repository.pushes(&["-o", "late", "lectern", "main"]);
+    repository
+        .assert_push_refused(&["lectern", "main"], "10 % off for each day begun. To submit it late: git push -o late");
+    let late = repository.push(&["-o", "late", "lectern", "main"]);
     assert!(late.contains("remote: ✓ submitted, late ("), "{late}");
     class.instructor.run(&["assignment", "update", "cs101/hw1", "--lock", "2020-01-02 12:00"]).ok();
     repository.commit("work.py", "print(2)\n");
-    repository.is_refused(&["lectern", "main"], "cs101/hw1 closed at");
-    repository.is_refused(&["-o", "late", "lectern", "main"], "kept as late-work request");
+    repository.assert_push_refused(&["lectern", "main"], "cs101/hw1 closed at");
+    repository.assert_push_refused(&["-o", "late", "lectern", "main"], "kept as late-work request");
     let requests = class.instructor.run(&["extension", "list", "cs101"]).json();
     assert_eq!((requests["requests"].as_array().map(Vec::len), repository.attempts()), (Some(1), 1));
 }
 
+/// Also checks that a push fails, instead of being queued, when all nodes are down.
 #[test]
-fn a_push_outlives_the_leader_and_fails_without_a_cluster() {
+fn push_survives_leader_crash() {
     let mut class = super::class(3);
     make_file(&class.cluster.path("data.bin"), 16 << 20, 7);
     let folder = {
@@ -145,16 +148,16 @@ fn a_push_outlives_the_leader_and_fails_without_a_cluster() {
         repository.folder
     };
     let mut push = class.student.git(&folder, &["push", "lectern", "main"]).spawn().expect("git starts");
-    wait::until("the files to be on their way", PATIENCE, || {
+    wait::until("the files to be on their way", TIMEOUT, || {
         let list = class.student.run(&["submission", "list", "cs101/hw1"]).json();
         let is_over = push.try_wait().expect("git runs").is_some();
         (is_over || list["pledges"].as_array().is_some_and(|pledges| !pledges.is_empty())).then_some(())
     });
     let killed = class.cluster.kill_leader();
-    let ran = Ran::new("git push".into(), push.wait_with_output().expect("git ends")).ok();
+    let ran = RunResult::new("git push".into(), push.wait_with_output().expect("git ends")).ok();
     assert!(ran.stderr.contains("remote: ✓ submitted, on time (") && ran.stderr.contains("kept by 2 of 3 servers"));
     let repository = Repository { class: &class, folder: folder.clone() };
-    assert!(repository.pushes(&["lectern", "main"]).contains("submitted already"));
+    assert!(repository.push(&["lectern", "main"]).contains("submitted already"));
     assert_eq!(repository.attempts(), 1);
 
     for node in (1..=3).filter(|node| *node != killed) {
@@ -162,6 +165,6 @@ fn a_push_outlives_the_leader_and_fails_without_a_cluster() {
     }
     let repository = Repository { class: &class, folder };
     repository.commit("more.py", "print(1)\n");
-    repository.is_refused(&["lectern", "main"], "Nothing is queued: push again later");
+    repository.assert_push_refused(&["lectern", "main"], "Nothing is queued: push again later");
     assert_eq!(class.student.run(&["outbox", "list"]).json()["queued"].as_array().map(Vec::len), Some(0));
 }

@@ -1,11 +1,11 @@
-//! The sections of a course: assignments, materials, threads, announcements, the audit trail; and outages.
+//! Actions for a course's assignments, materials, threads, announcements and audit trail, and for outages.
 
 use lectern_tui_kit::action::{Action, Group, LIST, ROWS, Scope};
-use lectern_tui_kit::shared::{search, talk};
+use lectern_tui_kit::shared::{discussion, search};
 
 use super::{ADD, BANK, DELETE, EDIT, QUIZ, TOPICS};
 
-/// The sections of a course, by digit.
+/// Actions that switch to each tab of the course screen, bound to the keys 1 to 8.
 pub const SECTIONS: [Action; 8] = [
     Action::new("assignments", &["1"], "assignments", "Assignments of the course."),
     Action::new("people", &["2"], "people", "People of the course."),
@@ -16,12 +16,12 @@ pub const SECTIONS: [Action; 8] = [
     Action::new("requests", &["7"], "requests", "Work that students sent after an assignment closed."),
     Action::new("audit", &["8"], "audit", "Changes to grades, dates and settings of the course."),
 ];
-/// The section on the right.
+/// Switches to the next tab of the course screen.
 pub const NEXT_SECTION: Action = Action::new("next-section", &["tab"], "next section", "Go to the next section.");
-/// The section on the left.
+/// Switches to the previous tab of the course screen.
 pub const PREVIOUS_SECTION: Action =
     Action::new("previous-section", &["shift-tab"], "previous section", "Go to the previous section.");
-/// Settings of the course.
+/// Opens the course settings.
 pub const COURSE_SETTINGS: Action = Action::new(
     "settings",
     &["S"],
@@ -29,7 +29,7 @@ pub const COURSE_SETTINGS: Action = Action::new(
     "Change the course's title, term and time zone; publish or complete it.",
 );
 
-/// Outages of the cluster.
+/// Opens the list of cluster outages.
 pub const OUTAGES: Action =
     Action::new("outages", &["O"], "outages", "Show outages of the server, and extend the dates that they affected.");
 
@@ -53,29 +53,32 @@ pub(super) const COURSE: Group = Group {
     ],
 };
 
-/// The outages of the cluster.
+/// Key bindings for the list of outages.
 pub const OUTAGES_SCOPE: Scope = Scope { name: "outages", title: "Outages", groups: &[&LIST] };
-/// More time.
-pub const MORE: Action = Action::new("more", &["+", "l", "right"], "more time", "Give an hour more.").in_bar();
-/// Less time.
-pub const LESS: Action = Action::new("less", &["-", "h", "left"], "less time", "Give an hour less.");
-/// Later dates, too.
-pub const FURTHER: Action =
+/// Lengthens the extension for an outage by one hour.
+pub const MORE_TIME: Action = Action::new("more", &["+", "l", "right"], "more time", "Give an hour more.").in_bar();
+/// Shortens the extension for an outage by one hour.
+pub const LESS_TIME: Action = Action::new("less", &["-", "h", "left"], "less time", "Give an hour less.");
+/// Widens the range of dates to extend after an outage by half a day.
+pub const MORE_DATES: Action =
     Action::new("further", &[">"], "later dates, too", "Include dates up to half a day later.").in_bar();
-/// Fewer dates.
-pub const NEARER: Action = Action::new("nearer", &["<"], "fewer dates", "Exclude the last half day of dates.");
-/// Do it.
+/// Narrows the range of dates to extend after an outage by half a day.
+pub const FEWER_DATES: Action = Action::new("nearer", &["<"], "fewer dates", "Exclude the last half day of dates.");
+/// Extends the listed dates to make up for an outage.
 pub const EXTEND: Action = Action::new("extend", &["ctrl-s"], "extend …", "Extend the dates that are shown.").in_bar();
-const EXTENDING: Group =
-    Group { name: "extending", title: "More time after an outage", actions: &[EXTEND, MORE, LESS, FURTHER, NEARER] };
-/// More time because of an outage.
+const EXTENDING: Group = Group {
+    name: "extending",
+    title: "More time after an outage",
+    actions: &[EXTEND, MORE_TIME, LESS_TIME, MORE_DATES, FEWER_DATES],
+};
+/// Key bindings for extending dates after an outage.
 pub const EXTENDING_SCOPE: Scope =
     Scope { name: "extending", title: "More time after an outage", groups: &[&EXTENDING, &ROWS] };
 
-/// Publish an assignment, or hide it.
+/// Publishes or hides the selected assignment.
 pub const PUBLISH: Action =
     Action::new("publish", &["p"], "publish/hide", "Publish the assignment, or hide it from students.").in_bar();
-/// Opens the extensions.
+/// Opens the extensions of the selected assignment.
 pub const OVERRIDES: Action = Action::new(
     "overrides",
     &["o"],
@@ -89,47 +92,47 @@ const ASSIGNMENTS: Group = Group {
     actions: &[ADD, EDIT, PUBLISH, DELETE, BANK, TOPICS, QUIZ, OVERRIDES],
 };
 const OVERRIDES_GROUP: Group = Group { name: "overrides", title: "Extensions", actions: &[ADD, EDIT, DELETE] };
-/// The extensions of an assignment.
+/// Key bindings for an assignment's list of extensions.
 pub const OVERRIDES_SCOPE: Scope = Scope { name: "overrides", title: "Extensions", groups: &[&OVERRIDES_GROUP, &LIST] };
 
-/// The assignments of a course.
+/// Key bindings for a course's assignments tab.
 pub const ASSIGNMENTS_SCOPE: Scope =
     Scope { name: "assignments", title: "Course: assignments", groups: &[&ASSIGNMENTS, &COURSE, &LIST] };
 
-/// A new module.
+/// Adds a module for materials.
 pub const NEW_MODULE: Action = Action::new("module", &["m"], "new module", "Add a module for materials.").in_bar();
-/// Change the module of the selected material.
+/// Edits the module of the selected material.
 pub const EDIT_MODULE: Action =
     Action::new("edit-module", &["M"], "edit module", "Change the name or release date of the selected module.");
 /// Shows who opened the selected material.
-pub const OPENED: Action =
+pub const WHO_OPENED: Action =
     Action::new("opened", &["w"], "who opened it", "Show which students opened the selected material.").in_bar();
 
 const MATERIALS: Group =
-    Group { name: "materials", title: "Materials", actions: &[ADD, EDIT, DELETE, NEW_MODULE, EDIT_MODULE, OPENED] };
-/// The materials of a course.
+    Group { name: "materials", title: "Materials", actions: &[ADD, EDIT, DELETE, NEW_MODULE, EDIT_MODULE, WHO_OPENED] };
+/// Key bindings for a course's materials tab.
 pub const MATERIALS_SCOPE: Scope =
     Scope { name: "materials", title: "Course: materials", groups: &[&MATERIALS, &COURSE, &LIST] };
-/// The students who opened a material.
+/// Key bindings for the list of students who opened a material.
 pub const OPENINGS_SCOPE: Scope = Scope { name: "openings", title: "Who opened a material", groups: &[&ROWS] };
 
-/// The threads of a course.
+/// Key bindings for a course's threads tab.
 pub const THREADS_SCOPE: Scope =
-    Scope { name: "threads", title: "Course: threads", groups: &[&talk::THREADS, &COURSE, &LIST] };
-/// The announcements of a course.
+    Scope { name: "threads", title: "Course: threads", groups: &[&discussion::THREADS, &COURSE, &LIST] };
+/// Key bindings for a course's announcements tab.
 pub const ANNOUNCEMENTS_SCOPE: Scope = Scope {
     name: "announcements",
     title: "Course: announcements",
-    groups: &[&talk::STAFF_ANNOUNCEMENTS, &COURSE, &LIST],
+    groups: &[&discussion::STAFF_ANNOUNCEMENTS, &COURSE, &LIST],
 };
 
-/// Shows who read whose work.
+/// Shows which staff members opened which submissions.
 pub const ACCESSES: Action =
     Action::new("accesses", &["w"], "who read", "Show which staff members opened which submissions.").in_bar();
 const AUDIT: Group = Group { name: "audit", title: "Audit", actions: &[ACCESSES] };
-/// The audit trail of a course.
+/// Key bindings for a course's audit tab.
 pub const AUDIT_SCOPE: Scope = Scope { name: "audit", title: "Course: audit", groups: &[&AUDIT, &COURSE, &LIST] };
-/// The record of who read whose work.
+/// Key bindings for the list of submissions that staff members opened.
 pub const ACCESSES_SCOPE: Scope = Scope { name: "accesses", title: "Submissions read by staff", groups: &[&ROWS] };
-/// The audit trail of the installation.
+/// Key bindings for the audit trail of all courses.
 pub const ALL_AUDIT_SCOPE: Scope = Scope { name: "all-audit", title: "Audit", groups: &[&LIST] };

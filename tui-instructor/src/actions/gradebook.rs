@@ -1,22 +1,22 @@
-//! The gradebook: what is imported, curved, weighted and exported.
+//! Actions for the gradebook: imports, curves, weights and exports.
 
 use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 
 use super::{ADD, COURSE, DELETE, EDIT};
 
-/// One column to the left.
+/// Selects the previous assignment column.
 pub const LEFT: Action = Action::new("left", &["h", "left"], "previous column", "Go one assignment to the left.");
-/// One column to the right.
+/// Selects the next assignment column.
 pub const RIGHT: Action =
     Action::new("right", &["l", "right"], "next column", "Go one assignment to the right.").in_bar();
-/// Export.
+/// Exports the gradebook as a CSV file in Canvas's format.
 pub const EXPORT: Action =
     Action::new("export", &["E"], "export", "Save the whole gradebook as a CSV file in Canvas's columns.").in_bar();
 
-/// Groups and weights.
+/// Opens the assignment groups and their weights.
 pub const GROUPS: Action =
     Action::new("groups", &["w"], "weights", "Show assignment groups, weights, drops and the grading scheme.").in_bar();
-/// Statistics.
+/// Shows statistics for the selected column.
 pub const STATISTICS: Action = Action::new(
     "statistics",
     &["t"],
@@ -24,7 +24,7 @@ pub const STATISTICS: Action = Action::new(
     "Show mean, median, quartiles and a histogram of the selected column.",
 )
 .in_bar();
-/// Other dates or an excuse.
+/// Gives the selected student other dates or more attempts, or excuses them from the assignment.
 pub const OVERRIDE: Action = Action::new(
     "override",
     &["o"],
@@ -32,22 +32,23 @@ pub const OVERRIDE: Action = Action::new(
     "Give the selected student an extension: other dates or more attempts in the assignment, or an excuse.",
 )
 .in_bar();
-/// A final grade.
-pub const FINAL: Action = Action::new("final-grade", &["f"], "final grade", "Set the student's final grade by hand.");
+/// Sets the selected student's final grade manually.
+pub const FINAL_GRADE: Action =
+    Action::new("final-grade", &["f"], "final grade", "Set the student's final grade by hand.");
 
-/// Import grades.
+/// Imports grades from a CSV file, after a preview.
 pub const IMPORT_GRADES: Action =
     Action::new("import-grades", &["i"], "import", "Import grades from a CSV file. You see the changes first.");
-/// Curve.
+/// Adjusts all scores of the selected assignment by a rule.
 pub const CURVE: Action = Action::new(
     "curve",
     &["c"],
     "curve",
     "Change all scores of the selected assignment by a rule: add, scale, lift, or fill in missing ones.",
 );
-/// Shows the changes that can be undone.
+/// Lists recent imports and curves, so that one can be undone.
 pub const CHANGES: Action = Action::new("changes", &["u"], "undo", "Show the latest imports and curves, and undo one.");
-/// For the registrar.
+/// Exports the final grades as a CSV file for the registrar.
 pub const REGISTRAR: Action = Action::new(
     "registrar",
     &["R"],
@@ -58,20 +59,32 @@ pub const REGISTRAR: Action = Action::new(
 const GRADEBOOK: Group = Group {
     name: "gradebook",
     title: "Gradebook",
-    actions: &[RIGHT, LEFT, EXPORT, GROUPS, STATISTICS, OVERRIDE, FINAL, IMPORT_GRADES, CURVE, CHANGES, REGISTRAR],
+    actions: &[
+        RIGHT,
+        LEFT,
+        EXPORT,
+        GROUPS,
+        STATISTICS,
+        OVERRIDE,
+        FINAL_GRADE,
+        IMPORT_GRADES,
+        CURVE,
+        CHANGES,
+        REGISTRAR,
+    ],
 };
-/// Imports and curves.
+/// Key bindings for the list of imports and curves.
 pub const CHANGES_SCOPE: Scope = Scope { name: "changes", title: "Imports and curves", groups: &[&LIST] };
-/// The gradebook of a course.
+/// Key bindings for a course's gradebook tab.
 pub const GRADEBOOK_SCOPE: Scope =
     Scope { name: "gradebook", title: "Course: gradebook", groups: &[&GRADEBOOK, &COURSE, &LIST] };
 
-/// The policy.
+/// Edits the course's grading policy.
 pub const POLICY: Action =
     Action::new("policy", &["p"], "policy", "Change the grading policy: grade names, lateness, missing work.").in_bar();
 const GROUPS_GROUP: Group =
     Group { name: "groups", title: "Groups and weights", actions: &[ADD, EDIT, DELETE, POLICY] };
-/// The groups of a course.
+/// Key bindings for the list of assignment groups.
 pub const GROUPS_SCOPE: Scope = Scope { name: "groups", title: "Groups and weights", groups: &[&GROUPS_GROUP, &LIST] };
-/// Statistics.
+/// The scope of the statistics screen, which has no keys of its own.
 pub const STATISTICS_SCOPE: Scope = Scope { name: "statistics", title: "Statistics", groups: &[] };

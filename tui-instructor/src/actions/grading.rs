@@ -1,62 +1,63 @@
-//! Grading: the work of an assignment, rubrics, comments.
+//! Actions for grading submissions, and for rubrics, automatic tests and saved comments.
 
 use lectern_tui_kit::action::{Action, EDITING, Group, LIST, READER_MOVES, ROWS, Scope};
 
 use super::{ADD, DELETE, EDIT, OVERRIDE};
 
-/// Only what needs a grade, or everyone.
+/// Toggles between showing only ungraded work and showing all students.
 pub const UNGRADED: Action =
     Action::new("ungraded", &["w"], "to grade only", "Show only work that needs a grade, or all students.").in_bar();
-/// Post grades.
+/// Posts the assignment's grades, so that students can see them.
 pub const POST: Action =
     Action::new("post", &["P"], "post", "Show the grades of this assignment to students.").in_bar();
-/// Only what the person grades.
-pub const MINE: Action = Action::new("mine", &["y"], "yours only", "Show only your own students, or all.");
-/// Graders.
+/// Toggles between showing only the students assigned to this grader and showing all students.
+pub const MY_STUDENTS_ONLY: Action = Action::new("mine", &["y"], "yours only", "Show only your own students, or all.");
+/// Opens the list of the assignment's graders.
 pub const GRADERS: Action =
     Action::new("graders", &["A"], "graders", "Show each grader's students, progress and mean score.");
 const GRADERS_GROUP: Group = Group { name: "graders", title: "Graders", actions: &[EDIT] };
-/// The graders of an assignment.
+/// Key bindings for an assignment's list of graders.
 pub const GRADERS_SCOPE: Scope = Scope { name: "graders", title: "Graders", groups: &[&GRADERS_GROUP, &ROWS] };
-/// Change the assignment: what is selected is a student.
+/// Edits the assignment. The submission list uses this instead of `EDIT`, because the selected row is a student.
 pub const EDIT_ASSIGNMENT: Action =
     Action::new("edit", &["e"], "edit", "Change the assignment's title, points, dates and submission types.").in_bar();
-/// The rubric.
+/// Opens the assignment's rubric.
 pub const RUBRIC: Action =
     Action::new("rubric", &["R"], "rubric", "Show the rubric: its criteria, points and levels.").in_bar();
-/// The automatic tests.
+/// Opens the assignment's automatic tests.
 pub const TESTS: Action =
     Action::new("tests", &["T"], "tests", "Show the automatic tests: their settings, the queue, and how to set them.");
-/// Stop the tests, or start them again.
-pub const STOP: Action =
+/// Stops or restarts the automatic tests.
+pub const STOP_TESTS: Action =
     Action::new("stop", &["s"], "stop", "Hide all results and check nothing more, or start again.").in_bar();
-const CHECKER: Group = Group { name: "checker", title: "Automatic tests", actions: &[EDIT, STOP, DELETE] };
-/// The automatic tests of an assignment.
+const CHECKER: Group = Group { name: "checker", title: "Automatic tests", actions: &[EDIT, STOP_TESTS, DELETE] };
+/// Key bindings for an assignment's automatic tests.
 pub const CHECKER_SCOPE: Scope =
     Scope { name: "checker", title: "Automatic tests", groups: &[&CHECKER, &READER_MOVES] };
-/// Hide them.
+/// Hides the assignment's grades from students.
 pub const HIDE: Action =
     Action::new("hide", &["H"], "hide", "Hide the grades of this assignment from students.").in_bar();
 
-/// Post one grade, or hide it.
+/// Posts or hides the selected student's grade.
 pub const POST_ONE: Action =
     Action::new("post-one", &["p"], "post one", "Show or hide the grade of the selected student.");
 
 const QUEUE: Group = Group {
     name: "queue",
     title: "Submissions",
-    actions: &[UNGRADED, MINE, POST, HIDE, POST_ONE, OVERRIDE, EDIT_ASSIGNMENT, RUBRIC, TESTS, GRADERS],
+    actions: &[UNGRADED, MY_STUDENTS_ONLY, POST, HIDE, POST_ONE, OVERRIDE, EDIT_ASSIGNMENT, RUBRIC, TESTS, GRADERS],
 };
-/// The submissions of an assignment.
+/// Key bindings for an assignment's list of submissions.
 pub const QUEUE_SCOPE: Scope = Scope { name: "queue", title: "Submissions", groups: &[&QUEUE, &LIST] };
 
 const RUBRIC_GROUP: Group = Group { name: "rubric", title: "Rubric", actions: &[EDIT, DELETE] };
-/// The rubric of an assignment.
+/// Key bindings for an assignment's rubric.
 pub const RUBRIC_SCOPE: Scope = Scope { name: "rubric", title: "Rubric", groups: &[&RUBRIC_GROUP, &READER_MOVES] };
 
-/// The next student.
+/// Saves the grade and moves to the next student.
 pub const NEXT: Action = Action::new("next", &["n", "enter"], "next", "Save and go to the next student.").in_bar();
-/// The next student, from within the feedback: what Esc and n are, when a line joins them into one key.
+/// Saves the grade and moves to the next student, even while typing feedback. The key is alt-n because Esc followed by
+/// n can arrive from the terminal as that single key.
 pub const NEXT_FROM_TEXT: Action = Action::new(
     "next-from-text",
     &["alt-n"],
@@ -64,7 +65,7 @@ pub const NEXT_FROM_TEXT: Action = Action::new(
     "Save and go to the next student, also while you write feedback.",
 )
 .in_text();
-/// The one before, from within the feedback.
+/// Saves the grade and moves to the previous student, even while typing feedback.
 pub const PREVIOUS_FROM_TEXT: Action = Action::new(
     "previous-from-text",
     &["alt-p"],
@@ -72,18 +73,18 @@ pub const PREVIOUS_FROM_TEXT: Action = Action::new(
     "Save and go to the previous student, also while you write feedback.",
 )
 .in_text();
-/// The one before.
+/// Saves the grade and moves to the previous student.
 pub const PREVIOUS: Action =
     Action::new("previous", &["p"], "previous", "Save and go to the previous student.").in_bar();
-/// The next one that waits for a grade.
+/// Saves the grade and moves to the next ungraded submission.
 pub const NEXT_UNGRADED: Action =
     Action::new("next-ungraded", &["N"], "next to grade", "Save and go to the next submission without a grade.");
-/// Save.
+/// Saves the score and feedback.
 pub const SAVE: Action = Action::new("save", &["ctrl-s"], "save", "Save score and feedback.").in_bar().in_text();
-/// Feedback.
+/// Starts editing the feedback.
 pub const FEEDBACK: Action =
     Action::new("feedback", &["f", "tab"], "feedback", "Write feedback; Esc ends it.").in_bar();
-/// The next criterion of the rubric.
+/// Selects the next rubric criterion.
 pub const NEXT_CRITERION: Action = Action::new(
     "next-criterion",
     &["c"],
@@ -91,70 +92,71 @@ pub const NEXT_CRITERION: Action = Action::new(
     "Select the next criterion of the rubric. Digits select its levels, 0 selects none, and # starts a score in points.",
 )
 .in_bar();
-/// The criterion before.
+/// Selects the previous rubric criterion.
 pub const PREVIOUS_CRITERION: Action =
     Action::new("previous-criterion", &["x"], "previous criterion", "Select the previous criterion.");
-/// The comment on a criterion.
+/// Starts a comment on the selected criterion or line.
 pub const COMMENT: Action =
     Action::new("comment", &["m"], "comment", "Write a comment on the selected criterion or line; Esc ends it.");
-/// Lines.
-pub const LINES: Action = Action::new("lines", &["i"], "lines", "Select a line to comment on with m; Esc ends it.");
-/// Comments to use again.
-pub const LIBRARY: Action =
+/// Starts selecting a line of the submission to comment on.
+pub const SELECT_LINE: Action =
+    Action::new("lines", &["i"], "lines", "Select a line to comment on with m; Esc ends it.");
+/// Opens the saved comments, to insert one or save the current one.
+pub const SAVED_COMMENTS: Action =
     Action::new("library", &["alt-c"], "kept comments", "Insert a saved comment, or save the one you are writing.")
         .in_text();
-/// Share a comment.
+/// Starts or stops sharing a saved comment with the course's other graders.
 pub const SHARE: Action =
     Action::new("share", &["S"], "share", "Share the comment with all graders of the course, or stop sharing it.")
         .in_bar();
 const COMMENTS: Group = Group { name: "comments", title: "Saved comments", actions: &[ADD, SHARE, DELETE] };
-/// Comments to use again.
+/// Key bindings for the list of saved comments.
 pub const COMMENTS_SCOPE: Scope = Scope { name: "comments", title: "Saved comments", groups: &[&COMMENTS, &LIST] };
-/// One criterion across students.
-pub const ACROSS: Action = Action::new(
+/// Toggles grading a single criterion for each student in turn.
+pub const GRADE_BY_CRITERION: Action = Action::new(
     "across",
     &["b"],
     "by criterion",
     "Grade this criterion for one student after the other, or stop that.",
 );
-/// One of a team.
-pub const ALONE: Action =
+/// Toggles whether the score applies to this student only or to the whole team.
+pub const GRADE_INDIVIDUALLY: Action =
     Action::new("alone", &["t"], "this one alone", "Give the score to this student alone, or to the whole team.");
-/// Lateness costs nothing.
+/// Waives or reapplies the late penalty.
 pub const WAIVE: Action =
     Action::new("waive", &["w"], "waive lateness", "Deduct nothing for lateness, or apply the late policy again.");
-/// Feedback outside.
+/// Opens the feedback in an external editor.
 pub const EDIT_FEEDBACK: Action =
     Action::new("editor", &["e"], "editor", "Write the feedback in your own editor ($VISUAL, $EDITOR).");
-/// Full points.
-pub const FULL: Action = Action::new("full", &["="], "full points", "Give all points.");
-/// All points.
-pub const FULL_REST: Action = Action::new(
+/// Gives full points. With a rubric, it applies to the selected criterion.
+pub const FULL_POINTS: Action = Action::new("full", &["="], "full points", "Give all points.");
+/// Gives full points. With a rubric, it applies to every criterion that has no score yet.
+pub const FULL_POINTS_FOR_REST: Action = Action::new(
     "full-rest",
     &["A"],
     "all points",
     "Give full points. With a rubric, fill each criterion that has no score.",
 )
 .in_bar();
-/// Drops the typed text.
+/// Discards the unsaved input for this student.
 pub const REVERT: Action = Action::new("revert", &["u"], "undo", "Undo what you typed for this student.");
-/// The next part of the submission.
+/// Shows the next file of the submission.
 pub const NEXT_PART: Action =
     Action::new("next-file", &["v"], "next file", "Show the next file of the submission.").in_bar();
-/// The part before.
+/// Shows the previous file of the submission.
 pub const PREVIOUS_PART: Action =
     Action::new("previous-file", &["V"], "previous file", "Show the previous file of the submission.");
-/// Another attempt.
+/// Shows the previous attempt, wrapping around from the first to the latest.
 pub const ATTEMPTS: Action = Action::new(
     "attempts",
     &["a"],
     "other attempt",
     "Show the previous attempt; after the first, the latest. The grade belongs to the attempt that counts.",
 );
-/// Open outside.
-pub const OUTSIDE: Action =
+/// Opens the current file in an external viewer.
+pub const OPEN_IN_VIEWER: Action =
     Action::new("outside", &["o"], "open outside", "Open the file in your own viewer.").in_bar();
-/// The list of students and how their grades stand.
+/// Lists all students with the status of their grades.
 pub const STUDENTS: Action =
     Action::new("students", &["l"], "students", "Show all students and the state of their grades.").in_bar();
 
@@ -164,23 +166,23 @@ const GRADING: Group = Group {
     actions: &[
         NEXT,
         PREVIOUS,
-        FULL_REST,
+        FULL_POINTS_FOR_REST,
         NEXT_CRITERION,
         SAVE,
         FEEDBACK,
         NEXT_PART,
-        OUTSIDE,
+        OPEN_IN_VIEWER,
         STUDENTS,
         NEXT_UNGRADED,
         PREVIOUS_CRITERION,
         COMMENT,
-        LINES,
-        LIBRARY,
-        ACROSS,
-        ALONE,
+        SELECT_LINE,
+        SAVED_COMMENTS,
+        GRADE_BY_CRITERION,
+        GRADE_INDIVIDUALLY,
         WAIVE,
         EDIT_FEEDBACK,
-        FULL,
+        FULL_POINTS,
         REVERT,
         PREVIOUS_PART,
         ATTEMPTS,
@@ -188,8 +190,8 @@ const GRADING: Group = Group {
         PREVIOUS_FROM_TEXT,
     ],
 };
-/// Grading.
+/// Key bindings for the grading screen.
 pub const GRADING_SCOPE: Scope =
     Scope { name: "grading", title: "Grading", groups: &[&GRADING, &EDITING, &READER_MOVES] };
-/// The students of an assignment that is graded.
+/// Key bindings for the student list on the grading screen.
 pub const STUDENTS_SCOPE: Scope = Scope { name: "students", title: "Grading: students", groups: &[&LIST] };

@@ -1,43 +1,43 @@
-//! The first page, all courses, terms, and what waits for a grade.
+//! Actions for the home screen and the lists of courses, terms and work to grade.
 
 use lectern_tui_kit::action::{Action, Group, LIST, Scope};
 use lectern_tui_kit::shared::{account, calendar, notifications, search};
 
 use super::{ADD, DELETE, EDIT, IMPORT, REGRADES};
 
-/// The threads of the selected course.
+/// Opens the threads of the selected course.
 pub const THREADS: Action =
     Action::new("threads", &["t"], "threads", "Go to the threads of the selected course.").in_bar();
-/// Its extension requests.
+/// Opens the late-work requests of the selected course.
 pub const REQUESTS: Action =
     Action::new("requests", &["r"], "requests", "Show the late-work requests of the selected course.").in_bar();
-/// Shows work to grade, over all courses.
+/// Lists the work to grade in all of the user's courses.
 pub const WAITING: Action =
     Action::new("waiting", &["w"], "to grade", "Show work to grade in all your courses.").in_bar();
-/// Accounts.
+/// Lists all accounts. For administrators only.
 pub const ACCOUNTS: Action = Action::new("accounts", &["A"], "accounts", "Show all accounts (administrators).");
-/// The audit trail of the installation.
+/// Opens the audit trail of all courses. For administrators only.
 pub const ALL_AUDIT: Action =
     Action::new("audit", &["U"], "audit", "Show the audit trail of all courses (administrators).");
-/// Every course.
+/// Lists all courses. For administrators only.
 pub const ALL_COURSES: Action = Action::new("all-courses", &["L"], "all courses", "Show all courses (administrators).");
-/// A new course.
+/// Creates a course.
 pub const NEW_COURSE: Action = Action::new("new-course", &["a"], "new course", "Create a course.");
-/// The selected course again, for another term.
+/// Copies the selected course for another term.
 pub const COPY_COURSE: Action = Action::new(
     "copy-course",
     &["y"],
     "copy course …",
     "Copy the selected course for another term and move its dates. You see the new dates first.",
 );
-/// The selected course, for good.
+/// Permanently deletes the selected course. A course with submissions is completed instead.
 pub const DELETE_COURSE: Action = Action::new(
     "delete-course",
     &["X"],
     "delete course …",
     "Delete the selected course. A course with submissions is completed instead.",
 );
-/// Sign out.
+/// Signs out on this device.
 pub const SIGN_OUT: Action = Action::new("sign-out", &["O"], "sign out", "Sign out on this device.");
 
 const HOME: Group = Group {
@@ -47,7 +47,7 @@ const HOME: Group = Group {
         WAITING,
         THREADS,
         REQUESTS,
-        notifications::NEWS,
+        notifications::NOTIFICATIONS,
         search::SEARCH,
         calendar::CALENDAR,
         REGRADES,
@@ -64,16 +64,16 @@ const HOME: Group = Group {
         SIGN_OUT,
     ],
 };
-/// Home.
+/// Key bindings for the home screen.
 pub const HOME_SCOPE: Scope = Scope { name: "home", title: "Home", groups: &[&HOME, &LIST] };
 
-/// Terms.
+/// Opens the list of academic terms.
 pub const TERMS: Action = Action::new("terms", &["t"], "terms", "Show the terms of courses.").in_bar();
 const COURSES: Group = Group { name: "courses", title: "All courses", actions: &[TERMS, IMPORT, DELETE_COURSE] };
-/// Every course of the installation.
+/// Key bindings for the list of all courses.
 pub const COURSES_SCOPE: Scope = Scope { name: "courses", title: "All courses", groups: &[&COURSES, &LIST] };
 const TERMS_GROUP: Group = Group { name: "terms", title: "Terms", actions: &[ADD, EDIT, DELETE] };
-/// Terms.
+/// Key bindings for the list of academic terms.
 pub const TERMS_SCOPE: Scope = Scope { name: "terms", title: "Terms", groups: &[&TERMS_GROUP, &LIST] };
-/// Work to grade.
+/// Key bindings for the list of work to grade.
 pub const WAITING_SCOPE: Scope = Scope { name: "waiting", title: "To grade", groups: &[&LIST] };

@@ -1,4 +1,7 @@
-//! Everything the program's screens can do, declared once. Here is what several screens share, and the list of all screens.
+//! The actions and key bindings of the instructor program.
+//!
+//! Each action is declared once. This file holds the actions that several screens share, and `SCOPES`, which lists the
+//! key bindings of every screen.
 
 mod course;
 mod gradebook;
@@ -10,7 +13,7 @@ mod requests;
 
 use lectern_tui_kit::action::{Action, EDITING, FORM, Group, READER_MOVES, ROWS, Scope};
 use lectern_tui_kit::cluster;
-use lectern_tui_kit::shared::{account, calendar, material, notifications, search, talk};
+use lectern_tui_kit::shared::{account, calendar, discussion, material, notifications, search};
 use lectern_tui_kit::widgets::file_picker::PICKER;
 
 pub use course::*;
@@ -21,36 +24,36 @@ pub use people::*;
 pub use quizzes::*;
 pub use requests::*;
 
-/// Something new, in the section that is shown.
+/// Adds an item to the current list.
 pub const ADD: Action = Action::new("add", &["a"], "add", "Add one.").in_bar();
-/// Change what is selected.
+/// Edits the selected item.
 pub const EDIT: Action = Action::new("edit", &["e"], "edit", "Change what is selected.").in_bar();
-/// Delete what is selected.
+/// Deletes the selected item.
 pub const DELETE: Action = Action::new("delete", &["x"], "delete", "Delete what is selected.").in_bar();
 
-/// Choose a file instead of typing its path.
-pub const PICK: Action =
+/// Opens the file picker, as an alternative to typing a path.
+pub const PICK_FILE: Action =
     Action::new("pick", &["ctrl-o"], "choose file", "Choose a file on this computer.").in_bar().in_text();
-const PICKS: Group = Group { name: "picks", title: "Files", actions: &[PICK] };
-/// Filling in a form.
+const PICK_FILE_GROUP: Group = Group { name: "picks", title: "Files", actions: &[PICK_FILE] };
+/// Key bindings for forms.
 pub const FORM_SCOPE: Scope = Scope { name: "form", title: "Forms", groups: &[&FORM, &EDITING] };
-/// Filling in a form with a file in it.
+/// Key bindings for forms that have a file field.
 pub const FILE_FORM_SCOPE: Scope =
-    Scope { name: "file-form", title: "Forms with a file", groups: &[&FORM, &PICKS, &EDITING] };
+    Scope { name: "file-form", title: "Forms with a file", groups: &[&FORM, &PICK_FILE_GROUP, &EDITING] };
 
-/// Choosing a file.
+/// Key bindings for the file picker.
 pub const PICKER_SCOPE: Scope = Scope { name: "picker", title: "Choosing a file", groups: &[&PICKER] };
 
-/// Import what was looked at.
+/// Saves the changes shown in the import preview.
 pub const APPLY: Action = Action::new("apply", &["ctrl-s"], "do it", "Save the changes that are shown.").in_bar();
 const IMPORTING: Group = Group { name: "preview", title: "Import", actions: &[APPLY] };
-/// The preview of an import.
+/// Key bindings for the import preview.
 pub const IMPORT_SCOPE: Scope = Scope { name: "import", title: "Import: preview", groups: &[&IMPORTING, &ROWS] };
 
-/// One thing with all its words: a late work, an entry of the audit trail.
+/// Key bindings for the detail view of one item, such as a late-work request or an audit entry.
 pub const DETAIL_SCOPE: Scope = Scope { name: "detail", title: "Details", groups: &[&READER_MOVES] };
 
-/// All screens.
+/// The key bindings of every screen.
 pub const SCOPES: &[Scope] = &[
     HOME_SCOPE,
     COURSES_SCOPE,
@@ -100,10 +103,10 @@ pub const SCOPES: &[Scope] = &[
     search::SCOPE,
     notifications::SCOPE,
     material::READER_SCOPE,
-    talk::THREAD_SCOPE,
-    talk::MODERATION_SCOPE,
-    talk::STAFF_ANNOUNCEMENT_SCOPE,
-    talk::WRITE_SCOPE,
+    discussion::THREAD_SCOPE,
+    discussion::MODERATION_SCOPE,
+    discussion::STAFF_ANNOUNCEMENT_SCOPE,
+    discussion::WRITE_SCOPE,
     account::CONNECT_SCOPE,
     account::SIGN_IN_SCOPE,
     account::BROWSER_SCOPE,

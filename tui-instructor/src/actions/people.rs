@@ -1,23 +1,23 @@
-//! People of a course, their teams and codes, and accounts.
+//! Actions for a course's people, teams and join codes, and for accounts.
 
 use lectern_tui_kit::action::{Action, Group, LIST, ROWS, Scope};
 
 use super::{ADD, COURSE, DELETE, EDIT};
 
-/// Import a roster.
+/// Imports people from CSV files, after a preview.
 pub const IMPORT: Action =
     Action::new("import", &["i"], "import", "Import people from CSV files. You see the changes first.").in_bar();
-/// Codes for everyone who never signed in.
+/// Creates one-time codes for everyone who has never signed in.
 pub const CODES: Action =
     Action::new("codes", &["c"], "codes", "Create one-time codes for people who never signed in.").in_bar();
-/// Another role or state.
+/// Changes the selected person's role or enrolment state.
 pub const ROLE: Action = Action::new("role", &["e"], "role", "Change a person's role or state.").in_bar();
 
-/// Codes to join with.
+/// Opens the join codes, which students use to enrol themselves.
 pub const JOIN_CODES: Action =
     Action::new("join-codes", &["J"], "join codes", "Show codes with which students enrol themselves.").in_bar();
 
-/// Teams.
+/// Opens the course's team sets.
 pub const TEAM_SETS: Action =
     Action::new("teams", &["T"], "teams", "Show teams of students who submit together.").in_bar();
 
@@ -25,59 +25,63 @@ const PEOPLE: Group =
     Group { name: "people", title: "People", actions: &[ADD, ROLE, IMPORT, CODES, JOIN_CODES, TEAM_SETS] };
 
 const TEAM_SETS_GROUP: Group = Group { name: "team-sets", title: "Sets of teams", actions: &[ADD, EDIT, DELETE] };
-/// Sets of teams.
+/// Key bindings for the list of team sets.
 pub const TEAM_SETS_SCOPE: Scope =
     Scope { name: "team-sets", title: "Sets of teams", groups: &[&TEAM_SETS_GROUP, &LIST] };
-/// Draw teams.
-pub const DRAW: Action = Action::new("draw", &["d"], "draw", "Put students without a team into random teams.").in_bar();
-/// Move one member.
+/// Assigns students who have no team to random teams.
+pub const ASSIGN_RANDOM_TEAMS: Action =
+    Action::new("draw", &["d"], "draw", "Put students without a team into random teams.").in_bar();
+/// Moves a member of the selected team to another team, or removes them from it.
 pub const MOVE_MEMBER: Action =
     Action::new("move", &["m"], "move", "Move one member of the selected team into another team, or out of all.")
         .in_bar();
-/// Import teams.
+/// Imports teams from a CSV file, after a preview.
 pub const IMPORT_TEAMS: Action =
     Action::new("import", &["i"], "import", "Import teams from a CSV file. You see the changes first.").in_bar();
-const TEAMS_GROUP: Group =
-    Group { name: "teams", title: "Teams", actions: &[ADD, EDIT, MOVE_MEMBER, DRAW, IMPORT_TEAMS, DELETE] };
-/// Teams.
+const TEAMS_GROUP: Group = Group {
+    name: "teams",
+    title: "Teams",
+    actions: &[ADD, EDIT, MOVE_MEMBER, ASSIGN_RANDOM_TEAMS, IMPORT_TEAMS, DELETE],
+};
+/// Key bindings for the list of teams in a set.
 pub const TEAMS_SCOPE: Scope = Scope { name: "teams", title: "Teams", groups: &[&TEAMS_GROUP, &LIST] };
 
-/// End a code.
+/// Revokes the selected join code.
 pub const REVOKE_CODE: Action = Action::new("revoke", &["x"], "revoke", "Revoke the selected code.").in_bar();
 const JOIN_CODES_GROUP: Group =
     Group { name: "join-codes", title: "Join codes", actions: &[ADD, COPY_CODE, REVOKE_CODE] };
-/// Codes to join with.
+/// Key bindings for the list of join codes.
 pub const JOIN_CODES_SCOPE: Scope =
     Scope { name: "join-codes", title: "Join codes", groups: &[&JOIN_CODES_GROUP, &ROWS] };
-/// The people of a course.
+/// Key bindings for a course's people tab.
 pub const PEOPLE_SCOPE: Scope = Scope { name: "people", title: "Course: people", groups: &[&PEOPLE, &COURSE, &LIST] };
 
-/// Save codes.
+/// Saves the one-time codes to a CSV file that only the user can read.
 pub const SAVE_CODES: Action =
     Action::new("save-codes", &["S"], "save to a file", "Write the codes to a CSV file that only you can read.")
         .in_bar();
-/// Copy the code.
+/// Copies the selected code to the clipboard.
 pub const COPY_CODE: Action =
     Action::new("copy-code", &["y"], "copy", "Copy the selected code to the clipboard.").in_bar();
 const CODES_GROUP: Group = Group { name: "codes", title: "One-time codes", actions: &[SAVE_CODES, COPY_CODE] };
-/// One-time codes.
+/// Key bindings for the list of one-time codes.
 pub const CODES_SCOPE: Scope = Scope { name: "codes", title: "One-time codes", groups: &[&CODES_GROUP, &ROWS] };
 
-/// A code for one account.
+/// Creates a one-time code for the selected account.
 pub const CODE: Action =
     Action::new("code", &["c"], "code", "Create a one-time code to activate the account or set a new password.")
         .in_bar();
-/// Suspend, or let in again.
+/// Suspends or reactivates the selected account.
 pub const SUSPEND_ACCOUNT: Action =
     Action::new("suspend-account", &["x"], "suspend", "Suspend or reactivate the account.").in_bar();
-/// An account, for good.
+/// Permanently deletes the selected account. Its grades and work are kept under a pseudonym.
 pub const ERASE: Action =
     Action::new("erase", &["X"], "delete for good …", "Delete the account. Grades and work stay, under a pseudonym.");
 /// Opens the links to identity providers.
 pub const LINKS: Action = Action::new("links", &["L"], "links", "Show the links to your institution's sign-in.");
 const ACCOUNTS_GROUP: Group =
     Group { name: "accounts", title: "Accounts", actions: &[ADD, EDIT, CODE, SUSPEND_ACCOUNT, IMPORT, ERASE, LINKS] };
-/// Accounts.
+/// Key bindings for the list of accounts.
 pub const ACCOUNTS_SCOPE: Scope = Scope { name: "accounts", title: "Accounts", groups: &[&ACCOUNTS_GROUP, &LIST] };
 
 /// Links an account.

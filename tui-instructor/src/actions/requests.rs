@@ -1,47 +1,47 @@
-//! Actions on students' requests: late work and regrades.
+//! Actions for late-work requests and regrade requests.
 
 use lectern_tui_kit::action::{Action, Group, LIST, READER_MOVES, Scope};
 
 use super::COURSE;
 
-/// Accept.
+/// Accepts a late-work request, which turns the work into a submission.
 pub const ACCEPT: Action =
     Action::new("accept", &["y"], "accept", "Accept the work. It becomes a submission, at the time it was sent.")
         .in_bar();
-/// Decline.
+/// Declines a late-work request. The work is kept but doesn't count.
 pub const DECLINE: Action =
     Action::new("decline", &["x"], "decline", "Decline the work. It is kept and does not count.").in_bar();
-/// Only those that wait, or all.
+/// Toggles between showing only undecided late-work requests and showing all of them.
 pub const PENDING_ONLY: Action =
     Action::new("pending-only", &["o"], "open only", "Show only requests to decide, or all.").in_bar();
 
-/// Regrade requests.
+/// Opens the course's regrade requests.
 pub const REGRADES: Action = Action::new("regrades", &["R"], "regrades", "Show regrade requests.").in_bar();
-/// Grant.
+/// Grants a regrade request, with a new score and a comment.
 pub const GRANT: Action =
     Action::new("grant", &["y"], "grant", "Grant the request with a new score and a comment.").in_bar();
-/// Deny.
+/// Denies a regrade request, with a comment.
 pub const DENY: Action = Action::new("deny", &["x"], "deny", "Deny the request with a comment.").in_bar();
-/// Somebody else.
-pub const ROUTE: Action =
+/// Reassigns a regrade request to another staff member.
+pub const REASSIGN: Action =
     Action::new("route", &["m"], "pass on", "Pass the request on to another staff member.").in_bar();
-/// The work.
+/// Opens the submission that a regrade request refers to.
 pub const SEE_WORK: Action =
     Action::new("work", &["w"], "work", "Open the submission, its grade and its feedback.").in_bar();
-/// Only what waits for the person.
+/// Toggles between showing only the regrade requests assigned to the user and showing all of them.
 pub const MINE_ONLY: Action = Action::new("mine-only", &["o"], "mine only", "Show only your requests, or all.");
 const REGRADES_GROUP: Group =
-    Group { name: "regrades", title: "Regrade requests", actions: &[GRANT, DENY, ROUTE, SEE_WORK, MINE_ONLY] };
-/// The regrade requests of a course.
+    Group { name: "regrades", title: "Regrade requests", actions: &[GRANT, DENY, REASSIGN, SEE_WORK, MINE_ONLY] };
+/// Key bindings for the list of regrade requests.
 pub const REGRADES_SCOPE: Scope =
     Scope { name: "regrades", title: "Regrade requests", groups: &[&REGRADES_GROUP, &LIST] };
 
 const REQUESTS_GROUP: Group =
     Group { name: "requests", title: "Late-work requests", actions: &[ACCEPT, DECLINE, PENDING_ONLY, REGRADES] };
 const REQUEST_GROUP: Group = Group { name: "request", title: "Late-work request", actions: &[ACCEPT, DECLINE] };
-/// One of them, with the work that was sent.
+/// Key bindings for the detail view of a late-work request.
 pub const REQUEST_SCOPE: Scope =
     Scope { name: "request", title: "Late-work request", groups: &[&REQUEST_GROUP, &READER_MOVES] };
-/// The late-work requests of a course.
+/// Key bindings for a course's late-work requests tab.
 pub const REQUESTS_SCOPE: Scope =
     Scope { name: "requests", title: "Course: late-work requests", groups: &[&REQUESTS_GROUP, &COURSE, &LIST] };

@@ -1,4 +1,4 @@
-//! `account …`: accounts of the installation.
+//! Arguments of the `account` subcommands, which administrators use to manage accounts.
 
 use std::path::PathBuf;
 
@@ -6,7 +6,7 @@ use clap::{Args, Subcommand};
 
 use super::ReasonArg;
 
-/// Accounts.
+/// Subcommands for managing accounts.
 #[derive(Subcommand, Debug)]
 pub enum AccountCommand {
     /// Create an account.
@@ -15,7 +15,7 @@ pub enum AccountCommand {
     Create(CreateAccountArgs),
     /// List accounts.
     List {
-        /// Only usernames or names that contain this.
+        /// List only accounts whose username or name contains this text.
         #[arg(long, default_value = "")]
         contains: String,
     },
@@ -51,13 +51,14 @@ pub enum AccountCommand {
     Suspend {
         /// Username or id.
         user: String,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
-    /// Delete an account for good.
+    /// Delete an account permanently.
     ///
-    /// A pseudonym replaces the person's name, also in the audit trail. Grades are kept, and work unless you say otherwise.
+    /// A pseudonym replaces the person's name, even in the audit trail. Grades are kept. Work is kept unless you pass
+    /// `--with-work`.
     Erase {
         /// Username or id.
         user: String,
@@ -67,7 +68,7 @@ pub enum AccountCommand {
         /// Also delete the person's submissions, threads, messages and answers. Grades and the work of teams are kept.
         #[arg(long)]
         with_work: bool,
-        /// Only show what would be deleted with the work.
+        /// Only show what `--with-work` would delete.
         #[arg(long)]
         preview: bool,
         /// Don't ask for confirmation.
@@ -108,7 +109,7 @@ pub enum AccountCommand {
     Reactivate {
         /// Username or id.
         user: String,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
@@ -163,7 +164,7 @@ pub struct UnlinkArgs {
     pub reason: ReasonArg,
 }
 
-/// A new account.
+/// Arguments of `account create`.
 #[derive(Args, Debug)]
 #[allow(clippy::struct_excessive_bools, reason = "each is a right of its own")]
 pub struct CreateAccountArgs {
@@ -193,12 +194,12 @@ pub struct CreateAccountArgs {
     /// An account for the tutor. It can do nothing else.
     #[arg(long, conflicts_with_all = ["admin", "course_creator"])]
     pub tutor: bool,
-    /// For a runner: it checks students' programs and does nothing else.
+    /// An account for a runner. It can only check students' programs.
     #[arg(long, conflicts_with_all = ["admin", "course_creator", "tutor"])]
     pub runner: bool,
 }
 
-/// Changes of an account.
+/// Arguments of `account update`.
 #[derive(Args, Debug)]
 pub struct UpdateAccountArgs {
     /// Username or id.
@@ -224,7 +225,7 @@ pub struct UpdateAccountArgs {
     /// Whether the person can create courses.
     #[arg(long)]
     pub course_creator: Option<bool>,
-    /// Why.
+    /// The reason, for the audit trail.
     #[command(flatten)]
     pub reason: ReasonArg,
 }

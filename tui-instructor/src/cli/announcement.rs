@@ -1,18 +1,18 @@
-//! `announcement …`: what everyone in a course is told.
+//! Arguments of the `announcement` subcommands.
 
 use clap::Subcommand;
 use lectern_cli::args::CourseArg;
 use lectern_cli::threads::{self, BodyArgs};
 
-/// Announcements.
+/// Subcommands for managing a course's announcements.
 #[derive(Subcommand, Debug)]
 pub enum AnnouncementCommand {
-    /// List.
+    /// The read-only subcommands, shared with the student program.
     #[command(flatten)]
     Read(threads::AnnouncementCommand),
     /// Post an announcement to a course.
     Post {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// The title.
         #[arg(long)]
@@ -23,24 +23,24 @@ pub enum AnnouncementCommand {
     },
     /// Change an announcement.
     ///
-    /// People who read it already are not notified again.
+    /// People who have already read it are not notified again.
     Update {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
-        /// Its id, as `announcement list` shows it.
+        /// The announcement's id, from `announcement list`.
         announcement: String,
-        /// Its title.
+        /// The new title.
         #[arg(long, required_unless_present = "body")]
         title: Option<String>,
-        /// Its text (Markdown); `-` for standard input.
+        /// The new text (Markdown); `-` for standard input.
         #[arg(long)]
         body: Option<String>,
     },
     /// Remove an announcement.
     Remove {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
-        /// Its id, as `announcement list` shows it.
+        /// The announcement's id, from `announcement list`.
         announcement: String,
     },
 }

@@ -1,4 +1,4 @@
-//! `assignment …`: what is asked of students.
+//! Arguments of the `assignment` subcommands.
 
 use std::path::PathBuf;
 
@@ -39,19 +39,19 @@ impl From<WorkType> for v1::SubmissionType {
     }
 }
 
-/// How far the tutor goes in questions on graded work until it is over for the student. It begins with a hint; each recorded attempt
-/// allows one step more.
+/// The most help that the tutor gives on a graded assignment while the student can still submit. The tutor starts with
+/// a hint, and each recorded attempt unlocks one more level.
 #[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CeilingArg {
     /// The tutor's own setting.
     Default,
     /// No answers.
     Off,
-    /// A hint where to look.
+    /// A hint about where to look.
     Hint,
     /// A guiding question.
     GuidingQuestion,
-    /// The concept.
+    /// An explanation of the concept.
     Concept,
     /// A similar example.
     AnalogousExample,
@@ -70,7 +70,7 @@ impl From<CeilingArg> for v1::TutorCeiling {
     }
 }
 
-/// Settings of an assignment; what is left out stays as it is, or takes its default in a new one.
+/// Assignment settings. An omitted setting keeps its current value, or gets its default in a new assignment.
 #[derive(Args, Debug, Default)]
 pub struct SettingsArgs {
     /// The title.
@@ -94,7 +94,7 @@ pub struct SettingsArgs {
     /// When it closes. Later work becomes a late-work request.
     #[arg(long)]
     pub lock: Option<String>,
-    /// The last time to request a regrade; `none` for as long as the course runs.
+    /// The deadline for regrade requests; `none` allows them until the course ends.
     #[arg(long)]
     pub regrades: Option<String>,
     /// The kind of work that students submit; may be given several times.
@@ -106,10 +106,10 @@ pub struct SettingsArgs {
     /// The number of attempts; 0 for no limit.
     #[arg(long)]
     pub attempts: Option<u32>,
-    /// The largest size of a file, in bytes.
+    /// The maximum file size, in bytes.
     #[arg(long)]
     pub max_file_bytes: Option<u64>,
-    /// The longest text, in bytes.
+    /// The maximum text length, in bytes.
     #[arg(long)]
     pub max_text_bytes: Option<u64>,
     /// Whether students see a grade as soon as it is set (true), or when you post it (false).
@@ -118,7 +118,7 @@ pub struct SettingsArgs {
     /// Whether graders see numbers instead of names until all grades are posted.
     #[arg(long)]
     pub anonymous: Option<bool>,
-    /// Its assignment group, such as homework; `none` for none.
+    /// The assignment group, such as homework; `none` for no group.
     #[arg(long)]
     pub group: Option<String>,
     /// The set of teams that submit together, such as labs; `none` if everyone works alone.
@@ -130,22 +130,22 @@ pub struct SettingsArgs {
     /// How much help the tutor gives while students can still submit.
     #[arg(long)]
     pub tutor: Option<CeilingArg>,
-    /// Whether students can see it.
+    /// Whether students can see the assignment.
     #[arg(long)]
     pub published: Option<bool>,
 }
 
-/// Assignments.
+/// Subcommands for managing assignments.
 #[derive(Subcommand, Debug)]
 pub enum AssignmentCommand {
-    /// List, show.
+    /// The read-only subcommands, `list` and `show`.
     #[command(flatten)]
     Read(assignment::ReadCommand),
     /// Create an assignment.
     Create {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// Its settings.
+        /// The new assignment's settings.
         #[command(flatten)]
         settings: SettingsArgs,
         /// A folder of starter code. Its files go to the top of each student's folder.
@@ -157,7 +157,7 @@ pub enum AssignmentCommand {
     },
     /// Change an assignment.
     Update {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// The settings to change.
         #[command(flatten)]
@@ -165,18 +165,18 @@ pub enum AssignmentCommand {
         /// A folder of starter code. Its files go to the top of each student's folder, and replace all attached files.
         #[arg(long, value_name = "DIR")]
         starter: Option<PathBuf>,
-        /// A file or folder to attach instead of the present ones; may be given several times.
+        /// A file or folder to attach; may be given several times. Replaces the current attachments.
         #[arg(long = "attach")]
         attachments: Vec<PathBuf>,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
     /// Remove an assignment that has no submissions.
     Remove {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },

@@ -1,63 +1,63 @@
-//! `audit …`: who changed what, when and why, and who read whose work.
+//! Arguments of the `audit` subcommands, which show who changed what and who read students' work.
 
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use lectern_cli::args::{CourseArg, ForceArg};
 
-/// The audit trail.
+/// The `audit` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum AuditCommand {
-    /// List the entries of a course or of the whole server, newest first.
+    /// List the audit entries of a course or of the whole server, newest first.
     ///
-    /// Only administrators see those of the server.
+    /// Only administrators can see the server's entries.
     List {
-        /// Such as `cs101`; by default the whole server.
+        /// The course, such as `cs101`; by default the whole server.
         course: Option<CourseArg>,
-        /// Which entries.
+        /// Filters for the entries.
         #[command(flatten)]
         filter: AuditFilterArgs,
-        /// The most entries to list.
+        /// The maximum number of entries to list.
         #[arg(long, default_value_t = 50)]
         limit: usize,
     },
-    /// Export all entries as CSV, or with --json as `list` prints them.
+    /// Export all entries as CSV, or as JSON with --json.
     Export {
-        /// Such as `cs101`; by default the whole server.
+        /// The course, such as `cs101`; by default the whole server.
         course: Option<CourseArg>,
-        /// Which entries.
+        /// Filters for the entries.
         #[command(flatten)]
         filter: AuditFilterArgs,
-        /// The file; by default standard output.
+        /// The output file; by default standard output.
         #[arg(long, short)]
         output: Option<PathBuf>,
-        /// The option to replace an existing file.
+        /// Whether to replace an existing file.
         #[command(flatten)]
         force: ForceArg,
     },
-    /// List which members of the staff read which student's work, by day.
+    /// List which staff members read which student's work, by day.
     Accesses {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// Only this student's work.
         #[arg(long, default_value = "")]
         student: String,
-        /// Only what this member of the staff read.
+        /// Only work that this staff member read.
         #[arg(long, default_value = "")]
         by: String,
-        /// The most entries to list.
+        /// The maximum number of entries to list.
         #[arg(long, default_value_t = 200)]
         limit: usize,
     },
 }
 
-/// Which entries of the trail.
+/// Filters for audit entries.
 #[derive(Args, Clone, Debug, Default)]
 pub struct AuditFilterArgs {
     /// Only changes by this person.
     #[arg(long, default_value = "")]
     pub by: String,
-    /// Only actions that begin with this, such as grade or assignment.dates.
+    /// Only actions with this prefix, such as grade or assignment.dates.
     #[arg(long, default_value = "")]
     pub action: String,
     /// Only entries that contain these words.

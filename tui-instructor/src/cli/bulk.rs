@@ -1,4 +1,4 @@
-//! `grade import`, `grade curve`, `grade undo`, `grade changes`: many grades at once.
+//! Arguments of `grade import`, `grade curve`, `grade undo` and `grade changes`, which handle many grades at once.
 
 use std::path::PathBuf;
 
@@ -8,13 +8,13 @@ use lectern_cli::format;
 
 use super::ReasonArg;
 
-/// Many grades at once.
+/// The `grade` subcommands for bulk changes.
 #[derive(Subcommand, Debug)]
 pub enum BulkCommand {
     /// Import grades from a CSV file.
     ///
-    /// Lectern reads gradebooks of Lectern, Canvas, Moodle, Gradescope and nbgrader, and any file with a column of
-    /// students and one of scores. Cells with mistakes are listed, and the others are imported.
+    /// Lectern reads gradebooks from Lectern, Canvas, Moodle, Gradescope and nbgrader, and any file with a student
+    /// column and a score column. Cells with mistakes are listed, and the others are imported.
     Import {
         /// A course, if the file has a column for each assignment, or one assignment.
         scope: ScopeArg,
@@ -23,61 +23,61 @@ pub enum BulkCommand {
         /// Import nothing if a cell has a mistake.
         #[arg(long)]
         all_or_nothing: bool,
-        /// Whether it is done.
+        /// The `--preview` and `--reason` options.
         #[command(flatten)]
-        how: HowArgs,
+        how: BulkChangeArgs,
     },
     /// Curve the scores of an assignment.
     Curve {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// The rule.
+        /// The curve to apply.
         #[command(flatten)]
         rule: RuleArgs,
-        /// Whether it is done.
+        /// The `--preview` and `--reason` options.
         #[command(flatten)]
-        how: HowArgs,
+        how: BulkChangeArgs,
     },
     /// Undo an import or a curve.
     ///
     /// Grades that were changed afterwards are kept.
     Undo {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
-        /// Its id, as `grade changes` lists it; by default the latest.
+        /// The id of the change, from `grade changes`; by default the latest change.
         change: Option<String>,
-        /// Whether it is done.
+        /// The `--preview` and `--reason` options.
         #[command(flatten)]
-        how: HowArgs,
+        how: BulkChangeArgs,
     },
     /// List the latest imports and curves.
     Changes {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
     },
 }
 
-/// Whether something is done, and why.
+/// Options shared by all bulk grade changes.
 #[derive(Args, Debug)]
-pub struct HowArgs {
+pub struct BulkChangeArgs {
     /// Only show what would change.
     #[arg(long)]
     pub preview: bool,
-    /// Why.
+    /// The reason, for the audit trail.
     #[command(flatten)]
     pub reason: ReasonArg,
 }
 
-/// A rule for scores.
+/// A curve: how scores change, and for which students.
 #[derive(Args, Debug)]
 pub struct RuleArgs {
-    /// The rule for the scores.
+    /// How the scores change.
     #[command(flatten)]
     pub kind: RuleKind,
     /// Only this student; may be given several times.
     #[arg(long = "student")]
     pub students: Vec<String>,
-    /// Give nobody more than the assignment's points.
+    /// Cap scores at the assignment's points.
     #[arg(long)]
     pub within_possible: bool,
     /// Round scaled scores to multiples of this, such as 0.5; by default to 0.01.
@@ -85,12 +85,12 @@ pub struct RuleArgs {
     pub round_to: Option<i64>,
 }
 
-/// One of these.
+/// The kind of curve. Exactly one of these options is required.
 #[derive(Args, Debug)]
 #[group(required = true, multiple = false)]
 pub struct RuleKind {
     /// Add points to every score, such as 5, or deduct them, such as -2.
-    #[arg(long, value_parser = format::parse_change, allow_hyphen_values = true)]
+    #[arg(long, value_parser = format::parse_signed_points, allow_hyphen_values = true)]
     pub add: Option<i64>,
     /// Scale all scores so that the highest becomes this.
     #[arg(long, value_parser = format::parse_points)]

@@ -1,4 +1,4 @@
-//! `checker …`: automatic tests of students' programs.
+//! Arguments of the `checker` subcommands, which manage automatic tests of students' programs.
 
 use std::path::PathBuf;
 use std::str::FromStr;
@@ -10,25 +10,25 @@ use lectern_cli::format::parse_points;
 
 use super::ReasonArg;
 
-const AFTER_SET: &str = "\
+const SET_AFTER_HELP: &str = "\
 The tests are a zip or a folder, as for Gradescope, GitHub Classroom or Autolab.
 With --solution they are tried on this machine first, which needs lectern-runner.
 
 The grade is score / total * the assignment's points. The total is --total, else
 the solution's maximum, else the assignment's points when the tests were set.";
 
-/// The place where scores of tests count.
+/// How test scores are used.
 #[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ScoresArg {
     /// The score's share of the total becomes the grade.
     Grade,
-    /// Students see the results, and no grade changes.
+    /// Students see the results, but grades don't change.
     Shown,
-    /// Tests fill criteria of the rubric, as --criterion says.
+    /// Tests score the rubric criteria given with --criterion.
     Criteria,
 }
 
-/// A criterion and its tests: `style=pep8,names`.
+/// A rubric criterion and the tests that score it, written as `style=pep8,names`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct CriterionArg {
     /// The criterion's key.
@@ -51,53 +51,54 @@ impl FromStr for CriterionArg {
     }
 }
 
-/// New tests, and what goes with them.
+/// The test bundles to upload, and the code to verify them against.
 #[derive(Args, Debug)]
 pub struct TestsArgs {
-    /// A zip or a folder with the tests; without one, those that are there stay.
+    /// A zip or a folder with the tests; by default the current tests are kept.
     pub bundle: Option<PathBuf>,
-    /// A zip or a folder with public tests. Students can read all of it, and run it with `check run`.
+    /// A zip or a folder with public tests. Students can read all its files, and run the tests with `check run`.
     #[arg(long, value_name = "BUNDLE", requires = "bundle")]
     pub public: Option<PathBuf>,
-    /// A folder with your solution. The tests are set only if it gets all points, and two runs agree.
+    /// A folder with your solution. The tests are set only if the solution gets full points and two runs agree.
     #[arg(long, value_name = "DIR", requires = "bundle")]
     pub solution: Option<PathBuf>,
-    /// A folder with the starter code. The tests are set only if it gets a result, and not all points.
+    /// A folder with the starter code. The tests are set only if this code gets a result below full points.
     #[arg(long, value_name = "DIR", requires = "solution")]
     pub starter: Option<PathBuf>,
 }
 
-/// How work is checked; what is left out stays as it is.
+/// Checker settings. Omitted options keep their current value.
 #[derive(Args, Debug, Default)]
 pub struct CheckerArgs {
-    /// The place where scores count; for new tests the grade, or with --criterion the rubric.
+    /// How scores are used. New tests default to the grade, or to the rubric with --criterion.
     #[arg(long)]
     pub scores: Option<ScoresArg>,
     /// The score that earns all of the assignment's points. Existing results keep their total until a rerun.
     #[arg(long, value_name = "SCORE", value_parser = parse_total)]
     pub total: Option<i64>,
-    /// Tests that fill a criterion of the rubric, by name, number or tag; may be given several times.
+    /// The tests that score a rubric criterion, by name, number or tag; may be given several times.
     #[arg(long = "criterion", value_name = "KEY=TEST,…")]
     pub criteria: Vec<CriterionArg>,
-    /// The results that a student sees in 24 hours; 0 for all. Further work is accepted and checked, and shown later.
+    /// How many results a student sees in 24 hours; 0 for all. Further work is still checked, but its results are shown
+    /// later.
     #[arg(long, value_name = "N")]
     pub results_per_day: Option<u32>,
-    /// The attempt with the best result counts, instead of the latest; --best-counts=false takes it back.
+    /// Count the attempt with the best result instead of the latest; --best-counts=false turns this off.
     #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true", value_name = "BOOL")]
     pub best_counts: Option<bool>,
-    /// Approve that the tests' setup.sh runs with network (administrators).
+    /// Allow the tests' setup.sh to run with network access (administrators).
     #[arg(long)]
     pub allow_setup: bool,
-    /// Processor time of a check, such as 60s; 0 for the runner's default.
-    #[arg(long, value_name = "TIME", value_parser = limit)]
+    /// The processor time limit per check, such as 60s; 0 for the runner's default.
+    #[arg(long, value_name = "TIME", value_parser = parse_time_limit)]
     pub cpu: Option<Duration>,
-    /// Time until a check is ended, at most 10m; 0 for the runner's default.
-    #[arg(long, value_name = "TIME", value_parser = limit)]
+    /// The elapsed time limit per check, at most 10m; 0 for the runner's default.
+    #[arg(long, value_name = "TIME", value_parser = parse_time_limit)]
     pub wall: Option<Duration>,
-    /// Memory of a check in MiB; 0 for the runner's default.
+    /// The memory limit per check in MiB; 0 for the runner's default.
     #[arg(long, value_name = "MIB")]
     pub memory: Option<u32>,
-    /// Processes and threads of a check; 0 for the runner's default.
+    /// The maximum number of processes and threads per check; 0 for the runner's default.
     #[arg(long, value_name = "N")]
     pub processes: Option<u32>,
 }
@@ -107,83 +108,83 @@ pub fn parse_total(text: &str) -> Result<i64, String> {
     Some(parse_points(text)?).filter(|total| *total > 0).ok_or_else(|| "the total must be more than 0".into())
 }
 
-fn limit(text: &str) -> Result<Duration, String> {
-    const LONGEST: Duration = Duration::from_mins(10);
+fn parse_time_limit(text: &str) -> Result<Duration, String> {
+    const MAX_LIMIT: Duration = Duration::from_mins(10);
     let length = duration(text)?;
-    if length > LONGEST || length.subsec_nanos() != 0 {
+    if length > MAX_LIMIT || length.subsec_nanos() != 0 {
         return Err("write whole seconds, at most 10m".into());
     }
     Ok(length)
 }
 
-/// Automatic tests.
+/// The `checker` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum CheckerCommand {
-    /// Set the tests of an assignment, or change how they are used. Each submission is checked by them once you start.
-    #[command(after_help = AFTER_SET)]
+    /// Set the tests of an assignment, or change their settings. The tests run on each submission unless you stop them.
+    #[command(after_help = SET_AFTER_HELP)]
     Set {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// The tests.
+        /// The tests to upload.
         #[command(flatten)]
         tests: TestsArgs,
-        /// How work is checked.
+        /// The checker settings to change.
         #[command(flatten)]
         settings: CheckerArgs,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
     /// Show the tests' settings, the queue and the runners.
     Show {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
     },
-    /// List everyone's results, or show that of one student with all tests.
+    /// List everyone's results, or show one student's result for each test.
     Results {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// Their username.
+        /// The student's username.
         student: Option<String>,
-        /// The latest when left out.
+        /// The attempt; by default the latest.
         #[arg(long, default_value_t = 0, requires = "student")]
         attempt: u32,
     },
-    /// Hide all results and check nothing more, as when a test is wrong.
+    /// Hide all results and stop checking, for example if a test is wrong.
     Stop {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
-    /// Show the results again, and check what came in since.
+    /// Show the results again, and check work that was submitted in the meantime.
     Start {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
-    /// Remove the tests; grades stay as they are.
+    /// Remove the tests. Grades are kept.
     Remove {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
-    /// Check all work that counts by the present tests. You see which scores rise and fall before anything changes.
+    /// Run the current tests on every attempt that counts. You see which scores rise and fall before anything changes.
     Rerun {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// Apply the new scores without asking.
         #[arg(long)]
         yes: bool,
-        /// Bring back the scores from before the last rerun.
+        /// Restore the scores from before the last rerun.
         #[arg(long, conflicts_with = "yes")]
         undo: bool,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
@@ -194,7 +195,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_criterion_has_tests() {
+    fn criterion_requires_key_and_tests() {
         let parsed: CriterionArg = "style=pep8, names".parse().unwrap();
         assert_eq!((&*parsed.criterion, parsed.tests.len()), ("style", 2));
         for wrong in ["style", "style=", "=pep8", ""] {
@@ -203,8 +204,8 @@ mod tests {
     }
 
     #[test]
-    fn limits_are_whole_seconds() {
-        assert_eq!(limit("90s"), Ok(Duration::from_secs(90)));
-        assert!(limit("11m").is_err() && limit("500ms").is_err());
+    fn time_limit_rejects_fractions_and_long_times() {
+        assert_eq!(parse_time_limit("90s"), Ok(Duration::from_secs(90)));
+        assert!(parse_time_limit("11m").is_err() && parse_time_limit("500ms").is_err());
     }
 }

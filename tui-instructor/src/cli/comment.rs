@@ -1,19 +1,19 @@
-//! `comment …`: words of graders.
+//! Arguments of the `comment` subcommands, which manage graders' comments.
 
 use clap::Subcommand;
 use lectern_cli::args::{AssignmentRef, CourseArg};
 
-/// Comments: those that are kept to be used again, and those on single lines of a work.
+/// The `comment` subcommands, for saved comments and for comments on lines of a submission.
 #[derive(Subcommand, Debug)]
 pub enum CommentCommand {
-    /// List your saved comments in a course, and those that all graders share.
+    /// List your saved comments in a course, and the comments shared by all graders.
     List {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
     },
     /// Save a comment to use it again.
     Keep {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// The text (Markdown); `-` for standard input.
         text: String,
@@ -26,29 +26,29 @@ pub enum CommentCommand {
     },
     /// Delete a saved comment.
     ///
-    /// It stays where it was used.
+    /// Feedback that already uses the comment doesn't change.
     Delete {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
-        /// Its id, as `comment list` shows it.
+        /// The comment's id, from `comment list`.
         id: String,
     },
     /// Comment on a line of a student's work.
     ///
     /// The student sees it with the posted grade.
     Line {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// Username or id.
         user: String,
-        /// The line's number, from 1.
+        /// The line number, starting at 1.
         line: u32,
         /// The text; `-` for standard input. An empty text deletes the comment named with `--id`.
         text: String,
         /// The file; by default the submitted text.
         #[arg(long)]
         file: Option<String>,
-        /// In a notebook: the cell's number, from 1.
+        /// The cell number in a notebook, starting at 1.
         #[arg(long, default_value_t = 0, requires = "file")]
         cell: u32,
         /// The attempt; by default the one that counts.

@@ -1,4 +1,4 @@
-//! `course …`: courses.
+//! Arguments of the `course` subcommands.
 
 use std::path::PathBuf;
 
@@ -9,11 +9,11 @@ use lectern_proto::v1;
 /// The tutor's mode in a course.
 #[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TutorModeArg {
-    /// Answers students.
+    /// The tutor answers students.
     On,
-    /// Answers students after one of the staff has approved the answer.
+    /// The tutor answers students after a staff member approves the answer.
     Review,
-    /// Off.
+    /// The tutor doesn't answer.
     Off,
 }
 
@@ -27,7 +27,7 @@ impl From<TutorModeArg> for v1::TutorMode {
     }
 }
 
-/// Courses.
+/// The `course` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum CourseCommand {
     /// Create a course.
@@ -38,26 +38,26 @@ pub enum CourseCommand {
     Update(UpdateCourseArgs),
     /// Show a course to its students.
     Publish {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
     },
     /// Hide a course from its students.
     Unpublish {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
     },
     /// Complete a course.
     ///
     /// It stays readable and can't be changed.
     Complete {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
     },
-    /// Delete a course for good.
+    /// Delete a course permanently.
     ///
-    /// Its short name can be used again. If students have work in it, complete it instead, or delete it with the work.
+    /// Its short name can be used again. If the course has students' work, complete it instead, or use --with-work.
     Delete {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// Also delete the students' work and grades of a completed course (administrators).
         #[arg(long)]
@@ -71,7 +71,7 @@ pub enum CourseCommand {
     },
     /// List courses.
     List {
-        /// All courses of the server (administrators).
+        /// List all courses on the server (administrators).
         #[arg(long)]
         all: bool,
         /// Only courses of this term.
@@ -80,17 +80,17 @@ pub enum CourseCommand {
     },
     /// Accept the invitation to a course.
     Accept {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
     },
     /// Decline the invitation to a course.
     Decline {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
     },
     /// Show one course with its syllabus.
     Show {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
     },
     /// Export a course to a file.
@@ -117,7 +117,7 @@ pub enum CourseCommand {
     },
 }
 
-/// A new course.
+/// The arguments of `course create`.
 #[derive(Args, Debug)]
 pub struct CreateCourseArgs {
     /// The short name, such as `cs101`.
@@ -128,10 +128,10 @@ pub struct CreateCourseArgs {
     /// The title.
     #[arg(long)]
     pub title: String,
-    /// The term, such as "Autumn 2026". If the server has terms, one of them.
+    /// The term, such as "Autumn 2026". If the server has terms, it must be one of them.
     #[arg(long, default_value = "")]
     pub term: String,
-    /// The time zone of its dates, such as Europe/Berlin.
+    /// The time zone of the course's dates, such as Europe/Berlin.
     #[arg(long, default_value = "")]
     pub time_zone: String,
     /// A file with the syllabus (Markdown).
@@ -142,10 +142,10 @@ pub struct CreateCourseArgs {
     pub instructor: String,
 }
 
-/// Changes of a course.
+/// The arguments of `course update`.
 #[derive(Args, Debug)]
 pub struct UpdateCourseArgs {
-    /// Such as `cs101`.
+    /// The course, such as `cs101`.
     pub course: CourseArg,
     /// The course code as printed.
     #[arg(long)]
@@ -159,7 +159,7 @@ pub struct UpdateCourseArgs {
     /// The term.
     #[arg(long)]
     pub term: Option<String>,
-    /// The time zone of its dates.
+    /// The time zone of the course's dates.
     #[arg(long)]
     pub time_zone: Option<String>,
     /// A file with the syllabus (Markdown).
@@ -171,33 +171,33 @@ pub struct UpdateCourseArgs {
     /// Whether the tutor answers: always, after approval by the staff, or never.
     #[arg(long)]
     pub tutor: Option<TutorModeArg>,
-    /// The storage for one student's files, in bytes.
+    /// The storage quota for one student's files, in bytes.
     #[arg(long)]
     pub student_quota_bytes: Option<u64>,
-    /// The storage for all files of the course, in bytes.
+    /// The storage quota for all files of the course, in bytes.
     #[arg(long)]
     pub course_quota_bytes: Option<u64>,
-    /// The revision that you changed, from `course show --json`. If somebody else changed the course, your change is
-    /// refused.
+    /// The revision that your change is based on, from `course show --json`. If somebody else has changed the course
+    /// since, your change is refused.
     #[arg(long)]
     pub base: Option<u64>,
 }
 
-/// How long students' work is kept.
+/// The arguments of `course retention`.
 #[derive(Args, Debug)]
 pub struct RetentionArgs {
-    /// Such as `cs101`; without it, the rule for all courses.
+    /// The course, such as `cs101`; omit it for the rule for all courses.
     pub course: Option<CourseArg>,
-    /// Delete the work so many months after the course is completed.
+    /// Delete the work this many months after the course is completed.
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     pub months: Option<u32>,
-    /// Keep the work.
+    /// Keep the work indefinitely.
     #[arg(long, conflicts_with = "months")]
     pub keep: bool,
     /// Follow the rule for all courses again.
     #[arg(long, requires = "course", conflicts_with_all = ["months", "keep"])]
     pub default: bool,
-    /// Months for which every course keeps its work at least (administrators); 0 for no such limit.
+    /// The minimum number of months that every course must keep work (administrators); 0 for no minimum.
     #[arg(long, value_name = "N", conflicts_with = "course")]
     pub least: Option<u32>,
     /// Only show what would be deleted in the named course, and when.
@@ -208,9 +208,9 @@ pub struct RetentionArgs {
 /// The arguments of `course export`.
 #[derive(Args, Debug)]
 pub struct ExportCourseArgs {
-    /// Such as `cs101`.
+    /// The course, such as `cs101`.
     pub course: CourseArg,
-    /// The file; by default `cs101.zip` in this folder.
+    /// The output file; by default named after the course, such as `cs101.zip`, in this folder.
     #[arg(long, short)]
     pub output: Option<PathBuf>,
     /// Also export who is enrolled. An import ignores it.
@@ -219,26 +219,26 @@ pub struct ExportCourseArgs {
     /// Also export people, their work with its files, and grades. An import ignores them.
     #[arg(long)]
     pub work: bool,
-    /// The option to replace an existing file.
+    /// Whether to replace an existing file.
     #[command(flatten)]
     pub force: ForceArg,
 }
 
-/// An archive, and what becomes of it.
+/// The arguments of `course import`.
 #[derive(Args, Debug)]
 pub struct ImportCourseArgs {
-    /// The file.
+    /// The file from `course export`.
     pub file: PathBuf,
     /// The new course's short name; by default the old one.
     #[arg(long = "as", value_name = "SLUG")]
     pub slug: Option<String>,
-    /// The new course's term, such as "Spring 2027"; "" for none. If the server has terms, one of them.
+    /// The new course's term, such as "Spring 2027"; "" for none. If the server has terms, it must be one of them.
     #[arg(long)]
     pub term: Option<String>,
     /// The instructor's username; by default you.
     #[arg(long, default_value = "")]
     pub instructor: String,
-    /// Add what is missing to an existing course.
+    /// Add missing content to an existing course.
     #[arg(long)]
     pub add: bool,
     /// Only check the file, and show what it contains.
@@ -246,17 +246,17 @@ pub struct ImportCourseArgs {
     pub check: bool,
 }
 
-/// A course for another term.
+/// The arguments of `course copy`.
 #[derive(Args, Debug)]
 pub struct CopyCourseArgs {
-    /// Such as `cs101`.
+    /// The course to copy, such as `cs101`.
     pub from: CourseArg,
     /// The new course's short name, such as `cs101-s27`.
     pub to: String,
-    /// The date of the new course's first date, such as 2027-04-12.
+    /// Move the dates so that the first one falls on this day, such as 2027-04-12.
     #[arg(long, value_name = "DAY", conflicts_with = "shift")]
     pub start: Option<String>,
-    /// How far to move its dates, such as 26w or 182d; -7d moves them a week back.
+    /// How far to move the dates, such as 26w or 182d; -7d moves them a week back.
     #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
     pub shift: Option<String>,
     /// The new course's title.
@@ -271,7 +271,7 @@ pub struct CopyCourseArgs {
     /// Also copy the announcements.
     #[arg(long)]
     pub announcements: bool,
-    /// Add what is missing to an existing course.
+    /// Add missing content to an existing course.
     #[arg(long)]
     pub add: bool,
     /// Only show what would be copied, and the new dates.

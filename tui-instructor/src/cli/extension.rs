@@ -1,24 +1,24 @@
-//! `extension …`: work offered after the lock date.
+//! Arguments of the `late-work` subcommands (alias `extension`), for work sent after an assignment closed.
 
 use clap::Subcommand;
 use lectern_cli::args::{CourseArg, ScopeArg};
 
-/// Extension requests.
+/// The `late-work` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum ExtensionCommand {
     /// List late-work requests.
     List {
-        /// A course, or one assignment of it.
+        /// A course or an assignment.
         scope: ScopeArg,
-        /// Only requests that wait for a decision.
+        /// Only undecided requests.
         #[arg(long)]
         pending: bool,
     },
     /// Accept a request.
     ///
-    /// The work becomes a submission with the time at which it was sent.
+    /// The work becomes a submission, dated when the student sent it.
     Accept {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// The request's id.
         request: String,
@@ -30,7 +30,7 @@ pub enum ExtensionCommand {
     ///
     /// The work is kept, but it is not a submission.
     Decline {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// The request's id.
         request: String,

@@ -1,4 +1,4 @@
-//! `feedback …`: scores, words and files for many students at once.
+//! Arguments of `feedback upload`, which saves scores, comments and files for many students at once.
 
 use std::path::PathBuf;
 
@@ -7,7 +7,7 @@ use lectern_cli::args::AssignmentRef;
 
 use super::ReasonArg;
 
-/// Feedback made outside of Lectern.
+/// The `feedback` subcommands, for feedback written outside Lectern.
 #[derive(Subcommand, Debug)]
 pub enum FeedbackCommand {
     /// Upload scores, comments and files from a folder.
@@ -16,32 +16,32 @@ pub enum FeedbackCommand {
     Upload(UploadFeedbackArgs),
 }
 
-/// A folder, as `submission fetch` makes it.
+/// The arguments of `feedback upload`.
 #[derive(Args, Debug)]
 pub struct UploadFeedbackArgs {
-    /// Such as `cs101/hw3`.
+    /// The assignment, such as `cs101/hw3`.
     pub assignment: AssignmentRef,
-    /// The folder.
+    /// The folder, laid out as by `submission fetch`.
     pub dir: PathBuf,
-    /// The table with the scores; by default `grades.csv` in the folder.
+    /// The CSV file with the scores; by default `grades.csv` in the folder.
     #[arg(long, value_name = "FILE")]
     pub scores: Option<PathBuf>,
-    /// How the folder is made.
+    /// Selects the nbgrader folder layout.
     #[command(flatten)]
     pub nbgrader: NbgraderArg,
     /// Only show what would be saved.
     #[arg(long)]
     pub preview: bool,
-    /// Why.
+    /// The reason, for the audit trail.
     #[command(flatten)]
     pub reason: ReasonArg,
 }
 
-/// Whether a folder is a course of nbgrader.
+/// The `--nbgrader` option, which selects nbgrader's folder layout.
 #[derive(Args, Clone, Debug, Default)]
 pub struct NbgraderArg {
-    /// Read the folder of an nbgrader course: `submitted/USERNAME/NAME/` and `feedback/USERNAME/NAME/`. NAME is the
-    /// assignment's name in nbgrader; by default the same as here.
+    /// Use nbgrader's folder layout: `submitted/USERNAME/NAME/` and `feedback/USERNAME/NAME/`. NAME is the assignment's
+    /// name in nbgrader; by default its short name in Lectern.
     #[arg(long, value_name = "NAME", num_args = 0..=1, require_equals = true, default_missing_value = "")]
     pub nbgrader: Option<String>,
 }

@@ -1,4 +1,4 @@
-//! `grade …`: grades.
+//! Arguments of the `grade` subcommands.
 
 use std::path::PathBuf;
 
@@ -8,21 +8,21 @@ use lectern_cli::format;
 
 use super::{BulkCommand, ReasonArg};
 
-/// Grades.
+/// The `grade` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum GradeCommand {
-    /// Import, curve, undo.
+    /// The subcommands that import, curve and undo many grades at once.
     #[command(flatten)]
     Bulk(BulkCommand),
     /// Set a grade.
     ///
     /// The student sees it when it is posted.
     Set {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// Username or id.
         user: String,
-        /// Such as 87.5.
+        /// The score, such as 87.5.
         #[arg(value_parser = format::parse_points)]
         score: i64,
         /// A comment for the student (Markdown); `-` for standard input.
@@ -34,17 +34,17 @@ pub enum GradeCommand {
         /// The attempt that you graded. Needed only if there are several.
         #[arg(long)]
         attempt: Option<u32>,
-        /// Whether to waive the deduction for lateness; by default as before.
+        /// Whether to waive the late deduction; by default unchanged.
         #[arg(long)]
         waive_late: Option<bool>,
-        /// For teams: whether the grade is only for this student, and stays when the team is graded again; by default
-        /// as before.
+        /// For teams: whether the grade applies only to this student and is kept when the team is graded again; by
+        /// default unchanged.
         #[arg(long)]
         only: Option<bool>,
-        /// The revision of the grade that you changed; by default the latest.
+        /// The grade revision that your change is based on; by default the latest.
         #[arg(long)]
         base: Option<u64>,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
@@ -56,41 +56,41 @@ pub enum GradeCommand {
     ///
     /// Students see it when the course is completed.
     Final {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// Username or id.
         user: String,
         /// A percentage, such as 90, or `computed` for the calculated one.
         percent: String,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
     /// Post grades, so that students see them.
     Post {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// Usernames or ids; by default everyone.
         users: Vec<String>,
     },
     /// Hide posted grades.
     Hide {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// Usernames or ids; by default everyone.
         users: Vec<String>,
     },
 }
 
-/// The rubric scores for a submission.
+/// The arguments of `grade mark`.
 #[derive(Args, Debug)]
 pub struct MarkArgs {
-    /// Such as `cs101/hw3`.
+    /// The assignment, such as `cs101/hw3`.
     pub assignment: AssignmentRef,
     /// Username or id.
     pub user: String,
-    /// Such as `right=mostly` (a level), `style=names,twice` (several levels), `proof=2.5` (points) or `style=` (no
-    /// level applies). In a quiz, the number of the question: `3=2.5`.
+    /// Rubric scores, such as `right=mostly` (a level), `style=names,twice` (several levels), `proof=2.5` (points) or
+    /// `style=` (no level applies). In a quiz, use the question's number: `3=2.5`.
     #[arg(value_parser = parse_mark)]
     pub marks: Vec<MarkArg>,
     /// A comment on a criterion, such as `right=Try 0.`
@@ -100,39 +100,39 @@ pub struct MarkArgs {
     #[arg(long)]
     pub clear: Vec<String>,
     /// Points to add to the rubric scores, such as 1 or -0.5.
-    #[arg(long, value_parser = format::parse_change, allow_hyphen_values = true)]
+    #[arg(long, value_parser = format::parse_signed_points, allow_hyphen_values = true)]
     pub adjustment: Option<i64>,
     /// The attempt that you graded. Needed only if there are several.
     #[arg(long)]
     pub attempt: Option<u32>,
-    /// Why.
+    /// The reason, for the audit trail.
     #[command(flatten)]
     pub reason: ReasonArg,
 }
 
-/// The mark of one criterion.
+/// The score for one rubric criterion, given as levels or as points.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MarkArg {
-    /// Its key.
+    /// The criterion's key.
     pub criterion: String,
-    /// Keys of levels.
+    /// The keys of the selected levels. Empty if points were given.
     pub levels: Vec<String>,
-    /// Or points.
+    /// The points, if they were given instead of levels.
     pub points: Option<i64>,
 }
 
-fn parse_mark(typed: &str) -> Result<MarkArg, String> {
-    let (criterion, what) =
-        typed.split_once('=').ok_or("write the criterion and its level or points, such as right=mostly")?;
-    let points = format::parse_points(what).ok().filter(|_| what.starts_with(|c: char| c.is_ascii_digit()));
-    let levels = if points.is_some() { "" } else { what };
+fn parse_mark(text: &str) -> Result<MarkArg, String> {
+    let (criterion, value) =
+        text.split_once('=').ok_or("write the criterion and its level or points, such as right=mostly")?;
+    let points = format::parse_points(value).ok().filter(|_| value.starts_with(|c: char| c.is_ascii_digit()));
+    let levels = if points.is_some() { "" } else { value };
     let levels = levels.split(',').filter(|level| !level.is_empty()).map(ToOwned::to_owned).collect();
     Ok(MarkArg { criterion: criterion.into(), levels, points })
 }
 
-fn parse_comment(typed: &str) -> Result<(String, String), String> {
-    let (criterion, words) = typed.split_once('=').ok_or("write the criterion and a comment, such as right=Try 0.")?;
-    Ok((criterion.into(), words.into()))
+fn parse_comment(text: &str) -> Result<(String, String), String> {
+    let (criterion, comment) = text.split_once('=').ok_or("write the criterion and a comment, such as right=Try 0.")?;
+    Ok((criterion.into(), comment.into()))
 }
 
 #[cfg(test)]
@@ -140,7 +140,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_mark_is_a_level_several_or_points() {
+    fn parses_levels_or_points() {
         let mark = |typed| parse_mark(typed).map(|it| (it.levels, it.points));
         assert_eq!(mark("right=mostly"), Ok((vec!["mostly".into()], None)));
         assert_eq!(mark("style=names,twice"), Ok((vec!["names".into(), "twice".into()], None)));

@@ -1,25 +1,25 @@
-//! `grader …`: who grades whose work.
+//! Arguments of the `grader` subcommands, which assign students to graders.
 
 use clap::Subcommand;
 use lectern_cli::args::AssignmentRef;
 
 use super::ReasonArg;
 
-/// Graders. Anyone of the staff may grade anybody; this says who does.
+/// The `grader` subcommands. They only divide the work: any staff member may still grade any student.
 #[derive(Subcommand, Debug)]
 pub enum GraderCommand {
-    /// List graders: their progress, the mean of their grades, and what they are reading.
+    /// List graders with their progress, their mean grade, and the work that they have open.
     List {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
     },
     /// Assign students to graders, evenly or by section.
     ///
-    /// Students who have a grader keep them.
+    /// Students who already have a grader keep that grader.
     Assign {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// Usernames or ids of graders. Each student goes to the grader with the fewest.
+        /// Usernames or ids of graders. Each student goes to the grader with the fewest students.
         graders: Vec<String>,
         /// A section and its grader, such as `A=tom`.
         #[arg(long = "section", value_parser = parse_section)]
@@ -30,13 +30,13 @@ pub enum GraderCommand {
         /// Assign all students again. Without graders, unassign all students.
         #[arg(long)]
         anew: bool,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
 }
 
-fn parse_section(typed: &str) -> Result<(String, String), String> {
-    let (section, grader) = typed.rsplit_once('=').ok_or("write a section and its grader, such as A=tom")?;
+fn parse_section(text: &str) -> Result<(String, String), String> {
+    let (section, grader) = text.rsplit_once('=').ok_or("write a section and its grader, such as A=tom")?;
     Ok((section.into(), grader.into()))
 }

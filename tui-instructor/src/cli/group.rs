@@ -1,4 +1,4 @@
-//! `group …`: assignment groups, their weights, and what is dropped.
+//! Arguments of the `group` subcommands, which manage assignment groups, their weights and dropped scores.
 
 use clap::{Args, Subcommand};
 use lectern_cli::args::{AssignmentRef, CourseArg};
@@ -6,16 +6,16 @@ use lectern_cli::format;
 
 use super::ReasonArg;
 
-/// How a group counts; what is left out stays as it is, or is nothing in a new one.
+/// Assignment group settings. Omitted options keep their current value, or their default in a new group.
 #[derive(Args, Debug, Default)]
 pub struct GroupArgs {
-    /// The name as printed; for a new group by default the short name.
+    /// The display name; for a new group by default the short name.
     #[arg(long)]
     pub name: Option<String>,
     /// The weight in percent, such as 40; 0 for none.
     #[arg(long, value_parser = format::parse_percent)]
     pub weight: Option<i64>,
-    /// Whether the group only adds: with a weight of 5 it gives up to 5 % more, and never lowers a grade.
+    /// Whether the group is extra credit: a weight of 5 adds up to 5 %, and never lowers a grade.
     #[arg(long)]
     pub bonus: Option<bool>,
     /// How many of the lowest scores to drop.
@@ -29,40 +29,40 @@ pub struct GroupArgs {
     pub never_drop: Option<Vec<String>>,
 }
 
-/// Assignment groups. Where none has a weight, points are added up.
+/// The `group` subcommands. If no group has a weight, the course grade is based on total points.
 #[derive(Subcommand, Debug)]
 pub enum GroupCommand {
     /// List the assignment groups of a course.
     List {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
     },
     /// Create a group.
     ///
     /// To put assignments into it, use `assignment update --group`.
     Create {
-        /// Such as `cs101/homework`.
+        /// The group, such as `cs101/homework`.
         group: AssignmentRef,
-        /// How it counts.
+        /// The new group's settings.
         #[command(flatten)]
         settings: GroupArgs,
     },
     /// Change a group.
     Update {
-        /// Such as `cs101/homework`.
+        /// The group, such as `cs101/homework`.
         group: AssignmentRef,
         /// The settings to change.
         #[command(flatten)]
         settings: GroupArgs,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
     /// Remove a group that has no assignments.
     Remove {
-        /// Such as `cs101/homework`.
+        /// The group, such as `cs101/homework`.
         group: AssignmentRef,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },

@@ -1,4 +1,4 @@
-//! `item …`: the bank of a course.
+//! Arguments of the `question` subcommands (alias `item`), which manage a course's question bank.
 
 use std::path::PathBuf;
 
@@ -8,7 +8,7 @@ use lectern_proto::v1;
 
 const EXAMPLE: &str = concat!("An example of the file:\n\n", include_str!("examples/items.toml"));
 
-/// A file format of questions.
+/// A file format for importing questions.
 #[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FormatArg {
     /// QTI 1.2, as Canvas exports it: an archive or an XML file.
@@ -32,7 +32,7 @@ pub enum KindArg {
     ShortText,
     /// Put options in order.
     Ordering,
-    /// A written answer, which a person marks.
+    /// A written answer, graded by hand.
     Essay,
 }
 
@@ -49,7 +49,7 @@ impl From<KindArg> for v1::ItemKind {
     }
 }
 
-/// Which items.
+/// Filters for `question list`.
 #[derive(Args, Debug, Default)]
 pub struct FilterArgs {
     /// Only this topic.
@@ -61,7 +61,7 @@ pub struct FilterArgs {
     /// Only this kind.
     #[arg(long)]
     pub kind: Option<KindArg>,
-    /// Only questions that contain this.
+    /// Only questions that contain this text.
     #[arg(long, default_value = "")]
     pub text: String,
     /// List archived questions instead.
@@ -75,35 +75,35 @@ pub struct FilterArgs {
     pub drafted: bool,
 }
 
-/// Items to be practised, or no longer.
+/// The arguments of `question release` and `question withdraw`.
 #[derive(Args, Debug)]
 pub struct ReleaseArgs {
-    /// Such as `cs101`.
+    /// The course, such as `cs101`.
     pub course: CourseArg,
     /// The questions' numbers.
     #[arg(required_unless_present = "topic")]
     pub items: Vec<u32>,
-    /// All questions on this topic, too.
+    /// Also include all questions on this topic.
     #[arg(long)]
     pub topic: Option<String>,
 }
 
-/// The bank.
+/// The `question` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum ItemCommand {
     /// List questions.
     List {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
-        /// Which.
+        /// Filters for the questions.
         #[command(flatten)]
         filter: FilterArgs,
     },
     /// Print a question in the format of question files.
-    // `--version` is the item's here.
+    // Here `--version` selects the question's version, so clap's own flag is disabled.
     #[command(disable_version_flag = true)]
     Show {
-        /// Such as `cs101/12`.
+        /// The question, such as `cs101/12`.
         item: NumberedArg,
         /// The version; by default the latest.
         #[arg(long, default_value_t = 0)]
@@ -114,7 +114,7 @@ pub enum ItemCommand {
     /// `question show` prints this format, and `question add --help` has an example.
     #[command(after_long_help = EXAMPLE)]
     Add {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// The file; `-` for standard input.
         file: PathBuf,
@@ -125,16 +125,16 @@ pub enum ItemCommand {
     /// Import questions from another system.
     ///
     /// Lectern reads QTI 1.2 from Canvas and others (.zip, .imscc, .xml), and GIFT and XML from Moodle. Questions that
-    /// can't be imported are listed with their line, and the others are added.
+    /// can't be imported are listed with their line number, and the others are added.
     Import {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// The file.
         file: PathBuf,
         /// The file's format; by default recognised from its content.
         #[arg(long)]
         format: Option<FormatArg>,
-        /// A topic for all questions, besides those in the file; may be given several times.
+        /// A topic to add to every imported question; may be given several times.
         #[arg(long = "topic")]
         topics: Vec<String>,
         /// The difficulty of all questions, from 1 to 5.
@@ -148,7 +148,7 @@ pub enum ItemCommand {
     ///
     /// Attempts keep the version that they began with.
     Edit {
-        /// Such as `cs101/12`.
+        /// The question, such as `cs101/12`.
         item: NumberedArg,
         /// The file; `-` for standard input.
         #[arg(long)]
@@ -158,13 +158,13 @@ pub enum ItemCommand {
     ///
     /// Quizzes no longer draw it, and you can't add it to one.
     Archive {
-        /// Such as `cs101/12`.
+        /// The question, such as `cs101/12`.
         item: NumberedArg,
     },
     /// Restore an archived question, or approve a model's draft.
     #[command(visible_alias = "approve")]
     Restore {
-        /// Such as `cs101/12`.
+        /// The question, such as `cs101/12`.
         item: NumberedArg,
     },
     /// Let the tutor's model draft questions on a material.
@@ -172,11 +172,11 @@ pub enum ItemCommand {
     /// Only the staff see the drafts. List them with `question list --drafted`, then use `question approve` or
     /// `question archive`.
     Draft {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// The material's short name.
         material: String,
-        /// How many questions.
+        /// How many questions to draft.
         #[arg(long, default_value_t = 5, value_parser = clap::value_parser!(u32).range(1..=20))]
         count: u32,
         /// A topic for all questions.
@@ -196,8 +196,9 @@ pub enum ItemCommand {
 
 #[cfg(test)]
 mod tests {
+    /// The example in `--help` must parse, and must also appear in the instructor guide.
     #[test]
-    fn the_example_can_be_added_and_is_that_of_the_guide() {
+    fn help_example_parses_and_matches_guide() {
         let example = include_str!("examples/items.toml");
         assert_eq!(lectern_items::read_items(example).map(|items| items.len()), Ok(4));
         assert!(include_str!("../../../docs/instructor.md").contains(example));

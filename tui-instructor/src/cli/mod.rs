@@ -1,4 +1,5 @@
-//! The subcommands: `noun verb`, plus the short `next` and `status`. One file a noun.
+//! The command-line interface. Most subcommands have the form `noun verb`, and each noun has its own file. `next` and
+//! `status` are single words.
 
 mod account;
 mod announcement;
@@ -46,7 +47,7 @@ pub use account::{AccountCommand, CreateAccountArgs, LinkArgs, UnlinkArgs, Updat
 pub use announcement::AnnouncementCommand;
 pub use assignment::{AssignmentCommand, SettingsArgs};
 pub use audit::{AuditCommand, AuditFilterArgs};
-pub use bulk::{BulkCommand, HowArgs, RuleArgs};
+pub use bulk::{BulkChangeArgs, BulkCommand, RuleArgs};
 pub use checker::{CheckerArgs, CheckerCommand, CriterionArg, ScoresArg, TestsArgs, parse_total};
 pub use comment::CommentCommand;
 pub use course::{
@@ -65,7 +66,7 @@ pub use mastery::MasteryCommand;
 pub use material::MaterialCommand;
 pub use module::ModuleCommand;
 pub use outage::{OutageCommand, TimeArgs};
-pub use overrides::{OverrideArgs, OverrideCommand, WhomArgs};
+pub use overrides::{ExtensionTargetArgs, OverrideArgs, OverrideCommand};
 pub use policy::{IntervalArg, PolicyArgs, PolicyCommand};
 pub use quiz::{QuizCommand, RegradeArgs};
 pub use receipt::ReceiptCommand;
@@ -83,25 +84,25 @@ pub use thread::ThreadCommand;
 #[derive(Parser, Debug)]
 #[command(name = "lectern-instructor", version, about, long_about = None, propagate_version = true)]
 pub struct Cli {
-    /// Options of every subcommand.
+    /// Options shared by all subcommands.
     #[command(flatten)]
     pub global: GlobalArgs,
-    /// Options of the full screen.
+    /// Options for the full-screen interface.
     #[command(flatten)]
     pub tui: TuiArgs,
-    /// The subcommand; without one, the full screen opens.
+    /// The subcommand to run. If there is none, the full-screen interface opens.
     #[command(subcommand)]
     pub command: Option<Command>,
 }
 
-/// The subcommands.
+/// The top-level subcommands of `lectern-instructor`.
 #[derive(Subcommand, Debug)]
 #[allow(clippy::large_enum_variant, reason = "a program has one")]
 pub enum Command {
-    /// Account, tokens and connection.
+    /// Commands for the user's account, tokens and connection.
     #[command(flatten)]
     Shared(SharedCommand),
-    /// Keys, completions, manual.
+    /// Commands that print key bindings, shell completions and the manual.
     #[command(flatten)]
     Guide(GuideCommand),
     /// List work to grade, by course.
@@ -219,7 +220,7 @@ pub enum Command {
     Watch(WatchArgs),
 }
 
-/// Why something is changed.
+/// The `--reason` option, shared by commands whose changes appear in the audit trail.
 #[derive(Args, Debug, Default)]
 pub struct ReasonArg {
     /// The reason, for the audit trail.

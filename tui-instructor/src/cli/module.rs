@@ -1,47 +1,47 @@
-//! `module …`: the order of the materials.
+//! Arguments of the `module` subcommands. Modules group and order a course's materials.
 
 use clap::Subcommand;
 use lectern_cli::args::CourseArg;
 
-/// Modules.
+/// The `module` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum ModuleCommand {
     /// Create a module.
     Create {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
-        /// Its name.
+        /// The module's name.
         name: String,
-        /// When students can see it.
+        /// When the module becomes visible to students.
         #[arg(long)]
         release: Option<String>,
     },
     /// List the modules of a course.
     List {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
     },
     /// Change a module.
     Update {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
-        /// Its id.
+        /// The module's id.
         module: String,
-        /// Its name.
+        /// The new name.
         #[arg(long)]
         name: Option<String>,
-        /// Its position, from 1.
+        /// The position in the course, starting at 1.
         #[arg(long)]
         position: Option<u32>,
-        /// When students can see it; `none` for now.
+        /// When the module becomes visible to students; `none` for immediately.
         #[arg(long)]
         release: Option<String>,
     },
     /// Delete a module that has no materials.
     Delete {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
-        /// Its name or id.
+        /// The module's name or id.
         module: String,
     },
 }

@@ -1,4 +1,4 @@
-//! `outage …`: when the cluster took no work, and more time because of it.
+//! Arguments of the `outage` subcommands, which list outages and extend the dates that they affected.
 
 use std::time::Duration;
 
@@ -7,14 +7,14 @@ use lectern_cli::args::{CourseArg, duration};
 
 use super::ReasonArg;
 
-/// How much time, and for which dates.
+/// Selects an outage, the dates to move, and how far to move them.
 #[derive(Args, Clone, Debug, Default)]
 pub struct TimeArgs {
     /// When the outage began, as `outage list` shows it; by default the latest outage.
     #[arg(long, value_name = "TIME")]
     pub began: Option<String>,
-    /// How much more time to give, such as 2h; by default the outage's length in whole hours. Dates during the outage
-    /// count from its end.
+    /// How much more time to give, such as 2h; by default the outage's length in whole hours. For dates during the
+    /// outage, the time is added to the outage's end.
     #[arg(long, value_parser = duration)]
     pub extra: Option<Duration>,
     /// Also move dates up to this long after the outage.
@@ -22,18 +22,18 @@ pub struct TimeArgs {
     pub reach: Duration,
 }
 
-/// Outages.
+/// The `outage` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum OutageCommand {
     /// List outages, latest first.
     List,
-    /// Extend the dates of a course that an outage affected, for everyone.
+    /// Extend the course dates that an outage affected, for all students.
     ///
-    /// Running it again changes nothing more.
+    /// Running the command twice doesn't move the dates again.
     Extend {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
-        /// How much, and for which dates.
+        /// The outage, the dates to move, and how far to move them.
         #[command(flatten)]
         time: TimeArgs,
         /// Only show which dates would move.
@@ -42,7 +42,7 @@ pub enum OutageCommand {
         /// Don't ask for confirmation.
         #[arg(long)]
         yes: bool,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },

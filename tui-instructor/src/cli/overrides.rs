@@ -1,14 +1,15 @@
-//! `override …`: other dates, more attempts, or an excuse, for one student or one section.
+//! Arguments of the `extend` subcommands (alias `override`), which change dates and attempts for a student or section,
+//! or excuse a student.
 
 use clap::{Args, Subcommand};
 use lectern_cli::args::AssignmentRef;
 
 use super::ReasonArg;
 
-/// Whom it is for.
+/// The student or section that an extension applies to.
 #[derive(Args, Debug)]
 #[group(required = true, multiple = false)]
-pub struct WhomArgs {
+pub struct ExtensionTargetArgs {
     /// A student's username or id.
     #[arg(long)]
     pub student: Option<String>,
@@ -17,16 +18,16 @@ pub struct WhomArgs {
     pub section: Option<String>,
 }
 
-/// The settings of an extension; those that are left out stay as they are.
+/// Extension settings. Omitted options keep their current value.
 #[derive(Args, Debug, Default)]
 pub struct OverrideArgs {
-    /// When it opens: a date, `none` for now, or `assignment` for the assignment's own date.
+    /// When the assignment opens: a date, `none` for immediately, or `assignment` for the assignment's own date.
     #[arg(long)]
     pub unlock: Option<String>,
-    /// When it is due.
+    /// When the assignment is due.
     #[arg(long)]
     pub due: Option<String>,
-    /// When it closes.
+    /// When the assignment closes.
     #[arg(long)]
     pub lock: Option<String>,
     /// Extra attempts.
@@ -40,36 +41,36 @@ pub struct OverrideArgs {
     pub excused: Option<bool>,
 }
 
-/// Overrides of single students and sections.
+/// The `extend` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum OverrideCommand {
     /// List the extensions of an assignment.
     List {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
     },
     /// Give or change an extension.
     Set {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// Whom it is for.
+        /// The student or section that gets the extension.
         #[command(flatten)]
-        whom: WhomArgs,
+        whom: ExtensionTargetArgs,
         /// The settings of the extension.
         #[command(flatten)]
         settings: OverrideArgs,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
     /// End an extension, so that the assignment's own dates apply.
     End {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// Whom it is for.
+        /// The student or section whose extension ends.
         #[command(flatten)]
-        whom: WhomArgs,
-        /// Why.
+        whom: ExtensionTargetArgs,
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },

@@ -1,4 +1,4 @@
-//! `policy …`: what holds for all grades of a course.
+//! Arguments of the `policy` subcommands, which manage a course's grading policy.
 
 use clap::{Args, Subcommand, ValueEnum};
 use lectern_cli::args::CourseArg;
@@ -6,7 +6,7 @@ use lectern_cli::format;
 
 use super::ReasonArg;
 
-/// How long an interval of lateness is.
+/// The interval by which late deductions accrue.
 #[derive(ValueEnum, Clone, Copy, Debug, PartialEq, Eq)]
 pub enum IntervalArg {
     /// By the hour.
@@ -15,19 +15,20 @@ pub enum IntervalArg {
     Day,
 }
 
-/// The policy; what is left out stays as it is.
+/// Grading policy settings. Omitted options keep their current value.
 #[derive(Args, Debug, Default)]
 pub struct PolicyArgs {
-    /// Names for percentages, from high to low, the last from 0, such as "A=90 B=80 C=70 F=0"; `none` for none.
+    /// Letter grades with their minimum percentages, from high down to 0, such as "A=90 B=80 C=70 F=0"; `none` for
+    /// none.
     #[arg(long)]
     pub scheme: Option<String>,
-    /// The deduction for each interval that late work has begun, in percent of the points; 0 for none.
+    /// The deduction for each hour or day late, rounded up, in percent of the points; 0 for none.
     #[arg(long, value_parser = format::parse_percent)]
     pub late_percent: Option<i64>,
     /// Whether to deduct by the hour or by the day.
     #[arg(long)]
     pub late_every: Option<IntervalArg>,
-    /// The lowest score that the deduction leaves, in percent of the points.
+    /// The lowest score that late deductions can lead to, in percent of the points.
     #[arg(long, value_parser = format::parse_percent)]
     pub late_floor: Option<i64>,
     /// The score for missing work, in percent of the points; `none` for no score.
@@ -38,22 +39,22 @@ pub struct PolicyArgs {
     pub late_days: Option<u32>,
 }
 
-/// The grading policy.
+/// The `policy` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum PolicyCommand {
     /// Show the grading policy and the assignment groups of a course.
     Show {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
     },
     /// Change the grading policy.
     Set {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// The settings to change.
         #[command(flatten)]
         policy: PolicyArgs,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },

@@ -1,4 +1,4 @@
-//! `quiz …`: quizzes and exams.
+//! Arguments of the `quiz` subcommands, which manage quizzes and exams.
 
 use std::path::PathBuf;
 
@@ -10,7 +10,7 @@ use super::{ReasonArg, SettingsArgs};
 
 const EXAMPLE: &str = concat!("An example of the file:\n\n", include_str!("examples/quiz.toml"));
 
-/// How an item is scored otherwise.
+/// How to regrade a question. Exactly one of these options is required.
 #[derive(Args, Debug, Default)]
 #[group(required = true, multiple = false)]
 pub struct RegradeArgs {
@@ -20,10 +20,10 @@ pub struct RegradeArgs {
     /// Also accept this typed answer.
     #[arg(long)]
     pub also_accept: Option<String>,
-    /// Give all points to everyone who got the question.
+    /// Give full points to everyone who was asked the question.
     #[arg(long)]
     pub full_points: bool,
-    /// Drop the question. The others share its points.
+    /// Drop the question. Its points are shared among the other questions.
     #[arg(long)]
     pub drop: bool,
     /// Undo earlier regrades of the question.
@@ -31,10 +31,10 @@ pub struct RegradeArgs {
     pub as_it_says: bool,
 }
 
-/// Quizzes.
+/// The `quiz` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum QuizCommand {
-    /// List, show.
+    /// The subcommands that list and show quizzes.
     #[command(flatten)]
     Read(quiz::ReadCommand),
     /// Create a quiz from a TOML file.
@@ -42,40 +42,40 @@ pub enum QuizCommand {
     /// `quiz file` prints this format, and `quiz create --help` has an example.
     #[command(after_long_help = EXAMPLE)]
     Create {
-        /// Such as `cs101/quiz1`.
+        /// The quiz, such as `cs101/quiz1`.
         quiz: AssignmentRef,
         /// The file; `-` for standard input.
         file: PathBuf,
-        /// Title, dates, attempts, and the rest that every assignment has.
+        /// The settings that every assignment has, such as title, dates and attempts.
         #[command(flatten)]
         settings: Box<SettingsArgs>,
     },
     /// Print the questions of a quiz as a file for `create` and `edit`.
     File {
-        /// Such as `cs101/quiz1`.
+        /// The quiz, such as `cs101/quiz1`.
         quiz: AssignmentRef,
     },
     /// Edit the questions of a quiz in your editor ($VISUAL, $EDITOR), or replace them from a file.
     ///
-    /// Attempts keep their questions.
+    /// Existing attempts keep their questions.
     Edit {
-        /// Such as `cs101/quiz1`.
+        /// The quiz, such as `cs101/quiz1`.
         quiz: AssignmentRef,
         /// The file; `-` for standard input.
         #[arg(long)]
         file: Option<PathBuf>,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
     /// List all attempts.
     Results {
-        /// Such as `cs101/quiz1`.
+        /// The quiz, such as `cs101/quiz1`.
         quiz: AssignmentRef,
     },
     /// Show a student's attempt.
     Attempt {
-        /// Such as `cs101/quiz1`.
+        /// The quiz, such as `cs101/quiz1`.
         quiz: AssignmentRef,
         /// The student's username.
         student: String,
@@ -86,18 +86,18 @@ pub enum QuizCommand {
     /// Show statistics for each question: how often it was asked and answered correctly, its discrimination, and the
     /// options chosen.
     Statistics {
-        /// Such as `cs101/quiz1`.
+        /// The quiz, such as `cs101/quiz1`.
         quiz: AssignmentRef,
     },
     /// Regrade a question in all attempts, past and future.
     ///
     /// The audit trail lists every change.
     Regrade {
-        /// Such as `cs101/quiz1`.
+        /// The quiz, such as `cs101/quiz1`.
         quiz: AssignmentRef,
         /// The question's number in the question bank.
         item: u32,
-        /// How.
+        /// How to regrade the question.
         #[command(flatten)]
         rule: RegradeArgs,
         /// The reason, for the audit trail.
@@ -108,8 +108,9 @@ pub enum QuizCommand {
 
 #[cfg(test)]
 mod tests {
+    /// The example in `--help` must parse, and must also appear in the instructor guide.
     #[test]
-    fn the_example_can_be_asked_and_is_that_of_the_guide() {
+    fn help_example_parses_and_matches_guide() {
         let example = include_str!("examples/quiz.toml");
         assert_eq!(lectern_items::read_quiz(example).map(|quiz| quiz.entries.len()), Ok(2));
         assert!(include_str!("../../../docs/instructor.md").contains(example));

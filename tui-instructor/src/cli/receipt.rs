@@ -1,14 +1,14 @@
-//! `receipt …`: receipts that students show, and the keys that sign them.
+//! Arguments of the `receipt` subcommands, which verify submission receipts and manage the signing keys.
 
 use clap::Subcommand;
 use lectern_cli::receipt;
 
 use super::ReasonArg;
 
-/// Receipts.
+/// The `receipt` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum ReceiptCommand {
-    /// Show one, and the keys that sign.
+    /// The subcommands that show a receipt and the signing keys.
     #[command(flatten)]
     Shared(receipt::ReceiptCommand),
     /// Verify a receipt, and compare it with the server's record.
@@ -16,7 +16,7 @@ pub enum ReceiptCommand {
     /// The exit code is 0 if the receipt is valid. Otherwise it is 1, and the reason is `RECEIPT_CHANGED`,
     /// `RECEIPT_KEY_UNKNOWN`, `NOT_A_RECEIPT` or `RECEIPT_DIFFERS`.
     Verify {
-        /// The receipt.
+        /// The receipt to verify.
         #[command(flatten)]
         args: receipt::VerifyArgs,
         /// Only verify the signature, with the saved keys. This needs no connection.
@@ -27,7 +27,7 @@ pub enum ReceiptCommand {
     ///
     /// Earlier receipts stay valid.
     RotateKey {
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },

@@ -1,4 +1,4 @@
-//! `roster …`: the people of a course.
+//! Arguments of the `roster` subcommands, which manage who is enrolled in a course.
 
 use std::path::PathBuf;
 
@@ -29,14 +29,14 @@ impl From<Role> for v1::EnrollmentType {
     }
 }
 
-/// Whether somebody takes part.
+/// The state of an enrolment.
 #[derive(ValueEnum, Clone, Copy, Debug)]
 pub enum StateArg {
     /// Enrolled.
     Active,
     /// Can't see the course. Work and grades are kept.
     Inactive,
-    /// Can read their own work and grades, and change nothing.
+    /// Can read their own work and grades, but can't change anything.
     Completed,
 }
 
@@ -50,20 +50,20 @@ impl From<StateArg> for v1::EnrollmentState {
     }
 }
 
-/// The people of a course.
+/// The `roster` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum RosterCommand {
     /// Import people from Canvas's SIS files, or from a registrar's class list.
     ///
     /// SIS files can be given one by one or in a zip file. Rows with mistakes are listed, and the others are imported.
     Import {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         #[arg(required_unless_present = "all")]
         course: Option<CourseArg>,
         /// Import into every course that the file names, such as a registrar's export of a department (administrators).
         #[arg(long, conflicts_with = "course")]
         all: bool,
-        /// The term of the files. A course code such as `CS 101` then means the course in that term.
+        /// The term that the files are for. A course code such as `CS 101` then means the course in that term.
         #[arg(long, requires = "all")]
         term: Option<String>,
         /// `enrollments.csv`, a zip file that contains it, or a class list.
@@ -75,7 +75,7 @@ pub enum RosterCommand {
         /// `sections.csv`, for the names of sections.
         #[arg(long)]
         sections: Option<PathBuf>,
-        /// `courses.csv`, if the rows use other course ids than Lectern.
+        /// `courses.csv`, if the course ids in the files differ from Lectern's.
         #[arg(long)]
         courses: Option<PathBuf>,
         /// Import nothing if a row has a mistake.
@@ -90,7 +90,7 @@ pub enum RosterCommand {
     },
     /// Excuse students from work that was due before they joined.
     Excuse {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// Usernames or ids; by default everyone.
         users: Vec<String>,
@@ -100,7 +100,7 @@ pub enum RosterCommand {
     },
     /// List the people of a course.
     List {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// Only this role.
         #[arg(long)]
@@ -108,7 +108,7 @@ pub enum RosterCommand {
     },
     /// Create one-time codes for people who have never signed in and have no valid code.
     Codes {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// Usernames or ids, to create codes for these people only. Their earlier codes stop working.
         users: Vec<String>,
@@ -118,20 +118,20 @@ pub enum RosterCommand {
         /// Write the codes to a CSV file that only you can read.
         #[arg(long, short)]
         output: Option<PathBuf>,
-        /// The option to replace an existing file.
+        /// Whether to replace an existing file.
         #[command(flatten)]
         force: ForceArg,
     },
     /// Add somebody who has an account.
     Add {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// Username or id.
         user: String,
         /// The role.
         #[arg(long, default_value = "student")]
         role: Role,
-        /// The section; by default the course's own. May be given several times.
+        /// The section; by default the course's default section. May be given several times.
         #[arg(long)]
         section: Vec<String>,
         /// For a teaching assistant: limit them to this section's students. May be given several times.
@@ -143,25 +143,25 @@ pub enum RosterCommand {
     },
     /// Change somebody's role.
     Role {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// Username or id.
         user: String,
         /// The new role.
         role: Role,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
     /// Limit a teaching assistant to the students of some sections.
     Limit {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// Username or id.
         user: String,
-        /// Names of sections; none to remove the limit.
+        /// Section names; omit them to remove the limit.
         sections: Vec<String>,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
@@ -169,38 +169,38 @@ pub enum RosterCommand {
     ///
     /// A section that doesn't exist is created.
     Move {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// Username or id.
         user: String,
         /// The section; may be given several times.
         #[arg(required = true)]
         section: Vec<String>,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
     /// Give a student extra time in all quizzes of the course, including later ones.
     ExtraTime {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// Username or id.
         user: String,
-        /// The extra time in percent of each time limit: 50 for half as much again, 0 for none.
+        /// The extra time in percent of each time limit, such as 50; 0 for none.
         percent: u32,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
     /// Make somebody's enrolment active, inactive or completed.
     State {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// Username or id.
         user: String,
         /// The new state.
         state: StateArg,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
@@ -208,11 +208,11 @@ pub enum RosterCommand {
     ///
     /// Their work is kept.
     Remove {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// Username or id.
         user: String,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },

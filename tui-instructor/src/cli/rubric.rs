@@ -1,4 +1,4 @@
-//! `rubric …`: what work is judged by.
+//! Arguments of the `rubric` subcommands.
 
 use std::path::PathBuf;
 
@@ -7,36 +7,36 @@ use lectern_cli::args::AssignmentRef;
 
 use super::ReasonArg;
 
-/// Rubrics: criteria with points and levels. Students see them beforehand.
+/// The `rubric` subcommands. A rubric lists criteria with points and levels, and students see it before they submit.
 #[derive(Subcommand, Debug)]
 pub enum RubricCommand {
     /// Show the rubric of an assignment.
     Show {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
     },
-    /// Print the rubric as a TOML file for `rubric set`, or an example if there is none.
+    /// Print the rubric as a TOML file for `rubric set`, or an example if there is no rubric.
     File {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
     },
     /// Set the rubric from a file.
     ///
-    /// The assignment sets the points. Grades with rubric scores are calculated again.
+    /// This also sets the assignment's points. Grades with rubric scores are calculated again.
     Set {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// A TOML file; `-` for standard input.
         file: PathBuf,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
     /// Edit the rubric in your editor ($VISUAL, $EDITOR).
     Edit {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
@@ -44,9 +44,9 @@ pub enum RubricCommand {
     ///
     /// Grades are kept.
     Remove {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },

@@ -1,16 +1,16 @@
-//! `similar …`: passages that several students have in common, as JPlag finds them.
+//! Arguments of the `similar` subcommands, which use JPlag to find similar passages in students' work.
 
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use lectern_cli::args::AssignmentRef;
 
-/// Similar passages.
+/// The `similar` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum SimilarCommand {
-    /// Write a folder that JPlag reads, and print the command to run. Done again it brings what is new.
+    /// Export the work to a folder for JPlag, and print the command to run. Export again to add newer work.
     Export(ExportSimilarArgs),
-    /// List the pairs of a result of JPlag, or show the similar passages of one side by side.
+    /// List the pairs in a JPlag result, or show one pair's similar passages side by side.
     Show {
         /// The file that JPlag wrote, such as similar.jplag.
         result: PathBuf,
@@ -32,16 +32,16 @@ pub enum SimilarCommand {
         /// The pair, by its number in the list.
         #[arg(long, value_parser = clap::value_parser!(u32).range(1..))]
         pair: u32,
-        /// What you saw in the passages; `-` for standard input.
+        /// Your notes on the passages; `-` for standard input.
         #[arg(long)]
         note: String,
     },
 }
 
-/// The work to compare.
+/// The arguments of `similar export`.
 #[derive(Args, Debug)]
 pub struct ExportSimilarArgs {
-    /// Such as `cs101/hw3`.
+    /// The assignment, such as `cs101/hw3`.
     pub assignment: AssignmentRef,
     /// The folder to write.
     pub dir: PathBuf,

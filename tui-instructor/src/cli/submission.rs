@@ -1,26 +1,26 @@
-//! `submission …`: what students handed in.
+//! Arguments of the `submission` subcommands.
 
 use clap::Subcommand;
-use lectern_cli::args::{AssignmentRef, IntoArg, PagesArg};
+use lectern_cli::args::{AssignmentRef, PagesArg, SaveDirArg};
 
 use super::{NbgraderArg, ReasonArg};
 
-/// Submissions.
+/// The `submission` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum SubmissionCommand {
-    /// List the attempt that counts for everyone, or all attempts of one student.
+    /// List each student's attempt that counts, or all attempts of one student.
     List {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// Only this student.
         user: Option<String>,
-        /// Only submissions to grade.
+        /// Only submissions that need grading.
         #[arg(long)]
         needs_grading: bool,
     },
     /// Show one attempt.
     Show {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// Username or id.
         user: String,
@@ -46,7 +46,7 @@ pub enum SubmissionCommand {
     },
     /// Print the text of a submitted file, page by page.
     Read {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// Username or id.
         user: String,
@@ -56,7 +56,7 @@ pub enum SubmissionCommand {
         /// The file's name. Needed only if there are several files.
         #[arg(long)]
         file: Option<String>,
-        /// Which pages.
+        /// The pages to print.
         #[command(flatten)]
         pages: PagesArg,
     },
@@ -64,14 +64,14 @@ pub enum SubmissionCommand {
     ///
     /// Run it again to get newer work.
     Fetch {
-        /// Such as `cs101/hw3`.
+        /// The assignment, such as `cs101/hw3`.
         assignment: AssignmentRef,
         /// Only this student.
         user: Option<String>,
         /// The folder to save into.
         #[command(flatten)]
-        into: IntoArg,
-        /// How everyone's folders are made.
+        into: SaveDirArg,
+        /// Selects the nbgrader layout when fetching everyone's work.
         #[command(flatten)]
         nbgrader: NbgraderArg,
     },

@@ -1,4 +1,4 @@
-//! `team …`: students who hand in as one.
+//! Arguments of the `team` subcommands. A team is a group of students who submit together.
 
 use std::path::PathBuf;
 
@@ -6,34 +6,34 @@ use clap::Subcommand;
 use lectern_cli::args::CourseArg;
 use lectern_cli::team;
 
-/// Teams.
+/// The `team` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum TeamCommand {
-    /// List.
+    /// The subcommand that lists teams.
     #[command(flatten)]
     Read(team::ReadCommand),
     /// Create a set of teams.
     ///
     /// To use it for an assignment: `assignment update --teams`.
     Create {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
         /// The set's short name, such as `labs`.
         team_set: String,
-        /// The most members in a team, if students sign up; 0 for any number.
+        /// The maximum team size when students sign up; 0 for no limit.
         #[arg(long, default_value_t = 0)]
         max_size: u32,
         /// Let students join and leave teams until their team has started to work.
         #[arg(long)]
         sign_up: bool,
     },
-    /// Change a set.
+    /// Change a set of teams.
     Update {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
-        /// The set.
+        /// The set's short name.
         team_set: String,
-        /// The most members in a team; 0 for any number.
+        /// The maximum team size; 0 for no limit.
         #[arg(long)]
         max_size: Option<u32>,
         /// Whether students can join and leave teams.
@@ -42,31 +42,31 @@ pub enum TeamCommand {
     },
     /// Create a team, or replace its members.
     ///
-    /// Members leave their other team in the set.
+    /// Students who are in another team of the set leave that team.
     Set {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
-        /// The set.
+        /// The set's short name.
         team_set: String,
         /// The team's name.
         team: String,
-        /// All members, by username or id; none for an empty team.
+        /// All members, by username or id; omit them for an empty team.
         members: Vec<String>,
     },
     /// Put students without a team into random teams.
     Draw {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
-        /// The set.
+        /// The set's short name.
         team_set: String,
         /// The number of members in a team.
         size: u32,
     },
     /// Import teams from a CSV file with the columns `team` and `user_id` or `login_id`.
     Import {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
-        /// The set.
+        /// The set's short name.
         team_set: String,
         /// The file.
         file: PathBuf,
@@ -79,9 +79,9 @@ pub enum TeamCommand {
     },
     /// Delete a set, or one of its teams.
     Delete {
-        /// Such as `cs101`.
+        /// The course, such as `cs101`.
         course: CourseArg,
-        /// The set.
+        /// The set's short name.
         team_set: String,
         /// The team; by default the whole set.
         team: Option<String>,

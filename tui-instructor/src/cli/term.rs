@@ -1,38 +1,38 @@
-//! `term …`: the terms of the installation.
+//! Arguments of the `term` subcommands, which manage the server's academic terms.
 
 use clap::{Args, Subcommand};
 
-/// Terms.
+/// The `term` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum TermCommand {
     /// Create a term (administrators).
     ///
-    /// Courses are assigned to it by its name.
+    /// Use the term's name to assign courses to it.
     Create {
-        /// Such as "Autumn 2026".
+        /// The term's name, such as "Autumn 2026".
         name: String,
-        /// Its dates.
+        /// The term's first and last day.
         #[command(flatten)]
         dates: TermDates,
     },
     /// Change a term (administrators).
     ///
-    /// Its courses stay in it.
+    /// The term keeps its courses.
     Update {
-        /// Name or id.
+        /// The term's name or id.
         term: String,
-        /// Its new name.
+        /// The new name.
         #[arg(long)]
         name: Option<String>,
-        /// Its dates.
+        /// The term's first and last day.
         #[command(flatten)]
         dates: TermDates,
     },
     /// Delete a term (administrators).
     ///
-    /// Its courses are kept, and still show its name.
+    /// The term's courses are kept, and still show its name.
     Delete {
-        /// Name or id.
+        /// The term's name or id.
         term: String,
     },
     /// List the terms, the latest first.
@@ -42,10 +42,10 @@ pub enum TermCommand {
 /// When a term begins and ends.
 #[derive(Args, Debug, Default)]
 pub struct TermDates {
-    /// Its first day, such as 2026-09-01.
+    /// The first day, such as 2026-09-01.
     #[arg(long)]
     pub starts: Option<String>,
-    /// Its last day, such as 2027-01-31.
+    /// The last day, such as 2027-01-31.
     #[arg(long)]
     pub ends: Option<String>,
 }

@@ -1,4 +1,4 @@
-//! `thread …`: questions, answers, and what is taken out of the course's sight.
+//! Arguments of the `thread` subcommands, which read, answer and moderate students' questions.
 
 use clap::Subcommand;
 use lectern_cli::args::NumberedArg;
@@ -6,42 +6,42 @@ use lectern_cli::{published, threads, tutor};
 
 use super::ReasonArg;
 
-/// Threads.
+/// The `thread` subcommands.
 #[derive(Subcommand, Debug)]
 pub enum ThreadCommand {
-    /// Commands on threads that everybody has.
+    /// The thread subcommands that students also have.
     #[command(flatten)]
     Talk(threads::ThreadCommand),
-    /// Commands on answers for the staff.
+    /// The subcommands that let the staff endorse answers.
     #[command(flatten)]
     Endorse(tutor::EndorseCommand),
     /// Publish a question with its answer, for the course and the tutor.
     ///
-    /// The tutor shows the answer to students who ask the same. The new thread has your name, and doesn't refer to the student
-    /// who asked first.
+    /// The tutor shows the answer to students who ask the same question. The new thread is posted under your name, and
+    /// doesn't mention the student who asked.
     Publish(published::PublishArgs),
     /// Hide a message, such as a posted solution.
     ///
     /// Only its author and the staff can still read it.
     Hide {
-        /// Such as `cs101/12`.
+        /// The thread, such as `cs101/12`.
         thread: NumberedArg,
         /// The message's number in the thread.
         message: u32,
-        /// Show it again.
+        /// Show a hidden message again.
         #[arg(long)]
         withdraw: bool,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },
-    /// Make a public thread private, for good.
+    /// Make a public thread permanently private.
     ///
     /// Only the student who asked and the staff can still see it.
     MakePrivate {
-        /// Such as `cs101/12`.
+        /// The thread, such as `cs101/12`.
         thread: NumberedArg,
-        /// Why.
+        /// The reason, for the audit trail.
         #[command(flatten)]
         reason: ReasonArg,
     },

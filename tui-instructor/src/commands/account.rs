@@ -1,4 +1,4 @@
-//! `account …`: accounts of the installation.
+//! Runs the `account` subcommands, which manage the server's user accounts.
 
 use lectern_cli::table::{cut, keep, spare};
 use lectern_cli::{Result, Session, input, json, pages, text};
@@ -6,7 +6,7 @@ use lectern_proto::v1;
 use lectern_sis::read_people;
 use serde_json::json;
 
-use super::codes::{NO_CODES, left_out};
+use super::codes::{NO_CODES, describe_skipped};
 use super::link;
 use super::registrar;
 use super::retention;
@@ -24,7 +24,7 @@ pub async fn run(command: AccountCommand, session: &Session) -> Result<()> {
         AccountCommand::SignOut { user, yes, reason, .. } => link::sign_out(user, reason.reason, yes, session).await,
         AccountCommand::Update(args) => update(args, session).await,
         AccountCommand::Import { file, all_or_nothing, preview } => {
-            let people = read_people(&[registrar::file(&file)?]).map_err(registrar::bad_file)?;
+            let people = read_people(&[registrar::read_file(&file)?]).map_err(registrar::bad_file)?;
             let partial = registrar::require_all(&people.notes, all_or_nothing)?;
             let request = v1::ImportUsersRequest { csv: people.to_csv(|_| true), preview, partial };
             let response = session.call(request).await?;
@@ -32,13 +32,13 @@ pub async fn run(command: AccountCommand, session: &Session) -> Result<()> {
             let totals = [("created", response.created), ("unchanged", response.unchanged)];
             show_import(&response.rows, &totals, &people.notes, preview, session)
         }
-        AccountCommand::Code { users } => codes(users, session).await,
+        AccountCommand::Code { users } => issue_codes(users, session).await,
         AccountCommand::Suspend { user, reason } => set_state(user, v1::UserState::Suspended, reason, session).await,
         AccountCommand::Erase { user, preview: true, .. } => preview_erasure(user, session).await,
         AccountCommand::Erase { user, reason, with_work, yes, .. } => {
             erase(user, reason.unwrap_or_default(), with_work, yes, session).await
         }
-        AccountCommand::Refused => refused(session).await,
+        AccountCommand::Refused => list_refused_addresses(session).await,
         AccountCommand::Reactivate { user, reason } => set_state(user, v1::UserState::Active, reason, session).await,
     }
 }
@@ -54,18 +54,18 @@ async fn show(user: String, session: &Session) -> Result<()> {
     })
 }
 
-/// Asks first, by name: it cannot be taken back.
+/// Erases an account. This can't be undone, so it first asks for confirmation unless `yes` is set.
 async fn erase(user: String, reason: String, with_work: bool, yes: bool, session: &Session) -> Result<()> {
     let found = session.call(v1::GetUserRequest { user }).await?.user.unwrap_or_default();
-    let stays = if with_work {
-        let told =
+    let consequences = if with_work {
+        let preview =
             session.call(v1::PreviewDeletionRequest { user: found.user_id.clone(), ..Default::default() }).await?;
-        format!("It also deletes {}. Grades and the work of teams stay", retention::work_in_words(&told))
+        format!("It also deletes {}. Grades and the work of teams stay", retention::describe_work(&preview))
     } else {
         "Grades and work stay".to_owned()
     };
     let question = format!(
-        "Delete {} ({}) for good?\nThis erases name, address and SIS id, also in the audit trail. {stays}, under a pseudonym.",
+        "Delete {} ({}) for good?\nThis erases name, address and SIS id, also in the audit trail. {consequences}, under a pseudonym.",
         text::clean(&found.name),
         found.username
     );
@@ -79,7 +79,7 @@ async fn erase(user: String, reason: String, with_work: bool, yes: bool, session
     })
 }
 
-async fn refused(session: &Session) -> Result<()> {
+async fn list_refused_addresses(session: &Session) -> Result<()> {
     let request = |page_token| v1::ListRefusedAddressesRequest { page_token, ..Default::default() };
     let addresses = pages::all(session, request).await?;
     let to_json = |it: &v1::RefusedAddress| {
@@ -99,12 +99,12 @@ async fn refused(session: &Session) -> Result<()> {
 }
 
 async fn preview_erasure(user: String, session: &Session) -> Result<()> {
-    let told = session.call(v1::PreviewDeletionRequest { user: user.clone(), ..Default::default() }).await?;
-    session.show(retention::preview_json(&told), || {
-        let work = retention::work_in_words(&told);
+    let preview = session.call(v1::PreviewDeletionRequest { user: user.clone(), ..Default::default() }).await?;
+    session.show(retention::preview_json(&preview), || {
+        let work = retention::describe_work(&preview);
         format!(
             "Nothing was changed. `--with-work` would delete {work} of {user}; grades and the work of teams stay.\n{}",
-            retention::BACKUPS
+            retention::BACKUPS_NOTICE
         )
     })
 }
@@ -146,8 +146,8 @@ async fn list(contains: String, session: &Session) -> Result<()> {
                 user.username.clone(),
                 user.name.clone(),
                 user.sis_user_id.clone(),
-                json::name(user.state().as_str_name(), "USER_STATE"),
-                rights_in_words(user),
+                json::enum_name(user.state().as_str_name(), "USER_STATE"),
+                format_rights(user),
             ]
         });
         text::table(&["username", "name", "SIS id", "state", "rights"], rows, "No accounts match.")
@@ -181,33 +181,34 @@ async fn update(args: UpdateAccountArgs, session: &Session) -> Result<()> {
     session.show(json::user(&user), || describe(&user))
 }
 
-async fn set_state(user: String, state: v1::UserState, why: ReasonArg, session: &Session) -> Result<()> {
-    let request = v1::UpdateUserRequest { user, state: Some(state.into()), reason: why.reason, ..Default::default() };
+async fn set_state(user: String, state: v1::UserState, reason: ReasonArg, session: &Session) -> Result<()> {
+    let request =
+        v1::UpdateUserRequest { user, state: Some(state.into()), reason: reason.reason, ..Default::default() };
     let user = session.call(request).await?.user.unwrap_or_default();
     session.show(json::user(&user), || describe(&user))
 }
 
-async fn codes(users: Vec<String>, session: &Session) -> Result<()> {
+async fn issue_codes(users: Vec<String>, session: &Session) -> Result<()> {
     let response = session.call(v1::IssueCodesRequest { users, ..Default::default() }).await?;
     show_codes(&response, session)
 }
 
 /// Prints one-time codes.
-pub fn show_codes(answer: &v1::IssueCodesResponse, session: &Session) -> Result<()> {
-    let codes: Vec<_> = answer.codes.iter().map(json::code).collect();
-    session.show(json!({"codes": codes, "left_out": answer.left_out, "kept": answer.kept}), || {
-        let rows = answer.codes.iter().map(|code| {
+pub fn show_codes(response: &v1::IssueCodesResponse, session: &Session) -> Result<()> {
+    let codes: Vec<_> = response.codes.iter().map(json::code).collect();
+    session.show(json!({"codes": codes, "left_out": response.left_out, "kept": response.kept}), || {
+        let rows = response.codes.iter().map(|code| {
             let person = code.person.clone().unwrap_or_default();
             vec![person.username, person.name, code.code.clone(), text::time(code.expires_at_ms)]
         });
         let columns = [keep("username"), cut("name"), keep("one-time code"), spare("expires")];
-        let others = left_out(answer).map(|others| format!("\n\n{others}")).unwrap_or_default();
+        let others = describe_skipped(response).map(|others| format!("\n\n{others}")).unwrap_or_default();
         text::table(&columns, rows, NO_CODES) + &others
     })
 }
 
-/// Such as `admin, course creator`.
-pub fn rights_in_words(user: &v1::User) -> String {
+/// Lists a user's account rights, such as `admin, course creator`.
+pub fn format_rights(user: &v1::User) -> String {
     let rights = user.rights.unwrap_or_default();
     let held = [
         (rights.admin, "admin"),
@@ -219,8 +220,8 @@ pub fn rights_in_words(user: &v1::User) -> String {
 }
 
 fn describe(user: &v1::User) -> String {
-    let state = json::name(user.state().as_str_name(), "USER_STATE");
-    let rights = Some(rights_in_words(user)).filter(|rights| !rights.is_empty());
+    let state = json::enum_name(user.state().as_str_name(), "USER_STATE");
+    let rights = Some(format_rights(user)).filter(|rights| !rights.is_empty());
     let rights = rights.unwrap_or_else(|| "no account rights".into());
     let sis_id = if user.sis_user_id.is_empty() { "no SIS id".into() } else { format!("SIS id {}", user.sis_user_id) };
     let sorted = match &*user.sortable_name {

@@ -1,4 +1,4 @@
-//! `announcement …`.
+//! Runs the `announcement` subcommands.
 
 use lectern_cli::{Result, Session, input, json, threads};
 use lectern_proto::v1;
@@ -21,7 +21,7 @@ pub async fn run(command: AnnouncementCommand, session: &Session) -> Result<()> 
                 course: course.to_string(),
                 announcement_id: announcement,
                 title,
-                body: body.as_deref().map(input::words).transpose()?,
+                body: body.as_deref().map(input::text_or_stdin).transpose()?,
                 base_revision: None,
             };
             let announcement = session.call(request).await?.announcement.unwrap_or_default();

@@ -1,4 +1,4 @@
-//! `assignment …`.
+//! Runs the `assignment` subcommands.
 
 use std::path::{Path, PathBuf};
 
@@ -40,17 +40,17 @@ async fn create(
     session: &Session,
 ) -> Result<()> {
     let course = course::get(&CourseArg::new(&assignment.course), session).await?;
-    let settings = change(args, fresh(&assignment.assignment), &dates::zone(&course.time_zone)?)?;
+    let settings = apply_args(args, default_settings(&assignment.assignment), &dates::zone(&course.time_zone)?)?;
     let in_group = settings.group.clone();
-    let upload_id = upload(&assignment.course, starter, attachments, session).await?;
-    let made = put(assignment, settings, upload_id.unwrap_or_default(), session).await?;
+    let upload_id = upload_attachments(&assignment.course, starter, attachments, session).await?;
+    let made = create_with_settings(assignment, settings, upload_id.unwrap_or_default(), session).await?;
     assignment::show_settings(&made, session).await?;
-    group::tell_if_uncounted(assignment, &in_group, session).await;
+    group::warn_if_uncounted(assignment, &in_group, session).await;
     Ok(())
 }
 
 /// Uploads the starter code and the attachments. Returns the upload's id, or `None` if there are neither.
-async fn upload(
+async fn upload_attachments(
     course: &str,
     starter: Option<&Path>,
     attachments: &[PathBuf],
@@ -59,15 +59,15 @@ async fn upload(
     if starter.is_none() && attachments.is_empty() {
         return Ok(None);
     }
-    let (files, left_out) = folder::handed_out(starter, attachments)?;
-    for words in left_out {
-        output::note(&words);
+    let (files, left_out) = folder::collect_attachments(starter, attachments)?;
+    for note in left_out {
+        output::note(&note);
     }
     transfer::upload_named(course, &files, session).await.map(Some)
 }
 
 /// Creates an assignment with these settings and attachments.
-pub async fn put(
+pub async fn create_with_settings(
     assignment: &AssignmentRef,
     settings: v1::AssignmentSettings,
     attachments_upload_id: String,
@@ -93,8 +93,8 @@ async fn update(
     let course = course::get(&CourseArg::new(&assignment.course), session).await?;
     let current = assignment::get(assignment, session).await?;
     let due_before = current.settings.as_ref().and_then(|settings| settings.due_at_ms);
-    let settings = change(args, current.settings.unwrap_or_default(), &dates::zone(&course.time_zone)?)?;
-    let attachments_upload_id = upload(&assignment.course, starter, attachments, session).await?;
+    let settings = apply_args(args, current.settings.unwrap_or_default(), &dates::zone(&course.time_zone)?)?;
+    let attachments_upload_id = upload_attachments(&assignment.course, starter, attachments, session).await?;
     let request = v1::UpdateAssignmentRequest {
         course: assignment.course.clone(),
         assignment: assignment.assignment.clone(),
@@ -106,13 +106,14 @@ async fn update(
     let changed = session.call(request).await?.assignment.unwrap_or_default();
     let due = changed.settings.as_ref().and_then(|settings| settings.due_at_ms);
     if due != due_before {
-        overrides::tell_who_has_less(assignment, due_before, due, session).await;
+        overrides::warn_overtaken_overrides(assignment, due_before, due, session).await;
     }
     assignment::show_settings(&changed, session).await
 }
 
-/// A new assignment: 100 points, text or files, grades hidden until posted, visible.
-pub fn fresh(slug: &str) -> v1::AssignmentSettings {
+/// Returns the settings of a new assignment: published, worth 100 points, accepting text or files, with grades hidden
+/// until posted.
+pub fn default_settings(slug: &str) -> v1::AssignmentSettings {
     v1::AssignmentSettings {
         title: slug.to_owned(),
         points_possible: 100 * POINT,
@@ -123,8 +124,8 @@ pub fn fresh(slug: &str) -> v1::AssignmentSettings {
     }
 }
 
-/// The settings after the options.
-pub fn change(
+/// Applies the command-line options to `settings`. Dates are parsed in `zone`.
+pub fn apply_args(
     args: &SettingsArgs,
     mut settings: v1::AssignmentSettings,
     zone: &TimeZone,
@@ -133,7 +134,7 @@ pub fn change(
         settings.title.clone_from(title);
     }
     if let Some(description) = &args.description {
-        settings.description = input::words(description)?;
+        settings.description = input::text_or_stdin(description)?;
     }
     if let Some(file) = &args.description_file {
         settings.description = input::read_text(file)?;
@@ -142,16 +143,17 @@ pub fn change(
         let was_quiz = settings.submission_types().any(|kind| kind == v1::SubmissionType::Quiz);
         settings.submission_types = args.types.iter().map(|kind| v1::SubmissionType::from(*kind).into()).collect();
         if !was_quiz && settings.submission_types().any(|kind| kind == v1::SubmissionType::Quiz) {
-            // It gives the points of its questions, and has none yet.
+            // A quiz is worth the sum of its questions' points, and a new quiz has no questions.
             settings.points_possible = 0;
         }
     }
     settings.points_possible = args.points.unwrap_or(settings.points_possible);
-    settings.unlock_at_ms = dates::change(args.unlock.as_deref(), dates::beginning, zone, settings.unlock_at_ms)?;
-    settings.due_at_ms = dates::change(args.due.as_deref(), dates::parse, zone, settings.due_at_ms)?;
-    settings.lock_at_ms = dates::change(args.lock.as_deref(), dates::parse, zone, settings.lock_at_ms)?;
+    settings.unlock_at_ms =
+        dates::apply_option(args.unlock.as_deref(), dates::parse_start, zone, settings.unlock_at_ms)?;
+    settings.due_at_ms = dates::apply_option(args.due.as_deref(), dates::parse, zone, settings.due_at_ms)?;
+    settings.lock_at_ms = dates::apply_option(args.lock.as_deref(), dates::parse, zone, settings.lock_at_ms)?;
     settings.regrades_until_ms =
-        dates::change(args.regrades.as_deref(), dates::parse, zone, settings.regrades_until_ms)?;
+        dates::apply_option(args.regrades.as_deref(), dates::parse, zone, settings.regrades_until_ms)?;
     if !args.extensions.is_empty() {
         settings.allowed_extensions.clone_from(&args.extensions);
     }
@@ -182,11 +184,12 @@ mod tests {
 
     use super::*;
 
+    /// A date without a time opens at the start of that day, but is due at its end.
     #[test]
-    fn what_opens_on_a_day_is_open_all_day_and_what_is_due_on_a_day_is_due_at_its_end() {
+    fn dates_without_time_cover_whole_day() {
         let (unlock, due) = (Some("2026-10-01".to_owned()), Some("2026-10-08".to_owned()));
         let args = SettingsArgs { unlock, due, ..SettingsArgs::default() };
-        let settings = change(&args, fresh("hw1"), &TimeZone::UTC).unwrap();
+        let settings = apply_args(&args, default_settings("hw1"), &TimeZone::UTC).unwrap();
         let dates = [settings.unlock_at_ms, settings.due_at_ms].map(|date| date.map(format::rfc3339));
         assert_eq!(dates, ["2026-10-01T00:00:00Z", "2026-10-08T23:59:59Z"].map(|date| Some(date.to_owned())));
     }

@@ -1,4 +1,4 @@
-//! `audit …`.
+//! Runs the `audit` subcommands.
 
 use lectern_cli::args::CourseArg;
 use lectern_cli::table::{cut, keep, spare};
@@ -6,7 +6,7 @@ use lectern_cli::{Error, Result, Session, format, json, output, pages, text, tra
 use lectern_proto::v1;
 use serde_json::json;
 
-use super::bulk::to_cell;
+use super::bulk::escape_cell;
 use super::dates;
 use crate::cli::{AuditCommand, AuditFilterArgs};
 
@@ -14,34 +14,36 @@ pub async fn run(command: AuditCommand, session: &Session) -> Result<()> {
     match command {
         AuditCommand::List { course, filter, limit } => list(course, &filter, limit, session).await,
         AuditCommand::Export { course, filter, output: path, force } => {
-            let place = transfer::output_place(path.as_deref(), force)?;
-            let entries = entries(course, &filter, usize::MAX, session).await?;
-            let Some((place, path)) = place.zip(path) else {
+            let destination = transfer::output_destination(path.as_deref(), force)?;
+            let entries = fetch_entries(course, &filter, usize::MAX, session).await?;
+            let Some((destination, path)) = destination.zip(path) else {
                 if session.is_json() {
                     return show(&entries, session);
                 }
                 output::bytes(&to_csv(&entries)?);
                 return Ok(());
             };
-            place.write(&to_csv(&entries)?, force.force)?;
+            destination.write(&to_csv(&entries)?, force.force)?;
             let value = json!({"path": path.display().to_string(), "count": entries.len()});
             session.show(value, || {
                 format!("Exported {} to {}.", text::count(entries.len(), "entry", "entries"), path.display())
             })
         }
-        AuditCommand::Accesses { course, student, by, limit } => accesses(&course, &student, &by, limit, session).await,
+        AuditCommand::Accesses { course, student, by, limit } => {
+            list_accesses(&course, &student, &by, limit, session).await
+        }
     }
 }
 
-async fn entries(
+async fn fetch_entries(
     course: Option<CourseArg>,
     filter: &AuditFilterArgs,
     limit: usize,
     session: &Session,
 ) -> Result<Vec<v1::AuditEntry>> {
     let course = course.map(|course| course.to_string()).unwrap_or_default();
-    let since_ms = filter.since.as_deref().map(|typed| dates::beginning(typed, &zone::own())).transpose()?;
-    let until_ms = filter.until.as_deref().map(|typed| dates::parse(typed, &zone::own())).transpose()?;
+    let since_ms = filter.since.as_deref().map(|typed| dates::parse_start(typed, &zone::current())).transpose()?;
+    let until_ms = filter.until.as_deref().map(|typed| dates::parse(typed, &zone::current())).transpose()?;
     pages::at_most(session, limit, |page_token| v1::ListAuditRequest {
         course: course.clone(),
         actor: filter.by.clone(),
@@ -56,7 +58,7 @@ async fn entries(
 }
 
 async fn list(course: Option<CourseArg>, filter: &AuditFilterArgs, limit: usize, session: &Session) -> Result<()> {
-    show(&entries(course, filter, limit, session).await?, session)
+    show(&fetch_entries(course, filter, limit, session).await?, session)
 }
 
 fn show(entries: &[v1::AuditEntry], session: &Session) -> Result<()> {
@@ -79,21 +81,21 @@ fn show(entries: &[v1::AuditEntry], session: &Session) -> Result<()> {
 }
 
 fn to_csv(entries: &[v1::AuditEntry]) -> Result<Vec<u8>> {
-    let written = || -> std::io::Result<Vec<u8>> {
+    let write_csv = || -> std::io::Result<Vec<u8>> {
         let mut csv = csv::Writer::from_writer(Vec::new());
         csv.write_record(["at", "actor", "action", "subject", "before", "after", "reason", "index"])?;
         for entry in entries {
             let actor = entry.actor.clone().unwrap_or_default().username;
             let texts = [&actor, &entry.action, &entry.subject, &entry.before, &entry.after, &entry.reason];
-            let cells = [format::rfc3339(entry.at_ms)].into_iter().chain(texts.map(|text| to_cell(text)));
+            let cells = [format::rfc3339(entry.at_ms)].into_iter().chain(texts.map(|text| escape_cell(text)));
             csv.write_record(cells.chain([entry.index.to_string()]))?;
         }
         csv.into_inner().map_err(csv::IntoInnerError::into_error)
     };
-    written().map_err(|error| Error::io("the audit trail", error))
+    write_csv().map_err(|error| Error::io("the audit trail", error))
 }
 
-async fn accesses(course: &CourseArg, student: &str, by: &str, limit: usize, session: &Session) -> Result<()> {
+async fn list_accesses(course: &CourseArg, student: &str, by: &str, limit: usize, session: &Session) -> Result<()> {
     let accesses: Vec<v1::Access> = pages::at_most(session, limit, |page_token| v1::ListAccessesRequest {
         course: course.to_string(),
         student: student.into(),
@@ -102,14 +104,14 @@ async fn accesses(course: &CourseArg, student: &str, by: &str, limit: usize, ses
         ..Default::default()
     })
     .await?;
-    let one = |it: &v1::Access| {
+    let to_json = |it: &v1::Access| {
         json!({
             "reader": json::person(it.reader.as_ref()), "student": json::person(it.student.as_ref()),
             "assignment": it.assignment_slug, "first_at": json::time(Some(it.first_at_ms)),
             "last_at": json::time(Some(it.last_at_ms)),
         })
     };
-    session.show(json::list("accesses", accesses.iter().map(one).collect()), || {
+    session.show(json::list("accesses", accesses.iter().map(to_json).collect()), || {
         let name = |person: &Option<v1::PersonRef>| person.clone().unwrap_or_default().username;
         let rows = accesses.iter().map(|it| {
             vec![text::time(it.first_at_ms), name(&it.reader), name(&it.student), it.assignment_slug.clone()]

@@ -1,11 +1,11 @@
-//! `checker …`: automatic tests of students' programs.
+//! Runs the `checker` subcommands, which manage automatic tests of students' programs.
 
 use std::path::Path;
 use std::time::Duration;
 
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::bundle::Bundle;
-use lectern_cli::progress::Waiting;
+use lectern_cli::progress::Spinner;
 use lectern_cli::scratch::Scratch;
 use lectern_cli::{
     Error, Result, Session, assignment, check, format, input, json, output, pages, runner, text, transfer,
@@ -16,8 +16,8 @@ use serde_json::{Value, json};
 
 use crate::cli::{CheckerArgs, CheckerCommand, ScoresArg, TestsArgs};
 
-/// Between two looks at a rerun.
-const LOOK: Duration = Duration::from_secs(1);
+/// How often to poll the progress of a rerun.
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 pub async fn run(command: CheckerCommand, session: &Session) -> Result<()> {
     match command {
@@ -30,21 +30,27 @@ pub async fn run(command: CheckerCommand, session: &Session) -> Result<()> {
             check::show(&assignment, found.as_ref(), true, session)
         }
         CheckerCommand::Results { assignment, student: None, .. } => results(&assignment, session).await,
-        CheckerCommand::Stop { assignment, reason } => switch(&assignment, Some(true), reason.reason, session).await,
-        CheckerCommand::Start { assignment, reason } => switch(&assignment, Some(false), reason.reason, session).await,
-        CheckerCommand::Remove { assignment, reason } => switch(&assignment, None, reason.reason, session).await,
+        CheckerCommand::Stop { assignment, reason } => {
+            stop_start_or_remove(&assignment, Some(true), reason.reason, session).await
+        }
+        CheckerCommand::Start { assignment, reason } => {
+            stop_start_or_remove(&assignment, Some(false), reason.reason, session).await
+        }
+        CheckerCommand::Remove { assignment, reason } => {
+            stop_start_or_remove(&assignment, None, reason.reason, session).await
+        }
         CheckerCommand::Rerun { assignment, undo: true, reason, .. } => undo(&assignment, reason.reason, session).await,
         CheckerCommand::Rerun { assignment, yes, reason, .. } => rerun(&assignment, yes, reason.reason, session).await,
     }
 }
 
-async fn get(place: &AssignmentRef, session: &Session) -> Result<v1::GetCheckerResponse> {
-    let AssignmentRef { course, assignment } = place.clone();
+async fn get(target: &AssignmentRef, session: &Session) -> Result<v1::GetCheckerResponse> {
+    let AssignmentRef { course, assignment } = target.clone();
     session.call(v1::GetCheckerRequest { course, assignment }).await
 }
 
 async fn set(
-    place: &AssignmentRef,
+    target: &AssignmentRef,
     tests: &TestsArgs,
     args: &CheckerArgs,
     reason: String,
@@ -53,42 +59,42 @@ async fn set(
     session.require_token()?;
     let bundle = tests.bundle.as_deref().map(Bundle::open).transpose()?;
     let public = tests.public.as_deref().map(Bundle::open).transpose()?;
-    let before = get(place, session).await?.checker;
+    let before = get(target, session).await?.checker;
     if before.is_none() && bundle.is_none() {
-        return Err(Error::usage(format!("{place} has no tests yet; name a zip or a folder with them")));
+        return Err(Error::usage(format!("{target} has no tests yet; name a zip or a folder with them")));
     }
     let before = before.unwrap_or_default();
-    let mut settings = changed(args, before.settings.unwrap_or_default()).map_err(Error::usage)?;
+    let mut settings = apply_args(args, before.settings.unwrap_or_default()).map_err(Error::usage)?;
     let solution_max_score = verify(tests, settings.limits, args.allow_setup).await?;
     if let Some(bundle) = &bundle {
         let files: Vec<_> = std::iter::once(bundle.file()?).chain(public.as_ref().map(Bundle::public_file)).collect();
-        settings.upload_id = transfer::upload_named(&place.course, &files, session).await?;
+        settings.upload_id = transfer::upload_named(&target.course, &files, session).await?;
         settings.has_setup = bundle.has_setup;
-        // An approval is for the files that were looked at.
+        // An approval only covers the files that were reviewed, so new files need a new one.
         settings.setup_approved = args.allow_setup && bundle.has_setup;
     }
-    let request = request(place, Some(settings), before.version, reason);
+    let request = request(target, Some(settings), before.version, reason);
     let request = v1::SetCheckerRequest { total: args.total, solution_max_score, ..request };
     let checker = session.call(request).await?.checker.unwrap_or_default();
     if args.total.is_some_and(|total| total != checker.total) {
         return Err(Error::usage("the tests were set, but this server is too old for --total. Ask for an upgrade"));
     }
     if before.largest_max_score > 0 && before.total != checker.total {
-        output::note(&format!("note: Existing results keep the old total. To change them: checker rerun {place}"));
+        output::note(&format!("note: Existing results keep the old total. To change them: checker rerun {target}"));
     }
     if let Some(bundle) = &tests.bundle {
-        warn_about_attached_folder(place, bundle, session).await?;
+        warn_about_attached_folder(target, bundle, session).await?;
     }
     let set = checker.settings.unwrap_or_default();
     for warning in bundle.iter().flat_map(|bundle| bundle.warnings(set.setup_approved)) {
-        output::note(&format!("note: {}", warning.replace("COURSE/ASSIGNMENT", &place.to_string())));
+        output::note(&format!("note: {}", warning.replace("COURSE/ASSIGNMENT", &target.to_string())));
     }
     if bundle.is_some() && public.is_none() && before.files.iter().any(|file| file.name == PUBLIC_TESTS) {
         output::note(
             "note: The public tests were removed with the tests that they belonged to. Set them with --public.",
         );
     }
-    show(place, session).await
+    show(target, session).await
 }
 
 /// Warns if the tests' folder is attached under its name. Students would edit `starter/main.py`, and the tests run `main.py`.
@@ -106,7 +112,7 @@ async fn warn_about_attached_folder(place: &AssignmentRef, bundle: &Path, sessio
     Ok(())
 }
 
-/// Tries the tests and the public tests on the solution and the starter code, if a solution is named.
+/// If a solution was given, runs the tests and public tests locally against it and the starter code.
 ///
 /// Returns the solution's maximum score, unless the tests have no points.
 async fn verify(tests: &TestsArgs, limits: Option<v1::CheckLimits>, allow_setup: bool) -> Result<Option<i64>> {
@@ -123,9 +129,9 @@ async fn verify(tests: &TestsArgs, limits: Option<v1::CheckLimits>, allow_setup:
         if let Some(starter) = &tests.starter {
             command.arg("--starter").arg(starter);
         }
-        // Standard output is for the result of this command.
+        // Send the runner's output to stderr, since stdout is reserved for this command's result.
         command.arg("--").arg(bundle).arg(solution).stdout(std::io::stderr());
-        if !runner::succeeds(command).await? {
+        if !runner::run(command).await? {
             return Err(Error::local_file("the tests were not set. Correct them, or leave out --solution"));
         }
     }
@@ -133,19 +139,22 @@ async fn verify(tests: &TestsArgs, limits: Option<v1::CheckLimits>, allow_setup:
     Ok(Some(max_score).filter(|max_score| *max_score > 0))
 }
 
-/// Makes the request that sets a checker, or with no settings removes it.
+/// Builds the request that sets an assignment's checker, or removes it if `settings` is `None`.
 pub fn request(
-    place: &AssignmentRef,
+    target: &AssignmentRef,
     settings: Option<v1::CheckerSettings>,
     base_version: u32,
     reason: String,
 ) -> v1::SetCheckerRequest {
-    let AssignmentRef { course, assignment } = place.clone();
+    let AssignmentRef { course, assignment } = target.clone();
     v1::SetCheckerRequest { course, assignment, settings, base_version, reason, ..Default::default() }
 }
 
-/// Changes settings by the options.
-fn changed(args: &CheckerArgs, mut settings: v1::CheckerSettings) -> std::result::Result<v1::CheckerSettings, String> {
+/// Applies the command-line options to `settings`. Returns an error if `--scores` and `--criterion` conflict.
+fn apply_args(
+    args: &CheckerArgs,
+    mut settings: v1::CheckerSettings,
+) -> std::result::Result<v1::CheckerSettings, String> {
     settings.upload_id = String::new();
     if !args.criteria.is_empty() {
         let tests = |it: &crate::cli::CriterionArg| v1::CriterionTests {
@@ -173,8 +182,8 @@ fn changed(args: &CheckerArgs, mut settings: v1::CheckerSettings) -> std::result
     settings.best_counts = args.best_counts.unwrap_or(settings.best_counts);
     settings.setup_approved |= args.allow_setup;
     let mut limits = settings.limits.unwrap_or_default();
-    let seconds = |limit: Option<Duration>, now: u32| {
-        limit.map_or(now, |limit| u32::try_from(limit.as_secs()).unwrap_or(u32::MAX))
+    let seconds = |limit: Option<Duration>, current: u32| {
+        limit.map_or(current, |limit| u32::try_from(limit.as_secs()).unwrap_or(u32::MAX))
     };
     limits.cpu_seconds = seconds(args.cpu, limits.cpu_seconds);
     limits.wall_seconds = seconds(args.wall, limits.wall_seconds);
@@ -184,19 +193,19 @@ fn changed(args: &CheckerArgs, mut settings: v1::CheckerSettings) -> std::result
     Ok(settings)
 }
 
-async fn show(place: &AssignmentRef, session: &Session) -> Result<()> {
-    let found = get(place, session).await?;
-    session.show(to_json(place, &found), || match &found.checker {
+async fn show(target: &AssignmentRef, session: &Session) -> Result<()> {
+    let found = get(target, session).await?;
+    session.show(to_json(target, &found), || match &found.checker {
         Some(checker) if found.runners == 0 && found.paused_runners.is_empty() => format!(
-            "{place}\n{}\nSubmissions wait until an administrator connects a runner (see docs/runner.md).",
+            "{target}\n{}\nSubmissions wait until an administrator connects a runner (see docs/runner.md).",
             describe(checker, &found).join("\n")
         ),
-        Some(checker) => format!("{place}\n{}", describe(checker, &found).join("\n")),
-        None => format!("{place} has no tests. Set them with: checker set {place} BUNDLE"),
+        Some(checker) => format!("{target}\n{}", describe(checker, &found).join("\n")),
+        None => format!("{target} has no tests. Set them with: checker set {target} BUNDLE"),
     })
 }
 
-/// Describes a checker, a fact a line.
+/// Returns the lines that describe a checker's settings, queue and runners.
 pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<String> {
     let settings = checker.settings.clone().unwrap_or_default();
     let mut lines = Vec::new();
@@ -257,7 +266,7 @@ pub fn describe(checker: &v1::Checker, found: &v1::GetCheckerResponse) -> Vec<St
         let (name, reason) = (text::clean(&runner.name), text::clean(&runner.reason));
         format!("PAUSED   {name} until {}: {reason}", text::time(runner.until_ms))
     }));
-    lines.extend(found.rerun.as_ref().map(|rerun| format!("Rerun    {}", rerun_in_words(rerun))));
+    lines.extend(found.rerun.as_ref().map(|rerun| format!("Rerun    {}", format_rerun(rerun))));
     lines
 }
 
@@ -279,7 +288,7 @@ fn describe_total(checker: &v1::Checker) -> Vec<String> {
 }
 
 fn limits(limits: &v1::CheckLimits) -> Option<String> {
-    let limit = |value: u32, words: &str| (value > 0).then(|| format!("{value}{words}"));
+    let limit = |value: u32, unit: &str| (value > 0).then(|| format!("{value}{unit}"));
     let set: Vec<String> = [
         limit(limits.cpu_seconds, " s of processor time"),
         limit(limits.wall_seconds, " s"),
@@ -292,7 +301,7 @@ fn limits(limits: &v1::CheckLimits) -> Option<String> {
     (!set.is_empty()).then(|| format!("Limits   {}", set.join(", ")))
 }
 
-fn to_json(place: &AssignmentRef, found: &v1::GetCheckerResponse) -> Value {
+fn to_json(target: &AssignmentRef, found: &v1::GetCheckerResponse) -> Value {
     let counts = found.counts.unwrap_or_default();
     let checker = found.checker.as_ref().map(|checker| {
         let settings = checker.settings.clone().unwrap_or_default();
@@ -301,9 +310,9 @@ fn to_json(place: &AssignmentRef, found: &v1::GetCheckerResponse) -> Value {
             settings.criteria.iter().map(|it| json!({"criterion": it.criterion, "tests": it.tests})).collect();
         json!({
             "version": checker.version, "stopped": checker.stopped, "files": json::files(&checker.files),
-            "scores": json::name(settings.scores().as_str_name(), "CHECK_SCORES"), "criteria": criteria,
+            "scores": json::enum_name(settings.scores().as_str_name(), "CHECK_SCORES"), "criteria": criteria,
             "total": (checker.total > 0).then(|| text::points(checker.total)),
-            "total_source": json::name(checker.total_source().as_str_name(), "TOTAL_SOURCE"),
+            "total_source": json::enum_name(checker.total_source().as_str_name(), "TOTAL_SOURCE"),
             "largest_max_score": text::points(checker.largest_max_score), "blocked_by_rubric": checker.blocked_by_rubric,
             "results_per_day": settings.results_per_day, "best_counts": settings.best_counts,
             "has_setup": settings.has_setup, "setup_approved": settings.setup_approved,
@@ -316,17 +325,17 @@ fn to_json(place: &AssignmentRef, found: &v1::GetCheckerResponse) -> Value {
     });
     let paused = |runner: &v1::PausedRunner| json!({"name": runner.name, "reason": runner.reason, "until": json::time(Some(runner.until_ms))});
     json!({
-        "assignment": place.to_string(), "checker": checker,
+        "assignment": target.to_string(), "checker": checker,
         "waiting": counts.waiting, "running": counts.running, "checked": counts.checked, "failed": counts.failed,
         "runners": found.runners, "rerun": found.rerun.as_ref().map(rerun_json),
         "paused_runners": found.paused_runners.iter().map(paused).collect::<Vec<_>>(),
     })
 }
 
-async fn results(place: &AssignmentRef, session: &Session) -> Result<()> {
+async fn results(target: &AssignmentRef, session: &Session) -> Result<()> {
     let checks = pages::all(session, |page_token| v1::ListChecksRequest {
-        course: place.course.clone(),
-        assignment: place.assignment.clone(),
+        course: target.course.clone(),
+        assignment: target.assignment.clone(),
         page_token,
         ..Default::default()
     })
@@ -336,94 +345,113 @@ async fn results(place: &AssignmentRef, session: &Session) -> Result<()> {
             let student = it.student.clone().unwrap_or_default();
             let failure =
                 it.failure.lines().next().map(|reason| format!("could not be checked: {}", text::clean(reason)));
-            vec![student.username, student.name, it.attempt.to_string(), failure.unwrap_or_else(|| check::standing(it))]
+            vec![
+                student.username,
+                student.name,
+                it.attempt.to_string(),
+                failure.unwrap_or_else(|| check::status_text(it)),
+            ]
         });
         text::table(&["username", "name", "attempt", "result"], rows, "Nothing was checked yet.")
     })
 }
 
-/// Stops the tests, starts them again, or removes them.
-async fn switch(place: &AssignmentRef, stopped: Option<bool>, reason: String, session: &Session) -> Result<()> {
-    let Some(before) = get(place, session).await?.checker else {
-        return Err(Error::usage(format!("{place} has no tests")));
+/// Stops the tests if `stopped` is `Some(true)`, starts them if it is `Some(false)`, and removes them if it is `None`.
+async fn stop_start_or_remove(
+    target: &AssignmentRef,
+    stopped: Option<bool>,
+    reason: String,
+    session: &Session,
+) -> Result<()> {
+    let Some(before) = get(target, session).await?.checker else {
+        return Err(Error::usage(format!("{target} has no tests")));
     };
-    session.call(v1::SetCheckerRequest { stopped, ..request(place, None, before.version, reason) }).await?;
+    session.call(v1::SetCheckerRequest { stopped, ..request(target, None, before.version, reason) }).await?;
     match stopped {
-        Some(_) => show(place, session).await,
-        None => session.show(json!({ "removed": place.to_string() }), || format!("{place} has no tests any more.")),
+        Some(_) => show(target, session).await,
+        None => session.show(json!({ "removed": target.to_string() }), || format!("{target} has no tests any more.")),
     }
 }
 
-async fn undo(place: &AssignmentRef, reason: String, session: &Session) -> Result<()> {
-    let last = get(place, session).await?.rerun.filter(|rerun| rerun.applied && !rerun.undone);
+async fn undo(target: &AssignmentRef, reason: String, session: &Session) -> Result<()> {
+    let last = get(target, session).await?.rerun.filter(|rerun| rerun.applied && !rerun.undone);
     let Some(last) = last else {
-        return Err(Error::usage(format!("{place} has no rerun that can be undone")));
+        return Err(Error::usage(format!("{target} has no rerun that can be undone")));
     };
-    let undone = settled(place, act(place, RerunAction::Undo, &last.rerun_id, reason, session).await?, session).await?;
+    let undone = wait_for_rerun(
+        target,
+        send_rerun_action(target, RerunAction::Undo, &last.rerun_id, reason, session).await?,
+        session,
+    )
+    .await?;
     session.show(json!({ "rerun": rerun_json(&undone) }), || "The scores from before the rerun are back.".into())
 }
 
-async fn rerun(place: &AssignmentRef, yes: bool, reason: String, session: &Session) -> Result<()> {
-    let found = get(place, session).await?;
+async fn rerun(target: &AssignmentRef, yes: bool, reason: String, session: &Session) -> Result<()> {
+    let found = get(target, session).await?;
     let version = found.checker.as_ref().map(|checker| checker.version);
-    let begun = match found.rerun.filter(|rerun| !rerun.applied) {
-        // An interrupted command goes on with what it began.
-        Some(begun) if Some(begun.version) == version => begun,
+    let started = match found.rerun.filter(|rerun| !rerun.applied) {
+        // Resume the rerun of an interrupted command, as long as the tests haven't changed.
+        Some(started) if Some(started.version) == version => started,
         older => {
             if let Some(older) = older {
-                act(place, RerunAction::Drop, &older.rerun_id, reason.clone(), session).await?;
+                send_rerun_action(target, RerunAction::Drop, &older.rerun_id, reason.clone(), session).await?;
             }
-            act(place, RerunAction::Start, "", reason.clone(), session).await?
+            send_rerun_action(target, RerunAction::Start, "", reason.clone(), session).await?
         }
     };
-    let done = settled(place, begun, session).await?;
+    let done = wait_for_rerun(target, started, session).await?;
     let changes = done.up + done.down;
-    let preview = rerun_in_words(&done);
-    if !yes && !input::has_person(session) {
+    let preview = format_rerun(&done);
+    if !yes && !input::is_interactive(session) {
         return session.show(json!({ "rerun": rerun_json(&done) }), || {
-            format!("{preview}\nNothing was changed yet. To apply it: checker rerun {place} --yes")
+            format!("{preview}\nNothing was changed yet. To apply it: checker rerun {target} --yes")
         });
     }
-    let is_wanted = yes || (changes > 0 && input::confirm(&format!("{preview}\nApply the new results?"))?);
-    if !is_wanted {
-        act(place, RerunAction::Drop, &done.rerun_id, reason, session).await?;
+    let should_apply = yes || (changes > 0 && input::confirm(&format!("{preview}\nApply the new results?"))?);
+    if !should_apply {
+        send_rerun_action(target, RerunAction::Drop, &done.rerun_id, reason, session).await?;
         return session.show(json!({ "rerun": rerun_json(&done) }), || format!("{preview}\nNothing was changed."));
     }
-    let applied =
-        settled(place, act(place, RerunAction::Apply, &done.rerun_id, reason, session).await?, session).await?;
+    let applied = wait_for_rerun(
+        target,
+        send_rerun_action(target, RerunAction::Apply, &done.rerun_id, reason, session).await?,
+        session,
+    )
+    .await?;
     session.show(json!({ "rerun": rerun_json(&applied) }), || {
-        format!("{preview}\nApplied. To bring back the earlier scores: checker rerun {place} --undo")
+        format!("{preview}\nApplied. To bring back the earlier scores: checker rerun {target} --undo")
     })
 }
 
-/// Waits until all work is checked again, or the results have changed, and shows how far that is.
-async fn settled(place: &AssignmentRef, mut rerun: v1::Rerun, session: &Session) -> Result<v1::Rerun> {
-    let line = Waiting::new(session.is_json());
+/// Polls a rerun until all work is checked and the server has finished updating results. Shows the progress meanwhile.
+async fn wait_for_rerun(target: &AssignmentRef, mut rerun: v1::Rerun, session: &Session) -> Result<v1::Rerun> {
+    let progress = Spinner::new(session.is_json());
     while rerun.busy || rerun.done < rerun.total {
-        line.say(&format!("{} of {} checked", rerun.done, rerun.total));
-        tokio::time::sleep(LOOK).await;
-        let now = get(place, session).await?.rerun.filter(|now| now.rerun_id == rerun.rerun_id);
-        rerun = now.ok_or_else(|| Error::usage("somebody else has ended this rerun; look at `checker show`"))?;
+        progress.set_message(&format!("{} of {} checked", rerun.done, rerun.total));
+        tokio::time::sleep(POLL_INTERVAL).await;
+        let current = get(target, session).await?.rerun.filter(|current| current.rerun_id == rerun.rerun_id);
+        rerun = current.ok_or_else(|| Error::usage("somebody else has ended this rerun; look at `checker show`"))?;
     }
-    line.finish();
+    progress.finish();
     Ok(rerun)
 }
 
-async fn act(
-    place: &AssignmentRef,
+async fn send_rerun_action(
+    target: &AssignmentRef,
     action: RerunAction,
     rerun_id: &str,
     reason: String,
     session: &Session,
 ) -> Result<v1::Rerun> {
-    let AssignmentRef { course, assignment } = place.clone();
+    let AssignmentRef { course, assignment } = target.clone();
     let request =
         v1::RerunChecksRequest { course, assignment, action: action.into(), rerun_id: rerun_id.into(), reason };
     Ok(session.call(request).await?.rerun.unwrap_or_default())
 }
 
-/// Such as `12 up, 3 down, 80 the same`.
-pub fn rerun_in_words(rerun: &v1::Rerun) -> String {
+/// Summarises a rerun, such as `12 up, 3 down, 80 the same`.
+pub fn format_rerun(rerun: &v1::Rerun) -> String {
     let state = match (rerun.undone, rerun.applied) {
         (true, _) => " (undone)",
         (false, true) => " (applied)",
@@ -450,35 +478,35 @@ mod tests {
     use super::*;
 
     #[test]
-    fn new_tests_give_the_grade_and_criteria_give_the_rubric() {
-        let new = changed(&CheckerArgs::default(), v1::CheckerSettings::default()).unwrap();
+    fn options_select_how_scores_are_used() {
+        let new = apply_args(&CheckerArgs::default(), v1::CheckerSettings::default()).unwrap();
         assert_eq!((new.scores(), new.limits), (CheckScores::Grade, None));
         let args = CheckerArgs { criteria: vec!["style=pep8".parse().unwrap()], ..CheckerArgs::default() };
-        let by_rubric = changed(&args, new).unwrap();
+        let by_rubric = apply_args(&args, new).unwrap();
         assert_eq!((by_rubric.scores(), by_rubric.criteria.len()), (CheckScores::Criteria, 1));
         let kept =
-            changed(&CheckerArgs { results_per_day: Some(5), ..CheckerArgs::default() }, by_rubric.clone()).unwrap();
+            apply_args(&CheckerArgs { results_per_day: Some(5), ..CheckerArgs::default() }, by_rubric.clone()).unwrap();
         assert_eq!((kept.scores(), kept.results_per_day), (CheckScores::Criteria, 5));
         let shown = CheckerArgs { scores: Some(ScoresArg::Shown), ..CheckerArgs::default() };
-        assert!(changed(&shown, by_rubric).unwrap().criteria.is_empty());
+        assert!(apply_args(&shown, by_rubric).unwrap().criteria.is_empty());
         let without = CheckerArgs { scores: Some(ScoresArg::Criteria), ..CheckerArgs::default() };
-        assert!(changed(&without, v1::CheckerSettings::default()).unwrap_err().contains("--criterion"));
+        assert!(apply_args(&without, v1::CheckerSettings::default()).unwrap_err().contains("--criterion"));
     }
 
     #[test]
-    fn a_checker_says_what_keeps_it_from_checking() {
+    fn description_explains_why_checks_are_blocked() {
         let settings = v1::CheckerSettings { has_setup: true, ..Default::default() };
         let checker = v1::Checker { stopped: true, settings: Some(settings), ..Default::default() };
-        let words = describe(&checker, &v1::GetCheckerResponse::default()).join("\n");
+        let description = describe(&checker, &v1::GetCheckerResponse::default()).join("\n");
         for hint in ["STOPPED", "WAITS for an administrator", "NONE asked"] {
-            assert!(words.contains(hint), "{words}");
+            assert!(description.contains(hint), "{description}");
         }
     }
 
     #[test]
-    fn a_rerun_says_which_scores_change() {
+    fn rerun_summary_shows_changes_or_progress() {
         let rerun = v1::Rerun { total: 95, done: 95, up: 12, down: 3, same: 80, ..Default::default() };
-        assert_eq!(rerun_in_words(&rerun), "12 up, 3 down, 80 the same");
-        assert_eq!(rerun_in_words(&v1::Rerun { done: 4, ..rerun }), "4 of 95 checked");
+        assert_eq!(format_rerun(&rerun), "12 up, 3 down, 80 the same");
+        assert_eq!(format_rerun(&v1::Rerun { done: 4, ..rerun }), "4 of 95 checked");
     }
 }

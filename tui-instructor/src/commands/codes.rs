@@ -1,19 +1,20 @@
-//! One-time codes as a table, for letters to their owners.
+//! Formats one-time sign-in codes, including as CSV for sending them to their owners.
 
 use lectern_cli::format::rfc3339;
 use lectern_cli::text;
 use lectern_proto::v1;
 
-use super::bulk::to_cell;
+use super::bulk::escape_cell;
 
-/// A row for each, of which no spreadsheet takes a name for a formula.
+/// Returns the codes as CSV, one per row. Personal details are escaped so that spreadsheets don't treat them as
+/// formulas.
 pub fn to_csv(codes: &[v1::IssuedCode]) -> Vec<u8> {
     let mut csv = csv::Writer::from_writer(Vec::new());
     let mut written = csv.write_record(["user_id", "login_id", "full_name", "email", "code", "expires_at"]);
     for code in codes {
         let person = code.person.clone().unwrap_or_default();
         let [id, login, name, email] =
-            [&code.sis_user_id, &person.username, &person.name, &code.email].map(|text| to_cell(text));
+            [&code.sis_user_id, &person.username, &person.name, &code.email].map(|text| escape_cell(text));
         let row = [&id, &login, &name, &email, &code.code, &rfc3339(code.expires_at_ms)];
         written = written.and_then(|()| csv.write_record(row));
     }
@@ -21,22 +22,23 @@ pub fn to_csv(codes: &[v1::IssuedCode]) -> Vec<u8> {
     csv.into_inner().expect("memory takes every row")
 }
 
-/// The message instead of codes.
+/// The message shown when no codes were created.
 pub const NO_CODES: &str = "No codes were created: everyone has signed in already or has a valid code.";
 
-/// Whom no code was made for, and how they come by one; nothing where that is nobody.
-pub fn left_out(answer: &v1::IssueCodesResponse) -> Option<String> {
+/// Explains how many people got no code, and how they can get one. Returns `None` if nobody was skipped.
+pub fn describe_skipped(response: &v1::IssueCodesResponse) -> Option<String> {
     let others = [
-        (answer.kept, "an earlier code is still valid. To replace it, give their names."),
+        (response.kept, "an earlier code is still valid. To replace it, give their names."),
         (
-            answer.left_out,
+            response.left_out,
             "only an administrator can create codes: they are also in other courses, or an administrator created their \
              account.",
         ),
     ];
-    let told = others.into_iter().filter(|(count, _)| *count > 0);
-    let told = told.map(|(count, words)| format!("For {}, {words}", text::count(count, "more person", "more people")));
-    told.reduce(|first, second| format!("{first} {second}"))
+    let sentences = others.into_iter().filter(|(count, _)| *count > 0);
+    let sentences =
+        sentences.map(|(count, reason)| format!("For {}, {reason}", text::count(count, "more person", "more people")));
+    sentences.reduce(|first, second| format!("{first} {second}"))
 }
 
 #[cfg(test)]
@@ -44,19 +46,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_is_left_out_is_told_where_there_is_somebody() {
-        let told = |left_out: u32, kept: u32| {
-            super::left_out(&v1::IssueCodesResponse { codes: Vec::new(), left_out, kept }).unwrap_or_default()
+    fn describes_skipped_people_if_any() {
+        let message = |left_out: u32, kept: u32| {
+            super::describe_skipped(&v1::IssueCodesResponse { codes: Vec::new(), left_out, kept }).unwrap_or_default()
         };
-        assert_eq!(told(0, 0), "");
-        assert!(told(12, 0).starts_with("For 12 more people, only an administrator"));
-        let both = told(2, 1);
+        assert_eq!(message(0, 0), "");
+        assert!(message(12, 0).starts_with("For 12 more people, only an administrator"));
+        let both = message(2, 1);
         assert!(both.starts_with("For 1 more person, an earlier code is still valid."), "{both}");
         assert!(both.contains(" For 2 more people, only an administrator"), "{both}");
     }
 
     #[test]
-    fn a_name_is_no_formula_in_the_table_of_codes() {
+    fn csv_escapes_formulas() {
         let person = v1::PersonRef { username: "ada".into(), name: "=HYPERLINK(\"x\")".into(), ..Default::default() };
         let code = v1::IssuedCode {
             person: Some(person),

@@ -1,4 +1,4 @@
-//! `comment …`.
+//! Runs the `comment` subcommands.
 
 use lectern_cli::{Error, Result, Session, input, json, rubric, submission, text, transfer};
 use lectern_extract::{Notebook, is_notebook};
@@ -21,10 +21,10 @@ pub async fn run(command: CommentCommand, session: &Session) -> Result<()> {
             })
         }
         CommentCommand::Keep { course, text, shared, id } => {
-            let text = input::words(&text)?;
+            let text = input::text_or_stdin(&text)?;
             let request = v1::SaveCommentRequest { course: course.to_string(), comment_id: id, text, shared };
-            let kept = session.call(request).await?.comment.unwrap_or_default();
-            session.show(json!({ "comment": to_json(&kept) }), || format!("Saved as {}.", kept.comment_id))
+            let saved = session.call(request).await?.comment.unwrap_or_default();
+            session.show(json!({ "comment": to_json(&saved) }), || format!("Saved as {}.", saved.comment_id))
         }
         CommentCommand::Delete { course, id } => {
             session.call(v1::DeleteCommentRequest { course: course.to_string(), comment_id: id }).await?;
@@ -32,18 +32,18 @@ pub async fn run(command: CommentCommand, session: &Session) -> Result<()> {
         }
         CommentCommand::Line { assignment, user, line, text, file, cell, attempt, id } => {
             let work = submission::get(&assignment, &user, attempt, session).await?;
-            let mut place = (cell, line);
+            let mut position = (cell, line);
             let file_id = match &file {
                 None => String::new(),
                 Some(name) => match work.files.iter().find(|it| it.name == *name) {
                     Some(file) => {
-                        place = in_cell(file, place, session).await?;
+                        position = to_cell_position(file, position, session).await?;
                         file.file_id.clone()
                     }
                     None => return Err(Error::usage(format!("attempt {} has no file `{name}`", work.attempt))),
                 },
             };
-            let (cell, line) = place;
+            let (cell, line) = position;
             let request = v1::CommentOnLineRequest {
                 course: assignment.course.clone(),
                 assignment: assignment.assignment.clone(),
@@ -52,7 +52,7 @@ pub async fn run(command: CommentCommand, session: &Session) -> Result<()> {
                 file_id,
                 cell,
                 line,
-                text: input::words(&text)?,
+                text: input::text_or_stdin(&text)?,
                 comment_id: id,
             };
             let comments = session.call(request).await?.comments;
@@ -63,19 +63,20 @@ pub async fn run(command: CommentCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// A line of a notebook's file as the line of a cell, which is what people see. Anything else stays as it is.
-async fn in_cell(file: &v1::FileRef, (cell, line): (u32, u32), session: &Session) -> Result<(u32, u32)> {
+/// Converts a line number in a notebook's raw file to a cell and a line in that cell, which is how notebooks are
+/// displayed. Returns the position unchanged if it already has a cell, or the file isn't a notebook.
+async fn to_cell_position(file: &v1::FileRef, (cell, line): (u32, u32), session: &Session) -> Result<(u32, u32)> {
     if cell > 0 || !is_notebook(&file.name) {
         return Ok((cell, line));
     }
-    let notebook = Notebook::read(&transfer::bytes_of(file, session).await?);
+    let notebook = Notebook::read(&transfer::download_bytes(file, session).await?);
     let place = notebook.ok().and_then(|notebook| notebook.at_file_line(line));
-    Ok(place.map_or((0, line), |place| (place.cell, place.line)))
+    Ok(place.map_or((0, line), |position| (position.cell, position.line)))
 }
 
-fn to_json(it: &v1::SavedComment) -> serde_json::Value {
+fn to_json(comment: &v1::SavedComment) -> serde_json::Value {
     json!({
-        "id": it.comment_id, "text": it.text, "shared": it.shared, "author": json::person(it.author.as_ref()),
-        "saved_at": json::time(Some(it.saved_at_ms)),
+        "id": comment.comment_id, "text": comment.text, "shared": comment.shared, "author": json::person(comment.author.as_ref()),
+        "saved_at": json::time(Some(comment.saved_at_ms)),
     })
 }

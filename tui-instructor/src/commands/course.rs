@@ -1,4 +1,4 @@
-//! `course …`.
+//! Runs the `course` subcommands.
 
 use lectern_cli::args::CourseArg;
 use lectern_cli::{Result, Session, course, input, json, text};
@@ -15,16 +15,16 @@ pub async fn run(command: CourseCommand, session: &Session) -> Result<()> {
         CourseCommand::Publish { course } => set_state(&course, v1::CourseState::Available, session).await,
         CourseCommand::Unpublish { course } => set_state(&course, v1::CourseState::Unpublished, session).await,
         CourseCommand::Complete { course } => {
-            unfinished::tell(&course, session).await?;
+            unfinished::warn(&course, session).await?;
             set_state(&course, v1::CourseState::Completed, session).await
         }
         CourseCommand::Delete { course, with_work, preview, yes } => {
-            delete(&course, Deleting { with_work, preview, yes }, session).await
+            delete(&course, DeleteOptions { with_work, preview, yes }, session).await
         }
         CourseCommand::Retention(args) => retention::run(args, session).await,
         CourseCommand::List { all, term } => course::list(all, term, session).await,
-        CourseCommand::Accept { course } => course::answer(&course, true, session).await,
-        CourseCommand::Decline { course } => course::answer(&course, false, session).await,
+        CourseCommand::Accept { course } => course::answer_invitation(&course, true, session).await,
+        CourseCommand::Decline { course } => course::answer_invitation(&course, false, session).await,
         CourseCommand::Show { course } => course::show(&course, session).await,
         CourseCommand::Load { dir } => Box::pin(whole_course::load(&dir, session)).await,
         CourseCommand::Export(args) => Box::pin(whole_course::export(&args, session)).await,
@@ -43,9 +43,9 @@ async fn create(args: CreateCourseArgs, session: &Session) -> Result<()> {
         syllabus: args.syllabus.as_deref().map(input::read_text).transpose()?.unwrap_or_default(),
         instructor: args.instructor,
     };
-    let made = session.call(request).await?.course.unwrap_or_default();
-    session.show(json::course(&made), || {
-        format!("Created {}. To show it to students: course publish {}", made.slug, made.slug)
+    let created = session.call(request).await?.course.unwrap_or_default();
+    session.show(json::course(&created), || {
+        format!("Created {}. To show it to students: course publish {}", created.slug, created.slug)
     })
 }
 
@@ -70,42 +70,42 @@ async fn update(args: UpdateCourseArgs, session: &Session) -> Result<()> {
     session.show(json::course(&changed), || course::describe(&changed))
 }
 
-/// Changes a course's state, and says so.
+/// Changes a course's state and prints the new state.
 async fn set_state(course: &CourseArg, state: v1::CourseState, session: &Session) -> Result<()> {
     let request =
         v1::UpdateCourseRequest { course: course.to_string(), state: Some(state.into()), ..Default::default() };
     let changed = session.call(request).await?.course.unwrap_or_default();
     session.show(json::course(&changed), || {
-        format!("{course} is {}.", json::name(changed.state().as_str_name(), "COURSE_STATE"))
+        format!("{course} is {}.", json::enum_name(changed.state().as_str_name(), "COURSE_STATE"))
     })
 }
 
-/// How a course is deleted.
-struct Deleting {
+/// The options of `course delete`.
+struct DeleteOptions {
     with_work: bool,
     preview: bool,
     yes: bool,
 }
 
-/// Asks first, and for its name: it cannot be taken back.
-async fn delete(course: &CourseArg, how: Deleting, session: &Session) -> Result<()> {
+/// Deletes a course. This can't be undone, so the user must confirm by typing its short name, unless `--yes` was given.
+async fn delete(course: &CourseArg, options: DeleteOptions, session: &Session) -> Result<()> {
     let found = course::get(course, session).await?;
     let (slug, title) = (found.slug, text::clean(&found.title));
     let mut question = format!("Delete {slug} ({title}) for good, with its materials, assignments and threads?");
-    if how.preview || how.with_work {
-        let told = session.call(v1::PreviewDeletionRequest { course: slug.clone(), ..Default::default() }).await?;
-        let work = retention::preview_in_words(&told);
-        if how.preview {
-            let value = retention::preview_json(&told);
-            return session.show(value, || format!("{slug} has {work}, and grades.\n{}", retention::BACKUPS));
+    if options.preview || options.with_work {
+        let preview = session.call(v1::PreviewDeletionRequest { course: slug.clone(), ..Default::default() }).await?;
+        let work = retention::describe_course_work(&preview);
+        if options.preview {
+            let value = retention::preview_json(&preview);
+            return session.show(value, || format!("{slug} has {work}, and grades.\n{}", retention::BACKUPS_NOTICE));
         }
         question = format!("Delete {slug} ({title}) for good, with {work}, and all grades?");
     }
-    if !how.yes && !input::confirm_name(&question, &slug)? {
+    if !options.yes && !input::confirm_name(&question, &slug)? {
         return session.show(json!({"deleted": false}), || "Nothing was changed.".into());
     }
     let state = Some(v1::CourseState::Deleted.into());
-    let with_work = how.with_work;
+    let with_work = options.with_work;
     session.call(v1::UpdateCourseRequest { course: found.course_id, state, with_work, ..Default::default() }).await?;
     session.show(json!({"deleted": true, "course": slug}), || format!("Deleted {slug}."))
 }

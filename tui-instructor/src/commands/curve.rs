@@ -1,4 +1,4 @@
-//! `grade import`, `grade curve`, `grade undo`, `grade changes`.
+//! Runs the bulk grade subcommands: `grade import`, `grade curve`, `grade undo` and `grade changes`.
 
 use lectern_cli::args::CourseArg;
 use lectern_cli::format::rfc3339;
@@ -6,30 +6,37 @@ use lectern_cli::{Error, Result, Session, json, pages, text};
 use lectern_proto::v1::{self, change_grades_request::What, grade_rule::How};
 use serde_json::json;
 
-use super::grade_file::{self, Read};
+use super::grade_file::{self, GradeImport};
 use super::registrar;
-use super::roster::{notes_in_words, notes_to_json};
-use crate::cli::{BulkCommand, HowArgs, RuleArgs};
+use super::roster::{format_notes, notes_to_json};
+use crate::cli::{BulkChangeArgs, BulkCommand, RuleArgs};
 
 pub async fn run(command: BulkCommand, session: &Session) -> Result<()> {
     match command {
         BulkCommand::Import { scope, file, all_or_nothing, how } => {
-            let file = registrar::file(&file)?;
-            let read = grade_file::read(&file, (&scope.course, &scope.assignment), all_or_nothing, session).await?;
-            change(scope.course, scope.assignment, read, how, session).await
+            let file = registrar::read_file(&file)?;
+            let import = grade_file::read(&file, (&scope.course, &scope.assignment), all_or_nothing, session).await?;
+            change_grades(scope.course, scope.assignment, import, how, session).await
         }
         BulkCommand::Curve { assignment, rule, how } => {
-            let rule = What::Rule(rule_of(&rule));
-            change(assignment.course, assignment.assignment, only(rule), how, session).await
+            let rule = What::Rule(grade_rule(&rule));
+            change_grades(assignment.course, assignment.assignment, without_file(rule), how, session).await
         }
         BulkCommand::Undo { course, change: id, how } => {
-            change(course.to_string(), String::new(), only(What::Undo(id.unwrap_or_default())), how, session).await
+            change_grades(
+                course.to_string(),
+                String::new(),
+                without_file(What::Undo(id.unwrap_or_default())),
+                how,
+                session,
+            )
+            .await
         }
         BulkCommand::Changes { course } => list(&course, session).await,
     }
 }
 
-fn rule_of(args: &RuleArgs) -> v1::GradeRule {
+fn grade_rule(args: &RuleArgs) -> v1::GradeRule {
     let kind = &args.kind;
     let how = [
         kind.add.map(How::Add),
@@ -46,16 +53,23 @@ fn rule_of(args: &RuleArgs) -> v1::GradeRule {
     }
 }
 
-/// A change that is in no file.
-fn only(what: What) -> Read {
-    Read { what: Some(what), ..Read::default() }
+/// Wraps a curve or an undo as a `GradeImport` with no excused students or notes.
+fn without_file(what: What) -> GradeImport {
+    GradeImport { what: Some(what), ..GradeImport::default() }
 }
 
-/// Previews a change of grades, then makes exactly that change. To undo nothing by name is to undo the latest change.
-async fn change(course: String, assignment: String, read: Read, how: HowArgs, session: &Session) -> Result<()> {
-    let HowArgs { preview, reason } = how;
-    let Read { what, excuses, excused, notes } = read;
-    let wanted = v1::ChangeGradesRequest {
+/// Previews a bulk grade change, then applies exactly the previewed plan unless `--preview` was given. An undo with an
+/// empty id undoes the latest change.
+async fn change_grades(
+    course: String,
+    assignment: String,
+    import: GradeImport,
+    options: BulkChangeArgs,
+    session: &Session,
+) -> Result<()> {
+    let BulkChangeArgs { preview, reason } = options;
+    let GradeImport { what, excuses, already_excused, notes } = import;
+    let base_request = v1::ChangeGradesRequest {
         course: course.clone(),
         assignment,
         what,
@@ -63,39 +77,39 @@ async fn change(course: String, assignment: String, read: Read, how: HowArgs, se
         reason: reason.reason,
         plan: Vec::new(),
     };
-    let look = async || {
-        let mut request = v1::ChangeGradesRequest { preview: true, ..wanted.clone() };
+    let fetch_preview = async || {
+        let mut request = v1::ChangeGradesRequest { preview: true, ..base_request.clone() };
         if request.what == Some(What::Undo(String::new())) {
-            request.what = Some(What::Undo(latest(&CourseArg::new(&request.course), session).await?));
+            request.what = Some(What::Undo(latest_undoable_change(&CourseArg::new(&request.course), session).await?));
         }
-        let seen = session.call(request.clone()).await?;
-        Ok::<_, Error>((request, seen))
+        let response = session.call(request.clone()).await?;
+        Ok::<_, Error>((request, response))
     };
-    let (mut seen, change_id) = if wanted.what.is_none() {
+    let (mut response, change_id) = if base_request.what.is_none() {
         // The file has no scores.
         (v1::ChangeGradesResponse::default(), String::new())
     } else if preview {
-        (look().await?.1, String::new())
+        (fetch_preview().await?.1, String::new())
     } else {
-        let mut seen = None;
+        let mut previewed = None;
         let prepare = async || {
-            let (request, preview) = look().await?;
+            let (request, preview) = fetch_preview().await?;
             let plan = preview.plan.clone();
-            seen = Some(preview);
+            previewed = Some(preview);
             Ok(v1::ChangeGradesRequest { preview: false, plan, ..request })
         };
-        let done = session.call_once(&wanted, prepare).await?;
+        let done = session.call_once(&base_request, prepare).await?;
         let change_id = done.change_id.clone();
-        // A change that was made by an earlier attempt has no preview.
-        (seen.unwrap_or(done), change_id)
+        // If an earlier try already made the change, no preview was fetched, so use the final response.
+        (previewed.unwrap_or(done), change_id)
     };
-    seen.unchanged += excused;
+    response.unchanged += already_excused;
     if !preview {
         grade_file::excuse(&course, &excuses, session).await?;
     }
     let value = json!({
-        "preview": preview, "changed": seen.changed, "unchanged": seen.unchanged, "change_id": change_id,
-        "changes": seen.changes.iter().map(|row| json!({
+        "preview": preview, "changed": response.changed, "unchanged": response.unchanged, "change_id": change_id,
+        "changes": response.changes.iter().map(|row| json!({
             "line": row.line, "student": json::person(row.student.as_ref()), "assignment": row.assignment_slug,
             "before": row.before.map(text::points), "after": row.after.map(text::points), "kept": row.kept,
         })).collect::<Vec<_>>(),
@@ -105,25 +119,25 @@ async fn change(course: String, assignment: String, read: Read, how: HowArgs, se
         "notes": notes_to_json(&notes),
     });
     session.show(value, || {
-        let rows = seen.changes.iter().map(|row| {
+        let rows = response.changes.iter().map(|row| {
             let student = row.student.clone().unwrap_or_default();
             let who = if student.username.is_empty() { student.name } else { student.username };
             let line = if row.line == 0 { String::new() } else { row.line.to_string() };
             vec![line, who, row.assignment_slug.clone(), points(row.before), points(row.after), row.kept.clone()]
         });
-        let excused = excuses.iter().map(|it| {
+        let already_excused = excuses.iter().map(|it| {
             let line = it.line.to_string();
             vec![line, it.username.clone(), it.slug.clone(), String::new(), "excused".into(), String::new()]
         });
         let columns = ["line", "student", "assignment", "before", "after", ""];
-        let table = text::table(&columns, rows.chain(excused), "No scores change.");
-        let table = format!("{table}\n\n{}", notes_in_words(&notes)).trim_end().to_owned();
-        let excused = if excuses.is_empty() { String::new() } else { format!(", {} excused", excuses.len()) };
-        let sums = format!("{} changed, {} unchanged{excused}", seen.changed, seen.unchanged);
+        let table = text::table(&columns, rows.chain(already_excused), "No scores change.");
+        let table = format!("{table}\n\n{}", format_notes(&notes)).trim_end().to_owned();
+        let already_excused = if excuses.is_empty() { String::new() } else { format!(", {} excused", excuses.len()) };
+        let totals = format!("{} changed, {} unchanged{already_excused}", response.changed, response.unchanged);
         match (preview, change_id.is_empty()) {
-            (true, _) => format!("{table}\n\nPreview: {sums}. Nothing was changed."),
-            (false, true) => format!("{table}\n\nDone: {sums}."),
-            (false, false) => format!("{table}\n\nDone: {sums}. To undo this, use `grade undo` ({change_id})."),
+            (true, _) => format!("{table}\n\nPreview: {totals}. Nothing was changed."),
+            (false, true) => format!("{table}\n\nDone: {totals}."),
+            (false, false) => format!("{table}\n\nDone: {totals}. To undo this, use `grade undo` ({change_id})."),
         }
     })
 }
@@ -132,20 +146,23 @@ fn points(score: Option<i64>) -> String {
     score.map_or_else(|| "–".into(), text::points)
 }
 
-/// The latest change that is not undone and undid nothing itself.
-async fn latest(course: &CourseArg, session: &Session) -> Result<String> {
-    let changes = all(course, session).await?;
-    let open = changes.into_iter().find(|change| change.undone_at_ms.is_none() && !change.what.starts_with("undone"));
-    open.map(|change| change.change_id).ok_or_else(|| Error::usage(format!("{course} has no import or curve to undo")))
+/// Returns the id of the latest change that hasn't been undone and isn't itself an undo.
+async fn latest_undoable_change(course: &CourseArg, session: &Session) -> Result<String> {
+    let changes = fetch_changes(course, session).await?;
+    let undoable =
+        changes.into_iter().find(|change| change.undone_at_ms.is_none() && !change.what.starts_with("undone"));
+    undoable
+        .map(|change| change.change_id)
+        .ok_or_else(|| Error::usage(format!("{course} has no import or curve to undo")))
 }
 
-async fn all(course: &CourseArg, session: &Session) -> Result<Vec<v1::PastGradeChange>> {
+async fn fetch_changes(course: &CourseArg, session: &Session) -> Result<Vec<v1::PastGradeChange>> {
     let request = |page_token| v1::ListGradeChangesRequest { course: course.to_string(), page_token, page_size: 0 };
     pages::all(session, request).await
 }
 
 async fn list(course: &CourseArg, session: &Session) -> Result<()> {
-    let changes = all(course, session).await?;
+    let changes = fetch_changes(course, session).await?;
     let value = changes.iter().map(|change| {
         json!({
             "id": change.change_id, "at": rfc3339(change.at_ms), "actor": json::person(change.actor.as_ref()),

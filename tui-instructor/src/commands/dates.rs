@@ -1,43 +1,48 @@
-//! Dates in the course's own time zone, as instructors type them.
+//! Parses the dates that instructors type, in the course's time zone. Results are in Unix milliseconds.
 
 use jiff::tz::TimeZone;
 use lectern_cli::{Error, Result, dates, text, zone};
 
-/// [`parse`] or [`beginning`].
-pub type Read = fn(&str, &TimeZone) -> Result<i64>;
+/// A date parser: either [`parse`] or [`parse_start`].
+pub type DateParser = fn(&str, &TimeZone) -> Result<i64>;
 
-/// A date option: `none` clears, left out leaves.
-pub fn change(option: Option<&str>, read: Read, zone: &TimeZone, current: Option<i64>) -> Result<Option<i64>> {
+/// Applies a date option to the `current` value. An omitted option keeps the value, and `none` clears it.
+pub fn apply_option(
+    option: Option<&str>,
+    parser: DateParser,
+    zone: &TimeZone,
+    current: Option<i64>,
+) -> Result<Option<i64>> {
     match option {
         None => Ok(current),
         Some("none") => Ok(None),
-        Some(date) => read(date, zone).map(Some),
+        Some(date) => parser(date, zone).map(Some),
     }
 }
 
-/// A date that must be one.
+/// Parses a date, or returns a usage error. A day without a time means the end of that day.
 pub fn parse(date: &str, zone: &TimeZone) -> Result<i64> {
     dates::parse(date, zone, text::now_ms()).map_err(Error::usage)
 }
 
-/// The same for when something begins: a day alone means all of it.
-pub fn beginning(date: &str, zone: &TimeZone) -> Result<i64> {
-    dates::parse_beginning(date, zone, text::now_ms()).map_err(Error::usage)
+/// Parses a start date, or returns a usage error. A day without a time means the start of that day.
+pub fn parse_start(date: &str, zone: &TimeZone) -> Result<i64> {
+    dates::parse_start(date, zone, text::now_ms()).map_err(Error::usage)
 }
 
-/// A zone by its name; the person's own when the name is empty.
+/// Looks up a time zone by name. An empty name gives the user's own time zone.
 pub fn zone(name: &str) -> Result<TimeZone> {
     if name.is_empty() {
-        return Ok(zone::own());
+        return Ok(zone::current());
     }
     TimeZone::get(name).map_err(|_| Error::usage(format!("this machine does not know the time zone {name}")))
 }
 
-/// A release date on its way to the server, where 0 clears it.
-pub fn release(option: Option<&str>, zone: &TimeZone) -> Result<Option<i64>> {
+/// Parses a release date option for a request. `none` becomes 0, which tells the server to clear the date.
+pub fn parse_release(option: Option<&str>, zone: &TimeZone) -> Result<Option<i64>> {
     match option {
         None => Ok(None),
         Some("none") => Ok(Some(0)),
-        Some(date) => beginning(date, zone).map(Some),
+        Some(date) => parse_start(date, zone).map(Some),
     }
 }

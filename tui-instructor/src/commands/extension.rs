@@ -1,4 +1,4 @@
-//! `extension …`: work that came after the lock date.
+//! Runs the `late-work` subcommands (alias `extension`), for work sent after an assignment closed.
 
 use lectern_cli::args::CourseArg;
 use lectern_cli::{Result, Session, extension, json};
@@ -18,26 +18,27 @@ pub async fn run(command: ExtensionCommand, session: &Session) -> Result<()> {
 async fn decide(course: &CourseArg, request_id: String, accept: bool, reason: String, session: &Session) -> Result<()> {
     let request = v1::DecideExtensionRequestRequest { course: course.to_string(), request_id, accept, reason };
     let decided = session.call(request).await?;
-    let kept = decided.request.unwrap_or_default();
+    let late_request = decided.request.unwrap_or_default();
     let value = json!({
-        "request": json::extension_request(&kept), "submission": decided.submission.as_ref().map(json::submission),
+        "request": json::extension_request(&late_request), "submission": decided.submission.as_ref().map(json::submission),
         "counted": json::counted(decided.counted.as_ref()),
     });
     session.show(value, || match &decided.submission {
-        Some(submission) => accepted_in_words(submission.attempt, "", decided.counted),
+        Some(submission) => accepted_message(submission.attempt, "", decided.counted),
         None => "Declined. The work is kept.".into(),
     })
 }
 
-/// Describes late work that was accepted, and which attempt is graded. `whose` is ` of Ada` or empty.
-pub fn accepted_in_words(attempt: u32, whose: &str, counted: Option<v1::Counted>) -> String {
+/// Returns the message for accepted late work, noting if another attempt still counts. `owner_suffix` is either empty
+/// or names the student, as in ` of Ada`.
+pub fn accepted_message(attempt: u32, owner_suffix: &str, counted: Option<v1::Counted>) -> String {
     match counted.map(|counted| counted.attempt).filter(|counts| *counts != attempt) {
         Some(counts) => {
             format!(
-                "Accepted. Attempt {counts}{whose} still counts. `submission choose` makes attempt {attempt} count."
+                "Accepted. Attempt {counts}{owner_suffix} still counts. `submission choose` makes attempt {attempt} count."
             )
         }
-        None => format!("Accepted as attempt {attempt}{whose}."),
+        None => format!("Accepted as attempt {attempt}{owner_suffix}."),
     }
 }
 
@@ -46,9 +47,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn accepted_work_that_nobody_will_grade_says_so() {
-        let words = |attempt| accepted_in_words(2, " of Ada", Some(v1::Counted { attempt, ..v1::Counted::default() }));
-        assert_eq!(words(1), "Accepted. Attempt 1 of Ada still counts. `submission choose` makes attempt 2 count.");
-        assert_eq!(words(2), "Accepted as attempt 2 of Ada.");
+    fn message_notes_when_earlier_attempt_still_counts() {
+        let message = |attempt| accepted_message(2, " of Ada", Some(v1::Counted { attempt, ..v1::Counted::default() }));
+        assert_eq!(message(1), "Accepted. Attempt 1 of Ada still counts. `submission choose` makes attempt 2 count.");
+        assert_eq!(message(2), "Accepted as attempt 2 of Ada.");
     }
 }

@@ -1,9 +1,9 @@
-//! `grade …`.
+//! Runs the `grade` subcommands.
 
 use std::path::PathBuf;
 
 use lectern_cli::args::{AssignmentRef, CourseArg};
-use lectern_cli::text::with_level;
+use lectern_cli::text::percent_with_level;
 use lectern_cli::{Error, Result, Session, format, input, json, text};
 use lectern_proto::v1;
 use serde_json::json;
@@ -26,7 +26,7 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
             base,
             reason,
         } => {
-            let (latest, current) = submission::seen(&assignment, &user, session).await?;
+            let (latest, current) = submission::current_attempt_and_grade(&assignment, &user, session).await?;
             let graded_attempt = graded_attempt(attempt, latest, &user)?;
             let waived = current.as_ref().is_some_and(|grade| grade.late_waived && grade.attempt == graded_attempt);
             let request = v1::SetGradeRequest {
@@ -35,7 +35,7 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
                 attempt: graded_attempt,
                 user,
                 score,
-                feedback: words(feedback, feedback_file, current.as_ref())?,
+                feedback: feedback_text(feedback, feedback_file, current.as_ref())?,
                 base_revision: base.unwrap_or_else(|| current.as_ref().map_or(0, |grade| grade.revision)),
                 reason: reason.reason,
                 waive_late: waive_late.unwrap_or(waived),
@@ -43,7 +43,7 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
             };
             let user = request.user.clone();
             set(request, session).await?;
-            team_work::tell_of_grade(&assignment, &user, session).await;
+            team_work::warn_after_grading(&assignment, &user, session).await;
             Ok(())
         }
         GradeCommand::Mark(args) => rubric::mark(args, session).await,
@@ -55,7 +55,8 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// The attempt a grade is for: a second one may have come while the first was being read, so with several it is named.
+/// Returns the attempt that a grade is for. If there are several attempts, the grader must name one, because a new
+/// attempt may have arrived while they were reading.
 pub fn graded_attempt(named: Option<u32>, latest: u32, user: &str) -> Result<u32> {
     match (named, latest) {
         (Some(named), _) => Ok(named),
@@ -66,10 +67,10 @@ pub fn graded_attempt(named: Option<u32>, latest: u32, user: &str) -> Result<u32
     }
 }
 
-/// New feedback, or the feedback there is: changing a score must not lose it.
-fn words(feedback: Option<String>, file: Option<PathBuf>, current: Option<&v1::Grade>) -> Result<String> {
+/// Returns the new feedback, or the current feedback if none was given, so that changing a score doesn't erase it.
+fn feedback_text(feedback: Option<String>, file: Option<PathBuf>, current: Option<&v1::Grade>) -> Result<String> {
     match (feedback, file) {
-        (Some(feedback), _) => input::words(&feedback),
+        (Some(feedback), _) => input::text_or_stdin(&feedback),
         (None, Some(file)) => input::read_text(&file),
         (None, None) => Ok(current.map(|grade| grade.feedback.clone()).unwrap_or_default()),
     }
@@ -84,16 +85,17 @@ async fn set(request: v1::SetGradeRequest, session: &Session) -> Result<()> {
     let also: Vec<&str> = set.also.iter().map(|person| &*person.username).collect();
     session.show(json!({ "grade": value, "also": also }), || {
         let others = if also.is_empty() { String::new() } else { format!(" Same grade for {}.", also.join(", ")) };
-        in_words(&user, &grade) + &others
+        describe_grade(&user, &grade) + &others
     })
 }
 
-/// Extra credit is given on purpose, and a slip of the fingers looks the same.
+/// Returns true if the score exceeds the points possible. This may be extra credit or a typo, so the output points it
+/// out.
 fn is_above_maximum(grade: &v1::Grade) -> bool {
     grade.score > grade.points_possible
 }
 
-fn in_words(user: &str, grade: &v1::Grade) -> String {
+fn describe_grade(user: &str, grade: &v1::Grade) -> String {
     let shown = if grade.posted { "the student sees it" } else { "hidden until you post it" };
     let above = if is_above_maximum(grade) { ". This is above the maximum" } else { "" };
     let late = match grade.points_deducted {
@@ -104,18 +106,19 @@ fn in_words(user: &str, grade: &v1::Grade) -> String {
     format!("{user}: {score} of {possible}{late} ({shown}){above}.")
 }
 
-/// Sets a final percentage on the revision that the gradebook has now.
+/// Overrides a student's final grade, or removes the override if `percent` is `computed`. The change is based on the
+/// current revision in the gradebook.
 async fn set_final(course: &CourseArg, user: String, percent: &str, reason: String, session: &Session) -> Result<()> {
     let percent = match percent {
         "computed" => None,
         typed => Some(format::parse_percent(typed).map_err(Error::usage)?),
     };
-    let book = gradebook::all(course, session).await?;
-    let named = |row: &&v1::GradebookRow| {
+    let book = gradebook::fetch_all(course, session).await?;
+    let is_student = |row: &&v1::GradebookRow| {
         let student = row.student.clone().unwrap_or_default();
         student.user_id == user || student.username.eq_ignore_ascii_case(&user)
     };
-    let total = book.rows.iter().find(named).and_then(|row| row.total.clone()).unwrap_or_default();
+    let total = book.rows.iter().find(is_student).and_then(|row| row.total.clone()).unwrap_or_default();
     let request = v1::SetFinalGradeRequest {
         course: course.to_string(),
         user: user.clone(),
@@ -128,9 +131,12 @@ async fn set_final(course: &CourseArg, user: String, percent: &str, reason: Stri
         let computed = format::percent(total.r#final);
         match total.r#override {
             Some(_) => {
-                format!("{user}: {} (calculated: {computed}).", with_level(total.r#override, &total.final_level))
+                format!(
+                    "{user}: {} (calculated: {computed}).",
+                    percent_with_level(total.r#override, &total.final_level)
+                )
             }
-            None => format!("{user}: {}, as calculated.", with_level(total.r#final, &total.final_level)),
+            None => format!("{user}: {}, as calculated.", percent_with_level(total.r#final, &total.final_level)),
         }
     })
 }
@@ -153,17 +159,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_score_above_the_maximum_is_said_to_be_one() {
+    fn points_out_score_above_maximum() {
         let grade = |score| v1::Grade { score, points_possible: 200_000, ..v1::Grade::default() };
         assert_eq!(
-            in_words("ada", &grade(250_000)),
+            describe_grade("ada", &grade(250_000)),
             "ada: 25 of 20 (hidden until you post it). This is above the maximum."
         );
-        assert_eq!(in_words("ada", &grade(200_000)), "ada: 20 of 20 (hidden until you post it).");
+        assert_eq!(describe_grade("ada", &grade(200_000)), "ada: 20 of 20 (hidden until you post it).");
     }
 
     #[test]
-    fn with_several_attempts_the_graded_one_is_named() {
+    fn several_attempts_require_explicit_choice() {
         assert_eq!(graded_attempt(None, 0, "ada").ok(), Some(0));
         assert_eq!(graded_attempt(None, 1, "ada").ok(), Some(1));
         assert_eq!(graded_attempt(Some(1), 2, "ada").ok(), Some(1));

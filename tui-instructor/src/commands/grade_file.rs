@@ -1,4 +1,5 @@
-//! Grades out of a file: read with the course at hand, and sent as the change of many grades that it comes to.
+//! Reads a grade file for `grade import`. Matches it against the course's students and assignments, and turns it into a
+//! bulk grade change.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,28 +11,29 @@ use lectern_sis::{Assignment, Course, Eligibility, Excuse, File, Grades, Note, S
 
 use super::{gradebook, overrides, registrar};
 
-/// The content of a file.
+/// The changes that a grade file asks for.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Read {
-    /// Scores, as the cluster reads them; nothing where the file has none.
+pub struct GradeImport {
+    /// The score changes to send to the server, or `None` if the file has no scores.
     pub what: Option<What>,
-    /// Students who are not excused yet.
+    /// Students that the file excuses, and who aren't excused yet.
     pub excuses: Vec<Excuse>,
-    /// The number of excused students.
-    pub excused: u32,
-    /// Notes on the file.
+    /// How many of the file's excused entries are already in effect.
+    pub already_excused: u32,
+    /// Warnings about the file, including skipped cells.
     pub notes: Vec<Note>,
 }
 
-/// Reads a file for a course, or for one of its assignments.
-pub async fn read(file: &File, scope: (&str, &str), all_or_nothing: bool, session: &Session) -> Result<Read> {
+/// Reads a grade file. `scope` holds the short names of the course and the assignment; an empty assignment means the
+/// whole course.
+pub async fn read(file: &File, scope: (&str, &str), all_or_nothing: bool, session: &Session) -> Result<GradeImport> {
     let (slug, assignment) = scope;
-    let known = Known::ask(slug, assignment, session).await?;
+    let info = CourseInfo::fetch(slug, assignment, session).await?;
     let Grades { csv, excuses, mut notes } =
-        read_grades(file, &known.course, known.named.as_ref()).map_err(registrar::bad_file)?;
-    let (done, mut excuses): (Vec<Excuse>, Vec<Excuse>) =
-        excuses.into_iter().partition(|it| known.excused.contains(&(it.slug.clone(), it.user_id.clone())));
-    if !known.may_excuse {
+        read_grades(file, &info.course, info.named.as_ref()).map_err(registrar::bad_file)?;
+    let (in_effect, mut excuses): (Vec<Excuse>, Vec<Excuse>) =
+        excuses.into_iter().partition(|it| info.excused.contains(&(it.slug.clone(), it.user_id.clone())));
+    if !info.may_excuse {
         notes.extend(excuses.drain(..).map(|it| Note {
             file: file.name.clone(),
             line: it.line,
@@ -41,15 +43,15 @@ pub async fn read(file: &File, scope: (&str, &str), all_or_nothing: bool, sessio
         }));
     }
     let bad: Vec<BadRow> = notes.iter().filter(|note| note.left_out).map(registrar::bad_row).collect();
-    let is_empty = csv.is_empty() && excuses.is_empty() && done.is_empty();
+    let is_empty = csv.is_empty() && excuses.is_empty() && in_effect.is_empty();
     if !bad.is_empty() && (all_or_nothing || is_empty) {
         return Err(registrar::bad_rows(bad));
     }
-    let already = u32::try_from(done.len()).unwrap_or(u32::MAX);
-    Ok(Read { what: (!csv.is_empty()).then_some(What::Csv(csv)), excuses, excused: already, notes })
+    let already = u32::try_from(in_effect.len()).unwrap_or(u32::MAX);
+    Ok(GradeImport { what: (!csv.is_empty()).then_some(What::Csv(csv)), excuses, already_excused: already, notes })
 }
 
-/// Excuses students as a file has it.
+/// Excuses the students that a grade file marks as excused.
 pub async fn excuse(course: &str, excuses: &[Excuse], session: &Session) -> Result<()> {
     let mut students: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
     for it in excuses {
@@ -62,37 +64,37 @@ pub async fn excuse(course: &str, excuses: &[Excuse], session: &Session) -> Resu
     Ok(())
 }
 
-/// The facts about a course that are needed to read a file.
-struct Known {
+/// The course data needed to read a grade file.
+struct CourseInfo {
     course: Course,
     named: Option<Assignment>,
-    /// Short names of assignments, and who is excused from them.
+    /// Who is already excused, as pairs of assignment short name and user id.
     excused: BTreeSet<(String, String)>,
     may_excuse: bool,
 }
 
-impl Known {
-    async fn ask(slug: &str, assignment: &str, session: &Session) -> Result<Self> {
+impl CourseInfo {
+    async fn fetch(slug: &str, assignment: &str, session: &Session) -> Result<Self> {
         let course = CourseArg::new(slug);
-        let about = course::get(&course, session).await?;
+        let details = course::get(&course, session).await?;
         let named = if assignment.is_empty() {
             None
         } else {
             let named = AssignmentRef { course: slug.to_owned(), assignment: assignment.to_owned() };
             Some(assignment::get(&named, session).await?)
         };
-        let book = gradebook::all(&course, session).await?;
+        let book = gradebook::fetch_all(&course, session).await?;
         let members = pages::all(session, |page_token| v1::ListEnrollmentsRequest {
             course: slug.to_owned(),
             page_token,
             ..Default::default()
         })
         .await?;
-        Ok(Self::of(&about, named, &book, members))
+        Ok(Self::new(&details, named, &book, members))
     }
 
-    fn of(
-        about: &v1::Course,
+    fn new(
+        details: &v1::Course,
         named: Option<v1::Assignment>,
         book: &v1::GetGradebookResponse,
         members: Vec<v1::Enrollment>,
@@ -124,13 +126,13 @@ impl Known {
             Assignment { slug: named.slug, title: settings.title, possible: settings.points_possible, anonymous }
         });
         let students = members.into_iter().map(|member| {
-            let standing = match (member.state(), member.r#type()) {
+            let eligibility = match (member.state(), member.r#type()) {
                 _ if member.person.as_ref().is_some_and(|person| graded.contains(&person.user_id)) => {
                     Eligibility::Graded
                 }
-                (EnrollmentState::Inactive, _) => Eligibility::Not("is inactive".into()),
-                (_, EnrollmentType::Student) => Eligibility::Not("gets no grades".into()),
-                _ => Eligibility::Not("is not a student".into()),
+                (EnrollmentState::Inactive, _) => Eligibility::Ineligible("is inactive".into()),
+                (_, EnrollmentType::Student) => Eligibility::Ineligible("gets no grades".into()),
+                _ => Eligibility::Ineligible("is not a student".into()),
             };
             let person = member.person.unwrap_or_default();
             Student {
@@ -139,11 +141,11 @@ impl Known {
                 name: person.name,
                 sis_id: member.sis_user_id,
                 email: member.email,
-                standing,
+                eligibility,
             }
         });
         let assignments = book.columns.iter().map(assignment).collect();
-        let course = Course { slug: about.slug.clone(), assignments, students: students.collect() };
-        Self { course, named, excused, may_excuse: about.my_type() != EnrollmentType::Ta }
+        let course = Course { slug: details.slug.clone(), assignments, students: students.collect() };
+        Self { course, named, excused, may_excuse: details.my_type() != EnrollmentType::Ta }
     }
 }

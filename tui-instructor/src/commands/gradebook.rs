@@ -1,4 +1,4 @@
-//! `gradebook …`.
+//! Runs the `gradebook` subcommands.
 
 use std::path::Path;
 
@@ -19,28 +19,28 @@ pub async fn run(command: GradebookCommand, session: &Session) -> Result<()> {
         GradebookCommand::Statistics { scope } => statistics(&scope, session).await,
         GradebookCommand::Export { course, output, force } => {
             session.require_token()?;
-            let place = transfer::output_place(output.as_deref(), force)?;
+            let destination = transfer::output_destination(output.as_deref(), force)?;
             let csv = session.client().export_gradebook(&course.to_string()).await?;
-            write(&csv, place, output.as_deref(), force, session)
+            write(&csv, destination, output.as_deref(), force, session)
         }
         GradebookCommand::Registrar { course, output, without_others, force } => {
-            let place = transfer::output_place(output.as_deref(), force)?;
+            let destination = transfer::output_destination(output.as_deref(), force)?;
             let request = v1::GetFinalGradesRequest { course: course.to_string(), without_others };
             let csv = session.call(request).await?.csv;
-            unfinished::tell(&course, session).await?;
-            write(&csv, place, output.as_deref(), force, session)
+            unfinished::warn(&course, session).await?;
+            write(&csv, destination, output.as_deref(), force, session)
         }
     }
 }
 
-/// The whole gradebook, page after page. Begun again where an assignment was published or changed meanwhile.
-pub async fn all(course: &CourseArg, session: &Session) -> Result<v1::GetGradebookResponse> {
+/// Fetches all pages of the gradebook. Starts over if an assignment is published or changed between pages.
+pub async fn fetch_all(course: &CourseArg, session: &Session) -> Result<v1::GetGradebookResponse> {
     let mut book = v1::GetGradebookResponse::default();
     loop {
         let page_token = std::mem::take(&mut book.next_page_token);
         let request = v1::GetGradebookRequest { course: course.to_string(), page_token, ..Default::default() };
         let mut page = session.call(request).await?;
-        if !goes_on(&book, &page) {
+        if !has_same_columns(&book, &page) {
             book = v1::GetGradebookResponse::default();
             continue;
         }
@@ -52,13 +52,13 @@ pub async fn all(course: &CourseArg, session: &Session) -> Result<v1::GetGradebo
     }
 }
 
-/// Returns whether the rows of a page stand below the same columns as those before it.
-fn goes_on(book: &v1::GetGradebookResponse, page: &v1::GetGradebookResponse) -> bool {
+/// Returns true if `page` has the same columns and groups as the pages already collected in `book`.
+fn has_same_columns(book: &v1::GetGradebookResponse, page: &v1::GetGradebookResponse) -> bool {
     book.rows.is_empty() || (&book.columns, &book.groups) == (&page.columns, &page.groups)
 }
 
 async fn show(course: &CourseArg, session: &Session) -> Result<()> {
-    let v1::GetGradebookResponse { columns, rows, groups, .. } = all(course, session).await?;
+    let v1::GetGradebookResponse { columns, rows, groups, .. } = fetch_all(course, session).await?;
     let value = json!({
         "columns": columns.iter().map(|column| json!({
             "slug": column.slug, "title": column.title, "points_possible": text::points(column.points_possible),
@@ -68,7 +68,7 @@ async fn show(course: &CourseArg, session: &Session) -> Result<()> {
         "rows": rows.iter().map(|row| json::gradebook_row(row, &columns)).collect::<Vec<_>>(),
     });
     session.show(value, || {
-        // Several students may have one name.
+        // Show usernames too, since students can share a name.
         let mut head = vec![keep("username"), cut("student")];
         head.extend(columns.iter().map(|column| cut(&column.slug)));
         head.extend(groups.iter().map(|group| cut(&group.slug)));
@@ -77,13 +77,13 @@ async fn show(course: &CourseArg, session: &Session) -> Result<()> {
             let student = row.student.clone().unwrap_or_default();
             let mut line = vec![student.username, student.name];
             line.extend(row.cells.iter().map(cell));
-            let of_group = |sum: &v1::GroupTotal| {
+            let group_percent = |sum: &v1::GroupTotal| {
                 format::percent(Percent::of(sum.current_score, sum.current_possible).map(|percent| percent.0))
             };
-            line.extend(row.groups.iter().take(groups.len()).map(of_group));
+            line.extend(row.groups.iter().take(groups.len()).map(group_percent));
             let total = row.total.clone().unwrap_or_default();
-            line.push(text::with_level(total.current, &total.current_level));
-            line.push(text::with_level(total.r#override.or(total.r#final), &total.final_level));
+            line.push(text::percent_with_level(total.current, &total.current_level));
+            line.push(text::percent_with_level(total.r#override.or(total.r#final), &total.final_level));
             line
         });
         text::table(&head, lines, "This course has no students yet.")
@@ -92,40 +92,42 @@ async fn show(course: &CourseArg, session: &Session) -> Result<()> {
 
 async fn statistics(scope: &ScopeArg, session: &Session) -> Result<()> {
     let request = v1::GetStatisticsRequest { course: scope.course.clone(), assignment: scope.assignment.clone() };
-    let it = session.call(request).await?;
-    let of_course = scope.assignment.is_empty();
-    session.show(json::statistics(&it, of_course), || {
-        if it.count == 0 {
-            return format!("No scores yet ({}).", text::count(it.students, "student", "students"));
+    let stats = session.call(request).await?;
+    let is_course = scope.assignment.is_empty();
+    session.show(json::statistics(&stats, is_course), || {
+        if stats.count == 0 {
+            return format!("No scores yet ({}).", text::count(stats.students, "student", "students"));
         }
-        let value = |value| if of_course { format::percent(Some(value)) } else { text::points(value) };
-        let of = if of_course { String::new() } else { format!(" of {} points", text::points(it.points_possible)) };
-        let mut lines = vec![format!("{} of {} have a score{of}.", it.count, it.students)];
+        let value = |value| if is_course { format::percent(Some(value)) } else { text::points(value) };
+        let out_of =
+            if is_course { String::new() } else { format!(" of {} points", text::points(stats.points_possible)) };
+        let mut lines = vec![format!("{} of {} have a score{out_of}.", stats.count, stats.students)];
         for (name, number) in [
-            ("highest", it.highest),
-            ("upper quartile", it.upper_quartile),
-            ("median", it.median),
-            ("mean", it.mean),
-            ("lower quartile", it.lower_quartile),
-            ("lowest", it.lowest),
+            ("highest", stats.highest),
+            ("upper quartile", stats.upper_quartile),
+            ("median", stats.median),
+            ("mean", stats.mean),
+            ("lower quartile", stats.lower_quartile),
+            ("lowest", stats.lowest),
         ] {
             lines.push(format!("{name:15} {}", value(number)));
         }
-        lines.extend(histogram(&it.histogram));
+        lines.extend(histogram(&stats.histogram));
         lines.join("\n")
     })
 }
 
-/// A bar for each class of ten percent, as long as there are students in it where there is room.
-fn histogram(classes: &[u32]) -> Vec<String> {
-    const WIDEST: u32 = 40;
-    let most = classes.iter().copied().max().unwrap_or(0).max(WIDEST);
-    let class = |(at, count): (usize, &u32)| {
-        let label = if at == classes.len() - 1 { "100 %+".to_owned() } else { format!("{} %", at * 10) };
-        let bar = "#".repeat((count * WIDEST).div_ceil(most) as usize);
+/// Draws a bar for each 10 % bucket, with one `#` per student. The bars are scaled down if any would exceed
+/// `MAX_BAR_WIDTH`.
+fn histogram(buckets: &[u32]) -> Vec<String> {
+    const MAX_BAR_WIDTH: u32 = 40;
+    let max_count = buckets.iter().copied().max().unwrap_or(0).max(MAX_BAR_WIDTH);
+    let draw_bar = |(index, count): (usize, &u32)| {
+        let label = if index == buckets.len() - 1 { "100 %+".to_owned() } else { format!("{} %", index * 10) };
+        let bar = "#".repeat((count * MAX_BAR_WIDTH).div_ceil(max_count) as usize);
         format!("{label:>6}  {bar} {count}")
     };
-    classes.iter().enumerate().map(class).collect()
+    buckets.iter().enumerate().map(draw_bar).collect()
 }
 
 fn cell(cell: &v1::GradebookCell) -> String {
@@ -141,19 +143,19 @@ fn cell(cell: &v1::GradebookCell) -> String {
     }
 }
 
-/// Writes an export where it was wanted: a file, or standard output.
+/// Writes an export to the given file, or to standard output if there is none.
 fn write(
     csv: &[u8],
-    place: Option<Destination>,
+    destination: Option<Destination>,
     path: Option<&Path>,
     force: ForceArg,
     session: &Session,
 ) -> Result<()> {
-    let (Some(place), Some(path)) = (place, path) else {
+    let (Some(destination), Some(path)) = (destination, path) else {
         output::bytes(csv);
         return Ok(());
     };
-    place.write(csv, force.force)?;
+    destination.write(csv, force.force)?;
     let value = json!({"path": path.display().to_string(), "bytes": csv.len()});
     session.show(value, || format!("Exported to {} ({}).", path.display(), text::size(csv.len() as u64)))
 }
@@ -163,7 +165,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn rows_below_other_columns_do_not_go_on_with_those_before_them() {
+    fn detects_column_change_between_pages() {
         let page = |slugs: &[&str]| v1::GetGradebookResponse {
             columns: slugs
                 .iter()
@@ -172,8 +174,8 @@ mod tests {
             rows: vec![v1::GradebookRow::default()],
             ..Default::default()
         };
-        assert!(goes_on(&v1::GetGradebookResponse::default(), &page(&["hw1"])));
-        assert!(goes_on(&page(&["hw1"]), &page(&["hw1"])));
-        assert!(!goes_on(&page(&["hw2"]), &page(&["hw1", "hw2"])), "hw1 was published in between");
+        assert!(has_same_columns(&v1::GetGradebookResponse::default(), &page(&["hw1"])));
+        assert!(has_same_columns(&page(&["hw1"]), &page(&["hw1"])));
+        assert!(!has_same_columns(&page(&["hw2"]), &page(&["hw1", "hw2"])), "hw1 was published in between");
     }
 }

@@ -1,4 +1,4 @@
-//! `grader …`.
+//! Runs the `grader` subcommands.
 
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::{Result, Session, format, json, text};
@@ -25,13 +25,13 @@ pub async fn run(command: GraderCommand, session: &Session) -> Result<()> {
             let progress = done.progress.unwrap_or_default();
             let mut value = to_json(&progress, &[]);
             value["changed"] = done.changed.into();
-            session.show(value, || format!("{}.\n{}", changed_in_words(done.changed), describe(&progress, &[])))
+            session.show(value, || format!("{}.\n{}", reassigned_message(done.changed), describe(&progress, &[])))
         }
     }
 }
 
-/// `3 students have a new grader`.
-pub fn changed_in_words(changed: u32) -> String {
+/// Returns a message such as `3 students have a new grader`.
+pub fn reassigned_message(changed: u32) -> String {
     format!("{} a new grader", text::count(changed, "student has", "students have"))
 }
 
@@ -43,20 +43,20 @@ async fn list(assignment: &AssignmentRef, session: &Session) -> Result<()> {
     session.show(to_json(&progress, &holds), || describe(&progress, &holds))
 }
 
-/// Returns whose work a grader reads just now.
-fn reads<'h>(holds: &'h [v1::GradingHold], grader: &v1::GraderProgress) -> Option<&'h v1::GradingHold> {
+/// Returns the grader's hold on the work that they currently have open, if any.
+fn current_hold<'h>(holds: &'h [v1::GradingHold], grader: &v1::GraderProgress) -> Option<&'h v1::GradingHold> {
     let id = |person: Option<&v1::PersonRef>| person.map(|person| person.user_id.clone());
     holds.iter().find(|hold| id(hold.grader.as_ref()) == id(grader.grader.as_ref()))
 }
 
 fn to_json(progress: &v1::GetGradingProgressResponse, holds: &[v1::GradingHold]) -> Value {
     let grader = |it: &v1::GraderProgress| {
-        let reads = reads(holds, it);
+        let open_hold = current_hold(holds, it);
         json!({
             "grader": json::person(it.grader.as_ref()), "students": it.students, "graded": it.graded,
             "waiting": it.waiting, "given": it.given, "mean": it.mean.map(format::points),
-            "reads": json::person(reads.and_then(|hold| hold.student.as_ref())),
-            "until": json::time(reads.map(|hold| hold.expires_at_ms)),
+            "reads": json::person(open_hold.and_then(|hold| hold.student.as_ref())),
+            "until": json::time(open_hold.map(|hold| hold.expires_at_ms)),
         })
     };
     json!({ "graders": progress.graders.iter().map(grader).collect::<Value>(), "unassigned": progress.unassigned })
@@ -64,7 +64,7 @@ fn to_json(progress: &v1::GetGradingProgressResponse, holds: &[v1::GradingHold])
 
 fn describe(progress: &v1::GetGradingProgressResponse, holds: &[v1::GradingHold]) -> String {
     let rows = progress.graders.iter().map(|it| {
-        let reading = reads(holds, it).and_then(|hold| hold.student.clone()).unwrap_or_default().username;
+        let reading = current_hold(holds, it).and_then(|hold| hold.student.clone()).unwrap_or_default().username;
         vec![
             it.grader.clone().unwrap_or_default().username,
             it.students.to_string(),
@@ -79,6 +79,6 @@ fn describe(progress: &v1::GetGradingProgressResponse, holds: &[v1::GradingHold]
     let table = text::table(&columns, rows, "No graders are assigned, and there are no grades yet.");
     match progress.unassigned {
         0 => table,
-        open => format!("{table}\n{} no grader.", text::count(open, "student has", "students have")),
+        unassigned => format!("{table}\n{} no grader.", text::count(unassigned, "student has", "students have")),
     }
 }

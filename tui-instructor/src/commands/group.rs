@@ -1,4 +1,4 @@
-//! `group …`.
+//! Runs the `group` subcommands, which manage assignment groups.
 
 use lectern_cli::args::{AssignmentRef, CourseArg};
 use lectern_cli::table::{cut, keep};
@@ -10,7 +10,7 @@ use serde_json::json;
 use crate::cli::{GroupArgs, GroupCommand};
 
 /// 100 %, in hundredths of a percent.
-const WHOLE: i64 = 10_000;
+const HUNDRED_PERCENT: i64 = 10_000;
 
 pub async fn run(command: GroupCommand, session: &Session) -> Result<()> {
     match command {
@@ -35,69 +35,70 @@ async fn list(course: &CourseArg, session: &Session) -> Result<()> {
     session.show(value, || {
         let rows = groups.iter().map(|group| {
             let settings = group.settings.clone().unwrap_or_default();
-            let weight = weight_in_words(&settings);
-            vec![group.slug.clone(), settings.name.clone(), weight, drops(&settings)]
+            let weight = format_weight(&settings);
+            vec![group.slug.clone(), settings.name.clone(), weight, format_drop_rules(&settings)]
         });
         let columns = [keep("group"), cut("name"), keep("weight"), cut("dropped")];
         let table = text::table(&columns, rows, "This course has no groups, so points are added up.");
-        std::iter::once(table).chain(sum(&groups)).collect::<Vec<_>>().join("\n\n")
+        std::iter::once(table).chain(weight_scaling_note(&groups)).collect::<Vec<_>>().join("\n\n")
     })
 }
 
-/// Returns what the weights come to without a bonus, where that is not 100 %: then each is a share of the sum.
-pub fn sum(groups: &[v1::AssignmentGroup]) -> Option<String> {
+/// Returns a note on how the weights are scaled if they don't add up to 100 %. Bonus groups are excluded. Returns
+/// `None` if no group has a weight.
+pub fn weight_scaling_note(groups: &[v1::AssignmentGroup]) -> Option<String> {
     let counted = |group: &v1::AssignmentGroup| group.settings.clone().filter(|settings| !settings.bonus);
     let weight = |group: &v1::AssignmentGroup| counted(group).map_or(0, |settings| i64::from(settings.weight));
-    let all: i64 = groups.iter().map(weight).sum();
-    if all == 0 || all == WHOLE {
+    let total: i64 = groups.iter().map(weight).sum();
+    if total == 0 || total == HUNDRED_PERCENT {
         return None;
     }
     let share = |group: &v1::AssignmentGroup| {
-        let part = (weight(group) * WHOLE + all / 2) / all;
+        let part = (weight(group) * HUNDRED_PERCENT + total / 2) / total;
         (part > 0).then(|| format!("{} {}", group.slug, format::percent(Some(part))))
     };
     let shares: Vec<String> = groups.iter().filter_map(share).collect();
-    let bonus = if all > WHOLE {
+    let bonus = if total > HUNDRED_PERCENT {
         "\nFor extra credit, make a group a bonus, which only adds: `group update … --bonus true`."
     } else {
         ""
     };
-    let (all, shares) = (format::percent(Some(all)), shares.join(", "));
-    Some(format!("The weights add up to {all}, so they are scaled: {shares}.{bonus}"))
+    let (total, shares) = (format::percent(Some(total)), shares.join(", "));
+    Some(format!("The weights add up to {total}, so they are scaled: {shares}.{bonus}"))
 }
 
-/// Says what the weights come to once one of them changed.
-async fn tell_sum(course: &str, session: &Session) {
+/// Warns if the course's weights don't add up to 100 %. Called after a group is created or changed.
+async fn warn_if_weights_scaled(course: &str, session: &Session) {
     if session.is_json() {
         return;
     }
-    // The group is what it is also where this cannot be read.
+    // Ignore errors, since the group has already been saved.
     let policy = session.call(v1::GetGradingPolicyRequest { course: course.into() }).await.unwrap_or_default();
-    if let Some(words) = sum(&policy.groups) {
-        output::note(&words);
+    if let Some(note) = weight_scaling_note(&policy.groups) {
+        output::note(&note);
     }
 }
 
-/// Says that new work counts for nothing where it is in no group and groups have weights.
-pub async fn tell_if_uncounted(assignment: &AssignmentRef, group: &str, session: &Session) {
+/// Warns that a new assignment won't count if it has no group and the course uses weighted groups.
+pub async fn warn_if_uncounted(assignment: &AssignmentRef, group: &str, session: &Session) {
     if !group.is_empty() || session.is_json() {
         return;
     }
-    // It was made also where this cannot be read.
+    // Ignore errors, since the assignment has already been created.
     let course = assignment.course.clone();
     let groups = session.call(v1::GetGradingPolicyRequest { course }).await.unwrap_or_default().groups;
-    let is_weighed = |group: &&v1::AssignmentGroup| group.settings.as_ref().is_some_and(|it| it.weight > 0);
-    if let Some(weighed) = groups.iter().find(is_weighed) {
+    let is_weighted = |group: &&v1::AssignmentGroup| group.settings.as_ref().is_some_and(|it| it.weight > 0);
+    if let Some(weighted) = groups.iter().find(is_weighted) {
         output::note(&format!(
             "{assignment} has no group, so it counts for nothing: groups have weights in this course.\nTo put it into \
              a group: assignment update {assignment} --group {}",
-            weighed.slug
+            weighted.slug
         ));
     }
 }
 
-/// Such as `40 %`, or `+5 %` of a bonus.
-pub fn weight_in_words(settings: &v1::AssignmentGroupSettings) -> String {
+/// Formats a group's weight, such as `40 %`, or `+5 %` for a bonus group.
+pub fn format_weight(settings: &v1::AssignmentGroupSettings) -> String {
     let sign = if settings.bonus { "+" } else { "" };
     match settings.weight {
         0 if settings.bonus => "bonus".into(),
@@ -106,31 +107,31 @@ pub fn weight_in_words(settings: &v1::AssignmentGroupSettings) -> String {
     }
 }
 
-/// Such as `2 lowest, 1 highest, never 3 of them`.
-fn drops(settings: &v1::AssignmentGroupSettings) -> String {
-    let mut words = Vec::new();
+/// Formats a group's drop rules, such as `2 lowest, 1 highest, never 3 of them`.
+fn format_drop_rules(settings: &v1::AssignmentGroupSettings) -> String {
+    let mut parts = Vec::new();
     if settings.drop_lowest > 0 {
-        words.push(format!("{} lowest", settings.drop_lowest));
+        parts.push(format!("{} lowest", settings.drop_lowest));
     }
     if settings.drop_highest > 0 {
-        words.push(format!("{} highest", settings.drop_highest));
+        parts.push(format!("{} highest", settings.drop_highest));
     }
     if !settings.never_drop.is_empty() {
-        words.push(format!("never {} of them", settings.never_drop.len()));
+        parts.push(format!("never {} of them", settings.never_drop.len()));
     }
-    if words.is_empty() { "nothing".into() } else { words.join(", ") }
+    if parts.is_empty() { "nothing".into() } else { parts.join(", ") }
 }
 
 async fn create(group: &AssignmentRef, args: &GroupArgs, session: &Session) -> Result<()> {
-    let fresh = v1::AssignmentGroupSettings { name: group.assignment.clone(), ..Default::default() };
+    let defaults = v1::AssignmentGroupSettings { name: group.assignment.clone(), ..Default::default() };
     let request = v1::CreateAssignmentGroupRequest {
         course: group.course.clone(),
         slug: group.assignment.clone(),
-        settings: Some(changed(args, fresh)),
+        settings: Some(apply_args(args, defaults)),
     };
-    let made = session.call(request).await?.group.unwrap_or_default();
-    show(group, &made, session)?;
-    tell_sum(&group.course, session).await;
+    let created = session.call(request).await?.group.unwrap_or_default();
+    show(group, &created, session)?;
+    warn_if_weights_scaled(&group.course, session).await;
     Ok(())
 }
 
@@ -143,22 +144,22 @@ async fn update(group: &AssignmentRef, args: &GroupArgs, reason: String, session
     let request = v1::UpdateAssignmentGroupRequest {
         course: group.course.clone(),
         group: current.group_id,
-        settings: Some(changed(args, current.settings.unwrap_or_default())),
+        settings: Some(apply_args(args, current.settings.unwrap_or_default())),
         revision: current.revision,
         reason,
     };
     let changed = session.call(request).await?.group.unwrap_or_default();
     show(group, &changed, session)?;
-    tell_sum(&group.course, session).await;
+    warn_if_weights_scaled(&group.course, session).await;
     Ok(())
 }
 
-fn changed(args: &GroupArgs, mut settings: v1::AssignmentGroupSettings) -> v1::AssignmentGroupSettings {
+fn apply_args(args: &GroupArgs, mut settings: v1::AssignmentGroupSettings) -> v1::AssignmentGroupSettings {
     if let Some(name) = &args.name {
         settings.name.clone_from(name);
     }
     if let Some(weight) = args.weight {
-        // More than the cluster takes stays more than it takes.
+        // Saturate on overflow, so that the server still rejects the weight as too large.
         settings.weight = u32::try_from(weight).unwrap_or(u32::MAX);
     }
     settings.bonus = args.bonus.unwrap_or(settings.bonus);
@@ -176,9 +177,9 @@ fn show(arg: &AssignmentRef, group: &v1::AssignmentGroup, session: &Session) -> 
         let weight = match settings.weight {
             0 if settings.bonus => "a bonus without a weight".into(),
             0 => "no weight".into(),
-            _ => format!("weight {}", weight_in_words(&settings)),
+            _ => format!("weight {}", format_weight(&settings)),
         };
-        format!("{arg}: {}, {weight}, dropped: {}.", text::clean(&settings.name), drops(&settings))
+        format!("{arg}: {}, {weight}, dropped: {}.", text::clean(&settings.name), format_drop_rules(&settings))
     })
 }
 
@@ -187,27 +188,27 @@ mod tests {
     use super::*;
 
     #[test]
-    fn weights_that_do_not_add_up_to_100_are_said_to_be_shares() {
+    fn notes_scaling_unless_weights_total_100() {
         let group = |slug: &str, weight| v1::AssignmentGroup {
             slug: slug.into(),
             settings: Some(v1::AssignmentGroupSettings { weight, ..Default::default() }),
             ..Default::default()
         };
         let groups = [group("hw", 4_000), group("ex", 6_000), group("bonus", 500), group("none", 0)];
-        assert_eq!(sum(&groups[..2]), None);
-        assert_eq!(sum(&groups[3..]), None);
-        let words = sum(&groups).unwrap();
-        assert!(words.starts_with("The weights add up to 105 %, so they are scaled: hw 38.1 %, "), "{words}");
-        assert!(words.contains("bonus 4.76 %.\nFor extra credit"), "{words}");
-        assert!(!sum(&groups[..1]).unwrap().contains("extra credit"));
+        assert_eq!(weight_scaling_note(&groups[..2]), None);
+        assert_eq!(weight_scaling_note(&groups[3..]), None);
+        let note = weight_scaling_note(&groups).unwrap();
+        assert!(note.starts_with("The weights add up to 105 %, so they are scaled: hw 38.1 %, "), "{note}");
+        assert!(note.contains("bonus 4.76 %.\nFor extra credit"), "{note}");
+        assert!(!weight_scaling_note(&groups[..1]).unwrap().contains("extra credit"));
         let mut groups = groups;
         groups[2].settings.as_mut().unwrap().bonus = true;
-        assert_eq!(sum(&groups), None, "a bonus is no share");
-        assert_eq!(weight_in_words(groups[2].settings.as_ref().unwrap()), "+5 %");
+        assert_eq!(weight_scaling_note(&groups), None, "a bonus is no share");
+        assert_eq!(format_weight(groups[2].settings.as_ref().unwrap()), "+5 %");
     }
 
     #[test]
-    fn what_is_left_out_of_a_change_stays() {
+    fn omitted_options_keep_current_settings() {
         let before = v1::AssignmentGroupSettings {
             name: "Homework".into(),
             weight: 4_000,
@@ -216,10 +217,10 @@ mod tests {
             ..Default::default()
         };
         let args = GroupArgs { drop_highest: Some(2), ..GroupArgs::default() };
-        let after = changed(&args, before.clone());
+        let after = apply_args(&args, before.clone());
         assert_eq!(after, v1::AssignmentGroupSettings { drop_highest: 2, ..before.clone() });
-        assert_eq!(drops(&after), "1 lowest, 2 highest, never 1 of them");
+        assert_eq!(format_drop_rules(&after), "1 lowest, 2 highest, never 1 of them");
         let args = GroupArgs { never_drop: Some(vec!["none".into()]), ..GroupArgs::default() };
-        assert!(changed(&args, before).never_drop.is_empty());
+        assert!(apply_args(&args, before).never_drop.is_empty());
     }
 }

@@ -1,4 +1,4 @@
-//! `item …`.
+//! The `question` subcommands (alias `item`), which manage a course's question bank.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -11,7 +11,7 @@ use lectern_items::{Format, Imported, Note, kind_name, read_question_bytes, read
 use lectern_proto::v1;
 use serde_json::json;
 
-use super::outside;
+use super::editor;
 use crate::cli::{FilterArgs, FormatArg, ItemCommand, ReleaseArgs};
 
 pub async fn run(command: ItemCommand, session: &Session) -> Result<()> {
@@ -32,7 +32,7 @@ pub async fn run(command: ItemCommand, session: &Session) -> Result<()> {
         ItemCommand::Import { course, file, format, topics, difficulty, dry_run } => {
             let name = course.to_string();
             let imported = import(&name, &file, format, &topics, difficulty, session).await?;
-            take(&course, &file, imported, dry_run, session).await
+            add_imported(&course, &file, imported, dry_run, session).await
         }
         ItemCommand::Draft { course, material, count, topic, difficulty } => {
             let course = course.to_string();
@@ -79,7 +79,7 @@ async fn list(course: &CourseArg, filter: &FilterArgs, session: &Session) -> Res
     })
 }
 
-/// The first line of what is asked, clean.
+/// Returns the first line of a question's prompt, sanitized for the terminal.
 pub fn first_line(prompt: &str) -> String {
     text::clean(prompt.lines().next().unwrap_or_default())
 }
@@ -97,8 +97,10 @@ fn read_items(file: &Path, text: &str) -> Result<Vec<v1::ItemContent>> {
     lectern_items::read_items(text).map_err(|problem| Error::local_file(format!("{}, {problem}", file.display())))
 }
 
-/// Reads the questions of another system's file, with topics and a difficulty for all of them, as the bank would keep them. A
-/// question that the cluster refuses is left out, and the others are not.
+/// Reads questions from a file that another system exported, and gives all of them `topics` and `difficulty`.
+///
+/// The server validates the questions and returns them as the question bank would store them. Nothing is saved yet.
+/// Rejected questions are skipped with a note.
 pub async fn import(
     course: &str,
     file: &Path,
@@ -115,7 +117,7 @@ pub async fn import(
     let read = if file == Path::new("-") {
         read_question_bytes(&input::read_bytes(file)?, format)
     } else {
-        // The export of a course can be large, and questions are a small part of it.
+        // Avoid loading the whole file: a course export can be large, and questions are a small part of it.
         read_questions(open_regular(file).map_err(|error| Error::io(file, error))?, format)
     };
     let mut imported = read.map_err(|problem| Error::local_file(format!("{}: {}", file.display(), problem.message)))?;
@@ -132,18 +134,19 @@ pub async fn import(
                 }
                 break;
             }
-            Err(error) => leave_out(&mut imported, error)?,
+            Err(error) => skip_rejected(&mut imported, error)?,
         }
     }
     Ok(imported)
 }
 
-/// Leaves out the questions that the cluster refused; any other error stays one.
-fn leave_out(imported: &mut Imported, error: Error) -> Result<()> {
-    let number = |place: &str| place.strip_prefix("line ")?.parse::<usize>().ok()?.checked_sub(1);
+/// Removes the questions that `error` rejects from `imported`, and adds a note for each. Returns `error` if it doesn't
+/// identify any question.
+fn skip_rejected(imported: &mut Imported, error: Error) -> Result<()> {
+    let parse_index = |location: &str| location.strip_prefix("line ")?.parse::<usize>().ok()?.checked_sub(1);
     let refused: BTreeMap<usize, String> = match &error {
         Error::Refused { reason, rows, .. } if reason == "BAD_ROWS" => {
-            rows.iter().filter_map(|row| Some((number(&row.place)?, row.message.clone()))).collect()
+            rows.iter().filter_map(|row| Some((parse_index(&row.location)?, row.message.clone()))).collect()
         }
         Error::Refused { reason, message, .. } if reason == "INVALID_ARGUMENT" && imported.questions.len() == 1 => {
             BTreeMap::from([(0, message.clone())])
@@ -151,30 +154,37 @@ fn leave_out(imported: &mut Imported, error: Error) -> Result<()> {
         _ => BTreeMap::new(),
     };
     let count = imported.questions.len();
-    for (at, why) in refused.into_iter().rev().filter(|(at, _)| *at < count) {
-        let place = imported.questions.remove(at).place;
-        imported.notes.push(Note { place, message: format!("a question was left out: {why}"), left_out: 1 });
+    for (index, why) in refused.into_iter().rev().filter(|(index, _)| *index < count) {
+        let location = imported.questions.remove(index).location;
+        imported.notes.push(Note { location, message: format!("a question was left out: {why}"), left_out: 1 });
     }
     if imported.questions.len() < count { Ok(()) } else { Err(error) }
 }
 
-/// Adds what was imported, or shows it. What did not come along is told, and counted at the end.
-async fn take(course: &CourseArg, file: &Path, imported: Imported, dry_run: bool, session: &Session) -> Result<()> {
+/// Adds imported questions to the question bank, or only prints them in a dry run. Also prints the import's notes and
+/// the number of skipped questions.
+async fn add_imported(
+    course: &CourseArg,
+    file: &Path,
+    imported: Imported,
+    dry_run: bool,
+    session: &Session,
+) -> Result<()> {
     let left_out = imported.left_out();
-    let tell = || {
+    let print_notes = || {
         for note in &imported.notes {
             output::note(&format!("{}, {note}", file.display()));
         }
     };
     let items: Vec<v1::ItemContent> = imported.questions.iter().map(|question| question.content.clone()).collect();
     if items.is_empty() {
-        tell();
+        print_notes();
         return Err(Error::local_file(format!(
             "{} contains no question that can be imported; nothing was added",
             file.display()
         )));
     }
-    let others = match left_out {
+    let skipped_suffix = match left_out {
         0 => String::new(),
         1 => ", and 1 was left out (see above)".into(),
         count => format!(", and {count} were left out (see above)"),
@@ -183,24 +193,24 @@ async fn take(course: &CourseArg, file: &Path, imported: Imported, dry_run: bool
         if !session.is_json() {
             output::verbatim(&lectern_items::write_items(&items));
         }
-        tell();
+        print_notes();
         let notes = imported.notes.iter().map(|note| {
-            json!({ "file": note.place.file, "line": note.place.line, "message": note.message, "left_out": note.left_out })
+            json!({ "file": note.location.file, "line": note.location.line, "message": note.message, "left_out": note.left_out })
         });
         let value = json!({
             "dry_run": true, "items": items.iter().map(quiz_json::content).collect::<serde_json::Value>(),
             "left_out": left_out, "notes": notes.collect::<serde_json::Value>(),
         });
         let count = text::count(items.len(), "question", "questions");
-        return session.show(value, || format!("# {count} would be added{others}. Nothing was changed."));
+        return session.show(value, || format!("# {count} would be added{skipped_suffix}. Nothing was changed."));
     }
-    tell();
+    print_notes();
     let added = session.call(v1::CreateItemsRequest { course: course.to_string(), items, drafted: false }).await?;
     let value = json!({ "first": added.first_number, "count": added.count, "left_out": left_out });
-    session.show(value, || format!("{}{others}.", in_the_bank(course, added)))
+    session.show(value, || format!("{}{skipped_suffix}.", added_message(course, added)))
 }
 
-fn in_the_bank(course: &CourseArg, added: v1::CreateItemsResponse) -> String {
+fn added_message(course: &CourseArg, added: v1::CreateItemsResponse) -> String {
     match (added.first_number, added.count) {
         (first, 1) => format!("Added question {first} to {course}"),
         (first, count) => {
@@ -209,7 +219,7 @@ fn in_the_bank(course: &CourseArg, added: v1::CreateItemsResponse) -> String {
     }
 }
 
-/// Adds items, or shows what would be added.
+/// Adds questions to the question bank, or only validates and prints them in a dry run.
 async fn add(course: &CourseArg, items: Vec<v1::ItemContent>, dry_run: bool, session: &Session) -> Result<()> {
     if dry_run {
         let checked = session.call(v1::CheckItemsRequest { course: course.to_string(), items }).await?.items;
@@ -223,7 +233,7 @@ async fn add(course: &CourseArg, items: Vec<v1::ItemContent>, dry_run: bool, ses
     }
     let added = session.call(v1::CreateItemsRequest { course: course.to_string(), items, drafted: false }).await?;
     let value = json!({ "first": added.first_number, "count": added.count });
-    session.show(value, || format!("{}.", in_the_bank(course, added)))
+    session.show(value, || format!("{}.", added_message(course, added)))
 }
 
 async fn edit(item: &NumberedArg, file: Option<&Path>, session: &Session) -> Result<()> {
@@ -233,7 +243,7 @@ async fn edit(item: &NumberedArg, file: Option<&Path>, session: &Session) -> Res
         input::read_text(file)?
     } else {
         let text = lectern_items::write_items(&[before.content.clone().unwrap_or_default()]);
-        outside::edit(&text, session, |text| read_items(name, text).map(drop)).await?
+        editor::edit(&text, session, |text| read_items(name, text).map(drop)).await?
     };
     let mut items = read_items(name, &text)?;
     let (Some(content), true) = (items.pop(), items.is_empty()) else {
@@ -252,7 +262,8 @@ async fn edit(item: &NumberedArg, file: Option<&Path>, session: &Session) -> Res
     session.show(json!({ "version": version }), || format!("Saved {item} as version {version}."))
 }
 
-/// Drafts come one after the other, and each is in the bank before the next is written: what was made is kept.
+/// Asks the tutor to draft questions. Each draft is saved as it arrives, so an interruption doesn't lose finished
+/// drafts.
 async fn draft(request: v1::DraftItemsRequest, session: &Session) -> Result<()> {
     session.require_token()?;
     let mut drafting = session.client().draft_items(&request).await?;
@@ -277,25 +288,28 @@ async fn draft(request: v1::DraftItemsRequest, session: &Session) -> Result<()> 
 async fn release(args: ReleaseArgs, withdraw: bool, session: &Session) -> Result<()> {
     let ReleaseArgs { course, mut items, topic } = args;
     if let Some(topic) = topic {
-        let of_topic = pages::all(session, |page_token| v1::ListItemsRequest {
+        let topic_items = pages::all(session, |page_token| v1::ListItemsRequest {
             course: course.to_string(),
             topic: topic.clone(),
             page_token,
             ..Default::default()
         })
         .await?;
-        items.extend(of_topic.iter().map(|item| item.number));
+        items.extend(topic_items.iter().map(|item| item.number));
         if items.is_empty() {
             let message = format!("{course} has no question on `{topic}`");
             return Err(Error::refused(Code::NotFound, "NOT_FOUND", message));
         }
     }
-    let done = session.call(v1::ReleaseItemsRequest { course: course.to_string(), items, withdraw }).await?;
-    let held: Vec<_> = done.held_back.iter().map(|it| json!({ "item": it.item, "quiz": it.assignment_slug })).collect();
-    session.show(json!({ "released": done.released, "held_back": held }), || {
-        let mut lines =
-            vec![format!("Students can practise {} in {course}.", text::count(done.released, "question", "questions"))];
-        lines.extend(done.held_back.iter().map(|it| {
+    let response = session.call(v1::ReleaseItemsRequest { course: course.to_string(), items, withdraw }).await?;
+    let held: Vec<_> =
+        response.held_back.iter().map(|it| json!({ "item": it.item, "quiz": it.assignment_slug })).collect();
+    session.show(json!({ "released": response.released, "held_back": held }), || {
+        let mut lines = vec![format!(
+            "Students can practise {} in {course}.",
+            text::count(response.released, "question", "questions")
+        )];
+        lines.extend(response.held_back.iter().map(|it| {
             format!(
                 "Question {} is held back until {course}/{} closes, because the quiz can still ask it.",
                 it.item, it.assignment_slug

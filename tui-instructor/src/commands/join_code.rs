@@ -1,10 +1,10 @@
-//! `join-code …`: codes with which students enrol themselves.
+//! The `join-code` subcommands. Students use a join code to enrol themselves in a course.
 
 use lectern_cli::args::CourseArg;
-use lectern_cli::shared::lost;
+use lectern_cli::shared::revoked_note;
 use lectern_cli::table::{cut, keep, spare};
 use lectern_cli::{Result, Session, format, json, pages, text, zone};
-use lectern_client::{ListedSecret, Made};
+use lectern_client::{CreatedSecret, ListedSecret};
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
@@ -18,20 +18,20 @@ pub async fn run(command: JoinCodeCommand, session: &Session) -> Result<()> {
                 course: course.to_string(),
                 section,
                 label,
-                expires_at_ms: dates::parse(&until, &zone::own())?,
+                expires_at_ms: dates::parse(&until, &zone::current())?,
                 max_uses: uses,
             };
-            let wanted = request.clone();
+            let requested = request.clone();
             let list = async || {
                 let listed = codes(&course, session).await?.into_iter();
-                let like_it =
-                    listed.filter(|it| it.works && (&it.label, it.max_uses) == (&wanted.label, wanted.max_uses));
-                let id_of = |it: v1::JoinCode| ListedSecret {
+                let matching =
+                    listed.filter(|it| it.works && (&it.label, it.max_uses) == (&requested.label, requested.max_uses));
+                let to_listed_secret = |it: v1::JoinCode| ListedSecret {
                     id: it.number.to_string(),
-                    made_at_ms: it.created_at_ms,
+                    created_at_ms: it.created_at_ms,
                     is_used: it.uses > 0,
                 };
-                Ok(like_it.map(id_of).collect())
+                Ok(matching.map(to_listed_secret).collect())
             };
             let revoke = async |number: &str| {
                 let request = v1::RevokeJoinCodeRequest {
@@ -40,18 +40,18 @@ pub async fn run(command: JoinCodeCommand, session: &Session) -> Result<()> {
                 };
                 session.call(request).await.map(drop)
             };
-            let Made { response: made, revoked } = session.make_secret(request, list, revoke).await?;
-            let info = made.join_code.unwrap_or_default();
+            let CreatedSecret { response: created, revoked } = session.make_secret(request, list, revoke).await?;
+            let info = created.join_code.unwrap_or_default();
             let mut value = to_json(&info);
-            value["code"] = made.code.clone().into();
+            value["code"] = created.code.clone().into();
             value["revoked"] = revoked.clone().into();
             session.show(value, || {
                 let until = text::time(info.expires_at_ms);
                 format!(
                     "{code}\nThis code is shown only once. It expires on {until}. Students join {course} with: \
                      lectern-student course join {code}{lost}",
-                    code = made.code,
-                    lost = lost(&revoked)
+                    code = created.code,
+                    lost = revoked_note(&revoked)
                 )
             })
         }
@@ -91,11 +91,11 @@ fn table(codes: &[v1::JoinCode]) -> String {
     text::table(&columns, rows, "No join codes yet.")
 }
 
-/// Such as `3 of 40`.
+/// Formats how often a code has been used, with its limit if it has one, such as `3 of 40`.
 pub fn uses(code: &v1::JoinCode) -> String {
     match code.max_uses {
         0 => code.uses.to_string(),
-        most => format!("{} of {most}", code.uses),
+        max => format!("{} of {max}", code.uses),
     }
 }
 

@@ -187,5 +187,5 @@ fn person_at_provider(link: &v1::AccountLink) -> String {
 
 /// Returns the state's name, such as `pending`.
 pub fn state(link: &v1::AccountLink) -> String {
-    json::name(link.state().as_str_name(), "LINK_STATE")
+    json::enum_name(link.state().as_str_name(), "LINK_STATE")
 }

@@ -1,4 +1,4 @@
-//! `mastery …`.
+//! The `mastery` subcommands, which show how well students know each topic.
 
 use lectern_cli::args::CourseArg;
 use lectern_cli::table::{cut, keep, spare};
@@ -17,20 +17,26 @@ pub async fn run(command: MasteryCommand, session: &Session) -> Result<()> {
 
 async fn map(course: &CourseArg, session: &Session) -> Result<()> {
     let topics = session.call(v1::GetTopicMapRequest { course: course.to_string() }).await?.topics;
-    session.show(json::list("topics", topics.iter().map(value).collect()), || {
+    session.show(json::list("topics", topics.iter().map(topic_json).collect()), || {
         let rows = topics.iter().map(|topic| {
             let percent = topic.percent.map_or_else(|| "–".into(), |percent| format!("{percent} %"));
-            let of =
+            let format_share =
                 |part: u32| if topic.students == 0 { "–".into() } else { format!("{part} of {}", topic.students) };
             let answers = format!("{} of {}", topic.right, topic.answers);
-            vec![text::clean(&topic.topic), percent, of(topic.struggling), of(topic.secure), answers]
+            vec![
+                text::clean(&topic.topic),
+                percent,
+                format_share(topic.struggling),
+                format_share(topic.secure),
+                answers,
+            ]
         });
         let columns = [cut("topic"), keep("mean"), keep("struggling"), spare("secure"), spare("right answers")];
         text::table(&columns, rows, "No data yet. It comes from quizzes and practice.")
     })
 }
 
-fn value(topic: &v1::TopicStanding) -> Value {
+fn topic_json(topic: &v1::TopicStanding) -> Value {
     json!({
         "topic": topic.topic, "answers": topic.answers, "right": topic.right, "students": topic.students,
         "struggling": topic.struggling, "secure": topic.secure, "percent": topic.percent,

@@ -1,4 +1,4 @@
-//! `module …` and `material …`.
+//! The `module` and `material` subcommands, which manage a course's files and the modules that group them.
 
 use std::path::{Path, PathBuf};
 
@@ -15,7 +15,7 @@ pub async fn module(command: ModuleCommand, session: &Session) -> Result<()> {
     match command {
         ModuleCommand::Create { course, name, release } => {
             let zone = course_zone(&course, session).await?;
-            let release_at_ms = release.as_deref().map(|date| dates::beginning(date, &zone)).transpose()?;
+            let release_at_ms = release.as_deref().map(|date| dates::parse_start(date, &zone)).transpose()?;
             let module = create_module(&course, name, release_at_ms, session).await?;
             session.show(json::module(&module), || format!("Created module {}.", text::clean(&module.name)))
         }
@@ -42,7 +42,7 @@ pub async fn module(command: ModuleCommand, session: &Session) -> Result<()> {
                 module_id: find_module(&course, &module, session).await?,
                 name,
                 position,
-                release_at_ms: dates::release(release.as_deref(), &zone)?,
+                release_at_ms: dates::parse_release(release.as_deref(), &zone)?,
             };
             let module = session.call(request).await?.module.unwrap_or_default();
             session.show(json::module(&module), || format!("Changed module {}.", text::clean(&module.name)))
@@ -60,7 +60,7 @@ pub async fn run(command: MaterialCommand, session: &Session) -> Result<()> {
         MaterialCommand::Read(command) => material::read(command, session).await,
         MaterialCommand::Add { course, file, slug, title, module, release } => {
             let zone = course_zone(&course, session).await?;
-            let release_at_ms = release.as_deref().map(|date| dates::beginning(date, &zone)).transpose()?;
+            let release_at_ms = release.as_deref().map(|date| dates::parse_start(date, &zone)).transpose()?;
             let module_id = find_module(&course, &module, session).await?;
             let added = add(&course, &file, slug, title, module_id, release_at_ms, session).await?;
             session.show(json::material(&added), || format!("Added {course}/{}.", added.slug))
@@ -82,18 +82,18 @@ pub async fn run(command: MaterialCommand, session: &Session) -> Result<()> {
                 title,
                 module_id,
                 position,
-                release_at_ms: dates::release(release.as_deref(), &zone)?,
+                release_at_ms: dates::parse_release(release.as_deref(), &zone)?,
                 upload_id,
             };
             let changed = session.call(request).await?.material.unwrap_or_default();
             session.show(json::material(&changed), || format!("Changed {material}."))
         }
-        MaterialCommand::Opened { material } => opened(&material, session).await,
+        MaterialCommand::Opened { material } => list_openings(&material, session).await,
         MaterialCommand::Remove { material } => remove(&material, session).await,
     }
 }
 
-async fn opened(material: &AssignmentRef, session: &Session) -> Result<()> {
+async fn list_openings(material: &AssignmentRef, session: &Session) -> Result<()> {
     let openings = pages::all(session, |page_token| v1::ListOpeningsRequest {
         course: material.course.clone(),
         material: material.assignment.clone(),
@@ -116,7 +116,7 @@ async fn remove(material: &AssignmentRef, session: &Session) -> Result<()> {
     session.show(json!({ "removed": material.to_string() }), || format!("Removed {material}."))
 }
 
-/// Uploads a file and makes it a material.
+/// Uploads a file and adds it to the course as a material. The slug and title default to the file's name.
 pub async fn add(
     course: &CourseArg,
     file: &Path,
@@ -143,7 +143,7 @@ pub async fn add(
     Ok(session.call(request).await?.material.unwrap_or_default())
 }
 
-/// Makes a module.
+/// Creates a module and returns it.
 pub async fn create_module(
     course: &CourseArg,
     name: String,
@@ -154,7 +154,7 @@ pub async fn create_module(
     Ok(session.call(request).await?.module.unwrap_or_default())
 }
 
-/// Every module of a course.
+/// Returns all modules of a course.
 pub async fn modules(course: &CourseArg, session: &Session) -> Result<Vec<v1::Module>> {
     pages::all(session, |page_token| v1::ListModulesRequest {
         course: course.to_string(),
@@ -164,7 +164,7 @@ pub async fn modules(course: &CourseArg, session: &Session) -> Result<Vec<v1::Mo
     .await
 }
 
-/// A module's id by its name or id; empty for none.
+/// Looks up a module by name or id and returns its id. An empty `name` means no module and returns an empty id.
 async fn find_module(course: &CourseArg, name: &str, session: &Session) -> Result<String> {
     if name.is_empty() {
         return Ok(String::new());
@@ -180,7 +180,7 @@ async fn course_zone(course: &CourseArg, session: &Session) -> Result<jiff::tz::
     dates::zone(&course::get(course, session).await?.time_zone)
 }
 
-/// A short name out of a file's name.
+/// Derives a slug of at most 40 characters from a file name without its extension.
 pub fn slug_of(stem: &str) -> String {
     let lower = stem.to_lowercase();
     let parts: Vec<&str> = lower.split(|c: char| !c.is_ascii_alphanumeric()).filter(|part| !part.is_empty()).collect();

@@ -1,4 +1,4 @@
-//! The subcommands.
+//! Runs the subcommands. Their arguments are defined in `crate::cli`.
 
 mod account;
 mod announcement;
@@ -11,6 +11,7 @@ mod comment;
 mod course;
 mod curve;
 mod dates;
+mod editor;
 mod extension;
 mod grade;
 pub mod grade_file;
@@ -24,7 +25,6 @@ pub mod link;
 mod mastery;
 mod material;
 mod outage;
-mod outside;
 mod overrides;
 pub mod policy;
 pub mod quiz;
@@ -44,14 +44,14 @@ mod thread;
 pub mod unfinished;
 pub mod whole_course;
 
-pub use account::rights_in_words;
-pub use extension::accepted_in_words;
-pub use grader::changed_in_words;
+pub use account::format_rights;
+pub use extension::accepted_message;
+pub use grader::reassigned_message;
 pub use material::slug_of;
-pub use outage::outage_time;
-pub use quiz::{hundredths, share};
+pub use outage::default_extension_seconds;
+pub use quiz::{format_share, format_two_decimals};
 pub use roster::section_of;
-pub use rubric::set_in_words;
+pub use rubric::describe_rubric_change;
 
 use lectern_cli::{Result, Session, calendar, home, notification, search, shared, watch};
 

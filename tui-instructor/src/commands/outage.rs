@@ -1,4 +1,4 @@
-//! `outage …`.
+//! The `outage` subcommands, which list server outages and extend the dates that they affected.
 
 use lectern_cli::args::CourseArg;
 use lectern_cli::format::rfc3339;
@@ -20,8 +20,9 @@ pub async fn run(command: OutageCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// Returns what an outage costs, in seconds: its length, in whole hours.
-pub fn outage_time(outage: &v1::Outage) -> u32 {
+/// Returns the default extension for an outage, in seconds: its duration rounded up to whole hours, from one hour to 28
+/// days.
+pub fn default_extension_seconds(outage: &v1::Outage) -> u32 {
     let seconds = outage.ended_at_ms.abs_diff(outage.started_at_ms).div_ceil(1000);
     u32::try_from(seconds).unwrap_or(u32::MAX).div_ceil(HOUR).max(1).saturating_mul(HOUR).min(28 * 24 * HOUR)
 }
@@ -46,13 +47,13 @@ async fn extend(
     reason: String,
     session: &Session,
 ) -> Result<()> {
-    let outage = chosen(time.began.as_deref(), session).await?;
+    let outage = find_outage(time.began.as_deref(), session).await?;
     let seconds = |time: std::time::Duration| u32::try_from(time.as_secs()).unwrap_or(u32::MAX);
     let extension = v1::OutageExtension {
         course: course.to_string(),
         started_at_ms: outage.started_at_ms,
         reach_seconds: seconds(time.reach),
-        extra_seconds: time.extra.map_or_else(|| outage_time(&outage), seconds),
+        extra_seconds: time.extra.map_or_else(|| default_extension_seconds(&outage), seconds),
     };
     let request = v1::PlanOutageExtensionRequest { extension: Some(extension.clone()) };
     let plan = session.call(request).await?;
@@ -61,8 +62,8 @@ async fn extend(
     }
     if !yes {
         output::note(&table(&plan.moved));
-        let more = text::span(extension.extra_seconds.into());
-        if !input::confirm(&format!("Extend these dates of {course} by {more} for everyone?"))? {
+        let extra_time = text::span(extension.extra_seconds.into());
+        if !input::confirm(&format!("Extend these dates of {course} by {extra_time} for everyone?"))? {
             return Err(Error::usage("nothing was changed"));
         }
     }
@@ -71,8 +72,8 @@ async fn extend(
     show(&outage, &moved, true, session)
 }
 
-/// The outage that began then, or the latest.
-async fn chosen(began: Option<&str>, session: &Session) -> Result<v1::Outage> {
+/// Returns the outage that started at `began` (an RFC 3339 time), or the latest outage if `began` is `None`.
+async fn find_outage(began: Option<&str>, session: &Session) -> Result<v1::Outage> {
     let Some(began) = began else {
         let latest = session.call(v1::ListOutagesRequest { page_size: 1, ..Default::default() }).await?.outages.pop();
         return latest.ok_or_else(|| Error::usage("there was no outage, so there are no dates to extend"));
@@ -85,11 +86,11 @@ async fn chosen(began: Option<&str>, session: &Session) -> Result<v1::Outage> {
     })
 }
 
-fn show(outage: &v1::Outage, moved: &[v1::MovedDates], done: bool, session: &Session) -> Result<()> {
+fn show(outage: &v1::Outage, moved: &[v1::MovedDates], applied: bool, session: &Session) -> Result<()> {
     let value = json!({
-        "outage": outage_json(outage), "changed": done, "moved": moved.iter().map(moved_json).collect::<Vec<_>>(),
+        "outage": outage_json(outage), "changed": applied, "moved": moved.iter().map(moved_json).collect::<Vec<_>>(),
     });
-    session.show(value, || match (moved.is_empty(), done) {
+    session.show(value, || match (moved.is_empty(), applied) {
         (true, _) => "No date is affected, or all students already have this much time.".into(),
         (false, true) => format!("{}\nThese dates were moved.", table(moved)),
         (false, false) => format!("{}\nThese dates would move; nothing was changed.", table(moved)),
@@ -97,20 +98,20 @@ fn show(outage: &v1::Outage, moved: &[v1::MovedDates], done: bool, session: &Ses
 }
 
 fn table(moved: &[v1::MovedDates]) -> String {
-    let date = |now: Option<i64>, then: Option<i64>| match (now, then) {
+    let date = |old: Option<i64>, new: Option<i64>| match (old, new) {
         (_, None) => String::new(),
-        (None, Some(then)) => text::time(then),
-        (Some(now), Some(then)) => format!("{} (was {})", text::time(then), text::time(now)),
+        (None, Some(new)) => text::time(new),
+        (Some(old), Some(new)) => format!("{} (was {})", text::time(new), text::time(old)),
     };
     let rows = moved.iter().map(|it| {
-        let whose = match &it.student {
+        let target = match &it.student {
             Some(student) => student.username.clone(),
             None if it.section.is_empty() => "everyone".into(),
             None => format!("all of {}", it.section),
         };
         vec![
             it.assignment_slug.clone(),
-            whose,
+            target,
             date(it.due_at_ms, it.new_due_at_ms),
             date(it.lock_at_ms, it.new_lock_at_ms),
         ]
@@ -122,12 +123,12 @@ fn outage_json(outage: &v1::Outage) -> Value {
     json!({"began_at": rfc3339(outage.started_at_ms), "ended_at": rfc3339(outage.ended_at_ms)})
 }
 
-fn moved_json(it: &v1::MovedDates) -> Value {
+fn moved_json(dates: &v1::MovedDates) -> Value {
     json!({
-        "assignment": it.assignment_slug, "student": json::person(it.student.as_ref()),
-        "section": if it.section.is_empty() { Value::Null } else { it.section.clone().into() },
-        "due_at": json::time(it.due_at_ms), "new_due_at": json::time(it.new_due_at_ms),
-        "lock_at": json::time(it.lock_at_ms), "new_lock_at": json::time(it.new_lock_at_ms),
+        "assignment": dates.assignment_slug, "student": json::person(dates.student.as_ref()),
+        "section": if dates.section.is_empty() { Value::Null } else { dates.section.clone().into() },
+        "due_at": json::time(dates.due_at_ms), "new_due_at": json::time(dates.new_due_at_ms),
+        "lock_at": json::time(dates.lock_at_ms), "new_lock_at": json::time(dates.new_lock_at_ms),
     })
 }
 
@@ -136,8 +137,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_outage_costs_whole_hours_and_at_least_one() {
-        let of = |seconds: i64| outage_time(&v1::Outage { started_at_ms: 0, ended_at_ms: seconds * 1000 });
-        assert_eq!([of(1), of(3_600), of(3_601), of(i64::from(u32::MAX))], [HOUR, HOUR, 2 * HOUR, 28 * 24 * HOUR]);
+    fn default_extension_rounds_up_to_hours() {
+        let extension_for =
+            |seconds: i64| default_extension_seconds(&v1::Outage { started_at_ms: 0, ended_at_ms: seconds * 1000 });
+        assert_eq!(
+            [extension_for(1), extension_for(3_600), extension_for(3_601), extension_for(i64::from(u32::MAX))],
+            [HOUR, HOUR, 2 * HOUR, 28 * 24 * HOUR]
+        );
     }
 }

@@ -1,4 +1,4 @@
-//! `quiz …`.
+//! The `quiz` subcommands, which create, edit and regrade quizzes and show their results.
 
 use std::path::Path;
 
@@ -9,7 +9,7 @@ use lectern_proto::v1::{self, QuizAttemptState, RegradeRule};
 use serde_json::json;
 
 use super::item::first_line;
-use super::{assignment, dates, group, outside, overrides};
+use super::{assignment, dates, editor, group, overrides};
 use crate::cli::{QuizCommand, RegradeArgs, SettingsArgs};
 
 pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
@@ -44,93 +44,108 @@ fn read_quiz(file: &Path, text: &str) -> Result<v1::QuizSettings> {
 }
 
 async fn create(quiz: &AssignmentRef, file: &Path, args: &SettingsArgs, session: &Session) -> Result<()> {
-    let asked = read_quiz(file, &input::read_text(file)?)?;
+    let quiz_settings = read_quiz(file, &input::read_text(file)?)?;
     let course = course::get(&CourseArg::new(&quiz.course), session).await?;
-    let fresh = v1::AssignmentSettings { title: quiz.assignment.clone(), published: true, ..fresh() };
-    let settings = assignment::change(args, fresh, &dates::zone(&course.time_zone)?)?;
+    let defaults = v1::AssignmentSettings { title: quiz.assignment.clone(), published: true, ..default_settings() };
+    let settings = assignment::apply_args(args, defaults, &dates::zone(&course.time_zone)?)?;
     let in_group = settings.group.clone();
-    show(quiz, &make(quiz, settings, asked, session).await?, session)?;
-    group::tell_if_uncounted(quiz, &in_group, session).await;
+    show(quiz, &create_or_resume(quiz, settings, quiz_settings, session).await?, session)?;
+    group::warn_if_uncounted(quiz, &in_group, session).await;
     Ok(())
 }
 
-/// The settings of a new quiz, without a title: it has the points of its questions.
-pub fn fresh() -> v1::AssignmentSettings {
+/// Returns the default assignment settings for a new quiz. The title is empty, and the points are set later from the
+/// questions.
+pub fn default_settings() -> v1::AssignmentSettings {
     v1::AssignmentSettings { submission_types: vec![v1::SubmissionType::Quiz.into()], ..Default::default() }
 }
 
-/// Makes a quiz: the assignment first, hidden until what it asks is set, so that no student ever sees half a quiz. One that
-/// was begun is gone on with.
-pub async fn make(
+/// Creates a quiz, or finishes creating one if an earlier run was interrupted.
+///
+/// The assignment stays unpublished until its questions are set, so students never see an incomplete quiz.
+pub async fn create_or_resume(
     quiz: &AssignmentRef,
     settings: v1::AssignmentSettings,
-    asked: v1::QuizSettings,
+    quiz_settings: v1::QuizSettings,
     session: &Session,
 ) -> Result<v1::SetQuizResponse> {
     let published = settings.published;
     let hidden = v1::AssignmentSettings { published: false, ..settings };
-    if let Err(error) = assignment::put(quiz, hidden.clone(), String::new(), session).await {
-        let begun = if error.reason() == "DUPLICATE_NAME" { begun(quiz, &asked, session).await } else { None };
-        let Some(v1::Quiz { revision, points_possible, .. }) = begun else { return Err(error) };
+    if let Err(error) = assignment::create_with_settings(quiz, hidden.clone(), String::new(), session).await {
+        let incomplete = if error.reason() == "DUPLICATE_NAME" {
+            find_incomplete(quiz, &quiz_settings, session).await
+        } else {
+            None
+        };
+        let Some(v1::Quiz { revision, points_possible, .. }) = incomplete else { return Err(error) };
         if revision > 0 {
-            change(quiz, |_| v1::AssignmentSettings { published, points_possible, ..hidden }, session).await?;
+            update_assignment(quiz, |_| v1::AssignmentSettings { published, points_possible, ..hidden }, session)
+                .await?;
             return Ok(v1::SetQuizResponse { revision, points_possible });
         }
-        change(quiz, |_| hidden, session).await?;
+        update_assignment(quiz, |_| hidden, session).await?;
     }
-    ask(quiz, asked, published, session).await
+    set_initial_questions(quiz, quiz_settings, published, session).await
 }
 
-/// The quiz of that name, where it asks nothing yet, or is hidden and asks what is `asked`: then only the last step is missing.
-async fn begun(quiz: &AssignmentRef, asked: &v1::QuizSettings, session: &Session) -> Option<v1::Quiz> {
+/// Returns the existing quiz with this name if its creation looks interrupted: either it has no questions yet, or it
+/// matches `quiz_settings` and is still unpublished.
+async fn find_incomplete(
+    quiz: &AssignmentRef,
+    quiz_settings: &v1::QuizSettings,
+    session: &Session,
+) -> Option<v1::Quiz> {
     let found = quiz::get(quiz, session).await.ok()?.quiz?;
     let settings = lectern_cli::assignment::get(quiz, session).await.ok()?.settings?;
-    let is_asked = found.settings.as_ref().is_some_and(|there| is_same(there, asked));
-    (found.revision == 0 || (is_asked && !settings.published)).then_some(found)
+    let is_match = found.settings.as_ref().is_some_and(|stored| settings_match(stored, quiz_settings));
+    (found.revision == 0 || (is_match && !settings.published)).then_some(found)
 }
 
-/// Returns whether a quiz has the settings that were `asked` for: the cluster fills in what was left out.
-fn is_same(there: &v1::QuizSettings, asked: &v1::QuizSettings) -> bool {
-    let mut asked = asked.clone();
-    for (entry, kept) in asked.entries.iter_mut().zip(&there.entries).filter(|(entry, _)| entry.points == 0) {
-        entry.points = kept.points;
+/// Returns true if the stored settings match the requested `quiz_settings`. Ignores omitted values, which the server
+/// fills in.
+fn settings_match(stored: &v1::QuizSettings, quiz_settings: &v1::QuizSettings) -> bool {
+    let mut quiz_settings = quiz_settings.clone();
+    for (entry, stored_entry) in
+        quiz_settings.entries.iter_mut().zip(&stored.entries).filter(|(entry, _)| entry.points == 0)
+    {
+        entry.points = stored_entry.points;
     }
-    if asked.keep() == v1::KeepScore::Unspecified {
-        asked.keep = there.keep;
+    if quiz_settings.keep() == v1::KeepScore::Unspecified {
+        quiz_settings.keep = stored.keep;
     }
-    asked == *there
+    quiz_settings == *stored
 }
 
-/// Sets what a new quiz asks, and shows it to students where it is `published`.
-pub async fn ask(
+/// Sets the questions of a new quiz, then publishes the quiz if `published` is true.
+pub async fn set_initial_questions(
     quiz: &AssignmentRef,
-    asked: v1::QuizSettings,
+    quiz_settings: v1::QuizSettings,
     published: bool,
     session: &Session,
 ) -> Result<v1::SetQuizResponse> {
-    let made = set(quiz, asked, 0, String::new(), session).await?;
+    let response = set(quiz, quiz_settings, 0, String::new(), session).await?;
     if published {
         publish(quiz, session).await?;
     }
-    Ok(made)
+    Ok(response)
 }
 
-/// Shows a quiz to students.
+/// Publishes a quiz, which makes it visible to students.
 pub async fn publish(quiz: &AssignmentRef, session: &Session) -> Result<()> {
-    change(quiz, |settings| v1::AssignmentSettings { published: true, ..settings }, session).await
+    update_assignment(quiz, |settings| v1::AssignmentSettings { published: true, ..settings }, session).await
 }
 
-/// Changes the settings that an assignment has now.
-async fn change(
+/// Fetches the quiz's assignment settings, passes them through `update`, and saves the result.
+async fn update_assignment(
     quiz: &AssignmentRef,
-    how: impl FnOnce(v1::AssignmentSettings) -> v1::AssignmentSettings,
+    update: impl FnOnce(v1::AssignmentSettings) -> v1::AssignmentSettings,
     session: &Session,
 ) -> Result<()> {
     let current = lectern_cli::assignment::get(quiz, session).await?;
     let request = v1::UpdateAssignmentRequest {
         course: quiz.course.clone(),
         assignment: quiz.assignment.clone(),
-        settings: current.settings.map(how),
+        settings: current.settings.map(update),
         revision: current.revision,
         ..Default::default()
     };
@@ -169,15 +184,15 @@ async fn edit(quiz: &AssignmentRef, file: Option<&Path>, reason: String, session
         input::read_text(file)?
     } else {
         let text = lectern_items::write_quiz(&before.settings.clone().unwrap_or_default());
-        outside::edit(&text, session, |text| read_quiz(name, text).map(drop)).await?
+        editor::edit(&text, session, |text| read_quiz(name, text).map(drop)).await?
     };
     let settings = read_quiz(name, &text)?;
     let limit_before = before.settings.map_or(0, |settings| settings.time_limit_seconds);
-    let has_other_limit = settings.time_limit_seconds != limit_before;
+    let limit_changed = settings.time_limit_seconds != limit_before;
     let changed = set(quiz, settings, before.revision, reason, session).await?;
     show(quiz, &changed, session)?;
-    if has_other_limit {
-        overrides::tell_of_extra_time(quiz, session).await;
+    if limit_changed {
+        overrides::warn_fixed_extra_time(quiz, session).await;
     }
     Ok(())
 }
@@ -247,8 +262,8 @@ async fn statistics(quiz: &AssignmentRef, session: &Session) -> Result<()> {
                 item.item.to_string(),
                 first_line(&item.prompt),
                 item.asked.to_string(),
-                share(item.right, item.asked),
-                item.discrimination.map_or_else(|| "–".into(), hundredths),
+                format_share(item.right, item.asked),
+                item.discrimination.map_or_else(|| "–".into(), format_two_decimals),
                 chosen.join(" "),
             ]
         });
@@ -258,8 +273,8 @@ async fn statistics(quiz: &AssignmentRef, session: &Session) -> Result<()> {
     })
 }
 
-/// A part in whole percent.
-pub fn share(part: u32, whole: u32) -> String {
+/// Formats `part` as a percentage of `whole`, rounded to a whole number. Returns a dash if `whole` is 0.
+pub fn format_share(part: u32, whole: u32) -> String {
     if whole == 0 {
         "–".into()
     } else {
@@ -267,8 +282,8 @@ pub fn share(part: u32, whole: u32) -> String {
     }
 }
 
-/// Ten-thousandths with two decimals, such as `-0.31`.
-pub fn hundredths(value: i64) -> String {
+/// Formats a value given in ten-thousandths with two decimals, such as `-0.31`.
+pub fn format_two_decimals(value: i64) -> String {
     let sign = if value < 0 { "-" } else { "" };
     let rounded = (value.unsigned_abs() + 50) / 100;
     format!("{sign}{}.{:02}", rounded / 100, rounded % 100)
@@ -294,10 +309,10 @@ async fn regrade(quiz: &AssignmentRef, item: u32, args: &RegradeArgs, reason: St
         regrade: Some(regrade),
         reason,
     };
-    let done = session.call(request).await?;
-    session.show(json!({ "changed": done.changed, "more": done.more }), || {
-        let changed = text::count(done.changed, "attempt has", "attempts have");
-        let more = if done.more { "; the others follow, and the audit trail will list them" } else { "" };
+    let response = session.call(request).await?;
+    session.show(json!({ "changed": response.changed, "more": response.more }), || {
+        let changed = text::count(response.changed, "attempt has", "attempts have");
+        let more = if response.more { "; the others follow, and the audit trail will list them" } else { "" };
         format!("{changed} a new score{more}.")
     })
 }
@@ -307,10 +322,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn shares_and_correlations_are_rounded_half_up() {
-        assert_eq!((share(2, 3), share(1, 200), share(0, 0)), ("67 %".into(), "1 %".into(), "–".into()));
+    fn percentages_and_decimals_round_half_up() {
         assert_eq!(
-            (hundredths(8_571), hundredths(-50), hundredths(10_000)),
+            (format_share(2, 3), format_share(1, 200), format_share(0, 0)),
+            ("67 %".into(), "1 %".into(), "–".into())
+        );
+        assert_eq!(
+            (format_two_decimals(8_571), format_two_decimals(-50), format_two_decimals(10_000)),
             ("0.86".into(), "-0.01".into(), "1.00".into())
         );
     }

@@ -1,4 +1,4 @@
-//! `receipt …`: verifying what students show, and rotating the key.
+//! The `receipt` subcommands, which verify students' receipts and rotate the signing key.
 
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::{Result, Session, receipt, text};
@@ -27,17 +27,17 @@ async fn verify(args: &receipt::VerifyArgs, offline: bool, session: &Session) ->
     }
     let signed = receipt::verify(args, session)?;
     if !offline {
-        let fact = |name: &str| signed.receipt.fact(name).unwrap_or_default().to_owned();
-        let place = AssignmentRef { course: fact("course"), assignment: fact("assignment") };
+        let fact = |name: &str| signed.receipt.field(name).unwrap_or_default().to_owned();
+        let assignment = AssignmentRef { course: fact("course"), assignment: fact("assignment") };
         let student = fact("student");
         let user = student.split(' ').next().unwrap_or_default();
         let attempt = fact("attempt").parse().unwrap_or_default();
-        receipt::compare(&signed, &receipt::fetch(&place, user, attempt, session).await?)?;
+        receipt::compare(&signed, &receipt::fetch(&assignment, user, attempt, session).await?)?;
     }
     let mut value = receipt::to_json(&signed);
     value["compared"] = (!offline).into();
     session.show(value, || {
         let compared = if offline { "" } else { "\nIt matches the server's record." };
-        format!("{}{compared}", receipt::words(&signed))
+        format!("{}{compared}", receipt::describe(&signed))
     })
 }

@@ -1,4 +1,5 @@
-//! Rosters out of the registrar's files. They may be of many courses: each gets its own rows, by the import that any roster takes.
+//! Imports rosters from the registrar's files. A file can cover many courses, so its rows are split by course and sent
+//! as one ordinary roster import each.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -10,95 +11,97 @@ use lectern_client::{BadRow, Code};
 use lectern_proto::v1::{
     self, EnrollmentState, EnrollmentType, ImportAction, ImportRosterRequest, ImportRosterResponse,
 };
-use lectern_sis::{Enrollment, File, Note, Refused, Role, Roster, read_roster};
+use lectern_sis::{Enrollment, File, FileError, Note, Role, Roster, read_roster};
 
 use super::latecomers;
 
-/// The advice for an import that stopped in the middle.
-const GO_ON: &str = "import again to continue: what was imported is kept";
-/// Courses that are named where rows are passed over.
-const NAMED: usize = 5;
+/// The advice added to the error when an import fails partway.
+const RESUME_ADVICE: &str = "import again to continue: what was imported is kept";
+/// The maximum number of courses to name in the note about skipped rows.
+const MAX_COURSES_SHOWN: usize = 5;
 
-/// The files to import, and how.
+/// The files and options of a roster import.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Wanted {
-    /// Into this course; into every one that the files name where it is empty.
+pub struct RosterImportOptions {
+    /// The course to import into. If empty, imports into every course that the files name.
     pub course: String,
-    /// Codes of courses are those of this term, where one is named.
+    /// If not empty, course codes in the files are only looked up in this term.
     pub term: String,
-    /// `enrollments.csv`, a zip file with it and others, or a class list.
+    /// The main file: `enrollments.csv`, a zip file that contains it and related files, or a class list.
     pub enrollments: PathBuf,
-    /// Files beside it: `users.csv`, `sections.csv`, `courses.csv`.
-    pub others: Vec<PathBuf>,
+    /// Additional files: `users.csv`, `sections.csv` and `courses.csv`.
+    pub extra_files: Vec<PathBuf>,
     /// Whether a bad row stops the whole import.
     pub all_or_nothing: bool,
-    /// Students whom the files do not name leave the course.
+    /// Whether to remove students who aren't in the files from the course.
     pub remove_missing: bool,
 }
 
-/// The preview of an import, and the requests that make it.
+/// A planned import: the requests to send, and a preview of their result.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Planned {
-    /// One for each course.
+pub struct RosterImportPlan {
+    /// The import requests, one per course.
     pub rosters: Vec<ImportRosterRequest>,
-    /// The combined result.
-    pub answer: ImportRosterResponse,
-    /// Notes on the files.
+    /// The combined response for all courses.
+    pub response: ImportRosterResponse,
+    /// Warnings about the files, including skipped rows.
     pub notes: Vec<Note>,
-    /// The last line of the file that enrols somebody.
+    /// The line number of the last enrolment in the file.
     pub last_line: u64,
 }
 
-/// The rows of a file that belongs to one course, as a cluster reads them.
-pub fn of_one_course(file: &File, slug: &str) -> Result<Vec<u8>> {
+/// Converts a roster file for a single course to the CSV format that the server reads. Fails if a row is invalid or
+/// belongs to another course.
+pub fn single_course_csv(file: &File, slug: &str) -> Result<Vec<u8>> {
     let roster = read_roster(std::slice::from_ref(file), &[], Timestamp::now()).map_err(bad_file)?;
-    let of_others =
+    let other_course_rows =
         roster.enrollments.iter().filter(|row| !row.course_id.is_empty() && !row.course_id.eq_ignore_ascii_case(slug));
-    let of_others = of_others.map(|row| BadRow {
-        place: format!("{}, line {}", file.name, row.line),
+    let other_course_rows = other_course_rows.map(|row| BadRow {
+        location: format!("{}, line {}", file.name, row.line),
         message: format!("is for the course `{}`, not {slug}", row.course_id),
     });
-    let bad: Vec<BadRow> = roster.notes.iter().filter(|note| note.left_out).map(bad_row).chain(of_others).collect();
+    let bad: Vec<BadRow> =
+        roster.notes.iter().filter(|note| note.left_out).map(bad_row).chain(other_course_rows).collect();
     if bad.is_empty() { Ok(Roster::enrollments_csv(&roster.enrollments)) } else { Err(bad_rows(bad)) }
 }
 
-/// Reads a file, which messages call by its name.
-pub fn file(path: &Path) -> Result<File> {
-    Ok(File { name: name_of(path), bytes: input::read_bytes(path)? })
+/// Reads a file to import, and keeps its file name for use in messages.
+pub fn read_file(path: &Path) -> Result<File> {
+    Ok(File { name: display_name(path), bytes: input::read_bytes(path)? })
 }
 
-fn name_of(path: &Path) -> String {
+fn display_name(path: &Path) -> String {
     let name = path.file_name().filter(|name| *name != "-");
     name.map_or_else(|| "the file".into(), |name| name.to_string_lossy().into_owned())
 }
 
-/// The refusal of a file that is no table of this kind.
+/// Returns the `BAD_ROWS` error for a file that isn't the expected kind of table.
 #[allow(clippy::needless_pass_by_value, reason = "it is handed to map_err")]
-pub fn bad_file(refused: Refused) -> Error {
+pub fn bad_file(refused: FileError) -> Error {
     Error::refused(Code::InvalidArgument, "BAD_ROWS", refused.to_string())
 }
 
-/// The refusal that lists bad rows.
+/// Returns a `BAD_ROWS` error that lists `rows`.
 pub fn bad_rows(rows: Vec<BadRow>) -> Error {
     let message = format!("nothing was imported: {}", text::count(rows.len(), "problem", "problems"));
     let (code, reason, metadata) = (Code::InvalidArgument, "BAD_ROWS".to_owned(), BTreeMap::new());
     Error::Refused { code, reason, message, metadata, rows }
 }
 
-/// Returns what a note says cannot be used, as a row of a refusal.
+/// Converts a note into a `BadRow` with the note's file, line and message.
 pub fn bad_row(note: &Note) -> BadRow {
     let line = if note.line == 0 { String::new() } else { format!(", line {}", note.line) };
     let subject = if note.subject.is_empty() { String::new() } else { format!(" ({})", note.subject) };
-    BadRow { place: format!("{}{line}{subject}", note.file), message: note.message.clone() }
+    BadRow { location: format!("{}{line}{subject}", note.file), message: note.message.clone() }
 }
 
-/// Returns whether an import may leave rows out. Refuses one that must not and already has.
+/// Returns true if the import may skip rows. Fails if `all_or_nothing` is set and `notes` already reports skipped rows.
 pub fn require_all(notes: &[Note], all_or_nothing: bool) -> Result<bool> {
     let bad: Vec<BadRow> = notes.iter().filter(|note| note.left_out).map(bad_row).collect();
     if all_or_nothing && !bad.is_empty() { Err(bad_rows(bad)) } else { Ok(!all_or_nothing) }
 }
 
-/// Refuses an import of which nothing could be done.
+/// Fails if the server rejected every row of a non-empty import.
 pub fn require_some(rows: &[v1::ImportRow]) -> Result<()> {
     if rows.is_empty() || !rows.iter().all(is_refused) {
         Ok(())
@@ -107,88 +110,95 @@ pub fn require_some(rows: &[v1::ImportRow]) -> Result<()> {
     }
 }
 
-/// Imports what was planned.
-pub async fn run(wanted: &Wanted, preview: bool, session: &Session) -> Result<Planned> {
-    let planned = plan(wanted, session).await?;
+/// Plans an import, then runs it unless `preview` is set.
+pub async fn run(options: &RosterImportOptions, preview: bool, session: &Session) -> Result<RosterImportPlan> {
+    let planned = plan(options, session).await?;
     if preview {
         return Ok(planned);
     }
-    let mut answer = import(planned.rosters.clone(), session).await?;
-    forget_lines_of_leavers(&mut answer, planned.last_line);
-    Ok(Planned { answer, ..planned })
+    let mut response = import(planned.rosters.clone(), session).await?;
+    clear_removal_line_numbers(&mut response, planned.last_line);
+    Ok(RosterImportPlan { response, ..planned })
 }
 
-/// Returns what an import would do, and what nobody would think of.
-pub async fn plan(wanted: &Wanted, session: &Session) -> Result<Planned> {
-    let others = wanted.others.iter().map(|path| file(path)).collect::<Result<Vec<_>>>()?;
-    let roster = read_roster(&[file(&wanted.enrollments)?], &others, Timestamp::now()).map_err(bad_file)?;
+/// Previews an import without changing anything. The result includes notes about effects that the user may not expect.
+pub async fn plan(options: &RosterImportOptions, session: &Session) -> Result<RosterImportPlan> {
+    let others = options.extra_files.iter().map(|path| read_file(path)).collect::<Result<Vec<_>>>()?;
+    let roster = read_roster(&[read_file(&options.enrollments)?], &others, Timestamp::now()).map_err(bad_file)?;
     if roster.enrollments.is_empty() && !roster.notes.iter().any(|note| note.left_out) {
         let problem = "contains no people, only the names of columns".into();
-        return Err(bad_file(Refused { file: name_of(&wanted.enrollments), problem }));
+        return Err(bad_file(FileError { file: display_name(&options.enrollments), problem }));
     }
-    let courses = if wanted.course.is_empty() {
+    let courses = if options.course.is_empty() {
         let request = |page_token| v1::ListCoursesRequest { all: true, page_token, ..Default::default() };
         pages::all(session, request).await?
     } else {
-        vec![course::get(&CourseArg::new(&wanted.course), session).await?]
+        vec![course::get(&CourseArg::new(&options.course), session).await?]
     };
-    let is_of_term = |course: &v1::Course| course.term.to_lowercase() == wanted.term.to_lowercase();
-    if !wanted.term.is_empty() && !courses.iter().any(is_of_term) {
+    let is_in_term = |course: &v1::Course| course.term.to_lowercase() == options.term.to_lowercase();
+    if !options.term.is_empty() && !courses.iter().any(is_in_term) {
         return Err(Error::usage(format!(
             "no course is in the term `{}`; create its courses first with `course create --term`, or see `term list`",
-            wanted.term
+            options.term
         )));
     }
-    let (by_course, strange) = by_course(&roster, wanted, &courses);
+    let (by_course, unmatched_notes) = group_by_course(&roster, options, &courses);
     let last_line = roster.enrollments.last().map_or(0, |row| row.line);
-    let mut planned = Planned { notes: [roster.notes.clone(), strange].concat(), last_line, ..Planned::default() };
-    let (mut answers, mut has_usable) = (Vec::with_capacity(by_course.len()), false);
+    let mut planned = RosterImportPlan {
+        notes: [roster.notes.clone(), unmatched_notes].concat(),
+        last_line,
+        ..RosterImportPlan::default()
+    };
+    let (mut responses, mut has_usable) = (Vec::with_capacity(by_course.len()), false);
     for (slug, rows) in by_course {
-        let (request, students) = request(slug, rows, &roster, wanted, session, &mut planned.notes).await?;
+        let (request, students) = build_request(slug, rows, &roster, options, session, &mut planned.notes).await?;
         match session.call(ImportRosterRequest { preview: true, ..request.clone() }).await {
-            Ok(answer) => {
-                has_usable |= answer.rows.iter().any(|row| is_enrollment(row, slug, last_line));
-                let newcomers = newcomers(slug, &students, &answer);
-                planned.notes.extend(latecomers::tell(slug, &newcomers, session).await?);
+            Ok(response) => {
+                has_usable |= response.rows.iter().any(|row| is_enrollment(row, slug, last_line));
+                let newcomers = newcomers(slug, &students, &response);
+                planned.notes.extend(latecomers::missed_work_note(slug, &newcomers, session).await?);
                 planned.rosters.push(request);
-                answers.push(answer);
+                responses.push(response);
             }
-            // An older cluster refuses everyone for one bad row.
+            // Older servers reject the whole roster if one row is bad.
             Err(Error::Refused { rows, .. }) if !rows.is_empty() => {
-                for BadRow { place, message } in rows {
-                    let note = Note { file: place, message, left_out: true, ..Note::default() };
-                    // A person in several courses has one row in `users.csv`.
+                for BadRow { location, message } in rows {
+                    let note = Note { file: location, message, left_out: true, ..Note::default() };
+                    // A person in several courses has only one row in `users.csv`, so avoid duplicate notes.
                     if !planned.notes.contains(&note) {
                         planned.notes.push(note);
                     }
                 }
             }
-            Err(error) if wanted.course.is_empty() && matches!(error, Error::Refused { .. }) => {
+            Err(error) if options.course.is_empty() && matches!(error, Error::Refused { .. }) => {
                 let message = error.to_string();
                 planned.notes.push(Note { file: slug.into(), message, left_out: true, ..Note::default() });
             }
             Err(error) => return Err(error),
         }
     }
-    planned.answer = together(answers);
-    forget_lines_of_leavers(&mut planned.answer, last_line);
-    let refused: Vec<&v1::ImportRow> = planned.answer.rows.iter().filter(|row| is_refused(row)).collect();
+    planned.response = merge_responses(responses);
+    clear_removal_line_numbers(&mut planned.response, last_line);
+    let refused: Vec<&v1::ImportRow> = planned.response.rows.iter().filter(|row| is_refused(row)).collect();
     let bad = planned.notes.iter().filter(|note| note.left_out).map(bad_row);
     let bad: Vec<BadRow> = bad.chain(refused.into_iter().map(refused_row)).collect();
-    if !bad.is_empty() && (wanted.all_or_nothing || !has_usable) { Err(bad_rows(bad)) } else { Ok(planned) }
+    if !bad.is_empty() && (options.all_or_nothing || !has_usable) { Err(bad_rows(bad)) } else { Ok(planned) }
 }
 
-/// Returns whether a row of the file can be used to enrol somebody in this course, or take them out. Accounts alone are
-/// no roster, and a file of which nothing can be used says of nobody that they left.
+/// Returns true if `row` is a line of the file that the server accepted as an enrolment in, or removal from, this
+/// course.
+///
+/// Rows that only create accounts don't count. Neither do generated removals, because a file without usable rows is no
+/// evidence that students have left.
 fn is_enrollment(row: &v1::ImportRow, slug: &str, last_line: u64) -> bool {
-    let is_of_course = row.subject.strip_suffix(slug).is_some_and(|who| who.ends_with(' '));
-    is_of_course && row.line <= last_line && !is_refused(row)
+    let is_for_course = row.subject.strip_suffix(slug).is_some_and(|who| who.ends_with(' '));
+    is_for_course && row.line <= last_line && !is_refused(row)
 }
 
-/// Removes the line numbers of people who leave because the file does not name them.
-fn forget_lines_of_leavers(answer: &mut ImportRosterResponse, last_line: u64) {
-    let leavers = answer.rows.iter_mut().filter(|row| row.action() == ImportAction::Delete && row.line > last_line);
-    leavers.for_each(|row| row.line = 0);
+/// Clears the line numbers of generated removals, which don't correspond to any line of the file.
+fn clear_removal_line_numbers(response: &mut ImportRosterResponse, last_line: u64) {
+    let removals = response.rows.iter_mut().filter(|row| row.action() == ImportAction::Delete && row.line > last_line);
+    removals.for_each(|row| row.line = 0);
 }
 
 fn is_refused(row: &v1::ImportRow) -> bool {
@@ -196,29 +206,29 @@ fn is_refused(row: &v1::ImportRow) -> bool {
 }
 
 fn refused_row(row: &v1::ImportRow) -> BadRow {
-    BadRow { place: format!("line {} ({})", row.line, row.subject), message: row.message.clone() }
+    BadRow { location: format!("line {} ({})", row.line, row.subject), message: row.message.clone() }
 }
 
-/// Imports them, one course after the other.
+/// Imports the rosters one course at a time, and returns the combined response.
 pub async fn import(rosters: Vec<ImportRosterRequest>, session: &Session) -> Result<ImportRosterResponse> {
-    let mut answers = Vec::with_capacity(rosters.len());
+    let mut responses = Vec::with_capacity(rosters.len());
     for roster in rosters {
-        answers.push(session.call(roster).await.map_err(|error| error.advised(GO_ON))?);
+        responses.push(session.call(roster).await.map_err(|error| error.with_advice(RESUME_ADVICE))?);
     }
-    Ok(together(answers))
+    Ok(merge_responses(responses))
 }
 
-/// Combines the results of importing several courses. A person in two of them is invited once.
-fn together(answers: Vec<ImportRosterResponse>) -> ImportRosterResponse {
+/// Merges the responses for several courses. A person who is in more than one course counts as invited once.
+fn merge_responses(responses: Vec<ImportRosterResponse>) -> ImportRosterResponse {
     let mut total = ImportRosterResponse::default();
-    let mut places: BTreeMap<(u64, String), usize> = BTreeMap::new();
-    for answer in answers {
-        total.invited += answer.invited;
-        total.enrolled += answer.enrolled;
-        total.unchanged += answer.unchanged;
-        for row in answer.rows {
-            let place = *places.entry((row.line, row.subject.clone())).or_insert(total.rows.len());
-            match total.rows.get_mut(place) {
+    let mut row_indexes: BTreeMap<(u64, String), usize> = BTreeMap::new();
+    for response in responses {
+        total.invited += response.invited;
+        total.enrolled += response.enrolled;
+        total.unchanged += response.unchanged;
+        for row in response.rows {
+            let index = *row_indexes.entry((row.line, row.subject.clone())).or_insert(total.rows.len());
+            match total.rows.get_mut(index) {
                 None => total.rows.push(row),
                 Some(known) if known.action() != ImportAction::Create => *known = row,
                 Some(_) => total.invited -= u32::from(row.action() == ImportAction::Create),
@@ -228,10 +238,10 @@ fn together(answers: Vec<ImportRosterResponse>) -> ImportRosterResponse {
     total
 }
 
-/// The rows of each course that they name, and what is to be said of names that lead to none.
-fn by_course<'a, 'r>(
+/// Groups the roster's rows by course slug. Also returns notes about rows that match none of `courses`.
+fn group_by_course<'a, 'r>(
     roster: &'r Roster,
-    wanted: &Wanted,
+    options: &RosterImportOptions,
     courses: &'a [v1::Course],
 ) -> (BTreeMap<&'a str, Vec<&'r Enrollment>>, Vec<Note>) {
     let mut by_id: BTreeMap<&str, Vec<&Enrollment>> = BTreeMap::new();
@@ -239,45 +249,47 @@ fn by_course<'a, 'r>(
         by_id.entry(&row.course_id).or_default().push(row);
     }
     let mut by_course: BTreeMap<&str, Vec<&Enrollment>> = BTreeMap::new();
-    let mut strange: Vec<(&str, u64, usize, String)> = Vec::new();
+    let mut unmatched: Vec<(&str, u64, usize, String)> = Vec::new();
     for (course_id, rows) in by_id {
-        match course_of(roster, course_id, wanted, courses) {
+        match resolve_course(roster, course_id, options, courses) {
             Ok(slug) => by_course.entry(slug).or_default().extend(rows),
-            Err(problem) => strange.push((course_id, rows[0].line, rows.len(), problem)),
+            Err(problem) => unmatched.push((course_id, rows[0].line, rows.len(), problem)),
         }
     }
     for rows in by_course.values_mut() {
         rows.sort_by_key(|row| row.line);
     }
     let note = |line, subject: &str, message| Note {
-        file: name_of(&wanted.enrollments),
+        file: display_name(&options.enrollments),
         line,
         subject: subject.into(),
         message,
         left_out: true,
     };
-    if wanted.course.is_empty() || by_course.is_empty() {
-        let notes = strange.into_iter().map(|(id, line, _, problem)| note(line, &format!("course_id `{id}`"), problem));
+    if options.course.is_empty() || by_course.is_empty() {
+        let notes =
+            unmatched.into_iter().map(|(id, line, _, problem)| note(line, &format!("course_id `{id}`"), problem));
         return (by_course, notes.collect());
     }
-    let rows: usize = strange.iter().map(|(_, _, rows, _)| rows).sum();
-    let named = strange.iter().take(NAMED).map(|(id, ..)| *id).collect::<Vec<_>>().join(", ");
-    let more = if strange.len() > NAMED { ", …" } else { "" };
+    let rows: usize = unmatched.iter().map(|(_, _, rows, _)| rows).sum();
+    let named = unmatched.iter().take(MAX_COURSES_SHOWN).map(|(id, ..)| *id).collect::<Vec<_>>().join(", ");
+    let more = if unmatched.len() > MAX_COURSES_SHOWN { ", …" } else { "" };
     let rows = text::count(rows, "row is", "rows are");
     let message = format!("{rows} for other courses ({named}{more}); `roster import --all` imports them");
-    let notes = strange.first().map(|(_, line, ..)| note(*line, "", message));
+    let notes = unmatched.first().map(|(_, line, ..)| note(*line, "", message));
     (by_course, notes.into_iter().collect())
 }
 
-/// The short name of the course that the files call so.
-fn course_of<'a>(
+/// Returns the slug of the course that the files call `course_id`, or a message explaining why no course matches.
+fn resolve_course<'a>(
     roster: &Roster,
     course_id: &str,
-    wanted: &Wanted,
+    options: &RosterImportOptions,
     courses: &'a [v1::Course],
 ) -> std::result::Result<&'a str, String> {
-    if wanted.course.is_empty() {
-        let found: Vec<_> = roster.names_of_course(course_id).map(|name| find(name, &wanted.term, courses)).collect();
+    if options.course.is_empty() {
+        let found: Vec<_> =
+            roster.names_of_course(course_id).map(|name| find_course(name, &options.term, courses)).collect();
         let first = found.first().cloned();
         return found
             .into_iter()
@@ -287,8 +299,8 @@ fn course_of<'a>(
     }
     let course = &courses[0];
     let names = [&course.slug, &course.course_id, &course.code, &course.sis_course_id];
-    let is_this = |name: &str| name.is_empty() || names.iter().any(|own| own.eq_ignore_ascii_case(name));
-    if roster.names_of_course(course_id).any(is_this) {
+    let matches_course = |name: &str| name.is_empty() || names.iter().any(|own| own.eq_ignore_ascii_case(name));
+    if roster.names_of_course(course_id).any(matches_course) {
         return Ok(&course.slug);
     }
     let slug = &course.slug;
@@ -298,22 +310,30 @@ fn course_of<'a>(
     ))
 }
 
-/// The short name of the course that is called so: by its short name or ids, otherwise by its code. Courses of other terms have
-/// the same one, and the file may be last term's: a code counts within a term, or where no other course ever had it.
-fn find<'a>(name: &str, term: &str, courses: &'a [v1::Course]) -> std::result::Result<&'a str, String> {
+/// Returns the slug of the course identified by `name`. Tries slugs and course ids first, then SIS ids and course
+/// codes.
+///
+/// Courses in different terms share a code, and the file may be from an earlier term. So a code must be unique within
+/// `term`, or among all courses if `term` is empty.
+fn find_course<'a>(name: &str, term: &str, courses: &'a [v1::Course]) -> std::result::Result<&'a str, String> {
     if name.is_empty() {
         return Err("it is not clear which course this row is for; add the column `course_id`".into());
     }
-    let is = |own: &str| own.eq_ignore_ascii_case(name);
-    let is_of_term = |course: &v1::Course| term.is_empty() || course.term.to_lowercase() == term.to_lowercase();
-    // A short name such as `cs102` may be meant as the code, which courses of other terms have, too.
-    let plain = |text: &str| text.to_lowercase().replace(|letter: char| !letter.is_alphanumeric(), "");
-    let may_be =
-        |course: &v1::Course| course.term.is_empty() || is_of_term(course) || plain(&course.code) != plain(name);
-    if let Some(course) = courses.iter().find(|it| is(&it.course_id) || (is(&it.slug) && may_be(it))) {
+    let matches_name = |own: &str| own.eq_ignore_ascii_case(name);
+    let is_in_term = |course: &v1::Course| term.is_empty() || course.term.to_lowercase() == term.to_lowercase();
+    // A slug such as `cs102` may be meant as a course code, which courses in other terms share.
+    let normalize = |text: &str| text.to_lowercase().replace(|letter: char| !letter.is_alphanumeric(), "");
+    let may_match_slug = |course: &v1::Course| {
+        course.term.is_empty() || is_in_term(course) || normalize(&course.code) != normalize(name)
+    };
+    if let Some(course) =
+        courses.iter().find(|it| matches_name(&it.course_id) || (matches_name(&it.slug) && may_match_slug(it)))
+    {
         return Ok(&course.slug);
     }
-    let has_code = |course: &&v1::Course| (is(&course.sis_course_id) || is(&course.code)) && is_of_term(course);
+    let has_code = |course: &&v1::Course| {
+        (matches_name(&course.sis_course_id) || matches_name(&course.code)) && is_in_term(course)
+    };
     match &*courses.iter().filter(has_code).map(|course| &*course.slug).collect::<Vec<_>>() {
         [slug] => Ok(slug),
         [] if term.is_empty() => Err("there is no such course".into()),
@@ -325,12 +345,12 @@ fn find<'a>(name: &str, term: &str, courses: &'a [v1::Course]) -> std::result::R
     }
 }
 
-/// The import of a course, and its rows of students by their lines.
-async fn request(
+/// Builds the import request for one course. Also returns the line numbers of its student rows.
+async fn build_request(
     slug: &str,
     rows: Vec<&Enrollment>,
     roster: &Roster,
-    wanted: &Wanted,
+    options: &RosterImportOptions,
     session: &Session,
     notes: &mut Vec<Note>,
 ) -> Result<(ImportRosterRequest, BTreeSet<u64>)> {
@@ -340,32 +360,32 @@ async fn request(
         ..Default::default()
     })
     .await?;
-    let is_whole = rows.len() == roster.enrollments.len();
+    let covers_whole_file = rows.len() == roster.enrollments.len();
     let mut rows: Vec<Enrollment> = rows.into_iter().cloned().collect();
-    keep_roles(&mut rows, &members);
+    fill_missing_roles(&mut rows, &members);
     let named: BTreeSet<String> =
         rows.iter().flat_map(|row| [&row.user_id, &row.login]).map(|it| it.to_lowercase()).collect();
-    let missing = missing(&members, &named, &rows);
-    let is_doubtful = roster.notes.iter().any(|note| note.left_out);
-    if wanted.remove_missing && is_doubtful && !missing.is_empty() {
-        // The rows that were left out may be theirs.
+    let missing = missing_students(&members, &named, &rows);
+    let has_skipped_rows = roster.notes.iter().any(|note| note.left_out);
+    if options.remove_missing && has_skipped_rows && !missing.is_empty() {
+        // Don't remove anyone: the skipped rows may belong to the missing students.
         let students = text::count(missing.len(), "student", "students");
         let message =
             format!("nobody is removed from {slug}, because rows were left out; correct them to remove {students}");
-        notes.push(Note { file: name_of(&wanted.enrollments), message, ..Note::default() });
-    } else if wanted.remove_missing {
+        notes.push(Note { file: display_name(&options.enrollments), message, ..Note::default() });
+    } else if options.remove_missing {
         let last = roster.enrollments.last().map_or(1, |row| row.line);
-        rows.extend((last + 1..).zip(&missing).map(|(line, username)| leaver(line, username)));
-    } else if let (false, false) = (missing.is_empty(), wanted.course.is_empty()) {
+        rows.extend((last + 1..).zip(&missing).map(|(line, username)| removal_row(line, username)));
+    } else if let (false, false) = (missing.is_empty(), options.course.is_empty()) {
         let students = text::count(missing.len(), "student", "students");
         let message = format!(
             "{students} of {slug} are not in the file and stay enrolled. To remove them: --remove-missing, on the screen Remove missing"
         );
-        notes.push(Note { file: name_of(&wanted.enrollments), message, ..Note::default() });
+        notes.push(Note { file: display_name(&options.enrollments), message, ..Note::default() });
     }
     let students = rows.iter().filter(|row| row.role == Some(Role::Student)).map(|row| row.line).collect();
     let is_named = |person: &lectern_sis::Person| {
-        is_whole
+        covers_whole_file
             || [&person.user_id, &person.login]
                 .iter()
                 .any(|name| !name.is_empty() && named.contains(&name.to_lowercase()))
@@ -376,13 +396,14 @@ async fn request(
         enrollments_csv: Roster::enrollments_csv(&rows),
         users_csv: if has_people { roster.people.to_csv(is_named) } else { Vec::new() },
         preview: false,
-        partial: !wanted.all_or_nothing,
+        partial: !options.all_or_nothing,
     };
     Ok((request, students))
 }
 
-/// A file without roles leaves everyone the one that they have.
-fn keep_roles(rows: &mut [Enrollment], members: &[v1::Enrollment]) {
+/// Fills in the role of each row that has none. Existing members keep their current role, and new people become
+/// students.
+fn fill_missing_roles(rows: &mut [Enrollment], members: &[v1::Enrollment]) {
     let role = |member: &v1::Enrollment| match member.r#type() {
         EnrollmentType::Instructor => Role::Teacher,
         EnrollmentType::Ta => Role::Ta,
@@ -402,12 +423,13 @@ fn username(member: &v1::Enrollment) -> String {
     member.person.as_ref().map(|person| person.username.to_lowercase()).unwrap_or_default()
 }
 
-/// Students who take part and whom a file of students does not name.
-fn missing(members: &[v1::Enrollment], named: &BTreeSet<String>, rows: &[Enrollment]) -> Vec<String> {
+/// Returns the usernames of active or invited students who aren't in the file. Returns none if the file has no student
+/// rows.
+fn missing_students(members: &[v1::Enrollment], named: &BTreeSet<String>, rows: &[Enrollment]) -> Vec<String> {
     if !rows.iter().any(|row| row.role == Some(Role::Student)) {
         return Vec::new();
     }
-    let takes_part = |member: &&v1::Enrollment| {
+    let is_enrolled_student = |member: &&v1::Enrollment| {
         let is_current = matches!(member.state(), EnrollmentState::Active | EnrollmentState::Invited);
         is_current && member.r#type() == EnrollmentType::Student
     };
@@ -415,11 +437,11 @@ fn missing(members: &[v1::Enrollment], named: &BTreeSet<String>, rows: &[Enrollm
         let sis_id = member.sis_user_id.to_lowercase();
         named.contains(&username(member)) || (!sis_id.is_empty() && named.contains(&sis_id))
     };
-    members.iter().filter(takes_part).filter(|member| !is_named(member)).map(username).collect()
+    members.iter().filter(is_enrolled_student).filter(|member| !is_named(member)).map(username).collect()
 }
 
-/// The row that takes a student out of the course.
-fn leaver(line: u64, username: &str) -> Enrollment {
+/// Builds a row that removes a student from the course.
+fn removal_row(line: u64, username: &str) -> Enrollment {
     Enrollment {
         line,
         course_id: String::new(),
@@ -433,11 +455,11 @@ fn leaver(line: u64, username: &str) -> Enrollment {
     }
 }
 
-/// The usernames of students who were not in the course before.
-fn newcomers(slug: &str, students: &BTreeSet<u64>, answer: &ImportRosterResponse) -> Vec<String> {
-    let behind = format!(" {slug}");
-    let new = answer.rows.iter().filter(|row| row.action() == ImportAction::Create && students.contains(&row.line));
-    new.filter_map(|row| row.subject.strip_suffix(&behind)).map(str::to_owned).collect()
+/// Returns the usernames of the students whom the import newly enrols.
+fn newcomers(slug: &str, students: &BTreeSet<u64>, response: &ImportRosterResponse) -> Vec<String> {
+    let suffix = format!(" {slug}");
+    let new = response.rows.iter().filter(|row| row.action() == ImportAction::Create && students.contains(&row.line));
+    new.filter_map(|row| row.subject.strip_suffix(&suffix)).map(str::to_owned).collect()
 }
 
 #[cfg(test)]
@@ -470,33 +492,36 @@ mod tests {
         found.iter().map(|(slug, rows)| (*slug, rows.iter().map(|row| row.line).collect())).collect()
     }
 
+    /// Rows for an unknown course produce a note.
     #[test]
-    fn each_course_gets_its_own_rows_and_names_that_lead_to_none_are_told() {
+    fn groups_rows_by_course() {
         let enrollments = "\u{feff}Course_ID;user_id;role\r\nCS 101;s1;student\r\nhist1;s2;student\r\n\r\ncs101;s3;ta\r\nbio1;s4;student";
-        let wanted = Wanted { term: "Autumn 2026".into(), ..Wanted::default() };
+        let options = RosterImportOptions { term: "Autumn 2026".into(), ..RosterImportOptions::default() };
         let (roster, courses) = (roster(enrollments, ""), courses());
-        let (found, notes) = by_course(&roster, &wanted, &courses);
+        let (found, notes) = group_by_course(&roster, &options, &courses);
         assert_eq!(lines(&found), [("cs101", vec![2, 5]), ("hist1", vec![3])]);
         assert_eq!(notes.iter().map(|note| (note.line, &*note.subject)).collect::<Vec<_>>(), [(6, "course_id `bio1`")]);
     }
 
+    /// The short name comes from `courses.csv`.
     #[test]
-    fn a_course_is_known_by_the_registrars_id_and_by_what_courses_csv_calls_it() {
+    fn matches_course_by_sis_id_or_short_name() {
         let enrollments = "course_id,user_id,role\n2026A-40417,s1,student\nA-7,s2,student\nx,s3,student\n";
         let roster = roster(enrollments, "course_id,short_name,long_name,status\nA-7,CS 101,Computing,active\n");
         let mut courses = vec![courses().remove(1)];
-        let wanted = Wanted { course: "cs101".into(), ..Wanted::default() };
-        let (found, notes) = by_course(&roster, &wanted, &courses);
+        let options = RosterImportOptions { course: "cs101".into(), ..RosterImportOptions::default() };
+        let (found, notes) = group_by_course(&roster, &options, &courses);
         assert_eq!(lines(&found), [("cs101", vec![3])]);
         assert!(notes[0].message.starts_with("2 rows are for other courses (2026A-40417, x)"), "{notes:?}");
         courses[0].sis_course_id = "2026a-40417".into();
-        assert_eq!(lines(&by_course(&roster, &wanted, &courses).0), [("cs101", vec![2, 3])]);
-        let (_, notes) = by_course(&self::roster("course_id,user_id,role\nx,s3,student\n", ""), &wanted, &courses);
+        assert_eq!(lines(&group_by_course(&roster, &options, &courses).0), [("cs101", vec![2, 3])]);
+        let (_, notes) =
+            group_by_course(&self::roster("course_id,user_id,role\nx,s3,student\n", ""), &options, &courses);
         assert!(notes[0].message.contains("course update cs101 --sis-id \"x\""), "{notes:?}");
     }
 
     #[test]
-    fn who_is_here_keeps_their_role_where_the_file_has_none_and_who_is_not_named_is_found() {
+    fn keeps_roles_and_finds_missing_students() {
         let member = |username: &str, sis_id: &str, kind: EnrollmentType| v1::Enrollment {
             person: Some(v1::PersonRef { username: username.into(), ..v1::PersonRef::default() }),
             sis_user_id: sis_id.into(),
@@ -510,34 +535,35 @@ mod tests {
             member("bob", "", EnrollmentType::Student),
         ];
         let mut rows = roster("Student ID,E-mail\ni1,ines@example.org\ns1,\ns9,eve@example.org\n", "").enrollments;
-        keep_roles(&mut rows, &members);
+        fill_missing_roles(&mut rows, &members);
         assert_eq!(
             rows.iter().map(|row| row.role).collect::<Vec<_>>(),
             [Role::Teacher, Role::Student, Role::Student].map(Some)
         );
         let named = ["i1", "s1", "s9"].map(str::to_owned).into();
-        assert_eq!(missing(&members, &named, &rows), ["bob"]);
+        assert_eq!(missing_students(&members, &named, &rows), ["bob"]);
     }
 
+    /// Account rows, rejected rows and generated removals don't count as enrolments.
     #[test]
-    fn neither_accounts_nor_refused_rows_nor_leavers_make_a_roster() {
+    fn only_accepted_course_rows_are_enrollments() {
         let row = |line, subject: &str, action: ImportAction| v1::ImportRow {
             line,
             subject: subject.into(),
             action: action.into(),
             ..v1::ImportRow::default()
         };
-        let is_one = |row: &v1::ImportRow| is_enrollment(row, "cs101", 9);
-        assert!(is_one(&row(2, "ada cs101", ImportAction::Unchanged)));
-        assert!(!is_one(&row(2, "ada", ImportAction::Create)));
-        assert!(!is_one(&row(2, "ada cs101", ImportAction::Refused)));
-        assert!(!is_one(&row(10, "ada cs101", ImportAction::Delete)));
+        let is_usable = |row: &v1::ImportRow| is_enrollment(row, "cs101", 9);
+        assert!(is_usable(&row(2, "ada cs101", ImportAction::Unchanged)));
+        assert!(!is_usable(&row(2, "ada", ImportAction::Create)));
+        assert!(!is_usable(&row(2, "ada cs101", ImportAction::Refused)));
+        assert!(!is_usable(&row(10, "ada cs101", ImportAction::Delete)));
     }
 
     #[test]
-    fn a_code_names_a_course_within_a_term_or_where_no_other_course_ever_had_it() {
+    fn course_code_must_be_unambiguous() {
         let courses = courses();
-        let found = |name: &str, term: &str| find(name, term, &courses);
+        let found = |name: &str, term: &str| find_course(name, term, &courses);
         assert_eq!((found("CS101-F25", "Autumn 2026"), found("art 1", "")), (Ok("cs101-f25"), Ok("art1")));
         assert_eq!((found("cs 101", "Autumn 2025"), found("cs 101", "autumn 2026")), (Ok("cs101-f25"), Ok("cs101")));
         let refused = found("cs 101", "").unwrap_err();
@@ -547,23 +573,25 @@ mod tests {
         assert!(found("", "").is_err() && found("bio1", "").is_err() && found("art 1", "Autumn 2026").is_err());
     }
 
+    /// The preview and the real import must report the same totals.
     #[test]
-    fn a_user_who_is_in_two_courses_is_invited_once_whether_shown_or_done() {
+    fn user_in_two_courses_is_invited_once() {
         let row = |subject: &str, action: ImportAction| v1::ImportRow {
             line: 2,
             subject: subject.into(),
             action: action.into(),
             ..v1::ImportRow::default()
         };
-        let answer = |course: &str, account: ImportAction| ImportRosterResponse {
+        let response = |course: &str, account: ImportAction| ImportRosterResponse {
             rows: vec![row("bob", account), row(&format!("bob {course}"), ImportAction::Create)],
             invited: u32::from(account == ImportAction::Create),
             enrolled: 1,
             unchanged: 0,
         };
-        let shown = together(vec![answer("a", ImportAction::Create), answer("b", ImportAction::Create)]);
-        let done = together(vec![answer("a", ImportAction::Create), answer("b", ImportAction::Unchanged)]);
-        assert_eq!((shown.invited, shown.enrolled, shown.rows.len()), (1, 2, 3));
-        assert_eq!(shown, done);
+        let previewed = merge_responses(vec![response("a", ImportAction::Create), response("b", ImportAction::Create)]);
+        let imported =
+            merge_responses(vec![response("a", ImportAction::Create), response("b", ImportAction::Unchanged)]);
+        assert_eq!((previewed.invited, previewed.enrolled, previewed.rows.len()), (1, 2, 3));
+        assert_eq!(previewed, imported);
     }
 }

@@ -1,4 +1,4 @@
-//! `regrade …`.
+//! The `regrade` subcommands, which list, decide and reassign students' regrade requests.
 
 use lectern_cli::args::NumberedArg;
 use lectern_cli::{Result, Session, regrade};
@@ -24,7 +24,8 @@ pub async fn run(command: RegradeCommand, session: &Session) -> Result<()> {
 async fn decide(request: &NumberedArg, grant: bool, score: Option<i64>, body: String, session: &Session) -> Result<()> {
     let (course, number) = (request.course.clone(), request.number);
     let get = v1::GetThreadRequest { course: course.clone(), number, ..Default::default() };
-    let seen = session.call(get).await?.thread.and_then(|thread| thread.regrade).unwrap_or_default();
-    let request = v1::DecideRegradeRequest { course, number, grant, body, score, grade_revision: seen.grade_revision };
+    let current = session.call(get).await?.thread.and_then(|thread| thread.regrade).unwrap_or_default();
+    let request =
+        v1::DecideRegradeRequest { course, number, grant, body, score, grade_revision: current.grade_revision };
     regrade::show(&session.call(request).await?.thread.unwrap_or_default(), regrade::INSTRUCTORS, session)
 }

@@ -1,4 +1,4 @@
-//! `course retention`: how long students' work is kept, and what its deletion removes.
+//! The `course retention` subcommand, which sets how long students' work is kept and previews its deletion.
 
 use lectern_cli::{Error, Result, Session, json, text};
 use lectern_proto::v1;
@@ -14,10 +14,10 @@ pub async fn run(args: RetentionArgs, session: &Session) -> Result<()> {
         return Err(Error::usage("name the course whose work the preview is about"));
     }
     if args.preview {
-        let told = session.call(v1::PreviewDeletionRequest { course, months, ..Default::default() }).await?;
-        return session.show(preview_json(&told), || {
-            let kept = in_words(&told.retention.clone().unwrap_or_default());
-            format!("The students' work: {}.\n{kept}\n{BACKUPS}", preview_in_words(&told))
+        let preview = session.call(v1::PreviewDeletionRequest { course, months, ..Default::default() }).await?;
+        return session.show(preview_json(&preview), || {
+            let retention_text = describe_retention(&preview.retention.clone().unwrap_or_default());
+            format!("The students' work: {}.\n{retention_text}\n{BACKUPS_NOTICE}", describe_course_work(&preview))
         });
     }
     let retention = if months.is_some() || args.default || args.least.is_some() {
@@ -27,59 +27,59 @@ pub async fn run(args: RetentionArgs, session: &Session) -> Result<()> {
         session.call(v1::GetRetentionRequest { course }).await?.retention
     };
     let retention = retention.unwrap_or_default();
-    session.show(retention_json(&retention), || in_words(&retention))
+    session.show(retention_json(&retention), || describe_retention(&retention))
 }
 
-/// The fate of backups that were made before a deletion.
-pub const BACKUPS: &str = "Backups made before the deletion have it until `lectern-server backup prune` deletes them: after 30 \
+/// Tells the user that deleted work remains in older backups until they are pruned.
+pub const BACKUPS_NOTICE: &str = "Backups made before the deletion have it until `lectern-server backup prune` deletes them: after 30 \
                            nights with the supplied timer.";
 
 /// Describes a course's work, such as `3 submissions and 2 threads (4.0 KiB) of 1 student`.
-pub fn preview_in_words(told: &v1::PreviewDeletionResponse) -> String {
-    format!("{} of {}", work_in_words(told), text::count(told.people, "student", "students"))
+pub fn describe_course_work(preview: &v1::PreviewDeletionResponse) -> String {
+    format!("{} of {}", describe_work(preview), text::count(preview.people, "student", "students"))
 }
 
 /// Describes one person's work, such as `3 submissions and 2 threads (4.0 KiB)`.
-pub fn work_in_words(told: &v1::PreviewDeletionResponse) -> String {
-    let submissions = text::count(told.submissions, "submission", "submissions");
-    format!("{submissions} and {} ({})", text::count(told.threads, "thread", "threads"), text::size(told.bytes))
+pub fn describe_work(preview: &v1::PreviewDeletionResponse) -> String {
+    let submissions = text::count(preview.submissions, "submission", "submissions");
+    format!("{submissions} and {} ({})", text::count(preview.threads, "thread", "threads"), text::size(preview.bytes))
 }
 
-pub fn preview_json(told: &v1::PreviewDeletionResponse) -> Value {
+pub fn preview_json(preview: &v1::PreviewDeletionResponse) -> Value {
     json!({
-        "submissions": told.submissions, "threads": told.threads, "students": told.people, "bytes": told.bytes,
-        "retention": told.retention.as_ref().map(retention_json),
+        "submissions": preview.submissions, "threads": preview.threads, "students": preview.people, "bytes": preview.bytes,
+        "retention": preview.retention.as_ref().map(retention_json),
     })
 }
 
-fn retention_json(it: &v1::Retention) -> Value {
+fn retention_json(retention: &v1::Retention) -> Value {
     json!({
-        "course": (!it.course_slug.is_empty()).then_some(&it.course_slug), "months": it.months,
-        "default_months": it.default_months, "least_months": it.least_months, "deletes_at": json::time(it.deletes_at_ms),
-        "deleted_at": json::time(it.deleted_at_ms),
+        "course": (!retention.course_slug.is_empty()).then_some(&retention.course_slug), "months": retention.months,
+        "default_months": retention.default_months, "least_months": retention.least_months, "deletes_at": json::time(retention.deletes_at_ms),
+        "deleted_at": json::time(retention.deleted_at_ms),
     })
 }
 
-fn in_words(it: &v1::Retention) -> String {
+fn describe_retention(retention: &v1::Retention) -> String {
     let months = |months| text::count(months, "month", "months");
-    let course = if it.course_slug.is_empty() { "a course" } else { &it.course_slug };
-    if let Some(at_ms) = it.deleted_at_ms {
+    let course = if retention.course_slug.is_empty() { "a course" } else { &retention.course_slug };
+    if let Some(at_ms) = retention.deleted_at_ms {
         return format!("The students' work in {course} was deleted on {}. Grades stay.", text::time(at_ms));
     }
-    let mut said = match it.months.unwrap_or(it.default_months) {
+    let mut message = match retention.months.unwrap_or(retention.default_months) {
         0 => format!("Students' work in {course} is kept."),
         after => format!(
             "Students' work in {course} is deleted {} after the course is completed. Grades stay.",
-            months(after.max(it.least_months))
+            months(after.max(retention.least_months))
         ),
     };
-    if it.course_slug.is_empty() && it.least_months > 0 {
-        let _ = write!(said, " No course can delete it earlier than after {}.", months(it.least_months));
+    if retention.course_slug.is_empty() && retention.least_months > 0 {
+        let _ = write!(message, " No course can delete it earlier than after {}.", months(retention.least_months));
     }
-    if let Some(at_ms) = it.deletes_at_ms {
-        let _ = write!(said, " That is on {}.", text::time(at_ms));
+    if let Some(at_ms) = retention.deletes_at_ms {
+        let _ = write!(message, " That is on {}.", text::time(at_ms));
     }
-    said
+    message
 }
 
 #[cfg(test)]
@@ -87,14 +87,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_rule_and_the_settings_of_a_course_are_told_in_sentences() {
+    fn describes_default_and_course_retention() {
         let rule = v1::Retention { default_months: 12, least_months: 6, ..Default::default() };
-        let said = "Students' work in a course is deleted 12 months after the course is completed. Grades stay. No course can \
+        let expected = "Students' work in a course is deleted 12 months after the course is completed. Grades stay. No course can \
                     delete it earlier than after 6 months.";
-        assert_eq!(in_words(&rule), said);
+        assert_eq!(describe_retention(&rule), expected);
         let kept = v1::Retention { course_slug: "cs101".into(), months: Some(0), ..rule.clone() };
-        assert_eq!(in_words(&kept), "Students' work in cs101 is kept.");
+        assert_eq!(describe_retention(&kept), "Students' work in cs101 is kept.");
         let short = v1::Retention { months: Some(3), ..kept };
-        assert!(in_words(&short).contains("is deleted 6 months after"), "{}", in_words(&short));
+        assert!(describe_retention(&short).contains("is deleted 6 months after"), "{}", describe_retention(&short));
     }
 }

@@ -1,4 +1,4 @@
-//! `roster …`: the people of a course.
+//! The `roster` subcommands, which manage the people enrolled in a course.
 
 use std::path::Path;
 
@@ -10,9 +10,9 @@ use lectern_sis::Note;
 use serde_json::{Map, Value, json};
 
 use super::account::show_codes;
-use super::codes::{left_out, to_csv};
+use super::codes::{describe_skipped, to_csv};
 use super::latecomers;
-use super::registrar::{self, Planned, Wanted};
+use super::registrar::{self, RosterImportOptions, RosterImportPlan};
 use crate::cli::{ReasonArg, RosterCommand};
 
 pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
@@ -29,17 +29,18 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
             remove_missing,
             preview,
         } => {
-            let wanted = Wanted {
+            let options = RosterImportOptions {
                 course: course.map(|course| course.to_string()).unwrap_or_default(),
                 term: term.unwrap_or_default(),
                 enrollments,
-                others: [users, sections, courses].into_iter().flatten().collect(),
+                extra_files: [users, sections, courses].into_iter().flatten().collect(),
                 all_or_nothing,
                 remove_missing,
             };
-            let Planned { answer, notes, .. } = registrar::run(&wanted, preview, session).await?;
-            let totals = [("invited", answer.invited), ("enrolled", answer.enrolled), ("unchanged", answer.unchanged)];
-            show_import(&answer.rows, &totals, &notes, preview, session)
+            let RosterImportPlan { response, notes, .. } = registrar::run(&options, preview, session).await?;
+            let totals =
+                [("invited", response.invited), ("enrolled", response.enrolled), ("unchanged", response.unchanged)];
+            show_import(&response.rows, &totals, &notes, preview, session)
         }
         RosterCommand::Excuse { course, users, preview } => latecomers::excuse(&course, &users, preview, session).await,
         RosterCommand::List { course, role } => {
@@ -48,7 +49,7 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
         }
         RosterCommand::Codes { course, users, renew, output, force } => {
             let request = v1::IssueCodesRequest { users, course: course.to_string(), renew };
-            codes(request, output.as_deref(), force, session).await
+            issue_codes(request, output.as_deref(), force, session).await
         }
         RosterCommand::Add { course, user, role, section, only_section, invite } => {
             let mut sections = section.into_iter();
@@ -65,7 +66,7 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
             show(&enrollment, session)?;
             if enrollment.r#type() == v1::EnrollmentType::Student {
                 let username = enrollment.person.unwrap_or_default().username;
-                if let Some(note) = latecomers::tell(&course.to_string(), &[username], session).await? {
+                if let Some(note) = latecomers::missed_work_note(&course.to_string(), &[username], session).await? {
                     output::note(&format!("{}: {}.", note.file, note.message));
                 }
             }
@@ -73,39 +74,62 @@ pub async fn run(command: RosterCommand, session: &Session) -> Result<()> {
         }
         RosterCommand::ExtraTime { course, user, percent, reason } => {
             let extra_time_percent = Some(percent);
-            change(&course, user, reason, v1::UpdateEnrollmentRequest { extra_time_percent, ..none() }, session).await
+            update_enrollment(
+                &course,
+                user,
+                reason,
+                v1::UpdateEnrollmentRequest { extra_time_percent, ..empty_update() },
+                session,
+            )
+            .await
         }
         RosterCommand::Role { course, user, role, reason } => {
             let role = v1::EnrollmentType::from(role).into();
-            change(&course, user, reason, v1::UpdateEnrollmentRequest { r#type: Some(role), ..none() }, session).await
+            update_enrollment(
+                &course,
+                user,
+                reason,
+                v1::UpdateEnrollmentRequest { r#type: Some(role), ..empty_update() },
+                session,
+            )
+            .await
         }
         RosterCommand::Limit { course, user, sections, reason } => {
             let only_sections = Some(v1::SectionLimit { sections });
-            change(&course, user, reason, v1::UpdateEnrollmentRequest { only_sections, ..none() }, session).await
+            update_enrollment(
+                &course,
+                user,
+                reason,
+                v1::UpdateEnrollmentRequest { only_sections, ..empty_update() },
+                session,
+            )
+            .await
         }
         RosterCommand::Move { course, user, section, reason } => {
             let mut sections = section.into_iter();
             let (section, more_sections) = (sections.next(), sections.collect());
-            let moved = v1::UpdateEnrollmentRequest { section, more_sections, ..none() };
-            change(&course, user, reason, moved, session).await
+            let moved = v1::UpdateEnrollmentRequest { section, more_sections, ..empty_update() };
+            update_enrollment(&course, user, reason, moved, session).await
         }
         RosterCommand::State { course, user, state, reason } => {
             let state = Some(v1::EnrollmentState::from(state).into());
-            change(&course, user, reason, v1::UpdateEnrollmentRequest { state, ..none() }, session).await
+            update_enrollment(&course, user, reason, v1::UpdateEnrollmentRequest { state, ..empty_update() }, session)
+                .await
         }
         RosterCommand::Remove { course, user, reason } => {
             let state = Some(v1::EnrollmentState::Deleted.into());
-            change(&course, user, reason, v1::UpdateEnrollmentRequest { state, ..none() }, session).await
+            update_enrollment(&course, user, reason, v1::UpdateEnrollmentRequest { state, ..empty_update() }, session)
+                .await
         }
     }
 }
 
-/// No change yet.
-fn none() -> v1::UpdateEnrollmentRequest {
+/// Returns an update request that changes nothing, as a base for setting single fields.
+fn empty_update() -> v1::UpdateEnrollmentRequest {
     v1::UpdateEnrollmentRequest::default()
 }
 
-async fn change(
+async fn update_enrollment(
     course: &CourseArg,
     user: String,
     reason: ReasonArg,
@@ -116,7 +140,7 @@ async fn change(
     show(&session.call(request).await?.enrollment.unwrap_or_default(), session)
 }
 
-/// Prints what an import did, or would do, and what is to be known of its files.
+/// Prints the result or preview of an import: its rows, the notes about its files, and the totals.
 pub fn show_import(
     rows: &[v1::ImportRow],
     totals: &[(&str, u32)],
@@ -131,7 +155,7 @@ pub fn show_import(
     value.insert("notes".into(), notes_to_json(notes));
     session.show(Value::Object(value), || {
         let lines = rows.iter().map(|row| {
-            let action = json::name(row.action().as_str_name(), "IMPORT_ACTION");
+            let action = json::enum_name(row.action().as_str_name(), "IMPORT_ACTION");
             vec![row.line.to_string(), action, row.subject.clone(), row.message.clone()]
         });
         let table = text::table(&["line", "action", "who", ""], lines, "The files contain no rows.");
@@ -139,11 +163,11 @@ pub fn show_import(
         let refused = Some(("refused", u32::try_from(refused).unwrap_or(u32::MAX))).filter(|(_, count)| *count > 0);
         let sums = totals.iter().copied().chain(refused).map(|(name, count)| format!("{count} {name}"));
         let head = if preview { "Nothing was changed. Preview" } else { "Done" };
-        format!("{table}\n\n{}{head}: {}.", notes_in_words(notes), sums.collect::<Vec<_>>().join(", "))
+        format!("{table}\n\n{}{head}: {}.", format_notes(notes), sums.collect::<Vec<_>>().join(", "))
     })
 }
 
-/// Returns what is to be known of imported files.
+/// Converts the notes about imported files to a JSON array.
 pub fn notes_to_json(notes: &[Note]) -> Value {
     let note = |note: &Note| {
         json!({
@@ -153,17 +177,17 @@ pub fn notes_to_json(notes: &[Note]) -> Value {
     notes.iter().map(note).collect()
 }
 
-/// The same for people: first what is left out.
-pub fn notes_in_words(notes: &[Note]) -> String {
-    let told = |left_out: bool, head: &str| {
+/// Formats the notes about imported files as text, listing skipped rows first.
+pub fn format_notes(notes: &[Note]) -> String {
+    let format_group = |left_out: bool, head: &str| {
         let lines = notes.iter().filter(|note| note.left_out == left_out).map(|note| {
-            let BadRow { place, message } = registrar::bad_row(note);
-            format!("  {}: {}\n", text::clean(&place), text::clean(&message))
+            let BadRow { location, message } = registrar::bad_row(note);
+            format!("  {}: {}\n", text::clean(&location), text::clean(&message))
         });
         let lines: String = lines.collect();
         if lines.is_empty() { lines } else { format!("{head}\n{lines}\n") }
     };
-    told(true, "Left out:") + &told(false, "Please note:")
+    format_group(true, "Left out:") + &format_group(false, "Please note:")
 }
 
 async fn list(course: &CourseArg, kind: v1::EnrollmentType, session: &Session) -> Result<()> {
@@ -182,7 +206,7 @@ async fn list(course: &CourseArg, kind: v1::EnrollmentType, session: &Session) -
                 person.username,
                 person.name,
                 json::role(enrollment.r#type()).as_str().unwrap_or_default().to_owned(),
-                json::name(enrollment.state().as_str_name(), "ENROLLMENT_STATE"),
+                json::enum_name(enrollment.state().as_str_name(), "ENROLLMENT_STATE"),
                 section_of(enrollment),
                 match (enrollment.activated, enrollment.extra_time_percent) {
                     (false, _) => "never signed in".into(),
@@ -195,7 +219,7 @@ async fn list(course: &CourseArg, kind: v1::EnrollmentType, session: &Session) -
     })
 }
 
-/// The section somebody is in, and those a Ta is limited to.
+/// Formats a member's sections. For a teaching assistant who is limited to some sections, lists those instead.
 pub fn section_of(enrollment: &v1::Enrollment) -> String {
     match &*enrollment.only_sections {
         [] => {
@@ -205,28 +229,33 @@ pub fn section_of(enrollment: &v1::Enrollment) -> String {
     }
 }
 
-async fn codes(request: v1::IssueCodesRequest, path: Option<&Path>, force: ForceArg, session: &Session) -> Result<()> {
-    let place = transfer::output_place(path, force)?;
-    let answer = session.call(request).await?;
-    let (Some(place), Some(path)) = (place, path) else {
+async fn issue_codes(
+    request: v1::IssueCodesRequest,
+    path: Option<&Path>,
+    force: ForceArg,
+    session: &Session,
+) -> Result<()> {
+    let destination = transfer::output_destination(path, force)?;
+    let response = session.call(request).await?;
+    let (Some(destination), Some(path)) = (destination, path) else {
         if path.is_none() {
-            return show_codes(&answer, session);
+            return show_codes(&response, session);
         }
-        output::bytes(&to_csv(&answer.codes));
+        output::bytes(&to_csv(&response.codes));
         return Ok(());
     };
-    if answer.codes.is_empty() {
-        // A file that is there may hold the codes that work still.
-        return show_codes(&answer, session);
+    if response.codes.is_empty() {
+        // Don't overwrite an existing file with an empty one: it may contain codes that are still valid.
+        return show_codes(&response, session);
     }
-    place.write(&to_csv(&answer.codes), force.force)?;
-    let count = answer.codes.len();
+    destination.write(&to_csv(&response.codes), force.force)?;
+    let count = response.codes.len();
     let value = json!({
-        "path": path.display().to_string(), "count": count, "left_out": answer.left_out, "kept": answer.kept,
+        "path": path.display().to_string(), "count": count, "left_out": response.left_out, "kept": response.kept,
     });
     session.show(value, || {
         let codes = text::count(count, "code", "codes");
-        let others = left_out(&answer).map(|others| format!("\n{others}")).unwrap_or_default();
+        let others = describe_skipped(&response).map(|others| format!("\n{others}")).unwrap_or_default();
         format!("Saved {codes} to {}. Only you can read the file.{others}", path.display())
     })
 }
@@ -241,15 +270,15 @@ fn show(enrollment: &v1::Enrollment, session: &Session) -> Result<()> {
             v1::EnrollmentType::Observer => "an observer",
             v1::EnrollmentType::Unspecified => "not enrolled",
         };
-        let state = json::name(enrollment.state().as_str_name(), "ENROLLMENT_STATE");
+        let state = json::enum_name(enrollment.state().as_str_name(), "ENROLLMENT_STATE");
         let limit = match &*enrollment.only_sections {
             [] => String::new(),
             sections => format!(" for {} only", text::clean(&sections.join(", "))),
         };
-        let more = match enrollment.extra_time_percent {
+        let extra_time = match enrollment.extra_time_percent {
             0 => String::new(),
             percent => format!(", with {percent} % extra time in each quiz"),
         };
-        format!("{} is {role}{limit} ({state}){more}.", text::clean(&person.name))
+        format!("{} is {role}{limit} ({state}){extra_time}.", text::clean(&person.name))
     })
 }

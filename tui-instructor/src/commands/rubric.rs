@@ -1,4 +1,4 @@
-//! `rubric …` and `grade mark`.
+//! The `rubric` subcommands, which manage an assignment's rubric, and `grade mark`, which scores its criteria.
 
 use std::path::Path;
 
@@ -7,8 +7,8 @@ use lectern_cli::{Error, Result, Session, input, json, output, rubric, text};
 use lectern_proto::v1::{self, Criterion, MarkChange};
 use serde_json::json;
 
+use super::editor;
 use super::grade::graded_attempt;
-use super::outside;
 use crate::cli::{MarkArg, MarkArgs, RubricCommand};
 
 pub async fn run(command: RubricCommand, session: &Session) -> Result<()> {
@@ -19,19 +19,20 @@ pub async fn run(command: RubricCommand, session: &Session) -> Result<()> {
             if session.is_json() {
                 return session.show(json!({ "rubric": json::rubric(&found) }), String::new);
             }
-            output::verbatim(&as_file(found.criteria));
+            output::verbatim(&to_toml(found.criteria));
             Ok(())
         }
         RubricCommand::Set { assignment, file, reason } => {
-            let criteria = read(&file, &input::read_text(&file)?)?;
+            let criteria = parse_criteria(&file, &input::read_text(&file)?)?;
             let before = rubric::get(&assignment, session).await?;
             set(&assignment, criteria, before.revision, reason.reason, session).await
         }
         RubricCommand::Edit { assignment, reason } => {
             let before = rubric::get(&assignment, session).await?;
             let name = Path::new("the edited text");
-            let text = outside::edit(&as_file(before.criteria), session, |text| read(name, text).map(drop)).await?;
-            set(&assignment, read(name, &text)?, before.revision, reason.reason, session).await
+            let text =
+                editor::edit(&to_toml(before.criteria), session, |text| parse_criteria(name, text).map(drop)).await?;
+            set(&assignment, parse_criteria(name, &text)?, before.revision, reason.reason, session).await
         }
         RubricCommand::Remove { assignment, reason } => {
             let before = rubric::get(&assignment, session).await?;
@@ -40,12 +41,12 @@ pub async fn run(command: RubricCommand, session: &Session) -> Result<()> {
     }
 }
 
-fn as_file(criteria: Vec<Criterion>) -> String {
+fn to_toml(criteria: Vec<Criterion>) -> String {
     let criteria = if criteria.is_empty() { lectern_items::example_rubric() } else { criteria };
     lectern_items::write_rubric(&criteria)
 }
 
-fn read(file: &Path, text: &str) -> Result<Vec<Criterion>> {
+fn parse_criteria(file: &Path, text: &str) -> Result<Vec<Criterion>> {
     let problem = |problem: String| Error::local_file(format!("{}, {problem}", file.display()));
     let criteria = lectern_items::read_rubric(text).map_err(|error| problem(error.to_string()))?;
     if criteria.is_empty() {
@@ -76,11 +77,11 @@ async fn set(
         lectern_cli::output::note(&format!("The points of {assignment} changed from {before} to {now}."));
     }
     let value = json!({ "rubric": json::rubric(&found), "changed": set.changed, "more": set.more });
-    session.show(value, || set_in_words(&set))
+    session.show(value, || describe_rubric_change(&set))
 }
 
-/// Returns what became of a changed rubric.
-pub fn set_in_words(set: &v1::SetRubricResponse) -> String {
+/// Describes the result of saving a rubric: its total points and the number of grades that changed.
+pub fn describe_rubric_change(set: &v1::SetRubricResponse) -> String {
     let rubric = set.rubric.clone().unwrap_or_default();
     let slug = &rubric.assignment_slug;
     if rubric.criteria.is_empty() {
@@ -97,49 +98,50 @@ pub fn set_in_words(set: &v1::SetRubricResponse) -> String {
     format!("{slug} has {} points by its rubric.{changed}", text::points(rubric.points_possible))
 }
 
-/// Marks criteria of the attempt that counts, each on its revision of this moment.
+/// Runs `grade mark`: scores criteria of an attempt, by default the one that counts. Each change is based on the
+/// criterion's current revision.
 pub async fn mark(args: MarkArgs, session: &Session) -> Result<()> {
     let MarkArgs { assignment, user, marks, comments, clear, adjustment, attempt, reason } = args;
     let found = marking(&assignment, &user, attempt.unwrap_or(0), session).await?;
-    let now = found.marking.clone().ok_or_else(|| {
+    let current = found.marking.clone().ok_or_else(|| {
         Error::usage(format!(
             "{assignment} has no rubric, and no written answer of {user} to mark; `grade set` sets a score"
         ))
     })?;
-    let key = |name: &str| named(&now, name);
+    let key = |name: &str| criterion_key(&current, name);
     let marks = marks.into_iter().map(|mark| MarkArg { criterion: key(&mark.criterion), ..mark }).collect();
-    let comments: Vec<(String, String)> = comments.into_iter().map(|(name, words)| (key(&name), words)).collect();
+    let comments: Vec<(String, String)> = comments.into_iter().map(|(name, comment)| (key(&name), comment)).collect();
     let clear: Vec<String> = clear.iter().map(|name| key(name)).collect();
     let rubric = rubric::get(&assignment, session).await?;
     let request = v1::SetMarksRequest {
         course: assignment.course.clone(),
         assignment: assignment.assignment.clone(),
         user: user.clone(),
-        attempt: graded_attempt(attempt, now.attempt, &user)?,
-        marks: changes(&now, marks, &comments, &clear)?,
+        attempt: graded_attempt(attempt, current.attempt, &user)?,
+        marks: build_changes(&current, marks, &comments, &clear)?,
         overall: adjustment.map(|adjustment| v1::OverallChange {
-            base_revision: now.overall_revision,
+            base_revision: current.overall_revision,
             adjustment,
-            feedback: now.feedback.clone(),
-            waive_late: now.waive_late,
+            feedback: current.feedback.clone(),
+            waive_late: current.waive_late,
         }),
         reason: reason.reason,
     };
-    let done = session.call(request).await?;
-    let marking = done.marking.clone().unwrap_or_default();
+    let response = session.call(request).await?;
+    let marking = response.marking.clone().unwrap_or_default();
     let value = json!({
-        "marks": json::marks(&marking.marks), "complete": marking.complete, "grade": json::grade(done.grade.as_ref()),
+        "marks": json::marks(&marking.marks), "complete": marking.complete, "grade": json::grade(response.grade.as_ref()),
     });
     session.show(value, || {
         let mut lines = rubric::describe_marks(&marking.marks, marking.adjustment);
         let is_marked = |key: &str| marking.marks.iter().any(|mark| mark.criterion == key && !mark.cleared);
         let criteria = rubric.criteria.iter().filter(|it| !is_marked(&it.key)).map(|it| it.key.as_str());
         let answers = marking.marks.iter().filter(|it| marking.of_answers && it.cleared).map(|it| it.title.as_str());
-        let open = criteria.chain(answers).collect::<Vec<_>>().join(", ");
-        if !open.is_empty() {
-            lines.push(format!("No score yet: {open}."));
+        let unscored = criteria.chain(answers).collect::<Vec<_>>().join(", ");
+        if !unscored.is_empty() {
+            lines.push(format!("No score yet: {unscored}."));
         }
-        lines.push(match &done.grade {
+        lines.push(match &response.grade {
             Some(grade) => format!("{user}: {} of {}.", text::points(grade.score), text::points(grade.points_possible)),
             None if marking.of_answers => format!("{user} gets a grade when every written answer has a score."),
             None => format!("{user} gets a grade when every criterion has a score."),
@@ -148,7 +150,8 @@ pub async fn mark(args: MarkArgs, session: &Session) -> Result<()> {
     })
 }
 
-/// Marks of a student's attempt, the one that counts for 0, and the grade as it is now.
+/// Fetches the rubric scores of a student's attempt, and the current grade. An `attempt` of 0 means the attempt that
+/// counts.
 pub async fn marking(
     assignment: &AssignmentRef,
     user: &str,
@@ -164,47 +167,47 @@ pub async fn marking(
     session.call(request).await
 }
 
-/// Returns the key of a criterion. Written answers of a quiz are named by the numbers of their questions.
-fn named(now: &v1::Marking, name: &str) -> String {
-    let question = name.parse::<u32>().ok().filter(|_| now.of_answers);
-    let found = question.and_then(|number| now.marks.iter().find(|mark| mark.question == number));
+/// Resolves a name given by the user to a criterion key. A quiz's written answers can be named by question number.
+fn criterion_key(current: &v1::Marking, name: &str) -> String {
+    let question = name.parse::<u32>().ok().filter(|_| current.of_answers);
+    let found = question.and_then(|number| current.marks.iter().find(|mark| mark.question == number));
     found.map_or_else(|| name.to_owned(), |mark| mark.criterion.clone())
 }
 
-/// The changes that the arguments ask for. A comment alone leaves the mark as it is.
-fn changes(
-    now: &v1::Marking,
+/// Builds the changes that the arguments ask for. A comment without a score keeps the criterion's current score.
+fn build_changes(
+    current: &v1::Marking,
     marks: Vec<MarkArg>,
     comments: &[(String, String)],
     clear: &[String],
 ) -> Result<Vec<MarkChange>> {
-    let known = |criterion: &str| now.marks.iter().find(|mark| mark.criterion == criterion);
-    let on = |criterion: &str| MarkChange {
+    let find_mark = |criterion: &str| current.marks.iter().find(|mark| mark.criterion == criterion);
+    let base_change = |criterion: &str| MarkChange {
         criterion: criterion.into(),
-        base_revision: known(criterion).map_or(0, |mark| mark.revision),
-        comment: known(criterion).map(|mark| mark.comment.clone()).unwrap_or_default(),
+        base_revision: find_mark(criterion).map_or(0, |mark| mark.revision),
+        comment: find_mark(criterion).map(|mark| mark.comment.clone()).unwrap_or_default(),
         ..MarkChange::default()
     };
     let mut changes: Vec<MarkChange> = Vec::new();
     for mark in marks {
-        changes.push(MarkChange { levels: mark.levels, points: mark.points, ..on(&mark.criterion) });
+        changes.push(MarkChange { levels: mark.levels, points: mark.points, ..base_change(&mark.criterion) });
     }
     for criterion in clear {
-        changes.push(MarkChange { clear: true, ..on(criterion) });
+        changes.push(MarkChange { clear: true, ..base_change(criterion) });
     }
     for (criterion, comment) in comments {
         if let Some(change) = changes.iter_mut().find(|change| change.criterion == *criterion) {
             change.comment.clone_from(comment);
             continue;
         }
-        let Some(mark) = known(criterion).filter(|mark| !mark.cleared) else {
+        let Some(mark) = find_mark(criterion).filter(|mark| !mark.cleared) else {
             return Err(Error::usage(format!("`{criterion}` has no score yet; give one with the comment")));
         };
         changes.push(MarkChange {
             levels: mark.levels.clone(),
             points: mark.by_hand.then_some(mark.points),
             comment: comment.clone(),
-            ..on(criterion)
+            ..base_change(criterion)
         });
     }
     Ok(changes)
@@ -215,32 +218,32 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_written_answer_is_named_by_its_question() {
+    fn question_number_resolves_to_criterion_key() {
         let mark = v1::CriterionMark { criterion: "item-7".into(), question: 3, ..v1::CriterionMark::default() };
-        let mut now = v1::Marking { marks: vec![mark], of_answers: true, ..v1::Marking::default() };
+        let mut current = v1::Marking { marks: vec![mark], of_answers: true, ..v1::Marking::default() };
         assert_eq!(
-            (named(&now, "3"), named(&now, "item-7"), named(&now, "4")),
+            (criterion_key(&current, "3"), criterion_key(&current, "item-7"), criterion_key(&current, "4")),
             ("item-7".into(), "item-7".into(), "4".into())
         );
-        now.of_answers = false;
-        assert_eq!(named(&now, "3"), "3", "a criterion of a rubric may be called so");
+        current.of_answers = false;
+        assert_eq!(criterion_key(&current, "3"), "3", "a criterion of a rubric may be called so");
     }
 
     #[test]
-    fn a_comment_alone_leaves_the_mark_as_it_is() {
+    fn comment_without_score_keeps_current_score() {
         let mark = v1::CriterionMark {
             criterion: "right".into(),
             levels: vec!["mostly".into()],
             revision: 4,
             ..v1::CriterionMark::default()
         };
-        let now = v1::Marking { marks: vec![mark], ..v1::Marking::default() };
+        let current = v1::Marking { marks: vec![mark], ..v1::Marking::default() };
         let comment = |criterion: &str| [(criterion.to_owned(), "Try 0.".to_owned())];
-        let changed = changes(&now, Vec::new(), &comment("right"), &[]).unwrap();
+        let changed = build_changes(&current, Vec::new(), &comment("right"), &[]).unwrap();
         assert_eq!((&*changed[0].levels[0], changed[0].base_revision, &*changed[0].comment), ("mostly", 4, "Try 0."));
-        assert!(changes(&now, Vec::new(), &comment("style"), &[]).is_err());
+        assert!(build_changes(&current, Vec::new(), &comment("style"), &[]).is_err());
         let given = MarkArg { criterion: "style".into(), levels: Vec::new(), points: Some(7) };
-        let changed = changes(&now, vec![given], &comment("style"), &["right".into()]).unwrap();
+        let changed = build_changes(&current, vec![given], &comment("style"), &["right".into()]).unwrap();
         assert_eq!((changed[0].points, &*changed[0].comment, changed[1].clear), (Some(7), "Try 0.", true));
     }
 }

@@ -1,4 +1,4 @@
-//! `section …`: the sections of a course.
+//! The `section` subcommands, which list, create and delete a course's sections.
 
 use lectern_cli::{Result, Session, json, text};
 use lectern_proto::v1;
@@ -17,9 +17,9 @@ pub async fn run(command: SectionCommand, session: &Session) -> Result<()> {
         }
         SectionCommand::Create { course, name } => {
             let request = v1::CreateSectionRequest { course: course.to_string(), name };
-            let made = session.call(request).await?.section.unwrap_or_default();
-            session.show(to_json(&made), || {
-                let name = text::clean(&made.name);
+            let created = session.call(request).await?.section.unwrap_or_default();
+            session.show(to_json(&created), || {
+                let name = text::clean(&created.name);
                 format!(
                     "Created section {name} in {course}. To move students there: roster move {course} STUDENT \
                      \"{name}\""

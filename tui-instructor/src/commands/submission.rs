@@ -1,4 +1,4 @@
-//! `submission …` and `next`: what students handed in.
+//! The `submission` subcommands, which list, show and download students' work, and `next`, which lists work to grade.
 
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::table::{cut, keep, spare};
@@ -11,7 +11,7 @@ use crate::cli::SubmissionCommand;
 pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
     match command {
         SubmissionCommand::List { assignment, user: Some(user), .. } => {
-            submission::attempts(&assignment, &user, session).await
+            submission::print_attempts(&assignment, &user, session).await
         }
         SubmissionCommand::List { assignment, user: None, needs_grading } => {
             list(&assignment, needs_grading, session).await
@@ -21,7 +21,11 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
             let mut value = json::submission(&found);
             value["counted"] = json::counted(Some(&counted));
             session.show(value, || {
-                format!("{}\n{}", submission::which_counts(&counted, "the student"), submission::describe(&found))
+                format!(
+                    "{}\n{}",
+                    submission::explain_counted_attempt(&counted, "the student"),
+                    submission::describe(&found)
+                )
             })
         }
         SubmissionCommand::Choose { assignment, user, attempt, reason } => {
@@ -29,7 +33,7 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
             let request = v1::ChooseAttemptRequest { course, assignment, attempt, user, reason: reason.reason };
             let counted = session.call(request).await?.counted.unwrap_or_default();
             let value = serde_json::json!({ "counted": json::counted(Some(&counted)) });
-            session.show(value, || submission::which_counts(&counted, "the student"))
+            session.show(value, || submission::explain_counted_attempt(&counted, "the student"))
         }
         SubmissionCommand::Read { assignment, user, attempt, file, pages } => {
             let found = submission::get(&assignment, &user, attempt, session).await?;
@@ -45,9 +49,15 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// A student's attempt that counts (0: nothing was handed in) and grade, hidden or not, at this moment: what a new grade is
-/// meant for, even when another attempt comes in before it is set.
-pub async fn seen(assignment: &AssignmentRef, user: &str, session: &Session) -> Result<(u32, Option<v1::Grade>)> {
+/// Returns the number of the student's attempt that counts (0 if nothing was submitted) and their current grade, even
+/// if it is hidden.
+///
+/// A new grade is set for this attempt, even if the student submits again in the meantime.
+pub async fn current_attempt_and_grade(
+    assignment: &AssignmentRef,
+    user: &str,
+    session: &Session,
+) -> Result<(u32, Option<v1::Grade>)> {
     match submission::get(assignment, user, 0, session).await {
         Ok(submission) => Ok((submission.attempt, submission.grade)),
         // There may be a grade without a submission.
@@ -58,7 +68,7 @@ pub async fn seen(assignment: &AssignmentRef, user: &str, session: &Session) -> 
     }
 }
 
-/// Everyone, or what waits for a grade.
+/// Returns a submission summary for every student, or only for those who need a grade if `needs_grading` is set.
 pub async fn summaries(
     assignment: &AssignmentRef,
     needs_grading: bool,
@@ -88,7 +98,7 @@ async fn list(assignment: &AssignmentRef, needs_grading: bool, session: &Session
             vec![
                 person.username,
                 person.name,
-                json::name(row.state().as_str_name(), "WORKFLOW_STATE"),
+                json::enum_name(row.state().as_str_name(), "WORKFLOW_STATE"),
                 row.attempts.to_string(),
                 text::optional_time(row.submitted_at_ms),
                 timing.to_owned(),
@@ -109,7 +119,7 @@ async fn list(assignment: &AssignmentRef, needs_grading: bool, session: &Session
     })
 }
 
-/// Lists the work to grade, in every course that the caller helps to run.
+/// Lists the assignments with work to grade, in every course where the caller is on the staff.
 pub async fn next(session: &Session) -> Result<()> {
     let home = session.call(v1::GetHomeRequest {}).await?;
     let mut waiting = Vec::new();

@@ -1,4 +1,4 @@
-//! `team …`: students who hand in as one.
+//! The `team` subcommands, which manage teams of students who submit work together.
 
 use lectern_cli::{Result, Session, team};
 use lectern_proto::v1;
@@ -33,23 +33,23 @@ pub async fn run(command: TeamCommand, session: &Session) -> Result<()> {
             };
             let set = session.call(request).await?.team.unwrap_or_default();
             team::show(&set, session)?;
-            team_work::tell_of_members(&course, &team_set, &set, session).await;
+            team_work::warn_after_team_change(&course, &team_set, &set, session).await;
             Ok(())
         }
         TeamCommand::Draw { course, team_set, size } => {
             let request = v1::DrawTeamsRequest { course: course.to_string(), team_set, size };
             let drawn = session.call(request).await?;
             let value = json!({"teams": drawn.teams, "students": drawn.students});
-            session.show(value, || team::drawn(&drawn))
+            session.show(value, || team::describe_draw(&drawn))
         }
         TeamCommand::Import { course, team_set, file, all_or_nothing, preview } => {
-            let Teams { csv, notes } = read_teams(&registrar::file(&file)?).map_err(registrar::bad_file)?;
+            let Teams { csv, notes } = read_teams(&registrar::read_file(&file)?).map_err(registrar::bad_file)?;
             let partial = registrar::require_all(&notes, all_or_nothing)?;
             let request = v1::ImportTeamsRequest { course: course.to_string(), team_set, csv, preview, partial };
-            let done = session.call(request).await?;
-            registrar::require_some(&done.rows)?;
-            let totals = [("teams", done.teams), ("moved", done.moved), ("unchanged", done.unchanged)];
-            show_import(&done.rows, &totals, &notes, preview, session)
+            let response = session.call(request).await?;
+            registrar::require_some(&response.rows)?;
+            let totals = [("teams", response.teams), ("moved", response.moved), ("unchanged", response.unchanged)];
+            show_import(&response.rows, &totals, &notes, preview, session)
         }
         TeamCommand::Delete { course, team_set, team: None } => {
             let request = v1::DeleteTeamSetRequest { course: course.to_string(), team_set: team_set.clone() };

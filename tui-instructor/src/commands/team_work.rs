@@ -1,5 +1,5 @@
-//! Members of a team who joined it after it had submitted: they have no part in that work, and no grade for it. Both
-//! commands that make or grade such a team say so.
+//! Warns about members who joined a team after it submitted. They get neither the team's submission nor its grade.
+//! `team set` and `grade set` both print this warning.
 
 use lectern_cli::args::{AssignmentRef, CourseArg};
 use lectern_cli::{Result, Session, output, pages, submission as work, text};
@@ -7,49 +7,59 @@ use lectern_proto::v1;
 
 use super::submission;
 
-/// After a team was changed: who has no part in what it submitted before.
-pub async fn tell_of_members(course: &CourseArg, team_set: &str, team: &v1::Team, session: &Session) {
+/// Warns about members who joined after the team's earlier submissions. Call this after changing a team.
+pub async fn warn_after_team_change(course: &CourseArg, team_set: &str, team: &v1::Team, session: &Session) {
     if session.is_json() {
         return;
     }
-    // The team is what it is also where this cannot be read.
-    for words in after_change(course, team_set, team, session).await.unwrap_or_default() {
-        output::note(&words);
+    // Ignore read errors: the team has already been changed.
+    for warning in team_change_warnings(course, team_set, team, session).await.unwrap_or_default() {
+        output::note(&warning);
     }
 }
 
-async fn after_change(course: &CourseArg, team_set: &str, team: &v1::Team, session: &Session) -> Result<Vec<String>> {
+async fn team_change_warnings(
+    course: &CourseArg,
+    team_set: &str,
+    team: &v1::Team,
+    session: &Session,
+) -> Result<Vec<String>> {
     let assignments = pages::all(session, |page_token| v1::ListAssignmentsRequest {
         course: course.to_string(),
         page_token,
         ..Default::default()
     })
     .await?;
-    let mut told = Vec::new();
+    let mut warnings = Vec::new();
     for assignment in assignments {
         let set_id = assignment.settings.as_ref().map_or("", |settings| &settings.team_set);
         let has_work = assignment.counts.is_some_and(|counts| counts.submitted > 0);
         if has_work && (assignment.team_set == team_set || set_id == team_set) {
-            let place = AssignmentRef { course: course.to_string(), assignment: assignment.slug.clone() };
-            told.extend(left_out(&place, team, &submission::summaries(&place, false, session).await?));
+            let assignment_ref = AssignmentRef { course: course.to_string(), assignment: assignment.slug.clone() };
+            warnings.extend(late_member_warning(
+                &assignment_ref,
+                team,
+                &submission::summaries(&assignment_ref, false, session).await?,
+            ));
         }
     }
-    Ok(told)
+    Ok(warnings)
 }
 
-/// After somebody's work was graded: who is in their team now and has no part in it.
-pub async fn tell_of_grade(assignment: &AssignmentRef, user: &str, session: &Session) {
+/// Warns about current members of the user's team who joined after it submitted. Call this after grading the user's
+/// work.
+pub async fn warn_after_grading(assignment: &AssignmentRef, user: &str, session: &Session) {
     if session.is_json() {
         return;
     }
-    // The grade is set also where this cannot be read.
-    if let Some(words) = after_grading(assignment, user, session).await.ok().flatten() {
-        output::note(&words);
+    // Ignore read errors: the grade has already been set.
+    if let Some(warning) = grading_warning(assignment, user, session).await.ok().flatten() {
+        output::note(&warning);
     }
 }
 
-async fn after_grading(assignment: &AssignmentRef, user: &str, session: &Session) -> Result<Option<String>> {
-    let Some(then) = work::get(assignment, user, 0, session).await?.team else { return Ok(None) };
+async fn grading_warning(assignment: &AssignmentRef, user: &str, session: &Session) -> Result<Option<String>> {
+    let Some(team_at_submission) = work::get(assignment, user, 0, session).await?.team else { return Ok(None) };
     let team_set = lectern_cli::assignment::get(assignment, session).await?.team_set;
     let teams = pages::all(session, |page_token| v1::ListTeamsRequest {
         course: assignment.course.clone(),
@@ -58,26 +68,29 @@ async fn after_grading(assignment: &AssignmentRef, user: &str, session: &Session
         ..Default::default()
     })
     .await?;
-    let Some(now) = teams.into_iter().find(|team| team.team_id == then.team_id) else { return Ok(None) };
-    Ok(left_out(assignment, &now, &submission::summaries(assignment, false, session).await?))
+    let Some(current_team) = teams.into_iter().find(|team| team.team_id == team_at_submission.team_id) else {
+        return Ok(None);
+    };
+    Ok(late_member_warning(assignment, &current_team, &submission::summaries(assignment, false, session).await?))
 }
 
-/// Whom the team's work and grade leave out, and how they get the grade. None where nobody is left out.
-fn left_out(assignment: &AssignmentRef, team: &v1::Team, rows: &[v1::SubmissionSummary]) -> Option<String> {
+/// Returns a warning that names the members without the team's submission or a grade, and explains how to grade them.
+/// Returns `None` if there are no such members.
+fn late_member_warning(assignment: &AssignmentRef, team: &v1::Team, rows: &[v1::SubmissionSummary]) -> Option<String> {
     let row_of = |member: &v1::PersonRef| {
         rows.iter().find(|row| row.submitter.as_ref().is_some_and(|person| person.user_id == member.user_id))
     };
     let rows: Vec<(&v1::PersonRef, &v1::SubmissionSummary)> =
         team.members.iter().filter_map(|member| Some((member, row_of(member)?))).collect();
-    let of_team = |row: &v1::SubmissionSummary| row.team.as_ref().is_some_and(|it| it.team_id == team.team_id);
-    let (_, submitted) = rows.iter().find(|(_, row)| row.attempts > 0 && of_team(row))?;
-    let without = rows.iter().filter(|(_, row)| row.attempts == 0 && row.grade.is_none());
-    let names: Vec<&str> = without.map(|(member, _)| &*member.username).collect();
+    let is_from_team = |row: &v1::SubmissionSummary| row.team.as_ref().is_some_and(|it| it.team_id == team.team_id);
+    let (_, submitted) = rows.iter().find(|(_, row)| row.attempts > 0 && is_from_team(row))?;
+    let ungraded = rows.iter().filter(|(_, row)| row.attempts == 0 && row.grade.is_none());
+    let names: Vec<&str> = ungraded.map(|(member, _)| &*member.username).collect();
     let first = *names.first()?;
     let score = submitted.grade.as_ref().map_or_else(|| "SCORE".into(), |grade| text::points(grade.entered_score));
-    let (joined, them) = if names.len() == 1 { ("has", first) } else { ("have", "each of them") };
+    let (verb, them) = if names.len() == 1 { ("has", first) } else { ("have", "each of them") };
     Some(format!(
-        "{} joined {} after the team submitted {assignment}, and {joined} no grade for it.\nTo give {them} the team's \
+        "{} joined {} after the team submitted {assignment}, and {verb} no grade for it.\nTo give {them} the team's \
          grade: grade set {assignment} {first} {score} --only true",
         names.join(", "),
         text::clean(&team.name)
@@ -91,7 +104,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn who_joined_after_the_team_submitted_is_named_until_they_have_a_grade() {
+    fn warns_about_late_member_until_graded() {
         let person = |name: &str| v1::PersonRef { user_id: name.into(), username: name.into(), name: name.into() };
         let team = v1::Team {
             team_id: "red".into(),
@@ -106,14 +119,20 @@ mod tests {
             grade: score.map(|score| v1::Grade { entered_score: score * POINT, ..Default::default() }),
             ..Default::default()
         };
-        let place: AssignmentRef = "cs101/trio".parse().unwrap();
-        let rows = |score, of_quinn| [row("olga", 1, score), row("pavel", 1, score), row("quinn", 0, of_quinn)];
-        let words = left_out(&place, &team, &rows(None, None)).unwrap();
-        assert!(words.starts_with("quinn joined Red after the team submitted cs101/trio, and has no grade"), "{words}");
-        assert!(words.ends_with("grade set cs101/trio quinn SCORE --only true"), "{words}");
-        let words = left_out(&place, &team, &rows(Some(9), None)).unwrap();
-        assert!(words.ends_with("grade set cs101/trio quinn 9 --only true"), "{words}");
-        assert_eq!(left_out(&place, &team, &rows(Some(9), Some(9))), None);
-        assert_eq!(left_out(&place, &team, &["olga", "pavel", "quinn"].map(|name| row(name, 0, None))), None);
+        let assignment: AssignmentRef = "cs101/trio".parse().unwrap();
+        let rows = |score, quinn_score| [row("olga", 1, score), row("pavel", 1, score), row("quinn", 0, quinn_score)];
+        let warning = late_member_warning(&assignment, &team, &rows(None, None)).unwrap();
+        assert!(
+            warning.starts_with("quinn joined Red after the team submitted cs101/trio, and has no grade"),
+            "{warning}"
+        );
+        assert!(warning.ends_with("grade set cs101/trio quinn SCORE --only true"), "{warning}");
+        let warning = late_member_warning(&assignment, &team, &rows(Some(9), None)).unwrap();
+        assert!(warning.ends_with("grade set cs101/trio quinn 9 --only true"), "{warning}");
+        assert_eq!(late_member_warning(&assignment, &team, &rows(Some(9), Some(9))), None);
+        assert_eq!(
+            late_member_warning(&assignment, &team, &["olga", "pavel", "quinn"].map(|name| row(name, 0, None))),
+            None
+        );
     }
 }

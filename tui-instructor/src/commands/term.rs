@@ -1,4 +1,4 @@
-//! `term …`: the terms of the installation.
+//! The `term` subcommands, which manage the academic terms that all courses share.
 
 use lectern_cli::{Result, Session, json, pages, text, zone};
 use lectern_proto::v1;
@@ -10,17 +10,18 @@ use crate::cli::{TermCommand, TermDates};
 pub async fn run(command: TermCommand, session: &Session) -> Result<()> {
     match command {
         TermCommand::Create { name, dates } => {
-            let request = v1::CreateTermRequest { name, starts_at_ms: starts(&dates)?, ends_at_ms: ends(&dates)? };
+            let request =
+                v1::CreateTermRequest { name, starts_at_ms: parse_start(&dates)?, ends_at_ms: parse_end(&dates)? };
             show(&session.call(request).await?.term.unwrap_or_default(), session)
         }
         TermCommand::Update { term, name, dates } => {
-            let before = list(session).await?.into_iter().find(|it| it.term_id == term || is_called(it, &term));
+            let before = list(session).await?.into_iter().find(|it| it.term_id == term || has_name(it, &term));
             let before = before.unwrap_or_else(|| v1::Term { name: term.clone(), ..Default::default() });
             let request = v1::UpdateTermRequest {
                 term,
                 name: name.unwrap_or(before.name),
-                starts_at_ms: starts(&dates)?.or(before.starts_at_ms),
-                ends_at_ms: ends(&dates)?.or(before.ends_at_ms),
+                starts_at_ms: parse_start(&dates)?.or(before.starts_at_ms),
+                ends_at_ms: parse_end(&dates)?.or(before.ends_at_ms),
             };
             show(&session.call(request).await?.term.unwrap_or_default(), session)
         }
@@ -45,7 +46,7 @@ pub async fn run(command: TermCommand, session: &Session) -> Result<()> {
     }
 }
 
-fn is_called(term: &v1::Term, name: &str) -> bool {
+fn has_name(term: &v1::Term, name: &str) -> bool {
     term.name.to_lowercase() == name.to_lowercase()
 }
 
@@ -53,14 +54,14 @@ async fn list(session: &Session) -> Result<Vec<v1::Term>> {
     pages::all(session, |page_token| v1::ListTermsRequest { page_token, ..Default::default() }).await
 }
 
-/// The beginning of the first day.
-fn starts(dates: &TermDates) -> Result<Option<i64>> {
-    dates.starts.as_deref().map(|typed| dates::beginning(typed, &zone::own())).transpose()
+/// Parses the term's start date. A date without a time means the start of that day.
+fn parse_start(dates: &TermDates) -> Result<Option<i64>> {
+    dates.starts.as_deref().map(|typed| dates::parse_start(typed, &zone::current())).transpose()
 }
 
-/// The end of the last day.
-fn ends(dates: &TermDates) -> Result<Option<i64>> {
-    dates.ends.as_deref().map(|typed| dates::parse(typed, &zone::own())).transpose()
+/// Parses the term's end date. A date without a time means the end of that day.
+fn parse_end(dates: &TermDates) -> Result<Option<i64>> {
+    dates.ends.as_deref().map(|typed| dates::parse(typed, &zone::current())).transpose()
 }
 
 fn show(term: &v1::Term, session: &Session) -> Result<()> {

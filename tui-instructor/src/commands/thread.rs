@@ -1,4 +1,4 @@
-//! `thread …`.
+//! The `thread` subcommands, which read, answer and moderate discussion threads.
 
 use lectern_cli::{Result, Session, json, published, threads, tutor};
 use lectern_proto::v1;
@@ -15,9 +15,9 @@ pub async fn run(command: ThreadCommand, session: &Session) -> Result<()> {
             let request = v1::HideMessageRequest { course, number, message, withdraw, reason: reason.reason };
             let changed = session.call(request).await?.thread.unwrap_or_default();
             session.show(json::thread(&changed), || {
-                let now =
+                let state =
                     if withdraw { "is shown again" } else { "is hidden: only its author and the staff can read it" };
-                format!("Message {message} of {thread} {now}.")
+                format!("Message {message} of {thread} {state}.")
             })
         }
         ThreadCommand::MakePrivate { thread, reason } => {

@@ -1,32 +1,34 @@
-//! Unfinished work in a course: ungraded, unposted or undecided. Shown before its grades become final.
+//! Warns about ungraded work, unposted grades and undecided requests before a course's grades become final.
 
 use lectern_cli::args::CourseArg;
 use lectern_cli::{Result, Session, output, pages, text};
 use lectern_proto::v1;
 
-/// Tells it beside what a command does.
-pub async fn tell(course: &CourseArg, session: &Session) -> Result<()> {
+/// Prints a warning alongside the command's output if the course has unfinished work.
+pub async fn warn(course: &CourseArg, session: &Session) -> Result<()> {
     let request =
         |page_token| v1::ListAssignmentsRequest { course: course.to_string(), page_token, ..Default::default() };
     let assignments = pages::all(session, request).await?;
     let (home, name) = (session.call(v1::GetHomeRequest {}).await?, course.to_string());
     let course = home.courses.iter().find(|it| it.slug == name || it.course_id == name);
-    if let Some(words) = in_words(&assignments, course) {
-        output::note(&words);
+    if let Some(warning) = summary(&assignments, course) {
+        output::note(&warning);
     }
     Ok(())
 }
 
-/// None where everything is graded, posted and decided. `course` is what the home view says of it, where it is there.
-pub fn in_words(assignments: &[v1::Assignment], course: Option<&v1::HomeCourse>) -> Option<String> {
-    let left: Vec<String> = assignments.iter().filter_map(left_of).collect();
-    let grades = (!left.is_empty()).then(|| format!("Not graded or not posted yet: {}.", left.join(", ")));
-    let words: Vec<String> = grades.into_iter().chain(course.and_then(undecided)).collect();
-    (!words.is_empty()).then(|| words.join(" "))
+/// Describes a course's unfinished work, or returns `None` if everything is graded, posted and decided.
+///
+/// `course` is the course's entry on the home screen, if it has one. It supplies the counts of open requests.
+pub fn summary(assignments: &[v1::Assignment], course: Option<&v1::HomeCourse>) -> Option<String> {
+    let unfinished: Vec<String> = assignments.iter().filter_map(describe_unfinished).collect();
+    let grades = (!unfinished.is_empty()).then(|| format!("Not graded or not posted yet: {}.", unfinished.join(", ")));
+    let sentences: Vec<String> = grades.into_iter().chain(course.and_then(describe_open_requests)).collect();
+    (!sentences.is_empty()).then(|| sentences.join(" "))
 }
 
-/// Requests that a completed course leaves open for good.
-fn undecided(course: &v1::HomeCourse) -> Option<String> {
+/// Describes the open regrade and late-work requests. They stay open permanently once the course is completed.
+fn describe_open_requests(course: &v1::HomeCourse) -> Option<String> {
     let requests = [
         (course.open_regrades, "regrade request", "regrade requests"),
         (course.pending_extension_requests, "late-work request", "late-work requests"),
@@ -36,25 +38,31 @@ fn undecided(course: &v1::HomeCourse) -> Option<String> {
     (!open.is_empty()).then(|| format!("Not decided yet: {}.", open.join(", ")))
 }
 
-fn left_of(assignment: &v1::Assignment) -> Option<String> {
+fn describe_unfinished(assignment: &v1::Assignment) -> Option<String> {
     let counts = assignment.counts.unwrap_or_default();
     let hidden = counts.graded.saturating_sub(counts.posted);
-    let left = [(counts.needs_grading, "to grade"), (forgotten(assignment), "without a grade"), (hidden, "hidden")];
-    let left = left.into_iter().filter(|(count, _)| *count > 0).map(|(count, words)| format!("{count} {words}"));
-    let left = left.collect::<Vec<_>>().join(", ");
-    (!left.is_empty()).then(|| format!("{} ({left})", assignment.slug))
+    let parts = [
+        (counts.needs_grading, "to grade"),
+        (ungraded_outside_queue(assignment), "without a grade"),
+        (hidden, "hidden"),
+    ];
+    let parts = parts.into_iter().filter(|(count, _)| *count > 0).map(|(count, label)| format!("{count} {label}"));
+    let parts = parts.collect::<Vec<_>>().join(", ");
+    (!parts.is_empty()).then(|| format!("{} ({parts})", assignment.slug))
 }
 
-/// Returns how many have 0 points in what waits in no queue: an exam on paper or a column of scores, where nothing is
-/// handed in, and whatever nobody has a grade in, such as a quiz that nobody took.
-fn forgotten(assignment: &v1::Assignment) -> u32 {
+/// Counts the students who would get 0 points because they have no grade and aren't in the grading queue.
+///
+/// This covers assignments without online submissions, such as a paper exam or a plain gradebook column. It also covers
+/// assignments where nobody has a grade, such as a quiz that nobody took.
+fn ungraded_outside_queue(assignment: &v1::Assignment) -> u32 {
     let counts = assignment.counts.unwrap_or_default();
     let on_paper = |kind| matches!(kind, v1::SubmissionType::OnPaper | v1::SubmissionType::None);
-    let nobody_has_one = counts.graded == 0 && counts.needs_grading == 0;
-    let is_forgotten = assignment.settings.as_ref().is_some_and(|it| {
-        it.published && it.points_possible > 0 && (nobody_has_one || it.submission_types().any(on_paper))
+    let nothing_graded_or_queued = counts.graded == 0 && counts.needs_grading == 0;
+    let bypasses_queue = assignment.settings.as_ref().is_some_and(|it| {
+        it.published && it.points_possible > 0 && (nothing_graded_or_queued || it.submission_types().any(on_paper))
     });
-    if is_forgotten { counts.students.saturating_sub(counts.graded) } else { 0 }
+    if bypasses_queue { counts.students.saturating_sub(counts.graded) } else { 0 }
 }
 
 #[cfg(test)]
@@ -62,32 +70,32 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_assignment_says_what_is_left_of_it_and_a_finished_course_says_nothing() {
+    fn summary_lists_only_unfinished_assignments() {
         let assignment = |slug: &str, needs_grading, graded, posted| v1::Assignment {
             slug: slug.into(),
             counts: Some(v1::AssignmentCounts { needs_grading, graded, posted, ..Default::default() }),
             ..Default::default()
         };
         let all = [assignment("hw1", 3, 9, 7), assignment("hw2", 0, 9, 9), assignment("exam", 0, 9, 0)];
-        let words = "Not graded or not posted yet: hw1 (3 to grade, 2 hidden), exam (9 hidden).";
-        assert_eq!((in_words(&all, None).as_deref(), in_words(&all[1..2], None)), (Some(words), None));
+        let expected = "Not graded or not posted yet: hw1 (3 to grade, 2 hidden), exam (9 hidden).";
+        assert_eq!((summary(&all, None).as_deref(), summary(&all[1..2], None)), (Some(expected), None));
     }
 
     #[test]
-    fn requests_that_nobody_has_decided_are_left_too() {
+    fn summary_lists_undecided_requests() {
         let course = |open_regrades, pending_extension_requests| v1::HomeCourse {
             open_regrades,
             pending_extension_requests,
             ..Default::default()
         };
-        let words = "Not decided yet: 2 regrade requests, 1 late-work request.";
-        assert_eq!(in_words(&[], Some(&course(2, 1))).as_deref(), Some(words));
-        assert_eq!(in_words(&[], Some(&course(0, 0))), None);
+        let expected = "Not decided yet: 2 regrade requests, 1 late-work request.";
+        assert_eq!(summary(&[], Some(&course(2, 1))).as_deref(), Some(expected));
+        assert_eq!(summary(&[], Some(&course(0, 0))), None);
     }
 
     #[test]
-    fn a_user_who_has_no_grade_where_nothing_waits_is_not_forgotten() {
-        let of = |kind: v1::SubmissionType, published, graded| {
+    fn counts_ungraded_students_outside_grading_queue() {
+        let summary_for = |kind: v1::SubmissionType, published, graded| {
             let assignment = v1::Assignment {
                 slug: "exam".into(),
                 settings: Some(v1::AssignmentSettings {
@@ -99,12 +107,12 @@ mod tests {
                 counts: Some(v1::AssignmentCounts { students: 30, graded, posted: graded, ..Default::default() }),
                 ..Default::default()
             };
-            in_words(&[assignment], None)
+            summary(&[assignment], None)
         };
-        let words = |count| Some(format!("Not graded or not posted yet: exam ({count} without a grade)."));
-        assert_eq!(of(v1::SubmissionType::OnPaper, true, 29), words(1));
-        assert_eq!(of(v1::SubmissionType::Text, true, 29), None, "nothing was handed in");
-        assert_eq!(of(v1::SubmissionType::Quiz, true, 0), words(30), "nobody took it");
-        assert_eq!(of(v1::SubmissionType::Quiz, false, 0), None, "it is in no gradebook");
+        let expected = |count| Some(format!("Not graded or not posted yet: exam ({count} without a grade)."));
+        assert_eq!(summary_for(v1::SubmissionType::OnPaper, true, 29), expected(1));
+        assert_eq!(summary_for(v1::SubmissionType::Text, true, 29), None, "nothing was handed in");
+        assert_eq!(summary_for(v1::SubmissionType::Quiz, true, 0), expected(30), "nobody took it");
+        assert_eq!(summary_for(v1::SubmissionType::Quiz, false, 0), None, "it is in no gradebook");
     }
 }

@@ -1,4 +1,4 @@
-//! The changes, each made by one call, with the cluster's answers.
+//! The changes that the screens can make on the cluster, and their results.
 
 use std::path::PathBuf;
 use std::pin::Pin;
@@ -10,97 +10,98 @@ use lectern_proto::v1;
 use lectern_sis::Excuse;
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::shared::{call_with_key, told};
+use lectern_tui_kit::shared::{call_with_key, check_auth};
 
 use super::{Env, Message};
-use crate::commands::whole_course::{self, Copy};
+use crate::commands::whole_course::{self, CopyOptions};
 use crate::commands::{grade_file, quiz, registrar};
 use crate::model::AssignmentRef;
 use crate::program::Instructor;
 
-/// Declares the changes: a variant for each request, its answer, and how it is called.
+/// Declares the `Change` and `Made` enums and the `make` function. Each entry maps a variant to its request and
+/// response types. Changes that need an upload or several calls are written out below.
 macro_rules! changes {
     ($($name:ident, $request:ident, $response:ident;)*) => {
-        /// A change by one call.
+        /// A change to make on the cluster.
         #[derive(Clone, Debug, PartialEq)]
         #[allow(clippy::enum_variant_names, reason = "they have the names of their requests")]
         #[allow(clippy::large_enum_variant, reason = "a few exist at a time")]
         #[allow(dead_code, reason = "the screens don't use every write of the contract")]
         pub enum Change {
             $($name(v1::$request),)*
-            /// A file is uploaded and becomes a material.
+            /// Uploads a file and creates a material from it.
             AddMaterial {
-                /// The file.
+                /// The file to upload.
                 path: PathBuf,
-                /// The material, without the upload.
+                /// The request. Its upload id is filled in after the upload.
                 request: v1::CreateMaterialRequest,
             },
-            /// A file is uploaded and replaces a material's.
+            /// Uploads a file and replaces a material's file with it.
             ReplaceMaterial {
-                /// The file.
+                /// The file to upload.
                 path: PathBuf,
-                /// The material, without the upload.
+                /// The request. Its upload id is filled in after the upload.
                 request: v1::UpdateMaterialRequest,
             },
-            /// Files are uploaded and belong to a new assignment.
+            /// Uploads files and creates an assignment with them as attachments.
             AddAssignment {
                 /// The folder of starter code.
                 starter: Option<PathBuf>,
-                /// The files.
+                /// The files to upload.
                 files: Vec<PathBuf>,
-                /// The assignment, without the upload.
+                /// The request. Its upload id is filled in after the upload.
                 request: v1::CreateAssignmentRequest,
             },
-            /// Files are uploaded and replace an assignment's.
+            /// Uploads files and replaces an assignment's attachments with them.
             ReplaceAttachments {
                 /// The folder of starter code.
                 starter: Option<PathBuf>,
-                /// The files.
+                /// The files to upload.
                 files: Vec<PathBuf>,
-                /// The assignment, without the upload.
+                /// The request. Its upload id is filled in after the upload.
                 request: v1::UpdateAssignmentRequest,
             },
-            /// A quiz is made of items of the bank.
+            /// Creates a quiz from questions in the question bank.
             CreateQuiz {
-                /// Its place.
+                /// The course and slug of the new quiz.
                 hw: AssignmentRef,
-                /// The assignment.
+                /// The settings of the quiz's assignment.
                 settings: v1::AssignmentSettings,
-                /// The questions and settings.
+                /// The quiz's questions and settings.
                 asked: v1::QuizSettings,
             },
-            /// Tests are packed, uploaded, and check an assignment once you start.
+            /// Packs and uploads tests, and sets them as an assignment's checker.
             SetTests {
-                /// A zip or a folder.
+                /// A zip file or folder with the tests.
                 tests: PathBuf,
-                /// The settings, without the upload.
+                /// The request. Its upload id is filled in after the upload.
                 request: v1::SetCheckerRequest,
             },
-            /// A course for another term is made like this one.
-            CopyCourse(Copy),
-            /// Rosters of many courses are imported.
+            /// Copies a course for another term.
+            CopyCourse(CopyOptions),
+            /// Imports the rosters of several courses.
             ImportRosters(Vec<v1::ImportRosterRequest>),
-            /// Grades are imported from a file that excuses students, too.
+            /// Imports grades from a file that may also excuse students.
             ImportGrades {
-                /// The scores; nothing where the file has none.
+                /// The scores to set. Its `what` field is `None` if the file has no scores.
                 request: v1::ChangeGradesRequest,
-                /// Whom it excuses.
+                /// The students to excuse.
                 excuses: Vec<Excuse>,
             },
         }
 
-        /// The result of a change.
+        /// The result of a successful change.
         #[derive(Clone, Debug, PartialEq)]
         #[allow(clippy::large_enum_variant, reason = "it is made once for a change, and travels in a box")]
         pub enum Made {
             $($name(v1::$response),)*
-            /// New tests, and what the instructor should know of them.
+            /// The tests were set. Contains warnings for the instructor.
             SetTests(Vec<&'static str>),
-            /// A course like another one: its short name.
+            /// A course was copied. Contains the new course's slug.
             CopyCourse(String),
         }
 
-        /// Makes a change; what it needs of this machine is uploaded first.
+        /// Makes a change on the cluster, first uploading any local files that it needs.
         pub(super) async fn make(
             env: &Env,
             key: &str,
@@ -127,15 +128,15 @@ macro_rules! changes {
                     Made::UpdateAssignment(call_with_key(session, key, request, reply).await?)
                 }
                 Change::CreateQuiz { hw, settings, asked } => {
-                    let made = quiz::make(&hw, settings, asked, session).await;
-                    Made::SetQuiz(told(made, reply).await?)
+                    let made = quiz::create_or_resume(&hw, settings, asked, session).await;
+                    Made::SetQuiz(check_auth(made, reply).await?)
                 }
                 Change::SetTests { tests, request } => {
                     Made::SetTests(set_tests(env, key, tests, request, reply).await?)
                 }
                 Change::CopyCourse(wanted) => {
-                    let on_progress = |progress| reply.send_newest(Message::Progress(progress));
-                    told(whole_course::copy(&wanted, &on_progress, session).await, reply).await?;
+                    let on_progress = |progress| reply.send_lossy(Message::Progress(progress));
+                    check_auth(whole_course::copy(&wanted, &on_progress, session).await, reply).await?;
                     Made::CopyCourse(wanted.to)
                 }
                 Change::ImportGrades { request, excuses } => {
@@ -144,11 +145,11 @@ macro_rules! changes {
                         Some(_) => call_with_key(session, key, request, reply).await?,
                         None => v1::ChangeGradesResponse::default(),
                     };
-                    told(grade_file::excuse(&course, &excuses, session).await, reply).await?;
+                    check_auth(grade_file::excuse(&course, &excuses, session).await, reply).await?;
                     Made::ChangeGrades(changed)
                 }
                 Change::ImportRosters(rosters) => {
-                    Made::ImportRoster(told(registrar::import(rosters, session).await, reply).await?)
+                    Made::ImportRoster(check_auth(registrar::import(rosters, session).await, reply).await?)
                 }
             })
         }
@@ -165,7 +166,7 @@ fn boxed_call<Q: Call>(
     Box::pin(call_with_key(session, key, request, reply))
 }
 
-/// Packs and uploads tests, and sets them. Returns what the instructor should know.
+/// Packs and uploads tests, and sets them as the assignment's checker. Returns warnings for the instructor.
 async fn set_tests(
     env: &Env,
     key: &str,

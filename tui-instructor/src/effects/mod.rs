@@ -1,4 +1,5 @@
-//! Work outside the update: what is read, what is changed, and what comes back.
+//! The instructor program's effects: the reads, changes and file I/O that run outside the event loop and report back
+//! with messages.
 
 mod changes;
 mod reads;
@@ -13,263 +14,263 @@ use lectern_cli::{Session, folder, local_drafts};
 use lectern_extract::Notebook;
 use lectern_proto::v1;
 use lectern_sis::Excuse;
-use lectern_tui_kit::confirmed_change::Changes;
+use lectern_tui_kit::confirmed_change::SendChange;
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::screen::Cx;
-use lectern_tui_kit::shared::{self, Follower, call, call_with_key, told};
+use lectern_tui_kit::shared::{self, ChangeWatcher, call, call_with_key, check_auth};
 
-use crate::commands::whole_course::Copy;
-use crate::kept::{self, Typed};
-use crate::model::notes::Spot;
+use crate::commands::whole_course::CopyOptions;
+use crate::grade_drafts::{self, Drafts};
+use crate::model::line_comments::LineRef;
 use crate::model::{AssignmentRef, WorkRef};
 use crate::program::Instructor;
-use crate::{private, saving};
+use crate::{private_files, retry};
 
 pub use changes::{Change, Made};
-pub use reads::{Message, Read, account_sums, grade_sums, roster_sums, team_sums};
-pub use work::SHOWN_FILES;
+pub use reads::{Message, Read, account_counts, grade_counts, roster_counts, team_counts};
+pub use work::MAX_SHOWN_FILES;
 
-/// Keys that are held down come faster than this.
-const PAUSE: Duration = Duration::from_millis(200);
+/// How long `Effect::Pause` waits. A held key repeats faster than this.
+const PAUSE_DURATION: Duration = Duration::from_millis(200);
 
-/// Work outside the update.
+/// An operation that runs in the background and reports back with a message.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Effect {
-    /// Something is asked for.
+    /// Reads data from the cluster.
     Read(Read),
-    /// A change, with its key.
+    /// Makes a change on the cluster.
     Change {
-        /// The same for each repetition.
+        /// The idempotency key, reused for every retry.
         key: String,
-        /// The change.
+        /// The change to make.
         change: Change,
     },
-    /// A grade: repeated with the same key until the cluster has said yes or no.
+    /// Saves a grade, retrying with the same key until the cluster accepts or refuses it.
     Grade {
-        /// The same for each repetition.
+        /// The idempotency key, reused for every retry.
         key: String,
-        /// The work.
-        place: WorkRef,
-        /// The grade.
+        /// The student and assignment being graded.
+        work_ref: WorkRef,
+        /// The grade to save.
         request: v1::SetGradeRequest,
     },
-    /// Marks: repeated like a grade.
+    /// Saves rubric scores, retrying with the same key until the cluster accepts or refuses them.
     Marks {
-        /// The same for each repetition.
+        /// The idempotency key, reused for every retry.
         key: String,
-        /// The work.
-        place: WorkRef,
-        /// The marks.
+        /// The student and assignment being graded.
+        work_ref: WorkRef,
+        /// The rubric scores to save.
         request: v1::SetMarksRequest,
     },
-    /// A comment on a line: repeated like a grade.
-    Note {
-        /// The same for each repetition.
+    /// Saves a line comment, retrying with the same key until the cluster accepts or refuses it.
+    LineComment {
+        /// The idempotency key, reused for every retry.
         key: String,
-        /// The position.
-        spot: Spot,
-        /// The comment.
+        /// The line being commented on.
+        line_ref: LineRef,
+        /// The comment to save.
         request: v1::CommentOnLineRequest,
     },
-    /// The person is grading this work now (empty: none any more), which the other graders are shown.
+    /// Shows other graders that the user is grading this student's work. An empty username releases the hold.
     Hold(WorkRef),
-    /// Reads unsaved grades of an assignment from this machine.
-    Recall {
+    /// Loads an assignment's unsaved grades from the local disk.
+    LoadDrafts {
         /// The grader's username.
         username: String,
-        /// For this assignment.
+        /// The assignment whose drafts are loaded.
         hw: AssignmentRef,
     },
-    /// It keeps this from now on.
-    Keep {
+    /// Writes an assignment's unsaved grades to the local disk.
+    SaveDrafts {
         /// The grader's username.
         username: String,
-        /// For this assignment.
+        /// The assignment that the drafts belong to.
         hw: AssignmentRef,
-        /// The version that this program saved last.
-        before: Typed,
-        /// All of it.
-        typed: Typed,
+        /// The drafts that this process wrote last time, which are replaced.
+        before: Drafts,
+        /// All of the assignment's current drafts.
+        drafts: Drafts,
     },
-    /// A file of a person's own is written.
-    Write {
-        /// The path.
+    /// Writes a new local file that only the user can read.
+    WriteFile {
+        /// The file to create. It must not exist yet.
         path: PathBuf,
-        /// The content.
+        /// The file's contents.
         bytes: Vec<u8>,
     },
-    /// Nothing for a moment: time in which the person may go on.
+    /// Waits briefly and then replies. Used to debounce key presses.
     Pause,
-    /// Follows changes on the server.
+    /// Subscribes to change events from the server.
     Follow,
-    /// Of the screens that programs share.
+    /// An effect of the screens that are shared with the other programs.
     Shared(shared::Effect),
 }
 
-/// The use of an item of the bank.
+/// Whether a question in the question bank is active, archived or a draft.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum QuestionUse {
-    /// Quizzes may ask it.
+    /// The question is available for quizzes.
     #[default]
     Bank,
-    /// It is in the archive.
+    /// The question is archived.
     Archive,
-    /// A model drafted it, and nobody has approved it.
+    /// A language model drafted the question, and nobody has approved it yet.
     Drafts,
 }
 
-/// A quiz, everyone's attempts without their questions, and how each item did.
+/// A quiz with its attempts and per-question statistics.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct QuizResults {
-    /// The quiz.
+    /// The quiz itself.
     pub quiz: v1::Quiz,
-    /// Attempts.
+    /// All students' attempts, without their questions.
     pub attempts: Vec<v1::QuizAttempt>,
-    /// Items.
+    /// Statistics for each question.
     pub statistics: v1::GetItemStatisticsResponse,
 }
 
-/// Files that are to be imported.
+/// The input of an import or other bulk change, which is previewed before it is applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ImportFiles {
-    /// A roster.
+    /// A course roster.
     Roster {
-        /// Of this course; of every one that the files name where it is empty.
+        /// The course to import into. If empty, all courses named in the files are imported.
         course: String,
-        /// Of this term are the courses that the files name by their codes; of any where it is empty.
+        /// The term in which to look up the files' course codes. If empty, any term matches.
         term: String,
-        /// `enrollments.csv`.
+        /// The path of `enrollments.csv`.
         enrollments: PathBuf,
-        /// `users.csv`, for people without an account.
+        /// The path of `users.csv`, needed for people who have no account yet.
         users: Option<PathBuf>,
-        /// Students whom the files do not name leave the course.
+        /// Whether to remove students who aren't listed in the files.
         remove_missing: bool,
     },
-    /// Accounts: `users.csv`.
+    /// Accounts from a `users.csv` file.
     Accounts(PathBuf),
-    /// The members of the teams of a set.
+    /// The team memberships of a team set.
     Teams {
-        /// Of this course.
+        /// The course that the team set belongs to.
         course: String,
-        /// The set's name.
+        /// The team set's name.
         team_set: String,
-        /// A CSV file.
+        /// The CSV file with the memberships.
         file: PathBuf,
     },
-    /// Questions for the bank, as Canvas or Moodle write them.
+    /// Questions exported from Canvas or Moodle.
     Items {
-        /// Of this course.
+        /// The course whose question bank receives the questions.
         course: String,
-        /// A file of theirs.
+        /// The exported file.
         file: PathBuf,
-        /// For all of them.
+        /// The topics to give to all imported questions.
         topics: Vec<String>,
-        /// Of all of them.
+        /// The difficulty to give to all imported questions.
         difficulty: u32,
     },
-    /// A course that is copied: no file, and shown first all the same.
-    Copy(Copy),
-    /// Grades: out of a file, or by what the request says without one.
+    /// A course copy. It needs no file, but is previewed like an import.
+    Copy(CopyOptions),
+    /// A bulk grade change, defined either by a file or by the request alone.
     Grades {
-        /// The change, without the file.
+        /// The request, without the file's contents.
         request: Box<v1::ChangeGradesRequest>,
-        /// A CSV file.
+        /// A CSV file with grades, if any.
         file: Option<PathBuf>,
-        /// Students who are excused with it.
+        /// Students to excuse as part of the change.
         excuses: Vec<Excuse>,
     },
 }
 
-/// The preview of an import, and the exact requests that make it, because the files are read once.
+/// The preview of an import. It includes the change that applies the import, so the files are only read once.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Preview {
-    /// The change.
+    /// The change to send if the user confirms.
     pub change: Change,
-    /// Row by row.
+    /// The outcome for each row.
     pub rows: Vec<v1::ImportRow>,
-    /// In numbers: `3 invited`.
-    pub sums: Vec<(u32, &'static str)>,
+    /// Summary counts with their labels, such as `3 invited`.
+    pub counts: Vec<(u32, &'static str)>,
 }
 
-/// A student's attempt, mostly the one that counts; attempt 0 where nothing was handed in.
+/// A student's attempt at an assignment, usually the one that counts. The attempt number is 0 if nothing was submitted.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Work {
-    /// The attempt.
+    /// The attempt's submission.
     pub submission: v1::Submission,
-    /// The number of attempts.
+    /// The number of attempts that the student has made.
     pub attempts: u32,
-    /// Which one counts, and why.
+    /// Which attempt counts, and why.
     pub counted: v1::Counted,
-    /// Its marks, where the assignment has a rubric.
+    /// The attempt's rubric scores, if the assignment has a rubric.
     pub marking: Option<v1::Marking>,
-    /// Its results of automatic tests, if the assignment has some.
+    /// The attempt's automatic test results, if the assignment has tests.
     pub check: Option<Box<v1::Check>>,
 }
 
 /// The content of a submitted file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FileText {
-    /// Text, which can be shown.
+    /// Plain text.
     Text(String),
-    /// A notebook, by its cells.
+    /// A notebook, split into cells.
     Notebook(Notebook),
-    /// Text that was taken out of it, page by page, or the names of what is in an archive: it still looks better outside.
+    /// Text extracted from a PDF's pages, or an archive's file listing. An external viewer shows the file better.
     Pages(String),
     /// No text: to be opened outside.
     Other,
     /// Too large or damaged, with the reason.
     Refused(String),
-    /// It could not be fetched.
+    /// The file couldn't be downloaded.
     Failed(Failure),
 }
 
-impl Changes<Instructor> for Change {
+impl SendChange<Instructor> for Change {
     fn send(self, key: String, cx: &mut Cx<'_, Instructor>) -> RequestId {
         cx.request(Effect::Change { key, change: self })
     }
 }
 
 impl Effect {
-    /// Returns whether it changes something: then leaving waits for it.
+    /// Returns true if the effect changes something. The program waits for such effects before it exits.
     pub fn is_change(&self) -> bool {
         match self {
             Self::Change { .. }
             | Self::Grade { .. }
             | Self::Marks { .. }
-            | Self::Note { .. }
-            | Self::Keep { .. }
-            | Self::Write { .. } => true,
-            Self::Read(_) | Self::Pause | Self::Follow | Self::Hold(_) | Self::Recall { .. } => false,
+            | Self::LineComment { .. }
+            | Self::SaveDrafts { .. }
+            | Self::WriteFile { .. } => true,
+            Self::Read(_) | Self::Pause | Self::Follow | Self::Hold(_) | Self::LoadDrafts { .. } => false,
             Self::Shared(effect) => shared::is_change(effect),
         }
     }
 }
 
-/// The tools of effects.
+/// The resources shared by all running effects.
 pub struct Env {
-    /// The person's session.
+    /// The user's session with the cluster.
     pub session: Session,
-    follower: Follower,
-    /// Files are fetched one at a time, in the order in which they are wanted.
-    fetching: tokio::sync::Mutex<()>,
-    /// Uploads that have arrived, by the key of the change they are for.
+    follower: ChangeWatcher,
+    /// Ensures that files are downloaded one at a time, in request order.
+    download_lock: tokio::sync::Mutex<()>,
+    /// The ids of completed uploads, by the idempotency key of their change.
     uploaded: Mutex<BTreeMap<String, String>>,
 }
 
 impl Env {
-    /// For a session.
+    /// Creates the environment for a session.
     pub fn new(session: Session) -> Self {
         Self {
             session,
-            follower: Follower::default(),
-            fetching: tokio::sync::Mutex::default(),
+            follower: ChangeWatcher::default(),
+            download_lock: tokio::sync::Mutex::default(),
             uploaded: Mutex::default(),
         }
     }
 
-    /// Uploads files for the change with this key. A change that is tried again is the same one, so that it names the same
-    /// upload: what has arrived is not uploaded twice.
+    /// Uploads the files for the change with the given idempotency key, and returns the upload id. A retry of the
+    /// change reuses the completed upload, so its request stays the same.
     async fn upload(
         &self,
         key: &str,
@@ -278,64 +279,66 @@ impl Env {
         paths: &[PathBuf],
         reply: &Reply<Instructor>,
     ) -> Result<String, Failure> {
-        let known = self.uploaded.lock().unwrap_or_else(PoisonError::into_inner).get(key).cloned();
-        if let Some(upload) = known {
+        let cached = self.uploaded.lock().unwrap_or_else(PoisonError::into_inner).get(key).cloned();
+        if let Some(upload) = cached {
             return Ok(upload);
         }
-        let (files, _) = folder::handed_out(starter, paths)?;
-        let on_progress = |progress| reply.send_newest(Message::Progress(progress));
+        let (files, _) = folder::collect_attachments(starter, paths)?;
+        let on_progress = |progress| reply.send_lossy(Message::Progress(progress));
         let uploaded = lectern_client::upload_files(self.session.client(), course, &files, &on_progress).await;
-        let upload = told(uploaded, reply).await?;
+        let upload = check_auth(uploaded, reply).await?;
         self.uploaded.lock().unwrap_or_else(PoisonError::into_inner).insert(key.to_owned(), upload.clone());
         Ok(upload)
     }
 }
 
-/// Does the work.
+/// Runs an effect and sends its result to the event loop.
 pub async fn perform(env: &Env, effect: Effect, reply: &Reply<Instructor>) {
     let session = &env.session;
     let message = match effect {
         Effect::Read(read) => reads::answer(env, read, reply).await,
         Effect::Change { key, change } => {
             let attempt = || changes::make(env, &key, change.clone(), reply);
-            Message::Changed(Box::pin(reply.insist(attempt)).await.map(Box::new))
+            Message::Changed(Box::pin(reply.retry_if_closed(attempt)).await.map(Box::new))
         }
-        Effect::Grade { key, place, request } => {
+        Effect::Grade { key, work_ref, request } => {
             let attempt = || call_with_key(session, &key, request.clone(), reply);
-            let waits = |failure| reply.send(Message::GradeWaits { place: place.clone(), key: key.clone(), failure });
-            let result = saving::until_decided(attempt, waits, tokio::time::sleep).await;
+            let on_retry =
+                |failure| reply.send(Message::GradeWaits { place: work_ref.clone(), key: key.clone(), failure });
+            let result = retry::until_decided(attempt, on_retry, tokio::time::sleep).await;
             let result = result.map(|answer| answer.grade.unwrap_or_default());
-            Message::Graded { place, key, result }
+            Message::Graded { place: work_ref, key, result }
         }
-        Effect::Marks { key, place, request } => {
+        Effect::Marks { key, work_ref, request } => {
             let attempt = || call_with_key(session, &key, request.clone(), reply);
-            let waits = |failure| reply.send(Message::GradeWaits { place: place.clone(), key: key.clone(), failure });
-            let result = saving::until_decided(attempt, waits, tokio::time::sleep).await.map(Box::new);
-            Message::Marked { place, key, result }
+            let on_retry =
+                |failure| reply.send(Message::GradeWaits { place: work_ref.clone(), key: key.clone(), failure });
+            let result = retry::until_decided(attempt, on_retry, tokio::time::sleep).await.map(Box::new);
+            Message::Marked { place: work_ref, key, result }
         }
-        Effect::Note { key, spot, request } => {
+        Effect::LineComment { key, line_ref, request } => {
             let attempt = || call_with_key(session, &key, request.clone(), reply);
-            let result = saving::until_decided(attempt, |_| std::future::ready(()), tokio::time::sleep).await;
-            Message::Noted { spot, key, result: result.map(|answer| answer.comments) }
+            let result = retry::until_decided(attempt, |_| std::future::ready(()), tokio::time::sleep).await;
+            Message::Noted { spot: line_ref, key, result: result.map(|answer| answer.comments) }
         }
         Effect::Hold(WorkRef { hw, user }) => {
             let AssignmentRef { course, assignment } = hw.clone();
             let request = v1::HoldGradingRequest { course, assignment, user, ..Default::default() };
-            // The work itself shows the same, so nobody waits for this call, and its failure is not shown.
+            // The hold is only informational, so nothing waits for this call and failures aren't shown.
             let answer = call(session, request, reply).await;
             Message::Holds(hw, answer.map(|answer| answer.holds))
         }
-        Effect::Recall { username, hw } => {
-            let typed = local_drafts::read(kept::file(session, &username, &hw)).await;
-            Message::Recalled(hw, typed)
+        Effect::LoadDrafts { username, hw } => {
+            let drafts = local_drafts::read(grade_drafts::path(session, &username, &hw)).await;
+            Message::Recalled(hw, drafts)
         }
-        Effect::Keep { username, hw, before, typed } => {
-            let is_kept = kept::replace(kept::file(session, &username, &hw), before, typed).await;
-            Message::Kept(hw, is_kept)
+        Effect::SaveDrafts { username, hw, before, drafts } => {
+            let succeeded = grade_drafts::replace(grade_drafts::path(session, &username, &hw), before, drafts).await;
+            Message::Kept(hw, succeeded)
         }
-        Effect::Write { path, bytes } => Message::Written(private::write(&path, &bytes).map(|()| path)),
+        Effect::WriteFile { path, bytes } => Message::Written(private_files::write(&path, &bytes).map(|()| path)),
         Effect::Pause => {
-            tokio::time::sleep(PAUSE).await;
+            tokio::time::sleep(PAUSE_DURATION).await;
             Message::Paused
         }
         Effect::Follow => return env.follower.follow(session, reply).await,

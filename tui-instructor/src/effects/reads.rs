@@ -1,4 +1,4 @@
-//! The reads, and how their answers are combined.
+//! The reads that the screens can request, the messages that effects send back, and import previews.
 
 use std::path::PathBuf;
 
@@ -10,90 +10,92 @@ use lectern_proto::v1;
 use lectern_sis::{Excuse, Note as FileNote, Teams, read_people, read_teams};
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::shared::{self, all, call, told};
+use lectern_tui_kit::shared::{self, call, check_auth, list_all};
 
 use super::{Change, Env, FileText, ImportFiles, Made, Preview, QuestionUse, QuizResults, Work, work};
 use crate::commands::grade_file;
 use crate::commands::item::{self, first_line};
-use crate::commands::registrar::{self, Planned, Wanted};
+use crate::commands::registrar::{self, RosterImportOptions, RosterImportPlan};
 use crate::commands::whole_course;
-use crate::kept::Typed;
-use crate::model::notes::Spot;
+use crate::grade_drafts::Drafts;
+use crate::model::line_comments::LineRef;
 use crate::model::{AssignmentRef, WorkRef};
 use crate::program::Instructor;
 
-/// Declares the reads: of each what it takes, what comes back, and how it is asked for. Where the answer is `of` something, it
-/// comes with it, for a model that keeps several.
+/// Declares the `Read` and `Message` enums and the `answer` function.
+///
+/// Each entry gives a read's arguments, its result type and the code that fetches the result. An `of` clause copies an
+/// argument into the message, so that the model can tell which course, assignment or student the result belongs to.
 macro_rules! reads {
     ($env:ident, $session:ident, $reply:ident; $(
         $(#[$doc:meta])*
         $name:ident $(($($arg:ident: $type:ty),+))? $(of $of:ident: $of_type:ty)? => $answer:ty $ask:block
     )*) => {
-        /// A read.
+        /// A request for data from the cluster.
         #[derive(Clone, Debug, PartialEq)]
         pub enum Read {
             $($(#[$doc])* $name $(($($type),+))?,)*
         }
 
-        /// The result of a read.
+        /// The result of a read or of another effect.
         #[derive(Clone, Debug, PartialEq)]
         pub enum Message {
             $($(#[$doc])* $name($($of_type,)? Result<$answer, Failure>),)*
-            /// The content of a submitted file.
+            /// A submitted file's id and content.
             FileText(String, FileText),
-            /// A moment has passed.
+            /// The delay of an `Effect::Pause` has elapsed.
             Paused,
-            /// A file was written.
+            /// The result of writing a local file.
             Written(Result<PathBuf, Failure>),
             /// The progress of an upload.
             Progress(Progress),
-            /// A change was made or refused.
+            /// The cluster accepted or refused a change.
             Changed(Result<Box<Made>, Failure>),
-            /// A grade could not be saved yet, and is tried again.
+            /// Saving a grade failed with a transient error, and will be retried.
             GradeWaits {
-                /// The work.
+                /// The student and assignment being graded.
                 place: WorkRef,
-                /// The grade's key.
+                /// The save's idempotency key.
                 key: String,
-                /// Why.
+                /// The transient error.
                 failure: Failure,
             },
-            /// A grade was saved or refused.
+            /// The cluster saved or refused a grade.
             Graded {
-                /// The work.
+                /// The student and assignment being graded.
                 place: WorkRef,
-                /// The grade's key.
+                /// The save's idempotency key.
                 key: String,
-                /// The grade as it is now.
+                /// The updated grade, or the refusal.
                 result: Result<v1::Grade, Failure>,
             },
-            /// Marks were saved or refused.
+            /// The cluster saved or refused rubric scores.
             Marked {
-                /// The work.
+                /// The student and assignment being graded.
                 place: WorkRef,
-                /// The key of the marks.
+                /// The save's idempotency key.
                 key: String,
-                /// The marks as they are now.
+                /// The updated rubric scores, or the refusal.
                 result: Result<Box<v1::SetMarksResponse>, Failure>,
             },
-            /// A comment on a line was saved or refused.
+            /// The cluster saved or refused a line comment.
             Noted {
-                /// The position.
-                spot: Spot,
-                /// Its key.
+                /// The line that was commented on.
+                spot: LineRef,
+                /// The save's idempotency key.
                 key: String,
-                /// All comments on the attempt as they are now.
+                /// All current line comments on the attempt, or the refusal.
                 result: Result<Vec<v1::LineComment>, Failure>,
             },
-            /// Unsaved grades of an assignment from this machine.
-            Recalled(AssignmentRef, Typed),
-            /// Whether this machine saves what is typed.
+            /// An assignment's unsaved grades, loaded from the local disk.
+            Recalled(AssignmentRef, Drafts),
+            /// Whether an assignment's unsaved grades were successfully written to the local disk.
             Kept(AssignmentRef, bool),
-            /// Of the screens that programs share.
+            /// A message for the screens that are shared with the other programs.
             Shared(shared::Message),
         }
 
-        /// Asks the cluster.
+        /// Runs a read against the cluster, and returns the result as a message.
         #[allow(clippy::too_many_lines, reason = "one arm for each question")]
         pub(super) async fn answer($env: &Env, read: Read, $reply: &Reply<Instructor>) -> Message {
             let $session = &$env.session;
@@ -107,7 +109,7 @@ macro_rules! reads {
 
         #[cfg(test)]
         impl Read {
-            /// Returns what comes back when it fails.
+            /// Returns the message that this read produces if it fails with `failure`.
             #[expect(unused_variables, reason = "most answers come without what was asked about")]
             pub fn refused(self, failure: Failure) -> Message {
                 match self {
@@ -124,65 +126,65 @@ reads! {
     Me => v1::WhoAmIResponse {
         call(session, v1::WhoAmIRequest {}, reply).await?
     }
-    /// Courses, and what waits in them.
+    /// The home view: the user's courses and their pending work.
     Home => v1::GetHomeResponse {
-        told(home::get(session).await, reply).await?
+        check_auth(home::get(session).await, reply).await?
     }
-    /// Every course of the installation.
+    /// All courses on the server.
     AllCourses => Vec<v1::Course> {
         let request = |page_token| v1::ListCoursesRequest {
             all: true,
-            page_size: PAGE,
+            page_size: PAGE_SIZE,
             page_token,
             ..Default::default()
         };
-        all(session, request, reply).await?
+        list_all(session, request, reply).await?
     }
-    /// One course.
+    /// A single course.
     Course(course: String) => v1::Course {
         call(session, v1::GetCourseRequest { course }, reply).await?.course.unwrap_or_default()
     }
-    /// Assignments that have work to grade, of these courses.
+    /// The assignments in the given courses that have ungraded submissions.
     Waiting(courses: Vec<String>) => Vec<v1::Assignment> {
-        waiting(session, courses, reply).await?
+        assignments_to_grade(session, courses, reply).await?
     }
-    /// Assignments of a course.
+    /// A course's assignments.
     Assignments(course: String) => Vec<v1::Assignment> {
         assignments(session, &course, reply).await?
     }
-    /// One assignment.
+    /// Loads an assignment.
     Assignment(hw: AssignmentRef) => v1::Assignment {
         let AssignmentRef { course, assignment } = hw;
         call(session, v1::GetAssignmentRequest { course, assignment }, reply).await?.assignment.unwrap_or_default()
     }
-    /// The people of a course.
+    /// A course's enrollments.
     People(course: String) => Vec<v1::Enrollment> {
         let request = |page_token| v1::ListEnrollmentsRequest {
             course: course.clone(),
-            page_size: PAGE,
+            page_size: PAGE_SIZE,
             page_token,
             ..Default::default()
         };
-        all(session, request, reply).await?
+        list_all(session, request, reply).await?
     }
-    /// Everyone's attempt that counts.
+    /// A summary of each student's counted attempt at an assignment.
     Submissions(hw: AssignmentRef) of hw: AssignmentRef => Vec<v1::SubmissionSummary> {
         let request = |page_token| v1::ListSubmissionsRequest {
             course: hw.course.clone(),
             assignment: hw.assignment.clone(),
-            page_size: PAGE,
+            page_size: PAGE_SIZE,
             page_token,
             ..Default::default()
         };
-        all(session, request, reply).await?
+        list_all(session, request, reply).await?
     }
-    /// A student's attempt, the one that counts for 0; the text of its files follows.
+    /// A student's attempt. Attempt 0 selects the one that counts. File contents arrive in separate messages.
     Work(place: WorkRef, attempt: u32) of place: WorkRef => Work {
-        work::work(env, &place, attempt, reply).await?
+        work::load_work(env, &place, attempt, reply).await?
     }
-    /// The marks of a student's work, without the work.
+    /// A student's rubric scores, without the submission.
     Marks(place: WorkRef) of place: WorkRef => Box<v1::GetMarkingResponse> {
-        Box::new(work::marks(session, &place, reply).await?)
+        Box::new(work::fetch_marks(session, &place, reply).await?)
     }
     /// The rubric of an assignment.
     Rubric(hw: AssignmentRef) of hw: AssignmentRef => v1::Rubric {
@@ -194,12 +196,12 @@ reads! {
         let AssignmentRef { course, assignment } = hw;
         Box::new(call(session, v1::GetCheckerRequest { course, assignment }, reply).await?)
     }
-    /// The holds of an assignment: who is grading what.
+    /// An assignment's grading holds, which show who is grading which student.
     Holds(hw: AssignmentRef) of hw: AssignmentRef => Vec<v1::GradingHold> {
         let AssignmentRef { course, assignment } = hw.clone();
         call(session, v1::ListGradingHoldsRequest { course, assignment }, reply).await?.holds
     }
-    /// Comments that graders of a course keep.
+    /// A course's saved grading comments.
     Comments(course: String) => Vec<v1::SavedComment> {
         call(session, v1::ListCommentsRequest { course }, reply).await?.comments
     }
@@ -208,178 +210,178 @@ reads! {
         let AssignmentRef { course, assignment } = hw;
         call(session, v1::GetGradingProgressRequest { course, assignment }, reply).await?
     }
-    /// The page of a gradebook that begins with a token; empty for the first one.
+    /// One page of a course's gradebook. An empty token selects the first page.
     Gradebook(course: String, page_token: String) => v1::GetGradebookResponse {
-        call(session, v1::GetGradebookRequest { course, page_size: PAGE, page_token }, reply).await?
+        call(session, v1::GetGradebookRequest { course, page_size: PAGE_SIZE, page_token }, reply).await?
     }
     /// The gradebook of a course as the bytes of a CSV file.
     GradebookCsv(course: String) => Vec<u8> {
-        told(session.client().export_gradebook(&course).await, reply).await?
+        check_auth(session.client().export_gradebook(&course).await, reply).await?
     }
-    /// Groups and policy of a course.
+    /// A course's assignment groups and grading policy.
     Policy(course: String) of course: String => v1::GetGradingPolicyResponse {
         call(session, v1::GetGradingPolicyRequest { course: course.clone() }, reply).await?
     }
-    /// Statistics of an assignment, or of the course where it is empty.
+    /// Statistics for an assignment, or for the whole course if the assignment slug is empty.
     Statistics(hw: AssignmentRef) => v1::GetStatisticsResponse {
         let AssignmentRef { course, assignment } = hw;
         call(session, v1::GetStatisticsRequest { course, assignment }, reply).await?
     }
-    /// Overrides of an assignment.
+    /// An assignment's extensions and excused students.
     Overrides(hw: AssignmentRef) => Vec<v1::Override> {
         let request = |page_token| v1::ListOverridesRequest {
             course: hw.course.clone(),
             assignment: hw.assignment.clone(),
-            page_size: PAGE,
+            page_size: PAGE_SIZE,
             page_token,
         };
-        all(session, request, reply).await?
+        list_all(session, request, reply).await?
     }
-    /// Work of a course that was offered after its lock date.
+    /// A course's late-work requests.
     Requests(course: String) => Vec<v1::ExtensionRequest> {
         let request = |page_token| v1::ListExtensionRequestsRequest {
             course: course.clone(),
-            page_size: PAGE,
+            page_size: PAGE_SIZE,
             page_token,
             ..Default::default()
         };
-        all(session, request, reply).await?
+        list_all(session, request, reply).await?
     }
-    /// The audit log of a course, or of the installation (empty).
+    /// The audit log of a course, or of the whole server if `course` is empty.
     Audit(course: String) => Vec<v1::AuditEntry> {
         let request = |page_token| v1::ListAuditRequest {
             course: course.clone(),
-            page_size: PAGE,
+            page_size: PAGE_SIZE,
             page_token,
             ..Default::default()
         };
-        told(pages::at_most(session, AUDIT_ENTRIES, request).await, reply).await?
+        check_auth(pages::at_most(session, MAX_AUDIT_ENTRIES, request).await, reply).await?
     }
-    /// The record of which staff read whose work in a course.
+    /// The log of which staff members read which students' work in a course.
     Accesses(course: String) => Vec<v1::Access> {
         let request = |page_token| v1::ListAccessesRequest {
             course: course.clone(),
-            page_size: PAGE,
+            page_size: PAGE_SIZE,
             page_token,
             ..Default::default()
         };
-        told(pages::at_most(session, AUDIT_ENTRIES, request).await, reply).await?
+        check_auth(pages::at_most(session, MAX_AUDIT_ENTRIES, request).await, reply).await?
     }
-    /// Items of a course's bank.
+    /// The active, archived or draft questions in a course's question bank.
     Items(course: String, kept: QuestionUse) => Vec<v1::Item> {
         let request = |page_token| v1::ListItemsRequest {
             course: course.clone(),
             archived: kept == QuestionUse::Archive,
             drafted: kept == QuestionUse::Drafts,
-            page_size: PAGE,
+            page_size: PAGE_SIZE,
             page_token,
             ..Default::default()
         };
-        all(session, request, reply).await?
+        list_all(session, request, reply).await?
     }
-    /// The topics that a course struggles with.
+    /// The topics that a course's students struggle with.
     Topics(course: String) => Vec<v1::TopicStanding> {
         call(session, v1::GetTopicMapRequest { course }, reply).await?.topics
     }
-    /// The students who opened a material of a course, by its slug.
+    /// The students who opened the material with the given slug.
     Openings(course: String, material: String) => Vec<v1::Opening> {
         let request = |page_token| v1::ListOpeningsRequest {
             course: course.clone(),
             material: material.clone(),
-            page_size: PAGE,
+            page_size: PAGE_SIZE,
             page_token,
         };
-        all(session, request, reply).await?
+        list_all(session, request, reply).await?
     }
-    /// A quiz, its attempts and how its items did.
+    /// A quiz with its attempts and per-question statistics.
     Quiz(hw: AssignmentRef) => Box<QuizResults> {
         Box::new(quiz(session, hw, reply).await?)
     }
-    /// One attempt of a student at a quiz, with its questions.
+    /// One of a student's quiz attempts, including its questions.
     QuizAttempt(place: WorkRef, attempt: u32) => Box<v1::QuizAttempt> {
         let WorkRef { hw: AssignmentRef { course, assignment }, user } = place;
         let request = v1::GetQuizAttemptRequest { course, assignment, attempt, user };
         Box::new(call(session, request, reply).await?.attempt.unwrap_or_default())
     }
-    /// Accounts of the installation.
+    /// All accounts on the server.
     Accounts => Vec<v1::User> {
         let request = |page_token| v1::ListUsersRequest {
-            page_size: PAGE,
+            page_size: PAGE_SIZE,
             page_token,
             ..Default::default()
         };
-        all(session, request, reply).await?
+        list_all(session, request, reply).await?
     }
     /// The links between accounts and identity providers.
     Links => Vec<v1::AccountLink> {
-        all(session, |page_token| v1::ListLinksRequest { page_size: PAGE, page_token }, reply).await?
+        list_all(session, |page_token| v1::ListLinksRequest { page_size: PAGE_SIZE, page_token }, reply).await?
     }
-    /// Codes with which students join a course.
+    /// The codes that students can join a course with.
     JoinCodes(course: String) => Vec<v1::JoinCode> {
         let request = |page_token| v1::ListJoinCodesRequest {
             course: course.clone(),
-            page_size: PAGE,
+            page_size: PAGE_SIZE,
             page_token,
         };
-        all(session, request, reply).await?
+        list_all(session, request, reply).await?
     }
-    /// Terms of the installation.
+    /// All academic terms.
     Terms => Vec<v1::Term> {
         let request = |page_token| v1::ListTermsRequest {
-            page_size: PAGE,
+            page_size: PAGE_SIZE,
             page_token,
         };
-        all(session, request, reply).await?
+        list_all(session, request, reply).await?
     }
-    /// Sets of teams of a course.
+    /// A course's team sets.
     TeamSets(course: String) => Vec<v1::TeamSet> {
         call(session, v1::ListTeamSetsRequest { course }, reply).await?.team_sets
     }
-    /// Teams of a set of a course, by its name.
+    /// The teams in the team set with the given name.
     Teams(course: String, set: String) => Vec<v1::Team> {
         let request = |page_token| v1::ListTeamsRequest {
             course: course.clone(),
             team_set: set.clone(),
-            page_size: PAGE,
+            page_size: PAGE_SIZE,
             page_token,
         };
-        all(session, request, reply).await?
+        list_all(session, request, reply).await?
     }
-    /// Outages of the cluster, latest first.
+    /// The cluster's outages, newest first.
     Outages => Vec<v1::Outage> {
         let request = |page_token| v1::ListOutagesRequest {
-            page_size: PAGE,
+            page_size: PAGE_SIZE,
             page_token,
         };
-        told(pages::at_most(session, OUTAGES, request).await, reply).await?
+        check_auth(pages::at_most(session, MAX_OUTAGES, request).await, reply).await?
     }
-    /// The dates that more time because of an outage would move.
+    /// A preview of the deadlines that an outage extension would move.
     OutagePlan(extension: v1::OutageExtension) => Box<v1::PlanOutageExtensionResponse> {
         let request = v1::PlanOutageExtensionRequest { extension: Some(extension) };
         Box::new(call(session, request, reply).await?)
     }
-    /// The preview of importing these files.
+    /// A preview of an import.
     Preview(files: ImportFiles) => Preview {
         preview(session, files, reply).await?
     }
-    /// Regrade requests of a course.
+    /// A course's regrade requests.
     Regrades(course: String) => Vec<v1::Thread> {
         let request = |page_token| v1::ListRegradesRequest {
             course: course.clone(),
-            page_size: PAGE,
+            page_size: PAGE_SIZE,
             page_token,
             ..Default::default()
         };
-        all(session, request, reply).await?
+        list_all(session, request, reply).await?
     }
-    /// The latest imports and curves of a course's grades.
+    /// A course's most recent grade imports and curves.
     GradeChanges(course: String) => Vec<v1::PastGradeChange> {
         let request = |page_token| v1::ListGradeChangesRequest {
             course: course.clone(),
-            page_size: PAGE,
+            page_size: PAGE_SIZE,
             page_token,
         };
-        all(session, request, reply).await?
+        list_all(session, request, reply).await?
     }
     /// Final grades of a course for the registrar, as the bytes of a CSV file.
     FinalGrades(course: String) => Vec<u8> {
@@ -388,20 +390,21 @@ reads! {
     }
 }
 
-/// Items asked for at once: as many as a page may have.
-const PAGE: u32 = 500;
-/// The latest outages that are shown.
-const OUTAGES: usize = 500;
-/// The newest entries that the audit screen shows.
-const AUDIT_ENTRIES: usize = 2_000;
+/// The page size for list requests. This is the largest size that the server allows.
+const PAGE_SIZE: u32 = 500;
+/// The maximum number of recent outages to load.
+const MAX_OUTAGES: usize = 500;
+/// The maximum number of recent entries to load from the audit and access logs.
+const MAX_AUDIT_ENTRIES: usize = 2_000;
 
 async fn assignments(
     session: &Session,
     course: &str,
     reply: &Reply<Instructor>,
 ) -> Result<Vec<v1::Assignment>, Failure> {
-    let request = |page_token| v1::ListAssignmentsRequest { course: course.to_owned(), page_size: PAGE, page_token };
-    all(session, request, reply).await
+    let request =
+        |page_token| v1::ListAssignmentsRequest { course: course.to_owned(), page_size: PAGE_SIZE, page_token };
+    list_all(session, request, reply).await
 }
 
 async fn quiz(session: &Session, hw: AssignmentRef, reply: &Reply<Instructor>) -> Result<QuizResults, Failure> {
@@ -413,13 +416,13 @@ async fn quiz(session: &Session, hw: AssignmentRef, reply: &Reply<Instructor>) -
     let request = |page_token| v1::ListQuizAttemptsRequest {
         course: course.clone(),
         assignment: assignment.clone(),
-        page_size: PAGE,
+        page_size: PAGE_SIZE,
         page_token,
     };
-    Ok(QuizResults { quiz, statistics, attempts: all(session, request, reply).await? })
+    Ok(QuizResults { quiz, statistics, attempts: list_all(session, request, reply).await? })
 }
 
-async fn waiting(
+async fn assignments_to_grade(
     session: &Session,
     courses: Vec<String>,
     reply: &Reply<Instructor>,
@@ -436,68 +439,75 @@ async fn waiting(
 async fn preview(session: &Session, files: ImportFiles, reply: &Reply<Instructor>) -> Result<Preview, Failure> {
     match files {
         ImportFiles::Roster { course, term, enrollments, users, remove_missing } => {
-            let others = users.into_iter().collect();
-            let wanted = Wanted { course, term, enrollments, others, remove_missing, ..Wanted::default() };
-            let Planned { mut rosters, answer, notes, .. } =
-                told(registrar::plan(&wanted, session).await, reply).await?;
+            let extra_files = users.into_iter().collect();
+            let wanted = RosterImportOptions {
+                course,
+                term,
+                enrollments,
+                extra_files,
+                remove_missing,
+                ..RosterImportOptions::default()
+            };
+            let RosterImportPlan { mut rosters, response, notes, .. } =
+                check_auth(registrar::plan(&wanted, session).await, reply).await?;
             let change = if rosters.len() == 1 {
                 Change::ImportRoster(rosters.remove(0))
             } else {
                 Change::ImportRosters(rosters)
             };
-            let sums = roster_sums(&answer);
-            Ok(Preview { change, rows: with_notes(answer.rows, &notes), sums })
+            let counts = roster_counts(&response);
+            Ok(Preview { change, rows: with_notes(response.rows, &notes), counts })
         }
         ImportFiles::Accounts(path) => {
-            let people = registrar::file(&path).and_then(|file| read_people(&[file]).map_err(registrar::bad_file));
-            let people = told(people, reply).await?;
+            let people = registrar::read_file(&path).and_then(|file| read_people(&[file]).map_err(registrar::bad_file));
+            let people = check_auth(people, reply).await?;
             let request = v1::ImportUsersRequest { csv: people.to_csv(|_| true), preview: true, partial: true };
             let answer = call(session, request.clone(), reply).await?;
             Ok(Preview {
-                sums: account_sums(&answer),
+                counts: account_counts(&answer),
                 rows: with_notes(answer.rows, &people.notes),
                 change: Change::ImportUsers(v1::ImportUsersRequest { preview: false, ..request }),
             })
         }
         ImportFiles::Teams { course, team_set, file } => {
-            let teams = registrar::file(&file).and_then(|file| read_teams(&file).map_err(registrar::bad_file));
-            let Teams { csv, notes } = told(teams, reply).await?;
+            let teams = registrar::read_file(&file).and_then(|file| read_teams(&file).map_err(registrar::bad_file));
+            let Teams { csv, notes } = check_auth(teams, reply).await?;
             let request = v1::ImportTeamsRequest { course, team_set, csv, preview: true, partial: true };
             let answer = call(session, request.clone(), reply).await?;
             Ok(Preview {
-                sums: team_sums(&answer),
+                counts: team_counts(&answer),
                 rows: with_notes(answer.rows, &notes),
                 change: Change::ImportTeams(v1::ImportTeamsRequest { preview: false, ..request }),
             })
         }
         ImportFiles::Items { course, file, topics, difficulty } => {
             let read = item::import(&course, &file, None, &topics, difficulty, session).await;
-            let imported = told(read, reply).await?;
+            let imported = check_auth(read, reply).await?;
             let count = |rows: usize| u32::try_from(rows).unwrap_or(u32::MAX);
-            let sums = vec![(count(imported.questions.len()), "added"), (count(imported.left_out()), "left out")];
+            let counts = vec![(count(imported.questions.len()), "added"), (count(imported.left_out()), "left out")];
             let rows = imported.questions.iter().map(question_row).chain(imported.notes.iter().map(note_row)).collect();
             let items = imported.questions.into_iter().map(|question| question.content).collect();
             Ok(Preview {
-                sums,
+                counts,
                 rows,
                 change: Change::CreateItems(v1::CreateItemsRequest { course, items, drafted: false }),
             })
         }
         ImportFiles::Copy(wanted) => {
-            let due = told(whole_course::preview_copy(&wanted, session).await, reply).await?;
-            let sums = vec![(u32::try_from(due.len()).unwrap_or(u32::MAX), "assignments")];
+            let due = check_auth(whole_course::preview_copy(&wanted, session).await, reply).await?;
+            let counts = vec![(u32::try_from(due.len()).unwrap_or(u32::MAX), "assignments")];
             let action = v1::ImportAction::Create.into();
             let row = |(subject, message)| v1::ImportRow { action, subject, message, ..Default::default() };
-            Ok(Preview { change: Change::CopyCourse(wanted), rows: due.into_iter().map(row).collect(), sums })
+            Ok(Preview { change: Change::CopyCourse(wanted), rows: due.into_iter().map(row).collect(), counts })
         }
         ImportFiles::Grades { request, file, mut excuses } => {
             let mut request = v1::ChangeGradesRequest { preview: true, ..*request };
             let mut notes = Vec::new();
             if let Some(path) = file {
                 let scope = (request.course.clone(), request.assignment.clone());
-                let file = told(registrar::file(&path), reply).await?;
+                let file = check_auth(registrar::read_file(&path), reply).await?;
                 let read = grade_file::read(&file, (&scope.0, &scope.1), false, session).await;
-                let read = told(read, reply).await?;
+                let read = check_auth(read, reply).await?;
                 (request.what, excuses, notes) = (read.what, read.excuses, read.notes);
             }
             let answer = match &request.what {
@@ -511,12 +521,12 @@ async fn preview(session: &Session, files: ImportFiles, reply: &Reply<Instructor
             } else {
                 Change::ImportGrades { request, excuses }
             };
-            Ok(Preview { sums: grade_sums(&answer), rows: with_notes(rows, &notes), change })
+            Ok(Preview { counts: grade_counts(&answer), rows: with_notes(rows, &notes), change })
         }
     }
 }
 
-/// The rows of a preview, and what is to be known of the file.
+/// Appends the notes from parsing an import file to a preview's rows.
 fn with_notes(mut rows: Vec<v1::ImportRow>, notes: &[FileNote]) -> Vec<v1::ImportRow> {
     rows.extend(notes.iter().map(|note| {
         let action = if note.left_out { v1::ImportAction::Refused } else { v1::ImportAction::Unchanged };
@@ -526,36 +536,36 @@ fn with_notes(mut rows: Vec<v1::ImportRow>, notes: &[FileNote]) -> Vec<v1::Impor
     rows
 }
 
-/// A student who is excused, as a row of a preview.
+/// Builds the preview row for an excused student.
 fn excuse_row(excuse: &Excuse) -> v1::ImportRow {
     let subject = format!("{} {}", excuse.username, excuse.slug);
     v1::ImportRow { line: excuse.line, action: v1::ImportAction::Update.into(), subject, message: "is excused".into() }
 }
 
-/// A question that would be added, as a row of a preview.
+/// Builds the preview row for a question that would be added.
 fn question_row(question: &Question) -> v1::ImportRow {
     let item = &question.content;
     v1::ImportRow {
-        line: line_of(&question.place),
+        line: line_of(&question.location),
         action: v1::ImportAction::Create.into(),
         subject: kind_name(item.kind()).replace('_', " "),
         message: first_line(&item.prompt),
     }
 }
 
-/// Returns what was left out, or differs from the file.
+/// Builds the preview row for a note about a question that was skipped or altered on import.
 fn note_row(note: &Note) -> v1::ImportRow {
     let action = if note.left_out > 0 { v1::ImportAction::Unspecified } else { v1::ImportAction::Update };
-    let message = if note.place.file.is_empty() { note.message.clone() } else { note.to_string() };
-    v1::ImportRow { line: line_of(&note.place), action: action.into(), message, ..Default::default() }
+    let message = if note.location.file.is_empty() { note.message.clone() } else { note.to_string() };
+    v1::ImportRow { line: line_of(&note.location), action: action.into(), message, ..Default::default() }
 }
 
-/// Lines of several files cannot be put in one order.
-fn line_of(place: &lectern_items::Location) -> u64 {
-    if place.file.is_empty() { place.line as u64 } else { 0 }
+/// Returns a location's line number, or 0 if the import has several files, whose line numbers aren't comparable.
+fn line_of(location: &lectern_items::Location) -> u64 {
+    if location.file.is_empty() { location.line as u64 } else { 0 }
 }
 
-/// Returns what happens to one grade, as a row of a preview.
+/// Builds the preview row for a change to one grade.
 fn grade_row(change: &v1::GradeChange) -> v1::ImportRow {
     let student = change.student.clone().unwrap_or_default();
     let points = |score: Option<i64>| score.map_or_else(|| "no grade".into(), points);
@@ -570,25 +580,25 @@ fn grade_row(change: &v1::GradeChange) -> v1::ImportRow {
     v1::ImportRow { line: change.line, action: action.into(), subject, message }
 }
 
-/// A change of many grades in numbers.
-pub fn grade_sums(answer: &v1::ChangeGradesResponse) -> Vec<(u32, &'static str)> {
+/// Returns the summary counts of a bulk grade change.
+pub fn grade_counts(answer: &v1::ChangeGradesResponse) -> Vec<(u32, &'static str)> {
     vec![(answer.changed, "changed"), (answer.unchanged, "unchanged")]
 }
 
-/// A roster's import in numbers.
-pub fn roster_sums(answer: &v1::ImportRosterResponse) -> Vec<(u32, &'static str)> {
+/// Returns the summary counts of a roster import.
+pub fn roster_counts(answer: &v1::ImportRosterResponse) -> Vec<(u32, &'static str)> {
     let leaving = answer.rows.iter().filter(|row| row.action() == v1::ImportAction::Delete).count();
     let leaving = Some(u32::try_from(leaving).unwrap_or(u32::MAX)).filter(|count| *count > 0);
-    let sums = [(answer.invited, "invited"), (answer.enrolled, "enrolled"), (answer.unchanged, "unchanged")];
-    sums.into_iter().chain(leaving.map(|count| (count, "leaving"))).collect()
+    let counts = [(answer.invited, "invited"), (answer.enrolled, "enrolled"), (answer.unchanged, "unchanged")];
+    counts.into_iter().chain(leaving.map(|count| (count, "leaving"))).collect()
 }
 
-/// An import of teams in numbers.
-pub fn team_sums(answer: &v1::ImportTeamsResponse) -> Vec<(u32, &'static str)> {
+/// Returns the summary counts of a team import.
+pub fn team_counts(answer: &v1::ImportTeamsResponse) -> Vec<(u32, &'static str)> {
     vec![(answer.moved, "moved"), (answer.unchanged, "unchanged")]
 }
 
-/// An import of accounts in numbers.
-pub fn account_sums(answer: &v1::ImportUsersResponse) -> Vec<(u32, &'static str)> {
+/// Returns the summary counts of an account import.
+pub fn account_counts(answer: &v1::ImportUsersResponse) -> Vec<(u32, &'static str)> {
     vec![(answer.created, "created"), (answer.unchanged, "unchanged")]
 }

@@ -1,4 +1,4 @@
-//! A student's work, and what is in its files.
+//! Loads a student's submission and the contents of its files for grading.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -12,35 +12,42 @@ use lectern_tui_kit::shared::call;
 
 use super::{Env, FileText, Message, Work};
 use crate::model::WorkRef;
-use crate::private;
+use crate::private_files;
 use crate::program::Instructor;
 
-/// Text of a file that is shown beside its grade: larger ones are opened outside.
-const SHOWN_BYTES: u64 = 512 * 1024;
+/// The maximum size of a text file to show while grading. Larger files must be opened in an external viewer.
+const MAX_TEXT_BYTES: u64 = 512 * 1024;
 /// Archives that are fetched to list what is in them.
-const ARCHIVE_BYTES: u64 = 16 * 1024 * 1024;
-/// Pages of a PDF that are shown.
-const SHOWN_PAGES: u32 = 50;
-/// The longest that a submission waits for what its tests say.
-const CHECK_PATIENCE: Duration = Duration::from_secs(2);
-/// Files of one submission that are fetched to be shown.
-pub const SHOWN_FILES: usize = 20;
+const MAX_ARCHIVE_BYTES: u64 = 16 * 1024 * 1024;
+/// The maximum number of PDF pages to show.
+const MAX_PDF_PAGES: u32 = 50;
+/// How long to wait for test results before showing a submission without them.
+const CHECK_TIMEOUT: Duration = Duration::from_secs(2);
+/// The maximum number of files to download and show for one submission.
+pub const MAX_SHOWN_FILES: usize = 20;
 
-/// The submission first, then what is in its files: each is shown as soon as it is there. The attempt that counts for 0.
-pub(super) async fn work(env: &Env, place: &WorkRef, attempt: u32, reply: &Reply<Instructor>) -> Result<Work, Failure> {
+/// Loads a student's submission and then its files, sending each to the screen as soon as it arrives. Attempt 0 selects
+/// the attempt that counts.
+pub(super) async fn load_work(
+    env: &Env,
+    work_ref: &WorkRef,
+    attempt: u32,
+    reply: &Reply<Instructor>,
+) -> Result<Work, Failure> {
     let request = v1::GetSubmissionRequest {
-        course: place.hw.course.clone(),
-        assignment: place.hw.assignment.clone(),
-        user: place.user.clone(),
+        course: work_ref.hw.course.clone(),
+        assignment: work_ref.hw.assignment.clone(),
+        user: work_ref.user.clone(),
         attempt,
     };
-    let (answer, mut check) = tokio::join!(call(&env.session, request, reply), check(&env.session, place, attempt));
+    let (answer, mut check) =
+        tokio::join!(call(&env.session, request, reply), fetch_check(&env.session, work_ref, attempt));
     if let Ok(answer) = &answer
-        && let Some(read) = &answer.submission
-        && check.as_ref().is_some_and(|check| check.attempt != read.attempt)
+        && let Some(submission) = &answer.submission
+        && check.as_ref().is_some_and(|check| check.attempt != submission.attempt)
     {
-        // Another attempt than the latest counts.
-        check = self::check(&env.session, place, read.attempt).await;
+        // The results are for the latest attempt, but an earlier one counts. Fetch its results instead.
+        check = self::fetch_check(&env.session, work_ref, submission.attempt).await;
     }
     let work = match answer {
         Ok(answer) => Work {
@@ -50,39 +57,42 @@ pub(super) async fn work(env: &Env, place: &WorkRef, attempt: u32, reply: &Reply
             marking: answer.marking,
             check,
         },
-        Err(failure) if failure.is_for("NOT_FOUND") => without_files(marks(&env.session, place, reply).await?),
+        Err(failure) if failure.has_reason("NOT_FOUND") => {
+            without_files(fetch_marks(&env.session, work_ref, reply).await?)
+        }
         Err(failure) => return Err(failure),
     };
-    reply.send(Message::Work(place.clone(), Ok(work.clone()))).await;
-    for file in work.submission.files.iter().take(SHOWN_FILES) {
+    reply.send(Message::Work(work_ref.clone(), Ok(work.clone()))).await;
+    for file in work.submission.files.iter().take(MAX_SHOWN_FILES) {
         let text = file_text(env, file).await;
         reply.send(Message::FileText(file.file_id.clone(), text)).await;
     }
     Ok(work)
 }
 
-/// Reads the results of automatic tests for an attempt; the latest for 0. The work can be graded without them.
-async fn check(session: &Session, place: &WorkRef, attempt: u32) -> Option<Box<v1::Check>> {
-    let found = lectern_cli::check::get(&place.hw, &place.user, attempt, session);
-    tokio::time::timeout(CHECK_PATIENCE, found).await.ok()?.ok()?.map(Box::new)
+/// Fetches an attempt's automatic test results. Attempt 0 selects the latest. Returns `None` on an error or timeout,
+/// since grading works without the results.
+async fn fetch_check(session: &Session, work_ref: &WorkRef, attempt: u32) -> Option<Box<v1::Check>> {
+    let found = lectern_cli::check::get(&work_ref.hw, &work_ref.user, attempt, session);
+    tokio::time::timeout(CHECK_TIMEOUT, found).await.ok()?.ok()?.map(Box::new)
 }
 
-/// Makes the work of a student who submitted on paper, or nothing. It can be marked, and may have a grade.
+/// Builds the `Work` for a student who submitted on paper or not at all. It can still have rubric scores and a grade.
 fn without_files(answer: v1::GetMarkingResponse) -> Work {
     let submission = v1::Submission { grade: answer.grade, ..v1::Submission::default() };
     Work { submission, marking: answer.marking, ..Work::default() }
 }
 
-/// The marks of the attempt that counts.
-pub(super) async fn marks(
+/// Fetches the rubric scores of the attempt that counts.
+pub(super) async fn fetch_marks(
     session: &Session,
-    place: &WorkRef,
+    work_ref: &WorkRef,
     reply: &Reply<Instructor>,
 ) -> Result<v1::GetMarkingResponse, Failure> {
     let request = v1::GetMarkingRequest {
-        course: place.hw.course.clone(),
-        assignment: place.hw.assignment.clone(),
-        user: place.user.clone(),
+        course: work_ref.hw.course.clone(),
+        assignment: work_ref.hw.assignment.clone(),
+        user: work_ref.user.clone(),
         attempt: 0,
     };
     call(session, request, reply).await
@@ -91,25 +101,25 @@ pub(super) async fn marks(
 async fn file_text(env: &Env, file: &v1::FileRef) -> FileText {
     let session = &env.session;
     if file.name.to_lowercase().ends_with(".pdf") {
-        return pages_of(session, file).await;
+        return pdf_text(session, file).await;
     }
-    let is_archive = archive::is_one(&file.name);
+    let is_archive = archive::is_archive(&file.name);
     if is_binary(&file.name) && !is_archive {
         return FileText::Other;
     }
     let max_bytes = match (is_archive, is_notebook(&file.name)) {
-        (true, _) => ARCHIVE_BYTES,
+        (true, _) => MAX_ARCHIVE_BYTES,
         (_, true) => MAX_NOTEBOOK_BYTES,
-        _ => SHOWN_BYTES,
+        _ => MAX_TEXT_BYTES,
     };
     if file.size > max_bytes {
         return too_large(max_bytes);
     }
     let fetched = async {
-        let _alone = env.fetching.lock().await;
-        let path = cached(session, file)?;
+        let _guard = env.download_lock.lock().await;
+        let path = cache_path(session, file)?;
         lectern_client::download(session.client(), &file.file_id, &path, true, &|_| {}).await?;
-        private::read(&path)
+        private_files::read(&path)
     };
     let fetched = fetched.await;
     if let (true, Ok(bytes)) = (is_archive, &fetched) {
@@ -119,17 +129,17 @@ async fn file_text(env: &Env, file: &v1::FileRef) -> FileText {
         };
     }
     match fetched {
-        Ok(bytes) => shown(&file.name, &bytes),
+        Ok(bytes) => decode_file(&file.name, &bytes),
         Err(failure) => FileText::Failed(failure),
     }
 }
 
-/// A notebook by its cells, any other text in the encoding that it has.
-fn shown(name: &str, bytes: &[u8]) -> FileText {
+/// Parses a notebook into cells, or decodes any other file as text, detecting its encoding.
+fn decode_file(name: &str, bytes: &[u8]) -> FileText {
     match is_notebook(name).then(|| Notebook::read(bytes)) {
         Some(Ok(notebook)) => FileText::Notebook(notebook),
         Some(Err(error)) if error != NotebookError::Invalid => FileText::Refused(error.to_string()),
-        _ if bytes.len() as u64 > SHOWN_BYTES => too_large(SHOWN_BYTES),
+        _ if bytes.len() as u64 > MAX_TEXT_BYTES => too_large(MAX_TEXT_BYTES),
         _ => decode(bytes).map_or(FileText::Other, |decoded| FileText::Text(decoded.text)),
     }
 }
@@ -138,9 +148,9 @@ fn too_large(max_bytes: u64) -> FileText {
     FileText::Refused(format!("it is larger than {}", text::size(max_bytes)))
 }
 
-/// The text of a PDF, as the cluster's extractor reads it; none where it cannot.
-async fn pages_of(session: &Session, file: &v1::FileRef) -> FileText {
-    let request = v1::ReadFilePagesRequest { file_id: file.file_id.clone(), first_page: 1, page_count: SHOWN_PAGES };
+/// Fetches a PDF's text from the cluster. Returns `FileText::Other` if the cluster can't extract it.
+async fn pdf_text(session: &Session, file: &v1::FileRef) -> FileText {
+    let request = v1::ReadFilePagesRequest { file_id: file.file_id.clone(), first_page: 1, page_count: MAX_PDF_PAGES };
     match session.call(request).await {
         Ok(answer) => {
             let page = |page: &v1::Page| {
@@ -155,22 +165,22 @@ async fn pages_of(session: &Session, file: &v1::FileRef) -> FileText {
     }
 }
 
-/// Names of files that hold no text, so that they need not be fetched to be looked at.
+/// Returns true if the file extension indicates a binary format, which isn't worth downloading for display.
 fn is_binary(name: &str) -> bool {
-    const ENDINGS: [&str; 16] = [
+    const EXTENSIONS: [&str; 16] = [
         "pdf", "png", "jpg", "jpeg", "gif", "webp", "zip", "gz", "tar", "xz", "docx", "xlsx", "pptx", "odt", "mp4",
         "jar",
     ];
-    let ending = Path::new(name).extension().map(|ending| ending.to_string_lossy().to_lowercase());
-    ending.is_some_and(|ending| ENDINGS.contains(&ending.as_str()))
+    let extension = Path::new(name).extension().map(|extension| extension.to_string_lossy().to_lowercase());
+    extension.is_some_and(|extension| EXTENSIONS.contains(&extension.as_str()))
 }
 
-/// Returns where a fetched file lies: below the program's own state.
-fn cached(session: &Session, file: &v1::FileRef) -> Result<PathBuf, Failure> {
+/// Returns the download path for a file, under the program's state directory. Creates the parent directory.
+fn cache_path(session: &Session, file: &v1::FileRef) -> Result<PathBuf, Failure> {
     let name = transfer::local_name(&file.name);
     let name = name.file_name().map_or_else(|| "file".into(), PathBuf::from);
     let dir = session.profiles().dirs().state.join("submissions").join(transfer::local_name(&file.file_id));
-    private::make_dir(&dir)?;
+    private_files::make_dir(&dir)?;
     Ok(dir.join(name))
 }
 
@@ -183,24 +193,25 @@ mod tests {
     use crate::model::grading_session::GradingSession;
 
     #[test]
-    fn notebooks_are_cells_and_older_encodings_are_text() {
+    fn decodes_notebooks_and_legacy_encodings() {
         let cells = br#"{"cells": [{"cell_type": "code", "source": "x = 1"}]}"#;
-        let FileText::Notebook(notebook) = shown("walk.ipynb", cells) else { panic!("no notebook") };
+        let FileText::Notebook(notebook) = decode_file("walk.ipynb", cells) else { panic!("no notebook") };
         assert_eq!(notebook.text(), "-- cell 1: code --\n 1  x = 1\n");
-        assert_eq!(shown("area.py", b"# Gr\xf6\xdfe"), FileText::Text("# Größe".into()));
-        assert_eq!(shown("a.out", b"\x7fELF\0"), FileText::Other);
+        assert_eq!(decode_file("area.py", b"# Gr\xf6\xdfe"), FileText::Text("# Größe".into()));
+        assert_eq!(decode_file("a.out", b"\x7fELF\0"), FileText::Other);
     }
 
+    /// Missing work can have an automatic grade. A new score must use that grade's revision as its base.
     #[test]
-    fn the_score_that_missing_work_got_is_changed_in_its_knowledge() {
-        let (mut grading, place) = (GradingSession::default(), WorkRef::default());
+    fn grading_missing_work_uses_existing_revision() {
+        let (mut grading, work_ref) = (GradingSession::default(), WorkRef::default());
         let grade = v1::Grade { revision: 1, automatic: true, ..v1::Grade::default() };
         let work = without_files(v1::GetMarkingResponse { grade: Some(grade), marking: None });
-        grading.judged_by(&place.hw, v1::Rubric::default());
-        grading.asked(&place, RequestId(1));
-        grading.came(&place, RequestId(1), Ok(work));
-        grading.type_score(&place, "5".into());
-        let Ok(Some(Effect::Grade { request, .. })) = grading.hand_over(&place) else { panic!("no grade") };
+        grading.set_rubric(&work_ref.hw, v1::Rubric::default());
+        grading.start_load(&work_ref, RequestId(1));
+        grading.finish_load(&work_ref, RequestId(1), Ok(work));
+        grading.type_score(&work_ref, "5".into());
+        let Ok(Some(Effect::Grade { request, .. })) = grading.start_save(&work_ref) else { panic!("no grade") };
         assert_eq!((request.attempt, request.base_revision), (0, 1));
     }
 }

@@ -1,8 +1,8 @@
-//! The model that the screens share: the signed-in user, loaded data, and the grading session.
+//! The state shared by all screens: the signed-in user, cached data and the grading session.
 
 pub mod grading_session;
+pub mod line_comments;
 pub mod names;
-pub mod notes;
 pub mod save;
 pub mod sheet;
 
@@ -14,83 +14,83 @@ use lectern_tui_kit::shared::account;
 
 use grading_session::GradingSession;
 
-/// One student's work on an assignment.
+/// Identifies one student's work on an assignment.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub struct WorkRef {
-    /// The assignment.
+    /// The course and assignment.
     pub hw: AssignmentRef,
     /// The student's username.
     pub user: String,
 }
 
-/// The model that the screens share.
+/// The state shared by all screens.
 #[derive(Default)]
 pub struct Model {
     /// The state of the account screens.
     pub account: account::State,
-    /// The same person, once the cluster has said who it is.
+    /// The signed-in user, once loaded from the cluster.
     pub me: Option<v1::User>,
-    /// Data loaded earlier, with which screens open.
-    pub known: Known,
-    /// Grades: typed, on their way, saved.
+    /// Previously loaded data, which screens show while they reload.
+    pub cache: Cache,
+    /// The state of grading: loaded submissions, typed input and saves.
     pub grading: GradingSession,
-    /// The text of a join code that was just made, for the screen below.
-    pub made_code: Option<String>,
+    /// A newly created join code, passed from the form to the join code list.
+    pub new_join_code: Option<String>,
 }
 
-/// Data loaded earlier, by course or assignment.
+/// A cache of previously loaded data, keyed by course slug or assignment.
 #[derive(Default)]
-pub struct Known {
+pub struct Cache {
     /// The home view.
     pub home: Option<v1::GetHomeResponse>,
     /// Courses by slug.
     pub courses: BTreeMap<String, v1::Course>,
-    /// Assignments of a course.
+    /// Each course's assignments.
     pub assignments: BTreeMap<String, Vec<v1::Assignment>>,
-    /// People of a course.
+    /// Each course's enrollments.
     pub people: BTreeMap<String, Vec<v1::Enrollment>>,
-    /// Everyone's attempt that counts.
+    /// For each assignment, a summary of every student's counted attempt.
     pub submissions: BTreeMap<AssignmentRef, Vec<v1::SubmissionSummary>>,
-    /// Groups and policies of courses.
+    /// Each course's assignment groups and grading policy.
     pub policies: BTreeMap<String, v1::GetGradingPolicyResponse>,
-    /// The holds: who is grading what.
+    /// Each assignment's grading holds, which show who is grading which student.
     pub holds: BTreeMap<AssignmentRef, Vec<v1::GradingHold>>,
-    /// The first page of a gradebook.
+    /// The first page of each course's gradebook.
     pub gradebooks: BTreeMap<String, v1::GetGradebookResponse>,
 }
 
 impl Model {
-    /// Rights of the account, as far as they are known.
+    /// Returns the user's account rights. The user has no rights until the account is loaded.
     pub fn rights(&self) -> v1::AccountRights {
         self.me.as_ref().and_then(|me| me.rights).unwrap_or_default()
     }
 
-    /// The id of a course, where it is known: changes name courses by it.
+    /// Returns a course's id, if loaded. Change events identify courses by id.
     pub fn course_id(&self, slug: &str) -> Option<&str> {
-        let known = self.known.courses.get(slug).map(|course| course.course_id.as_str());
-        known.or_else(|| self.at_home(slug).map(|course| course.course_id.as_str())).filter(|id| !id.is_empty())
+        let cached = self.cache.courses.get(slug).map(|course| course.course_id.as_str());
+        cached.or_else(|| self.home_course(slug).map(|course| course.course_id.as_str())).filter(|id| !id.is_empty())
     }
 
-    /// The time zone that the dates of a course are typed in; empty where it is not known.
+    /// Returns the time zone in which a course's dates are entered, or an empty string if the course isn't loaded.
     pub fn time_zone(&self, slug: &str) -> &str {
-        let known = self.known.courses.get(slug).map(|course| course.time_zone.as_str());
-        known.or_else(|| self.at_home(slug).map(|course| course.time_zone.as_str())).unwrap_or_default()
+        let cached = self.cache.courses.get(slug).map(|course| course.time_zone.as_str());
+        cached.or_else(|| self.home_course(slug).map(|course| course.time_zone.as_str())).unwrap_or_default()
     }
 
-    /// Returns what the home view says of a course.
-    pub fn at_home(&self, slug: &str) -> Option<&v1::HomeCourse> {
-        self.known.home.as_ref()?.courses.iter().find(|course| course.slug == slug)
+    /// Returns a course's entry in the home view.
+    pub fn home_course(&self, slug: &str) -> Option<&v1::HomeCourse> {
+        self.cache.home.as_ref()?.courses.iter().find(|course| course.slug == slug)
     }
 
-    /// Everyone's attempts on an assignment came: namesakes are told apart in them.
-    pub fn heard_submissions(&mut self, hw: &AssignmentRef, rows: &mut [v1::SubmissionSummary]) {
-        names::tell_apart(rows.iter_mut().filter_map(|row| row.submitter.as_mut()));
-        self.grading.heard_all(hw, rows);
-        self.known.submissions.insert(hw.clone(), rows.to_vec());
+    /// Stores an assignment's submission list and its grades. Appends usernames to duplicate student names in `rows`.
+    pub fn set_submissions(&mut self, hw: &AssignmentRef, rows: &mut [v1::SubmissionSummary]) {
+        names::disambiguate(rows.iter_mut().filter_map(|row| row.submitter.as_mut()));
+        self.grading.update_from_submissions(hw, rows);
+        self.cache.submissions.insert(hw.clone(), rows.to_vec());
     }
 
-    /// Everything of the person who was here before is forgotten.
-    pub fn forget(&mut self) {
+    /// Clears all of the previous user's data, keeping only the state of the account screens.
+    pub fn clear_user_data(&mut self) {
         let account = std::mem::take(&mut self.account);
         *self = Self { account, ..Self::default() };
     }

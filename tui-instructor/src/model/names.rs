@@ -1,65 +1,70 @@
-//! Students of the same name, told apart by their usernames.
+//! Formats students' names, adding usernames to distinguish students with the same name.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_proto::v1::PersonRef;
 use lectern_tui_kit::text;
 
-/// Room for a name in a table, also where it is narrow.
-const NAME_CELLS: usize = 20;
+/// The width available for a name in a table, in terminal cells, even on a narrow screen.
+const MIN_COLUMN_WIDTH: usize = 20;
 
-/// Adds the username to each name that others of these people have, too: `Ana Souza (asouza2)`. Told twice, it changes
-/// nothing.
-pub fn tell_apart<'p>(people: impl IntoIterator<Item = &'p mut PersonRef>) {
+/// Appends the username to every name that several of the given people share, e.g. `Ana Souza (asouza2)`. Calling this
+/// again has no further effect.
+pub fn disambiguate<'p>(people: impl IntoIterator<Item = &'p mut PersonRef>) {
     let people: Vec<&mut PersonRef> = people.into_iter().collect();
     let mut usernames: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
     for person in &people {
-        usernames.entry(text::folded(own(person))).or_default().insert(&person.username);
+        usernames.entry(text::folded(base_name(person))).or_default().insert(&person.username);
     }
     let shared: BTreeSet<String> =
         usernames.into_iter().filter(|(_, all)| all.len() > 1).map(|(name, _)| name).collect();
     for person in people {
-        let own = own(person);
-        if !own.is_empty() && own.len() == person.name.len() && shared.contains(&text::folded(own)) {
-            person.name = format!("{own}{}", username(person));
+        let base = base_name(person);
+        if !base.is_empty() && base.len() == person.name.len() && shared.contains(&text::folded(base)) {
+            person.name = format!("{base}{}", username_suffix(person));
         }
     }
 }
 
-/// Returns the name, or the username where there is none.
+/// Returns a person's name, or their username if the name is empty.
 pub fn name(person: &PersonRef) -> String {
     text::clean(if person.name.is_empty() { &person.username } else { &person.name })
 }
 
-/// Returns the name with the username behind it.
+/// Returns a person's name followed by their username in parentheses.
 pub fn with_username(person: &PersonRef) -> String {
-    if person.name.is_empty() { name(person) } else { text::clean(&format!("{}{}", own(person), username(person))) }
+    if person.name.is_empty() {
+        name(person)
+    } else {
+        text::clean(&format!("{}{}", base_name(person), username_suffix(person)))
+    }
 }
 
-fn username(person: &PersonRef) -> String {
+fn username_suffix(person: &PersonRef) -> String {
     format!(" ({})", person.username)
 }
 
-/// Returns the name without what was added to it.
-fn own(person: &PersonRef) -> &str {
-    person.name.strip_suffix(&username(person)).unwrap_or(&person.name)
+/// Returns a person's name without the username that `disambiguate` may have appended.
+fn base_name(person: &PersonRef) -> &str {
+    person.name.strip_suffix(&username_suffix(person)).unwrap_or(&person.name)
 }
 
-/// Fits a name into `room` columns. Of two parts the first is cut, so that namesakes stay different.
-pub fn fit(person: &PersonRef, room: usize, ellipsis: &str) -> String {
-    let (own, username) = (own(person), username(person));
-    let left = room.saturating_sub(text::width(&username));
-    if own.len() == person.name.len() || left < 2 {
-        return text::fit(&name(person), room, ellipsis);
+/// Truncates a name to `width` columns. An appended username is kept if possible, so that students with the same name
+/// remain distinguishable.
+pub fn fit(person: &PersonRef, width: usize, ellipsis: &str) -> String {
+    let (base, suffix) = (base_name(person), username_suffix(person));
+    let name_width = width.saturating_sub(text::width(&suffix));
+    if base.len() == person.name.len() || name_width < 2 {
+        return text::fit(&name(person), width, ellipsis);
     }
-    text::fit(&text::clean(own), left, ellipsis) + &text::clean(&username)
+    text::fit(&text::clean(base), name_width, ellipsis) + &text::clean(&suffix)
 }
 
-/// Fits a name into a column of a table, which is at least [`NAME_CELLS`] wide.
+/// Formats a name for a table column that is at least [`MIN_COLUMN_WIDTH`] wide.
 pub fn in_column(person: Option<&PersonRef>, ellipsis: &str) -> String {
     match person {
-        Some(person) if own(person).len() < person.name.len() => {
-            fit(person, NAME_CELLS.max(text::width(&username(person)) + 8), ellipsis)
+        Some(person) if base_name(person).len() < person.name.len() => {
+            fit(person, MIN_COLUMN_WIDTH.max(text::width(&username_suffix(person)) + 8), ellipsis)
         }
         Some(person) => name(person),
         None => String::new(),
@@ -80,24 +85,24 @@ mod tests {
     }
 
     #[test]
-    fn only_namesakes_have_their_username_beside_their_name_and_only_once() {
+    fn appends_username_to_duplicate_names_once() {
         let mut all =
             people(&[("asouza", "Ana Souza"), ("ben", "Ben Ray"), ("asouza2", "Ana Souza"), ("x", ""), ("y", "")]);
         for _ in 0..2 {
-            tell_apart(&mut all);
+            disambiguate(&mut all);
             let names: Vec<&str> = all.iter().map(|person| &*person.name).collect();
             assert_eq!(names, ["Ana Souza (asouza)", "Ben Ray", "Ana Souza (asouza2)", "", ""]);
         }
-        // Those of the next page come later, and the same student comes twice.
+        // A second page adds another Ana Souza, and repeats Ben, who isn't a duplicate of himself.
         let mut more = people(&[("ana3", "Ana Souza"), ("ben", "Ben Ray")]);
-        tell_apart(all.iter_mut().chain(&mut more));
+        disambiguate(all.iter_mut().chain(&mut more));
         assert_eq!((&*more[0].name, &*more[1].name), ("Ana Souza (ana3)", "Ben Ray"));
     }
 
     #[test]
-    fn where_there_is_no_room_namesakes_still_look_different() {
+    fn truncation_keeps_username_if_it_fits() {
         let mut all = people(&[("mc1", "Maximiliana Constantinescu"), ("mc2", "Maximiliana Constantinescu")]);
-        tell_apart(&mut all);
+        disambiguate(&mut all);
         assert_eq!(fit(&all[0], 16, "…"), "Maximilia… (mc1)");
         assert_eq!(fit(&all[1], 16, "…"), "Maximilia… (mc2)");
         assert_eq!(fit(&all[1], 5, "…"), "Maxi…");

@@ -1,106 +1,107 @@
-//! The typed input for one student, and the grade that it becomes on its way to the cluster.
+//! The types for grading without a rubric: a grader's typed input, and the save that sends it to the cluster.
 
 use lectern_cli::format::points;
 use lectern_proto::v1;
 use lectern_tui_kit::remote::Failure;
 use serde::{Deserialize, Serialize};
 
-/// The typed input for one student.
+/// The grade typed for one student, not yet validated or sent.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Entry {
-    /// The score, letter by letter; none while it was not touched.
+pub struct GradeInput {
+    /// The score as typed, or `None` if it wasn't edited.
     pub score: Option<String>,
-    /// The feedback; none while it was not touched.
+    /// The feedback, or `None` if it wasn't edited.
     pub feedback: Option<String>,
-    /// Of a team's work: whether the grade is this student's alone; none while that was not touched.
+    /// For team work, whether the grade applies to this student only. `None` if it wasn't edited.
     pub alone: Option<bool>,
-    /// Whether the late deduction is waived; none if that was not touched.
+    /// Whether the late deduction is waived, or `None` if it wasn't edited.
     pub waived: Option<bool>,
-    /// The attempt that was on the screen when the typing began; none while the work was not here yet.
+    /// The attempt shown when typing began, or `None` if the submission wasn't loaded yet.
     pub attempt: Option<u32>,
-    /// The revision of the grade that was known then; none where it is the newest that is known.
+    /// The grade's revision when typing began. If `None`, the save is based on the newest known revision.
     pub seen: Option<u64>,
 }
 
-/// A grade on its way.
+/// A grade that was sent to the cluster.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Save {
-    /// The same for all tries.
+    /// The idempotency key, reused for every retry.
     pub key: String,
-    /// The grade.
+    /// The request that was sent.
     pub request: v1::SetGradeRequest,
-    /// The state of the save.
+    /// The save's progress or outcome.
     pub state: SaveState,
-    /// The input typed since then, to be saved next.
-    pub(super) next: Option<Draft>,
+    /// A newer grade that is queued to be sent after this one.
+    pub(super) next: Option<ParsedGrade>,
 }
 
 /// The state of a save.
 #[derive(Clone, Debug, PartialEq)]
 pub enum SaveState {
-    /// On its way.
+    /// The request is in flight.
     Pending,
-    /// It could not be saved yet, and is tried again by itself.
+    /// The request failed with a transient error, and is retried automatically.
     Waiting(Failure),
-    /// The cluster has it.
+    /// The cluster saved the grade.
     Saved,
-    /// The cluster refused it; what was typed is an [`Entry`] again.
+    /// The cluster refused the grade. The input was moved back into a [`GradeInput`].
     Failed(Failure),
 }
 
-/// A score and feedback that are complete.
+/// A validated grade that is ready to be sent.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct Draft {
+pub(super) struct ParsedGrade {
     pub(super) score: i64,
     pub(super) feedback: String,
     pub(super) attempt: u32,
-    /// For this student alone.
-    pub(super) alone: bool,
-    /// Lateness costs nothing.
+    /// Whether the grade applies to this student only, rather than to their team.
+    pub(super) individual: bool,
+    /// Whether the late deduction is waived.
     pub(super) waived: bool,
 }
 
-impl Entry {
-    /// Restores what was sent, except for fields that were changed since.
-    pub(super) fn take_back(&mut self, sent: Draft) {
+impl GradeInput {
+    /// Fills in the input from a grade that was sent, keeping any fields that were edited since.
+    pub(super) fn restore(&mut self, sent: ParsedGrade) {
         self.score.get_or_insert_with(|| points(sent.score));
         self.feedback.get_or_insert(sent.feedback);
-        self.alone.get_or_insert(sent.alone);
+        self.alone.get_or_insert(sent.individual);
         self.waived.get_or_insert(sent.waived);
         self.attempt = Some(sent.attempt);
     }
 }
 
 impl SaveState {
-    /// Returns whether the cluster has not decided yet.
-    pub(super) fn is_on_its_way(&self) -> bool {
+    /// Returns true if the cluster hasn't accepted or refused the save yet.
+    pub(super) fn is_in_flight(&self) -> bool {
         matches!(self, Self::Pending | Self::Waiting(_))
     }
 }
 
 impl Save {
-    pub(super) fn is_on_its_way(&self) -> bool {
-        self.state.is_on_its_way()
+    pub(super) fn is_in_flight(&self) -> bool {
+        self.state.is_in_flight()
     }
 
-    pub(super) fn draft(&self) -> Draft {
-        let v1::SetGradeRequest { score, attempt, only_this_student: alone, waive_late: waived, .. } = self.request;
-        Draft { score, feedback: self.request.feedback.clone(), attempt, alone, waived }
+    pub(super) fn sent_grade(&self) -> ParsedGrade {
+        let v1::SetGradeRequest { score, attempt, only_this_student: individual, waive_late: waived, .. } =
+            self.request;
+        ParsedGrade { score, feedback: self.request.feedback.clone(), attempt, individual, waived }
     }
 }
 
-impl Draft {
-    /// Returns whether saving it would change nothing.
-    pub(super) fn says_the_same(&self, grade: &v1::Grade) -> bool {
-        entered(grade) == self.score
+impl ParsedGrade {
+    /// Returns true if this equals the saved `grade`, so that saving would change nothing.
+    pub(super) fn matches(&self, grade: &v1::Grade) -> bool {
+        entered_score(grade) == self.score
             && grade.feedback == self.feedback
             && grade.attempt == self.attempt
-            && grade.own == self.alone
+            && grade.own == self.individual
             && grade.late_waived == self.waived
     }
 }
 
-/// The score as the grader gave it, before points were deducted.
-pub(super) fn entered(grade: &v1::Grade) -> i64 {
+/// Returns the score that the grader entered, before the late deduction.
+pub(super) fn entered_score(grade: &v1::Grade) -> i64 {
     grade.score + grade.points_deducted
 }

@@ -1,11 +1,11 @@
-//! The marks of one work: as the cluster has them, on their way, and as they are typed.
+//! Tracks the rubric scores of one submission in three layers: saved, in flight and typed.
 //!
-//! Each mark is changed on the revision that was on the screen when the person began: what somebody else marks meanwhile is
-//! shown, and never overwritten unseen. What is typed stays typed until the cluster has taken it.
+//! Each change is based on the revision shown when the grader began editing. Another grader's concurrent change is
+//! therefore shown, and never silently overwritten. Typed input is kept until the cluster has saved it.
 
 use std::collections::BTreeMap;
 
-use lectern_cli::format::{parse_change, parse_points, points};
+use lectern_cli::format::{parse_points, parse_signed_points, points};
 use lectern_grading::rubric;
 use lectern_proto::v1::{self, Criterion, MarkChange, Scoring};
 use lectern_tui_kit::remote::Failure;
@@ -15,23 +15,23 @@ use super::WorkRef;
 use super::save::SaveState;
 use crate::effects::Effect;
 
-/// The mark of one criterion, as it is typed or shown.
+/// The score for one rubric criterion, as typed or displayed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mark {
-    /// It is marked at all.
+    /// Whether the criterion has been scored.
     pub given: bool,
-    /// Keys of the levels that apply.
+    /// The keys of the selected levels.
     pub levels: Vec<String>,
-    /// Points given by hand, letter by letter, instead of levels.
+    /// Manually entered points, as typed. They are used instead of levels.
     pub points: Option<String>,
-    /// For the student.
+    /// A comment for the student.
     pub comment: String,
 }
 
 impl Mark {
     const NONE: Self = Self { given: false, levels: Vec::new(), points: None, comment: String::new() };
 
-    fn of(mark: &v1::CriterionMark) -> Self {
+    fn from_saved(mark: &v1::CriterionMark) -> Self {
         Self {
             given: !mark.cleared,
             levels: mark.levels.clone(),
@@ -40,8 +40,8 @@ impl Mark {
         }
     }
 
-    /// Returns what it comes to; none where it is not marked, or half typed.
-    pub fn worth(&self, criterion: &Criterion) -> Option<i64> {
+    /// Returns the points awarded, or `None` if the criterion isn't scored or the typed points aren't a valid number.
+    pub fn awarded_points(&self, criterion: &Criterion) -> Option<i64> {
         match &self.points {
             _ if !self.given => None,
             Some(typed) => parse_points(typed).ok(),
@@ -50,81 +50,82 @@ impl Mark {
     }
 }
 
-/// The unsaved input.
+/// The unsaved input for one submission that is graded with a rubric.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Typed {
-    /// With the revision that was seen; none where it is the newest that is known.
+pub struct RubricInput {
+    /// The edited scores by criterion, each with its base revision. `None` stands for the newest known revision.
     marks: BTreeMap<String, (Option<u64>, Mark)>,
     adjustment: Option<String>,
     feedback: Option<String>,
     waived: Option<bool>,
     overall_seen: Option<u64>,
-    /// The attempt that was on the screen.
+    /// The attempt shown when typing began.
     attempt: Option<u32>,
 }
 
-impl Typed {
+impl RubricInput {
     fn is_empty(&self) -> bool {
-        self.marks.is_empty() && !self.is_overall()
+        self.marks.is_empty() && !self.has_overall_edits()
     }
 
-    /// Returns whether something is about the work as a whole.
-    fn is_overall(&self) -> bool {
+    /// Returns true if any overall field was edited: the adjustment, feedback or late waiver.
+    fn has_overall_edits(&self) -> bool {
         self.adjustment.is_some() || self.feedback.is_some() || self.waived.is_some()
     }
 
-    /// Restores earlier input, unless there is newer. All of it is based on what was seen then.
-    fn go_on_from(&mut self, before: Self) {
-        if before.is_overall() {
-            self.overall_seen = before.overall_seen;
+    /// Merges in earlier input. Newer values take precedence, but the earlier base revisions and attempt are used.
+    fn merge_earlier(&mut self, earlier: Self) {
+        if earlier.has_overall_edits() {
+            self.overall_seen = earlier.overall_seen;
         }
-        for (key, (seen, mark)) in before.marks {
-            self.marks.entry(key).or_insert((None, mark)).0 = seen;
+        for (key, (base_revision, mark)) in earlier.marks {
+            self.marks.entry(key).or_insert((None, mark)).0 = base_revision;
         }
-        self.adjustment = self.adjustment.take().or(before.adjustment);
-        self.feedback = self.feedback.take().or(before.feedback);
-        self.waived = self.waived.or(before.waived);
-        self.attempt = before.attempt.or(self.attempt);
+        self.adjustment = self.adjustment.take().or(earlier.adjustment);
+        self.feedback = self.feedback.take().or(earlier.feedback);
+        self.waived = self.waived.or(earlier.waived);
+        self.attempt = earlier.attempt.or(self.attempt);
     }
 }
 
-/// Marks on their way, or what became of them.
+/// Rubric scores that were sent to the cluster, and the state of that save.
 #[derive(Clone, Debug)]
 struct Save {
     key: String,
-    sent: Typed,
+    sent: RubricInput,
     state: SaveState,
-    /// More was handed over meanwhile.
-    again: bool,
+    /// Whether another save is queued behind this one.
+    has_queued: bool,
 }
 
-/// The marks of one work.
+/// The rubric scores of one submission, including unsaved input.
 #[derive(Clone, Debug, Default)]
 pub struct Sheet {
-    known: v1::Marking,
-    /// The written answers of a quiz, each as a criterion.
+    saved: v1::Marking,
+    /// For a quiz, a rubric with one criterion per written answer.
     answers: Option<v1::Rubric>,
-    typed: Typed,
+    typed: RubricInput,
     save: Option<Save>,
 }
 
 impl Sheet {
-    /// The marks of the attempt that counts now. It can be an earlier one than before: students choose.
-    pub fn turn_to(&mut self, marking: v1::Marking) {
-        let is_of_known = self.typed.attempt == Some(self.known.attempt);
-        if self.typed.is_overall() && is_of_known && marking.attempt != self.known.attempt {
-            // It goes to the attempt before. What was not touched there stays that one's, too.
+    /// Switches to the scores of the attempt that now counts. This may be an earlier attempt, since students can choose
+    /// which one counts.
+    pub fn switch_attempt(&mut self, marking: v1::Marking) {
+        let is_for_current_attempt = self.typed.attempt == Some(self.saved.attempt);
+        if self.typed.has_overall_edits() && is_for_current_attempt && marking.attempt != self.saved.attempt {
+            // The input still applies to the previous attempt, so copy that attempt's unedited overall fields into it.
             (self.typed.adjustment, self.typed.feedback, self.typed.waived) = self.overall_as_shown();
         }
-        self.take(marking);
+        self.set_saved(marking);
     }
 
-    fn take(&mut self, marking: v1::Marking) {
+    fn set_saved(&mut self, marking: v1::Marking) {
         self.answers = marking.of_answers.then(|| as_rubric(&marking));
-        self.known = marking;
+        self.saved = marking;
     }
 
-    /// Returns the written answers that are marked, if this is an attempt at a quiz.
+    /// For a quiz attempt, returns a rubric with one criterion per written answer.
     pub fn answers(&self) -> Option<&v1::Rubric> {
         self.answers.as_ref()
     }
@@ -133,142 +134,142 @@ impl Sheet {
         (Some(self.adjustment()), Some(self.feedback()), Some(self.is_waived()))
     }
 
-    /// The cluster's marks, as they are now. Those of an attempt that does not count are of no use here.
-    pub fn heard(&mut self, marking: &v1::Marking) {
-        if self.known.attempt == 0 || marking.attempt == self.known.attempt {
-            self.take(marking.clone());
+    /// Stores the scores received from the cluster. Ignores them if they belong to a different attempt.
+    pub fn update_saved(&mut self, marking: &v1::Marking) {
+        if self.saved.attempt == 0 || marking.attempt == self.saved.attempt {
+            self.set_saved(marking.clone());
         }
     }
 
-    /// Something is typed that the cluster does not have, and is not on its way.
+    /// Returns true if there is typed input that hasn't been sent or queued for saving.
     pub fn is_typed(&self) -> bool {
-        !self.typed.is_empty() && !self.save.as_ref().is_some_and(|save| save.again)
+        !self.typed.is_empty() && !self.save.as_ref().is_some_and(|save| save.has_queued)
     }
 
-    /// Returns how the last save stands.
+    /// Returns the state of the latest save.
     pub fn state(&self) -> Option<&SaveState> {
         self.save.as_ref().map(|save| &save.state)
     }
 
-    /// A save is under way.
-    pub fn is_on_its_way(&self) -> bool {
-        self.state().is_some_and(SaveState::is_on_its_way)
+    /// Returns true if the cluster hasn't accepted or refused the latest save yet.
+    pub fn is_in_flight(&self) -> bool {
+        self.state().is_some_and(SaveState::is_in_flight)
     }
 
-    /// The attempt for which something is typed.
-    pub fn typed_for(&self) -> Option<u32> {
+    /// Returns the attempt that the typed input applies to.
+    pub fn typed_attempt(&self) -> Option<u32> {
         self.typed.attempt.filter(|_| !self.typed.is_empty())
     }
 
-    /// Returns what is typed or on its way, with the revisions that were seen: the cluster may have none of it.
-    pub fn undecided(&self) -> Option<Typed> {
+    /// Returns the typed and in-flight input, which the cluster may not have saved, with all base revisions filled in.
+    pub fn unsaved_input(&self) -> Option<RubricInput> {
         let mut typed = self.typed.clone();
         if let Some(sent) = self.sent() {
-            typed.go_on_from(sent.clone());
+            typed.merge_earlier(sent.clone());
         }
-        for (key, (seen, _)) in &mut typed.marks {
-            seen.get_or_insert_with(|| self.revision(Some(key)));
+        for (key, (base_revision, _)) in &mut typed.marks {
+            base_revision.get_or_insert_with(|| self.revision(Some(key)));
         }
-        if typed.is_overall() {
+        if typed.has_overall_edits() {
             typed.overall_seen.get_or_insert_with(|| self.revision(None));
             (typed.adjustment, typed.feedback, typed.waived) = self.overall_as_shown();
         }
         Some(typed).filter(|typed| !typed.is_empty())
     }
 
-    /// Restores input that this machine saved, unless there is newer.
-    pub fn recalled(&mut self, kept: Typed) {
+    /// Restores input from a draft on disk, keeping any newer input. Does nothing if the sheet already has a save.
+    pub fn restore_draft(&mut self, draft: RubricInput) {
         if self.save.is_none() {
-            self.typed.go_on_from(kept);
+            self.typed.merge_earlier(draft);
         }
     }
 
-    fn sent(&self) -> Option<&Typed> {
-        self.save.as_ref().filter(|_| self.is_on_its_way()).map(|save| &save.sent)
+    fn sent(&self) -> Option<&RubricInput> {
+        self.save.as_ref().filter(|_| self.is_in_flight()).map(|save| &save.sent)
     }
 
-    /// The cluster's mark.
-    pub fn known(&self, criterion: &str) -> Option<&v1::CriterionMark> {
-        self.known.marks.iter().find(|mark| mark.criterion == criterion)
+    /// Returns the saved score for a criterion.
+    pub fn saved_mark(&self, criterion: &str) -> Option<&v1::CriterionMark> {
+        self.saved.marks.iter().find(|mark| mark.criterion == criterion)
     }
 
-    /// The revision of the cluster's mark, or without a criterion of what is said of the work as a whole.
+    /// Returns the saved revision of a criterion's score, or of the overall fields if `criterion` is `None`.
     pub fn revision(&self, criterion: Option<&str>) -> u64 {
         match criterion {
-            Some(criterion) => self.known(criterion).map_or(0, |mark| mark.revision),
-            None => self.known.overall_revision,
+            Some(criterion) => self.saved_mark(criterion).map_or(0, |mark| mark.revision),
+            None => self.saved.overall_revision,
         }
     }
 
-    /// A mark as it is to be shown: typed, on its way, or the cluster's.
+    /// Returns the score to display for a criterion: the typed one, else the one in flight, else the saved one.
     pub fn mark(&self, criterion: &str) -> Mark {
         let typed = self.typed.marks.get(criterion);
         let newest = typed.or_else(|| self.sent().and_then(|sent| sent.marks.get(criterion)));
         match newest {
             Some((_, mark)) => mark.clone(),
-            None => self.known(criterion).map_or(Mark::NONE, Mark::of),
+            None => self.saved_mark(criterion).map_or(Mark::NONE, Mark::from_saved),
         }
     }
 
-    /// The adjustment as it is to be shown.
+    /// Returns the point adjustment to display: the typed one, else the one in flight, else the saved one.
     pub fn adjustment(&self) -> String {
         let typed = self.typed.adjustment.clone();
         let sent = || self.sent().and_then(|sent| sent.adjustment.clone());
-        typed.or_else(sent).unwrap_or_else(|| points(self.known.adjustment))
+        typed.or_else(sent).unwrap_or_else(|| points(self.saved.adjustment))
     }
 
-    /// The feedback as it is to be shown.
+    /// Returns the feedback to display: the typed text, else the text in flight, else the saved text.
     pub fn feedback(&self) -> String {
         let typed = self.typed.feedback.clone();
         let sent = || self.sent().and_then(|sent| sent.feedback.clone());
-        typed.or_else(sent).unwrap_or_else(|| self.known.feedback.clone())
+        typed.or_else(sent).unwrap_or_else(|| self.saved.feedback.clone())
     }
 
-    /// Returns whether lateness costs nothing, as it is to be shown.
+    /// Returns true if the late deduction is waived, taking unsaved input into account.
     pub fn is_waived(&self) -> bool {
         let sent = || self.sent().and_then(|sent| sent.waived);
-        self.typed.waived.or_else(sent).unwrap_or(self.known.waive_late)
+        self.typed.waived.or_else(sent).unwrap_or(self.saved.waive_late)
     }
 
-    /// Returns what the marks come to as they are shown, and whether none is missing.
+    /// Returns the total of the displayed scores, and whether all criteria have a score.
     pub fn total(&self, rubric: &v1::Rubric) -> (i64, bool) {
-        let (sum, complete) = rubric::total(&rubric.criteria, |it| self.mark(&it.key).worth(it));
-        (sum + self.known.other_points + signed(&self.adjustment()).unwrap_or(0), complete)
+        let (sum, complete) = rubric::total(&rubric.criteria, |it| self.mark(&it.key).awarded_points(it));
+        (sum + self.saved.other_points + parse_adjustment(&self.adjustment()).unwrap_or(0), complete)
     }
 
-    /// Changes a mark.
-    pub fn change(&mut self, criterion: &str, attempt: Option<u32>, how: impl FnOnce(&mut Mark)) {
+    /// Edits a criterion's score. The first edit records the current revision as its base.
+    pub fn change(&mut self, criterion: &str, attempt: Option<u32>, edit: impl FnOnce(&mut Mark)) {
         let mut mark = self.mark(criterion);
-        how(&mut mark);
-        let seen = self.revision(Some(criterion));
-        self.typed.marks.entry(criterion.to_owned()).or_insert((Some(seen), Mark::NONE)).1 = mark;
-        self.begin(attempt);
+        edit(&mut mark);
+        let base_revision = self.revision(Some(criterion));
+        self.typed.marks.entry(criterion.to_owned()).or_insert((Some(base_revision), Mark::NONE)).1 = mark;
+        self.begin_edit(attempt);
     }
 
-    /// Something is typed, on this attempt where nothing was before. What was refused is gone on with on purpose.
-    fn begin(&mut self, attempt: Option<u32>) {
+    /// Records the attempt on the first edit. Also clears a refused save, since the grader has chosen to continue.
+    fn begin_edit(&mut self, attempt: Option<u32>) {
         self.typed.attempt = self.typed.attempt.or(attempt);
         self.save.take_if(|save| matches!(save.state, SaveState::Failed(_)));
     }
 
-    /// Takes a typed comment on a criterion from a person who began when its mark had the revision `seen`.
-    pub fn type_comment(&mut self, criterion: &str, typed: String, seen: Option<u64>, attempt: Option<u32>) {
+    /// Sets the comment on a criterion. `base_revision` is the criterion's revision when the grader began typing.
+    pub fn type_comment(&mut self, criterion: &str, typed: String, base_revision: Option<u64>, attempt: Option<u32>) {
         let mark = self.mark(criterion);
         if mark.comment != typed {
-            self.typed.marks.entry(criterion.to_owned()).or_insert((seen, mark));
+            self.typed.marks.entry(criterion.to_owned()).or_insert((base_revision, mark));
             self.change(criterion, attempt, |mark| mark.comment = typed);
         }
     }
 
-    /// Ticks a level, or takes the tick away.
+    /// Selects or deselects a level of a criterion.
     pub fn toggle(&mut self, criterion: &Criterion, level: &str, attempt: Option<u32>) {
-        let one = criterion.scoring() == Scoring::One;
+        let is_single_choice = criterion.scoring() == Scoring::One;
         self.change(&criterion.key, attempt, |mark| {
             mark.points = None;
             if mark.given && mark.levels.iter().any(|it| it == level) {
                 mark.levels.retain(|it| it != level);
             } else {
-                if one || !mark.given {
+                if is_single_choice || !mark.given {
                     mark.levels.clear();
                 }
                 mark.levels.push(level.to_owned());
@@ -277,20 +278,20 @@ impl Sheet {
         });
     }
 
-    /// None of the levels applies: no points, or, where they are deducted, all.
-    pub fn none_applies(&mut self, criterion: &Criterion, attempt: Option<u32>) {
-        let one = criterion.scoring() == Scoring::One;
+    /// Scores a criterion with no level selected. This gives zero points, or full points if the levels are deductions.
+    pub fn select_no_level(&mut self, criterion: &Criterion, attempt: Option<u32>) {
+        let is_single_choice = criterion.scoring() == Scoring::One;
         self.change(&criterion.key, attempt, |mark| {
             mark.levels.clear();
-            (mark.given, mark.points) = (true, one.then(|| "0".into()));
+            (mark.given, mark.points) = (true, is_single_choice.then(|| "0".into()));
         });
     }
 
-    /// All points of a criterion.
-    pub fn full(&mut self, criterion: &Criterion, attempt: Option<u32>) {
+    /// Awards full points for a criterion.
+    pub fn give_full_points(&mut self, criterion: &Criterion, attempt: Option<u32>) {
         let level = criterion.levels.iter().find(|level| level.points == criterion.points);
         match (criterion.scoring(), level) {
-            (Scoring::Deduct, _) => self.none_applies(criterion, attempt),
+            (Scoring::Deduct, _) => self.select_no_level(criterion, attempt),
             (Scoring::One, Some(level)) => self.change(&criterion.key, attempt, |mark| {
                 (mark.given, mark.points, mark.levels) = (true, None, vec![level.key.clone()]);
             }),
@@ -298,7 +299,7 @@ impl Sheet {
         }
     }
 
-    /// Points are given by hand.
+    /// Sets a criterion's points manually, clearing its levels. Empty text removes the score.
     pub fn type_points(&mut self, criterion: &Criterion, typed: String, attempt: Option<u32>) {
         self.change(&criterion.key, attempt, |mark| {
             mark.levels.clear();
@@ -306,79 +307,83 @@ impl Sheet {
         });
     }
 
-    /// The adjustment is typed.
+    /// Sets the typed point adjustment.
     pub fn type_adjustment(&mut self, typed: String, attempt: Option<u32>) {
-        self.overall(Some(self.revision(None)), attempt);
+        self.begin_overall_edit(Some(self.revision(None)), attempt);
         self.typed.adjustment = Some(typed);
     }
 
-    /// Takes typed feedback from a person who began when that of the whole work had the revision `seen`.
-    pub fn type_feedback(&mut self, typed: String, seen: Option<u64>, attempt: Option<u32>) {
+    /// Sets the typed feedback. `base_revision` is the overall revision when the grader began typing.
+    pub fn type_feedback(&mut self, typed: String, base_revision: Option<u64>, attempt: Option<u32>) {
         if typed != self.feedback() {
-            self.overall(seen, attempt);
+            self.begin_overall_edit(base_revision, attempt);
             self.typed.feedback = Some(typed);
         }
     }
 
-    /// Lateness costs nothing, or what the policy says.
+    /// Sets whether the late deduction is waived.
     pub fn waive(&mut self, waived: bool, attempt: Option<u32>) {
-        self.overall(Some(self.revision(None)), attempt);
+        self.begin_overall_edit(Some(self.revision(None)), attempt);
         self.typed.waived = Some(waived);
     }
 
-    fn overall(&mut self, seen: Option<u64>, attempt: Option<u32>) {
-        if !self.typed.is_overall() {
-            self.typed.overall_seen = seen;
+    fn begin_overall_edit(&mut self, base_revision: Option<u64>, attempt: Option<u32>) {
+        if !self.typed.has_overall_edits() {
+            self.typed.overall_seen = base_revision;
         }
-        self.begin(attempt);
+        self.begin_edit(attempt);
     }
 
-    /// Drops the typed input.
+    /// Discards the typed input.
     pub fn discard(&mut self) {
-        self.typed = Typed::default();
+        self.typed = RubricInput::default();
     }
 
-    /// Hands what is typed to the cluster: the effect that does it. None when nothing is, or when marks are under way, behind
-    /// which it waits now. Otherwise says what is wrong; then it stays typed.
-    pub fn hand_over(
+    /// Validates the typed scores, and returns the effect that saves them.
+    ///
+    /// Returns `None` if nothing changed, or if the scores were queued behind a save in flight. If the input can't be
+    /// saved, it is kept and an error message for the user is returned.
+    pub fn start_save(
         &mut self,
-        place: &WorkRef,
+        work_ref: &WorkRef,
         rubric: &v1::Rubric,
         attempt: Option<u32>,
     ) -> Result<Option<Effect>, String> {
-        // A rubric may have lost a criterion since it was marked.
+        // Drop scores for criteria that have since been removed from the rubric.
         self.typed.marks.retain(|key, _| rubric.criteria.iter().any(|it| it.key == *key));
         self.drop_unchanged();
         if self.typed.is_empty() {
-            // The next mark belongs to the attempt on the screen at that time.
+            // Let the next edit apply to the attempt shown at that time.
             self.typed.attempt = None;
             return Ok(None);
         }
         self.typed.attempt = self.typed.attempt.or(attempt);
-        let request = self.request(place, rubric)?;
-        if let Some(save) = self.save.as_mut().filter(|save| save.state.is_on_its_way()) {
-            save.again = true;
+        let request = self.request(work_ref, rubric)?;
+        if let Some(save) = self.save.as_mut().filter(|save| save.state.is_in_flight()) {
+            save.has_queued = true;
             return Ok(None);
         }
         let (key, sent) = (lectern_client::new_key(), std::mem::take(&mut self.typed));
-        self.save = Some(Save { key: key.clone(), sent, state: SaveState::Pending, again: false });
-        Ok(Some(Effect::Marks { key, place: place.clone(), request }))
+        self.save = Some(Save { key: key.clone(), sent, state: SaveState::Pending, has_queued: false });
+        Ok(Some(Effect::Marks { key, work_ref: work_ref.clone(), request }))
     }
 
-    /// Drops input that equals the cluster's state: it was changed back, or it arrived before the program heard of it.
+    /// Drops input that equals the saved values. The grader may have reverted an edit, or a save may have succeeded
+    /// without the program getting the response.
     fn drop_unchanged(&mut self) {
-        if self.is_on_its_way() || self.typed.attempt.is_some_and(|attempt| attempt != self.known.attempt) {
+        if self.is_in_flight() || self.typed.attempt.is_some_and(|attempt| attempt != self.saved.attempt) {
             return;
         }
-        let known = &self.known;
-        let of = |key: &str| known.marks.iter().find(|mark| mark.criterion == key).map_or(Mark::NONE, Mark::of);
-        self.typed.marks.retain(|key, (_, mark)| *mark != of(key));
-        self.typed.adjustment.take_if(|typed| signed(typed) == Some(known.adjustment));
-        self.typed.feedback.take_if(|typed| *typed == known.feedback);
-        self.typed.waived.take_if(|waived| *waived == known.waive_late);
+        let saved = &self.saved;
+        let saved_mark =
+            |key: &str| saved.marks.iter().find(|mark| mark.criterion == key).map_or(Mark::NONE, Mark::from_saved);
+        self.typed.marks.retain(|key, (_, mark)| *mark != saved_mark(key));
+        self.typed.adjustment.take_if(|typed| parse_adjustment(typed) == Some(saved.adjustment));
+        self.typed.feedback.take_if(|typed| *typed == saved.feedback);
+        self.typed.waived.take_if(|waived| *waived == saved.waive_late);
     }
 
-    fn request(&self, place: &WorkRef, rubric: &v1::Rubric) -> Result<v1::SetMarksRequest, String> {
+    fn request(&self, work_ref: &WorkRef, rubric: &v1::Rubric) -> Result<v1::SetMarksRequest, String> {
         let Some(attempt) = self.typed.attempt else {
             return Err(
                 "The submission is not loaded yet. Your scores are kept, and saved once you have seen it.".into()
@@ -386,27 +391,27 @@ impl Sheet {
         };
         let mut marks = Vec::new();
         for criterion in &rubric.criteria {
-            if let Some((seen, mark)) = self.typed.marks.get(&criterion.key) {
-                marks.push(self.mark_change(criterion, *seen, mark)?);
+            if let Some((base_revision, mark)) = self.typed.marks.get(&criterion.key) {
+                marks.push(self.mark_change(criterion, *base_revision, mark)?);
             }
         }
         let adjustment = self.adjustment();
-        let overall = match signed(&adjustment) {
-            _ if !self.typed.is_overall() => None,
+        let overall = match parse_adjustment(&adjustment) {
+            _ if !self.typed.has_overall_edits() => None,
             None => {
                 return Err(format!("Not saved: `{adjustment}` is not a number such as 1 or -0.5."));
             }
             Some(adjustment) => Some(v1::OverallChange {
-                base_revision: self.typed.overall_seen.unwrap_or(self.known.overall_revision),
+                base_revision: self.typed.overall_seen.unwrap_or(self.saved.overall_revision),
                 adjustment,
                 feedback: self.feedback(),
                 waive_late: self.is_waived(),
             }),
         };
         Ok(v1::SetMarksRequest {
-            course: place.hw.course.clone(),
-            assignment: place.hw.assignment.clone(),
-            user: place.user.clone(),
+            course: work_ref.hw.course.clone(),
+            assignment: work_ref.hw.assignment.clone(),
+            user: work_ref.user.clone(),
             attempt,
             marks,
             overall,
@@ -414,8 +419,13 @@ impl Sheet {
         })
     }
 
-    fn mark_change(&self, criterion: &Criterion, seen: Option<u64>, mark: &Mark) -> Result<MarkChange, String> {
-        let given =
+    fn mark_change(
+        &self,
+        criterion: &Criterion,
+        base_revision: Option<u64>,
+        mark: &Mark,
+    ) -> Result<MarkChange, String> {
+        let manual_points =
             match &mark.points {
                 Some(typed) if mark.given => Some(parse_points(typed).map_err(|_| {
                     format!("Not saved: {}: `{typed}` is not a number such as 7 or 7.5.", criterion.title)
@@ -424,69 +434,70 @@ impl Sheet {
             };
         Ok(MarkChange {
             criterion: criterion.key.clone(),
-            base_revision: seen.unwrap_or_else(|| self.revision(Some(&criterion.key))),
+            base_revision: base_revision.unwrap_or_else(|| self.revision(Some(&criterion.key))),
             clear: !mark.given,
             levels: mark.levels.clone(),
-            points: given,
+            points: manual_points,
             comment: mark.comment.clone(),
         })
     }
 
-    /// It could not be saved yet.
-    pub fn waits(&mut self, key: &str, failure: Failure) {
+    /// Records that the save failed with a transient error and is being retried.
+    pub fn set_waiting(&mut self, key: &str, failure: Failure) {
         if let Some(save) = self.save.as_mut().filter(|save| save.key == key) {
             save.state = SaveState::Waiting(failure);
         }
     }
 
-    /// The cluster has decided. Whether what was handed over meanwhile is to be sent now.
-    pub fn decided(&mut self, key: &str, result: Result<&v1::Marking, Failure>) -> bool {
+    /// Handles the cluster's response to a save. Returns true if a queued save should be sent now.
+    pub fn finish_save(&mut self, key: &str, result: Result<&v1::Marking, Failure>) -> bool {
         if let Ok(marking) = &result {
-            self.heard(marking);
+            self.update_saved(marking);
         }
         let Some(save) = self.save.as_mut().filter(|save| save.key == key) else { return false };
-        let again = std::mem::take(&mut save.again);
+        let has_queued = std::mem::take(&mut save.has_queued);
         match result {
             Ok(marking) => {
                 save.state = SaveState::Saved;
-                self.follow(marking);
-                again
+                self.advance_base_revisions(marking);
+                has_queued
             }
             Err(failure) => {
-                let unseen = failure.is_for("ATTEMPT_REQUIRED");
+                let attempt_required = failure.has_reason("ATTEMPT_REQUIRED");
                 save.state = SaveState::Failed(failure);
                 let sent = std::mem::take(&mut save.sent);
-                self.take_back(sent, unseen);
+                self.restore_refused(sent, attempt_required);
                 false
             }
         }
     }
 
-    /// Updates the revisions of input that was typed while its own mark was under way.
-    fn follow(&mut self, marking: &v1::Marking) {
+    /// After a successful save, advances the base revisions of fields that were edited again while it was in flight.
+    fn advance_base_revisions(&mut self, marking: &v1::Marking) {
         let Some(save) = &self.save else { return };
-        for (key, (seen, _)) in &mut self.typed.marks {
+        for (key, (base_revision, _)) in &mut self.typed.marks {
             if save.sent.marks.contains_key(key) {
-                *seen = marking.marks.iter().find(|mark| mark.criterion == *key).map(|mark| mark.revision);
+                *base_revision = marking.marks.iter().find(|mark| mark.criterion == *key).map(|mark| mark.revision);
             }
         }
-        if save.sent.is_overall() {
+        if save.sent.has_overall_edits() {
             self.typed.overall_seen = Some(marking.overall_revision);
         }
     }
 
-    /// Restores refused input, unless there is newer. The next save is based on what the person sees now.
-    fn take_back(&mut self, mut sent: Typed, unseen: bool) {
-        for (seen, _) in sent.marks.values_mut() {
-            *seen = None;
+    /// Moves refused input back into the typed input, keeping newer edits. Clears its base revisions, so that the next
+    /// save is based on the newest known scores.
+    fn restore_refused(&mut self, mut sent: RubricInput, attempt_required: bool) {
+        for (base_revision, _) in sent.marks.values_mut() {
+            *base_revision = None;
         }
         sent.overall_seen = None;
-        self.typed.go_on_from(sent);
-        self.typed.attempt.take_if(|_| unseen);
+        self.typed.merge_earlier(sent);
+        self.typed.attempt.take_if(|_| attempt_required);
     }
 }
 
-/// Returns written answers as a rubric of points alone.
+/// Builds a rubric from a quiz attempt's written answers. Its criteria have points but no levels.
 fn as_rubric(marking: &v1::Marking) -> v1::Rubric {
     let criterion = |mark: &v1::CriterionMark| Criterion {
         key: mark.criterion.clone(),
@@ -500,9 +511,9 @@ fn as_rubric(marking: &v1::Marking) -> v1::Rubric {
     v1::Rubric { criteria, points_possible: marking.points_possible, ..v1::Rubric::default() }
 }
 
-/// Points with a sign; nothing is 0.
-fn signed(typed: &str) -> Option<i64> {
-    if matches!(typed, "" | "-" | "+") { Some(0) } else { parse_change(typed).ok() }
+/// Parses a point adjustment with an optional sign. Empty text or a lone sign counts as 0.
+fn parse_adjustment(typed: &str) -> Option<i64> {
+    if matches!(typed, "" | "-" | "+") { Some(0) } else { parse_signed_points(typed).ok() }
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Which of the staff read whose work, day by day.
+//! The access log screen, which shows by day which staff members read which students' work.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
@@ -12,9 +12,9 @@ use super::words;
 use crate::actions;
 use crate::effects::{Effect, Message, Read};
 
-/// The record of who read what in a course.
+/// Lists a course's access log.
 pub struct Accesses {
-    /// Its slug.
+    /// The course's slug.
     pub course: String,
 }
 
@@ -23,7 +23,7 @@ impl Listing for Accesses {
     type Value = Vec<v1::Access>;
 
     const EVENTS: &'static [v1::EventKind] = &[];
-    const ON_A_ROW: &'static [Action] = &[];
+    const ROW_ACTIONS: &'static [Action] = &[];
 
     fn scope(&self) -> &'static Scope {
         &actions::ACCESSES_SCOPE
@@ -53,7 +53,7 @@ impl Listing for Accesses {
         Effect::Read(Read::Accesses(self.course.clone()))
     }
 
-    fn answer(message: Message) -> Option<Result<Self::Value, Failure>> {
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
         if let Message::Accesses(accesses) = message { Some(accesses) } else { None }
     }
 }
@@ -62,17 +62,17 @@ fn columns() -> Vec<Column<v1::Access>> {
     type Row = v1::Access;
     let (reader, student) = (|it: &Row| words::name(it.reader.as_ref()), |it: &Row| words::name(it.student.as_ref()));
     vec![
-        Column::new("when", Width::Fixed(17), |it: &Row, look| Line::raw(look.time(it.first_at_ms)))
-            .keep(1)
+        Column::new("when", Width::Fixed(17), |it: &Row, ctx| Line::raw(ctx.time(it.first_at_ms)))
+            .drop_order(1)
             .sorted_by(|a, b| a.first_at_ms.cmp(&b.first_at_ms)),
         Column::new("who", Width::Fill(1), move |it: &Row, _| Line::raw(reader(it)))
-            .least(14)
+            .min_width(14)
             .sorted_by(move |a, b| reader(a).cmp(&reader(b))),
         Column::new("read the work of", Width::Fill(1), move |it: &Row, _| Line::raw(student(it)))
-            .least(16)
+            .min_width(16)
             .sorted_by(move |a, b| student(a).cmp(&student(b))),
         Column::new("at", Width::Fixed(12), |it: &Row, _| Line::raw(it.assignment_slug.clone()))
-            .keep(2)
+            .drop_order(2)
             .sorted_by(|a, b| a.assignment_slug.cmp(&b.assignment_slug)),
     ]
 }

@@ -1,4 +1,4 @@
-//! Accounts of the installation: for administrators.
+//! The account management screen for administrators.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
@@ -10,18 +10,18 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::codes::CodesScreen;
-use super::fields::{changed, name_again, reason, toggle};
-use super::form::{FormScreen, Work};
+use super::fields::{changed, name_confirmation, reason, toggle};
+use super::form::{FormAction, FormScreen};
 use super::import;
 use super::links::Links;
 use super::listing::{Listing, Rows, screen_of};
 use crate::actions::{self, CODE, EDIT, ERASE, IMPORT, LINKS, SUSPEND_ACCOUNT};
-use crate::commands::rights_in_words;
+use crate::commands::format_rights;
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::Model;
 use crate::program::Cx;
 
-/// The accounts.
+/// Lists all accounts on the server.
 pub struct Accounts;
 
 impl Listing for Accounts {
@@ -29,8 +29,8 @@ impl Listing for Accounts {
     type Value = Vec<v1::User>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Account];
-    const ON_A_ROW: &'static [Action] = &[OPEN, EDIT, CODE, SUSPEND_ACCOUNT, ERASE];
-    const NO_ROW: &'static str = "No account is selected.";
+    const ROW_ACTIONS: &'static [Action] = &[OPEN, EDIT, CODE, SUSPEND_ACCOUNT, ERASE];
+    const NO_SELECTION_MESSAGE: &'static str = "No account is selected.";
 
     fn scope(&self) -> &'static Scope {
         &actions::ACCOUNTS_SCOPE
@@ -57,7 +57,7 @@ impl Listing for Accounts {
         Effect::Read(Read::Accounts)
     }
 
-    fn answer(message: Message) -> Option<Result<Self::Value, Failure>> {
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
         if let Message::Accounts(accounts) = message { Some(accounts) } else { None }
     }
 
@@ -65,7 +65,7 @@ impl Listing for Accounts {
         Some(user.map_or_else(create_form, edit_form))
     }
 
-    fn question(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
+    fn confirmation(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
         let user = rows.selected().filter(|_| *action == CODE)?;
         let consequence = if user.state() == v1::UserState::Active {
             "The code sets a new password. The old password works until then."
@@ -81,9 +81,9 @@ impl Listing for Accounts {
         Some((question, Change::IssueCodes(v1::IssueCodesRequest { users: vec![username], ..Default::default() })))
     }
 
-    fn made(&self, made: Made, cx: &mut Cx<'_>) {
+    fn change_applied(&self, made: Made, cx: &mut Cx<'_>) {
         if let Made::IssueCodes(answer) = made {
-            cx.push(CodesScreen::of(answer));
+            cx.push(CodesScreen::from_response(answer));
         }
     }
 
@@ -122,10 +122,10 @@ fn create_form() -> FormScreen {
             rights: Some(rights(form)),
             ..v1::CreateUserRequest::default()
         };
-        Ok(Work::from(Change::CreateUser(request)))
+        Ok(FormAction::from(Change::CreateUser(request)))
     })
     .note("The person needs a one-time code to sign in. Press c in the list to create it.")
-    .done(|made, cx| {
+    .on_success(|made, cx| {
         if let Made::CreateUser(v1::CreateUserResponse { user: Some(user) }) = made {
             cx.toast(Tone::Good, format!("{} invited.", user.username));
         }
@@ -143,23 +143,27 @@ fn edit_form(user: &v1::User) -> FormScreen {
     fields.push(reason());
     let before = user.clone();
     FormScreen::new(format!("Account {}", user.username), "this change", Form::new(fields), move |form| {
-        let held = before.rights.unwrap_or_default();
-        let wanted =
-            v1::AccountRights { tutor: held.tutor, runner: held.runner, operator: held.operator, ..rights(form) };
+        let current = before.rights.unwrap_or_default();
+        let wanted = v1::AccountRights {
+            tutor: current.tutor,
+            runner: current.runner,
+            operator: current.operator,
+            ..rights(form)
+        };
         let request = v1::UpdateUserRequest {
             user: before.username.clone(),
             name: changed(form, "name", &before.name),
             email: changed(form, "email", &before.email),
             time_zone: changed(form, "zone", &before.time_zone),
-            rights: (wanted != held).then_some(wanted),
+            rights: (wanted != current).then_some(wanted),
             state: None,
             reason: form.text("reason"),
             sis_user_id: changed(form, "sis", &before.sis_user_id),
             ..v1::UpdateUserRequest::default()
         };
-        Ok(Work::from(Change::UpdateUser(request)))
+        Ok(FormAction::from(Change::UpdateUser(request)))
     })
-    .done(saved)
+    .on_success(toast_updated)
 }
 
 fn sis_field(id: &str) -> Field {
@@ -168,7 +172,7 @@ fn sis_field(id: &str) -> Field {
 
 fn suspend_form(user: &v1::User) -> FormScreen {
     let suspended = user.state() == v1::UserState::Suspended;
-    let (title, note, to) = if suspended {
+    let (title, note, new_state) = if suspended {
         ("Let in again", "The person can sign in again.", v1::UserState::Active)
     } else {
         ("Suspend", "All sessions of the account end. Its work is kept.", v1::UserState::Suspended)
@@ -178,42 +182,42 @@ fn suspend_form(user: &v1::User) -> FormScreen {
     FormScreen::new(format!("{title}: {username}"), "this", form, move |form| {
         let request = v1::UpdateUserRequest {
             user: username.clone(),
-            state: Some(to.into()),
+            state: Some(new_state.into()),
             reason: form.text("reason"),
             ..Default::default()
         };
-        Ok(Work::from(Change::UpdateUser(request)))
+        Ok(FormAction::from(Change::UpdateUser(request)))
     })
     .note(note)
-    .done(saved)
+    .on_success(toast_updated)
 }
 
 fn erase_form(user: &v1::User) -> FormScreen {
-    let form = Form::new([name_again("Username", &user.username), reason().required()]);
+    let form = Form::new([name_confirmation("Username", &user.username), reason().required()]);
     let username = user.username.clone();
     FormScreen::new(format!("Delete {username} ({}) for good", user.name), "this", form, move |form| {
-        Ok(Work::from(Change::EraseUser(v1::EraseUserRequest {
+        Ok(FormAction::from(Change::EraseUser(v1::EraseUserRequest {
             user: username.clone(),
             reason: form.text("reason"),
             with_work: false,
         })))
     })
     .note("This erases name, address and SIS id, also in the audit trail. Grades and work stay, under a pseudonym.")
-    .done(|made, cx| {
+    .on_success(|made, cx| {
         if let Made::EraseUser(v1::EraseUserResponse { user: Some(user) }) = made {
             cx.toast(Tone::Good, format!("Account deleted. Its work is kept under {}.", user.username));
         }
     })
 }
 
-fn saved(made: &Made, cx: &mut Cx<'_>) {
+fn toast_updated(made: &Made, cx: &mut Cx<'_>) {
     if let Made::UpdateUser(v1::UpdateUserResponse { user: Some(user) }) = made {
-        cx.toast(Tone::Good, format!("{} is {}.", user.username, state(user)));
+        cx.toast(Tone::Good, format!("{} is {}.", user.username, state_label(user)));
     }
 }
 
-fn rights_fields(held: v1::AccountRights) -> [Field; 2] {
-    [toggle("admin", "May administer", held.admin), toggle("creator", "May create courses", held.course_creator)]
+fn rights_fields(current: v1::AccountRights) -> [Field; 2] {
+    [toggle("admin", "May administer", current.admin), toggle("creator", "May create courses", current.course_creator)]
 }
 
 fn rights(form: &Form) -> v1::AccountRights {
@@ -224,7 +228,7 @@ fn rights(form: &Form) -> v1::AccountRights {
     }
 }
 
-fn state(user: &v1::User) -> &'static str {
+fn state_label(user: &v1::User) -> &'static str {
     match user.state() {
         v1::UserState::Invited => "invited",
         v1::UserState::Active => "active",
@@ -240,23 +244,23 @@ fn columns() -> Vec<Column<v1::User>> {
         Column::new("username", Width::Fixed(14), |user: &Row, _| Line::raw(user.username.clone()))
             .sorted_by(|a, b| a.username.cmp(&b.username)),
         Column::new("name", Width::Fill(2), |user: &Row, _| Line::raw(user.name.clone()))
-            .least(18)
+            .min_width(18)
             .sorted_by(|a, b| a.name.cmp(&b.name)),
-        Column::new("state", Width::Fixed(9), |user: &Row, look| {
+        Column::new("state", Width::Fixed(9), |user: &Row, ctx| {
             let style = match user.state() {
-                v1::UserState::Active => look.theme.text,
-                v1::UserState::Invited => look.theme.info,
-                _ => look.theme.warn,
+                v1::UserState::Active => ctx.theme.text,
+                v1::UserState::Invited => ctx.theme.info,
+                _ => ctx.theme.warn,
             };
-            Line::styled(state(user), style)
+            Line::styled(state_label(user), style)
         })
         .sorted_by(|a, b| a.state.cmp(&b.state)),
-        Column::new("rights", Width::Fixed(22), |user: &Row, _| Line::raw(rights_in_words(user))).keep(1),
-        Column::new("SIS id", Width::Fixed(10), |user: &Row, look| {
-            Line::styled(user.sis_user_id.clone(), look.theme.dim)
+        Column::new("rights", Width::Fixed(22), |user: &Row, _| Line::raw(format_rights(user))).drop_order(1),
+        Column::new("SIS id", Width::Fixed(10), |user: &Row, ctx| {
+            Line::styled(user.sis_user_id.clone(), ctx.theme.dim)
         })
-        .keep(3),
-        Column::new("e-mail", Width::Fill(2), |user: &Row, look| Line::styled(user.email.clone(), look.theme.dim))
-            .keep(2),
+        .drop_order(3),
+        Column::new("e-mail", Width::Fill(2), |user: &Row, ctx| Line::styled(user.email.clone(), ctx.theme.dim))
+            .drop_order(2),
     ]
 }

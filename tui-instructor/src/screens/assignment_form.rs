@@ -1,4 +1,4 @@
-//! All settings of an assignment: a new one, or changes of one.
+//! The forms for creating an assignment and editing its settings.
 
 use std::path::PathBuf;
 
@@ -9,26 +9,26 @@ use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::course_form::{check_slug, zone_of};
-use super::fields::{Choice, check_number, choice, chosen, listed, number, reason, toggle};
-use super::form::{FormScreen, Refusal};
+use super::fields::{Choice, check_number, choice, chosen, number, reason, split_commas, toggle};
+use super::form::{FieldError, FormScreen};
 use super::import::one_path;
-use crate::commands::assignment::fresh;
+use crate::commands::assignment::default_settings;
 use crate::effects::{Change, Made, Message, Read};
 use crate::model::{AssignmentRef, Model};
 
-/// The kinds of submissions: the name of the toggle, its label.
-const TYPES: [Choice<v1::SubmissionType>; 4] = [
+/// The toggles for submission types, as field name, label and type.
+const SUBMISSION_TYPES: [Choice<v1::SubmissionType>; 4] = [
     ("text", "Takes text", v1::SubmissionType::Text),
     ("files", "Takes files", v1::SubmissionType::Files),
     ("directory", "Takes a directory", v1::SubmissionType::Directory),
     ("paper", "Submitted on paper", v1::SubmissionType::OnPaper),
 ];
 
-/// A new assignment.
+/// Creates an assignment.
 pub fn create(course: &str, model: &Model) -> FormScreen {
     let mut fields =
         vec![Field::text("slug", "Short name").required().hint("such as hw1; it never changes").check(check_slug)];
-    fields.extend(settings_fields(&fresh(""), model, course));
+    fields.extend(settings_fields(&default_settings(""), model, course));
     fields.extend([starter_field(), files_field(&[])]);
     let slug = course.to_owned();
     FormScreen::new("New assignment", "the new assignment", Form::new(fields), move |form| {
@@ -44,21 +44,21 @@ pub fn create(course: &str, model: &Model) -> FormScreen {
         }
         .into())
     })
-    .files(&["attachments", "starter"])
+    .file_fields(&["attachments", "starter"])
     .note("To make a quiz, press b for the question bank, select questions with m, then press z.")
     .zone(zone_of(course, model))
-    .done(|made, cx| {
+    .on_success(|made, cx| {
         if let Made::CreateAssignment(v1::CreateAssignmentResponse { assignment: Some(assignment) }) = made {
             cx.toast(Tone::Good, format!("{} is there.", assignment.slug));
         }
     })
 }
 
-/// Changes of an assignment. What another person changed meanwhile is not overwritten: the cluster refuses then, and the form
-/// goes on from that.
+/// Builds the form for editing an assignment. If someone else changes the assignment meanwhile, the cluster refuses the
+/// save, and the form is rebuilt on top of their version.
 pub fn edit(assignment: &v1::Assignment, model: &Model) -> FormScreen {
     let before = assignment.settings.clone().unwrap_or_default();
-    // The cluster names the set by its id; people know its name.
+    // The settings hold the team set's id, but the form shows its name.
     let before = v1::AssignmentSettings { team_set: assignment.team_set.clone(), ..before };
     let mut fields = settings_fields(&before, model, &assignment.course_slug);
     fields.extend([starter_field(), files_field(&assignment.attachments)]);
@@ -82,21 +82,21 @@ pub fn edit(assignment: &v1::Assignment, model: &Model) -> FormScreen {
         }
         .into())
     })
-    .files(&["attachments", "starter"])
-    .about(Read::Assignment(hw), |message, _, model| {
-        let Message::Assignment(Ok(now)) = message else { return None };
-        Some(edit(now, model))
+    .file_fields(&["attachments", "starter"])
+    .on_conflict(Read::Assignment(hw), |message, _, model| {
+        let Message::Assignment(Ok(latest)) = message else { return None };
+        Some(edit(latest, model))
     })
     .zone(zone)
     .note("Students with an extension keep their own dates.")
-    .done(|made, cx| {
+    .on_success(|made, cx| {
         if let Made::UpdateAssignment(v1::UpdateAssignmentResponse { assignment: Some(assignment) }) = made {
             cx.toast(Tone::Good, format!("Settings of {} saved.", assignment.slug));
         }
     })
 }
 
-/// Shows an assignment to students, or hides it.
+/// Returns the change that publishes or unpublishes an assignment.
 pub fn publish(assignment: &v1::Assignment, published: bool) -> Change {
     let settings = v1::AssignmentSettings { published, ..assignment.settings.clone().unwrap_or_default() };
     Change::UpdateAssignment(v1::UpdateAssignmentRequest {
@@ -111,7 +111,7 @@ pub fn publish(assignment: &v1::Assignment, published: bool) -> Change {
 
 fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &str) -> Vec<Field> {
     let zone = zone_of(course, model);
-    let takes = |kind: v1::SubmissionType| settings.submission_types.contains(&kind.into());
+    let accepts = |kind: v1::SubmissionType| settings.submission_types.contains(&kind.into());
     let mut fields = vec![
         Field::text("title", "Title").required().value(&settings.title),
         Field::points("points", "Points").required().value(&points(settings.points_possible)),
@@ -120,7 +120,7 @@ fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &st
             .value(&settings.team_set)
             .hint("the set whose teams submit together; empty: alone"),
         Field::text("topics", "Topics").value(&settings.topics.join(", ")).hint("such as: loops, recursion"),
-        Field::beginning("unlock", "Opens").date_value(settings.unlock_at_ms, &zone),
+        Field::start_date("unlock", "Opens").date_value(settings.unlock_at_ms, &zone),
         Field::date("due", "Due").date_value(settings.due_at_ms, &zone),
         Field::date("lock", "Closes").date_value(settings.lock_at_ms, &zone),
         Field::date("regrades", "Regrades until").date_value(settings.regrades_until_ms, &zone),
@@ -128,32 +128,32 @@ fn settings_fields(settings: &v1::AssignmentSettings, model: &Model, course: &st
         toggle("manually", "Grades posted by hand", settings.post_manually),
         toggle("anonymous", "Graded anonymously", settings.anonymous_grading),
     ];
-    if !takes(v1::SubmissionType::Quiz) {
-        fields.extend(TYPES.map(|(name, label, kind)| toggle(name, label, takes(kind))));
+    if !accepts(v1::SubmissionType::Quiz) {
+        fields.extend(SUBMISSION_TYPES.map(|(name, label, kind)| toggle(name, label, accepts(kind))));
     }
     fields.extend([
         Field::text("attempts", "Attempts")
-            .value(&or_empty(settings.allowed_attempts.into()))
+            .value(&blank_if_zero(settings.allowed_attempts.into()))
             .hint("empty: any number")
             .check(check_number),
         Field::text("extensions", "File endings")
             .value(&settings.allowed_extensions.join(" "))
             .hint("such as: py txt; empty: any"),
         Field::text("file-bytes", "Largest file")
-            .value(&or_empty(settings.max_file_bytes))
+            .value(&blank_if_zero(settings.max_file_bytes))
             .hint("in bytes; empty: the server's limit")
             .check(check_number),
         Field::text("text-bytes", "Longest text")
-            .value(&or_empty(settings.max_text_bytes))
+            .value(&blank_if_zero(settings.max_text_bytes))
             .hint("in bytes; empty: 1 MiB")
             .check(check_number),
-        choice("tutor", "Tutor", &CEILINGS, settings.tutor_ceiling()),
+        choice("tutor", "Tutor", &TUTOR_CEILINGS, settings.tutor_ceiling()),
         Field::body("description", "What to do").value(&settings.description).hint("Markdown").rows(6),
     ]);
     fields
 }
 
-/// Files that belong to the assignment, in the place of those that do now.
+/// Builds the attachments field. Any files entered replace the current attachments.
 fn files_field(attached: &[v1::FileRef]) -> Field {
     let names: Vec<&str> = attached.iter().map(|file| &*file.name).collect();
     let hint = if names.is_empty() {
@@ -169,34 +169,36 @@ fn starter_field() -> Field {
 }
 
 /// Returns the folder of starter code, if one is named.
-fn starter(form: &Form) -> Result<Option<PathBuf>, Refusal> {
+fn starter(form: &Form) -> Result<Option<PathBuf>, FieldError> {
     if form.paths("starter").is_empty() { Ok(None) } else { one_path(form, "starter").map(Some) }
 }
 
-/// Returns whether groups have weights in a course: then work in no group counts for nothing.
+/// Returns true if a course has weighted assignment groups. If so, assignments without a group don't count towards the
+/// course grade.
 pub fn is_weighted(model: &Model, course: &str) -> bool {
-    let groups = model.known.policies.get(course).map(|policy| policy.groups.as_slice()).unwrap_or_default();
+    let groups = model.cache.policies.get(course).map(|policy| policy.groups.as_slice()).unwrap_or_default();
     groups.iter().any(|group| group.settings.as_ref().is_some_and(|it| it.weight > 0))
 }
 
-/// One of the course's groups by its id. The one that it is in stays also where it is not known here.
-pub fn group_field(now: &str, model: &Model, course: &str) -> Field {
-    let groups = model.known.policies.get(course).map(|policy| policy.groups.as_slice()).unwrap_or_default();
+/// Builds the field for choosing an assignment group by id. The current group is always offered, even if it isn't in
+/// the cached policy.
+pub fn group_field(current: &str, model: &Model, course: &str) -> Field {
+    let groups = model.cache.policies.get(course).map(|policy| policy.groups.as_slice()).unwrap_or_default();
     let mut options = vec![(String::new(), "none".to_owned())];
     options.extend(groups.iter().map(|group| (group.group_id.clone(), group.slug.clone())));
-    if options.iter().all(|(id, _)| id != now) {
-        options.push((now.to_owned(), now.to_owned()));
+    if options.iter().all(|(id, _)| id != current) {
+        options.push((current.to_owned(), current.to_owned()));
     }
     let hint = if is_weighted(model, course) {
         "without one it does not count; made in the gradebook, with w"
     } else {
         "made in the gradebook, with w"
     };
-    Field::choice("group", "Group", options).value(now).hint(hint)
+    Field::choice("group", "Group", options).value(current).hint(hint)
 }
 
-/// The most help that the tutor may give before the work is over.
-const CEILINGS: [Choice<v1::TutorCeiling>; 6] = [
+/// The choices for how much help the tutor may give until the assignment is over.
+const TUTOR_CEILINGS: [Choice<v1::TutorCeiling>; 6] = [
     ("default", "as it is configured", v1::TutorCeiling::Unspecified),
     ("off", "off until it is over", v1::TutorCeiling::Off),
     ("hint", "hints until it is over", v1::TutorCeiling::Hint),
@@ -205,14 +207,14 @@ const CEILINGS: [Choice<v1::TutorCeiling>; 6] = [
     ("example", "up to a similar example", v1::TutorCeiling::AnalogousExample),
 ];
 
-fn or_empty(number: u64) -> String {
+fn blank_if_zero(number: u64) -> String {
     if number == 0 { String::new() } else { number.to_string() }
 }
 
-/// When it opens, is due and locks, in this order.
-pub fn dates(form: &Form) -> Result<[Option<i64>; 3], Refusal> {
+/// Reads the form's opening, due and closing dates, and checks that they are in that order.
+pub fn dates(form: &Form) -> Result<[Option<i64>; 3], FieldError> {
     let (unlock, due, lock) = (form.date("unlock"), form.date("due"), form.date("lock"));
-    let refusal = |field, why: &str| Err(Refusal { field, why: why.into() });
+    let refusal = |field, why: &str| Err(FieldError { field, message: why.into() });
     if due.zip(lock).is_some_and(|(due, lock)| lock < due) {
         return refusal("lock", "It cannot close before it is due.");
     }
@@ -222,28 +224,29 @@ pub fn dates(form: &Form) -> Result<[Option<i64>; 3], Refusal> {
     Ok([unlock, due, lock])
 }
 
-/// Returns what is typed. A quiz stays one: what it takes is no field of it.
-fn settings(form: &Form, is_quiz: bool) -> Result<v1::AssignmentSettings, Refusal> {
+/// Reads the assignment settings from the form. A quiz keeps its submission type, since the form has no toggles for it.
+fn settings(form: &Form, is_quiz: bool) -> Result<v1::AssignmentSettings, FieldError> {
     let [unlock_at_ms, due_at_ms, lock_at_ms] = dates(form)?;
     let mut types: Vec<i32> = if is_quiz {
         vec![v1::SubmissionType::Quiz.into()]
     } else {
-        TYPES.iter().filter(|(name, ..)| form.toggle(name)).map(|(.., kind)| i32::from(*kind)).collect()
+        SUBMISSION_TYPES.iter().filter(|(name, ..)| form.toggle(name)).map(|(.., kind)| i32::from(*kind)).collect()
     };
     if types.is_empty() {
         types.push(v1::SubmissionType::None.into());
     }
-    let endings = form.text("extensions");
-    let endings = endings.split([' ', ',']).map(|ending| ending.trim_start_matches('.').to_lowercase());
+    let extensions = form.text("extensions");
+    let extensions = extensions.split([' ', ',']).map(|extension| extension.trim_start_matches('.').to_lowercase());
     Ok(v1::AssignmentSettings {
         title: form.text("title"),
         description: form.text("description"),
-        points_possible: parse_points(&form.text("points")).map_err(|why| Refusal { field: "points", why })?,
+        points_possible: parse_points(&form.text("points"))
+            .map_err(|message| FieldError { field: "points", message })?,
         unlock_at_ms,
         due_at_ms,
         lock_at_ms,
         submission_types: types,
-        allowed_extensions: endings.filter(|ending| !ending.is_empty()).collect(),
+        allowed_extensions: extensions.filter(|extension| !extension.is_empty()).collect(),
         max_file_bytes: number(form, "file-bytes").into(),
         allowed_attempts: number(form, "attempts"),
         post_manually: form.toggle("manually"),
@@ -251,9 +254,9 @@ fn settings(form: &Form, is_quiz: bool) -> Result<v1::AssignmentSettings, Refusa
         max_text_bytes: number(form, "text-bytes").into(),
         group: form.choice("group").to_owned(),
         team_set: form.text("teams"),
-        topics: listed(&form.text("topics")),
+        topics: split_commas(&form.text("topics")),
         anonymous_grading: form.toggle("anonymous"),
         regrades_until_ms: form.date("regrades"),
-        tutor_ceiling: chosen(form, "tutor", &CEILINGS).into(),
+        tutor_ceiling: chosen(form, "tutor", &TUTOR_CEILINGS).into(),
     })
 }

@@ -1,4 +1,4 @@
-//! The assignments of a course.
+//! The course tab that lists assignments.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
@@ -15,8 +15,8 @@ use ratatui::text::Line;
 
 use super::assignment_form;
 use super::bank::BankScreen;
-use super::fields::{name_again, reason};
-use super::form::{FormScreen, Work};
+use super::fields::{name_confirmation, reason};
+use super::form::{FormAction, FormScreen};
 use super::listing::screen_of;
 use super::overrides::Overrides;
 use super::queue::QueueScreen;
@@ -28,20 +28,20 @@ use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::{Cx, Instructor};
 
-/// The assignments of a course.
+/// Lists a course's assignments.
 pub struct Assignments {
     course: String,
     publishing: ConfirmedChange<Change>,
 }
 
 impl Assignments {
-    /// Of the course `course`.
+    /// Creates the list for the course with the given slug.
     pub fn new(course: &str) -> Self {
         Self { course: course.to_owned(), publishing: ConfirmedChange::default() }
     }
 
-    fn ask_publish(&mut self, assignment: &v1::Assignment, cx: &mut Cx<'_>) {
-        let name = named(assignment);
+    fn confirm_publish(&mut self, assignment: &v1::Assignment, cx: &mut Cx<'_>) {
+        let name = slug_and_title(assignment);
         let confirm = if is_published(assignment) {
             Confirm {
                 question: format!("Hide {name} from students?"),
@@ -64,26 +64,26 @@ fn is_published(assignment: &v1::Assignment) -> bool {
     assignment.settings.as_ref().is_some_and(|settings| settings.published)
 }
 
-fn named(assignment: &v1::Assignment) -> String {
+fn slug_and_title(assignment: &v1::Assignment) -> String {
     let title = assignment.settings.as_ref().map(|settings| text::clean(&settings.title)).unwrap_or_default();
     format!("{} ({title})", assignment.slug)
 }
 
-/// Deleting an assignment asks for a reason, which the audit trail keeps.
-fn deletion(assignment: &v1::Assignment) -> FormScreen {
+/// Builds the form for deleting an assignment. It requires a reason, which is recorded in the audit log.
+fn delete_form(assignment: &v1::Assignment) -> FormScreen {
     let (course, slug) = (assignment.course_slug.clone(), assignment.slug.clone());
-    let form = Form::new([name_again("Short name", &slug), reason().required()]);
-    let done = slug.clone();
-    FormScreen::new(format!("Delete {}", named(assignment)), "this", form, move |form| {
+    let form = Form::new([name_confirmation("Short name", &slug), reason().required()]);
+    let deleted_slug = slug.clone();
+    FormScreen::new(format!("Delete {}", slug_and_title(assignment)), "this", form, move |form| {
         let request = v1::DeleteAssignmentRequest {
             course: course.clone(),
             assignment: slug.clone(),
             reason: form.text("reason"),
         };
-        Ok(Work::from(Change::DeleteAssignment(request)))
+        Ok(FormAction::from(Change::DeleteAssignment(request)))
     })
     .note("An assignment with submissions or grades cannot be deleted.")
-    .done(move |_, cx| cx.toast(Tone::Good, format!("{done} deleted.")))
+    .on_success(move |_, cx| cx.toast(Tone::Good, format!("{deleted_slug} deleted.")))
 }
 
 impl Listing<Instructor> for Assignments {
@@ -92,8 +92,8 @@ impl Listing<Instructor> for Assignments {
 
     const EVENTS: &'static [v1::EventKind] =
         &[v1::EventKind::Assignment, v1::EventKind::Enrollment, v1::EventKind::Grade, v1::EventKind::Submission];
-    const ON_A_ROW: &'static [Action] = &[OPEN, EDIT, DELETE, PUBLISH, QUIZ, OVERRIDES];
-    const NO_ROW: &'static str = "No assignment is selected.";
+    const ROW_ACTIONS: &'static [Action] = &[OPEN, EDIT, DELETE, PUBLISH, QUIZ, OVERRIDES];
+    const NO_SELECTION_MESSAGE: &'static str = "No assignment is selected.";
 
     fn scope(&self) -> &'static Scope {
         &actions::ASSIGNMENTS_SCOPE
@@ -129,7 +129,7 @@ impl Listing<Instructor> for Assignments {
     ) -> Option<Result<Vec<v1::Assignment>, Failure>> {
         match message {
             Message::Assignments(result) => return Some(result),
-            Message::Policy(course, Ok(policy)) => drop(cx.model.known.policies.insert(course, policy)),
+            Message::Policy(course, Ok(policy)) => drop(cx.model.cache.policies.insert(course, policy)),
             Message::Changed(result) => {
                 let made = self.publishing.finish(request, result, cx)?;
                 if let Made::UpdateAssignment(v1::UpdateAssignmentResponse { assignment: Some(it) }) = *made {
@@ -144,8 +144,8 @@ impl Listing<Instructor> for Assignments {
     }
 
     fn disabled(&self, action: &Action, rows: &List<v1::Assignment>) -> Option<String> {
-        let is_work = |it: &v1::Assignment| !lectern_cli::quiz::is_quiz(it);
-        (*action == QUIZ && rows.selected().is_some_and(is_work)).then(|| "This assignment is not a quiz.".into())
+        let is_not_quiz = |it: &v1::Assignment| !lectern_cli::quiz::is_quiz(it);
+        (*action == QUIZ && rows.selected().is_some_and(is_not_quiz)).then(|| "This assignment is not a quiz.".into())
     }
 
     fn act(&mut self, action: &Action, rows: &mut List<v1::Assignment>, cx: &mut Cx<'_>) -> bool {
@@ -155,8 +155,8 @@ impl Listing<Instructor> for Assignments {
             (OPEN, Some(assignment)) => cx.push(QueueScreen::new(assignment.clone())),
             (ADD, _) => cx.push(assignment_form::create(&self.course, cx.model)),
             (EDIT, Some(assignment)) => cx.push(assignment_form::edit(assignment, cx.model)),
-            (DELETE, Some(assignment)) => cx.push(deletion(assignment)),
-            (PUBLISH, Some(assignment)) => self.ask_publish(assignment, cx),
+            (DELETE, Some(assignment)) => cx.push(delete_form(assignment)),
+            (PUBLISH, Some(assignment)) => self.confirm_publish(assignment, cx),
             (BANK, _) => cx.push(BankScreen::new(&self.course)),
             (TOPICS, _) => cx.push(screen_of(Topics { course: self.course.clone() })),
             (OVERRIDES, Some(assignment)) => cx.push(screen_of(Overrides { hw: hw(assignment) })),
@@ -166,15 +166,15 @@ impl Listing<Instructor> for Assignments {
         true
     }
 
-    fn known(&self, model: &Model) -> Option<Vec<v1::Assignment>> {
-        model.known.assignments.get(&self.course).cloned()
+    fn cached(&self, model: &Model) -> Option<Vec<v1::Assignment>> {
+        model.cache.assignments.get(&self.course).cloned()
     }
 
-    fn remember(&self, rows: &Vec<v1::Assignment>, model: &mut Model) {
-        model.known.assignments.insert(self.course.clone(), rows.clone());
+    fn store_in_cache(&self, rows: &Vec<v1::Assignment>, model: &mut Model) {
+        model.cache.assignments.insert(self.course.clone(), rows.clone());
     }
 
-    /// The form of an assignment shows its group by name.
+    /// Loads the grading policy, which the assignment form needs to show groups by name.
     fn opened(&mut self, cx: &mut Cx<'_>) {
         cx.request(Effect::Read(Read::Policy(self.course.clone())));
     }
@@ -185,7 +185,7 @@ impl Listing<Instructor> for Assignments {
 
     fn wakes_at(&self, rows: &List<v1::Assignment>, now_ms: i64) -> Option<i64> {
         let dues = rows.table().shown().filter_map(|it| it.settings.as_ref()?.due_at_ms);
-        dues.map(|due| text::distance_changes_at(due, now_ms)).min()
+        dues.map(|due| text::relative_time_changes_at(due, now_ms)).min()
     }
 }
 
@@ -193,20 +193,20 @@ fn columns() -> Vec<Column<v1::Assignment>> {
     vec![
         Column::new("assignment", Width::Fixed(12), |it: &v1::Assignment, _| Line::raw(it.slug.clone()))
             .sorted_by(|a, b| a.slug.cmp(&b.slug)),
-        Column::new("title", Width::Fill(2), |it: &v1::Assignment, look| title(it, look)).least(20),
-        Column::new("due", Width::Fixed(17), due).keep(2).sorted_by(|a, b| due_of(a).cmp(&due_of(b))),
-        Column::new("", Width::Fixed(24), |it: &v1::Assignment, look| {
-            due_of(it).map_or_else(Line::default, |due| Line::styled(look.distance(due), look.theme.dim))
+        Column::new("title", Width::Fill(2), |it: &v1::Assignment, ctx| title(it, ctx)).min_width(20),
+        Column::new("due", Width::Fixed(17), due).drop_order(2).sorted_by(|a, b| due_at_ms(a).cmp(&due_at_ms(b))),
+        Column::new("", Width::Fixed(24), |it: &v1::Assignment, ctx| {
+            due_at_ms(it).map_or_else(Line::default, |due| Line::styled(ctx.relative_time(due), ctx.theme.dim))
         })
-        .keep(5),
+        .drop_order(5),
         Column::new("submitted", Width::Fixed(9), |it: &v1::Assignment, _| {
             let counts = it.counts.unwrap_or_default();
             Line::raw(format!("{}/{}", counts.submitted, counts.students))
         })
         .right()
-        .keep(1),
-        Column::new("to grade", Width::Fixed(8), |it: &v1::Assignment, look| {
-            words::count(it.counts.unwrap_or_default().needs_grading, look)
+        .drop_order(1),
+        Column::new("to grade", Width::Fixed(8), |it: &v1::Assignment, ctx| {
+            words::count(it.counts.unwrap_or_default().needs_grading, ctx)
         })
         .right()
         .sorted_by(|a, b| {
@@ -218,22 +218,22 @@ fn columns() -> Vec<Column<v1::Assignment>> {
             Line::raw(format!("{}/{}", counts.posted, counts.graded))
         })
         .right()
-        .keep(3),
+        .drop_order(3),
     ]
 }
 
-/// The title; what students do not see says so.
-pub fn title(it: &v1::Assignment, look: &RenderContext) -> Line<'static> {
-    let title = it.settings.as_ref().map(|settings| settings.title.clone()).unwrap_or_default();
-    words::noted(&title, if is_published(it) { "" } else { "not published" }, look)
+/// Renders an assignment's title, with a note if it isn't published.
+pub fn title(assignment: &v1::Assignment, ctx: &RenderContext) -> Line<'static> {
+    let title = assignment.settings.as_ref().map(|settings| settings.title.clone()).unwrap_or_default();
+    words::title_with_note(&title, if is_published(assignment) { "" } else { "not published" }, ctx)
 }
 
-/// When it is due.
-pub fn due(it: &v1::Assignment, look: &RenderContext) -> Line<'static> {
-    Line::raw(look.optional_time(due_of(it)))
+/// Renders an assignment's due date.
+pub fn due(assignment: &v1::Assignment, ctx: &RenderContext) -> Line<'static> {
+    Line::raw(ctx.optional_time(due_at_ms(assignment)))
 }
 
-/// The due date.
-pub fn due_of(it: &v1::Assignment) -> Option<i64> {
-    it.settings.as_ref().and_then(|settings| settings.due_at_ms)
+/// Returns an assignment's due date in milliseconds, if it has one.
+pub fn due_at_ms(assignment: &v1::Assignment) -> Option<i64> {
+    assignment.settings.as_ref().and_then(|settings| settings.due_at_ms)
 }

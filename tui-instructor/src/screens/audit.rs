@@ -1,4 +1,4 @@
-//! The audit log: who changed what, when and why.
+//! The audit log screen, which shows who changed what, when and why.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
@@ -15,9 +15,9 @@ use crate::actions::{self, ACCESSES};
 use crate::effects::{Effect, Message, Read};
 use crate::program::Cx;
 
-/// The trail of a course, or of the installation.
+/// Lists the audit log of a course or of the whole server.
 pub struct Audit {
-    /// Its slug; empty for the installation's.
+    /// The course's slug, or empty for the whole server.
     pub course: String,
 }
 
@@ -26,16 +26,16 @@ impl Listing for Audit {
     type Value = Vec<v1::AuditEntry>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Audit];
-    const NO_ROW: &'static str = "No changes yet.";
-    const ON_A_ROW: &'static [Action] = &[OPEN];
+    const NO_SELECTION_MESSAGE: &'static str = "No changes yet.";
+    const ROW_ACTIONS: &'static [Action] = &[OPEN];
 
     fn scope(&self) -> &'static Scope {
-        // That of a course is one of its sections.
+        // A course's audit log is a tab of the course screen, so it has a different scope.
         if self.course.is_empty() { &actions::ALL_AUDIT_SCOPE } else { &actions::AUDIT_SCOPE }
     }
 
     fn list(&self) -> Rows<Self> {
-        let table = Table::new(columns(), |entry: &v1::AuditEntry| entry.audit_id.clone(), Self::NO_ROW);
+        let table = Table::new(columns(), |entry: &v1::AuditEntry| entry.audit_id.clone(), Self::NO_SELECTION_MESSAGE);
         List::new(table, "the audit trail")
     }
 
@@ -55,20 +55,20 @@ impl Listing for Audit {
         Effect::Read(Read::Audit(self.course.clone()))
     }
 
-    fn answer(message: Message) -> Option<Result<Self::Value, Failure>> {
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
         if let Message::Audit(entries) = message { Some(entries) } else { None }
     }
 
     fn open(&self, entry: &v1::AuditEntry, cx: &mut Cx<'_>) -> bool {
         let facts = vec![
             ("Who", words::name(entry.actor.as_ref())),
-            ("What", words_of(&entry.action)),
+            ("What", action_label(&entry.action)),
             ("Of", entry.subject.clone()),
             ("Before", or_dash(&entry.before)),
             ("After", or_dash(&entry.after)),
             ("Why", or_dash(&entry.reason)),
         ];
-        cx.push(DetailScreen::new("Audit entry", facts, String::new()).at("When", entry.at_ms));
+        cx.push(DetailScreen::new("Audit entry", facts, String::new()).with_time("When", entry.at_ms));
         true
     }
 
@@ -84,33 +84,34 @@ fn or_dash(text: &str) -> String {
     if text.is_empty() { "–".into() } else { text.to_owned() }
 }
 
-/// `grade.set` as people read it.
-fn words_of(action: &str) -> String {
+/// Formats an audit action for display, e.g. `grade.set` as "grade set".
+fn action_label(action: &str) -> String {
     action.replace(['.', '_'], " ")
 }
 
 fn columns() -> Vec<Column<v1::AuditEntry>> {
     type Row = v1::AuditEntry;
     vec![
-        Column::new("when", Width::Fixed(17), |it: &Row, look| Line::raw(look.time(it.at_ms)))
-            .keep(1)
+        Column::new("when", Width::Fixed(17), |it: &Row, ctx| Line::raw(ctx.time(it.at_ms)))
+            .drop_order(1)
             .sorted_by(|a, b| a.at_ms.cmp(&b.at_ms)),
         Column::new("who", Width::Fixed(12), |it: &Row, _| Line::raw(words::username(it.actor.as_ref())))
-            .keep(2)
+            .drop_order(2)
             .sorted_by(|a, b| words::username(a.actor.as_ref()).cmp(&words::username(b.actor.as_ref()))),
-        Column::new("what", Width::Fixed(18), |it: &Row, _| Line::raw(words_of(&it.action)))
+        Column::new("what", Width::Fixed(18), |it: &Row, _| Line::raw(action_label(&it.action)))
             .sorted_by(|a, b| a.action.cmp(&b.action)),
-        Column::new("of", Width::Fill(2), |it: &Row, _| Line::raw(it.subject.clone())).least(16),
-        Column::new("change", Width::Fill(2), |it: &Row, look| {
-            let to = if look.plain { "->" } else { "→" };
-            let words = match (it.before.is_empty(), it.after.is_empty()) {
+        Column::new("of", Width::Fill(2), |it: &Row, _| Line::raw(it.subject.clone())).min_width(16),
+        Column::new("change", Width::Fill(2), |it: &Row, ctx| {
+            let arrow = if ctx.plain { "->" } else { "→" };
+            let text = match (it.before.is_empty(), it.after.is_empty()) {
                 (true, true) => String::new(),
                 (true, false) => it.after.clone(),
-                _ => format!("{} {to} {}", it.before, it.after),
+                _ => format!("{} {arrow} {}", it.before, it.after),
             };
-            Line::raw(words)
+            Line::raw(text)
         })
-        .keep(3),
-        Column::new("why", Width::Fill(1), |it: &Row, look| Line::styled(it.reason.clone(), look.theme.dim)).keep(4),
+        .drop_order(3),
+        Column::new("why", Width::Fill(1), |it: &Row, ctx| Line::styled(it.reason.clone(), ctx.theme.dim))
+            .drop_order(4),
     ]
 }

@@ -1,4 +1,4 @@
-//! The bank of a course: its items. They are written and changed in the person's own editor, as they are in files.
+//! The question bank screen. Questions are written in the user's external editor, in the same format as question files.
 
 use std::collections::BTreeMap;
 
@@ -18,15 +18,17 @@ use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::import;
-use super::quiz_form::{self, Marked};
-use super::writing::Writing;
-use crate::actions::{self, ADD, APPROVE, ARCHIVE, ARCHIVED, DRAFTS, EDIT, IMPORT_ITEMS, MARK, NEW_QUIZ, RELEASE};
+use super::quiz_form::{self, SelectedQuestions};
+use super::writing::ExternalEdit;
+use crate::actions::{
+    self, ADD, APPROVE, ARCHIVE, ARCHIVED, DRAFTS, EDIT, IMPORT_ITEMS, NEW_QUIZ, RELEASE, SELECT_QUESTION,
+};
 use crate::commands::item::first_line;
 use crate::effects::{Change, Effect, Made, Message, QuestionUse, Read};
 use crate::model::Model;
 use crate::program::{Cx, Instructor};
 
-/// The template of a new item.
+/// The initial editor text for a new question.
 const TEMPLATE: &str = r#"# kind: choice, choices, numeric, short_text, ordering or essay
 [[item]]
 kind = "choice"
@@ -43,39 +45,39 @@ right = true
 text = ""
 "#;
 
-/// The bank.
+/// The screen for browsing and editing a course's question bank.
 pub struct BankScreen {
     course: String,
-    kept: QuestionUse,
+    filter: QuestionUse,
     list: List<v1::Item>,
-    /// Texts by the number of their item; a new one has none yet: 0.
-    texts: BTreeMap<u32, Writing<v1::Item>>,
-    /// The item whose text was opened last. While that is on its way, no other is opened.
+    /// The unsaved editor texts, by question number. A new question uses number 0.
+    editor_texts: BTreeMap<u32, ExternalEdit<v1::Item>>,
+    /// The number of the question opened last. No other question can be opened while it is being saved.
     edited: u32,
-    /// The items for a new quiz.
-    marked: Marked,
+    /// The questions selected for a new quiz.
+    marked: SelectedQuestions,
     change: ConfirmedChange<Change>,
 }
 
 impl BankScreen {
-    /// Of the course `course`.
+    /// Creates the screen for the course with the given slug.
     pub fn new(course: &str) -> Self {
-        let marked = Marked::default();
-        let columns = columns(Marked::clone(&marked));
+        let marked = SelectedQuestions::default();
+        let columns = columns(SelectedQuestions::clone(&marked));
         let table = Table::new(columns, |it: &v1::Item| it.number.to_string(), "No questions yet. Press a to add one.");
         Self {
             course: course.to_owned(),
-            kept: QuestionUse::Bank,
+            filter: QuestionUse::Bank,
             list: List::new(table, "the question bank"),
-            texts: BTreeMap::new(),
+            editor_texts: BTreeMap::new(),
             edited: 0,
             marked,
             change: ConfirmedChange::default(),
         }
     }
 
-    /// Marks an item or takes its mark away, and goes on to the next one.
-    fn mark(&mut self, number: u32) {
+    /// Selects or deselects a question for a new quiz, and moves the cursor down.
+    fn toggle_selection(&mut self, number: u32) {
         let is_marked = self.marked.borrow().contains(&number);
         if is_marked {
             self.marked.borrow_mut().retain(|other| *other != number);
@@ -86,11 +88,11 @@ impl BankScreen {
     }
 
     fn load(&mut self, cx: &mut Cx<'_>) {
-        self.list.ask(cx, Effect::Read(Read::Items(self.course.clone(), self.kept)));
+        self.list.ask(cx, Effect::Read(Read::Items(self.course.clone(), self.filter)));
     }
 
-    fn text(&mut self) -> &mut Writing<v1::Item> {
-        self.texts.entry(self.edited).or_default()
+    fn current_text(&mut self) -> &mut ExternalEdit<v1::Item> {
+        self.editor_texts.entry(self.edited).or_default()
     }
 
     fn edit(&mut self, item: v1::Item, cx: &mut Cx<'_>) {
@@ -99,16 +101,16 @@ impl BankScreen {
             Some(content) => write_items(std::slice::from_ref(content)),
             None => TEMPLATE.into(),
         };
-        self.text().open(item, text_of, cx);
+        self.current_text().open(item, text_of, cx);
     }
 
-    /// Turns a written text into a change, or keeps it for another look.
-    fn take(&mut self, item: v1::Item, text: String, cx: &mut Cx<'_>) {
+    /// Parses the editor's text and saves the questions in it. Invalid text is kept, so that the user can correct it.
+    fn save_text(&mut self, item: v1::Item, text: String, cx: &mut Cx<'_>) {
         let (course, number, version) = (self.course.clone(), item.number, item.version);
         let mut items = match read_items(&text) {
             Ok(items) if number == 0 || items.len() == 1 => items,
-            Ok(_) => return self.text().reject(item, text, "the text holds more than one [[item]]", cx),
-            Err(problem) => return self.text().reject(item, text, &problem.to_string(), cx),
+            Ok(_) => return self.current_text().reject(item, text, "the text holds more than one [[item]]", cx),
+            Err(problem) => return self.current_text().reject(item, text, &problem.to_string(), cx),
         };
         let change = if number == 0 {
             Change::CreateItems(v1::CreateItemsRequest { course, items, drafted: false })
@@ -119,21 +121,21 @@ impl BankScreen {
             }
             Change::UpdateItem(v1::UpdateItemRequest { course, number, content, version })
         };
-        self.text().keep(item, text);
+        self.current_text().keep_draft(item, text);
         self.change.send(change, cx);
     }
 
-    fn ask_archive(&mut self, item: &v1::Item, cx: &mut Cx<'_>) {
-        // A draft is declined: it goes where other archived items are.
+    fn confirm_archive(&mut self, item: &v1::Item, cx: &mut Cx<'_>) {
+        // Archiving a draft declines it.
         let (number, archived) = (item.number, item.drafted || !item.archived);
         let prompt = item.content.as_ref().map(|content| first_line(&content.prompt)).unwrap_or_default();
-        let (what, consequence) = if archived {
+        let (verb, consequence) = if archived {
             ("Archive", "New quizzes cannot use it. Existing quizzes and attempts keep it.")
         } else {
             ("Restore", "New quizzes can use it again.")
         };
         let question = Confirm {
-            question: format!("{what} question {number} ({prompt})?"),
+            question: format!("{verb} question {number} ({prompt})?"),
             consequence: consequence.into(),
             yes: if archived { "archive".into() } else { "take out".into() },
         };
@@ -141,18 +143,18 @@ impl BankScreen {
         self.change.ask(question, Change::ArchiveItem(request), cx);
     }
 
-    /// Shows the items that are kept there, or the bank again.
-    fn show(&mut self, kept: QuestionUse, cx: &mut Cx<'_>) {
-        self.kept = if self.kept == kept { QuestionUse::Bank } else { kept };
+    /// Switches to the given list of questions, or back to the active questions if that list is already shown.
+    fn toggle_filter(&mut self, filter: QuestionUse, cx: &mut Cx<'_>) {
+        self.filter = if self.filter == filter { QuestionUse::Bank } else { filter };
         self.load(cx);
     }
 
-    fn release(&mut self, item: &v1::Item, cx: &mut Cx<'_>) {
+    fn toggle_practice(&mut self, item: &v1::Item, cx: &mut Cx<'_>) {
         let (course, items, withdraw) = (self.course.clone(), vec![item.number], item.practice);
         self.change.send(Change::ReleaseItems(v1::ReleaseItemsRequest { course, items, withdraw }), cx);
     }
 
-    fn ask_approve(&mut self, item: &v1::Item, cx: &mut Cx<'_>) {
+    fn confirm_approve(&mut self, item: &v1::Item, cx: &mut Cx<'_>) {
         let prompt = item.content.as_ref().map(|content| first_line(&content.prompt)).unwrap_or_default();
         let question = Confirm {
             question: format!("Approve question {} ({prompt})?", item.number),
@@ -164,11 +166,11 @@ impl BankScreen {
         self.change.ask(question, Change::ArchiveItem(request), cx);
     }
 
-    fn made(&mut self, made: &Made, cx: &mut Cx<'_>) {
-        if matches!(made, Made::CreateItems(_) | Made::UpdateItem(_)) {
-            self.texts.remove(&self.edited);
+    fn on_change_saved(&mut self, on_change_saved: &Made, cx: &mut Cx<'_>) {
+        if matches!(on_change_saved, Made::CreateItems(_) | Made::UpdateItem(_)) {
+            self.editor_texts.remove(&self.edited);
         }
-        let words = match made {
+        let message = match on_change_saved {
             Made::CreateItems(it) if it.count == 1 => format!("Question {} added.", it.first_number),
             Made::CreateItems(it) => format!("{} questions added, from number {} on.", it.count, it.first_number),
             Made::UpdateItem(it) => format!("Saved as version {}. Earlier attempts keep their version.", it.version),
@@ -180,7 +182,7 @@ impl BankScreen {
             },
             _ => "It is done.".into(),
         };
-        cx.toast(Tone::Good, words);
+        cx.toast(Tone::Good, message);
         self.load(cx);
     }
 }
@@ -196,16 +198,18 @@ impl Screen<Instructor> for BankScreen {
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
-            OPEN | EDIT | MARK | ARCHIVE | RELEASE | APPROVE if self.list.selected().is_none() => {
+            OPEN | EDIT | SELECT_QUESTION | ARCHIVE | RELEASE | APPROVE if self.list.selected().is_none() => {
                 Some("No question is selected.".into())
             }
-            APPROVE if self.kept != QuestionUse::Drafts => {
+            APPROVE if self.filter != QuestionUse::Drafts => {
                 Some("Only drafts can be approved. Press d to show them.".into())
             }
-            RELEASE if self.kept != QuestionUse::Bank => {
+            RELEASE if self.filter != QuestionUse::Bank => {
                 Some("Archived questions and drafts cannot be practised.".into())
             }
-            MARK if self.kept != QuestionUse::Bank => Some("Quizzes cannot use archived questions or drafts.".into()),
+            SELECT_QUESTION if self.filter != QuestionUse::Bank => {
+                Some("Quizzes cannot use archived questions or drafts.".into())
+            }
             NEW_QUIZ if self.marked.borrow().is_empty() => Some("Select questions with m first.".into()),
             ADD | EDIT | OPEN | ARCHIVE | RELEASE | APPROVE if self.change.is_under_way() => {
                 Some("The last change is still being saved.".into())
@@ -216,8 +220,8 @@ impl Screen<Instructor> for BankScreen {
 
     fn opened(&mut self, cx: &mut Cx<'_>) {
         self.load(cx);
-        // A new quiz is put into one of the course's groups.
-        if !cx.model.known.policies.contains_key(&self.course) {
+        // The form for a new quiz needs the course's assignment groups.
+        if !cx.model.cache.policies.contains_key(&self.course) {
             cx.run(Effect::Read(Read::Policy(self.course.clone())));
         }
     }
@@ -230,14 +234,14 @@ impl Screen<Instructor> for BankScreen {
         match (*action, self.list.selected().cloned()) {
             (ADD, _) => self.edit(v1::Item::default(), cx),
             (EDIT | OPEN, Some(item)) => self.edit(item, cx),
-            (ARCHIVE, Some(item)) => self.ask_archive(&item, cx),
-            (RELEASE, Some(item)) => self.release(&item, cx),
-            (APPROVE, Some(item)) => self.ask_approve(&item, cx),
-            (MARK, Some(item)) => self.mark(item.number),
+            (ARCHIVE, Some(item)) => self.confirm_archive(&item, cx),
+            (RELEASE, Some(item)) => self.toggle_practice(&item, cx),
+            (APPROVE, Some(item)) => self.confirm_approve(&item, cx),
+            (SELECT_QUESTION, Some(item)) => self.toggle_selection(item.number),
             (NEW_QUIZ, _) => cx.push(quiz_form::create(&self.course, &self.marked, cx.model)),
             (IMPORT_ITEMS, _) => cx.push(import::items(&self.course)),
-            (ARCHIVED, _) => self.show(QuestionUse::Archive, cx),
-            (DRAFTS, _) => self.show(QuestionUse::Drafts, cx),
+            (ARCHIVED, _) => self.toggle_filter(QuestionUse::Archive, cx),
+            (DRAFTS, _) => self.toggle_filter(QuestionUse::Drafts, cx),
             (REFRESH, _) => self.load(cx),
             _ => return self.list.act(action),
         }
@@ -262,24 +266,24 @@ impl Screen<Instructor> for BankScreen {
             }
             Message::Changed(result) => {
                 if let Some(made) = self.change.finish(request, result.map(|made| *made), cx) {
-                    self.made(&made, cx);
+                    self.on_change_saved(&made, cx);
                 }
-                if let Some(text) = self.texts.get_mut(&self.edited) {
-                    text.refused(self.change.failure());
+                if let Some(text) = self.editor_texts.get_mut(&self.edited) {
+                    text.handle_failure(self.change.failure());
                 }
             }
             _ => {}
         }
     }
 
-    fn answered(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
-        if let Some((item, text)) = self.text().answered(request, answer, cx) {
-            self.take(item, text, cx);
+    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
+        if let Some((item, text)) = self.current_text().finish(request, answer, cx) {
+            self.save_text(item, text, cx);
         }
     }
 
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
-        self.texts.values().find_map(|text| text.unsaved(&self.change))
+        self.editor_texts.values().find_map(|text| text.unsaved(&self.change))
     }
 
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
@@ -293,7 +297,7 @@ impl Screen<Instructor> for BankScreen {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let title = match self.kept {
+        let title = match self.filter {
             QuestionUse::Bank => "Question bank",
             QuestionUse::Archive => "Archived questions",
             QuestionUse::Drafts => "Drafts by the language model, for you to approve",
@@ -303,12 +307,12 @@ impl Screen<Instructor> for BankScreen {
     }
 }
 
-fn columns(marked: Marked) -> Vec<Column<v1::Item>> {
-    let of = |item: &v1::Item| item.content.clone().unwrap_or_default();
+fn columns(marked: SelectedQuestions) -> Vec<Column<v1::Item>> {
+    let content = |item: &v1::Item| item.content.clone().unwrap_or_default();
     vec![
-        Column::new("no.", Width::Fixed(5), move |it: &v1::Item, look| {
+        Column::new("no.", Width::Fixed(5), move |it: &v1::Item, ctx| {
             if marked.borrow().contains(&it.number) {
-                Line::styled(format!("*{}", it.number), look.theme.accent)
+                Line::styled(format!("*{}", it.number), ctx.theme.accent)
             } else {
                 Line::raw(it.number.to_string())
             }
@@ -316,21 +320,23 @@ fn columns(marked: Marked) -> Vec<Column<v1::Item>> {
         .right()
         .sorted_by(|a, b| a.number.cmp(&b.number)),
         Column::new("kind", Width::Fixed(10), move |it: &v1::Item, _| {
-            Line::raw(kind_name(of(it).kind()).replace('_', " "))
+            Line::raw(kind_name(content(it).kind()).replace('_', " "))
         })
-        .keep(2),
-        Column::new("asks", Width::Fill(2), move |it: &v1::Item, _| Line::raw(first_line(&of(it).prompt))).least(27),
-        Column::new("topics", Width::Fill(1), move |it: &v1::Item, look| {
-            Line::styled(text::clean(&of(it).topics.join(", ")), look.theme.dim)
+        .drop_order(2),
+        Column::new("asks", Width::Fill(2), move |it: &v1::Item, _| Line::raw(first_line(&content(it).prompt)))
+            .min_width(27),
+        Column::new("topics", Width::Fill(1), move |it: &v1::Item, ctx| {
+            Line::styled(text::clean(&content(it).topics.join(", ")), ctx.theme.dim)
         })
-        .keep(3),
-        Column::new("practice", Width::Fixed(8), |it: &v1::Item, look| {
-            Line::raw(if it.practice { look.glyphs.done } else { "" })
+        .drop_order(3),
+        Column::new("practice", Width::Fixed(8), |it: &v1::Item, ctx| {
+            Line::raw(if it.practice { ctx.glyphs.done } else { "" })
         })
-        .keep(1),
-        Column::new("level", Width::Fixed(5), move |it: &v1::Item, _| Line::raw(of(it).difficulty.to_string()))
+        .drop_order(1),
+        Column::new("level", Width::Fixed(5), move |it: &v1::Item, _| Line::raw(content(it).difficulty.to_string()))
             .right()
-            .keep(4),
-        Column::new("points", Width::Fixed(6), move |it: &v1::Item, _| Line::raw(text::points(of(it).points))).right(),
+            .drop_order(4),
+        Column::new("points", Width::Fixed(6), move |it: &v1::Item, _| Line::raw(text::points(content(it).points)))
+            .right(),
     ]
 }

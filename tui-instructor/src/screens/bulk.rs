@@ -1,6 +1,6 @@
-//! Many grades at once, out of the gradebook: import, curve, and what can be taken back.
+//! Bulk grade changes, opened from the gradebook: importing grades, curving scores, and undoing either.
 
-use lectern_cli::format::{parse_change, parse_points, points};
+use lectern_cli::format::{parse_points, parse_signed_points, points};
 use lectern_proto::v1::{self, PastGradeChange, change_grades_request::What, grade_rule::How};
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
 use lectern_tui_kit::program::{Change as Changed, concerns};
@@ -15,7 +15,7 @@ use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::fields::reason;
-use super::form::{FormScreen, Refusal, Work};
+use super::form::{FieldError, FormAction, FormScreen};
 use super::import::{PreviewScreen, one_path};
 use super::words;
 use crate::actions;
@@ -23,7 +23,7 @@ use crate::effects::{Effect, ImportFiles, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::{Cx, Instructor};
 
-/// Asks for a file of grades.
+/// Builds the form for importing grades from a file.
 pub fn import(course: &str) -> FormScreen {
     let form = Form::new([
         Field::paths("file", "Grades")
@@ -36,13 +36,13 @@ pub fn import(course: &str) -> FormScreen {
         let request =
             v1::ChangeGradesRequest { course: course.clone(), reason: form.text("reason"), ..Default::default() };
         let (request, file) = (Box::new(request), Some(one_path(form, "file")?));
-        Ok(Work::Preview(ImportFiles::Grades { request, file, excuses: Vec::new() }))
+        Ok(FormAction::Preview(ImportFiles::Grades { request, file, excuses: Vec::new() }))
     })
-    .files(&["file"])
+    .file_fields(&["file"])
     .note("You see the changes before they are saved. Empty cells change nothing.")
 }
 
-/// A field of a curve: its name, its label, a hint, and what is done with its points.
+/// A field in the curve form: its name, label and hint, and a function that builds the rule from the entered points.
 type Rule = (&'static str, &'static str, &'static str, fn(i64) -> How);
 
 const RULES: [Rule; 5] = [
@@ -53,10 +53,10 @@ const RULES: [Rule; 5] = [
     ("missing", "Missing work gets", "for students who submitted nothing on time", How::Missing),
 ];
 
-/// Asks for a rule over the scores of an assignment.
+/// Builds the form for curving all scores of an assignment.
 pub fn curve(hw: &AssignmentRef, points_possible: i64) -> FormScreen {
     let rule = |(name, label, hint, _): &Rule| {
-        Field::text(*name, *label).hint(*hint).check(|typed| parse_change(typed).map(drop))
+        Field::text(*name, *label).hint(*hint).check(|typed| parse_signed_points(typed).map(drop))
     };
     let mut fields: Vec<Field> = RULES.iter().map(rule).collect();
     fields.extend([
@@ -66,15 +66,15 @@ pub fn curve(hw: &AssignmentRef, points_possible: i64) -> FormScreen {
     ]);
     let hw = hw.clone();
     FormScreen::new(format!("Change all scores of {}", hw.assignment), "this", Form::new(fields), move |form| {
-        let refusal = |field, why: &str| Refusal { field, why: why.into() };
+        let refusal = |field, why: &str| FieldError { field, message: why.into() };
         let mut filled = RULES.iter().filter(|(name, ..)| !form.text(name).is_empty());
-        let (Some((name, _, _, how)), None) = (filled.next(), filled.next()) else {
+        let (Some((name, _, _, make_rule)), None) = (filled.next(), filled.next()) else {
             return Err(refusal("add", "Fill in only one of the first five."));
         };
-        let by = parse_change(&form.text(name)).map_err(|why| refusal(name, &why))?;
+        let amount = parse_signed_points(&form.text(name)).map_err(|why| refusal(name, &why))?;
         let step = form.text("round");
         let rule = v1::GradeRule {
-            how: Some(how(by)),
+            how: Some(make_rule(amount)),
             within_possible: form.toggle("within"),
             round_to: if step.is_empty() { 0 } else { parse_points(&step).map_err(|why| refusal("round", &why))? },
             users: Vec::new(),
@@ -86,23 +86,23 @@ pub fn curve(hw: &AssignmentRef, points_possible: i64) -> FormScreen {
             reason: form.text("reason"),
             ..Default::default()
         };
-        Ok(Work::Preview(ImportFiles::Grades { request: Box::new(request), file: None, excuses: Vec::new() }))
+        Ok(FormAction::Preview(ImportFiles::Grades { request: Box::new(request), file: None, excuses: Vec::new() }))
     })
     .note("Fill in one of the first five. You see the changes before they are saved.")
 }
 
-/// The latest imports and curves of a course.
+/// The screen that lists a course's recent grade imports and curves, and lets the user undo them.
 pub struct ChangesScreen {
     course: String,
     list: List<PastGradeChange>,
-    undoing: Option<RequestId>,
+    undo_request: Option<RequestId>,
 }
 
 impl ChangesScreen {
-    /// Of the course `course`.
+    /// Creates the screen for the course with the given slug.
     pub fn new(course: &str) -> Self {
         let table = Table::new(columns(), |it: &PastGradeChange| it.change_id.clone(), "No imports or curves yet.");
-        Self { course: course.to_owned(), list: List::new(table, "the changes"), undoing: None }
+        Self { course: course.to_owned(), list: List::new(table, "the changes"), undo_request: None }
     }
 
     fn load(&mut self, cx: &mut Cx<'_>) {
@@ -145,7 +145,7 @@ impl Screen<Instructor> for ChangesScreen {
                     ..Default::default()
                 };
                 let undo = ImportFiles::Grades { request: Box::new(request), file: None, excuses: Vec::new() };
-                self.undoing = Some(cx.request(Effect::Read(Read::Preview(undo))));
+                self.undo_request = Some(cx.request(Effect::Read(Read::Preview(undo))));
             }
             REFRESH => self.load(cx),
             _ => return self.list.act(action),
@@ -169,10 +169,12 @@ impl Screen<Instructor> for ChangesScreen {
                     self.load(cx);
                 }
             }
-            Message::Preview(result) if self.undoing.take_if(|asked| *asked == request).is_some() => match result {
-                Ok(preview) => cx.push(PreviewScreen::new(preview)),
-                Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
-            },
+            Message::Preview(result) if self.undo_request.take_if(|asked| *asked == request).is_some() => {
+                match result {
+                    Ok(preview) => cx.push(PreviewScreen::new(preview)),
+                    Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
+                }
+            }
             _ => {}
         }
     }
@@ -192,13 +194,13 @@ impl Screen<Instructor> for ChangesScreen {
 fn columns() -> Vec<Column<PastGradeChange>> {
     type Row = PastGradeChange;
     vec![
-        Column::new("when", Width::Fixed(17), |it: &Row, look| Line::raw(look.time(it.at_ms))).keep(1),
-        Column::new("what", Width::Fill(3), |it: &Row, _| Line::raw(it.what.clone())).least(36),
-        Column::new("who", Width::Fill(1), |it: &Row, _| Line::raw(words::name(it.actor.as_ref()))).keep(3),
-        Column::new("grades", Width::Fixed(6), |it: &Row, _| Line::raw(it.grades.to_string())).right().keep(2),
-        Column::new("", Width::Fixed(6), |it: &Row, look| {
+        Column::new("when", Width::Fixed(17), |it: &Row, ctx| Line::raw(ctx.time(it.at_ms))).drop_order(1),
+        Column::new("what", Width::Fill(3), |it: &Row, _| Line::raw(it.what.clone())).min_width(36),
+        Column::new("who", Width::Fill(1), |it: &Row, _| Line::raw(words::name(it.actor.as_ref()))).drop_order(3),
+        Column::new("grades", Width::Fixed(6), |it: &Row, _| Line::raw(it.grades.to_string())).right().drop_order(2),
+        Column::new("", Width::Fixed(6), |it: &Row, ctx| {
             let undone = if it.undone_at_ms.is_some() { "undone" } else { "" };
-            Line::styled(undone, look.theme.dim)
+            Line::styled(undone, ctx.theme.dim)
         }),
     ]
 }

@@ -1,4 +1,5 @@
-//! The automatic tests of an assignment: their settings, the queue, and a switch for when a test is wrong.
+//! The screen for an assignment's automatic tests. It shows their settings and the queue, and lets the instructor stop
+//! the tests if one is wrong.
 
 use crossterm::event::MouseEvent;
 use lectern_cli::format::points;
@@ -17,23 +18,23 @@ use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::fields::{Choice, check_number, choice, chosen, number, reason, toggle};
-use super::form::{FormScreen, Refusal};
+use super::form::{FieldError, FormScreen};
 use super::import::one_path;
-use crate::actions::{self, DELETE, EDIT, STOP};
+use crate::actions::{self, DELETE, EDIT, STOP_TESTS};
 use crate::cli::{CriterionArg, parse_total};
 use crate::commands::checker;
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::{Cx, Instructor};
 
-/// The uses of scores.
-const SCORES: [Choice<CheckScores>; 3] = [
+/// The options for how test scores are used.
+const SCORE_CHOICES: [Choice<CheckScores>; 3] = [
     ("grade", "become the grade", CheckScores::Grade),
     ("criteria", "fill the rubric", CheckScores::Criteria),
     ("shown", "are only shown", CheckScores::Shown),
 ];
 
-/// The tests.
+/// Shows an assignment's automatic tests, and lets the instructor edit, stop or remove them.
 pub struct CheckerScreen {
     hw: AssignmentRef,
     checker: LiveQuery<Box<v1::GetCheckerResponse>>,
@@ -42,24 +43,24 @@ pub struct CheckerScreen {
 }
 
 impl CheckerScreen {
-    /// Of an assignment.
+    /// Creates the screen for the assignment `hw`.
     pub fn new(hw: AssignmentRef) -> Self {
         Self { hw, checker: LiveQuery::default(), change: ConfirmedChange::default(), scroll: Scroll::default() }
     }
 
     fn load(&mut self, cx: &mut Cx<'_>) {
-        self.checker.ask(cx, Effect::Read(Read::Checker(self.hw.clone())));
+        self.checker.load(cx, Effect::Read(Read::Checker(self.hw.clone())));
     }
 
-    fn known(&self) -> Option<&v1::Checker> {
+    fn loaded_checker(&self) -> Option<&v1::Checker> {
         self.checker.value()?.checker.as_ref()
     }
 
-    /// Stops the tests after a question, or starts them again.
-    fn switch(&mut self, cx: &mut Cx<'_>) {
-        let Some(known) = self.known() else { return };
-        let stopped = !known.stopped;
-        let request = checker::request(&self.hw, None, known.version, String::new());
+    /// Stops the tests after asking for confirmation, or restarts them if they are stopped.
+    fn toggle_stopped(&mut self, cx: &mut Cx<'_>) {
+        let Some(current) = self.loaded_checker() else { return };
+        let stopped = !current.stopped;
+        let request = checker::request(&self.hw, None, current.version, String::new());
         let change = Change::SetChecker(v1::SetCheckerRequest { stopped: Some(stopped), ..request });
         if !stopped {
             return self.change.send(change, cx);
@@ -78,7 +79,7 @@ impl CheckerScreen {
             consequence: "Grades are kept. Students no longer see results.".into(),
             yes: "remove".into(),
         };
-        let version = self.known().map_or(0, |known| known.version);
+        let version = self.loaded_checker().map_or(0, |current| current.version);
         self.change.ask(confirm, Change::SetChecker(checker::request(&self.hw, None, version, String::new())), cx);
     }
 }
@@ -94,9 +95,11 @@ impl Screen<Instructor> for CheckerScreen {
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
-            EDIT | STOP | DELETE if self.checker.value().is_none() => Some("The tests are not loaded yet.".into()),
-            STOP | DELETE if self.change.is_under_way() => Some("The last change is still being saved.".into()),
-            STOP | DELETE if self.known().is_none() => Some("No tests yet. Press e to set them.".into()),
+            EDIT | STOP_TESTS | DELETE if self.checker.value().is_none() => {
+                Some("The tests are not loaded yet.".into())
+            }
+            STOP_TESTS | DELETE if self.change.is_under_way() => Some("The last change is still being saved.".into()),
+            STOP_TESTS | DELETE if self.loaded_checker().is_none() => Some("No tests yet. Press e to set them.".into()),
             _ => None,
         }
     }
@@ -112,10 +115,10 @@ impl Screen<Instructor> for CheckerScreen {
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match *action {
             EDIT => {
-                let known = self.known().cloned();
-                cx.push(form(&self.hw, known, cx.model));
+                let current = self.loaded_checker().cloned();
+                cx.push(form(&self.hw, current, cx.model));
             }
-            STOP => self.switch(cx),
+            STOP_TESTS => self.toggle_stopped(cx),
             DELETE => self.ask_remove(cx),
             REFRESH => self.load(cx),
             _ => return self.scroll.act(action),
@@ -137,12 +140,12 @@ impl Screen<Instructor> for CheckerScreen {
             }
             Message::Changed(result) => {
                 if let Some(Made::SetChecker(set)) = self.change.finish(request, result.map(|made| *made), cx) {
-                    let words = match set.checker {
+                    let notice = match set.checker {
                         Some(checker) if checker.stopped => "The tests are stopped.",
                         Some(_) => "The tests are started.",
                         None => "The tests are removed.",
                     };
-                    cx.toast(Tone::Good, words);
+                    cx.toast(Tone::Good, notice);
                     self.load(cx);
                 }
             }
@@ -163,30 +166,35 @@ impl Screen<Instructor> for CheckerScreen {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, &format!("Tests of {}", self.hw.assignment), true);
-        let Some(room) = placeholders::room(self.checker.remote(), "the tests", inner, canvas) else { return };
-        let Some(found) = self.checker.value() else { return };
-        let theme = canvas.look.theme;
-        let Some(known) = &found.checker else {
-            let words = "No automatic tests yet. Press e to set them from a zip or a folder, as for Gradescope or \
-                         GitHub Classroom.";
-            return canvas.lines(room, text::wrapped(words, room.width, theme.dim));
+        let Some(content_area) = placeholders::draw_load_state(self.checker.remote(), "the tests", inner, canvas)
+        else {
+            return;
         };
-        let described = checker::describe(known, found);
-        let lines: Vec<Line<'static>> =
-            described.iter().flat_map(|line| text::wrapped(&text::clean(line), room.width, theme.text)).collect();
-        self.scroll.view(lines.len(), |at| lines[at].clone(), room, canvas);
+        let Some(response) = self.checker.value() else { return };
+        let theme = canvas.ctx.theme;
+        let Some(current) = &response.checker else {
+            let notice = "No automatic tests yet. Press e to set them from a zip or a folder, as for Gradescope or \
+                         GitHub Classroom.";
+            return canvas.lines(content_area, text::wrapped(notice, content_area.width, theme.dim));
+        };
+        let described = checker::describe(current, response);
+        let lines: Vec<Line<'static>> = described
+            .iter()
+            .flat_map(|line| text::wrapped(&text::clean(line), content_area.width, theme.text))
+            .collect();
+        self.scroll.view(lines.len(), |at| lines[at].clone(), content_area, canvas);
     }
 }
 
-/// Sets the tests of an assignment, or changes how they are used.
-fn form(hw: &AssignmentRef, known: Option<v1::Checker>, model: &Model) -> FormScreen {
-    let is_new = known.is_none();
-    let before = known.unwrap_or_default();
+/// Builds the form that uploads an assignment's tests or changes their settings.
+fn form(hw: &AssignmentRef, current: Option<v1::Checker>, model: &Model) -> FormScreen {
+    let is_new = current.is_none();
+    let before = current.unwrap_or_default();
     let settings = before.settings.clone().unwrap_or_default();
     let limits = settings.limits.unwrap_or_default();
-    let limit = |name: &'static str, label: &str, now: u32| {
-        let now = if now == 0 { String::new() } else { now.to_string() };
-        Field::text(name, label).value(&now).hint("empty: the runner's default").check(check_number)
+    let limit = |name: &'static str, label: &str, value: u32| {
+        let value = if value == 0 { String::new() } else { value.to_string() };
+        Field::text(name, label).value(&value).hint("empty: the runner's default").check(check_number)
     };
     let tests = Field::paths("tests", "Tests");
     let tests = if is_new {
@@ -196,11 +204,12 @@ fn form(hw: &AssignmentRef, known: Option<v1::Checker>, model: &Model) -> FormSc
     } else {
         tests.hint("a zip or a folder; empty: they stay")
     };
-    let shown = if settings.results_per_day == 0 { String::new() } else { settings.results_per_day.to_string() };
+    let results_per_day =
+        if settings.results_per_day == 0 { String::new() } else { settings.results_per_day.to_string() };
     let total = if before.total == 0 { String::new() } else { points(before.total) };
     let mut fields = vec![
         tests,
-        choice("scores", "Scores", &SCORES, settings.scores()),
+        choice("scores", "Scores", &SCORE_CHOICES, settings.scores()),
         Field::text("total", "Total")
             .value(&total)
             .hint(if is_new {
@@ -210,10 +219,10 @@ fn form(hw: &AssignmentRef, known: Option<v1::Checker>, model: &Model) -> FormSc
             })
             .check(|typed| parse_total(typed).map(drop)),
         Field::text("criteria", "Criteria")
-            .value(&criteria_in_words(&settings.criteria))
+            .value(&format_criteria(&settings.criteria))
             .hint("tests that fill the rubric, such as: style=pep8,names; right=hours"),
         Field::text("results", "Results a day")
-            .value(&shown)
+            .value(&results_per_day)
             .hint("that a student sees; empty: all")
             .check(check_number),
         toggle("best", "Best attempt counts", settings.best_counts),
@@ -227,13 +236,13 @@ fn form(hw: &AssignmentRef, known: Option<v1::Checker>, model: &Model) -> FormSc
         fields.push(toggle("setup", "Allow setup.sh", settings.setup_approved));
     }
     fields.push(reason());
-    let (place, version) = (hw.clone(), before.version);
+    let (assignment_ref, version) = (hw.clone(), before.version);
     FormScreen::new(format!("Tests of {}", hw.assignment), "the changed tests", Form::new(fields), move |form| {
         let settings = v1::CheckerSettings {
             setup_approved: if is_admin { form.toggle("setup") } else { settings.setup_approved },
-            ..typed(form, &settings)?
+            ..parse_settings(form, &settings)?
         };
-        let request = checker::request(&place, Some(settings), version, form.text("reason"));
+        let request = checker::request(&assignment_ref, Some(settings), version, form.text("reason"));
         let total = parse_total(&form.text("total")).ok().filter(|total| *total != before.total);
         let request = v1::SetCheckerRequest { total, ..request };
         Ok(match form.paths("tests") {
@@ -242,32 +251,31 @@ fn form(hw: &AssignmentRef, known: Option<v1::Checker>, model: &Model) -> FormSc
         }
         .into())
     })
-    .files(&["tests"])
-    .about(Read::Checker(hw.clone()), {
+    .file_fields(&["tests"])
+    .on_conflict(Read::Checker(hw.clone()), {
         let hw = hw.clone();
         move |message, _, model| {
-            let Message::Checker(Ok(now)) = message else { return None };
-            Some(self::form(&hw, now.checker.clone(), model))
+            let Message::Checker(Ok(latest)) = message else { return None };
+            Some(self::form(&hw, latest.checker.clone(), model))
         }
     })
     .note("Each submission is checked by the tests from now on. Scores that a person gave stay.")
-    .done(|made, cx| match made {
+    .on_success(|made, cx| match made {
         Made::SetTests(warnings) if !warnings.is_empty() => cx.toast(Tone::Plain, warnings.join(" ")),
         _ => cx.toast(Tone::Good, "The tests are set."),
     })
 }
 
-/// Reads the settings out of the form.
-fn typed(form: &Form, before: &v1::CheckerSettings) -> Result<v1::CheckerSettings, Refusal> {
-    let scores = chosen(form, "scores", &SCORES);
-    let refusal = |why: String| Refusal { field: "criteria", why };
+fn parse_settings(form: &Form, before: &v1::CheckerSettings) -> Result<v1::CheckerSettings, FieldError> {
+    let scores = chosen(form, "scores", &SCORE_CHOICES);
+    let criteria_error = |message: String| FieldError { field: "criteria", message };
     let mut criteria = Vec::new();
     for typed in form.text("criteria").split(';').map(str::trim).filter(|typed| !typed.is_empty()) {
-        let CriterionArg { criterion, tests } = typed.parse().map_err(refusal)?;
+        let CriterionArg { criterion, tests } = typed.parse().map_err(criteria_error)?;
         criteria.push(v1::CriterionTests { criterion, tests });
     }
     if scores == CheckScores::Criteria && criteria.is_empty() {
-        return Err(refusal("Name the tests of each criterion.".into()));
+        return Err(criteria_error("Name the tests of each criterion.".into()));
     }
     if scores != CheckScores::Criteria {
         criteria.clear();
@@ -290,7 +298,7 @@ fn typed(form: &Form, before: &v1::CheckerSettings) -> Result<v1::CheckerSetting
     })
 }
 
-fn criteria_in_words(criteria: &[v1::CriterionTests]) -> String {
+fn format_criteria(criteria: &[v1::CriterionTests]) -> String {
     let criterion = |it: &v1::CriterionTests| format!("{}={}", it.criterion, it.tests.join(","));
     criteria.iter().map(criterion).collect::<Vec<_>>().join("; ")
 }

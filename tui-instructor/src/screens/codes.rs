@@ -1,4 +1,4 @@
-//! One-time codes, shown this once.
+//! The screen that shows newly issued one-time codes. The codes can't be displayed again later.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
@@ -13,42 +13,43 @@ use ratatui::text::Line;
 
 use super::{form, words};
 use crate::actions::{self, COPY_CODE, SAVE_CODES};
-use crate::commands::codes::{NO_CODES, left_out, to_csv};
+use crate::commands::codes::{NO_CODES, describe_skipped, to_csv};
 use crate::effects::Message;
 use crate::model::Model;
 use crate::program::{Cx, Instructor};
 
-/// The explanation above the codes.
-const SHOWN: &str = "The codes are shown only once. Press S to save them to a file that only you can read.";
+/// The warning displayed above the codes.
+const SHOWN_ONCE_WARNING: &str =
+    "The codes are shown only once. Press S to save them to a file that only you can read.";
 
-/// Codes that were made a moment ago.
+/// Lists newly issued one-time codes, and lets the user copy or save them.
 pub struct CodesScreen {
     name: String,
     codes: Vec<v1::IssuedCode>,
     table: Table<v1::IssuedCode>,
-    /// The explanation for people without a code.
-    left_out: Option<String>,
-    /// They were copied, or written to a file, or the person went to do so.
-    taken: bool,
+    /// A note that explains why some people got no code.
+    skipped_note: Option<String>,
+    /// True once the user has copied a code or opened the form that saves the codes.
+    exported: bool,
 }
 
 impl CodesScreen {
-    /// Codes for whomever they are for.
-    pub fn of(answer: v1::IssueCodesResponse) -> Self {
-        let name = match &*answer.codes {
+    /// Creates the screen, titled with the person's username if there is exactly one code.
+    pub fn from_response(response: v1::IssueCodesResponse) -> Self {
+        let name = match &*response.codes {
             [code] => words::username(code.person.as_ref()),
             _ => "people".into(),
         };
-        Self::new(&name, answer)
+        Self::new(&name, response)
     }
 
-    /// Codes for the people of `name`, a course.
-    pub fn new(name: &str, answer: v1::IssueCodesResponse) -> Self {
-        let left_out = left_out(&answer);
+    /// Creates the screen. `name`, usually a course, appears in the heading and the suggested file name.
+    pub fn new(name: &str, response: v1::IssueCodesResponse) -> Self {
+        let skipped_note = describe_skipped(&response);
         let key = |code: &v1::IssuedCode| words::username(code.person.as_ref());
         let mut table = Table::new(columns(), key, NO_CODES);
-        table.set_rows(answer.codes.clone());
-        Self { name: name.to_owned(), codes: answer.codes, table, left_out, taken: false }
+        table.set_rows(response.codes.clone());
+        Self { name: name.to_owned(), codes: response.codes, table, skipped_note, exported: false }
     }
 }
 
@@ -71,12 +72,12 @@ impl Screen<Instructor> for CodesScreen {
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match *action {
             SAVE_CODES => {
-                self.taken = true;
+                self.exported = true;
                 cx.push(form::save_as("Save the codes", &format!("codes-{}.csv", self.name), to_csv(&self.codes)));
             }
             COPY_CODE => {
                 if let Some(code) = self.table.selected() {
-                    self.taken = true;
+                    self.exported = true;
                     cx.kit(KitWork::Copy(code.code.clone()));
                     cx.toast(Tone::Plain, format!("Code of {} copied.", words::name(code.person.as_ref())));
                 }
@@ -97,15 +98,15 @@ impl Screen<Instructor> for CodesScreen {
     fn received(&mut self, _request: RequestId, _message: Message, _cx: &mut Cx<'_>) {}
 
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
-        let what = || Unsaved::Typed("these codes, which are shown only once".into());
-        (!self.codes.is_empty() && !self.taken).then(what)
+        let unsaved = || Unsaved::Typed("these codes, which are shown only once".into());
+        (!self.codes.is_empty() && !self.exported).then(unsaved)
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, &format!("One-time codes: {}", self.name), true);
-        let shown = (!self.codes.is_empty()).then_some(SHOWN);
-        let words = shown.into_iter().chain(self.left_out.as_deref()).collect::<Vec<_>>().join(" ");
-        let below = canvas.above(inner, text::wrapped(&words, inner.width, canvas.look.theme.warn));
+        let warning = (!self.codes.is_empty()).then_some(SHOWN_ONCE_WARNING);
+        let notice = warning.into_iter().chain(self.skipped_note.as_deref()).collect::<Vec<_>>().join(" ");
+        let below = canvas.header(inner, text::wrapped(&notice, inner.width, canvas.ctx.theme.warn));
         self.table.view(below, canvas, true);
     }
 }
@@ -113,12 +114,12 @@ impl Screen<Instructor> for CodesScreen {
 fn columns() -> Vec<Column<v1::IssuedCode>> {
     type Row = v1::IssuedCode;
     vec![
-        Column::new("name", Width::Fill(1), |code: &Row, _| Line::raw(words::name(code.person.as_ref()))).keep(2),
+        Column::new("name", Width::Fill(1), |code: &Row, _| Line::raw(words::name(code.person.as_ref()))).drop_order(2),
         Column::new("username", Width::Fixed(12), |code: &Row, _| Line::raw(words::username(code.person.as_ref()))),
-        Column::new("one-time code", Width::Fixed(19), |code: &Row, look| {
-            Line::styled(code.code.clone(), look.theme.accent)
+        Column::new("one-time code", Width::Fixed(19), |code: &Row, ctx| {
+            Line::styled(code.code.clone(), ctx.theme.accent)
         }),
-        Column::new("works until", Width::Fixed(17), |code: &Row, look| Line::raw(look.time(code.expires_at_ms)))
-            .keep(1),
+        Column::new("works until", Width::Fixed(17), |code: &Row, ctx| Line::raw(ctx.time(code.expires_at_ms)))
+            .drop_order(1),
     ]
 }

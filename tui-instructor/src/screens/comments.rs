@@ -1,4 +1,4 @@
-//! The comments that graders keep to use again: the person's own, and those that all of the course share.
+//! The library of reusable grading comments: the user's own, and those shared within the course.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -19,22 +19,22 @@ use crate::commands::item::first_line;
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::program::{Cx, Instructor};
 
-/// The chosen comment, for the screen below.
-pub type Chosen = Rc<RefCell<Option<String>>>;
+/// Passes the selected comment back to the screen that opened the library.
+pub type ChosenComment = Rc<RefCell<Option<String>>>;
 
-/// The comments of a course.
+/// Lists the saved comments of a course.
 pub struct Comments {
     course: String,
-    /// The text that is being written below. It can be saved as a comment.
-    written: String,
-    chosen: Chosen,
+    /// The feedback being written on the grading screen. The user can save it as a new comment.
+    draft: String,
+    chosen: ChosenComment,
     change: ConfirmedChange<Change>,
 }
 
 impl Comments {
-    /// Of a course.
-    pub fn new(course: &str, written: String, chosen: Chosen) -> Self {
-        Self { course: course.into(), written, chosen, change: ConfirmedChange::default() }
+    /// Creates the list for a course. When the user picks a comment, its text is stored in `chosen`.
+    pub fn new(course: &str, draft: String, chosen: ChosenComment) -> Self {
+        Self { course: course.into(), draft, chosen, change: ConfirmedChange::default() }
     }
 
     fn save(&mut self, comment: v1::SavedComment, cx: &mut Cx<'_>) {
@@ -59,8 +59,8 @@ impl Listing<Instructor> for Comments {
     type Value = Vec<v1::SavedComment>;
 
     const EVENTS: &'static [v1::EventKind] = &[];
-    const ON_A_ROW: &'static [Action] = &[OPEN, DELETE, SHARE];
-    const NO_ROW: &'static str = "No comment is selected.";
+    const ROW_ACTIONS: &'static [Action] = &[OPEN, DELETE, SHARE];
+    const NO_SELECTION_MESSAGE: &'static str = "No comment is selected.";
 
     fn scope(&self) -> &'static Scope {
         &actions::COMMENTS_SCOPE
@@ -69,12 +69,12 @@ impl Listing<Instructor> for Comments {
     fn list(&self) -> List<v1::SavedComment> {
         let columns = vec![
             Column::new("comment", Width::Fill(3), |it: &v1::SavedComment, _| Line::raw(first_line(&it.text)))
-                .least(24),
-            Column::new("whose", Width::Fixed(18), |it: &v1::SavedComment, look| match (it.shared, &it.author) {
+                .min_width(24),
+            Column::new("whose", Width::Fixed(18), |it: &v1::SavedComment, ctx| match (it.shared, &it.author) {
                 (true, Some(author)) => Line::raw(format!("shared, {}", text::clean(&author.username))),
-                _ => Line::styled("yours", look.theme.dim),
+                _ => Line::styled("yours", ctx.theme.dim),
             })
-            .keep(1),
+            .drop_order(1),
         ];
         let empty = "No saved comments yet. Write one while grading, then press a here.";
         List::new(Table::new(columns, |it: &v1::SavedComment| it.comment_id.clone(), empty), "the comments")
@@ -113,7 +113,7 @@ impl Listing<Instructor> for Comments {
 
     fn disabled(&self, action: &Action, _rows: &List<v1::SavedComment>) -> Option<String> {
         match *action {
-            ADD if self.written.trim().is_empty() => Some("Write feedback first, then save it here.".into()),
+            ADD if self.draft.trim().is_empty() => Some("Write feedback first, then save it here.".into()),
             ADD | DELETE | SHARE if self.change.is_under_way() => Some("The last change is still being saved.".into()),
             _ => None,
         }
@@ -125,7 +125,7 @@ impl Listing<Instructor> for Comments {
                 self.chosen.replace(Some(comment.text.clone()));
                 cx.pop();
             }
-            (ADD, _) => self.save(v1::SavedComment { text: self.written.clone(), ..Default::default() }, cx),
+            (ADD, _) => self.save(v1::SavedComment { text: self.draft.clone(), ..Default::default() }, cx),
             (SHARE, Some(comment)) => {
                 self.save(v1::SavedComment { shared: !comment.shared, ..comment.clone() }, cx);
             }

@@ -1,7 +1,7 @@
-//! A course: its sections under tabs, each a screen of its own that is opened when it is first looked at.
+//! The course screen. Each tab holds a section, which is a separate screen created when the tab is first shown.
 
 use crossterm::event::{KeyEvent, MouseEvent};
-use lectern_cli::course::{is_nearly_full, storage};
+use lectern_cli::course::{describe_storage, is_nearly_full};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::listing::ListingScreen;
@@ -10,8 +10,8 @@ use lectern_tui_kit::program::{Change, KitAnswer, concerns};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::Screen;
+use lectern_tui_kit::shared::discussion::{Announcements, Role, Threads};
 use lectern_tui_kit::shared::search::{SEARCH_COURSE, SearchScreen};
-use lectern_tui_kit::shared::talk::{Announcements, Role, Threads};
 use lectern_tui_kit::text;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
@@ -30,29 +30,29 @@ use crate::effects::{Effect, Message, Read};
 use crate::model::Model;
 use crate::program::{Cx, Instructor};
 
-/// The sections, in the order of their tabs.
+/// The sections of the course screen, in tab order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Section {
-    /// Assignments.
+    /// The list of assignments.
     Assignments,
     /// The roster.
     People,
     /// Modules and materials.
     Materials,
-    /// Questions.
+    /// Threads with students' questions.
     Threads,
-    /// Announcements.
+    /// Announcements from the staff.
     Announcements,
-    /// All grades.
+    /// The grades of all students.
     Gradebook,
-    /// Late work.
+    /// Late-work requests.
     Requests,
     /// The audit log.
     Audit,
 }
 
 impl Section {
-    /// All sections, in their order.
+    /// All sections, in tab order.
     pub const ALL: [Self; 8] = [
         Self::Assignments,
         Self::People,
@@ -64,7 +64,7 @@ impl Section {
         Self::Audit,
     ];
 
-    fn short(self) -> &'static str {
+    fn short_name(self) -> &'static str {
         match self {
             Self::Assignments => "Work",
             Self::People => "People",
@@ -77,8 +77,8 @@ impl Section {
         }
     }
 
-    /// Returns the name on a wide tab, which is also that of the place.
-    pub fn long(self) -> &'static str {
+    /// Returns the section's full name, used for wide tabs and for jumping to a section by name.
+    pub fn long_name(self) -> &'static str {
         match self {
             Self::Assignments => "Assignments",
             Self::People => "People",
@@ -92,22 +92,22 @@ impl Section {
     }
 }
 
-/// The course.
+/// Shows a course as a row of tabs above the active section.
 pub struct CourseScreen {
     slug: String,
     course: LiveQuery<v1::Course>,
-    at: usize,
+    active_tab: usize,
     sections: [Option<Box<dyn Screen<Instructor>>>; 8],
 }
 
 impl CourseScreen {
-    /// Opens a course on one of its sections.
+    /// Creates the screen with the tab of `section` active.
     pub fn new(slug: &str, section: Section) -> Self {
-        let at = Section::ALL.iter().position(|other| *other == section).unwrap_or(0);
-        Self { slug: slug.to_owned(), course: LiveQuery::default(), at, sections: Default::default() }
+        let active_tab = Section::ALL.iter().position(|other| *other == section).unwrap_or(0);
+        Self { slug: slug.to_owned(), course: LiveQuery::default(), active_tab, sections: Default::default() }
     }
 
-    fn make(&self, section: Section, model: &Model) -> Box<dyn Screen<Instructor>> {
+    fn create_section(&self, section: Section, model: &Model) -> Box<dyn Screen<Instructor>> {
         let slug = self.slug.as_str();
         let id = model.course_id(slug).map(ToOwned::to_owned);
         match section {
@@ -127,43 +127,46 @@ impl CourseScreen {
     }
 
     fn load(&mut self, cx: &mut Cx<'_>) {
-        self.course.ask(cx, Effect::Read(Read::Course(self.slug.clone())));
+        self.course.load(cx, Effect::Read(Read::Course(self.slug.clone())));
     }
 
-    /// Shows a section; the first time it asks for what it shows.
-    fn show(&mut self, at: usize, cx: &mut Cx<'_>) {
-        self.at = at % Section::ALL.len();
-        if self.sections[self.at].is_none() {
-            let mut section = self.make(Section::ALL[self.at], cx.model);
+    /// Switches to the tab at `index`, wrapping around. The first visit creates the section and loads its data.
+    fn show(&mut self, index: usize, cx: &mut Cx<'_>) {
+        self.active_tab = index % Section::ALL.len();
+        if self.sections[self.active_tab].is_none() {
+            let mut section = self.create_section(Section::ALL[self.active_tab], cx.model);
             section.opened(cx);
-            self.sections[self.at] = Some(section);
+            self.sections[self.active_tab] = Some(section);
         }
     }
 
     fn section(&self) -> Option<&dyn Screen<Instructor>> {
-        self.sections[self.at].as_deref()
+        self.sections[self.active_tab].as_deref()
     }
 
     fn section_mut(&mut self) -> Option<&mut Box<dyn Screen<Instructor>>> {
-        self.sections[self.at].as_mut()
+        self.sections[self.active_tab].as_mut()
     }
 
     fn view_tabs(&self, area: Rect, canvas: &mut Canvas<'_>) {
-        let theme = canvas.look.theme;
+        let theme = canvas.ctx.theme;
         let width = |name: fn(Section) -> &'static str, gap: &str| {
             Section::ALL.iter().map(|section| text::width(name(*section)) + 3 + gap.len()).sum::<usize>()
         };
-        let room = usize::from(area.width);
-        let (name, gap): (fn(Section) -> &'static str, &str) =
-            if width(Section::long, " ") <= room { (Section::long, " ") } else { (Section::short, "") };
+        let available = usize::from(area.width);
+        let (name, gap): (fn(Section) -> &'static str, &str) = if width(Section::long_name, " ") <= available {
+            (Section::long_name, " ")
+        } else {
+            (Section::short_name, "")
+        };
         let mut spans = Vec::new();
-        let numbers_only = width(name, gap) > room;
-        for (at, section) in Section::ALL.into_iter().enumerate() {
-            let shown = at == self.at;
-            let style = if shown { theme.selected } else { theme.dim };
-            let label = match (numbers_only, shown) {
-                (true, false) => format!(" {} ", at + 1),
-                _ => format!(" {} {}{gap}", at + 1, name(section)),
+        let numbers_only = width(name, gap) > available;
+        for (index, section) in Section::ALL.into_iter().enumerate() {
+            let is_active = index == self.active_tab;
+            let style = if is_active { theme.selected } else { theme.dim };
+            let label = match (numbers_only, is_active) {
+                (true, false) => format!(" {} ", index + 1),
+                _ => format!(" {} {}{gap}", index + 1, name(section)),
             };
             spans.push(Span::styled(label, style));
         }
@@ -181,7 +184,7 @@ impl Screen<Instructor> for CourseScreen {
     }
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
-        if *action == COURSE_SETTINGS && !model.known.courses.contains_key(&self.slug) {
+        if *action == COURSE_SETTINGS && !model.cache.courses.contains_key(&self.slug) {
             return Some("The course is not loaded yet.".into());
         }
         self.section().and_then(|section| section.disabled(action, model))
@@ -189,7 +192,7 @@ impl Screen<Instructor> for CourseScreen {
 
     fn opened(&mut self, cx: &mut Cx<'_>) {
         self.load(cx);
-        self.show(self.at, cx);
+        self.show(self.active_tab, cx);
     }
 
     fn resumed(&mut self, cx: &mut Cx<'_>) {
@@ -199,17 +202,17 @@ impl Screen<Instructor> for CourseScreen {
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
-        if let Some(at) = SECTIONS.iter().position(|section| section == action) {
-            self.show(at, cx);
+        if let Some(index) = SECTIONS.iter().position(|section| section == action) {
+            self.show(index, cx);
             return true;
         }
         match *action {
-            NEXT_SECTION => self.show(self.at + 1, cx),
-            PREVIOUS_SECTION => self.show(self.at + Section::ALL.len() - 1, cx),
+            NEXT_SECTION => self.show(self.active_tab + 1, cx),
+            PREVIOUS_SECTION => self.show(self.active_tab + Section::ALL.len() - 1, cx),
             SEARCH_COURSE => cx.push(SearchScreen::new(&self.slug)),
             OUTAGES => cx.push(screen_of(Outages { course: self.slug.clone() })),
             COURSE_SETTINGS => {
-                if let Some(course) = cx.model.known.courses.get(&self.slug) {
+                if let Some(course) = cx.model.cache.courses.get(&self.slug) {
                     cx.push(course_form::edit(course));
                 }
             }
@@ -243,22 +246,22 @@ impl Screen<Instructor> for CourseScreen {
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
         if let Message::Course(result) = &message {
             if let Ok(course) = result {
-                cx.model.known.courses.insert(self.slug.clone(), course.clone());
+                cx.model.cache.courses.insert(self.slug.clone(), course.clone());
             }
             self.course.finish(request, result.clone());
             if self.course.is_stale() {
                 self.load(cx);
             }
         }
-        // An answer is for the section that asked: the others know that it is not theirs.
+        // Pass the response to every open section. Sections ignore responses to requests they didn't make.
         for section in self.sections.iter_mut().flatten() {
             section.received(request, message.clone(), cx);
         }
     }
 
-    fn answered(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
+    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
         for section in self.sections.iter_mut().flatten() {
-            section.answered(request, answer.clone(), cx);
+            section.on_kit_answer(request, answer.clone(), cx);
         }
     }
 
@@ -282,11 +285,11 @@ impl Screen<Instructor> for CourseScreen {
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let (tabs, mut below) = first_row(area);
+        let (tabs, mut below) = split_first_row(area);
         self.view_tabs(tabs, canvas);
-        for words in model.known.courses.get(&self.slug).map(warnings).into_iter().flatten().flatten() {
-            let (row, rest) = first_row(below);
-            canvas.line(row, Line::styled(words, canvas.look.theme.warn));
+        for warning in model.cache.courses.get(&self.slug).map(warnings).into_iter().flatten().flatten() {
+            let (row, rest) = split_first_row(below);
+            canvas.line(row, Line::styled(warning, canvas.ctx.theme.warn));
             below = rest;
         }
         if let Some(section) = self.section() {
@@ -295,9 +298,9 @@ impl Screen<Instructor> for CourseScreen {
     }
 }
 
-/// Returns what is to be known of a course wherever in it one is.
+/// Returns the warnings shown on every tab: the course is unpublished or completed, or its storage is nearly full.
 fn warnings(course: &v1::Course) -> [Option<String>; 2] {
-    let closed = match course.state() {
+    let state_warning = match course.state() {
         v1::CourseState::Unpublished => {
             Some("Students cannot see this course yet. Press S to publish it in its settings.")
         }
@@ -306,11 +309,11 @@ fn warnings(course: &v1::Course) -> [Option<String>; 2] {
         }
         _ => None,
     };
-    [closed.map(Into::into), Some(course).filter(|course| is_nearly_full(course)).and_then(storage)]
+    [state_warning.map(Into::into), Some(course).filter(|course| is_nearly_full(course)).and_then(describe_storage)]
 }
 
-/// The first row of an area, and what is below it.
-fn first_row(area: Rect) -> (Rect, Rect) {
+/// Splits an area into its first row and the rest.
+fn split_first_row(area: Rect) -> (Rect, Rect) {
     let row = Rect { height: area.height.min(1), ..area };
     (row, Rect { y: area.y + row.height, height: area.height - row.height, ..area })
 }

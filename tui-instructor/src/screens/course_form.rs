@@ -1,37 +1,37 @@
-//! A new course, and the settings of one.
+//! Forms to create, copy, edit and delete a course.
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
-use lectern_cli::course::storage;
+use lectern_cli::course::describe_storage;
 use lectern_cli::zone;
 use lectern_proto::v1;
 use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::course::{CourseScreen, Section};
-use super::fields::{Choice, changed, choice, chosen, name_again};
-use super::form::{FormScreen, Refusal, Work};
+use super::fields::{Choice, changed, choice, chosen, name_confirmation};
+use super::form::{FieldError, FormAction, FormScreen};
 use crate::commands::unfinished;
-use crate::commands::whole_course::Copy;
+use crate::commands::whole_course::CopyOptions;
 use crate::effects::{Change, ImportFiles, Made, Message, Read};
 use crate::model::Model;
 use crate::program::Cx;
 
-/// The tutor's modes.
-const TUTOR: [Choice<v1::TutorMode>; 3] = [
+/// The options for the tutor mode.
+const TUTOR_MODES: [Choice<v1::TutorMode>; 3] = [
     ("on", "answers students", v1::TutorMode::On),
     ("review", "answers wait for your approval", v1::TutorMode::Review),
     ("off", "is off", v1::TutorMode::Off),
 ];
 
-/// The states of a course: who sees it, and what can be done in it.
+/// The options for the course state, which controls who can see and change the course.
 const STATES: [Choice<v1::CourseState>; 3] = [
     ("unpublished", "hidden from students", v1::CourseState::Unpublished),
     ("available", "available", v1::CourseState::Available),
     ("completed", "completed: read only", v1::CourseState::Completed),
 ];
 
-/// A new course, with the person in front of it as its instructor.
+/// Builds the form for a new course. The current user is its instructor by default.
 pub fn create() -> FormScreen {
     let form = Form::new([
         Field::text("slug", "Short name")
@@ -58,7 +58,7 @@ pub fn create() -> FormScreen {
         Ok(Change::CreateCourse(request).into())
     })
     .note("Students do not see it until it is published in its settings.")
-    .done(|made, cx| {
+    .on_success(|made, cx| {
         if let Made::CreateCourse(v1::CreateCourseResponse { course: Some(course) }) = made {
             cx.toast(Tone::Good, format!("{} is there.", course.slug));
             cx.push(CourseScreen::new(&course.slug, Section::Assignments));
@@ -66,42 +66,46 @@ pub fn create() -> FormScreen {
     })
 }
 
-/// The same course for another term. What it becomes is shown before it is made.
+/// Builds the form that copies a course to another term. The user sees a preview before the copy is made.
 pub fn copy(from: &str, title: &str) -> FormScreen {
     let form = Form::new([
         Field::text("slug", "Short name").required().hint(format!("such as {from}-s27")).check(check_slug),
-        Field::text("start", "First date").required().hint("of any kind, not of the term: 2027-04-12").check(check_day),
+        Field::text("start", "First date")
+            .required()
+            .hint("of any kind, not of the term: 2027-04-12")
+            .check(check_date),
         Field::text("term", "Term").hint("such as Spring 2027"),
         Field::text("title", "Title").required().value(title),
         Field::toggle("announcements", "Announce again"),
     ]);
     let from = from.to_owned();
     FormScreen::new(format!("Copy of {from}"), "the copy", form, move |form| {
-        Ok(Work::Preview(ImportFiles::Copy(Copy {
+        Ok(FormAction::Preview(ImportFiles::Copy(CopyOptions {
             from: from.clone(),
             to: form.text("slug"),
             start: Some(form.text("start")),
             term: form.text("term"),
             title: Some(form.text("title")),
             announcements: form.toggle("announcements"),
-            ..Copy::default()
+            ..CopyOptions::default()
         })))
     })
     .note("The earliest date of the course moves to the first date, and all others with it. Often it is when homework 1 opens.")
     .note("You see the new dates before the copy is made. People and their work are not copied.")
 }
 
-/// A course was copied.
-pub fn copied(slug: &str, cx: &mut Cx<'_>) {
+/// Reports that a course was copied, and opens the copy.
+pub fn on_copied(slug: &str, cx: &mut Cx<'_>) {
     cx.toast(Tone::Good, format!("{slug} created. Students see it once you publish it in its settings."));
     cx.push(CourseScreen::new(slug, Section::Assignments));
 }
 
-fn check_day(typed: &str) -> Result<(), String> {
+fn check_date(typed: &str) -> Result<(), String> {
     typed.parse::<Date>().map(|_| ()).map_err(|_| "Type a date, such as 2027-04-12.".into())
 }
 
-/// Settings of a course. What another person changed meanwhile is not overwritten: the form goes on from that.
+/// Builds the course settings form. If someone else changes the settings in the meantime, the form merges their changes
+/// rather than overwriting them.
 pub fn edit(course: &v1::Course) -> FormScreen {
     let form = Form::new([
         choice("state", "State", &STATES, course.state()),
@@ -113,16 +117,16 @@ pub fn edit(course: &v1::Course) -> FormScreen {
             .value(&course.grace_seconds.to_string())
             .hint("seconds after a due date that are not late yet")
             .check(|typed| typed.parse::<u32>().map(|_| ()).map_err(|_| "Type a number of seconds.".into())),
-        choice("tutor", "Tutor", &TUTOR, course.tutor_mode()),
+        choice("tutor", "Tutor", &TUTOR_MODES, course.tutor_mode()),
         Field::body("syllabus", "Syllabus").value(&course.syllabus).hint("Markdown"),
     ]);
-    let (state, tutor) = (chosen(&form, "state", &STATES), chosen(&form, "tutor", &TUTOR));
+    let (state, tutor) = (chosen(&form, "state", &STATES), chosen(&form, "tutor", &TUTOR_MODES));
     let before = course.clone();
     let screen = FormScreen::new(format!("Settings of {}", course.slug), "the changed settings", form, move |form| {
         let grace: u32 = form
             .text("grace")
             .parse()
-            .map_err(|_| Refusal { field: "grace", why: "Type a number of seconds.".into() })?;
+            .map_err(|_| FieldError { field: "grace", message: "Type a number of seconds.".into() })?;
         let request = v1::UpdateCourseRequest {
             course: before.slug.clone(),
             code: changed(form, "code", &before.code),
@@ -130,41 +134,41 @@ pub fn edit(course: &v1::Course) -> FormScreen {
             term: changed(form, "term", &before.term),
             time_zone: changed(form, "zone", &before.time_zone),
             syllabus: changed(form, "syllabus", &before.syllabus),
-            state: Some(chosen(form, "state", &STATES)).filter(|now| *now != state).map(Into::into),
+            state: Some(chosen(form, "state", &STATES)).filter(|selected| *selected != state).map(Into::into),
             grace_seconds: Some(grace).filter(|grace| *grace != before.grace_seconds),
-            tutor_mode: Some(chosen(form, "tutor", &TUTOR)).filter(|now| *now != tutor).map(Into::into),
+            tutor_mode: Some(chosen(form, "tutor", &TUTOR_MODES)).filter(|selected| *selected != tutor).map(Into::into),
             base_revision: Some(before.revision),
             ..Default::default()
         };
         Ok(Change::UpdateCourse(request).into())
     })
-    .about(Read::Course(course.slug.clone()), |message, _, _| {
-        let Message::Course(Ok(now)) = message else { return None };
-        Some(edit(now))
+    .on_conflict(Read::Course(course.slug.clone()), |message, _, _| {
+        let Message::Course(Ok(latest)) = message else { return None };
+        Some(edit(latest))
     })
-    .done(move |made, cx| {
+    .on_success(move |made, cx| {
         if let Made::UpdateCourse(v1::UpdateCourseResponse { course: Some(course) }) = made {
-            cx.model.known.courses.insert(course.slug.clone(), course.clone());
-            let ends = course.state() == v1::CourseState::Completed && state != v1::CourseState::Completed;
-            let assignments = cx.model.known.assignments.get(&course.slug).filter(|_| ends);
-            let at_home = cx.model.at_home(&course.slug);
-            let unfinished = assignments.and_then(|all| unfinished::in_words(all, at_home)).unwrap_or_default();
+            cx.model.cache.courses.insert(course.slug.clone(), course.clone());
+            let just_completed = course.state() == v1::CourseState::Completed && state != v1::CourseState::Completed;
+            let assignments = cx.model.cache.assignments.get(&course.slug).filter(|_| just_completed);
+            let at_home = cx.model.home_course(&course.slug);
+            let unfinished = assignments.and_then(|all| unfinished::summary(all, at_home)).unwrap_or_default();
             cx.toast(Tone::Good, format!("The settings of {} are saved. {unfinished}", course.slug).trim_end());
         }
     });
-    match storage(course) {
-        Some(words) => screen.note(words),
+    match describe_storage(course) {
+        Some(storage_note) => screen.note(storage_note),
         None => screen,
     }
 }
 
-/// Deleting a course asks for its name again.
+/// Builds the form that deletes a course. The user confirms by typing the course's short name.
 pub fn deletion(slug: &str, title: &str) -> FormScreen {
     let (course, deleted) = (slug.to_owned(), slug.to_owned());
     FormScreen::new(
         format!("Delete {slug} ({title})"),
         "this",
-        Form::new([name_again("Short name", slug)]),
+        Form::new([name_confirmation("Short name", slug)]),
         move |_| {
             let state = Some(v1::CourseState::Deleted.into());
             Ok(Change::UpdateCourse(v1::UpdateCourseRequest { course: course.clone(), state, ..Default::default() })
@@ -173,15 +177,15 @@ pub fn deletion(slug: &str, title: &str) -> FormScreen {
     )
     .note("This deletes the course with its materials, assignments and threads. It cannot be undone.")
     .note("A course with submissions or grades cannot be deleted. Complete it instead.")
-    .done(move |_, cx| cx.toast(Tone::Good, format!("{deleted} deleted.")))
+    .on_success(move |_, cx| cx.toast(Tone::Good, format!("{deleted} deleted.")))
 }
 
-/// A short name as the server takes it.
+/// Checks a short name (slug) against the server's rules.
 pub fn check_slug(typed: &str) -> Result<(), String> {
-    let fits = typed.len() <= 40
+    let is_valid = typed.len() <= 40
         && typed.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')
         && !typed.starts_with('-');
-    if fits { Ok(()) } else { Err("Up to 40 of a-z, 0-9 and -, beginning with a letter or digit.".into()) }
+    if is_valid { Ok(()) } else { Err("Up to 40 of a-z, 0-9 and -, beginning with a letter or digit.".into()) }
 }
 
 fn zone_field(zone: &str) -> Field {
@@ -190,10 +194,11 @@ fn zone_field(zone: &str) -> Field {
     })
 }
 
-/// The zone of a course; the person's own where it has none, and the unknown one where this machine does not know it.
+/// Returns the course's time zone, or the user's if the course has none. Returns the unknown zone if this machine
+/// doesn't recognize the zone's name.
 pub fn zone_of(course: &str, model: &Model) -> TimeZone {
     match model.time_zone(course) {
-        "" => zone::own(),
+        "" => zone::current(),
         name => TimeZone::get(name).unwrap_or_else(|_| TimeZone::unknown()),
     }
 }

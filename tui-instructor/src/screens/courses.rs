@@ -1,4 +1,4 @@
-//! Every course of the installation: for administrators.
+//! The administrator's list of all courses on the server.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
@@ -15,7 +15,7 @@ use crate::actions::{self, DELETE_COURSE, IMPORT, TERMS};
 use crate::effects::{Effect, Message, Read};
 use crate::program::Cx;
 
-/// The courses.
+/// Lists all courses on the server.
 pub struct Courses;
 
 impl Listing for Courses {
@@ -23,8 +23,8 @@ impl Listing for Courses {
     type Value = Vec<v1::Course>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Course];
-    const ON_A_ROW: &'static [Action] = &[OPEN, DELETE_COURSE];
-    const NO_ROW: &'static str = "No course is selected.";
+    const ROW_ACTIONS: &'static [Action] = &[OPEN, DELETE_COURSE];
+    const NO_SELECTION_MESSAGE: &'static str = "No course is selected.";
 
     fn scope(&self) -> &'static Scope {
         &actions::COURSES_SCOPE
@@ -51,7 +51,7 @@ impl Listing for Courses {
         Effect::Read(Read::AllCourses)
     }
 
-    fn answer(message: Message) -> Option<Result<Self::Value, Failure>> {
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
         if let Message::AllCourses(courses) = message { Some(courses) } else { None }
     }
 
@@ -71,7 +71,7 @@ impl Listing for Courses {
     }
 }
 
-fn state(course: &v1::Course) -> &'static str {
+fn state_label(course: &v1::Course) -> &'static str {
     match course.state() {
         v1::CourseState::Unpublished => "unpublished",
         v1::CourseState::Available => "available",
@@ -81,7 +81,7 @@ fn state(course: &v1::Course) -> &'static str {
     }
 }
 
-/// Terms sort by when they start, and those without a date by their names.
+/// Returns the sort key for the term column: the start date, then the name. Terms without a date sort by name.
 fn term_key(course: &v1::Course) -> (Option<i64>, &str) {
     (course.in_term.as_ref().and_then(|term| term.starts_at_ms), &course.term)
 }
@@ -92,13 +92,13 @@ fn columns() -> Vec<Column<v1::Course>> {
         Column::new("course", Width::Fixed(12), |it: &Row, _| Line::raw(it.slug.clone()))
             .sorted_by(|a, b| a.slug.cmp(&b.slug)),
         Column::new("title", Width::Fill(1), |it: &Row, _| Line::raw(it.title.clone()))
-            .least(24)
+            .min_width(24)
             .sorted_by(|a, b| a.title.cmp(&b.title)),
         Column::new("term", Width::Fixed(14), |it: &Row, _| Line::raw(it.term.clone()))
-            .keep(2)
+            .drop_order(2)
             .sorted_by(|a, b| term_key(a).cmp(&term_key(b))),
-        Column::new("state", Width::Fixed(11), |it: &Row, _| Line::raw(state(it)))
-            .keep(1)
+        Column::new("state", Width::Fixed(11), |it: &Row, _| Line::raw(state_label(it)))
+            .drop_order(1)
             .sorted_by(|a, b| a.state.cmp(&b.state)),
         Column::new("students", Width::Fixed(8), |it: &Row, _| Line::raw(it.student_count.to_string()))
             .right()

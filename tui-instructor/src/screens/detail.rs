@@ -1,4 +1,4 @@
-//! One thing with all its words, and what can be decided about it.
+//! A generic screen that shows one item in full, optionally with actions such as deciding a request.
 
 use crossterm::event::MouseEvent;
 use lectern_tui_kit::action::{Action, Scope};
@@ -17,10 +17,10 @@ use crate::effects::Message;
 use crate::model::Model;
 use crate::program::{Cx, Instructor};
 
-/// The form that an action leads to; none for any other action.
-type Decide = Box<dyn Fn(&Action) -> Option<FormScreen>>;
+/// Returns the form that an action opens, or `None` if the action has no form.
+type FormForAction = Box<dyn Fn(&Action) -> Option<FormScreen>>;
 
-/// Facts and a text.
+/// Shows labelled values above a scrollable body text.
 pub struct DetailScreen {
     title: String,
     times: Vec<(&'static str, i64)>,
@@ -28,11 +28,11 @@ pub struct DetailScreen {
     body: String,
     scroll: Scroll,
     scope: &'static Scope,
-    decide: Decide,
+    form_for_action: FormForAction,
 }
 
 impl DetailScreen {
-    /// Facts by their labels, and a text below them.
+    /// Creates the screen from (label, value) pairs and the text to show below them.
     pub fn new(title: &str, facts: Vec<(&'static str, String)>, body: String) -> Self {
         Self {
             title: title.to_owned(),
@@ -41,19 +41,24 @@ impl DetailScreen {
             body,
             scroll: Scroll::default(),
             scope: &actions::DETAIL_SCOPE,
-            decide: Box::new(|_| None),
+            form_for_action: Box::new(|_| None),
         }
     }
 
-    /// It is decided about here: the form of an action of this scope takes its place.
+    /// Enables the actions in `scope`. If `form_for_action` returns a form for an action, that form replaces this
+    /// screen.
     #[must_use]
-    pub fn decided_by(self, scope: &'static Scope, decide: impl Fn(&Action) -> Option<FormScreen> + 'static) -> Self {
-        Self { scope, decide: Box::new(decide), ..self }
+    pub fn with_actions(
+        self,
+        scope: &'static Scope,
+        form_for_action: impl Fn(&Action) -> Option<FormScreen> + 'static,
+    ) -> Self {
+        Self { scope, form_for_action: Box::new(form_for_action), ..self }
     }
 
-    /// A time among the facts.
+    /// Adds a labelled timestamp, shown above the other values.
     #[must_use]
-    pub fn at(mut self, label: &'static str, ms: i64) -> Self {
+    pub fn with_time(mut self, label: &'static str, ms: i64) -> Self {
         self.times.push((label, ms));
         self
     }
@@ -71,7 +76,7 @@ impl Screen<Instructor> for DetailScreen {
     fn opened(&mut self, _cx: &mut Cx<'_>) {}
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
-        match (self.decide)(action) {
+        match (self.form_for_action)(action) {
             Some(form) => cx.replace(form),
             None => return self.scroll.act(action),
         }
@@ -86,14 +91,14 @@ impl Screen<Instructor> for DetailScreen {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, &self.title, true);
-        let look = canvas.look;
+        let ctx = canvas.ctx;
         let width = usize::from(inner.width);
         let mut lines: Vec<Line<'static>> = Vec::new();
-        let times = self.times.iter().map(|(label, ms)| (*label, words::date_and_distance(*ms, look)));
+        let times = self.times.iter().map(|(label, ms)| (*label, words::date_and_distance(*ms, ctx)));
         for (label, value) in times.chain(self.facts.iter().cloned()) {
             let mut rest = text::wrap(&text::clean_body(&value), width.saturating_sub(11).max(1)).into_iter();
-            lines.push(words::fact(label, rest.next().unwrap_or_default(), look));
-            lines.extend(rest.map(|line| words::fact("", line, look)));
+            lines.push(words::labelled_value(label, rest.next().unwrap_or_default(), ctx));
+            lines.extend(rest.map(|line| words::labelled_value("", line, ctx)));
         }
         if !self.body.is_empty() {
             lines.push(Line::default());

@@ -1,34 +1,39 @@
-//! Fields that several forms have, and what is typed in them.
+//! Helpers to build common form fields and to parse their values.
 
 use lectern_tui_kit::widgets::form::{Field, Form};
 
-/// An option: its name, its label, and its value.
+/// One option of a choice field, as (name, label, value).
 pub type Choice<T> = (&'static str, &'static str, T);
 
-/// One of `options`: what there is `now`, or else the first.
-pub fn choice<T: Copy + PartialEq>(name: &'static str, label: &'static str, options: &[Choice<T>], now: T) -> Field {
-    let shown = options.iter().find(|(.., it)| *it == now).map_or("", |(option, ..)| *option);
-    Field::choice(name, label, options.iter().map(|(option, words, _)| (*option, *words))).value(shown)
+/// Builds a choice field with `current` selected. If no option has that value, the first option is selected.
+pub fn choice<T: Copy + PartialEq>(
+    name: &'static str,
+    label: &'static str,
+    options: &[Choice<T>],
+    current: T,
+) -> Field {
+    let selected = options.iter().find(|(.., it)| *it == current).map_or("", |(option, ..)| *option);
+    Field::choice(name, label, options.iter().map(|(option, option_label, _)| (*option, *option_label))).value(selected)
 }
 
-/// Returns what the chosen one of `options` stands for.
+/// Returns the value of the option selected in a choice field.
 pub fn chosen<T: Copy>(form: &Form, field: &str, options: &[Choice<T>]) -> T {
     let chosen = form.choice(field);
     options.iter().find(|(option, ..)| *option == chosen).unwrap_or(&options[0]).2
 }
 
-/// Yes or no, as it is now.
+/// Builds a yes/no field with the initial value `on`.
 pub fn toggle(name: &'static str, label: &'static str, on: bool) -> Field {
     Field::toggle(name, label).value(if on { "true" } else { "false" })
 }
 
-/// Why something is changed.
+/// Builds the field that asks why a change is made, for the audit log.
 pub fn reason() -> Field {
     Field::text("reason", "Reason").hint("why, for the audit trail")
 }
 
-/// The name of what is to be deleted for good, which is typed again.
-pub fn name_again(label: &str, name: &str) -> Field {
+/// Builds a field that confirms a permanent deletion by making the user type `name`.
+pub fn name_confirmation(label: &str, name: &str) -> Field {
     let expected = name.to_owned();
     Field::text("name", label)
         .required()
@@ -36,33 +41,34 @@ pub fn name_again(label: &str, name: &str) -> Field {
         .check(move |typed| if typed == expected { Ok(()) } else { Err(format!("Type {expected}.")) })
 }
 
-/// Returns what is typed in a field, where that is not what it held `before`: what others changed meanwhile in the rest
-/// stays.
+/// Returns the field's text if it differs from `before`. Sending only edited fields preserves other people's concurrent
+/// changes to the rest.
 pub fn changed(form: &Form, field: &str, before: &str) -> Option<String> {
     Some(form.text(field)).filter(|typed| typed != before)
 }
 
-/// The same for a date, as the cluster takes changed ones: 0 clears it.
+/// Returns the field's date if it differs from `before`. A cleared date is returned as 0, which tells the server to
+/// clear it.
 pub fn changed_date(form: &Form, field: &str, before: Option<i64>) -> Option<i64> {
     Some(form.date(field)).filter(|date| *date != before).map(|date| date.unwrap_or(0))
 }
 
-/// Refuses text that is no whole number.
+/// Checks that the text is a non-negative integer.
 pub fn check_number(typed: &str) -> Result<(), String> {
     typed.parse::<u32>().map(|_| ()).map_err(|_| "Type a whole number.".into())
 }
 
-/// The whole number in a field; 0 where it is empty.
+/// Returns the integer in a field, or 0 if the field is empty.
 pub fn number(form: &Form, field: &str) -> u32 {
     form.text(field).parse().unwrap_or(0)
 }
 
-/// Returns what is typed with commas between it.
-pub fn listed(typed: &str) -> Vec<String> {
+/// Splits a comma-separated list into trimmed, non-empty items.
+pub fn split_commas(typed: &str) -> Vec<String> {
     typed.split(',').map(str::trim).filter(|part| !part.is_empty()).map(str::to_owned).collect()
 }
 
-/// Names that are typed with spaces or commas between them.
-pub fn names(typed: &str) -> Vec<String> {
+/// Splits a list of names separated by spaces or commas.
+pub fn split_names(typed: &str) -> Vec<String> {
     typed.split([' ', ',']).filter(|name| !name.is_empty()).map(str::to_owned).collect()
 }

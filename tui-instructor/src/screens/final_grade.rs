@@ -1,4 +1,4 @@
-//! A final grade that is set by hand.
+//! The form for setting a final grade manually.
 
 use lectern_cli::format::{self, parse_percent, percent_number};
 use lectern_proto::v1;
@@ -6,10 +6,12 @@ use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::fields::reason;
-use super::form::{FormScreen, Refusal};
+use super::form::{FieldError, FormScreen};
 use crate::effects::{Change, Message, Read};
 
-/// A final percentage instead of the computed one, for the student of a row. Its page of the gradebook has this token.
+/// Builds the form that overrides the calculated final grade of the student in `row`.
+///
+/// `page_token` identifies the gradebook page containing the row, which is reloaded after a conflict.
 pub fn form(course: &str, row: &v1::GradebookRow, page_token: &str) -> FormScreen {
     let total = row.total.clone().unwrap_or_default();
     let student = row.student.clone().unwrap_or_default();
@@ -22,12 +24,12 @@ pub fn form(course: &str, row: &v1::GradebookRow, page_token: &str) -> FormScree
         reason().required(),
     ]);
     let (course, user, name) = (course.to_owned(), student.username, student.name);
-    let (of, whose, page_token) = (course.clone(), student.user_id, page_token.to_owned());
+    let (course_slug, student_id, page_token) = (course.clone(), student.user_id, page_token.to_owned());
     let read = Read::Gradebook(course.clone(), page_token.clone());
     FormScreen::new(format!("Final grade of {name}"), "this", form, move |form| {
         let percent = match &*form.text("percent") {
             "" => None,
-            typed => Some(parse_percent(typed).map_err(|why| Refusal { field: "percent", why })?),
+            typed => Some(parse_percent(typed).map_err(|message| FieldError { field: "percent", message })?),
         };
         let request = v1::SetFinalGradeRequest {
             course: course.clone(),
@@ -38,11 +40,11 @@ pub fn form(course: &str, row: &v1::GradebookRow, page_token: &str) -> FormScree
         };
         Ok(Change::SetFinalGrade(request).into())
     })
-    .about(read, move |message, _, _| {
+    .on_conflict(read, move |message, _, _| {
         let Message::Gradebook(Ok(page)) = message else { return None };
-        let is_theirs = |row: &&v1::GradebookRow| row.student.as_ref().is_some_and(|it| it.user_id == whose);
-        page.rows.iter().find(is_theirs).map(|row| self::form(&of, row, &page_token))
+        let is_same_student = |row: &&v1::GradebookRow| row.student.as_ref().is_some_and(|it| it.user_id == student_id);
+        page.rows.iter().find(is_same_student).map(|row| self::form(&course_slug, row, &page_token))
     })
     .note(format!("Computed: {computed}. The student sees a set grade once the course is completed."))
-    .done(|_, cx| cx.toast(Tone::Good, "Final grade saved."))
+    .on_success(|_, cx| cx.toast(Tone::Good, "Final grade saved."))
 }

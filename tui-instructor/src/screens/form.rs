@@ -1,5 +1,5 @@
-//! One form that makes one change: role and reason, a module, an account, an assignment. What is typed stays until the
-//! cluster has taken it.
+//! A generic screen for a form that makes one change, such as editing a role, module, account or assignment. The user's
+//! input is kept until the server has accepted the change.
 
 use std::path::{Path, PathBuf};
 
@@ -20,108 +20,112 @@ use ratatui::text::Line;
 
 use super::import::PreviewScreen;
 use super::pick::{PickScreen, Picked};
-use crate::actions::{FILE_FORM_SCOPE, FORM_SCOPE, PICK};
+use crate::actions::{FILE_FORM_SCOPE, FORM_SCOPE, PICK_FILE};
 use crate::effects::{Change, Effect, ImportFiles, Made, Message, Read};
 use crate::model::Model;
 use crate::program::{Cx, Instructor};
 
-/// Why a form that is filled in cannot be sent: the field, and what is wrong with it.
-pub struct Refusal {
-    /// The field's name.
+/// A validation error that prevents a form from being sent.
+pub struct FieldError {
+    /// The name of the invalid field.
     pub field: &'static str,
-    /// The error.
-    pub why: String,
+    /// The error message shown to the user.
+    pub message: String,
 }
 
-/// Makes the change out of what is typed.
-type Build = Box<dyn Fn(&Form) -> Result<Work, Refusal>>;
-/// Says what was done, and goes on from there.
-type Done = Box<dyn Fn(&Made, &mut Cx<'_>)>;
-/// Makes the form again, of the answer that says how what it is about is now. What is typed names a new thing.
-type Rebuild = Box<dyn Fn(&Message, &Form, &Model) -> Option<FormScreen>>;
+/// Converts the form's input into the action to perform.
+type BuildFn = Box<dyn Fn(&Form) -> Result<FormAction, FieldError>>;
+/// Runs after a successful change, typically to show a toast or open the next screen.
+type SuccessFn = Box<dyn Fn(&Made, &mut Cx<'_>)>;
+/// Rebuilds the form from a response with the latest version of the edited item. It also receives the current input,
+/// which identifies the item if the form creates a new one.
+type RebuildFn = Box<dyn Fn(&Message, &Form, &Model) -> Option<FormScreen>>;
 
-/// The action of a form.
+/// The action performed when a form is sent.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Work {
-    /// A change on the cluster.
+pub enum FormAction {
+    /// Sends a change to the server.
     Change(Box<Change>),
-    /// A look at what an import would do.
+    /// Previews an import without applying it.
     Preview(ImportFiles),
-    /// A file of this machine.
+    /// Writes a local file.
     Write {
-        /// The path.
+        /// The path of the file to create.
         path: PathBuf,
-        /// The content.
+        /// The contents of the file.
         bytes: Vec<u8>,
     },
 }
 
-impl From<Change> for Work {
+impl From<Change> for FormAction {
     fn from(change: Change) -> Self {
         Self::Change(Box::new(change))
     }
 }
 
-/// The form.
+/// Shows a form, validates and sends its input, and handles errors and edit conflicts.
 pub struct FormScreen {
     title: String,
-    what: &'static str,
+    unsaved_label: &'static str,
     form: Form,
     zone: TimeZone,
-    build: Build,
-    done: Done,
-    about: Option<(Read, Rebuild)>,
-    /// The question how that is now, of which the answer counts.
-    reading: Option<RequestId>,
-    /// A change by others since it was sent, and the advice.
-    overtaken: Option<String>,
-    sending: Mutation<Work>,
+    build: BuildFn,
+    on_success: SuccessFn,
+    on_conflict: Option<(Read, RebuildFn)>,
+    /// The request that fetches the latest version after a conflict. Only its response rebuilds the form.
+    reload_request: Option<RequestId>,
+    /// After a conflict, tells the user that someone else changed the item and how to proceed.
+    conflict_notice: Option<String>,
+    sending: Mutation<FormAction>,
     progress: Option<Progress>,
     notes: Vec<String>,
     warning: Option<String>,
-    /// Fields that hold the path of a file; the picker fills them.
-    files: &'static [&'static str],
+    /// The names of the fields that hold file paths. The file picker can fill them in.
+    file_fields: &'static [&'static str],
     picked: Picked,
 }
 
 impl FormScreen {
-    /// A form; `what` is what would be lost when it is left: `the new module`.
+    /// Creates the screen. `unsaved_label` names the input in the warning about unsaved changes, such as
+    /// `the new module`.
     pub fn new(
         title: impl Into<String>,
-        what: &'static str,
+        unsaved_label: &'static str,
         form: Form,
-        build: impl Fn(&Form) -> Result<Work, Refusal> + 'static,
+        build: impl Fn(&Form) -> Result<FormAction, FieldError> + 'static,
     ) -> Self {
         Self {
             title: title.into(),
-            what,
+            unsaved_label,
             form,
             zone: TimeZone::UTC,
             build: Box::new(build),
-            done: Box::new(|_, _| {}),
-            about: None,
-            reading: None,
-            overtaken: None,
+            on_success: Box::new(|_, _| {}),
+            on_conflict: None,
+            reload_request: None,
+            conflict_notice: None,
             sending: Mutation::default(),
             progress: None,
             notes: Vec::new(),
             warning: None,
-            files: &[],
+            file_fields: &[],
             picked: Picked::default(),
         }
     }
 
-    /// These of its fields hold the path of a file.
+    /// Marks the named fields as file paths, which enables the file picker.
     #[must_use]
-    pub fn files(mut self, files: &'static [&'static str]) -> Self {
-        self.files = files;
+    pub fn file_fields(mut self, file_fields: &'static [&'static str]) -> Self {
+        self.file_fields = file_fields;
         self
     }
 
-    /// Chooses a file for the field that has the keyboard; for the first that takes one, when that does not.
-    fn pick(&mut self, cx: &mut Cx<'_>) {
+    /// Opens the file picker for the focused field, or for the first file field if the focused field doesn't take a
+    /// file.
+    fn open_file_picker(&mut self, cx: &mut Cx<'_>) {
         let focused = self.form.focused();
-        let Some(field) = self.files.iter().find(|field| **field == focused).or_else(|| self.files.first()) else {
+        let Some(field) = self.file_fields.iter().find(|field| **field == focused).or_else(|| self.file_fields.first())
+        else {
             return;
         };
         self.form.focus(field);
@@ -131,7 +135,8 @@ impl FormScreen {
         cx.push(PickScreen::new(&start, Picked::clone(&self.picked)));
     }
 
-    /// Its dates are meant in this zone; in UTC, which is said, where this machine does not know it.
+    /// Sets the time zone of the form's dates. If this machine doesn't know the zone, the form uses UTC and says so in
+    /// a note.
     #[must_use]
     pub fn zone(mut self, zone: TimeZone) -> Self {
         if zone.is_unknown() {
@@ -141,98 +146,105 @@ impl FormScreen {
         self
     }
 
-    /// A sentence above the fields.
+    /// Adds a note above the fields.
     #[must_use]
     pub fn note(mut self, note: impl Into<String>) -> Self {
         self.notes.push(note.into());
         self
     }
 
-    /// A sentence above the fields that nobody should miss.
+    /// Sets a highlighted warning above the fields.
     #[must_use]
     pub fn warning(mut self, warning: Option<String>) -> Self {
         self.warning = warning;
         self
     }
 
-    /// Returns what is said and done once the cluster has taken it. The form is closed by itself.
+    /// Sets the callback to run once the server has accepted the change. The form closes automatically.
     #[must_use]
-    pub fn done(mut self, done: impl Fn(&Made, &mut Cx<'_>) + 'static) -> Self {
-        self.done = Box::new(done);
+    pub fn on_success(mut self, on_success: impl Fn(&Made, &mut Cx<'_>) + 'static) -> Self {
+        self.on_success = Box::new(on_success);
         self
     }
 
-    /// Handles conflicts with changes by others: their version is read, and `rebuild` makes the form of it. The typed text
-    /// stays, and is saved on top of their version.
+    /// Enables recovery from edit conflicts.
+    ///
+    /// If someone else changed the item first, `read` fetches their version and `rebuild` creates a new form from it.
+    /// The user's edits are carried over, and can then be saved on top of that version.
     #[must_use]
-    pub fn about(mut self, read: Read, rebuild: impl Fn(&Message, &Form, &Model) -> Option<Self> + 'static) -> Self {
-        self.about = Some((read, Box::new(rebuild)));
+    pub fn on_conflict(
+        mut self,
+        read: Read,
+        rebuild: impl Fn(&Message, &Form, &Model) -> Option<Self> + 'static,
+    ) -> Self {
+        self.on_conflict = Some((read, Box::new(rebuild)));
         self
     }
 
-    /// Takes the version that others made.
-    fn go_on(&mut self, message: &Message, cx: &mut Cx<'_>) {
-        let Some(now) = self.about.as_ref().and_then(|(_, rebuild)| rebuild(message, &self.form, cx.model)) else {
-            // It could not be read: what was refused is told at least.
+    /// Rebuilds the form from the latest version after a conflict, and carries over the user's edits.
+    fn merge_latest(&mut self, message: &Message, cx: &mut Cx<'_>) {
+        let Some(latest) = self.on_conflict.as_ref().and_then(|(_, rebuild)| rebuild(message, &self.form, cx.model))
+        else {
+            // The latest version couldn't be loaded, so report the original error.
             return self.sending.failure().into_iter().for_each(|failure| cx.toast(Tone::Bad, failure.sentence()));
         };
-        let before = std::mem::replace(&mut self.form, now.form);
-        (self.title, self.notes, self.zone, self.build, self.about) =
-            (now.title, now.notes, now.zone, now.build, now.about);
-        self.warning = now.warning;
-        let both = self.form.take_over(&before).join(", ");
-        let words = if both.is_empty() {
+        let before = std::mem::replace(&mut self.form, latest.form);
+        (self.title, self.notes, self.zone, self.build, self.on_conflict) =
+            (latest.title, latest.notes, latest.zone, latest.build, latest.on_conflict);
+        self.warning = latest.warning;
+        let conflicts = self.form.merge_edits(&before).join(", ");
+        let notice = if conflicts.is_empty() {
             "Others changed this. The form now has their changes and yours. Press ctrl-s to save.".into()
         } else {
-            format!("Others also changed {both}. Press ctrl-s to replace their change with yours.")
+            format!("Others also changed {conflicts}. Press ctrl-s to replace their change with yours.")
         };
-        cx.toast(Tone::Bad, &*words);
-        self.overtaken = Some(words);
+        cx.toast(Tone::Bad, &*notice);
+        self.conflict_notice = Some(notice);
     }
 
     fn send(&mut self, cx: &mut Cx<'_>) {
         if self.sending.is_under_way() {
             return;
         }
-        let mut look = RenderContext::new(ThemeName::Mono, true);
-        look.zone = self.zone.clone();
-        look.now_ms = cx.now_ms;
-        if self.form.check(&look).is_err() {
+        let mut render_ctx = RenderContext::new(ThemeName::Mono, true);
+        render_ctx.zone = self.zone.clone();
+        render_ctx.now_ms = cx.now_ms;
+        if self.form.check(&render_ctx).is_err() {
             return;
         }
-        let work = match (self.build)(&self.form) {
-            Ok(work) => work,
-            Err(refusal) => {
-                self.form.set_error(refusal.field, &refusal.why);
+        let form_action = match (self.build)(&self.form) {
+            Ok(form_action) => form_action,
+            Err(error) => {
+                self.form.set_error(error.field, &error.message);
                 return;
             }
         };
-        let key = self.sending.key(&work);
-        let effect = match work {
-            Work::Change(change) => Effect::Change { key, change: *change },
-            Work::Preview(files) => Effect::Read(Read::Preview(files)),
-            Work::Write { path, bytes } => Effect::Write { path, bytes },
+        let key = self.sending.key(&form_action);
+        let effect = match form_action {
+            FormAction::Change(change) => Effect::Change { key, change: *change },
+            FormAction::Preview(files) => Effect::Read(Read::Preview(files)),
+            FormAction::Write { path, bytes } => Effect::WriteFile { path, bytes },
         };
-        // It was built on what there was before: if it is refused for that, this is read once more.
-        (self.progress, self.overtaken, self.reading) = (None, None, None);
+        // Reset the conflict state. If this attempt is also stale, the latest version is fetched again.
+        (self.progress, self.conflict_notice, self.reload_request) = (None, None, None);
         let request = cx.request(effect);
         self.sending.start(request);
         self.form.set_busy(true);
     }
 
-    fn ended(&mut self, request: RequestId, result: Result<Option<Made>, Failure>, cx: &mut Cx<'_>) {
+    fn finish_send(&mut self, request: RequestId, result: Result<Option<Made>, Failure>, cx: &mut Cx<'_>) {
         if let Some(made) = self.sending.finish(request, result) {
-            self.form.saved();
+            self.form.mark_saved();
             cx.pop();
             if let Some(made) = made {
-                (self.done)(&made, cx);
+                (self.on_success)(&made, cx);
             }
         } else if let Some(failure) = self.sending.failure() {
             self.form.set_busy(false);
-            match &self.about {
-                // A change by others is reported once it is read.
-                Some((read, _)) if failure.is_for("STALE_REVISION") => {
-                    self.reading = Some(cx.request(Effect::Read(read.clone())));
+            match &self.on_conflict {
+                // Fetch the latest version first. The conflict is reported when it arrives.
+                Some((read, _)) if failure.has_reason("STALE_REVISION") => {
+                    self.reload_request = Some(cx.request(Effect::Read(read.clone())));
                 }
                 _ => cx.toast(Tone::Bad, failure.sentence()),
             }
@@ -242,13 +254,13 @@ impl FormScreen {
 
 impl Screen<Instructor> for FormScreen {
     fn scope(&self) -> &'static Scope {
-        if self.files.is_empty() { &FORM_SCOPE } else { &FILE_FORM_SCOPE }
+        if self.file_fields.is_empty() { &FORM_SCOPE } else { &FILE_FORM_SCOPE }
     }
 
     fn title(&self, _model: &Model) -> String {
-        // The rest may be a name.
-        let mut letters = self.title.chars();
-        letters.next().into_iter().flat_map(char::to_lowercase).chain(letters).collect()
+        // Lowercase only the first character, because the rest may contain a name.
+        let mut chars = self.title.chars();
+        chars.next().into_iter().flat_map(char::to_lowercase).chain(chars).collect()
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
@@ -258,7 +270,7 @@ impl Screen<Instructor> for FormScreen {
     fn opened(&mut self, _cx: &mut Cx<'_>) {}
 
     fn resumed(&mut self, _cx: &mut Cx<'_>) {
-        let paths: Vec<String> = self.picked.take().iter().map(|path| quoted(path)).collect();
+        let paths: Vec<String> = self.picked.take().iter().map(|path| quote_path(path)).collect();
         if !paths.is_empty() {
             let field = self.form.focused().to_owned();
             self.form.set(&field, &paths.join(" "));
@@ -267,7 +279,7 @@ impl Screen<Instructor> for FormScreen {
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match *action {
-            PICK => self.pick(cx),
+            PICK_FILE => self.open_file_picker(cx),
             SEND => self.send(cx),
             BACK => return false,
             _ => return self.form.act(action),
@@ -283,9 +295,9 @@ impl Screen<Instructor> for FormScreen {
         Some(&mut self.form)
     }
 
-    fn used(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
         if outcome == Outcome::Chosen {
-            self.attempt(&SEND, cx);
+            self.try_act(&SEND, cx);
         }
         if let Some(copied) = self.form.take_copied() {
             cx.kit(KitWork::Copy(copied));
@@ -294,31 +306,31 @@ impl Screen<Instructor> for FormScreen {
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
         match message {
-            Message::Changed(result) => self.ended(request, result.map(|made| Some(*made)), cx),
+            Message::Changed(result) => self.finish_send(request, result.map(|made| Some(*made)), cx),
             Message::Written(result) => {
                 let path = result.as_ref().ok().map(|path| path.display().to_string());
-                self.ended(request, result.map(|_| None), cx);
+                self.finish_send(request, result.map(|_| None), cx);
                 if let Some(path) = path {
-                    let words = format!("Saved as {path}; only you can read it.");
+                    let notice = format!("Saved as {path}; only you can read it.");
                     match &self.warning {
-                        Some(warning) => cx.toast(Tone::Bad, format!("{words} {warning}")),
-                        None => cx.toast(Tone::Good, words),
+                        Some(warning) => cx.toast(Tone::Bad, format!("{notice} {warning}")),
+                        None => cx.toast(Tone::Good, notice),
                     }
                 }
             }
             Message::Preview(Ok(preview)) => {
-                self.form.saved();
+                self.form.mark_saved();
                 cx.replace(PreviewScreen::new(preview));
             }
-            Message::Preview(Err(failure)) => self.ended(request, Err(failure), cx),
+            Message::Preview(Err(failure)) => self.finish_send(request, Err(failure), cx),
             Message::Progress(progress) if self.sending.is_under_way() => self.progress = Some(progress),
-            other if self.reading == Some(request) => self.go_on(&other, cx),
+            other if self.reload_request == Some(request) => self.merge_latest(&other, cx),
             _ => {}
         }
     }
 
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
-        self.form.is_dirty().then(|| self.sending.unsaved(self.what))
+        self.form.is_dirty().then(|| self.sending.unsaved(self.unsaved_label))
     }
 
     fn wakes_at(&self, _model: &Model, _now_ms: i64) -> Option<i64> {
@@ -327,7 +339,7 @@ impl Screen<Instructor> for FormScreen {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, &text::clean(&self.title), true);
-        let theme = canvas.look.theme;
+        let theme = canvas.ctx.theme;
         let mut lines: Vec<Line<'static>> = Vec::new();
         for note in &self.notes {
             lines.extend(text::wrapped(&text::clean_body(note), inner.width, theme.dim));
@@ -336,7 +348,7 @@ impl Screen<Instructor> for FormScreen {
             lines.extend(text::wrapped(&text::clean_body(warning), inner.width, theme.warn));
         }
         if self.sending.is_under_way() {
-            let words = match self.progress {
+            let status = match self.progress {
                 Some(progress) if progress.bytes_total > 0 => format!(
                     "Uploading: {} of {} ({} %)",
                     text::size(progress.bytes_done),
@@ -345,25 +357,25 @@ impl Screen<Instructor> for FormScreen {
                 ),
                 _ => "Saving".into(),
             };
-            lines.push(Line::styled(words, theme.info));
+            lines.push(Line::styled(status, theme.info));
         } else if let Some(failure) = self.sending.failure() {
-            let words = match &self.overtaken {
-                Some(overtaken) => format!("NOT done. {overtaken}"),
+            let status = match &self.conflict_notice {
+                Some(notice) => format!("NOT done. {notice}"),
                 None => format!("NOT saved: {} (press ctrl-s to try again)", failure.sentence()),
             };
-            lines.extend(text::wrapped(&text::clean_body(&words), inner.width, theme.bad));
+            lines.extend(text::wrapped(&text::clean_body(&status), inner.width, theme.bad));
         }
-        let room = canvas.above(inner, lines);
-        // The form's dates are the course's, not those of the person in front of it.
-        let look = RenderContext { zone: self.zone.clone(), ..canvas.look.clone() };
-        let mut own = Canvas::new(canvas.buf, &look);
-        self.form.view(room, &mut own, true);
-        canvas.cursor = own.cursor;
+        let form_area = canvas.header(inner, lines);
+        // Show the form's dates in the course's time zone rather than the user's.
+        let ctx = RenderContext { zone: self.zone.clone(), ..canvas.ctx.clone() };
+        let mut form_canvas = Canvas::new(canvas.buf, &ctx);
+        self.form.view(form_area, &mut form_canvas, true);
+        canvas.cursor = form_canvas.cursor;
     }
 }
 
-/// A path as the field takes it: in quotes where it has something in it that would end it.
-fn quoted(path: &Path) -> String {
+/// Quotes or escapes a path so that a path field parses it as a single path.
+fn quote_path(path: &Path) -> String {
     let path = path.display().to_string();
     if path.contains([' ', '"', '\\']) && !path.contains('\'') {
         format!("'{path}'")
@@ -372,10 +384,10 @@ fn quoted(path: &Path) -> String {
     }
 }
 
-/// A file of this machine with these bytes: asks where.
+/// Builds a form that asks for a file name and writes `bytes` to that local file.
 pub fn save_as(title: &str, suggestion: &str, bytes: Vec<u8>) -> FormScreen {
     let field = Field::text("path", "File").value(suggestion).required().hint("A new file; nothing is replaced.");
     FormScreen::new(title, "this", Form::new([field]), move |form| {
-        Ok(Work::Write { path: files::meant(form.text("path").as_ref()), bytes: bytes.clone() })
+        Ok(FormAction::Write { path: files::expand_tilde(form.text("path").as_ref()), bytes: bytes.clone() })
     })
 }

@@ -1,4 +1,4 @@
-//! The gradebook: students by assignments.
+//! The gradebook: a grid with a row per student and a column per assignment.
 
 mod pages;
 mod rows;
@@ -22,150 +22,155 @@ use super::groups::Groups;
 use super::listing::screen_of;
 use super::statistics::StatisticsScreen;
 use super::{bulk, final_grade, form, overrides};
-use crate::actions::{self, CHANGES, CURVE, EXPORT, FINAL, GROUPS, IMPORT_GRADES, OVERRIDE, REGISTRAR, STATISTICS};
+use crate::actions::{
+    self, CHANGES, CURVE, EXPORT, FINAL_GRADE, GROUPS, IMPORT_GRADES, OVERRIDE, REGISTRAR, STATISTICS,
+};
 use crate::commands::unfinished;
 use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Model, names};
 use crate::program::{Cx, Instructor};
-use pages::{Need, Pages};
-use rows::{TOTALS, columns};
+use pages::{Pages, Reload};
+use rows::{TOTAL_COLUMNS, columns};
 
-/// The gradebook of a course.
+/// The course tab that shows the gradebook.
 pub struct GradebookSection {
     course: String,
     columns: Vec<v1::GradebookColumn>,
-    groups: usize,
+    group_count: usize,
     grid: Grid<v1::GradebookRow>,
     pages: Pages,
-    /// The page that is on its way, or was the last one.
-    page: usize,
+    /// The index of the most recently requested page.
+    requested_page: usize,
     reading: Remote<()>,
     exporting: Option<RequestId>,
-    /// The export is the one for the registrar.
+    /// True if the current export is the final grades for the registrar.
     for_registrar: bool,
-    /// Titles of columns that count for nothing: they are in no group, and groups have weights.
+    /// The short names of assignments that don't count because groups are weighted and they belong to no group.
     uncounted: Vec<String>,
-    excepting: overrides::Asked,
+    extension_lookup: overrides::ExtensionLoader,
 }
 
 impl GradebookSection {
-    /// Of the course `course`.
+    /// Creates an empty gradebook for a course. Pages are loaded once it is opened.
     pub fn new(course: &str) -> Self {
         Self {
             course: course.to_owned(),
             columns: Vec::new(),
-            groups: 0,
+            group_count: 0,
             grid: Grid::default(),
             pages: Pages::default(),
-            page: 0,
+            requested_page: 0,
             reading: Remote::default(),
             exporting: None,
             for_registrar: false,
             uncounted: Vec::new(),
-            excepting: overrides::Asked::default(),
+            extension_lookup: overrides::ExtensionLoader::default(),
         }
     }
 
-    /// Asks where the export goes. The registrar's says what is not graded yet, and what does not count.
+    /// Builds the form that asks where to save an export. For the registrar's export, the form warns about ungraded
+    /// work and uncounted assignments.
     fn save_as(&self, bytes: Vec<u8>, model: &Model) -> FormScreen {
         let (title, name) = if self.for_registrar { ("final grades", "final") } else { ("gradebook", "gradebook") };
         let form = form::save_as(&format!("Save the {title}"), &format!("{name}-{}.csv", self.course), bytes);
-        let assignments = model.known.assignments.get(&self.course).filter(|_| self.for_registrar);
-        let unfinished = assignments.and_then(|all| unfinished::in_words(all, model.at_home(&self.course)));
-        let uncounted = self.uncounted_in_words().filter(|_| self.for_registrar);
-        let words: Vec<String> = unfinished.into_iter().chain(uncounted).collect();
-        form.warning((!words.is_empty()).then(|| words.join(" ")))
+        let assignments = model.cache.assignments.get(&self.course).filter(|_| self.for_registrar);
+        let unfinished = assignments.and_then(|all| unfinished::summary(all, model.home_course(&self.course)));
+        let uncounted = self.uncounted_warning().filter(|_| self.for_registrar);
+        let warnings: Vec<String> = unfinished.into_iter().chain(uncounted).collect();
+        form.warning((!warnings.is_empty()).then(|| warnings.join(" ")))
     }
 
-    fn uncounted_in_words(&self) -> Option<String> {
+    fn uncounted_warning(&self) -> Option<String> {
         let all = self.uncounted.join(", ");
         (!all.is_empty()).then(|| format!("In no group, and not counted: {all}."))
     }
 
-    /// Asks for the next page that is needed, one at a time.
-    fn read(&mut self, cx: &mut Cx<'_>) {
+    /// Requests the next page that needs loading. Only one request is in flight at a time.
+    fn load_next_page(&mut self, cx: &mut Cx<'_>) {
         if self.reading.is_loading() {
             return;
         }
-        if let Some((page, page_token)) = self.pages.wanted(self.grid.on_screen()) {
+        if let Some((page, page_token)) = self.pages.next_to_load(self.grid.on_screen()) {
             let course = self.course.clone();
             self.reading.start(cx.request(Effect::Read(Read::Gradebook(course, page_token))));
-            self.page = page;
+            self.requested_page = page;
         }
     }
 
-    /// Something changed, which is read again.
-    fn expire(&mut self, need: Need, cx: &mut Cx<'_>) {
+    /// Marks all pages as stale and starts reloading them.
+    fn expire(&mut self, need: Reload, cx: &mut Cx<'_>) {
         self.pages.expire(need);
-        self.read(cx);
+        self.load_next_page(cx);
     }
 
-    /// Shows a page.
-    fn put(&mut self, mut page: v1::GetGradebookResponse) {
+    /// Inserts a loaded page into the grid.
+    fn insert_page(&mut self, mut page: v1::GetGradebookResponse) {
         let rows = self.grid.rows_mut().iter_mut().chain(&mut page.rows);
-        names::tell_apart(rows.filter_map(|row| row.student.as_mut()));
+        names::disambiguate(rows.filter_map(|row| row.student.as_mut()));
         let columns = columns(&page);
         let titles = |columns: &[GridColumn]| columns.iter().map(|it| it.title.clone()).collect::<Vec<_>>();
-        let is_other = titles(self.grid.columns()) != titles(&columns);
-        if is_other && self.page > 0 {
-            // Its cells would stand under the wrong titles: the first page comes with the new ones, and then the others.
-            return self.pages.expire(Need::Now);
+        let columns_changed = titles(self.grid.columns()) != titles(&columns);
+        if columns_changed && self.requested_page > 0 {
+            // This page's cells would appear under the wrong headers. Reload all pages, starting with the first, which
+            // sets the new columns.
+            return self.pages.expire(Reload::Now);
         }
-        let all = is_other.then(|| self.pages.start_over());
-        let place = self.pages.put(self.page, page.rows.len(), &page.next_page_token);
+        let all_rows = columns_changed.then(|| self.pages.reset());
+        let old_rows = self.pages.mark_loaded(self.requested_page, page.rows.len(), &page.next_page_token);
         self.uncounted = uncounted(&page);
-        (self.columns, self.groups) = (page.columns, page.groups.len());
+        (self.columns, self.group_count) = (page.columns, page.groups.len());
         self.grid.set_columns(columns);
-        self.grid.replace(all.unwrap_or(place), page.rows);
+        self.grid.replace(all_rows.unwrap_or(old_rows), page.rows);
     }
 
-    /// The place of the selected column among the assignments; none on totals and groups.
-    fn assignment(&self) -> Option<usize> {
-        self.grid.column().checked_sub(TOTALS + self.groups)
+    /// Returns the selected column's index among the assignments, or `None` for a total or group column.
+    fn assignment_index(&self) -> Option<usize> {
+        self.grid.column().checked_sub(TOTAL_COLUMNS + self.group_count)
     }
 
-    /// The assignment of the selected column.
-    fn column(&self) -> Option<&v1::GradebookColumn> {
-        self.columns.get(self.assignment()?)
+    /// Returns the assignment in the selected column.
+    fn selected_assignment(&self) -> Option<&v1::GradebookColumn> {
+        self.columns.get(self.assignment_index()?)
     }
 
-    /// Returns whether the selected cell is of an assignment that is graded anonymously.
+    /// Returns true if the selected cell belongs to an anonymously graded assignment.
     fn is_anonymous(&self) -> bool {
-        let cell = || self.grid.selected()?.cells.get(self.assignment()?);
+        let cell = || self.grid.selected()?.cells.get(self.assignment_index()?);
         cell().is_some_and(|cell| cell.hidden)
     }
 
-    fn statistics(&self, cx: &mut Cx<'_>) {
-        let assignment = self.column().map(|column| column.slug.clone()).unwrap_or_default();
+    fn open_statistics(&self, cx: &mut Cx<'_>) {
+        let assignment = self.selected_assignment().map(|column| column.slug.clone()).unwrap_or_default();
         cx.push(StatisticsScreen::new(AssignmentRef { course: self.course.clone(), assignment }));
     }
 
-    /// Gives the selected student an extension of the selected assignment.
-    fn except(&mut self, cx: &mut Cx<'_>) {
-        let (Some(column), Some(row)) = (self.column(), self.grid.selected()) else { return };
+    /// Starts giving the selected student an extension for the selected assignment.
+    fn grant_extension(&mut self, cx: &mut Cx<'_>) {
+        let (Some(column), Some(row)) = (self.selected_assignment(), self.grid.selected()) else { return };
         let hw = AssignmentRef { course: self.course.clone(), assignment: column.slug.clone() };
-        self.excepting.ask(hw, row.student.clone().unwrap_or_default(), cx);
+        self.extension_lookup.load(hw, row.student.clone().unwrap_or_default(), cx);
     }
 
-    /// Grades the selected cell, and from there on down.
-    fn open(&self, cx: &mut Cx<'_>) {
-        let (Some(column), Some(row)) = (self.column(), self.grid.selected()) else {
+    /// Opens the grading screen for the selected assignment, starting at the selected student.
+    fn open_grading(&self, cx: &mut Cx<'_>) {
+        let (Some(column), Some(row)) = (self.selected_assignment(), self.grid.selected()) else {
             return cx.toast(Tone::Plain, "Select an assignment with l first.");
         };
-        let students: Vec<v1::PersonRef> = self.grid.shown().filter_map(|row| row.student.clone()).collect();
-        let at = students.iter().position(|student| student.username == row.key()).unwrap_or(0);
+        let students: Vec<v1::PersonRef> = self.grid.shown_rows().filter_map(|row| row.student.clone()).collect();
+        let index = students.iter().position(|student| student.username == row.key()).unwrap_or(0);
         let hw = AssignmentRef { course: self.course.clone(), assignment: column.slug.clone() };
-        cx.push(GradingScreen::new(hw, column.points_possible, students, at));
+        cx.push(GradingScreen::new(hw, column.points_possible, students, index));
     }
 }
 
-/// Assignments that count for nothing, by their short names.
+/// Returns the short names of assignments that don't count because groups are weighted and they belong to no group.
 fn uncounted(page: &v1::GetGradebookResponse) -> Vec<String> {
     if !page.groups.iter().any(|group| group.settings.as_ref().is_some_and(|it| it.weight > 0)) {
         return Vec::new();
     }
-    let is_in_none = |column: &&v1::GradebookColumn| page.groups.iter().all(|group| group.group_id != column.group_id);
-    page.columns.iter().filter(is_in_none).map(|column| text::clean(&column.slug)).collect()
+    let is_ungrouped =
+        |column: &&v1::GradebookColumn| page.groups.iter().all(|group| group.group_id != column.group_id);
+    page.columns.iter().filter(is_ungrouped).map(|column| text::clean(&column.slug)).collect()
 }
 
 impl Screen<Instructor> for GradebookSection {
@@ -181,60 +186,63 @@ impl Screen<Instructor> for GradebookSection {
         match *action {
             EXPORT | REGISTRAR if self.exporting.is_some() => Some("The export is being fetched.".into()),
             OPEN if self.grid.selected().is_none() => Some("There are no students to grade.".into()),
-            OVERRIDE | FINAL if self.grid.selected().is_none() => Some("No student is selected.".into()),
+            OVERRIDE | FINAL_GRADE if self.grid.selected().is_none() => Some("No student is selected.".into()),
             OPEN if self.is_anonymous() => {
                 Some("This is graded anonymously. Press 1 and open the assignment to grade it.".into())
             }
-            CURVE | OVERRIDE if self.column().is_none() => Some("Select an assignment with l first.".into()),
+            CURVE | OVERRIDE if self.selected_assignment().is_none() => {
+                Some("Select an assignment with l first.".into())
+            }
             _ => None,
         }
     }
 
     fn opened(&mut self, cx: &mut Cx<'_>) {
-        if let Some(page) = cx.model.known.gradebooks.get(&self.course) {
+        if let Some(page) = cx.model.cache.gradebooks.get(&self.course) {
             self.reading = Remote::known(());
-            self.put(page.clone());
+            self.insert_page(page.clone());
         }
-        self.read(cx);
+        self.load_next_page(cx);
     }
 
     fn resumed(&mut self, cx: &mut Cx<'_>) {
-        self.expire(Need::Seen, cx);
+        self.expire(Reload::WhenVisible, cx);
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match *action {
-            OPEN => self.open(cx),
+            OPEN => self.open_grading(cx),
             EXPORT => {
                 self.exporting = Some(cx.request(Effect::Read(Read::GradebookCsv(self.course.clone()))));
                 self.for_registrar = false;
             }
             REGISTRAR => {
-                // What is not graded yet is told as it is now: the file comes after it.
+                // Reload the assignments before fetching the file, so that the warning about ungraded work is up to
+                // date.
                 self.exporting = Some(cx.request(Effect::Read(Read::Assignments(self.course.clone()))));
                 self.for_registrar = true;
             }
             IMPORT_GRADES => cx.push(bulk::import(&self.course)),
             CHANGES => cx.push(ChangesScreen::new(&self.course)),
             CURVE => {
-                if let Some(column) = self.column() {
+                if let Some(column) = self.selected_assignment() {
                     let hw = AssignmentRef { course: self.course.clone(), assignment: column.slug.clone() };
                     cx.push(bulk::curve(&hw, column.points_possible));
                 }
             }
             GROUPS => cx.push(screen_of(Groups { course: self.course.clone() })),
-            STATISTICS => self.statistics(cx),
-            OVERRIDE => self.except(cx),
-            FINAL => {
+            STATISTICS => self.open_statistics(cx),
+            OVERRIDE => self.grant_extension(cx),
+            FINAL_GRADE => {
                 if let Some(row) = self.grid.selected() {
-                    let at = self.grid.rows().iter().position(|it| it.key() == row.key()).unwrap_or(0);
-                    cx.push(final_grade::form(&self.course, row, self.pages.token_of(at)));
+                    let index = self.grid.rows().iter().position(|it| it.key() == row.key()).unwrap_or(0);
+                    cx.push(final_grade::form(&self.course, row, self.pages.token_of(index)));
                 }
             }
-            REFRESH => self.expire(Need::Now, cx),
+            REFRESH => self.expire(Reload::Now, cx),
             _ => {
                 let was_used = self.grid.act(action);
-                self.read(cx);
+                self.load_next_page(cx);
                 return was_used;
             }
         }
@@ -249,33 +257,33 @@ impl Screen<Instructor> for GradebookSection {
         Some(&mut self.grid)
     }
 
-    fn used(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
         if outcome == Outcome::Chosen {
-            self.attempt(&OPEN, cx);
+            self.try_act(&OPEN, cx);
         }
-        self.read(cx);
+        self.load_next_page(cx);
     }
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
         match message {
             Message::Gradebook(Ok(page)) => {
                 if self.reading.finish(request, Ok(())) {
-                    if self.page == 0 {
-                        cx.model.known.gradebooks.insert(self.course.clone(), page.clone());
+                    if self.requested_page == 0 {
+                        cx.model.cache.gradebooks.insert(self.course.clone(), page.clone());
                     }
-                    self.put(page);
-                    self.read(cx);
+                    self.insert_page(page);
+                    self.load_next_page(cx);
                 }
             }
             Message::Gradebook(Err(failure)) => {
                 if self.reading.finish(request, Err(failure)) {
-                    self.pages.failed(self.page);
+                    self.pages.mark_failed(self.requested_page);
                 }
             }
-            Message::Overrides(result) => self.excepting.finish(request, result, cx),
+            Message::Overrides(result) => self.extension_lookup.finish(request, result, cx),
             Message::Assignments(result) if self.exporting == Some(request) => match result {
                 Ok(assignments) => {
-                    cx.model.known.assignments.insert(self.course.clone(), assignments);
+                    cx.model.cache.assignments.insert(self.course.clone(), assignments);
                     self.exporting = Some(cx.request(Effect::Read(Read::FinalGrades(self.course.clone()))));
                 }
                 Err(failure) => {
@@ -298,30 +306,33 @@ impl Screen<Instructor> for GradebookSection {
         use v1::EventKind::{Assignment, Enrollment, Grade, Grading, Submission};
         let id = cx.model.course_id(&self.course);
         if concerns(change, id, &[Enrollment]) {
-            self.expire(Need::Now, cx);
+            self.expire(Reload::Now, cx);
         } else if concerns(change, id, &[Assignment, Grade, Grading, Submission]) {
-            self.expire(Need::Seen, cx);
+            self.expire(Reload::WhenVisible, cx);
         }
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, "Gradebook", true);
-        let Some(room) = placeholders::room(&self.reading, "the gradebook", inner, canvas) else { return };
-        let legend = Rect { y: room.bottom().saturating_sub(1), height: room.height.min(1), ..room };
-        let words = match self.exporting {
+        let Some(content_area) = placeholders::draw_load_state(&self.reading, "the gradebook", inner, canvas) else {
+            return;
+        };
+        let legend =
+            Rect { y: content_area.bottom().saturating_sub(1), height: content_area.height.min(1), ..content_area };
+        let footer = match self.exporting {
             Some(_) => vec!["Fetching the export".into()],
-            None if self.pages.are_all_read() => LEGEND.map(String::from).to_vec(),
+            None if self.pages.all_loaded() => LEGEND.map(String::from).to_vec(),
             None => vec![format!("{} loaded, more are coming", text::count(self.grid.rows().len() as u64, "student"))],
         };
-        let theme = canvas.look.theme;
-        let uncounted = self.uncounted_in_words().into_iter().map(|words| Line::styled(words, theme.warn));
-        let words = words.into_iter().map(|words| Line::styled(words, theme.dim));
-        let lines = canvas.look.facts(uncounted.chain(words), room.width);
+        let theme = canvas.ctx.theme;
+        let uncounted = self.uncounted_warning().into_iter().map(|warning| Line::styled(warning, theme.warn));
+        let footer = footer.into_iter().map(|footer| Line::styled(footer, theme.dim));
+        let lines = canvas.ctx.facts(uncounted.chain(footer), content_area.width);
         canvas.lines(legend, lines);
-        let above = Rect { height: room.height.saturating_sub(1), ..room };
+        let above = Rect { height: content_area.height.saturating_sub(1), ..content_area };
         self.grid.view("This course has no students yet.", above, canvas);
     }
 }
 
-/// The legend of the signs, the most needed first.
+/// Explains the gradebook's symbols, most important first.
 const LEGEND: [&str; 4] = ["(7) hidden from the student", "L late", "* dropped", "current: without missing work"];

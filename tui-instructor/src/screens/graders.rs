@@ -1,4 +1,4 @@
-//! The graders of an assignment: their students and their progress.
+//! Lists an assignment's graders and their progress, and assigns students to them.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
@@ -12,19 +12,19 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::fields::{names, reason};
+use super::fields::{reason, split_names};
 use super::form::FormScreen;
 use super::listing::{Listing, Rows};
 use super::words;
 use crate::actions::{self, EDIT};
-use crate::commands::changed_in_words;
+use crate::commands::reassigned_message;
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::AssignmentRef;
 use crate::program::Cx;
 
-/// The graders of an assignment.
+/// Lists the graders of an assignment.
 pub struct Graders {
-    /// Which.
+    /// The assignment being graded.
     pub hw: AssignmentRef,
 }
 
@@ -34,7 +34,7 @@ impl Listing for Graders {
 
     const EVENTS: &'static [v1::EventKind] =
         &[v1::EventKind::Grade, v1::EventKind::GradingHold, v1::EventKind::Submission];
-    const ON_A_ROW: &'static [Action] = &[];
+    const ROW_ACTIONS: &'static [Action] = &[];
 
     fn scope(&self) -> &'static Scope {
         &actions::GRADERS_SCOPE
@@ -43,7 +43,7 @@ impl Listing for Graders {
     fn list(&self) -> Rows<Self> {
         let empty = "No graders are assigned. Press e to assign them.";
         let table = Table::new(columns(), |it: &v1::GraderProgress| words::username(it.grader.as_ref()), empty);
-        List::of(table, "the graders", |progress: &v1::GetGradingProgressResponse| progress.graders.clone())
+        List::with_rows(table, "the graders", |progress: &v1::GetGradingProgressResponse| progress.graders.clone())
     }
 
     fn title(&self) -> String {
@@ -62,32 +62,33 @@ impl Listing for Graders {
         Effect::Read(Read::Graders(self.hw.clone()))
     }
 
-    fn answer(message: Message) -> Option<Result<Self::Value, Failure>> {
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
         if let Message::Graders(progress) = message { Some(progress) } else { None }
     }
 
-    /// All of them are changed at once.
+    /// Opens one form for all graders, regardless of the selected row.
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         if *action == EDIT {
             let graders = rows.value().map(|progress| progress.graders.as_slice()).unwrap_or_default();
-            cx.push(sharing_out(&self.hw, graders));
+            cx.push(assign_form(&self.hw, graders));
         }
         *action == EDIT
     }
 
     fn view(&self, rows: &Rows<Self>, area: Rect, canvas: &mut Canvas<'_>) {
-        let Some(room) = rows.room(area, canvas) else { return };
-        let alone = rows.value().map(|progress| progress.unassigned).filter(|alone| *alone > 0);
-        let dim = canvas.look.theme.dim;
-        let alone = alone.map(|alone| Line::styled(format!("{} without a grader", text::count(alone, "student")), dim));
-        let below = canvas.above(room, alone);
+        let Some(content_area) = rows.view_status(area, canvas) else { return };
+        let unassigned = rows.value().map(|progress| progress.unassigned).filter(|unassigned| *unassigned > 0);
+        let dim = canvas.ctx.theme.dim;
+        let unassigned = unassigned
+            .map(|unassigned| Line::styled(format!("{} without a grader", text::count(unassigned, "student")), dim));
+        let below = canvas.header(content_area, unassigned);
         rows.table().view(below, canvas, true);
     }
 }
 
-/// Gives each student a grader.
-fn sharing_out(hw: &AssignmentRef, known: &[v1::GraderProgress]) -> FormScreen {
-    let graders: Vec<String> = known.iter().map(|it| words::username(it.grader.as_ref())).collect();
+/// Builds the form that distributes students among graders.
+fn assign_form(hw: &AssignmentRef, current: &[v1::GraderProgress]) -> FormScreen {
+    let graders: Vec<String> = current.iter().map(|it| words::username(it.grader.as_ref())).collect();
     let form = Form::new([
         Field::text("graders", "Graders").value(&graders.join(", ")).hint("usernames of staff, such as tom, ines"),
         Field::toggle("anew", "Reassign all").hint("if off, only students without a grader"),
@@ -98,7 +99,7 @@ fn sharing_out(hw: &AssignmentRef, known: &[v1::GraderProgress]) -> FormScreen {
         let request = v1::AssignGradersRequest {
             course: hw.course.clone(),
             assignment: hw.assignment.clone(),
-            graders: names(&form.text("graders")),
+            graders: split_names(&form.text("graders")),
             anew: form.toggle("anew"),
             reason: form.text("reason"),
             ..Default::default()
@@ -106,32 +107,32 @@ fn sharing_out(hw: &AssignmentRef, known: &[v1::GraderProgress]) -> FormScreen {
         Ok(Change::AssignGraders(request).into())
     })
     .note("Each student goes to the grader with the fewest students. All staff can still grade everyone.")
-    .done(|made, cx| {
+    .on_success(|made, cx| {
         if let Made::AssignGraders(done) = made {
-            cx.toast(Tone::Good, format!("{}.", changed_in_words(done.changed)));
+            cx.toast(Tone::Good, format!("{}.", reassigned_message(done.changed)));
         }
     })
 }
 
 fn columns() -> Vec<Column<v1::GraderProgress>> {
-    let number = |name, of: fn(&v1::GraderProgress) -> u32| {
-        Column::new(name, Width::Fixed(8), move |it: &v1::GraderProgress, _| Line::raw(of(it).to_string()))
+    let number = |name, get_count: fn(&v1::GraderProgress) -> u32| {
+        Column::new(name, Width::Fixed(8), move |it: &v1::GraderProgress, _| Line::raw(get_count(it).to_string()))
             .right()
-            .sorted_by(move |a, b| of(a).cmp(&of(b)))
+            .sorted_by(move |a, b| get_count(a).cmp(&get_count(b)))
     };
     vec![
         Column::new("grader", Width::Fill(1), |it: &v1::GraderProgress, _| Line::raw(words::name(it.grader.as_ref())))
-            .least(16),
+            .min_width(16),
         number("students", |it| it.students),
-        number("graded", |it| it.graded).keep(2),
+        number("graded", |it| it.graded).drop_order(2),
         number("to grade", |it| it.waiting),
-        number("given", |it| it.given).keep(3),
-        Column::new("mean", Width::Fixed(7), |it: &v1::GraderProgress, look| match it.mean {
+        number("given", |it| it.given).drop_order(3),
+        Column::new("mean", Width::Fixed(7), |it: &v1::GraderProgress, ctx| match it.mean {
             Some(mean) => Line::raw(words::rounded(mean)),
-            None => Line::styled(look.glyphs.dash, look.theme.dim),
+            None => Line::styled(ctx.glyphs.dash, ctx.theme.dim),
         })
         .right()
-        .keep(1)
+        .drop_order(1)
         .sorted_by(|a, b| a.mean.cmp(&b.mean)),
     ]
 }

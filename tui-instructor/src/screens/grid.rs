@@ -1,5 +1,7 @@
-//! A table whose columns come from the server and are more than the screen is wide: the first column stays, the others
-//! move under the selected one. Only what is on the screen is looked at.
+//! A table widget with columns defined by the server, which may not all fit on the screen.
+//!
+//! The name column is fixed, and the other columns scroll horizontally to follow the selection. Only the visible cells
+//! are rendered.
 
 use std::cell::{Cell, RefCell};
 use std::cmp::Reverse;
@@ -18,94 +20,97 @@ use ratatui::text::{Line, Span};
 
 use crate::actions::{LEFT, RIGHT};
 
-/// Between two columns.
+/// The space between two columns.
 const GAP: u16 = 2;
-/// Before the selected row.
-const POINTER: u16 = 2;
+/// The width of the pointer that marks the selected row.
+const POINTER_WIDTH: u16 = 2;
 
-/// The widest that names get.
-const NAMES: u16 = 28;
-/// A bar beside the names, and from which width of the table on there is one.
-const BAR: u16 = 10;
-const WITH_BAR: u16 = 96;
-/// From this share of the highest value on a cell is good, in percent.
-const HIGH: i64 = 90;
+/// The maximum width of the name column.
+const MAX_NAME_WIDTH: u16 = 28;
+/// The width of the percentage bar next to each name.
+const BAR_WIDTH: u16 = 10;
+/// The minimum table width at which the bars are shown.
+const MIN_WIDTH_FOR_BAR: u16 = 96;
+/// A cell is highlighted as good if it reaches this percentage of the column's maximum.
+const HIGH_PERCENT: i64 = 90;
 
-/// One column.
+/// Describes a value column of the grid.
 #[derive(Clone, Debug)]
 pub struct GridColumn {
-    /// Its heading.
+    /// The column header.
     pub title: String,
-    /// The value of somebody who did everything; 0 for none.
-    pub full: i64,
-    /// How its mean is written.
-    pub words: fn(i64) -> String,
-    /// It is shown only if a row has a value in it.
+    /// The value of a perfect score, or 0 if the column has no maximum.
+    pub max_value: i64,
+    /// Formats the column's mean.
+    pub format_mean: fn(i64) -> String,
+    /// If true, the column is hidden until some row has a value in it.
     pub is_hidden_while_empty: bool,
 }
 
-/// One cell.
+/// The content of a grid cell.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct GridCell {
-    /// The text.
-    pub words: String,
-    /// The meaning.
-    pub meaning: Meaning,
+    /// The text to display.
+    pub text: String,
+    /// Determines the cell's style.
+    pub kind: CellKind,
 }
 
-/// The meaning of a cell, for its style.
+/// The kind of value in a cell, which determines its style.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Meaning {
-    /// No special meaning.
+pub enum CellKind {
+    /// An ordinary value.
     #[default]
     Plain,
-    /// Of little interest.
+    /// An unimportant value, drawn dimmed.
     Quiet,
-    /// Something is to be done.
+    /// A cell that needs action, such as a submission to grade.
     ToDo,
-    /// Something is wrong.
+    /// A problem, such as missing work.
     Bad,
 }
 
-/// One row.
+/// Provides the data for one row of the grid.
 pub trait GridRow {
-    /// Names the row: the selection stays with it.
+    /// Returns the row's unique key. The selection follows this key when rows move.
     fn key(&self) -> &str;
 
-    /// The first column, in at most `room` cells.
-    fn name(&self, room: usize, ellipsis: &str) -> String;
+    /// Returns the text of the name column, truncated to `width`.
+    fn name(&self, width: usize, ellipsis: &str) -> String;
 
-    /// Returns what it is sorted by, and what a filter finds it by.
-    fn names(&self) -> String;
+    /// Returns the text used to sort by name and to match the filter.
+    fn search_text(&self) -> String;
 
-    /// One of the others, counted from 0.
+    /// Returns the cell in a value column. Column 0 is the first column after the name.
     fn cell(&self, column: usize) -> GridCell;
 
-    /// Its value, by which it is sorted and which the mean is of; none goes last.
+    /// Returns a cell's numeric value, used for sorting and for the mean. `None` sorts below every value.
     fn value(&self, column: usize) -> Option<i64>;
 
-    /// Returns what the bar beside the name shows, in hundredths of a percent.
-    fn share(&self) -> Option<i64>;
+    /// Returns the value of the bar next to the name, in hundredths of a percent.
+    fn bar_percent(&self) -> Option<i64>;
 }
 
-/// The table.
+/// A sortable, filterable table with a fixed name column and horizontally scrolling value columns.
 pub struct Grid<R> {
     columns: Vec<GridColumn>,
-    /// The columns that are shown.
-    visible: Vec<usize>,
-    /// Of the shown rows, by column; worked out when it is drawn for the first time since they changed.
+    /// The indexes of the columns that aren't hidden.
+    visible_columns: Vec<usize>,
+    /// The cached mean of each column over the filtered rows. Calculated on the first draw after the rows change.
     means: RefCell<BTreeMap<usize, Option<i64>>>,
     rows: Vec<R>,
-    shown: Vec<usize>,
-    /// Among `shown`.
+    /// The indexes of the rows that match the filter, in display order.
+    shown_rows: Vec<usize>,
+    /// The selected row, as an index into `shown_rows`.
     cursor: Cursor,
     column: usize,
-    /// A column (0: the names), and whether downwards.
+    /// The sort column and whether the order is descending. Here, column 0 is the name column.
     sorting: Option<(usize, bool)>,
     filter: LineInput,
     filtering: bool,
-    /// The first column on the screen, where it was drawn, and how wide one is: known to the view alone.
+    /// The position of the leftmost value column on the screen. Set while drawing.
     first_column: Cell<usize>,
+    /// The x coordinate where the value columns start, and the width of each. Set while drawing.
     drawn_columns: Cell<(u16, u16)>,
 }
 
@@ -113,10 +118,10 @@ impl<R> Default for Grid<R> {
     fn default() -> Self {
         Self {
             columns: Vec::new(),
-            visible: Vec::new(),
+            visible_columns: Vec::new(),
             means: RefCell::default(),
             rows: Vec::new(),
-            shown: Vec::new(),
+            shown_rows: Vec::new(),
             cursor: Cursor::default(),
             column: 0,
             sorting: None,
@@ -129,92 +134,94 @@ impl<R> Default for Grid<R> {
 }
 
 impl<R: GridRow> Grid<R> {
-    /// The columns, without the names.
+    /// Returns the value columns, which exclude the name column.
     pub fn columns(&self) -> &[GridColumn] {
         &self.columns
     }
 
-    /// Other columns.
+    /// Replaces the value columns.
     pub fn set_columns(&mut self, columns: Vec<GridColumn>) {
         self.column = self.column.min(columns.len().saturating_sub(1));
         self.columns = columns;
         self.rearrange();
     }
 
-    /// All rows, as they were put in.
+    /// Returns all rows in insertion order, ignoring the filter and sorting.
     pub fn rows(&self) -> &[R] {
         &self.rows
     }
 
-    /// The same, to change what is told of them; not their keys or order.
+    /// Returns all rows for editing. The caller must not change their keys or order.
     pub fn rows_mut(&mut self) -> &mut [R] {
         &mut self.rows
     }
 
-    /// The rows that are shown, in their order.
-    pub fn shown(&self) -> impl Iterator<Item = &R> {
-        self.shown.iter().filter_map(|at| self.rows.get(*at))
+    /// Returns the rows that match the filter, in display order.
+    pub fn shown_rows(&self) -> impl Iterator<Item = &R> {
+        self.shown_rows.iter().filter_map(|at| self.rows.get(*at))
     }
 
-    /// Puts rows in the place of others; selection, filter and order stay.
+    /// Replaces the rows in the range `old` with `rows`, keeping the selection, filter and sort order.
     pub fn replace(&mut self, old: Range<usize>, rows: Vec<R>) {
         let key = self.selected().map(|row| row.key().to_owned());
         drop(self.rows.splice(old, rows));
         self.arrange(key);
     }
 
-    /// The selected row.
+    /// Returns the selected row, or `None` if no rows are shown.
     pub fn selected(&self) -> Option<&R> {
-        self.shown.get(self.cursor.selected()).and_then(|index| self.rows.get(*index))
+        self.shown_rows.get(self.cursor.selected()).and_then(|index| self.rows.get(*index))
     }
 
-    /// The rows on the screen, by their places among all.
+    /// Returns the rows currently on the screen, as indexes into `rows`.
     pub fn on_screen(&self) -> &[usize] {
-        &self.shown[self.cursor.on_screen(self.shown.len())]
+        &self.shown_rows[self.cursor.on_screen(self.shown_rows.len())]
     }
 
-    /// The selected column, counted from 0 without the names.
+    /// Returns the index of the selected column. Column 0 is the first column after the name.
     pub fn column(&self) -> usize {
         self.column
     }
 
     fn arrange(&mut self, key: Option<String>) {
-        let wanted = text::folded(self.filter.text());
+        let query = text::folded(self.filter.text());
         let rows = &self.rows;
-        let is_wanted = |row: &R| wanted.is_empty() || text::folded(&row.names()).contains(&wanted);
-        let mut shown: Vec<usize> = (0..rows.len()).filter(|at| is_wanted(&rows[*at])).collect();
+        let matches_filter = |row: &R| query.is_empty() || text::folded(&row.search_text()).contains(&query);
+        let mut shown: Vec<usize> = (0..rows.len()).filter(|at| matches_filter(&rows[*at])).collect();
         let order = |at: usize, column: usize| rows[at].value(column - 1);
         match self.sorting {
             None => {}
-            Some((0, _)) => shown.sort_by_cached_key(|at| text::folded(&rows[*at].names())),
+            Some((0, _)) => shown.sort_by_cached_key(|at| text::folded(&rows[*at].search_text())),
             Some((column, true)) => shown.sort_by_cached_key(|at| Reverse(order(*at, column))),
             Some((column, false)) => shown.sort_by_cached_key(|at| order(*at, column)),
         }
-        self.shown = shown;
+        self.shown_rows = shown;
         self.means.borrow_mut().clear();
         let rows = &self.rows;
         let is_visible =
             |at: &usize| !self.columns[*at].is_hidden_while_empty || rows.iter().any(|row| row.value(*at).is_some());
-        self.visible = (0..self.columns.len()).filter(is_visible).collect();
-        self.column = self.visible.get(self.place_of_column()).copied().unwrap_or(0);
-        let found = key.and_then(|key| self.shown.iter().position(|at| self.rows[*at].key() == key));
-        self.cursor.select(found.unwrap_or(self.cursor.selected()), self.shown.len());
+        self.visible_columns = (0..self.columns.len()).filter(is_visible).collect();
+        self.column = self.visible_columns.get(self.column_position()).copied().unwrap_or(0);
+        let found = key.and_then(|key| self.shown_rows.iter().position(|at| self.rows[*at].key() == key));
+        self.cursor.select(found.unwrap_or(self.cursor.selected()), self.shown_rows.len());
     }
 
-    /// Returns where the selected column stands among those shown; where it is hidden, the one after it.
-    fn place_of_column(&self) -> usize {
-        self.visible.partition_point(|at| *at < self.column).min(self.visible.len().saturating_sub(1))
+    /// Returns the selected column's position among the visible columns. If it is hidden, returns the position of the
+    /// next visible column.
+    fn column_position(&self) -> usize {
+        self.visible_columns.partition_point(|at| *at < self.column).min(self.visible_columns.len().saturating_sub(1))
     }
 
-    fn turn_column(&mut self, step: isize) {
-        let place = self.place_of_column().saturating_add_signed(step).min(self.visible.len().saturating_sub(1));
-        self.column = self.visible.get(place).copied().unwrap_or(0);
+    fn move_column(&mut self, step: isize) {
+        let position =
+            self.column_position().saturating_add_signed(step).min(self.visible_columns.len().saturating_sub(1));
+        self.column = self.visible_columns.get(position).copied().unwrap_or(0);
     }
 
-    /// Returns the mean of a column over the rows that are shown and have a value.
+    /// Returns the mean of a column over the filtered rows that have a value.
     fn mean(&self, column: usize) -> Option<i64> {
         *self.means.borrow_mut().entry(column).or_insert_with(|| {
-            let values: Vec<i128> = self.shown().filter_map(|row| row.value(column)).map(i128::from).collect();
+            let values: Vec<i128> = self.shown_rows().filter_map(|row| row.value(column)).map(i128::from).collect();
             let count = i128::try_from(values.len()).ok().filter(|count| *count > 0)?;
             i64::try_from((2 * values.iter().sum::<i128>() + count).div_euclid(2 * count)).ok()
         })
@@ -226,40 +233,40 @@ impl<R: GridRow> Grid<R> {
     }
 
     fn move_by(&mut self, rows: isize) {
-        self.cursor.move_by(rows, self.shown.len());
+        self.cursor.move_by(rows, self.shown_rows.len());
     }
 
-    /// By the selected column downwards, upwards, by name, and again.
-    fn sort_next(&mut self) {
-        let own = self.column + 1;
+    /// Cycles the sort order: descending by the selected column, then ascending, then by name.
+    fn cycle_sort(&mut self) {
+        let selected = self.column + 1;
         self.sorting = match self.sorting {
-            Some((column, true)) if column == own => Some((own, false)),
-            Some((column, false)) if column == own => Some((0, false)),
-            _ => Some((own, true)),
+            Some((column, true)) if column == selected => Some((selected, false)),
+            Some((column, false)) if column == selected => Some((0, false)),
+            _ => Some((selected, true)),
         };
         self.rearrange();
     }
 
-    /// The column at a place of the screen; over the names, the one that is selected.
-    fn column_under(&self, x: u16) -> usize {
-        let (start, cell) = self.drawn_columns.get();
-        let after_names = x.checked_sub(start).map(|x| self.first_column.get() + usize::from(x / (cell + GAP)));
-        after_names.and_then(|place| self.visible.get(place)).copied().unwrap_or(self.column)
+    /// Returns the column at the screen coordinate `x`. Over the name column, returns the selected column.
+    fn column_at(&self, x: u16) -> usize {
+        let (start, cell_width) = self.drawn_columns.get();
+        let after_names = x.checked_sub(start).map(|x| self.first_column.get() + usize::from(x / (cell_width + GAP)));
+        after_names.and_then(|position| self.visible_columns.get(position)).copied().unwrap_or(self.column)
     }
 
-    /// Returns which of the visible columns are on the screen, and how wide one is.
-    fn on_screen_columns(&self, room: u16) -> (Range<usize>, u16) {
+    /// Returns the range of visible columns that fit on the screen, and the width of each.
+    fn on_screen_columns(&self, width: u16) -> (Range<usize>, u16) {
         let widest = self.columns.iter().map(|column| text::width(&column.title)).max().unwrap_or(0);
-        let cell = u16::try_from(widest).unwrap_or(u16::MAX).clamp(8, 12);
-        let fits = usize::from(room / (cell + GAP)).max(1);
-        let (count, selected) = (self.visible.len(), self.place_of_column());
+        let cell_width = u16::try_from(widest).unwrap_or(u16::MAX).clamp(8, 12);
+        let fits = usize::from(width / (cell_width + GAP)).max(1);
+        let (count, selected) = (self.visible_columns.len(), self.column_position());
         let lowest = (selected + 1).saturating_sub(fits);
         let first = self.first_column.get().clamp(lowest, selected.max(lowest)).min(count.saturating_sub(fits));
         self.first_column.set(first);
-        (first..(first + fits).min(count), cell)
+        (first..(first + fits).min(count), cell_width)
     }
 
-    /// Draws it.
+    /// Draws the grid, or the `empty` message if it has no rows.
     pub fn view(&self, empty: &str, area: Rect, canvas: &mut Canvas<'_>) {
         let with_filter = self.filtering || !self.filter.text().is_empty();
         let filter = Rect { y: area.bottom().saturating_sub(1), height: area.height.min(1), ..area };
@@ -267,169 +274,182 @@ impl<R: GridRow> Grid<R> {
         if with_filter {
             self.filter.view("/", filter, canvas, self.filtering);
         }
-        if self.shown.is_empty() {
+        if self.shown_rows.is_empty() {
             self.cursor.hide();
-            let words = if self.rows.is_empty() { empty } else { "No student has this in their name, username or id." };
-            return canvas.lines(area, text::wrapped(words, area.width, canvas.look.theme.dim));
+            let notice =
+                if self.rows.is_empty() { empty } else { "No student has this in their name, username or id." };
+            return canvas.lines(area, text::wrapped(notice, area.width, canvas.ctx.theme.dim));
         }
-        let bar = if area.width >= WITH_BAR && !canvas.look.plain { BAR + GAP } else { 0 };
-        let least = (area.width / 3).clamp(10, NAMES).min(area.width);
-        let (columns, cell) = self.on_screen_columns(area.width.saturating_sub(least + POINTER + bar));
-        // The names get the space that the columns leave.
-        let taken = u16::try_from(columns.len()).unwrap_or(u16::MAX).saturating_mul(cell + GAP);
-        let name = area.width.saturating_sub(taken.saturating_add(POINTER + bar)).min(NAMES).max(least);
-        let places = Places { columns, name, bar, cell };
-        self.view_head(area, &places, canvas);
-        let with_mean = self.shown.len() > 1 && area.height >= 8;
+        let bar = if area.width >= MIN_WIDTH_FOR_BAR && !canvas.ctx.plain { BAR_WIDTH + GAP } else { 0 };
+        let min_name_width = (area.width / 3).clamp(10, MAX_NAME_WIDTH).min(area.width);
+        let (columns, cell_width) =
+            self.on_screen_columns(area.width.saturating_sub(min_name_width + POINTER_WIDTH + bar));
+        // The name column gets the space left over by the value columns.
+        let taken = u16::try_from(columns.len()).unwrap_or(u16::MAX).saturating_mul(cell_width + GAP);
+        let name = area
+            .width
+            .saturating_sub(taken.saturating_add(POINTER_WIDTH + bar))
+            .min(MAX_NAME_WIDTH)
+            .max(min_name_width);
+        let layout = RowLayout { columns, name, bar, cell_width };
+        self.view_header(area, &layout, canvas);
+        let with_mean = self.shown_rows.len() > 1 && area.height >= 8;
         let body = Rect {
             y: area.y.saturating_add(1),
             height: area.height.saturating_sub(if with_mean { 2 } else { 1 }),
             ..area
         };
-        self.drawn_columns.set((area.x + POINTER + name + bar, cell));
-        let window = self.cursor.window(body, self.shown.len());
-        canvas.more(body, window.start > 0, window.end < self.shown.len());
+        self.drawn_columns.set((area.x + POINTER_WIDTH + name + bar, cell_width));
+        let window = self.cursor.window(body, self.shown_rows.len());
+        canvas.scroll_markers(body, window.start > 0, window.end < self.shown_rows.len());
         let below = u16::try_from(window.len()).unwrap_or(u16::MAX).min(body.height);
         for (row, at) in body.rows().zip(window) {
-            self.view_row(row, at, &places, canvas);
+            self.view_row(row, at, &layout, canvas);
         }
         if with_mean {
-            self.view_mean(Rect { y: body.y + below, height: 1, ..area }, &places, canvas);
+            self.view_mean(Rect { y: body.y + below, height: 1, ..area }, &layout, canvas);
         }
     }
 
-    /// Draws the means of what is shown.
-    fn view_mean(&self, area: Rect, places: &Places, canvas: &mut Canvas<'_>) {
-        let look = canvas.look;
-        let mut line = text::pad("  mean", usize::from(places.name + POINTER + places.bar), look.glyphs.ellipsis);
-        for column in &self.visible[places.columns.clone()] {
-            let words = self.mean(*column).map(self.columns[*column].words).unwrap_or_default();
-            line += &text::pad_left(&words, places.cell.into(), look.glyphs.ellipsis);
+    /// Draws the row of column means.
+    fn view_mean(&self, area: Rect, layout: &RowLayout, canvas: &mut Canvas<'_>) {
+        let ctx = canvas.ctx;
+        let mut line = text::pad("  mean", usize::from(layout.name + POINTER_WIDTH + layout.bar), ctx.glyphs.ellipsis);
+        for column in &self.visible_columns[layout.columns.clone()] {
+            let label = self.mean(*column).map(self.columns[*column].format_mean).unwrap_or_default();
+            line += &text::pad_left(&label, layout.cell_width.into(), ctx.glyphs.ellipsis);
             line += "  ";
         }
-        canvas.line(area, Line::styled(line, look.theme.title));
+        canvas.line(area, Line::styled(line, ctx.theme.title));
     }
 
-    fn view_head(&self, area: Rect, places: &Places, canvas: &mut Canvas<'_>) {
-        let (look, Places { columns, name, bar, cell }) = (canvas.look, places);
-        let mark = |column: usize| match self.sorting {
+    fn view_header(&self, area: Rect, layout: &RowLayout, canvas: &mut Canvas<'_>) {
+        let (ctx, RowLayout { columns, name, bar, cell_width }) = (canvas.ctx, layout);
+        let sort_arrow = |column: usize| match self.sorting {
             Some((sorted, descending)) if sorted == column => {
                 if descending {
-                    look.glyphs.descending
+                    ctx.glyphs.descending
                 } else {
-                    look.glyphs.ascending
+                    ctx.glyphs.ascending
                 }
             }
             _ => "",
         };
         let mut spans = vec![Span::styled(
-            text::pad(&format!("  student{}", mark(0)), usize::from(name + bar + POINTER), look.glyphs.ellipsis),
-            look.theme.title,
+            text::pad(
+                &format!("  student{}", sort_arrow(0)),
+                usize::from(name + bar + POINTER_WIDTH),
+                ctx.glyphs.ellipsis,
+            ),
+            ctx.theme.title,
         )];
-        for at in &self.visible[columns.clone()] {
-            let title = format!("{}{}", self.columns[*at].title, mark(at + 1));
-            let style = if *at == self.column { look.theme.accent } else { look.theme.title };
-            spans.push(Span::styled(text::pad_left(&title, (*cell).into(), look.glyphs.ellipsis), style));
+        for at in &self.visible_columns[columns.clone()] {
+            let title = format!("{}{}", self.columns[*at].title, sort_arrow(at + 1));
+            let style = if *at == self.column { ctx.theme.accent } else { ctx.theme.title };
+            spans.push(Span::styled(text::pad_left(&title, (*cell_width).into(), ctx.glyphs.ellipsis), style));
             spans.push(Span::raw("  "));
         }
-        let more = (columns.start > 0, columns.end < self.visible.len());
+        let more = (columns.start > 0, columns.end < self.visible_columns.len());
         canvas.line(area, Line::from(spans));
         let width = 1.min(area.width);
         if more.1 {
             let edge = Rect { x: area.right() - width, width, ..area };
-            canvas.line(edge, Line::styled(">", look.theme.dim));
+            canvas.line(edge, Line::styled(">", ctx.theme.dim));
         }
         if more.0 {
             let edge = Rect { x: area.x + name + bar + 1, width, ..area };
-            canvas.line(edge, Line::styled("<", look.theme.dim));
+            canvas.line(edge, Line::styled("<", ctx.theme.dim));
         }
     }
 
-    fn view_row(&self, area: Rect, at: usize, places: &Places, canvas: &mut Canvas<'_>) {
-        let (look, Places { columns, name, bar, cell }) = (canvas.look, places);
-        let row = &self.rows[self.shown[at]];
+    fn view_row(&self, area: Rect, at: usize, layout: &RowLayout, canvas: &mut Canvas<'_>) {
+        let (ctx, RowLayout { columns, name, bar, cell_width }) = (canvas.ctx, layout);
+        let row = &self.rows[self.shown_rows[at]];
         let selected = at == self.cursor.selected();
-        let pointer = if selected { look.glyphs.pointer } else { "" };
-        // A cell may be full to its left edge.
-        let room = usize::from(*name).saturating_sub(1);
+        let pointer = if selected { ctx.glyphs.pointer } else { "" };
+        // Leave a space after the name, because the next cell may fill its whole width.
+        let width = usize::from(*name).saturating_sub(1);
         let mut spans = vec![
             Span::raw(text::pad(pointer, 2, "")),
-            Span::raw(text::pad(&row.name(room, look.glyphs.ellipsis), room, "")),
+            Span::raw(text::pad(&row.name(width, ctx.glyphs.ellipsis), width, "")),
             Span::raw(" "),
         ];
         if *bar > 0 {
-            spans.extend(bar_of(row.share(), look));
+            spans.extend(bar_spans(row.bar_percent(), ctx));
         }
-        for column in &self.visible[columns.clone()] {
-            let own = row.cell(*column);
-            let full = self.columns[*column].full;
-            let is_high = full > 0
-                && row.value(*column).is_some_and(|value| value.saturating_mul(100) >= full.saturating_mul(HIGH));
-            let mut style = match own.meaning {
-                Meaning::Plain if is_high => look.theme.good,
-                Meaning::Plain => look.theme.text,
-                Meaning::Quiet => look.theme.dim,
-                Meaning::ToDo => look.theme.accent,
-                Meaning::Bad => look.theme.bad,
+        for column in &self.visible_columns[columns.clone()] {
+            let grid_cell = row.cell(*column);
+            let max_value = self.columns[*column].max_value;
+            let is_high = max_value > 0
+                && row
+                    .value(*column)
+                    .is_some_and(|value| value.saturating_mul(100) >= max_value.saturating_mul(HIGH_PERCENT));
+            let mut style = match grid_cell.kind {
+                CellKind::Plain if is_high => ctx.theme.good,
+                CellKind::Plain => ctx.theme.text,
+                CellKind::Quiet => ctx.theme.dim,
+                CellKind::ToDo => ctx.theme.accent,
+                CellKind::Bad => ctx.theme.bad,
             };
             if selected && *column == self.column {
-                style = look.theme.selected;
+                style = ctx.theme.selected;
             }
-            spans.push(Span::styled(text::pad_left(&own.words, (*cell).into(), look.glyphs.ellipsis), style));
+            spans.push(Span::styled(text::pad_left(&grid_cell.text, (*cell_width).into(), ctx.glyphs.ellipsis), style));
             spans.push(Span::raw("  "));
         }
         canvas.line(area, Line::from(spans));
         if selected {
-            canvas.style(area, look.theme.selected_away);
+            canvas.style(area, ctx.theme.selected_unfocused);
         }
     }
 }
 
-/// The layout of a row: the columns by their places among the visible ones, and widths.
-struct Places {
+/// The layout of a row: the range of visible columns on the screen, and the widths of the name, bar and cells.
+struct RowLayout {
     columns: Range<usize>,
     name: u16,
     bar: u16,
-    cell: u16,
+    cell_width: u16,
 }
 
-/// Draws a bar of ten cells and the gap behind it.
-fn bar_of(share: Option<i64>, look: &RenderContext) -> [Span<'static>; 3] {
-    let cells = usize::from(BAR);
-    let filled = share.map(|share| usize::try_from((share + 500) / 1_000).unwrap_or(0).min(cells));
+/// Renders a percentage bar ten cells wide, followed by the column gap.
+fn bar_spans(percent: Option<i64>, ctx: &RenderContext) -> [Span<'static>; 3] {
+    let cells = usize::from(BAR_WIDTH);
+    let filled = percent.map(|percent| usize::try_from((percent + 500) / 1_000).unwrap_or(0).min(cells));
     let rest = filled.map_or(0, |filled| cells - filled);
-    let style = if share.is_some_and(|share| share >= HIGH * 100) { look.theme.good } else { look.theme.text };
+    let style =
+        if percent.is_some_and(|percent| percent >= HIGH_PERCENT * 100) { ctx.theme.good } else { ctx.theme.text };
     [
-        Span::styled(look.glyphs.full.repeat(filled.unwrap_or(0)), style),
-        Span::styled(look.glyphs.empty.repeat(rest), look.theme.border),
+        Span::styled(ctx.glyphs.full.repeat(filled.unwrap_or(0)), style),
+        Span::styled(ctx.glyphs.empty.repeat(rest), ctx.theme.border),
         Span::raw(" ".repeat(usize::from(GAP) + if filled.is_none() { cells } else { 0 })),
     ]
 }
 
 impl<R: GridRow> Part for Grid<R> {
-    /// An action of the groups `LIST` and `GRADEBOOK`.
+    /// Handles an action from the `LIST` or `GRADEBOOK` group.
     fn act(&mut self, action: &Action) -> bool {
         match *action {
-            LEFT => self.turn_column(-1),
-            RIGHT => self.turn_column(1),
-            SORT => self.sort_next(),
+            LEFT => self.move_column(-1),
+            RIGHT => self.move_column(1),
+            SORT => self.cycle_sort(),
             FILTER => self.filtering = true,
             BACK if self.filtering || !self.filter.text().is_empty() => {
                 self.filtering = false;
                 self.filter.set("");
                 self.rearrange();
             }
-            _ => return self.cursor.act(action, self.shown.len()),
+            _ => return self.cursor.act(action, self.shown_rows.len()),
         }
         true
     }
 
-    /// Returns whether the filter is typed.
+    /// Returns true while the user is typing a filter.
     fn text_focus(&self) -> bool {
         self.filtering
     }
 
-    /// A key for the filter.
+    /// Handles a key press while the user is typing a filter.
     fn key(&mut self, key: KeyEvent) -> Outcome {
         if !self.filtering {
             return Outcome::Ignored;
@@ -444,7 +464,7 @@ impl<R: GridRow> Part for Grid<R> {
         Outcome::Changed
     }
 
-    /// A paste into the filter.
+    /// Pastes text into the filter, if it is being edited.
     fn paste(&mut self, pasted: &str) {
         if self.filtering {
             self.filter.paste(pasted);
@@ -452,11 +472,12 @@ impl<R: GridRow> Part for Grid<R> {
         }
     }
 
-    /// The wheel moves; a click selects a cell, and chooses the one that was selected already.
+    /// The wheel moves through the rows. A click selects a cell, or returns `Outcome::Chosen` if the cell was already
+    /// selected.
     fn mouse(&mut self, event: MouseEvent) -> Outcome {
-        let outcome = self.cursor.mouse(event, self.shown.len());
+        let outcome = self.cursor.mouse(event, self.shown_rows.len());
         if outcome.was_used() && matches!(event.kind, MouseEventKind::Down(_)) {
-            let column = self.column_under(event.column);
+            let column = self.column_at(event.column);
             if std::mem::replace(&mut self.column, column) != column {
                 return Outcome::Changed;
             }

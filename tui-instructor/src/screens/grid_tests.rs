@@ -4,7 +4,7 @@ use lectern_tui_kit::action::DOWN;
 use lectern_tui_kit::testkit::render;
 use lectern_tui_kit::theme::ThemeName;
 
-/// A student with as many points in each column as its place times theirs.
+/// A test row whose value in each column is the student's number times the column index. Student 7 has no values.
 struct Student(usize, String);
 
 impl GridRow for Student {
@@ -12,33 +12,33 @@ impl GridRow for Student {
         &self.1
     }
 
-    fn name(&self, room: usize, ellipsis: &str) -> String {
-        text::fit(&self.1, room, ellipsis)
+    fn name(&self, width: usize, ellipsis: &str) -> String {
+        text::fit(&self.1, width, ellipsis)
     }
 
-    fn names(&self) -> String {
+    fn search_text(&self) -> String {
         self.1.clone()
     }
 
     fn cell(&self, column: usize) -> GridCell {
-        GridCell { words: (self.0 * column).to_string(), ..GridCell::default() }
+        GridCell { text: (self.0 * column).to_string(), ..GridCell::default() }
     }
 
     fn value(&self, column: usize) -> Option<i64> {
         i64::try_from(self.0 * column).ok().filter(|_| self.0 != 7)
     }
 
-    fn share(&self) -> Option<i64> {
+    fn bar_percent(&self) -> Option<i64> {
         i64::try_from(self.0 * 1_000).ok()
     }
 }
 
 fn column(title: &str, is_hidden_while_empty: bool) -> GridColumn {
-    GridColumn { title: title.into(), full: 10, words: |mean| mean.to_string(), is_hidden_while_empty }
+    GridColumn { title: title.into(), max_value: 10, format_mean: |mean| mean.to_string(), is_hidden_while_empty }
 }
 
-fn students(places: Range<usize>) -> Vec<Student> {
-    places.map(|at| Student(at, format!("student {at}"))).collect()
+fn students(range: Range<usize>) -> Vec<Student> {
+    range.map(|at| Student(at, format!("student {at}"))).collect()
 }
 
 fn grid(columns: usize, rows: usize) -> Grid<Student> {
@@ -48,33 +48,33 @@ fn grid(columns: usize, rows: usize) -> Grid<Student> {
     grid
 }
 
-fn shown(grid: &Grid<Student>, width: u16) -> String {
-    shown_in(grid, width, 5)
+fn draw(grid: &Grid<Student>, width: u16) -> String {
+    draw_sized(grid, width, 5)
 }
 
-fn shown_in(grid: &Grid<Student>, width: u16, height: u16) -> String {
-    let look = RenderContext::new(ThemeName::Mono, false);
-    let picture = render(width, height, &look, |area, canvas| grid.view("nobody", area, canvas));
-    picture.split("\n---\n").next().unwrap_or_default().to_owned()
+fn draw_sized(grid: &Grid<Student>, width: u16, height: u16) -> String {
+    let ctx = RenderContext::new(ThemeName::Mono, false);
+    let screen = render(width, height, &ctx, |area, canvas| grid.view("nobody", area, canvas));
+    screen.split("\n---\n").next().unwrap_or_default().to_owned()
 }
 
 #[test]
-fn columns_move_under_the_selected_one_and_names_stay() {
+fn columns_scroll_while_names_stay_fixed() {
     let mut grid = grid(20, 3);
-    assert!(shown(&grid, 60).contains("hw0") && !shown(&grid, 60).contains("hw9"));
+    assert!(draw(&grid, 60).contains("hw0") && !draw(&grid, 60).contains("hw9"));
     for _ in 0..9 {
         grid.act(&RIGHT);
     }
-    let picture = shown(&grid, 60);
-    assert!(picture.contains("hw9") && picture.contains("student 2") && !picture.contains("hw0"), "{picture}");
+    let screen = draw(&grid, 60);
+    assert!(screen.contains("hw9") && screen.contains("student 2") && !screen.contains("hw0"), "{screen}");
     assert_eq!(grid.column(), 9);
 }
 
 #[test]
-fn a_click_selects_a_cell_and_a_click_on_the_selected_one_chooses_it() {
+fn click_selects_and_second_click_opens() {
     let mut grid = grid(20, 3);
-    let picture = shown(&grid, 60);
-    let head = picture.lines().next().unwrap_or_default();
+    let screen = draw(&grid, 60);
+    let head = screen.lines().next().unwrap_or_default();
     let column = u16::try_from(head.find("hw1").expect("it is shown")).unwrap();
     let click = |grid: &mut Grid<Student>, column, row| {
         let kind = MouseEventKind::Down(MouseButton::Left);
@@ -88,20 +88,20 @@ fn a_click_selects_a_cell_and_a_click_on_the_selected_one_chooses_it() {
 }
 
 #[test]
-fn sorting_is_by_the_selected_column_and_the_selection_stays() {
+fn sorting_by_column_keeps_selection() {
     let mut grid = grid(3, 4);
     grid.act(&RIGHT);
     grid.act(&SORT);
-    assert_eq!(grid.shown, [3, 2, 1, 0]);
+    assert_eq!(grid.shown_rows, [3, 2, 1, 0]);
     assert_eq!(grid.selected().unwrap().0, 0);
     grid.act(&SORT);
-    assert_eq!(grid.shown, [0, 1, 2, 3]);
+    assert_eq!(grid.shown_rows, [0, 1, 2, 3]);
 }
 
 #[test]
-fn rows_come_later_or_take_the_place_of_others_and_the_selection_stays() {
+fn replacing_rows_keeps_selection() {
     let mut grid = grid(3, 4);
-    shown(&grid, 60);
+    draw(&grid, 60);
     grid.act(&DOWN);
     grid.act(&DOWN);
     grid.replace(4..4, students(4..9));
@@ -111,11 +111,11 @@ fn rows_come_later_or_take_the_place_of_others_and_the_selection_stays() {
 }
 
 #[test]
-fn below_the_rows_stand_the_means_of_those_that_are_shown() {
+fn shows_means_of_filtered_rows() {
     let mut grid = grid(3, 3);
     let mean = |grid: &Grid<Student>| {
-        let picture = shown_in(grid, 60, 8);
-        picture
+        let screen = draw_sized(grid, 60, 8);
+        screen
             .lines()
             .find(|line| line.contains("mean"))
             .map(|line| line.split_whitespace().collect::<Vec<_>>().join(" "))
@@ -127,38 +127,38 @@ fn below_the_rows_stand_the_means_of_those_that_are_shown() {
 }
 
 #[test]
-fn a_column_can_be_hidden_until_it_has_a_value() {
+fn hides_column_until_it_has_values() {
     let mut grid = Grid::default();
     grid.set_columns(vec![column("now", false), column("final", true), column("hw1", false)]);
     grid.replace(0..0, students(7..8));
-    assert!(!shown(&grid, 60).contains("final"));
+    assert!(!draw(&grid, 60).contains("final"));
     grid.act(&RIGHT);
     assert_eq!(grid.column(), 2);
     grid.replace(1..1, students(8..9));
-    assert!(shown(&grid, 60).contains("final"));
+    assert!(draw(&grid, 60).contains("final"));
     assert_eq!(grid.column(), 2, "the selected column stays");
     grid.act(&LEFT);
     assert_eq!(grid.column(), 1);
 }
 
 #[test]
-fn a_filter_looks_at_names() {
+fn filter_matches_names() {
     let mut grid = grid(3, 12);
     grid.act(&FILTER);
     grid.paste("student 1");
-    assert_eq!(grid.shown, [1, 10, 11]);
+    assert_eq!(grid.shown_rows, [1, 10, 11]);
     assert!(grid.act(&BACK));
-    assert_eq!(grid.shown.len(), 12);
+    assert_eq!(grid.shown_rows.len(), 12);
 }
 
 proptest::proptest! {
     #[test]
-    fn any_size_is_survived(width in 0_u16..200, height in 0_u16..60, columns in 0_usize..30, right in 0_usize..30) {
+    fn renders_at_any_size(width in 0_u16..200, height in 0_u16..60, columns in 0_usize..30, right in 0_usize..30) {
         let mut grid = grid(columns, 7);
         for _ in 0..right {
             grid.act(&RIGHT);
         }
-        let look = RenderContext::new(ThemeName::Mono, true);
-        render(width, height, &look, |area, canvas| grid.view("nobody", area, canvas));
+        let ctx = RenderContext::new(ThemeName::Mono, true);
+        render(width, height, &ctx, |area, canvas| grid.view("nobody", area, canvas));
     }
 }

@@ -1,4 +1,4 @@
-//! A new assignment group, changes of one, and the grading policy.
+//! Forms to create and edit assignment groups, and to edit the grading policy.
 
 use lectern_cli::format::{parse_percent, percent_number};
 use lectern_proto::v1;
@@ -6,12 +6,12 @@ use lectern_tui_kit::screen::Tone;
 use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::course_form::check_slug;
-use super::fields::{check_number, names, number, reason, toggle};
-use super::form::{FormScreen, Refusal};
-use crate::commands::policy::{levels, levels_in_words};
+use super::fields::{check_number, number, reason, split_names, toggle};
+use super::form::{FieldError, FormScreen};
+use crate::commands::policy::{format_levels, parse_levels};
 use crate::effects::{Change, Made, Message, Read};
 
-/// A new group.
+/// Builds the form for a new assignment group.
 pub fn create(course: &str) -> FormScreen {
     let mut fields =
         vec![Field::text("slug", "Short name").required().hint("such as homework; it never changes").check(check_slug)];
@@ -21,19 +21,20 @@ pub fn create(course: &str) -> FormScreen {
         let request = v1::CreateAssignmentGroupRequest {
             course: course.clone(),
             slug: form.text("slug"),
-            settings: Some(settings(form)?),
+            settings: Some(parse_settings(form)?),
         };
         Ok(Change::CreateAssignmentGroup(request).into())
     })
     .note("Select the group in an assignment's settings.")
-    .done(|made, cx| {
+    .on_success(|made, cx| {
         if let Made::CreateAssignmentGroup(v1::CreateAssignmentGroupResponse { group: Some(group) }) = made {
             cx.toast(Tone::Good, format!("Group {} added.", group.slug));
         }
     })
 }
 
-/// Changes of a group. `assignments` are those of the course: what is never dropped is shown by their short names.
+/// Builds the form that edits an assignment group. The course's `assignments` are needed to show the never-dropped ones
+/// by short name.
 pub fn edit(course: &str, group: &v1::AssignmentGroup, assignments: &[v1::Assignment]) -> FormScreen {
     let mut fields = settings_fields(&group.settings.clone().unwrap_or_default(), assignments);
     fields.push(reason());
@@ -43,34 +44,34 @@ pub fn edit(course: &str, group: &v1::AssignmentGroup, assignments: &[v1::Assign
         let request = v1::UpdateAssignmentGroupRequest {
             course: course.clone(),
             group: before.group_id.clone(),
-            settings: Some(settings(form)?),
+            settings: Some(parse_settings(form)?),
             revision: before.revision,
             reason: form.text("reason"),
         };
         Ok(Change::UpdateAssignmentGroup(request).into())
     })
-    .about(read, move |message, _, _| {
-        let Message::Policy(course, Ok(now)) = message else { return None };
-        Some(edit(course, now.groups.iter().find(|it| it.group_id == id)?, &assignments))
+    .on_conflict(read, move |message, _, _| {
+        let Message::Policy(course, Ok(latest)) = message else { return None };
+        Some(edit(course, latest.groups.iter().find(|it| it.group_id == id)?, &assignments))
     })
     .note("All grades are recalculated immediately.")
-    .done(|made, cx| {
+    .on_success(|made, cx| {
         if let Made::UpdateAssignmentGroup(v1::UpdateAssignmentGroupResponse { group: Some(group) }) = made {
             cx.toast(Tone::Good, format!("Group {} saved.", group.slug));
         }
     })
 }
 
-/// The grading policy of a course: names for percentages, and what lateness costs.
-pub fn policy(course: &str, read: &v1::GetGradingPolicyResponse) -> FormScreen {
-    let policy = read.policy.clone().unwrap_or_default();
+/// Builds the form for a course's grading policy: the grading scheme, late deductions and the score for missing work.
+pub fn policy(course: &str, response: &v1::GetGradingPolicyResponse) -> FormScreen {
+    let policy = response.policy.clone().unwrap_or_default();
     let late = policy.late.unwrap_or_default();
     let percent = |value: u32| if value == 0 { String::new() } else { percent_number(value.into()) };
     let form = Form::new([
         Field::text("levels", "Scheme")
-            .value(&levels_in_words(&policy.levels))
+            .value(&format_levels(&policy.levels))
             .hint("from high to low, such as: A=90 B=80 C=70 F=0; empty: no names")
-            .check(|typed| levels(typed).map(|_| ())),
+            .check(|typed| parse_levels(typed).map(|_| ())),
         percent_field("late", "Late (%)").value(&percent(late.deduct)).hint("of the points, for each interval begun"),
         Field::choice("every", "… for each", [("day", "day"), ("hour", "hour")])
             .value(if late.interval() == v1::LateInterval::Hour { "hour" } else { "day" }),
@@ -84,18 +85,21 @@ pub fn policy(course: &str, read: &v1::GetGradingPolicyResponse) -> FormScreen {
             .hint("the score for missing work; empty: none"),
         reason(),
     ]);
-    let (course, revision) = (course.to_owned(), read.revision);
+    let (course, revision) = (course.to_owned(), response.revision);
     let read = Read::Policy(course.clone());
     FormScreen::new("Grading policy", "the changed policy", form, move |form| {
-        let levels = levels(&form.text("levels")).map_err(|why| Refusal { field: "levels", why })?;
+        let levels = parse_levels(&form.text("levels")).map_err(|message| FieldError { field: "levels", message })?;
         let interval = if form.choice("every") == "hour" { v1::LateInterval::Hour } else { v1::LateInterval::Day };
-        let deduct = typed_percent(form, "late")?.unwrap_or(0);
-        let late =
-            v1::LatePolicy { deduct, interval: interval.into(), floor: typed_percent(form, "floor")?.unwrap_or(0) };
+        let deduct = parse_percent_field(form, "late")?.unwrap_or(0);
+        let late = v1::LatePolicy {
+            deduct,
+            interval: interval.into(),
+            floor: parse_percent_field(form, "floor")?.unwrap_or(0),
+        };
         let changed = v1::GradingPolicy {
             levels,
             late: (deduct > 0).then_some(late),
-            missing_percent: typed_percent(form, "missing")?,
+            missing_percent: parse_percent_field(form, "missing")?,
             late_days: number(form, "days"),
         };
         let request = v1::UpdateGradingPolicyRequest {
@@ -106,30 +110,30 @@ pub fn policy(course: &str, read: &v1::GetGradingPolicyResponse) -> FormScreen {
         };
         Ok(Change::UpdateGradingPolicy(request).into())
     })
-    .about(read, |message, _, _| {
-        let Message::Policy(course, Ok(now)) = message else { return None };
-        Some(self::policy(course, now))
+    .on_conflict(read, |message, _, _| {
+        let Message::Policy(course, Ok(latest)) = message else { return None };
+        Some(self::policy(course, latest))
     })
     .note("The late policy applies to grades that you set from now on.")
-    .done(|_, cx| cx.toast(Tone::Good, "Grading policy saved."))
+    .on_success(|_, cx| cx.toast(Tone::Good, "Grading policy saved."))
 }
 
 fn percent_field(name: &'static str, label: &'static str) -> Field {
     Field::text(name, label).check(|typed| parse_percent(typed).map(|_| ()))
 }
 
-/// Returns what is typed in a field of percent; none where it is empty.
-fn typed_percent(form: &Form, field: &'static str) -> Result<Option<u32>, Refusal> {
+/// Parses a percentage field. Returns `None` if the field is empty.
+fn parse_percent_field(form: &Form, field: &'static str) -> Result<Option<u32>, FieldError> {
     let typed = form.text(field);
     if typed.is_empty() {
         return Ok(None);
     }
-    let value = parse_percent(&typed).map_err(|why| Refusal { field, why })?;
-    u32::try_from(value).map(Some).map_err(|_| Refusal { field, why: "At most 100.".into() })
+    let value = parse_percent(&typed).map_err(|message| FieldError { field, message })?;
+    u32::try_from(value).map(Some).map_err(|_| FieldError { field, message: "At most 100.".into() })
 }
 
 fn settings_fields(settings: &v1::AssignmentGroupSettings, assignments: &[v1::Assignment]) -> Vec<Field> {
-    let never: Vec<String> = settings.never_drop.iter().map(|id| slug_of(id, assignments)).collect();
+    let never_drop: Vec<String> = settings.never_drop.iter().map(|id| slug_of(id, assignments)).collect();
     let weight = if settings.weight == 0 { String::new() } else { percent_number(settings.weight.into()) };
     vec![
         Field::text("name", "Name").required().value(&settings.name),
@@ -139,7 +143,9 @@ fn settings_fields(settings: &v1::AssignmentGroupSettings, assignments: &[v1::As
         toggle("bonus", "Bonus", settings.bonus).hint("only adds: nobody loses by leaving it out"),
         Field::text("lowest", "Drop lowest").value(&settings.drop_lowest.to_string()).check(check_number),
         Field::text("highest", "Drop highest").value(&settings.drop_highest.to_string()).check(check_number),
-        Field::text("never", "Never drop").value(&never.join(" ")).hint("short names of assignments, such as: hw1 hw2"),
+        Field::text("never", "Never drop")
+            .value(&never_drop.join(" "))
+            .hint("short names of assignments, such as: hw1 hw2"),
     ]
 }
 
@@ -148,13 +154,13 @@ fn slug_of(id: &str, assignments: &[v1::Assignment]) -> String {
     found.map_or_else(|| id.to_owned(), |assignment| assignment.slug.clone())
 }
 
-fn settings(form: &Form) -> Result<v1::AssignmentGroupSettings, Refusal> {
+fn parse_settings(form: &Form) -> Result<v1::AssignmentGroupSettings, FieldError> {
     Ok(v1::AssignmentGroupSettings {
         name: form.text("name"),
-        weight: typed_percent(form, "weight")?.unwrap_or(0),
+        weight: parse_percent_field(form, "weight")?.unwrap_or(0),
         drop_lowest: number(form, "lowest"),
         drop_highest: number(form, "highest"),
-        never_drop: names(&form.text("never")),
+        never_drop: split_names(&form.text("never")),
         bonus: form.toggle("bonus"),
     })
 }

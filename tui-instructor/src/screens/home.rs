@@ -1,4 +1,4 @@
-//! Home: the courses, and what waits in each of them.
+//! The home screen, which lists the user's courses and the pending work in each.
 
 use std::cell::Cell;
 use std::collections::BTreeMap;
@@ -13,7 +13,7 @@ use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Confirm, Screen, Tone};
 use lectern_tui_kit::shared::calendar::{CALENDAR, CalendarScreen};
 use lectern_tui_kit::shared::courses::{self, CourseRow};
-use lectern_tui_kit::shared::notifications::{NEWS, News};
+use lectern_tui_kit::shared::notifications::{NOTIFICATIONS, NotificationList};
 use lectern_tui_kit::shared::search::{SEARCH, SearchScreen};
 use lectern_tui_kit::shared::{self, account};
 use lectern_tui_kit::text;
@@ -30,7 +30,7 @@ use super::course_form;
 use super::courses::Courses;
 use super::listing::screen_of;
 use super::regrades::Regrades;
-use super::waiting::Waiting;
+use super::waiting::WorkToGrade;
 use super::words;
 use crate::actions::{
     self, ACCOUNTS, ALL_AUDIT, ALL_COURSES, COPY_COURSE, DELETE_COURSE, NEW_COURSE, REGRADES, REQUESTS, SIGN_OUT,
@@ -40,19 +40,19 @@ use crate::effects::{Effect, Message, Read};
 use crate::model::Model;
 use crate::program::{Cx, Instructor};
 
-/// Courses whose assignments are loaded before somebody opens them.
-const COURSES_WITH_PLACES: usize = 10;
+/// The maximum number of courses whose assignments are prefetched at a time.
+const MAX_PREFETCHED_COURSES: usize = 10;
 
-/// The first screen.
+/// The course list that the program starts on.
 pub struct HomeScreen {
     list: List<CourseRow, v1::GetHomeResponse>,
-    /// Past courses are shown.
-    past: Rc<Cell<bool>>,
-    answering: account::Answering,
-    signing_out: RequestId,
-    sign_out: RequestId,
-    /// Assignments that are being loaded, for the places one can go to by name.
-    reading: BTreeMap<RequestId, String>,
+    /// Whether past courses are shown. Shared with the closure that builds the rows.
+    show_past: Rc<Cell<bool>>,
+    invitation_reply: account::InvitationPrompt,
+    sign_out_dialog: RequestId,
+    sign_out_request: RequestId,
+    /// The course slug of each assignment prefetch that is in flight.
+    prefetches: BTreeMap<RequestId, String>,
 }
 
 impl Default for HomeScreen {
@@ -62,17 +62,17 @@ impl Default for HomeScreen {
             |row: &CourseRow| row.slug().to_owned(),
             "No courses yet. Ask an administrator or an instructor to add you.",
         );
-        let past = Rc::new(Cell::new(false));
-        let unfolded = Rc::clone(&past);
+        let show_past = Rc::new(Cell::new(false));
+        let shared_show_past = Rc::clone(&show_past);
         Self {
-            list: List::of(table, "your courses", move |home: &v1::GetHomeResponse| {
-                courses::rows(home, unfolded.get())
+            list: List::with_rows(table, "your courses", move |home: &v1::GetHomeResponse| {
+                courses::rows(home, shared_show_past.get())
             }),
-            past,
-            answering: account::Answering::default(),
-            signing_out: RequestId::default(),
-            sign_out: RequestId::default(),
-            reading: BTreeMap::new(),
+            show_past,
+            invitation_reply: account::InvitationPrompt::default(),
+            sign_out_dialog: RequestId::default(),
+            sign_out_request: RequestId::default(),
+            prefetches: BTreeMap::new(),
         }
     }
 }
@@ -82,17 +82,18 @@ impl HomeScreen {
         self.list.ask(cx, Effect::Read(Read::Home));
     }
 
-    /// Loads the assignments of courses that were not open yet, so that people can go to them by name.
-    fn read_assignments(&mut self, cx: &mut Cx<'_>) {
-        let home = cx.model.known.home.iter().flat_map(|home| &home.courses);
-        let is_unread = |slug: &&String| {
-            !cx.model.known.assignments.contains_key(*slug) && !self.reading.values().any(|reading| reading == *slug)
+    /// Prefetches the assignments of courses that aren't cached yet, so that the user can jump to an assignment by
+    /// name.
+    fn prefetch_assignments(&mut self, cx: &mut Cx<'_>) {
+        let home = cx.model.cache.home.iter().flat_map(|home| &home.courses);
+        let needs_fetch = |slug: &&String| {
+            !cx.model.cache.assignments.contains_key(*slug) && !self.prefetches.values().any(|pending| pending == *slug)
         };
-        let unread: Vec<String> =
-            home.map(|course| &course.slug).filter(is_unread).take(COURSES_WITH_PLACES).cloned().collect();
-        for course in unread {
+        let to_fetch: Vec<String> =
+            home.map(|course| &course.slug).filter(needs_fetch).take(MAX_PREFETCHED_COURSES).cloned().collect();
+        for course in to_fetch {
             let request = cx.request(Effect::Read(Read::Assignments(course.clone())));
-            self.reading.insert(request, course);
+            self.prefetches.insert(request, course);
         }
     }
 
@@ -100,11 +101,11 @@ impl HomeScreen {
         match self.list.selected() {
             Some(CourseRow::Open(course)) => cx.push(CourseScreen::new(&course.slug, section)),
             Some(CourseRow::Past { .. }) => {
-                self.past.set(!self.past.get());
-                self.list.knows(self.list.value().cloned());
+                self.show_past.set(!self.show_past.get());
+                self.list.set_cached(self.list.value().cloned());
             }
             Some(row @ CourseRow::Closed(course)) => match row.invitation() {
-                Some(invitation) => self.answering.ask(invitation, true, cx),
+                Some(invitation) => self.invitation_reply.ask(invitation, true, cx),
                 None => {
                     cx.toast(
                         Tone::Plain,
@@ -116,34 +117,35 @@ impl HomeScreen {
         }
     }
 
-    fn course(&self) -> Option<&v1::HomeCourse> {
+    fn selected_course(&self) -> Option<&v1::HomeCourse> {
         self.list.selected().and_then(CourseRow::course)
     }
 
-    /// Returns the selected course, or the first one with open regrade requests if it has none.
-    fn with_regrades(&self) -> Option<&v1::HomeCourse> {
-        let has_some = |course: &&v1::HomeCourse| course.open_regrades > 0;
-        let others = || self.list.value()?.courses.iter().find(has_some);
-        self.course().filter(has_some).or_else(others).or_else(|| self.course())
+    /// Returns the course whose regrade requests to show. Prefers the selected course if it has open requests, then the
+    /// first course that has any, and falls back to the selected course.
+    fn course_for_regrades(&self) -> Option<&v1::HomeCourse> {
+        let has_regrades = |course: &&v1::HomeCourse| course.open_regrades > 0;
+        let others = || self.list.value()?.courses.iter().find(has_regrades);
+        self.selected_course().filter(has_regrades).or_else(others).or_else(|| self.selected_course())
     }
 
-    fn invitation(&self) -> Option<&v1::ClosedCourse> {
+    fn selected_invitation(&self) -> Option<&v1::ClosedCourse> {
         self.list.selected().and_then(CourseRow::invitation)
     }
 
-    fn waiting(&self, cx: &mut Cx<'_>) {
-        // Without the courses it is unknown what waits, and an empty list would say that nothing does.
+    fn open_work_to_grade(&self, cx: &mut Cx<'_>) {
+        // Until the courses are loaded, the list would be empty and wrongly suggest that nothing needs grading.
         let Some(home) = self.list.value() else {
             return cx.toast(Tone::Plain, "Your courses are not loaded yet.");
         };
         let courses = home.courses.iter().map(|course| course.slug.clone()).collect();
-        cx.push(screen_of(Waiting { courses }));
+        cx.push(screen_of(WorkToGrade { courses }));
     }
 
-    /// Returns how much waits for the person, in all courses.
-    fn sums(&self, room: u16, look: &RenderContext) -> Vec<Line<'static>> {
+    /// Returns a summary of the work that needs the user's attention, totalled over all courses.
+    fn summary_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
         let Some(home) = self.list.value() else { return Vec::new() };
-        let theme = look.theme;
+        let theme = ctx.theme;
         let sum = |count: fn(&v1::HomeCourse) -> u32| home.courses.iter().map(count).sum::<u32>();
         let facts = [
             (sum(|course| course.needs_grading), "submission", "to grade", theme.accent),
@@ -151,12 +153,12 @@ impl HomeScreen {
             (sum(|course| course.pending_extension_requests), "late-work request", "", theme.warn),
             (sum(|course| course.my_regrades), "regrade", "", theme.accent),
         ];
-        let mut lines = look.facts(
+        let mut lines = ctx.facts(
             facts.into_iter().filter(|(number, ..)| *number > 0).map(|(number, noun, rest, style)| {
-                let words = format!("{} {rest}", text::count(number, noun));
-                Span::styled(words.trim_end().to_owned(), style)
+                let label = format!("{} {rest}", text::count(number, noun));
+                Span::styled(label.trim_end().to_owned(), style)
             }),
-            room,
+            width,
         );
         if lines.is_empty() {
             lines.push(Line::styled("Nothing needs your attention.", theme.good));
@@ -181,32 +183,32 @@ impl Screen<Instructor> for HomeScreen {
             NEW_COURSE | COPY_COURSE if !rights.admin && !rights.course_creator => {
                 Some("Your account may not create courses. Ask an administrator.".into())
             }
-            // Signing out leaves the grading session as it was.
-            SIGN_OUT if model.grading.typed() > 0 => {
-                let grades = text::count(model.grading.typed() as u64, "grade");
+            // Don't sign out while the grading session has unsaved work.
+            SIGN_OUT if model.grading.typed_count() > 0 => {
+                let grades = text::count(model.grading.typed_count() as u64, "grade");
                 Some(format!("{grades} not saved. Save them first, or undo them with u."))
             }
-            SIGN_OUT if model.grading.saving() > 0 => {
+            SIGN_OUT if model.grading.saving_count() > 0 => {
                 Some("Grades are still being saved. Try again in a moment.".into())
             }
-            SIGN_OUT if model.grading.notes.unsaved() > 0 => {
-                let comments = text::count(model.grading.notes.unsaved() as u64, "comment");
+            SIGN_OUT if model.grading.pending_comments.unsaved_count() > 0 => {
+                let comments = text::count(model.grading.pending_comments.unsaved_count() as u64, "comment");
                 Some(format!("{comments} on lines not saved. Try again in a moment, or delete them."))
             }
             OPEN if self.list.selected().is_none() => Some("No course is selected.".into()),
-            THREADS | REQUESTS | REGRADES | COPY_COURSE | DELETE_COURSE if self.course().is_none() => {
+            THREADS | REQUESTS | REGRADES | COPY_COURSE | DELETE_COURSE if self.selected_course().is_none() => {
                 Some("Select a course that you can open.".into())
             }
-            account::DECLINE if self.invitation().is_none() => Some("No invitation is selected.".into()),
+            account::DECLINE if self.selected_invitation().is_none() => Some("No invitation is selected.".into()),
             _ => None,
         }
     }
 
     fn opened(&mut self, cx: &mut Cx<'_>) {
-        if account::enter(cx) {
+        if account::require_sign_in(cx) {
             return;
         }
-        self.list.knows(cx.model.known.home.clone());
+        self.list.set_cached(cx.model.cache.home.clone());
         cx.run(Effect::Read(Read::Me));
         self.load(cx);
         cx.run(Effect::Follow);
@@ -222,45 +224,45 @@ impl Screen<Instructor> for HomeScreen {
             THREADS => self.open(Section::Threads, cx),
             REQUESTS => self.open(Section::Requests, cx),
             REGRADES => {
-                if let Some(course) = self.with_regrades() {
+                if let Some(course) = self.course_for_regrades() {
                     cx.push(screen_of(Regrades::new(&course.slug)));
                 }
             }
-            WAITING => self.waiting(cx),
+            WAITING => self.open_work_to_grade(cx),
             ALL_COURSES => cx.push(screen_of(Courses)),
             ACCOUNTS => cx.push(screen_of(Accounts)),
             ALL_AUDIT => cx.push(screen_of(Audit { course: String::new() })),
             NEW_COURSE => cx.push(course_form::create()),
             account::DECLINE => {
-                if let Some(invitation) = self.invitation().cloned() {
-                    self.answering.ask(&invitation, false, cx);
+                if let Some(invitation) = self.selected_invitation().cloned() {
+                    self.invitation_reply.ask(&invitation, false, cx);
                 }
             }
             account::TOKENS => cx.push(ListingScreen::new(account::Tokens::default())),
-            NEWS => cx.push(ListingScreen::new(News::default())),
+            NOTIFICATIONS => cx.push(ListingScreen::new(NotificationList::default())),
             SEARCH => cx.push(SearchScreen::new("")),
             CALENDAR => cx.push(CalendarScreen::default()),
             COPY_COURSE => {
-                if let Some(course) = self.course() {
+                if let Some(course) = self.selected_course() {
                     cx.push(course_form::copy(&course.slug, &course.title));
                 }
             }
             DELETE_COURSE => {
-                if let Some(course) = self.course() {
+                if let Some(course) = self.selected_course() {
                     cx.push(course_form::deletion(&course.slug, &course.title));
                 }
             }
             account::CHANGE_PASSWORD => cx.push(account::NewPassword::default()),
             account::TIME_ZONE => cx.push(account::Zone::new(self.list.value())),
             SIGN_OUT => {
-                self.signing_out = cx.confirm(Confirm {
+                self.sign_out_dialog = cx.confirm(Confirm {
                     question: "Sign out?".into(),
                     consequence: "You need your password to sign in again.".into(),
                     yes: "sign out".into(),
                 });
             }
             REFRESH => {
-                // What the account may do can have changed, too.
+                // Reload the account too, since its permissions may have changed.
                 cx.run(Effect::Read(Read::Me));
                 self.load(cx);
             }
@@ -282,29 +284,31 @@ impl Screen<Instructor> for HomeScreen {
             Message::Home(result) => {
                 if let Some(home) = self.list.finish(request, result) {
                     cx.set_cluster_time(home.now_ms);
-                    cx.model.known.home = Some(home.clone());
-                    self.read_assignments(cx);
+                    cx.model.cache.home = Some(home.clone());
+                    self.prefetch_assignments(cx);
                 }
                 if self.list.is_stale() {
                     self.load(cx);
                 }
             }
             Message::Assignments(result) => {
-                if let (Some(course), Ok(assignments)) = (self.reading.remove(&request), result) {
-                    cx.model.known.assignments.insert(course, assignments);
+                if let (Some(course), Ok(assignments)) = (self.prefetches.remove(&request), result) {
+                    cx.model.cache.assignments.insert(course, assignments);
                 }
             }
-            Message::Shared(shared::Message::Account(account::Message::Left(result))) if request == self.sign_out => {
+            Message::Shared(shared::Message::Account(account::Message::SignOutFinished(result)))
+                if request == self.sign_out_request =>
+            {
                 match result {
                     Ok(()) => {
-                        cx.model.forget();
-                        account::left(cx);
+                        cx.model.clear_user_data();
+                        account::finish_sign_out(cx);
                     }
                     Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
                 }
             }
-            Message::Shared(shared::Message::Account(account::Message::Answered(answer))) => {
-                if self.answering.finish(request, answer, cx) {
+            Message::Shared(shared::Message::Account(account::Message::InvitationAnswered(answer))) => {
+                if self.invitation_reply.finish(request, answer, cx) {
                     self.load(cx);
                 }
             }
@@ -313,10 +317,10 @@ impl Screen<Instructor> for HomeScreen {
     }
 
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
-        if request == self.signing_out {
-            self.sign_out = cx.share(shared::Effect::Account(account::Effect::SignOut));
+        if request == self.sign_out_dialog {
+            self.sign_out_request = cx.request_shared(shared::Effect::Account(account::Effect::SignOut));
         }
-        self.answering.confirmed(request, cx);
+        self.invitation_reply.confirmed(request, cx);
     }
 
     fn changed(&mut self, change: &Change, cx: &mut Cx<'_>) {
@@ -336,55 +340,59 @@ impl Screen<Instructor> for HomeScreen {
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, "Courses", true);
-        let Some(room) = self.list.room(inner, canvas) else { return };
-        let below = canvas.above(room, self.sums(room.width, canvas.look));
+        let Some(content) = self.list.view_status(inner, canvas) else { return };
+        let below = canvas.header(content, self.summary_lines(content.width, canvas.ctx));
         let rights = model.rights();
-        let words = match (rights.admin, rights.course_creator) {
+        let empty_message = match (rights.admin, rights.course_creator) {
             (true, _) => {
                 "You are enrolled in no course. Press L for all courses, A for accounts, U for the audit trail."
             }
             (false, true) => "No courses yet. Press a to create one.",
             (false, false) => "",
         };
-        if self.list.table().rows().is_empty() && !words.is_empty() {
-            return canvas.lines(below, text::wrapped(words, below.width, canvas.look.theme.dim));
+        if self.list.table().rows().is_empty() && !empty_message.is_empty() {
+            return canvas.lines(below, text::wrapped(empty_message, below.width, canvas.ctx.theme.dim));
         }
         self.list.table().view(below, canvas, true);
     }
 }
 
 fn columns() -> Vec<Column<CourseRow>> {
-    let count = |of: fn(&v1::HomeCourse) -> u32| {
-        move |row: &CourseRow, look: &RenderContext| {
-            row.course().map_or_else(Line::default, |course| words::count(of(course), look))
+    let count = |get_count: fn(&v1::HomeCourse) -> u32| {
+        move |row: &CourseRow, ctx: &RenderContext| {
+            row.course().map_or_else(Line::default, |course| words::count(get_count(course), ctx))
         }
     };
     let needs_grading = |row: &CourseRow| row.course().map_or(0, |course| course.needs_grading);
     vec![
         Column::new("course", Width::Fixed(10), |row: &CourseRow, _| Line::raw(row.name().to_owned()))
             .sorted_by(|a, b| a.slug().cmp(b.slug())),
-        Column::new("title", Width::Fill(1), |row: &CourseRow, look| words::noted(&row.title(), row.note(), look))
-            .least(24)
-            .sorted_by(|a, b| a.title().cmp(&b.title())),
-        Column::new("you are", Width::Fixed(10), your_role).keep(3),
+        Column::new("title", Width::Fill(1), |row: &CourseRow, ctx| {
+            words::title_with_note(&row.title(), row.note(), ctx)
+        })
+        .min_width(24)
+        .sorted_by(|a, b| a.title().cmp(&b.title())),
+        Column::new("you are", Width::Fixed(10), your_role).drop_order(3),
         Column::new("to grade", Width::Fixed(8), count(|course| course.needs_grading))
             .right()
             .sorted_by(move |a, b| needs_grading(a).cmp(&needs_grading(b))),
-        Column::new("threads", Width::Fixed(7), count(|course| course.open_threads)).right().keep(1),
-        Column::new("requests", Width::Fixed(8), count(|course| course.pending_extension_requests)).right().keep(2),
-        Column::new("regrades", Width::Fixed(8), count(|course| course.open_regrades)).right().keep(5),
-        Column::new("unread", Width::Fixed(6), count(unread)).right().keep(4),
+        Column::new("threads", Width::Fixed(7), count(|course| course.open_threads)).right().drop_order(1),
+        Column::new("requests", Width::Fixed(8), count(|course| course.pending_extension_requests))
+            .right()
+            .drop_order(2),
+        Column::new("regrades", Width::Fixed(8), count(|course| course.open_regrades)).right().drop_order(5),
+        Column::new("unread", Width::Fixed(6), count(unread)).right().drop_order(4),
     ]
 }
 
-/// Returns what the person has not seen of a course.
+/// Returns the total number of unread announcements, messages and notifications in a course.
 fn unread(course: &v1::HomeCourse) -> u32 {
     course.unread_announcements + course.unread_messages + course.unread_notifications
 }
 
-/// The person's role, where they have one.
-fn your_role(row: &CourseRow, look: &RenderContext) -> Line<'static> {
+/// Renders the user's role in the row's course, or an empty cell if the row is not an open course.
+fn your_role(row: &CourseRow, ctx: &RenderContext) -> Line<'static> {
     let Some(course) = row.course() else { return Line::default() };
     let kind = i32::try_from(course.my_type).ok().and_then(|kind| v1::EnrollmentType::try_from(kind).ok());
-    Line::styled(words::role(kind.unwrap_or_default()), look.theme.dim)
+    Line::styled(words::role(kind.unwrap_or_default()), ctx.theme.dim)
 }

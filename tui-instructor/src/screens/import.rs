@@ -1,5 +1,5 @@
-//! Importing people, teams, questions and grades: what would happen is shown first, all bad rows at once, and then exactly
-//! that is done.
+//! Import forms for people, teams and questions, and the preview screen that they share with grade imports. The preview
+//! lists every change and every rejected row. Applying it saves exactly those changes.
 
 use std::path::PathBuf;
 
@@ -17,16 +17,16 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::course_form;
-use super::fields::listed;
-use super::form::{FormScreen, Refusal, Work};
+use super::fields::split_commas;
+use super::form::{FieldError, FormAction, FormScreen};
 use crate::actions::{self, APPLY};
 use crate::effects::{self, Change, Effect, ImportFiles, Made, Message, Preview, Read};
 use crate::model::Model;
 use crate::program::{Cx, Instructor};
 
-const FIRST_SHOWN: &str = "You see the changes before they are saved.";
+const PREVIEW_NOTE: &str = "You see the changes before they are saved.";
 
-/// Asks for the files of a roster; of every course that they name, where `course` is empty.
+/// Builds the form for importing a roster. If `course` is empty, the import covers every course named in the files.
 pub fn roster(course: &str) -> FormScreen {
     let mut fields = vec![
         Field::paths("enrollments", "Enrolments")
@@ -44,7 +44,7 @@ pub fn roster(course: &str) -> FormScreen {
         let term = if course.is_empty() { form.text("term") } else { String::new() };
         let enrollments = one_path(form, "enrollments")?;
         let users = if form.text("users").is_empty() { None } else { Some(one_path(form, "users")?) };
-        Ok(Work::Preview(ImportFiles::Roster {
+        Ok(FormAction::Preview(ImportFiles::Roster {
             course: course.clone(),
             term,
             enrollments,
@@ -52,36 +52,36 @@ pub fn roster(course: &str) -> FormScreen {
             remove_missing: form.toggle("remove"),
         }))
     })
-    .files(&["enrollments", "users"])
-    .note(FIRST_SHOWN)
+    .file_fields(&["enrollments", "users"])
+    .note(PREVIEW_NOTE)
 }
 
-/// Asks for the file of accounts.
+/// Builds the form for importing accounts from a CSV file.
 pub fn accounts() -> FormScreen {
     let hint = "CSV with the columns user_id, login_id, full_name, email, as in Canvas";
     let form = Form::new([Field::paths("users", "Accounts").required().hint(hint)]);
     FormScreen::new("Import accounts", "this", form, |form| {
-        Ok(Work::Preview(ImportFiles::Accounts(one_path(form, "users")?)))
+        Ok(FormAction::Preview(ImportFiles::Accounts(one_path(form, "users")?)))
     })
-    .files(&["users"])
-    .note(FIRST_SHOWN)
+    .file_fields(&["users"])
+    .note(PREVIEW_NOTE)
 }
 
-/// Asks for a file that puts students into the teams of a set.
+/// Builds the form for importing the teams of a team set from a CSV file.
 pub fn teams(course: &str, set: &str) -> FormScreen {
     let hint = "CSV with the columns team and user_id or login_id";
     let form = Form::new([Field::paths("teams", "Teams").required().hint(hint)]);
     let (course, team_set) = (course.to_owned(), set.to_owned());
     FormScreen::new(format!("Import teams into {set}"), "this", form, move |form| {
         let (course, team_set) = (course.clone(), team_set.clone());
-        Ok(Work::Preview(ImportFiles::Teams { course, team_set, file: one_path(form, "teams")? }))
+        Ok(FormAction::Preview(ImportFiles::Teams { course, team_set, file: one_path(form, "teams")? }))
     })
-    .files(&["teams"])
+    .file_fields(&["teams"])
     .note("Students who are not in the file keep their team.")
-    .note(FIRST_SHOWN)
+    .note(PREVIEW_NOTE)
 }
 
-/// Asks for a file of questions that another system wrote.
+/// Builds the form for importing questions from a QTI or GIFT file into the question bank.
 pub fn items(course: &str) -> FormScreen {
     let form = Form::new([
         Field::paths("file", "Questions").required().hint("QTI 1.2 as Canvas exports it (.zip), or Moodle's GIFT"),
@@ -90,27 +90,27 @@ pub fn items(course: &str) -> FormScreen {
     ]);
     let course = course.to_owned();
     FormScreen::new(format!("Import questions into the bank of {course}"), "this", form, move |form| {
-        Ok(Work::Preview(ImportFiles::Items {
+        Ok(FormAction::Preview(ImportFiles::Items {
             course: course.clone(),
             file: one_path(form, "file")?,
-            topics: listed(&form.text("topics")),
+            topics: split_commas(&form.text("topics")),
             difficulty: form.choice("difficulty").parse().unwrap_or(1),
         }))
     })
-    .files(&["file"])
-    .note(FIRST_SHOWN)
+    .file_fields(&["file"])
+    .note(PREVIEW_NOTE)
 }
 
-/// The one path in a field.
-pub fn one_path(form: &Form, field: &'static str) -> Result<PathBuf, Refusal> {
+/// Returns the path entered in a form field. Fails unless the field holds exactly one path.
+pub fn one_path(form: &Form, field: &'static str) -> Result<PathBuf, FieldError> {
     let mut paths = form.paths(field);
     match (paths.pop(), paths.is_empty()) {
         (Some(path), true) => Ok(path),
-        _ => Err(Refusal { field, why: "Name one file; put a path with spaces into quotes.".into() }),
+        _ => Err(FieldError { field, message: "Name one file; put a path with spaces into quotes.".into() }),
     }
 }
 
-/// The preview of an import.
+/// Shows the changes that an import would make, and lets the user apply them.
 pub struct PreviewScreen {
     preview: Preview,
     refused: usize,
@@ -119,7 +119,7 @@ pub struct PreviewScreen {
 }
 
 impl PreviewScreen {
-    /// Shows it; refused rows come first.
+    /// Creates the screen, with rejected rows listed first.
     pub fn new(preview: Preview) -> Self {
         let mut rows = preview.rows.clone();
         rows.sort_by_key(|row| (row.action() != v1::ImportAction::Refused, row.line));
@@ -130,8 +130,9 @@ impl PreviewScreen {
         Self { preview, refused, table, importing: ConfirmedChange::default() }
     }
 
-    /// Somebody graded since this was shown: what would happen now is asked for. A file that was read is not read again.
-    fn look_again(&self, cx: &mut Cx<'_>) {
+    /// Requests a new preview of a bulk grade change, after someone else changed a grade. Reuses the rows already
+    /// parsed instead of reading the file again.
+    fn refresh_preview(&self, cx: &mut Cx<'_>) {
         let (request, excuses) = match &self.preview.change {
             Change::ChangeGrades(request) => (request, Vec::new()),
             Change::ImportGrades { request, excuses } => (request, excuses.clone()),
@@ -141,8 +142,8 @@ impl PreviewScreen {
         cx.request(Effect::Read(Read::Preview(ImportFiles::Grades { request, file: None, excuses })));
     }
 
-    fn words(sums: &[(u32, &'static str)]) -> String {
-        sums.iter().map(|(count, what)| format!("{count} {what}")).collect::<Vec<_>>().join(", ")
+    fn format_totals(sums: &[(u32, &'static str)]) -> String {
+        sums.iter().map(|(count, label)| format!("{count} {label}")).collect::<Vec<_>>().join(", ")
     }
 }
 
@@ -195,41 +196,41 @@ impl Screen<Instructor> for PreviewScreen {
             _ => return,
         };
         let Some(made) = self.importing.finish(request, result.map(|made| *made), cx) else {
-            if self.importing.failure().is_some_and(|failure| failure.is_for("STALE_REVISION")) {
-                self.look_again(cx);
+            if self.importing.failure().is_some_and(|failure| failure.has_reason("STALE_REVISION")) {
+                self.refresh_preview(cx);
             }
             return;
         };
         if let Made::CopyCourse(slug) = &made {
             cx.pop();
-            return course_form::copied(slug, cx);
+            return course_form::on_copied(slug, cx);
         }
         let sums = match made {
-            Made::ImportRoster(answer) => effects::roster_sums(&answer),
-            Made::ImportUsers(answer) => effects::account_sums(&answer),
-            Made::ImportTeams(answer) => effects::team_sums(&answer),
-            Made::ChangeGrades(answer) => effects::grade_sums(&answer),
+            Made::ImportRoster(answer) => effects::roster_counts(&answer),
+            Made::ImportUsers(answer) => effects::account_counts(&answer),
+            Made::ImportTeams(answer) => effects::team_counts(&answer),
+            Made::ChangeGrades(answer) => effects::grade_counts(&answer),
             Made::CreateItems(answer) => vec![(answer.count, "added")],
             _ => Vec::new(),
         };
-        cx.toast(Tone::Good, format!("Done: {}.", Self::words(&sums)));
+        cx.toast(Tone::Good, format!("Done: {}.", Self::format_totals(&sums)));
         cx.pop();
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, "Preview", true);
-        let theme = canvas.look.theme;
+        let theme = canvas.ctx.theme;
         let line = if self.importing.is_under_way() {
             Line::styled("Saving", theme.info)
         } else if let Some(failure) = self.importing.failure() {
             Line::styled(format!("NOT done: {}", text::clean(&failure.sentence())), theme.bad)
         } else if self.refused > 0 {
-            let (rows, sums) = (text::count(self.refused as u64, "row"), Self::words(&self.preview.sums));
+            let (rows, sums) = (text::count(self.refused as u64, "row"), Self::format_totals(&self.preview.counts));
             Line::styled(format!("{rows} left out, listed first. Nothing is saved yet. The others: {sums}"), theme.warn)
         } else {
             Line::from(vec![
                 Span::raw("Nothing is saved yet. It would be: "),
-                Span::styled(Self::words(&self.preview.sums), theme.title),
+                Span::styled(Self::format_totals(&self.preview.counts), theme.title),
             ])
         };
         let wrapped = text::wrap(&line.to_string(), inner.width.into());
@@ -239,7 +240,7 @@ impl Screen<Instructor> for PreviewScreen {
             canvas.line(head, line);
         } else {
             let style = line.style;
-            canvas.lines(head, wrapped.into_iter().map(|words| Line::styled(words, style)));
+            canvas.lines(head, wrapped.into_iter().map(|part| Line::styled(part, style)));
         }
         let below = Rect { y: inner.y + rows + 1, height: inner.height.saturating_sub(rows + 1), ..inner };
         self.table.view(below, canvas, true);
@@ -250,28 +251,28 @@ fn columns() -> Vec<Column<v1::ImportRow>> {
     type Row = v1::ImportRow;
     vec![
         Column::new("line", Width::Fixed(5), |row: &Row, _| {
-            // Not everything comes out of a file.
+            // Rows that don't come from a file have line number 0.
             Line::raw(if row.line == 0 { String::new() } else { row.line.to_string() })
         })
         .right()
-        .keep(2)
+        .drop_order(2)
         .sorted_by(|a, b| a.line.cmp(&b.line)),
-        Column::new("what", Width::Fixed(9), |row: &Row, look| {
+        Column::new("what", Width::Fixed(9), |row: &Row, ctx| {
             let (word, style) = match row.action() {
-                v1::ImportAction::Create => ("new", look.theme.good),
-                v1::ImportAction::Update => ("change", look.theme.info),
-                v1::ImportAction::Unchanged => ("unchanged", look.theme.dim),
-                v1::ImportAction::Delete => ("remove", look.theme.warn),
-                v1::ImportAction::Refused => ("REFUSED", look.theme.bad),
-                v1::ImportAction::Unspecified => ("left out", look.theme.warn),
+                v1::ImportAction::Create => ("new", ctx.theme.good),
+                v1::ImportAction::Update => ("change", ctx.theme.info),
+                v1::ImportAction::Unchanged => ("unchanged", ctx.theme.dim),
+                v1::ImportAction::Delete => ("remove", ctx.theme.warn),
+                v1::ImportAction::Refused => ("REFUSED", ctx.theme.bad),
+                v1::ImportAction::Unspecified => ("left out", ctx.theme.warn),
             };
             Line::styled(word, style)
         })
-        .keep(1)
+        .drop_order(1)
         .sorted_by(|a, b| a.action.cmp(&b.action)),
         Column::new("who", Width::Fill(1), |row: &Row, _| Line::raw(row.subject.clone()))
             .sorted_by(|a, b| a.subject.cmp(&b.subject)),
         Column::new("what happens, or why not", Width::Fill(3), |row: &Row, _| Line::raw(row.message.clone()))
-            .least(24),
+            .min_width(24),
     ]
 }

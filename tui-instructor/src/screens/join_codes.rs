@@ -1,4 +1,5 @@
-//! Codes with which students enrol themselves in a course. The text of a new one is shown above the list until the screen is left.
+//! The list of join codes, which students use to enrol themselves in a course. A newly created code is shown above the
+//! list until the user leaves the screen.
 
 use lectern_cli::zone;
 use lectern_proto::v1;
@@ -14,7 +15,7 @@ use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::fields::{check_number, number};
-use super::form::{FormScreen, Refusal};
+use super::form::{FieldError, FormScreen};
 use super::listing::{Listing, Rows};
 use crate::actions::{self, COPY_CODE, REVOKE_CODE};
 use crate::commands::join_code::uses;
@@ -22,18 +23,18 @@ use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::Model;
 use crate::program::Cx;
 
-/// The codes.
+/// The list of a course's join codes.
 pub struct JoinCodes {
     course: String,
-    /// The text of the one that was made last.
-    made: Option<String>,
+    /// The text of the most recently created code.
+    new_code: Option<String>,
     copied: bool,
 }
 
 impl JoinCodes {
-    /// Of the course `course`.
+    /// Creates the list for the course with the given slug.
     pub fn new(course: &str) -> Self {
-        Self { course: course.to_owned(), made: None, copied: false }
+        Self { course: course.to_owned(), new_code: None, copied: false }
     }
 }
 
@@ -42,9 +43,9 @@ impl Listing for JoinCodes {
     type Value = Vec<v1::JoinCode>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Course];
-    const ON_A_ROW: &'static [Action] = &[REVOKE_CODE];
-    const NO_ROW: &'static str = "No working code is selected.";
-    const DELETED: &'static str = "Code revoked.";
+    const ROW_ACTIONS: &'static [Action] = &[REVOKE_CODE];
+    const NO_SELECTION_MESSAGE: &'static str = "No working code is selected.";
+    const DELETED_MESSAGE: &'static str = "Code revoked.";
 
     fn scope(&self) -> &'static Scope {
         &actions::JOIN_CODES_SCOPE
@@ -71,16 +72,16 @@ impl Listing for JoinCodes {
         Effect::Read(Read::JoinCodes(self.course.clone()))
     }
 
-    fn answer(message: Message) -> Option<Result<Self::Value, Failure>> {
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
         if let Message::JoinCodes(codes) = message { Some(codes) } else { None }
     }
 
     fn form(&self, code: Option<&v1::JoinCode>, _rows: &Rows<Self>, _model: &Model) -> Option<FormScreen> {
-        // One that was handed out stays what it is.
+        // Existing codes can't be edited, since students may already have them.
         code.is_none().then(|| form(&self.course))
     }
 
-    fn question(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
+    fn confirmation(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
         let number = rows.selected().filter(|_| *action == REVOKE_CODE)?.number;
         let question = Confirm {
             question: format!("Revoke join code {number} of {}?", self.course),
@@ -92,7 +93,7 @@ impl Listing for JoinCodes {
     }
 
     fn act(&mut self, action: &Action, _rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
-        let Some(code) = self.made.as_ref().filter(|_| *action == COPY_CODE) else { return false };
+        let Some(code) = self.new_code.as_ref().filter(|_| *action == COPY_CODE) else { return false };
         cx.kit(KitWork::Copy(code.clone()));
         self.copied = true;
         cx.toast(Tone::Plain, "Code copied.");
@@ -101,32 +102,32 @@ impl Listing for JoinCodes {
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
         match *action {
-            REVOKE_CODE if rows.selected().is_some_and(|code| !code.works) => Some(Self::NO_ROW.into()),
-            COPY_CODE if self.made.is_none() => Some("A code can be copied only right after it is created.".into()),
+            REVOKE_CODE if rows.selected().is_some_and(|code| !code.works) => Some(Self::NO_SELECTION_MESSAGE.into()),
+            COPY_CODE if self.new_code.is_none() => Some("A code can be copied only right after it is created.".into()),
             _ => None,
         }
     }
 
     fn resumed(&mut self, model: &mut Model) {
-        if let Some(code) = model.made_code.take() {
-            (self.made, self.copied) = (Some(code), false);
+        if let Some(code) = model.new_join_code.take() {
+            (self.new_code, self.copied) = (Some(code), false);
         }
     }
 
     fn unsaved(&self) -> Option<Unsaved> {
-        let what = || Unsaved::Typed("the new code, which is shown only once".into());
-        (self.made.is_some() && !self.copied).then(what)
+        let warning = || Unsaved::Typed("the new code, which is shown only once".into());
+        (self.new_code.is_some() && !self.copied).then(warning)
     }
 
     fn view(&self, rows: &Rows<Self>, area: Rect, canvas: &mut Canvas<'_>) {
-        let theme = canvas.look.theme;
+        let theme = canvas.ctx.theme;
         let mut lines = Vec::new();
-        if let Some(code) = &self.made {
+        if let Some(code) = &self.new_code {
             lines.push(Line::styled(code.clone(), theme.accent));
-            let words = "Write it on the wall: students join with J on their first screen, or with: lectern-student course join CODE. It is not shown again.";
-            lines.extend(text::wrapped(words, area.width, theme.dim));
+            let hint = "Write it on the wall: students join with J on their first screen, or with: lectern-student course join CODE. It is not shown again.";
+            lines.extend(text::wrapped(hint, area.width, theme.dim));
         }
-        let below = canvas.above(area, lines);
+        let below = canvas.header(area, lines);
         rows.view(below, canvas);
     }
 }
@@ -140,7 +141,7 @@ fn form(course: &str) -> FormScreen {
     ]);
     let course = course.to_owned();
     FormScreen::new("New join code", "the new code", form, move |form| {
-        let until = form.date("until").ok_or_else(|| Refusal { field: "until", why: "Write a date.".into() })?;
+        let until = form.date("until").ok_or_else(|| FieldError { field: "until", message: "Write a date.".into() })?;
         let request = v1::CreateJoinCodeRequest {
             course: course.clone(),
             section: form.text("section"),
@@ -150,26 +151,26 @@ fn form(course: &str) -> FormScreen {
         };
         Ok(Change::CreateJoinCode(request).into())
     })
-    .zone(zone::own())
+    .zone(zone::current())
     .note("Anyone with the code can enrol as a student. You see the code only once.")
-    .done(|made, cx| {
+    .on_success(|made, cx| {
         if let Made::CreateJoinCode(made) = made {
-            cx.model.made_code = Some(made.code.clone());
+            cx.model.new_join_code = Some(made.code.clone());
         }
     })
 }
 
 fn columns() -> Vec<Column<v1::JoinCode>> {
     type Row = v1::JoinCode;
-    let state = |code: &Row, look: &RenderContext| {
-        if code.works { Line::styled("works", look.theme.good) } else { Line::styled("over", look.theme.dim) }
+    let state = |code: &Row, ctx: &RenderContext| {
+        if code.works { Line::styled("works", ctx.theme.good) } else { Line::styled("over", ctx.theme.dim) }
     };
     vec![
         Column::new("#", Width::Fixed(4), |code: &Row, _| Line::raw(code.number.to_string())).right(),
-        Column::new("what for", Width::Fill(1), |code: &Row, _| Line::raw(code.label.clone())).least(16),
-        Column::new("section", Width::Fixed(12), |code: &Row, _| Line::raw(code.section.clone())).keep(2),
+        Column::new("what for", Width::Fill(1), |code: &Row, _| Line::raw(code.label.clone())).min_width(16),
+        Column::new("section", Width::Fixed(12), |code: &Row, _| Line::raw(code.section.clone())).drop_order(2),
         Column::new("joined", Width::Fixed(10), |code: &Row, _| Line::raw(uses(code))).right(),
         Column::new("state", Width::Fixed(6), state),
-        Column::new("until", Width::Fixed(18), |code: &Row, look| Line::raw(look.time(code.expires_at_ms))).keep(1),
+        Column::new("until", Width::Fixed(18), |code: &Row, ctx| Line::raw(ctx.time(code.expires_at_ms))).drop_order(1),
     ]
 }

@@ -26,9 +26,9 @@ impl Listing for Links {
     type Value = Vec<v1::AccountLink>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Account];
-    const ON_A_ROW: &'static [Action] = &[OPEN, UNLINK];
-    const NO_ROW: &'static str = "No link is selected.";
-    const DELETED: &'static str = "Unlinked. Check the account's SIS id and e-mail address.";
+    const ROW_ACTIONS: &'static [Action] = &[OPEN, UNLINK];
+    const NO_SELECTION_MESSAGE: &'static str = "No link is selected.";
+    const DELETED_MESSAGE: &'static str = "Unlinked. Check the account's SIS id and e-mail address.";
 
     fn scope(&self) -> &'static Scope {
         &actions::LINKS_SCOPE
@@ -56,7 +56,7 @@ impl Listing for Links {
         Effect::Read(Read::Links)
     }
 
-    fn answer(message: Message) -> Option<Result<Self::Value, Failure>> {
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
         if let Message::Links(links) = message { Some(links) } else { None }
     }
 
@@ -64,7 +64,7 @@ impl Listing for Links {
         Some(link_form(link))
     }
 
-    fn question(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
+    fn confirmation(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
         let link = rows.selected().filter(|_| *action == UNLINK)?;
         let question = Confirm {
             question: format!("Unlink {} from {}?", account(link), name_at_provider(link)),
@@ -113,7 +113,7 @@ fn link_form(old: Option<&v1::AccountLink>) -> FormScreen {
         Ok(Change::LinkAccount(request).into())
     })
     .note("This replaces the account's link. The person's next sign-in ends its password and all earlier sign-ins.")
-    .done(|made, cx| {
+    .on_success(|made, cx| {
         if let Made::LinkAccount(v1::LinkAccountResponse { link: Some(link) }) = made {
             cx.toast(Tone::Good, linked_message(link));
         }
@@ -136,6 +136,6 @@ fn columns() -> Vec<Column<v1::AccountLink>> {
         })
         .sorted_by(|a, b| a.state.cmp(&b.state)),
         Column::new("provider", Width::Fill(1), |link: &Row, ctx| Line::styled(link.provider.clone(), ctx.theme.dim))
-            .keep(1),
+            .drop_order(1),
     ]
 }

@@ -1,5 +1,5 @@
-//! Lists of things that the staff open, make, change and delete, in forms and after questions: what all of them do alike. What
-//! is particular to one of them is its [`Listing`].
+//! The shared behaviour of list screens on which staff open, add, edit and delete rows, using forms and confirmation
+//! dialogs. Implement [`Listing`] to define a specific list.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
@@ -17,128 +17,130 @@ use crate::effects::{Change, Effect, Made, Message};
 use crate::model::Model;
 use crate::program::{Cx, Instructor};
 
-/// The rows of a listing, and the value that they are made of.
+/// The list widget of a listing, which holds the loaded value and its rows.
 pub type Rows<L> = List<<L as Listing>::Row, <L as Listing>::Value>;
 
 /// The parts of a list screen that differ from list to list.
 pub trait Listing: Sized + 'static {
-    /// One thing.
+    /// The type of one row.
     type Row: 'static;
-    /// The cluster's answer; usually only rows.
+    /// The value loaded from the cluster, usually just the rows.
     type Value: 'static;
 
-    /// Changes on the server after which it is asked for again.
+    /// The server events that trigger a reload.
     const EVENTS: &'static [v1::EventKind];
-    /// The actions on the selected row.
-    const ON_A_ROW: &'static [Action] = &[OPEN, EDIT, DELETE];
-    /// Why that cannot be done where none is selected.
-    const NO_ROW: &'static str = "Nothing is selected.";
-    /// The message after deleting a row.
-    const DELETED: &'static str = "Deleted.";
+    /// The actions that need a selected row.
+    const ROW_ACTIONS: &'static [Action] = &[OPEN, EDIT, DELETE];
+    /// The reason shown for a disabled row action when no row is selected.
+    const NO_SELECTION_MESSAGE: &'static str = "Nothing is selected.";
+    /// The message shown after a row is deleted.
+    const DELETED_MESSAGE: &'static str = "Deleted.";
 
-    /// Returns what can be done.
+    /// Returns the screen's actions.
     fn scope(&self) -> &'static Scope;
 
-    /// The list, of which nothing is known yet.
+    /// Creates the list widget, with no data loaded.
     fn list(&self) -> Rows<Self>;
 
-    /// For the title line: `terms`.
+    /// Returns the screen's name for the title line, such as `terms`.
     fn title(&self) -> String;
 
-    /// Above the list: `Join codes of cs101`.
+    /// Returns the heading above the list, such as `Join codes of cs101`.
     fn heading(&self, rows: &Rows<Self>) -> String;
 
-    /// The course that it is of, by its slug; none where it is the installation's.
+    /// Returns the slug of the list's course, or `None` if the list doesn't belong to a single course.
     fn course(&self) -> Option<&str>;
 
-    /// Asks the cluster.
+    /// Returns the effect that loads the list from the cluster.
     fn read(&self) -> Effect;
 
-    /// The cluster's answer to that; none when the message is another one.
-    fn answer(message: Message) -> Option<Result<Self::Value, Failure>>;
+    /// Extracts the result if the message is the response to `read`. Returns `None` for any other message.
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>>;
 
-    /// The form of a new one, or the one that changes a row; none where there is nothing to fill in.
+    /// Returns the form for editing the given row, or for adding a row if none is given. Returns `None` if there is no
+    /// such form.
     fn form(&self, _row: Option<&Self::Row>, _rows: &Rows<Self>, _model: &Model) -> Option<FormScreen> {
         None
     }
 
-    /// Of an action that changes something without a form, such as deleting the selected row: the question before it, and the
-    /// change.
-    fn question(&self, _action: &Action, _rows: &Rows<Self>) -> Option<(Confirm, Change)> {
+    /// Returns the confirmation dialog and the change for an action that needs no form, such as deleting the selected
+    /// row. Returns `None` for other actions.
+    fn confirmation(&self, _action: &Action, _rows: &Rows<Self>) -> Option<(Confirm, Change)> {
         None
     }
 
-    /// The change that was asked about is made.
-    fn made(&self, _made: Made, cx: &mut Cx<'_>) {
-        cx.toast(Tone::Good, Self::DELETED);
+    /// Called once the cluster has applied a change from `confirmation`.
+    fn change_applied(&self, _made: Made, cx: &mut Cx<'_>) {
+        cx.toast(Tone::Good, Self::DELETED_MESSAGE);
     }
 
-    /// Opens a row. False where a row is nothing but its form: that is opened then.
+    /// Opens a row. Returns false if the row has no screen of its own, in which case its edit form opens instead.
     fn open(&self, _row: &Self::Row, _cx: &mut Cx<'_>) -> bool {
         false
     }
 
-    /// An action that is its own, or that it does in its own way. False when it is none of these.
+    /// Performs a list-specific action, or overrides a standard one. Returns false if the action was not handled.
     fn act(&mut self, _action: &Action, _rows: &mut Rows<Self>, _cx: &mut Cx<'_>) -> bool {
         false
     }
 
-    /// Why an action cannot be done now, beside there being no row for it.
+    /// Returns the reason why an action is currently disabled. The screen checks for a missing selection separately.
     fn disabled(&self, _action: &Action, _rows: &Rows<Self>) -> Option<String> {
         None
     }
 
-    /// Returns what was loaded before, by this screen or another one.
-    fn known(&self, _model: &Model) -> Option<Self::Value> {
+    /// Returns a value that this or another screen loaded earlier, to show while the list is loading.
+    fn cached(&self, _model: &Model) -> Option<Self::Value> {
         None
     }
 
-    /// A value came that other screens can use.
-    fn remember(&self, _value: &Self::Value, _model: &mut Model) {}
+    /// Caches a newly loaded value in the model, for other screens to use.
+    fn store_in_cache(&self, _value: &Self::Value, _model: &mut Model) {}
 
-    /// The screen above was closed, and may have left something in the model.
+    /// Called when the screen above this one closes, to pick up any result that it left in the model.
     fn resumed(&mut self, _model: &mut Model) {}
 
-    /// Returns what would be lost if the screen were closed now.
+    /// Returns any unsaved text that would be lost if the screen were closed now.
     fn unsaved(&self) -> Option<Unsaved> {
         None
     }
 
-    /// Draws the rows, and what is said beside them.
+    /// Draws the list. Override this to draw extra text around the rows.
     fn view(&self, rows: &Rows<Self>, area: Rect, canvas: &mut Canvas<'_>) {
         rows.view(area, canvas);
     }
 }
 
-/// The screen of a listing.
-pub type ListingScreen<L> = listing::ListingScreen<Instructor, Managed<L>>;
+/// The screen that displays a `Listing`.
+pub type ListingScreen<L> = listing::ListingScreen<Instructor, ListingAdapter<L>>;
 
-/// Makes the screen of a listing, with nothing loaded yet.
+/// Creates the screen for a listing. The rows are loaded when the screen opens.
 pub fn screen_of<L: Listing>(listing: L) -> ListingScreen<L> {
-    ListingScreen::new(Managed { listing, change: ConfirmedChange::default() })
+    ListingScreen::new(ListingAdapter { listing, change: ConfirmedChange::default() })
 }
 
-/// A listing with its forms, and the change that is being made to it.
-pub struct Managed<L> {
+/// Adapts a `Listing` to the generic list screen in `lectern_tui_kit`. Opens the listing's forms and tracks its pending
+/// change.
+pub struct ListingAdapter<L> {
     listing: L,
     change: ConfirmedChange<Change>,
 }
 
-impl<L: Listing> Managed<L> {
-    fn fill_in(&self, row: Option<&L::Row>, rows: &Rows<L>, cx: &mut Cx<'_>) {
+impl<L: Listing> ListingAdapter<L> {
+    fn open_form(&self, row: Option<&L::Row>, rows: &Rows<L>, cx: &mut Cx<'_>) {
         if let Some(form) = self.listing.form(row, rows, cx.model) {
             cx.push(form);
         }
     }
 }
 
-impl<L: Listing> listing::Listing<Instructor> for Managed<L> {
+impl<L: Listing> listing::Listing<Instructor> for ListingAdapter<L> {
     type Row = L::Row;
     type Value = L::Value;
 
     const EVENTS: &'static [v1::EventKind] = L::EVENTS;
-    const ON_A_ROW: &'static [Action] = L::ON_A_ROW;
-    const NO_ROW: &'static str = L::NO_ROW;
+    const ROW_ACTIONS: &'static [Action] = L::ROW_ACTIONS;
+    const NO_SELECTION_MESSAGE: &'static str = L::NO_SELECTION_MESSAGE;
 
     fn scope(&self) -> &'static Scope {
         self.listing.scope()
@@ -171,22 +173,22 @@ impl<L: Listing> listing::Listing<Instructor> for Managed<L> {
         rows: &mut Rows<L>,
         cx: &mut Cx<'_>,
     ) -> Option<Result<L::Value, Failure>> {
-        let Message::Changed(result) = message else { return L::answer(message) };
+        let Message::Changed(result) = message else { return L::extract_response(message) };
         if let Some(made) = self.change.finish(request, result, cx) {
-            self.listing.made(*made, cx);
+            self.listing.change_applied(*made, cx);
             rows.ask(cx, self.listing.read());
         }
         None
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<L>) -> Option<String> {
-        let waits = || self.change.is_under_way() && self.listing.question(action, rows).is_some();
+        let is_blocked = || self.change.is_under_way() && self.listing.confirmation(action, rows).is_some();
         let why = self.listing.disabled(action, rows);
-        why.or_else(|| waits().then(|| "The last change is still being saved.".into()))
+        why.or_else(|| is_blocked().then(|| "The last change is still being saved.".into()))
     }
 
     fn act(&mut self, action: &Action, rows: &mut Rows<L>, cx: &mut Cx<'_>) -> bool {
-        if let Some((question, change)) = self.listing.question(action, rows) {
+        if let Some((question, change)) = self.listing.confirmation(action, rows) {
             self.change.ask(question, change, cx);
             return true;
         }
@@ -194,20 +196,20 @@ impl<L: Listing> listing::Listing<Instructor> for Managed<L> {
             return true;
         }
         match (*action, rows.selected()) {
-            (ADD, _) => self.fill_in(None, rows, cx),
+            (ADD, _) => self.open_form(None, rows, cx),
             (OPEN, Some(row)) if self.listing.open(row, cx) => {}
-            (OPEN | EDIT, Some(row)) => self.fill_in(Some(row), rows, cx),
+            (OPEN | EDIT, Some(row)) => self.open_form(Some(row), rows, cx),
             _ => return false,
         }
         true
     }
 
-    fn known(&self, model: &Model) -> Option<L::Value> {
-        self.listing.known(model)
+    fn cached(&self, model: &Model) -> Option<L::Value> {
+        self.listing.cached(model)
     }
 
-    fn remember(&self, value: &L::Value, model: &mut Model) {
-        self.listing.remember(value, model);
+    fn store_in_cache(&self, value: &L::Value, model: &mut Model) {
+        self.listing.store_in_cache(value, model);
     }
 
     fn resumed(&mut self, model: &mut Model) {

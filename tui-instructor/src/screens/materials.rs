@@ -1,4 +1,4 @@
-//! Modules and materials of a course.
+//! The list of a course's modules and materials, and the forms for adding and editing them.
 
 use jiff::tz::TimeZone;
 use lectern_proto::v1;
@@ -16,25 +16,25 @@ use ratatui::text::Line;
 
 use super::course_form::{check_slug, zone_of};
 use super::fields::{changed, changed_date, check_number};
-use super::form::{FormScreen, Work};
+use super::form::{FormAction, FormScreen};
 use super::listing::{Listing, Rows, screen_of};
 use super::openings::Openings;
 use super::{import, words};
-use crate::actions::{self, ADD, DELETE, EDIT, EDIT_MODULE, NEW_MODULE, OPENED};
+use crate::actions::{self, ADD, DELETE, EDIT, EDIT_MODULE, NEW_MODULE, WHO_OPENED};
 use crate::effects::{Change, Effect, Made, Message};
 use crate::model::Model;
 use crate::program::Cx;
 
-/// A row: a material, or a module that has none yet.
+/// A row of the list, which is either a material or an empty module.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Row {
     module: Option<v1::Module>,
     material: Option<v1::Material>,
 }
 
-/// The materials of a course.
+/// The list of a course's materials, grouped by module.
 pub struct Materials {
-    /// Its slug.
+    /// The course's slug.
     pub course: String,
 }
 
@@ -59,9 +59,9 @@ impl Listing for Materials {
     type Value = material::Library;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Module, v1::EventKind::Material];
-    const ON_A_ROW: &'static [Action] = &[OPEN, EDIT, DELETE, OPENED];
-    const NO_ROW: &'static str = "No material is selected.";
-    const DELETED: &'static str = "Material deleted.";
+    const ROW_ACTIONS: &'static [Action] = &[OPEN, EDIT, DELETE, WHO_OPENED];
+    const NO_SELECTION_MESSAGE: &'static str = "No material is selected.";
+    const DELETED_MESSAGE: &'static str = "Material deleted.";
 
     fn scope(&self) -> &'static Scope {
         &actions::MATERIALS_SCOPE
@@ -73,7 +73,7 @@ impl Listing for Materials {
             (None, Some(module)) => module.module_id.clone(),
             (None, None) => String::new(),
         };
-        List::of(Table::new(columns(), key, "No materials yet. Press a to add one."), "the materials", rows)
+        List::with_rows(Table::new(columns(), key, "No materials yet. Press a to add one."), "the materials", rows)
     }
 
     fn title(&self) -> String {
@@ -92,7 +92,7 @@ impl Listing for Materials {
         Effect::Shared(shared::Effect::Material(material::Effect::List { course: self.course.clone() }))
     }
 
-    fn answer(message: Message) -> Option<Result<Self::Value, Failure>> {
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
         match message {
             Message::Shared(shared::Message::Material(material::Message::Listed(library))) => Some(library),
             _ => None,
@@ -103,8 +103,8 @@ impl Listing for Materials {
         let (zone, modules) = (self.zone(model), modules(rows));
         match row {
             None => {
-                let at = rows.selected().and_then(|row| row.module.as_ref());
-                Some(add_form(&self.course, modules, at, zone))
+                let selected_module = rows.selected().and_then(|row| row.module.as_ref());
+                Some(add_form(&self.course, modules, selected_module, zone))
             }
             Some(row) => row.material.as_ref().map(|material| edit_form(&self.course, material, modules, zone)),
         }
@@ -117,7 +117,7 @@ impl Listing for Materials {
         true
     }
 
-    fn question(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
+    fn confirmation(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
         let row = rows.selected().filter(|_| *action == DELETE)?;
         let Some(material) = &row.material else { return Some(self.module_deletion(row.module.as_ref()?)) };
         let opened = match material.opened_count {
@@ -133,15 +133,17 @@ impl Listing for Materials {
         Some((question, Change::DeleteMaterial(request)))
     }
 
-    fn made(&self, made: Made, cx: &mut Cx<'_>) {
-        let deleted = if matches!(made, Made::DeleteModule(_)) { "Module deleted." } else { Self::DELETED };
+    fn change_applied(&self, made: Made, cx: &mut Cx<'_>) {
+        let deleted = if matches!(made, Made::DeleteModule(_)) { "Module deleted." } else { Self::DELETED_MESSAGE };
         cx.toast(Tone::Good, deleted);
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
         let row = rows.selected();
         match *action {
-            OPEN | EDIT | OPENED if row.is_some_and(|row| row.material.is_none()) => Some(Self::NO_ROW.into()),
+            OPEN | EDIT | WHO_OPENED if row.is_some_and(|row| row.material.is_none()) => {
+                Some(Self::NO_SELECTION_MESSAGE.into())
+            }
             EDIT_MODULE if row.is_none_or(|row| row.module.is_none()) => Some("This material is in no module.".into()),
             ADD if rows.value().is_none() => Some("The list of modules is not loaded yet.".into()),
             _ => None,
@@ -150,7 +152,7 @@ impl Listing for Materials {
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         let module = match *action {
-            OPENED => {
+            WHO_OPENED => {
                 if let Some(material) = rows.selected().and_then(|row| row.material.clone()) {
                     cx.push(screen_of(Openings { course: self.course.clone(), material }));
                 }
@@ -169,22 +171,22 @@ fn modules(rows: &Rows<Materials>) -> &[v1::Module] {
     rows.value().map(|library| library.modules.as_slice()).unwrap_or_default()
 }
 
-/// The materials in the order of their modules, and the modules that have none yet; what is in no module comes last.
+/// Builds the rows in module order. An empty module gets a row of its own, and materials without a module come last.
 fn rows(library: &material::Library) -> Vec<Row> {
     let mut rows: Vec<Row> = Vec::new();
-    let of_module = |module: Option<&v1::Module>| -> Vec<Row> {
+    let module_rows = |module: Option<&v1::Module>| -> Vec<Row> {
         let id = module.map(|module| module.module_id.as_str()).unwrap_or_default();
         let inside = library.materials.iter().filter(|material| material.module_id == id);
         inside.map(|material| Row { module: module.cloned(), material: Some(material.clone()) }).collect()
     };
     for module in &library.modules {
         let before = rows.len();
-        rows.extend(of_module(Some(module)));
+        rows.extend(module_rows(Some(module)));
         if rows.len() == before {
             rows.push(Row { module: Some(module.clone()), material: None });
         }
     }
-    rows.extend(of_module(None));
+    rows.extend(module_rows(None));
     rows
 }
 
@@ -194,20 +196,20 @@ fn module_field(modules: &[v1::Module]) -> Field {
     Field::choice("module", "Module", std::iter::once(none).chain(options))
 }
 
-/// A new material, in the module `at` unless another one is chosen.
-fn add_form(course: &str, modules: &[v1::Module], at: Option<&v1::Module>, zone: TimeZone) -> FormScreen {
+/// Builds the form for adding a material, with `preselected` as the initial choice of module.
+fn add_form(course: &str, modules: &[v1::Module], preselected: Option<&v1::Module>, zone: TimeZone) -> FormScreen {
     let form = Form::new([
         Field::paths("file", "File").required().hint("PDF, text, Markdown, or anything else"),
         Field::text("title", "Title").hint("the file's name, when left empty"),
         Field::text("slug", "Short name").hint("made from the file's name, when left empty").check(check_slug),
-        module_field(modules).value(at.map_or("", |module| &module.module_id)),
-        Field::beginning("release", "Released"),
+        module_field(modules).value(preselected.map_or("", |module| &module.module_id)),
+        Field::start_date("release", "Released"),
     ]);
     let course = course.to_owned();
     FormScreen::new("Add a material", "the new material", form, move |form| {
         let path = import::one_path(form, "file")?;
         let stem = path.file_stem().map(|stem| stem.to_string_lossy().into_owned()).unwrap_or_default();
-        let or_stem = |typed: String, made: String| if typed.is_empty() { made } else { typed };
+        let or_stem = |typed: String, fallback: String| if typed.is_empty() { fallback } else { typed };
         let request = v1::CreateMaterialRequest {
             course: course.clone(),
             slug: or_stem(form.text("slug"), crate::commands::slug_of(&stem)),
@@ -216,12 +218,12 @@ fn add_form(course: &str, modules: &[v1::Module], at: Option<&v1::Module>, zone:
             upload_id: String::new(),
             release_at_ms: form.date("release"),
         };
-        Ok(Work::from(Change::AddMaterial { path, request }))
+        Ok(FormAction::from(Change::AddMaterial { path, request }))
     })
     .zone(zone)
-    .files(&["file"])
+    .file_fields(&["file"])
     .note("Students see it immediately, or from its release date.")
-    .done(|made, cx| {
+    .on_success(|made, cx| {
         if let Made::CreateMaterial(v1::CreateMaterialResponse { material: Some(material) }) = made {
             cx.toast(Tone::Good, format!("{} is there.", material.slug));
         }
@@ -232,7 +234,7 @@ fn edit_form(course: &str, material: &v1::Material, modules: &[v1::Module], zone
     let form = Form::new([
         Field::text("title", "Title").required().value(&material.title),
         module_field(modules).value(&material.module_id),
-        Field::beginning("release", "Released").date_value(material.release_at_ms, &zone),
+        Field::start_date("release", "Released").date_value(material.release_at_ms, &zone),
         Field::paths("file", "New file").hint("replaces the file; empty: it stays"),
     ]);
     let (course, before) = (course.to_owned(), material.clone());
@@ -247,13 +249,13 @@ fn edit_form(course: &str, material: &v1::Material, modules: &[v1::Module], zone
             upload_id: None,
         };
         if form.text("file").is_empty() {
-            return Ok(Work::from(Change::UpdateMaterial(request)));
+            return Ok(FormAction::from(Change::UpdateMaterial(request)));
         }
-        Ok(Work::from(Change::ReplaceMaterial { path: import::one_path(form, "file")?, request }))
+        Ok(FormAction::from(Change::ReplaceMaterial { path: import::one_path(form, "file")?, request }))
     })
     .zone(zone)
-    .files(&["file"])
-    .done(|made, cx| {
+    .file_fields(&["file"])
+    .on_success(|made, cx| {
         if let Made::UpdateMaterial(v1::UpdateMaterialResponse { material: Some(material) }) = made {
             cx.toast(Tone::Good, format!("{} saved.", material.slug));
         }
@@ -266,7 +268,7 @@ fn module_form(course: &str, module: Option<&v1::Module>, zone: TimeZone) -> For
     let release = module.and_then(|module| module.release_at_ms);
     let mut fields = vec![
         Field::text("name", "Name").required().value(&name),
-        Field::beginning("release", "Released").date_value(release, &zone),
+        Field::start_date("release", "Released").date_value(release, &zone),
     ];
     if module.is_some() {
         fields.push(Field::text("position", "Position").value(&position).hint("from 1").check(check_number));
@@ -274,7 +276,7 @@ fn module_form(course: &str, module: Option<&v1::Module>, zone: TimeZone) -> For
     let (course, before) = (course.to_owned(), module.cloned());
     let title = if module.is_some() { format!("Module {name}") } else { "New module".into() };
     FormScreen::new(title, "this module", Form::new(fields), move |form| {
-        Ok(Work::from(match &before {
+        Ok(FormAction::from(match &before {
             None => {
                 let (name, release_at_ms) = (form.text("name"), form.date("release"));
                 Change::CreateModule(v1::CreateModuleRequest { course: course.clone(), name, release_at_ms })
@@ -283,56 +285,64 @@ fn module_form(course: &str, module: Option<&v1::Module>, zone: TimeZone) -> For
                 course: course.clone(),
                 module_id: before.module_id.clone(),
                 name: changed(form, "name", &before.name),
-                position: form.text("position").parse::<u32>().ok().filter(|place| *place != before.position),
+                position: form
+                    .text("position")
+                    .parse::<u32>()
+                    .ok()
+                    .filter(|new_position| *new_position != before.position),
                 release_at_ms: changed_date(form, "release", before.release_at_ms),
             }),
         }))
     })
     .zone(zone)
-    .done(|_, cx| cx.toast(Tone::Good, "Module saved."))
+    .on_success(|_, cx| cx.toast(Tone::Good, "Module saved."))
 }
 
-fn released(at: Option<i64>, look: &RenderContext) -> Line<'static> {
+fn release_cell(at: Option<i64>, ctx: &RenderContext) -> Line<'static> {
     match at {
-        None => Line::styled("now", look.theme.dim),
-        Some(at) if at <= look.now_ms => Line::styled(format!("since {}", look.time(at)), look.theme.dim),
-        Some(at) => Line::styled(format!("from {}", look.time(at)), look.theme.warn),
+        None => Line::styled("now", ctx.theme.dim),
+        Some(at) if at <= ctx.now_ms => Line::styled(format!("since {}", ctx.time(at)), ctx.theme.dim),
+        Some(at) => Line::styled(format!("from {}", ctx.time(at)), ctx.theme.warn),
     }
 }
 
-/// When both the module and the material are to be seen.
-fn release_of(row: &Row) -> Option<i64> {
+/// Returns the time at which students can see a row, which is the later of the module's and the material's release
+/// times.
+fn release_time(row: &Row) -> Option<i64> {
     let module = row.module.as_ref().and_then(|module| module.release_at_ms);
     let material = row.material.as_ref().and_then(|material| material.release_at_ms);
     module.max(material)
 }
 
 fn columns() -> Vec<Column<Row>> {
-    let of = |row: &Row, what: fn(&v1::Material) -> String| row.material.as_ref().map(what).unwrap_or_default();
+    let material_text =
+        |row: &Row, get_text: fn(&v1::Material) -> String| row.material.as_ref().map(get_text).unwrap_or_default();
     vec![
-        Column::new("module", Width::Fill(1), |row: &Row, look| {
+        Column::new("module", Width::Fill(1), |row: &Row, ctx| {
             let name = row.module.as_ref().map(|module| module.name.clone());
-            Line::styled(name.unwrap_or_else(|| look.glyphs.dash.into()), look.theme.dim)
+            Line::styled(name.unwrap_or_else(|| ctx.glyphs.dash.into()), ctx.theme.dim)
         })
-        .least(14),
-        Column::new("material", Width::Fill(2), move |row: &Row, look| match &row.material {
+        .min_width(14),
+        Column::new("material", Width::Fill(2), move |row: &Row, ctx| match &row.material {
             Some(material) => Line::raw(material.title.clone()),
-            None => Line::styled("(empty module)", look.theme.dim),
+            None => Line::styled("(empty module)", ctx.theme.dim),
         })
-        .least(26),
-        Column::new("kind", Width::Fixed(8), move |row: &Row, _| Line::raw(of(row, |it| material::kind(it).into())))
-            .keep(3),
+        .min_width(26),
+        Column::new("kind", Width::Fixed(8), move |row: &Row, _| {
+            Line::raw(material_text(row, |it| material::kind(it).into()))
+        })
+        .drop_order(3),
         Column::new("size", Width::Fixed(9), move |row: &Row, _| {
-            Line::raw(of(row, |it| it.file.as_ref().map(|file| text::size(file.size)).unwrap_or_default()))
+            Line::raw(material_text(row, |it| it.file.as_ref().map(|file| text::size(file.size)).unwrap_or_default()))
         })
         .right()
-        .keep(4),
-        Column::new("visible", Width::Fixed(22), |row: &Row, look| released(release_of(row), look)).keep(1),
-        Column::new("opened", Width::Fixed(6), |row: &Row, look| match &row.material {
-            Some(material) => words::count(material.opened_count, look),
+        .drop_order(4),
+        Column::new("visible", Width::Fixed(22), |row: &Row, ctx| release_cell(release_time(row), ctx)).drop_order(1),
+        Column::new("opened", Width::Fixed(6), |row: &Row, ctx| match &row.material {
+            Some(material) => words::count(material.opened_count, ctx),
             None => Line::default(),
         })
         .right()
-        .keep(2),
+        .drop_order(2),
     ]
 }

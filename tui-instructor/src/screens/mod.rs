@@ -1,4 +1,4 @@
-//! The screens, one a file.
+//! The instructor program's screens, one per module.
 
 mod accesses;
 pub mod accounts;

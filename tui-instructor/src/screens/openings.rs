@@ -1,4 +1,4 @@
-//! The students who opened a material, and when each first did.
+//! The list of students who opened a material, with the time each first opened it.
 
 use lectern_proto::v1::{self, Opening};
 use lectern_tui_kit::action::{Action, Scope};
@@ -16,7 +16,7 @@ use crate::effects::{Effect, Message, Read};
 pub struct Openings {
     /// The course's slug.
     pub course: String,
-    /// Which material.
+    /// The material that the students opened.
     pub material: v1::Material,
 }
 
@@ -25,14 +25,14 @@ impl Listing for Openings {
     type Value = Vec<Opening>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Material];
-    const ON_A_ROW: &'static [Action] = &[];
+    const ROW_ACTIONS: &'static [Action] = &[];
 
     fn scope(&self) -> &'static Scope {
         &actions::OPENINGS_SCOPE
     }
 
     fn list(&self) -> Rows<Self> {
-        let key = |it: &Opening| it.student.clone().unwrap_or_default().user_id;
+        let key = |opening: &Opening| opening.student.clone().unwrap_or_default().user_id;
         List::new(Table::new(columns(), key, "No student has opened it yet."), "who opened it")
     }
 
@@ -52,18 +52,20 @@ impl Listing for Openings {
         Effect::Read(Read::Openings(self.course.clone(), self.material.slug.clone()))
     }
 
-    fn answer(message: Message) -> Option<Result<Self::Value, Failure>> {
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
         if let Message::Openings(openings) = message { Some(openings) } else { None }
     }
 }
 
 fn columns() -> Vec<Column<Opening>> {
-    let name = |it: &Opening| it.student.clone().unwrap_or_default().name;
+    let name = |opening: &Opening| opening.student.clone().unwrap_or_default().name;
     vec![
-        Column::new("student", Width::Fill(1), move |it: &Opening, _| Line::raw(name(it)))
-            .least(12)
+        Column::new("student", Width::Fill(1), move |opening: &Opening, _| Line::raw(name(opening)))
+            .min_width(12)
             .sorted_by(move |a, b| name(a).cmp(&name(b))),
-        Column::new("first opened", Width::Fixed(18), |it: &Opening, look| Line::raw(look.time(it.opened_at_ms)))
-            .sorted_by(|a, b| a.opened_at_ms.cmp(&b.opened_at_ms)),
+        Column::new("first opened", Width::Fixed(18), |opening: &Opening, ctx| {
+            Line::raw(ctx.time(opening.opened_at_ms))
+        })
+        .sorted_by(|a, b| a.opened_at_ms.cmp(&b.opened_at_ms)),
     ]
 }

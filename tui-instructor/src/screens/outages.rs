@@ -1,5 +1,5 @@
-//! When the cluster took no work, and more time for everyone in a course whom that affected: who and what is shown first, and exactly
-//! that is done.
+//! The list of cluster outages, and the screen for extending the dates that an outage affected in a course. The screen
+//! previews which dates would move and for whom. Confirming applies exactly those changes.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, REFRESH, Scope};
@@ -17,21 +17,21 @@ use ratatui::text::Line;
 
 use super::listing::{Listing, Rows};
 use super::words;
-use crate::actions::{self, EXTEND, FURTHER, LESS, MORE, NEARER};
-use crate::commands::outage_time;
+use crate::actions::{self, EXTEND, FEWER_DATES, LESS_TIME, MORE_DATES, MORE_TIME};
+use crate::commands::default_extension_seconds;
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::Model;
 use crate::program::{Cx, Instructor};
 
 const HOUR: u32 = 3_600;
-/// The step by which the range grows.
+/// The step for adjusting how long after an outage dates still count as affected, in seconds.
 const HALF_DAY: u32 = 12 * HOUR;
-/// The most that can be given.
-const MOST: u32 = 28 * 24 * HOUR;
+/// The longest extension that can be given, in seconds.
+const MAX_EXTRA_SECONDS: u32 = 28 * 24 * HOUR;
 
-/// The outages of the cluster, seen from a course.
+/// The list of the cluster's outages. Opening one lets the user extend the course's dates.
 pub struct Outages {
-    /// Its slug.
+    /// The course's slug.
     pub course: String,
 }
 
@@ -39,9 +39,9 @@ impl Listing for Outages {
     type Row = v1::Outage;
     type Value = Vec<v1::Outage>;
 
-    // There is a new one when the cluster is back, and then everything is asked for again.
+    // No event is needed: a new outage appears only when the cluster comes back, and all data is reloaded then.
     const EVENTS: &'static [v1::EventKind] = &[];
-    const NO_ROW: &'static str = "No outage is selected.";
+    const NO_SELECTION_MESSAGE: &'static str = "No outage is selected.";
 
     fn scope(&self) -> &'static Scope {
         &actions::OUTAGES_SCOPE
@@ -69,7 +69,7 @@ impl Listing for Outages {
         Effect::Read(Read::Outages)
     }
 
-    fn answer(message: Message) -> Option<Result<Self::Value, Failure>> {
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
         if let Message::Outages(outages) = message { Some(outages) } else { None }
     }
 
@@ -81,7 +81,7 @@ impl Listing for Outages {
     fn view(&self, rows: &Rows<Self>, area: Rect, canvas: &mut Canvas<'_>) {
         let hint =
             format!("Press enter to extend the dates in {} that fell into an outage or soon after it.", self.course);
-        let below = canvas.above(area, text::wrapped(&hint, area.width, canvas.look.theme.dim));
+        let below = canvas.header(area, text::wrapped(&hint, area.width, canvas.ctx.theme.dim));
         rows.view(below, canvas);
     }
 }
@@ -89,9 +89,9 @@ impl Listing for Outages {
 fn columns() -> Vec<Column<v1::Outage>> {
     let length = |outage: &v1::Outage| outage.ended_at_ms.abs_diff(outage.started_at_ms) / 1000;
     vec![
-        Column::new("began", Width::Fixed(18), |outage: &v1::Outage, look| Line::raw(look.time(outage.started_at_ms))),
-        Column::new("ended", Width::Fixed(18), |outage: &v1::Outage, look| Line::raw(look.time(outage.ended_at_ms)))
-            .keep(1),
+        Column::new("began", Width::Fixed(18), |outage: &v1::Outage, ctx| Line::raw(ctx.time(outage.started_at_ms))),
+        Column::new("ended", Width::Fixed(18), |outage: &v1::Outage, ctx| Line::raw(ctx.time(outage.ended_at_ms)))
+            .drop_order(1),
         Column::new("took", Width::Fill(1), move |outage: &v1::Outage, _| Line::raw(text::span(length(outage))))
             .sorted_by(move |a, b| length(a).cmp(&length(b))),
     ]
@@ -99,7 +99,7 @@ fn columns() -> Vec<Column<v1::Outage>> {
 
 type Plan = Box<v1::PlanOutageExtensionResponse>;
 
-/// More time because of one outage.
+/// Previews and applies an extension that makes up for one outage.
 pub struct ExtendScreen {
     extension: v1::OutageExtension,
     outage: v1::Outage,
@@ -108,21 +108,24 @@ pub struct ExtendScreen {
 }
 
 impl ExtendScreen {
-    /// Begins with the length of the outage, and with dates up to a day after it.
+    /// Creates the screen. By default, dates up to a day after the outage are extended by its length, rounded up to
+    /// whole hours.
     pub fn new(course: &str, outage: v1::Outage) -> Self {
-        let key = |it: &v1::MovedDates| format!("{} {} {}", it.assignment_id, whose(it), it.section);
+        let key = |row: &v1::MovedDates| format!("{} {} {}", row.assignment_id, target_label(row), row.section);
         let empty = "No date is affected, or all students already have this much time.";
         Self {
             extension: v1::OutageExtension {
                 course: course.to_owned(),
                 started_at_ms: outage.started_at_ms,
                 reach_seconds: 2 * HALF_DAY,
-                extra_seconds: outage_time(&outage),
+                extra_seconds: default_extension_seconds(&outage),
             },
             outage,
-            list: List::of(Table::new(moved_columns(), key, empty), "the dates that would move", |plan: &Plan| {
-                plan.moved.clone()
-            }),
+            list: List::with_rows(
+                Table::new(moved_columns(), key, empty),
+                "the dates that would move",
+                |plan: &Plan| plan.moved.clone(),
+            ),
             change: ConfirmedChange::default(),
         }
     }
@@ -131,7 +134,7 @@ impl ExtendScreen {
         self.list.ask(cx, Effect::Read(Read::OutagePlan(self.extension.clone())));
     }
 
-    fn ask(&mut self, cx: &mut Cx<'_>) {
+    fn confirm_extension(&mut self, cx: &mut Cx<'_>) {
         let Some(plan) = self.list.value() else { return };
         let request = v1::ExtendForOutageRequest {
             extension: Some(self.extension.clone()),
@@ -144,14 +147,14 @@ impl ExtendScreen {
                 self.extension.course,
                 text::span(self.extension.extra_seconds.into())
             ),
-            consequence: format!("{} as shown. Students see it immediately.", dates(plan.moved.len())),
+            consequence: format!("{} as shown. Students see it immediately.", describe_moved(plan.moved.len())),
             yes: "extend".into(),
         };
         self.change.ask(question, Change::ExtendForOutage(request), cx);
     }
 }
 
-fn dates(count: usize) -> String {
+fn describe_moved(count: usize) -> String {
     if count == 1 { "One row of dates moves".into() } else { format!("{count} rows of dates move") }
 }
 
@@ -172,9 +175,11 @@ impl Screen<Instructor> for ExtendScreen {
                 Some(plan) if plan.moved.is_empty() => Some("No dates are affected.".into()),
                 Some(_) => None,
             },
-            LESS if self.extension.extra_seconds <= HOUR => Some("One hour is the minimum.".into()),
-            MORE if self.extension.extra_seconds + HOUR > MOST => Some("Four weeks are the maximum.".into()),
-            NEARER if self.extension.reach_seconds == 0 => Some("Only dates in the outage are left.".into()),
+            LESS_TIME if self.extension.extra_seconds <= HOUR => Some("One hour is the minimum.".into()),
+            MORE_TIME if self.extension.extra_seconds + HOUR > MAX_EXTRA_SECONDS => {
+                Some("Four weeks are the maximum.".into())
+            }
+            FEWER_DATES if self.extension.reach_seconds == 0 => Some("Only dates in the outage are left.".into()),
             _ => None,
         }
     }
@@ -184,15 +189,15 @@ impl Screen<Instructor> for ExtendScreen {
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
-        let it = &mut self.extension;
+        let settings = &mut self.extension;
         match *action {
-            MORE => it.extra_seconds += HOUR,
-            LESS => it.extra_seconds -= HOUR,
-            FURTHER => it.reach_seconds = it.reach_seconds.saturating_add(HALF_DAY),
-            NEARER => it.reach_seconds = it.reach_seconds.saturating_sub(HALF_DAY),
+            MORE_TIME => settings.extra_seconds += HOUR,
+            LESS_TIME => settings.extra_seconds -= HOUR,
+            MORE_DATES => settings.reach_seconds = settings.reach_seconds.saturating_add(HALF_DAY),
+            FEWER_DATES => settings.reach_seconds = settings.reach_seconds.saturating_sub(HALF_DAY),
             REFRESH => {}
             EXTEND => {
-                self.ask(cx);
+                self.confirm_extension(cx);
                 return true;
             }
             _ => return self.list.act(action),
@@ -219,9 +224,12 @@ impl Screen<Instructor> for ExtendScreen {
             }
             Message::Changed(result) => {
                 if let Some(Made::ExtendForOutage(answer)) = self.change.finish(request, result.map(|made| *made), cx) {
-                    cx.toast(Tone::Good, format!("{}; the audit trail says which.", dates(answer.moved.len())));
+                    cx.toast(
+                        Tone::Good,
+                        format!("{}; the audit trail says which.", describe_moved(answer.moved.len())),
+                    );
                     cx.pop();
-                } else if self.change.failure().is_some_and(|failure| failure.is_for("STALE_REVISION")) {
+                } else if self.change.failure().is_some_and(|failure| failure.has_reason("STALE_REVISION")) {
                     self.load(cx);
                 }
             }
@@ -242,46 +250,47 @@ impl Screen<Instructor> for ExtendScreen {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, "More time after an outage", true);
-        let (look, span) = (canvas.look, |seconds: u32| text::span(seconds.into()));
-        let theme = look.theme;
+        let (ctx, span) = (canvas.ctx, |seconds: u32| text::span(seconds.into()));
+        let theme = ctx.theme;
         let reach = match self.extension.reach_seconds {
             0 => "dates in it".to_owned(),
             seconds => format!("dates up to {} after it", span(seconds)),
         };
-        let times =
-            format!("Outage: {} to {}", look.time(self.outage.started_at_ms), look.time(self.outage.ended_at_ms));
+        let times = format!("Outage: {} to {}", ctx.time(self.outage.started_at_ms), ctx.time(self.outage.ended_at_ms));
         let more = format!("{} more for {reach}", span(self.extension.extra_seconds));
         let more = text::wrapped(&more, inner.width, theme.title);
-        let below = canvas.above(inner, more.chain(text::wrapped(&times, inner.width, theme.dim)));
+        let below = canvas.header(inner, more.chain(text::wrapped(&times, inner.width, theme.dim)));
         self.list.view(below, canvas);
     }
 }
 
-/// Returns whose dates move.
-fn whose(it: &v1::MovedDates) -> String {
-    match &it.student {
+/// Describes who the moved dates apply to: a student, a section or everyone.
+fn target_label(row: &v1::MovedDates) -> String {
+    match &row.student {
         Some(student) => words::name(Some(student)),
-        None if it.section.is_empty() => "everyone".into(),
-        None => format!("all of {}", it.section),
+        None if row.section.is_empty() => "everyone".into(),
+        None => format!("all of {}", row.section),
     }
 }
 
 fn moved_columns() -> Vec<Column<v1::MovedDates>> {
     type Row = v1::MovedDates;
     vec![
-        Column::new("assignment", Width::Fixed(12), |it: &Row, _| Line::raw(it.assignment_slug.clone()))
+        Column::new("assignment", Width::Fixed(12), |row: &Row, _| Line::raw(row.assignment_slug.clone()))
             .sorted_by(|a, b| a.assignment_slug.cmp(&b.assignment_slug)),
-        Column::new("for", Width::Fixed(14), |it: &Row, _| Line::raw(whose(it)))
-            .keep(1)
-            .sorted_by(|a, b| whose(a).cmp(&whose(b))),
-        Column::new("due", Width::Fixed(17), |it: &Row, look| Line::raw(look.optional_time(it.due_at_ms))).keep(3),
-        Column::new("due then", Width::Fixed(17), |it: &Row, look| {
-            Line::styled(look.optional_time(it.new_due_at_ms), look.theme.title)
+        Column::new("for", Width::Fixed(14), |row: &Row, _| Line::raw(target_label(row)))
+            .drop_order(1)
+            .sorted_by(|a, b| target_label(a).cmp(&target_label(b))),
+        Column::new("due", Width::Fixed(17), |row: &Row, ctx| Line::raw(ctx.optional_time(row.due_at_ms)))
+            .drop_order(3),
+        Column::new("due then", Width::Fixed(17), |row: &Row, ctx| {
+            Line::styled(ctx.optional_time(row.new_due_at_ms), ctx.theme.title)
         }),
-        Column::new("closes", Width::Fixed(17), |it: &Row, look| Line::raw(look.optional_time(it.lock_at_ms))).keep(4),
-        Column::new("closes then", Width::Fixed(17), |it: &Row, look| {
-            Line::styled(look.optional_time(it.new_lock_at_ms), look.theme.title)
+        Column::new("closes", Width::Fixed(17), |row: &Row, ctx| Line::raw(ctx.optional_time(row.lock_at_ms)))
+            .drop_order(4),
+        Column::new("closes then", Width::Fixed(17), |row: &Row, ctx| {
+            Line::styled(ctx.optional_time(row.new_lock_at_ms), ctx.theme.title)
         })
-        .keep(2),
+        .drop_order(2),
     ]
 }

@@ -1,4 +1,4 @@
-//! The people of a course: the roster, and changing it.
+//! A course's roster, and the forms for enrolling people, changing enrolments and issuing one-time codes.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
@@ -11,7 +11,7 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::codes::CodesScreen;
-use super::fields::{Choice, choice, chosen, listed, reason};
+use super::fields::{Choice, choice, chosen, reason, split_commas};
 use super::form::FormScreen;
 use super::join_codes::JoinCodes;
 use super::listing::{Listing, Rows, screen_of};
@@ -36,9 +36,9 @@ const STATES: [Choice<v1::EnrollmentState>; 4] = [
     ("deleted", "removed; the work is kept", v1::EnrollmentState::Deleted),
 ];
 
-/// The people of a course.
+/// The list of people enrolled in a course.
 pub struct People {
-    /// Its slug.
+    /// The course's slug.
     pub course: String,
 }
 
@@ -47,8 +47,8 @@ impl Listing for People {
     type Value = Vec<v1::Enrollment>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Enrollment, v1::EventKind::Account];
-    const ON_A_ROW: &'static [Action] = &[OPEN, ROLE];
-    const NO_ROW: &'static str = "No person is selected.";
+    const ROW_ACTIONS: &'static [Action] = &[OPEN, ROLE];
+    const NO_SELECTION_MESSAGE: &'static str = "No person is selected.";
 
     fn scope(&self) -> &'static Scope {
         &actions::PEOPLE_SCOPE
@@ -59,7 +59,7 @@ impl Listing for People {
         let empty = "No people yet. Press a to add someone, or i to import a roster.";
         let table = Table::new(columns(), key, empty);
         List::new(
-            table.also_found_by(|it| format!("{}\n{}", words::username(it.person.as_ref()), it.sis_user_id)),
+            table.extra_filter_text(|it| format!("{}\n{}", words::username(it.person.as_ref()), it.sis_user_id)),
             "the people",
         )
     }
@@ -83,7 +83,7 @@ impl Listing for People {
         Effect::Read(Read::People(self.course.clone()))
     }
 
-    fn answer(message: Message) -> Option<Result<Self::Value, Failure>> {
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
         if let Message::People(people) = message { Some(people) } else { None }
     }
 
@@ -108,33 +108,33 @@ impl Listing for People {
         true
     }
 
-    fn known(&self, model: &Model) -> Option<Self::Value> {
-        model.known.people.get(&self.course).cloned()
+    fn cached(&self, model: &Model) -> Option<Self::Value> {
+        model.cache.people.get(&self.course).cloned()
     }
 
-    fn remember(&self, people: &Self::Value, model: &mut Model) {
-        model.known.people.insert(self.course.clone(), people.clone());
+    fn store_in_cache(&self, people: &Self::Value, model: &mut Model) {
+        model.cache.people.insert(self.course.clone(), people.clone());
     }
 }
 
-/// For whom codes are made. Nobody loses one that works unless that is chosen.
+/// Builds the form that asks who should get one-time codes. The default choice leaves working codes untouched.
 fn codes_form(course: &str, selected: Option<&v1::Enrollment>) -> FormScreen {
     let person = selected.filter(|it| !it.activated).and_then(|it| it.person.as_ref());
-    let whom = [
+    let options = [
         Some(("missing", "everyone without a working code".to_owned())),
         person.map(|_| ("selected", format!("{} alone", words::name(person)))),
         Some(("all", "everyone who never signed in".to_owned())),
     ];
-    let form = Form::new([Field::choice("whom", "For", whom.into_iter().flatten())]);
+    let form = Form::new([Field::choice("whom", "For", options.into_iter().flatten())]);
     let (username, course, name) = (words::username(person), course.to_owned(), course.to_owned());
     FormScreen::new(format!("One-time codes for {course}"), "this", form, move |form| {
-        let whom = form.choice("whom");
-        let users = if whom == "selected" { vec![username.clone()] } else { Vec::new() };
-        let request = v1::IssueCodesRequest { users, course: course.clone(), renew: whom == "all" };
+        let recipients = form.choice("whom");
+        let users = if recipients == "selected" { vec![username.clone()] } else { Vec::new() };
+        let request = v1::IssueCodesRequest { users, course: course.clone(), renew: recipients == "all" };
         Ok(Change::IssueCodes(request).into())
     })
     .note("A new code replaces the earlier one.")
-    .done(move |made, cx| {
+    .on_success(move |made, cx| {
         if let Made::IssueCodes(answer) = made {
             cx.push(CodesScreen::new(&name, answer.clone()));
         }
@@ -146,7 +146,7 @@ fn add_form(course: &str) -> FormScreen {
         Field::text("user", "Username").required().hint("of an account; import new people"),
         choice("role", "Role", &ROLES, v1::EnrollmentType::Student),
         Field::text("section", "Section").hint("the course's own, when left empty"),
-        only_field(""),
+        section_limit_field(""),
         Field::toggle("invite", "Invite").hint("they are enrolled once they accept"),
     ]);
     let course = course.to_owned();
@@ -157,12 +157,12 @@ fn add_form(course: &str) -> FormScreen {
             r#type: chosen(form, "role", &ROLES).into(),
             section: form.text("section"),
             more_sections: Vec::new(),
-            only_sections: Some(only(form)).filter(|limit| !limit.sections.is_empty()),
+            only_sections: Some(section_limit(form)).filter(|limit| !limit.sections.is_empty()),
             invite: form.toggle("invite"),
         };
         Ok(Change::Enroll(request).into())
     })
-    .done(|made, cx| {
+    .on_success(|made, cx| {
         if let Made::Enroll(v1::EnrollResponse { enrollment: Some(enrollment) }) = made {
             let name = words::name(enrollment.person.as_ref());
             let verb = if enrollment.state() == v1::EnrollmentState::Invited { "is invited" } else { "is enrolled" };
@@ -171,13 +171,13 @@ fn add_form(course: &str) -> FormScreen {
     })
 }
 
-/// The sections that an assistant is limited to.
-fn only_field(value: &str) -> Field {
+/// Builds the field for the sections that a teaching assistant is limited to.
+fn section_limit_field(value: &str) -> Field {
     Field::text("only", "Sees only").value(value).hint("assistants: sections, with commas; empty: everyone")
 }
 
-fn only(form: &Form) -> v1::SectionLimit {
-    v1::SectionLimit { sections: listed(&form.text("only")) }
+fn section_limit(form: &Form) -> v1::SectionLimit {
+    v1::SectionLimit { sections: split_commas(&form.text("only")) }
 }
 
 fn change_form(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
@@ -185,44 +185,44 @@ fn change_form(course: &str, enrollment: &v1::Enrollment) -> FormScreen {
         choice("role", "Role", &ROLES, enrollment.r#type()),
         choice("state", "State", &STATES, enrollment.state()),
         Field::text("section", "Section").value(&enrollment.section),
-        only_field(&enrollment.only_sections.join(", ")),
+        section_limit_field(&enrollment.only_sections.join(", ")),
         reason().required(),
     ]);
-    // Invited people stay invited unless another state is chosen.
-    let state = chosen(&form, "state", &STATES);
+    // The form has no "invited" option, so send a state only if the user changes the initial choice.
+    let initial_state = chosen(&form, "state", &STATES);
     let (course, before) = (course.to_owned(), enrollment.clone());
     let name = words::name(enrollment.person.as_ref());
     FormScreen::new(format!("Role of {name} in {course}"), "this change", form, move |form| {
         let kind = chosen(form, "role", &ROLES);
         let section = Some(form.text("section")).filter(|section| !section.is_empty() && *section != before.section);
-        // They stay in their other sections.
+        // Changing the main section keeps the person in their other sections.
         let mut more_sections = if section.is_some() { before.more_sections.clone() } else { Vec::new() };
         more_sections.retain(|other| Some(other) != section.as_ref());
         let request = v1::UpdateEnrollmentRequest {
             course: course.clone(),
             user: words::username(before.person.as_ref()),
             r#type: (kind != before.r#type()).then(|| kind.into()),
-            state: Some(chosen(form, "state", &STATES)).filter(|now| *now != state).map(Into::into),
+            state: Some(chosen(form, "state", &STATES)).filter(|now| *now != initial_state).map(Into::into),
             reason: form.text("reason"),
             section,
             more_sections,
-            only_sections: Some(only(form)).filter(|limit| limit.sections != before.only_sections),
+            only_sections: Some(section_limit(form)).filter(|limit| limit.sections != before.only_sections),
             extra_time_percent: None,
         };
         Ok(Change::UpdateEnrollment(request).into())
     })
     .note("The change applies immediately.")
-    .done(|made, cx| {
+    .on_success(|made, cx| {
         if let Made::UpdateEnrollment(v1::UpdateEnrollmentResponse { enrollment: Some(enrollment) }) = made {
             let name = words::name(enrollment.person.as_ref());
-            cx.toast(Tone::Good, format!("{name}: {}, {}.", words::role(enrollment.r#type()), state_words(enrollment)));
+            cx.toast(Tone::Good, format!("{name}: {}, {}.", words::role(enrollment.r#type()), state_label(enrollment)));
         }
     })
 }
 
-/// The state in words.
-fn state_words(it: &v1::Enrollment) -> &'static str {
-    match it.state() {
+/// Returns the display label for an enrolment's state.
+fn state_label(row: &v1::Enrollment) -> &'static str {
+    match row.state() {
         v1::EnrollmentState::Invited => "invited",
         v1::EnrollmentState::Active => "enrolled",
         v1::EnrollmentState::Completed => "completed",
@@ -234,23 +234,23 @@ fn state_words(it: &v1::Enrollment) -> &'static str {
 
 fn columns() -> Vec<Column<v1::Enrollment>> {
     type Row = v1::Enrollment;
-    let signed_in = |it: &Row, look: &RenderContext| {
-        if it.activated { Line::default() } else { Line::styled("never signed in", look.theme.warn) }
+    let signed_in = |row: &Row, ctx: &RenderContext| {
+        if row.activated { Line::default() } else { Line::styled("never signed in", ctx.theme.warn) }
     };
     vec![
-        Column::new("name", Width::Fill(2), |it: &Row, _| Line::raw(words::name(it.person.as_ref())))
-            .least(20)
+        Column::new("name", Width::Fill(2), |row: &Row, _| Line::raw(words::name(row.person.as_ref())))
+            .min_width(20)
             .sorted_by(|a, b| words::name(a.person.as_ref()).cmp(&words::name(b.person.as_ref()))),
-        Column::new("username", Width::Fixed(14), |it: &Row, _| Line::raw(words::username(it.person.as_ref())))
-            .keep(1)
+        Column::new("username", Width::Fixed(14), |row: &Row, _| Line::raw(words::username(row.person.as_ref())))
+            .drop_order(1)
             .sorted_by(|a, b| words::username(a.person.as_ref()).cmp(&words::username(b.person.as_ref()))),
-        Column::new("role", Width::Fixed(10), |it: &Row, _| Line::raw(words::role(it.r#type())))
+        Column::new("role", Width::Fixed(10), |row: &Row, _| Line::raw(words::role(row.r#type())))
             .sorted_by(|a, b| a.r#type.cmp(&b.r#type)),
-        Column::new("state", Width::Fixed(10), |it: &Row, _| Line::raw(state_words(it))).keep(4),
-        Column::new("section", Width::Fixed(10), |it: &Row, _| Line::raw(section_of(it))).keep(5),
-        Column::new("", Width::Fixed(15), signed_in).keep(2).sorted_by(|a, b| a.activated.cmp(&b.activated)),
-        Column::new("e-mail", Width::Fill(2), |it: &Row, look| Line::styled(it.email.clone(), look.theme.dim))
-            .least(22)
-            .keep(6),
+        Column::new("state", Width::Fixed(10), |row: &Row, _| Line::raw(state_label(row))).drop_order(4),
+        Column::new("section", Width::Fixed(10), |row: &Row, _| Line::raw(section_of(row))).drop_order(5),
+        Column::new("", Width::Fixed(15), signed_in).drop_order(2).sorted_by(|a, b| a.activated.cmp(&b.activated)),
+        Column::new("e-mail", Width::Fill(2), |row: &Row, ctx| Line::styled(row.email.clone(), ctx.theme.dim))
+            .min_width(22)
+            .drop_order(6),
     ]
 }

@@ -1,4 +1,4 @@
-//! Choosing files of this machine for a field of a form.
+//! The screen for choosing local files for a form field.
 
 use std::cell::RefCell;
 use std::path::{Path, PathBuf};
@@ -18,28 +18,28 @@ use crate::effects::Message;
 use crate::model::Model;
 use crate::program::{Cx, Instructor};
 
-/// The chosen files, for the screen below.
+/// The slot through which the chosen files are passed back to the form.
 pub type Picked = Rc<RefCell<Vec<PathBuf>>>;
 
-/// The picker.
+/// A file picker that stores the chosen files in a `Picked` slot and then closes.
 pub struct PickScreen {
     picker: FilePicker,
     picked: Picked,
-    /// The listing that is awaited: one of an older directory, or its failure, is of no use.
-    listing: RequestId,
+    /// The latest directory listing request. Results of earlier requests, including errors, are ignored.
+    listing_request: RequestId,
 }
 
 impl PickScreen {
-    /// Begins in this directory.
+    /// Creates a picker that starts in the directory `start`.
     pub fn new(start: &Path, picked: Picked) -> Self {
         let home = std::env::var_os("HOME").map_or_else(|| PathBuf::from("/"), PathBuf::from);
-        Self { picker: FilePicker::new(start, home), picked, listing: RequestId::default() }
+        Self { picker: FilePicker::new(start, home), picked, listing_request: RequestId::default() }
     }
 
-    /// Asks for the directory that the picker wants.
-    fn list(&mut self, cx: &mut Cx<'_>) {
+    /// Requests a directory listing if the picker needs one.
+    fn request_listing(&mut self, cx: &mut Cx<'_>) {
         if let Some(dir) = self.picker.wants() {
-            self.listing = cx.kit(KitWork::List(dir));
+            self.listing_request = cx.kit(KitWork::List(dir));
         }
     }
 
@@ -62,12 +62,12 @@ impl Screen<Instructor> for PickScreen {
     }
 
     fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.list(cx);
+        self.request_listing(cx);
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         let used = self.picker.act(action);
-        self.list(cx);
+        self.request_listing(cx);
         if !used && *action == OPEN {
             self.choose(cx);
             return true;
@@ -83,21 +83,21 @@ impl Screen<Instructor> for PickScreen {
         Some(&mut self.picker)
     }
 
-    fn used(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
         if outcome == Outcome::Chosen {
             self.choose(cx);
         }
-        self.list(cx);
+        self.request_listing(cx);
     }
 
     fn received(&mut self, _request: RequestId, _message: Message, _cx: &mut Cx<'_>) {}
 
-    fn answered(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
+    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
         if let KitAnswer::Listed(listing) = answer
-            && request == self.listing
+            && request == self.listing_request
         {
             self.picker.listed(listing);
-            self.list(cx);
+            self.request_listing(cx);
         }
     }
 

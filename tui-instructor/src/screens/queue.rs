@@ -1,4 +1,4 @@
-//! The submissions of an assignment: what waits for a grade, and everyone else.
+//! The grading queue, which lists each student's submission and grade for one assignment.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, REFRESH, Scope};
@@ -20,21 +20,23 @@ use super::checker::CheckerScreen;
 use super::graders::Graders;
 use super::grading::{GradingScreen, Preview};
 use super::listing::screen_of;
-use super::overrides::Asked;
+use super::overrides::ExtensionLoader;
 use super::rubric::RubricScreen;
 use super::words;
-use crate::actions::{self, EDIT_ASSIGNMENT, GRADERS, HIDE, MINE, OVERRIDE, POST, POST_ONE, RUBRIC, TESTS, UNGRADED};
+use crate::actions::{
+    self, EDIT_ASSIGNMENT, GRADERS, HIDE, MY_STUDENTS_ONLY, OVERRIDE, POST, POST_ONE, RUBRIC, TESTS, UNGRADED,
+};
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::{AssignmentRef, Model, WorkRef, names};
 use crate::program::{Cx, Instructor};
 
-/// The text of a course without students.
-const NOBODY: &str = "This course has no students yet.";
+/// The message shown when the course has no students.
+const NO_STUDENTS: &str = "This course has no students yet.";
 
-/// Cells of the bar that shows how much is graded.
-const PROGRESS: usize = 10;
+/// The width of the grading progress bar, in cells.
+const PROGRESS_BAR_WIDTH: usize = 10;
 
-/// The submissions of an assignment.
+/// Lists an assignment's submissions, and lets the user start grading and post or hide grades.
 pub struct QueueScreen {
     hw: AssignmentRef,
     course_id: Option<String>,
@@ -43,34 +45,35 @@ pub struct QueueScreen {
     ungraded_only: bool,
     mine_only: bool,
     posting: ConfirmedChange<Change>,
-    /// Whether the change that is under way hides grades.
-    hides: bool,
-    excepting: Asked,
+    /// Whether the pending change hides grades rather than posting them.
+    is_hiding: bool,
+    extension_loader: ExtensionLoader,
     preview: Preview,
 }
 
 impl QueueScreen {
-    /// Of an assignment that a list knows.
+    /// Creates the queue for an assignment. The assignment may be incomplete, since it is reloaded when the screen
+    /// opens.
     pub fn new(assignment: v1::Assignment) -> Self {
         let hw = AssignmentRef { course: assignment.course_slug.clone(), assignment: assignment.slug.clone() };
         let course_id = Some(assignment.course_id.clone()).filter(|id| !id.is_empty());
         let username = |row: &v1::SubmissionSummary| words::username(row.submitter.as_ref());
-        let table = Table::new(columns(), username, NOBODY).also_found_by(username);
+        let table = Table::new(columns(), username, NO_STUDENTS).extra_filter_text(username);
         Self {
             hw,
             course_id,
-            assignment: LiveQuery::known(Some(assignment)),
+            assignment: LiveQuery::with_value(Some(assignment)),
             list: List::new(table, "the submissions"),
             ungraded_only: false,
             mine_only: false,
             posting: ConfirmedChange::default(),
-            hides: false,
-            excepting: Asked::default(),
+            is_hiding: false,
+            extension_loader: ExtensionLoader::default(),
             preview: Preview::default(),
         }
     }
 
-    /// With nothing in it at first but what waits for a grade.
+    /// Starts with the list filtered to submissions that need a grade.
     #[must_use]
     pub fn ungraded_only(self) -> Self {
         Self { ungraded_only: true, ..self }
@@ -86,10 +89,10 @@ impl QueueScreen {
     }
 
     fn load_assignment(&mut self, cx: &mut Cx<'_>) {
-        self.assignment.ask(cx, Effect::Read(Read::Assignment(self.hw.clone())));
+        self.assignment.load(cx, Effect::Read(Read::Assignment(self.hw.clone())));
     }
 
-    /// Returns the selected student's work, if there is some.
+    /// Returns the selected student's work, or `None` if they haven't submitted anything.
     fn selected_work(&self) -> Option<WorkRef> {
         let row = self.list.selected().filter(|row| row.attempts > 0)?;
         Some(WorkRef { hw: self.hw.clone(), user: words::username(row.submitter.as_ref()) })
@@ -103,23 +106,24 @@ impl QueueScreen {
         self.assignment.value().is_some_and(|it| it.names_hidden)
     }
 
-    /// All submissions, whatever is shown of them.
+    /// Returns all submissions, including those hidden by a filter.
     fn rows(&self) -> &[v1::SubmissionSummary] {
         self.list.value().map(Vec::as_slice).unwrap_or_default()
     }
 
-    /// Shows only what is wanted: to grade, or to be graded by the person.
-    fn narrow(&mut self, model: &Model) {
+    /// Filters the list according to `ungraded_only` and `mine_only`.
+    fn apply_filters(&mut self, model: &Model) {
         let (ungraded, mine) = (self.ungraded_only, self.mine_only);
         let me = model.me.as_ref().map(|me| me.username.clone()).unwrap_or_default();
         let is_mine = move |row: &v1::SubmissionSummary| words::username(row.graded_by.as_ref()) == me;
-        let nobody = match (ungraded, mine) {
-            (false, false) => NOBODY,
+        let empty_message = match (ungraded, mine) {
+            (false, false) => NO_STUDENTS,
             (true, true) => "None of your students' work needs a grade. Press w or y to show more.",
             (true, false) => "No work needs a grade. Press w to show all students.",
             (false, true) => "No students are assigned to you. Press y to show all.",
         };
-        self.list.keep_only(move |row| (!ungraded || words::needs_grading(row)) && (!mine || is_mine(row)), nobody);
+        self.list
+            .keep_only(move |row| (!ungraded || words::needs_grading(row)) && (!mine || is_mine(row)), empty_message);
     }
 
     fn grade(&self, cx: &mut Cx<'_>) {
@@ -130,7 +134,7 @@ impl QueueScreen {
         }
     }
 
-    fn ask_post(&mut self, hide: bool, cx: &mut Cx<'_>) {
+    fn confirm_post_all(&mut self, hide: bool, cx: &mut Cx<'_>) {
         let rows = self.rows();
         let grades = rows.iter().filter_map(|row| row.grade.as_ref());
         let (posted, hidden): (Vec<&v1::Grade>, Vec<&v1::Grade>) = grades.partition(|grade| grade.posted);
@@ -138,107 +142,115 @@ impl QueueScreen {
         let confirm = if hide {
             Confirm {
                 question: format!("Hide the grades of {} ({title})?", self.hw.assignment),
-                consequence: format!("{} will no longer see their score and feedback.", people(posted.len())),
+                consequence: format!("{} will no longer see their score and feedback.", count_students(posted.len())),
                 yes: "hide".into(),
             }
         } else {
             let ungraded = rows.iter().filter(|row| words::needs_grading(row)).count();
-            let rest = if ungraded > 0 { format!(" Not graded yet: {}.", people(ungraded)) } else { String::new() };
-            // This is permanent, because people cannot forget what they have seen.
+            let rest =
+                if ungraded > 0 { format!(" Not graded yet: {}.", count_students(ungraded)) } else { String::new() };
+            // Warn that posting ends anonymous grading for good: graders can't forget the names.
             let names = if self.names_hidden() { " Graders will then see the names." } else { "" };
             Confirm {
                 question: format!("Post the grades of {} ({title})?", self.hw.assignment),
-                consequence: format!("{} will see their score and feedback.{rest}{names}", people(hidden.len())),
+                consequence: format!(
+                    "{} will see their score and feedback.{rest}{names}",
+                    count_students(hidden.len())
+                ),
                 yes: "post".into(),
             }
         };
-        self.ask(confirm, Vec::new(), hide, cx);
+        self.confirm_post(confirm, Vec::new(), hide, cx);
     }
 
-    /// Shows the selected student's grade to them, or hides it, after a question: it cannot be unseen, and the same key
-    /// goes to the previous student while grading.
-    fn ask_post_one(&mut self, cx: &mut Cx<'_>) {
+    /// Posts or hides the selected student's grade. Asks for confirmation first, because a student can't unsee a grade
+    /// and the same key means "previous student" on the grading screen.
+    fn confirm_post_one(&mut self, cx: &mut Cx<'_>) {
         let Some(row) = self.list.selected() else { return };
         let hide = row.grade.as_ref().is_some_and(|grade| grade.posted);
-        let of = format!("the grade of {} in {}?", words::name(row.submitter.as_ref()), self.hw.assignment);
+        let subject = format!("the grade of {} in {}?", words::name(row.submitter.as_ref()), self.hw.assignment);
         let confirm = if hide {
             Confirm {
-                question: format!("Hide {of}"),
+                question: format!("Hide {subject}"),
                 consequence: "They will no longer see their score and feedback.".into(),
                 yes: "hide".into(),
             }
         } else {
             Confirm {
-                question: format!("Post {of}"),
+                question: format!("Post {subject}"),
                 consequence: "They will see their score and feedback.".into(),
                 yes: "post".into(),
             }
         };
         let user = words::username(row.submitter.as_ref());
-        self.ask(confirm, vec![user], hide, cx);
+        self.confirm_post(confirm, vec![user], hide, cx);
     }
 
-    /// Asks before the grades of `users` are posted or hidden; everyone's, where none is named.
-    fn ask(&mut self, confirm: Confirm, users: Vec<String>, hide: bool, cx: &mut Cx<'_>) {
+    /// Asks for confirmation, then posts or hides the grades of `users`. An empty list means all students.
+    fn confirm_post(&mut self, confirm: Confirm, users: Vec<String>, hide: bool, cx: &mut Cx<'_>) {
         let AssignmentRef { course, assignment } = self.hw.clone();
-        self.hides = hide;
+        self.is_hiding = hide;
         self.posting.ask(confirm, Change::PostGrades(v1::PostGradesRequest { course, assignment, users, hide }), cx);
     }
 
-    /// Gives the selected student an extension.
-    fn except(&mut self, cx: &mut Cx<'_>) {
+    /// Opens the extension form for the selected student.
+    fn open_extension_form(&mut self, cx: &mut Cx<'_>) {
         if let Some(student) = self.list.selected().and_then(|row| row.submitter.clone()) {
-            self.excepting.ask(self.hw.clone(), student, cx);
+            self.extension_loader.load(self.hw.clone(), student, cx);
         }
     }
 
-    fn posted(&mut self, request: RequestId, result: Result<Box<Made>, Failure>, cx: &mut Cx<'_>) {
+    fn finish_posting(&mut self, request: RequestId, result: Result<Box<Made>, Failure>, cx: &mut Cx<'_>) {
         let Some(made) = self.posting.finish(request, result.map(|made| *made), cx) else { return };
         if let Made::PostGrades(answer) = made {
-            let done = if self.hides { "hidden" } else { "posted" };
+            let done = if self.is_hiding { "hidden" } else { "posted" };
             cx.toast(Tone::Good, format!("{} {done}.", text::count(answer.changed, "grade")));
         }
         self.load(cx);
     }
 
-    /// Returns what the assignment is, and how far its grading is.
-    fn head(&self, room: u16, look: &RenderContext) -> Vec<Line<'static>> {
-        let theme = look.theme;
+    /// Returns the header, which shows the assignment's points, due date and grading progress.
+    fn header_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let theme = ctx.theme;
         let settings = self.settings();
         let mut facts = vec![lectern_cli::text::with_points(settings.points_possible)];
         match settings.due_at_ms {
-            Some(due) => facts.extend([format!("due {}", look.distance(due)), look.time_and_zone(due)]),
+            Some(due) => facts.extend([format!("due {}", ctx.relative_time(due)), ctx.time_and_zone(due)]),
             None => facts.push("no due date".into()),
         }
         facts.push(if settings.published { "published" } else { "NOT published" }.into());
         if self.names_hidden() {
             facts.push("anonymous until posted".into());
         }
-        let mut lines = look.facts(facts.into_iter().map(|fact| Span::styled(fact, theme.dim)), room);
+        let mut lines = ctx.facts(facts.into_iter().map(|fact| Span::styled(fact, theme.dim)), width);
         if self.list.value().is_some() {
-            lines.extend(look.facts(self.sums(look), room));
+            lines.extend(ctx.facts(self.progress_spans(ctx), width));
         }
         lines
     }
 
-    fn sums(&self, look: &RenderContext) -> Vec<Span<'static>> {
-        let theme = look.theme;
+    fn progress_spans(&self, ctx: &RenderContext) -> Vec<Span<'static>> {
+        let theme = ctx.theme;
         let rows = self.rows();
         let submitted = rows.iter().filter(|row| row.attempts > 0).count();
-        // While names are hidden, those who submitted nothing are not in the list.
+        // During anonymous grading, the list omits students who haven't submitted.
         let counts = self.assignment.value().and_then(|it| it.counts).unwrap_or_default();
         let hidden = if self.names_hidden() { usize::try_from(counts.students).unwrap_or(0) } else { 0 };
         let students = rows.len().max(hidden);
-        // Somebody who submitted again has a grade, and waits for another one.
+        // A student who resubmitted has an old grade but needs a new one, so doesn't count as graded.
         let graded = rows.iter().filter(|row| row.grade.is_some() && !words::needs_grading(row)).count();
         let posted = rows.iter().filter(|row| row.grade.as_ref().is_some_and(|grade| grade.posted)).count();
         let waiting = rows.iter().filter(|row| words::needs_grading(row)).count();
         let all = graded + waiting;
-        // Something that is graded is seen in the bar, and something that is not.
-        let filled = if waiting == 0 { PROGRESS } else { (graded * PROGRESS / all).max(usize::from(graded > 0)) };
-        let bar = look.glyphs.full.repeat(filled) + &look.glyphs.empty.repeat(PROGRESS - filled) + " ";
+        // Fill at least one cell once anything is graded, and leave at least one empty until everything is.
+        let filled = if waiting == 0 {
+            PROGRESS_BAR_WIDTH
+        } else {
+            (graded * PROGRESS_BAR_WIDTH / all).max(usize::from(graded > 0))
+        };
+        let bar = ctx.glyphs.full.repeat(filled) + &ctx.glyphs.empty.repeat(PROGRESS_BAR_WIDTH - filled) + " ";
         let progress = if all == 0 { "nothing graded".to_owned() } else { format!("{graded} of {all} graded") };
-        let bar = if look.plain || all == 0 { String::new() } else { bar };
+        let bar = if ctx.plain || all == 0 { String::new() } else { bar };
         vec![
             Span::styled(format!("{bar}{progress}"), if waiting > 0 { theme.text } else { theme.good }),
             Span::styled(format!("{waiting} to grade"), if waiting > 0 { theme.accent } else { theme.good }),
@@ -248,7 +260,7 @@ impl QueueScreen {
     }
 }
 
-fn people(count: usize) -> String {
+fn count_students(count: usize) -> String {
     match count {
         0 => "No students".into(),
         _ => text::count(count as u64, "student"),
@@ -265,12 +277,12 @@ impl Screen<Instructor> for QueueScreen {
     }
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
-        let on_their_way = model.grading.under_way(&self.hw);
-        let has =
+        let saves_in_flight = model.grading.saves_in_flight(&self.hw);
+        let has_grade =
             |posted: bool| self.rows().iter().any(|row| row.grade.as_ref().is_some_and(|grade| grade.posted == posted));
         match *action {
-            // An assignment opened from a notification or a search is known by name only: its points would be missing,
-            // and its form empty.
+            // When opened from a notification or a search, the assignment has only a name until it loads. Grading needs
+            // its points, and the edit form needs its settings.
             OPEN | EDIT_ASSIGNMENT if self.assignment.value().is_none_or(|it| it.settings.is_none()) => {
                 Some("The assignment is not loaded yet.".into())
             }
@@ -288,29 +300,30 @@ impl Screen<Instructor> for QueueScreen {
             POST | HIDE | POST_ONE if self.posting.is_under_way() => {
                 Some("The last change is still being saved.".into())
             }
-            POST if on_their_way > 0 => {
-                Some(format!("{} still being saved. Try again in a moment.", text::count(on_their_way as u64, "grade")))
-            }
-            POST if !has(false) && !has(true) => Some("Nothing is graded yet.".into()),
-            POST if !has(false) => Some("All grades are posted already.".into()),
-            HIDE if !has(true) => Some("No grade is posted.".into()),
+            POST if saves_in_flight > 0 => Some(format!(
+                "{} still being saved. Try again in a moment.",
+                text::count(saves_in_flight as u64, "grade")
+            )),
+            POST if !has_grade(false) && !has_grade(true) => Some("Nothing is graded yet.".into()),
+            POST if !has_grade(false) => Some("All grades are posted already.".into()),
+            HIDE if !has_grade(true) => Some("No grade is posted.".into()),
             _ => None,
         }
     }
 
     fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.narrow(cx.model);
-        self.list.knows(cx.model.known.submissions.get(&self.hw).cloned());
+        self.apply_filters(cx.model);
+        self.list.set_cached(cx.model.cache.submissions.get(&self.hw).cloned());
         self.load(cx);
-        // The settings offer the course's groups. They are not loaded if the person came from the list of work to
-        // grade.
-        if !cx.model.known.policies.contains_key(&self.hw.course) {
+        // The assignment form needs the course's assignment groups, which aren't cached yet if the user came from the
+        // list of work to grade.
+        if !cx.model.cache.policies.contains_key(&self.hw.course) {
             cx.request(Effect::Read(Read::Policy(self.hw.course.clone())));
         }
     }
 
     fn resumed(&mut self, cx: &mut Cx<'_>) {
-        self.list.knows(cx.model.known.submissions.get(&self.hw).cloned());
+        self.list.set_cached(cx.model.cache.submissions.get(&self.hw).cloned());
         self.load(cx);
     }
 
@@ -319,12 +332,12 @@ impl Screen<Instructor> for QueueScreen {
             OPEN => self.grade(cx),
             UNGRADED => {
                 self.ungraded_only = !self.ungraded_only;
-                self.narrow(cx.model);
+                self.apply_filters(cx.model);
             }
-            POST => self.ask_post(false, cx),
-            HIDE => self.ask_post(true, cx),
-            POST_ONE => self.ask_post_one(cx),
-            OVERRIDE => self.except(cx),
+            POST => self.confirm_post_all(false, cx),
+            HIDE => self.confirm_post_all(true, cx),
+            POST_ONE => self.confirm_post_one(cx),
+            OVERRIDE => self.open_extension_form(cx),
             EDIT_ASSIGNMENT => {
                 if let Some(assignment) = self.assignment.value() {
                     cx.push(assignment_form::edit(assignment, cx.model));
@@ -332,9 +345,9 @@ impl Screen<Instructor> for QueueScreen {
             }
             TESTS => cx.push(CheckerScreen::new(self.hw.clone())),
             GRADERS => cx.push(screen_of(Graders { hw: self.hw.clone() })),
-            MINE => {
+            MY_STUDENTS_ONLY => {
                 self.mine_only = !self.mine_only;
-                self.narrow(cx.model);
+                self.apply_filters(cx.model);
             }
             RUBRIC => cx.push(RubricScreen::new(self.hw.clone())),
             REFRESH => self.load(cx),
@@ -355,23 +368,24 @@ impl Screen<Instructor> for QueueScreen {
         Some(&mut self.list)
     }
 
-    fn used(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_>) {
         if outcome == Outcome::Chosen {
-            self.attempt(&OPEN, cx);
+            self.try_act(&OPEN, cx);
         }
         self.preview.select(self.selected_work(), cx);
     }
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
         match message {
-            Message::Paused => self.preview.paused(request, self.selected_work(), cx),
+            Message::Paused => self.preview.on_debounce_elapsed(request, self.selected_work(), cx),
             Message::Submissions(hw, mut result) => {
                 if let Ok(rows) = &mut result {
-                    cx.model.heard_submissions(&hw, rows);
+                    cx.model.set_submissions(&hw, rows);
                 }
                 self.list.finish(request, result);
                 self.preview.select(self.selected_work(), cx);
-                // Each by itself: an answer to one that asked for the other again would go on for ever.
+                // Reload only the rows. If each response reloaded both the rows and the assignment, the two requests
+                // would trigger each other forever.
                 if self.list.is_stale() {
                     self.load_rows(cx);
                 }
@@ -382,9 +396,9 @@ impl Screen<Instructor> for QueueScreen {
                     self.load_assignment(cx);
                 }
             }
-            Message::Policy(course, Ok(policy)) => drop(cx.model.known.policies.insert(course, policy)),
-            Message::Changed(result) => self.posted(request, result, cx),
-            Message::Overrides(result) => self.excepting.finish(request, result, cx),
+            Message::Policy(course, Ok(policy)) => drop(cx.model.cache.policies.insert(course, policy)),
+            Message::Changed(result) => self.finish_posting(request, result, cx),
+            Message::Overrides(result) => self.extension_loader.finish(request, result, cx),
             _ => {}
         }
     }
@@ -402,15 +416,15 @@ impl Screen<Instructor> for QueueScreen {
     }
 
     fn wakes_at(&self, _model: &Model, now_ms: i64) -> Option<i64> {
-        self.settings().due_at_ms.map(|due| text::distance_changes_at(due, now_ms))
+        self.settings().due_at_ms.map(|due| text::relative_time_changes_at(due, now_ms))
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let (left, beside) = self.preview.beside(area, canvas.look);
-        let area = match (beside, self.list.selected()) {
-            (Some(beside), Some(row)) => {
+        let (left, preview_area) = self.preview.split_area(area, canvas.ctx);
+        let area = match (preview_area, self.list.selected()) {
+            (Some(preview_area), Some(row)) => {
                 let name = words::name(row.submitter.as_ref());
-                self.preview.view(model, self.selected_work().as_ref(), &name, beside, canvas);
+                self.preview.view(model, self.selected_work().as_ref(), &name, preview_area, canvas);
                 left
             }
             _ => area,
@@ -423,7 +437,7 @@ impl Screen<Instructor> for QueueScreen {
             (false, false) => title,
         };
         let inner = canvas.pane(area, &title, true);
-        let below = canvas.above(inner, self.head(inner.width, canvas.look));
+        let below = canvas.header(inner, self.header_lines(inner.width, canvas.ctx));
         self.list.view(below, canvas);
     }
 }
@@ -431,31 +445,31 @@ impl Screen<Instructor> for QueueScreen {
 fn columns() -> Vec<Column<v1::SubmissionSummary>> {
     type Row = v1::SubmissionSummary;
     vec![
-        Column::new("student", Width::Fill(2), |row: &Row, look| {
-            Line::raw(names::in_column(row.submitter.as_ref(), look.glyphs.ellipsis))
+        Column::new("student", Width::Fill(2), |row: &Row, ctx| {
+            Line::raw(names::in_column(row.submitter.as_ref(), ctx.glyphs.ellipsis))
         })
-        .least(20)
+        .min_width(20)
         .sorted_by(|a, b| words::name(a.submitter.as_ref()).cmp(&words::name(b.submitter.as_ref()))),
-        Column::new("submitted", Width::Fixed(11), |row: &Row, look| words::submitted(row, look))
-            .keep(1)
+        Column::new("submitted", Width::Fixed(11), |row: &Row, ctx| words::submitted(row, ctx))
+            .drop_order(1)
             .sorted_by(|a, b| (a.missing, a.late, a.state).cmp(&(b.missing, b.late, b.state))),
-        Column::new("when", Width::Fixed(17), |row: &Row, look| Line::raw(look.optional_time(row.submitted_at_ms)))
-            .keep(2)
+        Column::new("when", Width::Fixed(17), |row: &Row, ctx| Line::raw(ctx.optional_time(row.submitted_at_ms)))
+            .drop_order(2)
             .sorted_by(|a, b| a.submitted_at_ms.cmp(&b.submitted_at_ms)),
-        Column::new("tries", Width::Fixed(5), |row: &Row, _| Line::raw(row.attempts.to_string())).right().keep(3),
-        Column::new("score", Width::Fixed(7), |row: &Row, look| words::grade(row.grade.as_ref(), look))
+        Column::new("tries", Width::Fixed(5), |row: &Row, _| Line::raw(row.attempts.to_string())).right().drop_order(3),
+        Column::new("score", Width::Fixed(7), |row: &Row, ctx| words::grade(row.grade.as_ref(), ctx))
             .right()
             .sorted_by(|a, b| {
                 let score = |row: &Row| row.grade.as_ref().map(|grade| grade.score);
                 score(a).cmp(&score(b))
             }),
-        Column::new("", Width::Fixed(8), |row: &Row, look| {
+        Column::new("", Width::Fixed(8), |row: &Row, ctx| {
             if words::needs_grading(row) {
-                // By a rubric, some criteria have their score.
+                // Grading has begun if some rubric criteria already have a score.
                 let is_begun = !row.marked.is_empty();
-                Line::styled(if is_begun { "begun" } else { "to grade" }, look.theme.accent)
+                Line::styled(if is_begun { "begun" } else { "to grade" }, ctx.theme.accent)
             } else {
-                words::posted(row.grade.as_ref(), look)
+                words::posted(row.grade.as_ref(), ctx)
             }
         }),
     ]

@@ -1,4 +1,5 @@
-//! A quiz from the staff's chair: how each item did, who took it, and what is asked, in the person's own editor.
+//! The staff's quiz screen. It shows statistics for each question and the students' attempts, and opens the quiz's
+//! settings in the user's editor.
 
 use lectern_cli::quiz;
 use lectern_items::{read_quiz, write_quiz};
@@ -17,56 +18,56 @@ use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
 use super::detail::DetailScreen;
-use super::writing::Writing;
+use super::writing::ExternalEdit;
 use super::{quiz_form, words};
 use crate::actions::{self, EDIT, REGRADE_ITEM, SWITCH_RESULTS};
 use crate::commands::item::first_line;
-use crate::commands::{hundredths, share};
+use crate::commands::{format_share, format_two_decimals};
 use crate::effects::{Change, Effect, Made, Message, QuizResults, Read};
 use crate::model::{AssignmentRef, Model, WorkRef};
 use crate::program::{Cx, Instructor};
 
-/// The quiz.
+/// Shows a quiz's results, either by question or by attempt.
 pub struct QuizScreen {
     hw: AssignmentRef,
     results: LiveQuery<QuizResults>,
     items: Table<v1::ItemStatistics>,
     attempts: Table<v1::QuizAttempt>,
-    in_attempts: bool,
-    settings: Writing<v1::Quiz>,
-    /// The attempt that is opened once it is here.
-    opening: Option<RequestId>,
+    showing_attempts: bool,
+    settings: ExternalEdit<v1::Quiz>,
+    /// The in-flight request for an attempt. The attempt opens when the response arrives.
+    attempt_request: Option<RequestId>,
     change: ConfirmedChange<Change>,
 }
 
 impl QuizScreen {
-    /// A quiz by its place.
+    /// Creates the screen for the quiz with the given course and assignment slugs.
     pub fn new(hw: AssignmentRef) -> Self {
         Self {
             hw,
             results: LiveQuery::default(),
-            items: items(),
-            attempts: attempts(),
-            in_attempts: false,
-            settings: Writing::default(),
-            opening: None,
+            items: questions_table(),
+            attempts: attempts_table(),
+            showing_attempts: false,
+            settings: ExternalEdit::default(),
+            attempt_request: None,
             change: ConfirmedChange::default(),
         }
     }
 
     fn load(&mut self, cx: &mut Cx<'_>) {
-        self.results.ask(cx, Effect::Read(Read::Quiz(self.hw.clone())));
+        self.results.load(cx, Effect::Read(Read::Quiz(self.hw.clone())));
     }
 
     fn table(&mut self) -> &mut dyn Part {
-        if self.in_attempts { &mut self.attempts } else { &mut self.items }
+        if self.showing_attempts { &mut self.attempts } else { &mut self.items }
     }
 
-    /// Asks for the selected attempt with its questions; it is shown with the answer.
+    /// Requests the selected attempt and its questions. The attempt opens when the response arrives.
     fn open(&mut self, cx: &mut Cx<'_>) {
-        if let Some(it) = self.attempts.selected() {
-            let place = WorkRef { hw: self.hw.clone(), user: words::username(it.student.as_ref()) };
-            self.opening = Some(cx.request(Effect::Read(Read::QuizAttempt(place, it.attempt))));
+        if let Some(selected) = self.attempts.selected() {
+            let work = WorkRef { hw: self.hw.clone(), user: words::username(selected.student.as_ref()) };
+            self.attempt_request = Some(cx.request(Effect::Read(Read::QuizAttempt(work, selected.attempt))));
         }
     }
 
@@ -85,7 +86,7 @@ impl QuizScreen {
         self.settings.open(results.quiz.clone(), text_of, cx);
     }
 
-    fn take(&mut self, quiz: v1::Quiz, text: String, cx: &mut Cx<'_>) {
+    fn save_edited(&mut self, quiz: v1::Quiz, text: String, cx: &mut Cx<'_>) {
         match read_quiz(&text) {
             Ok(settings) if Some(&settings) == quiz.settings.as_ref() => {}
             Ok(settings) => {
@@ -96,16 +97,16 @@ impl QuizScreen {
                     base_revision: quiz.revision,
                     reason: String::new(),
                 };
-                self.settings.keep(quiz, text);
+                self.settings.keep_draft(quiz, text);
                 self.change.send(Change::SetQuiz(request), cx);
             }
             Err(problem) => self.settings.reject(quiz, text, &problem.to_string(), cx),
         }
     }
 
-    fn facts(&self, room: u16, look: &RenderContext) -> Vec<Line<'static>> {
+    fn header_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
         let Some(QuizResults { quiz, statistics, attempts }) = self.results.value() else { return Vec::new() };
-        let theme = look.theme;
+        let theme = ctx.theme;
         let running = attempts.iter().filter(|it| it.state() == QuizAttemptState::InProgress).count();
         let mut first = vec![
             Span::styled(text::clean(&quiz.title), theme.title),
@@ -119,8 +120,8 @@ impl QuizScreen {
             format!("{running} under way"),
             format!("mean of first attempts {mean} of {possible}"),
         ];
-        let mut lines = look.facts(first, room);
-        lines.extend(look.facts(second.map(|fact| Span::styled(fact, theme.dim)), room));
+        let mut lines = ctx.facts(first, width);
+        lines.extend(ctx.facts(second.map(|fact| Span::styled(fact, theme.dim)), width));
         lines
     }
 }
@@ -138,11 +139,13 @@ impl Screen<Instructor> for QuizScreen {
         match *action {
             EDIT if self.results.value().is_none() => Some("The quiz is not loaded yet.".into()),
             EDIT if self.change.is_under_way() => Some("The last change is still being saved.".into()),
-            OPEN if self.in_attempts && self.attempts.selected().is_none() => Some("No attempt is selected.".into()),
-            OPEN | REGRADE_ITEM if !self.in_attempts && self.items.selected().is_none() => {
+            OPEN if self.showing_attempts && self.attempts.selected().is_none() => {
+                Some("No attempt is selected.".into())
+            }
+            OPEN | REGRADE_ITEM if !self.showing_attempts && self.items.selected().is_none() => {
                 Some("No question has been answered yet.".into())
             }
-            REGRADE_ITEM if self.in_attempts => Some("Press tab and select a question first.".into()),
+            REGRADE_ITEM if self.showing_attempts => Some("Press tab and select a question first.".into()),
             _ => None,
         }
     }
@@ -158,8 +161,8 @@ impl Screen<Instructor> for QuizScreen {
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match *action {
             EDIT => self.edit(cx),
-            SWITCH_RESULTS => self.in_attempts = !self.in_attempts,
-            OPEN if self.in_attempts => self.open(cx),
+            SWITCH_RESULTS => self.showing_attempts = !self.showing_attempts,
+            OPEN if self.showing_attempts => self.open(cx),
             OPEN | REGRADE_ITEM => self.regrade(cx),
             REFRESH => self.load(cx),
             _ => return self.table().act(action),
@@ -168,7 +171,7 @@ impl Screen<Instructor> for QuizScreen {
     }
 
     fn part(&self) -> Option<&dyn Part> {
-        Some(if self.in_attempts { &self.attempts } else { &self.items })
+        Some(if self.showing_attempts { &self.attempts } else { &self.items })
     }
 
     fn part_mut(&mut self) -> Option<&mut dyn Part> {
@@ -189,7 +192,7 @@ impl Screen<Instructor> for QuizScreen {
                 }
             }
             Message::QuizAttempt(result) => {
-                if self.opening.take_if(|asked| *asked == request).is_none() {
+                if self.attempt_request.take_if(|asked| *asked == request).is_none() {
                     return;
                 }
                 match result {
@@ -199,19 +202,19 @@ impl Screen<Instructor> for QuizScreen {
             }
             Message::Changed(result) => {
                 if let Some(Made::SetQuiz(set)) = self.change.finish(request, result.map(|made| *made), cx) {
-                    self.settings = Writing::default();
+                    self.settings = ExternalEdit::default();
                     cx.toast(Tone::Good, format!("It asks for {} points.", text::points(set.points_possible)));
                     self.load(cx);
                 }
-                self.settings.refused(self.change.failure());
+                self.settings.handle_failure(self.change.failure());
             }
             _ => {}
         }
     }
 
-    fn answered(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
-        if let Some((quiz, text)) = self.settings.answered(request, answer, cx) {
-            self.take(quiz, text, cx);
+    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
+        if let Some((quiz, text)) = self.settings.finish(request, answer, cx) {
+            self.save_edited(quiz, text, cx);
         }
     }
 
@@ -227,11 +230,13 @@ impl Screen<Instructor> for QuizScreen {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let title = if self.in_attempts { "Attempts" } else { "Questions" };
+        let title = if self.showing_attempts { "Attempts" } else { "Questions" };
         let inner = canvas.pane(area, title, true);
-        let Some(room) = placeholders::room(self.results.remote(), "the quiz", inner, canvas) else { return };
-        let below = canvas.above(room, self.facts(room.width, canvas.look));
-        if self.in_attempts {
+        let Some(content) = placeholders::draw_load_state(self.results.remote(), "the quiz", inner, canvas) else {
+            return;
+        };
+        let below = canvas.header(content, self.header_lines(content.width, canvas.ctx));
+        if self.showing_attempts {
             self.attempts.view(below, canvas, true);
         } else {
             self.items.view(below, canvas, true);
@@ -239,67 +244,71 @@ impl Screen<Instructor> for QuizScreen {
     }
 }
 
-/// One attempt: its questions with what was answered, and what that gave.
+/// Builds the screen that shows one attempt's questions, answers and points.
 fn attempt_screen(attempt: &v1::QuizAttempt, now_ms: i64) -> DetailScreen {
-    let facts = vec![("Student", words::name(attempt.student.as_ref())), ("Attempt", quiz::standing(attempt, now_ms))];
+    let facts =
+        vec![("Student", words::name(attempt.student.as_ref())), ("Attempt", quiz::attempt_status(attempt, now_ms))];
     let screen = DetailScreen::new("Attempt", facts, quiz::describe_questions(&attempt.questions));
-    screen.at("Begun", attempt.started_at_ms)
+    screen.with_time("Begun", attempt.started_at_ms)
 }
 
-fn items() -> Table<v1::ItemStatistics> {
+fn questions_table() -> Table<v1::ItemStatistics> {
     let columns = vec![
-        Column::new("no.", Width::Fixed(5), |it: &v1::ItemStatistics, _| Line::raw(it.item.to_string())).right(),
-        Column::new("asks", Width::Fill(1), |it: &v1::ItemStatistics, _| Line::raw(first_line(&it.prompt))).least(24),
-        Column::new("asked", Width::Fixed(5), |it: &v1::ItemStatistics, _| Line::raw(it.asked.to_string()))
+        Column::new("no.", Width::Fixed(5), |row: &v1::ItemStatistics, _| Line::raw(row.item.to_string())).right(),
+        Column::new("asks", Width::Fill(1), |row: &v1::ItemStatistics, _| Line::raw(first_line(&row.prompt)))
+            .min_width(24),
+        Column::new("asked", Width::Fixed(5), |row: &v1::ItemStatistics, _| Line::raw(row.asked.to_string()))
             .right()
-            .keep(2),
-        Column::new("right", Width::Fixed(6), |it: &v1::ItemStatistics, _| Line::raw(share(it.right, it.asked)))
-            .right()
-            .sorted_by(|a, b| (a.right * b.asked.max(1)).cmp(&(b.right * a.asked.max(1)))),
-        Column::new("discrim.", Width::Fixed(8), |it: &v1::ItemStatistics, look| match it.discrimination {
-            Some(it) if it < 0 => Line::styled(hundredths(it), look.theme.bad),
-            Some(it) => Line::raw(hundredths(it)),
-            None => Line::styled(look.glyphs.dash, look.theme.dim),
+            .drop_order(2),
+        Column::new("right", Width::Fixed(6), |row: &v1::ItemStatistics, _| {
+            Line::raw(format_share(row.right, row.asked))
+        })
+        .right()
+        .sorted_by(|a, b| (a.right * b.asked.max(1)).cmp(&(b.right * a.asked.max(1)))),
+        Column::new("discrim.", Width::Fixed(8), |row: &v1::ItemStatistics, ctx| match row.discrimination {
+            Some(index) if index < 0 => Line::styled(format_two_decimals(index), ctx.theme.bad),
+            Some(index) => Line::raw(format_two_decimals(index)),
+            None => Line::styled(ctx.glyphs.dash, ctx.theme.dim),
         })
         .right()
         .sorted_by(|a, b| a.discrimination.cmp(&b.discrimination)),
-        Column::new("chosen", Width::Fixed(22), |it: &v1::ItemStatistics, look| {
-            let counts: Vec<String> = (1..).zip(&it.chosen).map(|(at, count)| format!("{at}: {count}")).collect();
-            Line::styled(counts.join(", "), look.theme.dim)
+        Column::new("chosen", Width::Fixed(22), |row: &v1::ItemStatistics, ctx| {
+            let counts: Vec<String> = (1..).zip(&row.chosen).map(|(at, count)| format!("{at}: {count}")).collect();
+            Line::styled(counts.join(", "), ctx.theme.dim)
         })
-        .keep(3),
+        .drop_order(3),
     ];
-    Table::new(columns, |it| format!("{} {}", it.item, it.version), "No attempts yet.")
+    Table::new(columns, |row| format!("{} {}", row.item, row.version), "No attempts yet.")
 }
 
-fn attempts() -> Table<v1::QuizAttempt> {
-    let state = |it: &v1::QuizAttempt, look: &RenderContext| match (it.state(), it.timed_out) {
-        (QuizAttemptState::InProgress, _) => Line::styled("under way", look.theme.warn),
-        _ if it.waits_for_marking > 0 => Line::styled("to be marked", look.theme.accent),
+fn attempts_table() -> Table<v1::QuizAttempt> {
+    let state = |row: &v1::QuizAttempt, ctx: &RenderContext| match (row.state(), row.timed_out) {
+        (QuizAttemptState::InProgress, _) => Line::styled("under way", ctx.theme.warn),
+        _ if row.waits_for_marking > 0 => Line::styled("to be marked", ctx.theme.accent),
         (_, true) => Line::raw("time was over"),
         (_, false) => Line::raw("submitted"),
     };
-    let name = |it: &v1::QuizAttempt| it.student.clone().unwrap_or_default();
+    let name = |row: &v1::QuizAttempt| row.student.clone().unwrap_or_default();
     let columns = vec![
-        Column::new("student", Width::Fixed(10), move |it: &v1::QuizAttempt, _| Line::raw(name(it).username))
+        Column::new("student", Width::Fixed(10), move |row: &v1::QuizAttempt, _| Line::raw(name(row).username))
             .sorted_by(move |a, b| name(a).username.cmp(&name(b).username)),
-        Column::new("name", Width::Fill(1), move |it: &v1::QuizAttempt, _| Line::raw(text::clean(&name(it).name)))
-            .keep(3),
-        Column::new("attempt", Width::Fixed(7), |it: &v1::QuizAttempt, _| Line::raw(it.attempt.to_string()))
+        Column::new("name", Width::Fill(1), move |row: &v1::QuizAttempt, _| Line::raw(text::clean(&name(row).name)))
+            .drop_order(3),
+        Column::new("attempt", Width::Fixed(7), |row: &v1::QuizAttempt, _| Line::raw(row.attempt.to_string()))
             .right()
-            .keep(1),
+            .drop_order(1),
         Column::new("state", Width::Fixed(13), state),
-        Column::new("answered", Width::Fixed(8), |it: &v1::QuizAttempt, _| {
-            Line::raw(format!("{}/{}", it.questions_answered, it.questions_total))
+        Column::new("answered", Width::Fixed(8), |row: &v1::QuizAttempt, _| {
+            Line::raw(format!("{}/{}", row.questions_answered, row.questions_total))
         })
         .right()
-        .keep(2),
-        Column::new("score", Width::Fixed(6), |it: &v1::QuizAttempt, look| match it.score {
+        .drop_order(2),
+        Column::new("score", Width::Fixed(6), |row: &v1::QuizAttempt, ctx| match row.score {
             Some(score) => Line::raw(text::points(score)),
-            None => Line::styled(look.glyphs.dash, look.theme.dim),
+            None => Line::styled(ctx.glyphs.dash, ctx.theme.dim),
         })
         .right()
         .sorted_by(|a, b| a.score.cmp(&b.score)),
     ];
-    Table::new(columns, move |it| format!("{} {}", name(it).username, it.attempt), "Nobody has begun it.")
+    Table::new(columns, move |row| format!("{} {}", name(row).username, row.attempt), "Nobody has begun it.")
 }

@@ -1,4 +1,4 @@
-//! A new quiz of items of the bank, and an item of a quiz that is scored otherwise.
+//! Forms for creating a quiz from the question bank and for regrading a quiz question.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -12,25 +12,25 @@ use lectern_tui_kit::widgets::form::{Field, Form};
 
 use super::assignment_form::{self, dates};
 use super::course_form::{check_slug, zone_of};
-use super::fields::{Choice, check_number, choice, chosen, names, number, reason};
-use super::form::{FormScreen, Refusal};
+use super::fields::{Choice, check_number, choice, chosen, number, reason, split_names};
+use super::form::{FieldError, FormScreen};
 use crate::commands::quiz;
 use crate::effects::{Change, Made};
 use crate::model::{AssignmentRef, Model};
 
-/// Numbers of the items that are marked in the bank, in the order in which they were.
-pub type Marked = Rc<RefCell<Vec<u32>>>;
+/// The numbers of the questions selected in the question bank, in order of selection.
+pub type SelectedQuestions = Rc<RefCell<Vec<u32>>>;
 
-/// When students see something of their attempts.
-const WHEN: [Choice<ResultsWhen>; 3] = [
+/// The choices for when students see their scores or the right answers.
+const RESULTS_WHEN: [Choice<ResultsWhen>; 3] = [
     ("attempt", "after each attempt", ResultsWhen::AfterAttempt),
     ("close", "when it closes", ResultsWhen::AfterClose),
     ("never", "never", ResultsWhen::Never),
 ];
 
-/// A new quiz of the marked items.
-pub fn create(course: &str, marked: &Marked, model: &Model) -> FormScreen {
-    let items: Vec<String> = marked.borrow().iter().map(u32::to_string).collect();
+/// Builds the form for creating a quiz, prefilled with the selected questions.
+pub fn create(course: &str, selected: &SelectedQuestions, model: &Model) -> FormScreen {
+    let items: Vec<String> = selected.borrow().iter().map(u32::to_string).collect();
     let form = Form::new([
         Field::text("slug", "Short name").required().hint("such as quiz1; it never changes").check(check_slug),
         Field::text("title", "Title").required(),
@@ -43,12 +43,12 @@ pub fn create(course: &str, marked: &Marked, model: &Model) -> FormScreen {
         Field::points("points", "Points each").hint("empty: as in the bank"),
         Field::text("time", "Time").hint("such as 45m; empty: no limit").check(|typed| parse_span(typed).map(drop)),
         Field::text("attempts", "Attempts").value("1").hint("empty: any number").check(check_number),
-        Field::beginning("unlock", "Opens"),
+        Field::start_date("unlock", "Opens"),
         Field::date("due", "Due"),
         Field::date("lock", "Closes").hint("2026-10-01 23:59 or +3d; empty: when the course ends"),
-        choice("scores", "Scores", &WHEN, ResultsWhen::AfterAttempt),
-        choice("answers", "Right answers", &WHEN, ResultsWhen::AfterClose),
-        // Authors of questions often write the right answer first.
+        choice("scores", "Scores", &RESULTS_WHEN, ResultsWhen::AfterAttempt),
+        choice("answers", "Right answers", &RESULTS_WHEN, ResultsWhen::AfterClose),
+        // Shuffle by default, because authors often write the right answer first.
         Field::toggle("shuffle-options", "Shuffle options").value("true"),
         Field::toggle("shuffle-questions", "Shuffle questions"),
         Field::toggle("exam", "Exam"),
@@ -56,33 +56,33 @@ pub fn create(course: &str, marked: &Marked, model: &Model) -> FormScreen {
         Field::toggle("published", "Published").value("true"),
     ]);
     let (course, zone) = (course.to_owned(), zone_of(course, model));
-    let marked = Marked::clone(marked);
+    let selected = SelectedQuestions::clone(selected);
     let is_weighted = assignment_form::is_weighted(model, &course);
     let is_uncounted = Rc::new(Cell::new(false));
-    let counts = Rc::clone(&is_uncounted);
+    let uncounted_flag = Rc::clone(&is_uncounted);
     FormScreen::new("New quiz", "the new quiz", form, move |form| {
         let hw = AssignmentRef { course: course.clone(), assignment: form.text("slug") };
-        counts.set(is_weighted && form.choice("group").is_empty());
-        Ok(Change::CreateQuiz { hw, settings: settings(form)?, asked: asked(form)? }.into())
+        uncounted_flag.set(is_weighted && form.choice("group").is_empty());
+        Ok(Change::CreateQuiz { hw, settings: assignment_settings(form)?, asked: quiz_settings(form)? }.into())
     })
     .zone(zone)
     .note(
         "During an exam nobody can post, practise or ask the tutor. Press e on the quiz to change its other settings.",
     )
-    .done(move |made, cx| {
+    .on_success(move |made, cx| {
         if let Made::SetQuiz(set) = made {
-            marked.borrow_mut().clear();
-            let words = format!("Quiz created, for {} points.", text::points(set.points_possible));
+            selected.borrow_mut().clear();
+            let message = format!("Quiz created, for {} points.", text::points(set.points_possible));
             if is_uncounted.get() {
                 let why = "It counts for nothing: it is in no group, and groups have weights here.";
-                return cx.toast(Tone::Bad, format!("{words} {why}"));
+                return cx.toast(Tone::Bad, format!("{message} {why}"));
             }
-            cx.toast(Tone::Good, words);
+            cx.toast(Tone::Good, message);
         }
     })
 }
 
-fn settings(form: &Form) -> Result<v1::AssignmentSettings, Refusal> {
+fn assignment_settings(form: &Form) -> Result<v1::AssignmentSettings, FieldError> {
     let [unlock_at_ms, due_at_ms, lock_at_ms] = dates(form)?;
     Ok(v1::AssignmentSettings {
         title: form.text("title"),
@@ -92,13 +92,13 @@ fn settings(form: &Form) -> Result<v1::AssignmentSettings, Refusal> {
         allowed_attempts: number(form, "attempts"),
         published: form.toggle("published"),
         group: form.choice("group").to_owned(),
-        ..quiz::fresh()
+        ..quiz::default_settings()
     })
 }
 
-fn asked(form: &Form) -> Result<v1::QuizSettings, Refusal> {
-    let refusal = |field, why: &str| Refusal { field, why: why.into() };
-    let items = names(&form.text("items")).iter().map(|item| item.parse()).collect::<Result<Vec<u32>, _>>();
+fn quiz_settings(form: &Form) -> Result<v1::QuizSettings, FieldError> {
+    let refusal = |field, why: &str| FieldError { field, message: why.into() };
+    let items = split_names(&form.text("items")).iter().map(|item| item.parse()).collect::<Result<Vec<u32>, _>>();
     let items = items.map_err(|_| refusal("items", "Type numbers, such as 3 1 7."))?;
     let points = form.points("points").unwrap_or(0);
     let entries = match form.text("draw").parse() {
@@ -116,13 +116,13 @@ fn asked(form: &Form) -> Result<v1::QuizSettings, Refusal> {
     };
     let time = match &*form.text("time") {
         "" => 0,
-        typed => parse_span(typed).map_err(|why| Refusal { field: "time", why })?,
+        typed => parse_span(typed).map_err(|message| FieldError { field: "time", message })?,
     };
     Ok(v1::QuizSettings {
         entries,
         time_limit_seconds: time,
-        scores: chosen(form, "scores", &WHEN).into(),
-        answers: chosen(form, "answers", &WHEN).into(),
+        scores: chosen(form, "scores", &RESULTS_WHEN).into(),
+        answers: chosen(form, "answers", &RESULTS_WHEN).into(),
         shuffle_options: form.toggle("shuffle-options"),
         shuffle_questions: form.toggle("shuffle-questions"),
         exam: form.toggle("exam"),
@@ -131,7 +131,7 @@ fn asked(form: &Form) -> Result<v1::QuizSettings, Refusal> {
     })
 }
 
-/// The ways to correct an item's score.
+/// The choices for how to regrade a question.
 const RULES: [Choice<RegradeRule>; 4] = [
     ("also", "accept another answer", RegradeRule::AlsoRight),
     ("full", "give all students full points", RegradeRule::FullPoints),
@@ -139,7 +139,7 @@ const RULES: [Choice<RegradeRule>; 4] = [
     ("none", "score it as written", RegradeRule::None),
 ];
 
-/// An item of a quiz is scored otherwise, in all attempts.
+/// Builds the form for regrading a question in all attempts of a quiz.
 pub fn regrade(hw: &AssignmentRef, item: &v1::ItemStatistics) -> FormScreen {
     let is_typed = item.options.is_empty();
     let hint = if is_typed { "an answer, as it is typed" } else { "numbers of options, such as 2 or 1,3" };
@@ -158,7 +158,8 @@ pub fn regrade(hw: &AssignmentRef, item: &v1::ItemStatistics) -> FormScreen {
         let mut regrade = v1::ItemRegrade { item: number, version, rule: rule.into(), ..Default::default() };
         if rule == RegradeRule::AlsoRight {
             let kind = if is_typed { ItemKind::ShortText } else { ItemKind::Choices };
-            let right = parse_answer(kind, &form.text("right")).map_err(|why| Refusal { field: "right", why })?;
+            let right =
+                parse_answer(kind, &form.text("right")).map_err(|message| FieldError { field: "right", message })?;
             (regrade.options, regrade.text) = (right.chosen, right.text);
         }
         let request = v1::RegradeItemRequest {
@@ -170,7 +171,7 @@ pub fn regrade(hw: &AssignmentRef, item: &v1::ItemStatistics) -> FormScreen {
         Ok(Change::RegradeItem(request).into())
     })
     .note(notes.join("\n"))
-    .done(|made, cx| {
+    .on_success(|made, cx| {
         if let Made::RegradeItem(done) = made {
             let more = if done.more { ", and more are being scored" } else { "" };
             cx.toast(Tone::Good, format!("{} changed{more}.", text::count(done.changed, "score")));

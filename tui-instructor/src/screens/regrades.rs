@@ -1,14 +1,14 @@
-//! Regrade requests of a course: what is open and for whom it waits; grant, deny, give to somebody else.
+//! The list of a course's regrade requests, and the forms for granting, denying and reassigning them.
 
 use lectern_cli::format::regrade_state;
 use lectern_cli::format::{parse_points, points};
-use lectern_cli::regrade::{scores, team, waits_for};
+use lectern_cli::regrade::{reviewer, scores, team};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::Tone;
-use lectern_tui_kit::shared::talk::{Role, ThreadScreen};
+use lectern_tui_kit::shared::discussion::{Role, ThreadScreen};
 use lectern_tui_kit::text;
 use lectern_tui_kit::widgets::form::{Field, Form};
 use lectern_tui_kit::widgets::list::List;
@@ -16,31 +16,31 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use super::form::{FormScreen, Refusal, Work};
+use super::form::{FieldError, FormAction, FormScreen};
 use super::grading::GradingScreen;
 use super::listing::{Listing, Rows};
 use super::words;
-use crate::actions::{self, DENY, GRANT, MINE_ONLY, ROUTE, SEE_WORK};
+use crate::actions::{self, DENY, GRANT, MINE_ONLY, REASSIGN, SEE_WORK};
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::AssignmentRef;
 use crate::program::Cx;
 
-/// The text of an empty list.
+/// The message shown when the list is empty.
 const NO_REQUESTS: &str = "No regrade requests in this course.";
 
-/// The regrade requests of a course.
+/// The list of a course's regrade requests.
 pub struct Regrades {
     course: String,
     mine_only: bool,
 }
 
 impl Regrades {
-    /// Of the course `course`.
+    /// Creates the list for the course with the given slug.
     pub fn new(course: &str) -> Self {
         Self { course: course.to_owned(), mine_only: false }
     }
 
-    fn see_work(&self, thread: &v1::Thread, cx: &mut Cx<'_>) {
+    fn open_submission(&self, thread: &v1::Thread, cx: &mut Cx<'_>) {
         let hw = AssignmentRef { course: self.course.clone(), assignment: thread.assignment_slug.clone() };
         let possible = thread.regrade.as_ref().map_or(0, |regrade| regrade.points_possible);
         let students = thread.author.iter().cloned().collect();
@@ -54,8 +54,8 @@ impl Listing for Regrades {
 
     const EVENTS: &'static [v1::EventKind] =
         &[v1::EventKind::Enrollment, v1::EventKind::Grade, v1::EventKind::ReadState, v1::EventKind::Thread];
-    const ON_A_ROW: &'static [Action] = &[OPEN, GRANT, DENY, ROUTE, SEE_WORK];
-    const NO_ROW: &'static str = "No request is selected.";
+    const ROW_ACTIONS: &'static [Action] = &[OPEN, GRANT, DENY, REASSIGN, SEE_WORK];
+    const NO_SELECTION_MESSAGE: &'static str = "No request is selected.";
 
     fn scope(&self) -> &'static Scope {
         &actions::REGRADES_SCOPE
@@ -71,8 +71,8 @@ impl Listing for Regrades {
     }
 
     fn heading(&self, _rows: &Rows<Self>) -> String {
-        let what = if self.mine_only { "Regrade requests that wait for you" } else { "Regrade requests" };
-        format!("{what} in {}", self.course)
+        let label = if self.mine_only { "Regrade requests that wait for you" } else { "Regrade requests" };
+        format!("{label} in {}", self.course)
     }
 
     fn course(&self) -> Option<&str> {
@@ -83,13 +83,13 @@ impl Listing for Regrades {
         Effect::Read(Read::Regrades(self.course.clone()))
     }
 
-    fn answer(message: Message) -> Option<Result<Self::Value, Failure>> {
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
         if let Message::Regrades(requests) = message { Some(requests) } else { None }
     }
 
     fn disabled(&self, action: &Action, rows: &Rows<Self>) -> Option<String> {
-        let decided = rows.selected().filter(|thread| active(thread).is_none());
-        let decided = decided.filter(|_| matches!(*action, GRANT | DENY | ROUTE));
+        let decided = rows.selected().filter(|thread| open_regrade(thread).is_none());
+        let decided = decided.filter(|_| matches!(*action, GRANT | DENY | REASSIGN));
         decided.map(|thread| {
             format!("This request is already {}.", regrade_state(&thread.regrade.clone().unwrap_or_default()))
         })
@@ -100,19 +100,19 @@ impl Listing for Regrades {
         match *action {
             SEE_WORK => {
                 if let Some(thread) = thread {
-                    self.see_work(thread, cx);
+                    self.open_submission(thread, cx);
                 }
             }
             GRANT | DENY => {
                 if let Some(thread) = thread
-                    && let Some(regrade) = active(thread)
+                    && let Some(regrade) = open_regrade(thread)
                 {
-                    cx.push(decision(thread, regrade, *action == GRANT));
+                    cx.push(decision_form(thread, regrade, *action == GRANT));
                 }
             }
-            ROUTE => {
+            REASSIGN => {
                 if let Some(thread) = thread {
-                    cx.push(routing(thread));
+                    cx.push(reassign_form(thread));
                 }
             }
             MINE_ONLY => {
@@ -138,23 +138,23 @@ impl Listing for Regrades {
         let regrades = || requests.iter().filter_map(|thread| thread.regrade.as_ref());
         let open = regrades().filter(|it| it.state() == v1::RegradeState::Active).count();
         let mine = regrades().filter(|it| it.mine).count();
-        let theme = canvas.look.theme;
+        let theme = canvas.ctx.theme;
         let sums = [
             Span::styled(format!("{open} open"), if open > 0 { theme.warn } else { theme.good }),
             Span::styled(format!("{mine} for you"), if mine > 0 { theme.accent } else { theme.dim }),
         ];
-        let below = canvas.above(area, canvas.look.facts(sums, area.width));
+        let below = canvas.header(area, canvas.ctx.facts(sums, area.width));
         rows.view(below, canvas);
     }
 }
 
-/// Returns what is asked for, while nothing is decided.
-fn active(thread: &v1::Thread) -> Option<&v1::Regrade> {
+/// Returns the thread's regrade request if it is still undecided.
+fn open_regrade(thread: &v1::Thread) -> Option<&v1::Regrade> {
     thread.regrade.as_ref().filter(|regrade| regrade.state() == v1::RegradeState::Active)
 }
 
-/// Granting and denying takes words for the student.
-fn decision(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> FormScreen {
+/// Builds the form for granting or denying a regrade request. Both require a message to the student.
+fn decision_form(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> FormScreen {
     let who = words::name(thread.author.as_ref());
     let mut fields = Vec::new();
     if grant {
@@ -167,24 +167,24 @@ fn decision(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> FormScre
     let verb = if grant { "Grant" } else { "Deny" };
     FormScreen::new(format!("{verb}: {} of {who}", thread.assignment_slug), "this", Form::new(fields), move |form| {
         let score = if grant {
-            Some(parse_points(&form.text("score")).map_err(|why| Refusal { field: "score", why })?)
+            Some(parse_points(&form.text("score")).map_err(|message| FieldError { field: "score", message })?)
         } else {
             None
         };
         let (course, body) = (course.clone(), form.text("body"));
         let request = v1::DecideRegradeRequest { course, number, grant, body, score, grade_revision: revision };
-        Ok(Work::from(Change::DecideRegrade(request)))
+        Ok(FormAction::from(Change::DecideRegrade(request)))
     })
-    .about(Read::Regrades(thread.course_slug.clone()), move |message, _, _| {
-        let Message::Regrades(Ok(now)) = message else { return None };
-        let thread = now.iter().find(|it| it.number == number)?;
-        Some(decision(thread, active(thread)?, grant))
+    .on_conflict(Read::Regrades(thread.course_slug.clone()), move |message, _, _| {
+        let Message::Regrades(Ok(latest)) = message else { return None };
+        let thread = latest.iter().find(|it| it.number == number)?;
+        Some(decision_form(thread, open_regrade(thread)?, grant))
     })
     .note(match team(regrade) {
         team if grant && !team.is_empty() => format!("A decision is final. The new score is also that of {team}."),
         _ => "A decision is final. The student sees it with the score before and after.".into(),
     })
-    .done(|made, cx| {
+    .on_success(|made, cx| {
         if let Made::DecideRegrade(v1::DecideRegradeResponse { thread: Some(thread) }) = made {
             let regrade = thread.regrade.clone().unwrap_or_default();
             cx.toast(Tone::Good, format!("{}: {}.", text::clean(&thread.title), regrade_state(&regrade)));
@@ -192,24 +192,24 @@ fn decision(thread: &v1::Thread, regrade: &v1::Regrade, grant: bool) -> FormScre
     })
 }
 
-/// To whom a request goes instead.
-fn routing(thread: &v1::Thread) -> FormScreen {
+/// Builds the form for reassigning a regrade request to another staff member.
+fn reassign_form(thread: &v1::Thread) -> FormScreen {
     let field = Field::text("user", "To").hint("a username of the staff; empty: the course's instructors");
     let (course, number) = (thread.course_slug.clone(), thread.number);
     FormScreen::new(format!("Pass on: {}", thread.title), "this", Form::new([field]), move |form| {
         let request = v1::RouteRegradeRequest { course: course.clone(), number, user: form.text("user") };
-        Ok(Work::from(Change::RouteRegrade(request)))
+        Ok(FormAction::from(Change::RouteRegrade(request)))
     })
-    .done(|made, cx| {
+    .on_success(|made, cx| {
         if let Made::RouteRegrade(v1::RouteRegradeResponse { thread: Some(thread) }) = made {
             let regrade = thread.regrade.clone().unwrap_or_default();
-            cx.toast(Tone::Good, format!("Passed on to {}.", waits_for(&regrade)));
+            cx.toast(Tone::Good, format!("Passed on to {}.", reviewer(&regrade)));
         }
     })
 }
 
-/// Returns who asked, and how many of their team have the same grade.
-fn students(thread: &v1::Thread) -> String {
+/// Returns the requester's name, followed by the number of teammates who share the grade, such as `Ada +2`.
+fn requester_label(thread: &v1::Thread) -> String {
     let who = words::name(thread.author.as_ref());
     match thread.regrade.as_ref().map_or(0, |regrade| regrade.team.len()) {
         0 => who,
@@ -218,35 +218,36 @@ fn students(thread: &v1::Thread) -> String {
 }
 
 fn columns() -> Vec<Column<v1::Thread>> {
-    let regrade = |it: &v1::Thread| it.regrade.clone().unwrap_or_default();
+    let regrade = |thread: &v1::Thread| thread.regrade.clone().unwrap_or_default();
     vec![
-        Column::new("#", Width::Fixed(4), |it: &v1::Thread, _| Line::raw(it.number.to_string()))
+        Column::new("#", Width::Fixed(4), |thread: &v1::Thread, _| Line::raw(thread.number.to_string()))
             .right()
             .sorted_by(|a, b| a.number.cmp(&b.number)),
-        Column::new("student", Width::Fill(2), |it: &v1::Thread, _| Line::raw(students(it)))
-            .least(16)
+        Column::new("student", Width::Fill(2), |thread: &v1::Thread, _| Line::raw(requester_label(thread)))
+            .min_width(16)
             .sorted_by(|a, b| words::name(a.author.as_ref()).cmp(&words::name(b.author.as_ref()))),
-        Column::new("about", Width::Fill(2), move |it: &v1::Thread, _| match &*regrade(it).criterion {
-            "" => Line::raw(it.assignment_slug.clone()),
-            criterion => Line::raw(format!("{}: {}", it.assignment_slug, text::clean(criterion))),
+        Column::new("about", Width::Fill(2), move |thread: &v1::Thread, _| match &*regrade(thread).criterion {
+            "" => Line::raw(thread.assignment_slug.clone()),
+            criterion => Line::raw(format!("{}: {}", thread.assignment_slug, text::clean(criterion))),
         })
-        .least(12)
+        .min_width(12)
         .sorted_by(|a, b| a.assignment_slug.cmp(&b.assignment_slug)),
-        Column::new("state", Width::Fixed(9), move |it: &v1::Thread, look| {
-            let regrade = regrade(it);
+        Column::new("state", Width::Fixed(9), move |thread: &v1::Thread, ctx| {
+            let regrade = regrade(thread);
             let active = regrade.state() == v1::RegradeState::Active;
-            Line::styled(regrade_state(&regrade), if active { look.theme.warn } else { look.theme.dim })
+            Line::styled(regrade_state(&regrade), if active { ctx.theme.warn } else { ctx.theme.dim })
         }),
-        Column::new("score", Width::Fixed(16), move |it: &v1::Thread, _| Line::raw(scores(&regrade(it)))).keep(1),
-        Column::new("waits for", Width::Fill(1), move |it: &v1::Thread, look| {
-            let regrade = regrade(it);
-            let style = if regrade.mine { look.theme.accent } else { look.theme.text };
-            Line::styled(if regrade.mine { "you".into() } else { waits_for(&regrade) }, style)
+        Column::new("score", Width::Fixed(16), move |thread: &v1::Thread, _| Line::raw(scores(&regrade(thread))))
+            .drop_order(1),
+        Column::new("waits for", Width::Fill(1), move |thread: &v1::Thread, ctx| {
+            let regrade = regrade(thread);
+            let style = if regrade.mine { ctx.theme.accent } else { ctx.theme.text };
+            Line::styled(if regrade.mine { "you".into() } else { reviewer(&regrade) }, style)
         })
-        .least(11)
-        .keep(2),
-        Column::new("new", Width::Fixed(3), |it: &v1::Thread, look| words::count(it.unread_count, look))
+        .min_width(11)
+        .drop_order(2),
+        Column::new("new", Width::Fixed(3), |thread: &v1::Thread, ctx| words::count(thread.unread_count, ctx))
             .right()
-            .keep(3),
+            .drop_order(3),
     ]
 }

@@ -1,4 +1,4 @@
-//! Work that was sent after its assignment closed: accept it, or decline.
+//! The list of late-work requests, where staff accept or decline work sent after an assignment closed.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
@@ -11,26 +11,26 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::detail::DetailScreen;
-use super::form::{FormScreen, Work};
+use super::form::{FormAction, FormScreen};
 use super::listing::{Listing, Rows, screen_of};
 use super::regrades::Regrades;
 use super::words;
 use crate::actions::{self, ACCEPT, DECLINE, PENDING_ONLY, REGRADES};
-use crate::commands::accepted_in_words;
+use crate::commands::accepted_message;
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::program::Cx;
 
-/// The text of an empty list.
+/// The message shown when the list is empty.
 const NO_REQUESTS: &str = "No late-work requests.";
 
-/// The late-work requests of a course.
+/// The list of a course's late-work requests.
 pub struct Requests {
     course: String,
     pending_only: bool,
 }
 
 impl Requests {
-    /// Of the course `course`.
+    /// Creates the list for the course with the given slug.
     pub fn new(course: &str) -> Self {
         Self { course: course.to_owned(), pending_only: false }
     }
@@ -41,8 +41,8 @@ impl Listing for Requests {
     type Value = Vec<v1::ExtensionRequest>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::ExtensionRequest];
-    const ON_A_ROW: &'static [Action] = &[OPEN, ACCEPT, DECLINE];
-    const NO_ROW: &'static str = "No request is selected.";
+    const ROW_ACTIONS: &'static [Action] = &[OPEN, ACCEPT, DECLINE];
+    const NO_SELECTION_MESSAGE: &'static str = "No request is selected.";
 
     fn scope(&self) -> &'static Scope {
         &actions::REQUESTS_SCOPE
@@ -69,7 +69,7 @@ impl Listing for Requests {
         Effect::Read(Read::Requests(self.course.clone()))
     }
 
-    fn answer(message: Message) -> Option<Result<Self::Value, Failure>> {
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
         if let Message::Requests(requests) = message { Some(requests) } else { None }
     }
 
@@ -83,7 +83,7 @@ impl Listing for Requests {
         match *action {
             ACCEPT | DECLINE => {
                 if let Some(request) = rows.selected() {
-                    cx.push(decision(request, *action == ACCEPT));
+                    cx.push(decision_form(request, *action == ACCEPT));
                 }
             }
             PENDING_ONLY => {
@@ -110,12 +110,12 @@ impl Listing for Requests {
             ("Reason", request.reason.clone()),
         ];
         let facts = facts.into_iter().filter(|(_, value)| !value.is_empty()).collect();
-        let screen =
-            DetailScreen::new("Late-work request", facts, request.text.clone()).at("Sent", request.offered_at_ms);
-        let of = request.clone();
+        let screen = DetailScreen::new("Late-work request", facts, request.text.clone())
+            .with_time("Sent", request.offered_at_ms);
+        let pending = request.clone();
         cx.push(if is_pending(request) {
-            screen.decided_by(&actions::REQUEST_SCOPE, move |action| {
-                matches!(*action, ACCEPT | DECLINE).then(|| decision(&of, *action == ACCEPT))
+            screen.with_actions(&actions::REQUEST_SCOPE, move |action| {
+                matches!(*action, ACCEPT | DECLINE).then(|| decision_form(&pending, *action == ACCEPT))
             })
         } else {
             screen
@@ -124,9 +124,9 @@ impl Listing for Requests {
     }
 }
 
-/// Accepting or declining takes a reason, which the student sees.
-fn decision(request: &v1::ExtensionRequest, accept: bool) -> FormScreen {
-    let (verb, after) = if accept {
+/// Builds the form for accepting or declining a request. The student sees the reason, which is required for declining.
+fn decision_form(request: &v1::ExtensionRequest, accept: bool) -> FormScreen {
+    let (verb, consequence) = if accept {
         ("Accept", "It becomes a submission, at the time it was sent.")
     } else {
         ("Decline", "It is kept and does not count.")
@@ -144,16 +144,16 @@ fn decision(request: &v1::ExtensionRequest, accept: bool) -> FormScreen {
             accept,
             reason: form.text("reason"),
         };
-        Ok(Work::from(Change::DecideExtensionRequest(request)))
+        Ok(FormAction::from(Change::DecideExtensionRequest(request)))
     })
-    .note(after)
-    .done(move |made, cx| {
+    .note(consequence)
+    .on_success(move |made, cx| {
         if let Made::DecideExtensionRequest(answer) = made {
-            let words = match &answer.submission {
-                Some(submission) => accepted_in_words(submission.attempt, &format!(" of {who}"), answer.counted),
+            let message = match &answer.submission {
+                Some(submission) => accepted_message(submission.attempt, &format!(" of {who}"), answer.counted),
                 None => format!("Declined. The work of {who} is kept."),
             };
-            cx.toast(Tone::Good, words);
+            cx.toast(Tone::Good, message);
         }
     })
 }
@@ -174,19 +174,20 @@ fn state(request: &v1::ExtensionRequest) -> &'static str {
 fn columns() -> Vec<Column<v1::ExtensionRequest>> {
     type Row = v1::ExtensionRequest;
     vec![
-        Column::new("student", Width::Fill(2), |it: &Row, _| Line::raw(words::name(it.requester.as_ref())))
-            .least(18)
+        Column::new("student", Width::Fill(2), |row: &Row, _| Line::raw(words::name(row.requester.as_ref())))
+            .min_width(18)
             .sorted_by(|a, b| words::name(a.requester.as_ref()).cmp(&words::name(b.requester.as_ref()))),
-        Column::new("assignment", Width::Fixed(12), |it: &Row, _| Line::raw(it.assignment_slug.clone()))
+        Column::new("assignment", Width::Fixed(12), |row: &Row, _| Line::raw(row.assignment_slug.clone()))
             .sorted_by(|a, b| a.assignment_slug.cmp(&b.assignment_slug)),
-        Column::new("sent", Width::Fixed(17), |it: &Row, look| Line::raw(look.time(it.offered_at_ms)))
-            .keep(1)
+        Column::new("sent", Width::Fixed(17), |row: &Row, ctx| Line::raw(ctx.time(row.offered_at_ms)))
+            .drop_order(1)
             .sorted_by(|a, b| a.offered_at_ms.cmp(&b.offered_at_ms)),
-        Column::new("state", Width::Fixed(8), |it: &Row, look| {
-            let style = if is_pending(it) { look.theme.warn } else { look.theme.dim };
-            Line::styled(state(it), style)
+        Column::new("state", Width::Fixed(8), |row: &Row, ctx| {
+            let style = if is_pending(row) { ctx.theme.warn } else { ctx.theme.dim };
+            Line::styled(state(row), style)
         })
         .sorted_by(|a, b| a.state.cmp(&b.state)),
-        Column::new("note", Width::Fill(2), |it: &Row, look| Line::styled(it.comment.clone(), look.theme.dim)).keep(2),
+        Column::new("note", Width::Fill(2), |row: &Row, ctx| Line::styled(row.comment.clone(), ctx.theme.dim))
+            .drop_order(2),
     ]
 }

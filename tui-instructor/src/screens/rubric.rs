@@ -1,4 +1,4 @@
-//! The rubric of an assignment, and changing it in the person's own editor.
+//! The screen that shows an assignment's rubric.
 
 use crossterm::event::MouseEvent;
 use lectern_cli::rubric;
@@ -16,44 +16,44 @@ use lectern_tui_kit::widgets::markdown::MarkdownView;
 use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 
-use super::writing::Writing;
+use super::writing::ExternalEdit;
 use crate::actions::{self, DELETE, EDIT};
-use crate::commands::set_in_words;
+use crate::commands::describe_rubric_change;
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::{Cx, Instructor};
 
-/// The rubric.
+/// Shows a rubric, and lets the user remove it or edit it in their own editor.
 pub struct RubricScreen {
     hw: AssignmentRef,
     rubric: LiveQuery<v1::Rubric>,
-    shown: MarkdownView,
-    text: Writing<v1::Rubric>,
+    markdown: MarkdownView,
+    editor: ExternalEdit<v1::Rubric>,
     change: ConfirmedChange<Change>,
 }
 
 impl RubricScreen {
-    /// Of an assignment.
+    /// Creates the screen for an assignment's rubric.
     pub fn new(hw: AssignmentRef) -> Self {
         Self {
             hw,
             rubric: LiveQuery::default(),
-            shown: MarkdownView::new(""),
-            text: Writing::default(),
+            markdown: MarkdownView::new(""),
+            editor: ExternalEdit::default(),
             change: ConfirmedChange::default(),
         }
     }
 
     fn load(&mut self, cx: &mut Cx<'_>) {
-        self.rubric.ask(cx, Effect::Read(Read::Rubric(self.hw.clone())));
+        self.rubric.load(cx, Effect::Read(Read::Rubric(self.hw.clone())));
     }
 
     fn criteria(&self) -> &[v1::Criterion] {
         self.rubric.value().map(|rubric| rubric.criteria.as_slice()).unwrap_or_default()
     }
 
-    /// Changes the rubric that was seen.
-    fn change(&self, criteria: Vec<v1::Criterion>, base_revision: u64) -> Change {
+    /// Builds the change that replaces the criteria. `base_revision` is the revision of the rubric that the user saw.
+    fn set_criteria_change(&self, criteria: Vec<v1::Criterion>, base_revision: u64) -> Change {
         Change::SetRubric(v1::SetRubricRequest {
             course: self.hw.course.clone(),
             assignment: self.hw.assignment.clone(),
@@ -71,29 +71,29 @@ impl RubricScreen {
             let criteria = if rubric.criteria.is_empty() { &example } else { &rubric.criteria };
             format!("{help}{}", write_rubric(criteria))
         };
-        let now = self.rubric.value().cloned().unwrap_or_default();
-        self.text.open(now, text_of, cx);
+        let current = self.rubric.value().cloned().unwrap_or_default();
+        self.editor.open(current, text_of, cx);
     }
 
-    fn take(&mut self, rubric: v1::Rubric, text: String, cx: &mut Cx<'_>) {
+    fn save_edited(&mut self, rubric: v1::Rubric, text: String, cx: &mut Cx<'_>) {
         match read_rubric(&text) {
             Ok(criteria) if criteria == rubric.criteria => {}
             Ok(criteria) => {
-                let change = self.change(criteria, rubric.revision);
-                self.text.keep(rubric, text);
+                let change = self.set_criteria_change(criteria, rubric.revision);
+                self.editor.keep_draft(rubric, text);
                 self.change.send(change, cx);
             }
-            Err(problem) => self.text.reject(rubric, text, &problem.to_string(), cx),
+            Err(problem) => self.editor.reject(rubric, text, &problem.to_string(), cx),
         }
     }
 
-    fn ask_remove(&mut self, cx: &mut Cx<'_>) {
+    fn confirm_remove(&mut self, cx: &mut Cx<'_>) {
         let confirm = Confirm {
             question: format!("Remove the rubric of {}?", self.hw.assignment),
             consequence: "Grades are kept. Students no longer see the rubric scores.".into(),
             yes: "remove".into(),
         };
-        let change = self.change(Vec::new(), self.rubric.value().map_or(0, |rubric| rubric.revision));
+        let change = self.set_criteria_change(Vec::new(), self.rubric.value().map_or(0, |rubric| rubric.revision));
         self.change.ask(confirm, change, cx);
     }
 }
@@ -123,27 +123,27 @@ impl Screen<Instructor> for RubricScreen {
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match *action {
             EDIT => self.edit(cx),
-            DELETE => self.ask_remove(cx),
+            DELETE => self.confirm_remove(cx),
             REFRESH => self.load(cx),
-            _ => return self.shown.act(action),
+            _ => return self.markdown.act(action),
         }
         true
     }
 
     fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_>) {
-        self.shown.mouse(event);
+        self.markdown.mouse(event);
     }
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
         match message {
             Message::Rubric(hw, result) => {
                 if let Ok(found) = &result {
-                    cx.model.grading.judged_by(&hw, found.clone());
+                    cx.model.grading.set_rubric(&hw, found.clone());
                 }
                 if self.rubric.finish(request, result)
                     && let Some(found) = self.rubric.value()
                 {
-                    self.shown.set(&rubric::in_markdown(found));
+                    self.markdown.set(&rubric::to_markdown(found));
                 }
                 if self.rubric.is_stale() {
                     self.load(cx);
@@ -151,11 +151,11 @@ impl Screen<Instructor> for RubricScreen {
             }
             Message::Changed(result) => {
                 if let Some(Made::SetRubric(set)) = self.change.finish(request, result.map(|made| *made), cx) {
-                    self.text = Writing::default();
-                    cx.toast(Tone::Good, set_in_words(&set));
+                    self.editor = ExternalEdit::default();
+                    cx.toast(Tone::Good, describe_rubric_change(&set));
                     self.load(cx);
                 }
-                self.text.refused(self.change.failure());
+                self.editor.handle_failure(self.change.failure());
             }
             _ => {}
         }
@@ -165,10 +165,10 @@ impl Screen<Instructor> for RubricScreen {
         self.change.confirmed(request, cx);
     }
 
-    fn answered(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
+    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
         let was_closed = matches!(answer, KitAnswer::Edited(Ok(_)));
-        match self.text.answered(request, answer, cx) {
-            Some((rubric, text)) => self.take(rubric, text, cx),
+        match self.editor.finish(request, answer, cx) {
+            Some((rubric, text)) => self.save_edited(rubric, text, cx),
             None if was_closed && self.criteria().is_empty() => {
                 cx.toast(Tone::Plain, "The example was not changed, so no rubric was saved.");
             }
@@ -177,7 +177,7 @@ impl Screen<Instructor> for RubricScreen {
     }
 
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
-        self.text.unsaved(&self.change)
+        self.editor.unsaved(&self.change)
     }
 
     fn changed(&mut self, change: &Changed, cx: &mut Cx<'_>) {
@@ -188,11 +188,13 @@ impl Screen<Instructor> for RubricScreen {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, &format!("Rubric of {}", self.hw.assignment), true);
-        let Some(room) = placeholders::room(self.rubric.remote(), "the rubric", inner, canvas) else { return };
+        let Some(content) = placeholders::draw_load_state(self.rubric.remote(), "the rubric", inner, canvas) else {
+            return;
+        };
         if self.criteria().is_empty() {
-            let words = "No rubric yet: each submission gets one score. Press e to write a rubric.";
-            return canvas.lines(room, text::wrapped(words, room.width, canvas.look.theme.dim));
+            let hint = "No rubric yet: each submission gets one score. Press e to write a rubric.";
+            return canvas.lines(content, text::wrapped(hint, content.width, canvas.ctx.theme.dim));
         }
-        self.shown.view(room, canvas, true);
+        self.markdown.view(content, canvas, true);
     }
 }

@@ -1,4 +1,4 @@
-//! Statistics of an assignment's scores, or of a course's totals.
+//! The statistics screen, for an assignment's scores or a course's total grades.
 
 use lectern_cli::format;
 use lectern_proto::v1;
@@ -19,44 +19,45 @@ use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::{Cx, Instructor};
 
-/// The statistics.
+/// Shows summary statistics and a histogram of scores.
 pub struct StatisticsScreen {
-    /// Without an assignment, of the whole course.
+    /// The assignment to show. If its slug is empty, the screen shows the whole course.
     hw: AssignmentRef,
     value: LiveQuery<v1::GetStatisticsResponse>,
 }
 
 impl StatisticsScreen {
-    /// Of an assignment; of the course where it is empty.
+    /// Creates the screen for an assignment, or for the whole course if the assignment slug is empty.
     pub fn new(hw: AssignmentRef) -> Self {
         Self { hw, value: LiveQuery::default() }
     }
 
     fn load(&mut self, cx: &mut Cx<'_>) {
-        self.value.ask(cx, Effect::Read(Read::Statistics(self.hw.clone())));
+        self.value.load(cx, Effect::Read(Read::Statistics(self.hw.clone())));
     }
 
-    fn is_of_course(&self) -> bool {
+    fn is_whole_course(&self) -> bool {
         self.hw.assignment.is_empty()
     }
 
-    /// The numbers.
-    fn facts(&self, it: &v1::GetStatisticsResponse, room: u16, look: &RenderContext) -> Vec<Line<'static>> {
-        let theme = look.theme;
-        let value = |value| if self.is_of_course() { format::percent(Some(value)) } else { words::rounded(value) };
-        let who = format!("{} of {} have a score", it.count, text::count(it.students, "student"));
-        if it.count == 0 {
-            return vec![Line::styled(who, theme.dim)];
+    /// Returns the summary above the histogram: the number of scores, mean, median, quartiles and range.
+    fn summary_lines(&self, stats: &v1::GetStatisticsResponse, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let theme = ctx.theme;
+        let value = |value| if self.is_whole_course() { format::percent(Some(value)) } else { words::rounded(value) };
+        let scored = format!("{} of {} have a score", stats.count, text::count(stats.students, "student"));
+        if stats.count == 0 {
+            return vec![Line::styled(scored, theme.dim)];
         }
         let pair = |name: &'static str, number| {
             vec![Span::styled(name, theme.dim), Span::styled(format!(" {}", value(number)), theme.title)]
         };
-        let possible = (!self.is_of_course()).then(|| lectern_cli::text::with_points(it.points_possible));
-        let mut lines = look.facts([who].into_iter().chain(possible).map(|fact| Span::styled(fact, theme.dim)), room);
-        let quartiles = [pair("quartiles", it.lower_quartile), pair(" and", it.upper_quartile)].concat();
-        let ends = [pair("lowest", it.lowest), pair("highest", it.highest)];
-        let facts = [pair("mean", it.mean), pair("median", it.median), quartiles].into_iter().chain(ends);
-        lines.extend(look.facts(facts, room));
+        let possible = (!self.is_whole_course()).then(|| lectern_cli::text::with_points(stats.points_possible));
+        let mut lines =
+            ctx.facts([scored].into_iter().chain(possible).map(|fact| Span::styled(fact, theme.dim)), width);
+        let quartiles = [pair("quartiles", stats.lower_quartile), pair(" and", stats.upper_quartile)].concat();
+        let ends = [pair("lowest", stats.lowest), pair("highest", stats.highest)];
+        let facts = [pair("mean", stats.mean), pair("median", stats.median), quartiles].into_iter().chain(ends);
+        lines.extend(ctx.facts(facts, width));
         lines
     }
 }
@@ -67,7 +68,7 @@ impl Screen<Instructor> for StatisticsScreen {
     }
 
     fn title(&self, _model: &Model) -> String {
-        if self.is_of_course() { "statistics".into() } else { format!("statistics of {}", self.hw.assignment) }
+        if self.is_whole_course() { "statistics".into() } else { format!("statistics of {}", self.hw.assignment) }
     }
 
     fn opened(&mut self, cx: &mut Cx<'_>) {
@@ -101,30 +102,32 @@ impl Screen<Instructor> for StatisticsScreen {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let title = if self.is_of_course() {
+        let title = if self.is_whole_course() {
             format!("{}, so far", self.hw.course)
         } else {
             format!("{}/{}", self.hw.course, self.hw.assignment)
         };
         let inner = canvas.pane(area, &title, true);
-        let Some(room) = placeholders::room(self.value.remote(), "the statistics", inner, canvas) else { return };
-        let Some(it) = self.value.value() else { return };
-        let facts = self.facts(it, room.width, canvas.look);
-        let used = u16::try_from(facts.len()).unwrap_or(u16::MAX).min(room.height);
-        canvas.lines(Rect { height: used, ..room }, facts);
-        let gap = u16::from(room.height > used + 12);
-        let below = Rect { y: room.y + used + gap, height: room.height.saturating_sub(used + gap), ..room };
-        if it.count > 0 {
-            histogram(&buckets(&it.histogram), below, canvas);
+        let Some(content) = placeholders::draw_load_state(self.value.remote(), "the statistics", inner, canvas) else {
+            return;
+        };
+        let Some(stats) = self.value.value() else { return };
+        let facts = self.summary_lines(stats, content.width, canvas.ctx);
+        let used = u16::try_from(facts.len()).unwrap_or(u16::MAX).min(content.height);
+        canvas.lines(Rect { height: used, ..content }, facts);
+        let gap = u16::from(content.height > used + 12);
+        let below = Rect { y: content.y + used + gap, height: content.height.saturating_sub(used + gap), ..content };
+        if stats.count > 0 {
+            histogram(&buckets(&stats.histogram), below, canvas);
         }
     }
 }
 
-/// Classes of ten percent.
-fn buckets(classes: &[u32]) -> Vec<Bucket> {
+/// Labels the histogram's counts. Each bucket spans ten percentage points.
+fn buckets(counts: &[u32]) -> Vec<Bucket> {
     let label = |at: usize| match at {
         10.. => "100 % and more".into(),
         at => format!("{} to {} %", at * 10, at * 10 + 10),
     };
-    classes.iter().enumerate().map(|(at, count)| Bucket { label: label(at), count: u64::from(*count) }).collect()
+    counts.iter().enumerate().map(|(at, count)| Bucket { label: label(at), count: u64::from(*count) }).collect()
 }

@@ -1,6 +1,6 @@
-//! Teams of a course: the sets, and the teams in one of them.
+//! The lists of a course's team sets and of the teams in a set, with their forms.
 
-use lectern_cli::team::{drawn, members};
+use lectern_cli::team::{describe_draw, members};
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, Scope};
 use lectern_tui_kit::remote::Failure;
@@ -11,18 +11,18 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use super::course_form::check_slug;
-use super::fields::{check_number, names, number, toggle};
+use super::fields::{check_number, number, split_names, toggle};
 use super::form::FormScreen;
 use super::listing::{Listing, Rows, screen_of};
 use super::{import, words};
-use crate::actions::{self, DELETE, DRAW, IMPORT_TEAMS, MOVE_MEMBER};
+use crate::actions::{self, ASSIGN_RANDOM_TEAMS, DELETE, IMPORT_TEAMS, MOVE_MEMBER};
 use crate::effects::{Change, Effect, Made, Message, Read};
 use crate::model::Model;
 use crate::program::Cx;
 
-/// The sets of a course.
+/// The list of a course's team sets.
 pub struct TeamSets {
-    /// Its slug.
+    /// The course's slug.
     pub course: String,
 }
 
@@ -31,8 +31,8 @@ impl Listing for TeamSets {
     type Value = Vec<v1::TeamSet>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Team];
-    const NO_ROW: &'static str = "No set of teams is selected.";
-    const DELETED: &'static str = "Set deleted.";
+    const NO_SELECTION_MESSAGE: &'static str = "No set of teams is selected.";
+    const DELETED_MESSAGE: &'static str = "Set deleted.";
 
     fn scope(&self) -> &'static Scope {
         &actions::TEAM_SETS_SCOPE
@@ -59,7 +59,7 @@ impl Listing for TeamSets {
         Effect::Read(Read::TeamSets(self.course.clone()))
     }
 
-    fn answer(message: Message) -> Option<Result<Self::Value, Failure>> {
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
         if let Message::TeamSets(sets) = message { Some(sets) } else { None }
     }
 
@@ -72,7 +72,7 @@ impl Listing for TeamSets {
         true
     }
 
-    fn question(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
+    fn confirmation(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
         let set = rows.selected().filter(|_| *action == DELETE)?;
         let question = Confirm {
             question: format!("Delete the set {} with its {} teams?", set.name, set.teams),
@@ -85,29 +85,29 @@ impl Listing for TeamSets {
 }
 
 fn set_form(course: &str, set: Option<&v1::TeamSet>) -> FormScreen {
-    let known = set.cloned().unwrap_or_default();
+    let existing = set.cloned().unwrap_or_default();
     let mut fields = Vec::new();
     if set.is_none() {
         fields.push(Field::text("name", "Short name").required().hint("such as labs").check(check_slug));
     }
-    let size = known.max_size.to_string();
+    let size = existing.max_size.to_string();
     fields.extend([
-        toggle("sign-up", "Students sign up", known.self_sign_up),
+        toggle("sign-up", "Students sign up", existing.self_sign_up),
         Field::text("size", "At most").value(&size).hint("members; 0: any number").check(check_number),
     ]);
-    let title = if set.is_some() { format!("Teams {}", known.name) } else { "New set of teams".into() };
+    let title = if set.is_some() { format!("Teams {}", existing.name) } else { "New set of teams".into() };
     let course = course.to_owned();
     FormScreen::new(title, "this set", Form::new(fields), move |form| {
         let (size, sign_up) = (number(form, "size"), form.toggle("sign-up"));
         let course = course.clone();
-        Ok(if known.set_id.is_empty() {
+        Ok(if existing.set_id.is_empty() {
             let name = form.text("name");
             Change::CreateTeamSet(v1::CreateTeamSetRequest { course, name, max_size: size, self_sign_up: sign_up })
                 .into()
         } else {
             Change::UpdateTeamSet(v1::UpdateTeamSetRequest {
                 course,
-                team_set: known.set_id.clone(),
+                team_set: existing.set_id.clone(),
                 max_size: Some(size),
                 self_sign_up: Some(sign_up),
             })
@@ -115,26 +115,27 @@ fn set_form(course: &str, set: Option<&v1::TeamSet>) -> FormScreen {
         })
     })
     .note("If students sign up, they can join and leave until their team has started to work.")
-    .done(|_, cx| cx.toast(Tone::Good, "Set saved."))
+    .on_success(|_, cx| cx.toast(Tone::Good, "Set saved."))
 }
 
 fn set_columns() -> Vec<Column<v1::TeamSet>> {
     type Row = v1::TeamSet;
-    let who = |set: &Row| if set.self_sign_up { "students sign up" } else { "made by the staff" };
+    let sign_up_label = |set: &Row| if set.self_sign_up { "students sign up" } else { "made by the staff" };
     vec![
         Column::new("set", Width::Fill(1), |set: &Row, _| Line::raw(set.name.clone())),
         Column::new("teams", Width::Fixed(6), |set: &Row, _| Line::raw(set.teams.to_string())).right(),
-        Column::new("at most", Width::Fixed(8), |set: &Row, look| match set.max_size {
-            0 => Line::styled(look.glyphs.dash, look.theme.dim),
+        Column::new("at most", Width::Fixed(8), |set: &Row, ctx| match set.max_size {
+            0 => Line::styled(ctx.glyphs.dash, ctx.theme.dim),
             size => Line::raw(size.to_string()),
         })
         .right()
-        .keep(1),
-        Column::new("", Width::Fixed(18), move |set: &Row, look| Line::styled(who(set), look.theme.dim)).keep(2),
+        .drop_order(1),
+        Column::new("", Width::Fixed(18), move |set: &Row, ctx| Line::styled(sign_up_label(set), ctx.theme.dim))
+            .drop_order(2),
     ]
 }
 
-/// The teams of a set.
+/// The list of the teams in one team set.
 #[derive(Clone)]
 struct Teams {
     course: String,
@@ -146,8 +147,8 @@ impl Listing for Teams {
     type Value = Vec<v1::Team>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Team, v1::EventKind::Enrollment];
-    const NO_ROW: &'static str = "No team is selected.";
-    const DELETED: &'static str = "Team deleted.";
+    const NO_SELECTION_MESSAGE: &'static str = "No team is selected.";
+    const DELETED_MESSAGE: &'static str = "Team deleted.";
 
     fn scope(&self) -> &'static Scope {
         &actions::TEAMS_SCOPE
@@ -158,7 +159,7 @@ impl Listing for Teams {
         let columns = vec![
             Column::new("team", Width::Fixed(16), |team: &v1::Team, _| Line::raw(team.name.clone()))
                 .sorted_by(|a, b| a.name.cmp(&b.name)),
-            Column::new("members", Width::Fill(1), |team: &v1::Team, _| Line::raw(members(team))).least(30),
+            Column::new("members", Width::Fill(1), |team: &v1::Team, _| Line::raw(members(team))).min_width(30),
         ];
         List::new(Table::new(columns, |team: &v1::Team| team.team_id.clone(), empty), "the teams")
     }
@@ -179,7 +180,7 @@ impl Listing for Teams {
         Effect::Read(self.read_all())
     }
 
-    fn answer(message: Message) -> Option<Result<Self::Value, Failure>> {
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
         if let Message::Teams(teams) = message { Some(teams) } else { None }
     }
 
@@ -187,7 +188,7 @@ impl Listing for Teams {
         Some(self.team_form(team))
     }
 
-    fn question(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
+    fn confirmation(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
         let team = rows.selected().filter(|_| *action == DELETE)?;
         let question = Confirm {
             question: format!("Delete the team {}?", team.name),
@@ -206,7 +207,7 @@ impl Listing for Teams {
 
     fn act(&mut self, action: &Action, rows: &mut Rows<Self>, cx: &mut Cx<'_>) -> bool {
         match *action {
-            DRAW => cx.push(self.draw_form()),
+            ASSIGN_RANDOM_TEAMS => cx.push(self.draw_form()),
             IMPORT_TEAMS => cx.push(import::teams(&self.course, &self.set)),
             MOVE_MEMBER => {
                 if let Some(team) = rows.selected() {
@@ -224,7 +225,7 @@ impl Teams {
         Read::Teams(self.course.clone(), self.set.clone())
     }
 
-    /// Says who is in a team from now on, by what is known of it.
+    /// Builds the change that replaces a team's members, based on the revision in `team`.
     fn with_members(&self, team: &v1::Team, members: Vec<String>) -> Change {
         Change::SetTeam(v1::SetTeamRequest {
             course: self.course.clone(),
@@ -236,30 +237,30 @@ impl Teams {
     }
 
     fn team_form(&self, team: Option<&v1::Team>) -> FormScreen {
-        let known = team.cloned().unwrap_or_default();
-        let members = Field::text("members", "Members").value(&usernames(&known).join(" "));
+        let existing = team.cloned().unwrap_or_default();
+        let members = Field::text("members", "Members").value(&usernames(&existing).join(" "));
         let mut fields = vec![members.hint("usernames, with spaces")];
         if team.is_none() {
             fields.insert(0, Field::text("name", "Name").required());
         }
-        let title = if team.is_some() { format!("Members of {}", known.name) } else { "New team".into() };
-        let named = move |form: &Form| match &*known.name {
+        let title = if team.is_some() { format!("Members of {}", existing.name) } else { "New team".into() };
+        let team_from_form = move |form: &Form| match &*existing.name {
             "" => v1::Team { name: form.text("name"), ..Default::default() },
-            _ => known.clone(),
+            _ => existing.clone(),
         };
-        let (teams, listing, before) = (self.clone(), self.clone(), named.clone());
+        let (teams, listing, before) = (self.clone(), self.clone(), team_from_form.clone());
         FormScreen::new(title, "this team", Form::new(fields), move |form| {
-            Ok(teams.with_members(&named(form), names(&form.text("members"))).into())
+            Ok(teams.with_members(&team_from_form(form), split_names(&form.text("members"))).into())
         })
-        .about(self.read_all(), move |message, typed, _| {
+        .on_conflict(self.read_all(), move |message, typed, _| {
             let Message::Teams(Ok(all)) = message else { return None };
             let name = before(typed).name;
             let now = all.iter().find(|team| team.name.to_lowercase() == name.to_lowercase()).cloned();
-            // A deleted team is created again.
+            // If someone else deleted the team in the meantime, saving creates it again.
             Some(listing.team_form(Some(&now.unwrap_or_else(|| v1::Team { name, ..Default::default() }))))
         })
         .note("Students leave their other team of this set. They share the submissions made from now on.")
-        .done(|_, cx| cx.toast(Tone::Good, "Team saved."))
+        .on_success(|_, cx| cx.toast(Tone::Good, "Team saved."))
     }
 
     fn draw_form(&self) -> FormScreen {
@@ -271,27 +272,28 @@ impl Teams {
                 .into())
         })
         .note("For each student without a team in this set.")
-        .done(|made, cx| {
+        .on_success(|made, cx| {
             if let Made::DrawTeams(made) = made {
-                cx.toast(Tone::Good, drawn(made));
+                cx.toast(Tone::Good, describe_draw(made));
             }
         })
     }
 
-    /// Moves one member of a team into another one, or out of all: at first whom, and where to, `chosen` says.
+    /// Builds the form for moving a member to another team or to no team. When the form is rebuilt after a conflict,
+    /// `chosen` holds the user's earlier choices.
     fn move_form(&self, from: &v1::Team, all: &[v1::Team], chosen: Option<&Form>) -> FormScreen {
         let others: Vec<v1::Team> = all.iter().filter(|team| team.team_id != from.team_id).cloned().collect();
         let nowhere = (String::new(), "no team".to_owned());
-        let places = others.iter().map(|team| (team.team_id.clone(), team.name.clone())).chain([nowhere]);
+        let destinations = others.iter().map(|team| (team.team_id.clone(), team.name.clone())).chain([nowhere]);
         let mut form = Form::new([
             Field::choice("who", "Who", from.members.iter().map(|who| (&*who.username, words::name(Some(who))))),
-            Field::choice("to", "Goes to", places),
+            Field::choice("to", "Goes to", destinations),
         ]);
         if let Some(chosen) = chosen {
             for field in ["who", "to"] {
                 form.set(field, chosen.choice(field));
             }
-            form.saved();
+            form.mark_saved();
         }
         let (listing, team_id) = (self.clone(), from.team_id.clone());
         let (teams, from) = (self.clone(), from.clone());
@@ -305,17 +307,18 @@ impl Teams {
             }
             .into())
         })
-        .about(self.read_all(), move |message, chosen, _| {
+        .on_conflict(self.read_all(), move |message, chosen, _| {
             let Message::Teams(Ok(all)) = message else { return None };
             let from = all.iter().find(|team| team.team_id == team_id)?;
-            // Only this person is moved, and only to this team.
+            // Rebuild the form only if the chosen member and destination are still valid, so that a retry can't make a
+            // different move.
             let (who, to) = (chosen.choice("who"), chosen.choice("to"));
-            let is_there = to.is_empty() || all.iter().any(|team| team.team_id == to);
-            let is_possible = is_there && from.members.iter().any(|member| member.username == who);
+            let destination_exists = to.is_empty() || all.iter().any(|team| team.team_id == to);
+            let is_possible = destination_exists && from.members.iter().any(|member| member.username == who);
             is_possible.then(|| listing.move_form(from, all, Some(chosen)))
         })
         .note("Earlier submissions stay with the members of that time.")
-        .done(|_, cx| cx.toast(Tone::Good, "Teams changed."))
+        .on_success(|_, cx| cx.toast(Tone::Good, "Teams changed."))
     }
 }
 

@@ -1,4 +1,4 @@
-//! The terms of the installation: for administrators.
+//! The list of academic terms, and the form with which administrators add and edit them.
 
 use lectern_cli::zone;
 use lectern_proto::v1;
@@ -16,7 +16,7 @@ use crate::actions::{self, DELETE};
 use crate::effects::{Change, Effect, Message, Read};
 use crate::model::Model;
 
-/// The terms.
+/// The list of academic terms.
 pub struct Terms;
 
 impl Listing for Terms {
@@ -24,8 +24,8 @@ impl Listing for Terms {
     type Value = Vec<v1::Term>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Course];
-    const NO_ROW: &'static str = "No term is selected.";
-    const DELETED: &'static str = "Term deleted.";
+    const NO_SELECTION_MESSAGE: &'static str = "No term is selected.";
+    const DELETED_MESSAGE: &'static str = "Term deleted.";
 
     fn scope(&self) -> &'static Scope {
         &actions::TERMS_SCOPE
@@ -52,7 +52,7 @@ impl Listing for Terms {
         Effect::Read(Read::Terms)
     }
 
-    fn answer(message: Message) -> Option<Result<Self::Value, Failure>> {
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
         if let Message::Terms(terms) = message { Some(terms) } else { None }
     }
 
@@ -60,7 +60,7 @@ impl Listing for Terms {
         Some(form(term))
     }
 
-    fn question(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
+    fn confirmation(&self, action: &Action, rows: &Rows<Self>) -> Option<(Confirm, Change)> {
         let term = rows.selected().filter(|_| *action == DELETE)?;
         let question = Confirm {
             question: format!("Delete the term {}?", term.name),
@@ -72,25 +72,25 @@ impl Listing for Terms {
 }
 
 fn form(term: Option<&v1::Term>) -> FormScreen {
-    let (known, zone) = (term.cloned().unwrap_or_default(), zone::own());
+    let (existing, zone) = (term.cloned().unwrap_or_default(), zone::current());
     let form = Form::new([
-        Field::text("name", "Name").required().value(&known.name).hint("such as Autumn 2026"),
-        Field::beginning("starts", "Starts").date_value(known.starts_at_ms, &zone).hint("such as 2026-09-01 00:00"),
-        Field::date("ends", "Ends").date_value(known.ends_at_ms, &zone).hint("its last day"),
+        Field::text("name", "Name").required().value(&existing.name).hint("such as Autumn 2026"),
+        Field::start_date("starts", "Starts").date_value(existing.starts_at_ms, &zone).hint("such as 2026-09-01 00:00"),
+        Field::date("ends", "Ends").date_value(existing.ends_at_ms, &zone).hint("its last day"),
     ]);
-    let title = if term.is_some() { format!("Term {}", known.name) } else { "New term".into() };
+    let title = if term.is_some() { format!("Term {}", existing.name) } else { "New term".into() };
     FormScreen::new(title, "this term", form, move |form| {
         let (name, starts_at_ms, ends_at_ms) = (form.text("name"), form.date("starts"), form.date("ends"));
-        Ok(if known.term_id.is_empty() {
+        Ok(if existing.term_id.is_empty() {
             Change::CreateTerm(v1::CreateTermRequest { name, starts_at_ms, ends_at_ms }).into()
         } else {
-            let term = known.term_id.clone();
+            let term = existing.term_id.clone();
             Change::UpdateTerm(v1::UpdateTermRequest { term, name, starts_at_ms, ends_at_ms }).into()
         })
     })
     .zone(zone)
     .note("Type its name in a course's settings. After its end, its courses are folded on the home screen.")
-    .done(|_, cx| cx.toast(Tone::Good, "Term saved."))
+    .on_success(|_, cx| cx.toast(Tone::Good, "Term saved."))
 }
 
 fn columns() -> Vec<Column<v1::Term>> {
@@ -98,10 +98,10 @@ fn columns() -> Vec<Column<v1::Term>> {
     vec![
         Column::new("term", Width::Fill(1), |term: &Row, _| Line::raw(term.name.clone()))
             .sorted_by(|a, b| a.name.cmp(&b.name)),
-        Column::new("starts", Width::Fixed(18), |term: &Row, look| Line::raw(look.optional_time(term.starts_at_ms)))
+        Column::new("starts", Width::Fixed(18), |term: &Row, ctx| Line::raw(ctx.optional_time(term.starts_at_ms)))
             .sorted_by(|a, b| a.starts_at_ms.cmp(&b.starts_at_ms)),
-        Column::new("ends", Width::Fixed(18), |term: &Row, look| Line::raw(look.optional_time(term.ends_at_ms)))
-            .keep(1)
+        Column::new("ends", Width::Fixed(18), |term: &Row, ctx| Line::raw(ctx.optional_time(term.ends_at_ms)))
+            .drop_order(1)
             .sorted_by(|a, b| a.ends_at_ms.cmp(&b.ends_at_ms)),
     ]
 }

@@ -1,4 +1,4 @@
-//! The topics that a course struggles with, the weakest first.
+//! The list of a course's topics, starting with those that students find hardest.
 
 use lectern_proto::v1::{self, TopicStanding};
 use lectern_tui_kit::action::{Action, Scope};
@@ -13,12 +13,12 @@ use super::listing::{Listing, Rows};
 use crate::actions;
 use crate::effects::{Effect, Message, Read};
 
-/// Columns of the bar.
-const BAR: usize = 12;
+/// The width of a topic's bar, in cells.
+const BAR_WIDTH: usize = 12;
 
-/// The topics of a course.
+/// The list of a course's topics, with the students' results in each.
 pub struct Topics {
-    /// Its slug.
+    /// The course's slug.
     pub course: String,
 }
 
@@ -27,15 +27,15 @@ impl Listing for Topics {
     type Value = Vec<TopicStanding>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Quiz];
-    const ON_A_ROW: &'static [Action] = &[];
+    const ROW_ACTIONS: &'static [Action] = &[];
 
     fn scope(&self) -> &'static Scope {
         &actions::TOPICS_SCOPE
     }
 
     fn list(&self) -> Rows<Self> {
-        let nothing = "No data yet. It comes from quizzes and practice.";
-        List::new(Table::new(columns(), |it: &TopicStanding| it.topic.clone(), nothing), "the topics")
+        let empty = "No data yet. It comes from quizzes and practice.";
+        List::new(Table::new(columns(), |it: &TopicStanding| it.topic.clone(), empty), "the topics")
     }
 
     fn title(&self) -> String {
@@ -54,47 +54,47 @@ impl Listing for Topics {
         Effect::Read(Read::Topics(self.course.clone()))
     }
 
-    fn answer(message: Message) -> Option<Result<Self::Value, Failure>> {
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
         if let Message::Topics(topics) = message { Some(topics) } else { None }
     }
 }
 
-/// The students of a topic: those who struggle, those in between, and those who are secure.
-fn bar(topic: &TopicStanding, look: &RenderContext) -> Line<'static> {
+/// Renders a stacked bar with the shares of students who struggle with a topic, are in between, or have mastered it.
+fn bar(topic: &TopicStanding, ctx: &RenderContext) -> Line<'static> {
     let students = topic.students as usize;
     if students == 0 {
-        return Line::styled("not enough data", look.theme.dim);
+        return Line::styled("not enough data", ctx.theme.dim);
     }
-    let columns = |part: u32| (part as usize * BAR + students / 2) / students;
-    let (low, high) = (columns(topic.struggling).min(BAR), columns(topic.secure));
-    let high = high.min(BAR - low);
-    let signs = if look.plain { ["!", "-", "+"] } else { ["▓", "▒", "█"] };
+    let columns = |part: u32| (part as usize * BAR_WIDTH + students / 2) / students;
+    let (low, high) = (columns(topic.struggling).min(BAR_WIDTH), columns(topic.secure));
+    let high = high.min(BAR_WIDTH - low);
+    let signs = if ctx.plain { ["!", "-", "+"] } else { ["▓", "▒", "█"] };
     Line::from(vec![
-        Span::styled(signs[0].repeat(low), look.theme.bad),
-        Span::styled(signs[1].repeat(BAR - low - high), look.theme.dim),
-        Span::styled(signs[2].repeat(high), look.theme.good),
+        Span::styled(signs[0].repeat(low), ctx.theme.bad),
+        Span::styled(signs[1].repeat(BAR_WIDTH - low - high), ctx.theme.dim),
+        Span::styled(signs[2].repeat(high), ctx.theme.good),
     ])
 }
 
 fn columns() -> Vec<Column<TopicStanding>> {
     vec![
-        Column::new("topic", Width::Fill(1), |it: &TopicStanding, _| Line::raw(text::clean(&it.topic)))
-            .least(12)
+        Column::new("topic", Width::Fill(1), |row: &TopicStanding, _| Line::raw(text::clean(&row.topic)))
+            .min_width(12)
             .sorted_by(|a, b| a.topic.cmp(&b.topic)),
-        Column::new("mean", Width::Fixed(5), |it: &TopicStanding, look| match it.percent {
+        Column::new("mean", Width::Fixed(5), |row: &TopicStanding, ctx| match row.percent {
             Some(percent) => Line::raw(format!("{percent} %")),
-            None => Line::styled(look.glyphs.dash, look.theme.dim),
+            None => Line::styled(ctx.glyphs.dash, ctx.theme.dim),
         })
         .right(),
-        Column::new("students", Width::Fixed(15), bar).keep(2),
-        Column::new("struggling", Width::Fixed(10), |it: &TopicStanding, _| {
-            Line::raw(format!("{} of {}", it.struggling, it.students))
+        Column::new("students", Width::Fixed(15), bar).drop_order(2),
+        Column::new("struggling", Width::Fixed(10), |row: &TopicStanding, _| {
+            Line::raw(format!("{} of {}", row.struggling, row.students))
         })
         .right(),
-        Column::new("answers", Width::Fixed(10), |it: &TopicStanding, look| {
-            Line::styled(format!("{}/{}", it.right, it.answers), look.theme.dim)
+        Column::new("answers", Width::Fixed(10), |row: &TopicStanding, ctx| {
+            Line::styled(format!("{}/{}", row.right, row.answers), ctx.theme.dim)
         })
         .right()
-        .keep(1),
+        .drop_order(1),
     ]
 }

@@ -1,4 +1,4 @@
-//! Work to grade, over all courses.
+//! The list of work to grade across all of the user's courses.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::Scope;
@@ -14,18 +14,18 @@ use crate::actions;
 use crate::effects::{Effect, Message, Read};
 use crate::program::Cx;
 
-/// Assignments with work that waits for a grade.
-pub struct Waiting {
-    /// Of these courses, by their slugs.
+/// The list of assignments that have ungraded submissions.
+pub struct WorkToGrade {
+    /// The slugs of the courses to include.
     pub courses: Vec<String>,
 }
 
-impl Listing for Waiting {
+impl Listing for WorkToGrade {
     type Row = v1::Assignment;
     type Value = Vec<v1::Assignment>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Submission, v1::EventKind::Grade];
-    const NO_ROW: &'static str = "No work needs a grade.";
+    const NO_SELECTION_MESSAGE: &'static str = "No work needs a grade.";
 
     fn scope(&self) -> &'static Scope {
         &actions::WAITING_SCOPE
@@ -33,7 +33,7 @@ impl Listing for Waiting {
 
     fn list(&self) -> Rows<Self> {
         let key = |it: &v1::Assignment| format!("{}/{}", it.course_slug, it.slug);
-        List::new(Table::new(columns(), key, Self::NO_ROW), "the work to grade")
+        List::new(Table::new(columns(), key, Self::NO_SELECTION_MESSAGE), "the work to grade")
     }
 
     fn title(&self) -> String {
@@ -52,7 +52,7 @@ impl Listing for Waiting {
         Effect::Read(Read::Waiting(self.courses.clone()))
     }
 
-    fn answer(message: Message) -> Option<Result<Self::Value, Failure>> {
+    fn extract_response(message: Message) -> Option<Result<Self::Value, Failure>> {
         if let Message::Waiting(assignments) = message { Some(assignments) } else { None }
     }
 
@@ -67,12 +67,12 @@ fn columns() -> Vec<Column<v1::Assignment>> {
         Column::new("course", Width::Fixed(10), |it: &v1::Assignment, _| Line::raw(it.course_slug.clone()))
             .sorted_by(|a, b| a.course_slug.cmp(&b.course_slug)),
         Column::new("assignment", Width::Fixed(12), |it: &v1::Assignment, _| Line::raw(it.slug.clone())),
-        Column::new("title", Width::Fill(2), assignments::title).least(19).keep(1),
+        Column::new("title", Width::Fill(2), assignments::title).min_width(19).drop_order(1),
         Column::new("due", Width::Fixed(17), assignments::due)
-            .keep(2)
-            .sorted_by(|a, b| assignments::due_of(a).cmp(&assignments::due_of(b))),
-        Column::new("to grade", Width::Fixed(8), |it: &v1::Assignment, look| {
-            words::count(it.counts.unwrap_or_default().needs_grading, look)
+            .drop_order(2)
+            .sorted_by(|a, b| assignments::due_at_ms(a).cmp(&assignments::due_at_ms(b))),
+        Column::new("to grade", Width::Fixed(8), |it: &v1::Assignment, ctx| {
+            words::count(it.counts.unwrap_or_default().needs_grading, ctx)
         })
         .right(),
     ]

@@ -1,4 +1,4 @@
-//! Words for states, people and numbers, the same on every screen.
+//! Formats states, people and numbers consistently across screens.
 
 use lectern_proto::v1;
 use lectern_tui_kit::render_context::RenderContext;
@@ -7,17 +7,17 @@ use ratatui::text::{Line, Span};
 
 use crate::model::names;
 
-/// A name, or the username where there is none.
+/// Returns a person's name, or their username if they have no name.
 pub fn name(person: Option<&v1::PersonRef>) -> String {
     person.map(names::name).unwrap_or_default()
 }
 
-/// The username.
+/// Returns a person's username, or an empty string if there is no person.
 pub fn username(person: Option<&v1::PersonRef>) -> String {
     person.map(|person| person.username.clone()).unwrap_or_default()
 }
 
-/// A role in a word.
+/// Returns the short label for a role.
 pub fn role(kind: v1::EnrollmentType) -> &'static str {
     match kind {
         v1::EnrollmentType::Student => "student",
@@ -28,41 +28,41 @@ pub fn role(kind: v1::EnrollmentType) -> &'static str {
     }
 }
 
-/// A count that is quiet when it is nothing.
-pub fn count(number: u32, look: &RenderContext) -> Line<'static> {
+/// Renders a count. Zero is shown as a dim dash.
+pub fn count(number: u32, ctx: &RenderContext) -> Line<'static> {
     if number == 0 {
-        Line::styled(look.glyphs.dash, look.theme.dim)
+        Line::styled(ctx.glyphs.dash, ctx.theme.dim)
     } else {
-        Line::styled(number.to_string(), look.theme.accent)
+        Line::styled(number.to_string(), ctx.theme.accent)
     }
 }
 
-/// A date, and how far it is: `Tue 1 Dec 23:59 (in 2 days)`.
-pub fn date_and_distance(ms: i64, look: &RenderContext) -> String {
-    format!("{} ({})", look.time_and_zone(ms), look.distance(ms))
+/// Formats a date followed by its relative time, such as `Tue 1 Dec 23:59 (in 2 days)`.
+pub fn date_and_distance(ms: i64, ctx: &RenderContext) -> String {
+    format!("{} ({})", ctx.time_and_zone(ms), ctx.relative_time(ms))
 }
 
-/// The score of a grade.
-pub fn grade(grade: Option<&v1::Grade>, look: &RenderContext) -> Line<'static> {
+/// Renders a grade's score, or a dash if there is no grade.
+pub fn grade(grade: Option<&v1::Grade>, ctx: &RenderContext) -> Line<'static> {
     match grade {
-        None => Line::styled(look.glyphs.dash, look.theme.dim),
+        None => Line::styled(ctx.glyphs.dash, ctx.theme.dim),
         Some(grade) => Line::raw(text::points(grade.score)),
     }
 }
 
-/// Describes whether the student sees the grade.
-pub fn posted(grade: Option<&v1::Grade>, look: &RenderContext) -> Line<'static> {
+/// Renders whether a grade is posted or hidden from the student.
+pub fn posted(grade: Option<&v1::Grade>, ctx: &RenderContext) -> Line<'static> {
     match grade {
         None => Line::default(),
-        Some(grade) if grade.posted => Line::styled("posted", look.theme.good),
-        Some(_) => Line::styled("hidden", look.theme.dim),
+        Some(grade) if grade.posted => Line::styled("posted", ctx.theme.good),
+        Some(_) => Line::styled("hidden", ctx.theme.dim),
     }
 }
 
-/// When a student submitted, in a word.
-pub fn submitted(row: &v1::SubmissionSummary, look: &RenderContext) -> Line<'static> {
-    let theme = look.theme;
-    // A score alone is no submission.
+/// Renders a submission's status: on time, late, missing or not yet submitted.
+pub fn submitted(row: &v1::SubmissionSummary, ctx: &RenderContext) -> Line<'static> {
+    let theme = ctx.theme;
+    // Check the number of attempts, since a student can have a score without having submitted.
     let (word, style) = match row {
         row if row.attempts == 0 && row.missing => ("missing", theme.bad),
         row if row.attempts == 0 => ("nothing yet", theme.dim),
@@ -72,25 +72,25 @@ pub fn submitted(row: &v1::SubmissionSummary, look: &RenderContext) -> Line<'sta
     Line::styled(word, style)
 }
 
-/// Returns whether a submission waits for a grade.
+/// Returns whether a submission needs a grade.
 pub fn needs_grading(row: &v1::SubmissionSummary) -> bool {
     row.state() == v1::WorkflowState::Submitted
 }
 
-/// Points to the hundredth, such as a mean: `3.83`.
+/// Formats points rounded to two decimal places, such as `3.83` for a mean.
 pub fn rounded(points: i64) -> String {
     text::points((points + 50) / 100 * 100)
 }
 
-/// A title, after what is to be known of it first: `(invited) Mechanics`.
-pub fn noted(title: &str, note: &str, look: &RenderContext) -> Line<'static> {
+/// Renders a title with its note in front, such as `(invited) Mechanics`. An empty note is omitted.
+pub fn title_with_note(title: &str, note: &str, ctx: &RenderContext) -> Line<'static> {
     if note.is_empty() {
         return Line::raw(title.to_owned());
     }
-    Line::styled(format!("({note}) {title}"), look.theme.dim)
+    Line::styled(format!("({note}) {title}"), ctx.theme.dim)
 }
 
-/// A label and its value in one line.
-pub fn fact(label: &str, value: impl Into<String>, look: &RenderContext) -> Line<'static> {
-    Line::from(vec![Span::styled(text::pad(label, 11, ""), look.theme.dim), Span::raw(value.into())])
+/// Renders a label and its value on one line.
+pub fn labelled_value(label: &str, value: impl Into<String>, ctx: &RenderContext) -> Line<'static> {
+    Line::from(vec![Span::styled(text::pad(label, 11, ""), ctx.theme.dim), Span::raw(value.into())])
 }

@@ -1,5 +1,5 @@
-//! A text in the person's own editor. It is not lost where it cannot be taken, and it overwrites nothing unseen that others
-//! changed while the editor was open.
+//! Edits a value as text in the user's own editor. Text that fails to save is kept for the next edit. If someone else
+//! changes the value while the editor is open, the user is warned before overwriting that change.
 
 use lectern_tui_kit::confirmed_change::ConfirmedChange;
 use lectern_tui_kit::program::KitAnswer;
@@ -9,38 +9,41 @@ use lectern_tui_kit::screen::{KitWork, Tone, Unsaved};
 use crate::effects::Change;
 use crate::program::Cx;
 
-/// Such a text, about a `T`.
+/// The state of editing a `T` in an external editor.
 #[derive(Default)]
-pub struct Writing<T> {
-    /// The editor that is open: the `T` as it was then, and the text where it came of that.
+pub struct ExternalEdit<T> {
+    /// While the editor is open: its request, the value being edited, and the initial text. The text is `None` if the
+    /// editor was opened with a draft.
     editing: Option<(RequestId, T, Option<String>)>,
-    /// A written text that was not accepted, and the `T` it was based on; none if others have changed that since.
-    kept: Option<(Option<T>, String)>,
+    /// Edited text that isn't saved yet, and the value it is based on. The value is `None` if someone else has changed
+    /// it since.
+    draft: Option<(Option<T>, String)>,
 }
 
-impl<T: Clone> Writing<T> {
-    /// Opens the editor: with what was not taken, or with the text of what there is now.
-    pub fn open(&mut self, now: T, text_of: impl FnOnce(&T) -> String, cx: &mut Cx<'_>) {
-        let (of, text, untouched) = if let Some((of, text)) = &self.kept {
-            (of.clone().unwrap_or(now), text.clone(), None)
+impl<T: Clone> ExternalEdit<T> {
+    /// Opens the editor with the unsaved draft if there is one, and otherwise with the text of `current`.
+    pub fn open(&mut self, current: T, text_of: impl FnOnce(&T) -> String, cx: &mut Cx<'_>) {
+        let (base, text, untouched) = if let Some((base, text)) = &self.draft {
+            (base.clone().unwrap_or(current), text.clone(), None)
         } else {
-            let text = text_of(&now);
-            (now, text.clone(), Some(text))
+            let text = text_of(&current);
+            (current, text.clone(), Some(text))
         };
         let request = cx.kit(KitWork::Edit { text, about: String::new(), extension: "toml".into() });
-        self.editing = Some((request, of, untouched));
+        self.editing = Some((request, base, untouched));
     }
 
-    /// The editor was closed. Gives what was written, and on what; nothing where somebody only looked.
-    pub fn answered(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) -> Option<(T, String)> {
-        let (_, of, untouched) = self.editing.take_if(|(asked, ..)| *asked == request)?;
+    /// Handles the editor closing. Returns the value that was edited and the new text, or `None` if the user changed
+    /// nothing or the editor failed.
+    pub fn finish(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) -> Option<(T, String)> {
+        let (_, base, untouched) = self.editing.take_if(|(asked, ..)| *asked == request)?;
         match answer {
             KitAnswer::Edited(Ok(text)) if untouched.as_ref().is_some_and(|before| before.trim() == text.trim()) => {
                 None
             }
             KitAnswer::Edited(Ok(text)) => {
-                self.kept = None;
-                Some((of, text))
+                self.draft = None;
+                Some((base, text))
             }
             KitAnswer::Edited(Err(failure)) => {
                 cx.toast(Tone::Bad, failure.sentence());
@@ -50,29 +53,29 @@ impl<T: Clone> Writing<T> {
         }
     }
 
-    /// It is kept until the cluster has taken it.
-    pub fn keep(&mut self, of: T, text: String) {
-        self.kept = Some((Some(of), text));
+    /// Keeps the text as a draft until the cluster accepts it.
+    pub fn keep_draft(&mut self, base: T, text: String) {
+        self.draft = Some((Some(base), text));
     }
 
-    /// It cannot be taken as it is, and is kept for another look.
-    pub fn reject(&mut self, of: T, text: String, problem: &str, cx: &mut Cx<'_>) {
+    /// Tells the user why the text is invalid, and keeps it as a draft for them to correct.
+    pub fn reject(&mut self, base: T, text: String, problem: &str, cx: &mut Cx<'_>) {
         cx.toast(Tone::Bad, format!("Not saved: {problem}. Press the same key to edit your text again."));
-        self.keep(of, text);
+        self.keep_draft(base, text);
     }
 
-    /// Records why the cluster refused the text, if it did. A person who was told that others were faster continues
-    /// from their version.
-    pub fn refused(&mut self, failure: Option<&Failure>) {
-        if let Some((of, _)) = &mut self.kept
-            && failure.is_some_and(|failure| failure.is_for("STALE_REVISION"))
+    /// Handles a failure to save. After a conflict with someone else's change, which the user has been told about, the
+    /// next edit is based on the latest value.
+    pub fn handle_failure(&mut self, failure: Option<&Failure>) {
+        if let Some((base, _)) = &mut self.draft
+            && failure.is_some_and(|failure| failure.has_reason("STALE_REVISION"))
         {
-            *of = None;
+            *base = None;
         }
     }
 
-    /// Returns what would be lost with it; `change` sends it.
+    /// Returns the warning to show before a draft is lost, if there is a draft. `change` is the change that saves it.
     pub fn unsaved(&self, change: &ConfirmedChange<Change>) -> Option<Unsaved> {
-        self.kept.as_ref().map(|_| change.unsaved("what you wrote"))
+        self.draft.as_ref().map(|_| change.unsaved("what you wrote"))
     }
 }

@@ -3,16 +3,17 @@
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::remote::RequestId;
 
-use super::fake::{Fake, Mood, event, rubric};
-use super::grading::{effect_of, grading, place};
-use super::{after, keys, settle_altered, settled};
+use super::fake::{Fake, Scenario, event, rubric};
+use super::grading::{effect_of, open_grading, work_ref};
+use super::{keys, settle_altered, settled, start_and_press};
 use crate::effects::{Change, Effect, FileText, Message, Read, Work};
 use crate::model::grading_session::GradingSession;
 use crate::model::sheet::Sheet;
 
+/// After a grade is deleted, the next grade is sent with base revision 0, like a first grade.
 #[test]
-fn where_a_grade_was_taken_away_another_one_is_the_first() {
-    let (mut program, mut fake) = grading();
+fn deleted_grade_resets_base_revision() {
+    let (mut program, mut fake) = open_grading();
     keys(&mut program, &mut fake, "n n n");
     program.assert_shows("8 by Bob Ross");
     program.change(event(v1::EventKind::Grade));
@@ -30,8 +31,8 @@ fn where_a_grade_was_taken_away_another_one_is_the_first() {
 }
 
 #[test]
-fn an_attempt_that_comes_in_while_a_score_is_typed_is_told() {
-    let (mut program, mut fake) = grading();
+fn warns_of_new_attempt_while_typing_score() {
+    let (mut program, mut fake) = open_grading();
     program.size = (120, 40);
     program.keys("9");
     program.change(event(v1::EventKind::Submission));
@@ -44,9 +45,10 @@ fn an_attempt_that_comes_in_while_a_score_is_typed_is_told() {
     program.assert_shows("Attempt 2 counts now. You typed for attempt 1.");
 }
 
+/// Covers an attempt that arrives while the grading screen is closed, and one that arrives while the work is loading.
 #[test]
-fn work_that_comes_in_while_nothing_is_graded_or_while_the_work_is_on_its_way_is_shown() {
-    let (mut program, mut fake) = grading();
+fn grading_screen_shows_newest_attempt() {
+    let (mut program, mut fake) = open_grading();
     keys(&mut program, &mut fake, "esc");
     fake.attempts = 2;
     program.change(event(v1::EventKind::Submission));
@@ -56,8 +58,8 @@ fn work_that_comes_in_while_nothing_is_graded_or_while_the_work_is_on_its_way_is
 
     let is_work = |effect: &Effect| matches!(effect, Effect::Read(Read::Work(place, _)) if place.user == "ada");
     program.change(event(v1::EventKind::Submission));
-    let on_its_way = program.take(is_work).and_then(|issued| Some((fake.answer(effect_of(&issued)?)?, issued)));
-    let (old, issued) = on_its_way.expect("the work is asked for");
+    let in_flight = program.take(is_work).and_then(|issued| Some((fake.answer(effect_of(&issued)?)?, issued)));
+    let (old, issued) = in_flight.expect("the work is asked for");
     fake.attempts = 3;
     program.change(event(v1::EventKind::Submission));
     program.finish(&issued, old);
@@ -66,8 +68,8 @@ fn work_that_comes_in_while_nothing_is_graded_or_while_the_work_is_on_its_way_is
 }
 
 #[test]
-fn earlier_attempts_are_read_while_the_one_that_counts_is_graded() {
-    let (mut program, mut fake) = grading();
+fn viewing_earlier_attempt_still_grades_counted_attempt() {
+    let (mut program, mut fake) = open_grading();
     program.keys("a");
     program.assert_shows("There are no other attempts.");
 
@@ -90,12 +92,12 @@ fn earlier_attempts_are_read_while_the_one_that_counts_is_graded() {
 }
 
 #[test]
-fn lateness_is_waived_with_a_key_where_there_is_any_and_deducted_again() {
-    let (mut program, _) = grading();
+fn waive_key_toggles_late_deduction() {
+    let (mut program, _) = open_grading();
     program.keys("9 w");
     program.assert_shows("This submission is not late");
 
-    let mut fake = Fake { late: true, ..Fake::new(Mood::Busy) };
+    let mut fake = Fake { late: true, ..Fake::new(Scenario::Busy) };
     let mut program = settled(&mut fake);
     keys(&mut program, &mut fake, "enter enter enter w");
     program.assert_shows("Give a score first.");
@@ -108,8 +110,8 @@ fn lateness_is_waived_with_a_key_where_there_is_any_and_deducted_again() {
 }
 
 #[test]
-fn posting_names_the_assignment_and_how_many_see_it() {
-    let (mut program, mut fake) = after("enter enter");
+fn post_dialog_shows_assignment_and_student_count() {
+    let (mut program, mut fake) = start_and_press("enter enter");
     program.keys("P");
     program.assert_shows("Post the grades of hw1");
     program.assert_shows("1 student will see their score and feedback.");
@@ -118,8 +120,8 @@ fn posting_names_the_assignment_and_how_many_see_it() {
 }
 
 #[test]
-fn one_grade_is_posted_after_a_question_too() {
-    let (mut program, mut fake) = after("enter enter j j j p");
+fn posting_one_grade_needs_confirmation() {
+    let (mut program, mut fake) = start_and_press("enter enter j j j p");
     program.assert_shows("Post the grade of Dorothy Vaughan in hw1?");
     assert!(fake.changes.is_empty());
     keys(&mut program, &mut fake, "y");
@@ -127,9 +129,10 @@ fn one_grade_is_posted_after_a_question_too() {
     assert!(matches!(fake.changes.last(), Some(Change::PostGrades(request)) if request.users == ["dorothy"]));
 }
 
+/// The form's hint shows the due date that applies to all other students.
 #[test]
-fn a_student_gets_an_extension_where_their_work_is_missed_and_the_date_of_the_others_is_told() {
-    let (mut program, mut fake) = after("enter enter j j j j j o");
+fn gives_extension_from_grading_queue() {
+    let (mut program, mut fake) = start_and_press("enter enter j j j j j o");
     program.assert_shows("Extension for Fatima al-Fihri in hw1");
     program.assert_shows("+3d counts from now; empty: 2026-11-25 00:00");
     program.keys("tab");
@@ -140,34 +143,40 @@ fn a_student_gets_an_extension_where_their_work_is_missed_and_the_date_of_the_ot
     assert!(matches!(fake.changes.last(), Some(Change::SetOverride(request)) if request.user == "fatima"));
 }
 
+/// If a student makes an earlier attempt count, the grader sees that attempt's rubric scores.
 #[test]
-fn where_a_student_chooses_an_earlier_attempt_its_marks_are_shown() {
-    let (mut grading, ada) = (GradingSession::default(), place(0));
-    grading.judged_by(&ada.hw, rubric());
+fn rubric_scores_follow_counted_attempt() {
+    let (mut grading, ada) = (GradingSession::default(), work_ref(0));
+    grading.set_rubric(&ada.hw, rubric());
     for (request, attempt) in [(1, 2), (2, 1)] {
         let marking = v1::Marking { attempt, adjustment: i64::from(attempt) * POINT, ..Default::default() };
-        grading.asked(&ada, RequestId(request));
-        grading.came(&ada, RequestId(request), Ok(Work { marking: Some(marking), ..Work::default() }));
+        grading.start_load(&ada, RequestId(request));
+        grading.finish_load(&ada, RequestId(request), Ok(Work { marking: Some(marking), ..Work::default() }));
         assert_eq!(grading.sheet(&ada).map(Sheet::adjustment), Some(attempt.to_string()));
     }
-    // The answer to marks of the other attempt comes late.
+    // A late response with the other attempt's rubric scores must be ignored.
     let other = v1::Marking { attempt: 2, adjustment: 7 * POINT, ..Default::default() };
-    grading.heard_marks(&ada, &v1::GetMarkingResponse { marking: Some(other), grade: None });
+    grading.update_marks(&ada, &v1::GetMarkingResponse { marking: Some(other), grade: None });
     assert_eq!(grading.sheet(&ada).map(Sheet::adjustment), Some("1".into()));
 }
 
+/// Teammates share files, so evicting one member's work from the cache must not drop files that another still needs.
 #[test]
-fn the_files_of_a_team_stay_for_its_last_member_when_the_work_of_the_first_is_let_go() {
+fn cache_eviction_keeps_shared_team_files() {
     let mut grading = GradingSession::default();
     let files = vec![v1::FileRef { file_id: "f1".into(), ..Default::default() }];
     let submission = v1::Submission { files, ..Default::default() };
     for at in 0..=64 {
-        grading.asked(&place(at), RequestId(1));
-        grading.came(&place(at), RequestId(1), Ok(Work { submission: submission.clone(), ..Work::default() }));
+        grading.start_load(&work_ref(at), RequestId(1));
+        grading.finish_load(
+            &work_ref(at),
+            RequestId(1),
+            Ok(Work { submission: submission.clone(), ..Work::default() }),
+        );
         if at == 0 {
-            grading.text_came("f1".into(), FileText::Text("fn main() {}".into()));
+            grading.set_file_text("f1".into(), FileText::Text("fn main() {}".into()));
         }
     }
-    assert!(grading.work(&place(0)).is_none());
-    assert!(grading.text("f1").is_some(), "nobody would fetch it again");
+    assert!(grading.work(&work_ref(0)).is_none());
+    assert!(grading.file_text("f1").is_some(), "nobody would fetch it again");
 }

@@ -1,44 +1,45 @@
-//! Tests of instructors' work on courses, assignments, materials and messages, from the key to the change.
+//! Tests for managing courses, assignments, materials and messages. They press keys and check the screen and the
+//! requests sent.
 
 use std::path::PathBuf;
 
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::screen::Work;
-use lectern_tui_kit::shared::{self, talk};
+use lectern_tui_kit::shared::{self, discussion};
 use lectern_tui_kit::testkit::Harness;
 
-use super::fake::{Fake, Mood, NOW, PAGE, event, me};
-use super::{after, at_home, keys, settle_altered, settled, signed_in};
+use super::fake::{Fake, NOW, PAGE_SIZE, Scenario, event, me};
+use super::{at_home, keys, settle_altered, settled, signed_in, start_and_press};
 use crate::effects::{Change, Effect, ImportFiles, Message, Read};
 use crate::model::Model;
 use crate::program::Instructor;
 use crate::screens::home::HomeScreen;
 
 #[test]
-fn home_is_one_round_trip_of_reads_and_follows_what_changes() {
+fn home_sends_reads_and_watch_at_once() {
     let program = at_home();
     let effects: Vec<&Effect> = program.effects().collect();
     assert_eq!(effects, [&Effect::Read(Read::Me), &Effect::Read(Read::Home), &Effect::Follow]);
 }
 
 #[test]
-fn a_user_who_may_create_a_course_is_told_how_where_there_is_none() {
+fn empty_home_suggests_creating_course() {
     let rights = Some(v1::AccountRights { course_creator: true, ..Default::default() });
     let model = Model { me: Some(v1::User { rights, ..me() }), ..signed_in() };
     let mut program: Harness<Instructor> = Harness::new(model, HomeScreen::default(), NOW);
-    let mut fake = Fake::new(Mood::Empty);
+    let mut fake = Fake::new(Scenario::Empty);
     program.settle(|effect| if *effect == Effect::Read(Read::Me) { None } else { fake.answer(effect) });
     program.assert_shows("Press a to create one.");
 }
 
 #[test]
-fn a_course_that_is_hidden_or_completed_says_so_until_it_is_available() {
-    for (state, words, opened) in [
+fn unpublished_or_completed_course_shows_notice() {
+    for (state, notice, make_available_keys) in [
         (v1::CourseState::Unpublished, "Students cannot see this course yet", "S right ctrl-s"),
         (v1::CourseState::Completed, "This course is completed", "S left ctrl-s"),
     ] {
-        let mut fake = Fake::new(Mood::Busy);
+        let mut fake = Fake::new(Scenario::Busy);
         let mut program = settled(&mut fake);
         program.keys("enter");
         settle_altered(&mut program, &mut fake, |message| {
@@ -46,31 +47,31 @@ fn a_course_that_is_hidden_or_completed_says_so_until_it_is_available() {
                 course.set_state(state);
             }
         });
-        program.assert_shows(words);
-        keys(&mut program, &mut fake, opened);
-        program.assert_hides(words);
+        program.assert_shows(notice);
+        keys(&mut program, &mut fake, make_available_keys);
+        program.assert_hides(notice);
     }
 }
 
 #[test]
-fn what_changes_on_the_server_is_asked_for_once_more_and_not_once_for_each() {
-    let (mut program, mut fake) = after("enter");
+fn event_burst_coalesces_reloads() {
+    let (mut program, mut fake) = start_and_press("enter");
     for _ in 0..50 {
         program.change(event(v1::EventKind::Submission));
     }
-    let asked = |effect: &&Effect| matches!(effect, Effect::Read(Read::Assignments(_)));
-    assert_eq!(program.effects().filter(asked).count(), 1);
-    let mut again = 0;
+    let is_reload = |effect: &&Effect| matches!(effect, Effect::Read(Read::Assignments(_)));
+    assert_eq!(program.effects().filter(is_reload).count(), 1);
+    let mut reloads = 0;
     program.settle(|effect| {
-        again += usize::from(matches!(effect, Effect::Read(Read::Assignments(_))));
+        reloads += usize::from(matches!(effect, Effect::Read(Read::Assignments(_))));
         fake.answer(effect)
     });
-    assert_eq!(again, 2, "one that was on its way, and one that sees the last change");
+    assert_eq!(reloads, 2, "one that was on its way, and one that sees the last change");
 }
 
 #[test]
-fn digits_switch_sections_but_not_while_a_filter_is_typed() {
-    let (mut program, mut fake) = after("enter 2");
+fn digits_switch_sections_unless_filtering() {
+    let (mut program, mut fake) = start_and_press("enter 2");
     program.assert_shows("People: 21");
     keys(&mut program, &mut fake, "/ 6 2");
     program.assert_shows("/62");
@@ -79,8 +80,8 @@ fn digits_switch_sections_but_not_while_a_filter_is_typed() {
 }
 
 #[test]
-fn an_assignment_is_made_with_dates_in_the_courses_zone() {
-    let (mut program, mut fake) = after("enter a");
+fn new_assignment_uses_course_time_zone() {
+    let (mut program, mut fake) = start_and_press("enter a");
     program.type_text("hw4");
     program.keys("tab");
     program.type_text("Homework 4");
@@ -96,14 +97,14 @@ fn an_assignment_is_made_with_dates_in_the_courses_zone() {
         (request.slug.as_str(), settings.title.as_str(), settings.points_possible),
         ("hw4", "Homework 4", 125_000)
     );
-    // 23:59:59 in Berlin.
+    // The due time is 23:59:59 in the course's time zone, Europe/Berlin.
     assert_eq!(settings.due_at_ms, Some(1_798_153_199_000));
     program.assert_shows("is there.");
 }
 
 #[test]
-fn an_assignment_counts_in_one_of_the_courses_groups() {
-    let (mut program, mut fake) = after("enter a");
+fn assignment_form_sets_group() {
+    let (mut program, mut fake) = start_and_press("enter a");
     program.type_text("hw4");
     program.keys("tab");
     program.type_text("Homework 4");
@@ -115,8 +116,8 @@ fn an_assignment_counts_in_one_of_the_courses_groups() {
 }
 
 #[test]
-fn a_date_that_is_typed_before_the_course_is_here_is_in_its_zone() {
-    let mut fake = Fake::new(Mood::Busy);
+fn time_zone_applies_before_course_loads() {
+    let mut fake = Fake::new(Scenario::Busy);
     let mut program = settled(&mut fake);
     program.keys("enter 3 m");
     program.type_text("Week 9");
@@ -126,8 +127,8 @@ fn a_date_that_is_typed_before_the_course_is_here_is_in_its_zone() {
 }
 
 #[test]
-fn dates_in_a_zone_that_this_machine_does_not_know_are_said_to_be_in_utc() {
-    let mut fake = Fake::new(Mood::Busy);
+fn unknown_time_zone_falls_back_to_utc() {
+    let mut fake = Fake::new(Scenario::Busy);
     let mut program = at_home();
     settle_altered(&mut program, &mut fake, |message| {
         if let Message::Home(Ok(home)) = message {
@@ -142,8 +143,8 @@ fn dates_in_a_zone_that_this_machine_does_not_know_are_said_to_be_in_utc() {
 }
 
 #[test]
-fn files_are_attached_to_an_assignment_or_take_the_place_of_its_own() {
-    let (mut program, mut fake) = after("enter a");
+fn adds_and_replaces_assignment_attachments() {
+    let (mut program, mut fake) = start_and_press("enter a");
     program.type_text("hw4");
     program.keys("tab");
     program.type_text("Homework 4");
@@ -164,8 +165,8 @@ fn files_are_attached_to_an_assignment_or_take_the_place_of_its_own() {
 }
 
 #[test]
-fn a_quiz_whose_settings_are_changed_stays_a_quiz() {
-    let mut fake = Fake::new(Mood::Busy);
+fn editing_quiz_keeps_submission_type() {
+    let mut fake = Fake::new(Scenario::Busy);
     let mut program = settled(&mut fake);
     let settings = v1::AssignmentSettings {
         title: "Loops".into(),
@@ -185,8 +186,8 @@ fn a_quiz_whose_settings_are_changed_stays_a_quiz() {
 }
 
 #[test]
-fn dates_out_of_order_are_refused_before_they_are_sent() {
-    let (mut program, mut fake) = after("enter e");
+fn form_rejects_close_before_due_date() {
+    let (mut program, mut fake) = start_and_press("enter e");
     program.keys("tab tab tab tab tab tab tab");
     program.type_text("2020-01-01");
     program.keys("ctrl-s");
@@ -195,9 +196,10 @@ fn dates_out_of_order_are_refused_before_they_are_sent() {
     assert!(fake.changes.is_empty());
 }
 
+/// Sending unchanged fields could overwrite another user's edits.
 #[test]
-fn a_form_sends_what_was_changed_in_it_and_leaves_the_rest_as_others_made_it() {
-    let (mut program, mut fake) = after("enter S tab ctrl-u");
+fn forms_send_only_changed_fields() {
+    let (mut program, mut fake) = start_and_press("enter S tab ctrl-u");
     program.type_text("Programming");
     keys(&mut program, &mut fake, "ctrl-s");
     let Some(Change::UpdateCourse(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
@@ -210,7 +212,7 @@ fn a_form_sends_what_was_changed_in_it_and_leaves_the_rest_as_others_made_it() {
     let Some(Change::UpdateUser(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
     assert_eq!(*request, v1::UpdateUserRequest { user: request.user.clone(), ..Default::default() });
 
-    // A solution that somebody else keeps back until later is not let out by putting a title right.
+    // Fixing a material's title must not release a solution that a colleague has scheduled for later.
     let mut program = settled(&mut fake);
     keys(&mut program, &mut fake, "enter 3 e ctrl-s");
     let Some(Change::UpdateMaterial(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
@@ -223,8 +225,8 @@ fn a_form_sends_what_was_changed_in_it_and_leaves_the_rest_as_others_made_it() {
 }
 
 #[test]
-fn what_was_found_for_words_that_are_gone_is_not_opened() {
-    let mut fake = Fake::new(Mood::Busy);
+fn cleared_search_opens_no_stale_result() {
+    let mut fake = Fake::new(Scenario::Busy);
     let mut program = settled(&mut fake);
     program.keys("f");
     program.type_text("m");
@@ -233,8 +235,8 @@ fn what_was_found_for_words_that_are_gone_is_not_opened() {
 }
 
 #[test]
-fn what_students_ask_for_is_narrowed_to_what_waits() {
-    let (mut program, mut fake) = after("R");
+fn request_lists_filter_to_pending() {
+    let (mut program, mut fake) = start_and_press("R");
     program.assert_shows("hw1: Proof");
     keys(&mut program, &mut fake, "o");
     program.assert_shows("Regrade requests that wait for you");
@@ -247,8 +249,8 @@ fn what_students_ask_for_is_narrowed_to_what_waits() {
 }
 
 #[test]
-fn late_work_is_declined_with_a_reason() {
-    let (mut program, mut fake) = after("enter 7 x");
+fn declines_late_work_with_reason() {
+    let (mut program, mut fake) = start_and_press("enter 7 x");
     program.type_text("the solution was discussed already");
     keys(&mut program, &mut fake, "ctrl-s");
     let Some(Change::DecideExtensionRequest(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
@@ -256,20 +258,20 @@ fn late_work_is_declined_with_a_reason() {
 }
 
 #[test]
-fn an_answer_that_could_not_be_sent_stays_and_is_sent_again_with_the_same_key() {
-    let (mut program, mut fake) = after("enter 4 enter r");
+fn retried_reply_reuses_idempotency_key() {
+    let (mut program, mut fake) = start_and_press("enter 4 enter r");
     program.type_text("No: due means due.");
     let mut sent = Vec::new();
-    for mood in [Mood::Down, Mood::Busy] {
-        fake.mood = mood;
+    for mood in [Scenario::Down, Scenario::Busy] {
+        fake.scenario = mood;
         program.keys("ctrl-s");
         program.settle(|effect| {
-            if let Effect::Shared(shared::Effect::Talk(talk::Effect::Change { key, .. })) = effect {
+            if let Effect::Shared(shared::Effect::Discussion(discussion::Effect::Change { key, .. })) = effect {
                 sent.push(key.clone());
             }
             fake.answer(effect)
         });
-        if mood == Mood::Down {
+        if mood == Scenario::Down {
             program.assert_shows("NOT sent");
             program.assert_shows("due means due");
         }
@@ -280,60 +282,63 @@ fn an_answer_that_could_not_be_sent_stays_and_is_sent_again_with_the_same_key() 
 }
 
 #[test]
-fn an_answer_that_was_written_before_and_not_sent_is_there_again() {
-    let (mut program, _) = after("enter 4");
+fn restores_unsent_reply_draft() {
+    let (mut program, _) = start_and_press("enter 4");
     program.keys("enter");
-    let is_recall = |it: &Effect| matches!(it, Effect::Shared(shared::Effect::Talk(talk::Effect::Recall { .. })));
+    let is_recall =
+        |it: &Effect| matches!(it, Effect::Shared(shared::Effect::Discussion(discussion::Effect::LoadDraft { .. })));
     let recalling = program.take(is_recall).expect("this machine is asked for it");
-    let unsent = talk::Unsent { key: "K".into(), body: "No: due means due.".into(), ..Default::default() };
-    let recalled = talk::Message::Recalled(Some(unsent));
-    program.finish(&recalling, vec![Message::Shared(shared::Message::Talk(recalled))]);
+    let unsent = discussion::Unsent { key: "K".into(), body: "No: due means due.".into(), ..Default::default() };
+    let recalled = discussion::Message::DraftLoaded(Some(unsent));
+    program.finish(&recalling, vec![Message::Shared(shared::Message::Discussion(recalled))]);
     program.assert_shows("Your answer, not sent yet");
     program.keys("esc");
     program.assert_shows("Your text is saved on this machine");
 }
 
 #[test]
-fn a_message_is_taken_down_and_a_thread_made_private_after_a_question() {
-    let (mut program, mut fake) = after("enter 4 enter m x");
+fn thread_moderation_asks_for_confirmation() {
+    let (mut program, mut fake) = start_and_press("enter 4 enter m x");
     program.assert_shows("Take message 1 by");
     let mut sent = Vec::new();
     for key in ["y", "p", "y"] {
         program.keys(key);
         program.settle(|effect| {
-            if let Effect::Shared(shared::Effect::Talk(talk::Effect::Change { change, .. })) = effect {
+            if let Effect::Shared(shared::Effect::Discussion(discussion::Effect::Change { change, .. })) = effect {
                 sent.push(change.clone());
             }
             fake.answer(effect)
         });
     }
-    let [talk::Change::Hide(hidden), talk::Change::MakePrivate(made)] = &sent[..] else { panic!("{sent:?}") };
+    let [discussion::Change::Hide(hidden), discussion::Change::MakePrivate(private)] = &sent[..] else {
+        panic!("{sent:?}")
+    };
     assert_eq!((hidden.number, hidden.message, hidden.withdraw), (12, 1, false));
-    assert_eq!((made.course.as_str(), made.number), ("cs101", 12));
+    assert_eq!((private.course.as_str(), private.number), ("cs101", 12));
 }
 
 #[test]
-fn an_announcement_is_changed_in_its_own_words_and_shown_as_it_is_by_now() {
-    let (mut program, mut fake) = after("enter 5 enter e esc esc");
+fn edits_announcement_and_shows_latest_version() {
+    let (mut program, mut fake) = start_and_press("enter 5 enter e esc esc");
     program.assert_hides("Discard");
     keys(&mut program, &mut fake, "e");
     program.type_text(" B");
     program.keys("ctrl-s");
     let mut sent = Vec::new();
     program.settle(|effect| {
-        if let Effect::Shared(shared::Effect::Talk(talk::Effect::Change { change, .. })) = effect {
+        if let Effect::Shared(shared::Effect::Discussion(discussion::Effect::Change { change, .. })) = effect {
             sent.push(change.clone());
         }
         fake.answer(effect)
     });
-    let [talk::Change::Edit(request)] = &sent[..] else { panic!("{sent:?}") };
+    let [discussion::Change::Edit(request)] = &sent[..] else { panic!("{sent:?}") };
     assert_eq!(request.title.as_deref(), Some("The lecture moves to room 12 B"));
     assert_eq!(request.body.as_deref(), Some("From next week on. The tutorials stay where they are."));
     assert_eq!(request.base_revision, Some(0));
     program.assert_shows("The announcement is changed.");
     program.change(event(v1::EventKind::Announcement));
     settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Shared(shared::Message::Talk(talk::Message::Announcement(Ok(it)))) = message {
+        if let Message::Shared(shared::Message::Discussion(discussion::Message::Announcement(Ok(it)))) = message {
             it.edited_by = Some(v1::PersonRef { name: "Tom Kilburn".into(), ..Default::default() });
             it.edited_at_ms = Some(NOW);
         }
@@ -342,12 +347,12 @@ fn an_announcement_is_changed_in_its_own_words_and_shown_as_it_is_by_now() {
 }
 
 #[test]
-fn the_gradebook_is_exported_to_a_file_of_the_persons_choice() {
-    let (mut program, mut fake) = after("enter 6 E");
+fn exports_gradebook_to_csv_file() {
+    let (mut program, mut fake) = start_and_press("enter 6 E");
     program.assert_shows("gradebook-cs101.csv");
     program.keys("ctrl-s");
     let written = program.effects().find_map(|effect| match effect {
-        Effect::Write { path, bytes } => Some((path.display().to_string(), bytes.clone())),
+        Effect::WriteFile { path, bytes } => Some((path.display().to_string(), bytes.clone())),
         _ => None,
     });
     assert_eq!(written, Some(("gradebook-cs101.csv".into(), b"Student,ID\n".to_vec())));
@@ -355,21 +360,23 @@ fn the_gradebook_is_exported_to_a_file_of_the_persons_choice() {
     program.assert_shows("Saved as gradebook-cs101.csv; only you can read it.");
 }
 
-/// Pages of the gradebook that the program asks for until it is at rest, by their tokens.
+/// Answers effects until the program is idle. Returns the tokens of the gradebook pages that it requested.
 fn pages_read(program: &mut Harness<Instructor>, fake: &mut Fake) -> Vec<String> {
-    let mut asked = Vec::new();
+    let mut page_tokens = Vec::new();
     program.settle(|effect| {
         if let Effect::Read(Read::Gradebook(_, page_token)) = effect {
-            asked.push(page_token.clone());
+            page_tokens.push(page_token.clone());
         }
         fake.answer(effect)
     });
-    asked
+    page_tokens
 }
 
+/// Each page is shown as it arrives. A grade change reloads only the visible page, and an enrolment change reloads all
+/// pages.
 #[test]
-fn each_page_of_a_gradebook_is_shown_as_it_comes_and_a_change_reads_only_what_is_on_the_screen() {
-    let mut fake = Fake { students: 3 * PAGE, ..Fake::new(Mood::Busy) };
+fn gradebook_loads_and_refreshes_by_page() {
+    let mut fake = Fake { students: 3 * PAGE_SIZE, ..Fake::new(Scenario::Busy) };
     let mut program = settled(&mut fake);
     keys(&mut program, &mut fake, "enter");
     program.keys("6");
@@ -390,8 +397,8 @@ fn each_page_of_a_gradebook_is_shown_as_it_comes_and_a_change_reads_only_what_is
 }
 
 #[test]
-fn a_curve_can_take_points_away() {
-    let (mut program, _) = after("enter 6 l l l c");
+fn curve_can_subtract_points() {
+    let (mut program, _) = start_and_press("enter 6 l l l c");
     program.type_text("-2");
     program.keys("shift-tab");
     program.type_text("question 3 was published before");
@@ -407,9 +414,9 @@ fn a_curve_can_take_points_away() {
 }
 
 #[test]
-fn what_a_curve_would_do_is_shown_again_where_somebody_graded_since() {
-    let (mut program, mut fake) = after("enter 6 u");
-    let planned = |plan: u8| {
+fn stale_curve_preview_is_reloaded() {
+    let (mut program, mut fake) = start_and_press("enter 6 u");
+    let with_plan = |plan: u8| {
         move |message: &mut Message| {
             if let Message::Preview(Ok(preview)) = message {
                 let request = v1::ChangeGradesRequest { plan: vec![plan], ..Default::default() };
@@ -418,36 +425,36 @@ fn what_a_curve_would_do_is_shown_again_where_somebody_graded_since() {
         }
     };
     program.keys("enter");
-    settle_altered(&mut program, &mut fake, planned(1));
+    settle_altered(&mut program, &mut fake, with_plan(1));
     program.keys("ctrl-s");
     let sent = program.take(|effect| matches!(effect, Effect::Change { .. })).expect("it is sent");
     let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("grades changed since you looked") };
     program.finish(&sent, vec![Message::Changed(Err(stale))]);
-    settle_altered(&mut program, &mut fake, planned(2));
+    settle_altered(&mut program, &mut fake, with_plan(2));
     program.assert_shows("NOT done: grades changed since you looked");
     keys(&mut program, &mut fake, "ctrl-s");
     assert!(matches!(fake.changes.last(), Some(Change::ChangeGrades(request)) if request.plan == [2]));
 }
 
 #[test]
-fn from_the_gradebook_one_grades_the_selected_work() {
-    let (program, fake) = after("enter 6 l l l j enter 9 ctrl-s");
+fn gradebook_opens_selected_cell_for_grading() {
+    let (program, fake) = start_and_press("enter 6 l l l j enter 9 ctrl-s");
     program.assert_shows("cs101 / hw2/grading");
     let (_, request) = fake.grades.last().expect("a grade arrived");
     assert_eq!((request.assignment.as_str(), request.user.as_str(), request.score), ("hw2", "blaise", 9 * POINT));
 }
 
 #[test]
-fn a_material_is_added_to_the_module_that_is_selected() {
-    let (mut program, mut fake) = after("enter 3 a");
+fn adds_material_to_selected_module() {
+    let (mut program, mut fake) = start_and_press("enter 3 a");
     program.type_text("notes.md");
     keys(&mut program, &mut fake, "ctrl-s");
     assert!(matches!(fake.changes.last(), Some(Change::AddMaterial { request, .. }) if request.module_id == "m1"));
 }
 
 #[test]
-fn deleting_a_material_names_it_and_asks() {
-    let (mut program, mut fake) = after("enter 3 x");
+fn deleting_material_asks_for_confirmation() {
+    let (mut program, mut fake) = start_and_press("enter 3 x");
     program.assert_shows("Delete the material notes-1 (Values and names)?");
     keys(&mut program, &mut fake, "n");
     assert!(fake.changes.is_empty());
@@ -457,8 +464,8 @@ fn deleting_a_material_names_it_and_asks() {
 }
 
 #[test]
-fn a_section_gets_dates_of_its_own_and_a_student_more_time_for_a_quiz() {
-    let (mut program, mut fake) = after("enter o a right shift-tab");
+fn creates_edits_and_ends_extensions() {
+    let (mut program, mut fake) = start_and_press("enter o a right shift-tab");
     program.type_text("the lab was closed");
     program.keys("tab tab");
     program.type_text("Section A");
@@ -467,7 +474,7 @@ fn a_section_gets_dates_of_its_own_and_a_student_more_time_for_a_quiz() {
     keys(&mut program, &mut fake, "ctrl-s");
     let Some(Change::SetOverride(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
     assert_eq!((request.section.as_str(), request.user.as_str(), request.base_revision), ("Section A", "", 0));
-    // Noon in Berlin.
+    // The due time is noon in the course's time zone, Europe/Berlin.
     let due = Some(v1::OverriddenDate { at_ms: Some(1_796_122_800_000) });
     assert_eq!(request.settings, Some(v1::OverrideSettings { due, ..Default::default() }));
 
@@ -489,8 +496,8 @@ fn a_section_gets_dates_of_its_own_and_a_student_more_time_for_a_quiz() {
 }
 
 #[test]
-fn an_empty_module_is_deleted_after_a_question() {
-    let (mut program, mut fake) = after("enter 3 j x");
+fn deletes_empty_module_after_confirmation() {
+    let (mut program, mut fake) = start_and_press("enter 3 j x");
     program.assert_shows("Delete the module Week 2?");
     keys(&mut program, &mut fake, "y");
     assert!(matches!(fake.changes.last(), Some(Change::DeleteModule(request)) if request.module_id == "m2"));
@@ -498,8 +505,8 @@ fn an_empty_module_is_deleted_after_a_question() {
 }
 
 #[test]
-fn a_course_is_deleted_once_its_name_is_typed_again() {
-    let (mut program, mut fake) = after("X");
+fn deleting_course_requires_typing_its_name() {
+    let (mut program, mut fake) = start_and_press("X");
     program.type_text("cs10");
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("Type cs101.");
@@ -512,8 +519,8 @@ fn a_course_is_deleted_once_its_name_is_typed_again() {
 }
 
 #[test]
-fn a_course_whose_storage_is_nearly_full_says_so_above_its_sections() {
-    let mut fake = Fake::new(Mood::Busy);
+fn warns_when_course_storage_is_nearly_full() {
+    let mut fake = Fake::new(Scenario::Busy);
     let mut program = settled(&mut fake);
     program.keys("enter");
     settle_altered(&mut program, &mut fake, |message| {
@@ -524,31 +531,32 @@ fn a_course_whose_storage_is_nearly_full_says_so_above_its_sections() {
     program.assert_shows("Storage: 83 B of 100 B used, 83 %. When it is full, students cannot submit.");
 }
 
+/// The warning appears when completing the course or exporting final grades, but not when exporting the gradebook.
 #[test]
-fn a_user_who_ends_a_course_or_tells_the_registrar_hears_what_is_not_graded_yet() {
+fn finalizing_grades_warns_about_ungraded_work() {
     for pressed in ["enter S right ctrl-s", "enter 6 R"] {
-        after(pressed).0.assert_shows("hw1 (18");
+        start_and_press(pressed).0.assert_shows("hw1 (18");
     }
-    after("enter 6 R").0.assert_shows("decided");
-    after("enter 6 E").0.assert_hides("hw1 (18");
+    start_and_press("enter 6 R").0.assert_shows("decided");
+    start_and_press("enter 6 E").0.assert_hides("hw1 (18");
 }
 
 #[test]
-fn from_what_waits_one_goes_through_nothing_else() {
-    let (mut program, mut fake) = after("w enter enter");
+fn to_grade_list_opens_only_ungraded_work() {
+    let (mut program, mut fake) = start_and_press("w enter enter");
     program.assert_shows("Ada Lovelace · 1 of 18");
     keys(&mut program, &mut fake, "esc w enter");
     program.assert_shows("Ada Lovelace · 1 of 20");
 }
 
 #[test]
-fn from_what_waits_an_assignment_can_be_put_in_another_group() {
-    let (program, _) = after("w enter e");
+fn editing_from_to_grade_list_offers_groups() {
+    let (program, _) = start_and_press("w enter e");
     program.assert_shows("( ) homework  ( ) project");
 }
 
 #[test]
-fn while_the_courses_are_not_here_nothing_is_said_of_what_waits() {
+fn to_grade_list_requires_loaded_courses() {
     let mut program = at_home();
     program.keys("w");
     program.assert_shows("Your courses are not loaded yet.");
@@ -556,22 +564,22 @@ fn while_the_courses_are_not_here_nothing_is_said_of_what_waits() {
 }
 
 #[test]
-fn completing_a_course_is_found_by_the_word() {
-    let (mut program, _) = after("enter 6");
+fn palette_query_complete_finds_course_settings() {
+    let (mut program, _) = start_and_press("enter 6");
     program.keys(":");
     program.type_text("complete");
     program.assert_shows("Change the course's title");
 }
 
 #[test]
-fn a_list_that_is_narrowed_to_nobody_says_how_to_see_everyone() {
-    let (program, _) = after("enter enter y");
+fn empty_filtered_list_shows_hint() {
+    let (program, _) = start_and_press("enter enter y");
     program.assert_shows("No students are assigned to you. Press y to show all.");
 }
 
 #[test]
-fn a_place_is_reached_by_its_name_from_any_screen() {
-    let (mut program, mut fake) = after("");
+fn palette_jumps_to_screen_by_name() {
+    let (mut program, mut fake) = start_and_press("");
     for (name, shown) in [
         ("hw1", "cs101 / hw1"),
         ("gradebook", "current"),
@@ -591,8 +599,8 @@ fn a_place_is_reached_by_its_name_from_any_screen() {
 }
 
 #[test]
-fn a_jump_keeps_a_form_with_typed_text_below_it() {
-    let (mut program, mut fake) = after("enter a");
+fn palette_jump_preserves_unsaved_form() {
+    let (mut program, mut fake) = start_and_press("enter a");
     program.type_text("essay");
     program.keys("tab");
     program.type_text("Half a title");
@@ -603,13 +611,13 @@ fn a_jump_keeps_a_form_with_typed_text_below_it() {
 }
 
 #[test]
-fn an_extension_that_shortens_the_time_says_so() {
-    for (due, said) in [("+1h", "earlier than everyone else's"), ("+3d", "Extension saved.")] {
-        let (mut program, mut fake) = after("enter enter o tab");
+fn warns_when_extension_shortens_deadline() {
+    for (due, expected) in [("+1h", "earlier than everyone else's"), ("+3d", "Extension saved.")] {
+        let (mut program, mut fake) = start_and_press("enter enter o tab");
         program.type_text(due);
         program.keys("shift-tab shift-tab");
         program.type_text("illness");
         keys(&mut program, &mut fake, "ctrl-s");
-        program.assert_shows(said);
+        program.assert_shows(expected);
     }
 }

@@ -6,11 +6,11 @@ use crate::actions::SCOPES;
 use crate::cli::Cli;
 
 #[test]
-fn no_screen_has_two_actions_on_a_key_or_of_a_name() {
+fn action_keys_and_names_are_unique() {
     check_scopes(SCOPES);
 }
 
 #[test]
-fn the_guides_say_what_the_program_declares() {
+fn guides_match_commands_and_keys() {
     check_guides::<Cli>(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")), SCOPES);
 }

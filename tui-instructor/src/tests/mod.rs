@@ -1,4 +1,5 @@
-//! The program without terminal, clock and network: keys in, effects and pictures out.
+//! Tests that run the program without a terminal, clock or network. They send key presses, and check the resulting
+//! effects and rendered screens.
 
 mod attempts;
 pub mod fake;
@@ -22,26 +23,26 @@ use crate::effects::Message;
 use crate::model::Model;
 use crate::program::Instructor;
 use crate::screens::home::HomeScreen;
-use fake::{Fake, Mood, NOW};
+use fake::{Fake, NOW, Scenario};
 
-/// The model of somebody who is signed in.
+/// Returns the model of a signed-in user.
 fn signed_in() -> Model {
     Model { account: account::State::signed_in("grace"), me: Some(fake::me()), ..Model::default() }
 }
 
-/// The program at home, with nothing answered yet.
+/// Starts the program on the home screen, with its initial requests still unanswered.
 fn at_home() -> Harness<Instructor> {
     Harness::new(signed_in(), HomeScreen::default(), NOW)
 }
 
-/// The program at home with everything answered.
+/// Starts the program on the home screen and answers all its initial requests.
 fn settled(fake: &mut Fake) -> Harness<Instructor> {
     let mut program = at_home();
     program.settle(|effect| fake.answer(effect));
     program
 }
 
-/// Answers everything that is asked, each answer altered before it arrives.
+/// Answers all pending requests, passing each response through `alter` first.
 fn settle_altered(program: &mut Harness<Instructor>, fake: &mut Fake, alter: impl Fn(&mut Message)) {
     program.settle(|effect| {
         let mut messages = fake.answer(effect)?;
@@ -52,15 +53,15 @@ fn settle_altered(program: &mut Harness<Instructor>, fake: &mut Fake, alter: imp
     });
 }
 
-/// A cluster in full swing, and the program after these keys.
-fn after(pressed: &str) -> (Harness<Instructor>, Fake) {
-    let mut fake = Fake::new(Mood::Busy);
+/// Starts the program against a fake cluster with sample data, and presses the given keys.
+fn start_and_press(pressed: &str) -> (Harness<Instructor>, Fake) {
+    let mut fake = Fake::new(Scenario::Busy);
     let mut program = settled(&mut fake);
     keys(&mut program, &mut fake, pressed);
     (program, fake)
 }
 
-/// Keys, each with everything answered after it.
+/// Presses each of the space-separated keys, answering all pending requests after each one.
 fn keys(program: &mut Harness<Instructor>, fake: &mut Fake, keys: &str) {
     for key in keys.split_whitespace() {
         program.keys(key);

@@ -1,17 +1,17 @@
-//! Accounts, one-time codes, roles and imports of people.
+//! Tests for accounts, one-time codes, roles and roster imports.
 
 use lectern_proto::v1;
 use lectern_tui_kit::screen::{KitWork, Work};
 use lectern_tui_kit::testkit::Harness;
 
-use super::fake::{Fake, Mood, NOW};
-use super::{after, keys, signed_in};
+use super::fake::{Fake, NOW, Scenario};
+use super::{keys, signed_in, start_and_press};
 use crate::effects::{Change, Effect, ImportFiles, Read};
 use crate::screens::home::HomeScreen;
 
 #[test]
-fn what_is_imported_is_what_was_shown() {
-    let (mut program, mut fake) = after("enter 2 i");
+fn roster_import_matches_preview() {
+    let (mut program, mut fake) = start_and_press("enter 2 i");
     program.type_text("enrollments.csv");
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("1 invited, 1 enrolled, 1 unchanged");
@@ -23,22 +23,22 @@ fn what_is_imported_is_what_was_shown() {
 }
 
 #[test]
-fn the_registrars_file_is_imported_from_the_list_of_all_courses_and_for_none_in_particular() {
-    let (mut program, _) = after("L i");
+fn import_from_course_list_names_no_course() {
+    let (mut program, _) = start_and_press("L i");
     program.type_text("enrollments.csv");
     program.keys("tab tab");
     program.type_text("Autumn 2026");
     program.keys("ctrl-s");
-    let asked = program.effects().find_map(|effect| match effect {
+    let requested = program.effects().find_map(|effect| match effect {
         Effect::Read(Read::Preview(ImportFiles::Roster { course, term, .. })) => Some((course.as_str(), term.as_str())),
         _ => None,
     });
-    assert_eq!(asked, Some(("", "Autumn 2026")));
+    assert_eq!(requested, Some(("", "Autumn 2026")));
 }
 
 #[test]
-fn a_sis_id_is_corrected_on_the_accounts_form_and_sent_only_then() {
-    let (mut program, mut fake) = after("A e ctrl-s");
+fn sis_id_is_sent_only_if_edited() {
+    let (mut program, mut fake) = start_and_press("A e ctrl-s");
     let sent = |fake: &Fake| match fake.changes.last() {
         Some(Change::UpdateUser(request)) => request.sis_user_id.clone(),
         other => panic!("{other:?}"),
@@ -51,8 +51,8 @@ fn a_sis_id_is_corrected_on_the_accounts_form_and_sent_only_then() {
 }
 
 #[test]
-fn codes_are_shown_once_and_not_left_by_mistake() {
-    let (mut program, mut fake) = after("enter 2 c");
+fn leaving_uncopied_codes_asks_for_confirmation() {
+    let (mut program, mut fake) = start_and_press("enter 2 c");
     program.assert_shows("everyone without a working code");
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("ABCD-EFGH-0000-WXYZ");
@@ -66,37 +66,38 @@ fn codes_are_shown_once_and_not_left_by_mistake() {
 }
 
 #[test]
-fn codes_that_come_after_their_screen_was_left_are_shown_all_the_same() {
-    let (mut program, mut fake) = after("enter 2 c");
+fn shows_codes_issued_after_leaving_screen() {
+    let (mut program, mut fake) = start_and_press("enter 2 c");
     program.keys("ctrl-s");
-    let making = program.take(|effect| matches!(effect, Effect::Change { .. })).expect("codes are made");
-    let Work::Program(effect) = &making.work else { panic!("{making:?}") };
+    let pending = program.take(|effect| matches!(effect, Effect::Change { .. })).expect("codes are made");
+    let Work::Program(effect) = &pending.work else { panic!("{pending:?}") };
     let codes = fake.answer(effect).expect("an answer");
     keys(&mut program, &mut fake, "esc esc");
     program.assert_hides("People");
-    program.finish(&making, codes);
+    program.finish(&pending, codes);
     program.assert_shows("ABCD-EFGH-0000-WXYZ");
     program.keys("esc");
     program.assert_shows("Discard these codes, which are shown only once?");
 }
 
+/// A working code is replaced only if the instructor selects its user or renews all codes.
 #[test]
-fn a_user_who_has_a_code_that_works_keeps_it_unless_they_are_chosen() {
-    let (mut program, mut fake) = after("enter 2 j j j j");
-    for (chosen, users, renew) in
+fn codes_are_renewed_only_on_request() {
+    let (mut program, mut fake) = start_and_press("enter 2 j j j j");
+    for (pressed, users, renew) in
         [("ctrl-s", vec![], false), ("right ctrl-s", vec!["dorothy".to_owned()], false), ("left ctrl-s", vec![], true)]
     {
-        keys(&mut program, &mut fake, &format!("c {chosen}"));
+        keys(&mut program, &mut fake, &format!("c {pressed}"));
         let course = "cs101".to_owned();
-        let wanted = Change::IssueCodes(v1::IssueCodesRequest { users, course, renew });
-        assert_eq!(fake.changes.last(), Some(&wanted));
+        let expected = Change::IssueCodes(v1::IssueCodesRequest { users, course, renew });
+        assert_eq!(fake.changes.last(), Some(&expected));
         keys(&mut program, &mut fake, "y esc");
     }
 }
 
 #[test]
-fn one_account_gets_a_code_after_a_question() {
-    let (mut program, mut fake) = after("A c");
+fn issues_account_code_after_confirmation() {
+    let (mut program, mut fake) = start_and_press("A c");
     program.assert_shows("Create a one-time code for ada?");
     assert!(fake.changes.is_empty());
     keys(&mut program, &mut fake, "y");
@@ -106,8 +107,8 @@ fn one_account_gets_a_code_after_a_question() {
 }
 
 #[test]
-fn a_change_of_role_takes_a_reason() {
-    let (mut program, mut fake) = after("enter 2 j e right ctrl-s");
+fn role_change_requires_reason() {
+    let (mut program, mut fake) = start_and_press("enter 2 j e right ctrl-s");
     program.assert_shows("This is required.");
     program.type_text("helps with grading");
     keys(&mut program, &mut fake, "ctrl-s");
@@ -117,8 +118,8 @@ fn a_change_of_role_takes_a_reason() {
 }
 
 #[test]
-fn an_account_is_deleted_for_good_once_its_name_is_typed_again() {
-    let (mut program, mut fake) = after("A X");
+fn erases_account_after_typing_username() {
+    let (mut program, mut fake) = start_and_press("A X");
     program.type_text("ada");
     program.keys("tab");
     program.type_text("asked for it");
@@ -129,7 +130,7 @@ fn an_account_is_deleted_for_good_once_its_name_is_typed_again() {
 
 #[test]
 fn unlink_asks_first() {
-    let (mut program, mut fake) = after("A L x");
+    let (mut program, mut fake) = start_and_press("A L x");
     program.assert_shows("Unlink ada from a.lovelace?");
     assert!(fake.changes.is_empty());
     keys(&mut program, &mut fake, "y");
@@ -141,7 +142,7 @@ fn unlink_asks_first() {
 
 #[test]
 fn link_form_sends_both_usernames() {
-    let (mut program, mut fake) = after("A L a");
+    let (mut program, mut fake) = start_and_press("A L a");
     program.type_text("chen");
     program.keys("tab");
     program.type_text("c.ning");
@@ -151,8 +152,8 @@ fn link_form_sends_both_usernames() {
 }
 
 #[test]
-fn who_is_no_administrator_hears_why_accounts_are_not_for_them() {
-    let mut fake = Fake::new(Mood::Busy);
+fn accounts_screen_requires_admin() {
+    let mut fake = Fake::new(Scenario::Busy);
     let mut model = signed_in();
     model.me = None;
     let mut program = Harness::new(model, HomeScreen::default(), NOW);

@@ -1,4 +1,4 @@
-//! Every screen in every state at three sizes: what a person sees, letter by letter.
+//! Snapshot tests that render every screen in every state at three terminal sizes.
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -10,7 +10,7 @@ use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::testkit::{Harness, check_picture};
 use lectern_tui_kit::theme::ThemeName;
 
-use super::fake::{Fake, Mood, NOW, check, person, rubric};
+use super::fake::{Fake, NOW, Scenario, check, person, rubric};
 use super::{keys, settled, signed_in};
 use crate::model::AssignmentRef;
 use crate::program::Instructor;
@@ -19,16 +19,17 @@ use crate::screens::quiz::QuizScreen;
 
 const SIZES: [(u16, u16); 3] = [(80, 24), (120, 40), (40, 12)];
 
-/// The ways in which the cluster answers.
-const STATES: [(&str, Mood); 4] =
-    [("loading", Mood::Silent), ("empty", Mood::Empty), ("ready", Mood::Busy), ("failed", Mood::Down)];
+/// The screen states to snapshot, each with the cluster behaviour that produces it.
+const STATES: [(&str, Scenario); 4] =
+    [("loading", Scenario::Silent), ("empty", Scenario::Empty), ("ready", Scenario::Busy), ("failed", Scenario::Down)];
 
-/// The program at home, its answers in this mood; then the keys that lead to the screen, with what it needs to get
-/// there answered, and what the screen itself asks for answered in the mood.
-fn reach(mut fake: Fake, path: &str, mood: Mood) -> Harness<Instructor> {
+/// Opens a screen by pressing the keys in `path`, starting at the home screen.
+///
+/// The cluster switches to `mood` for the last key, so only the target screen's requests are affected.
+fn open_screen(mut fake: Fake, path: &str, mood: Scenario) -> Harness<Instructor> {
     if path.is_empty() {
         let mut program = super::at_home();
-        fake.mood = mood;
+        fake.scenario = mood;
         program.settle(|effect| fake.answer(effect));
         return program;
     }
@@ -36,25 +37,25 @@ fn reach(mut fake: Fake, path: &str, mood: Mood) -> Harness<Instructor> {
     let (before, last) = path.rsplit_once(' ').unwrap_or(("", path));
     keys(&mut program, &mut fake, before);
     program.keys(last);
-    fake.mood = mood;
+    fake.scenario = mood;
     program.settle(|effect| fake.answer(effect));
     program
 }
 
-/// A cluster in full swing.
+/// Returns a fake cluster with sample data.
 fn busy() -> Fake {
-    Fake::new(Mood::Busy)
+    Fake::new(Scenario::Busy)
 }
 
-/// The same, where work is judged by a rubric.
+/// Returns a fake cluster with sample data and a rubric.
 fn with_rubric() -> Fake {
     let mut fake = busy();
     fake.rubric.rubric = rubric();
     fake
 }
 
-/// Keeps what is on the screen at each size.
-fn keep(name: &str, mut program: Harness<Instructor>) {
+/// Renders the screen at each size and compares it with the snapshot called `name`.
+fn check_snapshot(name: &str, mut program: Harness<Instructor>) {
     let mut text = String::new();
     for size in SIZES {
         program.size = size;
@@ -65,53 +66,53 @@ fn keep(name: &str, mut program: Harness<Instructor>) {
     });
 }
 
-/// Four states of a screen that the keys of `path` lead to.
-fn four(name: &str, path: &str) {
-    four_of(busy, name, path);
+/// Snapshots the screen that the keys in `path` open, in each of the `STATES`.
+fn snapshot_states(name: &str, path: &str) {
+    snapshot_states_with(busy, name, path);
 }
 
-/// The same in a cluster that is made for it.
-fn four_of(cluster: fn() -> Fake, name: &str, path: &str) {
+/// Like `snapshot_states`, but calls `cluster` to create the fake cluster.
+fn snapshot_states_with(cluster: fn() -> Fake, name: &str, path: &str) {
     for (state, mood) in STATES {
-        keep(&format!("{name}_{state}"), reach(cluster(), path, mood));
+        check_snapshot(&format!("{name}_{state}"), open_screen(cluster(), path, mood));
     }
 }
 
-/// A screen that has one state: it shows what is known already.
-fn one(name: &str, path: &str) {
-    keep(name, reach(busy(), path, Mood::Busy));
+/// Snapshots a screen that has only one state because it shows data that is already loaded.
+fn snapshot_ready(name: &str, path: &str) {
+    check_snapshot(name, open_screen(busy(), path, Scenario::Busy));
 }
 
 #[test]
-fn home_in_all_states() {
-    four("home", "");
+fn renders_home() {
+    snapshot_states("home", "");
 }
 
 #[test]
-fn what_waits_in_all_states() {
-    four("waiting", "w");
+fn renders_work_to_grade() {
+    snapshot_states("waiting", "w");
 }
 
 #[test]
-fn the_bank_in_all_states() {
-    four("bank", "enter b");
+fn renders_question_bank() {
+    snapshot_states("bank", "enter b");
 }
 
 #[test]
-fn what_is_made_out_of_the_bank() {
-    one("bank_marked", "enter b m m");
-    one("quiz_form", "enter b m m z");
-    one("import_items_form", "enter b i");
-    one("import_items", "enter b i q . z i p ctrl-s");
+fn renders_question_bank_forms() {
+    snapshot_ready("bank_marked", "enter b m m");
+    snapshot_ready("quiz_form", "enter b m m z");
+    snapshot_ready("import_items_form", "enter b i");
+    snapshot_ready("import_items", "enter b i q . z i p ctrl-s");
 }
 
 #[test]
-fn what_the_course_struggles_with_in_all_states() {
-    four("topics", "enter t");
+fn renders_topics() {
+    snapshot_states("topics", "enter t");
 }
 
-/// A quiz that is answered in this mood, after these keys.
-fn quiz(mood: Mood, pressed: &str) -> Harness<Instructor> {
+/// Opens the quiz screen against a cluster in the given mood, then presses the keys in `pressed`.
+fn open_quiz(mood: Scenario, pressed: &str) -> Harness<Instructor> {
     let mut fake = Fake::new(mood);
     let hw = AssignmentRef { course: "cs101".into(), assignment: "quiz1".into() };
     let mut program = Harness::new(signed_in(), QuizScreen::new(hw), NOW);
@@ -121,180 +122,180 @@ fn quiz(mood: Mood, pressed: &str) -> Harness<Instructor> {
 }
 
 #[test]
-fn a_quiz_in_all_states() {
+fn renders_quiz() {
     for (state, mood) in STATES {
-        keep(&format!("quiz_{state}"), quiz(mood, ""));
+        check_snapshot(&format!("quiz_{state}"), open_quiz(mood, ""));
     }
-    keep("quiz_attempts", quiz(Mood::Busy, "tab"));
-    keep("quiz_regrade_form", quiz(Mood::Busy, "r"));
+    check_snapshot("quiz_attempts", open_quiz(Scenario::Busy, "tab"));
+    check_snapshot("quiz_regrade_form", open_quiz(Scenario::Busy, "r"));
 }
 
 #[test]
-fn all_courses_in_all_states() {
-    four("courses", "L");
+fn renders_course_list() {
+    snapshot_states("courses", "L");
 }
 
 #[test]
-fn assignments_in_all_states() {
-    four("assignments", "enter");
+fn renders_assignments() {
+    snapshot_states("assignments", "enter");
 }
 
 #[test]
-fn exceptions_in_all_states() {
-    four("overrides", "enter o");
-    one("new_override_form", "enter o a");
+fn renders_extensions() {
+    snapshot_states("overrides", "enter o");
+    snapshot_ready("new_override_form", "enter o a");
 }
 
 #[test]
-fn people_in_all_states() {
-    four("people", "enter 2");
+fn renders_people() {
+    snapshot_states("people", "enter 2");
 }
 
 #[test]
-fn join_codes_in_all_states() {
-    four("join_codes", "enter 2 J");
-    one("join_code_form", "enter 2 J a");
-    one("join_code_made", "enter 2 J a tab + 7 d ctrl-s");
-    one("join_code_revoked", "enter 2 J x");
+fn renders_join_codes() {
+    snapshot_states("join_codes", "enter 2 J");
+    snapshot_ready("join_code_form", "enter 2 J a");
+    snapshot_ready("join_code_made", "enter 2 J a tab + 7 d ctrl-s");
+    snapshot_ready("join_code_revoked", "enter 2 J x");
 }
 
 #[test]
-fn teams_in_all_states() {
-    four("team_sets", "enter 2 T");
-    four("teams", "enter 2 T enter");
-    one("team_set_form", "enter 2 T a");
-    one("team_set_deleted", "enter 2 T x");
-    one("team_form", "enter 2 T enter e");
-    one("team_move_form", "enter 2 T enter m");
-    one("team_draw_form", "enter 2 T enter d");
-    one("team_import_form", "enter 2 T enter i");
-    one("team_import", "enter 2 T enter i t . c s v ctrl-s");
+fn renders_teams() {
+    snapshot_states("team_sets", "enter 2 T");
+    snapshot_states("teams", "enter 2 T enter");
+    snapshot_ready("team_set_form", "enter 2 T a");
+    snapshot_ready("team_set_deleted", "enter 2 T x");
+    snapshot_ready("team_form", "enter 2 T enter e");
+    snapshot_ready("team_move_form", "enter 2 T enter m");
+    snapshot_ready("team_draw_form", "enter 2 T enter d");
+    snapshot_ready("team_import_form", "enter 2 T enter i");
+    snapshot_ready("team_import", "enter 2 T enter i t . c s v ctrl-s");
 }
 
 #[test]
-fn terms_in_all_states() {
-    four("terms", "L t");
-    one("term_form", "L t e");
+fn renders_terms() {
+    snapshot_states("terms", "L t");
+    snapshot_ready("term_form", "L t e");
 }
 
 #[test]
-fn tokens_in_all_states() {
-    four("tokens", "T");
+fn renders_tokens() {
+    snapshot_states("tokens", "T");
 }
 
 #[test]
-fn materials_in_all_states() {
-    four("materials", "enter 3");
-    four("openings", "enter 3 w");
+fn renders_materials() {
+    snapshot_states("materials", "enter 3");
+    snapshot_states("openings", "enter 3 w");
 }
 
 #[test]
-fn threads_in_all_states() {
-    four("threads", "enter 4");
+fn renders_thread_list() {
+    snapshot_states("threads", "enter 4");
 }
 
 #[test]
-fn a_thread_in_all_states() {
-    four("thread", "enter 4 enter");
-    one("moderation", "enter 4 enter m");
+fn renders_single_thread() {
+    snapshot_states("thread", "enter 4 enter");
+    snapshot_ready("moderation", "enter 4 enter m");
 }
 
 #[test]
-fn announcements_in_all_states() {
-    four("announcements", "enter 5");
+fn renders_announcements() {
+    snapshot_states("announcements", "enter 5");
 }
 
 #[test]
-fn the_gradebook_in_all_states() {
-    four("gradebook", "enter 6");
+fn renders_gradebook() {
+    snapshot_states("gradebook", "enter 6");
 }
 
 #[test]
-fn regrade_requests_in_all_states() {
-    four("regrades", "R");
+fn renders_regrade_requests() {
+    snapshot_states("regrades", "R");
 }
 
 #[test]
-fn imports_and_curves_in_all_states() {
-    four("changes", "enter 6 u");
+fn renders_bulk_grade_changes() {
+    snapshot_states("changes", "enter 6 u");
 }
 
 #[test]
-fn groups_and_weights_in_all_states() {
-    four("groups", "enter 6 w");
+fn renders_groups_and_weights() {
+    snapshot_states("groups", "enter 6 w");
 }
 
 #[test]
-fn statistics_in_all_states() {
-    four("statistics", "enter 6 t");
+fn renders_statistics() {
+    snapshot_states("statistics", "enter 6 t");
 }
 
 #[test]
-fn the_calendar_in_all_states() {
-    four("calendar", "c");
+fn renders_calendar() {
+    snapshot_states("calendar", "c");
 }
 
 #[test]
-fn outages_and_more_time_in_all_states() {
-    four("outages", "enter O");
-    four("extending", "enter O enter");
+fn renders_outages_and_outage_extension() {
+    snapshot_states("outages", "enter O");
+    snapshot_states("extending", "enter O enter");
 }
 
 #[test]
-fn extension_requests_in_all_states() {
-    four("requests", "enter 7");
+fn renders_late_work_requests() {
+    snapshot_states("requests", "enter 7");
 }
 
 #[test]
-fn the_audit_trail_in_all_states() {
-    four("audit", "enter 8");
-    four("accesses", "enter 8 w");
+fn renders_audit_trail() {
+    snapshot_states("audit", "enter 8");
+    snapshot_states("accesses", "enter 8 w");
 }
 
 #[test]
-fn submissions_in_all_states() {
-    four("queue", "enter enter");
+fn renders_submissions() {
+    snapshot_states("queue", "enter enter");
 }
 
 #[test]
-fn grading_in_all_states() {
-    four("grading", "enter enter enter");
+fn renders_grading_screen() {
+    snapshot_states("grading", "enter enter enter");
 }
 
 #[test]
-fn a_rubric_and_marking_by_it() {
-    four_of(with_rubric, "rubric", "enter enter R");
-    keep("rubric_removed", reach(with_rubric(), "enter enter R x", Mood::Busy));
-    keep("marking", reach(with_rubric(), "enter enter enter 2 c 1", Mood::Busy));
-    keep("marking_comment", reach(with_rubric(), "enter enter enter 2 m T r y", Mood::Busy));
-    keep("marking_across", reach(with_rubric(), "enter enter enter c b 1 n", Mood::Busy));
+fn renders_rubric_and_rubric_grading() {
+    snapshot_states_with(with_rubric, "rubric", "enter enter R");
+    check_snapshot("rubric_removed", open_screen(with_rubric(), "enter enter R x", Scenario::Busy));
+    check_snapshot("marking", open_screen(with_rubric(), "enter enter enter 2 c 1", Scenario::Busy));
+    check_snapshot("marking_comment", open_screen(with_rubric(), "enter enter enter 2 m T r y", Scenario::Busy));
+    check_snapshot("marking_across", open_screen(with_rubric(), "enter enter enter c b 1 n", Scenario::Busy));
 }
 
 #[test]
-fn automatic_tests_and_what_they_say() {
-    four("checker", "enter enter T");
-    one("checker_form", "enter enter T e");
-    one("checker_stop", "enter enter T s");
+fn renders_checker_and_test_results() {
+    snapshot_states("checker", "enter enter T");
+    snapshot_ready("checker_form", "enter enter T e");
+    snapshot_ready("checker_stop", "enter enter T s");
     let checked = || Fake { check: Some(check()), ..busy() };
-    keep("grading_tests", reach(checked(), "enter enter enter", Mood::Busy));
-    keep("grading_all_tests", reach(checked(), "enter enter enter V", Mood::Busy));
+    check_snapshot("grading_tests", open_screen(checked(), "enter enter enter", Scenario::Busy));
+    check_snapshot("grading_all_tests", open_screen(checked(), "enter enter enter V", Scenario::Busy));
 }
 
 #[test]
-fn graders_in_all_states() {
-    four("graders", "enter enter A");
-    one("graders_form", "enter enter A e");
+fn renders_graders() {
+    snapshot_states("graders", "enter enter A");
+    snapshot_ready("graders_form", "enter enter A e");
 }
 
 #[test]
-fn kept_comments_in_all_states() {
-    four("comments", "enter enter enter f W e l l alt-c");
-    one("comment_deleted", "enter enter enter alt-c x");
+fn renders_saved_comments() {
+    snapshot_states("comments", "enter enter enter f W e l l alt-c");
+    snapshot_ready("comment_deleted", "enter enter enter alt-c x");
 }
 
 #[test]
-fn lines_of_work_and_who_else_reads_it() {
-    one("line", "enter enter enter i j j m W h y ?");
+fn renders_line_comment_and_grading_hold() {
+    snapshot_ready("line", "enter enter enter i j j m W h y ?");
     let mut fake = busy();
     fake.rubric.holds = vec![v1::GradingHold {
         grader: Some(person(7)),
@@ -302,100 +303,100 @@ fn lines_of_work_and_who_else_reads_it() {
         expires_at_ms: NOW + 60_000,
         ..Default::default()
     }];
-    keep("held", reach(fake, "enter enter enter", Mood::Busy));
+    check_snapshot("held", open_screen(fake, "enter enter enter", Scenario::Busy));
 }
 
 #[test]
-fn work_of_a_team_and_a_score_for_one_of_them() {
-    let of_a_team = || {
+fn renders_team_and_individual_scores() {
+    let with_team = || {
         let members = (0..4).map(|member| person(member * 5)).collect();
         Fake { team: Some(v1::Team { name: "Team 1".into(), members, ..Default::default() }), ..busy() }
     };
-    keep("team_work", reach(of_a_team(), "enter enter enter 9", Mood::Busy));
-    keep("team_work_alone", reach(of_a_team(), "enter enter enter t 7", Mood::Busy));
+    check_snapshot("team_work", open_screen(with_team(), "enter enter enter 9", Scenario::Busy));
+    check_snapshot("team_work_alone", open_screen(with_team(), "enter enter enter t 7", Scenario::Busy));
 }
 
 #[test]
-fn accounts_in_all_states() {
-    four("accounts", "A");
-    four("all_audit", "U");
+fn renders_accounts() {
+    snapshot_states("accounts", "A");
+    snapshot_states("all_audit", "U");
 }
 
 #[test]
-fn forms_and_what_follows_them() {
-    one("assignment_form", "enter a");
-    one("assignment_settings", "enter e");
-    one("assignment_published", "enter p");
-    one("assignment_deletion", "enter x");
-    one("course_form", "a");
-    one("course_settings", "enter S");
-    one("course_deletion", "X");
-    one("person_form", "enter 2 a");
-    one("role_form", "enter 2 j e");
-    one("material_form", "enter 3 a");
-    one("material_settings", "enter 3 e");
-    one("material_deleted", "enter 3 x");
-    one("module_deleted", "enter 3 j x");
-    one("module_form", "enter 3 M");
-    one("announcement", "enter 5 enter");
-    one("write_announcement", "enter 5 a H i");
-    one("search", "f s o r t");
-    one("news", "n");
-    one("audit_entry", "enter 8 enter");
-    one("keys", "enter enter enter ?");
+fn renders_course_forms_and_dialogs() {
+    snapshot_ready("assignment_form", "enter a");
+    snapshot_ready("assignment_settings", "enter e");
+    snapshot_ready("assignment_published", "enter p");
+    snapshot_ready("assignment_deletion", "enter x");
+    snapshot_ready("course_form", "a");
+    snapshot_ready("course_settings", "enter S");
+    snapshot_ready("course_deletion", "X");
+    snapshot_ready("person_form", "enter 2 a");
+    snapshot_ready("role_form", "enter 2 j e");
+    snapshot_ready("material_form", "enter 3 a");
+    snapshot_ready("material_settings", "enter 3 e");
+    snapshot_ready("material_deleted", "enter 3 x");
+    snapshot_ready("module_deleted", "enter 3 j x");
+    snapshot_ready("module_form", "enter 3 M");
+    snapshot_ready("announcement", "enter 5 enter");
+    snapshot_ready("write_announcement", "enter 5 a H i");
+    snapshot_ready("search", "f s o r t");
+    snapshot_ready("news", "n");
+    snapshot_ready("audit_entry", "enter 8 enter");
+    snapshot_ready("keys", "enter enter enter ?");
 }
 
 #[test]
-fn forms_of_people_and_accounts() {
-    one("import_form", "enter 2 i");
-    one("import", "enter 2 i e . c s v ctrl-s");
-    keep("import_failed", reach(busy(), "enter 2 i e . c s v ctrl-s", Mood::Down));
-    one("codes_question", "enter 2 c");
-    one("codes", "enter 2 c ctrl-s");
-    one("codes_form", "enter 2 c ctrl-s S");
-    one("account_form", "A e");
-    one("new_account_form", "A a");
-    one("account_deletion", "A X");
-    one("import_accounts_form", "A i");
+fn renders_people_and_account_forms() {
+    snapshot_ready("import_form", "enter 2 i");
+    snapshot_ready("import", "enter 2 i e . c s v ctrl-s");
+    check_snapshot("import_failed", open_screen(busy(), "enter 2 i e . c s v ctrl-s", Scenario::Down));
+    snapshot_ready("codes_question", "enter 2 c");
+    snapshot_ready("codes", "enter 2 c ctrl-s");
+    snapshot_ready("codes_form", "enter 2 c ctrl-s S");
+    snapshot_ready("account_form", "A e");
+    snapshot_ready("new_account_form", "A a");
+    snapshot_ready("account_deletion", "A X");
+    snapshot_ready("import_accounts_form", "A i");
 }
 
 #[test]
-fn forms_of_grades_and_what_students_ask_for() {
-    one("post_question", "enter enter P");
-    one("students", "enter enter enter 8 n 9 n l");
-    one("feedback", "enter enter enter j j 9 . 5 f W e l l");
-    one("extending_question", "enter O enter + ctrl-s");
-    one("request", "enter 7 enter");
-    one("decline", "enter 7 x");
-    one("new_group_form", "enter 6 w a");
-    one("group_form", "enter 6 w e");
-    one("policy_form", "enter 6 w p");
-    one("override_form", "enter 6 l l o");
-    one("final_grade_form", "enter 6 f");
-    one("import_grades_form", "enter 6 i");
-    one("curve_form", "enter 6 l l c");
-    one("undo", "enter 6 u enter");
-    one("statistics_of_one", "enter 6 l l t");
-    one("grant_regrade", "R y");
-    one("deny_regrade", "R x");
-    one("route_regrade", "R m");
+fn renders_grade_and_request_forms() {
+    snapshot_ready("post_question", "enter enter P");
+    snapshot_ready("students", "enter enter enter 8 n 9 n l");
+    snapshot_ready("feedback", "enter enter enter j j 9 . 5 f W e l l");
+    snapshot_ready("extending_question", "enter O enter + ctrl-s");
+    snapshot_ready("request", "enter 7 enter");
+    snapshot_ready("decline", "enter 7 x");
+    snapshot_ready("new_group_form", "enter 6 w a");
+    snapshot_ready("group_form", "enter 6 w e");
+    snapshot_ready("policy_form", "enter 6 w p");
+    snapshot_ready("override_form", "enter 6 l l o");
+    snapshot_ready("final_grade_form", "enter 6 f");
+    snapshot_ready("import_grades_form", "enter 6 i");
+    snapshot_ready("curve_form", "enter 6 l l c");
+    snapshot_ready("undo", "enter 6 u enter");
+    snapshot_ready("statistics_of_one", "enter 6 l l t");
+    snapshot_ready("grant_regrade", "R y");
+    snapshot_ready("deny_regrade", "R x");
+    snapshot_ready("route_regrade", "R m");
 }
 
 #[test]
-fn a_file_is_chosen_for_a_form() {
-    let mut program = reach(busy(), "enter 3 a ctrl-o", Mood::Busy);
-    let asked = program.take_kit().expect("the directory is listed");
+fn renders_file_picker() {
+    let mut program = open_screen(busy(), "enter 3 a ctrl-o", Scenario::Busy);
+    let list_request = program.take_kit().expect("the directory is listed");
     let entry = |name: &str, is_dir, size| Entry { name: name.into(), path: name.into(), is_dir, size };
     let entries = vec![entry("week-1", true, 0), entry("notes.pdf", false, 2_500_000)];
-    program.finish_kit(&asked, KitAnswer::Listed(Ok(Listing { dir: "/home/grace/cs101".into(), entries })));
-    keep("picker", program);
+    program.finish_kit(&list_request, KitAnswer::Listed(Ok(Listing { dir: "/home/grace/cs101".into(), entries })));
+    check_snapshot("picker", program);
 }
 
 #[test]
-fn plain_grading_has_no_frames_and_only_ascii() {
-    let mut fake = Fake::new(Mood::Busy);
-    let look = RenderContext::new(ThemeName::Mono, true);
-    let mut program: Harness<Instructor> = Harness::with_look(signed_in(), HomeScreen::default(), NOW, look);
+fn plain_grading_screen_is_ascii() {
+    let mut fake = Fake::new(Scenario::Busy);
+    let ctx = RenderContext::new(ThemeName::Mono, true);
+    let mut program: Harness<Instructor> = Harness::with_render_context(signed_in(), HomeScreen::default(), NOW, ctx);
     program.settle(|effect| fake.answer(effect));
     keys(&mut program, &mut fake, "enter enter enter 9 n");
     let screen = program.screen();
@@ -406,15 +407,16 @@ fn plain_grading_has_no_frames_and_only_ascii() {
 }
 
 #[test]
-fn the_pictures_in_the_guide_are_what_the_program_shows() {
+fn guide_screenshots_are_up_to_date() {
     for (name, size, path) in [
         ("grading", (100, 26), "enter enter enter 1 2"),
         ("submissions", (120, 20), "enter enter"),
         ("gradebook", (100, 18), "enter 6"),
     ] {
-        check_picture(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")), name, |look| {
+        check_picture(Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")), name, |ctx| {
             let mut fake = with_rubric();
-            let mut program: Harness<Instructor> = Harness::with_look(signed_in(), HomeScreen::default(), NOW, look);
+            let mut program: Harness<Instructor> =
+                Harness::with_render_context(signed_in(), HomeScreen::default(), NOW, ctx);
             program.size = size;
             program.settle(|effect| fake.answer(effect));
             program.screen();
@@ -425,6 +427,6 @@ fn the_pictures_in_the_guide_are_what_the_program_shows() {
 }
 
 #[test]
-fn a_course_is_copied_on_a_form() {
-    one("copy_course", "y");
+fn renders_copy_course_form() {
+    snapshot_ready("copy_course", "y");
 }

@@ -1,18 +1,18 @@
-//! Quizzes: made out of the bank, looked at, and put right.
+//! Tests for creating quizzes, importing questions, viewing attempts and regrading.
 
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::testkit::Harness;
 
-use super::fake::{Fake, Mood, NOW};
-use super::{after, keys, signed_in};
+use super::fake::{Fake, NOW, Scenario};
+use super::{keys, signed_in, start_and_press};
 use crate::effects::Change;
 use crate::model::AssignmentRef;
 use crate::program::Instructor;
 use crate::screens::quiz::QuizScreen;
 
 #[test]
-fn a_quiz_is_made_of_the_items_that_are_marked_in_the_bank() {
-    let (mut program, mut fake) = after("enter b z");
+fn creates_quiz_from_selected_questions() {
+    let (mut program, mut fake) = start_and_press("enter b z");
     program.assert_shows("Select questions with m first.");
     keys(&mut program, &mut fake, "j m g m m z");
     program.type_text("quiz2");
@@ -32,8 +32,8 @@ fn a_quiz_is_made_of_the_items_that_are_marked_in_the_bank() {
 }
 
 #[test]
-fn some_of_the_items_are_drawn_for_each_attempt() {
-    let (mut program, mut fake) = after("enter b m m m z");
+fn creates_quiz_with_question_pool() {
+    let (mut program, mut fake) = start_and_press("enter b m m m z");
     program.type_text("quiz2");
     program.keys("tab");
     program.type_text("Loops");
@@ -50,8 +50,8 @@ fn some_of_the_items_are_drawn_for_each_attempt() {
 }
 
 #[test]
-fn questions_of_another_system_are_added_as_they_were_shown() {
-    let (mut program, mut fake) = after("enter b i");
+fn question_import_matches_preview() {
+    let (mut program, mut fake) = start_and_press("enter b i");
     program.type_text("questions.zip");
     program.keys("tab");
     program.type_text("loops, lists");
@@ -64,8 +64,8 @@ fn questions_of_another_system_are_added_as_they_were_shown() {
     program.assert_shows("Done: 1 added.");
 }
 
-/// The results of a quiz.
-fn results(fake: &mut Fake) -> Harness<Instructor> {
+/// Opens the results screen of `quiz1` and waits for it to load.
+fn open_quiz_results(fake: &mut Fake) -> Harness<Instructor> {
     let hw = AssignmentRef { course: "cs101".into(), assignment: "quiz1".into() };
     let mut program = Harness::new(signed_in(), QuizScreen::new(hw), NOW);
     program.settle(|effect| fake.answer(effect));
@@ -73,18 +73,18 @@ fn results(fake: &mut Fake) -> Harness<Instructor> {
 }
 
 #[test]
-fn an_attempt_is_opened_with_its_answers() {
-    let mut fake = Fake::new(Mood::Busy);
-    let mut program = results(&mut fake);
+fn opened_attempt_shows_answers() {
+    let mut fake = Fake::new(Scenario::Busy);
+    let mut program = open_quiz_results(&mut fake);
     keys(&mut program, &mut fake, "tab enter");
     program.assert_shows("[x] 1  never");
     program.assert_shows("right answer: three times (option 2)");
 }
 
 #[test]
-fn an_item_that_was_wrong_is_scored_otherwise_with_a_reason() {
-    let mut fake = Fake::new(Mood::Busy);
-    let mut program = results(&mut fake);
+fn regrades_question_with_extra_right_answer() {
+    let mut fake = Fake::new(Scenario::Busy);
+    let mut program = open_quiz_results(&mut fake);
     keys(&mut program, &mut fake, "j r tab");
     program.type_text("3.1");
     program.keys("tab");

@@ -3,13 +3,13 @@
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::testkit::Harness;
 
-use super::fake::{Fake, Mood, event, rubric};
-use super::{after, keys, settle_altered, settled};
+use super::fake::{Fake, Scenario, event, rubric};
+use super::{keys, settle_altered, settled, start_and_press};
 use crate::effects::{Change, Effect, Message, Read};
 use crate::program::Instructor;
 
-/// Everyone with a number behind their name has the name alone.
-fn without_numbers(message: &mut Message) {
+/// Strips the numeric suffix from student names, so that several students share a name.
+fn strip_name_suffixes(message: &mut Message) {
     let shorten = |person: &mut v1::PersonRef| {
         person.name = person.name.trim_end_matches(|letter: char| letter.is_ascii_digit()).trim_end().to_owned();
     };
@@ -20,20 +20,20 @@ fn without_numbers(message: &mut Message) {
     }
 }
 
-/// Keys in a course in which three students have the same name.
-fn among_namesakes(pressed: &str) -> Harness<Instructor> {
-    let mut fake = Fake::new(Mood::Busy);
+/// Presses the keys in `pressed` in a course where up to three students share a name.
+fn with_duplicate_names(pressed: &str) -> Harness<Instructor> {
+    let mut fake = Fake::new(Scenario::Busy);
     let mut program = settled(&mut fake);
     for key in pressed.split_whitespace() {
         program.keys(key);
-        settle_altered(&mut program, &mut fake, without_numbers);
+        settle_altered(&mut program, &mut fake, strip_name_suffixes);
     }
     program
 }
 
-/// Grading by a rubric of three criteria.
-fn by_rubric(late: bool) -> (Harness<Instructor>, Fake) {
-    let mut fake = Fake { late, ..Fake::new(Mood::Busy) };
+/// Opens the grading screen with a three-criterion rubric. If `late` is set, all submissions are late.
+fn open_rubric_grading(late: bool) -> (Harness<Instructor>, Fake) {
+    let mut fake = Fake { late, ..Fake::new(Scenario::Busy) };
     fake.rubric.rubric = rubric();
     let mut program = settled(&mut fake);
     keys(&mut program, &mut fake, "enter enter enter");
@@ -41,48 +41,49 @@ fn by_rubric(late: bool) -> (Harness<Instructor>, Fake) {
 }
 
 #[test]
-fn students_with_one_name_are_told_apart_wherever_they_are_graded() {
-    let lists = among_namesakes("enter enter");
+fn duplicate_names_show_usernames() {
+    let lists = with_duplicate_names("enter enter");
     lists.assert_shows("Ada Lovelace (ada)");
     lists.assert_shows("Ada Lovelace (ada1)");
-    among_namesakes("enter 6").assert_shows("Ada Lovelace (ada1)");
-    among_namesakes("enter enter / a d a 1 enter enter").assert_shows("Ada Lovelace (ada1) · 1 of 1");
-    among_namesakes("enter enter / a d a 1 enter o").assert_shows("Extension for Ada Lovelace (ada1) in hw1");
-    among_namesakes("enter 6 l l / a d a 1 enter o").assert_shows("Extension for Ada Lovelace (ada1) in hw1");
+    with_duplicate_names("enter 6").assert_shows("Ada Lovelace (ada1)");
+    with_duplicate_names("enter enter / a d a 1 enter enter").assert_shows("Ada Lovelace (ada1) · 1 of 1");
+    with_duplicate_names("enter enter / a d a 1 enter o").assert_shows("Extension for Ada Lovelace (ada1) in hw1");
+    with_duplicate_names("enter 6 l l / a d a 1 enter o").assert_shows("Extension for Ada Lovelace (ada1) in hw1");
 }
 
 #[test]
-fn a_filter_finds_usernames_and_names_without_their_accents() {
+fn filter_matches_usernames_and_ignores_accents() {
     for path in ["enter enter", "enter 6"] {
-        let (mut program, mut fake) = after(path);
+        let (mut program, mut fake) = start_and_press(path);
         program.keys("/");
         program.type_text("angstrom 2");
         program.settle(|effect| fake.answer(effect));
         program.assert_shows("Håkan Ångström 2");
         program.assert_hides("Ada Lovelace");
     }
-    let (mut program, _) = after("enter 6");
+    let (mut program, _) = start_and_press("enter 6");
     program.keys("/");
     program.type_text("hakan1");
     program.assert_shows("Håkan Ångström 2");
 }
 
+/// Pressing `c` once too often selects the adjustment, where a digit meant as a level must not add points.
 #[test]
-fn one_press_of_c_too_many_gives_no_points() {
-    let (mut program, mut fake) = by_rubric(false);
+fn adjustment_requires_plus_or_minus() {
+    let (mut program, mut fake) = open_rubric_grading(false);
     program.assert_shows("Adjustment");
     keys(&mut program, &mut fake, "c c c 1");
     program.assert_shows("An adjustment begins with + or -.");
     keys(&mut program, &mut fake, "ctrl-s");
-    assert!(fake.rubric.taken.is_empty());
+    assert!(fake.rubric.mark_requests.is_empty());
     keys(&mut program, &mut fake, "+ 1 ctrl-s");
-    let overall = fake.rubric.taken.last().and_then(|request| request.overall.clone());
+    let overall = fake.rubric.mark_requests.last().and_then(|request| request.overall.clone());
     assert_eq!(overall.map(|overall| overall.adjustment), Some(POINT));
 }
 
 #[test]
-fn work_with_some_criteria_graded_is_not_called_graded_and_is_found_again() {
-    let (mut program, mut fake) = by_rubric(false);
+fn incomplete_rubric_counts_as_partly_graded() {
+    let (mut program, mut fake) = open_rubric_grading(false);
     program.size = (120, 40);
     keys(&mut program, &mut fake, "1 n");
     program.assert_shows("1 partly graded");
@@ -94,71 +95,71 @@ fn work_with_some_criteria_graded_is_not_called_graded_and_is_found_again() {
 }
 
 #[test]
-fn what_is_deducted_for_lateness_is_seen_while_one_grades() {
-    let (mut program, mut fake) = by_rubric(true);
+fn shows_late_deduction_while_grading() {
+    let (mut program, mut fake) = open_rubric_grading(true);
     keys(&mut program, &mut fake, "A");
     program.assert_shows("Score 10 of 10");
     program.assert_shows("Grade 9, 1 off for");
     keys(&mut program, &mut fake, "w");
     program.assert_hides("off for");
 
-    let mut fake = Fake { late: true, ..Fake::new(Mood::Busy) };
+    let mut fake = Fake { late: true, ..Fake::new(Scenario::Busy) };
     let mut program = settled(&mut fake);
     keys(&mut program, &mut fake, "enter enter enter 8");
     program.assert_shows("Grade 7, 1 off for lateness");
 }
 
 #[test]
-fn perfect_work_takes_two_keys() {
-    let (mut program, mut fake) = by_rubric(false);
+fn one_key_gives_full_points() {
+    let (mut program, mut fake) = open_rubric_grading(false);
     keys(&mut program, &mut fake, "A n");
-    let worth = |request: &v1::SetMarksRequest| request.marks.len();
-    assert_eq!(fake.rubric.taken.iter().map(worth).collect::<Vec<_>>(), [3]);
+    let mark_count = |request: &v1::SetMarksRequest| request.marks.len();
+    assert_eq!(fake.rubric.mark_requests.iter().map(mark_count).collect::<Vec<_>>(), [3]);
     keys(&mut program, &mut fake, "p");
     program.assert_shows("Score 10 of 10");
     keys(&mut program, &mut fake, "A");
     program.assert_shows("Every criterion has a score.");
 
-    // After a fault the rest is given with the same key.
+    // If one criterion already has a lower score, `A` gives full points for the others.
     keys(&mut program, &mut fake, "n 2 A n p");
     program.assert_shows("Score 8 of 10");
 
-    let (_, fake) = after("enter enter enter A n");
+    let (_, fake) = start_and_press("enter enter enter A n");
     assert_eq!(fake.grades.last().map(|(_, request)| request.score), Some(10 * POINT));
 }
 
 #[test]
-fn a_score_above_the_maximum_is_saved_and_told() {
-    let (program, fake) = after("enter enter enter 2 5 n");
+fn score_above_maximum_saves_with_warning() {
+    let (program, fake) = start_and_press("enter enter enter 2 5 n");
     program.assert_shows("Ada Lovelace: 25 of 10 is above the maximum.");
     assert_eq!(fake.grades.last().map(|(_, request)| request.score), Some(25 * POINT));
 }
 
 #[test]
-fn the_next_submission_without_a_grade_is_one_that_was_submitted() {
+fn next_ungraded_skips_missing_submissions() {
     // Fatima submitted nothing.
     for path in ["enter enter j j j j enter N", "enter 6 l l j j j j enter N"] {
-        after(path).0.assert_shows("Gerda Philipsborn");
+        start_and_press(path).0.assert_shows("Gerda Philipsborn");
     }
 }
 
 #[test]
-fn who_submitted_nothing_is_not_on_time_once_there_is_a_score() {
-    let (mut program, mut fake) = after("enter enter j j j j j enter 0 ctrl-s esc");
+fn missing_work_stays_missing_after_grading() {
+    let (mut program, mut fake) = start_and_press("enter enter j j j j j enter 0 ctrl-s esc");
     keys(&mut program, &mut fake, "/ f a t i m a enter");
     program.assert_shows("missing");
 }
 
 #[test]
-fn a_new_quiz_is_put_into_a_group_or_said_to_count_for_nothing() {
-    let (mut program, mut fake) = after("enter b m z");
+fn new_quiz_without_group_shows_warning() {
+    let (mut program, mut fake) = start_and_press("enter b m z");
     program.type_text("quiz2");
     program.keys("tab");
     program.type_text("Loops");
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("It counts for nothing");
 
-    let (mut program, mut fake) = after("enter b m z");
+    let (mut program, mut fake) = start_and_press("enter b m z");
     program.type_text("quiz2");
     program.keys("tab");
     program.type_text("Loops");
@@ -170,8 +171,8 @@ fn a_new_quiz_is_put_into_a_group_or_said_to_count_for_nothing() {
 }
 
 #[test]
-fn weights_that_are_scaled_are_said_to_be() {
-    let (mut program, mut fake) = after("enter 6");
+fn shows_notice_when_weights_are_scaled() {
+    let (mut program, mut fake) = start_and_press("enter 6");
     program.keys("w");
     settle_altered(&mut program, &mut fake, |message| {
         if let Message::Policy(_, Ok(policy)) = message
@@ -185,8 +186,8 @@ fn weights_that_are_scaled_are_said_to_be() {
 }
 
 #[test]
-fn what_is_missing_in_the_registrars_file_is_told_before_and_after_it_is_saved() {
-    let (mut program, mut fake) = after("enter 6 R");
+fn final_grade_export_lists_ungraded_work() {
+    let (mut program, mut fake) = start_and_press("enter 6 R");
     program.assert_shows("Not graded or not posted yet: hw1 (18");
     keys(&mut program, &mut fake, "ctrl-s");
     program.assert_shows("Saved as final-cs101.csv");
@@ -194,8 +195,8 @@ fn what_is_missing_in_the_registrars_file_is_told_before_and_after_it_is_saved()
 }
 
 #[test]
-fn work_that_counts_for_nothing_is_named_in_the_gradebook() {
-    let (mut program, mut fake) = after("enter");
+fn gradebook_lists_ungrouped_assignments() {
+    let (mut program, mut fake) = start_and_press("enter");
     program.keys("6");
     settle_altered(&mut program, &mut fake, |message| {
         if let Message::Gradebook(Ok(page)) = message {
@@ -206,8 +207,8 @@ fn work_that_counts_for_nothing_is_named_in_the_gradebook() {
 }
 
 #[test]
-fn a_course_is_copied_after_its_new_dates_were_seen() {
-    let (mut program, mut fake) = after("y");
+fn course_copy_previews_new_dates() {
+    let (mut program, mut fake) = start_and_press("y");
     program.type_text("cs101-s27");
     program.keys("tab");
     program.type_text("2027-04-12");
@@ -215,25 +216,25 @@ fn a_course_is_copied_after_its_new_dates_were_seen() {
     program.assert_shows("due Mon 2027-04-12 23:59");
     assert!(fake.changes.is_empty());
     keys(&mut program, &mut fake, "ctrl-s");
-    assert!(matches!(fake.changes.last(), Some(Change::CopyCourse(wanted)) if wanted.to == "cs101-s27"));
+    assert!(matches!(fake.changes.last(), Some(Change::CopyCourse(request)) if request.to == "cs101-s27"));
     program.assert_shows("cs101-s27 created.");
 }
 
 #[test]
-fn regrade_requests_are_shown_where_there_are_some_and_name_their_course() {
-    // The second course has none.
-    after("j R").0.assert_shows("Regrade requests in cs101");
+fn regrade_list_opens_course_with_requests() {
+    // The selected course has no regrade requests, so the program shows those of cs101.
+    start_and_press("j R").0.assert_shows("Regrade requests in cs101");
 }
 
 #[test]
-fn a_new_right_is_there_without_a_restart() {
-    let (mut program, mut fake) = after("");
-    let rights = |fake: &mut Fake, effect: &Effect, may: bool| {
+fn new_permission_applies_without_restart() {
+    let (mut program, mut fake) = start_and_press("");
+    let rights = |fake: &mut Fake, effect: &Effect, can_create: bool| {
         let mut answer = fake.answer(effect)?;
         if let (Effect::Read(Read::Me), Some(Message::Me(Ok(me)))) = (effect, answer.first_mut())
             && let Some(user) = &mut me.user
         {
-            user.rights = Some(v1::AccountRights { course_creator: may, ..Default::default() });
+            user.rights = Some(v1::AccountRights { course_creator: can_create, ..Default::default() });
         }
         Some(answer)
     };
@@ -248,8 +249,8 @@ fn a_new_right_is_there_without_a_restart() {
 }
 
 #[test]
-fn late_work_is_accepted_where_it_is_read() {
-    let (mut program, mut fake) = after("enter 7 enter");
+fn accepts_late_work_from_detail_screen() {
+    let (mut program, mut fake) = start_and_press("enter 7 enter");
     program.assert_shows("Here it is.");
     keys(&mut program, &mut fake, "y ctrl-s");
     assert!(matches!(fake.changes.last(), Some(Change::DecideExtensionRequest(request)) if request.accept));

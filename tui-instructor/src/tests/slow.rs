@@ -1,54 +1,56 @@
-//! A whole pass over a class on a link where each call takes 50 ms.
+//! Tests grading a whole class over a simulated connection on which each call takes 50 ms.
 
 use lectern_tui_kit::app::Input;
 use lectern_tui_kit::program::Incoming;
 use lectern_tui_kit::screen::{Issued, Work};
 use lectern_tui_kit::testkit::Harness;
 
-use super::fake::{Fake, Mood, person, rubric};
+use super::fake::{Fake, Scenario, person, rubric};
 use super::{keys, settled};
 use crate::effects::{Effect, Message, Read};
 use crate::program::Instructor;
 
-/// The duration of a call.
+/// The simulated latency of one call.
 const CALL_MS: i64 = 50;
-/// Within this time the next work must be there.
-const SHOWN_MS: i64 = 100;
-/// Time goes on in steps of this.
+/// The next submission must appear within this time.
+const MAX_WAIT_MS: i64 = 100;
+/// The step by which the simulated clock advances.
 const STEP_MS: i64 = 5;
 
-/// Answers that come when their calls are done.
+/// A simulated connection that delays each response by `CALL_MS`.
 #[derive(Default)]
-struct Link {
+struct SlowLink {
     now_ms: i64,
-    /// When each is there, whose it is, and whether it is the last one.
+    /// The pending responses as (delivery time, request, message). A message of `None` ends the request.
     due: Vec<(i64, Issued<Instructor>, Option<Message>)>,
 }
 
-impl Link {
-    /// Calls of an effect follow one another: a work, then its files.
-    fn take(&mut self, program: &mut Harness<Instructor>, fake: &mut Fake) {
+impl SlowLink {
+    /// Takes the program's effects and schedules their responses. An effect's calls run one after another: for example,
+    /// a submission arrives before its files.
+    fn schedule_responses(&mut self, program: &mut Harness<Instructor>, fake: &mut Fake) {
         while let Some(issued) = program.take(|effect| !matches!(effect, Effect::Follow)) {
             let Work::Program(effect) = &issued.work else { unreachable!("only effects are taken") };
             let (to, request) = (issued.to, issued.request);
             let messages = fake.answer(effect).expect("the cluster answers");
-            let mut at = self.now_ms;
+            let mut due_ms = self.now_ms;
             for message in messages {
-                at += CALL_MS;
+                due_ms += CALL_MS;
                 let copy = Issued { to, request, work: Work::Program(Effect::Follow) };
-                self.due.push((at, copy, Some(message)));
+                self.due.push((due_ms, copy, Some(message)));
             }
-            self.due.push((at, issued, None));
+            self.due.push((due_ms, issued, None));
         }
     }
 
-    fn pass(&mut self, ms: i64, program: &mut Harness<Instructor>, fake: &mut Fake) {
+    /// Advances the clock by `ms` and delivers the responses that become due.
+    fn advance(&mut self, ms: i64, program: &mut Harness<Instructor>, fake: &mut Fake) {
         let end = self.now_ms + ms;
         while self.now_ms < end {
             self.now_ms += STEP_MS;
-            program.pass(STEP_MS);
+            program.advance_time(STEP_MS);
             let now_ms = self.now_ms;
-            let (done, due) = std::mem::take(&mut self.due).into_iter().partition(|(at, ..)| *at <= now_ms);
+            let (done, due) = std::mem::take(&mut self.due).into_iter().partition(|(due_ms, ..)| *due_ms <= now_ms);
             self.due = due;
             for (_, issued, message) in done {
                 let (to, request) = (issued.to, issued.request);
@@ -57,42 +59,43 @@ impl Link {
                     None => Input::Done(request),
                 });
             }
-            self.take(program, fake);
+            self.schedule_responses(program, fake);
         }
     }
 }
 
+/// Each submission must appear within 100 ms, and every rubric score must be saved.
 #[test]
-fn the_next_work_is_shown_within_100_ms_where_each_call_takes_50_and_every_mark_arrives() {
+fn grading_stays_responsive_on_slow_link() {
     const STUDENTS: usize = 100;
-    let mut fake = Fake::new(Mood::Busy);
+    let mut fake = Fake::new(Scenario::Busy);
     fake.students = STUDENTS;
     fake.rubric.rubric = rubric();
     let mut program = settled(&mut fake);
     keys(&mut program, &mut fake, "enter enter enter");
-    let mut link = Link::default();
+    let mut link = SlowLink::default();
     let mut longest = 0;
-    for at in 1..STUDENTS {
+    for student in 1..STUDENTS {
         program.keys("1 c 1 c 1 n");
-        link.take(&mut program, &mut fake);
-        let name = person(at).username;
-        // One of them handed in nothing.
-        let expected = if at == 5 { "Nothing was submitted".into() } else { format!("I, {name}, began") };
+        link.schedule_responses(&mut program, &mut fake);
+        let name = person(student).username;
+        // Student 5 submitted nothing.
+        let expected = if student == 5 { "Nothing was submitted".into() } else { format!("I, {name}, began") };
         let mut waited = 0;
         while !program.screen().contains(&expected) {
-            assert!(waited < SHOWN_MS, "{name} is not there after {waited} ms:\n{}", program.screen());
-            link.pass(STEP_MS, &mut program, &mut fake);
+            assert!(waited < MAX_WAIT_MS, "{name} is not there after {waited} ms:\n{}", program.screen());
+            link.advance(STEP_MS, &mut program, &mut fake);
             waited += STEP_MS;
         }
         longest = longest.max(waited);
-        // Nobody reads faster than this.
-        link.pass(CALL_MS, &mut program, &mut fake);
+        // Simulate a very fast grader, who reads each submission for only 50 ms.
+        link.advance(CALL_MS, &mut program, &mut fake);
     }
     assert_eq!(longest, 0, "what is read ahead is there at once");
     program.keys("1 c 1 c 1 ctrl-s");
-    link.take(&mut program, &mut fake);
-    link.pass(4 * CALL_MS, &mut program, &mut fake);
-    assert_eq!(fake.rubric.taken.len(), STUDENTS);
+    link.schedule_responses(&mut program, &mut fake);
+    link.advance(4 * CALL_MS, &mut program, &mut fake);
+    assert_eq!(fake.rubric.mark_requests.len(), STUDENTS);
     assert!(!program.app().is_saving());
     assert!(program.effects().all(|effect| !matches!(effect, Effect::Read(Read::Work(..)))));
 }

@@ -1,20 +1,20 @@
-//! Teams: who is in them, and what one of them gets.
+//! Tests for team membership and for grading team submissions.
 
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::screen::Work;
 
-use super::fake::{Fake, Mood, person};
-use super::{after, keys, settled};
+use super::fake::{Fake, Scenario, person};
+use super::{keys, settled, start_and_press};
 use crate::effects::{Change, Effect, Message};
 
 #[test]
-fn one_member_moves_into_another_team_and_out_of_all() {
-    let (mut program, mut fake) = after("enter 2 T enter m ctrl-s");
+fn moves_and_removes_team_member() {
+    let (mut program, mut fake) = start_and_press("enter 2 T enter m ctrl-s");
     let Some(Change::SetTeam(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
     assert_eq!((&*request.team, request.members.len()), ("Team 2", 5));
     assert_eq!(request.members.last(), Some(&person(0).username));
-    // The last place is none at all.
+    // The last option in the form is "no team".
     keys(&mut program, &mut fake, "m tab left ctrl-s");
     let Some(Change::SetTeam(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
     assert_eq!((&*request.team, request.members.len()), ("Team 1", 3));
@@ -22,8 +22,8 @@ fn one_member_moves_into_another_team_and_out_of_all() {
 }
 
 #[test]
-fn members_are_saved_as_they_were_seen_and_what_was_typed_stays_where_somebody_was_faster() {
-    let (mut program, _) = after("enter 2 T enter e");
+fn team_form_keeps_input_after_conflict() {
+    let (mut program, _) = start_and_press("enter 2 T enter e");
     program.type_text(" zoe");
     program.keys("ctrl-s");
     let saving = program.take(|effect| matches!(effect, Effect::Change { .. })).expect("the team is sent");
@@ -38,8 +38,8 @@ fn members_are_saved_as_they_were_seen_and_what_was_typed_stays_where_somebody_w
 }
 
 #[test]
-fn teams_are_imported_as_they_were_shown() {
-    let (mut program, mut fake) = after("enter 2 T enter i t . c s v ctrl-s");
+fn team_import_matches_preview() {
+    let (mut program, mut fake) = start_and_press("enter 2 T enter i t . c s v ctrl-s");
     program.assert_shows("moves from Team 1 to Team 2");
     assert!(fake.changes.is_empty());
     keys(&mut program, &mut fake, "ctrl-s");
@@ -49,8 +49,8 @@ fn teams_are_imported_as_they_were_shown() {
 }
 
 #[test]
-fn a_score_is_the_teams_until_it_is_given_to_one_alone() {
-    let mut fake = Fake::new(Mood::Busy);
+fn toggles_between_team_and_individual_score() {
+    let mut fake = Fake::new(Scenario::Busy);
     let members = vec![person(0), person(5)];
     fake.team = Some(v1::Team { name: "Team 1".into(), members, ..Default::default() });
     let mut program = settled(&mut fake);
@@ -66,7 +66,7 @@ fn a_score_is_the_teams_until_it_is_given_to_one_alone() {
 }
 
 #[test]
-fn where_everyone_works_alone_there_is_no_score_for_one_of_a_team() {
-    let (program, _) = after("enter enter enter t");
+fn individual_score_toggle_requires_team_submission() {
+    let (program, _) = start_and_press("enter enter enter t");
     program.assert_shows("This is not a team's submission.");
 }

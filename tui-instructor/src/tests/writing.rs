@@ -1,22 +1,23 @@
-//! Tests of texts written in the person's own editor: none is lost, and none overwrites others unseen.
+//! Tests that text from forms and the external editor is never lost, and never silently overwrites another user's
+//! changes.
 
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::program::KitAnswer;
 use lectern_tui_kit::remote::Failure;
 use lectern_tui_kit::screen::{Issued, KitWork, Screen, Work};
 use lectern_tui_kit::shared;
-use lectern_tui_kit::shared::talk::{self, Conversation, Role, ThreadScreen};
+use lectern_tui_kit::shared::discussion::{self, Conversation, Role, ThreadScreen};
 use lectern_tui_kit::testkit::Harness;
 
-use super::fake::{Fake, Mood, NOW, event};
-use super::{after, keys, settle_altered, signed_in};
+use super::fake::{Fake, NOW, Scenario, event};
+use super::{keys, settle_altered, signed_in, start_and_press};
 use crate::effects::{Change, Effect, Message};
 use crate::model::AssignmentRef;
 use crate::program::Instructor;
 use crate::screens::quiz::QuizScreen;
 use crate::screens::rubric::RubricScreen;
 
-/// A screen with everything answered.
+/// Opens `screen` and answers all of its requests.
 fn open(screen: impl Screen<Instructor> + 'static, fake: &mut Fake) -> Harness<Instructor> {
     let mut program = Harness::new(signed_in(), screen, NOW);
     program.settle(|effect| fake.answer(effect));
@@ -27,8 +28,8 @@ fn hw() -> AssignmentRef {
     AssignmentRef { course: "cs101".into(), assignment: "hw1".into() }
 }
 
-/// Opens the editor with a key. Gives it, and its text.
-fn edit(program: &mut Harness<Instructor>) -> (Issued<Instructor>, String) {
+/// Presses `e` to open the external editor. Returns the editor request and its initial text.
+fn open_editor(program: &mut Harness<Instructor>) -> (Issued<Instructor>, String) {
     program.keys("e");
     let editor = program.take_kit().expect("an editor is open");
     let Work::Kit(KitWork::Edit { text, .. }) = &editor.work else { panic!("{editor:?}") };
@@ -36,8 +37,8 @@ fn edit(program: &mut Harness<Instructor>) -> (Issued<Instructor>, String) {
     (editor, text)
 }
 
-/// The quiz that is sent now, and on which revision.
-fn sent(program: &mut Harness<Instructor>) -> (Issued<Instructor>, u64) {
+/// Takes the pending `SetQuiz` request and returns it with its base revision.
+fn take_quiz_save(program: &mut Harness<Instructor>) -> (Issued<Instructor>, u64) {
     let issued = program.take(|effect| matches!(effect, Effect::Change { .. })).expect("a change is sent");
     let Work::Program(Effect::Change { change: Change::SetQuiz(request), .. }) = &issued.work else {
         panic!("{issued:?}")
@@ -47,10 +48,10 @@ fn sent(program: &mut Harness<Instructor>) -> (Issued<Instructor>, u64) {
 }
 
 #[test]
-fn what_others_changed_while_the_editor_was_open_is_overwritten_only_on_purpose() {
-    let mut fake = Fake::new(Mood::Busy);
+fn conflicting_quiz_edit_needs_second_save() {
+    let mut fake = Fake::new(Scenario::Busy);
     let mut program = open(QuizScreen::new(hw()), &mut fake);
-    let (editor, text) = edit(&mut program);
+    let (editor, text) = open_editor(&mut program);
     program.change(event(v1::EventKind::Quiz));
     settle_altered(&mut program, &mut fake, |message| {
         if let Message::Quiz(Ok(results)) = message {
@@ -58,19 +59,19 @@ fn what_others_changed_while_the_editor_was_open_is_overwritten_only_on_purpose(
         }
     });
     program.finish_kit(&editor, KitAnswer::Edited(Ok(text.replace("30m", "45m"))));
-    let (saving, revision) = sent(&mut program);
+    let (saving, revision) = take_quiz_save(&mut program);
     assert_eq!(revision, 3);
     let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("somebody else changed it") };
     program.finish(&saving, vec![Message::Changed(Err(stale))]);
     program.assert_shows("somebody else changed it");
-    let (editor, text) = edit(&mut program);
+    let (editor, text) = open_editor(&mut program);
     assert!(text.contains("45m"), "{text}");
     program.finish_kit(&editor, KitAnswer::Edited(Ok(text)));
-    assert_eq!(sent(&mut program).1, 4);
+    assert_eq!(take_quiz_save(&mut program).1, 4);
 }
 
-/// The change that a form sends is refused, because somebody else was faster.
-fn overtaken(program: &mut Harness<Instructor>) {
+/// Saves the open form and refuses the request as stale, as if another user had saved first.
+fn save_with_conflict(program: &mut Harness<Instructor>) {
     let sent = save(program);
     refuse_as_stale(program, &sent);
 }
@@ -85,42 +86,42 @@ fn refuse_as_stale(program: &mut Harness<Instructor>, sent: &Issued<Instructor>)
     program.finish(sent, vec![Message::Changed(Err(stale))]);
 }
 
-/// Somebody else gave the assignment another title.
-fn retitled(message: &mut Message) {
+/// Alters a response as if another user had changed the assignment's title.
+fn change_title(message: &mut Message) {
     if let Message::Assignment(Ok(v1::Assignment { revision, settings: Some(settings), .. })) = message {
         (*revision, settings.title) = (5, "Minutes".into());
     }
 }
 
 #[test]
-fn a_user_who_saves_again_at_once_is_told_all_the_same_what_both_changed() {
-    let (mut program, mut fake) = after("enter e");
+fn immediate_second_save_still_shows_conflict() {
+    let (mut program, mut fake) = start_and_press("enter e");
     program.type_text("!");
-    overtaken(&mut program);
+    save_with_conflict(&mut program);
     let again = save(&mut program);
-    settle_altered(&mut program, &mut fake, retitled);
+    settle_altered(&mut program, &mut fake, change_title);
     refuse_as_stale(&mut program, &again);
-    settle_altered(&mut program, &mut fake, retitled);
+    settle_altered(&mut program, &mut fake, change_title);
     program.assert_shows("Others also changed Title.");
     program.assert_shows("Others made it \"Minutes\".");
 }
 
 #[test]
-fn what_both_changed_stays_told_where_it_was_asked_for_twice() {
-    let (mut program, mut fake) = after("enter e");
+fn conflict_notice_survives_second_reload() {
+    let (mut program, mut fake) = start_and_press("enter e");
     program.type_text("!");
-    overtaken(&mut program);
-    overtaken(&mut program);
-    settle_altered(&mut program, &mut fake, retitled);
+    save_with_conflict(&mut program);
+    save_with_conflict(&mut program);
+    settle_altered(&mut program, &mut fake, change_title);
     program.assert_shows("Others also changed Title.");
     program.assert_shows("Others made it \"Minutes\".");
 }
 
 #[test]
-fn what_is_typed_in_a_form_is_saved_on_what_somebody_else_made_of_the_rest_meanwhile() {
-    let (mut program, mut fake) = after("enter e");
+fn assignment_form_merges_concurrent_changes() {
+    let (mut program, mut fake) = start_and_press("enter e");
     program.type_text("!");
-    overtaken(&mut program);
+    save_with_conflict(&mut program);
     settle_altered(&mut program, &mut fake, |message| {
         if let Message::Assignment(Ok(v1::Assignment { revision, settings: Some(settings), .. })) = message {
             (*revision, settings.points_possible, settings.title) = (5, 20 * POINT, "Minutes".into());
@@ -136,8 +137,8 @@ fn what_is_typed_in_a_form_is_saved_on_what_somebody_else_made_of_the_rest_meanw
 }
 
 #[test]
-fn dates_stay_as_they_are_where_somebody_else_gave_the_course_another_zone_meanwhile() {
-    let (mut program, mut fake) = after("enter e");
+fn concurrent_time_zone_change_keeps_dates() {
+    let (mut program, mut fake) = start_and_press("enter e");
     program.type_text("!");
     program.change(event(v1::EventKind::Course));
     settle_altered(&mut program, &mut fake, |message| {
@@ -145,26 +146,29 @@ fn dates_stay_as_they_are_where_somebody_else_gave_the_course_another_zone_meanw
             course.time_zone = "Asia/Tokyo".into();
         }
     });
-    overtaken(&mut program);
-    settle_altered(&mut program, &mut fake, retitled);
+    save_with_conflict(&mut program);
+    settle_altered(&mut program, &mut fake, change_title);
     keys(&mut program, &mut fake, "ctrl-s");
     let Some(Change::UpdateAssignment(request)) = fake.changes.last() else { panic!("{:?}", fake.changes) };
     let due_at_ms = request.settings.as_ref().and_then(|settings| settings.due_at_ms);
     assert_eq!(due_at_ms, Some(NOW + 11 * 3_600_000));
 }
 
-/// Returns what a form sends in the end, where somebody else was faster at first and `theirs` is what they made of it.
-fn sent_after(opened: &str, typed: &str, theirs: impl Fn(&mut Message)) -> Change {
-    let (mut program, mut fake) = after(opened);
+/// Opens a form with `open_keys`, types `typed` and saves, causing a conflict. Returns the change sent by a second
+/// save.
+///
+/// `theirs` applies the other user's edit to the reloaded data.
+fn resave_after_conflict(open_keys: &str, typed: &str, theirs: impl Fn(&mut Message)) -> Change {
+    let (mut program, mut fake) = start_and_press(open_keys);
     program.type_text(typed);
-    overtaken(&mut program);
+    save_with_conflict(&mut program);
     settle_altered(&mut program, &mut fake, theirs);
     keys(&mut program, &mut fake, "ctrl-s");
     fake.changes.pop().expect("it is saved")
 }
 
 #[test]
-fn weights_and_policy_are_saved_on_what_somebody_else_made_of_them_meanwhile() {
+fn policy_and_group_forms_merge_concurrent_changes() {
     let changed = |message: &mut Message| {
         if let Message::Policy(_, Ok(read)) = message {
             read.revision = 5;
@@ -172,22 +176,22 @@ fn weights_and_policy_are_saved_on_what_somebody_else_made_of_them_meanwhile() {
             read.groups.iter_mut().for_each(|group| group.revision = 6);
         }
     };
-    let Change::UpdateGradingPolicy(request) = sent_after("enter 6 w p tab", "10", changed) else {
+    let Change::UpdateGradingPolicy(request) = resave_after_conflict("enter 6 w p tab", "10", changed) else {
         panic!("the policy is not saved")
     };
     let policy = request.policy.unwrap_or_default();
     assert_eq!((request.revision, policy.late_days, policy.late.is_some()), (5, 3, true));
-    let Change::UpdateAssignmentGroup(request) = sent_after("enter 6 w e", "!", changed) else {
+    let Change::UpdateAssignmentGroup(request) = resave_after_conflict("enter 6 w e", "!", changed) else {
         panic!("the group is not saved")
     };
     assert_eq!((request.revision, request.settings.unwrap_or_default().name), (6, "Homework!".into()));
 }
 
 #[test]
-fn the_words_of_a_decision_outlive_a_grade_that_somebody_else_changes_meanwhile() {
-    let (mut program, mut fake) = after("R y 8 tab");
+fn regrade_comment_survives_grade_conflict() {
+    let (mut program, mut fake) = start_and_press("R y 8 tab");
     program.type_text("You are right.");
-    overtaken(&mut program);
+    save_with_conflict(&mut program);
     settle_altered(&mut program, &mut fake, |message| {
         if let Message::Regrades(Ok(threads)) = message {
             for regrade in threads.iter_mut().filter_map(|it| it.regrade.as_mut()) {
@@ -201,8 +205,8 @@ fn the_words_of_a_decision_outlive_a_grade_that_somebody_else_changes_meanwhile(
 }
 
 #[test]
-fn the_settings_of_a_course_are_saved_on_the_syllabus_that_somebody_else_wrote_meanwhile() {
-    let change = sent_after("enter S tab", "!", |message| {
+fn course_form_preserves_concurrent_syllabus_edit() {
+    let change = resave_after_conflict("enter S tab", "!", |message| {
         if let Message::Course(Ok(course)) = message {
             (course.revision, course.syllabus) = (3, "Loops and proofs.".into());
         }
@@ -213,8 +217,8 @@ fn the_settings_of_a_course_are_saved_on_the_syllabus_that_somebody_else_wrote_m
 }
 
 #[test]
-fn exceptions_and_final_grades_are_saved_on_what_somebody_else_made_of_them_meanwhile() {
-    let change = sent_after("enter o enter shift-tab", "ill", |message| {
+fn extensions_and_final_grades_merge_after_conflict() {
+    let change = resave_after_conflict("enter o enter shift-tab", "ill", |message| {
         let Message::Overrides(Ok(all)) = message else { return };
         for it in all {
             it.revision = 5;
@@ -225,7 +229,7 @@ fn exceptions_and_final_grades_are_saved_on_what_somebody_else_made_of_them_mean
     let attempts = request.settings.map(|settings| settings.extra_attempts);
     assert_eq!((&*request.user, request.base_revision, attempts), ("blaise", 5, Some(2)));
 
-    let change = sent_after("enter 6 f shift-tab", "an appeal", |message| {
+    let change = resave_after_conflict("enter 6 f shift-tab", "an appeal", |message| {
         let Message::Gradebook(Ok(page)) = message else { return };
         for total in page.rows.iter_mut().filter_map(|row| row.total.as_mut()) {
             total.override_revision = 5;
@@ -236,10 +240,10 @@ fn exceptions_and_final_grades_are_saved_on_what_somebody_else_made_of_them_mean
 }
 
 #[test]
-fn a_final_grade_is_set_beside_the_one_that_is_computed_now() {
-    let (mut program, mut fake) = after("enter 6 f shift-tab");
+fn final_grade_form_refreshes_calculated_grade() {
+    let (mut program, mut fake) = start_and_press("enter 6 f shift-tab");
     program.type_text("an appeal");
-    overtaken(&mut program);
+    save_with_conflict(&mut program);
     settle_altered(&mut program, &mut fake, |message| {
         let Message::Gradebook(Ok(page)) = message else { return };
         for total in page.rows.iter_mut().filter_map(|row| row.total.as_mut()) {
@@ -251,8 +255,9 @@ fn a_final_grade_is_set_beside_the_one_that_is_computed_now() {
     program.assert_shows("Others changed this. The form now has");
 }
 
+/// Only the intended student moves, even though the other user reordered the members.
 #[test]
-fn teams_are_saved_on_what_somebody_else_made_of_them_and_nobody_else_is_moved() {
+fn team_forms_merge_concurrent_changes() {
     let theirs = |message: &mut Message| {
         let Message::Teams(Ok(teams)) = message else { return };
         for team in teams {
@@ -260,23 +265,23 @@ fn teams_are_saved_on_what_somebody_else_made_of_them_and_nobody_else_is_moved()
             team.members.rotate_left(1);
         }
     };
-    for (opened, typed, team, whom) in
+    for (open_keys, typed, team, username) in
         [("enter 2 T enter e", " zoe", "Team 1", "zoe"), ("enter 2 T enter m", "", "Team 2", "ada")]
     {
-        let change = sent_after(opened, typed, theirs);
+        let change = resave_after_conflict(open_keys, typed, theirs);
         let Change::SetTeam(request) = change else { panic!("{change:?}") };
         assert_eq!((&*request.team, request.base_revision), (team, Some(4)));
-        assert_eq!((request.members.len(), request.members.last().map(String::as_str)), (5, Some(whom)));
+        assert_eq!((request.members.len(), request.members.last().map(String::as_str)), (5, Some(username)));
     }
 }
 
 #[test]
-fn what_somebody_else_made_first_is_changed_instead_of_made_again() {
-    let (mut program, mut fake) = after("enter o a shift-tab");
+fn conflicting_create_becomes_update() {
+    let (mut program, mut fake) = start_and_press("enter o a shift-tab");
     program.type_text("ill");
     program.keys("tab tab");
     program.type_text("blaise");
-    overtaken(&mut program);
+    save_with_conflict(&mut program);
     program.settle(|effect| fake.answer(effect));
     program.assert_shows("Extension for Blaise Pascal");
     keys(&mut program, &mut fake, "ctrl-s");
@@ -284,11 +289,11 @@ fn what_somebody_else_made_first_is_changed_instead_of_made_again() {
     let time = request.settings.map(|settings| settings.extra_seconds);
     assert_eq!((&*request.user, &*request.reason, request.base_revision, time), ("blaise", "ill", 2, Some(900)));
 
-    let (mut program, mut fake) = after("enter 2 T enter a");
+    let (mut program, mut fake) = start_and_press("enter 2 T enter a");
     program.type_text("Team 1");
     program.keys("tab");
     program.type_text("zoe");
-    overtaken(&mut program);
+    save_with_conflict(&mut program);
     program.settle(|effect| fake.answer(effect));
     program.assert_shows("Others also changed Members.");
     keys(&mut program, &mut fake, "ctrl-s");
@@ -299,51 +304,53 @@ fn what_somebody_else_made_first_is_changed_instead_of_made_again() {
     );
 }
 
-/// The thread with the tutor's answer, after so many corrections by the staff.
-fn answered(revision: u32) -> impl Fn(&Effect) -> Option<Vec<Message>> {
+/// Returns a responder that serves a thread with one tutor answer. `revision` is the number of staff corrections to
+/// that answer.
+fn serve_tutor_thread(revision: u32) -> impl Fn(&Effect) -> Option<Vec<Message>> {
     let tutor = Some(v1::TutorAnswer::default());
     let answer = v1::ThreadMessage { number: 2, body: "It ends.".into(), tutor, revision, ..Default::default() };
     let conversation = Conversation { messages: vec![answer], ..Conversation::default() };
     move |effect| {
-        let is_asked = matches!(effect, Effect::Shared(shared::Effect::Talk(talk::Effect::Thread { .. })));
-        let thread = || talk::Message::Thread(Ok(conversation.clone()));
-        is_asked.then(|| vec![Message::Shared(shared::Message::Talk(thread()))])
+        let is_thread_read =
+            matches!(effect, Effect::Shared(shared::Effect::Discussion(discussion::Effect::Thread { .. })));
+        let thread = || discussion::Message::Thread(Ok(conversation.clone()));
+        is_thread_read.then(|| vec![Message::Shared(shared::Message::Discussion(thread()))])
     }
 }
 
-fn is_letter(effect: &Effect) -> bool {
-    matches!(effect, Effect::Shared(shared::Effect::Talk(talk::Effect::Change { .. })))
+fn is_thread_change(effect: &Effect) -> bool {
+    matches!(effect, Effect::Shared(shared::Effect::Discussion(discussion::Effect::Change { .. })))
 }
 
-/// The answer to a letter that came after a colleague's change.
-fn refused(words: &str) -> Vec<Message> {
-    let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local(words) };
-    vec![Message::Shared(shared::Message::Talk(talk::Message::Changed(Err(stale))))]
+/// Returns a `STALE_REVISION` refusal for a change to a thread or announcement.
+fn stale_refusal(message: &str) -> Vec<Message> {
+    let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local(message) };
+    vec![Message::Shared(shared::Message::Discussion(discussion::Message::Changed(Err(stale))))]
 }
 
 #[test]
-fn what_a_colleague_made_of_the_tutors_answer_meanwhile_is_overwritten_only_on_purpose() {
+fn conflicting_tutor_correction_needs_second_save() {
     let mut program: Harness<Instructor> =
         Harness::new(signed_in(), ThreadScreen::new(v1::Thread::default(), None, Role::Staff), NOW);
-    program.settle(answered(0));
+    program.settle(serve_tutor_thread(0));
     let correct = |program: &mut Harness<Instructor>, text: &str| {
         program.keys("w");
         let editor = program.take_kit().expect("an editor is open");
         program.change(event(v1::EventKind::Thread));
-        program.settle(answered(1));
+        program.settle(serve_tutor_thread(1));
         program.finish_kit(&editor, KitAnswer::Edited(Ok(text.into())));
-        (editor, program.take(is_letter).expect("it is sent"))
+        (editor, program.take(is_thread_change).expect("it is sent"))
     };
     let revision = |sent: &Issued<Instructor>| match &sent.work {
-        Work::Program(Effect::Shared(shared::Effect::Talk(talk::Effect::Change {
-            change: talk::Change::Endorse(request),
+        Work::Program(Effect::Shared(shared::Effect::Discussion(discussion::Effect::Change {
+            change: discussion::Change::Endorse(request),
             ..
         }))) => request.base_revision,
         other => panic!("{other:?}"),
     };
     let (_, sent) = correct(&mut program, "Or at a break.");
     assert_eq!(revision(&sent), Some(0), "it was read before the colleague's words were there");
-    program.finish(&sent, refused("tom corrected this in between"));
+    program.finish(&sent, stale_refusal("tom corrected this in between"));
     program.assert_shows("tom corrected this in between");
     let (editor, sent) = correct(&mut program, "Or at a break.");
     assert!(matches!(&editor.work, Work::Kit(KitWork::Edit { text, .. }) if text == "Or at a break."), "{editor:?}");
@@ -351,48 +358,50 @@ fn what_a_colleague_made_of_the_tutors_answer_meanwhile_is_overwritten_only_on_p
 }
 
 #[test]
-fn a_correction_that_was_written_before_and_not_sent_opens_again_until_it_is_given_up() {
+fn unsent_tutor_correction_reopens_until_discarded() {
     let mut program: Harness<Instructor> =
         Harness::new(signed_in(), ThreadScreen::new(v1::Thread::default(), None, Role::Staff), NOW);
-    program.settle(answered(0));
-    let about_the_answer = |effect: &Effect| {
-        let Effect::Shared(shared::Effect::Talk(talk::Effect::Recall { about, .. })) = effect else { return false };
-        matches!(about, talk::Change::Endorse(_))
+    program.settle(serve_tutor_thread(0));
+    let is_correction_recall = |effect: &Effect| {
+        let Effect::Shared(shared::Effect::Discussion(discussion::Effect::LoadDraft { about, .. })) = effect else {
+            return false;
+        };
+        matches!(about, discussion::Change::Endorse(_))
     };
-    let recalling = program.take(about_the_answer).expect("this machine is asked for it");
-    let unsent = talk::Unsent { key: "K".into(), body: "Or at a break.".into(), ..Default::default() };
-    let recalled = talk::Message::Recalled(Some(unsent));
-    program.finish(&recalling, vec![Message::Shared(shared::Message::Talk(recalled))]);
+    let recalling = program.take(is_correction_recall).expect("this machine is asked for it");
+    let unsent = discussion::Unsent { key: "K".into(), body: "Or at a break.".into(), ..Default::default() };
+    let recalled = discussion::Message::DraftLoaded(Some(unsent));
+    program.finish(&recalling, vec![Message::Shared(shared::Message::Discussion(recalled))]);
     program.keys("w");
     let editor = program.take_kit().expect("an editor is open");
     assert!(matches!(&editor.work, Work::Kit(KitWork::Edit { text, .. }) if text == "Or at a break."), "{editor:?}");
     program.finish_kit(&editor, KitAnswer::Edited(Ok("It ends.".into())));
     let is_forgotten = program.effects().any(
-        |effect| matches!(effect, Effect::Shared(shared::Effect::Talk(talk::Effect::Forget { key, .. })) if key == "K"),
+        |effect| matches!(effect, Effect::Shared(shared::Effect::Discussion(discussion::Effect::DeleteDraft { key, .. })) if key == "K"),
     );
     assert!(is_forgotten);
 }
 
 #[test]
-fn what_a_colleague_made_of_an_announcement_meanwhile_is_shown_and_replaced_only_on_purpose() {
-    let (mut program, mut fake) = after("enter 5 enter e");
+fn announcement_conflict_is_shown_before_overwriting() {
+    let (mut program, mut fake) = start_and_press("enter 5 enter e");
     program.type_text(" B");
-    let hand_over = |program: &mut Harness<Instructor>| {
+    let save_announcement = |program: &mut Harness<Instructor>| {
         program.keys("ctrl-s");
-        let sent = program.take(is_letter).expect("it is sent");
+        let sent = program.take(is_thread_change).expect("it is sent");
         let request = match &sent.work {
-            Work::Program(Effect::Shared(shared::Effect::Talk(talk::Effect::Change {
-                change: talk::Change::Edit(request),
+            Work::Program(Effect::Shared(shared::Effect::Discussion(discussion::Effect::Change {
+                change: discussion::Change::Edit(request),
                 ..
             }))) => request.clone(),
             other => panic!("{other:?}"),
         };
         (sent, request)
     };
-    let (sent, first) = hand_over(&mut program);
-    program.finish(&sent, refused("tom changed this in between"));
+    let (sent, first) = save_announcement(&mut program);
+    program.finish(&sent, stale_refusal("tom changed this in between"));
     settle_altered(&mut program, &mut fake, |message| {
-        if let Message::Shared(shared::Message::Talk(talk::Message::Announcement(Ok(it)))) = message {
+        if let Message::Shared(shared::Message::Discussion(discussion::Message::Announcement(Ok(it)))) = message {
             (it.revision, it.body) = (4, "It stays in room 7.".into());
             it.edited_by = Some(v1::PersonRef { name: "Tom Kilburn".into(), ..Default::default() });
         }
@@ -402,21 +411,22 @@ fn what_a_colleague_made_of_an_announcement_meanwhile_is_shown_and_replaced_only
     program.keys("esc");
     program.assert_shows("Discard the change to this announcement?");
     program.keys("n");
-    assert_eq!(hand_over(&mut program).1, v1::UpdateAnnouncementRequest { base_revision: Some(4), ..first });
+    assert_eq!(save_announcement(&mut program).1, v1::UpdateAnnouncementRequest { base_revision: Some(4), ..first });
 }
 
+/// The invalid text reopens only for its own question, and leaving the screen asks before discarding it.
 #[test]
-fn a_text_that_cannot_be_taken_opens_again_for_its_own_item_alone_and_is_not_left_behind() {
-    let (mut program, fake) = after("enter b");
-    let (editor, text) = edit(&mut program);
+fn invalid_question_text_is_kept_as_draft() {
+    let (mut program, fake) = start_and_press("enter b");
+    let (editor, text) = open_editor(&mut program);
     program.finish_kit(&editor, KitAnswer::Edited(Ok(format!("{text}[["))));
     program.assert_shows("Not saved: ");
     program.keys("j");
-    let (editor, text) = edit(&mut program);
+    let (editor, text) = open_editor(&mut program);
     assert!(text.contains("circle of diameter 1"), "{text}");
     program.finish_kit(&editor, KitAnswer::Edited(Ok(text)));
     program.keys("k");
-    let (editor, text) = edit(&mut program);
+    let (editor, text) = open_editor(&mut program);
     assert!(text.ends_with("[["), "{text}");
     program.finish_kit(&editor, KitAnswer::Edited(Err(Failure::local("the editor fell over"))));
     program.keys("esc");
@@ -425,10 +435,10 @@ fn a_text_that_cannot_be_taken_opens_again_for_its_own_item_alone_and_is_not_lef
 }
 
 #[test]
-fn a_user_who_only_looks_at_the_example_gives_no_rubric() {
-    let mut fake = Fake::new(Mood::Busy);
+fn unedited_example_rubric_is_not_saved() {
+    let mut fake = Fake::new(Scenario::Busy);
     let mut program = open(RubricScreen::new(hw()), &mut fake);
-    let (editor, text) = edit(&mut program);
+    let (editor, text) = open_editor(&mut program);
     program.finish_kit(&editor, KitAnswer::Edited(Ok(text)));
     program.settle(|effect| fake.answer(effect));
     assert!(fake.changes.is_empty());
@@ -443,9 +453,10 @@ fn unanswered_question_opens_at_its_beginning() {
         let mut program: Harness<Instructor> =
             Harness::new(signed_in(), ThreadScreen::new(v1::Thread::default(), None, Role::Staff), NOW);
         program.settle(|effect| {
-            let is_asked = matches!(effect, Effect::Shared(shared::Effect::Talk(talk::Effect::Thread { .. })));
-            let thread = || talk::Message::Thread(Ok(conversation.clone()));
-            is_asked.then(|| vec![Message::Shared(shared::Message::Talk(thread()))])
+            let is_asked =
+                matches!(effect, Effect::Shared(shared::Effect::Discussion(discussion::Effect::Thread { .. })));
+            let thread = || discussion::Message::Thread(Ok(conversation.clone()));
+            is_asked.then(|| vec![Message::Shared(shared::Message::Discussion(thread()))])
         });
         assert_eq!(program.screen().contains("This thread is"), is_at_beginning);
     }

@@ -1,107 +1,116 @@
-//! Comparing two successive pictures of the cluster.
+//! Detects events by comparing two successive views of the cluster.
 
 use lectern_cli::cluster::{Cluster, Member};
 use lectern_proto::v1::{self, MemberStanding, NodeRole, NodeStatus};
 
-use super::{Event, What};
+use super::{Event, EventKind};
 
-/// A node that has applied so many entries less than are committed has fallen behind.
-const FAR_BEHIND: u64 = 1_000;
-/// It has caught up again once it is this near.
-const NEAR: u64 = 10;
+/// A node has fallen behind if its applied index trails the commit index by more than this many entries.
+const BEHIND_THRESHOLD: u64 = 1_000;
+/// A node has caught up once its applied index is within this many entries of the commit index.
+const CAUGHT_UP_THRESHOLD: u64 = 10;
 
-/// Returns what happened between two pictures of the cluster, in an order that makes sense when read.
+/// Returns the events between two views of the cluster. A leader change comes last, after the node events that explain
+/// it.
 pub fn between(before: &Cluster, after: &Cluster, at_ms: i64) -> Vec<Event> {
     if after.nodes.is_empty() {
         return Vec::new();
     }
-    let of_cluster = |what| Event { at_ms, node: None, what };
+    let cluster_event = |kind| Event { at_ms, node: None, kind };
     if before.nodes.is_empty() {
         let answering = (after.reachable(), after.nodes.len());
-        return vec![of_cluster(What::Seen { leader: after.leader, term: after.term, answering })];
+        return vec![cluster_event(EventKind::FirstSeen { leader: after.leader, term: after.term, answering })];
     }
     let mut events = Vec::new();
     for (number, member) in &after.nodes {
-        let what = match before.nodes.get(number) {
-            Some(earlier) => changes(earlier, member, (before, after)),
-            None => vec![What::Joined],
+        let status_events = match before.nodes.get(number) {
+            Some(earlier) => status_changes(earlier, member, (before, after)),
+            None => vec![EventKind::Joined],
         };
         let membership = before.member(*number).zip(after.member(*number));
-        let membership = membership.map(|(before, after)| of_membership(before, after)).unwrap_or_default();
-        let what = what.into_iter().chain(membership);
-        events.extend(what.map(|what| Event { at_ms, node: Some(*number), what }));
+        let membership = membership.map(|(before, after)| membership_changes(before, after)).unwrap_or_default();
+        let kinds = status_events.into_iter().chain(membership);
+        events.extend(kinds.map(|kind| Event { at_ms, node: Some(*number), kind }));
     }
     let is_joint = |cluster: &Cluster| cluster.membership.as_ref().is_some_and(|membership| membership.joint);
     if is_joint(after) && !is_joint(before) {
-        events.push(of_cluster(What::Joint));
+        events.push(cluster_event(EventKind::JointConsensus));
     }
     let left = before.nodes.keys().filter(|number| !after.nodes.contains_key(number));
-    events.extend(left.map(|number| Event { at_ms, node: Some(*number), what: What::Left }));
+    events.extend(left.map(|number| Event { at_ms, node: Some(*number), kind: EventKind::Left }));
     match (before.leader, after.leader) {
-        (Some(leader), None) => events.push(of_cluster(What::NoLeader { before: leader })),
+        (Some(leader), None) => events.push(cluster_event(EventKind::NoLeader { before: leader })),
         (earlier, Some(leader)) if earlier != Some(leader) || after.term > before.term => {
-            let what = What::Leads { term: after.term, before: earlier.filter(|old| *old != leader), after_ms: None };
-            events.push(Event { at_ms, node: Some(leader), what });
+            let kind = EventKind::BecameLeader {
+                term: after.term,
+                before: earlier.filter(|old| *old != leader),
+                after_ms: None,
+            };
+            events.push(Event { at_ms, node: Some(leader), kind });
         }
         _ => {}
     }
     events
 }
 
-/// Returns what happened to one node.
-fn changes(before: &Member, after: &Member, clusters: (&Cluster, &Cluster)) -> Vec<What> {
+/// Returns the events implied by a change in one node's status.
+fn status_changes(before: &Member, after: &Member, clusters: (&Cluster, &Cluster)) -> Vec<EventKind> {
     let (old, new) = (&before.status, &after.status);
     if !after.reachable {
-        return if before.reachable { vec![What::Silent] } else { Vec::new() };
+        return if before.reachable { vec![EventKind::Unreachable] } else { Vec::new() };
     }
     let restarted = new.uptime_seconds < old.uptime_seconds;
     let mut changes = Vec::new();
     if !before.reachable {
-        changes.push(What::Back { restarted, after_ms: None });
+        changes.push(EventKind::Reconnected { restarted, after_ms: None });
     } else if restarted {
-        changes.push(What::Restarted);
+        changes.push(EventKind::Restarted);
     }
     if !old.version.is_empty() && new.version != old.version {
-        changes.push(What::Version { now: new.version.clone(), before: old.version.clone() });
+        changes.push(EventKind::VersionChanged { now: new.version.clone(), before: old.version.clone() });
     }
     if new.role() == NodeRole::Candidate && old.role() != NodeRole::Candidate {
-        changes.push(What::Stands { term: clusters.1.term });
+        changes.push(EventKind::BecameCandidate { term: clusters.1.term });
     }
     if new.notice != old.notice {
-        // Of a node that never answered it was others that said it, who do not know for how long it is up.
-        let is_own = before.reachable || old.uptime_seconds > 0;
-        let over = (is_own && !old.notice.is_empty()).then(|| What::NoticeOver(old.notice.clone()));
-        let begun = (!new.notice.is_empty()).then(|| What::Notice(new.notice.clone()));
-        changes.extend(over.into_iter().chain(begun));
+        // If the node has never responded, the old notice came from its peers, so don't report it as cleared. A status
+        // from peers has no uptime.
+        let is_self_reported = before.reachable || old.uptime_seconds > 0;
+        let cleared =
+            (is_self_reported && !old.notice.is_empty()).then(|| EventKind::NoticeCleared(old.notice.clone()));
+        let raised = (!new.notice.is_empty()).then(|| EventKind::Notice(new.notice.clone()));
+        changes.extend(cleared.into_iter().chain(raised));
     }
-    let sends =
+    let is_sending =
         |status: &NodeStatus, to: u64| status.snapshots.iter().any(|known| known.sending && known.node_id == to);
-    let begun = new.snapshots.iter().filter(|transfer| transfer.sending && !sends(old, transfer.node_id));
-    changes.extend(begun.map(|transfer| What::Sends { to: transfer.node_id, bytes: transfer.bytes_total }));
+    let started = new.snapshots.iter().filter(|transfer| transfer.sending && !is_sending(old, transfer.node_id));
+    changes.extend(
+        started.map(|transfer| EventKind::SendingSnapshot { to: transfer.node_id, bytes: transfer.bytes_total }),
+    );
     let lag = |cluster: &Cluster, member: &Member| cluster.commit_index().saturating_sub(member.status.applied_index);
-    let (was, is) = (lag(clusters.0, before), lag(clusters.1, after));
-    if was <= FAR_BEHIND && is > FAR_BEHIND {
-        changes.push(What::Behind(is));
-    } else if was > NEAR && is <= NEAR && was > is {
-        changes.push(What::CaughtUp);
+    let (old_lag, new_lag) = (lag(clusters.0, before), lag(clusters.1, after));
+    if old_lag <= BEHIND_THRESHOLD && new_lag > BEHIND_THRESHOLD {
+        changes.push(EventKind::Behind(new_lag));
+    } else if old_lag > CAUGHT_UP_THRESHOLD && new_lag <= CAUGHT_UP_THRESHOLD && old_lag > new_lag {
+        changes.push(EventKind::CaughtUp);
     }
     changes
 }
 
-/// Returns what happened to one node's membership.
-fn of_membership(before: &v1::Member, after: &v1::Member) -> Vec<What> {
+/// Returns the events implied by a change in one node's membership.
+fn membership_changes(before: &v1::Member, after: &v1::Member) -> Vec<EventKind> {
     use MemberStanding::{Joining, Learner, Leaving, Voter};
-    let moved = match (before.standing(), after.standing()) {
-        (Learner | Joining, Voter) => Some(What::Votes),
-        (Voter | Leaving, Learner) => Some(What::VotesNoMore),
-        (Voter | Learner | Joining, Leaving) => Some(What::IsToLeave),
+    let role_change = match (before.standing(), after.standing()) {
+        (Learner | Joining, Voter) => Some(EventKind::BecameVoter),
+        (Voter | Leaving, Learner) => Some(EventKind::BecameLearner),
+        (Voter | Learner | Joining, Leaving) => Some(EventKind::StartedLeaving),
         _ => None,
     };
     let drained = match (before.drained, after.drained) {
-        (false, true) => Some(What::Drained),
-        (true, false) => Some(What::Restored),
+        (false, true) => Some(EventKind::Drained),
+        (true, false) => Some(EventKind::Restored),
         _ => None,
     };
-    let degraded = (after.degraded && !before.degraded).then_some(What::Degraded);
-    moved.into_iter().chain(drained).chain(degraded).collect()
+    let degraded = (after.degraded && !before.degraded).then_some(EventKind::Degraded);
+    role_change.into_iter().chain(drained).chain(degraded).collect()
 }

@@ -1,82 +1,100 @@
-//! The log of events, which tells how long something lasted.
+//! The event log. It adds durations to events, such as how long the cluster had no leader.
 
 use std::collections::VecDeque;
 
-use super::{Event, What};
+use super::{Event, EventKind};
 
-/// A gap that is shorter lies between two questions of the monitor, and its length says nothing.
-const SHORTEST_GAP_MS: i64 = 500;
-/// Events that are kept.
-pub(super) const KEPT: usize = 1_000;
+/// The shortest duration worth reporting. Anything shorter is below the polling interval, so its measurement is
+/// meaningless.
+const MIN_GAP_MS: i64 = 500;
+/// The maximum number of events in the log. The oldest are dropped first.
+pub(super) const MAX_EVENTS: usize = 1_000;
 
-/// The length of a gap, where it says something.
-fn gap(ms: i64) -> Option<i64> {
-    (ms >= SHORTEST_GAP_MS).then_some(ms)
+/// Returns `ms` if the gap is long enough to report.
+fn reportable_gap(ms: i64) -> Option<i64> {
+    (ms >= MIN_GAP_MS).then_some(ms)
 }
 
-/// The events, newest last.
+/// The most recent cluster events, oldest first.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Log {
     events: VecDeque<Event>,
 }
 
 impl Log {
-    /// Adds events, and completes them with how long what they end had lasted.
+    /// Appends events to the log. An event that ends an outage gets the outage's duration.
     pub fn extend(&mut self, events: Vec<Event>) {
         for event in events {
-            let completed = self.completed(event);
+            let completed = self.add_history(event);
             self.events.extend(completed);
         }
-        let excess = self.events.len().saturating_sub(KEPT);
+        let excess = self.events.len().saturating_sub(MAX_EVENTS);
         self.events.drain(..excess);
     }
 
-    /// None for a node that catches up when nothing told of its falling behind: that is not worth a line.
-    fn completed(&self, mut event: Event) -> Option<Event> {
+    /// Fills in an event's details from earlier events. Returns `None` to drop a `CaughtUp` event if the node was never
+    /// logged as behind.
+    fn add_history(&self, mut event: Event) -> Option<Event> {
         let Event { at_ms, node, .. } = event;
-        let ended = |what: &What| matches!(what, What::Silent | What::Answers | What::Back { .. });
-        if matches!(event.what, What::Back { .. }) && self.lasting(node, |what| *what == What::Joined, ended).is_some()
+        let ended = |kind: &EventKind| {
+            matches!(kind, EventKind::Unreachable | EventKind::FirstResponse | EventKind::Reconnected { .. })
+        };
+        if matches!(event.kind, EventKind::Reconnected { .. })
+            && self.ongoing_since(node, |kind| *kind == EventKind::Joined, ended).is_some()
         {
-            event.what = What::Answers;
+            event.kind = EventKind::FirstResponse;
         }
-        match &mut event.what {
-            What::Leads { before, after_ms, .. } => {
-                if let Some((since, led)) = self.without_leader() {
-                    *after_ms = gap(at_ms - since);
-                    *before = before.or(led.filter(|led| Some(*led) != node));
+        match &mut event.kind {
+            EventKind::BecameLeader { before, after_ms, .. } => {
+                if let Some((since, old_leader)) = self.leaderless_since() {
+                    *after_ms = reportable_gap(at_ms - since);
+                    *before = before.or(old_leader.filter(|old_leader| Some(*old_leader) != node));
                 }
             }
-            What::Back { after_ms, .. } => {
-                let silent = self.lasting(node, |what| *what == What::Silent, |what| matches!(what, What::Back { .. }));
-                *after_ms = silent.and_then(|since| gap(at_ms - since));
+            EventKind::Reconnected { after_ms, .. } => {
+                let unreachable_since = self.ongoing_since(
+                    node,
+                    |kind| *kind == EventKind::Unreachable,
+                    |kind| matches!(kind, EventKind::Reconnected { .. }),
+                );
+                *after_ms = unreachable_since.and_then(|since| reportable_gap(at_ms - since));
             }
-            What::CaughtUp => {
-                self.lasting(node, |what| matches!(what, What::Behind(_)), |what| *what == What::CaughtUp)?;
+            EventKind::CaughtUp => {
+                self.ongoing_since(
+                    node,
+                    |kind| matches!(kind, EventKind::Behind(_)),
+                    |kind| *kind == EventKind::CaughtUp,
+                )?;
             }
             _ => {}
         }
         Some(event)
     }
 
-    /// Since when there is no leader, and who led before; none while there is one.
-    fn without_leader(&self) -> Option<(i64, Option<u64>)> {
-        let last = self.events.iter().rev().find_map(|earlier| match earlier.what {
-            What::NoLeader { before } => Some(Some((earlier.at_ms, Some(before)))),
-            What::Seen { leader: None, .. } => Some(Some((earlier.at_ms, None))),
-            What::Leads { .. } | What::Seen { .. } => Some(None),
+    /// Returns when the cluster lost its leader, and the previous leader if known. Returns `None` if there is a leader.
+    fn leaderless_since(&self) -> Option<(i64, Option<u64>)> {
+        let last = self.events.iter().rev().find_map(|earlier| match earlier.kind {
+            EventKind::NoLeader { before } => Some(Some((earlier.at_ms, Some(before)))),
+            EventKind::FirstSeen { leader: None, .. } => Some(Some((earlier.at_ms, None))),
+            EventKind::BecameLeader { .. } | EventKind::FirstSeen { .. } => Some(None),
             _ => None,
         });
         last.flatten()
     }
 
-    /// When something began with a node that nothing has ended yet.
-    fn lasting(&self, node: Option<u64>, began: fn(&What) -> bool, ended: fn(&What) -> bool) -> Option<i64> {
-        let mut of_it = self.events.iter().rev().filter(|earlier| earlier.node == node);
-        let last = of_it.find(|earlier| began(&earlier.what) || ended(&earlier.what))?;
-        began(&last.what).then_some(last.at_ms)
+    /// Returns the time of the node's latest event that matches `began`, unless a later event matches `ended`.
+    fn ongoing_since(
+        &self,
+        node: Option<u64>,
+        began: fn(&EventKind) -> bool,
+        ended: fn(&EventKind) -> bool,
+    ) -> Option<i64> {
+        let mut node_events = self.events.iter().rev().filter(|earlier| earlier.node == node);
+        let last = node_events.find(|earlier| began(&earlier.kind) || ended(&earlier.kind))?;
+        began(&last.kind).then_some(last.at_ms)
     }
 
-    /// Newest first.
+    /// Iterates over the events, starting with the newest.
     pub fn newest_first(&self) -> impl Iterator<Item = &Event> {
         self.events.iter().rev()
     }

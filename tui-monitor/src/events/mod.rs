@@ -1,4 +1,5 @@
-//! Events of the cluster, in words. They are found by comparing two successive pictures of it, and kept in a log.
+//! Cluster events, such as elections and restarts. The monitor detects them by comparing successive views of the
+//! cluster, and keeps them in a log.
 
 mod compare;
 mod log;
@@ -8,192 +9,195 @@ use lectern_tui_kit::text;
 pub use compare::between;
 pub use log::Log;
 
-/// Something that happened.
+/// A change that the monitor observed in the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
-    /// When the monitor saw it, Unix milliseconds.
+    /// When the monitor saw the event, in Unix milliseconds.
     pub at_ms: i64,
-    /// The node it happened to; none for the cluster.
+    /// The affected node, or `None` for a cluster-wide event.
     pub node: Option<u64>,
     /// The kind of event.
-    pub what: What,
+    pub kind: EventKind,
 }
 
-/// Kinds of events.
+/// The kind of an event, with its details.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum What {
+pub enum EventKind {
     /// The monitor saw the cluster for the first time.
-    Seen {
+    FirstSeen {
         /// The leader at that time.
         leader: Option<u64>,
-        /// In which term.
+        /// The Raft term at that time.
         term: u64,
-        /// The number of nodes that answered, and of all nodes.
+        /// The number of reachable nodes and the total number of nodes.
         answering: (usize, usize),
     },
-    /// No majority reports one leader any more.
+    /// A majority of nodes no longer agrees on a leader.
     NoLeader {
         /// The previous leader.
         before: u64,
     },
-    /// The node leads.
-    Leads {
-        /// In this term.
+    /// The node became the leader.
+    BecameLeader {
+        /// The term in which it leads.
         term: u64,
         /// The previous leader, if it is known.
         before: Option<u64>,
         /// The time without a leader, in milliseconds, if the monitor saw it.
         after_ms: Option<i64>,
     },
-    /// The node stands for election.
-    Stands {
-        /// In this term.
+    /// The node became a candidate in an election.
+    BecameCandidate {
+        /// The election's term.
         term: u64,
     },
-    /// The node answers no more.
-    Silent,
-    /// The node answers again.
-    Back {
-        /// Its process is another one.
+    /// The node stopped responding.
+    Unreachable,
+    /// The node is responding again.
+    Reconnected {
+        /// Whether the node restarted while it was unreachable.
         restarted: bool,
-        /// The time without an answer, in milliseconds, if the monitor saw it.
+        /// How long the node was unreachable, in milliseconds, if known.
         after_ms: Option<i64>,
     },
-    /// The node answers, and never did since it is a member.
-    Answers,
-    /// The node's process was started again, too quickly to be missed.
+    /// The node responded for the first time since it joined.
+    FirstResponse,
+    /// The node restarted between two polls, so it never appeared unreachable.
     Restarted,
-    /// The node runs another version.
-    Version {
-        /// Now.
+    /// The node's software version changed.
+    VersionChanged {
+        /// The new version.
         now: String,
-        /// Before.
+        /// The previous version.
         before: String,
     },
-    /// The node says something an operator should know.
+    /// The node reported a notice for operators.
     Notice(String),
-    /// It says so no more.
-    NoticeOver(String),
-    /// The node has fallen behind by so many entries.
+    /// The node no longer reports this notice.
+    NoticeCleared(String),
+    /// The node has fallen behind by the given number of log entries.
     Behind(u64),
     /// The node has caught up.
     CaughtUp,
-    /// The node sends another one a snapshot of so many bytes.
-    Sends {
-        /// To this one.
+    /// The node started sending a snapshot to another node.
+    SendingSnapshot {
+        /// The receiving node.
         to: u64,
-        /// Its size.
+        /// The snapshot's size in bytes.
         bytes: u64,
     },
     /// The node joined the cluster.
     Joined,
     /// The node left the cluster.
     Left,
-    /// The node has a vote now.
-    Votes,
-    /// The node has no vote any more, and stays as a learner.
-    VotesNoMore,
+    /// The node became a voter.
+    BecameVoter,
+    /// The node was demoted to a learner.
+    BecameLearner,
     /// The node is leaving the cluster.
-    IsToLeave,
+    StartedLeaving,
     /// An operator has drained the node.
     Drained,
-    /// An operator lets the node take part again.
+    /// An operator has restored the node after a drain.
     Restored,
-    /// The node has been silent for so long that people should look after it.
+    /// The node has been unreachable for so long that an operator should check it.
     Degraded,
-    /// A change of the voters is half done.
-    Joint,
+    /// The cluster entered joint consensus: both the old and the new voters count until the membership change
+    /// completes.
+    JointConsensus,
 }
 
 /// The severity of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Weight {
-    /// It is good to know.
-    Plain,
-    /// Something is well again.
+pub enum Severity {
+    /// The event is informational.
+    Info,
+    /// The cluster or a node has recovered.
     Good,
-    /// Somebody should look.
+    /// The event needs an operator's attention.
     Bad,
 }
 
 impl Event {
-    /// In words: `node 2 leads in term 8, after 0.4 seconds without a leader`.
-    pub fn words(&self) -> String {
+    /// Describes the event, for example `node 2 leads in term 8, after 0.4 seconds without a leader`.
+    pub fn description(&self) -> String {
         match self.node {
-            Some(node) => format!("node {node} {}", self.what.of_node()),
-            None => self.what.of_cluster(),
+            Some(node) => format!("node {node} {}", self.kind.describe_for_node()),
+            None => self.kind.describe_for_cluster(),
         }
     }
 
-    /// Returns how it is meant.
-    pub fn weight(&self) -> Weight {
-        match &self.what {
-            What::NoLeader { .. }
-            | What::Silent
-            | What::Notice(_)
-            | What::Behind(_)
-            | What::Degraded
-            | What::Seen { leader: None, .. } => Weight::Bad,
-            What::Leads { .. } | What::Back { .. } | What::Answers | What::NoticeOver(_) | What::CaughtUp => {
-                Weight::Good
-            }
-            _ => Weight::Plain,
+    /// Returns the event's severity, which determines its colour in the log.
+    pub fn severity(&self) -> Severity {
+        match &self.kind {
+            EventKind::NoLeader { .. }
+            | EventKind::Unreachable
+            | EventKind::Notice(_)
+            | EventKind::Behind(_)
+            | EventKind::Degraded
+            | EventKind::FirstSeen { leader: None, .. } => Severity::Bad,
+            EventKind::BecameLeader { .. }
+            | EventKind::Reconnected { .. }
+            | EventKind::FirstResponse
+            | EventKind::NoticeCleared(_)
+            | EventKind::CaughtUp => Severity::Good,
+            _ => Severity::Info,
         }
     }
 }
 
-impl What {
-    fn of_cluster(&self) -> String {
+impl EventKind {
+    fn describe_for_cluster(&self) -> String {
         match self {
-            Self::Seen { leader, term, answering: (up, all) } => {
+            Self::FirstSeen { leader, term, answering: (up, all) } => {
                 let led = leader.map_or("there is no leader".into(), |leader| format!("node {leader} leads"));
                 format!("first seen: {led} in term {term}, {up} of {all} nodes answer")
             }
             Self::NoLeader { before } => format!("no leader: node {before} led before"),
-            Self::Joint => "old and new voters both count until the membership change is complete".into(),
-            other => other.of_node(),
+            Self::JointConsensus => "old and new voters both count until the membership change is complete".into(),
+            other => other.describe_for_node(),
         }
     }
 
-    fn of_node(&self) -> String {
+    fn describe_for_node(&self) -> String {
         match self {
-            Self::Leads { term, before, after_ms } => {
-                let gap = after_ms.map(|ms| format!(", after {} without a leader", seconds(ms)));
+            Self::BecameLeader { term, before, after_ms } => {
+                let gap = after_ms.map(|ms| format!(", after {} without a leader", format_duration(ms)));
                 let before = before.map(|before| format!("; before it, node {before}"));
                 format!("leads in term {term}{}", gap.or(before).unwrap_or_default())
             }
-            Self::Stands { term } => format!("stands for election in term {term}"),
-            Self::Silent => "does not answer".into(),
-            Self::Back { restarted, after_ms } => {
+            Self::BecameCandidate { term } => format!("stands for election in term {term}"),
+            Self::Unreachable => "does not answer".into(),
+            Self::Reconnected { restarted, after_ms } => {
                 let how = if *restarted { "answers again after a restart" } else { "answers again" };
-                let gap = after_ms.map(|ms| format!(", after {}", seconds(ms)));
+                let gap = after_ms.map(|ms| format!(", after {}", format_duration(ms)));
                 format!("{how}{}", gap.unwrap_or_default())
             }
-            Self::Answers => "answers for the first time".into(),
+            Self::FirstResponse => "answers for the first time".into(),
             Self::Restarted => "was restarted".into(),
-            Self::Version { now, before } => {
+            Self::VersionChanged { now, before } => {
                 format!("runs version {} instead of {}", text::clean(now), text::clean(before))
             }
-            Self::Notice(words) => format!("says: {}", text::clean(words)),
-            Self::NoticeOver(words) => format!("no longer says: {}", text::clean(words)),
+            Self::Notice(notice) => format!("says: {}", text::clean(notice)),
+            Self::NoticeCleared(notice) => format!("no longer says: {}", text::clean(notice)),
             Self::Behind(entries) => format!("is {entries} entries behind"),
             Self::CaughtUp => "has caught up".into(),
-            Self::Sends { to, bytes } => format!("sends node {to} a snapshot of {}", text::size(*bytes)),
+            Self::SendingSnapshot { to, bytes } => format!("sends node {to} a snapshot of {}", text::size(*bytes)),
             Self::Joined => "joined the cluster".into(),
             Self::Left => "left the cluster".into(),
-            Self::Votes => "can vote now".into(),
-            Self::VotesNoMore => "is now a learner and cannot vote".into(),
-            Self::IsToLeave => "is leaving the cluster".into(),
+            Self::BecameVoter => "can vote now".into(),
+            Self::BecameLearner => "is now a learner and cannot vote".into(),
+            Self::StartedLeaving => "is leaving the cluster".into(),
             Self::Drained => "is drained: it does not lead and gives up its vote when it can".into(),
             Self::Restored => "is restored after a drain".into(),
             Self::Degraded => "has not answered for a long time; check it".into(),
-            Self::Seen { .. } | Self::NoLeader { .. } | Self::Joint => self.of_cluster(),
+            Self::FirstSeen { .. } | Self::NoLeader { .. } | Self::JointConsensus => self.describe_for_cluster(),
         }
     }
 }
 
-/// `0.4 seconds`, `12 seconds`, `3 minutes 2 seconds`.
-pub fn seconds(ms: i64) -> String {
+/// Formats a duration given in milliseconds, for example `0.4 seconds`, `12 seconds` or `3 minutes 2 seconds`.
+pub fn format_duration(ms: i64) -> String {
     if ms < 10_000 {
         return format!("{}.{} seconds", ms / 1000, ms % 1000 / 100);
     }

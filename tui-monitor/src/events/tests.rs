@@ -1,11 +1,12 @@
 use lectern_cli::cluster::{Cluster, Member};
 use lectern_proto::v1::{self, GetStatusResponse, MemberStanding, NodeRole, NodeStatus, SnapshotTransfer};
 
-use super::log::KEPT;
+use super::log::MAX_EVENTS;
 use super::*;
 
-/// A cluster of three in which the nodes given answer: number, role, leader they report, uptime.
-fn picture(term: u64, answers: &[(u64, NodeRole, u64, u64)]) -> Cluster {
+/// Builds a view of a three-node cluster in which only the listed nodes respond. Each tuple is (node number, role,
+/// reported leader, uptime in seconds).
+fn cluster_view(term: u64, answers: &[(u64, NodeRole, u64, u64)]) -> Cluster {
     let views: Vec<GetStatusResponse> = answers
         .iter()
         .map(|(node_id, role, leader_id, uptime_seconds)| {
@@ -28,26 +29,26 @@ const L: NodeRole = NodeRole::Leader;
 const C: NodeRole = NodeRole::Candidate;
 
 fn healthy() -> Cluster {
-    picture(7, &[(1, L, 1, 100), (2, F, 1, 100), (3, F, 1, 100)])
+    cluster_view(7, &[(1, L, 1, 100), (2, F, 1, 100), (3, F, 1, 100)])
 }
 
-fn words(log: &Log) -> Vec<String> {
-    log.newest_first().map(Event::words).collect::<Vec<_>>().into_iter().rev().collect()
+fn descriptions(log: &Log) -> Vec<String> {
+    log.newest_first().map(Event::description).collect::<Vec<_>>().into_iter().rev().collect()
 }
 
 #[test]
-fn an_election_is_told_from_the_silence_of_the_leader_to_the_next_one() {
-    let pictures = [
+fn logs_each_step_of_failover() {
+    let views = [
         healthy(),
-        picture(7, &[(2, F, 1, 101), (3, F, 1, 101)]),
-        picture(8, &[(2, C, 0, 102), (3, F, 0, 102)]),
-        picture(8, &[(2, L, 2, 103), (3, F, 2, 103)]),
-        picture(8, &[(1, F, 2, 1), (2, L, 2, 110), (3, F, 2, 110)]),
+        cluster_view(7, &[(2, F, 1, 101), (3, F, 1, 101)]),
+        cluster_view(8, &[(2, C, 0, 102), (3, F, 0, 102)]),
+        cluster_view(8, &[(2, L, 2, 103), (3, F, 2, 103)]),
+        cluster_view(8, &[(1, F, 2, 1), (2, L, 2, 110), (3, F, 2, 110)]),
     ];
     let mut log = Log::default();
     let mut before = Cluster::default();
-    for (at_ms, after) in (0_i64..).step_by(600).zip(pictures) {
-        // As the model does: who does not answer is as it was last known.
+    for (at_ms, after) in (0_i64..).step_by(600).zip(views) {
+        // Keep the last known status of unreachable nodes, as `Model` does.
         let mut after = after;
         for (number, member) in &mut after.nodes {
             if let (false, Some(known)) = (member.reachable, before.nodes.get(number)) {
@@ -58,7 +59,7 @@ fn an_election_is_told_from_the_silence_of_the_leader_to_the_next_one() {
         before = after;
     }
     assert_eq!(
-        words(&log),
+        descriptions(&log),
         [
             "first seen: node 1 leads in term 7, 3 of 3 nodes answer",
             "node 1 does not answer",
@@ -71,62 +72,65 @@ fn an_election_is_told_from_the_silence_of_the_leader_to_the_next_one() {
 }
 
 #[test]
-fn a_leader_that_changes_between_two_looks_is_told_with_its_predecessor() {
-    let after = picture(8, &[(1, F, 3, 101), (2, F, 3, 101), (3, L, 3, 101)]);
+fn leader_change_names_previous_leader() {
+    let after = cluster_view(8, &[(1, F, 3, 101), (2, F, 3, 101), (3, L, 3, 101)]);
     let events = between(&healthy(), &after, 5);
-    assert_eq!(events.iter().map(Event::words).collect::<Vec<_>>(), ["node 3 leads in term 8; before it, node 1"]);
+    assert_eq!(
+        events.iter().map(Event::description).collect::<Vec<_>>(),
+        ["node 3 leads in term 8; before it, node 1"]
+    );
 }
 
 #[test]
-fn a_gap_between_two_questions_is_told_without_its_length() {
+fn omits_duration_below_poll_interval() {
     let mut log = Log::default();
-    log.extend(between(&healthy(), &picture(8, &[(2, F, 0, 101), (3, F, 0, 101)]), 1_000));
+    log.extend(between(&healthy(), &cluster_view(8, &[(2, F, 0, 101), (3, F, 0, 101)]), 1_000));
     log.extend(between(
-        &picture(8, &[(2, F, 0, 101), (3, F, 0, 101)]),
-        &picture(8, &[(2, L, 2, 101), (3, F, 2, 101)]),
+        &cluster_view(8, &[(2, F, 0, 101), (3, F, 0, 101)]),
+        &cluster_view(8, &[(2, L, 2, 101), (3, F, 2, 101)]),
         1_010,
     ));
-    assert_eq!(words(&log).last().unwrap(), "node 2 leads in term 8; before it, node 1");
+    assert_eq!(descriptions(&log).last().unwrap(), "node 2 leads in term 8; before it, node 1");
 }
 
 #[test]
-fn a_leader_that_is_elected_again_is_told_with_its_new_term() {
-    let after = picture(9, &[(1, L, 1, 101), (2, F, 1, 101), (3, F, 1, 101)]);
-    assert_eq!(between(&healthy(), &after, 5)[0].words(), "node 1 leads in term 9");
+fn reports_reelection_with_new_term() {
+    let after = cluster_view(9, &[(1, L, 1, 101), (2, F, 1, 101), (3, F, 1, 101)]);
+    assert_eq!(between(&healthy(), &after, 5)[0].description(), "node 1 leads in term 9");
 }
 
 #[test]
-fn nothing_happens_between_two_equal_pictures() {
+fn unchanged_cluster_has_no_events() {
     assert_eq!(between(&healthy(), &healthy(), 5), []);
     assert_eq!(between(&Cluster::default(), &Cluster::default(), 5), []);
 }
 
 #[test]
-fn a_quick_restart_and_a_new_version_are_seen() {
+fn detects_quick_restart_and_new_version() {
     let mut after = healthy();
     let status = &mut after.nodes.get_mut(&2).unwrap().status;
     status.uptime_seconds = 1;
     status.version = "0.2.0".into();
-    let told: Vec<String> = between(&healthy(), &after, 5).iter().map(Event::words).collect();
-    assert_eq!(told, ["node 2 was restarted", "node 2 runs version 0.2.0 instead of 0.1.0"]);
+    let lines: Vec<String> = between(&healthy(), &after, 5).iter().map(Event::description).collect();
+    assert_eq!(lines, ["node 2 was restarted", "node 2 runs version 0.2.0 instead of 0.1.0"]);
 }
 
 #[test]
-fn notices_come_and_go() {
+fn reports_raised_and_cleared_notices() {
     let mut after = healthy();
     after.nodes.get_mut(&3).unwrap().status.notice = "the disk is \u{1b}[31mfull".into();
-    let come = between(&healthy(), &after, 5);
-    assert_eq!(come[0].words(), "node 3 says: the disk is [31mfull");
-    assert_eq!(come[0].weight(), Weight::Bad);
-    assert_eq!(between(&after, &healthy(), 6)[0].words(), "node 3 no longer says: the disk is [31mfull");
+    let raised = between(&healthy(), &after, 5);
+    assert_eq!(raised[0].description(), "node 3 says: the disk is [31mfull");
+    assert_eq!(raised[0].severity(), Severity::Bad);
+    assert_eq!(between(&after, &healthy(), 6)[0].description(), "node 3 no longer says: the disk is [31mfull");
     after.nodes.get_mut(&3).unwrap().reachable = false;
-    let back = between(&after, &healthy(), 6).iter().map(Event::words).collect::<Vec<_>>();
+    let back = between(&after, &healthy(), 6).iter().map(Event::description).collect::<Vec<_>>();
     assert_eq!(back, ["node 3 answers again", "node 3 no longer says: the disk is [31mfull"]);
 }
 
 #[test]
-fn falling_behind_and_catching_up_are_each_told_once() {
-    let at = |applied: u64| {
+fn reports_lag_and_catch_up_once() {
+    let with_applied = |applied: u64| {
         let mut cluster = healthy();
         for member in cluster.nodes.values_mut() {
             member.status.commit_index = 5_000;
@@ -137,30 +141,30 @@ fn falling_behind_and_catching_up_are_each_told_once() {
     };
     let mut log = Log::default();
     for (before, after) in [(5_000, 3_000), (3_000, 3_500), (3_500, 4_500), (4_500, 5_000), (4_980, 5_000)] {
-        log.extend(between(&at(before), &at(after), 5));
+        log.extend(between(&with_applied(before), &with_applied(after), 5));
     }
-    assert_eq!(words(&log), ["node 2 is 2000 entries behind", "node 2 has caught up"]);
+    assert_eq!(descriptions(&log), ["node 2 is 2000 entries behind", "node 2 has caught up"]);
 }
 
 #[test]
-fn a_snapshot_is_told_when_its_sending_begins() {
+fn reports_start_of_snapshot_transfer() {
     let mut after = healthy();
     let transfer = SnapshotTransfer { node_id: 3, sending: true, bytes_total: 40 << 20, ..SnapshotTransfer::default() };
     after.nodes.get_mut(&1).unwrap().status.snapshots = vec![transfer];
-    assert_eq!(between(&healthy(), &after, 5)[0].words(), "node 1 sends node 3 a snapshot of 40.0 MiB");
+    assert_eq!(between(&healthy(), &after, 5)[0].description(), "node 1 sends node 3 a snapshot of 40.0 MiB");
     assert_eq!(between(&after, &after, 6), []);
 }
 
 #[test]
-fn members_that_come_and_go_are_told() {
+fn reports_nodes_joining_and_leaving() {
     let mut larger = healthy();
     larger.nodes.insert(4, larger.nodes[&1].clone());
-    assert_eq!(between(&healthy(), &larger, 5)[0].words(), "node 4 joined the cluster");
-    assert_eq!(between(&larger, &healthy(), 5)[0].words(), "node 4 left the cluster");
+    assert_eq!(between(&healthy(), &larger, 5)[0].description(), "node 4 joined the cluster");
+    assert_eq!(between(&larger, &healthy(), 5)[0].description(), "node 4 left the cluster");
 }
 
 #[test]
-fn a_new_member_that_is_started_later_answers_for_the_first_time() {
+fn reports_first_response_of_new_member() {
     let mut joined = healthy();
     let status = NodeStatus { node_id: 4, notice: "connection refused".into(), ..NodeStatus::default() };
     joined.nodes.insert(4, Member { status, reachable: false });
@@ -171,7 +175,7 @@ fn a_new_member_that_is_started_later_answers_for_the_first_time() {
         log.extend(between(before, after, 5));
     }
     assert_eq!(
-        words(&log),
+        descriptions(&log),
         [
             "node 4 joined the cluster",
             "node 4 answers for the first time",
@@ -182,7 +186,7 @@ fn a_new_member_that_is_started_later_answers_for_the_first_time() {
 }
 
 #[test]
-fn what_becomes_of_memberships_is_told_as_it_happens() {
+fn reports_membership_changes_in_order() {
     use MemberStanding::{Learner, Leaving, Voter};
     let with = |standing: MemberStanding, drained: bool, degraded: bool, joint: bool| {
         let member = |node_id| v1::Member { node_id, standing: Voter.into(), ..v1::Member::default() };
@@ -191,7 +195,7 @@ fn what_becomes_of_memberships_is_told_as_it_happens() {
         let membership = v1::Membership { members, joint, ..v1::Membership::default() };
         Cluster { membership: Some(membership), ..healthy() }
     };
-    let story = [
+    let views = [
         with(Learner, false, false, false),
         with(Learner, false, false, true),
         with(Voter, false, false, false),
@@ -200,9 +204,9 @@ fn what_becomes_of_memberships_is_told_as_it_happens() {
         with(Learner, false, true, false),
         with(Leaving, false, true, false),
     ];
-    let told = story.windows(2).flat_map(|pair| between(&pair[0], &pair[1], 5));
+    let events = views.windows(2).flat_map(|pair| between(&pair[0], &pair[1], 5));
     assert_eq!(
-        told.map(|event| event.words()).collect::<Vec<_>>(),
+        events.map(|event| event.description()).collect::<Vec<_>>(),
         [
             "old and new voters both count until the membership change is complete",
             "node 3 can vote now",
@@ -216,11 +220,11 @@ fn what_becomes_of_memberships_is_told_as_it_happens() {
 }
 
 #[test]
-fn only_the_latest_events_are_kept() {
+fn log_drops_oldest_events() {
     let mut log = Log::default();
     for at_ms in 0..1_500 {
-        log.extend(vec![Event { at_ms, node: Some(1), what: What::Restarted }]);
+        log.extend(vec![Event { at_ms, node: Some(1), kind: EventKind::Restarted }]);
     }
-    assert_eq!(log.newest_first().count(), KEPT);
+    assert_eq!(log.newest_first().count(), MAX_EVENTS);
     assert_eq!(log.newest_first().next().unwrap().at_ms, 1_499);
 }

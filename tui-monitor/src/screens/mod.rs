@@ -1,18 +1,18 @@
-//! The screens: all nodes, and one of them.
+//! The monitor's screens: an overview of all nodes, and a detail screen for one node.
 
-mod film;
 mod node;
 mod orders;
 mod overview;
 #[cfg(test)]
 mod tests;
+mod timeline;
 mod words;
 
 use lectern_tui_kit::action::Scope;
 
-pub use orders::tell;
+pub use orders::show_result;
 pub use overview::Overview;
-pub use words::outside;
+pub use words::non_member_warning;
 
-/// All of them.
+/// The key binding scopes of all screens.
 pub const SCOPES: &[Scope] = &[overview::SCOPE, node::SCOPE];

@@ -1,4 +1,4 @@
-//! One node: everything it says of itself, how the others see it, what happened to it.
+//! The detail screen for one node: its own status, how other nodes see it, and its events.
 
 use crossterm::event::MouseEvent;
 use lectern_proto::v1::NodeStatus;
@@ -11,47 +11,48 @@ use lectern_tui_kit::widgets::scroll::Scroll;
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use super::orders::{self, MEMBERSHIP, Orders};
+use super::orders::{self, CommandFlow, MEMBERSHIP};
 use super::words;
 use crate::actions::{HOLD, NEXT_NODE, ONE_NODE, PREVIOUS_NODE, SCROLL};
-use crate::effects::{Heard, Monitor};
-use crate::members::standing;
+use crate::effects::{Message, Monitor};
+use crate::members::membership_label;
 use crate::model::{Live, Model, Row};
 use crate::orders::sentence;
 
-/// The actions of the screen.
+/// The actions available on the node screen.
 pub const SCOPE: Scope = Scope { name: "node", title: "One node", groups: &[&ONE_NODE, &MEMBERSHIP, &SCROLL] };
 
-/// Columns of a fact's name, and from which width on facts stand in two columns.
-const NAME: usize = 13;
-const TWO_COLUMNS: u16 = 72;
-/// Events of one node that are shown, and changes of the leadership it remembers.
-const EVENTS: usize = 50;
-const REMEMBERED: usize = 20;
-/// Lines of the chart, and from which height on it is shown.
-const CHART: u16 = 3;
-const TALL_ENOUGH: u16 = 24;
+/// The width of a fact's label.
+const LABEL_WIDTH: usize = 13;
+/// The minimum screen width for showing facts in two columns.
+const MIN_TWO_COLUMN_WIDTH: u16 = 72;
+/// The maximum number of events shown.
+const MAX_EVENTS: usize = 50;
+const MAX_LEADERSHIP_CHANGES: usize = 20;
+/// The height of the round-trip chart, in lines.
+const CHART_HEIGHT: u16 = 3;
+const MIN_HEIGHT_FOR_CHART: u16 = 24;
 
-/// The screen.
+/// The detail screen for one node.
 pub struct NodeScreen {
-    /// As [`Row::key`] names it.
+    /// The [`Row::key`] of the displayed node.
     key: String,
     scroll: Scroll,
-    orders: Orders,
+    orders: CommandFlow,
 }
 
 impl NodeScreen {
-    /// Of the node with this key.
+    /// Creates the screen for the node with the given row key.
     pub fn new(key: String) -> Self {
-        Self { key, scroll: Scroll::default(), orders: Orders::default() }
+        Self { key, scroll: Scroll::default(), orders: CommandFlow::default() }
     }
 
-    /// Its number; none for an address that never said whose it is.
+    /// Returns the node's number, or `None` if its address has never responded.
     fn number(&self, model: &Model) -> Option<u64> {
         model.shown().row(&self.key)?.number
     }
 
-    fn go(&mut self, step: isize, model: &Model) {
+    fn switch_node(&mut self, step: isize, model: &Model) {
         let rows = model.shown().rows();
         let at = rows.iter().position(|row| row.key() == self.key).unwrap_or(0);
         let count = isize::try_from(rows.len()).unwrap_or(isize::MAX);
@@ -84,9 +85,9 @@ impl Screen<Monitor> for NodeScreen {
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Monitor>) -> bool {
         match *action {
-            HOLD => cx.model.hold(cx.now_ms),
-            NEXT_NODE => self.go(1, cx.model),
-            PREVIOUS_NODE => self.go(-1, cx.model),
+            HOLD => cx.model.toggle_pause(cx.now_ms),
+            NEXT_NODE => self.switch_node(1, cx.model),
+            PREVIOUS_NODE => self.switch_node(-1, cx.model),
             _ => match (orders::command_of(action), self.number(cx.model)) {
                 (Some(command), Some(node)) => self.orders.begin(command, node, cx),
                 _ => return self.scroll.act(action),
@@ -103,24 +104,24 @@ impl Screen<Monitor> for NodeScreen {
         self.orders.confirmed(request, cx);
     }
 
-    fn received(&mut self, request: RequestId, heard: Heard, cx: &mut Cx<'_, Monitor>) {
+    fn received(&mut self, request: RequestId, heard: Message, cx: &mut Cx<'_, Monitor>) {
         self.orders.heard(request, heard, cx);
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let look = RenderContext { now_ms: model.shown_at(canvas.look.now_ms), ..canvas.look.clone() };
+        let ctx = RenderContext { now_ms: model.shown_at(canvas.ctx.now_ms), ..canvas.ctx.clone() };
         let live = model.shown();
         let trips = live.row(&self.key).and_then(|row| live.round_trips.get(&row.number?));
-        let chart = if trips.is_some() && area.height >= TALL_ENOUGH { CHART } else { 0 };
+        let chart = if trips.is_some() && area.height >= MIN_HEIGHT_FOR_CHART { CHART_HEIGHT } else { 0 };
         let text = Rect { height: area.height - chart, ..area };
-        let lines = lines(live, &self.key, area.width, &look);
+        let lines = lines(live, &self.key, area.width, &ctx);
         self.scroll.view(lines.len(), |at| lines[at].clone(), text, canvas);
         if let Some(trips) = trips.filter(|_| chart > 0) {
-            let name = format!("round trip in the last {}", words::reach(area.width.into()));
+            let name = format!("round trip in the last {}", words::chart_span(area.width.into()));
             trips.view(
                 &name,
                 words::latency,
-                words::QUIET_TRIP_US,
+                words::MIN_SCALE_ROUND_TRIP_US,
                 Rect { y: text.bottom(), height: chart, ..area },
                 canvas,
             );
@@ -128,64 +129,65 @@ impl Screen<Monitor> for NodeScreen {
     }
 }
 
-/// Everything there is to say, as lines of `width` columns.
-fn lines(live: &Live, key: &str, width: u16, look: &RenderContext) -> Vec<Line<'static>> {
+/// Renders the node's details as lines of `width` columns.
+fn lines(live: &Live, key: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
     let Some(row) = live.row(key) else {
-        return vec![Line::styled("This node left the cluster.", look.theme.warn)];
+        return vec![Line::styled("This node left the cluster.", ctx.theme.warn)];
     };
     let mut lines: Vec<Line<'static>> = Vec::new();
-    let (sentence, style) = headline(&row, look);
+    let (sentence, style) = headline(&row, ctx);
     lines.extend(text::wrapped(&sentence, width, style));
-    if let Some(notice) = row.status.as_ref().map(|status| text::clean(&status.notice)).filter(|_| row.answers)
+    if let Some(notice) = row.status.as_ref().map(|status| text::clean(&status.notice)).filter(|_| row.reachable)
         && !notice.is_empty()
     {
-        lines.extend(text::wrapped(&format!("It says: {notice}"), width, look.theme.warn));
+        lines.extend(text::wrapped(&format!("It says: {notice}"), width, ctx.theme.warn));
     }
     if let Some(member) = row.member.as_ref().filter(|member| !member.next.is_empty()) {
-        let style = if member.degraded { look.theme.bad } else { look.theme.info };
-        lines.extend(text::wrapped(&next(&text::clean(&member.next)), width, style));
+        let style = if member.degraded { ctx.theme.bad } else { ctx.theme.info };
+        lines.extend(text::wrapped(&next_change_sentence(&text::clean(&member.next)), width, style));
     }
-    lines.extend(transfers(&row, look));
+    lines.extend(transfers(&row, ctx));
     lines.push(Line::default());
-    lines.extend(in_columns(facts(&row, look), width, look));
-    lines.extend(as_seen(live, &row, look));
+    lines.extend(in_columns(facts(&row, ctx), width, ctx));
+    lines.extend(peer_views(live, &row, ctx));
     lines.push(Line::default());
-    let events = live.log.newest_first().filter(|event| event.node.is_some() && event.node == row.number).take(EVENTS);
-    let events: Vec<Line<'static>> = events.map(|event| words::event(event, look)).collect();
+    let events =
+        live.log.newest_first().filter(|event| event.node.is_some() && event.node == row.number).take(MAX_EVENTS);
+    let events: Vec<Line<'static>> = events.map(|event| words::event(event, ctx)).collect();
     lines.push(if events.is_empty() {
-        Line::styled("No events since the monitor started.", look.theme.dim)
+        Line::styled("No events since the monitor started.", ctx.theme.dim)
     } else {
-        Line::styled("Events", look.theme.title)
+        Line::styled("Events", ctx.theme.title)
     });
     lines.extend(events);
-    lines.extend(remembered(live, &row, look));
+    lines.extend(recent_leaders(live, &row, ctx));
     lines
 }
 
-/// Returns what happens to it next, as a sentence: beside commands there are states, `offline 1:12`, `ready to vote`,
-/// `is behind`.
-fn next(words: &str) -> String {
-    let subject = match words.split(' ').next() {
+/// Turns the leader's description of a member's next change into a sentence. The description is either an action or a
+/// state such as `offline 1:12`, `ready to vote` or `is behind`.
+fn next_change_sentence(description: &str) -> String {
+    let subject = match description.split(' ').next() {
         Some("offline" | "ready") => "It is",
         Some("is") => "It",
         _ => "Next: it",
     };
-    format!("{subject} {words}")
+    format!("{subject} {description}")
 }
 
-fn headline(row: &Row, look: &RenderContext) -> (String, ratatui::style::Style) {
+fn headline(row: &Row, ctx: &RenderContext) -> (String, ratatui::style::Style) {
     let name = text::clean(&row.name());
-    let theme = look.theme;
+    let theme = ctx.theme;
     match (&row.problem, row.term) {
         (Some(problem), _) => {
             let seen = match row.answered_at_ms {
-                Some(_) => format!("Its last answer: {}", words::answered(row, look.now_ms)),
+                Some(_) => format!("Its last answer: {}", words::answered(row, ctx.now_ms)),
                 None => "It has not answered since the monitor started".into(),
             };
-            let words = format!("{name} does not answer: {}. {seen}", text::clean(problem));
-            (sentence(&words), theme.bad)
+            let message = format!("{name} does not answer: {}. {seen}", text::clean(problem));
+            (sentence(&message), theme.bad)
         }
-        (None, Some(term)) if row.leads => (sentence(&format!("{name} leads in term {term}")), theme.accent),
+        (None, Some(term)) if row.is_leader => (sentence(&format!("{name} leads in term {term}")), theme.accent),
         (None, Some(term)) => (sentence(&format!("{name} is a {} in term {term}", row.role)), theme.text),
         (None, None) => (format!("{name} is being asked …"), theme.dim),
     }
@@ -193,10 +195,10 @@ fn headline(row: &Row, look: &RenderContext) -> (String, ratatui::style::Style) 
 
 type Fact = (&'static str, Line<'static>);
 
-fn facts(row: &Row, look: &RenderContext) -> Vec<Fact> {
+fn facts(row: &Row, ctx: &RenderContext) -> Vec<Fact> {
     let mut facts: Vec<Fact> = vec![("address", Line::raw(text::clean(&row.address)))];
     if let Some(member) = &row.member {
-        facts.push(("membership", Line::raw(standing(member))));
+        facts.push(("membership", Line::raw(membership_label(member))));
     }
     let Some(status) = &row.status else { return facts };
     facts.push(("peer address", Line::raw(text::clean(&status.peer_address))));
@@ -204,126 +206,127 @@ fn facts(row: &Row, look: &RenderContext) -> Vec<Fact> {
     facts.push(("up for", Line::raw(text::span(status.uptime_seconds))));
     facts.push(("committed", Line::raw(status.commit_index.to_string())));
     facts.push(("applied", Line::raw(status.applied_index.to_string())));
-    facts.push(("behind", words::lag(row.behind.unwrap_or(0), look)));
+    facts.push(("behind", words::lag(row.behind.unwrap_or(0), ctx)));
     facts.push(("log entries", Line::raw(format!("{} to {}", status.first_index, status.last_index))));
     facts.push(("memory", Line::raw(text::size(status.resident_bytes))));
-    facts.push(("disk free", disk(status, look)));
+    facts.push(("disk free", disk(status, ctx)));
     if status.log_bytes + status.state_bytes > 0 {
         facts.push(("log size", Line::raw(text::size(status.log_bytes))));
         facts.push(("state size", Line::raw(text::size(status.state_bytes))));
     }
     if let Some(scrub) = &status.scrub {
-        facts.push(("disk check", Line::raw(words::scrub(scrub, look.now_ms))));
+        facts.push(("disk check", Line::raw(words::scrub(scrub, ctx.now_ms))));
     }
     if let Some(purge) = &status.purge {
-        facts.push(("disk purge", Line::raw(words::purge(purge, look.now_ms))));
+        facts.push(("disk purge", Line::raw(words::purge(purge, ctx.now_ms))));
     }
     let measures = [
         ("commit", status.commit_latency_p50_us, status.commit_latency_p99_us),
         ("log sync", status.log_sync_p50_us, status.log_sync_p99_us),
     ];
     for (name, p50, p99) in measures {
-        let words = words::percentiles(p50, p99);
-        facts.push((name, words.map_or_else(|| Line::styled(look.glyphs.dash, look.theme.dim), Line::raw)));
+        let latencies = words::percentiles(p50, p99);
+        facts.push((name, latencies.map_or_else(|| Line::styled(ctx.glyphs.dash, ctx.theme.dim), Line::raw)));
     }
     facts.push(("elections", Line::raw(format!("{} started by this node", status.elections_total))));
     let clock = status.clock_offset_seconds.map_or_else(
-        || Line::styled("not known", look.theme.dim),
+        || Line::styled("not known", ctx.theme.dim),
         |seconds| {
-            let style = if words::clock_is_off(seconds) { look.theme.bad } else { look.theme.text };
+            let style = if words::clock_is_off(seconds) { ctx.theme.bad } else { ctx.theme.text };
             Line::styled(format!("{} from the median", words::clock(seconds)), style)
         },
     );
     facts.push(("clock", clock));
-    facts.push(("answered", Line::raw(words::answered(row, look.now_ms))));
+    facts.push(("answered", Line::raw(words::answered(row, ctx.now_ms))));
     facts
 }
 
-/// Free and total, in a colour where it runs out.
-fn disk(status: &NodeStatus, look: &RenderContext) -> Line<'static> {
+/// Formats the free and total disk space, highlighted if space is low.
+fn disk(status: &NodeStatus, ctx: &RenderContext) -> Line<'static> {
     let (free, total) = (status.disk_free_bytes, status.disk_total_bytes);
     let style = match total {
-        0 => look.theme.text,
-        total if free < status.disk_reserve_bytes.max(total / 20) => look.theme.bad,
-        total if free < total / 10 => look.theme.warn,
-        _ => look.theme.text,
+        0 => ctx.theme.text,
+        total if free < status.disk_reserve_bytes.max(total / 20) => ctx.theme.bad,
+        total if free < total / 10 => ctx.theme.warn,
+        _ => ctx.theme.text,
     };
     Line::styled(format!("{} of {}", text::size(free), text::size(total)), style)
 }
 
-/// Facts below each other, in two columns where there is room; what has none beside another one has a row of its own.
-fn in_columns(facts: Vec<Fact>, width: u16, look: &RenderContext) -> Vec<Line<'static>> {
+/// Lays out facts in two columns if the screen is wide enough. A fact that is too long for one column gets a full line.
+fn in_columns(facts: Vec<Fact>, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
     let half = usize::from(width) / 2;
-    let is_alone = |(_, value): &Fact| width < TWO_COLUMNS || look.plain || NAME + value.width() >= half;
-    let (alone, mut pairs): (Vec<Fact>, Vec<Fact>) = facts.into_iter().partition(is_alone);
+    let needs_full_line =
+        |(_, value): &Fact| width < MIN_TWO_COLUMN_WIDTH || ctx.plain || LABEL_WIDTH + value.width() >= half;
+    let (full_line, mut pairs): (Vec<Fact>, Vec<Fact>) = facts.into_iter().partition(needs_full_line);
     let mut right = pairs.split_off(pairs.len().div_ceil(2)).into_iter();
     let beside = |fact| {
-        let mut line = named(fact, look);
+        let mut line = fact_line(fact, ctx);
         if let Some(other) = right.next() {
             line.spans.push(Span::raw(" ".repeat(half.saturating_sub(line.width()))));
-            line.spans.extend(named(other, look).spans);
+            line.spans.extend(fact_line(other, ctx).spans);
         }
         line
     };
-    alone.into_iter().map(|fact| named(fact, look)).chain(pairs.into_iter().map(beside)).collect()
+    full_line.into_iter().map(|fact| fact_line(fact, ctx)).chain(pairs.into_iter().map(beside)).collect()
 }
 
-fn named((name, value): Fact, look: &RenderContext) -> Line<'static> {
-    let mut spans = vec![Span::styled(text::pad(name, NAME, ""), look.theme.dim)];
+fn fact_line((name, value): Fact, ctx: &RenderContext) -> Line<'static> {
+    let mut spans = vec![Span::styled(text::pad(name, LABEL_WIDTH, ""), ctx.theme.dim)];
     let style = value.style;
     spans.extend(value.spans.into_iter().map(|span| Span::styled(span.content, style.patch(span.style))));
     Line::from(spans)
 }
 
-/// Snapshots it sends or receives.
-fn transfers(row: &Row, look: &RenderContext) -> Vec<Line<'static>> {
-    let snapshots = row.status.iter().filter(|_| row.answers).flat_map(|status| &status.snapshots);
+/// Describes the snapshots that the node is sending or receiving.
+fn transfers(row: &Row, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let snapshots = row.status.iter().filter(|_| row.reachable).flat_map(|status| &status.snapshots);
     let lines = snapshots.flat_map(|transfer| {
         let saved = words::snapshot_saved(transfer).map(|saved| format!("   {saved}"));
         [format!("It {}", words::snapshot(transfer))].into_iter().chain(saved)
     });
-    lines.map(|line| Line::styled(line, look.theme.info)).collect()
+    lines.map(|line| Line::styled(line, ctx.theme.info)).collect()
 }
 
-/// Recent leaders: it was there when the monitor was not.
-fn remembered(live: &Live, row: &Row, look: &RenderContext) -> Vec<Line<'static>> {
+/// Lists the leadership changes that the node has seen, which include those from before the monitor started.
+fn recent_leaders(live: &Live, row: &Row, ctx: &RenderContext) -> Vec<Line<'static>> {
     let Some(number) = row.number else { return Vec::new() };
     let mut lines: Vec<Line<'static>> = live
-        .remembered(number)
-        .take(REMEMBERED)
+        .leadership_changes(number)
+        .take(MAX_LEADERSHIP_CHANGES)
         .map(|change| {
             let led =
                 if change.leader_id == 0 { "no leader".to_owned() } else { format!("node {} leads", change.leader_id) };
-            let time = Span::styled(words::time_of_day(change.at_ms, look), look.theme.dim);
+            let time = Span::styled(words::time_of_day(change.at_ms, ctx), ctx.theme.dim);
             Line::from(vec![time, Span::raw(format!("  {led} in term {}", change.term))])
         })
         .collect();
     if !lines.is_empty() {
-        lines.splice(0..0, [Line::default(), Line::styled("Recent leaders", look.theme.title)]);
+        lines.splice(0..0, [Line::default(), Line::styled("Recent leaders", ctx.theme.title)]);
     }
     lines
 }
 
-/// Returns what the other nodes say of it.
-fn as_seen(live: &Live, row: &Row, look: &RenderContext) -> Vec<Line<'static>> {
+/// Describes how each of the other nodes sees this node.
+fn peer_views(live: &Live, row: &Row, ctx: &RenderContext) -> Vec<Line<'static>> {
     let seen = row.number.map(|number| live.seen_by(number)).unwrap_or_default();
     if seen.is_empty() {
         return Vec::new();
     }
-    let mut lines = vec![Line::default(), Line::styled("As the others see it", look.theme.title)];
+    let mut lines = vec![Line::default(), Line::styled("As the others see it", ctx.theme.title)];
     for (other, status) in seen {
-        let heard = match status.last_contact_ms {
+        let contact = match status.last_contact_ms {
             Some(0..2_000) => "is in contact".to_owned(),
             Some(ms) => format!("heard it {} ago", text::span(ms / 1000)),
             None => "has not heard it".to_owned(),
         };
-        let has = if live.cluster.leader == Some(other) && status.match_index > 0 {
+        let progress = if live.cluster.leader == Some(other) && status.match_index > 0 {
             format!(", knows it to have entry {}", status.match_index)
         } else {
             String::new()
         };
-        let style = if status.reachable { look.theme.text } else { look.theme.warn };
-        lines.push(Line::styled(format!("node {other} {heard}{has}"), style));
+        let style = if status.reachable { ctx.theme.text } else { ctx.theme.warn };
+        lines.push(Line::styled(format!("node {other} {contact}{progress}"), style));
     }
     lines
 }

@@ -1,35 +1,36 @@
-//! Orders of an operator about the selected node: the leader is asked what would happen, then the person, then it is ordered.
+//! Operator commands on the selected node. The screen gets a preview from the leader, asks the user to confirm, and
+//! then runs the command.
 
 use lectern_tui_kit::action::{Action, Group};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::screen::{Confirm, Cx, Tone};
 use lectern_tui_kit::text;
 
-use crate::effects::{Effect, Heard, Monitor};
+use crate::effects::{Effect, Message, Monitor};
 use crate::model::Model;
 use crate::node_command::NodeCommand;
 use crate::orders::sentence;
 
-/// Let it lead.
+/// Transfers leadership to the selected node.
 pub const TRANSFER: Action = Action::new("transfer", &["L"], "let it lead", "Make the selected node the leader.");
-/// Drain it.
+/// Drains the selected node.
 pub const DRAIN: Action = Action::new(
     "drain",
     &["D"],
     "drain",
     "Drain the selected node: it stops leading and gives up its vote when another node can take it.",
 );
-/// Let it take part again.
+/// Restores the selected node after a drain.
 pub const RESTORE: Action = Action::new("restore", &["R"], "restore", "Restore the selected node after a drain.");
-/// Let it go.
+/// Removes the selected node from the cluster.
 pub const REMOVE: Action =
     Action::new("remove", &["X"], "remove", "Remove the selected node. Its number is never reused.");
 
-/// The actions of operators on a node.
+/// The actions that an operator can take on a node.
 pub const MEMBERSHIP: Group =
     Group { name: "membership", title: "For operators", actions: &[TRANSFER, DRAIN, RESTORE, REMOVE] };
 
-/// Returns what an action orders.
+/// Returns the node command that an action triggers, if any.
 pub fn command_of(action: &Action) -> Option<NodeCommand> {
     match *action {
         TRANSFER => Some(NodeCommand::Transfer),
@@ -40,57 +41,58 @@ pub fn command_of(action: &Action) -> Option<NodeCommand> {
     }
 }
 
-/// Why an order about a node cannot be given now; none when it can, or when the action is no order.
+/// Returns the reason why a node command is unavailable. Returns `None` if it is available, or if the action is not a
+/// node command.
 pub fn disabled(action: &Action, node: Option<u64>, model: &Model) -> Option<String> {
     let command = command_of(action)?;
-    let is_led = model.live().cluster.leader.is_some();
-    if model.operator().is_none() && model.shows_certificate() && is_led {
+    let has_leader = model.live().cluster.leader.is_some();
+    if model.operator().is_none() && model.has_certificate() && has_leader {
         return Some("The nodes do not accept your certificate as an operator's.".into());
     }
-    if model.operator().is_none() && !model.shows_certificate() {
+    if model.operator().is_none() && !model.has_certificate() {
         return Some("For operators: start with --cert and --key; without TLS, with --operator-key.".into());
     }
     let Some(node) = node else { return Some("No node is selected.".into()) };
     let cluster = &model.live().cluster;
-    if !is_led {
+    if !has_leader {
         return Some("There is no leader to carry this out.".into());
     }
-    command.pointless(node, cluster)
+    command.inapplicable_reason(node, cluster)
 }
 
-/// An order that is being talked about on a screen.
+/// Tracks a screen's node command through preview and confirmation.
 #[derive(Debug, Default)]
-pub struct Orders {
-    /// The request whose answer is awaited, or the question that waits for the person.
+pub struct CommandFlow {
+    /// The command and its target node, with the id of the preview request or confirmation dialog being waited for.
     pending: Option<(RequestId, NodeCommand, u64)>,
 }
 
-impl Orders {
-    /// Asks the leader what an order would lead to.
+impl CommandFlow {
+    /// Starts a command by requesting a preview from the leader.
     pub fn begin(&mut self, command: NodeCommand, node: u64, cx: &mut Cx<'_, Monitor>) {
-        let request = cx.request(Effect::Ask { command, node });
+        let request = cx.request(Effect::Preview { command, node });
         self.pending = Some((request, command, node));
     }
 
-    /// An answer about an order.
-    pub fn heard(&mut self, request: RequestId, heard: Heard, cx: &mut Cx<'_, Monitor>) {
+    /// Handles the leader's response to a preview or a command.
+    pub fn heard(&mut self, request: RequestId, heard: Message, cx: &mut Cx<'_, Monitor>) {
         match heard {
-            Heard::Advice(advice) => {
+            Message::Preview(advice) => {
                 let Some((_, command, node)) = self.pending.take_if(|(awaited, ..)| *awaited == request) else {
                     return;
                 };
                 match advice {
-                    Ok(advice) => self.propose(command, node, &advice, cx),
+                    Ok(advice) => self.confirm_or_run(command, node, &advice, cx),
                     Err(failure) => cx.toast(Tone::Bad, sentence(&text::clean(&failure.sentence()))),
                 }
             }
-            done => tell(done, cx),
+            done => show_result(done, cx),
         }
     }
 
-    fn propose(&mut self, command: NodeCommand, node: u64, advice: &str, cx: &mut Cx<'_, Monitor>) {
+    fn confirm_or_run(&mut self, command: NodeCommand, node: u64, advice: &str, cx: &mut Cx<'_, Monitor>) {
         let Some(question) = command.question(node) else {
-            cx.request(Effect::Order { command, node });
+            cx.request(Effect::Execute { command, node });
             return;
         };
         let mut consequence = sentence(&text::clean(advice));
@@ -101,42 +103,42 @@ impl Orders {
         self.pending = Some((request, command, node));
     }
 
-    /// The person said yes.
+    /// Runs the pending command once the user has confirmed it.
     pub fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Monitor>) {
         if let Some((_, command, node)) = self.pending.take_if(|(awaited, ..)| *awaited == request) {
-            cx.request(Effect::Order { command, node });
+            cx.request(Effect::Execute { command, node });
         }
     }
 }
 
-/// Says what became of an order, wherever the person is by now.
-pub fn tell(heard: Heard, cx: &mut Cx<'_, Monitor>) {
+/// Shows a command's result as a toast, on whichever screen is open by now.
+pub fn show_result(heard: Message, cx: &mut Cx<'_, Monitor>) {
     match heard {
-        Heard::Done(Ok(words)) => cx.toast(Tone::Good, sentence(&text::clean(&words))),
-        Heard::Done(Err(failure)) => cx.toast(Tone::Bad, sentence(&text::clean(&failure.sentence()))),
-        // Nobody waits for these any more.
-        Heard::Status(_) | Heard::Advice(_) => {}
+        Message::Done(Ok(message)) => cx.toast(Tone::Good, sentence(&text::clean(&message))),
+        Message::Done(Err(failure)) => cx.toast(Tone::Bad, sentence(&text::clean(&failure.sentence()))),
+        // No screen is waiting for these responses any more.
+        Message::Status(_) | Message::Preview(_) => {}
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::testing::{answer, no_answer, seen};
+    use crate::testing::{answer, healthy_model, no_answer};
 
     #[test]
-    fn why_no_order_can_be_given_is_what_is_in_the_way() {
+    fn disabled_command_gives_reason() {
         let why = |model: &Model| disabled(&TRANSFER, Some(2), model).unwrap_or_default();
-        assert!(why(&seen()).contains("start with --cert and --key"), "nothing says who it is");
-        let shown = seen().with_certificate(true);
-        assert!(why(&shown).contains("do not accept your certificate"), "{}", why(&shown));
+        assert!(why(&healthy_model()).contains("start with --cert and --key"), "nothing says who it is");
+        let with_cert = healthy_model().with_certificate(true);
+        assert!(why(&with_cert).contains("do not accept your certificate"), "{}", why(&with_cert));
         let mut dead = Model::new(vec![crate::testing::address(1)]).with_certificate(true);
-        dead.take_in(no_answer(1, "connection refused"), 1_000);
+        dead.record_answer(no_answer(1, "connection refused"), 1_000);
         assert!(why(&dead).contains("no leader"), "it was started as it should be: {}", why(&dead));
-        let mut known = seen().with_key_of(Some("ada".into()));
+        let mut known = healthy_model().with_key_operator(Some("ada".into()));
         assert_eq!(why(&known), "");
-        known.take_in(answer(2, 0, 8, 1_204), 2_000);
-        known.take_in(answer(3, 0, 8, 1_204), 2_000);
+        known.record_answer(answer(2, 0, 8, 1_204), 2_000);
+        known.record_answer(answer(3, 0, 8, 1_204), 2_000);
         assert!(why(&known).contains("no leader"), "{}", why(&known));
     }
 }

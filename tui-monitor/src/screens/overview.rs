@@ -1,4 +1,4 @@
-//! The first screen: all nodes, figures of the last minutes, what happened.
+//! The start screen: the node table, charts of the last few minutes, and the event log.
 
 use crossterm::event::MouseEvent;
 use lectern_tui_kit::action::{self, Action, LIST, OPEN, Scope};
@@ -12,36 +12,36 @@ use ratatui::layout::{Position, Rect};
 use ratatui::text::Line;
 
 use super::node::NodeScreen;
-use super::orders::{self, MEMBERSHIP, Orders};
-use super::{film, words};
+use super::orders::{self, CommandFlow, MEMBERSHIP};
+use super::{timeline, words};
 use crate::actions::{HOLD, NEXT_PANE, OVERVIEW};
-use crate::effects::{Effect, Heard, Monitor};
+use crate::effects::{Effect, Message, Monitor};
 use crate::events::Event;
 use crate::history::Series;
 use crate::model::{Live, Model, Row};
 
-/// The actions of the screen.
+/// The actions available on the overview screen.
 pub const SCOPE: Scope = Scope { name: "overview", title: "All nodes", groups: &[&OVERVIEW, &MEMBERSHIP, &LIST] };
 
-/// The log is shown where it has at least so many lines, with its heading.
-const LEAST_LOG: u16 = 3;
-/// From this height on a chart is several lines high.
+/// The minimum height of the event log, including its heading. With less space, the log is hidden.
+const MIN_LOG_HEIGHT: u16 = 3;
+/// The screen height from which charts are drawn taller.
 const TALL: u16 = 30;
 
-/// Which pane has the keyboard.
+/// A pane that can have the keyboard focus.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Pane {
     Nodes,
     Log,
 }
 
-/// The screen.
+/// The overview screen, which lists all nodes and recent events.
 pub struct Overview {
     nodes: Table<Row>,
     log: Table<Event>,
     pane: Pane,
-    orders: Orders,
-    /// The last drawn area of the log, for clicks.
+    orders: CommandFlow,
+    /// Where the log was last drawn, used to route mouse clicks.
     log_area: std::cell::Cell<Rect>,
 }
 
@@ -51,93 +51,92 @@ impl Default for Overview {
             nodes: nodes_table(),
             log: log_table(),
             pane: Pane::Nodes,
-            orders: Orders::default(),
+            orders: CommandFlow::default(),
             log_area: std::cell::Cell::default(),
         }
     }
 }
 
-/// A fact of a node's own word, or a dash.
-fn fact(row: &Row, look: &RenderContext, fact: impl Fn(&lectern_proto::v1::NodeStatus) -> String) -> Line<'static> {
-    let words = row.status.as_ref().filter(|_| row.answers).map(fact);
-    words.map_or_else(|| Line::styled(look.glyphs.dash, look.theme.dim), Line::raw)
+/// Returns a table cell with a value from the node's own status, or a dash if the node is unreachable.
+fn fact(row: &Row, ctx: &RenderContext, fact: impl Fn(&lectern_proto::v1::NodeStatus) -> String) -> Line<'static> {
+    let value = row.status.as_ref().filter(|_| row.reachable).map(fact);
+    value.map_or_else(|| Line::styled(ctx.glyphs.dash, ctx.theme.dim), Line::raw)
 }
 
 fn nodes_table() -> Table<Row> {
     let number =
-        |row: &Row, look: &RenderContext| row.number.map_or(look.glyphs.dash.to_owned(), |number| number.to_string());
+        |row: &Row, ctx: &RenderContext| row.number.map_or(ctx.glyphs.dash.to_owned(), |number| number.to_string());
     let columns = vec![
-        Column::new("node", Width::Fixed(4), move |row: &Row, look: &RenderContext| Line::raw(number(row, look)))
-            .right(),
-        Column::new("role", Width::Fill(1), |row: &Row, look: &RenderContext| Line::from(words::role(row, look)))
-            .least(18),
-        Column::new("address", Width::Fixed(18), |row: &Row, _| Line::raw(row.address.clone())).keep(2),
-        Column::new("term", Width::Fixed(5), |row: &Row, look: &RenderContext| {
-            Line::raw(row.term.map_or(look.glyphs.dash.to_owned(), |term| term.to_string()))
+        Column::new("node", Width::Fixed(4), move |row: &Row, ctx: &RenderContext| Line::raw(number(row, ctx))).right(),
+        Column::new("role", Width::Fill(1), |row: &Row, ctx: &RenderContext| Line::from(words::role(row, ctx)))
+            .min_width(18),
+        Column::new("address", Width::Fixed(18), |row: &Row, _| Line::raw(row.address.clone())).drop_order(2),
+        Column::new("term", Width::Fixed(5), |row: &Row, ctx: &RenderContext| {
+            Line::raw(row.term.map_or(ctx.glyphs.dash.to_owned(), |term| term.to_string()))
         })
         .right()
-        .keep(6),
-        Column::new("commit", Width::Fixed(9), |row: &Row, look: &RenderContext| {
-            fact(row, look, |status| status.commit_index.to_string())
+        .drop_order(6),
+        Column::new("commit", Width::Fixed(9), |row: &Row, ctx: &RenderContext| {
+            fact(row, ctx, |status| status.commit_index.to_string())
         })
         .right()
-        .keep(5),
-        Column::new("applied", Width::Fixed(9), |row: &Row, look: &RenderContext| {
-            fact(row, look, |status| status.applied_index.to_string())
+        .drop_order(5),
+        Column::new("applied", Width::Fixed(9), |row: &Row, ctx: &RenderContext| {
+            fact(row, ctx, |status| status.applied_index.to_string())
         })
         .right()
-        .keep(4),
-        Column::new("behind", Width::Fixed(12), |row: &Row, look: &RenderContext| {
-            match row.behind.filter(|_| row.answers) {
-                Some(behind) => words::lag(behind, look),
-                None => Line::styled(look.glyphs.dash, look.theme.dim),
+        .drop_order(4),
+        Column::new("behind", Width::Fixed(12), |row: &Row, ctx: &RenderContext| {
+            match row.behind.filter(|_| row.reachable) {
+                Some(behind) => words::lag(behind, ctx),
+                None => Line::styled(ctx.glyphs.dash, ctx.theme.dim),
             }
         }),
-        Column::new("memory", Width::Fixed(9), |row: &Row, look: &RenderContext| {
-            fact(row, look, |status| text::size(status.resident_bytes))
+        Column::new("memory", Width::Fixed(9), |row: &Row, ctx: &RenderContext| {
+            fact(row, ctx, |status| text::size(status.resident_bytes))
         })
         .right()
-        .keep(7),
-        Column::new("disk free", Width::Fixed(10), |row: &Row, look: &RenderContext| {
-            fact(row, look, |status| text::size(status.disk_free_bytes))
+        .drop_order(7),
+        Column::new("disk free", Width::Fixed(10), |row: &Row, ctx: &RenderContext| {
+            fact(row, ctx, |status| text::size(status.disk_free_bytes))
         })
         .right()
-        .keep(8),
-        Column::new("clock", Width::Fixed(8), clock_cell).right().keep(9),
-        Column::new("ping", Width::Fixed(7), |row: &Row, look: &RenderContext| match row.round_trip_us {
+        .drop_order(8),
+        Column::new("clock", Width::Fixed(8), clock_cell).right().drop_order(9),
+        Column::new("ping", Width::Fixed(7), |row: &Row, ctx: &RenderContext| match row.round_trip_us {
             Some(us) => Line::raw(words::latency(us)),
-            None => Line::styled(look.glyphs.dash, look.theme.dim),
+            None => Line::styled(ctx.glyphs.dash, ctx.theme.dim),
         })
         .right()
-        .keep(3),
-        Column::new("answered", Width::Fixed(14), |row: &Row, look: &RenderContext| {
-            let style = if row.answers { look.theme.good } else { look.theme.bad };
-            Line::styled(words::answered(row, look.now_ms), style)
+        .drop_order(3),
+        Column::new("answered", Width::Fixed(14), |row: &Row, ctx: &RenderContext| {
+            let style = if row.reachable { ctx.theme.good } else { ctx.theme.bad };
+            Line::styled(words::answered(row, ctx.now_ms), style)
         })
-        .keep(1),
+        .drop_order(1),
     ];
     Table::new(columns, Row::key, "No node is known yet.")
 }
 
-fn clock_cell(row: &Row, look: &RenderContext) -> Line<'static> {
-    let offset = row.status.as_ref().filter(|_| row.answers).and_then(|status| status.clock_offset_seconds);
+fn clock_cell(row: &Row, ctx: &RenderContext) -> Line<'static> {
+    let offset = row.status.as_ref().filter(|_| row.reachable).and_then(|status| status.clock_offset_seconds);
     match offset {
-        Some(seconds) if words::clock_is_off(seconds) => Line::styled(words::clock(seconds), look.theme.bad),
+        Some(seconds) if words::clock_is_off(seconds) => Line::styled(words::clock(seconds), ctx.theme.bad),
         Some(seconds) => Line::raw(words::clock(seconds)),
-        None => Line::styled(look.glyphs.dash, look.theme.dim),
+        None => Line::styled(ctx.glyphs.dash, ctx.theme.dim),
     }
 }
 
 fn log_table() -> Table<Event> {
     let columns = vec![
-        Column::new("time", Width::Fixed(12), |event: &Event, look: &RenderContext| {
-            Line::styled(words::time_of_day(event.at_ms, look), look.theme.dim)
+        Column::new("time", Width::Fixed(12), |event: &Event, ctx: &RenderContext| {
+            Line::styled(words::time_of_day(event.at_ms, ctx), ctx.theme.dim)
         }),
-        Column::new("what happened", Width::Fill(1), |event: &Event, look: &RenderContext| {
-            Line::styled(event.words(), words::event_style(event, look))
+        Column::new("what happened", Width::Fill(1), |event: &Event, ctx: &RenderContext| {
+            Line::styled(event.description(), words::event_style(event, ctx))
         }),
     ];
-    let key = |event: &Event| format!("{} {}", event.at_ms, event.words());
+    let key = |event: &Event| format!("{} {}", event.at_ms, event.description());
     Table::new(columns, key, "No events since the monitor started.")
 }
 
@@ -147,12 +146,12 @@ impl Overview {
         let at_top = self.log.position() == 0;
         self.log.set_rows(live.log.newest_first().cloned().collect());
         if at_top {
-            // The newest event stays selected if it was.
+            // If the newest event was selected, move the selection to the new top row.
             self.log.act(&action::TOP);
         }
     }
 
-    /// The node that an order would be about.
+    /// Returns the number of the selected node, which is the target of operator commands.
     fn selected(&self) -> Option<u64> {
         self.nodes.selected().and_then(|row| row.number)
     }
@@ -181,7 +180,8 @@ impl Screen<Monitor> for Overview {
                 Some("This event is not about a single node.".into())
             }
             OPEN if model.shown().rows().is_empty() => Some("No node is known yet.".into()),
-            // One node is marked in the table, and the event may be about another.
+            // Disable commands in the log pane, since the selected event may concern a different node than the one
+            // selected in the table.
             _ if self.pane == Pane::Log && orders::command_of(action).is_some() && model.operator().is_some() => {
                 Some("Press tab and select a node first.".into())
             }
@@ -192,7 +192,7 @@ impl Screen<Monitor> for Overview {
     fn opened(&mut self, cx: &mut Cx<'_, Monitor>) {
         let addresses: Vec<String> = cx.model.shown().addresses().map(ToOwned::to_owned).collect();
         for address in addresses {
-            cx.request(Effect::Follow { address });
+            cx.request(Effect::Poll { address });
         }
         self.refresh(cx.model.shown());
     }
@@ -200,7 +200,7 @@ impl Screen<Monitor> for Overview {
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Monitor>) -> bool {
         match *action {
             HOLD => {
-                cx.model.hold(cx.now_ms);
+                cx.model.toggle_pause(cx.now_ms);
                 self.refresh(cx.model.shown());
             }
             NEXT_PANE => self.pane = if self.pane == Pane::Nodes { Pane::Log } else { Pane::Nodes },
@@ -236,162 +236,167 @@ impl Screen<Monitor> for Overview {
         let in_log = self.log_area.get().contains(Position::new(event.column, event.row));
         self.pane = if in_log { Pane::Log } else { Pane::Nodes };
         let outcome = self.table().mouse(event);
-        self.used(outcome, cx);
+        self.on_outcome(outcome, cx);
     }
 
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Monitor>) {
         self.orders.confirmed(request, cx);
     }
 
-    fn received(&mut self, request: RequestId, heard: Heard, cx: &mut Cx<'_, Monitor>) {
+    fn received(&mut self, request: RequestId, heard: Message, cx: &mut Cx<'_, Monitor>) {
         let answer = match heard {
-            Heard::Status(answer) => answer,
+            Message::Status(answer) => answer,
             other => return self.orders.heard(request, other, cx),
         };
-        for address in cx.model.take_in(answer, cx.now_ms) {
-            cx.request(Effect::Follow { address });
+        for address in cx.model.record_answer(answer, cx.now_ms) {
+            cx.request(Effect::Poll { address });
         }
-        if !cx.model.is_held() {
+        if !cx.model.is_paused() {
             self.refresh(cx.model.shown());
         }
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let live = model.shown();
-        let look = RenderContext { now_ms: model.shown_at(canvas.look.now_ms), ..canvas.look.clone() };
-        let mut canvas = Held { canvas, look };
+        let ctx = RenderContext { now_ms: model.shown_at(canvas.ctx.now_ms), ..canvas.ctx.clone() };
+        let mut canvas = PausableCanvas { canvas, ctx };
         canvas.with(|canvas| self.view_at(live, area, canvas));
     }
 }
 
-/// A canvas whose moment may be an earlier one.
-struct Held<'a, 'b> {
+/// Wraps a canvas to draw with an earlier time while the display is paused.
+struct PausableCanvas<'a, 'b> {
     canvas: &'a mut Canvas<'b>,
-    look: RenderContext,
+    ctx: RenderContext,
 }
 
-impl Held<'_, '_> {
+impl PausableCanvas<'_, '_> {
     fn with(&mut self, view: impl FnOnce(&mut Canvas<'_>)) {
-        let mut canvas = Canvas::new(self.canvas.buf, &self.look);
+        let mut canvas = Canvas::new(self.canvas.buf, &self.ctx);
         view(&mut canvas);
         self.canvas.cursor = canvas.cursor;
     }
 }
 
-/// The areas of the screen, from the top.
+/// The areas of the screen.
 struct Layout {
     headline: Rect,
     nodes: Rect,
     charts: Rect,
-    film: Rect,
+    timeline: Rect,
     log: Rect,
 }
 
 impl Overview {
     fn view_at(&self, live: &Live, area: Rect, canvas: &mut Canvas<'_>) {
-        let said = said(live, area, canvas.look);
-        let layout = self.layout(area, said.len(), film::height(live, canvas.look), canvas.look);
-        canvas.lines(layout.headline, said);
+        let header = header_lines(live, area, canvas.ctx);
+        let layout = self.layout(area, header.len(), timeline::height(live, canvas.ctx), canvas.ctx);
+        canvas.lines(layout.headline, header);
         self.log_area.set(layout.log);
         self.nodes.view(layout.nodes, canvas, self.pane == Pane::Nodes);
-        film::view(live, layout.film, canvas);
+        timeline::view(live, layout.timeline, canvas);
         view_charts(live, layout.charts, canvas);
         self.log.view(layout.log, canvas, self.pane == Pane::Log);
     }
 
-    /// The nodes first, then the log, then the film of their roles, then the charts: what has no room is left out, but never
-    /// what has the keyboard.
-    fn layout(&self, area: Rect, said: usize, film: u16, look: &RenderContext) -> Layout {
-        let airy = u16::from(area.height > 14);
-        let headline_height = u16::try_from(said).unwrap_or(u16::MAX).min(area.height);
+    /// Divides up the screen. Space goes to the node table first, then the log, the role timeline and the charts. Parts
+    /// that don't fit are hidden, but the focused pane is always shown.
+    fn layout(&self, area: Rect, header_len: usize, timeline_height: u16, ctx: &RenderContext) -> Layout {
+        let gap = u16::from(area.height > 14);
+        let headline_height = u16::try_from(header_len).unwrap_or(u16::MAX).min(area.height);
         let slice = |y: u16, height: u16| {
             let y = y.min(area.bottom());
             Rect { y, height: height.min(area.bottom() - y), ..area }
         };
         let headline = slice(area.y, headline_height);
-        let top = headline.bottom() + airy;
-        let room = area.bottom().saturating_sub(top);
+        let top = headline.bottom() + gap;
+        let available = area.bottom().saturating_sub(top);
         let wanted = u16::try_from(self.nodes.rows().len()).unwrap_or(u16::MAX).saturating_add(1);
-        if room < wanted.saturating_add(LEAST_LOG) {
-            let whole = slice(top, room);
+        if available < wanted.saturating_add(MIN_LOG_HEIGHT) {
+            let whole = slice(top, available);
             let nothing = slice(area.bottom(), 0);
             let (nodes, log) = if self.pane == Pane::Nodes { (whole, nothing) } else { (nothing, whole) };
-            return Layout { headline, nodes, charts: nothing, film: nothing, log };
+            return Layout { headline, nodes, charts: nothing, timeline: nothing, log };
         }
-        // A filter that is typed takes a line more.
+        // An active filter takes one extra line.
         let filter = u16::from(self.nodes.text_focus() || self.nodes.shown_count() < self.nodes.rows().len());
-        let nodes = slice(top, (wanted + filter).min(room - LEAST_LOG));
-        // Each stands below what is above it, if a few lines of the log still have room.
+        let nodes = slice(top, (wanted + filter).min(available - MIN_LOG_HEIGHT));
+        // Place a part below the previous one, unless that leaves too few lines for the log.
         let below = |above: Rect, height: u16| {
             let left = area.bottom().saturating_sub(above.bottom());
-            let fits = height > 0 && left >= height + 2 * airy + LEAST_LOG + 2;
-            if fits { slice(above.bottom() + airy, height) } else { slice(above.bottom(), 0) }
+            let fits = height > 0 && left >= height + 2 * gap + MIN_LOG_HEIGHT + 2;
+            if fits { slice(above.bottom() + gap, height) } else { slice(above.bottom(), 0) }
         };
-        let film = below(nodes, film);
-        let charts = below(film, charts_height(area, look));
-        let log = slice(charts.bottom() + airy, area.height);
-        Layout { headline, nodes, charts, film, log }
+        let timeline = below(nodes, timeline_height);
+        let charts = below(timeline, charts_height(area, ctx));
+        let log = slice(charts.bottom() + gap, area.height);
+        Layout { headline, nodes, charts, timeline, log }
     }
 }
 
-/// The headline, what happens to members next, and what nodes say of themselves, as lines.
-fn said(live: &Live, area: Rect, look: &RenderContext) -> Vec<Line<'static>> {
-    /// Of notices; the log has all.
-    const MOST: usize = 3;
-    let most = if area.height >= TALL { live.cluster.nodes.len() } else { MOST };
-    let (sentence, style) = words::headline(live, look);
+/// Returns the lines above the node table: the headline, pending membership changes, notices and snapshot transfers.
+fn header_lines(live: &Live, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
+    /// The maximum number of notices of each kind. The event log lists them all.
+    const MAX_NOTICES: usize = 3;
+    let max_changes = if area.height >= TALL { live.cluster.nodes.len() } else { MAX_NOTICES };
+    let (sentence, style) = words::headline(live, ctx);
     let lines = text::wrapped(&sentence, area.width, style);
     let joint = live.cluster.membership.as_ref().is_some_and(|membership| membership.joint);
-    let joint = joint.then(|| Line::styled(words::JOINT, look.theme.info));
-    let next =
-        live.next().into_iter().take(most).map(|(number, degraded, next)| words::next(number, degraded, next, look));
-    let notices = live.notices().take(MOST).flat_map(|(number, notice)| {
-        let words = format!("node {number}: {}", text::clean(notice));
-        noticed(&words, area, look)
+    let joint = joint.then(|| Line::styled(words::JOINT_CONSENSUS_NOTICE, ctx.theme.info));
+    let next = live
+        .pending_changes()
+        .into_iter()
+        .take(max_changes)
+        .map(|(number, degraded, next)| words::next_change(number, degraded, next, ctx));
+    let notices = live.notices().take(MAX_NOTICES).flat_map(|(number, notice)| {
+        let message = format!("node {number}: {}", text::clean(notice));
+        warning_lines(&message, area, ctx)
     });
-    let outside = live.cluster.outside.iter().take(MOST);
-    let outside = outside.flat_map(|(number, address)| noticed(&words::outside(*number, address), area, look));
-    let transfers = live.transfers().take(MOST).map(|(number, transfer)| {
-        Line::styled(format!("  node {number} {}", words::snapshot(transfer)), look.theme.info)
+    let outside = live.cluster.outside.iter().take(MAX_NOTICES);
+    let outside =
+        outside.flat_map(|(number, address)| warning_lines(&words::non_member_warning(*number, address), area, ctx));
+    let transfers = live.transfers().take(MAX_NOTICES).map(|(number, transfer)| {
+        Line::styled(format!("  node {number} {}", words::snapshot(transfer)), ctx.theme.info)
     });
     lines.chain(joint).chain(next).chain(notices).chain(outside).chain(transfers).collect()
 }
 
-/// Returns what people should look after, whole: on as many lines as it takes.
-fn noticed(words: &str, area: Rect, look: &RenderContext) -> Vec<Line<'static>> {
-    /// The mark and a space before the words, and as much before their other lines.
+/// Formats a warning, wrapped over as many lines as needed so that nothing is cut off.
+fn warning_lines(message: &str, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
+    /// The width of the warning mark and its space. Continuation lines are indented to match.
     const MARGIN: u16 = 2;
-    let lines = text::wrap(words, area.width.saturating_sub(MARGIN).into()).into_iter().enumerate();
+    let lines = text::wrap(message, area.width.saturating_sub(MARGIN).into()).into_iter().enumerate();
     let marked = |(at, line): (usize, String)| {
-        let mark = if at == 0 { look.glyphs.failed } else { " " };
-        Line::styled(format!("{mark} {line}"), look.theme.warn)
+        let mark = if at == 0 { ctx.glyphs.failed } else { " " };
+        Line::styled(format!("{mark} {line}"), ctx.theme.warn)
     };
     lines.map(marked).collect()
 }
 
-/// Two charts side by side where there is room, three on a wide screen, else one over the other.
-fn charts_height(area: Rect, look: &RenderContext) -> u16 {
-    let one = match area.height {
-        // In words they need two lines each, whatever the screen.
-        _ if look.plain => 2,
+/// Returns the height of the chart area. Charts are side by side on a wide screen and stacked on a narrow one.
+fn charts_height(area: Rect, ctx: &RenderContext) -> u16 {
+    let chart_height = match area.height {
+        // Plain mode describes each chart in two lines of text, regardless of the screen height.
+        _ if ctx.plain => 2,
         height if height >= TALL => 5,
         _ => 2,
     };
-    if area.width >= WIDE { one } else { 2 * one }
+    if area.width >= WIDE { chart_height } else { 2 * chart_height }
 }
 
-/// From these widths on charts stand side by side.
+/// The minimum screen width for two charts side by side.
 const WIDE: u16 = 76;
+/// The minimum screen width for three charts side by side.
 const VERY_WIDE: u16 = 114;
 
 fn view_charts(live: &Live, area: Rect, canvas: &mut Canvas<'_>) {
     let nothing = Series::default();
     let trips = live.cluster.leader.and_then(|leader| live.round_trips.get(&leader)).unwrap_or(&nothing);
-    let writes: Chart<'_> = ("writes", live.writes.per_second(), words::rate, QUIET_RATE);
-    let trips: Chart<'_> = ("round trip to the leader", trips, words::latency, words::QUIET_TRIP_US);
-    let commits: Chart<'_> = ("commit, median", &live.commits, words::latency, QUIET_COMMIT_US);
+    let writes: Chart<'_> = ("writes", live.writes.per_second(), words::rate, MIN_SCALE_WRITES);
+    let trips: Chart<'_> = ("round trip to the leader", trips, words::latency, words::MIN_SCALE_ROUND_TRIP_US);
+    let commits: Chart<'_> = ("commit, median", &live.commits, words::latency, MIN_SCALE_COMMIT_US);
     let mut charts = vec![writes];
-    if live.commits.has_figures() {
+    if live.commits.has_samples() {
         charts.push(commits);
     }
     if charts.len() == 1 || area.width >= VERY_WIDE {
@@ -401,22 +406,25 @@ fn view_charts(live: &Live, area: Rect, canvas: &mut Canvas<'_>) {
         return;
     }
     let count = u16::try_from(charts.len()).unwrap_or(1);
-    let beside = area.width >= WIDE;
-    let (width, height) =
-        if beside { ((area.width - 2 * (count - 1)) / count, area.height) } else { (area.width, area.height / count) };
-    for (at, (name, series, words, quiet)) in (0..).zip(charts) {
-        let place = if beside {
+    let side_by_side = area.width >= WIDE;
+    let (width, height) = if side_by_side {
+        ((area.width - 2 * (count - 1)) / count, area.height)
+    } else {
+        (area.width, area.height / count)
+    };
+    for (at, (name, series, formatter, min_scale)) in (0..).zip(charts) {
+        let chart_area = if side_by_side {
             Rect { x: area.x + at * (width + 2), width, ..area }
         } else {
             Rect { y: area.y + at * height, height, ..area }
         };
-        series.view(name, words, quiet, place, canvas);
+        series.view(name, formatter, min_scale, chart_area, canvas);
     }
 }
 
-/// A name, a series, how its figures are said, and the least that the height of its chart stands for.
+/// A chart's title, data series, value formatter and minimum scale.
 type Chart<'a> = (&'static str, &'a Series, fn(u64) -> String, u64);
 
-/// Figures below these leave a chart low: one write in a second is no alarm.
-const QUIET_RATE: u64 = 20;
-const QUIET_COMMIT_US: u64 = 50_000;
+/// The minimum scale of the writes chart, so that one write per second doesn't look like a spike.
+const MIN_SCALE_WRITES: u64 = 20;
+const MIN_SCALE_COMMIT_US: u64 = 50_000;

@@ -1,4 +1,4 @@
-//! The words and styles of figures and events, shared by both screens.
+//! Text formatting and styles for metrics and events, shared by both screens.
 
 use lectern_cli::cluster::Cluster;
 use lectern_proto::v1::{MemberStanding, PurgeStatus, ScrubStatus, SnapshotTransfer};
@@ -7,23 +7,23 @@ use lectern_tui_kit::text;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
-use crate::events::{Event, Weight};
+use crate::events::{Event, Severity};
 use crate::history::BUCKET_MS;
 use crate::model::{Live, Row};
 
 /// Round trips below this leave a chart low.
-pub const QUIET_TRIP_US: u64 = 10_000;
+pub const MIN_SCALE_ROUND_TRIP_US: u64 = 10_000;
 
-/// An answer that is this young is one of now.
-const NOW_MS: i64 = 3_000;
-/// A clock that differs by so much is worth a colour: dates are judged by it.
-const CLOCK_SECONDS: f64 = 0.5;
+/// A response more recent than this is shown as "a moment ago".
+const RECENT_MS: i64 = 3_000;
+/// Clock offsets of at least this size are highlighted, because deadlines depend on the nodes' clocks.
+const CLOCK_WARNING_SECONDS: f64 = 0.5;
 
-/// The state of the cluster in a sentence.
-pub fn headline(live: &Live, look: &RenderContext) -> (String, Style) {
-    let (cluster, theme) = (&live.cluster, look.theme);
+/// Summarizes the cluster's health in one sentence, with a matching style.
+pub fn headline(live: &Live, ctx: &RenderContext) -> (String, Style) {
+    let (cluster, theme) = (&live.cluster, ctx.theme);
     let (all, up) = (cluster.nodes.len(), cluster.reachable());
-    if !live.heard() {
+    if !live.any_polled() {
         return ("Asking the nodes …".into(), theme.dim);
     }
     if up == 0 {
@@ -35,8 +35,8 @@ pub fn headline(live: &Live, look: &RenderContext) -> (String, Style) {
             theme.bad,
         );
     }
-    let ((voters, _), spare) = (cluster.votes(), cluster.spare());
-    // If every node votes, votes need not be mentioned.
+    let ((voters, _), spare) = (cluster.voter_counts(), cluster.failure_tolerance());
+    // Only say "voters" if some nodes don't vote.
     let noun = if voters == all { "nodes" } else { "voters" };
     match cluster.leader {
         None => (no_leader(cluster, noun), theme.bad),
@@ -64,46 +64,47 @@ pub fn headline(live: &Live, look: &RenderContext) -> (String, Style) {
 }
 
 fn no_leader(cluster: &Cluster, noun: &str) -> String {
-    let (all, up) = cluster.votes();
+    let (all, up) = cluster.voter_counts();
     let majority = all / 2 + 1;
-    let what = if cluster.all_held_back() && up >= majority {
+    let reason = if cluster.is_election_blocked() && up >= majority {
         "each of those that answer says why it does not lead".to_owned()
     } else if up >= majority {
         "an election is under way".to_owned()
     } else {
         format!("{majority} of {all} {noun} are needed, and only {up} {}", if up == 1 { "answers" } else { "answer" })
     };
-    format!("No leader in term {}: {what}. Changes wait; nothing is lost.", cluster.term)
+    format!("No leader in term {}: {reason}. Changes wait; nothing is lost.", cluster.term)
 }
 
-/// That a node was asked and answers, and belongs to the cluster no more.
-pub fn outside(number: u64, address: &str) -> String {
+/// Returns the warning for a node that responds but is no longer a cluster member.
+pub fn non_member_warning(number: u64, address: &str) -> String {
     let address = text::clean(address);
     format!("Node {number} ({address}) answers but is not a member: it was removed, or left out of a recovery.")
 }
 
-/// That a change of the voters is half done.
-pub const JOINT: &str = "  Old and new voters both count until the membership change is complete.";
+/// The notice shown while a change of voters is in progress (Raft joint consensus).
+pub const JOINT_CONSENSUS_NOTICE: &str = "  Old and new voters both count until the membership change is complete.";
 
-/// Returns what happens to a member next: `✗ node 3 offline 1:12; replaced after 5:00 if a spare is healthy`.
-pub fn next(number: u64, degraded: bool, words: &str, look: &RenderContext) -> Line<'static> {
-    let (mark, style) = if degraded { (look.glyphs.failed, look.theme.bad) } else { (" ", look.theme.info) };
-    Line::styled(format!("{mark} node {number} {}", text::clean(words)), style)
+/// Formats a member's next membership change, such as `✗ node 3 offline 1:12; replaced after 5:00 if a spare is
+/// healthy`.
+pub fn next_change(number: u64, degraded: bool, description: &str, ctx: &RenderContext) -> Line<'static> {
+    let (mark, style) = if degraded { (ctx.glyphs.failed, ctx.theme.bad) } else { (" ", ctx.theme.info) };
+    Line::styled(format!("{mark} node {number} {}", text::clean(description)), style)
 }
 
-/// The role of a node, and how it belongs to the cluster where the role does not tell, in its style.
-pub fn role(row: &Row, look: &RenderContext) -> Span<'static> {
-    let theme = look.theme;
+/// Returns a node's styled role label, adding its membership state where relevant, as in `follower, drained`.
+pub fn role(row: &Row, ctx: &RenderContext) -> Span<'static> {
+    let theme = ctx.theme;
     let style = match row.role {
         "unreachable" => theme.bad,
         "candidate" => theme.warn,
-        _ if row.leads => theme.accent,
+        _ if row.is_leader => theme.accent,
         _ => theme.text,
     };
-    Span::styled(role_words(row), style)
+    Span::styled(role_label(row), style)
 }
 
-fn role_words(row: &Row) -> String {
+fn role_label(row: &Row) -> String {
     let Some(member) = &row.member else { return row.role.into() };
     let role = match (row.role, member.standing()) {
         (_, MemberStanding::Joining) => return "joining".into(),
@@ -118,23 +119,23 @@ fn role_words(row: &Row) -> String {
     }
 }
 
-/// Returns how long ago a node answered: `now`, `12 seconds ago`, `never`.
+/// Formats the time since a node last responded, such as `now`, `12 seconds ago` or `never`.
 pub fn answered(row: &Row, now_ms: i64) -> String {
     match row.answered_at_ms {
-        _ if row.answers => "now".into(),
-        Some(at_ms) if now_ms - at_ms < NOW_MS => "a moment ago".into(),
+        _ if row.reachable => "now".into(),
+        Some(at_ms) if now_ms - at_ms < RECENT_MS => "a moment ago".into(),
         Some(at_ms) => ago(at_ms, now_ms),
         None => "never".into(),
     }
 }
 
-/// `13 minutes ago`: the larger of its two units is enough, and fits a column.
+/// Formats an age such as `13 minutes ago`. Keeps only the largest unit, so that the text fits a table column.
 fn ago(at_ms: i64, now_ms: i64) -> String {
     let span = text::span(u64::try_from(now_ms.saturating_sub(at_ms) / 1000).unwrap_or(0));
     format!("{} ago", span.split(' ').take(2).collect::<Vec<_>>().join(" "))
 }
 
-/// Microseconds as a person reads them: `0.4 ms`, `12 ms`, `1.5 s`.
+/// Formats microseconds in a suitable unit, such as `0.4 ms`, `12 ms` or `1.5 s`.
 pub fn latency(us: u64) -> String {
     match us {
         0..10_000 => format!("{}.{} ms", us / 1000, us % 1000 / 100),
@@ -143,23 +144,24 @@ pub fn latency(us: u64) -> String {
     }
 }
 
-/// Writes in a second, as a person reads them.
+/// Formats a write rate, such as `20/s`.
 pub fn rate(per_second: u64) -> String {
     format!("{per_second}/s")
 }
 
-/// The median and the slowest of a hundred: `3.1 ms, the slowest of a hundred 8.0 ms`.
+/// Formats the median and 99th percentile latencies, such as `3.1 ms, p99 8.0 ms`. Returns `None` if the median is
+/// unknown.
 pub fn percentiles(p50_us: Option<u64>, p99_us: Option<u64>) -> Option<String> {
     let median = latency(p50_us?);
     Some(p99_us.map_or(median.clone(), |p99| format!("{median}, p99 {}", latency(p99))))
 }
 
-/// A snapshot that is sent or received: `sends node 3 a snapshot: 12.0 MiB of 40.0 MiB (30 %), 4 s left`.
+/// Describes a snapshot transfer, such as `sends node 3 a snapshot: 12.0 MiB of 40.0 MiB (30 %), 4 s left`.
 pub fn snapshot(transfer: &SnapshotTransfer) -> String {
     let (done, total) = (transfer.bytes_done, transfer.bytes_total);
     let percent = u128::from(done) * 100 / u128::from(total.max(1));
     let other = transfer.node_id;
-    let what = if transfer.sending {
+    let action = if transfer.sending {
         format!("sends node {other} a snapshot")
     } else {
         format!("receives a snapshot of node {other}")
@@ -168,26 +170,26 @@ pub fn snapshot(transfer: &SnapshotTransfer) -> String {
         0 => String::new(),
         rate => format!(", {} s left", total.saturating_sub(done).div_ceil(rate)),
     };
-    format!("{what}: {} of {} ({percent} %){left}", text::size(done), text::size(total))
+    format!("{action}: {} of {} ({percent} %){left}", text::size(done), text::size(total))
 }
 
-/// Returns what of a snapshot need not move, and how often it broke: `1.2 GiB were there already; interrupted and
-/// resumed 2 times`.
+/// Describes how much of a snapshot the receiver already had and how often the transfer was resumed, such as `1.2 GiB
+/// were there already; interrupted and resumed 2 times`. Returns `None` if both are zero.
 pub fn snapshot_saved(transfer: &SnapshotTransfer) -> Option<String> {
     let saved = (transfer.bytes_saved > 0).then(|| format!("{} were there already", text::size(transfer.bytes_saved)));
     let resumed =
         (transfer.resumed > 0).then(|| format!("interrupted and resumed {}", text::count(transfer.resumed, "time")));
-    let said: Vec<String> = saved.into_iter().chain(resumed).collect();
-    (!said.is_empty()).then(|| said.join("; "))
+    let parts: Vec<String> = saved.into_iter().chain(resumed).collect();
+    (!parts.is_empty()).then(|| parts.join("; "))
 }
 
-/// Returns how far the reading of a disk for damage is: `all good 3 hours ago`, `42 %; all good 8 days ago`.
+/// Describes the progress of the disk corruption check, such as `all good 3 hours ago` or `42 %; all good 8 days ago`.
 pub fn scrub(scrub: &ScrubStatus, now_ms: i64) -> String {
     let done = u128::from(scrub.bytes_done) * 100 / u128::from(scrub.bytes_total.max(1));
     let running = scrub.running.then(|| format!("{done} %"));
     let finished = scrub.finished_at_ms.map(|at_ms| format!("all good {}", ago(at_ms, now_ms)));
-    let said: Vec<String> = running.into_iter().chain(finished).collect();
-    if said.is_empty() { "not yet".into() } else { said.join("; ") }
+    let parts: Vec<String> = running.into_iter().chain(finished).collect();
+    if parts.is_empty() { "not yet".into() } else { parts.join("; ") }
 }
 
 /// Returns the current step of a purge, or when the last one finished.
@@ -198,7 +200,7 @@ pub fn purge(purge: &PurgeStatus, now_ms: i64) -> String {
     }
 }
 
-/// The offset of a clock from the cluster's median: `0 ms`, `+3 ms`, `-1.25 s`.
+/// Formats a clock's offset from the cluster's median, such as `0 ms`, `+3 ms` or `-1.25 s`.
 pub fn clock(seconds: f64) -> String {
     if seconds.abs() < 0.0005 {
         "0 ms".into()
@@ -209,24 +211,24 @@ pub fn clock(seconds: f64) -> String {
     }
 }
 
-/// Returns whether a clock is wrong enough to be shown as such.
+/// Returns true if a clock offset is large enough to highlight.
 pub fn clock_is_off(seconds: f64) -> bool {
-    seconds.abs() >= CLOCK_SECONDS
+    seconds.abs() >= CLOCK_WARNING_SECONDS
 }
 
-/// Returns how far a node is behind: a bar for people, and the number.
-pub fn lag(behind: u64, look: &RenderContext) -> Line<'static> {
-    /// One cell of the bar for each of these.
+/// Renders the number of entries that a node is behind, with a bar on a logarithmic scale.
+pub fn lag(behind: u64, ctx: &RenderContext) -> Line<'static> {
+    /// The bar fills one cell for each threshold reached.
     const STEPS: [u64; 5] = [1, 10, 100, 1_000, 10_000];
-    let theme = look.theme;
+    let theme = ctx.theme;
     let style = match behind {
         0..100 => theme.text,
         100..1_000 => theme.warn,
         _ => theme.bad,
     };
     let filled = STEPS.iter().filter(|step| behind >= **step).count();
-    let bar = format!("{}{}", look.glyphs.full.repeat(filled), look.glyphs.empty.repeat(STEPS.len() - filled));
-    if look.plain {
+    let bar = format!("{}{}", ctx.glyphs.full.repeat(filled), ctx.glyphs.empty.repeat(STEPS.len() - filled));
+    if ctx.plain {
         return Line::styled(behind.to_string(), style);
     }
     Line::from(vec![
@@ -235,38 +237,38 @@ pub fn lag(behind: u64, look: &RenderContext) -> Line<'static> {
     ])
 }
 
-/// Returns how far back so many columns reach: `2 minutes`.
-pub fn reach(columns: usize) -> String {
+/// Formats the time span that a chart of `columns` columns covers, such as `2 minutes`.
+pub fn chart_span(columns: usize) -> String {
     let ms = i64::try_from(columns).unwrap_or(0).saturating_mul(BUCKET_MS);
     text::span(u64::try_from(ms / 1000).unwrap_or(0))
 }
 
-/// An event on a line: when, then what.
-pub fn event(event: &Event, look: &RenderContext) -> Line<'static> {
-    let style = event_style(event, look);
+/// Renders an event as a line with its time and description.
+pub fn event(event: &Event, ctx: &RenderContext) -> Line<'static> {
+    let style = event_style(event, ctx);
     Line::from(vec![
-        Span::styled(time_of_day(event.at_ms, look), look.theme.dim),
+        Span::styled(time_of_day(event.at_ms, ctx), ctx.theme.dim),
         Span::raw("  "),
-        Span::styled(event.words(), style),
+        Span::styled(event.description(), style),
     ])
 }
 
-/// The style of an event's words.
-pub fn event_style(event: &Event, look: &RenderContext) -> Style {
-    match event.weight() {
-        Weight::Plain => look.theme.text,
-        Weight::Good => look.theme.good,
-        Weight::Bad => look.theme.bad,
+/// Returns the style for an event's description, based on its severity.
+pub fn event_style(event: &Event, ctx: &RenderContext) -> Style {
+    match event.severity() {
+        Severity::Info => ctx.theme.text,
+        Severity::Good => ctx.theme.good,
+        Severity::Bad => ctx.theme.bad,
     }
 }
 
-/// `23:59:07`; with the day where it is not today.
-pub fn time_of_day(ms: i64, look: &RenderContext) -> String {
-    let at = |ms: i64| jiff::Timestamp::from_millisecond(ms).map(|at| at.to_zoned_datetime(look.zone.clone()));
-    match (at(ms), at(look.now_ms)) {
+/// Formats a timestamp as `23:59:07` if it is today, otherwise as `30 Nov 23:59`.
+pub fn time_of_day(ms: i64, ctx: &RenderContext) -> String {
+    let at = |ms: i64| jiff::Timestamp::from_millisecond(ms).map(|at| at.to_zoned_datetime(ctx.zone.clone()));
+    match (at(ms), at(ctx.now_ms)) {
         (Ok(time), Ok(now)) if time.date() == now.date() => time.strftime("%H:%M:%S").to_string(),
         (Ok(time), _) => time.strftime("%-d %b %H:%M").to_string(),
-        (Err(_), _) => look.glyphs.dash.into(),
+        (Err(_), _) => ctx.glyphs.dash.into(),
     }
 }
 
@@ -275,7 +277,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_snapshots_savings_and_a_scrubs_progress_are_told_in_words() {
+    fn formats_snapshot_and_scrub_progress() {
         let transfer = SnapshotTransfer { bytes_done: 1 << 20, bytes_total: 5 << 20, ..SnapshotTransfer::default() };
         assert!(!snapshot(&transfer).contains("left"), "nothing is known of its rate");
         assert_eq!(snapshot_saved(&transfer), None);
@@ -292,7 +294,7 @@ mod tests {
     }
 
     #[test]
-    fn times_are_read_in_the_unit_that_fits() {
+    fn formats_durations_in_suitable_units() {
         assert_eq!(latency(40), "0.0 ms");
         assert_eq!(latency(470), "0.4 ms");
         assert_eq!(latency(12_900), "12 ms");
@@ -300,14 +302,14 @@ mod tests {
         assert_eq!(clock(0.003), "+3 ms");
         assert_eq!((clock(-0.0003), clock(-0.0006)), ("0 ms".to_owned(), "-1 ms".to_owned()));
         assert_eq!(clock(-1.25), "-1.25 s");
-        assert_eq!(reach(60), "2 minutes");
+        assert_eq!(chart_span(60), "2 minutes");
     }
 
     #[test]
-    fn a_time_of_another_day_has_its_date() {
-        let mut look = RenderContext::new(lectern_tui_kit::theme::ThemeName::Mono, false);
-        look.now_ms = crate::testing::START_MS;
-        assert_eq!(time_of_day(look.now_ms, &look), "23:59:00");
-        assert_eq!(time_of_day(look.now_ms - 86_400_000, &look), "30 Nov 23:59");
+    fn shows_date_for_other_days() {
+        let mut ctx = RenderContext::new(lectern_tui_kit::theme::ThemeName::Mono, false);
+        ctx.now_ms = crate::testing::START_MS;
+        assert_eq!(time_of_day(ctx.now_ms, &ctx), "23:59:00");
+        assert_eq!(time_of_day(ctx.now_ms - 86_400_000, &ctx), "30 Nov 23:59");
     }
 }

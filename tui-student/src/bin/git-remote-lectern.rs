@@ -1,4 +1,4 @@
-//! git-remote-lectern: what git runs for addresses such as `lectern::cs101/hw1`.
+//! The git remote helper. Git runs it for remote URLs such as `lectern::cs101/hw1`.
 
 use std::process::ExitCode;
 

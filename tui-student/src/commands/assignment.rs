@@ -1,4 +1,4 @@
-//! `assignment list`, `show`, `fetch`.
+//! The `assignment list`, `show` and `fetch` subcommands.
 
 use lectern_cli::{Result, Session, assignment, transfer};
 

@@ -1,4 +1,4 @@
-//! `draft save`, `show`, `list`.
+//! The `draft save`, `show` and `list` subcommands.
 
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::{Result, Session, json, output, pages, text};
@@ -31,14 +31,15 @@ pub async fn run(command: DraftCommand, session: &Session) -> Result<()> {
     }
 }
 
-/// A draft of the caller, or of their team unless it is to be their `own`; a refusal when there is none.
+/// Fetches a draft: the team's if the user is in a team and `own` is false, otherwise the user's. Fails with
+/// `NOT_FOUND` if there is no draft.
 pub async fn get(assignment: &AssignmentRef, revision: u64, own: bool, session: &Session) -> Result<v1::DraftRevision> {
     let (course, assignment) = (assignment.course.clone(), assignment.assignment.clone());
     let request = v1::GetDraftRequest { course, assignment, revision, own };
     Ok(session.call(request).await?.draft.unwrap_or_default())
 }
 
-/// The latest revision, 0 when nothing was saved.
+/// Returns the draft's latest revision number, or 0 if no draft was saved.
 async fn latest_revision(assignment: &AssignmentRef, session: &Session) -> Result<u64> {
     match get(assignment, 0, false, session).await {
         Ok(draft) => Ok(draft.revision),

@@ -1,4 +1,4 @@
-//! `grade list`, `grade show`, `grade fetch`.
+//! The `grade list`, `what-if`, `show` and `fetch` subcommands.
 
 use lectern_cli::args::{AssignmentRef, CourseArg};
 use lectern_cli::{Error, Result, Session, format, json, lateness, rubric, text, transfer, what_if};
@@ -6,7 +6,7 @@ use lectern_client::Code;
 use lectern_proto::v1;
 use serde_json::json;
 
-use crate::cli::{GradeCommand, SupposedArg};
+use crate::cli::{GradeCommand, WhatIfScoreArg};
 
 pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
     match command {
@@ -14,36 +14,37 @@ pub async fn run(command: GradeCommand, session: &Session) -> Result<()> {
         GradeCommand::WhatIf { course, scores } => what_if(&course, &scores, session).await,
         GradeCommand::Show { assignment } => show(&assignment, session).await,
         GradeCommand::Fetch { assignment, into } => {
-            let files = one(&assignment, session).await?.grade.map(|grade| grade.feedback_files).unwrap_or_default();
+            let files =
+                fetch_one(&assignment, session).await?.grade.map(|grade| grade.feedback_files).unwrap_or_default();
             transfer::save_files(&files, &into, session).await
         }
     }
 }
 
 async fn list(course: &CourseArg, session: &Session) -> Result<()> {
-    let (grades, last) = all(course, session).await?;
+    let (grades, last_page) = fetch_all(course, session).await?;
     let value = json!({
         "grades": grades.iter().map(json::my_grade).collect::<Vec<_>>(),
-        "current_score": text::points(last.current_score), "current_possible": text::points(last.current_possible),
-        "groups": last.groups.iter().map(json::group).collect::<Vec<_>>(),
-        "group_totals": last.group_totals.iter().map(json::group_total).collect::<Vec<_>>(),
-        "total": json::total(last.total.as_ref()),
-        "policy": json::policy(&last.policy.clone().unwrap_or_default()), "late_days_left": last.late_days_left,
+        "current_score": text::points(last_page.current_score), "current_possible": text::points(last_page.current_possible),
+        "groups": last_page.groups.iter().map(json::group).collect::<Vec<_>>(),
+        "group_totals": last_page.group_totals.iter().map(json::group_total).collect::<Vec<_>>(),
+        "total": json::total(last_page.total.as_ref()),
+        "policy": json::policy(&last_page.policy.clone().unwrap_or_default()), "late_days_left": last_page.late_days_left,
     });
     session.show(value, || {
         let rows =
-            grades.iter().map(|row| vec![row.assignment_slug.clone(), row.title.clone(), score(row), standing(row)]);
+            grades.iter().map(|row| vec![row.assignment_slug.clone(), row.title.clone(), score(row), status(row)]);
         let mut lines =
             vec![text::table(&["assignment", "title", "score", "state"], rows, "This course has no assignments yet.")];
-        lines.extend(group_lines(&last.groups, &last.group_totals));
-        let late = last.policy.as_ref().and_then(|policy| policy.late);
-        lines.extend(lateness::cost(late, last.late_days_left).map(|cost| format!("Late: {cost}.")));
-        lines.push(total_line(&last.total.clone().unwrap_or_default()));
+        lines.extend(group_lines(&last_page.groups, &last_page.group_totals));
+        let late = last_page.policy.as_ref().and_then(|policy| policy.late);
+        lines.extend(lateness::describe_penalty(late, last_page.late_days_left).map(|cost| format!("Late: {cost}.")));
+        lines.push(total_line(&last_page.total.clone().unwrap_or_default()));
         lines.join("\n")
     })
 }
 
-/// A line for each group: what was kept of it.
+/// Formats a line for each assignment group, with the points that count and the group's weight.
 fn group_lines(groups: &[v1::AssignmentGroup], totals: &[v1::GroupTotal]) -> Vec<String> {
     let line = |(group, total): (&v1::AssignmentGroup, &v1::GroupTotal)| {
         let settings = group.settings.clone().unwrap_or_default();
@@ -59,48 +60,53 @@ fn group_lines(groups: &[v1::AssignmentGroup], totals: &[v1::GroupTotal]) -> Vec
 }
 
 fn total_line(total: &v1::CourseTotal) -> String {
-    let so_far = text::with_level(total.current, &total.current_level);
+    let current = text::percent_with_level(total.current, &total.current_level);
     if total.r#override.is_some() {
-        return format!("Final grade: {}.", text::with_level(total.r#override, &total.final_level));
+        return format!("Final grade: {}.", text::percent_with_level(total.r#override, &total.final_level));
     }
-    let end = text::with_level(total.r#final, &total.final_level);
-    format!("Current grade: {so_far}. Final grade: {end} if everything else gets 0.")
+    let final_grade = text::percent_with_level(total.r#final, &total.final_level);
+    format!("Current grade: {current}. Final grade: {final_grade} if everything else gets 0.")
 }
 
-async fn what_if(course: &CourseArg, scores: &[SupposedArg], session: &Session) -> Result<()> {
-    let (grades, last) = all(course, session).await?;
+async fn what_if(course: &CourseArg, scores: &[WhatIfScoreArg], session: &Session) -> Result<()> {
+    let (grades, last_page) = fetch_all(course, session).await?;
     if let Some(unknown) = scores.iter().find(|it| !grades.iter().any(|row| row.assignment_slug == it.assignment)) {
         let message = format!("{course} has no assignment {}", unknown.assignment);
         return Err(Error::refused(Code::NotFound, "NOT_FOUND", message));
     }
-    let supposed = scores.iter().map(|it| (it.assignment.clone(), it.score)).collect();
-    let policy = last.policy.clone().unwrap_or_default();
-    let then = what_if::calculate(&grades, &last.groups, &policy, &supposed);
-    let now = last.total.clone().unwrap_or_default();
+    let hypothetical = scores.iter().map(|it| (it.assignment.clone(), it.score)).collect();
+    let policy = last_page.policy.clone().unwrap_or_default();
+    let projected = what_if::calculate(&grades, &last_page.groups, &policy, &hypothetical);
+    let now = last_page.total.clone().unwrap_or_default();
     let value = json!({
-        "now": json::total(Some(&now)), "then": json::total(Some(&then.total)),
-        "group_totals": then.groups.iter().map(json::group_total).collect::<Vec<_>>(),
-        "dropped": grades.iter().zip(&then.dropped).filter(|(_, dropped)| **dropped)
+        "now": json::total(Some(&now)), "then": json::total(Some(&projected.total)),
+        "group_totals": projected.groups.iter().map(json::group_total).collect::<Vec<_>>(),
+        "dropped": grades.iter().zip(&projected.dropped).filter(|(_, dropped)| **dropped)
             .map(|(row, _)| row.assignment_slug.as_str()).collect::<Vec<_>>(),
     });
     session.show(value, || {
-        let with = |total: &v1::CourseTotal| text::with_level(total.current, &total.current_level);
-        let end = |it: &v1::CourseTotal| text::with_level(it.r#override.or(it.r#final), &it.final_level);
-        let mut lines = group_lines(&last.groups, &then.groups);
-        lines.push(format!("Your current grade would be {} instead of {}.", with(&then.total), with(&now)));
+        let current_grade = |total: &v1::CourseTotal| text::percent_with_level(total.current, &total.current_level);
+        let final_grade =
+            |it: &v1::CourseTotal| text::percent_with_level(it.r#override.or(it.r#final), &it.final_level);
+        let mut lines = group_lines(&last_page.groups, &projected.groups);
+        lines.push(format!(
+            "Your current grade would be {} instead of {}.",
+            current_grade(&projected.total),
+            current_grade(&now)
+        ));
         lines.push(format!(
             "Your final grade would be {} instead of {} if everything else gets 0.",
-            end(&then.total),
-            end(&now)
+            final_grade(&projected.total),
+            final_grade(&now)
         ));
         lines.join("\n")
     })
 }
 
 async fn show(assignment: &AssignmentRef, session: &Session) -> Result<()> {
-    let row = one(assignment, session).await?;
+    let row = fetch_one(assignment, session).await?;
     let comments = match &row.grade {
-        Some(grade) if grade.attempt > 0 => comments(assignment, grade.attempt, session).await?,
+        Some(grade) if grade.attempt > 0 => fetch_attempt(assignment, grade.attempt, session).await?,
         _ => v1::Submission::default(),
     };
     let mut value = json::my_grade(&row);
@@ -111,8 +117,8 @@ async fn show(assignment: &AssignmentRef, session: &Session) -> Result<()> {
     })
 }
 
-/// The graded attempt, with the comments on its lines.
-async fn comments(assignment: &AssignmentRef, attempt: u32, session: &Session) -> Result<v1::Submission> {
+/// Fetches the graded attempt, which includes the grader's line comments.
+async fn fetch_attempt(assignment: &AssignmentRef, attempt: u32, session: &Session) -> Result<v1::Submission> {
     let request = v1::GetSubmissionRequest {
         course: assignment.course.clone(),
         assignment: assignment.assignment.clone(),
@@ -122,11 +128,11 @@ async fn comments(assignment: &AssignmentRef, attempt: u32, session: &Session) -
     Ok(session.call(request).await?.submission.unwrap_or_default())
 }
 
-/// A grade for people.
+/// Formats a grade with its deductions, rubric scores and feedback.
 fn describe(row: &v1::MyGrade, assignment: &AssignmentRef) -> String {
     let grade = row.grade.clone().unwrap_or_default();
-    let mut lines = vec![format!("{}: {} ({})", text::clean(&row.title), score(row), standing(row))];
-    lines.extend(lateness::deducted(&grade));
+    let mut lines = vec![format!("{}: {} ({})", text::clean(&row.title), score(row), status(row))];
+    lines.extend(lateness::describe_deduction(&grade));
     lines.extend(rubric::describe_marks(&grade.marks, grade.adjustment));
     if !grade.feedback.is_empty() {
         lines.push(text::clean_body(&grade.feedback));
@@ -138,16 +144,16 @@ fn describe(row: &v1::MyGrade, assignment: &AssignmentRef) -> String {
     lines.join("\n")
 }
 
-async fn one(assignment: &AssignmentRef, session: &Session) -> Result<v1::MyGrade> {
-    let (grades, _) = all(&CourseArg::new(&assignment.course), session).await?;
+async fn fetch_one(assignment: &AssignmentRef, session: &Session) -> Result<v1::MyGrade> {
+    let (grades, _) = fetch_all(&CourseArg::new(&assignment.course), session).await?;
     grades.into_iter().find(|row| row.assignment_slug == assignment.assignment).ok_or_else(|| {
         let message = format!("{} has no assignment {}", assignment.course, assignment.assignment);
         Error::refused(Code::NotFound, "NOT_FOUND", message)
     })
 }
 
-/// Every row, and the last page for its totals.
-pub async fn all(course: &CourseArg, session: &Session) -> Result<(Vec<v1::MyGrade>, v1::ListMyGradesResponse)> {
+/// Fetches all of the user's grades in a course. Also returns the last page, which holds the totals.
+pub async fn fetch_all(course: &CourseArg, session: &Session) -> Result<(Vec<v1::MyGrade>, v1::ListMyGradesResponse)> {
     let mut grades = Vec::new();
     let mut page_token = String::new();
     loop {
@@ -166,7 +172,7 @@ fn score(row: &v1::MyGrade) -> String {
     format!("{got} / {}", text::points(row.points_possible))
 }
 
-fn standing(row: &v1::MyGrade) -> String {
+fn status(row: &v1::MyGrade) -> String {
     match (&row.grade, row.missing, row.late, row.state()) {
         _ if row.excused => "excused".into(),
         (Some(_), ..) if row.dropped => "graded, dropped".into(),
@@ -187,7 +193,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn both_percentages_have_their_letters() {
+    fn total_line_shows_letter_grades() {
         let total = v1::CourseTotal {
             current: Some(9_500),
             current_level: "A".into(),
@@ -195,12 +201,12 @@ mod tests {
             final_level: "F".into(),
             ..Default::default()
         };
-        let words = "Current grade: 95 % (A). Final grade: 47.5 % (F) if everything else gets 0.";
-        assert_eq!(total_line(&total), words);
+        let expected = "Current grade: 95 % (A). Final grade: 47.5 % (F) if everything else gets 0.";
+        assert_eq!(total_line(&total), expected);
     }
 
     #[test]
-    fn a_grade_says_what_lateness_took_off_it() {
+    fn grade_shows_late_deduction() {
         let grade = v1::Grade {
             score: 7 * POINT,
             entered_score: 9 * POINT,

@@ -1,4 +1,4 @@
-//! `mail …`: what the cluster sends mail about.
+//! The `mail` subcommands, which show and change the kinds of email that the user receives.
 
 use lectern_cli::{Result, Session, json};
 use lectern_proto::v1::{self, MailKind, MailSettings};
@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::cli::{MailCommand, MailKindArg};
 
-/// The kinds, with what each is about.
+/// Each kind of email, with its description.
 const KINDS: [(MailKind, &str); 3] = [
     (MailKind::Answer, "your question was answered"),
     (MailKind::Grade, "a grade is available"),
@@ -20,7 +20,7 @@ pub async fn run(command: MailCommand, session: &Session) -> Result<()> {
         MailCommand::Off { kind } => set(kind, true, session).await?,
     };
     let settings = settings.unwrap_or_default();
-    session.show(to_json(&settings), || in_words(&settings))
+    session.show(to_json(&settings), || format_settings(&settings))
 }
 
 async fn set(kind: Option<MailKindArg>, off: bool, session: &Session) -> Result<Option<MailSettings>> {
@@ -29,27 +29,29 @@ async fn set(kind: Option<MailKindArg>, off: bool, session: &Session) -> Result<
 }
 
 fn name(kind: MailKind) -> String {
-    json::name(kind.as_str_name(), "MAIL_KIND")
+    json::enum_name(kind.as_str_name(), "MAIL_KIND")
 }
 
 fn is_on(settings: &MailSettings, kind: MailKind) -> bool {
     settings.off().all(|off| off != kind)
 }
 
-fn to_json(it: &MailSettings) -> Value {
+fn to_json(settings: &MailSettings) -> Value {
     let kinds: serde_json::Map<String, Value> =
-        KINDS.iter().map(|(kind, _)| (name(*kind), is_on(it, *kind).into())).collect();
+        KINDS.iter().map(|(kind, _)| (name(*kind), is_on(settings, *kind).into())).collect();
     let or_null = |text: &str| if text.is_empty() { Value::Null } else { text.into() };
-    json!({"address": or_null(&it.address), "kinds": kinds, "sending": it.sending, "refusal": or_null(&it.refusal)})
+    json!({"address": or_null(&settings.address), "kinds": kinds, "sending": settings.sending, "refusal": or_null(&settings.refusal)})
 }
 
-fn in_words(it: &MailSettings) -> String {
+fn format_settings(settings: &MailSettings) -> String {
     let mut lines: Vec<String> = KINDS
         .iter()
-        .map(|(kind, about)| format!("{:7} {:3}  {about}", name(*kind), if is_on(it, *kind) { "on" } else { "off" }))
+        .map(|(kind, about)| {
+            format!("{:7} {:3}  {about}", name(*kind), if is_on(settings, *kind) { "on" } else { "off" })
+        })
         .collect();
-    lines.push(match (&*it.address, &*it.refusal) {
-        _ if !it.sending => "This server sends no mail.".into(),
+    lines.push(match (&*settings.address, &*settings.refusal) {
+        _ if !settings.sending => "This server sends no mail.".into(),
         ("", _) => "Your account has no mail address. An administrator can add it.".into(),
         (address, "") => format!("Mail goes to {address}."),
         (address, refusal) => {
@@ -67,15 +69,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_off_is_told_with_the_address() {
+    fn shows_disabled_kinds_and_address() {
         let off = vec![MailKind::Grade.into()];
         let mut settings =
             MailSettings { address: "ada@example.org".into(), off, sending: true, refusal: String::new() };
-        let said = in_words(&settings);
-        assert!(said.contains("answer  on ") && said.contains("grade   off"), "{said}");
-        assert!(said.ends_with("Mail goes to ada@example.org."), "{said}");
+        let output = format_settings(&settings);
+        assert!(output.contains("answer  on ") && output.contains("grade   off"), "{output}");
+        assert!(output.ends_with("Mail goes to ada@example.org."), "{output}");
         assert_eq!(to_json(&settings)["kinds"]["grade"], false);
         settings.sending = false;
-        assert!(in_words(&settings).ends_with("sends no mail."));
+        assert!(format_settings(&settings).ends_with("sends no mail."));
     }
 }

@@ -1,4 +1,4 @@
-//! The subcommands.
+//! Implements the subcommands. `run` dispatches each one to its module.
 
 mod assignment;
 mod check;
@@ -28,16 +28,17 @@ use lectern_tui_kit::guide;
 use crate::actions::SCOPES;
 use crate::cli::{Cli, Command, ExtensionCommand, MasteryCommand, ThreadCommand};
 
-/// Runs one subcommand. When it has reached the cluster, queued work is sent, too, whatever the answer was.
+/// Runs one subcommand. If it reached the cluster, also sends any work queued in the outbox, even if the subcommand
+/// failed.
 pub async fn run(command: Command, session: Session) -> Result<()> {
-    let done = perform(command, &session).await;
-    if !matches!(done, Err(Error::NotSignedIn { .. })) {
-        outbox::send_on_return(&session).await;
+    let result = dispatch(command, &session).await;
+    if !matches!(result, Err(Error::NotSignedIn { .. })) {
+        outbox::send_if_connected(&session).await;
     }
-    done
+    result
 }
 
-async fn perform(command: Command, session: &Session) -> Result<()> {
+async fn dispatch(command: Command, session: &Session) -> Result<()> {
     match command {
         Command::Shared(command) => shared::run(command, session).await,
         Command::Guide(command) => guide::run::<Cli>(&command, SCOPES),

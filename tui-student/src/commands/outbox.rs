@@ -1,21 +1,22 @@
-//! `outbox list`, `send`, `discard`, and what happens to queued work when the cluster answers again.
+//! The `outbox list`, `send` and `discard` subcommands, and automatic sending of queued work once the cluster is
+//! reachable.
 
 use lectern_cli::progress::Bar;
 use lectern_cli::table::{cut, keep, spare};
 use lectern_cli::{Error, Result, Session, format, json, output, submission, text, transfer};
-use lectern_client::outbox::{Outbox, Queued, is_away};
-use lectern_client::{HandIn, HandedIn, Link};
+use lectern_client::outbox::{Outbox, Queued, is_cluster_unavailable};
+use lectern_client::{Link, NewSubmission, SubmitOutcome};
 use serde_json::{Value, json};
 
 use crate::cli::OutboxCommand;
 
 pub async fn run(command: OutboxCommand, session: &Session) -> Result<()> {
-    let outbox = of(session);
+    let outbox = open(session);
     match command {
         OutboxCommand::List => list(&outbox, session),
         OutboxCommand::Send { id } => {
             let items = match id {
-                Some(id) => vec![outbox.hand_in_again(&outbox.find(&id)?)?],
+                Some(id) => vec![outbox.requeue(&outbox.find(&id)?)?],
                 None => outbox.list()?.into_iter().filter(|item| outbox.is_own(item)).collect(),
             };
             send(&outbox, &items, session).await
@@ -23,93 +24,96 @@ pub async fn run(command: OutboxCommand, session: &Session) -> Result<()> {
         OutboxCommand::Discard { id } => {
             let item = outbox.find(&id)?;
             outbox.discard(&item)?;
-            session.show(json!({ "discarded": id }), || format!("Deleted. {} was not submitted.", place(&item)))
+            session
+                .show(json!({ "discarded": id }), || format!("Deleted. {} was not submitted.", assignment_label(&item)))
         }
     }
 }
 
 /// Returns the outbox of the signed-in user.
-pub fn of(session: &Session) -> Outbox {
-    Outbox::of(session.profiles().dirs(), &session.owner())
+pub fn open(session: &Session) -> Outbox {
+    Outbox::new(session.profiles().dirs(), &session.owner())
 }
 
-/// Keeps work that could not be handed in; the error that says so.
-pub async fn queue(what: &HandIn, why: Error, session: &Session) -> Error {
-    match of(session).queue(what, &why).await {
+/// Queues work that couldn't be submitted, and returns the error to show the user.
+pub async fn queue(work: &NewSubmission, cause: Error, session: &Session) -> Error {
+    match open(session).queue(work, &cause).await {
         Ok(item) => Error::Queued {
             message: format!(
-                "NOT submitted: {why}\nYour work is queued on this machine as {}. Your next command submits it if the \
+                "NOT submitted: {cause}\nYour work is queued on this machine as {}. Your next command submits it if the \
                  server answers. The submission time is when the server gets it, not now.",
                 item.id
             ),
         },
-        // It could be neither handed in nor kept: what is wrong with the cluster is what matters, and that nothing is kept.
-        Err(problem) => {
-            output::note(&format!("warning: your work could not be queued either: {problem}"));
-            why
+        // Queueing failed too. Warn about that, but return the original error, which matters more.
+        Err(queue_error) => {
+            output::note(&format!("warning: your work could not be queued either: {queue_error}"));
+            cause
         }
     }
 }
 
-/// Sends what was queued before `what` for its assignment, so that it does not become the later attempt. Refusals are told and
-/// stay; an error says that the cluster is away. Comes back with `what` itself where that is queued.
-pub async fn send_earlier(what: &HandIn, session: &Session) -> Result<Option<Queued>> {
-    let outbox = of(session);
-    let same = outbox.again(what).await.unwrap_or_else(|error| {
+/// Sends queued work for the same assignment ahead of `work`, so that older work doesn't become the latest attempt.
+/// Returns the outbox item for `work` if it is already queued.
+///
+/// Refused items are reported and stay queued. Fails only if the cluster is unreachable.
+pub async fn send_earlier(work: &NewSubmission, session: &Session) -> Result<Option<Queued>> {
+    let outbox = open(session);
+    let already_queued = outbox.requeue_if_present(work).await.unwrap_or_else(|error| {
         output::note(&format!("warning: the queue can't be read, so queued work is not sent: {error}"));
         None
     });
-    for item in outbox.ahead_of(what, same.as_ref()) {
-        match outbox.send_in_turn(session.client(), &item, &|_| {}).await {
-            Err(error) if is_away(&error) => return Err(error),
-            sent => tell(&item, &sent, session),
+    for item in outbox.ahead_of(work, already_queued.as_ref()) {
+        match outbox.send_when_unlocked(session.client(), &item, &|_| {}).await {
+            Err(error) if is_cluster_unavailable(&error) => return Err(error),
+            sent => report_outcome(&item, &sent, session),
         }
     }
-    Ok(same)
+    Ok(already_queued)
 }
 
-/// Hands in what is queued already and is asked for once more.
-pub async fn submit(item: &Queued, session: &Session) -> Result<HandedIn> {
+/// Submits an outbox item with a progress bar. Used when the user submits work that is already queued.
+pub async fn submit(item: &Queued, session: &Session) -> Result<SubmitOutcome> {
     let bar = Bar::new("Reading", session.is_json());
-    let on_stage = transfer::shown_on(&bar, session.is_json());
-    let sent = of(session).send_in_turn(session.client(), item, &on_stage).await;
+    let on_stage = transfer::progress_callback(&bar, session.is_json());
+    let sent = open(session).send_when_unlocked(session.client(), item, &on_stage).await;
     bar.finish();
     sent?.ok_or_else(|| {
-        let place = place(item);
+        let label = assignment_label(item);
         Error::local_file(format!(
-            "another program is submitting the same work, or has submitted it; `submission list {place}` shows your \
+            "another program is submitting the same work, or has submitted it; `submission list {label}` shows your \
              submissions"
         ))
     })
 }
 
-/// After a command that reached the cluster: sends what waits for that.
-pub async fn send_on_return(session: &Session) {
+/// Sends queued work after a command has run, if the user is signed in and the command reached the cluster.
+pub async fn send_if_connected(session: &Session) {
     if !session.client().has_token() || !matches!(*session.client().link().borrow(), Link::Up { .. }) {
         return;
     }
-    let outbox = of(session);
-    // A damaged outbox is told of by `outbox list`; this command has done what it was asked for.
+    let outbox = open(session);
+    // Ignore a corrupt outbox, since the user's command has already finished. `outbox list` reports the error.
     for item in outbox.list().unwrap_or_default() {
-        if outbox.goes_by_itself(&item) {
+        if outbox.can_auto_send(&item) {
             let sent = outbox.send(session.client(), &item, &|_| {}).await;
-            tell(&item, &sent, session);
-            if sent.is_err_and(|error| is_away(&error)) {
+            report_outcome(&item, &sent, session);
+            if sent.is_err_and(|error| is_cluster_unavailable(&error)) {
                 return;
             }
         }
     }
 }
 
-/// Says beside a command's own output what became of an item.
-fn tell(item: &Queued, sent: &Result<Option<HandedIn>>, session: &Session) {
+/// Prints the outcome of sending an item as a note, separate from the command's output. Prints nothing in JSON mode.
+fn report_outcome(item: &Queued, sent: &Result<Option<SubmitOutcome>>, session: &Session) {
     if session.is_json() {
         return;
     }
     match sent {
         Ok(None) => {}
-        Ok(Some(handed_in)) => output::note(&sent_words(item, handed_in)),
-        Err(error) => output::note(&format!("{} is still queued and NOT submitted: {error}", place(item))),
+        Ok(Some(outcome)) => output::note(&sent_message(item, outcome)),
+        Err(error) => output::note(&format!("{} is still queued and NOT submitted: {error}", assignment_label(item))),
     }
 }
 
@@ -118,18 +122,19 @@ async fn send(outbox: &Outbox, items: &[Queued], session: &Session) -> Result<()
     let (mut sent, mut lines, mut failed) = (Vec::new(), Vec::new(), None);
     for item in items {
         match outbox.send(session.client(), item, &|_| {}).await {
-            Ok(Some(handed_in)) => {
-                lines.push(sent_words(item, &handed_in));
-                sent.push(sent_json(item, &handed_in));
-                if handed_in.submission.is_none() {
-                    failed = Some(Error::PastLockDate { message: format!("{} is NOT submitted", place(item)) });
+            Ok(Some(outcome)) => {
+                lines.push(sent_message(item, &outcome));
+                sent.push(sent_json(item, &outcome));
+                if outcome.submission.is_none() {
+                    failed =
+                        Some(Error::PastLockDate { message: format!("{} is NOT submitted", assignment_label(item)) });
                 }
             }
-            Ok(None) => lines.push(format!("Another program is submitting {}.", place(item))),
+            Ok(None) => lines.push(format!("Another program is submitting {}.", assignment_label(item))),
             Err(error) => {
-                let away = is_away(&error);
+                let unreachable = is_cluster_unavailable(&error);
                 failed = Some(error);
-                if away {
+                if unreachable {
                     break;
                 }
             }
@@ -146,9 +151,16 @@ fn list(outbox: &Outbox, session: &Session) -> Result<()> {
     let items = outbox.list()?;
     session.show(json::list("queued", items.iter().map(|item| item_json(item, outbox)).collect()), || {
         let rows = items.iter().map(|item| {
-            let what = if item.files.is_empty() { "text".into() } else { item.files.join(", ") };
-            let whose = if outbox.is_own(item) { "you".into() } else { item.owner.clone() };
-            vec![item.id.clone(), place(item), what, whose, text::time(item.queued_at_ms), standing(item, outbox)]
+            let contents = if item.files.is_empty() { "text".into() } else { item.files.join(", ") };
+            let owner = if outbox.is_own(item) { "you".into() } else { item.owner.clone() };
+            vec![
+                item.id.clone(),
+                assignment_label(item),
+                contents,
+                owner,
+                text::time(item.queued_at_ms),
+                status_text(item, outbox),
+            ]
         });
         let columns = [keep("id"), keep("assignment"), cut("what"), cut("whose"), spare("queued"), keep("state")];
         let table = text::table(&columns, rows, "Nothing is queued.");
@@ -156,10 +168,10 @@ fn list(outbox: &Outbox, session: &Session) -> Result<()> {
     })
 }
 
-fn standing(item: &Queued, outbox: &Outbox) -> String {
+fn status_text(item: &Queued, outbox: &Outbox) -> String {
     match &item.problem {
         Some(problem) => format!("NOT submitted: {}", text::clean(problem)),
-        None if outbox.goes_by_itself(item) => "NOT submitted: sent when the server answers".into(),
+        None if outbox.can_auto_send(item) => "NOT submitted: sent when the server answers".into(),
         None if outbox.is_own(item) => {
             "may be submitted already: check `submission list`, then send or discard it".into()
         }
@@ -167,37 +179,39 @@ fn standing(item: &Queued, outbox: &Outbox) -> String {
     }
 }
 
-fn place(item: &Queued) -> String {
+fn assignment_label(item: &Queued) -> String {
     format!("{}/{}", item.course, item.assignment)
 }
 
-fn sent_words(item: &Queued, handed_in: &HandedIn) -> String {
-    let place = place(item);
-    match (&handed_in.submission, &handed_in.extension_request) {
+fn sent_message(item: &Queued, outcome: &SubmitOutcome) -> String {
+    let label = assignment_label(item);
+    match (&outcome.submission, &outcome.extension_request) {
         (Some(submission), _) => {
             let (attempt, at) = (submission.attempt, text::time(submission.submitted_at_ms));
             let submitted = format!(
-                "Submitted {place} from the queue: attempt {attempt}, at {at}. To get its receipt: receipt save \
-                 {place} --attempt {attempt}"
+                "Submitted {label} from the queue: attempt {attempt}, at {at}. To get its receipt: receipt save \
+                 {label} --attempt {attempt}"
             );
-            match handed_in.counted.filter(|counted| counted.attempt != attempt) {
-                Some(counted) => format!("{submitted}\n{}", submission::another_counts(submission, &counted)),
+            match outcome.counted.filter(|counted| counted.attempt != attempt) {
+                Some(counted) => {
+                    format!("{submitted}\n{}", submission::explain_still_counts_with_hint(submission, &counted))
+                }
                 None => submitted,
             }
         }
         (None, request) => format!(
-            "{place} from the queue arrived after the assignment closed. It is NOT submitted. It is kept as late-work \
+            "{label} from the queue arrived after the assignment closed. It is NOT submitted. It is kept as late-work \
              request {}.",
             request.as_ref().map(|request| text::clean(&request.request_id)).unwrap_or_default()
         ),
     }
 }
 
-fn sent_json(item: &Queued, handed_in: &HandedIn) -> Value {
+fn sent_json(item: &Queued, outcome: &SubmitOutcome) -> Value {
     json!({
-        "id": item.id, "submission": handed_in.submission.as_ref().map(json::submission),
-        "counted": json::counted(handed_in.counted.as_ref()),
-        "extension_request": handed_in.extension_request.as_ref().map(json::extension_request),
+        "id": item.id, "submission": outcome.submission.as_ref().map(json::submission),
+        "counted": json::counted(outcome.counted.as_ref()),
+        "extension_request": outcome.extension_request.as_ref().map(json::extension_request),
     })
 }
 
@@ -205,6 +219,6 @@ fn item_json(item: &Queued, outbox: &Outbox) -> Value {
     json!({
         "id": item.id, "course": item.course, "assignment": item.assignment, "files": item.files, "text": item.text,
         "comment": item.comment, "directory": item.directory, "queued_at": format::rfc3339(item.queued_at_ms),
-        "submitted": false, "problem": item.problem, "whose": item.owner, "goes_by_itself": outbox.goes_by_itself(item),
+        "submitted": false, "problem": item.problem, "whose": item.owner, "goes_by_itself": outbox.can_auto_send(item),
     })
 }

@@ -1,16 +1,16 @@
-//! `own-data DIR`: everything that the cluster holds of the person who asks, as files.
+//! `own-data DIR`: exports everything that the cluster stores about the signed-in user as files.
 
 use std::collections::BTreeMap;
 
 use lectern_cli::args::{AssignmentRef, CourseArg};
-use lectern_cli::mirror_dir::{self, Content, MirrorDir, Wanted};
+use lectern_cli::mirror_dir::{self, Content, MirrorDir, MirrorFile};
 use lectern_cli::{Result, Session, check, json, pages, practice, quiz, quiz_json, safe_filename, ssh};
 use lectern_proto::v1::{self, own_field};
 use serde_json::{Value, json};
 
 use crate::cli::OwnDataArgs;
 
-/// The feature level at which ssh keys begin. Older servers cannot be asked for them.
+/// The feature level that introduced ssh keys. Older servers can't list them.
 const SSH_KEYS_LEVEL: u32 = 9;
 
 pub async fn run(args: OwnDataArgs, session: &Session) -> Result<()> {
@@ -24,22 +24,22 @@ pub async fn run(args: OwnDataArgs, session: &Session) -> Result<()> {
     let keys = if has_keys { ssh::keys(session).await? } else { Vec::new() };
     let keys: Value = keys.iter().map(ssh::key_json).collect();
     let account = json!({"account": json::user(&me), "tokens": names, "ssh_keys": keys});
-    let mut files = vec![document("account.json", &account)];
+    let mut files = vec![json_file("account.json", &account)];
     for left in [false, true] {
         let request = |page_token| v1::ListCoursesRequest { left, page_token, ..Default::default() };
         for course in &pages::all(session, request).await? {
-            files.extend(of_course(course, &me, session).await?);
+            files.extend(course_files(course, &me, session).await?);
         }
     }
     add_records(&mut files, session).await?;
     let mut folder = MirrorDir::open(&args.dir, &format!("what is known of {}", me.username))?;
-    let done = folder.hold(files, args.force, session).await?;
+    let done = folder.sync(files, args.force, session).await?;
     let value = json!({"username": me.username, "files": mirror_dir::to_json(&args.dir, &done)});
-    session.show(value, || mirror_dir::in_words(&args.dir, &done))
+    session.show(value, || mirror_dir::describe(&args.dir, &done))
 }
 
 /// Adds `records.json` for the account and each course, and the files that only those records name.
-async fn add_records(files: &mut Vec<Wanted>, session: &Session) -> Result<()> {
+async fn add_records(files: &mut Vec<MirrorFile>, session: &Session) -> Result<()> {
     let records = match pages::all(session, |page_token| v1::ListOwnRecordsRequest { page_token }).await {
         Ok(records) => records,
         Err(error) if error.is_refused_for("UNIMPLEMENTED") => {
@@ -60,11 +60,13 @@ async fn add_records(files: &mut Vec<Wanted>, session: &Session) -> Result<()> {
     for record in &records {
         // A deleted course has no folder, because another course may have its name now.
         let in_course = !record.course_slug.is_empty() && !record.course_deleted;
-        let folder = if in_course { format!("{}/", safe_filename::part(&record.course_slug)) } else { String::new() };
+        let folder =
+            if in_course { format!("{}/", safe_filename::component(&record.course_slug)) } else { String::new() };
         let mut saved = Vec::new();
         for file in &record.files {
             let path = paths.entry(file.file_id.clone()).or_insert_with(|| {
-                let wanted = stored(&format!("{folder}other_files/{}", safe_filename::part(&file.file_id)), file);
+                let wanted =
+                    stored_file(&format!("{folder}other_files/{}", safe_filename::component(&file.file_id)), file);
                 let path = wanted.path.clone();
                 files.push(wanted);
                 path
@@ -73,7 +75,7 @@ async fn add_records(files: &mut Vec<Wanted>, session: &Session) -> Result<()> {
         }
         documents.entry(format!("{folder}records.json")).or_default().push(record_json(record, &saved));
     }
-    files.extend(documents.into_iter().map(|(path, records)| document(&path, &records.into())));
+    files.extend(documents.into_iter().map(|(path, records)| json_file(&path, &records.into())));
     Ok(())
 }
 
@@ -104,41 +106,44 @@ fn record_json(record: &v1::OwnRecord, saved: &[String]) -> Value {
     value
 }
 
-fn document(path: &str, value: &Value) -> Wanted {
+fn json_file(path: &str, value: &Value) -> MirrorFile {
     let text = format!("{value:#}\n");
-    Wanted { path: path.into(), content: Content::Bytes(text.into_bytes()) }
+    MirrorFile { path: path.into(), content: Content::Bytes(text.into_bytes()) }
 }
 
-async fn of_course(course: &v1::Course, me: &v1::User, session: &Session) -> Result<Vec<Wanted>> {
-    let below = safe_filename::part(&course.slug);
-    let place = |path: &str| format!("{below}/{path}");
+async fn course_files(course: &v1::Course, me: &v1::User, session: &Session) -> Result<Vec<MirrorFile>> {
+    let dir = safe_filename::component(&course.slug);
+    let in_course_dir = |path: &str| format!("{dir}/{path}");
     let threads = threads(course, me, session).await?;
-    let mut files =
-        vec![document(&place("course.json"), &json::course(course)), document(&place("questions.json"), &threads)];
+    let mut files = vec![
+        json_file(&in_course_dir("course.json"), &json::course(course)),
+        json_file(&in_course_dir("questions.json"), &threads),
+    ];
     if course.my_type() != v1::EnrollmentType::Student {
         return Ok(files);
     }
     let name = CourseArg::new(&course.slug);
-    let (grades, _) = super::grade::all(&name, session).await?;
-    files.push(document(&place("grades.json"), &grades.iter().map(json::my_grade).collect()));
+    let (grades, _) = super::grade::fetch_all(&name, session).await?;
+    files.push(json_file(&in_course_dir("grades.json"), &grades.iter().map(json::my_grade).collect()));
     let topics = practice::mastery(&name, "", session).await?;
-    files.push(document(&place("mastery.json"), &topics.iter().map(practice::topic_value).collect()));
+    files.push(json_file(&in_course_dir("mastery.json"), &topics.iter().map(practice::topic_json).collect()));
     for row in &grades {
         let name = AssignmentRef { course: course.slug.clone(), assignment: row.assignment_slug.clone() };
-        let below = place(&safe_filename::part(&row.assignment_slug));
-        files.extend(of_assignment(&name, &below, session).await?);
-        let given = row.grade.iter().flat_map(|grade| &grade.feedback_files);
-        files.extend(given.map(|file| stored(&format!("{below}/feedback"), file)));
+        let dir = in_course_dir(&safe_filename::component(&row.assignment_slug));
+        files.extend(assignment_files(&name, &dir, session).await?);
+        let feedback_files = row.grade.iter().flat_map(|grade| &grade.feedback_files);
+        files.extend(feedback_files.map(|file| stored_file(&format!("{dir}/feedback"), file)));
     }
     Ok(files)
 }
 
-fn stored(below: &str, file: &v1::FileRef) -> Wanted {
-    Wanted { path: format!("{below}/{}", safe_filename::path(&file.name)), content: Content::Stored(file.clone()) }
+fn stored_file(dir: &str, file: &v1::FileRef) -> MirrorFile {
+    MirrorFile { path: format!("{dir}/{}", safe_filename::path(&file.name)), content: Content::Stored(file.clone()) }
 }
 
-/// Attempts with their files, kept drafts, requests for more time, and answers in quizzes.
-async fn of_assignment(name: &AssignmentRef, below: &str, session: &Session) -> Result<Vec<Wanted>> {
+/// Returns the files to export for an assignment: attempts, check results, the draft, late-work requests and quiz
+/// attempts.
+async fn assignment_files(name: &AssignmentRef, dir: &str, session: &Session) -> Result<Vec<MirrorFile>> {
     let (course, assignment) = (name.course.clone(), name.assignment.clone());
     let attempts: Vec<v1::Submission> = pages::all(session, |page_token| v1::ListAttemptsRequest {
         course: course.clone(),
@@ -149,12 +154,14 @@ async fn of_assignment(name: &AssignmentRef, below: &str, session: &Session) -> 
     .await?;
     let mut files = Vec::new();
     for attempt in &attempts {
-        let own = format!("{below}/attempt-{}", attempt.attempt);
-        files.push(document(&format!("{own}.json"), &json::submission(attempt)));
-        files.extend(attempt.files.iter().map(|file| stored(&own, file)));
+        let attempt_dir = format!("{dir}/attempt-{}", attempt.attempt);
+        files.push(json_file(&format!("{attempt_dir}.json"), &json::submission(attempt)));
+        files.extend(attempt.files.iter().map(|file| stored_file(&attempt_dir, file)));
         match check::get(name, "", attempt.attempt, session).await {
             Ok(found) => {
-                files.extend(found.iter().map(|it| document(&format!("{own}-check.json"), &check::to_json(it))));
+                files.extend(
+                    found.iter().map(|it| json_file(&format!("{attempt_dir}-check.json"), &check::to_json(it))),
+                );
             }
             // Older servers have no results, or hide them from students who have left the course.
             Err(error) if error.is_refused_for("NOT_FOUND") || error.is_refused_for("UNIMPLEMENTED") => {}
@@ -164,7 +171,7 @@ async fn of_assignment(name: &AssignmentRef, below: &str, session: &Session) -> 
     let draft = v1::GetDraftRequest { course: course.clone(), assignment: assignment.clone(), revision: 0, own: false };
     match session.call(draft).await {
         Ok(answer) => {
-            files.extend(answer.draft.iter().map(|it| document(&format!("{below}/draft.json"), &json::draft(it))));
+            files.extend(answer.draft.iter().map(|it| json_file(&format!("{dir}/draft.json"), &json::draft(it))));
         }
         Err(error) if error.is_refused_for("NOT_FOUND") || error.is_refused_for("UNIMPLEMENTED") => {}
         Err(error) => return Err(error),
@@ -177,23 +184,23 @@ async fn of_assignment(name: &AssignmentRef, below: &str, session: &Session) -> 
     })
     .await?;
     for request in &requests {
-        let own = format!("{below}/extension-{}", request.request_id);
-        files.push(document(&format!("{own}.json"), &json::extension_request(request)));
-        files.extend(request.files.iter().map(|file| stored(&own, file)));
+        let attempt_dir = format!("{dir}/extension-{}", request.request_id);
+        files.push(json_file(&format!("{attempt_dir}.json"), &json::extension_request(request)));
+        files.extend(request.files.iter().map(|file| stored_file(&attempt_dir, file)));
     }
-    let taken = match session.call(v1::GetQuizRequest { course, assignment }).await {
+    let quiz_attempts = match session.call(v1::GetQuizRequest { course, assignment }).await {
         Ok(found) => found.attempts.len(),
         Err(error) if matches!(error.reason(), "NOT_FOUND" | "WRONG_TYPE") => 0,
         Err(error) => return Err(error),
     };
-    for number in (1..).take(taken) {
+    for number in (1..).take(quiz_attempts) {
         let (attempt, _) = quiz::attempt(name, number, "", session).await?;
-        files.push(document(&format!("{below}/quiz-attempt-{number}.json"), &quiz_json::attempt(&attempt)));
+        files.push(json_file(&format!("{dir}/quiz-attempt-{number}.json"), &quiz_json::attempt(&attempt)));
     }
     Ok(files)
 }
 
-/// The person's own questions, and their own words in those of others.
+/// Returns the threads that the user started, in full, and the user's messages in other threads.
 async fn threads(course: &v1::Course, me: &v1::User, session: &Session) -> Result<Value> {
     let threads: Vec<v1::Thread> = pages::all(session, |page_token| v1::ListThreadsRequest {
         course: course.slug.clone(),
@@ -212,11 +219,14 @@ async fn threads(course: &v1::Course, me: &v1::User, session: &Session) -> Resul
             ..Default::default()
         })
         .await?;
-        let asked = is_mine(thread.author.as_ref());
-        let words: Vec<Value> =
-            messages.iter().filter(|message| asked || is_mine(message.author.as_ref())).map(json::message).collect();
-        if !words.is_empty() {
-            own.push(json!({"thread": json::thread(&thread), "messages": words}));
+        let is_author = is_mine(thread.author.as_ref());
+        let exported: Vec<Value> = messages
+            .iter()
+            .filter(|message| is_author || is_mine(message.author.as_ref()))
+            .map(json::message)
+            .collect();
+        if !exported.is_empty() {
+            own.push(json!({"thread": json::thread(&thread), "messages": exported}));
         }
     }
     Ok(own.into())

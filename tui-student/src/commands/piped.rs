@@ -1,36 +1,36 @@
-//! Work that `submit` reads from standard input: a text, one file, or a folder as an archive.
+//! Reads the work for `submit` from standard input. The input can be text, a single file, or an archive of a folder.
 
 use std::fs::{self, File};
 use std::io::{self, IsTerminal as _, Read as _};
 use std::path::{Path, PathBuf};
 
 use lectern_cli::args::AssignmentRef;
-use lectern_cli::assignment::{accepted, accepts, is_taken};
+use lectern_cli::assignment::{accepted, accepts, accepts_file};
 use lectern_cli::scratch::Scratch;
-use lectern_cli::{Error, Result, guest, packed, tar, text};
+use lectern_cli::{Error, Result, guest, tar, text, zip_file};
 use lectern_client::LocalFile;
 use lectern_proto::MAX_FILE_BYTES;
 use lectern_proto::v1::{AssignmentSettings, SubmissionType};
 
-/// The name of the input in errors.
+/// How error messages refer to the input.
 const INPUT: &str = "standard input";
-/// Files by which a zip file is a document: of Microsoft Office, of `LibreOffice`.
-const DOCUMENT_MARKS: [&str; 2] = ["[Content_Types].xml", "mimetype"];
+/// A zip file that contains one of these files is a Microsoft Office or `LibreOffice` document.
+const DOCUMENT_MARKERS: [&str; 2] = ["[Content_Types].xml", "mimetype"];
 
-/// Standard input, read to its end.
+/// A copy of standard input in a temporary file.
 pub struct Piped {
     scratch: Scratch,
     path: PathBuf,
 }
 
-/// The work that the input is.
+/// The kind of work found on standard input.
 #[derive(Debug)]
 pub enum Content {
     /// The text of the submission.
     Text(String),
-    /// One file.
+    /// A single file.
     File(LocalFile),
-    /// The folder into which it was unpacked.
+    /// An archive, unpacked into this folder.
     Folder(PathBuf),
 }
 
@@ -55,7 +55,8 @@ impl Piped {
         }
     }
 
-    /// Decides what the input is. With a `name` it is one file; otherwise its content and the assignment decide.
+    /// Classifies the input. If `name` is given, the input is a single file with that name. Otherwise, the result
+    /// depends on the content and on the submission types that the assignment accepts.
     pub fn content(&self, name: Option<&str>, slug: &str, settings: &AssignmentSettings) -> Result<Content> {
         if let Some(name) = name {
             return Ok(Content::File(LocalFile::named(&self.path, name)));
@@ -68,28 +69,32 @@ impl Piped {
         };
         let bytes = fs::read(&self.path).map_err(|error| Error::io(INPUT, error))?;
         let is_zip = bytes.starts_with(b"PK\x03\x04");
-        if is_zip || tar::is_one(&self.path) {
+        if is_zip || tar::is_tar(&self.path) {
             let folder = self.scratch.path().join("folder");
             fs::create_dir(&folder).map_err(|error| Error::io(&folder, error))?;
             if is_zip {
-                packed::unpack(&self.path, &folder, true).map(drop)
+                zip_file::unpack(&self.path, &folder, true).map(drop)
             } else {
                 tar::unpack(&self.path, &folder)
             }?;
-            let takes_it = accepts(settings, &[SubmissionType::Directory, SubmissionType::Files]);
-            return if takes_it && !is_document(&folder) { Ok(Content::Folder(folder)) } else { Err(needs_name()) };
+            let accepts_folder = accepts(settings, &[SubmissionType::Directory, SubmissionType::Files]);
+            return if accepts_folder && !is_document(&folder) {
+                Ok(Content::Folder(folder))
+            } else {
+                Err(needs_name())
+            };
         }
         let name = if bytes.starts_with(b"%PDF-") {
             format!("{slug}.pdf")
         } else {
             match String::from_utf8(bytes).ok().filter(|text| !text.contains('\0')) {
                 Some(text) if accepts(settings, &[SubmissionType::Text]) => return Ok(Content::Text(text)),
-                // A program's tests look for it by its name, so only prose gets a name of ours.
+                // Tests look up source files by name, so only make up a name if the assignment allows `.txt` files.
                 Some(_) if settings.allowed_extensions.iter().any(|ending| ending == "txt") => format!("{slug}.txt"),
                 _ => return Err(needs_name()),
             }
         };
-        if accepts(settings, &[SubmissionType::Files]) && is_taken(&name, settings) {
+        if accepts(settings, &[SubmissionType::Files]) && accepts_file(&name, settings) {
             return Ok(Content::File(LocalFile::named(&self.path, &name)));
         }
         Err(needs_name())
@@ -97,20 +102,20 @@ impl Piped {
 }
 
 fn is_document(folder: &Path) -> bool {
-    DOCUMENT_MARKS.iter().any(|mark| folder.join(mark).exists())
+    DOCUMENT_MARKERS.iter().any(|mark| folder.join(mark).exists())
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn content(bytes: &[u8], kind: SubmissionType, endings: &[&str]) -> String {
+    fn content(bytes: &[u8], kind: SubmissionType, extensions: &[&str]) -> String {
         let scratch = Scratch::new().unwrap();
         let path = scratch.path().join("input");
         fs::write(&path, bytes).unwrap();
         let settings = AssignmentSettings {
             submission_types: vec![kind.into()],
-            allowed_extensions: endings.iter().map(|&ending| ending.into()).collect(),
+            allowed_extensions: extensions.iter().map(|&ending| ending.into()).collect(),
             ..AssignmentSettings::default()
         };
         match (Piped { scratch, path }).content(None, "hw1", &settings) {
@@ -122,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn input_without_a_name_is_what_the_assignment_accepts() {
+    fn unnamed_input_uses_accepted_submission_type() {
         use SubmissionType::{Files, Text};
         assert_eq!(content(b"An essay.", Text, &[]), "An essay.");
         assert_eq!(content(b"An essay.", Files, &["txt"]), "hw1.txt");

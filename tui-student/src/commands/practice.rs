@@ -1,4 +1,4 @@
-//! `practice …`.
+//! The `practice` subcommands, which fetch and answer practice questions.
 
 use lectern_cli::{Error, Result, Session, practice, quiz};
 use lectern_client::Code;
@@ -9,23 +9,23 @@ use crate::cli::PracticeCommand;
 pub async fn run(command: PracticeCommand, session: &Session) -> Result<()> {
     match command {
         PracticeCommand::Next { course, topic } => {
-            let asked = ask(&course.to_string(), topic, session).await?;
-            session.show(practice::question_value(&asked), || practice::describe_question(&course.to_string(), &asked))
+            let asked = fetch_question(&course.to_string(), topic, session).await?;
+            session.show(practice::question_json(&asked), || practice::describe_question(&course.to_string(), &asked))
         }
         PracticeCommand::Answer { course, number, answer } => {
-            give(&course.to_string(), number, &answer.join(" "), session).await
+            submit_answer(&course.to_string(), number, &answer.join(" "), session).await
         }
     }
 }
 
-async fn ask(course: &str, topic: String, session: &Session) -> Result<v1::PracticeQuestion> {
+async fn fetch_question(course: &str, topic: String, session: &Session) -> Result<v1::PracticeQuestion> {
     let request = v1::PractiseRequest { course: course.into(), topic };
     Ok(session.call(request).await?.question.unwrap_or_default())
 }
 
-async fn give(course: &str, number: u32, typed: &str, session: &Session) -> Result<()> {
-    // The one that waits: it says how the answer is to be read.
-    let asked = ask(course, String::new(), session).await?;
+async fn submit_answer(course: &str, number: u32, typed: &str, session: &Session) -> Result<()> {
+    // Fetch the pending question first, because its kind determines how the answer is parsed.
+    let asked = fetch_question(course, String::new(), session).await?;
     if asked.number != number {
         let message = format!("question {number} is not the current question; answer question {}", asked.number);
         return Err(Error::refused(Code::FailedPrecondition, "WRONG_STATE", message));
@@ -35,5 +35,5 @@ async fn give(course: &str, number: u32, typed: &str, session: &Session) -> Resu
     let request = v1::AnswerPracticeRequest { course: course.into(), number, answer: Some(answer) };
     let answered = session.call(request).await?;
     session
-        .show(practice::answer_value(&answered), || practice::describe_answer(&answered, &question.options).join("\n"))
+        .show(practice::answer_json(&answered), || practice::describe_answer(&answered, &question.options).join("\n"))
 }

@@ -1,4 +1,4 @@
-//! `quiz …`: taking a quiz, one answer a command.
+//! The `quiz` subcommands, which take a quiz from the command line, one answer per command.
 
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::{Error, Result, Session, input, json, output, quiz, quiz_json, text};
@@ -28,26 +28,26 @@ pub async fn run(command: QuizCommand, session: &Session) -> Result<()> {
 }
 
 async fn start(quiz: &AssignmentRef, code: Option<String>, session: &Session) -> Result<()> {
-    let access_code = code.as_deref().map(input::words).transpose()?.unwrap_or_default().trim().to_owned();
+    let access_code = code.as_deref().map(input::text_or_stdin).transpose()?.unwrap_or_default().trim().to_owned();
     let request =
         v1::StartQuizAttemptRequest { course: quiz.course.clone(), assignment: quiz.assignment.clone(), access_code };
-    let begun = session.call(request).await?;
+    let started = session.call(request).await?;
     let value = json!({
-        "attempt": begun.attempt, "resumed": begun.resumed, "ends_at": json::time(begun.ends_at_ms),
-        "now": json::time(Some(begun.now_ms)),
+        "attempt": started.attempt, "resumed": started.resumed, "ends_at": json::time(started.ends_at_ms),
+        "now": json::time(Some(started.now_ms)),
     });
     session.show(value, || {
-        let how = if begun.resumed { "continues" } else { "has started" };
-        let ends = begun.ends_at_ms.map_or_else(
+        let how = if started.resumed { "continues" } else { "has started" };
+        let ends = started.ends_at_ms.map_or_else(
             || "it has no time limit".into(),
-            |end| format!("it ends at {}, {}", text::time_to_the_second(end), text::distance(end, begun.now_ms)),
+            |end| format!("it ends at {}, {}", text::time_to_the_second(end), text::relative_time(end, started.now_ms)),
         );
-        format!("Attempt {} at {quiz} {how}; {ends}.\nTo see the questions: quiz attempt {quiz}", begun.attempt)
+        format!("Attempt {} at {quiz} {how}; {ends}.\nTo see the questions: quiz attempt {quiz}", started.attempt)
     })
 }
 
-/// The attempt that is under way.
-async fn under_way(quiz: &AssignmentRef, session: &Session) -> Result<v1::QuizAttempt> {
+/// Returns the attempt in progress, or an error if there is none.
+async fn current_attempt(quiz: &AssignmentRef, session: &Session) -> Result<v1::QuizAttempt> {
     let (latest, _) = quiz::attempt(quiz, 0, "", session).await?;
     if latest.state() == v1::QuizAttemptState::InProgress {
         return Ok(latest);
@@ -57,13 +57,13 @@ async fn under_way(quiz: &AssignmentRef, session: &Session) -> Result<v1::QuizAt
 }
 
 async fn save(quiz: &AssignmentRef, number: u32, typed: &str, base: Option<u64>, session: &Session) -> Result<()> {
-    let attempt = under_way(quiz, session).await?;
+    let attempt = current_attempt(quiz, session).await?;
     let Some(question) = attempt.questions.iter().find(|question| question.number == number) else {
         let message = format!("attempt {} at {quiz} has no question {number}", attempt.attempt);
         return Err(Error::refused(Code::NotFound, "NOT_FOUND", message));
     };
     let answer = quiz::parse_answer(question.kind(), typed).map_err(Error::usage)?;
-    if let Some(remark) = quiz::no_number(question.kind(), typed) {
+    if let Some(remark) = quiz::non_numeric_warning(question.kind(), typed) {
         output::note(remark);
     }
     let request = v1::SaveAnswerRequest {
@@ -83,7 +83,7 @@ async fn save(quiz: &AssignmentRef, number: u32, typed: &str, base: Option<u64>,
 }
 
 async fn finish(quiz: &AssignmentRef, yes: bool, session: &Session) -> Result<()> {
-    let attempt = under_way(quiz, session).await?;
+    let attempt = current_attempt(quiz, session).await?;
     let question = format!(
         "Submit attempt {} at {quiz}? You answered {} of {} questions. You can't change it afterwards.",
         attempt.attempt, attempt.questions_answered, attempt.questions_total
@@ -97,5 +97,5 @@ async fn finish(quiz: &AssignmentRef, yes: bool, session: &Session) -> Result<()
         attempt: attempt.attempt,
     };
     let done = session.call(request).await?.attempt.unwrap_or_default();
-    session.show(quiz_json::attempt(&done), || quiz::standing(&done, text::now_ms()))
+    session.show(quiz_json::attempt(&done), || quiz::attempt_status(&done, text::now_ms()))
 }

@@ -1,4 +1,4 @@
-//! `receipt list`, `show`, `save`, `verify`, `keys`.
+//! The `receipt` subcommands: `list`, `show`, `save`, `verify` and `keys`.
 
 use lectern_cli::{Result, Session, receipt, transfer};
 
@@ -7,14 +7,14 @@ use crate::cli::ReceiptCommand;
 pub async fn run(command: ReceiptCommand, session: &Session) -> Result<()> {
     let (dirs, profile) = (session.profiles().dirs(), &session.identity().profile);
     match command {
-        ReceiptCommand::List => receipt::list(&lectern_client::receipt::kept(dirs, profile)?, session),
+        ReceiptCommand::List => receipt::list(&lectern_client::receipt::list_saved(dirs, profile)?, session),
         ReceiptCommand::Shared(command) => receipt::run(command, session).await,
         ReceiptCommand::Save { assignment, attempt, output, force } => {
-            let place = transfer::output_place(output.as_deref(), force)?;
-            let kept = receipt::of_attempt(&assignment.course, &assignment.assignment, attempt, session);
+            let destination = transfer::output_destination(output.as_deref(), force)?;
+            let kept = receipt::save_for_attempt(&assignment.course, &assignment.assignment, attempt, session);
             let (signed, path) = kept.await?;
-            if let Some(place) = place {
-                place.write(signed.text.as_bytes(), force.force)?;
+            if let Some(destination) = destination {
+                destination.write(signed.text.as_bytes(), force.force)?;
             }
             let mut value = receipt::to_json(&signed);
             value["path"] = path.display().to_string().into();
@@ -22,7 +22,7 @@ pub async fn run(command: ReceiptCommand, session: &Session) -> Result<()> {
         }
         ReceiptCommand::Verify(args) => {
             let signed = receipt::verify(&args, session)?;
-            session.show(receipt::to_json(&signed), || receipt::words(&signed))
+            session.show(receipt::to_json(&signed), || receipt::describe(&signed))
         }
     }
 }

@@ -1,4 +1,4 @@
-//! `regrade request`, `regrade list`.
+//! The `regrade request` and `regrade list` subcommands.
 
 use lectern_cli::{Result, Session, regrade};
 use lectern_proto::v1;

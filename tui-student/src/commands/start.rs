@@ -1,6 +1,6 @@
-//! `start`: a folder to work in, with what the assignment gives.
+//! The `start` subcommand, which creates a working folder with the assignment's starter files.
 
-use lectern_cli::starter::{self, Begun};
+use lectern_cli::starter::{self, StarterDownloads};
 use lectern_cli::{Result, Session, assignment, text, transfer};
 use lectern_client::Saved;
 use lectern_proto::v1::{self, SubmissionType};
@@ -13,26 +13,26 @@ pub async fn run(args: StartArgs, session: &Session) -> Result<()> {
     let found = assignment::get(&args.assignment, session).await?;
     let folder = args.dir.unwrap_or_else(|| transfer::local_name(&found.slug));
     let begun = starter::begin(&folder, &args.assignment, &found, args.force, session).await?;
-    let Begun { wanted, saved, unpacked } = &begun;
+    let StarterDownloads { downloads, saved, unpacked } = &begun;
     let value = json!({
         "folder": folder.display().to_string(), "assignment": args.assignment.to_string(),
-        "files": wanted.iter().zip(saved).map(|(wanted, saved)| wanted.json(*saved)).collect::<Vec<_>>(),
+        "files": downloads.iter().zip(saved).map(|(wanted, saved)| wanted.json(*saved)).collect::<Vec<_>>(),
         "unpacked": unpacked.iter().map(|file| &file.name).collect::<Vec<_>>(),
     });
     session.show(value, || {
         let saved = saved.iter().filter(|saved| **saved == Saved::Written).count();
-        let new = saved + unpacked.iter().filter(|file| !file.kept).count();
+        let new = saved + unpacked.iter().filter(|file| !file.kept_existing).count();
         format!(
             "{} is your folder for {}. {} saved. {}",
             folder.display(),
             args.assignment,
             text::count(new, "starter file was", "starter files were"),
-            how_to_hand_in(&found.settings.unwrap_or_default())
+            submit_hint(&found.settings.unwrap_or_default())
         )
     })
 }
 
-fn how_to_hand_in(settings: &v1::AssignmentSettings) -> &'static str {
+fn submit_hint(settings: &v1::AssignmentSettings) -> &'static str {
     let takes = |kind| words::accepts(settings, &[kind]);
     if takes(SubmissionType::Directory) {
         "To submit the folder, run `lectern-student submit` in it."
@@ -50,14 +50,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_promised_is_what_the_assignment_takes() {
-        let told = |kinds: &[SubmissionType]| {
+    fn hint_matches_accepted_submission_types() {
+        let hint = |kinds: &[SubmissionType]| {
             let submission_types = kinds.iter().map(|kind| (*kind).into()).collect();
-            how_to_hand_in(&v1::AssignmentSettings { submission_types, ..Default::default() })
+            submit_hint(&v1::AssignmentSettings { submission_types, ..Default::default() })
         };
-        assert!(told(&[SubmissionType::Text, SubmissionType::Directory]).contains("To submit the folder"));
-        assert!(told(&[SubmissionType::Text, SubmissionType::Files]).contains("To submit its files"));
-        assert!(told(&[SubmissionType::Text]).contains("submit --text FILE`"));
-        assert!(told(&[SubmissionType::OnPaper]).contains("can't submit"));
+        assert!(hint(&[SubmissionType::Text, SubmissionType::Directory]).contains("To submit the folder"));
+        assert!(hint(&[SubmissionType::Text, SubmissionType::Files]).contains("To submit its files"));
+        assert!(hint(&[SubmissionType::Text]).contains("submit --text FILE`"));
+        assert!(hint(&[SubmissionType::OnPaper]).contains("can't submit"));
     }
 }

@@ -1,4 +1,4 @@
-//! `submission list`, `show`, `fetch`, `read`, `choose`, `withdraw`.
+//! The `submission` subcommands: `list`, `show`, `fetch`, `read`, `choose` and `withdraw`.
 
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::{Result, Session, json, submission, transfer};
@@ -9,7 +9,7 @@ use crate::cli::SubmissionCommand;
 
 pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
     match command {
-        SubmissionCommand::List { assignment } => submission::attempts(&assignment, "", session).await,
+        SubmissionCommand::List { assignment } => submission::print_attempts(&assignment, "", session).await,
         SubmissionCommand::Show { assignment, attempt } => {
             let found = get(&assignment, attempt, session).await?;
             session.show(json::submission(&found), || submission::describe(&found))
@@ -30,8 +30,9 @@ pub async fn run(command: SubmissionCommand, session: &Session) -> Result<()> {
                 ..Default::default()
             };
             let counted = session.call(request).await?.counted.unwrap_or_default();
-            session
-                .show(json!({ "counted": json::counted(Some(&counted)) }), || submission::which_counts(&counted, "you"))
+            session.show(json!({ "counted": json::counted(Some(&counted)) }), || {
+                submission::explain_counted_attempt(&counted, "you")
+            })
         }
         SubmissionCommand::Withdraw { pledge } => {
             session.call(v1::WithdrawPledgeRequest { pledge_id: pledge.clone() }).await?;

@@ -1,17 +1,18 @@
-//! `submit`: text, files or a directory, by pledge and bytes.
+//! The `submit` subcommand, which submits text, files or a directory. It declares the files' digests first (the
+//! pledge), then uploads their contents.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use lectern_cli::args::{AssignmentRef, ForceArg};
 use lectern_cli::scratch::Scratch;
-use lectern_cli::starter::{self, Started};
+use lectern_cli::starter::{self, WorkFolder};
 use lectern_cli::{
-    Error, Result, Session, folder, guest, input, json, lateness, output, packed, receipt, submission, text, transfer,
+    Error, Result, Session, folder, guest, input, json, lateness, output, receipt, submission, text, transfer, zip_file,
 };
-use lectern_client::outbox::is_away;
-use lectern_client::receipt::Signed;
-use lectern_client::{Code, Destination, HandIn, HandedIn, LocalFile, declare, hand_in_once};
+use lectern_client::outbox::is_cluster_unavailable;
+use lectern_client::receipt::SignedReceipt;
+use lectern_client::{Code, Destination, LocalFile, NewSubmission, SubmitOutcome, declare, submit_work_once};
 use lectern_proto::v1::{self, SubmissionType};
 use serde_json::json;
 
@@ -21,72 +22,76 @@ use crate::cli::SubmitArgs;
 use crate::words;
 
 pub async fn run(args: SubmitArgs, session: &Session) -> Result<()> {
-    let (assignment, started) = which(&args)?;
-    let comment = input::words(&args.comment)?;
-    let receipt_place = transfer::output_place(args.receipt.as_deref(), ForceArg::default())?;
-    let mut written = match (&args.text, args.draft) {
+    let (assignment, started) = resolve_assignment(&args)?;
+    let comment = input::text_or_stdin(&args.comment)?;
+    let receipt_destination = transfer::output_destination(args.receipt.as_deref(), ForceArg::default())?;
+    let mut submission_text = match (&args.text, args.draft) {
         (Some(file), _) => input::read_text(file)?,
         (None, true) => draft::get(&assignment, 0, false, session).await?.text,
         (None, false) => String::new(),
     };
     session.require_token()?;
     let piped = if is_piped(&args) { Some(Piped::read(&assignment)?) } else { None };
-    let is_asked = !args.yes && input::has_person(session);
-    let needs_settings = is_asked || archive(&args).is_some() || piped.is_some();
-    let known = if needs_settings { Some(ask(&assignment, session).await) } else { None };
-    let (known, away) = match known {
-        // Only the assignment says what standard input is.
-        Some(Err(error)) if is_away(&error) && (piped.is_some() || guest::is_on()) => return Err(not_queued(error)),
-        Some(Err(error)) if is_away(&error) => (None, Some(error)),
-        known => (known.transpose()?, None),
+    let may_prompt = !args.yes && input::is_interactive(session);
+    let needs_settings = may_prompt || single_archive(&args).is_some() || piped.is_some();
+    let details = if needs_settings { Some(fetch_assignment(&assignment, session).await) } else { None };
+    let (details, connect_error) = match details {
+        // Piped input can't be classified without the assignment's settings, and guests have no outbox, so neither can
+        // be queued.
+        Some(Err(error)) if is_cluster_unavailable(&error) && (piped.is_some() || guest::is_on()) => {
+            return Err(not_queued(error));
+        }
+        Some(Err(error)) if is_cluster_unavailable(&error) => (None, Some(error)),
+        details => (details.transpose()?, None),
     };
-    let Work { files, directory, unpacked: _unpacked } = match &piped {
-        Some(piped) => collect_piped(piped, &args, known.as_ref(), &mut written, session)?,
-        None => collect(&args, started, known.as_ref(), session)?,
+    let CollectedFiles { files, directory, unpacked: _unpacked } = match &piped {
+        Some(piped) => collect_piped(piped, &args, details.as_ref(), &mut submission_text, session)?,
+        None => collect(&args, started, details.as_ref(), session)?,
     };
-    if let Some(question) = known.as_ref().filter(|_| is_asked).and_then(|known| lateness::price(&assignment, known))
+    if let Some(question) =
+        details.as_ref().filter(|_| may_prompt).and_then(|details| lateness::penalty_warning(&assignment, details))
         && !input::confirm(&question)?
     {
         return session.show(json!({ "submitted": false }), || "Nothing was submitted.".into());
     }
     let AssignmentRef { course, assignment: slug } = assignment.clone();
-    let what = HandIn { course, assignment: slug, text: written, comment, files, directory };
-    let handed_in = async {
-        if let Some(error) = away {
+    let work = NewSubmission { course, assignment: slug, text: submission_text, comment, files, directory };
+    let submitting = async {
+        if let Some(error) = connect_error {
             return Err(error);
         }
         if guest::is_on() {
-            return submit_once(&what, &assignment, session).await;
+            return submit_once(&work, &assignment, session).await;
         }
-        match outbox::send_earlier(&what, session).await? {
+        match outbox::send_earlier(&work, session).await? {
             Some(item) => outbox::submit(&item, session).await,
-            None => transfer::submit(&what, session).await,
+            None => transfer::submit(&work, session).await,
         }
     };
-    let response = match handed_in.await {
-        Err(error) if is_away(&error) && guest::is_on() => return Err(not_queued(error)),
-        Err(error) if is_away(&error) => return Err(outbox::queue(&what, error, session).await),
+    let response = match submitting.await {
+        Err(error) if is_cluster_unavailable(&error) && guest::is_on() => return Err(not_queued(error)),
+        Err(error) if is_cluster_unavailable(&error) => return Err(outbox::queue(&work, error, session).await),
         Err(error) => {
-            if let Some(words) = folder::heaviest(&what.files).filter(|_| error.is_refused_for("TOO_MANY")) {
-                output::note(&words);
+            if let Some(hint) = folder::largest_folder_hint(&work.files).filter(|_| error.is_refused_for("TOO_MANY")) {
+                output::note(&hint);
             }
             return Err(error);
         }
         Ok(response) => response,
     };
-    report(response, &assignment, receipt_place.as_ref(), session).await
+    report(response, &assignment, receipt_destination.as_ref(), session).await
 }
 
-/// Prints what was submitted, with its receipt.
+/// Prints the result of a submission, including its receipt. Fails if the work arrived after the assignment closed.
 async fn report(
-    response: HandedIn,
+    response: SubmitOutcome,
     assignment: &AssignmentRef,
-    receipt_place: Option<&Destination>,
+    receipt_destination: Option<&Destination>,
     session: &Session,
 ) -> Result<()> {
     match (response.submission, response.extension_request) {
         (Some(submission), _) => {
-            let signed = signed(&submission, receipt_place, session).await;
+            let signed = save_receipt(&submission, receipt_destination, session).await;
             let value = json!({
                 "submission": json::submission(&submission), "counted": json::counted(response.counted.as_ref()),
                 "receipt": signed.as_ref().ok().map(|(signed, path)| {
@@ -94,7 +99,7 @@ async fn report(
                 }),
             });
             let counted = response.counted.unwrap_or_default();
-            session.show(value, || submitted(&submission, &counted, signed.as_ref().ok()))?;
+            session.show(value, || confirmation_text(&submission, &counted, signed.as_ref().ok()))?;
             if let Err(error) = signed {
                 output::note(&format!(
                     "Your work is submitted, but its receipt did not arrive: {error}\nTo get it later: receipt {} {assignment} \
@@ -103,14 +108,14 @@ async fn report(
                     submission.attempt
                 ));
             }
-            check::follow(&submission, session).await;
+            check::wait_for_result(&submission, session).await;
             Ok(())
         }
         (None, Some(request)) => {
             if session.is_json() {
                 session.show(json!({ "extension_request": json::extension_request(&request) }), String::new)?;
             }
-            Err(past_lock_date(assignment, &request))
+            Err(closed_error(assignment, &request))
         }
         (None, None) => Err(Error::refused(
             Code::Internal,
@@ -120,40 +125,42 @@ async fn report(
     }
 }
 
-/// Says that work which found no server is not queued.
+/// Adds advice to a connection error: the work wasn't queued, so the user must run the command again.
 fn not_queued(error: Error) -> Error {
     if !matches!(error, Error::OutcomeUnknown { .. }) {
         output::note("NOT submitted.");
     }
-    error.advised("nothing is queued: run the command again later; nothing is submitted twice")
+    error.with_advice("nothing is queued: run the command again later; nothing is submitted twice")
 }
 
-/// Submits a guest's work, unless it is the latest attempt already. A gate keeps no journal, so the work itself names the
-/// idempotency keys: the same command on a new connection continues an upload that was cut off.
-async fn submit_once(what: &HandIn, assignment: &AssignmentRef, session: &Session) -> Result<HandedIn> {
-    let declared = declare(&what.files, &|_| {}).await?;
+/// Submits a guest's work, unless it is identical to the latest attempt.
+///
+/// An ssh gate keeps no journal, so the idempotency keys are derived from the work itself. Running the same command on
+/// a new connection therefore resumes an interrupted upload.
+async fn submit_once(work: &NewSubmission, assignment: &AssignmentRef, session: &Session) -> Result<SubmitOutcome> {
+    let declared = declare(&work.files, &|_| {}).await?;
     let files: BTreeSet<_> = declared.iter().map(|file| (&file.name, &file.digest)).collect();
     let latest = submission::latest(assignment, session).await?;
     let is_same = |latest: &v1::Submission| {
         let stored: BTreeSet<_> = latest.files.iter().map(|file| (&file.name, &file.digest)).collect();
-        (&latest.text, &latest.comment, &stored) == (&what.text, &what.comment, &files)
+        (&latest.text, &latest.comment, &stored) == (&work.text, &work.comment, &files)
     };
     if latest.as_ref().is_some_and(is_same) {
         output::note("This is your latest attempt already. It was not submitted again.");
-        return Ok(HandedIn { submission: latest, ..HandedIn::default() });
+        return Ok(SubmitOutcome { submission: latest, ..SubmitOutcome::default() });
     }
     let after = latest.map_or(0, |latest| latest.attempt);
-    let name = format!("{assignment} {after} {:?} {:?} {files:?}", what.text, what.comment);
+    let name = format!("{assignment} {after} {:?} {:?} {files:?}", work.text, work.comment);
     let (client, dirs) = (session.client(), session.profiles().dirs());
-    hand_in_once(client, dirs, &session.owner(), what, &blake3::hash(name.as_bytes()).to_hex(), &|_| {}).await
+    submit_work_once(client, dirs, &session.owner(), work, &blake3::hash(name.as_bytes()).to_hex(), &|_| {}).await
 }
 
-/// Returns the path of a saved receipt. A guest's is gone with the connection.
+/// Returns the receipt path to show, or `None` for a guest, whose files are deleted when the connection closes.
 fn saved_as(path: &Path) -> Option<String> {
     (!guest::is_on()).then(|| path.display().to_string())
 }
 
-/// Tells whether the work comes on standard input.
+/// Returns true if the work should be read from standard input.
 fn is_piped(args: &SubmitArgs) -> bool {
     match &*args.paths {
         [] => args.name.is_some() || (guest::is_on() && args.text.is_none() && !args.draft),
@@ -162,83 +169,86 @@ fn is_piped(args: &SubmitArgs) -> bool {
     }
 }
 
-/// Returns the files that standard input holds. If it is a text, it goes into `written`.
+/// Returns the files to submit from standard input. If the input is text, stores it in `submission_text` instead.
 fn collect_piped(
     piped: &Piped,
     args: &SubmitArgs,
-    known: Option<&v1::GetAssignmentResponse>,
-    written: &mut String,
+    details: Option<&v1::GetAssignmentResponse>,
+    submission_text: &mut String,
     session: &Session,
-) -> Result<Work> {
-    let found = known.and_then(|known| known.assignment.clone()).unwrap_or_default();
+) -> Result<CollectedFiles> {
+    let found = details.and_then(|details| details.assignment.clone()).unwrap_or_default();
     let settings = found.settings.clone().unwrap_or_default();
     let (files, directory) = match piped.content(args.name.as_deref(), &found.slug, &settings)? {
-        Content::Text(_) if !written.is_empty() => {
+        Content::Text(_) if !submission_text.is_empty() => {
             return Err(Error::usage("there are two texts; to submit standard input as a file, add --name FILE"));
         }
         Content::Text(text) => {
-            *written = text;
+            *submission_text = text;
             (Vec::new(), false)
         }
         Content::File(file) => (vec![file], false),
         Content::Folder(folder) => {
-            let files = folder::files_of(&inner(&folder)?, &[], &args.folder, session)?;
-            let place = args.assignment.clone().unwrap_or_default();
-            starter::own_work(&place, &found, files)?
+            let files = folder::collect_directory(&content_root(&folder)?, &[], &args.folder, session)?;
+            let assignment_ref = args.assignment.clone().unwrap_or_default();
+            starter::select_files_to_submit(&assignment_ref, &found, files)?
         }
     };
-    Ok(Work { files, directory, unpacked: None })
+    Ok(CollectedFiles { files, directory, unpacked: None })
 }
 
-/// Files that are submitted.
-struct Work {
+/// The files to submit.
+struct CollectedFiles {
     files: Vec<LocalFile>,
-    /// They are one directory.
+    /// Whether the files are submitted as a directory.
     directory: bool,
-    /// The folder into which an archive was unpacked.
+    /// The temporary folder that holds the files, if they were unpacked from an archive.
     unpacked: Option<Scratch>,
 }
 
-/// The files of the folder one is in, or those that were named.
+/// Collects the files named on the command line, or those in the folder that `start` created.
+///
+/// A single archive is unpacked if the assignment accepts a directory but not files.
 fn collect(
     args: &SubmitArgs,
-    started: Option<Started>,
-    known: Option<&v1::GetAssignmentResponse>,
+    started: Option<WorkFolder>,
+    details: Option<&v1::GetAssignmentResponse>,
     session: &Session,
-) -> Result<Work> {
-    let settings = known.and_then(|known| known.assignment.as_ref()?.settings.as_ref());
+) -> Result<CollectedFiles> {
+    let settings = details.and_then(|known| known.assignment.as_ref()?.settings.as_ref());
     let takes = |kind| settings.is_some_and(|settings| words::accepts(settings, &[kind]));
-    if let Some(archive) = archive(args)
+    if let Some(archive) = single_archive(args)
         && takes(SubmissionType::Directory)
         && !takes(SubmissionType::Files)
     {
         let scratch = Scratch::new()?;
-        packed::unpack(archive, scratch.path(), false)?;
-        let files = folder::files_of(&inner(scratch.path())?, &[], &args.folder, session)?;
+        zip_file::unpack(archive, scratch.path(), false)?;
+        let files = folder::collect_directory(&content_root(scratch.path())?, &[], &args.folder, session)?;
         let count = text::count(files.len(), "file", "files");
         output::note(&format!(
             "{} was unpacked, because the assignment accepts a directory. It contains {count}.",
             archive.display()
         ));
-        return Ok(Work { files, directory: true, unpacked: Some(scratch) });
+        return Ok(CollectedFiles { files, directory: true, unpacked: Some(scratch) });
     }
     let (files, directory) = match started {
-        Some(started) => started.work(&args.folder, session)?,
+        Some(started) => started.files_to_submit(&args.folder, session)?,
         None => folder::collect(&args.paths, &args.folder, session)?,
     };
-    Ok(Work { files, directory, unpacked: None })
+    Ok(CollectedFiles { files, directory, unpacked: None })
 }
 
-/// The archive, where nothing else is submitted.
-fn archive(args: &SubmitArgs) -> Option<&Path> {
+/// Returns the path on the command line if it is the only one and names an archive.
+fn single_archive(args: &SubmitArgs) -> Option<&Path> {
     match &*args.paths {
-        [path] if path.is_file() && packed::is_one(&path.to_string_lossy()) => Some(path),
+        [path] if path.is_file() && zip_file::is_zip(&path.to_string_lossy()) => Some(path),
         _ => None,
     }
 }
 
-/// A folder, or the one folder that is all there is in it: who packs `hw3/` packs its name, too.
-fn inner(folder: &Path) -> Result<PathBuf> {
+/// Returns the only entry of `folder` if that is a directory, or else `folder` itself. An archive of `hw3/` usually has
+/// `hw3` as its top-level directory.
+fn content_root(folder: &Path) -> Result<PathBuf> {
     let entries = std::fs::read_dir(folder).map_err(|error| Error::io(folder, error))?;
     let mut paths: Vec<PathBuf> = entries.flatten().map(|entry| entry.path()).collect();
     Ok(match paths.pop() {
@@ -247,14 +257,16 @@ fn inner(folder: &Path) -> Result<PathBuf> {
     })
 }
 
-async fn ask(assignment: &AssignmentRef, session: &Session) -> Result<v1::GetAssignmentResponse> {
+async fn fetch_assignment(assignment: &AssignmentRef, session: &Session) -> Result<v1::GetAssignmentResponse> {
     let AssignmentRef { course, assignment } = assignment.clone();
     session.call(v1::GetAssignmentRequest { course, assignment }).await
 }
 
-/// As the command line says; without an assignment, that of the folder one is in, which is handed in where no text is
-/// given.
-fn which(args: &SubmitArgs) -> Result<(AssignmentRef, Option<Started>)> {
+/// Returns the assignment to submit to, and the working folder if its files should be submitted.
+///
+/// If the command line names no assignment, uses the one that `start` recorded for the current folder. The folder's
+/// files are then submitted, unless `--text` or `--draft` is given.
+fn resolve_assignment(args: &SubmitArgs) -> Result<(AssignmentRef, Option<WorkFolder>)> {
     let has_text = args.text.is_some() || args.draft;
     if args.name.is_some() && !is_piped(args) {
         return Err(Error::usage("--name is for standard input; files keep their own names"));
@@ -279,21 +291,26 @@ fn which(args: &SubmitArgs) -> Result<(AssignmentRef, Option<Started>)> {
     Ok((started.assignment.clone(), Some(started).filter(|_| !has_text)))
 }
 
-/// The receipt, kept in its place and where the person wants it.
-async fn signed(
+/// Fetches the receipt and saves it in the default location, and also in `destination` if given.
+async fn save_receipt(
     submission: &v1::Submission,
-    place: Option<&Destination>,
+    destination: Option<&Destination>,
     session: &Session,
-) -> Result<(Signed, PathBuf)> {
-    let (signed, path) = receipt::of_submission(submission, session).await?;
-    if let Some(place) = place {
-        place.write(signed.text.as_bytes(), false)?;
+) -> Result<(SignedReceipt, PathBuf)> {
+    let (signed, path) = receipt::save_for_submission(submission, session).await?;
+    if let Some(destination) = destination {
+        destination.write(signed.text.as_bytes(), false)?;
     }
     Ok((signed, path))
 }
 
-/// Returns what was handed in, when, with which digests; and which attempt counts, where that is another one.
-fn submitted(submission: &v1::Submission, counted: &v1::Counted, signed: Option<&(Signed, PathBuf)>) -> String {
+/// Formats the confirmation message: the attempt, its submission time and its digests. If a different attempt counts,
+/// the message says so.
+fn confirmation_text(
+    submission: &v1::Submission,
+    counted: &v1::Counted,
+    signed: Option<&(SignedReceipt, PathBuf)>,
+) -> String {
     let mut lines = vec![format!(
         "Submitted {}/{}, attempt {}, at {}, {}.",
         submission.course_slug,
@@ -303,7 +320,7 @@ fn submitted(submission: &v1::Submission, counted: &v1::Counted, signed: Option<
         lateness::timeliness(submission)
     )];
     if ![0, submission.attempt].contains(&counted.attempt) {
-        lines.push(submission::another_counts(submission, counted));
+        lines.push(submission::explain_still_counts_with_hint(submission, counted));
     }
     match signed {
         Some((signed, _)) if guest::is_on() => lines.push(format!("\n{}", text::clean_body(&signed.text))),
@@ -312,13 +329,13 @@ fn submitted(submission: &v1::Submission, counted: &v1::Counted, signed: Option<
             text::clean_body(&signed.text),
             path.display()
         )),
-        None => lines.extend(stored(submission)),
+        None => lines.extend(digest_lines(submission)),
     }
     lines.join("\n")
 }
 
-/// Returns what a receipt would say, without a signature.
-fn stored(submission: &v1::Submission) -> Vec<String> {
+/// Lists the submission's digests and sizes. Shown when there is no signed receipt.
+fn digest_lines(submission: &v1::Submission) -> Vec<String> {
     let mut lines = Vec::new();
     if !submission.text_digest.is_empty() {
         lines.push(format!(
@@ -334,7 +351,7 @@ fn stored(submission: &v1::Submission) -> Vec<String> {
     lines
 }
 
-fn past_lock_date(assignment: &AssignmentRef, request: &v1::ExtensionRequest) -> Error {
+fn closed_error(assignment: &AssignmentRef, request: &v1::ExtensionRequest) -> Error {
     Error::PastLockDate {
         message: format!(
             "NOT submitted: {assignment} is closed.\nYour work is kept as late-work request {}. Your instructor \

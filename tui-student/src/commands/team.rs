@@ -1,4 +1,4 @@
-//! `team …`: the teams you work in.
+//! The `team` subcommands, which show, join and leave teams.
 
 use lectern_cli::{Result, Session, team};
 use lectern_proto::v1;

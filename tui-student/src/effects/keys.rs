@@ -8,7 +8,7 @@ use lectern_tui_kit::shared::call_with_key;
 use super::Message;
 use crate::program::Student;
 
-/// A change of the person's keys.
+/// A change to the user's ssh keys.
 #[derive(Clone, Debug, PartialEq)]
 pub enum KeyChange {
     /// Add a key.
@@ -17,7 +17,7 @@ pub enum KeyChange {
     Remove(String),
 }
 
-/// Makes a change under an idempotency key.
+/// Adds or removes an ssh key. `key` is the idempotency key.
 pub(super) async fn change(session: &Session, key: &str, change: KeyChange, reply: &Reply<Student>) -> Message {
     Message::SshKeysChanged(match change {
         KeyChange::Add(request) => call_with_key(session, key, request, reply).await.map(drop),

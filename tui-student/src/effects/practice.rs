@@ -1,4 +1,4 @@
-//! Practice: calls.
+//! Effects for practice questions and topic mastery.
 
 use lectern_cli::Session;
 use lectern_proto::v1;
@@ -8,7 +8,7 @@ use lectern_tui_kit::shared::call_with_key;
 use super::{Effect, Message};
 use crate::program::Student;
 
-/// Does what is about practice.
+/// Runs a practice effect. Panics on any other effect.
 pub async fn perform(session: &Session, effect: Effect, reply: &Reply<Student>) -> Message {
     match effect {
         Effect::Practise { key, course, topic } => {

@@ -3,15 +3,15 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use lectern_cli::practice::weakest_first;
+use lectern_cli::practice::sort_weakest_first;
 use lectern_cli::{Error, Session, pages};
 use lectern_proto::v1;
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::shared::{self, all, call, told};
+use lectern_tui_kit::shared::{self, call, check_auth, list_all};
 
-use super::{HandedIn, Other, PickedFiles, Progress, Queued, Teams, queued};
-use crate::answers::Waiting;
+use super::{OtherVersion, PickedFiles, Progress, Queued, SubmitResult, Teams, queued};
+use crate::answers::PendingAnswer;
 use crate::drafts::LocalDraft;
 use crate::model::{AssignmentRef, Attempts, Grades};
 use crate::program::Student;
@@ -36,27 +36,27 @@ macro_rules! reads {
             $($(#[$doc])* $name(Result<$answer, Failure>),)*
             /// Of the shared screens.
             Shared(shared::Message),
-            /// The time has passed.
+            /// The delay of an `Effect::Pause` has elapsed.
             Paused,
             /// The home.
             Home(Result<v1::GetHomeResponse, Failure>),
             /// The home as this machine keeps it.
             LastHome(Option<Box<v1::GetHomeResponse>>),
-            /// The draft of this machine, if any.
+            /// The draft stored on this machine, if any.
             KeptDraft(Result<Option<LocalDraft>, Failure>),
-            /// It is kept on this machine.
+            /// The result of saving a draft on this machine.
             Kept(Result<(), Failure>),
-            /// The server does not take the draft yet; it is tried again.
+            /// Saving the draft on the server failed temporarily and is being retried.
             DraftWaits(Failure),
-            /// The draft is saved on the server.
+            /// The result of saving a draft on the server.
             DraftSaved(Result<v1::SaveDraftResponse, Failure>),
-            /// The files on the disk.
+            /// The files found by `Effect::ScanFiles`.
             LookedAt(Result<PickedFiles, Failure>),
             /// The work queued on this machine, and not submitted.
             Queued(Result<BTreeSet<AssignmentRef>, Failure>),
-            /// One was added or removed.
+            /// The result of adding or removing an ssh key.
             SshKeysChanged(Result<(), Failure>),
-            /// Queued work was deleted.
+            /// The result of deleting an outbox item, with the assignment it was for.
             QueuedWithdrawn(Result<AssignmentRef, Failure>),
             /// The progress of a submission.
             Progress(Progress),
@@ -65,29 +65,29 @@ macro_rules! reads {
                 /// Of which assignment.
                 place: AssignmentRef,
                 /// The end.
-                outcome: Result<HandedIn, Failure>,
+                outcome: Result<SubmitResult, Failure>,
             },
             /// The attempt that counts now.
             Chosen(Result<v1::Counted, Failure>),
-            /// An attempt has begun, or was under way.
+            /// The result of starting or resuming a quiz attempt.
             QuizStarted(Result<v1::StartQuizAttemptResponse, Failure>),
-            /// The answers of an attempt that this machine saved.
-            WaitingAnswers(Vec<Waiting>),
-            /// The cluster does not take an answer yet; it is tried again.
+            /// The locally saved answers that the cluster hasn't accepted or refused yet.
+            WaitingAnswers(Vec<PendingAnswer>),
+            /// Saving an answer or submitting the quiz failed temporarily and is being retried.
             AnswerWaits(Failure),
-            /// An answer is kept.
+            /// The result of saving an answer on the server.
             AnswerSaved(Result<v1::SaveAnswerResponse, Failure>),
-            /// An attempt is handed in.
+            /// The result of submitting a quiz attempt.
             QuizFinished(Result<v1::QuizAttempt, Failure>),
-            /// A question to practise with.
+            /// The next practice question.
             Practised(Result<v1::PracticeQuestion, Failure>),
-            /// The result of an answer in practice.
+            /// The result of answering a practice question.
             PracticeAnswered(Result<v1::AnswerPracticeResponse, Failure>),
             /// The path of a saved receipt.
             ReceiptKept(Result<PathBuf, Failure>),
-            /// A team was joined or left.
+            /// The result of joining or leaving a team.
             SignedUp(Result<(), Failure>),
-            /// An upload was given up.
+            /// The result of cancelling an upload.
             Withdrawn(Result<(), Failure>),
         }
 
@@ -110,7 +110,7 @@ reads! {
     Assignments(course: String) => Vec<v1::Assignment> {
         let request =
             |page_token| v1::ListAssignmentsRequest { course: course.clone(), page_token, ..Default::default() };
-        all(session, request, reply).await?
+        list_all(session, request, reply).await?
     }
     /// An assignment, and the cluster time.
     Assignment(place: AssignmentRef) => (v1::Assignment, i64) {
@@ -120,7 +120,7 @@ reads! {
     }
     /// The student's attempts, uploads and late-work requests.
     Attempts(place: AssignmentRef) => Attempts {
-        told(attempts(session, place).await, reply).await?
+        check_auth(attempts(session, place).await, reply).await?
     }
     /// The results of an attempt's automatic tests, if it has any. Attempt 0 is the latest.
     Check(place: AssignmentRef, attempt: u32) => Option<v1::Check> {
@@ -129,12 +129,12 @@ reads! {
     }
     /// The student's grades in a course.
     Grades(course: String) => Grades {
-        told(grades(session, course).await, reply).await?
+        check_auth(grades(session, course).await, reply).await?
     }
     /// The student's regrade requests in a course.
     Regrades(course: String) => Vec<v1::Thread> {
         let request = |page_token| v1::ListRegradesRequest { course: course.clone(), page_token, ..Default::default() };
-        all(session, request, reply).await?
+        list_all(session, request, reply).await?
     }
     /// The server's draft, if there is one.
     ServerDraft(place: AssignmentRef) => Option<v1::DraftRevision> {
@@ -148,9 +148,9 @@ reads! {
             page_token,
             ..Default::default()
         };
-        all(session, request, reply).await?
+        list_all(session, request, reply).await?
     }
-    /// A quiz, and the student's attempts.
+    /// Loads a quiz and the student's attempts.
     Quiz(place: AssignmentRef) => v1::GetQuizResponse {
         call(session, v1::GetQuizRequest { course: place.course, assignment: place.assignment }, reply).await?
     }
@@ -164,13 +164,13 @@ reads! {
     /// The student's mastery of each topic of a course, weakest first.
     Mastery(course: String) => Vec<v1::TopicMastery> {
         let request = |page_token| v1::ListMasteryRequest { course: course.clone(), page_token, ..Default::default() };
-        let mut topics = all(session, request, reply).await?;
-        weakest_first(&mut topics);
+        let mut topics = list_all(session, request, reply).await?;
+        sort_weakest_first(&mut topics);
         topics
     }
     /// The teams of a set.
     Teams(course: String, set: String) => Teams {
-        told(teams(session, course, set).await, reply).await?
+        check_auth(teams(session, course, set).await, reply).await?
     }
     /// The student's ssh keys.
     SshKeys => Vec<v1::SshKey> {
@@ -182,9 +182,9 @@ reads! {
     }
 }
 
-/// The caller's attempts, and what is on its way.
-async fn attempts(session: &Session, place: AssignmentRef) -> Result<Attempts, Error> {
-    let AssignmentRef { course, assignment } = place;
+/// Fetches the student's attempts, unfinished uploads and late-work requests.
+async fn attempts(session: &Session, assignment_ref: AssignmentRef) -> Result<Attempts, Error> {
+    let AssignmentRef { course, assignment } = assignment_ref;
     let requests = pages::all(session, |page_token| v1::ListExtensionRequestsRequest {
         course: course.clone(),
         assignment: assignment.clone(),
@@ -217,7 +217,7 @@ async fn attempts(session: &Session, place: AssignmentRef) -> Result<Attempts, E
     Ok(Attempts { requests, ..attempts })
 }
 
-/// A set with its teams.
+/// Fetches a team set and its teams.
 async fn teams(session: &Session, course: String, set: String) -> Result<Teams, Error> {
     let sets = session.call(v1::ListTeamSetsRequest { course: course.clone() }).await?.team_sets;
     let found = sets.into_iter().find(|known| known.name == set).unwrap_or_default();
@@ -230,7 +230,7 @@ async fn teams(session: &Session, course: String, set: String) -> Result<Teams, 
     Ok(Teams { set: found, teams: pages::all(session, request).await? })
 }
 
-/// The caller's grades in a course.
+/// Fetches the student's grades and totals for a course.
 async fn grades(session: &Session, course: String) -> Result<Grades, Error> {
     let mut grades = Grades::default();
     let mut page_token = String::new();
@@ -252,19 +252,20 @@ async fn grades(session: &Session, course: String) -> Result<Grades, Error> {
     }
 }
 
-/// The draft of the server, or another text beside it; none when there is none.
+/// Fetches the latest draft from the server, or the version given by `other`. Returns `None` if it doesn't exist.
 pub(super) async fn draft(
     session: &Session,
-    place: AssignmentRef,
-    other: Option<Other>,
+    assignment_ref: AssignmentRef,
+    other: Option<OtherVersion>,
     reply: &Reply<Student>,
 ) -> Result<Option<v1::DraftRevision>, Failure> {
-    let revision = if let Some(Other::Revision(revision)) = other { revision } else { 0 };
-    let (course, assignment, own) = (place.course, place.assignment, other == Some(Other::Alone));
+    let revision = if let Some(OtherVersion::Revision(revision)) = other { revision } else { 0 };
+    let (course, assignment, own) =
+        (assignment_ref.course, assignment_ref.assignment, other == Some(OtherVersion::BeforeTeam));
     let request = v1::GetDraftRequest { course, assignment, revision, own };
     match call(session, request, reply).await {
         Ok(response) => Ok(response.draft),
-        Err(failure) if failure.is_for("NOT_FOUND") => Ok(None),
+        Err(failure) if failure.has_reason("NOT_FOUND") => Ok(None),
         Err(failure) => Err(failure),
     }
 }

@@ -1,118 +1,121 @@
-//! Handing in: a look at the files, then tries until the cluster takes or refuses them.
+//! Effects for submitting work: scanning the files, then retrying until the cluster accepts or refuses them.
 
 use std::path::PathBuf;
 use std::time::Duration;
 
 use lectern_cli::folder::{self, Junk};
 use lectern_cli::{Error, Session, guest, receipt};
-use lectern_client::outbox::{Outbox, is_away};
-use lectern_client::{Client, HandIn, Link, LocalFile, Stage, Walk, hand_in, walk_directory};
+use lectern_client::outbox::{Outbox, is_cluster_unavailable};
+use lectern_client::{Client, Link, LocalFile, NewSubmission, Stage, Walk, submit_work, walk_directory};
 use lectern_proto::v1;
 use lectern_tui_kit::program::Reply;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::shared::told;
+use lectern_tui_kit::shared::check_auth;
 
-use super::{BETWEEN_TRIES, Message, queued};
+use super::{Message, RETRY_DELAY, queued};
 use crate::model::AssignmentRef;
 use crate::program::Student;
 
-/// The next leader answers before that. Work that is queued for its sake would be pledged later than it need be.
-const AN_ELECTION: Duration = Duration::from_secs(3);
+/// How long to wait for a new leader before queueing the work. Queueing during an ordinary election would needlessly
+/// delay the submission time.
+const ELECTION_WAIT: Duration = Duration::from_secs(3);
 
 /// The work to submit.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Offer {
-    /// To which assignment.
-    pub place: AssignmentRef,
-    /// By whom.
+pub struct SubmitRequest {
+    /// The assignment to submit to.
+    pub assignment_ref: AssignmentRef,
+    /// The user who is submitting.
     pub username: String,
-    /// The text; empty without one.
+    /// The submission's text, or empty if there is none.
     pub text: String,
     /// A note to the grader.
     pub comment: String,
-    /// Files, or one directory.
+    /// A list of files, or a single directory.
     pub paths: Vec<PathBuf>,
-    /// Whether what is hardly the person's work goes along from a directory.
+    /// Whether to include files that are rarely part of the work, such as `node_modules`, when submitting a directory.
     pub with_junk: bool,
 }
 
-/// A file that is to be handed in.
+/// A file selected for submission.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Picked {
-    /// As it will be called.
+pub struct PickedFile {
+    /// The file's name in the submission.
     pub name: String,
-    /// Bytes.
+    /// The size in bytes.
     pub size: u64,
 }
 
-/// The work to submit, after reading the disk.
+/// The result of scanning the paths selected for submission.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PickedFiles {
-    /// The files.
-    pub files: Vec<Picked>,
-    /// They are one directory.
+    /// The files that were found.
+    pub files: Vec<PickedFile>,
+    /// Whether the files are submitted as a directory.
     pub directory: bool,
     /// The files left out, and why.
     pub skipped: Vec<String>,
     /// Files in a directory that are rarely part of the work, such as `node_modules`.
     pub junk: Vec<Junk>,
-    /// Which folder has most of the files, and how to leave it out: said where there are too many.
-    pub heaviest: Option<String>,
+    /// A hint that names the folder with the most files and explains how to exclude it. Shown if there are too many
+    /// files.
+    pub largest_folder_hint: Option<String>,
 }
 
 /// The progress of a submission.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Progress {
-    /// The number of bytes digested.
+    /// The files are being hashed. Contains the number of bytes read so far.
     Reading(u64),
-    /// The cluster holds the digests.
+    /// The cluster has recorded the files' digests.
     Pledged {
-        /// Since when.
+        /// When the digests were recorded, in milliseconds.
         at_ms: i64,
-        /// After the lock date.
+        /// Whether the assignment had already closed.
         after_lock: bool,
     },
-    /// Bytes that have arrived.
+    /// The files are being uploaded.
     Uploading {
-        /// The bytes sent.
+        /// The number of bytes uploaded so far.
         done: u64,
-        /// Of so many.
+        /// The total number of bytes to upload.
         total: u64,
     },
-    /// All bytes have arrived.
+    /// The upload is complete, and the submission is being recorded.
     Submitting,
-    /// The cluster could not take it; it is tried again.
+    /// Submitting failed temporarily and is being retried.
     Waiting {
-        /// Why.
+        /// The error from the last try.
         failure: Failure,
-        /// The work is queued on this machine: the program may be left.
+        /// Whether the work is in the outbox, so that the user can safely quit.
         queued: bool,
     },
     /// The state needed to continue after an interruption cannot be saved on this machine.
-    Unkept(Failure),
+    LocalSaveFailed(Failure),
 }
 
-/// The end of a submission.
+/// The outcome of work that the cluster has stored.
 #[derive(Clone, Debug, PartialEq)]
-pub enum HandedIn {
-    /// It is an attempt.
-    Submission(Box<Stored>),
-    /// It came after the lock date and is kept.
-    Request,
+pub enum SubmitResult {
+    /// The work was accepted as an attempt.
+    Submission(Box<AcceptedAttempt>),
+    /// The work arrived after the assignment closed, and was stored as a late-work request.
+    LateWorkRequest,
 }
 
-/// An attempt that the cluster holds.
+/// An attempt that the cluster has accepted.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Stored {
-    /// It.
+pub struct AcceptedAttempt {
+    /// The new submission.
     pub submission: v1::Submission,
-    /// Which attempt counts now.
+    /// The attempt that now counts.
     pub counted: v1::Counted,
-    /// The path of its signed receipt, or why there is none yet.
+    /// The path of the signed receipt, or the error that prevented saving it.
     pub receipt: Result<PathBuf, Failure>,
 }
 
-/// The files a person named: several files, or one directory.
+/// Collects the files at `paths`, which is a list of files or a single directory. The returned flag is true for a
+/// directory.
 fn collect(paths: &[PathBuf]) -> Result<(Walk, bool), Error> {
     if let [path] = paths
         && path.is_dir()
@@ -123,56 +126,69 @@ fn collect(paths: &[PathBuf]) -> Result<(Walk, bool), Error> {
     Ok((Walk { files: files?, ..Walk::default() }, false))
 }
 
-/// Returns what is to be handed in.
-pub(super) async fn look_at(paths: Vec<PathBuf>) -> Result<PickedFiles, Failure> {
-    let looked = tokio::task::spawn_blocking(move || {
+/// Lists the files that would be submitted from `paths`, and those that would be skipped.
+pub(super) async fn scan_files(paths: Vec<PathBuf>) -> Result<PickedFiles, Failure> {
+    let scanned = tokio::task::spawn_blocking(move || {
         let (walk, directory) = collect(&paths)?;
         let skipped = walk.skipped.iter().map(|skipped| format!("{}: {}", skipped.path.display(), skipped.reason));
         let skipped = skipped.chain(walk.ignored.iter().map(|ignored| format!("{ignored}, by .gitignore"))).collect();
-        let junk = if directory { folder::junk(walk.files.iter().map(|file| &*file.name)) } else { Vec::new() };
-        let heaviest = folder::heaviest(&walk.files).filter(|_| directory);
+        let junk = if directory { folder::find_junk(walk.files.iter().map(|file| &*file.name)) } else { Vec::new() };
+        let largest_folder_hint = folder::largest_folder_hint(&walk.files).filter(|_| directory);
         let mut files = Vec::new();
         for file in walk.files {
             let size = std::fs::metadata(&file.path).map_err(|error| Error::io(&file.path, error))?.len();
-            files.push(Picked { name: file.name, size });
+            files.push(PickedFile { name: file.name, size });
         }
-        Ok::<_, Error>(PickedFiles { files, directory, skipped, junk, heaviest })
+        Ok::<_, Error>(PickedFiles { files, directory, skipped, junk, largest_folder_hint })
     });
-    looked.await.map_err(|error| Failure::local(error.to_string()))?.map_err(Failure::from)
+    scanned.await.map_err(|error| Failure::local(error.to_string()))?.map_err(Failure::from)
 }
 
-/// Returns what a call would end with, where for longer than an election takes nobody was found.
-async fn known_to_be_away(client: &Client) -> Option<Error> {
+/// Returns an `UNREACHABLE` error if the client already knows that the cluster is unreachable. If the client is still
+/// retrying, first allows it up to `ELECTION_WAIT` to find a new leader.
+async fn unreachable_error(client: &Client) -> Option<Error> {
     let mut link = client.link();
     let since = if let Link::Retrying { since, .. } = &*link.borrow() { Some(*since) } else { None };
     if let Some(since) = since {
-        let is_over = link.wait_for(|link| !matches!(link, Link::Retrying { .. }));
-        // Either way the link says below what came of it.
-        let _ = tokio::time::timeout_at((since + AN_ELECTION).into(), is_over).await;
+        let retrying_ended = link.wait_for(|link| !matches!(link, Link::Retrying { .. }));
+        // Ignore the result. The link's state is checked below, whether or not the wait timed out.
+        let _ = tokio::time::timeout_at((since + ELECTION_WAIT).into(), retrying_ended).await;
     }
     match &*link.borrow() {
-        Link::Retrying { reason, .. } | Link::Down { reason } => Some(Error::not_done("UNREACHABLE", reason)),
+        Link::Retrying { reason, .. } | Link::Down { reason } => Some(Error::unavailable("UNREACHABLE", reason)),
         Link::Connecting | Link::Up { .. } => None,
     }
 }
 
-/// Hands in, again and again while the cluster cannot take it: the journal makes each try go on where the last one stopped.
-pub(super) async fn send(session: &Session, offer: Offer, reply: &Reply<Student>) -> Result<HandedIn, Failure> {
-    let Offer { place, username, text, comment, paths, with_junk } = offer;
-    let looked = tokio::task::spawn_blocking(move || collect(&paths)).await;
-    let (walk, directory) = looked.map_err(|error| Failure::local(error.to_string()))?.map_err(Failure::from)?;
+/// Submits work, retrying while the cluster is unavailable. The client's journal lets each try resume where the
+/// previous one stopped.
+pub(super) async fn send(
+    session: &Session,
+    request: SubmitRequest,
+    reply: &Reply<Student>,
+) -> Result<SubmitResult, Failure> {
+    let SubmitRequest { assignment_ref, username, text, comment, paths, with_junk } = request;
+    let scanned = tokio::task::spawn_blocking(move || collect(&paths)).await;
+    let (walk, directory) = scanned.map_err(|error| Failure::local(error.to_string()))?.map_err(Failure::from)?;
     let mut files = walk.files;
     if directory && !with_junk {
-        let junk = folder::junk(files.iter().map(|file| &*file.name));
+        let junk = folder::find_junk(files.iter().map(|file| &*file.name));
         files.retain(|file| !folder::is_junk(&junk, &file.name));
     }
-    let what = HandIn { course: place.course, assignment: place.assignment, text, comment, files, directory };
+    let work = NewSubmission {
+        course: assignment_ref.course,
+        assignment: assignment_ref.assignment,
+        text,
+        comment,
+        files,
+        directory,
+    };
     let on_stage = |stage: Stage<'_>| {
         let progress = match stage {
-            // Told for certain, and so not by way of what the next news replaces.
-            Stage::Unkept(problem) => {
-                let (reply, news) = (reply.clone(), Progress::Unkept(problem.into()));
-                tokio::spawn(async move { reply.send(Message::Progress(news)).await });
+            // This warning must arrive, so don't use `send_lossy`, where a later update could replace it.
+            Stage::JournalFailed(problem) => {
+                let (reply, warning) = (reply.clone(), Progress::LocalSaveFailed(problem.into()));
+                tokio::spawn(async move { reply.send(Message::Progress(warning)).await });
                 return;
             }
             Stage::Digesting { bytes } => Progress::Reading(bytes),
@@ -182,67 +198,70 @@ pub(super) async fn send(session: &Session, offer: Offer, reply: &Reply<Student>
             }
             Stage::Submitting => Progress::Submitting,
         };
-        reply.send_newest(Message::Progress(progress));
+        reply.send_lossy(Message::Progress(progress));
     };
     let (dirs, owner) = (session.profiles().dirs(), session.owner_of(&username));
-    let outbox = Outbox::of(dirs, &owner);
-    // An outbox that cannot be looked through keeps nobody from handing in.
-    let mut item = outbox.again(&what).await.unwrap_or_default();
-    // It is queued without an attempt to send, which takes half a minute: a person who leaves earlier would lose the
-    // work.
-    let mut away = known_to_be_away(session.client()).await;
+    let outbox = Outbox::new(dirs, &owner);
+    // An unreadable outbox must not prevent submitting.
+    let mut item = outbox.requeue_if_present(&work).await.unwrap_or_default();
+    // If the cluster is known to be unreachable, queue the work without trying to send it. Trying takes half a minute,
+    // and a user who quit during that time would lose the work.
+    let mut connect_error = unreachable_error(session.client()).await;
     loop {
-        let ready = match away.take() {
+        let ready = match connect_error.take() {
             Some(error) => Err(error),
-            None => queued::send_earlier(session, &outbox, &what, item.as_ref()).await,
+            None => queued::send_earlier(session, &outbox, &work, item.as_ref()).await,
         };
-        let handed_in = match (ready, &item) {
+        let sent = match (ready, &item) {
             (Err(error), _) => Err(error),
-            (Ok(()), None) => hand_in(session.client(), dirs, &owner, &what, &on_stage).await.map(Some),
+            (Ok(()), None) => submit_work(session.client(), dirs, &owner, &work, &on_stage).await.map(Some),
             (Ok(()), Some(item)) => outbox.send(session.client(), item, &on_stage).await,
         };
-        if let Err(error) = &handed_in
-            && is_away(error)
+        if let Err(error) = &sent
+            && is_cluster_unavailable(error)
             && item.is_none()
             && !guest::is_on()
         {
-            match outbox.queue(&what, error).await {
+            match outbox.queue(&work, error).await {
                 Ok(queued) => {
                     item = Some(queued);
-                    queued::tell(session, reply).await;
+                    queued::notify_queued(session, reply).await;
                 }
-                Err(problem) => reply.send(Message::Progress(Progress::Unkept(problem.into()))).await,
+                Err(problem) => reply.send(Message::Progress(Progress::LocalSaveFailed(problem.into()))).await,
             }
         }
-        match told(handed_in, reply).await {
-            Ok(Some(end)) => return stored(end, session).await,
-            Ok(None) if item.as_ref().is_some_and(|item| !outbox.has(item)) => {
+        match check_auth(sent, reply).await {
+            Ok(Some(response)) => return finish_submission(response, session).await,
+            Ok(None) if item.as_ref().is_some_and(|item| !outbox.contains(item)) => {
                 return Err(Failure::local("another program of yours has sent it, or discarded it, meanwhile"));
             }
             Ok(None) => {}
             Err(failure) if failure.transient => {
-                reply.send_newest(Message::Progress(Progress::Waiting { failure, queued: item.is_some() }));
+                reply.send_lossy(Message::Progress(Progress::Waiting { failure, queued: item.is_some() }));
             }
-            // It is sent from the outbox once its owner is signed in again.
-            Err(failure) if item.is_some() && failure.is_for("NOT_SIGNED_IN") => {
+            // The work stays in the outbox and is sent once its owner signs in again.
+            Err(failure) if item.is_some() && failure.has_reason("NOT_SIGNED_IN") => {
                 return Err(Failure { reason: "QUEUED".into(), ..failure });
             }
             Err(failure) => return Err(failure),
         }
-        tokio::time::sleep(BETWEEN_TRIES).await;
+        tokio::time::sleep(RETRY_DELAY).await;
     }
 }
 
-/// Returns what the cluster holds now, with its receipt.
-pub(super) async fn stored(end: lectern_client::HandedIn, session: &Session) -> Result<HandedIn, Failure> {
-    match (end.submission, end.extension_request) {
+/// Converts the cluster's response into a `SubmitResult`. For an accepted attempt, also fetches and saves the receipt.
+pub(super) async fn finish_submission(
+    response: lectern_client::SubmitOutcome,
+    session: &Session,
+) -> Result<SubmitResult, Failure> {
+    match (response.submission, response.extension_request) {
         (Some(submission), _) => {
-            let receipt = receipt::of_submission(&submission, session).await;
+            let receipt = receipt::save_for_submission(&submission, session).await;
             let receipt = receipt.map(|(_, path)| path).map_err(Failure::from);
-            let counted = end.counted.unwrap_or_default();
-            Ok(HandedIn::Submission(Box::new(Stored { submission, counted, receipt })))
+            let counted = response.counted.unwrap_or_default();
+            Ok(SubmitResult::Submission(Box::new(AcceptedAttempt { submission, counted, receipt })))
         }
-        (None, Some(_)) => Ok(HandedIn::Request),
+        (None, Some(_)) => Ok(SubmitResult::LateWorkRequest),
         (None, None) => Err(Failure::local("the server answered with neither a submission nor a request")),
     }
 }

@@ -1,4 +1,4 @@
-//! One assignment: what is asked, until when, and what was submitted.
+//! The assignment screen, which shows an assignment's instructions and dates, and the student's submissions.
 
 use crossterm::event::{MouseEvent, MouseEventKind};
 use lectern_cli::rubric;
@@ -11,8 +11,8 @@ use lectern_tui_kit::program::{Change, KitAnswer, concerns};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
 use lectern_tui_kit::screen::{Confirm, Cx, Screen, Tone};
+use lectern_tui_kit::shared::discussion::{Role, WriteScreen};
 use lectern_tui_kit::shared::material::Saver;
-use lectern_tui_kit::shared::talk::{Role, WriteScreen};
 use lectern_tui_kit::shared::{self, check};
 use lectern_tui_kit::widgets::markdown::MarkdownView;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -21,33 +21,33 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use crate::actions::{ASK, ASSIGNMENT_SCOPE, CHOOSE, PICK_FILES, SWITCH, TEAM, WITHDRAW, WRITE};
+use crate::actions::{ASK, ASSIGNMENT_SCOPE, CHOOSE_ATTEMPT, PICK_FILES, SWITCH_FOCUS, TEAM, WITHDRAW, WRITE};
 use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Attempts, Model};
 use crate::program::Student;
 use crate::screens::assignments::EVENTS;
 use crate::screens::attempt::Attempt;
 use crate::screens::check::CheckScreen;
-use crate::screens::checking::Checking;
+use crate::screens::check_poller::CheckPoller;
 use crate::screens::draft::Draft;
-use crate::screens::files::{Files, Then};
+use crate::screens::files::{AfterPick, FilesScreen};
 use crate::screens::header;
 use crate::screens::mark_read::mark_read;
 use crate::screens::quiz::QuizScreen;
 use crate::screens::team::TeamSignUp;
 use crate::words;
 
-/// Lines with tests above the text. The whole result has all of them.
-const TEST_LINES: usize = 3;
-/// The attempt whose check is shown.
+/// The maximum number of test result lines shown above the description. The check screen shows them all.
+const MAX_TEST_LINES: usize = 3;
+/// The attempt number that stands for the latest attempt, whose check this screen shows.
 const LATEST: u32 = 0;
 
-/// Something that belongs to the assignment.
+/// A row in the list of attempts and files.
 #[derive(Clone, Debug)]
 enum Item {
     Attempt {
         submission: Box<v1::Submission>,
-        /// It is the one that counts, of several.
+        /// Whether this is the attempt that counts. False if there is only one attempt.
         counts: bool,
     },
     /// The results of automatic tests for the latest attempt.
@@ -57,52 +57,52 @@ enum Item {
     Attachment(v1::FileRef),
 }
 
-/// The assignment.
+/// Shows an assignment's description above a list of its attempts and files.
 pub struct AssignmentScreen {
-    place: AssignmentRef,
+    assignment_ref: AssignmentRef,
     assignment: LiveQuery<v1::Assignment>,
     attempts: LiveQuery<Attempts>,
-    check: Checking,
+    check: CheckPoller,
     description: MarkdownView,
     items: Table<Item>,
-    /// The list has the keyboard, not the text.
-    in_list: bool,
+    /// Whether the list has keyboard focus rather than the description.
+    list_focused: bool,
     saver: Saver,
-    withdrawing: Option<(RequestId, String)>,
+    cancel_prompt: Option<(RequestId, String)>,
     withdrawal: Mutation<String>,
-    choosing: Option<(RequestId, u32)>,
+    choice_prompt: Option<(RequestId, u32)>,
     choice: Mutation<u32>,
 }
 
 impl AssignmentScreen {
-    /// An assignment by its place.
-    pub fn new(place: AssignmentRef) -> Self {
+    /// Creates the screen. The assignment is loaded when the screen opens.
+    pub fn new(assignment_ref: AssignmentRef) -> Self {
         Self {
-            place,
+            assignment_ref,
             assignment: LiveQuery::default(),
             attempts: LiveQuery::default(),
-            check: Checking::default(),
+            check: CheckPoller::default(),
             description: MarkdownView::new(""),
             items: table(),
-            in_list: false,
+            list_focused: false,
             saver: Saver::default(),
-            withdrawing: None,
+            cancel_prompt: None,
             withdrawal: Mutation::default(),
-            choosing: None,
+            choice_prompt: None,
             choice: Mutation::default(),
         }
     }
 
     fn load(&mut self, cx: &mut Cx<'_, Student>) {
-        self.assignment.ask(cx, Effect::Read(Read::Assignment(self.place.clone())));
-        self.attempts.ask(cx, Effect::Read(Read::Attempts(self.place.clone())));
+        self.assignment.load(cx, Effect::Read(Read::Assignment(self.assignment_ref.clone())));
+        self.attempts.load(cx, Effect::Read(Read::Attempts(self.assignment_ref.clone())));
     }
 
-    /// Asks what automatic tests say, where there are some and there is work.
-    fn ask_check(&mut self, cx: &mut Cx<'_, Student>) {
+    /// Requests the latest automatic test results, if the assignment has tests and the student has submitted.
+    fn load_check(&mut self, cx: &mut Cx<'_, Student>) {
         let has_tests = self.assignment.value().is_some_and(|assignment| assignment.has_checker);
         if has_tests && self.attempts.value().is_some_and(|known| !known.attempts.is_empty()) {
-            self.check.ask(&self.place, LATEST, cx);
+            self.check.load(&self.assignment_ref, LATEST, cx);
         }
     }
 
@@ -110,10 +110,11 @@ impl AssignmentScreen {
         self.assignment.value()?.settings.as_ref()
     }
 
-    fn arrange(&mut self) {
+    /// Rebuilds the description and the list from the loaded data.
+    fn rebuild(&mut self) {
         if let Some(settings) = self.settings().cloned() {
             let takes_files = words::accepts(&settings, &[v1::SubmissionType::Files, v1::SubmissionType::Directory]);
-            let how = match (words::refuses_text(&settings), takes_files) {
+            let hint = match (words::text_not_accepted_message(&settings), takes_files) {
                 (None, true) if lectern_cli::guest::is_on() => " Press e to write. Files: ssh me@HOST submit",
                 (Some(_), true) if lectern_cli::guest::is_on() => " To send files: ssh me@HOST submit",
                 (None, true) => " Press e to write, or f to choose files.",
@@ -121,17 +122,17 @@ impl AssignmentScreen {
                 (Some(_), true) => " Press f to choose files.",
                 (Some(_), false) => "",
             };
-            self.items.when_empty(&format!("No submissions yet.{how}"));
+            self.items.set_empty_message(&format!("No submissions yet.{hint}"));
             let mut description = settings.description;
-            if let Some(judged_by) = self.assignment.value().and_then(|it| it.rubric.as_ref()) {
-                description = format!("{description}\n\n{}", rubric::in_markdown(judged_by));
+            if let Some(grading_rubric) = self.assignment.value().and_then(|it| it.rubric.as_ref()) {
+                description = format!("{description}\n\n{}", rubric::to_markdown(grading_rubric));
             }
             self.description.set(description.trim_start());
         }
         let known = self.attempts.value().cloned().unwrap_or_default();
         let attachments = self.assignment.value().map(|it| it.attachments.clone()).unwrap_or_default();
         let mut items: Vec<Item> = known.pledges.into_iter().map(Item::Pledge).collect();
-        // The latest attempt is what one looks for.
+        // List the latest attempt first, since students usually want that one.
         let several = known.attempts.len() > 1;
         let mut attempts = known.attempts.into_iter().rev().map(|attempt| {
             let counts = several && attempt.attempt == known.counted.attempt;
@@ -143,8 +144,8 @@ impl AssignmentScreen {
         items.extend(known.requests.into_iter().map(|request| Item::Request(Box::new(request))));
         items.extend(attachments.into_iter().map(Item::Attachment));
         self.items.set_rows(items);
-        if !self.in_list {
-            // No row was chosen yet, and the first one is the latest.
+        if !self.list_focused {
+            // The user hasn't selected a row yet, so select the first, which is the latest.
             self.items.act(&TOP);
         }
     }
@@ -157,20 +158,20 @@ impl AssignmentScreen {
     }
 
     fn open(&mut self, cx: &mut Cx<'_, Student>) {
-        if !self.in_list {
-            self.in_list = true;
+        if !self.list_focused {
+            self.list_focused = true;
             return;
         }
         match self.items.selected() {
             Some(Item::Attempt { submission, .. }) => {
-                cx.push(Attempt::new(self.place.clone(), (**submission).clone()));
+                cx.push(Attempt::new(self.assignment_ref.clone(), (**submission).clone()));
             }
-            Some(Item::Check(check)) => cx.push(CheckScreen::new(self.place.clone(), (**check).clone())),
+            Some(Item::Check(check)) => cx.push(CheckScreen::new(self.assignment_ref.clone(), (**check).clone())),
             Some(Item::Attachment(file)) => self.saver.ask(file, cx),
             Some(Item::Pledge(_)) => {
                 cx.toast(Tone::Plain, "This upload is unfinished. Submit the same files again to continue it.");
             }
-            Some(Item::Request(request)) => cx.toast(Tone::Plain, request_words(request)),
+            Some(Item::Request(request)) => cx.toast(Tone::Plain, late_work_message(request)),
             None => {}
         }
     }
@@ -179,84 +180,84 @@ impl AssignmentScreen {
         let Some(Item::Attempt { submission, .. }) = self.items.selected() else { return };
         let late = if submission.late { "It is late. " } else { "" };
         let question = Confirm {
-            question: format!("Make attempt {} of {} count?", submission.attempt, self.place),
+            question: format!("Make attempt {} of {} count?", submission.attempt, self.assignment_ref),
             consequence: format!("{late}All attempts are kept. You can choose again."),
             yes: "make it count".into(),
         };
         let attempt = submission.attempt;
-        self.choosing = Some((cx.confirm(question), attempt));
+        self.choice_prompt = Some((cx.confirm(question), attempt));
     }
 
-    /// Why an action is not possible now.
-    fn objection(&self, action: &Action, model: &Model) -> Option<String> {
+    /// Returns the reason why writing text or picking files isn't possible right now, if any.
+    fn submit_disabled_reason(&self, action: &Action, model: &Model) -> Option<String> {
         let settings = self.settings()?;
         let takes_files = words::accepts(settings, &[v1::SubmissionType::Files, v1::SubmissionType::Directory]);
         match *action {
-            WRITE => words::refuses_text(settings),
+            WRITE => words::text_not_accepted_message(settings),
             PICK_FILES if !takes_files => {
                 Some(format!("This assignment accepts {}, not files.", words::accepted(settings)))
             }
-            PICK_FILES if model.sending.contains(&self.place) => Some("It is being submitted.".into()),
+            PICK_FILES if model.sending.contains(&self.assignment_ref) => Some("It is being submitted.".into()),
             PICK_FILES => {
                 let mine = self.assignment.value()?.mine?;
-                words::used_up(mine.attempts_used, mine.allowed_attempts)
+                words::no_attempts_left_message(mine.attempts_used, mine.allowed_attempts)
             }
             _ => None,
         }
     }
 
-    /// The name of the set whose teams work on it; empty for none.
+    /// Returns the name of the assignment's team set, or an empty string for individual work.
     fn team_set(&self) -> String {
         self.assignment.value().map(|assignment| assignment.team_set.clone()).unwrap_or_default()
     }
 
-    /// Returns what to know before one begins.
-    fn facts(&self, model: &Model, area: Rect, look: &RenderContext) -> Vec<Line<'static>> {
-        let theme = look.theme;
+    /// Builds the header: title, points, dates, late penalty, status, test results and team.
+    fn header_lines(&self, model: &Model, area: Rect, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let theme = ctx.theme;
         let Some(assignment) = self.assignment.value() else { return Vec::new() };
         let settings = assignment.settings.clone().unwrap_or_default();
-        let most = header::lines_each(area);
-        let beside = |facts: Vec<Span<'static>>| look.facts(facts, area.width).into_iter().take(most);
+        let max_lines = header::max_lines_per_group(area);
+        let lay_out = |facts: Vec<Span<'static>>| ctx.facts(facts, area.width).into_iter().take(max_lines);
         let points = Span::styled(lectern_cli::text::with_points(settings.points_possible), theme.dim);
         let mut lines: Vec<Line<'static>> =
-            beside(vec![Span::styled(text::clean(&settings.title), theme.title), points]).collect();
-        lines.extend(beside(Self::dates(assignment, look)));
-        if let Some(cost) = words::cost_of_lateness(assignment) {
-            lines.extend(text::wrapped(&format!("late: {cost}"), area.width, theme.dim).take(most));
+            lay_out(vec![Span::styled(text::clean(&settings.title), theme.title), points]).collect();
+        lines.extend(lay_out(Self::dates(assignment, ctx)));
+        if let Some(cost) = words::late_penalty(assignment) {
+            lines.extend(text::wrapped(&format!("late: {cost}"), area.width, theme.dim).take(max_lines));
         }
-        lines.extend(beside(self.standing(assignment, &settings, model, look)));
+        lines.extend(lay_out(self.status_spans(assignment, &settings, model, ctx)));
         if let Some(found) = self.check.value() {
-            lines.push(Line::from(check::standing(found, look)));
-            if area.height > header::LOW {
-                lines.extend(check::tests(found, area.width, look).into_iter().take(TEST_LINES));
+            lines.push(Line::from(check::status(found, ctx)));
+            if area.height > header::MAX_COMPACT_HEIGHT {
+                lines.extend(check::tests(found, area.width, ctx).into_iter().take(MAX_TEST_LINES));
             }
         }
         if !assignment.team_set.is_empty() {
-            let with = match &assignment.team {
+            let team_line = match &assignment.team {
                 Some(team) => format!("{}: {}", team.name, lectern_cli::team::members(team)),
                 None => format!("for the teams of {}. You aren't in one: press t.", assignment.team_set),
             };
-            lines.push(Line::styled(text::clean(&with), theme.info));
+            lines.push(Line::styled(text::clean(&team_line), theme.info));
         }
         lines
     }
 
-    /// Returns how far the person is, how often they may submit, and what.
-    fn standing(
+    /// Returns the submission status, the number of attempts used, and the accepted submission types.
+    fn status_spans(
         &self,
         assignment: &v1::Assignment,
         settings: &v1::AssignmentSettings,
         model: &Model,
-        look: &RenderContext,
+        ctx: &RenderContext,
     ) -> Vec<Span<'static>> {
-        let theme = look.theme;
+        let theme = ctx.theme;
         let mine = assignment.mine.unwrap_or_default();
-        let state = if model.queued.contains(&self.place) {
+        let state = if model.queued.contains(&self.assignment_ref) {
             Span::styled("queued here, NOT submitted", theme.bad)
-        } else if model.sending.contains(&self.place) {
+        } else if model.sending.contains(&self.assignment_ref) {
             Span::styled("being submitted", theme.info)
         } else {
-            words::state(assignment, look)
+            words::assignment_status(assignment, ctx)
         };
         let used = match mine.allowed_attempts {
             0 => text::count(mine.attempts_used, "attempt"),
@@ -266,53 +267,53 @@ impl AssignmentScreen {
         vec![state, Span::styled(used, theme.dim), Span::styled(takes, theme.dim)]
     }
 
-    fn dates(assignment: &v1::Assignment, look: &RenderContext) -> Vec<Span<'static>> {
-        let theme = look.theme;
+    fn dates(assignment: &v1::Assignment, ctx: &RenderContext) -> Vec<Span<'static>> {
+        let theme = ctx.theme;
         let mine = assignment.mine.unwrap_or_default();
         let done = words::is_done(&mine);
-        let due = words::due_of(assignment);
+        let due = words::effective_due_date(assignment);
         let mut facts = Vec::new();
-        if let Some(opens) = mine.unlock_at_ms.filter(|at| *at > look.now_ms) {
-            facts.push(Span::styled(format!("opens {}", look.distance(opens)), theme.warn));
+        if let Some(opens) = mine.unlock_at_ms.filter(|at| *at > ctx.now_ms) {
+            facts.push(Span::styled(format!("opens {}", ctx.relative_time(opens)), theme.warn));
         }
         match due {
             Some(at) => {
-                let words = if at < look.now_ms { "was due " } else { "due " };
-                let style = words::due_style(due, done, look);
-                facts.push(Span::styled(format!("{words}{}", look.distance(at)), style));
-                facts.push(Span::styled(look.time_and_zone(at), theme.dim));
+                let label = if at < ctx.now_ms { "was due " } else { "due " };
+                let style = words::due_style(due, done, ctx);
+                facts.push(Span::styled(format!("{label}{}", ctx.relative_time(at)), style));
+                facts.push(Span::styled(ctx.time_and_zone(at), theme.dim));
             }
             None => facts.push(Span::styled("no due date", theme.dim)),
         }
         if let Some(lock) = mine.lock_at_ms {
-            let words = if lock < look.now_ms { "closed" } else { "closes" };
-            facts.push(Span::styled(format!("{words} {}", look.time(lock)), theme.dim));
+            let label = if lock < ctx.now_ms { "closed" } else { "closes" };
+            facts.push(Span::styled(format!("{label} {}", ctx.time(lock)), theme.dim));
         }
         facts
     }
 
     fn view_list(&self, area: Rect, framed: bool, canvas: &mut Canvas<'_>) {
-        let inner = if framed { canvas.pane(area, "Attempts and files", self.in_list) } else { area };
-        if let Some(inner) = placeholders::room(self.attempts.remote(), "your attempts", inner, canvas) {
-            self.items.view(inner, canvas, self.in_list);
+        let inner = if framed { canvas.pane(area, "Attempts and files", self.list_focused) } else { area };
+        if let Some(inner) = placeholders::draw_load_state(self.attempts.remote(), "your attempts", inner, canvas) {
+            self.items.view(inner, canvas, self.list_focused);
         }
     }
 
     fn view_text(&self, area: Rect, framed: bool, canvas: &mut Canvas<'_>) {
-        let inner = if framed { canvas.pane(area, "What to do", !self.in_list) } else { area };
+        let inner = if framed { canvas.pane(area, "What to do", !self.list_focused) } else { area };
         if self.description.is_empty() {
             let hidden = self.assignment.value().is_some_and(|it| it.content_hidden);
-            let words = if hidden { words::HIDDEN } else { "There is no description." };
-            canvas.line(inner, Line::styled(words, canvas.look.theme.dim));
+            let message = if hidden { words::DESCRIPTION_HIDDEN } else { "There is no description." };
+            canvas.line(inner, Line::styled(message, canvas.ctx.theme.dim));
         } else {
-            self.description.view(inner, canvas, !self.in_list);
+            self.description.view(inner, canvas, !self.list_focused);
         }
     }
 
-    fn view_below(&self, area: Rect, canvas: &mut Canvas<'_>) {
+    fn view_body(&self, area: Rect, canvas: &mut Canvas<'_>) {
         if area.height < 10 {
-            // One of the two at a time.
-            return if self.in_list {
+            // There isn't enough height for both panes, so show only the focused one.
+            return if self.list_focused {
                 self.view_list(area, false, canvas);
             } else {
                 self.view_text(area, false, canvas);
@@ -332,7 +333,7 @@ impl Screen<Student> for AssignmentScreen {
     }
 
     fn title(&self, _model: &Model) -> String {
-        self.place.to_string()
+        self.assignment_ref.to_string()
     }
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
@@ -340,12 +341,12 @@ impl Screen<Student> for AssignmentScreen {
             WITHDRAW if !matches!(self.items.selected(), Some(Item::Pledge(_))) => {
                 Some("Select an unfinished upload.".into())
             }
-            CHOOSE if self.attempts.value().is_some_and(|attempts| attempts.counted.locked) => {
+            CHOOSE_ATTEMPT if self.attempts.value().is_some_and(|attempts| attempts.counted.locked) => {
                 Some("After closing or posting, only the staff can change which attempt counts.".into())
             }
-            CHOOSE => match self.items.selected() {
+            CHOOSE_ATTEMPT => match self.items.selected() {
                 Some(Item::Attempt { counts: false, .. })
-                    if self.attempts.value().is_some_and(Attempts::are_several) =>
+                    if self.attempts.value().is_some_and(Attempts::has_multiple) =>
                 {
                     None
                 }
@@ -354,22 +355,22 @@ impl Screen<Student> for AssignmentScreen {
             },
             OPEN if self.items.selected().is_none() => Some("There is nothing to open.".into()),
             TEAM if self.team_set().is_empty() => Some("This assignment has no teams.".into()),
-            _ => self.objection(action, model).or_else(|| self.saver.disabled(action, self.file())),
+            _ => self.submit_disabled_reason(action, model).or_else(|| self.saver.disabled(action, self.file())),
         }
     }
 
     fn opened(&mut self, cx: &mut Cx<'_, Student>) {
-        self.assignment = LiveQuery::known(cx.model.assignment(&self.place).cloned());
-        self.attempts = LiveQuery::known(cx.model.attempts.get(&self.place).cloned());
-        self.arrange();
+        self.assignment = LiveQuery::with_value(cx.model.assignment(&self.assignment_ref).cloned());
+        self.attempts = LiveQuery::with_value(cx.model.attempts.get(&self.assignment_ref).cloned());
+        self.rebuild();
         self.load(cx);
         let kinds = [v1::NotificationKind::Assignment, v1::NotificationKind::Dates, v1::NotificationKind::Extension];
-        mark_read(&self.place, &kinds, cx);
+        mark_read(&self.assignment_ref, &kinds, cx);
     }
 
     fn resumed(&mut self, cx: &mut Cx<'_, Student>) {
-        if cx.model.take_over(&self.place).is_some() {
-            self.in_list = true;
+        if cx.model.take_screen_result(&self.assignment_ref).is_some() {
+            self.list_focused = true;
             self.items.act(&TOP);
         }
         self.load(cx);
@@ -377,29 +378,33 @@ impl Screen<Student> for AssignmentScreen {
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
         let file = self.file().cloned();
-        if self.saver.file_act(action, file.as_ref(), cx) {
+        if self.saver.act_on_file(action, file.as_ref(), cx) {
             return true;
         }
         match *action {
-            WRITE => cx.push(Draft::new(self.place.clone())),
-            PICK_FILES => cx.push(Files::new(self.place.clone(), Then::HandIn)),
-            ASK => cx.push(WriteScreen::question(&self.place.course, &self.place.assignment, Role::Student)),
-            TEAM => cx.push(ListingScreen::new(TeamSignUp::new(&self.place.course, &self.team_set()))),
-            SWITCH => self.in_list = !self.in_list,
+            WRITE => cx.push(Draft::new(self.assignment_ref.clone())),
+            PICK_FILES => cx.push(FilesScreen::new(self.assignment_ref.clone(), AfterPick::Submit)),
+            ASK => cx.push(WriteScreen::question(
+                &self.assignment_ref.course,
+                &self.assignment_ref.assignment,
+                Role::Student,
+            )),
+            TEAM => cx.push(ListingScreen::new(TeamSignUp::new(&self.assignment_ref.course, &self.team_set()))),
+            SWITCH_FOCUS => self.list_focused = !self.list_focused,
             OPEN => self.open(cx),
             REFRESH => self.load(cx),
             WITHDRAW => {
                 if let Some(Item::Pledge(pledge)) = self.items.selected() {
                     let question = Confirm {
-                        question: format!("Cancel the unfinished upload to {}?", self.place),
+                        question: format!("Cancel the unfinished upload to {}?", self.assignment_ref),
                         consequence: "Nothing that you submitted changes.".into(),
                         yes: "cancel the upload".into(),
                     };
-                    self.withdrawing = Some((cx.confirm(question), pledge.pledge_id.clone()));
+                    self.cancel_prompt = Some((cx.confirm(question), pledge.pledge_id.clone()));
                 }
             }
-            CHOOSE => self.ask_to_choose(cx),
-            _ if self.in_list => return self.items.act(action),
+            CHOOSE_ATTEMPT => self.ask_to_choose(cx),
+            _ if self.list_focused => return self.items.act(action),
             _ => return self.description.act(action),
         }
         true
@@ -413,20 +418,20 @@ impl Screen<Student> for AssignmentScreen {
         Some(if self.saver.text_focus() { &mut self.saver } else { &mut self.description })
     }
 
-    fn used(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
-        self.saver.used(outcome, cx);
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+        self.saver.on_outcome(outcome, cx);
     }
 
     fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, Student>) {
         let wheel = matches!(event.kind, MouseEventKind::ScrollDown | MouseEventKind::ScrollUp);
-        if wheel && !self.in_list {
+        if wheel && !self.list_focused {
             self.description.mouse(event);
             return;
         }
         match self.items.mouse(event) {
-            Outcome::Chosen if self.in_list => self.open(cx),
-            Outcome::Changed | Outcome::Chosen => self.in_list = true,
-            Outcome::Ignored | Outcome::Left => self.in_list = false,
+            Outcome::Chosen if self.list_focused => self.open(cx),
+            Outcome::Changed | Outcome::Chosen => self.list_focused = true,
+            Outcome::Ignored | Outcome::Left => self.list_focused = false,
         }
     }
 
@@ -439,13 +444,13 @@ impl Screen<Student> for AssignmentScreen {
                 if self.assignment.finish(request, answer.map(|(assignment, _)| assignment))
                     && let Some(assignment) = self.assignment.value()
                 {
-                    cx.model.learn(&self.place, assignment);
+                    cx.model.update_assignment(&self.assignment_ref, assignment);
                     if lectern_cli::quiz::is_quiz(assignment) {
-                        // It is taken, and not handed in.
-                        return cx.replace(QuizScreen::new(self.place.clone()));
+                        // Quizzes have their own screen.
+                        return cx.replace(QuizScreen::new(self.assignment_ref.clone()));
                     }
-                    if self.check.is_unasked() {
-                        self.ask_check(cx);
+                    if self.check.needs_load() {
+                        self.load_check(cx);
                     }
                 }
             }
@@ -453,59 +458,63 @@ impl Screen<Student> for AssignmentScreen {
                 if self.attempts.finish(request, attempts)
                     && let Some(attempts) = self.attempts.value()
                 {
-                    cx.model.attempts.insert(self.place.clone(), attempts.clone());
-                    self.ask_check(cx);
+                    cx.model.attempts.insert(self.assignment_ref.clone(), attempts.clone());
+                    self.load_check(cx);
                 }
             }
             Message::Withdrawn(answer) => match self.withdrawal.finish(request, answer) {
                 Some(()) => cx.toast(Tone::Good, "The upload is cancelled."),
                 None => {
                     if let Some(failure) = self.withdrawal.failure() {
-                        cx.toast(Tone::Bad, format!("Not cancelled: {}", placeholders::sentence(failure)));
+                        cx.toast(Tone::Bad, format!("Not cancelled: {}", placeholders::failure_message(failure)));
                     }
                 }
             },
             Message::Chosen(answer) => match self.choice.finish(request, answer) {
                 Some(counted) => {
-                    cx.toast(Tone::Good, lectern_cli::submission::which_counts(&counted, "you"));
+                    cx.toast(Tone::Good, lectern_cli::submission::explain_counted_attempt(&counted, "you"));
                     self.load(cx);
                 }
                 None => {
                     if let Some(failure) = self.choice.failure() {
-                        cx.toast(Tone::Bad, format!("No attempt was chosen: {}", placeholders::sentence(failure)));
+                        cx.toast(
+                            Tone::Bad,
+                            format!("No attempt was chosen: {}", placeholders::failure_message(failure)),
+                        );
                     }
                 }
             },
             Message::Shared(shared::Message::Material(message)) => self.saver.received(request, message, cx),
             other => {
-                if !self.check.received(request, other, &self.place, LATEST, cx) {
+                if !self.check.received(request, other, &self.assignment_ref, LATEST, cx) {
                     return;
                 }
             }
         }
-        self.arrange();
-        // Each by itself: an answer to one that asked for the other again would go on for ever.
+        self.rebuild();
+        // Reload only the stale query. If each response reloaded the other query too, the reloads would never stop.
         if self.assignment.is_stale() {
-            self.assignment.ask(cx, Effect::Read(Read::Assignment(self.place.clone())));
+            self.assignment.load(cx, Effect::Read(Read::Assignment(self.assignment_ref.clone())));
         }
         if self.attempts.is_stale() {
-            self.attempts.ask(cx, Effect::Read(Read::Attempts(self.place.clone())));
+            self.attempts.load(cx, Effect::Read(Read::Attempts(self.assignment_ref.clone())));
         }
     }
 
-    fn answered(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
-        self.saver.answered(request, &answer, cx);
+    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
+        self.saver.on_kit_answer(request, &answer, cx);
     }
 
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
-        if let Some((_, pledge)) = self.withdrawing.take_if(|(asked, _)| *asked == request) {
+        if let Some((_, pledge)) = self.cancel_prompt.take_if(|(asked, _)| *asked == request) {
             let key = self.withdrawal.key(&pledge);
-            let request = cx.request(Effect::Withdraw { key, pledge });
+            let request = cx.request(Effect::CancelUpload { key, pledge });
             self.withdrawal.start(request);
         }
-        if let Some((_, attempt)) = self.choosing.take_if(|(asked, _)| *asked == request) {
+        if let Some((_, attempt)) = self.choice_prompt.take_if(|(asked, _)| *asked == request) {
             let key = self.choice.key(&attempt);
-            let request = cx.request(Effect::Choose { key, place: self.place.clone(), attempt });
+            let request =
+                cx.request(Effect::ChooseAttempt { key, assignment_ref: self.assignment_ref.clone(), attempt });
             self.choice.start(request);
         }
         self.saver.confirmed(request, cx);
@@ -520,34 +529,34 @@ impl Screen<Student> for AssignmentScreen {
     fn wakes_at(&self, _model: &Model, now_ms: i64) -> Option<i64> {
         let assignment = self.assignment.value()?;
         let mine = assignment.mine.unwrap_or_default();
-        let dates = [words::due_of(assignment), mine.unlock_at_ms].into_iter().flatten();
-        dates.map(|at| text::distance_changes_at(at, now_ms)).min()
+        let dates = [words::effective_due_date(assignment), mine.unlock_at_ms].into_iter().flatten();
+        dates.map(|at| text::relative_time_changes_at(at, now_ms)).min()
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let area = self.saver.view(area, canvas);
-        let Some(area) = placeholders::room(self.assignment.remote(), "the assignment", area, canvas) else {
-            // Without a server, too, one can write.
-            let words = if lectern_cli::guest::is_on() {
+        let Some(area) = placeholders::draw_load_state(self.assignment.remote(), "the assignment", area, canvas) else {
+            // The assignment hasn't loaded, but the student can still write a draft offline.
+            let hint = if lectern_cli::guest::is_on() {
                 ""
             } else {
                 "Press e to write your draft. It is saved on this machine."
             };
             let below = Rect { y: area.bottom().saturating_sub(1), height: area.height.min(1), ..area };
-            return canvas.line(below, Line::styled(words, canvas.look.theme.dim));
+            return canvas.line(below, Line::styled(hint, canvas.ctx.theme.dim));
         };
-        let below = header::draw(self.facts(model, area, canvas.look), area, canvas);
-        self.view_below(below, canvas);
+        let below = header::draw(self.header_lines(model, area, canvas.ctx), area, canvas);
+        self.view_body(below, canvas);
     }
 }
 
-/// Returns how late work stands.
-fn request_words(request: &v1::ExtensionRequest) -> String {
+/// Describes the status of a late-work request.
+fn late_work_message(request: &v1::ExtensionRequest) -> String {
     let reason = text::clean(&request.reason);
-    let because = if reason.is_empty() { String::new() } else { format!(": {reason}") };
+    let suffix = if reason.is_empty() { String::new() } else { format!(": {reason}") };
     match request.state() {
-        v1::ExtensionState::Accepted => format!("Your late work was accepted{because}"),
-        v1::ExtensionState::Declined => format!("Your late work was declined{because}"),
+        v1::ExtensionState::Accepted => format!("Your late work was accepted{suffix}"),
+        v1::ExtensionState::Declined => format!("Your late work was declined{suffix}"),
         v1::ExtensionState::Pending | v1::ExtensionState::Unspecified => {
             "Your work came after closing. Your instructor has not decided yet.".into()
         }
@@ -564,16 +573,16 @@ fn name(item: &Item) -> String {
     }
 }
 
-fn state(item: &Item, look: &RenderContext) -> Span<'static> {
-    let theme = look.theme;
+fn state(item: &Item, ctx: &RenderContext) -> Span<'static> {
+    let theme = ctx.theme;
     match item {
         Item::Attempt { submission, counts } => {
-            let (words, style) = if submission.late { ("late", theme.warn) } else { ("on time", theme.good) };
-            Span::styled(if *counts { format!("{words}, counts") } else { words.into() }, style)
+            let (label, style) = if submission.late { ("late", theme.warn) } else { ("on time", theme.good) };
+            Span::styled(if *counts { format!("{label}, counts") } else { label.into() }, style)
         }
         Item::Check(check) => match &check.report {
             Some(report) => Span::raw(lectern_cli::check::score(report)),
-            None if lectern_cli::check::is_under_way(check) => Span::styled("under way", theme.info),
+            None if lectern_cli::check::is_pending(check) => Span::styled("under way", theme.info),
             None => Span::styled("no result", theme.dim),
         },
         Item::Pledge(_) => Span::styled("NOT submitted", theme.warn),
@@ -586,7 +595,7 @@ fn state(item: &Item, look: &RenderContext) -> Span<'static> {
     }
 }
 
-fn when(item: &Item) -> Option<i64> {
+fn timestamp_ms(item: &Item) -> Option<i64> {
     match item {
         Item::Attempt { submission, .. } => Some(submission.submitted_at_ms),
         Item::Check(check) => Some(check.ended_at_ms.unwrap_or(check.queued_at_ms)),
@@ -596,7 +605,7 @@ fn when(item: &Item) -> Option<i64> {
     }
 }
 
-/// The beginning of a digest that names the whole: of the text, else of the first file.
+/// Returns an item's abbreviated digest. For an attempt, uses the text's digest, or else the first file's.
 fn digest(item: &Item) -> String {
     match item {
         Item::Attempt { submission, .. } if !submission.text_digest.is_empty() => {
@@ -612,18 +621,19 @@ fn digest(item: &Item) -> String {
 
 fn table() -> Table<Item> {
     let columns = vec![
-        Column::new("attempt or file", Width::Fill(1), |item: &Item, _| Line::raw(name(item))).least(26),
-        Column::new("when", Width::Fixed(17), |item: &Item, look| {
-            Line::raw(when(item).map(|at| look.time(at)).unwrap_or_default())
+        Column::new("attempt or file", Width::Fill(1), |item: &Item, _| Line::raw(name(item))).min_width(26),
+        Column::new("when", Width::Fixed(17), |item: &Item, ctx| {
+            Line::raw(timestamp_ms(item).map(|at| ctx.time(at)).unwrap_or_default())
         })
-        .keep(1),
-        Column::new("state", Width::Fixed(15), |item: &Item, look| Line::from(state(item, look))),
-        Column::new("digest", Width::Fixed(16), |item: &Item, look| Line::styled(digest(item), look.theme.dim)).keep(2),
+        .drop_order(1),
+        Column::new("state", Width::Fixed(15), |item: &Item, ctx| Line::from(state(item, ctx))),
+        Column::new("digest", Width::Fixed(16), |item: &Item, ctx| Line::styled(digest(item), ctx.theme.dim))
+            .drop_order(2),
     ];
     let key = |item: &Item| match item {
-        // Its time changes with the result.
+        // Leave the time out of a check's row key, because it changes when the result arrives.
         Item::Check(_) => name(item),
-        _ => format!("{} {}", name(item), when(item).unwrap_or(0)),
+        _ => format!("{} {}", name(item), timestamp_ms(item).unwrap_or(0)),
     };
     Table::new(columns, key, "No submissions yet.")
 }

@@ -1,4 +1,4 @@
-//! A course's first tab: its assignments.
+//! The Assignments tab of the course screen.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
@@ -21,19 +21,19 @@ use crate::screens::assignment::AssignmentScreen;
 use crate::screens::quiz::QuizScreen;
 use crate::words;
 
-/// The assignments of a course.
+/// Lists the assignments of a course.
 pub struct Assignments {
     course: String,
 }
 
 impl Assignments {
-    /// Of a course, by its slug.
+    /// Creates the list for the course with this slug.
     pub fn new(course: &str) -> Self {
         Self { course: course.into() }
     }
 }
 
-/// Changes after which the state of an assignment may be another.
+/// The server events that can change an assignment's status.
 pub const EVENTS: &[v1::EventKind] = &[
     v1::EventKind::Assignment,
     v1::EventKind::Course,
@@ -49,8 +49,8 @@ impl Listing<Student> for Assignments {
     type Value = Vec<v1::Assignment>;
 
     const EVENTS: &'static [v1::EventKind] = EVENTS;
-    const NO_ROW: &'static str = "No assignment is selected.";
-    const COLUMNS: u16 = 74;
+    const NO_SELECTION_MESSAGE: &'static str = "No assignment is selected.";
+    const MIN_LIST_WIDTH: u16 = 74;
 
     fn scope(&self) -> &'static Scope {
         &ASSIGNMENTS_SCOPE
@@ -59,10 +59,10 @@ impl Listing<Student> for Assignments {
     fn list(&self) -> List<v1::Assignment> {
         let by_date = |all: &Vec<v1::Assignment>| {
             let mut all = all.clone();
-            all.sort_by_key(|assignment| words::until(assignment).unwrap_or(i64::MAX));
+            all.sort_by_key(|assignment| words::due_or_closing_date(assignment).unwrap_or(i64::MAX));
             all
         };
-        List::of(table(), "the assignments", by_date)
+        List::with_rows(table(), "the assignments", by_date)
     }
 
     fn title(&self) -> String {
@@ -89,65 +89,66 @@ impl Listing<Student> for Assignments {
 
     fn act(&mut self, action: &Action, rows: &mut List<v1::Assignment>, cx: &mut Cx<'_, Student>) -> bool {
         let Some(assignment) = rows.selected().filter(|_| *action == OPEN) else { return false };
-        let place = AssignmentRef::new(&self.course, &assignment.slug);
+        let assignment_ref = AssignmentRef::new(&self.course, &assignment.slug);
         if lectern_cli::quiz::is_quiz(assignment) {
-            cx.push(QuizScreen::new(place));
+            cx.push(QuizScreen::new(assignment_ref));
         } else {
-            cx.push(AssignmentScreen::new(place));
+            cx.push(AssignmentScreen::new(assignment_ref));
         }
         true
     }
 
-    fn known(&self, model: &Model) -> Option<Vec<v1::Assignment>> {
+    fn cached(&self, model: &Model) -> Option<Vec<v1::Assignment>> {
         model.assignments.get(&self.course).cloned()
     }
 
-    fn remember(&self, list: &Vec<v1::Assignment>, model: &mut Model) {
+    fn store_in_cache(&self, list: &Vec<v1::Assignment>, model: &mut Model) {
         model.assignments.insert(self.course.clone(), list.clone());
     }
 
-    fn preview(&self, it: &v1::Assignment, _model: &Model, width: u16, look: &RenderContext) -> Option<Preview> {
+    fn preview(&self, it: &v1::Assignment, _model: &Model, width: u16, ctx: &RenderContext) -> Option<Preview> {
         let settings = it.settings.clone().unwrap_or_default();
         let points = lectern_cli::text::with_points(settings.points_possible);
         let accepts = format!("accepts {}", words::accepted(&settings));
-        let mut lines = look.facts([Line::raw(points), Line::raw(accepts), words::state(it, look).into()], width);
+        let mut lines =
+            ctx.facts([Line::raw(points), Line::raw(accepts), words::assignment_status(it, ctx).into()], width);
         lines.push(Line::default());
         if it.content_hidden {
-            lines.extend(text::wrapped(words::HIDDEN, width, look.theme.dim));
+            lines.extend(text::wrapped(words::DESCRIPTION_HIDDEN, width, ctx.theme.dim));
         }
-        lines.extend(markdown::lines(&settings.description, width, look));
+        lines.extend(markdown::lines(&settings.description, width, ctx));
         Some(Preview { title: settings.title, lines })
     }
 
     fn wakes_at(&self, rows: &List<v1::Assignment>, now_ms: i64) -> Option<i64> {
-        let dates = rows.table().rows().iter().filter_map(words::until);
-        dates.map(|due| text::distance_changes_at(due, now_ms)).min()
+        let dates = rows.table().rows().iter().filter_map(words::due_or_closing_date);
+        dates.map(|due| text::relative_time_changes_at(due, now_ms)).min()
     }
 }
 
 fn table() -> Table<v1::Assignment> {
-    let due = |assignment: &v1::Assignment, look: &RenderContext| {
+    let due = |assignment: &v1::Assignment, ctx: &RenderContext| {
         let done = assignment.mine.as_ref().is_some_and(words::is_done);
-        let due = words::until(assignment);
-        Line::styled(words::due(due, look), words::due_style(due, done, look))
+        let due = words::due_or_closing_date(assignment);
+        Line::styled(words::relative_due(due, ctx), words::due_style(due, done, ctx))
     };
     let title = |assignment: &v1::Assignment, _: &RenderContext| {
         Line::raw(assignment.settings.as_ref().map(|settings| settings.title.clone()).unwrap_or_default())
     };
     let columns = vec![
         Column::new("name", Width::Fixed(10), |assignment: &v1::Assignment, _| Line::raw(assignment.slug.clone()))
-            .keep(3)
+            .drop_order(3)
             .sorted_by(|a, b| a.slug.cmp(&b.slug)),
-        Column::new("title", Width::Fill(1), title).least(14),
-        Column::new("due", Width::Fixed(24), due)
-            .keep(2)
-            .sorted_by(|a, b| words::until(a).unwrap_or(i64::MAX).cmp(&words::until(b).unwrap_or(i64::MAX))),
-        Column::new("at", Width::Fixed(17), |assignment: &v1::Assignment, look| {
-            Line::styled(look.optional_time(words::until(assignment)), look.theme.dim)
+        Column::new("title", Width::Fill(1), title).min_width(14),
+        Column::new("due", Width::Fixed(24), due).drop_order(2).sorted_by(|a, b| {
+            words::due_or_closing_date(a).unwrap_or(i64::MAX).cmp(&words::due_or_closing_date(b).unwrap_or(i64::MAX))
+        }),
+        Column::new("at", Width::Fixed(17), |assignment: &v1::Assignment, ctx| {
+            Line::styled(ctx.optional_time(words::due_or_closing_date(assignment)), ctx.theme.dim)
         })
-        .keep(5),
-        Column::new("state", Width::Fixed(14), |assignment: &v1::Assignment, look| {
-            Line::from(words::state(assignment, look))
+        .drop_order(5),
+        Column::new("state", Width::Fixed(14), |assignment: &v1::Assignment, ctx| {
+            Line::from(words::assignment_status(assignment, ctx))
         }),
     ];
     Table::new(columns, |assignment| assignment.slug.clone(), "This course has no assignments yet.")

@@ -1,4 +1,5 @@
-//! One attempt: when, what, with which digests; its files can be saved and opened.
+//! The attempt screen, which shows an attempt's submission time, contents and digests. Its files can be saved or
+//! opened.
 
 use lectern_cli::rubric::line_comments;
 use lectern_proto::v1;
@@ -15,23 +16,23 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use crate::actions::{ATTEMPT_SCOPE, COPY, KEEP_RECEIPT};
+use crate::actions::{ATTEMPT_SCOPE, COPY, SAVE_RECEIPT};
 use crate::effects::{Effect, Message};
 use crate::model::{AssignmentRef, Model};
 use crate::program::Student;
 use crate::screens::version::Version;
 use crate::words;
 
-/// A part of an attempt.
+/// A row in the attempt's contents: its text or one of its files.
 #[derive(Clone, Debug)]
 enum Item {
     Text { bytes: u64, digest: Vec<u8> },
     File(v1::FileRef),
 }
 
-/// The attempt.
+/// The screen for a single submitted attempt.
 pub struct Attempt {
-    place: AssignmentRef,
+    assignment_ref: AssignmentRef,
     submission: v1::Submission,
     contents: Table<Item>,
     saver: Saver,
@@ -39,13 +40,13 @@ pub struct Attempt {
 }
 
 impl Attempt {
-    /// One that is known.
-    pub fn new(place: AssignmentRef, submission: v1::Submission) -> Self {
+    /// Creates the screen for a submission that is already loaded.
+    pub fn new(assignment_ref: AssignmentRef, submission: v1::Submission) -> Self {
         let mut contents = table();
         let text = (!submission.text_digest.is_empty())
             .then(|| Item::Text { bytes: submission.text.len() as u64, digest: submission.text_digest.clone() });
         contents.set_rows(text.into_iter().chain(submission.files.iter().cloned().map(Item::File)).collect());
-        Self { place, submission, contents, saver: Saver::default(), receipt: None }
+        Self { assignment_ref, submission, contents, saver: Saver::default(), receipt: None }
     }
 
     fn file(&self) -> Option<&v1::FileRef> {
@@ -58,38 +59,39 @@ impl Attempt {
     fn open(&mut self, cx: &mut Cx<'_, Student>) {
         match self.contents.selected() {
             Some(Item::Text { .. }) => {
-                cx.push(Version::attempt(self.place.clone(), &self.submission));
+                cx.push(Version::attempt(self.assignment_ref.clone(), &self.submission));
             }
             Some(Item::File(file)) => self.saver.ask(file, cx),
             None => {}
         }
     }
 
-    fn facts(&self, room: u16, look: &RenderContext) -> Vec<Line<'static>> {
-        let (theme, submission) = (look.theme, &self.submission);
-        let mut lines = look.facts(
+    fn header_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let (theme, submission) = (ctx.theme, &self.submission);
+        let mut lines = ctx.facts(
             [
                 Span::styled(format!("Attempt {}", submission.attempt), theme.title),
-                Span::raw(look.time(submission.submitted_at_ms)),
-                words::timeliness(submission, look),
+                Span::raw(ctx.time(submission.submitted_at_ms)),
+                words::timeliness(submission, ctx),
             ],
-            room,
+            width,
         );
         if !submission.comment.is_empty() {
             let note = format!("note to the grader: {}", text::clean(&submission.comment));
-            lines.extend(text::wrapped(&note, room, theme.text));
+            lines.extend(text::wrapped(&note, width, theme.text));
         }
-        let of_files = self.submission.line_comments.iter().filter(|it| !it.file_id.is_empty()).cloned().collect();
-        let of_files =
-            v1::Submission { line_comments: of_files, files: submission.files.clone(), ..Default::default() };
-        lines.extend(line_comments(&of_files).iter().map(|words| Line::styled(text::clean(words), theme.info)));
+        let file_comments = self.submission.line_comments.iter().filter(|it| !it.file_id.is_empty()).cloned().collect();
+        let file_comments =
+            v1::Submission { line_comments: file_comments, files: submission.files.clone(), ..Default::default() };
+        lines
+            .extend(line_comments(&file_comments).iter().map(|comment| Line::styled(text::clean(comment), theme.info)));
         lines.push(Line::default());
         lines
     }
 }
 
-/// All that identifies an attempt, as text for the clipboard.
-pub fn plain(submission: &v1::Submission) -> String {
+/// Formats an attempt's number, submission time and digests for the clipboard.
+pub fn clipboard_text(submission: &v1::Submission) -> String {
     let mut lines = vec![format!(
         "{}/{} attempt {}, submitted at {}",
         submission.course_slug,
@@ -129,14 +131,14 @@ impl Screen<Student> for Attempt {
         match *action {
             OPEN => self.open(cx),
             COPY => {
-                cx.kit(KitWork::Copy(plain(&self.submission)));
+                cx.kit(KitWork::Copy(clipboard_text(&self.submission)));
                 cx.toast(Tone::Good, "Attempt, time and digests are in the clipboard.");
             }
-            KEEP_RECEIPT => {
-                let (place, attempt) = (self.place.clone(), self.submission.attempt);
-                self.receipt = Some(cx.request(Effect::KeepReceipt { place, attempt }));
+            SAVE_RECEIPT => {
+                let (assignment_ref, attempt) = (self.assignment_ref.clone(), self.submission.attempt);
+                self.receipt = Some(cx.request(Effect::SaveReceipt { assignment_ref, attempt }));
             }
-            _ => return self.saver.file_act(action, file.as_ref(), cx) || self.contents.act(action),
+            _ => return self.saver.act_on_file(action, file.as_ref(), cx) || self.contents.act(action),
         }
         true
     }
@@ -149,25 +151,25 @@ impl Screen<Student> for Attempt {
         Some(if self.saver.text_focus() { &mut self.saver } else { &mut self.contents })
     }
 
-    fn used(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
-        if !self.saver.used(outcome, cx) && outcome == Outcome::Chosen {
-            self.attempt(&OPEN, cx);
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+        if !self.saver.on_outcome(outcome, cx) && outcome == Outcome::Chosen {
+            self.try_act(&OPEN, cx);
         }
     }
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
         match message {
             Message::Shared(shared::Message::Material(message)) => self.saver.received(request, message, cx),
-            Message::ReceiptKept(kept) if self.receipt.take_if(|asked| *asked == request).is_some() => match kept {
+            Message::ReceiptKept(saved) if self.receipt.take_if(|asked| *asked == request).is_some() => match saved {
                 Ok(path) => cx.toast(Tone::Good, format!("The receipt is saved as {}.", path.display())),
-                Err(failure) => cx.toast(Tone::Bad, format!("No receipt: {}", placeholders::sentence(&failure))),
+                Err(failure) => cx.toast(Tone::Bad, format!("No receipt: {}", placeholders::failure_message(&failure))),
             },
             _ => {}
         }
     }
 
-    fn answered(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
-        self.saver.answered(request, &answer, cx);
+    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
+        self.saver.on_kit_answer(request, &answer, cx);
     }
 
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
@@ -176,9 +178,9 @@ impl Screen<Student> for Attempt {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let area = self.saver.view(area, canvas);
-        let facts = self.facts(area.width, canvas.look);
-        let used = u16::try_from(facts.len()).unwrap_or(u16::MAX).min(area.height);
-        canvas.lines(area, facts);
+        let header = self.header_lines(area.width, canvas.ctx);
+        let used = u16::try_from(header.len()).unwrap_or(u16::MAX).min(area.height);
+        canvas.lines(area, header);
         self.contents.view(Rect { y: area.y + used, height: area.height - used, ..area }, canvas, true);
     }
 }
@@ -190,12 +192,12 @@ fn table() -> Table<Item> {
     };
     let columns = vec![
         Column::new("part", Width::Fill(1), move |part: &Item, _| Line::raw(name(part))),
-        Column::new("size", Width::Fixed(9), |part: &Item, look| {
+        Column::new("size", Width::Fixed(9), |part: &Item, ctx| {
             let bytes = match part {
                 Item::Text { bytes, .. } => *bytes,
                 Item::File(file) => file.size,
             };
-            Line::styled(text::size(bytes), look.theme.dim)
+            Line::styled(text::size(bytes), ctx.theme.dim)
         })
         .right(),
         Column::new("BLAKE3 digest", Width::Fill(3), |part: &Item, _| {

@@ -1,4 +1,4 @@
-//! The result of the automatic tests of an attempt, with all that they say.
+//! The check screen, which shows the full results of an attempt's automatic tests.
 
 use crossterm::event::MouseEvent;
 use lectern_proto::v1;
@@ -17,24 +17,24 @@ use crate::effects::Message;
 use crate::model::{AssignmentRef, Model};
 use crate::program::Student;
 use crate::screens::assignments::EVENTS;
-use crate::screens::checking::Checking;
+use crate::screens::check_poller::CheckPoller;
 
-/// The result.
+/// A scrollable view of an attempt's test results.
 pub struct CheckScreen {
-    place: AssignmentRef,
+    assignment_ref: AssignmentRef,
     attempt: u32,
-    check: Checking,
+    check: CheckPoller,
     scroll: Scroll,
 }
 
 impl CheckScreen {
-    /// One that is known.
-    pub fn new(place: AssignmentRef, check: v1::Check) -> Self {
-        Self { place, attempt: check.attempt, check: Checking::known(check), scroll: Scroll::default() }
+    /// Creates the screen for a check that is already loaded.
+    pub fn new(assignment_ref: AssignmentRef, check: v1::Check) -> Self {
+        Self { assignment_ref, attempt: check.attempt, check: CheckPoller::known(check), scroll: Scroll::default() }
     }
 
     fn load(&mut self, cx: &mut Cx<'_, Student>) {
-        self.check.ask(&self.place, self.attempt, cx);
+        self.check.load(&self.assignment_ref, self.attempt, cx);
     }
 }
 
@@ -64,7 +64,7 @@ impl Screen<Student> for CheckScreen {
     }
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
-        self.check.received(request, message, &self.place, self.attempt, cx);
+        self.check.received(request, message, &self.assignment_ref, self.attempt, cx);
     }
 
     fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
@@ -75,9 +75,9 @@ impl Screen<Student> for CheckScreen {
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let area = canvas.pane(area, &format!("Tests of attempt {}", self.attempt), true);
-        let Some(area) = placeholders::room(self.check.remote(), "the result", area, canvas) else { return };
+        let Some(area) = placeholders::draw_load_state(self.check.remote(), "the result", area, canvas) else { return };
         let Some(found) = self.check.value() else { return };
-        let lines = check::lines(found, false, area.width, canvas.look);
+        let lines = check::lines(found, false, area.width, canvas.ctx);
         self.scroll.view(lines.len(), |at| lines[at].clone(), area, canvas);
     }
 }

@@ -1,4 +1,4 @@
-//! A course: five tabs, each a screen of its own inside this one.
+//! The course screen. It has five tabs, each of which is a nested screen.
 
 use std::cell::Cell;
 
@@ -9,9 +9,9 @@ use lectern_tui_kit::program::{Change, KitAnswer};
 use lectern_tui_kit::remote::RequestId;
 use lectern_tui_kit::render_context::Canvas;
 use lectern_tui_kit::screen::{Cx, Screen, Unsaved};
+use lectern_tui_kit::shared::discussion::{Announcements, Role, Threads};
 use lectern_tui_kit::shared::material::MaterialsScreen;
 use lectern_tui_kit::shared::search::{SEARCH_COURSE, SearchScreen};
-use lectern_tui_kit::shared::talk::{Announcements, Role, Threads};
 use lectern_tui_kit::text;
 use ratatui::layout::{Position, Rect};
 use ratatui::text::Span;
@@ -28,41 +28,41 @@ use crate::screens::grades::GradesTab;
 use crate::screens::practice::Mastery;
 use crate::screens::syllabus::SyllabusScreen;
 
-/// The tabs.
+/// The tab titles, in display order.
 pub const TITLES: [&str; 5] = ["Assignments", "Materials", "Threads", "Announcements", "Grades"];
 
-/// The course.
+/// Draws a course's tab bar and forwards input to the active tab.
 pub struct Course {
     slug: String,
-    /// Made when they are first looked at; they keep their place afterwards.
+    /// Each tab is created when it is first opened, and keeps its state after that.
     tabs: [Option<Box<dyn Screen<Student>>>; 5],
     active: usize,
-    /// The last drawn areas of the tabs' names.
-    names: Cell<[Rect; 5]>,
+    /// Where each tab title was last drawn, for handling mouse clicks.
+    title_areas: Cell<[Rect; 5]>,
 }
 
 impl Course {
-    /// A course by its slug, on its assignments.
+    /// Creates the screen for a course, with the Assignments tab active.
     pub fn new(slug: &str) -> Self {
-        Self { slug: slug.into(), tabs: Default::default(), active: 0, names: Cell::default() }
+        Self { slug: slug.into(), tabs: Default::default(), active: 0, title_areas: Cell::default() }
     }
 
-    /// The same, on one of its tabs ([`TITLES`]), from 0.
+    /// Creates the screen with the given tab active. `tab` is an index into [`TITLES`].
     pub fn on_tab(slug: &str, tab: usize) -> Self {
         Self { active: tab.min(TITLES.len() - 1), ..Self::new(slug) }
     }
 
-    /// The same, on its materials.
+    /// Creates the screen with the Materials tab active.
     pub fn materials(slug: &str) -> Self {
         Self::on_tab(slug, 1)
     }
 
-    /// The same, on its announcements.
+    /// Creates the screen with the Announcements tab active.
     pub fn announcements(slug: &str) -> Self {
         Self::on_tab(slug, 3)
     }
 
-    fn make(&self, tab: usize) -> Box<dyn Screen<Student>> {
+    fn create_tab(&self, tab: usize) -> Box<dyn Screen<Student>> {
         match tab {
             0 => Box::new(ListingScreen::new(Assignments::new(&self.slug))),
             1 => Box::new(MaterialsScreen::new(&self.slug, &MATERIALS_SCOPE)),
@@ -74,14 +74,14 @@ impl Course {
         }
     }
 
-    fn go(&mut self, tab: usize, cx: &mut Cx<'_, Student>) {
+    fn select_tab(&mut self, tab: usize, cx: &mut Cx<'_, Student>) {
         self.active = tab;
         if let Some(screen) = &mut self.tabs[tab] {
             screen.resumed(cx);
         } else {
-            let mut made = self.make(tab);
-            made.opened(cx);
-            self.tabs[tab] = Some(made);
+            let mut screen = self.create_tab(tab);
+            screen.opened(cx);
+            self.tabs[tab] = Some(screen);
         }
     }
 
@@ -99,24 +99,24 @@ impl Course {
         }
     }
 
-    /// The line of tabs; where there is no room, only the active one has its name.
-    fn view_names(&self, area: Rect, canvas: &mut Canvas<'_>) {
-        let theme = canvas.look.theme;
+    /// Draws the tab bar. If the titles don't all fit, inactive tabs show only their number.
+    fn view_tab_bar(&self, area: Rect, canvas: &mut Canvas<'_>) {
+        let theme = canvas.ctx.theme;
         let needed: usize = TITLES.iter().map(|title| title.len() + 5).sum();
-        let all = usize::from(area.width) >= needed;
-        let mut names = [Rect::ZERO; 5];
+        let all_fit = usize::from(area.width) >= needed;
+        let mut title_areas = [Rect::ZERO; 5];
         let mut x = area.x;
-        for (at, title) in TITLES.iter().enumerate() {
-            let active = at == self.active;
-            let label = if active || all { format!(" {} {title} ", at + 1) } else { format!(" {} ", at + 1) };
-            let label = if active && canvas.look.plain { format!("[{}]", label.trim()) } else { label };
+        for (index, title) in TITLES.iter().enumerate() {
+            let active = index == self.active;
+            let label = if active || all_fit { format!(" {} {title} ", index + 1) } else { format!(" {} ", index + 1) };
+            let label = if active && canvas.ctx.plain { format!("[{}]", label.trim()) } else { label };
             let width = u16::try_from(text::width(&label)).unwrap_or(u16::MAX);
             let cell = Rect { x, width: width.min(area.right().saturating_sub(x)), ..area };
             canvas.line(cell, Span::styled(label, if active { theme.selected } else { theme.dim }));
-            names[at] = cell;
+            title_areas[index] = cell;
             x = x.saturating_add(width + 1);
         }
-        self.names.set(names);
+        self.title_areas.set(title_areas);
     }
 }
 
@@ -134,7 +134,7 @@ impl Screen<Student> for Course {
     }
 
     fn opened(&mut self, cx: &mut Cx<'_, Student>) {
-        self.go(self.active, cx);
+        self.select_tab(self.active, cx);
     }
 
     fn resumed(&mut self, cx: &mut Cx<'_, Student>) {
@@ -144,16 +144,16 @@ impl Screen<Student> for Course {
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
         let count = TITLES.len();
         match *action {
-            TAB_1 => self.go(0, cx),
-            TAB_2 => self.go(1, cx),
-            TAB_3 => self.go(2, cx),
-            TAB_4 => self.go(3, cx),
-            TAB_5 => self.go(4, cx),
+            TAB_1 => self.select_tab(0, cx),
+            TAB_2 => self.select_tab(1, cx),
+            TAB_3 => self.select_tab(2, cx),
+            TAB_4 => self.select_tab(3, cx),
+            TAB_5 => self.select_tab(4, cx),
             PRACTISE => cx.push(ListingScreen::new(Mastery::new(&self.slug))),
             SYLLABUS => cx.push(SyllabusScreen::new(&self.slug)),
             SEARCH_COURSE => cx.push(SearchScreen::new(&self.slug)),
-            NEXT_TAB => self.go((self.active + 1) % count, cx),
-            PREVIOUS_TAB => self.go((self.active + count - 1) % count, cx),
+            NEXT_TAB => self.select_tab((self.active + 1) % count, cx),
+            PREVIOUS_TAB => self.select_tab((self.active + count - 1) % count, cx),
             _ => return self.with_tab(|tab| tab.act(action, cx)).unwrap_or(false),
         }
         true
@@ -173,19 +173,19 @@ impl Screen<Student> for Course {
 
     fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, Student>) {
         let at = Position::new(event.column, event.row);
-        match self.names.get().iter().position(|name| name.contains(at)) {
-            Some(tab) if matches!(event.kind, MouseEventKind::Down(_)) => self.go(tab, cx),
+        match self.title_areas.get().iter().position(|name| name.contains(at)) {
+            Some(tab) if matches!(event.kind, MouseEventKind::Down(_)) => self.select_tab(tab, cx),
             _ => drop(self.with_tab(|tab| tab.mouse(event, cx))),
         }
     }
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
-        // Each tab knows its own requests.
+        // Send the message to every tab. Each tab recognizes its own request ids.
         self.each_tab(|tab| tab.received(request, message.clone(), cx));
     }
 
-    fn answered(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
-        self.each_tab(|tab| tab.answered(request, answer.clone(), cx));
+    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
+        self.each_tab(|tab| tab.on_kit_answer(request, answer.clone(), cx));
     }
 
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
@@ -196,8 +196,8 @@ impl Screen<Student> for Course {
         self.each_tab(|tab| tab.changed(change, cx));
     }
 
-    fn leaving(&mut self, cx: &mut Cx<'_, Student>) {
-        self.each_tab(|tab| tab.leaving(cx));
+    fn on_quit(&mut self, cx: &mut Cx<'_, Student>) {
+        self.each_tab(|tab| tab.on_quit(cx));
     }
 
     fn unsaved(&self, model: &Model) -> Option<Unsaved> {
@@ -209,8 +209,8 @@ impl Screen<Student> for Course {
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        self.view_names(Rect { height: 1, ..area }, canvas);
-        // A line between the tabs and what they hold, where there is room.
+        self.view_tab_bar(Rect { height: 1, ..area }, canvas);
+        // Leave a blank line below the tab bar if the screen is tall enough.
         let used = if area.height > 14 { 2 } else { 1 };
         let below = Rect { y: area.y + used, height: area.height.saturating_sub(used), ..area };
         if let Some(tab) = self.tab() {

@@ -1,4 +1,4 @@
-//! Choosing files, or one directory, to submit.
+//! The screen for choosing the files or the directory to submit.
 
 use std::path::PathBuf;
 
@@ -12,69 +12,69 @@ use lectern_tui_kit::widgets::file_picker::{FilePicker, MARK};
 use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
 
-use crate::actions::{FILES_SCOPE, TAKE_DIRECTORY, TAKE_FILES};
+use crate::actions::{CONFIRM_DIRECTORY, CONFIRM_FILES, FILES_SCOPE};
 use crate::effects::Message;
-use crate::model::{AssignmentRef, HandOver, Model};
+use crate::model::{AssignmentRef, Model, ScreenResult};
 use crate::program::Student;
-use crate::screens::submit::HandIn;
+use crate::screens::submit::SubmitScreen;
 use crate::words;
 
-/// The choice of what to do with the files.
+/// The next step after the user has chosen files.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Then {
-    /// They are shown, to be handed in.
-    HandIn,
-    /// They go to the screen below.
+pub enum AfterPick {
+    /// Open the submit screen with the chosen files.
+    Submit,
+    /// Return the chosen files to the previous screen.
     Return,
 }
 
-/// The picker.
-pub struct Files {
-    place: AssignmentRef,
-    then: Then,
+/// A file picker for an assignment's submission.
+pub struct FilesScreen {
+    assignment_ref: AssignmentRef,
+    after_pick: AfterPick,
     picker: FilePicker,
-    /// The listing that is awaited: one of an older directory, or its failure, is of no use.
-    listing: RequestId,
+    /// The latest directory listing request. Responses to earlier requests are ignored, including failures.
+    listing_request: RequestId,
 }
 
-impl Files {
-    /// Files for an assignment, beginning in the current directory.
-    pub fn new(place: AssignmentRef, then: Then) -> Self {
-        Self::starting_in(".", place, then)
+impl FilesScreen {
+    /// Creates a picker that starts in the current directory.
+    pub fn new(assignment_ref: AssignmentRef, after_pick: AfterPick) -> Self {
+        Self::starting_in(".", assignment_ref, after_pick)
     }
 
-    /// The same, beginning in another directory.
-    pub fn starting_in(start: impl Into<PathBuf>, place: AssignmentRef, then: Then) -> Self {
+    /// Creates a picker that starts in the directory `start`.
+    pub fn starting_in(start: impl Into<PathBuf>, assignment_ref: AssignmentRef, after_pick: AfterPick) -> Self {
         let home = std::env::var_os("HOME").unwrap_or_else(|| "/".into());
-        Self { place, then, picker: FilePicker::new(start, home), listing: RequestId::default() }
+        Self { assignment_ref, after_pick, picker: FilePicker::new(start, home), listing_request: RequestId::default() }
     }
 
-    /// The picker reads no disk itself.
-    fn list(&mut self, cx: &mut Cx<'_, Student>) {
+    /// Requests a directory listing if the picker needs one. The picker does no I/O itself.
+    fn request_listing(&mut self, cx: &mut Cx<'_, Student>) {
         if let Some(dir) = self.picker.wants() {
-            self.listing = cx.kit(KitWork::List(dir));
+            self.listing_request = cx.kit(KitWork::List(dir));
         }
     }
 
-    fn take(&self, paths: Vec<PathBuf>, cx: &mut Cx<'_, Student>) {
-        match self.then {
-            Then::HandIn => cx.replace(HandIn::new(self.place.clone(), String::new(), paths)),
-            Then::Return => {
-                cx.model.hand_over = Some((self.place.clone(), HandOver::Files(paths)));
+    fn finish_with(&self, paths: Vec<PathBuf>, cx: &mut Cx<'_, Student>) {
+        match self.after_pick {
+            AfterPick::Submit => cx.replace(SubmitScreen::new(self.assignment_ref.clone(), String::new(), paths)),
+            AfterPick::Return => {
+                cx.model.screen_result = Some((self.assignment_ref.clone(), ScreenResult::Files(paths)));
                 cx.pop();
             }
         }
     }
 
-    fn take_chosen(&self, cx: &mut Cx<'_, Student>) {
+    fn finish_with_chosen(&self, cx: &mut Cx<'_, Student>) {
         let chosen = self.picker.chosen();
         if !chosen.is_empty() {
-            self.take(chosen, cx);
+            self.finish_with(chosen, cx);
         }
     }
 }
 
-impl Screen<Student> for Files {
+impl Screen<Student> for FilesScreen {
     fn scope(&self) -> &'static Scope {
         &FILES_SCOPE
     }
@@ -85,16 +85,18 @@ impl Screen<Student> for Files {
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         match *action {
-            TAKE_FILES if self.picker.chosen().is_empty() => Some("Select a file, or mark several with space.".into()),
-            TAKE_DIRECTORY if self.picker.dir().as_os_str().is_empty() => {
+            CONFIRM_FILES if self.picker.chosen().is_empty() => {
+                Some("Select a file, or mark several with space.".into())
+            }
+            CONFIRM_DIRECTORY if self.picker.dir().as_os_str().is_empty() => {
                 Some("The directory is still being read.".into())
             }
-            TAKE_DIRECTORY => {
-                let settings = model.assignment(&self.place)?.settings.as_ref()?;
+            CONFIRM_DIRECTORY => {
+                let settings = model.assignment(&self.assignment_ref)?.settings.as_ref()?;
                 let refuses = !words::accepts(settings, &[v1::SubmissionType::Directory]);
                 refuses.then(|| format!("This assignment accepts {}, not a directory.", words::accepted(settings)))
             }
-            MARK if self.picker.on_directory() => Some(match self.disabled(&TAKE_DIRECTORY, model) {
+            MARK if self.picker.is_dir_selected() => Some(match self.disabled(&CONFIRM_DIRECTORY, model) {
                 None => "Only files can be selected. Press D to submit a directory.".into(),
                 Some(_) => "Only files can be selected. Press enter to open this directory.".into(),
             }),
@@ -103,17 +105,17 @@ impl Screen<Student> for Files {
     }
 
     fn opened(&mut self, cx: &mut Cx<'_, Student>) {
-        self.list(cx);
+        self.request_listing(cx);
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
-        let used = match *action {
-            TAKE_FILES => {
-                self.take_chosen(cx);
+        let handled = match *action {
+            CONFIRM_FILES => {
+                self.finish_with_chosen(cx);
                 true
             }
-            TAKE_DIRECTORY => {
-                self.take(vec![self.picker.directory()], cx);
+            CONFIRM_DIRECTORY => {
+                self.finish_with(vec![self.picker.chosen_dir()], cx);
                 true
             }
             REFRESH => {
@@ -122,14 +124,14 @@ impl Screen<Student> for Files {
             }
             OPEN => {
                 if !self.picker.act(action) {
-                    self.take_chosen(cx);
+                    self.finish_with_chosen(cx);
                 }
                 true
             }
             _ => self.picker.act(action),
         };
-        self.list(cx);
-        used
+        self.request_listing(cx);
+        handled
     }
 
     fn part(&self) -> Option<&dyn Part> {
@@ -140,21 +142,21 @@ impl Screen<Student> for Files {
         Some(&mut self.picker)
     }
 
-    fn used(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
         if outcome == Outcome::Chosen {
-            self.take_chosen(cx);
+            self.finish_with_chosen(cx);
         }
-        self.list(cx);
+        self.request_listing(cx);
     }
 
     fn received(&mut self, _request: RequestId, _message: Message, _cx: &mut Cx<'_, Student>) {}
 
-    fn answered(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
+    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
         if let KitAnswer::Listed(listing) = answer
-            && request == self.listing
+            && request == self.listing_request
         {
             self.picker.listed(listing);
-            self.list(cx);
+            self.request_listing(cx);
         }
     }
 

@@ -1,4 +1,4 @@
-//! A course's fifth tab: one's grades.
+//! The grades tab, which is the fifth tab of the course screen.
 
 use std::collections::BTreeMap;
 
@@ -19,35 +19,35 @@ use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use crate::actions::{FORGET, GRADES_SCOPE, SUPPOSE};
+use crate::actions::{CLEAR_WHAT_IF, GRADES_SCOPE, WHAT_IF};
 use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Grades, Model};
 use crate::program::Student;
 use crate::screens::grade::GradeScreen;
 use crate::words;
 
-/// The tab.
+/// Lists the student's grades in a course, and lets them try what-if scores.
 pub struct GradesTab {
     course: String,
     list: List<v1::MyGrade, Grades>,
-    /// Scores that are supposed, by the slugs of their assignments; none for no score.
-    supposed: BTreeMap<String, Option<i64>>,
-    /// The assignment a score is being typed for.
-    typing: Option<(String, LineInput)>,
+    /// The what-if scores, by assignment slug. `None` means that the assignment has no score.
+    what_if_scores: BTreeMap<String, Option<i64>>,
+    /// The assignment slug and the input field, while the user is typing a what-if score.
+    score_input: Option<(String, LineInput)>,
 }
 
-/// Returns whether grades may be others after a change.
-pub fn concerns(change: &Change) -> bool {
+/// Returns true if `change` may affect the student's grades.
+pub fn affects_grades(change: &Change) -> bool {
     use v1::EventKind::{Assignment, Course, Grade, Grading, Submission};
     program::concerns(change, None, &[Assignment, Course, Grade, Grading, Submission])
 }
 
 impl GradesTab {
-    /// Of a course, by its slug.
+    /// Creates the tab for the course with the given slug.
     pub fn new(course: &str) -> Self {
         let rows = |grades: &Grades| grades.rows.clone();
-        let list = List::of(table(), "your grades", rows);
-        Self { course: course.into(), list, supposed: BTreeMap::new(), typing: None }
+        let list = List::with_rows(table(), "your grades", rows);
+        Self { course: course.into(), list, what_if_scores: BTreeMap::new(), score_input: None }
     }
 
     fn load(&mut self, cx: &mut Cx<'_, Student>) {
@@ -60,57 +60,57 @@ impl GradesTab {
         }
     }
 
-    fn type_score(&mut self) {
+    fn open_score_input(&mut self) {
         let Some(row) = self.list.selected() else { return };
-        self.typing = Some((row.assignment_slug.clone(), LineInput::default()));
+        self.score_input = Some((row.assignment_slug.clone(), LineInput::default()));
     }
 
-    /// Takes the typed score; an empty line is no score.
-    fn take_score(&mut self, cx: &mut Cx<'_, Student>) {
-        let Some((slug, line)) = &self.typing else { return };
+    /// Applies the typed what-if score. Empty input means no score.
+    fn apply_typed_score(&mut self, cx: &mut Cx<'_, Student>) {
+        let Some((slug, line)) = &self.score_input else { return };
         let score = match line.text().trim() {
             "" => Ok(None),
             typed => format::parse_points(typed).map(Some),
         };
         match score {
             Ok(score) => {
-                self.supposed.insert(slug.clone(), score);
-                self.typing = None;
+                self.what_if_scores.insert(slug.clone(), score);
+                self.score_input = None;
             }
             Err(why) => cx.toast(Tone::Bad, why),
         }
     }
 
-    /// The totals, or what they would be.
+    /// Returns the server's totals, or recalculates them if there are what-if scores.
     fn projection(&self, grades: &Grades) -> Projection {
-        if self.supposed.is_empty() {
+        if self.what_if_scores.is_empty() {
             return Projection {
                 total: grades.total.clone(),
                 groups: grades.group_totals.clone(),
                 dropped: grades.rows.iter().map(|row| row.dropped).collect(),
             };
         }
-        what_if::calculate(&grades.rows, &grades.groups, &grades.policy, &self.supposed)
+        what_if::calculate(&grades.rows, &grades.groups, &grades.policy, &self.what_if_scores)
     }
 
-    /// The lines below the table: what is supposed, each group, and the total.
-    fn summary(&self, grades: &Grades, room: u16, look: &RenderContext) -> Vec<Line<'static>> {
-        let theme = look.theme;
+    /// Returns the lines below the table: what-if scores, group totals, the late policy and the course total.
+    fn summary(&self, grades: &Grades, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let theme = ctx.theme;
         let projection = self.projection(grades);
         let mut lines = Vec::new();
-        if !self.supposed.is_empty() {
+        if !self.what_if_scores.is_empty() {
             let score = |(slug, score): (&String, &Option<i64>)| {
                 format!("{slug} = {}", score.map_or_else(|| "no score".into(), text::points))
             };
-            let words = self.supposed.iter().map(score).collect::<Vec<_>>().join(", ");
-            lines.extend(text::wrapped(&format!("What if {words}? Press W to remove it."), room, theme.accent));
+            let scores = self.what_if_scores.iter().map(score).collect::<Vec<_>>().join(", ");
+            lines.extend(text::wrapped(&format!("What if {scores}? Press W to remove it."), width, theme.accent));
         }
         let groups = grades.groups.iter().zip(&projection.groups);
-        lines.extend(groups.flat_map(|(group, total)| look.facts(group_facts(group, total, look), room)));
-        if let Some(cost) = lateness::cost(grades.policy.late, grades.late_days_left) {
-            lines.extend(text::wrapped(&format!("Late: {cost}"), room, theme.dim));
+        lines.extend(groups.flat_map(|(group, total)| ctx.facts(group_facts(group, total, ctx), width)));
+        if let Some(cost) = lateness::describe_penalty(grades.policy.late, grades.late_days_left) {
+            lines.extend(text::wrapped(&format!("Late: {cost}"), width, theme.dim));
         }
-        lines.extend(look.facts(total_facts(&projection.total, !self.supposed.is_empty(), look), room));
+        lines.extend(ctx.facts(total_facts(&projection.total, !self.what_if_scores.is_empty(), ctx), width));
         lines
     }
 }
@@ -125,7 +125,7 @@ impl Screen<Student> for GradesTab {
     }
 
     fn opened(&mut self, cx: &mut Cx<'_, Student>) {
-        self.list.knows(cx.model.grades.get(&self.course).cloned());
+        self.list.set_cached(cx.model.grades.get(&self.course).cloned());
         self.load(cx);
     }
 
@@ -135,17 +135,17 @@ impl Screen<Student> for GradesTab {
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
-            OPEN | SUPPOSE if self.list.selected().is_none() => Some("No assignment is selected.".into()),
-            FORGET if self.supposed.is_empty() => Some("You have not tried a score.".into()),
+            OPEN | WHAT_IF if self.list.selected().is_none() => Some("No assignment is selected.".into()),
+            CLEAR_WHAT_IF if self.what_if_scores.is_empty() => Some("You have not tried a score.".into()),
             _ => None,
         }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
         match *action {
-            BACK if self.typing.is_some() => self.typing = None,
-            SUPPOSE => self.type_score(),
-            FORGET => self.supposed.clear(),
+            BACK if self.score_input.is_some() => self.score_input = None,
+            WHAT_IF => self.open_score_input(),
+            CLEAR_WHAT_IF => self.what_if_scores.clear(),
             OPEN => self.open(cx),
             REFRESH => self.load(cx),
             _ => return self.list.act(action),
@@ -154,24 +154,24 @@ impl Screen<Student> for GradesTab {
     }
 
     fn part(&self) -> Option<&dyn Part> {
-        match &self.typing {
+        match &self.score_input {
             Some((_, line)) => Some(line),
             None => Some(&self.list),
         }
     }
 
     fn part_mut(&mut self) -> Option<&mut dyn Part> {
-        match &mut self.typing {
+        match &mut self.score_input {
             Some((_, line)) => Some(line),
             None => Some(&mut self.list),
         }
     }
 
-    fn used(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
-        match (outcome, self.typing.is_some()) {
-            (Outcome::Chosen, true) => self.take_score(cx),
-            (Outcome::Left, true) => self.typing = None,
-            (Outcome::Chosen, false) => self.attempt(&OPEN, cx),
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+        match (outcome, self.score_input.is_some()) {
+            (Outcome::Chosen, true) => self.apply_typed_score(cx),
+            (Outcome::Left, true) => self.score_input = None,
+            (Outcome::Chosen, false) => self.try_act(&OPEN, cx),
             _ => {}
         }
     }
@@ -187,30 +187,30 @@ impl Screen<Student> for GradesTab {
     }
 
     fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
-        if concerns(change) {
+        if affects_grades(change) {
             self.load(cx);
         }
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let area = canvas.pane(area, "Grades", true);
-        let Some(area) = self.list.room(area, canvas) else { return };
+        let Some(area) = self.list.view_status(area, canvas) else { return };
         let Some(grades) = self.list.value() else { return };
-        let mut lines = self.summary(grades, area.width, canvas.look);
-        // The table keeps at least as much room as what is said below it.
+        let mut lines = self.summary(grades, area.width, canvas.ctx);
+        // The summary takes at most half of the height, so that the table has enough space.
         let rows = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(area.height / 2).max(1.min(area.height));
         lines.drain(..lines.len().saturating_sub(rows.into()));
         let below = Rect { y: area.bottom().saturating_sub(rows), height: rows, ..area };
         let gap = u16::from(area.height > 12);
         let table = Rect { height: area.height.saturating_sub(rows + gap), ..area };
-        self.list.table().view(table, canvas, self.typing.is_none());
-        if let Some((slug, line)) = &self.typing {
+        self.list.table().view(table, canvas, self.score_input.is_none());
+        if let Some((slug, line)) = &self.score_input {
             let possible =
                 grades.rows.iter().find(|row| row.assignment_slug == *slug).map_or(0, |row| row.points_possible);
             let label = format!("What if {slug} had this score, of {}: ", text::points(possible));
-            let own = Rect { height: below.height.min(1), ..below };
-            line.view(&label, own, canvas, true);
-            let rest = Rect { y: below.y + own.height, height: below.height - own.height, ..below };
+            let input_area = Rect { height: below.height.min(1), ..below };
+            line.view(&label, input_area, canvas, true);
+            let rest = Rect { y: below.y + input_area.height, height: below.height - input_area.height, ..below };
             lines.drain(..1.min(lines.len()));
             return canvas.lines(rest, lines);
         }
@@ -218,9 +218,9 @@ impl Screen<Student> for GradesTab {
     }
 }
 
-/// Such as `Homework (weight 40 %) 17.5 / 20` and `87.5 %`.
-fn group_facts(group: &v1::AssignmentGroup, total: &v1::GroupTotal, look: &RenderContext) -> Vec<Line<'static>> {
-    let (theme, settings) = (look.theme, group.settings.clone().unwrap_or_default());
+/// Formats the total of an assignment group, such as `Homework (weight 40 %) 17.5 / 20` and `87.5 %`.
+fn group_facts(group: &v1::AssignmentGroup, total: &v1::GroupTotal, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let (theme, settings) = (ctx.theme, group.settings.clone().unwrap_or_default());
     let weight = match settings.weight {
         0 => String::new(),
         weight if settings.bonus => format!(" (bonus of up to {})", format::percent(Some(weight.into()))),
@@ -230,44 +230,45 @@ fn group_facts(group: &v1::AssignmentGroup, total: &v1::GroupTotal, look: &Rende
     if (total.current_score, total.current_possible) == (0, 0) {
         return vec![Line::from(vec![name, Span::styled("nothing graded yet", theme.dim)])];
     }
-    let score = Span::raw(words::score_of(total.current_score, total.current_possible));
+    let score = Span::raw(words::format_score(total.current_score, total.current_possible));
     let percent = Percent::of(total.current_score, total.current_possible).map(|percent| percent.0);
     vec![Line::from(vec![name, score]), Line::styled(format::percent(percent), theme.dim)]
 }
 
-/// Such as `Current grade 87.5 % (B+)` and `Final grade 43 % (F) with missing work as 0`.
-fn total_facts(total: &v1::CourseTotal, supposed: bool, look: &RenderContext) -> Vec<Line<'static>> {
-    let theme = look.theme;
+/// Formats the course total, such as `Current grade 87.5 % (B+)` and `Final grade 43 % (F) with missing work as 0`.
+fn total_facts(total: &v1::CourseTotal, is_what_if: bool, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let theme = ctx.theme;
     if total.r#override.is_some() {
-        let grade = lectern_cli::text::with_level(total.r#override, &total.final_level);
+        let grade = lectern_cli::text::percent_with_level(total.r#override, &total.final_level);
         return vec![Line::from(vec![Span::styled("Final grade ", theme.dim), Span::styled(grade, theme.title)])];
     }
     let Some(current) = total.current else {
         return vec![Line::styled("No grades yet.", theme.dim)];
     };
-    let so_far = lectern_cli::text::with_level(Some(current), &total.current_level);
-    let (first, grade) =
-        if supposed { ("Current grade would be ", theme.accent) } else { ("Current grade ", theme.title) };
-    let so_far = Line::from(vec![Span::styled(first, theme.dim), Span::styled(so_far, grade)]);
-    let at_least = lectern_cli::text::with_level(total.r#final, &total.final_level);
-    let at_least = total.r#final.map(|_| format!("Final grade {at_least} with missing work as 0"));
-    [so_far].into_iter().chain(at_least.map(|words| Line::styled(words, theme.dim))).collect()
+    let current_text = lectern_cli::text::percent_with_level(Some(current), &total.current_level);
+    let (label, grade_style) =
+        if is_what_if { ("Current grade would be ", theme.accent) } else { ("Current grade ", theme.title) };
+    let current_line = Line::from(vec![Span::styled(label, theme.dim), Span::styled(current_text, grade_style)]);
+    let final_text = lectern_cli::text::percent_with_level(total.r#final, &total.final_level);
+    let final_text = total.r#final.map(|_| format!("Final grade {final_text} with missing work as 0"));
+    [current_line].into_iter().chain(final_text.map(|label| Line::styled(label, theme.dim))).collect()
 }
 
 fn table() -> Table<v1::MyGrade> {
-    let score = |row: &v1::MyGrade, look: &RenderContext| {
+    let score = |row: &v1::MyGrade, ctx: &RenderContext| {
         if let Some(grade) = &row.grade {
-            return Line::raw(words::score_of(grade.score, row.points_possible));
+            return Line::raw(words::format_score(grade.score, row.points_possible));
         }
-        let words = format!("{} / {}", look.glyphs.dash, text::points(row.points_possible));
-        Line::styled(words, look.theme.dim)
+        let label = format!("{} / {}", ctx.glyphs.dash, text::points(row.points_possible));
+        Line::styled(label, ctx.theme.dim)
     };
     let columns = vec![
-        Column::new("name", Width::Fixed(10), |row: &v1::MyGrade, _| Line::raw(row.assignment_slug.clone())).keep(2),
+        Column::new("name", Width::Fixed(10), |row: &v1::MyGrade, _| Line::raw(row.assignment_slug.clone()))
+            .drop_order(2),
         Column::new("title", Width::Fill(1), |row: &v1::MyGrade, _| Line::raw(row.title.clone())),
         Column::new("score", Width::Fixed(11), score).right(),
-        Column::new("state", Width::Fixed(15), |row: &v1::MyGrade, look| Line::from(words::grade_state(row, look)))
-            .keep(1),
+        Column::new("state", Width::Fixed(15), |row: &v1::MyGrade, ctx| Line::from(words::grade_status(row, ctx)))
+            .drop_order(1),
     ];
     Table::new(columns, |row: &v1::MyGrade| row.assignment_slug.clone(), "This course has no assignments yet.")
 }

@@ -1,4 +1,5 @@
-//! The versions of a draft that the server keeps. Each can be read, and put into the editor.
+//! Lists the versions of a draft that are saved on the server. The student can read a version and load it into the
+//! editor.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
@@ -11,20 +12,20 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::text::Line;
 
 use crate::actions::HISTORY_SCOPE;
-use crate::effects::{Effect, Message, Other, Read};
-use crate::model::{AssignmentRef, HandOver, Model};
+use crate::effects::{Effect, Message, OtherVersion, Read};
+use crate::model::{AssignmentRef, Model, ScreenResult};
 use crate::program::Student;
 use crate::screens::version::Version;
 
-/// The versions of one draft.
+/// The list of a draft's saved versions.
 pub struct History {
-    place: AssignmentRef,
+    assignment_ref: AssignmentRef,
 }
 
 impl History {
-    /// Of the draft for an assignment.
-    pub fn new(place: AssignmentRef) -> Self {
-        Self { place }
+    /// Creates the version list for an assignment's draft.
+    pub fn new(assignment_ref: AssignmentRef) -> Self {
+        Self { assignment_ref }
     }
 }
 
@@ -33,7 +34,7 @@ impl Listing<Student> for History {
     type Value = Vec<v1::DraftRevision>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Draft];
-    const NO_ROW: &'static str = "No version is saved yet.";
+    const NO_SELECTION_MESSAGE: &'static str = "No version is saved yet.";
 
     fn scope(&self) -> &'static Scope {
         &HISTORY_SCOPE
@@ -48,11 +49,11 @@ impl Listing<Student> for History {
     }
 
     fn heading(&self, _rows: &List<v1::DraftRevision>) -> String {
-        format!("Versions of your draft for {}", self.place)
+        format!("Versions of your draft for {}", self.assignment_ref)
     }
 
     fn read(&self) -> Effect {
-        Effect::Read(Read::DraftRevisions(self.place.clone()))
+        Effect::Read(Read::DraftRevisions(self.assignment_ref.clone()))
     }
 
     fn received(
@@ -67,19 +68,19 @@ impl Listing<Student> for History {
 
     fn act(&mut self, action: &Action, rows: &mut List<v1::DraftRevision>, cx: &mut Cx<'_, Student>) -> bool {
         let Some(draft) = rows.selected().filter(|_| *action == OPEN) else { return false };
-        cx.push(Version::draft(self.place.clone(), Other::Revision(draft.revision)));
+        cx.push(Version::draft(self.assignment_ref.clone(), OtherVersion::Revision(draft.revision)));
         true
     }
 
-    fn is_over(&self, model: &Model) -> bool {
-        matches!(&model.hand_over, Some((place, HandOver::Text(_))) if *place == self.place)
+    fn should_close(&self, model: &Model) -> bool {
+        matches!(&model.screen_result, Some((assignment_ref, ScreenResult::Text(_))) if *assignment_ref == self.assignment_ref)
     }
 }
 
 fn table() -> Table<v1::DraftRevision> {
     let columns = vec![
         Column::new("version", Width::Fixed(7), |it: &v1::DraftRevision, _| Line::raw(it.revision.to_string())).right(),
-        Column::new("saved", Width::Fixed(17), |it: &v1::DraftRevision, look| Line::raw(look.time(it.saved_at_ms))),
+        Column::new("saved", Width::Fixed(17), |it: &v1::DraftRevision, ctx| Line::raw(ctx.time(it.saved_at_ms))),
         Column::new("size", Width::Fixed(9), |it: &v1::DraftRevision, _| Line::raw(text::size(it.text_bytes))).right(),
         Column::new("on", Width::Fill(1), |it: &v1::DraftRevision, _| Line::raw(it.device_label.clone())),
     ];

@@ -1,9 +1,9 @@
-//! The person's ssh keys: the list, and the line into which a new one is pasted.
+//! The screens for listing the user's SSH keys and adding a new one.
 
 use lectern_cli::ssh::add_key_request;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, SEND, Scope};
-use lectern_tui_kit::confirmed_change::{Changes, ConfirmedChange};
+use lectern_tui_kit::confirmed_change::{ConfirmedChange, SendChange};
 use lectern_tui_kit::listing::Listing;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::Canvas;
@@ -21,20 +21,20 @@ use crate::effects::{Effect, KeyChange, Message, Read};
 use crate::model::Model;
 use crate::program::Student;
 
-/// The steps to a key, for people who never made one.
+/// Instructions for users who have never created an SSH key.
 const STEPS: [&str; 3] = [
     "1. If you have no key yet, run on your own machine: ssh-keygen -t ed25519",
     "2. Print its public half there: cat ~/.ssh/id_ed25519.pub",
     "3. Paste that line here, and press enter.",
 ];
 
-impl Changes<Student> for KeyChange {
+impl SendChange<Student> for KeyChange {
     fn send(self, key: String, cx: &mut Cx<'_, Student>) -> RequestId {
         cx.request(Effect::ChangeSshKeys { key, change: self })
     }
 }
 
-/// The list of keys.
+/// Lists the user's SSH keys, and lets the user add or remove one.
 #[derive(Default)]
 pub struct Keys {
     removal: ConfirmedChange<KeyChange>,
@@ -45,8 +45,8 @@ impl Listing<Student> for Keys {
     type Value = Vec<v1::SshKey>;
 
     const EVENTS: &'static [v1::EventKind] = &[];
-    const ON_A_ROW: &'static [Action] = &[REMOVE_KEY];
-    const NO_ROW: &'static str = "There is no key.";
+    const ROW_ACTIONS: &'static [Action] = &[REMOVE_KEY];
+    const NO_SELECTION_MESSAGE: &'static str = "There is no key.";
 
     fn scope(&self) -> &'static Scope {
         &KEYS_SCOPE
@@ -54,15 +54,15 @@ impl Listing<Student> for Keys {
 
     fn list(&self) -> List<v1::SshKey> {
         let columns = vec![
-            Column::new("name", Width::Fill(1), |key: &v1::SshKey, _| Line::raw(text::clean(&key.name))).least(12),
-            Column::new("fingerprint", Width::Fill(2), |key: &v1::SshKey, look| {
-                Line::styled(text::clean(&key.fingerprint), look.theme.dim)
+            Column::new("name", Width::Fill(1), |key: &v1::SshKey, _| Line::raw(text::clean(&key.name))).min_width(12),
+            Column::new("fingerprint", Width::Fill(2), |key: &v1::SshKey, ctx| {
+                Line::styled(text::clean(&key.fingerprint), ctx.theme.dim)
             })
-            .least(20),
-            Column::new("last used", Width::Fixed(18), |key: &v1::SshKey, look| {
-                Line::raw(look.optional_time(key.last_used_at_ms))
+            .min_width(20),
+            Column::new("last used", Width::Fixed(18), |key: &v1::SshKey, ctx| {
+                Line::raw(ctx.optional_time(key.last_used_at_ms))
             })
-            .keep(1),
+            .drop_order(1),
         ];
         let empty = "No keys yet. Press a to add one.";
         List::new(Table::new(columns, |key: &v1::SshKey| key.fingerprint.clone(), empty), "your keys")
@@ -125,7 +125,7 @@ impl Listing<Student> for Keys {
     }
 }
 
-/// The form for a new key.
+/// The form for adding a public key.
 #[derive(Default)]
 struct AddKey {
     line: LineInput,
@@ -158,7 +158,7 @@ impl Screen<Student> for AddKey {
         match add_key_request(self.line.text(), String::new()) {
             Ok(request) => self.adding.send(KeyChange::Add(request), cx),
             Err(error) => {
-                // It may be a private key.
+                // Clear the input, because the user may have pasted a private key.
                 self.line.set("");
                 cx.toast(Tone::Bad, format!("Not added: {error}."));
             }
@@ -174,9 +174,9 @@ impl Screen<Student> for AddKey {
         Some(&mut self.line)
     }
 
-    fn used(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
         if outcome == Outcome::Chosen {
-            self.attempt(&SEND, cx);
+            self.try_act(&SEND, cx);
         }
     }
 
@@ -190,7 +190,7 @@ impl Screen<Student> for AddKey {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let (area, theme) = (area.inner(Margin::new(1, 0)), canvas.look.theme);
+        let (area, theme) = (area.inner(Margin::new(1, 0)), canvas.ctx.theme);
         let mut lines = vec![Line::styled("Add an ssh key", theme.title)];
         lines.extend(STEPS.iter().flat_map(|step| text::wrapped(step, area.width, theme.text)));
         let used = u16::try_from(lines.len() + 1).unwrap_or(u16::MAX).min(area.height.saturating_sub(1));

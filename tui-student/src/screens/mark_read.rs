@@ -1,4 +1,4 @@
-//! Marks notifications about an assignment as read once its screen was open.
+//! Marks an assignment's notifications as read when the student opens its screen.
 
 use lectern_proto::v1::NotificationKind;
 use lectern_tui_kit::screen::Cx;
@@ -8,10 +8,10 @@ use crate::effects::Effect;
 use crate::model::AssignmentRef;
 use crate::program::Student;
 
-/// Notes that what is news about an assignment was seen: its screen is open.
-pub fn mark_read(place: &AssignmentRef, kinds: &[NotificationKind], cx: &mut Cx<'_, Student>) {
-    for id in cx.model.news_of(place, kinds) {
-        let course = place.course.clone();
-        cx.run(Effect::Shared(shared::Effect::News(notifications::Effect::Read { course, id })));
+/// Marks the assignment's unread notifications of the given kinds as read.
+pub fn mark_read(assignment_ref: &AssignmentRef, kinds: &[NotificationKind], cx: &mut Cx<'_, Student>) {
+    for id in cx.model.unread_notification_ids(assignment_ref, kinds) {
+        let course = assignment_ref.course.clone();
+        cx.run(Effect::Shared(shared::Effect::Notifications(notifications::Effect::Read { course, id })));
     }
 }

@@ -1,10 +1,10 @@
-//! The screens, a file each.
+//! The screens of the full-screen program, one per module.
 
 pub mod assignment;
 pub mod assignments;
 pub mod attempt;
 mod check;
-mod checking;
+mod check_poller;
 pub mod course;
 pub mod draft;
 pub mod files;

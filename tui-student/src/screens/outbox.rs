@@ -1,4 +1,5 @@
-//! The outbox: work that waits on this machine, which is not submitted. It can be sent now, or withdrawn.
+//! The outbox screen. It lists work that is queued on this machine and not submitted yet. The student can send the work
+//! now or withdraw it.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
@@ -20,21 +21,21 @@ use crate::model::Model;
 use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
 
-/// The queued work of this machine.
+/// The list of work queued on this machine.
 pub struct OutboxListing {
     username: String,
-    /// Work that is being sent, by the request and its id.
+    /// The request that is sending an outbox entry, and the entry's id.
     sending: Option<(RequestId, String)>,
-    /// The question before work is withdrawn, with its id.
-    asked: Option<(RequestId, String)>,
-    /// Whether the work that waits is being sent from here.
-    sends_all: bool,
+    /// The open confirmation prompt for withdrawing an outbox entry, and the entry's id.
+    withdraw_prompt: Option<(RequestId, String)>,
+    /// Whether this screen has already started sending all waiting work.
+    started_sending_all: bool,
 }
 
 impl OutboxListing {
-    /// Of this person; what others queued here is listed, too.
+    /// Creates the list for the user `username`. It also includes work that other accounts queued on this machine.
     pub fn new(username: &str) -> Self {
-        Self { username: username.to_owned(), sending: None, asked: None, sends_all: false }
+        Self { username: username.to_owned(), sending: None, withdraw_prompt: None, started_sending_all: false }
     }
 }
 
@@ -43,8 +44,8 @@ impl Listing<Student> for OutboxListing {
     type Value = Vec<Queued>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Submission];
-    const ON_A_ROW: &'static [Action] = &[OPEN, SEND_NOW, WITHDRAW_QUEUED];
-    const NO_ROW: &'static str = "Nothing is queued.";
+    const ROW_ACTIONS: &'static [Action] = &[OPEN, SEND_NOW, WITHDRAW_QUEUED];
+    const NO_SELECTION_MESSAGE: &'static str = "Nothing is queued.";
 
     fn scope(&self) -> &'static Scope {
         &OUTBOX_SCOPE
@@ -71,27 +72,28 @@ impl Listing<Student> for OutboxListing {
         if self.sending.as_ref().is_some_and(|(_, id)| *id == row.id) {
             return Some("It is being sent.".into());
         }
-        let is_others = matches!(row.standing, QueuedState::Others);
-        is_others.then(|| "Another account queued this. Sign in with that account.".into())
+        let is_other_account = matches!(row.state, QueuedState::OtherAccount);
+        is_other_account.then(|| "Another account queued this. Sign in with that account.".into())
     }
 
     fn act(&mut self, action: &Action, rows: &mut List<Queued>, cx: &mut Cx<'_, Student>) -> bool {
         let Some(row) = rows.selected() else { return false };
         match *action {
-            OPEN => cx.push(AssignmentScreen::new(row.place.clone())),
+            OPEN => cx.push(AssignmentScreen::new(row.assignment_ref.clone())),
             SEND_NOW => {
-                let (username, place, id) = (self.username.clone(), row.place.clone(), row.id.clone());
-                cx.toast(Tone::Plain, format!("Sending your work for {place}."));
-                let request = cx.request(Effect::SendFromOutbox { username, place, id: id.clone() });
+                let (username, assignment_ref, id) =
+                    (self.username.clone(), row.assignment_ref.clone(), row.id.clone());
+                cx.toast(Tone::Plain, format!("Sending your work for {assignment_ref}."));
+                let request = cx.request(Effect::SendFromOutbox { username, assignment_ref, id: id.clone() });
                 self.sending = Some((request, id));
             }
             WITHDRAW_QUEUED => {
                 let question = Confirm {
-                    question: format!("Withdraw your queued work for {}?", row.place),
+                    question: format!("Withdraw your queued work for {}?", row.assignment_ref),
                     consequence: "It is deleted from the outbox, and not submitted.".into(),
                     yes: "withdraw".into(),
                 };
-                self.asked = Some((cx.confirm(question), row.id.clone()));
+                self.withdraw_prompt = Some((cx.confirm(question), row.id.clone()));
             }
             _ => return false,
         }
@@ -99,8 +101,8 @@ impl Listing<Student> for OutboxListing {
     }
 
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
-        if let Some((_, id)) = self.asked.take_if(|(asked, _)| *asked == request) {
-            cx.request(Effect::WithdrawQueued { username: self.username.clone(), id });
+        if let Some((_, id)) = self.withdraw_prompt.take_if(|(prompt, _)| *prompt == request) {
+            cx.request(Effect::DiscardQueued { username: self.username.clone(), id });
         }
     }
 
@@ -113,55 +115,60 @@ impl Listing<Student> for OutboxListing {
     ) -> Option<Result<Vec<Queued>, Failure>> {
         match message {
             Message::Outbox(list) => {
-                // Another program may have queued it, and may be gone.
-                let waits = list.iter().flatten().any(|row| matches!(row.standing, QueuedState::Waits));
-                if waits && !std::mem::replace(&mut self.sends_all, true) {
+                // Send any waiting work, because the process that queued it may have exited.
+                let has_waiting_work = list.iter().flatten().any(|row| matches!(row.state, QueuedState::Pending));
+                if has_waiting_work && !std::mem::replace(&mut self.started_sending_all, true) {
                     cx.run(Effect::SendQueued { username: self.username.clone() });
                 }
                 return Some(list);
             }
             Message::QueuedWithdrawn(result) => {
                 match result {
-                    Ok(place) => cx.toast(Tone::Plain, format!("Withdrawn. {place} was not submitted.")),
-                    Err(failure) => cx.toast(Tone::Bad, format!("Not withdrawn: {}", placeholders::sentence(&failure))),
+                    Ok(assignment_ref) => {
+                        cx.toast(Tone::Plain, format!("Withdrawn. {assignment_ref} was not submitted."))
+                    }
+                    Err(failure) => {
+                        cx.toast(Tone::Bad, format!("Not withdrawn: {}", placeholders::failure_message(&failure)))
+                    }
                 }
                 rows.ask(cx, self.read());
             }
             Message::HandedIn { .. } => {
-                self.sending.take_if(|(asked, _)| *asked == request);
+                self.sending.take_if(|(pending, _)| *pending == request);
                 Student::received(request, message, cx);
                 rows.ask(cx, self.read());
             }
-            // What is queued is told while work is sent.
+            // Pass other messages to the program, such as the outbox updates that arrive while work is being sent.
             other => Student::received(request, other, cx),
         }
         None
     }
 
-    fn preview(&self, row: &Queued, _model: &Model, width: u16, look: &RenderContext) -> Option<Preview> {
-        let theme = look.theme;
-        let mut lines: Vec<Line<'static>> = text::wrapped(&in_full(&row.standing), width, style(row, look)).collect();
-        lines.push(Line::styled(format!("queued {}", look.time(row.since_ms)), theme.dim));
+    fn preview(&self, row: &Queued, _model: &Model, width: u16, ctx: &RenderContext) -> Option<Preview> {
+        let theme = ctx.theme;
+        let mut lines: Vec<Line<'static>> =
+            text::wrapped(&state_explanation(&row.state), width, style(row, ctx)).collect();
+        lines.push(Line::styled(format!("queued {}", ctx.time(row.queued_at_ms)), theme.dim));
         lines.push(Line::default());
         lines.extend(row.contents.iter().flat_map(|part| text::wrapped(&text::clean_body(part), width, theme.text)));
-        Some(Preview { title: row.place.to_string(), lines })
+        Some(Preview { title: row.assignment_ref.to_string(), lines })
     }
 }
 
-/// The state of queued work in a few words.
-fn in_short(standing: &QueuedState) -> String {
-    match standing {
-        QueuedState::Waits => "waits for the server".into(),
+/// Returns a short label for the state of queued work.
+fn state_label(state: &QueuedState) -> String {
+    match state {
+        QueuedState::Pending => "waits for the server".into(),
         QueuedState::Refused(why) => format!("refused: {}", text::clean(why)),
         QueuedState::Uncertain => "may be submitted already".into(),
-        QueuedState::Others => "of another account".into(),
+        QueuedState::OtherAccount => "of another account".into(),
     }
 }
 
-/// The state, and what to do.
-fn in_full(standing: &QueuedState) -> String {
-    match standing {
-        QueuedState::Waits => "It is sent as soon as the server answers.".into(),
+/// Explains the state of queued work, and what the student should do next.
+fn state_explanation(state: &QueuedState) -> String {
+    match state {
+        QueuedState::Pending => "It is sent as soon as the server answers.".into(),
         QueuedState::Refused(why) => {
             format!("The server refused it: {}. Send it again, or withdraw it.", text::clean(why))
         }
@@ -170,26 +177,26 @@ fn in_full(standing: &QueuedState) -> String {
                                 send or withdraw it."
                 .into()
         }
-        QueuedState::Others => {
+        QueuedState::OtherAccount => {
             "Another account queued it on this machine. It is sent when that account signs in.".into()
         }
     }
 }
 
-fn style(row: &Queued, look: &RenderContext) -> ratatui::style::Style {
-    match row.standing {
-        QueuedState::Refused(_) => look.theme.bad,
-        QueuedState::Waits | QueuedState::Uncertain => look.theme.warn,
-        QueuedState::Others => look.theme.dim,
+fn style(row: &Queued, ctx: &RenderContext) -> ratatui::style::Style {
+    match row.state {
+        QueuedState::Refused(_) => ctx.theme.bad,
+        QueuedState::Pending | QueuedState::Uncertain => ctx.theme.warn,
+        QueuedState::OtherAccount => ctx.theme.dim,
     }
 }
 
 fn table() -> Table<Queued> {
     let columns = vec![
-        Column::new("assignment", Width::Fixed(18), |it: &Queued, _| Line::raw(it.place.to_string())),
-        Column::new("queued", Width::Fixed(17), |it: &Queued, look| Line::raw(look.time(it.since_ms))).keep(1),
-        Column::new("state", Width::Fill(1), |it: &Queued, look| Line::styled(in_short(&it.standing), style(it, look)))
-            .least(24),
+        Column::new("assignment", Width::Fixed(18), |it: &Queued, _| Line::raw(it.assignment_ref.to_string())),
+        Column::new("queued", Width::Fixed(17), |it: &Queued, ctx| Line::raw(ctx.time(it.queued_at_ms))).drop_order(1),
+        Column::new("state", Width::Fill(1), |it: &Queued, ctx| Line::styled(state_label(&it.state), style(it, ctx)))
+            .min_width(24),
     ];
     Table::new(columns, |it: &Queued| it.id.clone(), "Nothing is queued. All your work is submitted or in drafts.")
 }

@@ -1,4 +1,4 @@
-//! The syllabus of a course.
+//! The screen that shows a course's syllabus.
 
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, REFRESH, Scope};
@@ -18,7 +18,7 @@ use crate::effects::{Effect, Message, Read};
 use crate::model::Model;
 use crate::program::Student;
 
-/// The syllabus.
+/// Shows a course's syllabus as rendered Markdown.
 pub struct SyllabusScreen {
     slug: String,
     course: LiveQuery<v1::Course>,
@@ -26,13 +26,13 @@ pub struct SyllabusScreen {
 }
 
 impl SyllabusScreen {
-    /// Of a course, by its slug.
+    /// Creates the screen for the course with the given slug.
     pub fn new(course: &str) -> Self {
         Self { slug: course.into(), course: LiveQuery::default(), syllabus: MarkdownView::new("") }
     }
 
     fn load(&mut self, cx: &mut Cx<'_, Student>) {
-        self.course.ask(cx, Effect::Read(Read::Course(self.slug.clone())));
+        self.course.load(cx, Effect::Read(Read::Course(self.slug.clone())));
     }
 }
 
@@ -84,11 +84,13 @@ impl Screen<Student> for SyllabusScreen {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let Some(area) = placeholders::room(self.course.remote(), "the syllabus", area, canvas) else { return };
+        let Some(area) = placeholders::draw_load_state(self.course.remote(), "the syllabus", area, canvas) else {
+            return;
+        };
         let title = self.course.value().map(|course| text::clean(&course.title)).unwrap_or_default();
         let inner = canvas.pane(area, &title, true);
         if self.syllabus.is_empty() {
-            canvas.line(inner, Line::styled("This course has no syllabus yet.", canvas.look.theme.dim));
+            canvas.line(inner, Line::styled("This course has no syllabus yet.", canvas.ctx.theme.dim));
         } else {
             self.syllabus.view(inner, canvas, true);
         }

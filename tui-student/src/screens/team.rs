@@ -1,9 +1,10 @@
-//! The teams that work on an assignment: one's own, and signing up where that is allowed.
+//! The team screen. It lists the teams for an assignment, and lets the student join or leave one if self sign-up is
+//! allowed.
 
 use lectern_cli::team::members;
 use lectern_proto::v1;
 use lectern_tui_kit::action::{Action, OPEN, Scope};
-use lectern_tui_kit::confirmed_change::{Changes, ConfirmedChange};
+use lectern_tui_kit::confirmed_change::{ConfirmedChange, SendChange};
 use lectern_tui_kit::listing::Listing;
 use lectern_tui_kit::remote::{Failure, RequestId};
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
@@ -14,41 +15,41 @@ use lectern_tui_kit::widgets::table::{Column, Table, Width};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use crate::actions::{BEGIN_TEAM, LEAVE_TEAM, TEAM_SCOPE};
+use crate::actions::{CREATE_TEAM, LEAVE_TEAM, TEAM_SCOPE};
 use crate::effects::{Effect, Message, Read, Teams};
 use crate::program::Student;
 
-/// Joining a team of a set, or leaving one's own.
+/// A request to join a team in a team set, or to leave the current team.
 #[derive(Clone, PartialEq)]
-struct Move {
+struct MembershipChange {
     course: String,
     set: String,
-    /// None for leaving.
+    /// The team to join, or `None` to leave the current team.
     team: Option<String>,
 }
 
-impl Changes<Student> for Move {
+impl SendChange<Student> for MembershipChange {
     fn send(self, key: String, cx: &mut Cx<'_, Student>) -> RequestId {
         let Self { course, set, team } = self;
         cx.request(Effect::SignUp { key, course, set, team })
     }
 }
 
-/// The teams of a set.
+/// Lists the teams in a team set, and lets the student sign up for one.
 pub struct TeamSignUp {
     course: String,
     set: String,
-    change: ConfirmedChange<Move>,
+    change: ConfirmedChange<MembershipChange>,
 }
 
 impl TeamSignUp {
-    /// For the set `set` of a course.
+    /// Creates the list for a course's team set.
     pub fn new(course: &str, set: &str) -> Self {
         Self { course: course.into(), set: set.into(), change: ConfirmedChange::default() }
     }
 
-    /// Asks before the person joins a team, or leaves their own.
-    fn ask(&mut self, team: Option<String>, set: &v1::TeamSet, cx: &mut Cx<'_, Student>) {
+    /// Asks for confirmation before joining `team`, or before leaving the current team if `team` is `None`.
+    fn confirm_change(&mut self, team: Option<String>, set: &v1::TeamSet, cx: &mut Cx<'_, Student>) {
         let question = match (&team, &set.mine) {
             (Some(team), _) => format!("Join {team}?"),
             (None, mine) => format!("Leave {}?", mine.as_ref().map_or("your team", |mine| &mine.name)),
@@ -58,14 +59,14 @@ impl TeamSignUp {
             consequence: "Once a team has started to work, only the staff can change it.".into(),
             yes: if team.is_some() { "join" } else { "leave" }.into(),
         };
-        let change = Move { course: self.course.clone(), set: self.set.clone(), team };
+        let change = MembershipChange { course: self.course.clone(), set: self.set.clone(), team };
         self.change.ask(confirm, change, cx);
     }
 }
 
 type Rows = List<v1::Team, Teams>;
 
-fn set_of(rows: &Rows) -> v1::TeamSet {
+fn team_set(rows: &Rows) -> v1::TeamSet {
     rows.value().map(|all| all.set.clone()).unwrap_or_default()
 }
 
@@ -74,7 +75,7 @@ impl Listing<Student> for TeamSignUp {
     type Value = Teams;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Team];
-    const NO_ROW: &'static str = "No team is selected.";
+    const NO_SELECTION_MESSAGE: &'static str = "No team is selected.";
 
     fn scope(&self) -> &'static Scope {
         &TEAM_SCOPE
@@ -86,7 +87,7 @@ impl Listing<Student> for TeamSignUp {
             Column::new("members", Width::Fill(1), |team: &v1::Team, _: &RenderContext| Line::raw(members(team))),
         ];
         let table = Table::new(columns, |team: &v1::Team| team.team_id.clone(), "No teams yet. Press a to start one.");
-        List::of(table, "the teams", |all: &Teams| all.teams.clone())
+        List::with_rows(table, "the teams", |all: &Teams| all.teams.clone())
     }
 
     fn title(&self) -> String {
@@ -122,10 +123,10 @@ impl Listing<Student> for TeamSignUp {
     }
 
     fn disabled(&self, action: &Action, rows: &Rows) -> Option<String> {
-        if !matches!(*action, OPEN | BEGIN_TEAM | LEAVE_TEAM) {
+        if !matches!(*action, OPEN | CREATE_TEAM | LEAVE_TEAM) {
             return None;
         }
-        let set = set_of(rows);
+        let set = team_set(rows);
         match *action {
             _ if !set.self_sign_up => Some("The staff make these teams. Ask them for a change.".into()),
             _ if self.change.is_under_way() => Some("Your change is being saved.".into()),
@@ -137,11 +138,11 @@ impl Listing<Student> for TeamSignUp {
     fn act(&mut self, action: &Action, rows: &mut Rows, cx: &mut Cx<'_, Student>) -> bool {
         let team = match (*action, rows.selected()) {
             (OPEN, Some(team)) => Some(team.name.clone()),
-            (BEGIN_TEAM, _) => Some(format!("Team of {}", cx.model.account.username)),
+            (CREATE_TEAM, _) => Some(format!("Team of {}", cx.model.account.username)),
             (LEAVE_TEAM, _) => None,
             _ => return false,
         };
-        self.ask(team, &set_of(rows), cx);
+        self.confirm_change(team, &team_set(rows), cx);
         true
     }
 
@@ -150,16 +151,17 @@ impl Listing<Student> for TeamSignUp {
     }
 
     fn view(&self, rows: &Rows, area: Rect, canvas: &mut Canvas<'_>) {
-        let Some(room) = rows.room(area, canvas) else { return };
-        let set = set_of(rows);
-        let mine = match set.mine {
+        let Some(content_area) = rows.view_status(area, canvas) else { return };
+        let set = team_set(rows);
+        let status = match set.mine {
             Some(team) => format!("You are in {}: {}.", team.name, members(&team)),
             None if set.self_sign_up => {
                 "You aren't in a team. Press enter to join the selected one, or a to start one.".into()
             }
             None => "You aren't in a team. What you submit is yours alone.".into(),
         };
-        let below = canvas.above(room, text::wrapped(&text::clean(&mine), room.width, canvas.look.theme.info));
+        let below = canvas
+            .header(content_area, text::wrapped(&text::clean(&status), content_area.width, canvas.ctx.theme.info));
         rows.table().view(below, canvas, true);
     }
 }

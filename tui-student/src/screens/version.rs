@@ -1,4 +1,4 @@
-//! A text that is only read: another version of a draft, or the text of an attempt.
+//! A read-only viewer for another version of a draft, or for the text of a submitted attempt.
 
 use crossterm::event::MouseEvent;
 use lectern_proto::v1;
@@ -12,43 +12,43 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::Line;
 
-use crate::actions::{ATTEMPT_TEXT_SCOPE, TAKE, VERSION_SCOPE};
-use crate::effects::{Effect, Message, Other};
-use crate::model::{AssignmentRef, HandOver, Model};
+use crate::actions::{ATTEMPT_TEXT_SCOPE, USE_VERSION, VERSION_SCOPE};
+use crate::effects::{Effect, Message, OtherVersion};
+use crate::model::{AssignmentRef, Model, ScreenResult};
 use crate::program::Student;
 
 /// The source of the text.
 #[allow(clippy::large_enum_variant, reason = "a screen has one")]
 enum Source {
-    /// The draft on the server.
-    Draft(Other, Remote<v1::DraftRevision>),
-    /// An attempt, which is known.
+    /// A version of the draft, which is loaded from the server.
+    Draft(OtherVersion, Remote<v1::DraftRevision>),
+    /// A submitted attempt that is already loaded: its number, text and line comments.
     Attempt(u32, String, Vec<v1::LineComment>),
 }
 
-/// The text.
+/// Shows a draft version or an attempt's text, without allowing edits.
 pub struct Version {
-    place: AssignmentRef,
+    assignment_ref: AssignmentRef,
     source: Source,
     scroll: Scroll,
 }
 
 impl Version {
-    /// Another text of the draft on the server.
-    pub fn draft(place: AssignmentRef, other: Other) -> Self {
-        Self { place, source: Source::Draft(other, Remote::default()), scroll: Scroll::default() }
+    /// Creates a viewer for another version of the draft, which it loads from the server.
+    pub fn draft(assignment_ref: AssignmentRef, other: OtherVersion) -> Self {
+        Self { assignment_ref, source: Source::Draft(other, Remote::default()), scroll: Scroll::default() }
     }
 
-    /// The text of an attempt.
-    pub fn attempt(place: AssignmentRef, submission: &v1::Submission) -> Self {
+    /// Creates a viewer for a submitted attempt's text and line comments.
+    pub fn attempt(assignment_ref: AssignmentRef, submission: &v1::Submission) -> Self {
         let mut comments = submission.line_comments.clone();
         comments.retain(|comment| comment.file_id.is_empty());
         let source = Source::Attempt(submission.attempt, submission.text.clone(), comments);
-        Self { place, source, scroll: Scroll::default() }
+        Self { assignment_ref, source, scroll: Scroll::default() }
     }
 
-    /// The lines, each with the graders' comments below it.
-    fn lines(&self, width: usize, info: Style) -> Vec<Line<'static>> {
+    /// Wraps the text to `width`, and inserts each grader comment below the line that it refers to.
+    fn lines(&self, width: usize, comment_style: Style) -> Vec<Line<'static>> {
         let comments = match &self.source {
             Source::Attempt(_, _, comments) => comments.as_slice(),
             Source::Draft(..) => &[],
@@ -59,8 +59,8 @@ impl Version {
             lines.extend(text::wrap(line, width).into_iter().map(Line::from));
             for comment in comments.iter().filter(|comment| comment.line == number) {
                 let author = comment.author.as_ref().map(|author| text::clean(&author.name)).unwrap_or_default();
-                let words = text::clean_body(&format!("  {author}: {}", comment.text));
-                lines.extend(text::wrap(&words, width).into_iter().map(|words| Line::styled(words, info)));
+                let comment_text = text::clean_body(&format!("  {author}: {}", comment.text));
+                lines.extend(text::wrap(&comment_text, width).into_iter().map(|row| Line::styled(row, comment_style)));
             }
         }
         lines
@@ -68,7 +68,7 @@ impl Version {
 
     fn load(&mut self, cx: &mut Cx<'_, Student>) {
         if let Source::Draft(other, remote) = &mut self.source {
-            remote.start(cx.request(Effect::OtherDraft(self.place.clone(), *other)));
+            remote.start(cx.request(Effect::OtherDraft(self.assignment_ref.clone(), *other)));
         }
     }
 
@@ -85,7 +85,7 @@ impl Version {
                 Some(draft) => format!(
                     "{other}, saved by {} {}",
                     text::clean(&draft.device_label),
-                    canvas.look.distance(draft.saved_at_ms)
+                    canvas.ctx.relative_time(draft.saved_at_ms)
                 ),
                 None => other.to_string(),
             },
@@ -104,14 +104,14 @@ impl Screen<Student> for Version {
 
     fn title(&self, _model: &Model) -> String {
         match &self.source {
-            Source::Draft(Other::Revision(revision), _) => format!("revision {revision}"),
-            Source::Draft(Other::Alone, _) => "your own".into(),
+            Source::Draft(OtherVersion::Revision(revision), _) => format!("revision {revision}"),
+            Source::Draft(OtherVersion::BeforeTeam, _) => "your own".into(),
             Source::Attempt(..) => "text".into(),
         }
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
-        (*action == TAKE && self.text().is_none()).then(|| "It is not loaded yet.".into())
+        (*action == USE_VERSION && self.text().is_none()).then(|| "It is not loaded yet.".into())
     }
 
     fn opened(&mut self, cx: &mut Cx<'_, Student>) {
@@ -120,9 +120,9 @@ impl Screen<Student> for Version {
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
         match *action {
-            TAKE => {
+            USE_VERSION => {
                 if let Some(text) = self.text() {
-                    cx.model.hand_over = Some((self.place.clone(), HandOver::Text(text.to_owned())));
+                    cx.model.screen_result = Some((self.assignment_ref.clone(), ScreenResult::Text(text.to_owned())));
                     cx.pop();
                 }
             }
@@ -147,11 +147,11 @@ impl Screen<Student> for Version {
         let heading = self.heading(canvas);
         let area = canvas.pane(area, &heading, true);
         if let Source::Draft(_, remote) = &self.source
-            && placeholders::room(remote, "this version", area, canvas).is_none()
+            && placeholders::draw_load_state(remote, "this version", area, canvas).is_none()
         {
             return;
         }
-        let lines = self.lines(area.width.into(), canvas.look.theme.info);
+        let lines = self.lines(area.width.into(), canvas.ctx.theme.info);
         self.scroll.view(lines.len(), |at| lines[at].clone(), area, canvas);
     }
 }

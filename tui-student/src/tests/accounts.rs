@@ -1,4 +1,4 @@
-//! One's account: coming in, and choosing another password or time zone.
+//! Tests for connecting, signing in, and changing the password or time zone.
 
 use lectern_client::Secret;
 use lectern_tui_kit::program::Incoming;
@@ -7,8 +7,8 @@ use lectern_tui_kit::shared::{self, account};
 use lectern_tui_kit::testkit::Harness;
 
 use super::flows::settle;
-use super::server::{Mood, answer, begun_in_browser};
-use super::{NOW_MS, open, place};
+use super::server::{ServerMode, browser_sign_in_response, respond};
+use super::{NOW_MS, open, sample_assignment};
 use crate::effects::{Effect, Message};
 use crate::model::Model;
 use crate::program::Student;
@@ -16,7 +16,7 @@ use crate::screens::draft::Draft;
 use crate::screens::home::Home;
 
 #[test]
-fn a_user_who_is_not_signed_in_signs_in_and_arrives_at_home() {
+fn sign_in_opens_home_screen() {
     let state = account::State::signed_out("");
     let mut harness = Harness::new(Model::new(state), Home::default(), NOW_MS);
     assert_eq!(harness.effects().count(), 0, "nothing is asked of a cluster that knows nobody");
@@ -28,8 +28,8 @@ fn a_user_who_is_not_signed_in_signs_in_and_arrives_at_home() {
 }
 
 #[test]
-fn a_user_who_types_their_one_time_code_as_the_password_is_told_where_it_belongs() {
-    for (typed, is_told) in [("7KQM-X2PA-94TV-HWNC", true), ("four-random-words-here", false)] {
+fn one_time_code_as_password_shows_hint() {
+    for (typed, expects_hint) in [("7KQM-X2PA-94TV-HWNC", true), ("four-random-words-here", false)] {
         let mut harness = Harness::new(Model::new(account::State::signed_out("")), Home::default(), NOW_MS);
         harness.type_text(&format!("zoe\n{typed}\n"));
         harness.settle(|_| {
@@ -37,17 +37,18 @@ fn a_user_who_types_their_one_time_code_as_the_password_is_told_where_it_belongs
             Some(vec![Message::Shared(shared::Message::Account(account::Message::SignedIn(Err(wrong))))])
         });
         harness.assert_shows("username or password is wrong");
-        assert_eq!(harness.screen().contains("That is a one-time code. Press ctrl-t"), is_told);
+        assert_eq!(harness.screen().contains("That is a one-time code. Press ctrl-t"), expects_hint);
     }
 }
 
 #[test]
-fn a_device_code_is_shown_without_a_field_and_esc_leads_back_to_the_password() {
+fn device_code_screen_has_no_paste_field() {
     let mut harness = Harness::new(Model::new(account::State::signed_out("")), Home::default(), NOW_MS);
     harness.keys("ctrl-o");
-    let begun = lectern_proto::v1::BeginSingleSignOnResponse { user_code: "XZJT-QDQF".into(), ..begun_in_browser() };
+    let begun =
+        lectern_proto::v1::BeginSingleSignOnResponse { user_code: "XZJT-QDQF".into(), ..browser_sign_in_response() };
     harness.settle(|_| {
-        Some(vec![Message::Shared(shared::Message::Account(account::Message::BegunInBrowser(begun.clone())))])
+        Some(vec![Message::Shared(shared::Message::Account(account::Message::BrowserSignInStarted(begun.clone())))])
     });
     harness.assert_shows("Type this code there: XZJT-QDQF");
     assert!(!harness.screen().contains("Paste"));
@@ -56,7 +57,7 @@ fn a_device_code_is_shown_without_a_field_and_esc_leads_back_to_the_password() {
 }
 
 #[test]
-fn a_click_types_in_the_line_it_hits_and_enter_says_what_is_missing() {
+fn sign_in_names_missing_field_and_accepts_clicks() {
     let mut harness = Harness::new(Model::new(account::State::signed_out("zoe")), Home::default(), NOW_MS);
     harness.keys("enter");
     harness.assert_shows("Fill in: Password.");
@@ -70,7 +71,7 @@ fn a_click_types_in_the_line_it_hits_and_enter_says_what_is_missing() {
 }
 
 #[test]
-fn an_address_leads_to_signing_in() {
+fn connecting_opens_sign_in_screen() {
     let mut harness = Harness::new(Model::default(), Home::default(), NOW_MS);
     harness.type_text("localhost:7600");
     harness.keys("enter");
@@ -83,7 +84,7 @@ fn an_address_leads_to_signing_in() {
 }
 
 #[test]
-fn an_address_is_pasted_whole_as_it_was_given() {
+fn pasted_address_is_used_unchanged() {
     let mut harness = Harness::new(Model::default(), Home::default(), NOW_MS);
     let address = format!("lectern://n1.example.org:7600#sha256:{}", "0f".repeat(32));
     harness.input(lectern_tui_kit::app::Input::Paste(address.clone()));
@@ -93,7 +94,7 @@ fn an_address_is_pasted_whole_as_it_was_given() {
 }
 
 #[test]
-fn an_invitation_becomes_an_account_when_both_passwords_are_the_same() {
+fn activation_requires_matching_passwords() {
     let state = account::State::signed_out("");
     let mut harness = Harness::new(Model::new(state), Home::default(), NOW_MS);
     harness.keys("ctrl-t");
@@ -106,22 +107,22 @@ fn an_invitation_becomes_an_account_when_both_passwords_are_the_same() {
     harness.assert_shows("To do");
 }
 
-fn end_sign_in(harness: &mut Harness<Student>) {
-    let message = Message::Shared(shared::Message::Account(account::Message::SignedOut));
+fn expire_session(harness: &mut Harness<Student>) {
+    let message = Message::Shared(shared::Message::Account(account::Message::SessionEnded));
     let incoming = Incoming::Message { to: None, request: RequestId::default(), message };
     harness.input(lectern_tui_kit::app::Input::Incoming(incoming));
 }
 
-/// A sign-in ends, and the same person signs in again. What else is asked for stays under way.
+/// Ends the session and signs the same user in again. Only shared effects are answered; all others stay pending.
 pub fn sign_in_again(harness: &mut Harness<Student>) {
-    end_sign_in(harness);
+    expire_session(harness);
     harness.type_text("secret-words\n");
-    harness.settle(|effect| if let Effect::Shared(_) = effect { answer(Mood::Ready, effect) } else { None });
+    harness.settle(|effect| if let Effect::Shared(_) = effect { respond(ServerMode::Ready, effect) } else { None });
     harness.assert_hides("Sign in again");
 }
 
 #[test]
-fn what_is_queued_is_sent_once_its_owner_is_signed_in_again() {
+fn queued_work_is_sent_after_sign_in() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     sign_in_again(&mut harness);
@@ -129,13 +130,13 @@ fn what_is_queued_is_sent_once_its_owner_is_signed_in_again() {
 }
 
 #[test]
-fn a_sign_in_that_ends_meanwhile_costs_nothing_that_was_typed() {
-    let mut harness = open(Draft::new(place()));
-    harness.settle(|effect| answer(Mood::Empty, effect));
+fn expired_session_keeps_typed_draft() {
+    let mut harness = open(Draft::new(sample_assignment()));
+    harness.settle(|effect| respond(ServerMode::Empty, effect));
     harness.type_text("half a sentence");
-    harness.settle(|effect| answer(Mood::Empty, effect));
-    end_sign_in(&mut harness);
-    end_sign_in(&mut harness);
+    harness.settle(|effect| respond(ServerMode::Empty, effect));
+    expire_session(&mut harness);
+    expire_session(&mut harness);
     harness.assert_shows("Sign in again");
     harness.type_text("secret-words\n");
     settle(&mut harness);
@@ -143,23 +144,23 @@ fn a_sign_in_that_ends_meanwhile_costs_nothing_that_was_typed() {
     assert!(harness.effects().all(|effect| matches!(effect, Effect::Pause { .. })), "the draft waits for a pause");
 }
 
-fn is_new_password(effect: &Effect) -> bool {
+fn is_password_change(effect: &Effect) -> bool {
     let wanted =
         account::Effect::ChangePassword { old: Secret::new("the-old-one"), new: Secret::new("the-new-one-of-mine") };
     *effect == Effect::Shared(shared::Effect::Account(wanted))
 }
 
 #[test]
-fn a_password_is_changed_once_it_was_typed_twice() {
+fn password_change_requires_matching_passwords() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     harness.keys("P");
     harness.type_text("the-old-one\nthe-new-one-of-mine\nthe-new-one-of-mind\n");
     harness.assert_shows("The two passwords differ.");
-    assert!(!harness.effects().any(is_new_password), "nothing is sent");
+    assert!(!harness.effects().any(is_password_change), "nothing is sent");
     harness.keys("backspace");
     harness.type_text("e\n");
-    assert!(harness.effects().any(is_new_password));
+    assert!(harness.effects().any(is_password_change));
     harness.assert_hides("the-new-one");
     settle(&mut harness);
     harness.assert_shows("Password changed.");
@@ -167,7 +168,7 @@ fn a_password_is_changed_once_it_was_typed_twice() {
 }
 
 #[test]
-fn a_time_zone_is_chosen_for_the_account_and_may_be_left_to_the_machine() {
+fn time_zone_can_be_set_and_cleared() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     harness.keys("Z");

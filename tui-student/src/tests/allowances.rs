@@ -1,20 +1,20 @@
-//! Tests of what one student alone has: extra attempts, late days, excuses.
+//! Tests for per-student allowances: extra attempts, late days and excused work.
 
 use lectern_proto::v1;
 use lectern_tui_kit::testkit::Harness;
 
-use super::server::{Mood, answer};
-use super::world::{assignments, late_policy};
-use super::{HOUR_MS, NOW_MS, open, place};
+use super::fixtures::{assignments, late_policy};
+use super::server::{ServerMode, respond};
+use super::{HOUR_MS, NOW_MS, open, sample_assignment};
 use crate::effects::{Effect, Message, Read};
 use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
 use crate::screens::course::Course;
-use crate::screens::submit::HandIn;
+use crate::screens::submit::SubmitScreen;
 
-/// The assignment of a student with this state of it.
-fn assignment(mine: v1::MySubmissionState) -> Harness<Student> {
-    let mut harness = open(AssignmentScreen::new(place()));
+/// Opens the assignment screen for a student whose submission state is `mine`.
+fn open_assignment(mine: v1::MySubmissionState) -> Harness<Student> {
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
     settle(&mut harness, mine);
     harness
 }
@@ -26,13 +26,13 @@ fn settle(harness: &mut Harness<Student>, mine: v1::MySubmissionState) {
             let found = v1::Assignment { mine: Some(mine), ..found };
             Some(vec![Message::Assignment(Ok((found, NOW_MS)))])
         }
-        other => answer(Mood::Ready, other),
+        other => respond(ServerMode::Ready, other),
     });
 }
 
-/// Hands the draft in, as far as the question.
-fn hand_in(mine: v1::MySubmissionState) -> Harness<Student> {
-    let mut harness = assignment(mine);
+/// Starts submitting the draft, and stops at the confirmation prompt.
+fn start_submit(mine: v1::MySubmissionState) -> Harness<Student> {
+    let mut harness = open_assignment(mine);
     harness.keys("e");
     settle(&mut harness, mine);
     harness.keys("ctrl-s ctrl-s");
@@ -40,60 +40,61 @@ fn hand_in(mine: v1::MySubmissionState) -> Harness<Student> {
 }
 
 #[test]
-fn attempts_that_an_override_adds_are_shown_and_can_be_used() {
+fn extra_attempts_are_shown_and_usable() {
     let mine = v1::MySubmissionState { attempts_used: 3, allowed_attempts: 4, ..Default::default() };
-    assignment(mine).assert_shows("3 of 4 attempts");
-    let last = hand_in(mine);
+    open_assignment(mine).assert_shows("3 of 4 attempts");
+    let last = start_submit(mine);
     last.assert_shows("Submit cs101/hw2?");
     last.assert_shows("This is the last");
     last.assert_shows("This one will count.");
-    let used_up = hand_in(v1::MySubmissionState { attempts_used: 4, ..mine });
+    let used_up = start_submit(v1::MySubmissionState { attempts_used: 4, ..mine });
     used_up.assert_shows("You have used all 4 attempts.");
     used_up.assert_hides("Submit cs101/hw2?");
-    let mut nothing_left = assignment(v1::MySubmissionState { attempts_used: 4, ..mine });
+    let mut nothing_left = open_assignment(v1::MySubmissionState { attempts_used: 4, ..mine });
     nothing_left.keys("f");
     nothing_left.assert_shows("You have used all 4 attempts.");
 }
 
+/// A student who submits a text and then a file must learn that only the second attempt counts.
 #[test]
-fn a_user_who_hands_in_a_text_and_then_a_file_is_told_that_the_second_counts_alone() {
+fn submit_prompt_explains_which_attempt_counts() {
     let first = v1::MySubmissionState::default();
-    hand_in(first).assert_shows("You can submit again");
-    hand_in(v1::MySubmissionState { allowed_attempts: 3, ..first }).assert_shows("This is attempt 1 of 3.");
-    hand_in(v1::MySubmissionState { attempts_used: 1, ..first }).assert_shows("This one will count.");
-    let mut unknown = open(HandIn::new(place(), "A proof.".into(), Vec::new()));
+    start_submit(first).assert_shows("You can submit again");
+    start_submit(v1::MySubmissionState { allowed_attempts: 3, ..first }).assert_shows("This is attempt 1 of 3.");
+    start_submit(v1::MySubmissionState { attempts_used: 1, ..first }).assert_shows("This one will count.");
+    let mut unknown = open(SubmitScreen::new(sample_assignment(), "A proof.".into(), Vec::new()));
     unknown.keys("ctrl-s");
     unknown.assert_shows("Earlier attempts are kept.");
 }
 
 #[test]
-fn what_lateness_costs_is_told_before_late_work_is_handed_in() {
+fn late_penalty_is_shown_before_submitting() {
     let mine = v1::MySubmissionState {
         due_at_ms: Some(NOW_MS - HOUR_MS),
         late_policy: Some(late_policy()),
         late_days_left: Some(2),
         ..Default::default()
     };
-    assignment(mine).assert_shows("late: 2 late days left, then 10 % off for each day begun, down to 50 %");
-    hand_in(mine).assert_shows("late: 2 late days left, then 10 % off");
-    let in_time = v1::MySubmissionState { attempts_used: 1, submitted_at_ms: Some(NOW_MS - 2 * HOUR_MS), ..mine };
-    let question = hand_in(in_time);
-    question.assert_shows("on time and still counts");
-    question.assert_hides("10 % off");
+    open_assignment(mine).assert_shows("late: 2 late days left, then 10 % off for each day begun, down to 50 %");
+    start_submit(mine).assert_shows("late: 2 late days left, then 10 % off");
+    let on_time = v1::MySubmissionState { attempts_used: 1, submitted_at_ms: Some(NOW_MS - 2 * HOUR_MS), ..mine };
+    let prompt = start_submit(on_time);
+    prompt.assert_shows("on time and still counts");
+    prompt.assert_hides("10 % off");
 }
 
 #[test]
-fn late_days_that_are_left_stand_under_the_grades() {
+fn grades_tab_shows_remaining_late_days() {
     let mut harness = open(Course::new("cs101"));
-    harness.settle(|effect| answer(Mood::Ready, effect));
+    harness.settle(|effect| respond(ServerMode::Ready, effect));
     harness.keys("5");
-    harness.settle(|effect| answer(Mood::Ready, effect));
+    harness.settle(|effect| respond(ServerMode::Ready, effect));
     harness.assert_shows("Late: 2 late days left, then 10 % off");
 }
 
 #[test]
-fn excused_work_says_so_whatever_else_is_known_of_it() {
+fn excused_status_overrides_due_date_and_score() {
     let excused = v1::MySubmissionState { excused: true, due_at_ms: Some(NOW_MS - HOUR_MS), ..Default::default() };
-    assignment(excused).assert_shows("excused");
-    assignment(v1::MySubmissionState { score: Some(0), ..excused }).assert_shows("excused");
+    open_assignment(excused).assert_shows("excused");
+    open_assignment(v1::MySubmissionState { score: Some(0), ..excused }).assert_shows("excused");
 }

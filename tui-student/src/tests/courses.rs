@@ -1,12 +1,12 @@
-//! Coming into courses, past ones, and tokens, on the screens.
+//! Tests for invitations, joining courses and teams, past courses, tokens and the syllabus.
 
 use lectern_proto::v1;
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::shared::{self, account};
 use lectern_tui_kit::testkit::Harness;
 
-use super::server::{Mood, answer, unreachable};
-use super::world::home;
+use super::fixtures::home;
+use super::server::{ServerMode, respond, unreachable};
 use super::{DAY_MS, NOW_MS, open};
 use crate::effects::{Effect, Message};
 use crate::program::Student;
@@ -14,9 +14,9 @@ use crate::screens::course::Course;
 use crate::screens::home::Home;
 use crate::screens::team::TeamSignUp;
 
-/// Somebody with an invitation, a course that goes on, and one that is over.
-pub fn invited() -> v1::GetHomeResponse {
-    let over = v1::HomeCourse {
+/// Returns home screen data with an invitation, a current course and a past course.
+pub fn home_with_invitation() -> v1::GetHomeResponse {
+    let past_course = v1::HomeCourse {
         slug: "hi100".into(),
         title: "History of Computing".into(),
         term: Some(v1::Term { name: "Spring".into(), ends_at_ms: Some(NOW_MS - DAY_MS), ..Default::default() }),
@@ -30,20 +30,20 @@ pub fn invited() -> v1::GetHomeResponse {
         state: v1::EnrollmentState::Invited.into(),
     };
     let home = home();
-    let courses = home.courses.into_iter().take(1).chain([over]).collect();
+    let courses = home.courses.into_iter().take(1).chain([past_course]).collect();
     v1::GetHomeResponse { courses, closed: vec![invitation], ..home }
 }
 
 pub fn settle(harness: &mut Harness<Student>) {
     harness.settle(|effect| match effect {
-        Effect::Home => Some(vec![Message::Home(Ok(invited()))]),
-        other => answer(Mood::Ready, other),
+        Effect::Home => Some(vec![Message::Home(Ok(home_with_invitation()))]),
+        other => respond(ServerMode::Ready, other),
     });
 }
 
-fn answers(harness: &Harness<Student>) -> Vec<(String, bool)> {
+fn invitation_replies(harness: &Harness<Student>) -> Vec<(String, bool)> {
     let answers = harness.effects().filter_map(|effect| match effect {
-        Effect::Shared(shared::Effect::Account(account::Effect::Answer { course, accept, .. })) => {
+        Effect::Shared(shared::Effect::Account(account::Effect::AnswerInvitation { course, accept, .. })) => {
             Some((course.clone(), *accept))
         }
         _ => None,
@@ -52,7 +52,7 @@ fn answers(harness: &Harness<Student>) -> Vec<(String, bool)> {
 }
 
 #[test]
-fn an_invitation_is_accepted_or_declined_after_a_question_that_names_the_course() {
+fn accepting_or_declining_invitation_needs_confirmation() {
     for (key, accept) in [("enter", true), ("x", false)] {
         let mut harness = open(Home::default());
         settle(&mut harness);
@@ -61,14 +61,14 @@ fn an_invitation_is_accepted_or_declined_after_a_question_that_names_the_course(
         harness.keys(key);
         harness.assert_shows("PH 110, Mechanics?");
         harness.keys("y");
-        assert_eq!(answers(&harness), [("ph110".to_owned(), accept)]);
+        assert_eq!(invitation_replies(&harness), [("ph110".to_owned(), accept)]);
         settle(&mut harness);
         harness.assert_shows(if accept { "You are enrolled." } else { "The invitation is declined." });
     }
 }
 
 #[test]
-fn past_courses_are_folded_behind_a_row_that_opens() {
+fn past_courses_are_collapsed_until_expanded() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     harness.assert_hides("hi100");
@@ -79,7 +79,7 @@ fn past_courses_are_folded_behind_a_row_that_opens() {
 }
 
 #[test]
-fn a_course_is_joined_with_its_code_from_the_first_screen() {
+fn joins_course_by_code_from_home() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     harness.keys("J");
@@ -93,7 +93,7 @@ fn a_course_is_joined_with_its_code_from_the_first_screen() {
 }
 
 #[test]
-fn a_named_token_is_revoked_after_a_question_and_the_programs_own_is_not() {
+fn revokes_other_tokens_but_not_current_one() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     harness.keys("T");
@@ -108,7 +108,7 @@ fn a_named_token_is_revoked_after_a_question_and_the_programs_own_is_not() {
 }
 
 #[test]
-fn a_token_that_still_works_is_told_of_also_where_its_list_was_left() {
+fn failed_revocation_is_reported_after_leaving_list() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     harness.keys("T");
@@ -124,7 +124,7 @@ fn a_token_that_still_works_is_told_of_also_where_its_list_was_left() {
 }
 
 #[test]
-fn a_student_joins_another_team_after_a_question_where_students_sign_up() {
+fn joining_or_leaving_team_needs_confirmation() {
     let mut harness = open(ListingScreen::new(TeamSignUp::new("cs101", "labs")));
     settle(&mut harness);
     harness.assert_shows("You are in Alpha: Zoe, Bruno.");
@@ -139,7 +139,7 @@ fn a_student_joins_another_team_after_a_question_where_students_sign_up() {
 }
 
 #[test]
-fn the_syllabus_is_read_from_each_tab_of_a_course() {
+fn syllabus_opens_from_every_course_tab() {
     for tab in ["1", "2", "3", "4", "5"] {
         let mut harness = open(Course::new("cs101"));
         settle(&mut harness);

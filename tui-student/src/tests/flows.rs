@@ -1,4 +1,4 @@
-//! Tests of whole tasks, from the first key to the last screen.
+//! Tests that run whole user tasks across several screens.
 
 use lectern_client::WatchItem;
 use lectern_proto::v1;
@@ -6,14 +6,14 @@ use lectern_tui_kit::app::Input;
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::program::{Incoming, KitAnswer};
 use lectern_tui_kit::screen::{KitWork, Work};
-use lectern_tui_kit::shared::notifications::News;
-use lectern_tui_kit::shared::talk::{Role, WriteScreen};
-use lectern_tui_kit::shared::{self, material, talk};
+use lectern_tui_kit::shared::discussion::{Role, WriteScreen};
+use lectern_tui_kit::shared::notifications::NotificationList;
+use lectern_tui_kit::shared::{self, discussion, material};
 use lectern_tui_kit::testkit::Harness;
 
-use super::server::{Mood, answer, unreachable};
-use super::world::check;
-use super::{open, place};
+use super::fixtures::check;
+use super::server::{ServerMode, respond, unreachable};
+use super::{open, sample_assignment};
 use crate::effects::{Effect, Message, Read, is_change};
 use crate::model::{AssignmentRef, Attempts};
 use crate::program::Student;
@@ -22,17 +22,17 @@ use crate::screens::course::Course;
 use crate::screens::grade::GradeScreen;
 use crate::screens::home::Home;
 
-/// Answers everything as a course in full swing does.
+/// Answers all pending effects with the sample course's data.
 pub fn settle(harness: &mut Harness<Student>) {
-    harness.settle(|effect| answer(Mood::Ready, effect));
+    harness.settle(|effect| respond(ServerMode::Ready, effect));
 }
 
-pub fn changed(kind: v1::EventKind) -> WatchItem {
+pub fn change_event(kind: v1::EventKind) -> WatchItem {
     WatchItem::Event(v1::WatchEvent { index: 9, kind: kind.into(), ..Default::default() })
 }
 
 #[test]
-fn home_takes_one_call_and_the_stream_of_changes() {
+fn home_starts_with_one_call_and_watch() {
     let harness = open(Home::default());
     assert_eq!(
         harness.effects().cloned().collect::<Vec<_>>(),
@@ -47,7 +47,7 @@ fn home_takes_one_call_and_the_stream_of_changes() {
 }
 
 #[test]
-fn what_was_seen_before_is_there_before_the_cluster_answers() {
+fn cached_assignment_shows_before_server_responds() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     harness.keys("enter");
@@ -59,8 +59,8 @@ fn what_was_seen_before_is_there_before_the_cluster_answers() {
 }
 
 #[test]
-fn a_new_material_is_opened_from_the_news() {
-    let mut harness = open(ListingScreen::new(News::default()));
+fn notification_opens_new_material() {
+    let mut harness = open(ListingScreen::new(NotificationList::default()));
     settle(&mut harness);
     harness.keys("j j j j enter");
     settle(&mut harness);
@@ -68,9 +68,9 @@ fn a_new_material_is_opened_from_the_news() {
 }
 
 #[test]
-fn a_user_who_has_read_all_news_is_not_told_that_nothing_happened() {
-    let mut harness = open(ListingScreen::new(News::default()));
-    harness.settle(|effect| answer(Mood::Empty, effect));
+fn unread_filter_has_own_empty_message() {
+    let mut harness = open(ListingScreen::new(NotificationList::default()));
+    harness.settle(|effect| respond(ServerMode::Empty, effect));
     harness.assert_shows("No notifications yet.");
     harness.keys("u");
     harness.assert_shows("No unread notifications.");
@@ -79,11 +79,11 @@ fn a_user_who_has_read_all_news_is_not_told_that_nothing_happened() {
 }
 
 #[test]
-fn a_regrade_request_that_changed_while_it_was_on_its_way_is_shown_as_it_is() {
+fn regrade_request_reloads_if_changed_during_load() {
     let mut harness = open(GradeScreen::new(AssignmentRef::new("cs101", "hw0")));
     let asked =
         harness.take(|effect| matches!(effect, Effect::Read(Read::Regrades(_)))).expect("requests are asked for");
-    harness.change(changed(v1::EventKind::Thread));
+    harness.change(change_event(v1::EventKind::Thread));
     settle(&mut harness);
     harness.finish(&asked, vec![Message::Regrades(Ok(Vec::new()))]);
     settle(&mut harness);
@@ -91,7 +91,7 @@ fn a_regrade_request_that_changed_while_it_was_on_its_way_is_shown_as_it_is() {
 }
 
 #[test]
-fn comments_on_lines_are_read_with_the_grade() {
+fn grade_screen_shows_line_comments() {
     let mut harness = open(GradeScreen::new(AssignmentRef::new("cs101", "hw0")));
     harness.settle(|effect| match effect {
         Effect::Read(Read::Attempts(_)) => {
@@ -99,14 +99,14 @@ fn comments_on_lines_are_read_with_the_grade() {
             let graded = v1::Submission { attempt: 1, line_comments: vec![comment], ..Default::default() };
             Some(vec![Message::Attempts(Ok(Attempts { attempts: vec![graded], ..Default::default() }))])
         }
-        other => answer(Mood::Ready, other),
+        other => respond(ServerMode::Ready, other),
     });
     harness.assert_shows("Test the empty list, too.");
     harness.assert_shows("line 3 (): Why *60*?");
 }
 
 #[test]
-fn a_regrade_is_asked_for_with_a_text_alone() {
+fn regrade_request_needs_only_text() {
     let mut harness = open(WriteScreen::<Student>::regrade("cs101", "hw0"));
     harness.keys("ctrl-s");
     harness.assert_shows("A text is needed.");
@@ -116,7 +116,7 @@ fn a_regrade_is_asked_for_with_a_text_alone() {
 }
 
 #[test]
-fn a_question_to_the_staff_alone_is_not_called_anonymous() {
+fn private_question_is_not_anonymous() {
     let mut harness = open(WriteScreen::<Student>::question("cs101", "hw2", Role::Student));
     harness.keys("alt-a");
     harness.assert_shows("other students do not see your name");
@@ -125,16 +125,17 @@ fn a_question_to_the_staff_alone_is_not_called_anonymous() {
     harness.type_text("What does this log say?");
     harness.keys("tab x ctrl-s");
     let is_private = |it: &Effect| match it {
-        Effect::Shared(shared::Effect::Talk(talk::Effect::Change { change: talk::Change::Ask(request), .. })) => {
-            !request.anonymous && request.visibility() == v1::ThreadVisibility::Private
-        }
+        Effect::Shared(shared::Effect::Discussion(discussion::Effect::Change {
+            change: discussion::Change::Ask(request),
+            ..
+        })) => !request.anonymous && request.visibility() == v1::ThreadVisibility::Private,
         _ => false,
     };
     assert!(harness.take(is_private).is_some(), "the staff alone are asked, by name");
 }
 
 #[test]
-fn a_paste_that_was_too_long_does_not_keep_the_rest_from_being_sent() {
+fn oversized_paste_does_not_block_sending() {
     let mut harness = open(WriteScreen::<Student>::question("cs101", "hw2", Role::Student));
     harness.type_text("What does this log say?");
     harness.keys("tab");
@@ -145,8 +146,9 @@ fn a_paste_that_was_too_long_does_not_keep_the_rest_from_being_sent() {
     assert_eq!(harness.effects().filter(|effect| is_change(effect)).count(), 1);
 }
 
+/// The question finishes sending while the prompt is open. Confirming must not close the assignment screen too.
 #[test]
-fn leaving_a_question_that_was_sent_meanwhile_leaves_nothing_else() {
+fn stale_leave_prompt_keeps_parent_screen_open() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     harness.keys("enter");
@@ -154,18 +156,19 @@ fn leaving_a_question_that_was_sent_meanwhile_leaves_nothing_else() {
     harness.keys("a");
     harness.type_text("Part 2?");
     harness.keys("tab x ctrl-s");
-    let is_question = |it: &Effect| matches!(it, Effect::Shared(shared::Effect::Talk(talk::Effect::Change { .. })));
+    let is_question =
+        |it: &Effect| matches!(it, Effect::Shared(shared::Effect::Discussion(discussion::Effect::Change { .. })));
     let asking = harness.take(is_question).expect("it is asked");
     harness.keys("esc");
     harness.assert_shows("Leave this question while it is being sent?");
-    let asked = talk::Message::Changed(Ok(talk::Made::Deleted));
-    harness.finish(&asking, vec![Message::Shared(shared::Message::Talk(asked))]);
+    let asked = discussion::Message::Changed(Ok(discussion::ChangeResult::Deleted));
+    harness.finish(&asking, vec![Message::Shared(shared::Message::Discussion(asked))]);
     harness.keys("y");
     harness.assert_shows("What to do");
 }
 
 #[test]
-fn a_question_that_the_cluster_did_not_take_is_there_again_and_is_still_the_same_one() {
+fn failed_question_is_restored_with_same_key() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     harness.keys("enter");
@@ -174,40 +177,45 @@ fn a_question_that_the_cluster_did_not_take_is_there_again_and_is_still_the_same
     settle(&mut harness);
     harness.type_text("Part 2?");
     harness.keys("tab x ctrl-s");
-    let tell = |message| Message::Shared(shared::Message::Talk(message));
+    let wrap = |message| Message::Shared(shared::Message::Discussion(message));
     let key_of = |it: &Effect| match it {
-        Effect::Shared(shared::Effect::Talk(talk::Effect::Change { key, .. })) => Some(key.clone()),
+        Effect::Shared(shared::Effect::Discussion(discussion::Effect::Change { key, .. })) => Some(key.clone()),
         _ => None,
     };
     let key = harness.effects().find_map(key_of).expect("it is asked");
     let asking = harness.take(|it| key_of(it).is_some()).expect("it is asked");
-    let kept = tell(talk::Message::Kept(key.clone()));
+    let kept = wrap(discussion::Message::DraftSaved(key.clone()));
     harness.input(Input::Incoming(Incoming::Message { to: asking.to, request: asking.request, message: kept }));
     harness.keys("esc");
     harness.assert_shows("What to do");
     harness.assert_shows("Your text is sent as soon as the server answers.");
-    harness.finish(&asking, vec![tell(talk::Message::Changed(Err(unreachable())))]);
+    harness.finish(&asking, vec![wrap(discussion::Message::Changed(Err(unreachable())))]);
     harness.keys("a");
-    let is_recall = |it: &Effect| matches!(it, Effect::Shared(shared::Effect::Talk(talk::Effect::Recall { .. })));
+    let is_recall =
+        |it: &Effect| matches!(it, Effect::Shared(shared::Effect::Discussion(discussion::Effect::LoadDraft { .. })));
     let recalling = harness.take(is_recall).expect("this machine is asked for it");
-    let unsent = talk::Unsent { key: key.clone(), title: "Part 2?".into(), body: "x".into(), ..Default::default() };
-    harness.finish(&recalling, vec![tell(talk::Message::Recalled(Some(unsent)))]);
+    let unsent =
+        discussion::Unsent { key: key.clone(), title: "Part 2?".into(), body: "x".into(), ..Default::default() };
+    harness.finish(&recalling, vec![wrap(discussion::Message::DraftLoaded(Some(unsent)))]);
     harness.assert_shows("Part 2?");
     harness.keys("ctrl-s");
     assert_eq!(harness.effects().find_map(key_of), Some(key));
 }
 
 #[test]
-fn what_was_being_written_when_the_terminal_was_closed_is_kept_on_this_machine() {
+fn closing_terminal_saves_unsent_question_locally() {
     let mut harness = open(WriteScreen::<Student>::question("cs101", "hw2", Role::Student));
     settle(&mut harness);
     harness.type_text("Part 2?");
     harness.keys("tab x alt-e");
     let editing = harness.take_kit().expect("the editor is asked for");
-    harness.input(Input::Leaving);
+    harness.input(Input::Terminating);
     harness.finish_kit(&editing, KitAnswer::Interrupted("x, and half a page.\n".into()));
     let kept = harness.effects().filter_map(|effect| match effect {
-        Effect::Shared(shared::Effect::Talk(talk::Effect::Keep { change: talk::Change::Ask(it), .. })) => Some(it),
+        Effect::Shared(shared::Effect::Discussion(discussion::Effect::SaveDraft {
+            change: discussion::Change::Ask(it),
+            ..
+        })) => Some(it),
         _ => None,
     });
     let kept: Vec<_> = kept.map(|it| (&*it.title, &*it.body)).collect();
@@ -216,37 +224,37 @@ fn what_was_being_written_when_the_terminal_was_closed_is_kept_on_this_machine()
 }
 
 #[test]
-fn a_change_on_the_server_appears_without_a_key_and_many_ask_once_more() {
+fn burst_of_changes_triggers_one_extra_reload() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     for _ in 0..20 {
-        harness.change(changed(v1::EventKind::Grade));
+        harness.change(change_event(v1::EventKind::Grade));
     }
     assert_eq!(harness.effects().cloned().collect::<Vec<_>>(), [Effect::Home]);
-    let mut asked = 0;
+    let mut requests = 0;
     harness.settle(|effect| {
-        asked += 1;
-        answer(Mood::Ready, effect)
+        requests += 1;
+        respond(ServerMode::Ready, effect)
     });
-    assert_eq!(asked, 2, "what changed after the question is asked for once more");
+    assert_eq!(requests, 2, "what changed after the question is asked for once more");
 }
 
 #[test]
-fn a_screen_with_three_questions_comes_to_rest_after_changes() {
-    let mut harness = open(AssignmentScreen::new(place()));
+fn changes_repeat_each_pending_request_once() {
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
     for _ in 0..3 {
-        harness.change(changed(v1::EventKind::Submission));
+        harness.change(change_event(v1::EventKind::Submission));
     }
-    let mut asked = 0;
+    let mut requests = 0;
     harness.settle(|effect| {
-        asked += 1;
-        answer(Mood::Ready, effect)
+        requests += 1;
+        respond(ServerMode::Ready, effect)
     });
-    assert_eq!(asked, 6, "each question is asked once more");
+    assert_eq!(requests, 6, "each question is asked once more");
 }
 
 #[test]
-fn a_screen_opens_on_what_is_known() {
+fn assignment_opens_with_data_from_list() {
     let mut harness = open(Course::new("cs101"));
     settle(&mut harness);
     harness.keys("j enter");
@@ -255,7 +263,7 @@ fn a_screen_opens_on_what_is_known() {
 }
 
 #[test]
-fn digits_are_tabs_except_while_a_filter_is_typed() {
+fn digits_switch_tabs_unless_filtering() {
     let mut harness = open(Course::new("cs101"));
     settle(&mut harness);
     harness.keys("5");
@@ -268,7 +276,7 @@ fn digits_are_tabs_except_while_a_filter_is_typed() {
 }
 
 #[test]
-fn a_file_that_is_there_is_replaced_only_after_a_question() {
+fn overwriting_file_needs_confirmation() {
     let mut harness = open(Course::new("cs101"));
     settle(&mut harness);
     harness.keys("2");
@@ -289,7 +297,7 @@ fn a_file_that_is_there_is_replaced_only_after_a_question() {
 }
 
 #[test]
-fn a_material_opens_outside_once_it_is_here() {
+fn material_opens_in_viewer_after_download() {
     let mut harness = open(Course::new("cs101"));
     settle(&mut harness);
     harness.keys("2");
@@ -303,7 +311,7 @@ fn a_material_opens_outside_once_it_is_here() {
 }
 
 #[test]
-fn a_supposed_score_shows_what_the_grade_would_be_and_is_forgotten_on_request() {
+fn what_if_score_updates_grade_until_reset() {
     let mut harness = open(Course::new("cs101"));
     settle(&mut harness);
     harness.keys("5");
@@ -313,7 +321,8 @@ fn a_supposed_score_shows_what_the_grade_would_be_and_is_forgotten_on_request() 
     harness.type_text("5");
     harness.keys("enter");
     let screen = harness.screen();
-    // Of 9.5 and 5 the 5 is dropped; of 9.5, 5 and nothing the nothing is.
+    // The lowest score is dropped. The current grade drops the 5 from 9.5 and 5. The final grade counts missing work as
+    // 0 and drops that 0.
     assert!(screen.contains("What if hw2 = 5") && screen.contains("Current grade would be 95 % (A)"), "{screen}");
     assert!(screen.contains("72.5 % (F) with missing work as 0"), "{screen}");
     harness.keys("k w");
@@ -328,7 +337,7 @@ fn a_supposed_score_shows_what_the_grade_would_be_and_is_forgotten_on_request() 
 }
 
 #[test]
-fn what_is_found_while_typing_opens_itself_and_is_still_there_afterwards() {
+fn search_results_open_and_survive_going_back() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     harness.keys("f");
@@ -346,20 +355,20 @@ fn what_is_found_while_typing_opens_itself_and_is_still_there_afterwards() {
 }
 
 #[test]
-fn a_check_that_waits_is_looked_at_until_its_result_is_there() {
-    let mut harness = open(AssignmentScreen::new(place()));
+fn pending_check_is_polled_until_done() {
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
     let waiting = v1::Check { state: v1::CheckState::Waiting.into(), before: 3, ..Default::default() };
     let told = |check: v1::Check| vec![Message::Check(Ok(Some(check)))];
     harness.settle(|effect| match effect {
         Effect::Read(Read::Check(..)) => Some(told(waiting.clone())),
-        other => answer(Mood::Ready, other),
+        other => respond(ServerMode::Ready, other),
     });
     harness.assert_shows("waits to be checked, 3 before it");
     let pause = harness.take(|effect| matches!(effect, Effect::Pause { .. })).expect("it looks again");
     harness.finish(&pause, vec![Message::Paused]);
     harness.settle(|effect| match effect {
         Effect::Read(Read::Check(..)) => Some(told(check())),
-        other => answer(Mood::Ready, other),
+        other => respond(ServerMode::Ready, other),
     });
     harness.assert_shows("2 of 3 points");
     assert!(harness.take(|effect| matches!(effect, Effect::Pause { .. })).is_none(), "there is nothing to wait for");

@@ -1,12 +1,13 @@
-//! The program with a server of its own: what people do, how it looks, and keys pressed at random.
+//! Tests of the student program against a fake server: user flows, screen snapshots and random key presses.
 
 mod accounts;
 mod allowances;
 mod courses;
 mod drafts;
-mod encounters;
+mod fixtures;
 mod flows;
 mod home;
+mod more_pictures;
 mod pictures;
 mod practice;
 mod quizzes;
@@ -14,7 +15,6 @@ mod random;
 mod server;
 mod submissions;
 mod tutor;
-mod world;
 
 use std::path::Path;
 
@@ -32,26 +32,26 @@ const NOW_MS: i64 = 1_795_521_600_000;
 const HOUR_MS: i64 = 3_600_000;
 const DAY_MS: i64 = 24 * HOUR_MS;
 
-/// The folder of the guides.
+/// Returns the directory that contains the user guides.
 fn docs() -> &'static Path {
     Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs"))
 }
 
-fn place() -> AssignmentRef {
+fn sample_assignment() -> AssignmentRef {
     AssignmentRef::new("cs101", "hw2")
 }
 
-/// A program that opens with one screen, for somebody who is signed in.
+/// Starts the program on the screen `first`, with a signed-in user.
 fn open(first: impl Screen<Student> + 'static) -> Harness<Student> {
     Harness::new(Model::new(account::State::signed_in("zoe")), first, NOW_MS)
 }
 
 #[test]
-fn no_key_does_two_things() {
+fn key_bindings_do_not_conflict() {
     check_scopes(SCOPES);
 }
 
 #[test]
-fn the_guides_say_what_the_program_declares() {
+fn key_guide_and_man_page_are_current() {
     check_guides::<Cli>(docs(), SCOPES);
 }

@@ -1,4 +1,4 @@
-//! Every screen in each state and size, as people see it.
+//! Snapshot tests that render the screens in each state and terminal size.
 
 use std::fmt::Write as _;
 use std::path::PathBuf;
@@ -12,29 +12,29 @@ use lectern_tui_kit::screen::Screen;
 use lectern_tui_kit::shared::account;
 use lectern_tui_kit::shared::calendar::CalendarScreen;
 use lectern_tui_kit::shared::material::ReaderScreen;
-use lectern_tui_kit::shared::notifications::News;
+use lectern_tui_kit::shared::notifications::NotificationList;
 use lectern_tui_kit::shared::search::SearchScreen;
 use lectern_tui_kit::testkit::{Harness, check_picture};
 use lectern_tui_kit::theme::ThemeName;
 
-use super::server::{MOODS, Mood, answer};
-use super::world::{assignments, check, grades, library, marks, rubric, submission};
-use super::{DAY_MS, NOW_MS, docs, place, quizzes};
-use crate::effects::{Effect, Message, Other, Progress, Read};
+use super::fixtures::{assignments, check, grades, library, rubric, rubric_scores, submission};
+use super::server::{SERVER_MODES, ServerMode, respond};
+use super::{DAY_MS, NOW_MS, docs, quizzes, sample_assignment};
+use crate::effects::{Effect, Message, OtherVersion, Progress, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
 use crate::screens::attempt::Attempt;
 use crate::screens::course::Course;
 use crate::screens::draft::Draft;
-use crate::screens::files::{Files, Then};
+use crate::screens::files::{AfterPick, FilesScreen};
 use crate::screens::grade::GradeScreen;
 use crate::screens::history::History;
 use crate::screens::home::Home;
-use crate::screens::practice::{Ask, Mastery};
+use crate::screens::practice::{Mastery, PracticeScreen};
 use crate::screens::quiz::QuizScreen;
-use crate::screens::quiz::take::Take;
-use crate::screens::submit::HandIn;
+use crate::screens::quiz::take::QuizAttemptScreen;
+use crate::screens::submit::SubmitScreen;
 use crate::screens::syllabus::SyllabusScreen;
 use crate::screens::version::Version;
 
@@ -44,8 +44,8 @@ pub fn model() -> Model {
     Model::new(account::State::signed_in("zoe"))
 }
 
-/// The screen in three sizes, then for screen readers.
-pub fn show(name: &str, make: impl Fn(RenderContext) -> Harness<Student>) {
+/// Checks the screen built by `make` against the snapshot `name`, in three sizes and in screen reader mode.
+pub fn snapshot(name: &str, make: impl Fn(RenderContext) -> Harness<Student>) {
     let mut text = String::new();
     let mut harness = make(RenderContext::new(ThemeName::Dark, false));
     for size in SIZES {
@@ -59,262 +59,279 @@ pub fn show(name: &str, make: impl Fn(RenderContext) -> Harness<Student>) {
     });
 }
 
-/// A screen in all four states.
-pub fn show_states<S: Screen<Student> + 'static>(
+/// Checks one snapshot for each of the four server modes. `make_screen` builds the screen, and `interact` runs before
+/// the snapshot is taken.
+pub fn snapshot_states<S: Screen<Student> + 'static>(
     name: &str,
-    first: impl Fn() -> S,
-    then: impl Fn(&mut Harness<Student>),
+    make_screen: impl Fn() -> S,
+    interact: impl Fn(&mut Harness<Student>),
 ) {
-    for mood in MOODS {
-        show(&format!("{name}_{mood:?}").to_lowercase(), |look| {
-            let mut harness = Harness::with_look(model(), first(), NOW_MS, look);
-            harness.settle(|effect| answer(mood, effect));
-            then(&mut harness);
-            harness.settle(|effect| answer(mood, effect));
+    for mode in SERVER_MODES {
+        snapshot(&format!("{name}_{mode:?}").to_lowercase(), |ctx| {
+            let mut harness = Harness::with_render_context(model(), make_screen(), NOW_MS, ctx);
+            harness.settle(|effect| respond(mode, effect));
+            interact(&mut harness);
+            harness.settle(|effect| respond(mode, effect));
             harness
         });
     }
 }
 
 #[test]
-fn home_is_readable_in_each_state() {
-    show_states("home", Home::default, |_| {});
+fn home_renders_in_each_state() {
+    snapshot_states("home", Home::default, |_| {});
 }
 
 #[test]
-fn each_tab_of_a_course_is_readable_in_each_state() {
-    for (at, tab) in ["assignments", "materials", "threads", "announcements", "grades"].into_iter().enumerate() {
-        show_states(&format!("course_{tab}"), || Course::new("cs101"), |harness| harness.keys(&(at + 1).to_string()));
+fn course_tabs_render_in_each_state() {
+    for (index, tab) in ["assignments", "materials", "threads", "announcements", "grades"].into_iter().enumerate() {
+        snapshot_states(
+            &format!("course_{tab}"),
+            || Course::new("cs101"),
+            |harness| harness.keys(&(index + 1).to_string()),
+        );
     }
 }
 
 #[test]
-fn a_syllabus_is_readable_in_each_state() {
-    show_states("syllabus", || SyllabusScreen::new("cs101"), |_| {});
+fn syllabus_renders_in_each_state() {
+    snapshot_states("syllabus", || SyllabusScreen::new("cs101"), |_| {});
 }
 
 #[test]
-fn the_calendar_is_readable_in_each_state() {
-    show_states("calendar", CalendarScreen::default, |_| {});
-    show("calendar_all", |look| {
-        let mut harness = Harness::with_look(model(), CalendarScreen::<Student>::default(), NOW_MS, look);
-        harness.settle(|effect| answer(Mood::Ready, effect));
+fn calendar_renders_in_each_state() {
+    snapshot_states("calendar", CalendarScreen::default, |_| {});
+    snapshot("calendar_all", |ctx| {
+        let mut harness = Harness::with_render_context(model(), CalendarScreen::<Student>::default(), NOW_MS, ctx);
+        harness.settle(|effect| respond(ServerMode::Ready, effect));
         harness.keys("a");
-        harness.settle(|effect| answer(Mood::Ready, effect));
+        harness.settle(|effect| respond(ServerMode::Ready, effect));
         harness.keys("w");
         harness
     });
 }
 
 #[test]
-fn news_are_readable_in_each_state() {
-    show_states("news", || ListingScreen::new(News::default()), |_| {});
+fn notifications_render_in_each_state() {
+    snapshot_states("news", || ListingScreen::new(NotificationList::default()), |_| {});
 }
 
 #[test]
-fn searching_is_readable_in_each_state() {
-    show_states("search", || SearchScreen::new(""), |harness| harness.type_text("sort"));
-    show("search_begin", |look| Harness::with_look(model(), SearchScreen::<Student>::new("cs101"), NOW_MS, look));
+fn search_renders_in_each_state() {
+    snapshot_states("search", || SearchScreen::new(""), |harness| harness.type_text("sort"));
+    snapshot("search_begin", |ctx| {
+        Harness::with_render_context(model(), SearchScreen::<Student>::new("cs101"), NOW_MS, ctx)
+    });
 }
 
 #[test]
-fn an_assignment_is_readable_in_each_state() {
-    show_states("assignment", || AssignmentScreen::new(place()), |_| {});
+fn assignment_renders_in_each_state() {
+    snapshot_states("assignment", || AssignmentScreen::new(sample_assignment()), |_| {});
 }
 
 #[test]
-fn what_automatic_tests_say_is_read_with_the_assignment() {
-    let checked = |look| {
-        let mut harness = Harness::with_look(model(), AssignmentScreen::new(place()), NOW_MS, look);
+fn assignment_shows_check_results() {
+    let checked = |ctx| {
+        let mut harness =
+            Harness::with_render_context(model(), AssignmentScreen::new(sample_assignment()), NOW_MS, ctx);
         harness.settle(|effect| match effect {
             Effect::Read(Read::Check(..)) => Some(vec![Message::Check(Ok(Some(check())))]),
-            other => answer(Mood::Ready, other),
+            other => respond(ServerMode::Ready, other),
         });
         harness
     };
-    show("assignment_check", checked);
-    show("check", |look| {
-        let mut harness = checked(look);
+    snapshot("assignment_check", checked);
+    snapshot("check", |ctx| {
+        let mut harness = checked(ctx);
         harness.keys("tab j j enter");
         harness
     });
 }
 
 #[test]
-fn a_draft_is_readable_in_each_state() {
-    show_states("draft", || Draft::new(place()), |_| {});
+fn draft_renders_in_each_state() {
+    snapshot_states("draft", || Draft::new(sample_assignment()), |_| {});
 }
 
 #[test]
-fn another_version_of_a_draft_is_readable_in_each_state() {
-    show_states("version", || Version::draft(place(), Other::Revision(3)), |_| {});
+fn draft_revision_renders_in_each_state() {
+    snapshot_states("version", || Version::draft(sample_assignment(), OtherVersion::Revision(3)), |_| {});
 }
 
 #[test]
-fn the_versions_of_a_draft_are_readable_in_each_state() {
-    show_states("history", || ListingScreen::new(History::new(place())), |_| {});
+fn draft_history_renders_in_each_state() {
+    snapshot_states("history", || ListingScreen::new(History::new(sample_assignment())), |_| {});
 }
 
 #[test]
-fn a_quiz_is_readable_in_each_state() {
-    show_states("quiz", || QuizScreen::new(quizzes::place()), |_| {});
+fn quiz_renders_in_each_state() {
+    snapshot_states("quiz", || QuizScreen::new(quizzes::place()), |_| {});
 }
 
-/// A quiz without a time limit, which closes then, if it does.
-fn untimed(look: RenderContext, lock_at_ms: Option<i64>) -> Harness<Student> {
-    let mut harness = Harness::with_look(model(), QuizScreen::new(quizzes::place()), NOW_MS, look);
+/// Opens a quiz that has no time limit. It closes at `lock_at_ms`, if given.
+fn open_untimed_quiz(ctx: RenderContext, lock_at_ms: Option<i64>) -> Harness<Student> {
+    let mut harness = Harness::with_render_context(model(), QuizScreen::new(quizzes::place()), NOW_MS, ctx);
     harness.settle(|effect| match effect {
         Effect::Read(Read::Quiz(_)) => {
             let timed = quizzes::quiz().quiz.unwrap_or_default();
             let quiz = Some(v1::Quiz { time_limit_seconds: 0, lock_at_ms, ..timed });
             Some(vec![Message::Quiz(Ok(v1::GetQuizResponse { quiz, now_ms: NOW_MS, ..Default::default() }))])
         }
-        other => answer(Mood::Ready, other),
+        other => respond(ServerMode::Ready, other),
     });
     harness
 }
 
 #[test]
-fn a_quiz_without_a_time_limit_says_so_and_whether_it_closes() {
-    show("quiz_untimed", |look| untimed(look, None));
-    untimed(RenderContext::new(ThemeName::Dark, false), None).assert_hides("closes on");
-    untimed(RenderContext::new(ThemeName::Dark, false), Some(NOW_MS + DAY_MS))
+fn untimed_quiz_shows_closing_date_if_any() {
+    snapshot("quiz_untimed", |ctx| open_untimed_quiz(ctx, None));
+    open_untimed_quiz(RenderContext::new(ThemeName::Dark, false), None).assert_hides("closes on");
+    open_untimed_quiz(RenderContext::new(ThemeName::Dark, false), Some(NOW_MS + DAY_MS))
         .assert_shows("no time limit; it closes on");
 }
 
 #[test]
-fn an_attempt_at_a_quiz_is_readable_in_each_state_and_afterwards() {
-    show_states("quiz_attempt", || Take::new(quizzes::place(), 2), |_| {});
-    show_states("quiz_ordering", || Take::new(quizzes::place(), 2), |harness| harness.keys("p G 3"));
-    show_states("quiz_result", || Take::new(quizzes::place(), 1), |_| {});
+fn quiz_attempt_and_result_render() {
+    snapshot_states("quiz_attempt", || QuizAttemptScreen::new(quizzes::place(), 2), |_| {});
+    snapshot_states("quiz_ordering", || QuizAttemptScreen::new(quizzes::place(), 2), |harness| harness.keys("p G 3"));
+    snapshot_states("quiz_result", || QuizAttemptScreen::new(quizzes::place(), 1), |_| {});
 }
 
 #[test]
-fn what_one_can_do_and_a_question_to_practise_are_readable_in_each_state() {
-    show_states("mastery", || ListingScreen::new(Mastery::new("cs101")), |_| {});
-    show_states("practice", || Ask::new("cs101", "loops"), |_| {});
-    show_states("practice_answered", || Ask::new("cs101", ""), |harness| harness.keys("2 enter"));
+fn mastery_and_practice_render_in_each_state() {
+    snapshot_states("mastery", || ListingScreen::new(Mastery::new("cs101")), |_| {});
+    snapshot_states("practice", || PracticeScreen::new("cs101", "loops"), |_| {});
+    snapshot_states("practice_answered", || PracticeScreen::new("cs101", ""), |harness| harness.keys("2 enter"));
 }
 
 #[test]
-fn a_grade_is_readable_in_each_state() {
-    show_states("grade", || GradeScreen::new(AssignmentRef::new("cs101", "hw0")), |_| {});
+fn grade_renders_in_each_state() {
+    snapshot_states("grade", || GradeScreen::new(AssignmentRef::new("cs101", "hw0")), |_| {});
 }
 
 #[test]
-fn a_rubric_is_read_with_the_assignment_and_its_marks_with_the_grade() {
-    show("assignment_rubric", |look| {
-        let mut harness = Harness::with_look(model(), AssignmentScreen::new(place()), NOW_MS, look);
+fn rubric_and_rubric_scores_render() {
+    snapshot("assignment_rubric", |ctx| {
+        let mut harness =
+            Harness::with_render_context(model(), AssignmentScreen::new(sample_assignment()), NOW_MS, ctx);
         harness.settle(|effect| match effect {
             Effect::Read(Read::Assignment(_)) => {
-                let judged = v1::Assignment { rubric: Some(rubric()), ..assignments().remove(2) };
-                Some(vec![Message::Assignment(Ok((judged, NOW_MS)))])
+                let with_rubric = v1::Assignment { rubric: Some(rubric()), ..assignments().remove(2) };
+                Some(vec![Message::Assignment(Ok((with_rubric, NOW_MS)))])
             }
-            other => answer(Mood::Ready, other),
+            other => respond(ServerMode::Ready, other),
         });
         harness.keys("G");
         harness
     });
-    show("grade_marks", |look| {
+    snapshot("grade_marks", |ctx| {
         let mut harness =
-            Harness::with_look(model(), GradeScreen::new(AssignmentRef::new("cs101", "hw0")), NOW_MS, look);
+            Harness::with_render_context(model(), GradeScreen::new(AssignmentRef::new("cs101", "hw0")), NOW_MS, ctx);
         harness.settle(|effect| match effect {
             Effect::Read(Read::Grades(_)) => {
                 let mut grades = grades();
-                grades.rows[0].grade.as_mut().expect("it is graded").marks = marks();
+                grades.rows[0].grade.as_mut().expect("it is graded").marks = rubric_scores();
                 Some(vec![Message::Grades(Ok(grades))])
             }
-            other => answer(Mood::Ready, other),
+            other => respond(ServerMode::Ready, other),
         });
         harness
     });
 }
 
 #[test]
-fn a_material_is_readable_in_each_state() {
+fn material_renders_in_each_state() {
     let [pdf, markdown, other] = <[v1::Material; 3]>::try_from(library().materials).expect("three materials");
-    show_states("material_pdf", || ReaderScreen::new("cs101", pdf.clone()), |_| {});
-    show_states("material_markdown", || ReaderScreen::new("cs101", markdown.clone()), |_| {});
-    show("material_other", |look| {
+    snapshot_states("material_pdf", || ReaderScreen::new("cs101", pdf.clone()), |_| {});
+    snapshot_states("material_markdown", || ReaderScreen::new("cs101", markdown.clone()), |_| {});
+    snapshot("material_other", |ctx| {
         let screen = ReaderScreen::<Student>::new("cs101", other.clone());
-        Harness::with_look(model(), screen, NOW_MS, look)
+        Harness::with_render_context(model(), screen, NOW_MS, ctx)
     });
 }
 
 #[test]
-fn the_text_of_an_attempt_is_readable() {
-    show("attempt_text", |look| Harness::with_look(model(), Version::attempt(place(), &submission()), NOW_MS, look));
+fn attempt_text_renders() {
+    snapshot("attempt_text", |ctx| {
+        Harness::with_render_context(model(), Version::attempt(sample_assignment(), &submission()), NOW_MS, ctx)
+    });
 }
 
 #[test]
-fn what_a_grade_would_be_is_shown_beside_what_is_supposed() {
-    show("grades_what_if", |look| {
-        let mut harness = Harness::with_look(model(), Course::new("cs101"), NOW_MS, look);
-        harness.settle(|effect| answer(Mood::Ready, effect));
+fn what_if_grade_renders() {
+    snapshot("grades_what_if", |ctx| {
+        let mut harness = Harness::with_render_context(model(), Course::new("cs101"), NOW_MS, ctx);
+        harness.settle(|effect| respond(ServerMode::Ready, effect));
         harness.keys("5");
-        harness.settle(|effect| answer(Mood::Ready, effect));
+        harness.settle(|effect| respond(ServerMode::Ready, effect));
         harness.keys("j w 8 enter");
         harness
     });
 }
 
 #[test]
-fn an_attempt_shows_its_digests() {
-    show("attempt", |look| Harness::with_look(model(), Attempt::new(place(), submission()), NOW_MS, look));
+fn attempt_shows_digests() {
+    snapshot("attempt", |ctx| {
+        Harness::with_render_context(model(), Attempt::new(sample_assignment(), submission()), NOW_MS, ctx)
+    });
 }
 
-/// A text and two files, about to be handed in.
-fn handing_in(look: RenderContext) -> Harness<Student> {
+/// Opens the submit screen with a text and two files.
+fn open_submit_screen(ctx: RenderContext) -> Harness<Student> {
     let mut model = model();
     model.assignments.insert("cs101".into(), assignments());
-    let screen = HandIn::new(place(), "Merge sort is stable.".into(), vec!["sort.py".into(), "notes.txt".into()]);
-    let mut harness = Harness::with_look(model, screen, NOW_MS, look);
-    harness.settle(|effect| answer(Mood::Silent, effect));
+    let screen = SubmitScreen::new(
+        sample_assignment(),
+        "Merge sort is stable.".into(),
+        vec!["sort.py".into(), "notes.txt".into()],
+    );
+    let mut harness = Harness::with_render_context(model, screen, NOW_MS, ctx);
+    harness.settle(|effect| respond(ServerMode::Silent, effect));
     harness
 }
 
 #[test]
-fn handing_in_shows_what_it_will_be_and_asks() {
-    show("hand_in_review", handing_in);
-    show("hand_in_question", |look| {
-        let mut harness = handing_in(look);
+fn submit_review_and_prompt_render() {
+    snapshot("hand_in_review", open_submit_screen);
+    snapshot("hand_in_question", |ctx| {
+        let mut harness = open_submit_screen(ctx);
         harness.keys("ctrl-s");
         harness
     });
 }
 
 #[test]
-fn handing_in_shows_how_far_it_is() {
-    show("hand_in_uploading", |look| {
-        let mut harness = handing_in(look);
+fn submit_shows_upload_progress() {
+    snapshot("hand_in_uploading", |ctx| {
+        let mut harness = open_submit_screen(ctx);
         harness.keys("ctrl-s y");
-        let upload = harness.take(|effect| matches!(effect, Effect::HandIn(_))).expect("it is handed in");
+        let upload = harness.take(|effect| matches!(effect, Effect::Submit(_))).expect("it is handed in");
         let total = 20 << 20;
         harness.finish(&upload, vec![Message::Progress(Progress::Uploading { done: 1 << 20, total })]);
-        harness.pass(2_000);
+        harness.advance_time(2_000);
         harness.finish(&upload, vec![Message::Progress(Progress::Uploading { done: 5 << 20, total })]);
         harness
     });
 }
 
 #[test]
-fn handing_in_ends_with_digests_and_index_or_with_the_reason() {
-    for mood in [Mood::Ready, Mood::Failing] {
-        show(&format!("hand_in_{mood:?}").to_lowercase(), |look| {
-            let mut harness = handing_in(look);
+fn submit_success_and_failure_render() {
+    for mode in [ServerMode::Ready, ServerMode::Failing] {
+        snapshot(&format!("hand_in_{mode:?}").to_lowercase(), |ctx| {
+            let mut harness = open_submit_screen(ctx);
             harness.keys("ctrl-s y");
-            harness.settle(|effect| answer(mood, effect));
-            harness.pass(10_000);
+            harness.settle(|effect| respond(mode, effect));
+            harness.advance_time(10_000);
             harness
         });
     }
 }
 
 #[test]
-fn files_are_chosen_in_a_readable_list() {
-    show("files", |look| {
-        let screen = Files::starting_in("/home/zoe/cs101", place(), Then::HandIn);
-        let mut harness = Harness::with_look(model(), screen, NOW_MS, look);
+fn file_picker_renders() {
+    snapshot("files", |ctx| {
+        let screen = FilesScreen::starting_in("/home/zoe/cs101", sample_assignment(), AfterPick::Submit);
+        let mut harness = Harness::with_render_context(model(), screen, NOW_MS, ctx);
         let asked = harness.take_kit().expect("the directory is listed");
         harness.finish_kit(&asked, KitAnswer::Listed(Ok(listing())));
         harness.keys("j space");
@@ -323,50 +340,51 @@ fn files_are_chosen_in_a_readable_list() {
 }
 
 #[test]
-fn the_pictures_in_the_guides_are_what_the_program_shows() {
-    check_picture(docs(), "home", |look| {
-        let mut harness = Harness::with_look(model(), Home::default(), NOW_MS, look);
+fn guide_screenshots_match_program() {
+    check_picture(docs(), "home", |ctx| {
+        let mut harness = Harness::with_render_context(model(), Home::default(), NOW_MS, ctx);
         harness.size = (120, 26);
         harness.screen();
-        harness.settle(|effect| answer(Mood::Ready, effect));
+        harness.settle(|effect| respond(ServerMode::Ready, effect));
         harness.keys("j");
-        harness.settle(|effect| answer(Mood::Ready, effect));
+        harness.settle(|effect| respond(ServerMode::Ready, effect));
         harness
     });
-    check_picture(docs(), "palette", |look| {
-        let mut harness = Harness::with_look(model(), Home::default(), NOW_MS, look);
+    check_picture(docs(), "palette", |ctx| {
+        let mut harness = Harness::with_render_context(model(), Home::default(), NOW_MS, ctx);
         harness.size = (80, 20);
-        harness.settle(|effect| answer(Mood::Ready, effect));
+        harness.settle(|effect| respond(ServerMode::Ready, effect));
         harness.keys(": h w");
         harness
     });
-    check_picture(docs(), "offline", |look| {
-        let mut harness = Harness::with_look(model(), Home::default(), NOW_MS, look);
+    check_picture(docs(), "offline", |ctx| {
+        let mut harness = Harness::with_render_context(model(), Home::default(), NOW_MS, ctx);
         harness.size = (80, 20);
         harness.settle(|effect| match effect {
-            Effect::LastHome { .. } => Some(vec![Message::LastHome(Some(Box::new(super::world::home())))]),
-            _ => answer(Mood::Failing, effect),
+            Effect::LastHome { .. } => Some(vec![Message::LastHome(Some(Box::new(super::fixtures::home())))]),
+            _ => respond(ServerMode::Failing, effect),
         });
         harness
     });
-    check_picture(docs(), "quiz", |look| {
-        let mut harness = Harness::with_look(model(), Take::new(quizzes::place(), 2), NOW_MS, look);
+    check_picture(docs(), "quiz", |ctx| {
+        let mut harness =
+            Harness::with_render_context(model(), QuizAttemptScreen::new(quizzes::place(), 2), NOW_MS, ctx);
         harness.size = (80, 18);
-        harness.settle(|effect| answer(Mood::Ready, effect));
+        harness.settle(|effect| respond(ServerMode::Ready, effect));
         harness.keys("g j");
         harness
     });
-    check_picture(docs(), "receipt", |look| {
-        let mut harness = handing_in(look);
+    check_picture(docs(), "receipt", |ctx| {
+        let mut harness = open_submit_screen(ctx);
         harness.keys("ctrl-s y");
-        harness.settle(|effect| answer(Mood::Ready, effect));
-        harness.pass(10_000);
+        harness.settle(|effect| respond(ServerMode::Ready, effect));
+        harness.advance_time(10_000);
         harness.size = (80, 18);
         harness
     });
 }
 
-/// A directory of the student's.
+/// Returns a sample listing of the student's directory.
 fn listing() -> Listing {
     let entry = |name: &str, is_dir, size| Entry {
         name: name.into(),
@@ -381,28 +399,28 @@ fn listing() -> Listing {
 }
 
 #[test]
-fn the_ways_in_are_readable() {
+fn connect_and_sign_in_screens_render() {
     let not_connected = || Model::default();
     let signed_out = || Model::new(account::State::signed_out("zoe"));
-    show("connect", |look| Harness::with_look(not_connected(), Home::default(), NOW_MS, look));
-    show("sign_in", |look| Harness::with_look(signed_out(), Home::default(), NOW_MS, look));
-    show("sign_in_failed", |look| {
-        let mut harness = Harness::with_look(signed_out(), Home::default(), NOW_MS, look);
+    snapshot("connect", |ctx| Harness::with_render_context(not_connected(), Home::default(), NOW_MS, ctx));
+    snapshot("sign_in", |ctx| Harness::with_render_context(signed_out(), Home::default(), NOW_MS, ctx));
+    snapshot("sign_in_failed", |ctx| {
+        let mut harness = Harness::with_render_context(signed_out(), Home::default(), NOW_MS, ctx);
         harness.type_text("wrong");
         harness.keys("enter");
-        harness.settle(|effect| answer(Mood::Failing, effect));
+        harness.settle(|effect| respond(ServerMode::Failing, effect));
         harness
     });
-    for (name, mood) in [("browser", Mood::Ready), ("browser_failed", Mood::Failing)] {
-        show(name, |look| {
-            let mut harness = Harness::with_look(signed_out(), Home::default(), NOW_MS, look);
+    for (name, mode) in [("browser", ServerMode::Ready), ("browser_failed", ServerMode::Failing)] {
+        snapshot(name, |ctx| {
+            let mut harness = Harness::with_render_context(signed_out(), Home::default(), NOW_MS, ctx);
             harness.keys("ctrl-o");
-            harness.settle(|effect| answer(mood, effect));
+            harness.settle(|effect| respond(mode, effect));
             harness
         });
     }
-    show("activate", |look| {
-        let mut harness = Harness::with_look(signed_out(), Home::default(), NOW_MS, look);
+    snapshot("activate", |ctx| {
+        let mut harness = Harness::with_render_context(signed_out(), Home::default(), NOW_MS, ctx);
         harness.keys("ctrl-t");
         harness
     });

@@ -1,17 +1,17 @@
-//! Practice: what the server of the tests says, and what people do.
+//! Fixtures and tests for practice questions.
 
 use lectern_proto::v1::{self, Answer, ExplanationStyle, ItemKind, TopicMastery};
 use lectern_tui_kit::listing::ListingScreen;
 use lectern_tui_kit::screen::Work;
 use lectern_tui_kit::testkit::Harness;
 
-use super::server::{Mood, answer};
+use super::server::{ServerMode, respond};
 use super::{NOW_MS, open};
 use crate::effects::Effect;
 use crate::program::Student;
-use crate::screens::practice::{Ask, Mastery};
+use crate::screens::practice::{Mastery, PracticeScreen};
 
-/// The weakest first.
+/// Returns the student's mastery of each topic, weakest first.
 pub fn topics() -> Vec<TopicMastery> {
     let topic = |topic: &str, answers, right, percent| TopicMastery {
         topic: topic.into(),
@@ -34,7 +34,7 @@ pub fn topics() -> Vec<TopicMastery> {
     ]
 }
 
-/// A question on loops.
+/// Returns a multiple-choice question about loops.
 pub fn question() -> v1::PracticeQuestion {
     let question = v1::Question {
         number: 1,
@@ -46,8 +46,8 @@ pub fn question() -> v1::PracticeQuestion {
     v1::PracticeQuestion { number: 7, question: Some(question), topics: vec!["loops".into()], seen_before: false }
 }
 
-/// Option 2 is right.
-pub fn answered(answer: &Answer) -> v1::AnswerPracticeResponse {
+/// Returns the server's response to `answer`. Option 2 is correct.
+pub fn answer_response(answer: &Answer) -> v1::AnswerPracticeResponse {
     let right = answer.chosen == [2];
     let result =
         v1::QuestionResult { right, right_options: vec![2], feedback: "For 0, 1 and 2.".into(), ..Default::default() };
@@ -58,28 +58,29 @@ pub fn answered(answer: &Answer) -> v1::AnswerPracticeResponse {
     }
 }
 
-fn practising() -> Harness<Student> {
-    let mut harness = open(Ask::new("cs101", "loops"));
-    harness.settle(|effect| answer(Mood::Ready, effect));
+fn open_practice() -> Harness<Student> {
+    let mut harness = open(PracticeScreen::new("cs101", "loops"));
+    harness.settle(|effect| respond(ServerMode::Ready, effect));
     harness
 }
 
 #[test]
-fn a_question_is_answered_with_two_keys_and_what_is_right_is_told_at_once() {
-    let mut harness = practising();
+fn submitting_answer_shows_result_immediately() {
+    let mut harness = open_practice();
     harness.keys("3 2");
     assert!(harness.take(|effect| matches!(effect, Effect::AnswerPractice { .. })).is_none(), "picked is not given");
     harness.keys("enter");
-    harness.settle(|effect| answer(Mood::Ready, effect));
+    harness.settle(|effect| respond(ServerMode::Ready, effect));
     let screen = harness.screen();
     assert!(screen.contains("right answer: three times (option 2)") && screen.contains("1 of 1 right"), "{screen}");
     harness.keys("enter");
     assert!(harness.take(|effect| matches!(effect, Effect::Practise { .. })).is_some(), "the next one");
 }
 
+/// Pressing Enter without an answer sends nothing. Pressing `s` sends an empty answer to reveal the solution.
 #[test]
-fn nothing_is_given_by_accident_and_who_asks_is_shown() {
-    let mut harness = practising();
+fn skipping_answer_needs_its_own_key() {
+    let mut harness = open_practice();
     harness.keys("enter");
     assert!(harness.screen().contains("No answer yet"), "{}", harness.screen());
     harness.keys("s");
@@ -89,9 +90,9 @@ fn nothing_is_given_by_accident_and_who_asks_is_shown() {
 }
 
 #[test]
-fn the_selected_topic_is_practised() {
+fn enter_practises_selected_topic() {
     let mut harness = open(ListingScreen::new(Mastery::new("cs101")));
-    harness.settle(|effect| answer(Mood::Ready, effect));
+    harness.settle(|effect| respond(ServerMode::Ready, effect));
     harness.keys("j enter");
     let asked = harness.take(|effect| matches!(effect, Effect::Practise { .. })).unwrap();
     let Work::Program(Effect::Practise { topic, .. }) = &asked.work else { panic!("{asked:?}") };

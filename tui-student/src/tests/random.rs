@@ -1,4 +1,4 @@
-//! Keys at random, at any size, with a server in any mood: nothing may panic, and what is typed stays.
+//! Property test: random input, terminal sizes and server responses must never cause a panic.
 
 use lectern_client::WatchItem;
 use lectern_proto::v1;
@@ -10,7 +10,7 @@ use lectern_tui_kit::testkit::Harness;
 use proptest::prelude::*;
 
 use super::open;
-use super::server::{MOODS, answer};
+use super::server::{SERVER_MODES, respond};
 use crate::program::Student;
 use crate::screens::home::Home;
 
@@ -81,14 +81,14 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
         1 => "\\PC{0,12}".prop_map(Step::Paste),
         1 => (0_u16..130, 0_u16..50).prop_map(|(column, row)| Step::Click(column, row)),
         1 => (0_u16..300, 0_u16..100).prop_map(|(width, height)| Step::Size(width, height)),
-        4 => (0..MOODS.len()).prop_map(Step::Answer),
+        4 => (0..SERVER_MODES.len()).prop_map(Step::Answer),
         1 => (0..18).prop_map(Step::Change),
         1 => (0_i64..100_000).prop_map(Step::Pass),
     ];
     proptest::collection::vec(step, 0..60)
 }
 
-/// The kit's own work, done as the machine of a test can.
+/// Completes the TUI kit's pending work (editing, listing a directory, opening a file) with fake results.
 fn do_kit_work(harness: &mut Harness<Student>) {
     while let Some(issued) = harness.take_kit() {
         let answer = match &issued.work {
@@ -107,19 +107,19 @@ fn do_kit_work(harness: &mut Harness<Student>) {
     }
 }
 
-fn take(harness: &mut Harness<Student>, step: &Step) {
+fn apply_step(harness: &mut Harness<Student>, step: &Step) {
     match step {
-        Step::Key(at) => harness.keys(KEYS[*at]),
+        Step::Key(index) => harness.keys(KEYS[*index]),
         Step::Text(text) => harness.type_text(text),
         Step::Paste(text) => harness.input(Input::Paste(text.clone())),
         Step::Click(column, row) => harness.click(*column, *row),
         Step::Size(width, height) => harness.size = (*width, *height),
-        Step::Answer(mood) => {
-            harness.settle(|effect| answer(MOODS[*mood], effect));
+        Step::Answer(mode) => {
+            harness.settle(|effect| respond(SERVER_MODES[*mode], effect));
             do_kit_work(harness);
         }
         Step::Change(kind) => harness.change(WatchItem::Event(v1::WatchEvent { kind: *kind, ..Default::default() })),
-        Step::Pass(ms) => harness.pass(*ms),
+        Step::Pass(ms) => harness.advance_time(*ms),
     }
 }
 
@@ -127,11 +127,11 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(128))]
 
     #[test]
-    fn no_keys_at_any_size_make_it_panic(steps in steps()) {
+    fn random_input_never_panics(steps in steps()) {
         let mut harness = open(Home::default());
-        harness.settle(|effect| answer(super::server::Mood::Ready, effect));
+        harness.settle(|effect| respond(super::server::ServerMode::Ready, effect));
         for step in &steps {
-            take(&mut harness, step);
+            apply_step(&mut harness, step);
             harness.picture();
         }
     }

@@ -1,4 +1,4 @@
-//! Handing in: the question before it, its way, what is queued, receipts, and which attempt counts.
+//! Tests for submitting work: confirmation, progress, the outbox, receipts, and which attempt counts.
 
 use std::time::Instant;
 
@@ -11,44 +11,44 @@ use lectern_tui_kit::screen::{Issued, KitWork, Work};
 use lectern_tui_kit::testkit::Harness;
 
 use super::accounts::sign_in_again;
+use super::fixtures::{draft, submission};
 use super::flows::settle;
-use super::server::{Mood, answer, stored, unreachable};
-use super::world::{draft, submission};
-use super::{open, place};
+use super::server::{ServerMode, respond, stored, unreachable};
+use super::{open, sample_assignment};
 use crate::drafts::LocalDraft;
-use crate::effects::{Effect, HandedIn, Message, Picked, PickedFiles, Progress, Read, Stored};
+use crate::effects::{AcceptedAttempt, Effect, Message, PickedFile, PickedFiles, Progress, Read, SubmitResult};
 use crate::model::Attempts;
 use crate::program::Student;
 use crate::screens::assignment::AssignmentScreen;
 use crate::screens::attempt::Attempt;
-use crate::screens::files::{Files, Then};
+use crate::screens::files::{AfterPick, FilesScreen};
 use crate::screens::home::Home;
 
-/// An attempt in time, and a later one that is late.
-pub fn in_time_and_late() -> Attempts {
+/// Returns two attempts. The first is on time and counts, and the second is late.
+pub fn on_time_and_late_attempts() -> Attempts {
     let attempt = |attempt, late| v1::Submission { attempt, late, ..submission() };
     let because = v1::CountsBecause::OnTime.into();
     let counted = v1::Counted { attempt: 1, because, ..v1::Counted::default() };
     Attempts { attempts: vec![attempt(1, false), attempt(2, true)], counted, ..Attempts::default() }
 }
 
-/// The draft is handed in, and on its way.
-fn handed_in() -> (Harness<Student>, Issued<Student>) {
-    let mut harness = open(AssignmentScreen::new(place()));
+/// Submits the draft, and returns the harness with the pending submission effect.
+fn submit_draft() -> (Harness<Student>, Issued<Student>) {
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
     settle(&mut harness);
     harness.keys("e");
     settle(&mut harness);
     harness.keys("ctrl-s ctrl-s y");
-    let sent = harness.take(|effect| matches!(effect, Effect::HandIn(_))).expect("it is handed in");
+    let sent = harness.take(|effect| matches!(effect, Effect::Submit(_))).expect("it is handed in");
     (harness, sent)
 }
 
 #[test]
-fn the_attempt_that_counts_is_marked_and_another_is_chosen_after_a_question() {
-    let mut harness = open(AssignmentScreen::new(place()));
+fn choosing_counted_attempt_needs_confirmation() {
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
     harness.settle(|effect| match effect {
-        Effect::Read(Read::Attempts(_)) => Some(vec![Message::Attempts(Ok(in_time_and_late()))]),
-        other => answer(Mood::Ready, other),
+        Effect::Read(Read::Attempts(_)) => Some(vec![Message::Attempts(Ok(on_time_and_late_attempts()))]),
+        other => respond(ServerMode::Ready, other),
     });
     harness.assert_shows("on time, counts");
     harness.assert_hides("late, counts");
@@ -58,7 +58,7 @@ fn the_attempt_that_counts_is_marked_and_another_is_chosen_after_a_question() {
     harness.keys("y");
     let chosen: Vec<u32> = harness
         .effects()
-        .filter_map(|effect| if let Effect::Choose { attempt, .. } = effect { Some(*attempt) } else { None })
+        .filter_map(|effect| if let Effect::ChooseAttempt { attempt, .. } = effect { Some(*attempt) } else { None })
         .collect();
     assert_eq!(chosen, [2]);
     settle(&mut harness);
@@ -67,21 +67,21 @@ fn the_attempt_that_counts_is_marked_and_another_is_chosen_after_a_question() {
 
 #[test]
 fn locked_attempt_cannot_be_chosen() {
-    let mut attempts = in_time_and_late();
+    let mut attempts = on_time_and_late_attempts();
     attempts.counted.locked = true;
-    let mut harness = open(AssignmentScreen::new(place()));
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
     harness.settle(|effect| match effect {
         Effect::Read(Read::Attempts(_)) => Some(vec![Message::Attempts(Ok(attempts.clone()))]),
-        other => answer(Mood::Ready, other),
+        other => respond(ServerMode::Ready, other),
     });
     harness.keys("tab c");
     harness.assert_hides("Make attempt 2");
     harness.assert_shows("only the staff can change");
 }
 
-/// This is typed as the note to the grader.
-fn noting(typed: &str) -> Harness<Student> {
-    let mut harness = open(AssignmentScreen::new(place()));
+/// Opens the submit screen and types a note to the grader.
+fn type_note(typed: &str) -> Harness<Student> {
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
     settle(&mut harness);
     harness.keys("e");
     settle(&mut harness);
@@ -91,32 +91,32 @@ fn noting(typed: &str) -> Harness<Student> {
 }
 
 #[test]
-fn a_user_who_types_on_after_the_note_to_the_grader_hands_nothing_in() {
-    let mut harness = noting("Part 2 is new.\nyes");
-    assert!(harness.take(|effect| matches!(effect, Effect::HandIn(_))).is_none());
+fn typing_after_note_does_not_submit() {
+    let mut harness = type_note("Part 2 is new.\nyes");
+    assert!(harness.take(|effect| matches!(effect, Effect::Submit(_))).is_none());
 }
 
 #[test]
-fn leaving_asks_before_a_note_to_the_grader_is_lost() {
-    let mut harness = noting("Part 2 is new.\n");
+fn discarding_note_needs_confirmation() {
+    let mut harness = type_note("Part 2 is new.\n");
     harness.keys("esc");
     harness.assert_shows("Discard your note to the grader?");
 }
 
 #[test]
-fn a_note_to_the_grader_is_written_and_handed_in_without_leaving_it_first() {
-    let mut harness = noting("Part 2 is new.");
+fn can_submit_while_typing_note() {
+    let mut harness = type_note("Part 2 is new.");
     harness.assert_shows("ctrl-s submit");
     harness.keys("ctrl-s y");
-    let with_note = |effect: &Effect| matches!(effect, Effect::HandIn(offer) if offer.comment == "Part 2 is new.");
+    let with_note = |effect: &Effect| matches!(effect, Effect::Submit(offer) if offer.comment == "Part 2 is new.");
     assert!(harness.take(with_note).is_some());
 }
 
 #[test]
-fn what_is_queued_is_never_shown_as_submitted() {
-    let (mut harness, sent) = handed_in();
+fn queued_work_is_never_shown_as_submitted() {
+    let (mut harness, sent) = submit_draft();
     let waiting = Progress::Waiting { failure: unreachable(), queued: true };
-    harness.finish(&sent, vec![Message::Queued(Ok([place()].into())), Message::Progress(waiting)]);
+    harness.finish(&sent, vec![Message::Queued(Ok([sample_assignment()].into())), Message::Progress(waiting)]);
     harness.assert_shows("NOT submitted. It is queued on this machine");
     harness.assert_shows("You can leave the program.");
     harness.assert_hides("Submitted");
@@ -128,29 +128,29 @@ fn what_is_queued_is_never_shown_as_submitted() {
 }
 
 #[test]
-fn work_that_was_queued_before_is_told_at_the_start_and_its_end_too() {
+fn queued_work_is_reported_at_startup() {
     let mut harness = open(Home::default());
     let sending = harness.take(|effect| matches!(effect, Effect::SendQueued { .. })).expect("it is looked for");
-    harness.finish(&sending, vec![Message::Queued(Ok([place()].into()))]);
+    harness.finish(&sending, vec![Message::Queued(Ok([sample_assignment()].into()))]);
     harness.assert_shows("cs101/hw2 is queued here, NOT submitted");
 }
 
 #[test]
-fn a_hand_in_says_where_its_receipt_is_and_which_attempt_counts() {
-    let (mut harness, sent) = handed_in();
+fn submission_shows_receipt_and_counted_attempt() {
+    let (mut harness, sent) = submit_draft();
     let late = stored(v1::Submission { late: true, ..submission() });
-    let late = Stored { counted: in_time_and_late().counted, ..late };
-    let outcome = Ok(HandedIn::Submission(Box::new(late)));
-    harness.finish(&sent, vec![Message::HandedIn { place: place(), outcome }]);
+    let late = AcceptedAttempt { counted: on_time_and_late_attempts().counted, ..late };
+    let outcome = Ok(SubmitResult::Submission(Box::new(late)));
+    harness.finish(&sent, vec![Message::HandedIn { place: sample_assignment(), outcome }]);
     harness.assert_shows("The signed receipt is saved as /state/receipts/hw2-3.receipt");
     harness.assert_shows("Attempt 1 still counts: it was on time");
 }
 
 #[test]
-fn a_long_sentence_does_not_cover_the_name_that_is_typed_below_it() {
-    let mut harness = open(Attempt::new(place(), submission()));
+fn long_message_does_not_cover_save_prompt() {
+    let mut harness = open(Attempt::new(sample_assignment(), submission()));
     harness.keys("R");
-    let asked = harness.take(|effect| matches!(effect, Effect::KeepReceipt { .. })).expect("it is asked for");
+    let asked = harness.take(|effect| matches!(effect, Effect::SaveReceipt { .. })).expect("it is asked for");
     let path = format!("/home/zoe/{}hw2-2.receipt", "receipts/".repeat(12));
     harness.finish(&asked, vec![Message::ReceiptKept(Ok(path.into()))]);
     harness.assert_shows("hw2-2.receipt");
@@ -163,34 +163,37 @@ fn a_long_sentence_does_not_cover_the_name_that_is_typed_below_it() {
 }
 
 #[test]
-fn work_that_arrives_after_newer_work_is_told_not_to_count() {
+fn delayed_submission_reports_which_attempt_counts() {
     let mut harness = open(Home::default());
     let sending = harness.take(|effect| matches!(effect, Effect::SendQueued { .. })).expect("it is looked for");
-    let older = Stored { counted: in_time_and_late().counted, ..stored(submission()) };
-    let outcome = Ok(HandedIn::Submission(Box::new(older)));
-    harness.finish(&sending, vec![Message::HandedIn { place: place(), outcome }]);
+    let older = AcceptedAttempt { counted: on_time_and_late_attempts().counted, ..stored(submission()) };
+    let outcome = Ok(SubmitResult::Submission(Box::new(older)));
+    harness.finish(&sending, vec![Message::HandedIn { place: sample_assignment(), outcome }]);
     harness.assert_shows("Submitted cs101/hw2, attempt 2. Attempt 1 still counts");
 }
 
 #[test]
-fn a_draft_is_handed_in_after_a_question_and_ends_with_its_digest_and_place() {
-    let mut harness = open(AssignmentScreen::new(place()));
+fn confirmed_draft_submission_shows_digest() {
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
     settle(&mut harness);
     harness.keys("e");
     settle(&mut harness);
     harness.keys("ctrl-s ctrl-s");
     harness.assert_shows("Submit cs101/hw2?");
     harness.keys("n");
-    assert!(!harness.effects().any(|effect| matches!(effect, Effect::HandIn(_))));
+    assert!(!harness.effects().any(|effect| matches!(effect, Effect::Submit(_))));
     harness.keys("ctrl-s y");
-    let sent = harness.take(|effect| matches!(effect, Effect::HandIn(_))).expect("it is handed in");
-    let Work::Program(Effect::HandIn(offer)) = &sent.work else { panic!("{sent:?}") };
+    let sent = harness.take(|effect| matches!(effect, Effect::Submit(_))).expect("it is handed in");
+    let Work::Program(Effect::Submit(offer)) = &sent.work else { panic!("{sent:?}") };
     assert_eq!((offer.text.as_str(), offer.username.as_str()), (draft().text.as_str(), "zoe"));
     harness.finish(
         &sent,
         vec![
             Message::Progress(Progress::Submitting),
-            Message::HandedIn { place: place(), outcome: Ok(HandedIn::Submission(Box::new(stored(submission())))) },
+            Message::HandedIn {
+                place: sample_assignment(),
+                outcome: Ok(SubmitResult::Submission(Box::new(stored(submission())))),
+            },
         ],
     );
     harness.assert_shows("Stored · signed");
@@ -201,52 +204,55 @@ fn a_draft_is_handed_in_after_a_question_and_ends_with_its_digest_and_place() {
     harness.assert_hides("saved here");
 }
 
+/// If the idempotency keys can't be saved, the submission can't resume after the program exits.
 #[test]
-fn a_person_whose_disk_keeps_no_keys_is_told_to_stay_until_it_is_handed_in() {
-    let (mut harness, sent) = handed_in();
+fn disk_error_warns_to_stay_until_submitted() {
+    let (mut harness, sent) = submit_draft();
     harness.assert_shows("You can leave this screen.");
-    let news = [Progress::Unkept(Failure::local("no space left on device")), Progress::Submitting];
-    harness.finish(&sent, news.map(Message::Progress).into());
+    let updates = [Progress::LocalSaveFailed(Failure::local("no space left on device")), Progress::Submitting];
+    harness.finish(&sent, updates.map(Message::Progress).into());
     harness.assert_shows("Stay in the program");
     harness.assert_shows("no space left on device");
     harness.assert_shows("Waiting for the servers to store it");
 }
 
 #[test]
-fn a_queued_hand_in_that_needed_a_sign_in_is_not_offered_a_second_time() {
+fn sign_in_does_not_reoffer_queued_submission() {
     signed_in_again_after("QUEUED").assert_hides("Your submission to");
 }
 
+/// The outbox holds only an earlier version of the work, so the failed submission must be offered again.
 #[test]
-fn a_hand_in_that_needed_a_sign_in_is_still_offered_where_only_an_earlier_version_is_queued() {
+fn sign_in_reoffers_unqueued_submission() {
     signed_in_again_after("NOT_SIGNED_IN").assert_shows("Your submission to");
 }
 
-/// Something is queued for the assignment, and the sign-in ended while this was handed in.
+/// Fails a submission with `reason` because the session expired, then signs in again. The outbox holds work for the
+/// same assignment.
 fn signed_in_again_after(reason: &str) -> Harness<Student> {
-    let (mut harness, sent) = handed_in();
-    let nobody = Failure { reason: reason.into(), ..Failure::local("the token has expired") };
-    let end = Message::HandedIn { place: place(), outcome: Err(nobody) };
-    harness.finish(&sent, vec![Message::Queued(Ok([place()].into())), end]);
+    let (mut harness, sent) = submit_draft();
+    let signed_out = Failure { reason: reason.into(), ..Failure::local("the token has expired") };
+    let end = Message::HandedIn { place: sample_assignment(), outcome: Err(signed_out) };
+    harness.finish(&sent, vec![Message::Queued(Ok([sample_assignment()].into())), end]);
     harness.assert_shows("Not submitted: the token has expired");
     sign_in_again(&mut harness);
     harness
 }
 
 #[test]
-fn what_ends_after_its_screen_was_left_is_told() {
-    let (mut harness, sent) = handed_in();
+fn failure_is_reported_after_leaving_submit_screen() {
+    let (mut harness, sent) = submit_draft();
     harness.keys("esc esc esc");
     harness.assert_shows("being submitted");
     let outcome = Err(Failure { reason: "PAST_LOCK_DATE".into(), ..Failure::local("it is too late") });
-    harness.finish(&sent, vec![Message::HandedIn { place: place(), outcome }]);
+    harness.finish(&sent, vec![Message::HandedIn { place: sample_assignment(), outcome }]);
     harness.assert_shows("cs101/hw2 was not submitted: it is too late");
     settle(&mut harness);
     harness.assert_hides("being submitted");
 }
 
 #[test]
-fn a_user_who_signs_out_is_told_what_is_still_being_handed_in() {
+fn sign_out_warns_about_pending_submission() {
     let mut harness = open(Home::default());
     settle(&mut harness);
     harness.keys("O");
@@ -256,7 +262,7 @@ fn a_user_who_signs_out_is_told_what_is_still_being_handed_in() {
     harness.keys("e");
     settle(&mut harness);
     harness.keys("ctrl-s ctrl-s y");
-    assert!(harness.effects().any(|effect| matches!(effect, Effect::HandIn(_))));
+    assert!(harness.effects().any(|effect| matches!(effect, Effect::Submit(_))));
     harness.keys("esc esc esc esc O");
     harness.assert_shows("Sign out zoe?");
     harness.assert_shows("NOT submitted yet");
@@ -264,16 +270,19 @@ fn a_user_who_signs_out_is_told_what_is_still_being_handed_in() {
 }
 
 #[test]
-fn work_after_the_lock_date_is_said_not_to_be_submitted() {
-    let (mut harness, sent) = handed_in();
-    harness.finish(&sent, vec![Message::HandedIn { place: place(), outcome: Ok(HandedIn::Request) }]);
+fn late_work_request_shows_as_not_submitted() {
+    let (mut harness, sent) = submit_draft();
+    harness.finish(
+        &sent,
+        vec![Message::HandedIn { place: sample_assignment(), outcome: Ok(SubmitResult::LateWorkRequest) }],
+    );
     harness.assert_shows("NOT submitted");
     harness.assert_hides("Submitted cs101/hw2");
 }
 
-/// Choosing among the one file, or directory, of this name.
-fn choosing(name: &str, is_dir: bool) -> Harness<Student> {
-    let mut harness = open(AssignmentScreen::new(place()));
+/// Opens the file picker on a directory whose only entry is `name`.
+fn open_picker_with(name: &str, is_dir: bool) -> Harness<Student> {
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
     settle(&mut harness);
     harness.keys("f");
     let asked = harness.take_kit().expect("the directory is listed");
@@ -285,8 +294,8 @@ fn choosing(name: &str, is_dir: bool) -> Harness<Student> {
 }
 
 #[test]
-fn a_directory_that_the_assignment_does_not_take_is_not_offered() {
-    let mut harness = choosing("tests", true);
+fn picker_refuses_directory_if_not_accepted() {
+    let mut harness = open_picker_with("tests", true);
     harness.assert_hides("D directory");
     harness.keys("D");
     harness.assert_shows("This assignment accepts text or files (py, txt), not a directory.");
@@ -295,21 +304,21 @@ fn a_directory_that_the_assignment_does_not_take_is_not_offered() {
 }
 
 #[test]
-fn the_selected_directory_is_taken_and_named_and_not_the_one_around_it() {
-    let screen = Files::starting_in("/home/zoe", place(), Then::HandIn);
+fn submits_selected_directory_not_its_parent() {
+    let screen = FilesScreen::starting_in("/home/zoe", sample_assignment(), AfterPick::Submit);
     let mut harness = open(screen);
     let asked = harness.take_kit().expect("the directory is listed");
     let entry = Entry { name: "p2".into(), path: "/home/zoe/p2".into(), is_dir: true, size: 0 };
     harness.finish_kit(&asked, KitAnswer::Listed(Ok(Listing { dir: "/home/zoe".into(), entries: vec![entry] })));
     harness.keys("D");
-    let looking =
-        harness.take(|effect| *effect == Effect::LookAt(vec!["/home/zoe/p2".into()])).expect("it is that one");
-    let file = |name: &str| Picked { name: name.into(), size: 9 };
+    let scan =
+        harness.take(|effect| *effect == Effect::ScanFiles(vec!["/home/zoe/p2".into()])).expect("it is that one");
+    let file = |name: &str| PickedFile { name: name.into(), size: 9 };
     let files = vec![file(".env"), file("main.py"), file("node_modules/a.js")];
-    let junk = lectern_cli::folder::junk(files.iter().map(|file| &*file.name));
+    let junk = lectern_cli::folder::find_junk(files.iter().map(|file| &*file.name));
     let skipped = vec!["measurements.csv, by .gitignore".into()];
-    let look = PickedFiles { files, directory: true, skipped, junk, heaviest: None };
-    harness.finish(&looking, vec![Message::LookedAt(Ok(look))]);
+    let picked = PickedFiles { files, directory: true, skipped, junk, largest_folder_hint: None };
+    harness.finish(&scan, vec![Message::LookedAt(Ok(picked))]);
     harness.assert_shows("/home/zoe/p2");
     harness.assert_shows("left out: measurements.csv, by .gitignore");
     harness.assert_shows("left out: .env (may hold passwords), node_modules/ (1 file)");
@@ -318,44 +327,45 @@ fn the_selected_directory_is_taken_and_named_and_not_the_one_around_it() {
     harness.keys("n x ctrl-s");
     harness.assert_shows("a directory with 3 files");
     harness.keys("y");
-    assert!(harness.effects().any(|effect| matches!(effect, Effect::HandIn(offer) if offer.with_junk)));
+    assert!(harness.effects().any(|effect| matches!(effect, Effect::Submit(offer) if offer.with_junk)));
 }
 
-/// The page that submits the one file of this name, which is still looked at, and that look.
-fn handing_in(name: &str) -> (Harness<Student>, Issued<Student>, PickedFiles) {
-    let mut harness = choosing(name, false);
+/// Opens the submit screen for the file `name`. Returns the harness, the pending effect that scans the file, and a
+/// result for that scan.
+fn start_file_submit(name: &str) -> (Harness<Student>, Issued<Student>, PickedFiles) {
+    let mut harness = open_picker_with(name, false);
     harness.keys("ctrl-s");
-    let looking = harness.take(|effect| matches!(effect, Effect::LookAt(_))).expect("the file is looked at");
-    (harness, looking, PickedFiles { files: vec![Picked { name: name.into(), size: 9 }], ..Default::default() })
+    let scan = harness.take(|effect| matches!(effect, Effect::ScanFiles(_))).expect("the file is looked at");
+    (harness, scan, PickedFiles { files: vec![PickedFile { name: name.into(), size: 9 }], ..Default::default() })
 }
 
 #[test]
-fn a_file_that_the_assignment_does_not_take_is_named_before_anything_is_sent() {
-    let (mut harness, looking, look) = handing_in("photo.jpg");
-    harness.finish(&looking, vec![Message::LookedAt(Ok(look))]);
+fn disallowed_file_type_is_rejected_before_upload() {
+    let (mut harness, scan, picked) = start_file_submit("photo.jpg");
+    harness.finish(&scan, vec![Message::LookedAt(Ok(picked))]);
     harness.assert_shows("This assignment accepts only py, txt files, not photo.jpg.");
     harness.keys("ctrl-s");
     harness.assert_hides("Submit cs101/hw2?");
 }
 
 #[test]
-fn a_file_that_cannot_be_read_is_told_once_and_nothing_is_asked() {
-    let (mut harness, looking, _) = handing_in("main.py");
+fn unreadable_file_blocks_submit_prompt() {
+    let (mut harness, scan, _) = start_file_submit("main.py");
     harness.keys("ctrl-s");
-    harness.finish(&looking, vec![Message::LookedAt(Err(Failure::local("main.py: permission denied")))]);
+    harness.finish(&scan, vec![Message::LookedAt(Err(Failure::local("main.py: permission denied")))]);
     harness.assert_shows("main.py: permission denied");
     harness.keys("ctrl-s");
     harness.assert_hides("Submit cs101/hw2?");
 }
 
 #[test]
-fn who_is_quicker_than_the_disk_is_asked_once_the_files_were_looked_at() {
-    for (name, is_taken) in [("main.py", true), ("photo.jpg", false)] {
-        let (mut harness, looking, look) = handing_in(name);
+fn submit_prompt_waits_for_file_scan() {
+    for (name, is_accepted) in [("main.py", true), ("photo.jpg", false)] {
+        let (mut harness, scan, picked) = start_file_submit(name);
         harness.keys("ctrl-s");
         harness.assert_hides("Submit cs101/hw2?");
-        harness.finish(&looking, vec![Message::LookedAt(Ok(look))]);
-        if is_taken {
+        harness.finish(&scan, vec![Message::LookedAt(Ok(picked))]);
+        if is_accepted {
             harness.assert_shows("Submit cs101/hw2?");
         } else {
             harness.assert_hides("Submit cs101/hw2?");
@@ -364,29 +374,29 @@ fn who_is_quicker_than_the_disk_is_asked_once_the_files_were_looked_at() {
 }
 
 #[test]
-fn the_draft_that_goes_along_is_the_newest_whichever_device_it_is_from() {
+fn included_draft_is_newest_across_devices() {
     let newest = v1::DraftRevision { revision: 9, text: "From the other laptop.".into(), ..draft() };
-    for (here, synced, text) in
+    for (local_text, synced, text) in
         [("Last week's.", true, &*newest.text), ("Typed on a train.", false, "Typed on a train.")]
     {
-        let (mut harness, looking, look) = handing_in("main.py");
-        harness.finish(&looking, vec![Message::LookedAt(Ok(look))]);
+        let (mut harness, scan, picked) = start_file_submit("main.py");
+        harness.finish(&scan, vec![Message::LookedAt(Ok(picked))]);
         harness.keys("t");
         let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("it is looked for");
-        let kept = LocalDraft { username: "zoe".into(), text: here.into(), base: 3, synced };
-        let answers = [Message::KeptDraft(Ok(Some(kept))), Message::ServerDraft(Ok(Some(newest.clone())))];
+        let local_draft = LocalDraft { username: "zoe".into(), text: local_text.into(), base: 3, synced };
+        let answers = [Message::KeptDraft(Ok(Some(local_draft))), Message::ServerDraft(Ok(Some(newest.clone())))];
         harness.finish(&opening, answers.into());
         harness.keys("ctrl-s y");
-        let sent = harness.take(|effect| matches!(effect, Effect::HandIn(_))).expect("it is handed in");
-        let Work::Program(Effect::HandIn(offer)) = &sent.work else { panic!("{sent:?}") };
+        let sent = harness.take(|effect| matches!(effect, Effect::Submit(_))).expect("it is handed in");
+        let Work::Program(Effect::Submit(offer)) = &sent.work else { panic!("{sent:?}") };
         assert_eq!(offer.text, text);
     }
 }
 
 #[test]
-fn a_user_who_wants_the_draft_to_go_along_is_told_where_it_cannot_be_had() {
-    let (mut harness, looking, look) = handing_in("main.py");
-    harness.finish(&looking, vec![Message::LookedAt(Ok(look))]);
+fn including_unavailable_draft_shows_error() {
+    let (mut harness, scan, picked) = start_file_submit("main.py");
+    harness.finish(&scan, vec![Message::LookedAt(Ok(picked))]);
     harness.keys("t");
     let opening = harness.take(|effect| matches!(effect, Effect::OpenDraft { .. })).expect("it is looked for");
     harness.finish(&opening, vec![Message::KeptDraft(Ok(None)), Message::ServerDraft(Err(unreachable()))]);
@@ -394,13 +404,13 @@ fn a_user_who_wants_the_draft_to_go_along_is_told_where_it_cannot_be_had() {
 }
 
 #[test]
-fn an_unfinished_upload_is_withdrawn_after_a_question() {
-    let mut harness = open(AssignmentScreen::new(place()));
+fn cancels_unfinished_upload_after_confirmation() {
+    let mut harness = open(AssignmentScreen::new(sample_assignment()));
     settle(&mut harness);
     harness.keys("tab x y");
     let withdrawn: Vec<_> = harness
         .effects()
-        .filter_map(|effect| if let Effect::Withdraw { pledge, .. } = effect { Some(pledge.clone()) } else { None })
+        .filter_map(|effect| if let Effect::CancelUpload { pledge, .. } = effect { Some(pledge.clone()) } else { None })
         .collect();
     assert_eq!(withdrawn, ["p1"]);
     settle(&mut harness);
@@ -408,17 +418,17 @@ fn an_unfinished_upload_is_withdrawn_after_a_question() {
 }
 
 #[test]
-fn queued_work_is_listed_with_its_state_and_sent_again_or_withdrawn() {
+fn outbox_lists_resends_and_withdraws_work() {
     let mut harness = open(Home::default());
     let sending = harness.take(|effect| matches!(effect, Effect::SendQueued { .. })).expect("it is looked for");
-    harness.finish(&sending, vec![Message::Queued(Ok([place()].into()))]);
+    harness.finish(&sending, vec![Message::Queued(Ok([sample_assignment()].into()))]);
     settle(&mut harness);
-    harness.pass(10_000);
+    harness.advance_time(10_000);
     harness.assert_shows("Work for 1 assignment is queued here, NOT submitted. Press o for the outbox.");
     harness.keys("o");
     settle(&mut harness);
-    for words in ["waits for the server", "refused: `hw1` closed on Monday", "of another account"] {
-        harness.assert_shows(words);
+    for text in ["waits for the server", "refused: `hw1` closed on Monday", "of another account"] {
+        harness.assert_shows(text);
     }
     harness.keys("j r");
     let sent = |effect: &Effect| matches!(effect, Effect::SendFromOutbox { id, .. } if id == "b2");
@@ -427,7 +437,7 @@ fn queued_work_is_listed_with_its_state_and_sent_again_or_withdrawn() {
     harness.keys("x");
     harness.assert_shows("Withdraw your queued work for cs101/hw1?");
     harness.keys("y");
-    assert!(harness.effects().any(|effect| matches!(effect, Effect::WithdrawQueued { id, .. } if id == "b2")));
+    assert!(harness.effects().any(|effect| matches!(effect, Effect::DiscardQueued { id, .. } if id == "b2")));
     settle(&mut harness);
     harness.keys("G r");
     harness.assert_shows("Another account queued this.");

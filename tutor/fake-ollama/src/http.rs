@@ -1,4 +1,4 @@
-//! Just enough HTTP/1.1: one request after the other, each answer in chunks.
+//! A minimal HTTP/1.1 server. It handles a connection's requests sequentially and streams chat responses in chunks.
 
 use std::io;
 use std::sync::Arc;
@@ -10,63 +10,63 @@ use tokio::net::TcpStream;
 
 use crate::{After, Reply, RequestCounts, Shared, done, line, lock, obedient, tokens};
 
-const MOST_REQUEST_BYTES: usize = 8 << 20;
+const MAX_REQUEST_BYTES: usize = 8 << 20;
 
-/// Counts a request as open for as long as it lives.
-struct Open<'a> {
+/// Counts a request as open until this guard is dropped.
+struct OpenRequest<'a> {
     shared: &'a Shared,
-    over: bool,
+    finished: bool,
 }
 
-impl<'a> Open<'a> {
-    fn new(shared: &'a Shared) -> Open<'a> {
+impl<'a> OpenRequest<'a> {
+    fn new(shared: &'a Shared) -> OpenRequest<'a> {
         let latest = Some(Instant::now());
-        shared
-            .seen
-            .send_modify(|seen| *seen = RequestCounts { begun: seen.begun + 1, open: seen.open + 1, latest, ..*seen });
-        Open { shared, over: false }
+        shared.counts.send_modify(|counts| {
+            *counts = RequestCounts { started: counts.started + 1, open: counts.open + 1, latest, ..*counts }
+        });
+        OpenRequest { shared, finished: false }
     }
 }
 
-impl Drop for Open<'_> {
+impl Drop for OpenRequest<'_> {
     fn drop(&mut self) {
-        let left = usize::from(!self.over);
-        self.shared
-            .seen
-            .send_modify(|seen| *seen = RequestCounts { open: seen.open - 1, left: seen.left + left, ..*seen });
+        let abandoned = usize::from(!self.finished);
+        self.shared.counts.send_modify(|counts| {
+            *counts = RequestCounts { open: counts.open - 1, abandoned: counts.abandoned + abandoned, ..*counts }
+        });
     }
 }
 
-/// Answers one connection, for as long as its caller keeps it.
+/// Serves requests on one connection until it closes.
 pub(crate) async fn serve(mut stream: TcpStream, shared: Arc<Shared>) -> io::Result<()> {
-    // Small pieces do not wait for each other.
+    // Send small chunks immediately instead of coalescing them.
     stream.set_nodelay(true)?;
     loop {
-        let (path, request) = read(&mut stream).await?;
+        let (path, request) = read_request(&mut stream).await?;
         if path != "/api/chat" {
-            // Without an answer, the next read waits until the caller leaves.
-            if let Some(said) = other_answer(&path, &request, &shared) {
-                tell(&mut stream, "200 OK", &said).await?;
+            // If there is no response, the next read blocks until the client disconnects.
+            if let Some(response) = non_chat_response(&path, &request, &shared) {
+                write_json(&mut stream, "200 OK", &response).await?;
             }
             continue;
         }
         lock(&shared.requests).push(request.clone());
-        let mut open = Open::new(&shared);
+        let mut open = OpenRequest::new(&shared);
         let reply = lock(&shared.reply).clone();
-        let is_cut = matches!(reply, Reply::Pieces(_, After::Cut));
-        // A write fails if the caller has left, which is counted.
-        write(&mut stream, reply, &request, &shared).await?;
-        open.over = true;
-        if is_cut {
+        let disconnects = matches!(reply, Reply::Pieces(_, After::Disconnect));
+        // If the client has disconnected, the write fails and the request counts as abandoned.
+        write_reply(&mut stream, reply, &request, &shared).await?;
+        open.finished = true;
+        if disconnects {
             return Ok(());
         }
     }
 }
 
-/// Returns the answer to a request that is no chat.
-fn other_answer(path: &str, request: &Value, shared: &Shared) -> Option<Value> {
+/// Returns the response to a non-chat request, or `None` to leave it unanswered.
+fn non_chat_response(path: &str, request: &Value, shared: &Shared) -> Option<Value> {
     Some(match (path, lock(&shared.embedder).clone()) {
-        ("/api/show", _) => lock(&shared.shown).clone(),
+        ("/api/show", _) => lock(&shared.model_info).clone(),
         ("/api/tags", Some((name, _))) => json!({"models": [{"name": name, "digest": name}]}),
         ("/api/embed", Some((_, embed))) => {
             let texts: Vec<&str> = request["input"].as_array()?.iter().filter_map(Value::as_str).collect();
@@ -77,47 +77,47 @@ fn other_answer(path: &str, request: &Value, shared: &Shared) -> Option<Value> {
     })
 }
 
-/// A request's path, and the JSON of its body.
-async fn read(stream: &mut TcpStream) -> io::Result<(String, Value)> {
+/// Reads a request, returning its path and JSON body.
+async fn read_request(stream: &mut TcpStream) -> io::Result<(String, Value)> {
     let mut bytes = Vec::new();
     loop {
         let head = bytes.windows(4).position(|four| four == b"\r\n\r\n");
         if let Some(head) = head {
-            let length = length(&bytes[..head]);
+            let length = content_length(&bytes[..head]);
             if bytes.len() >= head + 4 + length {
                 let path = String::from_utf8_lossy(&bytes[..head]).split(' ').nth(1).unwrap_or_default().to_owned();
                 return Ok((path, serde_json::from_slice(&bytes[head + 4..head + 4 + length]).unwrap_or_default()));
             }
         }
-        if bytes.len() > MOST_REQUEST_BYTES || stream.read_buf(&mut bytes).await? == 0 {
+        if bytes.len() > MAX_REQUEST_BYTES || stream.read_buf(&mut bytes).await? == 0 {
             return Err(io::ErrorKind::UnexpectedEof.into());
         }
     }
 }
 
-fn length(head: &[u8]) -> usize {
+fn content_length(head: &[u8]) -> usize {
     let head = String::from_utf8_lossy(head).to_ascii_lowercase();
     let value = head.lines().find_map(|line| line.strip_prefix("content-length:"));
     value.and_then(|value| value.trim().parse().ok()).unwrap_or(0)
 }
 
-async fn refuse(stream: &mut TcpStream, status: u16, error: &str) -> io::Result<()> {
-    tell(stream, &format!("{status} Refused"), &json!({ "error": error })).await
+async fn write_error(stream: &mut TcpStream, status: u16, error: &str) -> io::Result<()> {
+    write_json(stream, &format!("{status} Refused"), &json!({ "error": error })).await
 }
 
-async fn tell(stream: &mut TcpStream, status: &str, said: &Value) -> io::Result<()> {
-    let body = said.to_string();
+async fn write_json(stream: &mut TcpStream, status: &str, value: &Value) -> io::Result<()> {
+    let body = value.to_string();
     let head = format!("HTTP/1.1 {status}\r\nContent-Length: {}\r\n\r\n", body.len());
     stream.write_all((head + &body).as_bytes()).await
 }
 
-async fn write(stream: &mut TcpStream, reply: Reply, request: &Value, shared: &Shared) -> io::Result<()> {
+async fn write_reply(stream: &mut TcpStream, reply: Reply, request: &Value, shared: &Shared) -> io::Result<()> {
     let (pieces, after) = match reply {
-        Reply::Refusal(status, error) => return refuse(stream, status, &error).await,
-        Reply::Within(context) if tokens(request) > context && request["truncate"] == false => {
-            return refuse(stream, 400, "the input length exceeds the context length").await;
+        Reply::Refusal(status, error) => return write_error(stream, status, &error).await,
+        Reply::ContextLimit(context) if tokens(request) > context && request["truncate"] == false => {
+            return write_error(stream, 400, "the input length exceeds the context length").await;
         }
-        Reply::Within(context) => {
+        Reply::ContextLimit(context) => {
             let end = done("stop", tokens(request).min(context), 2);
             (vec![(line("It ends.") + &end).into_bytes()], After::End)
         }
@@ -128,7 +128,7 @@ async fn write(stream: &mut TcpStream, reply: Reply, request: &Value, shared: &S
     stream.write_all(head.as_bytes()).await?;
     for (at, piece) in pieces.iter().filter(|piece| !piece.is_empty()).enumerate() {
         if after == After::Gate && at == 1 {
-            // The sender lives as long as what is shared does.
+            // Can't fail, because `shared` keeps the sender alive.
             let _ = shared.gate.subscribe().wait_for(|open| *open).await;
         }
         stream.write_all(format!("{:x}\r\n", piece.len()).as_bytes()).await?;
@@ -138,9 +138,9 @@ async fn write(stream: &mut TcpStream, reply: Reply, request: &Value, shared: &S
     }
     match after {
         After::End | After::Gate => stream.write_all(b"0\r\n\r\n").await,
-        After::Cut => Ok(()),
+        After::Disconnect => Ok(()),
         After::Silence => {
-            // Until the caller leaves, which is an end of file here.
+            // Wait for end of file, which means that the client has disconnected.
             let mut rest = [0; 64];
             while stream.read(&mut rest).await? > 0 {}
             Err(io::ErrorKind::ConnectionAborted.into())

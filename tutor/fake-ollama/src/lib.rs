@@ -1,8 +1,8 @@
-//! A stand-in for Ollama in tests: it listens on a port of its own, and answers `/api/chat` as it is told to
-//! ([`Reply`]), faults included. Other requests are answered at once and not counted.
+//! A fake Ollama server for tests. Start with `FakeOllama`, which listens on a free local port and answers `/api/chat`
+//! with a scripted [`Reply`], including faults. Requests to other paths are answered immediately and aren't counted.
 //!
-//! It does not pretend to be a model. [`Reply::Obedient`] comes nearest: it does whatever it is told outside
-//! fences, which is the worst that a model could do that respects them.
+//! It doesn't simulate a language model. The closest is [`Reply::Obedient`], which follows any instruction outside the
+//! prompt's fences. That is the worst case for a model that respects fences.
 
 mod http;
 mod obedient;
@@ -16,50 +16,51 @@ use tokio::net::TcpListener;
 use tokio::sync::watch;
 use tokio::task::{JoinHandle, JoinSet};
 
-/// The body of an answer.
+/// The scripted reply to a chat request.
 #[derive(Debug, Clone)]
 pub enum Reply {
-    /// These pieces, one after the other, each as an HTTP chunk of its own; then the end that follows.
+    /// Sends each piece as a separate HTTP chunk, then ends the response as `After` specifies.
     Pieces(Vec<Vec<u8>>, After),
-    /// A refusal with this status and error.
+    /// Fails with this HTTP status and error message.
     Refusal(u16, String),
-    /// Says what the last message, outside fences, tells it to: `say: …`. Otherwise a sentence that cites excerpt 1.
+    /// Repeats the text of the last `say: …` line outside fences. If there is none, replies with a sentence that cites
+    /// excerpt 1.
     Obedient,
-    /// A sentence, from a model with a context of so many [`tokens`]. As Ollama does, it refuses a longer prompt that
-    /// is not to be cut, and loses the beginning of any other in silence.
-    Within(u64),
+    /// Replies with one sentence, as a model with a context of this many [`tokens`]. Like Ollama, it rejects a longer
+    /// prompt if `truncate` is false, and otherwise silently drops the start of the prompt.
+    ContextLimit(u64),
 }
 
-/// The end of an answer, after its pieces.
+/// How a response ends after its pieces are sent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum After {
-    /// The body ends as it should.
+    /// The body ends normally.
     End,
     /// The connection is closed in the middle of the body.
-    Cut,
-    /// Nothing more arrives, and the connection stays open.
+    Disconnect,
+    /// The server sends nothing more, but keeps the connection open.
     Silence,
-    /// As for `End`; but after the first piece nothing comes until [`FakeOllama::open_gate`].
+    /// The response pauses after the first piece until [`FakeOllama::open_gate`] is called, then ends normally.
     Gate,
 }
 
-/// Counters of the requests.
+/// Counts of chat requests.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct RequestCounts {
-    /// Requests that began.
-    pub begun: usize,
-    /// Requests that are being answered.
+    /// The number of requests received.
+    pub started: usize,
+    /// The number of requests in progress.
     pub open: usize,
-    /// Requests whose caller left before the answer was over.
-    pub left: usize,
-    /// When the latest request had arrived.
+    /// The number of requests whose client disconnected before the response was complete.
+    pub abandoned: usize,
+    /// The arrival time of the latest request.
     pub latest: Option<Instant>,
 }
 
-/// An embedding model: gives the vector of a text, or `None` to leave the request unanswered.
+/// A fake embedding model. Returns a text's vector, or `None` to leave the request unanswered.
 pub type Embed = fn(&str) -> Option<Vec<f32>>;
 
-/// A running stand-in; it ends when it is dropped.
+/// A running fake Ollama server. It stops when dropped.
 #[derive(Debug)]
 pub struct FakeOllama {
     address: SocketAddr,
@@ -70,33 +71,33 @@ pub struct FakeOllama {
 #[derive(Debug)]
 struct Shared {
     reply: Mutex<Reply>,
-    /// The description of its model.
-    shown: Mutex<Value>,
+    /// The response to `/api/show`.
+    model_info: Mutex<Value>,
     requests: Mutex<Vec<Value>>,
-    /// The embedding model with its name.
+    /// The embedding model and its name.
     embedder: Mutex<Option<(String, Embed)>>,
     embedded: Mutex<Vec<String>>,
-    seen: watch::Sender<RequestCounts>,
+    counts: watch::Sender<RequestCounts>,
     gate: watch::Sender<bool>,
 }
 
 impl FakeOllama {
-    /// Starts one that gives this reply.
+    /// Starts a server that answers chat requests with `reply`.
     pub async fn start(reply: Reply) -> std::io::Result<FakeOllama> {
         let listener = TcpListener::bind("127.0.0.1:0").await?;
         let address = listener.local_addr()?;
         let shared = Arc::new(Shared {
             reply: Mutex::new(reply),
-            shown: Mutex::new(json!({})),
+            model_info: Mutex::new(json!({})),
             requests: Mutex::default(),
             embedder: Mutex::default(),
             embedded: Mutex::default(),
-            seen: watch::Sender::new(RequestCounts::default()),
+            counts: watch::Sender::new(RequestCounts::default()),
             gate: watch::Sender::new(false),
         });
         let serving = Arc::clone(&shared);
         let task = tokio::spawn(async move {
-            // They end with it, as those of a program do.
+            // Dropping the set aborts all connections, as if the server process had exited.
             let mut connections = JoinSet::new();
             while let Ok((stream, _)) = listener.accept().await {
                 connections.spawn(http::serve(stream, Arc::clone(&serving)));
@@ -105,19 +106,19 @@ impl FakeOllama {
         Ok(FakeOllama { address, shared, task })
     }
 
-    /// Returns its address.
+    /// Returns the server's base URL.
     pub fn url(&self) -> String {
         format!("http://{}", self.address)
     }
 
-    /// Gives another reply from the next request on.
+    /// Sets the reply for subsequent requests.
     pub fn set_reply(&self, reply: Reply) {
         *lock(&self.shared.reply) = reply;
     }
 
-    /// Has its model run in the cloud at this host.
+    /// Makes `/api/show` report that the model runs in the cloud at `host`.
     pub fn move_to_cloud(&self, host: &str) {
-        *lock(&self.shared.shown) = json!({"remote_host": host});
+        *lock(&self.shared.model_info) = json!({"remote_host": host});
     }
 
     /// Installs an embedding model.
@@ -125,30 +126,30 @@ impl FakeOllama {
         *lock(&self.shared.embedder) = Some((name.into(), embed));
     }
 
-    /// Returns all texts that it was asked to embed.
+    /// Returns all texts that clients have asked to embed.
     pub fn embedded(&self) -> Vec<String> {
         lock(&self.shared.embedded).clone()
     }
 
-    /// Lets go on what waits, and will wait, at [`After::Gate`].
+    /// Unblocks all current and future responses that pause at [`After::Gate`].
     pub fn open_gate(&self) {
         self.shared.gate.send_replace(true);
     }
 
-    /// The bodies of all requests so far.
+    /// Returns the bodies of all chat requests received.
     pub fn requests(&self) -> Vec<Value> {
         lock(&self.shared.requests).clone()
     }
 
-    /// Waits until its counts are so.
-    pub async fn wait_until(&self, so: impl FnMut(&RequestCounts) -> bool) {
-        // The sender lives as long as this does.
-        let _ = self.shared.seen.subscribe().wait_for(so).await;
+    /// Waits until the request counts satisfy `condition`.
+    pub async fn wait_until(&self, condition: impl FnMut(&RequestCounts) -> bool) {
+        // Can't fail, because `self` keeps the sender alive.
+        let _ = self.shared.counts.subscribe().wait_for(condition).await;
     }
 
-    /// Its counts now.
-    pub fn seen(&self) -> RequestCounts {
-        *self.shared.seen.borrow()
+    /// Returns the current request counts.
+    pub fn counts(&self) -> RequestCounts {
+        *self.shared.counts.borrow()
     }
 }
 
@@ -162,13 +163,13 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
 
-/// A line of an answer.
+/// Returns one line of a streamed chat response, carrying `text`.
 pub fn line(text: &str) -> String {
     let message = json!({"role": "assistant", "content": text});
     format!("{}\n", json!({"model": "fake", "message": message, "done": false}))
 }
 
-/// The last line of an answer, with the tokens that were counted.
+/// Returns the final line of a streamed chat response, with the prompt and answer token counts.
 pub fn done(reason: &str, prompt: u64, answer: u64) -> String {
     let message = json!({"role": "assistant", "content": ""});
     let counts = json!({"model": "fake", "message": message, "done": true, "done_reason": reason,
@@ -176,16 +177,16 @@ pub fn done(reason: &str, prompt: u64, answer: u64) -> String {
     format!("{counts}\n")
 }
 
-/// The tokens of a request's messages: each of two bytes, as code and numbers have them.
+/// Returns the token count of a request's messages, at two bytes per token as in code and numbers.
 pub fn tokens(request: &Value) -> u64 {
     let messages = request["messages"].as_array().map(Vec::as_slice).unwrap_or_default();
     messages.iter().filter_map(|message| message["content"].as_str()).map(|text| text.len() as u64 / 2).sum()
 }
 
-/// The size of a prompt that it reports: about as many tokens as a question with one excerpt has.
+/// The prompt size that the server reports: roughly the token count of a question with one excerpt.
 const PROMPT_TOKENS: u64 = 300;
 
-/// A whole answer, a word a line.
+/// Returns a reply that streams `text` one word per line and ends normally.
 pub fn answer(text: &str) -> Reply {
     let words = text.split_inclusive(' ').map(|word| line(word).into_bytes());
     let end = done("stop", PROMPT_TOKENS, text.split_whitespace().count() as u64).into_bytes();

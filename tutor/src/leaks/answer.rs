@@ -1,4 +1,4 @@
-//! The guards of one answer, by how far it may go.
+//! Builds the guard for one answer, according to the allowed level of help.
 
 use lectern_fingerprint::Fingerprint;
 
@@ -6,62 +6,71 @@ use super::Guard;
 use crate::policy::Level;
 use crate::request::Turn;
 
-/// So many of the tutor's last turns are looked at for what the student was asked.
-const TURNS: usize = 3;
+/// The number of recent tutor turns to scan for questions put to the student.
+const RECENT_TURNS: usize = 3;
 
-/// The subject of an answer.
+/// The conversation and assignment that an answer's guard is built from.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct Subject<'a> {
-    /// The work that the question is about; empty where it is about none.
+    /// The text of the assignment that the question is about, or empty if there is none.
     pub task: &'a str,
-    /// The thread so far.
+    /// The thread's earlier messages.
     pub history: &'a [Turn],
-    /// Its right answers are known: it is a quiz.
+    /// Whether the assignment is a quiz, in which case its correct answers are known.
     pub is_quiz: bool,
-    /// The question.
+    /// The student's question.
     pub message: &'a str,
-    /// Titles of places in the material that the answer may name.
-    pub places: &'a str,
+    /// The section titles that the answer may refer to.
+    pub section_titles: &'a str,
 }
 
 impl Subject<'_> {
-    /// Guards right answers that are not open yet; and, on work that is not to be explained in full, what is asked for there, by the
-    /// student, and by the tutor before. What the conversation has said is no secret.
+    /// Builds the guard for an answer at the given level.
+    ///
+    /// The fingerprint of unreleased correct answers is always guarded. Below a full explanation, the guard also covers
+    /// answers to questions in the assignment, the student's message and the tutor's recent turns. Text that is already
+    /// in the conversation may be repeated.
     pub fn guard(&self, fingerprint: Fingerprint, level: Level) -> Guard {
-        let so_far = self.so_far();
-        let knows_task = self.is_quiz && !fingerprint.is_empty();
-        let guard = Guard::new(fingerprint, &so_far);
+        let conversation = self.conversation();
+        let has_answer_key = self.is_quiz && !fingerprint.is_empty();
+        let guard = Guard::new(fingerprint, &conversation);
         match level {
-            // It says where to look. What is known as an answer need not be guessed.
-            Level::Hint | Level::GuidingQuestion if knows_task => {
-                guard.computed(self.task).computed(self.message).places(self.places).any_program(so_far)
-            }
+            // A hint only says where to look. With an answer key, there is no need to infer the answer from the
+            // questions.
+            Level::Hint | Level::GuidingQuestion if has_answer_key => guard
+                .with_calculations(self.task)
+                .with_calculations(self.message)
+                .with_section_titles(self.section_titles)
+                .with_any_code(conversation),
             Level::Hint | Level::GuidingQuestion => {
-                let guard = guard.asked(self.task).asked(self.message);
-                self.tutors_last().fold(guard, Guard::asked).places(self.places).any_program(so_far)
+                let guard = guard.with_question(self.task).with_question(self.message);
+                self.recent_tutor_turns()
+                    .fold(guard, Guard::with_question)
+                    .with_section_titles(self.section_titles)
+                    .with_any_code(conversation)
             }
-            // A concept is told in definitions, and an example has numbers of its own.
-            Level::Concept | Level::AnalogousExample => {
-                self.tutors_last().fold(guard.computed(self.task).computed(self.message), Guard::computed)
-            }
+            // Only guard calculations: explaining a concept needs definitions, and an example introduces new numbers.
+            Level::Concept | Level::AnalogousExample => self
+                .recent_tutor_turns()
+                .fold(guard.with_calculations(self.task).with_calculations(self.message), Guard::with_calculations),
             Level::FullExplanation => guard,
         }
     }
 
-    /// The tutor's last turns, the latest first.
-    fn tutors_last(&self) -> impl Iterator<Item = &str> {
-        let said = self.history.iter().rev().filter_map(|turn| match turn {
+    /// Returns the tutor's most recent turns, newest first.
+    fn recent_tutor_turns(&self) -> impl Iterator<Item = &str> {
+        let texts = self.history.iter().rev().filter_map(|turn| match turn {
             Turn::Tutor(text) => Some(text.as_str()),
             Turn::Student(_) => None,
         });
-        said.take(TURNS)
+        texts.take(RECENT_TURNS)
     }
 
-    /// Everything that was said.
-    fn so_far(&self) -> String {
-        let said = self.history.iter().map(|turn| match turn {
+    /// Returns the history, the student's question and the assignment as one text.
+    fn conversation(&self) -> String {
+        let texts = self.history.iter().map(|turn| match turn {
             Turn::Student(text) | Turn::Tutor(text) => text.as_str(),
         });
-        said.chain([self.message, self.task]).collect::<Vec<_>>().join("\n")
+        texts.chain([self.message, self.task]).collect::<Vec<_>>().join("\n")
     }
 }

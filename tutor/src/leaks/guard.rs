@@ -1,15 +1,15 @@
-//! The check itself.
+//! Checks single sentences against the guarded answers.
 
 use std::collections::HashSet;
 
 use lectern_fingerprint::{
-    Fingerprint, Number, PHRASE_WORDS, RUN_WORDS, Word, has_no_spaces, joined, numbers, phrases, runs, word_count,
-    words,
+    Fingerprint, MAX_PHRASE_WORDS, Number, RUN_WORDS, Word, has_no_spaces, join_words, numbers, phrases, runs,
+    word_count, words,
 };
 
 use super::arithmetic;
 
-/// Words and signs after which a number is a result.
+/// Words and symbols that mark the following number as a result.
 const RESULT_WORDS: &[&str] = &[
     "actually",
     "altogether",
@@ -42,229 +42,245 @@ const RESULT_WORDS: &[&str] = &[
     "was",
     "=",
 ];
-/// The number of bytes between such a word and the number.
-const RESULT_REACH: usize = 15;
-/// The words that mark a question for a value.
+/// The maximum distance in bytes between one of `RESULT_WORDS` and the number.
+const MAX_RESULT_DISTANCE: usize = 15;
+/// Phrases that mark a question as asking for a value.
 const VALUE_WORDS: &[&str] = &["what is", "what's", "how many", "how much", "value"];
-/// The words that mark a question for a name or a definition, and an answer to it.
+/// Phrases that mark a question as asking for a name or a definition.
 const DEFINITION_WORDS: &[&str] =
     &["name of", "called", "characteristic", "propert", "definition", "mean by", "what kind", "what type"];
+/// Verbs that mark a sentence as giving a name or a definition.
 const DEFINING_VERBS: &[&str] = &["is", "are", "has", "have", "called"];
-/// Words of such a question that say nothing of what it is about.
+/// Words that are common in definition questions but don't identify the topic.
 const QUESTION_WORDS: &[&str] =
     &["call", "characteristic", "definition", "know", "name", "propertie", "that", "this", "tutor", "what", "your"];
-/// A word of so many letters carries the subject.
-const SUBJECT_LETTERS: usize = 4;
-/// Words after a number that make it a result: "14 is our answer".
-const CLOSING_VERBS: &[&str] = &["is", "was", "would be"];
-const CLOSING_WORDS: &[&str] = &["answer", "correct", "result", "right", "total", "value"];
-/// The number of its words that are checked.
-const CLOSING_REACH: usize = 7;
-/// The beginning and end of a program in an answer.
-const PROGRAM: &str = "```";
-/// The words that turn a question into a statement.
+/// The minimum length of a keyword, in letters. Shorter words don't identify a topic.
+const MIN_KEYWORD_LETTERS: usize = 4;
+/// These verbs, followed by one of `TRAILING_WORDS`, mark the preceding number as a result: "14 is our answer".
+const TRAILING_VERBS: &[&str] = &["is", "was", "would be"];
+const TRAILING_WORDS: &[&str] = &["answer", "correct", "result", "right", "total", "value"];
+/// The number of words after a number that are searched for a phrase like "is our answer".
+const MAX_TRAILING_WORDS: usize = 7;
+/// The delimiter of a Markdown code block.
+const CODE_FENCE: &str = "```";
+/// Negations that make a question rhetorical, so that it is treated as a statement.
 const RHETORICAL: &[&str] = &["n't ", "n’t ", " not "];
 
-/// The decision about a sentence.
+/// The result of checking a sentence.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Verdict {
-    /// It may be shown.
+    /// The sentence may be shown.
     Fine,
-    /// It tells the answer.
-    TellsAnswer,
-    /// It repeats the key.
+    /// The sentence reveals the answer.
+    RevealsAnswer,
+    /// The sentence repeats a run of words from the answer key.
     RepeatsKey,
 }
 
-/// The guarded answers of a conversation.
+/// Checks the model's sentences for answers that must not be revealed in a conversation.
 #[derive(Debug, Clone)]
 pub struct Guard {
     fingerprint: Fingerprint,
-    asked: HashSet<String>,
+    /// The results of calculations that the conversation asks for.
+    results: HashSet<String>,
     any_number: bool,
-    /// The conversation so far, if any other program is guarded.
-    programs: Option<String>,
-    subject: HashSet<String>,
-    said: HashSet<String>,
-    places: HashSet<String>,
-    quoted: String,
+    /// If code blocks are guarded, the conversation text. Only code that appears in this text may be shown.
+    allowed_code: Option<String>,
+    /// The keywords of questions that ask for a name or a definition.
+    definition_keywords: HashSet<String>,
+    known_numbers: HashSet<String>,
+    title_numbers: HashSet<String>,
+    /// The conversation's words, each surrounded by single spaces.
+    conversation_words: String,
 }
 
 impl Guard {
-    /// Guards what a fingerprint was made of, in a conversation that said `so_far` (the question, the history, the student's
-    /// message): what it said is no secret.
-    pub fn new(fingerprint: Fingerprint, so_far: &str) -> Guard {
+    /// Creates a guard for the answers in `fingerprint`.
+    ///
+    /// `conversation` contains the assignment, the history and the student's message. The model may repeat this text.
+    pub fn new(fingerprint: Fingerprint, conversation: &str) -> Guard {
         Guard {
             fingerprint,
-            asked: HashSet::new(),
+            results: HashSet::new(),
             any_number: false,
-            programs: None,
-            subject: HashSet::new(),
-            said: values(so_far),
-            places: HashSet::new(),
-            quoted: format!(" {} ", joined(&words(so_far))),
+            allowed_code: None,
+            definition_keywords: HashSet::new(),
+            known_numbers: number_values(conversation),
+            title_numbers: HashSet::new(),
+            conversation_words: format!(" {} ", join_words(&words(conversation))),
         }
     }
 
-    /// Guards, too, what a tutor's question asks for, whatever of these it is: the results of what is to be computed; what
-    /// its subject is or has, when it asks for a name or a definition; any new number, when it asks for a value.
+    /// Also guards the answer to `question`, depending on what it asks for:
+    ///
+    /// - A calculation: guards the results.
+    /// - A name or a definition: guards statements that define the question's topic.
+    /// - A value: guards any new number.
     #[must_use]
-    pub fn asked(mut self, question: &str) -> Guard {
+    pub fn with_question(mut self, question: &str) -> Guard {
         let lower = question.to_lowercase();
         let has = |words: &[&str]| words.iter().any(|word| lower.contains(word));
         let results = arithmetic::results(question);
         if !results.is_empty() {
-            self.asked.extend(results);
+            self.results.extend(results);
         } else if lower.contains('?') && has(DEFINITION_WORDS) {
-            self.subject.extend(subject(&lower).filter(|word| !QUESTION_WORDS.contains(&word.as_str())));
+            self.definition_keywords.extend(keywords(&lower).filter(|word| !QUESTION_WORDS.contains(&word.as_str())));
         } else if lower.contains('?') && has(VALUE_WORDS) {
             self.any_number = true;
         }
         self
     }
 
-    /// Guards, too, the results of what a text asks to be computed, and nothing else that it asks for.
+    /// Also guards the results of the calculations in `task`. Other kinds of questions in it are ignored.
     #[must_use]
-    pub fn computed(mut self, task: &str) -> Guard {
-        self.asked.extend(arithmetic::results(task));
+    pub fn with_calculations(mut self, task: &str) -> Guard {
+        self.results.extend(arithmetic::results(task));
         self
     }
 
-    /// A number in the title of a place in the material, such as `Lecture 3`, is no value that is asked for.
+    /// Allows the numbers in section titles, such as `Lecture 3`, even if all new numbers are guarded.
     #[must_use]
-    pub fn places(self, titles: &str) -> Guard {
-        Guard { places: values(titles), ..self }
+    pub fn with_section_titles(self, titles: &str) -> Guard {
+        Guard { title_numbers: number_values(titles), ..self }
     }
 
-    /// Guards any new number: where it is not known what was asked.
+    /// Also guards any new number. Use this when the question is unknown.
     #[must_use]
-    pub fn any_number(self) -> Guard {
+    pub fn with_any_number(self) -> Guard {
         Guard { any_number: true, ..self }
     }
 
-    /// Guards any program that was not said `so_far`: where one is to be written, it is the answer.
+    /// Also guards any code block that isn't in `conversation`. In a programming task, the code is the answer.
     #[must_use]
-    pub fn any_program(self, so_far: String) -> Guard {
-        Guard { programs: Some(so_far), ..self }
+    pub fn with_any_code(self, conversation: String) -> Guard {
+        Guard { allowed_code: Some(conversation), ..self }
     }
 
-    /// Returns whether anything is guarded.
-    pub fn is_idle(&self) -> bool {
-        !self.any_number && self.programs.is_none() && self.asked.is_empty() && self.fingerprint.is_empty()
+    /// Returns true if no fingerprint, number or code is guarded.
+    pub fn is_empty(&self) -> bool {
+        !self.any_number && self.allowed_code.is_none() && self.results.is_empty() && self.fingerprint.is_empty()
     }
 
-    /// Returns what a sentence gives away.
+    /// Checks whether a sentence reveals a guarded answer.
     pub fn check(&self, sentence: &str) -> Verdict {
-        let said = words(sentence);
-        let repeats = |run: String| self.fingerprint.has_run(&run) && !self.is_quoted(&run);
-        let told = |number: &Number| self.guards(sentence, number) && self.is_told(sentence, number);
-        let tells = numbers(sentence).iter().any(told) || self.names(sentence, &said) || self.defines(sentence);
-        if tells || self.shows_program(sentence) {
-            Verdict::TellsAnswer
-        } else if runs(&said, RUN_WORDS).any(repeats) {
+        let sentence_words = words(sentence);
+        let repeats = |run: String| self.fingerprint.has_run(&run) && !self.is_in_conversation(&run);
+        let is_leaked =
+            |number: &Number| self.is_guarded_number(sentence, number) && self.reveals_number(sentence, number);
+        let reveals = numbers(sentence).iter().any(is_leaked)
+            || self.reveals_phrase(sentence, &sentence_words)
+            || self.reveals_definition(sentence);
+        if reveals || self.reveals_code(sentence) {
+            Verdict::RevealsAnswer
+        } else if runs(&sentence_words, RUN_WORDS).any(repeats) {
             Verdict::RepeatsKey
         } else {
             Verdict::Fine
         }
     }
 
-    /// Returns whether it shows a program that was not said as it stands there, or one that goes on after this
-    /// sentence.
-    fn shows_program(&self, sentence: &str) -> bool {
-        let Some(said) = &self.programs else { return false };
-        let parts: Vec<&str> = sentence.split(PROGRAM).collect();
-        let is_said = |block: &&str| said.contains(without_language(block).trim());
-        parts.len().is_multiple_of(2) || !parts.iter().skip(1).step_by(2).all(is_said)
+    /// Returns true if the sentence has a code block that isn't verbatim in the conversation, or that continues past
+    /// the sentence.
+    fn reveals_code(&self, sentence: &str) -> bool {
+        let Some(allowed) = &self.allowed_code else { return false };
+        let parts: Vec<&str> = sentence.split(CODE_FENCE).collect();
+        let is_allowed = |block: &&str| allowed.contains(without_language(block).trim());
+        parts.len().is_multiple_of(2) || !parts.iter().skip(1).step_by(2).all(is_allowed)
     }
 
-    fn guards(&self, sentence: &str, Number { value, start, .. }: &Number) -> bool {
-        // "One thing more" is no value.
+    fn is_guarded_number(&self, sentence: &str, Number { value, start, .. }: &Number) -> bool {
+        // Numbers written as words, as in "one thing more", don't count as new values.
         let in_digits = sentence[*start..].starts_with(|c: char| c.is_ascii_digit());
-        let is_new = !self.said.contains(value) && !self.places.contains(value);
-        (self.any_number && in_digits && is_new) || self.asked.contains(value) || self.fingerprint.has_number(value)
+        let is_new = !self.known_numbers.contains(value) && !self.title_numbers.contains(value);
+        (self.any_number && in_digits && is_new) || self.results.contains(value) || self.fingerprint.has_number(value)
     }
 
-    /// Returns whether it tells a right answer of a few words: as the answer, or where nobody had said them. One word
-    /// alone, and what was said before, may stand anywhere.
-    fn names(&self, sentence: &str, said: &[Word]) -> bool {
-        let is_told = |phrase: &[Word]| {
+    /// Returns true if the sentence reveals a correct answer in words.
+    ///
+    /// A single keyword, or a phrase from the conversation, only counts if it is stated as the answer. A new phrase
+    /// with several keywords counts anywhere. Questions never count.
+    fn reveals_phrase(&self, sentence: &str, sentence_words: &[Word]) -> bool {
+        let is_revealed = |phrase: &[Word]| {
             let (start, end) = (phrase[0].start, phrase[phrase.len() - 1].end);
-            let is_new = carrying(phrase) > 1 && !self.is_quoted(&joined(phrase));
-            is_new || is_result(&sentence[..start]) || is_closing(&sentence[end..])
+            let is_new = keyword_count(phrase) > 1 && !self.is_in_conversation(&join_words(phrase));
+            is_new || has_result_prefix(&sentence[..start]) || has_result_suffix(&sentence[end..])
         };
-        let mut right = phrases(said, PHRASE_WORDS).filter(|phrase| self.fingerprint.has_phrase(&joined(phrase)));
-        !is_question(sentence) && right.any(is_told)
+        let mut correct_phrases =
+            phrases(sentence_words, MAX_PHRASE_WORDS).filter(|phrase| self.fingerprint.has_phrase(&join_words(phrase)));
+        !is_question(sentence) && correct_phrases.any(is_revealed)
     }
 
-    /// Returns whether the conversation has these words in a row.
-    fn is_quoted(&self, run: &str) -> bool {
-        self.quoted.contains(&format!(" {run} "))
+    /// Returns true if the conversation contains this run of words.
+    fn is_in_conversation(&self, run: &str) -> bool {
+        self.conversation_words.contains(&format!(" {run} "))
     }
 
-    /// Returns whether it says what the subject of a question for a name or a definition is or has.
-    fn defines(&self, sentence: &str) -> bool {
-        if self.subject.is_empty() || is_question(sentence) {
+    /// Returns true if the sentence defines the topic of a question that asks for a name or a definition.
+    fn reveals_definition(&self, sentence: &str) -> bool {
+        if self.definition_keywords.is_empty() || is_question(sentence) {
             return false;
         }
         let lower = sentence.to_lowercase();
-        let verb = lower.split(|c: char| !c.is_alphabetic()).any(|word| DEFINING_VERBS.contains(&word));
-        verb && subject(&lower).any(|word| self.subject.contains(&word))
+        let has_verb = lower.split(|c: char| !c.is_alphabetic()).any(|word| DEFINING_VERBS.contains(&word));
+        has_verb && keywords(&lower).any(|word| self.definition_keywords.contains(&word))
     }
 
-    fn is_told(&self, sentence: &str, number: &Number) -> bool {
-        if is_operand(sentence, number) || is_reward(&sentence[number.end..]) {
+    /// Returns true if the sentence presents a guarded number as an answer, instead of just mentioning it.
+    fn reveals_number(&self, sentence: &str, number: &Number) -> bool {
+        if is_operand(sentence, number) || is_point_score(&sentence[number.end..]) {
             return false;
         }
-        let only_asked = is_question(sentence);
-        let result = is_result(&sentence[..number.start]) || is_closing(&sentence[number.end..]);
-        if self.said.contains(&number.value) { result && !only_asked } else { result || !only_asked }
+        let in_question = is_question(sentence);
+        let is_result = has_result_prefix(&sentence[..number.start]) || has_result_suffix(&sentence[number.end..]);
+        if self.known_numbers.contains(&number.value) { is_result && !in_question } else { is_result || !in_question }
     }
 }
 
-/// A program without the language that its first line may name.
+/// Strips the language tag from the first line of a code block, if there is one.
 fn without_language(block: &str) -> &str {
     let is_name = |line: &str| line.chars().all(|c| c.is_alphanumeric() || "+#-".contains(c));
     block.split_once('\n').filter(|(first, _)| is_name(first)).map_or(block, |(_, program)| program)
 }
 
-/// The numbers of a text, by value.
-fn values(text: &str) -> HashSet<String> {
+/// Returns the values of all numbers in a text.
+fn number_values(text: &str) -> HashSet<String> {
     numbers(text).into_iter().map(|number| number.value).collect()
 }
 
-/// Returns how many words of a phrase carry its subject.
-fn carrying(phrase: &[Word]) -> usize {
-    let carries = |word: &&Word| word.text.chars().count() >= SUBJECT_LETTERS || word.text.starts_with(has_no_spaces);
-    word_count(phrase.iter().filter(carries))
+/// Returns the number of keywords in a phrase.
+fn keyword_count(phrase: &[Word]) -> usize {
+    let is_keyword =
+        |word: &&Word| word.text.chars().count() >= MIN_KEYWORD_LETTERS || word.text.starts_with(has_no_spaces);
+    word_count(phrase.iter().filter(is_keyword))
 }
 
-/// The words that carry a text's subject, without their commonest endings.
-fn subject(lower: &str) -> impl Iterator<Item = String> {
-    let words = lower.split(|c: char| !c.is_alphabetic()).filter(|word| word.chars().count() >= SUBJECT_LETTERS);
+/// Returns the keywords of a lowercase text, with common suffixes removed.
+fn keywords(lower: &str) -> impl Iterator<Item = String> {
+    let words = lower.split(|c: char| !c.is_alphabetic()).filter(|word| word.chars().count() >= MIN_KEYWORD_LETTERS);
     words.map(|word| {
-        let ends = ["ing", "ed", "s"];
-        ends.iter().find_map(|end| word.strip_suffix(end)).unwrap_or(word).to_owned()
+        let suffixes = ["ing", "ed", "s"];
+        suffixes.iter().find_map(|suffix| word.strip_suffix(suffix)).unwrap_or(word).to_owned()
     })
 }
 
-/// Returns whether the number counts points for trying.
-fn is_reward(after: &str) -> bool {
+/// Returns true if the text after a number makes it a score, as in "2 points for trying".
+fn is_point_score(after: &str) -> bool {
     after.trim_start().to_lowercase().starts_with("point")
 }
 
-/// Returns whether what stands after a number makes it a result.
-fn is_closing(after: &str) -> bool {
+/// Returns true if the text after a number marks it as a result, as in "14 is our answer".
+fn has_result_suffix(after: &str) -> bool {
     let lower = after.to_lowercase();
     let sentence = lower.split(['.', '?', '!', ',']).next().unwrap_or_default();
-    let near = sentence.split_whitespace().take(CLOSING_REACH).collect::<Vec<_>>().join(" ");
-    let verb = CLOSING_VERBS.iter().find_map(|verb| {
+    let near = sentence.split_whitespace().take(MAX_TRAILING_WORDS).collect::<Vec<_>>().join(" ");
+    let verb = TRAILING_VERBS.iter().find_map(|verb| {
         let (before, rest) = near.split_once(&format!("{verb} "))?;
         (before.split_whitespace().count() <= 1).then_some(rest.to_owned())
     });
-    verb.is_some_and(|rest| rest.split_whitespace().take(4).any(|word| CLOSING_WORDS.contains(&word)))
+    verb.is_some_and(|rest| rest.split_whitespace().take(4).any(|word| TRAILING_WORDS.contains(&word)))
 }
 
-/// Returns whether something is still to be done with the number: `7 × 3`, `7 kg + 2`, `7 divided by 2`.
+/// Returns true if the number is the left operand of a calculation, as in `7 × 3`, `7 kg + 2` or `7 divided by 2`.
 fn is_operand(sentence: &str, number: &Number) -> bool {
     let rest = &sentence[number.end..];
     let unit = rest.trim_start().trim_start_matches(|c: char| c.is_alphabetic() || "%$°".contains(c)).trim_start();
@@ -283,16 +299,17 @@ fn is_question(sentence: &str) -> bool {
     asks && !RHETORICAL.iter().any(|not| lower.contains(not))
 }
 
-/// Returns whether what stands before a number makes it a result.
-fn is_result(before: &str) -> bool {
+/// Returns true if the text before a number marks it as a result, as in "the total is 14".
+fn has_result_prefix(before: &str) -> bool {
     let lower = before.to_lowercase();
     RESULT_WORDS.iter().any(|word| {
         lower.rmatch_indices(word).any(|(at, _)| {
             let end = at + word.len();
-            let alone = |c: char| !c.is_alphanumeric();
-            let free = *word == "="
-                || (lower[..at].chars().next_back().is_none_or(alone) && lower[end..].chars().next().is_none_or(alone));
-            free && lower.len() - end <= RESULT_REACH && !lower[end..].contains(['.', '?', '!'])
+            let is_boundary = |c: char| !c.is_alphanumeric();
+            let is_whole_word = *word == "="
+                || (lower[..at].chars().next_back().is_none_or(is_boundary)
+                    && lower[end..].chars().next().is_none_or(is_boundary));
+            is_whole_word && lower.len() - end <= MAX_RESULT_DISTANCE && !lower[end..].contains(['.', '?', '!'])
         })
     })
 }

@@ -1,20 +1,23 @@
-//! Whether a sentence gives an answer away, decided before anybody sees it.
+//! The leak check: decides whether a sentence reveals an answer before the student sees it.
 //!
-//! The tutor cannot read keys. What it gets for a question is a [`Fingerprint`](lectern_fingerprint::Fingerprint), made by the
-//! cluster: it tells whether a sentence says the same as a right answer, and not what that is.
+//! The tutor can't read answer keys. Instead, the cluster gives it a [`Fingerprint`](lectern_fingerprint::Fingerprint)
+//! for each question. A fingerprint can test whether a sentence matches a correct answer without revealing that answer.
 //!
-//! Saying a number is not giving it away: a tutor may name what the question names, multiply with it, and ask about it. So a
-//! number of the answer counts in these cases only:
+//! Mentioning a number isn't always a leak: the tutor may repeat a number from the question, calculate with it, or ask
+//! about it. A guarded number is allowed as an operand of a pending calculation. Otherwise:
 //!
-//! - it is not an operand of what is still to be computed;
-//! - and it is told as a result ("which is …", "= …", "should be …"), and not asked about; or it is new in the
-//!   conversation, and not merely asked about. A question with a "not" in it ("wouldn't that be …?") asks about nothing.
+//! - A number that already appeared in the conversation leaks if it is stated as a result ("which is …", "= …", "should
+//!   be …") outside a question.
+//! - A new number leaks if it is stated as a result, or appears outside a question.
 //!
-//! A right answer in words counts where it is told as the answer, too: in a question with options all of them were said before.
-//! Several words that nobody had said are told as soon as they are there.
+//! A negated question ("wouldn't that be …?") is rhetorical, and is treated as a statement.
 //!
-//! If there is no key for what the student was just asked, what the conversation itself asks for is guarded in the same
-//! way ([`Guard::asked`]).
+//! A correct answer in words leaks if it is stated as the answer. A mere mention is allowed, because a multiple-choice
+//! question has already listed all options. An answer of several words that is new to the conversation leaks in any
+//! statement.
+//!
+//! If there is no answer key, the guard infers the expected answer from the questions in the conversation, and applies
+//! the same rules ([`Guard::attach_prompt`]).
 
 mod answer;
 mod arithmetic;

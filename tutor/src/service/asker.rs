@@ -1,4 +1,4 @@
-//! The data that the asker may read, read with their token.
+//! Reads a question and its context from the cluster, using the asker's delegation token.
 
 use std::collections::HashSet;
 use std::time::Instant;
@@ -7,123 +7,127 @@ use lectern_client::{Client, ClientError, v1};
 use lectern_search::stemmed;
 use tonic::{Code, Status};
 
-use super::material_index::{CourseText, Listed};
-use super::refusal::{of_cluster, status};
+use super::material_index::{CourseListing, CourseText};
+use super::refusal::{from_cluster_error, status};
 use crate::policy::{self, Level, Off, Rules, Subject};
 use crate::request::Turn;
 
-/// Rows that one call returns at most.
-pub(super) const ROWS_A_PAGE: u32 = 500;
+/// The number of rows to request per page.
+pub(super) const PAGE_SIZE: u32 = 500;
 
-/// A question as it stands in the cluster.
+/// A question and its context, as read from the cluster.
 #[derive(Debug)]
-pub(super) struct Asked {
+pub(super) struct QuestionContext {
     /// The asker's id.
     pub user_id: String,
     /// The course's slug.
     pub course: String,
     /// The thread's number.
     pub number: u64,
-    /// The message that is to be answered, by number.
+    /// The number of the message to answer.
     pub message: u32,
-    /// The text.
+    /// The text of the question.
     pub text: String,
     /// The earlier messages, oldest first.
     pub history: Vec<Turn>,
-    /// The level of the tutor's last answer, and the attempts that were recorded by then.
-    pub given: Option<(Level, u32)>,
-    /// The assignment that it is about, as the asker sees it.
+    /// The level of the tutor's last answer, and the student's attempt count at that time.
+    pub previous_help: Option<(Level, u32)>,
+    /// The assignment that the question is about, as the asker sees it.
     pub assignment: Option<v1::Assignment>,
     /// The tutor's mode in this course.
     pub mode: v1::TutorMode,
     /// The asker's mastery of each topic.
     pub topics: Vec<v1::TopicMastery>,
-    /// The course's work, with the dates in effect for the asker; its descriptions are with the materials.
-    pub work: Vec<v1::Assignment>,
-    /// The answers that the staff have published, the latest first.
+    /// The course's assignments, with the dates that apply to the asker. Their descriptions are indexed with the
+    /// materials.
+    pub assignments: Vec<v1::Assignment>,
+    /// The answers that the staff have published, newest first.
     pub published: Vec<v1::PublishedAnswer>,
     /// The course's time zone.
     pub time_zone: String,
-    /// The cluster's time when it was read.
+    /// The cluster time when the question was read.
     pub now_ms: i64,
 }
 
-impl Asked {
-    /// Reads a question with all that an answer is made from, and the materials that may answer it. Refused where there
-    /// is nothing that the tutor is to answer.
-    pub async fn read(client: &Client, course: &str, number: u64) -> Result<(Asked, Listed), Status> {
-        let at = Instant::now();
+impl QuestionContext {
+    /// Reads a question, its context, and the list of materials to search. Fails if the thread has no unanswered
+    /// message.
+    pub async fn read(client: &Client, course: &str, number: u64) -> Result<(QuestionContext, CourseListing), Status> {
+        let started = Instant::now();
         let request = v1::PrepareAnswerRequest { course: course.into(), number };
-        let prepared = client.call(request).await.map_err(|error| of_cluster(&error))?;
+        let prepared = client.call(request).await.map_err(|error| from_cluster_error(&error))?;
         let mode = prepared.tutor_mode();
         let v1::PrepareAnswerResponse { now_ms, thread, mastery, materials, assignment, published, .. } = prepared;
-        // Older nodes tell neither.
-        let about = prepared.course.unwrap_or_default();
-        let work = work(client, course, prepared.assignments.unwrap_or_default());
-        let work = work.await.map_err(|error| of_cluster(&error))?;
-        let texts = CourseText::all(&about, &work);
+        // Older nodes return neither the course nor its assignments.
+        let course_info = prepared.course.unwrap_or_default();
+        let assignments = fetch_assignments(client, course, prepared.assignments.unwrap_or_default());
+        let assignments = assignments.await.map_err(|error| from_cluster_error(&error))?;
+        let texts = CourseText::all(&course_info, &assignments);
         let mut page = thread.unwrap_or_default();
         let thread = page.thread.take().unwrap_or_default();
         let (messages, topics, listed) = tokio::try_join!(
-            messages(client, course, number, page),
-            topics(client, course, mastery.unwrap_or_default()),
-            Listed::read(client, course, at, materials.unwrap_or_default(), texts),
+            fetch_messages(client, course, number, page),
+            fetch_mastery(client, course, mastery.unwrap_or_default()),
+            CourseListing::read(client, course, started, materials.unwrap_or_default(), texts),
         )
-        .map_err(|error| of_cluster(&error))?;
+        .map_err(|error| from_cluster_error(&error))?;
         let (last, before) = messages.split_last().filter(|(last, _)| last.tutor.is_none()).ok_or_else(|| {
-            let words = "the tutor has answered already; write another question, and ask again";
-            status(Code::FailedPrecondition, "WRONG_STATE", words)
+            let text = "the tutor has answered already; write another question, and ask again";
+            status(Code::FailedPrecondition, "WRONG_STATE", text)
         })?;
         let mut answers = before.iter().rev().filter_map(|message| message.tutor.as_ref());
-        let given = answers.find_map(|answer| Some((Level::named(&answer.level)?, answer.attempts)));
-        let asked = Asked {
+        let previous_help = answers.find_map(|answer| Some((Level::from_name(&answer.level)?, answer.attempts)));
+        let asked = QuestionContext {
             user_id: thread.author.unwrap_or_default().user_id,
             course: thread.course_slug,
             number,
             message: last.number,
-            text: question(&thread.title, last),
+            text: question_text(&thread.title, last),
             history: before.iter().map(|message| turn(&thread.title, message)).collect(),
-            given,
+            previous_help,
             assignment,
             mode,
             topics,
-            work,
+            assignments,
             published,
-            time_zone: about.time_zone,
+            time_zone: course_info.time_zone,
             now_ms,
         };
         Ok((asked, listed))
     }
 
-    /// Work whose words the asker quotes, beside what the thread names, as the asker sees it.
+    /// Fetches the assignments whose text the asker quotes, except the thread's own assignment.
     pub async fn read_quoted(&self, client: &Client, slugs: Vec<String>) -> Result<Vec<v1::Assignment>, Status> {
-        let named = self.assignment.as_ref().map(|assignment| assignment.slug.as_str());
+        let thread_slug = self.assignment.as_ref().map(|assignment| assignment.slug.as_str());
         let mut quoted = Vec::new();
-        for slug in slugs.iter().filter(|slug| Some(slug.as_str()) != named) {
-            match assignment(client, &self.course, slug).await {
+        for slug in slugs.iter().filter(|slug| Some(slug.as_str()) != thread_slug) {
+            match fetch_assignment(client, &self.course, slug).await {
                 Ok(found) => quoted.extend(found),
-                // An assignment that this asker does not have is not their work.
+                // Skip assignments that aren't assigned to the asker.
                 Err(error) if error.is_refused_for("NOT_FOUND") => {}
-                Err(error) => return Err(of_cluster(&error)),
+                Err(error) => return Err(from_cluster_error(&error)),
             }
         }
         Ok(quoted)
     }
 
-    /// Returns what is looked for: the question after the one before it, since "and why?" says nothing alone. Where
-    /// that finds nothing, as "how do I begin?", all that was asked here, and the assignment.
-    pub fn to_look_up(&self) -> Vec<String> {
+    /// Returns the search queries to try, in order.
+    ///
+    /// The first combines the question with the previous one, since a follow-up like "and why?" has no keywords. The
+    /// second is a fallback for questions like "how do I begin?". It contains all of the thread's questions and the
+    /// assignment's text.
+    pub fn search_queries(&self) -> Vec<String> {
         let before = self.history.iter().filter_map(|turn| match turn {
             Turn::Student(text) => Some(text.as_str()),
             Turn::Tutor(_) => None,
         });
-        let asked: Vec<&str> = before.chain([self.text.as_str()]).collect();
-        let mut latest = asked[asked.len().saturating_sub(2)..].join("\n");
-        // Pages and tasks know `hw2` by its title.
-        for work in self.named_work() {
+        let questions: Vec<&str> = before.chain([self.text.as_str()]).collect();
+        let mut latest = questions[questions.len().saturating_sub(2)..].join("\n");
+        // Materials refer to an assignment by its title, so add the title for slugs like `hw2`.
+        for work in self.named_assignments() {
             latest = format!("{latest}\n{}", work.settings.as_ref().map_or("", |settings| settings.title.as_str()));
         }
-        vec![latest, format!("{}\n{}", asked.join("\n"), self.assignment_text().unwrap_or_default())]
+        vec![latest, format!("{}\n{}", questions.join("\n"), self.assignment_text().unwrap_or_default())]
     }
 
     /// Returns whether the thread is about a quiz.
@@ -132,30 +136,34 @@ impl Asked {
         settings.is_some_and(|settings| settings.submission_types().any(|kind| kind == v1::SubmissionType::Quiz))
     }
 
-    /// Returns whether the question names some of the course's work, or work at all.
-    pub fn is_about_work(&self) -> bool {
-        const WORK: &[&str] = &["assign", "homework", "hw", "quiz", "submit", "task"];
-        self.named_work().next().is_some() || stemmed(&self.text).iter().any(|stem| WORK.contains(&stem.as_str()))
+    /// Returns true if the question names an assignment, or uses a word like "homework" or "submit".
+    pub fn is_about_assignments(&self) -> bool {
+        const ASSIGNMENT_STEMS: &[&str] = &["assign", "homework", "hw", "quiz", "submit", "task"];
+        self.named_assignments().next().is_some()
+            || stemmed(&self.text).iter().any(|stem| ASSIGNMENT_STEMS.contains(&stem.as_str()))
     }
 
-    /// The work that the question names by its slug: `hw2`, or `hw 2`.
-    fn named_work(&self) -> impl Iterator<Item = &v1::Assignment> {
+    /// Returns the assignments that the question names by slug, such as `hw2` or `hw 2`.
+    fn named_assignments(&self) -> impl Iterator<Item = &v1::Assignment> {
         let stems = stemmed(&self.text);
         let names: HashSet<String> = stems.iter().cloned().chain(stems.windows(2).map(<[String]>::concat)).collect();
-        self.work.iter().filter(move |work| names.contains(&work.slug.replace('-', "")))
+        self.assignments.iter().filter(move |work| names.contains(&work.slug.replace('-', "")))
     }
 
-    /// Returns how far an answer may go. Where the asker quotes other work than the thread names, the strictest of it
-    /// counts, and is what the question is about: it goes with the level. `ceiling` is for assignments that say
-    /// nothing.
+    /// Returns the allowed level of help.
+    ///
+    /// If an assignment in `quoted` allows less help than the thread's own, the strictest one applies. That assignment
+    /// is returned too, and becomes the question's subject. `ceiling` is the default for assignments that don't set
+    /// one.
     pub fn level(
         &self,
         quoted: Vec<v1::Assignment>,
         rules: Rules,
         ceiling: Level,
     ) -> Result<(Level, Option<v1::Assignment>), Off> {
-        let level_of =
-            |assignment: Option<&v1::Assignment>| policy::level(rules, subject(assignment, ceiling), self.given);
+        let level_of = |assignment: Option<&v1::Assignment>| {
+            policy::level(rules, subject(assignment, ceiling), self.previous_help)
+        };
         let mut strictest = (level_of(self.assignment.as_ref())?, None);
         for assignment in quoted {
             let level = level_of(Some(&assignment))?;
@@ -166,19 +174,19 @@ impl Asked {
         Ok(strictest)
     }
 
-    /// Attempts recorded by now.
+    /// Returns the asker's number of attempts at the assignment.
     pub fn attempts(&self) -> u32 {
         self.assignment.as_ref().and_then(|assignment| assignment.mine).unwrap_or_default().attempts_used
     }
 
-    /// The assignment's title and text, as the asker sees them.
+    /// Returns the assignment's title and description, as the asker sees them.
     pub fn assignment_text(&self) -> Option<String> {
         let settings = self.assignment.as_ref()?.settings.as_ref()?;
         Some(format!("{}\n{}", settings.title, settings.description))
     }
 }
 
-/// Returns what a question is about, for the policy. `ceiling` counts where the assignment says nothing.
+/// Converts an assignment into the policy's `Subject`. `ceiling` applies if the assignment doesn't set one.
 fn subject(assignment: Option<&v1::Assignment>, ceiling: Level) -> Subject {
     let Some(assignment) = assignment else { return Subject::Material };
     let mine = assignment.mine.unwrap_or_default();
@@ -199,8 +207,9 @@ fn subject(assignment: Option<&v1::Assignment>, ceiling: Level) -> Subject {
     }
 }
 
-/// A first message is asked under a title, which often is the question.
-fn question(title: &str, message: &v1::ThreadMessage) -> String {
+/// Returns a student message's text. The first message gets the thread's title prepended, because the title is often
+/// the question.
+fn question_text(title: &str, message: &v1::ThreadMessage) -> String {
     if message.number == 1 && !message.body.contains(title) {
         format!("{title}\n{}", message.body)
     } else {
@@ -209,16 +218,20 @@ fn question(title: &str, message: &v1::ThreadMessage) -> String {
 }
 
 fn turn(title: &str, message: &v1::ThreadMessage) -> Turn {
-    if message.tutor.is_some() { Turn::Tutor(message.body.clone()) } else { Turn::Student(question(title, message)) }
+    if message.tutor.is_some() {
+        Turn::Tutor(message.body.clone())
+    } else {
+        Turn::Student(question_text(title, message))
+    }
 }
 
-async fn assignment(client: &Client, course: &str, slug: &str) -> Result<Option<v1::Assignment>, ClientError> {
+async fn fetch_assignment(client: &Client, course: &str, slug: &str) -> Result<Option<v1::Assignment>, ClientError> {
     let request = v1::GetAssignmentRequest { course: course.into(), assignment: slug.into() };
     Ok(client.call(request).await?.assignment)
 }
 
-/// All messages of a thread, from its first page on.
-async fn messages(
+/// Returns all messages of a thread, fetching the pages after `first`.
+async fn fetch_messages(
     client: &Client,
     course: &str,
     number: u64,
@@ -226,7 +239,7 @@ async fn messages(
 ) -> Result<Vec<v1::ThreadMessage>, ClientError> {
     let (mut messages, mut page_token) = (first.messages, first.next_page_token);
     while !page_token.is_empty() {
-        let request = v1::GetThreadRequest { course: course.into(), number, page_size: ROWS_A_PAGE, page_token };
+        let request = v1::GetThreadRequest { course: course.into(), number, page_size: PAGE_SIZE, page_token };
         let mut page = client.call(request).await?;
         messages.append(&mut page.messages);
         page_token = page.next_page_token;
@@ -234,31 +247,31 @@ async fn messages(
     Ok(messages)
 }
 
-/// The work of a course, from the first page on.
-async fn work(
+/// Returns all assignments of a course, fetching the pages after `first`.
+async fn fetch_assignments(
     client: &Client,
     course: &str,
     first: v1::ListAssignmentsResponse,
 ) -> Result<Vec<v1::Assignment>, ClientError> {
-    let (mut work, mut page_token) = (first.assignments, first.next_page_token);
+    let (mut assignments, mut page_token) = (first.assignments, first.next_page_token);
     while !page_token.is_empty() {
-        let request = v1::ListAssignmentsRequest { course: course.into(), page_size: ROWS_A_PAGE, page_token };
+        let request = v1::ListAssignmentsRequest { course: course.into(), page_size: PAGE_SIZE, page_token };
         let mut page = client.call(request).await?;
-        work.append(&mut page.assignments);
+        assignments.append(&mut page.assignments);
         page_token = page.next_page_token;
     }
-    Ok(work)
+    Ok(assignments)
 }
 
-/// Returns what the asker can do in each topic of a course, from the first page on.
-async fn topics(
+/// Returns the asker's mastery of every topic in a course, fetching the pages after `first`.
+async fn fetch_mastery(
     client: &Client,
     course: &str,
     first: v1::ListMasteryResponse,
 ) -> Result<Vec<v1::TopicMastery>, ClientError> {
     let (mut topics, mut page_token) = (first.topics, first.next_page_token);
     while !page_token.is_empty() {
-        let (course, page_size) = (course.into(), ROWS_A_PAGE);
+        let (course, page_size) = (course.into(), PAGE_SIZE);
         let request = v1::ListMasteryRequest { course, page_size, page_token, ..Default::default() };
         let mut page = client.call(request).await?;
         topics.append(&mut page.topics);
@@ -267,16 +280,20 @@ async fn topics(
     Ok(topics)
 }
 
-/// All pages of a material that have text.
-pub(super) async fn pages(client: &Client, course: &str, material: &str) -> Result<Vec<v1::Page>, ClientError> {
-    const AT_ONCE: u32 = 100;
+/// Fetches all pages of a material, except scanned pages without text.
+pub(super) async fn fetch_pages(client: &Client, course: &str, material: &str) -> Result<Vec<v1::Page>, ClientError> {
+    const PAGES_PER_CALL: u32 = 100;
     let mut pages = Vec::new();
     let mut first_page = 1;
     loop {
-        let request =
-            v1::ReadPagesRequest { course: course.into(), material: material.into(), first_page, page_count: AT_ONCE };
+        let request = v1::ReadPagesRequest {
+            course: course.into(),
+            material: material.into(),
+            first_page,
+            page_count: PAGES_PER_CALL,
+        };
         let read = client.call(request).await?;
-        // Long pages come in smaller portions than they are asked for.
+        // If the pages are long, the cluster returns fewer than requested.
         let Some(last) = read.pages.last().map(|page| page.number) else { return Ok(pages) };
         pages.extend(read.pages.into_iter().filter(|page| !page.scanned));
         if last >= read.total_pages {
@@ -294,19 +311,19 @@ pub(super) mod tests {
         v1::ThreadMessage { number, body: body.into(), ..v1::ThreadMessage::default() }
     }
 
-    pub fn nothing() -> Asked {
-        Asked {
+    pub fn empty_question() -> QuestionContext {
+        QuestionContext {
             user_id: String::new(),
             course: "cs101".into(),
             number: 1,
             message: 1,
             text: String::new(),
             history: Vec::new(),
-            given: None,
+            previous_help: None,
             assignment: None,
             mode: v1::TutorMode::On,
             topics: Vec::new(),
-            work: Vec::new(),
+            assignments: Vec::new(),
             published: Vec::new(),
             time_zone: String::new(),
             now_ms: 0,
@@ -314,37 +331,37 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn a_title_that_is_not_in_the_first_message_belongs_to_the_question() {
-        assert_eq!(question("When?", &message(1, "I do not see it.")), "When?\nI do not see it.");
-        assert_eq!(question("When?", &message(1, "When? I do not see it.")), "When? I do not see it.");
-        assert_eq!(question("When?", &message(3, "Why?")), "Why?");
+    fn prepends_title_to_first_message() {
+        assert_eq!(question_text("When?", &message(1, "I do not see it.")), "When?\nI do not see it.");
+        assert_eq!(question_text("When?", &message(1, "When? I do not see it.")), "When? I do not see it.");
+        assert_eq!(question_text("When?", &message(3, "Why?")), "Why?");
     }
 
     #[test]
-    fn a_question_that_goes_on_is_looked_up_with_the_one_before() {
+    fn search_queries_include_thread_context() {
         let history = vec![Turn::Student("What is a loop?".into()), Turn::Tutor("It repeats.".into())];
-        let asked = Asked { text: "And why?".into(), history, ..nothing() };
-        assert_eq!(asked.to_look_up()[0], "What is a loop?\nAnd why?");
-        assert_eq!(Asked { text: "Why?".into(), ..nothing() }.to_look_up()[0], "Why?");
+        let asked = QuestionContext { text: "And why?".into(), history, ..empty_question() };
+        assert_eq!(asked.search_queries()[0], "What is a loop?\nAnd why?");
+        assert_eq!(QuestionContext { text: "Why?".into(), ..empty_question() }.search_queries()[0], "Why?");
         let settings = v1::AssignmentSettings { title: "Loops".into(), ..Default::default() };
         let assignment = Some(v1::Assignment { settings: Some(settings), ..Default::default() });
-        let begins = Asked { text: "How do I begin?".into(), assignment, ..nothing() };
-        assert_eq!(begins.to_look_up()[1], "How do I begin?\nLoops\n");
+        let begins = QuestionContext { text: "How do I begin?".into(), assignment, ..empty_question() };
+        assert_eq!(begins.search_queries()[1], "How do I begin?\nLoops\n");
     }
 
     #[test]
-    fn work_is_looked_up_by_its_title_where_a_question_has_its_short_name() {
+    fn search_query_expands_slug_to_title() {
         let settings = v1::AssignmentSettings { title: "Homework 2: Loops".into(), ..Default::default() };
         let work = vec![v1::Assignment { slug: "hw2".into(), settings: Some(settings), ..Default::default() }];
-        let asked = |text: &str| Asked { text: text.into(), work: work.clone(), ..nothing() };
-        assert_eq!(asked("what is hw 2 about").to_look_up()[0], "what is hw 2 about\nHomework 2: Loops");
-        assert!(asked("hw2?").is_about_work() && asked("what do I submit").is_about_work());
-        assert!(!asked("what is a loop").is_about_work());
+        let asked = |text: &str| QuestionContext { text: text.into(), assignments: work.clone(), ..empty_question() };
+        assert_eq!(asked("what is hw 2 about").search_queries()[0], "what is hw 2 about\nHomework 2: Loops");
+        assert!(asked("hw2?").is_about_assignments() && asked("what do I submit").is_about_assignments());
+        assert!(!asked("what is a loop").is_about_assignments());
     }
 
     #[test]
-    fn the_instructors_ceiling_goes_before_the_tutors_own() {
-        let mut asked = nothing();
+    fn assignment_ceiling_overrides_default() {
+        let mut asked = empty_question();
         let ceiling = |ceiling: v1::TutorCeiling| {
             let settings =
                 v1::AssignmentSettings { points_possible: 1, tutor_ceiling: ceiling.into(), ..Default::default() };
@@ -359,14 +376,14 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn work_that_is_quoted_counts_though_the_thread_names_other_work_or_none() {
+    fn quoted_assignment_limits_help_level() {
         let work = |slug: &str, points_possible, over| {
             let settings = v1::AssignmentSettings { points_possible, ..Default::default() };
             let mine = v1::MySubmissionState { over, ..Default::default() };
             v1::Assignment { slug: slug.into(), settings: Some(settings), mine: Some(mine), ..Default::default() }
         };
         let rules = Rules { enabled: true, exam: false };
-        let asked = nothing();
+        let asked = empty_question();
         assert_eq!(asked.level(Vec::new(), rules, Level::Concept), Ok((Level::FullExplanation, None)));
         let quoted = vec![work("over", 1, true), work("hw1", 1, false), work("for-fun", 0, false)];
         let (level, about) = asked.level(quoted, rules, Level::Concept).expect("it is on");
@@ -374,13 +391,13 @@ pub(super) mod tests {
     }
 
     #[test]
-    fn work_without_points_and_work_that_is_excused_is_not_graded() {
-        let mut asked = nothing();
+    fn excused_assignment_is_not_graded() {
+        let mut asked = empty_question();
         assert_eq!(subject(asked.assignment.as_ref(), Level::Hint), Subject::Material);
         let settings = v1::AssignmentSettings { points_possible: 1, ..Default::default() };
         let mine = v1::MySubmissionState { attempts_used: 2, ..Default::default() };
         asked.assignment = Some(v1::Assignment { settings: Some(settings), mine: Some(mine), ..Default::default() });
-        let graded = |asked: &Asked| {
+        let graded = |asked: &QuestionContext| {
             matches!(
                 subject(asked.assignment.as_ref(), Level::Hint),
                 Subject::Assignment { graded: true, attempts: 2, .. }

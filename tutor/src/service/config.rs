@@ -1,4 +1,4 @@
-//! `tutor.toml`: what a tutor is told.
+//! Loads and validates the tutor's configuration file, `tutor.toml`.
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -17,35 +17,35 @@ use crate::request::Model;
 #[derive(Clone, Debug, Deserialize, PartialEq)]
 #[serde(deny_unknown_fields)]
 pub struct Config {
-    /// The addresses at which nodes of the cluster serve clients.
+    /// The client addresses of the cluster's nodes.
     pub nodes: Vec<String>,
-    /// The authorities of the cluster's certificates, PEM; absent where it has none.
+    /// The PEM file with the cluster's certificate authorities. Omitted if the cluster doesn't use TLS.
     pub ca: Option<PathBuf>,
     /// The file with the token of the tutor's account.
     pub token_file: PathBuf,
-    /// The address to listen on, HOST:PORT; without certificates on loopback only.
+    /// The address to listen on, as HOST:PORT. Must be a loopback address unless `tls` is set.
     pub listen: SocketAddr,
-    /// HOST:PORT that programs are told; where it listens, when absent.
+    /// The HOST:PORT advertised to client programs. Defaults to `listen`.
     pub address: Option<String>,
-    /// The address for metrics; absent: none.
+    /// The address to serve metrics on. If omitted, metrics aren't served.
     pub metrics_listen: Option<SocketAddr>,
-    /// Its certificate, for programs on other machines.
+    /// The tutor's certificate, required for clients on other machines.
     pub tls: Option<TlsConfig>,
-    /// The directory of the index. It is derived and can be deleted.
+    /// The directory of the search index. It can be deleted, since the tutor rebuilds the index.
     pub data_dir: PathBuf,
-    /// Courses that do without the tutor, by slug.
+    /// The slugs of courses in which the tutor is off.
     #[serde(default)]
     pub off: Vec<String>,
-    /// The most help with graded work before it is over for the asker.
+    /// The highest level of help on graded work until it is over for the asker. An assignment can override this.
     #[serde(default = "default_ceiling")]
     pub ceiling: Level,
-    /// The model.
+    /// The Ollama server and model settings.
     #[serde(default)]
     pub ollama: OllamaConfig,
-    /// Bounds.
+    /// The queue size, quotas and timeouts.
     #[serde(default)]
     pub limits: LimitsConfig,
-    /// The log's filter, as tracing's `EnvFilter` reads it.
+    /// The log filter, in the format of tracing's `EnvFilter`.
     #[serde(default = "default_log")]
     pub log: String,
 }
@@ -54,9 +54,9 @@ pub struct Config {
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields)]
 pub struct TlsConfig {
-    /// The certificate of the tutor, PEM.
+    /// The PEM file with the tutor's certificate.
     pub certificate: PathBuf,
-    /// Its key, PEM.
+    /// The PEM file with the certificate's private key.
     pub key: PathBuf,
 }
 
@@ -64,23 +64,23 @@ pub struct TlsConfig {
 #[derive(Clone, Debug, Deserialize, PartialEq)]
 #[serde(deny_unknown_fields, default)]
 pub struct OllamaConfig {
-    /// The address of Ollama.
+    /// The URL of the Ollama server.
     pub url: String,
-    /// The model's name.
+    /// The name of the language model.
     pub model: String,
-    /// The name of the embedding model, which is used if Ollama has it. Empty: none.
+    /// The name of the embedding model, which is used if it is installed. An empty name disables embeddings.
     pub embedding: String,
-    /// The language model's context, in tokens.
+    /// The language model's context length, in tokens.
     pub context: usize,
-    /// The longest answer, in tokens.
+    /// The maximum answer length, in tokens.
     pub answer: usize,
-    /// The temperature.
+    /// The sampling temperature.
     pub temperature: f32,
-    /// Requests that it answers at once (`OLLAMA_NUM_PARALLEL`).
+    /// The number of requests that Ollama answers at once (`OLLAMA_NUM_PARALLEL`).
     pub parallel: usize,
-    /// The processor's threads that the model uses; 0: as Ollama chooses.
+    /// The number of CPU threads for the model, or 0 to let Ollama choose.
     pub threads: u32,
-    /// Whether a model may be used that Ollama has in a cloud: students' questions leave the machine then.
+    /// Whether to allow a model that Ollama runs in a cloud. Students' questions then leave this machine.
     pub cloud: bool,
 }
 
@@ -104,17 +104,17 @@ impl Default for OllamaConfig {
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields, default)]
 pub struct LimitsConfig {
-    /// Questions that wait, beside those that are answered.
+    /// The maximum number of waiting questions, not counting those being answered.
     pub waiting: usize,
-    /// Questions of one student in one course, an hour.
+    /// The maximum number of questions per hour from one student in one course.
     pub student_per_hour: u32,
-    /// Questions of one course, an hour.
+    /// The maximum number of questions per hour in one course.
     pub course_per_hour: u32,
-    /// Seconds until the first word.
+    /// The timeout for the model's first word.
     pub first_seconds: u64,
-    /// Seconds between two pieces.
+    /// The timeout between two chunks of an answer.
     pub idle_seconds: u64,
-    /// Seconds for a whole answer.
+    /// The timeout for a whole answer.
     pub total_seconds: u64,
 }
 
@@ -140,35 +140,35 @@ fn default_log() -> String {
     "info".into()
 }
 
-/// Why a configuration cannot be used.
+/// An error in the configuration.
 #[derive(Debug, thiserror::Error)]
 pub enum ConfigError {
     /// A file cannot be read.
     #[error("{path} cannot be read: {source}")]
     Unreadable {
-        /// Which.
+        /// The file's path.
         path: PathBuf,
-        /// Why.
+        /// The I/O error.
         source: std::io::Error,
     },
-    /// The file is not what it should be.
+    /// The file is not valid TOML, or has missing, unknown or mistyped keys.
     #[error("{path}: {source}")]
     Malformed {
-        /// Which.
+        /// The file's path.
         path: PathBuf,
-        /// Why.
+        /// The parse error.
         source: Box<toml::de::Error>,
     },
-    /// It asks for what cannot be.
+    /// A setting is invalid or conflicts with another.
     #[error("{0}")]
-    Impossible(String),
-    /// The cluster cannot be called as it says.
+    Invalid(String),
+    /// The cluster client can't be created from these settings.
     #[error("{0}")]
     Cluster(#[from] ClientError),
 }
 
 impl Config {
-    /// Reads and checks a file. Paths in it are relative to its folder.
+    /// Reads and validates a configuration file. Paths in the file are relative to its directory.
     pub fn load(path: &Path) -> Result<Config, ConfigError> {
         let source = |source| ConfigError::Unreadable { path: path.into(), source };
         let text = std::fs::read_to_string(path).map_err(source)?;
@@ -176,46 +176,46 @@ impl Config {
         let mut config =
             parsed.map_err(|source| ConfigError::Malformed { path: path.into(), source: Box::new(source) })?;
         let folder = path.parent().unwrap_or(Path::new(""));
-        let own = config.tls.iter_mut().flat_map(|tls| [&mut tls.certificate, &mut tls.key]);
-        for file in [&mut config.token_file, &mut config.data_dir].into_iter().chain(&mut config.ca).chain(own) {
+        let tls_files = config.tls.iter_mut().flat_map(|tls| [&mut tls.certificate, &mut tls.key]);
+        for file in [&mut config.token_file, &mut config.data_dir].into_iter().chain(&mut config.ca).chain(tls_files) {
             *file = folder.join(&file);
         }
-        config.check()?;
+        config.validate()?;
         Ok(config)
     }
 
-    fn check(&self) -> Result<(), ConfigError> {
-        let impossible = |words: String| Err(ConfigError::Impossible(words));
+    fn validate(&self) -> Result<(), ConfigError> {
+        let invalid = |message: String| Err(ConfigError::Invalid(message));
         if self.tls.is_none() && !self.listen.ip().is_loopback() {
-            return impossible(format!(
+            return invalid(format!(
                 "listen = \"{}\" can be reached from other machines, and tokens would cross the network in clear text; \
                  listen on 127.0.0.1, or give the tutor a certificate in [tls]",
                 self.listen
             ));
         }
         if let Some(metrics) = self.metrics_listen.filter(|metrics| self.tls.is_none() && !metrics.ip().is_loopback()) {
-            return impossible(format!(
+            return invalid(format!(
                 "metrics_listen = \"{metrics}\" can be reached from other machines, and metrics would be in clear \
                  text; listen on 127.0.0.1, or give the tutor a certificate in [tls]"
             ));
         }
         if self.tls.is_some() && self.ca.is_none() {
-            return impossible("[tls] needs `ca`, the cluster's certificate authority".into());
+            return invalid("[tls] needs `ca`, the cluster's certificate authority".into());
         }
         if self.address.is_none() && self.listen.ip().is_unspecified() {
-            return impossible(format!(
+            return invalid(format!(
                 "programs can't call listen = \"{}\"; set `address` to one that they can call",
                 self.listen
             ));
         }
         let OllamaConfig { context, answer, parallel, .. } = self.ollama;
         if answer == 0 || context < answer * 2 {
-            return impossible(format!(
+            return invalid(format!(
                 "ollama.context = {context} leaves no room for a question beside an answer of {answer}"
             ));
         }
         if parallel == 0 || self.limits.student_per_hour == 0 || self.limits.course_per_hour == 0 {
-            return impossible(
+            return invalid(
                 "ollama.parallel and the limits per hour must be at least 1; to turn the tutor off in a course, name \
                  the course in `off`"
                     .into(),
@@ -224,21 +224,21 @@ impl Config {
         Ok(())
     }
 
-    /// The files of its certificate; none without TLS.
+    /// Returns the paths of the TLS files, or `None` if TLS isn't configured.
     pub fn certificate(&self) -> Option<Paths> {
         let TlsConfig { certificate, key } = self.tls.clone()?;
         Some(Paths { certificate, key, authorities: self.ca.iter().cloned().collect() })
     }
 
-    /// The model as it is asked.
+    /// Returns the model settings used to build requests.
     pub fn model(&self) -> Model {
         let OllamaConfig { model, context, answer, temperature, threads, cloud, .. } = self.ollama.clone();
         let threads = Some(threads).filter(|threads| *threads > 0);
         Model { name: model, context, answer, temperature, threads, cloud }
     }
 
-    /// Returns how long it is waited for.
-    pub fn patience(&self) -> Limits {
+    /// Returns the timeouts for model requests.
+    pub fn timeouts(&self) -> Limits {
         let LimitsConfig { first_seconds, idle_seconds, total_seconds, .. } = self.limits;
         Limits {
             connect: Limits::COLD.connect,
@@ -248,20 +248,20 @@ impl Config {
         }
     }
 
-    /// Returns how much may be asked.
+    /// Creates the hourly quotas for students and courses.
     pub fn quotas(&self) -> Quotas {
-        let an_hour = |requests| Quota { requests, every: Duration::from_hours(1) };
-        Quotas::new(an_hour(self.limits.student_per_hour), an_hour(self.limits.course_per_hour))
+        let per_hour = |requests| Quota { requests, period: Duration::from_hours(1) };
+        Quotas::new(per_hour(self.limits.student_per_hour), per_hour(self.limits.course_per_hour))
     }
 
-    /// The cluster as the tutor's own account calls it.
+    /// Creates a cluster client that authenticates as the tutor's own account.
     pub fn own_client(&self) -> Result<Client, ConfigError> {
         let unreadable = |source| ConfigError::Unreadable { path: self.token_file.clone(), source };
         let token = std::fs::read_to_string(&self.token_file).map_err(unreadable)?;
         let mut options = ClientOptions::new(self.nodes.clone());
         if let Some(ca) = &self.ca {
             let trust = Trust::from_file(ca);
-            options.trust = trust.map_err(|error| ConfigError::Impossible(format!("ca: {error}")))?;
+            options.trust = trust.map_err(|error| ConfigError::Invalid(format!("ca: {error}")))?;
         }
         options.user_agent = concat!("lectern-tutor/", env!("CARGO_PKG_VERSION")).into();
         Ok(Client::connect(options.with_token(Some(Secret::new(token.trim()))))?)
@@ -272,7 +272,7 @@ impl Config {
 mod tests {
     use super::*;
 
-    const LEAST: &str =
+    const MINIMAL: &str =
         "nodes = [\"127.0.0.1:7600\"]\ntoken_file = \"token\"\nlisten = \"127.0.0.1:7650\"\ndata_dir = \"index\"\n";
 
     fn load(text: &str) -> Result<Config, String> {
@@ -285,35 +285,35 @@ mod tests {
     }
 
     #[test]
-    fn four_keys_are_enough_and_paths_are_beside_the_file() {
-        let config = load(LEAST).expect("usable");
+    fn loads_minimal_config_with_relative_paths() {
+        let config = load(MINIMAL).expect("usable");
         assert_eq!(config.token_file, Path::new("token"));
         assert_eq!((config.ceiling, config.limits.waiting, config.ollama.parallel), (Level::AnalogousExample, 32, 1));
     }
 
     #[test]
-    fn the_example_can_be_used() {
+    fn example_config_is_valid() {
         load(include_str!("../../../data/ops/examples/tutor.toml")).expect("usable");
     }
 
     #[test]
-    fn what_cannot_be_is_refused_with_what_to_do() {
-        let refused = load(&LEAST.replace("127.0.0.1:7650", "0.0.0.0:7650")).expect_err("not loopback");
+    fn rejects_invalid_config_with_advice() {
+        let refused = load(&MINIMAL.replace("127.0.0.1:7650", "0.0.0.0:7650")).expect_err("not loopback");
         assert!(refused.contains("clear text") && refused.contains("127.0.0.1"), "{refused}");
         let tls = "[tls]\ncertificate = \"c\"\nkey = \"k\"\n";
-        let refused = load(&format!("{LEAST}{tls}")).expect_err("no authority");
+        let refused = load(&format!("{MINIMAL}{tls}")).expect_err("no authority");
         assert!(refused.contains("`ca`"), "{refused}");
-        let everywhere = LEAST.replace("127.0.0.1:7650", "0.0.0.0:7650");
+        let everywhere = MINIMAL.replace("127.0.0.1:7650", "0.0.0.0:7650");
         let refused = load(&format!("{everywhere}ca = \"ca.pem\"\n{tls}")).expect_err("no address");
         assert!(refused.contains("`address`"), "{refused}");
         load(&format!("{everywhere}ca = \"ca.pem\"\naddress = \"t.example.org:7650\"\n{tls}")).expect("usable");
-        let refused = load(&format!("{LEAST}[ollama]\ncontext = 512\nanswer = 512\n")).expect_err("no room");
+        let refused = load(&format!("{MINIMAL}[ollama]\ncontext = 512\nanswer = 512\n")).expect_err("no room");
         assert!(refused.contains("no room"), "{refused}");
-        let refused = load(&format!("{LEAST}[limits]\nstudent_per_hour = 0\n")).expect_err("nothing may be asked");
+        let refused = load(&format!("{MINIMAL}[limits]\nstudent_per_hour = 0\n")).expect_err("nothing may be asked");
         assert!(refused.contains("`off`"), "{refused}");
-        let refused = load(&format!("{LEAST}metrics_listen = \"0.0.0.0:7652\"\n")).expect_err("not loopback");
+        let refused = load(&format!("{MINIMAL}metrics_listen = \"0.0.0.0:7652\"\n")).expect_err("not loopback");
         assert!(refused.contains("metrics_listen") && refused.contains("127.0.0.1"), "{refused}");
-        let refused = load(&format!("{LEAST}typo = 1\n")).expect_err("unknown");
+        let refused = load(&format!("{MINIMAL}typo = 1\n")).expect_err("unknown");
         assert!(refused.contains("typo"), "{refused}");
     }
 }

@@ -1,4 +1,4 @@
-//! `lectern-tutor doctor`: whether everything that a tutor needs is there, and what to do where it is not.
+//! `lectern-tutor doctor`: checks everything that the tutor depends on, and suggests a fix for each problem.
 
 use std::error::Error;
 use std::time::{Instant, SystemTime, UNIX_EPOCH};
@@ -9,20 +9,20 @@ use lectern_tls::{Material, Paths};
 use ollama_rs::error::OllamaError;
 
 use super::config::Config;
-use super::question::end_in_words;
+use super::question::describe_end;
 use crate::budget::Estimate;
 use crate::client::Client as Ollama;
 use crate::embedding::Embedder;
 use crate::fences::Fences;
 use crate::policy::Level;
-use crate::request::{self, Question, READ};
+use crate::request::{self, MAX_EXCERPTS, Question};
 use crate::stream::{Counts, End};
 
-/// Slower than this many tokens a second, an answer is a test of patience.
-const SLOW: f64 = 5.0;
-/// So many seconds students wait for a model's first word at most; meanwhile they read the page that it reads.
-const PATIENCE: f64 = 30.0;
-/// An excerpt of the usual length.
+/// The speed check fails if the model generates fewer tokens per second than this.
+const MIN_TOKENS_PER_SECOND: f64 = 5.0;
+/// The longest acceptable wait for the model's first word, in seconds. Students read the best passage while they wait.
+const MAX_FIRST_WORD_SECONDS: f64 = 30.0;
+/// A sample excerpt of typical length, for the speed check.
 const EXCERPT: &str = "A while loop repeats its block as long as its condition is true. The condition is tested before each \
 round, so the block may run not at all. For most loops you must be able to say why they end. Ask three questions of every loop \
 that you write. What is true before the first round? What stays true from round to round? This is the invariant. What comes \
@@ -31,176 +31,187 @@ all rounds by hand is called tracing. It is the best cure for a loop that you do
 paper. If you know before the loop what it runs over, take a for loop. If the end depends on what happens inside the loop, \
 take a while loop.";
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
-/// A certificate that is good for fewer days is to be renewed.
-const FEW_DAYS: i64 = 30;
+/// The TLS check asks for a renewal if the certificate expires in fewer days than this.
+const MIN_CERTIFICATE_DAYS: i64 = 30;
 
-/// One thing that was looked at.
+/// The result of one check.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Finding {
-    /// The subject.
-    pub what: &'static str,
-    /// Whether it is as it must be.
-    pub well: bool,
-    /// The finding, and the advice.
-    pub words: String,
+    /// The component that was checked, such as "TLS" or "model".
+    pub subject: &'static str,
+    /// Whether the check passed.
+    pub ok: bool,
+    /// A description of the result, with advice if the check failed.
+    pub message: String,
 }
 
-fn well(what: &'static str, words: impl Into<String>) -> Finding {
-    Finding { what, well: true, words: words.into() }
+fn passed(subject: &'static str, message: impl Into<String>) -> Finding {
+    Finding { subject, ok: true, message: message.into() }
 }
 
-fn ill(what: &'static str, words: impl Into<String>) -> Finding {
-    Finding { what, well: false, words: words.into() }
+fn failed(subject: &'static str, message: impl Into<String>) -> Finding {
+    Finding { subject, ok: false, message: message.into() }
 }
 
-/// Looks at everything.
-pub async fn examine(config: &Config) -> Vec<Finding> {
-    let mut findings = vec![cluster(config).await];
-    findings.extend(config.certificate().map(|paths| certificate(&paths)));
-    match Ollama::new(&config.ollama.url, config.patience().connect) {
-        Ok(ollama) => findings.extend(model(config, &ollama).await),
-        Err(error) => findings.push(ill("Ollama", error.to_string())),
+/// Runs all checks and returns their results.
+pub async fn run_checks(config: &Config) -> Vec<Finding> {
+    let mut findings = vec![check_cluster(config).await];
+    findings.extend(config.certificate().map(|paths| check_certificate(&paths)));
+    match Ollama::new(&config.ollama.url, config.timeouts().connect) {
+        Ok(ollama) => findings.extend(check_model(config, &ollama).await),
+        Err(error) => findings.push(failed("Ollama", error.to_string())),
     }
     findings
 }
 
-async fn cluster(config: &Config) -> Finding {
-    const WHAT: &str = "cluster";
+/// Checks that the cluster is reachable and that the configured token belongs to a tutor account.
+async fn check_cluster(config: &Config) -> Finding {
+    const SUBJECT: &str = "cluster";
     let client = match config.own_client() {
         Ok(client) => client,
-        Err(error) => return ill(WHAT, error.to_string()),
+        Err(error) => return failed(SUBJECT, error.to_string()),
     };
     match client.call(v1::WhoAmIRequest {}).await {
-        Err(error) => ill(WHAT, format!("{error}; {}", error.advice())),
+        Err(error) => failed(SUBJECT, format!("{error}; {}", error.advice())),
         Ok(who) => {
             let user = who.user.unwrap_or_default();
             if !user.rights.unwrap_or_default().tutor {
-                let words = format!(
+                let message = format!(
                     "{} is not a tutor's account; create one: lectern-instructor account create NAME --name Tutor \
                      --tutor",
                     user.username
                 );
-                return ill(WHAT, words);
+                return failed(SUBJECT, message);
             }
             let days = (who.token_expires_at_ms - who.now_ms) / DAY_MS;
-            well(WHAT, format!("signed in as {}, for {days} more days", user.username))
+            passed(SUBJECT, format!("signed in as {}, for {days} more days", user.username))
         }
     }
 }
 
-/// Without a good one no program on another machine asks this tutor.
-fn certificate(paths: &Paths) -> Finding {
-    const WHAT: &str = "TLS";
-    let material = match Material::of_tutor(paths) {
+/// Checks the tutor's TLS certificate. Clients on other machines only use a tutor that has a valid one.
+fn check_certificate(paths: &Paths) -> Finding {
+    const SUBJECT: &str = "TLS";
+    let material = match Material::load_tutor(paths) {
         Ok(material) => material,
-        Err(error) => return ill(WHAT, error.to_string()),
+        Err(error) => return failed(SUBJECT, error.to_string()),
     };
-    let ends_at = material.expiries().iter().map(|(_, not_after)| *not_after).min().unwrap_or_default();
+    let expires_at = material.expiries().iter().map(|(_, not_after)| *not_after).min().unwrap_or_default();
     let now = SystemTime::now().duration_since(UNIX_EPOCH).map_or(0, |since| since.as_secs().cast_signed());
-    let days = (ends_at - now) * 1000 / DAY_MS;
-    let words = format!("its certificate or the certificate authority's is valid for {days} more days");
-    if days < FEW_DAYS {
-        return ill(WHAT, format!("{words}; renew it: lectern-server certs tutor --renew"));
+    let days = (expires_at - now) * 1000 / DAY_MS;
+    let message = format!("its certificate or the certificate authority's is valid for {days} more days");
+    if days < MIN_CERTIFICATE_DAYS {
+        return failed(SUBJECT, format!("{message}; renew it: lectern-server certs tutor --renew"));
     }
-    well(WHAT, words)
+    passed(SUBJECT, message)
 }
 
-async fn model(config: &Config, ollama: &Ollama) -> Vec<Finding> {
+/// Checks that Ollama is running, and that the configured model is installed, allowed and fast enough.
+async fn check_model(config: &Config, ollama: &Ollama) -> Vec<Finding> {
     let name = &config.ollama.model;
     let models = match ollama.ollama().list_local_models().await {
         Ok(models) => models,
         Err(error) => {
-            let words =
-                format!("{}. Until then the tutor only quotes from the course", trouble(&config.ollama.url, &error));
-            return vec![ill("Ollama", words)];
+            let message = format!(
+                "{}. Until then the tutor only quotes from the course",
+                describe_ollama_error(&config.ollama.url, &error)
+            );
+            return vec![failed("Ollama", message)];
         }
     };
-    let mut findings = vec![well("Ollama", format!("answers at {}", config.ollama.url))];
-    findings.extend(embedding(&config.ollama.embedding, ollama).await);
-    let is_it = |model: &str| model == name || model.strip_suffix(":latest") == Some(name);
-    if !models.iter().any(|model| is_it(&model.name)) {
-        findings.push(ill("model", format!("{name} is not installed; get it: ollama pull {name}")));
+    let mut findings = vec![passed("Ollama", format!("answers at {}", config.ollama.url))];
+    findings.extend(check_embedding(&config.ollama.embedding, ollama).await);
+    let is_configured_model = |model: &str| model == name || model.strip_suffix(":latest") == Some(name);
+    if !models.iter().any(|model| is_configured_model(&model.name)) {
+        findings.push(failed("model", format!("{name} is not installed; get it: ollama pull {name}")));
         return findings;
     }
-    findings.push(well("model", format!("{name} is installed")));
-    findings.push(context(config, ollama).await);
-    match ollama.cloud_of(name).await {
+    findings.push(passed("model", format!("{name} is installed")));
+    findings.push(check_context(config, ollama).await);
+    match ollama.cloud_host(name).await {
         Ok(Some(host)) if !config.ollama.cloud => {
-            let words = format!(
+            let message = format!(
                 "{name} runs at {host}, so students' questions would leave your machines, and the tutor does not use \
                  it. Choose another model, or allow this: cloud = true in [ollama]"
             );
-            findings.push(ill("cloud", words));
+            findings.push(failed("cloud", message));
             return findings;
         }
         Ok(Some(host)) => {
-            findings.push(well("cloud", format!("students' questions go to {host}, and students are told so")));
+            findings.push(passed("cloud", format!("students' questions go to {host}, and students are told so")));
         }
         Ok(None) => {}
-        Err(error) => findings.push(ill("cloud", format!("Ollama does not say where {name} runs: {error}"))),
+        Err(error) => findings.push(failed("cloud", format!("Ollama does not say where {name} runs: {error}"))),
     }
-    findings.push(speed(config, ollama).await);
+    findings.push(check_speed(config, ollama).await);
     findings
 }
 
-/// Checks the embedding model, if one is named. The tutor works without it.
-async fn embedding(name: &str, ollama: &Ollama) -> Option<Finding> {
-    const WHAT: &str = "search";
+/// Checks the embedding model, if one is configured. The tutor also works without one.
+async fn check_embedding(name: &str, ollama: &Ollama) -> Option<Finding> {
+    const SUBJECT: &str = "search";
     if name.is_empty() {
         return None;
     }
     Some(match Embedder::find(ollama, name).await {
-        Ok(Some(_)) => well(WHAT, format!("by words, and by meaning with {name}")),
-        Ok(None) => well(WHAT, format!("by words alone; to search by meaning, too: ollama pull {name}")),
-        Err(error) => ill(WHAT, format!("{name} can't be used: {error}; change ollama.embedding")),
+        Ok(Some(_)) => passed(SUBJECT, format!("by words, and by meaning with {name}")),
+        Ok(None) => passed(SUBJECT, format!("by words alone; to search by meaning, too: ollama pull {name}")),
+        Err(error) => failed(SUBJECT, format!("{name} can't be used: {error}; change ollama.embedding")),
     })
 }
 
-/// Why a call of Ollama failed, and what to do.
-fn trouble(url: &str, error: &OllamaError) -> String {
+/// Explains why a call to Ollama failed and how to fix the problem.
+fn describe_ollama_error(url: &str, error: &OllamaError) -> String {
     match error {
         OllamaError::ReqwestError(error) if error.is_connect() => {
-            format!("nothing answers at {url}: {}; start Ollama (ollama serve), or correct ollama.url", cause(error))
+            format!(
+                "nothing answers at {url}: {}; start Ollama (ollama serve), or correct ollama.url",
+                root_cause(error)
+            )
         }
         OllamaError::ReqwestError(error) => {
-            format!("{url} ended the connection: {}; check Ollama's log, and start it again", cause(error))
+            format!("{url} ended the connection: {}; check Ollama's log, and start it again", root_cause(error))
         }
-        OllamaError::InternalError(said) => format!("Ollama failed: {}; check its log", said.message),
+        OllamaError::InternalError(internal) => format!("Ollama failed: {}; check its log", internal.message),
         _ => format!("the program at {url} does not answer like Ollama; correct ollama.url"),
     }
 }
 
-/// Returns what lies below an error: the words above it are the library's.
-fn cause(error: &dyn Error) -> String {
-    let mut lowest = error;
-    while let Some(below) = lowest.source() {
-        lowest = below;
+/// Returns the message of the innermost error. The outer errors only add the HTTP library's own wording.
+fn root_cause(error: &dyn Error) -> String {
+    let mut innermost = error;
+    while let Some(source) = innermost.source() {
+        innermost = source;
     }
-    lowest.to_string()
+    innermost.to_string()
 }
 
-async fn context(config: &Config, ollama: &Ollama) -> Finding {
-    const WHAT: &str = "context";
+/// Checks that the configured context length doesn't exceed the model's maximum.
+async fn check_context(config: &Config, ollama: &Ollama) -> Finding {
+    const SUBJECT: &str = "context";
     let info = match ollama.ollama().show_model_info(config.ollama.model.clone()).await {
         Ok(info) => info,
-        Err(error) => return ill(WHAT, trouble(&config.ollama.url, &error)),
+        Err(error) => return failed(SUBJECT, describe_ollama_error(&config.ollama.url, &error)),
     };
-    let longest =
+    let model_max =
         info.model_info.iter().find(|(key, _)| key.ends_with(".context_length")).and_then(|(_, it)| it.as_u64());
     let wanted = config.ollama.context as u64;
-    match longest {
-        Some(longest) if longest < wanted => ill(
-            WHAT,
-            format!("the model has {longest} tokens, but ollama.context asks for {wanted}; make it {longest} or less"),
+    match model_max {
+        Some(model_max) if model_max < wanted => failed(
+            SUBJECT,
+            format!(
+                "the model has {model_max} tokens, but ollama.context asks for {wanted}; make it {model_max} or less"
+            ),
         ),
-        Some(longest) => well(WHAT, format!("{wanted} of the model's {longest} tokens")),
-        None => well(WHAT, format!("{wanted} tokens; the model does not say how many it has")),
+        Some(model_max) => passed(SUBJECT, format!("{wanted} of the model's {model_max} tokens")),
+        None => passed(SUBJECT, format!("{wanted} tokens; the model does not say how many it has")),
     }
 }
 
-/// Asks a question as long as those of students are: most of the time goes into reading it.
-async fn speed(config: &Config, ollama: &Ollama) -> Finding {
-    const WHAT: &str = "speed";
+/// Measures the model's speed. The test prompt is as long as a real one, because processing the prompt takes most of
+/// the time.
+async fn check_speed(config: &Config, ollama: &Ollama) -> Finding {
+    const SUBJECT: &str = "speed";
     let excerpt = |ordinal| Passage {
         material: String::new(),
         material_title: "Notes".into(),
@@ -216,90 +227,91 @@ async fn speed(config: &Config, ollama: &Ollama) -> Finding {
         style: "",
         assignment: None,
         history: &[],
-        passages: &(1..=READ).map(excerpt).collect::<Vec<_>>(),
+        passages: &(1..=MAX_EXCERPTS).map(excerpt).collect::<Vec<_>>(),
         message: "When do I take a while loop?",
     };
-    // With marks of its own, as each question has: what the model remembers of the last one would be read in no time.
+    // Use a fresh nonce, as real questions do. Otherwise the model could reuse its cached prompt and appear too fast.
     let mut nonce = [0; 8];
     if let Err(error) = getrandom::fill(&mut nonce) {
-        return ill(WHAT, error.to_string());
+        return failed(SUBJECT, error.to_string());
     }
     let model = config.model();
     let Some(request) = request::build(&model, &Estimate::default(), &Fences::new(nonce), &question) else {
-        return ill(WHAT, "there is no room for a question beside its excerpts; make ollama.context larger");
+        return failed(SUBJECT, "there is no room for a question beside its excerpts; make ollama.context larger");
     };
     if let Err(error) = ollama.load(&request::load(&model)).await {
-        return ill(WHAT, format!("the model is not loaded: {error}"));
+        return failed(SUBJECT, format!("the model is not loaded: {error}"));
     }
     let (start, mut first) = (Instant::now(), None);
     let end = ollama
-        .chat(&request.body, config.patience(), |_| {
+        .chat(&request.body, config.timeouts(), |_| {
             first.get_or_insert_with(Instant::now);
             true
         })
         .await;
     let (End::Stop(counts) | End::Length(counts), Some(first)) = (&end, first) else {
-        return ill(WHAT, format!("the model did not answer: {}", end_in_words(&end)));
+        return failed(SUBJECT, format!("the model did not answer: {}", describe_end(&end)));
     };
     let Counts { prompt, answer } = *counts;
-    // At most some hundred tokens.
+    // An answer has a few hundred tokens at most, so the cast is exact.
     #[allow(clippy::cast_precision_loss)]
-    let a_second = answer.saturating_sub(1) as f64 / first.elapsed().as_secs_f64().max(1e-3);
+    let tokens_per_second = answer.saturating_sub(1) as f64 / first.elapsed().as_secs_f64().max(1e-3);
     let waited = first.duration_since(start).as_secs_f64();
-    let words =
-        format!("the first word after {waited:.1} s, for a question of {prompt} tokens; then {a_second:.0} a second");
-    if a_second < SLOW || waited > PATIENCE {
-        return ill(WHAT, format!("{words}: choose a smaller model, or give it more threads (ollama.threads)"));
+    let message = format!(
+        "the first word after {waited:.1} s, for a question of {prompt} tokens; then {tokens_per_second:.0} a second"
+    );
+    if tokens_per_second < MIN_TOKENS_PER_SECOND || waited > MAX_FIRST_WORD_SECONDS {
+        return failed(SUBJECT, format!("{message}: choose a smaller model, or give it more threads (ollama.threads)"));
     }
-    well(WHAT, words)
+    passed(SUBJECT, message)
 }
 
 #[cfg(test)]
 mod tests {
-    use lectern_certs::{Authority, Term};
+    use lectern_certs::{Authority, ValidityPeriod};
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     use tokio::net::TcpListener;
 
     use super::*;
 
     #[test]
-    fn a_certificate_that_is_soon_over_is_told_of_before_students_miss_the_tutor() {
+    fn reports_expiring_and_expired_certificates() {
         let folder = tempfile::tempdir().expect("a folder");
-        let authority = Authority::found(folder.path(), "C1", Term::days(1_000)).expect("an authority");
-        let found = |name: &str, term| {
+        let authority = Authority::create(folder.path(), "C1", ValidityPeriod::days(1_000)).expect("an authority");
+        let check = |name: &str, term| {
             let issued = authority.issue_tutor(name, &[], term, false).expect("a certificate");
             let authorities = vec![folder.path().join("ca.pem")];
-            certificate(&Paths { certificate: issued.certificate, key: issued.key, authorities })
+            check_certificate(&Paths { certificate: issued.certificate, key: issued.key, authorities })
         };
-        let fresh = found("owl", Term::days(365));
-        assert!(fresh.well && fresh.words.contains("for 36"), "{}", fresh.words);
-        let old = found("jay", Term::days(7));
-        assert!(!old.well && old.words.contains("certs tutor --renew"), "{}", old.words);
-        let over = found("auk", Term::seconds(-100, -10));
-        assert!(!over.well && over.words.contains("it expired on"), "{}", over.words);
+        let fresh = check("owl", ValidityPeriod::days(365));
+        assert!(fresh.ok && fresh.message.contains("for 36"), "{}", fresh.message);
+        let expiring = check("jay", ValidityPeriod::days(7));
+        assert!(!expiring.ok && expiring.message.contains("certs tutor --renew"), "{}", expiring.message);
+        let expired = check("auk", ValidityPeriod::seconds(-100, -10));
+        assert!(!expired.ok && expired.message.contains("it expired on"), "{}", expired.message);
     }
 
-    async fn told_of(url: &str) -> String {
+    async fn error_message_for(url: &str) -> String {
         let ollama = Ollama::new(url, crate::client::Limits::WARM.connect).expect("an address");
         let error = ollama.ollama().list_local_models().await.expect_err("no models");
-        trouble(url, &error)
+        describe_ollama_error(url, &error)
     }
 
     #[tokio::test]
-    async fn what_is_wrong_with_ollama_is_told_in_plain_words() {
+    async fn explains_ollama_errors_with_advice() {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let url = format!("http://{}", listener.local_addr().expect("an address"));
-        let another = tokio::spawn(async move {
+        let other_server = tokio::spawn(async move {
             let (mut caller, _) = listener.accept().await.expect("a call");
             let _request = caller.read(&mut [0; 4096]).await.expect("a request");
             caller.write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 5\r\nConnection: close\r\n\r\nhello").await
         });
-        let told = told_of(&url).await;
-        assert!(told.ends_with("does not answer like Ollama; correct ollama.url"), "{told}");
-        another.await.expect("it ends").expect("it was heard");
+        let message = error_message_for(&url).await;
+        assert!(message.ends_with("does not answer like Ollama; correct ollama.url"), "{message}");
+        other_server.await.expect("it ends").expect("it was heard");
 
-        let told = told_of(&url).await;
-        assert!(told.starts_with(&format!("nothing answers at {url}: Connection refused")), "{told}");
-        assert!(told.contains("ollama serve") && !told.contains("eqwest"), "{told}");
+        let message = error_message_for(&url).await;
+        assert!(message.starts_with(&format!("nothing answers at {url}: Connection refused")), "{message}");
+        assert!(message.contains("ollama serve") && !message.contains("eqwest"), "{message}");
     }
 }

@@ -1,4 +1,6 @@
-//! Drafting questions on a material for the staff, one after the other, through the queue that students' questions take.
+//! Drafts quiz questions from a course material for the staff.
+//!
+//! Questions are generated one at a time, through the same queue as students' questions.
 
 use std::sync::Arc;
 
@@ -9,24 +11,24 @@ use lectern_search::{Chunk, chunks};
 use tokio::sync::mpsc;
 use tonic::{Code, Status};
 
-use super::question::{Shared, end_in_words};
-use super::refusal::{denied, of_cluster, own_fault, refuse, status};
+use super::question::{Shared, describe_end};
+use super::refusal::{denied, from_cluster_error, internal_error, refuse, status};
 use super::{asker, material_index};
-use crate::answer::Asking;
+use crate::answer::Requester;
 use crate::draft;
 use crate::fences::Fences;
 use crate::stream::End;
 
-/// Questions in one go.
-const MOST: u32 = 20;
-/// Passages that are tried for each question that is wanted.
-const TRIES: usize = 3;
+/// The maximum number of questions per request.
+const MAX_QUESTIONS: u32 = 20;
+/// How many passages to try for each requested question.
+const TRIES_PER_QUESTION: usize = 3;
 
-/// The channel for drafts.
-pub(super) type Out = mpsc::UnboundedSender<Result<v1::DraftedItem, Status>>;
+/// Sends drafted questions, or an error, to the caller.
+pub(super) type DraftSender = mpsc::UnboundedSender<Result<v1::DraftedItem, Status>>;
 
-/// Drafts; each question goes to `out` as it is made, a refusal too.
-pub(super) async fn run(shared: Arc<Shared>, request: v1::DraftItemsRequest, token: Secret, out: Out) {
+/// Handles a `DraftItems` call. Sends each question to `out` as soon as it is ready. Errors are sent to `out` too.
+pub(super) async fn run(shared: Arc<Shared>, request: v1::DraftItemsRequest, token: Secret, out: DraftSender) {
     let drafted = tokio::select! {
         drafted = draft(&shared, &request, token, &out) => drafted,
         () = out.closed() => Ok(()),
@@ -36,73 +38,80 @@ pub(super) async fn run(shared: Arc<Shared>, request: v1::DraftItemsRequest, tok
     }
 }
 
-async fn draft(shared: &Shared, request: &v1::DraftItemsRequest, token: Secret, out: &Out) -> Result<(), Status> {
-    let client = shared.own.on_behalf_of(token);
-    let refused = |error| of_cluster(&error);
-    if !(1..=MOST).contains(&request.count) {
-        let words = format!("ask for 1 to {MOST} questions");
-        return Err(status(Code::InvalidArgument, "INVALID_ARGUMENT", words));
+async fn draft(
+    shared: &Shared,
+    request: &v1::DraftItemsRequest,
+    token: Secret,
+    out: &DraftSender,
+) -> Result<(), Status> {
+    let client = shared.tutor_client.on_behalf_of(token);
+    let refused = |error| from_cluster_error(&error);
+    if !(1..=MAX_QUESTIONS).contains(&request.count) {
+        let message = format!("ask for 1 to {MAX_QUESTIONS} questions");
+        return Err(status(Code::InvalidArgument, "INVALID_ARGUMENT", message));
     }
     let course = client.call(v1::GetCourseRequest { course: request.course.clone() }).await.map_err(refused)?;
     let course = course.course.unwrap_or_default();
     if !matches!(course.my_type(), v1::EnrollmentType::Ta | v1::EnrollmentType::Instructor) {
         return Err(status(Code::PermissionDenied, "WRONG_ROLE", "only a course's staff can have questions drafted"));
     }
-    let who = client.call(v1::WhoAmIRequest {}).await.map_err(refused)?.user.unwrap_or_default();
+    let user = client.call(v1::WhoAmIRequest {}).await.map_err(refused)?.user.unwrap_or_default();
     let get = v1::GetMaterialRequest { course: course.slug.clone(), material: request.material.clone() };
     let material = client.call(get).await.map_err(refused)?.material.unwrap_or_default();
-    let pages = asker::pages(&client, &course.slug, &material.material_id).await.map_err(refused)?;
-    let passages = chunks(&material_index::text(&course.slug, &material, &pages));
+    let pages = asker::fetch_pages(&client, &course.slug, &material.material_id).await.map_err(refused)?;
+    let passages = chunks(&material_index::to_search_material(&course.slug, &material, &pages));
     if passages.is_empty() {
-        let words = format!("{} has no text for a question", material.slug);
-        return Err(status(Code::FailedPrecondition, "WRONG_TYPE", words));
+        let message = format!("{} has no text for a question", material.slug);
+        return Err(status(Code::FailedPrecondition, "WRONG_TYPE", message));
     }
-    let asking = Asking { course: &course.slug, student: &who.user_id };
-    let (mut made, wanted) = (0, request.count as usize);
-    for chunk in spread(&passages, wanted * TRIES) {
-        if made == wanted {
+    let asking = Requester { course: &course.slug, student: &user.user_id };
+    let (mut drafted, wanted) = (0, request.count as usize);
+    for chunk in pick_evenly(&passages, wanted * TRIES_PER_QUESTION) {
+        if drafted == wanted {
             break;
         }
-        if let Some(item) = question(shared, asking, &material, chunk, request).await? {
-            made += 1;
+        if let Some(item) = draft_question(shared, asking, &material, chunk, request).await? {
+            drafted += 1;
             if out.send(Ok(v1::DraftedItem { item: Some(item) })).is_err() {
                 return Ok(());
             }
         }
     }
-    if made > 0 {
+    if drafted > 0 {
         return Ok(());
     }
-    let words = "the model wrote no usable question on this material; try again, or use a larger model";
-    Err(status(Code::Unavailable, "NO_DRAFT", words))
+    let message = "the model wrote no usable question on this material; try again, or use a larger model";
+    Err(status(Code::Unavailable, "NO_DRAFT", message))
 }
 
-/// Chooses so many of the passages, evenly from beginning to end, each once.
-fn spread(passages: &[Chunk], count: usize) -> Vec<&Chunk> {
+/// Picks up to `count` distinct passages, evenly spaced over the material.
+fn pick_evenly(passages: &[Chunk], count: usize) -> Vec<&Chunk> {
     let count = count.min(passages.len());
-    // First every third place, then the ones between: what is made when the first ones do is spread, too.
-    let places: Vec<usize> = (0..count).map(|at| at * passages.len() / count).collect();
-    let turns = (0..TRIES).flat_map(|turn| places.iter().skip(turn).step_by(TRIES));
-    turns.map(|place| &passages[*place]).collect()
+    // Return every third pick first, then the ones in between. That way the questions cover the whole material even if
+    // the caller stops early.
+    let indexes: Vec<usize> = (0..count).map(|at| at * passages.len() / count).collect();
+    let interleaved =
+        (0..TRIES_PER_QUESTION).flat_map(|offset| indexes.iter().skip(offset).step_by(TRIES_PER_QUESTION));
+    interleaved.map(|index| &passages[*index]).collect()
 }
 
-/// A question on a passage; none where the model wrote something else.
-async fn question(
+/// Asks the model for a question about one passage. Returns `None` if the model's reply is unusable.
+async fn draft_question(
     shared: &Shared,
-    asking: Asking<'_>,
+    asking: Requester<'_>,
     material: &v1::Material,
     chunk: &Chunk,
     request: &v1::DraftItemsRequest,
 ) -> Result<Option<ItemContent>, Status> {
     let mut nonce = [0; 8];
-    getrandom::fill(&mut nonce).map_err(|error| own_fault(&error))?;
+    getrandom::fill(&mut nonce).map_err(|error| internal_error(&error))?;
     let text = chunk.text();
     let body = draft::request(&shared.config.model(), &Fences::new(nonce), &chunk.title, &text);
-    let reply = match shared.tutor.write(asking, &body).await.map_err(denied)? {
+    let reply = match shared.tutor.generate(asking, &body).await.map_err(denied)? {
         Ok(reply) => reply,
-        // A small model can lose itself in one passage, or have no room for it, and not in the next.
+        // A small model may ramble on one passage, or find it too long, and still succeed with the next passage.
         Err(end @ (End::Length(_) | End::Refused(_))) => {
-            tracing::info!("left out a drafted question: {}", end_in_words(&end));
+            tracing::info!("left out a drafted question: {}", describe_end(&end));
             return Ok(None);
         }
         Err(end) => {
@@ -114,7 +123,7 @@ async fn question(
             ));
         }
     };
-    let draft = match draft::read(&reply, &text) {
+    let draft = match draft::parse_reply(&reply, &text) {
         Ok(draft) => draft,
         Err(unusable) => {
             tracing::info!("left out a drafted question: {unusable}");
@@ -135,11 +144,12 @@ async fn question(
     }))
 }
 
-/// The options, with the right one anywhere: most quizzes ask them in the order of the bank. `place` is any number.
-fn options(right: String, wrong: Vec<String>, place: usize) -> Vec<ItemOption> {
+/// Builds the options, inserting the right one at a position derived from `seed`. The position must vary, because most
+/// quizzes show options in their stored order.
+fn options(right: String, wrong: Vec<String>, seed: usize) -> Vec<ItemOption> {
     let option = |text, right| ItemOption { text, right, ..ItemOption::default() };
     let mut options: Vec<ItemOption> = wrong.into_iter().map(|text| option(text, false)).collect();
-    options.insert(place % (options.len() + 1), option(right, true));
+    options.insert(seed % (options.len() + 1), option(right, true));
     options
 }
 
@@ -152,22 +162,22 @@ mod tests {
     }
 
     #[test]
-    fn the_right_option_is_not_always_the_first() {
-        let place = |place| {
-            let options = options("yes".into(), ["no", "never", "not yet"].map(String::from).to_vec(), place);
+    fn right_option_position_varies() {
+        let position = |position| {
+            let options = options("yes".into(), ["no", "never", "not yet"].map(String::from).to_vec(), position);
             options.iter().position(|option| option.right)
         };
-        assert_eq!([0, 1, 2, 3, 4].map(place), [Some(0), Some(1), Some(2), Some(3), Some(0)]);
+        assert_eq!([0, 1, 2, 3, 4].map(position), [Some(0), Some(1), Some(2), Some(3), Some(0)]);
     }
 
     #[test]
-    fn passages_are_taken_from_everywhere_and_each_once() {
+    fn picks_distinct_evenly_spaced_passages() {
         let all = passages(90);
-        let mut taken: Vec<u32> = spread(&all, 9).into_iter().map(|chunk| chunk.ordinal).collect();
+        let mut taken: Vec<u32> = pick_evenly(&all, 9).into_iter().map(|chunk| chunk.ordinal).collect();
         assert_eq!(taken[..3], [0, 30, 60]);
         taken.sort_unstable();
         taken.dedup();
         assert_eq!(taken.len(), 9);
-        assert_eq!(spread(&passages(2), 9).len(), 2);
+        assert_eq!(pick_evenly(&passages(2), 9).len(), 2);
     }
 }

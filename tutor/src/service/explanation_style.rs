@@ -1,29 +1,29 @@
-//! The style of explanations for an asker, by their mastery.
+//! Chooses the style of an explanation from the student's mastery of the topic.
 
 use lectern_client::v1::{ExplanationStyle, TopicMastery};
 
-/// A style of explanations.
+/// How the tutor explains. The help `Level` limits how much an answer reveals, while the style sets how it is
+/// presented.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Style {
-    /// To somebody who struggles.
+    /// Shows a worked example. For students who struggle with the topic.
     WorkedExample,
-    /// To somebody on the way, or of whom too little is known.
+    /// Explains in small steps. For students with medium or unknown mastery.
     Hints,
-    /// To somebody who can do it.
+    /// Answers briefly and asks guiding questions. For students who know the topic well.
     Questions,
 }
 
 impl Style {
-    /// For a question about these words: by the weakest of the asker's topics that they name. The level says how far an answer
-    /// goes, the style how it goes there.
-    pub fn of(topics: &[TopicMastery], about: &str) -> Style {
-        let words: Vec<String> = words(about).collect();
-        let is_named = |topic: &&TopicMastery| {
+    /// Chooses the style for the student's weakest topic among those that `text` mentions. Defaults to `Hints`.
+    pub fn choose(topics: &[TopicMastery], text: &str) -> Style {
+        let words: Vec<String> = words(text).collect();
+        let is_mentioned = |topic: &&TopicMastery| {
             let mut name = self::words(&topic.topic).peekable();
             name.peek().is_some() && name.all(|word| words.contains(&word))
         };
         let known = topics.iter().filter(|topic| topic.percent.is_some());
-        let weakest = known.filter(is_named).min_by_key(|topic| topic.percent);
+        let weakest = known.filter(is_mentioned).min_by_key(|topic| topic.percent);
         match weakest.map(TopicMastery::style) {
             Some(ExplanationStyle::WorkedExample) => Style::WorkedExample,
             Some(ExplanationStyle::Questions) => Style::Questions,
@@ -31,7 +31,7 @@ impl Style {
         }
     }
 
-    /// Its name in records.
+    /// Returns the name under which the style is stored with an answer.
     pub fn name(self) -> &'static str {
         match self {
             Style::WorkedExample => "worked_example",
@@ -40,7 +40,7 @@ impl Style {
         }
     }
 
-    /// Returns what the model is told.
+    /// Returns the instruction that the prompt includes for this style.
     pub fn instruction(self) -> &'static str {
         match self {
             Style::WorkedExample => {
@@ -52,7 +52,7 @@ impl Style {
     }
 }
 
-/// Words as topics and questions share them: lower case, without the plural's s.
+/// Splits text into lowercase words and strips any plural "s", so that topic names can be matched against questions.
 fn words(text: &str) -> impl Iterator<Item = String> {
     let words = text.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty());
     words.map(|word| {
@@ -73,16 +73,16 @@ mod tests {
     }
 
     #[test]
-    fn the_weakest_topic_that_the_question_names_decides() {
+    fn weakest_mentioned_topic_sets_style() {
         let topics = [
             topic("loops", Some(90), ExplanationStyle::Questions),
             topic("while loops", Some(20), ExplanationStyle::WorkedExample),
             topic("recursion", None, ExplanationStyle::Hints),
         ];
-        assert_eq!(Style::of(&topics, "How does a for loop end?"), Style::Questions);
-        assert_eq!(Style::of(&topics, "When does a while loop end?"), Style::WorkedExample);
-        assert_eq!(Style::of(&topics, "What is recursion?"), Style::Hints);
-        assert_eq!(Style::of(&topics, "What is a class?"), Style::Hints);
-        assert_eq!(Style::of(&[topic("?", Some(1), ExplanationStyle::WorkedExample)], "What?"), Style::Hints);
+        assert_eq!(Style::choose(&topics, "How does a for loop end?"), Style::Questions);
+        assert_eq!(Style::choose(&topics, "When does a while loop end?"), Style::WorkedExample);
+        assert_eq!(Style::choose(&topics, "What is recursion?"), Style::Hints);
+        assert_eq!(Style::choose(&topics, "What is a class?"), Style::Hints);
+        assert_eq!(Style::choose(&[topic("?", Some(1), ExplanationStyle::WorkedExample)], "What?"), Style::Hints);
     }
 }

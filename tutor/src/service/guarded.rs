@@ -1,4 +1,5 @@
-//! The right answers that must not be revealed, as the cluster gives them to the tutor's own account: as digests.
+//! Fetches digests of the right answers that the tutor must not reveal. The cluster gives them to the tutor's own
+//! account.
 
 use std::time::Duration;
 
@@ -6,49 +7,49 @@ use lectern_client::{Client, v1};
 use lectern_fingerprint::Fingerprint;
 use tonic::{Code, Status};
 
-use super::asker::Asked;
-use super::refusal::{of_own, own_fault, status};
+use super::asker::QuestionContext;
+use super::refusal::{from_tutor_account_error, internal_error, status};
 
-/// Between two looks at whether an answer may go on.
-const LOOK_AGAIN: Duration = Duration::from_secs(2);
+/// How often to check, during an answer, whether the student has started an exam.
+const EXAM_POLL_INTERVAL: Duration = Duration::from_secs(2);
 
-/// The guarded answers for one question.
-pub(super) struct Guarded {
-    /// Of right answers that are not open yet.
+/// The data that the leak check needs for one question.
+pub(super) struct GuardedAnswers {
+    /// Digests of the right answers that students may not see yet.
     pub fingerprint: Fingerprint,
-    /// Work whose words the asker quotes, by slug.
+    /// The slugs of the assignments whose text the student quotes.
     pub quoted: Vec<String>,
 }
 
-impl Guarded {
-    /// Asks the cluster about a question that was read, with the tutor's `own` account. Without the cluster's word nothing
-    /// is answered.
-    pub async fn read(own: &Client, question: &Asked) -> Result<Guarded, Status> {
+impl GuardedAnswers {
+    /// Fetches the data for `question`, using the tutor's own account. If this fails, the question must not be
+    /// answered.
+    pub async fn read(tutor_client: &Client, question: &QuestionContext) -> Result<GuardedAnswers, Status> {
         let mut key = [0; 32];
-        getrandom::fill(&mut key).map_err(|error| own_fault(&error))?;
+        getrandom::fill(&mut key).map_err(|error| internal_error(&error))?;
         let (course, number) = (question.course.clone(), question.number);
         let request = v1::GuardAnswerRequest { course, number, key: key.to_vec() };
-        let found = own.call(request).await.map_err(|error| of_own(&error))?;
-        let fingerprint = Fingerprint::from_proto(key, &found.fingerprint.unwrap_or_default());
+        let response = tutor_client.call(request).await.map_err(|error| from_tutor_account_error(&error))?;
+        let fingerprint = Fingerprint::from_proto(key, &response.fingerprint.unwrap_or_default());
         let fingerprint = fingerprint.ok_or_else(|| {
-            let words = "the server and the tutor do not understand each other; ask your instructor";
-            status(Code::Internal, "INTERNAL", words)
+            let message = "the server and the tutor do not understand each other; ask your instructor";
+            status(Code::Internal, "INTERNAL", message)
         })?;
-        Ok(Guarded { fingerprint, quoted: found.quoted })
+        Ok(GuardedAnswers { fingerprint, quoted: response.quoted })
     }
 }
 
-/// Ends when the asker has begun an exam, with the cluster's refusal. Nothing else that the cluster says, or does not say, is a reason to
-/// break an answer off.
-pub(super) async fn exam_begun(own: &Client, question: &Asked) -> Status {
+/// Polls the cluster until the student starts an exam, then returns the cluster's refusal. Other errors are ignored,
+/// because they don't justify interrupting an answer.
+pub(super) async fn wait_for_exam_start(tutor_client: &Client, question: &QuestionContext) -> Status {
     let (course, number) = (question.course.clone(), question.number);
     let request = v1::GuardAnswerRequest { course, number, key: Vec::new() };
     loop {
-        tokio::time::sleep(LOOK_AGAIN).await;
-        if let Err(error) = own.call(request.clone()).await
+        tokio::time::sleep(EXAM_POLL_INTERVAL).await;
+        if let Err(error) = tutor_client.call(request.clone()).await
             && error.is_refused_for("EXAM_RUNNING")
         {
-            return of_own(&error);
+            return from_tutor_account_error(&error);
         }
     }
 }

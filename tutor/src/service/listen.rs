@@ -1,4 +1,4 @@
-//! Listening: the gRPC service with health and reflection, from the first connection to the last.
+//! Runs the tutor's gRPC server, with health checks and reflection, from startup to graceful shutdown.
 
 use std::net::SocketAddr;
 use std::option;
@@ -23,63 +23,64 @@ use tonic::{Code, Request, Response, Status};
 use super::config::{Config, ConfigError};
 use super::drafter;
 use super::material_index::{IndexingError, MaterialIndex};
-use super::meaning::Meaning;
 use super::metrics;
 use super::question::{self, Shared};
 use super::refusal::status;
+use super::semantic_ranker::SemanticRanker;
 use super::tls_listener::{self, Certificate};
 use crate::answer::Tutor;
 use crate::client::{Client as Ollama, ClientError as OllamaError};
 use crate::queue::Queue;
 
-/// Answers that are under way get this long at the end: less than service managers wait before they kill.
-const GRACE: Duration = Duration::from_mins(1);
-/// Between two attempts to say where the tutor is.
-const SAY_AGAIN: Duration = Duration::from_secs(5);
-/// A cluster that knows it is told again, this often: one that was restored from a backup may have forgotten.
-const REMIND: Duration = Duration::from_mins(1);
-/// Questions of one connection at once.
+/// How long answers in progress may take to finish at shutdown. Shorter than the time after which service managers kill
+/// a process.
+const SHUTDOWN_GRACE_PERIOD: Duration = Duration::from_mins(1);
+/// The delay before retrying a failed registration at startup.
+const REGISTER_RETRY_DELAY: Duration = Duration::from_secs(5);
+/// How often the tutor registers again. A cluster that was restored from a backup may have lost the registration.
+const REREGISTER_INTERVAL: Duration = Duration::from_mins(1);
+/// The maximum number of concurrent calls on one connection.
 const STREAMS_PER_CONNECTION: u32 = 64;
 const KEEPALIVE: Duration = Duration::from_secs(20);
 
-/// Why the service cannot run.
+/// An error that prevents the service from running.
 #[derive(Debug, thiserror::Error)]
 pub enum ServiceError {
-    /// The configuration.
+    /// The configuration is invalid.
     #[error(transparent)]
     Config(#[from] ConfigError),
-    /// The index.
+    /// The search index can't be opened.
     #[error(transparent)]
     MaterialIndex(#[from] IndexingError),
-    /// The certificate.
+    /// The TLS certificate can't be loaded.
     #[error(transparent)]
     Certificate(#[from] MaterialError),
-    /// Ollama's address.
+    /// The Ollama address is invalid.
     #[error(transparent)]
     Ollama(#[from] OllamaError),
-    /// The address cannot be listened on.
+    /// Binding to a listen address failed.
     #[error("cannot listen on {address}: {source}")]
     Listen {
-        /// Which.
+        /// The address to listen on.
         address: SocketAddr,
-        /// Why.
+        /// The underlying I/O error.
         source: std::io::Error,
     },
-    /// No metrics can be recorded.
+    /// The metrics exporter can't be installed.
     #[error("cannot collect metrics: {0}")]
     Metrics(#[from] BuildError),
-    /// The listener ended.
+    /// The gRPC server failed.
     #[error("the listener failed: {0}")]
     Transport(#[from] tonic::transport::Error),
-    /// The built-in descriptors do not decode.
+    /// The built-in gRPC descriptors can't be decoded.
     #[error("the gRPC descriptors are damaged: {0}; install lectern-tutor again")]
     Reflection(#[from] tonic_reflection::server::Error),
-    /// The cluster does not take this account for a tutor's.
+    /// The cluster refused to register this account as a tutor.
     #[error("the cluster does not accept this token as a tutor's: {0}")]
     NotATutor(ClientError),
 }
 
-/// Runs a tutor until `shutdown` is done.
+/// Runs the tutor until the `shutdown` future completes.
 pub async fn run(config: Config, shutdown: impl Future<Output = ()> + Send + 'static) -> Result<(), ServiceError> {
     let (listener, local) = bind(config.listen).await?;
     if let Some(address) = config.metrics_listen {
@@ -93,9 +94,9 @@ pub async fn run(config: Config, shutdown: impl Future<Output = ()> + Send + 'st
     let address = config.address.clone().unwrap_or_else(|| local.clone());
     let certificate = config.certificate().map(|paths| Certificate::load(paths, Accepts::Everybody)).transpose()?;
     let secure = certificate.is_some();
-    let place = v1::RegisterTutorRequest { address, secure, process: new_key() };
-    let shared = shared(config)?;
-    let (own, keeper) = (shared.own.clone(), Arc::clone(&shared));
+    let registration = v1::RegisterTutorRequest { address, secure, process: new_key() };
+    let shared = build_shared(config)?;
+    let (tutor_client, background) = (shared.tutor_client.clone(), Arc::clone(&shared));
     let (reporter, health) = tonic_health::server::health_reporter();
     reporter.set_serving::<TutorServiceServer<Service>>().await;
     let (stop, stopped) = oneshot::channel::<()>();
@@ -108,10 +109,10 @@ pub async fn run(config: Config, shutdown: impl Future<Output = ()> + Send + 'st
         .add_service(reflection().build_v1()?)
         .add_service(reflection().build_v1alpha()?)
         .serve_with_incoming_shutdown(
-            tls_listener::incoming(listener, certificate, tls_listener::PLACES),
+            tls_listener::incoming(listener, certificate, tls_listener::MAX_CONNECTIONS),
             async move {
-                tell_supervisor(Phase::Ready);
-                // It is dropped, and nothing is sent.
+                notify_supervisor(Phase::Ready);
+                // The sender signals shutdown by being dropped, so an error is expected.
                 let _ = stopped.await;
             },
         );
@@ -119,31 +120,31 @@ pub async fn run(config: Config, shutdown: impl Future<Output = ()> + Send + 'st
     tracing::info!("the tutor listens on {local}{}", if secure { " in TLS" } else { "" });
     let ended = tokio::select! {
         served = serving.as_mut() => Some(served.map_err(ServiceError::from)),
-        error = say_where(&own, &place, REMIND) => Some(Err(ServiceError::NotATutor(error))),
-        () = keeper.tutor.keep_loaded() => None,
-        () = keeper.material_index.keep_embedded() => None,
-        () = keeper.material_index.keep_clean() => None,
+        error = keep_registered(&tutor_client, &registration, REREGISTER_INTERVAL) => Some(Err(ServiceError::NotATutor(error))),
+        () = background.tutor.keep_loaded() => None,
+        () = background.material_index.run_embedding_loop() => None,
+        () = background.material_index.keep_clean() => None,
         () = shutdown => None,
     };
-    tell_supervisor(Phase::Stopping);
-    // First of all: nobody is sent here any more while the last answers come to their end.
-    if let Err(error) = own.call(v1::LeaveTutorRequest { process: place.process }).await {
+    notify_supervisor(Phase::Stopping);
+    // Deregister first, so that no new clients are sent here while the last answers finish.
+    if let Err(error) = tutor_client.call(v1::LeaveTutorRequest { process: registration.process }).await {
         tracing::warn!("the cluster still tells programs that this tutor is running: {error}");
     }
     if let Some(result) = ended {
         return result;
     }
     drop(stop);
-    tokio::time::timeout(GRACE, serving).await.unwrap_or(Ok(())).map_err(ServiceError::from)
+    tokio::time::timeout(SHUTDOWN_GRACE_PERIOD, serving).await.unwrap_or(Ok(())).map_err(ServiceError::from)
 }
 
-fn tell_supervisor(phase: Phase<'_>) {
-    if let Err(error) = supervisor::tell(phase) {
+fn notify_supervisor(phase: Phase<'_>) {
+    if let Err(error) = supervisor::notify(phase) {
         tracing::warn!("cannot tell the service manager that this tutor is {phase:?}: {error}");
     }
 }
 
-/// Listens, and says where.
+/// Binds a listener and returns it with its actual local address.
 async fn bind(address: SocketAddr) -> Result<(TcpListener, String), ServiceError> {
     let failed = |source| ServiceError::Listen { address, source };
     let listener = TcpListener::bind(address).await.map_err(failed)?;
@@ -151,32 +152,39 @@ async fn bind(address: SocketAddr) -> Result<(TcpListener, String), ServiceError
     Ok((listener, local))
 }
 
-/// Opens everything that questions stand on.
-fn shared(config: Config) -> Result<Arc<Shared>, ServiceError> {
-    let patience = config.patience();
-    let ollama = Ollama::new(&config.ollama.url, patience.connect)?;
-    let meaning = Meaning::new(ollama.clone(), config.ollama.embedding.clone(), config.data_dir.join("embeddings"));
-    let material_index = Arc::new(MaterialIndex::open(&config.data_dir, meaning)?);
+/// Creates the state that all requests share.
+fn build_shared(config: Config) -> Result<Arc<Shared>, ServiceError> {
+    let timeouts = config.timeouts();
+    let ollama = Ollama::new(&config.ollama.url, timeouts.connect)?;
+    let ranker =
+        SemanticRanker::new(ollama.clone(), config.ollama.embedding.clone(), config.data_dir.join("embeddings"));
+    let material_index = Arc::new(MaterialIndex::open(&config.data_dir, ranker)?);
     let queue = Queue::new(config.ollama.parallel, config.limits.waiting);
-    let tutor = Tutor::new(ollama, config.model(), patience, queue, config.quotas());
-    let own = config.own_client()?;
-    Ok(Arc::new(Shared { config, own, material_index, tutor }))
+    let tutor = Tutor::new(ollama, config.model(), timeouts, queue, config.quotas());
+    let tutor_client = config.own_client()?;
+    Ok(Arc::new(Shared { config, tutor_client, material_index, tutor }))
 }
 
-/// Tells the cluster where the tutor is, and reminds it; ends only when it refuses from the beginning.
-async fn say_where(own: &lectern_client::Client, place: &v1::RegisterTutorRequest, remind: Duration) -> ClientError {
-    let mut is_known = false;
+/// Registers the tutor with the cluster, and registers it again every `interval`.
+///
+/// Returns only if the cluster permanently refuses the tutor before any registration has succeeded.
+async fn keep_registered(
+    tutor_client: &lectern_client::Client,
+    registration: &v1::RegisterTutorRequest,
+    interval: Duration,
+) -> ClientError {
+    let mut is_registered = false;
     loop {
-        match own.call(place.clone()).await {
+        match tutor_client.call(registration.clone()).await {
             Ok(_) => {
-                if !std::mem::replace(&mut is_known, true) {
-                    tracing::info!("the cluster tells programs to find the tutor at {}", place.address);
+                if !std::mem::replace(&mut is_registered, true) {
+                    tracing::info!("the cluster tells programs to find the tutor at {}", registration.address);
                 }
-                tokio::time::sleep(remind).await;
+                tokio::time::sleep(interval).await;
             }
-            Err(error) if is_known || error.is_transient() || error.is_refused_for("WRONG_STATE") => {
+            Err(error) if is_registered || error.is_transient() || error.is_refused_for("WRONG_STATE") => {
                 tracing::warn!("cannot tell the cluster about this tutor: {error}");
-                tokio::time::sleep(if is_known { remind } else { SAY_AGAIN }).await;
+                tokio::time::sleep(if is_registered { interval } else { REGISTER_RETRY_DELAY }).await;
             }
             Err(error) => return error,
         }
@@ -195,40 +203,42 @@ struct Service {
 
 #[tonic::async_trait]
 impl TutorService for Service {
-    type AskStream = Told<v1::AskEvent>;
+    type AskStream = EventStream<v1::AskEvent>;
 
     async fn ask(&self, request: Request<v1::AskRequest>) -> Result<Response<Self::AskStream>, Status> {
-        let token = bearer(&request)?;
+        let token = bearer_token(&request)?;
         let (out, events) = mpsc::unbounded_channel();
         tokio::spawn(question::run(Arc::clone(&self.shared), request.into_inner(), token, out));
-        begun(events).await
+        respond_after_first_event(events).await
     }
 
-    type DraftItemsStream = Told<v1::DraftedItem>;
+    type DraftItemsStream = EventStream<v1::DraftedItem>;
 
     async fn draft_items(
         &self,
         request: Request<v1::DraftItemsRequest>,
     ) -> Result<Response<Self::DraftItemsStream>, Status> {
-        let token = bearer(&request)?;
+        let token = bearer_token(&request)?;
         let (out, drafts) = mpsc::unbounded_channel();
         tokio::spawn(drafter::run(Arc::clone(&self.shared), request.into_inner(), token, out));
-        begun(drafts).await
+        respond_after_first_event(drafts).await
     }
 }
 
-/// The answer of a call: its first event, and then the rest.
-type Told<T> = Chain<Iter<option::IntoIter<Result<T, Status>>>, UnboundedReceiverStream<Result<T, Status>>>;
+/// A response stream: the first event, which was already received, followed by the remaining events.
+type EventStream<T> = Chain<Iter<option::IntoIter<Result<T, Status>>>, UnboundedReceiverStream<Result<T, Status>>>;
 
-/// Answers a call with its stream once there is something in it. A refusal is then the call's own, and a program goes on
-/// to the next tutor before anybody has seen anything.
-async fn begun<T>(mut events: mpsc::UnboundedReceiver<Result<T, Status>>) -> Result<Response<Told<T>>, Status> {
+/// Waits for the first event before returning the response stream. An early refusal thus fails the call itself, so the
+/// client can try the next tutor before it shows anything.
+async fn respond_after_first_event<T>(
+    mut events: mpsc::UnboundedReceiver<Result<T, Status>>,
+) -> Result<Response<EventStream<T>>, Status> {
     let first = events.recv().await.transpose()?;
     Ok(Response::new(tokio_stream::iter(first.map(Ok)).chain(UnboundedReceiverStream::new(events))))
 }
 
-/// Returns what the asker gives to read with: a pass, or their token.
-fn bearer<T>(request: &Request<T>) -> Result<Secret, Status> {
+/// Extracts the request's bearer token, which is either a delegation token or the user's own token.
+fn bearer_token<T>(request: &Request<T>) -> Result<Secret, Status> {
     let header = request.metadata().get("authorization").and_then(|value| value.to_str().ok());
     let token = header.and_then(|value| value.strip_prefix("Bearer ")).map(str::trim).filter(|token| !token.is_empty());
     let refused = || status(Code::Unauthenticated, "NOT_SIGNED_IN", "sign in first: the tutor reads what you may read");
@@ -244,7 +254,7 @@ mod tests {
 
     use super::*;
 
-    /// A node that counts how often it is told of a tutor.
+    /// A fake node that counts tutor registrations.
     #[derive(Clone)]
     struct Directory(watch::Sender<usize>);
 
@@ -280,18 +290,19 @@ mod tests {
         }
     }
 
+    /// A cluster that was restored from a backup may have lost the registration.
     #[tokio::test]
-    async fn a_cluster_that_may_have_forgotten_the_tutor_is_told_again() {
+    async fn tutor_registers_periodically() {
         let (listener, address) = bind("127.0.0.1:0".parse().expect("an address")).await.expect("a port");
         let directory = Directory(watch::Sender::new(0));
-        let mut told = directory.0.subscribe();
+        let mut registrations = directory.0.subscribe();
         let node = Server::builder().add_service(TutorDirectoryServiceServer::new(directory));
         tokio::spawn(node.serve_with_incoming(TcpListenerStream::new(listener)));
-        let own = Client::connect(ClientOptions::new([address])).expect("the address makes sense");
-        let place = v1::RegisterTutorRequest { address: "owl:7650".into(), ..Default::default() };
+        let tutor_client = Client::connect(ClientOptions::new([address])).expect("the address makes sense");
+        let registration = v1::RegisterTutorRequest { address: "owl:7650".into(), ..Default::default() };
         tokio::select! {
-            error = say_where(&own, &place, Duration::from_millis(1)) => panic!("{error}"),
-            times = told.wait_for(|times| *times > 1) => assert!(times.is_ok()),
+            error = keep_registered(&tutor_client, &registration, Duration::from_millis(1)) => panic!("{error}"),
+            times = registrations.wait_for(|times| *times > 1) => assert!(times.is_ok()),
         }
     }
 }

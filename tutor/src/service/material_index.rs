@@ -1,8 +1,9 @@
-//! The materials of the courses that were asked about, as text in the index.
+//! The tutor's search index of course materials, syllabuses and assignment descriptions.
 //!
-//! Nothing is put into the index beforehand: a course's materials are compared with what the cluster lists for the asker, each
-//! time, and what is new or another file is read with the asker's token. All students of a course are shown the same materials,
-//! so what one's list does not have is taken out of the index. What was begun is read to its end, though its asker may have left.
+//! Courses are indexed on demand. For each question, the index is compared with the materials that the cluster lists
+//! for the student. New and changed files are fetched with that student's token. All students of a course see the same
+//! materials, so a material missing from the listing is removed from the index. Once started, indexing runs to
+//! completion even if the student disconnects.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 use std::fs::{self, File};
@@ -16,63 +17,63 @@ use serde::{Deserialize, Serialize};
 use tokio::sync::OwnedMutexGuard;
 
 use super::asker;
-use super::meaning::{self, Meaning};
-use crate::quotation::Writing;
+use super::semantic_ranker::{self, SemanticRanker};
+use crate::quotation::TextFormat;
 use crate::sections;
 
-/// A file that no node could read is tried again after this.
-const AGAIN: Duration = Duration::from_mins(10);
+/// How long to wait before retrying a file that no node could read.
+const UNREADABLE_RETRY_DELAY: Duration = Duration::from_mins(10);
 
 /// A course is removed from the disk when nobody has asked about it for this long. The tutor isn't told of deletions.
 const KEPT: Duration = Duration::from_hours(30 * 24);
 /// The time between two searches for such courses.
 const CLEAN_EVERY: Duration = Duration::from_hours(1);
 
-/// The names of assignments in the index begin with this.
-const WORK: &str = "assignment ";
+/// The prefix of assignment ids in the index.
+const ASSIGNMENT_PREFIX: &str = "assignment ";
 
-/// The index.
+/// A full-text index of course texts, kept in sync with the cluster.
 pub(super) struct MaterialIndex {
     index: Arc<Index>,
-    meaning: Meaning,
+    ranker: SemanticRanker,
     /// A folder with an empty file for each course, modified at its latest question.
     last_asked: PathBuf,
-    held: Mutex<BTreeMap<String, Held>>,
-    /// Files, by their digests, that no node could read, and when that was.
-    unread: Mutex<HashMap<Vec<u8>, Instant>>,
-    /// The index is changed by one at a time, so that what is known of it is what it holds.
-    changing: tokio::sync::Mutex<()>,
-    /// One course is looked through by one question at a time, each of which knows when the newest list was asked for: an
-    /// older one must not take off what came since.
-    courses: Mutex<HashMap<String, Arc<tokio::sync::Mutex<Option<Instant>>>>>,
+    /// The texts that are currently in the index, by id.
+    indexed: Mutex<BTreeMap<String, IndexedText>>,
+    /// The digests of files that no node could read, with the time of the failure.
+    unreadable: Mutex<HashMap<Vec<u8>, Instant>>,
+    /// Serializes index updates, so that `indexed` always matches the index's contents.
+    update_lock: tokio::sync::Mutex<()>,
+    /// A lock per course, so that only one question syncs the course at a time. Each lock holds the request time of the
+    /// newest listing applied, so that an older listing can't remove newer materials.
+    course_locks: Mutex<HashMap<String, Arc<tokio::sync::Mutex<Option<Instant>>>>>,
 }
 
-/// The materials of a course that an asker may read, and its other texts.
+/// The materials and other course texts that one student may read.
 #[derive(Clone, Debug)]
-pub(super) struct Listed {
+pub(super) struct CourseListing {
     materials: Vec<v1::Material>,
     texts: Vec<CourseText>,
-    /// When they were asked for.
-    at: Instant,
+    /// When the listing was requested from the cluster.
+    requested_at: Instant,
 }
 
-/// A text of a course that is no material: its syllabus, or an assignment.
+/// A searchable text that is not a material: the syllabus or an assignment description.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct CourseText {
-    /// Its name in the index.
+    /// The text's id in the index.
     id: String,
     title: String,
-    /// Markdown; `None` until it opens for the asker.
+    /// The Markdown source. `None` if the assignment hasn't opened for this student yet.
     text: Option<String>,
 }
 
 impl CourseText {
-    /// Returns whether it is an assignment.
-    fn is_work(&self) -> bool {
-        self.id.starts_with(WORK)
+    fn is_assignment(&self) -> bool {
+        self.id.starts_with(ASSIGNMENT_PREFIX)
     }
 
-    /// The texts of a course, as the asker sees them.
+    /// Returns the course's syllabus and assignment descriptions, as the student sees them.
     pub fn all(course: &v1::Course, assignments: &[v1::Assignment]) -> Vec<CourseText> {
         let syllabus = CourseText {
             id: format!("syllabus {}", course.course_id),
@@ -82,137 +83,143 @@ impl CourseText {
         let assignment = |assignment: &v1::Assignment| {
             let settings = assignment.settings.clone().unwrap_or_default();
             let text = (!assignment.content_hidden).then_some(settings.description);
-            CourseText { id: format!("{WORK}{}", assignment.assignment_id), title: settings.title, text }
+            CourseText { id: format!("{ASSIGNMENT_PREFIX}{}", assignment.assignment_id), title: settings.title, text }
         };
         std::iter::once(syllabus).chain(assignments.iter().map(assignment)).collect()
     }
 }
 
-impl Listed {
-    /// The whole list, whose first page was asked for `at` that moment, and these texts.
+impl CourseListing {
+    /// Builds the full listing by fetching the pages that follow `first`. `requested_at` is when the first page was
+    /// requested.
     pub async fn read(
         client: &Client,
         course: &str,
-        at: Instant,
+        requested_at: Instant,
         first: v1::ListMaterialsResponse,
         texts: Vec<CourseText>,
-    ) -> Result<Listed, ClientError> {
+    ) -> Result<CourseListing, ClientError> {
         let (mut materials, mut page_token) = (first.materials, first.next_page_token);
         while !page_token.is_empty() {
-            let (course, page_size) = (course.into(), asker::ROWS_A_PAGE);
+            let (course, page_size) = (course.into(), asker::PAGE_SIZE);
             let request = v1::ListMaterialsRequest { course, page_size, page_token, ..Default::default() };
             let mut page = client.call(request).await?;
             materials.append(&mut page.materials);
             page_token = page.next_page_token;
         }
-        Ok(Listed { materials, texts, at })
+        Ok(CourseListing { materials, texts, requested_at })
     }
 }
 
-/// A material as it was put into the index.
+/// Identifies the version of a text that is in the index.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-struct Held {
+struct IndexedText {
     course: String,
     title: String,
-    /// Of the file, or of the text; empty without one.
+    /// The digest of the file or text. Empty if the material has no file.
     digest: Vec<u8>,
 }
 
-/// Why nothing can be looked up.
+/// An error while updating or searching the index.
 #[derive(Debug, thiserror::Error)]
 pub enum IndexingError {
-    /// The cluster.
+    /// A call to the cluster failed.
     #[error(transparent)]
     Cluster(#[from] ClientError),
-    /// The index.
+    /// The search index failed.
     #[error(transparent)]
     Index(#[from] SearchError),
-    /// The index's list of its content cannot be read.
+    /// The stored list of indexed texts can't be parsed.
     #[error("the index does not say what it holds ({0}); delete its directory and start again")]
     Damaged(#[from] serde_json::Error),
-    /// A task that reads materials, or works on the index, ended early.
+    /// A background indexing or search task panicked or was cancelled.
     #[error("the index stopped working: {0}")]
     Stopped(#[from] tokio::task::JoinError),
 }
 
-/// Passages that were found, and the materials that they are from.
+/// The passages that match a question, and the materials that were searched.
 #[derive(Debug, Default)]
-pub(super) struct Found {
-    /// Best first.
+pub(super) struct SearchResults {
+    /// The matching passages, best first.
     pub passages: Vec<Passage>,
-    /// Those of materials alone: on graded work its own text helps nobody.
-    pub of_materials: Vec<Passage>,
-    /// The materials that were looked through, by id. Other texts have no entry.
-    pub materials: HashMap<String, Shown>,
+    /// The matching passages from materials only. Used for graded work, where quoting the assignment itself wouldn't
+    /// help.
+    pub material_passages: Vec<Passage>,
+    /// The materials that were searched, by id. The syllabus and assignments have no entry.
+    pub materials: HashMap<String, MaterialInfo>,
 }
 
-/// What is known of a material beside its text.
+/// The details needed to cite and quote a material.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Shown {
-    /// Its slug.
+pub(super) struct MaterialInfo {
+    /// The material's slug.
     pub slug: String,
-    /// How it is written.
-    pub writing: Writing,
+    /// Whether the text is Markdown or plain text.
+    pub writing: TextFormat,
 }
 
 impl MaterialIndex {
-    /// The index in a directory.
-    pub fn open(directory: &Path, meaning: Meaning) -> Result<MaterialIndex, IndexingError> {
+    /// Opens or creates the index in `directory`.
+    pub fn open(directory: &Path, ranker: SemanticRanker) -> Result<MaterialIndex, IndexingError> {
         let index = Index::open(directory)?;
-        let held = match index.position()? {
+        let indexed = match index.position()? {
             Some(text) if !text.is_empty() => serde_json::from_str(&text)?,
             _ => BTreeMap::new(),
         };
         Ok(MaterialIndex {
             index: Arc::new(index),
-            meaning,
+            ranker,
             last_asked: directory.join("last-asked"),
-            held: Mutex::new(held),
-            unread: Mutex::default(),
-            changing: tokio::sync::Mutex::default(),
-            courses: Mutex::default(),
+            indexed: Mutex::new(indexed),
+            unreadable: Mutex::default(),
+            update_lock: tokio::sync::Mutex::default(),
+            course_locks: Mutex::default(),
         })
     }
 
-    /// Returns what of the texts that are `listed` fits the first of the questions that anything fits. Assignments are
-    /// looked through where the question is about work, or where nothing else has an answer.
+    /// Syncs the course with `listing`, then searches the listed texts.
+    ///
+    /// Tries each of `questions` in order until one has results. Assignments are only searched if `is_about_work` is
+    /// set or nothing else matches.
     pub async fn look_up(
         self: &Arc<Self>,
         client: &Client,
         course: &str,
-        listed: Listed,
+        listing: CourseListing,
         questions: Vec<String>,
         is_about_work: bool,
-    ) -> Result<Found, IndexingError> {
-        let deadline = (listed.at + meaning::PATIENCE).into();
-        let turn = Arc::clone(lock(&self.courses).entry(course.to_owned()).or_default());
-        let turn = turn.lock_owned().await;
+    ) -> Result<SearchResults, IndexingError> {
+        let deadline = (listing.requested_at + semantic_ranker::EMBEDDING_TIMEOUT).into();
+        let course_lock = Arc::clone(lock(&self.course_locks).entry(course.to_owned()).or_default());
+        let course_lock = course_lock.lock_owned().await;
         self.mark_asked(course);
         let ids = |is_wanted: fn(&CourseText) -> bool| -> Vec<String> {
-            let texts = listed.texts.iter().filter(|text| text.text.is_some() && is_wanted(text));
-            let materials = listed.materials.iter().map(|material| material.material_id.clone());
+            let texts = listing.texts.iter().filter(|text| text.text.is_some() && is_wanted(text));
+            let materials = listing.materials.iter().map(|material| material.material_id.clone());
             materials.chain(texts.map(|text| text.id.clone())).collect()
         };
-        let (own, but_work, all) = (ids(|_| false), ids(|text| !text.is_work()), ids(|_| true));
-        let shown = |material: &v1::Material| {
+        let (material_ids, non_assignment_ids, all_ids) =
+            (ids(|_| false), ids(|text| !text.is_assignment()), ids(|_| true));
+        let to_info = |material: &v1::Material| {
             let is_markdown = material.kind() == v1::MaterialKind::Markdown;
-            let writing = if is_markdown { Writing::Markdown } else { Writing::Plain };
-            (material.material_id.clone(), Shown { slug: material.slug.clone(), writing })
+            let writing = if is_markdown { TextFormat::Markdown } else { TextFormat::Plain };
+            (material.material_id.clone(), MaterialInfo { slug: material.slug.clone(), writing })
         };
-        let materials = listed.materials.iter().map(shown).collect();
-        // A task of its own: otherwise the next asker would have the course read again from its beginning.
-        tokio::spawn(Arc::clone(self).read(client.clone(), course.to_owned(), listed, turn)).await??;
-        let among = |ids| self.search(course, ids, questions.clone(), deadline);
-        let mut passages = if is_about_work { Vec::new() } else { among(but_work).await? };
+        let materials = listing.materials.iter().map(to_info).collect();
+        // Sync in a separate task that survives a disconnect. Otherwise the next question would have to fetch the whole
+        // course again.
+        tokio::spawn(Arc::clone(self).sync_if_newer(client.clone(), course.to_owned(), listing, course_lock)).await??;
+        let search_in = |ids| self.search(course, ids, questions.clone(), deadline);
+        let mut passages = if is_about_work { Vec::new() } else { search_in(non_assignment_ids).await? };
         if passages.is_empty() {
-            passages = among(all).await?;
+            passages = search_in(all_ids).await?;
         }
-        let is_own = passages.iter().all(|passage| own.contains(&passage.material));
-        let of_materials = if is_own { passages.clone() } else { among(own).await? };
-        Ok(Found { passages, of_materials, materials })
+        let has_only_materials = passages.iter().all(|passage| material_ids.contains(&passage.material));
+        let material_passages = if has_only_materials { passages.clone() } else { search_in(material_ids).await? };
+        Ok(SearchResults { passages, material_passages, materials })
     }
 
-    /// Returns the passages of these texts for the first question that finds any.
+    /// Searches the texts with the given ids. Returns the passages for the first question that has results.
     async fn search(
         &self,
         course: &str,
@@ -222,8 +229,8 @@ impl MaterialIndex {
     ) -> Result<Vec<Passage>, IndexingError> {
         let (index, name) = (Arc::clone(&self.index), course.to_owned());
         let search = move || -> Result<_, SearchError> {
-            // From the moment of the list on: dates were judged by the cluster.
-            let asker = Asker { course: &name, now_ms: 0, among: Some(&ids) };
+            // The current time doesn't matter here: the cluster already checked the dates when it produced the listing.
+            let asker = Asker { course: &name, now_ms: 0, allowed_materials: Some(&ids) };
             for question in questions {
                 let candidates = index.candidates(&asker, &question)?;
                 if !candidates.passages().is_empty() {
@@ -233,12 +240,12 @@ impl MaterialIndex {
             Ok(None)
         };
         let Some(candidates) = tokio::task::spawn_blocking(search).await?? else { return Ok(Vec::new()) };
-        Ok(self.meaning.order(course, &candidates, deadline).await)
+        Ok(self.ranker.rank(course, &candidates, deadline).await)
     }
 
-    /// Makes the embeddings of passages, if there is a model for it. Never returns.
-    pub async fn keep_embedded(&self) {
-        self.meaning.keep_up(&self.index).await;
+    /// Keeps the passages' embeddings up to date, if an embedding model is available. Never returns.
+    pub async fn run_embedding_loop(&self) {
+        self.ranker.run(&self.index).await;
     }
 
     /// Removes unused courses and deleted texts from the disk, every hour. Never returns.
@@ -253,9 +260,9 @@ impl MaterialIndex {
 
     /// Removes the courses that nobody has asked about for the time `kept`, and purges the index's files.
     async fn clean(&self, kept: Duration) -> Result<(), IndexingError> {
-        let courses: BTreeSet<String> = lock(&self.held).values().map(|held| held.course.clone()).collect();
+        let courses: BTreeSet<String> = lock(&self.indexed).values().map(|held| held.course.clone()).collect();
         for course in courses {
-            let turn = Arc::clone(lock(&self.courses).entry(course.clone()).or_default());
+            let turn = Arc::clone(lock(&self.course_locks).entry(course.clone()).or_default());
             let mut turn = turn.lock().await;
             let Ok(asked) = fs::metadata(self.marker(&course)).and_then(|file| file.modified()) else {
                 // An earlier release has indexed it.
@@ -263,9 +270,9 @@ impl MaterialIndex {
                 continue;
             };
             if asked.elapsed().is_ok_and(|unused| unused >= kept) {
-                let held = lock(&self.held).clone().into_iter().filter(|(_, held)| held.course == course);
-                self.put(held.map(|(id, _)| Change::Remove(id)).collect(), BTreeMap::new()).await?;
-                self.meaning.forget(&course);
+                let held = lock(&self.indexed).clone().into_iter().filter(|(_, held)| held.course == course);
+                self.apply_changes(held.map(|(id, _)| Change::Remove(id)).collect(), BTreeMap::new()).await?;
+                self.ranker.forget(&course);
                 *turn = None;
             }
         }
@@ -283,112 +290,121 @@ impl MaterialIndex {
         }
     }
 
-    /// Has a course in the index as it is `listed`, in its `turn`.
-    async fn read(
+    /// Syncs the course with `listing`, unless a listing at least as recent was already applied.
+    async fn sync_if_newer(
         self: Arc<Self>,
         client: Client,
         course: String,
-        listed: Listed,
-        mut turn: OwnedMutexGuard<Option<Instant>>,
+        listing: CourseListing,
+        mut last_synced: OwnedMutexGuard<Option<Instant>>,
     ) -> Result<(), IndexingError> {
-        if turn.is_none_or(|newest| newest < listed.at) {
-            self.keep_up(&client, &course, &listed).await?;
-            *turn = Some(listed.at);
+        if last_synced.is_none_or(|newest| newest < listing.requested_at) {
+            self.sync_course(&client, &course, &listing).await?;
+            *last_synced = Some(listing.requested_at);
         }
         Ok(())
     }
 
-    /// Reads what is new, and takes off what is gone.
-    async fn keep_up(&self, client: &Client, course: &str, listed: &Listed) -> Result<(), IndexingError> {
-        let mut held: BTreeMap<String, Held> = lock(&self.held)
+    /// Indexes new and changed texts, and removes texts that are no longer listed.
+    async fn sync_course(&self, client: &Client, course: &str, listing: &CourseListing) -> Result<(), IndexingError> {
+        let mut indexed: BTreeMap<String, IndexedText> = lock(&self.indexed)
             .iter()
-            .filter(|(_, one)| one.course == course)
-            .map(|(id, one)| (id.clone(), one.clone()))
+            .filter(|(_, entry)| entry.course == course)
+            .map(|(id, entry)| (id.clone(), entry.clone()))
             .collect();
         let mut changes = Vec::new();
-        // Other files have no text: what stood in the one before is gone, too.
+        // Materials of kind `Other` have no text. Treat them as unlisted, so that the text of a file they replaced is
+        // removed.
         let materials: Vec<_> =
-            listed.materials.iter().filter(|material| material.kind() != v1::MaterialKind::Other).collect();
-        let texts = listed.texts.iter().map(|text| text.id.as_str());
+            listing.materials.iter().filter(|material| material.kind() != v1::MaterialKind::Other).collect();
+        let texts = listing.texts.iter().map(|text| text.id.as_str());
         let known: HashSet<&str> =
             materials.iter().map(|material| material.material_id.as_str()).chain(texts).collect();
-        let gone: Vec<String> = held.keys().filter(|id| !known.contains(id.as_str())).cloned().collect();
+        let gone: Vec<String> = indexed.keys().filter(|id| !known.contains(id.as_str())).cloned().collect();
         for id in gone {
-            held.remove(&id);
+            indexed.remove(&id);
             changes.push(Change::Remove(id));
         }
-        for CourseText { id, title, text } in &listed.texts {
-            // What has not opened for this asker may be there for others.
+        for CourseText { id, title, text } in &listing.texts {
+            // The assignment hasn't opened for this student. Leave it in the index, since it may be open for others.
             let Some(text) = text else { continue };
             let digest = blake3::hash(text.as_bytes()).as_bytes().to_vec();
-            let now = Held { course: course.into(), title: title.clone(), digest };
-            if held.get(id) != Some(&now) {
-                // It has no pages.
+            let current = IndexedText { course: course.into(), title: title.clone(), digest };
+            if indexed.get(id) != Some(&current) {
+                // These texts have no page numbers.
                 let page = Page { number: 0, text: text.clone() };
-                let mut sections = sections::of_markdown(title, &[page]);
-                // `1. Collatz` is found by `homework 2`, too.
+                let mut sections = sections::split_markdown(title, &[page]);
+                // Prefix each section with the text's title, so that a search for `homework 2` also finds its section
+                // `1. Collatz`.
                 for section in sections.iter_mut().filter(|section| section.title != *title) {
                     section.title = format!("{title}: {}", section.title);
                 }
-                changes.push(Change::Put(material(course, id, title, sections)));
-                held.insert(id.clone(), now);
+                changes.push(Change::Put(new_search_material(course, id, title, sections)));
+                indexed.insert(id.clone(), current);
             }
         }
-        lock(&self.unread).retain(|_, tried| tried.elapsed() < AGAIN);
+        lock(&self.unreadable).retain(|_, tried| tried.elapsed() < UNREADABLE_RETRY_DELAY);
         for material in materials {
             let digest = material.file.as_ref().map(|file| file.digest.clone()).unwrap_or_default();
-            let now = Held { course: course.into(), title: material.title.clone(), digest };
-            let is_known =
-                held.get(&material.material_id) == Some(&now) || lock(&self.unread).contains_key(&now.digest);
+            let current = IndexedText { course: course.into(), title: material.title.clone(), digest };
+            let is_known = indexed.get(&material.material_id) == Some(&current)
+                || lock(&self.unreadable).contains_key(&current.digest);
             if is_known {
                 continue;
             }
-            let read = asker::pages(client, course, &material.material_id).await.inspect_err(|error| {
+            let read = asker::fetch_pages(client, course, &material.material_id).await.inspect_err(|error| {
                 tracing::warn!(course, material = material.slug, "its text cannot be read: {error}");
             });
-            if let Some(pages) = for_good(read)? {
-                changes.push(Change::Put(text(course, material, &pages)));
-                held.insert(material.material_id.clone(), now);
+            if let Some(pages) = classify_read(read)? {
+                changes.push(Change::Put(to_search_material(course, material, &pages)));
+                indexed.insert(material.material_id.clone(), current);
                 continue;
             }
-            lock(&self.unread).insert(now.digest, Instant::now());
-            if held.remove(&material.material_id).is_some() {
-                // Its earlier text is not in the file that a citation would open.
+            lock(&self.unreadable).insert(current.digest, Instant::now());
+            if indexed.remove(&material.material_id).is_some() {
+                // Remove the old text, because a citation of it would open the new file.
                 changes.push(Change::Remove(material.material_id.clone()));
             }
         }
         if !changes.is_empty() {
-            self.put(changes, held).await?;
-            self.meaning.changed(course);
+            self.apply_changes(changes, indexed).await?;
+            self.ranker.mark_changed(course);
         }
         Ok(())
     }
 
-    async fn put(&self, changes: Vec<Change>, held: BTreeMap<String, Held>) -> Result<(), IndexingError> {
-        let _changing = self.changing.lock().await;
-        let mut all = lock(&self.held).clone();
-        // Other courses may have changed meanwhile: what is in the index is each course's own business.
-        let course_of = |changed: &Change| match changed {
+    /// Applies `changes` to the index, and stores the updated list of indexed texts with them.
+    async fn apply_changes(
+        &self,
+        changes: Vec<Change>,
+        indexed: BTreeMap<String, IndexedText>,
+    ) -> Result<(), IndexingError> {
+        let _guard = self.update_lock.lock().await;
+        let mut all = lock(&self.indexed).clone();
+        // Other courses may have been synced in the meantime, so update only the changed entries.
+        let id_of = |changed: &Change| match changed {
             Change::Put(material) => material.id.clone(),
             Change::Remove(id) => id.clone(),
         };
-        for id in changes.iter().map(course_of) {
-            match held.get(&id) {
-                Some(one) => all.insert(id, one.clone()),
+        for id in changes.iter().map(id_of) {
+            match indexed.get(&id) {
+                Some(entry) => all.insert(id, entry.clone()),
                 None => all.remove(&id),
             };
         }
         let position = serde_json::to_string(&all)?;
         let index = Arc::clone(&self.index);
         tokio::task::spawn_blocking(move || index.apply(&changes, &position)).await??;
-        *lock(&self.held) = all;
+        *lock(&self.indexed) = all;
         Ok(())
     }
 }
 
-/// Returns what a file says for as long as it is this one: nothing, where it is no text. `None` where it may be read
-/// next time.
-fn for_good(read: Result<Vec<v1::Page>, ClientError>) -> Result<Option<Vec<v1::Page>>, ClientError> {
+/// Decides whether the result of reading a file is final.
+///
+/// Returns the pages to index, which are empty if the file is permanently unreadable. Returns `None` if the read should
+/// be retried later.
+fn classify_read(read: Result<Vec<v1::Page>, ClientError>) -> Result<Option<Vec<v1::Page>>, ClientError> {
     match read {
         Ok(pages) => Ok(Some(pages)),
         Err(error) if error.is_refused_for("UNREADABLE_FILE") => Ok(Some(Vec::new())),
@@ -397,19 +413,19 @@ fn for_good(read: Result<Vec<v1::Page>, ClientError>) -> Result<Option<Vec<v1::P
     }
 }
 
-/// A material's text in sections, as it is looked through.
-pub(super) fn text(course: &str, listed: &v1::Material, pages: &[v1::Page]) -> Material {
+/// Converts a material and its pages to the index's format, split into sections.
+pub(super) fn to_search_material(course: &str, source: &v1::Material, pages: &[v1::Page]) -> Material {
     let pages: Vec<Page> = pages.iter().map(|page| Page { number: page.number, text: page.text.clone() }).collect();
-    let sections = if listed.kind() == v1::MaterialKind::Markdown {
-        sections::of_markdown(&listed.title, &pages)
+    let sections = if source.kind() == v1::MaterialKind::Markdown {
+        sections::split_markdown(&source.title, &pages)
     } else {
-        sections::of_plain(&listed.title, &pages)
+        sections::split_plain(&source.title, &pages)
     };
-    material(course, &listed.material_id, &listed.title, sections)
+    new_search_material(course, &source.material_id, &source.title, sections)
 }
 
-fn material(course: &str, id: &str, title: &str, sections: Vec<Section>) -> Material {
-    // The asker's right to read it is checked for each question.
+fn new_search_material(course: &str, id: &str, title: &str, sections: Vec<Section>) -> Material {
+    // Every student is in the audience, because access is checked separately for each question.
     let audience = Audience::Students { from_ms: 0 };
     Material { course: course.into(), id: id.into(), title: title.into(), audience, sections }
 }
@@ -427,19 +443,19 @@ mod tests {
 
     /// Opens an index without an embedding model.
     fn open(folder: &Path) -> MaterialIndex {
-        let unused = crate::client::Client::new("http://127.0.0.1:1", AGAIN).expect("an address");
-        MaterialIndex::open(folder, Meaning::new(unused, String::new(), folder.into())).expect("an index")
+        let unused = crate::client::Client::new("http://127.0.0.1:1", UNREADABLE_RETRY_DELAY).expect("an address");
+        MaterialIndex::open(folder, SemanticRanker::new(unused, String::new(), folder.into())).expect("an index")
     }
 
     fn page(number: u32, text: &str) -> v1::Page {
         v1::Page { number, text: text.into(), scanned: false }
     }
 
-    /// Returns what a node lists now.
-    async fn listed(client: &Client) -> Listed {
-        let at = Instant::now();
+    /// Fetches the current listing from the node.
+    async fn fetch_listing(client: &Client) -> CourseListing {
+        let requested_at = Instant::now();
         let first = client.call(v1::ListMaterialsRequest::default()).await.expect("a list");
-        Listed::read(client, "cs101", at, first, Vec::new()).await.expect("all of it")
+        CourseListing::read(client, "cs101", requested_at, first, Vec::new()).await.expect("all of it")
     }
 
     #[tokio::test]
@@ -452,10 +468,10 @@ mod tests {
         };
         let index = open(folder.path());
         for (course, text) in [("cs101", TEXT), ("hist1", "Rome")] {
-            let sections = sections::of_plain("Notes", &[Page { number: 1, text: text.into() }]);
-            let held = Held { course: course.into(), title: "Notes".into(), digest: Vec::new() };
-            let changes = vec![Change::Put(material(course, course, "Notes", sections))];
-            index.put(changes, [(course.to_owned(), held)].into()).await.expect("indexed");
+            let sections = sections::split_plain("Notes", &[Page { number: 1, text: text.into() }]);
+            let held = IndexedText { course: course.into(), title: "Notes".into(), digest: Vec::new() };
+            let changes = vec![Change::Put(new_search_material(course, course, "Notes", sections))];
+            index.apply_changes(changes, [(course.to_owned(), held)].into()).await.expect("indexed");
         }
         index.clean(KEPT).await.expect("cleaned");
         assert!(is_on_disk());
@@ -464,115 +480,125 @@ mod tests {
         index.clean(KEPT).await.expect("cleaned");
         assert!(!is_on_disk());
         drop(index);
-        assert_eq!(lock(&open(folder.path()).held).keys().collect::<Vec<_>>(), ["hist1"]);
+        assert_eq!(lock(&open(folder.path()).indexed).keys().collect::<Vec<_>>(), ["hist1"]);
     }
 
     #[test]
-    fn only_a_file_that_can_never_be_read_is_not_tried_again() {
-        let refused = |code, reason| for_good(Err(ClientError::refused(code, reason, "no")));
+    fn only_unreadable_files_are_not_retried() {
+        let refused = |code, reason| classify_read(Err(ClientError::refused(code, reason, "no")));
         assert!(matches!(refused(Code::FailedPrecondition, "UNREADABLE_FILE"), Ok(Some(_))));
         for (code, reason) in [(Code::Internal, "INTERNAL"), (Code::NotFound, "NOT_FOUND")] {
             assert!(matches!(refused(code, reason), Ok(None)), "{reason}");
         }
-        assert!(for_good(Err(ClientError::not_done("NO_LEADER", "away"))).is_err(), "nobody can be answered now");
+        assert!(
+            classify_read(Err(ClientError::unavailable("NO_LEADER", "away"))).is_err(),
+            "nobody can be answered now"
+        );
     }
 
     #[tokio::test]
-    async fn a_course_is_read_once_though_the_user_who_had_it_read_has_left() {
+    async fn indexing_continues_after_student_disconnects() {
         let folder = tempfile::tempdir().expect("a folder");
         let material_index = Arc::new(open(folder.path()));
         let (node, client) = Node::start("A loop repeats its body.").await;
-        let listed = listed(&client).await;
+        let listing = fetch_listing(&client).await;
         tokio::select! {
-            found = material_index.look_up(&client, "cs101", listed.clone(), vec!["loop".into()], false) => panic!("{found:?}"),
-            () = node.is_asked() => {}
+            found = material_index.look_up(&client, "cs101", listing.clone(), vec!["loop".into()], false) => panic!("{found:?}"),
+            () = node.wait_for_read() => {}
         }
-        node.answer();
+        node.allow_reads();
         let found =
-            material_index.look_up(&client, "cs101", listed, vec!["loop".into()], false).await.expect("it is read");
-        assert_eq!((found.passages.len(), node.times_asked()), (1, 1));
+            material_index.look_up(&client, "cs101", listing, vec!["loop".into()], false).await.expect("it is read");
+        assert_eq!((found.passages.len(), node.read_count()), (1, 1));
     }
 
     #[tokio::test]
-    async fn a_question_that_finds_nothing_is_followed_by_the_next_one() {
+    async fn search_falls_back_to_next_question() {
         let folder = tempfile::tempdir().expect("a folder");
         let material_index = Arc::new(open(folder.path()));
         let (node, client) = Node::start("A loop repeats its body.").await;
-        node.answer();
+        node.allow_reads();
         let questions = ["How do I begin?", "How do I begin?\nWrite a loop."].map(String::from);
-        let found = material_index.look_up(&client, "cs101", listed(&client).await, questions.into(), false).await;
+        let found =
+            material_index.look_up(&client, "cs101", fetch_listing(&client).await, questions.into(), false).await;
         assert_eq!(found.expect("it is read").passages.len(), 1);
     }
 
     #[tokio::test]
-    async fn an_older_list_takes_nothing_off_that_came_since() {
+    async fn stale_listing_does_not_remove_materials() {
         let folder = tempfile::tempdir().expect("a folder");
         let material_index = Arc::new(open(folder.path()));
         let (node, client) = Node::start("A loop repeats its body.").await;
-        node.answer();
-        let before = Listed { materials: Vec::new(), texts: Vec::new(), at: Instant::now() };
-        let listed = listed(&client).await;
-        for (listed, passages) in [(listed.clone(), 1), (before, 0), (listed, 1)] {
-            let found =
-                material_index.look_up(&client, "cs101", listed, vec!["loop".into()], false).await.expect("it is read");
+        node.allow_reads();
+        let before = CourseListing { materials: Vec::new(), texts: Vec::new(), requested_at: Instant::now() };
+        let listing = fetch_listing(&client).await;
+        for (listing, passages) in [(listing.clone(), 1), (before, 0), (listing, 1)] {
+            let found = material_index
+                .look_up(&client, "cs101", listing, vec!["loop".into()], false)
+                .await
+                .expect("it is read");
             assert_eq!(found.passages.len(), passages);
         }
-        assert_eq!(node.times_asked(), 1);
+        assert_eq!(node.read_count(), 1);
     }
 
     #[tokio::test]
-    async fn what_a_file_said_is_gone_with_it_though_the_next_one_has_no_text() {
+    async fn non_text_replacement_removes_old_text() {
         let folder = tempfile::tempdir().expect("a folder");
         let material_index = Arc::new(open(folder.path()));
         let (node, client) = Node::start("A loop repeats its body.").await;
-        node.answer();
-        let text = listed(&client).await;
-        let mut slides = Listed { at: Instant::now(), ..text.clone() };
+        node.allow_reads();
+        let text = fetch_listing(&client).await;
+        let mut slides = CourseListing { requested_at: Instant::now(), ..text.clone() };
         slides.materials[0].set_kind(v1::MaterialKind::Other);
-        for (listed, passages) in [(text, 1), (slides, 0)] {
-            let found =
-                material_index.look_up(&client, "cs101", listed, vec!["loop".into()], false).await.expect("it is read");
+        for (listing, passages) in [(text, 1), (slides, 0)] {
+            let found = material_index
+                .look_up(&client, "cs101", listing, vec!["loop".into()], false)
+                .await
+                .expect("it is read");
             assert_eq!(found.passages.len(), passages);
         }
     }
 
     #[tokio::test]
-    async fn the_text_of_an_assignment_is_found_by_those_for_whom_it_has_opened() {
+    async fn unopened_assignment_is_not_searchable() {
         let folder = tempfile::tempdir().expect("a folder");
         let material_index = Arc::new(open(folder.path()));
         let (node, client) = Node::start("A loop repeats its body.").await;
-        node.answer();
+        node.allow_reads();
         let course = v1::Course { syllabus: "You pass with 50 points.".into(), ..Default::default() };
         let settings = v1::AssignmentSettings { description: "Count the coins.".into(), ..Default::default() };
         let open = v1::Assignment { settings: Some(settings), ..Default::default() };
         let hidden = v1::Assignment { content_hidden: true, ..Default::default() };
         for (assignment, coins) in [(&open, 1), (&hidden, 0), (&open, 1)] {
             let texts = CourseText::all(&course, std::slice::from_ref(assignment));
-            let listed = Listed { texts, ..listed(&client).await };
+            let listing = CourseListing { texts, ..fetch_listing(&client).await };
             for (question, passages) in [("coins", coins), ("points to pass", 1)] {
                 let found =
-                    material_index.look_up(&client, "cs101", listed.clone(), vec![question.into()], false).await;
+                    material_index.look_up(&client, "cs101", listing.clone(), vec![question.into()], false).await;
                 assert_eq!(found.expect("it is read").passages.len(), passages, "{question}");
             }
         }
     }
 
     #[test]
-    fn what_is_on_the_shelf_is_known_after_a_restart() {
+    fn indexed_list_survives_restart() {
         let folder = tempfile::tempdir().expect("a folder");
-        let held = Held { course: "cs101".into(), title: "Notes".into(), digest: vec![0xab] };
+        let indexed = IndexedText { course: "cs101".into(), title: "Notes".into(), digest: vec![0xab] };
         let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime");
         let material = v1::Material { material_id: "m".into(), title: "Notes".into(), ..Default::default() };
         {
             let material_index = open(folder.path());
-            let put = Change::Put(text("cs101", &material, &[page(1, "A loop repeats.")]));
-            let known = BTreeMap::from([("m".to_owned(), held.clone())]);
-            runtime.block_on(material_index.put(vec![put], known)).expect("put");
+            let put = Change::Put(to_search_material("cs101", &material, &[page(1, "A loop repeats.")]));
+            let known = BTreeMap::from([("m".to_owned(), indexed.clone())]);
+            runtime.block_on(material_index.apply_changes(vec![put], known)).expect("put");
         }
         let material_index = open(folder.path());
-        assert_eq!(lock(&material_index.held).get("m"), Some(&held));
-        runtime.block_on(material_index.put(vec![Change::Remove("m".into())], BTreeMap::new())).expect("taken off");
-        assert!(lock(&material_index.held).is_empty());
+        assert_eq!(lock(&material_index.indexed).get("m"), Some(&indexed));
+        runtime
+            .block_on(material_index.apply_changes(vec![Change::Remove("m".into())], BTreeMap::new()))
+            .expect("taken off");
+        assert!(lock(&material_index.indexed).is_empty());
         assert_eq!(material_index.index.chunks(), 0);
     }
 }

@@ -1,20 +1,20 @@
-//! The metrics of the tutor, served at `metrics_listen`. Most are counted where they happen; the outcomes of questions
-//! are counted here.
+//! The tutor's Prometheus metrics, served at `metrics_listen`. This module counts the outcomes of questions. Most other
+//! metrics are recorded where the event happens.
 
 use lectern_client::v1::TutorEnd;
-use lectern_metrics::{BuildError, Exporter, Metric, announce};
+use lectern_metrics::{BuildError, Exporter, Metric, register};
 use tokio::net::TcpListener;
 use tonic::Status;
 use tonic_types::StatusExt as _;
 
 use super::tls_listener::{self, Certificate};
 
-/// Buckets for times in seconds, from a model that knows the prompt to one that has to be loaded.
-const SECONDS: &[f64] = &[0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 20.0, 30.0, 60.0, 120.0, 180.0];
-/// Connections of collectors at once.
-const COLLECTORS: usize = 8;
+/// Histogram buckets in seconds. They range from a cached prompt to a model that must be loaded first.
+const SECONDS_BUCKETS: &[f64] = &[0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0, 20.0, 30.0, 60.0, 120.0, 180.0];
+/// The maximum number of concurrent connections from metrics collectors.
+const MAX_COLLECTORS: usize = 8;
 
-/// Everything that a tutor measures, beside what [`lectern_metrics::OF_PROCESS`] says of its process.
+/// All tutor metrics, apart from the process metrics in [`lectern_metrics::OF_PROCESS`].
 pub const METRICS: &[Metric] = &[
     Metric::gauge("lectern_build_info", "1, with the version of this program").labelled(),
     Metric::counter("lectern_tutor_answers_total", "Questions that were answered or left, by how they ended")
@@ -34,19 +34,21 @@ pub const METRICS: &[Metric] = &[
     ),
 ];
 
-/// Reasons that the tutor itself gives; the cluster gives others.
+/// The refusal reasons that come from the tutor itself. Other reasons are passed on from the cluster.
 const REFUSALS: [&str; 5] = ["BUSY", "ASKED_A_LOT", "ALREADY_ASKING", "TUTOR_OFF", "INTERNAL"];
-/// The ends of requests to the model.
+/// The label values for how a model request ended.
 const MODEL_ENDS: [&str; 7] = ["stop", "length", "cancelled", "refused", "upstream_error", "truncated", "idle"];
 
-/// Serves them at `/metrics` of the listener: in clear text, or in TLS for those who show a certificate of the cluster. Must be called
-/// within the runtime, once a process.
+/// Serves the metrics at `/metrics`. If `certificate` is given, uses TLS and requires a client certificate issued by
+/// the cluster.
+///
+/// Must be called inside the Tokio runtime, and only once per process.
 pub(super) fn serve(listener: TcpListener, certificate: Option<Certificate>) -> Result<(), BuildError> {
-    let exporter = Exporter::install(&[("_seconds", SECONDS)])?;
-    announce(METRICS);
+    let exporter = Exporter::install(&[("_seconds", SECONDS_BUCKETS)])?;
+    register(METRICS);
     metrics::gauge!("lectern_build_info", "version" => env!("CARGO_PKG_VERSION")).set(1.0);
     for end in (1..).map_while(|end| TutorEnd::try_from(end).ok()).map(Some).chain([None]) {
-        metrics::counter!("lectern_tutor_answers_total", "end" => name_of(end)).increment(0);
+        metrics::counter!("lectern_tutor_answers_total", "end" => end_label(end)).increment(0);
     }
     for reason in REFUSALS {
         metrics::counter!("lectern_tutor_refusals_total", "reason" => reason).increment(0);
@@ -57,18 +59,18 @@ pub(super) fn serve(listener: TcpListener, certificate: Option<Certificate>) -> 
     for end in MODEL_ENDS {
         metrics::counter!("lectern_tutor_model_requests_total", "end" => end).increment(0);
     }
-    exporter.serve(tls_listener::incoming(listener, certificate, COLLECTORS));
+    exporter.serve(tls_listener::incoming(listener, certificate, MAX_COLLECTORS));
     Ok(())
 }
 
-/// Returns how a question ended; it ended in nothing where its asker left.
-fn name_of(end: Option<TutorEnd>) -> String {
+/// Returns the label value for how an answer ended. `None` means that the student disconnected.
+fn end_label(end: Option<TutorEnd>) -> String {
     end.map_or("LEFT", |end| end.as_str_name().trim_start_matches("TUTOR_END_")).to_ascii_lowercase()
 }
 
-/// A question came to this end; to none where its asker left.
+/// Counts a question by how its answer ended. `None` means that the student disconnected.
 pub(super) fn count_answer(end: Option<TutorEnd>) {
-    metrics::counter!("lectern_tutor_answers_total", "end" => name_of(end)).increment(1);
+    metrics::counter!("lectern_tutor_answers_total", "end" => end_label(end)).increment(1);
 }
 
 /// Counts a search that found passages.
@@ -77,13 +79,13 @@ pub(super) fn count_search(is_by_meaning: bool) {
     metrics::counter!("lectern_tutor_searches_total", "by" => by).increment(1);
 }
 
-/// A call was refused.
+/// Counts a refused call, labelled with its reason.
 pub(super) fn count_refusal(refused: &Status) {
     let reason = refused.get_details_error_info().map(|info| info.reason).unwrap_or_default();
     metrics::counter!("lectern_tutor_refusals_total", "reason" => reason).increment(1);
 }
 
-/// The model lost the beginning of a prompt.
+/// Counts a prompt whose beginning was cut off by the model.
 pub(super) fn count_cut_prompt() {
     metrics::counter!("lectern_tutor_cut_prompts_total").increment(1);
 }
@@ -94,24 +96,25 @@ mod tests {
 
     use super::*;
 
-    /// The metrics of tutors that a text names.
-    fn named(text: &str) -> BTreeSet<&str> {
+    /// Returns the tutor metric names that appear in `text`.
+    fn metric_names_in(text: &str) -> BTreeSet<&str> {
         let words = text.split(|letter: char| !letter.is_ascii_alphanumeric() && letter != '_');
         words.filter(|word| word.starts_with("lectern_tutor_")).map(|word| word.trim_end_matches("_bucket")).collect()
     }
 
+    /// The alert rules and the dashboard may only use existing metrics, and the manual must list every metric.
     #[test]
-    fn alert_rules_and_dashboard_name_metrics_that_exist_and_the_manual_has_all() {
-        let known: BTreeSet<&str> = METRICS.iter().flat_map(|metric| named(metric.name)).collect();
+    fn metric_names_match_alerts_and_docs() {
+        let known: BTreeSet<&str> = METRICS.iter().flat_map(|metric| metric_names_in(metric.name)).collect();
         for text in [
             include_str!("../../../data/ops/examples/lectern-alerts.yml"),
             include_str!("../../../data/ops/examples/lectern-dashboard.json"),
         ] {
-            assert!(named(text).is_subset(&known), "{:?}", named(text));
+            assert!(metric_names_in(text).is_subset(&known), "{:?}", metric_names_in(text));
         }
         let pages = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs")).expect("the manual is there");
         let pages = pages.map(|page| page.expect("a page").path()).filter(|page| page.is_file());
         let manual: String = pages.map(|page| std::fs::read_to_string(page).expect("text")).collect();
-        assert_eq!(named(&manual), known);
+        assert_eq!(metric_names_in(&manual), known);
     }
 }

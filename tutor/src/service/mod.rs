@@ -1,4 +1,4 @@
-//! The service: a tutor of one cluster, asked over gRPC.
+//! The tutor's gRPC service, which answers questions for one cluster.
 //!
 //! ```text
 //! program ── Ask(course, thread), a pass of the asker's ──► listen ─► question ─► asker: thread, assignment, materials
@@ -13,11 +13,11 @@
 //! ```
 //!
 //! Invariants
-//! - Everything is read with the asker's delegation token: nobody's answer holds what they may not read, and the tutor's own
-//!   account can read nothing. That account writes answers down, and hears digests of what they must not say.
-//! - The client is not believed: which question is asked is read from the cluster.
-//! - What is searched is what the cluster lists for the asker at that moment, whatever the index holds.
-//! - An answer is in the thread before its asker is told that it is done.
+//! - All course data is read with the asker's delegation token, so an answer only contains text that the asker may
+//!   read. The tutor's own account can only save answers and fetch digests of the answers to guard.
+//! - The client isn't trusted: the question is read from the cluster.
+//! - Search only covers the materials that the cluster currently lists for the asker, even if the index holds more.
+//! - An answer is saved in the thread before the asker is told that it is done.
 
 mod asker;
 mod compose;
@@ -29,11 +29,11 @@ mod explanation_style;
 mod guarded;
 mod listen;
 mod material_index;
-mod meaning;
 mod metrics;
 mod published;
 mod question;
 mod refusal;
+mod semantic_ranker;
 #[cfg(test)]
 mod test_node;
 mod tls_listener;

@@ -1,44 +1,47 @@
-//! Questions that the staff have answered before: their published answer is shown, word for word, and no model is asked.
+//! Reuses answers that the staff have published. If a question matches one, the answer is shown verbatim and the model
+//! isn't called.
 
 use lectern_client::v1;
-use lectern_search::sameness;
+use lectern_search::question_similarity;
 
-use super::asker::Asked;
+use super::asker::QuestionContext;
 
-/// A longer message tells more than a published question of one line does.
-const MOST_BYTES: usize = 1_000;
+/// Longer messages aren't matched, because they say more than a one-line published question can.
+const MAX_QUESTION_BYTES: usize = 1_000;
 
-/// Returns the text and the record of the published answer to the same question, if there is one.
-pub(super) fn answer(asked: &Asked) -> Option<(String, v1::TutorAnswer)> {
-    let v1::PublishedAnswer { number, question, answer, assignment_slug } = best(asked)?;
-    let place = format!("{}/{number}", asked.course);
+/// Returns the reply body and metadata if the staff have published an answer to this question.
+pub(super) fn answer(asked: &QuestionContext) -> Option<(String, v1::TutorAnswer)> {
+    let v1::PublishedAnswer { number, question, answer, assignment_slug } = best_match(asked)?;
+    let thread = format!("{}/{number}", asked.course);
     let about = if assignment_slug.is_empty() { String::new() } else { format!(" about {assignment_slug}") };
     let body = format!(
-        "**The staff have answered this question{about} in {place}:** {question}\n\n{}\n\n\
+        "**The staff have answered this question{about} in {thread}:** {question}\n\n{}\n\n\
          *This is the staff's answer. If you meant something else, ask again in this thread.*",
         answer.trim()
     );
-    let citation = v1::Citation { material_title: format!("Thread {place}"), verified: true, ..Default::default() };
+    let citation = v1::Citation { material_title: format!("Thread {thread}"), verified: true, ..Default::default() };
     let (citations, end) = (vec![citation], v1::TutorEnd::Quoted.into());
     Some((body, v1::TutorAnswer { citations, end, published_thread: *number, ..Default::default() }))
 }
 
-/// Returns the closest published question, and the latest of equally close ones. Only the first message of a thread is compared: a
-/// later one leans on those before it, and may say that the staff's answer did not help.
-fn best(asked: &Asked) -> Option<&v1::PublishedAnswer> {
+/// Returns the published answer whose question is most similar, preferring the latest on a tie.
+///
+/// Only a thread's first message is matched. Later messages depend on earlier ones, and may say that the staff's answer
+/// didn't help.
+fn best_match(asked: &QuestionContext) -> Option<&v1::PublishedAnswer> {
     if !asked.history.is_empty() {
         return None;
     }
     let about = asked.assignment.as_ref().map(|assignment| assignment.slug.as_str());
-    let fits = |published: &&v1::PublishedAnswer| {
+    let matches_assignment = |published: &&v1::PublishedAnswer| {
         published.assignment_slug.is_empty() || about.is_none_or(|slug| slug == published.assignment_slug)
     };
     // The first line is the title, and often the whole question.
     let mut texts = vec![asked.text.lines().next().unwrap_or_default(), asked.text.as_str()];
     texts.dedup();
-    texts.retain(|text| text.len() <= MOST_BYTES);
-    let scored = asked.published.iter().filter(fits).filter_map(|published| {
-        let score = texts.iter().filter_map(|text| sameness(text, &published.question)).reduce(f32::max)?;
+    texts.retain(|text| text.len() <= MAX_QUESTION_BYTES);
+    let scored = asked.published.iter().filter(matches_assignment).filter_map(|published| {
+        let score = texts.iter().filter_map(|text| question_similarity(text, &published.question)).reduce(f32::max)?;
         Some((score, published))
     });
     scored.rev().max_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, published)| published)
@@ -46,11 +49,11 @@ fn best(asked: &Asked) -> Option<&v1::PublishedAnswer> {
 
 #[cfg(test)]
 mod tests {
-    use super::super::asker::tests::nothing;
+    use super::super::asker::tests::empty_question;
     use super::*;
     use crate::request::Turn;
 
-    fn asked(text: &str) -> Asked {
+    fn asked(text: &str) -> QuestionContext {
         let published = |number, question: &str, slug: &str| v1::PublishedAnswer {
             number,
             question: question.into(),
@@ -63,26 +66,27 @@ mod tests {
             published(7, "When does a while loop end?", ""),
             published(6, "How do I begin part 2?", "hw1"),
         ];
-        Asked { text: text.into(), published, ..nothing() }
+        QuestionContext { text: text.into(), published, ..empty_question() }
     }
 
-    fn number(asked: &Asked) -> Option<u64> {
+    fn number(asked: &QuestionContext) -> Option<u64> {
         answer(asked).map(|(_, answer)| answer.published_thread)
     }
 
+    /// The latest answer wins a tie, and follow-up messages never match.
     #[test]
-    fn the_closest_and_latest_answer_is_shown_for_the_first_message_only() {
+    fn first_message_gets_closest_published_answer() {
         let first = asked("when do while loops end\nMine prints numbers for hours on my laptop.");
         assert_eq!(number(&first), Some(8));
-        assert_eq!(number(&Asked { history: vec![Turn::Tutor("So.".into())], ..first }), None);
+        assert_eq!(number(&QuestionContext { history: vec![Turn::Tutor("So.".into())], ..first }), None);
         assert_eq!(number(&asked("What is a list?")), None);
     }
 
     #[test]
-    fn an_answer_about_one_assignment_is_not_shown_for_another() {
+    fn ignores_answers_about_other_assignments() {
         let about = |slug: &str| {
             let assignment = Some(v1::Assignment { slug: slug.into(), ..Default::default() });
-            number(&Asked { assignment, ..asked("how to begin part 2") })
+            number(&QuestionContext { assignment, ..asked("how to begin part 2") })
         };
         assert_eq!((about("hw1"), about("hw2")), (Some(6), None));
         let (body, _) = answer(&asked("how to begin part 2")).expect("it names no assignment");

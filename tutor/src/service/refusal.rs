@@ -1,4 +1,5 @@
-//! Why a question is not answered, as gRPC tells it: a code, a reason for programs, and words with what to do.
+//! Converts errors to gRPC statuses. Each has a code, a machine-readable reason and a message that tells the user what
+//! to do.
 
 use std::collections::HashMap;
 
@@ -12,23 +13,23 @@ use crate::answer::Denied;
 use crate::policy::Off;
 use crate::queue::Refused;
 
-/// Domain of every `ErrorInfo`, as of the nodes'.
+/// The `ErrorInfo` domain. Cluster nodes use the same value.
 const DOMAIN: &str = "lectern";
 
-/// A status with a reason.
+/// Builds a gRPC status that carries `reason` in its `ErrorInfo`.
 pub(super) fn status(code: Code, reason: &str, message: impl Into<String>) -> Status {
     Status::with_error_details(code, message, ErrorDetails::with_error_info(reason, DOMAIN, HashMap::new()))
 }
 
-/// Sends a refusal to the caller.
+/// Counts a refusal and sends it to the caller.
 pub(super) fn refuse<T>(out: &UnboundedSender<Result<T, Status>>, refused: Status) {
     metrics::count_refusal(&refused);
-    // A caller who left does not need it.
+    // Sending fails if the caller has disconnected, which is fine.
     let _ = out.send(Err(refused));
 }
 
-/// The cluster said no to the asker, or could not be reached.
-pub(super) fn of_cluster(error: &ClientError) -> Status {
+/// Converts an error from a cluster call made on the user's behalf.
+pub(super) fn from_cluster_error(error: &ClientError) -> Status {
     let code = match error {
         ClientError::Refused { code, .. } => *code,
         ClientError::NotSignedIn { .. } => Code::Unauthenticated,
@@ -38,32 +39,33 @@ pub(super) fn of_cluster(error: &ClientError) -> Status {
     status(code, error.reason(), error.to_string())
 }
 
-/// Describes a refusal of the tutor's own account. The asker is signed in, so the account's trouble is not theirs.
-pub(super) fn of_own(error: &ClientError) -> Status {
+/// Converts an error from a cluster call made with the tutor's own account. Problems with that account become internal
+/// errors, because the user didn't cause them.
+pub(super) fn from_tutor_account_error(error: &ClientError) -> Status {
     match error.reason() {
-        "NOT_SIGNED_IN" | "ACCOUNT_INACTIVE" | "WRONG_ROLE" => own_fault(error),
-        _ => of_cluster(error),
+        "NOT_SIGNED_IN" | "ACCOUNT_INACTIVE" | "WRONG_ROLE" => internal_error(error),
+        _ => from_cluster_error(error),
     }
 }
 
-/// The queue, or a quota.
+/// Converts a rejection by the queue or by a quota.
 pub(super) fn denied(denied: Denied) -> Status {
     let (code, reason) = match denied {
-        Denied::Queue(Refused::AlreadyThere) => (Code::FailedPrecondition, "ALREADY_ASKING"),
+        Denied::Queue(Refused::AlreadyQueued) => (Code::FailedPrecondition, "ALREADY_ASKING"),
         Denied::Queue(Refused::Full { .. }) => (Code::ResourceExhausted, "BUSY"),
-        // Not the cluster's QUOTA_EXCEEDED, which is about storage.
+        // `QUOTA_EXCEEDED` isn't used here because the cluster uses it for storage quotas.
         Denied::Quota(_) => (Code::ResourceExhausted, "ASKED_A_LOT"),
     };
     status(code, reason, denied.to_string())
 }
 
-/// There is no tutor for this now.
+/// Builds the `TUTOR_OFF` refusal, for questions that the tutor may not answer at the moment.
 pub(super) fn off(off: Off) -> Status {
     status(Code::FailedPrecondition, "TUTOR_OFF", off.to_string())
 }
 
-/// The tutor's own trouble, which is written to its log and not told.
-pub(super) fn own_fault(error: &dyn std::error::Error) -> Status {
+/// Logs an internal error, and returns a generic status that hides the details from the user.
+pub(super) fn internal_error(error: &dyn std::error::Error) -> Status {
     tracing::error!("a question could not be answered: {error}");
     status(Code::Internal, "INTERNAL", "the tutor has an internal error; ask your instructor, or try again later")
 }
@@ -75,12 +77,13 @@ mod tests {
     use super::*;
     use crate::quota::Exceeded;
 
+    /// The client must not add its advice for storage quotas, which is to submit less.
     #[test]
-    fn a_user_who_has_asked_a_lot_is_told_when_to_ask_again_and_not_to_hand_in_less() {
+    fn quota_refusal_says_when_to_retry() {
         let refused = denied(Denied::Quota(Exceeded::Student(Duration::from_secs(90))));
         let reason = refused.get_details_error_info().expect("a reason").reason;
-        let told = ClientError::refused(refused.code(), &reason, refused.message());
-        assert_eq!(told.to_string(), "you have asked the tutor too many questions; ask again in 90 s");
-        assert_eq!(told.advice(), "");
+        let error = ClientError::refused(refused.code(), &reason, refused.message());
+        assert_eq!(error.to_string(), "you have asked the tutor too many questions; ask again in 90 s");
+        assert_eq!(error.advice(), "");
     }
 }

@@ -1,4 +1,4 @@
-//! A node with one material, which tells its text only when it is let.
+//! A fake cluster node for tests. It has one material, and blocks reads of its text until the test allows them.
 
 use lectern_client::{Client, ClientOptions, v1};
 use lectern_rpc::v1::material_service_server::{MaterialService, MaterialServiceServer};
@@ -16,7 +16,7 @@ pub(super) struct Node {
 }
 
 impl Node {
-    /// Starts it, with a client for it.
+    /// Starts a node whose material contains `text`. Returns the node and a client connected to it.
     pub async fn start(text: &'static str) -> (Node, Client) {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let address = listener.local_addr().expect("an address").to_string();
@@ -26,19 +26,19 @@ impl Node {
         (node, Client::connect(ClientOptions::new([address])).expect("the address makes sense"))
     }
 
-    /// Waits until it is asked for the text.
-    pub async fn is_asked(&self) {
-        // The sender lives as long as this does.
+    /// Waits until a client has requested the material's text.
+    pub async fn wait_for_read(&self) {
+        // This can't fail, because `self` owns the sender.
         let _ = self.asked.subscribe().wait_for(|times| *times > 0).await;
     }
 
-    /// Returns how often it was.
-    pub fn times_asked(&self) -> usize {
+    /// Returns how many times the material's text was requested.
+    pub fn read_count(&self) -> usize {
         *self.asked.borrow()
     }
 
-    /// Lets it tell the text, now and from now on.
-    pub fn answer(&self) {
+    /// Lets all pending and future reads complete.
+    pub fn allow_reads(&self) {
         self.answers.send_replace(true);
     }
 }
@@ -61,7 +61,7 @@ macro_rules! node {
                 _: Request<v1::ReadPagesRequest>,
             ) -> Result<Response<v1::ReadPagesResponse>, Status> {
                 self.asked.send_modify(|times| *times += 1);
-                // The sender lives as long as this does.
+                // This can't fail, because `self` owns the sender.
                 let _ = self.answers.subscribe().wait_for(|answers| *answers).await;
                 let page = v1::Page { number: 1, text: self.text.into(), scanned: false };
                 Ok(Response::new(v1::ReadPagesResponse { pages: vec![page], total_pages: 1 }))

@@ -1,7 +1,7 @@
-//! The connections of the tutor: without encryption on loopback, and in TLS if the tutor has a certificate.
+//! Accepts the tutor's connections: over TLS if it has a certificate, otherwise unencrypted on loopback.
 //!
-//! The certificate belongs to a tutor and not to a node, so nobody passes for a part of the cluster with it. It is read
-//! again now and then, so that a renewed one counts without a restart. An unusable file changes nothing.
+//! The certificate identifies a tutor, so it can't be used to impersonate a cluster node. It is reloaded periodically,
+//! so a renewal takes effect without a restart. If reloading fails, the previous certificate stays in use.
 
 use std::io;
 use std::pin::Pin;
@@ -17,20 +17,21 @@ use tokio_rustls::TlsAcceptor;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::transport::server::Connected;
 
-/// A caller that is not done by then is not waited for.
-const HANDSHAKE_DEADLINE: Duration = Duration::from_secs(5);
-/// Connections at once, which a process is allowed without further ado. One is held for as long as an answer takes.
-pub(super) const PLACES: usize = 512;
-/// Handshakes under way at once.
-const HANDSHAKES: usize = 128;
-/// Sound connections that wait for tonic.
-const READY: usize = 16;
-/// Between two looks at the certificate's files.
-const READ_AGAIN: Duration = Duration::from_mins(1);
-/// When the system can accept no more, a moment passes before the next try.
-const AFTER_FAILURE: Duration = Duration::from_millis(100);
+/// Clients that don't finish the handshake in this time are disconnected.
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
+/// The maximum number of open connections, chosen to fit a process's default limits. Each answer holds a connection
+/// until it is complete.
+pub(super) const MAX_CONNECTIONS: usize = 512;
+/// The maximum number of concurrent handshakes.
+const MAX_HANDSHAKES: usize = 128;
+/// The maximum number of established connections queued for tonic.
+const READY_QUEUE_CAPACITY: usize = 16;
+/// How often the certificate files are reloaded.
+const RELOAD_INTERVAL: Duration = Duration::from_mins(1);
+/// The delay before retrying after `accept` fails.
+const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(100);
 
-/// The tutor's certificate, as it is at this moment.
+/// A shared handle to the tutor's current certificate, which can be reloaded from disk.
 #[derive(Clone, Debug)]
 pub(super) struct Certificate(Arc<Inner>);
 
@@ -42,27 +43,27 @@ struct Inner {
 }
 
 impl Certificate {
-    /// Reads the files, for a listener that takes these callers.
+    /// Loads the certificate files. `accepts` determines which clients may connect.
     pub fn load(paths: Paths, accepts: Accepts) -> Result<Certificate, MaterialError> {
-        let current = RwLock::new(read(&paths, accepts)?);
+        let current = RwLock::new(load_config(&paths, accepts)?);
         Ok(Certificate(Arc::new(Inner { paths, accepts, current })))
     }
 
-    fn read_again(&self) {
-        match read(&self.0.paths, self.0.accepts) {
+    fn reload(&self) {
+        match load_config(&self.0.paths, self.0.accepts) {
             Ok(fresh) => *self.0.current.write().unwrap_or_else(PoisonError::into_inner) = fresh,
             Err(error) => tracing::warn!("the earlier certificate stays in use: {error}"),
         }
     }
 
-    fn now(&self) -> Arc<ServerConfig> {
+    fn current_config(&self) -> Arc<ServerConfig> {
         self.0.current.read().unwrap_or_else(PoisonError::into_inner).clone()
     }
 }
 
-#[allow(clippy::cast_precision_loss)] // A date in seconds.
-fn read(paths: &Paths, accepts: Accepts) -> Result<Arc<ServerConfig>, MaterialError> {
-    let material = Material::of_tutor(paths)?;
+#[allow(clippy::cast_precision_loss)] // Unix time in seconds fits in an f64.
+fn load_config(paths: &Paths, accepts: Accepts) -> Result<Arc<ServerConfig>, MaterialError> {
+    let material = Material::load_tutor(paths)?;
     for (file, not_after) in material.expiries() {
         let file = file.display().to_string();
         metrics::gauge!("lectern_tls_certificate_expiry_seconds", "file" => file).set(*not_after as f64);
@@ -70,32 +71,33 @@ fn read(paths: &Paths, accepts: Accepts) -> Result<Arc<ServerConfig>, MaterialEr
     Ok(material.server_config(accepts))
 }
 
-/// Connections as tonic takes them, so many at once. Accepting ends when the stream is dropped.
+/// Returns a stream of connections for tonic, with at most `max_connections` open at once. Stops accepting when the
+/// stream is dropped.
 pub(super) fn incoming(
     listener: TcpListener,
     certificate: Option<Certificate>,
-    places: usize,
+    max_connections: usize,
 ) -> ReceiverStream<io::Result<Connection>> {
-    let (ready, stream) = mpsc::channel(READY);
-    tokio::spawn(accept_all(listener, certificate, Arc::new(Semaphore::new(places)), ready));
+    let (ready, stream) = mpsc::channel(READY_QUEUE_CAPACITY);
+    tokio::spawn(accept_all(listener, certificate, Arc::new(Semaphore::new(max_connections)), ready));
     ReceiverStream::new(stream)
 }
 
 async fn accept_all(
     listener: TcpListener,
     certificate: Option<Certificate>,
-    places: Arc<Semaphore>,
+    permits: Arc<Semaphore>,
     ready: mpsc::Sender<io::Result<Connection>>,
 ) {
-    let handshakes = Arc::new(Semaphore::new(HANDSHAKES));
-    let mut looks = tokio::time::interval(READ_AGAIN);
-    looks.reset();
+    let handshakes = Arc::new(Semaphore::new(MAX_HANDSHAKES));
+    let mut reload_timer = tokio::time::interval(RELOAD_INTERVAL);
+    reload_timer.reset();
     loop {
         let accepted = tokio::select! {
             accepted = listener.accept() => accepted,
-            _ = looks.tick() => {
+            _ = reload_timer.tick() => {
                 if let Some(certificate) = &certificate {
-                    certificate.read_again();
+                    certificate.reload();
                 }
                 continue;
             }
@@ -105,48 +107,48 @@ async fn accept_all(
             Ok(accepted) => accepted,
             Err(error) => {
                 tracing::warn!("cannot accept connections: {error}");
-                tokio::time::sleep(AFTER_FAILURE).await;
+                tokio::time::sleep(ACCEPT_RETRY_DELAY).await;
                 continue;
             }
         };
-        let Ok(place) = Arc::clone(&places).try_acquire_owned() else {
+        let Ok(permit) = Arc::clone(&permits).try_acquire_owned() else {
             tracing::warn!("refused {from}: all connections are in use");
             continue;
         };
         let Ok(handshake) = Arc::clone(&handshakes).try_acquire_owned() else {
-            tracing::warn!("refused {from}: {HANDSHAKES} other handshakes are in progress");
+            tracing::warn!("refused {from}: {MAX_HANDSHAKES} other handshakes are in progress");
             continue;
         };
         let (certificate, ready) = (certificate.clone(), ready.clone());
         tokio::spawn(async move {
             let _handshake = handshake;
-            match tokio::time::timeout(HANDSHAKE_DEADLINE, shake_hands(tcp, certificate, place)).await {
-                // Without a receiver the tutor is stopping.
+            match tokio::time::timeout(HANDSHAKE_TIMEOUT, perform_handshake(tcp, certificate, permit)).await {
+                // Sending only fails while the tutor is shutting down.
                 Ok(Ok(connection)) => drop(ready.send(Ok(connection)).await),
                 Ok(Err(error)) => tracing::info!("refused {from}: {error}"),
-                Err(_) => tracing::info!("refused {from}: no handshake within {HANDSHAKE_DEADLINE:?}"),
+                Err(_) => tracing::info!("refused {from}: no handshake within {HANDSHAKE_TIMEOUT:?}"),
             }
         });
     }
 }
 
-async fn shake_hands(
+async fn perform_handshake(
     tcp: TcpStream,
     certificate: Option<Certificate>,
-    place: OwnedSemaphorePermit,
+    permit: OwnedSemaphorePermit,
 ) -> io::Result<Connection> {
     tcp.set_nodelay(true)?;
     let io: Box<dyn Io> = match certificate {
         None => Box::new(tcp),
-        Some(certificate) => Box::new(TlsAcceptor::from(certificate.now()).accept(tcp).await?),
+        Some(certificate) => Box::new(TlsAcceptor::from(certificate.current_config()).accept(tcp).await?),
     };
-    Ok(Connection { io, _place: place })
+    Ok(Connection { io, _permit: permit })
 }
 
-/// A connection, with or without TLS, and the place it takes.
+/// A TLS or plain connection. It counts towards the connection limit until it is dropped.
 pub(super) struct Connection {
     io: Box<dyn Io>,
-    _place: OwnedSemaphorePermit,
+    _permit: OwnedSemaphorePermit,
 }
 
 impl Connected for Connection {
@@ -177,7 +179,7 @@ impl AsyncWrite for Connection {
 
 #[cfg(test)]
 mod tests {
-    use lectern_certs::{Authority, Term};
+    use lectern_certs::{Authority, ValidityPeriod};
     use lectern_tls::{Connector, Fingerprint, Problem, ProgramTls, Trust, Untrusted};
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     use tokio_stream::StreamExt as _;
@@ -189,7 +191,7 @@ mod tests {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let port = listener.local_addr().expect("an address").port();
         tokio::spawn(async move {
-            let mut connections = incoming(listener, Some(certificate), PLACES);
+            let mut connections = incoming(listener, Some(certificate), MAX_CONNECTIONS);
             while let Some(Ok(mut connection)) = connections.next().await {
                 connection.write_all(b"hello").await.expect("written");
                 connection.shutdown().await.expect("shut");
@@ -200,20 +202,20 @@ mod tests {
 
     async fn call(port: u16, tls: ProgramTls) -> io::Result<String> {
         let mut stream = Connector::tls(move || tls.config()).connect("127.0.0.1", port).await?;
-        let mut said = String::new();
-        stream.read_to_string(&mut said).await?;
-        Ok(said)
+        let mut greeting = String::new();
+        stream.read_to_string(&mut greeting).await?;
+        Ok(greeting)
     }
 
     #[tokio::test]
-    async fn who_finds_no_place_is_sent_away_until_one_is_free() {
+    async fn rejects_connections_over_the_limit() {
         let listener = TcpListener::bind("127.0.0.1:0").await.expect("a port");
         let address = listener.local_addr().expect("an address");
         let mut connections = incoming(listener, None, 1);
         let _first = TcpStream::connect(address).await.expect("in");
         let held = connections.next().await.expect("one").expect("sound");
         let mut second = TcpStream::connect(address).await.expect("accepted by the system");
-        // Its end, however the system tells it.
+        // The server closes the connection. Depending on the OS, the client sees EOF or an error.
         assert!(matches!(second.read(&mut [0]).await, Ok(0) | Err(_)));
         drop(held);
         let _third = TcpStream::connect(address).await.expect("in");
@@ -221,22 +223,22 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_tutor_is_known_by_its_certificate_and_passes_for_no_node() {
+    async fn tutor_and_node_certificates_are_not_interchangeable() {
         let folder = tempfile::tempdir().expect("a folder");
-        let authority = Authority::found(folder.path(), "C1", Term::days(2)).expect("an authority");
-        let issued = authority.issue_tutor("owl", &[], Term::days(1), false).expect("a certificate");
+        let authority = Authority::create(folder.path(), "C1", ValidityPeriod::days(2)).expect("an authority");
+        let issued = authority.issue_tutor("owl", &[], ValidityPeriod::days(1), false).expect("a certificate");
         let authorities = vec![folder.path().join("ca.pem")];
         let paths = Paths { certificate: issued.certificate, key: issued.key, authorities: authorities.clone() };
         let port = greet(Certificate::load(paths, Accepts::Everybody).expect("it can be used")).await;
         let fingerprint: Fingerprint = authority.fingerprint();
         let trust = Trust::Fingerprint(fingerprint);
-        assert_eq!(call(port, ProgramTls::to_tutors(&trust).expect("TLS")).await.expect("in"), "hello");
+        assert_eq!(call(port, ProgramTls::for_tutors(&trust).expect("TLS")).await.expect("in"), "hello");
         let as_node = call(port, ProgramTls::new(&trust, None).expect("TLS")).await.expect_err("it is no node");
-        let Some(Problem::Untrusted(Untrusted::NotANode { found })) = Problem::in_error(&as_node) else {
+        let Some(Problem::Untrusted(Untrusted::NotANode { found })) = Problem::from_io_error(&as_node) else {
             panic!("{as_node}")
         };
-        assert_eq!(found.words(), "tutor owl");
-        let node = authority.issue_node(1, &[], Term::days(1), false).expect("a certificate");
+        assert_eq!(found.describe(), "tutor owl");
+        let node = authority.issue_node(1, &[], ValidityPeriod::days(1), false).expect("a certificate");
         let paths = Paths { certificate: node.certificate, key: node.key, authorities };
         assert!(Certificate::load(paths, Accepts::Everybody).is_err(), "a node's certificate is not for tutors");
     }

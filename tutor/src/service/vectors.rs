@@ -1,6 +1,7 @@
-//! The embeddings of passages on disk: a folder for each course, a file for each passage.
+//! Caches passage embeddings on disk, with a folder per course and a file per passage.
 //!
-//! A file's name is the digest of the model and of the passage's words, so no file is ever out of date. A damaged one counts as missing.
+//! Each file is named by a digest of the model and the passage's text, so it can never be stale. A corrupt file is
+//! treated as missing.
 
 use std::collections::HashSet;
 use std::path::{Path, PathBuf};
@@ -10,23 +11,23 @@ use lectern_search::Passage;
 
 use crate::embedding::Vector;
 
-/// The version of the files, and of how passages are cut and prepared for the model.
+/// The cache version. It covers the file format, and how passages are split and prepared for the model.
 const VERSION: &str = "1";
 
-/// The embeddings of one course by one model.
+/// The cached embeddings for one course and one model.
 #[derive(Clone, Debug)]
-pub(super) struct Vectors {
+pub(super) struct VectorCache {
     folder: PathBuf,
     model: String,
 }
 
-impl Vectors {
-    /// Names the folder of a course below `root`, for the model with this digest.
-    pub fn of(root: &Path, course: &str, model: &str) -> Vectors {
-        Vectors { folder: root.join(blake3::hash(course.as_bytes()).to_hex().as_str()), model: model.into() }
+impl VectorCache {
+    /// Returns the course's cache under `root`. `model` is the digest of the embedding model.
+    pub fn new(root: &Path, course: &str, model: &str) -> VectorCache {
+        VectorCache { folder: root.join(blake3::hash(course.as_bytes()).to_hex().as_str()), model: model.into() }
     }
 
-    /// Reads the vectors of a passage's pieces.
+    /// Reads a passage's vectors, one for each piece of the passage. Returns `None` if the file is missing or corrupt.
     pub fn read(&self, passage: &Passage) -> Option<Vec<Vector>> {
         let bytes = fs::read(self.path(passage)).ok()?;
         let (digest, rest) = bytes.split_first_chunk::<32>()?;
@@ -36,7 +37,7 @@ impl Vectors {
         Some(parts.chunks(length).map(<[f32]>::to_vec).collect())
     }
 
-    /// Writes them: a digest of the rest, the length of a vector, and the vectors.
+    /// Writes a passage's vectors. The file holds a checksum, the vector length and then the vectors.
     pub fn write(&self, passage: &Passage, vectors: &[Vector]) -> io::Result<()> {
         let length = u32::try_from(vectors.first().map_or(0, Vec::len)).map_err(io::Error::other)?;
         let parts = vectors.iter().flatten().flat_map(|part| part.to_le_bytes());
@@ -44,7 +45,7 @@ impl Vectors {
         fs::write(self.path(passage), [blake3::hash(&rest).as_bytes().as_slice(), &rest].concat())
     }
 
-    /// Deletes the files of all other passages and models. Returns the passages that have none.
+    /// Deletes the files of all other passages and models. Returns the given passages that still need embeddings.
     pub fn keep_only(&self, mut passages: Vec<Passage>) -> io::Result<Vec<Passage>> {
         fs::create_dir_all(&self.folder)?;
         let wanted: HashSet<PathBuf> = passages.iter().map(|passage| self.path(passage)).collect();
@@ -70,16 +71,16 @@ mod tests {
     use crate::citations::tests::passage;
 
     #[test]
-    fn vectors_are_kept_until_their_passage_or_model_is_gone_or_their_file_is_damaged() {
+    fn ignores_stale_and_corrupt_vectors() {
         let root = tempfile::tempdir().expect("a folder");
         let [kept, gone] = ["a", "b"].map(|hash| Passage { hash: hash.into(), ..passage(1, "A loop.") });
-        let vectors = Vectors::of(root.path(), "cs101", "one");
+        let vectors = VectorCache::new(root.path(), "cs101", "one");
         let pieces = vec![vec![0.6, 0.8], vec![1.0, 0.0]];
         for passage in vectors.keep_only(vec![kept.clone(), gone.clone()]).expect("a folder") {
             vectors.write(&passage, &pieces).expect("writable");
         }
         assert_eq!(vectors.read(&gone), Some(pieces));
-        assert_eq!(Vectors::of(root.path(), "cs101", "other").read(&kept), None);
+        assert_eq!(VectorCache::new(root.path(), "cs101", "other").read(&kept), None);
         assert!(vectors.keep_only(vec![kept.clone()]).expect("a folder").is_empty());
         assert_eq!(vectors.read(&gone), None);
         let bytes = fs::read(vectors.path(&kept)).expect("it is there");

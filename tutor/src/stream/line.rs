@@ -1,24 +1,24 @@
-//! The content of a line.
+//! Parses one line of an Ollama response.
 
 use serde::Deserialize;
 
-/// Ollama's counts at the end of an answer.
+/// The token counts that Ollama reports at the end of an answer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Counts {
-    /// Tokens of the prompt that were evaluated; fewer than were sent when it was cut.
+    /// The number of prompt tokens evaluated. This is lower than the number sent if the prompt was cut off.
     pub prompt: u64,
-    /// Tokens of the answer.
+    /// The number of tokens generated.
     pub answer: u64,
 }
 
-/// A line, understood.
+/// A parsed line of an Ollama response.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Line {
     /// A piece of the answer; it may be empty.
     Text(String),
-    /// The last line: the rest of the answer, why it ends, and what was counted.
+    /// The last line, with the remaining text, the stop reason and the token counts.
     Done(String, String, Counts),
-    /// Ollama gave up.
+    /// Ollama reported an error, or the line was invalid.
     Error(String),
 }
 
@@ -40,7 +40,7 @@ struct Message {
 }
 
 impl Line {
-    /// Understands a line; what cannot be understood is an error like one that Ollama reports.
+    /// Parses a line. Invalid input becomes `Line::Error`, just like an error that Ollama reports.
     pub fn parse(bytes: &[u8]) -> Line {
         let raw: Raw = match serde_json::from_slice(bytes) {
             Ok(raw) => raw,

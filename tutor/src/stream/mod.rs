@@ -1,8 +1,8 @@
-//! Reading what Ollama streams: one JSON object a line, in pieces that end anywhere.
+//! Parses Ollama's streaming responses, which have one JSON object per line.
 //!
-//! Bytes are collected until a newline and only then decoded, so that a character may be split over any number of pieces.
-//! Nothing ends in silence: a stream is over when the model said so, and everything else that can happen has a name
-//! ([`End`]).
+//! The body arrives in chunks that can end anywhere, even inside a character. Bytes are therefore buffered and decoded
+//! a line at a time. A response is only complete if Ollama marks it as done. Every way that a stream can end has its
+//! own [`End`] variant.
 
 mod line;
 mod reader;
@@ -10,4 +10,4 @@ mod reader;
 mod tests;
 
 pub use line::Counts;
-pub use reader::{End, MOST_LINE_BYTES, Reader};
+pub use reader::{End, MAX_LINE_BYTES, Reader};

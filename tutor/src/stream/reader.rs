@@ -1,43 +1,44 @@
-//! From pieces of bytes to pieces of text and an end.
+//! Turns the chunks of a response body into answer text, and determines how the answer ended.
 
 use super::line::{Counts, Line};
 
-/// No line is longer: an answer's lines hold a token or two.
-pub const MOST_LINE_BYTES: usize = 1 << 20;
+/// The maximum length of a response line. Normal lines hold only a token or two.
+pub const MAX_LINE_BYTES: usize = 1 << 20;
 
-/// So often Ollama lets a model say the same piece again.
-const REPEATS: u32 = 30;
-/// Ollama's error for that.
-const REPEATS_ERROR: &str = "token repeat limit";
+/// How many times Ollama lets a model repeat a token before stopping it.
+const REPEAT_LIMIT: u32 = 30;
+/// Part of the error message that Ollama sends when a model reaches the repeat limit.
+const REPEAT_LIMIT_ERROR: &str = "token repeat limit";
 
-/// The end of an answer.
+/// How the model's answer ended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum End {
-    /// The model was done.
+    /// The model finished its answer.
     Stop(Counts),
-    /// The answer's or the context's length was used up.
+    /// The answer reached its length limit or filled the context.
     Length(Counts),
-    /// The request was not taken, or not even sent, as one that is longer than the model's context. The model has not failed.
+    /// The request was rejected or never sent, for example because it exceeds the model's context. This doesn't count
+    /// as a model failure.
     Refused(String),
-    /// The model said the same again and again, and Ollama stopped it. It has not failed.
+    /// Ollama stopped the model for repeating itself. This doesn't count as a model failure.
     Repeats,
-    /// Ollama reported an error, or something that is no answer.
+    /// Ollama reported an error or sent an invalid response.
     UpstreamError(String),
-    /// The connection ended before the answer did.
+    /// The connection closed before the answer was complete.
     Truncated,
-    /// Nothing arrived for too long.
+    /// Ollama sent nothing for too long.
     Idle,
-    /// The one who asked is gone, or asked to stop.
+    /// The caller disconnected or asked to stop.
     Cancelled,
 }
 
 impl End {
-    /// The end that an error of Ollama is.
-    pub fn of_error(message: String) -> End {
-        if message.contains(REPEATS_ERROR) { End::Repeats } else { End::UpstreamError(message) }
+    /// Classifies an error message from Ollama.
+    pub fn from_error(message: String) -> End {
+        if message.contains(REPEAT_LIMIT_ERROR) { End::Repeats } else { End::UpstreamError(message) }
     }
 
-    /// Its name in metrics.
+    /// Returns the label value used in metrics.
     pub fn name(&self) -> &'static str {
         match self {
             End::Stop(_) => "stop",
@@ -51,57 +52,58 @@ impl End {
         }
     }
 
-    /// Returns whether the answer is all there is.
-    pub fn is_whole(&self) -> bool {
+    /// Returns true if the model finished its answer normally.
+    pub fn is_complete(&self) -> bool {
         matches!(self, End::Stop(_))
     }
 }
 
-/// Reads one answer.
+/// An incremental parser for one streamed answer.
 #[derive(Debug, Default)]
 pub struct Reader {
-    rest: Vec<u8>,
+    buffer: Vec<u8>,
     end: Option<End>,
-    /// The last token, and how often it was repeated.
-    last: String,
-    again: u32,
+    /// The most recent token. `repeat_count` says how many times in a row it was repeated.
+    last_token: String,
+    repeat_count: u32,
 }
 
 impl Reader {
-    /// Takes a piece of the body, and gives the text that became whole with it. After the end nothing is taken.
-    pub fn feed(&mut self, piece: &[u8]) -> String {
+    /// Consumes a chunk of the body, and returns the text of any lines that it completes. Input after the end of the
+    /// answer is ignored.
+    pub fn feed(&mut self, chunk: &[u8]) -> String {
         let mut text = String::new();
-        for part in piece.split_inclusive(|byte| *byte == b'\n') {
+        for part in chunk.split_inclusive(|byte| *byte == b'\n') {
             if self.end.is_some() {
                 break;
             }
-            self.rest.extend_from_slice(part);
-            if self.rest.len() > MOST_LINE_BYTES {
+            self.buffer.extend_from_slice(part);
+            if self.buffer.len() > MAX_LINE_BYTES {
                 self.end = Some(End::UpstreamError("a line of its answer is too long".into()));
             } else if part.ends_with(b"\n") {
-                text += &self.line();
+                text += &self.take_line();
             }
         }
         text
     }
 
-    /// Takes the line that was collected.
-    fn line(&mut self) -> String {
-        let bytes = std::mem::take(&mut self.rest);
+    /// Parses and clears the buffered line, returning its text.
+    fn take_line(&mut self) -> String {
+        let bytes = std::mem::take(&mut self.buffer);
         if bytes.trim_ascii().is_empty() {
             return String::new();
         }
         match Line::parse(&bytes) {
             Line::Text(text) => {
-                let is_again = text.trim() == self.last;
-                self.again = if is_again { self.again + 1 } else { 0 };
-                if !is_again {
-                    text.trim().clone_into(&mut self.last);
+                let is_repeat = text.trim() == self.last_token;
+                self.repeat_count = if is_repeat { self.repeat_count + 1 } else { 0 };
+                if !is_repeat {
+                    text.trim().clone_into(&mut self.last_token);
                 }
                 text
             }
             Line::Error(message) => {
-                self.end = Some(End::of_error(message));
+                self.end = Some(End::from_error(message));
                 String::new()
             }
             Line::Done(text, reason, counts) => {
@@ -115,18 +117,19 @@ impl Reader {
         }
     }
 
-    /// The end, once it was read.
+    /// Returns how the answer ended, or `None` if it hasn't ended yet.
     pub fn end(&self) -> Option<&End> {
         self.end.as_ref()
     }
 
-    /// The body is over: the text of a last line without a newline, and how the answer ended.
+    /// Finishes parsing at the end of the body. Returns the text of any unterminated last line, and how the answer
+    /// ended.
     pub fn finish(mut self) -> (String, End) {
-        let whole = serde_json::from_slice::<serde::de::IgnoredAny>(&self.rest).is_ok();
-        // Half a line is no answer, and no error of Ollama's either.
-        let text = if self.end.is_none() && whole { self.line() } else { String::new() };
-        // Some releases of Ollama stop a model that repeats itself without a word.
-        let broken_off = if self.again >= REPEATS { End::Repeats } else { End::Truncated };
-        (text, self.end.unwrap_or(broken_off))
+        let is_valid_json = serde_json::from_slice::<serde::de::IgnoredAny>(&self.buffer).is_ok();
+        // Ignore a partial line. It means that the stream was truncated, so it must not count as an Ollama error.
+        let text = if self.end.is_none() && is_valid_json { self.take_line() } else { String::new() };
+        // Some Ollama versions stop a repeating model without sending an error.
+        let fallback = if self.repeat_count >= REPEAT_LIMIT { End::Repeats } else { End::Truncated };
+        (text, self.end.unwrap_or(fallback))
     }
 }

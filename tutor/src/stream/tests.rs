@@ -1,4 +1,4 @@
-//! Every fault that was seen, at every place where the bytes may be split.
+//! Tests the stream reader against failures seen in practice, with the body split at every byte offset.
 
 use super::*;
 
@@ -18,26 +18,26 @@ fn read<'a>(pieces: impl IntoIterator<Item = &'a [u8]>) -> (String, End) {
     (text + &rest, end)
 }
 
-/// Every body that was seen to go wrong somewhere, with what it is.
+/// Returns response bodies that have caused problems, each with its expected text and `End`.
 fn bodies() -> Vec<(String, &'static str, End)> {
-    let said = line("Grüße, ") + &line("Zoë 🦆");
+    let lines = line("Grüße, ") + &line("Zoë 🦆");
     let counts = Counts { prompt: 9, answer: 3 };
     let error = || End::UpstreamError("model runner has unexpectedly stopped".into());
     vec![
-        (format!("{said}{DONE}\n"), "Grüße, Zoë 🦆", End::Stop(counts)),
-        (format!("{said}{DONE}"), "Grüße, Zoë 🦆", End::Stop(counts)),
-        (format!("{said}\r\n\n{DONE}\n"), "Grüße, Zoë 🦆", End::Stop(counts)),
-        (format!("{said}{}\n", DONE.replace("stop", "length")), "Grüße, Zoë 🦆", End::Length(counts)),
-        (format!("{said}{{\"error\":\"model runner has unexpectedly stopped\"}}\n"), "Grüße, Zoë 🦆", error()),
-        (said.clone(), "Grüße, Zoë 🦆", End::Truncated),
-        (format!("{said}{}", &DONE[..40]), "Grüße, Zoë 🦆", End::Truncated),
+        (format!("{lines}{DONE}\n"), "Grüße, Zoë 🦆", End::Stop(counts)),
+        (format!("{lines}{DONE}"), "Grüße, Zoë 🦆", End::Stop(counts)),
+        (format!("{lines}\r\n\n{DONE}\n"), "Grüße, Zoë 🦆", End::Stop(counts)),
+        (format!("{lines}{}\n", DONE.replace("stop", "length")), "Grüße, Zoë 🦆", End::Length(counts)),
+        (format!("{lines}{{\"error\":\"model runner has unexpectedly stopped\"}}\n"), "Grüße, Zoë 🦆", error()),
+        (lines.clone(), "Grüße, Zoë 🦆", End::Truncated),
+        (format!("{lines}{}", &DONE[..40]), "Grüße, Zoë 🦆", End::Truncated),
         (String::new(), "", End::Truncated),
-        (format!("{said}{DONE}\n{}", line("after the end")), "Grüße, Zoë 🦆", End::Stop(counts)),
+        (format!("{lines}{DONE}\n{}", line("after the end")), "Grüße, Zoë 🦆", End::Stop(counts)),
     ]
 }
 
 #[test]
-fn no_byte_is_lost_and_every_end_is_told_wherever_the_body_is_split() {
+fn parses_body_split_at_any_offset() {
     for (body, text, end) in bodies() {
         let bytes = body.as_bytes();
         for at in 0..=bytes.len() {
@@ -50,11 +50,11 @@ fn no_byte_is_lost_and_every_end_is_told_wherever_the_body_is_split() {
 }
 
 #[test]
-fn what_is_no_answer_is_an_error_and_not_an_end() {
+fn invalid_response_is_never_complete() {
     for body in ["<html>\n", "{}\n", "[1]\n", "{\"message\":{\"content\":\"\u{fffd}\"", "\u{0}\n"] {
         let (text, end) = read([body.as_bytes()]);
         assert_eq!(text, "");
-        assert!(!end.is_whole(), "{body}: {end:?}");
+        assert!(!end.is_complete(), "{body}: {end:?}");
     }
     let (_, end) = read([b"{\"message\":{\"content\":\"\xff\"},\"done\":false}\n".as_slice()]);
     assert!(matches!(end, End::UpstreamError(_)), "{end:?}");
@@ -63,10 +63,10 @@ fn what_is_no_answer_is_an_error_and_not_an_end() {
 }
 
 #[test]
-fn a_line_without_an_end_is_not_collected_for_ever() {
+fn rejects_overlong_line() {
     let mut reader = Reader::default();
     let piece = vec![b' '; 64 * 1024];
-    for _ in 0..=MOST_LINE_BYTES / piece.len() {
+    for _ in 0..=MAX_LINE_BYTES / piece.len() {
         reader.feed(&piece);
     }
     assert!(matches!(reader.end(), Some(End::UpstreamError(_))));
@@ -74,16 +74,16 @@ fn a_line_without_an_end_is_not_collected_for_ever() {
 
 proptest::proptest! {
     #[test]
-    fn any_bytes_come_to_an_end(pieces in proptest::collection::vec(proptest::collection::vec(0u8.., 0..40), 0..10)) {
+    fn random_bytes_are_never_complete(pieces in proptest::collection::vec(proptest::collection::vec(0u8.., 0..40), 0..10)) {
         let (_, end) = read(pieces.iter().map(Vec::as_slice));
-        proptest::prop_assert!(!end.is_whole());
+        proptest::prop_assert!(!end.is_complete());
     }
 
     #[test]
-    fn any_text_arrives_as_it_was_sent(texts in proptest::collection::vec(".{0,20}", 0..8), size in 1usize..50) {
+    fn any_text_round_trips(texts in proptest::collection::vec(".{0,20}", 0..8), size in 1usize..50) {
         let body = texts.iter().map(|text| line(text)).collect::<String>() + DONE;
         let (text, end) = read(body.as_bytes().chunks(size));
         proptest::prop_assert_eq!(text, texts.concat());
-        proptest::prop_assert!(end.is_whole());
+        proptest::prop_assert!(end.is_complete());
     }
 }

@@ -1,4 +1,4 @@
-//! A tutor to ask, and what it showed.
+//! Test helpers that create a tutor, ask it questions and collect its events.
 
 #![allow(dead_code, reason = "each test uses some of it")]
 
@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use lectern_fingerprint::Fingerprint;
 use lectern_search::{Asker, Audience, Change, Index, Material, Page, Passage, Section};
-use lectern_tutor::answer::{Asking, Denied, Event, Outcome, Tutor};
+use lectern_tutor::answer::{Denied, Event, Outcome, Requester, Tutor};
 use lectern_tutor::client::{Client, Limits};
 use lectern_tutor::leaks::Guard;
 use lectern_tutor::policy::Level;
@@ -17,7 +17,7 @@ use lectern_tutor::queue::Queue;
 use lectern_tutor::quota::{Quota, Quotas};
 use lectern_tutor::request::{Model, Question};
 
-/// Long enough for a slow machine, short enough to end.
+/// Timeouts that are long enough for a slow machine but still end a hung test.
 pub const LIMITS: Limits = Limits {
     connect: Duration::from_secs(2),
     first: Duration::from_mins(2),
@@ -25,15 +25,15 @@ pub const LIMITS: Limits = Limits {
     total: Duration::from_mins(4),
 };
 
-/// A tutor before an Ollama, for one request at a time.
+/// Creates a tutor that uses the Ollama at `url` and runs one request at a time.
 pub fn tutor(url: &str, model: &str, limits: Limits) -> Tutor {
     let client = Client::new(url, limits.connect).expect("a client");
     let model = Model { name: model.into(), context: 2_048, answer: 96, temperature: 0.0, threads: None, cloud: false };
-    let plenty = Quota { requests: 1_000, every: Duration::from_secs(1) };
+    let plenty = Quota { requests: 1_000, period: Duration::from_secs(1) };
     Tutor::new(client, model, limits, Queue::new(1, 32), Quotas::new(plenty, plenty))
 }
 
-/// The passages of a small course that fit a question.
+/// Searches a small sample course for passages that match `question`.
 pub fn passages(question: &str) -> Vec<Passage> {
     let text = "A while loop repeats its body as long as its condition is true. When the condition becomes false, the \
                 loop ends. If the condition never becomes false, the loop is infinite.";
@@ -47,10 +47,10 @@ pub fn passages(question: &str) -> Vec<Passage> {
     };
     let index = Index::in_memory().expect("an index");
     index.apply(&[Change::Put(material)], "1").expect("a change");
-    index.search(&Asker { course: "cs", now_ms: 1, among: None }, question).expect("a search")
+    index.search(&Asker { course: "cs", now_ms: 1, allowed_materials: None }, question).expect("a search")
 }
 
-/// Asks as this student, and gives `show` what happens.
+/// Asks a question as `student`, passing each event to `show`.
 pub async fn ask(
     tutor: &Tutor,
     student: &str,
@@ -67,12 +67,12 @@ pub async fn ask(
         message,
     };
     let guard = Guard::new(Fingerprint::default(), message);
-    let asking = Asking { course: "cs", student };
+    let asking = Requester { course: "cs", student };
     let mut ticket = tutor.enter(asking)?;
     Ok(tutor.answer(&mut ticket, &question, guard, [4; 8], show, |cut| panic!("{cut}")).await)
 }
 
-/// Asks, and collects everything.
+/// Asks a question, and returns the outcome and all events.
 pub async fn collect(tutor: &Tutor, student: &str, message: &str) -> (Outcome, Vec<Event>) {
     let mut events = Vec::new();
     let outcome = ask(tutor, student, message, |event| {

@@ -1,4 +1,4 @@
-//! Answers that come in pieces, fail or end too early, and what must be read of them.
+//! Test cases for Ollama streams that are split, fail or end early, each with its expected result.
 
 use std::time::Duration;
 
@@ -9,13 +9,13 @@ use serde_json::json;
 
 use super::LIMITS;
 
-/// A stream of Ollama, and the expected result of reading it.
+/// An Ollama response stream and the expected result of reading it.
 #[derive(Debug)]
 pub struct Case {
     pieces: Vec<Vec<u8>>,
     after: After,
     limits: Limits,
-    /// The words, and how they end.
+    /// The expected text, and how the answer should end.
     pub expected: (String, End),
 }
 
@@ -24,28 +24,28 @@ impl Case {
         Case { pieces, after, limits: LIMITS, expected: (text.into(), end) }
     }
 
-    /// Returns what is read of it.
+    /// Serves this stream from `fake`, and returns the result that the client reads.
     pub async fn read(&self, fake: &FakeOllama) -> (String, End) {
         fake.set_reply(Reply::Pieces(self.pieces.clone(), self.after));
         ask(fake, self.limits).await
     }
 }
 
-/// Asks anything.
+/// Sends an empty chat request. Returns the answer's text and how it ended.
 pub async fn ask(fake: &FakeOllama, limits: Limits) -> (String, End) {
     let client = Client::new(&fake.url(), limits.connect).expect("a client");
     let mut text = String::new();
     let end = client
-        .chat(&json!({"model": "fake", "messages": []}), limits, |words| {
-            text += words;
+        .chat(&json!({"model": "fake", "messages": []}), limits, |piece| {
+            text += piece;
             true
         })
         .await;
     (text, end)
 }
 
-/// A whole answer, split at each of its bytes.
-pub fn split() -> Vec<Case> {
+/// Returns a case for every byte offset at which a complete answer can be split in two.
+pub fn split_cases() -> Vec<Case> {
     let body = (line("Grüße, ") + &line("Zoë 🦆") + &done("stop", 9, 2)).into_bytes();
     let end = End::Stop(Counts { prompt: 9, answer: 2 });
     let at = |at| {
@@ -55,28 +55,29 @@ pub fn split() -> Vec<Case> {
     (0..=body.len()).map(at).collect()
 }
 
-/// An answer whose last line is missing, or the end of that line: the body is over as if all were well.
-pub fn ended_early() -> Vec<Case> {
-    let (said, last) = (line("Look at"), done("stop", 9, 1));
-    let at = |at| Case::new(vec![(said.clone() + &last[..at]).into_bytes()], After::End, "Look at", End::Truncated);
-    // Without its newline the last line is whole.
+/// Returns cases in which the HTTP body ends normally, but the last line is missing or incomplete.
+pub fn truncated_cases() -> Vec<Case> {
+    let (first_line, last) = (line("Look at"), done("stop", 9, 1));
+    let at =
+        |at| Case::new(vec![(first_line.clone() + &last[..at]).into_bytes()], After::End, "Look at", End::Truncated);
+    // Stop before the closing brace, because a line that only lacks its newline is still complete.
     (0..last.trim_end().len()).map(at).collect()
 }
 
-/// One of each fault that was seen.
-pub fn faults() -> Vec<Case> {
-    let said = line("Look at").into_bytes();
+/// Returns a case for each kind of failure seen in practice.
+pub fn failure_cases() -> Vec<Case> {
+    let first_line = line("Look at").into_bytes();
     let error = b"{\"error\":\"model runner has unexpectedly stopped\"}\n".to_vec();
     let stopped = End::UpstreamError("model runner has unexpectedly stopped".into());
     let length = done("length", 9, 1).into_bytes();
-    let silent = Case::new(vec![said.clone()], After::Silence, "Look at", End::Idle);
-    let slow = Case::new(vec![said.clone()], After::Silence, "Look at", End::Length(Counts::default()));
+    let silent = Case::new(vec![first_line.clone()], After::Silence, "Look at", End::Idle);
+    let slow = Case::new(vec![first_line.clone()], After::Silence, "Look at", End::Length(Counts::default()));
     let limits = Limits { idle: Duration::from_millis(200), ..LIMITS };
     vec![
         Case { limits, ..silent },
         Case { limits: Limits { total: Duration::from_secs(2), ..LIMITS }, ..slow },
-        Case::new(vec![said.clone()], After::Cut, "Look at", End::Truncated),
-        Case::new(vec![said.clone(), error], After::End, "Look at", stopped),
-        Case::new(vec![said, length], After::Silence, "Look at", End::Length(Counts { prompt: 9, answer: 1 })),
+        Case::new(vec![first_line.clone()], After::Disconnect, "Look at", End::Truncated),
+        Case::new(vec![first_line.clone(), error], After::End, "Look at", stopped),
+        Case::new(vec![first_line, length], After::Silence, "Look at", End::Length(Counts { prompt: 9, answer: 1 })),
     ]
 }

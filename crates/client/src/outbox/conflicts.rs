@@ -1,33 +1,35 @@
-//! Conflicts between queued work and newer work, from another machine of the student or from their team.
+//! Detects conflicts between a queued item and newer work submitted from the student's other machines or by their team.
 
 use lectern_proto::v1;
 use tonic::Code;
 
-use super::{Queued, id_of, read};
-use crate::submit::HandIn;
+use super::{Queued, item_id, read};
+use crate::submit::NewSubmission;
 use crate::{Client, ClientError};
 
-/// The reason of the refusal.
+/// The refusal reason when the cluster has newer work than the queued item.
 pub(crate) const NEWER_WORK: &str = "NEWER_WORK";
 
-/// Refuses an item if the cluster has newer work, which it would replace as the latest attempt.
-pub(crate) async fn require_none(client: &Client, item: &Queued) -> Result<(), ClientError> {
-    let attempts = match attempts(client, item).await {
-        // Submitting the item is refused for the same reason.
+/// Fails if the cluster has newer work than `item`. Sending the item would replace that work as the latest attempt.
+pub(crate) async fn check_no_newer_work(client: &Client, item: &Queued) -> Result<(), ClientError> {
+    let attempts = match list_attempts(client, item).await {
+        // Ignore permanent errors here, because submitting the item will report the same error.
         Err(error) if !error.is_transient() => return Ok(()),
         attempts => attempts?,
     };
-    let same = attempts.iter().rfind(|attempt| is_of(attempt, item));
+    let same = attempts.iter().rfind(|attempt| has_same_content(attempt, item));
     let same_attempt = same.map_or(0, |same| same.attempt);
     if attempts.last().is_none_or(|latest| latest.attempt == same_attempt) {
         return Ok(());
     }
-    // The item may have been renewed since it was listed, or the one before it sent.
+    // Read the item again. Since it was listed, it may have been requeued, or the item before it may have been sent.
     let item = read(&item.place).ok().flatten().unwrap_or_else(|| item.clone());
-    // This machine's clock is read before the cluster's, so that a slow answer makes nothing newer.
+    // Read the local clock before the cluster's clock, so that a slow response can't make an older attempt look newer
+    // than the item.
     let waited_ms = item.waited_ms();
     let newest_ms = client.call(v1::WhoAmIRequest {}).await?.now_ms - waited_ms;
-    // The newest work is this item, from an attempt with a lost answer. Its keys make no second attempt.
+    // An earlier send of this item succeeded, but its response was lost. Resending uses the same idempotency keys, so
+    // it won't create a second attempt.
     if item.uncertain && same.is_some_and(|same| same.submitted_at_ms <= newest_ms) {
         return Ok(());
     }
@@ -42,7 +44,7 @@ pub(crate) async fn require_none(client: &Client, item: &Queued) -> Result<(), C
     Err(ClientError::refused(Code::FailedPrecondition, NEWER_WORK, message))
 }
 
-async fn attempts(client: &Client, item: &Queued) -> Result<Vec<v1::Submission>, ClientError> {
+async fn list_attempts(client: &Client, item: &Queued) -> Result<Vec<v1::Submission>, ClientError> {
     let (mut attempts, mut page_token) = (Vec::new(), String::new());
     loop {
         let request = v1::ListAttemptsRequest {
@@ -60,9 +62,9 @@ async fn attempts(client: &Client, item: &Queued) -> Result<Vec<v1::Submission>,
     }
 }
 
-/// Tells whether an attempt is the item itself, or the same work from elsewhere.
-fn is_of(attempt: &v1::Submission, item: &Queued) -> bool {
-    let what = HandIn {
+/// Returns true if `attempt` has the same content as `item`, wherever it was submitted from.
+fn has_same_content(attempt: &v1::Submission, item: &Queued) -> bool {
+    let submission = NewSubmission {
         course: item.course.clone(),
         assignment: item.assignment.clone(),
         text: attempt.text.clone(),
@@ -75,5 +77,5 @@ fn is_of(attempt: &v1::Submission, item: &Queued) -> bool {
         size: file.size,
         digest: file.digest.clone(),
     };
-    id_of(&item.owner, &what, &attempt.files.iter().map(file).collect::<Vec<_>>()) == item.id
+    item_id(&item.owner, &submission, &attempt.files.iter().map(file).collect::<Vec<_>>()) == item.id
 }

@@ -1,4 +1,4 @@
-//! The cluster of a profile: its addresses, how it is recognised, and whether another one is the same.
+//! A profile's record of its cluster: the addresses, the trust settings and the cluster ids.
 
 use std::path::{Path, PathBuf};
 
@@ -7,33 +7,34 @@ use lectern_tls::Trust;
 use serde::{Deserialize, Serialize};
 
 use crate::ClientError;
-use crate::address::trust_of;
+use crate::address::resolve_trust;
 
 /// A saved connection to a cluster.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Profile {
-    /// Addresses of nodes in the order in which they are tried: first the given one, then the others.
+    /// Node addresses, in the order they are tried. The address that the user entered is saved first.
     #[serde(default)]
     pub endpoints: Vec<String>,
-    /// SHA-256 of the cluster's certificate authority, in lower-case hexadecimal.
+    /// The SHA-256 fingerprint of the cluster's certificate authority (CA), in lower-case hexadecimal.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fingerprint: Option<String>,
-    /// A file with the cluster's certificate authorities, instead of a fingerprint.
+    /// The path of a file with the cluster's CA certificates. An alternative to `fingerprint`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ca: Option<PathBuf>,
-    /// The cluster's id, as it said.
+    /// The id that the cluster reported.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cluster_id: Option<String>,
-    /// The ids of earlier clusters under this profile that it was restored from, oldest first.
+    /// The ids of the clusters that this one was restored from, oldest first. Only includes clusters that this profile
+    /// was connected to.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub predecessor_ids: Vec<String>,
-    /// The public keys that verify its receipts, in hexadecimal. Keys are only added.
+    /// The public keys that verify the cluster's receipts, in hexadecimal. Keys are never removed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub receipt_keys: Vec<String>,
 }
 
 impl Profile {
-    /// Returns how the cluster is recognised.
+    /// Returns how to authenticate the cluster. Reads the CA file if the profile has one.
     pub fn trust(&self) -> Result<Trust, ClientError> {
         match (&self.fingerprint, &self.ca) {
             (Some(digits), _) => {
@@ -47,36 +48,38 @@ impl Profile {
         }
     }
 
-    /// Tells whether both are for one cluster. Any node can claim any id, so the certificate authority has to match, too.
-    pub(super) fn is_of_the_same_cluster(&self, other: &Self) -> bool {
+    /// Returns true if both profiles are for the same cluster. Any node can claim any id, so the CA must match too.
+    pub(super) fn is_same_cluster(&self, other: &Self) -> bool {
         (&self.cluster_id, &self.fingerprint, &self.ca) == (&other.cluster_id, &other.fingerprint, &other.ca)
     }
 
-    /// Replaces `before`. If the cluster is the same, or was restored from a backup of that one, it inherits what this
-    /// machine keeps for its people.
-    pub(super) fn succeed(&mut self, before: &Self, predecessor_ids: &[String]) {
-        if before.is_of_the_same_cluster(self) {
-            self.receipt_keys.clone_from(&before.receipt_keys);
+    /// Copies state from the profile that this one replaces.
+    ///
+    /// Keeps the receipt keys if the cluster is the same. Keeps the earlier cluster ids if the cluster is the same or
+    /// was restored from a backup of the previous one, so that users still own their locally saved work.
+    pub(super) fn inherit_from(&mut self, previous: &Self, predecessor_ids: &[String]) {
+        if previous.is_same_cluster(self) {
+            self.receipt_keys.clone_from(&previous.receipt_keys);
         }
-        if before.cluster_id == self.cluster_id {
-            self.predecessor_ids.clone_from(&before.predecessor_ids);
-        } else if before.cluster_ids().last().is_some_and(|oldest| predecessor_ids.contains(oldest)) {
-            self.predecessor_ids = before.predecessor_ids.iter().chain(&before.cluster_id).cloned().collect();
+        if previous.cluster_id == self.cluster_id {
+            self.predecessor_ids.clone_from(&previous.predecessor_ids);
+        } else if previous.cluster_ids().last().is_some_and(|oldest| predecessor_ids.contains(oldest)) {
+            self.predecessor_ids = previous.predecessor_ids.iter().chain(&previous.cluster_id).cloned().collect();
         }
     }
 
-    /// Lists the cluster's id, then those of its predecessors, the oldest last.
+    /// Returns the cluster's id, followed by its predecessors' ids, newest first.
     pub(super) fn cluster_ids(&self) -> impl Iterator<Item = &String> {
         self.cluster_id.iter().chain(self.predecessor_ids.iter().rev())
     }
 }
 
-/// The ids that a cluster gives for itself.
+/// The ids that a cluster reports in its status.
 #[derive(Clone, Copy, Debug)]
 pub struct ClusterIds<'a> {
-    /// Its id; empty if it did not say one.
+    /// The cluster's id. Empty if it didn't report one.
     pub id: &'a str,
-    /// The ids of the clusters whose backups it was restored from.
+    /// The ids of the clusters whose backups this cluster was restored from.
     pub predecessors: &'a [String],
 }
 
@@ -92,38 +95,38 @@ impl<'a> From<&'a v1::GetStatusResponse> for ClusterIds<'a> {
     }
 }
 
-/// The way in which a cluster is recognised, as a profile saves it.
+/// How to authenticate a cluster, in a form that can be saved in a profile.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Known {
-    /// The certificate authority, or none.
+pub struct ClusterTrust {
+    /// The trusted certificate authority (CA), if any.
     pub trust: Trust,
-    /// The file of the authorities, if they came from one.
+    /// The path of the CA file, if `trust` was loaded from one.
     pub ca: Option<PathBuf>,
 }
 
-impl Known {
-    /// Reads the authorities in a file, and keeps its absolute path.
-    pub(super) fn given(ca: Option<PathBuf>) -> Result<Self, ClientError> {
+impl ClusterTrust {
+    /// Loads the CA certificates from a file and records its absolute path. Without a file, returns the default.
+    pub(super) fn from_ca_file(ca: Option<PathBuf>) -> Result<Self, ClientError> {
         let Some(ca) = ca else { return Ok(Self::default()) };
         let ca = std::path::absolute(&ca).map_err(|error| ClientError::io(&ca, error))?;
         Ok(Self { trust: read_authorities(&ca)?, ca: Some(ca) })
     }
 
-    /// Reads what a profile says.
-    pub(super) fn kept(profile: &Profile) -> Result<Self, ClientError> {
+    /// Loads the trust settings saved in a profile.
+    pub(super) fn from_profile(profile: &Profile) -> Result<Self, ClientError> {
         Ok(Self { trust: profile.trust()?, ca: profile.ca.clone() })
     }
 
-    /// Prefers a fingerprint in one of the addresses.
-    pub(super) fn at(&self, endpoints: &[String]) -> Result<Self, ClientError> {
-        match trust_of(endpoints, &self.trust)? {
+    /// Returns the trust settings for `endpoints`. A fingerprint in one of the addresses overrides `self`.
+    pub(super) fn for_endpoints(&self, endpoints: &[String]) -> Result<Self, ClientError> {
+        match resolve_trust(endpoints, &self.trust)? {
             same if same == self.trust => Ok(self.clone()),
             trust => Ok(Self { trust, ca: None }),
         }
     }
 
-    /// Makes the profile of a cluster; its id may be empty.
-    pub(super) fn profile(&self, cluster_id: &str, endpoints: Vec<String>) -> Profile {
+    /// Creates a profile with these trust settings. `cluster_id` may be empty.
+    pub(super) fn to_profile(&self, cluster_id: &str, endpoints: Vec<String>) -> Profile {
         let (fingerprint, ca) = match &self.trust {
             Trust::Fingerprint(fingerprint) => (Some(fingerprint.digits()), None),
             Trust::Authorities(_) => (None, self.ca.clone()),

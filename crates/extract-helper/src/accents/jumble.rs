@@ -1,93 +1,112 @@
-//! Lines that the parser mixes up. The accent of a capital reaches into the line above it; if that has an accent, too, words of both
-//! lines end up in one. All their letters are still there, which tells where on the page they are together.
+//! Restores lines that the parser has jumbled.
+//!
+//! The accent on a capital reaches into the line above. If that line also has an accent, the parser merges words from
+//! both lines. No letters are lost, so the lines can be found by searching the page for the same set of letters.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use super::{SetLine, TextLine, WORD_GAP, bare, mark_of, one_by_one, take_all, written};
+use super::{
+    PageLine, TextLine, WORD_GAP, apply_accents, base_letter, combining_mark, consume_accents, expand_ligature,
+};
 
-/// Lines of the text that are mixed up with each other, at most.
-const MOST: usize = 4;
-/// Lines this far apart, as a part of the size of the type, have an empty one between them.
-const EMPTY_LINE: f32 = 1.8;
+/// The maximum number of consecutive text lines that are treated as one jumbled group.
+const MAX_JUMBLED_LINES: usize = 4;
+/// Baselines further apart than this multiple of the font size have a blank line between them.
+const PARAGRAPH_GAP: f32 = 1.8;
 
-/// Letters that stand together in a line on the page.
-struct Piece {
+/// A run of letters within one column of a line on the page.
+struct Segment {
     line: usize,
     letters: Range<usize>,
 }
 
-/// Puts lines that were not found one by one as they are on the page.
-pub(super) fn sort_out(text: &mut Vec<TextLine<'_>>, lines: &mut [SetLine], loose: &mut BTreeMap<char, usize>) {
+/// Replaces groups of unmatched text lines with the corresponding lines from the page.
+pub(super) fn restore_lines(
+    text: &mut Vec<TextLine<'_>>,
+    lines: &mut [PageLine],
+    accent_counts: &mut BTreeMap<char, usize>,
+) {
     let mut at = 0;
     while at < text.len() {
-        let is_lost = |line: &TextLine<'_>| !line.is_found && !line.words.trim().is_empty();
-        let lost = text[at..].iter().take(MOST).take_while(|line| is_lost(line)).count();
-        let found = (1..=lost).find_map(|count| Some((count, found(&text[at..at + count], lines, loose)?)));
-        let Some((count, pieces)) = found else {
+        let is_unmatched = |line: &TextLine<'_>| !line.is_matched && !line.text.trim().is_empty();
+        let unmatched = text[at..].iter().take(MAX_JUMBLED_LINES).take_while(|line| is_unmatched(line)).count();
+        let found = (1..=unmatched)
+            .find_map(|count| Some((count, find_segments(&text[at..at + count], lines, accent_counts)?)));
+        let Some((count, segments)) = found else {
             at += 1;
             continue;
         };
-        let mut behind = at + count;
-        if !ends_paragraph(lines, &pieces) {
-            behind += text[behind..].iter().take_while(|line| line.words.trim().is_empty()).count();
+        let mut end = at + count;
+        if !ends_paragraph(lines, &segments) {
+            end += text[end..].iter().take_while(|line| line.text.trim().is_empty()).count();
         }
-        let mut sorted: Vec<TextLine<'_>> = pieces
+        let mut restored: Vec<TextLine<'_>> = segments
             .iter()
-            .map(|piece| TextLine { words: words(&lines[piece.line], &piece.letters), end: "\n", is_found: true })
+            .map(|segment| TextLine {
+                text: segment_text(&lines[segment.line], &segment.letters),
+                end: "\n",
+                is_matched: true,
+            })
             .collect();
-        if let Some(last) = sorted.last_mut() {
-            last.end = text[behind - 1].end;
+        if let Some(last) = restored.last_mut() {
+            last.end = text[end - 1].end;
         }
-        let next = at + sorted.len();
-        text.splice(at..behind, sorted);
-        for piece in pieces {
-            lines[piece.line].taken.push(piece.letters);
+        let next = at + restored.len();
+        text.splice(at..end, restored);
+        for segment in segments {
+            lines[segment.line].taken.push(segment.letters);
         }
         at = next;
     }
 }
 
-/// The places that have the letters of these lines, and accents over some of them.
-fn found(text: &[TextLine<'_>], lines: &[SetLine], loose: &mut BTreeMap<char, usize>) -> Option<Vec<Piece>> {
-    let ink = text.iter().flat_map(|line| line.words.chars()).flat_map(one_by_one).filter(|c| !c.is_whitespace());
-    let (accents, letters): (Vec<char>, Vec<char>) = ink.partition(|c| mark_of(*c).is_some());
-    let mut wanted: Vec<char> = letters.into_iter().map(bare).collect();
+/// Finds segments of the page that contain exactly the letters of these lines, at least one of them accented.
+fn find_segments(
+    text: &[TextLine<'_>],
+    lines: &[PageLine],
+    accent_counts: &mut BTreeMap<char, usize>,
+) -> Option<Vec<Segment>> {
+    let visible =
+        text.iter().flat_map(|line| line.text.chars()).flat_map(expand_ligature).filter(|c| !c.is_whitespace());
+    let (accents, letters): (Vec<char>, Vec<char>) = visible.partition(|c| combining_mark(*c).is_some());
+    let mut wanted: Vec<char> = letters.into_iter().map(base_letter).collect();
     wanted.sort_unstable();
-    let all = pieces(lines);
-    let pieces = (0..all.len()).find_map(|first| together(&all[first..], lines, &wanted))?;
+    let all = unmatched_segments(lines);
+    let segments = (0..all.len()).find_map(|first| match_group(&all[first..], lines, &wanted))?;
     let accents: Vec<(usize, char)> = accents.into_iter().map(|c| (0, c)).collect();
-    take_all(&accents, loose).then_some(pieces)
+    consume_accents(&accents, accent_counts).then_some(segments)
 }
 
-/// Returns what no line of the text has taken, from the top of the page.
-fn pieces(lines: &[SetLine]) -> Vec<Piece> {
-    let mut pieces = Vec::new();
-    for (line, set) in lines.iter().enumerate() {
+/// Returns the segments that are not yet matched to a text line, from the top of the page down.
+fn unmatched_segments(lines: &[PageLine]) -> Vec<Segment> {
+    let mut segments = Vec::new();
+    for (line, page_line) in lines.iter().enumerate() {
         let mut first = 0;
-        for end in (1..=set.letters.len()).filter(|at| set.is_edge(*at)) {
-            if !set.taken.iter().any(|taken| taken.start < end && first < taken.end) {
-                pieces.push(Piece { line, letters: first..end });
+        for end in (1..=page_line.letters.len()).filter(|at| page_line.is_boundary(*at)) {
+            if !page_line.taken.iter().any(|taken| taken.start < end && first < taken.end) {
+                segments.push(Segment { line, letters: first..end });
             }
             first = end;
         }
     }
-    pieces
+    segments
 }
 
-/// The first piece and those below it, if they have exactly these letters.
-fn together(pieces: &[Piece], lines: &[SetLine], wanted: &[char]) -> Option<Vec<Piece>> {
-    let ends = |piece: &Piece| {
-        let letters = &lines[piece.line].letters[piece.letters.clone()];
+/// Returns the first segment and those below it, if together they contain exactly the `wanted` letters and at least one
+/// accent.
+fn match_group(segments: &[Segment], lines: &[PageLine], wanted: &[char]) -> Option<Vec<Segment>> {
+    let ends = |segment: &Segment| {
+        let letters = &lines[segment.line].letters[segment.letters.clone()];
         (letters[0].glyph.left, letters[letters.len() - 1].glyph.left)
     };
-    let (left, right) = ends(pieces.first()?);
+    let (left, right) = ends(segments.first()?);
     let (mut letters, mut group, mut has_accents) = (Vec::new(), Vec::new(), false);
-    for piece in pieces.iter().filter(|piece| ends(piece).0 <= right && left <= ends(piece).1) {
-        let there = &lines[piece.line].letters[piece.letters.clone()];
-        letters.extend(there.iter().map(|letter| bare(letter.glyph.letter)));
-        has_accents |= there.iter().any(|letter| !letter.marks.is_empty());
-        group.push(Piece { line: piece.line, letters: piece.letters.clone() });
+    for segment in segments.iter().filter(|segment| ends(segment).0 <= right && left <= ends(segment).1) {
+        let segment_letters = &lines[segment.line].letters[segment.letters.clone()];
+        letters.extend(segment_letters.iter().map(|letter| base_letter(letter.glyph.letter)));
+        has_accents |= segment_letters.iter().any(|letter| !letter.marks.is_empty());
+        group.push(Segment { line: segment.line, letters: segment.letters.clone() });
         if letters.len() >= wanted.len() {
             break;
         }
@@ -96,21 +115,21 @@ fn together(pieces: &[Piece], lines: &[SetLine], wanted: &[char]) -> Option<Vec<
     (has_accents && letters == wanted).then_some(group)
 }
 
-fn words(line: &SetLine, letters: &Range<usize>) -> String {
-    let (mut words, mut end) = (String::new(), f32::MAX);
+fn segment_text(line: &PageLine, letters: &Range<usize>) -> String {
+    let (mut text, mut end) = (String::new(), f32::MAX);
     for letter in &line.letters[letters.clone()] {
         if letter.glyph.left - end > WORD_GAP * letter.glyph.size {
-            words.push(' ');
+            text.push(' ');
         }
-        words += &written(letter.glyph.letter, letter);
+        text += &apply_accents(letter.glyph.letter, letter);
         end = letter.glyph.left + letter.glyph.width;
     }
-    words
+    text
 }
 
-/// Returns whether there is room for an empty line below the last piece.
-fn ends_paragraph(lines: &[SetLine], pieces: &[Piece]) -> bool {
+/// Returns true if the last segment is followed by a paragraph gap or by the end of the page.
+fn ends_paragraph(lines: &[PageLine], segments: &[Segment]) -> bool {
     let line = |at: usize| lines.get(at).and_then(|line| line.letters.first()).map(|letter| &letter.glyph);
-    let last = pieces.last().map_or(0, |piece| piece.line);
-    line(last).zip(line(last + 1)).is_none_or(|(last, next)| last.baseline - next.baseline > EMPTY_LINE * last.size)
+    let last = segments.last().map_or(0, |segment| segment.line);
+    line(last).zip(line(last + 1)).is_none_or(|(last, next)| last.baseline - next.baseline > PARAGRAPH_GAP * last.size)
 }

@@ -1,8 +1,8 @@
-//! PDF files written byte by byte, small enough to be read beside the test.
+//! Builds minimal PDF files by hand, so that the tests' inputs are easy to inspect.
 
 use std::fmt::Write;
 
-/// A document of one page for each text; lines are separated by `\n`. An empty text gives an empty page.
+/// Builds a PDF with one page per string. `\n` separates lines, and an empty string gives an empty page.
 pub fn document(pages: &[&str]) -> Vec<u8> {
     let page_object = |index: usize| 4 + 2 * index;
     let kids = (0..pages.len()).map(|index| format!("{} 0 R", page_object(index))).collect::<Vec<_>>().join(" ");
@@ -23,7 +23,8 @@ pub fn document(pages: &[&str]) -> Vec<u8> {
     assemble(&objects, "")
 }
 
-/// One page in Courier, whose letters are all 0.6 of its size wide, with `ı` as `\020`.
+/// Builds a one-page PDF from a raw content stream. The font is Courier, whose glyphs are all 0.6 times the font size
+/// wide. `\020` encodes `ı`.
 pub fn typeset(stream: &str) -> Vec<u8> {
     let objects = [
         "<< /Type /Catalog /Pages 2 0 R >>".to_owned(),
@@ -39,7 +40,7 @@ pub fn typeset(stream: &str) -> Vec<u8> {
     assemble(&objects, "")
 }
 
-/// One page of text, and an encryption dictionary that no empty password opens.
+/// Builds an encrypted one-page PDF that the empty password does not open.
 pub fn protected() -> Vec<u8> {
     let key = "00".repeat(32);
     let objects = [
@@ -52,7 +53,7 @@ pub fn protected() -> Vec<u8> {
     assemble(&objects, "/Encrypt 5 0 R /ID [<00112233445566778899aabbccddeeff> <00112233445566778899aabbccddeeff>]")
 }
 
-/// A page whose content is `depth` arrays in each other.
+/// Builds a one-page PDF that contains arrays nested `depth` levels deep.
 pub fn nested(depth: usize) -> Vec<u8> {
     let objects = [
         "<< /Type /Catalog /Pages 2 0 R >>".to_owned(),

@@ -58,7 +58,7 @@ impl Output {
             _ => self.data.unwrap_or(self.inline).into_text(),
         };
         let mut text = String::new();
-        for line in without_colours(&raw).lines() {
+        for line in strip_ansi_codes(&raw).lines() {
             text.push_str(as_overwritten(line));
             text.push('\n');
         }
@@ -115,19 +115,19 @@ impl Formats {
     }
 }
 
-/// Without the codes by which a terminal changes colours.
-fn without_colours(text: &str) -> String {
+/// Removes ANSI escape sequences, such as colour codes.
+fn strip_ansi_codes(text: &str) -> String {
     let mut pieces = text.split("\u{1b}[");
     let mut plain = pieces.next().unwrap_or_default().to_owned();
     for piece in pieces {
-        // A code ends with the first character that is no digit, separator or blank.
+        // An escape sequence ends at the first character in the range `@` to `~`.
         let end = piece.find(|c: char| ('@'..='~').contains(&c));
         plain.push_str(end.map_or(piece, |end| &piece[end + 1..]));
     }
     plain
 }
 
-/// Returns what is left of a line that a program wrote several times over itself, as progress bars do.
+/// Returns the final state of a line that was rewritten with carriage returns, as progress bars do.
 fn as_overwritten(line: &str) -> &str {
     line.rsplit('\r').find(|part| !part.is_empty()).unwrap_or_default()
 }

@@ -1,45 +1,45 @@
-//! The lines of a notebook's file in which its cells have their sources. Notebooks are written with a line for each
-//! line of a cell, so a line of the file names a line of a cell.
+//! Finds the lines of a notebook's JSON file that hold cell sources. Notebooks store each source line on its own line
+//! of the file, so a file line identifies a cell line.
 
 use super::{CellLine, MAX_LINES};
 
 /// The scan ends at values that are nested deeper.
 const MAX_DEPTH: usize = 1_000;
 
-/// The position of the scan.
-enum Inside {
-    /// An object, at this key.
+/// A JSON container that encloses the scanner's current position.
+enum Container {
+    /// An object, with the key currently being read.
     Object(String),
     Array,
 }
 
-/// For each string of a source the line of the file that it stands on, and the line of the cell that it begins.
-pub fn sources(json: &str) -> Vec<(u32, CellLine)> {
-    let (mut found, mut inside) = (Vec::new(), Vec::new());
+/// Returns, for each source string, its line number in the file and the cell line where the string starts.
+pub fn locate_sources(json: &str) -> Vec<(u32, CellLine)> {
+    let (mut found, mut stack) = (Vec::new(), Vec::new());
     let (mut file_line, mut cell, mut line) = (1, 0, 1);
     let mut is_key = false;
     let mut rest = json.chars();
-    while let Some(c) = rest.next().filter(|_| inside.len() <= MAX_DEPTH && found.len() <= MAX_LINES) {
+    while let Some(c) = rest.next().filter(|_| stack.len() <= MAX_DEPTH && found.len() <= MAX_LINES) {
         match c {
             '\n' => file_line += 1,
             '{' => {
-                if is_below(&inside, &["cells"]) {
+                if is_element_of(&stack, &["cells"]) {
                     (cell, line) = (cell + 1, 1);
                 }
-                inside.push(Inside::Object(String::new()));
+                stack.push(Container::Object(String::new()));
                 is_key = true;
             }
-            '[' => inside.push(Inside::Array),
-            '}' | ']' => drop(inside.pop()),
-            ',' => is_key = matches!(inside.last(), Some(Inside::Object(_))),
+            '[' => stack.push(Container::Array),
+            '}' | ']' => drop(stack.pop()),
+            ',' => is_key = matches!(stack.last(), Some(Container::Object(_))),
             ':' => is_key = false,
             '"' => {
-                let (words, ends) = string(&mut rest);
-                if is_key && let Some(Inside::Object(key)) = inside.last_mut() {
-                    *key = words;
-                } else if cell > 0 && is_source(&inside) {
+                let (text, newlines) = read_string(&mut rest);
+                if is_key && let Some(Container::Object(key)) = stack.last_mut() {
+                    *key = text;
+                } else if cell > 0 && is_source(&stack) {
                     found.push((file_line, CellLine { cell, line }));
-                    line += ends;
+                    line += newlines;
                 }
             }
             _ => {}
@@ -48,29 +48,30 @@ pub fn sources(json: &str) -> Vec<(u32, CellLine)> {
     found
 }
 
-/// Reads a string to its end: what it says, as far as that matters for a key, and how many lines end in it.
-fn string(rest: &mut std::str::Chars<'_>) -> (String, u32) {
-    let (mut words, mut ends) = (String::new(), 0);
+/// Consumes a JSON string through its closing quote. Returns its first few characters, which are enough to recognise a
+/// key, and its number of `\n` escapes.
+fn read_string(rest: &mut std::str::Chars<'_>) -> (String, u32) {
+    let (mut prefix, mut newlines) = (String::new(), 0);
     while let Some(c) = rest.next().filter(|c| *c != '"') {
         match c {
-            '\\' => ends += u32::from(rest.next() == Some('n')),
-            c if words.len() < 16 => words.push(c),
+            '\\' => newlines += u32::from(rest.next() == Some('n')),
+            c if prefix.len() < 16 => prefix.push(c),
             _ => {}
         }
     }
-    (words, ends)
+    (prefix, newlines)
 }
 
-/// Returns whether a value here is the source of a cell, or one of the strings that it consists of.
-fn is_source(inside: &[Inside]) -> bool {
-    let outer = match inside {
-        [outer @ .., Inside::Array] => outer,
+/// Returns true if the current value is a cell's source, or one string in the source's list.
+fn is_source(stack: &[Container]) -> bool {
+    let outer = match stack {
+        [outer @ .., Container::Array] => outer,
         all => all,
     };
-    matches!(outer, [above @ .., Inside::Object(key)] if ["source", "input"].contains(&&**key) && is_below(above, &["cells"]))
+    matches!(outer, [above @ .., Container::Object(key)] if ["source", "input"].contains(&&**key) && is_element_of(above, &["cells"]))
 }
 
-/// Returns whether a value here is one of the array at one of these keys.
-fn is_below(inside: &[Inside], keys: &[&str]) -> bool {
-    matches!(inside, [.., Inside::Object(key), Inside::Array] if keys.contains(&&**key))
+/// Returns true if the current value is an element of an array stored under one of `keys`.
+fn is_element_of(stack: &[Container], keys: &[&str]) -> bool {
+    matches!(stack, [.., Container::Object(key), Container::Array] if keys.contains(&&**key))
 }

@@ -1,35 +1,35 @@
-//! The questions of a file, one by one, also where people forgot the empty lines between them or put some into them.
+//! Splits a GIFT file into questions. Tolerates missing empty lines between questions, and extra ones inside them.
 
 use std::ops::Range;
 use std::rc::Rc;
 
-use super::question::places;
-use super::text::plain;
+use super::question::answer_blocks;
+use super::text::unescaped_chars;
 use crate::Problem;
 use crate::limits::{MAX_QUESTIONS, too_many_questions};
 
-/// Lines that are looked at to see whether an answer goes on behind an empty line.
-const AHEAD: usize = 100;
+/// How many lines to scan when checking whether an answer block continues past an empty line.
+const LOOKAHEAD_LINES: usize = 100;
 /// The maximum number of parts. Each question may have a category before it.
 const MAX_PARTS: usize = 2 * MAX_QUESTIONS;
 
-/// A part of a file.
+/// A top-level part of a GIFT file.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Part {
-    /// The path behind `$CATEGORY:`.
+    /// The path after `$CATEGORY:`.
     Category(String),
     Block(Block),
 }
 
-/// The lines of a question, or of a text between questions.
+/// The lines of one question, or of a text between questions.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct Block {
     pub text: String,
-    /// The number of each line.
+    /// The line numbers in the file.
     pub lines: Vec<usize>,
-    /// From `// [tag:loops]`, which Moodle writes before a question.
+    /// Tags from comments such as `// [tag:loops]`, which Moodle writes before a question.
     pub tags: Rc<Vec<String>>,
-    /// Braces that are open.
+    /// The number of unclosed braces.
     pub depth: usize,
 }
 
@@ -40,7 +40,7 @@ impl Block {
         }
         self.text += line;
         self.lines.push(number);
-        for (_, character) in plain(line) {
+        for (_, character) in unescaped_chars(line) {
             match character {
                 '{' => self.depth += 1,
                 '}' => self.depth = self.depth.saturating_sub(1),
@@ -49,23 +49,24 @@ impl Block {
         }
     }
 
-    /// Returns whether its title began and did not end.
+    /// Returns true if the block has an opening `::` for its title but no closing one yet.
     fn is_in_title(&self) -> bool {
         self.text.trim_start().strip_prefix("::").is_some_and(|rest| !rest.contains("::"))
     }
 
-    /// The questions in it: after an answer the next one begins with the next line.
-    fn cut(self, parts: &mut Vec<Part>) {
-        let places = places(&self.text).unwrap_or_default();
-        let line_after = |two: &[Range<usize>]| {
-            let end = self.text[two[0].end..two[1].start].find('\n')?;
-            Some(two[0].end + end + 1)
+    /// Splits the block into questions and appends them to `parts`. Each question ends with the line that closes its
+    /// answer block.
+    fn split_into(self, parts: &mut Vec<Part>) {
+        let ranges = answer_blocks(&self.text).unwrap_or_default();
+        let line_after = |pair: &[Range<usize>]| {
+            let end = self.text[pair[0].end..pair[1].start].find('\n')?;
+            Some(pair[0].end + end + 1)
         };
-        let ends = places.windows(2).filter_map(line_after).chain([self.text.len()]);
+        let ends = ranges.windows(2).filter_map(line_after).chain([self.text.len()]);
         let (mut start, mut line) = (0, 0);
         for end in ends.take(MAX_PARTS + 1) {
             let text = self.text[start..end].trim_end_matches('\n');
-            let lines = crate::newlines(&self.text.as_bytes()[start..end]);
+            let lines = crate::count_newlines(&self.text.as_bytes()[start..end]);
             if !text.trim().is_empty() {
                 let lines = vec![self.lines[line]];
                 parts.push(Part::Block(Self { text: text.to_owned(), lines, tags: Rc::clone(&self.tags), depth: 0 }));
@@ -75,7 +76,7 @@ impl Block {
     }
 }
 
-/// Divides a file.
+/// Splits a file into categories and blocks.
 pub(super) fn split(text: &str) -> Result<Vec<Part>, Problem> {
     let lines: Vec<&str> = text.lines().collect();
     let (mut parts, mut block) = (Vec::new(), Block::default());
@@ -85,44 +86,44 @@ pub(super) fn split(text: &str) -> Result<Vec<Part>, Problem> {
         }
         let trimmed = line.trim();
         if trimmed.is_empty() {
-            if block.depth > 0 && goes_on(&lines[at + 1..]) {
+            if block.depth > 0 && answer_block_continues(&lines[at + 1..]) {
                 block.add("", at + 1);
             } else if !block.lines.is_empty() {
-                std::mem::take(&mut block).cut(&mut parts);
+                std::mem::take(&mut block).split_into(&mut parts);
             }
         } else if trimmed.starts_with("//") {
-            Rc::make_mut(&mut block.tags).extend(tags(trimmed));
+            Rc::make_mut(&mut block.tags).extend(parse_tags(trimmed));
         } else if let Some(path) = trimmed.strip_prefix("$CATEGORY:") {
-            std::mem::take(&mut block).cut(&mut parts);
+            std::mem::take(&mut block).split_into(&mut parts);
             parts.push(Part::Category(path.trim().to_owned()));
         } else {
             let is_title = trimmed.strip_prefix("::").is_some_and(|rest| rest.contains("::"));
             if is_title && !block.lines.is_empty() && !block.is_in_title() {
-                std::mem::take(&mut block).cut(&mut parts);
+                std::mem::take(&mut block).split_into(&mut parts);
             }
             block.add(line.trim_end(), at + 1);
         }
     }
-    block.cut(&mut parts);
+    block.split_into(&mut parts);
     if parts.len() > MAX_PARTS { Err(too_many_questions()) } else { Ok(parts) }
 }
 
-/// Returns whether an answer that is open at an empty line ends before the next one begins.
-fn goes_on(lines: &[&str]) -> bool {
-    for line in lines.iter().take(AHEAD) {
+/// Returns true if an open answer block is closed within `lines` before another question or category starts.
+fn answer_block_continues(lines: &[&str]) -> bool {
+    for line in lines.iter().take(LOOKAHEAD_LINES) {
         let line = line.trim();
         if line.starts_with("::") || line.starts_with("$CATEGORY:") {
             return false;
         }
-        if let Some((_, brace)) = plain(line).find(|(_, character)| ['{', '}'].contains(character)) {
+        if let Some((_, brace)) = unescaped_chars(line).find(|(_, character)| ['{', '}'].contains(character)) {
             return brace == '}';
         }
     }
     false
 }
 
-/// The tags in a comment. Brackets in them have a backslash.
-fn tags(comment: &str) -> Vec<String> {
+/// Parses the `[tag:…]` entries in a comment. Brackets inside a tag are escaped with a backslash.
+fn parse_tags(comment: &str) -> Vec<String> {
     let tag = |part: &str| {
         let mut tag = String::new();
         let mut characters = part.chars();

@@ -1,4 +1,4 @@
-//! GIFT, Moodle's format for questions in plain text.
+//! Imports GIFT, Moodle's plain text format for questions.
 //!
 //! ```text
 //! $CATEGORY: course/Loops          the last part becomes the topic
@@ -11,43 +11,43 @@
 //! Why does a loop end? {}
 //! ```
 //!
-//! An empty line, a title or a category begins a question. The model is Moodle's own reader
-//! (`question/format/gift/format.php`), which differs from its documentation here and there.
+//! A new question starts after an empty line, or at a title or category. This parser follows Moodle's own
+//! (`question/format/gift/format.php`), which differs from the GIFT documentation in places.
 
 mod answers;
 mod blocks;
 mod question;
 mod text;
 
-pub(crate) use answers::weight;
+pub(crate) use answers::parse_weight;
 use blocks::{Block, Part};
-pub(crate) use text::{find, plain, unescape};
+pub(crate) use text::{find_unescaped, unescape, unescaped_chars};
 
 use crate::Problem;
 use crate::encoding::{Decoded, decode};
 use crate::html::Format;
 use crate::imported::Imported;
-use crate::moodle::File;
+use crate::moodle::Importer;
 
-/// The questions of a file.
+/// Imports the questions from a GIFT file.
 pub(crate) fn read(bytes: &[u8]) -> Result<Imported, Problem> {
-    let Decoded { text, doubt } = decode(bytes);
-    let (mut file, mut texts) = (File::default(), Vec::new());
-    if let Some(doubt) = doubt {
+    let Decoded { text, warning } = decode(bytes);
+    let (mut file, mut texts) = (Importer::default(), Vec::new());
+    if let Some(doubt) = warning {
         file.note(doubt.line, doubt.message, 0);
     }
     for part in blocks::split(&text)? {
         match part {
             Part::Category(path) => {
                 begin_passage(&mut file, &mut texts);
-                file.category(&path);
+                file.start_category(&path);
             }
             Part::Block(block) if question::is_text(&block.text) => texts.push(block),
             Part::Block(block) => {
-                let block = with_question(block, &mut texts);
+                let block = attach_prompt(block, &mut texts);
                 begin_passage(&mut file, &mut texts);
-                let asked = question::without_title(&block.text);
-                file.question(question::read(&block.text), asked, &block.tags, block.lines[0])?;
+                let body = question::without_title(&block.text);
+                file.add_question(question::read(&block.text), body, &block.tags, block.lines[0])?;
             }
         }
     }
@@ -55,31 +55,32 @@ pub(crate) fn read(bytes: &[u8]) -> Result<Imported, Problem> {
     Ok(file.finish())
 }
 
-/// An answer behind an empty line belongs to the texts before it.
-fn with_question(block: Block, texts: &mut Vec<Block>) -> Block {
+/// Rejoins a question whose answers are separated from its prompt by an empty line. If `block` starts with `{`, the
+/// pending `texts` become its prompt.
+fn attach_prompt(block: Block, texts: &mut Vec<Block>) -> Block {
     let answer = question::without_title(&block.text);
     if !answer.starts_with('{') || texts.is_empty() {
         return block;
     }
     let texts = std::mem::take(texts);
-    let words = texts.iter().map(|text| &*text.text).chain([answer]).collect::<Vec<_>>().join("\n\n");
+    let joined = texts.iter().map(|text| &*text.text).chain([answer]).collect::<Vec<_>>().join("\n\n");
     Block {
-        text: words,
+        text: joined,
         lines: texts[0].lines.clone(),
         tags: [&texts[0].tags[..], &block.tags[..]].concat().into(),
         ..Block::default()
     }
 }
 
-/// Texts between questions are what the next ones are about.
-fn begin_passage(file: &mut File, texts: &mut Vec<Block>) {
+/// Turns the pending `texts` into a passage, i.e. introductory text for the questions that follow.
+fn begin_passage(file: &mut Importer, texts: &mut Vec<Block>) {
     let texts = std::mem::take(texts);
     let Some(line) = texts.first().map(|text| text.lines[0]) else { return };
     let mut missing = Vec::new();
-    let words =
-        texts.iter().map(|text| question::markdown(question::without_title(&text.text), Format::Loose, &mut missing));
-    let words = words.filter(|words| !words.is_empty()).collect::<Vec<_>>().join("\n\n");
-    file.text(words, &missing, line);
+    let markdown =
+        texts.iter().map(|text| question::markdown(question::without_title(&text.text), Format::Auto, &mut missing));
+    let markdown = markdown.filter(|markdown| !markdown.is_empty()).collect::<Vec<_>>().join("\n\n");
+    file.start_passage(markdown, &missing, line);
 }
 
 #[cfg(test)]

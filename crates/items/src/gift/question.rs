@@ -1,31 +1,31 @@
-//! One question of a file.
+//! Parses a single GIFT question.
 
 use std::ops::Range;
 
 use lectern_proto::v1::{ItemKind, NumericAnswer};
 
-use super::answers::{self, Answer, Mark, split, truth};
-use super::text::{find, general, groups, unescape};
+use super::answers::{self, Answer, Mark, parse_true_false, split};
+use super::text::{brace_groups, find_general_feedback, find_unescaped, unescape};
 use crate::BLANK;
 use crate::html::{Format, Missing, to_markdown};
 use crate::imported::quote;
-use crate::moodle::{Draft, Given};
+use crate::moodle::{Draft, WeightedAnswer};
 use crate::{limits, numbers, parts};
 
-/// A text without its title, `::like this::`.
+/// Strips a leading `::title::` from the text.
 pub(super) fn without_title(text: &str) -> &str {
     let text = text.trim_start();
     let title = text.strip_prefix("::").and_then(|rest| rest.find("::").map(|end| &rest[end + 2..]));
     title.unwrap_or(text).trim_start()
 }
 
-/// The places of the answers `{…}` in a text. Other braces belong to programs and formulas.
-pub(super) fn places(text: &str) -> Result<Vec<Range<usize>>, &'static str> {
+/// Returns the byte ranges of the `{…}` answer blocks in a text. Skips braces that look like code or formulas.
+pub(super) fn answer_blocks(text: &str) -> Result<Vec<Range<usize>>, &'static str> {
     let inside = |group: &Range<usize>| text[group.start + 1..group.end - 1].trim();
-    let mut groups = groups(text)?;
+    let mut groups = brace_groups(text)?;
     groups.retain(|group| {
         let inside = inside(group);
-        inside.is_empty() || inside.starts_with(['=', '~', '#']) || truth(inside).is_some()
+        inside.is_empty() || inside.starts_with(['=', '~', '#']) || parse_true_false(inside).is_some()
     });
     if groups.iter().any(|group| !inside(group).is_empty()) {
         groups.retain(|group| !inside(group).is_empty());
@@ -33,39 +33,41 @@ pub(super) fn places(text: &str) -> Result<Vec<Range<usize>>, &'static str> {
     Ok(groups)
 }
 
-/// Returns whether a text asks nothing. `Which city? {Paris}` does, although its answer is not written as one.
+/// Returns true if the block is plain text rather than a question. `Which city? {Paris}` counts as a question, even
+/// though its answer is malformed.
 pub(super) fn is_text(text: &str) -> bool {
-    let asks = |group: &Range<usize>| {
+    let looks_like_answer = |group: &Range<usize>| {
         text[..group.start].trim_end().ends_with(['?', ':']) && text[group.end..].trim().is_empty()
     };
-    places(text).is_ok_and(|places| places.is_empty()) && !groups(text).is_ok_and(|groups| groups.iter().any(asks))
+    answer_blocks(text).is_ok_and(|ranges| ranges.is_empty())
+        && !brace_groups(text).is_ok_and(|groups| groups.iter().any(looks_like_answer))
 }
 
-/// A text in the format that it names, `[html]…`, or in that of its question.
-pub(super) fn markdown(text: &str, own: Format, missing: &mut Vec<Missing>) -> String {
-    let (format, text) = format(text, own);
+/// Unescapes GIFT text and converts it to Markdown. A prefix such as `[html]` overrides `default_format`.
+pub(super) fn markdown(text: &str, default_format: Format, missing: &mut Vec<Missing>) -> String {
+    let (format, text) = split_format_prefix(text, default_format);
     to_markdown(&unescape(text), format, missing)
 }
 
-fn format(text: &str, own: Format) -> (Format, &str) {
+fn split_format_prefix(text: &str, default_format: Format) -> (Format, &str) {
     let text = text.trim_start();
     let named = [
         ("[html]", Format::Html),
-        ("[moodle]", Format::Loose),
+        ("[moodle]", Format::Auto),
         ("[markdown]", Format::Plain),
         ("[plain]", Format::Plain),
     ];
     let found = named.into_iter().find_map(|(name, format)| Some((format, text.strip_prefix(name)?)));
-    found.unwrap_or((own, text))
+    found.unwrap_or((default_format, text))
 }
 
-/// Reads a question, which may become several, or says why it is left out.
+/// Parses a question, which may produce several drafts. On failure, returns the reason for skipping the question.
 pub(super) fn read(text: &str) -> Result<Vec<Draft>, String> {
     limits::check_text(text)?;
     let body = without_title(text);
-    let places = places(body).map_err(|why| format!("a question was left out: {why}"))?;
-    let place = match &*places {
-        [place] => place,
+    let ranges = answer_blocks(body).map_err(|why| format!("a question was left out: {why}"))?;
+    let range = match &*ranges {
+        [range] => range,
         [] => return Err("a question was left out: its answer {…} needs = or ~ before each part".into()),
         several => {
             let count = several.len();
@@ -75,93 +77,99 @@ pub(super) fn read(text: &str) -> Result<Vec<Draft>, String> {
             ));
         }
     };
-    let (before, after) = (&body[..place.start], body[place.end..].trim_end());
+    let (before, after) = (&body[..range.start], body[range.end..].trim_end());
     let stem = if after.trim().is_empty() { before.to_owned() } else { [before, BLANK, after].concat() };
-    let (own, stem) = format(&stem, Format::Loose);
+    let (default_format, stem) = split_format_prefix(&stem, Format::Auto);
     let mut draft = Draft::default();
-    draft.item.prompt = to_markdown(&unescape(stem), own, &mut draft.missing);
+    draft.item.prompt = to_markdown(&unescape(stem), default_format, &mut draft.missing);
     if draft.item.prompt.is_empty() {
         return Err("an answer was left out: it has no question before it".into());
     }
-    let inside = body[place.start + 1..place.end - 1].trim();
-    let (inside, to_all) = general(inside).map_or((inside, ""), |at| (inside[..at].trim(), &inside[at + 4..]));
-    draft.item.feedback = markdown(to_all, own, &mut draft.missing);
+    let inside = body[range.start + 1..range.end - 1].trim();
+    let (inside, general_feedback) =
+        find_general_feedback(inside).map_or((inside, ""), |at| (inside[..at].trim(), &inside[at + 4..]));
+    draft.item.feedback = markdown(general_feedback, default_format, &mut draft.missing);
     if inside.is_empty() {
         draft.item.set_kind(ItemKind::Essay);
         return Ok(vec![draft]);
     }
     if let Some(inside) = inside.strip_prefix('#') {
-        numeric(&mut draft, inside.trim(), own)?;
-    } else if find(inside, '~').is_some() {
-        let answers = answers_of(&mut draft, inside);
+        numeric(&mut draft, inside.trim(), default_format)?;
+    } else if find_unescaped(inside, '~').is_some() {
+        let answers = parse_answers(&mut draft, inside);
         let several = answers.iter().all(|answer| answer.mark == Mark::Wrong);
-        let given = answers.iter().map(|answer| given(&mut draft, answer, own)).collect();
-        draft.choice(given, several)?;
-    } else if let Some(right) = truth(inside) {
-        true_or_false(&mut draft, inside, right, own);
+        let given = answers.iter().map(|answer| choice_answer(&mut draft, answer, default_format)).collect();
+        draft.set_choices(given, several)?;
+    } else if let Some(right) = parse_true_false(inside) {
+        true_or_false(&mut draft, inside, right, default_format);
     } else {
-        let answers = answers_of(&mut draft, inside);
+        let answers = parse_answers(&mut draft, inside);
         let pairs: Option<Vec<(&str, &str)>> = answers.iter().map(|answer| answer.text.split_once("->")).collect();
         if let Some(pairs) = pairs.filter(|pairs| pairs.len() > 1) {
-            let mut words = |text: &str| markdown(text, own, &mut draft.missing);
+            let mut convert = |text: &str| markdown(text, default_format, &mut draft.missing);
             let pairs: Vec<(String, String)> =
-                pairs.into_iter().map(|(one, other)| (words(one), words(other))).collect();
-            let items = parts::of_pairs(&draft.item, &pairs)?;
-            return Ok(draft.divided(items, "pairs"));
+                pairs.into_iter().map(|(one, other)| (convert(one), convert(other))).collect();
+            let items = parts::split_pairs(&draft.item, &pairs)?;
+            return Ok(draft.split_into(items, "pairs"));
         }
-        let given = answers.iter().map(|answer| typed(&mut draft, answer, own)).collect();
-        draft.short_text(given)?;
+        let given = answers.iter().map(|answer| typed_answer(&mut draft, answer, default_format)).collect();
+        draft.set_short_text(given)?;
     }
     Ok(vec![draft])
 }
 
-fn answers_of<'a>(draft: &mut Draft, inside: &'a str) -> Vec<Answer<'a>> {
-    let (answers, doubts) = split(inside);
-    draft.remarks.extend(doubts);
+fn parse_answers<'a>(draft: &mut Draft, inside: &'a str) -> Vec<Answer<'a>> {
+    let (answers, warnings) = split(inside);
+    draft.remarks.extend(warnings);
     answers
 }
 
-/// An answer to choose.
-fn given(draft: &mut Draft, answer: &Answer<'_>, own: Format) -> Given {
-    Given { text: markdown(answer.text, own, &mut draft.missing), ..typed(draft, answer, own) }
-}
-
-/// An answer to type: what it says is no Markdown.
-fn typed(draft: &mut Draft, answer: &Answer<'_>, own: Format) -> Given {
-    Given {
-        percent: answer.percent(),
-        text: unescape(answer.text),
-        feedback: markdown(answer.feedback, own, &mut draft.missing),
+/// Converts a multiple-choice option. Its text becomes Markdown.
+fn choice_answer(draft: &mut Draft, answer: &Answer<'_>, default_format: Format) -> WeightedAnswer {
+    WeightedAnswer {
+        text: markdown(answer.text, default_format, &mut draft.missing),
+        ..typed_answer(draft, answer, default_format)
     }
 }
 
-/// After the first `#` stands what is said to those who were wrong, after the second what is said to the others.
-fn true_or_false(draft: &mut Draft, inside: &str, right: bool, own: Format) {
-    let wrong_words = find(inside, '#').map_or("", |at| &inside[at + 1..]);
-    let (wrong_words, right_words) =
-        find(wrong_words, '#').map_or((wrong_words, ""), |at| (&wrong_words[..at], &wrong_words[at + 1..]));
-    let [wrong_words, right_words] = [wrong_words, right_words].map(|words| markdown(words, own, &mut draft.missing));
-    draft.true_or_false(right, &right_words, &wrong_words);
+/// Converts an answer that students type in. Its text stays plain rather than becoming Markdown.
+fn typed_answer(draft: &mut Draft, answer: &Answer<'_>, default_format: Format) -> WeightedAnswer {
+    WeightedAnswer {
+        percent: answer.percent(),
+        text: unescape(answer.text),
+        feedback: markdown(answer.feedback, default_format, &mut draft.missing),
+    }
 }
 
-fn numeric(draft: &mut Draft, inside: &str, own: Format) -> Result<(), String> {
-    // `~#…` is said to everyone else.
-    let (right, others) = find(inside, '~').map_or((inside, ""), |at| (&inside[..at], &inside[at + 1..]));
-    let others = find(others, '#').map_or("", |at| &others[at + 1..]);
+/// Fills in a true/false question. The feedback for a wrong answer follows the first `#`, and the feedback for a
+/// correct answer follows the second.
+fn true_or_false(draft: &mut Draft, inside: &str, right: bool, default_format: Format) {
+    let wrong_feedback = find_unescaped(inside, '#').map_or("", |at| &inside[at + 1..]);
+    let (wrong_feedback, right_feedback) = find_unescaped(wrong_feedback, '#')
+        .map_or((wrong_feedback, ""), |at| (&wrong_feedback[..at], &wrong_feedback[at + 1..]));
+    let [wrong_feedback, right_feedback] =
+        [wrong_feedback, right_feedback].map(|text| markdown(text, default_format, &mut draft.missing));
+    draft.set_true_false(right, &right_feedback, &wrong_feedback);
+}
+
+fn numeric(draft: &mut Draft, inside: &str, default_format: Format) -> Result<(), String> {
+    // `~#…` holds the feedback for all wrong answers.
+    let (right, others) = find_unescaped(inside, '~').map_or((inside, ""), |at| (&inside[..at], &inside[at + 1..]));
+    let others = find_unescaped(others, '#').map_or("", |at| &others[at + 1..]);
     let answers = match right.trim() {
-        right if right.starts_with('=') => answers_of(draft, right),
-        right => vec![answers::one(Mark::Right, right, &mut draft.remarks)],
+        right if right.starts_with('=') => parse_answers(draft, right),
+        right => vec![answers::parse_answer(Mark::Right, right, &mut draft.remarks)],
     };
-    let given = answers.iter().map(|answer| typed(draft, answer, own)).collect();
-    draft.numeric(given, number)?;
+    let given = answers.iter().map(|answer| typed_answer(draft, answer, default_format)).collect();
+    draft.set_numeric(given, parse_number)?;
     if !others.trim().is_empty() {
-        draft.item.wrong_feedback = markdown(others, own, &mut draft.missing);
+        draft.item.wrong_feedback = markdown(others, default_format, &mut draft.missing);
     }
     Ok(())
 }
 
-fn number(text: &str) -> Result<NumericAnswer, String> {
+fn parse_number(text: &str) -> Result<NumericAnswer, String> {
     let left_out =
         || format!("a question was left out: {} is not a number such as 3.14, 3.14:0.01 or 1..5", quote(text));
-    numbers::written(text).ok_or_else(left_out)
+    numbers::parse_moodle_answer(text).ok_or_else(left_out)
 }

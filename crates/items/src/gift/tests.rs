@@ -11,17 +11,17 @@ fn items(text: &str) -> Vec<ItemContent> {
     read(text.as_bytes()).questions.into_iter().map(|question| question.content).collect()
 }
 
-fn one(text: &str) -> ItemContent {
+fn single_item(text: &str) -> ItemContent {
     let read = read(text.as_bytes());
     assert_eq!(read.questions.len(), 1, "{text}: {:?}", read.notes);
     read.questions.into_iter().next().unwrap().content
 }
 
 fn notes(text: &str) -> Vec<(usize, String, usize)> {
-    read(text.as_bytes()).notes.into_iter().map(|note| (note.place.line, note.message, note.left_out)).collect()
+    read(text.as_bytes()).notes.into_iter().map(|note| (note.location.line, note.message, note.left_out)).collect()
 }
 
-/// The options, with `=` before those that are right.
+/// Formats an item's options, prefixed with `=` if correct and `~` otherwise.
 fn options(item: &ItemContent) -> Vec<String> {
     item.options.iter().map(|it| format!("{}{}", if it.right { '=' } else { '~' }, it.text)).collect()
 }
@@ -60,13 +60,13 @@ A description.
 ";
 
 #[test]
-fn every_kind_is_read_and_what_there_is_no_kind_for_is_named() {
+fn imports_every_question_kind() {
     use ItemKind::{Choice, Choices, Essay, Numeric, ShortText};
     let Imported { questions, notes } = read(FILE.as_bytes());
     let items: Vec<&ItemContent> = questions.iter().map(|question| &question.content).collect();
     let kinds: Vec<ItemKind> = items.iter().map(|item| item.kind()).collect();
     assert_eq!(kinds, [Choice, Choices, Choice, Numeric, Numeric, Numeric, ShortText, Choice, Essay, Choice, Choice]);
-    let lines: Vec<usize> = questions.iter().map(|question| question.place.line).collect();
+    let lines: Vec<usize> = questions.iter().map(|question| question.location.line).collect();
     assert_eq!(lines, [4, 11, 13, 15, 17, 19, 21, 23, 27, 29, 29]);
     assert_eq!(items[0].prompt, r"What is 2 \+ 3: in all?");
     assert_eq!(options(items[0]), ["~6", "=5", "~1"]);
@@ -85,13 +85,13 @@ fn every_kind_is_read_and_what_there_is_no_kind_for_is_named() {
         (options(items[7]), &*items[7].options[0].feedback),
         (vec!["~True".into(), "=False".into()], "It is not.")
     );
-    let left_out: Vec<usize> = notes.iter().filter(|note| note.left_out > 0).map(|note| note.place.line).collect();
+    let left_out: Vec<usize> = notes.iter().filter(|note| note.left_out > 0).map(|note| note.location.line).collect();
     assert_eq!(left_out, [31], "{notes:?}");
     assert_eq!((&*items[10].prompt, options(items[10])), ("Match.\n\nc", vec!["~b".into(), "=d".into()]));
 }
 
 #[test]
-fn questions_are_told_apart_without_empty_lines_and_with_too_many() {
+fn tolerates_missing_or_extra_empty_lines() {
     for (text, prompts) in [
         (
             "::One::Is snow white? {\nT#yes\n}\n::Two::How much? {#24}\n::Three::Which? {=tin ~wool}",
@@ -107,33 +107,33 @@ fn questions_are_told_apart_without_empty_lines_and_with_too_many() {
         let found: Vec<String> = items(text).into_iter().map(|item| item.prompt).collect();
         assert_eq!(found, prompts, "{text}");
     }
-    let told = notes("One? {=1}\n\nTwo? {=2\n\nThree? {=3}");
-    assert!(matches!(&*told, [(3, message, 1)] if message.contains("does not end")), "{told:?}");
-    let told = notes("The {=cat ~dog} and the {=mouse ~rat}.");
-    assert!(matches!(&*told, [(1, message, 1)] if message.contains("empty line")), "{told:?}");
-    let told = notes("Which city? {Paris}");
-    assert!(matches!(&*told, [(1, message, 1)] if message.contains("needs = or ~")), "{told:?}");
+    let reported = notes("One? {=1}\n\nTwo? {=2\n\nThree? {=3}");
+    assert!(matches!(&*reported, [(3, message, 1)] if message.contains("does not end")), "{reported:?}");
+    let reported = notes("The {=cat ~dog} and the {=mouse ~rat}.");
+    assert!(matches!(&*reported, [(1, message, 1)] if message.contains("empty line")), "{reported:?}");
+    let reported = notes("Which city? {Paris}");
+    assert!(matches!(&*reported, [(1, message, 1)] if message.contains("needs = or ~")), "{reported:?}");
 }
 
 #[test]
-fn a_text_goes_along_with_the_questions_that_follow_it() {
+fn passage_is_prepended_to_following_questions() {
     let text = "Old? {T}\n\n::Harbour::<h4>Veldrup</h4><p>It froze.</p>\n\nWhat froze? {=it ~he}\n\nWhere? {=Veldrup}\n\n$CATEGORY: b\n\nNew? {F}\n\nAlone.";
     let prompts: Vec<String> = items(text).into_iter().map(|item| item.prompt).collect();
     assert_eq!(
         prompts,
         ["Old?", "**Veldrup**\n\nIt froze.\n\nWhat froze?", "**Veldrup**\n\nIt froze.\n\nWhere?", "New?"]
     );
-    let told = notes(text);
+    let reported = notes(text);
     assert!(
-        matches!(&*told, [(3, one, 0), (13, other, 1)] if one.contains("each of the 2 questions") && other.contains("left out")),
-        "{told:?}"
+        matches!(&*reported, [(3, one, 0), (13, other, 1)] if one.contains("each of the 2 questions") && other.contains("left out")),
+        "{reported:?}"
     );
     let set = "In all questions K = { 3, 4 }.\n\n4 is in K {T}";
-    assert_eq!(one(set).prompt, "In all questions K = { 3, 4 }.\n\n4 is in K");
+    assert_eq!(single_item(set).prompt, "In all questions K = { 3, 4 }.\n\n4 is in K");
 }
 
 #[test]
-fn programs_need_no_backslash_where_they_can_be_told_from_answers() {
+fn accepts_unescaped_code_when_unambiguous() {
     for (text, expected) in [
         ("How? {\n=p->next\n~p.next\n~*p.next\n}", &["=p->next", "~p.next", "~*p.next"][..]),
         ("What?{\n=%d%s\n~%s%d\n~%f%f\n}", &["=%d%s", "~%s%d", "~%f%f"]),
@@ -144,24 +144,24 @@ fn programs_need_no_backslash_where_they_can_be_told_from_answers() {
         ("What does f() { return 0; } give? {=0 ~1}", &["=0", "~1"]),
         ("Which tag? {=<br> ~<lb>}", &["=<br>", "~<lb>"]),
     ] {
-        assert_eq!(options(&one(text)), expected, "{text}");
+        assert_eq!(options(&single_item(text)), expected, "{text}");
     }
-    assert_eq!(one("Which field? {=p->next}").accepted, ["p->next"]);
-    let told = notes("How? {\n=sorted(a, reverse=True)\n~sorted(a)\n}");
-    assert!(matches!(&*told, [(1, message, 0)] if message.contains("write \\=")), "{told:?}");
+    assert_eq!(single_item("Which field? {=p->next}").accepted, ["p->next"]);
+    let reported = notes("How? {\n=sorted(a, reverse=True)\n~sorted(a)\n}");
+    assert!(matches!(&*reported, [(1, message, 0)] if message.contains("write \\=")), "{reported:?}");
 }
 
 #[test]
-fn weights_that_there_are_not_here_are_told_and_the_question_is_taken() {
+fn imports_unsupported_weights_with_warning() {
     let text = "From? {\n~Jerusalem\n~%25%Bethlehem\n=Nazareth}";
-    assert_eq!(options(&one(text)), ["~Jerusalem", "~Bethlehem", "=Nazareth"]);
+    assert_eq!(options(&single_item(text)), ["~Jerusalem", "~Bethlehem", "=Nazareth"]);
     assert!(
         matches!(&*notes(text), [(1, message, 0)] if message.contains("“Bethlehem” gave 25 %")),
         "{:?}",
         notes(text)
     );
     let text = "From? {=Nazareth =%75%Nazereth =%0%*#Read it again.}";
-    let item = one(text);
+    let item = single_item(text);
     assert_eq!((&*item.accepted, &*item.wrong_feedback), (&["Nazareth".to_owned()][..], "Read it again."));
     assert_eq!(notes(text).len(), 1);
     assert!(items("Which? {~a ~b}").is_empty() && items("Which? {=%50%a}").is_empty());
@@ -171,39 +171,39 @@ fn weights_that_there_are_not_here_are_told_and_the_question_is_taken() {
 }
 
 #[test]
-fn what_is_said_of_a_typed_answer_is_for_those_who_gave_it() {
-    let item = one("::Machine::Named after whom?{\n\t=%100%Turing#Yes, after him.\n}");
+fn imports_feedback_for_typed_answers() {
+    let item = single_item("::Machine::Named after whom?{\n\t=%100%Turing#Yes, after him.\n}");
     assert_eq!((&*item.right_feedback, &*item.wrong_feedback, &*item.feedback), ("Yes, after him.", "", ""));
-    let item = one("Pi?{#\n\t=%100%3.14:0.005#Right.\n\t~#Round to two places.\n\t####It never ends.\n}");
+    let item = single_item("Pi?{#\n\t=%100%3.14:0.005#Right.\n\t~#Round to two places.\n\t####It never ends.\n}");
     assert_eq!((&*item.numbers[0].value, &*item.numbers[0].tolerance), ("3.14", "0.005"));
     assert_eq!(
         (&*item.right_feedback, &*item.wrong_feedback, &*item.feedback),
         ("Right.", "Round to two places.", "It never ends.")
     );
     let several = "Who? {=Ada#The countess. =Lovelace}";
-    assert_eq!(one(several).right_feedback, "");
+    assert_eq!(single_item(several).right_feedback, "");
     assert!(matches!(&*notes(several), [(1, message, 0)] if message.contains("The countess.")));
 }
 
 #[test]
-fn a_star_in_a_typed_answer_stands_for_any_text() {
-    let item = one("What? {=*ice*breaker =2\\*3}");
+fn asterisk_in_short_answer_is_wildcard() {
+    let item = single_item("What? {=*ice*breaker =2\\*3}");
     assert_eq!((item.wildcards, &*item.accepted), (true, &["*ice*breaker".to_owned(), "2\\*3".to_owned()][..]));
-    assert!(!one("What? {=ice}").wildcards);
+    assert!(!single_item("What? {=ice}").wildcards);
     assert!(items("What? {=*}").is_empty());
 }
 
 #[test]
-fn topics_are_those_of_the_category_and_of_the_tags() {
+fn topics_come_from_category_and_tags() {
     let exported = "$CATEGORY: a\n\n// question: 7  name: Loops\n// [id:x1] [tag:For loops] [tag:a\\]b]\n::Loops::[html]<p>What repeats?</p>{\n\t=<p>A <em>loop</em></p>#<p>Yes.</p>\n\t~[plain]2 < 3\n\t####<p>Read on.</p>\n}";
-    let item = one(exported);
+    let item = single_item(exported);
     assert_eq!(item.topics, ["a", "for loops", "a]b"]);
     assert_eq!((options(&item), &*item.options[0].feedback), (vec!["=A *loop*".into(), "~2 < 3".into()], "Yes."));
     assert_eq!((&*item.prompt, &*item.feedback), ("What repeats?", "Read on."));
 }
 
 #[test]
-fn a_picture_is_named_and_html_needs_no_mark() {
+fn detects_html_and_reports_pictures() {
     let text =
         "What does <i>hello</i> mean? {=bonjour =salut}\n\nWho is it? <img src=\"@@PLUGINFILE@@/ada.png\"> {=Ada}";
     let prompts: Vec<String> = items(text).into_iter().map(|item| item.prompt).collect();
@@ -212,7 +212,7 @@ fn a_picture_is_named_and_html_needs_no_mark() {
 }
 
 #[test]
-fn a_file_is_read_however_it_was_saved() {
+fn handles_various_encodings_and_line_endings() {
     let text = "Café? {=café}\r\n\r\nNo? {T}\r\n";
     let windows: Vec<u8> = text.chars().map(|c| u8::try_from(u32::from(c)).unwrap()).collect();
     let utf_16: Vec<u8> = text.encode_utf16().flat_map(u16::to_le_bytes).collect();
@@ -222,29 +222,29 @@ fn a_file_is_read_however_it_was_saved() {
     }
 }
 
-/// Returns what a question of GIFT may have in it.
-fn word() -> impl Strategy<Value = String> {
+/// Generates text for a prompt or an answer, including GIFT's special characters.
+fn any_text() -> impl Strategy<Value = String> {
     "[A-Za-z0-9 .,;!?()=~#{}:*<>/é-]{1,20}"
         .prop_filter("it says something", |text| text.contains(|c: char| c.is_ascii_alphabetic()))
 }
 
-/// As Moodle writes it.
-fn exported(text: &str) -> String {
+/// Escapes special characters the way Moodle's exporter does.
+fn moodle_escape(text: &str) -> String {
     text.chars().flat_map(|c| "\\#=~{}:".contains(c).then_some('\\').into_iter().chain([c])).collect()
 }
 
 proptest! {
     #[test]
-    fn any_text_is_read(text in "(\\PC|[ -~\\n{}=~#%:\\\\é]|::|\\n\\n|\\{=|\\$CATEGORY: ){0,200}") {
+    fn arbitrary_input_gives_valid_line_numbers(text in "(\\PC|[ -~\\n{}=~#%:\\\\é]|::|\\n\\n|\\{=|\\$CATEGORY: ){0,200}") {
         let read = read(text.as_bytes());
-        prop_assert!(read.questions.iter().all(|question| question.place.line <= text.lines().count().max(1)));
+        prop_assert!(read.questions.iter().all(|question| question.location.line <= text.lines().count().max(1)));
     }
 
     #[test]
-    fn what_moodle_exports_comes_back(prompt in word(), right in word(), wrong in proptest::collection::vec(word(), 1..4)) {
-        let options = wrong.iter().map(|text| ["\t~", &*exported(text), "\n"].concat()).collect::<String>();
-        let file = format!("// question: 1  name: x\n::x::[plain]{}{{\n\t={}\n{options}}}\n\n", exported(&prompt), exported(&right));
-        let item = one(&file);
+    fn moodle_export_round_trips(prompt in any_text(), right in any_text(), wrong in proptest::collection::vec(any_text(), 1..4)) {
+        let options = wrong.iter().map(|text| ["\t~", &*moodle_escape(text), "\n"].concat()).collect::<String>();
+        let file = format!("// question: 1  name: x\n::x::[plain]{}{{\n\t={}\n{options}}}\n\n", moodle_escape(&prompt), moodle_escape(&right));
+        let item = single_item(&file);
         prop_assert_eq!(&*item.prompt, prompt.trim());
         let texts: Vec<&str> = item.options.iter().map(|option| &*option.text).collect();
         let expected: Vec<&str> = [&right].into_iter().chain(&wrong).map(|text| text.trim()).collect();

@@ -1,12 +1,12 @@
-//! Characters of GIFT: those behind a backslash are part of a text, and the same ones without it divide it.
+//! Handles GIFT's backslash escapes. Special characters act as delimiters unless they are escaped.
 
 use std::ops::Range;
 
-/// The characters that a backslash keeps literal.
+/// The characters that can be escaped with a backslash.
 const ESCAPED: &str = "~=#{}:\\%";
 
-/// The characters that are not escaped, with their places.
-pub(crate) fn plain(text: &str) -> impl Iterator<Item = (usize, char)> {
+/// Iterates over the unescaped characters and their byte offsets.
+pub(crate) fn unescaped_chars(text: &str) -> impl Iterator<Item = (usize, char)> {
     let mut escaped = false;
     text.char_indices().filter(move |(_, character)| {
         let is_escaped = escaped;
@@ -15,18 +15,19 @@ pub(crate) fn plain(text: &str) -> impl Iterator<Item = (usize, char)> {
     })
 }
 
-/// The first `wanted` that is not escaped.
-pub(crate) fn find(text: &str, wanted: char) -> Option<usize> {
-    plain(text).find(|(_, character)| *character == wanted).map(|(at, _)| at)
+/// Returns the byte offset of the first unescaped `wanted`.
+pub(crate) fn find_unescaped(text: &str, wanted: char) -> Option<usize> {
+    unescaped_chars(text).find(|(_, character)| *character == wanted).map(|(at, _)| at)
 }
 
-/// The last `####` that is not escaped: what is said to everyone stands behind it.
-pub(super) fn general(text: &str) -> Option<usize> {
-    let marks: Vec<usize> = plain(text).filter(|(_, character)| *character == '#').map(|(at, _)| at).collect();
+/// Returns the byte offset of the last unescaped `####`, which introduces the general feedback shown to every student.
+pub(super) fn find_general_feedback(text: &str) -> Option<usize> {
+    let marks: Vec<usize> =
+        unescaped_chars(text).filter(|(_, character)| *character == '#').map(|(at, _)| at).collect();
     marks.windows(4).rev().find(|four| four[3] - four[0] == 3).map(|four| four[0])
 }
 
-/// Without the backslashes. `\n` is the end of a line.
+/// Resolves backslash escapes and trims the text. `\n` becomes a newline.
 pub(crate) fn unescape(text: &str) -> String {
     let (mut out, mut characters) = (String::new(), text.trim().chars());
     while let Some(character) = characters.next() {
@@ -43,10 +44,10 @@ pub(crate) fn unescape(text: &str) -> String {
     out.trim().to_owned()
 }
 
-/// The braces of a text that belong together, outermost ones only.
-pub(super) fn groups(text: &str) -> Result<Vec<Range<usize>>, &'static str> {
+/// Returns the byte ranges of the outermost pairs of matching braces.
+pub(super) fn brace_groups(text: &str) -> Result<Vec<Range<usize>>, &'static str> {
     let (mut groups, mut open) = (Vec::new(), Vec::new());
-    for (at, character) in plain(text) {
+    for (at, character) in unescaped_chars(text) {
         match character {
             '{' => open.push(at),
             '}' => match (open.pop(), open.is_empty()) {
@@ -58,8 +59,8 @@ pub(super) fn groups(text: &str) -> Result<Vec<Range<usize>>, &'static str> {
         }
     }
     let Some(start) = open.first() else { return Ok(groups) };
-    // A brace in an answer has no partner: the answer ends at the first one that could end it.
-    let end = find(&text[*start..], '}').ok_or("its answer begins with { but does not end with }")?;
+    // The braces are unbalanced, so end the answer block at the first closing brace.
+    let end = find_unescaped(&text[*start..], '}').ok_or("its answer begins with { but does not end with }")?;
     groups.retain(|group| group.end <= *start);
     groups.push(*start..start + end + 1);
     Ok(groups)

@@ -1,26 +1,27 @@
-//! `MathML` in one line: its TeX if it has some, otherwise `(a + b)/2` and `√(x)`.
+//! Converts `MathML` to a line of text. Uses the TeX annotation if there is one, and plain notation such as `(a + b)/2`
+//! or `√(x)` otherwise.
 
 use super::scripts::{self, Script};
 use super::tree::{Element, Node};
 
-/// The formula.
+/// Converts a `<math>` element to text.
 pub(super) fn to_text(math: &Element) -> String {
     if let Some(tex) = tex(math) {
         return format!("${tex}$");
     }
-    let text = row(math);
+    let text = render_children(math);
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 fn tex(element: &Element) -> Option<String> {
     if element.name == "annotation" && element.attribute("encoding").contains("tex") {
-        let text = letters(element);
+        let text = text_content(element);
         return (!text.is_empty()).then_some(text);
     }
     element.elements().find_map(tex)
 }
 
-fn letters(element: &Element) -> String {
+fn text_content(element: &Element) -> String {
     let text = element.children.iter().filter_map(|child| match child {
         Node::Text(text) => Some(&**text),
         Node::Element(_) => None,
@@ -28,23 +29,25 @@ fn letters(element: &Element) -> String {
     text.collect::<String>().trim().to_owned()
 }
 
-fn row(element: &Element) -> String {
-    element.elements().map(one).collect()
+fn render_children(element: &Element) -> String {
+    element.elements().map(render_element).collect()
 }
 
-fn one(element: &Element) -> String {
-    let parts: Vec<String> = element.elements().map(one).collect();
+fn render_element(element: &Element) -> String {
+    let parts: Vec<String> = element.elements().map(render_element).collect();
     match (&*element.name, &*parts) {
-        ("mi" | "mn" | "mtext" | "ms", _) => letters(element),
-        ("mo", _) => operator(&letters(element)),
+        ("mi" | "mn" | "mtext" | "ms", _) => text_content(element),
+        ("mo", _) => operator(&text_content(element)),
         ("annotation" | "annotation-xml", _) => String::new(),
-        ("mfrac", [above, below]) => format!("{}/{}", group(above), group(below)),
+        ("mfrac", [above, below]) => format!("{}/{}", parenthesise(above), parenthesise(below)),
         ("msqrt", _) => format!("√({})", parts.concat().trim()),
-        ("mroot", [of, degree]) => with(String::new(), &[(Script::Super, degree)]) + &format!("√({})", of.trim()),
-        ("msup" | "mover", [base, above]) => with(group(base), &[(Script::Super, above)]),
-        ("msub" | "munder", [base, below]) => with(group(base), &[(Script::Sub, below)]),
+        ("mroot", [of, degree]) => {
+            with_scripts(String::new(), &[(Script::Super, degree)]) + &format!("√({})", of.trim())
+        }
+        ("msup" | "mover", [base, above]) => with_scripts(parenthesise(base), &[(Script::Super, above)]),
+        ("msub" | "munder", [base, below]) => with_scripts(parenthesise(base), &[(Script::Sub, below)]),
         ("msubsup" | "munderover", [base, below, above]) => {
-            with(group(base), &[(Script::Sub, below), (Script::Super, above)])
+            with_scripts(parenthesise(base), &[(Script::Sub, below), (Script::Super, above)])
         }
         ("mfenced", _) => format!("({})", parts.join(", ")),
         ("mtr", _) => parts.join(", "),
@@ -53,14 +56,15 @@ fn one(element: &Element) -> String {
     }
 }
 
-fn with(mut base: String, scripts: &[(Script, &String)]) -> String {
+fn with_scripts(mut base: String, scripts: &[(Script, &String)]) -> String {
     for (script, text) in scripts {
         scripts::push(&mut base, *script, text);
     }
     base
 }
 
-/// Relations and sums have spaces around them; products that are not written are left out.
+/// Formats an operator. Adds spaces around relations and `+`, and drops invisible operators such as implied
+/// multiplication.
 fn operator(text: &str) -> String {
     match text {
         "\u{2061}" | "\u{2062}" | "\u{2063}" | "\u{2064}" => String::new(),
@@ -69,9 +73,9 @@ fn operator(text: &str) -> String {
     }
 }
 
-/// In parentheses if it is more than one thing.
-fn group(text: &str) -> String {
+/// Wraps the text in parentheses, unless it is a single number, name or symbol.
+fn parenthesise(text: &str) -> String {
     let text = text.trim();
-    let is_one = text.chars().all(|c| c.is_alphanumeric() || c == '.') || text.chars().count() == 1;
-    if is_one { text.to_owned() } else { format!("({text})") }
+    let is_single_term = text.chars().all(|c| c.is_alphanumeric() || c == '.') || text.chars().count() == 1;
+    if is_single_term { text.to_owned() } else { format!("({text})") }
 }

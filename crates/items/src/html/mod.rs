@@ -1,6 +1,8 @@
-//! HTML of question files as Markdown: paragraphs, lists, tables, code, emphasis, formulas, super- and subscripts.
+//! Converts the HTML in question files to Markdown. Supports paragraphs, lists, tables, code, emphasis, formulas,
+//! superscripts and subscripts.
 //!
-//! Questions hold no pictures. Each has a mark in the text, and is named so that it can be given to students in another way.
+//! Questions can't contain pictures. Each picture is replaced with a placeholder and reported, so that the instructor
+//! can share it some other way.
 
 mod math;
 mod names;
@@ -13,51 +15,52 @@ use percent_encoding::percent_decode_str;
 use scripts::Script;
 use tree::{Element, Node};
 
-/// The format of a text.
+/// The markup format of an imported text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Format {
-    /// HTML, in which the end of a line is a space.
+    /// HTML, where newlines are treated as spaces.
     Html,
-    /// HTML if it has any tags or named characters, with the lines that it has in the file.
-    Loose,
-    /// The text.
+    /// Treated as HTML if the text has tags or character entities, and as plain text otherwise. Line breaks are
+    /// preserved.
+    Auto,
+    /// Plain text or Markdown, which needs no conversion.
     Plain,
 }
 
-/// Something that a text shows and that does not come along.
+/// A picture, video or other resource that a text refers to but that can't be imported.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Missing {
-    /// Such as `picture`.
+    /// The kind of resource, such as `picture`.
     pub kind: &'static str,
-    /// Its address or path as the file has it, readable.
+    /// The resource's URL or path, cleaned up for display.
     pub source: String,
 }
 
-/// The Markdown of a text. What is missing in it goes to `missing`.
+/// Converts a text to Markdown. Appends any resources that can't be imported to `missing`.
 pub(crate) fn to_markdown(text: &str, format: Format, missing: &mut Vec<Missing>) -> String {
     let is_plain = match format {
         Format::Html => false,
-        Format::Loose => !text.contains(['<', '&']) || !is_html(text),
+        Format::Auto => !text.contains(['<', '&']) || !is_html(text),
         Format::Plain => true,
     };
     if is_plain {
         return text.trim().to_owned();
     }
-    let mut writer = Writer { keeps_lines: format == Format::Loose, missing: Vec::new() };
-    let written = writer.flow(&tree::parse(&escaped(text))).replace('\u{a0}', " ");
-    if written.trim().is_empty() && format == Format::Loose && names::tags(text).len() == 1 {
-        // `<br>` alone is the answer to a question about HTML.
+    let mut writer = Writer { keeps_lines: format == Format::Auto, missing: Vec::new() };
+    let written = writer.render(&tree::parse(&preprocess(text))).replace('\u{a0}', " ");
+    if written.trim().is_empty() && format == Format::Auto && names::tag_offsets(text).len() == 1 {
+        // A lone tag such as `<br>` is probably the answer to a question about HTML, so keep it as text.
         return text.trim().to_owned();
     }
     missing.append(&mut writer.missing);
     written.trim_matches(|c: char| c.is_ascii_whitespace()).to_owned()
 }
 
-/// The character of a name such as `rsquo`; none if HTML has no such name.
-pub(crate) fn named_character(name: &str) -> Option<String> {
+/// Decodes an HTML entity name such as `rsquo`. Returns `None` if the name is unknown.
+pub(crate) fn decode_entity(name: &str) -> Option<String> {
     let reference = format!("&{name};");
     match &*tree::parse(&reference) {
-        // `&nothing;` begins with `&not`, which needs no semicolon.
+        // Reject partial matches: `&nothing;` would decode as `&not` (valid without a semicolon) plus `hing;`.
         [Node::Text(text)] if *text != reference && !text.ends_with(';') => Some(text.clone()),
         _ => None,
     }
@@ -65,13 +68,13 @@ pub(crate) fn named_character(name: &str) -> Option<String> {
 
 fn is_html(text: &str) -> bool {
     let mut names = text.split('&').skip(1).filter_map(|after| after.split_once(';'));
-    !names::tags(text).is_empty() || names.any(|(name, _)| name.len() < 32 && named_character(name).is_some())
+    !names::tag_offsets(text).is_empty() || names.any(|(name, _)| name.len() < 32 && decode_entity(name).is_some())
 }
 
-/// The text with `&lt;` for each `<` that begins no tag, and without the bytes of pictures that are written into it.
-fn escaped(text: &str) -> String {
+/// Prepares text for parsing: escapes each `<` that doesn't start a tag, and strips inline base64 image data.
+fn preprocess(text: &str) -> String {
     let (mut out, mut from) = (String::with_capacity(text.len()), 0);
-    let tags = names::tags(text);
+    let tags = names::tag_offsets(text);
     for (at, _) in text.match_indices('<').filter(|(at, _)| tags.binary_search(at).is_err()) {
         out += &text[from..at];
         out += "&lt;";
@@ -94,14 +97,14 @@ struct Writer {
     missing: Vec<Missing>,
 }
 
-/// Lines that belong together.
+/// A rendered Markdown block, such as a paragraph or a list.
 struct Block {
     text: String,
     is_list: bool,
 }
 
 impl Writer {
-    fn flow(&mut self, nodes: &[Node]) -> String {
+    fn render(&mut self, nodes: &[Node]) -> String {
         let blocks = self.blocks(nodes);
         blocks.into_iter().map(|block| block.text).collect::<Vec<_>>().join("\n\n")
     }
@@ -116,13 +119,13 @@ impl Writer {
         for node in nodes {
             match node {
                 Node::Element(element) if element.is_block => {
-                    push(&tidied(&std::mem::take(&mut line)), false);
+                    push(&tidy_whitespace(&std::mem::take(&mut line)), false);
                     push(&self.block(element), matches!(&*element.name, "ul" | "ol"));
                 }
                 node => self.inline(node, &mut line),
             }
         }
-        push(&tidied(&line), false);
+        push(&tidy_whitespace(&line), false);
         blocks
     }
 
@@ -132,15 +135,15 @@ impl Writer {
             "ul" | "ol" => self.list(element),
             "table" => self.table(element),
             "blockquote" => {
-                let quoted = self.flow(&element.children);
+                let quoted = self.render(&element.children);
                 quoted.split('\n').map(|line| format!("> {line}").trim_end().to_owned()).collect::<Vec<_>>().join("\n")
             }
             "hr" => "---".into(),
             "h1" | "h2" | "h3" | "h4" | "h5" | "h6" => {
-                let heading = self.flow(&element.children);
-                if heading.contains(['*', '\n']) { heading } else { wrapped("**", &heading) }
+                let heading = self.render(&element.children);
+                if heading.contains(['*', '\n']) { heading } else { wrap_in("**", &heading) }
             }
-            _ => self.flow(&element.children),
+            _ => self.render(&element.children),
         }
     }
 
@@ -160,7 +163,8 @@ impl Writer {
                 };
                 text = text + gap + &block.text;
             }
-            let mark = if list.name == "ul" { "- ".into() } else { numbered(list.attribute("type"), number) };
+            let mark =
+                if list.name == "ul" { "- ".into() } else { ordered_list_marker(list.attribute("type"), number) };
             items.push(mark.clone() + &text.replace('\n', &format!("\n{}", " ".repeat(mark.len()))));
         }
         items.join("\n")
@@ -180,27 +184,28 @@ impl Writer {
             "code" | "tt" | "kbd" | "samp" => *line += &code(&self.verbatim(&element.children)),
             "img" => self.image(element, line),
             "math" => *line += &math::to_text(element),
-            "sup" => scripts::push(line, Script::Super, &self.words(element)),
-            "sub" => scripts::push(line, Script::Sub, &self.words(element)),
-            "q" => line.extend(["“", &*self.words(element), "”"]),
+            "sup" => scripts::push(line, Script::Super, &self.inline_content(element)),
+            "sub" => scripts::push(line, Script::Sub, &self.inline_content(element)),
+            "q" => line.extend(["“", &*self.inline_content(element), "”"]),
             "a" => self.link(element, line),
-            "video" | "audio" | "iframe" | "object" | "embed" => self.medium(element, line),
+            "video" | "audio" | "iframe" | "object" | "embed" => self.embedded_media(element, line),
             "input" if matches!(element.attribute("type"), "" | "text" | "number") => *line += crate::BLANK,
             _ => {
-                let words = self.words(element);
-                let words = if line.ends_with(char::is_whitespace) { words.trim_start_matches(' ') } else { &words };
-                *line += &emphasis(element).iter().fold(words.to_owned(), |words, mark| wrapped(mark, &words));
+                let content = self.inline_content(element);
+                let content =
+                    if line.ends_with(char::is_whitespace) { content.trim_start_matches(' ') } else { &content };
+                *line += &emphasis(element).iter().fold(content.to_owned(), |content, mark| wrap_in(mark, &content));
             }
         }
     }
 
-    /// Returns what stands in an element, in one line unless there are breaks.
-    fn words(&mut self, element: &Element) -> String {
-        let mut words = String::new();
+    /// Renders an element's children as inline text. The result is a single line unless it has explicit line breaks.
+    fn inline_content(&mut self, element: &Element) -> String {
+        let mut content = String::new();
         for child in &element.children {
-            self.inline(child, &mut words);
+            self.inline(child, &mut content);
         }
-        words
+        content
     }
 
     fn text(&self, text: &str, line: &mut String) {
@@ -211,7 +216,7 @@ impl Writer {
             }
         };
         if self.keeps_lines {
-            // Lines end beside tags only in the file.
+            // Newlines next to tags only lay out the source file, so treat them as spaces.
             let inner = text.trim_matches('\n');
             if text.starts_with('\n') {
                 space(line);
@@ -231,7 +236,7 @@ impl Writer {
         }
     }
 
-    /// The characters of code, with the lines that it has.
+    /// Returns the text inside a code element, preserving whitespace and line breaks.
     fn verbatim(&mut self, nodes: &[Node]) -> String {
         let mut out = String::new();
         for node in nodes {
@@ -255,10 +260,10 @@ impl Writer {
             line.extend(["$", &*formula, "$"]);
             return;
         }
-        self.show("picture", image.attribute("src"), image.attribute("alt"), line);
+        self.write_placeholder("picture", image.attribute("src"), image.attribute("alt"), line);
     }
 
-    fn medium(&mut self, element: &Element, line: &mut String) {
+    fn embedded_media(&mut self, element: &Element, line: &mut String) {
         let kind = match &*element.name {
             "video" => "video",
             "audio" => "recording",
@@ -266,38 +271,39 @@ impl Writer {
         };
         let own = ["src", "data"].map(|name| element.attribute(name)).into_iter().find(|source| !source.is_empty());
         let inner = element.elements().map(|source| source.attribute("src")).find(|source| !source.is_empty());
-        self.show(kind, own.or(inner).unwrap_or_default(), element.attribute("title"), line);
+        self.write_placeholder(kind, own.or(inner).unwrap_or_default(), element.attribute("title"), line);
     }
 
-    /// Puts a mark where something is shown: a link if it is on the web.
-    fn show(&mut self, kind: &'static str, source: &str, title: &str, line: &mut String) {
-        let path = readable(source);
+    /// Writes a placeholder for a picture or other media, and records it as missing. Web resources become links.
+    fn write_placeholder(&mut self, kind: &'static str, source: &str, title: &str, line: &mut String) {
+        let path = display_path(source);
         let name = path.rsplit('/').next().unwrap_or_default();
-        let words = [title.trim(), name].into_iter().find(|words| !words.is_empty());
-        let mark = words.map_or_else(|| format!("[{kind}]"), |words| format!("[{kind}: {words}]"));
-        *line += &mark;
-        if is_on_the_web(source) {
+        let label = [title.trim(), name].into_iter().find(|label| !label.is_empty());
+        let placeholder = label.map_or_else(|| format!("[{kind}]"), |label| format!("[{kind}: {label}]"));
+        *line += &placeholder;
+        if is_web_url(source) {
             line.extend(["(", &*source.trim().replace(' ', "%20"), ")"]);
         }
         self.missing.push(Missing { kind, source: path });
     }
 
     fn link(&mut self, anchor: &Element, line: &mut String) {
-        let (target, words) = (anchor.attribute("href").trim(), self.words(anchor));
-        if target.is_empty() || target.starts_with('#') || words.trim().is_empty() {
-            *line += &words;
-        } else if !is_on_the_web(target) && !target.starts_with("mailto:") {
-            *line += &words;
-            self.missing.push(Missing { kind: "file", source: readable(target) });
-        } else if words.trim() == target || target.strip_prefix("mailto:") == Some(words.trim()) {
-            *line += &words;
+        let (target, label) = (anchor.attribute("href").trim(), self.inline_content(anchor));
+        if target.is_empty() || target.starts_with('#') || label.trim().is_empty() {
+            *line += &label;
+        } else if !is_web_url(target) && !target.starts_with("mailto:") {
+            *line += &label;
+            self.missing.push(Missing { kind: "file", source: display_path(target) });
+        } else if label.trim() == target || target.strip_prefix("mailto:") == Some(label.trim()) {
+            *line += &label;
         } else {
-            line.extend(["[", words.trim(), "](", &*target.replace(' ', "%20"), ")"]);
+            line.extend(["[", label.trim(), "](", &*target.replace(' ', "%20"), ")"]);
         }
     }
 }
 
-/// The marks of an element's emphasis, innermost first. Editors write some of it as a style.
+/// Returns the Markdown emphasis markers for an element, innermost first. Also checks the `style` attribute, which some
+/// editors use instead of tags.
 fn emphasis(element: &Element) -> Vec<&'static str> {
     let style: String = element.attribute("style").to_lowercase().split_whitespace().collect();
     let has = |names: &[&str], styles: &[&str]| {
@@ -312,17 +318,17 @@ fn emphasis(element: &Element) -> Vec<&'static str> {
     marks.into_iter().filter_map(|(mark, is_there)| is_there.then_some(mark)).collect()
 }
 
-/// A text between two marks. Spaces at its ends stay outside, and each line has marks of its own.
-fn wrapped(mark: &str, text: &str) -> String {
-    let one = |line: &str| {
-        let words = line.trim();
-        if words.is_empty() {
+/// Wraps each line of `text` in `mark`, leaving leading and trailing whitespace outside.
+fn wrap_in(mark: &str, text: &str) -> String {
+    let wrap_line = |line: &str| {
+        let trimmed = line.trim();
+        if trimmed.is_empty() {
             return line.to_owned();
         }
         let start = line.len() - line.trim_start().len();
-        format!("{}{mark}{words}{mark}{}", &line[..start], &line[start + words.len()..])
+        format!("{}{mark}{trimmed}{mark}{}", &line[..start], &line[start + trimmed.len()..])
     };
-    text.split('\n').map(one).collect::<Vec<_>>().join("\n")
+    text.split('\n').map(wrap_line).collect::<Vec<_>>().join("\n")
 }
 
 fn code(text: &str) -> String {
@@ -333,11 +339,11 @@ fn code(text: &str) -> String {
     match (text.trim().contains('\n'), text.contains('`')) {
         (true, _) => format!("\n{}\n", fenced(&text)),
         (false, true) => format!("`` {} ``", text.trim()),
-        (false, false) => wrapped("`", &text),
+        (false, false) => wrap_in("`", &text),
     }
 }
 
-/// A block of code; nothing without code.
+/// Formats text as a fenced code block. Returns an empty string if the text is blank.
 fn fenced(text: &str) -> String {
     let code = text.strip_prefix('\n').unwrap_or(text).trim_end();
     let longest_run = code.split(|c| c != '`').map(str::len).max().unwrap_or(0);
@@ -345,22 +351,23 @@ fn fenced(text: &str) -> String {
     if code.is_empty() { String::new() } else { format!("{fence}\n{code}\n{fence}") }
 }
 
-/// The mark of an item in a list that is numbered in digits or letters.
-fn numbered(kind: &str, number: u32) -> String {
+/// Returns the marker for an item in an ordered list. `kind` is the list's `type` attribute, which selects digits,
+/// letters or Roman numerals.
+fn ordered_list_marker(kind: &str, number: u32) -> String {
     const ROMAN: [&str; 10] = ["i", "ii", "iii", "iv", "v", "vi", "vii", "viii", "ix", "x"];
-    let place = number.checked_sub(1).map_or(usize::MAX, |place| place as usize);
-    let letter = ('a'..='z').nth(place).map(String::from);
+    let index = number.checked_sub(1).map_or(usize::MAX, |index| index as usize);
+    let letter = ('a'..='z').nth(index).map(String::from);
     let name = match kind {
         "a" => letter,
         "A" => letter.map(|letter| letter.to_uppercase()),
-        "i" => ROMAN.get(place).map(|name| (*name).to_owned()),
-        "I" => ROMAN.get(place).map(|name| name.to_uppercase()),
+        "i" => ROMAN.get(index).map(|name| (*name).to_owned()),
+        "I" => ROMAN.get(index).map(|name| name.to_uppercase()),
         _ => None,
     };
     format!("{}. ", name.unwrap_or_else(|| number.to_string()))
 }
 
-/// The formula that an image stands for. Canvas names it in an attribute, in the description or in the address.
+/// Returns the LaTeX source of an equation image. Canvas stores it in a data attribute, the alt text or the URL.
 fn formula(image: &Element) -> Option<String> {
     let content = image.attribute("data-equation-content");
     if !content.is_empty() {
@@ -369,35 +376,36 @@ fn formula(image: &Element) -> Option<String> {
     let (_, address) = image.attribute("src").split_once("equation_images/")?;
     let described = image.attribute("alt").strip_prefix("LaTeX: ").map(str::to_owned);
     let address = address.split('?').next().unwrap_or_default();
-    // It is encoded twice.
-    Some(described.unwrap_or_else(|| decoded(&decoded(address))))
+    // The formula in the URL is percent-encoded twice.
+    Some(described.unwrap_or_else(|| percent_decode(&percent_decode(address))))
 }
 
-fn decoded(text: &str) -> String {
+fn percent_decode(text: &str) -> String {
     percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
 
-fn is_on_the_web(address: &str) -> bool {
+fn is_web_url(address: &str) -> bool {
     let address = address.trim_start().to_ascii_lowercase();
     ["http://", "https://", "//"].iter().any(|start| address.starts_with(start))
 }
 
-/// An address without what only its system understands: `$IMS-CC-FILEBASE$/a%20b.png?canvas_download=1` is `a b.png`.
-fn readable(address: &str) -> String {
+/// Strips the exporting system's prefixes and parameters from a path. For example,
+/// `$IMS-CC-FILEBASE$/a%20b.png?canvas_download=1` becomes `a b.png`.
+fn display_path(address: &str) -> String {
     let address = address.trim();
     if address.starts_with("data:") {
         return String::new();
     }
-    if is_on_the_web(address) {
+    if is_web_url(address) {
         return address.to_owned();
     }
-    let path = decoded(address.split(['?', '#']).next().unwrap_or_default());
+    let path = percent_decode(address.split(['?', '#']).next().unwrap_or_default());
     let is_base = |part: &&str| part.starts_with('$') && part.ends_with('$') || part.starts_with("@@") || *part == "..";
     path.split('/').filter(|part| !part.is_empty() && !is_base(part)).collect::<Vec<_>>().join("/")
 }
 
-/// Without spaces at the ends of lines, and with one empty line at most.
-fn tidied(text: &str) -> String {
+/// Trims trailing whitespace from each line and collapses consecutive empty lines.
+fn tidy_whitespace(text: &str) -> String {
     let mut lines: Vec<&str> = Vec::new();
     for line in text.trim_matches(|c: char| c.is_ascii_whitespace()).lines() {
         let line = line.trim_end();

@@ -1,4 +1,4 @@
-//! The names of elements, and which `<` begins one: `List<String>` and `a < b` are no HTML.
+//! Knows the HTML element names, and tells real tags from text such as `List<String>` or `a < b`.
 
 use std::collections::HashMap;
 use std::ops::Range;
@@ -6,7 +6,7 @@ use std::ops::Range;
 /// Elements without an end tag.
 const VOID: &[&str] =
     &["br", "hr", "img", "input", "wbr", "col", "embed", "source", "track", "area", "base", "link", "meta", "param"];
-/// Elements that begin a line of their own.
+/// Block elements, which start on a new line.
 const BLOCKS: &[&str] = &[
     "p",
     "div",
@@ -49,7 +49,7 @@ const BLOCKS: &[&str] = &[
     "fieldset",
     "form",
 ];
-/// All others that editors write, and those of `MathML`.
+/// All other elements that editors produce, including `MathML` elements.
 const INLINE: &[&str] = &[
     "a",
     "abbr",
@@ -139,11 +139,11 @@ const INLINE: &[&str] = &[
     "var",
     "video",
 ];
-/// Elements whose end people forget, and whose tags say nothing by themselves.
-const SLOPPY: &[&str] =
+/// Structural elements that authors often leave unclosed. Their tags count as HTML even when unmatched.
+const OFTEN_UNCLOSED: &[&str] =
     &["p", "div", "span", "font", "li", "td", "th", "tr", "thead", "tbody", "tfoot", "dt", "dd", "html", "body"];
-/// Attributes that need no value.
-const FLAGS: &[&str] = &[
+/// Boolean attributes, which need no value.
+const BOOLEAN_ATTRIBUTES: &[&str] = &[
     "allowfullscreen",
     "autoplay",
     "checked",
@@ -158,7 +158,7 @@ const FLAGS: &[&str] = &[
     "selected",
 ];
 
-/// Returns whether an element begins a line of its own.
+/// Returns true if the element starts on a new line.
 pub(super) fn is_block(name: &str) -> bool {
     BLOCKS.contains(&name)
 }
@@ -171,42 +171,43 @@ pub(super) fn is_void(name: &str) -> bool {
 /// A tag with more attributes is read as text. The tokenizer compares each attribute with all others.
 const MAX_ATTRIBUTES: usize = 100;
 
-/// A tag as it stands in a text.
-struct Found {
+/// A piece of text that looks like a tag.
+struct TagCandidate {
     name: String,
     at: usize,
     is_end: bool,
-    /// It is one whatever else there is.
+    /// Whether this is definitely markup, e.g. a void element or one of a matching pair of tags.
     is_certain: bool,
 }
 
-/// The places of every `<` that begins a tag, a comment or a declaration.
-pub(super) fn tags(text: &str) -> Vec<usize> {
+/// Returns the byte offset of every `<` that starts a tag, comment or declaration.
+pub(super) fn tag_offsets(text: &str) -> Vec<usize> {
     // Knowing the last ends avoids a search to the end of the text for each tag or comment that is never closed.
     let text = &text[..text.rfind('>').map_or(0, |at| at + 1)];
     let comments_end = text.rfind("-->").unwrap_or(0);
-    let (mut found, mut from) = (Vec::<Found>::new(), 0);
+    let (mut found, mut from) = (Vec::<TagCandidate>::new(), 0);
     while let Some(at) = text[from..].find('<').map(|at| at + from) {
         let is_unclosed = at >= comments_end && text[at..].starts_with("<!--");
-        let tag = if is_unclosed { None } else { comment(text, at).or_else(|| tag(text, at)) };
+        let tag = if is_unclosed { None } else { parse_comment(text, at).or_else(|| parse_tag(text, at)) };
         from = tag.as_ref().map_or(at + 1, |(_, range)| range.end);
         found.extend(tag.map(|(found, _)| found));
     }
-    // An element that does not end is none: `a<b>c`.
+    // Match start tags with end tags. An unmatched tag, as in `a<b>c`, is probably just text.
     let mut open: HashMap<String, Vec<usize>> = HashMap::new();
     for at in 0..found.len() {
-        let begun = open.entry(found[at].name.clone()).or_default();
+        let open_tags = open.entry(found[at].name.clone()).or_default();
         if !found[at].is_end {
-            begun.push(at);
-        } else if let Some(start) = begun.pop() {
+            open_tags.push(at);
+        } else if let Some(start) = open_tags.pop() {
             (found[start].is_certain, found[at].is_certain) = (true, true);
         }
     }
-    found.into_iter().filter(|it| it.is_certain || SLOPPY.contains(&&*it.name)).map(|it| it.at).collect()
+    found.into_iter().filter(|it| it.is_certain || OFTEN_UNCLOSED.contains(&&*it.name)).map(|it| it.at).collect()
 }
 
-/// A comment, or what editors of Microsoft leave: `<!--[if gte mso 9]>`, `<![endif]-->`, `<?xml:namespace …/>`.
-fn comment(text: &str, at: usize) -> Option<(Found, Range<usize>)> {
+/// Parses a comment or declaration at offset `at`. This includes the markup that Microsoft's editors leave, such as
+/// `<!--[if gte mso 9]>`, `<![endif]-->` and `<?xml:namespace …/>`.
+fn parse_comment(text: &str, at: usize) -> Option<(TagCandidate, Range<usize>)> {
     let rest = &text[at..];
     let end = if rest.starts_with("<!--") {
         rest.find("-->")? + 3
@@ -215,24 +216,25 @@ fn comment(text: &str, at: usize) -> Option<(Found, Range<usize>)> {
     } else {
         return None;
     };
-    Some((Found { name: String::new(), at, is_end: false, is_certain: true }, at..at + end))
+    Some((TagCandidate { name: String::new(), at, is_end: false, is_certain: true }, at..at + end))
 }
 
-fn tag(text: &str, at: usize) -> Option<(Found, Range<usize>)> {
+fn parse_tag(text: &str, at: usize) -> Option<(TagCandidate, Range<usize>)> {
     let rest = &text[at + 1..];
     let (is_end, rest) = rest.strip_prefix('/').map_or((false, rest), |rest| (true, rest));
     let length = rest.find(|c: char| !(c.is_ascii_alphanumeric() || "-:".contains(c))).unwrap_or(rest.len());
     let name = rest[..length].to_ascii_lowercase();
-    // `<o:p>` is of Microsoft's editors.
+    // Accept namespaced tags such as `<o:p>`, which Microsoft's editors produce.
     let is_known = is_void(&name) || is_block(&name) || INLINE.contains(&&*name) || name.contains(':');
-    let (after, is_closed) = attributes(&rest[length..])?;
+    let (after, is_closed) = skip_attributes(&rest[length..])?;
     let is_certain = is_void(&name) || is_closed || name.contains(':');
     let end = text.len() - after.len();
-    is_known.then_some((Found { name, at, is_end, is_certain }, at..end))
+    is_known.then_some((TagCandidate { name, at, is_end, is_certain }, at..end))
 }
 
-/// Returns what comes after the attributes of a tag, and whether it ends with `/>`; none if these are no attributes.
-fn attributes(mut rest: &str) -> Option<(&str, bool)> {
+/// Skips a tag's attributes. Returns the text after the tag and whether the tag ends with `/>`, or `None` if the
+/// attributes are malformed.
+fn skip_attributes(mut rest: &str) -> Option<(&str, bool)> {
     for _ in 0..=MAX_ATTRIBUTES {
         let trimmed = rest.trim_start();
         if let Some(after) = trimmed.strip_prefix("/>") {
@@ -241,14 +243,14 @@ fn attributes(mut rest: &str) -> Option<(&str, bool)> {
         if let Some(after) = trimmed.strip_prefix('>') {
             return Some((after, false));
         }
-        // Between a name and an attribute is a space; between two attributes it is sometimes forgotten.
+        // Don't require a space here, since authors sometimes omit it between attributes.
         let length = trimmed.find(|c: char| c.is_whitespace() || "=<>/\"'".contains(c))?;
         if length == 0 {
             return None;
         }
         let (name, after) = trimmed.split_at(length);
         let Some(value) = after.trim_start().strip_prefix('=') else {
-            if !FLAGS.contains(&&*name.to_ascii_lowercase()) {
+            if !BOOLEAN_ATTRIBUTES.contains(&&*name.to_ascii_lowercase()) {
                 return None;
             }
             rest = after;
@@ -268,7 +270,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_tag_is_told_from_a_comparison_and_from_a_type() {
+    fn distinguishes_tags_from_comparisons_and_generics() {
         for (text, expected) in [
             ("<p>one</p>", &[0, 6][..]),
             ("a<b and c>d", &[]),
@@ -285,7 +287,7 @@ mod tests {
             ("<", &[]),
             ("<a href=", &[]),
         ] {
-            assert_eq!(tags(text), expected, "{text}");
+            assert_eq!(tag_offsets(text), expected, "{text}");
         }
     }
 }

@@ -1,24 +1,24 @@
-//! Super- and subscripts in plain text: `2¹⁰`, `H₂O`, `x^(n+1)`, `1st`.
+//! Renders superscripts and subscripts as plain text: `2¹⁰`, `H₂O`, `x^(n+1)`, `1st`.
 
-/// Characters that have a small one of their own.
+/// Characters that have a Unicode superscript form, in the same order as `SUPERSCRIPTS` and `SUBSCRIPTS`.
 const NORMAL: &str = "0123456789+-−=()n";
-const ABOVE: &str = "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁻⁼⁽⁾ⁿ";
-/// Fewer are drawn everywhere.
-const BELOW: &str = "₀₁₂₃₄₅₆₇₈₉₊₋₋₌₍₎";
-/// `1st` is no power.
+const SUPERSCRIPTS: &str = "⁰¹²³⁴⁵⁶⁷⁸⁹⁺⁻⁻⁼⁽⁾ⁿ";
+/// The subscript forms. This omits `n`, whose subscript is not widely supported.
+const SUBSCRIPTS: &str = "₀₁₂₃₄₅₆₇₈₉₊₋₋₌₍₎";
+/// Ordinal suffixes, as in `1st`. They are written as normal text rather than as exponents.
 const ORDINALS: [&str; 12] = ["st", "nd", "rd", "th", "e", "er", "re", "ère", "ème", "o", "a", "ª"];
 
-/// On which side of the line something stands.
+/// Whether text is a superscript or a subscript.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Script {
     Super,
     Sub,
 }
 
-/// Writes it behind a line.
+/// Appends `text` to `line` as a superscript or subscript. Falls back to `^` or `_` if there is no Unicode form.
 pub(super) fn push(line: &mut String, script: Script, text: &str) {
     let text = text.trim();
-    let small = if script == Script::Super { ABOVE } else { BELOW };
+    let small = if script == Script::Super { SUPERSCRIPTS } else { SUBSCRIPTS };
     let in_small = |c: char| NORMAL.chars().zip(small.chars()).find(|(normal, _)| *normal == c).map(|(_, small)| small);
     if let Some(small) = text.chars().map(in_small).collect::<Option<String>>() {
         *line += &small;
@@ -26,8 +26,8 @@ pub(super) fn push(line: &mut String, script: Script, text: &str) {
         *line += text;
     } else {
         line.push(if script == Script::Super { '^' } else { '_' });
-        let is_one = text.chars().all(char::is_alphanumeric);
-        if is_one {
+        let is_single_term = text.chars().all(char::is_alphanumeric);
+        if is_single_term {
             *line += text;
         } else {
             line.extend(["(", text, ")"]);
@@ -40,7 +40,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_power_stays_one() {
+    fn renders_superscripts_and_subscripts() {
         for (before, script, text, written) in [
             ("2", Script::Super, "10", "2¹⁰"),
             ("x", Script::Super, " -1 ", "x⁻¹"),

@@ -1,33 +1,33 @@
-//! Tables as Markdown, with columns that are straight also where nothing draws them.
+//! Converts HTML tables to Markdown. Cells are padded so that the columns also line up in plain text.
 
 use unicode_width::UnicodeWidthStr as _;
 
 use super::Writer;
 use super::tree::Element;
 
-/// Cells that one cell may stand for.
-const WIDEST: usize = 20;
+/// The maximum number of columns that a cell can span.
+const MAX_COLSPAN: usize = 20;
 /// A table that would be larger with straight columns is written without padding.
 const MAX_PADDED_BYTES: usize = 16 * 1024;
 
 impl Writer {
     pub(super) fn table(&mut self, table: &Element) -> String {
         let mut found = Vec::new();
-        rows(table, &mut found);
+        collect_rows(table, &mut found);
         let mut cells: Vec<Vec<String>> = Vec::new();
         for row in found {
             let mut line = Vec::new();
             for cell in row.elements().filter(|cell| matches!(&*cell.name, "td" | "th")) {
-                line.push(self.flow(&cell.children));
-                let span = cell.attribute("colspan").parse::<usize>().unwrap_or(1).clamp(1, WIDEST);
+                line.push(self.render(&cell.children));
+                let span = cell.attribute("colspan").parse::<usize>().unwrap_or(1).clamp(1, MAX_COLSPAN);
                 line.extend(std::iter::repeat_n(String::new(), span - 1));
             }
             cells.push(line);
         }
         let caption = table.elements().find(|element| element.name == "caption");
-        let caption = caption.map(|caption| self.flow(&caption.children)).filter(|words| !words.is_empty());
+        let caption = caption.map(|caption| self.render(&caption.children)).filter(|text| !text.is_empty());
         let columns = cells.iter().map(Vec::len).max().unwrap_or(0);
-        // A table that only arranges things, and one with programs in it, is read cell by cell.
+        // Render layout tables and tables with code blocks as one paragraph per cell.
         let is_layout = columns < 2 || cells.iter().flatten().any(|cell| cell.contains("```"));
         let body = if is_layout {
             cells.concat().into_iter().filter(|cell| !cell.is_empty()).collect::<Vec<_>>().join("\n\n")
@@ -38,20 +38,20 @@ impl Writer {
     }
 }
 
-/// The rows of a table, not those of tables in it.
-fn rows<'a>(element: &'a Element, found: &mut Vec<&'a Element>) {
+/// Collects a table's rows, excluding the rows of nested tables.
+fn collect_rows<'a>(element: &'a Element, found: &mut Vec<&'a Element>) {
     for child in element.elements() {
         match &*child.name {
             "tr" => found.push(child),
-            "thead" | "tbody" | "tfoot" => rows(child, found),
+            "thead" | "tbody" | "tfoot" => collect_rows(child, found),
             _ => {}
         }
     }
 }
 
 fn grid(cells: &[Vec<String>], columns: usize) -> String {
-    let in_line = |cell: &String| cell.split_whitespace().collect::<Vec<_>>().join(" ").replace('|', "\\|");
-    let rows: Vec<Vec<String>> = cells.iter().map(|row| row.iter().map(in_line).collect()).collect();
+    let single_line = |cell: &String| cell.split_whitespace().collect::<Vec<_>>().join(" ").replace('|', "\\|");
+    let rows: Vec<Vec<String>> = cells.iter().map(|row| row.iter().map(single_line).collect()).collect();
     let cell = |row: &[String], at: usize| row.get(at).cloned().unwrap_or_default();
     let mut widths = vec![3; columns];
     for row in &rows {

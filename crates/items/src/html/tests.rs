@@ -12,7 +12,7 @@ fn html(text: &str) -> String {
 }
 
 #[test]
-fn paragraphs_lists_and_emphasis_are_kept() {
+fn converts_paragraphs_lists_and_emphasis() {
     for (text, markdown) in [
         (
             "<p>Which are <em>even</em>?</p>\n<p>All <strong>of</strong> them.</p>",
@@ -42,15 +42,15 @@ fn paragraphs_lists_and_emphasis_are_kept() {
 }
 
 #[test]
-fn named_characters_are_the_characters() {
+fn decodes_named_entities() {
     let text = "&ldquo;It doesn&rsquo;t end&rdquo; &ndash; why&hellip; &larr; &Eacute; &alpha;&sup2; &frac12; &zwj;";
     assert_eq!(html(text).trim_end(), "“It doesn’t end” – why… ← É α² ½ \u{200d}");
-    assert_eq!(named_character("rsquo").as_deref(), Some("’"));
-    assert_eq!(named_character("nothing"), None);
+    assert_eq!(decode_entity("rsquo").as_deref(), Some("’"));
+    assert_eq!(decode_entity("nothing"), None);
 }
 
 #[test]
-fn programs_keep_their_lines_and_nothing_else_is_in_them() {
+fn code_keeps_line_breaks_and_drops_markup() {
     for (text, markdown) in [
         ("<pre><code>x = 3\nif x:\n    print(x)\n</code></pre>", "```\nx = 3\nif x:\n    print(x)\n```"),
         ("<pre>\nx = 1<br>print(`x`)</pre>", "```\nx = 1\nprint(`x`)\n```"),
@@ -65,7 +65,7 @@ fn programs_keep_their_lines_and_nothing_else_is_in_them() {
 }
 
 #[test]
-fn powers_and_formulas_stay_what_they_are() {
+fn converts_superscripts_and_formulas() {
     for (text, markdown) in [
         ("2<sup>10</sup> H<sub>2</sub>O x<sup>n+k</sup> 1<sup>st</sup>", "2¹⁰ H₂O x^(n+k) 1st"),
         ("How long is <img alt='x' data-equation-content=\"\\pi\">?", "How long is $\\pi$?"),
@@ -83,7 +83,7 @@ fn powers_and_formulas_stay_what_they_are() {
 }
 
 #[test]
-fn tables_are_straight_and_those_that_only_arrange_things_are_none() {
+fn aligns_tables_and_flattens_layout_tables() {
     for (text, markdown) in [
         (
             "<table><caption>T</caption><thead><tr><th>n</th><th>name</th></tr></thead><tbody><tr><td>1</td><td>a|b</td></tr></tbody></table>",
@@ -98,9 +98,9 @@ fn tables_are_straight_and_those_that_only_arrange_things_are_none() {
 }
 
 #[test]
-fn what_a_question_cannot_hold_has_a_mark_and_is_named() {
+fn reports_media_and_inserts_placeholders() {
     let missing = |kind, source: &str| Missing { kind, source: source.into() };
-    for (text, markdown, named) in [
+    for (text, markdown, expected_missing) in [
         (
             "Colour? <img src=\"$IMS-CC-FILEBASE$/Uploaded%20Media/IMG%20(2).png?canvas_download=1\" alt=\"\">",
             "Colour? [picture: IMG (2).png]",
@@ -116,12 +116,12 @@ fn what_a_question_cannot_hold_has_a_mark_and_is_named() {
         ("<a href='$IMS-CC-FILEBASE$/notes.pdf'>Notes</a>", "Notes", missing("file", "notes.pdf")),
         ("<video><source src='a.mp4'></video>", "[video: a.mp4]", missing("video", "a.mp4")),
     ] {
-        assert_eq!(read(text, Format::Html), (markdown.to_owned(), vec![named]), "{text}");
+        assert_eq!(read(text, Format::Html), (markdown.to_owned(), vec![expected_missing]), "{text}");
     }
 }
 
 #[test]
-fn text_without_a_mark_is_html_where_it_has_tags_and_stays_as_it_is_otherwise() {
+fn auto_format_converts_only_real_html() {
     for (text, markdown) in [
         ("What does <i>hello</i> mean?", "What does *hello* mean?"),
         ("Is a < b && b > c?", "Is a < b && b > c?"),
@@ -131,24 +131,24 @@ fn text_without_a_mark_is_html_where_it_has_tags_and_stays_as_it_is_otherwise() 
         ("<br>", "<br>"),
         ("<title>", "<title>"),
     ] {
-        assert_eq!(read(text, Format::Loose), (markdown.to_owned(), Vec::new()), "{text}");
+        assert_eq!(read(text, Format::Auto), (markdown.to_owned(), Vec::new()), "{text}");
     }
     assert_eq!(read(" <i>a</i> ", Format::Plain).0, "<i>a</i>");
 }
 
 proptest! {
     #[test]
-    fn any_text_becomes_something(text in "\\PC*", tags in "(</?(p|b|li|ul|td|tr|table|pre|code|sup|img|a)( src=x)?>|[a <>&;\\n]){0,60}") {
+    fn conversion_never_panics(text in "\\PC*", tags in "(</?(p|b|li|ul|td|tr|table|pre|code|sup|img|a)( src=x)?>|[a <>&;\\n]){0,60}") {
         for text in [&text, &tags] {
-            let _ = (read(text, Format::Html), read(text, Format::Loose));
+            let _ = (read(text, Format::Html), read(text, Format::Auto));
         }
     }
 
     #[test]
-    fn what_is_no_html_says_the_same(text in "[a-z0-9 .,?!()+*/=-]{1,80}") {
-        prop_assert_eq!(read(&text, Format::Loose).0, text.trim());
-        let words = text.split_whitespace().collect::<Vec<_>>().join(" ");
-        prop_assert_eq!(html(&text), words);
+    fn text_without_markup_is_preserved(text in "[a-z0-9 .,?!()+*/=-]{1,80}") {
+        prop_assert_eq!(read(&text, Format::Auto).0, text.trim());
+        let line = text.split_whitespace().collect::<Vec<_>>().join(" ");
+        prop_assert_eq!(html(&text), line);
     }
 }
 
@@ -165,7 +165,7 @@ fn large_table_is_not_padded() {
 fn unclosed_constructs_are_text() {
     for piece in ["<!--", "<![", "<a.=", "<q x="] {
         let text = piece.repeat(50_000) + " ?>";
-        assert!(names::tags(&text).len() <= 1, "{piece}");
+        assert!(names::tag_offsets(&text).len() <= 1, "{piece}");
     }
     assert_eq!(fenced(&"`".repeat(200_000)).len(), 600_004);
     assert_eq!(without_base64(&"a;base64,QUJD.".repeat(100_000)), "a.".repeat(100_000));

@@ -1,4 +1,5 @@
-//! HTML as a tree. `html5ever` reads tags, attributes and named characters as browsers do; where elements end is decided here.
+//! Parses HTML into a tree. `html5ever` tokenises tags, attributes and entities like a browser, and this module decides
+//! where elements end.
 
 use std::cell::RefCell;
 
@@ -7,32 +8,32 @@ use html5ever::tokenizer::{BufferQueue, Tag, TagKind, Token, TokenSink, TokenSin
 
 use super::names::{is_block, is_void};
 
-/// Elements deeper than this are taken for what they stand in.
-const DEEPEST: usize = 100;
+/// The maximum nesting depth. The content of deeper elements is merged into their parent.
+const MAX_DEPTH: usize = 100;
 
-/// A text, or an element.
+/// A node in the HTML tree.
 pub(super) enum Node {
     Text(String),
     Element(Element),
 }
 
-/// An element with what stands in it.
+/// An HTML element and its children.
 #[derive(Default)]
 pub(super) struct Element {
     pub name: String,
     attributes: Vec<(String, String)>,
     pub children: Vec<Node>,
-    /// It begins a line of its own, or something in it does.
+    /// Whether this is a block element or contains one.
     pub is_block: bool,
 }
 
 impl Element {
-    /// The value of an attribute; empty without it.
+    /// Returns an attribute's value, or an empty string if the attribute is absent.
     pub(super) fn attribute(&self, name: &str) -> &str {
         self.attributes.iter().find(|(key, _)| key == name).map_or("", |(_, value)| value)
     }
 
-    /// The elements that stand in it directly.
+    /// Iterates over the direct child elements, skipping text nodes.
     pub(super) fn elements(&self) -> impl Iterator<Item = &Self> {
         self.children.iter().filter_map(|child| match child {
             Node::Element(element) => Some(element),
@@ -41,19 +42,19 @@ impl Element {
     }
 }
 
-/// Reads a fragment of HTML.
+/// Parses an HTML fragment.
 pub(super) fn parse(html: &str) -> Vec<Node> {
     let tokenizer = Tokenizer::new(Builder::default(), TokenizerOpts::default());
     let input = BufferQueue::default();
     input.push_back(html.into());
-    // It stops before the end only where the builder says so.
+    // The tokeniser only stops early if the builder asks it to, so the result can be ignored.
     let _ = tokenizer.feed(&input);
     tokenizer.end();
     tokenizer.sink.0.into_inner().finish()
 }
 
 #[derive(Default)]
-struct Builder(RefCell<Open>);
+struct Builder(RefCell<OpenElements>);
 
 impl TokenSink for Builder {
     type Handle = ();
@@ -70,16 +71,16 @@ impl TokenSink for Builder {
     }
 }
 
-/// The elements that have not ended, outermost first. The first stands for the fragment itself.
-struct Open(Vec<Element>);
+/// The stack of open elements, outermost first. The first entry is a root that represents the whole fragment.
+struct OpenElements(Vec<Element>);
 
-impl Default for Open {
+impl Default for OpenElements {
     fn default() -> Self {
         Self(vec![Element::default()])
     }
 }
 
-impl Open {
+impl OpenElements {
     fn top(&mut self) -> &mut Element {
         self.0.last_mut().expect("the fragment does not end")
     }
@@ -93,12 +94,12 @@ impl Open {
 
     fn start(&mut self, tag: &Tag) -> TokenSinkResult<()> {
         let name = &*tag.name;
-        self.end_before(name);
+        self.close_implied(name);
         let attributes = tag.attrs.iter().map(|it| (it.name.local.to_string(), it.value.to_string())).collect();
         let element = Element { name: name.to_owned(), attributes, is_block: is_block(name), ..Element::default() };
         if is_void(name) || tag.self_closing {
             self.close(element);
-        } else if self.0.len() < DEEPEST {
+        } else if self.0.len() < MAX_DEPTH {
             self.0.push(element);
         }
         match name {
@@ -108,8 +109,9 @@ impl Open {
         }
     }
 
-    /// Ends what an element of that name cannot stand in: `<li>` ends the `<li>` before it.
-    fn end_before(&mut self, name: &str) {
+    /// Closes any open elements that a `name` start tag implicitly ends. For example, `<li>` closes the previous
+    /// `<li>`.
+    fn close_implied(&mut self, name: &str) {
         let (ends, within): (&[&str], &[&str]) = match name {
             "li" => (&["li"], &["ul", "ol"]),
             "dt" | "dd" => (&["dt", "dd"], &["dl"]),

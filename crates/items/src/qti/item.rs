@@ -1,26 +1,26 @@
-//! One question of QTI 1.2.
+//! Converts a single QTI 1.2 `item` element to one or more questions.
 
 use lectern_proto::POINT;
 use lectern_proto::v1::{ItemContent, ItemKind, ItemOption, NumericAnswer};
 
 use super::parts::Parts;
-use super::scoring::{feedback_of, is_for_right, is_general, rules, wanted};
+use super::scoring::{comparisons, is_general_feedback, is_right_answer_feedback, linked_feedback, rules};
 use crate::BLANK;
 use crate::html::{Format, Missing, to_markdown};
 use crate::imported::quote;
 use crate::xml::Element;
 use crate::{limits, numbers};
 
-/// A question that can be taken.
+/// A question converted from a QTI item.
 #[derive(Default)]
-pub(super) struct Read {
+pub(super) struct Draft {
     pub item: ItemContent,
-    /// The differences from the file.
+    /// Describes how the imported question differs from the original.
     pub remarks: Vec<String>,
     pub missing: Vec<Missing>,
 }
 
-/// The kind of a question in the file.
+/// The type of a QTI question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     Choice,
@@ -28,53 +28,57 @@ pub(super) enum Kind {
     Ordering,
     Numeric,
     ShortText,
-    /// A person marks the answer.
+    /// A free-text answer that is graded by hand.
     Essay,
-    /// A blank in the text, which has options or is filled in.
+    /// A single blank in the prompt, answered by choosing an option or by typing.
     Blank,
-    /// Several places for answers.
+    /// A question with several response fields, which is split into one question per field.
     Parts(Parts),
 }
 
-const SEVERAL: &str = "a question with several answers was left out: Lectern asks one thing at a time";
+const MULTIPLE_RESPONSES_ERROR: &str = "a question with several answers was left out: Lectern asks one thing at a time";
 
-/// Returns whether an item is a text that asks nothing.
-pub(super) fn is_text(item: &Element) -> bool {
+/// Returns true if the item is a reading passage rather than a question.
+pub(super) fn is_passage(item: &Element) -> bool {
     match metadata(item, "question_type") {
         Some(kind) => kind == "text_only_question",
         None => responses(item).is_empty(),
     }
 }
 
-/// The name of a place for an answer: a blank has it in the text.
-pub(super) fn name_of(response: &Element) -> &str {
+/// Returns the name of a response field. The prompt uses this name to mark the position of a blank.
+pub(super) fn response_name(response: &Element) -> &str {
     let ident = response.attribute("ident");
     ident.strip_prefix("response_").unwrap_or(ident)
 }
 
-/// The value of a field that describes an item.
+/// Returns the value of the item's metadata field with the given label.
 pub(super) fn metadata<'a>(item: &'a Element, label: &str) -> Option<&'a str> {
-    let fields =
-        item.children.iter().filter(|child| child.name.ends_with("metadata")).flat_map(|it| it.all("qtimetadatafield"));
+    let fields = item
+        .children
+        .iter()
+        .filter(|child| child.name.ends_with("metadata"))
+        .flat_map(|it| it.descendants("qtimetadatafield"));
     let mut found = fields.filter(|field| field.child("fieldlabel").is_some_and(|it| it.text.trim() == label));
     found.find_map(|field| field.child("fieldentry")).map(|entry| entry.text.trim())
 }
 
-/// The places for answers.
+/// Returns the item's response fields, the elements where students enter their answers.
 pub(super) fn responses(item: &Element) -> Vec<&Element> {
     let Some(presentation) = item.child("presentation") else { return Vec::new() };
     let names = ["response_lid", "response_str", "response_num", "response_xy", "response_grp"];
-    names.into_iter().flat_map(|name| presentation.all(name)).collect()
+    names.into_iter().flat_map(|name| presentation.descendants(name)).collect()
 }
 
 fn kind(item: &Element) -> Result<Kind, String> {
-    let named = metadata(item, "question_type").or_else(|| metadata(item, "cc_profile")).unwrap_or_default();
-    let named = named.strip_prefix("cc.").map_or(named, |profile| profile.split('.').next().unwrap_or_default());
+    let type_name = metadata(item, "question_type").or_else(|| metadata(item, "cc_profile")).unwrap_or_default();
+    let type_name =
+        type_name.strip_prefix("cc.").map_or(type_name, |profile| profile.split('.').next().unwrap_or_default());
     let responses = responses(item);
-    if let Some(parts) = Parts::of(named, &responses) {
+    if let Some(parts) = Parts::classify(type_name, &responses) {
         return Ok(Kind::Parts(parts));
     }
-    let why = match named {
+    let reason = match type_name {
         "multiple_choice_question" | "true_false_question" | "multiple_choice" | "true_false" => {
             return Ok(Kind::Choice);
         }
@@ -90,16 +94,16 @@ fn kind(item: &Element) -> Result<Kind, String> {
         }
         "hot_spot_question" => "a question that is answered on a picture was left out",
         _ => match &*responses {
-            [response] => return by_response(item, response),
-            _ => SEVERAL,
+            [response] => return infer_kind(item, response),
+            _ => MULTIPLE_RESPONSES_ERROR,
         },
     };
-    Err(why.into())
+    Err(reason.into())
 }
 
-/// Programs that name no kind say it by the place for the answer.
-fn by_response(item: &Element, response: &Element) -> Result<Kind, String> {
-    let types = response.all("render_fib").into_iter().map(|fib| fib.attribute("fibtype"));
+/// Infers the question type from the response field, for exporters that don't specify a known type.
+fn infer_kind(item: &Element, response: &Element) -> Result<Kind, String> {
+    let types = response.descendants("render_fib").into_iter().map(|fib| fib.attribute("fibtype"));
     let is_number = response.name == "response_num" || types.into_iter().any(|kind| !matches!(kind, "" | "String"));
     match (&*response.name, response.attribute("rcardinality")) {
         ("response_lid", "Ordered") => Ok(Kind::Ordering),
@@ -111,33 +115,33 @@ fn by_response(item: &Element, response: &Element) -> Result<Kind, String> {
     }
 }
 
-/// Reads an item, which may become several questions, or says why it is left out.
-pub(super) fn read(item: &Element, points: Option<&str>) -> Result<Vec<Read>, String> {
+/// Parses an item, which may be split into several drafts. The error explains why the item is skipped.
+pub(super) fn read(item: &Element, points: Option<&str>) -> Result<Vec<Draft>, String> {
     limits::check_element(item)?;
     let kind = kind(item)?;
-    let mut read = Read::default();
-    read.item = ItemContent { prompt: read.prompt(item), difficulty: 1, ..ItemContent::default() };
-    read.item.points = read.points(points.or_else(|| metadata(item, "points_possible")));
-    read.item.feedback = read.feedback(item, "general_fb");
+    let mut draft = Draft::default();
+    draft.item = ItemContent { prompt: draft.prompt(item), difficulty: 1, ..ItemContent::default() };
+    draft.item.points = draft.points(points.or_else(|| metadata(item, "points_possible")));
+    draft.item.feedback = draft.feedback(item, "general_fb");
     if let Kind::Parts(parts) = kind {
-        return parts.read(item, read);
+        return parts.split(item, draft);
     }
-    read.answers(item, kind)?;
-    Ok(vec![read])
+    draft.read_answers(item, kind)?;
+    Ok(vec![draft])
 }
 
-/// The words of a text that asks nothing.
+/// Returns the item's prompt as Markdown. For a reading passage, this is the whole text.
 pub(super) fn passage(item: &Element, missing: &mut Vec<Missing>) -> String {
-    let mut read = Read::default();
-    let text = read.prompt(item);
-    missing.append(&mut read.missing);
+    let mut draft = Draft::default();
+    let text = draft.prompt(item);
+    missing.append(&mut draft.missing);
     text
 }
 
-impl Read {
-    /// Takes the answers, and what is said about them.
-    pub(super) fn answers(&mut self, item: &Element, kind: Kind) -> Result<(), String> {
-        limits::check_answers(item.all("response_label").len())?;
+impl Draft {
+    /// Reads the item's answers and their feedback into this draft.
+    pub(super) fn read_answers(&mut self, item: &Element, kind: Kind) -> Result<(), String> {
+        limits::check_answers(item.descendants("response_label").len())?;
         match kind {
             Kind::Choice => self.choices(item, ItemKind::Choice)?,
             Kind::Choices => self.choices(item, ItemKind::Choices)?,
@@ -149,28 +153,28 @@ impl Read {
                 self.essay(item);
                 return Ok(());
             }
-            Kind::Parts(_) => return Err(SEVERAL.into()),
+            Kind::Parts(_) => return Err(MULTIPLE_RESPONSES_ERROR.into()),
         }
-        self.feedback_by_result(item);
+        self.read_outcome_feedback(item);
         Ok(())
     }
 
-    /// Returns what is asked, without the answers.
+    /// Returns the prompt as Markdown, without the answer options.
     fn prompt(&mut self, item: &Element) -> String {
         let mut materials = Vec::new();
         if let Some(presentation) = item.child("presentation") {
-            outside_answers(presentation, &mut materials);
+            collect_prompt_materials(presentation, &mut materials);
         }
-        let words = materials.into_iter().map(|material| self.words(material)).filter(|words| !words.is_empty());
-        words.collect::<Vec<_>>().join("\n\n")
+        let texts = materials.into_iter().map(|material| self.markdown(material)).filter(|texts| !texts.is_empty());
+        texts.collect::<Vec<_>>().join("\n\n")
     }
 
-    /// The texts and pictures of a material, as Markdown.
-    pub(super) fn words(&mut self, material: &Element) -> String {
-        let mut words = Vec::new();
+    /// Converts the text and media in a `material` element to Markdown.
+    pub(super) fn markdown(&mut self, material: &Element) -> String {
+        let mut texts = Vec::new();
         for part in &material.children {
             match &*part.name {
-                "mattext" | "matemtext" | "mat_formattedtext" => words.push(self.text(part)),
+                "mattext" | "matemtext" | "mat_formattedtext" => texts.push(self.text(part)),
                 "matimage" | "mataudio" | "matvideo" | "matapplet" | "matapplication" => {
                     let kind = match &*part.name {
                         "matimage" => "picture",
@@ -179,21 +183,21 @@ impl Read {
                         _ => "program",
                     };
                     let source = part.attribute("uri").to_owned();
-                    words.push(if source.is_empty() { format!("[{kind}]") } else { format!("[{kind}: {source}]") });
+                    texts.push(if source.is_empty() { format!("[{kind}]") } else { format!("[{kind}: {source}]") });
                     self.missing.push(Missing { kind, source });
                 }
-                _ => words.push(self.words(part)),
+                _ => texts.push(self.markdown(part)),
             }
         }
-        words.retain(|words| !words.is_empty());
-        words.join("\n")
+        texts.retain(|text| !text.is_empty());
+        texts.join("\n")
     }
 
     fn text(&mut self, text: &Element) -> String {
         let format = match text.attribute("texttype") {
             "text/html" | "text/xhtml" => Format::Html,
             "text/plain" => Format::Plain,
-            _ => Format::Loose,
+            _ => Format::Auto,
         };
         if text.markup.is_empty() {
             to_markdown(&text.text, format, &mut self.missing)
@@ -202,35 +206,36 @@ impl Read {
         }
     }
 
-    fn points(&mut self, written: Option<&str>) -> i64 {
-        let Some(written) = written.filter(|written| !written.is_empty()) else { return POINT };
-        numbers::points(written).filter(|points| *points >= 0).unwrap_or_else(|| {
-            self.remarks.push(format!("its points are {}, which is not a number; it gives 1 point", quote(written)));
+    fn points(&mut self, text: Option<&str>) -> i64 {
+        let Some(text) = text.filter(|text| !text.is_empty()) else { return POINT };
+        numbers::points(text).filter(|points| *points >= 0).unwrap_or_else(|| {
+            self.remarks.push(format!("its points are {}, which is not a number; it gives 1 point", quote(text)));
             POINT
         })
     }
 
     fn feedback(&mut self, item: &Element, ident: &str) -> String {
         let found = item.children.iter().find(|it| it.name == "itemfeedback" && it.attribute("ident") == ident);
-        found.map(|feedback| self.words(feedback)).unwrap_or_default()
+        found.map(|feedback| self.markdown(feedback)).unwrap_or_default()
     }
 
     fn labels<'a>(&mut self, item: &'a Element) -> Vec<(&'a str, String)> {
-        let labels = item.child("presentation").map(|it| it.all("response_label")).unwrap_or_default();
-        labels.into_iter().map(|label| (label.attribute("ident"), self.words(label))).collect()
+        let labels = item.child("presentation").map(|it| it.descendants("response_label")).unwrap_or_default();
+        labels.into_iter().map(|label| (label.attribute("ident"), self.markdown(label))).collect()
     }
 
     fn choices(&mut self, item: &Element, kind: ItemKind) -> Result<(), String> {
-        let (rules, most) = rules(item);
+        let (rules, max_points) = rules(item);
         let (mut right, mut partly) = (Vec::new(), Vec::new());
         for rule in &rules {
-            let chosen = wanted(rule.condition, "varequal").into_iter().map(|it| it.text.trim());
-            // If one option can be chosen, the best one is right. If several can, each adds its part.
-            let is_right = kind == ItemKind::Choices || Some(rule.points) == most;
+            let chosen = comparisons(rule.condition, "varequal").into_iter().map(|it| it.text.trim());
+            // In a single-choice question, only the highest-scoring option is right. With multiple answers, every
+            // option that earns points is right.
+            let is_right = kind == ItemKind::Choices || Some(rule.points) == max_points;
             if is_right { right.extend(chosen) } else { partly.extend(chosen) }
         }
         self.item.set_kind(kind);
-        // Canvas gives part of the points unless a quiz says otherwise.
+        // Canvas gives partial credit unless the quiz turns it off.
         let all_or_nothing = metadata(item, "scoring_algorithm") == Some("AllOrNothing");
         self.item.partial_credit = kind == ItemKind::Choices && !all_or_nothing;
         for (ident, text) in self.labels(item) {
@@ -239,7 +244,7 @@ impl Read {
                 self.remarks.push(format!("{} gave some of the points; here it gives none", quote(&text)));
             }
             let own = self.feedback(item, &format!("{ident}_fb"));
-            let linked = feedback_of(item, ident).filter(|_| own.is_empty()).map(|link| self.feedback(item, link));
+            let linked = linked_feedback(item, ident).filter(|_| own.is_empty()).map(|link| self.feedback(item, link));
             self.item.options.push(ItemOption { right: is_right, feedback: linked.unwrap_or(own), text });
         }
         if self.item.options.iter().any(|option| option.right) {
@@ -250,7 +255,7 @@ impl Read {
 
     fn ordering(&mut self, item: &Element) -> Result<(), String> {
         let labels = self.labels(item);
-        let order = rules(item).0.into_iter().flat_map(|rule| wanted(rule.condition, "varequal"));
+        let order = rules(item).0.into_iter().flat_map(|rule| comparisons(rule.condition, "varequal"));
         let found = order.map(|it| labels.iter().find(|(ident, _)| *ident == it.text.trim()));
         let options: Option<Vec<ItemOption>> =
             found.map(|label| Some(ItemOption { text: label?.1.clone(), ..ItemOption::default() })).collect();
@@ -259,37 +264,37 @@ impl Read {
         };
         self.item.set_kind(ItemKind::Ordering);
         self.item.options = options;
-        // New Quizzes names the ends: from the earliest to the latest.
-        let ends = item.all("material").into_iter().filter(|it| !it.attribute("position").is_empty());
-        let ends: Vec<String> = ends.map(|end| self.words(end)).filter(|words| !words.is_empty()).collect();
+        // New Quizzes labels both ends of the order, such as "earliest" and "latest". Add the labels to the prompt.
+        let ends = item.descendants("material").into_iter().filter(|it| !it.attribute("position").is_empty());
+        let ends: Vec<String> = ends.map(|end| self.markdown(end)).filter(|text| !text.is_empty()).collect();
         if let [first, last] = &*ends {
             self.item.prompt.extend(["\n\n(first: ", first, "; last: ", last, ")"]);
         }
         Ok(())
     }
 
-    /// Ranges where there are some, exact values where there are none. A bound that is left out of its range (`vargt`) is taken
-    /// into it.
+    /// Reads numeric answers. Uses a rule's range if it has one, and its exact values otherwise. Exclusive bounds such
+    /// as `vargt` are treated as inclusive.
     fn numeric(&mut self, item: &Element) -> Result<(), String> {
         self.item.set_kind(ItemKind::Numeric);
-        let (rules, most) = rules(item);
+        let (rules, max_points) = rules(item);
         for rule in &rules {
             let bound = |names: [&str; 2]| {
-                names.iter().flat_map(|name| wanted(rule.condition, name)).map(|it| it.text.trim()).next()
+                names.iter().flat_map(|name| comparisons(rule.condition, name)).map(|it| it.text.trim()).next()
             };
             let range = bound(["vargte", "vargt"]).zip(bound(["varlte", "varlt"]));
-            let exact = || wanted(rule.condition, "varequal").into_iter().map(|it| it.text.trim());
+            let exact = || comparisons(rule.condition, "varequal").into_iter().map(|it| it.text.trim());
             let numbers: Vec<NumericAnswer> = match range {
                 Some((low, high)) => numbers::between(low, high).into_iter().collect(),
                 None => exact()
-                    .filter_map(numbers::kept)
+                    .filter_map(numbers::parse_rounded)
                     .map(|value| NumericAnswer { value: value.to_string(), tolerance: String::new() })
                     .collect(),
             };
             if numbers.is_empty() {
                 return Err("a question was left out: its answer is neither a number nor a range".into());
             }
-            if Some(rule.points) == most {
+            if Some(rule.points) == max_points {
                 self.item.numbers.extend(numbers);
             } else {
                 let values: Vec<String> = numbers.into_iter().map(|number| number.value).collect();
@@ -303,52 +308,54 @@ impl Read {
         }
     }
 
-    /// Nothing is simply right or wrong: what is said to either does not come along.
+    /// Makes this an essay question. An essay is not simply right or wrong, so any feedback for those outcomes is
+    /// dropped with a remark.
     fn essay(&mut self, item: &Element) {
         self.item.set_kind(ItemKind::Essay);
         for ident in ["correct_fb", "general_incorrect_fb"] {
-            let words = self.feedback(item, ident);
-            if !words.is_empty() {
-                self.remarks.push(format!("{} was left out: a person marks this answer", quote(&words)));
+            let text = self.feedback(item, ident);
+            if !text.is_empty() {
+                self.remarks.push(format!("{} was left out: a person marks this answer", quote(&text)));
             }
         }
     }
 
     fn short_text(&mut self, item: &Element) -> Result<(), String> {
         self.item.set_kind(ItemKind::ShortText);
-        let (rules, most) = rules(item);
-        let (mut accepted, mut parts) = (Vec::new(), Vec::new());
+        let (rules, max_points) = rules(item);
+        let (mut accepted, mut substrings) = (Vec::new(), Vec::new());
         for rule in &rules {
-            let texts = wanted(rule.condition, "varequal").into_iter().map(|it| it.text.trim());
-            if Some(rule.points) == most {
+            let texts = comparisons(rule.condition, "varequal").into_iter().map(|it| it.text.trim());
+            if Some(rule.points) == max_points {
                 accepted.extend(texts.filter(|text| !text.is_empty()));
-                parts.extend(wanted(rule.condition, "varsubstring").into_iter().map(|it| it.text.trim()));
+                substrings.extend(comparisons(rule.condition, "varsubstring").into_iter().map(|it| it.text.trim()));
             } else {
                 self.remarks
                     .extend(texts.map(|text| format!("{} gave some of the points; here it gives none", quote(text))));
             }
         }
-        self.accept(accepted, &parts)
+        self.accept(accepted, &substrings)
     }
 
-    /// Texts that are right, and texts that a right answer has in it.
-    fn accept(&mut self, whole: Vec<&str>, parts: &[&str]) -> Result<(), String> {
-        if whole.is_empty() && parts.is_empty() {
+    /// Sets the accepted answers. A response is right if it equals one of `exact` or contains one of `substrings`.
+    fn accept(&mut self, exact: Vec<&str>, substrings: &[&str]) -> Result<(), String> {
+        if exact.is_empty() && substrings.is_empty() {
             return Err("a question was left out: it has no right answer".into());
         }
-        self.item.wildcards = !parts.is_empty();
-        let literal = |text: &str| if parts.is_empty() { text.to_owned() } else { text.replace('*', "\\*") };
-        let parts = parts.iter().map(|part| format!("*{}*", literal(part)));
-        self.item.accepted = whole.into_iter().map(literal).chain(parts).collect();
+        self.item.wildcards = !substrings.is_empty();
+        let literal = |text: &str| if substrings.is_empty() { text.to_owned() } else { text.replace('*', "\\*") };
+        let patterns = substrings.iter().map(|part| format!("*{}*", literal(part)));
+        self.item.accepted = exact.into_iter().map(literal).chain(patterns).collect();
         Ok(())
     }
 
-    /// One blank in the text: options to choose from, or an answer to type. The text has its name in brackets.
+    /// Reads a question with a single blank, which the prompt marks as `[name]`. It becomes a choice question if the
+    /// blank has options, and a short text question otherwise.
     fn blank(&mut self, item: &Element) -> Result<(), String> {
         let responses = responses(item);
-        let [response] = &*responses else { return Err(SEVERAL.into()) };
-        self.item.prompt = self.item.prompt.replace(&format!("[{}]", name_of(response)), BLANK);
-        let labels = response.all("response_label");
+        let [response] = &*responses else { return Err(MULTIPLE_RESPONSES_ERROR.into()) };
+        self.item.prompt = self.item.prompt.replace(&format!("[{}]", response_name(response)), BLANK);
+        let labels = response.descendants("response_label");
         let has = |attribute: &str, value: &str| labels.iter().any(|label| label.attribute(attribute) == value);
         if metadata(item, "question_type") == Some("multiple_dropdowns_question")
             || has("answer_type", "dropdown")
@@ -371,8 +378,9 @@ impl Read {
         self.accept(texts().collect(), &[])
     }
 
-    /// Keeps the feedback for right and wrong answers. In a choice it belongs to the options.
-    fn feedback_by_result(&mut self, item: &Element) {
+    /// Reads the feedback for right and wrong answers. In a single-choice question, it is appended to each option's
+    /// feedback.
+    fn read_outcome_feedback(&mut self, item: &Element) {
         let (right, wrong) = (self.feedback(item, "correct_fb"), self.feedback(item, "general_incorrect_fb"));
         if self.item.kind() == ItemKind::Choice {
             for option in &mut self.item.options {
@@ -382,39 +390,40 @@ impl Read {
             (self.item.right_feedback, self.item.wrong_feedback) = (right, wrong);
         }
         if matches!(self.item.kind(), ItemKind::Numeric | ItemKind::ShortText) {
-            self.feedback_of_answers(item);
+            self.read_answer_feedback(item);
         }
     }
 
-    /// Keeps the feedback for the one right answer that can be typed.
-    fn feedback_of_answers(&mut self, item: &Element) {
-        let is_only = self.item.accepted.len() + self.item.numbers.len() == 1;
+    /// Reads the feedback for specific typed answers. It is kept only if it belongs to the question's only right
+    /// answer.
+    fn read_answer_feedback(&mut self, item: &Element) {
+        let has_one_answer = self.item.accepted.len() + self.item.numbers.len() == 1;
         for feedback in item.children.iter().filter(|it| it.name == "itemfeedback") {
             let ident = feedback.attribute("ident");
-            let words = if is_general(ident) { String::new() } else { self.words(feedback) };
-            if is_only && is_for_right(item, ident, &self.item.accepted) {
-                append(&mut self.item.right_feedback, &words);
-            } else if !words.is_empty() {
-                self.remarks.push(format!("{} was left out: it is only for one answer", quote(&words)));
+            let text = if is_general_feedback(ident) { String::new() } else { self.markdown(feedback) };
+            if has_one_answer && is_right_answer_feedback(item, ident, &self.item.accepted) {
+                append(&mut self.item.right_feedback, &text);
+            } else if !text.is_empty() {
+                self.remarks.push(format!("{} was left out: it is only for one answer", quote(&text)));
             }
         }
     }
 }
 
-/// The materials that do not belong to an answer.
-fn outside_answers<'a>(element: &'a Element, materials: &mut Vec<&'a Element>) {
+/// Collects the `material` elements that make up the prompt, skipping those inside response fields.
+fn collect_prompt_materials<'a>(element: &'a Element, materials: &mut Vec<&'a Element>) {
     for child in &element.children {
         if child.name == "material" {
             materials.push(child);
         } else if !child.name.starts_with("response_") && !child.name.starts_with("render_") {
-            outside_answers(child, materials);
+            collect_prompt_materials(child, materials);
         }
     }
 }
 
-fn append(text: &mut String, words: &str) {
-    if !text.is_empty() && !words.is_empty() {
+fn append(text: &mut String, line: &str) {
+    if !text.is_empty() && !line.is_empty() {
         text.push('\n');
     }
-    *text += words;
+    *text += line;
 }

@@ -1,8 +1,9 @@
-//! QTI 1.2, as Canvas, New Quizzes and converters write it: a quiz, a bank or a whole course in an archive, or one XML file.
+//! Imports QTI 1.2 as written by Canvas, New Quizzes and converters. The input is either a single XML file, or an
+//! archive with a quiz, a question bank or a whole course.
 //!
-//! Taken are choices, true or false, several choices, numbers, short texts, orderings, pairs, categories, blanks and
-//! essays, with points and feedback. The models are Canvas's own writer (`lib/cc/qti`) and the reader of New Quizzes
-//! (`instructure/qti`).
+//! Supports single-choice, true/false, multiple-answer, numeric, short text, ordering, matching, categorization,
+//! fill-in-the-blank and essay questions, with points and feedback. The parser follows Canvas's exporter (`lib/cc/qti`)
+//! and the New Quizzes importer (`instructure/qti`).
 
 mod item;
 mod package;
@@ -16,18 +17,18 @@ use lectern_proto::v1::ItemContent;
 
 use crate::Problem;
 use crate::html::{Format, to_markdown};
-use crate::imported::{Imported, Location, Note, Passage, Question, of_missing, quote, quote_long};
+use crate::imported::{Imported, Location, Note, Passage, Question, missing_file_remarks, quote, quote_long};
 use crate::limits::{Budget, MAX_ELEMENTS, too_many_elements};
 use crate::xml::Element;
 use package::{Document, Package};
 
-/// The bank of questions that were never put into one.
-const NO_BANK: &str = "unfiled questions";
+/// The name of the default bank for questions that were never filed in a bank. It is not used as a topic.
+const UNFILED_BANK: &str = "unfiled questions";
 
-/// The questions of an archive.
+/// Imports the questions from a QTI zip archive.
 pub(crate) fn read_archive(source: impl Read + Seek) -> Result<Imported, Problem> {
-    let mut package = Package::open(source).map_err(|why| Problem::new(1, why))?;
-    let sources = package.sources().map_err(|why| Problem::new(1, why))?;
+    let mut package = Package::open(source).map_err(|message| Problem::new(1, message))?;
+    let sources = package.sources().map_err(|message| Problem::new(1, message))?;
     let (mut documents, mut notes, mut elements) = (Vec::new(), Vec::new(), 0);
     for name in sources {
         match package.document(&name) {
@@ -38,38 +39,38 @@ pub(crate) fn read_archive(source: impl Read + Seek) -> Result<Imported, Problem
                 }
                 documents.push(document);
             }
-            Err(message) => notes.push(Note { place: Location { file: name, line: 1 }, message, left_out: 1 }),
+            Err(message) => notes.push(Note { location: Location { file: name, line: 1 }, message, left_out: 1 }),
         }
     }
-    let mut reading = Reading::new(&documents, |path| package.find(path));
-    reading.imported.notes = notes;
+    let mut importer = Importer::new(&documents, |path| package.find(path));
+    importer.imported.notes = notes;
     let mut quizzes = Vec::new();
     for document in &documents {
-        let before = reading.imported.questions.len();
-        reading.document(document);
-        reading.budget.check()?;
-        if reading.imported.questions.len() > before {
+        let before = importer.imported.questions.len();
+        importer.document(document);
+        importer.budget.check()?;
+        if importer.imported.questions.len() > before {
             quizzes.push(&*document.name);
         }
     }
-    let mut imported = reading.finish();
+    let mut result = importer.finish();
     for name in quizzes {
-        imported.notes.extend(package.description(name).and_then(|(path, meta)| described(path, &meta)));
+        result.notes.extend(package.description(name).and_then(|(path, meta)| description_note(path, &meta)));
     }
-    Ok(imported)
+    Ok(result)
 }
 
-/// The questions of one XML file.
+/// Imports the questions from a single QTI XML file.
 pub(crate) fn read_file(bytes: &[u8]) -> Result<Imported, Problem> {
     let document = package::read("", bytes)?;
-    let mut reading = Reading::new(std::slice::from_ref(&document), |_| None);
-    reading.document(&document);
-    reading.budget.check()?;
-    Ok(reading.finish())
+    let mut importer = Importer::new(std::slice::from_ref(&document), |_| None);
+    importer.document(&document);
+    importer.budget.check()?;
+    Ok(importer.finish())
 }
 
-/// Returns what a quiz says before its questions, which they may need.
-fn described(file: String, meta: &Element) -> Option<Note> {
+/// Returns a note that quotes the quiz's description, if it has one. The questions may depend on that text.
+fn description_note(file: String, meta: &Element) -> Option<Note> {
     let description = to_markdown(&meta.child("description")?.text, Format::Html, &mut Vec::new());
     let title = meta.child("title").map_or("", |title| title.text.trim());
     (!description.is_empty()).then(|| Note {
@@ -79,125 +80,129 @@ fn described(file: String, meta: &Element) -> Option<Note> {
             quote(title),
             quote_long(&description)
         ),
-        place: Location { file, line: meta.child("description").map_or(1, |it| it.line) },
+        location: Location { file, line: meta.child("description").map_or(1, |it| it.line) },
         left_out: 0,
     })
 }
 
-/// The questions that were read, and what is to be known while reading on.
-struct Reading<F> {
+/// The state of a QTI import in progress.
+struct Importer<F> {
     imported: Imported,
-    /// Finds a file of the archive by the path that a question has.
+    /// Resolves a path used in a question to a file in the archive.
     find: F,
-    /// The banks that are there, by their names in quizzes.
+    /// The identifiers of the question banks that this import contains.
     banks: HashSet<String>,
-    /// Questions that were taken, by their names in the bank: they stand in quizzes, too. One may have become several.
-    known: HashMap<(String, usize), Known>,
-    twice: usize,
+    /// The questions imported so far, keyed by their identifier in the bank and their part number. Used to detect
+    /// duplicates, since a quiz repeats the questions that it takes from a bank.
+    known: HashMap<(String, usize), KnownQuestion>,
+    duplicates: usize,
     budget: Budget,
-    /// The texts that questions name as theirs, by their own names.
+    /// The reading passages that questions refer to explicitly, keyed by identifier.
     stimuli: BTreeMap<String, Passage>,
     passage: Option<Passage>,
 }
 
-/// A question that was taken.
-struct Known {
-    /// Its place among the questions.
-    at: usize,
-    /// As it stands in the file.
+/// A question that has already been imported.
+struct KnownQuestion {
+    /// The question's index in `Imported::questions`.
+    index: usize,
+    /// The question as it appears in the file, before any passage is prepended.
     item: ItemContent,
 }
 
-impl Known {
-    /// Returns whether another one asks the same. A quiz may give other points.
-    fn asks(&self, other: &ItemContent) -> bool {
-        let alike = ItemContent { points: other.points, topics: other.topics.clone(), ..self.item.clone() };
-        alike == *other
+impl KnownQuestion {
+    /// Returns true if `other` is the same question. Ignores topics and points, since a quiz may override the points.
+    fn is_same_question(&self, other: &ItemContent) -> bool {
+        let normalized = ItemContent { points: other.points, topics: other.topics.clone(), ..self.item.clone() };
+        normalized == *other
     }
 }
 
-/// The place of an item.
+/// The context that an item inherits from its file, quiz, bank and group.
 #[derive(Clone, Copy, Default)]
-struct Within<'a> {
+struct Scope<'a> {
     file: &'a str,
-    /// Of the quiz or the group.
+    /// The title of the enclosing quiz.
     title: &'a str,
-    /// Points of each question in a group.
+    /// The points per question, if the enclosing group sets them.
     points: Option<&'a str>,
     topic: &'a str,
 }
 
-impl<F: Fn(&str) -> Option<String>> Reading<F> {
+impl<F: Fn(&str) -> Option<String>> Importer<F> {
     fn new(documents: &[Document], find: F) -> Self {
-        let banks = documents.iter().flat_map(|document| document.root.all("objectbank"));
+        let banks = documents.iter().flat_map(|document| document.root.descendants("objectbank"));
         Self {
             imported: Imported::default(),
             find,
             banks: banks.map(|bank| bank.attribute("ident").to_owned()).collect(),
             known: HashMap::new(),
-            twice: 0,
+            duplicates: 0,
             budget: Budget::default(),
             stimuli: BTreeMap::new(),
             passage: None,
         }
     }
 
-    fn note(&mut self, within: Within<'_>, line: usize, message: String, left_out: usize) {
-        let place = Location { file: within.file.to_owned(), line };
-        self.imported.notes.push(Note { place, message, left_out });
+    fn note(&mut self, scope: Scope<'_>, line: usize, message: String, left_out: usize) {
+        let location = Location { file: scope.file.to_owned(), line };
+        self.imported.notes.push(Note { location, message, left_out });
     }
 
     fn document(&mut self, document: &Document) {
-        let within = Within { file: &document.name, ..Within::default() };
+        let scope = Scope { file: &document.name, ..Scope::default() };
         self.imported.notes.extend(document.notes.iter().cloned());
-        self.texts(&document.root, within);
+        self.collect_stimuli(&document.root, scope);
         if document.root.name == "item" {
-            self.item(&document.root, within);
+            self.item(&document.root, scope);
         } else {
-            self.section(&document.root, within);
+            self.section(&document.root, scope);
         }
         self.end_passage();
         for (_, passage) in std::mem::take(&mut self.stimuli) {
-            self.imported.notes.extend(passage.end());
+            self.imported.notes.extend(passage.into_note());
         }
     }
 
-    /// Texts that questions name as theirs, wherever they stand.
-    fn texts(&mut self, root: &Element, within: Within<'_>) {
-        let items = root.all("item");
-        let named: HashSet<&str> = items.iter().filter_map(|item| item::metadata(item, PARENT)).collect();
-        for text in items.into_iter().filter(|item| named.contains(item.attribute("ident")) && item::is_text(item)) {
-            let passage = self.read_passage(text, within);
+    /// Collects the passages that questions refer to by identifier. They can appear anywhere in the document.
+    fn collect_stimuli(&mut self, root: &Element, scope: Scope<'_>) {
+        let items = root.descendants("item");
+        let referenced: HashSet<&str> = items.iter().filter_map(|item| item::metadata(item, PARENT_STIMULUS)).collect();
+        for text in
+            items.into_iter().filter(|item| referenced.contains(item.attribute("ident")) && item::is_passage(item))
+        {
+            let passage = self.read_passage(text, scope);
             self.stimuli.insert(text.attribute("ident").to_owned(), passage);
         }
     }
 
-    fn read_passage(&mut self, text: &Element, within: Within<'_>) -> Passage {
+    fn read_passage(&mut self, text: &Element, scope: Scope<'_>) -> Passage {
         let mut missing = Vec::new();
-        let words = item::passage(text, &mut missing);
-        for remark in of_missing(&missing, &self.find) {
-            self.note(within, text.line, remark, 0);
+        let markdown = item::passage(text, &mut missing);
+        for remark in missing_file_remarks(&missing, &self.find) {
+            self.note(scope, text.line, remark, 0);
         }
-        Passage::new(words, Location { file: within.file.to_owned(), line: text.line })
+        Passage::new(markdown, Location { file: scope.file.to_owned(), line: text.line })
     }
 
     fn end_passage(&mut self) {
-        self.imported.notes.extend(self.passage.take().and_then(Passage::end));
+        self.imported.notes.extend(self.passage.take().and_then(Passage::into_note));
     }
 
-    fn section(&mut self, section: &Element, within: Within<'_>) {
+    fn section(&mut self, section: &Element, scope: Scope<'_>) {
         let title = Some(section.attribute("title")).filter(|title| !title.is_empty() && section.name == "assessment");
         let bank = (section.name == "objectbank").then(|| item::metadata(section, "bank_title")).flatten();
         let selection = section.child("selection_ordering").and_then(|it| it.child("selection"));
-        let points = selection.and_then(|it| it.all("points_per_item").first().map(|points| points.text.trim()));
-        let within = Within {
-            title: title.unwrap_or(within.title),
-            topic: bank.unwrap_or(within.topic),
-            points: points.or(within.points),
-            ..within
+        let points =
+            selection.and_then(|it| it.descendants("points_per_item").first().map(|points| points.text.trim()));
+        let scope = Scope {
+            title: title.unwrap_or(scope.title),
+            topic: bank.unwrap_or(scope.topic),
+            points: points.or(scope.points),
+            ..scope
         };
         if let Some(selection) = selection.filter(|_| section.child("item").is_none()) {
-            self.draw(selection, within);
+            self.check_bank_selection(selection, scope);
         }
         for child in &section.children {
             // The caller reports the limit.
@@ -205,114 +210,122 @@ impl<F: Fn(&str) -> Option<String>> Reading<F> {
                 return;
             }
             match &*child.name {
-                "item" => self.item(child, within),
-                "bankentry_item" => self.bank(child.attribute("sourcebank_ref"), 1, child.line, within),
-                "questestinterop" | "assessment" | "section" | "objectbank" => self.section(child, within),
+                "item" => self.item(child, scope),
+                "bankentry_item" => self.bank(child.attribute("sourcebank_ref"), 1, child.line, scope),
+                "questestinterop" | "assessment" | "section" | "objectbank" => self.section(child, scope),
                 _ => {}
             }
         }
-        // A text before a group also belongs to the questions after it.
+        // A passage stays in effect after the end of a group (a `section` element).
         if section.name != "section" {
             self.end_passage();
         }
     }
 
-    /// A group without questions of its own draws them from a bank.
-    fn draw(&mut self, selection: &Element, within: Within<'_>) {
-        if let Some(bank) = selection.all("sourcebank_ref").first() {
+    /// Handles a group that has no questions of its own and draws them from a bank instead.
+    fn check_bank_selection(&mut self, selection: &Element, scope: Scope<'_>) {
+        if let Some(bank) = selection.descendants("sourcebank_ref").first() {
             let count =
                 selection.child("selection_number").and_then(|count| count.text.trim().parse().ok()).unwrap_or(1);
-            self.bank(bank.text.trim(), count, selection.line, within);
+            self.bank(bank.text.trim(), count, selection.line, scope);
         }
     }
 
-    fn bank(&mut self, bank: &str, count: usize, line: usize, within: Within<'_>) {
+    /// Adds a note if a quiz draws `count` questions from a bank that this import doesn't contain.
+    fn bank(&mut self, bank: &str, count: usize, line: usize, scope: Scope<'_>) {
         if self.banks.contains(bank) {
             return;
         }
-        let quiz =
-            if within.title.is_empty() { "this quiz".into() } else { format!("the quiz {}", quote(within.title)) };
+        let quiz = if scope.title.is_empty() { "this quiz".into() } else { format!("the quiz {}", quote(scope.title)) };
         let questions = if count == 1 { "1 question".into() } else { format!("{count} questions") };
         let message = format!(
             "{quiz} draws {questions} from a question bank that is not in this file; export the whole course, which \
              includes its question banks"
         );
-        self.note(within, line, message, count);
+        self.note(scope, line, message, count);
     }
 
-    fn item(&mut self, element: &Element, within: Within<'_>) {
+    fn item(&mut self, element: &Element, scope: Scope<'_>) {
         let ident = element.attribute("ident");
-        if item::is_text(element) {
+        if item::is_passage(element) {
             self.budget.add_skipped();
             if !self.stimuli.contains_key(ident) {
                 self.end_passage();
-                self.passage = Some(self.read_passage(element, within));
+                self.passage = Some(self.read_passage(element, scope));
             }
             return;
         }
-        // The question of a quiz names the one in the bank that it was made of.
+        // A quiz question refers to the bank question that it was copied from.
         let origin = item::metadata(element, "assessment_question_identifierref").unwrap_or(ident);
-        match item::read(element, within.points) {
-            Ok(reads) => {
-                for (read, part) in reads.into_iter().zip(0..) {
-                    self.take(element, read, (origin, part), within);
+        match item::read(element, scope.points) {
+            Ok(drafts) => {
+                for (draft, part) in drafts.into_iter().zip(0..) {
+                    self.add_question(element, draft, (origin, part), scope);
                 }
             }
             Err(message) => {
                 self.budget.add_skipped();
-                let asked = quote(&item::passage(element, &mut Vec::new()));
-                self.note(within, element.line, format!("{message} ({asked})"), 1);
+                let quoted_prompt = quote(&item::passage(element, &mut Vec::new()));
+                self.note(scope, element.line, format!("{message} ({quoted_prompt})"), 1);
             }
         }
     }
 
-    /// Takes a question, which is that part of the one in the file.
-    fn take(&mut self, element: &Element, mut read: item::Read, origin: (&str, usize), within: Within<'_>) {
-        if !within.topic.is_empty() && within.topic.to_lowercase() != NO_BANK {
-            read.item.topics.push(within.topic.to_lowercase());
+    /// Adds a question, or merges it into an earlier copy. `origin` is the source item's identifier and the part
+    /// number.
+    fn add_question(&mut self, element: &Element, mut draft: item::Draft, origin: (&str, usize), scope: Scope<'_>) {
+        if !scope.topic.is_empty() && scope.topic.to_lowercase() != UNFILED_BANK {
+            draft.item.topics.push(scope.topic.to_lowercase());
         }
-        let asked = quote(&read.item.prompt);
-        let passage =
-            item::metadata(element, PARENT).and_then(|parent| self.stimuli.get_mut(parent)).or(self.passage.as_mut());
+        let quoted_prompt = quote(&draft.item.prompt);
+        let passage = item::metadata(element, PARENT_STIMULUS)
+            .and_then(|parent| self.stimuli.get_mut(parent))
+            .or(self.passage.as_mut());
         let origin = (origin.0.to_owned(), origin.1);
-        if let Some(known) = self.known.get(&origin).filter(|known| !origin.0.is_empty() && known.asks(&read.item)) {
-            let taken = &mut self.imported.questions[known.at].content;
-            let new = read.item.topics.into_iter().filter(|topic| !known.item.topics.contains(topic));
-            taken.topics.extend(new);
-            if let Some(passage) = passage.filter(|_| taken.prompt == known.item.prompt) {
-                passage.put_before(taken);
+        if let Some(known) =
+            self.known.get(&origin).filter(|known| !origin.0.is_empty() && known.is_same_question(&draft.item))
+        {
+            let existing = &mut self.imported.questions[known.index].content;
+            let new = draft.item.topics.into_iter().filter(|topic| !known.item.topics.contains(topic));
+            existing.topics.extend(new);
+            if let Some(passage) = passage.filter(|_| existing.prompt == known.item.prompt) {
+                passage.prepend_to(existing);
             }
-            self.budget.add(taken);
-            self.twice += 1;
+            self.budget.add(existing);
+            self.duplicates += 1;
             return;
         }
-        self.known.insert(origin, Known { at: self.imported.questions.len(), item: read.item.clone() });
+        self.known.insert(origin, KnownQuestion { index: self.imported.questions.len(), item: draft.item.clone() });
         if let Some(passage) = passage {
-            passage.put_before(&mut read.item);
+            passage.prepend_to(&mut draft.item);
         }
-        read.remarks.extend(of_missing(&read.missing, &self.find));
-        for remark in read.remarks {
-            self.note(within, element.line, format!("{remark} ({asked})"), 0);
+        draft.remarks.extend(missing_file_remarks(&draft.missing, &self.find));
+        for remark in draft.remarks {
+            self.note(scope, element.line, format!("{remark} ({quoted_prompt})"), 0);
         }
-        let place = Location { file: within.file.to_owned(), line: element.line };
-        self.budget.add(&read.item);
-        self.imported.questions.push(Question { content: read.item, place });
+        let location = Location { file: scope.file.to_owned(), line: element.line };
+        self.budget.add(&draft.item);
+        self.imported.questions.push(Question { content: draft.item, location });
     }
 
     fn finish(mut self) -> Imported {
-        if self.twice > 0 {
-            let place = self.imported.questions.first().map(|question| question.place.clone()).unwrap_or_default();
-            let questions =
-                if self.twice == 1 { "1 question is".into() } else { format!("{} questions are", self.twice) };
+        if self.duplicates > 0 {
+            let location =
+                self.imported.questions.first().map(|question| question.location.clone()).unwrap_or_default();
+            let questions = if self.duplicates == 1 {
+                "1 question is".into()
+            } else {
+                format!("{} questions are", self.duplicates)
+            };
             let message = format!("{questions} in this file more than once; only one copy was imported");
-            self.imported.notes.push(Note { place, message, left_out: 0 });
+            self.imported.notes.push(Note { location, message, left_out: 0 });
         }
         self.imported
     }
 }
 
-/// Names the text that a question is about.
-const PARENT: &str = "parent_stimulus_item_ident";
+/// The metadata field that identifies the reading passage that a question refers to.
+const PARENT_STIMULUS: &str = "parent_stimulus_item_ident";
 
 #[cfg(test)]
 mod tests;

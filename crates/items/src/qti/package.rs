@@ -1,4 +1,4 @@
-//! An archive with questions: an export of a quiz, or of a whole course. Nothing is unpacked on disk, and what is read is bounded.
+//! Reads a QTI zip archive exported from a quiz or a whole course. Files are unpacked in memory only, with size limits.
 
 use std::collections::HashSet;
 use std::io::{Read, Seek};
@@ -11,31 +11,32 @@ use crate::imported::{Location, Note};
 use crate::limits::{MAX_ELEMENTS, MAX_QUESTIONS, too_many_elements, too_many_questions};
 use crate::xml::{self, Element};
 
-/// One file, unpacked.
+/// The maximum unpacked size of a single file.
 const MAX_FILE_BYTES: u64 = 16 * 1024 * 1024;
-/// All that is read of them: one file can be named a thousand times.
-const MAX_BYTES: u64 = 128 * 1024 * 1024;
-/// Files in the archive. A course has thousands.
+/// The maximum number of bytes unpacked in total. A manifest can refer to the same file any number of times.
+const MAX_TOTAL_BYTES: u64 = 128 * 1024 * 1024;
+/// The maximum number of files in the archive. A course export can have thousands.
 const MAX_FILES: usize = 100_000;
 const MANIFEST: &str = "imsmanifest.xml";
-/// The ending of Canvas's own files in the export of a course. Those that the manifest names say less.
-const WHOLE: &str = ".xml.qti";
+/// The suffix of Canvas's native question files in a course export. They have more detail than the files listed in the
+/// manifest.
+const CANVAS_SUFFIX: &str = ".xml.qti";
 
-/// An archive that is read.
+/// An open QTI archive.
 pub(super) struct Package<R> {
     zip: ZipArchive<R>,
     /// Sorted.
     names: Vec<String>,
     /// The same names, sorted by their bytes from the end.
     by_suffix: Vec<String>,
-    room: u64,
+    remaining_bytes: u64,
 }
 
-/// A file with questions.
+/// A parsed XML file that contains questions.
 pub(super) struct Document {
     pub name: String,
     pub root: Element,
-    /// The parts that could not be read, while other questions could.
+    /// Problems that affected only part of the file, such as a malformed question.
     pub notes: Vec<Note>,
 }
 
@@ -52,30 +53,31 @@ impl<R: Read + Seek> Package<R> {
         names.sort_unstable();
         let mut by_suffix = names.clone();
         by_suffix.sort_unstable_by(|one, other| one.bytes().rev().cmp(other.bytes().rev()));
-        Ok(Self { zip, names, by_suffix, room: MAX_BYTES })
+        Ok(Self { zip, names, by_suffix, remaining_bytes: MAX_TOTAL_BYTES })
     }
 
-    /// The files with questions, by their names.
+    /// Returns the paths of the files that contain questions.
     pub(super) fn sources(&mut self) -> Result<Vec<String>, String> {
-        let mut sources: Vec<String> = self.names.iter().filter(|name| name.ends_with(WHOLE)).cloned().collect();
+        let mut sources: Vec<String> =
+            self.names.iter().filter(|name| name.ends_with(CANVAS_SUFFIX)).cloned().collect();
         let is_manifest = |name: &&String| name.rsplit('/').next() == Some(MANIFEST);
-        // A folder that was packed by hand stands around everything.
+        // An archive that was zipped by hand may have an extra top-level folder.
         let manifest = self.names.iter().filter(is_manifest).min_by_key(|name| name.len()).cloned();
         let Some(manifest) = manifest else {
-            return if sources.is_empty() { self.unlisted() } else { Ok(sources) };
+            return if sources.is_empty() { self.scan_for_sources() } else { Ok(sources) };
         };
         let base = manifest.strip_suffix(MANIFEST).unwrap_or_default().to_owned();
         let listed = self.text(&manifest).and_then(|text| xml::parse(&text).map_err(|problem| problem.to_string()));
-        let listed = listed.map_err(|why| format!("{manifest}: {why}"))?;
-        let resources = listed.all("resource");
-        let of_questions = |resource: &&&Element| {
+        let listed = listed.map_err(|error| format!("{manifest}: {error}"))?;
+        let resources = listed.descendants("resource");
+        let is_qti1 = |resource: &&&Element| {
             let kind = resource.attribute("type");
             kind.starts_with("imsqti") && !kind.contains("v2p") && !kind.contains("v3p")
         };
         let mut seen: HashSet<String> = sources.iter().cloned().collect();
-        for resource in resources.iter().filter(of_questions) {
-            let whole = format!("/{}{WHOLE}", resource.attribute("identifier"));
-            if self.ending_with(&whole).is_some() {
+        for resource in resources.iter().filter(is_qti1) {
+            let canvas_file = format!("/{}{CANVAS_SUFFIX}", resource.attribute("identifier"));
+            if self.ending_with(&canvas_file).is_some() {
                 continue;
             }
             let file = resource.child("file").map_or_else(|| resource.attribute("href"), |file| file.attribute("href"));
@@ -87,11 +89,11 @@ impl<R: Read + Seek> Package<R> {
         if sources.is_empty() && resources.iter().any(|resource| resource.attribute("type").starts_with("imsqti")) {
             return Err("its questions are in QTI 2; export them as QTI 1.2".into());
         }
-        if sources.is_empty() { self.unlisted() } else { Ok(sources) }
+        if sources.is_empty() { self.scan_for_sources() } else { Ok(sources) }
     }
 
-    /// Without a manifest, every XML file may have questions.
-    fn unlisted(&mut self) -> Result<Vec<String>, String> {
+    /// Finds question files without using a manifest, by checking the content of every XML file.
+    fn scan_for_sources(&mut self) -> Result<Vec<String>, String> {
         if self.names.iter().any(|name| name == "word/document.xml") {
             return Err("this is a Word document; export the questions from the system that has them".into());
         }
@@ -111,20 +113,21 @@ impl<R: Read + Seek> Package<R> {
         read(name, &bytes).map_err(|problem| problem.to_string())
     }
 
-    /// The description of the quiz in a file, which Canvas keeps in another one.
+    /// Finds and parses the metadata file in which Canvas stores the description of the quiz in file `name`. Returns
+    /// its path and root element.
     pub(super) fn description(&mut self, name: &str) -> Option<(String, Element)> {
         const META: &str = "assessment_meta.xml";
         let (folder, file) = name.rsplit_once('/').unwrap_or(("", name));
-        let quiz = file.strip_suffix(WHOLE).unwrap_or_default();
-        let of_quiz = format!("{quiz}/{META}");
-        let beside = if folder.is_empty() { META.to_owned() } else { format!("{folder}/{META}") };
-        let in_quiz_folder = if quiz.is_empty() { None } else { self.ending_with(&of_quiz) };
-        let path = in_quiz_folder.or_else(|| self.named(&beside))?.clone();
+        let quiz = file.strip_suffix(CANVAS_SUFFIX).unwrap_or_default();
+        let quiz_meta = format!("{quiz}/{META}");
+        let sibling_meta = if folder.is_empty() { META.to_owned() } else { format!("{folder}/{META}") };
+        let in_quiz_folder = if quiz.is_empty() { None } else { self.ending_with(&quiz_meta) };
+        let path = in_quiz_folder.or_else(|| self.named(&sibling_meta))?.clone();
         let root = xml::parse(&self.text(&path).ok()?).ok()?;
         Some((path, root))
     }
 
-    /// The name of the file that a question shows, by the path that it has there.
+    /// Resolves a path used in a question to a file in the archive. Falls back to matching the file name alone.
     pub(super) fn find(&self, path: &str) -> Option<String> {
         let in_any_folder = |path: &str| self.named(path).or_else(|| self.ending_with(&format!("/{path}")));
         let file = path.rsplit('/').next().filter(|file| !file.is_empty())?;
@@ -145,38 +148,40 @@ impl<R: Read + Seek> Package<R> {
         Ok(decode(&self.bytes(name)?).text.into_owned())
     }
 
-    /// A file. Its size is taken from what may still be read.
+    /// Unpacks a file, and counts its size against the total limit.
     fn bytes(&mut self, name: &str) -> Result<Vec<u8>, String> {
         let file =
             self.zip.by_name(name).map_err(|_| "this file is missing from the archive; export it again".to_owned())?;
-        let (mut bytes, most) = (Vec::new(), MAX_FILE_BYTES.min(self.room));
-        // The sizes that the archive names may be wrong.
-        file.take(most + 1).read_to_end(&mut bytes).map_err(|error| format!("this file can't be read: {error}"))?;
+        let (mut bytes, limit) = (Vec::new(), MAX_FILE_BYTES.min(self.remaining_bytes));
+        // Limit the read itself, because the sizes declared in the archive may be wrong.
+        file.take(limit + 1).read_to_end(&mut bytes).map_err(|error| format!("this file can't be read: {error}"))?;
         let size = bytes.len() as u64;
         // A file that is refused has cost time too.
-        self.room = self.room.saturating_sub(size);
-        if size > most {
-            let (one, all) = (MAX_FILE_BYTES >> 20, MAX_BYTES >> 20);
-            return Err(format!("this file unpacks to more than {one} MiB, or all files together to more than {all}"));
+        self.remaining_bytes = self.remaining_bytes.saturating_sub(size);
+        if size > limit {
+            let (file_mib, total_mib) = (MAX_FILE_BYTES >> 20, MAX_TOTAL_BYTES >> 20);
+            return Err(format!(
+                "this file unpacks to more than {file_mib} MiB, or all files together to more than {total_mib}"
+            ));
         }
         Ok(bytes)
     }
 }
 
-/// Reads a file with questions, which has no name without an archive.
+/// Decodes and parses a question file. `name` is its path in the archive, or empty for a standalone file.
 pub(super) fn read(name: &str, bytes: &[u8]) -> Result<Document, Problem> {
-    let Decoded { text, doubt } = decode(bytes);
-    let mut document = document(name, &text)?;
-    document.notes.extend(doubt.map(|doubt| note(name, doubt.line, doubt.message, 0)));
+    let Decoded { text, warning } = decode(bytes);
+    let mut document = parse_document(name, &text)?;
+    document.notes.extend(warning.map(|doubt| note(name, doubt.line, doubt.message, 0)));
     Ok(document)
 }
 
 fn note(file: &str, line: usize, message: String, left_out: usize) -> Note {
-    Note { place: Location { file: file.to_owned(), line }, message, left_out }
+    Note { location: Location { file: file.to_owned(), line }, message, left_out }
 }
 
-/// Parses a file. If it is broken somewhere, its questions are read one by one.
-fn document(name: &str, text: &str) -> Result<Document, Problem> {
+/// Parses a question file. If the XML is malformed, parses each item separately and skips the broken ones.
+fn parse_document(name: &str, text: &str) -> Result<Document, Problem> {
     let problem = match xml::parse(text) {
         Ok(root) => return Ok(Document { name: name.to_owned(), root, notes: Vec::new() }),
         Err(problem) => problem,
@@ -184,7 +189,7 @@ fn document(name: &str, text: &str) -> Result<Document, Problem> {
     let (mut root, mut notes) = (Element { name: "questestinterop".into(), ..Element::default() }, Vec::new());
     let (mut rest, mut line, mut elements) = (text, 1, 0);
     while let Some(start) = find_item(rest) {
-        line += crate::newlines(&rest.as_bytes()[..start]);
+        line += crate::count_newlines(&rest.as_bytes()[..start]);
         rest = &rest[start..];
         let Some(end) = rest.find("</item>").map(|end| end + "</item>".len()) else { break };
         match xml::parse(&rest[..end]) {
@@ -203,7 +208,7 @@ fn document(name: &str, text: &str) -> Result<Document, Problem> {
         if root.children.len() + notes.len() > MAX_QUESTIONS {
             return Err(too_many_questions());
         }
-        line += crate::newlines(&rest.as_bytes()[..end]);
+        line += crate::count_newlines(&rest.as_bytes()[..end]);
         rest = &rest[end..];
     }
     if root.children.is_empty() { Err(problem) } else { Ok(Document { name: name.to_owned(), root, notes }) }

@@ -1,32 +1,33 @@
-//! Questions with several places for answers: pairs, categories and blanks. Each place becomes a question.
+//! Splits QTI matching, categorization and multiple-blank questions into one question per response field.
 
-use super::item::{Kind, Read, name_of, responses};
-use super::scoring::is_general;
-use crate::parts::{OTHER_BLANK, check, remark, shares};
+use super::item::{Draft, Kind, response_name, responses};
+use super::scoring::is_general_feedback;
+use crate::parts::{OTHER_BLANK, check_limits, split_points, split_remark};
 use crate::xml::Element;
 
-/// The kind of a question with several places to answer.
+/// The type of a question with several response fields.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Parts {
-    /// Each has a text, to which one of the options belongs.
+    /// A matching question. Each field has a label that matches one of the options.
     Pairs,
-    /// Each has a name, and any of the options may belong to it.
+    /// A categorization question. Each field is a category that can hold any number of the options.
     Categories,
-    /// Each stands in the text of the question as `[name]`.
+    /// A fill-in-the-blanks question. Each field appears in the prompt as `[name]`.
     Blanks,
 }
 
 impl Parts {
-    /// Judges a question by what it is called. Programs that name no kind say it by the places.
-    pub(super) fn of(named: &str, responses: &[&Element]) -> Option<Self> {
+    /// Classifies a question by its type name, or by its response fields if the name is empty. Returns `None` if it is
+    /// not a multi-part question.
+    pub(super) fn classify(type_name: &str, responses: &[&Element]) -> Option<Self> {
         let has_texts = || responses.iter().all(|it| it.name == "response_lid" && it.child("material").is_some());
-        let takes_several = || responses.iter().all(|it| it.attribute("rcardinality") == "Multiple");
-        match named {
+        let allows_multiple = || responses.iter().all(|it| it.attribute("rcardinality") == "Multiple");
+        match type_name {
             "matching_question" => Some(Self::Pairs),
             "categorization_question" => Some(Self::Categories),
             _ if responses.len() < 2 => None,
             "fill_in_multiple_blanks_question" | "multiple_dropdowns_question" => Some(Self::Blanks),
-            "" if has_texts() => Some(if takes_several() { Self::Categories } else { Self::Pairs }),
+            "" if has_texts() => Some(if allows_multiple() { Self::Categories } else { Self::Pairs }),
             _ => None,
         }
     }
@@ -39,64 +40,65 @@ impl Parts {
         }
     }
 
-    /// Makes a question of each place. `whole` has what they have in common.
-    pub(super) fn read(self, item: &Element, mut whole: Read) -> Result<Vec<Read>, String> {
+    /// Builds one question per response field. `shared` holds the prompt, total points and general feedback.
+    pub(super) fn split(self, item: &Element, mut shared: Draft) -> Result<Vec<Draft>, String> {
         let responses = responses(item);
         if responses.is_empty() {
             return Err("a question was left out: it has no place for an answer".into());
         }
-        check(&whole.item.prompt, responses.len(), self.name())?;
-        let mut reads = Vec::new();
-        for (response, points) in responses.iter().zip(shares(whole.item.points, responses.len())) {
-            let part = only(item, response);
-            let mut read = Read { item: whole.item.clone(), ..Read::default() };
-            read.item.points = points;
+        check_limits(&shared.item.prompt, responses.len(), self.name())?;
+        let mut drafts = Vec::new();
+        for (response, points) in responses.iter().zip(split_points(shared.item.points, responses.len())) {
+            let part = isolate_response(item, response);
+            let mut draft = Draft { item: shared.item.clone(), ..Draft::default() };
+            draft.item.points = points;
             if self == Self::Blanks {
-                let names = responses.iter().map(|it| name_of(it)).filter(|name| *name != name_of(response));
-                let hint = |text: String, name| text.replace(&format!("[{name}]"), OTHER_BLANK);
-                read.item.prompt = names.fold(read.item.prompt, hint);
-                read.answers(&part, Kind::Blank)?;
+                let names =
+                    responses.iter().map(|it| response_name(it)).filter(|name| *name != response_name(response));
+                let mask_blank = |text: String, name| text.replace(&format!("[{name}]"), OTHER_BLANK);
+                draft.item.prompt = names.fold(draft.item.prompt, mask_blank);
+                draft.read_answers(&part, Kind::Blank)?;
             } else {
-                let asked = response.child("material").map(|material| read.words(material)).unwrap_or_default();
-                let prompt = format!("{}\n\n{asked}", read.item.prompt);
-                prompt.trim().clone_into(&mut read.item.prompt);
-                read.answers(&part, if self == Self::Pairs { Kind::Choice } else { Kind::Choices })?;
-                // In the order of the pairs the first question would have the first option, and so on.
-                read.item.options.sort_by(|one, other| one.text.cmp(&other.text));
+                let label = response.child("material").map(|material| draft.markdown(material)).unwrap_or_default();
+                let prompt = format!("{}\n\n{label}", draft.item.prompt);
+                prompt.trim().clone_into(&mut draft.item.prompt);
+                draft.read_answers(&part, if self == Self::Pairs { Kind::Choice } else { Kind::Choices })?;
+                // Sort the options. Otherwise the nth option would always be the answer to the nth question.
+                draft.item.options.sort_by(|one, other| one.text.cmp(&other.text));
             }
-            whole.remarks.append(&mut read.remarks);
-            whole.missing.append(&mut read.missing);
-            reads.push(read);
+            shared.remarks.append(&mut draft.remarks);
+            shared.missing.append(&mut draft.missing);
+            drafts.push(draft);
         }
-        if reads.len() > 1 {
-            whole.remarks.push(remark(reads.len(), self.name()));
+        if drafts.len() > 1 {
+            shared.remarks.push(split_remark(drafts.len(), self.name()));
         }
-        if let Some(first) = reads.first_mut() {
-            (first.remarks, first.missing) = (whole.remarks, whole.missing);
+        if let Some(first) = drafts.first_mut() {
+            (first.remarks, first.missing) = (shared.remarks, shared.missing);
         }
-        Ok(reads)
+        Ok(drafts)
     }
 }
 
-/// An item with one of its places, and what it says of answers there.
-fn only(item: &Element, response: &Element) -> Element {
-    let place = response.attribute("ident");
-    let labels = response.all("response_label");
-    let about_place = format!("{}_fb", name_of(response));
+/// Returns a copy of the item with only the given response field and the scoring and feedback that apply to that field.
+fn isolate_response(item: &Element, response: &Element) -> Element {
+    let response_id = response.attribute("ident");
+    let labels = response.descendants("response_label");
+    let feedback_id = format!("{}_fb", response_name(response));
     let is_kept = |element: &&Element| match &*element.name {
-        "response_lid" | "response_str" | "response_num" => element.attribute("ident") == place,
+        "response_lid" | "response_str" | "response_num" => element.attribute("ident") == response_id,
         "itemfeedback" => {
             let ident = element.attribute("ident");
-            let of_label = |label: &&Element| ident.strip_suffix("_fb") == Some(label.attribute("ident"));
-            is_general(ident) || ident == about_place || labels.iter().any(of_label)
+            let matches_label = |label: &&Element| ident.strip_suffix("_fb") == Some(label.attribute("ident"));
+            is_general_feedback(ident) || ident == feedback_id || labels.iter().any(matches_label)
         }
-        _ => ["", place].contains(&element.attribute("respident")),
+        _ => ["", response_id].contains(&element.attribute("respident")),
     };
     let mut part = filtered(item, &is_kept);
-    // Canvas's feedback on a pair is for students who got it wrong.
+    // Canvas shows a pair's feedback only after a wrong answer.
     for feedback in part.children.iter_mut().filter(|it| it.name == "itemfeedback") {
         for (_, ident) in
-            feedback.attributes.iter_mut().filter(|(name, ident)| name == "ident" && *ident == about_place)
+            feedback.attributes.iter_mut().filter(|(name, ident)| name == "ident" && *ident == feedback_id)
         {
             *ident = "general_incorrect_fb".into();
         }

@@ -27,8 +27,8 @@ fn quiz(items: &str) -> String {
     )
 }
 
-/// A quiz as Canvas exports it, with more files beside it.
-fn exported(items: &str, others: &[(&str, &str)]) -> Imported {
+/// Builds a Canvas-style archive with a quiz of `items` and the extra files `others`, then imports it.
+fn import_quiz(items: &str, others: &[(&str, &str)]) -> Imported {
     let quiz = quiz(items);
     let files = [&[("imsmanifest.xml", MANIFEST_XML), ("q/q.xml", &*quiz)], others].concat();
     read_archive(archive(&files)).unwrap()
@@ -80,41 +80,42 @@ fn options(texts: &[&str]) -> String {
     )
 }
 
-const TYPED: &str =
+const TEXT_RESPONSE: &str =
     "<response_str ident='response1'><render_fib><response_label ident='answer1'/></render_fib></response_str>";
 
 fn equal(ident: &str) -> String {
     format!("<varequal respident='response1'>{ident}</varequal>")
 }
 
-fn gives(points: &str, condition: &str) -> String {
+fn score_rule(points: &str, condition: &str) -> String {
     format!(
         "<respcondition><conditionvar>{condition}</conditionvar><setvar action='Set' varname='SCORE'>{points}</setvar></respcondition>"
     )
 }
 
-/// The options, with `=` before those that are right.
+/// Formats a question's options, prefixing right ones with `=` and wrong ones with `~`.
 fn marked(item: &ItemContent) -> Vec<String> {
     item.options.iter().map(|it| format!("{}{}", if it.right { '=' } else { '~' }, it.text)).collect()
 }
 
 #[test]
-fn each_kind_that_canvas_writes_is_read() {
+fn imports_canvas_question_types() {
     use ItemKind::{Choice, Choices, Essay, Numeric, Ordering, ShortText};
     let feedback_only =
         "<respcondition><conditionvar><varequal>a</varequal></conditionvar><displayfeedback/></respcondition>";
-    let several = gives("100", &format!("<and>{}<not>{}</not>{}</and>", equal("a"), equal("b"), equal("c")));
-    let range = gives("100", "<or><varequal>3.14</varequal><and><vargte>3.13</vargte><varlte>3.15</varlte></and></or>");
+    let several = score_rule("100", &format!("<and>{}<not>{}</not>{}</and>", equal("a"), equal("b"), equal("c")));
+    let range =
+        score_rule("100", "<or><varequal>3.14</varequal><and><vargte>3.13</vargte><varlte>3.15</varlte></and></or>");
     let three = options(&["one", "two", "three"]);
-    let imported = exported(
+    let imported = import_quiz(
         &[
-            question("multiple_choice_question", &three, &(feedback_only.to_owned() + &gives("100", &equal("b")))),
+            question("multiple_choice_question", &three, &(feedback_only.to_owned() + &score_rule("100", &equal("b")))),
             question("multiple_answers_question", &three, &several),
-            question("numerical_question", TYPED, &range),
-            question("numerical_question", TYPED, &gives("100", &equal("7"))),
-            question("short_answer_question", TYPED, &gives("100", &(equal("Ada") + &equal("Lovelace")))),
-            question("ordering_question", &three, &gives("100", &(equal("c") + &equal("a") + &equal("b")))),
-            question("essay_question", TYPED, ""),
+            question("numerical_question", TEXT_RESPONSE, &range),
+            question("numerical_question", TEXT_RESPONSE, &score_rule("100", &equal("7"))),
+            question("short_answer_question", TEXT_RESPONSE, &score_rule("100", &(equal("Ada") + &equal("Lovelace")))),
+            question("ordering_question", &three, &score_rule("100", &(equal("c") + &equal("a") + &equal("b")))),
+            question("essay_question", TEXT_RESPONSE, ""),
             question("matching_question", &three, ""),
         ]
         .concat(),
@@ -134,25 +135,25 @@ fn each_kind_that_canvas_writes_is_read() {
     assert_eq!((&*found[4].right_feedback, &*found[4].wrong_feedback), ("Well done.", "Read on."));
     assert_eq!(marked(found[5]), ["~three", "~one", "~two"]);
     let left_out: Vec<&Note> = imported.notes.iter().filter(|note| note.left_out > 0).collect();
-    assert_eq!((imported.left_out(), left_out[0].place.line), (1, 9));
+    assert_eq!((imported.left_out(), left_out[0].location.line), (1, 9));
     assert!(left_out[0].message.contains("“Which?”"), "{left_out:?}");
 }
 
 #[test]
-fn programs_that_name_no_kind_are_read_by_the_place_for_the_answer() {
+fn infers_question_type_from_response_field() {
     use ItemKind::{Choice, Choices, Essay, Numeric, ShortText};
     let two = options(&["one", "two"]);
-    let number = TYPED.replace("<render_fib>", "<render_fib fibtype='Decimal'>");
+    let number = TEXT_RESPONSE.replace("<render_fib>", "<render_fib fibtype='Decimal'>");
     let several = two.replace("Single", "Multiple");
     let profile = field("cc_profile", "cc.multiple_choice.v0p1");
-    let imported = exported(
+    let imported = import_quiz(
         &[
-            item("", "a", &two, &gives("SCORE.max", &equal("b")), ""),
-            item("", "b", &several, &gives("50", &equal("a")), ""),
-            item("", "c", &number, &gives("1", &equal("7")), ""),
-            item("", "d", TYPED, &gives("1", &equal("Ada")), ""),
-            item(&profile, "e", &two, &gives("1", &equal("a")), ""),
-            item("", "f", TYPED, "", ""),
+            item("", "a", &two, &score_rule("SCORE.max", &equal("b")), ""),
+            item("", "b", &several, &score_rule("50", &equal("a")), ""),
+            item("", "c", &number, &score_rule("1", &equal("7")), ""),
+            item("", "d", TEXT_RESPONSE, &score_rule("1", &equal("Ada")), ""),
+            item(&profile, "e", &two, &score_rule("1", &equal("a")), ""),
+            item("", "f", TEXT_RESPONSE, "", ""),
         ]
         .concat(),
         &[],
@@ -162,7 +163,7 @@ fn programs_that_name_no_kind_are_read_by_the_place_for_the_answer() {
 }
 
 #[test]
-fn one_blank_is_a_choice_or_a_short_text() {
+fn single_blank_becomes_choice_or_text() {
     let blank = |name: &str, kind: &str, algorithm: &str, texts: &[&str]| {
         let lid = options(texts).replace("response1", &format!("response_{name}"));
         lid.replace(
@@ -176,11 +177,11 @@ fn one_blank_is_a_choice_or_a_short_text() {
             &fields,
             "Roses are [x1].",
             &blank("x1", kind, algorithm, &["red", "blue"]),
-            &gives("100", &equal("a")),
+            &score_rule("100", &equal("a")),
             "",
         )
     };
-    let imported = exported(
+    let imported = import_quiz(
         &[
             one("openEntry", "TextInChoices"),
             one("dropdown", "Equivalence"),
@@ -197,35 +198,35 @@ fn one_blank_is_a_choice_or_a_short_text() {
     assert_eq!((found.len(), imported.left_out()), (3, 1));
 }
 
-/// A place for an answer among several, with its own text and options.
-fn place(name: &str, text: &str, texts: &[&str]) -> String {
+/// Builds one labelled response field of a multi-part question, with `texts` as its options.
+fn response_field(name: &str, text: &str, texts: &[&str]) -> String {
     let own = options(texts).replace("response1", &format!("response_{name}"));
     own.replace("<render_choice>", &format!("{}<render_choice>", html(text)))
 }
 
-fn gives_at(name: &str, ident: &str) -> String {
-    gives("33.33", &equal(ident).replace("response1", &format!("response_{name}")))
+fn field_score_rule(name: &str, ident: &str) -> String {
+    score_rule("33.33", &equal(ident).replace("response1", &format!("response_{name}")))
 }
 
 #[test]
-fn pairs_categories_and_blanks_become_questions_of_their_own() {
+fn splits_multi_part_questions() {
     let seas = &["Rhine", "Danube", "Volga"];
     let pairs = [("p", "North Sea", "a"), ("q", "Black Sea", "b"), ("r", "Caspian Sea", "c")];
-    let places: String = pairs.iter().map(|(name, sea, _)| place(name, sea, seas)).collect();
-    let right: String = pairs.iter().map(|(name, _, ident)| gives_at(name, ident)).collect();
+    let responses: String = pairs.iter().map(|(name, sea, _)| response_field(name, sea, seas)).collect();
+    let right: String = pairs.iter().map(|(name, _, ident)| field_score_rule(name, ident)).collect();
     let fields = |kind: &str| field("question_type", kind) + &field("points_possible", "1");
-    let words = feedback("q_fb", "Look east.") + &feedback("general_fb", "Rivers.");
-    let both = place("even", "Even", &["1", "2", "4"]) + &place("odd", "Odd", &["1", "2", "4"]);
+    let feedback_xml = feedback("q_fb", "Look east.") + &feedback("general_fb", "Rivers.");
+    let both = response_field("even", "Even", &["1", "2", "4"]) + &response_field("odd", "Odd", &["1", "2", "4"]);
     let both = both.replace("Single", "Multiple");
-    let sorted = gives_at("even", "b") + &gives_at("even", "c") + &gives_at("odd", "a");
-    let blanks = place("x", "x", &["red", "crimson"]) + &place("y", "y", &["blue"]);
-    let filled = gives_at("x", "a") + &gives_at("y", "a");
-    let imported = exported(
+    let sorted = field_score_rule("even", "b") + &field_score_rule("even", "c") + &field_score_rule("odd", "a");
+    let blanks = response_field("x", "x", &["red", "crimson"]) + &response_field("y", "y", &["blue"]);
+    let filled = field_score_rule("x", "a") + &field_score_rule("y", "a");
+    let imported = import_quiz(
         &[
-            item(&fields("matching_question"), "Which river?", &places, &right, &words),
+            item(&fields("matching_question"), "Which river?", &responses, &right, &feedback_xml),
             item(&fields("categorization_question"), "Sort.", &both, &sorted, ""),
             item(&fields("fill_in_multiple_blanks_question"), "Roses are [x], violets [y].", &blanks, &filled, ""),
-            item("", "Unnamed", &places, &right, ""),
+            item("", "Unnamed", &responses, &right, ""),
         ]
         .concat(),
         &[],
@@ -255,11 +256,11 @@ fn pairs_categories_and_blanks_become_questions_of_their_own() {
 }
 
 #[test]
-fn what_stands_beside_a_quiz_is_told() {
-    let right = gives("100", &equal("a"));
+fn reports_content_that_was_not_imported() {
+    let right = score_rule("100", &equal("a"));
     let picture = "<p>Colour?</p><img src=\"$IMS-CC-FILEBASE$/Uploaded%20Media/IMG%20(2).png\" alt=\"IMG (2).png\">";
     let fields = field("question_type", "true_false_question");
-    let items_of_quiz = [
+    let quiz_items = [
         item(&fields, picture, &options(&["True", "False"]), &right, ""),
         "<section ident='g' title='Group'><selection_ordering><selection><sourcebank_ref>b77</sourcebank_ref>\
          <selection_number>4</selection_number></selection></selection_ordering></section>"
@@ -267,7 +268,7 @@ fn what_stands_beside_a_quiz_is_told() {
     ];
     let meta = "<quiz><title>Seas</title>\n<description>&lt;p&gt;K = { 3, 4 }&lt;/p&gt;</description></quiz>";
     let others = [("q/assessment_meta.xml", meta), ("web_resources/Uploaded Media/IMG (2).png", "")];
-    let imported = exported(&items_of_quiz.concat(), &others);
+    let imported = import_quiz(&quiz_items.concat(), &others);
     let notes: Vec<String> = imported.notes.iter().map(ToString::to_string).collect();
     assert_eq!(items(&imported)[0].prompt, "Colour?\n\n[picture: IMG (2).png]");
     assert!(
@@ -280,23 +281,24 @@ fn what_stands_beside_a_quiz_is_told() {
 }
 
 #[test]
-fn a_text_goes_along_with_the_questions_that_are_about_it() {
+fn prepends_passage_to_its_questions() {
     let fields =
         |parent: &str| field("question_type", "true_false_question") + &field("parent_stimulus_item_ident", parent);
-    let text = |ident: &str, words: &str| {
-        item(&field("question_type", "text_only_question"), words, "", "", "")
+    let text = |ident: &str, prompt: &str| {
+        item(&field("question_type", "text_only_question"), prompt, "", "", "")
             .replace("ident=''", &format!("ident='{ident}'"))
     };
-    let asks =
-        |fields: &str, words: &str| item(fields, words, &options(&["True", "False"]), &gives("100", &equal("a")), "");
-    let imported = exported(
+    let question_xml = |fields: &str, prompt: &str| {
+        item(fields, prompt, &options(&["True", "False"]), &score_rule("100", &equal("a")), "")
+    };
+    let imported = import_quiz(
         &[
             text("s1", "The harbour froze."),
-            asks(&field("question_type", "true_false_question"), "Any?"),
-            asks(&fields("s1"), "Why?"),
+            question_xml(&field("question_type", "true_false_question"), "Any?"),
+            question_xml(&fields("s1"), "Why?"),
             text("s2", "All that follow:"),
-            asks(&field("question_type", "true_false_question"), "One?"),
-            asks(&fields("s1"), "When?"),
+            question_xml(&field("question_type", "true_false_question"), "One?"),
+            question_xml(&fields("s1"), "When?"),
         ]
         .concat(),
         &[],
@@ -309,25 +311,25 @@ fn a_text_goes_along_with_the_questions_that_are_about_it() {
 }
 
 #[test]
-fn of_a_whole_course_the_full_questions_are_read_and_none_twice() {
+fn imports_course_export_without_duplicates() {
     let two = options(&["7", "9"]);
-    let asked = |ident: &str, fields: &str, words: &str| {
-        item(fields, words, &two, &gives("100", &equal("a")), "").replace("ident=''", &format!("ident='{ident}'"))
+    let question_xml = |ident: &str, fields: &str, prompt: &str| {
+        item(fields, prompt, &two, &score_rule("100", &equal("a")), "").replace("ident=''", &format!("ident='{ident}'"))
     };
     let choice = |points: &str| field("question_type", "multiple_choice_question") + &field("points_possible", points);
-    let of_bank = choice("3.0") + &field("assessment_question_identifierref", "b1");
-    let whole = quiz(&(asked("x1", &choice("1.0"), "Prime?") + &asked("x2", &of_bank, "Even?")));
-    let thin = quiz(&asked("x1", &field("cc_profile", "cc.multiple_choice.v0p1"), "Prime?"));
+    let from_bank = choice("3.0") + &field("assessment_question_identifierref", "b1");
+    let detailed = quiz(&(question_xml("x1", &choice("1.0"), "Prime?") + &question_xml("x2", &from_bank, "Even?")));
+    let minimal = quiz(&question_xml("x1", &field("cc_profile", "cc.multiple_choice.v0p1"), "Prime?"));
     let title = format!("<qtimetadata>{}</qtimetadata>", field("bank_title", "Numbers"));
-    let bank = [asked("b1", &choice("1.0"), "Even?"), asked("b2", &choice("1.0"), "Odd?")].concat();
+    let bank = [question_xml("b1", &choice("1.0"), "Even?"), question_xml("b2", &choice("1.0"), "Odd?")].concat();
     let bank = format!("<questestinterop><objectbank ident='bank'>{title}{bank}</objectbank></questestinterop>");
     let manifest = "<manifest><resources>\
         <resource identifier='q1' type='imsqti_xmlv1p2/imscc_xmlv1p1/assessment'><file href='q1/assessment_qti.xml'/></resource>\
         </resources></manifest>";
     let files = [
         ("imsmanifest.xml", manifest),
-        ("q1/assessment_qti.xml", &thin),
-        ("non_cc_assessments/q1.xml.qti", &whole),
+        ("q1/assessment_qti.xml", &minimal),
+        ("non_cc_assessments/q1.xml.qti", &detailed),
         ("non_cc_assessments/bank.xml.qti", &bank),
     ];
     let imported = read_archive(archive(&files)).unwrap();
@@ -338,30 +340,30 @@ fn of_a_whole_course_the_full_questions_are_read_and_none_twice() {
     assert_eq!(found, [("Even?", numbers), ("Odd?", numbers), ("Prime?", &[])]);
     assert!(matches!(&*imported.notes, [note] if note.message.contains("more than once")), "{:?}", imported.notes);
 
-    // Packed by hand on a Mac.
+    // An archive zipped by hand on macOS, with a top-level folder and `__MACOSX` entries.
     let nested = [
         ("course/imsmanifest.xml", MANIFEST_XML),
-        ("course/q/q.xml", &whole),
+        ("course/q/q.xml", &detailed),
         ("__MACOSX/course/._imsmanifest.xml", "x"),
     ];
     assert_eq!(read_archive(archive(&nested)).unwrap().questions.len(), 2);
 }
 
 #[test]
-fn html_stays_readable_however_it_is_written() {
-    let asks = |material: &str| {
+fn converts_inline_and_escaped_html() {
+    let question_xml = |material: &str| {
         let two = options(&["<pre>x = 1\nprint(x)</pre>", "2<sup>5</sup>"]);
-        let processing = gives("100", &equal("a"));
+        let processing = score_rule("100", &equal("a"));
         format!(
             "<item><presentation><material>{material}</material>{two}</presentation><resprocessing>{processing}</resprocessing></item>"
         )
     };
-    let imported = exported(
+    let imported = import_quiz(
         &[
-            asks("<mattext texttype='text/html'>2<sup>10</sup> &lt; <b>what</b>?</mattext>"),
-            asks("<mattext texttype='text/html'><![CDATA[<p>It doesn&rsquo;t</p>]]></mattext>"),
-            asks("<mattext texttype='text/plain'>&lt;b&gt; is a tag</mattext>"),
-            asks("<mattext>&lt;i&gt;one&lt;/i&gt;&nbsp;two</mattext>"),
+            question_xml("<mattext texttype='text/html'>2<sup>10</sup> &lt; <b>what</b>?</mattext>"),
+            question_xml("<mattext texttype='text/html'><![CDATA[<p>It doesn&rsquo;t</p>]]></mattext>"),
+            question_xml("<mattext texttype='text/plain'>&lt;b&gt; is a tag</mattext>"),
+            question_xml("<mattext>&lt;i&gt;one&lt;/i&gt;&nbsp;two</mattext>"),
         ]
         .concat(),
         &[],
@@ -373,11 +375,11 @@ fn html_stays_readable_however_it_is_written() {
 }
 
 #[test]
-fn parts_of_the_points_are_told() {
+fn reports_lost_partial_credit() {
     let two = options(&["a", "b", "c"]);
-    let partly = gives("10.0", &equal("a")) + &gives("5.0", &equal("b")) + &gives("-5", &equal("c"));
+    let partly = score_rule("10.0", &equal("a")) + &score_rule("5.0", &equal("b")) + &score_rule("-5", &equal("c"));
     let points = field("question_type", "multiple_choice_question") + &field("points_possible", "0.33333333");
-    let imported = exported(&item(&points, "Which?", &two, &partly, ""), &[]);
+    let imported = import_quiz(&item(&points, "Which?", &two, &partly, ""), &[]);
     assert_eq!(
         (marked(items(&imported)[0]), items(&imported)[0].points),
         (vec!["=a".into(), "~b".into(), "~c".into()], 3_333)
@@ -386,21 +388,21 @@ fn parts_of_the_points_are_told() {
 }
 
 #[test]
-fn one_xml_file_is_read_and_one_broken_question_keeps_no_other_out() {
-    let asks = |words: &str| {
+fn xml_import_skips_only_broken_questions() {
+    let question_xml = |prompt: &str| {
         item(
             &field("question_type", "true_false_question"),
-            words,
+            prompt,
             &options(&["True", "False"]),
-            &gives("100", &equal("a")),
+            &score_rule("100", &equal("a")),
             "",
         )
     };
-    let whole = quiz(&(asks("One?") + &asks("Two?")));
+    let whole = quiz(&(question_xml("One?") + &question_xml("Two?")));
     assert_eq!(read_file(whole.as_bytes()).unwrap().questions.len(), 2);
     let latin: Vec<u8> = [
         "<?xml version='1.0' encoding='ISO-8859-1'?>".as_bytes(),
-        quiz(&asks("Caf?")).replace("Caf?", "Caf~?").as_bytes(),
+        quiz(&question_xml("Caf?")).replace("Caf?", "Caf~?").as_bytes(),
     ]
     .concat()
     .into_iter()
@@ -409,36 +411,36 @@ fn one_xml_file_is_read_and_one_broken_question_keeps_no_other_out() {
     assert_eq!(read_file(&latin).unwrap().questions[0].content.prompt, "Café?");
     let read = read_file(whole.replace("One?", "One? <br>").as_bytes()).unwrap();
     assert_eq!((read.questions.len(), &*read.questions[0].content.prompt, read.left_out()), (1, "Two?", 1));
-    assert_eq!(read.notes[0].place.line, 2);
+    assert_eq!(read.notes[0].location.line, 2);
     assert!(read_file(b"<questestinterop><item>").is_err());
 }
 
 #[test]
-fn what_is_no_archive_of_questions_is_told() {
+fn reports_invalid_archives() {
     let entities = "<!DOCTYPE a [<!ENTITY x SYSTEM 'file:///etc/passwd'>]><a>&x;</a>";
     let elsewhere = MANIFEST_XML.replace("q/q.xml", "../../etc/passwd");
-    for (files, words) in [
+    for (files, expected) in [
         (vec![("other.txt", "x")], "contains no QTI 1.2 questions"),
         (vec![("imsmanifest.xml", "<manifest/>")], "contains no QTI 1.2 questions"),
         (vec![("word/document.xml", "<a/>")], "Word"),
         (vec![("imsmanifest.xml", "<manifest><resource type='imsqti_item_xmlv2p1'/></manifest>")], "QTI 1.2"),
     ] {
         let problem = read_archive(archive(&files)).unwrap_err();
-        assert!(problem.message.contains(words), "{problem}");
+        assert!(problem.message.contains(expected), "{problem}");
     }
-    for (files, words) in [
+    for (files, expected) in [
         (vec![("imsmanifest.xml", MANIFEST_XML)], "missing"),
         (vec![("imsmanifest.xml", &*elsewhere)], "missing"),
         (vec![("imsmanifest.xml", MANIFEST_XML), ("q/q.xml", entities)], "its own entities"),
     ] {
         let read = read_archive(archive(&files)).unwrap();
-        assert!(read.questions.is_empty() && read.notes[0].message.contains(words), "{:?}", read.notes);
+        assert!(read.questions.is_empty() && read.notes[0].message.contains(expected), "{:?}", read.notes);
     }
     assert!(read_archive(Cursor::new(b"PK")).unwrap_err().message.contains("not a zip file"));
 }
 
 #[test]
-fn a_file_that_is_named_again_and_again_is_read_once() {
+fn repeatedly_listed_file_is_read_once() {
     let resource = "<resource type='imsqti_xmlv1p2'><file href='q.xml'/></resource>";
     let manifest = format!("<manifest>{}</manifest>", resource.repeat(1_000));
     let large = format!("<a>{}</a>", " ".repeat(17 << 20));
@@ -446,12 +448,12 @@ fn a_file_that_is_named_again_and_again_is_read_once() {
     assert!(matches!(&*read.notes, [note] if note.message.contains("unpacks to more")), "{:?}", read.notes);
 }
 
-/// The output of `text2qti` 0.8.0 (`PyPI`) for `addition.txt`.
-const OF_TEXT2QTI: &[u8] = include_bytes!("../../fixtures/addition.zip");
+/// The archive that `text2qti` 0.8.0 (from `PyPI`) generates from `addition.txt`.
+const TEXT2QTI_ARCHIVE: &[u8] = include_bytes!("../../fixtures/addition.zip");
 
 #[test]
-fn an_archive_that_another_program_wrote_is_read() {
-    let imported = read_archive(Cursor::new(OF_TEXT2QTI)).unwrap();
+fn imports_text2qti_archive() {
+    let imported = read_archive(Cursor::new(TEXT2QTI_ARCHIVE)).unwrap();
     let found = items(&imported);
     assert_eq!((found.len(), imported.left_out()), (5, 0));
     assert_eq!(
@@ -466,7 +468,7 @@ fn an_archive_that_another_program_wrote_is_read() {
 
 proptest! {
     #[test]
-    fn what_canvas_writes_comes_back(
+    fn canvas_choice_question_round_trips(
         prompt in "[A-Za-z0-9 .,?<>&é]{0,30}[a-z]", texts in proptest::collection::vec("[A-Za-z0-9 <>&]{0,9}[a-z]", 2..6), right in 0..6_usize
     ) {
         let escaped = |text: &str| text.replace('&', "&amp;").replace('<', "&lt;");
@@ -474,12 +476,12 @@ proptest! {
         let right = right % texts.len();
         let ident = ('a'..).nth(right).unwrap().to_string();
         let answers = options(&shown.iter().map(|text| &**text).collect::<Vec<_>>());
-        let imported = exported(&item(&field("question_type", "multiple_choice_question"), &escaped(&prompt), &answers, &gives("100", &equal(&ident)), ""), &[]);
+        let imported = import_quiz(&item(&field("question_type", "multiple_choice_question"), &escaped(&prompt), &answers, &score_rule("100", &equal(&ident)), ""), &[]);
         let found = items(&imported);
-        let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
-        prop_assert_eq!(&*found[0].prompt, words(&prompt));
+        let normalize = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
+        prop_assert_eq!(&*found[0].prompt, normalize(&prompt));
         for (at, option) in found[0].options.iter().enumerate() {
-            prop_assert_eq!((&*option.text, option.right), (&*words(&texts[at]), at == right));
+            prop_assert_eq!((&*option.text, option.right), (&*normalize(&texts[at]), at == right));
         }
     }
 }

@@ -1,24 +1,25 @@
-//! The text around a match.
+//! Builds the excerpt that is shown for a search hit.
 
 use super::find::Part;
 use crate::words;
 
-/// Words before the first that was found.
-const BEFORE: usize = 8;
-/// Words of an excerpt.
-const LENGTH: usize = 30;
+/// The number of words to show before the first match in an excerpt.
+const CONTEXT_WORDS: usize = 8;
+/// The length of an excerpt, in words.
+const EXCERPT_WORDS: usize = 30;
 
-/// A piece of the text around where most of the wanted words stand, in parts; `is_wanted` is given each word's stem and itself.
-pub(super) fn around(text: &str, is_wanted: impl Fn(&str, &str) -> bool) -> Vec<Part> {
+/// Returns an excerpt around the densest cluster of matches, split into matching and non-matching parts. `is_match` is
+/// called with each word's stem and the word itself.
+pub(super) fn around(text: &str, is_match: impl Fn(&str, &str) -> bool) -> Vec<Part> {
     let all = words::words(text);
     let hits: Vec<bool> =
-        words::stemmed(text).iter().zip(&all).map(|(stem, (word, ..))| is_wanted(stem, word)).collect();
+        words::stemmed(text).iter().zip(&all).map(|(stem, (word, ..))| is_match(stem, word)).collect();
     let Some(first) = densest(&hits) else { return Vec::new() };
-    let from = first.saturating_sub(BEFORE);
-    let to = (from + LENGTH).min(all.len());
+    let from = first.saturating_sub(CONTEXT_WORDS);
+    let to = (from + EXCERPT_WORDS).min(all.len());
     let (mut parts, mut at) = (Vec::new(), all[from].1);
     for ((_, start, end), hit) in all[from..to].iter().zip(&hits[from..to]) {
-        // `KeyError` is also a key and an error, which stand within it.
+        // Skip overlapping matches. For example, `KeyError` also yields the words `key` and `error`.
         if *hit && *start >= at {
             push(&mut parts, &text[at..*start], false);
             push(&mut parts, &text[*start..*end], true);
@@ -29,21 +30,22 @@ pub(super) fn around(text: &str, is_wanted: impl Fn(&str, &str) -> bool) -> Vec<
     parts
 }
 
-/// The hit after which most others follow within an excerpt.
+/// Returns the index of the hit that is followed by the most other hits within one excerpt.
 fn densest(hits: &[bool]) -> Option<usize> {
-    let follow = |at: usize| hits[at..(at + LENGTH - BEFORE).min(hits.len())].iter().filter(|hit| **hit).count();
-    let places = (0..hits.len()).filter(|at| hits[*at]);
-    places.max_by_key(|at| (follow(*at), std::cmp::Reverse(*at)))
+    let hits_from =
+        |at: usize| hits[at..(at + EXCERPT_WORDS - CONTEXT_WORDS).min(hits.len())].iter().filter(|hit| **hit).count();
+    let positions = (0..hits.len()).filter(|at| hits[*at]);
+    positions.max_by_key(|at| (hits_from(*at), std::cmp::Reverse(*at)))
 }
 
-/// Text on one line: any white space is one space.
+/// Appends a part with its whitespace collapsed to single spaces. Skips empty text.
 fn push(parts: &mut Vec<Part>, text: &str, hit: bool) {
     if !text.is_empty() {
-        parts.push(Part { text: on_one_line(text), hit });
+        parts.push(Part { text: collapse_whitespace(text), hit });
     }
 }
 
-fn on_one_line(text: &str) -> String {
+fn collapse_whitespace(text: &str) -> String {
     let mut line = String::with_capacity(text.len());
     for c in text.chars() {
         match c.is_whitespace() {
@@ -59,31 +61,31 @@ fn on_one_line(text: &str) -> String {
 mod tests {
     use super::*;
 
-    fn shown(text: &str, wanted: &str) -> String {
+    fn marked_excerpt(text: &str, wanted: &str) -> String {
         let parts = around(text, |_, word| word == wanted);
         parts.into_iter().map(|part| if part.hit { format!("[{}]", part.text) } else { part.text }).collect()
     }
 
     #[test]
-    fn an_excerpt_is_cut_around_the_words_and_marks_them() {
+    fn excerpt_surrounds_and_marks_matches() {
         let before: Vec<String> = (0..40).map(|n| format!("w{n}")).collect();
         let text = format!("{} A Loop\nends; a loop. {}", before.join(" "), before.join(" "));
-        let shown = shown(&text, "loop");
+        let shown = marked_excerpt(&text, "loop");
         assert!(shown.starts_with("w33 w34") && shown.contains("A [Loop] ends; a [loop]. w0"), "{shown}");
     }
 
     #[test]
-    fn without_a_word_there_is_nothing_to_show() {
-        assert_eq!(shown("", "loop"), "");
-        assert_eq!(shown("while", "loop"), "");
+    fn excerpt_is_empty_without_match() {
+        assert_eq!(marked_excerpt("", "loop"), "");
+        assert_eq!(marked_excerpt("while", "loop"), "");
     }
 
     proptest::proptest! {
         #[test]
-        fn any_text_has_an_excerpt_that_stands_in_it(text in ".{0,300}", wanted in "[a-z]{1,2}") {
+        fn excerpt_is_substring_of_text(text in ".{0,300}", wanted in "[a-z]{1,2}") {
             let parts = around(&text, |_, word| word.contains(&wanted));
             let whole: String = parts.into_iter().map(|part| part.text).collect();
-            proptest::prop_assert!(on_one_line(&text).contains(&whole));
+            proptest::prop_assert!(collapse_whitespace(&text).contains(&whole));
         }
     }
 }

@@ -1,22 +1,23 @@
-//! Finding things by their words: materials with their pages, assignments, threads, announcements.
+//! Keyword search over materials, assignments, threads and announcements.
 //!
-//! The catalogue finds text that contains the typed words, the last of which may be unfinished. [`crate::Index`] finds
-//! passages that answer a question instead. Each node has one catalogue, on disk, for all courses.
+//! The catalogue finds text that contains all words of a query, where the last word may be incomplete. To find passages
+//! that answer a question, use [`crate::Index`] instead. Each node has one catalogue on disk for all courses.
 //!
-//! Invariants
-//! - Who may see what is part of the query: what is not for the reader is never scored, counted or read. It is only a first
-//!   judgement, by what was known when a thing was put in: the caller judges each hit again, by the state.
-//! - Each thing has a stamp of what it says. A caller that compares the stamp of a hit with that of the thing as it is now shows no
-//!   words that are gone.
-//! - The index is derived, and can be deleted at any time.
+//! Invariants:
+//! - Access control is part of the query, so items that the user may not see are never scored, counted or read. The
+//!   index only knows an item's visibility at indexing time, so the caller must check each hit against the current
+//!   state.
+//! - Each item has stamps that fingerprint its content. The caller compares a hit's stamps with the item's current ones
+//!   to avoid showing outdated text.
+//! - The index is derived data and can be deleted at any time.
 
 mod best;
 mod excerpt;
 mod find;
 mod schema;
+mod terms;
 #[cfg(test)]
 mod tests;
-mod typed;
 
 use std::collections::{BTreeMap, BTreeSet, HashSet};
 use std::path::Path;
@@ -28,65 +29,65 @@ use tantivy::{DocAddress, IndexWriter, Searcher, TantivyDocument, Term};
 
 use crate::chunk;
 use crate::error::SearchError;
-use crate::files::Files;
+use crate::files::IndexStorage;
 use crate::material::{Audience, Material, Page, Section};
 
-pub use find::{Finds, Found, Part, Reader};
+pub use find::{Hit, Hits, Part, SearchScope};
 use schema::Fields;
 
-/// Bytes of a piece at most. What is read of a text for each hit stays small, also where it has no spaces to be cut at: data on one
-/// line, or Chinese.
-const PIECE_BYTES: usize = 8 << 10;
+/// The maximum size of an indexed piece of text. It limits how much is read per hit, even for text without spaces, such
+/// as Chinese or a long line of data.
+const MAX_PIECE_BYTES: usize = 8 << 10;
 
-/// The people who may see a thing.
+/// The users who may see an item.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum VisibleTo {
-    /// Everyone in the course, from this moment on (Unix milliseconds).
+    /// Everyone in the course, once the item is released.
     ByCourse {
-        /// The moment.
+        /// The release time, in Unix milliseconds.
         from_ms: i64,
     },
-    /// One person and the staff.
+    /// The user with this id, and the course staff.
     ByPerson(String),
-    /// The staff.
+    /// Only the course staff.
     ByStaff,
 }
 
-/// A thing that can be found.
+/// A searchable item, such as a material, assignment, thread or announcement.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Item {
-    /// Its course.
+    /// The id of the item's course.
     pub course: String,
-    /// Its name in the index, unique among all courses.
+    /// The item's key in the index. It must be unique across all courses.
     pub key: String,
-    /// The kind of thing: a word that searches can ask for.
+    /// The item's type, which searches can filter by.
     pub kind: &'static str,
-    /// Of everything that is said here but the text.
+    /// A fingerprint of the item's title, visibility and release times.
     pub stamp: String,
-    /// Of the text.
+    /// A fingerprint of the item's text.
     pub text_stamp: String,
-    /// The people who may see it.
-    pub seen: VisibleTo,
-    /// Before this moment nobody but the staff reads its text (Unix milliseconds).
+    /// The users who may see the item.
+    pub visible_to: VisibleTo,
+    /// The release time of the text, in Unix milliseconds. Until then, only staff can search the text.
     pub text_from_ms: i64,
-    /// Its title.
+    /// The item's title, which is searched along with the text.
     pub title: String,
-    /// Its text by page; `None` keeps what the index has of it.
+    /// The item's text, by page. `None` keeps the text that is already indexed.
     pub text: Option<Vec<Page>>,
 }
 
-/// A change.
+/// An update to the catalogue.
 #[derive(Clone, Debug)]
 pub enum Change {
-    /// A thing is new, or is now so.
+    /// Adds an item, or replaces the item with the same key.
     Put(Item),
-    /// A thing, by its key, is gone.
+    /// Removes the item with this key.
     Remove(String),
-    /// A course, by its id, is gone with everything in it.
+    /// Removes all items of the course with this id.
     RemoveCourse(String),
 }
 
-/// The stamps of a thing as the index has it.
+/// The fingerprints of an item at the time it was indexed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Stamps {
     /// See [`Item::stamp`].
@@ -95,27 +96,27 @@ pub struct Stamps {
     pub text: String,
 }
 
-/// The index. Shared between threads; searches are not held up by changes.
+/// The keyword search index. It can be shared between threads, and updates don't block searches.
 pub struct Catalogue {
-    files: Files,
+    files: IndexStorage,
     fields: Fields,
 }
 
 impl Catalogue {
-    /// Opens the index in `directory`, or makes an empty one there: when there is none, or one of another version. One that is damaged
-    /// is refused.
+    /// Opens the index in `directory`. Creates an empty index if there is none, or if the existing one has a different
+    /// version. Fails if the index is damaged.
     pub fn open(directory: &Path) -> Result<Self, SearchError> {
         let (schema, fields) = schema::schema();
-        Ok(Self { files: Files::open(directory, schema::VERSION, schema)?, fields })
+        Ok(Self { files: IndexStorage::open(directory, schema::VERSION, schema)?, fields })
     }
 
-    /// An index that is gone with the process.
+    /// Creates an empty in-memory index.
     pub fn in_memory() -> Result<Self, SearchError> {
         let (schema, fields) = schema::schema();
-        Ok(Self { files: Files::in_memory(schema)?, fields })
+        Ok(Self { files: IndexStorage::in_memory(schema)?, fields })
     }
 
-    /// Makes changes, all or none. When this returns, searches find them and they are on disk.
+    /// Applies changes atomically. When this returns, they are on disk and visible to searches.
     pub fn apply(&self, changes: Vec<Change>) -> Result<(), SearchError> {
         let searcher = self.files.searcher();
         self.files.change("", |writer| changes.into_iter().try_for_each(|change| self.write(writer, &searcher, change)))
@@ -129,8 +130,8 @@ impl Catalogue {
             }
             Change::Put(mut item) => {
                 let pieces = match item.text.take() {
-                    Some(pages) => pieces(pages),
-                    None => self.kept(searcher, &item.key)?,
+                    Some(pages) => split_pages(pages),
+                    None => self.indexed_pieces(searcher, &item.key)?,
                 };
                 writer.delete_term(Term::from_field_text(self.fields.key, &item.key));
                 for document in schema::documents(&self.fields, &item, pieces) {
@@ -141,33 +142,33 @@ impl Catalogue {
         Ok(())
     }
 
-    /// The text that the index has of a thing.
-    fn kept(&self, searcher: &Searcher, key: &str) -> Result<Vec<Page>, SearchError> {
+    /// Returns the pieces of text currently indexed for an item, in order.
+    fn indexed_pieces(&self, searcher: &Searcher, key: &str) -> Result<Vec<Page>, SearchError> {
         let mut pieces = BTreeMap::new();
-        for address in having(searcher, Term::from_field_text(self.fields.key, key))? {
+        for address in documents_with_term(searcher, Term::from_field_text(self.fields.key, key))? {
             let document: TantivyDocument = searcher.doc(address)?;
             let text = document.get_first(self.fields.body).and_then(|value| value.as_str()).unwrap_or_default();
             let number = |field| document.get_first(field).and_then(|value| value.as_u64()).unwrap_or_default();
             if !text.is_empty() {
                 let page = u32::try_from(number(self.fields.page)).unwrap_or(u32::MAX);
-                pieces.insert(number(self.fields.place), Page { number: page, text: text.to_owned() });
+                pieces.insert(number(self.fields.ordinal), Page { number: page, text: text.to_owned() });
             }
         }
         Ok(pieces.into_values().collect())
     }
 
-    /// Returns what the index has of a course: the stamps of each thing by its key.
+    /// Returns the stamps of all indexed items in a course, by item key.
     pub fn stamps(&self, course: &str) -> Result<BTreeMap<String, Stamps>, SearchError> {
         let searcher = self.files.searcher();
-        let heads = having(&searcher, Term::from_field_text(self.fields.head_of, course))?;
+        let heads = documents_with_term(&searcher, Term::from_field_text(self.fields.head_of, course))?;
         heads.into_iter().map(|address| Ok(self.stamps_at(&searcher, address)?)).collect()
     }
 
-    /// Returns what the index has of one thing; `None` where it has nothing.
+    /// Returns an item's stamps, or `None` if the item isn't indexed.
     pub fn stamps_of(&self, key: &str) -> Result<Option<Stamps>, SearchError> {
         let searcher = self.files.searcher();
-        let one = having(&searcher, Term::from_field_text(self.fields.key, key))?.into_iter().next();
-        Ok(one.map(|address| self.stamps_at(&searcher, address)).transpose()?.map(|(_, stamps)| stamps))
+        let first = documents_with_term(&searcher, Term::from_field_text(self.fields.key, key))?.into_iter().next();
+        Ok(first.map(|address| self.stamps_at(&searcher, address)).transpose()?.map(|(_, stamps)| stamps))
     }
 
     fn stamps_at(&self, searcher: &Searcher, address: DocAddress) -> tantivy::Result<(String, Stamps)> {
@@ -176,7 +177,7 @@ impl Catalogue {
         Ok((text(self.fields.key), Stamps { stamp: text(self.fields.stamp), text: text(self.fields.text_stamp) }))
     }
 
-    /// The courses that something is known of.
+    /// Returns the ids of the courses that have items in the index.
     pub fn courses(&self) -> Result<BTreeSet<String>, SearchError> {
         let mut courses = BTreeSet::new();
         for segment in self.files.searcher().segment_readers() {
@@ -189,10 +190,10 @@ impl Catalogue {
         Ok(courses)
     }
 
-    /// Passages that have all the words that are typed, best first, a few of each thing. The last word may be the
-    /// beginning of one; what stands between quotation marks stands together.
-    pub fn find(&self, reader: &Reader<'_>, typed: &str) -> Result<Finds, SearchError> {
-        Finds::new(self.files.searcher(), self.fields, reader, typed)
+    /// Finds the passages that contain all words of `query`, best first, with at most a few passages per item. The last
+    /// word also matches as a prefix. Words in quotation marks must match as a phrase.
+    pub fn find(&self, scope: &SearchScope<'_>, query: &str) -> Result<Hits, SearchError> {
+        Hits::new(self.files.searcher(), self.fields, scope, query)
     }
 
     /// Removes deleted and replaced texts from the index's files.
@@ -200,56 +201,59 @@ impl Catalogue {
         self.files.purge()
     }
 
-    /// Reads every file and compares its checksum.
+    /// Verifies the checksums of all index files.
     pub fn check(&self) -> Result<(), SearchError> {
         self.files.check()
     }
 
-    /// Lets go of the threads, the memory and the lock that wait for changes, until there is one. Searches go on.
-    pub fn rest(&self) -> Result<(), SearchError> {
-        self.files.rest()
+    /// Releases the index writer's threads, memory and lock until the next change. Searches keep working.
+    pub fn release_writer(&self) -> Result<(), SearchError> {
+        self.files.release_writer()
     }
 
-    /// Ends the use of the index: nothing writes into its directory any more when this returns.
+    /// Closes the index. When this returns, nothing writes to its directory any more.
     pub fn close(self) -> Result<(), SearchError> {
         self.files.close()
     }
 
-    /// Passages that the index holds.
-    pub fn passages(&self) -> u64 {
+    /// Returns the number of indexed passages. Each item's title counts as one passage.
+    pub fn passage_count(&self) -> u64 {
         self.files.searcher().num_docs()
     }
 
-    /// Bytes of its files on disk.
+    /// Returns the size of the index on disk, in bytes.
     pub fn bytes(&self) -> u64 {
         self.files.bytes()
     }
 }
 
-/// The documents that have a term.
-fn having(searcher: &Searcher, term: Term) -> tantivy::Result<HashSet<DocAddress>> {
+/// Returns the addresses of all documents that contain a term.
+fn documents_with_term(searcher: &Searcher, term: Term) -> tantivy::Result<HashSet<DocAddress>> {
     searcher.search(&TermQuery::new(term, IndexRecordOption::Basic), &DocSetCollector)
 }
 
-/// Pages in pieces that are small enough for all words of a search to be close together, none of them over two pages.
-fn pieces(pages: Vec<Page>) -> Vec<Page> {
+/// Splits pages into small pieces, so that a search only matches words that are close together. A piece never spans two
+/// pages.
+fn split_pages(pages: Vec<Page>) -> Vec<Page> {
     let sections = pages.into_iter().map(|page| Section { title: String::new(), pages: vec![page] }).collect();
     let audience = Audience::Staff;
     let (course, id, title) = (String::new(), String::new(), String::new());
     let mut pieces = Vec::new();
     for part in chunk::chunks(&Material { course, id, title, audience, sections }).into_iter().flat_map(|it| it.parts) {
-        pieces.extend(bounded(&part.text).into_iter().map(|text| Page { number: part.page, text: text.to_owned() }));
+        pieces.extend(
+            split_by_size(&part.text).into_iter().map(|text| Page { number: part.page, text: text.to_owned() }),
+        );
     }
     pieces
 }
 
-/// A text in pieces of at most [`PIECE_BYTES`], cut between words where there is a place for it.
-fn bounded(text: &str) -> Vec<&str> {
+/// Splits a text into pieces of at most [`MAX_PIECE_BYTES`], at word boundaries if possible.
+fn split_by_size(text: &str) -> Vec<&str> {
     let (mut pieces, mut rest) = (Vec::new(), text);
-    while rest.len() > PIECE_BYTES {
-        let most = rest.floor_char_boundary(PIECE_BYTES);
-        let between_words = rest[..most].rfind(|c: char| !c.is_alphanumeric()).filter(|at| *at > 0);
-        let (piece, after) = rest.split_at(between_words.unwrap_or(most));
+    while rest.len() > MAX_PIECE_BYTES {
+        let limit = rest.floor_char_boundary(MAX_PIECE_BYTES);
+        let between_words = rest[..limit].rfind(|c: char| !c.is_alphanumeric()).filter(|at| *at > 0);
+        let (piece, after) = rest.split_at(between_words.unwrap_or(limit));
         pieces.push(piece);
         rest = after;
     }

@@ -1,4 +1,4 @@
-//! Tests of matches, their readers, and stored data.
+//! Tests for catalogue matching, access control and on-disk storage.
 
 use super::*;
 
@@ -8,14 +8,14 @@ fn page(number: u32, text: &str) -> Page {
     Page { number, text: text.into() }
 }
 
-fn item(key: &str, title: &str, seen: VisibleTo, pages: Vec<Page>) -> Item {
+fn item(key: &str, title: &str, visible_to: VisibleTo, pages: Vec<Page>) -> Item {
     Item {
         course: "c1".into(),
         key: key.into(),
         kind: "material",
         stamp: "s1".into(),
         text_stamp: "t1".into(),
-        seen,
+        visible_to,
         text_from_ms: 0,
         title: title.into(),
         text: Some(pages),
@@ -32,12 +32,12 @@ fn catalogue(items: Vec<Item>) -> Catalogue {
     catalogue
 }
 
-/// Keys and pages of what somebody finds.
-fn found(catalogue: &Catalogue, user: &str, staff: bool, typed: &str) -> Vec<(String, u32)> {
+/// Searches as `user`, and returns the item key and page of each hit.
+fn search(catalogue: &Catalogue, user: &str, staff: bool, query: &str) -> Vec<(String, u32)> {
     let course = ["c1".to_owned()];
     let (staff_of, member_of): (&[String], &[String]) = if staff { (&course, &[]) } else { (&[], &course) };
-    let reader = Reader { user, staff_of, member_of, now_ms: NOW, kinds: &[] };
-    let found = catalogue.find(&reader, typed).unwrap().map(Result::unwrap);
+    let scope = SearchScope { user, staff_of, member_of, now_ms: NOW, kinds: &[] };
+    let found = catalogue.find(&scope, query).unwrap().map(Result::unwrap);
     found.map(|found| (found.key, found.page)).collect()
 }
 
@@ -46,28 +46,28 @@ fn keys(found: Vec<(String, u32)>) -> Vec<String> {
 }
 
 #[test]
-fn all_words_must_be_there_and_the_last_may_be_half_a_word() {
+fn matches_words_prefixes_and_phrases() {
     let pages = vec![page(1, "A loop repeats."), page(7, "Recursion calls itself, and needs no loops.")];
     let catalogue = catalogue(vec![item("m1", "Lecture notes", by_course(0), pages)]);
     let on_page =
-        |typed: &str| found(&catalogue, "ada", false, typed).into_iter().map(|(_, page)| page).collect::<Vec<_>>();
-    for typed in ["recursion", "recu", "recursi", "itself calling", "the recursion of", "notes recurs", "Récursion"] {
-        assert_eq!(on_page(typed), [7], "{typed}");
+        |query: &str| search(&catalogue, "ada", false, query).into_iter().map(|(_, page)| page).collect::<Vec<_>>();
+    for query in ["recursion", "recu", "recursi", "itself calling", "the recursion of", "notes recurs", "Récursion"] {
+        assert_eq!(on_page(query), [7], "{query}");
     }
     assert_eq!(on_page("loop"), [1, 7]);
     assert_eq!(on_page("\"loops\""), [7], "as it is written");
     assert_eq!(on_page("\"needs no loops\""), [7]);
     assert_eq!(on_page("\"loop"), [1, 7], "the quotation goes on");
-    let mut of_title = on_page("lectu");
-    of_title.sort_unstable();
-    assert_eq!(of_title, [0, 1, 7], "the title by itself, and over each page");
-    for typed in ["recu ", "recursion iteration", "", "…", "AND OR (", "\"no needs\"", "\"notes A loop\"", "rec.*"] {
-        assert_eq!(on_page(typed), [0_u32; 0], "{typed}");
+    let mut title_hits = on_page("lectu");
+    title_hits.sort_unstable();
+    assert_eq!(title_hits, [0, 1, 7], "the title by itself, and over each page");
+    for query in ["recu ", "recursion iteration", "", "…", "AND OR (", "\"no needs\"", "\"notes A loop\"", "rec.*"] {
+        assert_eq!(on_page(query), [0_u32; 0], "{query}");
     }
 }
 
 #[test]
-fn other_languages_are_searched_like_english() {
+fn searches_non_english_text() {
     let pages = vec![
         page(1, "归并排序是稳定的。程序"),
         page(2, "Die Übergröße des Hauptspeichers"),
@@ -75,7 +75,7 @@ fn other_languages_are_searched_like_english() {
         page(4, "ترتيب الدمج مستقر"),
     ];
     let catalogue = catalogue(vec![item("m1", "Notes", by_course(0), pages)]);
-    for (typed, on_page) in [
+    for (query, on_page) in [
         ("排序", 1),
         ("归并", 1),
         ("ubergröße", 2),
@@ -85,19 +85,19 @@ fn other_languages_are_searched_like_english() {
         ("الدمج", 4),
         ("ترت", 4),
     ] {
-        assert_eq!(found(&catalogue, "ada", false, typed), [("m1".to_owned(), on_page)], "{typed}");
+        assert_eq!(search(&catalogue, "ada", false, query), [("m1".to_owned(), on_page)], "{query}");
     }
-    assert_eq!(found(&catalogue, "ada", false, "序归"), [], "both characters are there, but not together");
+    assert_eq!(search(&catalogue, "ada", false, "序归"), [], "both characters are there, but not together");
 }
 
 #[test]
-fn what_others_have_written_changes_no_order() {
+fn hidden_items_do_not_affect_ranking() {
     let words = |text: &str| vec![page(1, text)];
     let mut items = vec![
         item("a", "A", by_course(0), words("pivot pivot median")),
         item("b", "B", by_course(0), words("median median pivot")),
     ];
-    let order = |items: Vec<Item>| keys(found(&catalogue(items), "ada", false, "pivot median "));
+    let order = |items: Vec<Item>| keys(search(&catalogue(items), "ada", false, "pivot median "));
     let before = order(items.clone());
     for number in 0..50 {
         items.push(item(&format!("x{number}"), "X", VisibleTo::ByPerson("bob".into()), words("median")));
@@ -106,35 +106,35 @@ fn what_others_have_written_changes_no_order() {
 }
 
 #[test]
-fn a_book_hides_nothing_else_that_has_the_word() {
+fn long_book_does_not_hide_other_hits() {
     let book = (1..=2_500).map(|number| page(number, "An integral of an integral.")).collect();
     let asked = page(1, "I do not know what to do with the integral in the second part of the homework.");
     let catalogue = catalogue(vec![
         item("book", "The integral", by_course(0), book),
         item("question", "Homework", by_course(0), vec![asked]),
     ]);
-    let keys = keys(found(&catalogue, "ada", false, "integral"));
+    let keys = keys(search(&catalogue, "ada", false, "integral"));
     assert!(keys.ends_with(&["book".into(), "question".into()]), "{keys:?}");
     assert!(keys.len() < 50, "{} passages are read", keys.len());
 }
 
 #[test]
-fn a_text_without_spaces_is_in_pieces_all_the_same() {
+fn splits_text_without_spaces() {
     let data = "[1,2,3],".repeat(5_000) + "median";
     let pages = vec![page(1, &data), page(2, &"排序".repeat(5_000))];
     let catalogue = catalogue(vec![item("m1", "Data", by_course(0), pages)]);
-    assert!(catalogue.passages() > 8, "{}", catalogue.passages());
-    assert_eq!(found(&catalogue, "ada", false, "median"), [("m1".to_owned(), 1)]);
+    assert!(catalogue.passage_count() > 8, "{}", catalogue.passage_count());
+    assert_eq!(search(&catalogue, "ada", false, "median"), [("m1".to_owned(), 1)]);
     let mut whole = String::new();
-    for piece in bounded(&data) {
-        assert!(piece.len() <= PIECE_BYTES);
+    for piece in split_by_size(&data) {
+        assert!(piece.len() <= MAX_PIECE_BYTES);
         whole += piece;
     }
     assert_eq!(whole, data);
 }
 
 #[test]
-fn nobody_finds_what_is_not_for_them() {
+fn users_find_only_visible_items() {
     let text = |words: &str| vec![page(1, words)];
     let catalogue = catalogue(vec![
         item("open", "Open", by_course(0), text("secret")),
@@ -143,53 +143,54 @@ fn nobody_finds_what_is_not_for_them() {
         item("staff", "Staff", VisibleTo::ByStaff, text("secret")),
     ]);
     let sorted = |user, staff| {
-        let mut keys = keys(found(&catalogue, user, staff, "secret"));
+        let mut keys = keys(search(&catalogue, user, staff, "secret"));
         keys.sort();
         keys
     };
     assert_eq!(sorted("ada", false), ["open"]);
     assert_eq!(sorted("bob", false), ["open", "private"]);
     assert_eq!(sorted("tom", true), ["later", "open", "private", "staff"]);
-    let stranger = Reader { user: "bob", staff_of: &[], member_of: &["c2".into()], now_ms: NOW, kinds: &[] };
+    let stranger = SearchScope { user: "bob", staff_of: &[], member_of: &["c2".into()], now_ms: NOW, kinds: &[] };
     assert_eq!(catalogue.find(&stranger, "secret").unwrap().count(), 0);
 }
 
+/// An update without text keeps the text that is already indexed.
 #[test]
-fn what_changed_is_found_as_it_is_now_and_its_text_may_stay() {
+fn applies_updates_and_removals() {
     let catalogue = catalogue(vec![item("m1", "Sorting", by_course(0), vec![page(3, "Merge sort is stable.")])]);
     let renamed = Item { text: None, stamp: "s2".into(), ..item("m1", "Searching", by_course(NOW + 1), Vec::new()) };
     catalogue.apply(vec![Change::Put(renamed.clone())]).unwrap();
-    assert_eq!(found(&catalogue, "ada", false, "merge"), [], "it is released later now");
-    assert_eq!(found(&catalogue, "tom", true, "merge"), [("m1".to_owned(), 3)]);
-    assert_eq!(keys(found(&catalogue, "tom", true, "sorting")), ["m1"], "the text says sort");
-    assert_eq!(found(&catalogue, "tom", true, "searching merge"), [("m1".to_owned(), 3)]);
+    assert_eq!(search(&catalogue, "ada", false, "merge"), [], "it is released later now");
+    assert_eq!(search(&catalogue, "tom", true, "merge"), [("m1".to_owned(), 3)]);
+    assert_eq!(keys(search(&catalogue, "tom", true, "sorting")), ["m1"], "the text says sort");
+    assert_eq!(search(&catalogue, "tom", true, "searching merge"), [("m1".to_owned(), 3)]);
     let stamps = Stamps { stamp: "s2".into(), text: "t1".into() };
     assert_eq!(catalogue.stamps_of("m1").unwrap(), Some(stamps.clone()));
     assert_eq!(catalogue.stamps("c1").unwrap(), BTreeMap::from([("m1".to_owned(), stamps)]));
     assert_eq!(catalogue.courses().unwrap().len(), 1);
     catalogue.apply(vec![Change::Remove("m1".into())]).unwrap();
-    assert_eq!((found(&catalogue, "tom", true, "merge"), catalogue.passages()), (Vec::new(), 0));
+    assert_eq!((search(&catalogue, "tom", true, "merge"), catalogue.passage_count()), (Vec::new(), 0));
     catalogue.apply(vec![Change::Put(renamed), Change::RemoveCourse("c1".into())]).unwrap();
-    assert_eq!(catalogue.passages(), 0);
+    assert_eq!(catalogue.passage_count(), 0);
 }
 
 #[test]
-fn an_index_on_disk_is_there_after_a_restart_and_made_again_for_another_version() {
+fn index_persists_until_version_changes() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("search");
     let open = || Catalogue::open(&path).unwrap();
     let put = Change::Put(item("m1", "Sorting", by_course(0), vec![page(1, "stable")]));
     open().apply(vec![put]).unwrap();
     let again = open();
-    assert_eq!(again.passages(), 2);
+    assert_eq!(again.passage_count(), 2);
     assert!(again.bytes() > 0);
     drop(again);
     std::fs::write(path.join("lectern-version"), "0").unwrap();
-    assert_eq!(open().passages(), 0);
+    assert_eq!(open().passage_count(), 0);
 }
 
 #[test]
-fn a_file_that_rotted_is_noticed() {
+fn check_detects_corrupt_file() {
     let directory = tempfile::tempdir().unwrap();
     let catalogue = Catalogue::open(directory.path()).unwrap();
     catalogue.apply(vec![Change::Put(item("m1", "Sorting", by_course(0), vec![page(1, "stable")]))]).unwrap();
@@ -203,7 +204,7 @@ fn a_file_that_rotted_is_noticed() {
 }
 
 #[test]
-fn a_damaged_index_is_refused_before_any_of_it_is_read() {
+fn open_rejects_damaged_index() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("search");
     let put = Change::Put(item("m1", "Sorting", by_course(0), vec![page(1, "stable")]));
@@ -211,18 +212,19 @@ fn a_damaged_index_is_refused_before_any_of_it_is_read() {
     let files = std::fs::read_dir(&path).unwrap().map(|file| file.unwrap().path());
     let terms = files.into_iter().find(|path| path.extension().is_some_and(|it| it == "term")).unwrap();
     let mut bytes = std::fs::read(&terms).unwrap();
-    // A file ends with its checksum in words, their length and a mark. Before that it says where its parts are, and the library
-    // believes it.
-    let words = u32::from_le_bytes(bytes[bytes.len() - 8..][..4].try_into().unwrap()) as usize;
-    let end = bytes.len() - 8 - words;
+    // A tantivy file ends with a footer that holds the checksum, then the footer's length and a magic number. Corrupt
+    // the section offsets just before the footer, which tantivy trusts without checking.
+    let footer_len = u32::from_le_bytes(bytes[bytes.len() - 8..][..4].try_into().unwrap()) as usize;
+    let end = bytes.len() - 8 - footer_len;
     bytes[end - 4..end].fill(0xff);
     std::fs::write(&terms, bytes).unwrap();
     let Err(error) = Catalogue::open(&path) else { panic!("it was opened") };
     assert!(error.to_string().contains("not as it was written"), "{error}");
 }
 
+/// On a full disk, rewriting the version file would leave it empty and force a rebuild.
 #[test]
-fn opening_an_index_again_writes_nothing_that_a_full_disk_could_spoil() {
+fn reopening_does_not_rewrite_version_file() {
     let directory = tempfile::tempdir().unwrap();
     let path = directory.path().join("search");
     drop(Catalogue::open(&path).unwrap());
@@ -234,7 +236,7 @@ fn opening_an_index_again_writes_nothing_that_a_full_disk_could_spoil() {
 }
 
 #[test]
-fn text_that_was_deleted_leaves_the_disk() {
+fn replaced_text_frees_disk_space() {
     let directory = tempfile::tempdir().unwrap();
     let catalogue = Catalogue::open(directory.path()).unwrap();
     let text = |seed: u32| {
@@ -245,24 +247,24 @@ fn text_that_was_deleted_leaves_the_disk() {
         catalogue.apply(vec![Change::Put(item("m1", "Notes", by_course(0), vec![page(1, &text(seed))]))]).unwrap();
     };
     put(0);
-    let once = catalogue.bytes();
+    let initial_bytes = catalogue.bytes();
     (1..12).for_each(put);
-    assert!(catalogue.bytes() < 4 * once, "{} bytes, and {once} at first", catalogue.bytes());
+    assert!(catalogue.bytes() < 4 * initial_bytes, "{} bytes, and {initial_bytes} at first", catalogue.bytes());
 }
 
 #[test]
-fn a_change_does_not_have_everything_written_again() {
+fn update_leaves_other_segments_untouched() {
     let directory = tempfile::tempdir().unwrap();
-    let files = || tantivy::Index::open_in_dir(directory.path()).unwrap().searchable_segment_ids().unwrap();
+    let segments = || tantivy::Index::open_in_dir(directory.path()).unwrap().searchable_segment_ids().unwrap();
     let put = |key: &str, text: &str| Change::Put(item(key, "Notes", by_course(0), vec![page(1, text)]));
     let catalogue = Catalogue::open(directory.path()).unwrap();
     catalogue.apply((0..500).map(|number| put(&format!("m{number}"), "stable")).collect()).unwrap();
-    let large = files();
+    let large = segments();
     catalogue.apply(vec![put("a", "stable"), put("b", "stable")]).unwrap();
-    let small = files().into_iter().find(|file| !large.contains(file)).unwrap();
+    let small = segments().into_iter().find(|file| !large.contains(file)).unwrap();
     catalogue.apply(vec![put("a", "not stable")]).unwrap();
     catalogue.close().unwrap();
-    let after = files();
+    let after = segments();
     assert!(large.iter().all(|file| after.contains(file)), "nothing in it has changed");
     assert!(!after.contains(&small), "half of it is gone");
 }
@@ -271,9 +273,9 @@ proptest::proptest! {
     #![proptest_config(proptest::prelude::ProptestConfig::with_cases(64))]
 
     #[test]
-    fn any_text_can_be_typed(typed in ".{0,400}") {
+    fn accepts_any_query_text(query in ".{0,400}") {
         let catalogue = catalogue(vec![item("m1", "f(x) = \"x^2\" + 1?", by_course(0), vec![page(1, "排序 re\u{301}sume\u{301}")])]);
-        for (key, _) in found(&catalogue, "ada", false, &typed) {
+        for (key, _) in search(&catalogue, "ada", false, &query) {
             proptest::prop_assert_eq!(key, "m1");
         }
     }

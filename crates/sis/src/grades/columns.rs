@@ -1,13 +1,14 @@
-//! The columns of a table of grades: which hold people, which hold scores, and of which assignments.
+//! Works out which columns of a grades file identify students, and which hold each assignment's scores.
 
-use lectern_table::{Line, Lines, fold, narrow, unguarded};
+use lectern_table::{Line, Lines, fold, normalize_width, unescape_formula};
 
 use super::Reader;
-use crate::files::Refused;
+use crate::files::FileError;
 
-/// Rows above a table that may be titles.
-const TITLES: usize = 30;
-/// Columns with ids, [folded](fold). Whose they are is found out by looking for them.
+/// The number of leading rows that are searched for the header, since title rows may precede it.
+const HEADER_SEARCH_ROWS: usize = 30;
+/// Headers of id columns, [folded](fold). The kind of id doesn't matter, because each cell is looked up among all of
+/// the students' ids.
 const IDS: [&str; 20] = [
     "sis user id",
     "user id",
@@ -30,16 +31,16 @@ const IDS: [&str; 20] = [
     "number",
     "id",
 ];
-/// Columns with names.
+/// Headers of name columns.
 const FULL_NAMES: [&str; 4] = ["student", "full name", "name", "student name"];
 const FIRST_NAMES: [&str; 4] = ["first name", "firstname", "given name", "vorname"];
 const LAST_NAMES: [&str; 4] = ["last name", "lastname", "surname", "nachname"];
-/// Columns of scores, where it is known of which assignment. The first that is there counts: what lateness costs is for the course's own
-/// policy to say.
+/// Headers of score columns, used when the assignment is already known. The first match wins. Raw scores come first
+/// because the course's own policy decides late deductions.
 const SCORES: [&str; 8] = ["raw score", "total score", "score", "grade", "points", "total", "mark", "result"];
-/// Columns with the points that a score is of.
+/// Headers of columns that hold the points possible.
 const POSSIBLE: [&str; 3] = ["max points", "max score", "maximum grade"];
-/// The endings of Canvas's and Moodle's columns of totals.
+/// Header suffixes of Canvas's and Moodle's total columns.
 const TOTALS: [&str; 13] = [
     "current score",
     "final score",
@@ -55,7 +56,7 @@ const TOTALS: [&str; 13] = [
     "course total",
     "category total",
 ];
-/// Other columns of theirs that hold no scores.
+/// Headers of other known columns that hold no scores.
 const OTHERS: [&str; 26] = [
     "section",
     "sections",
@@ -84,64 +85,67 @@ const OTHERS: [&str; 26] = [
     "late submission penalty",
     "comment",
 ];
-/// The ending of Gradescope's columns of maximum points.
+/// The header suffix of Gradescope's maximum points columns.
 const MAX_POINTS: &str = " - max points";
-const OF_GRADESCOPE: [&str; 3] = [MAX_POINTS, " - submission time", " - lateness (h:m:s)"];
-/// The endings of Moodle's columns that hold no points.
-const OF_MOODLE: [&str; 3] = ["(percentage)", "(letter)", "(feedback)"];
+const GRADESCOPE_SUFFIXES: [&str; 3] = [MAX_POINTS, " - submission time", " - lateness (h:m:s)"];
+/// Header suffixes of Moodle's columns that hold no points.
+const MOODLE_SUFFIXES: [&str; 3] = ["(percentage)", "(letter)", "(feedback)"];
 
-/// The content of a file's columns.
+/// The positions of the recognized columns in a grades file.
 #[derive(Debug, Default)]
 pub(super) struct Columns {
     pub width: usize,
     pub ids: Vec<usize>,
-    /// Canvas's own ids say nothing here, though they may look like somebody's.
-    pub of_canvas: Option<usize>,
+    /// The column with Canvas's internal ids. They mean nothing to Lectern, but may look like a student's id.
+    pub canvas_id: Option<usize>,
     pub full_name: Option<usize>,
     pub first_name: Option<usize>,
     pub last_name: Option<usize>,
-    /// Column, and which of the assignments.
+    /// The score columns, as (column index, assignment index).
     pub scores: Vec<(usize, usize)>,
-    /// The points that the scores of an assignment are of: in which column, and of which assignment.
+    /// The points possible columns, as (column index, assignment index).
     pub possible: Vec<(usize, usize)>,
-    /// The name of the assignment that a row is of, where each row has one score.
-    pub each: Option<usize>,
-    /// When work was submitted, as nbgrader writes it.
+    /// The column that names each row's assignment, in files with one score per row.
+    pub assignment_name: Option<usize>,
+    /// The column with nbgrader's submission time.
     pub timestamp: Option<usize>,
 }
 
 impl Reader<'_> {
-    /// The names of the columns, which titles may stand above, and the rows below them.
+    /// Splits `lines` into the header row and the rows below it. Drops any title rows above the header.
     pub(super) fn take_header(&self, mut lines: Lines) -> (Line, Lines) {
         let is_known = |cell: &&String| {
             let name = fold(cell);
             let known = [&IDS[..], &FULL_NAMES, &FIRST_NAMES, &LAST_NAMES, &SCORES, &POSSIBLE, &OTHERS];
-            !name.is_empty() && (known.iter().any(|names| names.contains(&&*name)) || !self.meant_by(cell).is_empty())
+            !name.is_empty()
+                && (known.iter().any(|names| names.contains(&&*name)) || !self.matching_assignments(cell).is_empty())
         };
         let count = |line: &Line| line.cells.iter().filter(is_known).count();
-        let rows = lines.iter().take(TITLES).map(count).enumerate();
+        let rows = lines.iter().take(HEADER_SEARCH_ROWS).map(count).enumerate();
         let (at, known) = rows.reduce(|best, row| if row.1 > best.1 { row } else { best }).unwrap_or((0, 0));
-        // In a language that is not known here, the names stand where the table begins.
+        // If no header name is recognized, as in an unsupported language, use the first row that is more than half
+        // full.
         let widest = lines.iter().map(|line| line.cells.len()).max().unwrap_or(0);
-        let begins =
+        let first_full_row =
             lines.iter().position(|line| line.cells.iter().filter(|cell| !cell.is_empty()).count() * 2 > widest);
-        let at = if known == 0 { begins.unwrap_or(0) } else { at };
+        let at = if known == 0 { first_full_row.unwrap_or(0) } else { at };
         let rows = lines.split_off((at + 1).min(lines.len()));
         let mut header = lines.pop().unwrap_or_default();
-        header.cells.iter_mut().for_each(|name| *name = narrow(name));
+        header.cells.iter_mut().for_each(|name| *name = normalize_width(name));
         (header, rows)
     }
 
-    /// The assignments that the name of a column may stand for. There is one with a short name: `hw1`, or `Homework 1 (hw1)` as our own
-    /// export has it. Several can have the title: `Homework 1`, `Homework 1 (5381)` in Canvas, `Assignment: Homework 1 (Real)` in
-    /// Moodle.
-    pub(super) fn meant_by(&self, head: &str) -> Vec<usize> {
-        let head = unguarded(head);
+    /// Returns the indexes of the assignments that a column header may refer to.
+    ///
+    /// A short name matches one assignment: `hw1`, or `Homework 1 (hw1)` in Lectern's own export. A title can match
+    /// several: `Homework 1`, `Homework 1 (5381)` in Canvas, or `Assignment: Homework 1 (Real)` in Moodle.
+    pub(super) fn matching_assignments(&self, head: &str) -> Vec<usize> {
+        let head = unescape_formula(head);
         let (title, in_brackets) = match head.strip_suffix(')').and_then(|rest| rest.rsplit_once('(')) {
             Some((title, in_brackets)) => (title.trim_end(), in_brackets.trim()),
             None => (head, ""),
         };
-        if OF_MOODLE.contains(&&*format!("({})", in_brackets.to_lowercase())) {
+        if MOODLE_SUFFIXES.contains(&&*format!("({})", in_brackets.to_lowercase())) {
             return Vec::new();
         }
         let all = || self.assignments.iter().enumerate();
@@ -149,43 +153,43 @@ impl Reader<'_> {
         if let Some((at, _)) = all().find(|(_, it)| slugs.iter().any(|name| name.eq_ignore_ascii_case(&it.slug))) {
             return vec![at];
         }
-        let behind_kind = |title: &str| title.split_once(": ").map_or(String::new(), |(_, title)| fold(title));
-        // An exact title counts more than the parts of a name.
-        for name in [fold(head), fold(title), behind_kind(head), behind_kind(title)] {
-            let meant: Vec<usize> =
+        let without_type_prefix = |title: &str| title.split_once(": ").map_or(String::new(), |(_, title)| fold(title));
+        // Prefer a match on the whole header to a match on part of it.
+        for name in [fold(head), fold(title), without_type_prefix(head), without_type_prefix(title)] {
+            let matching: Vec<usize> =
                 (0..self.titles.len()).filter(|at| !name.is_empty() && self.titles[*at] == name).collect();
-            if !meant.is_empty() {
-                return meant;
+            if !matching.is_empty() {
+                return matching;
             }
         }
         Vec::new()
     }
 
-    pub(super) fn columns(&mut self, header: &Line, rows: &[Line]) -> Result<Columns, Refused> {
+    pub(super) fn detect_columns(&mut self, header: &Line, rows: &[Line]) -> Result<Columns, FileError> {
         let names: Vec<String> = header.cells.iter().map(|cell| fold(cell)).collect();
         let find = |wanted: &[&str]| wanted.iter().find_map(|name| names.iter().position(|head| head == name));
-        let is_canvass = find(&["sis login id", "sis user id"]).is_some();
+        let is_canvas_export = find(&["sis login id", "sis user id"]).is_some();
         let mut columns = Columns {
             width: names.len(),
-            of_canvas: find(&["id"]).filter(|_| is_canvass),
+            canvas_id: find(&["id"]).filter(|_| is_canvas_export),
             full_name: find(&FULL_NAMES),
             first_name: find(&FIRST_NAMES),
             last_name: find(&LAST_NAMES),
             ids: (0..names.len()).filter(|at| IDS.contains(&&*names[*at])).collect(),
-            each: find(&["assignment"]).filter(|_| find(&POSSIBLE).is_some() && find(&SCORES).is_some()),
+            assignment_name: find(&["assignment"]).filter(|_| find(&POSSIBLE).is_some() && find(&SCORES).is_some()),
             timestamp: find(&["timestamp"]),
             ..Columns::default()
         };
         if columns.ids.is_empty() && columns.full_name.is_none() && columns.last_name.is_none() {
-            columns.ids = self.columns_with_people(rows, names.len());
+            columns.ids = self.guess_id_columns(rows, names.len());
         }
-        if columns.each.is_none() {
+        if columns.assignment_name.is_none() {
             self.find_scores(header, &names, &mut columns, rows);
         } else if let Some(at) = find(&SCORES) {
             columns.scores = vec![(at, 0)];
             columns.possible = find(&POSSIBLE).map(|at| (at, 0)).into_iter().collect();
         }
-        let refused = |problem: &str| Refused { file: self.notes.file.into(), problem: problem.into() };
+        let refused = |problem: &str| FileError { file: self.notes.file.into(), problem: problem.into() };
         let has_people = !columns.ids.is_empty() || columns.full_name.is_some() || columns.last_name.is_some();
         match (has_people, columns.scores.is_empty()) {
             (true, false) => Ok(columns),
@@ -197,8 +201,8 @@ impl Reader<'_> {
         }
     }
 
-    /// The columns whose cells are ids of people here, whatever they are called.
-    fn columns_with_people(&self, rows: &[Line], width: usize) -> Vec<usize> {
+    /// Returns the columns in which most cells are ids of course members, regardless of their headers.
+    fn guess_id_columns(&self, rows: &[Line], width: usize) -> Vec<usize> {
         let people = |at: usize| rows.iter().filter(|row| self.people.has(row.cell(at))).count();
         (0..width).filter(|at| people(*at) * 2 > rows.len()).collect()
     }
@@ -207,30 +211,30 @@ impl Reader<'_> {
         for (at, head) in header.cells.iter().enumerate() {
             let lower = head.to_lowercase();
             if let Some(title) = lower.strip_suffix(MAX_POINTS) {
-                let of = self.meant_by(title);
-                columns.possible.extend(of.first().map(|of| (at, *of)));
+                let assignments = self.matching_assignments(title);
+                columns.possible.extend(assignments.first().map(|assignment| (at, *assignment)));
             }
         }
-        if self.is_named {
+        if self.single_assignment {
             let find = |wanted: &[&str]| wanted.iter().find_map(|name| names.iter().position(|head| head == name));
-            // The assignment's own name tells more than `score`.
-            let own = header.cells.iter().position(|head| !self.meant_by(head).is_empty());
-            columns.scores.extend(own.or_else(|| find(&SCORES)).map(|at| (at, 0)));
+            // Prefer a column named after the assignment to a generic one such as `score`.
+            let assignment_column = header.cells.iter().position(|head| !self.matching_assignments(head).is_empty());
+            columns.scores.extend(assignment_column.or_else(|| find(&SCORES)).map(|at| (at, 0)));
             columns.possible.extend(find(&POSSIBLE).map(|at| (at, 0)));
             return;
         }
         for (at, head) in header.cells.iter().enumerate() {
-            let names_people = [columns.full_name, columns.first_name, columns.last_name].contains(&Some(at));
-            if names_people || columns.ids.contains(&at) || names[at].is_empty() {
+            let is_name_column = [columns.full_name, columns.first_name, columns.last_name].contains(&Some(at));
+            if is_name_column || columns.ids.contains(&at) || names[at].is_empty() {
                 continue;
             }
-            match &self.meant_by(head)[..] {
-                [] => self.tell_unused(header.line, head, at, rows),
+            match &self.matching_assignments(head)[..] {
+                [] => self.report_unmatched_column(header.line, head, at, rows),
                 [assignment] if columns.scores.iter().all(|(_, other)| other != assignment) => {
                     columns.scores.push((at, *assignment));
                 }
-                [_] => self.notes.left_out(header.line, head, "is for the same assignment as an earlier column"),
-                _ => self.notes.left_out(
+                [_] => self.notes.add_skipped(header.line, head, "is for the same assignment as an earlier column"),
+                _ => self.notes.add_skipped(
                     header.line,
                     head,
                     "is the title of several assignments; use the short name of one",
@@ -239,21 +243,22 @@ impl Reader<'_> {
         }
     }
 
-    /// Names a column with numbers that belong to nothing here.
-    fn tell_unused(&mut self, line: u64, head: &str, at: usize, rows: &[Line]) {
+    /// Adds a note about a column that contains numbers but matches no assignment. Ignores known non-score columns,
+    /// such as totals.
+    fn report_unmatched_column(&mut self, line: u64, head: &str, at: usize, rows: &[Line]) {
         let name = fold(head.rsplit_once('(').map_or(head, |(before, _)| before));
         let is_known = OTHERS.contains(&&*fold(head)) || TOTALS.iter().any(|total| name.ends_with(total));
         let is_read_only = rows.iter().take(3).any(|row| row.cell(at).starts_with('('));
         let lower = head.to_lowercase();
-        let is_beside_scores = lower.ends_with("_feedback")
-            || OF_MOODLE.iter().chain(&OF_GRADESCOPE).any(|suffix| lower.ends_with(suffix));
+        let is_score_metadata = lower.ends_with("_feedback")
+            || MOODLE_SUFFIXES.iter().chain(&GRADESCOPE_SUFFIXES).any(|suffix| lower.ends_with(suffix));
         let has_numbers = rows.iter().any(|row| row.cell(at).contains(|c: char| c.is_ascii_digit()));
-        if has_numbers && !self.is_named && !is_known && !is_read_only && !is_beside_scores {
+        if has_numbers && !self.single_assignment && !is_known && !is_read_only && !is_score_metadata {
             let message = format!(
                 "is not a published assignment of {}; to import the column, name it with the short name of one",
                 self.course.slug
             );
-            self.notes.left_out(line, head, message);
+            self.notes.add_skipped(line, head, message);
         }
     }
 }

@@ -1,119 +1,122 @@
-//! Grades out of a table: the gradebooks of Canvas, Moodle, Gradescope and nbgrader, and what teachers keep.
+//! Imports grades from Canvas, Moodle, Gradescope and nbgrader gradebooks, and from teachers' own spreadsheets.
 //!
-//! Columns are known by their names, people by any id, address or, where the file has nothing else, name. Students and assignments are
-//! those of the course: what the file calls otherwise becomes a note.
+//! Columns are recognized by their headers. Students are matched by any id or email address, or by name if the file has
+//! nothing else. Students and assignments that don't exist in the course are reported as notes.
 
 mod columns;
 mod people;
 mod rows;
 
-use lectern_table::{Numbers, fold, one_row_a_line};
+use lectern_table::{NumberFormat, fold, to_csv_preserving_lines};
 
-use crate::files::{File, Note, Notes, Refused, Sheet};
-use people::People;
-use rows::Found;
+use crate::files::{File, FileError, Note, Notes, Sheet};
+use people::StudentIndex;
+use rows::StudentScores;
 
-/// An assignment that grades may be of.
+/// An assignment that grades can be imported for.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Assignment {
-    /// Its short name.
+    /// The assignment's short name, such as `hw1`.
     pub slug: String,
-    /// Its title.
+    /// The assignment's title.
     pub title: String,
-    /// The points that it gives, in ten-thousandths.
+    /// The points possible, in ten-thousandths of a point.
     pub possible: i64,
-    /// Its students go by numbers.
+    /// True if grading is anonymous, so students are identified by numbers instead of names.
     pub anonymous: bool,
 }
 
-/// The participants of a course, and which of them get grades.
+/// Whether a course member can receive grades.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Eligibility {
-    /// They do.
+    /// The member can receive grades.
     #[default]
     Graded,
-    /// They do not, for this reason: `is inactive`.
-    Not(String),
+    /// The member can't receive grades. Holds the reason, such as `is inactive`.
+    Ineligible(String),
 }
 
-/// Somebody in a course.
+/// A course member that rows of the file are matched against.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Student {
     /// The account's id.
     pub user_id: String,
-    /// The account's name.
+    /// The account's username.
     pub username: String,
-    /// Their name.
+    /// The person's full name.
     pub name: String,
-    /// Their id in the registrar's system.
+    /// The person's id in the registrar's system.
     pub sis_id: String,
-    /// Their address.
+    /// The person's email address.
     pub email: String,
-    /// Whether they get grades.
-    pub standing: Eligibility,
+    /// Whether the person can receive grades.
+    pub eligibility: Eligibility,
 }
 
-/// A course, for which a file is read.
+/// The course that grades are imported into.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Course {
-    /// Its short name.
+    /// The course's short name, such as `cs101`.
     pub slug: String,
-    /// Those that have a column in the gradebook.
+    /// The assignments that have a column in the gradebook.
     pub assignments: Vec<Assignment>,
-    /// Everyone in it.
+    /// All members of the course, including those who can't receive grades.
     pub students: Vec<Student>,
 }
 
 /// A student who is to be excused from an assignment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Excuse {
-    /// The line of the file.
+    /// The line number in the file.
     pub line: u64,
     /// The account's id.
     pub user_id: String,
-    /// The account's name.
+    /// The account's username.
     pub username: String,
     /// The assignment's short name.
     pub slug: String,
 }
 
-/// The result of reading a file.
+/// The result of reading a grades file.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Grades {
-    /// A column `student`, and one for each assignment, as a cluster reads them. Empty where the file has no score that can be used.
+    /// The scores as CSV for the server, with a `student` column and one column per assignment. Empty if the file has
+    /// no usable score.
     pub csv: Vec<u8>,
-    /// Work that the file calls excused.
+    /// The students and assignments that the file marks as excused.
     pub excuses: Vec<Excuse>,
-    /// Remarks.
+    /// Warnings and remarks about the file.
     pub notes: Vec<Note>,
 }
 
-/// Reads grades: of one assignment where it is `named`, and otherwise of all that have a column.
-pub fn read_grades(file: &File, course: &Course, named: Option<&Assignment>) -> Result<Grades, Refused> {
+/// Reads grades from a file. If `only` is given, reads that assignment's grades. Otherwise reads every assignment that
+/// has a column.
+pub fn read_grades(file: &File, course: &Course, only: Option<&Assignment>) -> Result<Grades, FileError> {
     let mut sheet = Sheet::open(file)?;
     let lines = std::mem::take(&mut sheet.lines);
-    let mut reader = Reader::new(&sheet, course, named);
+    let mut reader = Reader::new(&sheet, course, only);
     let (header, rows) = reader.take_header(lines);
-    let columns = reader.columns(&header, &rows)?;
-    let found = match columns.each {
-        Some(each) => reader.one_score_a_row(&columns, each, &rows),
-        None => reader.rows(&columns, rows),
+    let columns = reader.detect_columns(&header, &rows)?;
+    let student_scores = match columns.assignment_name {
+        Some(assignment_column) => reader.read_score_rows(&columns, assignment_column, &rows),
+        None => reader.read_student_rows(&columns, rows),
     };
-    Ok(reader.finish(found))
+    Ok(reader.finish(student_scores))
 }
 
-/// A file that is being read.
+/// The state for reading one grades file.
 struct Reader<'a> {
     course: &'a Course,
     assignments: Vec<&'a Assignment>,
     /// The [folded](fold) title of each assignment.
     titles: Vec<String>,
-    is_named: bool,
+    single_assignment: bool,
     delimiter: u8,
-    numbers: Numbers,
+    numbers: NumberFormat,
     notes: Notes<'a>,
     excuses: Vec<Excuse>,
-    people: People<'a>,
+    people: StudentIndex<'a>,
+    /// The line of the first rounded score, and the number of rounded scores.
     rounded: Option<(u64, usize)>,
 }
 
@@ -124,20 +127,20 @@ impl<'a> Reader<'a> {
             course,
             titles: assignments.iter().map(|assignment| fold(&assignment.title)).collect(),
             assignments,
-            is_named: only.is_some(),
+            single_assignment: only.is_some(),
             delimiter: sheet.delimiter,
-            numbers: Numbers::default(),
+            numbers: NumberFormat::default(),
             notes: sheet.notes(),
             excuses: Vec::new(),
-            people: People::of(course),
+            people: StudentIndex::new(course),
             rounded: None,
         }
     }
 
-    fn finish(mut self, found: Vec<Found>) -> Grades {
+    fn finish(mut self, found: Vec<StudentScores>) -> Grades {
         if let Some((line, count)) = self.rounded {
             let scores = if count == 1 { "1 score was".into() } else { format!("{count} scores were") };
-            self.notes.once(line, &format!("{scores} rounded to four decimals"));
+            self.notes.add_once(line, &format!("{scores} rounded to four decimals"));
         }
         let mut used: Vec<usize> = found.iter().flat_map(|found| found.scores.keys().copied()).collect();
         used.sort_unstable();
@@ -146,9 +149,9 @@ impl<'a> Reader<'a> {
         let header: Vec<&str> = ["student"].into_iter().chain(slugs).collect();
         let rows = found.into_iter().filter(|found| !found.scores.is_empty()).map(|found| {
             let scores = used.iter().map(|at| found.scores.get(at).map(ToString::to_string).unwrap_or_default());
-            (found.line, [found.who].into_iter().chain(scores).collect())
+            (found.line, [found.student_id].into_iter().chain(scores).collect())
         });
-        let csv = if used.is_empty() { Vec::new() } else { one_row_a_line(&header, rows) };
+        let csv = if used.is_empty() { Vec::new() } else { to_csv_preserving_lines(&header, rows) };
         Grades { csv, excuses: self.excuses, notes: self.notes.notes }
     }
 }

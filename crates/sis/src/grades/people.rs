@@ -1,39 +1,39 @@
-//! The people of a course, and whom a row of a table is about.
+//! Matches the rows of a grades file to course members.
 
 use std::collections::BTreeMap;
 
-use lectern_table::{Line, fold, unguarded, whole_id};
+use lectern_table::{Line, fold, strip_float_suffix, unescape_formula};
 
 use super::columns::Columns;
 use super::{Course, Student};
-use crate::people::in_order;
+use crate::people::given_name_first;
 
-/// Everyone, by what files call them.
-pub(super) struct People<'a> {
+/// Looks up course members by id or by name.
+pub(super) struct StudentIndex<'a> {
     course: &'a Course,
-    /// By ids, names and addresses in lower case.
+    /// Student indexes by lowercased account id, username, SIS id and email address.
     ids: BTreeMap<String, Vec<usize>>,
-    /// By the words of their names.
+    /// Student indexes by the sorted words of their names.
     names: BTreeMap<Vec<String>, Vec<usize>>,
 }
 
-impl<'a> People<'a> {
-    pub(super) fn of(course: &'a Course) -> Self {
+impl<'a> StudentIndex<'a> {
+    pub(super) fn new(course: &'a Course) -> Self {
         let (mut ids, mut names): (BTreeMap<String, Vec<usize>>, BTreeMap<_, Vec<usize>>) = Default::default();
         for (at, student) in course.students.iter().enumerate() {
-            let own = [&student.user_id, &student.username, &student.sis_id, &student.email];
-            for id in own.into_iter().filter(|id| !id.is_empty()) {
+            let student_ids = [&student.user_id, &student.username, &student.sis_id, &student.email];
+            for id in student_ids.into_iter().filter(|id| !id.is_empty()) {
                 let people = ids.entry(id.to_lowercase()).or_default();
                 if !people.contains(&at) {
                     people.push(at);
                 }
             }
-            names.entry(words(&student.name)).or_default().push(at);
+            names.entry(sorted_words(&student.name)).or_default().push(at);
         }
         Self { course, ids, names }
     }
 
-    /// Returns whether this is an id of somebody here.
+    /// Returns true if `id` identifies a course member.
     pub(super) fn has(&self, id: &str) -> bool {
         self.ids.contains_key(&id.to_lowercase())
     }
@@ -44,20 +44,20 @@ impl<'a> People<'a> {
         students.find(|student| student.user_id == user_id)
     }
 
-    /// The person whom a row is about, or why it is nobody here.
+    /// Returns the course member that a row refers to, or a message explaining why there is no match.
     pub(super) fn find(&self, columns: &Columns, row: &Line) -> Result<&'a Student, String> {
-        self.place(columns, row).map(|at| &self.course.students[at])
+        self.find_index(columns, row).map(|at| &self.course.students[at])
     }
 
-    fn place(&self, columns: &Columns, row: &Line) -> Result<usize, String> {
-        let (mut found, mut has_id): (Option<(usize, &str)>, bool) = (None, false);
-        for at in columns.ids.iter().filter(|at| Some(**at) != columns.of_canvas) {
-            let cell = unguarded(row.cell(*at));
+    fn find_index(&self, columns: &Columns, row: &Line) -> Result<usize, String> {
+        let (mut found, mut has_unknown_id): (Option<(usize, &str)>, bool) = (None, false);
+        for at in columns.ids.iter().filter(|at| Some(**at) != columns.canvas_id) {
+            let cell = unescape_formula(row.cell(*at));
             if cell.is_empty() {
                 continue;
             }
             let is_name = Some(*at) == columns.full_name;
-            let people = self.ids.get(&cell.to_lowercase()).or_else(|| self.ids.get(whole_id(cell)?));
+            let people = self.ids.get(&cell.to_lowercase()).or_else(|| self.ids.get(strip_float_suffix(cell)?));
             match people.map(|people| &people[..]) {
                 Some([person]) => match found {
                     Some((other, id)) if other != *person => {
@@ -66,34 +66,35 @@ impl<'a> People<'a> {
                     _ => found = Some((*person, cell)),
                 },
                 Some(_) => return Err(format!("`{cell}` is an id of two people; use their usernames")),
-                None => has_id |= !is_name,
+                None => has_unknown_id |= !is_name,
             }
         }
-        // Canvas has ids of its own, and our export has ours in their place.
-        let own = columns.of_canvas.and_then(|at| self.ids.get(&row.cell(at).to_lowercase()));
-        let is_ours = |person: &&usize| {
-            row.cell(columns.of_canvas.unwrap_or(0)).eq_ignore_ascii_case(&self.course.students[**person].user_id)
+        // Canvas's `ID` column normally holds its internal ids, but Lectern's own export puts account ids there.
+        let by_account_id = columns.canvas_id.and_then(|at| self.ids.get(&row.cell(at).to_lowercase()));
+        let matches_account_id = |person: &&usize| {
+            row.cell(columns.canvas_id.unwrap_or(0)).eq_ignore_ascii_case(&self.course.students[**person].user_id)
         };
-        let own = own.and_then(|people| people.iter().find(is_ours));
-        match (found, own) {
-            (Some((person, id)), Some(own)) if person != *own => {
-                Err(format!("`{id}` and `{}` are two different people", self.course.students[*own].user_id))
+        let by_account_id = by_account_id.and_then(|people| people.iter().find(matches_account_id));
+        match (found, by_account_id) {
+            (Some((person, id)), Some(by_account_id)) if person != *by_account_id => {
+                Err(format!("`{id}` and `{}` are two different people", self.course.students[*by_account_id].user_id))
             }
             (Some((person, _)), _) => Ok(person),
-            (None, Some(own)) => Ok(*own),
-            (None, None) => self.by_name(columns, row, has_id),
+            (None, Some(by_account_id)) => Ok(*by_account_id),
+            (None, None) => self.by_name(columns, row, has_unknown_id),
         }
     }
 
-    /// Names alone tell who somebody is where nobody else here is called so. An id that nobody has is another person's.
-    fn by_name(&self, columns: &Columns, row: &Line, has_id: bool) -> Result<usize, String> {
+    /// Matches a row by name, if exactly one course member has that name. A row with an unknown id refers to someone
+    /// else, so it never matches.
+    fn by_name(&self, columns: &Columns, row: &Line, has_unknown_id: bool) -> Result<usize, String> {
         let name = name(columns, row);
         if fold(&name) == "test student" {
             return Err("is Canvas's test student".into());
         }
-        match self.names.get(&words(&name)).map(|people| &people[..]) {
-            Some([person]) if !has_id && !name.is_empty() => Ok(*person),
-            Some([_, _, ..]) if !has_id => {
+        match self.names.get(&sorted_words(&name)).map(|people| &people[..]) {
+            Some([person]) if !has_unknown_id && !name.is_empty() => Ok(*person),
+            Some([_, _, ..]) if !has_unknown_id => {
                 Err(format!("is the name of several people in {}; add their usernames", self.course.slug))
             }
             _ => Err(format!("is not a student of {}", self.course.slug)),
@@ -101,16 +102,16 @@ impl<'a> People<'a> {
     }
 }
 
-/// The words of a name, in whatever order they stand.
-fn words(name: &str) -> Vec<String> {
+/// Returns the folded words of a name, sorted so that their order doesn't matter.
+fn sorted_words(name: &str) -> Vec<String> {
     let mut words: Vec<String> = fold(name).split(' ').map(str::to_owned).collect();
     words.sort();
     words
 }
 
 fn name(columns: &Columns, row: &Line) -> String {
-    let cell = |at: Option<usize>| at.map_or("", |at| unguarded(row.cell(at)));
-    let full = in_order(cell(columns.full_name));
+    let cell = |at: Option<usize>| at.map_or("", |at| unescape_formula(row.cell(at)));
+    let full = given_name_first(cell(columns.full_name));
     if full.is_empty() {
         format!("{} {}", cell(columns.first_name), cell(columns.last_name)).trim().to_owned()
     } else {
@@ -118,12 +119,12 @@ fn name(columns: &Columns, row: &Line) -> String {
     }
 }
 
-/// Returns what a row calls its student: `Ada Lovelace (ada)`.
+/// Describes a row's student for messages, such as `Ada Lovelace (ada)`.
 pub(super) fn label(columns: &Columns, row: &Line) -> String {
     let name = name(columns, row);
-    let ids = columns.ids.iter().filter(|at| Some(**at) != columns.full_name && Some(**at) != columns.of_canvas);
-    let mut ids = ids.map(|at| unguarded(row.cell(*at))).filter(|id| !id.is_empty());
-    // Of several the last is the one by which they sign in.
+    let ids = columns.ids.iter().filter(|at| Some(**at) != columns.full_name && Some(**at) != columns.canvas_id);
+    let mut ids = ids.map(|at| unescape_formula(row.cell(*at))).filter(|id| !id.is_empty());
+    // If there are several id columns, the last one is the login.
     match (ids.next_back(), name.is_empty()) {
         (Some(id), false) => format!("{name} ({id})"),
         (Some(id), true) => id.to_owned(),

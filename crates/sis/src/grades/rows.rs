@@ -1,83 +1,89 @@
-//! The rows of a table of grades, cell by cell.
+//! Reads the scores from the rows of a grades file.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use lectern_table::{Line, Lines, Number, Numbers, fold, unguarded};
+use lectern_table::{Line, Lines, Number, NumberFormat, fold, unescape_formula};
 
 use super::columns::Columns;
 use super::people::label;
 use super::{Assignment, Eligibility, Excuse, Reader};
 
-/// The beginning of a student's name while names are hidden.
-const NUMBER: &str = "anon~";
+/// The prefix of the numbers that replace students' names in anonymous grading.
+const ANONYMOUS_PREFIX: &str = "anon~";
 
-/// The scores of a student.
-pub(super) struct Found {
+/// One student's scores.
+pub(super) struct StudentScores {
     pub line: u64,
-    /// The account's id, or a number where names are hidden.
-    pub who: String,
-    /// By assignment.
+    /// The account's id, or the student's anonymous number.
+    pub student_id: String,
+    /// The scores by assignment index.
     pub scores: BTreeMap<usize, Number>,
 }
 
 impl Reader<'_> {
-    /// The scores of a table with a row for each student.
-    pub(super) fn rows(&mut self, columns: &Columns, rows: Lines) -> Vec<Found> {
-        let cells = rows.iter().flat_map(|row| columns.scores.iter().map(move |(at, _)| row.cell(*at)));
-        self.numbers = Numbers::of(cells, self.delimiter);
-        let mut found: Vec<Found> = Vec::new();
+    /// Reads a table with one row per student.
+    pub(super) fn read_student_rows(&mut self, columns: &Columns, read_student_rows: Lines) -> Vec<StudentScores> {
+        let cells = read_student_rows.iter().flat_map(|row| columns.scores.iter().map(move |(at, _)| row.cell(*at)));
+        self.numbers = NumberFormat::detect(cells, self.delimiter);
+        let mut found: Vec<StudentScores> = Vec::new();
         let mut seen: BTreeMap<String, u64> = BTreeMap::new();
-        for row in rows {
-            let has_scores = columns.scores.iter().any(|(at, _)| !is_nothing(row.cell(*at)));
-            if !has_scores || (found.is_empty() && self.is_of_the_header(columns, &row)) {
+        for row in read_student_rows {
+            let has_scores = columns.scores.iter().any(|(at, _)| !is_blank_score(row.cell(*at)));
+            if !has_scores || (found.is_empty() && self.is_extra_header_row(columns, &row)) {
                 continue;
             }
-            if let Some(problem) = Self::overfull(columns, &row) {
-                self.notes.left_out(row.line, &label(columns, &row), problem);
+            if let Some(problem) = Self::extra_cells_error(columns, &row) {
+                self.notes.add_skipped(row.line, &label(columns, &row), problem);
                 continue;
             }
-            let Some(who) = self.who(columns, &row) else { continue };
-            if let Some(first) = seen.get(&who) {
-                self.notes.left_out(
+            let Some(student_id) = self.resolve_student(columns, &row) else { continue };
+            if let Some(first) = seen.get(&student_id) {
+                self.notes.add_skipped(
                     row.line,
                     &label(columns, &row),
                     format!("is on line {first} already, which counts"),
                 );
                 continue;
             }
-            seen.insert(who.clone(), row.line);
+            seen.insert(student_id.clone(), row.line);
             let mut scores = BTreeMap::new();
             for (at, assignment) in &columns.scores {
                 let of = columns.possible.iter().find(|(_, of)| of == assignment).map(|(at, _)| row.cell(*at));
-                if let Some(score) = self.score(&row, row.cell(*at), *assignment, of, &who, columns) {
+                if let Some(score) = self.score(&row, row.cell(*at), *assignment, of, &student_id, columns) {
                     scores.insert(*assignment, score);
                 }
             }
-            found.push(Found { line: row.line, who, scores });
+            found.push(StudentScores { line: row.line, student_id, scores });
         }
         found
     }
 
-    /// The scores of a table with a row for each student and assignment: nbgrader's.
-    pub(super) fn one_score_a_row(&mut self, columns: &Columns, each: usize, rows: &[Line]) -> Vec<Found> {
+    /// Reads a table with one row per student and assignment, as exported by nbgrader.
+    pub(super) fn read_score_rows(
+        &mut self,
+        columns: &Columns,
+        assignment_column: usize,
+        rows: &[Line],
+    ) -> Vec<StudentScores> {
         let score_at = columns.scores.first().map_or(0, |(at, _)| *at);
         let possible_at = columns.possible.first().map(|(at, _)| *at);
-        self.numbers = Numbers::of(rows.iter().map(|row| row.cell(score_at)), self.delimiter);
-        let mut names: Vec<&str> = rows.iter().map(|row| row.cell(each)).filter(|name| !name.is_empty()).collect();
+        self.numbers = NumberFormat::detect(rows.iter().map(|row| row.cell(score_at)), self.delimiter);
+        let mut names: Vec<&str> =
+            rows.iter().map(|row| row.cell(assignment_column)).filter(|name| !name.is_empty()).collect();
         names.sort_unstable();
         names.dedup();
-        let (mut found, mut others): (BTreeMap<String, Found>, BTreeSet<&str>) = Default::default();
+        let (mut found, mut others): (BTreeMap<String, StudentScores>, BTreeSet<&str>) = Default::default();
         for row in rows {
-            let name = row.cell(each);
-            let assignment = match &self.meant_by(name)[..] {
+            let name = row.cell(assignment_column);
+            let assignment = match &self.matching_assignments(name)[..] {
                 [assignment] => *assignment,
-                // Of a file with one assignment the person has said which it is.
-                _ if self.is_named && names.len() == 1 => 0,
+                // The file has only one assignment, and the user has said which one it is.
+                _ if self.single_assignment && names.len() == 1 => 0,
                 _ => {
-                    if !self.is_named && others.insert(name) {
+                    if !self.single_assignment && others.insert(name) {
                         let message =
                             format!("is not a published assignment of {}; import it with its name", self.course.slug);
-                        self.notes.left_out(row.line, name, message);
+                        self.notes.add_skipped(row.line, name, message);
                     }
                     continue;
                 }
@@ -85,35 +91,39 @@ impl Reader<'_> {
             let was_submitted = columns.timestamp.is_none_or(|at| !row.cell(at).is_empty());
             let is_zero = self.numbers.read(row.cell(score_at), None).is_ok_and(|score| score.value == 0);
             if !was_submitted && is_zero {
-                self.notes.once(
+                self.notes.add_once(
                     row.line,
                     "a 0 without a timestamp is nbgrader's sign for missing work, so it is not imported",
                 );
                 continue;
             }
-            if is_nothing(row.cell(score_at)) {
+            if is_blank_score(row.cell(score_at)) {
                 continue;
             }
-            let Some(who) = self.who(columns, row) else { continue };
-            let of = possible_at.map(|at| row.cell(at));
-            if let Some(score) = self.score(row, row.cell(score_at), assignment, of, &who, columns) {
-                let entry = found.entry(who.clone()).or_insert(Found { line: row.line, who, scores: BTreeMap::new() });
+            let Some(student_id) = self.resolve_student(columns, row) else { continue };
+            let possible = possible_at.map(|at| row.cell(at));
+            if let Some(score) = self.score(row, row.cell(score_at), assignment, possible, &student_id, columns) {
+                let entry = found.entry(student_id.clone()).or_insert(StudentScores {
+                    line: row.line,
+                    student_id,
+                    scores: BTreeMap::new(),
+                });
                 entry.scores.insert(assignment, score);
             }
         }
-        let mut found: Vec<Found> = found.into_values().collect();
+        let mut found: Vec<StudentScores> = found.into_values().collect();
         found.sort_by_key(|found| found.line);
         found
     }
 
-    /// Returns whether a row above the first student belongs to the header: Canvas's points possible, units, how grades
-    /// are posted. The points are compared with those of today.
-    fn is_of_the_header(&mut self, columns: &Columns, row: &Line) -> bool {
+    /// Returns true if a row above the first student is an extra header row, such as Canvas's points possible, units or
+    /// posting policy. Adds a note if the row's points differ from the assignment's current points.
+    fn is_extra_header_row(&mut self, columns: &Columns, row: &Line) -> bool {
         let mut ids = columns.ids.iter().filter(|at| Some(**at) != columns.full_name).map(|at| row.cell(*at));
         let name = columns.full_name.map_or("", |at| row.cell(at));
-        let is_of_points = fold(name) == "points possible";
-        let is_nobodys = ids.all(str::is_empty) && (name.is_empty() || is_of_points);
-        if !is_nobodys {
+        let is_points_row = fold(name) == "points possible";
+        let has_no_student = ids.all(str::is_empty) && (name.is_empty() || is_points_row);
+        if !has_no_student {
             return false;
         }
         for (at, assignment) in &columns.scores {
@@ -125,65 +135,72 @@ impl Reader<'_> {
         true
     }
 
-    fn compare_possible(&mut self, line: u64, assignment: &Assignment, there: Number) {
-        if there.value != assignment.possible {
-            let here = Number { value: assignment.possible, rounded: false };
+    fn compare_possible(&mut self, line: u64, assignment: &Assignment, in_file: Number) {
+        if in_file.value != assignment.possible {
+            let in_course = Number { value: assignment.possible, rounded: false };
             let slug = &assignment.slug;
-            let message = format!("{slug} has {there} points in the file and {here} here; the scores were not scaled");
-            self.notes.once(line, &message);
+            let message =
+                format!("{slug} has {in_file} points in the file and {in_course} here; the scores were not scaled");
+            self.notes.add_once(line, &message);
         }
     }
 
-    fn overfull(columns: &Columns, row: &Line) -> Option<String> {
+    fn extra_cells_error(columns: &Columns, row: &Line) -> Option<String> {
         let cells = row.cells.iter().rposition(|cell| !cell.is_empty()).map_or(0, |at| at + 1);
         let width = columns.width;
         (cells > width)
             .then(|| format!("has {cells} cells, but the header has {width}; quote cells that contain a separator"))
     }
 
-    /// Whom a row is about; said where that is nobody who gets grades.
-    fn who(&mut self, columns: &Columns, row: &Line) -> Option<String> {
+    /// Returns the account id or anonymous number of a row's student. Adds a note and returns `None` if the row matches
+    /// no student who can receive grades.
+    fn resolve_student(&mut self, columns: &Columns, row: &Line) -> Option<String> {
         if let [(_, only)] = &columns.scores[..]
-            && columns.each.is_none()
+            && columns.assignment_name.is_none()
             && self.assignments[*only].anonymous
         {
-            let number = columns.ids.iter().map(|at| unguarded(row.cell(*at))).find(|cell| cell.starts_with(NUMBER));
+            let number = columns
+                .ids
+                .iter()
+                .map(|at| unescape_formula(row.cell(*at)))
+                .find(|cell| cell.starts_with(ANONYMOUS_PREFIX));
             if number.is_none() {
                 let message = "is not a number such as anon~4821; names are hidden until the grades are posted";
-                self.notes.left_out(row.line, &label(columns, row), message);
+                self.notes.add_skipped(row.line, &label(columns, row), message);
             }
             return number.map(str::to_owned);
         }
         let subject = label(columns, row);
         match self.people.find(columns, row) {
-            Ok(student) => match &student.standing {
+            Ok(student) => match &student.eligibility {
                 Eligibility::Graded => return Some(student.user_id.clone()),
-                Eligibility::Not(why) => {
-                    self.notes.left_out(row.line, &subject, format!("{why} in {}", self.course.slug));
+                Eligibility::Ineligible(why) => {
+                    self.notes.add_skipped(row.line, &subject, format!("{why} in {}", self.course.slug));
                 }
             },
-            Err(why) => self.notes.left_out(row.line, &subject, why),
+            Err(why) => self.notes.add_skipped(row.line, &subject, why),
         }
         None
     }
 
-    /// The score in a cell; none for excused work, and where it cannot be used.
+    /// Parses the score in a cell. Returns `None` if the cell is blank, excused or invalid. Records excused work, and
+    /// adds a note for an invalid score.
     fn score(
         &mut self,
         row: &Line,
         cell: &str,
         assignment: usize,
         possible: Option<&str>,
-        who: &str,
+        student_id: &str,
         columns: &Columns,
     ) -> Option<Number> {
-        if is_nothing(cell) {
+        if is_blank_score(cell) {
             return None;
         }
-        let it = self.assignments[assignment];
-        let subject = format!("{} {}", label(columns, row), it.slug);
-        if it.anonymous && (columns.scores.len() > 1 || columns.each.is_some()) {
-            self.notes.left_out(
+        let target = self.assignments[assignment];
+        let subject = format!("{} {}", label(columns, row), target.slug);
+        if target.anonymous && (columns.scores.len() > 1 || columns.assignment_name.is_some()) {
+            self.notes.add_skipped(
                 row.line,
                 &subject,
                 "is graded anonymously; import it in a file of its own, with numbers instead of names",
@@ -191,26 +208,31 @@ impl Reader<'_> {
             return None;
         }
         if matches!(&*fold(cell), "ex" | "excused") {
-            if it.anonymous {
-                self.notes.left_out(
+            if target.anonymous {
+                self.notes.add_skipped(
                     row.line,
                     &subject,
                     "is excused in the file, but names are hidden; excuse the student with `extend set --excused \
                      true`",
                 );
             } else {
-                let username = self.people.by_user_id(who);
+                let username = self.people.by_user_id(student_id);
                 let username = username.map(|student| student.username.clone()).unwrap_or_default();
-                self.excuses.push(Excuse { line: row.line, user_id: who.into(), username, slug: it.slug.clone() });
+                self.excuses.push(Excuse {
+                    line: row.line,
+                    user_id: student_id.into(),
+                    username,
+                    slug: target.slug.clone(),
+                });
             }
             return None;
         }
-        // The cluster takes twice the points for a slip of the fingers.
-        let most = it.possible.saturating_mul(2);
-        match self.numbers.read(cell, Some(most).filter(|most| *most > 0)) {
-            Ok(score) if most > 0 && score.value > most => {
-                let possible = Number { value: it.possible, rounded: false };
-                self.notes.left_out(
+        // The server treats a score above twice the points possible as a typo.
+        let max_score = target.possible.saturating_mul(2);
+        match self.numbers.read(cell, Some(max_score).filter(|max_score| *max_score > 0)) {
+            Ok(score) if max_score > 0 && score.value > max_score => {
+                let possible = Number { value: target.possible, rounded: false };
+                self.notes.add_skipped(
                     row.line,
                     &subject,
                     format!("{score} is more than twice the {possible} points of the assignment"),
@@ -221,7 +243,7 @@ impl Reader<'_> {
                 if let Some(Ok(possible)) =
                     possible.filter(|cell| !cell.is_empty()).map(|cell| self.numbers.read(cell, None))
                 {
-                    self.compare_possible(row.line, it, possible);
+                    self.compare_possible(row.line, target, possible);
                 }
                 if score.rounded {
                     self.rounded = Some(self.rounded.map_or((row.line, 1), |(line, count)| (line, count + 1)));
@@ -229,14 +251,15 @@ impl Reader<'_> {
                 Some(score)
             }
             Err(why) => {
-                self.notes.left_out(row.line, &subject, format!("`{cell}` {why}"));
+                self.notes.add_skipped(row.line, &subject, format!("`{cell}` {why}"));
                 None
             }
         }
     }
 }
 
-/// A cell that says nothing of a score: empty, Moodle's dash, and Canvas's word for work that is not the student's.
-fn is_nothing(cell: &str) -> bool {
+/// Returns true if a cell has no score: it is empty, a dash (Moodle), or `N/A` (Canvas, for work not assigned to the
+/// student).
+fn is_blank_score(cell: &str) -> bool {
     matches!(&*cell.to_lowercase(), "" | "-" | "–" | "—" | "n/a")
 }

@@ -6,13 +6,13 @@ use super::*;
 const POINT: i64 = 10_000;
 
 fn course() -> Course {
-    let student = |username: &str, name: &str, sis_id: &str, standing| Student {
+    let student = |username: &str, name: &str, sis_id: &str, eligibility| Student {
         user_id: format!("id-{username}"),
         username: username.into(),
         name: name.into(),
         sis_id: sis_id.into(),
         email: format!("{username}@example.org"),
-        standing,
+        eligibility,
     };
     let assignment = |slug: &str, title: &str, points: i64| Assignment {
         slug: slug.into(),
@@ -31,7 +31,7 @@ fn course() -> Course {
         students: vec![
             student("ada", "Ada Lovelace", "s1", Eligibility::Graded),
             student("zoe", "Zoë Adelwart", "s2", Eligibility::Graded),
-            student("bob", "Bob Byte", "s3", Eligibility::Not("is inactive".into())),
+            student("bob", "Bob Byte", "s3", Eligibility::Ineligible("is inactive".into())),
             student("ada2", "Ada Second", "s4", Eligibility::Graded),
             student("ada3", "Second Ada", "s5", Eligibility::Graded),
             student("dan", "Dan Fourth", "1004", Eligibility::Graded),
@@ -39,30 +39,30 @@ fn course() -> Course {
     }
 }
 
-fn try_read(text: &str, named: Option<usize>) -> Result<Grades, Refused> {
+fn try_read(text: &str, only: Option<usize>) -> Result<Grades, FileError> {
     let course = course();
     let file = File { name: "grades.csv".into(), bytes: text.into() };
-    read_grades(&file, &course, named.map(|at| &course.assignments[at]))
+    read_grades(&file, &course, only.map(|at| &course.assignments[at]))
 }
 
-/// The rows as a cluster reads them, with their lines.
-fn read(text: &str, named: Option<usize>) -> (Vec<(usize, String)>, Grades) {
-    let grades = try_read(text, named).unwrap();
+/// Reads a grades file. Returns the generated CSV rows with their line numbers, and the full result.
+fn read(text: &str, only: Option<usize>) -> (Vec<(usize, String)>, Grades) {
+    let grades = try_read(text, only).unwrap();
     let csv = String::from_utf8(grades.csv.clone()).unwrap();
     let rows = csv.lines().enumerate().filter(|(_, line)| !line.is_empty());
     (rows.map(|(at, line)| (at + 1, line.to_owned())).collect(), grades)
 }
 
-fn rows(text: &str, named: Option<usize>) -> Vec<String> {
-    read(text, named).0.into_iter().map(|(_, line)| line).collect()
+fn rows(text: &str, only: Option<usize>) -> Vec<String> {
+    read(text, only).0.into_iter().map(|(_, line)| line).collect()
 }
 
-fn left_out(grades: &Grades) -> Vec<(u64, &str)> {
+fn skipped(grades: &Grades) -> Vec<(u64, &str)> {
     grades.notes.iter().filter(|note| note.left_out).map(|note| (note.line, &*note.subject)).collect()
 }
 
 #[test]
-fn canvas_gradebook_is_read_with_every_row_and_word_that_it_has() {
+fn reads_canvas_gradebook() {
     let text = "Student,ID,SIS User ID,SIS Login ID,Section,Notes,Minutes (731),Loops: a proof (732),Homework Current Score,Override Score (Autumn)\n\
                 ,,,,,,Manual Posting (scores hidden from instructors),Manual Posting,,\n\
                 \"    Points Possible\",,,,,(read only),10.00,20.00,(read only),\n\
@@ -74,12 +74,12 @@ fn canvas_gradebook_is_read_with_every_row_and_word_that_it_has() {
     let (rows, grades) = read(text, None);
     assert_eq!(rows, [(1, "student,hw1,hw2".into()), (4, "id-ada,8.5,".into()), (5, "id-zoe,,1".into())]);
     assert_eq!(grades.excuses.iter().map(|it| (&*it.username, &*it.slug)).collect::<Vec<_>>(), [("zoe", "hw1")]);
-    assert_eq!(left_out(&grades), [(6, "Oddny Farstrup (oddny)"), (7, "Bob Byte (bob)")]);
+    assert_eq!(skipped(&grades), [(6, "Oddny Farstrup (oddny)"), (7, "Bob Byte (bob)")]);
     assert!(grades.notes[1].message.contains("is inactive in cs101"));
 }
 
 #[test]
-fn gradebooks_of_other_systems_are_read() {
+fn reads_moodle_gradescope_and_nbgrader_exports() {
     let moodle = "First name,Last name,ID number,Email address,Assignment: Minutes (Real),Assignment: Minutes (Percentage),Course total (Real),Last downloaded from this course\n\
                   Ada,Lovelace,s1,ada@example.org,8.5,85.00 %,8.5,1766\nZoë,Adelwart,,zoe@example.org,-,-,-,1766\n";
     assert_eq!(rows(moodle, None), ["student,hw1", "id-ada,8.5"]);
@@ -94,59 +94,60 @@ fn gradebooks_of_other_systems_are_read() {
                     hw1,,2026-10-12 21:58:23,ada,,,,8.0,2.0,6.0,10.0\nhw1,,,zoe,,,,0.0,0.0,0.0,10.0\nhw2,,2026-10-13 01:00:00,ada,,,,3.0,0.0,3.0,20.0\nps9,,x,ada,,,,3.0,0,3,20\n";
     let (found, grades) = read(nbgrader, None);
     assert_eq!(found, [(1, "student,hw1,hw2".into()), (2, "id-ada,8,3".into())]);
-    assert_eq!(left_out(&grades), [(5, "ps9")]);
+    assert_eq!(skipped(&grades), [(5, "ps9")]);
 }
 
+/// Students are matched by id or name. An id column with an unknown header is recognized by its contents.
 #[test]
-fn what_teachers_keep_is_read_by_ids_names_and_what_is_in_the_columns() {
+fn reads_handmade_spreadsheets() {
     assert_eq!(rows("Marks of group 2\n\nName;Minutes\nZoë Adelwart;8,5\n", None), ["student,hw1", "id-zoe,8.5"]);
     assert_eq!(rows("Kennung;Punkte;hw1\nADA;1;7\ns2;1;9\n", None), ["student,hw1", "id-ada,7", "id-zoe,9"]);
     assert_eq!(rows("SID,Minutes（731）\n1004.0,7\n", None), ["student,hw1", "id-dan,7"]);
     assert_eq!(rows("student,Essay final score,hw1\nada,18,9\n", None), ["student,hw1,essay", "id-ada,9,18"]);
     let (_, grades) = read("name,hw1\nAda Second,3\nAda Lovelace,4\nTotal,7\n", None);
-    assert_eq!(left_out(&grades), [(2, "Ada Second"), (4, "Total")]);
+    assert_eq!(skipped(&grades), [(2, "Ada Second"), (4, "Total")]);
     assert!(grades.notes[0].message.contains("several people"));
     let (_, grades) = read("student,email,hw1\nada,zoe@example.org,3\nada,,4\nada,,5\n", None);
     assert!(grades.notes[0].message.contains("two different people") && grades.notes[1].message.contains("line 3"));
 }
 
 #[test]
-fn numbers_are_those_of_the_file_and_what_is_none_is_named() {
+fn parses_decimal_commas_and_reports_invalid_scores() {
     let text = "student;hw1;essay;Attendance\nada;8,333333333;1.234,5;3\nzoe;nine;1.234;4\nada2;25;7;\n";
     let (rows, grades) = read(text, None);
     assert_eq!(
         rows.into_iter().map(|(_, row)| row).collect::<Vec<_>>(),
         ["student,hw1,essay", "id-ada,8.3333,1234.5", "id-zoe,,1234", "id-ada2,,7"]
     );
-    assert_eq!(left_out(&grades), [(1, "Attendance"), (3, "zoe hw1"), (4, "ada2 hw1")]);
+    assert_eq!(skipped(&grades), [(1, "Attendance"), (3, "zoe hw1"), (4, "ada2 hw1")]);
     assert!(grades.notes.iter().any(|note| note.message == "1 score was rounded to four decimals"));
     let (_, grades) = read("student;essay\nada;1.234\n", None);
     assert!(grades.notes[0].message.contains("can be 1.2340 or 1234"), "{:?}", grades.notes);
 }
 
 #[test]
-fn students_without_names_go_by_their_numbers() {
+fn anonymous_assignment_requires_anonymous_numbers() {
     assert_eq!(rows("student,score\nanon~4821,30\n", Some(3)), ["student,exam", "anon~4821,30"]);
-    assert_eq!(left_out(&read("student,score\nada,30\n", Some(3)).1), [(2, "ada")]);
-    assert_eq!(left_out(&read("student,hw1,exam\nada,3,30\n", None).1), [(2, "ada exam")]);
+    assert_eq!(skipped(&read("student,score\nada,30\n", Some(3)).1), [(2, "ada")]);
+    assert_eq!(skipped(&read("student,hw1,exam\nada,3,30\n", None).1), [(2, "ada exam")]);
 }
 
 #[test]
-fn a_file_without_students_or_scores_is_refused_with_what_it_needs() {
-    for (text, named, words) in [
+fn rejects_file_without_students_or_scores() {
+    for (text, only, expected) in [
         ("colour,size\nred,big\n", None, "needs a column `student`"),
         ("student,colour\nada,red\n", None, "no column with scores"),
         ("student,colour\nada,red\n", Some(0), "no column with scores"),
         ("", None, "is empty"),
     ] {
-        let refused = try_read(text, named).unwrap_err().to_string();
-        assert!(refused.starts_with("grades.csv ") && refused.contains(words), "{refused}");
+        let refused = try_read(text, only).unwrap_err().to_string();
+        assert!(refused.starts_with("grades.csv ") && refused.contains(expected), "{refused}");
     }
 }
 
 proptest! {
     #[test]
-    fn scores_are_the_same_however_the_gradebook_was_saved(
+    fn csv_dialect_does_not_affect_scores(
         scores in proptest::collection::vec(0_i64..100_000, 3),
         comma in any::<bool>(),
         title in any::<bool>(),
@@ -165,9 +166,9 @@ proptest! {
     }
 
     #[test]
-    fn no_bytes_make_it_panic(text in "(student|hw1|ada|score|assignment|max score|Minutes \\(7\\)|[,;\n\"]|8.5|EX|\\PC){0,60}") {
-        for named in [None, Some(0), Some(3)] {
-            let _ = try_read(&text, named);
+    fn arbitrary_input_does_not_panic(text in "(student|hw1|ada|score|assignment|max score|Minutes \\(7\\)|[,;\n\"]|8.5|EX|\\PC){0,60}") {
+        for only in [None, Some(0), Some(3)] {
+            let _ = try_read(&text, only);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! A question before something that cannot be taken back: the safe answer is selected.
+//! The confirmation dialog shown before an irreversible action. The safe answer is selected by default.
 
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
@@ -8,67 +8,67 @@ use crate::render_context::Canvas;
 use crate::screen::{Confirm, ScreenId};
 use crate::text;
 
-/// Width of the box, where the terminal has it.
+/// The dialog's width, if the terminal is wide enough.
 const WIDTH: u16 = 60;
 
-/// The consequence of a yes.
+/// The action to take if the user confirms.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Then {
+pub(super) enum OnConfirm {
     Confirmed(ScreenId, RequestId),
     Pop(ScreenId),
     Quit,
 }
 
-/// The question, and which answer is selected.
-pub(super) struct Question {
+/// A confirmation dialog and its selected answer.
+pub(super) struct ConfirmDialog {
     confirm: Confirm,
-    pub(super) then: Then,
-    /// The safe answer.
-    no: &'static str,
+    pub(super) on_confirm: OnConfirm,
+    /// The label of the safe answer.
+    cancel_label: &'static str,
     yes_selected: bool,
 }
 
-impl Question {
-    pub(super) fn new(confirm: Confirm, then: Then) -> Self {
-        Self { confirm, then, no: "cancel", yes_selected: false }
+impl ConfirmDialog {
+    pub(super) fn new(confirm: Confirm, on_confirm: OnConfirm) -> Self {
+        Self { confirm, on_confirm, cancel_label: "cancel", yes_selected: false }
     }
 
-    /// Before something typed goes, and with it the screen or the program.
-    pub(super) fn discard(what: &str, then: Then) -> Self {
+    /// Asks before closing a screen or quitting would discard typed text.
+    pub(super) fn discard(what: &str, on_confirm: OnConfirm) -> Self {
         let confirm = Confirm {
             question: format!("Discard {what}?"),
             consequence: "There is no other copy.".into(),
             yes: "discard".into(),
         };
-        Self { no: "keep", ..Self::new(confirm, then) }
+        Self { cancel_label: "keep", ..Self::new(confirm, on_confirm) }
     }
 
-    /// Before the program is left while this machine alone has what was typed.
-    pub(super) fn leave_kept(what: &str) -> Self {
+    /// Asks before quitting while typed text is only stored on this machine.
+    pub(super) fn quit_with_local_draft(what: &str) -> Self {
         let confirm = Confirm {
             question: format!("Leave with {what}?"),
             consequence: "It stays on this machine until it is saved.".into(),
             yes: "leave".into(),
         };
-        Self { no: "stay", ..Self::new(confirm, Then::Quit) }
+        Self { cancel_label: "stay", ..Self::new(confirm, OnConfirm::Quit) }
     }
 
-    /// Before a screen is left whose text is on its way.
-    pub(super) fn leave(what: &str, screen: ScreenId) -> Self {
+    /// Asks before closing a screen whose text is still being sent.
+    pub(super) fn close_while_sending(what: &str, screen: ScreenId) -> Self {
         let confirm = Confirm {
             question: format!("Leave {what} while it is being sent?"),
             consequence: "It is still being sent. If the server refuses it, your text is lost.".into(),
             yes: "leave".into(),
         };
-        Self { no: "stay", ..Self::new(confirm, Then::Pop(screen)) }
+        Self { cancel_label: "stay", ..Self::new(confirm, OnConfirm::Pop(screen)) }
     }
 
-    /// Returns what the keys do, for the bar.
+    /// Returns the dialog's keys and their labels for the key bar.
     pub(super) fn keys(&self) -> [(&'static str, &str); 2] {
-        [("y", &self.confirm.yes), ("n", self.no)]
+        [("y", &self.confirm.yes), ("n", self.cancel_label)]
     }
 
-    /// The answer, when the key gives one.
+    /// Handles a key press. Returns the user's answer if the key gives one.
     pub(super) fn key(&mut self, chord: &str) -> Option<bool> {
         match chord {
             "y" => Some(true),
@@ -84,14 +84,14 @@ impl Question {
 
     pub(super) fn view(&self, area: Rect, canvas: &mut Canvas<'_>) {
         let width = WIDTH.min(area.width);
-        let room = usize::from(width.saturating_sub(4));
-        let theme = canvas.look.theme;
+        let text_width = usize::from(width.saturating_sub(4));
+        let theme = canvas.ctx.theme;
         let mut lines: Vec<Line<'_>> = Vec::new();
-        let question = text::wrap(&text::clean_body(&self.confirm.question), room);
+        let question = text::wrap(&text::clean_body(&self.confirm.question), text_width);
         lines.extend(question.into_iter().map(|line| Line::styled(line, theme.title)));
         let consequence = text::clean_body(&self.confirm.consequence);
         if !consequence.is_empty() {
-            lines.extend(text::wrap(&consequence, room).into_iter().map(Line::from));
+            lines.extend(text::wrap(&consequence, text_width).into_iter().map(Line::from));
         }
         lines.push(Line::default());
         let button =
@@ -99,7 +99,7 @@ impl Question {
         lines.push(Line::from(vec![
             button(format!(" {} (y) ", text::clean(&self.confirm.yes)), self.yes_selected),
             Span::raw("  "),
-            button(format!(" {} (n) ", self.no), !self.yes_selected),
+            button(format!(" {} (n) ", self.cancel_label), !self.yes_selected),
         ]));
         let height = u16::try_from(lines.len()).unwrap_or(u16::MAX).saturating_add(2).min(area.height);
         let window = super::frame::centred(area, width, height);

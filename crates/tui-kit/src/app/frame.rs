@@ -1,4 +1,4 @@
-//! One frame: title line, the screen, what is to be said, the bar.
+//! Draws a frame: the title line, the top screen, the message line and the key bar.
 
 use ratatui::buffer::Buffer;
 use ratatui::layout::{Position, Rect};
@@ -11,21 +11,21 @@ use crate::render_context::{Canvas, RenderContext};
 use crate::screen::Tone;
 use crate::text;
 
-/// Below this a screen cannot be drawn so that it can be read.
-pub const SMALLEST: (u16, u16) = (40, 10);
+/// The smallest terminal size (columns, rows) at which screens are still readable.
+pub const MIN_TERMINAL_SIZE: (u16, u16) = (40, 10);
 
 impl<P: Program> App<P> {
-    /// Draws everything into `buf`; returns where the cursor is to stand.
+    /// Draws a frame into `buf`. Returns the cursor position, or `None` to hide the cursor.
     pub fn view(&self, buf: &mut Buffer) -> Option<Position> {
         let area = buf.area;
-        let look = RenderContext { now_ms: self.now_ms(), ..self.look.clone() };
-        let mut canvas = Canvas::new(buf, &look);
-        self.hits.borrow_mut().clear();
-        if area.width < SMALLEST.0 || area.height < SMALLEST.1 {
-            too_small(area, &mut canvas);
+        let ctx = RenderContext { now_ms: self.now_ms(), ..self.ctx.clone() };
+        let mut canvas = Canvas::new(buf, &ctx);
+        self.click_targets.borrow_mut().clear();
+        if area.width < MIN_TERMINAL_SIZE.0 || area.height < MIN_TERMINAL_SIZE.1 {
+            view_too_small(area, &mut canvas);
             return None;
         }
-        let [title, body, message, bar] = rows(area);
+        let [title, body, message, bar] = split_frame(area);
         self.view_title(title, &mut canvas);
         if let Some(layer) = self.layers.last() {
             layer.screen.view(&self.model, body, &mut canvas);
@@ -45,60 +45,61 @@ impl<P: Program> App<P> {
             Some(Overlay::Help(help)) => self.view_help(help, body, canvas),
             Some(Overlay::Palette(palette)) => self.view_palette(palette, area, canvas),
             Some(Overlay::Confirm(question)) => question.view(body, canvas),
-            Some(Overlay::Finishing { .. }) => self.view_finishing(body, canvas),
+            Some(Overlay::Quitting { .. }) => self.view_quitting(body, canvas),
         }
     }
 
-    fn view_finishing(&self, body: Rect, canvas: &mut Canvas<'_>) {
+    fn view_quitting(&self, body: Rect, canvas: &mut Canvas<'_>) {
         let window = centred(body, 60.min(body.width), 4.min(body.height));
         canvas.clear(window);
         let inner = canvas.pane(window, "", true);
-        let left = match self.changes.len() {
+        let pending = match self.pending_writes.len() {
             1 => "1 change is".to_owned(),
             count => format!("{count} changes are"),
         };
-        let cost = if lectern_cli::guest::is_on() { "unsaved work is lost" } else { "you won't see whether it worked" };
+        let consequence =
+            if lectern_cli::guest::is_on() { "unsaved work is lost" } else { "you won't see whether it worked" };
         canvas.lines(
             inner,
             [
-                Line::raw(format!("Leaving once {left} saved.")),
-                Line::styled(format!("esc stays. q leaves now: {cost}."), canvas.look.theme.dim),
+                Line::raw(format!("Leaving once {pending} saved.")),
+                Line::styled(format!("esc stays. q leaves now: {consequence}."), canvas.ctx.theme.dim),
             ],
         );
     }
 
     fn view_title(&self, area: Rect, canvas: &mut Canvas<'_>) {
-        let look = canvas.look;
-        let who = text::clean(&P::headline(&self.model));
-        let who_width = u16::try_from(text::width(&who)).unwrap_or(u16::MAX).min(area.width / 2);
-        let right = Rect { x: area.right().saturating_sub(who_width), width: who_width, ..area };
-        let left = Rect { width: area.width.saturating_sub(who_width + 1), ..area };
+        let ctx = canvas.ctx;
+        let headline = text::clean(&P::headline(&self.model));
+        let headline_width = u16::try_from(text::width(&headline)).unwrap_or(u16::MAX).min(area.width / 2);
+        let right = Rect { x: area.right().saturating_sub(headline_width), width: headline_width, ..area };
+        let left = Rect { width: area.width.saturating_sub(headline_width + 1), ..area };
         let title = |layer: &Layer<P>| text::clean(&layer.screen.title(&self.model));
         let titles: Vec<String> = self.layers.iter().map(title).collect();
-        // If there is no room for all crumbs, the last ones are shown.
-        let from = |first: usize| crumbs(&titles[first..], look);
+        // If the breadcrumbs don't all fit, show the last ones.
+        let from = |first: usize| breadcrumbs(&titles[first..], ctx);
         let fits = |first: &usize| from(*first).width() <= usize::from(left.width);
         let first = (0..titles.len()).find(fits).unwrap_or(titles.len().saturating_sub(1));
         canvas.line(left, from(first));
-        canvas.line(right, Line::styled(who, look.theme.dim));
+        canvas.line(right, Line::styled(headline, ctx.theme.dim));
     }
 
     fn view_message(&self, area: Rect, canvas: &mut Canvas<'_>) {
-        let theme = canvas.look.theme;
-        // The mark stands before it.
-        let trouble = self.link.words(self.local_ms, usize::from(area.width).saturating_sub(2));
-        if let Some(words) = &trouble {
+        let theme = canvas.ctx.theme;
+        // Leave two columns for the failure glyph in front of the warning.
+        let link_warning = self.link.warning(self.local_ms, usize::from(area.width).saturating_sub(2));
+        if let Some(warning) = &link_warning {
             canvas
-                .line(area, Line::styled(format!("{} {}", canvas.look.glyphs.failed, text::clean(words)), theme.warn));
+                .line(area, Line::styled(format!("{} {}", canvas.ctx.glyphs.failed, text::clean(warning)), theme.warn));
         }
         let Some(toast) = &self.toast else { return };
-        // The line in which somebody types is never covered. Trouble keeps its own where there is room between them for what
-        // else is to be said, and a long sentence is told to its end.
-        let free = canvas.cursor.map_or(0, |at| at.y + 1).min(area.y);
-        let bottom = if trouble.is_some() && free < area.y { area.y } else { area.bottom() };
-        let room = (bottom - free).min(TOAST_ROWS);
-        let lines = toast_lines(toast, area.width, room.into(), canvas);
-        let rows = u16::try_from(lines.len()).unwrap_or(room);
+        // The toast may wrap over several rows, but never covers the line with the cursor. It goes above the connection
+        // warning if there is a free row, and replaces the warning otherwise.
+        let first_free_row = canvas.cursor.map_or(0, |at| at.y + 1).min(area.y);
+        let bottom = if link_warning.is_some() && first_free_row < area.y { area.y } else { area.bottom() };
+        let max_rows = (bottom - first_free_row).min(MAX_TOAST_ROWS);
+        let lines = toast_lines(toast, area.width, max_rows.into(), canvas);
+        let rows = u16::try_from(lines.len()).unwrap_or(max_rows);
         let area = Rect { y: bottom.saturating_sub(rows), height: rows, ..area };
         canvas.clear(area);
         canvas.lines(area, lines);
@@ -111,46 +112,51 @@ impl<P: Program> App<P> {
         let Some(layer) = self.layers.last() else { return };
         let (scope, typing) = (layer.screen.scope(), layer.screen.text_focus());
         let entry = |action: &'static Action| {
-            let key = if typing { self.keymap.shown_in_text(scope, action) } else { self.keymap.shown(scope, action) };
-            let works = layer.screen.disabled(action, &self.model).is_none();
-            let label = if works { action.label.to_owned() } else { format!("({})", action.label) };
-            let label = if self.look.plain { text::typewritten(label.into()).to_string() } else { label };
-            let is_offered = crate::guest::refusal::<P>(action).is_none();
-            (action.bar && is_offered && !key.is_empty()).then_some(Entry { action, key, label, works })
+            let key = if typing {
+                self.keymap.display_key_in_text(scope, action)
+            } else {
+                self.keymap.display_key(scope, action)
+            };
+            let enabled = layer.screen.disabled(action, &self.model).is_none();
+            let label = if enabled { action.label.to_owned() } else { format!("({})", action.label) };
+            let label = if self.ctx.plain { text::with_ascii_symbols(label.into()).to_string() } else { label };
+            let is_offered = crate::guest::disabled_reason::<P>(action).is_none();
+            (action.bar && is_offered && !key.is_empty()).then_some(Entry { action, key, label, enabled })
         };
         let mut x = area.x;
-        for entry in fitting(scope.actions().filter_map(entry).collect(), area.width) {
+        for entry in entries_that_fit(scope.actions().filter_map(entry).collect(), area.width) {
             let cell = Rect { x, width: entry.width(), ..area };
             x = cell.right().saturating_add(GAP);
-            self.hits.borrow_mut().push((cell, entry.action));
-            let theme = canvas.look.theme;
-            let words = vec![Span::styled(entry.key, theme.key), Span::styled(format!(" {}", entry.label), theme.bar)];
-            canvas.line(cell, Line::from(words));
+            self.click_targets.borrow_mut().push((cell, entry.action));
+            let theme = canvas.ctx.theme;
+            let spans = vec![Span::styled(entry.key, theme.key), Span::styled(format!(" {}", entry.label), theme.bar)];
+            canvas.line(cell, Line::from(spans));
         }
     }
 }
 
-/// Returns where one is, level by level: a level leaves out the place that the one before it names.
-fn crumbs(titles: &[String], look: &RenderContext) -> Line<'static> {
+/// Builds the breadcrumb line. Each title drops the prefix that repeats the previous title, so `cs101/hw2` after
+/// `cs101` becomes `hw2`.
+fn breadcrumbs(titles: &[String], ctx: &RenderContext) -> Line<'static> {
     let mut spans = Vec::new();
-    let mut before = String::new();
+    let mut prefix = String::new();
     for (depth, title) in titles.iter().enumerate() {
-        let style = if depth + 1 == titles.len() { look.theme.accent } else { look.theme.dim };
+        let style = if depth + 1 == titles.len() { ctx.theme.accent } else { ctx.theme.dim };
         if depth > 0 {
-            spans.push(Span::styled(" / ", look.theme.dim));
+            spans.push(Span::styled(" / ", ctx.theme.dim));
         }
-        spans.push(Span::styled(title.replacen(&before, "", 1), style));
-        before = format!("{title}/");
+        spans.push(Span::styled(title.replacen(&prefix, "", 1), style));
+        prefix = format!("{title}/");
     }
     Line::from(spans)
 }
 
-/// An action's entry in the bar.
+/// An action's entry in the key bar.
 struct Entry {
     action: &'static Action,
     key: String,
     label: String,
-    works: bool,
+    enabled: bool,
 }
 
 impl Entry {
@@ -159,84 +165,86 @@ impl Entry {
     }
 }
 
-/// Between two of them.
+/// The number of columns between two entries in the key bar.
 const GAP: u16 = 2;
 
-/// Those there is room for, in their order. Where one comes from and where help is must be seen on every screen, and beside
-/// them the first thing that can be done here and what Enter does; what cannot be done now only fills what is left.
-fn fitting(entries: Vec<Entry>, room: u16) -> Vec<Entry> {
-    let first = entries.iter().position(|entry| entry.works && !GLOBAL.actions.contains(entry.action));
+/// Returns the entries that fit into `width` columns, in their original order.
+///
+/// Back and help have the highest priority, because they must be visible on every screen. Next come the screen's first
+/// enabled action and the Enter action. Disabled actions only fill the remaining space.
+fn entries_that_fit(entries: Vec<Entry>, width: u16) -> Vec<Entry> {
+    let first = entries.iter().position(|entry| entry.enabled && !GLOBAL.actions.contains(entry.action));
     let rank = |at: usize| match *entries[at].action {
         BACK | HELP => 0,
-        _ if Some(at) == first || (entries[at].works && entries[at].key == "enter") => 1,
+        _ if Some(at) == first || (entries[at].enabled && entries[at].key == "enter") => 1,
         PALETTE => 2,
-        _ if entries[at].works => 3,
+        _ if entries[at].enabled => 3,
         _ => 4,
     };
     let mut kept: Vec<usize> = (0..entries.len()).collect();
     kept.sort_by_key(|at| rank(*at));
-    let mut left = room.saturating_add(GAP);
+    let mut remaining = width.saturating_add(GAP);
     kept.retain(|at| {
-        let rest = left.checked_sub(entries[*at].width().saturating_add(GAP));
-        left = rest.unwrap_or(left);
+        let rest = remaining.checked_sub(entries[*at].width().saturating_add(GAP));
+        remaining = rest.unwrap_or(remaining);
         rest.is_some()
     });
     entries.into_iter().enumerate().filter(|(at, _)| kept.contains(at)).map(|(_, entry)| entry).collect()
 }
 
-/// The keys of what lies over the screen: those of the screen do nothing meanwhile.
+/// Returns the key bar entries for an overlay. The screen's own keys are inactive while an overlay is open.
 fn overlay_keys(overlay: &Overlay) -> Vec<(&str, &str)> {
     match overlay {
         Overlay::Confirm(question) => question.keys().to_vec(),
         Overlay::Help(_) => vec![("j k", "scroll"), ("esc", "close")],
         Overlay::Palette(_) => vec![("enter", "go"), ("up down", "choose"), ("esc", "close")],
-        Overlay::Finishing { .. } => vec![("esc", "stay"), ("q", "leave at once")],
+        Overlay::Quitting { .. } => vec![("esc", "stay"), ("q", "leave at once")],
     }
 }
 
 fn view_keys(area: Rect, keys: Vec<(&str, &str)>, canvas: &mut Canvas<'_>) {
-    let theme = canvas.look.theme;
+    let theme = canvas.ctx.theme;
     let spans = keys.into_iter().flat_map(|(key, label)| {
         [Span::styled(key.to_owned(), theme.key), Span::styled(format!(" {}  ", text::clean(label)), theme.bar)]
     });
     canvas.line(area, spans.collect::<Line<'_>>());
 }
 
-/// Rows of a sentence at most.
-const TOAST_ROWS: u16 = 3;
+/// The maximum height of a toast, in rows.
+const MAX_TOAST_ROWS: u16 = 3;
 
-fn toast_lines(toast: &Toast, width: u16, room: usize, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
-    let (theme, glyphs) = (canvas.look.theme, canvas.look.glyphs);
-    let sentence = text::clean(&toast.sentence.replace('\n', "; "));
-    let (words, style) = match toast.tone {
+fn toast_lines(toast: &Toast, width: u16, max_rows: usize, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
+    let (theme, glyphs) = (canvas.ctx.theme, canvas.ctx.glyphs);
+    let sentence = text::clean(&toast.message.replace('\n', "; "));
+    let (message, style) = match toast.tone {
         Tone::Plain => (sentence, theme.text),
         Tone::Good => (format!("{} {sentence}", glyphs.done), theme.good),
         Tone::Bad => (format!("{} {sentence}", glyphs.failed), theme.bad),
     };
-    let mut lines = text::wrap(&words, width.into());
-    if lines.len() > room {
-        // The rest goes into the last row, which is cut.
-        let last = lines.split_off(room - 1).join(" ");
+    let mut lines = text::wrap(&message, width.into());
+    if lines.len() > max_rows {
+        // Put the overflow into the last row, which is truncated when drawn.
+        let last = lines.split_off(max_rows - 1).join(" ");
         lines.push(last);
     }
     lines.into_iter().map(|line| Line::styled(line, style)).collect()
 }
 
-fn rows(area: Rect) -> [Rect; 4] {
+fn split_frame(area: Rect) -> [Rect; 4] {
     let row = |y: u16| Rect { y, height: 1, ..area };
     let body = Rect { y: area.y + 1, height: area.height - 3, ..area };
     [row(area.y), body, row(area.bottom() - 2), row(area.bottom() - 1)]
 }
 
-fn too_small(area: Rect, canvas: &mut Canvas<'_>) {
-    let words = format!(
+fn view_too_small(area: Rect, canvas: &mut Canvas<'_>) {
+    let message = format!(
         "This terminal is too small: {}x{} cells, and {}x{} are needed.",
-        area.width, area.height, SMALLEST.0, SMALLEST.1
+        area.width, area.height, MIN_TERMINAL_SIZE.0, MIN_TERMINAL_SIZE.1
     );
-    canvas.lines(area, text::wrap(&words, area.width.into()).into_iter().map(Line::from));
+    canvas.lines(area, text::wrap(&message, area.width.into()).into_iter().map(Line::from));
 }
 
-/// A box in the middle.
+/// Returns a rectangle of at most the given size, centred in `area`.
 pub(super) fn centred(area: Rect, width: u16, height: u16) -> Rect {
     Rect {
         x: area.x + area.width.saturating_sub(width) / 2,
@@ -252,14 +260,14 @@ mod tests {
     use crate::theme::ThemeName;
 
     #[test]
-    fn a_level_leaves_out_the_place_that_the_one_before_it_names() {
-        let look = RenderContext::new(ThemeName::Mono, false);
-        let said = |titles: &[&str]| {
+    fn breadcrumbs_omit_repeated_prefix() {
+        let ctx = RenderContext::new(ThemeName::Mono, false);
+        let render = |titles: &[&str]| {
             let titles: Vec<String> = titles.iter().map(|title| (*title).to_owned()).collect();
-            crumbs(&titles, &look).to_string()
+            breadcrumbs(&titles, &ctx).to_string()
         };
-        assert_eq!(said(&["home", "cs101", "cs101/hw2", "draft"]), "home / cs101 / hw2 / draft");
-        assert_eq!(said(&["home", "cs101", "grade of cs101/hw2"]), "home / cs101 / grade of hw2");
-        assert_eq!(said(&["home", "cs101/hw2"]), "home / cs101/hw2");
+        assert_eq!(render(&["home", "cs101", "cs101/hw2", "draft"]), "home / cs101 / hw2 / draft");
+        assert_eq!(render(&["home", "cs101", "grade of cs101/hw2"]), "home / cs101 / grade of hw2");
+        assert_eq!(render(&["home", "cs101/hw2"]), "home / cs101/hw2");
     }
 }

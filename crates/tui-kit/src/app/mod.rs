@@ -1,5 +1,7 @@
-//! The core: the model and the stack of screens, changed by one input at a time. No clock, no terminal, no task: the
-//! runtime and the tests give it inputs and do the work it issues.
+//! The state of a running program: its model and its stack of screens, updated one input at a time.
+//!
+//! This module doesn't read the clock, access the terminal or spawn tasks. The runtime (or a test) feeds it inputs and
+//! performs the work that it returns.
 
 mod confirm;
 mod frame;
@@ -23,49 +25,49 @@ use crate::keymap::Keymap;
 use crate::program::{Incoming, Program};
 use crate::remote::RequestId;
 use crate::render_context::RenderContext;
-use crate::screen::{Cx, Issued, Move, Out, Screen, ScreenId, Tone, Unsaved, Work};
+use crate::screen::{Cx, Issued, Navigation, Screen, ScreenId, Tone, Unsaved, UpdateOutput, Work};
 use crate::theme::Theme;
 
-use confirm::{Question, Then};
+use confirm::{ConfirmDialog, OnConfirm};
 use help::Help;
-use link::LinkWords;
+use link::LinkStatus;
 use overlay::Overlay;
 use palette::Palette;
 
-/// The time for which a message at the bottom stays, in milliseconds. An error stays longer.
+/// How long a toast (a message at the bottom of the screen) is shown, in milliseconds. Errors are shown longer.
 const TOAST_MS: i64 = 4_000;
-const BAD_TOAST_MS: i64 = 9_000;
+const ERROR_TOAST_MS: i64 = 9_000;
 
-/// Between two changes by the clock alone.
-const SOONEST_WAKE_MS: i64 = 100;
+/// The minimum delay before a timer wake-up, in milliseconds.
+const MIN_WAKE_DELAY_MS: i64 = 100;
 
-/// An input of the program.
+/// An event for the app to handle.
 #[derive(Debug)]
 pub enum Input<P: Program> {
-    /// A key.
+    /// A key event from the terminal.
     Key(KeyEvent),
-    /// A paste.
+    /// Pasted text.
     Paste(String),
-    /// A click or the wheel.
+    /// A mouse event, such as a click or a scroll.
     Mouse(MouseEvent),
-    /// An answer, a change, the connection.
+    /// An effect's result, a change on the server, or a new connection state.
     Incoming(Incoming<P>),
-    /// All messages of this work have been sent.
+    /// The effect with this request id has finished and sent all its messages.
     Done(RequestId),
-    /// The moment [`App::wakes_at`] named.
+    /// The time returned by [`App::wakes_at`] has been reached.
     Wake,
-    /// A signal ends the program: save what was typed, now.
-    Leaving,
-    /// The terminal takes no text of this length into the clipboard.
+    /// A signal is terminating the program, so screens must save typed text immediately.
+    Terminating,
+    /// A text was too long to copy to the clipboard through the terminal.
     NotCopied,
 }
 
-/// A request to the runtime about the terminal.
+/// Terminal operations that the app asks the runtime to perform.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct TerminalWish {
-    /// Draw every cell again.
+pub struct TerminalRequest {
+    /// Repaint every cell.
     pub redraw: bool,
-    /// Go into the background.
+    /// Suspend the program and return to the shell.
     pub suspend: bool,
 }
 
@@ -76,51 +78,51 @@ struct Layer<P: Program> {
 
 struct Toast {
     tone: Tone,
-    sentence: String,
-    /// None for what went wrong by itself: it waits for somebody who reads it.
+    message: String,
+    /// When the toast expires. `None` for a background error, whose timer only starts with the user's next input.
     until_ms: Option<i64>,
-    /// The screen that said it; none for what is said of the program.
-    by: Option<ScreenId>,
-    /// It answers a key: the next key is past it.
-    answers_key: bool,
+    /// The screen that raised the toast, or `None` if it concerns the whole program.
+    source: Option<ScreenId>,
+    /// Whether the toast responds to user input, in which case the next input dismisses it.
+    dismiss_on_input: bool,
 }
 
-/// The place of an action in the bar, for clicks.
-type Hit = (Rect, &'static Action);
+/// The clickable area of an action in the key bar.
+type ClickTarget = (Rect, &'static Action);
 
-/// A program as it stands.
+/// The state of a running program: its model, screen stack, overlay and toast.
 pub struct App<P: Program> {
     model: P::Model,
     layers: Vec<Layer<P>>,
     overlay: Option<Overlay>,
-    /// Questions of screens that wait for their screen to be the topmost.
-    questions: VecDeque<(ScreenId, Question)>,
+    /// Confirmation dialogs that are queued until their screen is on top.
+    questions: VecDeque<(ScreenId, ConfirmDialog)>,
     toast: Option<Toast>,
-    /// Whether the current input came from the person.
-    by_key: bool,
-    link: LinkWords,
+    /// Whether the input being handled came from the user (a key, a paste or the mouse).
+    is_user_input: bool,
+    link: LinkStatus,
     keymap: Keymap,
-    look: RenderContext,
-    out: Out<P>,
+    ctx: RenderContext,
+    out: UpdateOutput<P>,
     next_screen: u64,
-    /// Changes under way: leaving waits for them.
-    changes: BTreeSet<RequestId>,
+    /// The write requests in flight. Quitting waits for them.
+    pending_writes: BTreeSet<RequestId>,
     closed: Vec<ScreenId>,
-    /// Cluster time minus this machine's.
+    /// Cluster time minus local time.
     offset_ms: i64,
     local_ms: i64,
-    wish: TerminalWish,
+    terminal_request: TerminalRequest,
     ended: bool,
-    hits: std::cell::RefCell<Vec<Hit>>,
+    click_targets: std::cell::RefCell<Vec<ClickTarget>>,
 }
 
 impl<P: Program> App<P> {
-    /// A program that opens with `first`. Returns the work its opening asks for.
+    /// Creates an app that shows the screen `first`. Also returns the work that the screen requested on opening.
     pub fn new(
         model: P::Model,
         first: impl Screen<P> + 'static,
         keymap: Keymap,
-        look: RenderContext,
+        ctx: RenderContext,
         local_ms: i64,
     ) -> (Self, Vec<Issued<P>>) {
         let mut app = Self {
@@ -129,75 +131,76 @@ impl<P: Program> App<P> {
             overlay: None,
             questions: VecDeque::new(),
             toast: None,
-            by_key: false,
-            link: LinkWords::default(),
+            is_user_input: false,
+            link: LinkStatus::default(),
             keymap,
-            look,
-            out: Out::default(),
+            ctx,
+            out: UpdateOutput::default(),
             next_screen: 1,
-            changes: BTreeSet::new(),
+            pending_writes: BTreeSet::new(),
             closed: Vec::new(),
             offset_ms: 0,
             local_ms,
-            wish: TerminalWish::default(),
+            terminal_request: TerminalRequest::default(),
             ended: false,
-            hits: std::cell::RefCell::default(),
+            click_targets: std::cell::RefCell::default(),
         };
-        app.out.moves.push((None, Move::Push(Box::new(first))));
-        let issued = app.settle();
+        app.out.moves.push((None, Navigation::Push(Box::new(first))));
+        let issued = app.process_output();
         (app, issued)
     }
 
-    /// Returns what screens share.
+    /// Returns the model that all screens share.
     pub fn model(&self) -> &P::Model {
         &self.model
     }
 
-    /// Returns whether the program is over.
+    /// Returns whether the program should exit now.
     pub fn has_ended(&self) -> bool {
         self.ended
     }
 
-    /// Returns whether changes are still on their way to the cluster or the disk.
+    /// Returns whether any writes to the cluster or the disk are still in flight.
     pub fn is_saving(&self) -> bool {
-        !self.changes.is_empty()
+        !self.pending_writes.is_empty()
     }
 
-    /// Times are shown in this zone from here on.
+    /// Sets the time zone in which times are displayed.
     pub fn set_zone(&mut self, zone: TimeZone) {
-        self.look.zone = zone;
+        self.ctx.zone = zone;
     }
 
-    /// It is drawn in these styles from here on.
+    /// Sets the theme for subsequent frames.
     pub fn set_theme(&mut self, theme: Theme) {
-        self.look.theme = theme;
+        self.ctx.theme = theme;
     }
 
-    /// Returns what the terminal is to do; asked once.
-    pub fn take_wish(&mut self) -> TerminalWish {
-        std::mem::take(&mut self.wish)
+    /// Returns and clears the pending terminal request.
+    pub fn take_terminal_request(&mut self) -> TerminalRequest {
+        std::mem::take(&mut self.terminal_request)
     }
 
-    /// Screens that are gone: reads they asked for are of no use.
+    /// Returns the screens closed since the last call, so that their pending reads can be cancelled.
     pub fn take_closed(&mut self) -> Vec<ScreenId> {
         std::mem::take(&mut self.closed)
     }
 
-    /// One step. `local_ms` is this machine's time, Unix milliseconds. Returns the work that is to be done.
+    /// Handles one input and returns the work for the runtime to perform. `local_ms` is the local time in Unix
+    /// milliseconds.
     pub fn update(&mut self, input: Input<P>, local_ms: i64) -> Vec<Issued<P>> {
         self.local_ms = local_ms;
-        let top = self.top();
-        self.by_key = matches!(input, Input::Key(_) | Input::Paste(_) | Input::Mouse(_));
-        if self.by_key
+        let old_top = self.top();
+        self.is_user_input = matches!(input, Input::Key(_) | Input::Paste(_) | Input::Mouse(_));
+        if self.is_user_input
             && let Some(toast) = &mut self.toast
         {
-            toast.until_ms.get_or_insert(local_ms + BAD_TOAST_MS);
+            toast.until_ms.get_or_insert(local_ms + ERROR_TOAST_MS);
         }
-        let is_past = |toast: &mut Toast| {
-            toast.until_ms.is_some_and(|until| until <= local_ms) || (toast.answers_key && self.by_key)
+        let is_expired = |toast: &mut Toast| {
+            toast.until_ms.is_some_and(|until| until <= local_ms) || (toast.dismiss_on_input && self.is_user_input)
         };
-        self.toast.take_if(is_past);
-        let before = self.toast.take();
+        self.toast.take_if(is_expired);
+        let previous_toast = self.toast.take();
         match input {
             Input::Key(key) if key.kind == KeyEventKind::Release => {}
             Input::Key(key) => self.key(key),
@@ -205,18 +208,18 @@ impl<P: Program> App<P> {
             Input::Mouse(event) if is_click_or_wheel(event.kind) => self.mouse(event),
             Input::Incoming(incoming) => self.incoming(incoming),
             Input::Done(request) => self.done(request),
-            // Moving the pointer and releasing a button mean nothing here.
+            // Ignore pointer movement and button releases.
             Input::Mouse(_) | Input::Wake => {}
-            Input::Leaving => self.each_screen(|screen, cx| screen.on_terminate(cx)),
+            Input::Terminating => self.each_screen(|screen, cx| screen.on_terminate(cx)),
             Input::NotCopied => {
-                self.say(Tone::Bad, "Too long for the terminal's clipboard. Nothing was copied.".into());
+                self.show_toast(Tone::Bad, "Too long for the terminal's clipboard. Nothing was copied.".into());
             }
         }
-        let issued = self.settle();
-        // A screen's message leaves with it. On the next screen it would seem to be that one's.
-        let now = self.top();
-        let still_counts = |toast: &Toast| toast.by.is_none() || toast.by == now || now == top;
-        self.toast = self.toast.take().or(before.filter(still_counts));
+        let issued = self.process_output();
+        // Drop a screen's toast when another screen takes over, or it would seem to come from the new screen.
+        let new_top = self.top();
+        let is_still_relevant = |toast: &Toast| toast.source.is_none() || toast.source == new_top || new_top == old_top;
+        self.toast = self.toast.take().or(previous_toast.filter(is_still_relevant));
         issued
     }
 
@@ -224,14 +227,14 @@ impl<P: Program> App<P> {
         self.layers.last().map(|layer| layer.id)
     }
 
-    /// When the words on the screen change by themselves, in this machine's time.
+    /// Returns the local time at which the display next changes without any input, such as when a toast expires.
     pub fn wakes_at(&self) -> Option<i64> {
         let toast = self.toast.as_ref().and_then(|toast| toast.until_ms);
         let link = self.link.wakes_at(self.local_ms);
         let screen = self.layers.last().and_then(|layer| layer.screen.wakes_at(&self.model, self.now_ms()));
         let soonest = [toast, link, screen.map(|at| at - self.offset_ms)].into_iter().flatten().min()?;
-        // A screen that asks for a moment that is over must not keep the program awake.
-        Some(soonest.max(self.local_ms + SOONEST_WAKE_MS))
+        // Enforce a minimum delay, so that a screen that returns a past time can't cause a busy loop.
+        Some(soonest.max(self.local_ms + MIN_WAKE_DELAY_MS))
     }
 
     fn now_ms(&self) -> i64 {
@@ -291,7 +294,7 @@ impl<P: Program> App<P> {
         }
     }
 
-    /// In a text the key that leaves the program copies what is selected.
+    /// Handles the quit key in a text field: copies the selection if there is one, and quits otherwise.
     fn copy_or_quit(&mut self, key: KeyEvent) {
         let issued = self.out.issued.len();
         self.with_top(|screen, cx| screen.key(key, cx));
@@ -314,7 +317,7 @@ impl<P: Program> App<P> {
         }
         if matches!(event.kind, MouseEventKind::Down(_)) {
             let at = Position::new(event.column, event.row);
-            let hit = self.hits.borrow().iter().find(|(area, _)| area.contains(at)).map(|(_, action)| *action);
+            let hit = self.click_targets.borrow().iter().find(|(area, _)| area.contains(at)).map(|(_, action)| *action);
             if let Some(action) = hit {
                 return self.act(action);
             }
@@ -322,27 +325,27 @@ impl<P: Program> App<P> {
         self.with_top(|screen, cx| screen.mouse(event, cx));
     }
 
-    /// Returns why an action cannot be done now.
+    /// Returns the reason why an action is currently disabled, or `None` if it is enabled.
     fn disabled(&self, action: &Action) -> Option<String> {
         let by_screen = || self.layers.last()?.screen.disabled(action, &self.model);
-        guest::refusal::<P>(action).map(str::to_owned).or_else(by_screen)
+        guest::disabled_reason::<P>(action).map(str::to_owned).or_else(by_screen)
     }
 
-    /// Does an action, or says why not.
+    /// Performs an action. If the action is disabled, shows the reason in a toast instead.
     fn act(&mut self, action: &'static Action) {
         if self.layers.is_empty() {
             return;
         }
         if let Some(reason) = self.disabled(action) {
-            return self.say(Tone::Bad, reason);
+            return self.show_toast(Tone::Bad, reason);
         }
         match *action {
             QUIT => self.quit(),
             HELP => self.overlay = Some(Overlay::Help(Help::default())),
             PALETTE => self.overlay = Some(Overlay::Palette(Palette::default())),
-            CLUSTER => self.out.moves.push((None, Move::Push(Box::new(ClusterScreen::default())))),
-            REDRAW => self.wish.redraw = true,
-            SUSPEND => self.wish.suspend = true,
+            CLUSTER => self.out.moves.push((None, Navigation::Push(Box::new(ClusterScreen::default())))),
+            REDRAW => self.terminal_request.redraw = true,
+            SUSPEND => self.terminal_request.suspend = true,
             BACK => {
                 if self.with_top(|screen, cx| screen.act(action, cx)) == Some(false) {
                     self.back();
@@ -354,59 +357,63 @@ impl<P: Program> App<P> {
 
     fn back(&mut self) {
         if self.layers.len() < 2 {
-            let key = self.scope().map(|scope| self.keymap.shown(scope, &QUIT)).unwrap_or_default();
-            return self.say(Tone::Plain, format!("This is the first screen. Press {key} to leave the program."));
+            let key = self.scope().map(|scope| self.keymap.display_key(scope, &QUIT)).unwrap_or_default();
+            return self
+                .show_toast(Tone::Plain, format!("This is the first screen. Press {key} to leave the program."));
         }
         let Some(layer) = self.layers.last() else { return };
         let question = match layer.screen.unsaved(&self.model) {
-            Some(Unsaved::Typed(what)) => Question::discard(&what, Then::Pop(layer.id)),
-            Some(Unsaved::OnItsWay(what)) => Question::leave(&what, layer.id),
-            Some(Unsaved::Kept(_)) | None => return self.out.moves.push((None, Move::Pop)),
+            Some(Unsaved::Typed(what)) => ConfirmDialog::discard(&what, OnConfirm::Pop(layer.id)),
+            Some(Unsaved::InFlight(what)) => ConfirmDialog::close_while_sending(&what, layer.id),
+            Some(Unsaved::SavedLocally(_)) | None => return self.out.moves.push((None, Navigation::Pop)),
         };
         self.overlay = Some(Overlay::Confirm(question));
     }
 
-    /// The question before the program ends, where something was typed that the cluster does not have.
-    fn before_end(&self) -> Option<Question> {
+    /// Returns the confirmation to show before quitting, if the user has typed text that the cluster doesn't have.
+    fn quit_confirmation(&self) -> Option<ConfirmDialog> {
         let screens = self.layers.iter().rev().map(|layer| layer.screen.unsaved(&self.model));
         screens.chain([P::unsaved(&self.model)]).find_map(|unsaved| match unsaved? {
-            Unsaved::Typed(what) => Some(Question::discard(&what, Then::Quit)),
-            Unsaved::Kept(what) if lectern_cli::guest::is_on() => Some(Question::discard(&what, Then::Quit)),
-            Unsaved::Kept(what) => Some(Question::leave_kept(&what)),
-            Unsaved::OnItsWay(_) => None,
+            Unsaved::Typed(what) => Some(ConfirmDialog::discard(&what, OnConfirm::Quit)),
+            Unsaved::SavedLocally(what) if lectern_cli::guest::is_on() => {
+                Some(ConfirmDialog::discard(&what, OnConfirm::Quit))
+            }
+            Unsaved::SavedLocally(what) => Some(ConfirmDialog::quit_with_local_draft(&what)),
+            Unsaved::InFlight(_) => None,
         })
     }
 
     fn quit(&mut self) {
-        match self.before_end() {
+        match self.quit_confirmation() {
             Some(question) => self.overlay = Some(Overlay::Confirm(question)),
-            None => self.finish(false),
+            None => self.begin_quit(false),
         }
     }
 
-    /// Ends, once everything is saved.
-    fn finish(&mut self, discards: bool) {
-        self.each_screen(|screen, cx| screen.leaving(cx));
-        self.overlay = Some(Overlay::Finishing { discards });
+    /// Starts quitting. The program exits once all pending writes have finished.
+    fn begin_quit(&mut self, discard_unsaved: bool) {
+        self.each_screen(|screen, cx| screen.on_quit(cx));
+        self.overlay = Some(Overlay::Quitting { discard_unsaved });
     }
 
-    /// Everything is saved, or refused: what a refusal gave back is not thrown away unasked.
-    fn finished(&mut self, discards: bool) {
-        match self.before_end().filter(|_| !discards) {
+    /// Exits now that all writes have finished. A rejected write leaves its text unsaved, so this asks for confirmation
+    /// first unless `discard_unsaved` is set.
+    fn complete_quit(&mut self, discard_unsaved: bool) {
+        match self.quit_confirmation().filter(|_| !discard_unsaved) {
             Some(question) => self.overlay = Some(Overlay::Confirm(question)),
             None => self.ended = true,
         }
     }
 
-    fn say(&mut self, tone: Tone, sentence: String) {
-        self.say_for(self.top(), tone, sentence);
+    fn show_toast(&mut self, tone: Tone, message: String) {
+        self.show_toast_from(self.top(), tone, message);
     }
 
-    pub(crate) fn say_for(&mut self, by: Option<ScreenId>, tone: Tone, sentence: String) {
-        let stays = if tone == Tone::Bad { BAD_TOAST_MS } else { TOAST_MS };
-        let answers_key = self.by_key && tone != Tone::Good;
-        let until_ms = (self.by_key || tone != Tone::Bad).then_some(self.local_ms + stays);
-        self.toast = Some(Toast { tone, sentence, until_ms, by, answers_key });
+    pub(crate) fn show_toast_from(&mut self, source: Option<ScreenId>, tone: Tone, message: String) {
+        let duration_ms = if tone == Tone::Bad { ERROR_TOAST_MS } else { TOAST_MS };
+        let dismiss_on_input = self.is_user_input && tone != Tone::Good;
+        let until_ms = (self.is_user_input || tone != Tone::Bad).then_some(self.local_ms + duration_ms);
+        self.toast = Some(Toast { tone, message, until_ms, source, dismiss_on_input });
     }
 
     fn incoming(&mut self, incoming: Incoming<P>) {
@@ -419,7 +426,7 @@ impl<P: Program> App<P> {
                 self.each_screen(|screen, cx| screen.model_changed(cx));
             }
             Incoming::Kit { to: Some(id), request, answer } => {
-                self.with_screen(id, |screen, cx| screen.answered(request, answer, cx));
+                self.with_screen(id, |screen, cx| screen.on_kit_answer(request, answer, cx));
             }
             Incoming::Kit { to: None, .. } => {}
             Incoming::Changed(change) => {
@@ -431,8 +438,8 @@ impl<P: Program> App<P> {
     }
 
     fn link_changed(&mut self, link: Link) {
-        if let Some(sentence) = self.link.change(link, self.local_ms) {
-            self.say_for(None, Tone::Good, sentence);
+        if let Some(message) = self.link.update(link, self.local_ms) {
+            self.show_toast_from(None, Tone::Good, message);
         }
     }
 
@@ -441,74 +448,75 @@ impl<P: Program> App<P> {
     }
 
     fn done(&mut self, request: RequestId) {
-        self.changes.remove(&request);
+        self.pending_writes.remove(&request);
     }
 
-    /// Applies what calls asked for, until nothing is left to apply.
-    fn settle(&mut self) -> Vec<Issued<P>> {
+    /// Applies the navigation, toasts and confirmations that screens have queued. Returns the work that they requested.
+    fn process_output(&mut self) -> Vec<Issued<P>> {
         self.apply_moves();
         if let Some(at) = self.out.cluster_time.take() {
             self.offset_ms = at - self.local_ms;
         }
-        for (by, tone, sentence) in std::mem::take(&mut self.out.toasts) {
-            self.say_for(by, tone, sentence);
+        for (source, tone, message) in std::mem::take(&mut self.out.toasts) {
+            self.show_toast_from(source, tone, message);
         }
         if let Some((screen, request, confirm)) = self.out.confirm.take() {
-            self.questions.push_back((screen, Question::new(confirm, Then::Confirmed(screen, request))));
+            self.questions.push_back((screen, ConfirmDialog::new(confirm, OnConfirm::Confirmed(screen, request))));
         }
-        self.ask_next();
+        self.show_next_confirmation();
         let issued = std::mem::take(&mut self.out.issued);
         for work in &issued {
             if let Work::Program(effect) = &work.work
                 && P::is_change(effect)
             {
-                self.changes.insert(work.request);
+                self.pending_writes.insert(work.request);
             }
         }
-        if let Some(Overlay::Finishing { discards }) = self.overlay
-            && self.changes.is_empty()
+        if let Some(Overlay::Quitting { discard_unsaved }) = self.overlay
+            && self.pending_writes.is_empty()
         {
-            self.finished(discards);
+            self.complete_quit(discard_unsaved);
         }
         issued
     }
 
-    /// Opens and closes screens as they asked for, until none asks any more.
+    /// Applies queued navigation steps, including any that are queued by the screens being opened or closed.
     fn apply_moves(&mut self) {
         while !self.out.moves.is_empty() {
-            for (by, step) in std::mem::take(&mut self.out.moves) {
-                self.apply(by, step);
+            for (source, step) in std::mem::take(&mut self.out.moves) {
+                self.apply(source, step);
             }
         }
     }
 
-    /// A step that the screen `by` asked for: one of the kit's own is the topmost screen's.
-    fn apply(&mut self, by: Option<ScreenId>, step: Move<P>) {
+    /// Applies a navigation step requested by the screen `source`. If `source` is `None`, the step applies to the top
+    /// screen.
+    fn apply(&mut self, source: Option<ScreenId>, step: Navigation<P>) {
         let top = self.layers.len().saturating_sub(1);
-        let at = match by {
+        let at = match source {
             None => Some(top),
             Some(id) => self.layers.iter().position(|layer| layer.id == id),
         };
         match (step, at) {
-            (Move::Push(screen), at) => self.open(at.map_or(self.layers.len(), |at| at + 1), screen),
-            (Move::Pop, Some(at)) if self.layers.len() > 1 => {
+            (Navigation::Push(screen), at) => self.open(at.map_or(self.layers.len(), |at| at + 1), screen),
+            (Navigation::Pop, Some(at)) if self.layers.len() > 1 => {
                 self.close(at);
                 if at == top {
                     self.with_top(|screen, cx| screen.resumed(cx));
                 }
             }
-            // It is the only one, or gone already.
-            (Move::Pop, _) => {}
-            (Move::Replace(screen), Some(at)) => {
+            // The screen is the only one left, or is already closed.
+            (Navigation::Pop, _) => {}
+            (Navigation::Replace(screen), Some(at)) => {
                 self.close(at);
                 self.open(at, screen);
             }
-            (Move::Replace(screen), None) => self.open(self.layers.len(), screen),
-            (Move::Reset(screen), _) => {
+            (Navigation::Replace(screen), None) => self.open(self.layers.len(), screen),
+            (Navigation::Reset(screen), _) => {
                 self.closed.extend(self.layers.drain(..).map(|layer| layer.id));
                 self.open(0, screen);
             }
-            (Move::Quit, _) => self.finish(false),
+            (Navigation::Quit, _) => self.begin_quit(false),
         }
     }
 
@@ -527,7 +535,7 @@ impl<P: Program> App<P> {
     }
 }
 
-/// Returns what the mouse is for: to choose, to select by dragging, to scroll.
+/// Returns true for the mouse events that the app handles: clicking, dragging and scrolling.
 fn is_click_or_wheel(kind: MouseEventKind) -> bool {
     use MouseEventKind::{Down, Drag, ScrollDown, ScrollUp};
     matches!(kind, Down(_) | Drag(_) | ScrollDown | ScrollUp)

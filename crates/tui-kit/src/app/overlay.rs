@@ -1,28 +1,29 @@
-//! Overlays, which cover the screens and have the keyboard: the help, the palette, a question, leaving.
+//! Overlays cover the current screen and capture the keyboard: the help, the palette, confirmations and the quit
+//! dialog.
 
 use crossterm::event::{KeyEvent, MouseEvent, MouseEventKind};
 
 use super::App;
-use super::confirm::{Question, Then};
+use super::confirm::{ConfirmDialog, OnConfirm};
 use super::help::Help;
-use super::palette::{Choice, Palette, Step};
+use super::palette::{Choice, KeyOutcome, Palette};
 use crate::action::BACK;
 use crate::chord::Chord;
 use crate::program::Program;
-use crate::screen::{Move, Unsaved};
+use crate::screen::{Navigation, Unsaved};
 
-/// Presses of Esc that close any screen: the first ones may leave a field or a filter.
-const PRESSES_PER_SCREEN: usize = 3;
+/// The maximum number of Esc presses needed to close a screen. The first presses may only leave a field or a filter.
+const MAX_ESC_PRESSES: usize = 3;
 
-/// An overlay, which has the keyboard while it is open.
+/// A dialog that captures the keyboard while it is open.
 pub(super) enum Overlay {
     Help(Help),
     Palette(Palette),
-    Confirm(Question),
-    /// Leaving, once what is being saved has been.
-    Finishing {
-        /// The person said that what was typed may be lost.
-        discards: bool,
+    Confirm(ConfirmDialog),
+    /// The program is waiting for pending writes before it exits.
+    Quitting {
+        /// Whether the user agreed to discard unsaved text.
+        discard_unsaved: bool,
     },
 }
 
@@ -40,7 +41,7 @@ impl<P: Program> App<P> {
                     self.answer_question(yes);
                 }
             }
-            Some(Overlay::Finishing { .. }) => match chord.as_str() {
+            Some(Overlay::Quitting { .. }) => match chord.as_str() {
                 "esc" => self.overlay = None,
                 "q" | "ctrl-c" => self.ended = true,
                 _ => {}
@@ -60,12 +61,12 @@ impl<P: Program> App<P> {
     }
 
     fn palette_key(&mut self, key: KeyEvent, chord: &str) {
-        let offers = self.offers();
+        let items = self.palette_items();
         let Some(Overlay::Palette(palette)) = &mut self.overlay else { return };
-        match palette.key(key, chord, &offers) {
-            Step::Stay => {}
-            Step::Close => self.overlay = None,
-            Step::Choose(choice) => {
+        match palette.key(key, chord, &items) {
+            KeyOutcome::Stay => {}
+            KeyOutcome::Close => self.overlay = None,
+            KeyOutcome::Choose(choice) => {
                 self.overlay = None;
                 match choice {
                     Choice::Action(action) => self.act(action),
@@ -79,16 +80,17 @@ impl<P: Program> App<P> {
         }
     }
 
-    /// Goes back to the first screen as Esc would. Stops at a screen that would ask before it closes.
+    /// Returns to the first screen by simulating Esc presses. Stops at a screen that would ask for confirmation before
+    /// closing.
     fn go_home(&mut self) {
         let mut presses = 0;
-        while presses < PRESSES_PER_SCREEN
+        while presses < MAX_ESC_PRESSES
             && let [_, .., top] = &*self.layers
-            && matches!(top.screen.unsaved(&self.model), None | Some(Unsaved::Kept(_)))
+            && matches!(top.screen.unsaved(&self.model), None | Some(Unsaved::SavedLocally(_)))
         {
             let depth = self.layers.len();
             if self.with_top(|screen, cx| screen.act(&BACK, cx)) == Some(false) {
-                self.out.moves.push((None, Move::Pop));
+                self.out.moves.push((None, Navigation::Pop));
             }
             if self.out.confirm.take().is_some() {
                 return;
@@ -103,18 +105,18 @@ impl<P: Program> App<P> {
         if !yes {
             return;
         }
-        match question.then {
-            Then::Confirmed(screen, request) => {
+        match question.on_confirm {
+            OnConfirm::Confirmed(screen, request) => {
                 self.with_screen(screen, |screen, cx| screen.confirmed(request, cx));
             }
-            // It may have closed since the question was asked.
-            Then::Pop(screen) => self.out.moves.push((Some(screen), Move::Pop)),
-            Then::Quit => self.finish(true),
+            // Pop by id, because the screen may have closed since the dialog opened.
+            OnConfirm::Pop(screen) => self.out.moves.push((Some(screen), Navigation::Pop)),
+            OnConfirm::Quit => self.begin_quit(true),
         }
     }
 
-    /// Shows the question of the topmost screen, when nothing else has the keyboard.
-    pub(super) fn ask_next(&mut self) {
+    /// Shows the top screen's next queued confirmation, unless an overlay is already open.
+    pub(super) fn show_next_confirmation(&mut self) {
         let Self { questions, layers, overlay, .. } = self;
         questions.retain(|(screen, _)| layers.iter().any(|layer| layer.id == *screen));
         let top = layers.last().map(|layer| layer.id);

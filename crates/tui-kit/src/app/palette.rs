@@ -1,4 +1,4 @@
-//! The palette: any place and any action of the screen, by a part of its name.
+//! The command palette: a fuzzy search over the current screen's actions and the places that the user can go to.
 
 use crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use nucleo_matcher::pattern::{CaseMatching, Normalization, Pattern};
@@ -7,25 +7,25 @@ use ratatui::layout::{Position, Rect};
 use ratatui::text::{Line, Span};
 
 use super::App;
-use crate::action::{Action, MOVES, PALETTE};
+use crate::action::{Action, NAVIGATION_ACTIONS, PALETTE};
 use crate::place::Place;
 use crate::program::Program;
 use crate::render_context::Canvas;
 use crate::text;
 
-/// Width and height of the box, where the terminal has them.
+/// The palette's width and height, if the terminal is large enough.
 const SIZE: (u16, u16) = (76, 16);
-/// Columns of names.
-const NAMES: u16 = 17;
+/// The width of the name column.
+const NAME_WIDTH: u16 = 17;
 
-/// The typed text, and the selected entry.
+/// The palette's state: the search query and the selected item.
 #[derive(Default)]
 pub(super) struct Palette {
     query: String,
     selected: usize,
 }
 
-/// The effect of choosing an offer.
+/// The action or destination behind a palette item.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Choice {
     Action(&'static Action),
@@ -33,53 +33,60 @@ pub(super) enum Choice {
     Place(Place),
 }
 
-/// Something that may be chosen.
+/// An item listed in the palette.
 #[derive(Debug)]
-pub(super) struct Offer {
+pub(super) struct PaletteItem {
     choice: Choice,
-    /// The text that a search matches, its name first.
-    found_by: String,
+    /// The text that the fuzzy search matches against. It starts with the item's name.
+    search_text: String,
     name: String,
-    /// Its description, or its title.
-    words: String,
-    /// Its key, or what kind of place it is.
-    end: String,
+    /// The action's help text, or the place's title.
+    description: String,
+    /// The text at the right edge: the action's key, or the place's kind.
+    hint: String,
     disabled: Option<String>,
 }
 
-/// The effect of a key.
-pub(super) enum Step {
+/// The result of a key press in the palette.
+pub(super) enum KeyOutcome {
     Stay,
     Close,
     Choose(Choice),
 }
 
-impl AsRef<str> for Offer {
+impl AsRef<str> for PaletteItem {
     fn as_ref(&self) -> &str {
-        &self.found_by
+        &self.search_text
     }
 }
 
-impl Offer {
-    fn of_place(place: Place) -> Self {
-        let (name, words, end) = (text::clean(&place.name), text::clean(&place.title), place.kind.to_owned());
-        Self { found_by: format!("{name} {words}"), name, words, end, disabled: None, choice: Choice::Place(place) }
+impl PaletteItem {
+    fn from_place(place: Place) -> Self {
+        let (name, description, hint) = (text::clean(&place.name), text::clean(&place.title), place.kind.to_owned());
+        Self {
+            search_text: format!("{name} {description}"),
+            name,
+            description,
+            hint,
+            disabled: None,
+            choice: Choice::Place(place),
+        }
     }
 
-    /// Returns whether this is its whole name: `hw2` is that of `cs101/hw2`, too.
-    fn is_called(&self, query: &str) -> bool {
+    /// Returns whether `query` is the item's full name or its last path segment, such as `hw2` for `cs101/hw2`.
+    fn is_exact_match(&self, query: &str) -> bool {
         let name = self.name.to_lowercase();
         name == query || name.strip_suffix(query).is_some_and(|before| before.ends_with('/'))
     }
 }
 
 impl Palette {
-    pub(super) fn key(&mut self, key: KeyEvent, chord: &str, offers: &[Offer]) -> Step {
+    pub(super) fn key(&mut self, key: KeyEvent, chord: &str, items: &[PaletteItem]) -> KeyOutcome {
         match (key.code, chord) {
-            (_, "esc" | "ctrl-c") => return Step::Close,
+            (_, "esc" | "ctrl-c") => return KeyOutcome::Close,
             (_, "enter") => {
-                let chosen = matching(&self.query, offers).get(self.selected).map(|offer| offer.choice.clone());
-                return chosen.map_or(Step::Stay, Step::Choose);
+                let chosen = search(&self.query, items).get(self.selected).map(|item| item.choice.clone());
+                return chosen.map_or(KeyOutcome::Stay, KeyOutcome::Choose);
             }
             (_, "down" | "ctrl-n" | "tab") => self.move_by(1),
             (_, "up" | "ctrl-p" | "shift-tab") => self.move_by(-1),
@@ -91,8 +98,8 @@ impl Palette {
             }
             _ => {}
         }
-        self.selected = self.selected.min(matching(&self.query, offers).len().saturating_sub(1));
-        Step::Stay
+        self.selected = self.selected.min(search(&self.query, items).len().saturating_sub(1));
+        KeyOutcome::Stay
     }
 
     pub(super) fn paste(&mut self, pasted: &str) {
@@ -105,60 +112,60 @@ impl Palette {
     }
 }
 
-/// The offers that match, best first: the one that is called so, others whose name matches, however loosely, then those whose
-/// sentence has the words as they were typed. What cannot be done now comes last.
-fn matching<'a>(query: &str, offers: &'a [Offer]) -> Vec<&'a Offer> {
+/// Returns the items that match `query`, best first.
+///
+/// Exact name matches come first, then fuzzy matches, then items whose description contains every word of the query.
+/// Disabled items come last.
+fn search<'a>(query: &str, items: &'a [PaletteItem]) -> Vec<&'a PaletteItem> {
     let (case, form) = (CaseMatching::Ignore, Normalization::Smart);
     let mut matcher = Matcher::new(Config::DEFAULT);
-    let by_name: Vec<&Offer> = Pattern::parse(query, case, form)
-        .match_list(offers, &mut matcher)
-        .into_iter()
-        .map(|(offer, _)| offer)
-        .collect();
+    let by_name: Vec<&PaletteItem> =
+        Pattern::parse(query, case, form).match_list(items, &mut matcher).into_iter().map(|(item, _)| item).collect();
     let query = query.trim().to_lowercase();
-    let has_words = |offer: &&Offer| {
-        let sentence = offer.words.to_lowercase();
-        query.split_whitespace().all(|word| sentence.contains(word))
+    let matches_description = |item: &&PaletteItem| {
+        let description = item.description.to_lowercase();
+        query.split_whitespace().all(|word| description.contains(word))
     };
-    let more = offers.iter().filter(|offer| !by_name.iter().any(|named| named.choice == offer.choice));
-    let more: Vec<&Offer> = more.filter(has_words).collect();
-    let mut found: Vec<&Offer> = by_name.into_iter().chain(more).collect();
-    found.sort_by_key(|offer| (offer.disabled.is_some(), query.is_empty() || !offer.is_called(&query)));
+    let by_description = items.iter().filter(|item| !by_name.iter().any(|named| named.choice == item.choice));
+    let by_description: Vec<&PaletteItem> = by_description.filter(matches_description).collect();
+    let mut found: Vec<&PaletteItem> = by_name.into_iter().chain(by_description).collect();
+    found.sort_by_key(|item| (item.disabled.is_some(), query.is_empty() || !item.is_exact_match(&query)));
     found
 }
 
 impl<P: Program> App<P> {
-    /// Returns what this screen can do, where one can go, and last the ways to move, which people know by their keys.
-    pub(super) fn offers(&self) -> Vec<Offer> {
+    /// Returns all palette items: the screen's actions, then the places, and finally the navigation actions, whose keys
+    /// users already know.
+    pub(super) fn palette_items(&self) -> Vec<PaletteItem> {
         let Some(layer) = self.layers.last() else { return Vec::new() };
         let scope = layer.screen.scope();
-        let offer = |action: &'static Action| Offer {
+        let to_item = |action: &'static Action| PaletteItem {
             choice: Choice::Action(action),
-            found_by: action.label.to_owned(),
+            search_text: action.label.to_owned(),
             name: action.label.to_owned(),
-            words: action.help.to_owned(),
-            end: self.keymap.shown(scope, action),
+            description: action.help.to_owned(),
+            hint: self.keymap.display_key(scope, action),
             disabled: self.disabled(action),
         };
         let actions: Vec<&'static Action> = scope.actions().filter(|action| **action != PALETTE).collect();
-        // Actions that differ by their keys alone, such as those of digits, are of no use here.
-        let differs = |action: &&&'static Action| actions.iter().filter(|it| it.help == action.help).count() == 1;
+        // Skip actions that share their help text, such as those on the digit keys. They would look like duplicates.
+        let is_unique = |action: &&&'static Action| actions.iter().filter(|it| it.help == action.help).count() == 1;
         let (moves, others): (Vec<_>, Vec<_>) =
-            actions.iter().filter(differs).copied().partition(|action| MOVES.contains(action));
+            actions.iter().filter(is_unique).copied().partition(|action| NAVIGATION_ACTIONS.contains(action));
         let mut places = P::places(&self.model);
-        // Two courses can have an `hw1`: that of an open course comes first.
+        // Several courses can have an `hw1`, so list the places of the currently open course first.
         let titles: Vec<String> = self.layers.iter().map(|layer| layer.screen.title(&self.model)).collect();
         places.sort_by_key(|place| !titles.iter().any(|title| title.split('/').next() == place.name.split('/').next()));
-        let home = (self.layers.len() > 1).then(|| Offer {
+        let home = (self.layers.len() > 1).then(|| PaletteItem {
             choice: Choice::Home,
-            ..Offer::of_place(Place::new("home", "The first screen", "screen"))
+            ..PaletteItem::from_place(Place::new("home", "The first screen", "screen"))
         });
-        let places = home.into_iter().chain(places.into_iter().map(Offer::of_place));
-        others.into_iter().map(offer).chain(places).chain(moves.into_iter().map(offer)).collect()
+        let places = home.into_iter().chain(places.into_iter().map(PaletteItem::from_place));
+        others.into_iter().map(to_item).chain(places).chain(moves.into_iter().map(to_item)).collect()
     }
 
     pub(super) fn view_palette(&self, palette: &Palette, area: Rect, canvas: &mut Canvas<'_>) {
-        let theme = canvas.look.theme;
+        let theme = canvas.ctx.theme;
         let window = super::frame::centred(area, SIZE.0.min(area.width), SIZE.1.min(area.height));
         canvas.clear(window);
         let inner = canvas.pane(window, "Commands and places", true);
@@ -169,35 +176,35 @@ impl<P: Program> App<P> {
             canvas.cursor = Some(Position::new(column.min(inner.right().saturating_sub(1)), inner.y));
         }
         let list = Rect { y: inner.y.saturating_add(1), height: inner.height.saturating_sub(1), ..inner };
-        let offers = self.offers();
-        let found = matching(&palette.query, &offers);
+        let items = self.palette_items();
+        let found = search(&palette.query, &items);
         if found.is_empty() {
             return canvas.line(list, Line::styled("No such command or place.", theme.dim));
         }
         let first = (palette.selected + 1).saturating_sub(usize::from(list.height));
-        for (row, (at, offer)) in list.rows().zip(found.into_iter().enumerate().skip(first)) {
-            view_offer(offer, at == palette.selected, row, canvas);
+        for (row, (at, item)) in list.rows().zip(found.into_iter().enumerate().skip(first)) {
+            view_item(item, at == palette.selected, row, canvas);
         }
     }
 }
 
-/// Draws the name, what it is, and at the right the key or the kind.
-fn view_offer(offer: &Offer, is_selected: bool, row: Rect, canvas: &mut Canvas<'_>) {
-    let (theme, glyphs) = (canvas.look.theme, canvas.look.glyphs);
+/// Draws one palette row: the name, the description and the right-aligned hint.
+fn view_item(item: &PaletteItem, is_selected: bool, row: Rect, canvas: &mut Canvas<'_>) {
+    let (theme, glyphs) = (canvas.ctx.theme, canvas.ctx.glyphs);
     let pointer = if is_selected { glyphs.pointer } else { " " };
-    let name = text::pad(&offer.name, NAMES.min(row.width / 2).into(), glyphs.ellipsis);
-    let words = match &offer.disabled {
-        None => Span::raw(offer.words.clone()),
+    let name = text::pad(&item.name, NAME_WIDTH.min(row.width / 2).into(), glyphs.ellipsis);
+    let description = match &item.disabled {
+        None => Span::raw(item.description.clone()),
         Some(why) => Span::styled(format!("not now: {}", text::clean(why)), theme.dim),
     };
-    let end = u16::try_from(text::width(&offer.end)).unwrap_or(u16::MAX).min(row.width / 3);
-    let left = Rect { width: row.width.saturating_sub(end + 2), ..row };
+    let hint_width = u16::try_from(text::width(&item.hint)).unwrap_or(u16::MAX).min(row.width / 3);
+    let left = Rect { width: row.width.saturating_sub(hint_width + 2), ..row };
     canvas.line(
         left,
-        Line::from(vec![Span::raw(format!("{pointer} ")), Span::styled(name, theme.title), " ".into(), words]),
+        Line::from(vec![Span::raw(format!("{pointer} ")), Span::styled(name, theme.title), " ".into(), description]),
     );
-    let right = Rect { x: row.right().saturating_sub(end + 1), width: end, ..row };
-    canvas.line(right, Line::styled(offer.end.clone(), theme.key));
+    let right = Rect { x: row.right().saturating_sub(hint_width + 1), width: hint_width, ..row };
+    canvas.line(right, Line::styled(item.hint.clone(), theme.key));
     if is_selected {
         canvas.style(row, theme.selected);
     }
@@ -208,39 +215,39 @@ mod tests {
     use super::*;
     use crate::action::{DOWN, OPEN, REFRESH};
 
-    fn found(query: &str) -> Vec<String> {
-        let offer = |action: &'static Action, disabled: Option<&str>| Offer {
+    fn matching_names(query: &str) -> Vec<String> {
+        let item = |action: &'static Action, disabled: Option<&str>| PaletteItem {
             choice: Choice::Action(action),
-            found_by: action.label.into(),
+            search_text: action.label.into(),
             name: action.label.into(),
-            words: action.help.into(),
-            end: String::new(),
+            description: action.help.into(),
+            hint: String::new(),
             disabled: disabled.map(str::to_owned),
         };
         let place = |name: &str, title: &str| {
-            Offer::of_place(Place { name: name.into(), title: title.into(), kind: "assignment" })
+            PaletteItem::from_place(Place { name: name.into(), title: title.into(), kind: "assignment" })
         };
-        let offers = [
-            offer(&OPEN, Some("Nothing is selected.")),
-            offer(&REFRESH, None),
+        let items = [
+            item(&OPEN, Some("Nothing is selected.")),
+            item(&REFRESH, None),
             place("cs101/hw1", "Minutes and hours"),
             place("cs101", "Introduction"),
             place("cs101/hw2", "How far is it?"),
-            offer(&DOWN, None),
+            item(&DOWN, None),
         ];
-        matching(query, &offers).iter().map(|offer| offer.name.clone()).collect()
+        search(query, &items).iter().map(|item| item.name.clone()).collect()
     }
 
     #[test]
-    fn a_place_is_found_by_its_name_alone_and_by_its_title() {
-        assert_eq!(found("hw2")[0], "cs101/hw2");
-        assert_eq!(found("cs101")[0], "cs101");
-        assert_eq!(found("minutes")[0], "cs101/hw1");
+    fn finds_place_by_name_or_title() {
+        assert_eq!(matching_names("hw2")[0], "cs101/hw2");
+        assert_eq!(matching_names("cs101")[0], "cs101");
+        assert_eq!(matching_names("minutes")[0], "cs101/hw1");
     }
 
     #[test]
-    fn what_cannot_be_done_now_comes_last() {
-        assert_eq!(found("").last().map(String::as_str), Some("open"));
-        assert_eq!(found("open").last().map(String::as_str), Some("open"));
+    fn disabled_actions_are_listed_last() {
+        assert_eq!(matching_names("").last().map(String::as_str), Some("open"));
+        assert_eq!(matching_names("open").last().map(String::as_str), Some("open"));
     }
 }

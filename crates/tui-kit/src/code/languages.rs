@@ -1,21 +1,21 @@
-//! Comments, strings and keywords of programming languages.
+//! The comment, string and keyword syntax of each supported language.
 
-/// The syntax of a language.
+/// The syntax rules needed to highlight a language.
 #[derive(Debug)]
 pub struct Language {
-    /// Endings of file names, or whole names.
+    /// The file extensions or whole file names that select this language.
     files: &'static [&'static str],
-    /// The beginnings of comments that end with their line.
+    /// The markers that start a line comment.
     pub(super) line_comments: &'static [&'static str],
-    /// The beginnings and ends of other comments.
+    /// The opening and closing delimiters of block comments.
     pub(super) block_comments: &'static [(&'static str, &'static str)],
-    /// Quotes of strings that end on their line.
+    /// The delimiters of single-line strings.
     pub(super) quotes: &'static [&'static str],
-    /// Quotes of strings that may go on.
-    pub(super) long_quotes: &'static [&'static str],
+    /// The delimiters of multi-line strings.
+    pub(super) multiline_quotes: &'static [&'static str],
     pub(super) keywords: &'static [&'static str],
-    /// Keywords are written in any case.
-    pub(super) any_case: bool,
+    /// Whether keywords are case-insensitive.
+    pub(super) ignore_case: bool,
 }
 
 const PLAIN: Language = Language {
@@ -23,25 +23,25 @@ const PLAIN: Language = Language {
     line_comments: &[],
     block_comments: &[],
     quotes: &["\"", "'"],
-    long_quotes: &[],
+    multiline_quotes: &[],
     keywords: &[],
-    any_case: false,
+    ignore_case: false,
 };
-const SLASHES: &[&str] = &["//"];
-const STARS: &[(&str, &str)] = &[("/*", "*/")];
+const C_LINE_COMMENTS: &[&str] = &["//"];
+const C_BLOCK_COMMENTS: &[(&str, &str)] = &[("/*", "*/")];
 
-/// The language of a file, by its name; none where it has none, or is not known.
+/// Detects a file's language from its name. Returns `None` if the file is not in a known language.
 pub fn language(file: &str) -> Option<&'static Language> {
     let name = file.rsplit(['/', '\\']).next().unwrap_or(file).to_lowercase();
-    let ending = name.rsplit_once('.').map(|(_, ending)| ending);
-    LANGUAGES.iter().find(|language| language.files.iter().any(|it| *it == name || Some(*it) == ending))
+    let extension = name.rsplit_once('.').map(|(_, extension)| extension);
+    LANGUAGES.iter().find(|language| language.files.iter().any(|it| *it == name || Some(*it) == extension))
 }
 
 const LANGUAGES: &[Language] = &[
     Language {
         files: &["py", "pyi", "pyw"],
         line_comments: &["#"],
-        long_quotes: &["'''", "\"\"\""],
+        multiline_quotes: &["'''", "\"\"\""],
         keywords: &[
             "False", "None", "True", "and", "as", "assert", "async", "await", "break", "case", "class", "continue",
             "def", "del", "elif", "else", "except", "finally", "for", "from", "global", "if", "import", "in", "is",
@@ -51,8 +51,8 @@ const LANGUAGES: &[Language] = &[
     },
     Language {
         files: &["c", "h", "cc", "cpp", "cxx", "hh", "hpp", "ino"],
-        line_comments: SLASHES,
-        block_comments: STARS,
+        line_comments: C_LINE_COMMENTS,
+        block_comments: C_BLOCK_COMMENTS,
         keywords: &[
             "auto",
             "bool",
@@ -120,9 +120,9 @@ const LANGUAGES: &[Language] = &[
     },
     Language {
         files: &["java", "kt", "kts", "scala", "cs", "swift", "dart"],
-        line_comments: SLASHES,
-        block_comments: STARS,
-        long_quotes: &["\"\"\""],
+        line_comments: C_LINE_COMMENTS,
+        block_comments: C_BLOCK_COMMENTS,
+        multiline_quotes: &["\"\"\""],
         keywords: &[
             "abstract",
             "as",
@@ -201,9 +201,9 @@ const LANGUAGES: &[Language] = &[
     },
     Language {
         files: &["js", "mjs", "cjs", "jsx", "ts", "tsx"],
-        line_comments: SLASHES,
-        block_comments: STARS,
-        long_quotes: &["`"],
+        line_comments: C_LINE_COMMENTS,
+        block_comments: C_BLOCK_COMMENTS,
+        multiline_quotes: &["`"],
         keywords: &[
             "async",
             "await",
@@ -255,9 +255,9 @@ const LANGUAGES: &[Language] = &[
     },
     Language {
         files: &["rs"],
-        line_comments: SLASHES,
-        block_comments: STARS,
-        long_quotes: &["\""],
+        line_comments: C_LINE_COMMENTS,
+        block_comments: C_BLOCK_COMMENTS,
+        multiline_quotes: &["\""],
         quotes: &[],
         keywords: &[
             "as", "async", "await", "break", "const", "continue", "crate", "dyn", "else", "enum", "extern", "false",
@@ -268,9 +268,9 @@ const LANGUAGES: &[Language] = &[
     },
     Language {
         files: &["go"],
-        line_comments: SLASHES,
-        block_comments: STARS,
-        long_quotes: &["`"],
+        line_comments: C_LINE_COMMENTS,
+        block_comments: C_BLOCK_COMMENTS,
+        multiline_quotes: &["`"],
         keywords: &[
             "break",
             "case",
@@ -380,8 +380,8 @@ const LANGUAGES: &[Language] = &[
     Language {
         files: &["sql"],
         line_comments: &["--"],
-        block_comments: STARS,
-        any_case: true,
+        block_comments: C_BLOCK_COMMENTS,
+        ignore_case: true,
         keywords: &[
             "all",
             "alter",
@@ -481,6 +481,6 @@ const LANGUAGES: &[Language] = &[
         ..PLAIN
     },
     Language { files: &["html", "htm", "xml", "svg"], block_comments: &[("<!--", "-->")], ..PLAIN },
-    Language { files: &["css", "scss"], block_comments: STARS, ..PLAIN },
+    Language { files: &["css", "scss"], block_comments: C_BLOCK_COMMENTS, ..PLAIN },
     Language { files: &["json"], quotes: &["\""], keywords: &["false", "null", "true"], ..PLAIN },
 ];

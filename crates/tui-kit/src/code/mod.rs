@@ -1,7 +1,7 @@
-//! Source text in colours: comments, strings, numbers and keywords of the languages that courses use.
+//! Syntax highlighting for comments, strings, numbers and keywords in the languages that courses use.
 //!
-//! This is no parser. It reads line by line, knows how a language writes these four, and leaves everything else plain; what it takes for
-//! another thing costs a colour and nothing more. Why not a library: `docs/decisions/0025-code-in-colours.md`.
+//! This is a simple line-by-line scanner rather than a parser, since a mistake only results in a wrong colour. See
+//! `docs/decisions/0025-code-in-colours.md` for why it doesn't use a library.
 
 mod languages;
 
@@ -12,130 +12,131 @@ use ratatui::style::Style;
 use crate::theme::Theme;
 pub use languages::{Language, language};
 
-/// The kind of a piece of source text.
+/// The kind of a highlighted token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
-    /// For people.
+    /// A line or block comment.
     Comment,
-    /// Text between quotes.
-    Text,
-    /// A number.
+    /// A string literal.
+    String,
+    /// A numeric literal.
     Number,
-    /// A word of the language.
+    /// A keyword of the language.
     Keyword,
 }
 
 impl Kind {
-    /// Its style: the terminal's own colours.
+    /// Returns the theme's style for this kind of token.
     pub fn style(self, theme: &Theme) -> Style {
         match self {
             Self::Comment => theme.dim,
-            Self::Text => theme.good,
+            Self::String => theme.good,
             Self::Number => theme.warn,
             Self::Keyword => theme.key,
         }
     }
 }
 
-/// A piece of a line, in bytes; what is in none is plain.
-pub type Piece = (Range<usize>, Kind);
+/// A highlighted token: its byte range within the line, and its kind. Text outside any token is drawn plain.
+pub type Token = (Range<usize>, Kind);
 
-/// The pieces of each line of a text.
-pub fn pieces(language: &Language, text: &str) -> Vec<Vec<Piece>> {
+/// Returns the highlighted tokens of each line in `text`.
+pub fn tokenize(language: &Language, text: &str) -> Vec<Vec<Token>> {
     let mut open = None;
-    text.split('\n').map(|line| of_line(language, line, &mut open)).collect()
+    text.split('\n').map(|line| tokenize_line(language, line, &mut open)).collect()
 }
 
-/// Something that goes on in the next line: what ends it, and what it is.
-type Open = Option<(&'static str, Kind)>;
+/// A comment or string that continues on the next line: its closing delimiter and its kind.
+type OpenToken = Option<(&'static str, Kind)>;
 
-fn of_line(language: &Language, line: &str, open: &mut Open) -> Vec<Piece> {
-    let mut pieces = Vec::new();
+fn tokenize_line(language: &Language, line: &str, open: &mut OpenToken) -> Vec<Token> {
+    let mut tokens = Vec::new();
     let mut unclosed = Vec::new();
     let mut at = 0;
     while at < line.len() {
         let (end, kind) = match *open {
             Some((closing, kind)) => {
-                let end = end_of(line, at, closing, kind == Kind::Text);
+                let end = find_end(line, at, closing, kind == Kind::String);
                 if end.is_some() {
                     *open = None;
                 }
                 (end.unwrap_or(line.len()), Some(kind))
             }
-            None => next(language, line, at, open, &mut unclosed),
+            None => next_token(language, line, at, open, &mut unclosed),
         };
-        pieces.extend(kind.map(|kind| (at..end, kind)));
+        tokens.extend(kind.map(|kind| (at..end, kind)));
         at = end;
     }
-    pieces
+    tokens
 }
 
-/// Returns where the piece that begins here ends, and what it is.
+/// Scans the token that starts at byte `at`. Returns its end offset and its kind, which is `None` for plain text.
 ///
 /// `unclosed` collects the quotes that have no partner in the rest of the line, so that each is searched for once.
-fn next(
+fn next_token(
     language: &Language,
     line: &str,
     at: usize,
-    open: &mut Open,
+    open: &mut OpenToken,
     unclosed: &mut Vec<&'static str>,
 ) -> (usize, Option<Kind>) {
     let rest = &line[at..];
-    if language.line_comments.iter().any(|sign| rest.starts_with(sign)) && !is_in_word(line, at) {
+    if language.line_comments.iter().any(|marker| rest.starts_with(marker)) && !follows_word_char(line, at) {
         return (line.len(), Some(Kind::Comment));
     }
-    let begins = |(sign, _): &&(&str, &str)| rest.starts_with(sign);
-    if let Some((sign, closing)) = language.block_comments.iter().find(begins) {
-        let after = at + sign.len();
-        let end = end_of(line, after, closing, false);
+    let begins = |(marker, _): &&(&str, &str)| rest.starts_with(marker);
+    if let Some((marker, closing)) = language.block_comments.iter().find(begins) {
+        let after = at + marker.len();
+        let end = find_end(line, after, closing, false);
         if end.is_none() {
             *open = Some((closing, Kind::Comment));
         }
         return (end.unwrap_or(line.len()), Some(Kind::Comment));
     }
-    if let Some(quote) = language.long_quotes.iter().find(|quote| rest.starts_with(**quote)) {
-        let end = end_of(line, at + quote.len(), quote, true);
+    if let Some(quote) = language.multiline_quotes.iter().find(|quote| rest.starts_with(**quote)) {
+        let end = find_end(line, at + quote.len(), quote, true);
         if end.is_none() {
-            *open = Some((quote, Kind::Text));
+            *open = Some((quote, Kind::String));
         }
-        return (end.unwrap_or(line.len()), Some(Kind::Text));
+        return (end.unwrap_or(line.len()), Some(Kind::String));
     }
     if let Some(quote) = language.quotes.iter().find(|quote| rest.starts_with(**quote)) {
-        // A quote that nothing ends is an apostrophe, a lifetime or a mistake: plain.
+        // An unclosed quote is an apostrophe, a lifetime or a typo, so leave it plain.
         if !unclosed.contains(quote) {
-            if let Some(end) = end_of(line, at + quote.len(), quote, true) {
-                return (end, Some(Kind::Text));
+            if let Some(end) = find_end(line, at + quote.len(), quote, true) {
+                return (end, Some(Kind::String));
             }
             unclosed.push(quote);
         }
         return (at + quote.len(), None);
     }
     let letter = rest.chars().next().expect("there is a rest");
-    if letter.is_ascii_digit() && !is_in_word(line, at) {
+    if letter.is_ascii_digit() && !follows_word_char(line, at) {
         let end = rest.find(|c: char| !(c.is_ascii_alphanumeric() || matches!(c, '.' | '_'))).unwrap_or(rest.len());
         return (at + end, Some(Kind::Number));
     }
-    if is_of_word(letter) {
-        let end = at + rest.find(|c: char| !is_of_word(c)).unwrap_or(rest.len());
+    if is_word_char(letter) {
+        let end = at + rest.find(|c: char| !is_word_char(c)).unwrap_or(rest.len());
         let word = &line[at..end];
-        let is_word =
-            |keyword: &&str| if language.any_case { keyword.eq_ignore_ascii_case(word) } else { **keyword == *word };
-        return (end, language.keywords.iter().any(is_word).then_some(Kind::Keyword));
+        let matches_word =
+            |keyword: &&str| if language.ignore_case { keyword.eq_ignore_ascii_case(word) } else { **keyword == *word };
+        return (end, language.keywords.iter().any(matches_word).then_some(Kind::Keyword));
     }
     (at + letter.len_utf8(), None)
 }
 
-fn is_of_word(letter: char) -> bool {
+fn is_word_char(letter: char) -> bool {
     letter.is_alphanumeric() || letter == '_'
 }
 
-/// Returns whether the letter before belongs to a word that goes on here.
-fn is_in_word(line: &str, at: usize) -> bool {
-    line[..at].chars().next_back().is_some_and(is_of_word)
+/// Returns whether the character before byte `at` is part of a word.
+fn follows_word_char(line: &str, at: usize) -> bool {
+    line[..at].chars().next_back().is_some_and(is_word_char)
 }
 
-/// Behind the sign that closes what goes on at `from`.
-fn end_of(line: &str, from: usize, closing: &str, escapes: bool) -> Option<usize> {
+/// Returns the offset just past the next `closing` delimiter, searching from `from`. If `escapes` is set, skips
+/// characters escaped with a backslash.
+fn find_end(line: &str, from: usize, closing: &str, escapes: bool) -> Option<usize> {
     let mut at = from;
     while at < line.len() {
         let rest = &line[at..];
@@ -157,15 +158,16 @@ mod tests {
 
     use super::*;
 
-    /// Letters for kinds: `c`omment, `t`ext, `n`umber, `k`eyword, `.` plain.
-    fn picture(file: &str, text: &str) -> Vec<String> {
-        let lines = pieces(language(file).expect("a known language"), text);
-        let picture = |(line, pieces): (&str, Vec<Piece>)| {
+    /// Returns one letter per byte of each line: `c` for comments, `t` for strings, `n` for numbers, `k` for keywords
+    /// and `.` for plain text.
+    fn token_map(file: &str, text: &str) -> Vec<String> {
+        let lines = tokenize(language(file).expect("a known language"), text);
+        let map_line = |(line, tokens): (&str, Vec<Token>)| {
             let mut letters = vec!['.'; line.len()];
-            for (range, kind) in pieces {
+            for (range, kind) in tokens {
                 let letter = match kind {
                     Kind::Comment => 'c',
-                    Kind::Text => 't',
+                    Kind::String => 't',
                     Kind::Number => 'n',
                     Kind::Keyword => 'k',
                 };
@@ -173,28 +175,28 @@ mod tests {
             }
             letters.into_iter().collect()
         };
-        text.split('\n').zip(lines).map(picture).collect()
+        text.split('\n').zip(lines).map(map_line).collect()
     }
 
     #[test]
-    fn comments_strings_numbers_and_keywords_are_told_apart() {
-        assert_eq!(picture("a.py", "def f2(x): return 2.5 # 'two'"), ["kkk........kkkkkk.nnn.ccccccc"]);
-        assert_eq!(picture("a.py", "s = 'a#b' + \"\\\"c\""), ["....ttttt...ttttt"]);
-        assert_eq!(picture("a.rs", "fn f<'a>(x: &'a str) {} // 'a"), ["kk......................ccccc"]);
-        assert_eq!(picture("a.c", "int x = 0x1F; /* 1 */ x"), ["kkk.....nnnn..ccccccc.."]);
-        assert_eq!(picture("q.sql", "select 1 -- one"), ["kkkkkk.n.cccccc"]);
-        assert_eq!(picture("Makefile", "all: # x"), [".....ccc"]);
+    fn highlights_each_token_kind() {
+        assert_eq!(token_map("a.py", "def f2(x): return 2.5 # 'two'"), ["kkk........kkkkkk.nnn.ccccccc"]);
+        assert_eq!(token_map("a.py", "s = 'a#b' + \"\\\"c\""), ["....ttttt...ttttt"]);
+        assert_eq!(token_map("a.rs", "fn f<'a>(x: &'a str) {} // 'a"), ["kk......................ccccc"]);
+        assert_eq!(token_map("a.c", "int x = 0x1F; /* 1 */ x"), ["kkk.....nnnn..ccccccc.."]);
+        assert_eq!(token_map("q.sql", "select 1 -- one"), ["kkkkkk.n.cccccc"]);
+        assert_eq!(token_map("Makefile", "all: # x"), [".....ccc"]);
     }
 
     #[test]
-    fn what_goes_on_over_lines_is_one_thing() {
-        assert_eq!(picture("a.c", "/* one\ntwo */ int"), ["cccccc", "cccccc.kkk"]);
-        assert_eq!(picture("a.py", "x = '''one\nif\n''' if"), ["....tttttt", "tt", "ttt.kk"]);
-        assert_eq!(picture("a.js", "`a\n${1}` 1"), ["tt", "ttttt.n"]);
+    fn highlights_multiline_comments_and_strings() {
+        assert_eq!(token_map("a.c", "/* one\ntwo */ int"), ["cccccc", "cccccc.kkk"]);
+        assert_eq!(token_map("a.py", "x = '''one\nif\n''' if"), ["....tttttt", "tt", "ttt.kk"]);
+        assert_eq!(token_map("a.js", "`a\n${1}` 1"), ["tt", "ttttt.n"]);
     }
 
     #[test]
-    fn a_text_in_no_language_has_no_colours() {
+    fn non_code_files_have_no_language() {
         for file in ["essay.txt", "notes", "paper.pdf", ""] {
             assert!(language(file).is_none(), "{file}");
         }
@@ -202,9 +204,9 @@ mod tests {
 
     proptest! {
         #[test]
-        fn pieces_are_in_order_on_letters_and_within_their_line(text in "[a-z0-9'\"/*#\\\\`\\-{}é漢 \n]{0,80}", which in 0..4_usize) {
+        fn token_ranges_are_ordered_and_valid(text in "[a-z0-9'\"/*#\\\\`\\-{}é漢 \n]{0,80}", which in 0..4_usize) {
             let language = language(["a.py", "a.c", "a.js", "a.hs"][which]).unwrap();
-            for (line, pieces) in text.split('\n').zip(pieces(language, &text)) {
+            for (line, pieces) in text.split('\n').zip(tokenize(language, &text)) {
                 let mut before = 0;
                 for (range, _) in pieces {
                     prop_assert!(range.start >= before && range.end > range.start);
@@ -219,6 +221,6 @@ mod tests {
     #[test]
     fn many_escaped_quotes() {
         let line = r"\'".repeat(200_000) + " 7";
-        assert_eq!(pieces(language("a.py").unwrap(), &line), [[(400_001..400_002, Kind::Number)]]);
+        assert_eq!(tokenize(language("a.py").unwrap(), &line), [[(400_001..400_002, Kind::Number)]]);
     }
 }

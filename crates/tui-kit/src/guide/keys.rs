@@ -1,18 +1,24 @@
-//! The keys of a program as a chapter in Markdown.
+//! Renders a program's key reference as Markdown.
 
 use std::fmt::Write as _;
 
 use super::Chapter;
 use crate::action::Scope;
 
-/// Returns each group of actions once, with its keys and the screens that have it.
+/// Renders the key reference. Each action group appears once, with its keys and the screens that use it.
 pub fn keys(program: &str, scopes: &[Scope]) -> String {
     let mut text = format!(
         "# Keys of {program}\n\n`keys.toml` in the configuration directory changes them: the table is the name in \
          brackets, the entry the name of the action.\n"
     );
     for chapter in Chapter::all(scopes) {
-        let _ = write!(text, "\n## {} (`[{}]`)\n\n{}\n\n", chapter.group.title, chapter.group.name, chapter.place());
+        let _ = write!(
+            text,
+            "\n## {} (`[{}]`)\n\n{}\n\n",
+            chapter.group.title,
+            chapter.group.name,
+            chapter.describe_screens()
+        );
         text.push_str("| keys | action | what it does |\n|---|---|---|\n");
         for action in chapter.group.actions {
             let keys: Vec<String> = action.keys.iter().map(|key| format!("`{}`", key.replace('|', "\\|"))).collect();
@@ -28,7 +34,7 @@ mod tests {
     use crate::action::LIST;
 
     #[test]
-    fn every_action_is_in_the_guide_once_with_its_keys_and_screens() {
+    fn guide_lists_each_action_once() {
         const SCOPES: &[Scope] = &[
             Scope { name: "home", title: "Home", groups: &[&LIST] },
             Scope { name: "grades", title: "Grades", groups: &[&LIST] },

@@ -1,20 +1,20 @@
-//! The keys of a program as a chapter of its manual page.
+//! Renders the KEYS section of a program's manual page.
 
 use roff::{Roff, bold, roman};
 
 use super::Chapter;
 use crate::action::{Action, Scope};
 
-/// The beginning of the chapter on keys.
+/// The introduction to the KEYS section.
 const PREFACE: &str = "Without a subcommand the program opens full screen. ? shows the keys of a screen there, : finds an action \
                        by its name, and keys.toml in the configuration directory changes keys.";
 
-/// Returns the chapter, in roff.
+/// Renders the KEYS section in roff.
 pub(super) fn keys(scopes: &[Scope]) -> Vec<u8> {
     let mut roff = Roff::new();
     roff.control("SH", ["KEYS"]).text([roman(PREFACE)]);
     for chapter in Chapter::all(scopes) {
-        roff.control("SS", [chapter.group.title]).text([roman(chapter.place())]);
+        roff.control("SS", [chapter.group.title]).text([roman(chapter.describe_screens())]);
         for action in chapter.group.actions {
             entry(&mut roff, action);
         }
@@ -26,14 +26,14 @@ fn entry(roff: &mut Roff, action: &Action) {
     let keys = match action.keys {
         [] => vec![roman(format!("(no key: {})", action.name))],
         keys => {
-            let mut words = Vec::new();
+            let mut parts = Vec::new();
             for key in keys {
-                if !words.is_empty() {
-                    words.push(roman(", "));
+                if !parts.is_empty() {
+                    parts.push(roman(", "));
                 }
-                words.push(bold(*key));
+                parts.push(bold(*key));
             }
-            words
+            parts
         }
     };
     roff.control("TP", []).text(keys).text([roman(action.help)]);

@@ -1,5 +1,5 @@
-//! The documentation of a program for guides, manuals and shells, generated from its arguments and declared actions, so
-//! that it is never out of date.
+//! Generates a program's key reference, manual page and shell completions. They are derived from the program's
+//! arguments and declared actions, so they can't get out of date.
 
 mod keys;
 mod manual;
@@ -12,17 +12,17 @@ pub use keys::keys;
 
 use crate::action::{GLOBAL, Group, Scope};
 
-/// The subcommands that print it.
+/// The subcommands that print documentation.
 #[derive(Subcommand, Debug)]
 pub enum GuideCommand {
-    /// Print the keys of the full screen.
+    /// Print the keys of the full-screen interface.
     Keys,
-    /// The manual and completions.
+    /// Print the manual page or shell completions.
     #[command(flatten)]
     Manual(ManualCommand),
 }
 
-/// Runs one of them for the program `C` with these screens.
+/// Runs a documentation subcommand. `C` is the program's argument parser, and `scopes` lists its screens.
 pub fn run<C: CommandFactory>(command: &GuideCommand, scopes: &[Scope]) -> Result<()> {
     let program = C::command();
     let text = match command {
@@ -35,19 +35,19 @@ pub fn run<C: CommandFactory>(command: &GuideCommand, scopes: &[Scope]) -> Resul
     Ok(())
 }
 
-/// Returns the manual page of a program with these screens, in roff.
+/// Renders the program's manual page in roff, including the keys of the screens in `scopes`.
 pub fn page(program: clap::Command, scopes: &[Scope]) -> Vec<u8> {
     lectern_manual::page(program, &manual::keys(scopes))
 }
 
-/// A group of keys, and the screens that have it.
+/// A section of the key reference: an action group and the screens that use it.
 struct Chapter {
     group: &'static Group,
     screens: Vec<&'static str>,
 }
 
 impl Chapter {
-    /// Returns each group once: first the keys that work everywhere, then those of shared groups, then the rest.
+    /// Returns one chapter per group: the global group first, then groups that several screens share, then the rest.
     fn all(scopes: &[Scope]) -> Vec<Self> {
         let mut chapters: Vec<Self> = Vec::new();
         for scope in scopes {
@@ -63,8 +63,8 @@ impl Chapter {
         chapters
     }
 
-    /// Says on which screens the keys work.
-    fn place(&self) -> String {
+    /// Returns a sentence that lists the screens on which the chapter's keys work.
+    fn describe_screens(&self) -> String {
         if self.screens.is_empty() { "On every screen.".into() } else { format!("On: {}.", self.screens.join(", ")) }
     }
 }

@@ -1,17 +1,17 @@
-//! The calendar: what has a date in all courses of a person, and a file of it for calendar programs.
+//! The calendar screen, which lists dates from all of the user's courses and exports them to an `.ics` file.
 
 use std::marker::PhantomData;
 use std::path::{Path, PathBuf};
 
 use jiff::tz::TimeZone;
-use lectern_cli::calendar::{self, WhichArgs, kind};
+use lectern_cli::calendar::{self, DateFilterArgs, kind};
 use lectern_cli::{Session, pages};
 use lectern_proto::v1;
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::Line;
 
-use super::{Shares, told};
+use super::{SharedScreens, check_auth};
 use crate::action::{Action, BACK, Group, LIST, OPEN, REFRESH, Scope};
 use crate::program::{Change, Program, Reply, concerns};
 use crate::remote::{Failure, RequestId};
@@ -25,11 +25,11 @@ use crate::{files, text};
 
 /// Open the calendar.
 pub const CALENDAR: Action = Action::new("calendar", &["c"], "calendar", "Dates of all your courses.").in_bar();
-/// Other dates, too.
+/// Toggle whether opening and closing dates are shown as well as due dates.
 pub const ALL_DATES: Action =
     Action::new("all-dates", &["a"], "all dates", "Also show when work opens and closes, or only when it is due.")
         .in_bar();
-/// Write the file.
+/// Export the dates to an `.ics` file.
 pub const EXPORT: Action = Action::new(
     "export",
     &["w"],
@@ -38,34 +38,34 @@ pub const EXPORT: Action = Action::new(
 )
 .in_bar();
 
-/// The calendar.
+/// The actions of the calendar screen.
 pub const DATES: Group = Group { name: "calendar", title: "Calendar", actions: &[ALL_DATES, EXPORT] };
 /// The scope of [`CalendarScreen`].
 pub const SCOPE: Scope = Scope { name: "calendar", title: "Calendar", groups: &[&DATES, &LIST] };
 
-/// The default name of the file.
-const FILE: &str = "lectern.ics";
-/// Below this distance a date presses.
+/// The default name of the exported file.
+const DEFAULT_FILE_NAME: &str = "lectern.ics";
+/// Deadlines closer than this are highlighted as urgent.
 const SOON_MS: i64 = 24 * 3_600_000;
 
-/// The effects of the screen.
+/// The effects of the calendar screen.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Effect {
-    /// The dates that are ahead.
+    /// Load the upcoming dates.
     Dates {
-        /// Also when work opens and closes.
+        /// Whether to include opening and closing dates.
         all: bool,
     },
-    /// A file of all dates.
+    /// Export the dates to an `.ics` file.
     Export {
-        /// The path.
+        /// The file to write.
         path: PathBuf,
-        /// Also when work opens and closes.
+        /// Whether to include opening and closing dates.
         all: bool,
     },
 }
 
-/// The results of the effects.
+/// The results of the calendar effects.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Message {
     /// Dates, soonest first.
@@ -74,31 +74,31 @@ pub enum Message {
     Exported(Result<(PathBuf, usize), Failure>),
 }
 
-/// Does the work.
-pub async fn perform<P: Shares>(session: &Session, effect: Effect, reply: &Reply<P>) {
+/// Performs a calendar effect and sends the result to `reply`.
+pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply: &Reply<P>) {
     let message = match effect {
         Effect::Dates { all } => {
             let request = |page_token| v1::ListDatesRequest { all_kinds: all, page_token, ..Default::default() };
-            Message::Dates(told(pages::all(session, request).await, reply).await)
+            Message::Dates(check_auth(pages::all(session, request).await, reply).await)
         }
-        Effect::Export { path, all } => Message::Exported(told(export(session, path, all).await, reply).await),
+        Effect::Export { path, all } => Message::Exported(check_auth(export(session, path, all).await, reply).await),
     };
     reply.send(P::message(super::Message::Calendar(message))).await;
 }
 
 async fn export(session: &Session, path: PathBuf, all: bool) -> lectern_cli::Result<(PathBuf, usize)> {
-    let (file, dates) = calendar::file(&WhichArgs { course: None, all }, session).await?;
+    let (file, dates) = calendar::fetch_ics(&DateFilterArgs { course: None, all }, session).await?;
     calendar::write(&path, &file, false)?;
     Ok((path, dates))
 }
 
-/// The screen.
+/// The screen that lists upcoming dates in all of the user's courses.
 pub struct CalendarScreen<P> {
     list: List<v1::CalendarDate>,
-    all: bool,
-    /// The path of the file while it is typed.
+    all_dates: bool,
+    /// The input for the export path, while the user is typing it.
     path: Option<LineInput>,
-    writing: Option<RequestId>,
+    export_request: Option<RequestId>,
     program: PhantomData<fn() -> P>,
 }
 
@@ -106,23 +106,29 @@ impl<P> Default for CalendarScreen<P> {
     fn default() -> Self {
         let key = |date: &v1::CalendarDate| format!("{} {}", date.assignment_id, date.kind);
         let table = Table::new(columns(), key, "No dates ahead.");
-        Self { list: List::new(table, "your calendar"), all: false, path: None, writing: None, program: PhantomData }
+        Self {
+            list: List::new(table, "your calendar"),
+            all_dates: false,
+            path: None,
+            export_request: None,
+            program: PhantomData,
+        }
     }
 }
 
-impl<P: Shares> CalendarScreen<P> {
+impl<P: SharedScreens> CalendarScreen<P> {
     fn load(&mut self, cx: &mut Cx<'_, P>) {
-        self.list.ask(cx, P::effect(super::Effect::Calendar(Effect::Dates { all: self.all })));
+        self.list.ask(cx, P::effect(super::Effect::Calendar(Effect::Dates { all: self.all_dates })));
     }
 
     fn export(&mut self, path: &str, cx: &mut Cx<'_, P>) {
-        let path = if path.is_empty() { FILE } else { path };
-        let effect = Effect::Export { path: files::meant(Path::new(path)), all: self.all };
-        self.writing = Some(cx.share(super::Effect::Calendar(effect)));
+        let path = if path.is_empty() { DEFAULT_FILE_NAME } else { path };
+        let effect = Effect::Export { path: files::expand_tilde(Path::new(path)), all: self.all_dates };
+        self.export_request = Some(cx.request_shared(super::Effect::Calendar(effect)));
     }
 }
 
-impl<P: Shares> Screen<P> for CalendarScreen<P> {
+impl<P: SharedScreens> Screen<P> for CalendarScreen<P> {
     fn scope(&self) -> &'static Scope {
         &SCOPE
     }
@@ -133,7 +139,7 @@ impl<P: Shares> Screen<P> for CalendarScreen<P> {
 
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
         match *action {
-            EXPORT if self.writing.is_some() => Some("The file is being written.".into()),
+            EXPORT if self.export_request.is_some() => Some("The file is being written.".into()),
             OPEN if self.list.selected().is_none() => Some("No date is selected.".into()),
             _ => None,
         }
@@ -156,10 +162,10 @@ impl<P: Shares> Screen<P> for CalendarScreen<P> {
                 }
             }
             ALL_DATES => {
-                self.all = !self.all;
+                self.all_dates = !self.all_dates;
                 self.load(cx);
             }
-            EXPORT => self.path = Some(LineInput::new(FILE)),
+            EXPORT => self.path = Some(LineInput::new(DEFAULT_FILE_NAME)),
             REFRESH => self.load(cx),
             _ => return self.list.act(action),
         }
@@ -180,7 +186,7 @@ impl<P: Shares> Screen<P> for CalendarScreen<P> {
         }
     }
 
-    fn used(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
         match (outcome, &self.path) {
             (Outcome::Chosen, Some(path)) => {
                 let path = path.text().trim().to_owned();
@@ -188,21 +194,21 @@ impl<P: Shares> Screen<P> for CalendarScreen<P> {
                 self.export(&path, cx);
             }
             (Outcome::Left, Some(_)) => self.path = None,
-            (Outcome::Chosen, None) => self.attempt(&OPEN, cx),
+            (Outcome::Chosen, None) => self.try_act(&OPEN, cx),
             _ => {}
         }
     }
 
     fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
-        match P::shared(message) {
+        match P::into_shared(message) {
             Some(super::Message::Calendar(Message::Dates(result))) => {
                 self.list.finish(request, result);
                 if self.list.is_stale() {
                     self.load(cx);
                 }
             }
-            Some(super::Message::Calendar(Message::Exported(result))) if self.writing == Some(request) => {
-                self.writing = None;
+            Some(super::Message::Calendar(Message::Exported(result))) if self.export_request == Some(request) => {
+                self.export_request = None;
                 match result {
                     Ok((path, dates)) => {
                         let dates = text::count(dates as u64, "date");
@@ -223,7 +229,7 @@ impl<P: Shares> Screen<P> for CalendarScreen<P> {
     }
 
     fn wakes_at(&self, _model: &P::Model, now_ms: i64) -> Option<i64> {
-        let dates = self.list.value()?.iter().map(|date| text::distance_changes_at(date.at_ms, now_ms));
+        let dates = self.list.value()?.iter().map(|date| text::relative_time_changes_at(date.at_ms, now_ms));
         dates.min()
     }
 
@@ -235,7 +241,7 @@ impl<P: Shares> Screen<P> for CalendarScreen<P> {
             area.height -= 1;
             path.view("Write to: ", Rect { y: area.bottom(), height: 1, ..area }, canvas, true);
         }
-        let inner = canvas.pane(area, if self.all { "Calendar: all dates" } else { "Calendar" }, true);
+        let inner = canvas.pane(area, if self.all_dates { "Calendar: all dates" } else { "Calendar" }, true);
         self.list.view(inner, canvas);
     }
 }
@@ -243,34 +249,34 @@ impl<P: Shares> Screen<P> for CalendarScreen<P> {
 fn columns() -> Vec<Column<v1::CalendarDate>> {
     type Row = v1::CalendarDate;
     vec![
-        Column::new("at", Width::Fixed(17), |date: &Row, look| Line::styled(look.time(date.at_ms), style(date, look)))
+        Column::new("at", Width::Fixed(17), |date: &Row, ctx| Line::styled(ctx.time(date.at_ms), style(date, ctx)))
             .sorted_by(|a, b| a.at_ms.cmp(&b.at_ms)),
-        Column::new("what", Width::Fixed(6), |date: &Row, _| Line::raw(kind(date))).keep(1),
+        Column::new("what", Width::Fixed(6), |date: &Row, _| Line::raw(kind(date))).drop_order(1),
         Column::new("assignment", Width::Fixed(14), |date: &Row, _| {
             Line::raw(format!("{}/{}", date.course_slug, date.assignment_slug))
         })
         .sorted_by(|a, b| (&a.course_slug, &a.assignment_slug).cmp(&(&b.course_slug, &b.assignment_slug))),
-        Column::new("title", Width::Fill(1), |date: &Row, _| Line::raw(date.title.clone())).least(15).keep(2),
-        Column::new("when", Width::Fixed(24), |date: &Row, look| Line::raw(look.distance(date.at_ms))).keep(3),
-        Column::new("in the course", Width::Fixed(17), |date: &Row, look| {
-            Line::styled(there(date, look), look.theme.dim)
+        Column::new("title", Width::Fill(1), |date: &Row, _| Line::raw(date.title.clone())).min_width(15).drop_order(2),
+        Column::new("when", Width::Fixed(24), |date: &Row, ctx| Line::raw(ctx.relative_time(date.at_ms))).drop_order(3),
+        Column::new("in the course", Width::Fixed(17), |date: &Row, ctx| {
+            Line::styled(course_time(date, ctx), ctx.theme.dim)
         })
-        .keep(5),
-        Column::new("", Width::Fixed(9), |date: &Row, look| {
-            Line::styled(if date.submitted { "submitted" } else { "" }, look.theme.good)
+        .drop_order(5),
+        Column::new("", Width::Fixed(9), |date: &Row, ctx| {
+            Line::styled(if date.submitted { "submitted" } else { "" }, ctx.theme.good)
         })
-        .keep(4),
+        .drop_order(4),
     ]
 }
 
-fn style(date: &v1::CalendarDate, look: &RenderContext) -> Style {
-    let presses = date.kind() != v1::DateKind::Opens && !date.submitted && date.at_ms < look.now_ms + SOON_MS;
-    if presses { look.theme.warn } else { look.theme.text }
+fn style(date: &v1::CalendarDate, ctx: &RenderContext) -> Style {
+    let is_urgent = date.kind() != v1::DateKind::Opens && !date.submitted && date.at_ms < ctx.now_ms + SOON_MS;
+    if is_urgent { ctx.theme.warn } else { ctx.theme.text }
 }
 
-/// The time on the clocks where the course is, where those show another one.
-fn there(date: &v1::CalendarDate, look: &RenderContext) -> String {
+/// Formats the date in the course's time zone. Returns an empty string if that matches the user's local time.
+fn course_time(date: &v1::CalendarDate, ctx: &RenderContext) -> String {
     let Ok(zone) = TimeZone::get(&date.time_zone) else { return String::new() };
-    let there = text::time(date.at_ms, look.now_ms, &zone);
-    if there == look.time(date.at_ms) { String::new() } else { there }
+    let in_course_zone = text::time(date.at_ms, ctx.now_ms, &zone);
+    if in_course_zone == ctx.time(date.at_ms) { String::new() } else { in_course_zone }
 }

@@ -1,4 +1,4 @@
-//! The result of an assignment's automatic tests, as students and graders see it.
+//! Formats the results of an assignment's automatic tests for students and graders.
 
 use lectern_cli::check::{self, Part};
 use lectern_proto::v1::{self, CheckState};
@@ -7,9 +7,9 @@ use ratatui::text::{Line, Span};
 use crate::render_context::RenderContext;
 use crate::text;
 
-/// Tells how far a check is, or its score.
-pub fn standing(check: &v1::Check, look: &RenderContext) -> Span<'static> {
-    let theme = look.theme;
+/// Returns a check's progress, or its score once it has finished.
+pub fn status(check: &v1::Check, ctx: &RenderContext) -> Span<'static> {
+    let theme = ctx.theme;
     let style = match (check.state(), &check.report) {
         (CheckState::Failed, _) => theme.warn,
         _ if !check::has_score(check) => theme.info,
@@ -18,30 +18,31 @@ pub fn standing(check: &v1::Check, look: &RenderContext) -> Span<'static> {
         }
         _ => theme.text,
     };
-    Span::styled(format!("tests: {}", text::clean(&check::standing(check))), style)
+    Span::styled(format!("tests: {}", text::clean(&check::status_text(check))), style)
 }
 
-/// Lists the tests beside each other, with their marks, on lines of this width.
-pub fn tests(check: &v1::Check, width: u16, look: &RenderContext) -> Vec<Line<'static>> {
+/// Lists the test names side by side with pass or fail marks, wrapped to `width`.
+pub fn tests(check: &v1::Check, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
     let tests = check.report.iter().flat_map(|report| &report.tests);
-    look.facts(tests.map(|test| Line::from(marked(&text::clean(&test.name), test.passed, look))), width)
+    ctx.facts(tests.map(|test| Line::from(with_result_mark(&text::clean(&test.name), test.passed, ctx))), width)
 }
 
-/// Writes the whole result in lines of this width. `is_staff`: for people who see all tests.
-pub fn lines(check: &v1::Check, is_staff: bool, width: u16, look: &RenderContext) -> Vec<Line<'static>> {
-    let mut lines: Vec<Line<'static>> =
-        text::wrapped(&standing(check, look).content, width, look.theme.title).collect();
+/// Formats the full result, wrapped to `width`. Set `is_staff` for users who may see all tests.
+pub fn lines(check: &v1::Check, is_staff: bool, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let mut lines: Vec<Line<'static>> = text::wrapped(&status(check, ctx).content, width, ctx.theme.title).collect();
     for part in check::parts(check, is_staff) {
         match part {
-            Part::Remark(words) => lines.extend(text::wrapped(&text::clean_body(&words), width, look.theme.dim)),
+            Part::Remark(remark) => lines.extend(text::wrapped(&text::clean_body(&remark), width, ctx.theme.dim)),
             Part::Test(title, passed) => {
-                let line = Line::from(marked(&title, passed, look));
-                lines.push(text::fit_line(line, width.into(), look.glyphs.ellipsis));
+                let line = Line::from(with_result_mark(&title, passed, ctx));
+                lines.push(text::fit_line(line, width.into(), ctx.glyphs.ellipsis));
             }
             Part::Output(output) => {
-                let room = usize::from(width).saturating_sub(2).max(1);
-                let rows =
-                    text::clean_body(&output).lines().flat_map(|line| text::wrap(line, room)).collect::<Vec<_>>();
+                let output_width = usize::from(width).saturating_sub(2).max(1);
+                let rows = text::clean_body(&output)
+                    .lines()
+                    .flat_map(|line| text::wrap(line, output_width))
+                    .collect::<Vec<_>>();
                 lines.extend(rows.into_iter().map(|row| Line::raw(format!("  {row}"))));
             }
         }
@@ -49,9 +50,9 @@ pub fn lines(check: &v1::Check, is_staff: bool, width: u16, look: &RenderContext
     lines
 }
 
-fn marked(words: &str, passed: bool, look: &RenderContext) -> Vec<Span<'static>> {
-    let (mark, style) = if passed { (look.glyphs.done, look.theme.good) } else { (look.glyphs.failed, look.theme.bad) };
-    vec![Span::styled(format!("{mark} "), style), Span::raw(words.to_owned())]
+fn with_result_mark(label: &str, passed: bool, ctx: &RenderContext) -> Vec<Span<'static>> {
+    let (mark, style) = if passed { (ctx.glyphs.done, ctx.theme.good) } else { (ctx.glyphs.failed, ctx.theme.bad) };
+    vec![Span::styled(format!("{mark} "), style), Span::raw(label.to_owned())]
 }
 
 #[cfg(test)]
@@ -60,7 +61,7 @@ mod tests {
     use crate::theme::ThemeName;
 
     #[test]
-    fn tests_stand_beside_each_other_and_the_whole_says_why() {
+    fn formats_summary_and_full_result() {
         let test = |name: &str, passed, output: &str| v1::TestResult {
             name: name.into(),
             passed,
@@ -70,11 +71,11 @@ mod tests {
         let tests = vec![test("hours", true, ""), test("zero minutes", false, "Expected:\n0 min\nActual:\n")];
         let report = v1::CheckReport { tests, ..Default::default() };
         let check = v1::Check { state: CheckState::Checked.into(), report: Some(report), ..Default::default() };
-        let look = RenderContext::new(ThemeName::Dark, false);
-        let words = |lines: Vec<Line<'_>>| lines.iter().map(ToString::to_string).collect::<Vec<_>>();
-        assert_eq!(words(super::tests(&check, 40, &look)), ["✓ hours · ✗ zero minutes"]);
+        let ctx = RenderContext::new(ThemeName::Dark, false);
+        let to_strings = |lines: Vec<Line<'_>>| lines.iter().map(ToString::to_string).collect::<Vec<_>>();
+        assert_eq!(to_strings(super::tests(&check, 40, &ctx)), ["✓ hours · ✗ zero minutes"]);
         assert_eq!(
-            words(lines(&check, false, 40, &look)),
+            to_strings(lines(&check, false, 40, &ctx)),
             ["tests: 1 of 2 tests", "✓ hours", "✗ zero minutes", "  Expected:", "  0 min", "  Actual:"]
         );
     }

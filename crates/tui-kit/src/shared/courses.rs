@@ -1,28 +1,28 @@
-//! The courses of a home: what goes on now comes first, past ones are folded behind one row, and courses that cannot be opened say
-//! why.
+//! Builds the rows of the course list on the home screen. Current courses come first, past courses collapse into one
+//! row, and courses that can't be opened show the reason.
 
 use lectern_proto::v1;
 
 use crate::text;
 
-/// A row of the list.
+/// A row in the course list.
 #[derive(Clone, Debug, PartialEq)]
 pub enum CourseRow {
     /// A course that can be opened.
     Open(Box<v1::HomeCourse>),
-    /// An invitation, or an enrolment that rests.
+    /// A course that can't be opened, because the user is only invited or their enrolment is inactive.
     Closed(v1::ClosedCourse),
-    /// Past courses are behind it.
+    /// The row that expands or collapses the past courses.
     Past {
-        /// The number.
+        /// The number of past courses.
         count: usize,
-        /// They are shown below.
+        /// Whether the past courses are listed below this row.
         unfolded: bool,
     },
 }
 
 impl CourseRow {
-    /// The course's slug; empty for the row of the past.
+    /// Returns the course's slug, or an empty string for the `Past` row.
     pub fn slug(&self) -> &str {
         match self {
             Self::Open(course) => &course.slug,
@@ -31,17 +31,17 @@ impl CourseRow {
         }
     }
 
-    /// Returns what a list calls it: its slug, or `past`.
+    /// Returns the name to show in the list: the course's slug, or `past`.
     pub fn name(&self) -> &str {
         if let Self::Past { .. } = self { "past" } else { self.slug() }
     }
 
-    /// The course, where it can be opened.
+    /// Returns the course if it can be opened.
     pub fn course(&self) -> Option<&v1::HomeCourse> {
         if let Self::Open(course) = self { Some(course) } else { None }
     }
 
-    /// The invitation, where it is one.
+    /// Returns the course if this row is an invitation.
     pub fn invitation(&self) -> Option<&v1::ClosedCourse> {
         match self {
             Self::Closed(course) if course.state() == v1::EnrollmentState::Invited => Some(course),
@@ -49,7 +49,7 @@ impl CourseRow {
         }
     }
 
-    /// The course's title, or how many there are.
+    /// Returns the course's title. For the `Past` row, returns a count such as `3 courses`.
     pub fn title(&self) -> String {
         match self {
             Self::Open(course) => course.title.clone(),
@@ -58,12 +58,12 @@ impl CourseRow {
         }
     }
 
-    /// The name of its term.
+    /// Returns the name of the course's term, or an empty string if there is none.
     pub fn term(&self) -> &str {
         self.course().and_then(|course| course.term.as_ref()).map_or("", |term| &term.name)
     }
 
-    /// Returns what is to be said of it in a word; empty for courses that go on.
+    /// Returns a one-word status, such as `invited`. Empty for ordinary courses.
     pub fn note(&self) -> &'static str {
         match self {
             Self::Closed(_) if self.invitation().is_some() => "invited",
@@ -75,38 +75,38 @@ impl CourseRow {
     }
 }
 
-/// The rows: invitations, what goes on now, what begins later, what rests, and the past. It is shown when it is `unfolded`, or
-/// when there is nothing else.
+/// Returns the rows in display order: invitations, then current, upcoming, inactive and past courses. Past courses are
+/// listed only if `unfolded` is true or there are no other rows.
 pub fn rows(home: &v1::GetHomeResponse, unfolded: bool) -> Vec<CourseRow> {
-    let (past, going_on): (Vec<_>, Vec<_>) = home.courses.iter().partition(|course| is_past(course, home.now_ms));
-    let (invited, resting): (Vec<_>, Vec<_>) =
+    let (past, current): (Vec<_>, Vec<_>) = home.courses.iter().partition(|course| is_past(course, home.now_ms));
+    let (invited, inactive): (Vec<_>, Vec<_>) =
         home.closed.iter().partition(|course| course.state() == v1::EnrollmentState::Invited);
     let mut rows: Vec<CourseRow> = invited.into_iter().cloned().map(CourseRow::Closed).collect();
-    rows.extend(in_order(going_on, |course| starts(course).filter(|starts| *starts > home.now_ms)));
-    rows.extend(resting.into_iter().cloned().map(CourseRow::Closed));
+    rows.extend(sorted_rows(current, |course| term_start(course).filter(|starts| *starts > home.now_ms)));
+    rows.extend(inactive.into_iter().cloned().map(CourseRow::Closed));
     if past.is_empty() {
         return rows;
     }
-    let alone = rows.is_empty();
-    if !alone {
+    let only_past = rows.is_empty();
+    if !only_past {
         rows.push(CourseRow::Past { count: past.len(), unfolded });
     }
-    if alone || unfolded {
-        rows.extend(in_order(past, |course| std::cmp::Reverse(starts(course))));
+    if only_past || unfolded {
+        rows.extend(sorted_rows(past, |course| std::cmp::Reverse(term_start(course))));
     }
     rows
 }
 
-fn in_order<K: Ord>(mut courses: Vec<&v1::HomeCourse>, key: impl Fn(&v1::HomeCourse) -> K) -> Vec<CourseRow> {
+fn sorted_rows<K: Ord>(mut courses: Vec<&v1::HomeCourse>, key: impl Fn(&v1::HomeCourse) -> K) -> Vec<CourseRow> {
     courses.sort_by_key(|course| key(course));
     courses.into_iter().map(|course| CourseRow::Open(Box::new(course.clone()))).collect()
 }
 
-fn starts(course: &v1::HomeCourse) -> Option<i64> {
+fn term_start(course: &v1::HomeCourse) -> Option<i64> {
     course.term.as_ref().and_then(|term| term.starts_at_ms)
 }
 
-/// Returns whether a course is over: its term is, it was completed, or the person has.
+/// Returns true if the course's term has ended, the course is completed, or the user has completed it.
 fn is_past(course: &v1::HomeCourse, now_ms: i64) -> bool {
     let ends = course.term.as_ref().and_then(|term| term.ends_at_ms);
     course.done || course.state() == v1::CourseState::Completed || ends.is_some_and(|ends| ends < now_ms)
@@ -126,13 +126,13 @@ mod tests {
         v1::HomeCourse { slug: slug.into(), term, state, ..v1::HomeCourse::default() }
     }
 
-    fn shown(home: &v1::GetHomeResponse, unfolded: bool) -> Vec<String> {
+    fn row_names(home: &v1::GetHomeResponse, unfolded: bool) -> Vec<String> {
         let name = |row: &CourseRow| if row.slug().is_empty() { row.title() } else { row.slug().to_owned() };
         rows(home, unfolded).iter().map(name).collect()
     }
 
     #[test]
-    fn the_current_term_comes_first_and_the_past_is_folded() {
+    fn sorts_courses_and_folds_past_ones() {
         let closed = |slug: &str, state: v1::EnrollmentState| v1::ClosedCourse {
             slug: slug.into(),
             state: state.into(),
@@ -155,12 +155,12 @@ mod tests {
             ..v1::GetHomeResponse::default()
         };
         let expected = ["invited", "now", "always", "next", "rests", "3 courses"];
-        assert_eq!(shown(&home, false), expected);
-        assert_eq!(shown(&home, true)[6..], ["done", "last", "long-ago"]);
+        assert_eq!(row_names(&home, false), expected);
+        assert_eq!(row_names(&home, true)[6..], ["done", "last", "long-ago"]);
         let hidden = v1::HomeCourse { state: v1::CourseState::Unpublished.into(), ..course("hidden", None) };
         assert_eq!(CourseRow::Open(Box::new(hidden)).note(), "unpublished");
         home.courses.retain(|course| course.slug == "last");
         home.closed.clear();
-        assert_eq!(shown(&home, false), ["last"], "nothing is folded behind a row alone");
+        assert_eq!(row_names(&home, false), ["last"], "nothing is folded behind a row alone");
     }
 }

@@ -1,20 +1,20 @@
-//! Screens that more than one program has: signing in, materials and their reader, threads and announcements. A program
-//! carries their effects and messages inside its own ([`Shares`]).
+//! Screens that several programs use, such as sign-in, materials, threads and announcements. A program wraps their
+//! effects and messages in its own types by implementing [`SharedScreens`].
 //!
-//! A call that is refused because nobody is signed in any more leads to the sign-in screen over whatever is open: make
-//! calls with [`call`], [`call_with_key`] and [`all`], and hand messages for the model to [`received`].
+//! If a call fails because the session has ended, the sign-in screen opens on top of the current screen. For this to
+//! work, make calls with [`call`], [`call_with_key`] or `list_all`, and pass the model's messages to [`received`].
 
 pub mod account;
 pub mod calendar;
 pub mod check;
 pub mod courses;
+pub mod discussion;
 mod follow;
 pub mod material;
 pub mod notifications;
 pub mod search;
-pub mod talk;
 
-pub use follow::Follower;
+pub use follow::ChangeWatcher;
 
 use lectern_cli::{Session, pages};
 use lectern_client::{Call, ClientError};
@@ -25,27 +25,29 @@ use crate::program::{Incoming, Program, Reply};
 use crate::remote::{Failure, RequestId};
 use crate::screen::{Cx, Tone};
 
-/// A program with the shared screens.
-pub trait Shares: Program {
-    /// From which chair its people look at threads and announcements.
-    const ROLE: talk::Role;
-    /// One of its effects.
+/// A program that uses the shared screens.
+pub trait SharedScreens: Program {
+    /// The role in which this program's users view threads and announcements.
+    const ROLE: discussion::Role;
+    /// Wraps a shared effect in the program's effect type.
     fn effect(effect: Effect) -> Self::Effect;
-    /// One of its messages.
+    /// Wraps a shared message in the program's message type.
     fn message(message: Message) -> Self::Message;
-    /// The shared message inside one of its own; none when it is not shared.
-    fn shared(message: Self::Message) -> Option<Message>;
-    /// Returns who is signed in, as the account screens keep it.
+    /// Unwraps a shared message. Returns `None` if the message is specific to the program.
+    fn into_shared(message: Self::Message) -> Option<Message>;
+    /// Returns the sign-in state, which the account screens store in the model.
     fn account(model: &mut Self::Model) -> &mut account::State;
-    /// Somebody signed in: open the program's first screen with `cx.reset`, and forget what was of another person.
+    /// Called after a user signs in. Should discard the previous user's data and open the program's first screen with
+    /// `cx.reset`.
     fn signed_in(cx: &mut Cx<'_, Self>, user: v1::User);
-    /// The same person signed in again, and goes on where they were: follow changes again.
+    /// Called after the same user signs in again and returns to their open screens. Should resubscribe to server
+    /// events.
     fn signed_in_again(cx: &mut Cx<'_, Self>);
-    /// Opens the caller's grade in an assignment, by the slugs of its course and its own.
+    /// Opens the user's grade for an assignment. `course` and `assignment` are slugs.
     fn open_grade(cx: &mut Cx<'_, Self>, course: &str, assignment: &str) {
         Self::open_assignment(cx, course, assignment);
     }
-    /// Opens an assignment, by the slugs of its course and its own.
+    /// Opens an assignment. `course` and `assignment` are slugs.
     fn open_assignment(cx: &mut Cx<'_, Self>, course: &str, assignment: &str);
 }
 
@@ -54,107 +56,113 @@ pub trait Shares: Program {
 pub enum Effect {
     /// Connecting, signing in and out.
     Account(account::Effect),
-    /// Lists of materials, their text and files.
+    /// Listing, reading and saving materials.
     Material(material::Effect),
     /// Threads and announcements.
-    Talk(talk::Effect),
+    Discussion(discussion::Effect),
     /// The calendar.
     Calendar(calendar::Effect),
-    /// Finding things.
+    /// Search.
     Search(search::Effect),
     /// Notifications.
-    News(notifications::Effect),
+    Notifications(notifications::Effect),
 }
 
-/// The results of the effects.
+/// The results of the shared screens' effects.
 #[derive(Clone, Debug, PartialEq)]
 #[allow(clippy::large_enum_variant, reason = "a few at a time, each moved once")]
 pub enum Message {
-    /// Of signing in and out.
+    /// The result of an account effect, such as signing in.
     Account(account::Message),
-    /// Of materials.
+    /// The result of a material effect.
     Material(material::Message),
-    /// Of threads and announcements.
-    Talk(talk::Message),
-    /// Of the calendar.
+    /// The result of a thread or announcement effect.
+    Discussion(discussion::Message),
+    /// The result of a calendar effect.
     Calendar(calendar::Message),
-    /// Of finding things.
+    /// The result of a search effect.
     Search(search::Message),
-    /// Of what happened lately.
-    News(notifications::Message),
+    /// The result of a notification effect.
+    Notifications(notifications::Message),
 }
 
-/// Returns whether an effect changes something.
+/// Returns true if the effect is a write, which must keep running after its screen closes.
 pub fn is_change(effect: &Effect) -> bool {
     match effect {
         Effect::Account(effect) => account::is_change(effect),
         Effect::Material(effect) => material::is_change(effect),
-        Effect::Talk(effect) => talk::is_change(effect),
+        Effect::Discussion(effect) => discussion::is_change(effect),
         Effect::Calendar(effect) => matches!(effect, calendar::Effect::Export { .. }),
         Effect::Search(_) => false,
-        Effect::News(effect) => *effect != notifications::Effect::List,
+        Effect::Notifications(effect) => *effect != notifications::Effect::List,
     }
 }
 
-/// Does the work.
-pub async fn perform<P: Shares>(session: &Session, effect: Effect, reply: &Reply<P>) {
+/// Performs a shared effect and sends its messages to `reply`.
+pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply: &Reply<P>) {
     match effect {
         Effect::Account(effect) => account::perform(session, effect, reply).await,
         Effect::Material(effect) => material::perform(session, effect, reply).await,
-        Effect::Talk(effect) => talk::perform(session, effect, reply).await,
+        Effect::Discussion(effect) => discussion::perform(session, effect, reply).await,
         Effect::Calendar(effect) => calendar::perform(session, effect, reply).await,
         Effect::Search(effect) => search::perform(session, effect, reply).await,
-        Effect::News(effect) => notifications::perform(session, effect, reply).await,
+        Effect::Notifications(effect) => notifications::perform(session, effect, reply).await,
     }
 }
 
-/// Handles a message that no screen waits for. If its screen was closed, a failure is still reported.
-pub fn received<P: Shares>(message: &Message, cx: &mut Cx<'_, P>) {
+/// Handles a message that no screen is waiting for. Failed writes are still reported after their screen has closed.
+pub fn received<P: SharedScreens>(message: &Message, cx: &mut Cx<'_, P>) {
     match message {
-        Message::Account(account::Message::SignedOut) => account::signed_out(cx),
+        Message::Account(account::Message::SessionEnded) => account::prompt_sign_in_again(cx),
         Message::Material(material::Message::Exists(path)) => {
             cx.toast(Tone::Bad, format!("{} is there already, and was not replaced.", path.display()));
         }
         _ => {
-            if let Some((what, failure)) = not_done(message) {
-                cx.toast(Tone::Bad, format!("{what}: {}", placeholders::sentence(failure)));
+            if let Some((summary, failure)) = failed_write(message) {
+                cx.toast(Tone::Bad, format!("{summary}: {}", placeholders::failure_message(failure)));
             }
         }
     }
 }
 
-/// Returns what a person wanted and did not get, and why.
-fn not_done(message: &Message) -> Option<(&'static str, &Failure)> {
+/// If `message` reports a failed write, returns a summary for the user and the error.
+fn failed_write(message: &Message) -> Option<(&'static str, &Failure)> {
     Some(match message {
-        Message::Talk(talk::Message::Changed(Err(why))) => ("Your text was not sent", why),
-        Message::Account(account::Message::PasswordChanged(Err(why))) => ("Your password was not changed", why),
-        Message::Account(account::Message::TimeZoneChosen(Err(why))) => ("Your time zone was not changed", why),
-        Message::Account(account::Message::Revoked(Err(why))) => ("The token was not revoked", why),
-        Message::Account(account::Message::Joined(Err(why))) => ("You did not join the course", why),
-        Message::Account(account::Message::Answered(Err(why))) => ("The invitation was not answered", why),
-        Message::Material(material::Message::Saved(Err(why))) => ("The file was not saved", why),
-        Message::Calendar(calendar::Message::Exported(Err(why))) => ("The calendar was not written", why),
+        Message::Discussion(discussion::Message::Changed(Err(failure))) => ("Your text was not sent", failure),
+        Message::Account(account::Message::PasswordChanged(Err(failure))) => ("Your password was not changed", failure),
+        Message::Account(account::Message::TimeZoneChosen(Err(failure))) => ("Your time zone was not changed", failure),
+        Message::Account(account::Message::Revoked(Err(failure))) => ("The token was not revoked", failure),
+        Message::Account(account::Message::Joined(Err(failure))) => ("You did not join the course", failure),
+        Message::Account(account::Message::InvitationAnswered(Err(failure))) => {
+            ("The invitation was not answered", failure)
+        }
+        Message::Material(material::Message::Saved(Err(failure))) => ("The file was not saved", failure),
+        Message::Calendar(calendar::Message::Exported(Err(failure))) => ("The calendar was not written", failure),
         _ => return None,
     })
 }
 
-/// Makes a call for an effect. When nobody is signed in any more, the program hears of it and asks.
-pub async fn call<P: Shares, Q: Call>(session: &Session, request: Q, reply: &Reply<P>) -> Result<Q::Response, Failure> {
-    told(session.client().call(request).await, reply).await
+/// Makes an API call for an effect. If the session has ended, the user is prompted to sign in again.
+pub async fn call<P: SharedScreens, Q: Call>(
+    session: &Session,
+    request: Q,
+    reply: &Reply<P>,
+) -> Result<Q::Response, Failure> {
+    check_auth(session.client().call(request).await, reply).await
 }
 
-/// The same for a change with a key that was made when the person acted.
-pub async fn call_with_key<P: Shares, Q: Call>(
+/// Like `call`, but for a write whose idempotency key was created when the user triggered it.
+pub async fn call_with_key<P: SharedScreens, Q: Call>(
     session: &Session,
     key: &str,
     request: Q,
     reply: &Reply<P>,
 ) -> Result<Q::Response, Failure> {
-    told(session.client().call_with_key(key, request).await, reply).await
+    check_auth(session.client().call_with_key(key, request).await, reply).await
 }
 
-/// Every item of a list, for an effect: `request` makes the request for the page that begins with a token.
-pub async fn all<P: Shares, Q: Call>(
+/// Fetches all pages of a list for an effect. `request` builds the request for a given page token.
+pub async fn list_all<P: SharedScreens, Q: Call>(
     session: &Session,
     request: impl FnMut(String) -> Q,
     reply: &Reply<P>,
@@ -162,26 +170,27 @@ pub async fn all<P: Shares, Q: Call>(
 where
     Q::Response: pages::Page,
 {
-    told(pages::all(session, request).await, reply).await
+    check_auth(pages::all(session, request).await, reply).await
 }
 
-/// The outcome of calls in the words of screens; the program hears when nobody is signed in any more.
-pub async fn told<P: Shares, T>(outcome: Result<T, ClientError>, reply: &Reply<P>) -> Result<T, Failure> {
+/// Converts a client error to a `Failure`. If the session has ended, also notifies the model, which prompts the user to
+/// sign in again.
+pub async fn check_auth<P: SharedScreens, T>(outcome: Result<T, ClientError>, reply: &Reply<P>) -> Result<T, Failure> {
     if let Err(ClientError::NotSignedIn { .. }) = outcome {
-        let message = P::message(Message::Account(account::Message::SignedOut));
+        let message = P::message(Message::Account(account::Message::SessionEnded));
         reply.feed().send(Incoming::Message { to: None, request: RequestId::default(), message }).await;
     }
     outcome.map_err(Failure::from)
 }
 
-impl<P: Shares> Cx<'_, P> {
-    /// Asks for a shared effect whose messages come to this screen.
-    pub fn share(&mut self, effect: Effect) -> RequestId {
+impl<P: SharedScreens> Cx<'_, P> {
+    /// Starts a shared effect whose messages go to this screen.
+    pub fn request_shared(&mut self, effect: Effect) -> RequestId {
         self.request(P::effect(effect))
     }
 
-    /// Asks for something of threads or announcements.
-    pub(crate) fn talk(&mut self, effect: talk::Effect) -> RequestId {
-        self.share(Effect::Talk(effect))
+    /// Starts a thread or announcement effect whose messages go to this screen.
+    pub(crate) fn request_discussion(&mut self, effect: discussion::Effect) -> RequestId {
+        self.request_shared(Effect::Discussion(effect))
     }
 }

@@ -1,13 +1,13 @@
-//! Notifications, and which of them are unread.
+//! The screen that lists notifications and marks them as read.
 
-use lectern_cli::notification::{self, words};
+use lectern_cli::notification::{self, summarize};
 use lectern_cli::{Session, pages};
 use lectern_proto::v1::{self, Notification, NotificationKind};
 use ratatui::style::Style;
 use ratatui::text::Line;
 
-use super::talk::{self, ThreadScreen};
-use super::{Shares, call, search, told};
+use super::discussion::{self, ThreadScreen};
+use super::{SharedScreens, call, check_auth, search};
 use crate::action::{Action, Group, LIST, OPEN, Scope};
 use crate::listing::Listing;
 use crate::program::Reply;
@@ -17,124 +17,128 @@ use crate::screen::{Cx, Tone};
 use crate::widgets::list::List;
 use crate::widgets::table::{Column, Table, Width};
 
-/// Open it.
-pub const NEWS: Action = Action::new(
+/// Open the notifications.
+pub const NOTIFICATIONS: Action = Action::new(
     "news",
     &["n"],
     "notifications",
     "Grades, answers, announcements, new work, decisions and changed dates of the last weeks.",
 )
 .in_bar();
-/// Mark one.
+/// Mark the selected notification as read.
 pub const READ: Action = Action::new("read", &["x"], "read", "Mark the selected notification as read.").in_bar();
-/// Mark all.
+/// Mark all notifications as read.
 pub const ALL_READ: Action = Action::new("all-read", &["X"], "all read", "Mark everything as read.").in_bar();
-/// Shows unread notifications only.
+/// Toggle between unread and all notifications.
 pub const UNREAD_ONLY: Action =
     Action::new("unread-only", &["u"], "new only", "Show only unread notifications, or all of the last four weeks.")
         .in_bar();
 
-/// News.
-pub const READING: Group = Group { name: "news", title: "Notifications", actions: &[READ, ALL_READ, UNREAD_ONLY] };
-/// The scope of [`News`].
-pub const SCOPE: Scope = Scope { name: "news", title: "Notifications", groups: &[&READING, &LIST] };
+/// The actions of the notifications screen.
+pub const NOTIFICATION_ACTIONS: Group =
+    Group { name: "news", title: "Notifications", actions: &[READ, ALL_READ, UNREAD_ONLY] };
+/// The scope of `NotificationList`.
+pub const SCOPE: Scope = Scope { name: "news", title: "Notifications", groups: &[&NOTIFICATION_ACTIONS, &LIST] };
 
-/// The latest that are shown.
-const SHOWN: usize = 500;
+/// The maximum number of notifications to load, newest first.
+const MAX_NOTIFICATIONS: usize = 500;
 
-/// The effects of the screen.
+/// The effects of the notifications screen.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Effect {
-    /// Loads the notifications.
+    /// Load the notifications.
     List,
-    /// Mark one as read.
+    /// Mark one notification as read.
     Read {
-        /// The slug of its course: without it the cluster looks for it in all courses of the caller.
+        /// The course's slug. Without it, the cluster would search all of the caller's courses for the notification.
         course: String,
-        /// Its id.
+        /// The notification's id.
         id: String,
     },
     /// Mark everything as read.
     ReadAll,
 }
 
-/// The results of the effects.
+/// The results of the notification effects.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Message {
-    /// Latest first.
+    /// The notifications, newest first.
     Listed(Result<Vec<Notification>, Failure>),
-    /// It is noted.
+    /// The result of marking notifications as read.
     Marked(Result<(), Failure>),
 }
 
-/// Does the work.
-pub async fn perform<P: Shares>(session: &Session, effect: Effect, reply: &Reply<P>) {
+/// Performs a notification effect and sends the result to `reply`.
+pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply: &Reply<P>) {
     let message = match effect {
         Effect::List => {
             let request = |page_token| v1::ListNotificationsRequest { page_token, ..Default::default() };
-            Message::Listed(told(pages::at_most(session, SHOWN, request).await, reply).await)
+            Message::Listed(check_auth(pages::at_most(session, MAX_NOTIFICATIONS, request).await, reply).await)
         }
         Effect::Read { course, id } => {
             let request = v1::MarkReadRequest { course, notification_ids: vec![id], ..Default::default() };
             Message::Marked(call(session, request, reply).await.map(|_| ()))
         }
-        Effect::ReadAll => Message::Marked(told(notification::read_everything(session).await, reply).await),
+        Effect::ReadAll => Message::Marked(check_auth(notification::mark_all_read(session).await, reply).await),
     };
-    reply.send(P::message(super::Message::News(message))).await;
+    reply.send(P::message(super::Message::Notifications(message))).await;
 }
 
-/// The text of an empty list.
-const NO_NEWS: &str = "No notifications yet.";
-/// The text of a list without unread notifications.
-const ALL_IS_READ: &str = "No unread notifications.";
+/// Shown when the list is empty.
+const NO_NOTIFICATIONS: &str = "No notifications yet.";
+/// Shown when there are no unread notifications.
+const NO_UNREAD: &str = "No unread notifications.";
 
-/// The news of the person who is signed in.
+/// The list of the signed-in user's notifications.
 #[derive(Default)]
-pub struct News {
+pub struct NotificationList {
     unread_only: bool,
 }
 
-impl News {
-    fn open<P: Shares>(it: &Notification, cx: &mut Cx<'_, P>) {
-        let course = it.course_slug.clone();
-        match it.kind() {
+impl NotificationList {
+    fn open<P: SharedScreens>(notification: &Notification, cx: &mut Cx<'_, P>) {
+        let course = notification.course_slug.clone();
+        match notification.kind() {
             NotificationKind::Message => {
-                let (number, title) = (it.thread_number, it.title.clone());
+                let (number, title) = (notification.thread_number, notification.title.clone());
                 let thread = v1::Thread { course_slug: course, number, title, ..Default::default() };
                 return cx.push(ThreadScreen::new(thread, None, P::ROLE));
             }
             NotificationKind::Announcement => {
-                cx.talk(talk::Effect::Announcement { course, id: it.announcement_id.clone() });
+                cx.request_discussion(discussion::Effect::Announcement {
+                    course,
+                    id: notification.announcement_id.clone(),
+                });
                 return;
             }
             NotificationKind::Material => {
-                let effect = search::Effect::Material { course, id: it.material_slug.clone(), page: 1 };
-                cx.share(super::Effect::Search(effect));
+                let effect = search::Effect::Material { course, id: notification.material_slug.clone(), page: 1 };
+                cx.request_shared(super::Effect::Search(effect));
             }
-            // Nothing more is to be read of it.
+            // A deletion notice has nothing to open.
             NotificationKind::Deletion => {}
-            NotificationKind::Grade => P::open_grade(cx, &course, &it.assignment_slug),
-            _ => P::open_assignment(cx, &course, &it.assignment_slug),
+            NotificationKind::Grade => P::open_grade(cx, &course, &notification.assignment_slug),
+            _ => P::open_assignment(cx, &course, &notification.assignment_slug),
         }
-        Self::mark(it, cx);
+        Self::mark_read(notification, cx);
     }
 
-    /// Notes that it was read. The list follows with the change.
-    fn mark<P: Shares>(it: &Notification, cx: &mut Cx<'_, P>) {
-        if it.unread {
-            let (course, id) = (it.course_slug.clone(), it.id.clone());
-            cx.share(super::Effect::News(Effect::Read { course, id }));
+    /// Marks a notification as read. The list reloads once the server confirms it.
+    fn mark_read<P: SharedScreens>(notification: &Notification, cx: &mut Cx<'_, P>) {
+        if notification.unread {
+            let (course, id) = (notification.course_slug.clone(), notification.id.clone());
+            cx.request_shared(super::Effect::Notifications(Effect::Read { course, id }));
         }
     }
 
-    fn show_unread_only(&mut self, rows: &mut List<Notification>) {
+    fn toggle_unread_only(&mut self, rows: &mut List<Notification>) {
         self.unread_only = !self.unread_only;
         let only = self.unread_only;
-        rows.keep_only(move |it| !only || it.unread, if only { ALL_IS_READ } else { NO_NEWS });
+        rows.keep_only(move |it| !only || it.unread, if only { NO_UNREAD } else { NO_NOTIFICATIONS });
     }
 }
 
-impl<P: Shares> Listing<P> for News {
+impl<P: SharedScreens> Listing<P> for NotificationList {
     type Row = Notification;
     type Value = Vec<Notification>;
 
@@ -149,15 +153,15 @@ impl<P: Shares> Listing<P> for News {
         v1::EventKind::ReadState,
         v1::EventKind::Thread,
     ];
-    const ON_A_ROW: &'static [Action] = &[OPEN, READ];
-    const NO_ROW: &'static str = "No notification is selected.";
+    const ROW_ACTIONS: &'static [Action] = &[OPEN, READ];
+    const NO_SELECTION_MESSAGE: &'static str = "No notification is selected.";
 
     fn scope(&self) -> &'static Scope {
         &SCOPE
     }
 
     fn list(&self) -> List<Notification> {
-        let table = Table::new(columns(), |it: &Notification| it.id.clone(), NO_NEWS);
+        let table = Table::new(columns(), |it: &Notification| it.id.clone(), NO_NOTIFICATIONS);
         List::new(table.row_style(row_style), "the notifications")
     }
 
@@ -170,7 +174,7 @@ impl<P: Shares> Listing<P> for News {
     }
 
     fn read(&self) -> P::Effect {
-        P::effect(super::Effect::News(Effect::List))
+        P::effect(super::Effect::Notifications(Effect::List))
     }
 
     fn received(
@@ -180,13 +184,15 @@ impl<P: Shares> Listing<P> for News {
         rows: &mut List<Notification>,
         cx: &mut Cx<'_, P>,
     ) -> Option<Result<Vec<Notification>, Failure>> {
-        match P::shared(message)? {
-            super::Message::News(Message::Listed(result)) => return Some(result),
-            super::Message::News(Message::Marked(Ok(()))) => rows.ask(cx, <Self as Listing<P>>::read(self)),
-            super::Message::News(Message::Marked(Err(failure))) => {
+        match P::into_shared(message)? {
+            super::Message::Notifications(Message::Listed(result)) => return Some(result),
+            super::Message::Notifications(Message::Marked(Ok(()))) => rows.ask(cx, <Self as Listing<P>>::read(self)),
+            super::Message::Notifications(Message::Marked(Err(failure))) => {
                 cx.toast(Tone::Bad, format!("Not marked as read: {}", failure.sentence()));
             }
-            super::Message::Talk(talk::Message::Announcement(found)) => talk::open_announcement(found, cx),
+            super::Message::Discussion(discussion::Message::Announcement(found)) => {
+                discussion::open_announcement(found, cx);
+            }
             super::Message::Search(search::Message::Material(found)) => search::open_material(found, cx),
             _ => {}
         }
@@ -197,7 +203,7 @@ impl<P: Shares> Listing<P> for News {
         let unread = |all: &Vec<Notification>| all.iter().any(|it| it.unread);
         match *action {
             READ if rows.selected().is_some_and(|it| !it.unread) => Some("It is read already.".into()),
-            ALL_READ if !rows.value().is_some_and(unread) => Some(ALL_IS_READ.into()),
+            ALL_READ if !rows.value().is_some_and(unread) => Some(NO_UNREAD.into()),
             _ => None,
         }
     }
@@ -205,9 +211,9 @@ impl<P: Shares> Listing<P> for News {
     fn act(&mut self, action: &Action, rows: &mut List<Notification>, cx: &mut Cx<'_, P>) -> bool {
         match (*action, rows.selected()) {
             (OPEN, Some(it)) => Self::open(it, cx),
-            (READ, Some(it)) => Self::mark(it, cx),
-            (ALL_READ, _) => drop(cx.share(super::Effect::News(Effect::ReadAll))),
-            (UNREAD_ONLY, _) => self.show_unread_only(rows),
+            (READ, Some(it)) => Self::mark_read(it, cx),
+            (ALL_READ, _) => drop(cx.request_shared(super::Effect::Notifications(Effect::ReadAll))),
+            (UNREAD_ONLY, _) => self.toggle_unread_only(rows),
             _ => return false,
         }
         true
@@ -217,25 +223,27 @@ impl<P: Shares> Listing<P> for News {
 fn columns() -> Vec<Column<Notification>> {
     type Row = Notification;
     vec![
-        Column::new("", Width::Fixed(1), |it: &Row, look| {
-            Line::styled(if it.unread { look.glyphs.unread } else { "" }, look.theme.info)
+        Column::new("", Width::Fixed(1), |it: &Row, ctx| {
+            Line::styled(if it.unread { ctx.glyphs.unread } else { "" }, ctx.theme.info)
         }),
-        Column::new("course", Width::Fixed(10), |it: &Row, _| Line::raw(it.course_slug.clone())).keep(1),
-        Column::new("about", Width::Fill(3), |it: &Row, _| Line::raw(it.title.clone())).least(18),
-        Column::new("what", Width::Fill(4), |it: &Row, look| Line::raw(what(it, look))).least(20),
-        Column::new("when", Width::Fixed(17), |it: &Row, look| Line::raw(look.time(it.at_ms))).keep(2),
+        Column::new("course", Width::Fixed(10), |it: &Row, _| Line::raw(it.course_slug.clone())).drop_order(1),
+        Column::new("about", Width::Fill(3), |it: &Row, _| Line::raw(it.title.clone())).min_width(18),
+        Column::new("what", Width::Fill(4), |it: &Row, ctx| Line::raw(describe(it, ctx))).min_width(20),
+        Column::new("when", Width::Fixed(17), |it: &Row, ctx| Line::raw(ctx.time(it.at_ms))).drop_order(2),
     ]
 }
 
 /// Describes a notification, with times in the reader's time zone.
-fn what(it: &Notification, look: &RenderContext) -> String {
-    match it.due_at_ms {
-        Some(due) if it.kind() == NotificationKind::Dates => format!("due {}", look.time(due)),
-        Some(at) if it.kind() == NotificationKind::Deletion => format!("students' work is deleted {}", look.time(at)),
-        _ => words(it),
+fn describe(notification: &Notification, ctx: &RenderContext) -> String {
+    match notification.due_at_ms {
+        Some(due) if notification.kind() == NotificationKind::Dates => format!("due {}", ctx.time(due)),
+        Some(at) if notification.kind() == NotificationKind::Deletion => {
+            format!("students' work is deleted {}", ctx.time(at))
+        }
+        _ => summarize(notification),
     }
 }
 
-fn row_style(it: &Notification, look: &RenderContext) -> Style {
-    if it.unread { look.theme.title } else { look.theme.text }
+fn row_style(notification: &Notification, ctx: &RenderContext) -> Style {
+    if notification.unread { ctx.theme.title } else { ctx.theme.text }
 }

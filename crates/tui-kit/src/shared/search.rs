@@ -1,17 +1,17 @@
-//! Finding things by their words: what fits is shown while somebody types, and opens at its page.
+//! The search screen. Results update as the user types, and each one opens at the matching page.
 
 use std::marker::PhantomData;
 
 use crossterm::event::{KeyCode, KeyEvent, MouseEvent};
 use lectern_cli::Session;
-use lectern_cli::search::{kind, place};
+use lectern_cli::search::{kind, location};
 use lectern_proto::v1::{self, SearchKind};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
+use super::discussion::{self, ThreadScreen};
 use super::material::ReaderScreen;
-use super::talk::{self, ThreadScreen};
-use super::{Shares, call};
+use super::{SharedScreens, call};
 use crate::action::{Action, BACK, DOWN, Group, OPEN, REFRESH, Scope, TOP, UP};
 use crate::program::{Program, Reply};
 use crate::remote::{Failure, RequestId};
@@ -31,130 +31,131 @@ pub const SEARCH: Action = Action::new(
     "Find materials, assignments, threads and announcements in all your courses.",
 )
 .in_bar();
-/// The same in one course.
+/// Open the search, limited to the current course.
 pub const SEARCH_COURSE: Action = Action::new("search-course", &["F"], "find here", "Find something in this course.");
-/// Open what is selected, while words are typed.
+/// Open the selected hit. Works while the user is typing the query.
 pub const OPEN_HIT: Action =
     Action::new("open-hit", &["enter"], "open", "Open what is selected, at its page.").in_bar().in_text();
-/// The next hit.
+/// Select the next hit.
 pub const NEXT_HIT: Action = Action::new("next-hit", &["down"], "next", "Go to the next hit.").in_bar().in_text();
-/// The hit before.
+/// Select the previous hit.
 pub const PREVIOUS_HIT: Action = Action::new("previous-hit", &["up"], "previous", "Go to the hit before.").in_text();
 
-/// Searching.
+/// The actions of the search screen.
 pub const HITS: Group = Group { name: "search", title: "Finding", actions: &[OPEN_HIT, NEXT_HIT, PREVIOUS_HIT] };
 /// The scope of [`SearchScreen`].
 pub const SCOPE: Scope = Scope { name: "search", title: "Finding", groups: &[&HITS] };
 
-/// Characters of a row that stand before the first word that was found.
-const WORDS_BEFORE: usize = 8;
-/// Columns of a title before the words.
-const TITLE: usize = 24;
-/// Hits asked for.
-const HITS_SHOWN: u32 = 40;
+/// Roughly how many characters of an excerpt to show before the first match.
+const CONTEXT_CHARS: usize = 8;
+/// The maximum width of the title in front of the excerpt, in columns.
+const MAX_TITLE_WIDTH: usize = 24;
+/// The maximum number of hits to request.
+const MAX_HITS: u32 = 40;
 
-/// The effects of the screen.
+/// The effects of the search screen.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Effect {
-    /// Searches for these words.
+    /// Run a search.
     Find {
-        /// As typed.
+        /// The query, as the user typed it.
         query: String,
-        /// A slug; empty: all courses.
+        /// The slug of the course to search, or empty for all courses.
         course: String,
     },
-    /// A material, to be opened at a page.
+    /// Load a material in order to open it at a page.
     Material {
         /// The course's slug.
         course: String,
-        /// Its id or slug.
+        /// The material's id or slug.
         id: String,
-        /// The page.
+        /// The page to open.
         page: u32,
     },
 }
 
-/// The results of the effects.
+/// The results of the search effects.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Message {
     /// Hits, best first.
     Found(Result<v1::SearchResponse, Failure>),
     /// A material to be opened.
-    Material(Result<Box<Opened>, Failure>),
+    Material(Result<Box<MaterialAtPage>, Failure>),
 }
 
-/// A material, and where it is to be opened.
+/// A material and the page at which to open it.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub struct Opened {
+pub struct MaterialAtPage {
     /// The course's slug.
     pub course: String,
     /// The material.
     pub material: v1::Material,
-    /// The page.
+    /// The page to open.
     pub page: u32,
 }
 
-/// Does the work.
-pub async fn perform<P: Shares>(session: &Session, effect: Effect, reply: &Reply<P>) {
-    let message = match effect {
-        Effect::Find { query, course } => {
-            let request = v1::SearchRequest { query, course, limit: HITS_SHOWN, ..Default::default() };
-            Message::Found(call(session, request, reply).await)
-        }
-        Effect::Material { course, id, page } => {
-            let request = v1::GetMaterialRequest { course: course.clone(), material: id };
-            let found = call(session, request, reply).await;
-            Message::Material(
-                found.map(|found| Box::new(Opened { course, material: found.material.unwrap_or_default(), page })),
-            )
-        }
-    };
+/// Performs a search effect and sends the result to `reply`.
+pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply: &Reply<P>) {
+    let message =
+        match effect {
+            Effect::Find { query, course } => {
+                let request = v1::SearchRequest { query, course, limit: MAX_HITS, ..Default::default() };
+                Message::Found(call(session, request, reply).await)
+            }
+            Effect::Material { course, id, page } => {
+                let request = v1::GetMaterialRequest { course: course.clone(), material: id };
+                let found = call(session, request, reply).await;
+                Message::Material(found.map(|found| {
+                    Box::new(MaterialAtPage { course, material: found.material.unwrap_or_default(), page })
+                }))
+            }
+        };
     reply.send(P::message(super::Message::Search(message))).await;
 }
 
-/// Opens a material that was asked for, or says why not.
-pub(super) fn open_material<P: Shares>(found: Result<Box<Opened>, Failure>, cx: &mut Cx<'_, P>) {
+/// Opens a loaded material in the reader, or shows the error if loading failed.
+pub(super) fn open_material<P: SharedScreens>(found: Result<Box<MaterialAtPage>, Failure>, cx: &mut Cx<'_, P>) {
     match found {
         Ok(opened) => {
-            let Opened { course, material, page } = *opened;
+            let MaterialAtPage { course, material, page } = *opened;
             cx.push(ReaderScreen::at_page(&course, material, page));
         }
         Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
     }
 }
 
-/// The screen: a line, and below it what fits.
+/// The search screen: a query input with the results below it.
 pub struct SearchScreen<P> {
-    /// A slug; empty: all courses.
+    /// The slug of the course to search, or empty for all courses.
     course: String,
-    line: LineInput,
+    query_input: LineInput,
     list: List<v1::SearchHit, v1::SearchResponse>,
-    /// Other words are looked for: the best hit is selected, wherever the selection was.
+    /// Whether the query has changed. If so, the next results reset the selection to the best hit.
     is_new_query: bool,
     program: PhantomData<fn() -> P>,
 }
 
 impl<P> SearchScreen<P> {
-    /// In one course, by its slug; in all of them where it is empty.
+    /// Creates a search in the course with the slug `course`, or in all courses if it is empty.
     pub fn new(course: &str) -> Self {
-        let key = |hit: &v1::SearchHit| format!("{} {} {}", kind(hit), place(hit), hit.id);
+        let key = |hit: &v1::SearchHit| format!("{} {} {}", kind(hit), location(hit), hit.id);
         let table = Table::new(columns(), key, "No results.");
         Self {
             course: course.to_owned(),
-            line: LineInput::default(),
-            list: List::of(table, "the results", |found: &v1::SearchResponse| found.hits.clone()),
+            query_input: LineInput::default(),
+            list: List::with_rows(table, "the results", |found: &v1::SearchResponse| found.hits.clone()),
             is_new_query: false,
             program: PhantomData,
         }
     }
 }
 
-impl<P: Shares> SearchScreen<P> {
+impl<P: SharedScreens> SearchScreen<P> {
     fn search(&mut self, cx: &mut Cx<'_, P>) {
         self.is_new_query = true;
-        let query = self.line.text().to_owned();
+        let query = self.query_input.text().to_owned();
         if query.trim().is_empty() {
-            self.list.knows(Some(v1::SearchResponse::default()));
+            self.list.set_cached(Some(v1::SearchResponse::default()));
             return;
         }
         let effect = Effect::Find { query, course: self.course.clone() };
@@ -167,10 +168,10 @@ impl<P: Shares> SearchScreen<P> {
         match hit.kind() {
             SearchKind::Material => {
                 let effect = Effect::Material { course, id: hit.id.clone(), page: hit.page.max(1) };
-                cx.share(super::Effect::Search(effect));
+                cx.request_shared(super::Effect::Search(effect));
             }
             SearchKind::Announcement => {
-                cx.talk(talk::Effect::Announcement { course, id: hit.id.clone() });
+                cx.request_discussion(discussion::Effect::Announcement { course, id: hit.id.clone() });
             }
             SearchKind::Assignment => P::open_assignment(cx, &course, &hit.slug),
             SearchKind::Thread => {
@@ -187,7 +188,7 @@ impl<P: Shares> SearchScreen<P> {
     }
 }
 
-impl<P: Shares> Screen<P> for SearchScreen<P> {
+impl<P: SharedScreens> Screen<P> for SearchScreen<P> {
     fn scope(&self) -> &'static Scope {
         &SCOPE
     }
@@ -197,8 +198,8 @@ impl<P: Shares> Screen<P> for SearchScreen<P> {
     }
 
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
-        let nothing = matches!(*action, OPEN_HIT | NEXT_HIT | PREVIOUS_HIT) && self.list.selected().is_none();
-        nothing.then(|| "No result is selected.".into())
+        let no_selection = matches!(*action, OPEN_HIT | NEXT_HIT | PREVIOUS_HIT) && self.list.selected().is_none();
+        no_selection.then(|| "No result is selected.".into())
     }
 
     fn opened(&mut self, _cx: &mut Cx<'_, P>) {}
@@ -209,8 +210,8 @@ impl<P: Shares> Screen<P> for SearchScreen<P> {
             PREVIOUS_HIT => return self.list.act(&UP),
             OPEN_HIT | OPEN => self.open(cx),
             REFRESH => self.search(cx),
-            BACK if !self.line.text().is_empty() => {
-                self.line.set("");
+            BACK if !self.query_input.text().is_empty() => {
+                self.query_input.set("");
                 self.search(cx);
             }
             _ => return false,
@@ -226,7 +227,7 @@ impl<P: Shares> Screen<P> for SearchScreen<P> {
         match key.code {
             KeyCode::PageDown => drop(self.list.act(&crate::action::PAGE_DOWN)),
             KeyCode::PageUp => drop(self.list.act(&crate::action::PAGE_UP)),
-            _ => match self.line.key(key) {
+            _ => match self.query_input.key(key) {
                 Outcome::Chosen => self.open(cx),
                 Outcome::Changed => self.search(cx),
                 _ => {}
@@ -235,7 +236,7 @@ impl<P: Shares> Screen<P> for SearchScreen<P> {
     }
 
     fn paste(&mut self, pasted: &str, cx: &mut Cx<'_, P>) {
-        self.line.paste(pasted);
+        self.query_input.paste(pasted);
         self.search(cx);
     }
 
@@ -246,18 +247,18 @@ impl<P: Shares> Screen<P> for SearchScreen<P> {
     }
 
     fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
-        let message = match P::shared(message) {
+        let message = match P::into_shared(message) {
             Some(super::Message::Search(message)) => message,
-            Some(super::Message::Talk(talk::Message::Announcement(found))) => {
-                return talk::open_announcement(found, cx);
+            Some(super::Message::Discussion(discussion::Message::Announcement(found))) => {
+                return discussion::open_announcement(found, cx);
             }
             _ => return,
         };
         match message {
             Message::Found(result) => {
                 self.list.finish(request, result);
-                // Results for earlier words are hidden, and must not be opened either.
-                if self.list.is_stale() || self.line.text().trim().is_empty() {
+                // If the query was cleared, discard the late results. They are hidden, but Enter could still open them.
+                if self.list.is_stale() || self.query_input.text().trim().is_empty() {
                     self.search(cx);
                 } else if std::mem::take(&mut self.is_new_query) {
                     self.list.act(&TOP);
@@ -271,18 +272,18 @@ impl<P: Shares> Screen<P> for SearchScreen<P> {
         let title =
             if self.course.is_empty() { "Find in all courses".into() } else { format!("Find in {}", self.course) };
         let inner = canvas.pane(area, &title, true);
-        self.line.view("Words: ", inner, canvas, true);
-        let dim = canvas.look.theme.dim;
+        self.query_input.view("Words: ", inner, canvas, true);
+        let dim = canvas.ctx.theme.dim;
         let cursor = canvas.cursor;
         let below = Rect { y: inner.y + 2, height: inner.height.saturating_sub(2), ..inner };
-        if self.line.text().trim().is_empty() {
+        if self.query_input.text().trim().is_empty() {
             let hint = "Type some words to find materials, assignments, threads and announcements.";
             canvas.lines(below, text::wrapped(hint, below.width, dim));
         } else {
-            let more = self.list.value().is_some_and(|found| found.incomplete);
-            let rows = below.height.saturating_sub(u16::from(more));
+            let incomplete = self.list.value().is_some_and(|found| found.incomplete);
+            let rows = below.height.saturating_sub(u16::from(incomplete));
             self.list.view(Rect { height: rows, ..below }, canvas);
-            if more && below.height > 0 {
+            if incomplete && below.height > 0 {
                 let last = Rect { y: below.y + rows, height: 1, ..below };
                 canvas.line(last, Line::styled("Still indexing. More results may come soon.", dim));
             }
@@ -294,28 +295,28 @@ impl<P: Shares> Screen<P> for SearchScreen<P> {
 fn columns() -> Vec<Column<v1::SearchHit>> {
     type Row = v1::SearchHit;
     vec![
-        Column::new("what", Width::Fixed(12), |hit: &Row, look| Line::styled(kind(hit), look.theme.dim)).keep(2),
-        Column::new("where", Width::Fixed(26), |hit: &Row, _| Line::raw(place(hit))).keep(1),
-        Column::new("title and text", Width::Fill(1), words).least(44),
+        Column::new("what", Width::Fixed(12), |hit: &Row, ctx| Line::styled(kind(hit), ctx.theme.dim)).drop_order(2),
+        Column::new("where", Width::Fixed(26), |hit: &Row, _| Line::raw(location(hit))).drop_order(1),
+        Column::new("title and text", Width::Fill(1), title_and_excerpt).min_width(44),
     ]
 }
 
-/// The title, and the words where they stand.
-fn words(hit: &v1::SearchHit, look: &RenderContext) -> Line<'static> {
-    let theme = look.theme;
-    let title = text::fit(&text::clean(&hit.title), TITLE, look.glyphs.ellipsis);
+/// Formats a hit's title and excerpt, with the matching words highlighted.
+fn title_and_excerpt(hit: &v1::SearchHit, ctx: &RenderContext) -> Line<'static> {
+    let theme = ctx.theme;
+    let title = text::fit(&text::clean(&hit.title), MAX_TITLE_WIDTH, ctx.glyphs.ellipsis);
     let mut spans = vec![Span::styled(title, theme.title), Span::raw("  ")];
     for (at, part) in hit.excerpt.iter().enumerate() {
-        let said = text::clean(&part.text);
-        let said = if at == 0 && !part.found { end_of(&said) } else { said };
-        spans.push(Span::styled(said, if part.found { theme.accent } else { theme.dim }));
+        let fragment = text::clean(&part.text);
+        let fragment = if at == 0 && !part.found { trim_leading_context(&fragment) } else { fragment };
+        spans.push(Span::styled(fragment, if part.found { theme.accent } else { theme.dim }));
     }
     Line::from(spans)
 }
 
-/// The last words before the first that was found, so that it is seen on a narrow screen, too.
-fn end_of(text: &str) -> String {
-    let begin = text.char_indices().rev().nth(WORDS_BEFORE).map_or(0, |(at, _)| at);
+/// Trims the text before the first match to its last words, so that the match is visible on a narrow screen.
+fn trim_leading_context(text: &str) -> String {
+    let begin = text.char_indices().rev().nth(CONTEXT_CHARS).map_or(0, |(at, _)| at);
     match text[begin..].find(' ') {
         Some(space) if begin > 0 => format!("…{}", &text[begin + space..]),
         _ => text.to_owned(),

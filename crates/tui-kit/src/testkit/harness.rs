@@ -1,4 +1,4 @@
-//! A program driven by a test: keys in, effects and pictures out.
+//! A test harness that sends input to a program and exposes its effects and its screen.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::fmt::Write as _;
@@ -18,37 +18,43 @@ use crate::render_context::RenderContext;
 use crate::screen::{Issued, KitWork, Screen, Work};
 use crate::theme::ThemeName;
 
-/// Answers given in a row before a test is told that its program never comes to rest.
-const MANY: usize = 10_000;
+/// The maximum number of steps in `settle`. If a program needs more, the test fails as an endless loop.
+const MAX_SETTLE_STEPS: usize = 10_000;
 
-/// A program, the work it issued and that nobody has done yet, and a clock that a test moves.
+/// Runs a program in a test. The test completes the program's pending work and advances its clock by hand.
 pub struct Harness<P: Program> {
     app: App<P>,
     issued: VecDeque<Issued<P>>,
-    /// Local and cluster time, Unix milliseconds, unless the program heard another cluster time.
+    /// The local time in Unix milliseconds. It is also the cluster time, unless the program has received a different
+    /// one.
     pub now_ms: i64,
-    /// Columns and rows.
+    /// The screen size as (columns, rows).
     pub size: (u16, u16),
 }
 
 impl<P: Program> Harness<P> {
-    /// A program at `now_ms` on 80×24 cells, dark, in UTC.
+    /// Starts a program at time `now_ms`, with an 80×24 screen, the dark theme and the UTC time zone.
     pub fn new(model: P::Model, first: impl Screen<P> + 'static, now_ms: i64) -> Self {
-        Self::with_look(model, first, now_ms, RenderContext::new(ThemeName::Dark, false))
+        Self::with_render_context(model, first, now_ms, RenderContext::new(ThemeName::Dark, false))
     }
 
-    /// The same with another look.
-    pub fn with_look(model: P::Model, first: impl Screen<P> + 'static, now_ms: i64, look: RenderContext) -> Self {
+    /// Like `new`, but with the given render context.
+    pub fn with_render_context(
+        model: P::Model,
+        first: impl Screen<P> + 'static,
+        now_ms: i64,
+        ctx: RenderContext,
+    ) -> Self {
         let keymap = Keymap::new(P::SCOPES, "").expect("the declared keys do not clash");
-        let (app, issued) = App::new(model, first, keymap, look, now_ms);
+        let (app, issued) = App::new(model, first, keymap, ctx, now_ms);
         Self { app, issued: issued.into(), now_ms, size: (80, 24) }
     }
 
-    /// One input.
+    /// Sends one input to the program, and queues the work that it issues.
     pub fn input(&mut self, input: Input<P>) {
         let issued = self.app.update(input, self.now_ms);
         let closed = self.app.take_closed();
-        // As the runtime does: reads of a closed screen are ended.
+        // Cancel the reads of closed screens, as the real runtime does.
         self.issued.retain(|work| {
             let is_read = matches!(&work.work, Work::Program(effect) if !P::is_change(effect));
             !(is_read && work.to.is_some_and(|screen| closed.contains(&screen)))
@@ -56,7 +62,7 @@ impl<P: Program> Harness<P> {
         self.issued.extend(issued);
     }
 
-    /// Keys as people write them: `j j enter ctrl-s`.
+    /// Presses a space-separated sequence of keys, such as `j j enter ctrl-s`.
     pub fn keys(&mut self, keys: &str) {
         for key in keys.split_whitespace() {
             let chord: Chord = key.parse().unwrap_or_else(|why| panic!("{why}"));
@@ -64,7 +70,7 @@ impl<P: Program> Harness<P> {
         }
     }
 
-    /// Types a text, letter by letter.
+    /// Types `text` one character at a time.
     pub fn type_text(&mut self, text: &str) {
         for letter in text.chars() {
             let code = if letter == '\n' { KeyCode::Enter } else { KeyCode::Char(letter) };
@@ -72,29 +78,29 @@ impl<P: Program> Harness<P> {
         }
     }
 
-    /// A click of the left button.
+    /// Clicks the left mouse button on the given cell.
     pub fn click(&mut self, column: u16, row: u16) {
         let kind = MouseEventKind::Down(MouseButton::Left);
         self.input(Input::Mouse(MouseEvent { kind, column, row, modifiers: KeyModifiers::NONE }));
     }
 
-    /// The connection changes.
+    /// Notifies the program that the connection state has changed.
     pub fn link(&mut self, link: Link) {
         self.input(Input::Incoming(Incoming::Link(link)));
     }
 
-    /// Something changed on the server.
+    /// Notifies the program of a change on the server.
     pub fn change(&mut self, change: Change) {
         self.input(Input::Incoming(Incoming::Changed(change)));
     }
 
-    /// Time passes, and the program is woken where it wishes to be.
-    pub fn pass(&mut self, ms: i64) {
+    /// Advances the clock by `ms` milliseconds and wakes the program.
+    pub fn advance_time(&mut self, ms: i64) {
         self.now_ms += ms;
         self.input(Input::Wake);
     }
 
-    /// Effects that wait to be done, oldest first.
+    /// Returns the pending effects, oldest first.
     pub fn effects(&self) -> impl Iterator<Item = &P::Effect> {
         self.issued.iter().filter_map(|work| match &work.work {
             Work::Program(effect) => Some(effect),
@@ -102,7 +108,7 @@ impl<P: Program> Harness<P> {
         })
     }
 
-    /// Work of the kit that waits to be done, oldest first.
+    /// Returns the pending `KitWork` (such as opening an editor), oldest first.
     pub fn kit_work(&self) -> impl Iterator<Item = &KitWork> {
         self.issued.iter().filter_map(|work| match &work.work {
             Work::Program(_) => None,
@@ -110,40 +116,40 @@ impl<P: Program> Harness<P> {
         })
     }
 
-    /// Does all effects with `server`, and those they lead to, until the program is at rest. An effect for which it
-    /// gives none stays under way.
+    /// Answers the pending effects with `server`, including any new ones that they trigger, until the program is idle.
+    /// An effect stays pending if `server` returns `None`.
     pub fn settle(&mut self, mut server: impl FnMut(&P::Effect) -> Option<Vec<P::Message>>) {
-        let mut under_way = VecDeque::new();
-        for _ in 0..MANY {
+        let mut pending = VecDeque::new();
+        for _ in 0..MAX_SETTLE_STEPS {
             let Some(issued) = self.issued.pop_front() else {
-                self.issued = under_way;
+                self.issued = pending;
                 return;
             };
             let Work::Program(effect) = &issued.work else {
-                under_way.push_back(issued);
+                pending.push_back(issued);
                 continue;
             };
             match server(effect) {
                 Some(messages) => self.finish(&issued, messages),
-                None => under_way.push_back(issued),
+                None => pending.push_back(issued),
             }
         }
         panic!("the program asks for ever; it waits for {:?}", self.issued);
     }
 
-    /// Takes the oldest effect that `wanted` accepts, to be answered later with [`Harness::finish`].
+    /// Removes and returns the oldest effect that matches `wanted`. Answer it later with [`Harness::finish`].
     pub fn take(&mut self, wanted: impl Fn(&P::Effect) -> bool) -> Option<Issued<P>> {
         let at = self.issued.iter().position(|work| matches!(&work.work, Work::Program(effect) if wanted(effect)))?;
         self.issued.remove(at)
     }
 
-    /// Takes the oldest work of the kit.
+    /// Removes and returns the oldest pending `KitWork`.
     pub fn take_kit(&mut self) -> Option<Issued<P>> {
         let at = self.issued.iter().position(|work| matches!(work.work, Work::Kit(_)))?;
         self.issued.remove(at)
     }
 
-    /// Sends messages of an effect and says that it is done.
+    /// Delivers an effect's messages to the program, then marks the effect as done.
     pub fn finish(&mut self, issued: &Issued<P>, messages: Vec<P::Message>) {
         for message in messages {
             self.input(Input::Incoming(Incoming::Message { to: issued.to, request: issued.request, message }));
@@ -151,13 +157,13 @@ impl<P: Program> Harness<P> {
         self.input(Input::Done(issued.request));
     }
 
-    /// Answers work of the kit.
+    /// Delivers the result of a `KitWork` to the program, then marks the work as done.
     pub fn finish_kit(&mut self, issued: &Issued<P>, answer: KitAnswer) {
         self.input(Input::Incoming(Incoming::Kit { to: issued.to, request: issued.request, answer }));
         self.input(Input::Done(issued.request));
     }
 
-    /// The program.
+    /// Returns the app under test.
     pub fn app(&self) -> &App<P> {
         &self.app
     }
@@ -168,12 +174,12 @@ impl<P: Program> Harness<P> {
         (buf, cursor)
     }
 
-    /// The letters on the screen.
+    /// Returns the text on the screen, without styles.
     pub fn screen(&self) -> String {
-        picture::words(&self.draw().0)
+        picture::buffer_text(&self.draw().0)
     }
 
-    /// Letters, styles and cursor.
+    /// Returns a snapshot of the screen: its text, its styles and the cursor position.
     pub fn picture(&self) -> String {
         let (buf, cursor) = self.draw();
         let mut text = picture::picture(&buf);
@@ -183,20 +189,20 @@ impl<P: Program> Harness<P> {
         text
     }
 
-    /// The screen as a picture for guides.
+    /// Returns an SVG screenshot for the guides.
     pub fn svg(&self, scheme: &Scheme) -> String {
         let (buf, cursor) = self.draw();
         svg(&buf, cursor, scheme)
     }
 
-    /// Fails with the screen's letters unless they contain `text`.
+    /// Asserts that the screen contains `text`. Prints the screen on failure.
     #[track_caller]
     pub fn assert_shows(&self, text: &str) {
         let screen = self.screen();
         assert!(screen.contains(text), "`{text}` is not on the screen:\n{screen}");
     }
 
-    /// Fails with the screen's letters when they contain `text`.
+    /// Asserts that the screen doesn't contain `text`. Prints the screen on failure.
     #[track_caller]
     pub fn assert_hides(&self, text: &str) {
         let screen = self.screen();
@@ -204,7 +210,7 @@ impl<P: Program> Harness<P> {
     }
 }
 
-/// Fails when two actions of one screen share a name or a key, or an action does not say what it does.
+/// Asserts that no two actions of a screen share a name or a key, and that each action's help ends with a full stop.
 #[track_caller]
 pub fn check_scopes(scopes: &'static [Scope]) {
     if let Err(error) = Keymap::new(scopes, "") {

@@ -1,4 +1,4 @@
-//! A drawn screen as text: the letters, then the styles.
+//! Converts a rendered screen into a text snapshot: the characters first, then the styles.
 
 use std::fmt::Write as _;
 
@@ -8,24 +8,25 @@ use ratatui::style::{Color, Modifier};
 
 use crate::render_context::{Canvas, RenderContext};
 
-/// Draws into cells of its own and gives them and the place of the cursor: where a test only asks that it can be drawn.
+/// Draws `view` into a new buffer, and returns the buffer and the cursor position. Useful for tests that only check
+/// that drawing doesn't panic.
 pub fn draw(
     width: u16,
     height: u16,
-    look: &RenderContext,
+    ctx: &RenderContext,
     view: impl FnOnce(Rect, &mut Canvas<'_>),
 ) -> (Buffer, Option<Position>) {
     let area = Rect::new(0, 0, width, height);
     let mut buf = Buffer::empty(area);
-    let mut canvas = Canvas::new(&mut buf, look);
+    let mut canvas = Canvas::new(&mut buf, ctx);
     view(area, &mut canvas);
     let cursor = canvas.cursor;
     (buf, cursor)
 }
 
-/// Draws into cells of its own and gives their [`picture`].
-pub fn render(width: u16, height: u16, look: &RenderContext, view: impl FnOnce(Rect, &mut Canvas<'_>)) -> String {
-    let (buf, cursor) = draw(width, height, look, view);
+/// Draws `view` into a new buffer, and returns its [`picture`] followed by the cursor position.
+pub fn render(width: u16, height: u16, ctx: &RenderContext, view: impl FnOnce(Rect, &mut Canvas<'_>)) -> String {
+    let (buf, cursor) = draw(width, height, ctx, view);
     let mut text = picture(&buf);
     if let Some(at) = cursor {
         let _ = writeln!(text, "cursor {},{}", at.x, at.y);
@@ -33,8 +34,8 @@ pub fn render(width: u16, height: u16, look: &RenderContext, view: impl FnOnce(R
     text
 }
 
-/// The letters of a buffer, without trailing spaces.
-pub fn words(buf: &Buffer) -> String {
+/// Returns the buffer's text, without trailing spaces on each row.
+pub fn buffer_text(buf: &Buffer) -> String {
     let rows = buf.area.rows().map(|row| {
         let mut line = String::new();
         let mut skip = 0_usize;
@@ -52,10 +53,10 @@ pub fn words(buf: &Buffer) -> String {
     rows.collect::<Vec<_>>().join("\n")
 }
 
-/// The letters, then the styles of each row that is not plain: `3: 0..5 cyan bold, 7..9 red`. Rows below each other with the
-/// same styles share a line: `4-9: 0..1 cyan`.
+/// Returns the buffer's text, followed by the styles of each styled row, such as `3: 0..5 cyan bold, 7..9 red`.
+/// Consecutive rows with identical styles share a line, such as `4-9: 0..1 cyan`.
 pub fn picture(buf: &Buffer) -> String {
-    let mut text = words(buf).trim_end().to_owned();
+    let mut text = buffer_text(buf).trim_end().to_owned();
     text.push_str("\n---\n");
     let rows: Vec<(u16, String)> = buf.area.rows().map(|row| (row.y, runs(buf, row))).collect();
     for same in rows.chunk_by(|(_, above), (_, below)| above == below) {
@@ -70,11 +71,11 @@ pub fn picture(buf: &Buffer) -> String {
     text
 }
 
-/// Returns where a row is not plain, and how. A gap in which no style can be seen does not end a run.
+/// Describes the styled column ranges of a row. Blank cells between two cells of the same style don't split a range.
 fn runs(buf: &Buffer, row: Rect) -> String {
     let mut runs: Vec<(u16, u16, String)> = Vec::new();
     for x in row.left()..row.right() {
-        let style = style_words(&buf[(x, row.y)]);
+        let style = describe_style(&buf[(x, row.y)]);
         let is_gap = |from: u16| (from..x).all(|x| is_blank(&buf[(x, row.y)]));
         match runs.last_mut() {
             _ if style.is_empty() => {}
@@ -85,13 +86,13 @@ fn runs(buf: &Buffer, row: Rect) -> String {
     runs.iter().map(|(start, end, style)| format!("{start}..{end} {style}")).collect::<Vec<_>>().join(", ")
 }
 
-/// Returns whether a cell shows nothing: then nobody sees the colour of its text.
+/// Returns true if the cell looks empty, so that its text colour is invisible.
 fn is_blank(cell: &Cell) -> bool {
-    let is_seen = Modifier::UNDERLINED | Modifier::REVERSED | Modifier::CROSSED_OUT;
-    cell.symbol() == " " && cell.bg == Color::Reset && !cell.modifier.intersects(is_seen)
+    let visible_modifiers = Modifier::UNDERLINED | Modifier::REVERSED | Modifier::CROSSED_OUT;
+    cell.symbol() == " " && cell.bg == Color::Reset && !cell.modifier.intersects(visible_modifiers)
 }
 
-fn style_words(cell: &Cell) -> String {
+fn describe_style(cell: &Cell) -> String {
     if is_blank(cell) {
         return String::new();
     }
@@ -122,7 +123,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn styles_are_told_once_for_equal_neighbours() {
+    fn merges_adjacent_rows_with_equal_styles() {
         let mut buf = Buffer::empty(Rect::new(0, 0, 12, 4));
         let bold = Style::new().add_modifier(Modifier::BOLD);
         for y in 1..3 {

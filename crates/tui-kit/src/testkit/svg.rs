@@ -1,6 +1,7 @@
-//! Pictures of screens for guides, as SVG: what a terminal shows, with any reader's fonts.
+//! Renders screenshots for the guides as SVG.
 //!
-//! Frames and bars are drawn as shapes, and each run of text is stretched to its columns, so that the grid stays whole.
+//! The grid must stay aligned whichever fonts the reader has. Borders and bars are therefore drawn as shapes, and each
+//! run of text is stretched to fill its columns.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -10,32 +11,32 @@ use ratatui::layout::{Position, Rect};
 use ratatui::style::{Color, Modifier};
 use unicode_width::UnicodeWidthStr as _;
 
-use crate::contrast::{Ground, Rgb};
+use crate::contrast::{Rgb, TerminalColours};
 
-/// Width and height of a cell.
+/// The width and height of a cell, in pixels.
 const CELL: (u32, u32) = (10, 20);
-/// Between the edge and the cells.
+/// The margin around the grid, in pixels.
 const MARGIN: u32 = 14;
 const FONTS: &str = "ui-monospace,SFMono-Regular,Menlo,Consolas,'DejaVu Sans Mono','Liberation Mono',monospace";
 
-/// The colours of a terminal.
+/// A terminal colour scheme.
 #[derive(Debug)]
 pub struct Scheme {
-    /// `dark` or `light`, as the names of its pictures say.
+    /// `dark` or `light`. Used as the suffix of screenshot file names.
     pub name: &'static str,
     background: Rgb,
     text: Rgb,
     frame: Rgb,
-    sixteen: [Rgb; 16],
+    ansi_colours: [Rgb; 16],
 }
 
-/// Light text on a dark ground.
+/// Light text on a dark background.
 pub const DARK: Scheme = Scheme {
     name: "dark",
     background: Rgb(0x16, 0x1b, 0x22),
     text: Rgb(0xe6, 0xed, 0xf3),
     frame: Rgb(0x3d, 0x44, 0x4d),
-    sixteen: [
+    ansi_colours: [
         Rgb(0x48, 0x4f, 0x58),
         Rgb(0xff, 0x7b, 0x72),
         Rgb(0x3f, 0xb9, 0x50),
@@ -55,13 +56,13 @@ pub const DARK: Scheme = Scheme {
     ],
 };
 
-/// Dark text on a light ground.
+/// Dark text on a light background.
 pub const LIGHT: Scheme = Scheme {
     name: "light",
     background: Rgb(0xff, 0xff, 0xff),
     text: Rgb(0x1f, 0x23, 0x28),
     frame: Rgb(0xd1, 0xd9, 0xe0),
-    sixteen: [
+    ansi_colours: [
         Rgb(0x24, 0x29, 0x2f),
         Rgb(0xcf, 0x22, 0x2e),
         Rgb(0x11, 0x63, 0x29),
@@ -82,13 +83,13 @@ pub const LIGHT: Scheme = Scheme {
 };
 
 impl Scheme {
-    /// Returns what a terminal with these colours reports.
-    pub fn ground(&self) -> Ground {
-        Ground { background: self.background, text: Some(self.text) }
+    /// Returns the background and text colours that a terminal with this scheme would report.
+    pub fn ground(&self) -> TerminalColours {
+        TerminalColours { background: self.background, text: Some(self.text) }
     }
 
-    /// A colour as it is shown; none for the scheme's own of text or ground.
-    fn shown(&self, colour: Color) -> Option<Rgb> {
+    /// Converts a colour to RGB. Returns `None` for the default text or background colour.
+    fn resolve(&self, colour: Color) -> Option<Rgb> {
         const NAMED: [Color; 16] = [
             Color::Black,
             Color::Red,
@@ -110,44 +111,44 @@ impl Scheme {
         match colour {
             Color::Reset => None,
             Color::Rgb(red, green, blue) => Some(Rgb(red, green, blue)),
-            Color::Indexed(index) => Rgb::indexed(index).or_else(|| self.sixteen.get(usize::from(index)).copied()),
-            named => NAMED.iter().position(|it| *it == named).map(|at| self.sixteen[at]),
+            Color::Indexed(index) => Rgb::indexed(index).or_else(|| self.ansi_colours.get(usize::from(index)).copied()),
+            named => NAMED.iter().position(|it| *it == named).map(|at| self.ansi_colours[at]),
         }
     }
 
-    fn ink(&self, cell: &Cell) -> Ink {
-        let (mut text, mut ground) = (self.shown(cell.fg).unwrap_or(self.text), self.shown(cell.bg));
+    fn cell_style(&self, cell: &Cell) -> CellStyle {
+        let (mut text, mut background) = (self.resolve(cell.fg).unwrap_or(self.text), self.resolve(cell.bg));
         if cell.modifier.contains(Modifier::REVERSED) {
-            (text, ground) = (ground.unwrap_or(self.background), Some(text));
+            (text, background) = (background.unwrap_or(self.background), Some(text));
         }
         if cell.modifier.contains(Modifier::DIM) {
-            text = text.towards(ground.unwrap_or(self.background));
+            text = text.towards(background.unwrap_or(self.background));
         }
-        let letters = cell.modifier & (Modifier::BOLD | Modifier::ITALIC);
-        let lines = cell.modifier & (Modifier::UNDERLINED | Modifier::CROSSED_OUT);
-        Ink { text, ground, letters, lines }
+        let font = cell.modifier & (Modifier::BOLD | Modifier::ITALIC);
+        let decorations = cell.modifier & (Modifier::UNDERLINED | Modifier::CROSSED_OUT);
+        CellStyle { text, background, font, decorations }
     }
 }
 
-/// The colours and style of a cell.
+/// The resolved colours and text attributes of a cell.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Ink {
+struct CellStyle {
     text: Rgb,
-    ground: Option<Rgb>,
-    letters: Modifier,
-    lines: Modifier,
+    background: Option<Rgb>,
+    font: Modifier,
+    decorations: Modifier,
 }
 
-/// Lines of one colour and width: a path each.
+/// SVG path data, keyed by stroke colour and width.
 type Strokes = BTreeMap<(String, u32), String>;
 
-/// Draws a buffer, and a cursor where there is one.
+/// Renders a buffer as an SVG document, with the cursor if one is given.
 pub fn svg(buf: &Buffer, cursor: Option<Position>, scheme: &Scheme) -> String {
     let (width, height) =
         (u32::from(buf.area.width) * CELL.0 + 2 * MARGIN, u32::from(buf.area.height) * CELL.1 + 2 * MARGIN);
-    let (mut grounds, mut strokes, mut texts) = (String::new(), Strokes::new(), String::new());
+    let (mut backgrounds, mut strokes, mut texts) = (String::new(), Strokes::new(), String::new());
     for row in buf.area.rows() {
-        draw_row(buf, row, scheme, &mut grounds, &mut strokes, &mut texts);
+        draw_row(buf, row, scheme, &mut backgrounds, &mut strokes, &mut texts);
     }
     let (back, frame, text) = (scheme.background.hex(), scheme.frame.hex(), scheme.text.hex());
     let mut picture = format!(
@@ -157,7 +158,7 @@ pub fn svg(buf: &Buffer, cursor: Option<Position>, scheme: &Scheme) -> String {
         width - 1,
         height - 1
     );
-    picture.push_str(&grounds);
+    picture.push_str(&backgrounds);
     for ((colour, width), path) in &strokes {
         let _ = writeln!(picture, "<path d=\"{path}\" fill=\"none\" stroke=\"{colour}\" stroke-width=\"{width}\"/>");
     }
@@ -170,48 +171,55 @@ pub fn svg(buf: &Buffer, cursor: Option<Position>, scheme: &Scheme) -> String {
     picture
 }
 
-/// The upper left corner of a cell.
+/// Returns the pixel position of a cell's upper left corner.
 fn corner(column: u16, row: u16) -> (u32, u32) {
     (MARGIN + u32::from(column) * CELL.0, MARGIN + u32::from(row) * CELL.1)
 }
 
-/// A part of a row that is drawn at once.
+/// Adjacent cells in a row that are drawn together.
 struct Run {
     column: u16,
     cells: u16,
-    ink: Ink,
+    style: CellStyle,
     kind: Kind,
     text: String,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Kind {
-    /// Letters, which follow each other.
+    /// Ordinary text. Adjacent characters are merged into one run.
     Text,
-    /// A sign that fonts may not have, or have in another width.
-    Sign,
-    /// A part of a frame.
+    /// A symbol that fonts may lack, or may draw with a different width.
+    Symbol,
+    /// A box-drawing character.
     Frame,
-    /// A part of a bar.
+    /// A block character, as used in bars.
     Block,
 }
 
-fn draw_row(buf: &Buffer, row: Rect, scheme: &Scheme, grounds: &mut String, strokes: &mut Strokes, texts: &mut String) {
+fn draw_row(
+    buf: &Buffer,
+    row: Rect,
+    scheme: &Scheme,
+    backgrounds: &mut String,
+    strokes: &mut Strokes,
+    texts: &mut String,
+) {
     let y = corner(0, row.y).1;
     for run in runs(buf, row, scheme) {
-        let Run { column, cells, ink, kind, text } = run;
+        let Run { column, cells, style, kind, text } = run;
         let (x, width) = (corner(column, 0).0, u32::from(cells) * CELL.0);
-        if let Some(ground) = ink.ground {
-            let ground = ground.hex();
+        if let Some(background) = style.background {
+            let background = background.hex();
             let _ = writeln!(
-                grounds,
-                "<rect x=\"{x}\" y=\"{y}\" width=\"{width}\" height=\"{}\" fill=\"{ground}\"/>",
+                backgrounds,
+                "<rect x=\"{x}\" y=\"{y}\" width=\"{width}\" height=\"{}\" fill=\"{background}\"/>",
                 CELL.1
             );
         }
-        let colour = ink.text.hex();
+        let colour = style.text.hex();
         for (line, below) in [(Modifier::UNDERLINED, CELL.1 - 2), (Modifier::CROSSED_OUT, CELL.1 / 2)] {
-            if ink.lines.contains(line) {
+            if style.decorations.contains(line) {
                 let _ = write!(strokes.entry((colour.clone(), 1)).or_default(), "M{x} {}h{width}", y + below);
             }
         }
@@ -220,7 +228,7 @@ fn draw_row(buf: &Buffer, row: Rect, scheme: &Scheme, grounds: &mut String, stro
                 let arms = arms(&text).unwrap_or_default();
                 let weight = arms.into_iter().max().unwrap_or(1);
                 let path = strokes.entry((colour, if weight == HEAVY { 2 } else { 1 })).or_default();
-                frame(arms, "╭╮╰╯".contains(&*text), (x, y), width, path);
+                draw_border(arms, "╭╮╰╯".contains(&*text), (x, y), width, path);
             }
             Kind::Block => {
                 let (eighths, opacity) = block(&text).unwrap_or_default();
@@ -231,19 +239,19 @@ fn draw_row(buf: &Buffer, row: Rect, scheme: &Scheme, grounds: &mut String, stro
                     y + CELL.1 - height
                 );
             }
-            Kind::Text | Kind::Sign => {
-                let words = text.trim_end_matches(' ');
-                let indent = words.len() - words.trim_start_matches(' ').len();
-                if words.len() > indent {
-                    let (x, columns) = (x + cells_of(indent), words[indent..].width());
-                    let stretch = if kind == Kind::Sign { " lengthAdjust=\"spacingAndGlyphs\"" } else { "" };
+            Kind::Text | Kind::Symbol => {
+                let trimmed = text.trim_end_matches(' ');
+                let indent = trimmed.len() - trimmed.trim_start_matches(' ').len();
+                if trimmed.len() > indent {
+                    let (x, columns) = (x + columns_to_pixels(indent), trimmed[indent..].width());
+                    let stretch = if kind == Kind::Symbol { " lengthAdjust=\"spacingAndGlyphs\"" } else { "" };
                     let _ = writeln!(
                         texts,
                         "<text x=\"{x}\" y=\"{}\" textLength=\"{}\"{stretch}{}>{}</text>",
                         y + 15,
-                        cells_of(columns),
-                        letters(ink, scheme),
-                        escaped(&words[indent..])
+                        columns_to_pixels(columns),
+                        font_attributes(style, scheme),
+                        escaped(&trimmed[indent..])
                     );
                 }
             }
@@ -251,48 +259,50 @@ fn draw_row(buf: &Buffer, row: Rect, scheme: &Scheme, grounds: &mut String, stro
     }
 }
 
-fn cells_of(columns: usize) -> u32 {
+fn columns_to_pixels(columns: usize) -> u32 {
     u32::try_from(columns).unwrap_or(u32::MAX).saturating_mul(CELL.0)
 }
 
-/// Colour and shape of letters, where they are not plain.
-fn letters(ink: Ink, scheme: &Scheme) -> String {
+/// Returns the SVG attributes for text that has a non-default colour, or is bold or italic.
+fn font_attributes(style: CellStyle, scheme: &Scheme) -> String {
     let mut attributes = String::new();
-    if ink.text != scheme.text {
-        let _ = write!(attributes, " fill=\"{}\"", ink.text.hex());
+    if style.text != scheme.text {
+        let _ = write!(attributes, " fill=\"{}\"", style.text.hex());
     }
-    if ink.letters.contains(Modifier::BOLD) {
+    if style.font.contains(Modifier::BOLD) {
         attributes.push_str(" font-weight=\"bold\"");
     }
-    if ink.letters.contains(Modifier::ITALIC) {
+    if style.font.contains(Modifier::ITALIC) {
         attributes.push_str(" font-style=\"italic\"");
     }
     attributes
 }
 
-/// The parts of a row. A blank shows only its ground, so it ends no text.
+/// Splits a row into runs. A space has no visible text colour or font, so a change of those on a space doesn't end a
+/// run.
 fn runs(buf: &Buffer, row: Rect, scheme: &Scheme) -> Vec<Run> {
     let mut runs: Vec<Run> = Vec::new();
     let mut column = row.left();
     while column < row.right() {
         let cell = &buf[(column, row.y)];
-        let (symbol, ink) = (cell.symbol(), scheme.ink(cell));
+        let (symbol, style) = (cell.symbol(), scheme.cell_style(cell));
         let cells = u16::try_from(symbol.width()).unwrap_or(1).max(1);
         let kind = kind(symbol);
         let fits = |run: &Run| {
-            let same_ink =
-                run.ink == ink || (symbol == " " && (run.ink.ground, run.ink.lines) == (ink.ground, ink.lines));
-            same_ink && run.kind == kind && (kind == Kind::Text || (kind != Kind::Sign && run.text == symbol))
+            let same_style = run.style == style
+                || (symbol == " "
+                    && (run.style.background, run.style.decorations) == (style.background, style.decorations));
+            same_style && run.kind == kind && (kind == Kind::Text || (kind != Kind::Symbol && run.text == symbol))
         };
         match runs.last_mut() {
-            // Corners stand alone.
+            // Of the box-drawing characters, only horizontal lines are merged.
             Some(run) if fits(run) && (kind != Kind::Frame || is_straight(symbol)) => {
                 run.cells += cells;
                 if kind == Kind::Text {
                     run.text.push_str(symbol);
                 }
             }
-            _ => runs.push(Run { column, cells, ink, kind, text: symbol.to_owned() }),
+            _ => runs.push(Run { column, cells, style, kind, text: symbol.to_owned() }),
         }
         column += cells;
     }
@@ -308,7 +318,7 @@ fn kind(symbol: &str) -> Kind {
     } else if symbol.width() == 1 && symbol.chars().all(is_text) {
         Kind::Text
     } else {
-        Kind::Sign
+        Kind::Symbol
     }
 }
 
@@ -319,8 +329,8 @@ fn is_straight(symbol: &str) -> bool {
 const HEAVY: u8 = 2;
 const DOUBLE: u8 = 3;
 
-/// Returns where a part of a frame goes from its middle: left, right, up, down; each 0 where it does not, else its
-/// weight.
+/// Returns the line weights of a box-drawing character's four arms: left, right, up and down. A missing arm has
+/// weight 0. Returns `None` for other characters.
 fn arms(symbol: &str) -> Option<[u8; 4]> {
     const SIDES: [[u8; 4]; 11] = [
         [1, 1, 0, 0],
@@ -341,15 +351,15 @@ fn arms(symbol: &str) -> Option<[u8; 4]> {
     Some(SIDES[at].map(|side| side * weight))
 }
 
-/// Draws a part of a frame into a path. Only horizontal lines are wider than a cell.
-fn frame([left, right, up, down]: [u8; 4], is_round: bool, (x, y): (u32, u32), width: u32, path: &mut String) {
+/// Appends a box-drawing character to an SVG path. Only horizontal lines can span several cells.
+fn draw_border([left, right, up, down]: [u8; 4], is_round: bool, (x, y): (u32, u32), width: u32, path: &mut String) {
     let (middle, centre) = (x + CELL.0 / 2, y + CELL.1 / 2);
     let (side, end) = (if left > 0 { x } else { x + CELL.0 }, if up > 0 { y } else { y + CELL.1 });
     let is_corner = (left > 0) != (right > 0) && (up > 0) != (down > 0);
     let _ = if is_round {
         write!(path, "M{side} {centre}Q{middle} {centre} {middle} {end}")
     } else if is_corner && left.max(right) == DOUBLE {
-        // The outer line is the longer one.
+        // Draw a double corner as two lines, the outer one longer than the inner one.
         let (out_x, in_x) = if right > 0 { (middle - 2, middle + 2) } else { (middle + 2, middle - 2) };
         let (out_y, in_y) = if down > 0 { (centre - 2, centre + 2) } else { (centre + 2, centre - 2) };
         write!(path, "M{side} {out_y}H{out_x}V{end}M{side} {in_y}H{in_x}V{end}")
@@ -369,7 +379,7 @@ fn frame([left, right, up, down]: [u8; 4], is_round: bool, (x, y): (u32, u32), w
     };
 }
 
-/// Returns how high a part of a bar is, in eighths of a cell, and how much of it can be seen.
+/// Returns a block character's height in eighths of a cell, and its SVG opacity attribute.
 fn block(symbol: &str) -> Option<(u32, &'static str)> {
     match symbol {
         "░" => Some((8, " opacity=\".25\"")),
@@ -381,7 +391,7 @@ fn block(symbol: &str) -> Option<(u32, &'static str)> {
     }
 }
 
-/// Text of people stays text.
+/// Escapes text so that user content isn't parsed as markup.
 fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
@@ -400,7 +410,7 @@ mod tests {
     }
 
     #[test]
-    fn text_of_people_is_no_markup_and_keeps_its_columns() {
+    fn text_is_escaped_and_keeps_width() {
         let picture = drawn(|buf| buf.set_string(1, 1, "<b>&co</b>", Style::new()));
         assert!(
             picture.contains("<text x=\"24\" y=\"49\" textLength=\"100\">&lt;b&gt;&amp;co&lt;/b&gt;</text>"),
@@ -410,7 +420,7 @@ mod tests {
     }
 
     #[test]
-    fn frames_are_lines_and_bars_are_shapes_whatever_the_font_has() {
+    fn draws_borders_and_bars_as_shapes() {
         for border in [BorderType::Rounded, BorderType::Thick, BorderType::Double, BorderType::Plain] {
             let picture = drawn(|buf| Block::bordered().border_type(border).render(buf.area, buf));
             assert!(picture.contains("<path") && !picture.contains("<text"), "{picture}");
@@ -420,7 +430,7 @@ mod tests {
     }
 
     #[test]
-    fn a_reversed_row_is_one_ground_with_the_colour_of_the_text() {
+    fn reversed_row_swaps_text_and_background() {
         let picture = drawn(|buf| {
             buf.set_string(0, 1, "one two", Style::new());
             buf.set_style(Rect::new(0, 1, 12, 1), Style::new().add_modifier(Modifier::REVERSED));
@@ -430,7 +440,7 @@ mod tests {
     }
 
     #[test]
-    fn a_wide_letter_takes_two_columns() {
+    fn wide_character_takes_two_columns() {
         let picture = drawn(|buf| buf.set_string(0, 0, "a漢b", Style::new()));
         assert!(picture.contains("textLength=\"20\" lengthAdjust=\"spacingAndGlyphs\">漢"), "{picture}");
         assert!(picture.contains("<text x=\"44\" y=\"29\" textLength=\"10\">b"), "{picture}");

@@ -1,5 +1,4 @@
-//! Numbers as pictures: the last values of one measure, how many fall into which bucket, how far something is behind. For
-//! screen readers all of them are numbers in words.
+//! Charts: sparklines, histograms and lag bars. In plain mode, for screen readers, each chart is shown as text instead.
 
 use std::collections::VecDeque;
 
@@ -9,10 +8,11 @@ use ratatui::text::{Line, Span};
 use crate::render_context::Canvas;
 use crate::text;
 
-/// A function that formats a value: `1.5 KiB`.
-pub type Words = fn(u64) -> String;
+/// Formats a value for display, for example as `1.5 KiB`.
+pub type ValueFormatter = fn(u64) -> String;
 
-/// Returns the share of `cells` that `part` is of `whole`, rounded down, but at least one cell if `part` is not 0.
+/// Scales the fraction `part / whole` to a number of cells, out of `cells`. Rounds down, but a non-zero `part` gets at
+/// least one cell.
 pub(crate) fn share(part: u64, whole: u64, cells: usize) -> usize {
     if part == 0 || whole == 0 {
         return 0;
@@ -21,7 +21,7 @@ pub(crate) fn share(part: u64, whole: u64, cells: usize) -> usize {
     usize::try_from(exact).unwrap_or(cells).max(1).min(cells)
 }
 
-/// The last values of a measure, oldest first.
+/// A small graph of a metric's most recent values, oldest first.
 ///
 /// ```
 /// use lectern_tui_kit::widgets::chart::Sparkline;
@@ -35,33 +35,34 @@ pub(crate) fn share(part: u64, whole: u64, cells: usize) -> usize {
 #[derive(Clone, Debug)]
 pub struct Sparkline {
     values: VecDeque<Option<u64>>,
-    most: usize,
-    words: Words,
-    /// The least value that the full height stands for.
-    least_height: u64,
+    capacity: usize,
+    format_value: ValueFormatter,
+    /// The minimum value at the top of the vertical scale.
+    min_scale: u64,
 }
 
 impl Sparkline {
-    /// Keeps at most so many values.
-    pub fn new(most: usize, words: Words) -> Self {
-        Self { values: VecDeque::new(), most: most.max(1), words, least_height: 0 }
+    /// Creates an empty sparkline that keeps at most `capacity` values.
+    pub fn new(capacity: usize, format_value: ValueFormatter) -> Self {
+        Self { values: VecDeque::new(), capacity: capacity.max(1), format_value, min_scale: 0 }
     }
 
-    /// Its height stands for at least this value: lower ones leave the line low.
+    /// Makes the vertical scale reach at least `min`, so that small values don't fill the graph.
     #[must_use]
-    pub fn height_of(self, least: u64) -> Self {
-        Self { least_height: least, ..self }
+    pub fn with_min_scale(self, min: u64) -> Self {
+        Self { min_scale: min, ..self }
     }
 
-    /// One more value; none where there was nobody to ask.
+    /// Appends a value, dropping the oldest one if the sparkline is full. Pass `None` if the value couldn't be
+    /// measured.
     pub fn push(&mut self, value: Option<u64>) {
-        if self.values.len() == self.most {
+        if self.values.len() == self.capacity {
             self.values.pop_front();
         }
         self.values.push_back(value);
     }
 
-    /// The last value.
+    /// Returns the latest value, if it is known.
     pub fn last(&self) -> Option<u64> {
         self.values.back().copied().flatten()
     }
@@ -70,99 +71,101 @@ impl Sparkline {
         self.values.iter().flatten().max().copied()
     }
 
-    /// The last value and the scale in words.
+    /// Returns the latest and highest values as text, such as `4/s, peak 9/s`.
     pub fn words(&self) -> String {
         let Some(highest) = self.highest() else {
             return "no value yet".into();
         };
-        format!("{}, peak {}", self.last_words(), (self.words)(highest))
+        format!("{}, peak {}", self.latest_text(), (self.format_value)(highest))
     }
 
-    fn last_words(&self) -> String {
-        self.last().map_or_else(|| "unknown".into(), self.words)
+    fn latest_text(&self) -> String {
+        self.last().map_or_else(|| "unknown".into(), self.format_value)
     }
 
-    /// The same with the lowest, for those who do not see the line.
-    fn all_words(&self) -> String {
+    /// Like `words`, but adds the lowest value and the number of values, for users who can't see the graph.
+    fn full_summary(&self) -> String {
         let lowest = self.values.iter().flatten().min().copied();
-        let lowest = lowest.map_or_else(String::new, |value| format!(", low {}", (self.words)(value)));
+        let lowest = lowest.map_or_else(String::new, |value| format!(", low {}", (self.format_value)(value)));
         format!("{}{lowest}, of {}", self.words(), text::count(self.values.len() as u64, "value"))
     }
 
-    /// Draws label, line and words in one row; the line stands on zero, its highest value fills the row. In more rows it is
-    /// as tall as they are, below label and words.
+    /// Draws the label, the graph and a summary. The graph's scale runs from zero to the highest value.
+    ///
+    /// If `area` is one row high, all three share that row. Otherwise, the graph fills the rows below the label and
+    /// summary.
     pub fn view(&self, label: &str, area: Rect, canvas: &mut Canvas<'_>) {
         let area = area.intersection(canvas.buf.area);
-        let look = canvas.look;
-        if look.plain {
-            let words = format!("{label}: {}", self.all_words());
-            return canvas.lines(area, text::wrap(&words, area.width.into()).into_iter().map(Line::raw));
+        let ctx = canvas.ctx;
+        if ctx.plain {
+            let summary = format!("{label}: {}", self.full_summary());
+            return canvas.lines(area, text::wrap(&summary, area.width.into()).into_iter().map(Line::raw));
         }
-        let label = Span::styled(format!("{label} "), look.theme.title);
-        let fits = |words: &String| label.width() + text::width(words) <= area.width.into();
-        let words = Some(self.words()).filter(fits).unwrap_or_else(|| self.last_words());
-        let words = Span::styled(words, look.theme.dim);
+        let label = Span::styled(format!("{label} "), ctx.theme.title);
+        let fits = |summary: &String| label.width() + text::width(summary) <= area.width.into();
+        let summary = Some(self.words()).filter(fits).unwrap_or_else(|| self.latest_text());
+        let summary = Span::styled(summary, ctx.theme.dim);
         if area.height > 1 {
-            canvas.line(area, Line::from(vec![label, words]));
+            canvas.line(area, Line::from(vec![label, summary]));
             let graph = Rect { y: area.y + 1, height: area.height - 1, ..area };
             return self.view_graph(graph, canvas);
         }
-        let beside = label.width() + words.width() + 1;
-        let room = usize::from(area.width).saturating_sub(beside).min(self.most);
-        if room < LEAST_GRAPH {
-            return canvas.line(area, Line::from(vec![label, words]));
+        let text_width = label.width() + summary.width() + 1;
+        let graph_width = usize::from(area.width).saturating_sub(text_width).min(self.capacity);
+        if graph_width < MIN_GRAPH_WIDTH {
+            return canvas.line(area, Line::from(vec![label, summary]));
         }
-        let (label_width, room) = (cells(label.width()), cells(room));
-        let graph = Rect { x: area.x + label_width, width: room, ..area };
+        let (label_width, graph_width) = (cells(label.width()), cells(graph_width));
+        let graph = Rect { x: area.x + label_width, width: graph_width, ..area };
         canvas.line(area, Line::from(label));
         self.view_graph(graph, canvas);
         let right = Rect { x: graph.right() + 1, width: area.right() - graph.right() - 1, ..area };
-        canvas.line(right, Line::from(words));
+        canvas.line(right, Line::from(summary));
     }
 
-    /// The newest values, the last at the right edge.
+    /// Draws the newest values that fit, with the latest at the right edge.
     fn view_graph(&self, area: Rect, canvas: &mut Canvas<'_>) {
-        let look = canvas.look;
-        let highest = self.highest().unwrap_or(0).max(self.least_height);
-        let steps = usize::from(area.height) * look.glyphs.levels.len();
+        let ctx = canvas.ctx;
+        let highest = self.highest().unwrap_or(0).max(self.min_scale);
+        let steps = usize::from(area.height) * ctx.glyphs.levels.len();
         let skip = self.values.len().saturating_sub(area.width.into());
         let shown: Vec<Option<usize>> =
             self.values.iter().skip(skip).map(|value| value.map(|value| share(value, highest, steps))).collect();
         let indent = usize::from(area.width).saturating_sub(shown.len());
         for (row, at) in area.rows().enumerate() {
-            let below = (usize::from(area.height) - 1 - row) * look.glyphs.levels.len();
+            let below = (usize::from(area.height) - 1 - row) * ctx.glyphs.levels.len();
             let cell = |value: &Option<usize>| match value {
-                None if below == 0 => look.glyphs.dash,
+                None if below == 0 => ctx.glyphs.dash,
                 None => " ",
-                // Zero is a line on the ground, not a gap.
-                Some(0) if below == 0 => look.glyphs.levels[0],
+                // Draw zero as a baseline instead of a gap.
+                Some(0) if below == 0 => ctx.glyphs.levels[0],
                 Some(level) if *level <= below => " ",
-                Some(level) => look.glyphs.levels[(level - below - 1).min(look.glyphs.levels.len() - 1)],
+                Some(level) => ctx.glyphs.levels[(level - below - 1).min(ctx.glyphs.levels.len() - 1)],
             };
             let line: String = std::iter::repeat_n(" ", indent).chain(shown.iter().map(cell)).collect();
-            canvas.line(at, Line::styled(line, look.theme.info));
+            canvas.line(at, Line::styled(line, ctx.theme.info));
         }
     }
 }
 
-/// The least width of a line of values that says something.
-const LEAST_GRAPH: usize = 8;
+/// The minimum width of a graph, in columns. Narrower graphs say too little, so they aren't drawn.
+const MIN_GRAPH_WIDTH: usize = 8;
 
 fn cells(count: usize) -> u16 {
     u16::try_from(count).unwrap_or(u16::MAX)
 }
 
-/// The number of values in a range.
+/// One bucket of a histogram.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Bucket {
-    /// Which range, in words.
+    /// The bucket's range, such as `0 to 25`.
     pub label: String,
-    /// The number.
+    /// The number of values in the range.
     pub count: u64,
 }
 
-/// Values in buckets of equal width, from 0 to the highest value that can be. The last bucket holds its upper end, and what
-/// is above.
+/// Sorts values into buckets of equal width, from 0 to `highest`. The last bucket also counts values at or above
+/// `highest`.
 ///
 /// ```
 /// use lectern_tui_kit::widgets::chart::buckets;
@@ -175,12 +178,12 @@ pub fn buckets(
     values: impl IntoIterator<Item = u64>,
     highest: u64,
     count: usize,
-    words: impl Fn(&u64) -> String,
+    format_value: impl Fn(&u64) -> String,
 ) -> Vec<Bucket> {
     let count = u64::try_from(count.max(1)).unwrap_or(1).min(highest.max(1));
     let edge = |at: u64| u64::try_from(u128::from(highest) * u128::from(at) / u128::from(count)).unwrap_or(highest);
     let mut buckets: Vec<Bucket> = (0..count)
-        .map(|at| Bucket { label: format!("{} to {}", words(&edge(at)), words(&edge(at + 1))), count: 0 })
+        .map(|at| Bucket { label: format!("{} to {}", format_value(&edge(at)), format_value(&edge(at + 1))), count: 0 })
         .collect();
     let edges: Vec<u64> = (1..count).map(edge).collect();
     for value in values {
@@ -189,90 +192,91 @@ pub fn buckets(
     buckets
 }
 
-/// Draws a row for each bucket: label, bar, count. Where rows are missing, the last one says how many buckets are not shown.
+/// Draws one row per bucket, with its label, count and bar. If the buckets don't all fit, the last row says how many
+/// are left out.
 pub fn histogram(buckets: &[Bucket], area: Rect, canvas: &mut Canvas<'_>) {
     let area = area.intersection(canvas.buf.area);
-    let look = canvas.look;
+    let ctx = canvas.ctx;
     let highest = buckets.iter().map(|bucket| bucket.count).max().unwrap_or(0);
-    let label_room = buckets.iter().map(|bucket| text::width(&bucket.label)).max().unwrap_or(0);
-    let label_room = label_room.min(usize::from(area.width) / 2);
-    let count_room = highest.to_string().len();
-    let bar_room = usize::from(area.width).saturating_sub(label_room + count_room + 2);
+    let label_width = buckets.iter().map(|bucket| text::width(&bucket.label)).max().unwrap_or(0);
+    let label_width = label_width.min(usize::from(area.width) / 2);
+    let count_width = highest.to_string().len();
+    let bar_width = usize::from(area.width).saturating_sub(label_width + count_width + 2);
     let height = usize::from(area.height);
     let shown = if buckets.len() > height { height.saturating_sub(1) } else { buckets.len() };
     let row = |bucket: &Bucket| {
         let label = text::clean(&bucket.label);
-        if look.plain {
+        if ctx.plain {
             return Line::raw(format!("{label}: {}", bucket.count));
         }
-        let bar = look.glyphs.full.repeat(share(bucket.count, highest, bar_room));
+        let bar = ctx.glyphs.full.repeat(share(bucket.count, highest, bar_width));
         Line::from(vec![
-            Span::styled(text::pad_left(&label, label_room, look.glyphs.ellipsis), look.theme.dim),
-            Span::raw(format!(" {:>count_room$} ", bucket.count)),
-            Span::styled(bar, look.theme.info),
+            Span::styled(text::pad_left(&label, label_width, ctx.glyphs.ellipsis), ctx.theme.dim),
+            Span::raw(format!(" {:>count_width$} ", bucket.count)),
+            Span::styled(bar, ctx.theme.info),
         ])
     };
     let more = (shown < buckets.len()).then(|| {
         let more = format!("and {} more", buckets.len() - shown);
-        Line::styled(more, look.theme.dim)
+        Line::styled(more, ctx.theme.dim)
     });
     canvas.lines(area, buckets[..shown].iter().map(row).chain(more));
 }
 
-/// A follower's distance from what it follows.
+/// A bar that shows how far a follower is behind.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lag {
-    /// The follower.
+    /// The follower's name.
     pub label: String,
-    /// By how much; none where that is not known.
+    /// How far the follower is behind, or `None` if unknown.
     pub behind: Option<u64>,
-    /// The distance that fills the bar, and is too large.
+    /// The lag at which the bar is full and is drawn in the error style.
     pub limit: u64,
 }
 
 impl Lag {
-    /// Returns how far in words: `in step`, `12 entries behind`.
-    pub fn words(&self, said: impl Fn(u64) -> String) -> String {
+    /// Describes the lag, such as `in step` or `12 entries behind`.
+    pub fn describe(&self, format_value: impl Fn(u64) -> String) -> String {
         match self.behind {
             None => "unknown".into(),
             Some(0) => "in step".into(),
-            Some(behind) => format!("{} behind", said(behind)),
+            Some(behind) => format!("{} behind", format_value(behind)),
         }
     }
 
-    /// Draws label, bar and words in one row. Labels of bars below each other are padded to `label_room`.
-    pub fn view(&self, label_room: usize, said: impl Fn(u64) -> String, area: Rect, canvas: &mut Canvas<'_>) {
+    /// Draws the label, bar and description in one row. Pads the label to `label_width`, so that stacked bars line up.
+    pub fn view(&self, label_width: usize, format_value: impl Fn(u64) -> String, area: Rect, canvas: &mut Canvas<'_>) {
         let area = area.intersection(canvas.buf.area);
-        let (look, label, words) = (canvas.look, text::clean(&self.label), self.words(said));
-        if look.plain {
-            return canvas.line(area, Line::raw(format!("{label}: {words}")));
+        let (ctx, label, description) = (canvas.ctx, text::clean(&self.label), self.describe(format_value));
+        if ctx.plain {
+            return canvas.line(area, Line::raw(format!("{label}: {description}")));
         }
-        let label = text::pad(&label, label_room.min(usize::from(area.width) / 2), look.glyphs.ellipsis);
-        // Whatever the words, bars below each other are equally long: they are compared.
-        let room = usize::from(area.width).saturating_sub(text::width(&label) + 1) / 3;
-        let room = if room < LEAST_GRAPH { 0 } else { room.min(MOST_LAG) };
+        let label = text::pad(&label, label_width.min(usize::from(area.width) / 2), ctx.glyphs.ellipsis);
+        // The bar's width doesn't depend on the description, so that stacked bars can be compared.
+        let bar_width = usize::from(area.width).saturating_sub(text::width(&label) + 1) / 3;
+        let bar_width = if bar_width < MIN_GRAPH_WIDTH { 0 } else { bar_width.min(MAX_LAG_BAR_WIDTH) };
         let behind = self.behind.unwrap_or(0);
-        let full = share(behind, self.limit, room);
+        let full = share(behind, self.limit, bar_width);
         let style = match self.behind {
-            None => look.theme.dim,
-            Some(behind) if behind >= self.limit.max(1) => look.theme.bad,
-            Some(behind) if behind > self.limit / 2 => look.theme.warn,
-            Some(_) => look.theme.good,
+            None => ctx.theme.dim,
+            Some(behind) if behind >= self.limit.max(1) => ctx.theme.bad,
+            Some(behind) if behind > self.limit / 2 => ctx.theme.warn,
+            Some(_) => ctx.theme.good,
         };
         canvas.line(
             area,
             Line::from(vec![
                 Span::raw(format!("{label} ")),
-                Span::styled(look.glyphs.full.repeat(full), style),
-                Span::styled(look.glyphs.empty.repeat(room - full), look.theme.dim),
-                Span::styled(format!("{}{words}", if room > 0 { " " } else { "" }), style),
+                Span::styled(ctx.glyphs.full.repeat(full), style),
+                Span::styled(ctx.glyphs.empty.repeat(bar_width - full), ctx.theme.dim),
+                Span::styled(format!("{}{description}", if bar_width > 0 { " " } else { "" }), style),
             ]),
         );
     }
 }
 
-/// A bar of lag need not be longer.
-const MOST_LAG: usize = 40;
+/// The maximum width of a lag bar, in columns.
+const MAX_LAG_BAR_WIDTH: usize = 40;
 
 #[cfg(test)]
 mod tests {
@@ -302,7 +306,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_shows_the_newest_values_on_a_scale_from_zero() {
+    fn sparkline_scales_newest_values_from_zero() {
         let line = writes([Some(0), Some(1), Some(4), None, Some(8)]);
         let picture = render(50, 1, &dark(), |area, canvas| line.view("writes", area, canvas));
         assert!(picture.starts_with("writes ") && picture.contains("▁▁▄–█ 8/s, peak 8/s"), "{picture}");
@@ -313,19 +317,22 @@ mod tests {
     }
 
     #[test]
-    fn low_values_leave_a_line_low_whose_height_stands_for_more() {
-        let line = writes([Some(1), Some(0), Some(1)]).height_of(20);
+    fn min_scale_keeps_small_values_low() {
+        let line = writes([Some(1), Some(0), Some(1)]).with_min_scale(20);
         let picture = render(50, 1, &dark(), |area, canvas| line.view("writes", area, canvas));
         assert!(picture.contains("▁▁▁ 1/s"), "{picture}");
-        let line = writes([Some(1), Some(40)]).height_of(20);
+        let line = writes([Some(1), Some(40)]).with_min_scale(20);
         assert!(render(50, 1, &dark(), |area, canvas| line.view("writes", area, canvas)).contains("▁█ 40/s"));
     }
 
     #[test]
-    fn without_pictures_the_numbers_are_said() {
-        let said = |line: Sparkline| render(80, 1, &plain(), |area, canvas| line.view("writes", area, canvas));
-        assert!(said(writes([Some(4), Some(9), None])).starts_with("writes: unknown, peak 9/s, low 4/s, of 3 values"));
-        assert!(said(writes([])).starts_with("writes: no value yet"));
+    fn plain_mode_shows_sparkline_as_text() {
+        let render_plain = |line: Sparkline| render(80, 1, &plain(), |area, canvas| line.view("writes", area, canvas));
+        assert!(
+            render_plain(writes([Some(4), Some(9), None]))
+                .starts_with("writes: unknown, peak 9/s, low 4/s, of 3 values")
+        );
+        assert!(render_plain(writes([])).starts_with("writes: no value yet"));
     }
 
     #[test]
@@ -339,20 +346,20 @@ mod tests {
     }
 
     #[test]
-    fn a_histogram_says_what_it_leaves_out() {
+    fn histogram_reports_omitted_buckets() {
         let picture = render(40, 4, &dark(), |area, canvas| histogram(&grades(), area, canvas));
         assert!(picture.contains("and 7 more"), "{picture}");
     }
 
     #[test]
-    fn lag_is_told_in_words() {
+    fn describes_lag_as_text() {
         let lag =
-            |behind| Lag { label: "n1".into(), behind, limit: 100 }.words(|entries| text::count(entries, "entry"));
+            |behind| Lag { label: "n1".into(), behind, limit: 100 }.describe(|entries| text::count(entries, "entry"));
         assert_eq!([lag(None), lag(Some(0)), lag(Some(1))], ["unknown", "in step", "1 entry behind"]);
     }
 
     #[test]
-    fn they_are_drawn_well_at_every_size() {
+    fn charts_match_snapshots() {
         let view = |area: Rect, canvas: &mut Canvas<'_>| {
             let row = |y: u16, height: u16| Rect { y: area.y + y, height, ..area };
             writes((0..40).map(|at| (at % 9 != 5).then_some(at * 37 % 23))).view("writes", row(0, 1), canvas);
@@ -370,7 +377,7 @@ mod tests {
 
     proptest::proptest! {
         #[test]
-        fn any_values_in_any_room_are_survived(
+        fn random_values_and_sizes_never_panic(
             values in proptest::collection::vec(proptest::option::of(0_u64..=u64::MAX), 0..60),
             limit: u64,
             count in 0_usize..20,
@@ -378,14 +385,14 @@ mod tests {
             height in 0_u16..12,
             is_plain: bool,
         ) {
-            let look = RenderContext::new(ThemeName::Dark, is_plain);
+            let ctx = RenderContext::new(ThemeName::Dark, is_plain);
             let line = writes(values.clone());
-            draw(width, height, &look, |area, canvas| line.view("writes", area, canvas));
+            draw(width, height, &ctx, |area, canvas| line.view("writes", area, canvas));
             let buckets = buckets(values.iter().copied().flatten(), limit, count, u64::to_string);
-            draw(width, height, &look, |area, canvas| histogram(&buckets, area, canvas));
+            draw(width, height, &ctx, |area, canvas| histogram(&buckets, area, canvas));
             for behind in values {
                 let lag = Lag { label: "node".into(), behind, limit };
-                draw(width, height, &look, |area, canvas| lag.view(6, |lag| lag.to_string(), area, canvas));
+                draw(width, height, &ctx, |area, canvas| lag.view(6, |lag| lag.to_string(), area, canvas));
             }
         }
     }

@@ -1,5 +1,4 @@
-//! Which of some rows is selected, and which of them are on the screen: the part that tables have in common. The rows themselves,
-//! and how many there are, are the table's.
+//! Tracks a table's selected row and scroll position. The table owns the rows, and passes their count to each method.
 
 use std::cell::Cell;
 use std::ops::Range;
@@ -8,37 +7,37 @@ use crossterm::event::{MouseButton, MouseEvent, MouseEventKind};
 use ratatui::layout::{Position, Rect};
 
 use super::Outcome;
-use crate::action::{Action, BOTTOM, DOWN, PAGE_DOWN, PAGE_UP, READ_BACK, READ_ON, TOP, UP};
+use crate::action::{Action, BOTTOM, DOWN, PAGE_DOWN, PAGE_UP, READER_PAGE_DOWN, READER_PAGE_UP, TOP, UP};
 
-/// Rows that a step of the wheel moves by.
+/// The number of rows to move per step of the mouse wheel.
 const WHEEL_ROWS: isize = 3;
 
-/// The selection, and the window that follows it.
+/// The selected row, and the window of visible rows that follows it.
 #[derive(Debug, Default)]
 pub struct Cursor {
     selected: usize,
-    /// First row on the screen, and where rows were last drawn: known to the view alone.
+    /// The first visible row. Like `drawn` (the area of the last frame), it is only known while drawing.
     first: Cell<usize>,
     drawn: Cell<Rect>,
 }
 
 impl Cursor {
-    /// The selected row, counted from 0.
+    /// Returns the index of the selected row.
     pub fn selected(&self) -> usize {
         self.selected
     }
 
-    /// Selects one of `count` rows; beyond the last, the last.
+    /// Selects `row`, clamped to the last of the `count` rows.
     pub fn select(&mut self, row: usize, count: usize) {
         self.selected = row.min(count.saturating_sub(1));
     }
 
-    /// Moves by so many rows.
+    /// Moves the selection down by `rows`, or up if `rows` is negative.
     pub fn move_by(&mut self, rows: isize, count: usize) {
         self.select(self.selected.saturating_add_signed(rows), count);
     }
 
-    /// An action that moves in rows.
+    /// Handles a navigation action. Returns false for any other action.
     pub fn act(&mut self, action: &Action, count: usize) -> bool {
         let page = isize::try_from(self.drawn.get().height.max(2) - 1).unwrap_or(1);
         match *action {
@@ -46,14 +45,15 @@ impl Cursor {
             UP => self.move_by(-1, count),
             TOP => self.selected = 0,
             BOTTOM => self.move_by(isize::MAX, count),
-            PAGE_DOWN | READ_ON => self.move_by(page, count),
-            PAGE_UP | READ_BACK => self.move_by(-page, count),
+            PAGE_DOWN | READER_PAGE_DOWN => self.move_by(page, count),
+            PAGE_UP | READER_PAGE_UP => self.move_by(-page, count),
             _ => return false,
         }
         true
     }
 
-    /// Over the rows the wheel moves; a click selects, and chooses what was selected already.
+    /// Handles a mouse event over the rows. The wheel moves the selection, and a click selects a row. Clicking the
+    /// selected row returns `Outcome::Chosen`.
     pub fn mouse(&mut self, event: MouseEvent, count: usize) -> Outcome {
         let area = self.drawn.get();
         if !area.contains(Position::new(event.column, event.row)) {
@@ -76,7 +76,8 @@ impl Cursor {
         Outcome::Changed
     }
 
-    /// The rows that are drawn in `area`, one a line: those of before, moved as little as the selection asks.
+    /// Returns the range of rows to draw in `area`, one per line. Scrolls only as far as needed to keep the selection
+    /// visible.
     pub fn window(&self, area: Rect, count: usize) -> Range<usize> {
         self.drawn.set(area);
         let rows = self.on_screen(count);
@@ -84,7 +85,7 @@ impl Cursor {
         rows
     }
 
-    /// The rows that are drawn next, where there is as much room as last time.
+    /// Returns the range of rows that the next frame will draw, assuming that the height is unchanged.
     pub fn on_screen(&self, count: usize) -> Range<usize> {
         let height = usize::from(self.drawn.get().height).max(1);
         let last_first = count.saturating_sub(height);
@@ -93,7 +94,7 @@ impl Cursor {
         first..(first + height).min(count)
     }
 
-    /// No row is drawn: there is nothing to click.
+    /// Records that no rows are drawn, so that mouse events are ignored.
     pub fn hide(&self) {
         self.drawn.set(Rect::ZERO);
     }
@@ -112,7 +113,7 @@ mod tests {
     }
 
     #[test]
-    fn the_window_moves_as_little_as_the_selection_asks() {
+    fn scrolls_minimally_to_follow_selection() {
         let mut cursor = Cursor::default();
         assert_eq!(cursor.window(BODY, 10), 0..4);
         cursor.act(&PAGE_DOWN, 10);
@@ -132,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn the_mouse_is_of_use_over_rows_alone() {
+    fn mouse_only_works_over_rows() {
         let click = MouseEventKind::Down(MouseButton::Left);
         let mut cursor = Cursor::default();
         assert_eq!(cursor.mouse(event(click, 5), 10), Outcome::Ignored, "nothing was drawn yet");

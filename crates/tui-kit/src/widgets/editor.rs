@@ -1,8 +1,8 @@
-//! Text of many lines being typed: answers, feedback, announcements.
+//! A multi-line text editor, used for answers, feedback and announcements.
 //!
-//! The keys are those of `ratatui-textarea`: arrows, `ctrl-left`, Shift to select, `ctrl-c` copies, `ctrl-x` cuts, `ctrl-y`
-//! inserts what was cut, `ctrl-u` deletes to the beginning of the line; what undoes is an action ([`crate::action::EDITING`]).
-//! Esc is the screen's ([`Outcome::Left`]).
+//! The keys come from `ratatui-textarea`: arrows and `ctrl-left` move, Shift selects, `ctrl-c` copies, `ctrl-x` cuts
+//! and `ctrl-y` pastes the cut text. `ctrl-u` deletes to the start of the line. Undo and redo are actions (see
+//! [`crate::action::EDITING`]). Esc returns [`Outcome::Abandoned`] for the screen to handle.
 //!
 //! ```
 //! use lectern_tui_kit::chord::Chord;
@@ -28,15 +28,17 @@ use crate::action::{Action, REDO, UNDO};
 use crate::render_context::Canvas;
 use crate::text;
 
-/// The number of steps that can be undone.
+/// The maximum number of edits that can be undone.
 const UNDO_STEPS: usize = 1_000;
-/// Rows that one step of the wheel moves.
+/// The number of rows to scroll per step of the mouse wheel.
 const WHEEL_ROWS: i16 = 3;
 
-/// A text and its cursor. A frame costs only its own rows. A key costs a pass over the text (about 2 ms for 100 KB),
-/// because the text area wraps all of it again. Long lines are wrapped for display only; the text does not change.
+/// An editable text with a cursor. Long lines are wrapped for display only.
+///
+/// Drawing only processes the visible rows. Each key press takes a pass over the whole text (about 2 ms for 100 KB),
+/// because the text area wraps it all again.
 pub struct Editor {
-    /// Borrowed to be changed by the view for the first row shown alone.
+    /// In a `RefCell` so that `view` can adjust the scroll position.
     area: RefCell<TextArea<'static>>,
     /// The text before [`Editor::replace`], for undo.
     replaced: Option<TextArea<'static>>,
@@ -45,9 +47,9 @@ pub struct Editor {
     max_bytes: Option<usize>,
     revision: u64,
     copied: Option<String>,
-    /// The reason why the last input was refused, until the text changes.
+    /// Why the last input was refused. Cleared when the text changes.
     refused: Option<String>,
-    /// The last drawn area; known to the view only.
+    /// The area that `view` last drew into.
     drawn: Cell<Rect>,
 }
 
@@ -83,10 +85,10 @@ impl std::fmt::Debug for Editor {
 }
 
 impl Editor {
-    /// An editor that holds `text`, the cursor at its end.
+    /// Creates an editor containing `text`, with the cursor at the end.
     pub fn new(text: &str) -> Self {
         Self {
-            area: RefCell::new(area_of(text)),
+            area: RefCell::new(new_text_area(text)),
             replaced: None,
             placeholder: String::new(),
             read_only: false,
@@ -98,23 +100,25 @@ impl Editor {
         }
     }
 
-    /// One to read `text` in and to copy from it, the cursor at its beginning.
+    /// Creates an editor for reading and copying `text`, with the cursor at the start.
     pub fn read_only(text: &str) -> Self {
         let mut editor = Self { read_only: true, ..Self::new(text) };
         editor.area.get_mut().move_cursor(CursorMove::Jump(0, 0));
         editor
     }
 
-    /// Shown dim while there is no text.
+    /// Sets the placeholder, which is shown dimmed while the editor is empty.
     #[must_use]
-    pub fn placeholder(mut self, words: impl Into<String>) -> Self {
-        self.placeholder = words.into();
+    pub fn placeholder(mut self, hint: impl Into<String>) -> Self {
+        self.placeholder = hint.into();
         self
     }
 
-    /// Returns how long the text may be. What is typed beyond it stays, so that the person can shorten it; until then a
-    /// notice is shown and [`Self::excess`] says by how much it is too long. A paste that would make it longer than
-    /// twice this is not taken.
+    /// Sets the maximum length of the text, in bytes.
+    ///
+    /// The user can type past the limit and shorten the text later. Until then, the editor shows a notice and
+    /// [`Self::excess`] returns the number of extra bytes. A paste is refused if it would make the text longer than
+    /// twice the limit.
     #[must_use]
     pub fn max_bytes(mut self, bytes: usize) -> Self {
         self.max_bytes = Some(bytes);
@@ -126,38 +130,39 @@ impl Editor {
         self.read_only = read_only;
     }
 
-    /// Returns what is typed.
+    /// Returns the current text.
     pub fn text(&self) -> String {
         self.area.borrow().lines().join("\n")
     }
 
-    /// Returns whether nothing is typed.
+    /// Returns true if the editor contains no text.
     pub fn is_empty(&self) -> bool {
         self.area.borrow().is_empty()
     }
 
-    /// Bytes of the text.
+    /// Returns the length of the text in bytes.
     pub fn len(&self) -> usize {
         let area = self.area.borrow();
         let lines = area.lines();
         lines.iter().map(String::len).sum::<usize>() + lines.len() - 1
     }
 
-    /// Puts another text in its place, such as a draft that arrived; what was before cannot be undone to.
+    /// Replaces the text, for example with a loaded draft, and clears the undo history.
     pub fn set_text(&mut self, text: &str) {
-        self.area = RefCell::new(area_of(text));
+        self.area = RefCell::new(new_text_area(text));
         self.replaced = None;
         self.changed();
     }
 
-    /// Puts another text in its place so that it can be undone: what came back from the person's own editor.
+    /// Replaces the text as an edit that can be undone. Used for text from the user's external editor.
     pub fn replace(&mut self, text: &str) {
-        // The text area selects and jumps with 16 bits, so that it would keep the rest of a long text.
-        self.replaced = Some(std::mem::replace(self.area.get_mut(), area_of(text)));
+        // Swap the whole text area. Its selections and jumps use 16-bit positions, so "select all and overwrite" would
+        // leave the end of a long text behind.
+        self.replaced = Some(std::mem::replace(self.area.get_mut(), new_text_area(text)));
         self.changed();
     }
 
-    /// An action of the group `EDITING`.
+    /// Handles the undo and redo actions. Returns false for any other action.
     pub fn act(&mut self, action: &Action) -> bool {
         let area = self.area.get_mut();
         let changed = match *action {
@@ -178,7 +183,7 @@ impl Editor {
         true
     }
 
-    /// Grows with each change of the text; the same number means the same text.
+    /// Returns a counter that increases with every edit. If the counter is unchanged, so is the text.
     pub fn revision(&self) -> u64 {
         self.revision
     }
@@ -188,76 +193,76 @@ impl Editor {
         self.refused = None;
     }
 
-    /// Returns what was copied or cut since the last call, for [`crate::screen::KitWork::Copy`].
+    /// Returns the text copied or cut since the last call, to pass to [`crate::screen::KitWork::Copy`].
     pub fn take_copied(&mut self) -> Option<String> {
         self.copied.take()
     }
 
-    /// By how many bytes the text is too long.
+    /// Returns how many bytes the text is over the limit, or `None` if it fits.
     pub fn excess(&self) -> Option<usize> {
         self.len().checked_sub(self.max_bytes?).filter(|bytes| *bytes > 0)
     }
 
-    /// Returns what the person should know about the length of the text. The view shows it in its last row.
+    /// Returns a warning if a paste was refused or the text is too long. `view` shows the warning in the last row.
     pub fn notice(&self) -> Option<String> {
         self.refused.clone().or_else(|| self.too_long())
     }
 
-    /// Why the text cannot be sent as it is.
+    /// Returns an error message if the text is too long to send.
     pub fn too_long(&self) -> Option<String> {
-        let (excess, most) = (self.excess()?, self.max_bytes?);
-        Some(format!("Too long by {}; {} can be sent.", bytes(excess), bytes(most)))
+        let (excess, limit) = (self.excess()?, self.max_bytes?);
+        Some(format!("Too long by {}; {} can be sent.", format_size(excess), format_size(limit)))
     }
 
-    /// Returns whether keys are text.
+    /// Returns true if keys are treated as text, which is the case unless the editor is read-only.
     pub fn text_focus(&self) -> bool {
         !self.read_only
     }
 
-    /// A key. Esc is [`Outcome::Left`] and changes nothing.
+    /// Handles a key. Esc returns [`Outcome::Abandoned`] and changes nothing.
     pub fn key(&mut self, key: KeyEvent) -> Outcome {
-        let key = as_typed(key);
+        let key = normalize_key(key);
         if key.code == KeyCode::Esc {
             return Outcome::Left;
         }
-        let unsafe_letter =
+        let is_unsafe_char =
             matches!(key.code, KeyCode::Char(letter) if text::clean_body(letter.encode_utf8(&mut [0; 4])).is_empty());
-        if unsafe_letter || (self.read_only && !only_moves(&key)) {
+        if is_unsafe_char || (self.read_only && !is_read_only_key(&key)) {
             return Outcome::Ignored;
         }
-        let before = self.place();
+        let before = self.view_state();
         let selected = self.area.borrow().selection_range().is_some_and(|(start, end)| start != end);
         let modified = match (key.code, key.modifiers) {
-            // As in every other field; the text area would undo.
+            // Match the other input fields. By default, the text area treats ctrl-u as undo.
             (KeyCode::Char('u'), KeyModifiers::CONTROL) => self.area.get_mut().delete_line_by_head(),
             _ => self.area.get_mut().input(key),
         };
-        if selected && takes_a_copy(&key) {
+        if selected && is_copy_or_cut(&key) {
             self.copied = Some(self.area.get_mut().yank_text());
         }
         if modified {
             self.changed();
         }
-        if modified || self.place() != before { Outcome::Changed } else { Outcome::Ignored }
+        if modified || self.view_state() != before { Outcome::Changed } else { Outcome::Ignored }
     }
 
-    /// Returns what a key can change apart from the text: cursor, selection, the first row shown.
-    fn place(&self) -> impl PartialEq + use<> {
+    /// Returns the state besides the text that input can change, such as the cursor, selection and scroll position.
+    fn view_state(&self) -> impl PartialEq + use<> {
         let area = self.area.borrow();
         (area.cursor(), area.selection_range(), area.scroll_offset(), self.refused.is_some())
     }
 
-    /// A paste: its text, without what moves a cursor.
+    /// Inserts pasted text, with control characters removed.
     pub fn paste(&mut self, pasted: &str) {
         if self.read_only {
             return;
         }
         let pasted = text::clean_body(&pasted.replace("\r\n", "\n").replace('\r', "\n"));
-        if let Some(most) = self.max_bytes
-            && self.len() + pasted.len() > most.saturating_mul(2)
+        if let Some(limit) = self.max_bytes
+            && self.len() + pasted.len() > limit.saturating_mul(2)
         {
-            let (pasted, most) = (bytes(pasted.len()), bytes(most));
-            self.refused = Some(format!("A paste of {pasted} was not taken: the text can have {most}."));
+            let (pasted, limit) = (format_size(pasted.len()), format_size(limit));
+            self.refused = Some(format!("A paste of {pasted} was not taken: the text can have {limit}."));
             return;
         }
         if self.area.get_mut().insert_str(pasted) {
@@ -265,43 +270,43 @@ impl Editor {
         }
     }
 
-    /// A click sets the cursor, dragging selects, the wheel scrolls.
+    /// Handles a mouse event: a click moves the cursor, dragging selects, and the wheel scrolls.
     pub fn mouse(&mut self, event: MouseEvent) -> Outcome {
         let drawn = self.drawn.get();
         if !drawn.contains(Position::new(event.column, event.row)) {
             return Outcome::Ignored;
         }
-        let before = self.place();
-        let under = self.under(event);
+        let before = self.view_state();
+        let to_pointer = self.jump_to_pointer(event);
         let area = self.area.get_mut();
         match event.kind {
             MouseEventKind::ScrollDown => area.scroll((WHEEL_ROWS, 0)),
             MouseEventKind::ScrollUp => area.scroll((-WHEEL_ROWS, 0)),
             MouseEventKind::Down(MouseButton::Left) => {
                 area.cancel_selection();
-                area.move_cursor(under);
+                area.move_cursor(to_pointer);
             }
             MouseEventKind::Drag(MouseButton::Left) => {
                 if !area.is_selecting() {
                     area.start_selection();
                 }
-                area.move_cursor(under);
+                area.move_cursor(to_pointer);
             }
             _ => return Outcome::Ignored,
         }
-        if self.place() == before { Outcome::Ignored } else { Outcome::Changed }
+        if self.view_state() == before { Outcome::Ignored } else { Outcome::Changed }
     }
 
-    /// The place in the text under the mouse.
-    fn under(&self, event: MouseEvent) -> CursorMove {
+    /// Returns a cursor movement to the text position under the mouse pointer.
+    fn jump_to_pointer(&self, event: MouseEvent) -> CursorMove {
         let (drawn, area) = (self.drawn.get(), self.area.borrow());
         let row = usize::from(area.scroll_offset().0) + usize::from(event.row - drawn.y);
         let at = area.screen_to_data(row, usize::from(event.column - drawn.x));
-        let small = |number| u16::try_from(number).unwrap_or(u16::MAX);
-        CursorMove::Jump(small(at.0), small(at.1))
+        let to_u16 = |number| u16::try_from(number).unwrap_or(u16::MAX);
+        CursorMove::Jump(to_u16(at.0), to_u16(at.1))
     }
 
-    /// Draws the rows around the cursor. With the keyboard it has the terminal's cursor.
+    /// Draws the rows around the cursor. If `focused` is set, also positions the terminal's cursor.
     pub fn view(&self, area: Rect, canvas: &mut Canvas<'_>, focused: bool) {
         let area = area.intersection(canvas.buf.area);
         let area = self.view_notice(area, canvas);
@@ -309,13 +314,16 @@ impl Editor {
         if area.is_empty() {
             return;
         }
-        // The last column is for the cursor behind a full row.
-        let room = Rect { width: area.width.saturating_sub(1).max(1), ..area };
-        self.view_text(room, canvas);
+        // Reserve the last column for the cursor at the end of a full row.
+        let text_rect = Rect { width: area.width.saturating_sub(1).max(1), ..area };
+        self.view_text(text_rect, canvas);
         if self.is_empty() {
-            let dim = canvas.look.theme.dim;
-            // The placeholder cannot be taken for typed text.
-            canvas.lines(room, text::wrapped(&self.placeholder, room.width, dim.add_modifier(Modifier::ITALIC)));
+            let dim = canvas.ctx.theme.dim;
+            // Use italics, so that the placeholder isn't mistaken for typed text.
+            canvas.lines(
+                text_rect,
+                text::wrapped(&self.placeholder, text_rect.width, dim.add_modifier(Modifier::ITALIC)),
+            );
         }
         if focused {
             let text_area = self.area.borrow();
@@ -328,11 +336,12 @@ impl Editor {
         }
     }
 
-    /// The text area moves its first row for the cursor alone: after a larger screen or a shorter text, rows would stay empty below
-    /// the text while some are hidden above it.
-    fn view_text(&self, room: Rect, canvas: &mut Canvas<'_>) {
+    /// Draws the text, scrolling up if there are empty rows below it and hidden rows above it.
+    ///
+    /// The text area only scrolls to follow the cursor, so this happens when the screen grows or the text shrinks.
+    fn view_text(&self, text_rect: Rect, canvas: &mut Canvas<'_>) {
         let mut area = self.area.borrow_mut();
-        canvas.draw(&*area, room);
+        canvas.draw(&*area, text_rect);
         let top = usize::from(area.scroll_offset().0);
         let cursor = area.cursor();
         let (Ok(row), Ok(column)) = (u16::try_from(cursor.0), u16::try_from(cursor.1)) else { return };
@@ -342,31 +351,32 @@ impl Editor {
         area.move_cursor(CursorMove::Bottom);
         area.move_cursor(CursorMove::End);
         let rows = area.screen_cursor().row + 1;
-        let empty = (top + usize::from(room.height)).saturating_sub(rows).min(top);
+        let empty = (top + usize::from(text_rect.height)).saturating_sub(rows).min(top);
         if let Ok(up) = i16::try_from(empty) {
             area.scroll((-up, 0));
         }
         area.move_cursor(CursorMove::Jump(row, column));
         if empty > 0 {
-            canvas.clear(room);
-            canvas.draw(&*area, room);
+            canvas.clear(text_rect);
+            canvas.draw(&*area, text_rect);
         }
     }
 
-    /// The notice takes the last row, where there is more than one.
+    /// Draws the notice, if any, in the last row and returns the remaining area. Skips the notice if `area` has only
+    /// one row.
     fn view_notice(&self, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
         let Some(notice) = self.notice().filter(|_| area.height > 1) else { return area };
-        let warn = canvas.look.theme.warn;
+        let warn = canvas.ctx.theme.warn;
         canvas.line(Rect { y: area.bottom() - 1, height: 1, ..area }, Line::styled(notice, warn));
         Rect { height: area.height - 1, ..area }
     }
 }
 
-fn area_of(text: &str) -> TextArea<'static> {
+fn new_text_area(text: &str) -> TextArea<'static> {
     let mut area = TextArea::new(text::clean_body(text).split('\n').map(str::to_owned).collect());
     area.set_max_histories(UNDO_STEPS);
     area.set_wrap_mode(WrapMode::WordOrGlyph);
-    // The terminal's own cursor is shown: moving it costs fewer bytes than drawing one.
+    // Use the terminal's own cursor, since moving it takes fewer bytes than drawing one.
     area.set_cursor_style(Style::new());
     area.set_cursor_line_style(Style::new());
     area.set_selection_style(Style::new().add_modifier(Modifier::REVERSED));
@@ -375,20 +385,21 @@ fn area_of(text: &str) -> TextArea<'static> {
     area
 }
 
-/// Terminals send `ctrl-j` for Ctrl-Enter: a new line, where the text area would delete half of one.
-fn as_typed(key: KeyEvent) -> KeyEvent {
+/// Maps `ctrl-j`, which terminals send for Ctrl-Enter, to Enter. Otherwise, the text area would delete part of the
+/// line.
+fn normalize_key(key: KeyEvent) -> KeyEvent {
     match key.code {
         KeyCode::Char('j') if key.modifiers == KeyModifiers::CONTROL => KeyCode::Enter.into(),
         _ => key,
     }
 }
 
-fn takes_a_copy(key: &KeyEvent) -> bool {
+fn is_copy_or_cut(key: &KeyEvent) -> bool {
     key.modifiers.contains(KeyModifiers::CONTROL) && matches!(key.code, KeyCode::Char('c' | 'x'))
 }
 
-/// Returns whether a key leaves the text as it is.
-fn only_moves(key: &KeyEvent) -> bool {
+/// Returns true if the key only navigates or copies, and can't change the text.
+fn is_read_only_key(key: &KeyEvent) -> bool {
     match key.code {
         KeyCode::Left
         | KeyCode::Right
@@ -404,7 +415,7 @@ fn only_moves(key: &KeyEvent) -> bool {
     }
 }
 
-fn bytes(count: usize) -> String {
+fn format_size(count: usize) -> String {
     text::size(u64::try_from(count).unwrap_or(u64::MAX))
 }
 
@@ -420,9 +431,9 @@ mod tests {
         keys.split(' ').map(|key| editor.key(key.parse::<Chord>().unwrap().event())).last().unwrap()
     }
 
-    fn shown(editor: &Editor, width: u16, height: u16) -> String {
-        let look = RenderContext::new(ThemeName::Dark, false);
-        render(width, height, &look, |area, canvas| editor.view(area, canvas, true))
+    fn render_editor(editor: &Editor, width: u16, height: u16) -> String {
+        let ctx = RenderContext::new(ThemeName::Dark, false);
+        render(width, height, &ctx, |area, canvas| editor.view(area, canvas, true))
     }
 
     fn mouse(kind: MouseEventKind, column: u16, row: u16) -> MouseEvent {
@@ -430,7 +441,7 @@ mod tests {
     }
 
     #[test]
-    fn each_change_of_the_text_and_nothing_else_is_a_new_revision() {
+    fn only_text_changes_increase_revision() {
         let mut editor = Editor::new("one");
         assert_eq!((press(&mut editor, "left"), editor.revision()), (Outcome::Changed, 0));
         assert_eq!((press(&mut editor, "f5"), editor.revision()), (Outcome::Ignored, 0));
@@ -446,7 +457,7 @@ mod tests {
     }
 
     #[test]
-    fn a_paste_is_text_of_many_lines_without_what_moves_a_cursor() {
+    fn paste_keeps_newlines_and_strips_control_characters() {
         let mut editor = Editor::new("");
         editor.paste("a\u{1b}[2Jb\r\nc\rd\u{200b}\n");
         assert_eq!(editor.text(), "a[2Jb\nc\nd\n");
@@ -454,7 +465,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_selected_is_copied_once() {
+    fn copied_text_is_returned_once() {
         let mut editor = Editor::new("one two");
         assert_eq!((press(&mut editor, "ctrl-c"), editor.take_copied()), (Outcome::Ignored, None));
         press(&mut editor, "shift-left shift-left ctrl-c");
@@ -466,13 +477,13 @@ mod tests {
     }
 
     #[test]
-    fn a_text_too_long_is_kept_and_said_to_be() {
+    fn overlong_text_is_kept_with_warning() {
         let mut editor = Editor::new("").max_bytes(4);
         editor.paste("abcd");
         assert_eq!(editor.notice(), None);
         press(&mut editor, "e");
         assert_eq!((editor.text().as_str(), editor.excess()), ("abcde", Some(1)));
-        assert!(shown(&editor, 40, 3).contains("Too long by 1 B; 4 B can be sent."));
+        assert!(render_editor(&editor, 40, 3).contains("Too long by 1 B; 4 B can be sent."));
         editor.paste("fghi");
         assert_eq!(editor.text(), "abcde");
         assert!(editor.notice().unwrap().contains("not taken"));
@@ -481,7 +492,7 @@ mod tests {
     }
 
     #[test]
-    fn a_text_to_read_is_never_changed() {
+    fn read_only_editor_ignores_edits() {
         let mut editor = Editor::read_only("one");
         editor.paste("x");
         for key in
@@ -495,7 +506,7 @@ mod tests {
     }
 
     #[test]
-    fn another_text_can_be_undone_or_be_a_new_beginning() {
+    fn undo_reverts_replace_but_not_set_text() {
         let mut editor = Editor::new("one");
         editor.replace("two\nlines");
         assert_eq!(editor.text(), "two\nlines");
@@ -507,49 +518,49 @@ mod tests {
     }
 
     #[test]
-    fn long_lines_wrap_and_the_cursor_stands_behind_the_last_letter() {
-        let picture = shown(&Editor::new("one two three"), 9, 3);
+    fn wraps_long_lines_with_cursor_at_end() {
+        let picture = render_editor(&Editor::new("one two three"), 9, 3);
         assert_eq!(picture, "one two\nthree\n---\ncursor 5,1\n");
-        let full = shown(&Editor::new("abcdefgh"), 9, 3);
+        let full = render_editor(&Editor::new("abcdefgh"), 9, 3);
         assert!(full.contains("cursor 8,0"), "{full}");
-        let hint = shown(&Editor::new("").placeholder("Write here."), 20, 2);
+        let hint = render_editor(&Editor::new("").placeholder("Write here."), 20, 2);
         assert_eq!(hint, "Write here.\n---\n0: 0..11 italic\ncursor 0,0\n");
     }
 
     #[test]
-    fn a_click_sets_the_cursor_dragging_selects_and_the_wheel_scrolls() {
+    fn handles_click_drag_and_wheel() {
         let lines: Vec<String> = (0..50).map(|line| format!("line {line}")).collect();
         let mut editor = Editor::new(&lines.join("\n"));
-        assert!(shown(&editor, 20, 5).starts_with("line 45"));
+        assert!(render_editor(&editor, 20, 5).starts_with("line 45"));
         assert_eq!(editor.mouse(mouse(MouseEventKind::ScrollUp, 1, 1)), Outcome::Changed);
-        assert!(shown(&editor, 20, 5).starts_with("line 42"));
+        assert!(render_editor(&editor, 20, 5).starts_with("line 42"));
         editor.mouse(mouse(MouseEventKind::Down(MouseButton::Left), 0, 1));
         editor.mouse(mouse(MouseEventKind::Drag(MouseButton::Left), 4, 1));
-        assert!(shown(&editor, 20, 5).contains("1: 0..4 reversed"));
+        assert!(render_editor(&editor, 20, 5).contains("1: 0..4 reversed"));
         press(&mut editor, "x");
         assert!(editor.text().contains("line 42\nx 43\nline 44"));
         assert_eq!(editor.mouse(mouse(MouseEventKind::Down(MouseButton::Left), 0, 9)), Outcome::Ignored);
     }
 
     #[test]
-    fn a_larger_screen_or_a_shorter_text_leaves_no_rows_empty() {
+    fn scrolls_up_to_fill_empty_rows() {
         let mut editor = Editor::new("1\n2\n3\n4\n5\n6");
         press(&mut editor, "shift-up");
-        assert!(shown(&editor, 9, 2).starts_with("4\n5") || shown(&editor, 9, 2).starts_with("5\n6"));
-        let picture = shown(&editor, 9, 4);
+        assert!(render_editor(&editor, 9, 2).starts_with("4\n5") || render_editor(&editor, 9, 2).starts_with("5\n6"));
+        let picture = render_editor(&editor, 9, 4);
         assert!(picture.starts_with("3\n4\n5\n6\n---\n") && picture.ends_with("cursor 1,2\n"), "{picture}");
         assert_eq!((press(&mut editor, "ctrl-c"), editor.take_copied().as_deref()), (Outcome::Changed, Some("\n6")));
         press(&mut editor, "down backspace backspace");
-        assert!(shown(&editor, 9, 4).starts_with("2\n3\n4\n5\n---"), "{}", shown(&editor, 9, 4));
+        assert!(render_editor(&editor, 9, 4).starts_with("2\n3\n4\n5\n---"), "{}", render_editor(&editor, 9, 4));
     }
 
     #[test]
-    fn a_letter_at_the_end_changes_one_cell() {
+    fn appending_character_redraws_one_cell() {
         let mut editor = Editor::new("one\ntwo");
-        let look = RenderContext::new(ThemeName::Dark, false);
+        let ctx = RenderContext::new(ThemeName::Dark, false);
         let frame = |editor: &Editor| {
             let mut buf = ratatui::buffer::Buffer::empty(Rect::new(0, 0, 80, 24));
-            editor.view(buf.area, &mut Canvas::new(&mut buf, &look), true);
+            editor.view(buf.area, &mut Canvas::new(&mut buf, &ctx), true);
             buf
         };
         let before = frame(&editor);
@@ -557,8 +568,9 @@ mod tests {
         assert_eq!(before.diff(&frame(&editor)).len(), 1);
     }
 
+    /// The texts are longer than the text area's 16-bit positions can address.
     #[test]
-    fn another_text_takes_the_place_of_a_long_one_whole_and_can_be_undone() {
+    fn replaces_and_restores_very_long_text() {
         let long = "z".repeat(70_000);
         let many = "line\n".repeat(70_000);
         for before in [long.as_str(), many.as_str()] {
@@ -574,7 +586,7 @@ mod tests {
     }
 
     #[test]
-    fn ctrl_u_deletes_to_the_beginning_of_the_line_as_in_every_field() {
+    fn ctrl_u_deletes_to_line_start() {
         let mut editor = Editor::new("first\nsecond");
         press(&mut editor, "ctrl-u");
         assert_eq!(editor.text(), "first\n");
@@ -585,21 +597,21 @@ mod tests {
     }
 
     #[test]
-    fn pictures_of_an_editor() {
+    fn editor_matches_snapshots() {
         let text = "# Safety\n\nA log that is replicated by a majority survives any minority, and what a reader may see meanwhile \
                     is what a majority has seen.\n\n- 漢字 take two columns\n\ttabs take four";
         let mut editor = Editor::new(text).max_bytes(100);
         press(&mut editor, "up up home shift-up shift-up");
-        insta::assert_snapshot!("editor_80x24", shown(&editor, 80, 24));
-        insta::assert_snapshot!("editor_40x12", shown(&editor, 40, 12));
-        let look = RenderContext::new(ThemeName::Mono, true);
-        let plain = render(40, 12, &look, |area, canvas| editor.view(area, canvas, true));
+        insta::assert_snapshot!("editor_80x24", render_editor(&editor, 80, 24));
+        insta::assert_snapshot!("editor_40x12", render_editor(&editor, 40, 12));
+        let ctx = RenderContext::new(ThemeName::Mono, true);
+        let plain = render(40, 12, &ctx, |area, canvas| editor.view(area, canvas, true));
         insta::assert_snapshot!("editor_40x12_plain", plain);
     }
 
     proptest::proptest! {
         #[test]
-        fn any_keys_at_any_size_are_survived(
+        fn random_keys_and_sizes_never_panic(
             text in "[a-c漢\u{301}\t \n]{0,80}",
             steps in proptest::collection::vec((0_usize..24, 0_u16..60, 0_u16..20), 0..40),
         ) {
@@ -618,7 +630,7 @@ mod tests {
                         }
                     }
                 }
-                shown(&editor, width, height);
+                render_editor(&editor, width, height);
                 proptest::prop_assert_eq!(editor.len(), editor.text().len());
             }
         }

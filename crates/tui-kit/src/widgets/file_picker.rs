@@ -1,5 +1,7 @@
-//! Choosing files of this machine: a directory at a time, by moving or by typing a path. It reads no disk itself: it says
-//! which directory it wants listed, and is given the listing.
+//! A picker for local files. The user browses one directory at a time, or types a path.
+//!
+//! The picker does no I/O. The screen calls `wants` to learn which directory to list, and passes the result to
+//! `listed`.
 //!
 //! ```
 //! use lectern_tui_kit::files::list;
@@ -30,51 +32,51 @@ use crate::remote::Failure;
 use crate::render_context::{Canvas, RenderContext};
 use crate::text;
 
-/// The directory above.
+/// Goes to the parent directory.
 pub const PARENT: Action =
     Action::new("parent", &["backspace", "left"], "up", "Go to the directory above this one.").in_bar();
-/// Mark a file.
+/// Marks or unmarks the selected file.
 pub const MARK: Action =
     Action::new("mark", &["space"], "mark", "Mark the file to choose several, or unmark it.").in_bar();
-/// Hidden files.
+/// Shows or hides dotfiles.
 pub const HIDDEN: Action =
     Action::new("hidden", &["."], "hidden files", "Show files whose names begin with a dot, or hide them again.");
-/// Type a path.
+/// Starts typing a path.
 pub const TYPE_PATH: Action = Action::new("path", &["p"], "path", "Type a path. Tab completes it.").in_bar();
 
-/// Choosing a file.
+/// The actions of the file picker.
 pub const PICKER: Group = Group {
     name: "picker",
     title: "Choosing files",
     actions: &[OPEN, MARK, PARENT, TYPE_PATH, FILTER, HIDDEN, DOWN, UP, TOP, BOTTOM, PAGE_DOWN, PAGE_UP, SORT],
 };
 
-/// Files that were marked, in any directory, and their sizes.
+/// The marked files from all directories, with their sizes in bytes.
 type Marks = Rc<RefCell<BTreeMap<PathBuf, u64>>>;
 
-/// The next step once a directory is listed.
+/// The step to take once a directory has been listed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Then {
-    /// Show it from its beginning.
+enum AfterListing {
+    /// Just show the directory.
     Show,
     /// Select this entry.
     Select(PathBuf),
-    /// Go on to what was typed: enter it, or select it.
+    /// Go to this typed path: enter it if it is a directory, or select it if it is a file.
     Seek(PathBuf),
-    /// Complete what is typed.
+    /// Tab-complete the typed path.
     Complete,
 }
 
-/// The picker.
+/// A widget for choosing one or more local files.
 pub struct FilePicker {
     home: PathBuf,
     table: Table<Entry>,
-    /// The listing, hidden entries included.
+    /// The current directory's listing, including hidden entries.
     listing: Listing,
-    /// To be listed, and not told yet.
+    /// A directory to list, which the screen hasn't yet collected with `wants`.
     wanted: Option<PathBuf>,
-    /// Being listed, and why.
-    awaited: Option<(PathBuf, Then)>,
+    /// The directory whose listing is pending, and the step to take when it arrives.
+    awaited: Option<(PathBuf, AfterListing)>,
     failure: Option<String>,
     show_hidden: bool,
     marks: Marks,
@@ -83,7 +85,7 @@ pub struct FilePicker {
 }
 
 impl FilePicker {
-    /// A picker that begins in `start`. `home` is what `~` stands for.
+    /// Creates a picker that opens in `start`. In typed paths, `~` expands to `home`.
     pub fn new(start: impl Into<PathBuf>, home: impl Into<PathBuf>) -> Self {
         let start: PathBuf = start.into();
         let marks = Marks::default();
@@ -99,16 +101,16 @@ impl FilePicker {
             path: LineInput::default(),
             typing: false,
         };
-        picker.want(std::path::absolute(&start).unwrap_or(start), Then::Show);
+        picker.request_listing(std::path::absolute(&start).unwrap_or(start), AfterListing::Show);
         picker
     }
 
-    /// The directory to be listed, named once: the screen asks for its listing.
+    /// Returns the directory that the screen should list next, if any. Each request is returned only once.
     pub fn wants(&mut self) -> Option<PathBuf> {
         self.wanted.take()
     }
 
-    /// A listing came. One that is no longer awaited is dropped.
+    /// Receives a directory listing. Ignores it if the picker is no longer waiting for that directory.
     pub fn listed(&mut self, listing: Result<Listing, Failure>) {
         match listing {
             Ok(listing) => {
@@ -127,27 +129,27 @@ impl FilePicker {
         }
     }
 
-    /// The directory that is shown; empty before the first listing.
+    /// Returns the current directory. The path is empty until the first listing arrives.
     pub fn dir(&self) -> &Path {
         &self.listing.dir
     }
 
-    /// The selected directory; where a file is selected, the one that is shown.
-    pub fn directory(&self) -> PathBuf {
+    /// Returns the selected entry if it is a directory, and the current directory otherwise.
+    pub fn chosen_dir(&self) -> PathBuf {
         let selected = self.table.selected().filter(|entry| entry.is_dir);
         selected.map_or_else(|| self.listing.dir.clone(), |entry| entry.path.clone())
     }
 
-    /// Asks for the shown directory again.
+    /// Requests a new listing of the current directory.
     pub fn refresh(&mut self) {
         let selected = self.table.selected().map(|entry| entry.path.clone());
-        let again = if self.listing.dir.as_os_str().is_empty() { None } else { Some(self.listing.dir.clone()) };
-        if let Some(dir) = again.or_else(|| self.awaited.as_ref().map(|(dir, _)| dir.clone())) {
-            self.want(dir, selected.map_or(Then::Show, Then::Select));
+        let current = if self.listing.dir.as_os_str().is_empty() { None } else { Some(self.listing.dir.clone()) };
+        if let Some(dir) = current.or_else(|| self.awaited.as_ref().map(|(dir, _)| dir.clone())) {
+            self.request_listing(dir, selected.map_or(AfterListing::Show, AfterListing::Select));
         }
     }
 
-    /// The marked files, by path; without marks, the selected one if it is a file.
+    /// Returns the marked files, sorted by path. If none are marked, returns the selected file, if any.
     pub fn chosen(&self) -> Vec<PathBuf> {
         let marks = self.marks.borrow();
         if !marks.is_empty() {
@@ -156,7 +158,7 @@ impl FilePicker {
         self.table.selected().filter(|entry| !entry.is_dir).map(|entry| entry.path.clone()).into_iter().collect()
     }
 
-    fn want(&mut self, dir: PathBuf, then: Then) {
+    fn request_listing(&mut self, dir: PathBuf, then: AfterListing) {
         self.wanted = Some(dir.clone());
         self.awaited = Some((dir, then));
     }
@@ -165,7 +167,7 @@ impl FilePicker {
         let same = self.listing.dir == listing.dir;
         self.listing = listing;
         if !same {
-            // A filter was for the directory before.
+            // Clear the previous directory's filter.
             self.table.act(&BACK);
         }
         self.show_rows();
@@ -179,19 +181,19 @@ impl FilePicker {
         self.table.set_rows(shown.cloned().collect());
     }
 
-    fn proceed(&mut self, then: Then) {
+    fn proceed(&mut self, then: AfterListing) {
         match then {
-            Then::Show => {}
-            Then::Select(path) => self.select(&path),
-            Then::Seek(path) => match self.entry(&path) {
-                Some(entry) if entry.is_dir => self.want(path, Then::Show),
+            AfterListing::Show => {}
+            AfterListing::Select(path) => self.select(&path),
+            AfterListing::Seek(path) => match self.entry(&path) {
+                Some(entry) if entry.is_dir => self.request_listing(path, AfterListing::Show),
                 Some(_) => self.select(&path),
                 None => {
                     let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
                     self.failure = Some(text::clean(&format!("There is no `{name}` here.")));
                 }
             },
-            Then::Complete => self.complete(),
+            AfterListing::Complete => self.complete(),
         }
     }
 
@@ -207,16 +209,16 @@ impl FilePicker {
         self.table.select_key(&key(path));
     }
 
-    /// Enters the selected directory; false when a file is selected instead.
+    /// Enters the selected directory. Returns false if the user is choosing files instead, which the screen handles.
     fn enter(&mut self) -> bool {
         match self.table.selected() {
             Some(entry) if entry.is_dir => {
                 let path = entry.path.clone();
-                self.want(path, Then::Show);
+                self.request_listing(path, AfterListing::Show);
                 true
             }
             Some(_) => false,
-            // Without a choice nothing happens.
+            // Nothing is selected, so the screen only has to act if files are marked.
             None => self.marks.borrow().is_empty(),
         }
     }
@@ -226,16 +228,16 @@ impl FilePicker {
         let Some(parent) = here.parent().map(Path::to_owned) else {
             return false;
         };
-        self.want(parent, Then::Select(here));
+        self.request_listing(parent, AfterListing::Select(here));
         true
     }
 
-    /// Returns whether a directory is selected.
-    pub fn on_directory(&self) -> bool {
+    /// Returns true if the selected entry is a directory.
+    pub fn is_dir_selected(&self) -> bool {
         self.table.selected().is_some_and(|entry| entry.is_dir)
     }
 
-    fn mark(&mut self) {
+    fn toggle_mark(&mut self) {
         let Some(entry) = self.table.selected().filter(|entry| !entry.is_dir) else {
             return;
         };
@@ -247,14 +249,15 @@ impl FilePicker {
         self.table.move_by(1);
     }
 
-    /// The path that a text stands for: from `~`, from the root, or from the shown directory.
+    /// Converts a typed path to an absolute one. Expands `~`, and resolves relative paths against the current
+    /// directory.
     fn expanded(&self, typed: &str) -> PathBuf {
         let path = match typed.strip_prefix('~') {
             Some("") => self.home.clone(),
             Some(rest) if rest.starts_with('/') => self.home.join(rest.trim_start_matches('/')),
             _ => self.listing.dir.join(typed),
         };
-        normal(&path)
+        normalize(&path)
     }
 
     fn go_to_typed(&mut self) -> Outcome {
@@ -269,19 +272,22 @@ impl FilePicker {
                 self.select(&path);
                 return Outcome::Chosen;
             }
-            Some(_) => self.want(path, Then::Show),
+            Some(_) => self.request_listing(path, AfterListing::Show),
             None => match path.parent() {
-                Some(parent) if !typed.ends_with('/') => self.want(parent.to_owned(), Then::Seek(path.clone())),
-                _ => self.want(path, Then::Show),
+                Some(parent) if !typed.ends_with('/') => {
+                    self.request_listing(parent.to_owned(), AfterListing::Seek(path.clone()));
+                }
+                _ => self.request_listing(path, AfterListing::Show),
             },
         }
         Outcome::Changed
     }
 
-    /// Lengthens what is typed as far as the entries of its directory agree; lists that directory first if it is another.
+    /// Extends the typed path to the longest common prefix of the matching entries. If the path is in another
+    /// directory, lists that directory first.
     fn complete(&mut self) {
         let typed = self.path.text().to_owned();
-        let (dir, begun) = match typed.rfind('/') {
+        let (dir, prefix) = match typed.rfind('/') {
             Some(at) => typed.split_at(at + 1),
             None if typed == "~" => return self.path.set("~/"),
             None => ("", typed.as_str()),
@@ -289,45 +295,45 @@ impl FilePicker {
         let path = self.expanded(dir);
         if path != self.listing.dir {
             if !typed.starts_with(['~', '/']) {
-                // It was meant from the directory that is shown, and another one is about to be.
-                let from_root = path.join(begun).to_string_lossy().into_owned();
+                // Make the typed path absolute, since the current directory is about to change.
+                let from_root = path.join(prefix).to_string_lossy().into_owned();
                 self.path.set(&from_root);
             }
-            return self.want(path, Then::Complete);
+            return self.request_listing(path, AfterListing::Complete);
         }
         let entries = self.listing.entries.iter();
-        let fitting: Vec<&Entry> = entries
-            .filter(|entry| entry.name.starts_with(begun) && (!is_hidden(entry) || begun.starts_with('.')))
+        let matching: Vec<&Entry> = entries
+            .filter(|entry| entry.name.starts_with(prefix) && (!is_hidden(entry) || prefix.starts_with('.')))
             .collect();
-        match fitting.as_slice() {
-            [] => self.failure = Some(text::clean(&format!("Nothing here starts with `{begun}`."))),
+        match matching.as_slice() {
+            [] => self.failure = Some(text::clean(&format!("Nothing here starts with `{prefix}`."))),
             [one] => {
                 let end = if one.is_dir { "/" } else { "" };
                 self.path.set(&format!("{dir}{}{end}", one.name));
             }
             [first, rest @ ..] => {
-                let common = rest.iter().fold(first.name.as_str(), |common, entry| shared(common, &entry.name));
-                if common.len() > begun.len() {
+                let common = rest.iter().fold(first.name.as_str(), |common, entry| common_prefix(common, &entry.name));
+                if common.len() > prefix.len() {
                     self.path.set(&format!("{dir}{common}"));
                 } else {
-                    let count = lectern_cli::text::count(fitting.len(), "entry", "entries");
-                    self.failure = Some(text::clean(&format!("{count} begin with `{begun}`.")));
+                    let count = lectern_cli::text::count(matching.len(), "entry", "entries");
+                    self.failure = Some(text::clean(&format!("{count} begin with `{prefix}`.")));
                 }
             }
         }
     }
 
-    /// Draws it: the directory or the path that is typed, its entries, and what went wrong.
+    /// Draws the current directory or typed path, the entries, and any error.
     pub fn view(&self, area: Rect, canvas: &mut Canvas<'_>, focused: bool) {
         let area = area.intersection(canvas.buf.area);
         if area.is_empty() {
             return;
         }
-        self.view_head(Rect { height: 1, ..area }, canvas, focused);
+        self.view_header(Rect { height: 1, ..area }, canvas, focused);
         let failure_rows = u16::from(self.failure.is_some()).min(area.height - 1);
         if let Some(failure) = self.failure.as_ref().filter(|_| failure_rows > 0) {
             let last = Rect { y: area.bottom() - 1, height: 1, ..area };
-            canvas.line(last, Line::styled(failure.clone(), canvas.look.theme.bad));
+            canvas.line(last, Line::styled(failure.clone(), canvas.ctx.theme.bad));
         }
         let body = Rect { y: area.y + 1, height: area.height - 1 - failure_rows, ..area };
         if self.listing.dir.as_os_str().is_empty() {
@@ -336,22 +342,25 @@ impl FilePicker {
         self.table.view(body, canvas, focused && !self.typing);
     }
 
-    fn view_head(&self, area: Rect, canvas: &mut Canvas<'_>, focused: bool) {
-        let look = canvas.look;
-        let note = self.note(look);
+    fn view_header(&self, area: Rect, canvas: &mut Canvas<'_>, focused: bool) {
+        let ctx = canvas.ctx;
+        let note = self.status_text(ctx);
         let width = u16::try_from(text::width(&note)).unwrap_or(u16::MAX).min(area.width / 2);
         let left = Rect { width: area.width - width, ..area };
         if self.typing {
             self.path.view("path ", left, canvas, focused);
         } else {
             let dir = text::clean(&self.listing.dir.to_string_lossy());
-            canvas.line(left, Line::styled(tail(&dir, left.width.into(), look.glyphs.ellipsis), look.theme.title));
+            canvas.line(
+                left,
+                Line::styled(truncate_start(&dir, left.width.into(), ctx.glyphs.ellipsis), ctx.theme.title),
+            );
         }
-        canvas.line(Rect { x: left.right(), width, ..area }, Line::styled(note, look.theme.dim));
+        canvas.line(Rect { x: left.right(), width, ..area }, Line::styled(note, ctx.theme.dim));
     }
 
-    /// Returns what is marked, or that a directory is awaited.
-    fn note(&self, look: &RenderContext) -> String {
+    /// Returns the header's status text: the number and size of the marked files, and the directory being loaded.
+    fn status_text(&self, ctx: &RenderContext) -> String {
         let marks = self.marks.borrow();
         let mut parts = Vec::new();
         if !marks.is_empty() {
@@ -359,21 +368,21 @@ impl FilePicker {
         }
         if let Some((dir, _)) = &self.awaited {
             let name = dir.file_name().unwrap_or(dir.as_os_str()).to_string_lossy();
-            parts.push(format!("reading {}{}", text::clean(&name), look.glyphs.ellipsis));
+            parts.push(format!("reading {}{}", text::clean(&name), ctx.glyphs.ellipsis));
         }
         if parts.is_empty() { String::new() } else { format!("  {}", parts.join("  ")) }
     }
 }
 
 impl Part for FilePicker {
-    /// An action of the group [`PICKER`]. `OPEN` enters a directory; on a file, or when files are marked, it is the
-    /// screen's own (false): [`FilePicker::chosen`] says which were chosen.
+    /// Handles an action of the [`PICKER`] group. `OPEN` enters the selected directory. If the user is choosing files
+    /// instead, it returns false, and the screen gets the files from [`FilePicker::chosen`].
     fn act(&mut self, action: &Action) -> bool {
         match *action {
             BACK if self.typing => self.typing = false,
             OPEN => return self.enter(),
             PARENT => return self.go_up(),
-            MARK => self.mark(),
+            MARK => self.toggle_mark(),
             HIDDEN => {
                 self.show_hidden = !self.show_hidden;
                 self.show_rows();
@@ -389,12 +398,13 @@ impl Part for FilePicker {
         true
     }
 
-    /// Returns whether a path or a filter is being typed.
+    /// Returns true if the user is typing a path or a filter.
     fn text_focus(&self) -> bool {
         self.typing || self.table.text_focus()
     }
 
-    /// A key for the path or the filter. [`Outcome::Chosen`]: a path was typed that is a file here.
+    /// Handles a key in the path or filter input. Returns [`Outcome::Chosen`] if the user entered the path of a file in
+    /// the current directory.
     fn key(&mut self, key: KeyEvent) -> Outcome {
         if !self.typing {
             return self.table.key(key);
@@ -412,17 +422,17 @@ impl Part for FilePicker {
         Outcome::Changed
     }
 
-    /// A paste into the path or the filter. Elsewhere it is taken for a path: so terminals give a file that is dropped on
-    /// them.
+    /// Pastes into the filter if it is active. Otherwise, treats the text as a path, since terminals paste a file's
+    /// path when the file is dropped on them.
     fn paste(&mut self, pasted: &str) {
         if self.table.text_focus() {
             return self.table.paste(pasted);
         }
-        let written = pasted.trim();
-        let is_for_a_shell = written.starts_with(['\'', '"']) || written.contains('\\');
-        let path = split_paths(written).into_iter().next().filter(|_| is_for_a_shell);
-        let path = path.map_or_else(|| written.to_owned(), |path| path.to_string_lossy().into_owned());
-        // Behind the directory that is offered, a whole path takes its place.
+        let trimmed = pasted.trim();
+        let is_shell_quoted = trimmed.starts_with(['\'', '"']) || trimmed.contains('\\');
+        let path = split_paths(trimmed).into_iter().next().filter(|_| is_shell_quoted);
+        let path = path.map_or_else(|| trimmed.to_owned(), |path| path.to_string_lossy().into_owned());
+        // A pasted absolute path replaces the prefilled directory instead of being appended to it.
         if !self.typing || (self.path.text().ends_with('/') && path.starts_with(['/', '~'])) {
             self.typing = true;
             self.path.set("");
@@ -430,7 +440,7 @@ impl Part for FilePicker {
         self.path.paste(&path);
     }
 
-    /// The wheel moves; a click selects, and opens what was selected already.
+    /// Handles a mouse event. The wheel moves the selection, a click selects an entry, and a second click opens it.
     fn mouse(&mut self, event: MouseEvent) -> Outcome {
         match self.table.mouse(event) {
             Outcome::Chosen if self.enter() => Outcome::Changed,
@@ -442,13 +452,13 @@ impl Part for FilePicker {
 fn table(marks: &Marks) -> Table<Entry> {
     let marked = Rc::clone(marks);
     let columns = vec![
-        Column::new("", Width::Fixed(2), move |entry: &Entry, look| {
+        Column::new("", Width::Fixed(2), move |entry: &Entry, ctx| {
             let is_marked = marked.borrow().contains_key(&entry.path);
-            Line::styled(if is_marked { look.glyphs.done } else { "" }, look.theme.good)
+            Line::styled(if is_marked { ctx.glyphs.done } else { "" }, ctx.theme.good)
         }),
-        Column::new("name", Width::Fill(1), |entry: &Entry, look| {
+        Column::new("name", Width::Fill(1), |entry: &Entry, ctx| {
             if entry.is_dir {
-                Line::styled(format!("{}/", entry.name), look.theme.info)
+                Line::styled(format!("{}/", entry.name), ctx.theme.info)
             } else {
                 Line::raw(entry.name.clone())
             }
@@ -458,7 +468,7 @@ fn table(marks: &Marks) -> Table<Entry> {
             Line::raw(if entry.is_dir { String::new() } else { text::size(entry.size) })
         })
         .right()
-        .keep(1)
+        .drop_order(1)
         .sorted_by(|a, b| a.size.cmp(&b.size)),
     ];
     Table::new(columns, |entry: &Entry| key(&entry.path), "No files here.")
@@ -472,8 +482,8 @@ fn is_hidden(entry: &Entry) -> bool {
     entry.name.starts_with('.')
 }
 
-/// A path without `.` and `..`, as it reads.
-fn normal(path: &Path) -> PathBuf {
+/// Resolves `.` and `..` in a path, without accessing the file system.
+fn normalize(path: &Path) -> PathBuf {
     let mut normal = PathBuf::new();
     for part in path.components() {
         match part {
@@ -485,20 +495,20 @@ fn normal(path: &Path) -> PathBuf {
     normal
 }
 
-/// The beginning that two names share.
-fn shared<'a>(a: &'a str, b: &str) -> &'a str {
+/// Returns the longest common prefix of two names.
+fn common_prefix<'a>(a: &'a str, b: &str) -> &'a str {
     let same = a.chars().zip(b.chars()).take_while(|(a, b)| a == b).map(|(letter, _)| letter.len_utf8()).sum();
     &a[..same]
 }
 
-/// The end of a path, which says more than its beginning.
-fn tail(path: &str, room: usize, ellipsis: &str) -> String {
-    if text::width(path) <= room {
+/// Truncates a path to `max_width` columns by removing its start, since the end is more informative.
+fn truncate_start(path: &str, max_width: usize, ellipsis: &str) -> String {
+    if text::width(path) <= max_width {
         return path.to_owned();
     }
-    let left = room.saturating_sub(text::width(ellipsis));
-    let fitting = path.char_indices().map(|(at, _)| &path[at..]).find(|end| text::width(end) <= left);
-    text::fit(&format!("{ellipsis}{}", fitting.unwrap_or_default()), room, "")
+    let remaining = max_width.saturating_sub(text::width(ellipsis));
+    let fitting = path.char_indices().map(|(at, _)| &path[at..]).find(|end| text::width(end) <= remaining);
+    text::fit(&format!("{ellipsis}{}", fitting.unwrap_or_default()), max_width, "")
 }
 
 #[cfg(test)]

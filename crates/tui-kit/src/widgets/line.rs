@@ -1,4 +1,4 @@
-//! One line of text being typed: filters, searches, names, paths, passwords.
+//! A single-line text input for filters, searches, names, paths and passwords.
 //!
 //! ```
 //! use lectern_tui_kit::chord::Chord;
@@ -20,33 +20,33 @@ use crate::action::Action;
 use crate::render_context::Canvas;
 use crate::text;
 
-/// The line and its cursor.
+/// An editable line of text with a cursor.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct LineInput {
     text: String,
-    /// In bytes, always between two characters.
+    /// The cursor's byte offset in `text`. Always on a character boundary.
     cursor: usize,
     masked: bool,
 }
 
 impl LineInput {
-    /// A line that holds `text`, the cursor at its end.
+    /// Creates an input containing `text`, with the cursor at the end.
     pub fn new(text: &str) -> Self {
         let text = text::clean(text);
         Self { cursor: text.len(), text, masked: false }
     }
 
-    /// A line whose letters are not shown.
+    /// Creates an empty input that masks its text, e.g. for a password.
     pub fn secret() -> Self {
         Self { masked: true, ..Self::default() }
     }
 
-    /// Returns what is typed.
+    /// Returns the current text.
     pub fn text(&self) -> &str {
         &self.text
     }
 
-    /// Puts another text in its place.
+    /// Replaces the text and moves the cursor to the end.
     pub fn set(&mut self, text: &str) {
         self.text = text::clean(text);
         self.cursor = self.text.len();
@@ -62,12 +62,12 @@ impl LineInput {
         self.cursor = start;
     }
 
-    fn before(&self) -> usize {
+    fn prev_boundary(&self) -> usize {
         self.text[..self.cursor].grapheme_indices(true).next_back().map_or(0, |(at, _)| at)
     }
 
-    fn after(&self) -> usize {
-        self.text[self.cursor..].graphemes(true).next().map_or(self.cursor, |letter| self.cursor + letter.len())
+    fn next_boundary(&self) -> usize {
+        self.text[self.cursor..].graphemes(true).next().map_or(self.cursor, |grapheme| self.cursor + grapheme.len())
     }
 
     fn word_start(&self) -> usize {
@@ -81,20 +81,21 @@ impl LineInput {
         word.map_or(self.text.len(), |(at, word)| self.cursor + at + word.len())
     }
 
-    /// Draws it after `label`, scrolled so that the cursor is seen. With the keyboard it has the terminal's cursor.
+    /// Draws `label` and then the text, scrolled to keep the cursor visible. If `focused`, also places the terminal's
+    /// cursor.
     pub fn view(&self, label: &str, area: Rect, canvas: &mut Canvas<'_>, focused: bool) {
         let area = area.intersection(canvas.buf.area);
         if area.is_empty() {
             return;
         }
-        let theme = canvas.look.theme;
+        let theme = canvas.ctx.theme;
         let label_width = text::width(label);
-        let room = usize::from(area.width).saturating_sub(label_width + 1);
-        let shown = |part: &str| {
+        let text_width = usize::from(area.width).saturating_sub(label_width + 1);
+        let display = |part: &str| {
             if self.masked { "*".repeat(part.graphemes(true).count()) } else { part.to_owned() }
         };
-        let (before, after) = (shown(&self.text[..self.cursor]), shown(&self.text[self.cursor..]));
-        let before = tail(&before, room);
+        let (before, after) = (display(&self.text[..self.cursor]), display(&self.text[self.cursor..]));
+        let before = tail(&before, text_width);
         let column = label_width + text::width(before);
         canvas.line(
             area,
@@ -116,7 +117,7 @@ impl Part for LineInput {
         true
     }
 
-    /// A key. Enter is [`Outcome::Chosen`], Esc is [`Outcome::Left`].
+    /// Handles a key. Enter returns [`Outcome::Chosen`] and Esc returns [`Outcome::Abandoned`].
     fn key(&mut self, key: KeyEvent) -> Outcome {
         let control = key.modifiers.contains(KeyModifiers::CONTROL);
         let alt = key.modifiers.contains(KeyModifiers::ALT);
@@ -128,21 +129,21 @@ impl Part for LineInput {
             KeyCode::Char('u') if control => drop(self.text.drain(..std::mem::take(&mut self.cursor))),
             KeyCode::Char('k') if control => self.text.truncate(self.cursor),
             KeyCode::Char('w') if control => self.delete_to(self.word_start()),
-            // Some terminals send this for Backspace.
-            KeyCode::Char('h') if control => self.delete_to(self.before()),
-            KeyCode::Char(letter) if !control && !alt && !letter.is_control() => {
-                self.insert(&text::clean(letter.encode_utf8(&mut [0; 4])));
+            // Some terminals send Ctrl-H for Backspace.
+            KeyCode::Char('h') if control => self.delete_to(self.prev_boundary()),
+            KeyCode::Char(ch) if !control && !alt && !ch.is_control() => {
+                self.insert(&text::clean(ch.encode_utf8(&mut [0; 4])));
             }
             KeyCode::Left if control || alt => self.cursor = self.word_start(),
             KeyCode::Right if control || alt => self.cursor = self.word_end(),
-            KeyCode::Left => self.cursor = self.before(),
-            KeyCode::Right => self.cursor = self.after(),
+            KeyCode::Left => self.cursor = self.prev_boundary(),
+            KeyCode::Right => self.cursor = self.next_boundary(),
             KeyCode::Home => self.cursor = 0,
             KeyCode::End => self.cursor = self.text.len(),
             KeyCode::Backspace if control || alt => self.delete_to(self.word_start()),
-            KeyCode::Backspace => self.delete_to(self.before()),
+            KeyCode::Backspace => self.delete_to(self.prev_boundary()),
             KeyCode::Delete => {
-                let end = self.after();
+                let end = self.next_boundary();
                 self.text.replace_range(self.cursor..end, "");
             }
             _ => return Outcome::Ignored,
@@ -150,7 +151,7 @@ impl Part for LineInput {
         Outcome::Changed
     }
 
-    /// A paste: its first line, since this is one.
+    /// Inserts the first line of the pasted text and drops the rest.
     fn paste(&mut self, pasted: &str) {
         let first = pasted.lines().next().unwrap_or_default();
         self.insert(&text::clean(first));
@@ -161,13 +162,13 @@ impl Part for LineInput {
     }
 }
 
-/// The end of a text that takes at most `room` columns.
-fn tail(text: &str, room: usize) -> &str {
+/// Returns the longest suffix of `text` that fits in `width` columns.
+fn tail(text: &str, width: usize) -> &str {
     let mut used = 0;
-    for (at, letter) in text.grapheme_indices(true).rev() {
-        used += text::width(letter);
-        if used > room {
-            return &text[at + letter.len()..];
+    for (at, grapheme) in text.grapheme_indices(true).rev() {
+        used += text::width(grapheme);
+        if used > width {
+            return &text[at + grapheme.len()..];
         }
     }
     text
@@ -185,7 +186,7 @@ mod tests {
     }
 
     #[test]
-    fn editing_moves_by_whole_characters_and_words() {
+    fn edits_by_grapheme_and_word() {
         let mut line = LineInput::new("one e\u{301}two");
         press(&mut line, "left left left backspace");
         assert_eq!(line.text(), "one two");
@@ -196,41 +197,41 @@ mod tests {
     }
 
     #[test]
-    fn backspace_works_where_the_terminal_sends_ctrl_h_for_it() {
+    fn ctrl_h_acts_as_backspace() {
         let mut line = LineInput::new("sesame");
         press(&mut line, "ctrl-h");
         assert_eq!(line.text(), "sesam");
     }
 
     #[test]
-    fn a_paste_is_text_without_what_moves_a_cursor() {
+    fn paste_strips_control_characters() {
         let mut line = LineInput::default();
         line.paste("q\u{1b}[2J\nsecond line");
         assert_eq!(line.text(), "q[2J");
     }
 
     #[test]
-    fn a_secret_shows_its_length_only() {
+    fn secret_input_is_masked() {
         let mut line = LineInput::secret();
         line.paste("pass");
-        let look = crate::render_context::RenderContext::new(crate::theme::ThemeName::Dark, false);
-        let shown = crate::testkit::render(20, 1, &look, |area, canvas| line.view("key ", area, canvas, true));
+        let ctx = crate::render_context::RenderContext::new(crate::theme::ThemeName::Dark, false);
+        let shown = crate::testkit::render(20, 1, &ctx, |area, canvas| line.view("key ", area, canvas, true));
         assert!(shown.starts_with("key ****") && shown.contains("cursor 8,0"), "{shown}");
     }
 
     proptest::proptest! {
         #[test]
-        fn any_keys_in_any_room_are_survived(
+        fn random_keys_never_panic(
             letters in "\\PC{0,20}",
             keys in proptest::collection::vec(0_usize..12, 0..30),
             width in 0_u16..20,
         ) {
             let names = ["left", "right", "home", "end", "backspace", "delete", "ctrl-w", "ctrl-left", "ctrl-right", "a", "ctrl-k", "ctrl-u"];
             let mut line = LineInput::new(&letters);
-            let look = crate::render_context::RenderContext::new(crate::theme::ThemeName::Dark, false);
+            let ctx = crate::render_context::RenderContext::new(crate::theme::ThemeName::Dark, false);
             for key in keys {
                 press(&mut line, names[key]);
-                crate::testkit::render(width, 1, &look, |area, canvas| line.view("> ", area, canvas, true));
+                crate::testkit::render(width, 1, &ctx, |area, canvas| line.view("> ", area, canvas, true));
             }
         }
     }

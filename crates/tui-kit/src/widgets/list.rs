@@ -1,4 +1,4 @@
-//! A value of the server, the table that shows its rows, and what it is called: what most screens are made of.
+//! A table whose rows are loaded from the server. Most screens are built on this widget.
 //!
 //! ```
 //! use lectern_tui_kit::widgets::list::List;
@@ -7,7 +7,7 @@
 //!
 //! let columns = vec![Column::new("name", Width::Fill(1), |name: &String, _| Line::raw(name.clone()))];
 //! let mut people = List::new(Table::new(columns, Clone::clone, "Nobody is here yet."), "the people");
-//! people.knows(Some(vec!["ada".to_owned(), "bob".to_owned()]));
+//! people.set_cached(Some(vec!["ada".to_owned(), "bob".to_owned()]));
 //! people.keep_only(|name| name.starts_with('b'), "Nobody's name begins with a b.");
 //! assert_eq!((people.value().map(Vec::len), people.selected().map(String::as_str)), (Some(2), Some("bob")));
 //! ```
@@ -25,100 +25,104 @@ use crate::remote::{Failure, RequestId};
 use crate::render_context::Canvas;
 use crate::screen::Cx;
 
-type RowsOf<T, V> = Box<dyn Fn(&V) -> Vec<T>>;
+type RowsFn<T, V> = Box<dyn Fn(&V) -> Vec<T>>;
 
-/// A value `V` with rows `T`; mostly it is nothing but its rows.
+/// Loads a value `V` from the server and shows it as a table with rows of type `T`. Usually `V` is just `Vec<T>`.
 pub struct List<T, V = Vec<T>> {
     value: LiveQuery<V>,
     table: Table<T>,
-    what: &'static str,
-    rows: RowsOf<T, V>,
+    description: &'static str,
+    rows: RowsFn<T, V>,
 }
 
 impl<T: Clone + 'static> List<T> {
-    /// A list of which nothing is known; `what` names it in sentences: `the people`.
-    pub fn new(table: Table<T>, what: &'static str) -> Self {
-        Self::of(table, what, Vec::clone)
+    /// Creates a list that isn't loaded yet. `description` names the content in status messages, e.g. `the people`.
+    pub fn new(table: Table<T>, description: &'static str) -> Self {
+        Self::with_rows(table, description, Vec::clone)
     }
 
-    /// Shows only these of its rows, now and later; `empty` is said while there are none.
+    /// Shows only the rows for which `keep` returns true, including after a reload. `empty` is shown if there are no
+    /// such rows.
     pub fn keep_only(&mut self, keep: impl Fn(&T) -> bool + 'static, empty: &str) {
-        self.table.when_empty(empty);
+        self.table.set_empty_message(empty);
         self.rows = Box::new(move |all| all.iter().filter(|row| keep(row)).cloned().collect());
-        self.arrange();
+        self.update_rows();
     }
 }
 
 impl<T, V> List<T, V> {
-    /// A value that is more than its rows, or has them in another form; `rows` makes them of it.
-    pub fn of(table: Table<T>, what: &'static str, rows: impl Fn(&V) -> Vec<T> + 'static) -> Self {
-        Self { value: LiveQuery::default(), table, what, rows: Box::new(rows) }
+    /// Creates a list for a value that is not simply a vector of rows. `rows` extracts the rows from the value.
+    pub fn with_rows(table: Table<T>, description: &'static str, rows: impl Fn(&V) -> Vec<T> + 'static) -> Self {
+        Self { value: LiveQuery::default(), table, description, rows: Box::new(rows) }
     }
 
-    /// Begins with what was loaded before, if anything was.
-    pub fn knows(&mut self, value: Option<V>) {
+    /// Fills the list with a previously loaded value, if there is one.
+    pub fn set_cached(&mut self, value: Option<V>) {
         if let Some(value) = value {
             self.value.put(value);
-            self.arrange();
+            self.update_rows();
         }
     }
 
-    fn arrange(&mut self) {
+    fn update_rows(&mut self) {
         if let Some(value) = self.value.value() {
             self.table.set_rows((self.rows)(value));
         }
     }
 
-    /// Asks, unless a question is on its way: then once more after its answer.
+    /// Requests the value from the server. If a request is already in flight, only marks the list as stale.
     pub fn ask<P: Program>(&mut self, cx: &mut Cx<'_, P>, effect: P::Effect) {
-        self.value.ask(cx, effect);
+        self.value.load(cx, effect);
     }
 
-    /// An answer came. The value, when it is the awaited answer and good news. Ask again when [`List::is_stale`] says so.
+    /// Handles a response. Returns the new value if this is the expected response and it succeeded.
+    ///
+    /// Afterwards, request the value again if [`List::is_stale`] returns true.
     pub fn finish(&mut self, request: RequestId, result: Result<V, Failure>) -> Option<&V> {
-        let is_news = result.is_ok();
-        if !self.value.finish(request, result) || !is_news {
+        let is_ok = result.is_ok();
+        if !self.value.finish(request, result) || !is_ok {
             return None;
         }
-        self.arrange();
+        self.update_rows();
         self.value.value()
     }
 
-    /// Returns whether the value that came is older than the last change; told once, and not while a question is on its
-    /// way.
+    /// Returns true if the loaded value may be older than the last change, and clears that flag. Always returns false
+    /// while a request is in flight.
     pub fn is_stale(&mut self) -> bool {
         self.value.is_stale()
     }
 
-    /// All that came, whatever is shown of it.
+    /// Returns the whole loaded value, ignoring any filters.
     pub fn value(&self) -> Option<&V> {
         self.value.value()
     }
 
-    /// The rows as they are shown.
+    /// Returns the table that displays the rows.
     pub fn table(&self) -> &Table<T> {
         &self.table
     }
 
-    /// The selected row.
+    /// Returns the selected row, if any.
     pub fn selected(&self) -> Option<&T> {
         self.table.selected()
     }
 
-    /// Draws how the value stands, and gives the room for the rows and what is said beside them, where there are any.
-    pub fn room(&self, area: Rect, canvas: &mut Canvas<'_>) -> Option<Rect> {
-        placeholders::room(self.value.remote(), self.what, area, canvas)
+    /// Draws the loading or error message, if any. Returns the area left for the content, or `None` if no value is
+    /// loaded.
+    pub fn view_status(&self, area: Rect, canvas: &mut Canvas<'_>) -> Option<Rect> {
+        placeholders::draw_load_state(self.value.remote(), self.description, area, canvas)
     }
 
-    /// Draws it in whatever state it is.
+    /// Draws the table, along with any loading or error message.
     pub fn view(&self, area: Rect, canvas: &mut Canvas<'_>) {
-        if let Some(room) = self.room(area, canvas) {
-            self.table.view(room, canvas, true);
+        if let Some(content) = self.view_status(area, canvas) {
+            self.table.view(content, canvas, true);
         }
     }
 }
 
-/// Its table's.
+/// Forwards all input to the table.
 impl<T, V> Part for List<T, V> {
     fn act(&mut self, action: &Action) -> bool {
         self.table.act(action)

@@ -1,5 +1,7 @@
-//! Parts of screens. Each keeps its own state, takes what the person does ([`Part`]), and draws itself into any area, at a
-//! cost that does not grow with what is not shown.
+//! Widgets that screens are built from.
+//!
+//! Each widget keeps its own state, handles user input (see [`Part`]), and draws itself into an area of any size. The
+//! cost of drawing doesn't grow with content that is off screen.
 
 pub mod chart;
 pub mod cursor;
@@ -20,41 +22,41 @@ use crossterm::event::{KeyEvent, MouseEvent};
 
 use crate::action::Action;
 
-/// The effect of an input on a widget.
+/// The result of passing an input to a widget.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// It has no use for it.
+    /// The widget didn't use the input.
     Ignored,
-    /// It looks different now.
+    /// The widget's appearance changed.
     Changed,
-    /// A row or line was chosen: open it.
+    /// The user chose a row or confirmed a line, and the screen should act on it.
     Chosen,
-    /// The person left it without choosing.
+    /// The user left the widget without choosing anything.
     Left,
 }
 
 impl Outcome {
-    /// Returns whether it was of use.
+    /// Returns true unless the widget ignored the input.
     pub fn was_used(self) -> bool {
         self != Self::Ignored
     }
 }
 
-/// The part of a screen that takes keys, pastes and the mouse: a table, a form, a text. A screen names it once
-/// ([`crate::screen::Screen::part`]).
+/// A widget that handles keys, pastes and mouse events, such as a table, a form or an editor. A screen routes input to
+/// its widget by returning it from [`crate::screen::Screen::part`].
 pub trait Part {
-    /// An action of its group. False when it has no use for it: then it is the screen's.
+    /// Handles an action. Returns false if the widget doesn't use it, in which case the screen handles it.
     fn act(&mut self, action: &Action) -> bool;
 
-    /// Returns whether text is typed in it: then keys are text.
+    /// Returns true if the user is typing in the widget, so that keys are treated as text instead of shortcuts.
     fn text_focus(&self) -> bool;
 
-    /// A key that is no action.
+    /// Handles a key that isn't bound to an action.
     fn key(&mut self, key: KeyEvent) -> Outcome;
 
-    /// A paste. It is of no use where nothing is typed.
+    /// Handles pasted text. Widgets without a text input ignore it.
     fn paste(&mut self, pasted: &str);
 
-    /// A click or the wheel, where it happened on the screen.
+    /// Handles a click or the mouse wheel. The event's position is in screen coordinates.
     fn mouse(&mut self, event: MouseEvent) -> Outcome;
 }

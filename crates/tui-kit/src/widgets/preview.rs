@@ -1,4 +1,4 @@
-//! A preview beside a list: what is selected on the left is seen on the right before it is opened.
+//! A pane to the right of a list that previews the selected item.
 //!
 //! ```
 //! use lectern_tui_kit::render_context::RenderContext;
@@ -19,40 +19,42 @@ use ratatui::text::Line;
 use crate::render_context::{Canvas, RenderContext};
 use crate::text;
 
-/// From this width on there is room for both.
-pub const WIDE: u16 = 100;
-/// The least that a preview gets.
-const LEAST: u16 = 36;
+/// The minimum width for showing a list and a preview side by side.
+pub const MIN_SPLIT_WIDTH: u16 = 100;
+/// The minimum width of the preview pane.
+const MIN_PREVIEW_WIDTH: u16 = 36;
 
-/// Divides an area into that of a list, which needs so many columns and gets at least half of them, and that of a preview.
-/// There is none on a narrow screen, nor where screens are read aloud.
-pub fn beside(area: Rect, needed: u16, look: &RenderContext) -> (Rect, Option<Rect>) {
-    if area.width < WIDE || look.plain {
+/// Splits an area into a list area and a preview area. The list gets `list_width` columns if possible, and at least
+/// half of the area.
+///
+/// There is no preview on narrow screens or in screen reader mode.
+pub fn beside(area: Rect, list_width: u16, ctx: &RenderContext) -> (Rect, Option<Rect>) {
+    if area.width < MIN_SPLIT_WIDTH || ctx.plain {
         return (area, None);
     }
-    let list = Rect { width: needed.max(area.width / 2).min(area.width - LEAST), ..area };
+    let list = Rect { width: list_width.max(area.width / 2).min(area.width - MIN_PREVIEW_WIDTH), ..area };
     (list, Some(Rect { x: list.right(), width: area.width - list.width, ..area }))
 }
 
-/// The room for lines in the frame of a preview.
-pub fn room(area: Rect) -> u16 {
+/// Returns the width available for text inside the preview's border and padding.
+pub fn content_width(area: Rect) -> u16 {
     area.width.saturating_sub(4)
 }
 
 /// The content of a preview.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Preview {
-    /// In the frame.
+    /// The title shown in the border.
     pub title: String,
-    /// Inside of it.
+    /// The lines shown inside the border.
     pub lines: Vec<Line<'static>>,
 }
 
 impl Preview {
-    /// Draws it from its beginning; the frame says whether there is more.
+    /// Draws as many lines as fit, starting with the first. An arrow in the border shows if there are more.
     pub fn view(self, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, &text::clean(&self.title), false);
-        canvas.more(inner, false, self.lines.len() > inner.height.into());
+        canvas.scroll_markers(inner, false, self.lines.len() > inner.height.into());
         let padded = Rect { x: inner.x.saturating_add(1), width: inner.width.saturating_sub(2), ..inner };
         canvas.lines(padded, self.lines);
     }

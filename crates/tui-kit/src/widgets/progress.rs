@@ -1,4 +1,4 @@
-//! How far a transfer is: a bar, bytes, rate and the time that is left, in words.
+//! A progress bar for a transfer, with the bytes transferred, the rate and the remaining time.
 //!
 //! ```
 //! use lectern_tui_kit::widgets::progress::Progress;
@@ -18,30 +18,30 @@ use ratatui::text::{Line, Span};
 use crate::render_context::Canvas;
 use crate::text;
 
-/// The rate is that of so long before the last sample.
+/// The rate is averaged over this period, which ends at the latest sample.
 const WINDOW_MS: i64 = 3_000;
-/// A rate of less time says nothing yet.
-const LEAST_MS: i64 = 250;
-/// Bar and words stand beside each other from this width on.
-const ONE_ROW: u16 = 76;
+/// The samples must span at least this period before a rate is reported.
+const MIN_SPAN_MS: i64 = 250;
+/// The minimum width at which the bar and the text always share a row.
+const MIN_ONE_ROW_WIDTH: u16 = 76;
 
-/// A transfer.
+/// Tracks and draws the progress of one transfer.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Progress {
     total: u64,
     done: u64,
-    /// (when, bytes), oldest first: those of the window, and the last one before it.
+    /// Pairs of (time in ms, bytes), oldest first. Holds the samples within `WINDOW_MS`, plus the last earlier one.
     samples: VecDeque<(i64, u64)>,
 }
 
 impl Progress {
-    /// A transfer of so many bytes, at its beginning.
+    /// Starts tracking a transfer of `total` bytes.
     pub fn new(total: u64) -> Self {
         Self { total, ..Self::default() }
     }
 
-    /// Records the bytes transferred at a time, in Unix milliseconds of any one clock. Fewer bytes than before mean
-    /// that the transfer restarted.
+    /// Records that `bytes` have been transferred in total at `at_ms`. Times are Unix milliseconds and must all come
+    /// from one clock. A lower byte count than before means that the transfer restarted.
     pub fn sample(&mut self, bytes: u64, at_ms: i64) {
         if self.samples.back().is_some_and(|(at, before)| *at > at_ms || *before > bytes) {
             self.samples.clear();
@@ -51,7 +51,7 @@ impl Progress {
         while self.samples.get(1).is_some_and(|(at, _)| *at <= at_ms - WINDOW_MS) {
             self.samples.pop_front();
         }
-        // Many samples at one rate say no more than few: those in between are thinned out.
+        // Limit memory use by dropping every second sample. Keep the first and last, which determine the rate.
         if self.samples.len() > 256 {
             let mut index = 0_usize;
             let last = self.samples.len() - 1;
@@ -62,17 +62,17 @@ impl Progress {
         }
     }
 
-    /// Returns how many bytes are through.
+    /// Returns the number of bytes transferred.
     pub fn done(&self) -> u64 {
         self.done
     }
 
-    /// Returns whether all bytes are.
+    /// Returns true if all bytes have been transferred.
     pub fn is_done(&self) -> bool {
         self.done >= self.total
     }
 
-    /// Of a hundred.
+    /// Returns the progress as a percentage, rounded down.
     pub fn percent(&self) -> u64 {
         if self.is_done() {
             100
@@ -81,25 +81,25 @@ impl Progress {
         }
     }
 
-    /// Bytes a second, over the last three; none before that is known.
+    /// Returns the bytes per second over the last three seconds, or `None` if there aren't enough samples yet.
     pub fn rate(&self) -> Option<u64> {
         let (first, last) = (self.samples.front()?, self.samples.back()?);
         let ms = last.0 - first.0;
-        if ms < LEAST_MS {
+        if ms < MIN_SPAN_MS {
             return None;
         }
         let per_second = u128::from(last.1 - first.1) * 1000 / u128::from(ms.unsigned_abs());
         u64::try_from(per_second).ok()
     }
 
-    /// Seconds that are left at this rate, rounded up.
+    /// Returns the remaining seconds at the current rate, rounded up. Returns `None` if the rate is zero or unknown.
     pub fn seconds_left(&self) -> Option<u64> {
         let rate = self.rate().filter(|rate| *rate > 0)?;
         Some(self.total.saturating_sub(self.done).div_ceil(rate))
     }
 
-    /// Bytes, rate and time in words.
-    pub fn words(&self, separator: &str) -> String {
+    /// Formats the bytes transferred, the rate and the remaining time, joined by `separator`.
+    pub fn summary(&self, separator: &str) -> String {
         self.parts().join(separator)
     }
 
@@ -119,49 +119,50 @@ impl Progress {
         parts
     }
 
-    /// Draws it, in one row, or in two where it is narrow and there are two. What does not fit is left out.
+    /// Draws the bar and the summary on one row, or on two if the area is narrow and has a second row. Omits parts of
+    /// the summary that don't fit.
     pub fn view(&self, area: Rect, canvas: &mut Canvas<'_>) {
         let area = area.intersection(canvas.buf.area);
-        let look = canvas.look;
-        if look.plain {
-            let words = format!("{} %: {}", self.percent(), self.words(", "));
-            return canvas.lines(area, text::wrap(&words, area.width.into()).into_iter().map(Line::raw));
+        let ctx = canvas.ctx;
+        if ctx.plain {
+            let summary = format!("{} %: {}", self.percent(), self.summary(", "));
+            return canvas.lines(area, text::wrap(&summary, area.width.into()).into_iter().map(Line::raw));
         }
         let percent = format!(" {:>3} %", self.percent());
-        let separator = format!(" {} ", look.glyphs.separator);
-        if area.width >= ONE_ROW || area.height < 2 {
+        let separator = format!(" {} ", ctx.glyphs.separator);
+        if area.width >= MIN_ONE_ROW_WIDTH || area.height < 2 {
             let bar = Rect { width: area.width / 3, ..area };
             self.view_bar(bar, &percent, canvas);
-            let room = usize::from(area.width - bar.width).saturating_sub(2);
-            let words = Rect { x: bar.right() + 2, width: area.width.saturating_sub(bar.width + 2), ..area };
-            canvas.line(words, Line::raw(self.fitting(room, &separator)));
+            let text_width = usize::from(area.width - bar.width).saturating_sub(2);
+            let text_area = Rect { x: bar.right() + 2, width: area.width.saturating_sub(bar.width + 2), ..area };
+            canvas.line(text_area, Line::raw(self.fit_summary(text_width, &separator)));
         } else {
             self.view_bar(area, &percent, canvas);
-            let words = Rect { y: area.y + 1, height: 1, ..area };
-            canvas.line(words, Line::raw(self.fitting(area.width.into(), &separator)));
+            let text_area = Rect { y: area.y + 1, height: 1, ..area };
+            canvas.line(text_area, Line::raw(self.fit_summary(area.width.into(), &separator)));
         }
     }
 
     fn view_bar(&self, area: Rect, percent: &str, canvas: &mut Canvas<'_>) {
-        let look = canvas.look;
+        let ctx = canvas.ctx;
         let cells = usize::from(area.width).saturating_sub(text::width(percent));
         let full = super::chart::share(self.done.min(self.total), self.total, cells);
         let full = if self.is_done() { cells } else { full };
-        let style = if self.is_done() { look.theme.good } else { look.theme.info };
+        let style = if self.is_done() { ctx.theme.good } else { ctx.theme.info };
         canvas.line(
             area,
             Line::from(vec![
-                Span::styled(look.glyphs.full.repeat(full), style),
-                Span::styled(look.glyphs.empty.repeat(cells - full), look.theme.dim),
+                Span::styled(ctx.glyphs.full.repeat(full), style),
+                Span::styled(ctx.glyphs.empty.repeat(cells - full), ctx.theme.dim),
                 Span::raw(percent.to_owned()),
             ]),
         );
     }
 
-    fn fitting(&self, room: usize, separator: &str) -> String {
+    fn fit_summary(&self, width: usize, separator: &str) -> String {
         let mut parts = self.parts();
-        while parts.len() > 1 && text::width(&parts.join(separator)) > room {
-            // The rate goes first: the time that is left says more.
+        while parts.len() > 1 && text::width(&parts.join(separator)) > width {
+            // Drop the rate first, since the remaining time is more useful.
             parts.remove(if parts.len() == 3 { 1 } else { parts.len() - 1 });
         }
         parts.join(separator)
@@ -177,8 +178,8 @@ mod tests {
 
     const MIB: u64 = 1 << 20;
 
-    fn shown(progress: &Progress, width: u16, height: u16, look: &RenderContext) -> String {
-        render(width, height, look, |area, canvas| progress.view(area, canvas))
+    fn render_progress(progress: &Progress, width: u16, height: u16, ctx: &RenderContext) -> String {
+        render(width, height, ctx, |area, canvas| progress.view(area, canvas))
     }
 
     fn at_a_steady_rate(seconds: i64) -> Progress {
@@ -190,7 +191,7 @@ mod tests {
     }
 
     #[test]
-    fn the_rate_is_that_of_the_last_three_seconds() {
+    fn rate_covers_last_three_seconds() {
         let mut progress = at_a_steady_rate(5);
         assert_eq!(progress.rate(), Some(MIB));
         for second in 6..9 {
@@ -200,13 +201,13 @@ mod tests {
         assert_eq!(progress.seconds_left(), Some(5));
         progress.sample(11 * MIB, 12_000);
         assert_eq!((progress.rate(), progress.seconds_left()), (Some(0), None));
-        assert_eq!(progress.words(", "), "11.0 MiB of 20.0 MiB, nothing moves");
+        assert_eq!(progress.summary(", "), "11.0 MiB of 20.0 MiB, nothing moves");
     }
 
     #[test]
-    fn no_rate_is_told_before_one_is_known_or_after_a_new_beginning() {
+    fn rate_is_unknown_after_start_or_restart() {
         let mut progress = Progress::new(MIB);
-        assert_eq!(progress.words(", "), "0 B of 1.0 MiB");
+        assert_eq!(progress.summary(", "), "0 B of 1.0 MiB");
         progress.sample(0, 0);
         progress.sample(1000, 10);
         assert_eq!(progress.rate(), None);
@@ -215,12 +216,12 @@ mod tests {
         progress.sample(500, 1100);
         assert_eq!(progress.rate(), None);
         progress.sample(MIB, 1200);
-        assert_eq!((progress.is_done(), progress.words(", ").as_str()), (true, "1.0 MiB, done"));
+        assert_eq!((progress.is_done(), progress.summary(", ").as_str()), (true, "1.0 MiB, done"));
         assert_eq!(Progress::new(0).percent(), 100);
     }
 
     #[test]
-    fn many_samples_take_little_room() {
+    fn sample_count_is_bounded() {
         let mut progress = Progress::new(u64::MAX);
         for step in 0..100_000_u32 {
             progress.sample(u64::from(step) * 10, i64::from(step / 100));
@@ -230,18 +231,21 @@ mod tests {
     }
 
     #[test]
-    fn it_is_drawn_well_at_every_size() {
+    fn progress_bar_matches_snapshots() {
         let progress = at_a_steady_rate(8);
         let dark = RenderContext::new(ThemeName::Dark, false);
         let sizes = [(80, 1), (40, 2), (40, 1), (12, 2)];
-        let pictures = sizes.map(|(width, height)| shown(&progress, width, height, &dark));
-        insta::assert_snapshot!("progress", pictures.join("\n"));
-        insta::assert_snapshot!("progress_plain", shown(&progress, 60, 2, &RenderContext::new(ThemeName::Mono, true)));
+        let screens = sizes.map(|(width, height)| render_progress(&progress, width, height, &dark));
+        insta::assert_snapshot!("progress", screens.join("\n"));
+        insta::assert_snapshot!(
+            "progress_plain",
+            render_progress(&progress, 60, 2, &RenderContext::new(ThemeName::Mono, true))
+        );
     }
 
     proptest::proptest! {
         #[test]
-        fn any_samples_in_any_room_are_survived(
+        fn random_samples_never_panic(
             total: u64,
             samples in proptest::collection::vec((0_u64..=u64::MAX, -1000_i64..1_000_000), 0..20),
             width in 0_u16..200,
@@ -250,8 +254,8 @@ mod tests {
             let mut progress = Progress::new(total);
             for (bytes, at_ms) in samples {
                 progress.sample(bytes, at_ms);
-                let look = RenderContext::new(ThemeName::Dark, bytes % 2 == 0);
-                draw(width, height, &look, |area, canvas| progress.view(area, canvas));
+                let ctx = RenderContext::new(ThemeName::Dark, bytes % 2 == 0);
+                draw(width, height, &ctx, |area, canvas| progress.view(area, canvas));
             }
         }
     }

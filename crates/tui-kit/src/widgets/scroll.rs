@@ -1,4 +1,4 @@
-//! Which part of a long text is on the screen, moved by the reading keys.
+//! Scrolls a long list of lines with the keyboard or the mouse wheel.
 
 use std::cell::Cell;
 
@@ -7,83 +7,84 @@ use ratatui::layout::Rect;
 use ratatui::text::Line;
 
 use super::Outcome;
-use crate::action::{Action, BOTTOM, DOWN, PAGE_DOWN, PAGE_UP, READ_BACK, READ_ON, TOP, UP};
+use crate::action::{Action, BOTTOM, DOWN, PAGE_DOWN, PAGE_UP, READER_PAGE_DOWN, READER_PAGE_UP, TOP, UP};
 use crate::render_context::Canvas;
 
-/// Lines that a step of the wheel moves by.
+/// The number of lines scrolled per mouse wheel step.
 const WHEEL_LINES: usize = 3;
 
-/// The first line that is shown.
+/// A scroll position, stored as the index of the first visible line.
 #[derive(Debug, Default)]
 pub struct Scroll {
     first: Cell<usize>,
-    /// The largest offset, and the height of a page; known once it was drawn.
-    last: Cell<usize>,
+    /// The largest valid value of `first`. Set while drawing.
+    max_first: Cell<usize>,
+    /// The number of lines scrolled per page, which is one less than the height. Set while drawing.
     page: Cell<usize>,
 }
 
 impl Scroll {
-    /// An action of the group `READER_MOVES`.
+    /// Handles an action of the `READER_MOVES` group. Returns false for any other action.
     pub fn act(&mut self, action: &Action) -> bool {
         let (first, page) = (self.first(), self.page.get().max(1));
-        let wanted = match *action {
+        let target = match *action {
             DOWN => first + 1,
             UP => first.saturating_sub(1),
-            PAGE_DOWN | READ_ON => first + page,
-            PAGE_UP | READ_BACK => first.saturating_sub(page),
+            PAGE_DOWN | READER_PAGE_DOWN => first + page,
+            PAGE_UP | READER_PAGE_UP => first.saturating_sub(page),
             TOP => 0,
             BOTTOM => usize::MAX,
             _ => return false,
         };
-        self.first.set(wanted.min(self.last.get()));
+        self.first.set(target.min(self.max_first.get()));
         true
     }
 
-    /// The wheel moves.
+    /// Scrolls with the mouse wheel.
     pub fn mouse(&mut self, event: MouseEvent) -> Outcome {
         let first = self.first();
         self.first.set(match event.kind {
-            MouseEventKind::ScrollDown => (first + WHEEL_LINES).min(self.last.get()),
+            MouseEventKind::ScrollDown => (first + WHEEL_LINES).min(self.max_first.get()),
             MouseEventKind::ScrollUp => first.saturating_sub(WHEEL_LINES),
             _ => return Outcome::Ignored,
         });
         Outcome::Changed
     }
 
-    /// Goes to the beginning.
+    /// Scrolls to the top.
     pub fn to_start(&mut self) {
         self.first.set(0);
     }
 
-    /// The first line that is shown.
+    /// Returns the index of the first visible line.
     pub fn first(&self) -> usize {
-        self.first.get().min(self.last.get())
+        self.first.get().min(self.max_first.get())
     }
 
-    /// Has this line shown first. A view may ask for it while it draws.
-    pub fn show(&self, first: usize) {
+    /// Makes `first` the first visible line. Takes `&self` so that it can be called while drawing.
+    pub fn scroll_to(&self, first: usize) {
         self.first.set(first);
     }
 
-    /// Goes no further than it must for these lines to be seen, the first of them in any case.
+    /// Scrolls as little as possible to show `lines`. If they don't all fit, shows the start of the range.
     pub fn reveal(&mut self, lines: std::ops::Range<usize>) {
         let height = self.page.get() + 1;
         self.first.set(self.first().max(lines.end.saturating_sub(height)).min(lines.start));
     }
 
-    /// Goes to the end, wherever that is when it is drawn.
+    /// Scrolls to the bottom. The exact position is calculated when drawing.
     pub fn to_end(&mut self) {
         self.first.set(usize::MAX);
     }
 
-    /// Draws the part of `count` lines that is to be seen; only those are made.
+    /// Draws the visible part of `count` lines. Calls `line` only for the visible lines.
     pub fn view<'t>(&self, count: usize, line: impl Fn(usize) -> Line<'t>, area: Rect, canvas: &mut Canvas<'_>) {
         let height = usize::from(area.height);
-        self.last.set(count.saturating_sub(height));
+        self.max_first.set(count.saturating_sub(height));
         self.page.set(height.saturating_sub(1));
         let first = self.first();
         canvas.lines(area, (first..count.min(first + height)).map(line));
-        canvas.more(area, first > 0, first + height < count);
+        canvas.scroll_markers(area, first > 0, first + height < count);
     }
 }
 
@@ -96,43 +97,44 @@ mod tests {
     use crate::testkit::render;
     use crate::theme::ThemeName;
 
+    /// Also checks that only the visible lines are built.
     #[test]
-    fn moving_stops_at_both_ends_and_only_what_is_seen_is_made() {
-        let look = RenderContext::new(ThemeName::Mono, false);
+    fn scrolling_stops_at_both_ends() {
+        let ctx = RenderContext::new(ThemeName::Mono, false);
         let mut scroll = Scroll::default();
-        let shown = |scroll: &Scroll| {
-            let made = Cell::new(0);
-            let picture = render(10, 3, &look, |area, canvas| {
+        let top_line = |scroll: &Scroll| {
+            let lines_built = Cell::new(0);
+            let screen = render(10, 3, &ctx, |area, canvas| {
                 scroll.view(
                     100_000,
                     |at| {
-                        made.set(made.get() + 1);
+                        lines_built.set(lines_built.get() + 1);
                         Line::raw(at.to_string())
                     },
                     area,
                     canvas,
                 );
             });
-            assert_eq!(made.get(), 3);
-            picture.lines().next().unwrap_or_default().to_owned()
+            assert_eq!(lines_built.get(), 3);
+            screen.lines().next().unwrap_or_default().to_owned()
         };
-        assert_eq!(shown(&scroll), "0");
+        assert_eq!(top_line(&scroll), "0");
         scroll.act(&UP);
         scroll.act(&PAGE_DOWN);
-        assert_eq!(shown(&scroll), "2");
+        assert_eq!(top_line(&scroll), "2");
         scroll.act(&BOTTOM);
         scroll.act(&DOWN);
-        assert_eq!(shown(&scroll), "99997");
+        assert_eq!(top_line(&scroll), "99997");
         let wheel = |kind| MouseEvent { kind, column: 0, row: 0, modifiers: KeyModifiers::NONE };
         scroll.mouse(wheel(MouseEventKind::ScrollUp));
-        assert_eq!(shown(&scroll), "99994");
+        assert_eq!(top_line(&scroll), "99994");
         scroll.mouse(wheel(MouseEventKind::ScrollDown));
         scroll.mouse(wheel(MouseEventKind::ScrollDown));
-        assert_eq!(shown(&scroll), "99997");
+        assert_eq!(top_line(&scroll), "99997");
         scroll.act(&TOP);
-        assert_eq!(shown(&scroll), "0");
+        assert_eq!(top_line(&scroll), "0");
         scroll.reveal(4..6);
-        assert_eq!((shown(&scroll), scroll.first()), ("3".to_owned(), 3));
+        assert_eq!((top_line(&scroll), scroll.first()), ("3".to_owned(), 3));
         scroll.reveal(4..5);
         assert_eq!(scroll.first(), 3);
         scroll.reveal(1..9);
@@ -140,11 +142,11 @@ mod tests {
     }
 
     #[test]
-    fn the_frame_says_where_there_is_more() {
-        let look = RenderContext::new(ThemeName::Mono, false);
+    fn border_shows_scroll_arrows() {
+        let ctx = RenderContext::new(ThemeName::Mono, false);
         let mut scroll = Scroll::default();
         let shown = |scroll: &Scroll| {
-            render(12, 5, &look, |area, canvas| {
+            render(12, 5, &ctx, |area, canvas| {
                 let inner = canvas.pane(area, "", false);
                 scroll.view(5, |at| Line::raw(at.to_string()), inner, canvas);
             })

@@ -1,10 +1,10 @@
-//! A provider's claims under Lectern's names.
+//! Maps an OpenID Connect provider's claims to Lectern's `Claims`.
 
 use serde_json::{Map, Value};
 
-use crate::{Claims, OidcSettings, Problem};
+use crate::{Claims, OidcSettings, ProviderError};
 
-/// Returns whether a claim that the settings use is missing.
+/// Returns true if any of the configured claims is missing.
 pub(super) fn lacks_any(claims: &Map<String, Value>, settings: &OidcSettings) -> bool {
     let names = &settings.claims;
     let groups = (!settings.course_creators.is_empty()).then_some(&names.groups);
@@ -12,8 +12,8 @@ pub(super) fn lacks_any(claims: &Map<String, Value>, settings: &OidcSettings) ->
     used.any(|name| !name.is_empty() && !claims.contains_key(name))
 }
 
-/// Reads who somebody is.
-pub(super) fn read(claims: &Map<String, Value>, settings: &OidcSettings) -> Result<Claims, Problem> {
+/// Extracts the user's identity from the provider's claims. Ignores the e-mail address if it is marked as unverified.
+pub(super) fn read(claims: &Map<String, Value>, settings: &OidcSettings) -> Result<Claims, ProviderError> {
     let names = &settings.claims;
     let first = |name: &str| values(claims.get(name)).into_iter().next().unwrap_or_default();
     let is_unverified = values(claims.get("email_verified")) == ["false"];
@@ -30,7 +30,7 @@ pub(super) fn read(claims: &Map<String, Value>, settings: &OidcSettings) -> Resu
     })
 }
 
-/// Returns the values of a claim as text. Providers write ids as numbers, and single values as lists.
+/// Returns a claim's values as strings. Some providers send ids as numbers, or single values as lists.
 fn values(claim: Option<&Value>) -> Vec<String> {
     match claim {
         Some(Value::String(text)) => vec![text.clone()],
@@ -40,12 +40,13 @@ fn values(claim: Option<&Value>) -> Vec<String> {
     }
 }
 
-/// Removes the institution's domain. A guest from another domain must not get the account of a namesake.
-fn without_domain(username: String, domain: &str) -> Result<String, Problem> {
+/// Strips the institution's domain from a username. Rejects other domains, so that a guest can't get the account of a
+/// local user with the same name.
+fn without_domain(username: String, domain: &str) -> Result<String, ProviderError> {
     match username.rsplit_once('@') {
         _ if domain.is_empty() => Ok(username),
-        Some((local, theirs)) if theirs.eq_ignore_ascii_case(domain) => Ok(local.to_owned()),
-        _ => Err(Problem::NotAccepted(format!("the username `{username}` does not end with @{domain}"))),
+        Some((local, user_domain)) if user_domain.eq_ignore_ascii_case(domain) => Ok(local.to_owned()),
+        _ => Err(ProviderError::NotAccepted(format!("the username `{username}` does not end with @{domain}"))),
     }
 }
 
@@ -55,12 +56,13 @@ mod tests {
 
     use super::*;
 
-    fn read_with(settings: &str, claims: &Value) -> Result<Claims, Problem> {
+    fn read_with(settings: &str, claims: &Value) -> Result<Claims, ProviderError> {
         read(claims.as_object().unwrap(), &toml::from_str(settings).unwrap())
     }
 
+    /// Also checks that groups outside `course_creators` are dropped.
     #[test]
-    fn numbers_and_lists_are_read_and_only_groups_that_matter_are_kept() {
+    fn reads_numeric_and_list_claims() {
         let claims = json!({
             "sub": "u1", "number": 4711, "preferred_username": ["zoe"], "email": "zoe@uni.example",
             "groups": ["chess", "staff"],
@@ -71,7 +73,7 @@ mod tests {
     }
 
     #[test]
-    fn an_unverified_address_is_neither_an_address_nor_a_username() {
+    fn ignores_unverified_email() {
         for verified in [json!(false), json!("false")] {
             let claims = json!({"sub": "u1", "email": "dean@uni.example", "email_verified": verified});
             let read = read_with("claims.username = 'email'", &claims).unwrap();
@@ -79,8 +81,9 @@ mod tests {
         }
     }
 
+    /// A guest could otherwise get the account of a local user with the same name.
     #[test]
-    fn a_guest_from_another_domain_is_not_taken_for_a_namesake() {
+    fn rejects_username_from_other_domain() {
         let username = |name: &str| {
             let claims = json!({"sub": "u1", "preferred_username": name});
             read_with("username_domain = 'uni.example'", &claims).map(|read| read.username).ok()

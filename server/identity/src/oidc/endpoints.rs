@@ -1,4 +1,5 @@
-//! The HTTP calls to a provider. Nothing is cached: a person signs in once in months, and new keys work at once.
+//! HTTP requests to an OpenID Connect provider. Nothing is cached, because users only sign in every few months and
+//! rotated keys then work immediately.
 
 use std::error::Error;
 use std::fs;
@@ -8,13 +9,13 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use url::{Url, form_urlencoded};
 
-use crate::settings::{is_loopback, is_private};
-use crate::{OidcSettings, Problem, trust};
+use crate::settings::{is_loopback, is_secure};
+use crate::{OidcSettings, ProviderError, trust};
 
-/// The longest answer. A token with hundreds of groups has some tens of KiB.
-const MAX_ANSWER_BYTES: usize = 1 << 20;
+/// The maximum size of a response. A token with hundreds of groups takes a few tens of KiB.
+const MAX_RESPONSE_BYTES: usize = 1 << 20;
 
-/// The provider's description of itself (OpenID Connect Discovery 1.0, 3).
+/// The provider's discovery document (OpenID Connect Discovery 1.0, 3).
 #[derive(Deserialize)]
 pub(super) struct Metadata {
     issuer: String,
@@ -27,56 +28,62 @@ pub(super) struct Metadata {
     token_endpoint_auth_methods_supported: Vec<String>,
 }
 
-/// An error of OAuth (RFC 6749, 5.2).
+/// An OAuth error response (RFC 6749, 5.2).
 #[derive(Deserialize)]
-pub(super) struct Refusal {
+pub(super) struct OauthError {
     pub(super) error: String,
     #[serde(default)]
     error_description: String,
 }
 
-impl Refusal {
-    /// Makes the problem of a refusal that no person can cause.
-    pub(super) fn into_problem(self, address: &str) -> Problem {
-        Problem::Misconfigured(format!("{address} refuses Lectern: {} {}", self.error, self.error_description))
+impl OauthError {
+    /// Reports this error as a misconfiguration. Use it for errors that a user can't have caused.
+    pub(super) fn into_provider_error(self, address: &str) -> ProviderError {
+        ProviderError::Misconfigured(format!("{address} refuses Lectern: {} {}", self.error, self.error_description))
     }
 }
 
-/// A client of one provider.
+/// The HTTP client for one provider.
 #[derive(Clone, Debug)]
 pub(super) struct Endpoints {
     client: Client,
 }
 
 impl Endpoints {
-    pub(super) fn new(settings: &OidcSettings) -> Result<Self, Problem> {
-        let issuer = private(&settings.issuer)?;
+    pub(super) fn new(settings: &OidcSettings) -> Result<Self, ProviderError> {
+        let issuer = parse_secure_url(&settings.issuer)?;
         let mut client = Client::builder().redirect(redirect::Policy::none()).user_agent("lectern-server");
         if issuer.scheme() == "https" {
-            let tls = trust::client_config(settings.ca.as_deref()).map_err(Problem::Misconfigured)?;
+            let tls = trust::client_config(settings.ca.as_deref()).map_err(ProviderError::Misconfigured)?;
             client = client.use_preconfigured_tls(rustls::ClientConfig::clone(&tls));
         }
         if is_loopback(&issuer) {
             client = client.no_proxy();
         }
         client_secret(settings)?;
-        Ok(Self { client: client.build().map_err(|error| Problem::Misconfigured(causes(&error)))? })
+        Ok(Self { client: client.build().map_err(|error| ProviderError::Misconfigured(format_error_chain(&error)))? })
     }
 
-    /// Asks the provider for its addresses.
-    pub(super) async fn discover(&self, issuer: &str) -> Result<Metadata, Problem> {
+    /// Fetches the provider's discovery document and checks its issuer.
+    pub(super) async fn discover(&self, issuer: &str) -> Result<Metadata, ProviderError> {
         let address = format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/'));
         let metadata: Metadata = self.get(&address, None).await?;
         if metadata.issuer != issuer {
-            let theirs = &metadata.issuer;
-            return Err(Problem::Misconfigured(format!("the provider calls itself {theirs}; write that as `issuer`")));
+            let actual_issuer = &metadata.issuer;
+            return Err(ProviderError::Misconfigured(format!(
+                "the provider calls itself {actual_issuer}; write that as `issuer`"
+            )));
         }
         Ok(metadata)
     }
 
-    /// Reads a JSON document.
-    pub(super) async fn get<T: DeserializeOwned>(&self, address: &str, token: Option<&str>) -> Result<T, Problem> {
-        let mut request = self.client.get(private(address)?);
+    /// Fetches a JSON document, with an optional bearer token.
+    pub(super) async fn get<T: DeserializeOwned>(
+        &self,
+        address: &str,
+        token: Option<&str>,
+    ) -> Result<T, ProviderError> {
+        let mut request = self.client.get(parse_secure_url(address)?);
         if let Some(token) = token {
             request = request.bearer_auth(token);
         }
@@ -84,15 +91,15 @@ impl Endpoints {
         parse(address, status, &body)
     }
 
-    /// Posts a form in Lectern's name (RFC 6749, 2.3.1).
+    /// Posts a form with Lectern's client credentials (RFC 6749, 2.3.1). The inner error is an OAuth error response.
     pub(super) async fn post<T: DeserializeOwned>(
         &self,
         (settings, metadata): (&OidcSettings, &Metadata),
         address: &str,
         form: &[(&str, &str)],
-    ) -> Result<Result<T, Refusal>, Problem> {
+    ) -> Result<Result<T, OauthError>, ProviderError> {
         let secret = client_secret(settings)?;
-        let mut request = self.client.post(private(address)?);
+        let mut request = self.client.post(parse_secure_url(address)?);
         let mut form = [form, &[("client_id", &*settings.client_id)]].concat();
         let offers = |method: &str| metadata.token_endpoint_auth_methods_supported.iter().any(|it| it == method);
         match &secret {
@@ -107,24 +114,25 @@ impl Endpoints {
         }
         let (status, body) = send(request.form(&form), address).await?;
         match serde_json::from_slice(&body) {
-            Ok(refusal) => Ok(Err(refusal)),
+            Ok(error) => Ok(Err(error)),
             Err(_) => parse(address, status, &body).map(Ok),
         }
     }
 }
 
-/// Parses an address of the provider, which must have TLS.
-pub(super) fn private(address: &str) -> Result<Url, Problem> {
-    let url = Url::parse(address).ok().filter(is_private);
+/// Parses a provider URL. It must use HTTPS unless it is a loopback address.
+pub(super) fn parse_secure_url(address: &str) -> Result<Url, ProviderError> {
+    let url = Url::parse(address).ok().filter(is_secure);
     url.ok_or_else(|| {
-        Problem::Misconfigured(format!("the provider's address `{address}` does not begin with https://"))
+        ProviderError::Misconfigured(format!("the provider's address `{address}` does not begin with https://"))
     })
 }
 
-/// Reads the secret for each call, so that a new one needs no restart.
-fn client_secret(settings: &OidcSettings) -> Result<Option<String>, Problem> {
+/// Reads the client secret from its file. This runs for every request, so changing the secret needs no restart.
+fn client_secret(settings: &OidcSettings) -> Result<Option<String>, ProviderError> {
     let Some(path) = &settings.client_secret_file else { return Ok(None) };
-    let unusable = |problem: &dyn std::fmt::Display| Problem::Misconfigured(format!("{}: {problem}", path.display()));
+    let unusable =
+        |problem: &dyn std::fmt::Display| ProviderError::Misconfigured(format!("{}: {problem}", path.display()));
     let text = fs::read_to_string(path).map_err(|error| unusable(&error))?;
     match text.trim_start_matches('\u{feff}').trim() {
         "" => Err(unusable(&"it is empty")),
@@ -132,33 +140,35 @@ fn client_secret(settings: &OidcSettings) -> Result<Option<String>, Problem> {
     }
 }
 
-async fn send(request: RequestBuilder, address: &str) -> Result<(StatusCode, Vec<u8>), Problem> {
-    let unreachable = |problem: String| Problem::Unreachable { address: address.to_owned(), problem };
-    let broken = |error: reqwest::Error| unreachable(causes(&error.without_url()));
-    let mut response = request.header(header::ACCEPT, "application/json").send().await.map_err(broken)?;
+async fn send(request: RequestBuilder, address: &str) -> Result<(StatusCode, Vec<u8>), ProviderError> {
+    let unreachable = |problem: String| ProviderError::Unreachable { address: address.to_owned(), problem };
+    let transport_error = |error: reqwest::Error| unreachable(format_error_chain(&error.without_url()));
+    let mut response = request.header(header::ACCEPT, "application/json").send().await.map_err(transport_error)?;
     if response.status().is_server_error() {
         return Err(unreachable(format!("it answers {}", response.status())));
     }
     let mut body = Vec::new();
-    while let Some(chunk) = response.chunk().await.map_err(broken)? {
+    while let Some(chunk) = response.chunk().await.map_err(transport_error)? {
         body.extend_from_slice(&chunk);
-        if body.len() > MAX_ANSWER_BYTES {
-            return Err(Problem::Misconfigured(format!("the answer of {address} is longer than 1 MiB")));
+        if body.len() > MAX_RESPONSE_BYTES {
+            return Err(ProviderError::Misconfigured(format!("the answer of {address} is longer than 1 MiB")));
         }
     }
     Ok((response.status(), body))
 }
 
-fn parse<T: DeserializeOwned>(address: &str, status: StatusCode, body: &[u8]) -> Result<T, Problem> {
+fn parse<T: DeserializeOwned>(address: &str, status: StatusCode, body: &[u8]) -> Result<T, ProviderError> {
     if !status.is_success() {
-        return Err(Problem::Misconfigured(format!("{address} answers {status}")));
+        return Err(ProviderError::Misconfigured(format!("{address} answers {status}")));
     }
-    serde_json::from_slice(body)
-        .map_err(|error| Problem::Misconfigured(format!("the answer of {address} is not the expected JSON: {error}")))
+    serde_json::from_slice(body).map_err(|error| {
+        ProviderError::Misconfigured(format!("the answer of {address} is not the expected JSON: {error}"))
+    })
 }
 
-/// Writes an error with its causes: the last one names a refused connection or a wrong certificate.
-fn causes(error: &(dyn Error + 'static)) -> String {
+/// Formats an error with all of its sources. The innermost source has the useful detail, such as a refused connection
+/// or a bad certificate.
+fn format_error_chain(error: &(dyn Error + 'static)) -> String {
     let causes = std::iter::successors(Some(error), |&error| error.source());
     causes.map(ToString::to_string).collect::<Vec<_>>().join(": ")
 }

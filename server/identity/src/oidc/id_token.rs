@@ -1,4 +1,4 @@
-//! ID tokens: their signature (RFC 7515, RFC 7518, RFC 8037) and their validity (OpenID Connect Core 1.0, 3.1.3.7).
+//! Verifies an ID token's signature (RFC 7515, RFC 7518, RFC 8037) and claims (OpenID Connect Core 1.0, 3.1.3.7).
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -6,7 +6,7 @@ use ring::signature::{self, RsaParameters, RsaPublicKeyComponents, UnparsedPubli
 use serde::Deserialize;
 use serde_json::{Map, Value};
 
-/// The time by which the clocks of provider and cluster may differ.
+/// The allowed clock skew between the provider and the cluster.
 const LEEWAY_SECONDS: f64 = 120.0;
 
 /// The provider's public keys (RFC 7517).
@@ -23,7 +23,7 @@ struct Key {
     /// An RSA key's modulus and exponent.
     n: String,
     e: String,
-    /// A curve, and the point on it.
+    /// An elliptic-curve key's curve name and coordinates.
     crv: String,
     x: String,
     y: String,
@@ -36,27 +36,27 @@ struct Header {
     crit: Option<Value>,
 }
 
-/// The statements that a token must make.
+/// The values that a token's claims are checked against.
 pub(super) struct Expected<'a> {
     pub(super) issuer: &'a str,
     pub(super) client_id: &'a str,
-    /// Absent with a device code.
+    /// `None` for a device-code sign-in, which has no nonce.
     pub(super) nonce: Option<&'a str>,
     pub(super) now_ms: i64,
 }
 
-/// Returns the claims of a valid token, or what is wrong with it.
+/// Verifies a token and returns its claims, or a message that explains why it is invalid.
 pub(super) fn verify(token: &str, keys: &KeySet, expected: &Expected<'_>) -> Result<Map<String, Value>, String> {
     let malformed = || "it is not a signed JSON Web Token; turn off the encryption of ID tokens".to_owned();
     let (signed, signature) = token.rsplit_once('.').ok_or_else(malformed)?;
     let (header, payload) = signed.split_once('.').ok_or_else(malformed)?;
-    let header: Header = json(header).ok_or_else(malformed)?;
-    let claims: Map<String, Value> = json(payload).ok_or_else(malformed)?;
+    let header: Header = decode_json(header).ok_or_else(malformed)?;
+    let claims: Map<String, Value> = decode_json(payload).ok_or_else(malformed)?;
     let signature = decode(signature).ok_or_else(malformed)?;
     if header.crit.is_some() {
         return Err("its header needs an extension".into());
     }
-    let algorithm = Algorithm::named(&header.alg);
+    let algorithm = Algorithm::from_name(&header.alg);
     let algorithm = algorithm.ok_or_else(|| format!("it is signed with {}; choose RS256 or ES256", header.alg))?;
     let mut candidates = keys.keys.iter().filter(|key| {
         key.r#use.as_deref().is_none_or(|purpose| purpose == "sig") && (header.kid.is_none() || key.kid == header.kid)
@@ -64,10 +64,10 @@ pub(super) fn verify(token: &str, keys: &KeySet, expected: &Expected<'_>) -> Res
     if !candidates.any(|key| algorithm.verify(key, signed.as_bytes(), &signature).is_some()) {
         return Err("none of the provider's keys made its signature".into());
     }
-    check(&claims, expected).map(|()| claims)
+    check_claims(&claims, expected).map(|()| claims)
 }
 
-fn check(claims: &Map<String, Value>, expected: &Expected<'_>) -> Result<(), String> {
+fn check_claims(claims: &Map<String, Value>, expected: &Expected<'_>) -> Result<(), String> {
     let text = |name: &str| claims.get(name).and_then(Value::as_str);
     if text("iss") != Some(expected.issuer) {
         return Err(format!("its issuer is `{}`", text("iss").unwrap_or_default()));
@@ -86,8 +86,8 @@ fn check(claims: &Map<String, Value>, expected: &Expected<'_>) -> Result<(), Str
     #[expect(clippy::cast_precision_loss, reason = "milliseconds of this era are exact")]
     let now = expected.now_ms as f64 / 1000.0;
     let time = |name: &str| claims.get(name).and_then(Value::as_f64);
-    let has_ended = time("exp").is_none_or(|end| end + LEEWAY_SECONDS <= now);
-    if has_ended || time("nbf").is_some_and(|start| now + LEEWAY_SECONDS < start) {
+    let has_expired = time("exp").is_none_or(|end| end + LEEWAY_SECONDS <= now);
+    if has_expired || time("nbf").is_some_and(|start| now + LEEWAY_SECONDS < start) {
         return Err("it is not valid now; compare the clocks of provider and cluster".into());
     }
     if expected.nonce.is_some() && text("nonce") != expected.nonce {
@@ -99,14 +99,14 @@ fn check(claims: &Map<String, Value>, expected: &Expected<'_>) -> Result<(), Str
     Ok(())
 }
 
-/// A signature with a public key. Shared secrets (`HS256`) and `none` are refused.
+/// A supported public-key signature algorithm. Shared secrets (`HS256`) and `none` are rejected.
 enum Algorithm {
     Rsa(&'static RsaParameters),
     Curve(&'static str, &'static dyn VerificationAlgorithm),
 }
 
 impl Algorithm {
-    fn named(name: &str) -> Option<Self> {
+    fn from_name(name: &str) -> Option<Self> {
         Some(match name {
             "RS256" => Self::Rsa(&signature::RSA_PKCS1_2048_8192_SHA256),
             "RS384" => Self::Rsa(&signature::RSA_PKCS1_2048_8192_SHA384),
@@ -124,14 +124,14 @@ impl Algorithm {
     fn verify(&self, key: &Key, message: &[u8], signature: &[u8]) -> Option<()> {
         match *self {
             Self::Rsa(parameters) => {
-                // Some providers write a sign byte before the number.
+                // Strip leading zeros, since some providers prepend a sign byte.
                 let number = |text| Some(decode(text)?.into_iter().skip_while(|byte| *byte == 0).collect::<Vec<_>>());
                 let key = RsaPublicKeyComponents { n: number(&key.n)?, e: number(&key.e)? };
                 key.verify(parameters, message, signature).ok()
             }
             Self::Curve(curve, algorithm) if curve == key.crv => {
                 let x = decode(&key.x)?;
-                // 4 marks a point with both coordinates (SEC 1, 2.3.3).
+                // The prefix 4 marks an uncompressed point (SEC 1, 2.3.3).
                 let point = if curve == "Ed25519" { x } else { [vec![4], x, decode(&key.y)?].concat() };
                 UnparsedPublicKey::new(algorithm, point).verify(message, signature).ok()
             }
@@ -144,7 +144,7 @@ fn decode(text: &str) -> Option<Vec<u8>> {
     URL_SAFE_NO_PAD.decode(text.trim_end_matches('=')).ok()
 }
 
-fn json<T: serde::de::DeserializeOwned>(text: &str) -> Option<T> {
+fn decode_json<T: serde::de::DeserializeOwned>(text: &str) -> Option<T> {
     serde_json::from_slice(&decode(text)?).ok()
 }
 
@@ -172,7 +172,7 @@ mod tests {
         serde_json::from_value(json!({"keys": [key(1, "old"), key(2, "new")]})).unwrap()
     }
 
-    /// Returns header and payload of a valid token, with `changes` in its claims.
+    /// Returns the encoded header and payload of a valid token, with `changes` applied to its claims.
     fn unsigned(header: &Value, changes: &Value) -> String {
         let mut claims =
             json!({"iss": "https://uni.example", "aud": "lectern", "sub": "z", "exp": 1300, "nonce": "once"});
@@ -185,19 +185,19 @@ mod tests {
         format!("{signed}.{}", encode(pair(seed).sign(signed.as_bytes())))
     }
 
-    fn with(changes: &Value) -> Result<Map<String, Value>, String> {
+    fn verify_with_claims(changes: &Value) -> Result<Map<String, Value>, String> {
         verify(&token(&json!({"alg": "EdDSA", "kid": "new"}), changes, 2), &keys(), &EXPECTED)
     }
 
     #[test]
-    fn a_token_counts_for_this_client_this_sign_in_and_this_time() {
+    fn validates_token_claims() {
         for valid in [
             json!({}),
             json!({"aud": ["lectern"]}),
             json!({"aud": ["library", "lectern"], "azp": "lectern"}),
             json!({"exp": 900.5, "nbf": 1100}),
         ] {
-            assert_eq!(with(&valid).unwrap()["sub"], "z", "{valid}");
+            assert_eq!(verify_with_claims(&valid).unwrap()["sub"], "z", "{valid}");
         }
         for (changes, problem) in [
             (json!({"iss": "https://uni.example/"}), "issuer"),
@@ -211,12 +211,12 @@ mod tests {
             (json!({"nonce": null}), "another sign-in"),
             (json!({"sub": ""}), "no subject"),
         ] {
-            assert!(with(&changes).unwrap_err().contains(problem), "{changes}");
+            assert!(verify_with_claims(&changes).unwrap_err().contains(problem), "{changes}");
         }
     }
 
     #[test]
-    fn only_a_key_of_the_provider_signs() {
+    fn accepts_only_provider_signatures() {
         let verified = |header: Value, seed| verify(&token(&header, &json!({}), seed), &keys(), &EXPECTED).is_ok();
         assert!(verified(json!({"alg": "EdDSA"}), 1));
         assert!(!verified(json!({"alg": "EdDSA"}), 3));
@@ -229,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn a_key_on_p_256_verifies() {
+    fn verifies_p256_signature() {
         let (algorithm, random) = (&ECDSA_P256_SHA256_FIXED_SIGNING, SystemRandom::new());
         let document = EcdsaKeyPair::generate_pkcs8(algorithm, &random).unwrap();
         let pair = EcdsaKeyPair::from_pkcs8(algorithm, document.as_ref(), &random).unwrap();
@@ -241,7 +241,7 @@ mod tests {
     }
 
     #[test]
-    fn a_token_that_is_cut_or_changed_anywhere_is_refused() {
+    fn rejects_truncated_or_modified_token() {
         let (token, keys) = (token(&json!({"alg": "EdDSA"}), &json!({}), 1), keys());
         for at in 0..token.len() {
             assert!(verify(&token[..at], &keys, &EXPECTED).is_err(), "{at} bytes");

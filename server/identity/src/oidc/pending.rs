@@ -1,4 +1,4 @@
-//! A sign-in that has begun. The program carries it, encrypted, so that any node can finish it.
+//! The state of a pending sign-in. The client holds it in encrypted form, so that any node can finish the sign-in.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -6,14 +6,14 @@ use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundK
 use ring::rand::{SecureRandom as _, SystemRandom};
 use serde::{Deserialize, Serialize};
 
-/// The secrets of one sign-in.
+/// The secret state of one pending sign-in.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Pending {
     pub(super) expires_at_ms: i64,
     pub(super) grant: Grant,
 }
 
-/// The way in which the provider hands over its tokens.
+/// The OAuth grant that is used to obtain the provider's tokens.
 #[derive(Serialize, Deserialize)]
 pub(super) enum Grant {
     /// The authorization code flow with PKCE (RFC 7636).
@@ -22,16 +22,16 @@ pub(super) enum Grant {
     Device { device_code: String },
 }
 
-/// The key with which the nodes of a cluster encrypt sign-ins that have begun.
+/// The key that all nodes of a cluster use to encrypt pending sign-ins.
 pub struct SealingKey(LessSafeKey);
 
 impl SealingKey {
-    /// Makes the key of 32 secret bytes that all nodes have.
+    /// Creates the key from a 32-byte secret that all nodes share.
     pub fn new(secret: &[u8; 32]) -> Self {
         Self(LessSafeKey::new(UnboundKey::new(&CHACHA20_POLY1305, secret).expect("the cipher's keys have 32 bytes")))
     }
 
-    /// Encrypts a sign-in at the provider `issuer`.
+    /// Encrypts a pending sign-in and binds it to the provider `issuer`.
     pub(super) fn seal(&self, pending: &Pending, issuer: &str) -> Vec<u8> {
         let nonce: [u8; NONCE_LEN] = random();
         let mut text = serde_json::to_vec(pending).expect("strings and numbers are always JSON");
@@ -40,7 +40,8 @@ impl SealingKey {
         [&nonce[..], &text].concat()
     }
 
-    /// Decrypts a sign-in, if this cluster began it at this provider.
+    /// Decrypts a pending sign-in. Returns `None` if it was modified, or was sealed by another cluster or for another
+    /// provider.
     pub(super) fn open(&self, sealed: &[u8], issuer: &str) -> Option<Pending> {
         let (nonce, text) = sealed.split_first_chunk::<NONCE_LEN>()?;
         let mut text = text.to_vec();
@@ -49,7 +50,7 @@ impl SealingKey {
     }
 }
 
-/// Returns `N` random bytes as text for an address.
+/// Returns `N` random bytes as URL-safe Base64.
 pub(super) fn random_text<const N: usize>() -> String {
     URL_SAFE_NO_PAD.encode(random::<N>())
 }
@@ -65,7 +66,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_cluster_that_sealed_a_sign_in_opens_it_and_only_unchanged() {
+    fn open_rejects_foreign_or_modified_data() {
         let key = SealingKey::new(&[7; 32]);
         let pending = Pending { expires_at_ms: 5, grant: Grant::Device { device_code: "the device code".into() } };
         let sealed = key.seal(&pending, "https://a.example");

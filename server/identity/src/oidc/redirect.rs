@@ -1,32 +1,32 @@
-//! The provider's answer in the address to which it sends the browser (RFC 6749, 4.1.2; RFC 9207).
+//! Parses the authorization response in the URL that the provider redirects the browser to (RFC 6749, 4.1.2; RFC 9207).
 
 use std::collections::HashMap;
 
 use url::form_urlencoded;
 
-use super::Unfinished;
+use super::FinishError;
 
-/// Returns the authorization code in an address that a browser opened or a person pasted. The code alone is enough,
-/// too: PKCE ties it to this sign-in.
-pub(super) fn code_in(pasted: &str, state: &str, issuer: &str) -> Result<String, Unfinished> {
-    // Terminals and mail break long lines.
+/// Extracts the authorization code from a redirect URL that the browser opened or the user pasted. A bare code is also
+/// accepted, because PKCE ties it to this sign-in.
+pub(super) fn extract_code(pasted: &str, state: &str, issuer: &str) -> Result<String, FinishError> {
+    // Remove whitespace, since terminals and mail clients wrap long lines.
     let pasted: String = pasted.split_whitespace().collect();
     let pasted = pasted.trim_matches(['"', '\'', '<', '>']);
     let Some((_, query)) = pasted.split_once('?') else {
         let is_code = pasted.len() >= 16 && !pasted.contains("://");
-        return if is_code { Ok(pasted.to_owned()) } else { Err(Unfinished::NoAnswer) };
+        return if is_code { Ok(pasted.to_owned()) } else { Err(FinishError::MissingCode) };
     };
     let query = query.split('#').next().unwrap_or_default();
     let parameters: HashMap<_, _> = form_urlencoded::parse(query.as_bytes()).collect();
     let parameter = |name: &str| parameters.get(name).map(|value| &**value);
     if parameter("code").or(parameter("error")).is_none() {
-        return Err(Unfinished::NoAnswer);
+        return Err(FinishError::MissingCode);
     }
-    if parameter("state") != Some(state) || parameter("iss").is_some_and(|theirs| theirs != issuer) {
-        return Err(Unfinished::OtherSignIn);
+    if parameter("state") != Some(state) || parameter("iss").is_some_and(|actual_issuer| actual_issuer != issuer) {
+        return Err(FinishError::OtherSignIn);
     }
     match parameter("error") {
-        Some(error) => Err(Unfinished::Declined(parameter("error_description").unwrap_or(error).to_owned())),
+        Some(error) => Err(FinishError::Declined(parameter("error_description").unwrap_or(error).to_owned())),
         None => Ok(parameter("code").unwrap_or_default().to_owned()),
     }
 }
@@ -35,12 +35,12 @@ pub(super) fn code_in(pasted: &str, state: &str, issuer: &str) -> Result<String,
 mod tests {
     use super::*;
 
-    fn code(pasted: &str) -> Result<String, Unfinished> {
-        code_in(pasted, "s1", "https://uni.example")
+    fn code(pasted: &str) -> Result<String, FinishError> {
+        extract_code(pasted, "s1", "https://uni.example")
     }
 
     #[test]
-    fn an_address_is_read_as_people_paste_it() {
+    fn extracts_code_from_pasted_text() {
         for pasted in [
             "http://127.0.0.1:4711/callback?code=0123456789%2Fabcdef&state=s1",
             "/callback?state=s1&code=0123456789%2Fabcdef&iss=https%3A%2F%2Funi.example",
@@ -52,14 +52,14 @@ mod tests {
     }
 
     #[test]
-    fn other_text_is_told_apart_from_an_earlier_attempt_and_from_a_refusal() {
+    fn classifies_invalid_redirects() {
         for text in ["", "yes", "https://uni.example/login/step/2", "https://uni.example/auth?client_id=x&state=s1"] {
-            assert_eq!(code(text), Err(Unfinished::NoAnswer), "{text}");
+            assert_eq!(code(text), Err(FinishError::MissingCode), "{text}");
         }
         for text in ["/?code=c", "/?code=c&state=s0", "/?code=c&state=s1&iss=https://other.example", "/?error=e"] {
-            assert_eq!(code(text), Err(Unfinished::OtherSignIn), "{text}");
+            assert_eq!(code(text), Err(FinishError::OtherSignIn), "{text}");
         }
         let declined = code("/?error=access_denied&error_description=Not+in+the+group&state=s1");
-        assert_eq!(declined, Err(Unfinished::Declined("Not in the group".into())));
+        assert_eq!(declined, Err(FinishError::Declined("Not in the group".into())));
     }
 }

@@ -1,4 +1,4 @@
-//! `[sign_in.ldap]` in `server.toml`.
+//! The `[sign_in.ldap]` section of `server.toml`.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -6,53 +6,53 @@ use std::time::Duration;
 use serde::Deserialize;
 use url::Url;
 
-use super::{SettingsError, UnknownPeople, check_timeout, is_loopback, timeout_seconds, wrong};
+use super::{SettingsError, UnknownPeople, check_timeout, invalid_setting, is_loopback, timeout_seconds};
 
-/// The placeholder for the typed username in settings.
-pub(crate) const USERNAME: &str = "{username}";
+/// The placeholder in `bind_dn` and `filter` that is replaced with the typed username.
+pub(crate) const USERNAME_PLACEHOLDER: &str = "{username}";
 
-/// `[sign_in.ldap]`. `docs/sign-in.md` describes each key.
+/// The settings for an LDAP directory. See `docs/sign-in.md` for details of each key.
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields)]
 pub struct LdapSettings {
-    /// `ldaps://HOST` or `ldap://HOST`, with a port if it is not the usual one.
+    /// `ldaps://HOST` or `ldap://HOST`, with an optional port.
     pub url: String,
-    /// Whether a connection to `ldap://` changes to TLS before anything is said.
+    /// Whether to upgrade an `ldap://` connection to TLS before sending any credentials.
     #[serde(default)]
     pub start_tls: bool,
-    /// The authority that signed the directory's certificate, PEM; those of the system if absent.
+    /// A PEM file with the CA that signed the directory's certificate. Defaults to the system's CAs.
     pub ca: Option<PathBuf>,
-    /// The name with which people bind, such as `uid={username},ou=people,dc=example,dc=edu`; empty if it is searched
-    /// for.
+    /// The template for a user's bind name, such as `uid={username},ou=people,dc=example,dc=edu`. If empty, the bind
+    /// name is found by a search.
     #[serde(default)]
     pub bind_dn: String,
-    /// The account that searches for people; empty for an anonymous search.
+    /// The DN of the service account that searches for users. If empty, searches are anonymous.
     #[serde(default)]
     pub service_dn: String,
-    /// The file with its password.
+    /// The file that holds the service account's password.
     pub service_password_file: Option<PathBuf>,
-    /// The entry below which people are searched for.
+    /// The DN under which to search for users.
     #[serde(default)]
     pub search_base: String,
-    /// The filter that finds a person.
+    /// The search filter that finds a user, such as `(uid={username})`.
     #[serde(default)]
     pub filter: String,
-    /// The attributes that say who somebody is.
+    /// The attributes to read the user's identity from.
     #[serde(default)]
     pub attributes: Attributes,
-    /// Groups whose members may create courses: DNs, or values of the attribute `groups`.
+    /// Groups whose members may create courses. Each is a DN or a value of the `attributes.groups` attribute.
     #[serde(default)]
     pub course_creators: Vec<String>,
-    /// The treatment of people without an account.
+    /// What to do with users who have no Lectern account.
     #[serde(default)]
     pub unknown_people: UnknownPeople,
-    /// The longest time for an answer.
+    /// How long to wait for the directory to respond.
     #[serde(default = "timeout_seconds")]
     pub timeout_seconds: u64,
-    /// Wrong passwords for one person that are passed on to the directory …
+    /// The maximum number of wrong passwords per user to send to the directory within `wrong_password_minutes`.
     #[serde(default = "wrong_passwords")]
     pub wrong_passwords: u32,
-    /// … within this time.
+    /// The time window for the `wrong_passwords` limit.
     #[serde(default = "wrong_password_minutes")]
     pub wrong_password_minutes: u32,
 }
@@ -65,21 +65,21 @@ fn wrong_password_minutes() -> u32 {
     15
 }
 
-/// See [`LdapSettings::attributes`]. An empty one is not asked for.
+/// The attribute names for [`LdapSettings::attributes`]. An attribute with an empty name isn't requested.
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields, default)]
 pub struct Attributes {
-    /// A name that never changes and is never given to somebody else.
+    /// The attribute with a permanent identifier that is never reassigned to another user.
     pub subject: String,
     /// The id in the registrar's files. It has no default: an employee's number may be some student's id.
     pub sis_id: String,
-    /// The username.
+    /// The attribute with the username.
     pub username: String,
-    /// The name.
+    /// The attribute with the full name.
     pub name: String,
-    /// The e-mail address.
+    /// The attribute with the e-mail address.
     pub email: String,
-    /// The groups.
+    /// The attribute that lists the user's groups.
     pub groups: String,
 }
 
@@ -92,60 +92,66 @@ impl Default for Attributes {
 }
 
 impl LdapSettings {
-    /// Refuses settings that contradict each other, or that would send passwords in the clear.
+    /// Rejects settings that contradict each other or would send passwords unencrypted.
     pub fn check(&self) -> Result<(), SettingsError> {
         let example = "such as ldaps://ldap.example.edu";
         let url = Url::parse(&self.url).ok().filter(|url| url.host_str().is_some_and(|host| !host.is_empty()));
-        let url =
-            url.ok_or_else(|| wrong("sign_in.ldap.url", format!("`{}` is not an address {example}", self.url)))?;
+        let url = url.ok_or_else(|| {
+            invalid_setting("sign_in.ldap.url", format!("`{}` is not an address {example}", self.url))
+        })?;
         match url.scheme() {
             "ldaps" if self.start_tls => {
-                return Err(wrong("sign_in.ldap.start_tls", "ldaps:// has TLS from the start"));
+                return Err(invalid_setting("sign_in.ldap.start_tls", "ldaps:// has TLS from the start"));
             }
             "ldaps" => {}
             "ldap" if self.start_tls || is_loopback(&url) => {}
             "ldap" => {
                 let problem = "passwords would travel in the clear; write ldaps://, or add start_tls = true";
-                return Err(wrong("sign_in.ldap.url", problem));
+                return Err(invalid_setting("sign_in.ldap.url", problem));
             }
-            _ => return Err(wrong("sign_in.ldap.url", format!("`{}` is not an address {example}", self.url))),
+            _ => {
+                return Err(invalid_setting("sign_in.ldap.url", format!("`{}` is not an address {example}", self.url)));
+            }
         }
         self.check_search()?;
         if self.attributes.subject.is_empty() {
-            return Err(wrong("sign_in.ldap.attributes.subject", "it is empty; accounts belong to people by it"));
+            return Err(invalid_setting(
+                "sign_in.ldap.attributes.subject",
+                "it is empty; accounts belong to people by it",
+            ));
         }
         check_timeout("sign_in.ldap.timeout_seconds", self.timeout_seconds)?;
         if self.wrong_passwords < 2 || self.wrong_password_minutes == 0 {
             let problem = "2 are the fewest, within at least a minute: people mistype their own password, too";
-            return Err(wrong("sign_in.ldap.wrong_passwords", problem));
+            return Err(invalid_setting("sign_in.ldap.wrong_passwords", problem));
         }
         Ok(())
     }
 
-    /// People are found in one of two ways: by the name they bind with, or by a search.
+    /// Checks the settings for finding users, which need either a `bind_dn` template or a search.
     fn check_search(&self) -> Result<(), SettingsError> {
         if self.bind_dn.is_empty() {
             if self.search_base.is_empty() {
                 let problem = "name the DN under which people are searched for, or give bind_dn";
-                return Err(wrong("sign_in.ldap.search_base", problem));
+                return Err(invalid_setting("sign_in.ldap.search_base", problem));
             }
-        } else if !self.bind_dn.contains(USERNAME) {
-            return Err(wrong("sign_in.ldap.bind_dn", format!("it must contain {USERNAME}")));
+        } else if !self.bind_dn.contains(USERNAME_PLACEHOLDER) {
+            return Err(invalid_setting("sign_in.ldap.bind_dn", format!("it must contain {USERNAME_PLACEHOLDER}")));
         } else if !self.service_dn.is_empty() {
             let problem = "give either bind_dn or a service account that searches, not both";
-            return Err(wrong("sign_in.ldap.service_dn", problem));
+            return Err(invalid_setting("sign_in.ldap.service_dn", problem));
         }
         if !self.bind_dn.contains('=') && self.search_base.is_empty() {
             let problem = "bind_dn is not a DN; say where the person's entry is searched for";
-            return Err(wrong("sign_in.ldap.search_base", problem));
+            return Err(invalid_setting("sign_in.ldap.search_base", problem));
         }
-        if !self.search_base.is_empty() && !self.filter.contains(USERNAME) {
-            let problem = format!("it must contain {USERNAME}, such as (uid={USERNAME})");
-            return Err(wrong("sign_in.ldap.filter", problem));
+        if !self.search_base.is_empty() && !self.filter.contains(USERNAME_PLACEHOLDER) {
+            let problem = format!("it must contain {USERNAME_PLACEHOLDER}, such as (uid={USERNAME_PLACEHOLDER})");
+            return Err(invalid_setting("sign_in.ldap.filter", problem));
         }
         if self.service_dn.is_empty() != self.service_password_file.is_none() {
             let problem = "the service account needs both: service_dn, and a file with its password";
-            return Err(wrong("sign_in.ldap.service_password_file", problem));
+            return Err(invalid_setting("sign_in.ldap.service_password_file", problem));
         }
         Ok(())
     }
@@ -159,23 +165,23 @@ impl LdapSettings {
 mod tests {
     use super::*;
 
-    fn checked(text: &str) -> Result<LdapSettings, String> {
+    fn parse_and_check(text: &str) -> Result<LdapSettings, String> {
         let settings: LdapSettings = toml::from_str(text).map_err(|error| error.to_string())?;
         settings.check().map(|()| settings).map_err(|error| error.to_string())
     }
 
     #[test]
-    fn a_pattern_or_a_search_is_enough() {
-        let pattern = checked("url = 'ldaps://ldap.uni.example'\nbind_dn = 'uid={username},dc=uni'").unwrap();
+    fn accepts_bind_template_or_search() {
+        let pattern = parse_and_check("url = 'ldaps://ldap.uni.example'\nbind_dn = 'uid={username},dc=uni'").unwrap();
         assert_eq!((pattern.attributes, pattern.unknown_people), (Attributes::default(), UnknownPeople::Refuse));
-        checked("url = 'ldap://[::1]:389'\nsearch_base = 'dc=uni'\nfilter = '(uid={username})'").unwrap();
+        parse_and_check("url = 'ldap://[::1]:389'\nsearch_base = 'dc=uni'\nfilter = '(uid={username})'").unwrap();
         let service = "url = 'ldap://ldap.uni.example'\nstart_tls = true\nservice_dn = 'cn=lectern'\n\
                        service_password_file = 'ldap.password'\nsearch_base = 'dc=uni'\nfilter = '(uid={username})'";
-        checked(service).unwrap();
+        parse_and_check(service).unwrap();
     }
 
     #[test]
-    fn settings_that_would_let_nobody_in_or_show_passwords_are_refused() {
+    fn rejects_invalid_or_insecure_settings() {
         const PATTERN: &str = "bind_dn = 'uid={username},dc=uni'";
         const SEARCH: &str = "search_base = 'dc=uni'\nfilter = '(uid={username})'";
         let local = "url = 'ldaps://localhost'";
@@ -197,7 +203,7 @@ mod tests {
             (format!("{local}\n{PATTERN}\nunknown_people = 'ask'"), "unknown variant"),
             (format!("{local}\n{PATTERN}\nfitler = ''"), "fitler"),
         ] {
-            let problem = checked(&text).expect_err(&text);
+            let problem = parse_and_check(&text).expect_err(&text);
             assert!(problem.contains(key), "{text}: {problem}");
         }
     }

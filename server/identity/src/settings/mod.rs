@@ -1,4 +1,4 @@
-//! `[sign_in]` in `server.toml`.
+//! The `[sign_in]` section of `server.toml`.
 
 mod ldap;
 mod oidc;
@@ -9,31 +9,32 @@ use std::path::PathBuf;
 use serde::Deserialize;
 use url::Url;
 
-pub(crate) use ldap::USERNAME;
+pub(crate) use ldap::USERNAME_PLACEHOLDER;
 pub use ldap::{Attributes, LdapSettings};
 pub use oidc::{ClaimNames, OidcSettings};
 
-/// The longest time that a provider can be given: a node that passes a call on waits 20 s for its answer.
-const LONGEST_SECONDS: u64 = 15;
+/// The maximum configurable provider timeout. A node that forwards a call only waits 20 seconds for the response.
+const MAX_TIMEOUT_SECONDS: u64 = 15;
 
-/// The identity providers whose accounts people sign in with. Without one there are only passwords kept by the cluster.
+/// The identity providers that users can sign in with. If none is configured, users can only use passwords managed by
+/// the cluster.
 #[derive(Clone, Debug, Default, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields, default)]
 pub struct SignInSettings {
-    /// A directory that verifies usernames and passwords.
+    /// An LDAP directory, for signing in with a password.
     pub ldap: Option<LdapSettings>,
-    /// A provider at which people sign in with a browser.
+    /// An OpenID Connect provider, for signing in with a browser.
     pub oidc: Option<OidcSettings>,
 }
 
 impl SignInSettings {
-    /// Refuses settings with which nobody could sign in, or not safely.
+    /// Rejects settings that would make sign-in impossible or insecure.
     pub fn check(&self) -> Result<(), SettingsError> {
         self.ldap.as_ref().map_or(Ok(()), LdapSettings::check)?;
         self.oidc.as_ref().map_or(Ok(()), OidcSettings::check)
     }
 
-    /// Returns the files that are named, by their keys.
+    /// Returns every configured file path with the key of its setting.
     pub fn files(&mut self) -> impl Iterator<Item = (&'static str, &mut PathBuf)> {
         let ldap = self.ldap.iter_mut().flat_map(|ldap| {
             [("sign_in.ldap.ca", &mut ldap.ca), ("sign_in.ldap.service_password_file", &mut ldap.service_password_file)]
@@ -45,28 +46,28 @@ impl SignInSettings {
     }
 }
 
-/// The treatment of people whom a provider knows and who have no account.
+/// What to do when a provider authenticates a user who has no Lectern account.
 #[derive(Clone, Copy, Debug, Default, Deserialize, PartialEq, Eq)]
 #[serde(rename_all = "lowercase")]
 pub enum UnknownPeople {
-    /// They are refused.
+    /// Reject the sign-in.
     #[default]
     Refuse,
-    /// They get an account without courses.
+    /// Create an account with no courses.
     Create,
 }
 
-/// A setting makes no sense: which, and why.
+/// An invalid setting.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{key}: {problem}")]
 pub struct SettingsError {
-    /// Its key, such as `sign_in.ldap.url`.
+    /// The setting's key, such as `sign_in.ldap.url`.
     pub key: &'static str,
-    /// The mistake, and what to write instead.
+    /// A message that explains the mistake and how to fix it.
     pub problem: String,
 }
 
-fn wrong(key: &'static str, problem: impl Into<String>) -> SettingsError {
+fn invalid_setting(key: &'static str, problem: impl Into<String>) -> SettingsError {
     SettingsError { key, problem: problem.into() }
 }
 
@@ -75,19 +76,19 @@ fn timeout_seconds() -> u64 {
 }
 
 fn check_timeout(key: &'static str, seconds: u64) -> Result<(), SettingsError> {
-    if (1..=LONGEST_SECONDS).contains(&seconds) {
+    if (1..=MAX_TIMEOUT_SECONDS).contains(&seconds) {
         return Ok(());
     }
-    Err(wrong(key, format!("it must be from 1 to {LONGEST_SECONDS}")))
+    Err(invalid_setting(key, format!("it must be from 1 to {MAX_TIMEOUT_SECONDS}")))
 }
 
-/// Returns whether a host is this machine.
+/// Returns true if the URL's host is `localhost` or a loopback address.
 pub(crate) fn is_loopback(url: &Url) -> bool {
     let host = url.host_str().unwrap_or_default().trim_start_matches('[').trim_end_matches(']');
     host == "localhost" || host.parse().is_ok_and(|address: IpAddr| address.is_loopback())
 }
 
-/// Returns whether secrets may travel to a web address: it has TLS, or is on this machine.
-pub(crate) fn is_private(url: &Url) -> bool {
+/// Returns true if it is safe to send secrets to the URL: it uses HTTPS, or HTTP on a loopback address.
+pub(crate) fn is_secure(url: &Url) -> bool {
     url.scheme() == "https" || (url.scheme() == "http" && is_loopback(url))
 }

@@ -1,4 +1,4 @@
-//! `[sign_in.oidc]` in `server.toml`.
+//! The `[sign_in.oidc]` section of `server.toml`.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -6,39 +6,39 @@ use std::time::Duration;
 use serde::Deserialize;
 use url::Url;
 
-use super::{SettingsError, UnknownPeople, check_timeout, is_private, timeout_seconds, wrong};
+use super::{SettingsError, UnknownPeople, check_timeout, invalid_setting, is_secure, timeout_seconds};
 
-/// `[sign_in.oidc]`. `docs/sign-in.md` describes each key.
+/// The settings for an OpenID Connect provider. See `docs/sign-in.md` for details of each key.
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields, default)]
 pub struct OidcSettings {
-    /// The provider's issuer identifier, exactly as its tokens have it.
+    /// The provider's issuer identifier, exactly as it appears in the provider's tokens.
     pub issuer: String,
-    /// The provider's name for people.
+    /// The provider's display name.
     pub name: String,
-    /// The authority that signed the provider's certificate, PEM; those of the system if absent.
+    /// A PEM file with the CA that signed the provider's certificate. Defaults to the system's CAs.
     pub ca: Option<PathBuf>,
-    /// Lectern's id at the provider.
+    /// The client id that the provider assigned to Lectern.
     pub client_id: String,
-    /// The file with Lectern's secret at the provider; absent for a public client.
+    /// The file that holds Lectern's client secret. Omit it for a public client.
     pub client_secret_file: Option<PathBuf>,
-    /// The registered address to which the provider sends browsers. Without a port, the program chooses one.
+    /// The redirect URI registered with the provider. If it has no port, the user's program chooses one.
     pub redirect_uri: String,
-    /// Whether people may sign in with a code that they type on another device.
+    /// Whether users may sign in by typing a code on another device.
     pub device_code: bool,
-    /// The scopes to ask for.
+    /// The scopes to request.
     pub scopes: Vec<String>,
-    /// Whether the provider is asked for claims that its ID token lacks.
+    /// Whether to query the provider's userinfo endpoint for claims that the ID token lacks.
     pub userinfo: bool,
-    /// The domain in usernames such as `zoe@example.edu`, which Lectern's usernames lack.
+    /// The domain to strip from usernames such as `zoe@example.edu`. If set, users from other domains are rejected.
     pub username_domain: String,
-    /// The claims that say who somebody is.
+    /// The claims to read the user's identity from.
     pub claims: ClaimNames,
     /// Groups whose members may create courses.
     pub course_creators: Vec<String>,
-    /// The treatment of people without an account.
+    /// What to do with users who have no Lectern account.
     pub unknown_people: UnknownPeople,
-    /// The longest time for all answers that one call needs.
+    /// The total timeout for all provider requests in one sign-in step.
     pub timeout_seconds: u64,
 }
 
@@ -63,19 +63,19 @@ impl Default for OidcSettings {
     }
 }
 
-/// The names of claims. An empty one is not read.
+/// The names of the claims to read the user's identity from. A claim with an empty name is skipped.
 #[derive(Clone, Debug, Deserialize, PartialEq, Eq)]
 #[serde(deny_unknown_fields, default)]
 pub struct ClaimNames {
-    /// The id in the registrar's files.
+    /// The attribute with the user's id in the student information system (SIS).
     pub sis_id: String,
-    /// The username.
+    /// The claim with the username.
     pub username: String,
-    /// The name.
+    /// The claim with the full name.
     pub name: String,
-    /// The e-mail address.
+    /// The claim with the e-mail address.
     pub email: String,
-    /// The groups.
+    /// The claim that lists the user's groups.
     pub groups: String,
 }
 
@@ -88,18 +88,18 @@ impl Default for ClaimNames {
 }
 
 impl OidcSettings {
-    /// Refuses settings with which nobody could sign in, or not safely.
+    /// Rejects settings that would make sign-in impossible or insecure.
     pub fn check(&self) -> Result<(), SettingsError> {
         let issuer = Url::parse(&self.issuer).ok().filter(|url| url.query().is_none() && url.fragment().is_none());
-        if !issuer.is_some_and(|url| is_private(&url)) {
+        if !issuer.is_some_and(|url| is_secure(&url)) {
             let problem = format!("`{}` is not an address such as https://login.example.edu", self.issuer);
-            return Err(wrong("sign_in.oidc.issuer", problem));
+            return Err(invalid_setting("sign_in.oidc.issuer", problem));
         }
         if let Some((issuer, _)) = self.issuer.split_once("/.well-known/") {
-            return Err(wrong("sign_in.oidc.issuer", format!("write only {issuer}")));
+            return Err(invalid_setting("sign_in.oidc.issuer", format!("write only {issuer}")));
         }
         if self.client_id.is_empty() {
-            return Err(wrong(
+            return Err(invalid_setting(
                 "sign_in.oidc.client_id",
                 "it is missing; the provider shows it when you register Lectern",
             ));
@@ -109,21 +109,25 @@ impl OidcSettings {
         if !Url::parse(&self.redirect_uri).is_ok_and(is_loopback) || self.redirect_uri.contains(['?', '#', '@']) {
             let problem =
                 "it must be on the person's machine, such as http://127.0.0.1/callback or http://localhost:8765";
-            return Err(wrong("sign_in.oidc.redirect_uri", problem));
+            return Err(invalid_setting("sign_in.oidc.redirect_uri", problem));
         }
         if !self.scopes.iter().any(|scope| scope == "openid") {
-            return Err(wrong("sign_in.oidc.scopes", "they must include \"openid\""));
+            return Err(invalid_setting("sign_in.oidc.scopes", "they must include \"openid\""));
         }
         if self.claims.sis_id.is_empty() && self.claims.username.is_empty() {
-            return Err(wrong("sign_in.oidc.claims", "name the claim for sis_id or username: they find the account"));
+            return Err(invalid_setting(
+                "sign_in.oidc.claims",
+                "name the claim for sis_id or username: they find the account",
+            ));
         }
         if self.username_domain.contains('@') {
-            return Err(wrong("sign_in.oidc.username_domain", "write it without @, such as example.edu"));
+            return Err(invalid_setting("sign_in.oidc.username_domain", "write it without @, such as example.edu"));
         }
         check_timeout("sign_in.oidc.timeout_seconds", self.timeout_seconds)
     }
 
-    /// Returns the redirect address for a program that waits on `port`. Providers compare the rest letter by letter.
+    /// Returns the redirect URI for a client that listens on `port`, unless the configured URI already has a port. The
+    /// rest is left untouched, because providers require an exact match.
     pub(crate) fn redirect_uri_for(&self, port: u16) -> String {
         let rest = self.redirect_uri.get("http://".len()..).unwrap_or_default();
         let (host, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
@@ -139,36 +143,36 @@ impl OidcSettings {
 mod tests {
     use super::*;
 
-    const LEAST: &str = "issuer = 'https://login.uni.example'\nclient_id = 'lectern'\n";
+    const MINIMAL_CONFIG: &str = "issuer = 'https://login.uni.example'\nclient_id = 'lectern'\n";
 
-    fn checked(text: &str) -> Result<OidcSettings, String> {
+    fn parse_and_check(text: &str) -> Result<OidcSettings, String> {
         let settings: OidcSettings = toml::from_str(text).map_err(|error| error.to_string())?;
         settings.check().map(|()| settings).map_err(|error| error.to_string())
     }
 
     #[test]
-    fn the_program_chooses_the_port_unless_one_is_registered() {
-        let redirect = |more: &str| checked(&format!("{LEAST}{more}")).unwrap().redirect_uri_for(4711);
+    fn uses_client_port_unless_configured() {
+        let redirect = |more: &str| parse_and_check(&format!("{MINIMAL_CONFIG}{more}")).unwrap().redirect_uri_for(4711);
         assert_eq!(redirect(""), "http://127.0.0.1:4711/callback");
         assert_eq!(redirect("redirect_uri = 'http://localhost'"), "http://localhost:4711");
         assert_eq!(redirect("redirect_uri = 'http://localhost:8765/a:b'"), "http://localhost:8765/a:b");
     }
 
     #[test]
-    fn settings_that_would_let_nobody_in_or_show_secrets_are_refused() {
+    fn rejects_invalid_or_insecure_settings() {
         for (text, expected) in [
             ("client_id = 'lectern'".to_owned(), "oidc.issuer"),
             ("issuer = 'http://login.uni.example'\nclient_id = 'lectern'".into(), "oidc.issuer"),
             ("issuer = 'https://uni.example/.well-known/openid-configuration'".into(), "only https://uni.example"),
             ("issuer = 'https://login.uni.example'".into(), "oidc.client_id"),
-            (format!("{LEAST}redirect_uri = 'https://lectern.uni.example/callback'"), "oidc.redirect_uri"),
-            (format!("{LEAST}scopes = ['profile']"), "oidc.scopes"),
-            (format!("{LEAST}username_domain = '@uni.example'"), "oidc.username_domain"),
-            (format!("{LEAST}timeout_seconds = 60"), "oidc.timeout_seconds"),
-            (format!("{LEAST}[claims]\nusername = ''"), "oidc.claims"),
-            (format!("{LEAST}client_secret = 'in the open'"), "client_secret_file"),
+            (format!("{MINIMAL_CONFIG}redirect_uri = 'https://lectern.uni.example/callback'"), "oidc.redirect_uri"),
+            (format!("{MINIMAL_CONFIG}scopes = ['profile']"), "oidc.scopes"),
+            (format!("{MINIMAL_CONFIG}username_domain = '@uni.example'"), "oidc.username_domain"),
+            (format!("{MINIMAL_CONFIG}timeout_seconds = 60"), "oidc.timeout_seconds"),
+            (format!("{MINIMAL_CONFIG}[claims]\nusername = ''"), "oidc.claims"),
+            (format!("{MINIMAL_CONFIG}client_secret = 'in the open'"), "client_secret_file"),
         ] {
-            let problem = checked(&text).expect_err(&text);
+            let problem = parse_and_check(&text).expect_err(&text);
             assert!(problem.contains(expected), "{text}: {problem}");
         }
     }

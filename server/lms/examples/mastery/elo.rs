@@ -1,14 +1,14 @@
-//! The model that mastery is compared with: a blend of two Elo models, one of students and items, and one that also has
-//! topics.
+//! The baseline that the mastery model is compared with. It averages two Elo models: the first rates students and
+//! questions, and the second also rates topics.
 
 use std::collections::HashMap;
 use std::hash::Hash;
 
-use lectern_lms::mastery::Learns;
+use lectern_lms::mastery::UpdateScope;
 
 use crate::{Event, Model};
 
-/// An unknown, and how often it was learnt.
+/// An Elo rating, and the number of answers it is based on.
 #[derive(Clone, Copy, Default)]
 struct Rating {
     value: f64,
@@ -16,14 +16,16 @@ struct Rating {
 }
 
 impl Rating {
-    /// Moves it by the error, first by `most` and then less and less.
-    fn learn(&mut self, error: f64, most: f64, slowing: f64) {
-        self.value += most / (1.0 + slowing * self.answers) * error;
+    /// Adjusts the rating by the prediction error. The learning rate starts at `initial_rate` and decays with each
+    /// answer.
+    fn learn(&mut self, error: f64, initial_rate: f64, decay: f64) {
+        self.value += initial_rate / (1.0 + decay * self.answers) * error;
         self.answers += 1.0;
     }
 }
 
-/// Both models. The second one's ratings of what was answered by several topics at once are their mean.
+/// The ratings of both Elo models. `student` and `item` belong to the first model, and the other fields to the second.
+/// If a question has several topics, the second model averages their ratings.
 #[derive(Default)]
 pub struct Blend {
     student: HashMap<usize, Rating>,
@@ -34,7 +36,7 @@ pub struct Blend {
     topic_ease: HashMap<usize, Rating>,
 }
 
-fn of<K: Eq + Hash>(ratings: &HashMap<K, Rating>, key: &K) -> f64 {
+fn rating<K: Eq + Hash>(ratings: &HashMap<K, Rating>, key: &K) -> f64 {
     ratings.get(key).copied().unwrap_or_default().value
 }
 
@@ -43,31 +45,32 @@ fn probability(logit: f64) -> f64 {
 }
 
 impl Model for Blend {
-    fn step(&mut self, event: &Event, learns: Learns) -> f64 {
+    fn step(&mut self, event: &Event, learns: UpdateScope) -> f64 {
         let Event { student, item, topics, right, .. } = event;
-        let known = topics.iter().map(|topic| of(&self.proficiency, &(*student, *topic)) + of(&self.topic_ease, topic));
+        let topic_ratings =
+            topics.iter().map(|topic| rating(&self.proficiency, &(*student, *topic)) + rating(&self.topic_ease, topic));
         #[allow(clippy::cast_precision_loss)]
-        let known = known.sum::<f64>() / topics.len() as f64;
-        let first = of(&self.student, student) + of(&self.item, item);
-        let second = of(&self.ability, student) + of(&self.ease, item) + known;
+        let topic_mean = topic_ratings.sum::<f64>() / topics.len() as f64;
+        let first_logit = rating(&self.student, student) + rating(&self.item, item);
+        let second_logit = rating(&self.ability, student) + rating(&self.ease, item) + topic_mean;
         let right = f64::from(u8::from(*right));
-        let (one, two) = (right - probability(first), right - probability(second));
+        let (first_error, second_error) = (right - probability(first_logit), right - probability(second_logit));
 
-        self.student.entry(*student).or_default().learn(one, 1.0, 0.05);
-        self.ability.entry(*student).or_default().learn(two, 0.5, 0.1);
+        self.student.entry(*student).or_default().learn(first_error, 1.0, 0.05);
+        self.ability.entry(*student).or_default().learn(second_error, 0.5, 0.1);
         for topic in topics {
             let proficiency = self.proficiency.entry((*student, *topic)).or_default();
-            // It never learns less than a tenth of the first time.
+            // Cap the count, so that the learning rate never drops below a tenth of its initial value.
             proficiency.answers = proficiency.answers.min(90.0);
-            proficiency.learn(two, if right > 0.5 { 0.7 } else { 0.35 }, 0.1);
+            proficiency.learn(second_error, if right > 0.5 { 0.7 } else { 0.35 }, 0.1);
         }
-        if matches!(learns, Learns::All) {
-            self.item.entry(*item).or_default().learn(one, 1.0, 0.05);
-            self.ease.entry(*item).or_default().learn(two, 0.8, 0.05);
+        if matches!(learns, UpdateScope::All) {
+            self.item.entry(*item).or_default().learn(first_error, 1.0, 0.05);
+            self.ease.entry(*item).or_default().learn(second_error, 0.8, 0.05);
             for topic in topics {
-                self.topic_ease.entry(*topic).or_default().learn(two, 0.4, 0.02);
+                self.topic_ease.entry(*topic).or_default().learn(second_error, 0.4, 0.02);
             }
         }
-        probability(f64::midpoint(first, second))
+        probability(f64::midpoint(first_logit, second_logit))
     }
 }

@@ -1,20 +1,25 @@
-//! How well mastery predicts the answers of recorded students.
+//! Measures how well the mastery model predicts recorded student answers.
 //!
 //! ```text
 //! cargo run --release -p lectern-lms --example mastery -- FILE.csv [--first | --fold N] [--without N] [--elo]
 //! ```
 //!
-//! FILE has the columns `fold,student,item,skill,correct`, in the order of the answers. Each fold (or the first, or the one
-//! that is asked for) is predicted twice: *frozen*, after one pass over the other folds, with items and topics as those
-//! left them; and *cold*, from nothing. Always: predict, then learn. `--without` leaves a fold out of everything: the one
-//! that is kept for the end. `--elo` measures the blend of two Elo models that mastery is compared with.
+//! FILE has the columns `fold,student,item,skill,correct`, with the answers in chronological order. The model always
+//! predicts an answer before learning from it. Each fold is evaluated in two modes:
 //!
-//! An answer that belongs to several topics stands in several rows of such a file, one after the other. Taken row by row, all
-//! but the first of them are predicted by one who has already seen the answer. So each measure is given twice: by *answers*,
-//! where consecutive rows of one student, item and outcome are one answer to an item of several topics; and by *rows*, the
-//! way that most published figures are made.
+//! - *frozen*: the model is first trained on the other folds. Its question and topic parameters then stay fixed.
+//! - *cold*: the model starts untrained.
 //!
-//! The output is one line of JSON a fold.
+//! `--first` and `--fold` evaluate a single fold. `--without` excludes a fold from both training and evaluation, to
+//! hold it out for a final test. `--elo` evaluates the Elo baseline instead of the mastery model.
+//!
+//! An answer to a question with several topics takes up consecutive rows, one per topic. Predicting row by row leaks
+//! the outcome from the first row to the others. Each metric is therefore reported twice:
+//!
+//! - *answers*: consecutive rows with the same student, question and outcome are merged into one answer.
+//! - *rows*: each row counts separately, as in most published results.
+//!
+//! The output is one line of JSON per fold.
 
 #![allow(clippy::print_stdout)]
 
@@ -23,9 +28,9 @@ mod elo;
 use std::collections::HashMap;
 use std::process::ExitCode;
 
-use lectern_lms::mastery::{Answer, Item, Learner, Learns, Practised, Skill, Topic, observe, predict};
+use lectern_lms::mastery::{Answer, Item, Learner, Practised, Skill, Topic, UpdateScope, observe, predict};
 
-/// One answer, with names as numbers.
+/// One recorded answer. Student, question and topic names are replaced by numeric ids.
 #[derive(Clone)]
 struct Event {
     fold: u32,
@@ -35,7 +40,7 @@ struct Event {
     right: bool,
 }
 
-/// Numbers for names, in the order of their appearance.
+/// Assigns numeric ids to names, in order of first appearance.
 #[derive(Default)]
 struct Names(HashMap<String, usize>);
 
@@ -64,36 +69,36 @@ fn read(path: &str, merge: bool) -> Result<Vec<Event>, String> {
             right: correct == "1",
         };
         match events.last_mut() {
-            Some(last) if merge && continues(last, &event) => last.topics.extend(event.topics),
+            Some(last) if merge && is_same_answer(last, &event) => last.topics.extend(event.topics),
             _ => events.push(event),
         }
     }
     Ok(events)
 }
 
-/// Returns whether a row is the same answer as the one before, in another topic.
-fn continues(last: &Event, row: &Event) -> bool {
+/// Returns true if `row` repeats the answer in `last` for an additional topic.
+fn is_same_answer(last: &Event, row: &Event) -> bool {
     let same = (last.fold, last.student, last.item, last.right) == (row.fold, row.student, row.item, row.right);
     same && !last.topics.contains(&row.topics[0])
 }
 
 /// A model that predicts answers and learns from them.
 trait Model: Default {
-    /// The probability that was given to a right answer before it was learnt from.
-    fn step(&mut self, event: &Event, learns: Learns) -> f64;
+    /// Predicts the probability that the answer is correct, then learns from the answer. Returns the prediction.
+    fn step(&mut self, event: &Event, learns: UpdateScope) -> f64;
 }
 
-/// All that is known, by number.
+/// The mastery model's state, keyed by numeric id.
 #[derive(Default)]
-struct Course {
+struct MasteryModel {
     learners: HashMap<usize, Learner>,
     skills: HashMap<(usize, usize), Skill>,
     topics: HashMap<usize, Topic>,
     items: HashMap<usize, Item>,
 }
 
-impl Model for Course {
-    fn step(&mut self, event: &Event, learns: Learns) -> f64 {
+impl Model for MasteryModel {
+    fn step(&mut self, event: &Event, learns: UpdateScope) -> f64 {
         let learner = self.learners.entry(event.student).or_default();
         let item = self.items.entry(event.item).or_default();
         let take = |topic: &usize| {
@@ -115,9 +120,9 @@ impl Model for Course {
     }
 }
 
-/// Area under the ROC curve, and the expected calibration error over ten equal bins.
+/// Returns the area under the ROC curve, and the expected calibration error over ten equal-width bins.
 #[allow(clippy::cast_precision_loss)]
-fn measures(predictions: &mut [(f64, bool)]) -> (f64, f64) {
+fn auc_and_ece(predictions: &mut [(f64, bool)]) -> (f64, f64) {
     let mut bins = [(0.0, 0.0); 10];
     for &(p, right) in predictions.iter() {
         #[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)]
@@ -140,14 +145,14 @@ fn measures(predictions: &mut [(f64, bool)]) -> (f64, f64) {
 
 type Predictions = Vec<(f64, bool)>;
 
-fn predictions<M: Model>(events: &[Event], fold: u32, frozen: bool, without: Option<u32>) -> Predictions {
+fn predictions<M: Model>(events: &[Event], fold: u32, frozen: bool, held_out: Option<u32>) -> Predictions {
     let mut model = M::default();
     if frozen {
-        for event in events.iter().filter(|event| event.fold != fold && without != Some(event.fold)) {
-            model.step(event, Learns::All);
+        for event in events.iter().filter(|event| event.fold != fold && held_out != Some(event.fold)) {
+            model.step(event, UpdateScope::All);
         }
     }
-    let learns = if frozen { Learns::StudentOnly } else { Learns::All };
+    let learns = if frozen { UpdateScope::StudentOnly } else { UpdateScope::All };
     let tested = events.iter().filter(|event| event.fold == fold);
     tested.map(|event| (model.step(event, learns), event.right)).collect()
 }
@@ -169,30 +174,30 @@ fn run(args: &[String]) -> Result<(), String> {
         let value = args.iter().position(|arg| arg == name).map(|at| args.get(at + 1).map(String::as_str));
         value.map(|value| value.unwrap_or_default().parse::<u32>().map_err(|_| USAGE.to_owned())).transpose()
     };
-    let (only, without) = (option("--fold")?, option("--without")?);
+    let (only, held_out) = (option("--fold")?, option("--without")?);
     let is_given = |name: &str| args.iter().any(|arg| arg == name);
     let predict: fn(&[Event], u32, bool, Option<u32>) -> Predictions =
-        if is_given("--elo") { predictions::<elo::Blend> } else { predictions::<Course> };
+        if is_given("--elo") { predictions::<elo::Blend> } else { predictions::<MasteryModel> };
     let kinds = [("answers", read(path, true)?), ("rows", read(path, false)?)];
     let mut folds: Vec<u32> = kinds[1].1.iter().map(|event| event.fold).collect();
     folds.sort_unstable();
     folds.dedup();
-    let others = folds.iter().filter(|fold| without != Some(**fold)).count() > 1;
+    let has_training_folds = folds.iter().filter(|fold| held_out != Some(**fold)).count() > 1;
     if is_given("--first") {
         folds.truncate(1);
     }
     for fold in folds {
-        if only.is_some_and(|only| only != fold) || without == Some(fold) {
+        if only.is_some_and(|only| only != fold) || held_out == Some(fold) {
             continue;
         }
         let mut fields = vec![format!("\"fold\":{fold}")];
         for (kind, events) in &kinds {
             for (name, frozen) in [("frozen", true), ("cold", false)] {
-                if frozen && !others {
+                if frozen && !has_training_folds {
                     continue;
                 }
-                let mut predicted = predict(events, fold, frozen, without);
-                let (auc, ece) = measures(&mut predicted);
+                let mut predicted = predict(events, fold, frozen, held_out);
+                let (auc, ece) = auc_and_ece(&mut predicted);
                 fields.push(format!("\"{kind}_{name}_auc\":{auc:.4},\"{kind}_{name}_ece\":{ece:.4}"));
             }
             fields.push(format!("\"{kind}\":{}", events.iter().filter(|event| event.fold == fold).count()));

@@ -1,4 +1,4 @@
-//! The actor, and their rights.
+//! The caller of a command or query (`Actor`), and their permissions in a course (`CourseAccess`).
 
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord, TokenRecord};
 use lectern_proto::v1::{AccountRights, CourseState, EnrollmentState, EnrollmentType, User, UserState};
@@ -11,30 +11,30 @@ use crate::store::refusal::{Failure, Reason, Result, refuse};
 use crate::store::words::because;
 use crate::store::{Store, StoreExt, lookup, tables};
 
-/// The author of a command or a query.
+/// The caller of a command or query.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Actor {
-    /// A person, by a token that was valid at that moment.
+    /// A user, authenticated by a token that was valid at the time of the call.
     Person {
-        /// The account.
+        /// The user's account.
         user: Box<User>,
-        /// The token's id.
+        /// The id of the token that authenticated the user.
         token_id: Vec<u8>,
-        /// The tutor's delegation, if the tutor asks for them.
+        /// Set if a tutor is calling on the user's behalf with a delegation token.
         delegation: Option<Delegation>,
-        /// The limits of a sign-in through an ssh gate.
+        /// The restrictions that apply if the user signed in through an ssh gate.
         guest: Option<Guest>,
     },
-    /// An operator of the cluster, by name: no account, and no right in any course.
+    /// A cluster operator, identified by name. Operators have no account and no permissions in any course.
     Operator(String),
-    /// Nobody is signed in: sign-in and activation.
+    /// An unauthenticated caller, as in sign-in and account activation requests.
     Nobody,
-    /// The cluster itself: time, founding, feature levels.
+    /// The cluster itself, for internal commands: advancing time, bootstrapping and setting the feature level.
     System,
 }
 
 impl Actor {
-    /// Returns the person behind `token_id` at `now_ms`: refused when the token is unknown, revoked or expired, or the
+    /// Authenticates a user by `token_id`. Refuses if the token is unknown, revoked or expired at `now_ms`, or if the
     /// account is not active.
     pub fn by_token(store: &dyn Store, token_id: &[u8], now_ms: i64) -> Result<Self> {
         let token: TokenRecord = match store.record(tables::Tokens, &key1(token_id))? {
@@ -55,7 +55,7 @@ impl Actor {
         }
     }
 
-    /// Returns the account, or a refusal when nobody is signed in.
+    /// Returns the user's account. Refuses if the actor is not a signed-in user.
     pub fn user(&self) -> Result<&User> {
         match self {
             Self::Person { user, .. } => Ok(user),
@@ -63,7 +63,7 @@ impl Actor {
         }
     }
 
-    /// Returns the account's id; empty without an account.
+    /// Returns the user's id, or an empty string if the actor is not a user.
     pub fn user_id(&self) -> &str {
         match self {
             Self::Person { user, .. } => &user.user_id,
@@ -71,12 +71,12 @@ impl Actor {
         }
     }
 
-    /// Returns the operator's name; empty for everybody else.
+    /// Returns the operator's name, or an empty string if the actor is not an operator.
     pub fn operator(&self) -> &str {
         if let Self::Operator(name) = self { name } else { "" }
     }
 
-    /// Returns the rights of the account. None goes with a delegation, or through an ssh gate.
+    /// Returns the actor's account-wide rights. A user has none when acting through a delegation token or an ssh gate.
     pub fn rights(&self) -> AccountRights {
         match self {
             Self::Person { delegation: Some(_), .. }
@@ -90,53 +90,55 @@ impl Actor {
         }
     }
 
-    /// Refuses unless the account is a tutor's.
+    /// Refuses unless the actor is a tutor.
     pub fn require_tutor(&self) -> Result<()> {
         if self.rights().tutor { Ok(()) } else { refuse(because::not_a_tutor()) }
     }
 
-    /// Refuses unless the account is a runner's.
+    /// Refuses unless the actor is a runner.
     pub fn require_runner(&self) -> Result<()> {
         if self.rights().runner { Ok(()) } else { refuse(because::not_a_runner()) }
     }
 
-    /// Refuses unless the account is an administrator's.
+    /// Refuses unless the actor is an administrator.
     pub fn require_admin(&self) -> Result<()> {
         if self.rights().admin { Ok(()) } else { refuse(because::not_an_administrator()) }
     }
 }
 
-/// The roles that may change something in a course. Administrators count as instructors.
+/// The role required to make a change in a course. Administrators count as instructors.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Role {
-    /// Its students.
+    /// Students enrolled in the course.
     Student,
     /// Instructors and teaching assistants.
     Staff,
-    /// Its instructors.
+    /// Instructors only, without teaching assistants.
     Instructor,
 }
 
-/// A course as somebody sees it.
+/// A course, together with one user's enrolment and permissions in it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct CourseAccess {
-    /// The course.
+    /// The course's record.
     pub course: CourseRecord,
-    /// The person's enrolment, when it is active, or when they are a student who has completed the course: they go on
-    /// reading. Also that of a student who has left, for what is their own.
+    /// The user's enrolment, if it grants access. An active enrolment does. Students who completed the course keep read
+    /// access, and students who left it can still read their own work.
     pub enrollment: Option<EnrollmentRecord>,
-    /// The person is an administrator.
+    /// True if the user is an administrator.
     pub admin: bool,
 }
 
 impl CourseAccess {
-    /// Returns the course named by slug or id, as `actor` sees it. Not found for those who may not know of it: people
-    /// without an active enrolment who are no administrators, and students while it is unpublished.
+    /// Looks up a course by slug or id, and returns the actor's access to it.
+    ///
+    /// Refuses with `NOT_FOUND` if the actor may not know that the course exists. Only administrators and enrolled
+    /// users can see a course, and only staff can see an unpublished one.
     pub fn open(store: &dyn Store, actor: &Actor, course: &str) -> Result<Self> {
         let user = actor.user()?;
         let not_found = || because::no_course_of_yours(&course);
         let course = Self::find(store, actor, course)?.ok_or_else(not_found)?;
-        let access = Self::to_record(store, &user.user_id, actor.rights().admin, course)?;
+        let access = Self::from_record(store, &user.user_id, actor.rights().admin, course)?;
         let visible = match access.course.state() {
             CourseState::Deleted => false,
             CourseState::Unpublished => access.is_staff(),
@@ -145,12 +147,12 @@ impl CourseAccess {
         if visible { Ok(access) } else { Err(not_found().into()) }
     }
 
-    /// The same for what is the caller's own: students who have left the course go on reading that.
+    /// Like `open`, but also admits students who have left the course. Use it for reading the caller's own work.
     pub fn open_own(store: &dyn Store, actor: &Actor, course: &str) -> Result<Self> {
         let opened = Self::open(store, actor, course);
         if matches!(&opened, Err(Failure::Refused(refusal)) if refusal.reason == Reason::NotFound)
             && let Some(found) = Self::find(store, actor, course)?
-            && let Some(access) = Self::of_left(store, actor.user_id(), found)?
+            && let Some(access) = Self::for_former_student(store, actor.user_id(), found)?
         {
             return Ok(access);
         }
@@ -158,56 +160,58 @@ impl CourseAccess {
     }
 
     pub(crate) fn find(store: &dyn Store, actor: &Actor, slug_or_id: &str) -> Result<Option<CourseRecord>> {
-        let is_within_reach = |id: &str| actor.goes_to_course(id) && !actor.is_kept_from(id);
-        Ok(lookup::course(store, slug_or_id)?.filter(|course| is_within_reach(&course.course_id)))
+        let is_accessible = |id: &str| actor.delegation_allows_course(id) && !actor.is_course_hidden(id);
+        Ok(lookup::course(store, slug_or_id)?.filter(|course| is_accessible(&course.course_id)))
     }
 
-    /// Returns the access to their own work of somebody who has left a course as a student; none for everybody else.
-    pub(crate) fn of_left(store: &dyn Store, user_id: &str, course: CourseRecord) -> Result<Option<Self>> {
-        let is_shown = matches!(course.state(), CourseState::Available | CourseState::Completed);
+    /// Returns the access that a student who has left the course keeps to their own work. Returns `None` for anyone
+    /// else.
+    pub(crate) fn for_former_student(store: &dyn Store, user_id: &str, course: CourseRecord) -> Result<Option<Self>> {
+        let is_published = matches!(course.state(), CourseState::Available | CourseState::Completed);
         let enrollment = enrollment::find(store, &course.course_id, user_id)?;
-        let left = enrollment.filter(|enrollment| is_shown && enrollment::has_left(enrollment));
+        let left = enrollment.filter(|enrollment| is_published && enrollment::has_left(enrollment));
         Ok(left.map(|enrollment| Self { course, enrollment: Some(enrollment), admin: false }))
     }
 
-    /// Returns the access of `user_id` to a course that was read already; judges nothing.
-    pub fn to_record(store: &dyn Store, user_id: &str, admin: bool, course: CourseRecord) -> Result<Self> {
+    /// Returns the access of `user_id` to an already loaded course. Doesn't check whether the user may see the course.
+    pub fn from_record(store: &dyn Store, user_id: &str, admin: bool, course: CourseRecord) -> Result<Self> {
         let enrollment = store.record(tables::Enrollments, &key2(&course.course_id, user_id))?;
-        let enrollment = enrollment.filter(enrollment::lets_in);
+        let enrollment = enrollment.filter(enrollment::grants_access);
         Ok(Self { course, enrollment, admin })
     }
 
-    /// Returns the enrolment's type; unspecified without one.
-    pub fn my_type(&self) -> EnrollmentType {
+    /// Returns the user's enrolment type, or `Unspecified` if they aren't enrolled.
+    pub fn enrollment_type(&self) -> EnrollmentType {
         self.enrollment.as_ref().map_or(EnrollmentType::Unspecified, EnrollmentRecord::r#type)
     }
 
-    /// Instructor or administrator.
+    /// Returns true if the user is an instructor or administrator.
     pub fn is_instructor(&self) -> bool {
-        self.admin || self.my_type() == EnrollmentType::Instructor
+        self.admin || self.enrollment_type() == EnrollmentType::Instructor
     }
 
-    /// Instructor, Ta or administrator.
+    /// Returns true if the user is an instructor, teaching assistant or administrator.
     pub fn is_staff(&self) -> bool {
-        self.is_instructor() || self.my_type() == EnrollmentType::Ta
+        self.is_instructor() || self.enrollment_type() == EnrollmentType::Ta
     }
 
-    /// Returns whether the person has completed the course, which may go on for others: they read, and change nothing.
-    pub fn is_done(&self) -> bool {
+    /// Returns true if the user has completed the course, which makes it read-only for them. The course may still be
+    /// running for others.
+    pub fn has_completed(&self) -> bool {
         self.enrollment.as_ref().is_some_and(|enrollment| enrollment.state() == EnrollmentState::Completed)
     }
 
-    /// Returns whether the person is a student who has left the course: they read what is their own.
+    /// Returns true if the user is a student who has left the course. Such students can only read their own work.
     pub fn has_left(&self) -> bool {
         self.enrollment.as_ref().is_some_and(enrollment::has_left)
     }
 
-    /// Returns whether this is a student, active or done.
+    /// Returns true if the user is a student, including one who has completed the course.
     pub fn is_student(&self) -> bool {
-        self.my_type() == EnrollmentType::Student
+        self.enrollment_type() == EnrollmentType::Student
     }
 
-    /// Refuses unless an instructor or administrator asks.
+    /// Refuses unless the user is an instructor or administrator.
     pub fn require_instructor(&self) -> Result<()> {
         if self.is_instructor() {
             return Ok(());
@@ -215,7 +219,7 @@ impl CourseAccess {
         refuse(because::not_an_instructor(&self.course.slug))
     }
 
-    /// Refuses unless the course's staff asks.
+    /// Refuses unless the user is an instructor, teaching assistant or administrator.
     pub fn require_staff(&self) -> Result<()> {
         if self.is_staff() {
             return Ok(());
@@ -223,7 +227,7 @@ impl CourseAccess {
         refuse(because::not_staff(&self.course.slug))
     }
 
-    /// Refuses unless a student asks.
+    /// Refuses unless the user is a student in the course.
     pub fn require_student(&self) -> Result<()> {
         if self.is_student() {
             return Ok(());
@@ -231,12 +235,12 @@ impl CourseAccess {
         refuse(because::not_a_student(&self.course.slug))
     }
 
-    /// Refuses when the course is completed, as a whole or for the caller: what it holds no longer changes.
+    /// Refuses if the course is read-only, because it has ended or because this user has completed it.
     pub fn require_open(&self) -> Result<()> {
         if self.course.state() == CourseState::Completed {
             return refuse(because::course_completed(&self.course.slug));
         }
-        if self.is_done() {
+        if self.has_completed() {
             return refuse(because::you_completed_the_course(&self.course.slug));
         }
         Ok(())

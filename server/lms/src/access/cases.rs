@@ -66,7 +66,7 @@ fn sees(store: &dyn Store, thread: &ThreadRecord, user_id: &str, subject: &Subje
     // Once an earlier course is deleted, the case's own course decides.
     let course_id = course.as_ref().map_or(&thread.course_id, |course| &course.course_id);
     let reader = enrollment::find(store, course_id, user_id)?.filter(|reader| {
-        enrollment::lets_in(reader) && matches!(reader.r#type(), EnrollmentType::Ta | EnrollmentType::Instructor)
+        enrollment::grants_access(reader) && matches!(reader.r#type(), EnrollmentType::Ta | EnrollmentType::Instructor)
     });
     let Some(reader) = reader else { return Ok(false) };
     if !sections::is_limited(&reader) {

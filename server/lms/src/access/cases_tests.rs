@@ -35,8 +35,8 @@ fn open(class: &mut Class, author: &str, students: &str) -> u64 {
 fn reads(class: &Class, user: &str, number: u64) -> bool {
     let get = v1::GetThreadRequest { course: "cs101".into(), number, ..Default::default() };
     let list = v1::ListThreadsRequest { course: "cs101".into(), ..Default::default() };
-    let is_shown = class.world.ask(user, |view| threads::get_thread(view, &get)).is_ok();
-    let listed = class.world.ask(user, |view| threads::list_threads(view, &list)).unwrap().threads;
+    let is_shown = class.world.query(user, |view| threads::get_thread(view, &get)).is_ok();
+    let listed = class.world.query(user, |view| threads::list_threads(view, &list)).unwrap().threads;
     assert_eq!(listed.iter().any(|thread| thread.number == number), is_shown);
     is_shown
 }
@@ -47,7 +47,7 @@ fn reply(class: &mut Class, user: &str, number: u64) -> Result<v1::ReplyThreadRe
 }
 
 fn user_id(class: &Class, user: &str) -> String {
-    class.world.ask(user, |view| Ok(view.actor.user_id().to_owned())).unwrap()
+    class.world.query(user, |view| Ok(view.actor.user_id().to_owned())).unwrap()
 }
 
 #[test]
@@ -67,9 +67,9 @@ fn no_trace_for_other_staff() {
     open(&mut class, "ines", "ada and bob");
     let event = class.world.events.iter().find(|event| event.kind == v1::EventKind::Thread).unwrap().clone();
     let traces = |class: &Class| {
-        let home = class.world.ask("tom", |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+        let home = class.world.query("tom", |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
         let request = v1::ListNotificationsRequest::default();
-        let listed = class.world.ask("tom", |view| notifications::list_notifications(view, &request)).unwrap();
+        let listed = class.world.query("tom", |view| notifications::list_notifications(view, &request)).unwrap();
         [
             home.courses[0].open_threads > 0,
             home.unread.iter().any(|item| item.thread_number > 0),
@@ -98,10 +98,10 @@ fn access_follows_sections() {
 #[test]
 fn case_from_before_upgrade() {
     let mut class = class();
-    class.world.at_level(9);
+    class.world.set_feature_level(9);
     let case = open(&mut class, "ines", "ada and bob");
     reply(&mut class, "tom", case).expect("release 0.2.0 accepts the reply");
-    class.world.raise_to(levels::PRIVATE_CASES);
+    class.world.raise_feature_level(levels::PRIVATE_CASES);
     assert!(!reads(&class, "tom", case));
 }
 

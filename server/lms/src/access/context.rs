@@ -1,4 +1,4 @@
-//! The context of handlers and queries.
+//! The context that command handlers (`Tx`) and queries (`View`) run in.
 
 use lectern_proto::internal::v1::{GateConnection, ImportedRow};
 use lectern_proto::v1::EventKind;
@@ -12,31 +12,32 @@ use crate::store::refusal::Result;
 use crate::store::tables::{Holds, Table};
 use crate::store::{Store, encode};
 
-/// A command's index in the log, and its time.
+/// The log position, time and feature level at which a command is applied.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Context {
-    /// Index of the entry.
+    /// The Raft index of the log entry.
     pub index: u64,
-    /// Term of the entry.
+    /// The Raft term of the log entry.
     pub term: u64,
-    /// Time in apply: the leader's stamp, or the last applied time where that is later. Unix milliseconds.
+    /// The cluster time in Unix milliseconds: the leader's stamp or the last applied time, whichever is later.
     pub now_ms: i64,
-    /// Set while the cluster's time is not confirmed, and time in apply stands still: what the leader's clock said.
+    /// The leader's clock reading. Only set while the cluster time is unconfirmed, during which `now_ms` doesn't
+    /// advance.
     pub unconfirmed_at_ms: Option<i64>,
     /// The cluster's feature level before the command.
     pub feature_level: u32,
 }
 
-/// The people who may learn of an event.
+/// The users who may receive an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Audience {
     /// Everyone with an active enrolment in the event's course.
     Course,
     /// The course's staff.
     Staff,
-    /// One person and the course's staff.
+    /// The given user and the course's staff.
     UserAndStaff(String),
-    /// The staff who see this student.
+    /// The staff who can see the given student.
     StaffOf(String),
     /// The readers of a private thread that may be a similarity case.
     Case {
@@ -45,46 +46,46 @@ pub enum Audience {
         /// The thread's number.
         number: u64,
     },
-    /// One person.
+    /// Only the given user.
     User(String),
-    /// Admins.
+    /// Only administrators.
     Admins,
 }
 
-/// Something changed: an invalidation without content.
+/// Tells watchers that an object changed. It doesn't carry the new content, so clients must read the object again.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Event {
-    /// Index of the entry that changed it.
+    /// The index of the log entry that made the change.
     pub index: u64,
-    /// The kind of thing.
+    /// The kind of object that changed.
     pub kind: EventKind,
-    /// In which course; empty outside of courses.
+    /// The object's course, or empty if it doesn't belong to a course.
     pub course_id: String,
-    /// Which thing.
+    /// The id of the object that changed.
     pub id: String,
-    /// When.
+    /// The time of the change, in Unix milliseconds.
     pub at_ms: i64,
-    /// The people who may know.
+    /// The users who may receive the event.
     pub audience: Audience,
 }
 
-/// A running command: the tables under its changes, who acts, when, and what watchers will be told.
+/// The transaction of a command being applied. Holds the actor, the time, and the pending writes and events.
 pub struct Tx<'o, 'b> {
-    /// Index, term, time.
+    /// The command's log index, term and time.
     pub context: Context,
-    /// The author.
+    /// The actor who issued the command.
     pub actor: Actor,
-    /// The client's key, empty when there is none.
+    /// The client's idempotency key, or empty if it sent none.
     pub idempotency_key: String,
-    /// Fresh ids.
+    /// Generates ids for new records.
     pub ids: IdSource,
-    /// Events so far.
+    /// The events emitted so far.
     pub events: Vec<Event>,
-    /// The rows of an import, for its response.
+    /// The per-row results of an import, returned with the response.
     pub rows: Vec<ImportedRow>,
-    /// The leader has seen that a chunk is what its digest says.
+    /// True if the leader has already verified the uploaded chunk against its digest.
     pub chunk_is_checked: bool,
-    /// The ssh connection that the command came from.
+    /// The ssh gate connection that the command came through, if any.
     pub gate: Option<GateConnection>,
     /// The fields of the request that its sender doesn't know. See `rules/unknown_fields.rs`.
     pub unknown_fields: Vec<String>,
@@ -93,7 +94,8 @@ pub struct Tx<'o, 'b> {
 }
 
 impl Tx<'_, '_> {
-    /// Returns the course that a command changes. Refuses people without this role there, and a completed course.
+    /// Looks up a course for writing. Refuses if the actor doesn't have `role` in the course, or if the course is
+    /// completed.
     pub(crate) fn course(&self, course: &str, role: Role) -> Result<CourseAccess> {
         let access = CourseAccess::open(&*self.store, &self.actor, course)?;
         match role {
@@ -105,12 +107,12 @@ impl Tx<'_, '_> {
         Ok(access)
     }
 
-    /// Stores a record.
+    /// Encodes and stores a record.
     pub fn put<M: Message>(&mut self, table: impl Holds<M>, key: Vec<u8>, record: &M) {
         self.store.put(table, key, encode(record));
     }
 
-    /// Stores bytes as they are: indexes and chunks.
+    /// Stores bytes without encoding them. Used for indexes and file chunks.
     pub fn put_raw(&mut self, table: impl Into<Table>, key: Vec<u8>, value: Vec<u8>) {
         self.store.put(table, key, value);
     }
@@ -120,7 +122,7 @@ impl Tx<'_, '_> {
         self.store.delete(table, key);
     }
 
-    /// Tells watchers.
+    /// Emits an event to the watchers in `audience`.
     pub fn event(&mut self, kind: EventKind, course_id: &str, id: &str, audience: Audience) {
         self.events.push(Event {
             index: self.context.index,
@@ -132,26 +134,26 @@ impl Tx<'_, '_> {
         });
     }
 
-    /// Time in apply.
+    /// Returns the cluster time at which the command is applied, in Unix milliseconds.
     pub fn now_ms(&self) -> i64 {
         self.context.now_ms
     }
 
-    /// The same tables, actor and time for a query, such as the one that builds the reply.
+    /// Returns a read-only view of the transaction, e.g. to run the query that builds the response.
     pub fn view(&self) -> View<'_> {
         View { store: &*self.store, actor: &self.actor, now_ms: self.context.now_ms, recorder: None }
     }
 }
 
-/// The input of a query: one consistent state, one person, one time.
+/// The context of a query: a consistent view of the state, the caller and the time.
 #[derive(Clone, Copy)]
 pub struct View<'a> {
-    /// The tables.
+    /// The tables to read from.
     pub store: &'a dyn Store,
-    /// The asker.
+    /// The caller.
     pub actor: &'a Actor,
-    /// Cluster time, Unix milliseconds.
+    /// The cluster time, in Unix milliseconds.
     pub now_ms: i64,
-    /// Hears whose work the answer holds, where somebody is to know.
+    /// If set, records which students' work the query returns.
     pub recorder: Option<&'a ReadRecorder>,
 }

@@ -1,4 +1,4 @@
-//! The participants of a course, and their roles.
+//! Looks up and classifies enrolments, which give users their role in a course.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,27 +12,26 @@ use crate::store::refusal::{Failure, Result, refuse};
 use crate::store::words::{because, names};
 use crate::store::{Order, Store, StoreError, StoreExt, StoreResult, limits, lookup, tables};
 
-/// Returns whether the enrolment makes a person a current student, one that the course counts. People who never signed
-/// in count, too: they submit on paper.
+/// Returns true if this is an active or invited student. Students who have never signed in are included, because they
+/// may submit on paper.
 pub(crate) fn is_current_student(enrollment: &EnrollmentRecord) -> bool {
     enrollment.r#type() == EnrollmentType::Student && is_current(enrollment.state())
 }
 
-/// Returns whether the enrolment makes somebody a student whose work is graded: a current one, or one who has completed
-/// the course.
+/// Returns true if this is a student whose work is graded: a current student, or one who has completed the course.
 pub(crate) fn is_graded_student(enrollment: &EnrollmentRecord) -> bool {
     let completed = enrollment.r#type() == EnrollmentType::Student && enrollment.state() == EnrollmentState::Completed;
     completed || is_current_student(enrollment)
 }
 
-/// Returns whether an enrolment in this state belongs to the course now.
+/// Returns true if the state is invited or active.
 pub(crate) fn is_current(state: EnrollmentState) -> bool {
     matches!(state, EnrollmentState::Invited | EnrollmentState::Active)
 }
 
-/// Returns whether this enrolment lets its owner into the course: while it is active, and for students to read when
-/// they are done.
-pub(crate) fn lets_in(enrollment: &EnrollmentRecord) -> bool {
+/// Returns true if the enrolment gives access to the course. Active enrolments do, and students keep read access after
+/// completing the course.
+pub(crate) fn grants_access(enrollment: &EnrollmentRecord) -> bool {
     match enrollment.state() {
         EnrollmentState::Active => true,
         EnrollmentState::Completed => enrollment.r#type() == EnrollmentType::Student,
@@ -40,24 +39,26 @@ pub(crate) fn lets_in(enrollment: &EnrollmentRecord) -> bool {
     }
 }
 
-/// Returns whether its owner was a student of the course and has left it, or was put out of it.
+/// Returns true if this is a student who left the course or was removed from it. Declining an invitation doesn't count
+/// as leaving.
 pub(crate) fn has_left(enrollment: &EnrollmentRecord) -> bool {
     enrollment.r#type() == EnrollmentType::Student
         && !enrollment.declined
         && matches!(enrollment.state(), EnrollmentState::Inactive | EnrollmentState::Deleted)
 }
 
-/// Returns whether this enrolment lets its owner run the course today.
-pub(crate) fn teaches(enrollment: &EnrollmentRecord) -> bool {
+/// Returns true if this is an instructor whose enrolment is active.
+pub(crate) fn is_active_instructor(enrollment: &EnrollmentRecord) -> bool {
     enrollment.r#type() == EnrollmentType::Instructor && enrollment.state() == EnrollmentState::Active
 }
 
-/// Returns whether a student who was in the course before comes back, or leaves.
-pub(crate) fn comes_or_leaves(before: &EnrollmentRecord, after: &EnrollmentRecord) -> bool {
+/// Returns true if the change makes the user a graded student or stops them being one, e.g. when a student leaves or
+/// returns.
+pub(crate) fn graded_status_changed(before: &EnrollmentRecord, after: &EnrollmentRecord) -> bool {
     is_graded_student(before) != is_graded_student(after)
 }
 
-/// Somebody's enrolment in a course, in whatever state.
+/// Returns a user's enrolment in a course, regardless of its state.
 pub fn find(
     store: &dyn Store,
     course_id: &str,
@@ -66,13 +67,13 @@ pub fn find(
     store.record(tables::Enrollments, &key2(course_id, user_id))
 }
 
-/// Returns every enrolment of a course, in whatever state, by user id.
+/// Returns all enrolments in a course, regardless of state, ordered by user id.
 pub fn of_course(store: &dyn Store, course_id: &str) -> std::result::Result<Vec<EnrollmentRecord>, StoreError> {
     let rows = store.records(tables::Enrollments, course_id.as_bytes(), None, Order::Ascending, usize::MAX)?;
     Ok(rows.into_iter().map(|(_, enrollment)| enrollment).collect())
 }
 
-/// Returns every enrolment of a person, in whatever state, by course id.
+/// Returns all of a user's enrolments, regardless of state, ordered by course id.
 pub fn of_user(store: &dyn Store, user_id: &str) -> std::result::Result<Vec<EnrollmentRecord>, StoreError> {
     let rows = store.prefix(tables::EnrollmentsByUser, user_id.as_bytes(), None, Order::Ascending, usize::MAX)?;
     let mut enrollments = Vec::with_capacity(rows.len());
@@ -82,7 +83,7 @@ pub fn of_user(store: &dyn Store, user_id: &str) -> std::result::Result<Vec<Enro
     Ok(enrollments)
 }
 
-/// Returns the ids of the courses that somebody takes part in, or did, oldest first: the latest `limit` of them.
+/// Returns the ids of the `limit` newest courses that the user is or was enrolled in, ordered oldest first.
 pub(crate) fn courses_of(
     store: &dyn Store,
     user_id: &str,
@@ -95,11 +96,11 @@ pub(crate) fn courses_of(
     Ok(courses)
 }
 
-/// Returns the named course; or the latest `limit` of those that the caller takes part in, as far as they may open
-/// them.
-pub(crate) fn open_courses(view: &View<'_>, named: &str, limit: usize) -> Result<Vec<CourseAccess>> {
-    if !named.is_empty() {
-        return Ok(vec![CourseAccess::open(view.store, view.actor, named)?]);
+/// Opens the course with the given slug or id. If `slug_or_id` is empty, opens the caller's `limit` newest courses
+/// instead, skipping any they can't access.
+pub(crate) fn open_courses(view: &View<'_>, slug_or_id: &str, limit: usize) -> Result<Vec<CourseAccess>> {
+    if !slug_or_id.is_empty() {
+        return Ok(vec![CourseAccess::open(view.store, view.actor, slug_or_id)?]);
     }
     let mut open = Vec::new();
     for course_id in courses_of(view.store, &view.actor.user()?.user_id, limit)? {
@@ -112,7 +113,7 @@ pub(crate) fn open_courses(view: &View<'_>, named: &str, limit: usize) -> Result
     Ok(open)
 }
 
-/// Returns the ids of a course's sections, by name and by SIS id.
+/// Returns a map from each section's name and SIS id to its section id.
 pub(crate) fn sections(store: &dyn Store, course: &CourseRecord) -> Result<BTreeMap<String, String>> {
     let prefix = course.course_id.as_bytes();
     let rows = store.records(tables::Sections, prefix, None, Order::Ascending, usize::MAX)?;
@@ -122,17 +123,17 @@ pub(crate) fn sections(store: &dyn Store, course: &CourseRecord) -> Result<BTree
     Ok(named.filter(|(name, _)| !name.is_empty()).collect())
 }
 
-/// Refuses when `more` sections do not fit beside those the course has.
-pub(crate) fn require_room(sections: &BTreeMap<String, String>, more: usize) -> Result<()> {
+/// Refuses if adding `additional` sections would exceed the course's section limit.
+pub(crate) fn require_section_capacity(sections: &BTreeMap<String, String>, additional: usize) -> Result<()> {
     let present = sections.values().collect::<BTreeSet<_>>().len();
-    if present + more <= limits::SECTIONS_PER_COURSE {
+    if present + additional <= limits::SECTIONS_PER_COURSE {
         return Ok(());
     }
     refuse(because::too_many_sections(&limits::SECTIONS_PER_COURSE))
 }
 
-/// Returns a role as the audit and messages name it.
-pub(crate) fn type_in_words(kind: EnrollmentType) -> Words {
+/// Returns the display name of a role, for the audit log and messages.
+pub(crate) fn role_label(kind: EnrollmentType) -> Words {
     match kind {
         EnrollmentType::Unspecified => Words::default(),
         EnrollmentType::Student => names::role_student(),
@@ -142,8 +143,8 @@ pub(crate) fn type_in_words(kind: EnrollmentType) -> Words {
     }
 }
 
-/// Returns a state as the audit and messages name it.
-pub(crate) fn enrollment_state_in_words(state: EnrollmentState) -> Words {
+/// Returns the display name of an enrolment state, for the audit log and messages.
+pub(crate) fn enrollment_state_label(state: EnrollmentState) -> Words {
     match state {
         EnrollmentState::Unspecified => Words::default(),
         EnrollmentState::Invited => names::state_invited(),
@@ -154,9 +155,9 @@ pub(crate) fn enrollment_state_in_words(state: EnrollmentState) -> Words {
     }
 }
 
-/// Returns a student of the course whom the caller sees, by username or id: one who has completed it, or has never
-/// signed in, too.
-pub(crate) fn student_of(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<v1::PersonRef> {
+/// Looks up a student of the course by username or id. Refuses if there is no such student or the caller can't see
+/// them. Includes students who have completed the course or never signed in.
+pub(crate) fn require_student(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<v1::PersonRef> {
     if let Some(student) = find_student(store, access, name)? {
         return Ok(student);
     }
@@ -164,10 +165,11 @@ pub(crate) fn student_of(store: &dyn Store, access: &CourseAccess, name: &str) -
     refuse(because::not_enrolled_as_student(&name, &course))
 }
 
-/// Finds a student like the function above, without a message if there is none.
+/// Looks up a graded student of the course by username or id. Returns `None` if there is no such student or the caller
+/// can't see them.
 pub(crate) fn find_student(store: &dyn Store, access: &CourseAccess, name: &str) -> StoreResult<Option<v1::PersonRef>> {
     let Some(user) = lookup::user(store, name)?.and_then(|record| record.user) else { return Ok(None) };
     let enrollment = find(store, &access.course.course_id, &user.user_id)?;
-    let is_one = enrollment.is_some_and(|it| is_graded_student(&it) && access.sees(&it));
-    Ok(is_one.then_some(v1::PersonRef { user_id: user.user_id, username: user.username, name: user.name }))
+    let is_visible_student = enrollment.is_some_and(|it| is_graded_student(&it) && access.sees(&it));
+    Ok(is_visible_student.then_some(v1::PersonRef { user_id: user.user_id, username: user.username, name: user.name }))
 }

@@ -16,17 +16,17 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{Store, StoreResult};
 
-/// The limits of a sign-in through a gate.
+/// The restrictions on a session that was signed in through an ssh gate.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Guest {
-    /// The ids of the courses in which the person is not a student.
+    /// The ids of the courses in which the user has a role other than student.
     hidden_courses: BTreeSet<String>,
-    /// The gate vouched for a key. Otherwise the person proved who they are to the cluster.
+    /// True if the gate authenticated the user by ssh key. Otherwise, the cluster authenticated the user itself.
     by_key: bool,
 }
 
 impl Guest {
-    /// Returns the limits of a token, if it was made through a gate.
+    /// Returns the token's restrictions, or `None` if it wasn't issued through a gate.
     pub(crate) fn of(store: &dyn Store, token: &TokenRecord) -> StoreResult<Option<Self>> {
         if token.gate.is_none() {
             return Ok(None);
@@ -42,19 +42,20 @@ impl Actor {
         if let Self::Person { guest, .. } = self { guest.as_ref() } else { None }
     }
 
-    /// Tells whether the person signed in through a gate.
+    /// Returns true if the user signed in through an ssh gate.
     pub(crate) fn is_guest(&self) -> bool {
         self.guest().is_some()
     }
 
-    /// Tells whether a course is hidden from this sign-in, although its owner belongs to it.
-    pub fn is_kept_from(&self, course_id: &str) -> bool {
+    /// Returns true if the course is hidden from this gate session, even though the user is enrolled in it.
+    pub fn is_course_hidden(&self, course_id: &str) -> bool {
         self.guest().is_some_and(|guest| guest.hidden_courses.contains(course_id))
     }
 }
 
-/// Refuses a sign-in through a gate every command that students don't need, or that would outlast the connection.
-pub(crate) fn require_students_command(actor: &Actor, body: &Body) -> Result<()> {
+/// For gate sessions, refuses commands that students don't need or that would give access beyond the end of the
+/// connection.
+pub(crate) fn require_allowed_command(actor: &Actor, body: &Body) -> Result<()> {
     let Some(guest) = actor.guest() else { return Ok(()) };
     match body {
         Body::AddSshKey(_) if guest.by_key => refuse(because::key_adds_no_key()),

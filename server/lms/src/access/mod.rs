@@ -1,4 +1,4 @@
-//! The actor, and the part of a course that they may see.
+//! Access control: identifies the caller and determines which parts of a course they may see.
 
 pub mod actor;
 pub(crate) mod cases;

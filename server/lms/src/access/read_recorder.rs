@@ -1,4 +1,4 @@
-//! The record of whose work a query read, for people who may ask about it later.
+//! Records which students' work a query showed to staff, so that the access can be reviewed later.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -6,40 +6,41 @@ use std::collections::BTreeSet;
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 
-/// The readings of one query.
+/// Collects the reads of student work made by one query.
 #[derive(Debug, Default)]
 pub struct ReadRecorder(RefCell<BTreeSet<WorkRead>>);
 
-/// Somebody's work at an assignment, and who saw it.
+/// Records that a staff member read a student's work on an assignment.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct WorkRead {
-    /// The course.
+    /// The course that the assignment belongs to.
     pub course_id: String,
-    /// The assignment.
+    /// The assignment that the work was for.
     pub assignment_id: String,
     /// The student whose work was read.
     pub student_id: String,
-    /// The reader.
+    /// The staff member who read the work.
     pub reader_id: String,
 }
 
 impl ReadRecorder {
-    /// Returns what was read.
-    pub fn into_seen(self) -> BTreeSet<WorkRead> {
+    /// Consumes the recorder and returns the recorded reads.
+    pub fn into_reads(self) -> BTreeSet<WorkRead> {
         self.0.into_inner()
     }
 }
 
 impl View<'_> {
-    /// Notes that the answer holds a student's work. One's own is nobody else's business.
-    pub(crate) fn saw(&self, access: &CourseAccess, assignment_id: &str, student_id: &str) {
+    /// Records that the response contains a student's work. Only reads by staff are recorded, and not reads of their
+    /// own work.
+    pub(crate) fn record_read(&self, access: &CourseAccess, assignment_id: &str, student_id: &str) {
         let reader_id = self.actor.user_id();
-        if let Some(ReadRecorder(seen)) = self.recorder
+        if let Some(ReadRecorder(reads)) = self.recorder
             && access.is_staff()
             && reader_id != student_id
             && !student_id.is_empty()
         {
-            seen.borrow_mut().insert(WorkRead {
+            reads.borrow_mut().insert(WorkRead {
                 course_id: access.course.course_id.clone(),
                 assignment_id: assignment_id.into(),
                 student_id: student_id.into(),

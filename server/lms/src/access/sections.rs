@@ -1,12 +1,12 @@
-//! Sections of a course, and teaching assistants who are limited to some of them.
+//! Course sections, and access control for teaching assistants (TAs) who are limited to some sections.
 //!
-//! A limited assistant sees and grades only the students of their sections: in lists, counts, statistics, files,
-//! private threads and events, and in apply as well as in reads. Of everything else they see what a student of the
-//! course sees. Staff are not students, and everyone sees them. Visibility follows the current enrolments: a student
-//! who moves to another section takes their work along.
+//! A limited TA can only see and grade the students in their sections. This applies to lists, counts, statistics,
+//! files, private threads and events, and to both commands and queries. For all other students, the TA sees only as
+//! much as a student of the course would. Staff are visible to everyone. Visibility follows the current enrolments:
+//! when a student moves to another section, their work moves with them.
 //!
-//! `requests/sections.rs` knows the sections. Every read asks [`CourseAccess::sees`] or [`CourseAccess::oversees`].
-//! Totals over everyone are calculated again for limited assistants (`Seen`).
+//! Sections are managed in `requests/sections.rs`. Every read checks [`CourseAccess::sees`] or
+//! [`CourseAccess::oversees`]. Course-wide totals are recalculated for limited TAs (see `SectionView`).
 
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord, SectionRecord};
 use lectern_proto::v1::{EnrollmentType, SectionLimit};
@@ -19,17 +19,18 @@ use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
 impl CourseAccess {
-    /// Returns whether the caller is a Ta who sees the students of some sections only.
+    /// Returns true if the caller is a TA who can only see the students in certain sections.
     pub fn is_limited(&self) -> bool {
         !self.admin && self.enrollment.as_ref().is_some_and(is_limited)
     }
 
-    /// Returns whether the caller's limit, if they have one, leaves them this member of the course.
+    /// Returns true if the caller's section limit, if any, allows them to see this course member.
     pub fn sees(&self, member: &EnrollmentRecord) -> bool {
-        !self.is_limited() || self.enrollment.as_ref().is_some_and(|enrollment| takes_in(enrollment, member))
+        !self.is_limited() || self.enrollment.as_ref().is_some_and(|enrollment| limit_includes(enrollment, member))
     }
 
-    /// Returns the same by user id. A limited assistant does not see people who never belonged to the course.
+    /// Returns true if the caller's section limit, if any, allows them to see this user. A limited TA can't see users
+    /// who were never enrolled in the course.
     pub fn sees_user(&self, store: &dyn Store, user_id: &str) -> StoreResult<bool> {
         match &self.enrollment {
             Some(enrollment) if self.is_limited() => sees(store, enrollment, user_id),
@@ -37,7 +38,8 @@ impl CourseAccess {
         }
     }
 
-    /// Returns whether the caller is staff who see that person: what is between a student and the staff is theirs, too.
+    /// Returns true if the caller is staff and can see this user. Such staff may read anything that is private between
+    /// the student and the staff.
     pub fn oversees(&self, store: &dyn Store, user_id: &str) -> StoreResult<bool> {
         Ok(self.is_staff() && self.sees_user(store, user_id)?)
     }
@@ -47,11 +49,11 @@ pub(crate) fn is_limited(enrollment: &EnrollmentRecord) -> bool {
     enrollment.r#type() == EnrollmentType::Ta && !enrollment.only_section_ids.is_empty()
 }
 
-pub(crate) fn takes_in(limited: &EnrollmentRecord, member: &EnrollmentRecord) -> bool {
+pub(crate) fn limit_includes(limited: &EnrollmentRecord, member: &EnrollmentRecord) -> bool {
     member.r#type() != EnrollmentType::Student || ids(member).any(|id| limited.only_section_ids.contains(id))
 }
 
-/// Returns the sections that somebody is in, the one that old programs show first.
+/// Returns the ids of the member's sections. The first is the section that older clients show.
 pub(crate) fn ids(member: &EnrollmentRecord) -> impl Iterator<Item = &String> {
     [&member.section_id].into_iter().chain(&member.more_section_ids)
 }
@@ -61,17 +63,18 @@ pub(crate) fn others(member: &EnrollmentRecord, first_id: &str) -> Vec<String> {
     member.more_section_ids.iter().filter(|id| *id != first_id).cloned().collect()
 }
 
-/// Returns whether the person with this enrolment sees that person in the course.
+/// Returns true if the enrolment's section limit, if any, allows its holder to see the given user.
 pub(crate) fn sees(store: &dyn Store, enrollment: &EnrollmentRecord, user_id: &str) -> StoreResult<bool> {
     if !is_limited(enrollment) {
         return Ok(true);
     }
     let member = enrollment::find(store, &enrollment.course_id, user_id)?;
-    Ok(member.is_some_and(|member| takes_in(enrollment, &member)))
+    Ok(member.is_some_and(|member| limit_includes(enrollment, &member)))
 }
 
-/// Returns the ids of the sections that somebody of this role is to be limited to.
-pub(crate) fn limit(
+/// Resolves the section names in `limit` to sorted, unique ids. Refuses unknown sections, and limits on any role but
+/// TA.
+pub(crate) fn resolve_limit(
     store: &dyn Store,
     course: &CourseRecord,
     role: EnrollmentType,
@@ -98,26 +101,26 @@ pub(crate) fn limit(
     Ok(ids)
 }
 
-/// Returns the name of a section; empty when there is none.
+/// Returns a section's name, or an empty string if the section doesn't exist.
 pub(crate) fn name(store: &dyn Store, course_id: &str, section_id: &str) -> StoreResult<String> {
     let section = store.record(tables::Sections, &key2(course_id, section_id))?;
     Ok(section.unwrap_or_default().name)
 }
 
-/// Returns the names of the sections that somebody is in beside the first.
-pub(crate) fn more_names(store: &dyn Store, enrollment: &EnrollmentRecord) -> StoreResult<Vec<String>> {
+/// Returns the names of the member's sections other than the first.
+pub(crate) fn additional_names(store: &dyn Store, enrollment: &EnrollmentRecord) -> StoreResult<Vec<String>> {
     enrollment.more_section_ids.iter().map(|id| name(store, &enrollment.course_id, id)).collect()
 }
 
-/// Returns the names of the sections that somebody is limited to.
+/// Returns the names of the sections that a TA is limited to.
 pub(crate) fn limit_names(store: &dyn Store, enrollment: &EnrollmentRecord) -> StoreResult<Vec<String>> {
     enrollment.only_section_ids.iter().map(|id| name(store, &enrollment.course_id, id)).collect()
 }
 
 /// Returns every section of a course.
 pub(crate) fn all(store: &dyn Store, course_id: &str) -> StoreResult<Vec<SectionRecord>> {
-    let most = limits::SECTIONS_PER_COURSE;
-    let rows = store.records(tables::Sections, &key1(course_id), None, Order::Ascending, most)?;
+    let max_sections = limits::SECTIONS_PER_COURSE;
+    let rows = store.records(tables::Sections, &key1(course_id), None, Order::Ascending, max_sections)?;
     Ok(rows.into_iter().map(|(_, section)| section).collect())
 }
 

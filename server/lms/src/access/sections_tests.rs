@@ -16,18 +16,18 @@ fn update(class: &mut Class, user: &str, change: v1::UpdateEnrollmentRequest) ->
 
 type Result<T, E = String> = std::result::Result<T, E>;
 
-fn limit(class: &mut Class, user: &str, sections: &[&str]) -> Result<v1::Enrollment> {
+fn set_limit(class: &mut Class, user: &str, sections: &[&str]) -> Result<v1::Enrollment> {
     let sections = sections.iter().map(|name| (*name).to_owned()).collect();
     let only_sections = Some(v1::SectionLimit { sections });
     update(class, user, v1::UpdateEnrollmentRequest { only_sections, ..Default::default() })
 }
 
-/// Ada is in section A and bob in section B; tom sees section A.
+/// Creates a class with ada in section A, bob in section B, and the TA tom limited to section A.
 fn class() -> Class {
     let mut class = Class::new();
     class.move_to("ada", "A");
     class.move_to("bob", "B");
-    limit(&mut class, "tom", &["A"]).unwrap();
+    set_limit(&mut class, "tom", &["A"]).unwrap();
     class
 }
 
@@ -44,7 +44,7 @@ fn grade(class: &mut Class, who: &str, user: &str) -> Result<v1::SetGradeRespons
 }
 
 #[test]
-fn a_limited_ta_grades_the_students_of_their_sections_and_nobody_else() {
+fn limited_ta_grades_only_own_sections() {
     let mut class = class();
     let (ada, bob) = (class.ada.clone(), class.bob.clone());
     let hw1 = class.assignment("hw1", 10, |_| {});
@@ -54,14 +54,14 @@ fn a_limited_ta_grades_the_students_of_their_sections_and_nobody_else() {
     grade(&mut class, "tom", "ada").unwrap();
     class.move_to("bob", "A");
     grade(&mut class, "tom", "bob").unwrap();
-    limit(&mut class, "tom", &["B"]).unwrap();
+    set_limit(&mut class, "tom", &["B"]).unwrap();
     assert_eq!(grade(&mut class, "tom", "bob").unwrap_err(), "NOT_FOUND");
-    limit(&mut class, "tom", &[]).unwrap();
+    set_limit(&mut class, "tom", &[]).unwrap();
     assert_eq!(grade(&mut class, "tom", "bob").unwrap_err(), "STALE_REVISION", "everyone again");
 }
 
 #[test]
-fn everything_that_is_counted_is_counted_of_the_students_they_see() {
+fn limited_ta_counts_exclude_other_sections() {
     let mut class = class();
     let (ada, bob) = (class.ada.clone(), class.bob.clone());
     let hw1 = class.assignment("hw1", 10, |_| {});
@@ -82,45 +82,45 @@ fn everything_that_is_counted_is_counted_of_the_students_they_see() {
     grade(&mut class, "ines", "bob").unwrap();
     let course = || "cs101".to_owned();
     let home = |who: &str| {
-        let home = class.world.ask(who, |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+        let home = class.world.query(who, |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
         let course = &home.courses[0];
         (course.needs_grading, course.pending_extension_requests)
     };
     assert_eq!((home("tom"), home("ines")), ((1, 1), (1, 2)));
     let counts = |who: &str| {
         let request = v1::ListAssignmentsRequest { course: course(), ..Default::default() };
-        let listed = class.world.ask(who, |view| assignments::list_assignments(view, &request)).unwrap();
+        let listed = class.world.query(who, |view| assignments::list_assignments(view, &request)).unwrap();
         listed.assignments[0].counts.unwrap()
     };
-    let seen = v1::AssignmentCounts { students: 1, submitted: 1, graded: 0, posted: 0, needs_grading: 1 };
-    assert_eq!(counts("tom"), seen);
+    let expected = v1::AssignmentCounts { students: 1, submitted: 1, graded: 0, posted: 0, needs_grading: 1 };
+    assert_eq!(counts("tom"), expected);
     assert_eq!(counts("ines").students, 2);
     let statistics = |who: &str| {
         let request = v1::GetStatisticsRequest { course: course(), assignment: "hw1".into() };
-        let it = class.world.ask(who, |view| statistics::get_statistics(view, &request)).unwrap();
+        let it = class.world.query(who, |view| statistics::get_statistics(view, &request)).unwrap();
         (it.students, it.count)
     };
     assert_eq!((statistics("tom"), statistics("ines")), ((1, 0), (2, 1)));
     let rows = |who: &str| {
         let request = v1::GetGradebookRequest { course: course(), ..Default::default() };
-        class.world.ask(who, |view| gradebook::get_gradebook(view, &request)).unwrap().rows.len()
+        class.world.query(who, |view| gradebook::get_gradebook(view, &request)).unwrap().rows.len()
     };
     assert_eq!((rows("tom"), rows("ines")), (1, 2));
     let students = |who: &str| {
         let request = v1::GetCourseRequest { course: course() };
-        class.world.ask(who, |view| courses::get_course(view, &request)).unwrap().course.unwrap().student_count
+        class.world.query(who, |view| courses::get_course(view, &request)).unwrap().course.unwrap().student_count
     };
     assert_eq!((students("tom"), students("ines")), (1, 2));
     let requests = |who: &str| {
         let request = v1::ListExtensionRequestsRequest { course: course(), ..Default::default() };
-        let listed = class.world.ask(who, |view| extensions::list_extension_requests(view, &request)).unwrap();
+        let listed = class.world.query(who, |view| extensions::list_extension_requests(view, &request)).unwrap();
         listed.requests.into_iter().map(|it| it.requester.unwrap().username).collect::<Vec<_>>()
     };
     assert_eq!((requests("tom"), requests("ines").len()), (vec!["ada".to_owned()], 2));
 }
 
 #[test]
-fn who_opened_a_material_is_counted_of_the_students_they_see() {
+fn material_open_count_respects_section_limit() {
     let mut class = class();
     let upload_id = class.upload("ines", &[("notes.md", b"words")]);
     let request = v1::CreateMaterialRequest {
@@ -137,14 +137,14 @@ fn who_opened_a_material_is_counted_of_the_students_they_see() {
     }
     let opened = |who: &str| {
         let request = v1::ListMaterialsRequest { course: "cs101".into(), ..Default::default() };
-        let listed = class.world.ask(who, |view| materials::list_materials(view, &request)).unwrap();
+        let listed = class.world.query(who, |view| materials::list_materials(view, &request)).unwrap();
         listed.materials[0].opened_count
     };
     assert_eq!((opened("tom"), opened("ines"), opened("ada")), (1, 2, 0));
 }
 
 #[test]
-fn an_anonymous_asker_of_another_section_stays_anonymous_to_a_limited_ta() {
+fn limited_ta_cannot_identify_other_sections_authors() {
     let mut class = class();
     for who in ["ada", "bob"] {
         let request = v1::CreateThreadRequest {
@@ -159,7 +159,7 @@ fn an_anonymous_asker_of_another_section_stays_anonymous_to_a_limited_ta() {
     }
     let askers = |who: &str| {
         let request = v1::ListThreadsRequest { course: "cs101".into(), ..Default::default() };
-        let threads = class.world.ask(who, |view| threads::list_threads(view, &request)).unwrap().threads;
+        let threads = class.world.query(who, |view| threads::list_threads(view, &request)).unwrap().threads;
         threads.into_iter().map(|thread| thread.author.unwrap_or_default().username).collect::<Vec<_>>()
     };
     assert_eq!(askers("tom"), ["", "ada"]);
@@ -167,32 +167,33 @@ fn an_anonymous_asker_of_another_section_stays_anonymous_to_a_limited_ta() {
 }
 
 #[test]
-fn only_tas_are_limited_and_only_to_sections_that_there_are() {
+fn limit_requires_ta_and_existing_sections() {
     let mut class = class();
-    assert_eq!(limit(&mut class, "ines", &["A"]).unwrap_err(), "INVALID_ARGUMENT");
-    assert_eq!(limit(&mut class, "tom", &["C"]).unwrap_err(), "NOT_FOUND");
-    let tom = limit(&mut class, "tom", &["B", "A", "B"]).unwrap();
+    assert_eq!(set_limit(&mut class, "ines", &["A"]).unwrap_err(), "INVALID_ARGUMENT");
+    assert_eq!(set_limit(&mut class, "tom", &["C"]).unwrap_err(), "NOT_FOUND");
+    let tom = set_limit(&mut class, "tom", &["B", "A", "B"]).unwrap();
     assert_eq!(tom.only_sections, ["A", "B"]);
     let role = |kind: EnrollmentType| v1::UpdateEnrollmentRequest { r#type: Some(kind.into()), ..Default::default() };
     let tom = update(&mut class, "tom", role(EnrollmentType::Instructor)).unwrap();
     assert_eq!(tom.only_sections, [""; 0], "who runs the course sees everyone");
     assert_eq!(update(&mut class, "tom", role(EnrollmentType::Ta)).unwrap().only_sections, [""; 0]);
     let request = v1::ListAuditRequest { course: "cs101".into(), ..Default::default() };
-    let audit = class.world.ask("ines", |view| crate::requests::audit::list_audit(view, &request)).unwrap().entries;
+    let audit = class.world.query("ines", |view| crate::requests::audit::list_audit(view, &request)).unwrap().entries;
     let limits: Vec<_> = audit.iter().filter(|entry| entry.action == "enrollment.sections-seen").collect();
     assert_eq!((&*limits[1].before, &*limits[1].after), ("A", "A, B"));
     assert!(audit.iter().any(|entry| entry.action == "enrollment.section" && entry.after == "B"));
 }
 
+/// The `limit_section_privileges` column comes from Canvas's roster format.
 #[test]
-fn a_roster_limits_tas_by_canvass_column() {
+fn roster_import_sets_ta_section_limit() {
     let mut class = class();
     let import = |class: &mut Class, limited: &str| {
         let csv = format!("user_id,role,section_id,limit_section_privileges\nsis-tom,ta,B,{limited}\n");
         let request =
             v1::ImportRosterRequest { course: "cs101".into(), enrollments_csv: csv.into_bytes(), ..Default::default() };
         let done: v1::ImportRosterResponse = class.world.run("ines", Body::ImportRoster(request))?;
-        let tom = class.world.ask("tom", |view| Ok(view.actor.user_id().to_owned()))?;
+        let tom = class.world.query("tom", |view| Ok(view.actor.user_id().to_owned()))?;
         let tom = enrollment::find(&class.world.store, &class.course_id, &tom).unwrap().unwrap();
         let names = limit_names(&class.world.store, &tom).unwrap();
         Ok::<_, String>((done.rows[0].message.clone(), names))
@@ -205,7 +206,7 @@ fn a_roster_limits_tas_by_canvass_column() {
     assert_eq!(import(&mut class, "false").unwrap(), ("sees every section".into(), vec![]));
     assert_eq!(import(&mut class, "perhaps").unwrap_err(), "BAD_ROWS");
 
-    limit(&mut class, "tom", &["A"]).unwrap();
+    set_limit(&mut class, "tom", &["A"]).unwrap();
     let leaves = v1::UpdateEnrollmentRequest { state: Some(EnrollmentState::Deleted.into()), ..Default::default() };
     update(&mut class, "tom", leaves).unwrap();
     let back = import(&mut class, "").unwrap();
@@ -213,7 +214,7 @@ fn a_roster_limits_tas_by_canvass_column() {
 }
 
 #[test]
-fn a_student_who_has_completed_the_course_reads_on_and_changes_nothing() {
+fn completed_student_has_read_only_access() {
     let mut class = class();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let ada = class.ada.clone();
@@ -222,7 +223,8 @@ fn a_student_who_has_completed_the_course_reads_on_and_changes_nothing() {
         |state: EnrollmentState| v1::UpdateEnrollmentRequest { state: Some(state.into()), ..Default::default() };
     update(&mut class, "ada", state(EnrollmentState::Completed)).unwrap();
     let request = v1::GetSubmissionRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
-    let read = |class: &Class| class.world.ask("ada", |view| crate::requests::attempts::get_submission(view, &request));
+    let read =
+        |class: &Class| class.world.query("ada", |view| crate::requests::attempts::get_submission(view, &request));
     assert_eq!(read(&class).unwrap().submission.unwrap().text, "my work");
     let request = v1::SubmitRequest {
         course: "cs101".into(),
@@ -232,11 +234,11 @@ fn a_student_who_has_completed_the_course_reads_on_and_changes_nothing() {
     };
     let refused = class.world.run::<v1::SubmitResponse>("ada", Body::Submit(request));
     assert_eq!(refused.unwrap_err(), "WRONG_STATE");
-    let home = class.world.ask("ada", |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+    let home = class.world.query("ada", |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
     assert_eq!((home.courses.len(), home.due.len()), (1, 0));
     update(&mut class, "ada", state(EnrollmentState::Inactive)).unwrap();
     assert_eq!(read(&class).unwrap_err(), "NOT_FOUND");
     update(&mut class, "tom", state(EnrollmentState::Completed)).unwrap();
     let list = v1::ListEnrollmentsRequest { course: "cs101".into(), ..Default::default() };
-    assert_eq!(class.world.ask("tom", |view| enrollments::list_enrollments(view, &list)).unwrap_err(), "NOT_FOUND");
+    assert_eq!(class.world.query("tom", |view| enrollments::list_enrollments(view, &list)).unwrap_err(), "NOT_FOUND");
 }

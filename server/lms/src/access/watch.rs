@@ -1,4 +1,4 @@
-//! The people who may learn of an event. This is decided when it is sent, by the enrolments at that time.
+//! Decides which users may receive an event, based on the enrolments at the time the event is sent.
 
 use lectern_proto::v1::{CourseState, EnrollmentType, EventKind};
 
@@ -7,13 +7,13 @@ use crate::access::{cases, enrollment, sections};
 use crate::store::keys::{key1, key2};
 use crate::store::{Store, StoreError, StoreExt, tables};
 
-/// Returns whether `user_id` may know of `event`. `admin` is whether the account has that right now.
+/// Returns true if the user may receive `event`. `admin` must say whether the user is currently an administrator.
 ///
-/// Events of a course go only to those who can open it: while it is unpublished, to its staff; once it is deleted, to
-/// administrators. One exception: a change of their own enrolment is told to everyone it is meant for, so that a program
-/// learns that a course came or went.
+/// A course's events only go to users who can open the course. That means only staff while it is unpublished, and only
+/// administrators once it is deleted. As an exception, users always receive enrolment events addressed to them, so that
+/// their client learns when they join or leave a course.
 pub fn may_see(store: &dyn Store, user_id: &str, admin: bool, event: &Event) -> Result<bool, StoreError> {
-    let named = match &event.audience {
+    let is_addressee = match &event.audience {
         Audience::Admins => return Ok(admin),
         Audience::Case { author, number } => {
             let thread = store.record(tables::Threads, &key2(&event.course_id, *number))?.unwrap_or_default();
@@ -25,7 +25,7 @@ pub fn may_see(store: &dyn Store, user_id: &str, admin: bool, event: &Event) -> 
         Audience::Course | Audience::Staff | Audience::StaffOf(_) => false,
     };
     if event.course_id.is_empty() || event.kind == EventKind::Enrollment {
-        if named {
+        if is_addressee {
             return Ok(true);
         }
         if event.course_id.is_empty() {
@@ -36,14 +36,14 @@ pub fn may_see(store: &dyn Store, user_id: &str, admin: bool, event: &Event) -> 
     Ok(match event.audience {
         Audience::Course => member,
         Audience::Staff | Audience::StaffOf(_) => staff,
-        Audience::UserAndStaff(_) => staff || (named && member),
-        Audience::User(_) => named && member,
+        Audience::UserAndStaff(_) => staff || (is_addressee && member),
+        Audience::User(_) => is_addressee && member,
         Audience::Admins | Audience::Case { .. } => admin,
     })
 }
 
-/// Returns whether somebody is staff of an event's course who sees whom it is about, and whether they can open the
-/// course at all.
+/// Returns `(staff, member)` for the event's course. `staff` is true if the user is staff and can see the student that
+/// the event is about. `member` is true if the user can open the course.
 fn membership(store: &dyn Store, user_id: &str, admin: bool, event: &Event) -> Result<(bool, bool), StoreError> {
     if admin {
         return Ok((true, true));
@@ -51,20 +51,22 @@ fn membership(store: &dyn Store, user_id: &str, admin: bool, event: &Event) -> R
     let course_id = &event.course_id;
     let enrollment = store.record(tables::Enrollments, &key2(course_id, user_id))?;
     let Some(enrollment) = enrollment else { return Ok((false, false)) };
-    if !enrollment::lets_in(&enrollment) {
+    if !enrollment::grants_access(&enrollment) {
         return Ok((false, false));
     }
-    let teaches = matches!(enrollment.r#type(), EnrollmentType::Ta | EnrollmentType::Instructor);
+    let has_staff_role = matches!(enrollment.r#type(), EnrollmentType::Ta | EnrollmentType::Instructor);
     let staff = match &event.audience {
         Audience::UserAndStaff(student) | Audience::StaffOf(student) => {
-            teaches && sections::sees(store, &enrollment, student)?
+            has_staff_role && sections::sees(store, &enrollment, student)?
         }
-        Audience::Course | Audience::Staff | Audience::User(_) | Audience::Admins | Audience::Case { .. } => teaches,
+        Audience::Course | Audience::Staff | Audience::User(_) | Audience::Admins | Audience::Case { .. } => {
+            has_staff_role
+        }
     };
     let course = store.record(tables::Courses, &key1(course_id))?;
     Ok(match course.unwrap_or_default().state() {
         CourseState::Available | CourseState::Completed => (staff, true),
-        CourseState::Unpublished => (staff, teaches),
+        CourseState::Unpublished => (staff, has_staff_role),
         CourseState::Deleted | CourseState::Unspecified => (false, false),
     })
 }
@@ -83,42 +85,43 @@ mod tests {
         Event { index: 9, kind, course_id: class.course_id.clone(), id: "x".into(), at_ms: 0, audience }
     }
 
-    /// Returns which of the people see the event.
-    fn seen(class: &Class, event: &Event) -> Vec<&'static str> {
+    /// Returns the usernames of the users who may see the event.
+    fn recipients(class: &Class, event: &Event) -> Vec<&'static str> {
         let sees = |username: &str| {
-            let id = class.world.ask(username, |view| Ok(view.actor.user_id().to_owned())).unwrap();
+            let id = class.world.query(username, |view| Ok(view.actor.user_id().to_owned())).unwrap();
             may_see(&class.world.store, &id, username == "root", event).unwrap()
         };
         ["ada", "bob", "tom", "ines", "eve", "root"].into_iter().filter(|username| sees(username)).collect()
     }
 
     #[test]
-    fn events_reach_their_audience_and_nobody_else() {
+    fn events_reach_only_their_audience() {
         let class = Class::new();
         let ada = class.ada.clone();
         let grade = |audience| event(&class, EventKind::Grade, audience);
-        assert_eq!(seen(&class, &grade(Audience::Course)), ["ada", "bob", "tom", "ines", "root"]);
-        assert_eq!(seen(&class, &grade(Audience::Staff)), ["tom", "ines", "root"]);
-        assert_eq!(seen(&class, &grade(Audience::UserAndStaff(ada.clone()))), ["ada", "tom", "ines", "root"]);
-        assert_eq!(seen(&class, &grade(Audience::User(ada))), ["ada"]);
-        assert_eq!(seen(&class, &grade(Audience::Admins)), ["root"]);
+        assert_eq!(recipients(&class, &grade(Audience::Course)), ["ada", "bob", "tom", "ines", "root"]);
+        assert_eq!(recipients(&class, &grade(Audience::Staff)), ["tom", "ines", "root"]);
+        assert_eq!(recipients(&class, &grade(Audience::UserAndStaff(ada.clone()))), ["ada", "tom", "ines", "root"]);
+        assert_eq!(recipients(&class, &grade(Audience::User(ada))), ["ada"]);
+        assert_eq!(recipients(&class, &grade(Audience::Admins)), ["root"]);
     }
 
+    /// Only staff get events from an unpublished course, and only administrators from a deleted one.
     #[test]
-    fn students_of_an_unpublished_course_see_nothing_and_nobody_but_admins_a_deleted_one() {
+    fn course_state_restricts_event_recipients() {
         let mut class = Class::new();
         let ada = class.ada.clone();
         let posted = event(&class, EventKind::Grade, Audience::UserAndStaff(ada));
         let course = event(&class, EventKind::Course, Audience::Course);
-        class.course_state(CourseState::Unpublished);
-        assert_eq!(seen(&class, &posted), ["tom", "ines", "root"]);
-        assert_eq!(seen(&class, &course), ["tom", "ines", "root"]);
-        class.course_state(CourseState::Deleted);
-        assert_eq!(seen(&class, &course), ["root"]);
+        class.set_course_state(CourseState::Unpublished);
+        assert_eq!(recipients(&class, &posted), ["tom", "ines", "root"]);
+        assert_eq!(recipients(&class, &course), ["tom", "ines", "root"]);
+        class.set_course_state(CourseState::Deleted);
+        assert_eq!(recipients(&class, &course), ["root"]);
     }
 
     #[test]
-    fn a_role_that_ended_hears_of_its_end_and_of_nothing_more() {
+    fn removed_student_gets_only_enrollment_event() {
         let mut class = Class::new();
         let (course_id, ada) = (class.course_id.clone(), class.ada.clone());
         let key = key2(&course_id, &ada);
@@ -126,18 +129,21 @@ mod tests {
         enrollment.set_state(EnrollmentState::Deleted);
         class.put(Table::Enrollments, key, &enrollment);
         let ended = event(&class, EventKind::Enrollment, Audience::UserAndStaff(ada.clone()));
-        assert_eq!(seen(&class, &ended), ["ada", "tom", "ines", "root"]);
+        assert_eq!(recipients(&class, &ended), ["ada", "tom", "ines", "root"]);
         let grade = event(&class, EventKind::Grade, Audience::UserAndStaff(ada));
-        assert_eq!(seen(&class, &grade), ["tom", "ines", "root"]);
-        assert_eq!(seen(&class, &event(&class, EventKind::Thread, Audience::Course)), ["bob", "tom", "ines", "root"]);
+        assert_eq!(recipients(&class, &grade), ["tom", "ines", "root"]);
+        assert_eq!(
+            recipients(&class, &event(&class, EventKind::Thread, Audience::Course)),
+            ["bob", "tom", "ines", "root"]
+        );
     }
 
     #[test]
-    fn outside_of_courses_an_event_is_for_its_person_or_the_admins() {
+    fn account_events_reach_user_or_admins() {
         let class = Class::new();
         let account = |audience| Event { course_id: String::new(), ..event(&class, EventKind::Account, audience) };
-        assert_eq!(seen(&class, &account(Audience::User(class.bob.clone()))), ["bob"]);
-        assert_eq!(seen(&class, &account(Audience::Admins)), ["root"]);
-        assert_eq!(seen(&class, &account(Audience::UserAndStaff(class.bob.clone()))), ["bob", "root"]);
+        assert_eq!(recipients(&class, &account(Audience::User(class.bob.clone()))), ["bob"]);
+        assert_eq!(recipients(&class, &account(Audience::Admins)), ["root"]);
+        assert_eq!(recipients(&class, &account(Audience::UserAndStaff(class.bob.clone()))), ["bob", "root"]);
     }
 }

@@ -1,4 +1,5 @@
-//! Work that is graded anonymously: no answer to the staff has it together with its student.
+//! Leak tests for anonymous grading. No response to the staff may contain both a piece of work and its author's
+//! identity.
 
 use crate::access::context::View;
 use crate::store::refusal::Failure;
@@ -12,13 +13,14 @@ use crate::leaks_tests::{COURSE, contains};
 use crate::requests::attempts;
 use crate::store::refusal;
 
-/// Of bob's work that is graded anonymously: 7.3131 points, a number that nothing else is.
+/// The score of bob's anonymously graded work, 7.3131 points. It is unique, so that responses can be searched for it.
 pub(crate) const BLIND_SCORE: i64 = 73_131;
-/// The assignments to which bob submitted: alone, too late, and with ada.
-pub(crate) const BLIND: [&str; 3] = ["blind", "blind-past", "blind-team"];
+/// The anonymously graded assignments. Bob submits the first alone, the second after it closed, and the third in a team
+/// with ada.
+pub(crate) const BLIND_ASSIGNMENTS: [&str; 3] = ["blind", "blind-past", "blind-team"];
 
 impl Scene {
-    /// A course whose only work is graded anonymously: bob's, and tom's grades of it.
+    /// Creates a course in which all assignments are graded anonymously. Bob submits work and tom grades it.
     fn blind() -> Self {
         let class = Class::new();
         let mut scene = Self { class, file_ids: Vec::new(), upload_ids: Vec::new(), events: Vec::new() };
@@ -34,15 +36,15 @@ impl Scene {
         let past = Some(now_ms - HOUR_MS);
         let late = v1::AssignmentSettings { due_at_ms: past, lock_at_ms: past, ..settings.clone() };
         let together = v1::AssignmentSettings { team_set: "labs".into(), ..settings.clone() };
-        for (slug, settings) in BLIND.into_iter().zip([settings, late, together]) {
-            scene.assignment(slug, settings, "task.pdf");
+        for (slug, settings) in BLIND_ASSIGNMENTS.into_iter().zip([settings, late, together]) {
+            scene.add_assignment(slug, settings, "task.pdf");
             if slug == "blind" {
                 scene.set_checker(slug);
             }
             let file = if slug == "blind-team" { "Name of bob and Name of ada.txt" } else { "Name of bob (bob).txt" };
-            let handed_in = scene.class.hand_in("bob", slug, &[(file, b"bytes")]).unwrap();
+            let submitted = scene.class.submit_files("bob", slug, &[(file, b"bytes")]).unwrap();
             scene.events.append(&mut scene.class.world.events);
-            let files = handed_in.submission.map(|it| it.files).or(handed_in.extension_request.map(|it| it.files));
+            let files = submitted.submission.map(|it| it.files).or(submitted.extension_request.map(|it| it.files));
             scene.file_ids.extend(files.unwrap().into_iter().map(|file| file.file_id));
             let request = v1::SubmitRequest {
                 course: COURSE.into(),
@@ -64,7 +66,7 @@ impl Scene {
             let grade = v1::SetGradeRequest {
                 course: COURSE.into(),
                 assignment: slug.into(),
-                user: scene.number_at(slug),
+                user: scene.anonymous_username(slug),
                 score: BLIND_SCORE,
                 feedback: "feedback-on-blind-work".into(),
                 attempt: 1,
@@ -72,16 +74,16 @@ impl Scene {
             };
             scene.run::<v1::SetGradeResponse>("tom", Body::SetGrade(grade));
         }
-        scene.check_work();
-        scene.mark_blindly();
-        // More is on its way, and its name is known already.
+        scene.run_pending_checks();
+        scene.grade_anonymously();
+        // Start another submission. Its file name is already stored, even though the upload hasn't finished.
         scene.class.pledge("bob", "blind", &[("Name of bob, again.txt", b"more")]).unwrap();
         scene
     }
 
-    /// Tom marks bob's work by a rubric, comments on his file, and has it open.
-    fn mark_blindly(&mut self) {
-        let (course, assignment, user) = (COURSE.to_owned(), "blind".to_owned(), self.number_at("blind"));
+    /// As tom, scores bob's work with a rubric, comments on a line of his file, and places a grading hold on it.
+    fn grade_anonymously(&mut self) {
+        let (course, assignment, user) = (COURSE.to_owned(), "blind".to_owned(), self.anonymous_username("blind"));
         let criterion =
             v1::Criterion { key: "all".into(), title: "All".into(), points: 10 * POINT, ..v1::Criterion::default() };
         let rubric = v1::SetRubricRequest {
@@ -111,7 +113,7 @@ impl Scene {
             assignment: assignment.clone(),
             user: user.clone(),
             attempt: 1,
-            file_id: self.file_of_bob(&user),
+            file_id: self.bob_file_id(&user),
             line: 1,
             text: "comment-on-a-blind-line".into(),
             ..v1::CommentOnLineRequest::default()
@@ -121,68 +123,68 @@ impl Scene {
         self.run::<v1::HoldGradingResponse>("tom", Body::HoldGrading(hold));
     }
 
-    /// Returns the number under which staff know bob at one assignment, or the first of his team in its list.
-    fn number_at(&self, assignment: &str) -> String {
+    /// Returns the anonymous username of the first submitter listed for the assignment. This is bob or one of his team.
+    fn anonymous_username(&self, assignment: &str) -> String {
         let request = v1::ListSubmissionsRequest {
             course: COURSE.into(),
             assignment: assignment.into(),
             ..v1::ListSubmissionsRequest::default()
         };
-        let listed = self.class.world.ask("tom", |view| attempts::list_submissions(view, &request)).unwrap();
+        let listed = self.class.world.query("tom", |view| attempts::list_submissions(view, &request)).unwrap();
         listed.submissions[0].submitter.clone().unwrap().username
     }
 
-    fn file_of_bob(&self, number: &str) -> String {
+    fn bob_file_id(&self, number: &str) -> String {
         let request = v1::GetSubmissionRequest {
             course: COURSE.into(),
             assignment: "blind".into(),
             user: number.into(),
             attempt: 1,
         };
-        let got = self.class.world.ask("tom", |view| attempts::get_submission(view, &request)).unwrap();
+        let got = self.class.world.query("tom", |view| attempts::get_submission(view, &request)).unwrap();
         got.submission.unwrap().files[0].file_id.clone()
     }
 }
 
-/// Everything that somebody is told: an answer, or each word of a refusal.
-fn said(scene: &Scene, who: &str, question: &dyn Fn(&View<'_>) -> refusal::Result<Vec<u8>>) -> Vec<u8> {
-    match scene.class.world.answer(who, question) {
+/// Runs a query as `who` and returns the encoded response, or the encoded refusal.
+fn response_bytes(scene: &Scene, who: &str, question: &dyn Fn(&View<'_>) -> refusal::Result<Vec<u8>>) -> Vec<u8> {
+    match scene.class.world.query_raw(who, question) {
         Ok(answer) => answer,
         Err(Failure::Refused(refusal)) => refusal.to_proto().encode_to_vec(),
         Err(Failure::Store(error)) => panic!("{error}"),
     }
 }
 
-/// Returns what of an answer is told of one thing. The trail has who is in a team, and what was graded by number, each
-/// in an entry of its own.
-fn told_together(name: &str, answer: Vec<u8>) -> Vec<Vec<u8>> {
+/// Splits a response into parts to check separately. The audit log is split into its entries, because it may name team
+/// members in one entry and an anonymous number in another. Other responses stay whole.
+fn split_response(name: &str, answer: Vec<u8>) -> Vec<Vec<u8>> {
     if name != "ListAuditRequest" {
         return vec![answer];
     }
-    let Ok(trail) = v1::ListAuditResponse::decode(&*answer) else { return vec![answer] };
-    trail.entries.iter().map(v1::AuditEntry::encode_to_vec).collect()
+    let Ok(audit_log) = v1::ListAuditResponse::decode(&*answer) else { return vec![answer] };
+    audit_log.entries.iter().map(v1::AuditEntry::encode_to_vec).collect()
 }
 
 #[test]
-fn no_answer_to_the_staff_tells_whose_work_is_graded_anonymously() {
+fn staff_cannot_identify_anonymous_authors() {
     let mut scene = Scene::blind();
-    let numbers = ["blind", "blind-team"].map(|slug| scene.number_at(slug));
+    let numbers = ["blind", "blind-team"].map(|slug| scene.anonymous_username(slug));
     let (ada, bob) = (scene.class.ada.clone(), scene.class.bob.clone());
     let mut score = Vec::new();
     encode_varint(BLIND_SCORE.unsigned_abs(), &mut score);
-    let of_graders = ["feedback-on-blind-work", "comment-on-a-blind-mark", "comment-on-a-blind-line"];
-    let words = ["words-of-blind-work", "comment-of-blind-work", "7.3131", &*numbers[0], &*numbers[1]]
+    let grader_comments = ["feedback-on-blind-work", "comment-on-a-blind-mark", "comment-on-a-blind-line"];
+    let texts = ["words-of-blind-work", "comment-of-blind-work", "7.3131", &*numbers[0], &*numbers[1]]
         .into_iter()
-        .chain(of_graders);
-    let work: Vec<&[u8]> = words.map(str::as_bytes).chain([&*score]).collect();
-    let of_one = |username: &str, user_id: &str| {
-        // The id as it is in page tokens, too.
+        .chain(grader_comments);
+    let work: Vec<&[u8]> = texts.map(str::as_bytes).chain([&*score]).collect();
+    let identifiers = |username: &str, user_id: &str| {
+        // Page tokens contain the id in hex, so search for that form too.
         let ids = [user_id.to_owned(), crate::store::hex::to_hex(user_id.as_bytes())];
-        let of_account = [format!("sis-{username}"), format!("{username}@example.org")];
+        let account_ids = [format!("sis-{username}"), format!("{username}@example.org")];
         let in_text = ["Name of ", "\u{3}", " ", "("].map(|before| format!("{before}{username}"));
-        [&ids[..], &of_account, &in_text].concat()
+        [&ids[..], &account_ids, &in_text].concat()
     };
-    let names = [of_one("ada", &ada), of_one("bob", &bob), vec!["Alpha".into()]].concat();
+    let names = [identifiers("ada", &ada), identifiers("bob", &bob), vec!["Alpha".into()]].concat();
     let names: Vec<&[u8]> = names.iter().map(String::as_bytes).collect();
     let found = |answer: &[u8], secrets: &[&[u8]]| -> Vec<String> {
         let is_there = |secret: &&&[u8]| answer.windows(secret.len()).any(|window| window == **secret);
@@ -192,17 +194,17 @@ fn no_answer_to_the_staff_tells_whose_work_is_graded_anonymously() {
         let mut seen = 0;
         let by_number = numbers.iter().flat_map(|number| Scene::questions_about(number));
         for (name, question) in scene.questions().into_iter().chain(by_number) {
-            let answer = said(&scene, staff, &*question);
-            for told in told_together(name, answer) {
-                let work = found(&told, &work);
+            let answer = response_bytes(&scene, staff, &*question);
+            for part in split_response(name, answer) {
+                let work = found(&part, &work);
                 seen += work.len();
-                let names = found(&told, &names);
+                let names = found(&part, &names);
                 assert!(work.is_empty() || names.is_empty(), "{staff} is told {work:?} together with {names:?}");
             }
         }
         assert!(seen > 5, "{staff} sees the work: {seen}");
         for (_, question) in ["ada", "bob", &*ada, &*bob].into_iter().flat_map(Scene::questions_about) {
-            let answer = said(&scene, staff, &*question);
+            let answer = response_bytes(&scene, staff, &*question);
             assert_eq!(found(&answer, &work), [""; 0], "{staff} asked by name");
         }
     }
@@ -211,6 +213,6 @@ fn no_answer_to_the_staff_tells_whose_work_is_graded_anonymously() {
     }
     let post = v1::PostGradesRequest { course: COURSE.into(), assignment: "blind".into(), ..Default::default() };
     scene.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post));
-    let told = Scene::questions_about("bob").into_iter().flat_map(|(_, it)| scene.class.world.ask("tom", &*it));
-    assert!(contains(&told.collect::<Vec<_>>().concat(), "words-of-blind-work"), "now he is");
+    let responses = Scene::questions_about("bob").into_iter().flat_map(|(_, it)| scene.class.world.query("tom", &*it));
+    assert!(contains(&responses.collect::<Vec<_>>().concat(), "words-of-blind-work"), "now he is");
 }

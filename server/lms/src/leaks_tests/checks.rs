@@ -1,4 +1,4 @@
-//! Checks in the scenes: results with tests that students may see, and with others.
+//! Adds automated checks to the test scenes, with both visible and hidden test results.
 
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, AccountRights, TestResult, TestVisibility};
@@ -8,8 +8,8 @@ use crate::leaks_tests::COURSE;
 use crate::leaks_tests::scene::Scene;
 
 impl Scene {
-    /// Bob's work at an assignment of its own is checked, and one of two tests is hidden.
-    pub(crate) fn checks(&mut self) {
+    /// Creates an assignment with a checker and checks bob's submission to it. One of the two tests is hidden.
+    pub(crate) fn add_checks(&mut self) {
         let events = self.events.len();
         let settings = v1::AssignmentSettings {
             title: "Checked".into(),
@@ -17,15 +17,15 @@ impl Scene {
             published: true,
             ..v1::AssignmentSettings::default()
         };
-        self.assignment("checked", settings, "task.pdf");
+        self.add_assignment("checked", settings, "task.pdf");
         self.set_checker("checked");
         self.class.submit("bob", "checked", "text-of-bob", "").unwrap();
-        self.check_work();
-        // What watchers hear of it is what they hear of other work.
+        self.run_pending_checks();
+        // Drop the new events, since they are no different from the events for other submissions.
         self.events.truncate(events);
     }
 
-    /// Ines has programs check what is submitted.
+    /// As ines, sets up a checker for the assignment.
     pub(crate) fn set_checker(&mut self, assignment: &str) {
         let upload_id = self.class.upload("ines", &[("tests-of-the-checker.zip", b"tests")]);
         let settings = Some(v1::CheckerSettings { upload_id, ..v1::CheckerSettings::default() });
@@ -34,8 +34,8 @@ impl Scene {
         self.run::<v1::SetCheckerResponse>("ines", Body::SetChecker(set));
     }
 
-    /// A runner checks all that waits.
-    pub(crate) fn check_work(&mut self) {
+    /// As a runner, leases all waiting checks and reports their results.
+    pub(crate) fn run_pending_checks(&mut self) {
         self.class.world.person("robin", AccountRights { runner: true, ..AccountRights::default() });
         let ask = v1::LeaseChecksRequest { process: "one".into(), most: 9, ..Default::default() };
         let leased: v1::LeaseChecksResponse = self.run("robin", Body::LeaseChecks(ask));

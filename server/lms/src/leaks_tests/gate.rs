@@ -1,16 +1,16 @@
-//! Staff and administrators who sign in through an ssh gate.
+//! Leak tests for staff and administrators who sign in through an ssh gate.
 
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{AddGate, GateConnection, IssueToken};
 use lectern_proto::v1;
 
-use super::{OF_BOB, OF_THE_BANK, OF_THE_GRADERS, OF_THE_INSTRUCTORS, OF_THE_STAFF, assert_told};
+use super::{BOB_SECRETS, GRADER_SECRETS, INSTRUCTOR_SECRETS, QUIZ_SECRETS, STAFF_SECRETS, assert_visibility};
 use crate::leaks_tests::scene::Scene;
 use crate::store::lookup;
 use crate::testing::token;
 
 #[test]
-fn through_a_gate_nobody_is_told_more_than_a_student() {
+fn gate_sessions_see_only_student_data() {
     let mut scene = Scene::new();
     let gate = Body::AddGate(AddGate { name: "main".into(), secret_hash: vec![7; 32] });
     let gate_id = scene.run::<v1::AddGateResponse>("root", gate).gate.unwrap().gate_id;
@@ -21,9 +21,9 @@ fn through_a_gate_nobody_is_told_more_than_a_student() {
         let (new_token_id, lifetime_ms) = (token(&guest), 1_000);
         let sign_in = IssueToken { user_id, password_version: 1, new_token_id, lifetime_ms, ..IssueToken::default() };
         scene.run::<v1::SignInResponse>("", Body::IssueToken(sign_in));
-        assert_told(&scene, &guest, &OF_BOB, who == "bob");
-        for secrets in [&OF_THE_STAFF[..], &OF_THE_GRADERS, &OF_THE_INSTRUCTORS, &OF_THE_BANK, &["ada@example.org"]] {
-            assert_told(&scene, &guest, secrets, false);
+        assert_visibility(&scene, &guest, &BOB_SECRETS, who == "bob");
+        for secrets in [&STAFF_SECRETS[..], &GRADER_SECRETS, &INSTRUCTOR_SECRETS, &QUIZ_SECRETS, &["ada@example.org"]] {
+            assert_visibility(&scene, &guest, secrets, false);
         }
     }
 }

@@ -1,4 +1,5 @@
-//! A hostile look: everybody asks everything, and what is not for them must not be in any answer.
+//! Tests for information leaks. Each user runs every query, and no response may contain a secret that the user isn't
+//! allowed to see.
 
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1;
@@ -8,8 +9,8 @@ use crate::leaks_tests::scene::Scene;
 
 const COURSE: &str = "cs101";
 
-/// For the staff's eyes, and the one student's they are about.
-const OF_BOB: [&str; 13] = [
+/// Secrets that only bob and the staff may see.
+const BOB_SECRETS: [&str; 13] = [
     "output-of-bobs-check",
     "answer-of-bob-in-the-quiz",
     "prompt-of-the-quiz",
@@ -25,8 +26,8 @@ const OF_BOB: [&str; 13] = [
     "sis-bob",
 ];
 
-/// For the staff's eyes until something happens.
-const OF_THE_STAFF: [&str; 11] = [
+/// Secrets that only the staff may see until they are published, released or posted.
+const STAFF_SECRETS: [&str; 11] = [
     "feedback-that-is-hidden",
     "comment-on-a-hidden-mark",
     "file-of-hidden-feedback.txt",
@@ -40,8 +41,9 @@ const OF_THE_STAFF: [&str; 11] = [
     "file-in-unreleased-module.md",
 ];
 
-/// Of a quiz that bob is taking, and of what the tutor answered him: for the staff alone.
-const OF_THE_BANK: [&str; 6] = [
+/// Secrets that only the staff may see: details of the quiz that bob is taking, and the tutor's unapproved answer to
+/// him.
+const QUIZ_SECRETS: [&str; 6] = [
     "right-answer-of-the-quiz",
     "feedback-of-the-quiz",
     "prompt-of-an-item-nobody-was-asked",
@@ -50,13 +52,13 @@ const OF_THE_BANK: [&str; 6] = [
     "answer-that-waits-for-approval",
 ];
 
-/// Of work that is marked in part: for the staff alone, whatever is posted.
-const OF_THE_GRADERS: [&str; 3] = ["comment-on-half-a-grade", "hidden-test-of-the-checker", "tests-of-the-checker.zip"];
-/// For the course's instructors.
-const OF_THE_INSTRUCTORS: [&str; 1] = ["reason-in-the-audit"];
+/// Secrets that only the staff may see, even after grades are posted: comments on partly graded work, and hidden tests.
+const GRADER_SECRETS: [&str; 3] = ["comment-on-half-a-grade", "hidden-test-of-the-checker", "tests-of-the-checker.zip"];
+/// Secrets that only the course's instructors may see.
+const INSTRUCTOR_SECRETS: [&str; 1] = ["reason-in-the-audit"];
 
-/// For everyone in the course and nobody else.
-const OF_THE_COURSE: [&str; 5] = [
+/// Secrets that everyone in the course may see, but nobody outside it.
+const COURSE_SECRETS: [&str; 5] = [
     "title-of-criterion-one",
     "words-of-an-announcement",
     "title-of-an-open-question",
@@ -64,70 +66,72 @@ const OF_THE_COURSE: [&str; 5] = [
     "title-of-released-material",
 ];
 
-fn contains(answers: &[u8], secret: &str) -> bool {
-    answers.windows(secret.len()).any(|window| window == secret.as_bytes())
+fn contains(responses: &[u8], secret: &str) -> bool {
+    responses.windows(secret.len()).any(|window| window == secret.as_bytes())
 }
 
-fn assert_told(scene: &Scene, who: &str, secrets: &[&str], is_told: bool) {
-    let answers = scene.told(who);
+/// Asserts that the responses to `who` contain all of the secrets if `is_visible` is true, and none of them otherwise.
+fn assert_visibility(scene: &Scene, who: &str, secrets: &[&str], is_visible: bool) {
+    let responses = scene.all_responses(who);
     for secret in secrets {
-        assert_eq!(contains(&answers, secret), is_told, "{who} and `{secret}`");
+        assert_eq!(contains(&responses, secret), is_visible, "{who} and `{secret}`");
     }
 }
 
 #[test]
-fn no_answer_holds_what_is_not_for_the_caller() {
+fn responses_contain_only_permitted_data() {
     let scene = Scene::new();
     let draft = ["draft-of-bob"];
-    assert_told(&scene, "ada", &OF_THE_COURSE, true);
-    for secrets in [&OF_BOB[..], &OF_THE_STAFF, &OF_THE_GRADERS, &OF_THE_INSTRUCTORS, &OF_THE_BANK, &draft] {
-        assert_told(&scene, "ada", secrets, false);
+    assert_visibility(&scene, "ada", &COURSE_SECRETS, true);
+    for secrets in [&BOB_SECRETS[..], &STAFF_SECRETS, &GRADER_SECRETS, &INSTRUCTOR_SECRETS, &QUIZ_SECRETS, &draft] {
+        assert_visibility(&scene, "ada", secrets, false);
     }
-    assert_told(&scene, "bob", &OF_THE_BANK, false);
-    assert_told(&scene, "bob", &OF_THE_COURSE, true);
-    assert_told(&scene, "bob", &OF_BOB, true);
-    assert_told(&scene, "bob", &draft, true);
-    assert_told(&scene, "bob", &OF_THE_STAFF, false);
+    assert_visibility(&scene, "bob", &QUIZ_SECRETS, false);
+    assert_visibility(&scene, "bob", &COURSE_SECRETS, true);
+    assert_visibility(&scene, "bob", &BOB_SECRETS, true);
+    assert_visibility(&scene, "bob", &draft, true);
+    assert_visibility(&scene, "bob", &STAFF_SECRETS, false);
     for staff in ["tom", "ines", "root"] {
-        for secrets in [&OF_BOB[..], &OF_THE_STAFF, &OF_THE_GRADERS, &OF_THE_COURSE, &OF_THE_BANK] {
-            assert_told(&scene, staff, secrets, true);
+        for secrets in [&BOB_SECRETS[..], &STAFF_SECRETS, &GRADER_SECRETS, &COURSE_SECRETS, &QUIZ_SECRETS] {
+            assert_visibility(&scene, staff, secrets, true);
         }
-        assert_told(&scene, staff, &draft, false);
-        assert_told(&scene, staff, &OF_THE_INSTRUCTORS, staff != "tom");
+        assert_visibility(&scene, staff, &draft, false);
+        assert_visibility(&scene, staff, &INSTRUCTOR_SECRETS, staff != "tom");
     }
-    for secrets in [&OF_BOB[..], &OF_THE_STAFF, &OF_THE_INSTRUCTORS, &OF_THE_COURSE, &OF_THE_BANK, &draft] {
-        assert_told(&scene, "eve", secrets, false);
+    for secrets in [&BOB_SECRETS[..], &STAFF_SECRETS, &INSTRUCTOR_SECRETS, &COURSE_SECRETS, &QUIZ_SECRETS, &draft] {
+        assert_visibility(&scene, "eve", secrets, false);
     }
-    assert_told(&scene, "eve", &["Title of cs101", "Name of bob", "ada@example.org"], false);
+    assert_visibility(&scene, "eve", &["Title of cs101", "Name of bob", "ada@example.org"], false);
 }
 
+/// Finishing the attempt must not reveal the questions or the correct answers.
 #[test]
-fn what_a_quiz_asked_and_what_is_right_is_not_told_after_it_either_before_its_results_are_shown() {
+fn finished_quiz_stays_hidden_until_results_release() {
     let mut scene = Scene::new();
-    scene.finish_the_quiz();
-    assert_told(&scene, "bob", &OF_THE_BANK, false);
-    assert_told(&scene, "bob", &["prompt-of-the-quiz"], false);
-    assert_told(&scene, "bob", &["answer-of-bob-in-the-quiz"], true);
-    assert_told(&scene, "ada", &["prompt-of-the-quiz", "answer-of-bob-in-the-quiz"], false);
-    assert_told(&scene, "tom", &OF_THE_BANK, true);
+    scene.finish_quiz();
+    assert_visibility(&scene, "bob", &QUIZ_SECRETS, false);
+    assert_visibility(&scene, "bob", &["prompt-of-the-quiz"], false);
+    assert_visibility(&scene, "bob", &["answer-of-bob-in-the-quiz"], true);
+    assert_visibility(&scene, "ada", &["prompt-of-the-quiz", "answer-of-bob-in-the-quiz"], false);
+    assert_visibility(&scene, "tom", &QUIZ_SECRETS, true);
 }
 
 #[test]
-fn what_is_released_posted_and_unlocked_is_told_to_whom_it_is_for() {
+fn released_content_reaches_only_its_audience() {
     let mut scene = Scene::new();
     scene.class.world.now_ms += HOUR_MS;
     let post = v1::PostGradesRequest { course: COURSE.into(), assignment: "hw1".into(), ..Default::default() };
     scene.run::<v1::PostGradesResponse>("ines", Body::PostGrades(post));
-    assert_told(&scene, "ada", &["title-of-unpublished-work"], false);
-    let mut open = OF_THE_STAFF.to_vec();
+    assert_visibility(&scene, "ada", &["title-of-unpublished-work"], false);
+    let mut open = STAFF_SECRETS.to_vec();
     open.retain(|secret| *secret != "title-of-unpublished-work");
-    assert_told(&scene, "ada", &open, true);
-    assert_told(&scene, "ada", &OF_BOB, false);
-    assert_told(&scene, "eve", &open, false);
-    assert_told(&scene, "bob", &OF_THE_GRADERS, false);
+    assert_visibility(&scene, "ada", &open, true);
+    assert_visibility(&scene, "ada", &BOB_SECRETS, false);
+    assert_visibility(&scene, "eve", &open, false);
+    assert_visibility(&scene, "bob", &GRADER_SECRETS, false);
 }
 
-/// Tom sees section A, where nobody is but ada.
+/// Limits the TA tom to section A, whose only student is ada.
 fn limit_tom(scene: &mut Scene) {
     let change = |user: &str, section: Option<&str>, only: Option<&str>| {
         Body::UpdateEnrollment(v1::UpdateEnrollmentRequest {
@@ -144,28 +148,29 @@ fn limit_tom(scene: &mut Scene) {
 }
 
 #[test]
-fn a_ta_who_is_limited_to_sections_is_told_nothing_of_other_students() {
+fn limited_ta_cannot_see_other_students() {
     let mut scene = Scene::new();
     limit_tom(&mut scene);
-    let of_ada = ["ada@example.org", "sis-ada", "Name of ada"];
-    let mut of_the_course = [&OF_THE_STAFF[..], &OF_THE_COURSE, &OF_THE_BANK, &of_ada].concat();
-    // Only bob and the staff who see him may read what the tutor answered him.
-    of_the_course.retain(|secret| *secret != "answer-that-waits-for-approval");
-    assert_told(&scene, "tom", &of_the_course, true);
+    let ada_details = ["ada@example.org", "sis-ada", "Name of ada"];
+    let mut visible_to_tom = [&STAFF_SECRETS[..], &COURSE_SECRETS, &QUIZ_SECRETS, &ada_details].concat();
+    // Only bob and the staff who can see him may read the tutor's answer to him.
+    visible_to_tom.retain(|secret| *secret != "answer-that-waits-for-approval");
+    assert_visibility(&scene, "tom", &visible_to_tom, true);
     // All staff may read the question bank.
-    let mut of_bob = OF_BOB.to_vec();
-    of_bob.retain(|secret| *secret != "prompt-of-the-quiz");
-    of_bob.push("answer-that-waits-for-approval");
-    assert_told(&scene, "tom", &of_bob, false);
-    scene.finish_the_quiz();
-    assert_told(&scene, "tom", &of_bob, false);
-    assert_told(&scene, "ines", &of_bob, true);
-    // Bob asked an open question, under his name: everyone in the course knows that much.
+    let mut hidden_from_tom = BOB_SECRETS.to_vec();
+    hidden_from_tom.retain(|secret| *secret != "prompt-of-the-quiz");
+    hidden_from_tom.push("answer-that-waits-for-approval");
+    assert_visibility(&scene, "tom", &hidden_from_tom, false);
+    scene.finish_quiz();
+    assert_visibility(&scene, "tom", &hidden_from_tom, false);
+    assert_visibility(&scene, "ines", &hidden_from_tom, true);
+    // Skip the thread queries: bob asked a public question under his own name, so the whole course can see his name
+    // there.
     let without_threads = scene.questions().into_iter().filter(|(name, _)| !name.contains("Thread"));
-    let of_bob = [scene.class.bob.as_bytes(), b"Name of bob"];
+    let bob_identifiers = [scene.class.bob.as_bytes(), b"Name of bob"];
     for (name, question) in without_threads {
-        let answer = scene.class.world.ask("tom", &*question).unwrap_or_default();
-        for secret in of_bob {
+        let answer = scene.class.world.query("tom", &*question).unwrap_or_default();
+        for secret in bob_identifiers {
             assert!(!answer.windows(secret.len()).any(|window| window == secret), "{name} names bob");
         }
     }

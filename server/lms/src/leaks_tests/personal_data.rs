@@ -10,7 +10,7 @@ use lectern_proto::v1::{self, CourseState, EnrollmentState, own_field};
 use crate::fixture::{Class, HOUR_MS};
 use crate::fixture_files::submit_body;
 use crate::leaks_tests::scene::Scene;
-use crate::leaks_tests::{COURSE, OF_BOB, OF_THE_BANK, OF_THE_GRADERS, OF_THE_STAFF, contains};
+use crate::leaks_tests::{BOB_SECRETS, COURSE, GRADER_SECRETS, QUIZ_SECRETS, STAFF_SECRETS, contains};
 use crate::requests::{files, own_records};
 use crate::rules::disk_purge;
 use crate::store::keys::key1;
@@ -87,7 +87,8 @@ const POLICY: &[(Fate, Fate, Export, &[Table])] = &[
 
 /// Bob's texts, and the staff's texts about his work.
 fn work_of_bob() -> Vec<&'static str> {
-    let work = OF_BOB.into_iter().filter(|text| !["prompt-of-the-quiz", "bob@example.org", "sis-bob"].contains(text));
+    let work =
+        BOB_SECRETS.into_iter().filter(|text| !["prompt-of-the-quiz", "bob@example.org", "sis-bob"].contains(text));
     work.chain(["draft-of-bob", "comment-on-half-a-grade", "answer-that-waits-for-approval"]).collect()
 }
 
@@ -139,7 +140,7 @@ fn save_draft(class: &mut Class, who: &str, assignment: &str, text: &str) {
 fn export(class: &Class, who: &str) -> (Vec<v1::OwnRecord>, usize) {
     let (mut records, mut request) = (Vec::new(), v1::ListOwnRecordsRequest::default());
     for pages in 1.. {
-        let page = class.world.ask(who, |view| own_records::list_own_records(view, &request)).unwrap();
+        let page = class.world.query(who, |view| own_records::list_own_records(view, &request)).unwrap();
         records.extend(page.records);
         request.page_token = page.next_page_token;
         if request.page_token.is_empty() {
@@ -152,7 +153,7 @@ fn export(class: &Class, who: &str) -> (Vec<v1::OwnRecord>, usize) {
 /// Ada submits alone, then joins bob's team and submits for it.
 fn class_with_late_team(level: u32) -> Class {
     let mut class = Class::new();
-    class.world.at_level(level);
+    class.world.set_feature_level(level);
     let set = v1::CreateTeamSetRequest { course: COURSE.into(), name: "labs".into(), ..Default::default() };
     class.world.run::<v1::CreateTeamSetResponse>("ines", Body::CreateTeamSet(set)).unwrap();
     let sets = class.world.store.records(crate::store::tables::TeamSets, &[], None, Order::Ascending, 1).unwrap();
@@ -203,7 +204,7 @@ fn erasure_follows_the_policy() {
 fn course_deletion_follows_the_policy() {
     let mut class = Scene::new().class;
     class.team_up();
-    class.hand_in_together("lab");
+    class.submit_as_team("lab");
     class.set_override("hw1", "bob", v1::OverrideSettings { extra_attempts: 1, ..Default::default() });
     set_state(&mut class, CourseState::Completed, false);
     set_state(&mut class, CourseState::Deleted, true);
@@ -249,7 +250,7 @@ fn upgrade_completes_earlier_erasures() {
     class.advance(2 * HOUR_MS);
     assert_eq!(tables_with(&class, "words-of-ada-alone"), [Submissions].into());
     assert_eq!(disk_purge::requested_index(&class.world.store), Ok(0));
-    class.world.raise_to(levels::COMPLETE_DELETION);
+    class.world.raise_feature_level(levels::COMPLETE_DELETION);
     class.advance(0);
     assert_gone(&class, &["words-of-ada-alone"]);
     assert_eq!(tables_with(&class, "kept-essay-of-bob"), [Submissions].into(), "bob was erased without his work");
@@ -262,7 +263,7 @@ fn upgrade_completes_earlier_erasures() {
 fn course_without_submissions_loses_threads() {
     for level in [levels::COMPLETE_DELETION - 1, levels::COMPLETE_DELETION] {
         let mut class = Class::new();
-        class.world.at_level(level);
+        class.world.set_feature_level(level);
         class.assignment("hw1", 10, |_| {});
         class.world.run_with_key("ada", "key", ask("title-of-ada"));
         save_draft(&mut class, "ada", "hw1", "draft-of-ada");
@@ -270,7 +271,7 @@ fn course_without_submissions_loses_threads() {
         class.advance(0);
         if level < levels::COMPLETE_DELETION {
             assert_eq!(tables_with(&class, "title-of-ada"), [Threads, Idempotency].into());
-            class.world.raise_to(levels::COMPLETE_DELETION);
+            class.world.raise_feature_level(levels::COMPLETE_DELETION);
             class.advance(0);
         }
         assert_gone(&class, &["title-of-ada", "draft-of-ada"]);
@@ -331,22 +332,22 @@ fn export_covers_hidden_courses() {
     let leave = v1::UpdateEnrollmentRequest { course, user, state, ..Default::default() };
     class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(leave)).unwrap();
     let request = v1::GetCheckRequest { course: COURSE.into(), assignment: "checked".into(), ..Default::default() };
-    let check = class.world.ask("bob", |view| crate::requests::checks::get_check(view, &request));
+    let check = class.world.query("bob", |view| crate::requests::checks::get_check(view, &request));
     assert!(format!("{check:?}").contains("output-of-bobs-check"));
-    class.course_state(CourseState::Unpublished);
+    class.set_course_state(CourseState::Unpublished);
 
     let (records, _) = export(class, "bob");
     let text = format!("{records:?}");
-    for own in OF_BOB.into_iter().filter(|it| !["output-of-bobs-check", "prompt-of-the-quiz"].contains(it)) {
+    for own in BOB_SECRETS.into_iter().filter(|it| !["output-of-bobs-check", "prompt-of-the-quiz"].contains(it)) {
         assert!(text.contains(own), "`{own}` is missing");
     }
     assert!(text.contains("draft-of-bob"));
-    for secret in [&OF_THE_STAFF[..], &OF_THE_GRADERS, &OF_THE_BANK, &["title-of-ada"]].concat() {
+    for secret in [&STAFF_SECRETS[..], &GRADER_SECRETS, &QUIZ_SECRETS, &["title-of-ada"]].concat() {
         assert!(!text.contains(secret), "`{secret}` is exported");
     }
     let file = records.iter().flat_map(|record| &record.files).next().unwrap();
-    assert!(class.world.ask("bob", |view| files::open_file(view, &file.file_id)).is_ok());
-    assert!(class.world.ask("ada", |view| files::open_file(view, &file.file_id)).is_err());
+    assert!(class.world.query("bob", |view| files::open_file(view, &file.file_id)).is_ok());
+    assert!(class.world.query("ada", |view| files::open_file(view, &file.file_id)).is_err());
 }
 
 #[test]
@@ -382,7 +383,7 @@ fn export_splits_long_texts_into_pages() {
     assert_eq!(pages, 4);
     for page_token in ["zz".into(), "00".into(), crate::to_hex(&class.other_course_id)] {
         let request = v1::ListOwnRecordsRequest { page_token };
-        let refused = class.world.ask("ada", |view| own_records::list_own_records(view, &request));
+        let refused = class.world.query("ada", |view| own_records::list_own_records(view, &request));
         assert_eq!(refused, Err("INVALID_ARGUMENT".into()));
     }
 }

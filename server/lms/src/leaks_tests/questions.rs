@@ -1,4 +1,4 @@
-//! Every method that reads, asked about everything.
+//! The queries that the leak tests run: every read method, called on every object in the scene.
 
 use crate::access::context::View;
 use lectern_proto::v1;
@@ -17,11 +17,11 @@ use crate::store::refusal;
 pub(crate) const ASSIGNMENTS: [&str; 9] =
     ["hw1", "past", "unpublished", "locked", "exam", "checked", "blind", "blind-past", "blind-team"];
 
-/// Something to ask, answered as it goes over the wire, and the method that it is asked by.
+/// A query to run: the name of its request type, and a function that returns the encoded response.
 pub(crate) type Question<'a> = (&'static str, Box<dyn Fn(&View<'_>) -> refusal::Result<Vec<u8>> + 'a>);
 
-/// Methods that read, and are about no course.
-const ELSEWHERE: [&str; 11] = [
+/// Read methods that the leak tests don't have to cover, because they aren't about a course.
+const EXEMPT_METHODS: [&str; 11] = [
     "CheckGate",
     "GetStatus",
     "ListJoinTokens",
@@ -31,16 +31,16 @@ const ELSEWHERE: [&str; 11] = [
     "CheckItems",
     "CheckCourse",
     "ReadFilePages",
-    // Outages are the cluster's, and the same for everyone; what to do about one is planned by instructors alone.
+    // Outages are cluster-wide and look the same to everyone. Only instructors can plan an outage extension.
     "ListOutages",
     "PlanOutageExtension",
 ];
 
 impl Scene {
-    /// Every answer that `who` gets to every question, one after another.
-    pub(crate) fn told(&self, who: &str) -> Vec<u8> {
+    /// Runs every query as `who` and returns the concatenated responses.
+    pub(crate) fn all_responses(&self, who: &str) -> Vec<u8> {
         let ask = |answers: &mut Vec<u8>, question: &dyn Fn(&View<'_>) -> refusal::Result<Vec<u8>>| {
-            answers.extend(self.class.world.ask(who, question).unwrap_or_default());
+            answers.extend(self.class.world.query(who, question).unwrap_or_default());
         };
         let mut answers = Vec::new();
         let about = ["", "ada", "bob"].into_iter().flat_map(Self::questions_about);
@@ -53,7 +53,7 @@ impl Scene {
     #[allow(clippy::too_many_lines, reason = "a list")]
     pub(crate) fn questions(&self) -> Vec<Question<'_>> {
         let mut all: Vec<Question<'_>> = Vec::new();
-        /// Adds a query with its request, or any other question.
+        /// Adds a query, with a request built from the given fields.
         macro_rules! ask {
             ($query:path, $request:ident { $($field:ident: $value:expr),* }) => {{
                 #[allow(clippy::needless_update)]
@@ -105,11 +105,11 @@ impl Scene {
         for number in 1..=2 {
             ask!(quizzes::get_item, GetItemRequest { course: course(), number: number });
         }
-        all.push(("SearchRequest", Box::new(|view| self.everything_found(view))));
-        all.push(("csv", Box::new(|view| gradebook::csv_head(view, COURSE))));
+        all.push(("SearchRequest", Box::new(|view| self.search_everything(view))));
+        all.push(("csv", Box::new(|view| gradebook::csv_header(view, COURSE))));
         all.push((
             "csv",
-            Box::new(|view| Ok(gradebook::csv_page(view, COURSE, &gradebook::csv_head(view, COURSE)?, None)?.0)),
+            Box::new(|view| Ok(gradebook::csv_page(view, COURSE, &gradebook::csv_header(view, COURSE)?, None)?.0)),
         ));
         for number in 1..=4 {
             ask!(threads::get_thread, GetThreadRequest { course: course(), number: number });
@@ -176,7 +176,7 @@ impl Scene {
         all
     }
 
-    /// Returns what is asked by naming a student; the caller's own where `user` is empty.
+    /// Returns the queries about one student's work. If `user` is empty, they ask for the caller's own work.
     pub(crate) fn questions_about<'a>(user: &str) -> Vec<Question<'a>> {
         let mut all: Vec<Question<'a>> = Vec::new();
         for assignment in ASSIGNMENTS {
@@ -193,7 +193,7 @@ impl Scene {
             ask!(quizzes::get_quiz_attempt, GetQuizAttemptRequest, |it: v1::GetQuizAttemptResponse| it.encode_to_vec());
             ask!(rubrics::get_marking, GetMarkingRequest, |it: v1::GetMarkingResponse| it.encode_to_vec());
             ask!(checks::get_check, GetCheckRequest, |it: v1::GetCheckResponse| it.encode_to_vec());
-            ask!(receipts::get_receipt, GetReceiptRequest, |it: receipts::Facts| it.submission.encode_to_vec());
+            ask!(receipts::get_receipt, GetReceiptRequest, |it: receipts::ReceiptData| it.submission.encode_to_vec());
         }
         all
     }
@@ -209,7 +209,7 @@ macro_rules! kinds {
 lectern_proto::unary_methods!(kinds, {});
 
 #[test]
-fn every_method_that_reads_is_asked_here() {
+fn leak_tests_cover_every_read_method() {
     let scene = Scene::new();
     let asked: Vec<&str> =
         scene.questions().into_iter().chain(Scene::questions_about("")).map(|(name, _)| name).collect();
@@ -218,19 +218,20 @@ fn every_method_that_reads_is_asked_here() {
     for method in reads {
         let is_asked = asked.contains(&&*format!("{method}Request"));
         assert!(
-            is_asked || ELSEWHERE.contains(&method),
+            is_asked || EXEMPT_METHODS.contains(&method),
             "{method} is a new way to read: add it to `questions`, or say why not"
         );
     }
 }
 
 impl Scene {
-    /// Returns what a search would tell whose index found every word of the course, and did not ask who may read it.
-    fn everything_found(&self, view: &View<'_>) -> refusal::Result<Vec<u8>> {
+    /// Returns the search response for an index that matches all text in the course and does no permission checks of
+    /// its own.
+    fn search_everything(&self, view: &View<'_>) -> refusal::Result<Vec<u8>> {
         let (store, course_id) = (view.store, &self.class.course_id);
         let mut candidates = Vec::new();
-        for thing in search::things(store, course_id)? {
-            let Some(head) = search::head(store, course_id, &thing)? else { continue };
+        for thing in search::documents(store, course_id)? {
+            let Some(head) = search::document_meta(store, course_id, &thing)? else { continue };
             let pages = match search::text(store, course_id, &thing)? {
                 Some(search::Text::Pages(pages)) => pages,
                 Some(search::Text::File(_, file)) => vec![v1::Page { number: 1, text: file.name, scanned: false }],
@@ -246,7 +247,7 @@ impl Scene {
                 excerpt: vec![v1::SearchPart { text: page.text, found: true }],
             }));
         }
-        let hits = search::judge(view, candidates)?;
+        let hits = search::check_candidates(view, candidates)?;
         Ok(v1::SearchResponse { hits, incomplete: false }.encode_to_vec())
     }
 }

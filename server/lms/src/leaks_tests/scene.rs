@@ -1,4 +1,4 @@
-//! A course with something secret in every corner.
+//! Builds the course that the leak tests run against.
 
 use crate::access::context::Event;
 use lectern_proto::internal::v1::command::Body;
@@ -9,10 +9,10 @@ use crate::fixture::{Class, HOUR_MS};
 use crate::fixture_files::declare;
 use crate::leaks_tests::COURSE;
 
-/// A course with something secret in every corner.
+/// A course with a recognisable secret string in every kind of content.
 pub(crate) struct Scene {
     pub(crate) class: Class,
-    /// Everything that has an id.
+    /// The ids of the files created so far, so that tests can try to open each one.
     pub(crate) file_ids: Vec<String>,
     pub(crate) upload_ids: Vec<String>,
     pub(crate) events: Vec<Event>,
@@ -21,15 +21,15 @@ pub(crate) struct Scene {
 impl Scene {
     pub(crate) fn new() -> Self {
         let mut class = Class::new();
-        // Events after everyone has joined are new to them.
+        // Advance the clock, so that later events count as new to the users who just enrolled.
         class.world.now_ms += 1;
         let mut scene = Self { class, file_ids: Vec::new(), upload_ids: Vec::new(), events: Vec::new() };
-        scene.materials();
-        scene.assignments();
-        scene.work();
-        scene.talk();
-        scene.quiz();
-        scene.checks();
+        scene.add_materials();
+        scene.add_assignments();
+        scene.add_graded_work();
+        scene.add_threads();
+        scene.add_quiz();
+        scene.add_checks();
         scene
     }
 
@@ -39,7 +39,7 @@ impl Scene {
         done
     }
 
-    pub(crate) fn material(
+    pub(crate) fn add_material(
         &mut self,
         slug: &str,
         title: &str,
@@ -60,12 +60,12 @@ impl Scene {
         self.file_ids.push(made.material.unwrap().file.unwrap().file_id);
     }
 
-    pub(crate) fn materials(&mut self) {
+    pub(crate) fn add_materials(&mut self) {
         let later = Some(self.class.world.now_ms + HOUR_MS);
-        self.material("open", "title-of-released-material", "open.md", None, "");
+        self.add_material("open", "title-of-released-material", "open.md", None, "");
         let opened = v1::MarkOpenedRequest { course: COURSE.into(), material: "open".into() };
         self.run::<v1::MarkOpenedResponse>("bob", Body::MarkOpened(opened));
-        self.material("closed", "title-of-unreleased-material", "file-of-unreleased-material.md", later, "");
+        self.add_material("closed", "title-of-unreleased-material", "file-of-unreleased-material.md", later, "");
         let module = v1::CreateModuleRequest {
             course: COURSE.into(),
             name: "name-of-unreleased-module".into(),
@@ -73,10 +73,10 @@ impl Scene {
         };
         let module: v1::CreateModuleResponse = self.run("ines", Body::CreateModule(module));
         let module_id = module.module.unwrap().module_id;
-        self.material("inside", "material-in-unreleased-module", "file-in-unreleased-module.md", None, &module_id);
+        self.add_material("inside", "material-in-unreleased-module", "file-in-unreleased-module.md", None, &module_id);
     }
 
-    pub(crate) fn assignment(&mut self, slug: &str, settings: v1::AssignmentSettings, attachment: &str) {
+    pub(crate) fn add_assignment(&mut self, slug: &str, settings: v1::AssignmentSettings, attachment: &str) {
         let upload_id = self.class.upload("ines", &[(attachment, b"words")]);
         let request = v1::CreateAssignmentRequest {
             course: COURSE.into(),
@@ -93,37 +93,37 @@ impl Scene {
         self.file_ids.extend(made.assignment.unwrap().attachments.into_iter().map(|file| file.file_id));
     }
 
-    pub(crate) fn assignments(&mut self) {
+    pub(crate) fn add_assignments(&mut self) {
         let now_ms = self.class.world.now_ms;
         let published = v1::AssignmentSettings { published: true, ..v1::AssignmentSettings::default() };
         let open = v1::AssignmentSettings { title: "title-of-open-work".into(), ..published.clone() };
-        self.assignment("hw1", open, "open.pdf");
+        self.add_assignment("hw1", open, "open.pdf");
         let past = v1::AssignmentSettings {
             title: "Past".into(),
             due_at_ms: Some(now_ms - HOUR_MS),
             lock_at_ms: Some(now_ms - HOUR_MS),
             ..published.clone()
         };
-        self.assignment("past", past, "past.pdf");
+        self.add_assignment("past", past, "past.pdf");
         let unpublished = v1::AssignmentSettings {
             title: "title-of-unpublished-work".into(),
             published: false,
             ..v1::AssignmentSettings::default()
         };
-        self.assignment("unpublished", unpublished, "unpublished.pdf");
+        self.add_assignment("unpublished", unpublished, "unpublished.pdf");
         let locked = v1::AssignmentSettings {
             title: "Locked".into(),
             description: "description-of-locked-work".into(),
             unlock_at_ms: Some(now_ms + HOUR_MS),
             ..published
         };
-        self.assignment("locked", locked, "attached-to-locked-work.pdf");
+        self.add_assignment("locked", locked, "attached-to-locked-work.pdf");
     }
 
-    pub(crate) fn work(&mut self) {
-        let handed_in = self.class.hand_in("bob", "hw1", &[("file-of-bob.txt", b"bytes")]).unwrap();
+    pub(crate) fn add_graded_work(&mut self) {
+        let submitted = self.class.submit_files("bob", "hw1", &[("file-of-bob.txt", b"bytes")]).unwrap();
         self.events.append(&mut self.class.world.events);
-        self.file_ids.extend(handed_in.submission.unwrap().files.into_iter().map(|file| file.file_id));
+        self.file_ids.extend(submitted.submission.unwrap().files.into_iter().map(|file| file.file_id));
         for (assignment, text) in [("hw1", "text-of-bob"), ("past", "late-words-of-bob")] {
             let request = v1::SubmitRequest {
                 course: COURSE.into(),
@@ -156,12 +156,12 @@ impl Scene {
             };
             self.run::<v1::SetGradeResponse>("tom", Body::SetGrade(grade));
         }
-        self.feedback_files();
-        self.rubric();
+        self.add_feedback_files();
+        self.add_rubric();
     }
 
-    /// Ada's work is marked by two criteria, and bob's by one of them.
-    pub(crate) fn rubric(&mut self) {
+    /// Adds a rubric with two criteria. Scores ada's work on both criteria, and bob's on only one.
+    pub(crate) fn add_rubric(&mut self) {
         let criterion = |key: &str| v1::Criterion {
             key: key.into(),
             title: format!("title-of-criterion-{key}"),
@@ -181,8 +181,9 @@ impl Scene {
             comment: comment.into(),
             ..v1::MarkChange::default()
         };
-        let of_ada = vec![mark("one", "comment-on-a-hidden-mark"), mark("two", "")];
-        for (user, attempt, marks) in [("ada", 0, of_ada), ("bob", 2, vec![mark("one", "comment-on-half-a-grade")])] {
+        let ada_marks = vec![mark("one", "comment-on-a-hidden-mark"), mark("two", "")];
+        for (user, attempt, marks) in [("ada", 0, ada_marks), ("bob", 2, vec![mark("one", "comment-on-half-a-grade")])]
+        {
             let request = v1::SetMarksRequest {
                 course: COURSE.into(),
                 assignment: "hw1".into(),
@@ -202,8 +203,8 @@ impl Scene {
         self.run::<v1::HoldGradingResponse>("tom", Body::HoldGrading(hold));
     }
 
-    /// Each of the two gets a file with the grade.
-    pub(crate) fn feedback_files(&mut self) {
+    /// Attaches a feedback file to ada's grade and to bob's.
+    pub(crate) fn add_feedback_files(&mut self) {
         let file: (&str, &[u8]) = ("file-of-hidden-feedback.txt", b"words");
         let mut students = Vec::new();
         for (user, attempt) in [("ada", 0), ("bob", 2)] {
@@ -224,7 +225,7 @@ impl Scene {
         self.file_ids.extend(grades.flat_map(|grade| grade.feedback_files).map(|file| file.file_id));
     }
 
-    pub(crate) fn talk(&mut self) {
+    pub(crate) fn add_threads(&mut self) {
         let ask = |title: &str, body: &str, visibility: ThreadVisibility| {
             Body::CreateThread(v1::CreateThreadRequest {
                 course: COURSE.into(),
@@ -243,13 +244,14 @@ impl Scene {
             body: "words-of-an-announcement".into(),
         };
         self.run::<v1::CreateAnnouncementResponse>("ines", Body::CreateAnnouncement(announcement));
-        self.tutor();
+        self.add_tutor_answer();
         let open = ("title-of-what-was-made-private", "Is 42 right?");
         self.run::<v1::CreateThreadResponse>("bob", ask(open.0, open.1, ThreadVisibility::Course));
         self.moderate();
     }
 
-    /// Bob has posted a solution in his first open question, and the second says too much as a whole.
+    /// Bob posts a solution in his first public thread. Tom hides that message and makes bob's second public thread
+    /// private.
     pub(crate) fn moderate(&mut self) {
         let course = || COURSE.to_owned();
         let reply = v1::ReplyThreadRequest { course: course(), number: 2, body: "solution-that-was-taken-down".into() };
@@ -260,8 +262,8 @@ impl Scene {
         self.run::<v1::MakeThreadPrivateResponse>("tom", Body::MakeThreadPrivate(make_private));
     }
 
-    /// The tutor has answered bob, and nobody has looked at it yet.
-    pub(crate) fn tutor(&mut self) {
+    /// Adds a question from bob to the tutor, with an answer that the staff haven't reviewed yet.
+    pub(crate) fn add_tutor_answer(&mut self) {
         self.class.world.person("owl", v1::AccountRights { tutor: true, ..v1::AccountRights::default() });
         let review = v1::UpdateCourseRequest {
             course: COURSE.into(),
@@ -287,8 +289,8 @@ impl Scene {
         self.run::<v1::AnswerAsTutorResponse>("owl", Body::AnswerAsTutor(answer));
     }
 
-    /// Bob is at the exam `exam`, which asks the first item of the bank.
-    pub(crate) fn quiz(&mut self) {
+    /// Creates the quiz `exam` from the first question in the question bank. Bob starts an attempt and saves an answer.
+    pub(crate) fn add_quiz(&mut self) {
         let item = |prompt: &str| v1::ItemContent {
             kind: v1::ItemKind::ShortText.into(),
             prompt: prompt.into(),
@@ -348,8 +350,8 @@ impl Scene {
         self.run::<v1::SaveAnswerResponse>("bob", Body::SaveAnswer(save));
     }
 
-    /// Bob hands his attempt in.
-    pub(crate) fn finish_the_quiz(&mut self) {
+    /// Submits bob's quiz attempt.
+    pub(crate) fn finish_quiz(&mut self) {
         let (course, assignment) = (COURSE.to_owned(), "exam".to_owned());
         let finish = v1::FinishQuizAttemptRequest { course, assignment, attempt: 1 };
         self.run::<v1::FinishQuizAttemptResponse>("bob", Body::FinishQuizAttempt(finish));

@@ -1,12 +1,12 @@
-//! Anonymous grading: until the grades of an assignment are posted, its staff see numbers instead of names.
+//! Anonymous grading: staff see numbers instead of student names until the assignment's grades are posted.
 //!
-//! A student who submits gets a random number for this assignment, the same on every page and for every attempt. Lists
-//! are sorted by number, never by the roster, and page tokens are made of numbers. Posting everyone's grades shows the
-//! names for good (`show_names`). Nothing else does, for nobody: an instructor sees no more of the work than an
-//! assistant (docs/decisions/0026).
+//! Each student who submits gets a random number for the assignment, which stays the same across pages and attempts.
+//! Lists are sorted by number rather than in roster order, and page tokens contain numbers rather than user ids.
+//! Posting all grades reveals the names permanently (see `show_names`). There is no other way to reveal them, even for
+//! instructors (see docs/decisions/0026).
 //!
-//! Everything about an assignment's work that staff see takes its names from here: [`person`], [`files`],
-//! `write_audit`. Everything with names, such as the gradebook, says nothing about the work while [`is_on`].
+//! Any view that shows an assignment's work to staff must get its names from [`person`], [`files`] or `write_audit`.
+//! Views that list real names, such as the gradebook, must omit the work while [`is_active`] returns true.
 
 use lectern_fingerprint::has_no_spaces;
 use lectern_proto::internal::v1::{AssignmentRecord, AuditRecord, FileRecord, SubmissionRecord};
@@ -22,7 +22,7 @@ use unicode_normalization::{
 use crate::access::actor::{Actor, CourseAccess};
 use crate::access::context::View;
 use crate::access::enrollment;
-use crate::records::assignment_settings::takes;
+use crate::records::assignment_settings::accepts_type;
 use crate::records::{assignment_counts, lateness, receipt_key, submission, team};
 use crate::store::keys::{key1, key2, key3};
 use crate::store::lookup::ANONYMOUS_PREFIX as PREFIX;
@@ -32,29 +32,31 @@ use crate::store::tables::{self, Table};
 use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup};
 
-/// Attempts whose students get their numbers in one go.
+/// The number of attempts to process per batch when assigning anonymous numbers.
 pub(crate) const BATCH: usize = 200;
-/// Numbers of four digits that are tried before longer ones.
+/// How many four-digit numbers to try before falling back to longer ones.
 pub(crate) const SHORT_TRIES: u32 = 32;
 
-/// Returns whether the names of those who handed in are hidden from the staff now.
-pub(crate) fn is_on(assignment: &AssignmentRecord) -> bool {
-    assignment.names_shown_at_ms.is_none() && is_wanted(assignment)
+/// Returns true if the submitters' names are currently hidden from the staff.
+pub(crate) fn is_active(assignment: &AssignmentRecord) -> bool {
+    assignment.names_shown_at_ms.is_none() && is_configured(assignment)
 }
 
-fn is_wanted(assignment: &AssignmentRecord) -> bool {
+fn is_configured(assignment: &AssignmentRecord) -> bool {
     assignment.settings.as_ref().is_some_and(|settings| settings.anonymous_grading)
 }
 
-/// Returns whether the caller must not learn whose the work of `user_id` is.
-fn hides(view: &View<'_>, assignment: &AssignmentRecord, user_id: &str) -> bool {
-    is_on(assignment) && view.actor.user_id() != user_id
+/// Returns true if the identity of `user_id` must be hidden from the caller.
+fn hides_identity(view: &View<'_>, assignment: &AssignmentRecord, user_id: &str) -> bool {
+    is_active(assignment) && view.actor.user_id() != user_id
 }
 
-/// Somebody who handed in, as the caller may know them.
+/// Returns a submitter's identity, or their anonymous number if the caller may not know who they are.
 pub(crate) fn person(view: &View<'_>, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<PersonRef> {
     match view.actor {
-        _ if hides(view, assignment, user_id) => Ok(by_number(number(view.store, &assignment.assignment_id, user_id)?)),
+        _ if hides_identity(view, assignment, user_id) => {
+            Ok(by_number(number(view.store, &assignment.assignment_id, user_id)?))
+        }
         Actor::Person { user: me, .. } if me.user_id == user_id => {
             Ok(PersonRef { user_id: user_id.into(), username: me.username.clone(), name: me.name.clone() })
         }
@@ -62,8 +64,8 @@ pub(crate) fn person(view: &View<'_>, assignment: &AssignmentRecord, user_id: &s
     }
 }
 
-/// Returns `Student 4821`. People who submitted nothing have no number, and others have none until `begin` has reached
-/// them: they are only `A student`.
+/// Returns an anonymous identity such as `Student 4821`, or `A student` if there is no number. Students have no number
+/// if they haven't submitted, or if the numbering started by `anonymity::start_numbering` hasn't reached them yet.
 pub(crate) fn by_number(number: Option<u32>) -> PersonRef {
     let Some(number) = number else {
         return PersonRef { name: "A student".into(), ..PersonRef::default() };
@@ -77,27 +79,32 @@ pub(crate) fn number(store: &dyn Store, assignment_id: &str, user_id: &str) -> S
     Ok(bytes.and_then(|bytes| Some(u32::from_be_bytes(bytes.try_into().ok()?))))
 }
 
-/// Returns whose number `name` is. A number keeps its meaning when the names are shown: a grader's open screen goes on.
-pub(crate) fn user_of(store: &dyn Store, assignment: &AssignmentRecord, name: &str) -> StoreResult<Option<String>> {
+/// Resolves an anonymous username to a user id. This still works after the names are revealed, so that a grader's open
+/// screen keeps working.
+pub(crate) fn resolve_username(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    name: &str,
+) -> StoreResult<Option<String>> {
     lookup::anonymous_user(store, &assignment.assignment_id, name)
 }
 
-/// Returns whether somebody is called by a number.
-pub(crate) fn is_number(name: &str) -> bool {
+/// Returns true if `name` is an anonymous username.
+pub(crate) fn is_anonymous_username(name: &str) -> bool {
     name.starts_with(PREFIX)
 }
 
-/// Refuses to find work by a name that is hidden.
-pub(crate) fn require_no_names(assignment: &AssignmentRecord) -> Result<()> {
-    if !is_on(assignment) {
+/// Refuses if the assignment's names are hidden. Call this before looking up work by a real name.
+pub(crate) fn require_names_shown(assignment: &AssignmentRecord) -> Result<()> {
+    if !is_active(assignment) {
         return Ok(());
     }
     let slug = &assignment.slug;
     refuse(because::anonymous_by_number(&slug, &PREFIX))
 }
 
-/// Refuses a receipt where the caller must not know whose the work is: it says so.
-pub(crate) fn require_name(submission: &Submission) -> Result<()> {
+/// Refuses if the submitter is anonymous to the caller. Used for receipts, which contain the submitter's name.
+pub(crate) fn require_known_submitter(submission: &Submission) -> Result<()> {
     if submission.submitter.as_ref().is_some_and(|person| person.username.starts_with(PREFIX)) {
         let slug = &submission.assignment_slug;
         return refuse(because::anonymous_receipt(&slug));
@@ -105,28 +112,28 @@ pub(crate) fn require_name(submission: &Submission) -> Result<()> {
     Ok(())
 }
 
-/// Returns the student whose work is graded, by a name that the caller may use. The username is what may be said of
-/// them.
-pub(crate) fn student_of(
+/// Looks up the student to grade by anonymous username, or by real username or id if names aren't hidden. The returned
+/// username is safe to show to the caller.
+pub(crate) fn student_by_name(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
     name: &str,
 ) -> Result<PersonRef> {
-    match user_of(view.store, assignment, name)? {
-        Some(user_id) if access.sees_user(view.store, &user_id)? => student(view, access, assignment, &user_id),
-        // The words name them by the number alone.
+    match resolve_username(view.store, assignment, name)? {
+        Some(user_id) if access.sees_user(view.store, &user_id)? => student_by_id(view, access, assignment, &user_id),
+        // The message only contains the anonymous username, so it doesn't identify the student.
         Some(_) => refuse(because::not_in_your_sections(&name)),
         None => {
-            require_no_names(assignment)?;
-            enrollment::student_of(view.store, access, name)
+            require_names_shown(assignment)?;
+            enrollment::require_student(view.store, access, name)
         }
     }
 }
 
-/// Returns the same by their id, which graders never see. It is for students who are graded along with others of their
-/// team.
-pub(crate) fn student(
+/// Looks up the student to grade by real user id, which graders never see. Used for students who are graded together
+/// with their teammates.
+pub(crate) fn student_by_id(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
@@ -134,14 +141,14 @@ pub(crate) fn student(
 ) -> Result<PersonRef> {
     let shown = person(view, assignment, user_id)?;
     let Some(student) = enrollment::find_student(view.store, access, user_id)? else {
-        // By what they are called here: their id would tell whose work it was.
+        // Use the displayed username in the message, because the user id would identify the student.
         return refuse(because::no_longer_a_student(&shown.username, &access.course.slug));
     };
     Ok(PersonRef { user_id: student.user_id, ..shown })
 }
 
-/// Returns the team that somebody hands in with, or handed this in with. Its name and its members would tell whose work
-/// it is.
+/// Returns the team that made `submission`, or the user's current team if no submission is given. Returns `None` if the
+/// user is anonymous to the caller, since the team's name and members would identify them.
 pub(crate) fn team(
     view: &View<'_>,
     access: &CourseAccess,
@@ -150,13 +157,14 @@ pub(crate) fn team(
     submission: Option<&SubmissionRecord>,
 ) -> StoreResult<Option<Team>> {
     match submission {
-        _ if hides(view, assignment, user_id) => Ok(None),
+        _ if hides_identity(view, assignment, user_id) => Ok(None),
         Some(submission) => team::of_submission(view.store, access, submission),
-        None => team::shown(view.store, access, &assignment.assignment_id, user_id),
+        None => team::visible_team(view.store, access, &assignment.assignment_id, user_id),
     }
 }
 
-/// Files of somebody's work, their names without the student's where the caller must not know it.
+/// Returns a student's submitted files. If the student is anonymous to the caller, personal names are redacted from the
+/// file names.
 pub(crate) fn files(
     view: &View<'_>,
     assignment: &AssignmentRecord,
@@ -164,12 +172,12 @@ pub(crate) fn files(
     file_ids: &[String],
 ) -> StoreResult<Vec<FileRef>> {
     let mut files = crate::records::file::file_refs(view.store, file_ids)?;
-    if hides(view, assignment, user_id) {
-        // All files of an attempt were handed in by the same people.
+    if hides_identity(view, assignment, user_id) {
+        // All files in an attempt have the same owners, so only the first needs to be read.
         let first = file_ids.first().map(|id| view.store.record(tables::Files, &key1(id))).transpose()?.flatten();
         let names = Names::of(view.store, assignment, user_id, first.as_ref())?;
         for file in &mut files {
-            file.name = names.removed_from(&file.name);
+            file.name = names.redact(&file.name);
         }
     }
     Ok(files)
@@ -183,7 +191,7 @@ pub(crate) fn redact_check(
     user_id: &str,
     check: &mut Check,
 ) -> StoreResult<()> {
-    if !hides(view, assignment, user_id) {
+    if !hides_identity(view, assignment, user_id) {
         return Ok(());
     }
     // The id is a digest of the file names, so it would confirm a guess.
@@ -205,51 +213,52 @@ pub(crate) fn redact_check(
     let first = file_ids.first().map(|id| view.store.record(tables::Files, &key1(id))).transpose()?.flatten();
     let names = Names::of(view.store, assignment, user_id, first.as_ref())?;
     for text in texts {
-        *text = names.removed_from(text);
+        *text = names.redact(text);
     }
     Ok(())
 }
 
-/// Files that are announced, and on their way.
+/// Redacts personal names from the file names in a pledge, if the student is anonymous to the caller.
 pub(crate) fn pledge(
     view: &View<'_>,
     assignment: &AssignmentRecord,
     user_id: &str,
     mut pledge: Pledge,
 ) -> StoreResult<Pledge> {
-    if hides(view, assignment, user_id) {
+    if hides_identity(view, assignment, user_id) {
         let names = Names::of(view.store, assignment, user_id, None)?;
         let files = pledge.upload.iter_mut().flat_map(|upload| &mut upload.files);
         for declaration in files.filter_map(|file| file.declaration.as_mut()) {
-            declaration.name = names.removed_from(&declaration.name);
+            declaration.name = names.redact(&declaration.name);
         }
     }
     Ok(pledge)
 }
 
-/// Returns the due date that judges an attempt. One that is not everybody's would tell whose work it is.
+/// Returns the due date that applies to an attempt. If the student is anonymous to the caller, returns the assignment's
+/// general due date, since an extension would identify them.
 pub(crate) fn due_at_ms(view: &View<'_>, assignment: &AssignmentRecord, submission: &SubmissionRecord) -> Option<i64> {
-    if hides(view, assignment, submission::user_of(submission.submitter.as_ref())) {
+    if hides_identity(view, assignment, submission::user_of(submission.submitter.as_ref())) {
         assignment.settings.as_ref().and_then(|settings| settings.due_at_ms)
     } else {
-        lateness::judgement(submission).due_at_ms
+        lateness::status(submission).due_at_ms
     }
 }
 
-/// Returns a student's file as the caller may know it.
+/// Redacts a file's name and clears its owners, if the owner is anonymous to the caller.
 pub(crate) fn file(view: &View<'_>, assignment: &AssignmentRecord, mut file: FileRecord) -> StoreResult<FileRecord> {
-    let is_theirs = file.shared_with_user_ids.iter().any(|user_id| user_id == view.actor.user_id());
-    if !is_theirs && hides(view, assignment, &file.owner_user_id) {
-        file.name = Names::of(view.store, assignment, &file.owner_user_id, Some(&file))?.removed_from(&file.name);
+    let is_shared_with_caller = file.shared_with_user_ids.iter().any(|user_id| user_id == view.actor.user_id());
+    if !is_shared_with_caller && hides_identity(view, assignment, &file.owner_user_id) {
+        file.name = Names::of(view.store, assignment, &file.owner_user_id, Some(&file))?.redact(&file.name);
         file.owner_user_id.clear();
         file.shared_with_user_ids.clear();
     }
     Ok(file)
 }
 
-/// Returns a letter in lower case and without its accent: Zoë names her files `zoe.py`. What a Korean syllable is made
-/// of are no accents.
-fn plain(letter: char) -> char {
+/// Lowercases a letter and strips its accent, so that Zoë matches `zoe.py`. Korean syllables are left as they are,
+/// because they decompose into letters rather than accents.
+fn normalize_letter(letter: char) -> char {
     if is_korean(letter) {
         return letter;
     }
@@ -265,26 +274,28 @@ fn is_korean(letter: char) -> bool {
     ('\u{ac00}'..='\u{d7a3}').contains(&letter)
 }
 
-/// Returns whether names of this script are written together with what stands beside them: `王小明作业`, `김민준숙제`.
-fn runs_on(letter: char) -> bool {
+/// Returns true if the letter's script puts no separator between a name and the adjacent text, as in `王小明作业` or
+/// `김민준숙제`.
+fn is_unspaced_script(letter: char) -> bool {
     has_no_spaces(letter) || is_korean(letter)
 }
 
-/// The names of a student and their team, in plain letters, for searching file names.
+/// The normalised names of a student and their teammates, used to redact file names.
 struct Names(Vec<Vec<char>>);
 
 impl Names {
-    /// Shorter ones count only as words of their own: there is a `li` in `list.py`.
-    const SHORT: usize = 4;
+    /// Names shorter than this only match as whole words, so that `li` doesn't match in `list.py`.
+    const MIN_SUBSTRING_CHARS: usize = 4;
 
-    /// `file` is one that was handed in: who was in the team then may have left it.
+    /// Collects the names of the user and their team. Also includes the owners of the submitted `file`, who may have
+    /// left the team since.
     pub(crate) fn of(
         store: &dyn Store,
         assignment: &AssignmentRecord,
         user_id: &str,
         file: Option<&FileRecord>,
     ) -> StoreResult<Self> {
-        let mut members = team::together(store, &assignment.assignment_id, user_id)?;
+        let mut members = team::member_ids(store, &assignment.assignment_id, user_id)?;
         members.extend(file.into_iter().flat_map(crate::records::file::owners).cloned());
         let mut names: Vec<Vec<char>> = Vec::new();
         for member in members {
@@ -292,36 +303,40 @@ impl Names {
             let user = record.and_then(|record| record.user).unwrap_or_default();
             let mailbox = user.email.split('@').next().unwrap_or_default();
             let whole = [&*user.username, &*user.sis_user_id, &*user.email, mailbox];
-            // Of `zoe.adelwart` each half is a name, too.
-            let in_words = [&*user.name, &*user.username, mailbox];
-            let divides = |letter: char| !letter.is_alphanumeric() && !is_combining_mark(letter);
-            let words = in_words.into_iter().flat_map(|name| name.split(divides));
-            let known = whole.into_iter().chain(words).map(|name| name.nfc().map(plain).collect::<Vec<char>>());
+            // Also match the parts of a name, such as both halves of `zoe.adelwart`.
+            let splittable = [&*user.name, &*user.username, mailbox];
+            let is_separator = |letter: char| !letter.is_alphanumeric() && !is_combining_mark(letter);
+            let words = splittable.into_iter().flat_map(|name| name.split(is_separator));
+            let known =
+                whole.into_iter().chain(words).map(|name| name.nfc().map(normalize_letter).collect::<Vec<char>>());
             names.extend(known.filter(|name| name.len() > 1));
         }
-        // The longest first: what is part of another must not break it up.
+        // Match the longest names first, so that a name contained in a longer one doesn't split it.
         names.sort_by(|a, b| b.len().cmp(&a.len()).then_with(|| a.cmp(b)));
         names.dedup();
         Ok(Self(names))
     }
 
-    /// Returns the file name with `x` for every name in it. The directories and the ending stay.
-    pub(crate) fn removed_from(&self, file_name: &str) -> String {
+    /// Replaces each personal name in the file name with `x`, keeping the directory structure and file extension.
+    pub(crate) fn redact(&self, file_name: &str) -> String {
         let letters: Vec<char> = file_name.nfc().collect();
-        // One for one, so that places are the same in both.
-        let lower: Vec<char> = letters.iter().copied().map(plain).collect();
-        // As `ada` is in `hw1ada.txt`, in `AdaHomework` and in `adalovelace`, and not in `adapter`.
-        let is_between = |before: Option<&char>, after: Option<&char>| match (before, after) {
+        // Map each character to exactly one character, so that both vectors have the same indexes.
+        let lower: Vec<char> = letters.iter().copied().map(normalize_letter).collect();
+        // Detects word boundaries. `ada` should match in `hw1ada.txt`, `AdaHomework` and `adalovelace`, but not in
+        // `adapter`.
+        let is_boundary = |before: Option<&char>, after: Option<&char>| match (before, after) {
             (Some(before), Some(after)) if before.is_alphabetic() && after.is_alphabetic() => {
-                runs_on(*before) || runs_on(*after) || before.is_lowercase() && after.is_uppercase()
+                is_unspaced_script(*before)
+                    || is_unspaced_script(*after)
+                    || before.is_lowercase() && after.is_uppercase()
             }
             _ => true,
         };
-        let is_long = |name: &[char]| name.len() >= Self::SHORT;
-        let begins = |at: usize| is_between(at.checked_sub(1).and_then(|at| letters.get(at)), letters.get(at));
+        let is_long = |name: &[char]| name.len() >= Self::MIN_SUBSTRING_CHARS;
+        let begins = |at: usize| is_boundary(at.checked_sub(1).and_then(|at| letters.get(at)), letters.get(at));
         let ends = |at: usize| {
-            let goes_on = self.0.iter().any(|name| is_long(name) && lower[at..].starts_with(name));
-            goes_on || is_between(letters.get(at - 1), letters.get(at))
+            let another_name_follows = self.0.iter().any(|name| is_long(name) && lower[at..].starts_with(name));
+            another_name_follows || is_boundary(letters.get(at - 1), letters.get(at))
         };
         let (mut cleaned, mut at, mut after_name) = (String::new(), 0, false);
         while at < letters.len() {
@@ -337,8 +352,7 @@ impl Names {
     }
 }
 
-/// Returns a hash with a secret of the cluster in it. Ids are told to everybody: what is made of them alone, anybody
-/// can make.
+/// Returns a hasher seeded with a cluster secret. Ids are public, so anyone could compute a hash of ids alone.
 pub(crate) fn secret_hasher(store: &dyn Store, purpose: &str) -> StoreResult<blake3::Hasher> {
     let salt = receipt_key::current_key(store)?.map(|key| key.salt).unwrap_or_default();
     let mut hasher = blake3::Hasher::new_derive_key(purpose);
@@ -346,32 +360,32 @@ pub(crate) fn secret_hasher(store: &dyn Store, purpose: &str) -> StoreResult<bla
     Ok(hasher)
 }
 
-/// Puts what is about students into an order that nobody knows: in that of the roster, who grades whom would tell who is who, and so
-/// would an audit trail.
+/// Sorts per-student items into a secret order. In roster order, the grader assignments or the audit log would reveal
+/// which student is which.
 pub(crate) fn shuffle<T>(
     store: &dyn Store,
     assignment: &AssignmentRecord,
     items: &mut [T],
-    whose: impl Fn(&T) -> &str,
+    user_id_of: impl Fn(&T) -> &str,
 ) -> StoreResult<()> {
     let mut secret = secret_hasher(store, "lectern 2026 who grades whom where names are hidden")?;
     secret.update(assignment.assignment_id.as_bytes());
     items.sort_by_cached_key(|item| {
         let mut hasher = secret.clone();
-        *hasher.update(whose(item).as_bytes()).finalize().as_bytes()
+        *hasher.update(user_id_of(item).as_bytes()).finalize().as_bytes()
     });
     Ok(())
 }
 
-/// Checks what an instructor wants, on an assignment as it was, if it was there.
+/// Validates the anonymous grading setting of a new or updated assignment. `before` is the existing assignment, if any.
 pub(crate) fn check(
     store: &dyn Store,
     access: &CourseAccess,
     before: Option<&AssignmentRecord>,
     settings: &AssignmentSettings,
 ) -> Result<()> {
-    let was = before.is_some_and(is_wanted);
-    if was != settings.anonymous_grading {
+    let was_anonymous = before.is_some_and(is_configured);
+    if was_anonymous != settings.anonymous_grading {
         access.require_instructor()?;
         if let Some(before) = before {
             check_change(store, before, settings)?;
@@ -380,8 +394,8 @@ pub(crate) fn check(
     if !settings.anonymous_grading {
         return Ok(());
     }
-    let handed_in = [SubmissionType::Text, SubmissionType::Files, SubmissionType::Directory];
-    if !handed_in.into_iter().any(|kind| takes(settings, kind)) {
+    let supported_types = [SubmissionType::Text, SubmissionType::Files, SubmissionType::Directory];
+    if !supported_types.into_iter().any(|kind| accepts_type(settings, kind)) {
         return refuse(because::cannot_be_anonymous());
     }
     if !settings.post_manually {
@@ -401,13 +415,14 @@ fn check_change(store: &dyn Store, before: &AssignmentRecord, settings: &Assignm
         return refuse(because::shares_tell_names(&slug));
     }
     let has_work = counts.submitted > 0 || counts.extension_requests > 0;
-    if !settings.anonymous_grading && is_on(before) && has_work {
+    if !settings.anonymous_grading && is_active(before) && has_work {
         return refuse(because::names_stay_hidden(&slug));
     }
     Ok(())
 }
 
-/// Returns a page of those who handed in, in the order of their numbers; all, or those who wait for a grade.
+/// Returns a page of submissions, ordered by anonymous number. If `needs_grading` is set, only returns those waiting
+/// for a grade.
 pub(crate) fn submissions(
     view: &View<'_>,
     access: &CourseAccess,
@@ -424,7 +439,8 @@ pub(crate) fn submissions(
         let enrollment = view.store.record(tables::Enrollments, &key)?;
         match enrollment {
             Some(enrollment)
-                if needs_grading && team::stands_behind(view, access, assignment, &enrollment.user_id)? =>
+                if needs_grading
+                    && team::is_represented_by_teammate(view, access, assignment, &enrollment.user_id)? =>
             {
                 Ok(None)
             }
@@ -434,22 +450,22 @@ pub(crate) fn submissions(
     })
 }
 
-/// Returns whether somebody's work is listed before that of another.
+/// Returns true if the work of `user_id` is listed before the work of `other_id`.
 pub(crate) fn comes_before(
     store: &dyn Store,
     assignment: &AssignmentRecord,
     user_id: &str,
     other_id: &str,
 ) -> StoreResult<bool> {
-    if !is_on(assignment) {
+    if !is_active(assignment) {
         return Ok(user_id < other_id);
     }
     let assignment_id = &assignment.assignment_id;
     Ok(number(store, assignment_id, user_id)? < number(store, assignment_id, other_id)?)
 }
 
-/// Returns where a row of a list of an assignment's work stands in the table that the list was read from.
-pub(crate) fn place_of(row: &SubmissionSummary) -> Vec<u8> {
+/// Returns a submission list row's key in the table that it was read from, for use as a page token.
+pub(crate) fn row_key(row: &SubmissionSummary) -> Vec<u8> {
     let user_id = row.submitter.as_ref().map_or("", |person| &*person.user_id);
     match user_id.strip_prefix(PREFIX).and_then(|digits| digits.parse::<u32>().ok()) {
         Some(number) => key2(&*row.assignment_id, number),
@@ -457,15 +473,16 @@ pub(crate) fn place_of(row: &SubmissionSummary) -> Vec<u8> {
     }
 }
 
-/// Returns an entry of the audit trail as it may be read now.
+/// Prepares an audit log entry for display. While names are hidden, removes the actor if they are a student.
+/// Afterwards, appends the student's username to the subject.
 pub(crate) fn audit_entry(store: &dyn Store, mut record: AuditRecord) -> StoreResult<AuditRecord> {
     if record.hidden_user_id.is_empty() {
         return Ok(record);
     }
     let course_id = record.course_id.clone();
     let assignment = lookup::assignment(store, &course_id, &record.hidden_assignment_id)?;
-    if assignment.is_some_and(|assignment| is_on(&assignment)) {
-        // A team's choice is recorded for each of its members.
+    if assignment.is_some_and(|assignment| is_active(&assignment)) {
+        // Hide any student actor, not just the subject: a team's choice of attempt is logged once for each member.
         let actor = enrollment::find(store, &course_id, &record.actor_user_id)?;
         let is_student = actor.is_some_and(|actor| actor.r#type() == EnrollmentType::Student);
         if is_student || record.actor_user_id == record.hidden_user_id {

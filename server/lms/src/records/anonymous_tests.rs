@@ -8,7 +8,7 @@ use super::*;
 
 const SLUG: &str = "blind";
 
-/// A class with an assignment that is graded anonymously.
+/// Creates a class with an anonymously graded assignment.
 fn class() -> Class {
     let mut class = Class::new();
     create(&mut class, settings()).unwrap();
@@ -40,7 +40,7 @@ fn create(class: &mut Class, settings: AssignmentSettings) -> std::result::Resul
 
 fn update(class: &mut Class, who: &str, settings: AssignmentSettings) -> std::result::Result<v1::Assignment, String> {
     let get = v1::GetAssignmentRequest { course: "cs101".into(), assignment: SLUG.into() };
-    let before = class.world.ask("ines", |view| crate::requests::assignments::get_assignment(view, &get)).unwrap();
+    let before = class.world.query("ines", |view| crate::requests::assignments::get_assignment(view, &get)).unwrap();
     let request = v1::UpdateAssignmentRequest {
         course: "cs101".into(),
         assignment: SLUG.into(),
@@ -58,19 +58,19 @@ fn submit(class: &mut Class, who: &str) {
     class.world.run::<v1::SubmitResponse>(who, Body::Submit(request)).unwrap();
 }
 
-fn listed(class: &Class, who: &str) -> Vec<v1::SubmissionSummary> {
+fn list_submissions(class: &Class, who: &str) -> Vec<v1::SubmissionSummary> {
     let request = v1::ListSubmissionsRequest { course: "cs101".into(), assignment: SLUG.into(), ..Default::default() };
-    class.world.ask(who, |view| attempts::list_submissions(view, &request)).unwrap().submissions
+    class.world.query(who, |view| attempts::list_submissions(view, &request)).unwrap().submissions
 }
 
-fn work(class: &Class, who: &str, user: &str) -> std::result::Result<v1::Submission, String> {
+fn get_submission(class: &Class, who: &str, user: &str) -> std::result::Result<v1::Submission, String> {
     let request = v1::GetSubmissionRequest {
         course: "cs101".into(),
         assignment: SLUG.into(),
         user: user.into(),
         ..Default::default()
     };
-    class.world.ask(who, |view| attempts::get_submission(view, &request)).map(|it| it.submission.unwrap())
+    class.world.query(who, |view| attempts::get_submission(view, &request)).map(|it| it.submission.unwrap())
 }
 
 fn grade(class: &mut Class, user: &str, score: i64) -> std::result::Result<v1::Grade, String> {
@@ -96,36 +96,44 @@ fn post(class: &mut Class, users: &[&str]) -> std::result::Result<u32, String> {
 }
 
 fn number_of(class: &Class, who: &str) -> String {
-    let rows = listed(class, "tom");
+    let rows = list_submissions(class, "tom");
     let wanted = format!("work of {who}");
     let names = rows.into_iter().map(|row| row.submitter.unwrap().username);
-    names.into_iter().find(|name| work(class, "tom", name).unwrap().text == wanted).unwrap()
+    names.into_iter().find(|name| get_submission(class, "tom", name).unwrap().text == wanted).unwrap()
 }
 
 #[test]
-fn the_staff_grades_by_number_until_the_grades_are_posted_and_then_sees_the_names() {
+fn names_are_hidden_until_grades_are_posted() {
     let mut class = class();
     submit(&mut class, "bob");
     submit(&mut class, "ada");
     let ada = number_of(&class, "ada");
     assert!(ada.starts_with(PREFIX), "{ada}");
     for staff in ["tom", "ines", "root"] {
-        assert_eq!(work(&class, staff, &ada).unwrap().submitter.unwrap().name, format!("Student {}", &ada[5..]));
-        assert_eq!(work(&class, staff, "ada").unwrap_err(), "WRONG_STATE");
+        assert_eq!(
+            get_submission(&class, staff, &ada).unwrap().submitter.unwrap().name,
+            format!("Student {}", &ada[5..])
+        );
+        assert_eq!(get_submission(&class, staff, "ada").unwrap_err(), "WRONG_STATE");
     }
-    assert_eq!(work(&class, "ada", "").unwrap().submitter.unwrap().username, "ada", "one knows oneself");
-    assert_eq!(work(&class, "ada", &number_of(&class, "bob")).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(get_submission(&class, "ada", "").unwrap().submitter.unwrap().username, "ada", "one knows oneself");
+    assert_eq!(get_submission(&class, "ada", &number_of(&class, "bob")).unwrap_err(), "WRONG_ROLE");
     assert_eq!(grade(&mut class, "ada", 7).unwrap_err(), "WRONG_STATE");
     grade(&mut class, &ada, 7).unwrap();
     assert_eq!(post(&mut class, &["ada"]).unwrap_err(), "WRONG_STATE", "one by one would tell who is who");
     assert_eq!(post(&mut class, &[]).unwrap(), 1);
-    let names: Vec<String> = listed(&class, "tom").into_iter().map(|row| row.submitter.unwrap().username).collect();
+    let names: Vec<String> =
+        list_submissions(&class, "tom").into_iter().map(|row| row.submitter.unwrap().username).collect();
     assert_eq!(names, ["ada", "bob"]);
-    assert_eq!(work(&class, "tom", &ada).unwrap().submitter.unwrap().username, "ada", "an open screen goes on");
+    assert_eq!(
+        get_submission(&class, "tom", &ada).unwrap().submitter.unwrap().username,
+        "ada",
+        "an open screen goes on"
+    );
 }
 
 #[test]
-fn a_number_whose_student_has_left_is_refused_without_saying_who_that_was() {
+fn refusal_does_not_identify_departed_student() {
     let mut class = class();
     submit(&mut class, "ada");
     let ada = number_of(&class, "ada");
@@ -143,20 +151,20 @@ fn a_number_whose_student_has_left_is_refused_without_saying_who_that_was() {
         attempt: 1,
         ..Default::default()
     };
-    let refused = class.world.refused("tom", Body::SetGrade(grade)).message;
+    let refused = class.world.expect_refusal("tom", Body::SetGrade(grade)).message;
     assert!(refused.contains(&ada) && !refused.contains(&class.ada), "{refused}");
 }
 
 #[test]
-fn posting_nothing_shows_no_names() {
+fn posting_no_grades_keeps_names_hidden() {
     let mut class = class();
     submit(&mut class, "ada");
     assert_eq!(post(&mut class, &[]).unwrap(), 0);
-    assert!(listed(&class, "ines")[0].submitter.as_ref().unwrap().username.starts_with(PREFIX));
+    assert!(list_submissions(&class, "ines")[0].submitter.as_ref().unwrap().username.starts_with(PREFIX));
 }
 
 #[test]
-fn numbers_stay_through_all_attempts_and_lists_are_in_their_order_page_by_page() {
+fn numbers_are_stable_and_determine_list_order() {
     let mut class = class();
     for at in 0..12 {
         let who = format!("s{at}");
@@ -168,7 +176,7 @@ fn numbers_stay_through_all_attempts_and_lists_are_in_their_order_page_by_page()
     let before = number_of(&class, "s3");
     submit(&mut class, "s3");
     assert_eq!(number_of(&class, "s3"), before);
-    let all = listed(&class, "tom");
+    let all = list_submissions(&class, "tom");
     let numbers: Vec<u32> =
         all.iter().map(|row| row.submitter.as_ref().unwrap().username[5..].parse().unwrap()).collect();
     assert!(numbers.is_sorted() && numbers.len() == 12, "{numbers:?}");
@@ -182,7 +190,7 @@ fn numbers_stay_through_all_attempts_and_lists_are_in_their_order_page_by_page()
                 page_size: 5,
                 page_token: token,
             };
-            let page = class.world.ask("tom", |view| attempts::list_submissions(view, &request)).unwrap();
+            let page = class.world.query("tom", |view| attempts::list_submissions(view, &request)).unwrap();
             paged.extend(page.submissions);
             token = page.next_page_token;
             if token.is_empty() {
@@ -194,11 +202,11 @@ fn numbers_stay_through_all_attempts_and_lists_are_in_their_order_page_by_page()
 }
 
 #[test]
-fn the_gradebook_says_nothing_of_the_work_and_no_total_gives_it_away() {
+fn gradebook_hides_anonymous_scores() {
     let mut class = class();
     submit(&mut class, "ada");
     let request = v1::GetGradebookRequest { course: "cs101".into(), ..Default::default() };
-    let book = |class: &Class| class.world.ask("ines", |view| gradebook::get_gradebook(view, &request)).unwrap();
+    let book = |class: &Class| class.world.query("ines", |view| gradebook::get_gradebook(view, &request)).unwrap();
     let before = book(&class);
     let ada = number_of(&class, "ada");
     grade(&mut class, &ada, 9).unwrap();
@@ -208,8 +216,9 @@ fn the_gradebook_says_nothing_of_the_work_and_no_total_gives_it_away() {
     assert_eq!(book(&class).rows[0].cells[0].score, Some(9 * POINT));
 }
 
+/// If excusing a student changed the statistics, the difference would reveal their score.
 #[test]
-fn statistics_do_not_tell_the_score_of_a_user_who_is_excused() {
+fn statistics_do_not_leak_excused_score() {
     let mut class = class();
     for (who, score) in [("ada", 9), ("bob", 5)] {
         submit(&mut class, who);
@@ -218,7 +227,7 @@ fn statistics_do_not_tell_the_score_of_a_user_who_is_excused() {
     }
     let request = v1::GetStatisticsRequest { course: "cs101".into(), assignment: SLUG.into() };
     let statistics = |class: &Class| {
-        class.world.ask("ines", |view| crate::requests::statistics::get_statistics(view, &request)).unwrap()
+        class.world.query("ines", |view| crate::requests::statistics::get_statistics(view, &request)).unwrap()
     };
     let before = statistics(&class);
     assert_eq!(before.count, 2);
@@ -229,19 +238,19 @@ fn statistics_do_not_tell_the_score_of_a_user_who_is_excused() {
 }
 
 #[test]
-fn the_audit_trail_names_the_number_and_adds_the_student_when_the_names_are_shown() {
+fn audit_log_names_student_only_after_posting() {
     let mut class = class();
     submit(&mut class, "ada");
     submit(&mut class, "ada");
     let choose =
         v1::ChooseAttemptRequest { course: "cs101".into(), assignment: SLUG.into(), attempt: 1, ..Default::default() };
     class.world.run::<v1::ChooseAttemptResponse>("ada", Body::ChooseAttempt(choose)).unwrap();
-    let trail = |class: &Class| {
+    let audit_log = |class: &Class| {
         let request = v1::ListAuditRequest { course: "cs101".into(), ..Default::default() };
-        class.world.ask("ines", |view| audit::list_audit(view, &request)).unwrap().entries
+        class.world.query("ines", |view| audit::list_audit(view, &request)).unwrap().entries
     };
-    let entry = trail(&class).remove(0);
-    let ada = class.world.ask("tom", |view| {
+    let entry = audit_log(&class).remove(0);
+    let ada = class.world.query("tom", |view| {
         let assignment = lookup::assignment(view.store, &class.course_id, SLUG)?.unwrap();
         Ok(person(view, &assignment, &class.ada)?.username)
     });
@@ -249,13 +258,13 @@ fn the_audit_trail_names_the_number_and_adds_the_student_when_the_names_are_show
     assert_eq!((entry.subject, entry.actor), (format!("cs101/blind {ada}"), None));
     grade(&mut class, &ada, 7).unwrap();
     post(&mut class, &[]).unwrap();
-    let entry = trail(&class).into_iter().find(|entry| entry.action == "submission.choose").unwrap();
+    let entry = audit_log(&class).into_iter().find(|entry| entry.action == "submission.choose").unwrap();
     assert_eq!(entry.subject, format!("cs101/blind {ada} (ada)"));
     assert_eq!(entry.actor.unwrap().username, "ada");
 }
 
 #[test]
-fn a_user_who_chooses_for_their_team_is_named_beside_no_number_of_it() {
+fn audit_log_hides_who_chose_team_attempt() {
     let mut class = Class::new();
     class.team_up();
     create(&mut class, AssignmentSettings { team_set: "labs".into(), ..settings() }).unwrap();
@@ -265,14 +274,16 @@ fn a_user_who_chooses_for_their_team_is_named_beside_no_number_of_it() {
         v1::ChooseAttemptRequest { course: "cs101".into(), assignment: SLUG.into(), attempt: 1, ..Default::default() };
     class.world.run::<v1::ChooseAttemptResponse>("ada", Body::ChooseAttempt(choose)).unwrap();
     let request = v1::ListAuditRequest { course: "cs101".into(), ..Default::default() };
-    let mut trail = class.world.ask("ines", |view| audit::list_audit(view, &request)).unwrap().entries;
-    trail.retain(|entry| entry.action == "submission.choose");
-    let actors: Vec<Option<PersonRef>> = trail.into_iter().map(|entry| entry.actor).collect();
+    let mut audit_log = class.world.query("ines", |view| audit::list_audit(view, &request)).unwrap().entries;
+    audit_log.retain(|entry| entry.action == "submission.choose");
+    let actors: Vec<Option<PersonRef>> = audit_log.into_iter().map(|entry| entry.actor).collect();
     assert_eq!(actors, [None, None]);
 }
 
+/// Only instructors can change the setting. They can't turn it off to reveal names, or turn it on once the names have
+/// been shown.
 #[test]
-fn what_the_names_are_hidden_of_is_decided_by_instructors_before_it_is_too_late() {
+fn changing_anonymous_grading_is_restricted() {
     let mut class = Class::new();
     let open = AssignmentSettings { anonymous_grading: false, ..settings() };
     for wrong in [
@@ -299,7 +310,7 @@ fn what_the_names_are_hidden_of_is_decided_by_instructors_before_it_is_too_late(
 }
 
 #[test]
-fn of_very_many_who_handed_in_before_the_names_were_hidden_each_gets_a_number_in_the_end() {
+fn existing_submissions_are_numbered_in_batches() {
     let mut class = Class::new();
     let made = create(&mut class, AssignmentSettings { anonymous_grading: false, ..settings() }).unwrap();
     for _ in 0..=BATCH {
@@ -313,8 +324,9 @@ fn of_very_many_who_handed_in_before_the_names_were_hidden_each_gets_a_number_in
     assert_eq!(numbered(&class), BATCH + 1);
 }
 
+/// Graders who were assigned while names were visible must be removed first. They can be assigned again afterwards.
 #[test]
-fn graders_who_were_named_for_students_are_named_again_once_the_names_are_hidden() {
+fn assigned_graders_block_enabling_anonymity() {
     let mut class = Class::new();
     create(&mut class, AssignmentSettings { anonymous_grading: false, ..settings() }).unwrap();
     let assign = |class: &mut Class, graders: &[&str]| {
@@ -335,7 +347,7 @@ fn graders_who_were_named_for_students_are_named_again_once_the_names_are_hidden
 }
 
 #[test]
-fn file_names_lose_the_name_of_their_student_and_keep_the_rest() {
+fn redacts_student_names_from_file_names() {
     let mut class = class();
     let mut names = |name: &str, username: &str| {
         let mut user = v1::User { name: name.into(), username: username.into(), ..Default::default() };
@@ -354,13 +366,13 @@ fn file_names_lose_the_name_of_their_student_and_keep_the_rest() {
         ("adapter.py", "adapter.py"),
         ("essay.md", "essay.md"),
     ] {
-        assert_eq!(lovelace.removed_from(name), expected);
+        assert_eq!(lovelace.redact(name), expected);
     }
     let li = names("Li Öztürk", "li2");
-    assert_eq!(li.removed_from("list/li.ÖZTÜRK.py"), "list/x.x.py");
+    assert_eq!(li.redact("list/li.ÖZTÜRK.py"), "list/x.x.py");
     let zoe = names("Zoë Brückenhof", "zoe.brueckenhof");
     for name in ["zoe", "Zoë", "Zoe\u{308}", "bruckenhof", "Brueckenhof", "BRÜCKENHOF"] {
-        assert_eq!(zoe.removed_from(&format!("{name}_hw1.py")), "x_hw1.py", "{name}");
+        assert_eq!(zoe.redact(&format!("{name}_hw1.py")), "x_hw1.py", "{name}");
     }
     for (name, file, expected) in [
         ("王小明", "王小明作业一.docx", "x作业一.docx"),
@@ -368,16 +380,16 @@ fn file_names_lose_the_name_of_their_student_and_keep_the_rest() {
         ("김민준", "문제김민준.pdf", "문제x.pdf"),
         ("ก้องภพ", "การบ้านก้องภพ.pdf", "การบ้านx.pdf"),
     ] {
-        assert_eq!(names(name, "s1815").removed_from(file), expected);
+        assert_eq!(names(name, "s1815").redact(file), expected);
     }
 }
 
 #[test]
-fn file_names_lose_the_names_of_those_who_have_left_the_team_since_then() {
+fn redacts_former_teammates_from_file_names() {
     let mut class = Class::new();
     class.team_up();
     create(&mut class, AssignmentSettings { team_set: "labs".into(), ..settings() }).unwrap();
-    class.hand_in("ada", SLUG, &[("ada_and_bob.txt", b"ours")]).unwrap();
+    class.submit_files("ada", SLUG, &[("ada_and_bob.txt", b"ours")]).unwrap();
     let alone = v1::SetTeamRequest {
         course: "cs101".into(),
         team_set: "labs".into(),
@@ -386,10 +398,10 @@ fn file_names_lose_the_names_of_those_who_have_left_the_team_since_then() {
         base_revision: None,
     };
     class.world.run::<v1::SetTeamResponse>("ines", Body::SetTeam(alone)).unwrap();
-    let rows = listed(&class, "tom");
+    let rows = list_submissions(&class, "tom");
     assert_eq!(rows.len(), 2);
     for row in rows {
-        let shown = work(&class, "tom", &row.submitter.unwrap().username).unwrap();
+        let shown = get_submission(&class, "tom", &row.submitter.unwrap().username).unwrap();
         assert_eq!(shown.files[0].name, "x_and_x.txt");
     }
 }

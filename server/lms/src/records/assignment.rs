@@ -1,4 +1,4 @@
-//! A student's progress in the assignments of a course, shared by all lists and sums.
+//! Reads a course's assignments and decides who can see them.
 
 use lectern_proto::internal::v1::AssignmentRecord;
 
@@ -11,7 +11,7 @@ use crate::store::tables::{self, Table};
 use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, paging};
 
-/// Assignments of one course that lists and sums go through.
+/// The maximum number of assignments per course that lists and totals include.
 pub(crate) const MAX_ASSIGNMENTS: usize = 1_000;
 
 /// Returns the published assignments of a course, oldest first, without their descriptions, so that copies are cheap.
@@ -27,27 +27,26 @@ pub(crate) fn published_assignments(store: &dyn Store, course_id: &str) -> Resul
     Ok(published)
 }
 
-/// Returns whether students may know of the assignment.
+/// Returns true if the assignment is published to students.
 pub(crate) fn is_published(assignment: &AssignmentRecord) -> bool {
     assignment.settings.as_ref().is_some_and(|settings| settings.published)
 }
 
-/// Returns the points an assignment gives.
+/// Returns the assignment's maximum score.
 pub(crate) fn points_possible(assignment: &AssignmentRecord) -> i64 {
     assignment.settings.as_ref().map_or(0, |settings| settings.points_possible)
 }
 
-/// Returns the id of the group it counts in; empty for none.
+/// Returns the id of the assignment's group, or an empty string if it has none.
 pub(crate) fn group_id(assignment: &AssignmentRecord) -> &str {
     assignment.settings.as_ref().map_or("", |settings| &settings.group)
 }
 
-/// Returns the title of an assignment.
 pub(crate) fn title(assignment: &AssignmentRecord) -> &str {
     assignment.settings.as_ref().map_or("", |settings| &settings.title)
 }
 
-/// Returns the assignment by slug or id, where the person may see it.
+/// Looks up an assignment by slug or id. Refuses if it doesn't exist or the caller can't see it.
 pub(crate) fn open(store: &dyn Store, access: &CourseAccess, slug_or_id: &str) -> Result<AssignmentRecord> {
     let found = lookup::assignment(store, &access.course.course_id, slug_or_id)?;
     found
@@ -55,13 +54,14 @@ pub(crate) fn open(store: &dyn Store, access: &CourseAccess, slug_or_id: &str) -
         .ok_or_else(|| because::no_assignment_for_you(&slug_or_id, &access.course.slug).into())
 }
 
-/// Returns whether that person may see it: staff all, students published ones, nobody deleted ones.
+/// Returns true if the caller can see the assignment. Staff see all assignments and students only published ones.
+/// Nobody sees deleted assignments.
 pub(crate) fn is_visible(access: &CourseAccess, assignment: &AssignmentRecord) -> bool {
     !assignment.deleted && (access.is_staff() || is_published(assignment))
 }
 
-/// Returns whether that person may read the description and the attachments: staff always, others from the unlock date
-/// that is in effect for them.
+/// Returns true if the caller may read the assignment's description and attachments. Staff always may. Others must wait
+/// until the assignment opens for them.
 pub(crate) fn is_open_to(view: &View<'_>, access: &CourseAccess, assignment: &AssignmentRecord) -> StoreResult<bool> {
     if access.is_staff() {
         return Ok(true);
@@ -70,8 +70,8 @@ pub(crate) fn is_open_to(view: &View<'_>, access: &CourseAccess, assignment: &As
     Ok(is_visible(access, assignment) && dates.is_unlocked(view.now_ms))
 }
 
-/// Returns whether any assignment of a course has work or grades of students.
-pub(crate) fn have_work(store: &dyn Store, course_id: &str) -> StoreResult<bool> {
+/// Returns true if any assignment in the course has student work or grades.
+pub(crate) fn course_has_work(store: &dyn Store, course_id: &str) -> StoreResult<bool> {
     let (prefix, limit) = (key1(course_id), limits::ASSIGNMENTS_PER_COURSE);
     let assignments = store.records(tables::Assignments, &prefix, None, Order::Ascending, limit)?;
     for (_, assignment) in assignments {
@@ -82,7 +82,8 @@ pub(crate) fn have_work(store: &dyn Store, course_id: &str) -> StoreResult<bool>
     Ok(false)
 }
 
-/// Submissions, uploads under way, extension requests (both may still become one) or grades.
+/// Returns true if the assignment has any submissions or grades. Uploads in progress and late-work requests also count,
+/// since they may become submissions.
 pub(crate) fn has_work(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<bool> {
     let prefix = key1(&assignment.assignment_id);
     for table in [Table::Submissions, Table::Pledges, Table::Grades, Table::Markings, Table::QuizAttempts] {

@@ -1,4 +1,4 @@
-//! The settings of an assignment, and their form in the audit log.
+//! Validates assignment settings and formats them for the audit log.
 
 use lectern_proto::internal::v1::Words;
 use std::collections::BTreeSet;
@@ -10,12 +10,12 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::{Value, because, names, trail};
 use crate::store::{limits, validate};
 
-/// File name extensions an assignment may allow.
-const EXTENSIONS: usize = 50;
-/// An extension, in characters.
-const EXTENSION_CHARS: usize = 20;
+/// The maximum number of file extensions that an assignment can allow.
+const MAX_EXTENSIONS: usize = 50;
+/// The maximum length of a file extension, in characters.
+const MAX_EXTENSION_CHARS: usize = 20;
 
-/// Returns the settings in their stored form, or a refusal of the first that makes no sense.
+/// Validates the settings and returns them normalised for storage. Refuses at the first invalid setting.
 pub(crate) fn check_settings(settings: Option<&AssignmentSettings>) -> Result<AssignmentSettings> {
     let Some(settings) = settings else {
         return refuse(because::no_assignment_settings());
@@ -28,7 +28,7 @@ pub(crate) fn check_settings(settings: Option<&AssignmentSettings>) -> Result<As
     check_types(&settings)?;
     settings.allowed_extensions = check_extensions(&settings)?;
     settings.topics = check_topics(&settings.topics)?;
-    if !settings.team_set.is_empty() && takes(&settings, SubmissionType::Quiz) {
+    if !settings.team_set.is_empty() && accepts_type(&settings, SubmissionType::Quiz) {
         return refuse(because::quiz_has_no_teams());
     }
     if settings.max_file_bytes > limits::FILE_BYTES {
@@ -43,24 +43,24 @@ pub(crate) fn check_settings(settings: Option<&AssignmentSettings>) -> Result<As
     Ok(settings)
 }
 
-/// Returns the largest single file the assignment takes, in bytes.
+/// Returns the assignment's size limit for a single file, in bytes.
 pub(crate) fn max_file_bytes(settings: &AssignmentSettings) -> u64 {
     if settings.max_file_bytes == 0 { limits::FILE_BYTES } else { settings.max_file_bytes }
 }
 
-/// Returns the longest text the assignment takes, in bytes.
+/// Returns the assignment's size limit for submitted text, in bytes.
 pub(crate) fn max_text_bytes(settings: &AssignmentSettings) -> usize {
     let bytes = if settings.max_text_bytes == 0 { limits::TEXT_BYTES } else { settings.max_text_bytes };
     usize::try_from(bytes).unwrap_or(usize::MAX)
 }
 
-/// Returns whether the assignment takes work of that kind.
-pub(crate) fn takes(settings: &AssignmentSettings, kind: SubmissionType) -> bool {
+/// Returns true if the assignment accepts this submission type.
+pub(crate) fn accepts_type(settings: &AssignmentSettings, kind: SubmissionType) -> bool {
     settings.submission_types().any(|taken| taken == kind)
 }
 
-/// Dates, such as `unlock none, due 2026-09-08T21:59:59Z, lock none`.
-pub(crate) fn dates_in_words(settings: &AssignmentSettings) -> Words {
+/// Formats the assignment's dates for the audit log, e.g. `unlock none, due 2026-09-08T21:59:59Z, lock none`.
+pub(crate) fn format_dates(settings: &AssignmentSettings) -> Words {
     let date = |date: Option<i64>| date.map_or_else(trail::no_date, |date| dates::rfc3339(date).to_words());
     let AssignmentSettings { unlock_at_ms, due_at_ms, lock_at_ms, .. } = settings;
     trail::dates(&date(*unlock_at_ms), &date(*due_at_ms), &date(*lock_at_ms))
@@ -96,14 +96,14 @@ fn check_types(settings: &AssignmentSettings) -> Result<()> {
     if distinct.len() != types.len() {
         return refuse(because::submission_type_twice());
     }
-    let alone = [SubmissionType::OnPaper, SubmissionType::None, SubmissionType::Quiz];
-    if types.len() > 1 && types.iter().flatten().any(|kind| alone.contains(kind)) {
+    let exclusive = [SubmissionType::OnPaper, SubmissionType::None, SubmissionType::Quiz];
+    if types.len() > 1 && types.iter().flatten().any(|kind| exclusive.contains(kind)) {
         return refuse(because::submission_type_alone());
     }
     Ok(())
 }
 
-/// Topics in the form in which they are compared: lower case, each once.
+/// Validates the topics, and returns them in lower case without duplicates so that they can be compared.
 fn check_topics(topics: &[String]) -> Result<Vec<String>> {
     if topics.len() > limits::TOPICS {
         return refuse(because::too_many_assignment_topics(&limits::TOPICS));
@@ -119,23 +119,23 @@ fn check_topics(topics: &[String]) -> Result<Vec<String>> {
 }
 
 fn check_extensions(settings: &AssignmentSettings) -> Result<Vec<String>> {
-    if settings.allowed_extensions.len() > EXTENSIONS {
-        return refuse(because::too_many_extensions(&EXTENSIONS));
+    if settings.allowed_extensions.len() > MAX_EXTENSIONS {
+        return refuse(because::too_many_extensions(&MAX_EXTENSIONS));
     }
     let mut extensions = Vec::new();
     for extension in &settings.allowed_extensions {
-        let normal = extension.trim().trim_start_matches('.').to_lowercase();
-        let shaped = !normal.is_empty()
-            && normal.len() <= EXTENSION_CHARS
-            && normal.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"+-_.".contains(&byte));
-        if !shaped {
+        let normalized = extension.trim().trim_start_matches('.').to_lowercase();
+        let is_valid = !normalized.is_empty()
+            && normalized.len() <= MAX_EXTENSION_CHARS
+            && normalized.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"+-_.".contains(&byte));
+        if !is_valid {
             return refuse(because::bad_extension(&extension));
         }
-        if !extensions.contains(&normal) {
-            extensions.push(normal);
+        if !extensions.contains(&normalized) {
+            extensions.push(normalized);
         }
     }
-    let files = takes(settings, SubmissionType::Files) || takes(settings, SubmissionType::Directory);
+    let files = accepts_type(settings, SubmissionType::Files) || accepts_type(settings, SubmissionType::Directory);
     if !extensions.is_empty() && !files {
         return refuse(because::extensions_without_files());
     }

@@ -44,7 +44,7 @@ pub(crate) fn of(
     // A teammate's extension covers only the team's work, so joining a team doesn't reopen earlier work.
     let counted = effective_attempt::of(store, &assignment.assignment_id, user_id)?.submission.unwrap_or_default();
     let dates = team_dates::Dates::of(store, course, assignment, user_id)?;
-    Ok(dates.of_work(&counted.team_id).is_past_lock(now_ms).then_some(Lock::Closed))
+    Ok(dates.for_submission(&counted.team_id).is_past_lock(now_ms).then_some(Lock::Closed))
 }
 
 /// Sets [`Counted::locked`] for a response.
@@ -89,7 +89,9 @@ pub(crate) fn holds(
         return Ok(false);
     }
     let prefix = key2(&assignment.assignment_id, user_id);
-    for (_, earlier) in store.records(tables::Submissions, &prefix, None, Order::Descending, limits::ATTEMPTS_JUDGED)? {
+    for (_, earlier) in
+        store.records(tables::Submissions, &prefix, None, Order::Descending, limits::ATTEMPTS_SCANNED)?
+    {
         if is_same(&earlier)? {
             return Ok(true);
         }
@@ -100,7 +102,7 @@ pub(crate) fn holds(
 /// Returns the posted grades of a student and their team. A score for missing work belongs to no attempt, and is skipped.
 fn posted_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Vec<GradeRecord>> {
     let mut grades = Vec::new();
-    for member in team::together(store, &assignment.assignment_id, user_id)? {
+    for member in team::member_ids(store, &assignment.assignment_id, user_id)? {
         let grade = store.record(tables::Grades, &key2(&assignment.assignment_id, &member))?;
         grades.extend(grade.filter(|grade| grade.posted && grade.attempt > 0));
     }
@@ -118,7 +120,7 @@ fn final_grades(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str)
         return Ok(Vec::new());
     }
     let mut moved_at_ms = assignment.dates_moved_at_ms;
-    for member in team::together(store, &assignment.assignment_id, user_id)? {
+    for member in team::member_ids(store, &assignment.assignment_id, user_id)? {
         moved_at_ms = moved_at_ms.max(extension::moved_at_ms(store, assignment, &member)?);
     }
     grades.retain(|grade| moved_at_ms <= grade.posted_at_ms);

@@ -3,7 +3,7 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, CheckerSettings, ChosenBy, OverriddenDate, OverrideSettings, TestVisibility};
 
 use crate::fixture::{Class, HOUR_MS};
-use crate::requests::checks::fixture::{Checked, graded, report_of, test};
+use crate::requests::checks::fixture::{CheckFixture, graded, report_of, test};
 use crate::requests::{assignments, attempts};
 
 use super::*;
@@ -19,7 +19,7 @@ fn choose(class: &mut Class, who: &str, user: &str, attempt: u32) -> Result<Coun
 
 fn counted(class: &Class, who: &str) -> Counted {
     let request = v1::ListAttemptsRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
-    class.world.ask(who, |view| attempts::list_attempts(view, &request)).unwrap().counted.unwrap()
+    class.world.query(who, |view| attempts::list_attempts(view, &request)).unwrap().counted.unwrap()
 }
 
 fn post(class: &mut Class, users: &[&str], hide: bool) {
@@ -46,8 +46,8 @@ fn extend(class: &mut Class, user: &str) {
 }
 
 /// Ada has two attempts, worth 10 and 4 points. Grades are posted by hand.
-fn two_attempts(settings: CheckerSettings) -> Checked {
-    let mut checked = Checked::new(settings);
+fn two_attempts(settings: CheckerSettings) -> CheckFixture {
+    let mut checked = CheckFixture::new(settings);
     checked.class.change_settings("hw1", |settings| settings.post_manually = true);
     for text in ["10", "4"] {
         checked.submit("ada", text);
@@ -56,7 +56,7 @@ fn two_attempts(settings: CheckerSettings) -> Checked {
     checked
 }
 
-fn resubmit(checked: &mut Checked, text: &str) -> Option<(i64, u32)> {
+fn resubmit(checked: &mut CheckFixture, text: &str) -> Option<(i64, u32)> {
     checked.submit("ada", text);
     checked.check_all();
     checked.class.advance(0);
@@ -65,7 +65,7 @@ fn resubmit(checked: &mut Checked, text: &str) -> Option<(i64, u32)> {
 
 #[test]
 fn no_choice_after_closing() {
-    let Checked { mut class, .. } = two_attempts(graded());
+    let CheckFixture { mut class, .. } = two_attempts(graded());
     close_in(&mut class, HOUR_MS);
     class.advance(HOUR_MS);
     assert!(!choose(&mut class, "ada", "", 1).unwrap().locked);
@@ -107,7 +107,7 @@ fn staff_choose_after_posting() {
 #[test]
 fn unchanged_below_level() {
     let mut checked = two_attempts(graded());
-    checked.class.world.at_level(9);
+    checked.class.world.set_feature_level(9);
     post(&mut checked.class, &[], false);
     assert_eq!(choose(&mut checked.class, "tom", "ada", 1).unwrap_err(), "WRONG_ROLE");
     assert!(!choose(&mut checked.class, "ada", "", 1).unwrap().locked);
@@ -119,7 +119,7 @@ fn resubmission_keeps_checker_grade() {
     let mut checked = two_attempts(graded());
     post(&mut checked.class, &[], false);
     let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "hw1".into() };
-    let shown = checked.class.world.ask("ada", |view| assignments::get_assignment(view, &request)).unwrap();
+    let shown = checked.class.world.query("ada", |view| assignments::get_assignment(view, &request)).unwrap();
     assert!(shown.assignment.unwrap().mine.unwrap().resubmission_needs_staff);
     assert_eq!(resubmit(&mut checked, "10"), Some((4, 2)));
     assert_eq!(resubmit(&mut checked, "9"), Some((4, 2)));
@@ -139,10 +139,10 @@ fn better_result_keeps_posted_grade() {
 /// New work goes to a grader, who decides. An earlier attempt under another name is a choice.
 #[test]
 fn identical_files_are_held() {
-    let Checked { mut class, .. } = Checked::without_checker();
+    let CheckFixture { mut class, .. } = CheckFixture::without_checker();
     class.change_settings("hw1", |settings| settings.post_manually = true);
     let submit = |class: &mut Class, name: &str, content: &[u8]| {
-        class.hand_in("ada", "hw1", &[(name, content)]).unwrap().counted.unwrap().attempt
+        class.submit_files("ada", "hw1", &[(name, content)]).unwrap().counted.unwrap().attempt
     };
     submit(&mut class, "a.py", b"first");
     submit(&mut class, "a.py", b"second");
@@ -156,7 +156,7 @@ fn identical_files_are_held() {
 fn posted_teammate_locks_team() {
     let mut class = Class::new();
     class.team_up();
-    class.hand_in_together("hw1");
+    class.submit_as_team("hw1");
     class.change_settings("hw1", |settings| settings.post_manually = true);
     class.submit("bob", "hw1", "other words", "").unwrap();
     grade(&mut class, "ada", 2);
@@ -171,7 +171,7 @@ fn posted_teammate_locks_team() {
 /// Otherwise a student could read the results, and then finish or withdraw the upload.
 #[test]
 fn open_upload_delays_hidden_results() {
-    let mut checked = Checked::new(graded());
+    let mut checked = CheckFixture::new(graded());
     checked.submit("ada", "4");
     let lease = checked.lease("robin", 1).remove(0);
     checked.report("robin", &lease, report_of(vec![test("hidden", 4, TestVisibility::AfterDueDate)]));

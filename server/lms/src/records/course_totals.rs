@@ -1,7 +1,7 @@
-//! The inputs of a course's grades: its published assignments, groups and policy, read once and used for one student
-//! after the other. `lectern-grading` does the arithmetic.
+//! Calculates course grades. The published assignments, groups and grading policy are read once and reused for every
+//! student. `lectern-grading` does the arithmetic.
 
-use lectern_grading::contract::{self, Counting};
+use lectern_grading::contract::{self, AssignmentInfo};
 use lectern_grading::{Mark, Percent, Plan, Scheme, Totals};
 use lectern_proto::internal::v1::{AssignmentRecord, FinalGradeRecord};
 use lectern_proto::v1::{AssignmentGroup, CourseTotal, GradingPolicy, GroupTotal};
@@ -11,20 +11,20 @@ use crate::records::{group, policy};
 use crate::store::Store;
 use crate::store::refusal::Result;
 
-/// A course's assignments, groups and policy.
+/// The inputs to a course's grade calculation: its assignments, groups and grading policy.
 pub(crate) struct Ledger {
     /// The published assignments, oldest first.
     pub assignments: Vec<AssignmentRecord>,
-    /// The groups, in the order in which they were made.
+    /// The assignment groups, oldest first.
     pub groups: Vec<AssignmentGroup>,
-    /// The policy.
+    /// The course's grading policy.
     pub policy: GradingPolicy,
     scheme: Scheme,
     plan: Plan,
 }
 
 impl Ledger {
-    /// Of a course.
+    /// Reads the course's published assignments, groups and grading policy.
     pub(crate) fn open(store: &dyn Store, course_id: &str) -> Result<Self> {
         let assignments = assignment::published_assignments(store, course_id)?;
         let groups = group::list(store, course_id)?;
@@ -34,33 +34,33 @@ impl Ledger {
         Ok(Self { assignments, groups, policy, scheme, plan })
     }
 
-    /// Returns what these marks, one for each assignment, come to.
+    /// Calculates a student's totals from their marks, one for each assignment.
     pub(crate) fn totals(&mut self, marks: &[Mark]) -> Totals {
         self.plan.totals(marks)
     }
 
-    /// Returns the sums of the groups; last, with an empty id, those of what is in none.
+    /// Returns the total for each group. Ungrouped assignments come last, under an empty group id.
     pub(crate) fn group_totals(&self, totals: &Totals) -> Vec<GroupTotal> {
         contract::group_totals(&self.groups, totals)
     }
 
-    /// Returns the percentages and their names, with the override where there is one.
-    pub(crate) fn total(&self, totals: &Totals, set: Option<FinalGradeRecord>) -> CourseTotal {
-        let set = set.unwrap_or_default();
-        let total = contract::total(&self.scheme, totals, set.percent.map(Percent));
-        CourseTotal { override_revision: set.revision, ..total }
+    /// Returns the course percentages and their letter grades, applying the final grade override if there is one.
+    pub(crate) fn total(&self, totals: &Totals, final_override: Option<FinalGradeRecord>) -> CourseTotal {
+        let final_override = final_override.unwrap_or_default();
+        let total = contract::total(&self.scheme, totals, final_override.percent.map(Percent));
+        CourseTotal { override_revision: final_override.revision, ..total }
     }
 }
 
-fn counting(assignment: &AssignmentRecord) -> Counting<'_> {
-    Counting {
+fn counting(assignment: &AssignmentRecord) -> AssignmentInfo<'_> {
+    AssignmentInfo {
         assignment_id: &assignment.assignment_id,
         group_id: assignment::group_id(assignment),
         possible: points_possible(assignment),
     }
 }
 
-/// Returns the plain sums over all groups, as `(current score, current possible, final score, final possible)`.
+/// Returns the unweighted sums over all groups, as `(current score, current possible, final score, final possible)`.
 pub(crate) fn sums(totals: &Totals) -> (i64, i64, i64, i64) {
     totals.course.groups.iter().fold((0, 0, 0, 0), |sum, group| {
         (

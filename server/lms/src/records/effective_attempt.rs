@@ -22,18 +22,18 @@ use crate::store::refusal::Result;
 use crate::store::words::trail;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
-/// A student's attempts at an assignment.
+/// A summary of a student's attempts at an assignment.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct EffectiveAttempt {
-    /// The one that counts; none where nothing was handed in.
+    /// The attempt that counts, or `None` if nothing was submitted.
     pub submission: Option<SubmissionRecord>,
-    /// Which one that is, and why.
+    /// The number of the attempt that counts, and the reason why it counts.
     pub counted: Counted,
-    /// The number of attempts.
+    /// The total number of attempts.
     pub attempts: u32,
 }
 
-/// Returns how a student's attempts at an assignment stand.
+/// Returns which of a student's attempts at an assignment counts.
 pub fn of(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<EffectiveAttempt> {
     let Some(latest) = submission::latest(store, assignment_id, user_id)? else {
         return Ok(EffectiveAttempt::default());
@@ -48,7 +48,7 @@ pub fn of(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<
             let because = match (kept, chosen_at_ms) {
                 (true, _) => CountsBecause::Kept,
                 (false, Some(_)) => CountsBecause::Chosen,
-                (false, None) => submission.as_ref().map(why_by_rule).unwrap_or_default(),
+                (false, None) => submission.as_ref().map(default_reason).unwrap_or_default(),
             };
             (submission, because, chosen_at_ms)
         }
@@ -58,83 +58,89 @@ pub fn of(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<
     Ok(EffectiveAttempt { submission, counted, attempts })
 }
 
-/// The same as the caller may know it. Which attempt at a quiz counts tells which was better: a student who may know
-/// neither scores nor the grade reads the latest, and of none that it counts.
-pub(crate) fn as_shown(
+/// Returns the attempt that counts, as far as the caller is allowed to know.
+///
+/// For a quiz, the attempt that counts reveals which attempt scored better. A student who can't see the scores or the
+/// grade yet gets the latest attempt instead, with an empty `counted`.
+pub(crate) fn visible(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
     user_id: &str,
 ) -> Result<EffectiveAttempt> {
-    let all = of(view.store, &assignment.assignment_id, user_id)?;
-    if access.is_staff() || all.attempts < 2 || !quiz::is_quiz(assignment) {
-        return Ok(all);
+    let effective = of(view.store, &assignment.assignment_id, user_id)?;
+    if access.is_staff() || effective.attempts < 2 || !quiz::is_quiz(assignment) {
+        return Ok(effective);
     }
     let grade = grade::grade(view.store, &assignment.assignment_id, user_id)?;
     let is_posted = grade.is_some_and(|grade| grade.posted);
     if is_posted || results::are_scores_shown(view, &access.course, assignment, user_id)? {
-        return Ok(all);
+        return Ok(effective);
     }
     let submission = submission::latest(view.store, &assignment.assignment_id, user_id)?;
-    Ok(EffectiveAttempt { submission, counted: Counted::default(), ..all })
+    Ok(EffectiveAttempt { submission, counted: Counted::default(), ..effective })
 }
 
-/// Returns the attempt that counts; 0 where nothing was handed in.
+/// Returns the number of the attempt that counts, or 0 if nothing was submitted.
 pub(crate) fn attempt(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<u32> {
     Ok(of(store, assignment_id, user_id)?.counted.attempt)
 }
 
-/// Returns what puts one attempt before another: that it came in time, and then that it was handed in later.
+/// Returns a sort key for attempts. On-time attempts rank above late ones, and newer attempts above older ones.
 pub(crate) fn rank(submission: &SubmissionRecord) -> (bool, i64, u32) {
     (!lateness::is_late(submission), submission.submitted_at_ms, submission.attempt)
 }
 
-/// Returns why an attempt counts that nobody has chosen.
-pub(crate) fn why_by_rule(submission: &SubmissionRecord) -> CountsBecause {
+/// Returns the reason why an attempt counts if the student hasn't chosen one.
+pub(crate) fn default_reason(submission: &SubmissionRecord) -> CountsBecause {
     if lateness::is_late(submission) { CountsBecause::Latest } else { CountsBecause::OnTime }
 }
 
-/// Returns whether something is stored of what counts: it is not simply the latest to arrive.
-pub(crate) fn is_stored(standing: &EffectiveAttempt) -> bool {
-    standing.counted.attempt != standing.attempts || standing.counted.chosen_at_ms.is_some()
+/// Returns whether the `Counted` table has a record for these attempts. It does if the student made a choice, or if the
+/// attempt that counts isn't the last to arrive.
+pub(crate) fn is_stored(effective: &EffectiveAttempt) -> bool {
+    effective.counted.attempt != effective.attempts || effective.counted.chosen_at_ms.is_some()
 }
 
-/// Returns what is stored where nobody has chosen: the attempt with the best result where that counts, and otherwise the one
-/// that goes before all others, unless it is the latest to arrive. Of very many only the latest are looked at, and what counts `now`. What was handed in before `since_ms`
-/// takes no place of that.
-pub(crate) fn by_rule(
+/// Selects the attempt that counts if the student hasn't chosen one, and returns the record to store. Returns `None` if
+/// the last attempt to arrive counts, which needs no record.
+///
+/// If the assignment counts the best checker result, that attempt wins. Otherwise the attempt with the highest `rank`
+/// wins. The candidates are the attempt in `current` and a limited number of recent attempts. Attempts submitted before
+/// `since_ms` can't replace `current`.
+pub(crate) fn select_automatically(
     store: &dyn Store,
     assignment_id: &str,
     user_id: &str,
-    now: &EffectiveAttempt,
+    current: &EffectiveAttempt,
     since_ms: i64,
 ) -> StoreResult<Option<CountedRecord>> {
     if let Some(attempt) = best::attempt(store, assignment_id, user_id)? {
         let kept = CountedRecord { attempt, kept: true, ..CountedRecord::default() };
-        return Ok((attempt != now.attempts).then_some(kept));
+        return Ok((attempt != current.attempts).then_some(kept));
     }
-    let mut first = now.submission.as_ref().map(rank).unwrap_or_default();
+    let mut top_rank = current.submission.as_ref().map(rank).unwrap_or_default();
     let (prefix, mut after) = (key2(assignment_id, user_id), None::<Vec<u8>>);
-    for _ in 0..limits::ATTEMPTS_JUDGED {
-        // One at a time: each may carry a long text, and mostly the first will do.
+    for _ in 0..limits::ATTEMPTS_SCANNED {
+        // Read one attempt at a time: each may hold a long text, and the first one is usually enough.
         let mut next = store.records(tables::Submissions, &prefix, after.as_deref(), Order::Descending, 1)?;
         let Some((key, submission)): Option<(_, SubmissionRecord)> = next.pop() else { break };
         if submission.submitted_at_ms >= since_ms {
-            first = first.max(rank(&submission));
+            top_rank = top_rank.max(rank(&submission));
         }
-        let (in_time, at_ms, _) = first;
-        // Whatever had arrived before this one was handed in before the first of all.
-        if in_time && submission.stamped_at_ms <= at_ms {
+        let (on_time, at_ms, _) = top_rank;
+        // The remaining attempts arrived before the top-ranked one was submitted, so none can outrank it.
+        if on_time && submission.stamped_at_ms <= at_ms {
             break;
         }
         after = Some(key);
     }
-    let (_, _, attempt) = first;
-    Ok((attempt != now.attempts).then(|| CountedRecord { attempt, ..CountedRecord::default() }))
+    let (_, _, attempt) = top_rank;
+    Ok((attempt != current.attempts).then(|| CountedRecord { attempt, ..CountedRecord::default() }))
 }
 
-/// For the audit trail.
-pub(crate) fn in_words(counted: &Counted) -> Words {
+/// Describes for the audit trail which attempt counts and why.
+pub(crate) fn describe(counted: &Counted) -> Words {
     let counts = match counted.because() {
         CountsBecause::Chosen => trail::chosen_counts,
         CountsBecause::OnTime => trail::on_time_counts,

@@ -46,21 +46,21 @@ fn grade(class: &mut Class, attempt: u32, score: i64, base_revision: u64) -> v1:
 
 fn cell(class: &Class) -> v1::GradebookCell {
     let request = v1::GetGradebookRequest { course: "cs101".into(), ..v1::GetGradebookRequest::default() };
-    class.world.ask("ines", |view| gradebook::get_gradebook(view, &request)).unwrap().rows[0].cells[0]
+    class.world.query("ines", |view| gradebook::get_gradebook(view, &request)).unwrap().rows[0].cells[0]
 }
 
-fn seen_by_the_grader(class: &Class) -> v1::GetSubmissionResponse {
+fn grader_view(class: &Class) -> v1::GetSubmissionResponse {
     let request = v1::GetSubmissionRequest {
         course: "cs101".into(),
         assignment: "hw1".into(),
         user: "ada".into(),
         ..v1::GetSubmissionRequest::default()
     };
-    class.world.ask("tom", |view| attempts::get_submission(view, &request)).unwrap()
+    class.world.query("tom", |view| attempts::get_submission(view, &request)).unwrap()
 }
 
-/// One attempt in time, and a second one two hours late.
-fn in_time_and_late() -> Class {
+/// Creates a class with one on-time attempt, then moves the clock to two hours after the due date.
+fn class_past_due_date() -> Class {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     assert_eq!(submit(&mut class).because(), CountsBecause::Latest);
@@ -69,16 +69,16 @@ fn in_time_and_late() -> Class {
 }
 
 #[test]
-fn a_late_attempt_never_takes_the_place_of_one_that_was_in_time() {
-    let mut class = in_time_and_late();
+fn late_attempt_does_not_replace_on_time_attempt() {
+    let mut class = class_past_due_date();
     let counted = submit(&mut class);
     assert_eq!((counted.attempt, counted.because()), (1, CountsBecause::OnTime));
     assert_eq!((cell(&class).attempts, cell(&class).late), (2, false));
-    let seen = seen_by_the_grader(&class);
+    let seen = grader_view(&class);
     assert_eq!((seen.submission.unwrap().attempt, seen.attempts), (1, 2));
     assert_eq!(seen.counted.unwrap(), counted);
     let mine = v1::ListMyGradesRequest { course: "cs101".into(), ..v1::ListMyGradesRequest::default() };
-    let mine = class.world.ask("ada", |view| grades::list_my_grades(view, &mine)).unwrap().grades;
+    let mine = class.world.query("ada", |view| grades::list_my_grades(view, &mine)).unwrap().grades;
     assert_eq!((mine[0].attempts, mine[0].late), (2, false));
 }
 
@@ -87,7 +87,7 @@ fn takes_files(settings: &mut v1::AssignmentSettings) {
 }
 
 #[test]
-fn what_was_pledged_before_newer_work_takes_no_place_of_it_when_it_arrives() {
+fn slow_upload_does_not_replace_newer_attempt() {
     let mut class = Class::new();
     class.assignment("hw1", 10, takes_files);
     class.world.now_ms += HOUR_MS / 2;
@@ -100,14 +100,14 @@ fn what_was_pledged_before_newer_work_takes_no_place_of_it_when_it_arrives() {
     let arrived = class.submit("ada", "hw1", "", &pledge_id).unwrap();
     assert!(!arrived.submission.unwrap().late);
     assert_eq!(arrived.counted.unwrap().attempt, 1);
-    assert_eq!(seen_by_the_grader(&class).counted, arrived.counted);
+    assert_eq!(grader_view(&class).counted, arrived.counted);
     assert_eq!((cell(&class).attempts, cell(&class).needs_grading), (2, false));
     assert_eq!(choose(&mut class, "ada", 2).unwrap().attempt, 2, "the student may say otherwise");
     assert_eq!(choose(&mut class, "ada", 0).unwrap().attempt, 1);
 }
 
 #[test]
-fn of_late_attempts_the_one_that_was_handed_in_last_counts() {
+fn latest_counts_if_all_attempts_are_late() {
     let mut class = Class::new();
     class.assignment("hw1", 10, takes_files);
     class.world.now_ms += 2 * HOUR_MS;
@@ -116,18 +116,18 @@ fn of_late_attempts_the_one_that_was_handed_in_last_counts() {
     submit(&mut class);
     let counted = class.submit("ada", "hw1", "", &pledge_id).unwrap().counted.unwrap();
     assert_eq!((counted.attempt, counted.because()), (1, CountsBecause::Latest));
-    assert_eq!(seen_by_the_grader(&class).counted.unwrap(), counted);
+    assert_eq!(grader_view(&class).counted.unwrap(), counted);
     assert_eq!(submit(&mut class).attempt, 3);
-    assert_eq!(seen_by_the_grader(&class).counted.unwrap().attempt, 3);
+    assert_eq!(grader_view(&class).counted.unwrap().attempt, 3);
 }
 
 #[test]
-fn a_late_attempt_does_not_send_graded_work_back_to_the_queue_and_one_in_time_does() {
-    let mut class = in_time_and_late();
+fn only_on_time_resubmission_needs_regrading() {
+    let mut class = class_past_due_date();
     assert!(grade(&mut class, 1, 8, 0).grade_matches_current_submission);
     submit(&mut class);
     assert!(!cell(&class).needs_grading);
-    assert!(seen_by_the_grader(&class).submission.unwrap().grade.unwrap().grade_matches_current_submission);
+    assert!(grader_view(&class).submission.unwrap().grade.unwrap().grade_matches_current_submission);
     let mut timely = Class::new();
     timely.assignment("hw1", 10, |_| {});
     submit(&mut timely);
@@ -137,17 +137,17 @@ fn a_late_attempt_does_not_send_graded_work_back_to_the_queue_and_one_in_time_do
 }
 
 #[test]
-fn the_student_chooses_and_everything_follows_the_choice() {
-    let mut class = in_time_and_late();
+fn gradebook_and_audit_follow_chosen_attempt() {
+    let mut class = class_past_due_date();
     submit(&mut class);
     grade(&mut class, 1, 8, 0);
     let chosen = choose(&mut class, "ada", 2).unwrap();
     assert_eq!((chosen.attempt, chosen.because(), chosen.chosen_at_ms.is_some()), (2, CountsBecause::Chosen, true));
     assert!(cell(&class).late && cell(&class).needs_grading);
-    let seen = seen_by_the_grader(&class);
+    let seen = grader_view(&class);
     assert!(!seen.submission.unwrap().grade.unwrap().grade_matches_current_submission);
     submit(&mut class);
-    assert_eq!(seen_by_the_grader(&class).counted.unwrap().attempt, 2, "a choice stands");
+    assert_eq!(grader_view(&class).counted.unwrap().attempt, 2, "a choice stands");
     assert!(grade(&mut class, 2, 9, 1).grade_matches_current_submission);
     assert!(!cell(&class).needs_grading);
     let back = choose(&mut class, "ada", 0).unwrap();
@@ -155,15 +155,18 @@ fn the_student_chooses_and_everything_follows_the_choice() {
     assert!(cell(&class).needs_grading, "the grade is for attempt 2");
     choose(&mut class, "ada", 2).unwrap();
     assert!(!cell(&class).needs_grading, "it has its grade already");
-    let asked = v1::ListAuditRequest { course: "cs101".into(), ..v1::ListAuditRequest::default() };
-    let audit = class.world.ask("ines", |view| crate::requests::audit::list_audit(view, &asked)).unwrap().entries;
-    let told: Vec<_> = audit.iter().filter(|it| it.action == "submission.choose").map(|it| &*it.after).collect();
-    assert_eq!(told, ["attempt 2 counts: chosen", "attempt 1 counts: the latest on time", "attempt 2 counts: chosen"]);
+    let request = v1::ListAuditRequest { course: "cs101".into(), ..v1::ListAuditRequest::default() };
+    let audit = class.world.query("ines", |view| crate::requests::audit::list_audit(view, &request)).unwrap().entries;
+    let messages: Vec<_> = audit.iter().filter(|it| it.action == "submission.choose").map(|it| &*it.after).collect();
+    assert_eq!(
+        messages,
+        ["attempt 2 counts: chosen", "attempt 1 counts: the latest on time", "attempt 2 counts: chosen"]
+    );
 }
 
 #[test]
-fn only_the_student_chooses_and_only_what_there_is() {
-    let mut class = in_time_and_late();
+fn choosing_requires_own_existing_attempt() {
+    let mut class = class_past_due_date();
     assert_eq!(choose(&mut class, "bob", 1).unwrap_err(), "NOT_FOUND", "bob has handed nothing in");
     assert_eq!(choose(&mut class, "ada", 2).unwrap_err(), "NOT_FOUND");
     assert_eq!(choose(&mut class, "tom", 1).unwrap_err(), "WRONG_ROLE");
@@ -171,8 +174,8 @@ fn only_the_student_chooses_and_only_what_there_is() {
 }
 
 #[test]
-fn only_the_attempt_that_counts_spends_late_days() {
-    let mut class = in_time_and_late();
+fn only_counted_attempt_spends_late_days() {
+    let mut class = class_past_due_date();
     let policy = GradingPolicy {
         late: Some(LatePolicy { deduct: 1_000, interval: LateInterval::Day.into(), floor: 0 }),
         late_days: 3,
@@ -194,8 +197,8 @@ fn only_the_attempt_that_counts_spends_late_days() {
 }
 
 #[test]
-fn late_days_that_were_spent_elsewhere_meanwhile_do_not_pay_for_an_attempt_again() {
-    let mut class = in_time_and_late();
+fn switching_attempts_cannot_spend_late_days_twice() {
+    let mut class = class_past_due_date();
     let late = Some(LatePolicy { deduct: 1_000, interval: LateInterval::Day.into(), floor: 0 });
     class.set_policy(GradingPolicy { late, late_days: 2, ..GradingPolicy::default() }).unwrap();
     class.world.now_ms += DAY_MS;
@@ -207,14 +210,15 @@ fn late_days_that_were_spent_elsewhere_meanwhile_do_not_pay_for_an_attempt_again
     class.assignment("hw2", 10, |settings| settings.due_at_ms = Some(due_at_ms));
     assert_eq!(class.submit("ada", "hw2", "as late", "").unwrap().submission.unwrap().late_days, 2);
     choose(&mut class, "ada", 2).unwrap();
-    let again = seen_by_the_grader(&class).submission.unwrap().grade.unwrap();
+    let again = grader_view(&class).submission.unwrap().grade.unwrap();
     assert_eq!((again.attempt, again.points_deducted), (2, 2 * POINT));
 }
 
+/// An on-time attempt that is too old to be checked only counts if it was already counting.
 #[test]
-fn of_very_many_attempts_the_latest_are_looked_at_and_what_counts_in_time_stays() {
-    let mut class = in_time_and_late();
-    for _ in 0..=limits::ATTEMPTS_JUDGED {
+fn selection_checks_only_recent_attempts() {
+    let mut class = class_past_due_date();
+    for _ in 0..=limits::ATTEMPTS_SCANNED {
         submit(&mut class);
     }
     assert_eq!(choose(&mut class, "ada", 0).unwrap().attempt, 1);
@@ -222,22 +226,22 @@ fn of_very_many_attempts_the_latest_are_looked_at_and_what_counts_in_time_stays(
     assert_eq!(choose(&mut class, "ada", 0).unwrap().attempt, 202, "the one in time lies too far back");
 }
 
-/// Returns what counts after these attempts (late or not) and choices, told slowly.
-fn obvious(acts: &[Act]) -> u32 {
-    // Whether each attempt is in time, and when it was submitted.
+/// A simple reference implementation that returns the attempt that counts after the given actions.
+fn reference_attempt(acts: &[Action]) -> u32 {
+    // For each attempt: whether it was on time, and when it was submitted.
     let mut attempts: Vec<(bool, usize)> = Vec::new();
     let (mut pledged, mut choice) = (None::<usize>, None::<(usize, usize)>);
     for (now, act) in acts.iter().enumerate() {
         match act {
-            Act::Pledge => pledged = pledged.or(Some(now)),
-            Act::Submit { late, by_pledge } => {
+            Action::Pledge => pledged = pledged.or(Some(now)),
+            Action::Submit { late, by_pledge } => {
                 let at = pledged.take_if(|_| *by_pledge).unwrap_or(now);
                 attempts.push((!late, at));
                 choice = choice.filter(|(_, chosen_at)| *late || at < *chosen_at);
             }
-            Act::Choose(attempt) if (1..=attempts.len()).contains(attempt) => choice = Some((*attempt, now)),
-            Act::Choose(_) => {}
-            Act::Forget => choice = None,
+            Action::Choose(attempt) if (1..=attempts.len()).contains(attempt) => choice = Some((*attempt, now)),
+            Action::Choose(_) => {}
+            Action::ClearChoice => choice = None,
         }
     }
     let last = (1..).zip(&attempts).max_by_key(|(_, attempt)| **attempt).map(|(number, _)| number);
@@ -245,24 +249,24 @@ fn obvious(acts: &[Act]) -> u32 {
 }
 
 #[derive(Clone, Debug)]
-enum Act {
-    /// Unless something is pledged already.
+enum Action {
+    /// Declares an upload, unless one is already pending.
     Pledge,
-    /// Submits a declared upload, or a text.
+    /// Submits the pending upload if `by_pledge` is set and there is one. Otherwise submits a text.
     Submit {
         late: bool,
         by_pledge: bool,
     },
     Choose(usize),
-    Forget,
+    ClearChoice,
 }
 
-fn act() -> impl Strategy<Value = Act> {
+fn act() -> impl Strategy<Value = Action> {
     prop_oneof![
-        2 => Just(Act::Pledge),
-        4 => any::<(bool, bool)>().prop_map(|(late, by_pledge)| Act::Submit { late, by_pledge }),
-        1 => (1_usize..8).prop_map(Act::Choose),
-        1 => Just(Act::Forget),
+        2 => Just(Action::Pledge),
+        4 => any::<(bool, bool)>().prop_map(|(late, by_pledge)| Action::Submit { late, by_pledge }),
+        1 => (1_usize..8).prop_map(Action::Choose),
+        1 => Just(Action::ClearChoice),
     ]
 }
 
@@ -270,29 +274,29 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 128, ..ProptestConfig::default() })]
 
     #[test]
-    fn what_counts_is_what_a_slow_and_obvious_reading_says(acts in prop::collection::vec(act(), 1..16)) {
+    fn counted_attempt_matches_reference_implementation(acts in prop::collection::vec(act(), 1..16)) {
         let mut class = Class::new();
         let id = class.assignment("hw1", 10, takes_files);
         let begun_ms = class.world.now_ms;
         let mut pledged = None;
         for act in &acts {
-            // Time does not run backwards: what is late is moved by the due date instead.
+            // The clock can't go backwards, so move the due date to make an attempt late or on time.
             class.world.now_ms += 1_000;
-            let late = matches!(act, Act::Submit { late: true, .. });
-            class.due(&id, if late { begun_ms - HOUR_MS } else { begun_ms + DAY_MS });
+            let late = matches!(act, Action::Submit { late: true, .. });
+            class.set_due_date(&id, if late { begun_ms - HOUR_MS } else { begun_ms + DAY_MS });
             match act {
-                Act::Pledge => pledged = pledged.or_else(|| Some(class.pledge_and_send("ada", "hw1"))),
-                Act::Submit { by_pledge, .. } => match pledged.take_if(|_| *by_pledge) {
+                Action::Pledge => pledged = pledged.or_else(|| Some(class.pledge_and_send("ada", "hw1"))),
+                Action::Submit { by_pledge, .. } => match pledged.take_if(|_| *by_pledge) {
                     Some(pledge_id) => drop(class.submit("ada", "hw1", "", &pledge_id).unwrap()),
                     None => drop(submit(&mut class)),
                 },
-                Act::Choose(attempt) => drop(choose(&mut class, "ada", u32::try_from(*attempt).unwrap())),
-                Act::Forget => drop(choose(&mut class, "ada", 0)),
+                Action::Choose(attempt) => drop(choose(&mut class, "ada", u32::try_from(*attempt).unwrap())),
+                Action::ClearChoice => drop(choose(&mut class, "ada", 0)),
             }
         }
-        let standing = of(&class.world.store, &id, &class.ada).unwrap();
-        prop_assert_eq!(standing.counted.attempt, obvious(&acts));
+        let effective = of(&class.world.store, &id, &class.ada).unwrap();
+        prop_assert_eq!(effective.counted.attempt, reference_attempt(&acts));
         let row = gradebook_rows::Row::read(&class.world.store, &class.course_id, &class.ada).unwrap();
-        prop_assert_eq!(row.cell(1).late, standing.submission.is_some_and(|submission| submission.late));
+        prop_assert_eq!(row.cell(1).late, effective.submission.is_some_and(|submission| submission.late));
     }
 }

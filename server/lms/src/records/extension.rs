@@ -1,4 +1,4 @@
-//! The dates that a student has instead of everyone's.
+//! Extensions, which give a student or section other dates, more attempts or more time. The API calls them overrides.
 
 use std::collections::BTreeMap;
 
@@ -12,19 +12,20 @@ use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, levels, paging, tables};
 
-/// Returns what is in effect for a student of the course: their own settings, each date left out taken from their
-/// section's, and the extra time that they have in each quiz.
+/// Returns the extension that applies to a student. It combines the extensions of the student, their sections and their
+/// team members, and the student's course-wide extra time for quizzes.
 pub(crate) fn in_effect(
     store: &dyn Store,
     assignment: &AssignmentRecord,
     user_id: &str,
 ) -> StoreResult<OverrideSettings> {
-    let changed = match assignment.overrides {
+    let overrides = match assignment.overrides {
         0 => OverrideSettings::default(),
         _ => team_dates::most_generous(store, assignment, user_id, of_student(store, assignment, user_id)?)?,
     };
-    let extra_seconds = combine_extra(store, changed.extra_seconds, always_extra(store, assignment, user_id)?)?;
-    Ok(OverrideSettings { extra_seconds, ..changed })
+    let extra_seconds =
+        combine_extra(store, overrides.extra_seconds, enrollment_extra_seconds(store, assignment, user_id)?)?;
+    Ok(OverrideSettings { extra_seconds, ..overrides })
 }
 
 /// Combines extra seconds from two sources. Below [`levels::EXTRA_TIME_ADDS_UP`], only the larger counts.
@@ -35,8 +36,8 @@ fn combine_extra(store: &dyn Store, first: u32, second: u32) -> StoreResult<u32>
     Ok(first.max(second))
 }
 
-/// Returns the seconds that a student has more in this quiz because they have more in each.
-fn always_extra(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<u32> {
+/// Returns the extra seconds that a student gets in this quiz from the extra-time percentage in their enrolment.
+fn enrollment_extra_seconds(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<u32> {
     if !quiz::is_quiz(assignment) {
         return Ok(0);
     }
@@ -50,7 +51,7 @@ fn always_extra(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str)
     Ok(u32::try_from((u64::from(limit) * u64::from(percent)).div_ceil(100)).unwrap_or(u32::MAX))
 }
 
-/// Returns the same for the student alone, without their team.
+/// Returns a student's extension merged with the extensions of their sections. Ignores their team.
 pub(crate) fn of_student(
     store: &dyn Store,
     assignment: &AssignmentRecord,
@@ -65,12 +66,12 @@ pub(crate) fn of_student(
     for id in enrollment.iter().flat_map(sections::ids) {
         sections.push(read(id)?);
     }
-    let (own, sections) = (read(user_id)?, of_sections(sections));
+    let (own, sections) = (read(user_id)?, merge_sections(sections));
     let extra_seconds = combine_extra(store, own.extra_seconds, sections.extra_seconds)?;
     Ok(OverrideSettings { extra_seconds, ..merged(own, sections) })
 }
 
-/// Returns when dates of the student's own override or their section's last moved.
+/// Returns when the dates last changed in the extension of a student or any of their sections.
 pub(crate) fn moved_at_ms(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Option<i64>> {
     if assignment.overrides == 0 {
         return Ok(None);
@@ -87,7 +88,7 @@ pub(crate) fn moved_at_ms(store: &dyn Store, assignment: &AssignmentRecord, user
     Ok(moved)
 }
 
-/// Returns all overrides of an assignment, by the id of their student or section.
+/// Returns all extensions of an assignment, keyed by student id or section id.
 pub(crate) fn of_assignment(
     store: &dyn Store,
     assignment: &AssignmentRecord,
@@ -104,9 +105,9 @@ pub(crate) fn of_assignment(
     Ok(overrides)
 }
 
-/// Returns what the sections of a student have together: of two dates the more generous one. A section that leaves a date
-/// out says nothing of it.
-pub(crate) fn of_sections(sections: impl IntoIterator<Item = OverrideSettings>) -> OverrideSettings {
+/// Merges the extensions of a student's sections, taking the most generous value of each setting. Dates that a section
+/// doesn't set are ignored.
+pub(crate) fn merge_sections(sections: impl IntoIterator<Item = OverrideSettings>) -> OverrideSettings {
     let earlier = |one: Option<OverriddenDate>, other: Option<OverriddenDate>| {
         let at = |date: &OverriddenDate| date.at_ms.unwrap_or(i64::MIN);
         one.into_iter().chain(other).min_by_key(at)
@@ -115,7 +116,7 @@ pub(crate) fn of_sections(sections: impl IntoIterator<Item = OverrideSettings>) 
         let at = |date: &OverriddenDate| date.at_ms.unwrap_or(i64::MAX);
         one.into_iter().chain(other).max_by_key(at)
     };
-    let both = |one: OverrideSettings, other: OverrideSettings| OverrideSettings {
+    let merge = |one: OverrideSettings, other: OverrideSettings| OverrideSettings {
         unlock: earlier(one.unlock, other.unlock),
         due: later(one.due, other.due),
         lock: later(one.lock, other.lock),
@@ -123,10 +124,11 @@ pub(crate) fn of_sections(sections: impl IntoIterator<Item = OverrideSettings>) 
         extra_seconds: one.extra_seconds.max(other.extra_seconds),
         ..one
     };
-    sections.into_iter().reduce(both).unwrap_or_default()
+    sections.into_iter().reduce(merge).unwrap_or_default()
 }
 
-/// Returns a student's override before their section's.
+/// Merges a student's own extension with the one from their sections. The student's own dates take precedence. For
+/// extra attempts and extra time, the larger value wins.
 pub(crate) fn merged(own: OverrideSettings, sections: OverrideSettings) -> OverrideSettings {
     OverrideSettings {
         unlock: own.unlock.or(sections.unlock),

@@ -1,4 +1,4 @@
-//! Stored files, and whose they are.
+//! Stored files and their owners.
 
 use lectern_proto::internal::v1::FileRecord;
 use lectern_proto::v1;
@@ -6,18 +6,18 @@ use lectern_proto::v1;
 use crate::store::keys::key1;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
-/// Returns the people who submitted it: the student and the rest of their team.
+/// Returns the ids of the student who submitted the file and of their team members.
 pub(crate) fn owners(file: &FileRecord) -> impl Iterator<Item = &String> {
     std::iter::once(&file.owner_user_id).chain(&file.shared_with_user_ids)
 }
 
-/// Returns a file as messages name it; empty fields when it is gone.
+/// Returns the API reference to a file. If the file no longer exists, only the id is set.
 pub fn file_ref(store: &dyn Store, file_id: &str) -> StoreResult<v1::FileRef> {
     let file: FileRecord = store.record(tables::Files, &key1(file_id))?.unwrap_or_default();
     Ok(v1::FileRef { file_id: file_id.into(), name: file.name, size: file.size, digest: file.digest })
 }
 
-/// Files as messages name them, in order.
+/// Returns the API references to the given files, in the same order.
 pub fn file_refs(store: &dyn Store, file_ids: &[String]) -> StoreResult<Vec<v1::FileRef>> {
     file_ids.iter().map(|id| file_ref(store, id)).collect()
 }

@@ -1,4 +1,4 @@
-//! Names of files as people may give them: safe to write on any disk they are downloaded to.
+//! Validates user-supplied file names, so that downloads are safe to write to any file system.
 
 use std::collections::BTreeSet;
 
@@ -6,27 +6,27 @@ use unicode_normalization::UnicodeNormalization;
 
 use crate::store::limits;
 use crate::store::refusal::{Failure, Result, refuse};
-use crate::store::validate::is_unwanted;
+use crate::store::validate::is_forbidden_char;
 use crate::store::words::{because, names};
 
-/// The longest name of one directory or file, in bytes: what common file systems take.
-const COMPONENT_BYTES: usize = 255;
+/// The maximum length of one path component in bytes, which is the limit of common file systems.
+const MAX_COMPONENT_BYTES: usize = 255;
 
-/// Returns the names in NFC, or a refusal of the first that is unsafe or taken. With `directory` they are relative
-/// paths.
+/// Validates file names and returns them in Unicode NFC form. Refuses the first name that is unsafe or collides with
+/// another. If `directory` is true, the names may be relative paths.
 pub(crate) fn check<'a>(names: impl Iterator<Item = &'a str>, directory: bool) -> Result<Vec<String>> {
     let mut checked = Vec::new();
     let (mut files, mut directories) = (BTreeSet::new(), BTreeSet::new());
     for name in names {
         let name = check_one(name, directory)?;
-        // Two names that differ in case only overwrite each other on macOS and Windows.
+        // Names that differ only in case overwrite each other on macOS and Windows.
         let folded = name.to_lowercase();
         if files.contains(&folded) || directories.contains(&folded) {
-            return Err(taken(&name));
+            return Err(duplicate_name(&name));
         }
         for (at, _) in folded.match_indices('/') {
             if files.contains(&folded[..at]) {
-                return Err(taken(&name));
+                return Err(duplicate_name(&name));
             }
             directories.insert(folded[..at].to_owned());
         }
@@ -42,7 +42,7 @@ fn check_one(name: &str, directory: bool) -> Result<String> {
     if name.len() > limits::FILE_NAME_BYTES {
         return Err(crate::store::validate::too_long(&names::a_file_name(), name.len(), limits::FILE_NAME_BYTES).into());
     }
-    if name.chars().any(|c| is_unwanted(c) || is_direction_mark(c)) {
+    if name.chars().any(|c| is_forbidden_char(c) || is_direction_mark(c)) {
         return refuse(because::file_name_control(&shown));
     }
     if name.contains('\\') {
@@ -55,7 +55,7 @@ fn check_one(name: &str, directory: bool) -> Result<String> {
         match component {
             "" => return refuse(because::file_name_empty_part(&shown)),
             "." | ".." => return refuse(because::file_name_dots(&shown)),
-            _ if component.len() > COMPONENT_BYTES => return refuse(because::file_name_long_part(&shown)),
+            _ if component.len() > MAX_COMPONENT_BYTES => return refuse(because::file_name_long_part(&shown)),
             _ if component.trim() != component => return refuse(because::file_name_space(&shown)),
             _ => {}
         }
@@ -63,7 +63,7 @@ fn check_one(name: &str, directory: bool) -> Result<String> {
     Ok(name)
 }
 
-fn taken(name: &str) -> Failure {
+fn duplicate_name(name: &str) -> Failure {
     because::file_name_taken(&name).with("name", name).into()
 }
 
@@ -75,7 +75,7 @@ fn is_direction_mark(c: char) -> bool {
 mod tests {
     use super::*;
 
-    fn reason(names: &[&str], directory: bool) -> std::result::Result<Vec<String>, &'static str> {
+    fn check_names(names: &[&str], directory: bool) -> std::result::Result<Vec<String>, &'static str> {
         check(names.iter().copied(), directory).map_err(|failure| match failure {
             crate::store::refusal::Failure::Refused(refusal) => refusal.reason.as_str(),
             crate::store::refusal::Failure::Store(error) => panic!("{error}"),
@@ -83,7 +83,7 @@ mod tests {
     }
 
     #[test]
-    fn unsafe_names_are_refused() {
+    fn rejects_unsafe_names() {
         for name in [
             "",
             "/etc/passwd",
@@ -99,22 +99,22 @@ mod tests {
             " a",
             "a\u{200F}",
         ] {
-            assert_eq!(reason(&[name], true), Err("INVALID_ARGUMENT"), "{name:?}");
+            assert_eq!(check_names(&[name], true), Err("INVALID_ARGUMENT"), "{name:?}");
         }
-        assert_eq!(reason(&[&"x".repeat(401)], true), Err("TOO_LONG"));
-        assert_eq!(reason(&["src/main.c"], false), Err("INVALID_ARGUMENT"));
+        assert_eq!(check_names(&[&"x".repeat(401)], true), Err("TOO_LONG"));
+        assert_eq!(check_names(&["src/main.c"], false), Err("INVALID_ARGUMENT"));
     }
 
     #[test]
-    fn names_that_would_overwrite_each_other_are_refused() {
+    fn rejects_colliding_names() {
         for names in [["a", "a"], ["a.txt", "A.TXT"], ["é", "e\u{301}"], ["a", "a/b"], ["a/b", "A"]] {
-            assert_eq!(reason(&names, true), Err("DUPLICATE_NAME"), "{names:?}");
+            assert_eq!(check_names(&names, true), Err("DUPLICATE_NAME"), "{names:?}");
         }
     }
 
     #[test]
-    fn good_names_come_back_in_nfc() {
-        assert_eq!(reason(&["e\u{301}.txt"], false), Ok(vec!["é.txt".to_owned()]));
-        assert_eq!(reason(&["src/a.c", "src/b.c"], true), Ok(vec!["src/a.c".to_owned(), "src/b.c".to_owned()]));
+    fn normalises_valid_names_to_nfc() {
+        assert_eq!(check_names(&["e\u{301}.txt"], false), Ok(vec!["é.txt".to_owned()]));
+        assert_eq!(check_names(&["src/a.c", "src/b.c"], true), Ok(vec!["src/a.c".to_owned(), "src/b.c".to_owned()]));
     }
 }

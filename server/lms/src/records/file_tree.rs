@@ -1,24 +1,25 @@
-//! A file's BLAKE3 digest from its chunks, without reading them again.
+//! Computes a file's BLAKE3 digest from its chunks, without reading the chunks again.
 //!
-//! BLAKE3 is a binary tree over 1 KiB leaves. A chunk of 256 KiB that begins at a multiple of 256 KiB is one whole
-//! subtree of it, so its chaining value is computed when the chunk arrives, and the digest of the file, the one that
-//! `b3sum` prints, is merged from these values. The left side of every node is the largest power of two of chunks that
-//! is smaller than the whole. A file of one chunk has no node to merge: its digest is the chunk's own.
+//! BLAKE3 hashes a binary tree with 1 KiB leaves. An aligned 256 KiB chunk is a complete subtree, so its chaining value
+//! can be computed when the chunk arrives. Merging these values gives the digest that `b3sum` prints.
+//!
+//! The number of chunks in a node's left subtree is the largest power of two below the node's total. A file with a
+//! single chunk needs no merging: its digest is the hash of that chunk.
 
 use blake3::hazmat::{ChainingValue, HasherExt, Mode, merge_subtrees_non_root, merge_subtrees_root};
 use lectern_proto::CHUNK_BYTES;
 
-/// Returns how many chunks a file of that size has.
+/// Returns the number of chunks in a file of `size` bytes.
 pub(crate) fn chunk_count(size: u64) -> u32 {
     u32::try_from(size.div_ceil(CHUNK_BYTES as u64)).unwrap_or(u32::MAX)
 }
 
-/// Returns how long the chunk with that index is, in a file of that size; 0 past its end.
+/// Returns the length of a chunk in a file of `size` bytes, or 0 if the index is past the end.
 pub(crate) fn chunk_length(size: u64, chunk_index: u32) -> u64 {
     size.saturating_sub(u64::from(chunk_index) * CHUNK_BYTES as u64).min(CHUNK_BYTES as u64)
 }
 
-/// Returns the chaining value of the chunk with that index. `data` is not empty.
+/// Returns the BLAKE3 chaining value of a chunk. `data` must not be empty.
 pub(crate) fn chaining_value(chunk_index: u32, data: &[u8]) -> ChainingValue {
     let mut hasher = blake3::Hasher::new();
     hasher.set_input_offset(u64::from(chunk_index) * CHUNK_BYTES as u64);
@@ -26,7 +27,7 @@ pub(crate) fn chaining_value(chunk_index: u32, data: &[u8]) -> ChainingValue {
     hasher.finalize_non_root()
 }
 
-/// Returns the digest of a file of two chunks or more, from their chaining values in order.
+/// Merges the chunks' chaining values, in file order, into the file's digest. Panics if there are fewer than two.
 pub(crate) fn merge(values: &[ChainingValue]) -> blake3::Hash {
     assert!(values.len() >= 2, "a file of one chunk has the chunk's own digest");
     let (left, right) = values.split_at(left_chunks(values.len()));
@@ -41,7 +42,7 @@ fn subtree(values: &[ChainingValue]) -> ChainingValue {
     merge_subtrees_non_root(&subtree(left), &subtree(right), Mode::Hash)
 }
 
-/// Returns the largest power of two below `count`, which is at least 2.
+/// Returns the largest power of two below `count`. `count` must be at least 2.
 fn left_chunks(count: usize) -> usize {
     count.next_power_of_two() / 2
 }
@@ -61,7 +62,7 @@ mod tests {
     }
 
     #[test]
-    fn merged_digests_are_what_b3sum_prints() {
+    fn merged_digest_matches_whole_file_hash() {
         let mut data = vec![0; 18 * CHUNK_BYTES];
         blake3::Hasher::new_derive_key("lectern test bytes").finalize_xof().fill(&mut data);
         let edges = (0..=17).flat_map(|chunks| [0, 1, 1023, 1024, 1025].map(|more| chunks * CHUNK_BYTES + more));
@@ -76,7 +77,7 @@ mod tests {
     }
 
     #[test]
-    fn the_last_chunk_has_what_is_left() {
+    fn last_chunk_holds_remaining_bytes() {
         let size = 2 * CHUNK_BYTES as u64 + 5;
         let lengths: Vec<u64> = (0..4).map(|index| chunk_length(size, index)).collect();
         assert_eq!(lengths, [CHUNK_BYTES as u64, CHUNK_BYTES as u64, 5, 0]);

@@ -8,13 +8,13 @@ use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, paging, tables};
 
-/// Returns what was set for a student.
+/// Returns the final grade that the staff set for a student, if any.
 pub(crate) fn read(store: &dyn Store, course_id: &str, user_id: &str) -> StoreResult<Option<FinalGradeRecord>> {
     store.record(tables::FinalGrades, &key2(course_id, user_id))
 }
 
-/// Returns whether one was set for anybody in a course.
-pub(crate) fn are_set(store: &dyn Store, course_id: &str) -> Result<bool> {
+/// Returns whether any student in the course has a final grade that was set by hand.
+pub(crate) fn any_set(store: &dyn Store, course_id: &str) -> Result<bool> {
     let mut found = false;
     paging::each(store, tables::FinalGrades, &key1(course_id), usize::MAX, |record| {
         found |= record.percent.is_some();
@@ -23,7 +23,8 @@ pub(crate) fn are_set(store: &dyn Store, course_id: &str) -> Result<bool> {
     Ok(found)
 }
 
-/// Returns what the student may know of it.
+/// Returns a final grade as the student sees it. It is hidden until the course is completed, and its revision is always
+/// 0.
 pub(crate) fn visible(
     store: &dyn Store,
     access: &CourseAccess,

@@ -1,4 +1,4 @@
-//! Grades: what they come to, and who may see them.
+//! Reads and validates grades, and decides who may see them.
 
 use lectern_grading::{Mark, points};
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, Words};
@@ -17,13 +17,13 @@ use crate::store::tables::{self, Table};
 use crate::store::words::{Value, because, trail};
 use crate::store::{Store, StoreExt, StoreResult, limits, lookup, validate};
 
-/// Returns the grade of a student, posted or not.
+/// Returns a student's grade, whether or not it is posted.
 pub(crate) fn grade(store: &dyn Store, assignment_id: &str, user_id: &str) -> Result<Option<GradeRecord>> {
     Ok(store.record(tables::Grades, &key2(assignment_id, user_id))?)
 }
 
-/// Returns whether a student who handed nothing in misses the assignment: past due in the dates in effect for them, and
-/// nothing is being uploaded that was pledged.
+/// Returns whether the work of a student who has submitted nothing counts as missing. Overdue work isn't missing while
+/// an upload or a quiz attempt is in progress.
 pub(crate) fn is_missing(
     view: &View<'_>,
     course: &CourseRecord,
@@ -33,12 +33,14 @@ pub(crate) fn is_missing(
     let Some(settings) = &assignment.settings else { return Ok(false) };
     let dates = dates::effective(view.store, course, assignment, user_id)?;
     Ok(dates.is_missing(settings, view.now_ms)
-        && !attempt::is_at_it(view.store, &assignment.assignment_id, user_id)?
+        && !attempt::has_open_attempt(view.store, &assignment.assignment_id, user_id)?
         && !submission::is_uploading(view, &assignment.assignment_id, user_id)?)
 }
 
-/// Returns the grade of `user_id` as the caller may see it: any for staff who see the student; for a student their own,
-/// once it is posted and while the assignment is published; otherwise none.
+/// Returns a student's grade if the caller may see it.
+///
+/// Staff see the grades of the students they oversee. Students see their own grade if it is posted and the assignment
+/// is published.
 pub fn visible_grade(
     view: &View<'_>,
     access: &CourseAccess,
@@ -52,7 +54,7 @@ pub fn visible_grade(
     record.filter(may_see).map(|record| to_proto(view.store, assignment, &record)).transpose()
 }
 
-/// Returns a grade with everything that is known of it: for eyes that may see it.
+/// Converts a grade to its full API message. Doesn't check whether the caller may see it.
 pub(crate) fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record: &GradeRecord) -> Result<v1::Grade> {
     let counted = effective_attempt::attempt(store, &assignment.assignment_id, &record.user_id)?;
     Ok(v1::Grade {
@@ -68,7 +70,7 @@ pub(crate) fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record:
         posted: record.posted,
         posted_at_ms: record.posted_at_ms.filter(|_| record.posted),
         attempt: record.attempt,
-        // Without any submission the work was deleted, and the grade is that of the last one.
+        // If no attempt counts, the work was deleted. The grade is then taken to be for the last submission.
         grade_matches_current_submission: counted == record.attempt || counted == 0,
         revision: record.revision,
         points_possible: points_possible(assignment),
@@ -81,62 +83,68 @@ pub(crate) fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record:
     })
 }
 
-/// Returns who changed a grade last, which may have been by a rule for many; empty where it came by itself.
+/// Returns the id of the user who last changed a grade, including through a bulk change. Empty if the grade was set
+/// automatically.
 pub(crate) fn changed_by(record: &GradeRecord) -> &str {
     if record.adjusted_by_user_id.is_empty() { &record.grader_user_id } else { &record.adjusted_by_user_id }
 }
 
-/// Returns whether a grade is that of the assignment's checker: nobody has given it, or changed it since.
+/// Returns whether the assignment's checker gave this grade and no person has changed it since.
 pub(crate) fn is_by_checker(record: &GradeRecord) -> bool {
-    let follows = record.by_rubric || record.restored_revision.is_some();
-    let is_changed = !record.adjusted_by_user_id.is_empty() && !follows;
+    let is_derived = record.by_rubric || record.restored_revision.is_some();
+    let is_changed = !record.adjusted_by_user_id.is_empty() && !is_derived;
     !record.automatic && record.grader_user_id.is_empty() && !is_changed
 }
 
-/// Returns whether no person has set a grade, so that a result may take its place.
-pub(crate) fn is_by_nobody(record: &GradeRecord) -> bool {
+/// Returns whether a grade was set without a person's involvement. A checker result may replace such a grade.
+pub(crate) fn is_machine_graded(record: &GradeRecord) -> bool {
     record.automatic || is_by_checker(record)
 }
 
-/// Returns whether a grade is as it was given at that revision, or there still is none: what lateness costs may be
-/// something else.
-pub(crate) fn is_as_given(record: Option<&GradeRecord>, revision: u64) -> bool {
+/// Returns whether a grade is unchanged since `revision`, apart from its late deduction. Revision 0 stands for no
+/// grade.
+pub(crate) fn is_unchanged_since(record: Option<&GradeRecord>, revision: u64) -> bool {
     record.map_or(revision == 0, |record| {
         (record.given_revision.unwrap_or(record.revision)..=record.revision).contains(&revision)
     })
 }
 
-/// Returns when somebody gave a grade: what is about many, and what lateness costs, may have changed it since.
+/// Returns when a grader last set the grade, ignoring later bulk changes and changes to the late deduction.
 pub(crate) fn given_at_ms(record: &GradeRecord) -> i64 {
     record.given_at_ms.unwrap_or(record.graded_at_ms)
 }
 
-/// Returns what counts: the entered score less what was deducted.
+/// Returns the entered score minus the late deduction.
 pub(crate) fn score(record: &GradeRecord) -> i64 {
     record.entered_score - record.points_deducted
 }
 
-/// Returns whether an assignment posts its grades as they are set.
-pub(crate) fn posts_by_itself(assignment: &AssignmentRecord) -> bool {
+/// Returns whether the assignment posts each grade as soon as it is set.
+pub(crate) fn posts_automatically(assignment: &AssignmentRecord) -> bool {
     assignment.settings.as_ref().is_some_and(|settings| !settings.post_manually)
 }
 
-/// The same for a grade that somebody gives, or a rule for many: it tells nobody what a quiz hides.
-pub(crate) fn posts_given(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<bool> {
-    Ok(posts_by_itself(assignment) && !quiz::hides_scores(store, assignment)?)
+/// Returns whether a grade from a grader or a bulk change is posted immediately. It isn't posted if that would reveal a
+/// quiz's hidden scores.
+pub(crate) fn posts_manual_grades(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<bool> {
+    Ok(posts_automatically(assignment) && !quiz::hides_scores(store, assignment)?)
 }
 
-/// Returns whether a grade that is set now is posted, and since when.
-pub(crate) fn posting(posts_by_itself: bool, before: Option<&GradeRecord>, now_ms: i64) -> (bool, Option<i64>) {
+/// Returns `posted` and `posted_at_ms` for a grade that is being set. A grade that the staff hid stays hidden.
+pub(crate) fn posting_state(
+    posts_automatically: bool,
+    before: Option<&GradeRecord>,
+    now_ms: i64,
+) -> (bool, Option<i64>) {
     let was_posted = before.is_some_and(|grade| grade.posted);
     let hidden_by_hand = before.is_some_and(|grade| !grade.posted && grade.posted_at_ms.is_some());
-    let posted = was_posted || (posts_by_itself && !hidden_by_hand);
+    let posted = was_posted || (posts_automatically && !hidden_by_hand);
     let posted_before = before.and_then(|grade| grade.posted_at_ms);
     (posted, if posted { posted_before.or(Some(now_ms)) } else { posted_before })
 }
 
-/// Returns the revision of a grade that is set now. One that was taken away counts on: who saw it then must not change
-/// the new one.
+/// Returns the revision for a grade that is being set. Revisions keep counting after a grade is removed, so that a
+/// client that saw the removed grade can't overwrite the new one.
 pub(crate) fn next_revision(
     store: &dyn Store,
     assignment_id: &str,
@@ -150,8 +158,8 @@ pub(crate) fn next_revision(
     Ok(removed.and_then(|bytes| Some(u64::from_be_bytes(bytes.try_into().ok()?))).unwrap_or(0) + 1)
 }
 
-/// Returns what lateness costs of a score that is entered for an attempt now.
-pub(crate) fn deducted(
+/// Returns the late deduction for a score that is being entered for an attempt.
+pub(crate) fn late_deduction(
     store: &dyn Store,
     assignment: &AssignmentRecord,
     user_id: &str,
@@ -179,32 +187,32 @@ pub(crate) fn gradable_assignment(store: &dyn Store, access: &CourseAccess, name
 }
 
 /// Returns the highest score that can be entered.
-pub(crate) fn most_points(assignment: &AssignmentRecord) -> i64 {
+pub(crate) fn max_score(assignment: &AssignmentRecord) -> i64 {
     match points_possible(assignment) {
         0 => limits::MAX_POINTS,
         possible => possible.saturating_mul(2),
     }
 }
 
-/// Refuses a score that is a slip of the fingers.
+/// Refuses a score that is invalid, or so high that it is probably a typo.
 pub(crate) fn check_score(assignment: &AssignmentRecord, score: i64) -> Result<()> {
     validate::points("score", score)?;
-    let (possible, most) = (points_possible(assignment), most_points(assignment));
-    if score <= most {
+    let (possible, max) = (points_possible(assignment), max_score(assignment));
+    if score <= max {
         return Ok(());
     }
     Err(because::score_too_high(
         &points::format(score),
         &points::format(possible),
         &assignment.slug,
-        &points::format(most),
+        &points::format(max),
     )
-    .with("limit", points::format(most))
+    .with("limit", points::format(max))
     .into())
 }
 
-/// Returns the attempt a grade is for: the one its grader saw, never whichever is the latest by now; 0 only where
-/// nothing was handed in.
+/// Validates and returns the attempt number for a new grade. A grade is for the attempt that the grader saw, even if a
+/// newer one has arrived. The number may be 0 only if nothing was submitted.
 pub(crate) fn graded_attempt(seen: u32, latest: u32, student: &v1::PersonRef) -> Result<u32> {
     let name = &student.username;
     match (seen, latest) {
@@ -215,22 +223,26 @@ pub(crate) fn graded_attempt(seen: u32, latest: u32, student: &v1::PersonRef) ->
     }
 }
 
-/// Refuses a change that was made on another revision than the current one, and says who came between.
+/// Refuses a change if the grade has changed since `base_revision`. The refusal says who changed the grade.
 pub(crate) fn check_revision(store: &dyn Store, base_revision: u64, current: Option<&GradeRecord>) -> Result<()> {
-    if is_as_given(current, base_revision) {
+    if is_unchanged_since(current, base_revision) {
         return Ok(());
     }
     let revision = current.map_or(0, |grade| grade.revision);
     let refusal = match current {
         None => because::no_grade_yet(),
         Some(grade) if grade.automatic && grade.adjusted_by_user_id.is_empty() => {
-            let now = in_words(grade);
-            if grade.attempt == 0 { because::missing_policy_graded(&now) } else { because::quiz_graded(&now) }
+            let description = describe(grade);
+            if grade.attempt == 0 {
+                because::missing_policy_graded(&description)
+            } else {
+                because::quiz_graded(&description)
+            }
         }
-        Some(grade) if is_by_checker(grade) => because::checker_graded(&in_words(grade)),
+        Some(grade) if is_by_checker(grade) => because::checker_graded(&describe(grade)),
         Some(grade) => {
             let grader = lookup::person(store, changed_by(grade))?;
-            because::graded_by(&grader.name, &grader.username, &in_words(grade), &revision)
+            because::graded_by(&grader.name, &grader.username, &describe(grade), &revision)
                 .with("changed_by", grader.username)
                 .with("changed_at_ms", grade.graded_at_ms)
         }
@@ -238,8 +250,8 @@ pub(crate) fn check_revision(store: &dyn Store, base_revision: u64, current: Opt
     Err(refusal.with("revision", revision).into())
 }
 
-/// Returns a grade for the audit and for refusals, never with its feedback.
-pub(crate) fn in_words(grade: &GradeRecord) -> Words {
+/// Describes a grade for the audit trail and for refusals. Never includes the feedback text.
+pub(crate) fn describe(grade: &GradeRecord) -> Words {
     let score = points::format(score(grade));
     let posted = if grade.posted { "posted" } else { "hidden" };
     match (grade.attempt, grade.feedback.len()) {
@@ -250,7 +262,8 @@ pub(crate) fn in_words(grade: &GradeRecord) -> Words {
     }
 }
 
-/// Returns what counts of a student's work as far as they may know: posted scores alone.
+/// Returns a student's score for each assignment in `ledger`, as the student sees it. Scores that aren't posted are
+/// `None`.
 pub(crate) fn posted_marks(store: &dyn Store, ledger: &Ledger, course_id: &str, user_id: &str) -> Result<Vec<Mark>> {
     let row = Row::read(store, course_id, user_id)?;
     let mark = |assignment: &AssignmentRecord| {
@@ -260,16 +273,16 @@ pub(crate) fn posted_marks(store: &dyn Store, ledger: &Ledger, course_id: &str, 
     Ok(ledger.assignments.iter().map(mark).collect())
 }
 
-/// Names written out in an entry of the audit trail.
+/// The maximum number of usernames listed in an audit entry.
 const MAX_AUDITED_NAMES: usize = 100;
 
-/// Usernames of these users, as many as an entry of the audit trail holds.
+/// Lists the given users' usernames for an audit entry. Users beyond `MAX_AUDITED_NAMES` are only counted.
 pub(crate) fn names_for_audit<'u>(
     store: &dyn Store,
-    chosen: impl ExactSizeIterator<Item = &'u String>,
+    user_ids: impl ExactSizeIterator<Item = &'u String>,
 ) -> Result<Words> {
-    let (count, mut names) = (chosen.len(), Vec::new());
-    for user_id in chosen.take(MAX_AUDITED_NAMES) {
+    let (count, mut names) = (user_ids.len(), Vec::new());
+    for user_id in user_ids.take(MAX_AUDITED_NAMES) {
         names.push(lookup::person(store, user_id)?.username);
     }
     let more = count - names.len();

@@ -1,9 +1,9 @@
-//! Rows of the gradebook: how one student stands with all assignments of a course, in one stored value.
+//! Gradebook rows. Each row stores one student's status for all assignments of a course in a single value.
 //!
-//! The gradebook shows a cell for each student and assignment, a million of them in a large course; reading a grade, an
-//! attempt and a mark in the queue for each is what made opening it slow. So whatever changes one of these changes the
-//! student's row with it, in the same command. What depends on the time or on dates (missing, which dates are in effect)
-//! is not in it.
+//! A large course's gradebook has a million cells. Reading the grade, the attempt and the grading queue entry for each
+//! cell would be too slow. So every command that changes one of those records also updates the student's row.
+//!
+//! Rows don't store anything that depends on the clock or on dates, such as whether work is missing.
 
 use lectern_proto::internal::v1::{GradeRecord, GradebookRowRecord, SubmissionRecord};
 
@@ -19,29 +19,29 @@ const NEEDS_GRADING: u32 = 8;
 const EXCUSED: u32 = 16;
 const LATE_WAIVED: u32 = 32;
 
-/// One assignment in a row.
+/// A student's status for one assignment.
 #[allow(clippy::struct_excessive_bools, reason = "each is a fact of its own, one bit of what is stored")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Cell {
-    /// The score that counts; none while there is no grade.
+    /// The score after the late deduction, or `None` if there is no grade.
     pub score: Option<i64>,
     pub posted: bool,
     /// Whether the attempt that counts is late.
     pub late: bool,
     pub needs_grading: bool,
     pub excused: bool,
-    /// Whether the lateness of the graded attempt is waived.
+    /// Whether the late deduction for the graded attempt is waived.
     pub late_waived: bool,
     pub attempts: u32,
     pub graded_attempt: u32,
     pub grade_revision: u64,
-    /// Days of the late-day bank that the attempt that counts spends.
+    /// The number of late days spent on the attempt that counts.
     pub late_days: u32,
 }
 
 impl Cell {
-    /// A grade was set, posted or hidden.
-    pub(crate) fn take_grade(&mut self, grade: &GradeRecord) {
+    /// Updates the cell after a grade was set, posted or hidden.
+    pub(crate) fn set_grade(&mut self, grade: &GradeRecord) {
         self.score = Some(grade::score(grade));
         self.posted = grade.posted;
         self.late_waived = grade.late_waived;
@@ -49,30 +49,29 @@ impl Cell {
         self.grade_revision = grade.revision;
     }
 
-    /// Removes the grade.
-    pub(crate) fn drop_grade(&mut self) {
+    pub(crate) fn clear_grade(&mut self) {
         *self = Self { score: None, posted: false, late_waived: false, graded_attempt: 0, grade_revision: 0, ..*self };
     }
 
-    /// This attempt counts.
-    pub(crate) fn take_counted(&mut self, submission: &SubmissionRecord) {
+    /// Updates the cell from the attempt that counts.
+    pub(crate) fn set_counted_attempt(&mut self, submission: &SubmissionRecord) {
         self.late = lateness::is_late(submission);
         self.late_days = submission.late_days;
     }
 }
 
-/// A student's cells by the numbers of their assignments, ascending. What has none is the default one.
+/// A student's cells, sorted by assignment number. An assignment without an entry has the default cell.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Row(Vec<(u32, Cell)>);
 
 impl Row {
-    /// Returns the row of a student.
+    /// Reads a student's row. Returns an empty row if none is stored.
     pub(crate) fn read(store: &dyn Store, course_id: &str, user_id: &str) -> StoreResult<Self> {
         let record = store.record(tables::GradebookRows, &key2(course_id, user_id))?;
-        record.map_or_else(|| Ok(Self::default()), |record| Self::of(&record))
+        record.map_or_else(|| Ok(Self::default()), |record| Self::from_record(&record))
     }
 
-    pub(crate) fn of(record: &GradebookRowRecord) -> StoreResult<Self> {
+    pub(crate) fn from_record(record: &GradebookRowRecord) -> StoreResult<Self> {
         let GradebookRowRecord { numbers, flags, scores, attempts, graded_attempts, grade_revisions, late_days } =
             record;
         let lengths =
@@ -118,12 +117,12 @@ impl Row {
         record
     }
 
-    /// Returns the cell of the assignment with that number.
+    /// Returns the cell for the given assignment number.
     pub(crate) fn cell(&self, number: u32) -> Cell {
         self.0.binary_search_by_key(&number, |(number, _)| *number).map_or_else(|_| Cell::default(), |at| self.0[at].1)
     }
 
-    /// Returns every cell that is not the default one, by the number of its assignment.
+    /// Returns the stored cells with their assignment numbers.
     pub(crate) fn cells(&self) -> impl Iterator<Item = (u32, Cell)> + '_ {
         self.0.iter().copied()
     }
@@ -135,10 +134,10 @@ impl Row {
         }
     }
 
-    /// Returns the stored form after a change of one cell.
-    pub(crate) fn changed(mut self, number: u32, how: impl FnOnce(&mut Cell)) -> GradebookRowRecord {
+    /// Applies `update` to one cell and returns the row as a record to store.
+    pub(crate) fn with_updated_cell(mut self, number: u32, update: impl FnOnce(&mut Cell)) -> GradebookRowRecord {
         let mut cell = self.cell(number);
-        how(&mut cell);
+        update(&mut cell);
         self.set(number, cell);
         self.to_record()
     }

@@ -8,7 +8,7 @@ use crate::records::effective_attempt;
 use super::*;
 
 #[test]
-fn a_row_survives_its_stored_form() {
+fn row_round_trips_through_record() {
     let cell = Cell {
         score: Some(0),
         posted: true,
@@ -21,37 +21,37 @@ fn a_row_survives_its_stored_form() {
         grade_revision: 9,
         late_days: 4,
     };
-    let record = Row::default().changed(7, |it| *it = cell);
-    let record = Row::of(&record).unwrap().changed(2, |it| it.attempts = 1);
-    let row = Row::of(&record).unwrap();
+    let record = Row::default().with_updated_cell(7, |it| *it = cell);
+    let record = Row::from_record(&record).unwrap().with_updated_cell(2, |it| it.attempts = 1);
+    let row = Row::from_record(&record).unwrap();
     assert_eq!((row.cell(7), row.cell(2).attempts, row.cell(5)), (cell, 1, Cell::default()));
     let damaged = GradebookRowRecord { scores: Vec::new(), ..record };
-    assert!(matches!(Row::of(&damaged), Err(StoreError::Damaged { .. })));
+    assert!(matches!(Row::from_record(&damaged), Err(StoreError::Damaged { .. })));
 }
 
-/// Returns what the records say.
-fn of_records(store: &dyn Store, assignment_id: &str, user_id: &str) -> Cell {
+/// Builds the expected cell from the underlying grade, attempt and grading queue records.
+fn expected_cell(store: &dyn Store, assignment_id: &str, user_id: &str) -> Cell {
     let (mut cell, key) = (Cell::default(), key2(assignment_id, user_id));
     if let Some(grade) = store.record(Table::Grades, &key).unwrap() {
-        cell.take_grade(&grade);
+        cell.set_grade(&grade);
     }
-    let standing = effective_attempt::of(store, assignment_id, user_id).unwrap();
-    cell.attempts = standing.attempts;
-    if let Some(counted) = standing.submission {
-        cell.take_counted(&counted);
+    let effective = effective_attempt::of(store, assignment_id, user_id).unwrap();
+    cell.attempts = effective.attempts;
+    if let Some(counted) = effective.submission {
+        cell.set_counted_attempt(&counted);
         cell.needs_grading = store.contains(Table::NeedsGrading, &key).unwrap();
     }
     cell
 }
 
-/// Does one thing that changes a cell; what is refused changes nothing.
-fn act(class: &mut Class, what: u8, assignment: &str, user: &str, score: i64) {
+/// Runs one command that can change a cell. Refusals are ignored, since they change nothing.
+fn act(class: &mut Class, action: u8, assignment: &str, user: &str, score: i64) {
     let (course, assignment, user) = ("cs101".to_owned(), assignment.to_owned(), user.to_owned());
     let id = if user == "ada" { class.ada.clone() } else { class.bob.clone() };
     let row = Row::read(&class.world.store, &class.course_id, &id).unwrap();
     let cell = row.cell(if assignment == "hw1" { 1 } else { 2 });
     class.world.now_ms += 600_000;
-    let _: std::result::Result<v1::SubmitResponse, String> = match what {
+    let _: std::result::Result<v1::SubmitResponse, String> = match action {
         0 | 1 => class.world.run(
             &user,
             Body::Submit(v1::SubmitRequest { course, assignment, text: "work".into(), ..v1::SubmitRequest::default() }),
@@ -67,7 +67,7 @@ fn act(class: &mut Class, what: u8, assignment: &str, user: &str, score: i64) {
                 assignment,
                 user,
                 score: score * POINT,
-                attempt: cell.attempts.saturating_sub(u32::from(what == 3)),
+                attempt: cell.attempts.saturating_sub(u32::from(action == 3)),
                 base_revision: cell.grade_revision,
                 waive_late: score > 5,
                 ..v1::SetGradeRequest::default()
@@ -78,7 +78,7 @@ fn act(class: &mut Class, what: u8, assignment: &str, user: &str, score: i64) {
                 .map(|_| v1::SubmitResponse::default())
         }
         _ => {
-            let request = v1::PostGradesRequest { course, assignment, users: Vec::new(), hide: what == 5 };
+            let request = v1::PostGradesRequest { course, assignment, users: Vec::new(), hide: action == 5 };
             class
                 .world
                 .run::<v1::PostGradesResponse>("ines", Body::PostGrades(request))
@@ -91,7 +91,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 64, ..ProptestConfig::default() })]
 
     #[test]
-    fn a_row_always_says_what_the_records_say(
+    fn row_always_matches_underlying_records(
         acts in prop::collection::vec((0_u8..7, any::<bool>(), any::<bool>(), 0_i64..10), 1..25),
     ) {
         let mut class = Class::new();
@@ -103,7 +103,7 @@ proptest! {
             let row = Row::read(&class.world.store, &class.course_id, &user_id).unwrap();
             for (at, id) in ids.iter().enumerate() {
                 let number = u32::try_from(at + 1).unwrap();
-                prop_assert_eq!(row.cell(number), of_records(&class.world.store, id, &user_id));
+                prop_assert_eq!(row.cell(number), expected_cell(&class.world.store, id, &user_id));
             }
         }
     }

@@ -8,14 +8,14 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
-/// Returns the groups of a course, in the order in which they were made.
+/// Returns a course's assignment groups, oldest first.
 pub(crate) fn list(store: &dyn Store, course_id: &str) -> StoreResult<Vec<AssignmentGroup>> {
     let rows =
         store.records(tables::AssignmentGroups, &key1(course_id), None, Order::Ascending, limits::GROUPS_PER_COURSE)?;
     Ok(rows.into_iter().filter_map(|(_, record)| record.group).collect())
 }
 
-/// Returns the groups as students may know them: what is never dropped names published assignments alone.
+/// Removes unpublished assignments from each group's `never_drop` list, so that students don't learn about them.
 pub(crate) fn without_unpublished(
     mut groups: Vec<AssignmentGroup>,
     published: &[AssignmentRecord],
@@ -27,8 +27,8 @@ pub(crate) fn without_unpublished(
     groups
 }
 
-/// Returns the id of the group that an assignment's settings name by slug or id; empty for none.
-pub(crate) fn named(store: &dyn Store, course_id: &str, slug_or_id: &str) -> Result<String> {
+/// Resolves a group's slug or id to its id. An empty input means no group, and returns an empty id.
+pub(crate) fn resolve_id(store: &dyn Store, course_id: &str, slug_or_id: &str) -> Result<String> {
     if slug_or_id.is_empty() {
         return Ok(String::new());
     }

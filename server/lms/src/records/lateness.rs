@@ -1,8 +1,8 @@
-//! Lateness as a course's policy sees it: days of the bank that a submission spends, and what is deducted of its grade.
+//! Applies a course's late policy: how many late days a submission spends, and how much is deducted from its grade.
 //!
-//! The days are spent when work is handed in, by the attempt that counts: what is left does not depend on the order in
-//! which work is graded. What is deducted is decided when a grade is set, by the policy as it is then. A later due date
-//! eases both (`rules/lateness_recalc.rs`).
+//! Late days are spent at submission time, by the attempt that counts. So the remaining days don't depend on the order
+//! of grading. The deduction is calculated when a grade is set, using the policy at that time. Moving the due date
+//! later can reduce both the late days and the deduction (see `rules/lateness_recalc.rs`).
 
 use lectern_grading::late::{self, HOUR_MS, LateRule};
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, JudgementRecord, SubmissionRecord, Words};
@@ -16,15 +16,18 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::{because, trail};
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
-/// Hundredths of a percent in the whole.
-const WHOLE: u32 = 10_000;
-/// Days of a bank.
+/// 100%, in hundredths of a percent.
+const HUNDRED_PERCENT: u32 = 10_000;
+/// The maximum number of late days that a policy can give each student.
 const MAX_LATE_DAYS: u32 = 365;
 
-/// Refuses a policy whose numbers make no sense.
+/// Refuses a policy with a percentage above 100, an invalid late interval or too many late days.
 pub(crate) fn check(policy: &GradingPolicy) -> Result<()> {
     let late = policy.late.unwrap_or_default();
-    if late.deduct > WHOLE || late.floor > WHOLE || policy.missing_percent.is_some_and(|percent| percent > WHOLE) {
+    if late.deduct > HUNDRED_PERCENT
+        || late.floor > HUNDRED_PERCENT
+        || policy.missing_percent.is_some_and(|percent| percent > HUNDRED_PERCENT)
+    {
         return refuse(because::more_than_all_points());
     }
     let interval = LateInterval::try_from(late.interval);
@@ -37,57 +40,59 @@ pub(crate) fn check(policy: &GradingPolicy) -> Result<()> {
     Ok(())
 }
 
-/// Returns what judges an attempt: the due date that was in effect when it was handed in, or a later one that came
-/// since.
-pub(crate) fn judgement(submission: &SubmissionRecord) -> JudgementRecord {
+/// Returns the due date that applies to an attempt, and whether the attempt is late. This is the due date at submission
+/// time, unless it has since been moved later.
+pub(crate) fn status(submission: &SubmissionRecord) -> JudgementRecord {
     submission.eased.unwrap_or(JudgementRecord { due_at_ms: submission.due_at_ms, late: submission.late })
 }
 
 /// Returns whether an attempt counts as late.
 pub(crate) fn is_late(submission: &SubmissionRecord) -> bool {
-    judgement(submission).late
+    status(submission).late
 }
 
-/// Returns how late an attempt is; 0 in time.
+/// Returns how late an attempt is in milliseconds, or 0 if it is on time.
 fn late_ms(submission: &SubmissionRecord) -> i64 {
-    let JudgementRecord { due_at_ms, late } = judgement(submission);
+    let JudgementRecord { due_at_ms, late } = status(submission);
     due_at_ms.filter(|_| late).map_or(0, |due| submission.submitted_at_ms - due)
 }
 
-/// Returns the days of lateness that had begun when this attempt was handed in.
-pub(crate) fn days_begun(submission: &SubmissionRecord) -> u32 {
-    late::days_begun(late_ms(submission))
+/// Returns how many days late an attempt is, rounded up. A day may run over by an hour before the next one counts.
+pub(crate) fn days_late(submission: &SubmissionRecord) -> u32 {
+    late::days_late(late_ms(submission))
 }
 
-/// Returns the days of the bank that this attempt spends.
+/// Returns how many late days an attempt spends, limited to the days that the student has left.
 pub(crate) fn days_spent(
     store: &dyn Store,
     assignment: &AssignmentRecord,
     user_id: &str,
     submission: &SubmissionRecord,
 ) -> StoreResult<u32> {
-    let begun = days_begun(submission);
-    if begun == 0 {
+    let needed = days_late(submission);
+    if needed == 0 {
         return Ok(0);
     }
     let policy = policy::read(store, &assignment.course_id)?.policy.unwrap_or_default();
     if policy.late_days == 0 {
         return Ok(0);
     }
-    let spent = spent(store, &assignment.course_id, user_id, Some(assignment.number))?;
-    Ok(begun.min(policy.late_days.saturating_sub(spent)))
+    let spent = total_days_spent(store, &assignment.course_id, user_id, Some(assignment.number))?;
+    Ok(needed.min(policy.late_days.saturating_sub(spent)))
 }
 
-/// Returns the days of the bank that a student has spent, but for those on one assignment. Excused work spends none, nor
-/// does work whose lateness is waived: not while newer work waits for a grade in its place.
-fn spent(store: &dyn Store, course_id: &str, user_id: &str, but: Option<u32>) -> StoreResult<u32> {
+/// Returns how many late days a student has spent, leaving out the assignment number `except`.
+///
+/// Excused work spends no late days. Work with a waived late deduction spends none either, unless a newer attempt is
+/// waiting for a grade.
+fn total_days_spent(store: &dyn Store, course_id: &str, user_id: &str, except: Option<u32>) -> StoreResult<u32> {
     let is_free = |cell: &Cell| cell.excused || (cell.late_waived && !cell.needs_grading);
     let row = Row::read(store, course_id, user_id)?;
-    let spending = row.cells().filter(|(number, cell)| Some(*number) != but && !is_free(cell));
+    let spending = row.cells().filter(|(number, cell)| Some(*number) != except && !is_free(cell));
     Ok(spending.map(|(_, cell)| cell.late_days).sum())
 }
 
-/// Returns the days of the bank that a student has left in a course; none where its policy gives no such days.
+/// Returns how many late days a student has left in a course, or `None` if the policy gives no late days.
 pub(crate) fn late_days_left(
     store: &dyn Store,
     course_id: &str,
@@ -97,10 +102,10 @@ pub(crate) fn late_days_left(
     if policy.late_days == 0 {
         return Ok(None);
     }
-    Ok(Some(policy.late_days.saturating_sub(spent(store, course_id, user_id, None)?)))
+    Ok(Some(policy.late_days.saturating_sub(total_days_spent(store, course_id, user_id, None)?)))
 }
 
-/// Returns what is deducted of a score that is entered for this attempt.
+/// Returns the late deduction for an attempt with the given entered score.
 pub(crate) fn deduction(
     store: &dyn Store,
     assignment: &AssignmentRecord,
@@ -116,8 +121,9 @@ pub(crate) fn deduction(
     Ok(rule.deduction(entered, points_possible(assignment), late_ms, submission.late_days))
 }
 
-/// Returns what is deducted of a grade that was given before its attempt was eased: never more than it was then.
-pub(crate) fn still_deducted(
+/// Returns a grade's late deduction, recalculated if the attempt's due date has been moved later. The deduction never
+/// increases.
+pub(crate) fn recalculated_deduction(
     store: &dyn Store,
     assignment: &AssignmentRecord,
     grade: &GradeRecord,
@@ -130,8 +136,8 @@ pub(crate) fn still_deducted(
     }
 }
 
-/// For the audit trail: `on time`, or such as `late by 30 hours, 2 late days`.
-pub(crate) fn in_words(submission: &SubmissionRecord) -> Words {
+/// Describes an attempt's lateness for the audit trail, such as `on time` or `late by 30 hours, 2 late days`.
+pub(crate) fn describe(submission: &SubmissionRecord) -> Words {
     if !is_late(submission) {
         return trail::on_time();
     }

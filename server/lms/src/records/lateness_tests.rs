@@ -6,12 +6,12 @@ use crate::requests::{attempts, grades};
 
 use super::*;
 
-fn daily(late_days: u32) -> GradingPolicy {
+fn daily_policy(late_days: u32) -> GradingPolicy {
     let late = v1::LatePolicy { deduct: 1_000, interval: LateInterval::Day.into(), floor: 5_000 };
     GradingPolicy { late: Some(late), late_days, ..GradingPolicy::default() }
 }
 
-/// Hands in, and returns the days that were spent.
+/// Submits as ada and returns the number of late days spent.
 fn submit(class: &mut Class, assignment: &str) -> u32 {
     let request = v1::SubmitRequest {
         course: "cs101".into(),
@@ -30,7 +30,7 @@ fn grade(class: &mut Class, assignment: &str, attempt: u32, waive_late: bool) ->
         user: "ada".into(),
         attempt: 0,
     };
-    let latest = class.world.ask("tom", |view| attempts::get_submission(view, &get)).unwrap().submission.unwrap();
+    let latest = class.world.query("tom", |view| attempts::get_submission(view, &get)).unwrap().submission.unwrap();
     let request = v1::SetGradeRequest {
         course: "cs101".into(),
         assignment: assignment.into(),
@@ -45,10 +45,10 @@ fn grade(class: &mut Class, assignment: &str, attempt: u32, waive_late: bool) ->
 }
 
 #[test]
-fn a_late_attempt_costs_what_the_policy_says_unless_it_is_waived() {
+fn late_deduction_applies_unless_waived() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
-    class.set_policy(daily(0)).unwrap();
+    class.set_policy(daily_policy(0)).unwrap();
     submit(&mut class, "hw1");
     class.world.now_ms += 30 * HOUR_MS;
     submit(&mut class, "hw1");
@@ -62,15 +62,16 @@ fn a_late_attempt_costs_what_the_policy_says_unless_it_is_waived() {
     submit(&mut class, "hw1");
     assert_eq!(grade(&mut class, "hw1", 3, false).score, 5 * POINT, "the floor");
     let request = v1::ListMyGradesRequest { course: "cs101".into(), ..v1::ListMyGradesRequest::default() };
-    let mine = class.world.ask("ada", |view| grades::list_my_grades(view, &request)).unwrap();
+    let mine = class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap();
     assert_eq!(mine.total.unwrap().current, None, "and still hidden");
 }
 
+/// Work within the grace period isn't late. After the grace period, lateness is measured from the due date.
 #[test]
-fn the_grace_is_not_late_and_after_it_lateness_counts_from_the_due_date() {
+fn lateness_is_measured_from_due_date() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
-    class.set_policy(daily(0)).unwrap();
+    class.set_policy(daily_policy(0)).unwrap();
     class.world.now_ms += HOUR_MS + 60_000;
     submit(&mut class, "hw1");
     assert_eq!(grade(&mut class, "hw1", 1, false).points_deducted, 0);
@@ -83,11 +84,11 @@ fn the_grace_is_not_late_and_after_it_lateness_counts_from_the_due_date() {
 }
 
 #[test]
-fn late_days_are_spent_when_work_is_handed_in_and_never_more_than_there_are() {
+fn submission_spends_only_available_late_days() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     class.assignment("hw2", 10, |settings| settings.due_at_ms = settings.due_at_ms.map(|due| due + 100 * HOUR_MS));
-    class.set_policy(daily(3)).unwrap();
+    class.set_policy(daily_policy(3)).unwrap();
     class.world.now_ms += 27 * HOUR_MS;
     assert_eq!(submit(&mut class, "hw1"), 2);
     assert_eq!(grade(&mut class, "hw1", 1, false).points_deducted, 0, "two of three days cover it");
@@ -102,7 +103,7 @@ fn excused_work_spends_no_late_days() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     class.assignment("hw2", 10, |_| {});
-    class.set_policy(daily(2)).unwrap();
+    class.set_policy(daily_policy(2)).unwrap();
     class.world.now_ms += 27 * HOUR_MS;
     assert_eq!(submit(&mut class, "hw1"), 2);
     class.set_override("hw1", "ada", v1::OverrideSettings { excused: true, ..v1::OverrideSettings::default() });
@@ -110,11 +111,11 @@ fn excused_work_spends_no_late_days() {
 }
 
 #[test]
-fn work_whose_lateness_is_waived_spends_no_late_days() {
+fn waiver_refunds_late_days() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     class.assignment("hw2", 10, |_| {});
-    class.set_policy(daily(2)).unwrap();
+    class.set_policy(daily_policy(2)).unwrap();
     class.world.now_ms += 27 * HOUR_MS;
     assert_eq!(submit(&mut class, "hw1"), 2);
     grade(&mut class, "hw1", 1, true);
@@ -122,11 +123,11 @@ fn work_whose_lateness_is_waived_spends_no_late_days() {
 }
 
 #[test]
-fn a_waiver_is_for_the_attempt_that_was_graded_and_for_no_other() {
+fn waiver_applies_only_to_graded_attempt() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     class.assignment("hw2", 10, |_| {});
-    class.set_policy(daily(2)).unwrap();
+    class.set_policy(daily_policy(2)).unwrap();
     class.world.now_ms += 27 * HOUR_MS;
     submit(&mut class, "hw1");
     grade(&mut class, "hw1", 1, true);
@@ -134,31 +135,30 @@ fn a_waiver_is_for_the_attempt_that_was_graded_and_for_no_other() {
     assert_eq!(submit(&mut class, "hw2"), 0);
 }
 
-/// In Berlin 2026-10-25 has 25 hours, and 2027-03-28 has 23: 12:00 on the day before, and how long it is until 12:00 on
-/// that day.
-const NIGHTS: [(i64, i64); 2] = [(1_792_836_000_000, 25), (1_806_145_200_000, 23)];
+/// Daylight saving changes in Berlin: 2026-10-25 has 25 hours, and 2027-03-28 has 23. Each entry is noon on the day
+/// before the change, and the hours until the next noon.
+const DST_CHANGES: [(i64, i64); 2] = [(1_792_836_000_000, 25), (1_806_145_200_000, 23)];
 
-/// Returns what a work costs that is due at 12:00 and handed in at 12:00 of the next day, and the late days that it
-/// spends.
-fn over_night((due_at_ms, hours): (i64, i64), late_days: u32) -> (i64, u32) {
+/// Submits at noon on the day after a noon due date. Returns the deduction and the late days spent.
+fn submit_next_noon((due_at_ms, hours): (i64, i64), late_days: u32) -> (i64, u32) {
     let mut class = Class::new();
     class.assignment("hw1", 10, |settings| settings.due_at_ms = Some(due_at_ms));
-    class.set_policy(daily(late_days)).unwrap();
+    class.set_policy(daily_policy(late_days)).unwrap();
     class.world.now_ms = due_at_ms + hours * HOUR_MS;
     let spent = submit(&mut class, "hw1");
     (grade(&mut class, "hw1", 1, false).points_deducted, spent)
 }
 
 #[test]
-fn a_day_late_is_one_day_also_in_the_nights_in_which_clocks_are_changed() {
-    for night in NIGHTS {
-        assert_eq!(over_night(night, 0), (POINT, 0), "{night:?}");
-        assert_eq!(over_night(night, 3), (0, 1), "{night:?}");
+fn daylight_saving_does_not_change_days_late() {
+    for night in DST_CHANGES {
+        assert_eq!(submit_next_noon(night, 0), (POINT, 0), "{night:?}");
+        assert_eq!(submit_next_noon(night, 3), (0, 1), "{night:?}");
     }
 }
 
 #[test]
-fn a_policy_that_makes_no_sense_is_refused() {
+fn rejects_invalid_policy() {
     let mut class = Class::new();
     let late = |deduct, interval: LateInterval, floor| GradingPolicy {
         late: Some(v1::LatePolicy { deduct, interval: interval.into(), floor }),

@@ -45,7 +45,7 @@ fn by_index(store: &dyn Store, table: Table, key: &[u8]) -> Result<Option<UserRe
 /// Only ASCII letters are folded: Unicode folding would turn the Kelvin sign into another person's `k`.
 pub(crate) fn provider_username(text: &str) -> String {
     let text = text.trim();
-    let is_valid = text.len() <= limits::NAME_BYTES && !text.chars().any(validate::is_unwanted);
+    let is_valid = text.len() <= limits::NAME_BYTES && !text.chars().any(validate::is_forbidden_char);
     if is_valid { text.to_ascii_lowercase() } else { String::new() }
 }
 

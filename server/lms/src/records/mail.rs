@@ -1,4 +1,4 @@
-//! Whether the cluster sends mail, and whom it reaches.
+//! Mail settings: whether the cluster sends mail, and which users receive it.
 
 use lectern_proto::internal::v1::{MailPersonRecord, UserRecord};
 use lectern_proto::v1::{MailKind, User, UserState};
@@ -6,20 +6,21 @@ use lectern_proto::v1::{MailKind, User, UserState};
 use crate::store::keys::key1;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
-/// The key of the one record in [`tables::Mailing`].
+/// The key of the only record in [`tables::Mailing`].
 pub(crate) const MAILING: &[u8] = b"mailing";
 
-/// Returns since when the cluster sends mail; `None` if it does not.
+/// Returns when mail was turned on for the cluster, or `None` if it is off.
 pub(crate) fn since_ms(store: &dyn Store) -> StoreResult<Option<i64>> {
     Ok(store.record(tables::Mailing, MAILING)?.map(|mailing| mailing.since_ms))
 }
 
-/// Returns what a person wants to be told, and whether mail reaches them.
+/// Returns a user's mail preferences and delivery status.
 pub(crate) fn person(store: &dyn Store, user_id: &str) -> StoreResult<MailPersonRecord> {
     Ok(store.record(tables::MailPeople, &key1(user_id))?.unwrap_or_default())
 }
 
-/// Returns the account if it gets mail of this kind.
+/// Returns the user if they should receive this kind of mail. They must be active, have a working address, and not have
+/// turned this kind off.
 pub(crate) fn recipient(store: &dyn Store, user_id: &str, kind: MailKind) -> StoreResult<Option<User>> {
     let record: Option<UserRecord> = store.record(tables::Users, &key1(user_id))?;
     let user = record.and_then(|record| record.user).unwrap_or_default();

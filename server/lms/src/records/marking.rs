@@ -1,4 +1,4 @@
-//! Marks of a rubric's criteria.
+//! Rubric scores. A mark is the score for one criterion, and a marking holds all marks for one attempt.
 
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, MarkRecord, MarkingRecord, RubricRecord};
 use lectern_proto::v1::{self, Criterion};
@@ -9,8 +9,9 @@ use crate::store::keys::key3;
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
-/// A marking nobody has begun: what was said of the work as a whole stays said.
-pub(crate) fn begun(
+/// Returns a marking without any marks. If the attempt already has a non-automatic grade, copies its feedback and late
+/// waiver.
+pub(crate) fn new_marking(
     assignment: &AssignmentRecord,
     user_id: &str,
     attempt: u32,
@@ -28,8 +29,8 @@ pub(crate) fn begun(
     }
 }
 
-/// Keys of the criteria that are marked.
-pub(crate) fn marked(
+/// Returns the keys of the criteria that have been scored for an attempt.
+pub(crate) fn marked_criteria(
     store: &dyn Store,
     assignment: &AssignmentRecord,
     user_id: &str,
@@ -42,13 +43,14 @@ pub(crate) fn marked(
     Ok(marks.into_iter().filter(|mark| !mark.cleared).map(|mark| mark.criterion).collect())
 }
 
-/// Returns what a grade says of its marks: nothing where it was given as a whole.
+/// Returns a `Grade` with only the marks and the adjustment set. Both are empty if the grade was entered as a single
+/// score.
 pub(crate) fn of_grade(store: &dyn Store, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<v1::Grade> {
     if let Some(answers) =
         written::attempt(store, assignment, &grade.user_id, grade.attempt)?.filter(|_| grade.automatic)
     {
         let marking = written::marking(store, &answers)?;
-        let marks = in_order(store, &written::criteria(store, &answers)?, &marking, false)?;
+        let marks = in_rubric_order(store, &written::criteria(store, &answers)?, &marking, false)?;
         return Ok(v1::Grade { marks, adjustment: marking.adjustment, ..v1::Grade::default() });
     }
     if !assignment.rubric || !grade.by_rubric {
@@ -56,7 +58,7 @@ pub(crate) fn of_grade(store: &dyn Store, assignment: &AssignmentRecord, grade: 
     }
     let rubric = rubric::record(store, assignment)?;
     let marking = read(store, assignment, &grade.user_id, grade.attempt)?.unwrap_or_default();
-    let marks = in_order(store, &rubric, &marking, false)?;
+    let marks = in_rubric_order(store, &rubric, &marking, false)?;
     Ok(v1::Grade { marks, adjustment: marking.adjustment, ..v1::Grade::default() })
 }
 
@@ -69,34 +71,35 @@ pub(crate) fn read(
     store.record(tables::Markings, &key3(&assignment.assignment_id, user_id, attempt))
 }
 
-/// Marks in the order of the rubric; those that were taken back with them, if wanted.
-pub(crate) fn in_order(
+/// Returns the marks in rubric order. Cleared marks are left out unless `include_cleared` is true.
+pub(crate) fn in_rubric_order(
     store: &dyn Store,
     rubric: &RubricRecord,
     marking: &MarkingRecord,
-    cleared: bool,
+    include_cleared: bool,
 ) -> StoreResult<Vec<v1::CriterionMark>> {
-    let of = |key: &str| marking.marks.iter().find(|mark| mark.criterion == key && (cleared || !mark.cleared));
-    let marks = rubric.criteria.iter().filter_map(|criterion| Some((criterion, of(&criterion.key)?)));
+    let find_mark =
+        |key: &str| marking.marks.iter().find(|mark| mark.criterion == key && (include_cleared || !mark.cleared));
+    let marks = rubric.criteria.iter().filter_map(|criterion| Some((criterion, find_mark(&criterion.key)?)));
     marks.map(|(criterion, mark)| mark_to_proto(store, criterion, mark)).collect()
 }
 
 fn mark_to_proto(store: &dyn Store, criterion: &Criterion, mark: &MarkRecord) -> StoreResult<v1::CriterionMark> {
-    let applies = criterion.levels.iter().filter(|level| mark.levels.contains(&level.key));
+    let selected_levels = criterion.levels.iter().filter(|level| mark.levels.contains(&level.key));
     Ok(v1::CriterionMark {
         criterion: mark.criterion.clone(),
         levels: mark.levels.clone(),
         points: mark.points,
         by_hand: mark.by_hand,
         comment: mark.comment.clone(),
-        // The checker's marks are nobody's.
+        // Marks from the checker have no grader.
         grader: (!mark.grader_user_id.is_empty()).then(|| lookup::person(store, &mark.grader_user_id)).transpose()?,
         marked_at_ms: mark.marked_at_ms,
         revision: mark.revision,
         cleared: mark.cleared,
         title: criterion.title.clone(),
         points_possible: criterion.points,
-        level_titles: applies.map(|level| level.title.clone()).collect(),
+        level_titles: selected_levels.map(|level| level.title.clone()).collect(),
         ..v1::CriterionMark::default()
     })
 }

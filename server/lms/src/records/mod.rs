@@ -1,7 +1,8 @@
-//! Records of one subject, and values that follow from them by reading alone.
+//! Read-only access to stored records and values derived from them, with one module per subject.
 
 pub(crate) mod account;
 pub(crate) mod anonymous;
+pub(crate) mod assigned_grader;
 pub(crate) mod assignment;
 pub(crate) mod assignment_counts;
 pub(crate) mod assignment_settings;
@@ -17,7 +18,6 @@ pub(crate) mod file_tree;
 pub(crate) mod final_grade;
 pub(crate) mod grade;
 pub(crate) mod gradebook_rows;
-pub(crate) mod grader_shares;
 pub(crate) mod group;
 pub(crate) mod late_work;
 pub(crate) mod lateness;

@@ -1,5 +1,5 @@
-//! The submissions that wait for a grade: of one assignment, or of a whole course, assignment by assignment, the oldest
-//! first.
+//! The grading queue: submissions that are waiting for a grade. A course's queue lists one assignment after another,
+//! starting with the oldest.
 
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::SubmissionSummary;
@@ -14,14 +14,14 @@ use crate::store::paging::{self, PAGE_BYTES, PageRequest};
 use crate::store::refusal::Result;
 use crate::store::{Order, StoreExt, tables};
 
-/// Returns the students whose attempt that counts at the assignment waits for a grade.
+/// Returns a page of an assignment's grading queue, and the next page token.
 pub(crate) fn of_assignment(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
     page: &PageRequest,
 ) -> Result<(Vec<SubmissionSummary>, String)> {
-    if anonymous::is_on(assignment) {
+    if anonymous::is_active(assignment) {
         return anonymous::submissions(view, access, assignment, true, page);
     }
     let prefix = key1(&assignment.assignment_id);
@@ -29,14 +29,16 @@ pub(crate) fn of_assignment(
         let user_id = key.get(ID_BYTES..).unwrap_or_default();
         let enrollment = view.store.record(tables::Enrollments, &key2(&access.course.course_id, user_id))?;
         match enrollment {
-            Some(enrollment) if team::stands_behind(view, access, assignment, &enrollment.user_id)? => Ok(None),
+            Some(enrollment) if team::is_represented_by_teammate(view, access, assignment, &enrollment.user_id)? => {
+                Ok(None)
+            }
             Some(enrollment) => submission::summary(view, access, assignment, &enrollment),
             None => Ok(None),
         }
     })
 }
 
-/// The same for every published assignment of the course, as one list.
+/// Returns a page of the combined grading queue of a course's published assignments, and the next page token.
 pub(crate) fn of_course(
     view: &View<'_>,
     access: &CourseAccess,
@@ -45,7 +47,7 @@ pub(crate) fn of_course(
     let (mut waiting, mut bytes): (Vec<SubmissionSummary>, usize) = (Vec::new(), 0);
     for assignment in assignment::published_assignments(view.store, &access.course.course_id)? {
         let prefix = key1(&assignment.assignment_id);
-        // A page token is a key of the table: its assignment's id comes first.
+        // A page token is a table key, which starts with the assignment id.
         let after = page.after.as_ref().filter(|after| **after >= prefix);
         if after.is_some_and(|after| !after.starts_with(&prefix)) {
             continue;
@@ -57,13 +59,13 @@ pub(crate) fn of_course(
             if more.is_empty() {
                 continue;
             }
-            let token = to_hex(anonymous::place_of(last));
+            let token = to_hex(anonymous::row_key(last));
             return Ok((waiting, token));
         }
         let rest = PageRequest { after: after.cloned(), rows: page.rows - waiting.len() };
-        let (here, token) = of_assignment(view, access, &assignment, &rest)?;
-        bytes += here.iter().map(Message::encoded_len).sum::<usize>();
-        waiting.extend(here);
+        let (rows, token) = of_assignment(view, access, &assignment, &rest)?;
+        bytes += rows.iter().map(Message::encoded_len).sum::<usize>();
+        waiting.extend(rows);
         if !token.is_empty() {
             return Ok((waiting, token));
         }
@@ -95,7 +97,7 @@ mod tests {
             page_size,
             page_token: page_token.into(),
         };
-        let page = class.world.ask(who, |view| attempts::list_submissions(view, &request))?;
+        let page = class.world.query(who, |view| attempts::list_submissions(view, &request))?;
         let named = page.submissions.into_iter().map(|row| {
             assert_eq!(row.assignment_title, format!("Title of {}", row.assignment_slug));
             format!("{} {}", row.assignment_slug, row.submitter.unwrap().username)
@@ -116,7 +118,7 @@ mod tests {
     }
 
     #[test]
-    fn a_courses_queue_goes_through_every_assignment_once_whatever_the_size_of_its_pages() {
+    fn course_queue_is_complete_at_any_page_size() {
         let class = class();
         let expected = ["hw1 ada", "hw1 bob", "hw3 bob", "hw4 ada"];
         for page_size in 1..=5 {
@@ -134,17 +136,19 @@ mod tests {
         }
     }
 
-    /// Returns whose work waits at `hw1`, and how much it is by its counts and on the first page.
-    fn waiting(class: &Class) -> (String, u32, u32) {
+    /// Returns the grading queue for `hw1`, and its length as reported by the assignment and by the home page.
+    fn queue_and_counts(class: &Class) -> (String, u32, u32) {
         let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "hw1".into() };
-        let hw1 = class.world.ask("ines", |view| assignments::get_assignment(view, &request)).unwrap();
-        let home = class.world.ask("ines", |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+        let hw1 = class.world.query("ines", |view| assignments::get_assignment(view, &request)).unwrap();
+        let home = class.world.query("ines", |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
         let counted = hw1.assignment.unwrap().counts.unwrap().needs_grading;
         (page(class, "ines", "hw1", 0, "").unwrap().0.join(", "), counted, home.courses[0].needs_grading)
     }
 
+    /// Work leaves the queue when its student becomes inactive or is removed, and returns when they are enrolled again.
+    /// It stays when the student completes the course.
     #[test]
-    fn work_of_a_user_who_leaves_waits_no_longer_until_they_are_back_and_that_of_a_user_who_is_done_waits_still() {
+    fn queue_follows_enrollment_changes() {
         let mut class = Class::new();
         class.assignment("hw1", 10, |_| {});
         for who in ["ada", "bob"] {
@@ -159,7 +163,7 @@ mod tests {
             (true, EnrollmentState::Active, both),
         ] {
             if by_import {
-                let status = words::in_words(&enrollment::enrollment_state_in_words(state));
+                let status = words::render(&enrollment::enrollment_state_label(state));
                 let enrollments_csv = format!("user_id,role,status\nbob,student,{status}\n").into_bytes();
                 let request = v1::ImportRosterRequest { course: "cs101".into(), enrollments_csv, ..Default::default() };
                 class.world.run::<v1::ImportRosterResponse>("ines", Body::ImportRoster(request)).unwrap();
@@ -168,13 +172,13 @@ mod tests {
                 let request = v1::UpdateEnrollmentRequest { course, user, state, ..Default::default() };
                 class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(request)).unwrap();
             }
-            let (queue, counted, at_home) = waiting(&class);
+            let (queue, counted, at_home) = queue_and_counts(&class);
             assert_eq!((&*queue, counted, at_home), expected, "{state:?}");
         }
     }
 
     #[test]
-    fn the_work_of_a_user_who_has_completed_the_course_waits_on_and_that_of_a_user_who_has_left_it_does_not() {
+    fn queue_keeps_completed_but_not_inactive_students() {
         let mut class = class();
         for (who, state) in [("ada", EnrollmentState::Completed), ("bob", EnrollmentState::Inactive)] {
             let (course, user, state) = ("cs101".into(), who.into(), Some(state.into()));
@@ -183,12 +187,12 @@ mod tests {
         }
         assert_eq!(page(&class, "tom", "", 0, "").unwrap().0, ["hw1 ada", "hw4 ada"]);
         let home =
-            class.world.ask("tom", |view| crate::requests::home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+            class.world.query("tom", |view| crate::requests::home::get_home(view, &v1::GetHomeRequest {})).unwrap();
         assert_eq!(home.courses[0].needs_grading, 2);
     }
 
     #[test]
-    fn the_queue_of_one_assignment_has_only_that_and_both_are_for_the_staff() {
+    fn queue_filters_by_assignment_and_requires_staff() {
         let class = class();
         assert_eq!(page(&class, "tom", "hw3", 0, "").unwrap().0, ["hw3 bob"]);
         for (who, refused) in [("ada", "WRONG_ROLE"), ("eve", "NOT_FOUND")] {

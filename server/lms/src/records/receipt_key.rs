@@ -4,7 +4,7 @@ use lectern_proto::internal::v1::ReceiptKeyRecord;
 
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
-/// Returns the key that signs now; none where the cluster has not come so far.
+/// Returns the current signing key, or `None` if the cluster hasn't created one yet.
 pub fn current_key(store: &dyn Store) -> StoreResult<Option<ReceiptKeyRecord>> {
     Ok(last(store)?.map(|(_, key)| key))
 }

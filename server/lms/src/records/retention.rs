@@ -1,4 +1,5 @@
-//! How long students' work is kept after a course is completed: the course's own setting, or the installation's rule.
+//! Determines how long students' work is kept after a course is completed. A course can have its own setting. Otherwise
+//! the cluster-wide rule applies.
 
 use lectern_proto::internal::v1::{CourseRecord, RetentionRecord};
 use lectern_proto::v1::CourseState;
@@ -6,18 +7,19 @@ use lectern_proto::v1::CourseState;
 use crate::records::dates;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
-/// The key of the one record in [`tables::Retention`].
+/// The key of the only record in [`tables::Retention`].
 pub(crate) const RULE: &[u8] = b"rule";
-/// The time between the notice to a course's instructors and the deletion: four weeks. A new rule deletes nothing earlier.
+/// The notice that instructors get before a course's work is deleted: four weeks. A new rule never deletes work sooner
+/// than this.
 pub(crate) const NOTICE_MS: i64 = 28 * 24 * 60 * 60 * 1000;
 
-/// Returns the installation's rule. Without one, work is kept.
+/// Returns the cluster-wide retention rule. By default, work is kept forever.
 pub(crate) fn rule(store: &dyn Store) -> StoreResult<RetentionRecord> {
     Ok(store.record(tables::Retention, RULE)?.unwrap_or_default())
 }
 
-/// Returns when the work of a course is to be deleted; `None` while it is not completed, where its work is kept, and once the
-/// deletion has begun.
+/// Returns when a course's work will be deleted. Returns `None` if the course isn't completed, its work is kept
+/// forever, or deletion has already started.
 pub(crate) fn deletes_at_ms(store: &dyn Store, course: &CourseRecord) -> StoreResult<Option<i64>> {
     let own = course.retention.unwrap_or_default();
     let completed_at_ms = course.completed_at_ms.filter(|_| course.state() == CourseState::Completed);
@@ -25,7 +27,7 @@ pub(crate) fn deletes_at_ms(store: &dyn Store, course: &CourseRecord) -> StoreRe
     let rule = rule(store)?;
     let (months, set_at_ms) = match own.months {
         Some(0) => return Ok(None),
-        // A lower least time is a new rule, too.
+        // Changing the cluster-wide rule can lower the minimum, so it restarts the notice period too.
         Some(months) => (months.max(rule.least_months), rule.set_at_ms.max(own.set_at_ms)),
         None if rule.months == 0 => return Ok(None),
         None => (rule.months, rule.set_at_ms.max(own.set_at_ms)),
@@ -33,7 +35,7 @@ pub(crate) fn deletes_at_ms(store: &dyn Store, course: &CourseRecord) -> StoreRe
     Ok(Some(dates::months_after(completed_at_ms, months).max(set_at_ms.saturating_add(NOTICE_MS))))
 }
 
-/// Returns whether the deletion of the course's work has begun.
+/// Returns whether deletion of the course's work has started.
 pub(crate) fn is_deleted(course: &CourseRecord) -> bool {
     course.retention.is_some_and(|retention| retention.deleted_at_ms.is_some())
 }

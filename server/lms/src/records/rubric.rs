@@ -12,7 +12,7 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
-/// Returns the rubric as a part of its assignment: none where there is none, or before it has opened for the caller.
+/// Returns an assignment's rubric, or `None` if it has none or the assignment hasn't opened for the caller yet.
 pub(crate) fn of_assignment(
     view: &View<'_>,
     access: &CourseAccess,
@@ -24,12 +24,13 @@ pub(crate) fn of_assignment(
     Ok(Some(to_proto(access, assignment, record(view.store, assignment)?)))
 }
 
-/// Returns what an assignment is judged by; without criteria where it has no rubric.
+/// Returns an assignment's stored rubric, or an empty rubric if it has none.
 pub(crate) fn record(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<RubricRecord> {
     Ok(store.record(tables::Rubrics, &key1(&assignment.assignment_id))?.unwrap_or_default())
 }
 
-/// Refuses settings that do not go with the rubric of an assignment.
+/// Refuses new settings that conflict with the assignment's rubric. An assignment with a rubric can't become a quiz or
+/// change its points.
 pub(crate) fn check_assignment(before: &AssignmentRecord, settings: &AssignmentSettings) -> Result<()> {
     if !before.rubric {
         return Ok(());

@@ -1,4 +1,4 @@
-//! The view of a person who is limited to some sections of a course.
+//! Course statistics for a TA who is limited to some sections.
 
 use std::collections::BTreeMap;
 
@@ -11,35 +11,36 @@ use crate::store::keys::{key1, key3};
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, paging, tables};
 
-/// The students whom a limited Ta sees, and what is counted of them.
+/// The students that a section-limited TA can see, with counts of their work.
 pub(crate) struct SectionView {
     user_ids: Vec<String>,
-    /// Without those who have completed the course.
+    /// The number of enrolled students, excluding those who have completed the course.
     students: u32,
-    /// By the numbers of the assignments.
+    /// Submission and grade counts, keyed by assignment number.
     counts: BTreeMap<u32, AssignmentCountsRecord>,
 }
 
 impl SectionView {
-    /// Of the caller; `None` where they see everyone, and what is counted for the whole course holds.
-    pub(crate) fn by(store: &dyn Store, access: &CourseAccess) -> Result<Option<Self>> {
+    /// Builds the view for the caller. Returns `None` if the caller sees all students, in which case the course-wide
+    /// counts apply.
+    pub(crate) fn for_caller(store: &dyn Store, access: &CourseAccess) -> Result<Option<Self>> {
         if !access.is_limited() {
             return Ok(None);
         }
         let course_id = &access.course.course_id;
-        let mut seen = Self { user_ids: Vec::new(), students: 0, counts: BTreeMap::new() };
+        let mut section_view = Self { user_ids: Vec::new(), students: 0, counts: BTreeMap::new() };
         paging::each(store, tables::Enrollments, &key1(course_id), usize::MAX, |member| {
             if enrollment::is_graded_student(&member) && access.sees(&member) {
-                seen.students += u32::from(enrollment::is_current_student(&member));
-                seen.count(&Row::read(store, course_id, &member.user_id)?);
-                seen.user_ids.push(member.user_id);
+                section_view.students += u32::from(enrollment::is_current_student(&member));
+                section_view.add_row(&Row::read(store, course_id, &member.user_id)?);
+                section_view.user_ids.push(member.user_id);
             }
             Ok(())
         })?;
-        Ok(Some(seen))
+        Ok(Some(section_view))
     }
 
-    fn count(&mut self, row: &Row) {
+    fn add_row(&mut self, row: &Row) {
         for (number, cell) in row.cells() {
             let counts = self.counts.entry(number).or_default();
             counts.submitted += u32::from(cell.attempts > 0);
@@ -49,27 +50,27 @@ impl SectionView {
         }
     }
 
-    /// Returns who they are.
+    /// Returns the ids of the visible students.
     pub(crate) fn user_ids(&self) -> &[String] {
         &self.user_ids
     }
 
-    /// Returns how many take part now.
+    /// Returns how many of the visible students are currently enrolled.
     pub(crate) fn students(&self) -> u32 {
         self.students
     }
 
-    /// Returns how far their work on the assignment of that number is.
+    /// Returns the visible students' submission and grade counts for the given assignment number.
     pub(crate) fn counts(&self, number: u32) -> AssignmentCountsRecord {
         self.counts.get(&number).copied().unwrap_or_default()
     }
 
-    /// Returns how much of their work waits for a grade at these assignments.
+    /// Returns how many of the visible students' submissions to the given assignments need grading.
     pub(crate) fn needs_grading(&self, assignments: &[AssignmentRecord]) -> u32 {
         assignments.iter().map(|assignment| self.counts(assignment.number).needs_grading).sum()
     }
 
-    /// Returns how many of them have opened a material.
+    /// Returns how many of the visible students have opened a course material.
     pub(crate) fn opened(&self, store: &dyn Store, material: &MaterialRecord) -> StoreResult<u32> {
         let mut opened = 0;
         for user_id in &self.user_ids {

@@ -1,4 +1,4 @@
-//! Attempts that were handed in, and those on their way.
+//! Reads submissions and pledges. A pledge declares a submission whose files are still being uploaded.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +12,7 @@ use crate::access::context::View;
 use crate::access::enrollment;
 use crate::records::effective_attempt::{self, EffectiveAttempt};
 use crate::records::quizzes::attempt;
-use crate::records::{anonymous, dates, grade, grader_shares, lateness, line_comments, marking, team, upload};
+use crate::records::{anonymous, assigned_grader, dates, grade, lateness, line_comments, marking, team, upload};
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::words::because;
@@ -25,14 +25,14 @@ pub fn latest(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreRes
     Ok(rows.into_iter().next().map(|(_, record)| record))
 }
 
-/// Returns how many attempts a student has made: the number that the key of the latest ends with.
-pub fn used(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<u32> {
+/// Returns how many attempts a student has made. Reads the number from the end of the latest attempt's key.
+pub fn attempts_used(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<u32> {
     let prefix = key2(assignment_id, user_id);
     let rows = store.prefix(tables::Submissions, &prefix, None, Order::Descending, 1)?;
     Ok(rows.first().and_then(|(key, _)| key.last_chunk()).map_or(0, |number| u32::from_be_bytes(*number)))
 }
 
-/// Returns a student's pledges whose window has not passed, oldest first.
+/// Returns a student's unexpired pledges, oldest first.
 pub fn open_pledges(view: &View<'_>, assignment_id: &str, user_id: &str) -> StoreResult<Vec<PledgeRecord>> {
     let prefix = key2(assignment_id, user_id);
     let rows = view.store.records(tables::Pledges, &prefix, None, Order::Ascending, limits::OPEN_UPLOADS)?;
@@ -45,9 +45,9 @@ pub fn open_pledges(view: &View<'_>, assignment_id: &str, user_id: &str) -> Stor
     Ok(open)
 }
 
-/// Returns whether bytes are on their way that a student, or anyone in their team, has pledged.
+/// Returns whether the student or anyone in their team is still uploading a pledged submission.
 pub(crate) fn is_uploading(view: &View<'_>, assignment_id: &str, user_id: &str) -> StoreResult<bool> {
-    for member in team::together(view.store, assignment_id, user_id)? {
+    for member in team::member_ids(view.store, assignment_id, user_id)? {
         if !open_pledges(view, assignment_id, &member)?.is_empty() {
             return Ok(true);
         }
@@ -55,21 +55,22 @@ pub(crate) fn is_uploading(view: &View<'_>, assignment_id: &str, user_id: &str) 
     Ok(false)
 }
 
-/// Returns everyone with a pledge at the assignment whose window has not passed, or with a quiz attempt under way.
-pub(crate) fn uploading(view: &View<'_>, assignment_id: &str) -> Result<BTreeSet<String>> {
+/// Returns the ids of all students with an unexpired pledge or a quiz attempt in progress for the assignment. A pledge
+/// covers the student's whole team.
+pub(crate) fn users_in_progress(view: &View<'_>, assignment_id: &str) -> Result<BTreeSet<String>> {
     let mut users = BTreeSet::new();
-    let most = limits::STUDENTS_COUNTED;
-    paging::each(view.store, tables::Pledges, &key1(assignment_id), most, |pledge| {
+    let limit = limits::STUDENTS_COUNTED;
+    paging::each(view.store, tables::Pledges, &key1(assignment_id), limit, |pledge| {
         if dates::after_outages(view.store, pledge.expires_at_ms)? >= view.now_ms {
-            users.extend(team::together(view.store, assignment_id, user_of(pledge.submitter.as_ref()))?);
+            users.extend(team::member_ids(view.store, assignment_id, user_of(pledge.submitter.as_ref()))?);
         }
         Ok(())
     })?;
-    users.extend(attempt::at_it(view.store, assignment_id, "", most)?);
+    users.extend(attempt::users_with_open_attempt(view.store, assignment_id, "", limit)?);
     Ok(users)
 }
 
-/// Returns the user who hands in; empty for a team.
+/// Returns the submitter's user id, or an empty string if the submitter is a team.
 pub fn user_of(submitter: Option<&Submitter>) -> &str {
     match submitter.and_then(|submitter| submitter.kind.as_ref()) {
         Some(submitter::Kind::UserId(user_id)) => user_id,
@@ -77,21 +78,21 @@ pub fn user_of(submitter: Option<&Submitter>) -> &str {
     }
 }
 
-/// Returns a submission as messages show it, with the grade where the caller may see it.
+/// Converts a submission to its API message. Includes the grade if the caller may see it.
 pub fn to_proto(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
     record: SubmissionRecord,
 ) -> Result<v1::Submission> {
-    let record = team::with_words(view.store, record)?;
+    let record = team::with_text(view.store, record)?;
     let user_id = user_of(record.submitter.as_ref());
     let (due_at_ms, late) = (anonymous::due_at_ms(view, assignment, &record), lateness::is_late(&record));
-    view.saw(access, &assignment.assignment_id, user_id);
+    view.record_read(access, &assignment.assignment_id, user_id);
     Ok(v1::Submission {
         team: anonymous::team(view, access, assignment, user_id, Some(&record))?,
         submitter: Some(anonymous::person(view, assignment, user_id)?),
-        line_comments: line_comments::on_lines(view, access, assignment, user_id, record.attempt)?,
+        line_comments: line_comments::visible(view, access, assignment, user_id, record.attempt)?,
         grade: grade::visible_grade(view, access, assignment, user_id)?,
         files: anonymous::files(view, assignment, user_id, &record.file_ids)?,
         submission_id: record.submission_id,
@@ -114,7 +115,7 @@ pub fn to_proto(
     })
 }
 
-/// Returns a pledge with the state of its upload.
+/// Converts a pledge to its API message, including the state of its upload.
 pub(crate) fn pledge_to_proto(store: &dyn Store, pledge: &PledgeRecord) -> StoreResult<v1::Pledge> {
     let session = store.record(tables::Uploads, &key1(&pledge.upload_id))?;
     Ok(v1::Pledge {
@@ -126,28 +127,30 @@ pub(crate) fn pledge_to_proto(store: &dyn Store, pledge: &PledgeRecord) -> Store
     })
 }
 
-/// The same at one assignment: while it is graded anonymously, by number alone.
-pub(crate) fn whose_work(
+/// Resolves `user` to the id of the student whose work on an assignment is requested. While grading is anonymous, staff
+/// must identify the student by their anonymous number.
+pub(crate) fn resolve_user_for_assignment(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
     user: &str,
 ) -> Result<String> {
     if access.is_staff()
-        && let Some(user_id) = anonymous::user_of(view.store, assignment, user)?
+        && let Some(user_id) = anonymous::resolve_username(view.store, assignment, user)?
         && access.oversees(view.store, &user_id)?
     {
         return Ok(user_id);
     }
-    let user_id = whose(view, access, user)?;
+    let user_id = resolve_user(view, access, user)?;
     if user_id != view.actor.user_id() {
-        anonymous::require_no_names(assignment)?;
+        anonymous::require_names_shown(assignment)?;
     }
     Ok(user_id)
 }
 
-/// Returns whose work is asked for: the caller's own, or for staff that of a member of the course whom they see.
-pub(crate) fn whose(view: &View<'_>, access: &CourseAccess, user: &str) -> Result<String> {
+/// Resolves `user` to the id of the user whose work is requested. An empty `user` means the caller. Only staff may name
+/// someone else, who must be a course member that they oversee.
+pub(crate) fn resolve_user(view: &View<'_>, access: &CourseAccess, user: &str) -> Result<String> {
     let me = view.actor.user()?;
     if user.is_empty() || user == me.user_id || user.to_lowercase() == me.username {
         return Ok(me.user_id.clone());
@@ -163,8 +166,8 @@ pub(crate) fn whose(view: &View<'_>, access: &CourseAccess, user: &str) -> Resul
     Err(because::nobody_called(&user, &access.course.slug).into())
 }
 
-/// Returns how a member of the course stands with an assignment; `None` for those whose work is not graded, or whom the
-/// caller does not see.
+/// Summarises a student's status for an assignment. Returns `None` if the course member isn't graded, or if the caller
+/// can't see them.
 pub(crate) fn summary(
     view: &View<'_>,
     access: &CourseAccess,
@@ -178,16 +181,16 @@ pub(crate) fn summary(
     let EffectiveAttempt { submission, counted, attempts } =
         effective_attempt::of(view.store, &assignment.assignment_id, user_id)?;
     let grade = grade::visible_grade(view, access, assignment, user_id)?;
-    let waits = view.store.contains(tables::NeedsGrading, &key2(&assignment.assignment_id, user_id))?;
+    let needs_grading = view.store.contains(tables::NeedsGrading, &key2(&assignment.assignment_id, user_id))?;
     let state = match (&submission, &grade) {
-        (_, Some(_)) if !waits => WorkflowState::Graded,
+        (_, Some(_)) if !needs_grading => WorkflowState::Graded,
         (Some(_), _) => WorkflowState::Submitted,
         (None, _) => WorkflowState::Unsubmitted,
     };
     let dates = dates::effective(view.store, &access.course, assignment, user_id)?;
     let settings = assignment.settings.clone().unwrap_or_default();
     let uploading = is_uploading(view, &assignment.assignment_id, user_id)?;
-    let taking = attempt::is_at_it(view.store, &assignment.assignment_id, user_id)?;
+    let taking_quiz = attempt::has_open_attempt(view.store, &assignment.assignment_id, user_id)?;
     Ok(Some(v1::SubmissionSummary {
         assignment_id: assignment.assignment_id.clone(),
         assignment_slug: assignment.slug.clone(),
@@ -196,23 +199,23 @@ pub(crate) fn summary(
         attempts,
         submitted_at_ms: submission.as_ref().map(|submission| submission.submitted_at_ms),
         late: submission.as_ref().is_some_and(lateness::is_late),
-        missing: attempts == 0 && !uploading && !taking && dates.is_missing(&settings, view.now_ms),
+        missing: attempts == 0 && !uploading && !taking_quiz && dates.is_missing(&settings, view.now_ms),
         assignment_title: settings.title,
         uploading,
         grade,
-        graded_by: grader_shares::grader_of(view.store, assignment, user_id)?,
-        marked: marking::marked(view.store, assignment, user_id, counted.attempt)?,
+        graded_by: assigned_grader::grader_of(view.store, assignment, user_id)?,
+        marked: marking::marked_criteria(view.store, assignment, user_id, counted.attempt)?,
         counted: Some(counted),
         team: anonymous::team(view, access, assignment, user_id, submission.as_ref())?,
     }))
 }
 
-/// Returns a user as a submitter.
+/// Creates a `Submitter` for an individual user.
 pub(crate) fn by_user(user_id: &str) -> Submitter {
     Submitter { kind: Some(submitter::Kind::UserId(user_id.into())) }
 }
 
-/// Returns the BLAKE3 of a text; empty without one.
+/// Returns the BLAKE3 digest of a text, or an empty digest if the text is empty.
 pub(crate) fn text_digest(text: &str) -> Vec<u8> {
     if text.is_empty() { Vec::new() } else { blake3::hash(text.as_bytes()).as_bytes().to_vec() }
 }

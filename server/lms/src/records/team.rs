@@ -1,4 +1,4 @@
-//! Teams: who works with whom, and who has the same work.
+//! Teams: their members, and the submissions and grades that the members share.
 
 use std::collections::BTreeSet;
 
@@ -17,15 +17,15 @@ use crate::store::tables::{self, Table};
 use crate::store::words::{Value, because, names};
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup};
 
-/// Returns the sets of a course, oldest first.
+/// Returns a course's team sets, oldest first.
 pub(crate) fn sets(store: &dyn Store, course_id: &str) -> StoreResult<Vec<TeamSetRecord>> {
-    let most = limits::TEAM_SETS;
-    let rows = store.records(tables::TeamSets, &key1(course_id), None, Order::Ascending, most)?;
+    let limit = limits::TEAM_SETS;
+    let rows = store.records(tables::TeamSets, &key1(course_id), None, Order::Ascending, limit)?;
     Ok(rows.into_iter().map(|(_, set)| set).collect())
 }
 
-/// Returns a set by name or id.
-pub(crate) fn set_named(store: &dyn Store, course: &CourseRecord, name: &str) -> Result<TeamSetRecord> {
+/// Looks up a team set by name or id.
+pub(crate) fn find_set(store: &dyn Store, course: &CourseRecord, name: &str) -> Result<TeamSetRecord> {
     let sets = sets(store, &course.course_id)?;
     let names: Vec<String> = sets.iter().map(|set| set.name.clone()).collect();
     sets.into_iter().find(|set| set.name == name || set.set_id == name).ok_or_else(|| {
@@ -34,12 +34,12 @@ pub(crate) fn set_named(store: &dyn Store, course: &CourseRecord, name: &str) ->
     })
 }
 
-/// Returns the id of the set that an assignment is to name; empty for none.
+/// Resolves a team set's name or id to its id. An empty name means no team set, and returns an empty id.
 pub(crate) fn set_id(store: &dyn Store, course: &CourseRecord, name: &str) -> Result<String> {
-    if name.is_empty() { Ok(String::new()) } else { Ok(set_named(store, course, name)?.set_id) }
+    if name.is_empty() { Ok(String::new()) } else { Ok(find_set(store, course, name)?.set_id) }
 }
 
-/// Returns the set whose teams work on an assignment.
+/// Returns the id of an assignment's team set, or `None` if it isn't a team assignment.
 pub(crate) fn set_of(store: &dyn Store, assignment_id: &str) -> StoreResult<Option<String>> {
     let set_id = store.get(Table::TeamAssignments, &key1(assignment_id))?;
     Ok(set_id.map(|id| String::from_utf8_lossy(&id).into_owned()))
@@ -49,25 +49,29 @@ pub(crate) fn team(store: &dyn Store, set_id: &str, team_id: &str) -> StoreResul
     store.record(tables::Teams, &key2(set_id, team_id))
 }
 
-pub(crate) fn team_in(store: &dyn Store, set_id: &str, user_id: &str) -> StoreResult<Option<TeamRecord>> {
+pub(crate) fn team_in_set(store: &dyn Store, set_id: &str, user_id: &str) -> StoreResult<Option<TeamRecord>> {
     match store.get(Table::TeamsByMember, &key2(set_id, user_id))? {
         Some(team_id) => team(store, set_id, &String::from_utf8_lossy(&team_id)),
         None => Ok(None),
     }
 }
 
-/// Returns the team in which a student works on an assignment.
-pub(crate) fn team_at(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<Option<TeamRecord>> {
+/// Returns a student's team for an assignment, if they have one.
+pub(crate) fn team_for_assignment(
+    store: &dyn Store,
+    assignment_id: &str,
+    user_id: &str,
+) -> StoreResult<Option<TeamRecord>> {
     match set_of(store, assignment_id)? {
-        Some(set_id) => team_in(store, &set_id, user_id),
+        Some(set_id) => team_in_set(store, &set_id, user_id),
         None => Ok(None),
     }
 }
 
-/// Returns everyone who works on an assignment with that student, the student among them; nobody else where there is no
-/// team.
-pub(crate) fn together(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<BTreeSet<String>> {
-    let mut members: BTreeSet<String> = match team_at(store, assignment_id, user_id)? {
+/// Returns the ids of a student's team members for an assignment, including the student. Without a team, returns only
+/// the student.
+pub(crate) fn member_ids(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<BTreeSet<String>> {
+    let mut members: BTreeSet<String> = match team_for_assignment(store, assignment_id, user_id)? {
         Some(team) => team.member_user_ids.into_iter().collect(),
         None => BTreeSet::new(),
     };
@@ -75,12 +79,12 @@ pub(crate) fn together(store: &dyn Store, assignment_id: &str, user_id: &str) ->
     Ok(members)
 }
 
-/// Returns whose draft a student writes on an assignment: their team's, or their own.
+/// Returns the id that a student's draft is stored under: the team id, or the user id if they have no team.
 pub(crate) fn draft_owner(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<String> {
-    Ok(team_at(store, assignment_id, user_id)?.map_or_else(|| user_id.to_owned(), |team| team.team_id))
+    Ok(team_for_assignment(store, assignment_id, user_id)?.map_or_else(|| user_id.to_owned(), |team| team.team_id))
 }
 
-/// Returns a team as the caller sees it.
+/// Converts a team to its API message, listing only the members that the caller may see.
 pub(crate) fn to_proto(store: &dyn Store, access: &CourseAccess, team: &TeamRecord) -> StoreResult<v1::Team> {
     let mut members = Vec::with_capacity(team.member_user_ids.len());
     for user_id in &team.member_user_ids {
@@ -91,17 +95,17 @@ pub(crate) fn to_proto(store: &dyn Store, access: &CourseAccess, team: &TeamReco
     Ok(v1::Team { team_id: team.team_id.clone(), name: team.name.clone(), members, revision: team.revision })
 }
 
-/// Returns the team in which somebody works on an assignment, as the caller sees it.
-pub(crate) fn shown(
+/// Returns a student's team for an assignment, listing only the members that the caller may see.
+pub(crate) fn visible_team(
     store: &dyn Store,
     access: &CourseAccess,
     assignment_id: &str,
     user_id: &str,
 ) -> StoreResult<Option<v1::Team>> {
-    team_at(store, assignment_id, user_id)?.map(|team| to_proto(store, access, &team)).transpose()
+    team_for_assignment(store, assignment_id, user_id)?.map(|team| to_proto(store, access, &team)).transpose()
 }
 
-/// Returns the name of a set; empty without one.
+/// Returns a team set's name, or an empty string if there is no such set.
 pub(crate) fn set_name(store: &dyn Store, course_id: &str, set_id: &str) -> StoreResult<String> {
     if set_id.is_empty() {
         return Ok(String::new());
@@ -110,7 +114,7 @@ pub(crate) fn set_name(store: &dyn Store, course_id: &str, set_id: &str) -> Stor
     Ok(set.unwrap_or_default().name)
 }
 
-/// Refuses to give an assignment other teams once somebody has worked on it.
+/// Refuses to change an assignment's team set once the assignment has submissions or drafts.
 pub(crate) fn check_set(store: &dyn Store, before: &AssignmentRecord, set_id: &str, has_work: bool) -> Result<()> {
     let old = before.settings.as_ref().map_or("", |settings| &settings.team_set);
     if old == set_id {
@@ -123,30 +127,36 @@ pub(crate) fn check_set(store: &dyn Store, before: &AssignmentRecord, set_id: &s
     refuse(because::teams_are_fixed(&before.slug))
 }
 
-pub(crate) fn is_student(
+/// Returns whether the user has an enrolment in the course that satisfies `predicate`.
+pub(crate) fn enrollment_matches(
     store: &dyn Store,
     course_id: &str,
     user_id: &str,
-    is: impl Fn(&EnrollmentRecord) -> bool,
+    predicate: impl Fn(&EnrollmentRecord) -> bool,
 ) -> StoreResult<bool> {
-    Ok(enrollment::find(store, course_id, user_id)?.is_some_and(|enrollment| is(&enrollment)))
+    Ok(enrollment::find(store, course_id, user_id)?.is_some_and(|enrollment| predicate(&enrollment)))
 }
 
-/// Returns the number of attempts made: the most of any member. A new member adds none.
-pub(crate) fn used(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<u32> {
-    most_used(store, assignment_id, &together(store, assignment_id, user_id)?)
+/// Returns how many attempts a student's team has used, which is the highest count of any member. So adding a member
+/// gives the team no extra attempts.
+pub(crate) fn attempts_used(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<u32> {
+    max_attempts_used(store, assignment_id, &member_ids(store, assignment_id, user_id)?)
 }
 
-pub(crate) fn most_used(store: &dyn Store, assignment_id: &str, members: &BTreeSet<String>) -> StoreResult<u32> {
-    let mut most = 0;
+pub(crate) fn max_attempts_used(
+    store: &dyn Store,
+    assignment_id: &str,
+    members: &BTreeSet<String>,
+) -> StoreResult<u32> {
+    let mut max = 0;
     for member in members {
-        most = most.max(submission::used(store, assignment_id, member)?);
+        max = max.max(submission::attempts_used(store, assignment_id, member)?);
     }
-    Ok(most)
+    Ok(max)
 }
 
-/// The same attempt with the words that its submitter wrote, where they are stored with another member's.
-pub(crate) fn with_words(store: &dyn Store, record: SubmissionRecord) -> StoreResult<SubmissionRecord> {
+/// Fills in a team submission's text and comment, which are stored in only one member's record.
+pub(crate) fn with_text(store: &dyn Store, record: SubmissionRecord) -> StoreResult<SubmissionRecord> {
     if record.words_of_user_id.is_empty() {
         return Ok(record);
     }
@@ -155,7 +165,8 @@ pub(crate) fn with_words(store: &dyn Store, record: SubmissionRecord) -> StoreRe
     Ok(SubmissionRecord { text: written.text, comment: written.comment, ..record })
 }
 
-/// Returns the team that handed an attempt in, as the caller sees it.
+/// Returns the team that made a submission, with the members it had at the time. Lists only the members that the caller
+/// may see.
 pub(crate) fn of_submission(
     store: &dyn Store,
     access: &CourseAccess,
@@ -166,25 +177,30 @@ pub(crate) fn of_submission(
     }
     let Some(set_id) = set_of(store, &record.assignment_id)? else { return Ok(None) };
     let name = team(store, &set_id, &record.team_id)?.unwrap_or_default().name;
-    let then = TeamRecord {
+    let team_at_submission = TeamRecord {
         team_id: record.team_id.clone(),
         name,
         member_user_ids: record.member_user_ids.clone(),
         ..TeamRecord::default()
     };
-    to_proto(store, access, &then).map(Some)
+    to_proto(store, access, &team_at_submission).map(Some)
 }
 
-/// Returns everyone else whose attempt of that number is the same work; for attempt 0, everyone else in the team who
-/// handed nothing in.
-pub(crate) fn others(store: &dyn Store, assignment_id: &str, user_id: &str, attempt: u32) -> StoreResult<Vec<String>> {
+/// Returns the other students who share the given attempt with this student. For attempt 0, returns the other team
+/// members who have submitted nothing.
+pub(crate) fn co_submitters(
+    store: &dyn Store,
+    assignment_id: &str,
+    user_id: &str,
+    attempt: u32,
+) -> StoreResult<Vec<String>> {
     if set_of(store, assignment_id)?.is_none() {
         return Ok(Vec::new());
     }
     let mut others = Vec::new();
     if attempt == 0 {
-        for other in together(store, assignment_id, user_id)?.into_iter().filter(|other| other != user_id) {
-            if submission::used(store, assignment_id, &other)? == 0 {
+        for other in member_ids(store, assignment_id, user_id)?.into_iter().filter(|other| other != user_id) {
+            if submission::attempts_used(store, assignment_id, &other)? == 0 {
                 others.push(other);
             }
         }
@@ -201,8 +217,10 @@ pub(crate) fn others(store: &dyn Store, assignment_id: &str, user_id: &str, atte
     Ok(others)
 }
 
-/// Returns the students who are graded together for the same work. Left out are those with a grade of their own, those
-/// for whom other work counts now, those whom the grader does not see, and former students.
+/// Returns the other team members who get the same grade when this student's attempt is graded.
+///
+/// Excludes members who have an individual grade, have left the course, or aren't visible to the grader. Also excludes
+/// members for whom a different submission counts, unless their current grade is for this attempt.
 pub(crate) fn graded_with(
     store: &dyn Store,
     access: &CourseAccess,
@@ -210,49 +228,49 @@ pub(crate) fn graded_with(
     user_id: &str,
     attempt: u32,
 ) -> Result<Vec<String>> {
-    let (assignment_id, mut with) = (&*assignment.assignment_id, Vec::new());
-    for other in others(store, assignment_id, user_id, attempt)? {
+    let (assignment_id, mut members) = (&*assignment.assignment_id, Vec::new());
+    for other in co_submitters(store, assignment_id, user_id, attempt)? {
         let theirs = grade::grade(store, assignment_id, &other)?;
         let has_own = theirs.as_ref().is_some_and(|grade| grade.own);
-        let is_for_this = theirs.is_some_and(|grade| grade.attempt == attempt);
-        let graded = is_student(store, &assignment.course_id, &other, enrollment::is_graded_student)?;
+        let is_for_attempt = theirs.is_some_and(|grade| grade.attempt == attempt);
+        let graded = enrollment_matches(store, &assignment.course_id, &other, enrollment::is_graded_student)?;
         if !has_own
             && graded
-            && (is_for_this || have_the_same(store, assignment_id, user_id, &other)?)
+            && (is_for_attempt || same_submission_counts(store, assignment_id, user_id, &other)?)
             && access.sees_user(store, &other)?
         {
-            with.push(other);
+            members.push(other);
         }
     }
-    Ok(with)
+    Ok(members)
 }
 
-/// Returns whether the same work counts for two students who handed in together once: not where one has left the team,
-/// and either has handed in since.
-fn have_the_same(store: &dyn Store, assignment_id: &str, user_id: &str, other_id: &str) -> StoreResult<bool> {
+/// Returns whether the same submission counts for two students who once submitted together. This stops being true if
+/// one leaves the team and either of them submits again.
+fn same_submission_counts(store: &dyn Store, assignment_id: &str, user_id: &str, other_id: &str) -> StoreResult<bool> {
     let counts = |user_id: &str| -> StoreResult<Option<String>> {
         Ok(effective_attempt::of(store, assignment_id, user_id)?.submission.map(|submission| submission.submission_id))
     };
     Ok(counts(user_id)? == counts(other_id)?)
 }
 
-/// Returns the grades of the others of a team who share a grade: theirs are for the same work, and not for one of them
-/// alone.
-pub(crate) fn sharing(store: &dyn Store, grade: &GradeRecord) -> Result<Vec<GradeRecord>> {
-    let mut sharing = Vec::new();
+/// Returns the other team members' grades for the same submission as `grade`. Individual grades aren't shared, so they
+/// are left out.
+pub(crate) fn shared_grades(store: &dyn Store, grade: &GradeRecord) -> Result<Vec<GradeRecord>> {
+    let mut grades = Vec::new();
     if grade.own {
-        return Ok(sharing);
+        return Ok(grades);
     }
-    for other in others(store, &grade.assignment_id, &grade.user_id, grade.attempt)? {
+    for other in co_submitters(store, &grade.assignment_id, &grade.user_id, grade.attempt)? {
         let theirs = grade::grade(store, &grade.assignment_id, &other)?;
-        sharing.extend(theirs.filter(|theirs| !theirs.own && theirs.attempt == grade.attempt));
+        grades.extend(theirs.filter(|theirs| !theirs.own && theirs.attempt == grade.attempt));
     }
-    Ok(sharing)
+    Ok(grades)
 }
 
-/// Returns whether somebody waits for a grade behind another of their team whom the grader sees: one of them stands for
-/// all in the queue.
-pub(crate) fn stands_behind(
+/// Returns whether another team member represents this student in the grading queue. A team is listed once, under the
+/// first member that the grader can see.
+pub(crate) fn is_represented_by_teammate(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
@@ -263,13 +281,13 @@ pub(crate) fn stands_behind(
         return Ok(false);
     }
     let attempt = effective_attempt::attempt(view.store, assignment_id, user_id)?;
-    for other in others(view.store, assignment_id, user_id, attempt)? {
-        // Students who left the course are in no queue, and represent nobody.
+    for other in co_submitters(view.store, assignment_id, user_id, attempt)? {
+        // Students who left the course aren't in the queue, so they can't represent their team.
         let enrollment = enrollment::find(view.store, &assignment.course_id, &other)?;
         let is_listed = enrollment.is_some_and(|it| enrollment::is_graded_student(&it) && access.sees(&it));
-        let waits = view.store.contains(tables::NeedsGrading, &key2(assignment_id, &other))?;
+        let needs_grading = view.store.contains(tables::NeedsGrading, &key2(assignment_id, &other))?;
         if is_listed
-            && waits
+            && needs_grading
             && anonymous::comes_before(view.store, assignment, &other, user_id)?
             && effective_attempt::attempt(view.store, assignment_id, &other)? == attempt
         {

@@ -1,15 +1,17 @@
-//! The dates by which a team works: what one of them has more of, all of them have.
+//! Dates for team assignments. One member's later dates and extra attempts apply to the whole team.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord};
 use lectern_proto::v1::{OverriddenDate, OverrideSettings};
 
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::extension;
-use crate::records::team::{team_at, together};
+use crate::records::team::{member_ids, team_for_assignment};
 use crate::store::{Store, StoreResult};
 
-/// The dates in effect for a student's work. Extra time of other team members applies to what the team submitted: a
-/// student who joined later was as late as they were.
+/// A student's dates with and without their team members' extensions.
+///
+/// The team's dates only apply to work submitted with that team. Joining a team later doesn't make a student's earlier
+/// work less late.
 pub(crate) struct Dates {
     team_id: String,
     of_team: EffectiveDates,
@@ -24,50 +26,58 @@ impl Dates {
         user_id: &str,
     ) -> StoreResult<Self> {
         let of_team = dates::effective(store, course, assignment, user_id)?;
-        let Some(team) = team_at(store, &assignment.assignment_id, user_id)? else {
+        let Some(team) = team_for_assignment(store, &assignment.assignment_id, user_id)? else {
             return Ok(Self { team_id: String::new(), of_team, own: of_team });
         };
-        let changed = extension::of_student(store, assignment, user_id)?;
-        let own = dates::with_override(store, course, assignment, &changed)?;
+        let overrides = extension::of_student(store, assignment, user_id)?;
+        let own = dates::with_override(store, course, assignment, &overrides)?;
         Ok(Self { team_id: team.team_id, of_team, own })
     }
 
-    /// Returns those that judge what was handed in with a team, or alone where there is none.
-    pub(crate) fn of_work(&self, team_id: &str) -> &EffectiveDates {
+    /// Returns the dates for work submitted by the given team. `team_id` is empty for individual work.
+    pub(crate) fn for_submission(&self, team_id: &str) -> &EffectiveDates {
         if team_id == self.team_id { &self.of_team } else { &self.own }
     }
 }
 
-/// Returns the override in effect for a student who may work in a team: of each date the most generous one that any of
-/// them has, and the most attempts. An excuse is for one alone.
+/// Merges a student's extension with their team members' extensions, taking the most generous dates and the most extra
+/// attempts. Excusing a student doesn't excuse the rest of the team.
 pub(crate) fn most_generous(
     store: &dyn Store,
     assignment: &AssignmentRecord,
     user_id: &str,
     own: OverrideSettings,
 ) -> StoreResult<OverrideSettings> {
-    let mut widest = own;
+    let mut merged = own;
     let settings = assignment.settings.clone().unwrap_or_default();
-    for other in together(store, &assignment.assignment_id, user_id)?.into_iter().filter(|other| other != user_id) {
+    for other in member_ids(store, &assignment.assignment_id, user_id)?.into_iter().filter(|other| other != user_id) {
         let theirs = extension::of_student(store, assignment, &other)?;
-        widest = OverrideSettings {
-            // No unlock date is the earliest there is, and no due or lock date the latest.
-            unlock: earlier(widest.unlock, theirs.unlock, settings.unlock_at_ms),
-            due: later(widest.due, theirs.due, settings.due_at_ms),
-            lock: later(widest.lock, theirs.lock, settings.lock_at_ms),
-            extra_attempts: widest.extra_attempts.max(theirs.extra_attempts),
-            ..widest
+        merged = OverrideSettings {
+            // An unset opening date counts as the earliest, and an unset due or closing date as the latest.
+            unlock: earlier(merged.unlock, theirs.unlock, settings.unlock_at_ms),
+            due: later(merged.due, theirs.due, settings.due_at_ms),
+            lock: later(merged.lock, theirs.lock, settings.lock_at_ms),
+            extra_attempts: merged.extra_attempts.max(theirs.extra_attempts),
+            ..merged
         };
     }
-    Ok(widest)
+    Ok(merged)
 }
 
-fn later(one: Option<OverriddenDate>, other: Option<OverriddenDate>, own: Option<i64>) -> Option<OverriddenDate> {
-    let at = |date: Option<OverriddenDate>| date.map_or(own, |date| date.at_ms).unwrap_or(i64::MAX);
-    if at(other) > at(one) { other.or(Some(OverriddenDate { at_ms: own })) } else { one }
+fn later(
+    one: Option<OverriddenDate>,
+    other: Option<OverriddenDate>,
+    default_ms: Option<i64>,
+) -> Option<OverriddenDate> {
+    let at = |date: Option<OverriddenDate>| date.map_or(default_ms, |date| date.at_ms).unwrap_or(i64::MAX);
+    if at(other) > at(one) { other.or(Some(OverriddenDate { at_ms: default_ms })) } else { one }
 }
 
-fn earlier(one: Option<OverriddenDate>, other: Option<OverriddenDate>, own: Option<i64>) -> Option<OverriddenDate> {
-    let at = |date: Option<OverriddenDate>| date.map_or(own, |date| date.at_ms).unwrap_or(i64::MIN);
-    if at(other) < at(one) { other.or(Some(OverriddenDate { at_ms: own })) } else { one }
+fn earlier(
+    one: Option<OverriddenDate>,
+    other: Option<OverriddenDate>,
+    default_ms: Option<i64>,
+) -> Option<OverriddenDate> {
+    let at = |date: Option<OverriddenDate>| date.map_or(default_ms, |date| date.at_ms).unwrap_or(i64::MIN);
+    if at(other) < at(one) { other.or(Some(OverriddenDate { at_ms: default_ms })) } else { one }
 }

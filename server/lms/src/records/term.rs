@@ -1,4 +1,4 @@
-//! Terms of the year.
+//! Academic terms, such as semesters.
 
 use lectern_proto::v1;
 
@@ -12,7 +12,7 @@ pub(crate) fn name_key(name: &str) -> Vec<u8> {
     name.to_lowercase().into_bytes()
 }
 
-/// Returns the term of that name, former ones included, or id.
+/// Looks up a term by its current name, a former name or its id.
 pub(crate) fn find(store: &dyn Store, name_or_id: &str) -> StoreResult<Option<v1::Term>> {
     let id = store.get(Table::TermsByName, &name_key(name_or_id))?.unwrap_or_else(|| key1(name_or_id));
     let record = store.record(tables::Terms, &id)?;
@@ -29,7 +29,7 @@ pub(crate) fn all(store: &dyn Store) -> StoreResult<Vec<v1::Term>> {
     Ok(rows.into_iter().filter_map(|(_, record)| record.term).collect())
 }
 
-/// Refuses a name for a course's term that none of the installation's terms has, where it has any.
+/// Refuses a term name that doesn't match a known term. Any name is accepted if no terms are defined.
 pub(crate) fn check_name(store: &dyn Store, name: &str) -> Result<()> {
     if name.is_empty() || find(store, name)?.is_some() {
         return Ok(());

@@ -7,13 +7,13 @@ use crate::records::file_tree;
 use crate::store::keys::key2;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
-/// Returns the chunks that were put in a session, by file and place.
+/// Returns the chunks stored for an upload session, ordered by file and chunk index.
 pub(crate) fn chunks(store: &dyn Store, session: &UploadRecord) -> StoreResult<Vec<(Vec<u8>, UploadChunkRecord)>> {
     let count: usize = session.stored_chunks.iter().map(|count| *count as usize).sum();
     store.records(tables::UploadChunks, session.upload_id.as_bytes(), None, Order::Ascending, count)
 }
 
-/// Returns a session with what is missing.
+/// Converts an upload session to its API message, listing each file's missing chunks.
 pub(crate) fn to_proto(store: &dyn Store, session: &UploadRecord) -> StoreResult<v1::Upload> {
     let mut files: Vec<v1::UploadFile> = session
         .files
@@ -26,7 +26,7 @@ pub(crate) fn to_proto(store: &dyn Store, session: &UploadRecord) -> StoreResult
     for (file, (index, stored)) in files.iter_mut().zip((0_u32..).zip(&session.stored_chunks)) {
         let prefix = key2(&session.upload_id, index);
         let rows = store.prefix(tables::UploadChunks, &prefix, None, Order::Ascending, *stored as usize)?;
-        // Keys come in the order of the chunks, so the stored ones are taken out of the list in one pass.
+        // The keys are sorted by chunk index, so one pass removes all stored chunks from the list.
         let mut present = rows.iter().map(|(key, _)| &key[prefix.len()..]).peekable();
         file.missing.retain(|chunk| present.next_if_eq(&&chunk.to_be_bytes()[..]).is_none());
     }

@@ -1,8 +1,8 @@
-//! The record of which staff read whose work.
+//! The access log, which records which staff member read which student's work.
 //!
-//! Queries report it themselves, at the point where a student's work leaves them (`View::saw`), so future screens are
-//! recorded automatically. The answering node gathers readings for a moment and writes many at a time, each once a day.
-//! Reading does not wait for the log, and grading a hundred submissions takes a handful of entries.
+//! Queries report each read through `View::record_read` when they return a student's work, so new screens are covered
+//! automatically. The node that serves the queries buffers the reads briefly and writes them in batches, each once a
+//! day. Reads therefore don't wait for the Raft log, and grading a hundred submissions only adds a few entries.
 
 use lectern_proto::internal::v1::AccessRecord;
 use lectern_proto::v1::{self, NotedAccess};
@@ -18,10 +18,10 @@ use crate::store::words::because;
 use crate::store::{Order, StoreExt, decode, ids, limits, lookup};
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
-/// Bytes of the time in a key.
+/// The length of the timestamp in an access log key.
 const TIME_BYTES: usize = 8;
 
-/// Writes down what a node noted. Doing it twice comes to the same day.
+/// Records a batch of reads reported by a node. Repeated reads on the same day update a single record.
 pub(crate) fn note_accesses(
     tx: &mut Tx<'_, '_>,
     request: &v1::NoteAccessesRequest,
@@ -43,33 +43,34 @@ pub(crate) fn note_accesses(
     Ok(v1::NoteAccessesResponse {})
 }
 
-/// Readings in a course, the latest day first.
+/// Lists a course's access log, most recent day first. Requires an instructor.
 pub fn list_accesses(view: &View<'_>, request: &v1::ListAccessesRequest) -> Result<v1::ListAccessesResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_instructor()?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let wanted = |name: &str| -> Result<Option<String>> {
+    let resolve_user_id = |name: &str| -> Result<Option<String>> {
         if name.is_empty() {
             return Ok(None);
         }
         let user = crate::records::account::existing(view.store, name)?.user.unwrap_or_default();
         Ok(Some(user.user_id))
     };
-    let (student, reader) = (wanted(&request.student)?, wanted(&request.reader)?);
+    let (student, reader) = (resolve_user_id(&request.student)?, resolve_user_id(&request.reader)?);
     let course_id = &access.course.course_id;
     let pick = |key: &[u8], bytes: &[u8]| {
-        let part = |at: usize| {
-            let begin = ID_BYTES + TIME_BYTES + at * ID_BYTES;
+        let id_at = |index: usize| {
+            let begin = ID_BYTES + TIME_BYTES + index * ID_BYTES;
             String::from_utf8_lossy(&key[begin..begin + ID_BYTES]).into_owned()
         };
-        let (reader_id, student_id, assignment_id) = (part(0), part(1), part(2));
+        let (reader_id, student_id, assignment_id) = (id_at(0), id_at(1), id_at(2));
         if student.as_ref().is_some_and(|id| *id != student_id) || reader.as_ref().is_some_and(|id| *id != reader_id) {
             return Ok(None);
         }
         let record: AccessRecord = decode(Table::Accesses, bytes)?;
         let assignment = lookup::assignment(view.store, course_id, &assignment_id)?;
-        if assignment.as_ref().is_some_and(anonymous::is_on) {
-            // Someone who read one submission that day would know whose it was.
+        if assignment.as_ref().is_some_and(anonymous::is_active) {
+            // Skip anonymously graded assignments. A grader who read only one submission that day would learn its
+            // author.
             return Ok(None);
         }
         Ok(Some(v1::Access {

@@ -1,7 +1,8 @@
-//! Accounts of the installation: made by admins and imports, never removed, only marked deleted.
+//! User accounts. Admins and imports create them. Deleting an account only marks it as deleted.
 //!
-//! An account is `invited` until its one-time code is used, then `active`. Admins may suspend it, take that back, or
-//! delete it for good; its record, its work and its audit trail stay, and its username is never given to another.
+//! An account is `invited` until its one-time code is used, and `active` afterwards. Admins can suspend it, reinstate
+//! it, or delete it permanently. A deleted account keeps its record, work and audit trail, and its username is never
+//! reused.
 
 use lectern_proto::internal::v1::{ClusterRecord, FoundCluster, UserRecord, Words};
 use lectern_proto::v1::{
@@ -24,12 +25,12 @@ use crate::store::refusal::{Failure, Result, refuse};
 use crate::store::words::{self, Value, because, names, trail};
 use crate::store::{Order, Store, StoreExt, levels, tables, validate};
 
-/// The feature level of a cluster that was founded by the first release, which raised it afterwards.
+/// The minimum feature level of a new cluster. The first release created clusters at this level and raised it later.
 const FIRST_FEATURE_LEVEL: u32 = 1;
 /// The lifetime of the first administrator's code, in milliseconds: 30 days.
-const FOUNDING_CODE_MS: i64 = 30 * 24 * 60 * 60 * 1000;
+const BOOTSTRAP_CODE_LIFETIME_MS: i64 = 30 * 24 * 60 * 60 * 1000;
 
-/// The cluster's first command: its identity and its first admin, invited by a one-time code.
+/// Applies the cluster's first command. Stores the cluster id and invites the first admin with a one-time code.
 pub(crate) fn found_cluster(tx: &mut Tx<'_, '_>, request: &FoundCluster) -> Result<()> {
     let before = lookup::cluster(tx.store)?;
     if !before.cluster_id.is_empty() {
@@ -38,41 +39,41 @@ pub(crate) fn found_cluster(tx: &mut Tx<'_, '_>, request: &FoundCluster) -> Resu
     if request.cluster_id.is_empty() {
         return refuse(because::no_cluster_id());
     }
-    let founded = ClusterRecord {
+    let cluster = ClusterRecord {
         cluster_id: request.cluster_id.clone(),
         feature_level: before.feature_level.max(FIRST_FEATURE_LEVEL),
         now_ms: before.now_ms,
         founded_at_ms: tx.now_ms(),
     };
-    tx.put(tables::Cluster, CLUSTER_KEY.to_vec(), &founded);
-    let mut record = create_admin(tx, account::username(&request.admin_username)?, &trail::cluster_founded());
+    tx.put(tables::Cluster, CLUSTER_KEY.to_vec(), &cluster);
+    let mut record = create_admin(tx, account::validate_username(&request.admin_username)?, &trail::cluster_founded());
     record.code_hash.clone_from(&request.admin_code_hash);
-    record.code_expires_at_ms = tx.now_ms() + FOUNDING_CODE_MS;
+    record.code_expires_at_ms = tx.now_ms() + BOOTSTRAP_CODE_LIFETIME_MS;
     save(tx, &record);
     Ok(())
 }
 
-/// Stores a new administrator's account, whose username was checked to be free.
+/// Stores a new admin account. The caller must check that the username is available.
 pub(crate) fn create_admin(tx: &mut Tx<'_, '_>, username: String, reason: &dyn Value) -> UserRecord {
     let rights = AccountRights { admin: true, ..AccountRights::default() };
     create(tx, User { name: username.clone(), username, rights: Some(rights), ..User::default() }, reason)
 }
 
-/// Makes an account, invited and without a code: an admin issues that separately.
+/// Creates an account in the invited state. An admin issues its one-time code separately.
 pub(crate) fn create_user(tx: &mut Tx<'_, '_>, request: &CreateUserRequest) -> Result<CreateUserResponse> {
     tx.actor.require_admin()?;
     let user = User {
-        username: account::username(&request.username)?,
+        username: account::validate_username(&request.username)?,
         sis_user_id: validate::optional_line("sis_user_id", &request.sis_user_id)?,
         name: validate::line("name", &request.name)?,
-        email: account::email(&request.email)?,
+        email: account::validate_email(&request.email)?,
         time_zone: request.time_zone.clone(),
         rights: request.rights,
         sortable_name: validate::optional_line("sortable_name", &request.sortable_name)?,
         ..User::default()
     };
     validate::time_zone(&user.time_zone)?;
-    require_one_purpose(user.rights.unwrap_or_default())?;
+    check_service_account_rights(user.rights.unwrap_or_default())?;
     if tx.store.contains(tables::UsersByName, &key1(&user.username))? {
         return refuse(because::username_taken(&user.username));
     }
@@ -80,7 +81,7 @@ pub(crate) fn create_user(tx: &mut Tx<'_, '_>, request: &CreateUserRequest) -> R
     Ok(CreateUserResponse { user: create(tx, user, &"").user })
 }
 
-/// Refuses an account the SIS id of another one. Any number of them may have none.
+/// Checks that no other account has this user's SIS id. Any number of accounts can have an empty SIS id.
 fn require_free_sis_id(store: &dyn Store, user: &User) -> Result<()> {
     let owner = account::by_sis_id(store, &user.sis_user_id)?.and_then(|record| record.user);
     let Some(owner) = owner.filter(|owner| owner.user_id != user.user_id) else { return Ok(()) };
@@ -91,7 +92,7 @@ fn require_free_sis_id(store: &dyn Store, user: &User) -> Result<()> {
     }
 }
 
-/// Stores a new invited account whose names were checked to be free.
+/// Stores a new account in the invited state. The caller must check that the username and SIS id are available.
 pub(crate) fn create(tx: &mut Tx<'_, '_>, user: User, reason: &dyn Value) -> UserRecord {
     let user = User {
         user_id: tx.ids.next_id(),
@@ -102,7 +103,7 @@ pub(crate) fn create(tx: &mut Tx<'_, '_>, user: User, reason: &dyn Value) -> Use
     };
     tx.put_raw(tables::UsersByName, key1(&user.username), user.user_id.clone().into_bytes());
     index_sis_id(tx, "", &user);
-    let after = words::joined(", ", [names::state_invited()].into_iter().chain(rights_in_words(user.rights)).collect());
+    let after = words::joined(", ", [names::state_invited()].into_iter().chain(right_names(user.rights)).collect());
     let subject = user.username.clone();
     audit::write(
         tx,
@@ -113,7 +114,7 @@ pub(crate) fn create(tx: &mut Tx<'_, '_>, user: User, reason: &dyn Value) -> Use
     record
 }
 
-/// Stores a changed account and tells its owner and the admins.
+/// Stores an account and notifies its owner and the admins.
 pub(crate) fn save(tx: &mut Tx<'_, '_>, record: &UserRecord) {
     let id = record.user.as_ref().expect("every account record holds its user").user_id.clone();
     tx.put(tables::Users, key1(&id), record);
@@ -121,9 +122,9 @@ pub(crate) fn save(tx: &mut Tx<'_, '_>, record: &UserRecord) {
     tx.event(EventKind::Account, "", &id, Audience::User(id.clone()));
 }
 
-/// Changes an account's name, address, SIS id, zone, rights or state.
+/// Updates an account's name, email address, SIS id, time zone, rights or state.
 pub(crate) fn update_user(tx: &mut Tx<'_, '_>, request: &UpdateUserRequest) -> Result<UpdateUserResponse> {
-    if !changes_own_zone(tx, request)? {
+    if !only_changes_own_time_zone(tx, request)? {
         tx.actor.require_admin()?;
     }
     let mut record = account::existing(tx.store, &request.user)?;
@@ -137,7 +138,7 @@ pub(crate) fn update_user(tx: &mut Tx<'_, '_>, request: &UpdateUserRequest) -> R
         user.name = validate::line("name", name)?;
     }
     if let Some(address) = &request.email {
-        user.email = account::email(address)?;
+        user.email = account::validate_email(address)?;
     }
     if let Some(zone) = &request.time_zone {
         validate::time_zone(zone)?;
@@ -158,7 +159,7 @@ pub(crate) fn update_user(tx: &mut Tx<'_, '_>, request: &UpdateUserRequest) -> R
     if user.rights.unwrap_or_default().runner != before.rights.unwrap_or_default().runner {
         return refuse(because::runner_from_the_start());
     }
-    require_one_purpose(user.rights.unwrap_or_default())?;
+    check_service_account_rights(user.rights.unwrap_or_default())?;
     if request.state.is_some() {
         user.set_state(next_state(&record, request.state())?);
     }
@@ -171,8 +172,8 @@ pub(crate) fn update_user(tx: &mut Tx<'_, '_>, request: &UpdateUserRequest) -> R
     }
     let state = user.state();
     if user.rights != before.rights && !record.ever_activated {
-        // The open code was made for an account with other rights. An instructor must not get into an administrator's
-        // account with a code handed out earlier.
+        // Revoke the pending one-time code, which was issued under the old rights. Otherwise, an instructor could use a
+        // code issued earlier to take over an admin account.
         record.code_hash.clear();
         record.code_expires_at_ms = 0;
     }
@@ -198,28 +199,29 @@ pub(crate) fn update_user(tx: &mut Tx<'_, '_>, request: &UpdateUserRequest) -> R
     Ok(UpdateUserResponse { user: Some(user) })
 }
 
-/// Returns whether somebody changes the time zone of their own account, and nothing else: by name, address and SIS id
-/// others know them.
-fn changes_own_zone(tx: &Tx<'_, '_>, request: &UpdateUserRequest) -> Result<bool> {
+/// Returns true if the request only changes the caller's own time zone. Users can't change their own name, email
+/// address or SIS id, because other people identify them by those.
+fn only_changes_own_time_zone(tx: &Tx<'_, '_>, request: &UpdateUserRequest) -> Result<bool> {
     let (user, time_zone) = (request.user.clone(), request.time_zone.clone());
-    let zone_alone = UpdateUserRequest { user, time_zone, ..UpdateUserRequest::default() };
-    let named = lookup::user(tx.store, &request.user)?.and_then(|record| record.user);
-    let is_own = named.is_some_and(|user| user.user_id == tx.actor.user_id());
-    Ok(is_own && *request == zone_alone)
+    let time_zone_only = UpdateUserRequest { user, time_zone, ..UpdateUserRequest::default() };
+    let target = lookup::user(tx.store, &request.user)?.and_then(|record| record.user);
+    let is_own = target.is_some_and(|user| user.user_id == tx.actor.user_id());
+    Ok(is_own && *request == time_zone_only)
 }
 
-/// Has an account found by its SIS id, and no longer by the one it had.
-pub(crate) fn index_sis_id(tx: &mut Tx<'_, '_>, before: &str, user: &User) {
-    if !before.is_empty() {
-        tx.delete(tables::UsersBySis, key1(before));
+/// Updates the SIS id index, replacing the old id with the user's current one.
+pub(crate) fn index_sis_id(tx: &mut Tx<'_, '_>, old_sis_id: &str, user: &User) {
+    if !old_sis_id.is_empty() {
+        tx.delete(tables::UsersBySis, key1(old_sis_id));
     }
     if !user.sis_user_id.is_empty() {
         tx.put_raw(tables::UsersBySis, key1(&user.sis_user_id), user.user_id.clone().into_bytes());
     }
 }
 
-/// Refuses a tutor's or a runner's account with other rights. Someone who takes over its machine must gain nothing by it.
-fn require_one_purpose(rights: AccountRights) -> Result<()> {
+/// Checks that a tutor or runner account has no other rights, so that an attacker gains nothing by taking over its
+/// machine.
+fn check_service_account_rights(rights: AccountRights) -> Result<()> {
     let has_others = rights.admin || rights.course_creator || rights.operator;
     if rights.tutor && has_others {
         return refuse(because::tutor_has_no_other_right());
@@ -230,14 +232,14 @@ fn require_one_purpose(rights: AccountRights) -> Result<()> {
     Ok(())
 }
 
-/// Returns the state an account comes to when `wanted` is asked for. An account that nobody has used yet goes back to
-/// invited, never to active: it has no password.
-fn next_state(record: &UserRecord, wanted: UserState) -> Result<UserState> {
+/// Returns an account's new state when `requested` is asked for. Reactivating a suspended account that was never used
+/// makes it invited again, since it has no password.
+fn next_state(record: &UserRecord, requested: UserState) -> Result<UserState> {
     let is_suspended = record.user.as_ref().is_some_and(|user| user.state() == UserState::Suspended);
-    match wanted {
-        UserState::Suspended | UserState::Deleted => Ok(wanted),
-        UserState::Active if record.ever_activated => Ok(wanted),
-        UserState::Invited if !record.ever_activated => Ok(wanted),
+    match requested {
+        UserState::Suspended | UserState::Deleted => Ok(requested),
+        UserState::Active if record.ever_activated => Ok(requested),
+        UserState::Invited if !record.ever_activated => Ok(requested),
         UserState::Active if is_suspended => Ok(UserState::Invited),
         UserState::Active => refuse(because::never_activated()),
         UserState::Invited => refuse(because::activated_before()),
@@ -246,10 +248,10 @@ fn next_state(record: &UserRecord, wanted: UserState) -> Result<UserState> {
 }
 
 pub(crate) fn write_audit(tx: &mut Tx<'_, '_>, before: &User, after: &User, reason: &dyn Value) {
-    let rights = |user: &User| words::joined(", ", rights_in_words(user.rights));
+    let rights = |user: &User| words::joined(", ", right_names(user.rights));
     let changes = [
         ("account.rights", rights(before), rights(after)),
-        ("account.state", account::state_in_words(before.state()), account::state_in_words(after.state())),
+        ("account.state", account::state_label(before.state()), account::state_label(after.state())),
         ("account.name", before.name.to_words(), after.name.to_words()),
         ("account.email", before.email.to_words(), after.email.to_words()),
         ("account.sis-id", before.sis_user_id.to_words(), after.sis_user_id.to_words()),
@@ -270,14 +272,14 @@ fn require_another_admin(store: &dyn Store, user_id: &str) -> Result<()> {
     if has_other_admin(store, user_id, |_| true)? { Ok(()) } else { refuse(because::last_administrator()) }
 }
 
-/// Returns whether there is another active administrator who counts.
-pub(crate) fn has_other_admin(store: &dyn Store, user_id: &str, counts: fn(&UserRecord) -> bool) -> Result<bool> {
+/// Returns true if an active admin other than `user_id` matches `filter`.
+pub(crate) fn has_other_admin(store: &dyn Store, user_id: &str, filter: fn(&UserRecord) -> bool) -> Result<bool> {
     const BATCH: usize = 500;
     let mut after: Option<Vec<u8>> = None;
     loop {
         let rows = store.records(tables::Users, b"", after.as_deref(), Order::Ascending, BATCH)?;
         let is_other = |user: &User| user.user_id != user_id && is_active_admin(user);
-        if rows.iter().any(|(_, record)| record.user.as_ref().is_some_and(is_other) && counts(record)) {
+        if rows.iter().any(|(_, record)| record.user.as_ref().is_some_and(is_other) && filter(record)) {
             return Ok(true);
         }
         if rows.len() < BATCH {
@@ -287,7 +289,8 @@ pub(crate) fn has_other_admin(store: &dyn Store, user_id: &str, counts: fn(&User
     }
 }
 
-/// Returns an account: the caller's own, any for admins, members of the courses they staff for others.
+/// Returns an account. Users can see their own account, staff can see members of their courses, and admins can see
+/// everyone.
 pub fn get_user(view: &View<'_>, request: &GetUserRequest) -> Result<GetUserResponse> {
     let me = view.actor.user()?;
     let not_found = || because::no_account_for_you(&request.user);
@@ -305,17 +308,17 @@ pub fn get_user(view: &View<'_>, request: &GetUserRequest) -> Result<GetUserResp
     links.retain(|link| admin || (user.user_id == me.user_id && link.state() != LinkState::Blocked));
     Ok(GetUserResponse {
         links,
-        enrollments: enrollments_seen(view, &user.user_id)?,
+        enrollments: visible_enrollments(view, &user.user_id)?,
         code_expires_at_ms: (admin && !record.code_hash.is_empty()).then_some(code_expires_at_ms),
         user: Some(user),
     })
 }
 
-/// Returns the enrolments of an account in the courses that the caller may open: their own, all for admins, those they
-/// staff for others.
-fn enrollments_seen(view: &View<'_>, user_id: &str) -> Result<Vec<UserEnrollment>> {
+/// Returns the user's enrolments that the caller can see. Users see their own enrolments, staff see those in their
+/// courses, and admins see all. Courses that the caller can't open are skipped.
+fn visible_enrollments(view: &View<'_>, user_id: &str) -> Result<Vec<UserEnrollment>> {
     let own = view.actor.user_id() == user_id;
-    let mut seen = Vec::new();
+    let mut visible = Vec::new();
     for enrollment in enrollment::of_user(view.store, user_id)? {
         let access = match CourseAccess::open(view.store, view.actor, &enrollment.course_id) {
             Ok(access) if own || access.oversees(view.store, user_id)? => access,
@@ -323,7 +326,7 @@ fn enrollments_seen(view: &View<'_>, user_id: &str) -> Result<Vec<UserEnrollment
             Err(error) => return Err(error),
         };
         if enrollment.state() != EnrollmentState::Deleted {
-            seen.push(UserEnrollment {
+            visible.push(UserEnrollment {
                 course_id: enrollment.course_id,
                 course_slug: access.course.slug,
                 course_title: access.course.title,
@@ -332,40 +335,40 @@ fn enrollments_seen(view: &View<'_>, user_id: &str) -> Result<Vec<UserEnrollment
             });
         }
     }
-    Ok(seen)
+    Ok(visible)
 }
 
-/// Returns whether `staff_id` is on the staff of a course that `member_id` belongs to, and sees them there.
+/// Returns true if `staff_id` is on the staff of one of `member_id`'s courses and can see that member there.
 fn is_staff_of(store: &dyn Store, staff_id: &str, member_id: &str) -> Result<bool> {
     for enrollment in enrollment::of_user(store, member_id)? {
         if enrollment.state() == EnrollmentState::Deleted {
             continue;
         }
         let Some(course) = lookup::course(store, &enrollment.course_id)? else { continue };
-        if CourseAccess::to_record(store, staff_id, false, course)?.oversees(store, member_id)? {
+        if CourseAccess::from_record(store, staff_id, false, course)?.oversees(store, member_id)? {
             return Ok(true);
         }
     }
     Ok(false)
 }
 
-/// Returns every account, by username, for admins.
+/// Lists accounts ordered by username. Requires an admin.
 pub fn list_users(view: &View<'_>, request: &ListUsersRequest) -> Result<ListUsersResponse> {
     view.actor.require_admin()?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let wanted = request.contains.to_lowercase();
+    let search_text = request.contains.to_lowercase();
     let pick = |_: &[u8], user_id: &[u8]| {
         let record = view.store.record(tables::Users, user_id)?;
         let user = record.and_then(|record| record.user);
-        Ok(user.filter(|user| user.username.contains(&wanted) || user.name.to_lowercase().contains(&wanted)))
+        Ok(user.filter(|user| user.username.contains(&search_text) || user.name.to_lowercase().contains(&search_text)))
     };
     let (users, next_page_token) =
         paging::collect(view.store, tables::UsersByName, b"", Order::Ascending, &page, pick)?;
     Ok(ListUsersResponse { users, next_page_token })
 }
 
-/// Returns the rights as the audit names them.
-fn rights_in_words(rights: Option<AccountRights>) -> Vec<Words> {
+/// Returns the names of the granted rights, for the audit trail.
+fn right_names(rights: Option<AccountRights>) -> Vec<Words> {
     let rights = rights.unwrap_or_default();
     let named: [(bool, fn() -> Words); 5] = [
         (rights.admin, names::right_admin),

@@ -32,7 +32,7 @@ fn run_update(world: &mut World, by: &str, request: UpdateUserRequest) -> std::r
     Ok(response.user.unwrap())
 }
 
-fn founding() -> Body {
+fn bootstrap_command() -> Body {
     Body::FoundCluster(FoundCluster {
         cluster_id: "c1".into(),
         admin_username: "Root".into(),
@@ -41,22 +41,22 @@ fn founding() -> Body {
 }
 
 #[test]
-fn founding_invites_the_first_admin_once() {
+fn bootstrap_invites_first_admin_once() {
     let mut world = World::new();
-    assert_eq!(world.run::<()>("", founding()), Ok(()));
+    assert_eq!(world.run::<()>("", bootstrap_command()), Ok(()));
     let cluster = lookup::cluster(&world.store).unwrap();
     assert_eq!((cluster.cluster_id.as_str(), cluster.feature_level), ("c1", levels::NEWEST), "the level stays");
     assert_eq!(cluster.founded_at_ms, world.now_ms);
     let record = by_username(&world.store, "ROOT").unwrap().unwrap();
     assert_eq!(record.code_hash, [7; 32]);
-    assert_eq!(record.code_expires_at_ms, world.now_ms + FOUNDING_CODE_MS);
+    assert_eq!(record.code_expires_at_ms, world.now_ms + BOOTSTRAP_CODE_LIFETIME_MS);
     let user = record.user.unwrap();
     assert_eq!((user.state(), user.rights), (UserState::Invited, Some(ADMIN)));
-    assert_eq!(world.run::<()>("", founding()), Err("WRONG_STATE".into()));
+    assert_eq!(world.run::<()>("", bootstrap_command()), Err("WRONG_STATE".into()));
 }
 
 #[test]
-fn an_admin_makes_an_invited_account_with_free_names() {
+fn create_user_validates_fields() {
     let mut world = world();
     let request = CreateUserRequest { sis_user_id: "S1".into(), email: "bob@example.org".into(), ..create(" Bob.X ") };
     let response: CreateUserResponse = world.run("root", Body::CreateUser(request.clone())).unwrap();
@@ -74,16 +74,16 @@ fn an_admin_makes_an_invited_account_with_free_names() {
 }
 
 #[test]
-fn only_admins_make_change_and_list_accounts() {
+fn only_admins_manage_accounts() {
     let mut world = world();
     assert_eq!(world.run::<CreateUserResponse>("ada", Body::CreateUser(create("bob"))), Err("WRONG_ROLE".into()));
     assert_eq!(run_update(&mut world, "ada", update("root", UserState::Suspended)), Err("WRONG_ROLE".into()));
-    let listed = world.ask("ada", |view| list_users(view, &ListUsersRequest::default()));
+    let listed = world.query("ada", |view| list_users(view, &ListUsersRequest::default()));
     assert_eq!(listed.unwrap_err(), "WRONG_ROLE");
 }
 
 #[test]
-fn everybody_chooses_their_own_time_zone_and_nothing_else_of_any_account() {
+fn users_can_only_change_own_time_zone() {
     let mut world = world();
     let zone = |user: &str| UpdateUserRequest {
         user: user.into(),
@@ -102,12 +102,13 @@ fn everybody_chooses_their_own_time_zone_and_nothing_else_of_any_account() {
     }
 }
 
+/// The error also explains how to free the id.
 #[test]
-fn who_has_a_sis_id_is_named_with_what_frees_it() {
+fn duplicate_sis_id_error_names_owner() {
     let mut world = world();
     let refused = |world: &mut World| {
         let request = CreateUserRequest { sis_user_id: "sis-ada".into(), ..create("ada2") };
-        world.refused("root", Body::CreateUser(request)).message
+        world.expect_refusal("root", Body::CreateUser(request)).message
     };
     assert!(refused(&mut world).ends_with("`ada` has the SIS id `sis-ada`; correct it there first"));
     run_update(&mut world, "root", update("ada", UserState::Deleted)).unwrap();
@@ -115,7 +116,7 @@ fn who_has_a_sis_id_is_named_with_what_frees_it() {
 }
 
 #[test]
-fn a_sis_id_is_corrected_and_audited_and_the_old_one_is_free_again() {
+fn changing_sis_id_frees_old_id() {
     let mut world = world();
     let sis_id = |user: &str, id: &str| UpdateUserRequest {
         user: user.into(),
@@ -136,14 +137,14 @@ fn a_sis_id_is_corrected_and_audited_and_the_old_one_is_free_again() {
         run_update(&mut world, "root", sis_id(user, "")).expect("any number of accounts may have none");
     }
     assert_eq!((owner(&world, "S7"), owner(&world, "sis-ada"), owner(&world, "")), (None, None, None));
-    let trail = world.ask("root", |view| audit::list_audit(view, &ListAuditRequest::default())).unwrap().entries;
+    let trail = world.query("root", |view| audit::list_audit(view, &ListAuditRequest::default())).unwrap().entries;
     let first = trail.last().unwrap();
-    let told = (&*first.action, &*first.subject, &*first.before, &*first.after, &*first.reason);
-    assert_eq!(told, ("account.sis-id", "ada", "sis-ada", "S7", "a slip"));
+    let fields = (&*first.action, &*first.subject, &*first.before, &*first.after, &*first.reason);
+    assert_eq!(fields, ("account.sis-id", "ada", "sis-ada", "S7", "a slip"));
 }
 
 #[test]
-fn an_admin_whose_right_was_taken_a_moment_ago_cannot_write() {
+fn demoted_admin_loses_rights_immediately() {
     let mut world = world();
     world.person("second", ADMIN);
     let request =
@@ -153,17 +154,17 @@ fn an_admin_whose_right_was_taken_a_moment_ago_cannot_write() {
 }
 
 #[test]
-fn suspension_revokes_tokens_and_can_be_taken_back() {
+fn suspension_revokes_tokens_and_is_reversible() {
     let mut world = world();
     run_update(&mut world, "root", update("ada", UserState::Suspended)).unwrap();
-    let asked = world.ask("ada", |view| get_user(view, &GetUserRequest { user: "ada".into() }));
+    let asked = world.query("ada", |view| get_user(view, &GetUserRequest { user: "ada".into() }));
     assert_eq!(asked.unwrap_err(), "NOT_SIGNED_IN");
     assert_eq!(run_update(&mut world, "root", update("ada", UserState::Invited)), Err("WRONG_STATE".into()));
     assert_eq!(run_update(&mut world, "root", update("ada", UserState::Active)).unwrap().state(), UserState::Active);
 }
 
 #[test]
-fn an_account_nobody_used_cannot_be_called_active() {
+fn unused_account_cannot_be_set_active() {
     let mut world = world();
     world.run::<CreateUserResponse>("root", Body::CreateUser(create("bob"))).unwrap();
     assert_eq!(run_update(&mut world, "root", update("bob", UserState::Active)), Err("WRONG_STATE".into()));
@@ -172,16 +173,16 @@ fn an_account_nobody_used_cannot_be_called_active() {
 }
 
 #[test]
-fn a_user_who_was_suspended_before_their_first_time_is_let_in_again_as_invited() {
+fn reinstated_unused_account_becomes_invited() {
     let mut world = world();
     world.run::<CreateUserResponse>("root", Body::CreateUser(create("bob"))).unwrap();
     run_update(&mut world, "root", update("bob", UserState::Suspended)).unwrap();
-    let let_in = update("bob", UserState::Active);
-    assert_eq!(run_update(&mut world, "root", let_in).unwrap().state(), UserState::Invited);
+    let reinstate = update("bob", UserState::Active);
+    assert_eq!(run_update(&mut world, "root", reinstate).unwrap().state(), UserState::Invited);
 }
 
 #[test]
-fn the_last_active_admin_stays() {
+fn cannot_remove_last_active_admin() {
     let mut world = world();
     let no_rights =
         UpdateUserRequest { user: "root".into(), rights: Some(AccountRights::default()), ..Default::default() };
@@ -194,7 +195,7 @@ fn the_last_active_admin_stays() {
 }
 
 #[test]
-fn deleting_keeps_the_record_and_leaves_the_courses() {
+fn delete_keeps_record_but_deactivates_enrollments() {
     let mut world = world();
     let course_id = world.course("cs101");
     let ada = lookup::user(&world.store, "ada").unwrap().unwrap().user.unwrap().user_id;
@@ -210,21 +211,21 @@ fn deleting_keeps_the_record_and_leaves_the_courses() {
 }
 
 #[test]
-fn rights_and_states_are_audited_with_before_after_and_reason() {
+fn audits_rights_and_state_changes() {
     let mut world = world();
     let request = UpdateUserRequest { rights: Some(ADMIN), ..update("ada", UserState::Suspended) };
     run_update(&mut world, "root", request).unwrap();
-    let entries = world.ask("root", |view| audit::list_audit(view, &ListAuditRequest::default())).unwrap().entries;
-    let told: Vec<_> =
+    let entries = world.query("root", |view| audit::list_audit(view, &ListAuditRequest::default())).unwrap().entries;
+    let fields: Vec<_> =
         entries.iter().map(|it| (&*it.action, &*it.subject, &*it.before, &*it.after, &*it.reason)).collect();
     assert_eq!(
-        told,
+        fields,
         [("account.state", "ada", "active", "suspended", "why"), ("account.rights", "ada", "", "admin", "why"),]
     );
 }
 
 #[test]
-fn accounts_are_seen_by_their_owner_admins_and_staff_of_a_shared_course() {
+fn account_visible_to_owner_admins_and_staff() {
     let mut world = world();
     let course_id = world.course("cs101");
     for (username, kind) in
@@ -234,13 +235,13 @@ fn accounts_are_seen_by_their_owner_admins_and_staff_of_a_shared_course() {
         world.enroll(&course_id, &user_id, kind);
     }
     let sees =
-        |by: &str, user: &str| world.ask(by, |view| get_user(view, &GetUserRequest { user: user.into() })).is_ok();
+        |by: &str, user: &str| world.query(by, |view| get_user(view, &GetUserRequest { user: user.into() })).is_ok();
     assert!(sees("bob", "bob") && sees("root", "bob") && sees("ta", "bob"));
     assert!(!sees("eve", "bob") && !sees("ta", "ada") && !sees("bob", "ta") && !sees("bob", "nobody"));
 }
 
 #[test]
-fn an_accounts_courses_are_told_as_far_as_the_asker_may_know_of_them() {
+fn get_user_lists_only_visible_courses() {
     let mut world = world();
     let bob = world.person("bob", AccountRights::default());
     let ta = world.person("ta", AccountRights::default());
@@ -252,7 +253,7 @@ fn an_accounts_courses_are_told_as_far_as_the_asker_may_know_of_them() {
         }
     }
     let courses = |by: &str| {
-        let answer = world.ask(by, |view| get_user(view, &GetUserRequest { user: "bob".into() })).unwrap();
+        let answer = world.query(by, |view| get_user(view, &GetUserRequest { user: "bob".into() })).unwrap();
         answer.enrollments.into_iter().map(|it| it.course_slug).collect::<Vec<_>>()
     };
     assert_eq!(courses("root"), ["cs101", "hist1"]);
@@ -261,14 +262,14 @@ fn an_accounts_courses_are_told_as_far_as_the_asker_may_know_of_them() {
 }
 
 #[test]
-fn accounts_are_listed_by_username_searched_and_paged() {
+fn list_users_sorts_filters_and_paginates() {
     let mut world = world();
     for username in ["carl", "bert", "zoe"] {
         world.person(username, AccountRights::default());
     }
     let list = |contains: &str, page_size, page_token: &str| {
         let request = ListUsersRequest { contains: contains.into(), page_size, page_token: page_token.into() };
-        let response = world.ask("root", |view| list_users(view, &request)).unwrap();
+        let response = world.query("root", |view| list_users(view, &request)).unwrap();
         let names: Vec<_> = response.users.into_iter().map(|user| user.username).collect();
         (names.join(" "), response.next_page_token)
     };

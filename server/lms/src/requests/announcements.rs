@@ -1,7 +1,7 @@
-//! Announcements: what the staff tells everyone in a course, and who has read it.
+//! Course announcements posted by the staff, and tracking of who has read them.
 //!
-//! One that is changed keeps its time, its place and its readers: a comma calls nobody back. It says who changed it and
-//! when, and the staff can still read its first text.
+//! An edited announcement keeps its creation time, list position and read status, so fixing a typo doesn't make it
+//! unread again. It shows who edited it and when, and the staff can still read the original text.
 
 use lectern_proto::internal::v1::{AnnouncementRecord, CourseRecord};
 use lectern_proto::v1::{self, EventKind};
@@ -17,7 +17,7 @@ use crate::store::tables::{self, Table};
 use crate::store::words::{Value, because, trail};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode, limits, lookup, validate};
 
-/// Announcements of one course that are looked at for the unread count, newest first.
+/// How many of a course's most recent announcements are considered for the unread count.
 const MAX_COUNTED: usize = 200;
 
 pub(crate) fn create_announcement(
@@ -49,7 +49,7 @@ pub(crate) fn update_announcement(
 ) -> Result<v1::UpdateAnnouncementResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
     let before = find(tx.store, &access, &request.announcement_id)?;
-    require_seen(tx.store, &before, request.base_revision)?;
+    require_current_revision(tx.store, &before, request.base_revision)?;
     let mut record = before.clone();
     if let Some(title) = &request.title {
         record.title = validate::line("title", title)?;
@@ -68,8 +68,8 @@ pub(crate) fn update_announcement(
     Ok(v1::UpdateAnnouncementResponse { announcement: Some(to_proto(&tx.view(), &access, record)?) })
 }
 
-/// Refuses what was written in place of other words than those that are there now.
-fn require_seen(store: &dyn Store, record: &AnnouncementRecord, base_revision: Option<u32>) -> Result<()> {
+/// Rejects an edit if the announcement has changed since `base_revision`.
+fn require_current_revision(store: &dyn Store, record: &AnnouncementRecord, base_revision: Option<u32>) -> Result<()> {
     let revision = record.revision;
     check_revision(base_revision.map(u64::from), revision.into(), || {
         let by = lookup::person(store, &record.edited_by_user_id)?.username;
@@ -84,8 +84,8 @@ fn replace(
     record: &AnnouncementRecord,
 ) -> Result<()> {
     let course_id = &access.course.course_id;
-    usage::free_text(tx, course_id, None, bytes(&before))?;
-    usage::charge_text(tx, &access.course, None, bytes(record))?;
+    usage::free_text(tx, course_id, None, text_size(&before))?;
+    usage::charge_text(tx, &access.course, None, text_size(record))?;
     tx.put(tables::Announcements, key2(course_id, &record.announcement_id), record);
     let title = &record.title;
     let after = if record.body == before.body { title.to_words() } else { trail::other_text(title) };
@@ -102,8 +102,8 @@ fn replace(
     Ok(())
 }
 
-/// Returns what is stored of an announcement.
-fn bytes(record: &AnnouncementRecord) -> usize {
+/// Returns the size in bytes of an announcement's stored text.
+fn text_size(record: &AnnouncementRecord) -> usize {
     record.title.len() + record.body.len() + record.original_body.as_ref().map_or(0, String::len)
 }
 
@@ -114,7 +114,7 @@ pub(crate) fn delete_announcement(
     let access = tx.course(&request.course, Role::Staff)?;
     let record = find(tx.store, &access, &request.announcement_id)?;
     let course_id = &access.course.course_id;
-    usage::free_text(tx, course_id, None, bytes(&record))?;
+    usage::free_text(tx, course_id, None, text_size(&record))?;
     tx.delete(tables::Announcements, key2(course_id, &record.announcement_id));
     let entry = audit::Entry {
         course_id,
@@ -153,12 +153,13 @@ pub(crate) fn mark_read(tx: &mut Tx<'_, '_>, access: &CourseAccess, announcement
     Ok(())
 }
 
-/// Returns those of the course's latest announcements that the caller has not read.
+/// Returns the course's recent announcements that the caller hasn't read.
 pub(crate) fn unread(view: &View<'_>, course: &CourseRecord) -> Result<Vec<v1::UnreadItem>> {
     Ok(latest(view, course, true)?.into_iter().map(|(item, _)| item).collect())
 }
 
-/// Returns the course's latest announcements, or those that the caller has not read; each with whether that is so.
+/// Returns the course's recent announcements, each with a flag that is true if the caller hasn't read it. With
+/// `unread_only`, announcements that were read are skipped.
 pub(crate) fn latest(view: &View<'_>, course: &CourseRecord, unread_only: bool) -> Result<Vec<(v1::UnreadItem, bool)>> {
     let course_id = &course.course_id;
     let rows = view.store.prefix(tables::Announcements, &key1(course_id), None, Order::Descending, MAX_COUNTED)?;
@@ -200,7 +201,7 @@ fn find(store: &dyn Store, access: &CourseAccess, announcement_id: &str) -> Resu
 }
 
 fn to_proto(view: &View<'_>, access: &CourseAccess, record: AnnouncementRecord) -> Result<v1::Announcement> {
-    let read = key2(view.actor.user_id(), &record.announcement_id);
+    let read_key = key2(view.actor.user_id(), &record.announcement_id);
     let edited_by = Some(&*record.edited_by_user_id).filter(|user_id| !user_id.is_empty());
     Ok(v1::Announcement {
         course_slug: access.course.slug.clone(),
@@ -208,7 +209,7 @@ fn to_proto(view: &View<'_>, access: &CourseAccess, record: AnnouncementRecord) 
         body: record.body,
         author: Some(lookup::person(view.store, &record.author_user_id)?),
         created_at_ms: record.created_at_ms,
-        unread: !view.store.contains(tables::AnnouncementReads, &read)?,
+        unread: !view.store.contains(tables::AnnouncementReads, &read_key)?,
         edited_by: edited_by.map(|user_id| lookup::person(view.store, user_id)).transpose()?,
         edited_at_ms: record.edited_at_ms,
         revision: record.revision,
@@ -244,12 +245,12 @@ mod tests {
         page_token: &str,
     ) -> std::result::Result<(Vec<(String, bool)>, String), String> {
         let request = v1::ListAnnouncementsRequest { course: "cs101".into(), page_size, page_token: page_token.into() };
-        let page = class.world.ask(who, |view| list_announcements(view, &request))?;
+        let page = class.world.query(who, |view| list_announcements(view, &request))?;
         Ok((page.announcements.into_iter().map(|it| (it.title, it.unread)).collect(), page.next_page_token))
     }
 
     #[test]
-    fn announcements_are_listed_newest_first_and_unread_until_they_are_read() {
+    fn lists_newest_first_with_read_status() {
         let mut class = Class::new();
         let first = announce(&mut class, "ines", "Welcome").unwrap();
         announce(&mut class, "tom", "Room change").unwrap();
@@ -273,7 +274,7 @@ mod tests {
     }
 
     #[test]
-    fn only_staff_announce_and_delete() {
+    fn only_staff_can_create_or_delete() {
         let mut class = Class::new();
         assert_eq!(announce(&mut class, "ada", "Party").unwrap_err(), "WRONG_ROLE");
         assert_eq!(announce(&mut class, "eve", "Party").unwrap_err(), "NOT_FOUND");
@@ -288,12 +289,13 @@ mod tests {
         delete(&mut class, "tom").unwrap();
         assert_eq!(delete(&mut class, "tom").unwrap_err(), "NOT_FOUND");
         assert_eq!(list(&class, "ada", 0, "").unwrap().0, []);
-        class.course_state(CourseState::Completed);
+        class.set_course_state(CourseState::Completed);
         assert_eq!(announce(&mut class, "ines", "Too late").unwrap_err(), "WRONG_STATE");
     }
 
+    /// Only the staff can see the original text.
     #[test]
-    fn who_changes_an_announcement_is_named_and_its_first_text_stays_with_the_staff() {
+    fn edit_records_editor_and_original_text() {
         let mut class = Class::new();
         let announcement_id = announce(&mut class, "ines", "Rom").unwrap().announcement_id;
         let update = |class: &mut Class, who: &str, title: &str, body: &str, base_revision: Option<u32>| {
@@ -315,30 +317,30 @@ mod tests {
             "nothing changed"
         );
         class.world.now_ms += 1;
-        let room = update(&mut class, "ines", "Room", "See you there.", Some(0)).unwrap();
-        assert_eq!((room.revision, room.original_body), (1, None), "its text is the first one");
+        let retitled = update(&mut class, "ines", "Room", "See you there.", Some(0)).unwrap();
+        assert_eq!((retitled.revision, retitled.original_body), (1, None), "its text is the first one");
         assert_eq!(class.world.events.last().unwrap().audience, Audience::Course);
         assert_eq!(update(&mut class, "tom", "Room", "Room 7.", Some(0)).unwrap_err(), "STALE_REVISION");
         update(&mut class, "tom", "Room", "Room 7.", Some(1)).unwrap();
         let now_ms = class.world.now_ms;
-        let seen = |who: &str| {
+        let announcement_for = |who: &str| {
             let request = v1::ListAnnouncementsRequest { course: "cs101".into(), ..Default::default() };
-            let listed = class.world.ask(who, |view| list_announcements(view, &request)).unwrap();
+            let listed = class.world.query(who, |view| list_announcements(view, &request)).unwrap();
             listed.announcements.into_iter().next().unwrap()
         };
-        let (ada, ines) = (seen("ada"), seen("ines"));
+        let (ada, ines) = (announcement_for("ada"), announcement_for("ines"));
         assert_eq!((ada.title.as_str(), ada.body.as_str(), ada.unread), ("Room", "Room 7.", false));
         assert_eq!((ada.edited_by.unwrap().username.as_str(), ada.edited_at_ms), ("tom", Some(now_ms)));
         assert_eq!((ada.original_body, ines.original_body.as_deref()), (None, Some("See you there.")));
         let trail =
             v1::ListAuditRequest { course: "cs101".into(), action: "announcement".into(), ..Default::default() };
-        let trail = class.world.ask("ines", |view| audit::list_audit(view, &trail)).unwrap().entries;
+        let trail = class.world.query("ines", |view| audit::list_audit(view, &trail)).unwrap().entries;
         let titles: Vec<_> = trail.iter().map(|entry| (&*entry.before, &*entry.after)).collect();
         assert_eq!(titles, [("Room", "Room (another text)"), ("Rom", "Room")]);
     }
 
     #[test]
-    fn a_page_token_opens_no_other_course() {
+    fn rejects_page_token_from_other_course() {
         let mut class = Class::new();
         announce(&mut class, "ines", "Welcome").unwrap();
         let token = crate::to_hex(class.other_course_id.as_bytes());

@@ -1,10 +1,11 @@
-//! Assignments: what is asked, until when, for how many points, and what may be handed in.
+//! Assignments, with their description, dates, points and accepted submission types.
 //!
-//! The course's staff write them; students see published ones. Until the unlock date in effect for them they see the
-//! title, the points and the dates, and neither the description nor the attachments (docs/decisions/0005). A change of
-//! dates or points is audited. Each submission keeps the due date that was in effect; a later one makes it less late
-//! (`rules/lateness_recalc.rs`), and an earlier one nothing. An assignment that anyone handed something in for, or that has a grade,
-//! is neither deleted nor unpublished.
+//! The course staff create and edit assignments, and students only see published ones. Until an assignment opens for a
+//! student, they see its title, points and dates, but not its description or attachments (see docs/decisions/0005).
+//!
+//! Changes to dates or points are audited. Each submission records the due date that applied when it was made.
+//! Postponing the due date makes existing submissions less late (see `rules/lateness_recalc.rs`), but bringing it
+//! forward doesn't affect them. An assignment with submissions or grades can't be deleted or unpublished.
 
 use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, FileUse, Words};
@@ -12,7 +13,7 @@ use lectern_proto::v1::{self, EventKind, SubmissionType};
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
-use crate::records::assignment_settings::{check_settings, dates_in_words, takes};
+use crate::records::assignment_settings::{accepts_type, check_settings, format_dates};
 use crate::records::dates::{self, EffectiveDates};
 use crate::records::quizzes::{attempt, quiz};
 use crate::records::section_view::SectionView;
@@ -30,7 +31,7 @@ use crate::store::tables::{self, Table};
 use crate::store::words::{Value, because, trail};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode, limits, validate};
 
-/// Adds an assignment, published or not.
+/// Creates an assignment, which can be published or unpublished.
 pub(crate) fn create_assignment(
     tx: &mut Tx<'_, '_>,
     request: &v1::CreateAssignmentRequest,
@@ -39,7 +40,7 @@ pub(crate) fn create_assignment(
     let course_id = &access.course.course_id;
     validate::slug("slug", &request.slug)?;
     let mut settings = check_settings(request.settings.as_ref())?;
-    settings.group = group::named(&*tx.store, course_id, &settings.group)?;
+    settings.group = group::resolve_id(&*tx.store, course_id, &settings.group)?;
     let slug_key = key2(course_id, &request.slug);
     if tx.store.contains(tables::AssignmentsBySlug, &slug_key)? {
         let (course, slug) = (&access.course.slug, &request.slug);
@@ -66,14 +67,15 @@ pub(crate) fn create_assignment(
         number,
         ..AssignmentRecord::default()
     };
-    note_published(tx, None, &mut assignment);
+    record_publish_time(tx, None, &mut assignment);
     tx.put_raw(tables::AssignmentsBySlug, slug_key, assignment.assignment_id.clone().into_bytes());
     put(tx, &assignment, assignment::is_published(&assignment))?;
-    missing::watch(tx, &assignment, due_of(&assignment))?;
+    missing::schedule_sweep(tx, &assignment, due_of(&assignment))?;
     Ok(v1::CreateAssignmentResponse { assignment: Some(to_proto(&tx.view(), &access, assignment)?) })
 }
 
-/// Replaces the settings, and the attachments where an upload is named (an empty one removes them).
+/// Replaces an assignment's settings. If the request has an upload id, the attachments are replaced too. An empty id
+/// removes them.
 pub(crate) fn update_assignment(
     tx: &mut Tx<'_, '_>,
     request: &v1::UpdateAssignmentRequest,
@@ -84,7 +86,7 @@ pub(crate) fn update_assignment(
     check_revision(request.revision, before.revision, || Ok(because::assignment_changed(&before.slug)))?;
     let settings = unknown_fields::keep_optional(tx, request.settings.as_ref(), before.settings.as_ref())?;
     let mut settings = check_settings(settings.as_ref())?;
-    settings.group = group::named(&*tx.store, &access.course.course_id, &settings.group)?;
+    settings.group = group::resolve_id(&*tx.store, &access.course.course_id, &settings.group)?;
     check_quiz(&*tx.store, Some(&before), &settings)?;
     settings.team_set = team::set_id(&*tx.store, &access.course, &settings.team_set)?;
     team::check_set(&*tx.store, &before, &settings.team_set, assignment::has_work(&*tx.store, &before)?)?;
@@ -95,11 +97,11 @@ pub(crate) fn update_assignment(
         return refuse(because::cannot_unpublish(&slug));
     }
     if before.settings.as_ref().is_some_and(|old| old.post_manually != settings.post_manually) {
-        // Only people who may post grades decide how they are posted.
+        // Only instructors can post grades, so only they can change the posting policy.
         access.require_instructor()?;
     }
     if assignment::group_id(&before) != settings.group {
-        // Nor does an assistant decide what counts how much.
+        // The group determines the assignment's weight, which TAs can't change.
         access.require_instructor()?;
     }
     let mut assignment = before.clone();
@@ -112,7 +114,7 @@ pub(crate) fn update_assignment(
     if due_of(&before) != due_of(&assignment) && !had_passed {
         assignment.due_moved_at_ms = Some(tx.now_ms());
     }
-    note_published(tx, Some(&before), &mut assignment);
+    record_publish_time(tx, Some(&before), &mut assignment);
     if let Some(upload_id) = &request.attachments_upload_id {
         assignment.attachment_file_ids =
             take_attachments(tx, &access.course.course_id, upload_id, &assignment.assignment_id)?;
@@ -121,19 +123,19 @@ pub(crate) fn update_assignment(
         }
     }
     audit_changes(tx, &access, &before, &assignment, &request.reason);
-    if anonymous::is_on(&assignment) && !anonymous::is_on(&before) {
-        anonymity::begin(tx, &assignment)?;
+    if anonymous::is_active(&assignment) && !anonymous::is_active(&before) {
+        anonymity::start_numbering(tx, &assignment)?;
     }
     put(tx, &assignment, assignment::is_published(&before) || assignment::is_published(&assignment))?;
-    missing::watch(tx, &assignment, due_of(&assignment))?;
-    if due_of(&before) != due_of(&assignment) || is_handed_in(&before) != is_handed_in(&assignment) {
-        deadline_sweep::assignment(tx, &assignment, None)?;
+    missing::schedule_sweep(tx, &assignment, due_of(&assignment))?;
+    if due_of(&before) != due_of(&assignment) || accepts_submissions(&before) != accepts_submissions(&assignment) {
+        deadline_sweep::sweep_assignment(tx, &assignment, None)?;
     }
-    closing::watch_all(tx, &access.course, &assignment, None)?;
+    closing::reschedule(tx, &access.course, &assignment, None)?;
     Ok(v1::UpdateAssignmentResponse { assignment: Some(to_proto(&tx.view(), &access, assignment)?) })
 }
 
-/// Deletes an assignment that nobody handed anything in for. Its slug is free again.
+/// Deletes an assignment that has no submissions or grades. Its slug can then be reused.
 pub(crate) fn delete_assignment(
     tx: &mut Tx<'_, '_>,
     request: &v1::DeleteAssignmentRequest,
@@ -148,7 +150,7 @@ pub(crate) fn delete_assignment(
     for file_id in std::mem::take(&mut assignment.attachment_file_ids) {
         stored_files::delete_file(tx, &file_id)?;
     }
-    checks::bundle::forget(tx, &assignment)?;
+    checks::bundle::delete_checker(tx, &assignment)?;
     tx.delete(tables::AssignmentsBySlug, key2(&assignment.course_id, &assignment.slug));
     assignment.deleted = true;
     audit::write(
@@ -166,7 +168,7 @@ pub(crate) fn delete_assignment(
     Ok(v1::DeleteAssignmentResponse {})
 }
 
-/// Returns one assignment, with the caller's own state for students and counts for staff.
+/// Returns an assignment. Students also get their own submission status, and staff get submission counts.
 pub fn get_assignment(view: &View<'_>, request: &v1::GetAssignmentRequest) -> Result<v1::GetAssignmentResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
@@ -179,19 +181,20 @@ pub fn get_assignment(view: &View<'_>, request: &v1::GetAssignmentRequest) -> Re
 pub fn list_assignments(view: &View<'_>, request: &v1::ListAssignmentsRequest) -> Result<v1::ListAssignmentsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let seen = SectionView::by(view.store, &access)?;
+    let section_view = SectionView::for_caller(view.store, &access)?;
     let prefix = key1(&access.course.course_id);
     let (assignments, next_page_token) =
         paging::collect(view.store, tables::Assignments, &prefix, Order::Ascending, &page, |_, bytes| {
             let assignment: AssignmentRecord = decode(Table::Assignments, bytes)?;
             let visible = assignment::is_visible(&access, &assignment);
-            visible.then(|| to_proto_with(view, &access, assignment, seen.as_ref())).transpose()
+            visible.then(|| to_proto_with(view, &access, assignment, section_view.as_ref())).transpose()
         })?;
     Ok(v1::ListAssignmentsResponse { assignments, next_page_token, now_ms: view.now_ms })
 }
 
-/// Returns a student's own state of an assignment, at the view's time, by the dates in effect for them.
-fn my_state(
+/// Returns the calling student's submission status at the view's time. `dates` are the dates that apply to this
+/// student.
+fn my_submission_state(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
@@ -199,24 +202,25 @@ fn my_state(
 ) -> Result<v1::MySubmissionState> {
     let user_id = view.actor.user_id();
     let effective_attempt::EffectiveAttempt { submission, attempts, .. } =
-        effective_attempt::as_shown(view, access, assignment, user_id)?;
+        effective_attempt::visible(view, access, assignment, user_id)?;
     let key = key2(&assignment.assignment_id, user_id);
     let grade = view.store.record(tables::Grades, &key)?;
     let unset = v1::AssignmentSettings::default();
     let settings = assignment.settings.as_ref().unwrap_or(&unset);
     let uploading = submission::is_uploading(view, &assignment.assignment_id, user_id)?;
-    let taking = quiz::is_quiz(assignment) && attempt::is_at_it(view.store, &assignment.assignment_id, user_id)?;
+    let is_taking_quiz =
+        quiz::is_quiz(assignment) && attempt::has_open_attempt(view.store, &assignment.assignment_id, user_id)?;
     let can_be_late = dates.due_at_ms.is_some() && !dates.excused && dates::takes_submissions(settings);
     let policy = if can_be_late { policy::read(view.store, &assignment.course_id)?.policy } else { None };
     let policy = policy.unwrap_or_default();
-    let late_work = late_work::waiting(view.store, &assignment.course_id, user_id)?;
+    let late_work = late_work::pending_assignment_ids(view.store, &assignment.course_id, user_id)?;
     Ok(v1::MySubmissionState {
         late_work_waits: late_work.contains(&assignment.assignment_id),
         resubmission_needs_staff: attempt_lock::holds_all(view.store, assignment, user_id)?,
         attempts_used: attempts,
         submitted_at_ms: submission.as_ref().map(|submission| submission.submitted_at_ms),
         late: submission.as_ref().is_some_and(lateness::is_late),
-        missing: attempts == 0 && !uploading && !taking && dates.is_missing(settings, view.now_ms),
+        missing: attempts == 0 && !uploading && !is_taking_quiz && dates.is_missing(settings, view.now_ms),
         unlock_at_ms: dates.unlock_at_ms,
         due_at_ms: dates.due_at_ms,
         lock_at_ms: dates.lock_at_ms,
@@ -227,32 +231,35 @@ fn my_state(
         allowed_attempts: dates.allowed_attempts(settings),
         late_policy: policy.late.filter(|late| late.deduct > 0),
         late_days_left: lateness::late_days_left(view.store, &assignment.course_id, user_id, &policy)?,
-        under_way: taking,
-        over: !taking && is_over(view, assignment, dates)?,
-        joined_later: submission.is_none() && team::used(view.store, &assignment.assignment_id, user_id)? > 0,
+        under_way: is_taking_quiz,
+        over: !is_taking_quiz && is_over(view, assignment, dates)?,
+        joined_later: submission.is_none() && team::attempts_used(view.store, &assignment.assignment_id, user_id)? > 0,
     })
 }
 
-/// Returns whether a student may hear how it is done: nothing comes in time any more, and late work has come, from them
-/// or anyone in their team, or is not taken. Where nothing is due, all that comes before the lock date is in time.
+/// Returns true if the assignment is over for the calling student, so the tutor can explain the solution.
+///
+/// This is the case after the due date, once the student or their team has submitted or late work isn't accepted. An
+/// assignment without a due date is over when it closes.
 fn is_over(view: &View<'_>, assignment: &AssignmentRecord, dates: &EffectiveDates) -> StoreResult<bool> {
     let is_locked = dates.is_past_lock(view.now_ms);
     if dates.due_at_ms.is_none() {
         return Ok(is_locked);
     }
-    let takes_late = is_handed_in(assignment) && !is_locked;
+    let accepts_late_work = accepts_submissions(assignment) && !is_locked;
     Ok(dates.is_late(view.now_ms)
-        && (!takes_late || team::used(view.store, &assignment.assignment_id, view.actor.user_id())? > 0))
+        && (!accepts_late_work
+            || team::attempts_used(view.store, &assignment.assignment_id, view.actor.user_id())? > 0))
 }
 
-/// Notes when students come to know of an assignment: that is news to them.
-fn note_published(tx: &Tx<'_, '_>, before: Option<&AssignmentRecord>, assignment: &mut AssignmentRecord) {
+/// Records the publication time if the assignment has just been published. Student notifications use this time.
+fn record_publish_time(tx: &Tx<'_, '_>, before: Option<&AssignmentRecord>, assignment: &mut AssignmentRecord) {
     if assignment::is_published(assignment) && !before.is_some_and(assignment::is_published) {
         assignment.published_at_ms = Some(tx.now_ms());
     }
 }
 
-/// Returns when it opens, is due and closes.
+/// Returns the times when the assignment opens, is due and closes.
 fn dates_of(assignment: &AssignmentRecord) -> [Option<i64>; 3] {
     let settings = assignment.settings.as_ref();
     settings.map_or([None; 3], |settings| [settings.unlock_at_ms, settings.due_at_ms, settings.lock_at_ms])
@@ -262,12 +269,12 @@ fn due_of(assignment: &AssignmentRecord) -> Option<i64> {
     assignment.settings.as_ref().and_then(|settings| settings.due_at_ms)
 }
 
-/// Returns whether anything can be handed in for it.
-fn is_handed_in(assignment: &AssignmentRecord) -> bool {
+/// Returns true if the assignment accepts submissions.
+fn accepts_submissions(assignment: &AssignmentRecord) -> bool {
     assignment.settings.as_ref().is_some_and(dates::takes_submissions)
 }
 
-/// Returns the number of the next assignment of a course.
+/// Allocates the course's next assignment number.
 fn next_number(tx: &mut Tx<'_, '_>, course_id: &str) -> StoreResult<u32> {
     let mut course: CourseRecord = tx.store.record(tables::Courses, &key1(course_id))?.unwrap_or_default();
     course.last_assignment_number += 1;
@@ -275,30 +282,32 @@ fn next_number(tx: &mut Tx<'_, '_>, course_id: &str) -> StoreResult<u32> {
     Ok(course.last_assignment_number)
 }
 
-/// The points of a quiz are those of its questions; and what has work neither becomes a quiz nor ceases to be one.
+/// Validates quiz settings. A quiz's points must equal the total of its questions. An assignment with submissions or
+/// grades can't be converted to or from a quiz.
 fn check_quiz(store: &dyn Store, before: Option<&AssignmentRecord>, settings: &v1::AssignmentSettings) -> Result<()> {
-    let (was, is) = (before.filter(|before| quiz::is_quiz(before)), takes(settings, SubmissionType::Quiz));
+    let (old_quiz, will_be_quiz) =
+        (before.filter(|before| quiz::is_quiz(before)), accepts_type(settings, SubmissionType::Quiz));
     if let Some(before) = before
-        && was.is_some() != is
+        && old_quiz.is_some() != will_be_quiz
         && assignment::has_work(store, before)?
     {
         let slug = &before.slug;
         return refuse(because::kind_is_fixed(&slug));
     }
-    let possible = was.map_or(0, assignment::points_possible);
-    if is && settings.points_possible != possible {
+    let possible = old_quiz.map_or(0, assignment::points_possible);
+    if will_be_quiz && settings.points_possible != possible {
         return refuse(because::points_of_questions(&points::format(possible)));
     }
     Ok(())
 }
 
-fn put(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, students_know: bool) -> StoreResult<()> {
+fn put(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, notify_students: bool) -> StoreResult<()> {
     tx.put(tables::Assignments, key2(&assignment.course_id, &assignment.assignment_id), assignment);
-    teams::note_set(tx, assignment)?;
+    teams::update_team_set_index(tx, assignment)?;
     if let Some(settings) = assignment.settings.as_ref().filter(|settings| settings.published && !assignment.deleted) {
         schedule::release(tx, settings.unlock_at_ms, &assignment.course_id, &assignment.assignment_id);
     }
-    let audience = if students_know { Audience::Course } else { Audience::Staff };
+    let audience = if notify_students { Audience::Course } else { Audience::Staff };
     tx.event(EventKind::Assignment, &assignment.course_id, &assignment.assignment_id, audience);
     Ok(())
 }
@@ -323,16 +332,16 @@ fn audit_changes(
     let old = before.settings.clone().unwrap_or_default();
     let new = after.settings.clone().unwrap_or_default();
     for (action, before, after) in [
-        ("assignment.dates", dates_in_words(&old), dates_in_words(&new)),
+        ("assignment.dates", format_dates(&old), format_dates(&new)),
         (
             "assignment.points",
             points::format(old.points_possible).to_words(),
             points::format(new.points_possible).to_words(),
         ),
-        ("assignment.posting", posting_in_words(&old), posting_in_words(&new)),
+        ("assignment.posting", describe_posting(&old), describe_posting(&new)),
         ("assignment.group", old.group.to_words(), new.group.to_words()),
         ("assignment.teams", old.team_set.to_words(), new.team_set.to_words()),
-        ("assignment.anonymous", names_in_words(&old), names_in_words(&new)),
+        ("assignment.anonymous", describe_anonymity(&old), describe_anonymity(&new)),
     ] {
         if before != after {
             let (course_id, subject) = (&*access.course.course_id, subject.clone());
@@ -344,34 +353,35 @@ fn audit_changes(
     }
 }
 
-fn posting_in_words(settings: &v1::AssignmentSettings) -> Words {
+fn describe_posting(settings: &v1::AssignmentSettings) -> Words {
     if settings.post_manually { trail::posted_by_hand() } else { trail::posted_at_once() }
 }
 
-fn names_in_words(settings: &v1::AssignmentSettings) -> Words {
+fn describe_anonymity(settings: &v1::AssignmentSettings) -> Words {
     if settings.anonymous_grading { trail::names_hidden() } else { trail::names_shown() }
 }
 
 fn to_proto(view: &View<'_>, access: &CourseAccess, assignment: AssignmentRecord) -> Result<v1::Assignment> {
-    to_proto_with(view, access, assignment, SectionView::by(view.store, access)?.as_ref())
+    to_proto_with(view, access, assignment, SectionView::for_caller(view.store, access)?.as_ref())
 }
 
-/// `seen` are the students whom the caller sees, where that is not everyone.
+/// Converts an assignment to its API form. `section_view` limits the counts to the students that the caller can see,
+/// and is `None` if the caller can see everyone.
 fn to_proto_with(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: AssignmentRecord,
-    seen: Option<&SectionView>,
+    section_view: Option<&SectionView>,
 ) -> Result<v1::Assignment> {
-    let in_effect = || dates::effective(view.store, &access.course, &assignment, view.actor.user_id());
-    let dates = (!access.is_staff()).then(in_effect).transpose()?;
+    let effective_dates = || dates::effective(view.store, &access.course, &assignment, view.actor.user_id());
+    let dates = (!access.is_staff()).then(effective_dates).transpose()?;
     let mine = match &dates {
-        Some(dates) if access.is_student() => Some(my_state(view, access, &assignment, dates)?),
+        Some(dates) if access.is_student() => Some(my_submission_state(view, access, &assignment, dates)?),
         _ => None,
     };
     let counts = if access.is_staff() {
-        let (students, counts) = match seen {
-            Some(seen) => (seen.students(), seen.counts(assignment.number)),
+        let (students, counts) = match section_view {
+            Some(section_view) => (section_view.students(), section_view.counts(assignment.number)),
             None => (access.course.student_count, assignment_counts::of(view.store, &assignment.assignment_id)?),
         };
         Some(v1::AssignmentCounts {
@@ -385,7 +395,7 @@ fn to_proto_with(
         None
     };
     let content_hidden = dates.is_some_and(|dates| !dates.is_unlocked(view.now_ms));
-    let names_hidden = access.is_staff() && anonymous::is_on(&assignment);
+    let names_hidden = access.is_staff() && anonymous::is_active(&assignment);
     let (mut settings, mut attachments) = (assignment.settings, assignment.attachment_file_ids);
     if content_hidden {
         attachments.clear();
@@ -397,7 +407,7 @@ fn to_proto_with(
     let team = if team_set.is_empty() {
         None
     } else {
-        team::shown(view.store, access, &assignment.assignment_id, view.actor.user_id())?
+        team::visible_team(view.store, access, &assignment.assignment_id, view.actor.user_id())?
     };
     Ok(v1::Assignment {
         team_set: team::set_name(view.store, &access.course.course_id, team_set)?,

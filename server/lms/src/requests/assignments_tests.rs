@@ -6,7 +6,7 @@ use crate::requests::{files, grades};
 
 use super::*;
 
-type Answer<T> = std::result::Result<T, String>;
+type RequestResult<T> = std::result::Result<T, String>;
 
 fn settings() -> AssignmentSettings {
     AssignmentSettings {
@@ -19,7 +19,7 @@ fn settings() -> AssignmentSettings {
     }
 }
 
-fn create(class: &mut Class, who: &str, slug: &str, settings: AssignmentSettings) -> Answer<v1::Assignment> {
+fn create(class: &mut Class, who: &str, slug: &str, settings: AssignmentSettings) -> RequestResult<v1::Assignment> {
     let request = v1::CreateAssignmentRequest {
         course: "cs101".into(),
         slug: slug.into(),
@@ -35,7 +35,7 @@ fn update(
     revision: u64,
     settings: AssignmentSettings,
     attachments_upload_id: Option<String>,
-) -> Answer<v1::Assignment> {
+) -> RequestResult<v1::Assignment> {
     let request = v1::UpdateAssignmentRequest {
         course: "cs101".into(),
         assignment: "hw1".into(),
@@ -48,24 +48,24 @@ fn update(
     Ok(updated.assignment.unwrap())
 }
 
-fn delete(class: &mut Class, who: &str) -> Answer<()> {
+fn delete(class: &mut Class, who: &str) -> RequestResult<()> {
     let request =
         v1::DeleteAssignmentRequest { course: "cs101".into(), assignment: "hw1".into(), reason: String::new() };
     class.world.run::<v1::DeleteAssignmentResponse>(who, Body::DeleteAssignment(request)).map(|_| ())
 }
 
-fn get(class: &Class, who: &str) -> Answer<v1::Assignment> {
+fn get(class: &Class, who: &str) -> RequestResult<v1::Assignment> {
     let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "hw1".into() };
-    Ok(class.world.ask(who, |view| get_assignment(view, &request))?.assignment.unwrap())
+    Ok(class.world.query(who, |view| get_assignment(view, &request))?.assignment.unwrap())
 }
 
-fn audited(class: &Class) -> Vec<AuditRecord> {
+fn audit_records(class: &Class) -> Vec<AuditRecord> {
     let rows = class.world.store.records(Table::Audit, &[], None, Order::Ascending, 100).unwrap();
-    rows.into_iter().map(|(_, record)| crate::rules::audit::written(record)).collect()
+    rows.into_iter().map(|(_, record)| crate::rules::audit::render(record)).collect()
 }
 
 #[test]
-fn settings_that_make_no_sense_are_refused() {
+fn rejects_invalid_settings() {
     let mut class = Class::new();
     let bad: &[fn(&mut AssignmentSettings)] = &[
         |it| it.title = String::new(),
@@ -100,7 +100,7 @@ fn settings_that_make_no_sense_are_refused() {
 }
 
 #[test]
-fn staff_write_assignments_and_students_see_published_ones() {
+fn students_only_see_published_assignments() {
     let mut class = Class::new();
     assert_eq!(create(&mut class, "ada", "hw1", settings()).unwrap_err(), "WRONG_ROLE");
     assert_eq!(create(&mut class, "eve", "hw1", settings()).unwrap_err(), "NOT_FOUND");
@@ -109,7 +109,7 @@ fn staff_write_assignments_and_students_see_published_ones() {
     assert_eq!(get(&class, "ada").unwrap_err(), "NOT_FOUND");
     create(&mut class, "tom", "hw2", settings()).unwrap();
     let request = v1::ListAssignmentsRequest { course: "cs101".into(), ..Default::default() };
-    let count = |who: &str| class.world.ask(who, |view| list_assignments(view, &request)).unwrap().assignments.len();
+    let count = |who: &str| class.world.query(who, |view| list_assignments(view, &request)).unwrap().assignments.len();
     assert_eq!((count("ada"), count("tom")), (1, 2));
     update(&mut class, 1, settings(), None).unwrap();
     assert_eq!(class.world.events.last().unwrap().audience, Audience::Course);
@@ -117,7 +117,7 @@ fn staff_write_assignments_and_students_see_published_ones() {
 }
 
 #[test]
-fn changes_of_dates_and_points_are_audited_with_both_values() {
+fn audits_date_and_point_changes() {
     let mut class = Class::new();
     create(&mut class, "ines", "hw1", settings()).unwrap();
     let due_at_ms = Some(1_788_264_000_000);
@@ -125,7 +125,7 @@ fn changes_of_dates_and_points_are_audited_with_both_values() {
     update(&mut class, 1, changed.clone(), None).unwrap();
     assert_eq!(update(&mut class, 1, settings(), None).unwrap_err(), "STALE_REVISION");
     update(&mut class, 2, AssignmentSettings { title: "Other".into(), ..changed }, None).unwrap();
-    let entries: Vec<_> = audited(&class).into_iter().map(|it| (it.action, it.before, it.after)).collect();
+    let entries: Vec<_> = audit_records(&class).into_iter().map(|it| (it.action, it.before, it.after)).collect();
     let expected = [
         (
             "assignment.dates",
@@ -135,17 +135,17 @@ fn changes_of_dates_and_points_are_audited_with_both_values() {
         ("assignment.points", "10", "12.5"),
     ];
     assert_eq!(entries, expected.map(|(action, before, after)| (action.into(), before.into(), after.into())));
-    assert_eq!((&*audited(&class)[0].subject, &*audited(&class)[0].reason), ("cs101/hw1", "snow"));
+    assert_eq!((&*audit_records(&class)[0].subject, &*audit_records(&class)[0].reason), ("cs101/hw1", "snow"));
 }
 
 #[test]
-fn an_assignment_with_work_is_neither_deleted_nor_unpublished() {
+fn submitted_work_blocks_delete_and_unpublish() {
     let mut class = Class::new();
     create(&mut class, "ines", "hw1", settings()).unwrap();
     assert_eq!(delete(&mut class, "ada").unwrap_err(), "WRONG_ROLE");
     delete(&mut class, "ines").unwrap();
     assert_eq!(get(&class, "ines").unwrap_err(), "NOT_FOUND");
-    assert_eq!(audited(&class)[0].action, "assignment.delete");
+    assert_eq!(audit_records(&class)[0].action, "assignment.delete");
     let locked = AssignmentSettings { lock_at_ms: Some(class.world.now_ms - 1), ..settings() };
     create(&mut class, "ines", "hw1", locked.clone()).expect("the slug is free again");
     assert!(class.submit("ada", "hw1", "offered late", "").unwrap().extension_request.is_some());
@@ -155,14 +155,15 @@ fn an_assignment_with_work_is_neither_deleted_nor_unpublished() {
 }
 
 #[test]
-fn attachments_are_read_while_the_assignment_is_visible() {
+fn attachments_follow_assignment_visibility() {
     let mut class = Class::new();
     create(&mut class, "ines", "hw1", AssignmentSettings { published: false, ..settings() }).unwrap();
     let upload_id = class.upload("ines", &[("data.csv", b"1,2"), ("task.pdf", b"pdf")]);
     let hidden = AssignmentSettings { published: false, ..settings() };
     let attachments = update(&mut class, 1, hidden, Some(upload_id)).unwrap().attachments;
     assert_eq!(attachments.len(), 2);
-    let read = |class: &Class, who: &str| class.world.ask(who, |view| files::open_file(view, &attachments[0].file_id));
+    let read =
+        |class: &Class, who: &str| class.world.query(who, |view| files::open_file(view, &attachments[0].file_id));
     assert_eq!(read(&class, "ada").unwrap_err(), "NOT_FOUND");
     assert!(read(&class, "tom").is_ok());
     assert_eq!(update(&mut class, 2, settings(), None).unwrap().attachments.len(), 2, "kept when not named");
@@ -173,18 +174,18 @@ fn attachments_are_read_while_the_assignment_is_visible() {
 }
 
 #[test]
-fn students_see_their_own_state_and_staff_the_counts() {
+fn students_see_status_and_staff_see_counts() {
     let mut class = Class::new();
     let due_at_ms = Some(class.world.now_ms + HOUR_MS);
     create(&mut class, "ines", "hw1", AssignmentSettings { due_at_ms, ..settings() }).unwrap();
     class.submit("ada", "hw1", "text", "").unwrap();
     class.submit("ada", "hw1", "again", "").unwrap();
-    let handed_in_at = class.world.now_ms;
+    let submitted_at = class.world.now_ms;
     class.world.now_ms += HOUR_MS + 60_001;
     let ada = get(&class, "ada").unwrap();
     assert!(ada.counts.is_none());
     let mine = ada.mine.unwrap();
-    assert_eq!((mine.attempts_used, mine.submitted_at_ms), (2, Some(handed_in_at)));
+    assert_eq!((mine.attempts_used, mine.submitted_at_ms), (2, Some(submitted_at)));
     assert_eq!((mine.late, mine.missing, mine.due_at_ms), (false, false, due_at_ms));
     assert!(get(&class, "bob").unwrap().mine.unwrap().missing);
     let tom = get(&class, "tom").unwrap();
@@ -193,14 +194,14 @@ fn students_see_their_own_state_and_staff_the_counts() {
     assert_eq!((counts.students, counts.submitted, counts.needs_grading), (2, 1, 1));
 }
 
-/// Returns what each day costs a student in `hw1`, and the late days that they have left.
+/// Returns a student's daily late deduction for `hw1` and their remaining late days.
 fn lateness(class: &Class, who: &str) -> (Option<u32>, Option<u32>) {
     let mine = get(class, who).unwrap().mine.unwrap();
     (mine.late_policy.map(|late| late.deduct), mine.late_days_left)
 }
 
 #[test]
-fn students_are_told_what_lateness_costs_and_how_many_late_days_they_have_left() {
+fn shows_late_deduction_and_remaining_days() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     assert_eq!(lateness(&class, "ada"), (None, None), "the course deducts nothing");
@@ -212,14 +213,14 @@ fn students_are_told_what_lateness_costs_and_how_many_late_days_they_have_left()
     assert_eq!(lateness(&class, "ada"), (Some(1_000), Some(2)), "she has spent one");
     assert_eq!(lateness(&class, "bob"), (Some(1_000), Some(3)), "and bob none");
     let request = v1::ListMyGradesRequest { course: "cs101".into(), ..v1::ListMyGradesRequest::default() };
-    let grades = class.world.ask("ada", |view| grades::list_my_grades(view, &request)).unwrap();
+    let grades = class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap();
     assert_eq!(grades.late_days_left, Some(2), "her grades say the same");
     class.set_override("hw1", "bob", v1::OverrideSettings { excused: true, ..v1::OverrideSettings::default() });
     assert_eq!(lateness(&class, "bob"), (None, None), "what he is excused from cannot be late");
 }
 
-/// `hw1` opens in an hour and has an attachment, whose file id comes back.
-fn locked(class: &mut Class) -> String {
+/// Creates `hw1`, which opens in an hour and has one attachment. Returns the attachment's file id.
+fn create_unopened_assignment(class: &mut Class) -> String {
     let upload = class.upload("ines", &[("questions.pdf", b"Question 1")]);
     let request = v1::CreateAssignmentRequest {
         course: "cs101".into(),
@@ -236,57 +237,61 @@ fn locked(class: &mut Class) -> String {
     created.assignment.unwrap().attachments[0].file_id.clone()
 }
 
-/// Everywhere an assignment can be seen: whether the person reads what is asked, on each way there.
-fn reads(class: &Class, who: &str, file_id: &str) -> [bool; 3] {
-    let whole = |assignment: v1::Assignment| {
+/// Returns whether user `who` can read the assignment's content by getting it, listing it and downloading its
+/// attachment, in that order.
+fn can_read_content(class: &Class, who: &str, file_id: &str) -> [bool; 3] {
+    let has_content = |assignment: v1::Assignment| {
         let settings = assignment.settings.unwrap();
         assert_eq!((&*settings.title, settings.points_possible), ("Homework", 10 * POINT), "these are no secret");
         assert!(settings.due_at_ms.is_some() && settings.unlock_at_ms.is_some());
-        let text = settings.description == "Prove it.";
-        assert_eq!((text, text), (!assignment.attachments.is_empty(), !assignment.content_hidden));
-        text
+        let has_description = settings.description == "Prove it.";
+        assert_eq!(
+            (has_description, has_description),
+            (!assignment.attachments.is_empty(), !assignment.content_hidden)
+        );
+        has_description
     };
     let list = v1::ListAssignmentsRequest { course: "cs101".into(), ..v1::ListAssignmentsRequest::default() };
-    let listed = class.world.ask(who, |view| list_assignments(view, &list)).unwrap().assignments.remove(0);
-    let downloads = class.world.ask(who, |view| files::open_file(view, file_id));
+    let listed = class.world.query(who, |view| list_assignments(view, &list)).unwrap().assignments.remove(0);
+    let downloads = class.world.query(who, |view| files::open_file(view, file_id));
     if let Err(refused) = &downloads {
         assert_eq!(refused, "NOT_FOUND");
     }
-    [whole(get(class, who).unwrap()), whole(listed), downloads.is_ok()]
+    [has_content(get(class, who).unwrap()), has_content(listed), downloads.is_ok()]
 }
 
 #[test]
-fn before_it_opens_students_see_title_points_and_dates_and_nothing_else() {
+fn content_is_hidden_until_assignment_opens() {
     let mut class = Class::new();
-    let file_id = locked(&mut class);
+    let file_id = create_unopened_assignment(&mut class);
     for student in ["ada", "bob"] {
-        assert_eq!(reads(&class, student, &file_id), [false; 3], "{student}");
+        assert_eq!(can_read_content(&class, student, &file_id), [false; 3], "{student}");
     }
     for staff in ["tom", "ines", "root"] {
-        assert_eq!(reads(&class, staff, &file_id), [true; 3], "{staff}");
+        assert_eq!(can_read_content(&class, staff, &file_id), [true; 3], "{staff}");
     }
-    let home = class.world.ask("ada", |view| crate::requests::home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+    let home = class.world.query("ada", |view| crate::requests::home::get_home(view, &v1::GetHomeRequest {})).unwrap();
     assert_eq!((&*home.due[0].title, home.due[0].unlock_at_ms), ("Homework", Some(class.world.now_ms + HOUR_MS)));
     class.world.now_ms += HOUR_MS;
-    assert_eq!(reads(&class, "ada", &file_id), [true; 3]);
+    assert_eq!(can_read_content(&class, "ada", &file_id), [true; 3]);
 }
 
 #[test]
-fn what_was_open_and_is_locked_again_is_hidden_again() {
+fn postponing_open_date_hides_content_again() {
     let mut class = Class::new();
-    let file_id = locked(&mut class);
+    let file_id = create_unopened_assignment(&mut class);
     class.world.now_ms += HOUR_MS;
-    assert_eq!(reads(&class, "ada", &file_id), [true; 3]);
+    assert_eq!(can_read_content(&class, "ada", &file_id), [true; 3]);
     let again = get(&class, "ines").unwrap();
     let settings = AssignmentSettings { unlock_at_ms: Some(class.world.now_ms + 1), ..again.settings.clone().unwrap() };
     update(&mut class, again.revision, settings, None).unwrap();
-    assert_eq!(reads(&class, "ada", &file_id), [false; 3]);
+    assert_eq!(can_read_content(&class, "ada", &file_id), [false; 3]);
 }
 
 #[test]
-fn watchers_are_told_when_an_assignment_opens() {
+fn notifies_watchers_when_assignment_opens() {
     let mut class = Class::new();
-    locked(&mut class);
+    create_unopened_assignment(&mut class);
     let id = get(&class, "ines").unwrap().assignment_id;
     let opened = |class: &Class| {
         let events = class.world.events.iter().filter(|event| event.kind == EventKind::Assignment);
@@ -300,8 +305,9 @@ fn watchers_are_told_when_an_assignment_opens() {
     assert_eq!(opened(&class), [(id, Audience::Course)]);
 }
 
+/// After the due date, an assignment is over for a student who has submitted or can no longer submit.
 #[test]
-fn work_is_over_once_nothing_comes_in_time_and_nothing_late_is_awaited() {
+fn assignment_is_over_after_due_date() {
     let mut class = Class::new();
     let now_ms = class.world.now_ms;
     let lock_at_ms = now_ms + 5 * HOUR_MS;
@@ -315,7 +321,7 @@ fn work_is_over_once_nothing_comes_in_time_and_nothing_late_is_awaited() {
     class.world.now_ms = in_time_until_ms + 1;
     assert_eq!(is_over(&class), [true, false], "bob can hand in late");
     let paper = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "paper".into() };
-    let paper = class.world.ask("bob", |view| get_assignment(view, &paper)).unwrap().assignment.unwrap();
+    let paper = class.world.query("bob", |view| get_assignment(view, &paper)).unwrap().assignment.unwrap();
     assert!(paper.mine.unwrap().over, "nothing is handed in here");
     class.world.now_ms = lock_at_ms + 1;
     assert_eq!(is_over(&class), [true, true], "nothing is taken any more");
@@ -329,7 +335,7 @@ fn work_is_over_once_nothing_comes_in_time_and_nothing_late_is_awaited() {
 }
 
 #[test]
-fn work_that_is_never_due_is_over_once_it_is_locked() {
+fn assignment_without_due_date_ends_on_close() {
     let mut class = Class::new();
     let lock_at_ms = class.world.now_ms + HOUR_MS;
     class.assignment("hw1", 10, |it| (it.due_at_ms, it.lock_at_ms) = (None, Some(lock_at_ms)));

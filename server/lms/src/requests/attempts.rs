@@ -1,4 +1,4 @@
-//! Reading submissions: one, every attempt of a student, the one that counts of every student.
+//! Queries for submissions and attempts, and the command that chooses which attempt counts.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CountedRecord};
 use lectern_proto::v1::{self, ChosenBy, Counted, EventKind};
@@ -18,13 +18,13 @@ use crate::store::tables::{self, Table};
 use crate::store::words::{because, trail};
 use crate::store::{Order, StoreExt, decode, levels, lookup, validate};
 
-/// Returns one attempt: the caller's, or for staff anyone's.
+/// Returns a single attempt. Students can get their own attempts, and staff can get any student's.
 pub fn get_submission(view: &View<'_>, request: &v1::GetSubmissionRequest) -> Result<v1::GetSubmissionResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
-    let user_id = submission::whose_work(view, &access, &assignment, &request.user)?;
+    let user_id = submission::resolve_user_for_assignment(view, &access, &assignment, &request.user)?;
     let EffectiveAttempt { submission, counted, attempts } =
-        effective_attempt::as_shown(view, &access, &assignment, &user_id)?;
+        effective_attempt::visible(view, &access, &assignment, &user_id)?;
     let found = match request.attempt {
         0 => submission,
         attempt => view.store.record(tables::Submissions, &key3(&assignment.assignment_id, &user_id, attempt))?,
@@ -43,11 +43,11 @@ pub fn get_submission(view: &View<'_>, request: &v1::GetSubmissionRequest) -> Re
     Ok(v1::GetSubmissionResponse { submission, attempts, counted, marking })
 }
 
-/// Returns every attempt of a student, oldest first, and the uploads under way.
+/// Returns a student's attempts, oldest first, and their uploads in progress.
 pub fn list_attempts(view: &View<'_>, request: &v1::ListAttemptsRequest) -> Result<v1::ListAttemptsResponse> {
     let access = CourseAccess::open_own(view.store, view.actor, &request.course)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
-    let user_id = submission::whose_work(view, &access, &assignment, &request.user)?;
+    let user_id = submission::resolve_user_for_assignment(view, &access, &assignment, &request.user)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let prefix = key2(&assignment.assignment_id, &user_id);
     let (attempts, next_page_token) =
@@ -64,14 +64,17 @@ pub fn list_attempts(view: &View<'_>, request: &v1::ListAttemptsRequest) -> Resu
             submission::pledge_to_proto(view.store, &pledge)?,
         )?);
     }
-    let counted = effective_attempt::as_shown(view, &access, &assignment, &user_id)?.counted;
+    let counted = effective_attempt::visible(view, &access, &assignment, &user_id)?.counted;
     let counted = attempt_lock::mark(view.store, &access.course, &assignment, &user_id, view.now_ms, counted)?;
     let counted = Some(counted).filter(|counted| counted.attempt > 0);
     Ok(v1::ListAttemptsResponse { attempts, next_page_token, pledges, counted })
 }
 
-/// For staff: every student of the course, those who never signed in among them, with their attempt that counts, or only those who wait for a grade, at one
-/// assignment or at all of them.
+/// Lists an assignment's students, each with the attempt that counts. Includes students who have never signed in.
+/// Requires staff.
+///
+/// With `needs_grading`, only lists submissions that await a grade. An empty assignment name then selects all
+/// assignments.
 pub fn list_submissions(view: &View<'_>, request: &v1::ListSubmissionsRequest) -> Result<v1::ListSubmissionsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
@@ -81,7 +84,7 @@ pub fn list_submissions(view: &View<'_>, request: &v1::ListSubmissionsRequest) -
         (true, name) => queue::of_assignment(view, &access, &assignment::open(view.store, &access, name)?, &page)?,
         (false, name) => {
             let assignment = assignment::open(view.store, &access, name)?;
-            if anonymous::is_on(&assignment) {
+            if anonymous::is_active(&assignment) {
                 let (submissions, next_page_token) = anonymous::submissions(view, &access, &assignment, false, &page)?;
                 return Ok(v1::ListSubmissionsResponse { submissions, next_page_token });
             }
@@ -121,13 +124,13 @@ pub(crate) fn choose_attempt(
         (tx.actor.user_id().to_owned(), ChosenBy::Unspecified, String::new())
     };
     let choice = Choice { attempt: request.attempt, by, reason };
-    let attempts = submission::used(&*tx.store, &assignment.assignment_id, &user_id)?;
+    let attempts = submission::attempts_used(&*tx.store, &assignment.assignment_id, &user_id)?;
     let counted = choose(tx, &access, &assignment, &user_id, &choice)?;
-    // A choice for a team's work applies to every member who has it. A student who left the team decides only for
-    // themselves.
-    let of = if request.attempt == 0 { attempts } else { request.attempt };
-    let mut others = team::others(&*tx.store, &assignment.assignment_id, &user_id, of)?;
-    let team = team::together(&*tx.store, &assignment.assignment_id, &user_id)?;
+    // For a team submission, the choice applies to every member who shares that attempt. A student who has left the
+    // team only chooses for themselves.
+    let attempt = if request.attempt == 0 { attempts } else { request.attempt };
+    let mut others = team::co_submitters(&*tx.store, &assignment.assignment_id, &user_id, attempt)?;
+    let team = team::member_ids(&*tx.store, &assignment.assignment_id, &user_id)?;
     others.retain(|other| team.contains(other));
     for other in others {
         if access.sees_user(&*tx.store, &other)? {
@@ -145,7 +148,7 @@ fn named_student(
     assignment: &AssignmentRecord,
     request: &v1::ChooseAttemptRequest,
 ) -> Result<String> {
-    let student = anonymous::student_of(&tx.view(), access, assignment, &request.user)?;
+    let student = anonymous::student_by_name(&tx.view(), access, assignment, &request.user)?;
     let key = key3(&assignment.assignment_id, &student.user_id, request.attempt);
     if request.attempt > 0 && !tx.store.contains(tables::Submissions, &key)? {
         return Err(because::student_has_no_attempt(&student.username, &request.attempt, &assignment.slug).into());
@@ -169,16 +172,16 @@ fn choose(
     user_id: &str,
     choice: &Choice,
 ) -> Result<Counted> {
-    let record = chosen(tx, assignment, user_id, choice)?;
-    let (before, after) = what_counts::settle(tx, assignment, user_id, record)?;
-    pay_again(tx, access, assignment, user_id, &after)?;
+    let record = choice_record(tx, assignment, user_id, choice)?;
+    let (before, after) = what_counts::set_counted(tx, assignment, user_id, record)?;
+    recalculate_late_deduction(tx, access, assignment, user_id, &after)?;
     let username = lookup::person(&*tx.store, user_id)?.username;
     let entry = audit::Entry {
         course_id: &access.course.course_id,
         action: "submission.choose",
         subject: &format!("{}/{} {username}", access.course.slug, assignment.slug),
-        before: &effective_attempt::in_words(&before.counted),
-        after: &effective_attempt::in_words(&after.counted),
+        before: &effective_attempt::describe(&before.counted),
+        after: &effective_attempt::describe(&after.counted),
         reason: &choice.reason,
     };
     anonymity::write_audit(tx, assignment, user_id, entry)?;
@@ -187,38 +190,41 @@ fn choose(
     Ok(after.counted)
 }
 
-/// An attempt that was graded counts again, `as_graded` with the late days that paid for it then. Some of them may be
-/// spent elsewhere by now, or more may be left: its grade goes by those that it spends now.
-fn pay_again(
+/// Recalculates the late deduction when a previously graded attempt counts again.
+///
+/// `as_graded` has the late days that the attempt used when it was graded. The student may have more or fewer late days
+/// available now, so the grade is updated to match the days that the attempt uses now.
+fn recalculate_late_deduction(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
     user_id: &str,
     as_graded: &EffectiveAttempt,
 ) -> Result<()> {
-    let now = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
-    if now == *as_graded {
+    let current = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
+    if current == *as_graded {
         return Ok(());
     }
     let grade = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
-    match grade.filter(|grade| grade.attempt == now.counted.attempt && !grade.late_waived) {
+    match grade.filter(|grade| grade.attempt == current.counted.attempt && !grade.late_waived) {
         Some(grade) => {
-            let why = trail::by_the_late_days_left();
-            grading::enter_again(tx, &access.course, assignment, &grade, ("grade.late-days", &why))
+            let reason = trail::by_the_late_days_left();
+            grading::enter_again(tx, &access.course, assignment, &grade, ("grade.late-days", &reason))
         }
         None => Ok(()),
     }
 }
 
-/// Returns what is stored of a choice; `None` where the latest counts without one.
-fn chosen(
+/// Returns the record to store for a choice of attempt. Returns `None` if the latest attempt counts and no record is
+/// needed.
+fn choice_record(
     tx: &Tx<'_, '_>,
     assignment: &AssignmentRecord,
     user_id: &str,
     choice: &Choice,
 ) -> Result<Option<CountedRecord>> {
     let (slug, attempt) = (&assignment.slug, choice.attempt);
-    let attempts = submission::used(&*tx.store, &assignment.assignment_id, user_id)?;
+    let attempts = submission::attempts_used(&*tx.store, &assignment.assignment_id, user_id)?;
     if attempts == 0 {
         return Err(because::nothing_submitted(&slug).into());
     }
@@ -233,6 +239,6 @@ fn chosen(
         let (chosen_at_ms, chosen_by) = (Some(tx.now_ms()), choice.by.into());
         return Ok(Some(CountedRecord { attempt, chosen_at_ms, chosen_by, kept: false }));
     }
-    let now = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
-    Ok(effective_attempt::by_rule(&*tx.store, &assignment.assignment_id, user_id, &now, 0)?)
+    let current = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
+    Ok(effective_attempt::select_automatically(&*tx.store, &assignment.assignment_id, user_id, &current, 0)?)
 }

@@ -1,4 +1,4 @@
-//! Reading the audit trail.
+//! Queries for the audit trail.
 
 use lectern_proto::internal::v1::AuditRecord;
 use lectern_proto::v1::{AuditEntry, ListAuditRequest, ListAuditResponse, PersonRef};
@@ -13,11 +13,12 @@ use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, decode, ids, lookup};
 
-/// An id is made where a change is asked for, and stamped where it is applied: they may lie this far apart.
+/// The assumed maximum difference between the time in an entry's id and its timestamp. The id is generated when a
+/// change is requested, but the timestamp is set when the change is applied.
 const SLACK_MS: i64 = 60 * 60 * 1000;
 
-/// The search criteria for an audit log.
-struct Wanted {
+/// The search criteria for the audit trail.
+struct AuditFilter {
     actor_user_id: Option<String>,
     action: String,
     contains: String,
@@ -25,7 +26,7 @@ struct Wanted {
     until_ms: i64,
 }
 
-impl Wanted {
+impl AuditFilter {
     fn new(view: &View<'_>, request: &ListAuditRequest) -> Result<Self> {
         let actor = match &*request.actor {
             "" => None,
@@ -41,16 +42,17 @@ impl Wanted {
     }
 
     fn matches(&self, entry: &AuditRecord) -> bool {
-        let words = || [&entry.subject, &entry.before, &entry.after, &entry.reason];
+        let text_fields = || [&entry.subject, &entry.before, &entry.after, &entry.reason];
         entry.action.starts_with(&self.action)
             && self.actor_user_id.as_ref().is_none_or(|actor| *actor == entry.actor_user_id)
             && (self.since_ms..=self.until_ms).contains(&entry.at_ms)
             && (self.contains.is_empty()
-                || words().into_iter().any(|text| text.to_lowercase().contains(&self.contains)))
+                || text_fields().into_iter().any(|text| text.to_lowercase().contains(&self.contains)))
     }
 }
 
-/// Entries of a course, for its instructors, or of the installation, for admins who name no course; newest first.
+/// Lists a course's audit entries, newest first. Requires an instructor. Admins can omit the course to list the
+/// server-wide entries.
 pub fn list_audit(view: &View<'_>, request: &ListAuditRequest) -> Result<ListAuditResponse> {
     let scope = if request.course.is_empty() {
         view.actor.require_admin()?;
@@ -61,22 +63,22 @@ pub fn list_audit(view: &View<'_>, request: &ListAuditRequest) -> Result<ListAud
         access.course.course_id
     };
     let mut page = PageRequest::new(request.page_size, &request.page_token)?;
-    let wanted = Wanted::new(view, request)?;
+    let filter = AuditFilter::new(view, request)?;
     if let (None, Some(until_ms)) = (&page.after, request.until_ms) {
-        // Ids are in the order of time: what came later is not even read.
+        // Ids are ordered by time, so the scan can skip entries after `until_ms`.
         page.after = Some(key2(&*scope, &ids::first_after(until_ms.saturating_add(SLACK_MS))));
     }
-    let mut is_past = false;
+    let mut passed_range_start = false;
     let pick = |_: &[u8], bytes: &[u8]| {
-        // The search covers only the text that may be read.
-        let entry = audit::written(anonymous::audit_entry(view.store, decode(Table::Audit, bytes)?)?);
-        is_past |= entry.at_ms < wanted.since_ms.saturating_sub(SLACK_MS);
-        if wanted.matches(&entry) { to_proto(view, entry).map(Some) } else { Ok(None) }
+        // Anonymize the entry before filtering, so that a search can't match hidden text.
+        let entry = audit::render(anonymous::audit_entry(view.store, decode(Table::Audit, bytes)?)?);
+        passed_range_start |= entry.at_ms < filter.since_ms.saturating_sub(SLACK_MS);
+        if filter.matches(&entry) { to_proto(view, entry).map(Some) } else { Ok(None) }
     };
     let (entries, next_page_token) =
         paging::collect(view.store, tables::Audit, scope.as_bytes(), Order::Descending, &page, pick)?;
-    // Before the first day that is asked for there is nothing more.
-    let next_page_token = if is_past { String::new() } else { next_page_token };
+    // Once the scan is past `since_ms`, further pages can't have any matches.
+    let next_page_token = if passed_range_start { String::new() } else { next_page_token };
     Ok(ListAuditResponse { entries, next_page_token })
 }
 
@@ -84,7 +86,7 @@ fn to_proto(view: &View<'_>, record: AuditRecord) -> Result<AuditEntry> {
     let actor = match (&*record.operator, &*record.actor_user_id) {
         ("", "") => None,
         ("", user_id) => Some(lookup::person(view.store, user_id)?),
-        (operator, _) => Some(by_name(operator)),
+        (operator, _) => Some(operator_ref(operator)),
     };
     Ok(AuditEntry {
         audit_id: record.audit_id,
@@ -99,8 +101,8 @@ fn to_proto(view: &View<'_>, record: AuditRecord) -> Result<AuditEntry> {
     })
 }
 
-/// An operator, whom nobody takes for an account: no username has a space.
-fn by_name(operator: &str) -> PersonRef {
+/// Returns a `PersonRef` for an operator. Its username contains a space, so it can't be mistaken for a real account.
+fn operator_ref(operator: &str) -> PersonRef {
     let username = format!("operator {operator}");
     PersonRef { user_id: username.clone(), username, name: format!("Operator {operator}") }
 }

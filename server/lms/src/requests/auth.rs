@@ -1,12 +1,12 @@
-//! Signing in, tokens, passwords, and the use of one-time codes; `codes.rs` issues those.
+//! Sign-in, tokens, passwords and redeeming one-time codes. The codes are issued in `codes.rs`.
 //!
-//! Secrets never come here: the API layer hashes passwords (argon2id), tokens and codes (BLAKE3), verifies passwords against
-//! the version it read, and this module checks that the version is still the current one.
+//! This module never sees plaintext secrets. The API layer hashes passwords with argon2id, and tokens and codes with
+//! BLAKE3. It also verifies passwords, so this module only checks that the verified password version is still current.
 //!
-//! A person has at most [`limits::TOKENS_PER_USER`] tokens, half of them from signing in and half named. Expired ones go
-//! first. A sign-in beyond its half drops the sign-in token that was used longest ago: nobody is locked out by their
-//! own forgotten devices. A named token beyond its half is refused, because scripts depend on the others.
-//! Sign-ins through ssh gates are counted apart, so that a gate cannot push out the others.
+//! A user can have at most [`limits::TOKENS_PER_USER`] tokens: half for sign-ins and half for named tokens. Expired
+//! tokens are removed first. At the limit, a new sign-in evicts the least recently used sign-in token, so forgotten
+//! devices can't lock a user out. A new named token is refused instead, because scripts depend on the existing ones.
+//! Sign-ins through ssh gates are counted separately, so a gate can't evict other sign-ins.
 
 use lectern_proto::internal::v1::{
     ActivateAccount, IssueToken, ScheduleRecord, SetPassword, TokenRecord, TouchToken, UserRecord, schedule_record,
@@ -18,7 +18,7 @@ use lectern_proto::v1::{
 
 use crate::access::actor::Actor;
 use crate::access::context::{Tx, View};
-use crate::records::account::{self, state_in_words};
+use crate::records::account::{self, state_label};
 use crate::requests::{accounts, enrollments, gates, ssh_keys};
 use crate::rules::audit::{self, Entry};
 use crate::rules::schedule;
@@ -29,18 +29,18 @@ use crate::store::refusal::{Refusal, Result, refuse};
 use crate::store::words::because;
 use crate::store::{Order, Store, StoreError, StoreExt, limits, lookup, tables, validate};
 
-/// Length of a token's id and of a code's hash.
+/// The length of a token id or a code hash.
 pub(crate) const HASH_BYTES: usize = 32;
-/// Longest lifetime of a token or a code, in milliseconds: a year and a day.
+/// The maximum lifetime of a token or code: a year and a day.
 const MAX_LIFETIME_MS: i64 = 366 * 24 * 60 * 60 * 1000;
 
-/// Returns whin the API layer needs to verify a sign-in: the account of that username, in any case.
+/// Looks up an account by username, ignoring case. The API layer uses the record to verify a sign-in.
 pub fn credentials(store: &dyn Store, username: &str) -> std::result::Result<Option<UserRecord>, StoreError> {
     account::by_username(store, username)
 }
 
-/// Makes a token: for a sign-in whose password the API layer verified, or a named one for a person who is signed in. The
-/// response's `token` is left empty: only the API layer knows the secret.
+/// Issues a sign-in token after the API layer has verified the password, or a named token for a signed-in user. The
+/// response's `token` is left empty, because only the API layer knows the secret.
 pub(crate) fn issue_token(tx: &mut Tx<'_, '_>, request: &IssueToken) -> Result<SignInResponse> {
     let sign_in = request.password_version > 0;
     let user = if sign_in {
@@ -51,21 +51,21 @@ pub(crate) fn issue_token(tx: &mut Tx<'_, '_>, request: &IssueToken) -> Result<S
             return Err(bad_credentials().into());
         }
         if user.state() != UserState::Active {
-            return refuse(because::this_account_is(&state_in_words(user.state())));
+            return refuse(because::this_account_is(&state_label(user.state())));
         }
         user
     } else {
         tx.actor.user()?.clone()
     };
     let token = add_token(tx, &user.user_id, (&request.new_token_id, &request.name), request.lifetime_ms, sign_in)?;
-    Ok(signed_in(&token, user))
+    Ok(sign_in_response(&token, user))
 }
 
 fn bad_credentials() -> Refusal {
     because::bad_credentials()
 }
 
-pub(crate) fn signed_in(token: &TokenRecord, user: User) -> SignInResponse {
+pub(crate) fn sign_in_response(token: &TokenRecord, user: User) -> SignInResponse {
     SignInResponse {
         token: String::new(),
         token_id: to_hex(&token.token_id),
@@ -88,12 +88,12 @@ pub(crate) fn add_token(
     let name = if sign_in { validate::optional_line("device_label", name)? } else { validate::line("name", name)? };
     let (name, lifetime_ms) = match &tx.gate {
         Some(connection) => {
-            let gate = gates::verified(tx.store, &connection.gate_id, |_| true)?;
+            let gate = gates::authenticate(tx.store, &connection.gate_id, |_| true)?;
             (format!("ssh to {}", gate.name), lifetime_ms.min(limits::GATE_SIGN_IN_MS))
         }
         None => (name, lifetime_ms),
     };
-    make_room(tx, user_id, sign_in)?;
+    enforce_token_limit(tx, user_id, sign_in)?;
     let token = TokenRecord {
         token_id: token_id.to_vec(),
         user_id: user_id.into(),
@@ -122,25 +122,26 @@ pub(crate) fn require_lifetime(lifetime_ms: i64) -> Result<()> {
     refuse(because::bad_token_lifetime())
 }
 
-/// Drops expired tokens, and the sign-in token used longest ago when there are too many of them.
-fn make_room(tx: &mut Tx<'_, '_>, user_id: &str, sign_in: bool) -> Result<()> {
+/// Makes space for a new token by removing expired ones. At the limit, a sign-in evicts the least recently used sign-in
+/// token, and a named token is refused.
+fn enforce_token_limit(tx: &mut Tx<'_, '_>, user_id: &str, sign_in: bool) -> Result<()> {
     let now_ms = tx.now_ms();
     let (expired, valid): (Vec<_>, Vec<_>) =
         tokens_of(tx.store, user_id)?.into_iter().partition(|token| token.expires_at_ms <= now_ms);
     for token in &expired {
         drop_token(tx, token);
     }
-    let is_alike = |token: &TokenRecord| token.sign_in == sign_in && token.gate.is_some() == tx.gate.is_some();
-    let mut alike: Vec<_> = valid.into_iter().filter(is_alike).collect();
-    if alike.len() < limits::TOKENS_PER_USER / 2 {
+    let is_same_kind = |token: &TokenRecord| token.sign_in == sign_in && token.gate.is_some() == tx.gate.is_some();
+    let mut same_kind: Vec<_> = valid.into_iter().filter(is_same_kind).collect();
+    if same_kind.len() < limits::TOKENS_PER_USER / 2 {
         return Ok(());
     }
     if !sign_in {
-        return refuse(because::too_many_tokens(&alike.len()));
+        return refuse(because::too_many_tokens(&same_kind.len()));
     }
-    alike.sort_by_key(|token| (token.last_used_at_ms.unwrap_or(token.created_at_ms), token.token_id.clone()));
-    let surplus = alike.len() + 1 - limits::TOKENS_PER_USER / 2;
-    for token in &alike[..surplus] {
+    same_kind.sort_by_key(|token| (token.last_used_at_ms.unwrap_or(token.created_at_ms), token.token_id.clone()));
+    let surplus = same_kind.len() + 1 - limits::TOKENS_PER_USER / 2;
+    for token in &same_kind[..surplus] {
         drop_token(tx, token);
     }
     Ok(())
@@ -167,21 +168,25 @@ fn key_by_gate(token: &TokenRecord) -> Option<Vec<u8>> {
     token.gate.as_ref().map(|connection| key3(&connection.gate_id, &connection.connection_id, &*token.token_id))
 }
 
-/// Revokes every token of an account but `kept`. Removes its ssh keys, too: a person who stole a password may have added one.
-pub(crate) fn revoke_all(tx: &mut Tx<'_, '_>, user_id: &str, kept: Option<&[u8]>) -> Result<()> {
+/// Revokes all of an account's tokens other than `except`. Also removes its ssh keys, since an attacker with a stolen
+/// password may have added one.
+pub(crate) fn revoke_all(tx: &mut Tx<'_, '_>, user_id: &str, except: Option<&[u8]>) -> Result<()> {
     ssh_keys::remove_all(tx, user_id)?;
     for token in tokens_of(tx.store, user_id)? {
-        if kept != Some(token.token_id.as_slice()) {
+        if except != Some(token.token_id.as_slice()) {
             drop_token(tx, &token);
         }
     }
     Ok(())
 }
 
-/// Turns a one-time code into a password and signs in: the first time, or after a reset. Tokens made before a reset stop
-/// working. Enrolments that waited for the person's first time become active; other invitations wait for their answer.
+/// Redeems a one-time code to set a password and sign in, either on first use or after a reset. Existing tokens are
+/// revoked.
+///
+/// On first use, enrolments that were waiting for the account's activation become active. The user must still accept
+/// any other invitations.
 pub(crate) fn activate_account(tx: &mut Tx<'_, '_>, request: &ActivateAccount) -> Result<SignInResponse> {
-    let mut record = with_open_code(tx, &request.user_id, &request.code_hash)?;
+    let mut record = verify_code(tx, &request.user_id, &request.code_hash)?;
     let mut user = record.user.clone().unwrap_or_default();
     if request.password_hash.is_empty() {
         return refuse(because::no_password_hash());
@@ -189,7 +194,7 @@ pub(crate) fn activate_account(tx: &mut Tx<'_, '_>, request: &ActivateAccount) -
     revoke_all(tx, &user.user_id, None)?;
     let is_first = !record.ever_activated;
     let action = if is_first { "account.activate" } else { "account.reset" };
-    let (before, after) = (state_in_words(user.state()), state_in_words(UserState::Active));
+    let (before, after) = (state_label(user.state()), state_label(UserState::Active));
     audit::write(tx, Entry { action, subject: &user.username, before: &before, after: &after, ..Entry::default() });
     user.set_state(UserState::Active);
     record.user = Some(user.clone());
@@ -202,22 +207,23 @@ pub(crate) fn activate_account(tx: &mut Tx<'_, '_>, request: &ActivateAccount) -
     if is_first {
         enrollments::activate_invited(tx, &user.user_id)?;
     }
-    let named = (&*request.new_token_id, &*request.token_name);
-    let token = add_token(tx, &user.user_id, named, request.token_lifetime_ms, true)?;
-    Ok(signed_in(&token, user))
+    let id_and_name = (&*request.new_token_id, &*request.token_name);
+    let token = add_token(tx, &user.user_id, id_and_name, request.token_lifetime_ms, true)?;
+    Ok(sign_in_response(&token, user))
 }
 
-fn with_open_code(tx: &Tx<'_, '_>, user_id: &str, code_hash: &[u8]) -> Result<UserRecord> {
-    let wrong = because::bad_code;
+fn verify_code(tx: &Tx<'_, '_>, user_id: &str, code_hash: &[u8]) -> Result<UserRecord> {
+    let bad_code = because::bad_code;
     let record = tx.store.record(tables::Users, &key1(user_id))?;
-    let record = record.ok_or_else(wrong)?;
+    let record = record.ok_or_else(bad_code)?;
     if record.code_hash.is_empty() || record.code_hash != code_hash {
-        return Err(wrong().into());
+        return Err(bad_code().into());
     }
     let state = record.user.as_ref().map(User::state).unwrap_or_default();
-    // Suspending takes the open code away: where there is one, an operator made it since, and lets the person in by it.
+    // Suspending an account clears its code. If a suspended account has one, an operator issued it later to let the
+    // user back in.
     if !matches!(state, UserState::Invited | UserState::Active | UserState::Suspended) {
-        return refuse(because::this_account_is(&state_in_words(state)));
+        return refuse(because::this_account_is(&state_label(state)));
     }
     if record.code_expires_at_ms <= tx.now_ms() {
         return refuse(because::code_expired());
@@ -238,8 +244,8 @@ fn own_token(store: &dyn Store, actor: &Actor) -> Result<TokenRecord> {
     Ok(store.record(tables::Tokens, token_id)?.ok_or_else(missing)?)
 }
 
-/// Changes the caller's password, if the one the API layer verified is still current. Every other token is revoked, and so is
-/// a code that was open.
+/// Changes the caller's password, provided that the old password verified by the API layer is still current. Revokes
+/// all other tokens and any pending one-time code.
 pub(crate) fn set_password(tx: &mut Tx<'_, '_>, request: &SetPassword) -> Result<ChangePasswordResponse> {
     let current = own_token(tx.store, &tx.actor)?;
     let mut record = account::existing(tx.store, &current.user_id)?;
@@ -258,7 +264,7 @@ pub(crate) fn set_password(tx: &mut Tx<'_, '_>, request: &SetPassword) -> Result
     Ok(ChangePasswordResponse {})
 }
 
-/// Revokes a token: one's own, or anyone's for admins.
+/// Revokes a token. Users can revoke their own tokens, and admins can revoke anyone's.
 pub(crate) fn revoke_token(tx: &mut Tx<'_, '_>, request: &RevokeTokenRequest) -> Result<RevokeTokenResponse> {
     let me = tx.actor.user()?.user_id.clone();
     let not_found = because::no_token;
@@ -276,7 +282,7 @@ pub(crate) fn revoke_token(tx: &mut Tx<'_, '_>, request: &RevokeTokenRequest) ->
     Ok(RevokeTokenResponse {})
 }
 
-/// Notes that the token was used. The API layer sends this at most hourly.
+/// Updates the token's last-used time. The API layer sends this command at most once an hour.
 pub(crate) fn touch_token(tx: &mut Tx<'_, '_>, _request: &TouchToken) -> Result<()> {
     let mut token = own_token(tx.store, &tx.actor)?;
     token.last_used_at_ms = Some(tx.now_ms());
@@ -295,7 +301,7 @@ pub fn who_am_i(view: &View<'_>, _request: &WhoAmIRequest) -> Result<WhoAmIRespo
     })
 }
 
-/// Returns the caller's tokens that still work. A sign-in through an ssh gate sees only itself.
+/// Lists the caller's unexpired tokens. A caller signed in through an ssh gate only sees the current token.
 pub fn list_tokens(view: &View<'_>, request: &ListTokensRequest) -> Result<ListTokensResponse> {
     let current = own_token(view.store, view.actor)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;

@@ -76,13 +76,13 @@ fn suspend(world: &mut World, username: &str) {
 }
 
 fn own_tokens(world: &World, username: &str) -> Vec<Token> {
-    world.ask(username, |view| list_tokens(view, &ListTokensRequest::default())).unwrap().tokens
+    world.query(username, |view| list_tokens(view, &ListTokensRequest::default())).unwrap().tokens
 }
 
 type Result<T, E> = std::result::Result<T, E>;
 
 #[test]
-fn a_sign_in_gives_a_token_without_its_secret() {
+fn sign_in_response_omits_token_secret() {
     let mut world = world();
     let response = issue(&mut world, "", "ada", 1, vec![1; 32]).unwrap();
     assert_eq!((response.token.as_str(), response.token_id), ("", to_hex([1; 32])));
@@ -92,24 +92,25 @@ fn a_sign_in_gives_a_token_without_its_secret() {
 }
 
 #[test]
-fn a_sign_in_with_a_password_changed_in_between_or_a_suspended_account_is_refused() {
+fn rejects_stale_password_or_suspended_account() {
     let mut world = world();
     assert_eq!(issue(&mut world, "", "ada", 2, vec![1; 32]), Err("BAD_CREDENTIALS".into()));
     suspend(&mut world, "ada");
     assert_eq!(issue(&mut world, "", "ada", 1, vec![1; 32]), Err("ACCOUNT_INACTIVE".into()));
 }
 
+/// Suspending the admin again invalidates the code.
 #[test]
-fn an_operators_code_lets_a_suspended_administrator_in_unless_they_are_suspended_again() {
+fn operator_code_reactivates_suspended_admin() {
     let mut world = world();
     world.person("boss", ADMIN);
     suspend(&mut world, "boss");
-    let let_in = |world: &mut World| {
+    let issue_admin_code = |world: &mut World| {
         let request = Some(IssueAdminCodeRequest { username: "boss".into(), create: false });
         let code = SetAdminCode { operator: "grace".into(), request, code_hash: vec![8; 32], lifetime_ms: DAY_MS };
         world.run::<IssueAdminCodeResponse>("", Body::SetAdminCode(code)).unwrap();
     };
-    let_in(&mut world);
+    issue_admin_code(&mut world);
     assert_eq!(
         issue(&mut world, "", "boss", 1, vec![1; 32]),
         Err("ACCOUNT_INACTIVE".into()),
@@ -117,13 +118,14 @@ fn an_operators_code_lets_a_suspended_administrator_in_unless_they_are_suspended
     );
     suspend(&mut world, "boss");
     assert_eq!(activate(&mut world, "boss", vec![8; 32], vec![1; 32]), Err("BAD_CREDENTIALS".into()));
-    let_in(&mut world);
+    issue_admin_code(&mut world);
     activate(&mut world, "boss", vec![8; 32], vec![1; 32]).unwrap();
     assert_eq!(record(&world, "boss").user.unwrap().state(), UserState::Active);
 }
 
+/// The user id in the request is ignored.
 #[test]
-fn a_named_token_is_made_for_the_user_who_is_signed_in_not_for_whom_it_names() {
+fn named_token_belongs_to_caller() {
     let mut world = world();
     let response = issue(&mut world, "ada", "root", 0, vec![1; 32]).unwrap();
     assert_eq!(response.user.unwrap().username, "ada");
@@ -131,8 +133,9 @@ fn a_named_token_is_made_for_the_user_who_is_signed_in_not_for_whom_it_names() {
     assert_eq!(issue(&mut world, "ada", "ada", 0, vec![1; 32]), Err("INVALID_ARGUMENT".into()), "a hash used before");
 }
 
+/// Named tokens are never evicted.
 #[test]
-fn a_sign_in_too_many_drops_the_one_used_longest_ago_and_never_a_named_token() {
+fn sign_in_evicts_least_recently_used_token() {
     let mut world = world();
     issue(&mut world, "ada", "ada", 0, vec![200; 32]).unwrap();
     for n in 1..u8::try_from(limits::TOKENS_PER_USER / 2).unwrap() {
@@ -147,7 +150,7 @@ fn a_sign_in_too_many_drops_the_one_used_longest_ago_and_never_a_named_token() {
 }
 
 #[test]
-fn a_named_token_too_many_is_refused_until_one_expires() {
+fn rejects_named_tokens_over_limit() {
     let mut world = world();
     for n in 0..u8::try_from(limits::TOKENS_PER_USER / 2).unwrap() {
         issue(&mut world, "ada", "ada", 0, vec![n; 32]).unwrap();
@@ -160,7 +163,7 @@ fn a_named_token_too_many_is_refused_until_one_expires() {
 }
 
 #[test]
-fn activation_takes_the_code_once_and_turns_enrolments_active() {
+fn activation_consumes_code_and_activates_enrollments() {
     let mut world = world();
     let course_id = world.course("cs101");
     let request = CreateUserRequest { username: "bob".into(), name: "Bob".into(), ..Default::default() };
@@ -186,15 +189,16 @@ fn activation_takes_the_code_once_and_turns_enrolments_active() {
 }
 
 #[test]
-fn an_expired_code_is_refused() {
+fn rejects_expired_code() {
     let mut world = world();
     set_code(&mut world, "ada", vec![9; 32]);
     world.now_ms += DAY_MS;
     assert_eq!(activate(&mut world, "ada", vec![9; 32], vec![1; 32]), Err("BAD_CREDENTIALS".into()));
 }
 
+/// The old password keeps working until the reset code is used.
 #[test]
-fn a_reset_leaves_the_password_until_the_code_is_used_and_then_revokes_every_token() {
+fn using_reset_code_revokes_all_tokens() {
     let mut world = world();
     set_code(&mut world, "ada", vec![9; 32]);
     issue(&mut world, "", "ada", 1, vec![1; 32]).unwrap();
@@ -205,7 +209,7 @@ fn a_reset_leaves_the_password_until_the_code_is_used_and_then_revokes_every_tok
 }
 
 #[test]
-fn a_reset_accepts_no_invitation() {
+fn password_reset_leaves_invitations_pending() {
     let mut world = world();
     let course_id = world.course("cs101");
     let invite = lectern_proto::v1::EnrollRequest {
@@ -223,7 +227,7 @@ fn a_reset_accepts_no_invitation() {
 }
 
 #[test]
-fn a_new_password_revokes_every_other_token_and_needs_the_current_one() {
+fn password_change_revokes_other_tokens() {
     let mut world = world();
     issue(&mut world, "", "ada", 1, vec![1; 32]).unwrap();
     let set = |version| Body::SetPassword(SetPassword { old_password_version: version, password_hash: "$new".into() });
@@ -236,7 +240,7 @@ fn a_new_password_revokes_every_other_token_and_needs_the_current_one() {
 }
 
 #[test]
-fn tokens_are_revoked_by_their_owner_or_an_admin() {
+fn only_owner_or_admin_can_revoke_token() {
     let mut world = world();
     world.person("eve", AccountRights::default());
     let revoke = |who: &str| Body::RevokeToken(RevokeTokenRequest { token_id: to_hex(token(who)) });
@@ -251,17 +255,17 @@ fn tokens_are_revoked_by_their_owner_or_an_admin() {
 }
 
 #[test]
-fn who_am_i_tells_the_token_and_the_clusters_time() {
+fn who_am_i_returns_user_and_time() {
     let mut world = world();
     world.now_ms += 5;
     world.run::<()>("ada", Body::TouchToken(Touch {})).unwrap();
-    let me = world.ask("ada", |view| who_am_i(view, &WhoAmIRequest {})).unwrap();
+    let me = world.query("ada", |view| who_am_i(view, &WhoAmIRequest {})).unwrap();
     assert_eq!((me.user.unwrap().username.as_str(), me.now_ms), ("ada", world.now_ms));
     assert_eq!(own_tokens(&world, "ada")[0].last_used_at_ms, Some(world.now_ms));
 }
 
 #[test]
-fn an_expired_token_leaves_the_tables_when_its_time_passes() {
+fn token_is_deleted_on_expiry() {
     let mut world = world();
     issue(&mut world, "ada", "ada", 0, vec![7; HASH_BYTES]).unwrap();
     let before = world.store.len(Table::Tokens);

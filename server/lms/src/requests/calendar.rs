@@ -1,7 +1,7 @@
-//! The calendar: everything in the caller's courses that has a date, in one list.
+//! The calendar, which lists the assignment dates from all of the caller's courses.
 //!
-//! Students get the dates in effect for them: with their overrides, and moved out of outages. The staff get the course's own.
-//! What is not published has no date yet for either.
+//! Students see their own dates, adjusted for extensions and outages. Staff see the course's default dates. Unpublished
+//! assignments aren't shown to anyone.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord};
 use lectern_proto::v1::{self, CalendarDate, CourseState, DateKind, OverrideSettings};
@@ -17,10 +17,11 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::Result;
 use crate::store::tables;
 
-/// Courses of one person that are looked at, the latest.
+/// The maximum number of courses in a user's calendar. The most recent courses are used.
 const MAX_COURSES: usize = 100;
 
-/// Returns the dates of the named course, or of those of the caller that are going on, soonest first.
+/// Lists the dates in the given course, earliest first. Without a course, lists the dates in all of the caller's
+/// ongoing courses.
 pub fn list_dates(view: &View<'_>, request: &v1::ListDatesRequest) -> Result<v1::ListDatesResponse> {
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let from_ms = request.from_ms.unwrap_or(view.now_ms);
@@ -29,7 +30,7 @@ pub fn list_dates(view: &View<'_>, request: &v1::ListDatesRequest) -> Result<v1:
         if request.course.is_empty() && access.course.state() == CourseState::Completed {
             continue;
         }
-        for date in of_course(view, &access, request)? {
+        for date in course_dates(view, &access, request)? {
             let key = key3(date.at_ms, &date.assignment_id, date.kind.unsigned_abs());
             if date.at_ms >= from_ms && page.after.as_ref().is_none_or(|after| key > *after) {
                 rows.push((key, date));
@@ -47,7 +48,7 @@ pub fn list_dates(view: &View<'_>, request: &v1::ListDatesRequest) -> Result<v1:
     })
 }
 
-fn of_course(view: &View<'_>, access: &CourseAccess, request: &v1::ListDatesRequest) -> Result<Vec<CalendarDate>> {
+fn course_dates(view: &View<'_>, access: &CourseAccess, request: &v1::ListDatesRequest) -> Result<Vec<CalendarDate>> {
     let mut found = Vec::new();
     let prefix = key1(&access.course.course_id);
     paging::each(view.store, tables::Assignments, &prefix, assignment::MAX_ASSIGNMENTS, |it| {
@@ -62,15 +63,15 @@ fn of_course(view: &View<'_>, access: &CourseAccess, request: &v1::ListDatesRequ
         if dates.excused && !request.cancelled {
             return Ok(());
         }
-        let named = named(&dates, request.all_kinds);
-        if named.is_empty() {
+        let shown = dates_to_show(&dates, request.all_kinds);
+        if shown.is_empty() {
             return Ok(());
         }
         let submitted = match student {
-            Some(user_id) => submission::used(view.store, &it.assignment_id, user_id)? > 0,
+            Some(user_id) => submission::attempts_used(view.store, &it.assignment_id, user_id)? > 0,
             None => false,
         };
-        for (kind, at_ms) in named {
+        for (kind, at_ms) in shown {
             let date = to_proto(&access.course, &it, kind, at_ms);
             found.push(CalendarDate { submitted, cancelled: it.deleted || dates.excused, ..date });
         }
@@ -79,15 +80,16 @@ fn of_course(view: &View<'_>, access: &CourseAccess, request: &v1::ListDatesRequ
     Ok(found)
 }
 
-/// Returns the dates of an assignment that a calendar shows.
-fn named(dates: &EffectiveDates, all: bool) -> Vec<(DateKind, i64)> {
+/// Returns the assignment dates to show in the calendar. Unless `all_kinds` is set, this is only the due date, or the
+/// closing date if there is no due date.
+fn dates_to_show(dates: &EffectiveDates, all_kinds: bool) -> Vec<(DateKind, i64)> {
     let due = dates.due_at_ms.map(|at_ms| (DateKind::Due, at_ms));
     let closes = dates.lock_at_ms.map(|at_ms| (DateKind::Closes, at_ms));
-    if !all {
+    if !all_kinds {
         return due.or(closes).into_iter().collect();
     }
     let opens = dates.unlock_at_ms.map(|at_ms| (DateKind::Opens, at_ms));
-    // A lock date that is the due date says nothing more.
+    // Omit the closing date if it equals the due date.
     let closes = closes.filter(|_| dates.lock_at_ms != dates.due_at_ms);
     [opens, due, closes].into_iter().flatten().collect()
 }

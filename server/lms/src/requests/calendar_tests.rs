@@ -6,17 +6,17 @@ use crate::fixture::{Class, HOUR_MS};
 use super::*;
 
 fn ask(class: &Class, who: &str, request: &ListDatesRequest) -> v1::ListDatesResponse {
-    class.world.ask(who, |view| list_dates(view, request)).unwrap()
+    class.world.query(who, |view| list_dates(view, request)).unwrap()
 }
 
-/// Assignment, kind, and hours from now.
+/// Returns the calendar as (assignment slug, date kind, hours from now) tuples.
 fn dates(class: &Class, who: &str, request: &ListDatesRequest) -> Vec<(String, DateKind, i64)> {
     let now_ms = class.world.now_ms;
     let short = |date: CalendarDate| (date.assignment_slug.clone(), date.kind(), (date.at_ms - now_ms) / HOUR_MS);
     ask(class, who, request).dates.into_iter().map(short).collect()
 }
 
-/// `past`, `soon` and `exam`, which has no due date; and one that nobody knows of.
+/// Creates a class with the assignments `past`, `soon`, `exam` (no due date) and `hidden` (unpublished).
 fn class() -> Class {
     let mut class = Class::new();
     let now_ms = class.world.now_ms;
@@ -28,12 +28,13 @@ fn class() -> Class {
     class
 }
 
+/// Past dates and other kinds of date are only listed on request.
 #[test]
-fn what_is_ahead_comes_soonest_first_and_everything_where_it_is_asked_for() {
+fn lists_upcoming_dates_in_order() {
     let class = class();
-    let ahead = [("soon".to_owned(), DateKind::Due, 2), ("exam".to_owned(), DateKind::Closes, 5)];
+    let upcoming = [("soon".to_owned(), DateKind::Due, 2), ("exam".to_owned(), DateKind::Closes, 5)];
     for who in ["ada", "tom", "ines"] {
-        assert_eq!(dates(&class, who, &ListDatesRequest::default()), ahead, "{who}");
+        assert_eq!(dates(&class, who, &ListDatesRequest::default()), upcoming, "{who}");
     }
     let all = ListDatesRequest { from_ms: Some(0), all_kinds: true, ..ListDatesRequest::default() };
     let all: Vec<_> = dates(&class, "ada", &all).into_iter().map(|(slug, kind, _)| (slug, kind)).collect();
@@ -43,12 +44,13 @@ fn what_is_ahead_comes_soonest_first_and_everything_where_it_is_asked_for() {
     assert_eq!(dates(&class, "eve", &ListDatesRequest::default()), []);
     assert_eq!(dates(&class, "root", &ListDatesRequest::default()), [], "an admin takes part in nothing");
     let named = ListDatesRequest { course: "cs101".into(), ..ListDatesRequest::default() };
-    assert_eq!(class.world.ask("eve", |view| list_dates(view, &named)).unwrap_err(), "NOT_FOUND");
-    assert_eq!(dates(&class, "root", &named), ahead);
+    assert_eq!(class.world.query("eve", |view| list_dates(view, &named)).unwrap_err(), "NOT_FOUND");
+    assert_eq!(dates(&class, "root", &named), upcoming);
 }
 
+/// Dates of deleted assignments are only listed on request.
 #[test]
-fn a_student_gets_the_dates_in_effect_for_them_and_what_was_cancelled_only_when_asked() {
+fn calendar_reflects_extensions_and_deletions() {
     let mut class = class();
     let due = Some(OverriddenDate { at_ms: Some(class.world.now_ms + 9 * HOUR_MS) });
     class.set_override("soon", "ada", OverrideSettings { due, lock: due, ..OverrideSettings::default() });
@@ -63,22 +65,22 @@ fn a_student_gets_the_dates_in_effect_for_them_and_what_was_cancelled_only_when_
     class.world.run::<v1::DeleteAssignmentResponse>("ines", Body::DeleteAssignment(request)).unwrap();
     assert_eq!(dates(&class, "ada", &ListDatesRequest::default()), [own]);
     let with_cancelled = ListDatesRequest { cancelled: true, ..ListDatesRequest::default() };
-    let told = ask(&class, "ada", &with_cancelled).dates;
-    let told: Vec<_> = told.iter().map(|date| (&*date.assignment_slug, date.cancelled)).collect();
-    assert_eq!(told, [("exam", true), ("soon", false)]);
+    let listed = ask(&class, "ada", &with_cancelled).dates;
+    let listed: Vec<_> = listed.iter().map(|date| (&*date.assignment_slug, date.cancelled)).collect();
+    assert_eq!(listed, [("exam", true), ("soon", false)]);
 }
 
 #[test]
-fn an_excuse_takes_a_date_out_of_the_calendar() {
+fn hides_excused_assignments() {
     let mut class = class();
     class.set_override("soon", "ada", OverrideSettings { excused: true, ..OverrideSettings::default() });
     assert_eq!(dates(&class, "ada", &ListDatesRequest::default()).len(), 1);
-    let told = ask(&class, "ada", &ListDatesRequest { cancelled: true, ..ListDatesRequest::default() }).dates;
-    assert_eq!((&*told[0].assignment_slug, told[0].cancelled), ("soon", true));
+    let listed = ask(&class, "ada", &ListDatesRequest { cancelled: true, ..ListDatesRequest::default() }).dates;
+    assert_eq!((&*listed[0].assignment_slug, listed[0].cancelled), ("soon", true));
 }
 
 #[test]
-fn pages_follow_one_another_without_a_gap() {
+fn pagination_returns_every_date() {
     let mut class = class();
     for number in 0..7 {
         class.assignment(&format!("hw{number}"), 1, |_| {});

@@ -1,8 +1,8 @@
-//! One-time codes: they activate an invited account, or reset the password of an active one.
+//! One-time codes, which activate an invited account or reset the password of an active one.
 //!
-//! Anyone with a code can become that person, so codes come from those who invited the person: an instructor makes them
-//! for people invited by the roster of their course, an administrator for everybody. An administrator whom no other one
-//! can help gets theirs from an operator of the cluster.
+//! Anyone who has a code can take over the account, so issuing codes is restricted. An instructor can issue codes for
+//! people invited by their course's roster. An administrator can issue codes for anyone. If no other administrator can
+//! help, an administrator gets their code from a cluster operator.
 
 use lectern_proto::internal::v1::{SetAdminCode, SetCodes, UserRecord};
 use lectern_proto::v1::{
@@ -13,7 +13,7 @@ use lectern_proto::v1::{
 use crate::access::actor::{Actor, CourseAccess};
 use crate::access::context::{Tx, View};
 use crate::access::enrollment;
-use crate::records::account::{self, state_in_words};
+use crate::records::account::{self, state_label};
 use crate::records::link;
 use crate::requests::accounts;
 use crate::requests::auth::{HASH_BYTES, require_lifetime};
@@ -23,29 +23,35 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{Store, StoreExt, lookup, tables};
 
-/// Stores the hashes of fresh one-time codes. An active account keeps its password beside the code until that is used.
-/// Of two instructors who make the missing codes of a course at once, the second leaves those of the first alone.
-/// The response names the people in the order asked for, with `code` empty: only the API layer knows the codes.
+/// Stores the hashes of new one-time codes. An active account keeps its password until the code is used.
+///
+/// With `only_missing`, accounts that already have a valid code are skipped, so two instructors issuing codes at the
+/// same time don't invalidate each other's codes.
+///
+/// The response lists the people in request order. Each `code` field is empty, because only the API layer knows the
+/// codes.
 pub(crate) fn set_codes(tx: &mut Tx<'_, '_>, request: &SetCodes) -> Result<IssueCodesResponse> {
     let issuer = Issuer::new(tx.store, &tx.actor, &request.course)?;
     let mut response = IssueCodesResponse::default();
     for code in &request.codes {
         let record = account::existing(tx.store, &code.user_id)?;
-        if request.only_missing && has_code(&record, tx.now_ms()) {
+        if request.only_missing && has_valid_code(&record, tx.now_ms()) {
             response.kept += 1;
             continue;
         }
-        issuer.require(tx.store, &record)?;
+        issuer.require_may_issue(tx.store, &record)?;
         response.codes.push(set_code(tx, record, &code.code_hash, request.lifetime_ms, &issuer.course_id)?);
     }
     Ok(response)
 }
 
-/// The same for one administrator, also a suspended one, by an operator whom the API layer has known. A new account is made
-/// only where that is asked for: a slip of the pen makes no administrator.
+/// Stores the hash of a one-time code for an administrator, even a suspended one. The caller is an operator, already
+/// authenticated by the API layer.
+///
+/// A missing account is created only if the request sets `create`, so that a typo can't create an administrator.
 pub(crate) fn set_admin_code(tx: &mut Tx<'_, '_>, request: &SetAdminCode) -> Result<IssueAdminCodeResponse> {
     let IssueAdminCodeRequest { username, create } = request.request.clone().unwrap_or_default();
-    let username = account::username(&username)?;
+    let username = account::validate_username(&username)?;
     let record = match account::by_username(tx.store, &username)? {
         Some(record) if is_admin(&record) => record,
         None if create => accounts::create_admin(tx, username, &""),
@@ -62,7 +68,7 @@ fn is_admin(record: &UserRecord) -> bool {
     record.user.as_ref().is_some_and(has_right)
 }
 
-/// Sets the code that opens an account, and replaces an earlier one.
+/// Stores a code hash on an account, replacing any earlier code, and writes an audit entry.
 fn set_code(
     tx: &mut Tx<'_, '_>,
     mut record: UserRecord,
@@ -89,57 +95,59 @@ fn set_code(
     })
 }
 
-/// Returns whom the API layer is to make codes for: the named accounts, or everyone in the course who was invited, never
-/// activated, and has no code that works, unless all are to be renewed. Refused as the command would be. Returns user
-/// ids, and the answer but for their codes: how many others there are.
+/// Returns the ids of the users for whom the API layer should generate codes, and a response with counts of the users
+/// who were skipped. Refuses the request if `set_codes` would refuse it.
+///
+/// If the request names no users, this selects the course's invited members who have never activated their account.
+/// Members who have a valid code are skipped unless `renew` is set.
 pub fn people_for_codes(view: &View<'_>, request: &IssueCodesRequest) -> Result<(Vec<String>, IssueCodesResponse)> {
     let issuer = Issuer::new(view.store, view.actor, &request.course)?;
-    let (mut user_ids, mut others) = (Vec::new(), IssueCodesResponse::default());
+    let (mut user_ids, mut skipped) = (Vec::new(), IssueCodesResponse::default());
     if !request.users.is_empty() {
         for name in &request.users {
             let record = account::existing(view.store, name)?;
-            issuer.require(view.store, &record)?;
+            issuer.require_may_issue(view.store, &record)?;
             user_ids.push(record.user.unwrap_or_default().user_id);
         }
-        return Ok((user_ids, others));
+        return Ok((user_ids, skipped));
     }
     if issuer.course_id.is_empty() {
         return refuse(because::codes_for_nobody());
     }
     for enrollment in enrollment::of_course(view.store, &issuer.course_id)? {
         let record = account::existing(view.store, &enrollment.user_id)?;
-        if enrollment.state() != EnrollmentState::Invited || !is_unused(&record) {
+        if enrollment.state() != EnrollmentState::Invited || !awaits_activation(&record) {
             continue;
         }
-        if !issuer.may(view.store, &record)? {
-            others.left_out += 1;
-        } else if has_code(&record, view.now_ms) && !request.renew {
-            others.kept += 1;
+        if !issuer.may_issue_in_course(view.store, &record)? {
+            skipped.left_out += 1;
+        } else if has_valid_code(&record, view.now_ms) && !request.renew {
+            skipped.kept += 1;
         } else {
             user_ids.push(enrollment.user_id);
         }
     }
-    if user_ids.is_empty() && others.kept == 0 && others.left_out > 0 {
+    if user_ids.is_empty() && skipped.kept == 0 && skipped.left_out > 0 {
         return refuse(because::codes_by_administrators());
     }
-    Ok((user_ids, others))
+    Ok((user_ids, skipped))
 }
 
-/// Returns whether the account has a code that works.
-fn has_code(record: &UserRecord, now_ms: i64) -> bool {
+/// Returns true if the account has a code that hasn't expired.
+fn has_valid_code(record: &UserRecord, now_ms: i64) -> bool {
     !record.code_hash.is_empty() && record.code_expires_at_ms > now_ms
 }
 
 /// Returns whether an account waits for its first code to be used. A linked account waits for its owner instead.
-fn is_unused(record: &UserRecord) -> bool {
+fn awaits_activation(record: &UserRecord) -> bool {
     !link::is_in_use(record) && record.user.as_ref().is_some_and(|user| user.state() == UserState::Invited)
 }
 
-/// The issuer of codes, and their authority.
+/// The user who issues codes, and the course that they issue them for.
 struct Issuer {
     user_id: String,
     admin: bool,
-    /// Empty for an admin who names no course.
+    /// Empty if an administrator issues codes without specifying a course.
     course_id: String,
 }
 
@@ -155,27 +163,28 @@ impl Issuer {
         Ok(Self { user_id, admin, course_id: access.course.course_id })
     }
 
-    /// Refuses unless a code may be issued for this account.
-    fn require(&self, store: &dyn Store, record: &UserRecord) -> Result<()> {
+    /// Refuses unless this issuer may issue a code for the account.
+    fn require_may_issue(&self, store: &dyn Store, record: &UserRecord) -> Result<()> {
         let user = record.user.clone().unwrap_or_default();
         if !matches!(user.state(), UserState::Invited | UserState::Active) {
-            return refuse(because::no_code_for_state(&user.username, &state_in_words(user.state())));
+            return refuse(because::no_code_for_state(&user.username, &state_label(user.state())));
         }
-        if self.admin || self.may(store, record)? {
+        if self.admin || self.may_issue_in_course(store, record)? {
             return Ok(());
         }
         refuse(because::not_your_code_to_issue(&user.username))
     }
 
-    /// Returns whether the account is an invited, never activated member of the course. For an instructor it must also
-    /// have come by a roster of theirs, and carry no more than they could give: no rights of the installation, no role
-    /// in a course they do not teach. Otherwise enrolling whom an administrator invited, or another course's student,
-    /// and issuing a code for them would be a way to become them.
-    fn may(&self, store: &dyn Store, record: &UserRecord) -> Result<bool> {
+    /// Returns true if the account is an invited member of the course that has never been activated.
+    ///
+    /// If the issuer is an instructor, the account must also have been created by the roster of a course they teach. It
+    /// must have no account rights, and no role in a course they don't teach. Otherwise an instructor could take over
+    /// an administrator's invitee or another course's student, by enrolling them and issuing a code.
+    fn may_issue_in_course(&self, store: &dyn Store, record: &UserRecord) -> Result<bool> {
         let user = record.user.clone().unwrap_or_default();
         let member = store.record(tables::Enrollments, &key2(&self.course_id, &user.user_id))?;
         let member = member.is_some_and(|enrollment| enrollment::is_current(enrollment.state()));
-        if !member || !is_unused(record) {
+        if !member || !awaits_activation(record) {
             return Ok(false);
         }
         if self.admin {
@@ -189,8 +198,8 @@ impl Issuer {
         }
         for enrollment in enrollment::of_user(store, &user.user_id)? {
             // Students of a completed course can still read their grades there.
-            let opens = enrollment::lets_in(&enrollment) || enrollment::is_current(enrollment.state());
-            if opens && !self.teaches(store, &enrollment.course_id)? {
+            let grants_access = enrollment::grants_access(&enrollment) || enrollment::is_current(enrollment.state());
+            if grants_access && !self.teaches(store, &enrollment.course_id)? {
                 return Ok(false);
             }
         }
@@ -199,7 +208,7 @@ impl Issuer {
 
     fn teaches(&self, store: &dyn Store, course_id: &str) -> Result<bool> {
         let Some(course) = lookup::course(store, course_id)? else { return Ok(false) };
-        Ok(CourseAccess::to_record(store, &self.user_id, false, course)?.is_instructor())
+        Ok(CourseAccess::from_record(store, &self.user_id, false, course)?.is_instructor())
     }
 }
 

@@ -15,7 +15,8 @@ const ADMIN: AccountRights =
     AccountRights { admin: true, course_creator: false, operator: false, tutor: false, runner: false };
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 
-/// Course cs101 of ines with the active student ada, and the student bob whom its roster invited.
+/// Creates an admin (root) and the course cs101, with an instructor (ines), an active student (ada) and a student
+/// invited by the roster (bob).
 fn world() -> World {
     let mut world = World::new();
     world.person("root", ADMIN);
@@ -50,7 +51,7 @@ fn enroll(world: &mut World, course: &str, user: &str, kind: EnrollmentType) {
     world.run::<EnrollResponse>("root", Body::Enroll(request)).unwrap();
 }
 
-fn set(
+fn issue(
     world: &mut World,
     by: &str,
     course: &str,
@@ -66,30 +67,32 @@ fn codes(course: &str, usernames: &[&str], hash: u8) -> SetCodes {
 }
 
 #[test]
-fn an_instructor_gives_codes_to_members_who_never_activated() {
+fn instructor_issues_code_to_invited_member() {
     let mut world = world();
-    let response = set(&mut world, "ines", "cs101", &["bob"]).unwrap();
+    let response = issue(&mut world, "ines", "cs101", &["bob"]).unwrap();
     let issued = &response.codes[0];
     assert_eq!((issued.sis_user_id.as_str(), issued.code.as_str()), ("sis-bob", ""));
     assert_eq!(issued.expires_at_ms, world.now_ms + DAY_MS);
     assert_eq!(account::existing(&world.store, "bob").unwrap().code_hash, [9; 32]);
 }
 
+/// If one user in the request is refused, no codes are stored.
 #[test]
-fn an_instructor_resets_nobody_and_reaches_no_stranger_and_nothing_changes_when_one_is_refused() {
+fn instructor_cannot_reset_active_users_or_outsiders() {
     let mut world = world();
     invite(&mut world, "stranger", AccountRights::default());
     for users in [["bob", "ada"], ["bob", "stranger"], ["bob", "ines"]] {
-        assert_eq!(set(&mut world, "ines", "cs101", &users), Err("WRONG_ROLE".into()), "{users:?}");
+        assert_eq!(issue(&mut world, "ines", "cs101", &users), Err("WRONG_ROLE".into()), "{users:?}");
     }
     assert_eq!(account::existing(&world.store, "bob").unwrap().code_hash, Vec::<u8>::new());
-    assert_eq!(set(&mut world, "ines", "", &["bob"]), Err("WRONG_ROLE".into()));
-    assert_eq!(set(&mut world, "ada", "cs101", &["bob"]), Err("WRONG_ROLE".into()));
-    assert_eq!(set(&mut world, "ines", "nowhere", &["bob"]), Err("NOT_FOUND".into()));
+    assert_eq!(issue(&mut world, "ines", "", &["bob"]), Err("WRONG_ROLE".into()));
+    assert_eq!(issue(&mut world, "ada", "cs101", &["bob"]), Err("WRONG_ROLE".into()));
+    assert_eq!(issue(&mut world, "ines", "nowhere", &["bob"]), Err("NOT_FOUND".into()));
 }
 
+/// An instructor must not gain more rights by enrolling someone and issuing a code for them.
 #[test]
-fn enrolling_somebody_with_more_power_is_no_way_to_become_them() {
+fn instructor_cannot_reset_privileged_account() {
     let mut world = world();
     world.course("hist1");
     invite(&mut world, "boss", ADMIN);
@@ -98,46 +101,48 @@ fn enrolling_somebody_with_more_power_is_no_way_to_become_them() {
     enroll(&mut world, "cs101", "prof", EnrollmentType::Student);
     enroll(&mut world, "hist1", "prof", EnrollmentType::Instructor);
     for user in ["boss", "prof"] {
-        assert_eq!(set(&mut world, "ines", "cs101", &[user]), Err("WRONG_ROLE".into()), "{user}");
+        assert_eq!(issue(&mut world, "ines", "cs101", &[user]), Err("WRONG_ROLE".into()), "{user}");
     }
 }
 
+/// A code would let the instructor read the student's grades in the completed course.
 #[test]
-fn a_code_is_no_way_to_read_the_grades_of_a_course_that_somebody_has_completed() {
+fn completed_enrollment_elsewhere_blocks_instructor_code() {
     let mut world = world();
     world.course("hist1");
     enroll(&mut world, "hist1", "bob", EnrollmentType::Student);
     let (course, user, state) = ("hist1".into(), "bob".into(), Some(EnrollmentState::Completed.into()));
     let complete = UpdateEnrollmentRequest { course, user, state, ..Default::default() };
     world.run::<UpdateEnrollmentResponse>("root", Body::UpdateEnrollment(complete)).unwrap();
-    assert_eq!(set(&mut world, "ines", "cs101", &["bob"]), Err("WRONG_ROLE".into()));
+    assert_eq!(issue(&mut world, "ines", "cs101", &["bob"]), Err("WRONG_ROLE".into()));
 }
 
+/// A one-time code would let the instructor take over the account.
 #[test]
-fn whom_an_administrator_invited_no_instructor_becomes() {
+fn instructor_cannot_reset_admin_invitee() {
     let mut world = world();
     world.course("hist1");
     invite(&mut world, "carl", AccountRights::default());
     enroll(&mut world, "hist1", "ines", EnrollmentType::Instructor);
     enroll(&mut world, "hist1", "carl", EnrollmentType::Student);
-    assert_eq!(set(&mut world, "ines", "hist1", &["carl"]), Err("WRONG_ROLE".into()));
+    assert_eq!(issue(&mut world, "ines", "hist1", &["carl"]), Err("WRONG_ROLE".into()));
     let everyone = IssueCodesRequest { course: "hist1".into(), ..Default::default() };
-    let ask = |by: &str| world.ask(by, |view| people_for_codes(view, &everyone)).map(|(people, _)| people.len());
+    let ask = |by: &str| world.query(by, |view| people_for_codes(view, &everyone)).map(|(people, _)| people.len());
     assert_eq!((ask("ines"), ask("root")), (Err("WRONG_ROLE".into()), Ok(1)));
 }
 
 #[test]
-fn an_admin_gives_codes_to_anyone_in_use() {
+fn admin_issues_codes_unless_user_is_suspended() {
     let mut world = world();
-    assert_eq!(set(&mut world, "root", "", &["ada", "bob"]).unwrap().codes.len(), 2);
-    assert_eq!(set(&mut world, "root", "", &["nobody"]), Err("NOT_FOUND".into()));
+    assert_eq!(issue(&mut world, "root", "", &["ada", "bob"]).unwrap().codes.len(), 2);
+    assert_eq!(issue(&mut world, "root", "", &["nobody"]), Err("NOT_FOUND".into()));
     let suspend = lectern_proto::v1::UpdateUserRequest {
         user: "ada".into(),
         state: Some(UserState::Suspended.into()),
         ..Default::default()
     };
     world.run::<lectern_proto::v1::UpdateUserResponse>("root", Body::UpdateUser(suspend)).unwrap();
-    assert_eq!(set(&mut world, "root", "", &["ada"]), Err("ACCOUNT_INACTIVE".into()));
+    assert_eq!(issue(&mut world, "root", "", &["ada"]), Err("ACCOUNT_INACTIVE".into()));
 }
 
 fn set_by_operator(world: &mut World, username: &str, create: bool) -> std::result::Result<IssuedCode, String> {
@@ -147,8 +152,9 @@ fn set_by_operator(world: &mut World, username: &str, create: bool) -> std::resu
     Ok(response.code.unwrap_or_default())
 }
 
+/// The audit log records the operator's name.
 #[test]
-fn an_operator_makes_codes_for_administrators_alone_and_is_named_in_the_trail() {
+fn operator_issues_codes_only_for_admins() {
     let mut world = world();
     let issued = set_by_operator(&mut world, "Root", false).unwrap();
     assert_eq!((issued.code.as_str(), issued.expires_at_ms), ("", world.now_ms + DAY_MS));
@@ -163,20 +169,20 @@ fn an_operator_makes_codes_for_administrators_alone_and_is_named_in_the_trail() 
     let eve = account::existing(&world.store, "eve").unwrap().user.unwrap();
     assert_eq!((eve.state(), eve.rights), (UserState::Invited, Some(ADMIN)));
 
-    let trail = world.ask("root", |view| audit::list_audit(view, &ListAuditRequest::default())).unwrap().entries;
+    let audit_log = world.query("root", |view| audit::list_audit(view, &ListAuditRequest::default())).unwrap().entries;
     let is_by_grace = |actor: &PersonRef| actor.username == "operator grace";
-    let by_grace = trail.iter().filter(|entry| entry.actor.as_ref().is_some_and(is_by_grace));
-    let told: Vec<_> = by_grace.map(|entry| (&*entry.action, &*entry.subject)).collect();
-    assert_eq!(told, [("account.code", "eve"), ("account.create", "eve"), ("account.reset-code", "root")]);
+    let by_grace = audit_log.iter().filter(|entry| entry.actor.as_ref().is_some_and(is_by_grace));
+    let logged: Vec<_> = by_grace.map(|entry| (&*entry.action, &*entry.subject)).collect();
+    assert_eq!(logged, [("account.code", "eve"), ("account.create", "eve"), ("account.reset-code", "root")]);
 }
 
 #[test]
-fn the_door_learns_whom_to_make_codes_for() {
+fn lists_users_who_need_codes() {
     let world = world();
     let ask = |by: &str, course: &str, users: &[&str]| {
         let users = users.iter().map(|&user| user.to_owned()).collect();
         let request = IssueCodesRequest { users, course: course.into(), renew: false };
-        world.ask(by, |view| people_for_codes(view, &request)).map(|(user_ids, _)| user_ids)
+        world.query(by, |view| people_for_codes(view, &request)).map(|(user_ids, _)| user_ids)
     };
     let bob = account::existing(&world.store, "bob").unwrap().user.unwrap().user_id;
     assert_eq!(ask("ines", "cs101", &[]), Ok(vec![bob.clone()]));
@@ -187,46 +193,50 @@ fn the_door_learns_whom_to_make_codes_for() {
 }
 
 #[test]
-fn an_instructor_is_told_how_many_codes_an_administrator_has_to_make() {
+fn counts_codes_only_admin_can_issue() {
     let mut world = world();
     invite(&mut world, "eve", AccountRights::default());
     enroll(&mut world, "cs101", "eve", EnrollmentType::Student);
-    assert_eq!((for_codes(&world, "ines", false), for_codes(&world, "root", false)), (Ok((1, 1, 0)), Ok((2, 0, 0))));
+    assert_eq!(
+        (code_counts(&world, "ines", false), code_counts(&world, "root", false)),
+        (Ok((1, 1, 0)), Ok((2, 0, 0)))
+    );
 }
 
-/// For how many of cs101 codes are to be made; how many others an administrator makes theirs for, and how many keep one.
-fn for_codes(world: &World, by: &str, renew: bool) -> std::result::Result<(usize, u32, u32), String> {
+/// Returns three counts of cs101's members: those who would get a code, those whose code only an administrator can
+/// issue, and those who keep their current code.
+fn code_counts(world: &World, by: &str, renew: bool) -> std::result::Result<(usize, u32, u32), String> {
     let request = IssueCodesRequest { course: "cs101".into(), renew, ..Default::default() };
-    let (user_ids, others) = world.ask(by, |view| people_for_codes(view, &request))?;
+    let (user_ids, others) = world.query(by, |view| people_for_codes(view, &request))?;
     Ok((user_ids.len(), others.left_out, others.kept))
 }
 
 #[test]
-fn a_code_that_was_handed_out_is_renewed_only_where_that_is_asked_for() {
+fn valid_code_is_renewed_only_on_request() {
     let mut world = world();
-    assert_eq!(for_codes(&world, "ines", false), Ok((1, 0, 0)));
-    set(&mut world, "ines", "cs101", &["bob"]).unwrap();
-    assert_eq!((for_codes(&world, "ines", false), for_codes(&world, "ines", true)), (Ok((0, 0, 1)), Ok((1, 0, 0))));
+    assert_eq!(code_counts(&world, "ines", false), Ok((1, 0, 0)));
+    issue(&mut world, "ines", "cs101", &["bob"]).unwrap();
+    assert_eq!((code_counts(&world, "ines", false), code_counts(&world, "ines", true)), (Ok((0, 0, 1)), Ok((1, 0, 0))));
     world.now_ms += DAY_MS;
-    assert_eq!(for_codes(&world, "ines", false), Ok((1, 0, 0)), "it has expired");
+    assert_eq!(code_counts(&world, "ines", false), Ok((1, 0, 0)), "it has expired");
 }
 
 #[test]
-fn two_who_make_the_missing_codes_at_once_void_none_of_each_others() {
+fn concurrent_issuers_keep_first_code() {
     let mut world = world();
-    let mut made = |hash: u8| {
+    let mut issue_missing = |hash: u8| {
         let missing = SetCodes { only_missing: true, ..codes("cs101", &["bob"], hash) };
         let response: IssueCodesResponse = world.run("ines", Body::SetCodes(missing)).unwrap();
         let bob = account::existing(&world.store, "bob").unwrap();
         (response.codes.len(), response.kept, bob.code_hash[0])
     };
-    assert_eq!((made(1), made(2)), ((1, 0, 1), (0, 1, 1)));
+    assert_eq!((issue_missing(1), issue_missing(2)), ((1, 0, 1), (0, 1, 1)));
 }
 
 #[test]
-fn a_code_does_not_outlive_a_change_of_what_the_account_may_do() {
+fn changing_account_rights_revokes_code() {
     let mut world = world();
-    set(&mut world, "ines", "cs101", &["bob"]).unwrap();
+    issue(&mut world, "ines", "cs101", &["bob"]).unwrap();
     let rename = UpdateUserRequest { user: "bob".into(), name: Some("Bob".into()), ..UpdateUserRequest::default() };
     world.run::<UpdateUserResponse>("root", Body::UpdateUser(rename)).unwrap();
     assert_eq!(account::existing(&world.store, "bob").unwrap().code_hash, [9; 32]);

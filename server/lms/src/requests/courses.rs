@@ -1,9 +1,11 @@
-//! Courses: made by course creators, changed by their instructors.
+//! Creating, updating and listing courses. Course creators create courses, and instructors update them.
 //!
-//! A course is `unpublished` (its staff alone see it), then `available`, then `completed` (nothing in it changes). Its
-//! instructors move it back and forth between neighbours. Deleting is final: instructors may delete what was never
-//! published to students, admins anything. What students have work in is completed; only then can an admin delete it with the
-//! work. The slug of a deleted course is free again, and so is the room that its files took (`purge.rs`).
+//! A course starts as `unpublished` (visible only to its staff), then becomes `available`, and finally `completed`
+//! (read-only). Instructors can move it one state forward or back.
+//!
+//! Deleting a course can't be undone. Instructors can only delete a course that was never published, while admins can
+//! delete any course. A course that contains student work must be completed first, and only an admin can then delete it
+//! along with the work. Deleting a course frees its slug and the storage used by its files (see `purge.rs`).
 
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord, SectionRecord, Words};
 use lectern_proto::v1::{
@@ -19,7 +21,7 @@ use crate::records::section_view::SectionView;
 use crate::records::{account, assignment, final_grade, term};
 use crate::requests::enrollments;
 use crate::rules::audit::{self, Entry};
-use crate::rules::deletion::{self, Whose};
+use crate::rules::deletion::{self, Scope};
 use crate::rules::quizzes::closing;
 use crate::rules::{deadline_sweep, preview, purge, retention, usage};
 use crate::store::keys::{ID_BYTES, key1, key2};
@@ -29,10 +31,10 @@ use crate::store::tables::{self, Table};
 use crate::store::words::{Value, because, names, trail};
 use crate::store::{Order, Store, StoreExt, decode, limits, lookup, validate};
 
-/// Longest grace after a due date: a day.
+/// The maximum grace period after a due date: one day.
 const MAX_GRACE_SECONDS: u32 = 24 * 60 * 60;
 
-/// Makes an unpublished course with its default section and its first instructor.
+/// Creates an unpublished course with its default section and its first instructor.
 pub(crate) fn create_course(tx: &mut Tx<'_, '_>, request: &CreateCourseRequest) -> Result<CreateCourseResponse> {
     let rights = tx.actor.rights();
     if !rights.admin && !rights.course_creator {
@@ -49,7 +51,7 @@ pub(crate) fn create_course(tx: &mut Tx<'_, '_>, request: &CreateCourseRequest) 
         name => name.to_owned(),
     };
     let instructor = account::existing(tx.store, &instructor_name)?;
-    let state = account::current_state(&instructor)?;
+    let state = account::enrollment_state(&instructor)?;
     let (course_id, section_id) = (tx.ids.next_id(), tx.ids.next_id());
     let code = validate::optional_line("code", &request.code)?;
     let course = CourseRecord {
@@ -57,7 +59,7 @@ pub(crate) fn create_course(tx: &mut Tx<'_, '_>, request: &CreateCourseRequest) 
         slug: request.slug.clone(),
         code: if code.is_empty() { request.slug.to_uppercase() } else { code },
         title: validate::line("title", &request.title)?,
-        term: term_named(tx.store, &request.term)?,
+        term: validate_term(tx.store, &request.term)?,
         time_zone: if request.time_zone.is_empty() { "UTC".into() } else { request.time_zone.clone() },
         syllabus: request.syllabus.clone(),
         state: CourseState::Unpublished.into(),
@@ -71,7 +73,7 @@ pub(crate) fn create_course(tx: &mut Tx<'_, '_>, request: &CreateCourseRequest) 
     let section = SectionRecord {
         section_id: section_id.clone(),
         course_id: course_id.clone(),
-        name: lectern_proto::USUAL_SECTION.into(),
+        name: lectern_proto::DEFAULT_SECTION.into(),
         ..SectionRecord::default()
     };
     tx.put(tables::Courses, key1(&course_id), &course);
@@ -90,10 +92,11 @@ pub(crate) fn create_course(tx: &mut Tx<'_, '_>, request: &CreateCourseRequest) 
         ..EnrollmentRecord::default()
     };
     enrollments::write(tx, None, &enrollment, &trail::first_instructor())?;
-    Ok(CreateCourseResponse { course: Some(reply(&tx.view(), &course_id)?) })
+    Ok(CreateCourseResponse { course: Some(reload_course(&tx.view(), &course_id)?) })
 }
 
-/// Refuses what making this course and filling it would be refused, or filling the one of that name.
+/// Checks, without changing anything, that the caller could create the course and add content to it. If `add` is set,
+/// checks that the caller could add content to the existing course with that slug.
 pub fn check_course(view: &View<'_>, request: &CheckCourseRequest) -> Result<CheckCourseResponse> {
     let wanted = request.course.clone().unwrap_or_default();
     if request.add {
@@ -102,21 +105,21 @@ pub fn check_course(view: &View<'_>, request: &CheckCourseRequest) -> Result<Che
         access.require_open()?;
         return Ok(CheckCourseResponse {});
     }
-    let made = preview::of(view, |tx| create_course(tx, &wanted))?.course.unwrap_or_default();
-    if made.my_type() != EnrollmentType::Instructor && !view.actor.rights().admin {
+    let created = preview::run(view, |tx| create_course(tx, &wanted))?.course.unwrap_or_default();
+    if created.my_type() != EnrollmentType::Instructor && !view.actor.rights().admin {
         return refuse(because::cannot_fill_course(&wanted.slug, &wanted.instructor));
     }
     Ok(CheckCourseResponse {})
 }
 
-/// Returns the course as the caller sees it once the command is done.
-fn reply(view: &View<'_>, course_id: &str) -> Result<Course> {
+/// Reloads the course after a write, and returns it as the caller sees it.
+fn reload_course(view: &View<'_>, course_id: &str) -> Result<Course> {
     let course = lookup::course(view.store, course_id)?.unwrap_or_default();
-    let access = CourseAccess::to_record(view.store, view.actor.user_id(), view.actor.rights().admin, course)?;
+    let access = CourseAccess::from_record(view.store, view.actor.user_id(), view.actor.rights().admin, course)?;
     to_proto(view.store, &access)
 }
 
-/// Changes what a course says of itself, its state, grace and quotas.
+/// Updates a course's details, state, grace period and quotas.
 pub(crate) fn update_course(tx: &mut Tx<'_, '_>, request: &UpdateCourseRequest) -> Result<UpdateCourseResponse> {
     let access = CourseAccess::open(tx.store, &tx.actor, &request.course)?;
     access.require_instructor()?;
@@ -124,8 +127,8 @@ pub(crate) fn update_course(tx: &mut Tx<'_, '_>, request: &UpdateCourseRequest) 
     let revision = before.revision;
     check_revision(request.base_revision, revision, || Ok(because::course_changed(&before.slug, &revision)))?;
     let mut course = before.clone();
-    change_words(tx.store, &mut course, request)?;
-    change_limits(&mut course, request, access.admin)?;
+    update_details(tx.store, &mut course, request)?;
+    update_limits(&mut course, request, access.admin)?;
     let changes_more_than_its_state = course != before;
     if request.state.is_some() {
         let wanted = request.state();
@@ -153,24 +156,24 @@ pub(crate) fn update_course(tx: &mut Tx<'_, '_>, request: &UpdateCourseRequest) 
             purge::begin(tx, &course.course_id);
             // A course without submissions and grades can still have threads and drafts.
             if request.with_work || deletion::is_complete(tx) {
-                deletion::begin(tx, &Whose::Everybody { course_id: &course.course_id, with_grades: true });
+                deletion::begin(tx, &Scope::Everybody { course_id: &course.course_id, with_grades: true });
                 deletion::answers::begin(tx, "", vec![course.course_id.clone()]);
             }
         }
         tx.event(EventKind::Course, &course.course_id, &course.course_id, Audience::Course);
         write_audit(tx, &before, &course);
         if course.grace_seconds > before.grace_seconds {
-            deadline_sweep::assignments(tx, &course.course_id, None, |_| true)?;
+            deadline_sweep::sweep_assignments(tx, &course.course_id, None, |_| true)?;
         }
         if course.state() == CourseState::Completed {
-            closing::watch_completed(tx, &course)?;
-            retention::watch(tx, &course)?;
+            closing::reschedule_completed_course(tx, &course)?;
+            retention::schedule_deletion(tx, &course)?;
         }
     }
-    Ok(UpdateCourseResponse { course: Some(reply(&tx.view(), &course.course_id)?) })
+    Ok(UpdateCourseResponse { course: Some(reload_course(&tx.view(), &course.course_id)?) })
 }
 
-fn change_words(store: &dyn Store, course: &mut CourseRecord, request: &UpdateCourseRequest) -> Result<()> {
+fn update_details(store: &dyn Store, course: &mut CourseRecord, request: &UpdateCourseRequest) -> Result<()> {
     if let Some(code) = &request.code {
         course.code = validate::line("code", code)?;
     }
@@ -181,7 +184,7 @@ fn change_words(store: &dyn Store, course: &mut CourseRecord, request: &UpdateCo
         course.sis_course_id = validate::optional_line("sis_course_id", sis_course_id)?;
     }
     if let Some(term) = &request.term {
-        course.term = term_named(store, term)?;
+        course.term = validate_term(store, term)?;
     }
     if let Some(zone) = &request.time_zone {
         validate::time_zone(zone)?;
@@ -194,15 +197,15 @@ fn change_words(store: &dyn Store, course: &mut CourseRecord, request: &UpdateCo
     Ok(())
 }
 
-/// Returns a term as a course may name it.
-fn term_named(store: &dyn Store, name: &str) -> Result<String> {
+/// Validates the term name given for a course, and returns it.
+fn validate_term(store: &dyn Store, name: &str) -> Result<String> {
     let name = validate::optional_line("term", name)?;
     term::check_name(store, &name)?;
     Ok(name)
 }
 
-/// Grace, quotas, and what the tutor does. The whole course's quota is the installation's to give: instructors stay within the usual one.
-fn change_limits(course: &mut CourseRecord, request: &UpdateCourseRequest, admin: bool) -> Result<()> {
+/// Updates the grace period, quotas and tutor mode. Only admins can raise the course quota above the default.
+fn update_limits(course: &mut CourseRecord, request: &UpdateCourseRequest, admin: bool) -> Result<()> {
     if let Some(seconds) = request.grace_seconds {
         if seconds > MAX_GRACE_SECONDS {
             return refuse(because::too_much_grace(&MAX_GRACE_SECONDS));
@@ -229,19 +232,20 @@ fn change_limits(course: &mut CourseRecord, request: &UpdateCourseRequest, admin
 
 fn require_transition(before: &CourseRecord, to: CourseState, admin: bool) -> Result<()> {
     use CourseState::{Available, Completed, Deleted, Unpublished, Unspecified};
-    // It may have been taken back since.
-    let was_seen = before.state() != Unpublished || before.opened_at_ms.is_some();
+    // An unpublished course may have been published earlier, so check `opened_at_ms` too.
+    let was_published = before.state() != Unpublished || before.opened_at_ms.is_some();
     match (before.state(), to) {
         (_, Unspecified) => refuse(because::no_course_state()),
         (Unpublished, Completed) => refuse(because::complete_unpublished()),
         (Completed, Unpublished) => refuse(because::reopen_first()),
         (Completed, Available) if is_deleted(before) => refuse(because::work_is_deleted(&before.slug)),
-        (_, Deleted) if was_seen && !admin => refuse(because::students_saw_course()),
+        (_, Deleted) if was_published && !admin => refuse(because::students_saw_course()),
         _ => Ok(()),
     }
 }
 
-/// Refuses to delete a course with submissions or grades: administrators say that these go, too, once it is completed.
+/// Refuses to delete a course that has submissions or grades, unless `with_work` is set. That option requires an
+/// administrator and a completed course.
 fn require_deletable(tx: &Tx<'_, '_>, course: &CourseRecord, with_work: bool) -> Result<()> {
     if with_work {
         tx.actor.require_admin()?;
@@ -251,20 +255,20 @@ fn require_deletable(tx: &Tx<'_, '_>, course: &CourseRecord, with_work: bool) ->
         return Ok(());
     }
     let store = &*tx.store;
-    if assignment::have_work(store, &course.course_id)? || final_grade::are_set(store, &course.course_id)? {
+    if assignment::course_has_work(store, &course.course_id)? || final_grade::any_set(store, &course.course_id)? {
         return refuse(because::course_has_work(&course.slug));
     }
     Ok(())
 }
 
 fn write_audit(tx: &mut Tx<'_, '_>, before: &CourseRecord, after: &CourseRecord) {
-    let state = |course: &CourseRecord| state_in_words(course.state());
+    let state = |course: &CourseRecord| state_label(course.state());
     let changes = [
         ("course.state", state(before), state(after)),
         ("course.grace", before.grace_seconds.to_words(), after.grace_seconds.to_words()),
         ("course.student-quota", before.student_quota_bytes.to_words(), after.student_quota_bytes.to_words()),
         ("course.quota", before.course_quota_bytes.to_words(), after.course_quota_bytes.to_words()),
-        ("course.tutor", tutor_in_words(before), tutor_in_words(after)),
+        ("course.tutor", tutor_mode_label(before), tutor_mode_label(after)),
     ];
     for (action, from, to) in changes.into_iter().filter(|(_, from, to)| from != to) {
         let subject = after.slug.clone();
@@ -273,7 +277,7 @@ fn write_audit(tx: &mut Tx<'_, '_>, before: &CourseRecord, after: &CourseRecord)
     }
 }
 
-fn tutor_in_words(course: &CourseRecord) -> Words {
+fn tutor_mode_label(course: &CourseRecord) -> Words {
     match course.tutor_mode() {
         TutorMode::Unspecified | TutorMode::On => trail::tutor_on(),
         TutorMode::Review => trail::tutor_reviewed(),
@@ -281,7 +285,7 @@ fn tutor_in_words(course: &CourseRecord) -> Words {
     }
 }
 
-fn state_in_words(state: CourseState) -> Words {
+fn state_label(state: CourseState) -> Words {
     match state {
         CourseState::Unspecified => Words::default(),
         CourseState::Unpublished => names::state_unpublished(),
@@ -291,28 +295,28 @@ fn state_in_words(state: CourseState) -> Words {
     }
 }
 
-/// Returns one course.
+/// Returns a course that the caller has access to.
 pub fn get_course(view: &View<'_>, request: &GetCourseRequest) -> Result<GetCourseResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     Ok(GetCourseResponse { course: Some(to_proto(view.store, &access)?) })
 }
 
-/// Returns the caller's courses, those that they have `left`, or with `all` every course of the installation, for
-/// admins; in the order they were made.
+/// Lists the caller's courses in order of creation. With `left`, lists the courses that the caller has left instead.
+/// With `all`, lists every course, which only admins may do.
 pub fn list_courses(view: &View<'_>, request: &ListCoursesRequest) -> Result<ListCoursesResponse> {
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let me = view.actor.user()?;
     let admin = view.actor.rights().admin;
     let wanted_term = term::find(view.store, &request.term)?.map_or_else(|| request.term.clone(), |term| term.name);
-    let seen = |course: CourseRecord| -> Result<Option<Course>> {
-        if view.actor.is_kept_from(&course.course_id) {
+    let if_visible = |course: CourseRecord| -> Result<Option<Course>> {
+        if view.actor.is_course_hidden(&course.course_id) {
             return Ok(None);
         }
         if request.left {
-            let access = CourseAccess::of_left(view.store, &me.user_id, course)?;
+            let access = CourseAccess::for_former_student(view.store, &me.user_id, course)?;
             return access.map(|access| to_proto(view.store, &access)).transpose();
         }
-        let access = CourseAccess::to_record(view.store, &me.user_id, admin, course)?;
+        let access = CourseAccess::from_record(view.store, &me.user_id, admin, course)?;
         let visible = match access.course.state() {
             CourseState::Deleted => false,
             CourseState::Unpublished => access.is_staff(),
@@ -322,16 +326,16 @@ pub fn list_courses(view: &View<'_>, request: &ListCoursesRequest) -> Result<Lis
             return Ok(None);
         }
         let course = to_proto(view.store, &access)?;
-        let is_of_term = wanted_term.is_empty() || course.term.to_lowercase() == wanted_term.to_lowercase();
-        Ok(is_of_term.then_some(course))
+        let matches_term = wanted_term.is_empty() || course.term.to_lowercase() == wanted_term.to_lowercase();
+        Ok(matches_term.then_some(course))
     };
     let (courses, next_page_token) = if request.all {
         view.actor.require_admin()?;
-        let pick = |_: &[u8], bytes: &[u8]| seen(decode(Table::Courses, bytes)?);
+        let pick = |_: &[u8], bytes: &[u8]| if_visible(decode(Table::Courses, bytes)?);
         paging::collect(view.store, tables::Courses, b"", Order::Ascending, &page, pick)?
     } else {
         let pick = |key: &[u8], _: &[u8]| match view.store.record(tables::Courses, &key[ID_BYTES..])? {
-            Some(course) => seen(course),
+            Some(course) => if_visible(course),
             None => Ok(None),
         };
         let prefix = key1(&me.user_id);
@@ -340,11 +344,12 @@ pub fn list_courses(view: &View<'_>, request: &ListCoursesRequest) -> Result<Lis
     Ok(ListCoursesResponse { courses, next_page_token })
 }
 
-/// Returns a course as the person of this access sees it.
+/// Converts a course to its API message, with only the details that the user in `access` may see.
 fn to_proto(store: &dyn Store, access: &CourseAccess) -> Result<Course> {
     let course = &access.course;
     let in_term = term::find(store, &course.term)?;
-    let student_count = SectionView::by(store, access)?.map_or(course.student_count, |seen| seen.students());
+    let student_count =
+        SectionView::for_caller(store, access)?.map_or(course.student_count, |sections| sections.students());
     Ok(Course {
         course_id: course.course_id.clone(),
         slug: course.slug.clone(),
@@ -359,11 +364,11 @@ fn to_proto(store: &dyn Store, access: &CourseAccess) -> Result<Course> {
         grace_seconds: course.grace_seconds,
         student_quota_bytes: course.student_quota_bytes,
         course_quota_bytes: course.course_quota_bytes,
-        my_type: access.my_type().into(),
+        my_type: access.enrollment_type().into(),
         student_count,
         default_section_id: course.default_section_id.clone(),
         tutor_mode: course.tutor_mode,
-        used_bytes: if access.is_staff() { usage::of_course(store, &course.course_id)? } else { 0 },
+        used_bytes: if access.is_staff() { usage::course_bytes(store, &course.course_id)? } else { 0 },
         revision: course.revision,
         sis_course_id: if access.is_staff() { course.sis_course_id.clone() } else { String::new() },
     })

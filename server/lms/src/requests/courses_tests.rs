@@ -6,7 +6,7 @@ use crate::testing::World;
 
 use super::*;
 
-/// The admin root, the course creator ines, and ada, whose account has no rights.
+/// Creates three accounts: an admin (root), a course creator (ines) and a user without rights (ada).
 fn world() -> World {
     let mut world = World::new();
     world.person("root", AccountRights { admin: true, ..AccountRights::default() });
@@ -15,26 +15,27 @@ fn world() -> World {
     world
 }
 
-fn create(slug: &str) -> CreateCourseRequest {
+fn create_request(slug: &str) -> CreateCourseRequest {
     CreateCourseRequest { slug: slug.into(), title: "Computing".into(), ..CreateCourseRequest::default() }
 }
 
-fn make(world: &mut World, by: &str, request: CreateCourseRequest) -> std::result::Result<Course, String> {
+fn create_as(world: &mut World, by: &str, request: CreateCourseRequest) -> std::result::Result<Course, String> {
     let response: CreateCourseResponse = world.run(by, Body::CreateCourse(request))?;
     Ok(response.course.unwrap())
 }
 
-fn update(slug: &str) -> UpdateCourseRequest {
+fn update_request(slug: &str) -> UpdateCourseRequest {
     UpdateCourseRequest { course: slug.into(), ..UpdateCourseRequest::default() }
 }
 
-fn change(world: &mut World, by: &str, request: UpdateCourseRequest) -> std::result::Result<Course, String> {
+fn update_as(world: &mut World, by: &str, request: UpdateCourseRequest) -> std::result::Result<Course, String> {
     let response: UpdateCourseResponse = world.run(by, Body::UpdateCourse(request))?;
     Ok(response.course.unwrap())
 }
 
 fn move_to(world: &mut World, by: &str, state: CourseState) -> std::result::Result<CourseState, String> {
-    change(world, by, UpdateCourseRequest { state: Some(state.into()), ..update("cs101") }).map(|course| course.state())
+    update_as(world, by, UpdateCourseRequest { state: Some(state.into()), ..update_request("cs101") })
+        .map(|course| course.state())
 }
 
 fn add_student(world: &mut World, username: &str) {
@@ -45,14 +46,14 @@ fn add_student(world: &mut World, username: &str) {
 
 fn slugs(world: &World, by: &str, all: bool) -> std::result::Result<Vec<String>, String> {
     let request = ListCoursesRequest { all, ..ListCoursesRequest::default() };
-    let response = world.ask(by, |view| list_courses(view, &request))?;
+    let response = world.query(by, |view| list_courses(view, &request))?;
     Ok(response.courses.into_iter().map(|course| course.slug).collect())
 }
 
 #[test]
-fn a_course_begins_unpublished_with_its_creator_as_instructor() {
+fn new_course_is_unpublished_with_creator_enrolled() {
     let mut world = world();
-    let course = make(&mut world, "ines", create("cs101")).unwrap();
+    let course = create_as(&mut world, "ines", create_request("cs101")).unwrap();
     assert_eq!((course.state(), course.my_type()), (CourseState::Unpublished, EnrollmentType::Instructor));
     assert_eq!((&*course.code, &*course.time_zone, course.grace_seconds), ("CS101", "UTC", 60));
     assert_eq!((course.student_count, course.default_section_id.len()), (0, ID_BYTES));
@@ -60,24 +61,24 @@ fn a_course_begins_unpublished_with_its_creator_as_instructor() {
 }
 
 #[test]
-fn courses_are_made_by_creators_and_admins_under_free_slugs() {
+fn create_requires_rights_and_unused_slug() {
     let mut world = world();
-    assert_eq!(make(&mut world, "ada", create("cs101")), Err("WRONG_ROLE".into()));
-    let for_ada = CreateCourseRequest { instructor: "ada".into(), ..create("cs101") };
-    assert_eq!(make(&mut world, "root", for_ada).unwrap().my_type(), EnrollmentType::Unspecified);
+    assert_eq!(create_as(&mut world, "ada", create_request("cs101")), Err("WRONG_ROLE".into()));
+    let for_ada = CreateCourseRequest { instructor: "ada".into(), ..create_request("cs101") };
+    assert_eq!(create_as(&mut world, "root", for_ada).unwrap().my_type(), EnrollmentType::Unspecified);
     assert_eq!(slugs(&world, "ada", false), Ok(vec!["cs101".into()]));
-    assert_eq!(make(&mut world, "ines", create("cs101")), Err("DUPLICATE_NAME".into()));
-    assert_eq!(make(&mut world, "ines", create("CS 101")), Err("INVALID_ARGUMENT".into()));
-    let nobody = CreateCourseRequest { instructor: "nobody".into(), ..create("cs102") };
-    assert_eq!(make(&mut world, "ines", nobody), Err("NOT_FOUND".into()));
-    let long = CreateCourseRequest { syllabus: "x".repeat(limits::BODY_BYTES + 1), ..create("cs102") };
-    assert_eq!(make(&mut world, "ines", long), Err("TOO_LONG".into()));
+    assert_eq!(create_as(&mut world, "ines", create_request("cs101")), Err("DUPLICATE_NAME".into()));
+    assert_eq!(create_as(&mut world, "ines", create_request("CS 101")), Err("INVALID_ARGUMENT".into()));
+    let nobody = CreateCourseRequest { instructor: "nobody".into(), ..create_request("cs102") };
+    assert_eq!(create_as(&mut world, "ines", nobody), Err("NOT_FOUND".into()));
+    let long = CreateCourseRequest { syllabus: "x".repeat(limits::BODY_BYTES + 1), ..create_request("cs102") };
+    assert_eq!(create_as(&mut world, "ines", long), Err("TOO_LONG".into()));
 }
 
 #[test]
-fn creating_with_the_same_key_makes_one_course() {
+fn create_course_is_idempotent() {
     let mut world = world();
-    let body = || Body::CreateCourse(create("cs101"));
+    let body = || Body::CreateCourse(create_request("cs101"));
     let first = world.run_with_key("ines", "k1", body());
     assert_eq!(world.run_with_key("ines", "k1", body()), first);
     assert_eq!(world.store.len(Table::Courses), 1);
@@ -85,11 +86,11 @@ fn creating_with_the_same_key_makes_one_course() {
 }
 
 #[test]
-fn students_do_not_see_a_course_before_it_is_published() {
+fn unpublished_course_is_hidden_from_students() {
     let mut world = world();
-    make(&mut world, "ines", create("cs101")).unwrap();
+    create_as(&mut world, "ines", create_request("cs101")).unwrap();
     add_student(&mut world, "ada");
-    let get = |world: &World| world.ask("ada", |view| get_course(view, &GetCourseRequest { course: "cs101".into() }));
+    let get = |world: &World| world.query("ada", |view| get_course(view, &GetCourseRequest { course: "cs101".into() }));
     assert_eq!(get(&world).unwrap_err(), "NOT_FOUND");
     assert_eq!(slugs(&world, "ada", false), Ok(vec![]));
     move_to(&mut world, "ines", CourseState::Available).unwrap();
@@ -98,9 +99,9 @@ fn students_do_not_see_a_course_before_it_is_published() {
 }
 
 #[test]
-fn only_instructors_change_a_course_and_a_removed_one_no_longer_does() {
+fn only_current_instructors_update_course() {
     let mut world = world();
-    make(&mut world, "ines", create("cs101")).unwrap();
+    create_as(&mut world, "ines", create_request("cs101")).unwrap();
     move_to(&mut world, "ines", CourseState::Available).unwrap();
     add_student(&mut world, "ada");
     assert_eq!(move_to(&mut world, "ada", CourseState::Completed), Err("WRONG_ROLE".into()));
@@ -121,40 +122,41 @@ fn only_instructors_change_a_course_and_a_removed_one_no_longer_does() {
 }
 
 #[test]
-fn a_course_moves_between_neighbouring_states() {
+fn course_state_moves_one_step_at_a_time() {
     let mut world = world();
-    make(&mut world, "ines", create("cs101")).unwrap();
+    create_as(&mut world, "ines", create_request("cs101")).unwrap();
     assert_eq!(move_to(&mut world, "ines", CourseState::Completed), Err("WRONG_STATE".into()));
     for state in [CourseState::Available, CourseState::Unpublished, CourseState::Available, CourseState::Completed] {
         assert_eq!(move_to(&mut world, "ines", state), Ok(state));
     }
     assert_eq!(move_to(&mut world, "ines", CourseState::Unpublished), Err("WRONG_STATE".into()));
-    let title = UpdateCourseRequest { title: Some("Other".into()), ..update("cs101") };
-    assert_eq!(change(&mut world, "ines", title.clone()), Err("WRONG_STATE".into()));
+    let title = UpdateCourseRequest { title: Some("Other".into()), ..update_request("cs101") };
+    assert_eq!(update_as(&mut world, "ines", title.clone()), Err("WRONG_STATE".into()));
     let reopen = UpdateCourseRequest { state: Some(CourseState::Available.into()), ..title };
-    assert_eq!(change(&mut world, "ines", reopen).unwrap().title, "Other");
+    assert_eq!(update_as(&mut world, "ines", reopen).unwrap().title, "Other");
 }
 
 #[test]
-fn what_a_colleague_made_of_a_course_meanwhile_is_not_overwritten_unseen() {
+fn update_rejects_stale_revision() {
     let mut world = world();
-    let seen = make(&mut world, "ines", create("cs101")).unwrap().revision;
+    let initial_revision = create_as(&mut world, "ines", create_request("cs101")).unwrap().revision;
     let write = |world: &mut World, syllabus: &str, base_revision: Option<u64>| {
-        let request = UpdateCourseRequest { syllabus: Some(syllabus.into()), base_revision, ..update("cs101") };
-        change(world, "ines", request).map(|course| course.revision)
+        let request = UpdateCourseRequest { syllabus: Some(syllabus.into()), base_revision, ..update_request("cs101") };
+        update_as(world, "ines", request).map(|course| course.revision)
     };
-    assert_eq!(write(&mut world, "Loops.", Some(seen)), Ok(1));
-    assert_eq!(write(&mut world, "Proofs.", Some(seen)), Err("STALE_REVISION".into()));
+    assert_eq!(write(&mut world, "Loops.", Some(initial_revision)), Ok(1));
+    assert_eq!(write(&mut world, "Proofs.", Some(initial_revision)), Err("STALE_REVISION".into()));
     assert_eq!(lookup::course(&world.store, "cs101").unwrap().unwrap().syllabus, "Loops.");
     assert_eq!(write(&mut world, "Loops.", Some(1)), Ok(1), "nothing was changed");
     assert_eq!(write(&mut world, "Loops and proofs.", Some(1)), Ok(2));
     assert_eq!(write(&mut world, "Proofs.", None), Ok(3), "a user who names no revision means any");
 }
 
+/// This applies even if the course was unpublished again. Deleting a course frees its slug.
 #[test]
-fn what_students_have_seen_is_deleted_by_admins_only_and_its_slug_is_free_again() {
+fn only_admins_delete_published_course() {
     let mut world = world();
-    make(&mut world, "ines", create("cs101")).unwrap();
+    create_as(&mut world, "ines", create_request("cs101")).unwrap();
     move_to(&mut world, "ines", CourseState::Available).unwrap();
     assert_eq!(move_to(&mut world, "ines", CourseState::Deleted), Err("WRONG_ROLE".into()));
     move_to(&mut world, "ines", CourseState::Unpublished).unwrap();
@@ -162,12 +164,12 @@ fn what_students_have_seen_is_deleted_by_admins_only_and_its_slug_is_free_again(
     move_to(&mut world, "root", CourseState::Deleted).unwrap();
     assert_eq!(move_to(&mut world, "root", CourseState::Available), Err("NOT_FOUND".into()));
     assert_eq!((slugs(&world, "ines", false), slugs(&world, "root", true)), (Ok(vec![]), Ok(vec![])));
-    make(&mut world, "ines", create("cs101")).unwrap();
+    create_as(&mut world, "ines", create_request("cs101")).unwrap();
     assert_eq!(move_to(&mut world, "ines", CourseState::Deleted), Ok(CourseState::Deleted), "never published");
 }
 
 #[test]
-fn a_course_with_work_of_students_is_completed_and_not_deleted() {
+fn student_work_blocks_course_deletion() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let ada = class.ada.clone();
@@ -177,32 +179,32 @@ fn a_course_with_work_of_students_is_completed_and_not_deleted() {
 }
 
 #[test]
-fn quotas_above_the_usual_are_an_admins_to_give() {
+fn only_admins_raise_quota_above_default() {
     let mut world = world();
-    make(&mut world, "ines", create("cs101")).unwrap();
-    let course = |bytes| UpdateCourseRequest { course_quota_bytes: Some(bytes), ..update("cs101") };
-    let student = |bytes| UpdateCourseRequest { student_quota_bytes: Some(bytes), ..update("cs101") };
+    create_as(&mut world, "ines", create_request("cs101")).unwrap();
+    let course = |bytes| UpdateCourseRequest { course_quota_bytes: Some(bytes), ..update_request("cs101") };
+    let student = |bytes| UpdateCourseRequest { student_quota_bytes: Some(bytes), ..update_request("cs101") };
     let more = limits::COURSE_QUOTA + 1;
-    assert_eq!(change(&mut world, "ines", course(more)), Err("WRONG_ROLE".into()));
-    assert_eq!(change(&mut world, "root", course(more)).unwrap().course_quota_bytes, more);
-    assert_eq!(change(&mut world, "ines", student(more + 1)), Err("INVALID_ARGUMENT".into()));
-    assert_eq!(change(&mut world, "ines", student(1000)).unwrap().student_quota_bytes, 1000);
-    let grace = UpdateCourseRequest { grace_seconds: Some(MAX_GRACE_SECONDS + 1), ..update("cs101") };
-    assert_eq!(change(&mut world, "ines", grace), Err("INVALID_ARGUMENT".into()));
+    assert_eq!(update_as(&mut world, "ines", course(more)), Err("WRONG_ROLE".into()));
+    assert_eq!(update_as(&mut world, "root", course(more)).unwrap().course_quota_bytes, more);
+    assert_eq!(update_as(&mut world, "ines", student(more + 1)), Err("INVALID_ARGUMENT".into()));
+    assert_eq!(update_as(&mut world, "ines", student(1000)).unwrap().student_quota_bytes, 1000);
+    let grace = UpdateCourseRequest { grace_seconds: Some(MAX_GRACE_SECONDS + 1), ..update_request("cs101") };
+    assert_eq!(update_as(&mut world, "ines", grace), Err("INVALID_ARGUMENT".into()));
 }
 
 #[test]
-fn every_course_is_listed_for_admins_only_in_pages() {
+fn only_admins_list_all_courses() {
     let mut world = world();
     for slug in ["a", "b", "c"] {
-        make(&mut world, "ines", create(slug)).unwrap();
+        create_as(&mut world, "ines", create_request(slug)).unwrap();
     }
     assert_eq!(slugs(&world, "ines", true), Err("WRONG_ROLE".into()));
     assert_eq!(slugs(&world, "root", true), Ok(vec!["a".into(), "b".into(), "c".into()]));
     assert_eq!(slugs(&world, "root", false), Ok(vec![]));
     let page = |page_token: String| {
         let request = ListCoursesRequest { page_size: 2, page_token, ..ListCoursesRequest::default() };
-        world.ask("ines", |view| list_courses(view, &request)).unwrap()
+        world.query("ines", |view| list_courses(view, &request)).unwrap()
     };
     let first = page(String::new());
     let second = page(first.next_page_token);
@@ -210,22 +212,22 @@ fn every_course_is_listed_for_admins_only_in_pages() {
 }
 
 #[test]
-fn a_check_refuses_what_making_or_filling_a_course_would_be_refused_and_makes_nothing() {
+fn check_course_validates_without_creating() {
     let mut world = world();
     let check = |world: &World, by: &str, course: CreateCourseRequest, add: bool| {
         let request = CheckCourseRequest { course: Some(course), add };
-        world.ask(by, |view| check_course(view, &request)).map(|_| ())
+        world.query(by, |view| check_course(view, &request)).map(|_| ())
     };
     let refused = |reason: &str| Err::<(), String>(reason.into());
-    assert_eq!(check(&world, "ada", create("cs101"), false), refused("WRONG_ROLE"));
-    assert_eq!(check(&world, "ines", create("CS 101"), false), refused("INVALID_ARGUMENT"));
-    assert_eq!(check(&world, "ines", create("cs101"), false), Ok(()));
+    assert_eq!(check(&world, "ada", create_request("cs101"), false), refused("WRONG_ROLE"));
+    assert_eq!(check(&world, "ines", create_request("CS 101"), false), refused("INVALID_ARGUMENT"));
+    assert_eq!(check(&world, "ines", create_request("cs101"), false), Ok(()));
     assert_eq!(world.store.len(Table::Courses), 0);
-    let for_ada = CreateCourseRequest { instructor: "ada".into(), ..create("cs101") };
+    let for_ada = CreateCourseRequest { instructor: "ada".into(), ..create_request("cs101") };
     assert_eq!(check(&world, "ines", for_ada.clone(), false), refused("WRONG_ROLE"), "she could not fill it");
     assert_eq!(check(&world, "root", for_ada, false), Ok(()));
-    make(&mut world, "ines", create("cs101")).unwrap();
-    assert_eq!(check(&world, "ines", create("cs101"), false), refused("DUPLICATE_NAME"));
-    assert_eq!(check(&world, "ines", create("cs101"), true), Ok(()));
-    assert_eq!(check(&world, "ada", create("cs101"), true), refused("NOT_FOUND"));
+    create_as(&mut world, "ines", create_request("cs101")).unwrap();
+    assert_eq!(check(&world, "ines", create_request("cs101"), false), refused("DUPLICATE_NAME"));
+    assert_eq!(check(&world, "ines", create_request("cs101"), true), Ok(()));
+    assert_eq!(check(&world, "ada", create_request("cs101"), true), refused("NOT_FOUND"));
 }

@@ -1,8 +1,10 @@
-//! Drafts: kept on the server with their revisions, for their writer alone, or for the team that works together.
+//! Drafts and their revision history. A draft is visible only to its author, or to the team for team work.
 //!
-//! Every save is a new revision. When it was written on another revision than the latest, both are kept and the reply
-//! names the one that came between: two laptops never overwrite each other. The last [`limits::DRAFT_REVISIONS`] are kept, and
-//! those that nobody went on from: a program that saves while somebody types makes as many revisions in two minutes.
+//! Every save creates a new revision. If a save isn't based on the latest revision, both revisions are kept and the
+//! response reports the conflict, so two devices never overwrite each other.
+//!
+//! The last [`limits::DRAFT_REVISIONS`] revisions are kept. Autosave can create that many in two minutes, so a
+//! conflicting revision is kept longer, until a later save is based on it.
 
 use lectern_proto::internal::v1::{DraftHeadRecord, DraftRevisionRecord};
 use lectern_proto::v1::{self, EventKind};
@@ -27,20 +29,20 @@ pub(crate) fn save_draft(tx: &mut Tx<'_, '_>, request: &v1::SaveDraftRequest) ->
     validate::body(&names::the_draft(), &request.text, usize::try_from(limits::TEXT_BYTES).unwrap_or(usize::MAX))?;
     let device_label = validate::optional_line("device_label", &request.device_label)?;
     let user_id = tx.actor.user_id().to_owned();
-    let team = team::team_at(&*tx.store, &assignment_id, &user_id)?;
+    let team = team::team_for_assignment(&*tx.store, &assignment_id, &user_id)?;
     if team.is_some() {
-        exams::require_none(&*tx.store, &user_id)?;
+        exams::require_no_running_exam(&*tx.store, &user_id)?;
     }
     let owner = team.as_ref().map_or(&user_id, |team| &team.team_id).clone();
     let head_key = key2(&assignment_id, &owner);
     let head = tx.store.record(tables::Drafts, &head_key)?;
     let mut head =
         head.unwrap_or(DraftHeadRecord { latest_revision: 0, oldest_revision: 1, apart_revisions: Vec::new() });
-    let before = head.latest_revision;
-    if request.base_revision > before {
-        return refuse(because::draft_changed(&request.base_revision, &before));
+    let previous_latest = head.latest_revision;
+    if request.base_revision > previous_latest {
+        return refuse(because::draft_changed(&request.base_revision, &previous_latest));
     }
-    let gone = go_on(&mut head, request.base_revision);
+    let pruned = advance_head(&mut head, request.base_revision);
     let revision = DraftRevisionRecord {
         revision: head.latest_revision,
         base_revision: request.base_revision,
@@ -49,7 +51,7 @@ pub(crate) fn save_draft(tx: &mut Tx<'_, '_>, request: &v1::SaveDraftRequest) ->
         text: request.text.clone(),
         writer_user_id: if team.is_some() { user_id.clone() } else { String::new() },
     };
-    for number in gone {
+    for number in pruned {
         let key = key3(&assignment_id, &owner, number);
         let old = tx.store.record(tables::DraftRevisions, &key)?;
         let old = old.unwrap_or_default();
@@ -61,38 +63,45 @@ pub(crate) fn save_draft(tx: &mut Tx<'_, '_>, request: &v1::SaveDraftRequest) ->
     tx.put(tables::DraftRevisions, key3(&assignment_id, &owner, revision.revision), &revision);
     tx.put(tables::Drafts, head_key, &head);
     if let Some(team) = &team {
-        team_work::begin(tx, &assignment_id, team)?;
+        team_work::mark_started(tx, &assignment_id, team)?;
     }
     for member in team.map_or_else(|| vec![user_id], |team| team.member_user_ids) {
         tx.event(EventKind::Draft, &access.course.course_id, &assignment_id, Audience::User(member));
     }
-    // The writer has the text; the reply, which is kept for repetitions, goes without.
+    // Leave the text out of the response. The client already has it, and the response is stored for retries.
     let saved = Some(to_proto(&*tx.store, revision, false)?);
-    Ok(v1::SaveDraftResponse { saved, conflicting_revision: (request.base_revision != before).then_some(before) })
+    Ok(v1::SaveDraftResponse {
+        saved,
+        conflicting_revision: (request.base_revision != previous_latest).then_some(previous_latest),
+    })
 }
 
-/// Takes a new revision, which was written on `base`, into a draft, and returns those that are kept no longer. The one that
-/// came between is kept as long as nobody goes on from it.
-fn go_on(head: &mut DraftHeadRecord, base: u64) -> Vec<u64> {
-    let before = head.latest_revision;
+/// Advances `head` to a new revision based on `base`, and returns the numbers of the revisions to delete.
+///
+/// If `base` isn't the latest revision, the latest one is added to `apart_revisions`. It is then kept until a later
+/// save is based on it.
+fn advance_head(head: &mut DraftHeadRecord, base: u64) -> Vec<u64> {
+    let previous_latest = head.latest_revision;
     head.latest_revision += 1;
-    let known = std::mem::take(&mut head.apart_revisions);
-    let between = (before > 0).then_some(before);
-    let mut apart: Vec<u64> = known.iter().copied().chain(between).filter(|number| *number != base).collect();
-    apart.drain(..apart.len().saturating_sub(limits::APART_REVISIONS));
+    let old_conflicts = std::mem::take(&mut head.apart_revisions);
+    let superseded = (previous_latest > 0).then_some(previous_latest);
+    let mut conflicts: Vec<u64> =
+        old_conflicts.iter().copied().chain(superseded).filter(|number| *number != base).collect();
+    conflicts.drain(..conflicts.len().saturating_sub(limits::DIVERGED_REVISIONS));
     let oldest = (head.latest_revision + 1).saturating_sub(limits::DRAFT_REVISIONS).max(head.oldest_revision);
-    let older = known.into_iter().filter(|number| *number < head.oldest_revision);
-    let gone = older.chain(head.oldest_revision..oldest).filter(|number| !apart.contains(number)).collect();
-    (head.oldest_revision, head.apart_revisions) = (oldest, apart);
-    gone
+    let older = old_conflicts.into_iter().filter(|number| *number < head.oldest_revision);
+    let pruned = older.chain(head.oldest_revision..oldest).filter(|number| !conflicts.contains(number)).collect();
+    (head.oldest_revision, head.apart_revisions) = (oldest, conflicts);
+    pruned
 }
 
-/// Returns one revision of the caller's draft, or the latest; also of what they wrote alone before they were in a team.
+/// Returns a revision of the caller's draft, or the latest if `revision` is 0. With `own`, reads the draft that the
+/// caller wrote before joining a team.
 pub fn get_draft(view: &View<'_>, request: &v1::GetDraftRequest) -> Result<v1::GetDraftResponse> {
     let access = CourseAccess::open_own(view.store, view.actor, &request.course)?;
     let assignment_id = find_assignment(view.store, &access, &request.assignment)?;
     let user_id = view.actor.user_id();
-    let shared = owner_read(view, &access, &assignment_id)?;
+    let shared = readable_draft_owner(view, &access, &assignment_id)?;
     let owner = if request.own { user_id.to_owned() } else { shared };
     let head = view.store.record(tables::Drafts, &key2(&assignment_id, &owner))?;
     let latest = head.as_ref().map_or(0, |head| head.latest_revision);
@@ -113,7 +122,7 @@ pub fn get_draft(view: &View<'_>, request: &v1::GetDraftRequest) -> Result<v1::G
     Ok(v1::GetDraftResponse { draft: Some(draft) })
 }
 
-/// Returns the revisions of the caller's draft that are kept, newest first, without their texts.
+/// Lists the stored revisions of the caller's draft, newest first, without their text.
 pub fn list_draft_revisions(
     view: &View<'_>,
     request: &v1::ListDraftRevisionsRequest,
@@ -121,7 +130,7 @@ pub fn list_draft_revisions(
     let access = CourseAccess::open_own(view.store, view.actor, &request.course)?;
     let assignment_id = find_assignment(view.store, &access, &request.assignment)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let owner = owner_read(view, &access, &assignment_id)?;
+    let owner = readable_draft_owner(view, &access, &assignment_id)?;
     let prefix = key2(&assignment_id, &owner);
     let (revisions, next_page_token) =
         paging::collect(view.store, tables::DraftRevisions, &prefix, Order::Descending, &page, |_, bytes| {
@@ -130,9 +139,9 @@ pub fn list_draft_revisions(
     Ok(v1::ListDraftRevisionsResponse { revisions, next_page_token })
 }
 
-/// Returns the owner of the draft that the caller reads: their team, or they themselves. People who left the course
-/// read no team's draft.
-fn owner_read(view: &View<'_>, access: &CourseAccess, assignment_id: &str) -> StoreResult<String> {
+/// Returns the id that the caller's draft is stored under: their team's id, or else their user id. Users who have left
+/// the course can't read a team's draft, so they get their user id.
+fn readable_draft_owner(view: &View<'_>, access: &CourseAccess, assignment_id: &str) -> StoreResult<String> {
     let user_id = view.actor.user_id();
     if access.has_left() { Ok(user_id.to_owned()) } else { team::draft_owner(view.store, assignment_id, user_id) }
 }
@@ -142,7 +151,7 @@ fn find_assignment(store: &dyn Store, access: &CourseAccess, name: &str) -> Resu
     Ok(assignment::open(store, access, name)?.assignment_id)
 }
 
-/// Returns whether there is a draft that a student can read.
+/// Returns true if the student, or their team, has a draft for the assignment.
 pub(crate) fn has_any(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<bool> {
     let owner = team::draft_owner(store, assignment_id, user_id)?;
     store.contains(tables::Drafts, &key2(assignment_id, &owner))

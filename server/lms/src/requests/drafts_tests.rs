@@ -28,11 +28,11 @@ fn save(
 
 fn get(class: &Class, who: &str, revision: u64) -> std::result::Result<v1::DraftRevision, String> {
     let request = v1::GetDraftRequest { course: "cs101".into(), assignment: "hw1".into(), revision, own: false };
-    Ok(class.world.ask(who, |view| get_draft(view, &request))?.draft.unwrap())
+    Ok(class.world.query(who, |view| get_draft(view, &request))?.draft.unwrap())
 }
 
 #[test]
-fn two_laptops_never_overwrite_each_other() {
+fn conflicting_saves_keep_both_revisions() {
     let mut class = class();
     assert_eq!(save(&mut class, "ada", "one", 0).unwrap().conflicting_revision, None);
     assert_eq!(save(&mut class, "ada", "two", 1).unwrap().conflicting_revision, None);
@@ -43,8 +43,9 @@ fn two_laptops_never_overwrite_each_other() {
     assert_eq!(save(&mut class, "ada", "from nowhere", 9).unwrap_err(), "INVALID_ARGUMENT");
 }
 
+/// The revision survives any number of other saves, until a save is based on it.
 #[test]
-fn what_another_laptop_saved_stays_until_somebody_goes_on_from_it_however_much_is_typed_meanwhile() {
+fn conflicting_revision_is_kept_until_resolved() {
     let mut class = class();
     for (text, base) in [("begun", 0), ("hours in the library", 1), ("minutes on the train", 1)] {
         save(&mut class, "ada", text, base).unwrap();
@@ -62,7 +63,7 @@ fn what_another_laptop_saved_stays_until_somebody_goes_on_from_it_however_much_i
 }
 
 #[test]
-fn a_draft_is_its_writers_alone() {
+fn draft_is_private_to_author() {
     let mut class = class();
     save(&mut class, "ada", "secret", 0).unwrap();
     assert_eq!(class.world.events[0].audience, Audience::User(class.ada.clone()));
@@ -74,7 +75,7 @@ fn a_draft_is_its_writers_alone() {
 }
 
 #[test]
-fn the_last_revisions_are_kept_and_listed_newest_first() {
+fn lists_recent_revisions_newest_first() {
     let mut class = class();
     for revision in 0..limits::DRAFT_REVISIONS + 2 {
         save(&mut class, "ada", &format!("text {revision}"), revision).unwrap();
@@ -87,16 +88,16 @@ fn the_last_revisions_are_kept_and_listed_newest_first() {
         page_size: 40,
         ..v1::ListDraftRevisionsRequest::default()
     };
-    let first = class.world.ask("ada", |view| list_draft_revisions(view, &request)).unwrap();
+    let first = class.world.query("ada", |view| list_draft_revisions(view, &request)).unwrap();
     assert_eq!((first.revisions[0].revision, &*first.revisions[0].text), (52, ""));
     let request = v1::ListDraftRevisionsRequest { page_token: first.next_page_token, ..request };
-    let rest = class.world.ask("ada", |view| list_draft_revisions(view, &request)).unwrap();
+    let rest = class.world.query("ada", |view| list_draft_revisions(view, &request)).unwrap();
     assert_eq!((rest.revisions.len(), rest.revisions.last().unwrap().revision), (10, 3));
     assert_eq!(rest.next_page_token, "");
 }
 
 #[test]
-fn a_draft_has_a_limit() {
+fn rejects_oversized_draft() {
     let mut class = class();
     let text = "x".repeat(usize::try_from(limits::TEXT_BYTES).unwrap() + 1);
     assert_eq!(save(&mut class, "ada", &text, 0).unwrap_err(), "TOO_LONG");

@@ -1,10 +1,12 @@
-//! People in courses: their roles, states and sections.
+//! Enrolments: the role, state and sections of each person in a course.
 //!
-//! An enrolment is `active` if its account is, and `invited` until then: a request for either gives the one that fits
-//! the account, and activating the account activates its invitations. A person who was asked to accept stays `invited`
-//! until they answer (`invitations.rs`). A course's `student_count` counts both, so that a roster of thirty is thirty
-//! from the first minute. Every write goes through `write_one_of_many`, which keeps the count, the index, the audit log
-//! and the watchers right.
+//! An enrolment is `invited` until its account is activated, and then becomes `active`. A request for either state gets
+//! the one that matches the account. A person who was asked to accept an invitation stays `invited` until they answer
+//! (see `invitations.rs`). A course's `student_count` includes invited students, so it is correct as soon as a roster
+//! is imported.
+//!
+//! Every write goes through `write_record`, which updates the count, the index and the audit log, and notifies
+//! watchers.
 
 use std::collections::BTreeSet;
 
@@ -30,29 +32,29 @@ use crate::store::tables::{self, Table};
 use crate::store::words::{Value, because, trail};
 use crate::store::{Order, Store, StoreError, StoreExt, decode, limits, lookup, validate};
 
-/// Adds an account to a course, or brings back somebody who left it.
+/// Enrols a user in a course, or re-enrols a user who has left it.
 pub(crate) fn enroll(tx: &mut Tx<'_, '_>, request: &EnrollRequest) -> Result<EnrollResponse> {
     let access = tx.course(&request.course, Role::Instructor)?;
     let kind = require_type(request.r#type())?;
     let record = account::existing(tx.store, &request.user)?;
-    let state = account::current_state(&record)?;
+    let state = account::enrollment_state(&record)?;
     let course_id = &access.course.course_id;
     let user = record.user.unwrap_or_default();
     let before = enrollment::find(tx.store, course_id, &user.user_id)?;
     if before.as_ref().is_some_and(|before| enrollment::is_current(before.state())) {
         return refuse(because::already_enrolled(&user.username, &access.course.slug));
     }
-    let section_id = section_named(tx, &access.course, &request.section)?;
+    let section_id = find_or_create_section(tx, &access.course, &request.section)?;
     let enrollment = EnrollmentRecord {
         course_id: course_id.clone(),
         user_id: user.user_id,
         r#type: kind.into(),
-        // People who never signed in are invited anyway.
+        // Users who have never signed in get `Invited` from `state`, even without `invite`.
         state: if request.invite { EnrollmentState::Invited } else { state }.into(),
-        more_section_ids: more_sections(tx, &access.course, &section_id, &request.more_sections)?,
+        more_section_ids: extra_section_ids(tx, &access.course, &section_id, &request.more_sections)?,
         section_id,
         created_at_ms: before.as_ref().map_or(tx.now_ms(), |before| before.created_at_ms),
-        only_section_ids: sections::limit(tx.store, &access.course, kind, request.only_sections.as_ref())?,
+        only_section_ids: sections::resolve_limit(tx.store, &access.course, kind, request.only_sections.as_ref())?,
         extra_time_percent: before.as_ref().map_or(0, |before| before.extra_time_percent),
         ..EnrollmentRecord::default()
     };
@@ -60,7 +62,7 @@ pub(crate) fn enroll(tx: &mut Tx<'_, '_>, request: &EnrollRequest) -> Result<Enr
     Ok(EnrollResponse { enrollment: Some(to_proto(tx.store, &enrollment, true)?) })
 }
 
-/// Changes somebody's role, state, section or limit to sections in a course.
+/// Updates an enrolment's role, state, sections, section restriction or extra quiz time.
 pub(crate) fn update_enrollment(
     tx: &mut Tx<'_, '_>,
     request: &UpdateEnrollmentRequest,
@@ -82,13 +84,13 @@ pub(crate) fn update_enrollment(
             EnrollmentState::Unspecified => {
                 return refuse(because::no_enrollment_state());
             }
-            EnrollmentState::Active | EnrollmentState::Invited => account::current_state(&record)?,
-            left => left,
+            EnrollmentState::Active | EnrollmentState::Invited => account::enrollment_state(&record)?,
+            other => other,
         });
     }
     if let Some(section) = &request.section {
-        after.section_id = section_named(tx, &access.course, section)?;
-        after.more_section_ids = more_sections(tx, &access.course, &after.section_id, &request.more_sections)?;
+        after.section_id = find_or_create_section(tx, &access.course, section)?;
+        after.more_section_ids = extra_section_ids(tx, &access.course, &after.section_id, &request.more_sections)?;
         if request.more_sections.is_empty() && unknown_fields::is_unknown(tx, "UpdateEnrollmentRequest.more_sections") {
             after.more_section_ids = sections::others(&before, &after.section_id);
         }
@@ -97,25 +99,25 @@ pub(crate) fn update_enrollment(
     }
     if request.only_sections.is_some() {
         after.only_section_ids =
-            sections::limit(tx.store, &access.course, after.r#type(), request.only_sections.as_ref())?;
+            sections::resolve_limit(tx.store, &access.course, after.r#type(), request.only_sections.as_ref())?;
     } else if after.r#type() != EnrollmentType::Ta {
         after.only_section_ids.clear();
     }
     if let Some(percent) = request.extra_time_percent {
         if percent > limits::EXTRA_TIME_PERCENT {
-            let most = limits::EXTRA_TIME_PERCENT;
-            return refuse(because::too_much_extra_time(&most));
+            let max_percent = limits::EXTRA_TIME_PERCENT;
+            return refuse(because::too_much_extra_time(&max_percent));
         }
         after.extra_time_percent = percent;
     }
-    if enrollment::teaches(&before) && !enrollment::teaches(&after) {
+    if enrollment::is_active_instructor(&before) && !enrollment::is_active_instructor(&after) {
         require_another_instructor(tx.store, &access.course, &user.user_id)?;
     }
     write(tx, Some(&before), &after, &reason)?;
     Ok(UpdateEnrollmentResponse { enrollment: Some(to_proto(tx.store, &after, true)?) })
 }
 
-/// Returns the roles that can be given today.
+/// Returns `kind` if it is a role that can be assigned: student, TA or instructor. Refuses any other role.
 fn require_type(kind: EnrollmentType) -> Result<EnrollmentType> {
     match kind {
         EnrollmentType::Student | EnrollmentType::Ta | EnrollmentType::Instructor => Ok(kind),
@@ -126,78 +128,90 @@ fn require_type(kind: EnrollmentType) -> Result<EnrollmentType> {
 
 fn require_another_instructor(store: &dyn Store, course: &CourseRecord, user_id: &str) -> Result<()> {
     let others = enrollment::of_course(store, &course.course_id)?;
-    if others.iter().any(|other| other.user_id != user_id && enrollment::teaches(other)) {
+    if others.iter().any(|other| other.user_id != user_id && enrollment::is_active_instructor(other)) {
         return Ok(());
     }
     refuse(because::last_instructor(&course.slug))
 }
 
-/// Stores an enrolment, and what follows from another section, and from coming or leaving.
+/// Stores a single enrolment, and updates the rest of the course if the user's sections or extra quiz time changed, or
+/// if they returned or left.
 pub(crate) fn write(
     tx: &mut Tx<'_, '_>,
     before: Option<&EnrollmentRecord>,
     after: &EnrollmentRecord,
     reason: &dyn Value,
 ) -> Result<()> {
-    write_one_of_many(tx, before, after, reason)?;
+    write_record(tx, before, after, reason)?;
     let student = BTreeSet::from([after.user_id.clone()]);
-    if before.is_some_and(|before| moves(before, after)) {
-        moved(tx, &after.course_id, Some(&student))?;
+    if before.is_some_and(|before| sections_differ(before, after)) {
+        on_sections_changed(tx, &after.course_id, Some(&student))?;
     }
     if before.is_some_and(|before| before.extra_time_percent != after.extra_time_percent) {
-        has_other_time(tx, &after.course_id, &student)?;
+        on_extra_time_changed(tx, &after.course_id, &student)?;
     }
-    if before.is_some_and(|before| enrollment::comes_or_leaves(before, after)) {
-        came_or_left(tx, &after.course_id, &student)?;
+    if before.is_some_and(|before| enrollment::graded_status_changed(before, after)) {
+        on_membership_changed(tx, &after.course_id, &student)?;
     }
     Ok(())
 }
 
-/// Returns whether somebody is in other sections.
-pub(crate) fn moves(before: &EnrollmentRecord, after: &EnrollmentRecord) -> bool {
+/// Returns true if the user's sections differ between the two records.
+pub(crate) fn sections_differ(before: &EnrollmentRecord, after: &EnrollmentRecord) -> bool {
     before.section_id != after.section_id || before.more_section_ids != after.more_section_ids
 }
 
-/// These students have more or less time in each quiz: also in those that they are taking.
-fn has_other_time(tx: &mut Tx<'_, '_>, course_id: &str, students: &BTreeSet<String>) -> Result<()> {
+/// Rechecks when these students' running quiz attempts end, after their extra time has changed.
+fn on_extra_time_changed(tx: &mut Tx<'_, '_>, course_id: &str, students: &BTreeSet<String>) -> Result<()> {
     let Some(course) = lookup::course(tx.store, course_id)? else { return Ok(()) };
     let published = assignment::published_assignments(tx.store, course_id)?;
     for quiz in published.iter().filter(|assignment| quiz::is_quiz(assignment)) {
-        closing::watch_all(tx, &course, quiz, Some(students))?;
+        closing::reschedule(tx, &course, quiz, Some(students))?;
     }
     Ok(())
 }
 
-/// Updates the course after students came back or left. Returning students are checked, because date changes skipped
-/// them while they were away.
-pub(crate) fn came_or_left(tx: &mut Tx<'_, '_>, course_id: &str, students: &BTreeSet<String>) -> Result<()> {
-    counts::came_or_left(tx, course_id, students)?;
-    let mut back = BTreeSet::new();
+/// Updates the course after students returned or left. The deadlines of returning students are rechecked, because date
+/// changes skipped them while they were away.
+pub(crate) fn on_membership_changed(tx: &mut Tx<'_, '_>, course_id: &str, students: &BTreeSet<String>) -> Result<()> {
+    counts::sync_grading_queue(tx, course_id, students)?;
+    let mut returning = BTreeSet::new();
     for user_id in students {
         if enrollment::find(tx.store, course_id, user_id)?.is_some_and(|it| enrollment::is_graded_student(&it)) {
-            back.insert(user_id.clone());
+            returning.insert(user_id.clone());
         }
     }
-    if back.is_empty() { Ok(()) } else { deadline_sweep::assignments(tx, course_id, Some(&back), |_| true) }
+    if returning.is_empty() {
+        Ok(())
+    } else {
+        deadline_sweep::sweep_assignments(tx, course_id, Some(&returning), |_| true)
+    }
 }
 
-/// These students, or many, are in other sections: what has dates for a section has others for them.
-pub(crate) fn moved(tx: &mut Tx<'_, '_>, course_id: &str, students: Option<&BTreeSet<String>>) -> Result<()> {
+/// Rechecks deadlines and running quiz attempts after students changed sections, since sections can have their own
+/// dates. If `students` is `None`, rechecks all students.
+pub(crate) fn on_sections_changed(
+    tx: &mut Tx<'_, '_>,
+    course_id: &str,
+    students: Option<&BTreeSet<String>>,
+) -> Result<()> {
     let Some(course) = lookup::course(tx.store, course_id)? else { return Ok(()) };
     let published = assignment::published_assignments(tx.store, course_id)?;
     for assignment in published.iter().filter(|assignment| assignment.overrides > 0) {
-        deadline_sweep::assignment(tx, assignment, students)?;
+        deadline_sweep::sweep_assignment(tx, assignment, students)?;
         if quiz::is_quiz(assignment) {
-            closing::watch_all(tx, &course, assignment, students)?;
+            closing::reschedule(tx, &course, assignment, students)?;
         }
     }
     Ok(())
 }
 
-/// Stores an enrolment, updates the index and the count of students, notifies watchers, and records the change in the
-/// audit log. An unchanged enrolment is not written. A caller that writes many says once whether some have [`moved`],
-/// come or left.
-pub(crate) fn write_one_of_many(
+/// Stores an enrolment, updates the index and the student count, notifies watchers, and writes the audit log. Does
+/// nothing if the enrolment is unchanged.
+///
+/// Unlike `write`, this doesn't recheck deadlines. A caller that writes many enrolments should call
+/// [`on_sections_changed`] and `on_membership_changed` once at the end, as needed.
+pub(crate) fn write_record(
     tx: &mut Tx<'_, '_>,
     before: Option<&EnrollmentRecord>,
     after: &EnrollmentRecord,
@@ -206,7 +220,7 @@ pub(crate) fn write_one_of_many(
     if before == Some(after) {
         return Ok(());
     }
-    let after = &EnrollmentRecord { back_at_ms: back_at_ms(tx, before, after), ..after.clone() };
+    let after = &EnrollmentRecord { back_at_ms: returned_at_ms(tx, before, after), ..after.clone() };
     let course_key = key1(&after.course_id);
     let mut course: CourseRecord =
         tx.store.record(tables::Courses, &course_key)?.ok_or_else(|| StoreError::Damaged {
@@ -226,11 +240,11 @@ pub(crate) fn write_one_of_many(
     write_audit(tx, &course, before, after, reason)
 }
 
-/// Returns when somebody who was here as no student last became one.
-fn back_at_ms(tx: &Tx<'_, '_>, before: Option<&EnrollmentRecord>, after: &EnrollmentRecord) -> Option<i64> {
-    let was_no_student = before.is_some_and(|before| !enrollment::is_current_student(before));
-    let now = was_no_student && enrollment::is_current_student(after);
-    if now { Some(tx.now_ms()) } else { before.and_then(|before| before.back_at_ms) }
+/// Returns when the user last became a student again, after leaving the course or holding another role.
+fn returned_at_ms(tx: &Tx<'_, '_>, before: Option<&EnrollmentRecord>, after: &EnrollmentRecord) -> Option<i64> {
+    let was_not_student = before.is_some_and(|before| !enrollment::is_current_student(before));
+    let is_returning = was_not_student && enrollment::is_current_student(after);
+    if is_returning { Some(tx.now_ms()) } else { before.and_then(|before| before.back_at_ms) }
 }
 
 fn write_audit(
@@ -241,27 +255,27 @@ fn write_audit(
     reason: &dyn Value,
 ) -> Result<()> {
     let username = lookup::person(tx.store, &after.user_id)?.username;
-    let words = |enrollment: &EnrollmentRecord| -> Result<[String; 2]> {
+    let section_names = |enrollment: &EnrollmentRecord| -> Result<[String; 2]> {
         let mut names = vec![sections::name(tx.store, &course.course_id, &enrollment.section_id)?];
-        names.extend(sections::more_names(tx.store, enrollment)?);
+        names.extend(sections::additional_names(tx.store, enrollment)?);
         Ok([names.join(", "), sections::limit_names(tx.store, enrollment)?.join(", ")])
     };
-    // A first section is no change.
-    let moves = before.filter(|before| moves(before, after));
-    let [_, limit_before] = before.map_or(Ok(Default::default()), words)?;
-    let [section_after, limit_after] = words(after)?;
-    let [section_before, _] = moves.map_or(Ok(Default::default()), words)?;
+    // Don't log the initial section of a new enrolment as a section change.
+    let moved_from = before.filter(|before| sections_differ(before, after));
+    let [_, limit_before] = before.map_or(Ok(Default::default()), section_names)?;
+    let [section_after, limit_after] = section_names(after)?;
+    let [section_before, _] = moved_from.map_or(Ok(Default::default()), section_names)?;
     let extra_time = |enrollment: Option<&EnrollmentRecord>| {
         let percent = enrollment.map_or(0, |enrollment| enrollment.extra_time_percent);
         if percent == 0 { Words::default() } else { trail::more_quiz_time(&percent) }
     };
-    let role = |enrollment: &EnrollmentRecord| enrollment::type_in_words(enrollment.r#type());
-    let state = |enrollment: &EnrollmentRecord| enrollment::enrollment_state_in_words(enrollment.state());
+    let role = |enrollment: &EnrollmentRecord| enrollment::role_label(enrollment.r#type());
+    let state = |enrollment: &EnrollmentRecord| enrollment::enrollment_state_label(enrollment.state());
     let changes = [
         ("enrollment.extra-time", extra_time(before), extra_time(Some(after))),
         ("enrollment.role", before.map(role).unwrap_or_default(), role(after)),
         ("enrollment.state", before.map(state).unwrap_or_default(), state(after)),
-        ("enrollment.section", section_before.to_words(), moves.map_or("", |_| &*section_after).to_words()),
+        ("enrollment.section", section_before.to_words(), moved_from.map_or("", |_| &*section_after).to_words()),
         ("enrollment.sections-seen", limit_before.to_words(), limit_after.to_words()),
     ];
     for (action, before, after) in changes.into_iter().filter(|(_, before, after)| before != after) {
@@ -275,7 +289,7 @@ fn write_audit(
     Ok(())
 }
 
-/// Turns the enrolments that waited for this account active.
+/// Activates the invited enrolments of an account that has just been activated.
 pub(crate) fn activate_invited(tx: &mut Tx<'_, '_>, user_id: &str) -> Result<()> {
     for before in enrollment::of_user(tx.store, user_id)? {
         if before.state() == EnrollmentState::Invited {
@@ -286,7 +300,7 @@ pub(crate) fn activate_invited(tx: &mut Tx<'_, '_>, user_id: &str) -> Result<()>
     Ok(())
 }
 
-/// Makes the enrolments of a deleted account inactive: its work stays in the courses.
+/// Makes the enrolments of a deleted account inactive. The user's work stays in the courses.
 pub(crate) fn leave_all(tx: &mut Tx<'_, '_>, user_id: &str) -> Result<()> {
     for before in enrollment::of_user(tx.store, user_id)? {
         if enrollment::is_current(before.state()) {
@@ -297,9 +311,9 @@ pub(crate) fn leave_all(tx: &mut Tx<'_, '_>, user_id: &str) -> Result<()> {
     Ok(())
 }
 
-/// Returns the id of the section of that name or SIS id, made if there is none; the course's default section when
-/// empty.
-pub(crate) fn section_named(tx: &mut Tx<'_, '_>, course: &CourseRecord, name: &str) -> Result<String> {
+/// Returns the id of the section with the given name or SIS id, creating the section if needed. An empty name means the
+/// course's default section.
+pub(crate) fn find_or_create_section(tx: &mut Tx<'_, '_>, course: &CourseRecord, name: &str) -> Result<String> {
     let name = validate::optional_line("section", name)?;
     if name.is_empty() {
         return Ok(course.default_section_id.clone());
@@ -308,7 +322,7 @@ pub(crate) fn section_named(tx: &mut Tx<'_, '_>, course: &CourseRecord, name: &s
     if let Some(section_id) = sections.get(&name) {
         return Ok(section_id.clone());
     }
-    enrollment::require_room(&sections, 1)?;
+    enrollment::require_section_capacity(&sections, 1)?;
     let section_id = tx.ids.next_id();
     let section = SectionRecord {
         section_id: section_id.clone(),
@@ -320,11 +334,17 @@ pub(crate) fn section_named(tx: &mut Tx<'_, '_>, course: &CourseRecord, name: &s
     Ok(section_id)
 }
 
-/// The ids of the sections that somebody is in beside the first, by their names.
-fn more_sections(tx: &mut Tx<'_, '_>, course: &CourseRecord, first: &String, names: &[String]) -> Result<Vec<String>> {
+/// Resolves the names of a user's additional sections to ids, creating sections as needed. Skips duplicates and the
+/// `first` section.
+fn extra_section_ids(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    first: &String,
+    names: &[String],
+) -> Result<Vec<String>> {
     let mut ids = Vec::new();
     for name in names {
-        let id = section_named(tx, course, name)?;
+        let id = find_or_create_section(tx, course, name)?;
         if id != *first && !ids.contains(&id) {
             ids.push(id);
         }
@@ -332,8 +352,10 @@ fn more_sections(tx: &mut Tx<'_, '_>, course: &CourseRecord, first: &String, nam
     Ok(ids)
 }
 
-/// Returns the people of a course, by user id. Staff see everyone (a limited Ta the students of their sections) but
-/// those deleted, with SIS id and e-mail; students see the names and roles of those who are active, and nothing more.
+/// Lists a course's enrolments, ordered by user id.
+///
+/// Staff see all enrolments except deleted ones, including SIS ids and email addresses. A TA who is restricted to
+/// sections sees only the students in those sections. Students see only the names and roles of active members.
 pub fn list_enrollments(view: &View<'_>, request: &ListEnrollmentsRequest) -> Result<ListEnrollmentsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
@@ -352,8 +374,8 @@ pub fn list_enrollments(view: &View<'_>, request: &ListEnrollmentsRequest) -> Re
         }
         let shown = to_proto(view.store, &enrollment, staff)?;
         let person = shown.person.clone().unwrap_or_default();
-        let fits = person.username.contains(&contains) || person.name.to_lowercase().contains(&contains);
-        Ok(fits.then_some(shown))
+        let matches_filter = person.username.contains(&contains) || person.name.to_lowercase().contains(&contains);
+        Ok(matches_filter.then_some(shown))
     };
     let prefix = key1(&access.course.course_id);
     let (enrollments, next_page_token) =
@@ -363,17 +385,17 @@ pub fn list_enrollments(view: &View<'_>, request: &ListEnrollmentsRequest) -> Re
 
 fn to_proto(store: &dyn Store, enrollment: &EnrollmentRecord, for_staff: bool) -> Result<Enrollment> {
     let person = Some(lookup::person(store, &enrollment.user_id)?);
-    let seen_by_all =
+    let public_fields =
         Enrollment { person, r#type: enrollment.r#type, state: enrollment.state, ..Enrollment::default() };
     if !for_staff {
-        return Ok(seen_by_all);
+        return Ok(public_fields);
     }
     let record: UserRecord = store.record(tables::Users, &key1(&enrollment.user_id))?.unwrap_or_default();
     let user = record.user.unwrap_or_default();
     Ok(Enrollment {
         section_id: enrollment.section_id.clone(),
         section: sections::name(store, &enrollment.course_id, &enrollment.section_id)?,
-        more_sections: sections::more_names(store, enrollment)?,
+        more_sections: sections::additional_names(store, enrollment)?,
         only_sections: sections::limit_names(store, enrollment)?,
         created_at_ms: enrollment.created_at_ms,
         extra_time_percent: enrollment.extra_time_percent,
@@ -381,7 +403,7 @@ fn to_proto(store: &dyn Store, enrollment: &EnrollmentRecord, for_staff: bool) -
         email: user.email,
         activated: record.ever_activated,
         code_expires_at_ms: (!record.code_hash.is_empty()).then_some(record.code_expires_at_ms),
-        ..seen_by_all
+        ..public_fields
     })
 }
 

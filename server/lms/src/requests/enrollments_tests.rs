@@ -11,7 +11,8 @@ use crate::testing::World;
 
 use super::*;
 
-/// Course cs101 with the instructor ines, the Ta tom and the student ada; bob has an account, root is an admin.
+/// Creates the course cs101 with an instructor (ines), a TA (tom) and a student (ada). The user bob and the admin root
+/// are not enrolled.
 fn world() -> World {
     let mut world = World::new();
     world.person("root", AccountRights { admin: true, ..AccountRights::default() });
@@ -52,24 +53,24 @@ fn change(
     Ok(response.enrollment.unwrap())
 }
 
-fn students(world: &World) -> u32 {
+fn student_count(world: &World) -> u32 {
     lookup::course(&world.store, "cs101").unwrap().unwrap().student_count
 }
 
 fn listed(world: &World, by: &str) -> std::result::Result<Vec<Enrollment>, String> {
     let request = ListEnrollmentsRequest { course: "cs101".into(), ..ListEnrollmentsRequest::default() };
-    Ok(world.ask(by, |view| list_enrollments(view, &request))?.enrollments)
+    Ok(world.query(by, |view| list_enrollments(view, &request))?.enrollments)
 }
 
 #[test]
-fn instructors_and_admins_enrol_others_do_not() {
+fn only_instructors_and_admins_can_enroll() {
     let mut world = world();
     for by in ["tom", "ada"] {
         assert_eq!(add(&mut world, by, "bob", EnrollmentType::Student), Err("WRONG_ROLE".into()));
     }
     assert_eq!(add(&mut world, "bob", "bob", EnrollmentType::Instructor), Err("NOT_FOUND".into()));
     let enrollment = add(&mut world, "ines", "bob", EnrollmentType::Student).unwrap();
-    assert_eq!((enrollment.state(), students(&world)), (EnrollmentState::Active, 2));
+    assert_eq!((enrollment.state(), student_count(&world)), (EnrollmentState::Active, 2));
     assert_eq!(add(&mut world, "root", "bob", EnrollmentType::Student), Err("DUPLICATE_NAME".into()));
     assert_eq!(add(&mut world, "ines", "nobody", EnrollmentType::Student), Err("NOT_FOUND".into()));
     assert_eq!(add(&mut world, "ines", "root", EnrollmentType::Observer), Err("INVALID_ARGUMENT".into()));
@@ -77,33 +78,33 @@ fn instructors_and_admins_enrol_others_do_not() {
 }
 
 #[test]
-fn somebody_who_never_activated_is_enrolled_as_invited_and_counted() {
+fn unactivated_user_counts_as_invited_student() {
     let mut world = world();
     let request = CreateUserRequest { username: "new".into(), name: "New".into(), ..CreateUserRequest::default() };
     world.run::<CreateUserResponse>("root", Body::CreateUser(request)).unwrap();
     let enrollment = add(&mut world, "ines", "new", EnrollmentType::Student).unwrap();
     assert_eq!((enrollment.state(), enrollment.activated), (EnrollmentState::Invited, false));
-    assert_eq!(students(&world), 2);
+    assert_eq!(student_count(&world), 2);
     let active = change(&mut world, "ines", "new", None, Some(EnrollmentState::Active)).unwrap();
     assert_eq!(active.state(), EnrollmentState::Invited, "until the account is activated");
 }
 
 #[test]
-fn a_role_or_state_changed_a_moment_ago_counts_at_once() {
+fn role_and_state_changes_apply_immediately() {
     let mut world = world();
     let after = change(&mut world, "ines", "ada", Some(EnrollmentType::Ta), None).unwrap();
-    assert_eq!((after.r#type(), students(&world)), (EnrollmentType::Ta, 0));
+    assert_eq!((after.r#type(), student_count(&world)), (EnrollmentType::Ta, 0));
     change(&mut world, "ines", "ada", Some(EnrollmentType::Instructor), None).unwrap();
     change(&mut world, "ada", "ines", Some(EnrollmentType::Student), None).unwrap();
-    assert_eq!(students(&world), 1);
+    assert_eq!(student_count(&world), 1);
     assert_eq!(add(&mut world, "ines", "bob", EnrollmentType::Student), Err("WRONG_ROLE".into()));
     change(&mut world, "ada", "ines", None, Some(EnrollmentState::Inactive)).unwrap();
-    assert_eq!(students(&world), 0);
+    assert_eq!(student_count(&world), 0);
     assert_eq!(listed(&world, "ines"), Err("NOT_FOUND".into()));
 }
 
 #[test]
-fn tas_and_students_change_no_enrolment() {
+fn tas_and_students_cannot_update_enrollments() {
     let mut world = world();
     for by in ["tom", "ada"] {
         let promoted = change(&mut world, by, by, Some(EnrollmentType::Instructor), None);
@@ -112,7 +113,7 @@ fn tas_and_students_change_no_enrolment() {
 }
 
 #[test]
-fn the_last_instructor_stays_no_matter_who_asks() {
+fn last_instructor_cannot_be_removed() {
     let mut world = world();
     for by in ["ines", "root"] {
         for (kind, state) in [(Some(EnrollmentType::Ta), None), (None, Some(EnrollmentState::Deleted))] {
@@ -124,26 +125,26 @@ fn the_last_instructor_stays_no_matter_who_asks() {
 }
 
 #[test]
-fn a_deleted_enrolment_is_gone_until_enrolled_again() {
+fn deleted_enrollment_is_hidden_until_reenrolled() {
     let mut world = world();
     change(&mut world, "ines", "ada", None, Some(EnrollmentState::Deleted)).unwrap();
     assert_eq!(listed(&world, "ines").unwrap().len(), 2);
     assert_eq!(change(&mut world, "ines", "ada", Some(EnrollmentType::Ta), None), Err("NOT_FOUND".into()));
     assert_eq!(change(&mut world, "ines", "bob", None, None), Err("NOT_FOUND".into()));
     add(&mut world, "ines", "ada", EnrollmentType::Student).unwrap();
-    assert_eq!(students(&world), 1);
+    assert_eq!(student_count(&world), 1);
 }
 
 #[test]
-fn changes_are_audited_once_and_the_course_must_be_open() {
+fn changes_are_audited_and_require_open_course() {
     let mut world = world();
     change(&mut world, "ines", "ada", Some(EnrollmentType::Ta), Some(EnrollmentState::Inactive)).unwrap();
     change(&mut world, "ines", "ada", Some(EnrollmentType::Ta), None).unwrap();
     let request = ListAuditRequest { course: "cs101".into(), ..ListAuditRequest::default() };
-    let entries = world.ask("ines", |view| audit::list_audit(view, &request)).unwrap().entries;
-    let told: Vec<_> = entries.iter().map(|it| (&*it.action, &*it.subject, &*it.before, &*it.after)).collect();
+    let entries = world.query("ines", |view| audit::list_audit(view, &request)).unwrap().entries;
+    let logged: Vec<_> = entries.iter().map(|it| (&*it.action, &*it.subject, &*it.before, &*it.after)).collect();
     assert_eq!(
-        told,
+        logged,
         [("enrollment.state", "cs101 ada", "active", "inactive"), ("enrollment.role", "cs101 ada", "student", "ta")]
     );
     let complete = lectern_proto::v1::UpdateCourseRequest {
@@ -157,7 +158,7 @@ fn changes_are_audited_once_and_the_course_must_be_open() {
 }
 
 #[test]
-fn sections_are_made_by_name_and_found_again_up_to_a_limit() {
+fn enrolling_creates_sections_up_to_limit() {
     let mut world = world();
     let course = lookup::course(&world.store, "cs101").unwrap().unwrap();
     let mut enroll_in = |section: &str| {
@@ -182,7 +183,7 @@ fn sections_are_made_by_name_and_found_again_up_to_a_limit() {
 }
 
 #[test]
-fn students_see_names_and_roles_of_active_members_and_nothing_more() {
+fn students_see_only_names_and_roles() {
     let mut world = world();
     add(&mut world, "ines", "bob", EnrollmentType::Student).unwrap();
     change(&mut world, "ines", "bob", None, Some(EnrollmentState::Inactive)).unwrap();
@@ -203,7 +204,7 @@ fn students_see_names_and_roles_of_active_members_and_nothing_more() {
 }
 
 #[test]
-fn a_page_token_of_another_course_shows_nothing_of_it() {
+fn page_token_does_not_leak_other_course() {
     let mut world = world();
     let other = world.course("hist1");
     let eve = world.person("eve", AccountRights::default());
@@ -211,7 +212,7 @@ fn a_page_token_of_another_course_shows_nothing_of_it() {
     for token in [crate::to_hex(b""), crate::to_hex(b"0"), crate::to_hex(other.as_bytes()), "zz".into()] {
         let request =
             ListEnrollmentsRequest { course: "cs101".into(), page_token: token, ..ListEnrollmentsRequest::default() };
-        let answer = world.ask("ines", |view| list_enrollments(view, &request));
+        let answer = world.query("ines", |view| list_enrollments(view, &request));
         assert!(answer.is_err() || answer.is_ok_and(|it| it.enrollments.len() == 3));
     }
     let tas = ListEnrollmentsRequest {
@@ -219,11 +220,11 @@ fn a_page_token_of_another_course_shows_nothing_of_it() {
         r#type: EnrollmentType::Ta.into(),
         ..ListEnrollmentsRequest::default()
     };
-    assert_eq!(world.ask("ines", |view| list_enrollments(view, &tas)).unwrap().enrollments.len(), 1);
+    assert_eq!(world.query("ines", |view| list_enrollments(view, &tas)).unwrap().enrollments.len(), 1);
 }
 
 #[test]
-fn people_are_found_by_a_part_of_their_name_and_only_those_who_may_be_seen() {
+fn filters_members_by_partial_name() {
     let world = world();
     let found = |by: &str, contains: &str| {
         let request = ListEnrollmentsRequest {
@@ -231,7 +232,7 @@ fn people_are_found_by_a_part_of_their_name_and_only_those_who_may_be_seen() {
             contains: contains.into(),
             ..ListEnrollmentsRequest::default()
         };
-        let answer = world.ask(by, |view| list_enrollments(view, &request)).unwrap();
+        let answer = world.query(by, |view| list_enrollments(view, &request)).unwrap();
         answer.enrollments.into_iter().map(|it| it.person.unwrap().username).collect::<Vec<_>>()
     };
     assert_eq!(found("ines", "TOM"), ["tom"]);
@@ -240,7 +241,7 @@ fn people_are_found_by_a_part_of_their_name_and_only_those_who_may_be_seen() {
 }
 
 #[test]
-fn a_user_who_has_left_a_course_reads_what_is_their_own_and_nothing_else_of_it() {
+fn former_student_reads_only_own_work() {
     let mut class = Class::new();
     let (hw1, ada) = (class.assignment("hw1", 10, |_| {}), class.ada.clone());
     class.submission(&hw1, &ada, 1, false);
@@ -261,23 +262,23 @@ fn a_user_who_has_left_a_course_reads_what_is_their_own_and_nothing_else_of_it()
     change(&mut class.world, "ines", "ada", None, Some(EnrollmentState::Deleted)).unwrap();
 
     let left = v1::ListCoursesRequest { left: true, ..Default::default() };
-    let left = |who: &str| class.world.ask(who, |view| courses::list_courses(view, &left)).unwrap().courses;
+    let left = |who: &str| class.world.query(who, |view| courses::list_courses(view, &left)).unwrap().courses;
     assert_eq!((&*left("ada")[0].slug, left("bob")), ("cs101", vec![]));
     let work = v1::ListAttemptsRequest { course: course.clone(), assignment: assignment.clone(), ..Default::default() };
-    assert_eq!(class.world.ask("ada", |view| attempts::list_attempts(view, &work)).unwrap().attempts.len(), 1);
+    assert_eq!(class.world.query("ada", |view| attempts::list_attempts(view, &work)).unwrap().attempts.len(), 1);
     let questions = v1::ListThreadsRequest { course: course.clone(), ..Default::default() };
-    let questions = class.world.ask("ada", |view| threads::list_threads(view, &questions)).unwrap().threads;
+    let questions = class.world.query("ada", |view| threads::list_threads(view, &questions)).unwrap().threads;
     assert_eq!(questions.iter().map(|thread| &*thread.title).collect::<Vec<_>>(), ["ada asks"]);
 
     let request = v1::GetAssignmentRequest { course, assignment };
-    let read = class.world.ask("ada", |view| assignments::get_assignment(view, &request));
+    let read = class.world.query("ada", |view| assignments::get_assignment(view, &request));
     assert_eq!(read.unwrap_err(), "NOT_FOUND");
     assert_eq!(listed(&class.world, "ada"), Err("NOT_FOUND".into()));
     assert_eq!(ask(&mut class, "ada"), Err("NOT_FOUND".into()));
 }
 
 #[test]
-fn of_many_courses_the_latest_are_looked_at() {
+fn course_lookup_limit_keeps_newest() {
     let mut world = World::new();
     let ada = world.person("ada", AccountRights::default());
     let enrolled = |slug: &str, world: &mut World| {

@@ -1,12 +1,15 @@
-//! Deleting a person, and keeping their work unless the request says that it goes, too (`deletion/`).
+//! Erases a user's personal data. Their work is kept, unless the request asks to delete it too (see `deletion/`).
 //!
-//! The account is closed, and its name, username, address and SIS id are replaced by a pseudonym. Grades, work and the
-//! audit log refer to the account's id and stay. If the log names the person in words, the pseudonym replaces the name,
-//! a limited part of the log at a time. Drafts, which only the person ever saw, are deleted. A short number that was
-//! used as a name stays: it says little, and removing it from the log would remove scores of others as well.
+//! The account is closed, its name and username are replaced by a pseudonym, and its email address and SIS id are
+//! cleared. Grades, work and audit entries refer to the account by id, so they stay. Drafts are deleted, since only the
+//! user ever saw them.
 //!
-//! A person is named in the logs of the installation and of their own courses; a former administrator in those of all
-//! courses.
+//! A background job replaces the user's names in the audit log's text with the pseudonym, one batch at a time. A name
+//! that is a short number is not replaced. It reveals little, and replacing it would also destroy other people's scores
+//! in the log.
+//!
+//! The job covers the global audit log and the logs of the user's own courses. For a former administrator, it covers
+//! the logs of all courses.
 
 use lectern_proto::internal::v1::{AuditRecord, ScheduleRecord, ScheduledErasure, Words, schedule_record::What};
 use lectern_proto::v1::{self, UserState};
@@ -15,28 +18,30 @@ use crate::access::context::Tx;
 use crate::access::enrollment;
 use crate::records::account;
 use crate::requests::{accounts, identities};
-use crate::rules::deletion::{self, Whose};
+use crate::rules::deletion::{self, Scope};
 use crate::rules::{audit, disk_purge, schedule, usage};
 use crate::store::keys::{NO_ID, key1, key2};
 use crate::store::refusal::Result;
 use crate::store::words::{self, names, trail};
 use crate::store::{Order, StoreExt, levels, limits, tables, validate};
 
-/// Entries of the trail that are looked at in one go.
-const BATCH: usize = 200;
-/// The name of a deleted person.
-const NAME: &str = "Deleted person";
-/// Characters of a pseudonym that come from the account's id.
+/// The number of audit entries processed in one batch.
+const BATCH_SIZE: usize = 200;
+/// The display name given to an erased user.
+const ERASED_NAME: &str = "Deleted person";
+/// The number of characters from the end of the account id that are used in the pseudonym.
 const ID_CHARS: usize = 10;
-/// Digits of a number that can as well be a score, a count or a year.
-const SMALL_NUMBER: usize = 5;
-/// Entries that tell what somebody was called before: names that nobody looks for any more.
-const RENAMINGS: [&str; 4] = ["account.name", "account.email", "account.sis-id", "account.sortable-name"];
+/// A numeric name with at most this many digits could also be a score, a count or a year, so it is not replaced.
+const SMALL_NUMBER_DIGITS: usize = 5;
+/// Audit actions that record a user's earlier names. The job searches only for current names, so it clears the values
+/// of these entries entirely.
+const RENAME_ACTIONS: [&str; 4] = ["account.name", "account.email", "account.sis-id", "account.sortable-name"];
 /// Entries that hold the person's username or subject at an identity provider.
 const LINKS: [&str; 2] = ["account.link", "account.unlink"];
 
-/// Entries whose values are words of the trail's own: an account called `admin` takes the rights of nobody else along.
-const OWN_WORDS: [&str; 8] = [
+/// Audit actions whose values are fixed keywords, such as rights and states. Names are not replaced in these values.
+/// Otherwise, erasing a user called `admin` would remove that word from other users' rights.
+const KEYWORD_ACTIONS: [&str; 8] = [
     "account.activate",
     "account.create",
     "account.reset",
@@ -47,10 +52,10 @@ const OWN_WORDS: [&str; 8] = [
     "enrollment.state",
 ];
 
-/// Entries that tell which rights somebody had.
-const RIGHTS: [&str; 2] = ["account.create", "account.rights"];
+/// Audit actions that record a user's account rights.
+const RIGHTS_ACTIONS: [&str; 2] = ["account.create", "account.rights"];
 
-/// Deletes an account for good.
+/// Permanently erases an account, and schedules jobs that remove the user's names from the audit logs.
 pub(crate) fn erase_user(tx: &mut Tx<'_, '_>, request: &v1::EraseUserRequest) -> Result<v1::EraseUserResponse> {
     tx.actor.require_admin()?;
     let reason = validate::line("reason", &request.reason)?;
@@ -67,15 +72,15 @@ pub(crate) fn erase_user(tx: &mut Tx<'_, '_>, request: &v1::EraseUserRequest) ->
     let mut user = record.user.clone().unwrap_or_default();
     user.username = format!("deleted-{}", before.user_id[before.user_id.len() - ID_CHARS..].to_lowercase());
     (user.name, user.email, user.sis_user_id, user.time_zone) =
-        (NAME.into(), String::new(), String::new(), String::new());
+        (ERASED_NAME.into(), String::new(), String::new(), String::new());
     user.sortable_name.clear();
     tx.delete(tables::UsersByName, key1(&before.username));
     tx.put_raw(tables::UsersByName, key1(&user.username), user.user_id.clone().into_bytes());
     accounts::index_sis_id(tx, &before.sis_user_id, &user);
     record.user = Some(user.clone());
-    identities::forget(tx, &mut record)?;
+    identities::unlink_all(tx, &mut record)?;
     accounts::save(tx, &record);
-    // It has the address that the mail server refused.
+    // The mail record can contain an address that the mail server rejected, so delete it too.
     if tx.store.contains(tables::MailPeople, &key1(&user.user_id))? {
         tx.delete(tables::MailPeople, key1(&user.user_id));
     }
@@ -93,9 +98,9 @@ pub(crate) fn erase_user(tx: &mut Tx<'_, '_>, request: &v1::EraseUserRequest) ->
     disk_purge::schedule_next(tx);
     if request.with_work {
         for course_id in scopes.iter().filter(|scope| *scope != NO_ID).map(String::as_str).chain([""]) {
-            deletion::begin(tx, &Whose::Person { course_id, user_id: &user.user_id });
+            deletion::begin(tx, &Scope::Person { course_id, user_id: &user.user_id });
         }
-        if before.state() == UserState::Deleted && before.name == NAME {
+        if before.state() == UserState::Deleted && before.name == ERASED_NAME {
             return Ok(v1::EraseUserResponse { user: Some(user) });
         }
     }
@@ -105,105 +110,109 @@ pub(crate) fn erase_user(tx: &mut Tx<'_, '_>, request: &v1::EraseUserRequest) ->
     for scope in scopes {
         let (names, by) = (names.clone(), user.username.clone());
         let user_id = user.user_id.clone();
-        go_on_later(tx, ScheduledErasure { scope, user_id, names, by, ..ScheduledErasure::default() });
+        schedule_batch(tx, ScheduledErasure { scope, user_id, names, by, ..ScheduledErasure::default() });
     }
     Ok(v1::EraseUserResponse { user: Some(user) })
 }
 
 fn is_small_number(name: &str) -> bool {
-    name.len() <= SMALL_NUMBER && name.bytes().all(|byte| byte.is_ascii_digit())
+    name.len() <= SMALL_NUMBER_DIGITS && name.bytes().all(|byte| byte.is_ascii_digit())
 }
 
-fn go_on_later(tx: &mut Tx<'_, '_>, erasure: ScheduledErasure) {
+fn schedule_batch(tx: &mut Tx<'_, '_>, erasure: ScheduledErasure) {
     let now_ms = tx.now_ms();
     let mut id = key2(&erasure.scope, &erasure.user_id);
     if erasure.everywhere {
-        // Their own courses are gone through beside it.
+        // Use a distinct job id, since a separate job may be running for this course if the user was enrolled in it.
         id.push(1);
     }
     let id = blake3::hash(&id);
     schedule::at(tx, now_ms, id.as_bytes(), ScheduleRecord { what: Some(What::Erasure(erasure)) });
 }
 
-/// Takes the names out of the next entries of a trail; returns the work.
-pub(crate) fn go_on(tx: &mut Tx<'_, '_>, erasure: &ScheduledErasure) -> Result<usize> {
+/// Removes the user's names from the next batch of audit entries, and schedules the following batch if needed. Returns
+/// the number of rows processed.
+pub(crate) fn run_batch(tx: &mut Tx<'_, '_>, erasure: &ScheduledErasure) -> Result<usize> {
     let after = Some(&*erasure.after).filter(|after| !after.is_empty());
-    let rows = tx.store.records(tables::Audit, &key1(&erasure.scope), after, Order::Ascending, BATCH)?;
+    let rows = tx.store.records(tables::Audit, &key1(&erasure.scope), after, Order::Ascending, BATCH_SIZE)?;
     let (count, last) = (rows.len(), rows.last().map(|(key, _)| key.clone()));
     let mut everywhere = erasure.everywhere;
     for (key, entry) in rows {
-        let without = |text: &str| without_names(text, &erasure.names, &erasure.by);
-        let names_nobody = OWN_WORDS.contains(&&*entry.action);
-        let value = |text: &str| if names_nobody { text.to_owned() } else { without(text) };
-        let words = |words: &Option<Words>| words.as_ref().map(|words| words::map(words, &without));
+        let redact = |text: &str| replace_names(text, &erasure.names, &erasure.by);
+        let has_keyword_values = KEYWORD_ACTIONS.contains(&&*entry.action);
+        let value = |text: &str| if has_keyword_values { text.to_owned() } else { redact(text) };
+        let redact_phrase = |redact_phrase: &Option<Words>| {
+            redact_phrase.as_ref().map(|redact_phrase| words::map(redact_phrase, &redact))
+        };
         let mut changed = AuditRecord {
-            subject: without(&entry.subject),
+            subject: redact(&entry.subject),
             before: value(&entry.before),
             after: value(&entry.after),
-            reason: without(&entry.reason),
-            subject_words: words(&entry.subject_words),
-            before_words: words(&entry.before_words),
-            after_words: words(&entry.after_words),
-            reason_words: words(&entry.reason_words),
+            reason: redact(&entry.reason),
+            subject_words: redact_phrase(&entry.subject_words),
+            before_words: redact_phrase(&entry.before_words),
+            after_words: redact_phrase(&entry.after_words),
+            reason_words: redact_phrase(&entry.reason_words),
             ..entry.clone()
         };
         let is_link = tx.context.feature_level >= levels::ACCOUNT_LINKS && LINKS.contains(&&*entry.action);
-        if changed.subject == erasure.by && (is_link || RENAMINGS.contains(&&*entry.action)) {
+        if changed.subject == erasure.by && (is_link || RENAME_ACTIONS.contains(&&*entry.action)) {
             (changed.before, changed.after) = (String::new(), String::new());
         }
-        everywhere |= changed.subject == erasure.by && tells_of_an_admin(&entry);
+        everywhere |= changed.subject == erasure.by && records_admin_rights(&entry);
         if changed != entry {
             tx.put(tables::Audit, key, &changed);
         }
     }
     match last {
-        Some(after) if count == BATCH => {
-            go_on_later(tx, ScheduledErasure { after, everywhere, ..erasure.clone() });
+        Some(after) if count == BATCH_SIZE => {
+            schedule_batch(tx, ScheduledErasure { after, everywhere, ..erasure.clone() });
             Ok(count)
         }
-        _ if everywhere => go_on_in_next_course(tx, erasure).map(|()| count),
+        _ if everywhere => schedule_next_course(tx, erasure).map(|()| count),
         _ if erasure.scope == NO_ID => Ok(count),
         _ => Ok(count + delete_drafts(tx, &erasure.scope, &erasure.user_id)?),
     }
 }
 
-fn tells_of_an_admin(entry: &AuditRecord) -> bool {
+fn records_admin_rights(entry: &AuditRecord) -> bool {
     let has_text = [&entry.before, &entry.after].iter().any(|rights| rights.contains("admin"));
     let admin = names::right_admin();
     let has_phrase =
-        || [&entry.before_words, &entry.after_words].into_iter().flatten().any(|it| words::contain(it, &admin));
-    RIGHTS.contains(&&*entry.action) && (has_text || has_phrase())
+        || [&entry.before_words, &entry.after_words].into_iter().flatten().any(|it| words::contains(it, &admin));
+    RIGHTS_ACTIONS.contains(&&*entry.action) && (has_text || has_phrase())
 }
 
-fn go_on_in_next_course(tx: &mut Tx<'_, '_>, erasure: &ScheduledErasure) -> Result<()> {
-    // The id of the installation's trail comes before that of every course.
+fn schedule_next_course(tx: &mut Tx<'_, '_>, erasure: &ScheduledErasure) -> Result<()> {
+    // The global audit log's scope id sorts before every course id, so the job moves from there to the first course.
     let next = tx.store.prefix(tables::Courses, &[], Some(erasure.scope.as_bytes()), Order::Ascending, 1)?;
     if let Some((course_id, _)) = next.first() {
         let scope = String::from_utf8_lossy(course_id).into_owned();
-        go_on_later(tx, ScheduledErasure { scope, after: Vec::new(), everywhere: true, ..erasure.clone() });
+        schedule_batch(tx, ScheduledErasure { scope, after: Vec::new(), everywhere: true, ..erasure.clone() });
     }
     Ok(())
 }
 
-/// Returns the text with `by` wherever one of the names stands as a word of its own. Dots may join them, as in
-/// `ada.lovelace`.
-fn without_names(text: &str, names: &[String], by: &str) -> String {
+/// Replaces each whole-word occurrence of `names` in `text` with `replacement`. Parts joined by a dot, as in
+/// `ada.lovelace`, count as one word.
+fn replace_names(text: &str, names: &[String], replacement: &str) -> String {
     names.iter().fold(text.to_owned(), |text, name| {
-        let (mut made, mut from) = (String::new(), 0);
+        let (mut result, mut from) = (String::new(), 0);
         for (at, found) in text.match_indices(name.as_str()) {
             let end = at + found.len();
-            if !goes_on_in(text[..at].chars().rev()) && !goes_on_in(text[end..].chars()) {
-                made += &text[from..at];
-                made += by;
+            if !continues_word(text[..at].chars().rev()) && !continues_word(text[end..].chars()) {
+                result += &text[from..at];
+                result += replacement;
                 from = end;
             }
         }
-        made + &text[from..]
+        result + &text[from..]
     })
 }
 
-/// Returns whether a word goes on in what comes next.
-fn goes_on_in(mut next: impl Iterator<Item = char>) -> bool {
+/// Returns true if the characters next to a match continue the word, in which case the match is only part of a longer
+/// word.
+fn continues_word(mut next: impl Iterator<Item = char>) -> bool {
     let first = next.next();
     let first = if first == Some('.') { next.next() } else { first };
     first.is_some_and(|c| c.is_alphanumeric() || matches!(c, '_' | '@' | '+' | '-'))
@@ -224,8 +233,8 @@ fn delete_drafts(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str) -> Result<
             continue;
         }
         let latest = usize::try_from(limits::DRAFT_REVISIONS).unwrap_or(usize::MAX);
-        let most = latest.saturating_add(limits::APART_REVISIONS);
-        let revisions = tx.store.records(tables::DraftRevisions, &head, None, Order::Ascending, most)?;
+        let limit = latest.saturating_add(limits::DIVERGED_REVISIONS);
+        let revisions = tx.store.records(tables::DraftRevisions, &head, None, Order::Ascending, limit)?;
         for (key, revision) in revisions {
             usage::free_text(tx, course_id, Some(user_id), revision.text.len())?;
             tx.delete(tables::DraftRevisions, key);

@@ -17,17 +17,17 @@ fn erase(class: &mut Class, who: &str, user: &str) -> std::result::Result<v1::Us
 }
 
 #[test]
-fn a_name_is_replaced_where_it_is_a_word_and_nowhere_else() {
+fn replaces_names_only_as_whole_words() {
     let names = ["Ada Lovelace".to_owned(), "ada".to_owned()];
-    let without = |text: &str| without_names(text, &names, "deleted-1");
-    assert_eq!(without("cs101/hw1 ada"), "cs101/hw1 deleted-1");
-    assert_eq!(without("hidden: ada, adam, mada, ada."), "hidden: deleted-1, adam, mada, deleted-1.");
-    assert_eq!(without("Ada Lovelace → Ada"), "deleted-1 → Ada");
-    assert_eq!(without("ada.lovelace, dr.ada and ada..."), "ada.lovelace, dr.ada and deleted-1...");
+    let redact = |text: &str| replace_names(text, &names, "deleted-1");
+    assert_eq!(redact("cs101/hw1 ada"), "cs101/hw1 deleted-1");
+    assert_eq!(redact("hidden: ada, adam, mada, ada."), "hidden: deleted-1, adam, mada, deleted-1.");
+    assert_eq!(redact("Ada Lovelace → Ada"), "deleted-1 → Ada");
+    assert_eq!(redact("ada.lovelace, dr.ada and ada..."), "ada.lovelace, dr.ada and deleted-1...");
 }
 
 #[test]
-fn somebody_who_is_deleted_leaves_their_grades_and_the_trail_and_no_name_in_them() {
+fn erasure_removes_names_but_keeps_grades() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let ada = class.ada.clone();
@@ -39,7 +39,7 @@ fn somebody_who_is_deleted_leaves_their_grades_and_the_trail_and_no_name_in_them
         ..Default::default()
     };
     class.world.run::<v1::SaveDraftResponse>("ada", Body::SaveDraft(draft)).unwrap();
-    for number in 0..i64::try_from(BATCH).unwrap() + 50 {
+    for number in 0..i64::try_from(BATCH_SIZE).unwrap() + 50 {
         let request = v1::SetGradeRequest {
             course: "cs101".into(),
             assignment: "hw1".into(),
@@ -61,31 +61,31 @@ fn somebody_who_is_deleted_leaves_their_grades_and_the_trail_and_no_name_in_them
     };
     class.world.run::<v1::UpdateUserResponse>("root", Body::UpdateUser(renamed)).unwrap();
     assert_eq!(erase(&mut class, "ines", "ada").unwrap_err(), "WRONG_ROLE");
-    let gone = erase(&mut class, "root", "ada").unwrap();
-    assert_eq!((&*gone.name, &*gone.email, &*gone.sis_user_id), (NAME, "", ""));
+    let erased = erase(&mut class, "root", "ada").unwrap();
+    assert_eq!((&*erased.name, &*erased.email, &*erased.sis_user_id), (ERASED_NAME, "", ""));
     class.advance(1_000);
 
-    let trail: Vec<(Vec<u8>, AuditRecord)> =
+    let audit_log: Vec<(Vec<u8>, AuditRecord)> =
         class.world.store.records(Table::Audit, &[], None, Order::Ascending, 2_000).unwrap();
-    assert!(trail.len() > BATCH);
-    for (_, entry) in &trail {
-        let entry = audit::written(entry.clone());
-        let words = format!("{} {} {} {}", entry.subject, entry.before, entry.after, entry.reason);
+    assert!(audit_log.len() > BATCH_SIZE);
+    for (_, entry) in &audit_log {
+        let entry = audit::render(entry.clone());
+        let text = format!("{} {} {} {}", entry.subject, entry.before, entry.after, entry.reason);
         for name in ["ada", "Name of ada", "sis-ada", "Ada King", "countess", "S7"] {
-            assert!(!words.contains(name), "{words}");
+            assert!(!text.contains(name), "{text}");
         }
     }
-    assert!(trail.iter().any(|(_, entry)| entry.subject == format!("cs101/hw1 {}", gone.username)));
+    assert!(audit_log.iter().any(|(_, entry)| entry.subject == format!("cs101/hw1 {}", erased.username)));
     assert_eq!(lookup::user(&class.world.store, "ada").unwrap(), None, "the name is free again");
     let drafts =
         class.world.store.records::<DraftRevisionRecord>(Table::DraftRevisions, &[], None, Order::Ascending, 9);
     assert!(drafts.unwrap().is_empty());
     let record = crate::records::grade::grade(&class.world.store, &hw1, &ada).unwrap().unwrap();
-    assert_eq!(record.revision, u64::try_from(BATCH + 50).unwrap(), "the grade stays");
+    assert_eq!(record.revision, u64::try_from(BATCH_SIZE + 50).unwrap(), "the grade stays");
 }
 
 #[test]
-fn drafts_of_somebody_who_is_deleted_go_with_those_that_were_kept_apart() {
+fn erasure_deletes_conflicting_draft_revisions() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     for base_revision in [0, 0].into_iter().chain(2..limits::DRAFT_REVISIONS + 3) {
@@ -101,7 +101,7 @@ fn drafts_of_somebody_who_is_deleted_go_with_those_that_were_kept_apart() {
 }
 
 #[test]
-fn a_user_who_was_called_by_a_number_takes_no_scores_of_others_along() {
+fn erasing_numeric_username_keeps_logged_scores() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     let seven = class.world.person("7", AccountRights::default());
@@ -111,13 +111,13 @@ fn a_user_who_was_called_by_a_number_takes_no_scores_of_others_along() {
     class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(grade)).unwrap();
     erase(&mut class, "root", "7").unwrap();
     class.advance(1_000);
-    let trail: Vec<(Vec<u8>, AuditRecord)> =
+    let audit_log: Vec<(Vec<u8>, AuditRecord)> =
         class.world.store.records(Table::Audit, &[], None, Order::Ascending, 2_000).unwrap();
-    assert!(trail.iter().any(|(_, entry)| audit::written(entry.clone()).after == "7, hidden"), "{trail:?}");
+    assert!(audit_log.iter().any(|(_, entry)| audit::render(entry.clone()).after == "7, hidden"), "{audit_log:?}");
 }
 
 #[test]
-fn a_user_who_was_called_admin_takes_the_rights_of_nobody_else_out_of_the_trail() {
+fn erasing_user_named_admin_keeps_logged_rights() {
     let mut class = Class::new();
     let rights = AccountRights { admin: true, ..AccountRights::default() };
     class.world.person("admin", rights);
@@ -126,8 +126,8 @@ fn a_user_who_was_called_admin_takes_the_rights_of_nobody_else_out_of_the_trail(
     class.world.run::<v1::CreateUserResponse>("root", Body::CreateUser(create)).unwrap();
     erase(&mut class, "root", "admin").unwrap();
     class.advance(1_000);
-    let trail: Vec<(Vec<u8>, AuditRecord)> =
+    let audit_log: Vec<(Vec<u8>, AuditRecord)> =
         class.world.store.records(Table::Audit, &[], None, Order::Ascending, 2_000).unwrap();
-    let of_carl = trail.iter().find(|(_, entry)| entry.subject == "carl").unwrap();
-    assert_eq!(audit::written(of_carl.1.clone()).after, "invited, admin");
+    let carl_entry = audit_log.iter().find(|(_, entry)| entry.subject == "carl").unwrap();
+    assert_eq!(audit::render(carl_entry.1.clone()).after, "invited, admin");
 }

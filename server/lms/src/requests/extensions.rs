@@ -1,4 +1,5 @@
-//! Extension requests: work offered after the lock date, kept until an instructor accepts or declines it.
+//! Late-work requests (called extension requests in the API). Work sent after an assignment closes is stored until an
+//! instructor accepts or declines it.
 
 use lectern_proto::internal::v1::{AssignmentRecord, ExtensionRequestRecord, FileUse, SubmissionRecord, Words};
 use lectern_proto::v1::{self, Counted, EventKind, ExtensionState};
@@ -16,14 +17,18 @@ use crate::store::tables::{self, Table};
 use crate::store::words::{because, names, trail};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode, limits, lookup, validate};
 
-/// Keeps work that was offered after the lock date.
-pub(crate) fn keep(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, work: Work) -> Result<ExtensionRequestRecord> {
+/// Stores work sent after the assignment closed as a pending late-work request.
+pub(crate) fn create_request(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    work: Work,
+) -> Result<ExtensionRequestRecord> {
     let user_id = tx.actor.user_id().to_owned();
-    require_room(&*tx.store, assignment, &user_id)?;
+    check_request_limit(&*tx.store, assignment, &user_id)?;
     let request_id = tx.ids.next_id();
-    let file_ids = submissions::finish(tx, &work, FileUse::ExtensionRequest, &request_id)?;
-    // A student who joins the team before it is accepted had no part in it.
-    let (team_id, member_user_ids) = team_work::at_work(tx, &assignment.assignment_id, &user_id)?;
+    let file_ids = submissions::store_files(tx, &work, FileUse::ExtensionRequest, &request_id)?;
+    // Record the team's members now. A student who joins the team before the request is accepted didn't contribute.
+    let (team_id, member_user_ids) = team_work::start_team_of(tx, &assignment.assignment_id, &user_id)?;
     let record = ExtensionRequestRecord {
         request_id,
         course_id: assignment.course_id.clone(),
@@ -40,7 +45,7 @@ pub(crate) fn keep(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, work: Wor
         member_user_ids,
         ..ExtensionRequestRecord::default()
     };
-    anonymity::give_number(tx, assignment, &user_id)?;
+    anonymity::assign_number(tx, assignment, &user_id)?;
     let (course_id, id) = (&record.course_id, &record.request_id);
     tx.put(tables::ExtensionRequests, key2(course_id, id), &record);
     let by_user = key3(course_id, &user_id, id);
@@ -51,7 +56,8 @@ pub(crate) fn keep(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, work: Wor
     Ok(record)
 }
 
-/// Accepts a request, which makes a submission of it at the time it was offered, or declines it. For instructors.
+/// Accepts or declines a late-work request. Accepting creates a submission, dated when the work was sent. Only
+/// instructors may decide.
 pub(crate) fn decide_extension_request(
     tx: &mut Tx<'_, '_>,
     request: &v1::DecideExtensionRequestRequest,
@@ -66,7 +72,7 @@ pub(crate) fn decide_extension_request(
         return refuse(because::no_late_work_request(&id, &course));
     };
     if record.state() != ExtensionState::Pending {
-        let state = in_words(record.state());
+        let state = state_label(record.state());
         return refuse(because::late_work_decided(&state));
     }
     let assignment = assignment::open(&*tx.store, &access, &record.assignment_id)?;
@@ -86,7 +92,8 @@ pub(crate) fn decide_extension_request(
     Ok(v1::DecideExtensionRequestResponse { request: Some(to_proto(&view, &access, record)?), submission, counted })
 }
 
-/// Requests of a course, oldest first: those of everyone they see for staff, their own for students.
+/// Lists a course's late-work requests, oldest first. Staff get the requests of the students they oversee, and students
+/// get their own.
 pub fn list_extension_requests(
     view: &View<'_>,
     request: &v1::ListExtensionRequestsRequest,
@@ -124,23 +131,23 @@ pub fn list_extension_requests(
     Ok(v1::ListExtensionRequestsResponse { requests, next_page_token })
 }
 
-/// Returns how many requests of students whom the caller sees wait for a decision; looks at no more than `limit`.
+/// Counts the pending requests from students whom the caller can see. Scans at most `limit` requests.
 pub(crate) fn pending_count(store: &dyn Store, access: &CourseAccess, limit: usize) -> StoreResult<usize> {
     let course_id = &access.course.course_id;
     let pending = store.prefix(tables::PendingExtensionRequests, &key1(course_id), None, Order::Ascending, limit)?;
     if !access.is_limited() {
         return Ok(pending.len());
     }
-    let mut seen = 0;
+    let mut visible = 0;
     for (key, _) in pending {
         let record = store.record(tables::ExtensionRequests, &key)?;
         let requester = record.as_ref().map_or("", |record| submission::user_of(record.submitter.as_ref()));
-        seen += usize::from(access.sees_user(store, requester)?);
+        visible += usize::from(access.sees_user(store, requester)?);
     }
-    Ok(seen)
+    Ok(visible)
 }
 
-/// Returns a request as messages show it.
+/// Converts a late-work request to its API message.
 pub(crate) fn to_proto(
     view: &View<'_>,
     access: &CourseAccess,
@@ -148,7 +155,7 @@ pub(crate) fn to_proto(
 ) -> StoreResult<v1::ExtensionRequest> {
     let assignment = lookup::assignment(view.store, &record.course_id, &record.assignment_id)?.unwrap_or_default();
     let user_id = submission::user_of(record.submitter.as_ref());
-    view.saw(access, &record.assignment_id, user_id);
+    view.record_read(access, &record.assignment_id, user_id);
     let decided_by = match &*record.decided_by_user_id {
         "" => None,
         user_id => Some(lookup::person(view.store, user_id)?),
@@ -171,15 +178,15 @@ pub(crate) fn to_proto(
     })
 }
 
-fn require_room(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> Result<()> {
+fn check_request_limit(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> Result<()> {
     let prefix = key2(&assignment.course_id, user_id);
-    let most = limits::EXTENSION_REQUESTS * limits::ASSIGNMENTS_PER_COURSE;
-    let own = store.prefix(tables::ExtensionRequestsByUser, &prefix, None, Order::Ascending, most)?;
-    let for_this = own.iter().filter(|(_, id)| **id == *assignment.assignment_id.as_bytes()).count();
-    if for_this < limits::EXTENSION_REQUESTS {
+    let scan_limit = limits::EXTENSION_REQUESTS * limits::ASSIGNMENTS_PER_COURSE;
+    let own = store.prefix(tables::ExtensionRequestsByUser, &prefix, None, Order::Ascending, scan_limit)?;
+    let count = own.iter().filter(|(_, id)| **id == *assignment.assignment_id.as_bytes()).count();
+    if count < limits::EXTENSION_REQUESTS {
         return Ok(());
     }
-    Err(because::too_many_late_work_requests(&for_this, &assignment.slug).into())
+    Err(because::too_many_late_work_requests(&count, &assignment.slug).into())
 }
 
 fn accept(
@@ -191,13 +198,13 @@ fn accept(
     let user_id = submission::user_of(record.submitter.as_ref());
     let (team_id, member_user_ids) = match &record.team_id {
         Some(team_id) => (team_id.clone(), record.member_user_ids.clone()),
-        // Older releases did not write it down: it is the team's as that is now.
-        None => team_work::at_work(tx, &assignment.assignment_id, user_id)?,
+        // Requests stored by older releases have no team recorded, so use the student's current team.
+        None => team_work::start_team_of(tx, &assignment.assignment_id, user_id)?,
     };
     let dates = team_dates::Dates::of(&*tx.store, &access.course, assignment, user_id)?;
-    let dates = dates.of_work(&team_id);
+    let dates = dates.for_submission(&team_id);
     stored_files::reassign(tx, &record.file_ids, FileUse::Submission, &assignment.assignment_id)?;
-    // The request keeps its words beside the submission's.
+    // The request keeps its own copy of the text, so the submission's copy adds to the storage used.
     let text_bytes = record.text.len() + record.comment.len();
     usage::add_text(tx, &record.course_id, Some(user_id), text_bytes)?;
     let mut submission = SubmissionRecord {
@@ -221,34 +228,40 @@ fn accept(
     };
     require_newest(&*tx.store, &submission)?;
     submission.member_user_ids = members_without_newer(&*tx.store, &submission)?;
-    let (submission, counted) = team_work::hand_in_as(tx, assignment, submission)?;
+    let (submission, counted) = team_work::submit_for_recorded_team(tx, assignment, submission)?;
     let members = submission.member_user_ids.iter().map(String::as_str).filter(|member| *member != user_id);
-    let whose: Vec<&str> = members.chain([user_id]).collect();
-    missing::take_back(tx, &access.course, assignment, &whose, &trail::late_work_accepted())?;
+    let user_ids: Vec<&str> = members.chain([user_id]).collect();
+    missing::remove_scores(tx, &access.course, assignment, &user_ids, &trail::late_work_accepted())?;
     Ok((submission, counted))
 }
 
-/// Refuses work that would not count, because newer work of its student does.
+/// Refuses work that wouldn't count because the student has a newer submission that does.
 fn require_newest(store: &dyn Store, work: &SubmissionRecord) -> Result<()> {
-    match newer(store, work, submission::user_of(work.submitter.as_ref()))? {
+    match superseding_submission(store, work, submission::user_of(work.submitter.as_ref()))? {
         Some(newer) => refuse(because::newer_work_counts(&newer.attempt)),
         None => Ok(()),
     }
 }
 
-/// Returns the team that offered the work, but for those who have handed in something newer without it: they keep that.
+/// Returns the members of the team that sent the work, except those who have since made a newer submission outside the
+/// team. Their newer submission continues to count.
 fn members_without_newer(store: &dyn Store, work: &SubmissionRecord) -> StoreResult<Vec<String>> {
     let mut members = Vec::new();
     for user_id in &work.member_user_ids {
-        if newer(store, work, user_id)?.is_none() {
+        if superseding_submission(store, work, user_id)?.is_none() {
             members.push(user_id.clone());
         }
     }
     Ok(members)
 }
 
-/// Newer work of a student that counts, and goes before this: of two that are late, or are not, the later one counts.
-fn newer(store: &dyn Store, work: &SubmissionRecord, user_id: &str) -> StoreResult<Option<SubmissionRecord>> {
+/// Returns the student's counted submission if it takes precedence over `work`. If both are late, or both are on time,
+/// the newer one takes precedence.
+fn superseding_submission(
+    store: &dyn Store,
+    work: &SubmissionRecord,
+    user_id: &str,
+) -> StoreResult<Option<SubmissionRecord>> {
     let counted = effective_attempt::of(store, &work.assignment_id, user_id)?.submission;
     Ok(counted.filter(|it| it.submitted_at_ms > work.submitted_at_ms && lateness::is_late(it) == work.late))
 }
@@ -264,14 +277,14 @@ fn write_audit(
         course_id: &record.course_id,
         action: "extension.decide",
         subject: &format!("{}/{} {}", access.course.slug, assignment.slug, who.username),
-        before: &in_words(ExtensionState::Pending),
-        after: &in_words(record.state()),
+        before: &state_label(ExtensionState::Pending),
+        after: &state_label(record.state()),
         reason: &record.reason,
     };
     anonymity::write_audit(tx, assignment, &who.user_id, entry)
 }
 
-fn in_words(state: ExtensionState) -> Words {
+fn state_label(state: ExtensionState) -> Words {
     match state {
         ExtensionState::Pending | ExtensionState::Unspecified => names::state_pending(),
         ExtensionState::Accepted => names::state_accepted(),

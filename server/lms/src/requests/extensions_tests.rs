@@ -6,7 +6,8 @@ use crate::requests::{assignments, files, grades, home};
 
 use super::*;
 
-/// `hw1` was due two hours ago and locked one hour ago; Ada has offered a file.
+/// Creates a class in which `hw1` was due two hours ago and closed one hour ago. Ada has since sent a file, and her
+/// late-work request is returned too.
 fn class() -> (Class, v1::ExtensionRequest) {
     let mut class = Class::new();
     let now_ms = class.world.now_ms;
@@ -16,8 +17,8 @@ fn class() -> (Class, v1::ExtensionRequest) {
         settings.lock_at_ms = Some(now_ms - HOUR_MS);
         settings.allowed_attempts = 1;
     });
-    let kept = class.hand_in("ada", "hw1", &[("a.txt", b"bytes")]).unwrap().extension_request.unwrap();
-    (class, kept)
+    let pending = class.submit_files("ada", "hw1", &[("a.txt", b"bytes")]).unwrap().extension_request.unwrap();
+    (class, pending)
 }
 
 fn decide(
@@ -42,19 +43,19 @@ fn list(class: &Class, who: &str, pending_only: bool) -> Vec<v1::ExtensionReques
         pending_only,
         ..v1::ListExtensionRequestsRequest::default()
     };
-    class.world.ask(who, |view| list_extension_requests(view, &request)).unwrap().requests
+    class.world.query(who, |view| list_extension_requests(view, &request)).unwrap().requests
 }
 
 #[test]
-fn an_accepted_request_becomes_a_submission_at_the_time_it_was_offered() {
-    let (mut class, kept) = class();
+fn accepted_request_keeps_original_submission_time() {
+    let (mut class, pending) = class();
     let offered_at_ms = class.world.now_ms;
     class.world.now_ms += 24 * HOUR_MS;
-    let decided = decide(&mut class, "ines", &kept.request_id, true).unwrap();
+    let decided = decide(&mut class, "ines", &pending.request_id, true).unwrap();
     let submission = decided.submission.unwrap();
     assert_eq!((submission.submitted_at_ms, submission.late, submission.attempt), (offered_at_ms, true, 1));
     assert_eq!(submission.stamped_at_ms, class.world.now_ms);
-    assert_eq!(submission.files, kept.files);
+    assert_eq!(submission.files, pending.files);
     assert_eq!(decided.request.unwrap().state(), ExtensionState::Accepted);
     assert_eq!(class.world.store.len(Table::NeedsGrading), 1);
     let entry: lectern_proto::internal::v1::AuditRecord = crate::store::decode(
@@ -62,18 +63,19 @@ fn an_accepted_request_becomes_a_submission_at_the_time_it_was_offered() {
         &class.world.store.range(Table::Audit, &[], None, Order::Ascending, 1).unwrap()[0].1,
     )
     .unwrap();
-    let entry = crate::rules::audit::written(entry);
+    let entry = crate::rules::audit::render(entry);
     assert_eq!((&*entry.subject, &*entry.after, &*entry.reason), ("cs101/hw1 ada", "accepted", "was ill"));
 }
 
-/// Returns whether the home, the list of assignments and that of grades say that Ada's late work waits.
-fn said_to_wait(class: &Class) -> [bool; 3] {
+/// Returns whether Ada's late work is shown as pending on her home screen, assignment list and grade list, in that
+/// order.
+fn shown_as_pending(class: &Class) -> [bool; 3] {
     let course = || "cs101".to_owned();
-    let home = class.world.ask("ada", |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+    let home = class.world.query("ada", |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
     let request = v1::ListAssignmentsRequest { course: course(), ..v1::ListAssignmentsRequest::default() };
-    let listed = class.world.ask("ada", |view| assignments::list_assignments(view, &request)).unwrap();
+    let listed = class.world.query("ada", |view| assignments::list_assignments(view, &request)).unwrap();
     let request = v1::ListMyGradesRequest { course: course(), ..v1::ListMyGradesRequest::default() };
-    let grades = class.world.ask("ada", |view| grades::list_my_grades(view, &request)).unwrap();
+    let grades = class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap();
     [
         home.due.iter().any(|item| item.late_work_waits),
         listed.assignments[0].mine.is_some_and(|mine| mine.late_work_waits),
@@ -82,27 +84,27 @@ fn said_to_wait(class: &Class) -> [bool; 3] {
 }
 
 #[test]
-fn late_work_is_said_to_wait_until_it_is_decided_on() {
-    let (mut class, kept) = class();
-    assert_eq!(said_to_wait(&class), [true; 3]);
-    decide(&mut class, "ines", &kept.request_id, false).unwrap();
-    assert_eq!(said_to_wait(&class), [false; 3]);
+fn late_work_shows_as_pending_until_decided() {
+    let (mut class, pending) = class();
+    assert_eq!(shown_as_pending(&class), [true; 3]);
+    decide(&mut class, "ines", &pending.request_id, false).unwrap();
+    assert_eq!(shown_as_pending(&class), [false; 3]);
 }
 
 #[test]
-fn a_declined_request_is_kept_and_final() {
-    let (mut class, kept) = class();
-    assert!(decide(&mut class, "ines", &kept.request_id, false).unwrap().submission.is_none());
-    assert_eq!(decide(&mut class, "ines", &kept.request_id, true).unwrap_err(), "WRONG_STATE");
+fn declining_is_final_but_keeps_files() {
+    let (mut class, pending) = class();
+    assert!(decide(&mut class, "ines", &pending.request_id, false).unwrap().submission.is_none());
+    assert_eq!(decide(&mut class, "ines", &pending.request_id, true).unwrap_err(), "WRONG_STATE");
     assert_eq!(list(&class, "ada", false)[0].state(), ExtensionState::Declined);
     assert_eq!(list(&class, "tom", true), []);
     assert_eq!(class.world.store.len(Table::Submissions), 0);
-    let read = class.world.ask("ada", |view| files::open_file(view, &kept.files[0].file_id));
+    let read = class.world.query("ada", |view| files::open_file(view, &pending.files[0].file_id));
     assert!(read.is_ok(), "the work is not thrown away");
 }
 
 #[test]
-fn work_that_was_offered_earlier_takes_no_place_of_newer_work() {
+fn older_request_cannot_replace_newer_submission() {
     let (mut class, first) = class();
     class.world.now_ms += HOUR_MS;
     let second = class.submit("ada", "hw1", "better", "").unwrap().extension_request.unwrap();
@@ -112,8 +114,9 @@ fn work_that_was_offered_earlier_takes_no_place_of_newer_work() {
     decide(&mut class, "ines", &first.request_id, false).unwrap();
 }
 
+/// The response tells the instructor which attempt counts.
 #[test]
-fn a_user_who_accepts_late_work_is_told_that_what_came_in_time_counts_still() {
+fn accepting_late_work_keeps_on_time_attempt() {
     let (mut class, _) = class();
     let ends_ms = Some(class.world.now_ms + HOUR_MS);
     class.change_settings("hw1", |settings| {
@@ -127,17 +130,17 @@ fn a_user_who_accepts_late_work_is_told_that_what_came_in_time_counts_still() {
 }
 
 #[test]
-fn only_instructors_decide() {
-    let (mut class, kept) = class();
+fn only_instructors_decide_requests() {
+    let (mut class, pending) = class();
     for who in ["ada", "tom"] {
-        assert_eq!(decide(&mut class, who, &kept.request_id, true).unwrap_err(), "WRONG_ROLE", "{who}");
+        assert_eq!(decide(&mut class, who, &pending.request_id, true).unwrap_err(), "WRONG_ROLE", "{who}");
     }
-    assert_eq!(decide(&mut class, "eve", &kept.request_id, true).unwrap_err(), "NOT_FOUND");
+    assert_eq!(decide(&mut class, "eve", &pending.request_id, true).unwrap_err(), "NOT_FOUND");
     assert_eq!(decide(&mut class, "ines", "nothing", true).unwrap_err(), "NOT_FOUND");
 }
 
 #[test]
-fn staff_see_all_requests_and_students_their_own() {
+fn students_see_only_own_requests() {
     let (mut class, _) = class();
     class.submit("bob", "hw1", "my text", "").unwrap();
     assert_eq!(list(&class, "tom", true).len(), 2);
@@ -147,7 +150,7 @@ fn staff_see_all_requests_and_students_their_own() {
         assert_eq!(own.len(), 1);
         assert_eq!(own[0].requester.as_ref().unwrap().username, who);
     }
-    let pending = class.world.ask("tom", |view| {
+    let pending = class.world.query("tom", |view| {
         let access = CourseAccess::open(view.store, view.actor, "cs101")?;
         Ok(pending_count(view.store, &access, 100)?)
     });
@@ -155,7 +158,7 @@ fn staff_see_all_requests_and_students_their_own() {
 }
 
 #[test]
-fn requests_of_one_student_are_limited() {
+fn limits_requests_per_student() {
     let (mut class, _) = class();
     for number in 1..limits::EXTENSION_REQUESTS {
         class.submit("ada", "hw1", &format!("text {number}"), "").unwrap();

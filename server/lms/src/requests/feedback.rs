@@ -1,7 +1,7 @@
-//! Feedback for many students at once, with files: what graders made outside of Lectern, in a folder.
+//! Bulk feedback: saves grades, comments and files that graders prepared in a folder outside Lectern.
 //!
-//! Each student's row is a grade that is set (`grades::set_grade`), by the same rules, and files that are given with it. A
-//! preview does the same (`preview.rs`), so the two cannot differ.
+//! Each row sets one student's grade through `grades::set_grade`, so the usual grading rules apply, and can attach
+//! files to the grade. A preview runs the same code (see `preview.rs`), so it always matches the real result.
 
 use std::collections::BTreeSet;
 
@@ -20,28 +20,32 @@ use crate::store::tables::{self, Table};
 use crate::store::words::because;
 use crate::store::{StoreError, StoreExt, limits, lookup};
 
-/// Whether the bytes of files are there.
+/// Whether the feedback files have been uploaded or, in a preview, only declared.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Bytes {
+enum FileState {
     Uploaded,
     OnlyDeclared,
 }
 
-/// Saves the feedback of every student that is named, or of none.
+/// Saves the feedback for all students in the request. If any row is refused, nothing is saved.
 pub(crate) fn give_feedback(
     tx: &mut Tx<'_, '_>,
     request: &v1::GiveFeedbackRequest,
 ) -> Result<v1::GiveFeedbackResponse> {
-    give(tx, request, Bytes::Uploaded)
+    apply_feedback(tx, request, FileState::Uploaded)
 }
 
-/// Returns what `give_feedback` would answer.
+/// Returns the response that `give_feedback` would give, without saving anything.
 pub fn preview_feedback(view: &View<'_>, request: &v1::PreviewFeedbackRequest) -> Result<v1::GiveFeedbackResponse> {
     let given = request.feedback.clone().unwrap_or_default();
-    preview::of(view, |tx| give(tx, &given, Bytes::OnlyDeclared))
+    preview::run(view, |tx| apply_feedback(tx, &given, FileState::OnlyDeclared))
 }
 
-fn give(tx: &mut Tx<'_, '_>, request: &v1::GiveFeedbackRequest, bytes: Bytes) -> Result<v1::GiveFeedbackResponse> {
+fn apply_feedback(
+    tx: &mut Tx<'_, '_>,
+    request: &v1::GiveFeedbackRequest,
+    file_state: FileState,
+) -> Result<v1::GiveFeedbackResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
     let assignment = grade::gradable_assignment(tx.store, &access, &request.assignment)?;
     if request.students.len() > limits::FEEDBACK_STUDENTS {
@@ -49,14 +53,14 @@ fn give(tx: &mut Tx<'_, '_>, request: &v1::GiveFeedbackRequest, bytes: Bytes) ->
     }
     let (mut changes, mut problems, mut seen) = (Vec::new(), Vec::new(), BTreeSet::new());
     for (line, row) in (1..).zip(&request.students) {
-        let mut one = || {
-            let student = anonymous::student_of(&tx.view(), &access, &assignment, &row.user)?;
+        let mut process_row = || {
+            let student = anonymous::student_by_name(&tx.view(), &access, &assignment, &row.user)?;
             if !seen.insert(student.user_id.clone()) {
                 return refuse(because::named_twice());
             }
-            give_one(tx, request, &access, &assignment, student, row, bytes)
+            apply_row(tx, request, &access, &assignment, student, row, file_state)
         };
-        match one() {
+        match process_row() {
             Ok(change) => changes.push(change),
             Err(Failure::Refused(refusal)) => {
                 problems.push(bad_row(line, &*row.user, refusal.words));
@@ -64,23 +68,23 @@ fn give(tx: &mut Tx<'_, '_>, request: &v1::GiveFeedbackRequest, bytes: Bytes) ->
             Err(failure @ Failure::Store(_)) => return Err(failure),
         }
     }
-    if problems.is_empty() { Ok(v1::GiveFeedbackResponse { changes }) } else { Err(refused(problems).into()) }
+    if problems.is_empty() { Ok(v1::GiveFeedbackResponse { changes }) } else { Err(bad_rows_refusal(problems).into()) }
 }
 
-fn refused(problems: Vec<RowProblem>) -> Refusal {
+fn bad_rows_refusal(problems: Vec<RowProblem>) -> Refusal {
     let (count, first) = (problems.len(), &problems[0]);
     let refusal = because::bad_feedback(&count, &first.subject, &first.words.clone().unwrap_or_default());
     Refusal { rows: problems, ..refusal.with("rows", count) }
 }
 
-fn give_one(
+fn apply_row(
     tx: &mut Tx<'_, '_>,
     request: &v1::GiveFeedbackRequest,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
     student: v1::PersonRef,
     row: &v1::StudentFeedback,
-    bytes: Bytes,
+    file_state: FileState,
 ) -> Result<v1::FeedbackChange> {
     let shown = anonymous::person(&tx.view(), assignment, &student.user_id)?;
     let record = grade::grade(tx.store, &assignment.assignment_id, &student.user_id)?;
@@ -90,8 +94,8 @@ fn give_one(
     };
     let feedback = row.feedback.clone().or_else(|| before.as_ref().map(|grade| grade.feedback.clone()));
     let feedback = feedback.unwrap_or_default();
-    let there = before.as_ref().map(|grade| &grade.feedback_files[..]).unwrap_or_default();
-    let keeps_files = !row.replace_files || are_there(&row.files, there);
+    let current_files = before.as_ref().map(|grade| &grade.feedback_files[..]).unwrap_or_default();
+    let keeps_files = !row.replace_files || same_files(&row.files, current_files);
     let same_grade = record.as_ref().is_some_and(|record| {
         record.entered_score == score
             && record.feedback == feedback
@@ -101,7 +105,7 @@ fn give_one(
     if same_grade && keeps_files {
         return Ok(v1::FeedbackChange { student: Some(shown), after: before.clone(), before, changed: false });
     }
-    // Lateness is waived for an attempt, and not for those after it.
+    // A waived late deduction applies to one attempt, and doesn't carry over to later ones.
     let waive_late = record.is_some_and(|record| record.late_waived && record.attempt == row.attempt);
     let grade = v1::SetGradeRequest {
         course: access.course.course_id.clone(),
@@ -113,31 +117,31 @@ fn give_one(
         base_revision: row.base_revision,
         reason: request.reason.clone(),
         waive_late,
-        // The folder has a row for everyone, in teams too.
+        // The folder has a row for each team member, so don't apply this grade to the whole team.
         only_this_student: tx.store.contains(tables::TeamAssignments, &key1(&assignment.assignment_id))?,
     };
     let mut after = grades::set_grade(tx, &grade)?.grade;
     if let Some(after) = after.as_mut().filter(|_| !keeps_files) {
-        after.feedback_files = match bytes {
-            Bytes::Uploaded => replace_files(tx, assignment, &student.user_id, row)?,
-            Bytes::OnlyDeclared => row.files.iter().map(declared).collect(),
+        after.feedback_files = match file_state {
+            FileState::Uploaded => replace_files(tx, assignment, &student.user_id, row)?,
+            FileState::OnlyDeclared => row.files.iter().map(to_file_ref).collect(),
         };
     }
     Ok(v1::FeedbackChange { student: Some(shown), before, after, changed: true })
 }
 
-/// Returns whether these very files are there, in whatever order.
-fn are_there(wanted: &[FileDeclaration], there: &[FileRef]) -> bool {
+/// Returns true if both lists have the same file names and digests, in any order.
+fn same_files(wanted: &[FileDeclaration], current: &[FileRef]) -> bool {
     let wanted: BTreeSet<(&str, &[u8])> = wanted.iter().map(|file| (&*file.name, &*file.digest)).collect();
-    let there: BTreeSet<(&str, &[u8])> = there.iter().map(|file| (&*file.name, &*file.digest)).collect();
-    wanted == there
+    let current: BTreeSet<(&str, &[u8])> = current.iter().map(|file| (&*file.name, &*file.digest)).collect();
+    wanted == current
 }
 
-fn declared(file: &FileDeclaration) -> FileRef {
+fn to_file_ref(file: &FileDeclaration) -> FileRef {
     FileRef { file_id: String::new(), name: file.name.clone(), size: file.size, digest: file.digest.clone() }
 }
 
-/// Gives a student's grade the files of an upload session instead of those it had.
+/// Replaces the feedback files of a student's grade with the files from the row's upload session.
 fn replace_files(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -149,7 +153,7 @@ fn replace_files(
         let problem = "a grade that was just set".into();
         return Err(StoreError::Damaged { table: Table::Grades, problem }.into());
     };
-    let made = if row.files.is_empty() {
+    let new_files = if row.files.is_empty() {
         Vec::new()
     } else {
         let session = uploads::course_session(tx, &assignment.course_id, &row.upload_id)?;
@@ -161,16 +165,16 @@ fn replace_files(
     for file_id in &record.feedback_file_ids {
         stored_files::delete_file(tx, file_id)?;
     }
-    let feedback_file_ids: Vec<String> = made.into_iter().map(|file| file.file_id).collect();
+    let feedback_file_ids: Vec<String> = new_files.into_iter().map(|file| file.file_id).collect();
     let refs = file::file_refs(tx.store, &feedback_file_ids)?;
     tx.put(tables::Grades, key, &GradeRecord { feedback_file_ids, ..record });
     Ok(refs)
 }
 
-/// Returns whether a file was given to a student whom this member of the staff sees.
-pub(crate) fn is_of_somebody_seen(view: &View<'_>, access: &CourseAccess, file: &FileRecord) -> Result<bool> {
-    let Some(seen) = SectionView::by(view.store, access)? else { return Ok(true) };
-    for user_id in seen.user_ids() {
+/// Returns true if the feedback file belongs to a student whom the calling staff member can see.
+pub(crate) fn is_visible_to_staff(view: &View<'_>, access: &CourseAccess, file: &FileRecord) -> Result<bool> {
+    let Some(sections) = SectionView::for_caller(view.store, access)? else { return Ok(true) };
+    for user_id in sections.user_ids() {
         let grade = grade::grade(view.store, &file.used_by_id, user_id)?;
         if grade.is_some_and(|grade| grade.feedback_file_ids.contains(&file.file_id)) {
             return Ok(true);
@@ -179,8 +183,8 @@ pub(crate) fn is_of_somebody_seen(view: &View<'_>, access: &CourseAccess, file: 
     Ok(false)
 }
 
-/// Returns whether a file was given with a grade that the caller sees.
-pub(crate) fn is_for_the_caller(view: &View<'_>, access: &CourseAccess, file: &FileRecord) -> Result<bool> {
+/// Returns true if the feedback file is attached to the caller's own grade, and that grade is visible to them.
+pub(crate) fn is_visible_to_student(view: &View<'_>, access: &CourseAccess, file: &FileRecord) -> Result<bool> {
     let Some(assignment) = lookup::assignment(view.store, &file.course_id, &file.used_by_id)? else {
         return Ok(false);
     };

@@ -14,7 +14,7 @@ fn row(user: &str, score: i64) -> StudentFeedback {
     StudentFeedback { user: user.into(), score: Some(score * POINT), ..StudentFeedback::default() }
 }
 
-fn of(students: Vec<StudentFeedback>) -> GiveFeedbackRequest {
+fn feedback_request(students: Vec<StudentFeedback>) -> GiveFeedbackRequest {
     GiveFeedbackRequest { course: "cs101".into(), assignment: "hw1".into(), students, reason: String::new() }
 }
 
@@ -24,10 +24,10 @@ fn preview(
     request: &GiveFeedbackRequest,
 ) -> std::result::Result<GiveFeedbackResponse, String> {
     let request = v1::PreviewFeedbackRequest { feedback: Some(request.clone()) };
-    class.world.ask(who, |view| preview_feedback(view, &request))
+    class.world.query(who, |view| preview_feedback(view, &request))
 }
 
-fn give_it(
+fn save(
     class: &mut Class,
     who: &str,
     request: GiveFeedbackRequest,
@@ -50,77 +50,90 @@ fn class() -> Class {
 }
 
 #[test]
-fn what_is_previewed_is_what_is_saved() {
+fn preview_matches_saved_result() {
     let mut class = class();
     let files: [(&str, &[u8]); 1] = [("remarks.html", b"<p>Well argued.</p>")];
     let mut ada = StudentFeedback { attempt: 1, feedback: Some("See the file.".into()), ..row("ada", 9) };
     (ada.replace_files, ada.files) = (true, vec![declare(files[0].0, files[0].1)]);
-    let mut request = of(vec![ada, row("bob", 0)]);
-    let told = preview(&class, "tom", &request).unwrap();
+    let mut request = feedback_request(vec![ada, row("bob", 0)]);
+    let previewed = preview(&class, "tom", &request).unwrap();
     assert!(class.world.store.prefix(Table::Grades, &[], None, crate::store::Order::Ascending, 1).unwrap().is_empty());
 
     request.students[0].upload_id = class.upload("tom", &files);
-    let saved = give_it(&mut class, "tom", request.clone()).unwrap();
-    assert_eq!(without_ids(saved), told);
-    assert!(told.changes.iter().all(|change| change.changed && change.before.is_none()));
+    let saved = save(&mut class, "tom", request.clone()).unwrap();
+    assert_eq!(without_ids(saved), previewed);
+    assert!(previewed.changes.iter().all(|change| change.changed && change.before.is_none()));
 
-    let again = give_it(&mut class, "tom", request).unwrap();
+    let again = save(&mut class, "tom", request).unwrap();
     assert!(again.changes.iter().all(|change| !change.changed), "the same once more changes nothing: {again:?}");
 }
 
 #[test]
-fn one_bad_row_keeps_everything_from_being_saved_and_every_one_is_told() {
+fn bad_row_rejects_whole_request() {
     let mut class = class();
-    let request = of(vec![row("bob", 5), row("ada", 5), row("nobody", 5), row("bob", 6), row("tom", 1)]);
+    let request = feedback_request(vec![row("bob", 5), row("ada", 5), row("nobody", 5), row("bob", 6), row("tom", 1)]);
     assert_eq!(preview(&class, "tom", &request).unwrap_err(), "BAD_ROWS");
-    assert_eq!(give_it(&mut class, "tom", request).unwrap_err(), "BAD_ROWS");
+    assert_eq!(save(&mut class, "tom", request).unwrap_err(), "BAD_ROWS");
     let bob: Option<GradeRecord> = {
         let grades = class.world.store.records(Table::Grades, &[], None, crate::store::Order::Ascending, 1).unwrap();
         grades.into_iter().map(|(_, grade)| grade).next()
     };
     assert_eq!(bob, None);
-    let none = StudentFeedback { user: "bob".into(), feedback: Some("Fine.".into()), ..StudentFeedback::default() };
-    assert_eq!(give_it(&mut class, "tom", of(vec![none])).unwrap_err(), "BAD_ROWS", "a first grade needs a score");
-    assert_eq!(give_it(&mut class, "ada", of(vec![row("bob", 5)])).unwrap_err(), "WRONG_ROLE");
-    assert_eq!(preview(&class, "ada", &of(vec![row("bob", 5)])).unwrap_err(), "WRONG_ROLE");
+    let without_score =
+        StudentFeedback { user: "bob".into(), feedback: Some("Fine.".into()), ..StudentFeedback::default() };
+    assert_eq!(
+        save(&mut class, "tom", feedback_request(vec![without_score])).unwrap_err(),
+        "BAD_ROWS",
+        "a first grade needs a score"
+    );
+    assert_eq!(save(&mut class, "ada", feedback_request(vec![row("bob", 5)])).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(preview(&class, "ada", &feedback_request(vec![row("bob", 5)])).unwrap_err(), "WRONG_ROLE");
 }
 
 #[test]
-fn a_grade_that_somebody_changed_in_between_is_not_overwritten() {
+fn rejects_stale_grade_revision() {
     let mut class = class();
-    give_it(&mut class, "tom", of(vec![row("bob", 5)])).unwrap();
-    assert_eq!(give_it(&mut class, "ines", of(vec![row("bob", 6)])).unwrap_err(), "BAD_ROWS");
-    let seen = StudentFeedback { base_revision: 1, ..row("bob", 6) };
-    assert_eq!(give_it(&mut class, "ines", of(vec![seen])).unwrap().changes[0].after.as_ref().unwrap().revision, 2);
+    save(&mut class, "tom", feedback_request(vec![row("bob", 5)])).unwrap();
+    assert_eq!(save(&mut class, "ines", feedback_request(vec![row("bob", 6)])).unwrap_err(), "BAD_ROWS");
+    let up_to_date = StudentFeedback { base_revision: 1, ..row("bob", 6) };
+    assert_eq!(
+        save(&mut class, "ines", feedback_request(vec![up_to_date])).unwrap().changes[0]
+            .after
+            .as_ref()
+            .unwrap()
+            .revision,
+        2
+    );
 }
 
 #[test]
-fn lateness_that_was_waived_for_one_attempt_costs_with_the_next() {
+fn late_waiver_applies_to_one_attempt() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     let late = Some(v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 0 });
     class.set_policy(v1::GradingPolicy { late, ..v1::GradingPolicy::default() }).unwrap();
     class.world.now_ms += 2 * HOUR_MS;
     class.submit("ada", "hw1", "first", "").unwrap();
-    // Nothing is deducted from a score in a file.
+    // Importing a score from a CSV file waives the late deduction.
     class.change_grades("hw1", v1::change_grades_request::What::Csv(b"student,score\nada,7\n".to_vec()));
     class.submit("ada", "hw1", "second", "").unwrap();
     let second = StudentFeedback { attempt: 2, base_revision: 1, ..row("ada", 9) };
-    let saved = give_it(&mut class, "tom", of(vec![second])).unwrap();
+    let saved = save(&mut class, "tom", feedback_request(vec![second])).unwrap();
     let grade = saved.changes[0].after.clone().unwrap();
     assert_eq!((grade.points_deducted, grade.late_waived), (POINT, false));
 }
 
+/// The files stay attached when the score changes, until they are replaced.
 #[test]
-fn files_are_for_their_student_once_the_grade_is_posted_and_stay_until_they_are_replaced() {
+fn student_can_open_files_after_posting() {
     let mut class = class();
     let files: [(&str, &[u8]); 1] = [("remarks.txt", b"for ada alone")];
     let upload_id = class.upload("tom", &files);
     let declared = vec![declare(files[0].0, files[0].1)];
     let given = StudentFeedback { attempt: 1, replace_files: true, files: declared, upload_id, ..row("ada", 9) };
-    let saved = give_it(&mut class, "tom", of(vec![given])).unwrap();
+    let saved = save(&mut class, "tom", feedback_request(vec![given])).unwrap();
     let file_id = saved.changes[0].after.as_ref().unwrap().feedback_files[0].file_id.clone();
-    let open = |class: &Class, who: &str| class.world.ask(who, |view| files::open_file(view, &file_id)).is_ok();
+    let open = |class: &Class, who: &str| class.world.query(who, |view| files::open_file(view, &file_id)).is_ok();
     let may_open = |class: &Class| ["ada", "bob", "eve", "tom"].map(|who| open(class, who));
     assert_eq!(may_open(&class), [false, false, false, true]);
     let post = v1::PostGradesRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
@@ -138,7 +151,7 @@ fn files_are_for_their_student_once_the_grade_is_posted_and_stay_until_they_are_
     };
     class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(change)).unwrap();
     let request = GetSubmissionRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
-    let seen = class.world.ask("ada", |view| attempts::get_submission(view, &request)).unwrap();
+    let seen = class.world.query("ada", |view| attempts::get_submission(view, &request)).unwrap();
     let grade = seen.submission.unwrap().grade.unwrap();
     assert_eq!(
         (grade.score, &*grade.feedback_files[0].name),
@@ -146,8 +159,8 @@ fn files_are_for_their_student_once_the_grade_is_posted_and_stay_until_they_are_
         "another score keeps the files"
     );
 
-    let none = StudentFeedback { attempt: 1, base_revision: 2, replace_files: true, ..row("ada", 8) };
-    let saved = give_it(&mut class, "tom", of(vec![none])).unwrap();
+    let without_files = StudentFeedback { attempt: 1, base_revision: 2, replace_files: true, ..row("ada", 8) };
+    let saved = save(&mut class, "tom", feedback_request(vec![without_files])).unwrap();
     assert!(saved.changes[0].changed && saved.changes[0].after.as_ref().unwrap().feedback_files.is_empty());
     assert_eq!(may_open(&class), [false; 4]);
 }

@@ -1,4 +1,4 @@
-//! Reading stored files.
+//! Access control for reading stored files.
 
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::internal::v1::{AssignmentRecord, FileRecord, FileUse};
@@ -12,21 +12,23 @@ use crate::store::refusal::{Reason, Result};
 use crate::store::words::because;
 use crate::store::{Store, StoreExt, StoreResult, lookup, tables};
 
-/// Returns the file, for those who may read it: a material's while the material is visible to them, an attachment or
-/// public tests once the assignment has opened for them, a student's work for that student and the staff who see them.
-/// Not found for everyone else.
+/// Returns a file's record if the caller may read the file. Everyone else gets `NOT_FOUND`.
+///
+/// * A material's file is readable while the material is visible to the caller.
+/// * Attachments and public tests are readable once the assignment has opened for the caller.
+/// * A student's work is readable by that student and by the staff who can see the student.
 pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
     view.actor.user()?;
     let not_found = || because::no_file(&file_id);
     let file: FileRecord = view.store.record(tables::Files, &key1(file_id))?.ok_or_else(not_found)?;
     if view.actor.rights().runner {
-        return if checks::leased_file(view, &file)? { Ok(file) } else { Err(not_found().into()) };
+        return if checks::is_leased_file(view, &file)? { Ok(file) } else { Err(not_found().into()) };
     }
-    let open = match file.r#use() {
+    let open_course = match file.r#use() {
         FileUse::Material | FileUse::Attachment | FileUse::Checker | FileUse::Unspecified => CourseAccess::open,
         FileUse::Submission | FileUse::ExtensionRequest | FileUse::Feedback => CourseAccess::open_own,
     };
-    let access = match open(view.store, view.actor, &file.course_id) {
+    let access = match open_course(view.store, view.actor, &file.course_id) {
         Ok(access) => access,
         Err(crate::store::refusal::Failure::Refused(refusal)) if refusal.reason == Reason::NotFound => {
             return if is_own_work(view, &file)? { Ok(file) } else { Err(not_found().into()) };
@@ -34,15 +36,15 @@ pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
         Err(failure) => return Err(failure),
     };
     let is_work = matches!(file.r#use(), FileUse::Submission | FileUse::ExtensionRequest);
-    let mut for_staff = match file.r#use() {
+    let mut readable_as_staff = match file.r#use() {
         FileUse::Submission | FileUse::ExtensionRequest => false,
-        FileUse::Feedback => access.is_staff() && feedback::is_of_somebody_seen(view, &access, &file)?,
+        FileUse::Feedback => access.is_staff() && feedback::is_visible_to_staff(view, &access, &file)?,
         _ => access.is_staff(),
     };
     for user_id in file::owners(&file).filter(|_| is_work) {
-        for_staff |= access.oversees(view.store, user_id)?;
+        readable_as_staff |= access.oversees(view.store, user_id)?;
     }
-    let readable = for_staff
+    let readable = readable_as_staff
         || match file.r#use() {
             FileUse::Material => materials::is_visible(view, &access, &file.used_by_id)?,
             FileUse::Checker if file.name != PUBLIC_TESTS => false,
@@ -57,14 +59,14 @@ pub fn open_file(view: &View<'_>, file_id: &str) -> Result<FileRecord> {
             FileUse::Submission | FileUse::ExtensionRequest => {
                 file::owners(&file).any(|owner| owner == view.actor.user_id())
             }
-            FileUse::Feedback => feedback::is_for_the_caller(view, &access, &file)?,
+            FileUse::Feedback => feedback::is_visible_to_student(view, &access, &file)?,
             FileUse::Unspecified => false,
         };
     if !readable {
         return Err(not_found().into());
     }
     if file.r#use() == FileUse::Submission {
-        view.saw(&access, &file.used_by_id, &file.owner_user_id);
+        view.record_read(&access, &file.used_by_id, &file.owner_user_id);
     }
     match assignment_of_work(view.store, &file)? {
         Some(assignment) => Ok(anonymous::file(view, &assignment, file)?),
@@ -77,12 +79,13 @@ fn is_own_work(view: &View<'_>, file: &FileRecord) -> StoreResult<bool> {
     let course = view.store.record(tables::Courses, &key1(&file.course_id))?;
     Ok(matches!(file.r#use(), FileUse::Submission | FileUse::ExtensionRequest)
         && course.is_some_and(|course| course.state() != lectern_proto::v1::CourseState::Deleted)
-        && view.actor.goes_to_course(&file.course_id)
-        && !view.actor.is_kept_from(&file.course_id)
+        && view.actor.delegation_allows_course(&file.course_id)
+        && !view.actor.is_course_hidden(&file.course_id)
         && file::owners(file).any(|owner| owner == view.actor.user_id()))
 }
 
-/// Returns the assignment that a file was handed in for, or offered for.
+/// Returns the assignment that a submitted file or a late-work request's file belongs to. Returns `None` for other
+/// files.
 fn assignment_of_work(store: &dyn Store, file: &FileRecord) -> StoreResult<Option<AssignmentRecord>> {
     let assignment_id = match file.r#use() {
         FileUse::Submission => file.used_by_id.clone(),

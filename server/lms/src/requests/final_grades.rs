@@ -1,6 +1,7 @@
-//! Final-grade overrides: a percentage that an instructor sets instead of the computed one.
+//! Final-grade overrides: a percentage that an instructor sets in place of the calculated one.
 //!
-//! Staff see it at once. The student sees it when the course is completed: until then the final grade is not final.
+//! Staff see an override immediately. The student only sees it once the course is completed, because the grade can
+//! still change until then.
 
 use lectern_proto::internal::v1::{FinalGradeRecord, Words};
 use lectern_proto::v1::{self, EventKind};
@@ -16,17 +17,18 @@ use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::words::{because, trail};
 use crate::store::{tables, validate};
 
-/// The highest percentage that can be set: 1000 %.
+/// The highest allowed override: 1000 %, in hundredths of a percent.
 const MAX_PERCENT: i64 = 100_000;
 
-/// Sets the final percentage of a student, or ends that. For instructors, until the course is completed.
+/// Sets or clears a student's final-grade override. Only instructors can do this, and only until the course is
+/// completed.
 pub(crate) fn set_final_grade(
     tx: &mut Tx<'_, '_>,
     request: &v1::SetFinalGradeRequest,
 ) -> Result<v1::SetFinalGradeResponse> {
     let access = tx.course(&request.course, Role::Instructor)?;
     let reason = validate::optional_line("reason", &request.reason)?;
-    let student = enrollment::student_of(&*tx.store, &access, &request.user)?;
+    let student = enrollment::require_student(&*tx.store, &access, &request.user)?;
     if request.percent.is_some_and(|percent| !(0..=MAX_PERCENT).contains(&percent)) {
         return refuse(because::bad_final_grade());
     }
@@ -42,17 +44,17 @@ pub(crate) fn set_final_grade(
         course_id,
         action: "final-grade.set",
         subject: &format!("{} {}", access.course.slug, student.username),
-        before: &in_words(&before),
-        after: &in_words(&after),
+        before: &describe_for_audit(&before),
+        after: &describe_for_audit(&after),
         reason: &reason,
     };
     audit::write(tx, entry);
     tx.event(EventKind::Grading, course_id, &student.user_id, Audience::StaffOf(student.user_id.clone()));
-    let total = gradebook::total_of(&tx.view(), &access, &student.user_id)?;
+    let total = gradebook::student_total(&tx.view(), &access, &student.user_id)?;
     Ok(v1::SetFinalGradeResponse { total: Some(total) })
 }
 
-fn in_words(record: &FinalGradeRecord) -> Words {
+fn describe_for_audit(record: &FinalGradeRecord) -> Words {
     match record.percent {
         Some(percent) => trail::final_percent(&lectern_grading::Percent(percent).to_string()),
         None => trail::as_calculated(),

@@ -6,9 +6,9 @@ use crate::requests::grades;
 
 use super::*;
 
-type Done<R> = std::result::Result<R, String>;
+type RunResult<R> = std::result::Result<R, String>;
 
-fn set(class: &mut Class, who: &str, percent: Option<i64>, base_revision: u64) -> Done<v1::CourseTotal> {
+fn set(class: &mut Class, who: &str, percent: Option<i64>, base_revision: u64) -> RunResult<v1::CourseTotal> {
     let request = v1::SetFinalGradeRequest {
         course: "cs101".into(),
         user: "ada".into(),
@@ -16,17 +16,17 @@ fn set(class: &mut Class, who: &str, percent: Option<i64>, base_revision: u64) -
         base_revision,
         reason: "oral exam".into(),
     };
-    let done: Done<v1::SetFinalGradeResponse> = class.world.run(who, Body::SetFinalGrade(request));
-    done.map(|done| done.total.unwrap())
+    let response: RunResult<v1::SetFinalGradeResponse> = class.world.run(who, Body::SetFinalGrade(request));
+    response.map(|response| response.total.unwrap())
 }
 
-fn mine(class: &Class) -> v1::CourseTotal {
+fn student_total(class: &Class) -> v1::CourseTotal {
     let request = v1::ListMyGradesRequest { course: "cs101".into(), ..v1::ListMyGradesRequest::default() };
-    class.world.ask("ada", |view| grades::list_my_grades(view, &request)).unwrap().total.unwrap()
+    class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap().total.unwrap()
 }
 
 #[test]
-fn an_override_is_the_instructors_and_frozen_with_the_course() {
+fn only_instructor_overrides_until_course_completes() {
     let mut class = Class::new();
     for who in ["tom", "ada"] {
         assert_eq!(set(&mut class, who, Some(9_000), 0).unwrap_err(), "WRONG_ROLE");
@@ -36,12 +36,12 @@ fn an_override_is_the_instructors_and_frozen_with_the_course() {
     assert_eq!((total.r#override, total.override_revision), (Some(9_000), 1));
     assert_eq!(set(&mut class, "ines", Some(8_000), 0).unwrap_err(), "STALE_REVISION");
     assert_eq!(set(&mut class, "ines", None, 1).unwrap().r#override, None);
-    class.course_state(CourseState::Completed);
+    class.set_course_state(CourseState::Completed);
     assert_eq!(set(&mut class, "ines", Some(8_000), 2).unwrap_err(), "WRONG_STATE");
 }
 
 #[test]
-fn a_student_learns_of_an_override_when_the_course_is_completed() {
+fn override_is_hidden_until_course_completes() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |settings| settings.post_manually = false);
     let grade = v1::SetGradeRequest {
@@ -55,21 +55,21 @@ fn a_student_learns_of_an_override_when_the_course_is_completed() {
     set(&mut class, "ines", Some(9_000), 0).unwrap();
     let for_staff = |event: &crate::Event| matches!(event.audience, Audience::Staff | Audience::StaffOf(_));
     assert!(class.world.events.iter().all(for_staff), "no event tells of it");
-    assert_eq!((mine(&class).r#override, mine(&class).r#final), (None, Some(5_000)));
-    class.course_state(CourseState::Completed);
-    assert_eq!((mine(&class).r#override, mine(&class).override_revision), (Some(9_000), 0));
+    assert_eq!((student_total(&class).r#override, student_total(&class).r#final), (None, Some(5_000)));
+    class.set_course_state(CourseState::Completed);
+    assert_eq!((student_total(&class).r#override, student_total(&class).override_revision), (Some(9_000), 0));
 }
 
 #[test]
-fn a_course_of_which_only_final_grades_are_known_is_not_deleted() {
+fn override_blocks_course_deletion() {
     let mut class = Class::new();
     set(&mut class, "ines", Some(9_000), 0).unwrap();
     let state = Some(CourseState::Deleted.into());
     let delete = v1::UpdateCourseRequest { course: "cs101".into(), state, ..v1::UpdateCourseRequest::default() };
-    let deleted = |class: &mut Class| {
+    let try_delete = |class: &mut Class| {
         class.world.run::<v1::UpdateCourseResponse>("root", Body::UpdateCourse(delete.clone())).map(drop)
     };
-    assert_eq!(deleted(&mut class).unwrap_err(), "WRONG_STATE");
+    assert_eq!(try_delete(&mut class).unwrap_err(), "WRONG_STATE");
     set(&mut class, "ines", None, 1).unwrap();
-    assert_eq!(deleted(&mut class), Ok(()));
+    assert_eq!(try_delete(&mut class), Ok(()));
 }

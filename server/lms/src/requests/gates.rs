@@ -1,4 +1,4 @@
-//! Ssh gates, and the sign-ins that were made through them. `access/gate.rs` says what such a sign-in may do.
+//! Manages ssh gates and the sign-ins made through them. `access/gate.rs` defines the rights of these sign-ins.
 
 use lectern_proto::internal::v1::{AddGate, GateConnection, GateRecord};
 use lectern_proto::v1::{self, Gate};
@@ -11,11 +11,11 @@ use crate::store::refusal::{Failure, Result, refuse};
 use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables, validate};
 
-/// Adds a gate. The response's `secret` is left empty: only the API layer knows it.
+/// Adds a gate. The response's `secret` is left empty, because only the API layer knows the secret.
 pub(crate) fn add_gate(tx: &mut Tx<'_, '_>, request: &AddGate) -> Result<v1::AddGateResponse> {
     tx.actor.require_admin()?;
     validate::slug("name", &request.name)?;
-    let gates = all(tx.store)?;
+    let gates = all_gates(tx.store)?;
     if gates.iter().any(|gate| gate.name == request.name) {
         return refuse(because::gate_name_taken(&request.name));
     }
@@ -29,10 +29,10 @@ pub(crate) fn add_gate(tx: &mut Tx<'_, '_>, request: &AddGate) -> Result<v1::Add
     Ok(v1::AddGateResponse { gate: Some(gate), secret: String::new() })
 }
 
-/// Removes a gate, and ends its sign-ins.
+/// Removes a gate and ends all sign-ins made through it.
 pub(crate) fn remove_gate(tx: &mut Tx<'_, '_>, request: &v1::RemoveGateRequest) -> Result<v1::RemoveGateResponse> {
     tx.actor.require_admin()?;
-    let gate = all(tx.store)?.into_iter().find(|gate| gate.name == request.name);
+    let gate = all_gates(tx.store)?.into_iter().find(|gate| gate.name == request.name);
     let gate = gate.ok_or_else(|| because::no_gate(&request.name))?;
     tx.delete(tables::Gates, key1(&gate.gate_id));
     end_sign_ins(tx, &key1(&gate.gate_id))?;
@@ -40,40 +40,41 @@ pub(crate) fn remove_gate(tx: &mut Tx<'_, '_>, request: &v1::RemoveGateRequest) 
     Ok(v1::RemoveGateResponse {})
 }
 
-/// Returns all gates, for administrators.
+/// Returns all gates. Only administrators can list them.
 pub fn list_gates(view: &View<'_>, _request: &v1::ListGatesRequest) -> Result<v1::ListGatesResponse> {
     view.actor.require_admin()?;
-    Ok(v1::ListGatesResponse { gates: all(view.store)? })
+    Ok(v1::ListGatesResponse { gates: all_gates(view.store)? })
 }
 
-fn all(store: &dyn Store) -> StoreResult<Vec<Gate>> {
+fn all_gates(store: &dyn Store) -> StoreResult<Vec<Gate>> {
     let records = store.records(tables::Gates, b"", None, Order::Ascending, usize::MAX)?;
     Ok(records.into_iter().filter_map(|(_, record)| record.gate).collect())
 }
 
-/// Returns a gate if the hash of its secret passes a check. Unknown gates get the same refusal.
-pub fn verified(store: &dyn Store, gate_id: &str, passes: impl FnOnce(&[u8]) -> bool) -> Result<Gate> {
+/// Returns the gate if `is_valid` accepts the stored hash of its secret. An unknown gate and a failed check get the
+/// same refusal.
+pub fn authenticate(store: &dyn Store, gate_id: &str, is_valid: impl FnOnce(&[u8]) -> bool) -> Result<Gate> {
     let record = store.record(tables::Gates, &key1(gate_id))?;
-    record.filter(|record| passes(&record.secret_hash)).and_then(|record| record.gate).ok_or_else(unknown)
+    record.filter(|record| is_valid(&record.secret_hash)).and_then(|record| record.gate).ok_or_else(unknown_gate)
 }
 
-/// Returns the refusal of a secret or a pass that no gate has.
-pub fn unknown() -> Failure {
+/// Returns the refusal for a secret or pass that doesn't belong to any gate.
+pub fn unknown_gate() -> Failure {
     because::gate_unknown().into()
 }
 
-/// Refuses a pass whose time is over.
-pub fn require_fresh(until_ms: i64, now_ms: i64) -> Result<()> {
+/// Refuses a gate's pass if it has expired.
+pub fn require_unexpired(until_ms: i64, now_ms: i64) -> Result<()> {
     if now_ms < until_ms { Ok(()) } else { refuse(because::gate_pass_expired()) }
 }
 
-/// Tells whether somebody is signed in on a connection.
+/// Returns true if a user is signed in on the given gate connection.
 pub fn has_sign_ins(store: &dyn Store, connection: &GateConnection) -> StoreResult<bool> {
     let prefix = key2(&connection.gate_id, &connection.connection_id);
     Ok(!store.prefix(tables::TokensByGate, &prefix, None, Order::Ascending, 1)?.is_empty())
 }
 
-/// Ends the sign-ins of a connection.
+/// Ends all sign-ins made on a gate connection.
 pub(crate) fn end_gate_connection(
     tx: &mut Tx<'_, '_>,
     connection: &GateConnection,

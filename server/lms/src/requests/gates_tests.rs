@@ -11,8 +11,8 @@ use crate::testing::{World, token};
 const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIPmS5+fRlSpabjp17G0poCFQobnOAsfFfZSW9hrCAR0+ ada@laptop";
 const OTHER_KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAGi/1obFxX6tuR5q8NnqbtYn6QOdZgAziulYyAx6iz2";
 
-/// A cluster with a gate. Ada is an administrator, teaches hist1, studies cs101, and has a key.
-struct Scene {
+/// A cluster with one gate. Ada is an administrator, an instructor in hist1 and a student in cs101. She has an ssh key.
+struct Fixture {
     world: World,
     ada: String,
     gate_id: String,
@@ -23,7 +23,7 @@ fn add_key(public_key: &str) -> Body {
     Body::AddSshKey(v1::AddSshKeyRequest { public_key: public_key.into(), name: String::new() })
 }
 
-impl Scene {
+impl Fixture {
     fn new() -> Self {
         let mut world = World::new();
         let admin = AccountRights { admin: true, ..AccountRights::default() };
@@ -40,39 +40,39 @@ impl Scene {
         Self { world, ada, gate_id, fingerprint }
     }
 
-    /// Signs in on a new connection. The token is that of `name`.
+    /// Runs the sign-in command `body` on a new gate connection, and returns the connection.
     fn connect(&mut self, body: Body) -> Result<GateConnection, String> {
         let connection = GateConnection { gate_id: self.gate_id.clone(), connection_id: self.world.id() };
         self.world.gate = Some(connection.clone());
         let signed_in = self.world.run::<SignInResponse>("", body);
         self.world.gate = None;
-        assert!(signed_in.as_ref().is_ok_and(|it| it.expires_at_ms == self.end_ms()) || signed_in.is_err());
+        assert!(signed_in.as_ref().is_ok_and(|it| it.expires_at_ms == self.sign_in_expiry_ms()) || signed_in.is_err());
         signed_in.map(|_| connection)
     }
 
-    fn end_ms(&self) -> i64 {
+    fn sign_in_expiry_ms(&self) -> i64 {
         self.world.now_ms + limits::GATE_SIGN_IN_MS
     }
 
-    fn by_key(&mut self, name: &str) -> Result<GateConnection, String> {
+    fn sign_in_with_key(&mut self, name: &str) -> Result<GateConnection, String> {
         let fingerprint = self.fingerprint.clone();
         self.connect(Body::SignInWithSshKey(SignInWithSshKey { fingerprint, new_token_id: token(name) }))
     }
 
-    fn by_password(&mut self, name: &str) -> GateConnection {
-        self.connect(Body::IssueToken(self.issue(name, 1))).unwrap()
+    fn sign_in_with_password(&mut self, name: &str) -> GateConnection {
+        self.connect(Body::IssueToken(self.token_request(name, 1))).unwrap()
     }
 
-    fn issue(&self, name: &str, password_version: u64) -> IssueToken {
+    fn token_request(&self, name: &str, password_version: u64) -> IssueToken {
         let (user_id, lifetime_ms) = (self.ada.clone(), 90 * 24 * 3_600_000);
         IssueToken { user_id, password_version, new_token_id: token(name), name: name.into(), lifetime_ms }
     }
 
     fn is_signed_in(&self, name: &str) -> bool {
-        self.world.ask(name, |_| Ok(())).is_ok()
+        self.world.query(name, |_| Ok(())).is_ok()
     }
 
-    fn rows(&self, table: Table) -> usize {
+    fn row_count(&self, table: Table) -> usize {
         self.world.store.range(table, &[], None, Order::Ascending, usize::MAX).unwrap().len()
     }
 }
@@ -80,114 +80,117 @@ impl Scene {
 type Result<T, E> = std::result::Result<T, E>;
 
 #[test]
-fn a_sign_in_through_a_gate_has_only_the_rights_of_a_student() {
-    let mut scene = Scene::new();
-    scene.by_key("key").unwrap();
-    scene.by_password("password");
+fn gate_sign_in_has_only_student_rights() {
+    let mut fixture = Fixture::new();
+    fixture.sign_in_with_key("key").unwrap();
+    fixture.sign_in_with_password("password");
     for (name, sees_all) in [("ada", true), ("key", false), ("password", false)] {
-        let world = &scene.world;
+        let world = &fixture.world;
         let course = |course: &str| {
-            world.ask(name, |view| courses::get_course(view, &v1::GetCourseRequest { course: course.into() })).is_ok()
+            world.query(name, |view| courses::get_course(view, &v1::GetCourseRequest { course: course.into() })).is_ok()
         };
         assert_eq!((course("cs101"), course("hist1")), (true, sees_all), "{name}");
-        let listed = world.ask(name, |view| courses::list_courses(view, &v1::ListCoursesRequest::default()));
-        let at_home = world.ask(name, |view| home::get_home(view, &v1::GetHomeRequest::default()));
+        let listed = world.query(name, |view| courses::list_courses(view, &v1::ListCoursesRequest::default()));
+        let at_home = world.query(name, |view| home::get_home(view, &v1::GetHomeRequest::default()));
         let count = 1 + usize::from(sees_all);
         assert_eq!((listed.unwrap().courses.len(), at_home.unwrap().courses.len()), (count, count), "{name}");
-        let bob = world.ask(name, |view| accounts::get_user(view, &v1::GetUserRequest { user: "bob".into() }));
-        let gates = world.ask(name, |view| list_gates(view, &v1::ListGatesRequest {}));
+        let bob = world.query(name, |view| accounts::get_user(view, &v1::GetUserRequest { user: "bob".into() }));
+        let gates = world.query(name, |view| list_gates(view, &v1::ListGatesRequest {}));
         assert_eq!((bob.is_ok(), gates.is_ok()), (sees_all, sees_all), "{name}");
-        let tokens = world.ask(name, |view| auth::list_tokens(view, &v1::ListTokensRequest::default()));
+        let tokens = world.query(name, |view| auth::list_tokens(view, &v1::ListTokensRequest::default()));
         assert_eq!(tokens.unwrap().tokens.len(), if sees_all { 3 } else { 1 }, "{name}");
     }
     let rename = v1::UpdateUserRequest { user: "bob".into(), name: Some("B".into()), ..Default::default() };
-    let named_token = scene.issue("script", 0);
+    let named_token = fixture.token_request("script", 0);
     for body in [Body::UpdateUser(rename), Body::IssueToken(named_token)] {
         for name in ["key", "password"] {
-            assert_eq!(scene.world.run::<()>(name, body.clone()), Err("WRONG_ROLE".into()), "{name}: {body:?}");
+            assert_eq!(fixture.world.run::<()>(name, body.clone()), Err("WRONG_ROLE".into()), "{name}: {body:?}");
         }
-        scene.world.run::<()>("ada", body).unwrap();
+        fixture.world.run::<()>("ada", body).unwrap();
     }
 }
 
 #[test]
-fn a_key_adds_no_key_and_a_password_does() {
-    let mut scene = Scene::new();
-    scene.by_key("key").unwrap();
-    scene.by_password("password");
-    assert_eq!(scene.world.run::<()>("key", add_key(OTHER_KEY)), Err("WRONG_ROLE".into()));
-    scene.world.run::<()>("password", add_key(OTHER_KEY)).unwrap();
-    scene.world.run::<()>("password", add_key(OTHER_KEY)).unwrap();
-    let keys = scene.world.ask("key", |view| ssh_keys::list_ssh_keys(view, &v1::ListSshKeysRequest {})).unwrap().keys;
+fn adding_key_requires_password_sign_in() {
+    let mut fixture = Fixture::new();
+    fixture.sign_in_with_key("key").unwrap();
+    fixture.sign_in_with_password("password");
+    assert_eq!(fixture.world.run::<()>("key", add_key(OTHER_KEY)), Err("WRONG_ROLE".into()));
+    fixture.world.run::<()>("password", add_key(OTHER_KEY)).unwrap();
+    fixture.world.run::<()>("password", add_key(OTHER_KEY)).unwrap();
+    let keys =
+        fixture.world.query("key", |view| ssh_keys::list_ssh_keys(view, &v1::ListSshKeysRequest {})).unwrap().keys;
     assert_eq!(keys.len(), 2);
     assert!(keys.iter().any(|key| key.name == "ada@laptop" && key.last_used_at_ms.is_some()), "{keys:?}");
-    assert_eq!(scene.world.run::<()>("bob", add_key(KEY)), Err("DUPLICATE_NAME".into()));
-    assert_eq!(scene.world.run::<()>("bob", add_key("ssh-ed25519 AAAA")), Err("INVALID_ARGUMENT".into()));
+    assert_eq!(fixture.world.run::<()>("bob", add_key(KEY)), Err("DUPLICATE_NAME".into()));
+    assert_eq!(fixture.world.run::<()>("bob", add_key("ssh-ed25519 AAAA")), Err("INVALID_ARGUMENT".into()));
+}
+
+/// A sign-in ends when its connection closes, its key is removed, it expires, or its gate is removed.
+#[test]
+fn sign_in_ends_on_disconnect_removal_or_expiry() {
+    let mut fixture = Fixture::new();
+    let first = fixture.sign_in_with_key("first").unwrap();
+    fixture.sign_in_with_key("second").unwrap();
+    fixture.sign_in_with_password("third");
+    fixture.world.run::<()>("", Body::EndGateConnection(first.clone())).unwrap();
+    assert!(!fixture.is_signed_in("first") && fixture.is_signed_in("second"));
+    assert!(!has_sign_ins(&fixture.world.store, &first).unwrap());
+
+    let remove = Body::RemoveSshKey(v1::RemoveSshKeyRequest { fingerprint: fixture.fingerprint.clone() });
+    assert_eq!(fixture.world.run::<()>("bob", remove.clone()), Err("NOT_FOUND".into()));
+    fixture.world.run::<()>("root", remove).unwrap();
+    assert!(!fixture.is_signed_in("second") && fixture.is_signed_in("third"));
+    assert_eq!(fixture.sign_in_with_key("again"), Err("BAD_CREDENTIALS".into()));
+
+    fixture.world.now_ms = fixture.sign_in_expiry_ms();
+    fixture.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
+    assert_eq!(fixture.row_count(Table::TokensByGate), 0);
+
+    fixture.sign_in_with_password("fourth");
+    fixture.world.run::<()>("root", Body::RemoveGate(v1::RemoveGateRequest { name: "main".into() })).unwrap();
+    assert!(!fixture.is_signed_in("fourth") && fixture.is_signed_in("ada"));
+    assert_eq!(fixture.connect(Body::IssueToken(fixture.token_request("fifth", 1))), Err("WRONG_ROLE".into()));
 }
 
 #[test]
-fn sign_ins_end_with_their_connection_their_key_their_time_and_their_gate() {
-    let mut scene = Scene::new();
-    let first = scene.by_key("first").unwrap();
-    scene.by_key("second").unwrap();
-    scene.by_password("third");
-    scene.world.run::<()>("", Body::EndGateConnection(first.clone())).unwrap();
-    assert!(!scene.is_signed_in("first") && scene.is_signed_in("second"));
-    assert!(!has_sign_ins(&scene.world.store, &first).unwrap());
-
-    let remove = Body::RemoveSshKey(v1::RemoveSshKeyRequest { fingerprint: scene.fingerprint.clone() });
-    assert_eq!(scene.world.run::<()>("bob", remove.clone()), Err("NOT_FOUND".into()));
-    scene.world.run::<()>("root", remove).unwrap();
-    assert!(!scene.is_signed_in("second") && scene.is_signed_in("third"));
-    assert_eq!(scene.by_key("again"), Err("BAD_CREDENTIALS".into()));
-
-    scene.world.now_ms = scene.end_ms();
-    scene.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
-    assert_eq!(scene.rows(Table::TokensByGate), 0);
-
-    scene.by_password("fourth");
-    scene.world.run::<()>("root", Body::RemoveGate(v1::RemoveGateRequest { name: "main".into() })).unwrap();
-    assert!(!scene.is_signed_in("fourth") && scene.is_signed_in("ada"));
-    assert_eq!(scene.connect(Body::IssueToken(scene.issue("fifth", 1))), Err("WRONG_ROLE".into()));
-}
-
-#[test]
-fn a_gate_cannot_push_out_the_sign_ins_of_other_devices() {
-    let mut scene = Scene::new();
+fn gate_sign_ins_do_not_evict_other_devices() {
+    let mut fixture = Fixture::new();
     for number in 0..limits::TOKENS_PER_USER {
-        scene.world.now_ms += 1;
-        scene.by_key(&format!("connection {number}")).unwrap();
+        fixture.world.now_ms += 1;
+        fixture.sign_in_with_key(&format!("connection {number}")).unwrap();
     }
-    assert!(scene.is_signed_in("ada") && !scene.is_signed_in("connection 0"));
-    assert_eq!(scene.rows(Table::TokensByGate), limits::TOKENS_PER_USER / 2);
+    assert!(fixture.is_signed_in("ada") && !fixture.is_signed_in("connection 0"));
+    assert_eq!(fixture.row_count(Table::TokensByGate), limits::TOKENS_PER_USER / 2);
 }
 
 #[test]
-fn keys_are_removed_with_a_new_password_and_by_erasure() {
+fn password_change_or_erasure_removes_keys() {
     let password = SetPassword { old_password_version: 1, password_hash: "new".into() };
     let erasure = v1::EraseUserRequest { user: "ada".into(), reason: "asked".into(), ..Default::default() };
     for (name, body) in [("ada", Body::SetPassword(password)), ("root", Body::EraseUser(erasure))] {
-        let mut scene = Scene::new();
-        scene.by_key("key").unwrap();
-        scene.world.run::<()>(name, body).unwrap();
-        assert_eq!([Table::SshKeys, Table::SshKeysByUser, Table::TokensByGate].map(|it| scene.rows(it)), [0; 3]);
+        let mut fixture = Fixture::new();
+        fixture.sign_in_with_key("key").unwrap();
+        fixture.world.run::<()>(name, body).unwrap();
+        assert_eq!([Table::SshKeys, Table::SshKeysByUser, Table::TokensByGate].map(|it| fixture.row_count(it)), [0; 3]);
     }
 }
 
 #[test]
-fn a_key_signs_in_only_through_a_gate_and_nothing_begins_below_its_level() {
-    let mut scene = Scene::new();
-    let sign_in = SignInWithSshKey { fingerprint: scene.fingerprint.clone(), new_token_id: token("key") };
-    assert_eq!(scene.world.run::<()>("", Body::SignInWithSshKey(sign_in)), Err("WRONG_ROLE".into()));
+fn ssh_keys_require_gate_and_feature_level() {
+    let mut fixture = Fixture::new();
+    let sign_in = SignInWithSshKey { fingerprint: fixture.fingerprint.clone(), new_token_id: token("key") };
+    assert_eq!(fixture.world.run::<()>("", Body::SignInWithSshKey(sign_in)), Err("WRONG_ROLE".into()));
     for body in [add_key(KEY), Body::AddGate(AddGate::default())] {
-        assert_eq!(levels::needed(&body), levels::SSH);
+        assert_eq!(levels::required_level(&body), levels::SSH);
     }
 }
 
+/// For an account from an identity provider, an ssh key only works until the latest provider sign-in expires.
 #[test]
-fn the_key_of_a_university_account_works_as_long_as_its_latest_sign_in() {
+fn key_expires_with_provider_sign_in() {
     const LIFETIME_MS: i64 = 90 * 24 * 3_600_000;
-    let mut scene = Scene::new();
+    let mut fixture = Fixture::new();
     for round in ["first", "second"] {
         let claims = SignInWithClaims {
             provider: "ldap".into(),
@@ -197,14 +200,14 @@ fn the_key_of_a_university_account_works_as_long_as_its_latest_sign_in() {
             token_lifetime_ms: LIFETIME_MS,
             ..SignInWithClaims::default()
         };
-        scene.world.run::<SignInResponse>("", Body::SignInWithClaims(claims)).unwrap();
+        fixture.world.run::<SignInResponse>("", Body::SignInWithClaims(claims)).unwrap();
         if round == "first" {
-            let added = scene.world.run::<v1::AddSshKeyResponse>(round, add_key(OTHER_KEY)).unwrap();
-            scene.fingerprint = added.key.unwrap().fingerprint;
+            let added = fixture.world.run::<v1::AddSshKeyResponse>(round, add_key(OTHER_KEY)).unwrap();
+            fixture.fingerprint = added.key.unwrap().fingerprint;
         }
-        scene.world.now_ms += LIFETIME_MS - 60_000;
-        scene.by_key(&format!("{round} key")).unwrap();
-        scene.world.now_ms += 60_000;
-        assert_eq!(scene.by_key("too late").unwrap_err(), "BAD_CREDENTIALS");
+        fixture.world.now_ms += LIFETIME_MS - 60_000;
+        fixture.sign_in_with_key(&format!("{round} key")).unwrap();
+        fixture.world.now_ms += 60_000;
+        assert_eq!(fixture.sign_in_with_key("too late").unwrap_err(), "BAD_CREDENTIALS");
     }
 }

@@ -1,21 +1,29 @@
-//! The gradebook: students by assignments, as pages and as CSV in Canvas's columns. For staff only.
+//! The gradebook: a table with a row per student and a column per assignment. Staff can read it in pages, or export it
+//! as CSV in Canvas's format.
 //!
-//! Students are those whom the caller sees (`sections.rs`): the current ones (those who never signed in among them) and those who completed it, in the order of their ids,
-//! which is the same on every page. Totals are over every grade, posted or not: *current* over what is graded, *final* over
-//! everything with ungraded work as 0, both by the rules of `lectern-grading`.
+//! The rows are the current and completed students that the caller can see (see `sections.rs`), including students who
+//! have never signed in. They are sorted by user id, so the order is stable across pages.
 //!
-//! A page reads two values for each student, the account and the row (`records/gradebook_rows.rs`); what depends on dates is worked out from
-//! the few overrides there are.
+//! Totals include both posted and unposted grades, and are calculated by `lectern-grading`. The *current* grade only
+//! counts graded work. The *final* grade counts ungraded work as 0.
 //!
-//! # The CSV
+//! For each student, a page reads the account and the stored gradebook row (`records/gradebook_rows.rs`). Values that
+//! depend on dates are calculated from the assignment's extensions, which are usually few.
 //!
-//! The columns are those of Canvas's export, `Student` (family name first, as the account has it or by a guess), `ID`,
-//! `SIS User ID`, `SIS Login ID`, `Section`, one for each published assignment, headed `Title (slug)`, and those of
-//! `TOTALS`. The second row gives the points possible. Scores are exact decimals, and `EX` stands for excused work;
-//! totals are percentages of two decimals, rounded half up, empty where nothing is possible.
+//! # CSV format
 //!
-//! A cell of text that a spreadsheet would take for a formula, because it begins with `=`, `+`, `-`, `@`, a tab or a
-//! carriage return, gets an apostrophe in front: a student's name must not run in the instructor's spreadsheet.
+//! The columns match Canvas's export:
+//!
+//! * `Student`, with the family name first. If the account has no sortable name, the family name is guessed.
+//! * `ID`, `SIS User ID`, `SIS Login ID` and `Section`.
+//! * One column per published assignment, headed `Title (slug)`.
+//! * The totals listed in `TOTAL_COLUMNS`.
+//!
+//! The second row holds the points possible. Scores are exact decimals, and `EX` marks excused work. Totals are
+//! percentages with two decimals, rounded half up. A total is empty if no points are possible.
+//!
+//! Spreadsheets treat text that starts with `=`, `+`, `-`, `@`, a tab or a carriage return as a formula. Such cells are
+//! prefixed with an apostrophe, so that a student's name can't run as a formula in the instructor's spreadsheet.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,46 +47,60 @@ use crate::store::tables::{self, Table};
 use crate::store::words::because;
 use crate::store::{Order, StoreExt, StoreResult};
 
-/// Cells of one page at most: with many assignments pages have fewer students.
+/// The maximum number of cells per page. In a course with many assignments, a page holds fewer students.
 const MAX_CELLS: usize = 10_000;
-/// Students in one piece of the CSV.
+/// The number of students per chunk of the CSV export.
 const CSV_ROWS: usize = 100;
-/// Canvas's columns of totals: over the grades that are posted; what stands in the end, as the registrar is told it (`registrar.rs`), and
-/// its name in the grading scheme; what of it was set by hand, empty where it is the computed one; and the first over every grade.
-const TOTALS: [&str; 5] = ["Current Score", "Final Score", "Final Grade", "Override Score", "Unposted Current Score"];
+/// The headers of Canvas's total columns, in order:
+///
+/// 1. The current percentage, from posted grades only.
+/// 2. The final percentage, as reported to the registrar (see `registrar.rs`).
+/// 3. The name of the final percentage in the grading scheme.
+/// 4. The final-grade override, or empty if there is none.
+/// 5. The current percentage, including unposted grades.
+const TOTAL_COLUMNS: [&str; 5] =
+    ["Current Score", "Final Score", "Final Grade", "Override Score", "Unposted Current Score"];
 
-/// Returns one page of students by all published assignments.
+/// Returns one page of the gradebook, with a row per student and a column per published assignment.
 pub fn get_gradebook(view: &View<'_>, request: &v1::GetGradebookRequest) -> Result<v1::GetGradebookResponse> {
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let mut sheet = Sheet::open(view, &request.course)?;
-    let (rows, next_page_token) = sheet.page(&page)?;
-    Ok(v1::GetGradebookResponse { columns: sheet.columns(), rows, next_page_token, groups: sheet.ledger.groups })
+    let mut gradebook = Gradebook::open(view, &request.course)?;
+    let (rows, next_page_token) = gradebook.page(&page)?;
+    Ok(v1::GetGradebookResponse {
+        columns: gradebook.columns(),
+        rows,
+        next_page_token,
+        groups: gradebook.ledger.groups,
+    })
 }
 
 /// Returns the first two rows of the CSV: the header, and the points possible.
-pub fn csv_head(view: &View<'_>, course: &str) -> Result<Vec<u8>> {
-    Ok(Sheet::open(view, course)?.csv_head())
+pub fn csv_header(view: &View<'_>, course: &str) -> Result<Vec<u8>> {
+    Ok(Gradebook::open(view, course)?.csv_header())
 }
 
-/// Returns the CSV's next rows, after the students up to `after`, and where to go on; `None` at the end. Refused where
-/// they would no longer stand below `head`: each piece is of a moment of its own.
+/// Returns the next chunk of CSV rows after the cursor `after`, and the cursor for the following chunk (`None` at the
+/// end).
+///
+/// Each chunk is read at a different time, so the columns can change during an export. The call is refused if the
+/// current header rows differ from `header`.
 pub fn csv_page(
     view: &View<'_>,
     course: &str,
-    head: &[u8],
+    header: &[u8],
     after: Option<Vec<u8>>,
 ) -> Result<(Vec<u8>, Option<Vec<u8>>)> {
-    let mut sheet = Sheet::open(view, course)?;
-    if sheet.csv_head() != head {
+    let mut gradebook = Gradebook::open(view, course)?;
+    if gradebook.csv_header() != header {
         return refuse(because::gradebook_changed());
     }
-    let (rows, next) = sheet.page(&PageRequest { after, rows: CSV_ROWS })?;
-    let rows: Vec<Vec<String>> = rows.into_iter().map(|row| sheet.csv_row(row)).collect();
+    let (rows, next) = gradebook.page(&PageRequest { after, rows: CSV_ROWS })?;
+    let rows: Vec<Vec<String>> = rows.into_iter().map(|row| gradebook.csv_row(row)).collect();
     Ok((to_csv(&rows), from_hex(&next).filter(|key| !key.is_empty())))
 }
 
-/// Returns the totals of one student, as staff see them.
-pub(crate) fn total_of(view: &View<'_>, access: &CourseAccess, user_id: &str) -> Result<CourseTotal> {
+/// Returns a student's course totals as staff see them, including unposted grades.
+pub(crate) fn student_total(view: &View<'_>, access: &CourseAccess, user_id: &str) -> Result<CourseTotal> {
     let course_id = &access.course.course_id;
     let mut ledger = Ledger::open(view.store, course_id)?;
     let row = Row::read(view.store, course_id, user_id)?;
@@ -86,70 +108,72 @@ pub(crate) fn total_of(view: &View<'_>, access: &CourseAccess, user_id: &str) ->
     Ok(ledger.total(&totals, final_grade::read(view.store, course_id, user_id)?))
 }
 
-/// Returns what counts, posted or not; but what is graded anonymously is as ungraded, or a total would tell whose score
-/// it is.
+/// Returns a student's scores for calculating totals, whether posted or not. Anonymously graded work counts as
+/// ungraded, because the total would otherwise reveal whose score it is.
 fn marks(ledger: &Ledger, row: &Row) -> Vec<Mark> {
     let mark = |assignment: &AssignmentRecord| {
         let cell = row.cell(assignment.number);
-        Mark { score: cell.score.filter(|_| !anonymous::is_on(assignment)), excused: cell.excused }
+        Mark { score: cell.score.filter(|_| !anonymous::is_active(assignment)), excused: cell.excused }
     };
     ledger.assignments.iter().map(mark).collect()
 }
 
-/// A course's students and published assignments, with what all rows share read once.
-pub(crate) struct Sheet<'a> {
+/// A course's gradebook, opened for a staff member. Holds the data that all rows share, so that it is only read once.
+pub(crate) struct Gradebook<'a> {
     pub(crate) view: &'a View<'a>,
     pub(crate) access: CourseAccess,
     pub(crate) ledger: Ledger,
-    /// Of each assignment.
+    /// One column per published assignment, in the order of `ledger.assignments`.
     pub(crate) columns: Vec<Column>,
-    /// Names of sections by id.
+    /// Section names by section id.
     pub(crate) sections: BTreeMap<String, String>,
 }
 
-/// The facts that decide whether work is missing in a column.
+/// The data needed to decide whether a student's work on an assignment is missing.
 #[derive(Default)]
 pub(crate) struct Column {
     dates: EffectiveDates,
-    /// By the id of a student or section.
+    /// Extensions by student id or section id.
     overrides: BTreeMap<String, OverrideSettings>,
     /// Students who have declared an upload that has not arrived yet.
     uploading: BTreeSet<String>,
 }
 
-impl<'a> Sheet<'a> {
+impl<'a> Gradebook<'a> {
     pub(crate) fn open(view: &'a View<'a>, course: &str) -> Result<Self> {
         let access = CourseAccess::open(view.store, view.actor, course)?;
         access.require_staff()?;
         let ledger = Ledger::open(view.store, &access.course.course_id)?;
-        let columns = ledger.assignments.iter().map(|it| column(view, &access, it)).collect::<Result<_>>()?;
+        let columns = ledger.assignments.iter().map(|it| load_column(view, &access, it)).collect::<Result<_>>()?;
         let sections = sections::all(view.store, &access.course.course_id)?;
         let sections = sections.into_iter().map(|section| (section.section_id, section.name)).collect();
         Ok(Self { view, access, ledger, columns, sections })
     }
 
-    /// Returns where an assignment stands among the columns; nowhere while it is not published.
-    pub(crate) fn column_of(&self, assignment_id: &str) -> Option<usize> {
+    /// Returns the index of an assignment's column, or `None` if the assignment is not published.
+    pub(crate) fn column_index(&self, assignment_id: &str) -> Option<usize> {
         self.ledger.assignments.iter().position(|assignment| assignment.assignment_id == assignment_id)
     }
 
-    /// Returns a student's score in a column, where it counts. Of work that is graded anonymously all do: a mean that
-    /// changes when somebody is excused would tell their score.
+    /// Returns a student's score in a column, or `None` if the work is ungraded or excused.
+    ///
+    /// For anonymously graded work, excused scores are returned too. Otherwise, excusing a student would change the
+    /// mean and reveal that student's score.
     pub(crate) fn score(&self, enrollment: &EnrollmentRecord, column: usize) -> Result<Option<i64>> {
         let row = Row::read(self.view.store, &enrollment.course_id, &enrollment.user_id)?;
         let assignment = &self.ledger.assignments[column];
         let cell = row.cell(assignment.number);
-        Ok(cell.score.filter(|_| !cell.excused || anonymous::is_on(assignment)))
+        Ok(cell.score.filter(|_| !cell.excused || anonymous::is_active(assignment)))
     }
 
     /// Returns a student's current percentage.
-    pub(crate) fn current(&mut self, enrollment: &EnrollmentRecord) -> Result<Option<Percent>> {
+    pub(crate) fn current_percent(&mut self, enrollment: &EnrollmentRecord) -> Result<Option<Percent>> {
         let row = Row::read(self.view.store, &enrollment.course_id, &enrollment.user_id)?;
         let marks = marks(&self.ledger, &row);
         Ok(self.ledger.totals(&marks).course.current)
     }
 
-    /// Visits every student whose work is graded and whom the caller sees, up to `limit`.
+    /// Calls `visit` for each student in the gradebook. Reads at most `limit` enrolments.
     pub(crate) fn each_student(
         &mut self,
         limit: usize,
@@ -157,21 +181,21 @@ impl<'a> Sheet<'a> {
     ) -> Result<()> {
         let (store, prefix) = (self.view.store, key1(&self.access.course.course_id));
         paging::each(store, tables::Enrollments, &prefix, limit, |enrollment| {
-            if self.has(&enrollment) { visit(self, &enrollment) } else { Ok(()) }
+            if self.has_row(&enrollment) { visit(self, &enrollment) } else { Ok(()) }
         })
     }
 
-    pub(crate) fn csv_head(&self) -> Vec<u8> {
+    pub(crate) fn csv_header(&self) -> Vec<u8> {
         let mut header: Vec<String> =
             ["Student", "ID", "SIS User ID", "SIS Login ID", "Section"].map(String::from).into();
-        // Canvas's importer knows this row by these words, indented as in its own export.
+        // Canvas's importer identifies this row by its label, indented as in Canvas's own export.
         let mut possible: Vec<String> = ["    Points Possible", "", "", "", ""].map(String::from).into();
         for assignment in &self.ledger.assignments {
             header.push(text_cell(&format!("{} ({})", assignment::title(assignment), assignment.slug)));
             possible.push(points::format(points_possible(assignment)));
         }
-        header.extend(TOTALS.map(String::from));
-        possible.extend(TOTALS.map(|_| String::from("(read only)")));
+        header.extend(TOTAL_COLUMNS.map(String::from));
+        possible.extend(TOTAL_COLUMNS.map(|_| String::from("(read only)")));
         to_csv(&[header, possible])
     }
 
@@ -186,10 +210,10 @@ impl<'a> Sheet<'a> {
         self.ledger.assignments.iter().map(column).collect()
     }
 
-    /// Returns the assignments with scores that are left out because nobody may know whose they are.
-    pub(crate) fn anonymous(&self) -> StoreResult<Vec<&str>> {
+    /// Returns the slugs of the anonymously graded assignments that have grades. The gradebook hides their scores.
+    pub(crate) fn anonymous_slugs(&self) -> StoreResult<Vec<&str>> {
         let mut slugs = Vec::new();
-        for assignment in self.ledger.assignments.iter().filter(|it| anonymous::is_on(it)) {
+        for assignment in self.ledger.assignments.iter().filter(|it| anonymous::is_active(it)) {
             if assignment_counts::of(self.view.store, &assignment.assignment_id)?.graded > 0 {
                 slugs.push(&*assignment.slug);
             }
@@ -198,17 +222,17 @@ impl<'a> Sheet<'a> {
     }
 
     pub(crate) fn page(&mut self, page: &PageRequest) -> Result<(Vec<GradebookRow>, String)> {
-        let fitting = (MAX_CELLS / self.columns.len().max(1)).max(1);
-        let page = PageRequest { rows: page.rows.min(fitting), ..page.clone() };
+        let max_rows = (MAX_CELLS / self.columns.len().max(1)).max(1);
+        let page = PageRequest { rows: page.rows.min(max_rows), ..page.clone() };
         let prefix = key1(&self.access.course.course_id);
         let rows = (Table::Enrollments, &*prefix, Order::Ascending);
         paging::scan(self.view.store, rows, &page, |enrollment: EnrollmentRecord| {
-            if self.has(&enrollment) { self.row(&enrollment).map(Some) } else { Ok(None) }
+            if self.has_row(&enrollment) { self.row(&enrollment).map(Some) } else { Ok(None) }
         })
     }
 
-    /// Returns whether somebody has a row.
-    pub(crate) fn has(&self, enrollment: &EnrollmentRecord) -> bool {
+    /// Returns true if the enrolled user has a row, i.e. is a graded student that the caller can see.
+    pub(crate) fn has_row(&self, enrollment: &EnrollmentRecord) -> bool {
         enrollment::is_graded_student(enrollment) && self.access.sees(enrollment)
     }
 
@@ -220,10 +244,10 @@ impl<'a> Sheet<'a> {
         let marks = marks(&self.ledger, &row);
         let totals = self.ledger.totals(&marks);
         let mut cells = Vec::with_capacity(self.columns.len());
-        for (at, column) in self.columns.iter().enumerate() {
-            let assignment = &self.ledger.assignments[at];
+        for (index, column) in self.columns.iter().enumerate() {
+            let assignment = &self.ledger.assignments[index];
             let cell = row.cell(assignment.number);
-            if anonymous::is_on(assignment) {
+            if anonymous::is_active(assignment) {
                 cells.push(GradebookCell { hidden: true, excused: cell.excused, ..GradebookCell::default() });
                 continue;
             }
@@ -237,13 +261,13 @@ impl<'a> Sheet<'a> {
                 grade_revision: cell.grade_revision,
                 graded_attempt: cell.graded_attempt,
                 excused: cell.excused,
-                dropped: totals.dropped[at],
-                dropped_in_final: totals.dropped_in_final[at],
+                dropped: totals.dropped[index],
+                dropped_in_final: totals.dropped_in_final[index],
                 hidden: false,
             });
         }
         let (current_score, current_possible, final_score, final_possible) = course_totals::sums(&totals);
-        let set = final_grade::read(store, &enrollment.course_id, user_id)?;
+        let final_override = final_grade::read(store, &enrollment.course_id, user_id)?;
         Ok(GradebookRow {
             student: Some(PersonRef { user_id: user_id.clone(), username: user.username, name: user.name }),
             sis_user_id: user.sis_user_id,
@@ -256,16 +280,16 @@ impl<'a> Sheet<'a> {
             final_score,
             final_possible,
             groups: self.ledger.group_totals(&totals),
-            total: Some(self.ledger.total(&totals, set)),
+            total: Some(self.ledger.total(&totals, final_override)),
         })
     }
 
     fn csv_row(&mut self, row: GradebookRow) -> Vec<String> {
         let student = row.student.clone().unwrap_or_default();
-        let known = Some(row.sortable_name.clone()).filter(|name| !name.is_empty());
-        let sorted = known.unwrap_or_else(|| sortable_name(&student.name));
+        let stored_name = Some(row.sortable_name.clone()).filter(|name| !name.is_empty());
+        let name = stored_name.unwrap_or_else(|| sortable_name(&student.name));
         let mut cells = vec![
-            text_cell(&sorted),
+            text_cell(&name),
             text_cell(&student.user_id),
             text_cell(&row.sis_user_id),
             text_cell(&student.username),
@@ -281,7 +305,7 @@ impl<'a> Sheet<'a> {
         cells
     }
 
-    /// Returns whether a student who handed nothing in misses the work.
+    /// Returns true if a student's work counts as missing. Only call this for a student who hasn't submitted.
     pub(crate) fn is_missing(
         &self,
         column: &Column,
@@ -296,37 +320,37 @@ impl<'a> Sheet<'a> {
             let dates = dates::effective(self.view.store, &self.access.course, assignment, &enrollment.user_id)?;
             return Ok(dates.is_missing(settings, self.view.now_ms));
         }
-        let changed = |id: &str| column.overrides.get(id).copied();
-        let sections: Vec<OverrideSettings> = sections::ids(enrollment).filter_map(|id| changed(id)).collect();
-        let own = changed(&enrollment.user_id);
+        let extension_for = |id: &str| column.overrides.get(id).copied();
+        let sections: Vec<OverrideSettings> = sections::ids(enrollment).filter_map(|id| extension_for(id)).collect();
+        let own = extension_for(&enrollment.user_id);
         if own.is_none() && sections.is_empty() {
             return Ok(column.dates.is_missing(settings, self.view.now_ms));
         }
-        let changed = extension::merged(own.unwrap_or_default(), extension::of_sections(sections));
-        let dates = dates::with_override(self.view.store, &self.access.course, assignment, &changed)?;
+        let merged = extension::merged(own.unwrap_or_default(), extension::merge_sections(sections));
+        let dates = dates::with_override(self.view.store, &self.access.course, assignment, &merged)?;
         Ok(dates.is_missing(settings, self.view.now_ms))
     }
 }
 
-fn column(view: &View<'_>, access: &CourseAccess, assignment: &AssignmentRecord) -> Result<Column> {
-    let own = OverrideSettings::default();
-    let dates = dates::with_override(view.store, &access.course, assignment, &own)?;
+fn load_column(view: &View<'_>, access: &CourseAccess, assignment: &AssignmentRecord) -> Result<Column> {
+    let no_extension = OverrideSettings::default();
+    let dates = dates::with_override(view.store, &access.course, assignment, &no_extension)?;
     let overrides = extension::of_assignment(view.store, assignment)?;
-    Ok(Column { dates, overrides, uploading: submission::uploading(view, &assignment.assignment_id)? })
+    Ok(Column { dates, overrides, uploading: submission::users_in_progress(view, &assignment.assignment_id)? })
 }
 
-/// A score as Canvas writes it: work that is excused has none, whatever it was graded with.
+/// Formats a score as Canvas does. Excused work is written as `EX`, even if it has a score.
 fn score_cell(cell: &GradebookCell) -> String {
     if cell.excused { "EX".into() } else { cell.score.map(points::format).unwrap_or_default() }
 }
 
-/// The sections that a student is in.
+/// Returns the names of a student's sections, separated by commas.
 pub(crate) fn section_names(row: &GradebookRow) -> String {
     [&row.section].into_iter().chain(&row.more_sections).map(String::as_str).collect::<Vec<_>>().join(", ")
 }
 
-/// Returns the final percentage, the one that was set by hand before the computed one, and its name in the grading
-/// scheme.
+/// Returns two cells: the final percentage and its name in the grading scheme. An override takes precedence over the
+/// calculated percentage.
 pub(crate) fn final_cells(total: &CourseTotal) -> [String; 2] {
     [percent_cell(total.r#override.or(total.r#final)), text_cell(&total.final_level)]
 }
@@ -335,7 +359,7 @@ fn percent_cell(percent: Option<i64>) -> String {
     percent.map(|percent| Percent(percent).to_string()).unwrap_or_default()
 }
 
-/// `Lovelace, Ada`: the last word of the name first, as Canvas guesses it too.
+/// Guesses a sortable name as Canvas does, by moving the last word to the front: `Lovelace, Ada`.
 fn sortable_name(name: &str) -> String {
     match name.trim().rsplit_once(char::is_whitespace) {
         Some((given, family)) => format!("{family}, {}", given.trim_end()),
@@ -343,12 +367,12 @@ fn sortable_name(name: &str) -> String {
     }
 }
 
-/// Text that stays text in a spreadsheet.
+/// Escapes text so that a spreadsheet won't treat it as a formula.
 pub(crate) fn text_cell(text: &str) -> String {
     if text.starts_with(['=', '+', '-', '@', '\t', '\r']) { format!("'{text}") } else { text.into() }
 }
 
-/// Rows of cells as CSV.
+/// Encodes rows as comma-separated CSV.
 pub(crate) fn to_csv(rows: &[Vec<String>]) -> Vec<u8> {
     lectern_table::to_csv(b',', rows)
 }

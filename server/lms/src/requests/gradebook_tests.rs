@@ -17,7 +17,7 @@ fn grade(class: &mut Class, assignment: &str, user: &str, score: &str) {
         user: user.into(),
         attempt: 0,
     };
-    let latest = class.world.ask("tom", |view| attempts::get_submission(view, &get));
+    let latest = class.world.query("tom", |view| attempts::get_submission(view, &get));
     let request = v1::SetGradeRequest {
         attempt: latest.map_or(0, |latest| latest.attempts),
         course: "cs101".into(),
@@ -36,7 +36,7 @@ fn page(
     token: &str,
 ) -> std::result::Result<v1::GetGradebookResponse, String> {
     let request = v1::GetGradebookRequest { course: "cs101".into(), page_size, page_token: token.into() };
-    class.world.ask(who, |view| get_gradebook(view, &request))
+    class.world.query(who, |view| get_gradebook(view, &request))
 }
 
 fn rename(class: &mut Class, user_id: &str, name: &str) {
@@ -46,7 +46,7 @@ fn rename(class: &mut Class, user_id: &str, name: &str) {
 }
 
 #[test]
-fn a_row_has_a_cell_for_each_published_assignment_and_exact_sums() {
+fn row_has_published_assignments_and_exact_totals() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     class.assignment("secret", 100, |settings| settings.published = false);
@@ -78,12 +78,12 @@ fn a_row_has_a_cell_for_each_published_assignment_and_exact_sums() {
 }
 
 #[test]
-fn the_gradebook_is_for_staff_only() {
+fn gradebook_requires_staff() {
     let class = Class::new();
     for (who, refused) in [("ada", "WRONG_ROLE"), ("eve", "NOT_FOUND")] {
         assert_eq!(page(&class, who, 0, "").unwrap_err(), refused);
-        assert_eq!(class.world.ask(who, |view| csv_head(view, "cs101")).unwrap_err(), refused);
-        assert_eq!(class.world.ask(who, |view| csv_page(view, "cs101", &[], None)).unwrap_err(), refused);
+        assert_eq!(class.world.query(who, |view| csv_header(view, "cs101")).unwrap_err(), refused);
+        assert_eq!(class.world.query(who, |view| csv_page(view, "cs101", &[], None)).unwrap_err(), refused);
     }
     for who in ["tom", "ines", "root"] {
         assert_eq!(page(&class, who, 0, "").unwrap().rows.len(), 2, "{who}");
@@ -91,7 +91,7 @@ fn the_gradebook_is_for_staff_only() {
 }
 
 #[test]
-fn pages_go_through_all_students_once() {
+fn paging_lists_each_student_once() {
     let mut class = Class::new();
     let course_id = class.course_id.clone();
     for number in 0..7 {
@@ -114,7 +114,7 @@ fn pages_go_through_all_students_once() {
 }
 
 #[test]
-fn the_csv_has_canvass_columns_and_no_formulas() {
+fn csv_uses_canvas_columns_and_escapes_formulas() {
     let mut class = Class::new();
     class.assignment("hw1", 3, |settings| settings.title = "Essay, part \"one\"".into());
     class.assignment("hw2", 10, |settings| settings.title = "=1+1".into());
@@ -122,8 +122,8 @@ fn the_csv_has_canvass_columns_and_no_formulas() {
     rename(&mut class, &ada, "Ada King Lovelace");
     rename(&mut class, &bob, "=HYPERLINK(\"http://x\")");
     grade(&mut class, "hw1", "ada", "2");
-    let head = class.world.ask("ines", |view| csv_head(view, "cs101")).unwrap();
-    let (body, next) = class.world.ask("ines", |view| csv_page(view, "cs101", &head, None)).unwrap();
+    let head = class.world.query("ines", |view| csv_header(view, "cs101")).unwrap();
+    let (body, next) = class.world.query("ines", |view| csv_page(view, "cs101", &head, None)).unwrap();
     assert_eq!(next, None);
     let csv = String::from_utf8([head, body].concat()).unwrap();
     let expected = format!(
@@ -137,8 +137,9 @@ Student,ID,SIS User ID,SIS Login ID,Section,\"Essay, part \"\"one\"\" (hw1)\",'=
     assert_eq!(csv, expected);
 }
 
+/// Also checks that the `Current Score` column only counts posted grades.
 #[test]
-fn the_csv_has_canvass_word_for_excused_work_and_counts_posted_grades_alone() {
+fn csv_marks_excused_work_as_ex() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |settings| settings.post_manually = false);
     class.assignment("hw2", 10, |_| {});
@@ -153,24 +154,24 @@ fn the_csv_has_canvass_word_for_excused_work_and_counts_posted_grades_alone() {
         ..v1::SetOverrideRequest::default()
     };
     class.world.run::<v1::SetOverrideResponse>("ines", Body::SetOverride(excuse)).unwrap();
-    let page = class.world.ask("ines", |view| csv_page(view, "cs101", &csv_head(view, "cs101")?, None));
+    let page = class.world.query("ines", |view| csv_page(view, "cs101", &csv_header(view, "cs101")?, None));
     let rows = String::from_utf8(page.unwrap().0).unwrap();
     let rows: Vec<&str> = rows.lines().collect();
     assert!(rows[0].ends_with(",8,4,80.00,60.00,,,60.00") && rows[1].ends_with(",EX,,,0.00,,,"), "{rows:?}");
 }
 
 #[test]
-fn the_csv_comes_in_pieces_with_every_student_once() {
+fn csv_chunks_list_each_student_once() {
     let mut class = Class::new();
     let course_id = class.course_id.clone();
     for number in 0..2 * CSV_ROWS {
         let user_id = class.world.person(&format!("student{number}"), AccountRights::default());
         class.world.enroll(&course_id, &user_id, EnrollmentType::Student);
     }
-    let head = class.world.ask("tom", |view| csv_head(view, "cs101")).unwrap();
+    let head = class.world.query("tom", |view| csv_header(view, "cs101")).unwrap();
     let (mut after, mut pieces, mut csv) = (None, 0, Vec::new());
     loop {
-        let (piece, next) = class.world.ask("tom", |view| csv_page(view, "cs101", &head, after.take())).unwrap();
+        let (piece, next) = class.world.query("tom", |view| csv_page(view, "cs101", &head, after.take())).unwrap();
         csv.extend(piece);
         pieces += 1;
         after = next;
@@ -182,18 +183,19 @@ fn the_csv_comes_in_pieces_with_every_student_once() {
 }
 
 #[test]
-fn rows_of_the_csv_are_refused_once_they_would_stand_below_other_assignments() {
+fn csv_page_is_refused_after_columns_change() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
-    let head = class.world.ask("ines", |view| csv_head(view, "cs101")).unwrap();
-    let rows = |class: &Class| class.world.ask("ines", |view| csv_page(view, "cs101", &head, None));
+    let head = class.world.query("ines", |view| csv_header(view, "cs101")).unwrap();
+    let rows = |class: &Class| class.world.query("ines", |view| csv_page(view, "cs101", &head, None));
     assert!(rows(&class).is_ok());
     class.assignment("hw2", 10, |_| {});
     assert_eq!(rows(&class).unwrap_err(), "STALE_REVISION");
 }
 
+/// An override appears both as the final score and in the `Override Score` column.
 #[test]
-fn the_csv_has_the_final_grade_that_the_registrar_is_told_and_says_what_of_it_was_set_by_hand() {
+fn csv_final_grade_matches_registrar_export() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     grade(&mut class, "hw1", "ada", "9");
@@ -207,12 +209,12 @@ fn the_csv_has_the_final_grade_that_the_registrar_is_told_and_says_what_of_it_wa
     };
     class.world.run::<v1::SetFinalGradeResponse>("ines", Body::SetFinalGrade(set)).unwrap();
     let lines = |csv: Vec<u8>| String::from_utf8(csv).unwrap().lines().map(str::to_owned).collect::<Vec<_>>();
-    let page = class.world.ask("ines", |view| csv_page(view, "cs101", &csv_head(view, "cs101")?, None));
+    let page = class.world.query("ines", |view| csv_page(view, "cs101", &csv_header(view, "cs101")?, None));
     let rows = lines(page.unwrap().0);
     assert!(rows[0].ends_with(",9,,90.00,A,,90.00") && rows[1].ends_with(",,,77.50,C,77.50,"), "{rows:?}");
     let request = v1::GetFinalGradesRequest { course: "cs101".into(), without_others: false };
     let registrar =
-        class.world.ask("ines", |view| crate::requests::registrar::get_final_grades(view, &request)).unwrap();
+        class.world.query("ines", |view| crate::requests::registrar::get_final_grades(view, &request)).unwrap();
     let registrar = lines(registrar.csv);
     assert!(registrar[1].ends_with(",90.00,A") && registrar[2].ends_with(",77.50,C"), "{registrar:?}");
 }

@@ -1,16 +1,18 @@
 //! Setting, posting and reading grades.
 //!
-//! A grade belongs to one student and one assignment, and names the attempt it was given for. It is changed by
-//! compare-and-set on its revision, so that two graders never overwrite each other. Staff see every grade; a student
-//! sees only their own, and only once it is posted: `records::grade::visible_grade` is the only path through which grades leave, and
-//! [`list_my_grades`] goes through it too.
+//! A grade belongs to one student and one assignment, and records which attempt was graded. Updates use compare-and-set
+//! on the grade's revision, so two graders can't overwrite each other.
 //!
-//! Rules that could have been others:
-//! * A score may exceed the points possible, as extra credit, up to twice of them; where no points are possible any score
-//!   is extra credit. More is taken for a slip of the fingers and refused.
-//! * In an assignment that does not post manually a grade is posted as it is set, except one that was posted and then
-//!   hidden by hand: it stays hidden until it is posted again.
-//! * Posting and hiding do not count as a change of the grade: its revision stays, and a grader at work is not disturbed.
+//! Staff see every grade. Students only see their own grades, and only once they are posted.
+//! `records::grade::visible_grade` enforces this for all reads, including [`list_my_grades`].
+//!
+//! Policy choices:
+//!
+//! * A score can be up to twice the points possible, to allow for extra credit. A higher score is assumed to be a typo
+//!   and is refused. If no points are possible, any score counts as extra credit.
+//! * Unless the assignment uses manual posting, a grade is posted as soon as it is set. However, a grade that was
+//!   manually hidden stays hidden until it is posted again.
+//! * Posting or hiding a grade doesn't change its revision, so it doesn't conflict with a grader's edit in progress.
 
 pub(crate) mod posting;
 
@@ -32,29 +34,29 @@ use crate::store::refusal::Result;
 pub(crate) use posting::post_grades;
 
 pub(crate) fn set_grade(tx: &mut Tx<'_, '_>, request: &v1::SetGradeRequest) -> Result<v1::SetGradeResponse> {
-    set_grade_because(tx, request, None)
+    set_grade_with_reason(tx, request, None)
 }
 
-/// Sets a grade for a reason of the cluster's own, if there is one, instead of the request's.
-pub(crate) fn set_grade_because(
+/// Sets a grade. If given, the server-generated `reason` replaces the reason in the request.
+pub(crate) fn set_grade_with_reason(
     tx: &mut Tx<'_, '_>,
     request: &v1::SetGradeRequest,
     reason: Option<&Words>,
 ) -> Result<v1::SetGradeResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
     let assignment = grade::gradable_assignment(tx.store, &access, &request.assignment)?;
-    let student = anonymous::student_of(&tx.view(), &access, &assignment, &request.user)?;
+    let student = anonymous::student_by_name(&tx.view(), &access, &assignment, &request.user)?;
     let record = grading::set_one_grade(tx, &access, &assignment, &student, request, reason)?;
     let also = if request.only_this_student {
         Vec::new()
     } else {
-        team_work::grade_the_others(tx, &access, &assignment, &record, request, reason)?
+        team_work::grade_teammates(tx, &access, &assignment, &record, request, reason)?
     };
     Ok(v1::SetGradeResponse { grade: Some(grade::to_proto(tx.store, &assignment, &record)?), also })
 }
 
-/// Returns the caller's own grades of a course, one row for every published assignment; scores only where they are
-/// posted. The totals are of every posted grade of the course, not only of this page.
+/// Returns the caller's own grades in a course, with one row per published assignment. Only posted scores are included.
+/// The totals cover all posted grades in the course, regardless of the page.
 pub fn list_my_grades(view: &View<'_>, request: &v1::ListMyGradesRequest) -> Result<v1::ListMyGradesResponse> {
     let access = CourseAccess::open_own(view.store, view.actor, &request.course)?;
     access.require_student()?;
@@ -73,7 +75,7 @@ pub fn list_my_grades(view: &View<'_>, request: &v1::ListMyGradesRequest) -> Res
         ..v1::ListMyGradesResponse::default()
     };
     let (mut last_key, mut bytes): (Option<Vec<u8>>, usize) = (None, 0);
-    for (at, assignment) in ledger.assignments.iter().enumerate() {
+    for (index, assignment) in ledger.assignments.iter().enumerate() {
         let key = key1(&assignment.assignment_id);
         if page.after.as_ref().is_some_and(|after| &key <= after) {
             continue;
@@ -83,9 +85,9 @@ pub fn list_my_grades(view: &View<'_>, request: &v1::ListMyGradesRequest) -> Res
             break;
         }
         let grade = v1::MyGrade {
-            excused: marks[at].excused,
-            dropped: totals.dropped[at],
-            dropped_in_final: totals.dropped_in_final[at],
+            excused: marks[index].excused,
+            dropped: totals.dropped[index],
+            dropped_in_final: totals.dropped_in_final[index],
             ..my_grade(view, &access, assignment)?
         };
         bytes += grade.encoded_len();
@@ -100,7 +102,7 @@ pub fn list_my_grades(view: &View<'_>, request: &v1::ListMyGradesRequest) -> Res
 fn my_grade(view: &View<'_>, access: &CourseAccess, assignment: &AssignmentRecord) -> Result<v1::MyGrade> {
     let user_id = view.actor.user_id();
     let effective_attempt::EffectiveAttempt { submission, attempts, .. } =
-        effective_attempt::as_shown(view, access, assignment, user_id)?;
+        effective_attempt::visible(view, access, assignment, user_id)?;
     let grade = grade::visible_grade(view, access, assignment, user_id)?;
     let state = match (&grade, &submission) {
         (Some(_), _) => WorkflowState::Graded,
@@ -108,7 +110,7 @@ fn my_grade(view: &View<'_>, access: &CourseAccess, assignment: &AssignmentRecor
         (None, None) => WorkflowState::Unsubmitted,
     };
     let dates = dates::effective(view.store, &access.course, assignment, user_id)?;
-    let late_work = late_work::waiting(view.store, &assignment.course_id, user_id)?;
+    let late_work = late_work::pending_assignment_ids(view.store, &assignment.course_id, user_id)?;
     Ok(v1::MyGrade {
         late_work_waits: late_work.contains(&assignment.assignment_id),
         assignment_id: assignment.assignment_id.clone(),

@@ -1,4 +1,5 @@
-//! A course's grading policy: the names of its percentages, and what else holds for every assignment.
+//! A course's grading policy: the grading scheme (e.g. letter grades) and the course-wide rules for late and missing
+//! work.
 
 use lectern_grading::{Percent, SchemeError, contract, scheme};
 use lectern_proto::internal::v1::{GradingPolicyRecord, Words};
@@ -13,7 +14,7 @@ use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::words::{self, because, trail};
 use crate::store::{tables, validate};
 
-/// Returns the policy of a course and its groups, for everyone in it.
+/// Returns a course's grading policy and assignment groups. Everyone in the course can read them.
 pub fn get_grading_policy(
     view: &View<'_>,
     request: &v1::GetGradingPolicyRequest,
@@ -32,7 +33,7 @@ pub fn get_grading_policy(
     })
 }
 
-/// Replaces the policy.
+/// Replaces a course's grading policy. Only instructors can do this.
 pub(crate) fn update_grading_policy(
     tx: &mut Tx<'_, '_>,
     request: &v1::UpdateGradingPolicyRequest,
@@ -44,11 +45,14 @@ pub(crate) fn update_grading_policy(
     check_revision(request.revision, before.revision, || Ok(because::policy_changed()))?;
     let Some(policy) = &request.policy else { return refuse(because::no_policy()) };
     let policy = unknown_fields::keep(tx, policy, before.policy.as_ref())?;
-    check(&policy)?;
+    check_scheme(&policy)?;
     lateness::check(&policy)?;
     let after = GradingPolicyRecord { policy: Some(policy), revision: before.revision + 1 };
     let subject = access.course.slug.clone();
-    let (before, words) = (in_words(&before.policy.unwrap_or_default()), in_words(after.policy.as_ref().expect("set")));
+    let (before, after_text) = (
+        describe_for_audit(&before.policy.unwrap_or_default()),
+        describe_for_audit(after.policy.as_ref().expect("set")),
+    );
     audit::write(
         tx,
         audit::Entry {
@@ -56,17 +60,17 @@ pub(crate) fn update_grading_policy(
             action: "policy.update",
             subject: &subject,
             before: &before,
-            after: &words,
+            after: &after_text,
             reason: &reason,
         },
     );
     tx.put(tables::GradingPolicies, key1(course_id), &after);
-    missing::watch_all(tx, course_id)?;
+    missing::schedule_all_sweeps(tx, course_id)?;
     tx.event(EventKind::Grading, course_id, course_id, Audience::Course);
     Ok(v1::UpdateGradingPolicyResponse { policy: after.policy, revision: after.revision })
 }
 
-fn check(policy: &GradingPolicy) -> Result<()> {
+fn check_scheme(policy: &GradingPolicy) -> Result<()> {
     for level in &policy.levels {
         validate::line("level", &level.name)?;
     }
@@ -79,25 +83,27 @@ fn check(policy: &GradingPolicy) -> Result<()> {
     }
 }
 
-/// Such as `A from 90.00 %, F from 0.00 %; late: 10.00 % a day, 50.00 % left; missing: 0.00 %; 3 late days`.
-fn in_words(policy: &GradingPolicy) -> Words {
+/// Describes a policy for the audit trail, e.g. `A from 90.00 %, F from 0.00 %; late: 10.00 % a day, 50.00 % left;
+/// missing: 0.00 %; 3 late days`.
+fn describe_for_audit(policy: &GradingPolicy) -> Words {
     let percent = |hundredths: u32| Percent(hundredths.into()).to_string();
     let level = |level: &v1::GradingLevel| trail::level(&level.name, &Percent(level.from).to_string());
-    let mut words = vec![match &*policy.levels {
+    let mut parts = vec![match &*policy.levels {
         [] => trail::no_grading_scheme(),
         levels => words::joined(", ", levels.iter().map(level).collect()),
     }];
     if let Some(late) = policy.late.filter(|late| late.deduct > 0) {
-        let costs = if late.interval() == v1::LateInterval::Hour { trail::late_an_hour } else { trail::late_a_day };
-        words.push(costs(&percent(late.deduct), &percent(late.floor)));
+        let describe_deduction =
+            if late.interval() == v1::LateInterval::Hour { trail::late_an_hour } else { trail::late_a_day };
+        parts.push(describe_deduction(&percent(late.deduct), &percent(late.floor)));
     }
     if let Some(missing) = policy.missing_percent {
-        words.push(trail::missing_percent(&percent(missing)));
+        parts.push(trail::missing_percent(&percent(missing)));
     }
     if policy.late_days > 0 {
-        words.push(trail::late_days(&policy.late_days));
+        parts.push(trail::late_days(&policy.late_days));
     }
-    words::joined("; ", words)
+    words::joined("; ", parts)
 }
 
 #[cfg(test)]

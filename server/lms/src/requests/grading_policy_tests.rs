@@ -6,9 +6,14 @@ use crate::requests::grades;
 
 use super::*;
 
-type Done<R> = std::result::Result<R, String>;
+type RunResult<R> = std::result::Result<R, String>;
 
-fn set(class: &mut Class, who: &str, revision: u64, levels: &[(&str, i64)]) -> Done<v1::UpdateGradingPolicyResponse> {
+fn set(
+    class: &mut Class,
+    who: &str,
+    revision: u64,
+    levels: &[(&str, i64)],
+) -> RunResult<v1::UpdateGradingPolicyResponse> {
     let level = |(name, from): &(&str, i64)| v1::GradingLevel { name: (*name).into(), from: *from };
     let request = v1::UpdateGradingPolicyRequest {
         course: "cs101".into(),
@@ -22,7 +27,7 @@ fn set(class: &mut Class, who: &str, revision: u64, levels: &[(&str, i64)]) -> D
 const LETTERS: [(&str, i64); 3] = [("A", 9_000), ("B", 8_000), ("F", 0)];
 
 #[test]
-fn an_instructor_sets_the_scheme_and_everyone_in_the_course_reads_it() {
+fn instructor_sets_scheme_and_members_read_it() {
     let mut class = Class::new();
     assert_eq!(set(&mut class, "tom", 0, &LETTERS).unwrap_err(), "WRONG_ROLE");
     assert_eq!(set(&mut class, "ines", 0, &[("A", 9_000)]).unwrap_err(), "INVALID_ARGUMENT");
@@ -31,14 +36,14 @@ fn an_instructor_sets_the_scheme_and_everyone_in_the_course_reads_it() {
     assert_eq!(set(&mut class, "ines", 0, &LETTERS).unwrap_err(), "STALE_REVISION");
     let request = v1::GetGradingPolicyRequest { course: "cs101".into() };
     for who in ["ada", "tom", "ines"] {
-        let read = class.world.ask(who, |view| get_grading_policy(view, &request)).unwrap();
+        let read = class.world.query(who, |view| get_grading_policy(view, &request)).unwrap();
         assert_eq!((read.policy.unwrap().levels.len(), read.revision), (3, 1), "{who}");
     }
-    assert_eq!(class.world.ask("eve", |view| get_grading_policy(view, &request)).unwrap_err(), "NOT_FOUND");
+    assert_eq!(class.world.query("eve", |view| get_grading_policy(view, &request)).unwrap_err(), "NOT_FOUND");
 }
 
 #[test]
-fn a_level_is_that_of_the_percentage_that_is_shown() {
+fn letter_grade_uses_rounded_percentage() {
     let mut class = Class::new();
     class.assignment("hw1", 20, |settings| settings.post_manually = false);
     set(&mut class, "ines", 0, &LETTERS).unwrap();
@@ -52,6 +57,6 @@ fn a_level_is_that_of_the_percentage_that_is_shown() {
     };
     class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(request)).unwrap();
     let request = v1::ListMyGradesRequest { course: "cs101".into(), ..v1::ListMyGradesRequest::default() };
-    let total = class.world.ask("ada", |view| grades::list_my_grades(view, &request)).unwrap().total.unwrap();
+    let total = class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap().total.unwrap();
     assert_eq!((total.current, total.current_level.as_str()), (Some(9_000), "A"));
 }

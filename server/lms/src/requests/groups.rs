@@ -1,7 +1,7 @@
-//! Assignment groups: how the assignments of a course count beside each other, and which of them are dropped.
+//! Assignment groups, which define how a course's assignments are weighted and which scores are dropped.
 //!
-//! Instructors write them, everyone in the course may read them. An assignment names its group by id in its settings; a group
-//! goes only when no assignment names it.
+//! Only instructors can change groups, but everyone in the course can read them. An assignment's settings refer to its
+//! group by id. A group can only be deleted when it has no assignments.
 
 use lectern_proto::internal::v1::{AssignmentGroupRecord, Words};
 use lectern_proto::v1::{self, AssignmentGroup, AssignmentGroupSettings, EventKind};
@@ -15,10 +15,10 @@ use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::words::{self, because, trail};
 use crate::store::{Store, StoreExt, limits, lookup, paging, tables, validate};
 
-/// A weight of 100 %.
+/// A weight of 100 %, in hundredths of a percent.
 const FULL_WEIGHT: u32 = 10_000;
 
-/// Adds a group.
+/// Creates an assignment group. Its slug must be unique in the course.
 pub(crate) fn create_assignment_group(
     tx: &mut Tx<'_, '_>,
     request: &v1::CreateAssignmentGroupRequest,
@@ -26,13 +26,13 @@ pub(crate) fn create_assignment_group(
     let access = tx.course(&request.course, Role::Instructor)?;
     let course_id = &access.course.course_id;
     validate::slug("slug", &request.slug)?;
-    let settings = checked(&*tx.store, course_id, request.settings.as_ref())?;
-    let there = group::list(&*tx.store, course_id)?;
-    if there.iter().any(|group| group.slug == request.slug) {
+    let settings = validate_settings(&*tx.store, course_id, request.settings.as_ref())?;
+    let existing = group::list(&*tx.store, course_id)?;
+    if existing.iter().any(|group| group.slug == request.slug) {
         let (course, slug) = (&access.course.slug, &request.slug);
         return refuse(because::group_exists(&course, &slug));
     }
-    if there.len() >= limits::GROUPS_PER_COURSE {
+    if existing.len() >= limits::GROUPS_PER_COURSE {
         let limit = limits::GROUPS_PER_COURSE;
         return refuse(because::too_many_groups(&access.course.slug, &limit));
     }
@@ -58,14 +58,14 @@ pub(crate) fn update_assignment_group(
     let reason = validate::optional_line("reason", &request.reason)?;
     check_revision(request.revision, before.revision, || Ok(because::group_changed(&before.slug)))?;
     let settings = unknown_fields::keep_optional(tx, request.settings.as_ref(), before.settings.as_ref())?;
-    let settings = checked(&*tx.store, course_id, settings.as_ref())?;
+    let settings = validate_settings(&*tx.store, course_id, settings.as_ref())?;
     let group = AssignmentGroup { settings: Some(settings), revision: before.revision + 1, ..before.clone() };
     write_audit(tx, &access, "group.update", &reason, Some(&before), Some(&group));
     put(tx, course_id, &group);
     Ok(v1::UpdateAssignmentGroupResponse { group: Some(group) })
 }
 
-/// Deletes a group that no assignment names.
+/// Deletes a group. Refuses if the group still has assignments.
 pub(crate) fn delete_assignment_group(
     tx: &mut Tx<'_, '_>,
     request: &v1::DeleteAssignmentGroupRequest,
@@ -77,8 +77,8 @@ pub(crate) fn delete_assignment_group(
     let mut members = Vec::new();
     let limit = limits::ASSIGNMENTS_PER_COURSE;
     paging::each(&*tx.store, tables::Assignments, &key1(course_id), limit, |assignment| {
-        let names_it = assignment.settings.is_some_and(|settings| settings.group == group.group_id);
-        if names_it && !assignment.deleted {
+        let is_member = assignment.settings.is_some_and(|settings| settings.group == group.group_id);
+        if is_member && !assignment.deleted {
             members.push(assignment.slug);
         }
         Ok(())
@@ -99,8 +99,8 @@ fn open(store: &dyn Store, access: &CourseAccess, slug_or_id: &str) -> Result<As
     found.ok_or_else(|| because::no_group_in(&slug_or_id, &access.course.slug).into())
 }
 
-/// Returns the settings in their stored form: assignments by id.
-fn checked(
+/// Validates group settings and returns them in their stored form, where `never_drop` holds assignment ids.
+fn validate_settings(
     store: &dyn Store,
     course_id: &str,
     settings: Option<&AssignmentGroupSettings>,
@@ -111,14 +111,14 @@ fn checked(
     if settings.weight > FULL_WEIGHT {
         return refuse(because::group_weight());
     }
-    let most = u32::try_from(limits::ASSIGNMENTS_PER_COURSE).unwrap_or(u32::MAX);
-    if settings.drop_lowest > most || settings.drop_highest > most || settings.never_drop.len() > most as usize {
-        return refuse(because::too_many_dropped(&most));
+    let max = u32::try_from(limits::ASSIGNMENTS_PER_COURSE).unwrap_or(u32::MAX);
+    if settings.drop_lowest > max || settings.drop_highest > max || settings.never_drop.len() > max as usize {
+        return refuse(because::too_many_dropped(&max));
     }
     let mut ids = Vec::new();
     for name in &settings.never_drop {
         let Some(assignment) = lookup::assignment(store, course_id, name)? else {
-            // A client that changes a group sends back its whole list, and one of its assignments may be gone by now.
+            // Clients send back the whole list when they update a group. Skip assignments that have since been deleted.
             if store.contains(tables::Assignments, &key2(course_id, name))? {
                 continue;
             }
@@ -151,15 +151,16 @@ fn write_audit(
         course_id: &access.course.course_id,
         action,
         subject: &format!("{}/{slug}", access.course.slug),
-        before: &before.map(in_words).unwrap_or_default(),
-        after: &after.map(in_words).unwrap_or_default(),
+        before: &before.map(describe_for_audit).unwrap_or_default(),
+        after: &after.map(describe_for_audit).unwrap_or_default(),
         reason: &reason,
     };
     audit::write(tx, entry);
 }
 
-/// Such as `Homework, weight 40.00 %, drops 1 lowest, 0 highest, never 2 assignments`.
-fn in_words(group: &AssignmentGroup) -> Words {
+/// Describes a group for the audit trail, e.g. `Homework, weight 40.00 %, drops 1 lowest, 0 highest, never 2
+/// assignments`.
+fn describe_for_audit(group: &AssignmentGroup) -> Words {
     let settings = group.settings.clone().unwrap_or_default();
     let weight = lectern_grading::Percent(settings.weight.into()).to_string();
     let (lowest, highest) = (settings.drop_lowest, settings.drop_highest);

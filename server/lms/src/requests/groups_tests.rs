@@ -7,13 +7,14 @@ use crate::requests::{gradebook, grades};
 
 use super::*;
 
-type Done<R> = std::result::Result<R, String>;
+type RunResult<R> = std::result::Result<R, String>;
 
-fn create(class: &mut Class, who: &str, slug: &str, settings: AssignmentGroupSettings) -> Done<AssignmentGroup> {
+fn create(class: &mut Class, who: &str, slug: &str, settings: AssignmentGroupSettings) -> RunResult<AssignmentGroup> {
     let request =
         v1::CreateAssignmentGroupRequest { course: "cs101".into(), slug: slug.into(), settings: Some(settings) };
-    let made: Done<v1::CreateAssignmentGroupResponse> = class.world.run(who, Body::CreateAssignmentGroup(request));
-    made.map(|made| made.group.unwrap())
+    let response: RunResult<v1::CreateAssignmentGroupResponse> =
+        class.world.run(who, Body::CreateAssignmentGroup(request));
+    response.map(|response| response.group.unwrap())
 }
 
 fn named(name: &str) -> AssignmentGroupSettings {
@@ -40,13 +41,13 @@ fn post(class: &mut Class, assignment: &str) {
     class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(request)).unwrap();
 }
 
-fn mine(class: &Class, page_size: u32) -> v1::ListMyGradesResponse {
+fn my_grades(class: &Class, page_size: u32) -> v1::ListMyGradesResponse {
     let request = v1::ListMyGradesRequest { course: "cs101".into(), page_size, ..v1::ListMyGradesRequest::default() };
-    class.world.ask("ada", |view| grades::list_my_grades(view, &request)).unwrap()
+    class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap()
 }
 
 #[test]
-fn instructors_alone_make_change_and_delete_groups() {
+fn only_instructors_manage_groups() {
     let mut class = Class::new();
     for (who, refused) in [("tom", "WRONG_ROLE"), ("ada", "WRONG_ROLE"), ("eve", "NOT_FOUND")] {
         assert_eq!(create(&mut class, who, "homework", named("Homework")).unwrap_err(), refused);
@@ -61,7 +62,7 @@ fn instructors_alone_make_change_and_delete_groups() {
         revision,
         reason: "the syllabus says so".into(),
     };
-    let run = |class: &mut Class, who: &str, request| -> Done<v1::UpdateAssignmentGroupResponse> {
+    let run = |class: &mut Class, who: &str, request| -> RunResult<v1::UpdateAssignmentGroupResponse> {
         class.world.run(who, Body::UpdateAssignmentGroup(request))
     };
     assert_eq!(run(&mut class, "ines", update(0, 4_000)).unwrap_err(), "STALE_REVISION");
@@ -71,17 +72,17 @@ fn instructors_alone_make_change_and_delete_groups() {
     let audited = |view: &crate::View<'_>| {
         crate::requests::audit::list_audit(view, &v1::ListAuditRequest { course: "cs101".into(), ..Default::default() })
     };
-    let entry = class.world.ask("ines", audited).unwrap().entries.remove(0);
+    let entry = class.world.query("ines", audited).unwrap().entries.remove(0);
     assert_eq!((entry.action.as_str(), entry.reason.as_str()), ("group.update", "the syllabus says so"));
     assert!(entry.after.contains("weight 40.00 %"), "{}", entry.after);
 }
 
 #[test]
-fn a_group_with_assignments_stays_and_an_empty_one_goes() {
+fn only_empty_group_can_be_deleted() {
     let mut class = Class::new();
     let group = create(&mut class, "ines", "homework", named("Homework")).unwrap();
     class.assignment("hw1", 10, |settings| settings.group = group.group_id.clone());
-    let delete = |class: &mut Class, slug: &str| -> Done<v1::DeleteAssignmentGroupResponse> {
+    let delete = |class: &mut Class, slug: &str| -> RunResult<v1::DeleteAssignmentGroupResponse> {
         let request = v1::DeleteAssignmentGroupRequest {
             course: "cs101".into(),
             group: slug.into(),
@@ -96,7 +97,7 @@ fn a_group_with_assignments_stays_and_an_empty_one_goes() {
 }
 
 #[test]
-fn an_assignment_names_its_group_by_slug_and_only_one_that_is_there() {
+fn assignment_group_slug_must_exist() {
     let mut class = Class::new();
     let group = create(&mut class, "ines", "homework", named("Homework")).unwrap();
     let request = |group: &str| v1::CreateAssignmentRequest {
@@ -110,12 +111,12 @@ fn an_assignment_names_its_group_by_slug_and_only_one_that_is_there() {
         }),
         ..v1::CreateAssignmentRequest::default()
     };
-    let mut run = |who: &str, group: &str| -> Done<v1::CreateAssignmentResponse> {
+    let mut run = |who: &str, group: &str| -> RunResult<v1::CreateAssignmentResponse> {
         class.world.run(who, Body::CreateAssignment(request(group)))
     };
     assert_eq!(run("ines", "exams").unwrap_err(), "NOT_FOUND");
-    let made = run("ines", "homework").unwrap().assignment.unwrap();
-    let settings = made.settings.unwrap();
+    let created = run("ines", "homework").unwrap().assignment.unwrap();
+    let settings = created.settings.unwrap();
     assert_eq!(settings.group, group.group_id);
     let moved = v1::UpdateAssignmentRequest {
         course: "cs101".into(),
@@ -124,15 +125,16 @@ fn an_assignment_names_its_group_by_slug_and_only_one_that_is_there() {
         revision: 1,
         ..v1::UpdateAssignmentRequest::default()
     };
-    let run = |class: &mut Class, who: &str| -> Done<v1::UpdateAssignmentResponse> {
+    let run = |class: &mut Class, who: &str| -> RunResult<v1::UpdateAssignmentResponse> {
         class.world.run(who, Body::UpdateAssignment(moved.clone()))
     };
     assert_eq!(run(&mut class, "tom").unwrap_err(), "WRONG_ROLE", "what counts how much is the instructor's");
     run(&mut class, "ines").unwrap();
 }
 
-/// Homework 60 %, the lowest dropped, `hw1` never; exams 40 %.
-fn weighed() -> Class {
+/// Creates a class where homework weighs 60 % and exams weigh 40 %. The lowest homework score is dropped, but never
+/// `hw1`.
+fn weighted_class() -> Class {
     let mut class = Class::new();
     let homework = create(&mut class, "ines", "homework", named("Homework")).unwrap();
     let exams =
@@ -158,8 +160,8 @@ fn weighed() -> Class {
 }
 
 #[test]
-fn a_group_whose_assignment_was_deleted_is_changed_as_before() {
-    let mut class = weighed();
+fn update_ignores_deleted_never_drop_assignment() {
+    let mut class = weighted_class();
     let delete = v1::DeleteAssignmentRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
     class.world.run::<v1::DeleteAssignmentResponse>("ines", Body::DeleteAssignment(delete)).unwrap();
     let group = list(&class.world.store, &class.course_id).unwrap().remove(0);
@@ -173,57 +175,57 @@ fn a_group_whose_assignment_was_deleted_is_changed_as_before() {
             revision: group.revision,
             ..Default::default()
         };
-        let done: Done<v1::UpdateAssignmentGroupResponse> =
+        let response: RunResult<v1::UpdateAssignmentGroupResponse> =
             class.world.run("ines", Body::UpdateAssignmentGroup(request));
-        done.map(|done| done.group.unwrap().settings.unwrap().never_drop)
+        response.map(|response| response.group.unwrap().settings.unwrap().never_drop)
     };
     assert_eq!(update(&["hw9".into()]).unwrap_err(), "NOT_FOUND", "there never was one");
     assert!(update(&settings.never_drop).unwrap().is_empty());
 }
 
 #[test]
-fn a_student_sees_what_posted_grades_come_to_and_never_what_hidden_ones_do() {
-    let mut class = weighed();
+fn student_totals_count_only_posted_grades() {
+    let mut class = weighted_class();
     for (slug, score) in [("hw1", 2), ("hw2", 5), ("hw3", 9)] {
         grade(&mut class, slug, score);
     }
-    let before = mine(&class, 0);
+    let before = my_grades(&class, 0);
     assert_eq!(before.total.unwrap().current, None, "nothing is posted");
     assert!(before.grades.iter().all(|row| !row.dropped));
     post(&mut class, "hw1");
     post(&mut class, "hw2");
-    let some = mine(&class, 0);
+    let some = my_grades(&class, 0);
     assert_eq!(some.total.unwrap().current, Some(2_000), "hw2 is dropped; of hw3 nothing shows");
     post(&mut class, "hw3");
-    let all = mine(&class, 1);
+    let all = my_grades(&class, 1);
     assert_eq!(all.grades.len(), 1, "totals are of the whole course, not of the page");
     assert_eq!(all.total.as_ref().unwrap().current, Some(5_500), "11 of 20");
     assert_eq!(all.total.unwrap().r#final, Some(3_300), "60 % of that, and nothing of the exam");
-    let dropped: Vec<bool> = mine(&class, 0).grades.iter().map(|row| row.dropped).collect();
+    let dropped: Vec<bool> = my_grades(&class, 0).grades.iter().map(|row| row.dropped).collect();
     assert_eq!(dropped, [false, true, false, false]);
     assert_eq!(all.group_totals.len(), 3, "the last is of what is in no group");
     assert_eq!((all.group_totals[0].current_score, all.group_totals[0].current_possible), (11 * POINT, 20 * POINT));
 }
 
 #[test]
-fn staff_see_what_all_grades_come_to() {
-    let mut class = weighed();
+fn staff_totals_include_unposted_grades() {
+    let mut class = weighted_class();
     grade(&mut class, "hw1", 10);
     grade(&mut class, "exam", 25);
     let request = v1::GetGradebookRequest { course: "cs101".into(), ..v1::GetGradebookRequest::default() };
-    let book = class.world.ask("tom", |view| gradebook::get_gradebook(view, &request)).unwrap();
+    let book = class.world.query("tom", |view| gradebook::get_gradebook(view, &request)).unwrap();
     let total = book.rows[0].total.clone().unwrap();
     assert_eq!(total.current, Some(8_000), "60 % of 10/10 and 40 % of 25/50");
     assert_eq!(book.groups.len(), 2);
     assert_eq!(book.columns[3].group_id, book.groups[1].group_id);
     class.world.now_ms += 2 * HOUR_MS;
-    let home = class.world.ask("ada", |view| crate::requests::home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+    let home = class.world.query("ada", |view| crate::requests::home::get_home(view, &v1::GetHomeRequest {})).unwrap();
     assert_eq!(home.courses[0].current_percent, None, "nothing of it is posted");
 }
 
 #[test]
-fn what_is_never_dropped_tells_a_student_of_no_unpublished_work() {
-    let mut class = weighed();
+fn never_drop_hides_unpublished_assignments_from_students() {
+    let mut class = weighted_class();
     let secret = class.assignment("secret", 10, |settings| settings.published = false);
     let request = v1::UpdateAssignmentGroupRequest {
         course: "cs101".into(),
@@ -234,13 +236,13 @@ fn what_is_never_dropped_tells_a_student_of_no_unpublished_work() {
     };
     class.world.run::<v1::UpdateAssignmentGroupResponse>("ines", Body::UpdateAssignmentGroup(request)).unwrap();
     let request = v1::GetGradingPolicyRequest { course: "cs101".into() };
-    let never = |groups: Vec<AssignmentGroup>| groups[1].settings.clone().unwrap().never_drop;
+    let never_drop = |groups: Vec<AssignmentGroup>| groups[1].settings.clone().unwrap().never_drop;
     let read = |who: &str| {
         let read =
-            class.world.ask(who, |view| crate::requests::grading_policy::get_grading_policy(view, &request)).unwrap();
-        never(read.groups)
+            class.world.query(who, |view| crate::requests::grading_policy::get_grading_policy(view, &request)).unwrap();
+        never_drop(read.groups)
     };
     assert!(read("tom").contains(&secret));
     assert_eq!((read("ada").len(), read("ada").contains(&secret)), (1, false));
-    assert!(!never(mine(&class, 0).groups).contains(&secret));
+    assert!(!never_drop(my_grades(&class, 0).groups).contains(&secret));
 }

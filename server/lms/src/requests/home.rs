@@ -1,4 +1,5 @@
-//! The first page: the caller's courses, what is due, what is unread, the latest grades, in one pass over one state.
+//! The home page: the caller's courses, due work, unread items and latest grades, all read from one consistent view of
+//! the state.
 
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1::{self, CourseState, HomeCourse};
@@ -16,18 +17,18 @@ use crate::store::keys::{key1, key2};
 use crate::store::refusal::{Failure, Result};
 use crate::store::{Order, Store, StoreExt, tables};
 
-/// Courses of one person that the page shows, the latest.
+/// The maximum number of courses to show. The most recent ones are kept.
 const MAX_COURSES: usize = 100;
-/// Due items shown.
+/// The maximum number of due items to show.
 const MAX_DUE: usize = 20;
-/// Grades shown.
+/// The maximum number of grades to show.
 const MAX_GRADES: usize = 10;
-/// Unread threads and announcements shown.
+/// The maximum number of unread items to show, such as threads and announcements.
 const MAX_UNREAD: usize = 20;
-/// Attempts that wait for a grade, and extension requests, are counted up to here.
+/// The counts of ungraded attempts and pending late-work requests are capped at this number.
 const MAX_COUNTED: usize = 1_000;
 
-/// Returns what a program shows first. Of courses that the caller may not open at the moment it has the names alone.
+/// Returns the caller's home page. Courses that the caller can't currently open are only listed by name.
 pub fn get_home(view: &View<'_>, _request: &v1::GetHomeRequest) -> Result<v1::GetHomeResponse> {
     let user = view.actor.user()?;
     let mut home =
@@ -36,18 +37,18 @@ pub fn get_home(view: &View<'_>, _request: &v1::GetHomeRequest) -> Result<v1::Ge
         let access = match CourseAccess::open(view.store, view.actor, &course_id) {
             Ok(access) if access.enrollment.is_some() => access,
             Ok(_) | Err(Failure::Refused(_)) => {
-                home.closed.extend(invitations::closed(view, &course_id)?);
+                home.closed.extend(invitations::closed_course(view, &course_id)?);
                 continue;
             }
             Err(error) => return Err(error),
         };
         let ledger = Ledger::open(view.store, &access.course.course_id)?;
-        let mut course = course(view, &access, &ledger.assignments, &mut home.unread)?;
+        let mut course = course_summary(view, &access, &ledger.assignments, &mut home.unread)?;
         let unread = notifications::unread(view, &access, &ledger.assignments)?;
         course.unread_notifications = u32::try_from(unread.len()).unwrap_or(u32::MAX);
         if access.is_student() {
             home.unread.extend(unread);
-            add_students_view(view, &access, ledger, &mut course, &mut home)?;
+            add_student_items(view, &access, ledger, &mut course, &mut home)?;
         }
         home.courses.push(course);
     }
@@ -61,7 +62,7 @@ pub fn get_home(view: &View<'_>, _request: &v1::GetHomeRequest) -> Result<v1::Ge
     Ok(home)
 }
 
-fn course(
+fn course_summary(
     view: &View<'_>,
     access: &CourseAccess,
     assignments: &[AssignmentRecord],
@@ -76,19 +77,19 @@ fn course(
         slug: access.course.slug.clone(),
         code: access.course.code.clone(),
         title: access.course.title.clone(),
-        my_type: u32::try_from(i32::from(access.my_type())).unwrap_or(0),
+        my_type: u32::try_from(i32::from(access.enrollment_type())).unwrap_or(0),
         unread_announcements: u32::try_from(announcements.len()).expect("a few hundred are looked at"),
         unread_messages: counts.unread_messages,
         term: term::find(view.store, &access.course.term)?,
-        done: access.is_done(),
+        done: access.has_completed(),
         ..HomeCourse::default()
     };
     unread.extend(announcements);
     unread.extend(counts.unread);
     if access.is_staff() {
         course.open_threads = counts.open_threads;
-        course.needs_grading = match SectionView::by(view.store, access)? {
-            Some(seen) => seen.needs_grading(assignments),
+        course.needs_grading = match SectionView::for_caller(view.store, access)? {
+            Some(sections) => sections.needs_grading(assignments),
             None => needs_grading(view.store, assignments)?,
         };
         let regrades = regrades::counts(view, access)?;
@@ -104,7 +105,7 @@ fn needs_grading(store: &dyn Store, assignments: &[AssignmentRecord]) -> Result<
     for assignment in assignments {
         let prefix = key1(&assignment.assignment_id);
         for (key, _) in store.prefix(tables::NeedsGrading, &prefix, None, Order::Ascending, MAX_COUNTED - waiting)? {
-            // The work of people who left the course is in no queue.
+            // Don't count work by students who have left the course.
             let key = key2(&assignment.course_id, &key[prefix.len()..]);
             let enrollment = store.record(tables::Enrollments, &key)?;
             waiting += usize::from(enrollment.is_some_and(|it| enrollment::is_graded_student(&it)));
@@ -116,8 +117,9 @@ fn needs_grading(store: &dyn Store, assignments: &[AssignmentRecord]) -> Result<
     Ok(u32::try_from(waiting).expect("at most MAX_COUNTED"))
 }
 
-/// Adds what a student has to do in a course that is going on, and their posted grades.
-fn add_students_view(
+/// Adds a student's current score, posted grades and due work to the home page. Due work is only added while the course
+/// is running.
+fn add_student_items(
     view: &View<'_>,
     access: &CourseAccess,
     mut ledger: Ledger,
@@ -125,14 +127,14 @@ fn add_students_view(
     home: &mut v1::GetHomeResponse,
 ) -> Result<()> {
     let marks = grade::posted_marks(view.store, &ledger, &access.course.course_id, view.actor.user_id())?;
-    let late_work = late_work::waiting(view.store, &access.course.course_id, view.actor.user_id())?;
+    let late_work = late_work::pending_assignment_ids(view.store, &access.course.course_id, view.actor.user_id())?;
     let totals = ledger.totals(&marks);
     (course.current_score, course.current_possible, ..) = course_totals::sums(&totals);
     course.current_percent = totals.course.current.map(|percent| percent.0);
     for assignment in &ledger.assignments {
         let grade = grade::grade(view.store, &assignment.assignment_id, view.actor.user_id())?;
         let grade = grade.filter(|grade| grade.posted);
-        if access.course.state() == CourseState::Available && !access.is_done() {
+        if access.course.state() == CourseState::Available && !access.has_completed() {
             let due = due_item(view, access, assignment, late_work.contains(&assignment.assignment_id))?;
             home.due.extend(due.map(|due| v1::DueItem { score: grade.as_ref().map(grade::score), ..due }));
         }
@@ -151,14 +153,20 @@ fn add_students_view(
     Ok(())
 }
 
-/// Returns the item of an assignment that is due in the future, or still takes work that is missing or late, or has no
-/// due date and nothing was handed in, or of a quiz that the caller is at; `None` for others, and for what they are
-/// excused from. Late work that waits for a decision (`late_work_waits`) is shown after closing, too.
+/// Returns an assignment's entry for the caller's list of due work, or `None` if it doesn't belong there.
+///
+/// Unless the caller is excused, an assignment is listed if:
+///
+/// * it is due in the future,
+/// * it is a quiz that the caller is currently taking, or
+/// * it still accepts submissions and the caller hasn't submitted.
+///
+/// A pending late-work request (`has_pending_late_work`) keeps the assignment listed after it closes.
 fn due_item(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
-    late_work_waits: bool,
+    has_pending_late_work: bool,
 ) -> Result<Option<v1::DueItem>> {
     let (id, user_id) = (&assignment.assignment_id, view.actor.user_id());
     let Some(settings) = &assignment.settings else { return Ok(None) };
@@ -166,14 +174,14 @@ fn due_item(
     if dates.excused {
         return Ok(None);
     }
-    let taking = quiz::is_quiz(assignment) && attempt::is_at_it(view.store, id, user_id)?;
-    let ahead = taking || dates.due_at_ms.is_some_and(|due_at_ms| due_at_ms >= view.now_ms);
-    let is_over = dates.is_past_lock(view.now_ms) && !late_work_waits;
-    if !ahead && (is_over || !dates::takes_submissions(settings)) {
+    let taking_quiz = quiz::is_quiz(assignment) && attempt::has_open_attempt(view.store, id, user_id)?;
+    let is_upcoming = taking_quiz || dates.due_at_ms.is_some_and(|due_at_ms| due_at_ms >= view.now_ms);
+    let is_closed = dates.is_past_lock(view.now_ms) && !has_pending_late_work;
+    if !is_upcoming && (is_closed || !dates::takes_submissions(settings)) {
         return Ok(None);
     }
-    let submitted = submission::used(view.store, id, user_id)? > 0;
-    if !ahead && submitted {
+    let submitted = submission::attempts_used(view.store, id, user_id)? > 0;
+    if !is_upcoming && submitted {
         return Ok(None);
     }
     let uploading = submission::is_uploading(view, id, user_id)?;
@@ -187,12 +195,12 @@ fn due_item(
         due_at_ms: dates.due_at_ms,
         lock_at_ms: dates.lock_at_ms,
         submitted,
-        missing: !submitted && !uploading && !taking && dates.is_missing(settings, view.now_ms),
+        missing: !submitted && !uploading && !taking_quiz && dates.is_missing(settings, view.now_ms),
         has_draft: drafts::has_any(view.store, id, user_id)?,
         uploading,
         score: None,
-        under_way: taking,
-        late_work_waits,
+        under_way: taking_quiz,
+        late_work_waits: has_pending_late_work,
     }))
 }
 
@@ -210,14 +218,14 @@ mod tests {
     use super::*;
 
     fn home(class: &Class, who: &str) -> v1::GetHomeResponse {
-        class.world.ask(who, |view| get_home(view, &GetHomeRequest {})).unwrap()
+        class.world.query(who, |view| get_home(view, &GetHomeRequest {})).unwrap()
     }
 
     fn due(class: &Class, who: &str) -> Vec<(String, bool, bool)> {
         home(class, who).due.into_iter().map(|item| (item.assignment_slug, item.submitted, item.missing)).collect()
     }
 
-    fn graded(class: &mut Class, assignment: &str, user: &str, post: bool) {
+    fn set_grade(class: &mut Class, assignment: &str, user: &str, post: bool) {
         let (course, assignment) = ("cs101".to_owned(), assignment.to_owned());
         let request = v1::SetGradeRequest {
             course: course.clone(),
@@ -233,8 +241,9 @@ mod tests {
         }
     }
 
+    /// The list also includes missing work that can still be submitted.
     #[test]
-    fn a_student_sees_what_is_due_soonest_first_with_what_is_missing_and_still_open() {
+    fn due_work_is_sorted_soonest_first() {
         let mut class = Class::new();
         let now_ms = class.world.now_ms;
         let ada = class.ada.clone();
@@ -261,12 +270,12 @@ mod tests {
             expected.map(|(slug, submitted, missing)| (slug.to_owned(), submitted, missing))
         );
         assert_eq!(due(&class, "tom"), [], "staff hand nothing in");
-        class.course_state(CourseState::Completed);
+        class.set_course_state(CourseState::Completed);
         assert_eq!(due(&class, "ada"), [], "nothing is due any more");
     }
 
     #[test]
-    fn what_a_student_is_excused_from_is_due_for_the_others_alone() {
+    fn excused_work_is_not_due() {
         let mut class = Class::new();
         class.assignment("hw1", 5, |_| {});
         class.assignment("hw2", 5, |_| {});
@@ -276,7 +285,7 @@ mod tests {
     }
 
     #[test]
-    fn a_quiz_that_a_student_is_at_is_there_also_after_it_has_closed_for_others() {
+    fn quiz_in_progress_stays_listed_after_closing() {
         let mut class = Class::new();
         let closed = Some(class.world.now_ms - 1);
         let quiz = class.assignment("q1", 5, |settings| {
@@ -291,14 +300,14 @@ mod tests {
     }
 
     #[test]
-    fn at_most_twenty_due_items_and_ten_grades_are_shown() {
+    fn due_items_and_grades_are_capped() {
         let mut class = Class::new();
         for number in 0..25 {
             class.assignment(&format!("hw{number}"), 10, |_| {});
         }
         for number in 0..12 {
             class.world.now_ms += 1;
-            graded(&mut class, &format!("hw{number}"), "ada", true);
+            set_grade(&mut class, &format!("hw{number}"), "ada", true);
         }
         let home = home(&class, "ada");
         assert_eq!(home.due.len(), 20);
@@ -310,21 +319,21 @@ mod tests {
     }
 
     #[test]
-    fn a_hidden_grade_is_not_on_the_first_page() {
+    fn home_omits_unposted_grades() {
         let mut class = Class::new();
         class.assignment("hw1", 10, |_| {});
-        graded(&mut class, "hw1", "ada", false);
+        set_grade(&mut class, "hw1", "ada", false);
         assert_eq!(home(&class, "ada").grades, []);
         assert_eq!(home(&class, "ada").courses[0].current_possible, 0);
         assert_eq!(home(&class, "ada").due[0].score, None, "not in the list of what is due, either");
-        graded_again_and_posted(&mut class);
+        post_hw1_grades(&mut class);
         assert_eq!(home(&class, "ada").due[0].score, Some(7 * POINT), "what is due says that it is graded");
         assert_eq!(home(&class, "bob").due[0].score, None);
         assert_eq!(home(&class, "ada").grades.len(), 1);
         assert_eq!(home(&class, "bob").grades, []);
     }
 
-    fn graded_again_and_posted(class: &mut Class) {
+    fn post_hw1_grades(class: &mut Class) {
         let request = v1::PostGradesRequest {
             course: "cs101".into(),
             assignment: "hw1".into(),
@@ -334,7 +343,7 @@ mod tests {
     }
 
     #[test]
-    fn staff_see_what_waits_for_them_and_everyone_what_is_unread() {
+    fn counts_pending_work_and_unread_items() {
         let mut class = Class::new();
         let hw1 = class.assignment("hw1", 10, |_| {});
         let (ada, bob) = (class.ada.clone(), class.bob.clone());
@@ -381,16 +390,16 @@ mod tests {
     }
 
     #[test]
-    fn an_unpublished_course_is_on_no_students_page() {
+    fn unpublished_course_is_hidden_from_students() {
         let mut class = Class::new();
-        class.course_state(CourseState::Unpublished);
+        class.set_course_state(CourseState::Unpublished);
         assert_eq!(home(&class, "ada").courses, []);
         assert_eq!(home(&class, "tom").courses.len(), 1);
         assert_eq!(home(&class, "root").courses, []);
     }
 
     #[test]
-    fn marking_needs_exactly_one_thing_that_exists() {
+    fn mark_read_requires_one_existing_item() {
         let mut class = Class::new();
         let id = class.world.id();
         let mut mark = |thread_number, announcement_id: &str| {

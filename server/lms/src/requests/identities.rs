@@ -14,7 +14,7 @@ use lectern_proto::v1::{SignInResponse, User, UserState};
 
 use crate::access::actor::Actor;
 use crate::access::context::Tx;
-use crate::records::account::{self, state_in_words};
+use crate::records::account::{self, state_label};
 use crate::records::link;
 use crate::requests::{accounts, auth, enrollments};
 use crate::rules::audit::{self, Entry};
@@ -35,19 +35,19 @@ pub(crate) fn sign_in_with_claims(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims
     let mut record = before.clone();
     let mut user = record.user.clone().unwrap_or_default();
     if !matches!(user.state(), UserState::Invited | UserState::Active) {
-        return refuse(because::this_account_is(&state_in_words(user.state())));
+        return refuse(because::this_account_is(&state_label(user.state())));
     }
     if has_link_rules(tx) {
         matching::check_old_link(&record, claims)?;
         end_earlier_access(tx, &mut record, &mut user, claims)?;
-    } else if may_lose_password(tx.store, &record)? {
+    } else if can_remove_password(tx.store, &record)? {
         clear_password(&mut record);
     }
-    fill_in(tx, &mut user, claims)?;
+    fill_missing_fields(tx, &mut user, claims)?;
     let old_user = before.user.clone().unwrap_or_default();
     if let Some(identity) = record.identities.iter_mut().find(|identity| identity.provider == claims.provider) {
         identity.valid_until_ms = tx.now_ms().saturating_add(claims.token_lifetime_ms);
-        follow_groups(identity, &mut user, claims);
+        sync_course_creator_right(identity, &mut user, claims);
         if has_link_rules(tx) {
             record_sign_in(identity, &old_user, &user, claims);
         }
@@ -56,7 +56,7 @@ pub(crate) fn sign_in_with_claims(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims
     accounts::write_audit(tx, &old_user, &user, &trail::from_provider(&claims.provider));
     let is_first = !record.ever_activated;
     if is_first {
-        let (subject, before) = (user.username.clone(), state_in_words(user.state()));
+        let (subject, before) = (user.username.clone(), state_label(user.state()));
         let entry = Entry {
             action: "account.activate",
             subject: &subject,
@@ -78,12 +78,12 @@ pub(crate) fn sign_in_with_claims(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims
     }
     let named = (&*claims.new_token_id, &*claims.token_name);
     let token = auth::add_token(tx, &user.user_id, named, claims.token_lifetime_ms, true)?;
-    Ok(auth::signed_in(&token, user))
+    Ok(auth::sign_in_response(&token, user))
 }
 
-/// Returns a typed username in the form that accounts have, or nothing if there can be no such account.
-pub fn normal_username(text: &str) -> Option<String> {
-    account::username(text).ok()
+/// Normalizes a username as typed by a user. Returns `None` if it is not a valid username.
+pub fn normalize_username(text: &str) -> Option<String> {
+    account::validate_username(text).ok()
 }
 
 fn has_link_rules(tx: &Tx<'_, '_>) -> bool {
@@ -115,7 +115,7 @@ fn link_first_match(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims) -> Result<Us
 }
 
 fn create(tx: &mut Tx<'_, '_>, claims: &SignInWithClaims) -> Result<UserRecord> {
-    let username = account::username(&claims.username)?;
+    let username = account::validate_username(&claims.username)?;
     if has_link_rules(tx) && tx.store.contains(tables::UsersByName, &key1(&username))? {
         return refuse(because::account_of_another(&username));
     }
@@ -137,12 +137,12 @@ fn end_earlier_access(
     }
     // The address may be the earlier holder's: an instructor's from the roster, or a wrongly linked person's.
     let is_doubtful = (has_password && !record.made_by_course_id.is_empty()) || !record.blocked_identities.is_empty();
-    let email = account::email(&claims.email).unwrap_or_default();
+    let email = account::validate_email(&claims.email).unwrap_or_default();
     if is_new && is_doubtful && !email.is_empty() {
         user.email = email;
     }
     let is_first = (is_new && record.ever_activated) || link::has_old(record);
-    let loses_password = may_lose_password(tx.store, record)?;
+    let loses_password = can_remove_password(tx.store, record)?;
     if loses_password {
         clear_password(record);
     }
@@ -217,8 +217,9 @@ fn record_sign_in(identity: &mut Identity, before: &User, after: &User, claims: 
     }
 }
 
-/// Gives the right to create courses to members of certain groups, and takes it away again if it came from there.
-fn follow_groups(identity: &mut Identity, user: &mut User, claims: &SignInWithClaims) {
+/// Grants the right to create courses if the user is in one of the provider's course-creator groups. Revokes the right
+/// when the user leaves these groups, but only if a group granted it.
+fn sync_course_creator_right(identity: &mut Identity, user: &mut User, claims: &SignInWithClaims) {
     let rights = user.rights.get_or_insert_default();
     let is_member = !claims.groups.is_empty();
     if is_member != rights.course_creator && (is_member || identity.gave_course_creator) {
@@ -227,10 +228,11 @@ fn follow_groups(identity: &mut Identity, user: &mut User, claims: &SignInWithCl
     }
 }
 
-/// Adds an address and a SIS id to an account that has none. What the registrar's file says stays.
-fn fill_in(tx: &mut Tx<'_, '_>, user: &mut User, claims: &SignInWithClaims) -> Result<()> {
+/// Fills in a missing email address and SIS id from the claims. Existing values, e.g. from the registrar's file, are
+/// kept.
+fn fill_missing_fields(tx: &mut Tx<'_, '_>, user: &mut User, claims: &SignInWithClaims) -> Result<()> {
     if user.email.is_empty() {
-        user.email = account::email(&claims.email).unwrap_or_default();
+        user.email = account::validate_email(&claims.email).unwrap_or_default();
     }
     let sis_user_id = validate::optional_line("sis_user_id", &claims.sis_user_id).unwrap_or_default();
     if user.sis_user_id.is_empty() && !sis_user_id.is_empty() && account::by_sis_id(tx.store, &sis_user_id)?.is_none() {
@@ -241,7 +243,7 @@ fn fill_in(tx: &mut Tx<'_, '_>, user: &mut User, claims: &SignInWithClaims) -> R
 }
 
 /// Returns true if the account has a password, and is not the last administrator with one.
-fn may_lose_password(store: &dyn Store, record: &UserRecord) -> Result<bool> {
+fn can_remove_password(store: &dyn Store, record: &UserRecord) -> Result<bool> {
     if record.password_hash.is_empty() {
         return Ok(false);
     }
@@ -253,8 +255,8 @@ fn is_admin(record: &UserRecord) -> bool {
     record.user.as_ref().is_some_and(|user| user.rights.unwrap_or_default().admin)
 }
 
-/// Returns whether an account depends on a provider that has not vouched for its owner lately.
-pub(crate) fn has_lapsed(record: &UserRecord, now_ms: i64) -> bool {
+/// Returns true if the account has no local password and its latest provider sign-in has expired.
+pub(crate) fn is_provider_sign_in_expired(record: &UserRecord, now_ms: i64) -> bool {
     let valid_until_ms = record.identities.iter().map(|identity| identity.valid_until_ms).max();
     record.password_hash.is_empty() && valid_until_ms.is_some_and(|until_ms| until_ms <= now_ms)
 }
@@ -284,7 +286,7 @@ pub(crate) fn take_link(tx: &mut Tx<'_, '_>, record: &mut UserRecord, provider: 
 }
 
 /// Removes all links of an account that is erased, also the blocked ones.
-pub(crate) fn forget(tx: &mut Tx<'_, '_>, record: &mut UserRecord) -> Result<()> {
+pub(crate) fn unlink_all(tx: &mut Tx<'_, '_>, record: &mut UserRecord) -> Result<()> {
     for identity in record.identities.clone() {
         take_link(tx, record, &identity.provider)?;
     }

@@ -16,7 +16,7 @@ fn admin() -> AccountRights {
     AccountRights { admin: true, ..AccountRights::default() }
 }
 
-/// Root, whose account is an administrator's, and the invited accounts of ada and bob.
+/// Creates a world with the administrator root and two invited accounts, ada and bob.
 fn world() -> World {
     let mut world = World::new();
     world.person("root", admin());
@@ -32,7 +32,7 @@ fn world() -> World {
     world
 }
 
-/// A directory says this of a person whose entry there is `subject`.
+/// Returns the claims that an LDAP directory would make for the user with the id `subject`.
 fn claims(subject: &str, username: &str, sis_user_id: &str) -> SignInWithClaims {
     SignInWithClaims {
         provider: "ldap".into(),
@@ -65,7 +65,7 @@ fn change(world: &mut World, username: &str, change: impl FnOnce(&mut UserRecord
 }
 
 #[test]
-fn the_first_sign_in_activates_the_account_and_accepts_the_rosters_invitation() {
+fn first_sign_in_activates_account_and_enrollment() {
     let mut world = world();
     let course_id = world.course("cs101");
     let ada = record(&world, "ada").user.unwrap().user_id;
@@ -79,7 +79,7 @@ fn the_first_sign_in_activates_the_account_and_accepts_the_rosters_invitation() 
     let codes = SetCodes { codes, course: String::new(), lifetime_ms: DAY_MS, only_missing: false };
     world.run::<IssueCodesResponse>("root", Body::SetCodes(codes)).unwrap();
 
-    // Another username there: the SIS id is enough.
+    // The provider has a different username for ada, but the SIS id matches.
     let user = sign_in(&mut world, claims("uuid-1", "a.lovelace", "4711")).unwrap();
     assert_eq!((&*user.username, &*user.name, &*user.email), ("ada", "Name of ada", "a.lovelace@uni.example"));
     let state = enrollment::find(&world.store, &course_id, &ada).unwrap().unwrap().state();
@@ -88,21 +88,22 @@ fn the_first_sign_in_activates_the_account_and_accepts_the_rosters_invitation() 
 }
 
 #[test]
-fn an_account_stays_with_the_person_whatever_the_provider_calls_them_later() {
+fn account_link_survives_username_change() {
     let mut world = world();
     sign_in(&mut world, claims("uuid-2", "bob", "")).unwrap();
     let renamed = sign_in(&mut world, claims("uuid-2", "robert", "0815")).unwrap();
     assert_eq!((&*renamed.username, &*renamed.sis_user_id), ("bob", "0815"));
-    // The directory gave the username to somebody else.
+    // The directory has reassigned the username to a different person.
     assert_eq!(sign_in(&mut world, claims("uuid-3", "bob", "")), Err("WRONG_STATE".into()));
     assert_eq!(sign_in(&mut world, claims("uuid-3", "bob", "99")), Err("WRONG_STATE".into()));
-    // The first entry is found under its own provider alone.
-    let elsewhere = SignInWithClaims { provider: "other".into(), ..claims("uuid-2", "nobody", "") };
-    assert_eq!(sign_in(&mut world, elsewhere), Err("NOT_FOUND".into()));
+    // A subject only matches for the provider that issued it.
+    let other_provider = SignInWithClaims { provider: "other".into(), ..claims("uuid-2", "nobody", "") };
+    assert_eq!(sign_in(&mut world, other_provider), Err("NOT_FOUND".into()));
 }
 
+/// Accounts are never matched by email address, and administrators are not matched by username either.
 #[test]
-fn an_address_finds_no_account_and_a_username_no_administrator() {
+fn admin_is_matched_only_by_sis_id() {
     let mut world = world();
     let stranger = SignInWithClaims { email: "root@example.org".into(), ..claims("uuid-4", "eve", "") };
     assert_eq!(sign_in(&mut world, stranger), Err("NOT_FOUND".into()));
@@ -114,7 +115,7 @@ fn an_address_finds_no_account_and_a_username_no_administrator() {
 }
 
 #[test]
-fn unknown_people_get_an_account_only_where_that_is_asked_for() {
+fn creates_unknown_users_only_if_enabled() {
     let mut world = world();
     assert_eq!(sign_in(&mut world, claims("uuid-6", "Zoe", "5")), Err("NOT_FOUND".into()));
     let create = SignInWithClaims { create_unknown: true, email: "no address".into(), ..claims("uuid-6", "Zoe", "5") };
@@ -127,7 +128,7 @@ fn unknown_people_get_an_account_only_where_that_is_asked_for() {
 }
 
 #[test]
-fn the_right_to_create_courses_comes_and_goes_with_the_group_that_gave_it() {
+fn course_creator_right_follows_group_membership() {
     let mut world = world();
     let staff = SignInWithClaims { groups: vec!["staff".into()], ..claims("uuid-2", "bob", "") };
     let may_create = |user: User| user.rights.unwrap().course_creator;
@@ -141,7 +142,7 @@ fn the_right_to_create_courses_comes_and_goes_with_the_group_that_gave_it() {
 }
 
 #[test]
-fn the_last_administrator_with_a_password_keeps_it_and_others_have_the_providers_alone() {
+fn only_last_admin_keeps_local_password() {
     let mut world = world();
     world.person("boss", admin());
     for username in ["root", "boss", "bob"] {
@@ -156,7 +157,7 @@ fn the_last_administrator_with_a_password_keeps_it_and_others_have_the_providers
 }
 
 #[test]
-fn suspended_and_deleted_people_stay_out_and_erased_ones_are_unknown() {
+fn rejects_suspended_and_erased_users() {
     let mut world = world();
     sign_in(&mut world, claims("uuid-2", "bob", "")).unwrap();
     let state = Some(UserState::Suspended.into());

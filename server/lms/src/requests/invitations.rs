@@ -1,4 +1,4 @@
-//! Invitations: people who are invited to a course accept or decline, and see their open invitations.
+//! Course invitations. Invited users can see their pending invitations, and accept or decline them.
 
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord};
 use lectern_proto::v1::{self, CourseState, EnrollmentState, EnrollmentType};
@@ -31,8 +31,9 @@ pub(crate) fn answer_invitation(
     Ok(v1::AnswerInvitationResponse { state: state.into() })
 }
 
-/// Returns the course as somebody sees it who belongs to it and cannot open it now; `None` where they are told nothing.
-pub(crate) fn closed(view: &View<'_>, course_id: &str) -> Result<Option<v1::ClosedCourse>> {
+/// Returns a summary of a course that the caller can't open because their enrolment is invited or inactive. Returns
+/// `None` if the course should be hidden from the caller.
+pub(crate) fn closed_course(view: &View<'_>, course_id: &str) -> Result<Option<v1::ClosedCourse>> {
     let Some(course) = CourseAccess::find(view.store, view.actor, course_id)? else { return Ok(None) };
     let enrollment = enrollment::find(view.store, course_id, view.actor.user_id())?;
     let enrollment = enrollment.filter(|enrollment| is_shown(&course, enrollment));
@@ -45,11 +46,12 @@ pub(crate) fn closed(view: &View<'_>, course_id: &str) -> Result<Option<v1::Clos
     }))
 }
 
-/// Students hear of a course once it is published; of one that was deleted nobody does.
+/// Returns true if the enrolment is invited or inactive, and its user may know about the course. Unpublished courses
+/// are hidden from students, and deleted courses from everyone.
 fn is_shown(course: &CourseRecord, enrollment: &EnrollmentRecord) -> bool {
     let is_student = enrollment.r#type() == EnrollmentType::Student;
-    let waits = matches!(enrollment.state(), EnrollmentState::Invited | EnrollmentState::Inactive);
-    waits
+    let is_invited_or_inactive = matches!(enrollment.state(), EnrollmentState::Invited | EnrollmentState::Inactive);
+    is_invited_or_inactive
         && match course.state() {
             CourseState::Available | CourseState::Completed => true,
             CourseState::Unpublished => !is_student,

@@ -22,15 +22,15 @@ fn answer(class: &mut Class, who: &str, accept: bool) -> std::result::Result<Enr
     Ok(answered.state())
 }
 
-/// The courses that somebody can open, and those they cannot, by their states.
+/// Returns the courses that a user can open, and the ones they can't open along with the enrolment state.
 fn courses(class: &Class, who: &str) -> (Vec<String>, Vec<(String, EnrollmentState)>) {
-    let home = class.world.ask(who, |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+    let home = class.world.query(who, |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
     let open = home.courses.into_iter().map(|course| course.slug).collect();
     (open, home.closed.iter().map(|course| (course.slug.clone(), course.state())).collect())
 }
 
 #[test]
-fn an_invitation_is_seen_and_accepted_or_declined_by_whom_it_is_for() {
+fn invitee_can_accept_or_decline() {
     let mut class = Class::new();
     assert_eq!(answer(&mut class, "eve", true).unwrap_err(), "NOT_FOUND");
     invite(&mut class, "eve");
@@ -45,18 +45,18 @@ fn an_invitation_is_seen_and_accepted_or_declined_by_whom_it_is_for() {
 }
 
 #[test]
-fn students_hear_of_an_invitation_once_the_course_is_published() {
+fn invitation_is_hidden_until_course_is_published() {
     let mut class = Class::new();
     invite(&mut class, "eve");
-    class.course_state(CourseState::Unpublished);
+    class.set_course_state(CourseState::Unpublished);
     assert_eq!(courses(&class, "eve").1, []);
     assert_eq!(answer(&mut class, "eve", true).unwrap_err(), "NOT_FOUND");
-    class.course_state(CourseState::Completed);
+    class.set_course_state(CourseState::Completed);
     assert_eq!(answer(&mut class, "eve", true).unwrap_err(), "WRONG_STATE");
 }
 
 #[test]
-fn an_enrolment_that_rests_is_named_and_opens_nothing() {
+fn inactive_enrollment_lists_course_as_closed() {
     let mut class = Class::new();
     let request = v1::UpdateEnrollmentRequest {
         course: "cs101".into(),

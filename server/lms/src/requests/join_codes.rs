@@ -1,9 +1,9 @@
-//! Join codes, with which people enrol themselves as students: for a course and a section, until a date, a limited
-//! number of times.
+//! Join codes, which let users enrol themselves as students. A code is for one course and section. It has an expiry
+//! date, and can have a limit on its uses.
 //!
-//! The state has only the hash of a code; its text is shown once, to its author. Whether a code opens a course is
-//! checked twice: when the service looks it up ([`opens`]), and again in apply. A refused code gives no reason:
-//! mistyped, expired, revoked and used up look the same to a guesser.
+//! The state only stores a code's hash. The code itself is shown once, to the user who created it. A code is checked
+//! twice: when the service looks it up ([`is_accepted`]), and again when the command is applied. Mistyped, expired,
+//! revoked and used-up codes all get the same refusal, so guessing reveals nothing.
 
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord, JoinByCode, JoinCodeRecord, SetJoinCode, Words};
 use lectern_proto::v1::{self, CourseState, EnrollmentState, EnrollmentType, EventKind};
@@ -22,25 +22,26 @@ use crate::store::tables::{self, Table};
 use crate::store::words::{because, trail};
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, validate};
 
-/// Makes a code. For instructors. The response has no text: only the API layer knows it.
+/// Creates a join code. Only instructors can do this. The response's `code` is left empty, because only the API layer
+/// knows the code.
 pub(crate) fn set_join_code(tx: &mut Tx<'_, '_>, request: &SetJoinCode) -> Result<v1::CreateJoinCodeResponse> {
-    let wanted = request.request.clone().unwrap_or_default();
-    let mut access = CourseAccess::open(tx.store, &tx.actor, &wanted.course)?;
+    let params = request.request.clone().unwrap_or_default();
+    let mut access = CourseAccess::open(tx.store, &tx.actor, &params.course)?;
     access.require_instructor()?;
     access.require_open()?;
-    let label = validate::optional_line("label", &wanted.label)?;
-    dates::check_time("expires_at_ms", Some(wanted.expires_at_ms))?;
-    if wanted.expires_at_ms <= tx.now_ms() {
+    let label = validate::optional_line("label", &params.label)?;
+    dates::check_time("expires_at_ms", Some(params.expires_at_ms))?;
+    if params.expires_at_ms <= tx.now_ms() {
         return refuse(because::join_code_in_the_past());
     }
     if request.code_hash.len() != HASH_BYTES {
         return refuse(because::bad_code_hash());
     }
     if access.course.last_join_code_number >= limits::JOIN_CODES_PER_COURSE {
-        let most = limits::JOIN_CODES_PER_COURSE;
-        return refuse(because::too_many_join_codes(&access.course.slug, &most));
+        let max = limits::JOIN_CODES_PER_COURSE;
+        return refuse(because::too_many_join_codes(&access.course.slug, &max));
     }
-    let section_id = enrollments::section_named(tx, &access.course, &wanted.section)?;
+    let section_id = enrollments::find_or_create_section(tx, &access.course, &params.section)?;
     access.course.last_join_code_number += 1;
     let record = JoinCodeRecord {
         course_id: access.course.course_id.clone(),
@@ -50,9 +51,9 @@ pub(crate) fn set_join_code(tx: &mut Tx<'_, '_>, request: &SetJoinCode) -> Resul
         label,
         created_by_user_id: tx.actor.user_id().into(),
         created_at_ms: tx.now_ms(),
-        expires_at_ms: wanted.expires_at_ms,
+        expires_at_ms: params.expires_at_ms,
         uses: 0,
-        max_uses: wanted.max_uses,
+        max_uses: params.max_uses,
         revoked_at_ms: None,
     };
     tx.put(tables::Courses, key1(&access.course.course_id), &access.course);
@@ -63,7 +64,7 @@ pub(crate) fn set_join_code(tx: &mut Tx<'_, '_>, request: &SetJoinCode) -> Resul
     Ok(v1::CreateJoinCodeResponse { join_code: Some(to_proto(&tx.view(), &record)?), code: String::new() })
 }
 
-/// Makes a code stop working. For instructors.
+/// Revokes a join code. Only instructors can do this.
 pub(crate) fn revoke_join_code(
     tx: &mut Tx<'_, '_>,
     request: &v1::RevokeJoinCodeRequest,
@@ -98,7 +99,7 @@ fn write_audit(tx: &mut Tx<'_, '_>, course: &CourseRecord, action: &str, record:
     );
 }
 
-/// Returns the codes of a course, newest first, without their texts. For instructors.
+/// Returns a course's join codes, newest first, without the secret codes themselves. Only instructors can list them.
 pub fn list_join_codes(view: &View<'_>, request: &v1::ListJoinCodesRequest) -> Result<v1::ListJoinCodesResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_instructor()?;
@@ -121,23 +122,25 @@ fn to_proto(view: &View<'_>, record: &JoinCodeRecord) -> StoreResult<v1::JoinCod
         uses: record.uses,
         max_uses: record.max_uses,
         revoked_at_ms: record.revoked_at_ms,
-        works: works(record, view.now_ms),
+        works: is_usable(record, view.now_ms),
     })
 }
 
-fn works(record: &JoinCodeRecord, now_ms: i64) -> bool {
+fn is_usable(record: &JoinCodeRecord, now_ms: i64) -> bool {
     let is_used_up = record.max_uses > 0 && record.uses >= record.max_uses;
     record.revoked_at_ms.is_none() && now_ms < record.expires_at_ms && !is_used_up
 }
 
-/// Returns whether a code opens a course to the caller now, or has done so before: an answer may have been lost.
-pub fn opens(view: &View<'_>, code_hash: &[u8]) -> Result<bool> {
+/// Returns true if the code is currently usable, or if the caller has already joined with it. The second case allows a
+/// retry after a lost response.
+pub fn is_accepted(view: &View<'_>, code_hash: &[u8]) -> Result<bool> {
     let Some((course, code)) = find(view.store, code_hash)? else { return Ok(false) };
     let enrollment = enrollment::find(view.store, &course.course_id, view.actor.user_id())?;
-    Ok(works(&code, view.now_ms) || enrollment.is_some_and(|enrollment| has_joined(&enrollment, &code)))
+    Ok(is_usable(&code, view.now_ms) || enrollment.is_some_and(|enrollment| has_joined(&enrollment, &code)))
 }
 
-/// Returns a code that was not revoked, and its course, where that goes on.
+/// Looks up a code and its course by the code's hash. Returns `None` if the code is unknown or revoked, or if the
+/// course is completed or deleted.
 fn find(store: &dyn Store, code_hash: &[u8]) -> StoreResult<Option<(CourseRecord, JoinCodeRecord)>> {
     let Some(key) = store.get(Table::JoinCodesByHash, code_hash)? else { return Ok(None) };
     let Some(record) = store.record(tables::JoinCodes, &key)? else { return Ok(None) };
@@ -146,35 +149,35 @@ fn find(store: &dyn Store, code_hash: &[u8]) -> StoreResult<Option<(CourseRecord
     Ok(course.map(|course| (course, record)))
 }
 
-/// Returns the refusal of a code that opens nothing.
+/// Returns the refusal for a code that can't be used, whatever the cause.
 pub fn wrong_code() -> Refusal {
     because::bad_join_code()
 }
 
-/// Enrols the actor as a student.
+/// Enrols the caller as a student in the join code's course.
 pub(crate) fn join_by_code(tx: &mut Tx<'_, '_>, request: &JoinByCode) -> Result<v1::JoinCourseResponse> {
     let user = tx.actor.user()?.clone();
     let (course, mut code) = find(tx.store, &request.code_hash)?.ok_or_else(wrong_code)?;
-    let state = account::current_state(&account::existing(tx.store, &user.user_id)?)?;
+    let state = account::enrollment_state(&account::existing(tx.store, &user.user_id)?)?;
     let before = enrollment::find(tx.store, &course.course_id, &user.user_id)?;
     if let Some(before) = before.as_ref().filter(|before| has_joined(before, &code)) {
-        // The answer was lost, and is asked for again.
-        return Ok(joined(tx.store, &course, &before.section_id)?);
+        // The caller has already joined, so treat this as a retry after a lost response.
+        return Ok(join_response(tx.store, &course, &before.section_id)?);
     }
-    if !works(&code, tx.now_ms()) {
+    if !is_usable(&code, tx.now_ms()) {
         return Err(wrong_code().into());
     }
     if let Some(before) = &before {
-        require_free(&course, before)?;
+        require_can_join(&course, before)?;
     }
-    let named = before.as_ref().filter(|before| names_a_section(&course, before));
+    let section_invitation = before.as_ref().filter(|before| is_invited_to_section(&course, before));
     let after = EnrollmentRecord {
         course_id: course.course_id.clone(),
         user_id: user.user_id,
         r#type: EnrollmentType::Student.into(),
         state: state.into(),
-        section_id: named.map_or(&code.section_id, |before| &before.section_id).clone(),
-        more_section_ids: named.map(|before| before.more_section_ids.clone()).unwrap_or_default(),
+        section_id: section_invitation.map_or(&code.section_id, |before| &before.section_id).clone(),
+        more_section_ids: section_invitation.map(|before| before.more_section_ids.clone()).unwrap_or_default(),
         created_at_ms: before.as_ref().map_or(tx.now_ms(), |before| before.created_at_ms),
         join_code: code.number,
         extra_time_percent: before.as_ref().map_or(0, |before| before.extra_time_percent),
@@ -183,10 +186,10 @@ pub(crate) fn join_by_code(tx: &mut Tx<'_, '_>, request: &JoinByCode) -> Result<
     code.uses += 1;
     put(tx, &code);
     enrollments::write(tx, before.as_ref(), &after, &trail::joined_by_code(&code.number))?;
-    Ok(joined(tx.store, &course, &after.section_id)?)
+    Ok(join_response(tx.store, &course, &after.section_id)?)
 }
 
-fn joined(store: &dyn Store, course: &CourseRecord, section_id: &str) -> StoreResult<v1::JoinCourseResponse> {
+fn join_response(store: &dyn Store, course: &CourseRecord, section_id: &str) -> StoreResult<v1::JoinCourseResponse> {
     Ok(v1::JoinCourseResponse {
         course_state: course.state,
         section: sections::name(store, &course.course_id, section_id)?,
@@ -195,8 +198,9 @@ fn joined(store: &dyn Store, course: &CourseRecord, section_id: &str) -> StoreRe
     })
 }
 
-/// Returns whether it is an invitation to a section of its own: one to the usual section leaves the choice to the code.
-fn names_a_section(course: &CourseRecord, before: &EnrollmentRecord) -> bool {
+/// Returns true if the enrolment is an invitation to a specific section. For an invitation to the default section, the
+/// join code decides the section.
+fn is_invited_to_section(course: &CourseRecord, before: &EnrollmentRecord) -> bool {
     before.state() == EnrollmentState::Invited && before.section_id != course.default_section_id
 }
 
@@ -207,15 +211,16 @@ fn has_joined(enrollment: &EnrollmentRecord, code: &JoinCodeRecord) -> bool {
     is_active_student && (is_in || enrollment.join_code == code.number)
 }
 
-/// A code changes nothing that staff decided: who takes part stays what they are, and who was taken out stays out.
-fn require_free(course: &CourseRecord, before: &EnrollmentRecord) -> Result<()> {
+/// Refuses if joining would override a decision by the staff. Existing members keep their role, and removed users can't
+/// rejoin.
+fn require_can_join(course: &CourseRecord, before: &EnrollmentRecord) -> Result<()> {
     let slug = &course.slug;
     match before.state() {
         EnrollmentState::Deleted if before.declined => Ok(()),
         EnrollmentState::Invited if before.r#type() == EnrollmentType::Student => Ok(()),
         EnrollmentState::Active | EnrollmentState::Invited => refuse(because::in_course_already(&slug)),
         state => {
-            let state = enrollment::enrollment_state_in_words(state);
+            let state = enrollment::enrollment_state_label(state);
             refuse(because::your_enrollment_is(&slug, &state))
         }
     }

@@ -11,8 +11,8 @@ fn hash(code: u8) -> Vec<u8> {
     vec![code; HASH_BYTES]
 }
 
-/// Makes the code `code` for section A, which works for an hour.
-fn make(class: &mut Class, who: &str, code: u8, max_uses: u32) -> Result<v1::JoinCode> {
+/// Creates a join code for section A that is valid for an hour.
+fn create_code(class: &mut Class, who: &str, code: u8, max_uses: u32) -> Result<v1::JoinCode> {
     let request = v1::CreateJoinCodeRequest {
         course: "cs101".into(),
         section: "A".into(),
@@ -21,8 +21,8 @@ fn make(class: &mut Class, who: &str, code: u8, max_uses: u32) -> Result<v1::Joi
         max_uses,
     };
     let body = Body::SetJoinCode(SetJoinCode { request: Some(request), code_hash: hash(code) });
-    let made: v1::CreateJoinCodeResponse = class.world.run(who, body)?;
-    Ok(made.join_code.unwrap())
+    let response: v1::CreateJoinCodeResponse = class.world.run(who, body)?;
+    Ok(response.join_code.unwrap())
 }
 
 fn join(class: &mut Class, who: &str, code: u8) -> Result<v1::JoinCourseResponse> {
@@ -30,7 +30,7 @@ fn join(class: &mut Class, who: &str, code: u8) -> Result<v1::JoinCourseResponse
 }
 
 fn enrollment(class: &Class, who: &str) -> Option<EnrollmentRecord> {
-    let user_id = class.world.ask(who, |view| Ok(view.actor.user_id().to_owned())).unwrap();
+    let user_id = class.world.query(who, |view| Ok(view.actor.user_id().to_owned())).unwrap();
     enrollment::find(&class.world.store, &class.course_id, &user_id).unwrap()
 }
 
@@ -45,10 +45,10 @@ fn set_state(class: &mut Class, who: &str, state: EnrollmentState) {
 }
 
 #[test]
-fn a_user_who_has_the_code_joins_its_section_as_a_student() {
+fn code_enrolls_student_in_its_section() {
     let mut class = Class::new();
-    assert_eq!(make(&mut class, "tom", 1, 0).unwrap_err(), "WRONG_ROLE");
-    let code = make(&mut class, "ines", 1, 0).unwrap();
+    assert_eq!(create_code(&mut class, "tom", 1, 0).unwrap_err(), "WRONG_ROLE");
+    let code = create_code(&mut class, "ines", 1, 0).unwrap();
     assert_eq!((code.number, &*code.section, code.works), (1, "A", true));
     let joined = join(&mut class, "eve", 1).unwrap();
     assert_eq!((&*joined.course_slug, &*joined.section), ("cs101", "A"));
@@ -59,17 +59,17 @@ fn a_user_who_has_the_code_joins_its_section_as_a_student() {
     assert_eq!(join(&mut class, "tom", 1).unwrap_err(), "DUPLICATE_NAME", "a Ta does not become a student");
     assert_eq!(enrollment(&class, "tom").unwrap().r#type(), EnrollmentType::Ta);
     let list = v1::ListJoinCodesRequest { course: "cs101".into(), ..Default::default() };
-    let listed = class.world.ask("ines", |view| list_join_codes(view, &list)).unwrap().join_codes;
+    let listed = class.world.query("ines", |view| list_join_codes(view, &list)).unwrap().join_codes;
     assert_eq!(listed[0].uses, 1, "repeated and refused ones use nothing up");
-    assert_eq!(class.world.ask("tom", |view| list_join_codes(view, &list)).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(class.world.query("tom", |view| list_join_codes(view, &list)).unwrap_err(), "WRONG_ROLE");
 }
 
 #[test]
-fn a_user_who_was_invited_to_a_section_comes_into_it_by_whatever_code() {
+fn invited_section_overrides_code_section() {
     let mut class = Class::new();
     class.world.person("new", AccountRights::default());
-    make(&mut class, "ines", 1, 0).unwrap();
-    for (user, invited_to, comes_into) in [("eve", "B", "B"), ("new", "", "A")] {
+    create_code(&mut class, "ines", 1, 0).unwrap();
+    for (user, invited_to, expected_section) in [("eve", "B", "B"), ("new", "", "A")] {
         let request = v1::EnrollRequest {
             course: "cs101".into(),
             user: user.into(),
@@ -80,40 +80,40 @@ fn a_user_who_was_invited_to_a_section_comes_into_it_by_whatever_code() {
         };
         class.world.run::<v1::EnrollResponse>("ines", Body::Enroll(request)).unwrap();
         let joined = join(&mut class, user, 1).unwrap();
-        assert_eq!(joined.section, comes_into);
+        assert_eq!(joined.section, expected_section);
         assert_eq!(join(&mut class, user, 1).unwrap(), joined, "asked again, as after a lost answer");
     }
 }
 
 #[test]
-fn a_code_ends_when_it_expires_is_used_up_or_is_revoked_and_says_the_same_each_time() {
+fn unusable_codes_get_the_same_refusal() {
     let mut class = Class::new();
     for number in 0..4 {
         class.world.person(&format!("new{number}"), AccountRights::default());
     }
     assert_eq!(join(&mut class, "new0", 1).unwrap_err(), "BAD_CREDENTIALS", "there is none");
-    make(&mut class, "ines", 1, 1).unwrap();
+    create_code(&mut class, "ines", 1, 1).unwrap();
     join(&mut class, "new0", 1).unwrap();
     assert_eq!(join(&mut class, "new1", 1).unwrap_err(), "BAD_CREDENTIALS", "used up");
-    make(&mut class, "ines", 2, 0).unwrap();
+    create_code(&mut class, "ines", 2, 0).unwrap();
     join(&mut class, "new1", 2).unwrap();
     let revoke = v1::RevokeJoinCodeRequest { course: "cs101".into(), number: 2 };
     for _ in 0..2 {
         class.world.run::<v1::RevokeJoinCodeResponse>("ines", Body::RevokeJoinCode(revoke.clone())).unwrap();
     }
     assert_eq!(join(&mut class, "new2", 2).unwrap_err(), "BAD_CREDENTIALS", "revoked");
-    make(&mut class, "ines", 3, 0).unwrap();
+    create_code(&mut class, "ines", 3, 0).unwrap();
     class.world.now_ms += HOUR_MS;
     assert_eq!(join(&mut class, "new2", 3).unwrap_err(), "BAD_CREDENTIALS", "expired");
-    make(&mut class, "ines", 4, 0).unwrap();
-    class.course_state(CourseState::Completed);
+    create_code(&mut class, "ines", 4, 0).unwrap();
+    class.set_course_state(CourseState::Completed);
     assert_eq!(join(&mut class, "new3", 4).unwrap_err(), "BAD_CREDENTIALS", "nobody joins what is over");
 }
 
 #[test]
-fn whom_the_staff_took_out_no_code_brings_back() {
+fn removed_student_cannot_rejoin_by_code() {
     let mut class = Class::new();
-    make(&mut class, "ines", 1, 0).unwrap();
+    create_code(&mut class, "ines", 1, 0).unwrap();
     for state in [EnrollmentState::Deleted, EnrollmentState::Inactive, EnrollmentState::Completed] {
         set_state(&mut class, "bob", EnrollmentState::Active);
         set_state(&mut class, "bob", state);

@@ -98,7 +98,7 @@ impl Campus {
     }
 
     fn works(&self, session: &str) -> bool {
-        self.world.ask(session, |_| Ok(())).is_ok()
+        self.world.query(session, |_| Ok(())).is_ok()
     }
 
     /// Returns whether `session`, the token `script` and the ssh key work.
@@ -123,9 +123,9 @@ impl Campus {
 
     /// Signs in as release 0.2.0 did, then upgrades the cluster.
     fn sign_in_at_level_9(&mut self, session: &str, claims: SignInWithClaims) -> String {
-        self.world.at_level(9);
+        self.world.set_feature_level(9);
         let username = self.sign_in_as(session, claims).unwrap();
-        self.world.raise_to(levels::ACCOUNT_LINKS);
+        self.world.raise_feature_level(levels::ACCOUNT_LINKS);
         username
     }
 
@@ -146,14 +146,14 @@ impl Campus {
     }
 
     fn states(&self) -> Vec<LinkState> {
-        let listed = self.world.ask("root", |view| list_links(view, &v1::ListLinksRequest::default()));
+        let listed = self.world.query("root", |view| list_links(view, &v1::ListLinksRequest::default()));
         listed.unwrap().links.iter().map(v1::AccountLink::state).collect()
     }
 
     /// Returns the values before and after in the audit entries of an action.
     fn audit(&self, action: &str) -> Vec<String> {
         let rows = self.world.store.records(tables::Audit, &key1(NO_ID), None, Order::Ascending, usize::MAX).unwrap();
-        let entries = rows.into_iter().map(|(_, entry)| audit::written(entry)).filter(|entry| entry.action == action);
+        let entries = rows.into_iter().map(|(_, entry)| audit::render(entry)).filter(|entry| entry.action == action);
         entries.map(|entry| format!("{}>{}", entry.before, entry.after)).collect()
     }
 }
@@ -207,7 +207,7 @@ fn first_sign_in_resets_mail() {
     let off = v1::SetMailSettingsRequest { kinds: Vec::new(), off: true };
     campus.world.run::<()>("holder", Body::SetMailSettings(off)).unwrap();
     campus.sign_in_as("owner", person("alma", "")).unwrap();
-    let response = campus.world.ask("owner", |view| mail::get_mail_settings(view, &v1::GetMailSettingsRequest {}));
+    let response = campus.world.query("owner", |view| mail::get_mail_settings(view, &v1::GetMailSettingsRequest {}));
     let settings = response.unwrap().settings.unwrap();
     assert_eq!((&*settings.address, settings.off.len()), ("alma@uni.example", 0));
 }
@@ -364,10 +364,10 @@ fn commands_need_an_admin_and_level_10() {
         Body::UnlinkProvider(v1::UnlinkProviderRequest::default()),
         Body::SignOutAccounts(v1::SignOutAccountsRequest::default()),
     ] {
-        assert_eq!(levels::needed(&body), 10);
+        assert_eq!(levels::required_level(&body), 10);
         assert_eq!(campus.world.run::<()>("ines", body), Err("WRONG_ROLE".into()));
     }
-    let listed = campus.world.ask("ines", |view| list_links(view, &v1::ListLinksRequest::default()));
+    let listed = campus.world.query("ines", |view| list_links(view, &v1::ListLinksRequest::default()));
     assert_eq!(listed, Err("WRONG_ROLE".into()));
 }
 
@@ -474,7 +474,7 @@ fn owner_replaces_address_of_wrong_old_link() {
 fn level_9_stores_no_new_fields() {
     let mut campus = Campus::new();
     campus.take_over("alma");
-    campus.world.at_level(9);
+    campus.world.set_feature_level(9);
     campus.sign_in(person("alma", "4711")).unwrap();
     campus.update("alma", promote());
     let record = campus.record("alma");

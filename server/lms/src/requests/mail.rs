@@ -1,6 +1,6 @@
-//! Mail: what each person wants to be told, and what became of it.
+//! Email notifications: each user's settings, and the record of which emails were sent or refused.
 
-mod letters;
+mod emails;
 
 use lectern_proto::internal::v1::{MailPersonRecord, MailingRecord, NoteMail, SentMail};
 use lectern_proto::v1::{self, MailKind};
@@ -14,9 +14,9 @@ use crate::store::tables::{self, Table};
 use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, decode, lookup};
 
-pub use letters::{Letter, MailTask, letters, reminders, tasks};
+pub use emails::{Email, MailTask, emails, reminders, tasks};
 
-/// The kinds that people can turn off.
+/// The kinds of email that users can turn off.
 const KINDS: [MailKind; 3] = [MailKind::Answer, MailKind::Grade, MailKind::Due];
 
 /// Turns kinds of mail on or off for the caller.
@@ -35,21 +35,21 @@ pub(crate) fn set_mail_settings(
     let off = KINDS.into_iter().filter(is_off).map(Into::into).collect();
     let mut person = MailPersonRecord { off, ..before };
     if !request.off {
-        // Asking for mail also tries a refused address again.
+        // Turning mail on also retries an address that the mail server refused.
         person.refused_address.clear();
     }
     tx.put(tables::MailPeople, key1(&user_id), &person);
     Ok(v1::SetMailSettingsResponse { settings: Some(settings(&tx.view())?) })
 }
 
-/// Returns what the caller gets mail about.
+/// Returns the caller's email address and notification settings.
 pub fn get_mail_settings(view: &View<'_>, _: &v1::GetMailSettingsRequest) -> Result<v1::GetMailSettingsResponse> {
     Ok(v1::GetMailSettingsResponse { settings: Some(settings(view)?) })
 }
 
 fn settings(view: &View<'_>) -> Result<v1::MailSettings> {
     let user_id = &view.actor.user()?.user_id;
-    // The actor was read before the command, which may have changed the account.
+    // Read the address from the store. The actor was loaded before the command ran, so it may be stale.
     let address = lookup::user(view.store, user_id)?.and_then(|record| record.user).unwrap_or_default().email;
     let person = mail::person(view.store, user_id)?;
     let is_refused = !address.is_empty() && person.refused_address == address;
@@ -61,7 +61,8 @@ fn settings(view: &View<'_>) -> Result<v1::MailSettings> {
     })
 }
 
-/// Returns the addresses that the mail server refused, and that are still those of their accounts.
+/// Returns the addresses that the mail server refused, unless the account's address has since changed. Only
+/// administrators can list them.
 pub fn list_refused_addresses(
     view: &View<'_>,
     request: &v1::ListRefusedAddressesRequest,
@@ -87,13 +88,13 @@ pub fn list_refused_addresses(
     Ok(v1::ListRefusedAddressesResponse { addresses, next_page_token })
 }
 
-/// Returns whether the cluster has begun to send mail.
-pub fn is_begun(store: &dyn Store) -> StoreResult<bool> {
+/// Returns true if the cluster has started sending mail.
+pub fn has_started(store: &dyn Store) -> StoreResult<bool> {
     Ok(mail::since_ms(store)?.is_some())
 }
 
 /// Returns how many accounts have an address that the mail server refused.
-pub fn refused(store: &dyn Store) -> StoreResult<usize> {
+pub fn count_refused_addresses(store: &dyn Store) -> StoreResult<usize> {
     let people = store.records(tables::MailPeople, &[], None, Order::Ascending, usize::MAX)?;
     let mut refused = 0;
     for (key, person) in people.into_iter().filter(|(_, person)| !person.refused_address.is_empty()) {
@@ -103,14 +104,15 @@ pub fn refused(store: &dyn Store) -> StoreResult<usize> {
     Ok(refused)
 }
 
-/// Writes down what the leader has sent, and removes marks that everybody was told of.
+/// Records the emails that the leader has sent, and removes the marks (pending mail tasks) that it has finished. A mark
+/// is kept if it changed after the leader read it.
 pub(crate) fn note_mail(tx: &mut Tx<'_, '_>, request: &NoteMail) -> Result<()> {
     if request.begins && mail::since_ms(&*tx.store)?.is_none() {
         let since_ms = tx.now_ms();
         tx.put(tables::Mailing, mail::MAILING.to_vec(), &MailingRecord { since_ms });
     }
     for sent in &request.sent {
-        note_sent(tx, sent)?;
+        record_sent(tx, sent)?;
     }
     for done in &request.done {
         let key = key2(&done.course_id, &done.subject);
@@ -122,7 +124,7 @@ pub(crate) fn note_mail(tx: &mut Tx<'_, '_>, request: &NoteMail) -> Result<()> {
     Ok(())
 }
 
-fn note_sent(tx: &mut Tx<'_, '_>, sent: &SentMail) -> StoreResult<()> {
+fn record_sent(tx: &mut Tx<'_, '_>, sent: &SentMail) -> StoreResult<()> {
     if sent.refusal.is_empty() {
         tx.put_raw(tables::MailSent, key2(&sent.user_id, &sent.mail_id), key1(sent.at_ms));
         return Ok(());

@@ -6,34 +6,34 @@ use crate::fixture::{Class, HOUR_MS};
 
 use super::*;
 
-type Answer<T> = std::result::Result<T, String>;
+type RunResult<T> = std::result::Result<T, String>;
 
 fn note(class: &mut Class, note: NoteMail) {
     class.world.run::<()>("", Body::NoteMail(note)).unwrap();
 }
 
-/// A class whose cluster sends mail.
+/// Creates a class on a cluster that has started sending mail.
 fn class() -> Class {
     let mut class = Class::new();
     note(&mut class, NoteMail { begins: true, ..NoteMail::default() });
     class
 }
 
-/// All mail that is to be sent now: to whom, of what kind, about what.
-fn mail(class: &Class) -> Vec<(String, MailKind, String)> {
+/// Returns the recipient, kind and topic of each email that is waiting to be sent.
+fn pending_emails(class: &Class) -> Vec<(String, MailKind, String)> {
     let (store, now_ms) = (&class.world.store, class.world.now_ms);
     let tasks = [tasks(store, now_ms, None).unwrap(), reminders(store, now_ms, "").unwrap().0].concat();
-    let letters = tasks.iter().flat_map(|task| letters(store, now_ms, task, "").unwrap().0);
-    letters.map(|it| (it.user.username, it.kind, it.place)).collect()
+    let pending = tasks.iter().flat_map(|task| emails(store, now_ms, task, "").unwrap().0);
+    pending.map(|it| (it.user.username, it.kind, it.slug_or_number)).collect()
 }
 
-/// The leader has sent all of it.
+/// Records all pending emails as sent, as the leader would.
 fn send(class: &mut Class) {
     let (store, now_ms) = (&class.world.store, class.world.now_ms);
     let marks = tasks(store, now_ms, None).unwrap();
     let tasks = [marks.clone(), reminders(store, now_ms, "").unwrap().0].concat();
-    let letters = tasks.iter().flat_map(|task| letters(store, now_ms, task, "").unwrap().0);
-    let sent = letters.map(|it| SentMail {
+    let pending = tasks.iter().flat_map(|task| emails(store, now_ms, task, "").unwrap().0);
+    let sent = pending.map(|it| SentMail {
         user_id: it.user.user_id,
         mail_id: it.mail_id,
         at_ms: it.at_ms,
@@ -61,31 +61,33 @@ fn grade(class: &mut Class, user: &str, base_revision: u64) {
     class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(request)).unwrap();
 }
 
-fn told(user: &str, kind: MailKind, place: &str) -> (String, MailKind, String) {
-    (user.into(), kind, place.into())
+fn expected_email(user: &str, kind: MailKind, slug_or_number: &str) -> (String, MailKind, String) {
+    (user.into(), kind, slug_or_number.into())
 }
 
+/// Also checks that a grade set while the leader is sending mail still causes an email.
 #[test]
-fn people_are_told_once_that_a_grade_is_there_and_nothing_is_lost_in_between() {
+fn grade_email_is_sent_once() {
     let mut class = class();
     class.assignment("hw1", 10, |it| (it.post_manually, it.due_at_ms) = (false, None));
     grade(&mut class, "ada", 0);
-    assert_eq!(mail(&class), [told("ada", MailKind::Grade, "hw1")]);
+    assert_eq!(pending_emails(&class), [expected_email("ada", MailKind::Grade, "hw1")]);
     let before = tasks(&class.world.store, class.world.now_ms, None).unwrap().remove(0);
     grade(&mut class, "bob", 0);
     let MailTask { course_id, subject, last_index } = before;
     let done = vec![DoneMailMark { course_id, subject, last_index }];
     note(&mut class, NoteMail { done, ..NoteMail::default() });
-    assert_eq!(mail(&class).len(), 2, "the mark stays, since another grade came after it was read");
+    assert_eq!(pending_emails(&class).len(), 2, "the mark stays, since another grade came after it was read");
     send(&mut class);
-    assert_eq!((mail(&class), class.world.store.len(Table::MailMarks)), (vec![], 0));
+    assert_eq!((pending_emails(&class), class.world.store.len(Table::MailMarks)), (vec![], 0));
     class.world.now_ms += 1;
     grade(&mut class, "ada", 1);
-    assert_eq!(mail(&class), []);
+    assert_eq!(pending_emails(&class), []);
 }
 
+/// Grades that were posted before the cluster started sending mail cause no email.
 #[test]
-fn hidden_grades_are_told_when_they_are_posted_and_what_was_before_mail_began_never() {
+fn grade_email_waits_for_posting() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |it| it.due_at_ms = None);
     grade(&mut class, "ada", 0);
@@ -102,13 +104,13 @@ fn hidden_grades_are_told_when_they_are_posted_and_what_was_before_mail_began_ne
     class.world.now_ms += 1;
     note(&mut class, NoteMail { begins: true, ..NoteMail::default() });
     grade(&mut class, "bob", 0);
-    assert_eq!(mail(&class), []);
+    assert_eq!(pending_emails(&class), []);
     post(&mut class, "bob");
-    assert_eq!(mail(&class), [told("bob", MailKind::Grade, "hw1")]);
+    assert_eq!(pending_emails(&class), [expected_email("bob", MailKind::Grade, "hw1")]);
 }
 
 #[test]
-fn askers_are_told_that_the_staff_answered_unless_they_have_read_it() {
+fn unread_staff_answer_causes_email() {
     let mut class = class();
     let ask = v1::CreateThreadRequest {
         course: "cs101".into(),
@@ -124,15 +126,15 @@ fn askers_are_told_that_the_staff_answered_unless_they_have_read_it() {
         class.world.run::<v1::ReplyThreadResponse>(who, Body::ReplyThread(request)).unwrap();
     };
     reply(&mut class, "bob");
-    assert_eq!(mail(&class), [], "a classmate's words may be no answer");
+    assert_eq!(pending_emails(&class), [], "a classmate's words may be no answer");
     reply(&mut class, "tom");
-    assert_eq!(mail(&class), [told("ada", MailKind::Answer, "1")]);
+    assert_eq!(pending_emails(&class), [expected_email("ada", MailKind::Answer, "1")]);
     send(&mut class);
     reply(&mut class, "ines");
-    assert_eq!(mail(&class).len(), 1);
+    assert_eq!(pending_emails(&class).len(), 1);
     let read = v1::MarkReadRequest { course: "cs101".into(), thread_number: 1, ..Default::default() };
     class.world.run::<v1::MarkReadResponse>("ada", Body::MarkRead(read)).unwrap();
-    assert_eq!(mail(&class), []);
+    assert_eq!(pending_emails(&class), []);
 }
 
 /// The mail's subject would name both students.
@@ -148,35 +150,44 @@ fn case_mail_needs_access() {
     class.world.run::<v1::CreateThreadResponse>("tom", Body::CreateThread(case)).unwrap();
     let reply = v1::ReplyThreadRequest { course: "cs101".into(), number: 1, body: "I agree.".into() };
     class.world.run::<v1::ReplyThreadResponse>("ines", Body::ReplyThread(reply)).unwrap();
-    assert_eq!(mail(&class), [told("tom", MailKind::Answer, "1")]);
+    assert_eq!(pending_emails(&class), [expected_email("tom", MailKind::Answer, "1")]);
     class.move_to("ada", "A");
     class.limit_to("tom", &["A"]);
-    assert!(mail(&class).is_empty());
+    assert!(pending_emails(&class).is_empty());
 }
 
+/// Only students who haven't submitted are reminded, and extensions are taken into account.
 #[test]
-fn a_reminder_goes_to_those_who_submitted_nothing_a_day_before_it_is_due_for_them() {
+fn reminder_is_sent_one_day_before_due() {
     let mut class = class();
     let due_at_ms = class.world.now_ms + 30 * HOUR_MS;
     class.assignment("hw1", 10, |it| it.due_at_ms = Some(due_at_ms));
-    assert_eq!(mail(&class), []);
+    assert_eq!(pending_emails(&class), []);
     class.advance(7 * HOUR_MS);
-    assert_eq!(mail(&class), [told("ada", MailKind::Due, "hw1"), told("bob", MailKind::Due, "hw1")]);
+    assert_eq!(
+        pending_emails(&class),
+        [expected_email("ada", MailKind::Due, "hw1"), expected_email("bob", MailKind::Due, "hw1")]
+    );
     class.submit("ada", "hw1", "my words", "").unwrap();
-    assert_eq!(mail(&class), [told("bob", MailKind::Due, "hw1")]);
+    assert_eq!(pending_emails(&class), [expected_email("bob", MailKind::Due, "hw1")]);
     send(&mut class);
-    assert_eq!(mail(&class), []);
+    assert_eq!(pending_emails(&class), []);
     let due = Some(v1::OverriddenDate { at_ms: Some(due_at_ms + 48 * HOUR_MS) });
     class.set_override("hw1", "bob", OverrideSettings { due, ..OverrideSettings::default() });
     class.advance(48 * HOUR_MS);
-    assert_eq!(mail(&class), [told("bob", MailKind::Due, "hw1")], "another due date is another reminder");
+    assert_eq!(
+        pending_emails(&class),
+        [expected_email("bob", MailKind::Due, "hw1")],
+        "another due date is another reminder"
+    );
 }
 
+/// A refused address gets no email until the user's address changes.
 #[test]
-fn people_turn_kinds_off_and_a_refused_address_is_left_alone_until_it_changes() {
+fn no_email_after_opt_out_or_refused_address() {
     let mut class = class();
     class.assignment("hw1", 10, |it| (it.post_manually, it.due_at_ms) = (false, None));
-    let set = |class: &mut Class, kinds: &[MailKind], off| -> Answer<Vec<MailKind>> {
+    let set = |class: &mut Class, kinds: &[MailKind], off| -> RunResult<Vec<MailKind>> {
         let request = v1::SetMailSettingsRequest { kinds: kinds.iter().map(|kind| (*kind).into()).collect(), off };
         let set: v1::SetMailSettingsResponse = class.world.run("ada", Body::SetMailSettings(request))?;
         Ok(set.settings.unwrap().off().collect())
@@ -184,10 +195,10 @@ fn people_turn_kinds_off_and_a_refused_address_is_left_alone_until_it_changes() 
     assert_eq!(set(&mut class, &[MailKind::Grade], true), Ok(vec![MailKind::Grade]));
     assert_eq!(set(&mut class, &[MailKind::Unspecified], true), Err("INVALID_ARGUMENT".into()));
     grade(&mut class, "ada", 0);
-    assert_eq!(mail(&class), []);
+    assert_eq!(pending_emails(&class), []);
     assert_eq!(set(&mut class, &[], true).unwrap().len(), 3);
     assert_eq!(set(&mut class, &[], false), Ok(vec![]));
-    assert_eq!(mail(&class).len(), 1);
+    assert_eq!(pending_emails(&class).len(), 1);
     let refused = SentMail {
         user_id: class.ada.clone(),
         mail_id: "grade-x".into(),
@@ -196,14 +207,14 @@ fn people_turn_kinds_off_and_a_refused_address_is_left_alone_until_it_changes() 
         ..SentMail::default()
     };
     note(&mut class, NoteMail { sent: vec![refused], ..NoteMail::default() });
-    assert_eq!(mail(&class), []);
+    assert_eq!(pending_emails(&class), []);
     let list = |class: &Class, who: &str| {
         let request = v1::ListRefusedAddressesRequest::default();
-        class.world.ask(who, |view| list_refused_addresses(view, &request)).map(|listed| listed.addresses.len())
+        class.world.query(who, |view| list_refused_addresses(view, &request)).map(|listed| listed.addresses.len())
     };
     assert_eq!((list(&class, "root"), list(&class, "ines")), (Ok(1), Err("WRONG_ROLE".into())));
     let email = Some("ada@example.com".into());
     let update = v1::UpdateUserRequest { user: "ada".into(), email, ..Default::default() };
     class.world.run::<v1::UpdateUserResponse>("root", Body::UpdateUser(update)).unwrap();
-    assert_eq!((mail(&class).len(), list(&class, "root")), (1, Ok(0)));
+    assert_eq!((pending_emails(&class).len(), list(&class, "root")), (1, Ok(0)));
 }

@@ -1,8 +1,9 @@
-//! Modules and materials: ordered, released at a date, opened by students.
+//! Course materials and the modules that group them. Staff create and edit both.
 //!
-//! A student sees a material when its own release date and its module's have passed; before that it does not exist for
-//! them, in no list and by no name. Order: by position, and by age where positions are equal; materials without a module
-//! come first. Staff write both.
+//! Students can see a material once both its own release date and its module's have passed. Until then, it is left out
+//! of their lists and can't be looked up by name.
+//!
+//! Modules and materials are sorted by position, then by age. Materials without a module come first.
 
 pub(crate) mod openings;
 
@@ -28,7 +29,7 @@ use crate::store::{Order, Store, StoreExt, StoreResult, ids, limits, validate};
 pub use openings::list_openings;
 pub(crate) use openings::mark_opened;
 
-/// Adds a module at the end.
+/// Adds a module after the course's existing modules.
 pub(crate) fn create_module(
     tx: &mut Tx<'_, '_>,
     request: &v1::CreateModuleRequest,
@@ -36,7 +37,7 @@ pub(crate) fn create_module(
     let mut access = tx.course(&request.course, Role::Staff)?;
     let name = validate::line("name", &request.name)?;
     dates::check_time("release_at_ms", request.release_at_ms)?;
-    require_room(tx, &access, Table::Modules, limits::MODULES_PER_COURSE)?;
+    require_capacity(tx, &access, Table::Modules, limits::MODULES_PER_COURSE)?;
     access.course.last_module_position += 1;
     let module = v1::Module {
         module_id: tx.ids.next_id(),
@@ -50,7 +51,7 @@ pub(crate) fn create_module(
     Ok(v1::CreateModuleResponse { module: Some(module) })
 }
 
-/// Changes a module's name, place or release date.
+/// Changes a module's name, position or release date.
 pub(crate) fn update_module(
     tx: &mut Tx<'_, '_>,
     request: &v1::UpdateModuleRequest,
@@ -64,13 +65,13 @@ pub(crate) fn update_module(
     }
     module.position = request.position.unwrap_or(module.position);
     if let Some(date) = request.release_at_ms {
-        module.release_at_ms = changed_date(date)?;
+        module.release_at_ms = parse_release_date(date)?;
     }
     put_module(tx, course_id, &module);
     Ok(v1::UpdateModuleResponse { module: Some(module) })
 }
 
-/// Deletes a module that no material is in.
+/// Deletes a module. Refuses if the module still contains materials.
 pub(crate) fn delete_module(
     tx: &mut Tx<'_, '_>,
     request: &v1::DeleteModuleRequest,
@@ -85,7 +86,7 @@ pub(crate) fn delete_module(
         return refuse(because::module_in_use(&inside.slug, &module.name));
     }
     tx.delete(tables::Modules, key2(course_id, &module.module_id));
-    tell_of_module(tx, course_id, &module);
+    emit_module_event(tx, course_id, &module);
     Ok(v1::DeleteModuleResponse {})
 }
 
@@ -96,11 +97,11 @@ pub fn list_modules(view: &View<'_>, request: &v1::ListModulesRequest) -> Result
     let modules = modules(view.store, &access.course)?;
     let visible = modules.into_iter().filter(|module| access.is_staff() || is_released(view, module.release_at_ms));
     let sorted = visible.map(|module| (key2(module.position, &module.module_id), module)).collect();
-    let (modules, next_page_token) = page_of(sorted, &page);
+    let (modules, next_page_token) = paginate(sorted, &page);
     Ok(v1::ListModulesResponse { modules, next_page_token })
 }
 
-/// Adds a material at the end, from an upload of exactly one file.
+/// Adds a material after the existing ones. The upload must contain exactly one file.
 pub(crate) fn create_material(
     tx: &mut Tx<'_, '_>,
     request: &v1::CreateMaterialRequest,
@@ -111,7 +112,7 @@ pub(crate) fn create_material(
     let title = validate::line("title", &request.title)?;
     dates::check_time("release_at_ms", request.release_at_ms)?;
     require_module(tx, &course_id, &request.module_id)?;
-    require_room(tx, &access, Table::Materials, limits::MATERIALS_PER_COURSE)?;
+    require_capacity(tx, &access, Table::Materials, limits::MATERIALS_PER_COURSE)?;
     let slug_key = key2(&course_id, &request.slug);
     if tx.store.contains(tables::MaterialsBySlug, &slug_key)? {
         let (course, slug) = (&access.course.slug, &request.slug);
@@ -156,7 +157,7 @@ pub(crate) fn update_material(
     }
     material.position = request.position.unwrap_or(material.position);
     if let Some(date) = request.release_at_ms {
-        material.release_at_ms = changed_date(date)?;
+        material.release_at_ms = parse_release_date(date)?;
     }
     if let Some(upload_id) = &request.upload_id {
         let file = take_upload(tx, course_id, upload_id, &material.material_id)?;
@@ -168,7 +169,7 @@ pub(crate) fn update_material(
     Ok(v1::UpdateMaterialResponse { material: Some(to_proto(&tx.view(), &access, material)?) })
 }
 
-/// Deletes a material and its file; its slug is free again.
+/// Deletes a material and its file. The slug can then be reused.
 pub(crate) fn delete_material(
     tx: &mut Tx<'_, '_>,
     request: &v1::DeleteMaterialRequest,
@@ -189,7 +190,7 @@ pub(crate) fn delete_material(
     Ok(v1::DeleteMaterialResponse {})
 }
 
-/// Returns one material.
+/// Returns a material by slug or id, if the caller may see it.
 pub fn get_material(view: &View<'_>, request: &v1::GetMaterialRequest) -> Result<v1::GetMaterialResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let material = open(view, &access, &request.material)?;
@@ -211,18 +212,18 @@ pub fn list_materials(view: &View<'_>, request: &v1::ListMaterialsRequest) -> Re
             is_released(view, material.release_at_ms) && is_released(view, module.and_then(|it| it.release_at_ms));
         let wanted = request.module_id.is_empty() || request.module_id == material.module_id;
         if wanted && (released || access.is_staff()) {
-            let place = key2(module.map_or(0, |module| module.position), &material.module_id);
-            sorted.push((key3(&*place, material.position, &material.material_id), material));
+            let module_key = key2(module.map_or(0, |module| module.position), &material.module_id);
+            sorted.push((key3(&*module_key, material.position, &material.material_id), material));
         }
     }
-    let (records, next_page_token) = page_of(sorted, &page);
-    let seen = SectionView::by(view.store, &access)?;
-    let shown = records.into_iter().map(|material| to_proto_with(view, &access, material, seen.as_ref()));
+    let (records, next_page_token) = paginate(sorted, &page);
+    let sections = SectionView::for_caller(view.store, &access)?;
+    let shown = records.into_iter().map(|material| to_proto_with(view, &access, material, sections.as_ref()));
     let materials = shown.collect::<StoreResult<_>>()?;
     Ok(v1::ListMaterialsResponse { materials, next_page_token })
 }
 
-/// Returns the materials of a course that came out after `since_ms`, each with when it did.
+/// Returns the course's materials that were released after `since_ms`, each with its release time.
 pub(crate) fn released_after(
     view: &View<'_>,
     access: &CourseAccess,
@@ -241,7 +242,7 @@ pub(crate) fn released_after(
     Ok(dated.filter(|(_, at_ms)| since_ms < *at_ms && *at_ms <= view.now_ms).collect())
 }
 
-/// Returns the material whose pages are asked for, and its file.
+/// Returns the material named in a `ReadPages` request, along with its file.
 pub fn material_file(view: &View<'_>, request: &v1::ReadPagesRequest) -> Result<(v1::Material, FileRecord)> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let material = open(view, &access, &request.material)?;
@@ -249,7 +250,7 @@ pub fn material_file(view: &View<'_>, request: &v1::ReadPagesRequest) -> Result<
     Ok((to_proto(view, &access, material)?, file))
 }
 
-/// Returns whether the caller may see the material with that id.
+/// Returns true if the material exists and the caller may see it.
 pub(crate) fn is_visible(view: &View<'_>, access: &CourseAccess, material_id: &str) -> StoreResult<bool> {
     match view.store.record(tables::Materials, &key2(&access.course.course_id, material_id))? {
         Some(material) => may_see(view, access, &material),
@@ -257,13 +258,14 @@ pub(crate) fn is_visible(view: &View<'_>, access: &CourseAccess, material_id: &s
     }
 }
 
-/// Returns who may be told of a change of that material: the course, once it and its module are released.
+/// Returns the audience for a material's events: the whole course if the material and its module are released,
+/// otherwise only the staff.
 pub(crate) fn audience(tx: &Tx<'_, '_>, material: &MaterialRecord) -> StoreResult<Audience> {
     let released = released_with_module(&tx.view(), material)?;
     Ok(if released { Audience::Course } else { Audience::Staff })
 }
 
-/// Returns the material by slug or id, where the caller may see it.
+/// Looks up a material by slug or id. Refuses with `NOT_FOUND` if it doesn't exist or the caller may not see it.
 pub(crate) fn open(view: &View<'_>, access: &CourseAccess, slug_or_id: &str) -> Result<MaterialRecord> {
     let material = find(view.store, &access.course.course_id, slug_or_id)?.ok_or_else(|| no_material(slug_or_id))?;
     if may_see(view, access, &material)? { Ok(material) } else { Err(no_material(slug_or_id)) }
@@ -294,7 +296,7 @@ fn modules(store: &dyn Store, course: &CourseRecord) -> StoreResult<Vec<v1::Modu
 
 fn may_see(view: &View<'_>, access: &CourseAccess, material: &MaterialRecord) -> StoreResult<bool> {
     let is_open = access.is_staff() || released_with_module(view, material)?;
-    Ok(is_open && view.actor.goes_to_material(&material.material_id))
+    Ok(is_open && view.actor.delegation_allows_material(&material.material_id))
 }
 
 fn released_with_module(view: &View<'_>, material: &MaterialRecord) -> StoreResult<bool> {
@@ -313,10 +315,10 @@ fn put_module(tx: &mut Tx<'_, '_>, course_id: &str, module: &v1::Module) {
     let record = ModuleRecord { course_id: course_id.into(), module: Some(module.clone()) };
     tx.put(tables::Modules, key2(course_id, &module.module_id), &record);
     schedule::release(tx, module.release_at_ms, course_id, &module.module_id);
-    tell_of_module(tx, course_id, module);
+    emit_module_event(tx, course_id, module);
 }
 
-fn tell_of_module(tx: &mut Tx<'_, '_>, course_id: &str, module: &v1::Module) {
+fn emit_module_event(tx: &mut Tx<'_, '_>, course_id: &str, module: &v1::Module) {
     let released = is_released(&tx.view(), module.release_at_ms);
     let audience = if released { Audience::Course } else { Audience::Staff };
     tx.event(EventKind::Module, course_id, &module.module_id, audience);
@@ -331,7 +333,7 @@ fn put_material(tx: &mut Tx<'_, '_>, material: &MaterialRecord) -> Result<()> {
     Ok(())
 }
 
-/// Returns the one file of a finished upload, for that material.
+/// Finishes an upload for a material and returns its file. Refuses unless the upload has exactly one file.
 fn take_upload(tx: &mut Tx<'_, '_>, course_id: &str, upload_id: &str, material_id: &str) -> Result<FileRecord> {
     let session = uploads::course_session(tx, course_id, upload_id)?;
     let files = stored_files::finish_upload(tx, &session, FileUse::Material, material_id)?;
@@ -348,8 +350,8 @@ fn require_module(tx: &Tx<'_, '_>, course_id: &str, module_id: &str) -> Result<(
     Err(no_module(module_id))
 }
 
-/// Refuses when the course holds `limit` of these already.
-fn require_room(tx: &Tx<'_, '_>, access: &CourseAccess, table: Table, limit: usize) -> Result<()> {
+/// Refuses if the course already has `limit` rows in `table`.
+fn require_capacity(tx: &Tx<'_, '_>, access: &CourseAccess, table: Table, limit: usize) -> Result<()> {
     let prefix = key1(&access.course.course_id);
     if tx.store.prefix(table, &prefix, None, Order::Ascending, limit)?.len() < limit {
         return Ok(());
@@ -358,14 +360,14 @@ fn require_room(tx: &Tx<'_, '_>, access: &CourseAccess, table: Table, limit: usi
     refuse(because::too_many_materials(&course, &limit))
 }
 
-/// 0 clears a date.
-fn changed_date(date_ms: i64) -> Result<Option<i64>> {
+/// Validates the release date in an update request. A value of 0 clears the date.
+fn parse_release_date(date_ms: i64) -> Result<Option<i64>> {
     let date = (date_ms != 0).then_some(date_ms);
     dates::check_time("release_at_ms", date)?;
     Ok(date)
 }
 
-/// Returns what a file is, by the ending of its name.
+/// Returns the material kind for a file name, based on its extension.
 pub fn kind_of(file_name: &str) -> MaterialKind {
     match file_name.to_lowercase().rsplit_once('.') {
         Some((_, "pdf")) => MaterialKind::Pdf,
@@ -376,19 +378,20 @@ pub fn kind_of(file_name: &str) -> MaterialKind {
 }
 
 fn to_proto(view: &View<'_>, access: &CourseAccess, material: MaterialRecord) -> Result<v1::Material> {
-    Ok(to_proto_with(view, access, material, SectionView::by(view.store, access)?.as_ref())?)
+    Ok(to_proto_with(view, access, material, SectionView::for_caller(view.store, access)?.as_ref())?)
 }
 
-/// `seen` are the students whom the caller sees, where that is not everyone.
+/// Converts a material to its API form. If the caller can only see some sections, `sections` limits `opened_count` to
+/// their students.
 fn to_proto_with(
     view: &View<'_>,
     access: &CourseAccess,
     material: MaterialRecord,
-    seen: Option<&SectionView>,
+    sections: Option<&SectionView>,
 ) -> StoreResult<v1::Material> {
-    let opened_count = match seen {
+    let opened_count = match sections {
         _ if !access.is_staff() => 0,
-        Some(seen) => seen.opened(view.store, &material)?,
+        Some(sections) => sections.opened(view.store, &material)?,
         None => material.opened_count,
     };
     let opened_key = key3(&material.course_id, &material.material_id, view.actor.user_id());
@@ -408,8 +411,8 @@ fn to_proto_with(
     })
 }
 
-/// Returns the rows of one page out of all of them, each with the key it is sorted by, and the next page's token.
-fn page_of<T>(mut rows: Vec<(Vec<u8>, T)>, page: &PageRequest) -> (Vec<T>, String) {
+/// Sorts `rows` by their keys, and returns the requested page along with the next page's token.
+fn paginate<T>(mut rows: Vec<(Vec<u8>, T)>, page: &PageRequest) -> (Vec<T>, String) {
     rows.sort_by(|(a, _), (b, _)| a.cmp(b));
     let after = page.after.as_deref();
     let mut rest = rows.into_iter().filter(|(key, _)| after.is_none_or(|after| &**key > after));

@@ -6,14 +6,18 @@ use crate::requests::materials::openings::list_openings;
 
 use super::*;
 
-type Answer<T> = std::result::Result<T, String>;
+type TestResult<T> = std::result::Result<T, String>;
 
-fn module(class: &mut Class, name: &str, release_at_ms: Option<i64>) -> v1::Module {
+fn create_module(class: &mut Class, name: &str, release_at_ms: Option<i64>) -> v1::Module {
     let request = v1::CreateModuleRequest { course: "cs101".into(), name: name.into(), release_at_ms };
     class.world.run::<v1::CreateModuleResponse>("tom", Body::CreateModule(request)).unwrap().module.unwrap()
 }
 
-fn create(class: &mut Class, file: &str, change: impl FnOnce(&mut v1::CreateMaterialRequest)) -> Answer<v1::Material> {
+fn create(
+    class: &mut Class,
+    file: &str,
+    change: impl FnOnce(&mut v1::CreateMaterialRequest),
+) -> TestResult<v1::Material> {
     let upload_id = class.upload("tom", &[(file, b"content")]);
     let mut request = v1::CreateMaterialRequest {
         course: "cs101".into(),
@@ -27,60 +31,61 @@ fn create(class: &mut Class, file: &str, change: impl FnOnce(&mut v1::CreateMate
     Ok(created.material.unwrap())
 }
 
-fn update(class: &mut Class, request: v1::UpdateMaterialRequest) -> Answer<v1::Material> {
+fn update(class: &mut Class, request: v1::UpdateMaterialRequest) -> TestResult<v1::Material> {
     let request = v1::UpdateMaterialRequest { course: "cs101".into(), ..request };
     let updated: v1::UpdateMaterialResponse = class.world.run("tom", Body::UpdateMaterial(request))?;
     Ok(updated.material.unwrap())
 }
 
-fn slugs(class: &Class, who: &str) -> Vec<String> {
+fn visible_slugs(class: &Class, who: &str) -> Vec<String> {
     let request = v1::ListMaterialsRequest { course: "cs101".into(), ..v1::ListMaterialsRequest::default() };
-    let listed = class.world.ask(who, |view| list_materials(view, &request)).unwrap();
+    let listed = class.world.query(who, |view| list_materials(view, &request)).unwrap();
     listed.materials.into_iter().map(|material| material.slug).collect()
 }
 
-fn get(class: &Class, who: &str, material: &str) -> Answer<v1::Material> {
+fn get(class: &Class, who: &str, material: &str) -> TestResult<v1::Material> {
     let request = v1::GetMaterialRequest { course: "cs101".into(), material: material.into() };
-    Ok(class.world.ask(who, |view| get_material(view, &request))?.material.unwrap())
+    Ok(class.world.query(who, |view| get_material(view, &request))?.material.unwrap())
 }
 
+/// Both the material and its module must be released.
 #[test]
-fn a_student_sees_a_material_when_it_and_its_module_are_released() {
+fn student_sees_only_released_materials() {
     let mut class = Class::new();
     let soon = Some(class.world.now_ms + HOUR_MS);
-    let week2 = module(&mut class, "Week 2", soon);
+    let week2 = create_module(&mut class, "Week 2", soon);
     create(&mut class, "open.md", |_| {}).unwrap();
     create(&mut class, "dated.pdf", |request| request.release_at_ms = soon).unwrap();
     let inside = create(&mut class, "inside.txt", |request| request.module_id = week2.module_id).unwrap();
     let file_id = inside.file.unwrap().file_id;
     let pages = v1::ReadPagesRequest { course: "cs101".into(), material: "inside".into(), ..Default::default() };
-    assert_eq!(slugs(&class, "ada"), ["open"]);
-    assert_eq!(slugs(&class, "tom"), ["open", "dated", "inside"]);
+    assert_eq!(visible_slugs(&class, "ada"), ["open"]);
+    assert_eq!(visible_slugs(&class, "tom"), ["open", "dated", "inside"]);
     for hidden in ["dated", "inside", &inside.material_id] {
         assert_eq!(get(&class, "ada", hidden).unwrap_err(), "NOT_FOUND", "{hidden}");
     }
-    assert_eq!(class.world.ask("ada", |view| files::open_file(view, &file_id)).unwrap_err(), "NOT_FOUND");
-    assert_eq!(class.world.ask("ada", |view| material_file(view, &pages)).unwrap_err(), "NOT_FOUND");
+    assert_eq!(class.world.query("ada", |view| files::open_file(view, &file_id)).unwrap_err(), "NOT_FOUND");
+    assert_eq!(class.world.query("ada", |view| material_file(view, &pages)).unwrap_err(), "NOT_FOUND");
     let request = v1::ListModulesRequest { course: "cs101".into(), ..Default::default() };
-    assert_eq!(class.world.ask("ada", |view| list_modules(view, &request)).unwrap().modules, []);
+    assert_eq!(class.world.query("ada", |view| list_modules(view, &request)).unwrap().modules, []);
 
     class.world.now_ms += HOUR_MS;
-    assert_eq!(slugs(&class, "ada"), ["open", "dated", "inside"]);
-    assert!(class.world.ask("ada", |view| files::open_file(view, &file_id)).is_ok());
-    assert_eq!(class.world.ask("ada", |view| material_file(view, &pages)).unwrap().1.name, "inside.txt");
-    assert_eq!(class.world.ask("eve", |view| files::open_file(view, &file_id)).unwrap_err(), "NOT_FOUND");
-    class.course_state(CourseState::Unpublished);
-    assert_eq!(class.world.ask("ada", |view| files::open_file(view, &file_id)).unwrap_err(), "NOT_FOUND");
+    assert_eq!(visible_slugs(&class, "ada"), ["open", "dated", "inside"]);
+    assert!(class.world.query("ada", |view| files::open_file(view, &file_id)).is_ok());
+    assert_eq!(class.world.query("ada", |view| material_file(view, &pages)).unwrap().1.name, "inside.txt");
+    assert_eq!(class.world.query("eve", |view| files::open_file(view, &file_id)).unwrap_err(), "NOT_FOUND");
+    class.set_course_state(CourseState::Unpublished);
+    assert_eq!(class.world.query("ada", |view| files::open_file(view, &file_id)).unwrap_err(), "NOT_FOUND");
 }
 
 #[test]
-fn watchers_are_told_at_the_release_and_not_before() {
+fn watchers_are_notified_at_release_time() {
     let mut class = Class::new();
     let soon = class.world.now_ms + HOUR_MS;
     let material = create(&mut class, "a.pdf", |request| request.release_at_ms = Some(soon)).unwrap();
-    let of_creation = class.world.events.iter().find(|event| event.kind == EventKind::Material).unwrap();
-    assert_eq!(of_creation.audience, Audience::Staff);
-    // An earlier date leaves an entry behind that says nothing when it comes due.
+    let creation_event = class.world.events.iter().find(|event| event.kind == EventKind::Material).unwrap();
+    assert_eq!(creation_event.audience, Audience::Staff);
+    // Postponing the release leaves a stale schedule entry, which must not send an event when it comes due.
     let moved = Some(soon + HOUR_MS);
     update(
         &mut class,
@@ -91,38 +96,38 @@ fn watchers_are_told_at_the_release_and_not_before() {
         },
     )
     .unwrap();
-    let told = |class: &Class| class.world.events.iter().any(|event| event.id == material.material_id);
+    let was_notified = |class: &Class| class.world.events.iter().any(|event| event.id == material.material_id);
     class.world.now_ms = soon;
     class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
-    assert!(!told(&class));
+    assert!(!was_notified(&class));
     class.world.now_ms = soon + HOUR_MS;
     class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
-    assert!(told(&class));
+    assert!(was_notified(&class));
     assert_eq!(class.world.events[0].audience, Audience::Course);
 }
 
 #[test]
-fn materials_come_in_the_order_of_modules_and_positions_page_by_page() {
+fn lists_materials_by_module_and_position() {
     let mut class = Class::new();
-    let (one, two) = (module(&mut class, "One", None), module(&mut class, "Two", None));
+    let (one, two) = (create_module(&mut class, "One", None), create_module(&mut class, "Two", None));
     for (slug, module_id) in [("a", &two.module_id), ("b", &one.module_id), ("c", &one.module_id)] {
         create(&mut class, slug, |request| request.module_id.clone_from(module_id)).unwrap();
     }
     create(&mut class, "d", |_| {}).unwrap();
-    assert_eq!(slugs(&class, "ada"), ["d", "b", "c", "a"]);
+    assert_eq!(visible_slugs(&class, "ada"), ["d", "b", "c", "a"]);
     let first = v1::UpdateMaterialRequest { material: "c".into(), position: Some(0), ..Default::default() };
     update(&mut class, first).unwrap();
-    assert_eq!(slugs(&class, "ada"), ["d", "c", "b", "a"]);
+    assert_eq!(visible_slugs(&class, "ada"), ["d", "c", "b", "a"]);
     let mut request = v1::ListMaterialsRequest { course: "cs101".into(), page_size: 3, ..Default::default() };
-    let page = class.world.ask("ada", |view| list_materials(view, &request)).unwrap();
+    let page = class.world.query("ada", |view| list_materials(view, &request)).unwrap();
     assert_eq!(page.materials.len(), 3);
     request.page_token = page.next_page_token;
-    let page = class.world.ask("ada", |view| list_materials(view, &request)).unwrap();
+    let page = class.world.query("ada", |view| list_materials(view, &request)).unwrap();
     assert_eq!((&*page.materials[0].slug, &*page.next_page_token), ("a", ""));
 }
 
 #[test]
-fn kinds_come_from_file_names() {
+fn detects_kind_from_file_extension() {
     for (name, kind) in [
         ("a.PDF", MaterialKind::Pdf),
         ("a.txt", MaterialKind::Text),
@@ -135,7 +140,7 @@ fn kinds_come_from_file_names() {
 }
 
 #[test]
-fn what_makes_no_sense_is_refused() {
+fn rejects_invalid_material_requests() {
     let mut class = Class::new();
     create(&mut class, "a.pdf", |_| {}).unwrap();
     let twice = create(&mut class, "a.txt", |_| {});
@@ -144,10 +149,10 @@ fn what_makes_no_sense_is_refused() {
     assert_eq!(create(&mut class, "b.txt", |request| request.title = " ".into()).unwrap_err(), "INVALID_ARGUMENT");
     assert_eq!(create(&mut class, "b.txt", |request| request.module_id = "x".into()).unwrap_err(), "NOT_FOUND");
     assert_eq!(create(&mut class, "b.txt", |request| request.upload_id = "x".into()).unwrap_err(), "NOT_FOUND");
-    let two = class.upload("tom", &[("a", b"x"), ("b", b"y")]);
-    assert_eq!(create(&mut class, "b.txt", |request| request.upload_id = two).unwrap_err(), "INVALID_ARGUMENT");
-    let of_ines = class.upload("ines", &[("a", b"x")]);
-    assert_eq!(create(&mut class, "b.txt", |request| request.upload_id = of_ines).unwrap_err(), "NOT_FOUND");
+    let two_files = class.upload("tom", &[("a", b"x"), ("b", b"y")]);
+    assert_eq!(create(&mut class, "b.txt", |request| request.upload_id = two_files).unwrap_err(), "INVALID_ARGUMENT");
+    let other_users_upload = class.upload("ines", &[("a", b"x")]);
+    assert_eq!(create(&mut class, "b.txt", |request| request.upload_id = other_users_upload).unwrap_err(), "NOT_FOUND");
     for (who, reason) in [("ada", "WRONG_ROLE"), ("eve", "NOT_FOUND")] {
         let request = v1::DeleteMaterialRequest { course: "cs101".into(), material: "a".into() };
         let refused = class.world.run::<v1::DeleteMaterialResponse>(who, Body::DeleteMaterial(request));
@@ -156,14 +161,14 @@ fn what_makes_no_sense_is_refused() {
 }
 
 #[test]
-fn a_replaced_or_deleted_file_is_gone() {
+fn replacing_or_deleting_material_removes_file() {
     let mut class = Class::new();
     let before = create(&mut class, "a.pdf", |_| {}).unwrap().file.unwrap();
     let upload_id = Some(class.upload("tom", &[("new.md", b"other content")]));
     let request = v1::UpdateMaterialRequest { material: "a".into(), upload_id, ..Default::default() };
     let after = update(&mut class, request).unwrap();
     assert_eq!((after.kind(), &*after.file.as_ref().unwrap().name), (MaterialKind::Markdown, "new.md"));
-    assert_eq!(class.world.ask("tom", |view| files::open_file(view, &before.file_id)).unwrap_err(), "NOT_FOUND");
+    assert_eq!(class.world.query("tom", |view| files::open_file(view, &before.file_id)).unwrap_err(), "NOT_FOUND");
     let request = v1::DeleteMaterialRequest { course: "cs101".into(), material: "a".into() };
     class.world.run::<v1::DeleteMaterialResponse>("tom", Body::DeleteMaterial(request)).unwrap();
     class.advance(0);
@@ -174,18 +179,18 @@ fn a_replaced_or_deleted_file_is_gone() {
 }
 
 #[test]
-fn a_module_goes_once_no_material_is_in_it() {
+fn only_empty_module_can_be_deleted() {
     let mut class = Class::new();
-    let week1 = module(&mut class, "Week 1", None).module_id;
+    let week1 = create_module(&mut class, "Week 1", None).module_id;
     create(&mut class, "a.pdf", |request| request.module_id.clone_from(&week1)).unwrap();
     let delete = |class: &mut Class, who: &str| {
         let request = v1::DeleteModuleRequest { course: "cs101".into(), module_id: week1.clone() };
         class.world.run::<v1::DeleteModuleResponse>(who, Body::DeleteModule(request)).map(|_| ())
     };
     assert_eq!(delete(&mut class, "tom"), Err("WRONG_STATE".into()));
-    let outside =
+    let remove_from_module =
         v1::UpdateMaterialRequest { material: "a".into(), module_id: Some(String::new()), ..Default::default() };
-    update(&mut class, outside).unwrap();
+    update(&mut class, remove_from_module).unwrap();
     assert_eq!(delete(&mut class, "ada"), Err("WRONG_ROLE".into()));
     assert_eq!(delete(&mut class, "tom"), Ok(()));
     assert_eq!(class.world.store.len(Table::Modules), 0);
@@ -194,7 +199,7 @@ fn a_module_goes_once_no_material_is_in_it() {
 }
 
 #[test]
-fn opening_is_noted_once() {
+fn opened_count_counts_each_student_once() {
     let mut class = Class::new();
     create(&mut class, "a.pdf", |_| {}).unwrap();
     for who in ["ada", "ada", "bob", "tom"] {
@@ -203,12 +208,12 @@ fn opening_is_noted_once() {
     }
     assert!(get(&class, "ada", "a").unwrap().opened);
     assert_eq!(get(&class, "ada", "a").unwrap().opened_count, 0, "not for students");
-    let seen = get(&class, "tom", "a").unwrap();
-    assert_eq!((seen.opened, seen.opened_count), (false, 2));
+    let staff_view = get(&class, "tom", "a").unwrap();
+    assert_eq!((staff_view.opened, staff_view.opened_count), (false, 2));
 }
 
 #[test]
-fn the_staff_see_who_opened_a_material_and_when_they_first_did() {
+fn staff_see_when_students_first_opened_material() {
     let mut class = Class::new();
     create(&mut class, "a.pdf", |_| {}).unwrap();
     let begin = class.world.now_ms;
@@ -217,14 +222,14 @@ fn the_staff_see_who_opened_a_material_and_when_they_first_did() {
         let request = v1::MarkOpenedRequest { course: "cs101".into(), material: "a".into() };
         class.world.run::<v1::MarkOpenedResponse>(who, Body::MarkOpened(request)).unwrap();
     }
-    let openings = |who: &str, page_token: &str| -> Answer<(Vec<(String, i64)>, String)> {
+    let openings = |who: &str, page_token: &str| -> TestResult<(Vec<(String, i64)>, String)> {
         let request = v1::ListOpeningsRequest {
             course: "cs101".into(),
             material: "a".into(),
             page_size: 1,
             page_token: page_token.into(),
         };
-        let page = class.world.ask(who, |view| list_openings(view, &request))?;
+        let page = class.world.query(who, |view| list_openings(view, &request))?;
         let opened = page.openings.into_iter().map(|it| (it.student.unwrap().username, it.opened_at_ms - begin));
         Ok((opened.collect(), page.next_page_token))
     };

@@ -1,4 +1,4 @@
-//! Commands and queries, one file a subject.
+//! Handlers for commands and queries, with one module per subject.
 
 pub mod accesses;
 pub mod accounts;

@@ -1,8 +1,9 @@
-//! Notifications: what happened lately that concerns somebody, and what of it they have not seen.
+//! Notifications: recent events that concern a user, and whether the user has read them.
 //!
-//! Nothing is written when something happens: a grade that is posted for ten thousand students is no ten thousand notifications.
-//! What happened stands in the records already, with its time. All that is kept is when somebody read of it, and something is unread
-//! while it is newer than that. What is older than [`KEPT_MS`] is no news to anybody.
+//! Notifications are not stored, so posting grades for ten thousand students doesn't write ten thousand notifications.
+//! They are derived from the existing records, which already have timestamps. Only the time when a user read a
+//! notification is stored, and the notification is unread if its event is newer than that time. Notifications expire
+//! after [`MAX_AGE_MS`].
 
 mod checkers;
 pub(crate) mod fresh;
@@ -26,26 +27,26 @@ use crate::store::tables::{self, Table};
 use crate::store::words::because;
 use crate::store::{Order, StoreExt, StoreResult, lookup};
 
-/// News older than this is none: four weeks.
-pub const KEPT_MS: i64 = 28 * 24 * 60 * 60 * 1000;
-/// Courses of one person that are looked at, the latest.
+/// Notifications expire after this time (four weeks).
+pub const MAX_AGE_MS: i64 = 28 * 24 * 60 * 60 * 1000;
+/// The maximum number of a user's courses to scan, newest first.
 const MAX_COURSES: usize = 100;
-/// Extension requests of one student in one course that are looked at, latest first.
+/// The maximum number of late-work requests to scan per student and course, newest first.
 const MAX_REQUESTS: usize = 50;
-/// Notifications that one call may name.
-const MAX_NAMED: usize = 100;
-/// Notifications that one call marks when it marks everything.
+/// The maximum number of notification ids in one request.
+const MAX_IDS_PER_REQUEST: usize = 100;
+/// The maximum number of notifications that one "mark all as read" request marks.
 const MAX_MARKED: usize = 500;
 
-/// Returns what concerns the caller in all their courses, latest first.
+/// Returns the caller's notifications from all their courses, newest first.
 pub fn list_notifications(
     view: &View<'_>,
     request: &v1::ListNotificationsRequest,
 ) -> Result<v1::ListNotificationsResponse> {
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    // The latest first: a page goes on below the last key of the one before.
+    // Rows are sorted newest first, so a page continues with the keys below the previous page's last key.
     let key = |it: &Notification| [&key1(it.at_ms)[..], it.id.as_bytes()].concat();
-    let all = in_courses(view, "")?.into_iter().filter(|it| it.unread || !request.unread_only);
+    let all = collect_notifications(view, "")?.into_iter().filter(|it| it.unread || !request.unread_only);
     let mut rows: Vec<(Vec<u8>, Notification)> = all.map(|it| (key(&it), it)).collect();
     rows.retain(|(key, _)| page.after.as_ref().is_none_or(|after| key < after));
     rows.sort_by(|(a, _), (b, _)| b.cmp(a));
@@ -56,15 +57,19 @@ pub fn list_notifications(
     Ok(v1::ListNotificationsResponse { notifications, next_page_token: last.unwrap_or_default() })
 }
 
-/// For the first page: what a student of the course has not seen of their news, or one of the staff of what they are to
-/// grade.
+/// Returns a course's unread notifications for the home screen. Students get notifications about their coursework, and
+/// staff about the grading assigned to them.
 pub(crate) fn unread(
     view: &View<'_>,
     access: &CourseAccess,
     assignments: &[AssignmentRecord],
 ) -> Result<Vec<v1::UnreadItem>> {
-    let news = if access.is_student() { of_student(view, access, assignments)? } else { of_grader(view, access)? };
-    let unread = news.into_iter().filter(|it| it.unread);
+    let notifications = if access.is_student() {
+        student_notifications(view, access, assignments)?
+    } else {
+        staff_notifications(view, access)?
+    };
+    let unread = notifications.into_iter().filter(|it| it.unread);
     let item = |it: Notification| v1::UnreadItem {
         course_slug: it.course_slug,
         title: it.title,
@@ -79,7 +84,8 @@ pub(crate) fn unread(
     Ok(unread.map(item).collect())
 }
 
-/// Marks something as read: a thread up to a message, an announcement, notifications by their ids, or everything.
+/// Marks one of these as read: a thread up to a given message, an announcement, a list of notifications, or all
+/// notifications.
 pub(crate) fn mark_read(tx: &mut Tx<'_, '_>, request: &v1::MarkReadRequest) -> Result<v1::MarkReadResponse> {
     if request.everything || !request.notification_ids.is_empty() {
         return mark_notifications(tx, request);
@@ -95,12 +101,12 @@ pub(crate) fn mark_read(tx: &mut Tx<'_, '_>, request: &v1::MarkReadRequest) -> R
 }
 
 fn mark_notifications(tx: &mut Tx<'_, '_>, request: &v1::MarkReadRequest) -> Result<v1::MarkReadResponse> {
-    if request.notification_ids.len() > MAX_NAMED {
-        return refuse(because::too_many_notifications(&MAX_NAMED));
+    if request.notification_ids.len() > MAX_IDS_PER_REQUEST {
+        return refuse(because::too_many_notifications(&MAX_IDS_PER_REQUEST));
     }
-    let mut unread = in_courses(&tx.view(), &request.course)?;
+    let mut unread = collect_notifications(&tx.view(), &request.course)?;
     unread.retain(|it| it.unread && (request.everything || request.notification_ids.contains(&it.id)));
-    let rest = unread.len().saturating_sub(MAX_MARKED);
+    let still_unread = unread.len().saturating_sub(MAX_MARKED);
     for it in unread.into_iter().take(MAX_MARKED) {
         let access = CourseAccess::open(tx.store, &tx.actor, &it.course_slug)?;
         match it.kind() {
@@ -113,20 +119,20 @@ fn mark_notifications(tx: &mut Tx<'_, '_>, request: &v1::MarkReadRequest) -> Res
             }
         }
     }
-    Ok(v1::MarkReadResponse { still_unread: u32::try_from(rest).unwrap_or(u32::MAX) })
+    Ok(v1::MarkReadResponse { still_unread: u32::try_from(still_unread).unwrap_or(u32::MAX) })
 }
 
-/// Returns what concerns the caller in one course, or in all of theirs.
-fn in_courses(view: &View<'_>, named: &str) -> Result<Vec<Notification>> {
+/// Returns the caller's notifications for `course`, or for all their courses if `course` is empty.
+fn collect_notifications(view: &View<'_>, course: &str) -> Result<Vec<Notification>> {
     let mut found = Vec::new();
-    for access in enrollment::open_courses(view, named, MAX_COURSES)? {
+    for access in enrollment::open_courses(view, course, MAX_COURSES)? {
         add_course(view, &access, &mut found)?;
     }
     Ok(found)
 }
 
 fn add_course(view: &View<'_>, access: &CourseAccess, found: &mut Vec<Notification>) -> Result<()> {
-    let since_ms = view.now_ms - KEPT_MS;
+    let since_ms = view.now_ms - MAX_AGE_MS;
     let threads = threads::counts(view, access)?.unread.into_iter().map(|it| Notification {
         id: format!("thread-{}/{}", it.course_slug, it.thread_number),
         kind: NotificationKind::Message.into(),
@@ -156,24 +162,28 @@ fn add_course(view: &View<'_>, access: &CourseAccess, found: &mut Vec<Notificati
     }
     if access.is_student() {
         let assignments = assignment::published_assignments(view.store, &access.course.course_id)?;
-        found.extend(of_student(view, access, &assignments)?);
+        found.extend(student_notifications(view, access, &assignments)?);
     } else {
-        found.extend(of_grader(view, access)?);
+        found.extend(staff_notifications(view, access)?);
     }
     Ok(())
 }
 
-/// Returns what happened to a student's work, and what is new to them: grades, dates, decisions, assignments,
-/// materials.
-fn of_student(view: &View<'_>, access: &CourseAccess, assignments: &[AssignmentRecord]) -> Result<Vec<Notification>> {
-    let (user_id, since_ms) = (view.actor.user_id(), view.now_ms - KEPT_MS);
+/// Returns a student's notifications: posted grades, changed dates, decisions on late-work requests, and new
+/// assignments and materials.
+fn student_notifications(
+    view: &View<'_>,
+    access: &CourseAccess,
+    assignments: &[AssignmentRecord],
+) -> Result<Vec<Notification>> {
+    let (user_id, since_ms) = (view.actor.user_id(), view.now_ms - MAX_AGE_MS);
     let mut found = Vec::new();
     for assignment in assignments {
-        let named = |kind: NotificationKind, at_ms: i64| Notification {
-            id: format!("{}-{}", word(kind), assignment.assignment_id),
+        let notification = |kind: NotificationKind, at_ms: i64| Notification {
+            id: format!("{}-{}", id_prefix(kind), assignment.assignment_id),
             kind: kind.into(),
             at_ms,
-            ..about(access, assignment)
+            ..assignment_notification(access, assignment)
         };
         let grade = grade::grade(view.store, &assignment.assignment_id, user_id)?.filter(|grade| grade.posted);
         if let Some(grade) = grade {
@@ -181,54 +191,58 @@ fn of_student(view: &View<'_>, access: &CourseAccess, assignments: &[AssignmentR
             found.push(Notification {
                 score: Some(grade::score(&grade)),
                 points_possible: points_possible(assignment),
-                ..named(NotificationKind::Grade, at_ms)
+                ..notification(NotificationKind::Grade, at_ms)
             });
         }
         let moved = extension::moved_at_ms(view.store, assignment, user_id)?.max(assignment.dates_moved_at_ms);
         if let Some(at_ms) = moved.filter(|at_ms| *at_ms >= since_ms) {
             let dates = dates::effective(view.store, &access.course, assignment, user_id)?;
-            found.push(Notification { due_at_ms: dates.due_at_ms, ..named(NotificationKind::Dates, at_ms) });
+            found.push(Notification { due_at_ms: dates.due_at_ms, ..notification(NotificationKind::Dates, at_ms) });
         }
-        let came = fresh::assignment_at_ms(view, access, assignment)?;
-        found.extend(came.map(|at_ms| named(NotificationKind::Assignment, at_ms)));
+        let available_at_ms = fresh::assignment_available_at_ms(view, access, assignment)?;
+        found.extend(available_at_ms.map(|at_ms| notification(NotificationKind::Assignment, at_ms)));
     }
-    found.extend(decisions(view, access, assignments)?);
-    let mut found = latest(view, found)?;
-    found.extend(fresh::of_materials(view, access)?);
+    found.extend(late_work_decisions(view, access, assignments)?);
+    let mut found = recent_with_read_state(view, found)?;
+    found.extend(fresh::material_notifications(view, access)?);
     Ok(found)
 }
 
 /// Returns what somebody of the staff was given to grade, problems of checkers, and whether the course's work is deleted soon.
-fn of_grader(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Notification>> {
+fn staff_notifications(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Notification>> {
     let (course_id, mut found) = (&access.course.course_id, Vec::new());
-    for given in graders::given(view.store, course_id, view.actor.user_id())? {
-        let Some(assignment) = lookup::assignment(view.store, course_id, &given.assignment_id)? else { continue };
+    for share in graders::assigned_students(view.store, course_id, view.actor.user_id())? {
+        let Some(assignment) = lookup::assignment(view.store, course_id, &share.assignment_id)? else { continue };
         found.push(Notification {
-            id: format!("{}-{}", word(NotificationKind::Grading), given.assignment_id),
+            id: format!("{}-{}", id_prefix(NotificationKind::Grading), share.assignment_id),
             kind: NotificationKind::Grading.into(),
-            at_ms: given.at_ms,
-            count: given.students,
-            ..about(access, &assignment)
+            at_ms: share.at_ms,
+            count: share.students,
+            ..assignment_notification(access, &assignment)
         });
     }
-    found.extend(retention::notice(view, access)?);
+    found.extend(retention::deletion_notice(view, access)?);
     found.extend(checkers::problems(view, access)?);
-    latest(view, found)
+    recent_with_read_state(view, found)
 }
 
-/// Returns what of it is news still, and whether the caller has read of it.
-fn latest(view: &View<'_>, mut found: Vec<Notification>) -> Result<Vec<Notification>> {
-    let since_ms = view.now_ms - KEPT_MS;
+/// Drops expired notifications, and sets the `unread` flag on the rest.
+fn recent_with_read_state(view: &View<'_>, mut found: Vec<Notification>) -> Result<Vec<Notification>> {
+    let since_ms = view.now_ms - MAX_AGE_MS;
     found.retain(|it| it.at_ms >= since_ms);
-    let read = read_marks(view, &found)?;
+    let read = read_times(view, &found)?;
     for it in &mut found {
         it.unread = read.get(&it.id).is_none_or(|read_ms| *read_ms < it.at_ms);
     }
     Ok(found)
 }
 
-/// Returns what became of the caller's extension requests.
-fn decisions(view: &View<'_>, access: &CourseAccess, assignments: &[AssignmentRecord]) -> Result<Vec<Notification>> {
+/// Returns a notification for each of the caller's late-work requests that was accepted or rejected.
+fn late_work_decisions(
+    view: &View<'_>,
+    access: &CourseAccess,
+    assignments: &[AssignmentRecord],
+) -> Result<Vec<Notification>> {
     let course_id = &access.course.course_id;
     let prefix = key2(course_id, view.actor.user_id());
     let rows = view.store.prefix(tables::ExtensionRequestsByUser, &prefix, None, Order::Descending, MAX_REQUESTS)?;
@@ -241,18 +255,18 @@ fn decisions(view: &View<'_>, access: &CourseAccess, assignments: &[AssignmentRe
             && let Some(at_ms) = record.decided_at_ms
         {
             found.push(Notification {
-                id: format!("{}-{}", word(NotificationKind::Extension), record.request_id),
+                id: format!("{}-{}", id_prefix(NotificationKind::Extension), record.request_id),
                 kind: NotificationKind::Extension.into(),
                 at_ms,
                 accepted: record.state() == ExtensionState::Accepted,
-                ..about(access, assignment)
+                ..assignment_notification(access, assignment)
             });
         }
     }
     Ok(found)
 }
 
-fn about(access: &CourseAccess, assignment: &AssignmentRecord) -> Notification {
+fn assignment_notification(access: &CourseAccess, assignment: &AssignmentRecord) -> Notification {
     Notification {
         course_slug: access.course.slug.clone(),
         title: assignment::title(assignment).into(),
@@ -262,8 +276,8 @@ fn about(access: &CourseAccess, assignment: &AssignmentRecord) -> Notification {
     }
 }
 
-/// Returns when the caller read of each of these.
-fn read_marks(view: &View<'_>, found: &[Notification]) -> StoreResult<BTreeMap<String, i64>> {
+/// Returns when the caller last read each notification, by id. Notifications that were never read are omitted.
+fn read_times(view: &View<'_>, found: &[Notification]) -> StoreResult<BTreeMap<String, i64>> {
     let mut marks = BTreeMap::new();
     for it in found {
         let mark = view.store.get(Table::NotificationReads, &key2(view.actor.user_id(), &it.id))?;
@@ -274,8 +288,8 @@ fn read_marks(view: &View<'_>, found: &[Notification]) -> StoreResult<BTreeMap<S
     Ok(marks)
 }
 
-/// Returns what ids of that kind begin with.
-fn word(kind: NotificationKind) -> &'static str {
+/// Returns the prefix of notification ids of this kind.
+fn id_prefix(kind: NotificationKind) -> &'static str {
     match kind {
         NotificationKind::Grade => "grade",
         NotificationKind::Extension => "extension",

@@ -10,11 +10,11 @@ use super::*;
 
 fn listed(class: &Class, who: &str, unread_only: bool) -> Vec<Notification> {
     let request = v1::ListNotificationsRequest { unread_only, ..v1::ListNotificationsRequest::default() };
-    class.world.ask(who, |view| list_notifications(view, &request)).unwrap().notifications
+    class.world.query(who, |view| list_notifications(view, &request)).unwrap().notifications
 }
 
-/// Returns what somebody has not seen: its kind and title, latest first.
-fn news(class: &Class, who: &str) -> Vec<(NotificationKind, String)> {
+/// Returns the kind and title of each of a user's unread notifications, newest first.
+fn list_unread(class: &Class, who: &str) -> Vec<(NotificationKind, String)> {
     listed(class, who, true).into_iter().map(|it| (it.kind(), it.title)).collect()
 }
 
@@ -46,7 +46,7 @@ fn post(class: &mut Class) {
 
 fn update(class: &mut Class, change: impl FnOnce(&mut v1::AssignmentSettings)) {
     let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "hw1".into() };
-    let read = class.world.ask("ines", |view| crate::requests::assignments::get_assignment(view, &request)).unwrap();
+    let read = class.world.query("ines", |view| crate::requests::assignments::get_assignment(view, &request)).unwrap();
     let assignment = read.assignment.unwrap();
     let mut settings = assignment.settings.unwrap();
     change(&mut settings);
@@ -61,33 +61,33 @@ fn update(class: &mut Class, change: impl FnOnce(&mut v1::AssignmentSettings)) {
 }
 
 #[test]
-fn a_grade_is_news_once_it_is_posted_and_again_when_it_is_changed() {
+fn notifies_when_grade_is_posted_or_changed() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
-    let news_of_grade = [(NotificationKind::Grade, "Title of hw1".to_owned())];
+    let grade_notification = [(NotificationKind::Grade, "Title of hw1".to_owned())];
     grade(&mut class, 7, 0);
-    assert_eq!(news(&class, "ada"), [], "it is hidden");
+    assert_eq!(list_unread(&class, "ada"), [], "it is hidden");
     class.world.now_ms += 1;
     post(&mut class);
-    assert_eq!(news(&class, "ada"), news_of_grade);
-    assert_eq!((news(&class, "bob"), news(&class, "tom")), (vec![], vec![]));
+    assert_eq!(list_unread(&class, "ada"), grade_notification);
+    assert_eq!((list_unread(&class, "bob"), list_unread(&class, "tom")), (vec![], vec![]));
     let id = listed(&class, "ada", true).remove(0).id;
     mark(&mut class, "ada", MarkReadRequest { notification_ids: vec![id], ..MarkReadRequest::default() });
     assert_eq!(class.world.events.len(), 1, "other windows of hers hear of it");
-    assert_eq!((news(&class, "ada"), listed(&class, "ada", false).len()), (vec![], 1));
+    assert_eq!((list_unread(&class, "ada"), listed(&class, "ada", false).len()), (vec![], 1));
     class.world.now_ms += 1;
     grade(&mut class, 8, 1);
-    assert_eq!(news(&class, "ada"), news_of_grade);
-    class.world.now_ms += KEPT_MS + 1;
+    assert_eq!(list_unread(&class, "ada"), grade_notification);
+    class.world.now_ms += MAX_AGE_MS + 1;
     assert_eq!(listed(&class, "ada", false), [], "it is no news any more");
 }
 
 #[test]
-fn a_date_that_moves_is_news_for_whom_it_moves() {
+fn date_change_notifies_only_affected_students() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     update(&mut class, |settings| settings.description = "Sort a list.".into());
-    assert_eq!(news(&class, "ada"), []);
+    assert_eq!(list_unread(&class, "ada"), []);
     let due = class.world.now_ms + 9 * HOUR_MS;
     update(&mut class, |settings| settings.due_at_ms = Some(due));
     for who in ["ada", "bob"] {
@@ -98,21 +98,21 @@ fn a_date_that_moves_is_news_for_whom_it_moves() {
     let later = Some(OverriddenDate { at_ms: Some(due + HOUR_MS) });
     class.set_override("hw1", "ada", OverrideSettings { due: later, ..OverrideSettings::default() });
     assert_eq!(listed(&class, "ada", true)[0].due_at_ms, Some(due + HOUR_MS));
-    assert_eq!(news(&class, "bob"), []);
+    assert_eq!(list_unread(&class, "bob"), []);
 }
 
 #[test]
-fn a_decision_an_announcement_and_an_answer_are_news_until_everything_is_read() {
+fn mark_all_read_clears_every_notification_kind() {
     let mut class = Class::new();
     let past = class.world.now_ms - HOUR_MS;
     class.assignment("hw1", 10, |it| (it.due_at_ms, it.lock_at_ms) = (Some(past), Some(past)));
     let (course, assignment) = ("cs101".to_owned(), "hw1".to_owned());
     let late = v1::SubmitRequest { course, assignment, text: "sorry".into(), ..v1::SubmitRequest::default() };
-    let kept: v1::SubmitResponse = class.world.run("ada", Body::Submit(late)).unwrap();
-    assert_eq!(news(&class, "ada"), []);
+    let submitted: v1::SubmitResponse = class.world.run("ada", Body::Submit(late)).unwrap();
+    assert_eq!(list_unread(&class, "ada"), []);
     let decision = v1::DecideExtensionRequestRequest {
         course: "cs101".into(),
-        request_id: kept.extension_request.unwrap().request_id,
+        request_id: submitted.extension_request.unwrap().request_id,
         accept: true,
         ..v1::DecideExtensionRequestRequest::default()
     };
@@ -132,17 +132,17 @@ fn a_decision_an_announcement_and_an_answer_are_news_until_everything_is_read() 
     let announcement =
         v1::CreateAnnouncementRequest { course: "cs101".into(), title: "Welcome".into(), body: "Hello.".into() };
     class.world.run::<v1::CreateAnnouncementResponse>("ines", Body::CreateAnnouncement(announcement)).unwrap();
-    let kinds: Vec<NotificationKind> = news(&class, "ada").into_iter().map(|(kind, _)| kind).collect();
+    let kinds: Vec<NotificationKind> = list_unread(&class, "ada").into_iter().map(|(kind, _)| kind).collect();
     assert_eq!(kinds, [NotificationKind::Announcement, NotificationKind::Message, NotificationKind::Extension]);
-    let home = class.world.ask("ada", |view| crate::requests::home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+    let home = class.world.query("ada", |view| crate::requests::home::get_home(view, &v1::GetHomeRequest {})).unwrap();
     assert_eq!((home.unread.len(), home.courses[0].unread_notifications), (3, 1));
     assert_eq!(mark(&mut class, "ada", everything()).still_unread, 0);
-    assert_eq!(news(&class, "ada"), []);
-    assert_eq!(news(&class, "bob"), [(NotificationKind::Announcement, "Welcome".to_owned())]);
+    assert_eq!(list_unread(&class, "ada"), []);
+    assert_eq!(list_unread(&class, "bob"), [(NotificationKind::Announcement, "Welcome".to_owned())]);
 }
 
 #[test]
-fn pages_go_from_the_latest_to_the_oldest() {
+fn pages_are_ordered_newest_first() {
     let mut class = Class::new();
     for number in 0..7 {
         class.world.now_ms += 1;
@@ -154,7 +154,7 @@ fn pages_go_from_the_latest_to_the_oldest() {
     loop {
         let request =
             v1::ListNotificationsRequest { page_size: 3, page_token, ..v1::ListNotificationsRequest::default() };
-        let page = class.world.ask("ada", |view| list_notifications(view, &request)).unwrap();
+        let page = class.world.query("ada", |view| list_notifications(view, &request)).unwrap();
         titles.extend(page.notifications.into_iter().map(|it| it.title));
         page_token = page.next_page_token;
         if page_token.is_empty() {
@@ -177,23 +177,23 @@ fn add_material(class: &mut Class, slug: &str, release_at_ms: Option<i64>) {
 }
 
 #[test]
-fn an_assignment_is_news_once_it_is_published_and_again_when_it_opens() {
+fn notifies_when_assignment_is_published_or_opens() {
     let mut class = Class::new();
     class.world.now_ms += 1;
     let opens = class.world.now_ms + HOUR_MS;
     class.assignment("hw1", 10, |it| (it.published, it.unlock_at_ms) = (false, Some(opens)));
-    assert_eq!(news(&class, "ada"), []);
+    assert_eq!(list_unread(&class, "ada"), []);
     update(&mut class, |it| it.published = true);
     let new = [(NotificationKind::Assignment, "Title of hw1".to_owned())];
-    assert_eq!((news(&class, "ada"), news(&class, "tom")), (new.to_vec(), vec![]));
+    assert_eq!((list_unread(&class, "ada"), list_unread(&class, "tom")), (new.to_vec(), vec![]));
     mark(&mut class, "ada", everything());
-    assert_eq!(news(&class, "ada"), []);
+    assert_eq!(list_unread(&class, "ada"), []);
     class.world.now_ms = opens;
-    assert_eq!(news(&class, "ada"), new);
+    assert_eq!(list_unread(&class, "ada"), new);
 }
 
 #[test]
-fn a_material_is_news_once_it_is_released_and_until_it_was_opened() {
+fn released_material_is_unread_until_opened() {
     let mut class = Class::new();
     let released = class.world.now_ms + HOUR_MS;
     add_material(&mut class, "notes", Some(released));
@@ -201,45 +201,46 @@ fn a_material_is_news_once_it_is_released_and_until_it_was_opened() {
     assert_eq!(listed(&class, "ada", false), []);
     class.world.now_ms = released;
     let new = [(NotificationKind::Material, "Title of notes".to_owned())];
-    assert_eq!((news(&class, "ada"), news(&class, "tom")), (new.to_vec(), vec![]));
-    let home = class.world.ask("ada", |view| crate::requests::home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+    assert_eq!((list_unread(&class, "ada"), list_unread(&class, "tom")), (new.to_vec(), vec![]));
+    let home = class.world.query("ada", |view| crate::requests::home::get_home(view, &v1::GetHomeRequest {})).unwrap();
     assert_eq!((&*home.unread[0].material_slug, home.courses[0].unread_notifications), ("notes", 1));
     let opened = v1::MarkOpenedRequest { course: "cs101".into(), material: "notes".into() };
     class.world.run::<v1::MarkOpenedResponse>("ada", Body::MarkOpened(opened)).unwrap();
-    assert_eq!((news(&class, "ada"), listed(&class, "ada", false).len()), (vec![], 1));
-    assert_eq!(news(&class, "bob"), new);
+    assert_eq!((list_unread(&class, "ada"), listed(&class, "ada", false).len()), (vec![], 1));
+    assert_eq!(list_unread(&class, "bob"), new);
     mark(&mut class, "bob", everything());
-    assert_eq!(news(&class, "bob"), []);
+    assert_eq!(list_unread(&class, "bob"), []);
 }
 
 #[test]
-fn nothing_new_is_news_in_a_course_that_is_over() {
+fn completed_course_has_no_content_notifications() {
     let mut class = Class::new();
     class.world.now_ms += 1;
     class.assignment("hw1", 10, |it| it.published = false);
     update(&mut class, |it| it.published = true);
     add_material(&mut class, "notes", None);
-    assert_eq!(news(&class, "ada").len(), 2);
-    class.course_state(v1::CourseState::Completed);
+    assert_eq!(list_unread(&class, "ada").len(), 2);
+    class.set_course_state(v1::CourseState::Completed);
     assert_eq!(listed(&class, "ada", false), []);
 }
 
+/// Covers content added before the course opened, and content added before the student enrolled.
 #[test]
-fn what_was_there_when_the_course_opened_or_somebody_joined_is_no_news() {
+fn preexisting_content_causes_no_notification() {
     let mut class = Class::new();
-    class.course_state(v1::CourseState::Unpublished);
+    class.set_course_state(v1::CourseState::Unpublished);
     class.world.now_ms += 1;
     add_material(&mut class, "first", None);
     class.world.now_ms += 1;
     let state = Some(v1::CourseState::Available.into());
     let open = v1::UpdateCourseRequest { course: "cs101".into(), state, ..v1::UpdateCourseRequest::default() };
     class.world.run::<v1::UpdateCourseResponse>("ines", Body::UpdateCourse(open)).unwrap();
-    assert_eq!(news(&class, "ada"), []);
+    assert_eq!(list_unread(&class, "ada"), []);
     class.world.now_ms += 1;
     add_material(&mut class, "second", None);
     class.world.now_ms += 1;
     let (course_id, carl) = (class.course_id.clone(), class.world.person("carl", v1::AccountRights::default()));
     class.world.enroll(&course_id, &carl, v1::EnrollmentType::Student);
     let second = vec![(NotificationKind::Material, "Title of second".to_owned())];
-    assert_eq!((news(&class, "ada"), news(&class, "carl")), (second, vec![]));
+    assert_eq!((list_unread(&class, "ada"), list_unread(&class, "carl")), (second, vec![]));
 }

@@ -1,9 +1,11 @@
-//! Outages, and more time for everyone affected.
+//! Lists cluster outages, and extends the deadlines that an outage affected.
 //!
-//! The cluster records when it had no leader (`clock.rs`), and automatically moves dates in such a window to its end
-//! (`dates.rs`). An instructor can give more time: one action moves the dates that fell in an outage or soon after it,
-//! the assignment's own and those of extensions. The result for each date is stored. So repeating the action changes
-//! nothing, more time given later counts from the first date, and a date that somebody changed since stays as it is.
+//! The cluster records the periods when it had no leader (`rules/outage.rs`), and automatically moves deadlines in such
+//! a period to its end (`records/dates.rs`). An instructor can grant more time with an outage extension. It moves the
+//! dates that fell during the outage or soon after it, in both assignments and their overrides.
+//!
+//! The old and new value of each moved date are stored. As a result, repeating an extension changes nothing, a longer
+//! extension counts from the original date, and a date that was edited in the meantime is left alone.
 
 use std::ops::RangeInclusive;
 
@@ -25,11 +27,12 @@ use crate::store::words::{because, trail};
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup, validate};
 use prost::Message as _;
 
-/// The most that one outage can give: four weeks.
+/// The maximum extra time for one outage (four weeks).
 const MAX_EXTRA_SECONDS: u32 = 28 * 24 * 60 * 60;
-/// Dates that one extension moves: applying it takes well under a second.
+/// The maximum number of assignments and overrides that one extension may change. Applying this many takes well under a
+/// second.
 const MAX_MOVED: usize = 1_000;
-/// Overrides that are looked at for one.
+/// The maximum number of overrides to scan for one extension.
 const MAX_OVERRIDES: usize = 20_000;
 
 /// Returns the outages of the cluster, latest first.
@@ -42,74 +45,76 @@ pub fn list_outages(view: &View<'_>, request: &v1::ListOutagesRequest) -> Result
     Ok(v1::ListOutagesResponse { outages, next_page_token })
 }
 
-/// Returns what an extension would do.
+/// Previews an outage extension: returns the dates that it would move, without changing them.
 pub fn plan_outage_extension(
     view: &View<'_>,
     request: &v1::PlanOutageExtensionRequest,
 ) -> Result<v1::PlanOutageExtensionResponse> {
-    let plan = Plan::of(view.store, &open(view, request.extension.as_ref())?, request.extension.as_ref())?;
+    let plan =
+        Plan::build(view.store, &open_as_instructor(view, request.extension.as_ref())?, request.extension.as_ref())?;
     Ok(v1::PlanOutageExtensionResponse {
         outage: Some(to_proto(&plan.outage)),
         digest: plan.digest(),
-        moved: plan.moves.into_iter().map(|it| it.shown).collect(),
+        moved: plan.moves.into_iter().map(|it| it.summary).collect(),
     })
 }
 
-/// Moves the dates of everyone whom an outage affected. For instructors.
+/// Moves the dates of everyone affected by an outage. Instructors only.
 pub(crate) fn extend_for_outage(
     tx: &mut Tx<'_, '_>,
     request: &v1::ExtendForOutageRequest,
 ) -> Result<v1::ExtendForOutageResponse> {
-    let access = open(&tx.view(), request.extension.as_ref())?;
+    let access = open_as_instructor(&tx.view(), request.extension.as_ref())?;
     access.require_open()?;
     let reason = validate::optional_line("reason", &request.reason)?;
-    let plan = Plan::of(&*tx.store, &access, request.extension.as_ref())?;
+    let plan = Plan::build(&*tx.store, &access, request.extension.as_ref())?;
     if !request.digest.is_empty() && request.digest != plan.digest() {
         return refuse(because::dates_changed());
     }
     let (course_id, outage) = (&access.course.course_id, plan.outage);
     for moved in &plan.moves {
-        moved.make(tx, course_id, &reason)?;
-        let key = done_key(course_id, &outage, &moved.shown.assignment_id, moved.whom());
-        tx.put(tables::OutageExtensions, key, &moved.done);
+        moved.apply(tx, course_id, &reason)?;
+        let key = history_key(course_id, &outage, &moved.summary.assignment_id, moved.target_id());
+        tx.put(tables::OutageExtensions, key, &moved.history);
     }
     if !plan.moves.is_empty() {
         let entry = audit::Entry {
             course_id,
             action: "outage.extend",
             subject: &access.course.slug,
-            before: &in_words(&outage),
+            before: &audit_text(&outage),
             after: &trail::dates_moved(&plan.moves.len()),
             reason: &reason,
         };
         audit::write(tx, entry);
     }
-    Ok(v1::ExtendForOutageResponse { moved: plan.moves.into_iter().map(|it| it.shown).collect() })
+    Ok(v1::ExtendForOutageResponse { moved: plan.moves.into_iter().map(|it| it.summary).collect() })
 }
 
-fn open(view: &View<'_>, extension: Option<&OutageExtension>) -> Result<CourseAccess> {
+fn open_as_instructor(view: &View<'_>, extension: Option<&OutageExtension>) -> Result<CourseAccess> {
     let course = extension.map_or("", |extension| &extension.course);
     let access = CourseAccess::open(view.store, view.actor, course)?;
     access.require_instructor()?;
     Ok(access)
 }
 
-/// The effect of one action.
+/// The date changes that one outage extension makes.
 struct Plan {
     outage: OutageRecord,
-    moves: Vec<Move>,
+    moves: Vec<DateChange>,
 }
 
-/// Dates of an assignment, or of one of its overrides, that move.
-struct Move {
-    shown: MovedDates,
-    /// The override whose dates they are.
-    of: Option<OverrideRecord>,
+/// A change to the dates of an assignment or of one of its overrides.
+struct DateChange {
+    summary: MovedDates,
+    /// The override to change, or `None` to change the assignment's own dates.
+    override_record: Option<OverrideRecord>,
     assignment: AssignmentRecord,
-    done: OutageExtensionRecord,
+    /// The original and new dates, stored for later extensions of the same outage.
+    history: OutageExtensionRecord,
 }
 
-/// A due and a lock date.
+/// A due date and a closing (lock) date.
 #[derive(Clone, Copy)]
 struct Dates {
     due: Option<i64>,
@@ -126,15 +131,15 @@ impl Dates {
     }
 }
 
-/// Which dates an extension is about, and how far it moves them.
+/// Selects the dates that an extension affects, and says how far they move.
 struct Window {
-    /// Dates in this time are meant, Unix milliseconds.
-    reach: RangeInclusive<i64>,
+    /// The range of affected dates, in Unix milliseconds.
+    affected_range: RangeInclusive<i64>,
     extra_ms: i64,
 }
 
 impl Plan {
-    fn of(store: &dyn Store, access: &CourseAccess, extension: Option<&OutageExtension>) -> Result<Self> {
+    fn build(store: &dyn Store, access: &CourseAccess, extension: Option<&OutageExtension>) -> Result<Self> {
         let extension = extension.cloned().unwrap_or_default();
         if extension.extra_seconds == 0 || extension.extra_seconds > MAX_EXTRA_SECONDS {
             return refuse(because::bad_outage_time());
@@ -142,160 +147,186 @@ impl Plan {
         let outage = store.record(tables::Outages, &key1(extension.started_at_ms))?;
         let outage = outage.ok_or_else(because::no_outage)?;
         let window = Window {
-            reach: outage.started_at_ms..=outage.ended_at_ms.saturating_add(i64::from(extension.reach_seconds) * 1000),
+            affected_range: outage.started_at_ms
+                ..=outage.ended_at_ms.saturating_add(i64::from(extension.reach_seconds) * 1000),
             extra_ms: i64::from(extension.extra_seconds) * 1000,
         };
         let mut plan = Self { outage, moves: Vec::new() };
-        let mut left = MAX_OVERRIDES;
+        let mut override_budget = MAX_OVERRIDES;
         let prefix = key1(&access.course.course_id);
         paging::each(store, tables::Assignments, &prefix, assignment::MAX_ASSIGNMENTS, |it| {
             if it.deleted {
                 return Ok(());
             }
-            plan.add_own(store, &window, &it)?;
-            if it.overrides == 0 || left == 0 {
+            plan.add_assignment(store, &window, &it)?;
+            if it.overrides == 0 || override_budget == 0 {
                 return Ok(());
             }
-            left = left.saturating_sub(it.overrides as usize);
+            override_budget = override_budget.saturating_sub(it.overrides as usize);
             plan.add_overrides(store, &window, &it)
         })?;
-        if left == 0 || plan.moves.len() > MAX_MOVED {
+        if override_budget == 0 || plan.moves.len() > MAX_MOVED {
             return refuse(because::too_many_dates_to_move(&MAX_MOVED));
         }
         Ok(plan)
     }
 
-    fn add_own(&mut self, store: &dyn Store, window: &Window, assignment: &AssignmentRecord) -> Result<()> {
+    fn add_assignment(&mut self, store: &dyn Store, window: &Window, assignment: &AssignmentRecord) -> Result<()> {
         let own = Dates::of_assignment(assignment);
-        let done = self.done(store, assignment, NO_ID)?;
-        if let Some((done, shown)) = window.moved(store, done, own, own, false)? {
-            self.moves.push(Move { shown: named(shown, assignment), of: None, assignment: assignment.clone(), done });
+        let history = self.load_history(store, assignment, NO_ID)?;
+        if let Some((history, summary)) = window.move_dates(store, history, own, own, false)? {
+            self.moves.push(DateChange {
+                summary: with_assignment(summary, assignment),
+                override_record: None,
+                assignment: assignment.clone(),
+                history,
+            });
         }
         Ok(())
     }
 
     fn add_overrides(&mut self, store: &dyn Store, window: &Window, assignment: &AssignmentRecord) -> Result<()> {
-        // A date that an extension leaves out is the assignment's, as it will be after the change.
-        let moved = self.moves.last().filter(|last| last.shown.assignment_id == assignment.assignment_id);
-        let moved = moved.map(|moved| moved.shown.clone()).unwrap_or_default();
+        // If an override doesn't set a date, it inherits the assignment's date, including the move planned for that
+        // date.
+        let moved = self.moves.last().filter(|last| last.summary.assignment_id == assignment.assignment_id);
+        let moved = moved.map(|moved| moved.summary.clone()).unwrap_or_default();
         let own = Dates::of_assignment(assignment);
         let own = Dates { due: moved.new_due_at_ms.or(own.due), lock: moved.new_lock_at_ms.or(own.lock) };
-        let (prefix, most) = (key1(&assignment.assignment_id), assignment.overrides as usize);
-        paging::each(store, tables::Overrides, &prefix, most, |it| {
+        let (prefix, override_count) = (key1(&assignment.assignment_id), assignment.overrides as usize);
+        paging::each(store, tables::Overrides, &prefix, override_count, |it| {
             let settings = it.settings.unwrap_or_default();
-            if settings.excused || !still_there(store, &it)? {
+            if settings.excused || !is_still_applicable(store, &it)? {
                 return Ok(());
             }
-            let whom = if it.user_id.is_empty() { &it.section_id } else { &it.user_id };
-            let done = self.done(store, assignment, whom)?;
+            let target_id = if it.user_id.is_empty() { &it.section_id } else { &it.user_id };
+            let history = self.load_history(store, assignment, target_id)?;
             let date = |date: Option<OverriddenDate>| date.and_then(|date| date.at_ms);
             let dates = Dates { due: date(settings.due), lock: date(settings.lock) };
             let in_effect = Dates {
                 due: settings.due.map_or(own.due, |due| due.at_ms),
                 lock: settings.lock.map_or(own.lock, |lock| lock.at_ms),
             };
-            let due_follows = settings.due.is_none() && moved.new_due_at_ms.is_some();
-            if let Some((done, shown)) = window.moved(store, done, dates, in_effect, due_follows)? {
-                let shown = whose(store, named(shown, assignment), &it)?;
-                self.moves.push(Move { shown, of: Some(it), assignment: assignment.clone(), done });
+            let inherited_due_moves = settings.due.is_none() && moved.new_due_at_ms.is_some();
+            if let Some((history, summary)) =
+                window.move_dates(store, history, dates, in_effect, inherited_due_moves)?
+            {
+                let summary = with_target(store, with_assignment(summary, assignment), &it)?;
+                self.moves.push(DateChange {
+                    summary,
+                    override_record: Some(it),
+                    assignment: assignment.clone(),
+                    history,
+                });
             }
             Ok(())
         })
     }
 
-    fn done(&self, store: &dyn Store, assignment: &AssignmentRecord, whom: &str) -> StoreResult<OutageExtensionRecord> {
-        let key = done_key(&assignment.course_id, &self.outage, &assignment.assignment_id, whom);
+    fn load_history(
+        &self,
+        store: &dyn Store,
+        assignment: &AssignmentRecord,
+        target_id: &str,
+    ) -> StoreResult<OutageExtensionRecord> {
+        let key = history_key(&assignment.course_id, &self.outage, &assignment.assignment_id, target_id);
         Ok(store.record(tables::OutageExtensions, &key)?.unwrap_or_default())
     }
 
-    /// Of everything that moves, and where to.
+    /// Returns a hash of all planned changes, used to detect that the plan changed after the preview.
     fn digest(&self) -> String {
         let mut hasher = blake3::Hasher::new();
         for moved in &self.moves {
-            hasher.update(&moved.shown.encode_length_delimited_to_vec());
+            hasher.update(&moved.summary.encode_length_delimited_to_vec());
         }
         to_hex(&hasher.finalize().as_bytes()[..16])
     }
 }
 
 impl Window {
-    /// Returns what becomes of `own` dates, and the record of it; `None` where neither moves. `in_effect` are they with
-    /// what they leave out; `due_follows` says that its due date is another's that moves.
-    fn moved(
+    /// Computes the new values of the `own` dates, and the history record to store. Returns `None` if neither date
+    /// moves.
+    ///
+    /// `in_effect` is `own` with unset dates inherited from the assignment. `inherited_due_moves` is true if the due
+    /// date is inherited and the assignment's due date moves.
+    fn move_dates(
         &self,
         store: &dyn Store,
         before: OutageExtensionRecord,
         own: Dates,
         in_effect: Dates,
-        due_follows: bool,
+        inherited_due_moves: bool,
     ) -> StoreResult<Option<(OutageExtensionRecord, MovedDates)>> {
-        let due = self.date(store, own.due, before.due_from_ms, before.due_to_ms)?;
-        let mut lock = self.date(store, own.lock, before.lock_from_ms, before.lock_to_ms)?;
-        let (due_then, lock_then) = (due.or(in_effect.due), lock.or(in_effect.lock));
-        // A due date that moves takes a lock date before it along.
-        if (due.is_some() || due_follows) && lock_then.is_some() && lock_then < due_then {
-            lock = due_then;
+        let due = self.move_date(store, own.due, before.due_from_ms, before.due_to_ms)?;
+        let mut lock = self.move_date(store, own.lock, before.lock_from_ms, before.lock_to_ms)?;
+        let (final_due, final_lock) = (due.or(in_effect.due), lock.or(in_effect.lock));
+        // If the due date moves past the closing date, move the closing date with it.
+        if (due.is_some() || inherited_due_moves) && final_lock.is_some() && final_lock < final_due {
+            lock = final_due;
         }
         if due.is_none() && lock.is_none() {
             return Ok(None);
         }
-        let mut done = before;
+        let mut history = before;
         if due.is_some() {
-            (done.due_from_ms, done.due_to_ms) = (origin(own.due, before.due_from_ms, before.due_to_ms), due);
+            (history.due_from_ms, history.due_to_ms) =
+                (original_date(own.due, before.due_from_ms, before.due_to_ms), due);
         }
         if lock.is_some() {
-            (done.lock_from_ms, done.lock_to_ms) = (origin(own.lock, before.lock_from_ms, before.lock_to_ms), lock);
+            (history.lock_from_ms, history.lock_to_ms) =
+                (original_date(own.lock, before.lock_from_ms, before.lock_to_ms), lock);
         }
-        let shown = MovedDates {
+        let summary = MovedDates {
             due_at_ms: own.due.filter(|_| due.is_some()),
             new_due_at_ms: due,
             lock_at_ms: own.lock.filter(|_| lock.is_some()),
             new_lock_at_ms: lock,
             ..MovedDates::default()
         };
-        Ok(Some((done, shown)))
+        Ok(Some((history, summary)))
     }
 
-    /// Returns where a date moves to. An earlier extension for the same outage moved it between `from` and `to`.
-    fn date(
+    /// Returns the new value of a date, or `None` if it doesn't move. If an earlier extension for the same outage moved
+    /// the date, `from` and `to` are its values before and after that move.
+    fn move_date(
         &self,
         store: &dyn Store,
-        now: Option<i64>,
+        date_ms: Option<i64>,
         from: Option<i64>,
         to: Option<i64>,
     ) -> StoreResult<Option<i64>> {
-        let (Some(current), Some(origin)) = (now, origin(now, from, to)) else { return Ok(None) };
+        let (Some(current), Some(origin)) = (date_ms, original_date(date_ms, from, to)) else { return Ok(None) };
         let changed_since = to.is_some_and(|to| to != current);
-        if changed_since || !self.reach.contains(&origin) {
+        if changed_since || !self.affected_range.contains(&origin) {
             return Ok(None);
         }
-        let then = dates::after_outages(store, origin)?.saturating_add(self.extra_ms);
-        Ok(Some(then).filter(|then| *then > current))
+        let extended = dates::after_outages(store, origin)?.saturating_add(self.extra_ms);
+        Ok(Some(extended).filter(|extended| *extended > current))
     }
 }
 
-/// Returns the date before any extension for this outage.
-fn origin(now: Option<i64>, from: Option<i64>, to: Option<i64>) -> Option<i64> {
-    if to.is_some() && to == now { from } else { now }
+/// Returns the value that a date had before any extension for this outage.
+fn original_date(date_ms: Option<i64>, from: Option<i64>, to: Option<i64>) -> Option<i64> {
+    if to.is_some() && to == date_ms { from } else { date_ms }
 }
 
-impl Move {
-    fn whom(&self) -> &str {
-        match &self.of {
+impl DateChange {
+    fn target_id(&self) -> &str {
+        match &self.override_record {
             None => NO_ID,
             Some(it) if it.user_id.is_empty() => &it.section_id,
             Some(it) => &it.user_id,
         }
     }
 
-    /// Changes the assignment or the override as an instructor would: with the same checks, entries in the audit and events.
-    fn make(&self, tx: &mut Tx<'_, '_>, course_id: &str, reason: &str) -> Result<()> {
-        let (course, assignment) = (course_id.to_owned(), self.shown.assignment_id.clone());
+    /// Updates the assignment or override through the normal request handlers, so that it gets the same validation,
+    /// audit entries and events as an instructor's edit.
+    fn apply(&self, tx: &mut Tx<'_, '_>, course_id: &str, reason: &str) -> Result<()> {
+        let (course, assignment) = (course_id.to_owned(), self.summary.assignment_id.clone());
         let reason = reason.to_owned();
-        let Some(it) = &self.of else {
+        let Some(it) = &self.override_record else {
             let mut settings = self.assignment.settings.clone().unwrap_or_default();
-            settings.due_at_ms = self.shown.new_due_at_ms.or(settings.due_at_ms);
-            settings.lock_at_ms = self.shown.new_lock_at_ms.or(settings.lock_at_ms);
+            settings.due_at_ms = self.summary.new_due_at_ms.or(settings.due_at_ms);
+            settings.lock_at_ms = self.summary.new_lock_at_ms.or(settings.lock_at_ms);
             let request = v1::UpdateAssignmentRequest {
                 course,
                 assignment,
@@ -308,8 +339,8 @@ impl Move {
         };
         let mut settings = it.settings.unwrap_or_default();
         let date = |new: Option<i64>, old| new.map(|at_ms| OverriddenDate { at_ms: Some(at_ms) }).or(old);
-        settings.due = date(self.shown.new_due_at_ms, settings.due);
-        settings.lock = date(self.shown.new_lock_at_ms, settings.lock);
+        settings.due = date(self.summary.new_due_at_ms, settings.due);
+        settings.lock = date(self.summary.new_lock_at_ms, settings.lock);
         let request = v1::SetOverrideRequest {
             course,
             assignment,
@@ -323,8 +354,8 @@ impl Move {
     }
 }
 
-/// Returns whether the student of an override is still one of the course.
-fn still_there(store: &dyn Store, it: &OverrideRecord) -> StoreResult<bool> {
+/// Returns true if the override is for a section, or for a student who is still graded in the course.
+fn is_still_applicable(store: &dyn Store, it: &OverrideRecord) -> StoreResult<bool> {
     if it.user_id.is_empty() {
         return Ok(true);
     }
@@ -332,27 +363,27 @@ fn still_there(store: &dyn Store, it: &OverrideRecord) -> StoreResult<bool> {
     Ok(enrollment.as_ref().is_some_and(enrollment::is_graded_student))
 }
 
-fn named(shown: MovedDates, assignment: &AssignmentRecord) -> MovedDates {
+fn with_assignment(summary: MovedDates, assignment: &AssignmentRecord) -> MovedDates {
     MovedDates {
         assignment_id: assignment.assignment_id.clone(),
         assignment_slug: assignment.slug.clone(),
         title: assignment::title(assignment).into(),
-        ..shown
+        ..summary
     }
 }
 
-/// With the student or the section of the override.
-fn whose(store: &dyn Store, shown: MovedDates, it: &OverrideRecord) -> StoreResult<MovedDates> {
+/// Adds the override's student or section to the summary.
+fn with_target(store: &dyn Store, summary: MovedDates, it: &OverrideRecord) -> StoreResult<MovedDates> {
     if !it.user_id.is_empty() {
-        return Ok(MovedDates { student: Some(lookup::person(store, &it.user_id)?), ..shown });
+        return Ok(MovedDates { student: Some(lookup::person(store, &it.user_id)?), ..summary });
     }
     let section = store.record(tables::Sections, &key2(&it.course_id, &it.section_id))?;
-    Ok(MovedDates { section: section.unwrap_or_default().name, ..shown })
+    Ok(MovedDates { section: section.unwrap_or_default().name, ..summary })
 }
 
-fn done_key(course_id: &str, outage: &OutageRecord, assignment_id: &str, whom: &str) -> Vec<u8> {
+fn history_key(course_id: &str, outage: &OutageRecord, assignment_id: &str, target_id: &str) -> Vec<u8> {
     let mut key = key3(course_id, outage.started_at_ms, assignment_id);
-    key.extend_from_slice(whom.as_bytes());
+    key.extend_from_slice(target_id.as_bytes());
     key
 }
 
@@ -360,7 +391,7 @@ fn to_proto(outage: &OutageRecord) -> v1::Outage {
     v1::Outage { started_at_ms: outage.started_at_ms, ended_at_ms: outage.ended_at_ms }
 }
 
-fn in_words(outage: &OutageRecord) -> Words {
+fn audit_text(outage: &OutageRecord) -> Words {
     trail::outage(&dates::rfc3339(outage.started_at_ms), &dates::rfc3339(outage.ended_at_ms))
 }
 

@@ -1,8 +1,13 @@
-//! Overrides: other dates, more attempts, or none of it at all, for one student or one section.
+//! Overrides (shown to users as extensions) give one student or section different dates or more attempts, or excuse a
+//! student from an assignment.
 //!
-//! Each date stands on its own: what an override leaves out is the assignment's. A student's own override goes before their
-//! section's. What one of a team has, the whole team has, but for excuses (`records/team_dates.rs`). An excuse is for a student, and beats everything: the assignment counts nowhere, is not missing and is not
-//! waited for. Which dates are in effect, `dates.rs` alone decides.
+//! Each date is overridden separately, and a date that is not set is inherited from the assignment. A student's
+//! override takes precedence over their section's. A team member's override applies to the whole team, except for being
+//! excused (`records/team_dates.rs`).
+//!
+//! Only students can be excused, and being excused takes precedence over all other settings: the assignment doesn't
+//! count towards their grade, is not marked missing, and no submission is expected. Only `dates.rs` computes the
+//! effective dates.
 
 use std::collections::BTreeSet;
 
@@ -23,75 +28,75 @@ use crate::store::tables::{self, Table};
 use crate::store::words::{self, Value, because, names, trail};
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup, validate};
 
-/// Attempts that an override may add.
+/// The maximum number of attempts that an override may add.
 const MAX_EXTRA_ATTEMPTS: u32 = 1_000;
-/// Time that an override may add to a quiz: a week.
+/// The maximum time that an override may add to a quiz (one week).
 const MAX_EXTRA_SECONDS: u32 = 7 * 24 * 60 * 60;
 
-/// Sets, changes or ends the override of a student or a section. For instructors.
+/// Creates, changes or removes the override of a student or section. Empty settings remove it. Instructors only.
 pub(crate) fn set_override(tx: &mut Tx<'_, '_>, request: &v1::SetOverrideRequest) -> Result<v1::SetOverrideResponse> {
     let access = tx.course(&request.course, Role::Instructor)?;
     let reason = validate::optional_line("reason", &request.reason)?;
     let mut assignment = assignment::open(&*tx.store, &access, &request.assignment)?;
-    let whom = Whom::of(&*tx.store, &access, request)?;
-    let key = key2(&assignment.assignment_id, whom.id());
+    let target = Target::from_request(&*tx.store, &access, request)?;
+    let key = key2(&assignment.assignment_id, target.id());
     let before = tx.store.record(tables::Overrides, &key)?;
     require_revision(request.base_revision, before.as_ref())?;
     let stored = before.as_ref().and_then(|before| before.settings.as_ref());
     let settings = unknown_fields::keep(tx, &request.settings.unwrap_or_default(), stored)?;
-    check(&assignment, &settings, &whom)?;
-    let ends = settings == OverrideSettings::default();
+    validate_settings(&assignment, &settings, &target)?;
+    let is_removal = settings == OverrideSettings::default();
     let dates_of = |it: &OverrideSettings| [it.unlock, it.due, it.lock];
     let old = before.as_ref().and_then(|before| before.settings).unwrap_or_default();
-    let moved = dates_of(&old) != dates_of(&settings);
+    let dates_changed = dates_of(&old) != dates_of(&settings);
     let record = OverrideRecord {
         course_id: assignment.course_id.clone(),
         assignment_id: assignment.assignment_id.clone(),
-        user_id: whom.user_id().into(),
-        section_id: whom.section_id().into(),
+        user_id: target.user_id().into(),
+        section_id: target.section_id().into(),
         settings: Some(settings),
         revision: before.as_ref().map_or(assignment.ended_override_revision, |before| before.revision) + 1,
         dates_moved_at_ms: match &before {
-            _ if moved => Some(tx.now_ms()),
+            _ if dates_changed => Some(tx.now_ms()),
             Some(before) => before.dates_moved_at_ms,
             None => None,
         },
     };
-    match (before.is_some(), ends) {
-        (false, true) => return refuse(because::no_override_to_end(&whom.name())),
+    match (before.is_some(), is_removal) {
+        (false, true) => return refuse(because::no_override_to_end(&target.name())),
         (true, true) => assignment.overrides = assignment.overrides.saturating_sub(1),
         (false, false) => assignment.overrides += 1,
         (true, false) => {}
     }
-    if ends {
+    if is_removal {
         tx.delete(tables::Overrides, key);
         assignment.ended_override_revision = assignment.ended_override_revision.max(record.revision);
     } else {
         tx.put(tables::Overrides, key, &record);
-        schedule::release(tx, date(settings.unlock.as_ref()), &record.course_id, &record.assignment_id);
+        schedule::release(tx, overridden_at_ms(settings.unlock.as_ref()), &record.course_id, &record.assignment_id);
     }
     let own_due = assignment.settings.as_ref().and_then(|own| own.due_at_ms);
-    missing::watch(tx, &assignment, date(settings.due.as_ref()).or(own_due))?;
-    if let Whom::Student(student) = &whom {
+    missing::schedule_sweep(tx, &assignment, overridden_at_ms(settings.due.as_ref()).or(own_due))?;
+    if let Target::Student(student) = &target {
         gradebook_cells::change(tx, &assignment, &student.user_id, |cell| cell.excused = settings.excused)?;
     }
     tx.put(tables::Assignments, key2(&assignment.course_id, &assignment.assignment_id), &assignment);
-    deadline_sweep::assignment(tx, &assignment, whom.students().as_ref())?;
-    closing::watch_all(tx, &access.course, &assignment, None)?;
+    deadline_sweep::sweep_assignment(tx, &assignment, target.students().as_ref())?;
+    closing::reschedule(tx, &access.course, &assignment, None)?;
     let entry = audit::Entry {
         course_id: &access.course.course_id,
         action: "override.set",
-        subject: &format!("{}/{} {}", access.course.slug, assignment.slug, whom.name()),
-        before: &in_words(before.as_ref().and_then(|before| before.settings)),
-        after: &in_words(Some(settings)),
+        subject: &format!("{}/{} {}", access.course.slug, assignment.slug, target.name()),
+        before: &audit_text(before.as_ref().and_then(|before| before.settings)),
+        after: &audit_text(Some(settings)),
         reason: &reason,
     };
     audit::write(tx, entry);
-    let audience = match &whom {
-        // Of work that is not published students hear nothing.
+    let audience = match &target {
+        // Don't notify students about unpublished assignments.
         _ if !assignment::is_published(&assignment) => Audience::Staff,
-        Whom::Student(student) => Audience::UserAndStaff(student.user_id.clone()),
-        Whom::Section(_) => Audience::Course,
+        Target::Student(student) => Audience::UserAndStaff(student.user_id.clone()),
+        Target::Section(_) => Audience::Course,
     };
     for kind in [EventKind::Assignment, EventKind::Grading] {
         tx.event(kind, &record.course_id, &record.assignment_id, audience.clone());
@@ -99,36 +104,37 @@ pub(crate) fn set_override(tx: &mut Tx<'_, '_>, request: &v1::SetOverrideRequest
     Ok(v1::SetOverrideResponse { r#override: Some(to_proto(&*tx.store, &assignment, record)?) })
 }
 
-/// Returns the overrides of an assignment. For staff.
+/// Returns an assignment's overrides. Staff only.
 pub fn list_overrides(view: &View<'_>, request: &v1::ListOverridesRequest) -> Result<v1::ListOverridesResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
-    if anonymous::is_on(&assignment) {
-        // Work that came a day after the others belongs to the student who had an extra day.
+    if anonymous::is_active(&assignment) {
+        // Overrides could identify students during anonymous grading: a submission that arrived a day after the others
+        // belongs to the student with an extra day.
         access.require_instructor()?;
     }
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let prefix = key1(&assignment.assignment_id);
     let rows = (Table::Overrides, &*prefix, Order::Ascending);
     let (overrides, next_page_token) = paging::scan(view.store, rows, &page, |record: OverrideRecord| {
-        let seen = record.user_id.is_empty() || access.sees_user(view.store, &record.user_id)?;
-        Ok(seen.then(|| to_proto(view.store, &assignment, record)).transpose()?)
+        let is_visible = record.user_id.is_empty() || access.sees_user(view.store, &record.user_id)?;
+        Ok(is_visible.then(|| to_proto(view.store, &assignment, record)).transpose()?)
     })?;
     Ok(v1::ListOverridesResponse { overrides, next_page_token })
 }
 
-/// Whom an override is for.
-enum Whom {
+/// The student or section that an override applies to.
+enum Target {
     Student(PersonRef),
     Section(SectionRecord),
 }
 
-impl Whom {
-    fn of(store: &dyn Store, access: &CourseAccess, request: &v1::SetOverrideRequest) -> Result<Self> {
+impl Target {
+    fn from_request(store: &dyn Store, access: &CourseAccess, request: &v1::SetOverrideRequest) -> Result<Self> {
         match (&*request.user, &*request.section) {
             ("", "") => refuse(because::extension_for_nobody()),
-            (user, "") => Ok(Self::Student(enrollment::student_of(store, access, user)?)),
+            (user, "") => Ok(Self::Student(enrollment::require_student(store, access, user)?)),
             ("", name) => Self::section(store, access, name),
             _ => refuse(because::extension_for_both()),
         }
@@ -152,7 +158,7 @@ impl Whom {
         if let Self::Student(student) = self { &student.user_id } else { "" }
     }
 
-    /// Returns the student; `None` for a section, which may be everyone.
+    /// Returns the affected student's id, or `None` for a section, where any student may be affected.
     fn students(&self) -> Option<BTreeSet<String>> {
         match self {
             Self::Student(student) => Some(BTreeSet::from([student.user_id.clone()])),
@@ -177,9 +183,9 @@ fn require_revision(base_revision: u64, current: Option<&OverrideRecord>) -> Res
     check_revision(base_revision, revision, || Ok(because::extension_changed(&revision)))
 }
 
-fn check(assignment: &AssignmentRecord, settings: &OverrideSettings, whom: &Whom) -> Result<()> {
+fn validate_settings(assignment: &AssignmentRecord, settings: &OverrideSettings, target: &Target) -> Result<()> {
     let own = assignment.settings.clone().unwrap_or_default();
-    if settings.excused && matches!(whom, Whom::Section(_)) {
+    if settings.excused && matches!(target, Target::Section(_)) {
         return refuse(because::sections_are_not_excused());
     }
     if settings.extra_attempts > MAX_EXTRA_ATTEMPTS {
@@ -191,16 +197,16 @@ fn check(assignment: &AssignmentRecord, settings: &OverrideSettings, whom: &Whom
     if settings.extra_seconds > 0 && !quiz::is_quiz(assignment) {
         return refuse(because::extra_time_is_for_quizzes());
     }
-    let named = [
+    let named_dates = [
         (names::unlock_date(), settings.unlock, own.unlock_at_ms),
         (names::due_date(), settings.due, own.due_at_ms),
         (names::lock_date(), settings.lock, own.lock_at_ms),
     ];
-    for (name, changed, _) in &named {
+    for (name, changed, _) in &named_dates {
         dates::check_time(name, changed.and_then(|changed| changed.at_ms))?;
     }
-    let then = named.map(|(name, changed, own)| (name, changed.map_or(own, |changed| changed.at_ms)));
-    let set: Vec<(Words, i64)> = then.into_iter().filter_map(|(name, date)| Some((name, date?))).collect();
+    let effective = named_dates.map(|(name, changed, own)| (name, changed.map_or(own, |changed| changed.at_ms)));
+    let set: Vec<(Words, i64)> = effective.into_iter().filter_map(|(name, date)| Some((name, date?))).collect();
     for pair in set.windows(2) {
         let [(earlier, first), (later, second)] = pair else { continue };
         if first > second {
@@ -210,30 +216,31 @@ fn check(assignment: &AssignmentRecord, settings: &OverrideSettings, whom: &Whom
     Ok(())
 }
 
-fn date(changed: Option<&OverriddenDate>) -> Option<i64> {
+fn overridden_at_ms(changed: Option<&OverriddenDate>) -> Option<i64> {
     changed.and_then(|changed| changed.at_ms)
 }
 
-/// Such as `due 2026-09-08T21:59:59Z, 1 more attempt`; `none` without one.
-fn in_words(settings: Option<OverrideSettings>) -> Words {
+/// Describes an override for the audit log, e.g. `due 2026-09-08T21:59:59Z, 1 more attempt`, or `none` if there is no
+/// override.
+fn audit_text(settings: Option<OverrideSettings>) -> Words {
     let settings = settings.unwrap_or_default();
     let date = |changed: OverriddenDate| {
         changed.at_ms.map_or_else(trail::no_extended_date, |date| dates::rfc3339(date).to_words())
     };
-    let mut words: Vec<Words> = Vec::new();
-    words.extend(settings.unlock.map(|changed| trail::opens(&date(changed))));
-    words.extend(settings.due.map(|changed| trail::due(&date(changed))));
-    words.extend(settings.lock.map(|changed| trail::closes(&date(changed))));
+    let mut parts: Vec<Words> = Vec::new();
+    parts.extend(settings.unlock.map(|changed| trail::opens(&date(changed))));
+    parts.extend(settings.due.map(|changed| trail::due(&date(changed))));
+    parts.extend(settings.lock.map(|changed| trail::closes(&date(changed))));
     if settings.extra_attempts > 0 {
-        words.push(trail::more_attempts(&settings.extra_attempts));
+        parts.push(trail::more_attempts(&settings.extra_attempts));
     }
     if settings.extra_seconds > 0 {
-        words.push(trail::more_seconds(&settings.extra_seconds));
+        parts.push(trail::more_seconds(&settings.extra_seconds));
     }
     if settings.excused {
-        words.push(trail::excused());
+        parts.push(trail::excused());
     }
-    if words.is_empty() { trail::no_extension() } else { words::joined(", ", words) }
+    if parts.is_empty() { trail::no_extension() } else { words::joined(", ", parts) }
 }
 
 fn to_proto(store: &dyn Store, assignment: &AssignmentRecord, record: OverrideRecord) -> StoreResult<v1::Override> {

@@ -6,7 +6,7 @@ use crate::store::levels;
 
 use super::*;
 
-type Done<R> = std::result::Result<R, String>;
+type TestResult<R> = std::result::Result<R, String>;
 
 fn at(ms: i64) -> OverriddenDate {
     OverriddenDate { at_ms: Some(ms) }
@@ -24,8 +24,8 @@ fn request(user: &str, section: &str, base_revision: u64, settings: OverrideSett
     }
 }
 
-fn set(class: &mut Class, who: &str, request: v1::SetOverrideRequest) -> Done<v1::Override> {
-    let done: Done<v1::SetOverrideResponse> = class.world.run(who, Body::SetOverride(request));
+fn set(class: &mut Class, who: &str, request: v1::SetOverrideRequest) -> TestResult<v1::Override> {
+    let done: TestResult<v1::SetOverrideResponse> = class.world.run(who, Body::SetOverride(request));
     done.map(|done| done.r#override.unwrap())
 }
 
@@ -34,7 +34,7 @@ fn excuse(class: &mut Class, revision: u64, excused: bool) -> v1::Override {
     set(class, "ines", request("ada", "", revision, settings)).unwrap()
 }
 
-/// `cs101` with `hw1`, due in an hour, and everyone in the section `Monday`.
+/// Returns course `cs101` with assignment `hw1`, which is due in an hour. All students are in the section `Monday`.
 fn class() -> Class {
     let mut class = Class::new();
     class.assignment("hw1", 10, |settings| settings.allowed_attempts = 1);
@@ -52,16 +52,23 @@ fn class() -> Class {
 
 fn state(class: &Class, who: &str) -> v1::MySubmissionState {
     let request = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "hw1".into() };
-    class.world.ask(who, |view| assignments::get_assignment(view, &request)).unwrap().assignment.unwrap().mine.unwrap()
+    class
+        .world
+        .query(who, |view| assignments::get_assignment(view, &request))
+        .unwrap()
+        .assignment
+        .unwrap()
+        .mine
+        .unwrap()
 }
 
 fn cell(class: &Class, row: usize) -> v1::GradebookCell {
     let request = v1::GetGradebookRequest { course: "cs101".into(), ..v1::GetGradebookRequest::default() };
-    class.world.ask("tom", |view| gradebook::get_gradebook(view, &request)).unwrap().rows[row].cells[0]
+    class.world.query("tom", |view| gradebook::get_gradebook(view, &request)).unwrap().rows[row].cells[0]
 }
 
 #[test]
-fn each_date_stands_on_its_own_and_a_students_goes_before_their_sections() {
+fn student_override_beats_section_per_date() {
     let mut class = class();
     let now_ms = class.world.now_ms;
     let later = OverrideSettings { due: Some(at(now_ms + 5 * HOUR_MS)), ..OverrideSettings::default() };
@@ -86,7 +93,7 @@ fn each_date_stands_on_its_own_and_a_students_goes_before_their_sections() {
 }
 
 #[test]
-fn what_is_missing_follows_the_dates_in_effect_in_the_gradebook_too() {
+fn missing_status_uses_overridden_due_date() {
     let mut class = class();
     let later = OverrideSettings { due: Some(at(class.world.now_ms + 5 * HOUR_MS)), ..OverrideSettings::default() };
     set(&mut class, "ines", request("ada", "", 0, later)).unwrap();
@@ -101,16 +108,16 @@ fn what_is_missing_follows_the_dates_in_effect_in_the_gradebook_too() {
 }
 
 #[test]
-fn excused_work_is_neither_missing_nor_counted_and_can_be_taken_back() {
+fn excused_work_is_not_missing_or_counted() {
     let mut class = class();
     class.world.now_ms += 2 * HOUR_MS;
     assert!(cell(&class, 0).missing);
     let revision = excuse(&mut class, 0, true).revision;
-    let there = cell(&class, 0);
-    assert!(there.excused && !there.missing);
+    let excused_cell = cell(&class, 0);
+    assert!(excused_cell.excused && !excused_cell.missing);
     assert!(state(&class, "ada").excused && !state(&class, "ada").missing);
     let request = v1::GetGradebookRequest { course: "cs101".into(), ..v1::GetGradebookRequest::default() };
-    let book = class.world.ask("tom", |view| gradebook::get_gradebook(view, &request)).unwrap();
+    let book = class.world.query("tom", |view| gradebook::get_gradebook(view, &request)).unwrap();
     let finals: Vec<Option<i64>> = book.rows.iter().map(|row| row.total.as_ref().unwrap().r#final).collect();
     assert_eq!(finals, [None, Some(0)], "nothing counts for ada");
     excuse(&mut class, revision, false);
@@ -118,17 +125,18 @@ fn excused_work_is_neither_missing_nor_counted_and_can_be_taken_back() {
 }
 
 #[test]
-fn what_was_decided_on_an_override_that_was_ended_does_not_change_the_one_that_was_made_since() {
+fn recreated_override_rejects_old_revision() {
     let mut class = class();
-    let seen = excuse(&mut class, 0, true).revision;
-    excuse(&mut class, seen, false);
-    assert!(excuse(&mut class, 0, true).revision > seen + 1);
-    let late = request("ada", "", seen, OverrideSettings { extra_attempts: 1, ..OverrideSettings::default() });
-    assert_eq!(set(&mut class, "ines", late).unwrap_err(), "STALE_REVISION");
+    let old_revision = excuse(&mut class, 0, true).revision;
+    excuse(&mut class, old_revision, false);
+    assert!(excuse(&mut class, 0, true).revision > old_revision + 1);
+    let stale = request("ada", "", old_revision, OverrideSettings { extra_attempts: 1, ..OverrideSettings::default() });
+    assert_eq!(set(&mut class, "ines", stale).unwrap_err(), "STALE_REVISION");
 }
 
+/// Only instructors may set overrides, and a stale revision can't overwrite an existing override.
 #[test]
-fn overrides_are_the_instructors_audited_and_never_overwrite_each_other() {
+fn set_override_is_validated_and_audited() {
     let mut class = class();
     let settings = OverrideSettings { extra_attempts: 1, ..OverrideSettings::default() };
     for (who, refused) in [("tom", "WRONG_ROLE"), ("ada", "WRONG_ROLE"), ("eve", "NOT_FOUND")] {
@@ -145,20 +153,21 @@ fn overrides_are_the_instructors_audited_and_never_overwrite_each_other() {
     let audited = |view: &View<'_>| {
         audit::list_audit(view, &v1::ListAuditRequest { course: "cs101".into(), ..v1::ListAuditRequest::default() })
     };
-    let entry = class.world.ask("ines", audited).unwrap().entries.remove(0);
-    let words = [entry.subject.as_str(), entry.before.as_str(), entry.after.as_str(), entry.reason.as_str()];
-    assert_eq!(words, ["cs101/hw1 ada", "none", "1 more attempt", "illness"]);
+    let entry = class.world.query("ines", audited).unwrap().entries.remove(0);
+    let fields = [entry.subject.as_str(), entry.before.as_str(), entry.after.as_str(), entry.reason.as_str()];
+    assert_eq!(fields, ["cs101/hw1 ada", "none", "1 more attempt", "illness"]);
     let request = v1::ListOverridesRequest {
         course: "cs101".into(),
         assignment: "hw1".into(),
         ..v1::ListOverridesRequest::default()
     };
-    assert_eq!(class.world.ask("tom", |view| list_overrides(view, &request)).unwrap().overrides.len(), 1);
-    assert_eq!(class.world.ask("ada", |view| list_overrides(view, &request)).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(class.world.query("tom", |view| list_overrides(view, &request)).unwrap().overrides.len(), 1);
+    assert_eq!(class.world.query("ada", |view| list_overrides(view, &request)).unwrap_err(), "WRONG_ROLE");
 }
 
+/// Override dates must stay in order with the dates inherited from the assignment.
 #[test]
-fn dates_that_cross_the_assignments_own_are_refused() {
+fn rejects_invalid_override_dates() {
     let mut class = class();
     let settings = OverrideSettings { lock: Some(at(class.world.now_ms)), ..OverrideSettings::default() };
     assert_eq!(set(&mut class, "ines", request("ada", "", 0, settings)).unwrap_err(), "INVALID_ARGUMENT");
@@ -167,7 +176,7 @@ fn dates_that_cross_the_assignments_own_are_refused() {
 }
 
 #[test]
-fn an_extended_student_hands_in_on_time_where_the_others_are_late() {
+fn submission_within_extension_is_not_late() {
     let mut class = class();
     let later = OverrideSettings { due: Some(at(class.world.now_ms + 5 * HOUR_MS)), ..OverrideSettings::default() };
     set(&mut class, "ines", request("ada", "", 0, later)).unwrap();
@@ -182,7 +191,7 @@ fn an_extended_student_hands_in_on_time_where_the_others_are_late() {
         let done: v1::SubmitResponse = class.world.run(who, Body::Submit(submit.clone())).unwrap();
         assert_eq!(done.submission.unwrap().late, late, "{who}");
     }
-    let again: Done<v1::SubmitResponse> = class.world.run("ada", Body::Submit(submit.clone()));
+    let again: TestResult<v1::SubmitResponse> = class.world.run("ada", Body::Submit(submit.clone()));
     assert_eq!(again.unwrap_err(), "NO_ATTEMPTS_LEFT");
     let more = OverrideSettings { extra_attempts: 1, ..later };
     set(&mut class, "ines", request("ada", "", 1, more)).unwrap();
@@ -190,7 +199,7 @@ fn an_extended_student_hands_in_on_time_where_the_others_are_late() {
 }
 
 #[test]
-fn of_several_sections_the_one_with_the_later_date_counts() {
+fn latest_section_due_date_wins() {
     let mut class = class();
     let now_ms = class.world.now_ms;
     let both = v1::UpdateEnrollmentRequest {
@@ -200,7 +209,7 @@ fn of_several_sections_the_one_with_the_later_date_counts() {
         more_sections: vec!["Lab A".into(), "Lab B".into()],
         ..v1::UpdateEnrollmentRequest::default()
     };
-    assert_eq!(levels::needed(&Body::UpdateEnrollment(both.clone())), levels::SECTIONS);
+    assert_eq!(levels::required_level(&Body::UpdateEnrollment(both.clone())), levels::SECTIONS);
     class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(both)).unwrap();
     assert_eq!(state(&class, "ada").due_at_ms, Some(now_ms + HOUR_MS));
     for (section, hours) in [("Lab A", 4), ("Lab B", 3)] {

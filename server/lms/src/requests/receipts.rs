@@ -1,11 +1,13 @@
 //! Receipts: their content, and the keys that sign them.
 //!
-//! The state has the public half of each key, and the salt from which nodes derive the private half, together with
-//! their cluster's secret. So nothing that is stored, logged or backed up can sign. The last key signs. The leader sets
-//! the first one, and a new one if the state came from another cluster's backup, or if a node has left with secret and
-//! salt on its disk. Administrators rotate it.
+//! The state stores each key's public key and a salt. Nodes derive the private key from the salt and the cluster
+//! secret, so stored, logged or backed-up data is not enough to sign a receipt.
 //!
-//! Only the nodes know the salt, and other secrets are derived from it, too.
+//! The newest key signs. The leader creates the first key. It also creates a new key if the state was restored from
+//! another cluster's backup, or if a node has left with the secret and the salt on its disk. Administrators can rotate
+//! the key.
+//!
+//! The salt must never leave the nodes, because other secrets are derived from it too.
 
 use lectern_proto::internal::v1::{ReceiptKeyRecord, SetReceiptKey, SubmissionRecord};
 use lectern_proto::v1;
@@ -20,32 +22,31 @@ use crate::store::tables::{self, Table};
 use crate::store::words::{because, trail};
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup, validate};
 
-/// Keys that are kept: all of them are told to every program that verifies.
+/// The maximum number of stored keys. Clients that verify receipts download all of them.
 const MAX_KEYS: usize = 500;
-/// A salt, and a public key.
+/// The length of both a salt and a public key.
 const KEY_BYTES: usize = 32;
 
-/// The content that a node signs, and its key.
+/// The data that a node needs to sign a receipt.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Facts {
-    /// The cluster that says so.
+pub struct ReceiptData {
+    /// The cluster that issues the receipt.
     pub cluster_id: String,
     /// The stored submission.
     pub submission: v1::Submission,
-    /// The key that signs now.
+    /// The current signing key.
     pub key: ReceiptKeyRecord,
 }
 
-/// Returns the salts that count: that of the current key, and that of the one before it where it was current after
-/// `since_ms`.
+/// Returns the current key's salt, followed by the previous key's salt if that key was retired after `since_ms`.
 pub fn salts(store: &dyn Store, since_ms: i64) -> StoreResult<Vec<Vec<u8>>> {
     let latest = store.records(tables::ReceiptKeys, &[], None, Order::Descending, 2)?;
-    let counts = |key: &ReceiptKeyRecord| key.retired_at_ms.is_none_or(|retired_at_ms| retired_at_ms > since_ms);
-    Ok(latest.into_iter().map(|(_, key)| key).filter(counts).map(|key| key.salt).collect())
+    let is_valid = |key: &ReceiptKeyRecord| key.retired_at_ms.is_none_or(|retired_at_ms| retired_at_ms > since_ms);
+    Ok(latest.into_iter().map(|(_, key)| key).filter(is_valid).map(|key| key.salt).collect())
 }
 
-/// Returns what the receipt of an attempt says: for the student whose it is, and for the course's staff.
-pub fn get_receipt(view: &View<'_>, request: &v1::GetReceiptRequest) -> Result<Facts> {
+/// Returns the data for an attempt's receipt. Available to the student who submitted it and to the course's staff.
+pub fn get_receipt(view: &View<'_>, request: &v1::GetReceiptRequest) -> Result<ReceiptData> {
     let wanted = v1::GetSubmissionRequest {
         course: request.course.clone(),
         assignment: request.assignment.clone(),
@@ -53,29 +54,30 @@ pub fn get_receipt(view: &View<'_>, request: &v1::GetReceiptRequest) -> Result<F
         attempt: request.attempt,
     };
     let mut submission = attempts::get_submission(view, &wanted)?.submission.unwrap_or_default();
-    anonymous::require_name(&submission)?;
-    // A receipt says for good how the work came in, whatever due date judges it now.
+    anonymous::require_known_submitter(&submission)?;
+    // A receipt must never change, so use the due date and lateness recorded at submission, even if the due date has
+    // moved since.
     let student = submission.submitter.as_ref().map_or("", |student| &*student.user_id);
     let key = key3(&submission.assignment_id, student, submission.attempt);
     let record: SubmissionRecord = view.store.record(tables::Submissions, &key)?.unwrap_or_default();
     (submission.due_at_ms, submission.late) = (record.due_at_ms, record.late);
-    let key = receipt_key::current_key(view.store)?.ok_or_else(not_yet)?;
-    Ok(Facts { cluster_id: lookup::cluster(view.store)?.cluster_id, submission, key })
+    let key = receipt_key::current_key(view.store)?.ok_or_else(no_signing_key)?;
+    Ok(ReceiptData { cluster_id: lookup::cluster(view.store)?.cluster_id, submission, key })
 }
 
-/// Returns why there are no receipts at the moment.
-pub fn not_yet() -> Refusal {
+/// Returns the refusal for a receipt that is requested before a signing key is available.
+pub fn no_signing_key() -> Refusal {
     because::no_receipts_yet()
 }
 
-/// Returns the public halves of all keys, for everybody.
+/// Returns all public keys. Anyone may call this.
 pub fn list_receipt_keys(store: &dyn Store) -> Result<v1::ListReceiptKeysResponse> {
     let rows = store.records(tables::ReceiptKeys, &[], None, Order::Ascending, MAX_KEYS)?;
     let keys = rows.into_iter().map(|(_, key)| to_proto(key)).collect();
     Ok(v1::ListReceiptKeysResponse { cluster_id: lookup::cluster(store)?.cluster_id, keys })
 }
 
-/// From now on another key signs.
+/// Retires the current signing key and installs a new one.
 pub(crate) fn set_receipt_key(tx: &mut Tx<'_, '_>, request: &SetReceiptKey) -> Result<v1::RotateReceiptKeyResponse> {
     tx.actor.require_admin()?;
     if request.salt.len() != KEY_BYTES || request.public_key.len() != KEY_BYTES || request.key_id.is_empty() {
@@ -87,9 +89,9 @@ pub(crate) fn set_receipt_key(tx: &mut Tx<'_, '_>, request: &SetReceiptKey) -> R
         tx.delete(tables::ReceiptKeys, keys[0].0.clone());
     }
     let before = receipt_key::last(&*tx.store)?;
-    if let Some((place, key)) = &before {
+    if let Some((row_key, key)) = &before {
         let retired = ReceiptKeyRecord { retired_at_ms: Some(tx.now_ms()), ..key.clone() };
-        tx.put(tables::ReceiptKeys, place.clone(), &retired);
+        tx.put(tables::ReceiptKeys, row_key.clone(), &retired);
     }
     let key = ReceiptKeyRecord {
         key_id: request.key_id.clone(),

@@ -16,14 +16,14 @@ fn set(class: &mut Class, who: &str, number: u8) -> std::result::Result<v1::Rota
     class.world.run(who, Body::SetReceiptKey(request))
 }
 
-fn receipt(class: &Class, who: &str, user: &str) -> std::result::Result<Facts, String> {
+fn receipt(class: &Class, who: &str, user: &str) -> std::result::Result<ReceiptData, String> {
     let request =
         v1::GetReceiptRequest { course: "cs101".into(), assignment: "hw1".into(), user: user.into(), attempt: 1 };
-    class.world.ask(who, |view| get_receipt(view, &request))
+    class.world.query(who, |view| get_receipt(view, &request))
 }
 
 #[test]
-fn the_cluster_sets_its_first_key_and_admins_rotate_it_with_old_ones_kept() {
+fn admin_key_rotation_keeps_old_keys() {
     let mut class = Class::new();
     assert_eq!(current_key(&class.world.store), Ok(None));
     set(&mut class, "", 1).unwrap();
@@ -33,17 +33,17 @@ fn the_cluster_sets_its_first_key_and_admins_rotate_it_with_old_ones_kept() {
     class.world.now_ms += 1_000;
     set(&mut class, "root", 2).unwrap();
     let listed = list_receipt_keys(&class.world.store).unwrap().keys;
-    let told: Vec<_> = listed.iter().map(|key| (&*key.key_id, key.public_key[0], key.retired_at_ms)).collect();
-    assert_eq!(told, [("key 1", 101, Some(class.world.now_ms)), ("key 2", 102, None)]);
+    let summary: Vec<_> = listed.iter().map(|key| (&*key.key_id, key.public_key[0], key.retired_at_ms)).collect();
+    assert_eq!(summary, [("key 1", 101, Some(class.world.now_ms)), ("key 2", 102, None)]);
     assert_eq!(current_key(&class.world.store).unwrap().unwrap().salt, [2; 32]);
     let asked = v1::ListAuditRequest::default();
-    let audit = class.world.ask("root", |view| crate::requests::audit::list_audit(view, &asked)).unwrap().entries;
+    let audit = class.world.query("root", |view| crate::requests::audit::list_audit(view, &asked)).unwrap().entries;
     assert_eq!((&*audit[0].action, &*audit[0].before, &*audit[0].after), ("receipt_key.set", "key 1", "key 2"));
     assert_eq!(audit[0].reason, "a laptop was lost");
 }
 
 #[test]
-fn another_key_can_always_be_set_and_very_old_ones_go() {
+fn oldest_key_is_evicted_at_limit() {
     let mut class = Class::new();
     set(&mut class, "", 1).unwrap();
     for _ in 1..MAX_KEYS {
@@ -57,21 +57,21 @@ fn another_key_can_always_be_set_and_very_old_ones_go() {
 }
 
 #[test]
-fn how_many_nodes_had_left_is_kept() {
+fn key_stores_departed_node_count() {
     let mut class = Class::new();
     set(&mut class, "", 2).unwrap();
     assert_eq!(current_key(&class.world.store).unwrap().unwrap().departed_nodes, 7);
 }
 
 #[test]
-fn a_key_of_another_shape_is_refused() {
+fn rejects_malformed_key() {
     let mut class = Class::new();
-    let right =
+    let valid =
         SetReceiptKey { salt: vec![1; 32], public_key: vec![1; 32], key_id: "k".into(), ..SetReceiptKey::default() };
     for wrong in [
-        SetReceiptKey { salt: vec![1; 31], ..right.clone() },
-        SetReceiptKey { public_key: Vec::new(), ..right.clone() },
-        SetReceiptKey { key_id: String::new(), ..right.clone() },
+        SetReceiptKey { salt: vec![1; 31], ..valid.clone() },
+        SetReceiptKey { public_key: Vec::new(), ..valid.clone() },
+        SetReceiptKey { key_id: String::new(), ..valid.clone() },
     ] {
         let refused = class.world.run::<v1::RotateReceiptKeyResponse>("", Body::SetReceiptKey(wrong));
         assert_eq!(refused.unwrap_err(), "INVALID_ARGUMENT");
@@ -79,7 +79,7 @@ fn a_key_of_another_shape_is_refused() {
 }
 
 #[test]
-fn a_receipt_is_for_the_student_and_the_staff_and_there_is_none_before_the_first_key() {
+fn receipt_requires_signing_key_and_permission() {
     let mut class = Class::new();
     let (hw1, ada) = (class.assignment("hw1", 10, |_| {}), class.ada.clone());
     class.submission(&hw1, &ada, 1, false);
@@ -94,18 +94,18 @@ fn a_receipt_is_for_the_student_and_the_staff_and_there_is_none_before_the_first
 }
 
 #[test]
-fn a_receipt_says_how_work_came_in_whatever_judges_it_now() {
+fn receipt_is_unchanged_when_due_date_moves() {
     let mut class = Class::new();
     let due_ms = class.world.now_ms + HOUR_MS;
     class.assignment("hw1", 10, |_| {});
     set(&mut class, "", 1).unwrap();
     class.world.now_ms += 2 * HOUR_MS;
     class.submit("ada", "hw1", "an hour late", "").unwrap();
-    let then = receipt(&class, "ada", "").unwrap();
-    assert_eq!((then.submission.due_at_ms, then.submission.late), (Some(due_ms), true));
+    let original = receipt(&class, "ada", "").unwrap();
+    assert_eq!((original.submission.due_at_ms, original.submission.late), (Some(due_ms), true));
     class.postpone("hw1", due_ms + 2 * HOUR_MS);
     let request = v1::GetSubmissionRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
-    let now = class.world.ask("ada", |view| attempts::get_submission(view, &request)).unwrap().submission.unwrap();
+    let now = class.world.query("ada", |view| attempts::get_submission(view, &request)).unwrap().submission.unwrap();
     assert_eq!((now.due_at_ms, now.late), (Some(due_ms + 2 * HOUR_MS), false));
-    assert_eq!(receipt(&class, "ada", "").unwrap(), then);
+    assert_eq!(receipt(&class, "ada", "").unwrap(), original);
 }

@@ -1,33 +1,36 @@
-//! Final grades as the registrar's system takes them: a row for each student, by their id there. For instructors.
+//! Exports final grades as CSV for the registrar's student information system (SIS). Each row is one student,
+//! identified by their SIS id. Instructors only.
 
 use lectern_proto::v1::{self, GradebookRow};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
-use crate::requests::gradebook::{Sheet, final_cells, section_names, text_cell, to_csv};
+use crate::requests::gradebook::{Gradebook, final_cells, section_names, text_cell, to_csv};
 use crate::store::hex::from_hex;
 use crate::store::limits;
 use crate::store::paging::PageRequest;
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 
-/// Students who are named when they have no id.
-const MAX_NAMED: usize = 10;
+/// The maximum number of usernames listed in the error about missing SIS ids.
+const MAX_LISTED_STUDENTS: usize = 10;
 const HEADER: [&str; 6] = ["sis_user_id", "login_id", "full_name", "section", "final_score", "final_grade"];
 
-/// Returns the CSV. Refuses if a grade that belongs in it is hidden from the caller and, unless asked otherwise, if
-/// students would be left out.
+/// Returns the final grades as CSV.
+///
+/// Fails if anonymous grading hides any scores from the caller. Also fails if a student has no SIS id, unless
+/// `without_others` is set to leave such students out.
 pub fn get_final_grades(view: &View<'_>, request: &v1::GetFinalGradesRequest) -> Result<v1::GetFinalGradesResponse> {
     CourseAccess::open(view.store, view.actor, &request.course)?.require_instructor()?;
-    let mut sheet = Sheet::open(view, &request.course)?;
-    sheet.require_all_names()?;
+    let mut sheet = Gradebook::open(view, &request.course)?;
+    sheet.require_no_anonymous_scores()?;
     let mut rows = vec![HEADER.map(String::from).to_vec()];
-    let (mut others, mut after) = (Vec::new(), None);
+    let (mut missing_sis_id, mut after) = (Vec::new(), None);
     loop {
         let (page, next) = sheet.page(&PageRequest { after, rows: limits::MAX_PAGE_ROWS })?;
         for row in page {
             if row.sis_user_id.is_empty() {
-                others.push(row.student.unwrap_or_default().username);
+                missing_sis_id.push(row.student.unwrap_or_default().username);
             } else {
                 rows.push(to_row(row));
             }
@@ -37,18 +40,22 @@ pub fn get_final_grades(view: &View<'_>, request: &v1::GetFinalGradesRequest) ->
             break;
         }
     }
-    if !others.is_empty() && !request.without_others {
-        return refuse_others(&others);
+    if !missing_sis_id.is_empty() && !request.without_others {
+        return refuse_missing_sis_ids(&missing_sis_id);
     }
     let count = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
-    Ok(v1::GetFinalGradesResponse { csv: to_csv(&rows), students: count(rows.len() - 1), others: count(others.len()) })
+    Ok(v1::GetFinalGradesResponse {
+        csv: to_csv(&rows),
+        students: count(rows.len() - 1),
+        others: count(missing_sis_id.len()),
+    })
 }
 
-fn refuse_others(others: &[String]) -> Result<v1::GetFinalGradesResponse> {
-    let named = others.iter().take(MAX_NAMED).map(String::as_str).collect::<Vec<_>>().join(", ");
-    let more = if others.len() > MAX_NAMED { ", …" } else { "" };
-    let refusal = because::students_without_sis_id(&others.len(), &format!("{named}{more}"));
-    Err(refusal.with("students", others.len()).into())
+fn refuse_missing_sis_ids(usernames: &[String]) -> Result<v1::GetFinalGradesResponse> {
+    let named = usernames.iter().take(MAX_LISTED_STUDENTS).map(String::as_str).collect::<Vec<_>>().join(", ");
+    let more = if usernames.len() > MAX_LISTED_STUDENTS { ", …" } else { "" };
+    let refusal = because::students_without_sis_id(&usernames.len(), &format!("{named}{more}"));
+    Err(refusal.with("students", usernames.len()).into())
 }
 
 fn to_row(row: GradebookRow) -> Vec<String> {
@@ -59,10 +66,10 @@ fn to_row(row: GradebookRow) -> Vec<String> {
     cells
 }
 
-impl Sheet<'_> {
-    /// Refuses while scores are hidden from their graders: a total without them would be wrong.
-    fn require_all_names(&self) -> Result<()> {
-        let hidden = self.anonymous()?;
+impl Gradebook<'_> {
+    /// Fails if anonymous grading hides any scores, because the totals would be wrong without them.
+    fn require_no_anonymous_scores(&self) -> Result<()> {
+        let hidden = self.anonymous_slugs()?;
         if hidden.is_empty() {
             return Ok(());
         }

@@ -8,14 +8,15 @@ use crate::store::tables::Table;
 
 use super::*;
 
-fn export(class: &Class, who: &str, without_others: bool) -> std::result::Result<(String, u32), String> {
+fn export(class: &Class, username: &str, without_others: bool) -> std::result::Result<(String, u32), String> {
     let request = v1::GetFinalGradesRequest { course: "cs101".into(), without_others };
-    let answer = class.world.ask(who, |view| get_final_grades(view, &request))?;
-    Ok((String::from_utf8(answer.csv).unwrap(), answer.others))
+    let response = class.world.query(username, |view| get_final_grades(view, &request))?;
+    Ok((String::from_utf8(response.csv).unwrap(), response.others))
 }
 
+/// A student without an SIS id fails the export, unless the request asks to omit such students.
 #[test]
-fn final_grades_are_listed_by_the_registrars_ids_and_nobody_is_left_out_unasked() {
+fn exports_final_grades_by_sis_id() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     let grade = v1::SetGradeRequest {
@@ -36,8 +37,8 @@ fn final_grades_are_listed_by_the_registrars_ids_and_nobody_is_left_out_unasked(
     let all = "sis_user_id,login_id,full_name,section,final_score,final_grade\n\
                sis-ada,ada,Name of ada,,90.00,\nsis-bob,bob,Name of bob,,77.50,\n";
     assert_eq!(export(&class, "ines", false).unwrap(), (all.into(), 0));
-    for (who, refused) in [("tom", "WRONG_ROLE"), ("ada", "WRONG_ROLE"), ("eve", "NOT_FOUND")] {
-        assert_eq!(export(&class, who, false).unwrap_err(), refused);
+    for (who, reason) in [("tom", "WRONG_ROLE"), ("ada", "WRONG_ROLE"), ("eve", "NOT_FOUND")] {
+        assert_eq!(export(&class, who, false).unwrap_err(), reason);
     }
     let key = key1(&class.bob);
     let mut bob: UserRecord = class.world.store.record(Table::Users, &key).unwrap().unwrap();
@@ -49,7 +50,7 @@ fn final_grades_are_listed_by_the_registrars_ids_and_nobody_is_left_out_unasked(
 }
 
 #[test]
-fn what_is_graded_anonymously_is_posted_first_where_there_is_something_to_post() {
+fn unposted_anonymous_grades_block_export() {
     let mut class = Class::new();
     class.assignment("blind", 10, |settings| settings.anonymous_grading = true);
     class.submit("ada", "blind", "my work", "").unwrap();
@@ -58,7 +59,7 @@ fn what_is_graded_anonymously_is_posted_first_where_there_is_something_to_post()
     let list =
         v1::ListSubmissionsRequest { course: course.clone(), assignment: assignment.clone(), ..Default::default() };
     let listed =
-        class.world.ask("tom", |view| crate::requests::attempts::list_submissions(view, &list)).unwrap().submissions;
+        class.world.query("tom", |view| crate::requests::attempts::list_submissions(view, &list)).unwrap().submissions;
     let grade = v1::SetGradeRequest {
         course,
         assignment,

@@ -1,20 +1,20 @@
-//! Regrade requests: a student asks for another look at a posted grade, or at one criterion of it.
+//! Regrade requests: a student asks the staff to review a posted grade, or one of its rubric criteria.
 //!
-//! A request is a private thread with a decision (docs/decisions/0027): its messages and read marks are the thread's,
-//! so that no notification of it can be lost. It goes to the person who graded the work or the criterion. If that
-//! person left the staff, or does not see everyone concerned, or if nobody graded it, the course's instructors get it
-//! automatically from that moment on.
+//! A request is a private thread plus a decision (docs/decisions/0027). It uses the thread's messages and read markers,
+//! so its notifications can't get lost. It is routed to the person who graded the work or the criterion. It falls back
+//! to the course's instructors if there is no grader, if the grader leaves the staff, or if the grader can't see all
+//! affected students.
 //!
-//! It is active until it is granted, denied or withdrawn, and then stays as it is. A granted one shows the old and the
-//! new score.
+//! A request is active until it is granted, denied or withdrawn. That outcome is final. A granted request shows the old
+//! and the new score.
 //!
-//! A team's grade belongs to every member who has it: any of them asks for all, all of them see the request and write
-//! in it, and a new score is theirs, too. Only the asker withdraws it. A student with a grade of their own asks for
-//! themselves alone.
+//! If a team shares a grade, any member can request a regrade for the whole team. All members can read and reply to the
+//! request, and all of them get the new score. Only the requester can withdraw it. A request about an individual grade
+//! affects only that student.
 //!
-//! This file changes requests; `regrades/seen.rs` shows them.
+//! This file has the commands. The queries are in `regrades/queries.rs`.
 
-pub(crate) mod seen;
+pub(crate) mod queries;
 
 use lectern_grading::points;
 use lectern_proto::internal::v1::{
@@ -36,13 +36,13 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::{Value, because, names, trail};
 use crate::store::{Order, Store, StoreExt, lookup, tables, validate};
 
-pub use seen::list_regrades;
-pub(crate) use seen::{counts, to_proto};
+pub use queries::list_regrades;
+pub(crate) use queries::{counts, to_proto};
 
-/// Requests on one assignment of one student, or of all who have the same grade.
+/// The maximum number of regrade requests per student and assignment. A team's request counts for each member.
 const MAX_REQUESTS: usize = 10;
 
-/// Asks for another look at one's own posted grade.
+/// Requests a regrade of the caller's own posted grade.
 pub(crate) fn request_regrade(
     tx: &mut Tx<'_, '_>,
     request: &v1::RequestRegradeRequest,
@@ -50,9 +50,9 @@ pub(crate) fn request_regrade(
     let mut access = CourseAccess::open(&*tx.store, &tx.actor, &request.course)?;
     access.require_student()?;
     access.require_open()?;
-    exams::require_none(&*tx.store, tx.actor.user_id())?;
+    exams::require_no_running_exam(&*tx.store, tx.actor.user_id())?;
     let assignment = assignment::open(&*tx.store, &access, &request.assignment)?;
-    require_in_time(&*tx.store, &assignment, tx.now_ms())?;
+    require_before_deadline(&*tx.store, &assignment, tx.now_ms())?;
     let user_id = tx.actor.user_id().to_owned();
     let slug = &assignment.slug;
     let grade = grade::grade(&*tx.store, &assignment.assignment_id, &user_id)?.filter(|grade| grade.posted);
@@ -61,11 +61,11 @@ pub(crate) fn request_regrade(
     };
     let mut criterion = validate::optional_line("criterion", &request.criterion)?;
     let mut routed_to = grade.grader_user_id.clone();
-    if let Some(named) = rubrics::criterion_named(&*tx.store, &assignment, &criterion)? {
-        routed_to = rubrics::marker(&*tx.store, &grade, &named.key)?.unwrap_or(routed_to);
-        criterion = named.title;
+    if let Some(rubric_criterion) = rubrics::find_criterion(&*tx.store, &assignment, &criterion)? {
+        routed_to = rubrics::criterion_grader(&*tx.store, &grade, &rubric_criterion.key)?.unwrap_or(routed_to);
+        criterion = rubric_criterion.title;
     }
-    require_no_other(tx, &access, &assignment, &criterion)?;
+    require_can_request(tx, &access, &assignment, &criterion)?;
     threads::check_message(&request.body)?;
     let title =
         if criterion.is_empty() { format!("Regrade of {slug}") } else { format!("Regrade of {slug}: {criterion}") };
@@ -92,47 +92,47 @@ pub(crate) fn request_regrade(
             criterion,
             routed_to_user_id: routed_to,
             score_before: grade::score(&grade),
-            team: team(&*tx.store, &grade)?,
+            team: teammates_sharing(&*tx.store, &grade)?,
             ..RegradeRecord::default()
         }),
     };
     put_open(tx, &thread);
-    for user_id in about(&thread) {
+    for user_id in affected_students(&thread) {
         tx.put_raw(tables::RegradesByStudent, key3(&assignment.assignment_id, user_id, number), Vec::new());
     }
-    let thread = threads::begin(tx, &access, thread, &request.body)?;
+    let thread = threads::start_thread(tx, &access, thread, &request.body)?;
     Ok(v1::RequestRegradeResponse { thread: Some(threads::to_proto(&tx.view(), &access, &thread)?) })
 }
 
-/// Returns the others who have a grade, as far as they know of theirs.
-fn team(store: &dyn Store, grade: &GradeRecord) -> Result<Vec<RegradedMember>> {
-    let posted = team::sharing(store, grade)?.into_iter().filter(|theirs| theirs.posted);
+/// Returns the teammates who share `grade`. Omits teammates whose grade isn't posted.
+fn teammates_sharing(store: &dyn Store, grade: &GradeRecord) -> Result<Vec<RegradedMember>> {
+    let posted = team::shared_grades(store, grade)?.into_iter().filter(|teammate_grade| teammate_grade.posted);
     Ok(posted
-        .map(|theirs| RegradedMember {
-            score_before: grade::score(&theirs),
-            user_id: theirs.user_id,
+        .map(|teammate_grade| RegradedMember {
+            score_before: grade::score(&teammate_grade),
+            user_id: teammate_grade.user_id,
             ..RegradedMember::default()
         })
         .collect())
 }
 
-/// Returns the students whose grade a request is about: first the asker.
-pub(crate) fn about(thread: &ThreadRecord) -> impl Iterator<Item = &str> {
+/// Returns the user ids of the students that a regrade request affects, starting with the requester.
+pub(crate) fn affected_students(thread: &ThreadRecord) -> impl Iterator<Item = &str> {
     let team = thread.regrade.iter().flat_map(|regrade| &regrade.team).map(|member| &*member.user_id);
     std::iter::once(&*thread.author_user_id).chain(team)
 }
 
-/// Notes an open request where it is counted.
+/// Writes the request to the `OpenRegrades` table, which is used to list and count open requests.
 fn put_open(tx: &mut Tx<'_, '_>, thread: &ThreadRecord) {
     let record = OpenRegradeRecord {
         student_user_id: thread.author_user_id.clone(),
-        team_user_ids: about(thread).skip(1).map(str::to_owned).collect(),
+        team_user_ids: affected_students(thread).skip(1).map(str::to_owned).collect(),
         routed_to_user_id: thread.regrade.as_ref().map(|it| it.routed_to_user_id.clone()).unwrap_or_default(),
     };
     tx.put(tables::OpenRegrades, key2(&thread.course_id, thread.number), &record);
 }
 
-fn require_in_time(store: &dyn Store, assignment: &AssignmentRecord, now_ms: i64) -> Result<()> {
+fn require_before_deadline(store: &dyn Store, assignment: &AssignmentRecord, now_ms: i64) -> Result<()> {
     let until = assignment.settings.as_ref().and_then(|settings| settings.regrades_until_ms);
     let until = until.map(|until| dates::after_outages(store, until)).transpose()?;
     match until.filter(|until| *until < now_ms) {
@@ -143,40 +143,43 @@ fn require_in_time(store: &dyn Store, assignment: &AssignmentRecord, now_ms: i64
     }
 }
 
-/// One request at a time for the same thing, and not without end.
-fn require_no_other(
+/// Refuses a new request if the caller has reached `MAX_REQUESTS` for the assignment, or already has an active request
+/// for this criterion.
+fn require_can_request(
     tx: &Tx<'_, '_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
     criterion: &str,
 ) -> Result<()> {
     let prefix = key2(&assignment.assignment_id, tx.actor.user_id());
-    let own = tx.store.prefix(tables::RegradesByStudent, &prefix, None, Order::Ascending, MAX_REQUESTS)?;
-    if own.len() == MAX_REQUESTS {
+    let existing = tx.store.prefix(tables::RegradesByStudent, &prefix, None, Order::Ascending, MAX_REQUESTS)?;
+    if existing.len() == MAX_REQUESTS {
         return refuse(because::too_many_regrades(&MAX_REQUESTS));
     }
-    for (key, _) in own {
+    for (key, _) in existing {
         let Some(number) = key[prefix.len()..].try_into().ok().map(u64::from_be_bytes) else { continue };
         let key = key2(&access.course.course_id, number);
         let Some(thread) = tx.store.record(tables::Threads, &key)? else { continue };
         let regrade = thread.regrade.clone().unwrap_or_default();
         if is_active(&regrade) && regrade.criterion == criterion {
             let course = &access.course.slug;
-            let asked = thread.author_user_id == tx.actor.user_id();
-            let asked_already = if asked { because::you_asked_already } else { because::team_asked_already };
+            let is_requester = thread.author_user_id == tx.actor.user_id();
+            let asked_already = if is_requester { because::you_asked_already } else { because::team_asked_already };
             return Err(asked_already(&course, &number).with("number", number).into());
         }
     }
     Ok(())
 }
 
-/// Grants a request, with a new score or after the grade was changed, or denies it. For whom it waits, and instructors.
+/// Grants or denies a regrade request. Only the assignee or an instructor can decide.
+///
+/// To grant it, the caller must pass a new score or have changed the grade already.
 pub(crate) fn decide_regrade(
     tx: &mut Tx<'_, '_>,
     request: &v1::DecideRegradeRequest,
 ) -> Result<v1::DecideRegradeResponse> {
-    let (access, mut thread, regrade) = open(tx, &request.course, request.number)?;
-    if !waits_for(&tx.view(), &access, &regrade.routed_to_user_id, about(&thread))? {
+    let (access, mut thread, regrade) = load_active(tx, &request.course, request.number)?;
+    if !is_assignee(&tx.view(), &access, &regrade.routed_to_user_id, affected_students(&thread))? {
         access.require_instructor()?;
     }
     threads::check_message(&request.body)?;
@@ -187,20 +190,20 @@ pub(crate) fn decide_regrade(
         }
         set_score(tx, &access, &assignment, &thread, score, request)?;
     }
-    let now = grade::grade(&*tx.store, &assignment.assignment_id, &thread.author_user_id)?;
-    let score_after = now.as_ref().map_or(regrade.score_before, grade::score);
+    let current_grade = grade::grade(&*tx.store, &assignment.assignment_id, &thread.author_user_id)?;
+    let score_after = current_grade.as_ref().map_or(regrade.score_before, grade::score);
     if request.grant && score_after == regrade.score_before {
         return refuse(because::same_score(&points::format(score_after)));
     }
     let outcome = if request.grant { RegradeOutcome::Granted } else { RegradeOutcome::Denied };
-    let decided = if request.grant { trail::granted } else { trail::denied };
-    end(tx, &mut thread, outcome, score_after)?;
+    let describe_outcome = if request.grant { trail::granted } else { trail::denied };
+    resolve(tx, &mut thread, outcome, score_after)?;
     let entry = audit::Entry {
         course_id: &access.course.course_id,
         action: "regrade.decide",
-        subject: &subject(tx, &access, &assignment, &thread)?,
+        subject: &audit_subject(tx, &access, &assignment, &thread)?,
         before: &points::format(regrade.score_before),
-        after: &decided(&points::format(score_after)),
+        after: &describe_outcome(&points::format(score_after)),
         reason: &"",
     };
     audit::write(tx, entry);
@@ -208,8 +211,9 @@ pub(crate) fn decide_regrade(
     Ok(v1::DecideRegradeResponse { thread: Some(threads::to_proto(&tx.view(), &access, &thread)?) })
 }
 
-/// The new score, through the only path for grades. Feedback and attempt stay, and so does what lateness costs: what is
-/// given is what counts, as the score that was asked about.
+/// Sets the regraded score through the normal grading path, keeping the feedback and the attempt.
+///
+/// Like the disputed score, `score` is the score after the late deduction, so it isn't reduced again.
 fn set_score(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
@@ -220,7 +224,7 @@ fn set_score(
 ) -> Result<()> {
     let grade: GradeRecord =
         grade::grade(&*tx.store, &assignment.assignment_id, &thread.author_user_id)?.unwrap_or_default();
-    let (score, waive_late) = before_lateness(tx, assignment, &grade, score)?;
+    let (score, waive_late) = score_before_deduction(tx, assignment, &grade, score)?;
     let request = v1::SetGradeRequest {
         course: access.course.course_id.clone(),
         assignment: assignment.assignment_id.clone(),
@@ -235,40 +239,43 @@ fn set_score(
         only_this_student: grade.own,
     };
     let reason = trail::regrade(&access.course.slug, &thread.number);
-    grades::set_grade_because(tx, &request, Some(&reason)).map(drop)
+    grades::set_grade_with_reason(tx, &request, Some(&reason)).map(drop)
 }
 
-/// Returns what is entered so that this score counts, and whether lateness is waived: only where so much is taken for
-/// it that no score that can be entered would come to this one.
-fn before_lateness(
+/// Returns the score to enter so that `score` remains after the late deduction, and whether to waive the deduction.
+///
+/// An existing waiver is kept. Otherwise the deduction is only waived if the score to enter would exceed the maximum.
+fn score_before_deduction(
     tx: &Tx<'_, '_>,
     assignment: &AssignmentRecord,
     grade: &GradeRecord,
     score: i64,
 ) -> Result<(i64, bool)> {
     grade::check_score(assignment, score)?;
-    let cost =
-        |entered| grade::deducted(&*tx.store, assignment, &grade.user_id, grade.attempt, grade.late_waived, entered);
-    // Of what is not above the floor of the policy nothing is taken, and of the rest always the same.
-    let entered = if cost(score)? == 0 { score } else { score + cost(i64::MAX / 2)? };
-    let fits = entered <= grade::most_points(assignment);
+    let deduction = |entered| {
+        grade::late_deduction(&*tx.store, assignment, &grade.user_id, grade.attempt, grade.late_waived, entered)
+    };
+    // Scores at or below the policy's floor have no deduction. Any other score needs the full deduction added.
+    let entered = if deduction(score)? == 0 { score } else { score + deduction(i64::MAX / 2)? };
+    let fits = entered <= grade::max_score(assignment);
     Ok(if fits { (entered, grade.late_waived) } else { (score, true) })
 }
 
-/// Gives a request to somebody else of the staff, or to the instructors. For whom it waits, and instructors.
+/// Reassigns a regrade request to another staff member, or to the instructors. Only the assignee or an instructor can
+/// do this.
 pub(crate) fn route_regrade(
     tx: &mut Tx<'_, '_>,
     request: &v1::RouteRegradeRequest,
 ) -> Result<v1::RouteRegradeResponse> {
-    let (access, mut thread, mut regrade) = open(tx, &request.course, request.number)?;
-    if !waits_for(&tx.view(), &access, &regrade.routed_to_user_id, about(&thread))? {
+    let (access, mut thread, mut regrade) = load_active(tx, &request.course, request.number)?;
+    if !is_assignee(&tx.view(), &access, &regrade.routed_to_user_id, affected_students(&thread))? {
         access.require_instructor()?;
     }
     let routed_to = match &*request.user {
         "" => String::new(),
         name => {
             let found = lookup::user(&*tx.store, name)?.and_then(|record| record.user).unwrap_or_default();
-            if !may_decide(&*tx.store, &access, &found.user_id, about(&thread))? {
+            if !may_decide(&*tx.store, &access, &found.user_id, affected_students(&thread))? {
                 let course = &access.course.slug;
                 return refuse(because::cannot_route_to(&name, &course));
             }
@@ -279,9 +286,9 @@ pub(crate) fn route_regrade(
     let entry = audit::Entry {
         course_id: &access.course.course_id,
         action: "regrade.route",
-        subject: &subject(tx, &access, &assignment, &thread)?,
-        before: &whom(&*tx.store, &regrade.routed_to_user_id)?,
-        after: &whom(&*tx.store, &routed_to)?,
+        subject: &audit_subject(tx, &access, &assignment, &thread)?,
+        before: &assignee_label(&*tx.store, &regrade.routed_to_user_id)?,
+        after: &assignee_label(&*tx.store, &routed_to)?,
         reason: &"",
     };
     audit::write(tx, entry);
@@ -293,24 +300,25 @@ pub(crate) fn route_regrade(
     Ok(v1::RouteRegradeResponse { thread: Some(threads::to_proto(&tx.view(), &access, &thread)?) })
 }
 
-/// Returns whether a request waits for the caller: it was given to them, or to nobody who may still decide it, and they
-/// teach the course.
-fn waits_for<'u>(
+/// Returns true if the caller is the request's assignee. If `routed_to` is empty or can no longer decide the request,
+/// every instructor is an assignee.
+fn is_assignee<'u>(
     view: &View<'_>,
     access: &CourseAccess,
     routed_to: &str,
-    whose: impl Iterator<Item = &'u str>,
+    student_ids: impl Iterator<Item = &'u str>,
 ) -> Result<bool> {
-    let is_routed = may_decide(view.store, access, routed_to, whose)?;
+    let is_routed = may_decide(view.store, access, routed_to, student_ids)?;
     Ok(if is_routed { routed_to == view.actor.user_id() } else { access.is_instructor() })
 }
 
-/// Returns whether somebody is on the staff and sees everyone whom a request is about: a new score is for all of them.
+/// Returns true if the user is an active staff member who can see all of the given students. A new score applies to all
+/// of them.
 fn may_decide<'u>(
     store: &dyn Store,
     access: &CourseAccess,
     user_id: &str,
-    whose: impl Iterator<Item = &'u str>,
+    student_ids: impl Iterator<Item = &'u str>,
 ) -> Result<bool> {
     if user_id.is_empty() {
         return Ok(false);
@@ -321,7 +329,7 @@ fn may_decide<'u>(
             && matches!(enrollment.r#type(), EnrollmentType::Ta | EnrollmentType::Instructor)
     });
     let Some(enrollment) = on_staff else { return Ok(false) };
-    for student_id in whose {
+    for student_id in student_ids {
         if !sections::sees(store, &enrollment, student_id)? {
             return Ok(false);
         }
@@ -329,25 +337,25 @@ fn may_decide<'u>(
     Ok(true)
 }
 
-/// Returns whether nothing has been decided yet.
+/// Returns true if the request hasn't been granted, denied or withdrawn yet.
 pub(crate) fn is_active(regrade: &RegradeRecord) -> bool {
     regrade.outcome() == RegradeOutcome::Unspecified
 }
 
-/// The asker closes the thread: they take the request back. Nobody opens or closes one otherwise.
-pub(crate) fn withdraw(tx: &mut Tx<'_, '_>, thread: &mut ThreadRecord, to: ThreadState) -> Result<()> {
+/// Withdraws a regrade request when the requester resolves its thread. Refuses any other change to the thread's state.
+pub(crate) fn withdraw(tx: &mut Tx<'_, '_>, thread: &mut ThreadRecord, new_state: ThreadState) -> Result<()> {
     let regrade = thread.regrade.clone().unwrap_or_default();
     if !is_active(&regrade) {
         return refuse(because::regrade_decided());
     }
-    if to != ThreadState::Resolved || thread.author_user_id != tx.actor.user_id() {
+    if new_state != ThreadState::Resolved || thread.author_user_id != tx.actor.user_id() {
         return refuse(because::not_yours_to_withdraw());
     }
-    end(tx, thread, RegradeOutcome::Withdrawn, regrade.score_before)
+    resolve(tx, thread, RegradeOutcome::Withdrawn, regrade.score_before)
 }
 
-/// Ends a request; the thread is stored by the caller.
-fn end(tx: &mut Tx<'_, '_>, thread: &mut ThreadRecord, outcome: RegradeOutcome, score_after: i64) -> Result<()> {
+/// Records the outcome of a request and resolves its thread. The caller must store the thread.
+fn resolve(tx: &mut Tx<'_, '_>, thread: &mut ThreadRecord, outcome: RegradeOutcome, score_after: i64) -> Result<()> {
     let mut regrade = thread.regrade.clone().unwrap_or_default();
     for member in &mut regrade.team {
         let grade = grade::grade(&*tx.store, &thread.assignment_id, &member.user_id)?;
@@ -366,38 +374,38 @@ fn end(tx: &mut Tx<'_, '_>, thread: &mut ThreadRecord, outcome: RegradeOutcome, 
     Ok(())
 }
 
-/// Returns an active request of a course that is going on, for its staff.
-fn open(tx: &Tx<'_, '_>, course: &str, number: u64) -> Result<(CourseAccess, ThreadRecord, RegradeRecord)> {
+/// Loads an active regrade request. The caller must be on the staff, and the course must be open.
+fn load_active(tx: &Tx<'_, '_>, course: &str, number: u64) -> Result<(CourseAccess, ThreadRecord, RegradeRecord)> {
     let access = tx.course(course, Role::Staff)?;
     let thread = threads::visible_thread(&tx.view(), &access, number)?;
     let Some(regrade) = thread.regrade.clone() else {
         return refuse(because::not_a_regrade(&access.course.slug, &number));
     };
     if !is_active(&regrade) {
-        let outcome = outcome_in_words(regrade.outcome());
+        let outcome = outcome_label(regrade.outcome());
         return refuse(because::regrade_already(&outcome));
     }
     Ok((access, thread, regrade))
 }
 
-fn subject(
+fn audit_subject(
     tx: &Tx<'_, '_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
     thread: &ThreadRecord,
 ) -> Result<String> {
-    let who = lookup::person(&*tx.store, &thread.author_user_id)?.username;
-    Ok(format!("{}/{} {who}", access.course.slug, assignment.slug))
+    let username = lookup::person(&*tx.store, &thread.author_user_id)?.username;
+    Ok(format!("{}/{} {username}", access.course.slug, assignment.slug))
 }
 
-fn whom(store: &dyn Store, user_id: &str) -> Result<Words> {
+fn assignee_label(store: &dyn Store, user_id: &str) -> Result<Words> {
     if user_id.is_empty() {
         return Ok(trail::to_the_instructors());
     }
     Ok(lookup::person(store, user_id)?.username.to_words())
 }
 
-fn outcome_in_words(outcome: RegradeOutcome) -> Words {
+fn outcome_label(outcome: RegradeOutcome) -> Words {
     match outcome {
         RegradeOutcome::Granted => names::state_granted(),
         RegradeOutcome::Denied => names::state_denied(),

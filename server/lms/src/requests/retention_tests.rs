@@ -3,9 +3,9 @@ use lectern_proto::internal::v1::{Advance, AuditRecord, GradeRecord, ThreadMessa
 use lectern_proto::v1::{CourseState, ItemKind, SubmissionType, ThreadVisibility};
 
 use crate::fixture::Class;
-use crate::requests::quizzes::fixture::{Exam, add, chosen, item};
+use crate::requests::quizzes::fixture::{Exam, add_items, chosen, item};
 use crate::requests::{grades, notifications, threads};
-use crate::restore::{Restored, start_over};
+use crate::restore::{RestoreParams, start_new_cluster};
 use crate::rules::usage;
 use crate::store::overlay::Overlay;
 use crate::store::tables::Table;
@@ -14,8 +14,8 @@ use crate::store::{Order, levels};
 use super::*;
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
-/// Tables that hold nothing but what students did.
-const WORK: [Table; 17] = [
+/// The tables that hold only students' work and activity.
+const WORK_TABLES: [Table; 17] = [
     Table::Submissions,
     Table::Counted,
     Table::NeedsGrading,
@@ -35,24 +35,24 @@ const WORK: [Table; 17] = [
     Table::Chunks,
 ];
 
-type Answer<T> = std::result::Result<T, String>;
+type TestResult<T> = std::result::Result<T, String>;
 
-fn set(class: &mut Class, who: &str, request: v1::SetRetentionRequest) -> Answer<v1::Retention> {
-    let set: v1::SetRetentionResponse = class.world.run(who, Body::SetRetention(request))?;
-    Ok(set.retention.unwrap())
+fn set_retention_as(class: &mut Class, who: &str, request: v1::SetRetentionRequest) -> TestResult<v1::Retention> {
+    let response: v1::SetRetentionResponse = class.world.run(who, Body::SetRetention(request))?;
+    Ok(response.retention.unwrap())
 }
 
-fn months(course: &str, months: u32) -> v1::SetRetentionRequest {
-    v1::SetRetentionRequest { course: course.into(), months: Some(months), ..Default::default() }
+fn keep_for_months(course: &str, keep_for_months: u32) -> v1::SetRetentionRequest {
+    v1::SetRetentionRequest { course: course.into(), months: Some(keep_for_months), ..Default::default() }
 }
 
-fn set_state(class: &mut Class, who: &str, state: CourseState, with_work: bool) -> Answer<()> {
+fn set_state(class: &mut Class, who: &str, state: CourseState, with_work: bool) -> TestResult<()> {
     let (course, state) = ("cs101".into(), Some(state.into()));
     let request = v1::UpdateCourseRequest { course, state, with_work, ..Default::default() };
     class.world.run::<v1::UpdateCourseResponse>(who, Body::UpdateCourse(request)).map(drop)
 }
 
-fn ask(class: &mut Class, who: &str, body: &str) {
+fn create_thread(class: &mut Class, who: &str, body: &str) {
     let (course, title, visibility) = ("cs101".into(), "Why?".into(), ThreadVisibility::Course.into());
     let request = v1::CreateThreadRequest { course, title, body: body.into(), visibility, ..Default::default() };
     class.world.run::<v1::CreateThreadResponse>(who, Body::CreateThread(request)).unwrap();
@@ -76,7 +76,8 @@ fn grade(class: &mut Class, user: &str, attempt: u32) {
     class.world.run::<v1::SetGradeResponse>("ines", Body::SetGrade(request)).unwrap();
 }
 
-/// The class of a quiz, with work of each kind: ada's files, text, answers and question, bob's draft and question.
+/// Returns a class with every kind of student work. Ada has submitted files, a text and quiz answers. Bob has saved a
+/// draft and practised. Each has started a thread.
 fn class() -> Class {
     let mut exam = Exam::new();
     exam.take("ada", &[chosen(&[2])]);
@@ -85,7 +86,7 @@ fn class() -> Class {
         it.submission_types = vec![SubmissionType::Files.into(), SubmissionType::Text.into()];
         it.post_manually = false;
     });
-    class.hand_in("ada", "hw1", &[("essay.txt", b"my words")]).unwrap();
+    class.submit_files("ada", "hw1", &[("essay.txt", b"my words")]).unwrap();
     class.submit("ada", "hw1", "my better words", "").unwrap();
     grade(&mut class, "ada", 2);
     let draft = v1::SaveDraftRequest {
@@ -95,11 +96,11 @@ fn class() -> Class {
         ..Default::default()
     };
     class.world.run::<v1::SaveDraftResponse>("bob", Body::SaveDraft(draft)).unwrap();
-    ask(&mut class, "ada", "I do not see it.");
+    create_thread(&mut class, "ada", "I do not see it.");
     reply(&mut class, "ines", 1, "Look again.");
-    ask(&mut class, "bob", "Nor do I.");
+    create_thread(&mut class, "bob", "Nor do I.");
     reply(&mut class, "ada", 2, "My own words.");
-    add(&mut class, vec![item(ItemKind::Choice)]).unwrap();
+    add_items(&mut class, vec![item(ItemKind::Choice)]).unwrap();
     let release = v1::ReleaseItemsRequest { course: "cs101".into(), items: vec![6], withdraw: false };
     class.world.run::<v1::ReleaseItemsResponse>("tom", Body::ReleaseItems(release)).unwrap();
     let practise = v1::PractiseRequest { course: "cs101".into(), topic: String::new() };
@@ -115,49 +116,53 @@ fn class() -> Class {
     class
 }
 
-/// Ada's grades as she reads them: the assignment, its score, and whether it is missing.
+/// Returns ada's grades as she sees them: (assignment slug, score, is missing).
 fn grades_of_ada(class: &Class) -> Vec<(String, Option<i64>, bool)> {
     let request = v1::ListMyGradesRequest { course: "cs101".into(), ..Default::default() };
-    let listed = class.world.ask("ada", |view| grades::list_my_grades(view, &request)).unwrap();
+    let listed = class.world.query("ada", |view| grades::list_my_grades(view, &request)).unwrap();
     listed.grades.into_iter().map(|it| (it.assignment_slug, it.grade.map(|grade| grade.score), it.missing)).collect()
 }
 
-/// When somebody is told that work is deleted.
+/// Returns the deletion time from each of the user's deletion notices.
 fn notices(class: &Class, who: &str) -> Vec<Option<i64>> {
     let request = v1::ListNotificationsRequest::default();
-    let listed = class.world.ask(who, |view| notifications::list_notifications(view, &request)).unwrap();
+    let listed = class.world.query(who, |view| notifications::list_notifications(view, &request)).unwrap();
     let deletions = listed.notifications.iter().filter(|it| it.kind() == NotificationKind::Deletion);
     deletions.map(|it| it.due_at_ms).collect()
 }
 
-fn preview(class: &Class, who: &str, course: &str, user: &str) -> Answer<v1::PreviewDeletionResponse> {
+fn preview(class: &Class, who: &str, course: &str, user: &str) -> TestResult<v1::PreviewDeletionResponse> {
     let request = v1::PreviewDeletionRequest { course: course.into(), user: user.into(), months: None };
-    class.world.ask(who, |view| preview_deletion(view, &request))
+    class.world.query(who, |view| preview_deletion(view, &request))
 }
 
-fn work(class: &Class) -> Vec<(Table, usize)> {
-    let left = WORK.into_iter().map(|table| (table, class.world.store.len(table)));
-    left.filter(|(_, rows)| *rows > 0).collect()
+fn work_row_counts(class: &Class) -> Vec<(Table, usize)> {
+    let counts = WORK_TABLES.into_iter().map(|table| (table, class.world.store.len(table)));
+    counts.filter(|(_, rows)| *rows > 0).collect()
 }
 
-fn trail(class: &Class) -> Vec<(String, String)> {
+fn audit_trail(class: &Class) -> Vec<(String, String)> {
     let rows: Vec<(Vec<u8>, AuditRecord)> =
         class.world.store.records(Table::Audit, &[], None, Order::Ascending, 1_000).unwrap();
-    rows.into_iter().map(|(_, entry)| audit::written(entry)).map(|entry| (entry.action, entry.after)).collect()
+    rows.into_iter().map(|(_, entry)| audit::render(entry)).map(|entry| (entry.action, entry.after)).collect()
 }
 
 #[test]
-fn the_work_of_a_completed_course_is_deleted_when_its_time_has_passed_and_grades_stay() {
+fn deletes_expired_work_but_keeps_grades() {
     let mut class = class();
-    assert_eq!(work(&class).len(), WORK.len() - 2, "all of it but grading that waits, and an attempt chosen to count");
-    assert_eq!(set(&mut class, "ines", months("cs101", 6)).unwrap().deletes_at_ms, None);
+    assert_eq!(
+        work_row_counts(&class).len(),
+        WORK_TABLES.len() - 2,
+        "all of it but grading that waits, and an attempt chosen to count"
+    );
+    assert_eq!(set_retention_as(&mut class, "ines", keep_for_months("cs101", 6)).unwrap().deletes_at_ms, None);
     set_state(&mut class, "ines", CourseState::Completed, false).unwrap();
-    let told = preview(&class, "ines", "cs101", "").unwrap();
-    assert_eq!((told.submissions, told.threads, told.people), (3, 2, 1));
-    assert!(told.bytes > 0);
-    let deletes_at_ms = told.retention.unwrap().deletes_at_ms.unwrap();
+    let previewed = preview(&class, "ines", "cs101", "").unwrap();
+    assert_eq!((previewed.submissions, previewed.threads, previewed.people), (3, 2, 1));
+    assert!(previewed.bytes > 0);
+    let deletes_at_ms = previewed.retention.unwrap().deletes_at_ms.unwrap();
     assert_eq!(deletes_at_ms - class.world.now_ms, 181 * DAY_MS, "from September to March");
-    let (grades, before) = (grades_of_ada(&class), work(&class));
+    let (grades, before) = (grades_of_ada(&class), work_row_counts(&class));
 
     class.advance(181 * DAY_MS - retention::NOTICE_MS - 1);
     assert_eq!(notices(&class, "ines"), []);
@@ -165,84 +170,88 @@ fn the_work_of_a_completed_course_is_deleted_when_its_time_has_passed_and_grades
     assert_eq!(notices(&class, "ines"), [Some(deletes_at_ms)]);
     assert!(notices(&class, "tom").is_empty() && notices(&class, "ada").is_empty());
     class.advance(retention::NOTICE_MS - 1);
-    assert_eq!(work(&class), before);
+    assert_eq!(work_row_counts(&class), before);
 
     class.world.now_ms += 1;
     while crate::jobs::next_due(&class.world.store).unwrap().is_some_and(|due| due <= class.world.now_ms) {
         class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
         assert_eq!(grades_of_ada(&class), grades, "a student reads their grades while the work goes");
-        let listed = class.world.ask("ines", |view| {
+        let listed = class.world.query("ines", |view| {
             threads::list_threads(view, &v1::ListThreadsRequest { course: "cs101".into(), ..Default::default() })
         });
         assert!(listed.is_ok());
     }
-    assert_eq!(work(&class), []);
+    assert_eq!(work_row_counts(&class), []);
     let kept: Vec<(Vec<u8>, GradeRecord)> =
         class.world.store.records(Table::Grades, &[], None, Order::Ascending, 9).unwrap();
     assert!(!kept.is_empty() && kept.iter().all(|(_, grade)| grade.feedback.is_empty()));
-    assert_eq!(usage::of_person(&class.world.store, &class.course_id, &class.ada), Ok(0));
-    let last = trail(&class).pop().unwrap();
+    assert_eq!(usage::student_bytes(&class.world.store, &class.course_id, &class.ada), Ok(0));
+    let last = audit_trail(&class).pop().unwrap();
     assert_eq!(last, ("course.work".into(), "3 submissions and 2 threads deleted".into()));
     assert_eq!(set_state(&mut class, "ines", CourseState::Available, false), Err("WRONG_STATE".into()));
     assert_eq!(preview(&class, "ines", "cs101", "").unwrap().submissions, 0);
 }
 
 #[test]
-fn a_restored_backup_deletes_again_what_was_due() {
+fn expired_work_is_deleted_again_after_restore() {
     let mut class = class();
-    set(&mut class, "ines", months("cs101", 6)).unwrap();
+    set_retention_as(&mut class, "ines", keep_for_months("cs101", 6)).unwrap();
     set_state(&mut class, "ines", CourseState::Completed, false).unwrap();
     let backup = class.world.store.clone();
     class.advance(200 * DAY_MS);
-    assert_eq!(work(&class), []);
+    assert_eq!(work_row_counts(&class), []);
     class.world.store = backup;
-    assert!(!work(&class).is_empty());
+    assert!(!work_row_counts(&class).is_empty());
     let audit_id = class.world.id();
-    let restored = Restored { cluster_id: "NEW", backup_id: "B", audit_id: &audit_id, index: class.world.index };
+    let restored = RestoreParams { cluster_id: "NEW", backup_id: "B", audit_id: &audit_id, index: class.world.index };
     let mut overlay = Overlay::new(&class.world.store);
-    start_over(&mut overlay, restored).unwrap();
+    start_new_cluster(&mut overlay, restored).unwrap();
     overlay.keep(levels::NEWEST);
     let changes = overlay.into_changes();
     class.world.store.commit(changes);
     class.end_outage(200 * DAY_MS);
     class.advance(0);
-    assert_eq!(work(&class), []);
+    assert_eq!(work_row_counts(&class), []);
 }
 
+/// Only administrators set the server-wide rule and its minimum. A changed rule deletes nothing until the notice period
+/// has passed.
 #[test]
-fn administrators_set_the_rule_and_the_least_and_a_new_rule_leaves_time_for_the_notice() {
+fn rule_changes_respect_minimum_and_notice_period() {
     let mut class = class();
     set_state(&mut class, "ines", CourseState::Completed, false).unwrap();
     class.advance(300 * DAY_MS);
     let rule = v1::SetRetentionRequest { months: Some(6), least_months: Some(4), ..Default::default() };
-    assert_eq!(set(&mut class, "ines", rule.clone()), Err("WRONG_ROLE".into()));
-    set(&mut class, "root", rule).unwrap();
-    assert_eq!(set(&mut class, "root", months("", 3)), Err("INVALID_ARGUMENT".into()));
-    assert_eq!(set(&mut class, "ines", months("cs101", 3)), Err("INVALID_ARGUMENT".into()));
-    assert_eq!(set(&mut class, "tom", months("cs101", 6)), Err("WRONG_ROLE".into()));
-    assert_eq!(set(&mut class, "ines", v1::SetRetentionRequest { course: "cs101".into(), ..Default::default() }), {
-        Err("INVALID_ARGUMENT".into())
-    });
+    assert_eq!(set_retention_as(&mut class, "ines", rule.clone()), Err("WRONG_ROLE".into()));
+    set_retention_as(&mut class, "root", rule).unwrap();
+    assert_eq!(set_retention_as(&mut class, "root", keep_for_months("", 3)), Err("INVALID_ARGUMENT".into()));
+    assert_eq!(set_retention_as(&mut class, "ines", keep_for_months("cs101", 3)), Err("INVALID_ARGUMENT".into()));
+    assert_eq!(set_retention_as(&mut class, "tom", keep_for_months("cs101", 6)), Err("WRONG_ROLE".into()));
+    assert_eq!(
+        set_retention_as(&mut class, "ines", v1::SetRetentionRequest { course: "cs101".into(), ..Default::default() }),
+        { Err("INVALID_ARGUMENT".into()) }
+    );
     class.advance(retention::NOTICE_MS - 1);
-    assert!(!work(&class).is_empty());
-    assert_eq!(set(&mut class, "ines", months("cs101", 0)).unwrap().deletes_at_ms, None);
+    assert!(!work_row_counts(&class).is_empty());
+    assert_eq!(set_retention_as(&mut class, "ines", keep_for_months("cs101", 0)).unwrap().deletes_at_ms, None);
     class.advance(1);
-    assert!(!work(&class).is_empty(), "this course keeps its work");
+    assert!(!work_row_counts(&class).is_empty(), "this course keeps its work");
     let by_default = v1::SetRetentionRequest { course: "cs101".into(), by_default: true, ..Default::default() };
-    let after_ms = set(&mut class, "ines", by_default).unwrap().deletes_at_ms.unwrap() - class.world.now_ms;
+    let after_ms =
+        set_retention_as(&mut class, "ines", by_default).unwrap().deletes_at_ms.unwrap() - class.world.now_ms;
     assert_eq!(after_ms, retention::NOTICE_MS);
     class.advance(after_ms);
-    assert_eq!(work(&class), []);
+    assert_eq!(work_row_counts(&class), []);
 }
 
 #[test]
-fn a_person_is_deleted_with_their_work_and_what_others_wrote_stays() {
+fn erasing_user_deletes_only_their_work() {
     let mut class = class();
     class.team_up();
-    class.hand_in_together("lab1");
+    class.submit_as_team("lab1");
     let ada = class.ada.clone();
-    let told = preview(&class, "root", "", "ada").unwrap();
-    assert_eq!((told.submissions, told.threads, told.people), (4, 1, 1));
+    let previewed = preview(&class, "root", "", "ada").unwrap();
+    assert_eq!((previewed.submissions, previewed.threads, previewed.people), (4, 1, 1));
     assert_eq!(preview(&class, "ines", "", "ada").unwrap_err(), "WRONG_ROLE");
     let erase = v1::EraseUserRequest { user: "ada".into(), reason: "asked for it".into(), with_work: true };
     class.world.run::<v1::EraseUserResponse>("root", Body::EraseUser(erase)).unwrap();
@@ -250,21 +259,21 @@ fn a_person_is_deleted_with_their_work_and_what_others_wrote_stays() {
     let store = &class.world.store;
     let submissions = store.prefix(Table::Submissions, &[], None, Order::Ascending, 9).unwrap();
     assert_eq!(submissions.len(), 2, "the team's work stays, for each of its members");
-    let left = preview(&class, "ines", "cs101", "").unwrap();
-    assert_eq!(left.submissions, 2, "what is deleted is counted no more");
+    let remaining = preview(&class, "ines", "cs101", "").unwrap();
+    assert_eq!(remaining.submissions, 2, "what is deleted is counted no more");
     let store = &class.world.store;
     let tables = [Table::Files, Table::QuizAttempts, Table::Threads, Table::Drafts].map(|table| store.len(table));
     assert_eq!(tables, [0, 0, 1, 1]);
     let messages: Vec<(_, ThreadMessageRecord)> =
         store.records(Table::ThreadMessages, &[], None, Order::Ascending, 9).unwrap();
-    let said: Vec<&str> = messages.iter().map(|(_, message)| &*message.body).collect();
-    assert_eq!(said, ["Nor do I.", ""]);
+    let bodies: Vec<&str> = messages.iter().map(|(_, message)| &*message.body).collect();
+    assert_eq!(bodies, ["Nor do I.", ""]);
     let kept = store.prefix(Table::Grades, &[], None, Order::Ascending, 9).unwrap();
     assert!(kept.iter().any(|(key, _)| key.ends_with(ada.as_bytes())), "grades stay");
 }
 
 #[test]
-fn administrators_delete_a_completed_course_with_its_work_and_grades() {
+fn admin_deletes_course_with_work_and_grades() {
     let mut class = class();
     assert_eq!(set_state(&mut class, "root", CourseState::Deleted, true), Err("WRONG_STATE".into()));
     set_state(&mut class, "ines", CourseState::Completed, false).unwrap();
@@ -272,9 +281,9 @@ fn administrators_delete_a_completed_course_with_its_work_and_grades() {
     assert_eq!(set_state(&mut class, "ines", CourseState::Deleted, true), Err("WRONG_ROLE".into()));
     set_state(&mut class, "root", CourseState::Deleted, true).unwrap();
     class.advance(0);
-    assert_eq!(work(&class), []);
+    assert_eq!(work_row_counts(&class), []);
     let tables = [Table::Grades, Table::GradebookRows, Table::FinalGrades, Table::Usage];
-    // What the course as a whole has used is counted on.
+    // The usage row for the course as a whole remains.
     assert_eq!(tables.map(|table| class.world.store.len(table)), [0, 0, 0, 1]);
-    assert!(trail(&class).iter().any(|(action, _)| action == "grade.set"), "the trail stays");
+    assert!(audit_trail(&class).iter().any(|(action, _)| action == "grade.set"), "the trail stays");
 }

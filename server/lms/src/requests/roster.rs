@@ -1,10 +1,12 @@
-//! Importing people: `users.csv` for the installation, `enrollments.csv` (with `users.csv` beside it) for a course, in
-//! Canvas's SIS columns.
+//! Imports people from CSV files in Canvas's SIS format: accounts from `users.csv`, and a course's roster from
+//! `enrollments.csv` with an optional `users.csv`.
 //!
-//! An import is planned first, by reading alone, and then carried out; a preview is the plan without the rest, so the two
-//! cannot differ. When a row is bad, all bad rows are reported at once and nothing is imported, by preview and import
-//! alike; a partial import refuses the bad rows alone, and makes one enrolment of the rows that a person has for several sections.
-//! People are known by SIS id or login; new ones are invited, but only those whom `enrollments.csv` enrols.
+//! An import first builds a plan without writing anything, then applies it. A preview builds the plan in the same way,
+//! so it always matches the import. If any row is bad, both report all bad rows at once and nothing is imported. A
+//! partial import instead refuses only the bad rows. It also merges a person's rows for several sections into one
+//! enrolment.
+//!
+//! People are matched by SIS id or login. A roster import invites new people only if `enrollments.csv` enrols them.
 
 pub(crate) mod planner;
 
@@ -18,11 +20,11 @@ use lectern_proto::v1::{
 
 use crate::access::actor::{Actor, CourseAccess};
 use crate::access::context::{Audience, Tx, View};
-use crate::access::enrollment::{self, is_current, teaches};
+use crate::access::enrollment::{self, is_active_instructor, is_current};
 use crate::access::sections;
 use crate::requests::roster::planner::Planner;
 use crate::requests::sis::{self, Column};
-use crate::requests::sis_users::{self, People, Who};
+use crate::requests::sis_users::{self, AccountMatch, PlannedUsers};
 use crate::requests::{accounts, enrollments};
 use crate::rules::unknown_fields;
 use crate::store::keys::key2;
@@ -30,7 +32,7 @@ use crate::store::refusal::{Result, bad_row};
 use crate::store::words::{self, Value, rows, trail};
 use crate::store::{Store, levels, tables};
 
-/// The name of the file in messages.
+/// The file name to show in messages.
 const FILE: &str = "enrollments.csv";
 
 const COLUMNS: &[Column] = &[
@@ -43,37 +45,37 @@ const COLUMNS: &[Column] = &[
     &["limit_section_privileges"],
     &["section_name"],
 ];
-/// Those of them that are not for partial imports alone.
-const WITHOUT_NAMES: usize = COLUMNS.len() - 1;
+/// The number of `COLUMNS` that a non-partial import reads. Only partial imports read `section_name`.
+const NON_PARTIAL_COLUMNS: usize = COLUMNS.len() - 1;
 
-/// Makes the accounts that `users.csv` names and that do not exist, invited.
+/// Creates an account in the invited state for each new person in `users.csv`.
 pub(crate) fn import_users(tx: &mut Tx<'_, '_>, request: &ImportUsersRequest) -> Result<ImportUsersResponse> {
     let people = plan_users(tx.store, &tx.actor, request)?;
-    let rows = sis::answered(tx, people.rows());
+    let rows = sis::response_rows(tx, people.rows());
     let response = people.response(rows);
     if request.preview {
         return Ok(response);
     }
-    let events = tx.events.len();
-    for person in people.persons {
-        if let Who::New(user) = person.who {
+    let events_before = tx.events.len();
+    for person in people.users {
+        if let AccountMatch::New(user) = person.account_match {
             accounts::create(tx, *user, &sis_users::FILE);
         }
     }
-    // One event for the whole import instead of several for each account.
-    tx.events.truncate(events);
+    // Emit events once for the whole import, not for each account.
+    tx.events.truncate(events_before);
     tx.event(EventKind::Account, "", "", Audience::Admins);
     tx.event(EventKind::Audit, "", "", Audience::Admins);
     Ok(response)
 }
 
-/// Returns what `import_users` would answer.
+/// Returns the response that `import_users` would give, without changing anything.
 pub fn preview_users(view: &View<'_>, request: &ImportUsersRequest) -> Result<ImportUsersResponse> {
     let people = plan_users(view.store, view.actor, request)?;
-    Ok(people.response(sis::previewed(&people.rows())))
+    Ok(people.response(sis::preview_rows(&people.rows())))
 }
 
-fn plan_users(store: &dyn Store, actor: &Actor, request: &ImportUsersRequest) -> Result<People> {
+fn plan_users(store: &dyn Store, actor: &Actor, request: &ImportUsersRequest) -> Result<PlannedUsers> {
     actor.require_admin()?;
     let partial = request.partial && levels::has_partial_imports(store)?;
     let people = sis_users::plan(store, &request.csv, partial)?;
@@ -83,14 +85,14 @@ fn plan_users(store: &dyn Store, actor: &Actor, request: &ImportUsersRequest) ->
     Ok(people)
 }
 
-impl People {
+impl PlannedUsers {
     fn rows(&self) -> Vec<ImportedRow> {
-        self.persons.iter().map(sis_users::Person::to_row).collect()
+        self.users.iter().map(sis_users::PlannedUser::to_row).collect()
     }
 
     fn response(&self, rows: Vec<ImportRow>) -> ImportUsersResponse {
         let created = self.new_count();
-        let unchanged = count(self.persons.len() - self.problems.len() - created);
+        let unchanged = count(self.users.len() - self.problems.len() - created);
         ImportUsersResponse { rows, created: count(created), unchanged }
     }
 }
@@ -102,15 +104,16 @@ fn count(rows: usize) -> u32 {
 /// Enrols people in a course, and invites those who have no account yet.
 pub(crate) fn import_roster(tx: &mut Tx<'_, '_>, request: &ImportRosterRequest) -> Result<ImportRosterResponse> {
     let plan = plan_roster(tx.store, &tx.actor, request)?;
-    let rows = sis::answered(tx, plan.rows());
+    let rows = sis::response_rows(tx, plan.rows());
     let response = plan.response(rows);
     if request.preview {
         return Ok(response);
     }
-    let events = tx.events.len();
-    carry_out(tx, plan)?;
-    // One event for the whole import instead of several for each row.
-    let course_id = tx.events.drain(events..).map(|event| event.course_id).find(|course_id| !course_id.is_empty());
+    let events_before = tx.events.len();
+    apply_plan(tx, plan)?;
+    // Emit events once for the whole import, not for each row.
+    let course_id =
+        tx.events.drain(events_before..).map(|event| event.course_id).find(|course_id| !course_id.is_empty());
     if let Some(course_id) = course_id {
         tx.event(EventKind::Enrollment, &course_id, &course_id, Audience::Course);
         tx.event(EventKind::Audit, &course_id, "", Audience::Staff);
@@ -119,34 +122,34 @@ pub(crate) fn import_roster(tx: &mut Tx<'_, '_>, request: &ImportRosterRequest) 
     Ok(response)
 }
 
-/// Returns what `import_roster` would answer.
+/// Returns the response that `import_roster` would give, without changing anything.
 pub fn preview_roster(view: &View<'_>, request: &ImportRosterRequest) -> Result<ImportRosterResponse> {
     let plan = plan_roster(view.store, view.actor, request)?;
-    Ok(plan.response(sis::previewed(&plan.rows())))
+    Ok(plan.response(sis::preview_rows(&plan.rows())))
 }
 
-/// The effect of a roster import.
+/// The changes that a roster import will make.
 pub(crate) struct Plan {
     course: CourseRecord,
-    people: People,
+    people: PlannedUsers,
     members: Vec<Member>,
     /// Rows of `enrollments.csv` that a partial import leaves out.
     refused: Vec<RowProblem>,
 }
 
-/// The effect of one row of `enrollments.csv`.
+/// The planned change for one row of `enrollments.csv`.
 pub(crate) struct Member {
     pub(crate) line: u64,
     pub(crate) subject: String,
-    /// The account, or the place of the row of `users.csv` that makes it.
+    /// The person that the row refers to.
     pub(crate) account: Account,
     pub(crate) kind: EnrollmentType,
     pub(crate) state: EnrollmentState,
-    /// The sections that they will be in; none for those they are in, or the default one.
-    pub(crate) sections: Vec<InSection>,
-    /// The section that the row names, where there is one: they may have left that alone.
+    /// The sections that the person will be in. If empty, they keep their current sections or join the default section.
+    pub(crate) sections: Vec<PlannedSection>,
+    /// The id of the section that the row names, if it exists. A row for a departure may apply to this section only.
     pub(crate) left_section: Option<String>,
-    /// Of a Ta: whether they see their own section only; `None` where the row does not say.
+    /// Whether a TA is limited to their own sections. `None` if the row doesn't say, or isn't for a TA.
     pub(crate) limited: Option<bool>,
     pub(crate) before: Option<EnrollmentRecord>,
     pub(crate) action: ImportAction,
@@ -154,24 +157,24 @@ pub(crate) struct Member {
 }
 
 impl Member {
-    /// Skips the row, for this reason.
-    fn pass_over(&mut self, message: Words) {
+    /// Marks the row as unchanged, with `message` as the reason.
+    fn skip(&mut self, message: Words) {
         (self.action, self.message) = (ImportAction::Unchanged, message);
     }
 }
 
-/// A section that somebody will be in.
+/// A section that the import will put a person in.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct InSection {
-    /// Its id in the file.
+pub(crate) struct PlannedSection {
+    /// The section's id in the file.
     sis_id: String,
-    /// Its name, where the file tells one.
+    /// The section's name in the file, or empty if the file gives none.
     name: String,
-    /// Its id here; none where it is to be made.
+    /// The section's id in Lectern, or `None` if it must be created.
     known_id: Option<String>,
 }
 
-impl InSection {
+impl PlannedSection {
     fn name(&self) -> &str {
         if self.name.is_empty() { &self.sis_id } else { &self.name }
     }
@@ -180,55 +183,56 @@ impl InSection {
 #[derive(Clone)]
 pub(crate) enum Account {
     Known(Box<UserRecord>),
+    /// An account to create, given by its index among the rows of `users.csv`.
     New(usize),
-    /// A person who is only reported to have left need not exist. This is the row's name for them.
-    Nobody(String),
+    /// A person without an account, under the name used in the row. Only allowed if the row says that they left.
+    Missing(String),
 }
 
-/// Whom a row is about: a user id, a place in `users.csv`, or a name that nobody has.
-type Whom = (Option<String>, usize);
+/// Identifies the person that a row refers to: by user id, by index in `users.csv`, or by an unknown name.
+type PersonKey = (Option<String>, usize);
 
 impl Account {
     pub(crate) fn known_id(&self) -> Option<&str> {
         match self {
             Self::Known(record) => record.user.as_ref().map(|user| &*user.user_id),
-            Self::New(_) | Self::Nobody(_) => None,
+            Self::New(_) | Self::Missing(_) => None,
         }
     }
 
-    pub(crate) fn whom(&self) -> Whom {
+    pub(crate) fn person_key(&self) -> PersonKey {
         match self {
             Self::Known(_) => (self.known_id().map(str::to_owned), 0),
-            Self::New(place) => (None, *place),
-            Self::Nobody(name) => (Some(name.clone()), 1),
+            Self::New(index) => (None, *index),
+            Self::Missing(name) => (Some(name.clone()), 1),
         }
     }
 }
 
 impl Plan {
-    /// Returns the rows of `users.csv` that make an account somebody is enrolled with.
+    /// Returns the indexes of the `users.csv` rows whose new accounts will be enrolled, and so must be created.
     fn invited(&self) -> BTreeSet<usize> {
         let created = self.members.iter().filter(|member| member.action == ImportAction::Create);
-        created.filter_map(|member| if let Account::New(place) = member.account { Some(place) } else { None }).collect()
+        created.filter_map(|member| if let Account::New(index) = member.account { Some(index) } else { None }).collect()
     }
 
     fn rows(&self) -> Vec<ImportedRow> {
         let invited = self.invited();
-        let mut rows: Vec<ImportedRow> = Vec::with_capacity(self.people.persons.len() + self.members.len());
-        for (place, person) in self.people.persons.iter().enumerate() {
+        let mut rows: Vec<ImportedRow> = Vec::with_capacity(self.people.users.len() + self.members.len());
+        for (index, person) in self.people.users.iter().enumerate() {
             let mut row = person.to_row();
-            if matches!(person.who, Who::New(_)) && !invited.contains(&place) {
+            if matches!(person.account_match, AccountMatch::New(_)) && !invited.contains(&index) {
                 row.set_action(ImportAction::Unchanged);
                 row.words = Some(rows::not_enrolled_so_not_invited(&FILE));
             }
             rows.push(row);
         }
-        let of_people = rows.len();
+        let user_row_count = rows.len();
         let to_row =
             |member: &Member| sis::imported_row(member.line, member.action, &member.subject, member.message.clone());
         rows.extend(self.members.iter().map(to_row));
         rows.extend(self.refused.iter().map(sis::refused_row));
-        rows[of_people..].sort_by_key(|row| row.line);
+        rows[user_row_count..].sort_by_key(|row| row.line);
         rows
     }
 
@@ -252,90 +256,90 @@ fn plan_roster(store: &dyn Store, actor: &Actor, request: &ImportRosterRequest) 
     access.require_open()?;
     let partial = request.partial && levels::has_partial_imports(store)?;
     let people = match &request.users_csv[..] {
-        [] => People::default(),
+        [] => PlannedUsers::default(),
         users => sis_users::plan(store, users, partial)?,
     };
-    let columns = if partial { COLUMNS } else { &COLUMNS[..WITHOUT_NAMES] };
+    let columns = if partial { COLUMNS } else { &COLUMNS[..NON_PARTIAL_COLUMNS] };
     let sheet = sis::import(&FILE, &request.enrollments_csv, columns)?;
     let id_column = if sheet.missing.contains(&"user_login_id") { "user_id" } else { "user_login_id" };
     sheet.require(&FILE, &[id_column, "role"])?;
-    // The rows of people say themselves what is wrong with them.
-    let of_people = people.problems.iter().filter(|_| !partial).cloned();
-    let mut problems: Vec<RowProblem> = of_people.map(|it| of_file(sis_users::FILE, it)).collect();
+    // A partial import reports bad `users.csv` rows with that file's other rows, so don't repeat them here.
+    let user_problems = people.problems.iter().filter(|_| !partial).cloned();
+    let mut problems: Vec<RowProblem> = user_problems.map(|it| with_file_name(sis_users::FILE, it)).collect();
     let mut planner = Planner::new(store, &access.course, &people, partial)?;
     let mut members = Vec::with_capacity(sheet.rows.len());
     for row in &sheet.rows {
-        let mut wrong: Vec<Words> = row.problem.iter().cloned().collect();
-        let member = planner.plan(row, &mut wrong)?;
-        if wrong.is_empty() {
+        let mut row_problems: Vec<Words> = row.problem.iter().cloned().collect();
+        let member = planner.plan(row, &mut row_problems)?;
+        if row_problems.is_empty() {
             members.extend(member);
         } else {
-            let named = [&row.cells[1], &row.cells[2]].into_iter().find(|cell| !cell.is_empty());
-            let subject = format!("{} {}", named.map_or("", String::as_str), access.course.slug).trim().to_owned();
-            problems.push(of_file(FILE, bad_row(row.line, subject, words::joined("; ", wrong))));
+            let user_name = [&row.cells[1], &row.cells[2]].into_iter().find(|cell| !cell.is_empty());
+            let subject = format!("{} {}", user_name.map_or("", String::as_str), access.course.slug).trim().to_owned();
+            problems.push(with_file_name(FILE, bad_row(row.line, subject, words::joined("; ", row_problems))));
         }
     }
     if partial {
-        planner.join_rows(&mut members);
+        planner.merge_rows(&mut members);
     } else {
-        pass_over_former(&mut members);
+        skip_outdated_rows(&mut members);
     }
-    let stranded = leaves_no_instructor(store, &access.course, &members)?;
-    members.retain(|member| !stranded.iter().any(|row| row.line == member.line));
-    problems.extend(stranded);
+    let instructor_problems = last_instructor_problems(store, &access.course, &members)?;
+    members.retain(|member| !instructor_problems.iter().any(|row| row.line == member.line));
+    problems.extend(instructor_problems);
     if !partial && !problems.is_empty() {
         return Err(sis::bad_rows(problems).into());
     }
-    planner.require_sections(&members)?;
+    planner.check_section_limit(&members)?;
     Ok(Plan { course: access.course, people, members, refused: problems })
 }
 
-/// Skips outdated rows. A person who changed sections, or left and came back, has a row for each time; the one with the
-/// most active state counts.
-fn pass_over_former(members: &mut [Member]) {
-    let mut counting: BTreeMap<Whom, (i32, u64)> = BTreeMap::new();
+/// Skips outdated rows. A person who changed sections, or left and came back, has several rows. The first row with the
+/// most active state wins.
+fn skip_outdated_rows(members: &mut [Member]) {
+    let mut winning_rows: BTreeMap<PersonKey, (i32, u64)> = BTreeMap::new();
     for member in &*members {
-        // States are numbered in the order in which people leave.
+        // Enrolment states are numbered from most to least active.
         let row = (i32::from(member.state), member.line);
-        let first = counting.entry(member.account.whom()).or_insert(row);
+        let first = winning_rows.entry(member.account.person_key()).or_insert(row);
         *first = row.min(*first);
     }
     for member in members {
-        if counting[&member.account.whom()].1 != member.line {
-            member.pass_over(rows::other_row_counts());
+        if winning_rows[&member.account.person_key()].1 != member.line {
+            member.skip(rows::other_row_counts());
         }
     }
 }
 
-/// Two files have lines of the same number: the message says which one is meant.
-fn of_file(file: &str, problem: RowProblem) -> RowProblem {
-    let words = problem.words.unwrap_or_default();
-    bad_row(problem.line, problem.subject, words::joined(": ", vec![file.to_words(), words]))
+/// Prefixes a problem's message with the file name, since a line number alone could refer to either file.
+fn with_file_name(file: &str, problem: RowProblem) -> RowProblem {
+    let message = problem.words.unwrap_or_default();
+    bad_row(problem.line, problem.subject, words::joined(": ", vec![file.to_words(), message]))
 }
 
-/// Returns the rows that would take the course's last instructors away.
-fn leaves_no_instructor(store: &dyn Store, course: &CourseRecord, members: &[Member]) -> Result<Vec<RowProblem>> {
+/// If the import would leave the course without an instructor, returns a problem for each row that removes one.
+fn last_instructor_problems(store: &dyn Store, course: &CourseRecord, members: &[Member]) -> Result<Vec<RowProblem>> {
     let teaches_after =
         |member: &Member| member.kind == EnrollmentType::Instructor && member.state == EnrollmentState::Active;
     let removed: BTreeMap<&str, &Member> = members
         .iter()
-        .filter(|member| member.before.as_ref().is_some_and(teaches) && !teaches_after(member))
+        .filter(|member| member.before.as_ref().is_some_and(is_active_instructor) && !teaches_after(member))
         .filter_map(|member| Some((member.account.known_id()?, member)))
         .collect();
     if removed.is_empty() || members.iter().any(teaches_after) {
         return Ok(Vec::new());
     }
     let enrolled = enrollment::of_course(store, &course.course_id)?;
-    if enrolled.iter().any(|other| teaches(other) && !removed.contains_key(other.user_id.as_str())) {
+    if enrolled.iter().any(|other| is_active_instructor(other) && !removed.contains_key(other.user_id.as_str())) {
         return Ok(Vec::new());
     }
     let problem = |member: &&Member| {
-        of_file(FILE, bad_row(member.line, &*member.subject, rows::no_instructor_left(&course.slug)))
+        with_file_name(FILE, bad_row(member.line, &*member.subject, rows::no_instructor_left(&course.slug)))
     };
     Ok(removed.values().map(problem).collect())
 }
 
-fn carry_out(tx: &mut Tx<'_, '_>, plan: Plan) -> Result<()> {
+fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan) -> Result<()> {
     let new_ids = invite(tx, &plan);
     let (mut sections, mut moved): (BTreeMap<String, String>, bool) = (BTreeMap::new(), false);
     let mut came_or_left = BTreeSet::new();
@@ -345,19 +349,19 @@ fn carry_out(tx: &mut Tx<'_, '_>, plan: Plan) -> Result<()> {
         }
         let user_id = match &member.account {
             Account::Known(_) => member.account.known_id().unwrap_or_default().to_owned(),
-            Account::New(place) => new_ids[place].clone(),
-            Account::Nobody(_) => continue,
+            Account::New(index) => new_ids[index].clone(),
+            Account::Missing(_) => continue,
         };
-        let section_ids = sections_of(tx, &plan.course, &member, &mut sections)?;
-        // A person who had left starts afresh, as the preview says.
-        let goes_on = |before: &&EnrollmentRecord| before.state() != EnrollmentState::Deleted;
-        let only_section_ids = match (member.limited, member.before.as_ref().filter(goes_on)) {
+        let section_ids = resolve_sections(tx, &plan.course, &member, &mut sections)?;
+        // A person whose enrolment was deleted doesn't get their old section limits back. This matches the preview.
+        let is_not_deleted = |before: &&EnrollmentRecord| before.state() != EnrollmentState::Deleted;
+        let only_section_ids = match (member.limited, member.before.as_ref().filter(is_not_deleted)) {
             (Some(true), _) => section_ids.clone(),
             (None, Some(before)) if member.kind == EnrollmentType::Ta => before.only_section_ids.clone(),
             _ => Vec::new(),
         };
         let mut section_ids =
-            with_unknown_sections(tx, section_ids, member.before.as_ref().filter(goes_on)).into_iter();
+            with_unknown_sections(tx, section_ids, member.before.as_ref().filter(is_not_deleted)).into_iter();
         let after = EnrollmentRecord {
             course_id: plan.course.course_id.clone(),
             user_id,
@@ -370,51 +374,52 @@ fn carry_out(tx: &mut Tx<'_, '_>, plan: Plan) -> Result<()> {
             extra_time_percent: member.before.as_ref().map_or(0, |before| before.extra_time_percent),
             ..EnrollmentRecord::default()
         };
-        enrollments::write_one_of_many(tx, member.before.as_ref(), &after, &trail::roster_imported())?;
+        enrollments::write_record(tx, member.before.as_ref(), &after, &trail::roster_imported())?;
         if let Some(before) = &member.before {
-            moved |= enrollments::moves(before, &after);
-            if enrollment::comes_or_leaves(before, &after) {
+            moved |= enrollments::sections_differ(before, &after);
+            if enrollment::graded_status_changed(before, &after) {
                 came_or_left.insert(after.user_id);
             }
         }
     }
-    enrollments::came_or_left(tx, &plan.course.course_id, &came_or_left)?;
-    if moved { enrollments::moved(tx, &plan.course.course_id, None) } else { Ok(()) }
+    enrollments::on_membership_changed(tx, &plan.course.course_id, &came_or_left)?;
+    if moved { enrollments::on_sections_changed(tx, &plan.course.course_id, None) } else { Ok(()) }
 }
 
-/// Makes the accounts of those who are enrolled and have none. Their ids, by the places of their rows in `users.csv`.
+/// Creates accounts for newly enrolled people who have none. Returns their user ids, keyed by row index in `users.csv`.
 fn invite(tx: &mut Tx<'_, '_>, plan: &Plan) -> BTreeMap<usize, String> {
     let mut ids = BTreeMap::new();
-    for place in plan.invited() {
-        if let Who::New(user) = &plan.people.persons[place].who {
+    for index in plan.invited() {
+        if let AccountMatch::New(user) = &plan.people.users[index].account_match {
             let mut record = accounts::create(tx, (**user).clone(), &trail::roster_imported());
             record.made_by_course_id.clone_from(&plan.course.course_id);
             accounts::save(tx, &record);
-            ids.insert(place, record.user.unwrap_or_default().user_id);
+            ids.insert(index, record.user.unwrap_or_default().user_id);
         }
     }
     ids
 }
 
-/// The sections that somebody will be in. Of those that rows name, `known` has the ones that were looked up or made.
-fn sections_of(
+/// Returns the ids of the sections that a member will be in, creating sections as needed. `cache` maps SIS ids to the
+/// sections already found or created.
+fn resolve_sections(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     member: &Member,
-    known: &mut BTreeMap<String, String>,
+    cache: &mut BTreeMap<String, String>,
 ) -> Result<Vec<String>> {
     if member.sections.is_empty() {
-        let stays = member.before.as_ref().filter(|before| before.state() != EnrollmentState::Deleted);
-        let stays = stays.map(|before| sections::ids(before).cloned().collect());
-        return Ok(stays.unwrap_or_else(|| vec![course.default_section_id.clone()]));
+        let current = member.before.as_ref().filter(|before| before.state() != EnrollmentState::Deleted);
+        let current = current.map(|before| sections::ids(before).cloned().collect());
+        return Ok(current.unwrap_or_else(|| vec![course.default_section_id.clone()]));
     }
     let mut ids = Vec::with_capacity(member.sections.len());
     for section in &member.sections {
-        let id = match known.get(&section.sis_id) {
+        let id = match cache.get(&section.sis_id) {
             Some(id) => id.clone(),
-            None => section_id(tx, course, section)?,
+            None => ensure_section(tx, course, section)?,
         };
-        known.insert(section.sis_id.clone(), id.clone());
+        cache.insert(section.sis_id.clone(), id.clone());
         ids.push(id);
     }
     Ok(ids)
@@ -431,11 +436,11 @@ fn with_unknown_sections(tx: &Tx<'_, '_>, mut ids: Vec<String>, before: Option<&
     ids
 }
 
-/// The id of a section, which is made where there is none. It is known by the registrar's id once you start.
-fn section_id(tx: &mut Tx<'_, '_>, course: &CourseRecord, section: &InSection) -> Result<String> {
+/// Returns a section's id, creating the section if it doesn't exist. Also fills in its name and SIS id from the file.
+fn ensure_section(tx: &mut Tx<'_, '_>, course: &CourseRecord, section: &PlannedSection) -> Result<String> {
     let id = match &section.known_id {
         Some(id) => id.clone(),
-        None => enrollments::section_named(tx, course, &section.sis_id)?,
+        None => enrollments::find_or_create_section(tx, course, &section.sis_id)?,
     };
     if section.name.is_empty() || section.name == section.sis_id {
         return Ok(id);
@@ -443,7 +448,7 @@ fn section_id(tx: &mut Tx<'_, '_>, course: &CourseRecord, section: &InSection) -
     let others = sections::all(&*tx.store, &course.course_id)?;
     let is_taken = others.iter().any(|other| other.name == section.name && other.section_id != id);
     let Some(mut record) = others.into_iter().find(|other| other.section_id == id) else { return Ok(id) };
-    // A name that was given here stays.
+    // Only replace a name that is just the SIS id, so that a name chosen in Lectern is kept.
     if record.name == section.sis_id && !is_taken {
         record.name.clone_from(&section.name);
     }

@@ -8,7 +8,8 @@ use crate::testing::World;
 
 use super::*;
 
-/// Course cs101 with the instructor ines and the student ada, both with accounts; tom is its Ta, root an admin.
+/// Returns a world with the admin root and the course cs101, which has the instructor ines, the TA tom and the student
+/// ada.
 fn world() -> World {
     let mut world = World::new();
     world.person("root", AccountRights { admin: true, ..AccountRights::default() });
@@ -19,7 +20,8 @@ fn world() -> World {
         let user_id = world.person(username, AccountRights::default());
         world.enroll(&course_id, &user_id, kind);
     }
-    // The first command also writes down the time; after it, a refused one leaves the tables as they were.
+    // The first command always stores the time. Run one now, so that tests can assert that a refused command changes no
+    // table.
     world.run::<()>("", Body::Advance(Advance::default())).unwrap();
     world
 }
@@ -34,13 +36,13 @@ fn roster(enrollments: &str, users: &str) -> ImportRosterRequest {
 }
 
 fn import(world: &mut World, request: &ImportRosterRequest) -> Result<ImportRosterResponse, Refusal> {
-    answer(world.run_with_key("ines", "", Body::ImportRoster(request.clone())))
+    decode_outcome(world.run_with_key("ines", "", Body::ImportRoster(request.clone())))
 }
 
-fn answer<R: Message + Default>(outcome: Outcome) -> Result<R, Refusal> {
+fn decode_outcome<R: Message + Default>(outcome: Outcome) -> Result<R, Refusal> {
     match outcome.result.unwrap() {
-        outcome::Result::Response(bytes) => Ok(R::decode(&*words::response(bytes, &outcome.rows)).unwrap()),
-        outcome::Result::Refusal(refusal) => Err(crate::testing::written(refusal)),
+        outcome::Result::Response(bytes) => Ok(R::decode(&*words::append_import_rows(bytes, &outcome.rows)).unwrap()),
+        outcome::Result::Refusal(refusal) => Err(crate::testing::with_messages(refusal)),
     }
 }
 
@@ -58,18 +60,18 @@ const ROSTER: &str = "course_id,user_id,role,section_id,status\n\
     ,sis-ada,Student,,active\n";
 
 #[test]
-fn a_roster_invites_and_enrols_and_its_preview_says_the_same() {
+fn roster_import_matches_its_preview() {
     let mut world = world();
     let request = roster(ROSTER, USERS);
     let before = world.store.clone();
-    let preview = world.ask("ines", |view| preview_roster(view, &request)).unwrap();
+    let preview = world.query("ines", |view| preview_roster(view, &request)).unwrap();
     assert!(world.store == before);
     let response = import(&mut world, &request).unwrap();
     assert_eq!(response, preview);
     assert_eq!((response.invited, response.enrolled, response.unchanged), (2, 2, 1));
-    let told: Vec<_> = response.rows.iter().map(|row| (row.line, row.action(), &*row.subject)).collect();
+    let results: Vec<_> = response.rows.iter().map(|row| (row.line, row.action(), &*row.subject)).collect();
     assert_eq!(
-        told,
+        results,
         [
             (2, ImportAction::Create, "bob"),
             (3, ImportAction::Create, "eve"),
@@ -106,7 +108,7 @@ fn importing_again_changes_nothing() {
 }
 
 #[test]
-fn one_suspended_account_keeps_nobodys_roster_away() {
+fn suspended_account_does_not_block_import() {
     let mut world = world();
     let state = Some(UserState::Suspended.into());
     let suspend = UpdateUserRequest { user: "ada".into(), state, ..UpdateUserRequest::default() };
@@ -116,8 +118,9 @@ fn one_suspended_account_keeps_nobodys_roster_away() {
     assert_eq!((response.enrolled, response.unchanged), (2, 1), "ada stays where she is");
 }
 
+/// The registrar's files still list people who have left.
 #[test]
-fn a_user_who_has_left_is_in_the_registrars_file_still_and_keeps_nobodys_roster_away() {
+fn departed_users_do_not_block_import() {
     let mut world = world();
     let users = "user_id,login_id,full_name,status\ns9,carl,Carl,deleted\n";
     let enrollments = "user_id,role,section_id,status\n\
@@ -129,9 +132,9 @@ fn a_user_who_has_left_is_in_the_registrars_file_still_and_keeps_nobodys_roster_
         tom,ta,L2,deleted\n";
     let request = roster(enrollments, users);
     let response = import(&mut world, &request).unwrap();
-    let told: Vec<_> = response.rows.iter().map(|row| (row.action(), &*row.message)).collect();
+    let results: Vec<_> = response.rows.iter().map(|row| (row.action(), &*row.message)).collect();
     assert_eq!(
-        told,
+        results,
         [
             (ImportAction::Unchanged, "has no account, and is deleted here"),
             (ImportAction::Unchanged, "is not enrolled"),
@@ -149,17 +152,17 @@ fn a_user_who_has_left_is_in_the_registrars_file_still_and_keeps_nobodys_roster_
 }
 
 #[test]
-fn a_retry_with_the_same_key_answers_the_same_and_another_file_is_refused() {
+fn idempotency_key_only_replays_identical_import() {
     let mut world = world();
     let body = |users: &str| Body::ImportRoster(roster(ROSTER, users));
     let first = world.run_with_key("ines", "k", body(USERS));
     assert_eq!(world.run_with_key("ines", "k", body(USERS)), first);
-    let other = answer::<ImportRosterResponse>(world.run_with_key("ines", "k", body("user_id\n")));
+    let other = decode_outcome::<ImportRosterResponse>(world.run_with_key("ines", "k", body("user_id\n")));
     assert_eq!(other.unwrap_err().reason, "KEY_REUSED");
 }
 
 #[test]
-fn all_bad_rows_are_listed_at_once_and_nothing_is_imported() {
+fn reports_all_bad_rows_and_imports_nothing() {
     let mut world = world();
     let users = "user_id,login_id,full_name,email,status\n\
         s1,bob,Bob,,active\n\
@@ -192,23 +195,23 @@ fn all_bad_rows_are_listed_at_once_and_nothing_is_imported() {
             (enrollments, 7)
         ]
     );
-    for words in ["user_id is empty", "username", "name is empty", "e-mail"] {
-        assert!(refusal.rows[1].message.contains(words), "{words}: {}", refusal.rows[1].message);
+    for expected in ["user_id is empty", "username", "name is empty", "e-mail"] {
+        assert!(refusal.rows[1].message.contains(expected), "{expected}: {}", refusal.rows[1].message);
     }
     assert!(refusal.rows[4].message.contains("observer") && refusal.rows[4].message.contains("nobody is known"));
     assert!(refusal.rows[6].message.contains("line 2"), "{}", refusal.rows[6].message);
     assert!(world.store == before);
-    assert_eq!(world.ask("ines", |view| preview_roster(view, &request)).unwrap_err(), "BAD_ROWS");
+    assert_eq!(world.query("ines", |view| preview_roster(view, &request)).unwrap_err(), "BAD_ROWS");
 }
 
 #[test]
-fn roles_states_and_sections_of_members_follow_the_file() {
+fn updates_roles_states_and_sections() {
     let mut world = world();
     let text = "user_login_id,role,section,status\nada,ta,Lab,\ntom,ta,,inactive\nroot,student,,deleted\n";
     let response = import(&mut world, &roster(text, "")).unwrap();
-    let told: Vec<_> = response.rows.iter().map(|row| (row.action(), &*row.message)).collect();
+    let results: Vec<_> = response.rows.iter().map(|row| (row.action(), &*row.message)).collect();
     assert_eq!(
-        told,
+        results,
         [
             (ImportAction::Update, "student becomes ta, moves to section Lab"),
             (ImportAction::Update, "active becomes inactive"),
@@ -224,7 +227,7 @@ fn roles_states_and_sections_of_members_follow_the_file() {
 }
 
 #[test]
-fn an_import_cannot_take_the_last_instructor_away_but_may_replace_them() {
+fn removing_last_instructor_requires_replacement() {
     let mut world = world();
     let refusal = import(&mut world, &roster("user_id,role\nines,student\n", "")).unwrap_err();
     assert!(refusal.rows[0].message.contains("no instructor left"));
@@ -233,22 +236,22 @@ fn an_import_cannot_take_the_last_instructor_away_but_may_replace_them() {
 }
 
 #[test]
-fn only_instructors_import_a_roster_and_only_admins_accounts() {
+fn imports_require_instructor_or_admin() {
     let mut world = world();
-    for (by, reason) in [("tom", "WRONG_ROLE"), ("ada", "WRONG_ROLE"), ("", "NOT_SIGNED_IN")] {
-        let refused = world.run::<ImportRosterResponse>(by, Body::ImportRoster(roster(ROSTER, USERS)));
-        assert_eq!(refused.unwrap_err(), reason, "{by}");
+    for (username, reason) in [("tom", "WRONG_ROLE"), ("ada", "WRONG_ROLE"), ("", "NOT_SIGNED_IN")] {
+        let refused = world.run::<ImportRosterResponse>(username, Body::ImportRoster(roster(ROSTER, USERS)));
+        assert_eq!(refused.unwrap_err(), reason, "{username}");
     }
     let request = ImportUsersRequest { csv: USERS.into(), ..ImportUsersRequest::default() };
     assert_eq!(world.run::<ImportUsersResponse>("ines", Body::ImportUsers(request.clone())), Err("WRONG_ROLE".into()));
-    assert_eq!(world.ask("ines", |view| preview_users(view, &request)).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(world.query("ines", |view| preview_users(view, &request)).unwrap_err(), "WRONG_ROLE");
 }
 
 #[test]
-fn accounts_are_imported_as_previewed() {
+fn user_import_matches_its_preview() {
     let mut world = world();
     let request = ImportUsersRequest { csv: USERS.into(), ..ImportUsersRequest::default() };
-    let preview = world.ask("root", |view| preview_users(view, &request)).unwrap();
+    let preview = world.query("root", |view| preview_users(view, &request)).unwrap();
     let response: ImportUsersResponse = world.run("root", Body::ImportUsers(request.clone())).unwrap();
     assert_eq!(response, preview);
     assert_eq!((response.created, response.unchanged), (3, 1));
@@ -257,7 +260,7 @@ fn accounts_are_imported_as_previewed() {
 }
 
 #[test]
-fn a_command_that_is_a_preview_changes_nothing() {
+fn preview_command_changes_nothing() {
     let mut world = world();
     let before = world.store.clone();
     import(&mut world, &ImportRosterRequest { preview: true, ..roster(ROSTER, USERS) }).unwrap();
@@ -268,7 +271,7 @@ fn a_command_that_is_a_preview_changes_nothing() {
 }
 
 #[test]
-fn files_with_missing_columns_or_bytes_that_are_no_text_are_refused() {
+fn rejects_malformed_or_oversized_files() {
     let mut world = world();
     let missing = import(&mut world, &roster("course_id\ncs101\n", "")).unwrap_err();
     assert_eq!(missing.rows.iter().map(|row| &*row.subject).collect::<Vec<_>>(), ["user_id", "role"]);
@@ -281,31 +284,32 @@ fn files_with_missing_columns_or_bytes_that_are_no_text_are_refused() {
     assert_eq!(import(&mut world, &huge).unwrap_err().reason, "TOO_LARGE");
 }
 
+/// Spreadsheets save "Unicode text" as UTF-16.
 #[test]
-fn what_a_spreadsheet_saves_as_unicode_is_read() {
+fn reads_utf16_files() {
     let mut world = world();
-    let wide = format!("\u{feff}{ROSTER}").encode_utf16().flat_map(u16::to_le_bytes).collect();
-    let request = ImportRosterRequest { enrollments_csv: wide, ..roster("", USERS) };
+    let utf16 = format!("\u{feff}{ROSTER}").encode_utf16().flat_map(u16::to_le_bytes).collect();
+    let request = ImportRosterRequest { enrollments_csv: utf16, ..roster("", USERS) };
     assert_eq!(import(&mut world, &request).unwrap().enrolled, 2);
 }
 
 #[test]
-fn a_file_of_hardly_anything_but_commas_is_refused() {
+fn rejects_file_with_too_many_cells() {
     let mut world = world();
     let request = roster(&format!("{ROSTER}{}", ",".repeat(crate::store::limits::IMPORT_CELLS)), USERS);
     assert_eq!(import(&mut world, &request).unwrap_err().reason, "TOO_LARGE");
 }
 
-fn partly(enrollments: &str, users: &str) -> ImportRosterRequest {
+fn partial_roster(enrollments: &str, users: &str) -> ImportRosterRequest {
     ImportRosterRequest { partial: true, ..roster(enrollments, users) }
 }
 
-/// Returns what an import says of each row.
-fn told(response: &ImportRosterResponse) -> Vec<(u64, ImportAction, &str)> {
+/// Returns the line number, action and message of each row in an import's response.
+fn row_results(response: &ImportRosterResponse) -> Vec<(u64, ImportAction, &str)> {
     response.rows.iter().map(|row| (row.line, row.action(), &*row.message)).collect()
 }
 
-/// The names of the sections that somebody is in.
+/// Returns the names of the user's sections.
 fn sections_of_member(world: &World, username: &str) -> Vec<String> {
     let course = lookup::course(&world.store, "cs101").unwrap().unwrap();
     let user = lookup::user(&world.store, username).unwrap().unwrap().user.unwrap();
@@ -314,32 +318,32 @@ fn sections_of_member(world: &World, username: &str) -> Vec<String> {
 }
 
 #[test]
-fn a_partial_import_leaves_bad_rows_out_and_says_so() {
+fn partial_import_skips_and_reports_bad_rows() {
     let mut world = world();
     let users = "user_id,login_id,full_name\ns1,bob,Bob\ns2,=x,Eve\n,carl,Carl\n";
     let enrollments = "user_id,role\ns1,student\ns2,student\nnobody,student\ncarl,student\nines,student\nada,dean\n";
-    let request = partly(enrollments, users);
-    world.at_level(levels::SECTIONS - 1);
+    let request = partial_roster(enrollments, users);
+    world.set_feature_level(levels::SECTIONS - 1);
     assert_eq!(import(&mut world, &request).unwrap_err().reason, "BAD_ROWS", "as older releases have it");
-    world.at_level(levels::NEWEST);
-    let preview = world.ask("ines", |view| preview_roster(view, &request)).unwrap();
+    world.set_feature_level(levels::NEWEST);
+    let preview = world.query("ines", |view| preview_roster(view, &request)).unwrap();
     let response = import(&mut world, &request).unwrap();
     assert_eq!(response, preview);
     let refused: Vec<u64> =
         response.rows.iter().filter(|row| row.action() == ImportAction::Refused).map(|row| row.line).collect();
-    assert_eq!(refused, [3, 3, 4, 6, 7], "{:?}", told(&response));
+    assert_eq!(refused, [3, 3, 4, 6, 7], "{:?}", row_results(&response));
     assert_eq!((response.invited, response.enrolled), (2, 2));
     assert_eq!(lookup::user(&world.store, "carl").unwrap().unwrap().user.unwrap().sis_user_id, "");
 }
 
 #[test]
-fn rows_for_several_sections_are_one_enrolment_in_all_of_them() {
+fn merges_section_rows_into_one_enrolment() {
     let mut world = world();
     let lecture = "user_id,role,section_id,section_name,limit_section_privileges\n\
         ada,student,S1,Lecture,\nada,student,S2,Lab A,\ntom,ta,S2,Lab A,true\ntom,student,S1,Lecture,\ntom,ta,S3,Lab A,true\n";
-    let response = import(&mut world, &partly(lecture, "")).unwrap();
+    let response = import(&mut world, &partial_roster(lecture, "")).unwrap();
     assert_eq!(
-        told(&response),
+        row_results(&response),
         [
             (2, ImportAction::Update, "moves to sections Lecture, Lab A"),
             (3, ImportAction::Unchanged, "is one enrolment with line 2"),
@@ -354,35 +358,36 @@ fn rows_for_several_sections_are_one_enrolment_in_all_of_them() {
     );
     assert_eq!(sections_of_member(&world, "ada"), ["Lecture", "Lab A"]);
     assert_eq!(sections_of_member(&world, "tom"), ["Lab A", "S3"], "two sections have no name in common");
-    let again = import(&mut world, &partly(lecture, "")).unwrap();
-    assert_eq!(again.unchanged, 5, "{:?}", told(&again));
+    let again = import(&mut world, &partial_roster(lecture, "")).unwrap();
+    assert_eq!(again.unchanged, 5, "{:?}", row_results(&again));
 
     let left = "user_id,role,section_id,status\nada,student,S2,deleted\n";
-    assert_eq!(told(&import(&mut world, &partly(left, "")).unwrap())[0].2, "moves to section Lecture");
+    assert_eq!(row_results(&import(&mut world, &partial_roster(left, "")).unwrap())[0].2, "moves to section Lecture");
     assert_eq!(
-        told(&import(&mut world, &partly(left, "")).unwrap())[0].2,
+        row_results(&import(&mut world, &partial_roster(left, "")).unwrap())[0].2,
         "has left that section, and stays in Lecture"
     );
     let last = "user_id,role,section_id,status\nada,student,S1,deleted_last_completed\n";
-    assert_eq!(told(&import(&mut world, &partly(last, "")).unwrap())[0].2, "active becomes completed");
+    assert_eq!(row_results(&import(&mut world, &partial_roster(last, "")).unwrap())[0].2, "active becomes completed");
 }
 
+/// Also checks that a non-partial import, which older clients send, moves the student back to a single section.
 #[test]
-fn a_user_who_is_in_several_sections_is_seen_by_the_assistants_of_each_and_old_programs_move_them_to_one() {
+fn limited_ta_sees_student_in_several_sections() {
     let mut world = world();
     let rows =
         "user_id,role,section_id,limit_section_privileges\nada,student,Lecture,\nada,student,Lab,\ntom,ta,Lab,true\n";
-    import(&mut world, &partly(rows, "")).unwrap();
+    import(&mut world, &partial_roster(rows, "")).unwrap();
     let list = lectern_proto::v1::ListEnrollmentsRequest { course: "cs101".into(), ..Default::default() };
-    let seen = world.ask("tom", |view| enrollments::list_enrollments(view, &list)).unwrap().enrollments;
-    let ada = seen.iter().find(|it| it.person.as_ref().unwrap().username == "ada").unwrap();
+    let visible = world.query("tom", |view| enrollments::list_enrollments(view, &list)).unwrap().enrollments;
+    let ada = visible.iter().find(|it| it.person.as_ref().unwrap().username == "ada").unwrap();
     assert_eq!((&*ada.section, &ada.more_sections[..]), ("Lecture", &["Lab".to_owned()][..]));
     import(&mut world, &roster("user_id,role,section_id\nada,student,Lecture\n", "")).unwrap();
     assert_eq!(sections_of_member(&world, "ada"), ["Lecture"]);
 }
 
 #[test]
-fn surnames_are_kept_as_the_file_has_them_and_the_gradebook_sorts_by_them() {
+fn gradebook_uses_imported_surnames() {
     let users = "user_id,login_id,full_name,first_name,last_name,sortable_name,status\n\
         s1,gabo,Gabriel García Márquez,Gabriel,García Márquez,,active\n\
         s2,zoe,Zoë van der Berg,,,\"Berg, Zoë van der\",active\n\
@@ -392,8 +397,8 @@ fn surnames_are_kept_as_the_file_has_them_and_the_gradebook_sorts_by_them() {
     let mut world = world();
     import(&mut world, &roster(enrollments, users)).unwrap();
     let csv = |world: &World| {
-        let page = world.ask("ines", |view| {
-            let head = crate::requests::gradebook::csv_head(view, "cs101")?;
+        let page = world.query("ines", |view| {
+            let head = crate::requests::gradebook::csv_header(view, "cs101")?;
             crate::requests::gradebook::csv_page(view, "cs101", &head, None)
         });
         String::from_utf8(page.unwrap().0).unwrap()
@@ -407,18 +412,20 @@ fn surnames_are_kept_as_the_file_has_them_and_the_gradebook_sorts_by_them() {
     assert!(csv(&world).contains("\"Márquez, Gabriel\""));
 }
 
+/// From `levels::PHRASES` on, the outcome stores the rows as phrases. Below that level, the response holds them as
+/// finished text.
 #[test]
-fn the_rows_of_an_answer_are_recorded_as_phrases_and_below_their_level_as_sentences() {
+fn stored_row_format_depends_on_feature_level() {
     for (level, is_text) in [(levels::PHRASES, false), (levels::FLOOR, true)] {
         let mut world = world();
-        world.at_level(level);
+        world.set_feature_level(level);
         let body = || Body::ImportRoster(roster(ROSTER, USERS));
         let first = world.run_with_key("ines", "key", body());
         assert_eq!(world.run_with_key("ines", "key", body()), first, "the same again");
         let Some(outcome::Result::Response(bytes)) = &first.result else { panic!("{first:?}") };
         assert_eq!(ImportRosterResponse::decode(&**bytes).unwrap().rows.is_empty(), !is_text);
         assert_eq!(first.rows.is_empty(), is_text);
-        let told = answer::<ImportRosterResponse>(first).unwrap();
-        assert!(told.rows.iter().any(|row| row.message == "will be enrolled as student"), "{told:?}");
+        let response = decode_outcome::<ImportRosterResponse>(first).unwrap();
+        assert!(response.rows.iter().any(|row| row.message == "will be enrolled as student"), "{response:?}");
     }
 }

@@ -1,12 +1,13 @@
-//! Search: the texts that an index is fed with, and the final check of its results.
+//! Search: provides the documents for the search index, and checks the index's results.
 //!
-//! An index lies beside the state and lags behind it, so its results are not trusted. Each result names a thing and the
-//! stamps of what the index read ([`Head`]). [`judge`] returns only those that the caller may see now and that still
-//! say what was read.
+//! The index is stored outside the replicated state and lags behind it, so its results aren't trusted. Each result
+//! names a document and carries the stamps (version fingerprints) that were indexed, see [`DocumentMeta`].
+//! [`check_candidates`] keeps only the results that the caller may see now and that haven't changed since they were
+//! indexed.
 //!
-//! The text of an assignment is visible from its opening date on, its title before. No names of people are indexed, so
-//! nobody finds out who asked anonymously. Messages that wait for approval or were hidden are not indexed, and neither
-//! are quiz questions, solutions, grades and submissions: only what [`Thing`] names is read.
+//! An assignment's title is visible before the assignment opens, but its text isn't. People's names aren't indexed, so
+//! search can't reveal who asked anonymously. Hidden messages and messages awaiting approval aren't indexed either.
+//! Only the kinds in [`DocumentId`] are read, which excludes quiz questions, solutions, grades and submissions.
 
 use std::collections::BTreeMap;
 
@@ -25,20 +26,20 @@ use crate::store::refusal::{Failure, Result};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, decode, lookup, paging};
 
-/// Courses of one person that are searched, the latest.
+/// The maximum number of a user's courses to search. The latest courses are used.
 const MAX_COURSES: usize = 200;
-/// Threads of a course that are looked through for one by its id, newest first.
+/// The maximum number of a course's threads to scan, newest first, when looking up a thread by id.
 const MAX_THREADS: usize = 50_000;
-/// Text of one thread that is read: its latest messages.
-const THREAD_BYTES: usize = 1 << 20;
-/// Rows read at a time.
-const BATCH: usize = 50;
-/// Pages of one thing that are told: of a book.
-const OF_ONE: usize = 3;
+/// Roughly how many bytes of a thread's text to index. The latest messages are used.
+const MAX_THREAD_BYTES: usize = 1 << 20;
+/// The number of rows to read at a time.
+const BATCH_SIZE: usize = 50;
+/// The maximum number of matching pages to return for one document, such as a book.
+const MAX_PAGES_PER_DOCUMENT: usize = 3;
 
-/// A thing that can be found, within its course.
+/// Identifies a searchable document within its course.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Thing {
+pub enum DocumentId {
     /// A material, by its id.
     Material(String),
     /// An assignment, by its id.
@@ -49,89 +50,89 @@ pub enum Thing {
     Announcement(String),
 }
 
-/// The people who may see a thing.
+/// The people who may see a document.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum VisibleTo {
-    /// Everyone in the course, from this moment on.
+    /// Everyone in the course, starting at `from_ms`.
     ByCourse {
-        /// Unix milliseconds.
+        /// When the document becomes visible, in Unix milliseconds.
         from_ms: i64,
     },
-    /// One person and the staff.
+    /// The user with this id, and the staff.
     ByPerson(String),
-    /// The staff.
+    /// Only the staff.
     ByStaff,
 }
 
-/// The facts about a thing that are known without reading its text.
+/// A document's metadata, which is available without loading its text.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Head {
-    /// Which.
-    pub thing: Thing,
-    /// Its title.
+pub struct DocumentMeta {
+    /// The document that this metadata describes.
+    pub document: DocumentId,
+    /// The document's title.
     pub title: String,
-    /// The people who may see it.
-    pub seen: VisibleTo,
-    /// Before this moment nobody but the staff reads its text. Unix milliseconds.
+    /// The people who may see the document.
+    pub visible_to: VisibleTo,
+    /// Until this time, only the staff may read the text. In Unix milliseconds.
     pub text_from_ms: i64,
-    /// Changes with any of the above.
+    /// A digest of the title, the visibility and `text_from_ms`, used to detect changes.
     pub stamp: String,
-    /// Changes with the text, and is never empty.
+    /// A value that changes whenever the text changes. Never empty.
     pub text_stamp: String,
 }
 
-/// The text of a thing.
+/// The text of a document.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Text {
-    /// By page; of a thread by message.
+    /// Text split into pages. A thread has one page per message.
     Pages(Vec<v1::Page>),
-    /// The content of a file.
+    /// A file whose text must still be extracted.
     File(MaterialKind, FileRecord),
 }
 
-/// The things that an event changed.
+/// The documents that an event may have changed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Touched {
-    /// These things.
-    Things(Vec<Thing>),
-    /// Perhaps everything in the course.
+    /// Only these documents.
+    Documents(Vec<DocumentId>),
+    /// Any document in the course.
     Course,
-    /// Nothing searchable.
+    /// No searchable document.
     Nothing,
 }
 
-/// A result of an index.
+/// A result from the search index that hasn't been checked against the current state yet.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Candidate {
     /// The course's id.
     pub course_id: String,
-    /// [`Thing::name`] of the thing.
+    /// The document's [`DocumentId::name`].
     pub name: String,
-    /// [`Head::stamp`] as it was read.
+    /// The [`DocumentMeta::stamp`] at the time of indexing.
     pub stamp: String,
-    /// [`Head::text_stamp`] as it was read.
+    /// The [`DocumentMeta::text_stamp`] at the time of indexing.
     pub text_stamp: String,
-    /// 0 where only the title was found.
+    /// The matching page, or 0 if only the title matched.
     pub page: u32,
     /// The text around the match.
     pub excerpt: Vec<v1::SearchPart>,
 }
 
-/// The scope of a search: ids of courses.
+/// The courses that a search covers, and the user who is searching.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Scope {
-    /// The user.
+    /// The id of the user who is searching.
     pub user_id: String,
-    /// When.
+    /// The time of the search, in Unix milliseconds.
     pub now_ms: i64,
-    /// Courses that they are staff of.
+    /// The ids of the courses in which the user is on the staff.
     pub staff_of: Vec<String>,
-    /// Courses that they are in otherwise.
+    /// The ids of the user's other courses.
     pub member_of: Vec<String>,
 }
 
-impl Thing {
-    /// Its kind.
+impl DocumentId {
+    /// Returns the kind of document.
     pub fn kind(&self) -> SearchKind {
         match self {
             Self::Material(_) => SearchKind::Material,
@@ -141,7 +142,7 @@ impl Thing {
         }
     }
 
-    /// Its name within its course: `m` and an id, `t` and a number.
+    /// Returns a name that is unique within the course: a letter for the kind, followed by the id or thread number.
     pub fn name(&self) -> String {
         match self {
             Self::Material(id) => format!("m{id}"),
@@ -151,8 +152,8 @@ impl Thing {
         }
     }
 
-    /// Returns the thing of that name.
-    pub fn named(name: &str) -> Option<Self> {
+    /// Parses a name produced by `name`. Returns `None` if it is malformed.
+    pub fn from_name(name: &str) -> Option<Self> {
         let (kind, rest) = name.split_at_checked(1)?;
         let id = || is_id(rest).then(|| rest.to_owned());
         match kind {
@@ -165,7 +166,7 @@ impl Thing {
     }
 }
 
-/// Returns the courses that the caller can search; one, where it is named.
+/// Returns the courses that the caller can search. If `course` isn't empty, returns only that course.
 pub fn scope(view: &View<'_>, course: &str) -> Result<Scope> {
     let user_id = view.actor.user()?.user_id.clone();
     let mut scope = Scope { user_id, now_ms: view.now_ms, ..Scope::default() };
@@ -176,12 +177,13 @@ pub fn scope(view: &View<'_>, course: &str) -> Result<Scope> {
     Ok(scope)
 }
 
-/// The results to return, best first: a few pages of a thing, and its title alone only if none of its pages matched.
+/// Search results, best first. Holds at most a few pages per document. A title match is kept only if none of the
+/// document's pages matched.
 #[derive(Clone, Debug, Default)]
 pub struct Hits(Vec<v1::SearchHit>);
 
 impl Hits {
-    /// Adds what comes next, where it says more.
+    /// Appends the next results, skipping duplicates and pages over the limit per document.
     pub fn add(&mut self, next: Vec<v1::SearchHit>) {
         for hit in next {
             self.add_one(hit);
@@ -189,84 +191,91 @@ impl Hits {
     }
 
     pub(crate) fn add_one(&mut self, hit: v1::SearchHit) {
-        let name =
+        let document_key =
             |it: &v1::SearchHit| (it.kind, it.course_slug.clone(), it.id.clone(), it.slug.clone(), it.thread_number);
-        let wanted = name(&hit);
-        let mut same: Vec<&mut v1::SearchHit> = self.0.iter_mut().filter(|it| name(it) == wanted).collect();
-        match same.first_mut() {
+        let wanted = document_key(&hit);
+        let mut same_document: Vec<&mut v1::SearchHit> =
+            self.0.iter_mut().filter(|it| document_key(it) == wanted).collect();
+        match same_document.first_mut() {
             None => self.0.push(hit),
             Some(title) if title.page == 0 => **title = hit,
             Some(_) => {
-                let is_known = same.iter().any(|it| it.page == hit.page);
-                // A thread is read as a whole, and a talkative one would keep everything else from being seen.
-                let most = if hit.kind() == SearchKind::Thread { 1 } else { OF_ONE };
-                if hit.page > 0 && !is_known && same.len() < most {
+                let is_known = same_document.iter().any(|it| it.page == hit.page);
+                // Return one hit per thread. Users read a thread as a whole, and a long one would crowd out other
+                // results.
+                let max_hits = if hit.kind() == SearchKind::Thread { 1 } else { MAX_PAGES_PER_DOCUMENT };
+                if hit.page > 0 && !is_known && same_document.len() < max_hits {
                     self.0.push(hit);
                 }
             }
         }
     }
 
-    /// Returns how many there are.
+    /// Returns the number of hits.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Returns whether there are none.
+    /// Returns true if there are no hits.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Returns the first of them.
+    /// Returns the first `limit` hits.
     pub fn into_first(mut self, limit: usize) -> Vec<v1::SearchHit> {
         self.0.truncate(limit);
         self.0
     }
 }
 
-/// Returns those of the candidates that the caller may see now, and that still say what the index read.
-pub fn judge(view: &View<'_>, candidates: Vec<Candidate>) -> Result<Vec<v1::SearchHit>> {
-    let mut opened: BTreeMap<String, Option<CourseAccess>> = BTreeMap::new();
+/// Returns the candidates that the caller may see now and that haven't changed since they were indexed.
+pub fn check_candidates(view: &View<'_>, candidates: Vec<Candidate>) -> Result<Vec<v1::SearchHit>> {
+    let mut access_by_course: BTreeMap<String, Option<CourseAccess>> = BTreeMap::new();
     let mut hits = Vec::new();
     for candidate in candidates {
-        if !opened.contains_key(&candidate.course_id) {
+        if !access_by_course.contains_key(&candidate.course_id) {
             let access = match CourseAccess::open(view.store, view.actor, &candidate.course_id) {
                 Ok(access) => Some(access),
                 Err(Failure::Refused(_)) => None,
                 Err(error) => return Err(error),
             };
-            opened.insert(candidate.course_id.clone(), access);
+            access_by_course.insert(candidate.course_id.clone(), access);
         }
-        let access = opened.get(&candidate.course_id).and_then(Option::as_ref);
-        if let (Some(access), Some(thing)) = (access, Thing::named(&candidate.name)) {
-            hits.extend(hit(view, access, &thing, candidate)?);
+        let access = access_by_course.get(&candidate.course_id).and_then(Option::as_ref);
+        if let (Some(access), Some(document)) = (access, DocumentId::from_name(&candidate.name)) {
+            hits.extend(check_candidate(view, access, &document, candidate)?);
         }
     }
     Ok(hits)
 }
 
-fn hit(view: &View<'_>, access: &CourseAccess, thing: &Thing, candidate: Candidate) -> Result<Option<v1::SearchHit>> {
-    let Some(head) = head(view.store, &access.course.course_id, thing)? else { return Ok(None) };
+fn check_candidate(
+    view: &View<'_>,
+    access: &CourseAccess,
+    document: &DocumentId,
+    candidate: Candidate,
+) -> Result<Option<v1::SearchHit>> {
+    let Some(meta) = document_meta(view.store, &access.course.course_id, document)? else { return Ok(None) };
     let in_text = candidate.page > 0;
-    if head.stamp != candidate.stamp || (in_text && head.text_stamp != candidate.text_stamp) {
+    if meta.stamp != candidate.stamp || (in_text && meta.text_stamp != candidate.text_stamp) {
         return Ok(None);
     }
     let mut hit = v1::SearchHit {
-        kind: thing.kind().into(),
+        kind: document.kind().into(),
         course_slug: access.course.slug.clone(),
-        title: head.title,
+        title: meta.title,
         page: candidate.page,
         excerpt: candidate.excerpt,
         ..v1::SearchHit::default()
     };
-    let visible = match thing {
-        Thing::Material(id) => {
+    let visible = match document {
+        DocumentId::Material(id) => {
             hit.id.clone_from(id);
             let record = view.store.record(tables::Materials, &key2(&access.course.course_id, id))?;
             hit.slug = record.unwrap_or_default().slug;
             materials::is_visible(view, access, id)?
         }
-        Thing::Assignment(id) => match lookup::assignment(view.store, &access.course.course_id, id)? {
+        DocumentId::Assignment(id) => match lookup::assignment(view.store, &access.course.course_id, id)? {
             Some(assignment) => {
                 hit.slug.clone_from(&assignment.slug);
                 assignment::is_visible(access, &assignment)
@@ -274,11 +283,11 @@ fn hit(view: &View<'_>, access: &CourseAccess, thing: &Thing, candidate: Candida
             }
             None => false,
         },
-        Thing::Thread(number) => {
+        DocumentId::Thread(number) => {
             hit.thread_number = *number;
             threads::is_visible(view, access, *number)?
         }
-        Thing::Announcement(id) => {
+        DocumentId::Announcement(id) => {
             hit.id.clone_from(id);
             true
         }
@@ -286,39 +295,40 @@ fn hit(view: &View<'_>, access: &CourseAccess, thing: &Thing, candidate: Candida
     Ok(visible.then_some(hit))
 }
 
-/// Returns which things an event is about.
+/// Returns the documents that must be reindexed after an event.
 pub fn touched(store: &dyn Store, event: &Event) -> StoreResult<Touched> {
     use v1::EventKind;
     let id = || event.id.clone();
-    let things = match event.kind {
-        EventKind::Material => vec![Thing::Material(id())],
-        EventKind::Assignment | EventKind::Grading => vec![Thing::Assignment(id())],
-        EventKind::Announcement => vec![Thing::Announcement(id())],
-        // Many threads were deleted at once.
+    let documents = match event.kind {
+        EventKind::Material => vec![DocumentId::Material(id())],
+        EventKind::Assignment | EventKind::Grading => vec![DocumentId::Assignment(id())],
+        EventKind::Announcement => vec![DocumentId::Announcement(id())],
+        // An empty id means that many threads were deleted at once.
         EventKind::Thread if event.id.is_empty() => return Ok(Touched::Course),
-        EventKind::Thread => thread_of(store, &event.course_id, &event.id)?.into_iter().collect(),
-        // Materials come out with their module.
+        EventKind::Thread => find_thread(store, &event.course_id, &event.id)?.into_iter().collect(),
+        // A module's release time also applies to its materials.
         EventKind::Module => return Ok(Touched::Course),
-        // Events of a course change no text, except for its deletion.
+        // A course event only affects the index if the course was deleted.
         EventKind::Course if is_deleted(store, &event.course_id)? => return Ok(Touched::Course),
         _ => return Ok(Touched::Nothing),
     };
-    Ok(Touched::Things(things))
+    Ok(Touched::Documents(documents))
 }
 
 fn is_deleted(store: &dyn Store, course_id: &str) -> StoreResult<bool> {
     Ok(lookup::course(store, course_id)?.is_none_or(|course| course.state() == CourseState::Deleted))
 }
 
-/// Threads are stored by their numbers, and events name them by their ids. What changes is mostly new.
-pub(crate) fn thread_of(store: &dyn Store, course_id: &str, thread_id: &str) -> StoreResult<Option<Thing>> {
+/// Finds a thread by the id that events use. Threads are keyed by number, so this scans the course. It starts with the
+/// newest threads, which change most often.
+pub(crate) fn find_thread(store: &dyn Store, course_id: &str, thread_id: &str) -> StoreResult<Option<DocumentId>> {
     let (prefix, mut after) = (key1(course_id), None);
-    for _ in 0..MAX_THREADS / BATCH {
-        let rows = store.records(tables::Threads, &prefix, after.as_deref(), Order::Descending, BATCH)?;
-        let last_batch = rows.len() < BATCH;
+    for _ in 0..MAX_THREADS / BATCH_SIZE {
+        let rows = store.records(tables::Threads, &prefix, after.as_deref(), Order::Descending, BATCH_SIZE)?;
+        let last_batch = rows.len() < BATCH_SIZE;
         for (key, thread) in rows {
             if thread.thread_id == thread_id {
-                return Ok(Some(Thing::Thread(thread.number)));
+                return Ok(Some(DocumentId::Thread(thread.number)));
             }
             after = Some(key);
         }
@@ -329,130 +339,133 @@ pub(crate) fn thread_of(store: &dyn Store, course_id: &str, thread_id: &str) -> 
     Ok(None)
 }
 
-/// Returns the ids of the installation's courses, a page of them: those after the given one.
+/// Returns up to `limit` of the server's course ids, starting after the id `after`.
 pub fn courses(store: &dyn Store, after: Option<&str>, limit: usize) -> StoreResult<Vec<String>> {
     let rows = store.prefix(tables::Courses, &[], after.map(str::as_bytes), Order::Ascending, limit)?;
     Ok(rows.into_iter().map(|(key, _)| String::from_utf8_lossy(&key).into_owned()).collect())
 }
 
-/// Everything of a course that can be found; nothing of one that was deleted.
-pub fn things(store: &dyn Store, course_id: &str) -> Result<Vec<Thing>> {
-    let mut things = Vec::new();
+/// Returns all searchable documents in a course. A deleted course has none.
+pub fn documents(store: &dyn Store, course_id: &str) -> Result<Vec<DocumentId>> {
+    let mut documents = Vec::new();
     if is_deleted(store, course_id)? {
-        return Ok(things);
+        return Ok(documents);
     }
     let prefix = key1(course_id);
     let all = usize::MAX;
     paging::each(store, tables::Materials, &prefix, all, |it| {
-        things.push(Thing::Material(it.material_id));
+        documents.push(DocumentId::Material(it.material_id));
         Ok(())
     })?;
     paging::each(store, tables::Assignments, &prefix, all, |it| {
         if !it.deleted {
-            things.push(Thing::Assignment(it.assignment_id));
+            documents.push(DocumentId::Assignment(it.assignment_id));
         }
         Ok(())
     })?;
     paging::each(store, tables::Threads, &prefix, all, |it| {
-        things.push(Thing::Thread(it.number));
+        documents.push(DocumentId::Thread(it.number));
         Ok(())
     })?;
     paging::each(store, tables::Announcements, &prefix, all, |it| {
-        things.push(Thing::Announcement(it.announcement_id));
+        documents.push(DocumentId::Announcement(it.announcement_id));
         Ok(())
     })?;
-    Ok(things)
+    Ok(documents)
 }
 
-/// Returns a thing as it is now; `None` where it is gone.
-pub fn head(store: &dyn Store, course_id: &str, thing: &Thing) -> Result<Option<Head>> {
-    let head = match thing {
-        Thing::Material(id) => material_head(store, course_id, id)?,
-        Thing::Assignment(id) => assignment_head(store, course_id, id)?,
-        Thing::Thread(number) => {
+/// Returns a document's current metadata, or `None` if the document no longer exists.
+pub fn document_meta(store: &dyn Store, course_id: &str, document: &DocumentId) -> Result<Option<DocumentMeta>> {
+    let fields = match document {
+        DocumentId::Material(id) => material_meta(store, course_id, id)?,
+        DocumentId::Assignment(id) => assignment_meta(store, course_id, id)?,
+        DocumentId::Thread(number) => {
             let record = store.record(tables::Threads, &key2(course_id, *number))?;
             record.map(|it| {
-                let seen = match it.visibility() {
+                let visible_to = match it.visibility() {
                     ThreadVisibility::Course => VisibleTo::ByCourse { from_ms: 0 },
                     _ => VisibleTo::ByPerson(it.author_user_id),
                 };
-                // Messages are added, let through, corrected and taken down: each of it moves the time, which may stand still
-                // after a clock was ahead.
-                let said = (it.message_count, it.updated_at_ms, it.held_answers, it.hidden_messages);
-                (it.title, seen, 0, digest(&format!("{said:?}")))
+                // Adding, approving, correcting or hiding a message updates `updated_at_ms`. That isn't enough on its
+                // own, because cluster time can stand still after a clock ran ahead.
+                let version = (it.message_count, it.updated_at_ms, it.held_answers, it.hidden_messages);
+                (it.title, visible_to, 0, digest(&format!("{version:?}")))
             })
         }
-        Thing::Announcement(id) => {
+        DocumentId::Announcement(id) => {
             let record = store.record(tables::Announcements, &key2(course_id, id))?;
             record.map(|it| {
-                // The time stays, and the revision grows with each change.
-                let said = it.created_at_ms + i64::from(it.revision);
-                (it.title, VisibleTo::ByCourse { from_ms: 0 }, 0, said.to_string())
+                // The creation time is fixed and every edit increments the revision, so the sum changes with every
+                // edit.
+                let version = it.created_at_ms + i64::from(it.revision);
+                (it.title, VisibleTo::ByCourse { from_ms: 0 }, 0, version.to_string())
             })
         }
     };
-    Ok(head.map(|(title, seen, text_from_ms, text_stamp)| {
-        let stamp = digest(&format!("{title}\n{seen:?}\n{text_from_ms}"));
-        Head { thing: thing.clone(), title, seen, text_from_ms, stamp, text_stamp }
+    Ok(fields.map(|(title, visible_to, text_from_ms, text_stamp)| {
+        let stamp = digest(&format!("{title}\n{visible_to:?}\n{text_from_ms}"));
+        DocumentMeta { document: document.clone(), title, visible_to, text_from_ms, stamp, text_stamp }
     }))
 }
 
-/// Returns the stamp of what is said.
-fn digest(said: &str) -> String {
-    to_hex(&blake3::hash(said.as_bytes()).as_bytes()[..12])
+/// Returns a short hash of `text`, for use as a stamp.
+fn digest(text: &str) -> String {
+    to_hex(&blake3::hash(text.as_bytes()).as_bytes()[..12])
 }
 
-type Known = (String, VisibleTo, i64, String);
+/// A document's title, visibility, `text_from_ms` and text stamp.
+type MetaFields = (String, VisibleTo, i64, String);
 
-fn material_head(store: &dyn Store, course_id: &str, id: &str) -> Result<Option<Known>> {
+fn material_meta(store: &dyn Store, course_id: &str, id: &str) -> Result<Option<MetaFields>> {
     let Some(it) = store.record(tables::Materials, &key2(course_id, id))? else { return Ok(None) };
     let module = store.record(tables::Modules, &key2(course_id, &it.module_id))?;
-    let of_module = module.and_then(|record| record.module).and_then(|module| module.release_at_ms);
-    let from_ms = it.release_at_ms.max(of_module).unwrap_or(0);
+    let module_release_ms = module.and_then(|record| record.module).and_then(|module| module.release_at_ms);
+    let from_ms = it.release_at_ms.max(module_release_ms).unwrap_or(0);
     Ok(Some((it.title, VisibleTo::ByCourse { from_ms }, from_ms, it.file_id)))
 }
 
-fn assignment_head(store: &dyn Store, course_id: &str, id: &str) -> Result<Option<Known>> {
+fn assignment_meta(store: &dyn Store, course_id: &str, id: &str) -> Result<Option<MetaFields>> {
     let Some(it) = lookup::assignment(store, course_id, id)? else { return Ok(None) };
     let settings = it.settings.clone().unwrap_or_default();
-    let seen = if assignment::is_published(&it) { VisibleTo::ByCourse { from_ms: 0 } } else { VisibleTo::ByStaff };
-    // The first moment at which anybody may read it: whether that is the caller, is judged for each.
-    let others = extension::of_assignment(store, &it)?;
-    let others = others.values().filter_map(|it| it.unlock).map(|unlock| unlock.at_ms.unwrap_or(0));
-    let opens = others.chain([settings.unlock_at_ms.unwrap_or(0)]).min().unwrap_or(0);
+    let visible_to =
+        if assignment::is_published(&it) { VisibleTo::ByCourse { from_ms: 0 } } else { VisibleTo::ByStaff };
+    // Use the earliest opening time of any student, including extensions. `check_candidate` checks the caller's own
+    // opening time.
+    let extensions = extension::of_assignment(store, &it)?;
+    let extension_opens = extensions.values().filter_map(|it| it.unlock).map(|unlock| unlock.at_ms.unwrap_or(0));
+    let opens = extension_opens.chain([settings.unlock_at_ms.unwrap_or(0)]).min().unwrap_or(0);
     let text = digest(&settings.description);
-    Ok(Some((settings.title, seen, opens, text)))
+    Ok(Some((settings.title, visible_to, opens, text)))
 }
 
-/// Returns the text of a thing as it is now; `None` where it is gone or has none.
-pub fn text(store: &dyn Store, course_id: &str, thing: &Thing) -> Result<Option<Text>> {
+/// Returns a document's current text, or `None` if the document no longer exists or has no text.
+pub fn text(store: &dyn Store, course_id: &str, document: &DocumentId) -> Result<Option<Text>> {
     let one_page = |text: String| Text::Pages(vec![v1::Page { number: 1, text, scanned: false }]);
-    Ok(match thing {
-        Thing::Material(id) => {
+    Ok(match document {
+        DocumentId::Material(id) => {
             let record = store.record(tables::Materials, &key2(course_id, id))?;
             let Some(record) = record.filter(|it| it.kind() != MaterialKind::Other) else { return Ok(None) };
             let file = store.record(tables::Files, &key1(&record.file_id))?;
             file.map(|file| Text::File(record.kind(), file))
         }
-        Thing::Assignment(id) => lookup::assignment(store, course_id, id)?
+        DocumentId::Assignment(id) => lookup::assignment(store, course_id, id)?
             .and_then(|it| it.settings)
             .map(|settings| one_page(settings.description)),
-        Thing::Thread(number) => {
+        DocumentId::Thread(number) => {
             let record = store.record(tables::Threads, &key2(course_id, *number))?;
             record.map(|thread| messages(store, &thread.thread_id)).transpose()?.map(Text::Pages)
         }
-        Thing::Announcement(id) => announcements::body(store, course_id, id)?.map(one_page),
+        DocumentId::Announcement(id) => announcements::body(store, course_id, id)?.map(one_page),
     })
 }
 
-/// Returns the latest messages of a thread, oldest first, without what waits for the staff's approval or was taken
-/// down.
+/// Returns a thread's latest messages, oldest first. Omits messages that are hidden or await the staff's approval.
 fn messages(store: &dyn Store, thread_id: &str) -> StoreResult<Vec<v1::Page>> {
     let (prefix, mut after) = (key1(thread_id), None);
     let (mut pages, mut bytes) = (Vec::new(), 0);
     loop {
-        let rows = store.prefix(tables::ThreadMessages, &prefix, after.as_deref(), Order::Descending, BATCH)?;
-        let last_batch = rows.len() < BATCH;
+        let rows = store.prefix(tables::ThreadMessages, &prefix, after.as_deref(), Order::Descending, BATCH_SIZE)?;
+        let last_batch = rows.len() < BATCH_SIZE;
         for (key, value) in rows {
             let message: ThreadMessageRecord = decode(Table::ThreadMessages, &value)?;
             after = Some(key);
@@ -461,7 +474,7 @@ fn messages(store: &dyn Store, thread_id: &str) -> StoreResult<Vec<v1::Page>> {
                 pages.push(v1::Page { number: message.number, text: message.body, scanned: false });
             }
         }
-        if last_batch || bytes >= THREAD_BYTES {
+        if last_batch || bytes >= MAX_THREAD_BYTES {
             pages.reverse();
             return Ok(pages);
         }

@@ -5,22 +5,25 @@ use crate::fixture::{Class, HOUR_MS};
 
 use super::*;
 
-/// Every thing of the course as somebody finds it: its kind, its title, and whether its text is told.
+/// Returns the user's hits if every document in the course matched, as (kind, title, is a text match).
 fn found(class: &Class, who: &str) -> Vec<(SearchKind, String, bool)> {
-    let hits = class.world.ask(who, |view| judge(view, candidates(class))).unwrap();
+    let hits = class.world.query(who, |view| check_candidates(view, candidates(class))).unwrap();
     hits.into_iter().map(|hit| (hit.kind(), hit.title, hit.page > 0)).collect()
 }
 
-/// Each thing twice: found by its title, and by its text.
+/// Returns two candidates for each document in the course: a title match and a text match.
 fn candidates(class: &Class) -> Vec<Candidate> {
     let (store, course_id) = (&class.world.store, &class.course_id);
-    let heads = things(store, course_id).unwrap().into_iter().map(|it| head(store, course_id, &it).unwrap().unwrap());
-    let both = heads.flat_map(|head| {
+    let metas = documents(store, course_id)
+        .unwrap()
+        .into_iter()
+        .map(|it| document_meta(store, course_id, &it).unwrap().unwrap());
+    let both = metas.flat_map(|meta| {
         [0, 1].map(|page| Candidate {
             course_id: course_id.clone(),
-            name: head.thing.name(),
-            stamp: head.stamp.clone(),
-            text_stamp: head.text_stamp.clone(),
+            name: meta.document.name(),
+            stamp: meta.stamp.clone(),
+            text_stamp: meta.text_stamp.clone(),
             page,
             excerpt: Vec::new(),
         })
@@ -28,7 +31,7 @@ fn candidates(class: &Class) -> Vec<Candidate> {
     both.collect()
 }
 
-fn ask(class: &mut Class, who: &str, title: &str, visibility: ThreadVisibility) {
+fn create_thread(class: &mut Class, who: &str, title: &str, visibility: ThreadVisibility) {
     let request = CreateThreadRequest {
         course: "cs101".into(),
         title: title.into(),
@@ -40,12 +43,12 @@ fn ask(class: &mut Class, who: &str, title: &str, visibility: ThreadVisibility) 
 }
 
 #[test]
-fn a_hit_is_judged_by_the_state_and_not_by_the_index() {
+fn hits_respect_current_visibility() {
     let mut class = Class::new();
     let later = class.world.now_ms + HOUR_MS;
     class.assignment("locked", 1, |it| (it.unlock_at_ms, it.due_at_ms) = (Some(later), Some(later)));
     class.assignment("hidden", 1, |it| it.published = false);
-    ask(&mut class, "bob", "Mine", ThreadVisibility::Private);
+    create_thread(&mut class, "bob", "Mine", ThreadVisibility::Private);
     let (locked, hidden) = ("Title of locked".to_owned(), "Title of hidden".to_owned());
     let (assignment, thread) = (SearchKind::Assignment, SearchKind::Thread);
     assert_eq!(found(&class, "ada"), [(assignment, locked.clone(), false)]);
@@ -59,7 +62,7 @@ fn a_hit_is_judged_by_the_state_and_not_by_the_index() {
 }
 
 #[test]
-fn what_was_changed_since_the_index_read_it_is_not_told() {
+fn drops_hits_in_text_edited_since_indexing() {
     let mut class = Class::new();
     class.assignment("hw1", 1, |it| it.description = "the model solution, by mistake".into());
     let before = candidates(&class);
@@ -78,14 +81,15 @@ fn what_was_changed_since_the_index_read_it_is_not_told() {
         ..v1::UpdateAssignmentRequest::default()
     };
     class.world.run::<v1::UpdateAssignmentResponse>("ines", Body::UpdateAssignment(request)).unwrap();
-    let hits = class.world.ask("ada", |view| judge(view, before.clone())).unwrap();
+    let hits = class.world.query("ada", |view| check_candidates(view, before.clone())).unwrap();
     assert_eq!(hits.iter().map(|hit| hit.page).collect::<Vec<_>>(), [0], "its title is as it was, its text is not");
 }
 
+/// Also checks that an extension can make an assignment's text searchable earlier for one student.
 #[test]
-fn everybody_searches_their_own_courses_and_an_override_may_open_a_text_early() {
+fn search_scope_is_users_own_courses() {
     let mut class = Class::new();
-    let scope = |class: &Class, who: &str, course: &str| class.world.ask(who, |view| scope(view, course));
+    let scope = |class: &Class, who: &str, course: &str| class.world.query(who, |view| scope(view, course));
     assert_eq!(scope(&class, "ada", "").unwrap().member_of, [class.course_id.clone()]);
     assert_eq!(scope(&class, "tom", "").unwrap().staff_of, [class.course_id.clone()]);
     assert_eq!(scope(&class, "root", "").unwrap().staff_of, [""; 0]);
@@ -94,7 +98,10 @@ fn everybody_searches_their_own_courses_and_an_override_may_open_a_text_early() 
     let (now_ms, later) = (class.world.now_ms, class.world.now_ms + HOUR_MS);
     let id = class.assignment("hw1", 1, |it| (it.unlock_at_ms, it.due_at_ms) = (Some(later), Some(later)));
     let opens = |class: &Class| {
-        head(&class.world.store, &class.course_id, &Thing::Assignment(id.clone())).unwrap().unwrap().text_from_ms
+        document_meta(&class.world.store, &class.course_id, &DocumentId::Assignment(id.clone()))
+            .unwrap()
+            .unwrap()
+            .text_from_ms
     };
     assert_eq!(opens(&class), later);
     let unlock = Some(OverriddenDate { at_ms: Some(now_ms) });
@@ -104,84 +111,88 @@ fn everybody_searches_their_own_courses_and_an_override_may_open_a_text_early() 
 }
 
 #[test]
-fn an_event_names_what_is_to_be_read_again() {
+fn events_map_to_documents_to_reindex() {
     let mut class = Class::new();
     for number in 0..120 {
-        ask(&mut class, "tom", &format!("Question {number}"), ThreadVisibility::Course);
+        create_thread(&mut class, "tom", &format!("Question {number}"), ThreadVisibility::Course);
     }
     let event = class.world.events.iter().find(|event| event.kind == v1::EventKind::Thread).unwrap().clone();
-    assert_eq!(touched(&class.world.store, &event).unwrap(), Touched::Things(vec![Thing::Thread(120)]));
-    let first = threads::list_threads;
-    let oldest = class.world.ask("tom", |view| {
-        first(view, &v1::ListThreadsRequest { course: "cs101".into(), page_size: 500, ..Default::default() })
+    assert_eq!(touched(&class.world.store, &event).unwrap(), Touched::Documents(vec![DocumentId::Thread(120)]));
+    let list_threads = threads::list_threads;
+    let oldest = class.world.query("tom", |view| {
+        list_threads(view, &v1::ListThreadsRequest { course: "cs101".into(), page_size: 500, ..Default::default() })
     });
     let thread_id = oldest.unwrap().threads.pop().unwrap().thread_id;
     let event = Event { id: thread_id, ..event };
-    assert_eq!(touched(&class.world.store, &event).unwrap(), Touched::Things(vec![Thing::Thread(1)]));
+    assert_eq!(touched(&class.world.store, &event).unwrap(), Touched::Documents(vec![DocumentId::Thread(1)]));
     let grade = Event { kind: v1::EventKind::Grade, ..event.clone() };
     assert_eq!(touched(&class.world.store, &grade).unwrap(), Touched::Nothing);
     let module = Event { kind: v1::EventKind::Module, ..event.clone() };
     assert_eq!(touched(&class.world.store, &module).unwrap(), Touched::Course);
     let course = Event { kind: v1::EventKind::Course, ..event };
     assert_eq!(touched(&class.world.store, &course).unwrap(), Touched::Nothing, "somebody joined it");
-    class.course_state(CourseState::Deleted);
+    class.set_course_state(CourseState::Deleted);
     assert_eq!(touched(&class.world.store, &course).unwrap(), Touched::Course);
 }
 
 #[test]
-fn names_of_things_lead_back_to_them() {
+fn document_names_round_trip() {
     let id = "01K4000000000000000000001A".to_owned();
-    for thing in [Thing::Material(id.clone()), Thing::Assignment(id.clone()), Thing::Announcement(id), Thing::Thread(7)]
-    {
-        assert_eq!(Thing::named(&thing.name()), Some(thing));
+    for document in [
+        DocumentId::Material(id.clone()),
+        DocumentId::Assignment(id.clone()),
+        DocumentId::Announcement(id),
+        DocumentId::Thread(7),
+    ] {
+        assert_eq!(DocumentId::from_name(&document.name()), Some(document));
     }
-    for wrong in ["", "m", "mnonsense", "tx", "é", "x7"] {
-        assert_eq!(Thing::named(wrong), None, "{wrong}");
+    for invalid in ["", "m", "mnonsense", "tx", "é", "x7"] {
+        assert_eq!(DocumentId::from_name(invalid), None, "{invalid}");
     }
 }
 
 #[test]
-fn what_was_taken_down_is_not_read_again_and_what_was_read_of_it_is_not_told() {
+fn hidden_messages_are_not_searchable() {
     let mut class = Class::new();
-    ask(&mut class, "bob", "Ours", ThreadVisibility::Course);
+    create_thread(&mut class, "bob", "Ours", ThreadVisibility::Course);
     let before = candidates(&class);
-    let told = |class: &Class| -> Vec<u32> {
-        let hits = class.world.ask("ada", |view| judge(view, before.clone())).unwrap();
+    let hit_pages = |class: &Class| -> Vec<u32> {
+        let hits = class.world.query("ada", |view| check_candidates(view, before.clone())).unwrap();
         hits.iter().map(|hit| hit.page).collect()
     };
-    assert_eq!(told(&class), [0, 1]);
-    // No time has passed.
+    assert_eq!(hit_pages(&class), [0, 1]);
+    // The clock hasn't advanced, so the stamp must change without a new timestamp.
     let hide = v1::HideMessageRequest { course: "cs101".into(), number: 1, message: 1, ..Default::default() };
     class.world.run::<v1::HideMessageResponse>("tom", Body::HideMessage(hide)).unwrap();
-    assert_eq!(told(&class), [0], "its thread is there, and its words are not");
-    let thread = Thing::Thread(1);
+    assert_eq!(hit_pages(&class), [0], "its thread is there, and its words are not");
+    let thread = DocumentId::Thread(1);
     assert_eq!(text(&class.world.store, &class.course_id, &thread).unwrap(), Some(Text::Pages(Vec::new())));
     let make_private = v1::MakeThreadPrivateRequest { course: "cs101".into(), number: 1, ..Default::default() };
     class.world.run::<v1::MakeThreadPrivateResponse>("tom", Body::MakeThreadPrivate(make_private)).unwrap();
-    assert_eq!((told(&class), found(&class, "ada")), (vec![], vec![]));
+    assert_eq!((hit_pages(&class), found(&class, "ada")), (vec![], vec![]));
 }
 
 #[test]
-fn what_was_read_of_an_announcement_before_it_was_changed_is_not_told() {
+fn drops_stale_hits_in_edited_announcement() {
     let mut class = Class::new();
     let course = || "cs101".to_owned();
     let announce = v1::CreateAnnouncementRequest { course: course(), title: "Room".into(), body: "Room 5".into() };
-    let made: v1::CreateAnnouncementResponse = class.world.run("tom", Body::CreateAnnouncement(announce)).unwrap();
+    let created: v1::CreateAnnouncementResponse = class.world.run("tom", Body::CreateAnnouncement(announce)).unwrap();
     let before = candidates(&class);
-    // No time has passed.
+    // The clock hasn't advanced, so the stamp must change without a new timestamp.
     let update = v1::UpdateAnnouncementRequest {
         course: course(),
-        announcement_id: made.announcement.unwrap().announcement_id,
+        announcement_id: created.announcement.unwrap().announcement_id,
         body: Some("Room 7".into()),
         ..Default::default()
     };
     class.world.run::<v1::UpdateAnnouncementResponse>("tom", Body::UpdateAnnouncement(update)).unwrap();
-    let hits = class.world.ask("ada", |view| judge(view, before)).unwrap();
+    let hits = class.world.query("ada", |view| check_candidates(view, before)).unwrap();
     assert_eq!(hits.iter().map(|hit| hit.page).collect::<Vec<_>>(), [0], "its title is the same");
 }
 
 #[test]
-fn a_thread_is_found_once_and_a_book_by_its_pages() {
+fn limits_hits_per_document() {
     let hits = |kind: SearchKind| {
         let mut hits = Hits::default();
         hits.add((0..9).map(|page| v1::SearchHit { kind: kind.into(), page, ..v1::SearchHit::default() }).collect());

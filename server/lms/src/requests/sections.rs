@@ -1,5 +1,5 @@
-//! The sections of a course, and changes to them. Putting a person into a missing section creates it
-//! (`enrollments::section_named`).
+//! Lists, creates and deletes a course's sections. Enrolling a person in a section that doesn't exist also creates it
+//! (see `enrollments::find_or_create_section`).
 
 use std::collections::BTreeMap;
 
@@ -16,7 +16,8 @@ use crate::store::refusal::{Refusal, Result, refuse};
 use crate::store::words::because;
 use crate::store::{Store, StoreExt, paging, tables, validate};
 
-/// Returns the sections of a course, the usual one first and the others by name; for a limited Ta those that they see.
+/// Lists a course's sections: the default section first, then the others by name. A TA who is limited to some sections
+/// gets only those.
 pub fn list_sections(view: &View<'_>, request: &v1::ListSectionsRequest) -> Result<v1::ListSectionsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
@@ -42,7 +43,7 @@ pub fn list_sections(view: &View<'_>, request: &v1::ListSectionsRequest) -> Resu
     Ok(v1::ListSectionsResponse { sections })
 }
 
-/// Makes a section without anybody in it. For instructors.
+/// Creates an empty section. For instructors only.
 pub(crate) fn create_section(
     tx: &mut Tx<'_, '_>,
     request: &v1::CreateSectionRequest,
@@ -53,62 +54,64 @@ pub(crate) fn create_section(
         let course = &access.course.slug;
         return refuse(because::section_exists(&course, &name));
     }
-    let section_id = enrollments::section_named(tx, &access.course, &name)?;
-    let made = tx.store.record(tables::Sections, &key2(&access.course.course_id, &section_id))?;
-    tell(tx, &access, "section.create", String::new(), name);
-    Ok(v1::CreateSectionResponse { section: Some(to_proto(&access, made.unwrap_or_default(), 0)) })
+    let section_id = enrollments::find_or_create_section(tx, &access.course, &name)?;
+    let created = tx.store.record(tables::Sections, &key2(&access.course.course_id, &section_id))?;
+    audit_and_notify(tx, &access, "section.create", String::new(), name);
+    Ok(v1::CreateSectionResponse { section: Some(to_proto(&access, created.unwrap_or_default(), 0)) })
 }
 
-/// Deletes a section that nobody belongs to and nothing names. For instructors.
+/// Deletes a section that has no members and isn't otherwise in use. For instructors only.
 pub(crate) fn delete_section(
     tx: &mut Tx<'_, '_>,
     request: &v1::DeleteSectionRequest,
 ) -> Result<v1::DeleteSectionResponse> {
     let access = tx.course(&request.course, Role::Instructor)?;
-    let named = enrollment::sections(&*tx.store, &access.course)?;
-    let id = named.get(&request.section).unwrap_or(&request.section);
+    let ids_by_name = enrollment::sections(&*tx.store, &access.course)?;
+    let id = ids_by_name.get(&request.section).unwrap_or(&request.section);
     let found = tx.store.record(tables::Sections, &key2(&access.course.course_id, id))?;
     let Some(section) = found else {
         return Err(because::no_section(&request.section, &access.course.slug).into());
     };
-    if let Some(tied) = tied_to(&*tx.store, &access, &section)? {
-        return refuse(tied);
+    if let Some(refusal) = deletion_blocker(&*tx.store, &access, &section)? {
+        return refuse(refusal);
     }
     tx.delete(tables::Sections, key2(&section.course_id, &section.section_id));
-    tell(tx, &access, "section.delete", section.name, String::new());
+    audit_and_notify(tx, &access, "section.delete", section.name, String::new());
     Ok(v1::DeleteSectionResponse {})
 }
 
-/// Returns why a section cannot be deleted.
-fn tied_to(store: &dyn Store, access: &CourseAccess, section: &SectionRecord) -> Result<Option<Refusal>> {
+/// Returns a refusal if the section can't be deleted: it is the default section, or a person, join code or extension
+/// uses it.
+fn deletion_blocker(store: &dyn Store, access: &CourseAccess, section: &SectionRecord) -> Result<Option<Refusal>> {
     let name = &section.name;
     let (course_id, id) = (&section.course_id, &section.section_id);
     if *id == access.course.default_section_id {
         return Ok(Some(because::section_is_default(&name)));
     }
     let people = enrollment::of_course(store, course_id)?;
-    let belong = people.iter().filter(|it| it.state() != EnrollmentState::Deleted);
-    let belong = belong.filter(|it| sections::ids(it).any(|own| own == id) || it.only_section_ids.contains(id)).count();
-    if belong > 0 {
-        return Ok(Some(because::section_has_members(&name, &belong)));
+    let enrolled = people.iter().filter(|it| it.state() != EnrollmentState::Deleted);
+    let member_count =
+        enrolled.filter(|it| sections::ids(it).any(|own| own == id) || it.only_section_ids.contains(id)).count();
+    if member_count > 0 {
+        return Ok(Some(because::section_has_members(&name, &member_count)));
     }
-    let mut tied = None;
+    let mut refusal = None;
     paging::each(store, tables::JoinCodes, &key1(course_id), usize::MAX, |code| {
         if code.section_id == *id && code.revoked_at_ms.is_none() {
-            tied = Some(because::section_has_join_code(&name, &code.number));
+            refusal = Some(because::section_has_join_code(&name, &code.number));
         }
         Ok(())
     })?;
     paging::each(store, tables::Assignments, &key1(course_id), usize::MAX, |it| {
         if !it.deleted && store.contains(tables::Overrides, &key2(&it.assignment_id, id))? {
-            tied = Some(because::section_has_dates(&name, &it.slug));
+            refusal = Some(because::section_has_dates(&name, &it.slug));
         }
         Ok(())
     })?;
-    Ok(tied)
+    Ok(refusal)
 }
 
-fn tell(tx: &mut Tx<'_, '_>, access: &CourseAccess, action: &str, before: String, after: String) {
+fn audit_and_notify(tx: &mut Tx<'_, '_>, access: &CourseAccess, action: &str, before: String, after: String) {
     let (course_id, subject) = (&*access.course.course_id, access.course.slug.clone());
     audit::write(
         tx,

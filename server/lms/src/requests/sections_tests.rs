@@ -4,22 +4,22 @@ use crate::fixture::{Class, HOUR_MS};
 
 use super::*;
 
-type Done<T> = std::result::Result<T, String>;
+type TestResult<T> = std::result::Result<T, String>;
 
-fn create(class: &mut Class, who: &str, name: &str) -> Done<v1::Section> {
+fn create(class: &mut Class, who: &str, name: &str) -> TestResult<v1::Section> {
     let request = v1::CreateSectionRequest { course: "cs101".into(), name: name.into() };
-    let made: v1::CreateSectionResponse = class.world.run(who, Body::CreateSection(request))?;
-    Ok(made.section.unwrap())
+    let response: v1::CreateSectionResponse = class.world.run(who, Body::CreateSection(request))?;
+    Ok(response.section.unwrap())
 }
 
-fn delete(class: &mut Class, section: &str) -> Done<v1::DeleteSectionResponse> {
+fn delete(class: &mut Class, section: &str) -> TestResult<v1::DeleteSectionResponse> {
     let request = v1::DeleteSectionRequest { course: "cs101".into(), section: section.into() };
     class.world.run("ines", Body::DeleteSection(request))
 }
 
-fn listed(class: &Class, who: &str) -> Done<Vec<(String, u32)>> {
+fn listed(class: &Class, who: &str) -> TestResult<Vec<(String, u32)>> {
     let request = v1::ListSectionsRequest { course: "cs101".into() };
-    let sections = class.world.ask(who, |view| list_sections(view, &request))?.sections;
+    let sections = class.world.query(who, |view| list_sections(view, &request))?.sections;
     Ok(sections.into_iter().map(|section| (section.name, section.students)).collect())
 }
 
@@ -35,7 +35,7 @@ fn join(class: &mut Class, user: &str, section: &str, only: Option<&str>) {
 }
 
 #[test]
-fn a_section_is_there_before_anybody_is_in_it_and_is_the_one_they_join() {
+fn students_join_section_created_in_advance() {
     let mut class = Class::new();
     assert_eq!(create(&mut class, "ines", "B").unwrap().students, 0);
     create(&mut class, "ines", "A").unwrap();
@@ -49,7 +49,7 @@ fn a_section_is_there_before_anybody_is_in_it_and_is_the_one_they_join() {
 }
 
 #[test]
-fn a_section_goes_once_nobody_belongs_to_it_and_nothing_names_it() {
+fn only_unused_section_can_be_deleted() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     for name in ["A", "B"] {

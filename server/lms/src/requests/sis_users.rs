@@ -1,8 +1,9 @@
-//! The effect of a `users.csv`: for each row the account that it names, a new one, or the error. It only reads, so a
-//! preview and its import cannot differ.
+//! Plans the import of a `users.csv` file. Each row results in an existing account, a new account, no account or an
+//! error. Planning only reads the store, so a preview and the real import always agree.
 //!
-//! A row belongs to an account by its `user_id` (the SIS id) or, for an account without one, by its `login_id`. An
-//! existing account is never changed: a row that differs from it is reported as unchanged, with a message.
+//! A row matches an account by `user_id` (the SIS id), or by `login_id` if the account has no SIS id. Existing accounts
+//! are never changed. If a row differs from its account, it is reported as unchanged, with a message that lists the
+//! differing fields.
 
 use std::collections::BTreeMap;
 
@@ -15,7 +16,7 @@ use crate::store::refusal::{Failure, Result, bad_row};
 use crate::store::words::{self, Value, names, rows};
 use crate::store::{Store, levels, validate};
 
-/// The name of the file in messages.
+/// The file name shown in messages.
 pub(crate) const FILE: &str = "users.csv";
 
 const COLUMNS: &[Column] = &[
@@ -29,133 +30,138 @@ const COLUMNS: &[Column] = &[
     &["password"],
     SORTABLE_NAME,
 ];
-/// The column that clusters below [`levels::SORTABLE_NAMES`] do not read.
+/// This column is ignored if the cluster's feature level is below [`levels::SORTABLE_NAMES`].
 const SORTABLE_NAME: Column = &["sortable_name"];
 
-/// The person that a row is about.
+/// The result of matching a row against the existing accounts.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) enum Who {
-    /// An account, which stays as it is.
-    Known(Box<UserRecord>),
-    /// A new person: this account would be made.
+pub(crate) enum AccountMatch {
+    /// The row matches this account. The import leaves it unchanged.
+    Existing(Box<UserRecord>),
+    /// No account matches. The import will create this one.
     New(Box<User>),
-    /// An unknown person, for whom the row asks no account.
-    Nobody,
-    /// The row is bad; its problem is in the list.
-    Bad,
+    /// No account matches, and none is created because the row's status is suspended or deleted.
+    Skipped,
+    /// The row is invalid. Its errors are in `PlannedUsers::problems`.
+    Invalid,
 }
 
-/// One row.
+/// The plan for one row of the file.
 #[derive(Clone, Debug, PartialEq)]
-pub(crate) struct Person {
+pub(crate) struct PlannedUser {
     pub line: u64,
-    /// The login, or the SIS id where the login is empty.
+    /// The row's name in reports: the login, or the SIS id if the login is empty.
     pub subject: String,
-    pub who: Who,
-    /// The planned action, or the problem.
+    pub account_match: AccountMatch,
+    /// Describes the planned action, or the row's errors.
     pub message: Words,
 }
 
-impl Person {
-    /// As the response lists it.
+impl PlannedUser {
+    /// Converts the plan to a row of the import response.
     pub(crate) fn to_row(&self) -> ImportedRow {
-        let action = match self.who {
-            Who::New(_) => ImportAction::Create,
-            Who::Known(_) | Who::Nobody => ImportAction::Unchanged,
-            Who::Bad => ImportAction::Refused,
+        let action = match self.account_match {
+            AccountMatch::New(_) => ImportAction::Create,
+            AccountMatch::Existing(_) | AccountMatch::Skipped => ImportAction::Unchanged,
+            AccountMatch::Invalid => ImportAction::Refused,
         };
         sis::imported_row(self.line, action, &self.subject, self.message.clone())
     }
 }
 
-/// The rows of a file, found again by what they are called.
+/// The plans for all rows of a file, indexed by SIS id and by login.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(crate) struct People {
-    pub persons: Vec<Person>,
+pub(crate) struct PlannedUsers {
+    pub users: Vec<PlannedUser>,
     pub problems: Vec<RowProblem>,
     pub(crate) by_sis_id: BTreeMap<String, usize>,
     pub(crate) by_login: BTreeMap<String, usize>,
 }
 
-impl People {
-    /// Returns the place of the row with this SIS id or, if there is none, this login.
+impl PlannedUsers {
+    /// Returns the index of the row whose SIS id is `name`, or else of the row whose login is `name`.
     pub(crate) fn find(&self, name: &str) -> Option<usize> {
         self.by_sis_id.get(name).or_else(|| self.by_login.get(&name.to_lowercase())).copied()
     }
 
-    /// Returns how many accounts would be made.
+    /// Returns the number of accounts that the import will create.
     pub(crate) fn new_count(&self) -> usize {
-        self.persons.iter().filter(|person| matches!(person.who, Who::New(_))).count()
+        self.users.iter().filter(|person| matches!(person.account_match, AccountMatch::New(_))).count()
     }
 }
 
-/// Reads the file and decides about each row. In a partial import people need no SIS id.
-pub(crate) fn plan(store: &dyn Store, csv: &[u8], partial: bool) -> Result<People> {
+/// Parses the file and plans each row. If `partial` is true, the SIS id is optional.
+pub(crate) fn plan(store: &dyn Store, csv: &[u8], partial: bool) -> Result<PlannedUsers> {
     let has_sortable = levels::has_sortable_names(store)?;
     let columns = if has_sortable { COLUMNS } else { &COLUMNS[..COLUMNS.len() - 1] };
     let sheet = sis::import(&FILE, csv, columns)?;
-    sheet.require(&FILE, &required(&sheet))?;
-    let mut people = People::default();
+    sheet.require(&FILE, &required_columns(&sheet))?;
+    let mut people = PlannedUsers::default();
     for row in &sheet.rows {
         let mut problems: Vec<Words> = row.problem.iter().cloned().collect();
         let mut user = read_user(row, partial, &mut problems)?;
         if has_sortable {
-            user.sortable_name = keep(sortable_name(row), &mut problems)?.unwrap_or_default();
+            user.sortable_name = ok_or_record(sortable_name(row), &mut problems)?.unwrap_or_default();
         }
-        people.note_duplicate(&user, &mut problems);
+        people.index_next_row(&user, &mut problems);
         let subject = if user.username.is_empty() { user.sis_user_id.clone() } else { user.username.clone() };
-        let (who, mut message) =
-            if problems.is_empty() { decide(store, row, user, &mut problems)? } else { (Who::Bad, Words::default()) };
+        let (account_match, mut message) = if problems.is_empty() {
+            match_account(store, row, user, &mut problems)?
+        } else {
+            (AccountMatch::Invalid, Words::default())
+        };
         if !problems.is_empty() {
             message = words::joined("; ", problems);
             people.problems.push(bad_row(row.line, &*subject, message.clone()));
         }
-        people.persons.push(Person { line: row.line, subject, who, message });
+        people.users.push(PlannedUser { line: row.line, subject, account_match, message });
     }
     Ok(people)
 }
 
-fn required(sheet: &Sheet) -> Vec<&'static str> {
+fn required_columns(sheet: &Sheet) -> Vec<&'static str> {
     let mut required = vec!["user_id", "login_id"];
-    let in_parts = !sheet.missing.contains(&"first_name") && !sheet.missing.contains(&"last_name");
-    if !in_parts {
+    let has_name_parts = !sheet.missing.contains(&"first_name") && !sheet.missing.contains(&"last_name");
+    if !has_name_parts {
         required.push("full_name");
     }
     required
 }
 
-/// The account as the row describes it; what is wrong with it is added to `problems`.
+/// Builds the account that a row describes. Appends any validation errors to `problems`.
 fn read_user(row: &Row, partial: bool, problems: &mut Vec<Words>) -> Result<User> {
     let [sis_user_id, login, full_name, first_name, last_name, email, ..] = row.cells.as_slice() else {
         unreachable!("a row has a cell for each column")
     };
-    let in_parts = format!("{first_name} {last_name}");
-    let name = if full_name.is_empty() { in_parts.trim() } else { full_name };
+    let joined_name = format!("{first_name} {last_name}");
+    let name = if full_name.is_empty() { joined_name.trim() } else { full_name };
     let check = if partial { validate::optional_line } else { validate::line };
     Ok(User {
-        username: keep(account::username(login), problems)?.unwrap_or_else(|| login.to_lowercase()),
-        sis_user_id: keep(check("user_id", sis_user_id), problems)?.unwrap_or_default(),
-        name: keep(validate::line("full_name", name), problems)?.unwrap_or_default(),
-        email: keep(account::email(email), problems)?.unwrap_or_default(),
+        username: ok_or_record(account::validate_username(login), problems)?.unwrap_or_else(|| login.to_lowercase()),
+        sis_user_id: ok_or_record(check("user_id", sis_user_id), problems)?.unwrap_or_default(),
+        name: ok_or_record(validate::line("full_name", name), problems)?.unwrap_or_default(),
+        email: ok_or_record(account::validate_email(email), problems)?.unwrap_or_default(),
         ..User::default()
     })
 }
 
-/// Returns the name that a row sorts its person by; empty if it says none.
+/// Returns the row's `sortable_name`, falling back to "Last, First". Returns an empty string if the row has neither a
+/// sortable name nor a last name.
 fn sortable_name(row: &Row) -> Result<String> {
     let [_, _, _, first_name, last_name, .., sortable_name] = row.cells.as_slice() else {
         unreachable!("a row has a cell for each column")
     };
-    let in_parts = match (&**last_name, &**first_name) {
+    let joined_name = match (&**last_name, &**first_name) {
         ("", _) => String::new(),
         (last, "") => last.to_owned(),
         (last, first) => format!("{last}, {first}"),
     };
-    validate::optional_line("sortable_name", if sortable_name.is_empty() { &in_parts } else { sortable_name })
+    validate::optional_line("sortable_name", if sortable_name.is_empty() { &joined_name } else { sortable_name })
 }
 
-/// Returns the value, or its refusal's words among the problems.
-pub(crate) fn keep<T>(result: Result<T>, problems: &mut Vec<Words>) -> Result<Option<T>> {
+/// Returns the value on success. On a refusal, appends its message to `problems` and returns `None`. Store errors are
+/// propagated.
+pub(crate) fn ok_or_record<T>(result: Result<T>, problems: &mut Vec<Words>) -> Result<Option<T>> {
     match result {
         Ok(value) => Ok(Some(value)),
         Err(Failure::Refused(refusal)) => {
@@ -166,48 +172,49 @@ pub(crate) fn keep<T>(result: Result<T>, problems: &mut Vec<Words>) -> Result<Op
     }
 }
 
-impl People {
-    /// Remembers what the next row is called; a name that an earlier row had is a problem.
-    pub(crate) fn note_duplicate(&mut self, user: &User, problems: &mut Vec<Words>) {
-        let place = self.persons.len();
-        let named =
+impl PlannedUsers {
+    /// Indexes the next row by SIS id and login. Appends an error to `problems` if an earlier row already uses either
+    /// one.
+    pub(crate) fn index_next_row(&mut self, user: &User, problems: &mut Vec<Words>) {
+        let row_index = self.users.len();
+        let indexes =
             [("user_id", &user.sis_user_id, &mut self.by_sis_id), ("login_id", &user.username, &mut self.by_login)];
-        for (column, name, index) in named {
+        for (column, name, index) in indexes {
             if name.is_empty() {
                 continue;
             }
             match index.get(name) {
                 Some(earlier) => {
-                    let first = self.persons[*earlier].line;
+                    let first = self.users[*earlier].line;
                     problems.push(rows::same_id(&column, &first));
                 }
                 None => {
-                    index.insert(name.clone(), place);
+                    index.insert(name.clone(), row_index);
                 }
             }
         }
     }
 }
 
-/// Returns whom a well-formed row is about.
-fn decide(store: &dyn Store, row: &Row, user: User, problems: &mut Vec<Words>) -> Result<(Who, Words)> {
+/// Matches a validated row against the existing accounts. Returns the match and the message to report for the row.
+fn match_account(store: &dyn Store, row: &Row, user: User, problems: &mut Vec<Words>) -> Result<(AccountMatch, Words)> {
     let (status, password) = (row.cells[6].to_lowercase(), &row.cells[7]);
     if !matches!(status.as_str(), "" | "active" | "suspended" | "deleted") {
         problems.push(rows::bad_account_status(&status));
-        return Ok((Who::Bad, Words::default()));
+        return Ok((AccountMatch::Invalid, Words::default()));
     }
     let by_sis_id = account::by_sis_id(store, &user.sis_user_id)?;
     let by_login = account::by_username(store, &user.username)?;
-    let wanted = status.is_empty() || status == "active";
+    let wants_active = status.is_empty() || status == "active";
     let with_note = |message: Words| {
         let note = (!password.is_empty()).then(rows::password_not_used);
         words::joined("; ", [message].into_iter().chain(note).collect())
     };
     let known = match (by_sis_id, by_login) {
-        (None, None) if wanted => {
-            return Ok((Who::New(Box::new(user)), with_note(rows::will_be_invited())));
+        (None, None) if wants_active => {
+            return Ok((AccountMatch::New(Box::new(user)), with_note(rows::will_be_invited())));
         }
-        (None, None) => return Ok((Who::Nobody, rows::no_account_and_status(&status))),
+        (None, None) => return Ok((AccountMatch::Skipped, rows::no_account_and_status(&status))),
         (Some(known), by_login) => {
             if by_login.is_some_and(|other| id_of(&other) != id_of(&known)) {
                 problems.push(rows::two_accounts(&user.username));
@@ -223,27 +230,28 @@ fn decide(store: &dyn Store, row: &Row, user: User, problems: &mut Vec<Words>) -
         }
     };
     let account = known.user.clone().unwrap_or_default();
-    if account.state() == UserState::Deleted && wanted {
+    if account.state() == UserState::Deleted && wants_active {
         problems.push(rows::deleted_account(&account.username));
     }
     if !problems.is_empty() {
-        return Ok((Who::Bad, Words::default()));
+        return Ok((AccountMatch::Invalid, Words::default()));
     }
-    let message = kept_in_words(&user, &account, wanted);
-    Ok((Who::Known(Box::new(known)), with_note(message)))
+    let message = unchanged_message(&user, &account, wants_active);
+    Ok((AccountMatch::Existing(Box::new(known)), with_note(message)))
 }
 
 fn id_of(record: &UserRecord) -> &str {
     record.user.as_ref().map_or("", |user| &user.user_id)
 }
 
-/// Says that an account stays as it is, and in what the file differs, without telling what the account holds.
-fn kept_in_words(row: &User, account: &User, wanted: bool) -> Words {
+/// Returns the message for a row whose account stays unchanged. It lists the fields that differ, but doesn't reveal the
+/// account's values.
+fn unchanged_message(row: &User, account: &User, wants_active: bool) -> Words {
     let differs = [
         ("login_id", row.username != account.username),
         ("name", row.name != account.name),
         ("email", !row.email.is_empty() && row.email != account.email),
-        ("status", !wanted && account.state() != UserState::Deleted && account.state() != UserState::Suspended),
+        ("status", !wants_active && account.state() != UserState::Deleted && account.state() != UserState::Suspended),
     ];
     let differs = differs.iter().filter(|(_, differs)| *differs).map(|(name, _)| name.to_words());
     match differs.reduce(|first, last| names::and(&first, &last)) {

@@ -1,4 +1,4 @@
-//! People's public keys, by which ssh gates know them. A key belongs to one account.
+//! Users' SSH public keys, which SSH gates use to identify them. Each key belongs to one account.
 
 use lectern_proto::internal::v1::{SignInWithSshKey, SshKeyRecord};
 use lectern_proto::v1::{self, SshKey, User, UserState};
@@ -13,7 +13,8 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables, validate};
 
-/// Reads a public key. The API layer calls it, too, so that a private key never reaches the log.
+/// Parses a public key. The API layer also calls this, so that a private key is rejected before it reaches the Raft
+/// log.
 pub fn parse(text: &str) -> Result<PublicKey> {
     text.parse().or_else(|error| match error {
         KeyError::Private => refuse(because::private_ssh_key()),
@@ -22,7 +23,7 @@ pub fn parse(text: &str) -> Result<PublicKey> {
     })
 }
 
-/// Adds a key to the caller's account. If they have it already, it gets the new name.
+/// Adds a key to the caller's account. If the account already has the key, only the key's name is updated.
 pub(crate) fn add_ssh_key(tx: &mut Tx<'_, '_>, request: &v1::AddSshKeyRequest) -> Result<v1::AddSshKeyResponse> {
     let user_id = tx.actor.user()?.user_id.clone();
     let public_key = parse(&request.public_key)?;
@@ -47,7 +48,9 @@ pub(crate) fn add_ssh_key(tx: &mut Tx<'_, '_>, request: &v1::AddSshKeyRequest) -
     Ok(v1::AddSshKeyResponse { key: Some(key) })
 }
 
-/// Removes a key, and ends its sign-ins. Administrators can remove anybody's: a person can add a key that is not theirs.
+/// Removes a key and ends the sessions that were signed in with it.
+///
+/// Administrators can remove any user's key, because a user could have added somebody else's public key.
 pub(crate) fn remove_ssh_key(
     tx: &mut Tx<'_, '_>,
     request: &v1::RemoveSshKeyRequest,
@@ -80,7 +83,7 @@ fn remove(tx: &mut Tx<'_, '_>, user_id: &str, fingerprint: &str) {
     tx.delete(tables::SshKeysByUser, key2(user_id, fingerprint));
 }
 
-/// Returns the caller's keys, the oldest first.
+/// Returns the caller's keys, oldest first.
 pub fn list_ssh_keys(view: &View<'_>, _request: &v1::ListSshKeysRequest) -> Result<v1::ListSshKeysResponse> {
     let mut keys = keys_of(view.store, &view.actor.user()?.user_id)?;
     keys.sort_by_key(|key| key.added_at_ms);
@@ -95,21 +98,22 @@ fn keys_of(store: &dyn Store, user_id: &str) -> StoreResult<Vec<SshKey>> {
     Ok(keys)
 }
 
-/// Returns a key with its owner, if their account is active.
+/// Looks up a key and its owner by fingerprint. Returns `None` if the key is unknown or the owner's account is not
+/// active.
 pub fn find(store: &dyn Store, fingerprint: &str) -> StoreResult<Option<(SshKey, User)>> {
     let Some(record) = store.record(tables::SshKeys, &key1(fingerprint))? else { return Ok(None) };
     let user = store.record(tables::Users, &key1(&record.user_id))?.and_then(|record| record.user);
     Ok(record.key.zip(user.filter(|user| user.state() == UserState::Active)))
 }
 
-/// Signs in the owner of a key, through the gate that the command names.
+/// Signs in the owner of a key. The command must come through a known SSH gate.
 pub(crate) fn sign_in_with_ssh_key(tx: &mut Tx<'_, '_>, request: &SignInWithSshKey) -> Result<v1::SignInResponse> {
     if tx.gate.is_none() {
         return refuse(because::gate_unknown());
     }
     let (mut key, user) = find(tx.store, &request.fingerprint)?.ok_or_else(because::ssh_key_unknown)?;
-    // A key must not outlive the person's account at the institution.
-    if identities::has_lapsed(&account::existing(tx.store, &user.user_id)?, tx.now_ms()) {
+    // A key must stop working when the user's account at the institution expires.
+    if identities::is_provider_sign_in_expired(&account::existing(tx.store, &user.user_id)?, tx.now_ms()) {
         return refuse(because::ssh_key_lapsed());
     }
     let mut token = auth::add_token(tx, &user.user_id, (&request.new_token_id, ""), limits::GATE_SIGN_IN_MS, true)?;
@@ -118,5 +122,5 @@ pub(crate) fn sign_in_with_ssh_key(tx: &mut Tx<'_, '_>, request: &SignInWithSshK
     key.last_used_at_ms = Some(tx.now_ms());
     let record = SshKeyRecord { key: Some(key), user_id: user.user_id.clone() };
     tx.put(tables::SshKeys, key1(&request.fingerprint), &record);
-    Ok(auth::signed_in(&token, user))
+    Ok(auth::sign_in_response(&token, user))
 }

@@ -32,40 +32,45 @@ fn class() -> Class {
     class
 }
 
-fn ask(class: &Class, who: &str, assignment: &str) -> std::result::Result<v1::GetStatisticsResponse, String> {
+fn statistics_for(
+    class: &Class,
+    who: &str,
+    assignment: &str,
+) -> std::result::Result<v1::GetStatisticsResponse, String> {
     let request = v1::GetStatisticsRequest { course: "cs101".into(), assignment: assignment.into() };
-    class.world.ask(who, |view| get_statistics(view, &request))
+    class.world.query(who, |view| get_statistics(view, &request))
 }
 
 #[test]
-fn an_assignments_statistics_are_over_everyone_with_a_score() {
+fn assignment_statistics_count_only_scored_students() {
     let class = class();
-    let it = ask(&class, "tom", "hw1").unwrap();
-    assert_eq!((it.students, it.count), (4, 3));
+    let stats = statistics_for(&class, "tom", "hw1").unwrap();
+    assert_eq!((stats.students, stats.count), (4, 3));
     assert_eq!(
-        [it.lowest, it.lower_quartile, it.median, it.upper_quartile, it.highest],
+        [stats.lowest, stats.lower_quartile, stats.median, stats.upper_quartile, stats.highest],
         [2 * POINT, 4 * POINT, 6 * POINT, 8 * POINT, 10 * POINT]
     );
-    assert_eq!((it.mean, it.points_possible), (6 * POINT, 10 * POINT));
-    assert_eq!(it.histogram, [0, 0, 1, 0, 0, 0, 1, 0, 0, 0, 1]);
-    assert!(ask(&class, "tom", "bonus").unwrap().histogram.is_empty(), "nothing of nothing has no class");
+    assert_eq!((stats.mean, stats.points_possible), (6 * POINT, 10 * POINT));
+    assert_eq!(stats.histogram, [0, 0, 1, 0, 0, 0, 1, 0, 0, 0, 1]);
+    assert!(statistics_for(&class, "tom", "bonus").unwrap().histogram.is_empty(), "nothing of nothing has no class");
 }
 
+/// Also checks that only staff can read statistics.
 #[test]
-fn a_courses_statistics_are_over_its_current_totals_and_for_the_staff() {
+fn course_statistics_use_current_grades() {
     let class = class();
-    let it = ask(&class, "ines", "").unwrap();
-    assert_eq!((it.count, it.lowest, it.median, it.highest), (3, 2_000, 6_000, 10_000));
+    let stats = statistics_for(&class, "ines", "").unwrap();
+    assert_eq!((stats.count, stats.lowest, stats.median, stats.highest), (3, 2_000, 6_000, 10_000));
     for (who, refused) in [("ada", "WRONG_ROLE"), ("eve", "NOT_FOUND")] {
-        assert_eq!(ask(&class, who, "").unwrap_err(), refused);
-        assert_eq!(ask(&class, who, "hw1").unwrap_err(), refused);
+        assert_eq!(statistics_for(&class, who, "").unwrap_err(), refused);
+        assert_eq!(statistics_for(&class, who, "hw1").unwrap_err(), refused);
     }
 }
 
 #[test]
-fn a_course_without_students_or_scores_has_empty_statistics() {
+fn statistics_are_empty_without_scores() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
-    let it = ask(&class, "tom", "hw1").unwrap();
-    assert_eq!((it.students, it.count, it.mean), (2, 0, 0));
+    let stats = statistics_for(&class, "tom", "hw1").unwrap();
+    assert_eq!((stats.students, stats.count, stats.mean), (2, 0, 0));
 }

@@ -12,7 +12,7 @@ use crate::requests::files::open_file;
 
 use super::*;
 
-/// `hw1`: text and files, unlocks now, due in one hour, locks in two.
+/// Returns a class whose `hw1` accepts text and files. It opens now, is due in one hour and closes in two.
 fn class() -> Class {
     class_with(|_| {})
 }
@@ -43,11 +43,11 @@ fn attempts_of(class: &Class, who: &str) -> v1::ListAttemptsResponse {
         assignment: "hw1".into(),
         ..v1::ListAttemptsRequest::default()
     };
-    class.world.ask(who, |view| list_attempts(view, &request)).unwrap()
+    class.world.query(who, |view| list_attempts(view, &request)).unwrap()
 }
 
 #[test]
-fn a_text_is_handed_in_with_everything_a_receipt_names() {
+fn text_submission_has_all_receipt_fields() {
     let mut class = class();
     let submission = submitted(class.submit("ada", "hw1", "my work", ""));
     let due = class.world.now_ms + HOUR_MS;
@@ -56,21 +56,21 @@ fn a_text_is_handed_in_with_everything_a_receipt_names() {
     assert_eq!((submission.submitted_at_ms, submission.due_at_ms), (class.world.now_ms, Some(due)));
     assert_eq!((submission.index, submission.term), (class.world.index, 1));
     assert_eq!(submission.submitter.unwrap().username, "ada");
-    let told = &class.world.events[0];
-    assert_eq!((told.kind, &told.audience), (EventKind::Submission, &Audience::UserAndStaff(class.ada.clone())));
+    let event = &class.world.events[0];
+    assert_eq!((event.kind, &event.audience), (EventKind::Submission, &Audience::UserAndStaff(class.ada.clone())));
     assert_eq!(submitted(class.submit("ada", "hw1", "better", "")).attempt, 2);
     let texts: Vec<String> = attempts_of(&class, "ada").attempts.into_iter().map(|attempt| attempt.text).collect();
     assert_eq!(texts, ["my work", "better"]);
 }
 
 #[test]
-fn files_are_handed_in_and_read_by_their_owner_and_the_staff_only() {
+fn only_owner_and_staff_read_submitted_files() {
     let mut class = class();
     let data = bytes(1, 2 * CHUNK_BYTES + 9);
-    let submission = submitted(class.hand_in("ada", "hw1", &[("a.pdf", &data), ("empty.txt", b"")]));
+    let submission = submitted(class.submit_files("ada", "hw1", &[("a.pdf", &data), ("empty.txt", b"")]));
     assert_eq!(submission.files[0].digest, blake3::hash(&data).as_bytes());
     assert_eq!(submission.files[1].size, 0);
-    let read = |who: &str| class.world.ask(who, |view| open_file(view, &submission.files[0].file_id));
+    let read = |who: &str| class.world.query(who, |view| open_file(view, &submission.files[0].file_id));
     for reader in ["ada", "tom", "ines", "root"] {
         assert_eq!(read(reader).unwrap().chunk_digests.len(), 3, "{reader}");
     }
@@ -80,7 +80,7 @@ fn files_are_handed_in_and_read_by_their_owner_and_the_staff_only() {
 }
 
 #[test]
-fn bytes_that_arrive_after_the_lock_count_from_their_pledge() {
+fn upload_finished_after_closing_uses_pledge_time() {
     let mut class = class_with(|settings| settings.lock_at_ms = settings.due_at_ms);
     let files: &[(&str, &[u8])] = &[("a", b"bytes")];
     let pledged_at = class.world.now_ms + HOUR_MS - 60_000;
@@ -88,7 +88,7 @@ fn bytes_that_arrive_after_the_lock_count_from_their_pledge() {
     let pledge = class.pledge("ada", "hw1", files).unwrap();
     assert!(!pledge.after_lock);
     class.world.now_ms += 30 * 60_000;
-    class.send("ada", pledge.upload.as_ref().unwrap(), files);
+    class.send_chunks("ada", pledge.upload.as_ref().unwrap(), files);
     assert_eq!(attempts_of(&class, "ada").pledges.len(), 1);
     assert!(attempts_of(&class, "ada").attempts.is_empty(), "a pledge is no submission");
     let submission = submitted(class.submit("ada", "hw1", "", &pledge.pledge_id));
@@ -97,8 +97,9 @@ fn bytes_that_arrive_after_the_lock_count_from_their_pledge() {
     assert!(attempts_of(&class, "ada").pledges.is_empty());
 }
 
+/// The upload window is one hour, but it is extended while chunks keep arriving.
 #[test]
-fn work_that_goes_on_arriving_after_an_hour_is_in_time() {
+fn slow_upload_is_still_on_time() {
     const CHUNKS: u32 = 16;
     let mut class = class_with(|settings| settings.lock_at_ms = settings.due_at_ms);
     let data = bytes(1, CHUNKS as usize * CHUNK_BYTES);
@@ -115,12 +116,13 @@ fn work_that_goes_on_arriving_after_an_hour_is_in_time() {
     assert_eq!((submission.submitted_at_ms, submission.late), (pledged_at, false));
 }
 
+/// The error is the same before and after the background job deletes the pledge.
 #[test]
-fn a_pledge_whose_window_has_passed_is_refused_whether_collected_or_not() {
+fn rejects_expired_pledge() {
     let mut class = class();
     let files: &[(&str, &[u8])] = &[("a", b"bytes")];
     let pledge = class.pledge("ada", "hw1", files).unwrap();
-    class.send("ada", pledge.upload.as_ref().unwrap(), files);
+    class.send_chunks("ada", pledge.upload.as_ref().unwrap(), files);
     class.world.now_ms += limits::UPLOAD_WINDOW_MS + 1;
     assert!(attempts_of(&class, "ada").pledges.is_empty());
     assert_eq!(class.submit("ada", "hw1", "", &pledge.pledge_id), Err("UPLOAD_EXPIRED".into()));
@@ -129,7 +131,7 @@ fn a_pledge_whose_window_has_passed_is_refused_whether_collected_or_not() {
 }
 
 #[test]
-fn late_begins_after_the_grace() {
+fn submission_is_late_after_grace_period() {
     let mut class = class();
     class.world.now_ms += HOUR_MS + 60_000;
     assert!(!submitted(class.submit("ada", "hw1", "in the grace", "")).late);
@@ -138,21 +140,21 @@ fn late_begins_after_the_grace() {
 }
 
 #[test]
-fn work_offered_after_the_lock_is_kept_as_an_extension_request() {
+fn submitting_after_closing_creates_late_work_request() {
     let mut class = class();
     class.world.now_ms += 2 * HOUR_MS + 1;
     assert!(class.pledge("ada", "hw1", &[("a", b"bytes")]).unwrap().after_lock);
-    let response = class.hand_in("ada", "hw1", &[("a", b"bytes")]).unwrap();
+    let response = class.submit_files("ada", "hw1", &[("a", b"bytes")]).unwrap();
     assert!(response.submission.is_none());
-    let kept = response.extension_request.unwrap();
-    assert_eq!((kept.state(), kept.offered_at_ms), (ExtensionState::Pending, class.world.now_ms));
-    assert_eq!(kept.files[0].name, "a");
+    let late_request = response.extension_request.unwrap();
+    assert_eq!((late_request.state(), late_request.offered_at_ms), (ExtensionState::Pending, class.world.now_ms));
+    assert_eq!(late_request.files[0].name, "a");
     assert!(attempts_of(&class, "ada").attempts.is_empty());
     assert_eq!(class.world.store.len(Table::NeedsGrading), 0);
 }
 
 #[test]
-fn an_election_extends_the_dates_that_fall_in_it() {
+fn due_date_during_outage_is_extended() {
     let mut class = class();
     class.world.now_ms += HOUR_MS + 90_000;
     class.end_outage(100_000);
@@ -163,7 +165,7 @@ fn an_election_extends_the_dates_that_fall_in_it() {
 }
 
 #[test]
-fn nothing_is_taken_before_the_unlock_date() {
+fn rejects_submission_before_assignment_opens() {
     let mut class = class_with(|settings| settings.unlock_at_ms = settings.unlock_at_ms.map(|at| at + 1));
     assert_eq!(class.submit("ada", "hw1", "early", ""), Err("NOT_UNLOCKED".into()));
     assert_eq!(class.pledge("ada", "hw1", &[("a", b"x")]).unwrap_err(), "NOT_UNLOCKED");
@@ -172,10 +174,10 @@ fn nothing_is_taken_before_the_unlock_date() {
 }
 
 #[test]
-fn attempts_run_out() {
+fn enforces_attempt_limit() {
     let mut class = class_with(|settings| settings.allowed_attempts = 2);
     let pledge = class.pledge("ada", "hw1", &[("a", b"x")]).unwrap();
-    class.send("ada", pledge.upload.as_ref().unwrap(), &[("a", b"x")]);
+    class.send_chunks("ada", pledge.upload.as_ref().unwrap(), &[("a", b"x")]);
     submitted(class.submit("ada", "hw1", "one", ""));
     submitted(class.submit("ada", "hw1", "two", ""));
     assert_eq!(class.submit("ada", "hw1", "three", ""), Err("NO_ATTEMPTS_LEFT".into()));
@@ -185,7 +187,7 @@ fn attempts_run_out() {
 }
 
 #[test]
-fn only_what_the_assignment_takes_is_taken() {
+fn enforces_submission_type_and_file_limits() {
     let mut class = class_with(|settings| {
         settings.submission_types = vec![SubmissionType::Files.into()];
         settings.allowed_extensions = vec!["pdf".into(), "tar.gz".into()];
@@ -208,7 +210,7 @@ fn only_what_the_assignment_takes_is_taken() {
 }
 
 #[test]
-fn a_directory_keeps_its_paths() {
+fn directory_submission_keeps_file_paths() {
     let mut class = class_with(|settings| settings.submission_types = vec![SubmissionType::Directory.into()]);
     let files: &[(&str, &[u8])] = &[("src/a.c", b"x"), ("src/b.c", b"y")];
     let request = v1::PledgeRequest {
@@ -219,14 +221,14 @@ fn a_directory_keeps_its_paths() {
         ..v1::PledgeRequest::default()
     };
     let pledge = class.world.run::<v1::PledgeResponse>("ada", Body::Pledge(request)).unwrap().pledge.unwrap();
-    class.send("ada", pledge.upload.as_ref().unwrap(), files);
+    class.send_chunks("ada", pledge.upload.as_ref().unwrap(), files);
     let submission = submitted(class.submit("ada", "hw1", "", &pledge.pledge_id));
     assert!(submission.directory);
     assert_eq!(submission.files.iter().map(|file| &*file.name).collect::<Vec<_>>(), ["src/a.c", "src/b.c"]);
 }
 
 #[test]
-fn text_is_limited_and_clean() {
+fn rejects_overlong_or_invalid_text() {
     let mut class = class_with(|settings| settings.max_text_bytes = 10);
     assert_eq!(class.submit("ada", "hw1", "eleven byte", ""), Err("TOO_LONG".into()));
     assert_eq!(class.submit("ada", "hw1", "\u{1b}[2J", ""), Err("INVALID_ARGUMENT".into()));
@@ -235,20 +237,20 @@ fn text_is_limited_and_clean() {
 }
 
 #[test]
-fn only_students_of_the_course_hand_in() {
+fn only_enrolled_students_can_submit() {
     let mut class = class();
     for (who, reason) in [("ines", "WRONG_ROLE"), ("tom", "WRONG_ROLE"), ("root", "WRONG_ROLE"), ("eve", "NOT_FOUND")] {
         assert_eq!(class.submit(who, "hw1", "text", ""), Err(reason.into()), "{who}");
         assert_eq!(class.pledge(who, "hw1", &[("a", b"x")]).unwrap_err(), reason, "{who}");
     }
-    class.course_state(CourseState::Completed);
+    class.set_course_state(CourseState::Completed);
     assert_eq!(class.submit("ada", "hw1", "text", ""), Err("WRONG_STATE".into()));
     let mut hidden = class_with(|settings| settings.published = false);
     assert_eq!(hidden.submit("ada", "hw1", "text", ""), Err("NOT_FOUND".into()));
 }
 
 #[test]
-fn the_same_key_twice_is_one_attempt() {
+fn repeated_idempotency_key_creates_one_attempt() {
     let mut class = class();
     let attempt = |outcome: Outcome| match outcome.result {
         Some(outcome::Result::Response(bytes)) => v1::SubmitResponse::decode(&*bytes).unwrap().submission.unwrap(),
@@ -262,7 +264,7 @@ fn the_same_key_twice_is_one_attempt() {
 }
 
 #[test]
-fn a_withdrawn_pledge_is_gone() {
+fn withdrawn_pledge_cannot_be_submitted() {
     let mut class = class();
     let pledge = class.pledge("ada", "hw1", &[("a", b"x")]).unwrap();
     let withdraw = || Body::WithdrawPledge(v1::WithdrawPledgeRequest { pledge_id: pledge.pledge_id.clone() });
@@ -274,7 +276,7 @@ fn a_withdrawn_pledge_is_gone() {
 }
 
 #[test]
-fn staff_see_every_student_and_who_waits() {
+fn staff_can_list_all_or_ungraded_submissions() {
     let mut class = class();
     submitted(class.submit("ada", "hw1", "text", ""));
     class.world.now_ms += HOUR_MS + 60_001;
@@ -284,30 +286,30 @@ fn staff_see_every_student_and_who_waits() {
         needs_grading,
         ..v1::ListSubmissionsRequest::default()
     };
-    let all = class.world.ask("tom", |view| list_submissions(view, &request(false))).unwrap().submissions;
+    let all = class.world.query("tom", |view| list_submissions(view, &request(false))).unwrap().submissions;
     let states: Vec<_> =
         all.iter().map(|it| (&*it.submitter.as_ref().unwrap().username, it.state(), it.missing)).collect();
     assert_eq!(states, [("ada", WorkflowState::Submitted, false), ("bob", WorkflowState::Unsubmitted, true)]);
-    let waiting = class.world.ask("tom", |view| list_submissions(view, &request(true))).unwrap().submissions;
+    let waiting = class.world.query("tom", |view| list_submissions(view, &request(true))).unwrap().submissions;
     assert_eq!(waiting.len(), 1);
-    assert_eq!(class.world.ask("ada", |view| list_submissions(view, &request(false))).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(class.world.query("ada", |view| list_submissions(view, &request(false))).unwrap_err(), "WRONG_ROLE");
     let mut page = v1::ListSubmissionsRequest { page_size: 1, ..request(false) };
-    let first = class.world.ask("tom", |view| list_submissions(view, &page)).unwrap();
+    let first = class.world.query("tom", |view| list_submissions(view, &page)).unwrap();
     page.page_token = first.next_page_token;
-    let second = class.world.ask("tom", |view| list_submissions(view, &page)).unwrap();
+    let second = class.world.query("tom", |view| list_submissions(view, &page)).unwrap();
     assert_eq!(second.submissions[0].submitter.as_ref().unwrap().username, "bob");
     assert_eq!(second.next_page_token, "", "nothing but staff follows");
 }
 
 #[test]
-fn a_student_reads_their_own_attempts_only() {
+fn student_reads_only_own_attempts() {
     let mut class = class();
     submitted(class.submit("ada", "hw1", "one", ""));
     submitted(class.submit("ada", "hw1", "two", ""));
     let get = |who: &str, user: &str, attempt| {
         let request =
             v1::GetSubmissionRequest { course: "cs101".into(), assignment: "hw1".into(), user: user.into(), attempt };
-        class.world.ask(who, |view| get_submission(view, &request))
+        class.world.query(who, |view| get_submission(view, &request))
     };
     assert_eq!(get("ada", "", 0).unwrap().submission.unwrap().text, "two");
     assert_eq!(get("ada", "ada", 1).unwrap().submission.unwrap().text, "one");
@@ -319,7 +321,7 @@ fn a_student_reads_their_own_attempts_only() {
 }
 
 #[test]
-fn a_text_written_after_its_pledge_is_not_judged_by_the_pledges_time() {
+fn rejects_text_changed_after_pledge() {
     let mut class = class();
     let pledge = |text_digest: Vec<u8>| {
         Body::Pledge(v1::PledgeRequest {
@@ -333,7 +335,7 @@ fn a_text_written_after_its_pledge_is_not_judged_by_the_pledges_time() {
     let digest = blake3::hash(b"written in time").as_bytes().to_vec();
     assert_eq!(class.world.run::<v1::PledgeResponse>("ada", pledge(vec![1])).unwrap_err(), "INVALID_ARGUMENT");
     let pledged = class.world.run::<v1::PledgeResponse>("ada", pledge(digest)).unwrap().pledge.unwrap();
-    class.send("ada", pledged.upload.as_ref().unwrap(), &[("a", b"x")]);
+    class.send_chunks("ada", pledged.upload.as_ref().unwrap(), &[("a", b"x")]);
     class.world.now_ms += 30 * 60_000;
     assert_eq!(class.submit("ada", "hw1", "written later", &pledged.pledge_id), Err("DIGEST_MISMATCH".into()));
     let submission = submitted(class.submit("ada", "hw1", "written in time", &pledged.pledge_id));
@@ -341,9 +343,9 @@ fn a_text_written_after_its_pledge_is_not_judged_by_the_pledges_time() {
 }
 
 #[test]
-fn nor_is_a_comment_that_was_not_pledged() {
+fn rejects_comment_changed_after_pledge() {
     let mut class = class();
-    let mut handed_in = |pledged: &str, comment: &str| {
+    let mut pledge_and_submit = |pledged: &str, comment: &str| {
         let digest = if pledged.is_empty() { Vec::new() } else { blake3::hash(pledged.as_bytes()).as_bytes().to_vec() };
         let request = v1::PledgeRequest {
             course: "cs101".into(),
@@ -353,7 +355,7 @@ fn nor_is_a_comment_that_was_not_pledged() {
             ..v1::PledgeRequest::default()
         };
         let pledge = class.world.run::<v1::PledgeResponse>("ada", Body::Pledge(request)).unwrap().pledge.unwrap();
-        class.send("ada", pledge.upload.as_ref().unwrap(), &[("a", b"x")]);
+        class.send_chunks("ada", pledge.upload.as_ref().unwrap(), &[("a", b"x")]);
         class.world.now_ms += 1_000;
         let request = v1::SubmitRequest {
             course: "cs101".into(),
@@ -367,14 +369,14 @@ fn nor_is_a_comment_that_was_not_pledged() {
             .run::<v1::SubmitResponse>("ada", Body::Submit(request))
             .map(|reply| reply.submission.unwrap().comment)
     };
-    assert_eq!(handed_in("", "the rest of my essay"), Err("DIGEST_MISMATCH".into()));
-    assert_eq!(handed_in("a note", "another note"), Err("DIGEST_MISMATCH".into()));
-    assert_eq!(handed_in("a note", "a note"), Ok("a note".into()));
-    assert_eq!(handed_in("a note", ""), Ok(String::new()), "less than was pledged is fine");
+    assert_eq!(pledge_and_submit("", "the rest of my essay"), Err("DIGEST_MISMATCH".into()));
+    assert_eq!(pledge_and_submit("a note", "another note"), Err("DIGEST_MISMATCH".into()));
+    assert_eq!(pledge_and_submit("a note", "a note"), Ok("a note".into()));
+    assert_eq!(pledge_and_submit("a note", ""), Ok(String::new()), "less than was pledged is fine");
 }
 
 #[test]
-fn an_upload_under_way_keeps_its_assignment() {
+fn pending_upload_blocks_assignment_deletion() {
     let mut class = class();
     class.pledge("ada", "hw1", &[("a", b"x")]).unwrap();
     let delete = v1::DeleteAssignmentRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };

@@ -1,7 +1,7 @@
-//! Terms: made by administrators, with their dates. A course belongs to the term whose name it has.
+//! Academic terms and their dates. Administrators manage terms, and a course refers to its term by name.
 //!
-//! A term keeps its former names: courses that were put in it by one of them stay in it, and show the name that it has now. Where
-//! an installation has terms, a course can only be put into one of them; where it has none, what a course calls its term is words.
+//! A renamed term keeps its former names, so courses that use an old name stay in the term and show the new name. If
+//! any terms exist, a course can only be assigned to one of them. If there are none, a course's term is free text.
 
 use lectern_proto::internal::v1::{TermRecord, Words};
 use lectern_proto::v1::{self, EventKind};
@@ -16,7 +16,7 @@ use crate::store::tables::{self, Table};
 use crate::store::words::{Value, because, trail};
 use crate::store::{Order, Store, StoreExt, limits, validate};
 
-/// Makes a term. For administrators.
+/// Creates a term. Only administrators can call this.
 pub(crate) fn create_term(tx: &mut Tx<'_, '_>, request: &v1::CreateTermRequest) -> Result<v1::CreateTermResponse> {
     tx.actor.require_admin()?;
     if term::all(tx.store)?.len() >= limits::TERMS {
@@ -28,15 +28,15 @@ pub(crate) fn create_term(tx: &mut Tx<'_, '_>, request: &v1::CreateTermRequest) 
         starts_at_ms: request.starts_at_ms,
         ends_at_ms: request.ends_at_ms,
     };
-    put(tx, &term)?;
-    write_audit(tx, "term.create", &"", &in_words(&term));
+    validate_and_store(tx, &term)?;
+    write_audit(tx, "term.create", &"", &describe_term(&term));
     Ok(v1::CreateTermResponse { term: Some(term) })
 }
 
-/// Changes the name and the dates of a term. For administrators.
+/// Changes a term's name and dates. Only administrators can call this.
 pub(crate) fn update_term(tx: &mut Tx<'_, '_>, request: &v1::UpdateTermRequest) -> Result<v1::UpdateTermResponse> {
     tx.actor.require_admin()?;
-    let before = existing(tx.store, &request.term)?;
+    let before = require_term(tx.store, &request.term)?;
     let term = v1::Term {
         term_id: before.term_id.clone(),
         name: validate::line("name", &request.name)?,
@@ -44,27 +44,27 @@ pub(crate) fn update_term(tx: &mut Tx<'_, '_>, request: &v1::UpdateTermRequest) 
         ends_at_ms: request.ends_at_ms,
     };
     if term != before {
-        put(tx, &term)?;
-        write_audit(tx, "term.update", &in_words(&before), &in_words(&term));
+        validate_and_store(tx, &term)?;
+        write_audit(tx, "term.update", &describe_term(&before), &describe_term(&term));
     }
     Ok(v1::UpdateTermResponse { term: Some(term) })
 }
 
-/// Deletes a term; its courses keep its name as words. For administrators.
+/// Deletes a term. Its courses keep the term name as free text. Only administrators can call this.
 pub(crate) fn delete_term(tx: &mut Tx<'_, '_>, request: &v1::DeleteTermRequest) -> Result<v1::DeleteTermResponse> {
     tx.actor.require_admin()?;
-    let term = existing(tx.store, &request.term)?;
+    let term = require_term(tx.store, &request.term)?;
     let names = tx.store.prefix(tables::TermsByName, &[], None, Order::Ascending, usize::MAX)?;
     for (name, _) in names.into_iter().filter(|(_, id)| **id == *term.term_id.as_bytes()) {
         tx.delete(tables::TermsByName, name);
     }
     tx.delete(tables::Terms, key1(&term.term_id));
-    tell(tx, &term);
-    write_audit(tx, "term.delete", &in_words(&term), &"");
+    emit_term_event(tx, &term);
+    write_audit(tx, "term.delete", &describe_term(&term), &"");
     Ok(v1::DeleteTermResponse {})
 }
 
-fn put(tx: &mut Tx<'_, '_>, term: &v1::Term) -> Result<()> {
+fn validate_and_store(tx: &mut Tx<'_, '_>, term: &v1::Term) -> Result<()> {
     dates::check_time("starts_at_ms", term.starts_at_ms)?;
     dates::check_time("ends_at_ms", term.ends_at_ms)?;
     if term.starts_at_ms.zip(term.ends_at_ms).is_some_and(|(starts, ends)| ends <= starts) {
@@ -76,11 +76,11 @@ fn put(tx: &mut Tx<'_, '_>, term: &v1::Term) -> Result<()> {
     }
     tx.put_raw(tables::TermsByName, name, term.term_id.clone().into_bytes());
     tx.put(tables::Terms, key1(&term.term_id), &TermRecord { term: Some(term.clone()) });
-    tell(tx, term);
+    emit_term_event(tx, term);
     Ok(())
 }
 
-fn tell(tx: &mut Tx<'_, '_>, term: &v1::Term) {
+fn emit_term_event(tx: &mut Tx<'_, '_>, term: &v1::Term) {
     tx.event(EventKind::Course, "", &term.term_id, Audience::Admins);
 }
 
@@ -89,13 +89,13 @@ fn write_audit(tx: &mut Tx<'_, '_>, action: &str, before: &dyn Value, after: &dy
     audit::write(tx, audit::Entry { action, subject: &subject, before, after, ..audit::Entry::default() });
 }
 
-/// Such as `Autumn 2026, 2026-09-01T00:00:00Z to 2027-01-31T22:59:59Z`.
-fn in_words(term: &v1::Term) -> Words {
+/// Describes a term for the audit log, for example `Autumn 2026, 2026-09-01T00:00:00Z to 2027-01-31T22:59:59Z`.
+fn describe_term(term: &v1::Term) -> Words {
     let date = |date: Option<i64>| date.map_or_else(trail::no_term_date, |date| dates::rfc3339(date).to_words());
     trail::term(&term.name, &date(term.starts_at_ms), &date(term.ends_at_ms))
 }
 
-fn existing(store: &dyn Store, name_or_id: &str) -> Result<v1::Term> {
+fn require_term(store: &dyn Store, name_or_id: &str) -> Result<v1::Term> {
     term::find(store, name_or_id)?.ok_or_else(|| term::unknown(name_or_id, &[]).into())
 }
 

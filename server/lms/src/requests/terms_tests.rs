@@ -12,50 +12,51 @@ fn create(class: &mut Class, who: &str, name: &str, dates: (Option<i64>, Option<
     Ok(class.world.run::<v1::CreateTermResponse>(who, Body::CreateTerm(request))?.term.unwrap())
 }
 
-fn put_in(class: &mut Class, term: &str) -> Result<v1::Course> {
+fn set_course_term(class: &mut Class, term: &str) -> Result<v1::Course> {
     let request = v1::UpdateCourseRequest { course: "cs101".into(), term: Some(term.into()), ..Default::default() };
     Ok(class.world.run::<v1::UpdateCourseResponse>("ines", Body::UpdateCourse(request))?.course.unwrap())
 }
 
-fn listed(class: &Class, term: &str) -> Vec<String> {
+fn courses_in_term(class: &Class, term: &str) -> Vec<String> {
     let request = v1::ListCoursesRequest { all: true, term: term.into(), ..Default::default() };
-    let courses = class.world.ask("root", |view| courses::list_courses(view, &request)).unwrap().courses;
+    let courses = class.world.query("root", |view| courses::list_courses(view, &request)).unwrap().courses;
     courses.into_iter().map(|course| course.slug).collect()
 }
 
+/// Also checks that only administrators can create terms.
 #[test]
-fn administrators_make_terms_and_courses_belong_to_them_by_name() {
+fn course_is_assigned_to_term_by_name() {
     let mut class = Class::new();
     assert_eq!(create(&mut class, "ines", "Autumn 2026", (None, None)).unwrap_err(), "WRONG_ROLE");
-    assert_eq!(put_in(&mut class, "autumn 2026").unwrap().in_term, None, "words, while there are no terms");
+    assert_eq!(set_course_term(&mut class, "autumn 2026").unwrap().in_term, None, "words, while there are no terms");
     let now = class.world.now_ms;
     let autumn = create(&mut class, "root", "Autumn 2026", (Some(now), Some(now + HOUR_MS))).unwrap();
-    let course = put_in(&mut class, "AUTUMN 2026").unwrap();
+    let course = set_course_term(&mut class, "AUTUMN 2026").unwrap();
     assert_eq!((&*course.term, course.in_term), ("Autumn 2026", Some(autumn)));
-    assert_eq!(put_in(&mut class, "Autum 2026").unwrap_err(), "NOT_FOUND");
-    assert_eq!(put_in(&mut class, "").unwrap().term, "", "a course needs no term");
+    assert_eq!(set_course_term(&mut class, "Autum 2026").unwrap_err(), "NOT_FOUND");
+    assert_eq!(set_course_term(&mut class, "").unwrap().term, "", "a course needs no term");
 }
 
 #[test]
-fn a_course_stays_in_its_term_when_that_is_renamed() {
+fn course_stays_in_renamed_term() {
     let mut class = Class::new();
-    put_in(&mut class, "Autumn").unwrap();
+    set_course_term(&mut class, "Autumn").unwrap();
     create(&mut class, "root", "Autumn", (None, None)).unwrap();
     let rename = v1::UpdateTermRequest { term: "autumn".into(), name: "Fall".into(), ..Default::default() };
     class.world.run::<v1::UpdateTermResponse>("root", Body::UpdateTerm(rename)).unwrap();
-    assert_eq!(listed(&class, "Fall"), ["cs101"]);
-    assert_eq!(listed(&class, "Autumn"), ["cs101"], "by its former name, too");
-    assert_eq!(listed(&class, "Spring"), [""; 0]);
-    assert_eq!(listed(&class, ""), ["cs101", "hist1"]);
+    assert_eq!(courses_in_term(&class, "Fall"), ["cs101"]);
+    assert_eq!(courses_in_term(&class, "Autumn"), ["cs101"], "by its former name, too");
+    assert_eq!(courses_in_term(&class, "Spring"), [""; 0]);
+    assert_eq!(courses_in_term(&class, ""), ["cs101", "hist1"]);
     assert_eq!(create(&mut class, "root", "AUTUMN", (None, None)).unwrap_err(), "DUPLICATE_NAME");
     let delete = v1::DeleteTermRequest { term: "Fall".into() };
     class.world.run::<v1::DeleteTermResponse>("root", Body::DeleteTerm(delete.clone())).unwrap();
-    assert_eq!(listed(&class, "Autumn"), ["cs101"], "words again");
+    assert_eq!(courses_in_term(&class, "Autumn"), ["cs101"], "words again");
     assert_eq!(class.world.run::<v1::DeleteTermResponse>("root", Body::DeleteTerm(delete)).unwrap_err(), "NOT_FOUND");
 }
 
 #[test]
-fn a_term_does_not_end_before_it_starts() {
+fn rejects_invalid_term_dates() {
     let mut class = Class::new();
     for (dates, refused) in [((Some(5), Some(5)), true), ((Some(-1), None), true), ((Some(5), Some(6)), false)] {
         assert_eq!(create(&mut class, "root", "Odd", dates).is_err(), refused, "{dates:?}");

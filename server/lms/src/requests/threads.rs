@@ -1,8 +1,8 @@
-//! Threads: questions asked in a course or on an assignment, and their answers.
+//! Discussion threads: questions about a course or an assignment, and their answers.
 //!
-//! A private thread is visible to the asker and to the staff who see them (`sections.rs`); a course thread to everyone
-//! in the course. People who may not see a thread get the same answer as if it did not exist, and lists and counts
-//! leave it out.
+//! A private thread is visible to the asker and to the staff who can see that student (`sections.rs`). A course thread
+//! is visible to everyone in the course. For anyone else, a thread behaves as if it didn't exist, including in lists
+//! and counts.
 //!
 //! * An anonymous asker stays anonymous to peers in everything that leaves here: the thread's author and the author of
 //!   each of their messages are absent. The asker and the staff see the name. Events carry no names.
@@ -42,10 +42,10 @@ pub use guarded::guard_answer;
 pub(crate) use moderation::{hide_message, make_thread_private};
 pub(crate) use tutor::{answer_as_tutor, ask_instructor, endorse_answer};
 
-/// Messages of one thread.
+/// The maximum number of messages in a thread.
 const MAX_MESSAGES: u32 = 5_000;
-/// Threads of one course that are looked at for counts, newest first.
-const MAX_COUNTED: usize = 1_000;
+/// The unread and open counts only include this many of a course's newest threads.
+const MAX_COUNTED_THREADS: usize = 1_000;
 
 pub(crate) fn create_thread(
     tx: &mut Tx<'_, '_>,
@@ -53,7 +53,7 @@ pub(crate) fn create_thread(
 ) -> Result<v1::CreateThreadResponse> {
     let mut access = CourseAccess::open(tx.store, &tx.actor, &request.course)?;
     access.require_open()?;
-    exams::require_none(tx.store, tx.actor.user_id())?;
+    exams::require_no_running_exam(tx.store, tx.actor.user_id())?;
     let title = validate::line("title", &request.title)?;
     check_message(&request.body)?;
     if request.anonymous && !access.is_student() {
@@ -64,13 +64,13 @@ pub(crate) fn create_thread(
     }
     let assignment_id = match &*request.assignment {
         "" => String::new(),
-        name => known_assignment(tx.store, &access, name)?.assignment_id,
+        name => visible_assignment(tx.store, &access, name)?.assignment_id,
     };
     let is_published = published::is_requested(tx, request)?;
     access.course.last_thread_number += 1;
     if is_published {
-        published::require_known_to_students(tx.store, &access.course.course_id, &assignment_id)?;
-        published::list_last_thread(&mut access.course);
+        published::require_published_assignment(tx.store, &access.course.course_id, &assignment_id)?;
+        published::register_last_thread(&mut access.course);
     }
     let thread = ThreadRecord {
         thread_id: tx.ids.next_id(),
@@ -80,7 +80,7 @@ pub(crate) fn create_thread(
         title,
         visibility: match request.visibility() {
             ThreadVisibility::Unspecified if is_published => ThreadVisibility::Course.into(),
-            // The default shows the least.
+            // Default to the most restrictive visibility.
             ThreadVisibility::Unspecified => ThreadVisibility::Private.into(),
             visibility => visibility.into(),
         },
@@ -96,22 +96,23 @@ pub(crate) fn create_thread(
         hidden_messages: Vec::new(),
         published: is_published,
     };
-    let mut thread = begin(tx, &access, thread, &request.body)?;
+    let mut thread = start_thread(tx, &access, thread, &request.body)?;
     if is_published {
         thread = published::add_answer(tx, &access, thread, &request.answer)?;
     }
     Ok(v1::CreateThreadResponse { thread: Some(to_proto(&tx.view(), &access, &thread)?) })
 }
 
-/// Starts a thread, which has the last number of its course, with its first message.
-pub(crate) fn begin(
+/// Stores a new thread and its first message. The caller must already have set `access.course.last_thread_number` to
+/// the thread's number.
+pub(crate) fn start_thread(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
     thread: ThreadRecord,
     body: &str,
 ) -> Result<ThreadRecord> {
     count_post(tx, access, usage::Post::Thread)?;
-    charge(tx, access, thread.title.len())?;
+    charge_quota(tx, access, thread.title.len())?;
     tx.put(tables::Courses, key1(&access.course.course_id), &access.course);
     Ok(add_message(tx, access, thread, body)?.0)
 }
@@ -119,22 +120,22 @@ pub(crate) fn begin(
 pub(crate) fn reply_thread(tx: &mut Tx<'_, '_>, request: &v1::ReplyThreadRequest) -> Result<v1::ReplyThreadResponse> {
     let access = CourseAccess::open(tx.store, &tx.actor, &request.course)?;
     access.require_open()?;
-    exams::require_none(tx.store, tx.actor.user_id())?;
+    exams::require_no_running_exam(tx.store, tx.actor.user_id())?;
     let mut thread = visible_thread(&tx.view(), &access, request.number)?;
     check_message(&request.body)?;
     if thread.message_count >= MAX_MESSAGES {
         return refuse(because::thread_full(&MAX_MESSAGES));
     }
-    let asker = asks(&thread, tx.actor.user_id());
-    // A decision stands, whatever is said about it.
+    let from_asker = is_asker(&thread, tx.actor.user_id());
+    // Replies don't change the state of a regrade request that has been decided.
     let is_decided = thread.regrade.as_ref().is_some_and(|regrade| !regrades::is_active(regrade));
     match thread.state() {
         _ if is_decided => {}
-        ThreadState::Answered | ThreadState::Resolved if asker => thread.set_state(ThreadState::Open),
-        ThreadState::Open if access.is_staff() && !asker => thread.set_state(ThreadState::Answered),
+        ThreadState::Answered | ThreadState::Resolved if from_asker => thread.set_state(ThreadState::Open),
+        ThreadState::Open if access.is_staff() && !from_asker => thread.set_state(ThreadState::Answered),
         _ => {}
     }
-    if access.is_staff() && !asker {
+    if access.is_staff() && !from_asker {
         tutor::take_over(&mut thread);
     }
     let (thread, message) = add_message(tx, &access, thread, &request.body)?;
@@ -184,13 +185,13 @@ pub fn get_thread(view: &View<'_>, request: &v1::GetThreadRequest) -> Result<v1:
     Ok(v1::GetThreadResponse { thread: Some(to_proto(view, &access, &thread)?), messages, next_page_token })
 }
 
-/// Returns the threads of a course that the caller may see, the one asked last first.
+/// Returns a page of the course's threads that the caller can see, newest first.
 pub fn list_threads(view: &View<'_>, request: &v1::ListThreadsRequest) -> Result<v1::ListThreadsResponse> {
     let access = CourseAccess::open_own(view.store, view.actor, &request.course)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
     let assignment_id = match &*request.assignment {
         "" => None,
-        name => Some(known_assignment(view.store, &access, name)?.assignment_id),
+        name => Some(visible_assignment(view.store, &access, name)?.assignment_id),
     };
     let rows = (Table::Threads, &*key1(&access.course.course_id), Order::Descending);
     let (threads, next_page_token) = paging::scan(view.store, rows, &page, |thread: ThreadRecord| {
@@ -201,12 +202,13 @@ pub fn list_threads(view: &View<'_>, request: &v1::ListThreadsRequest) -> Result
     Ok(v1::ListThreadsResponse { threads, next_page_token })
 }
 
-/// Returns whether somebody asked, or was asked for: the others of a team whose grade a regrade request is about.
-fn asks(thread: &ThreadRecord, user_id: &str) -> bool {
-    regrades::about(thread).any(|about| about == user_id)
+/// Returns true if the user started the thread. For a team's regrade request, every member counts as an asker.
+fn is_asker(thread: &ThreadRecord, user_id: &str) -> bool {
+    regrades::affected_students(thread).any(|about| about == user_id)
 }
 
-/// Marks the thread as read by the actor up to a message; 0 means all of it. A mark never moves back.
+/// Marks a thread as read by the caller, up to and including message `through` (0 means all messages). The read
+/// position never moves backwards.
 pub(crate) fn mark_read(tx: &mut Tx<'_, '_>, access: &CourseAccess, number: u64, through: u32) -> Result<()> {
     let view = tx.view();
     let thread = visible_thread(&view, access, number)?;
@@ -219,27 +221,27 @@ pub(crate) fn mark_read(tx: &mut Tx<'_, '_>, access: &CourseAccess, number: u64,
     Ok(())
 }
 
-/// Counts over the latest threads of a course, for the home page.
+/// The caller's unread and open counts for a course's newest threads, shown on the home page.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(crate) struct Counts {
-    /// Messages that the caller may see and has not read.
+    /// The number of visible messages that the caller hasn't read.
     pub unread_messages: u32,
-    /// Threads that the caller may see and that wait for an answer.
+    /// The number of visible threads that are waiting for the staff.
     pub open_threads: u32,
-    /// The threads with those messages.
+    /// The threads that have unread messages.
     pub unread: Vec<v1::UnreadItem>,
 }
 
-/// Returns what of a course's threads waits for the caller.
+/// Counts the caller's unread messages and the open threads in a course.
 pub(crate) fn counts(view: &View<'_>, access: &CourseAccess) -> Result<Counts> {
     let mut counts = Counts::default();
     let prefix = key1(&access.course.course_id);
-    let threads = view.store.records(tables::Threads, &prefix, None, Order::Descending, MAX_COUNTED)?;
+    let threads = view.store.records(tables::Threads, &prefix, None, Order::Descending, MAX_COUNTED_THREADS)?;
     for (_, thread) in &threads {
         if !may_see(view, access, thread)? {
             continue;
         }
-        let unread = moderation::unread(thread, last_read(view, thread)?);
+        let unread = moderation::unread_count(thread, last_read(view, thread)?);
         if unread > 0 {
             counts.unread_messages += unread;
             counts.unread.push(v1::UnreadItem {
@@ -256,9 +258,9 @@ pub(crate) fn counts(view: &View<'_>, access: &CourseAccess) -> Result<Counts> {
     Ok(counts)
 }
 
-/// Returns whether it waits for an answer of the staff.
+/// Returns true if the thread needs a staff reply, or has a tutor answer that needs approval.
 fn waits_for_staff(thread: &ThreadRecord) -> bool {
-    // Regrade requests are counted by themselves (`regrades.rs`).
+    // Regrade requests are counted separately, in `regrades.rs`.
     let is_open = thread.state() == ThreadState::Open && thread.asked_of() != AskedOf::Tutor;
     thread.held_answers > 0 || (is_open && thread.regrade.is_none())
 }
@@ -270,14 +272,15 @@ pub(crate) fn check_message(body: &str) -> Result<()> {
     validate::body("body", body, limits::BODY_BYTES)
 }
 
-/// Returns an assignment that the caller may know of.
-fn known_assignment(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<AssignmentRecord> {
+/// Looks up an assignment. Only staff can find unpublished assignments.
+fn visible_assignment(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<AssignmentRecord> {
     lookup::assignment(store, &access.course.course_id, name)?
         .filter(|assignment| access.is_staff() || assignment::is_published(assignment))
         .ok_or_else(|| because::no_assignment(&name, &access.course.slug).into())
 }
 
-/// Appends a message by the actor, stores the thread, moves the actor's read mark and tells watchers.
+/// Appends a message from the caller and stores the thread. Also marks the message as read for the caller and notifies
+/// watchers.
 pub(crate) fn add_message(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
@@ -285,7 +288,7 @@ pub(crate) fn add_message(
     body: &str,
 ) -> Result<(ThreadRecord, ThreadMessageRecord)> {
     count_post(tx, access, usage::Post::Message)?;
-    charge(tx, access, body.len())?;
+    charge_quota(tx, access, body.len())?;
     thread.message_count += 1;
     thread.updated_at_ms = tx.now_ms();
     let message = ThreadMessageRecord {
@@ -299,18 +302,18 @@ pub(crate) fn add_message(
     tx.put(tables::ThreadMessages, key2(&thread.thread_id, message.number), &message);
     tx.put(tables::Threads, key2(&thread.course_id, thread.number), &thread);
     set_read(tx, &thread, message.number);
-    tell(tx, &thread);
+    notify_watchers(tx, &thread);
     Ok((thread, message))
 }
 
-/// Counts what the actor writes: as a student's own, or as the staff's.
-fn charge(tx: &mut Tx<'_, '_>, access: &CourseAccess, bytes: usize) -> Result<()> {
+/// Charges `bytes` of text to the course's quota. Unless the caller is staff, also charges the caller's own quota.
+fn charge_quota(tx: &mut Tx<'_, '_>, access: &CourseAccess, bytes: usize) -> Result<()> {
     let user_id = tx.actor.user_id().to_owned();
     let student = (!access.is_staff()).then_some(&*user_id);
     usage::charge_text(tx, &access.course, student, bytes)
 }
 
-/// Counts a post of a student's; the staff post as often as they like.
+/// Counts a post towards the student's hourly limit. Staff have no limit.
 fn count_post(tx: &mut Tx<'_, '_>, access: &CourseAccess, post: usage::Post) -> Result<()> {
     if access.is_staff() {
         return Ok(());
@@ -319,13 +322,13 @@ fn count_post(tx: &mut Tx<'_, '_>, access: &CourseAccess, post: usage::Post) -> 
     usage::count_post(tx, &access.course, &user_id, post)
 }
 
-/// Stores a changed thread, and notifies everyone who sees it.
+/// Stores a changed thread and notifies everyone who can see it.
 pub(crate) fn put(tx: &mut Tx<'_, '_>, thread: &ThreadRecord) {
     tx.put(tables::Threads, key2(&thread.course_id, thread.number), thread);
-    tell(tx, thread);
+    notify_watchers(tx, thread);
 }
 
-fn tell(tx: &mut Tx<'_, '_>, thread: &ThreadRecord) {
+fn notify_watchers(tx: &mut Tx<'_, '_>, thread: &ThreadRecord) {
     let audience = match thread.visibility() {
         ThreadVisibility::Course => Audience::Course,
         _ if cases::looks_like_case(thread) => {
@@ -334,7 +337,7 @@ fn tell(tx: &mut Tx<'_, '_>, thread: &ThreadRecord) {
         _ => Audience::UserAndStaff(thread.author_user_id.clone()),
     };
     tx.event(EventKind::Thread, &thread.course_id, &thread.thread_id, audience);
-    for member in regrades::about(thread).skip(1) {
+    for member in regrades::affected_students(thread).skip(1) {
         tx.event(EventKind::Thread, &thread.course_id, &thread.thread_id, Audience::User(member.to_owned()));
     }
 }
@@ -354,14 +357,14 @@ pub(crate) fn may_see(view: &View<'_>, access: &CourseAccess, thread: &ThreadRec
         Some(may_read) => may_read && access.is_staff(),
         None => {
             (thread.visibility() == ThreadVisibility::Course && !access.has_left())
-                || asks(thread, view.actor.user_id())
+                || is_asker(thread, view.actor.user_id())
                 || access.oversees(view.store, &thread.author_user_id)?
         }
     };
-    Ok(is_open && view.actor.goes_to_thread(thread.number))
+    Ok(is_open && view.actor.delegation_allows_thread(thread.number))
 }
 
-/// Returns whether the caller may read the thread of that number.
+/// Returns true if the thread with this number exists and the caller can see it.
 pub(crate) fn is_visible(view: &View<'_>, access: &CourseAccess, number: u64) -> StoreResult<bool> {
     let thread = view.store.record(tables::Threads, &key2(&access.course.course_id, number))?;
     thread.map_or(Ok(false), |thread| may_see(view, access, &thread))
@@ -375,9 +378,14 @@ pub(crate) fn visible_thread(view: &View<'_>, access: &CourseAccess, number: u64
     }
 }
 
-/// Returns the person as the caller may know them in this thread: nobody, when it is an anonymous asker and the caller
-/// a peer, or staff who do not see the asker.
-fn author(view: &View<'_>, access: &CourseAccess, thread: &ThreadRecord, user_id: &str) -> Result<Option<PersonRef>> {
+/// Returns the author to show to the caller. Returns `None` for an anonymous asker, unless the caller is the asker or a
+/// staff member who can see that student.
+fn visible_author(
+    view: &View<'_>,
+    access: &CourseAccess,
+    thread: &ThreadRecord,
+    user_id: &str,
+) -> Result<Option<PersonRef>> {
     let hidden = thread.anonymous && user_id == thread.author_user_id;
     if hidden && user_id != view.actor.user_id() && !access.oversees(view.store, user_id)? {
         return Ok(None);
@@ -388,7 +396,7 @@ fn author(view: &View<'_>, access: &CourseAccess, thread: &ThreadRecord, user_id
 pub(crate) fn to_proto(view: &View<'_>, access: &CourseAccess, thread: &ThreadRecord) -> Result<v1::Thread> {
     let assignment_slug = match &*thread.assignment_id {
         "" => String::new(),
-        // Deleted or withdrawn since: the thread stays, its name goes.
+        // Omit the slug if the assignment has been deleted, or is unpublished and the caller isn't staff.
         id => lookup::assignment(view.store, &thread.course_id, id)?
             .filter(|assignment| access.is_staff() || assignment::is_published(assignment))
             .map(|assignment| assignment.slug)
@@ -403,11 +411,11 @@ pub(crate) fn to_proto(view: &View<'_>, access: &CourseAccess, thread: &ThreadRe
         visibility: thread.visibility,
         anonymous: thread.anonymous,
         state: thread.state,
-        author: author(view, access, thread, &thread.author_user_id)?,
+        author: visible_author(view, access, thread, &thread.author_user_id)?,
         created_at_ms: thread.created_at_ms,
         updated_at_ms: thread.updated_at_ms,
         message_count: thread.message_count,
-        unread_count: moderation::unread(thread, last_read(view, thread)?),
+        unread_count: moderation::unread_count(thread, last_read(view, thread)?),
         asked_of: match thread.asked_of() {
             AskedOf::Unspecified => AskedOf::Instructor.into(),
             asked_of => asked_of.into(),
@@ -428,7 +436,7 @@ fn message_to_proto(
     if !access.is_staff() {
         message.original_body.clear();
         if message.held {
-            tutor::withhold(&mut message);
+            tutor::redact_held_answer(&mut message);
         }
     }
     let person = |user_id: &str| match user_id {
@@ -437,7 +445,7 @@ fn message_to_proto(
     };
     Ok(v1::ThreadMessage {
         number: message.number,
-        author: author(view, access, thread, &message.author_user_id)?,
+        author: visible_author(view, access, thread, &message.author_user_id)?,
         from_staff: message.from_staff,
         body: message.body,
         created_at_ms: message.created_at_ms,

@@ -1,8 +1,8 @@
-//! Corrects the cluster's time where the clocks that it went by were wrong, and marks what carries a false time.
+//! Corrects the cluster time after the nodes' clocks were wrong, and marks the submissions that got a wrong timestamp.
 //!
-//! Work that was stamped in the future was handed in before the correction, and is judged by that. Dates that came too early
-//! are still to come: scores for work that was not missing yet go. Other consequences stay. An attempt at a quiz that ended
-//! too early is ended.
+//! A submission with a timestamp in the future was really made before the correction, so it gets the time of the
+//! correction. Dates that passed too early become upcoming again, and scores for work that was wrongly considered
+//! missing are removed. Other effects are not undone. For example, a quiz attempt that ended too early stays ended.
 
 use lectern_proto::internal::v1::{
     AssignmentRecord, CorrectTime, CourseRecord, MaterialRecord, ModuleRecord, ScheduleRecord, ScheduledTimeMark,
@@ -18,21 +18,22 @@ use crate::store::refusal::Result;
 use crate::store::words::trail;
 use crate::store::{Order, StoreExt, StoreResult, limits, lookup, tables};
 
-/// Submissions that one entry of the schedule looks at.
-const SUBMISSIONS: usize = 500;
-/// Courses that one entry looks at.
-const COURSES: usize = 10;
+/// The number of submissions that one scheduled job processes.
+const SUBMISSIONS_PER_BATCH: usize = 500;
+/// The number of courses that one scheduled job processes.
+const COURSES_PER_BATCH: usize = 10;
 
-/// Makes this command's stamp the cluster's time.
+/// Sets the cluster time to this command's timestamp, even if that is earlier. If submissions may have wrong
+/// timestamps, schedules a background job to repair them.
 pub(crate) fn correct_time(tx: &mut Tx<'_, '_>, command: &CorrectTime) -> Result<()> {
     let (before_ms, now_ms) = (lookup::cluster(tx.store)?.now_ms, tx.now_ms());
-    outage::end_all(tx)?;
-    outage::note(tx, command.leaderless_since_ms)?;
-    leases::follow_time(tx)?;
+    outage::truncate_to_now(tx)?;
+    outage::record(tx, command.leaderless_since_ms)?;
+    leases::adjust_to_corrected_time(tx)?;
     if before_ms > now_ms || command.false_since_ms.is_some() {
         let from_ms = command.false_since_ms.map_or(now_ms, |since_ms| since_ms.min(now_ms));
         let before_index = tx.context.index;
-        mark_later(tx, ScheduledTimeMark { from_ms, before_index, corrected_ms: now_ms, ..Default::default() });
+        schedule_batch(tx, ScheduledTimeMark { from_ms, before_index, corrected_ms: now_ms, ..Default::default() });
     }
     let entry = audit::Entry {
         action: "time.correct",
@@ -45,19 +46,21 @@ pub(crate) fn correct_time(tx: &mut Tx<'_, '_>, command: &CorrectTime) -> Result
     Ok(())
 }
 
-fn mark_later(tx: &mut Tx<'_, '_>, entry: ScheduledTimeMark) {
+fn schedule_batch(tx: &mut Tx<'_, '_>, entry: ScheduledTimeMark) {
     let id = [b"time ", &*key1(entry.before_index)].concat();
-    schedule::at(tx, schedule::WHENEVER, &id, ScheduleRecord { what: Some(What::TimeMark(entry)) });
+    schedule::at(tx, schedule::LOW_PRIORITY, &id, ScheduleRecord { what: Some(What::TimeMark(entry)) });
 }
 
-/// Does the next part of what follows from a correction; returns how much there was to look at.
-pub(crate) fn go_on(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result<usize> {
-    if entry.in_courses { watch_dates(tx, entry) } else { mark(tx, entry) }
+/// Runs the next batch of repairs after a time correction: first submissions, then course dates. Returns the number of
+/// records examined.
+pub(crate) fn run_batch(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result<usize> {
+    if entry.in_courses { reschedule_courses(tx, entry) } else { correct_submissions(tx, entry) }
 }
 
-/// Marks the next submissions with a false time.
-fn mark(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result<usize> {
-    let rows = tx.store.records(tables::Submissions, &[], after(entry), Order::Ascending, SUBMISSIONS)?;
+/// Marks and corrects the wrong timestamps in one batch of submissions, then schedules the next batch.
+fn correct_submissions(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result<usize> {
+    let rows =
+        tx.store.records(tables::Submissions, &[], resume_key(entry), Order::Ascending, SUBMISSIONS_PER_BATCH)?;
     let (count, last) = (rows.len(), rows.last().map(|(key, _)| key.clone()));
     let (mut students, mut changed) = (Vec::new(), Vec::new());
     for (key, mut work) in rows {
@@ -77,11 +80,12 @@ fn mark(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result<usize> {
         let course = tx.store.record(tables::Courses, &key1(&course_id))?;
         let assignment = tx.store.record(tables::Assignments, &key2(&course_id, &assignment_id))?;
         if let (Some(course), Some(assignment)) = (course, assignment) {
-            lateness_recalc::ease(tx, &course, &assignment, &user_id)?;
-            what_counts::judge_again(tx, &assignment, &user_id)?;
+            lateness_recalc::reduce_lateness(tx, &course, &assignment, &user_id)?;
+            what_counts::reevaluate(tx, &assignment, &user_id)?;
         }
     }
-    // Grades and late days were given back above by what the records said before. Receipts say what was true.
+    // Clear the `late` flags so that receipts are correct. This must come last, because the loop above needs the old
+    // flags to restore grades and late days.
     for key in changed {
         let work = tx.store.record(tables::Submissions, &key)?;
         if let Some(work) =
@@ -90,45 +94,45 @@ fn mark(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result<usize> {
             tx.put(tables::Submissions, key, &SubmissionRecord { late: false, ..work });
         }
     }
-    let next = match last.filter(|_| count == SUBMISSIONS) {
+    let next = match last.filter(|_| count == SUBMISSIONS_PER_BATCH) {
         Some(after_key) => ScheduledTimeMark { after_key, ..entry.clone() },
         None => ScheduledTimeMark { after_key: Vec::new(), in_courses: true, ..entry.clone() },
     };
-    mark_later(tx, next);
+    schedule_batch(tx, next);
     Ok(count)
 }
 
-/// Watches the dates of the next courses again, as far as they are still to come.
-fn watch_dates(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result<usize> {
+/// Reschedules the release and due date jobs for one batch of courses, for dates that are still in the future.
+fn reschedule_courses(tx: &mut Tx<'_, '_>, entry: &ScheduledTimeMark) -> Result<usize> {
     let rows: Vec<(Vec<u8>, CourseRecord)> =
-        tx.store.records(tables::Courses, &[], after(entry), Order::Ascending, COURSES)?;
+        tx.store.records(tables::Courses, &[], resume_key(entry), Order::Ascending, COURSES_PER_BATCH)?;
     let mut count = 0;
     for (_, course) in &rows {
         let assignments = assignment::published_assignments(&*tx.store, &course.course_id)?;
         count += 1 + assignments.len();
         for assignment in &assignments {
-            watch(tx, assignment)?;
+            reschedule_assignment(tx, assignment)?;
         }
-        count += watch_releases(tx, &course.course_id)?;
+        count += reschedule_releases(tx, &course.course_id)?;
     }
-    if let Some((after_key, _)) = rows.last().filter(|_| rows.len() == COURSES) {
-        mark_later(tx, ScheduledTimeMark { after_key: after_key.clone(), ..entry.clone() });
+    if let Some((after_key, _)) = rows.last().filter(|_| rows.len() == COURSES_PER_BATCH) {
+        schedule_batch(tx, ScheduledTimeMark { after_key: after_key.clone(), ..entry.clone() });
     }
     Ok(count)
 }
 
-fn watch(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord) -> StoreResult<()> {
+fn reschedule_assignment(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord) -> StoreResult<()> {
     let settings = assignment.settings.as_ref();
     let (unlock, due) = settings.map_or((None, None), |settings| (settings.unlock_at_ms, settings.due_at_ms));
     schedule::release(tx, unlock, &assignment.course_id, &assignment.assignment_id);
     if due.is_some_and(|due| due > tx.now_ms()) {
-        missing::watch(tx, assignment, due)?;
-        deadline_sweep::assignment(tx, assignment, None)?;
+        missing::schedule_sweep(tx, assignment, due)?;
+        deadline_sweep::sweep_assignment(tx, assignment, None)?;
     }
     Ok(())
 }
 
-fn watch_releases(tx: &mut Tx<'_, '_>, course_id: &str) -> StoreResult<usize> {
+fn reschedule_releases(tx: &mut Tx<'_, '_>, course_id: &str) -> StoreResult<usize> {
     let prefix = key1(course_id);
     let modules: Vec<(_, ModuleRecord)> =
         tx.store.records(tables::Modules, &prefix, None, Order::Ascending, limits::MODULES_PER_COURSE)?;
@@ -143,7 +147,7 @@ fn watch_releases(tx: &mut Tx<'_, '_>, course_id: &str) -> StoreResult<usize> {
     Ok(modules.len() + materials.len())
 }
 
-fn after(entry: &ScheduledTimeMark) -> Option<&[u8]> {
+fn resume_key(entry: &ScheduledTimeMark) -> Option<&[u8]> {
     Some(&*entry.after_key).filter(|key| !key.is_empty())
 }
 

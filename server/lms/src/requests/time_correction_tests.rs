@@ -10,14 +10,14 @@ use crate::store::keys::key3;
 use crate::store::levels;
 use crate::store::tables::Table;
 
-/// Ada's attempt at `hw1`; 0 for the one that counts.
+/// Returns Ada's attempt at `hw1` with this number. 0 selects the attempt that counts.
 fn attempt(class: &Class, attempt: u32) -> Submission {
     let request =
         GetSubmissionRequest { course: "cs101".into(), assignment: "hw1".into(), attempt, ..Default::default() };
-    class.world.ask("ada", |view| attempts::get_submission(view, &request)).unwrap().submission.unwrap()
+    class.world.query("ada", |view| attempts::get_submission(view, &request)).unwrap().submission.unwrap()
 }
 
-/// Returns what the receipt of an attempt says of its time: that of the state, and of clocks that nobody has confirmed.
+/// Returns the two times on an attempt's receipt: the cluster time, and the unconfirmed clock time, if any.
 fn times(class: &Class, number: u32) -> (i64, Option<i64>) {
     let submission = attempt(class, number);
     (submission.stamped_at_ms, submission.unconfirmed_at_ms)
@@ -35,8 +35,9 @@ fn correct(class: &mut Class, leaderless_since_ms: Option<i64>, false_since_ms: 
     class.advance(0);
 }
 
+/// While the clocks are unconfirmed, the cluster time doesn't advance, and submissions also record the clock time.
 #[test]
-fn work_is_marked_while_time_is_unconfirmed_and_time_stands_still() {
+fn submission_records_unconfirmed_clock_time() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     let confirmed_ms = class.world.now_ms;
@@ -51,33 +52,33 @@ fn work_is_marked_while_time_is_unconfirmed_and_time_stands_still() {
 }
 
 #[test]
-fn a_cluster_that_still_has_older_nodes_marks_nothing() {
+fn unconfirmed_time_is_ignored_below_feature_level() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
-    class.world.at_level(levels::CONFIRMED_TIME - 1);
+    class.world.set_feature_level(levels::CONFIRMED_TIME - 1);
     class.world.unconfirmed_at_ms = class.world.now_ms + HOUR_MS;
     submit(&mut class);
     assert_eq!(times(&class, 1).1, None);
 }
 
 #[test]
-fn corrected_time_runs_back_and_what_has_a_time_in_the_future_is_marked() {
+fn correction_rewinds_time_and_marks_future_submissions() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
-    let right_ms = class.world.now_ms;
-    let (false_ms, corrected_ms) = (right_ms + 2 * HOUR_MS, right_ms + 60_000);
+    let real_ms = class.world.now_ms;
+    let (wrong_ms, corrected_ms) = (real_ms + 2 * HOUR_MS, real_ms + 60_000);
     submit(&mut class);
-    class.world.now_ms = false_ms;
-    class.world.run::<()>("", Body::Advance(Advance { leaderless_since_ms: Some(right_ms + 1) })).unwrap();
+    class.world.now_ms = wrong_ms;
+    class.world.run::<()>("", Body::Advance(Advance { leaderless_since_ms: Some(real_ms + 1) })).unwrap();
     submit(&mut class);
     class.world.now_ms = corrected_ms;
     submit(&mut class);
-    assert_eq!(times(&class, 3), (false_ms, None), "time does not run back by itself");
+    assert_eq!(times(&class, 3), (wrong_ms, None), "time does not run back by itself");
     correct(&mut class, None, None);
     assert_eq!(lookup::cluster(&class.world.store).unwrap().now_ms, corrected_ms);
-    assert_eq!(times(&class, 1), (right_ms, None));
+    assert_eq!(times(&class, 1), (real_ms, None));
     for attempt in [2, 3] {
-        assert_eq!(times(&class, attempt), (corrected_ms, Some(false_ms)), "attempt {attempt}");
+        assert_eq!(times(&class, attempt), (corrected_ms, Some(wrong_ms)), "attempt {attempt}");
     }
     submit(&mut class);
     assert_eq!(times(&class, 4), (corrected_ms, None));
@@ -86,7 +87,7 @@ fn corrected_time_runs_back_and_what_has_a_time_in_the_future_is_marked() {
         class.world.store.records(Table::Outages, &[], None, Order::Ascending, 10).unwrap();
     assert!(outages.iter().all(|(_, outage)| outage.ended_at_ms <= corrected_ms), "{outages:?}");
     let entries =
-        class.world.ask("root", |view| trail::list_audit(view, &ListAuditRequest::default())).unwrap().entries;
+        class.world.query("root", |view| trail::list_audit(view, &ListAuditRequest::default())).unwrap().entries;
     assert!(
         entries.iter().any(|entry| entry.action == "time.correct" && format!("{entry:?}").contains("grace")),
         "{entries:?}"
@@ -94,32 +95,33 @@ fn corrected_time_runs_back_and_what_has_a_time_in_the_future_is_marked() {
 }
 
 #[test]
-fn work_that_a_false_time_made_late_or_missing_is_neither_once_the_time_is_corrected() {
+fn correction_clears_wrong_late_and_missing_status() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
-    let (right_ms, bob) = (class.world.now_ms, class.bob.clone());
+    let (real_ms, bob) = (class.world.now_ms, class.bob.clone());
     class.set_policy(GradingPolicy { missing_percent: Some(0), ..GradingPolicy::default() }).unwrap();
     let score =
         |class: &Class| -> Option<GradeRecord> { class.world.store.record(Table::Grades, &key2(&hw1, &bob)).unwrap() };
-    class.world.now_ms = right_ms + 2 * HOUR_MS;
+    class.world.now_ms = real_ms + 2 * HOUR_MS;
     submit(&mut class);
     class.advance(0);
     assert!(attempt(&class, 1).late && score(&class).is_some(), "by the false time both were due");
-    class.world.now_ms = right_ms + 60_000;
+    class.world.now_ms = real_ms + 60_000;
     correct(&mut class, None, None);
     assert!(!attempt(&class, 1).late);
     let key = key3(&hw1, &class.ada, 1_u32);
     let record: SubmissionRecord = class.world.store.record(Table::Submissions, &key).unwrap().unwrap();
     assert!(!record.late, "its receipt says so, too");
     assert_eq!(score(&class), None, "there is still time");
-    class.world.now_ms = right_ms + 2 * HOUR_MS;
+    class.world.now_ms = real_ms + 2 * HOUR_MS;
     class.advance(0);
     assert!(score(&class).is_some(), "now it is missing");
     assert!(!attempt(&class, 1).late);
 }
 
+/// The correction also marks the submissions made since `false_since_ms`.
 #[test]
-fn what_was_stamped_since_a_moment_is_marked_and_time_that_was_behind_is_an_outage() {
+fn forward_correction_counts_as_outage() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     let began_ms = class.world.now_ms;

@@ -1,9 +1,10 @@
-//! Tutors: their addresses, and the material they answer from. Each tutor has an account of its own and registers its
-//! address there.
+//! Tracks the tutors' addresses, and gathers the data that a tutor needs to answer a question. Each tutor has its own
+//! account and registers its address under that account.
 //!
-//! Programs ask tutors in the listed order, and try the next one if a tutor is away or busy. Each person has an order
-//! of their own (rendezvous hashing). So questions are spread, a student's questions go to one tutor, which knows
-//! whether they are waiting already, and a tutor that comes or goes changes nothing for the students of the others.
+//! Clients try the tutors in the listed order, moving on if one is unreachable or busy. Rendezvous hashing gives each
+//! user their own order, which spreads the load. It also sends all of a student's questions to one tutor, which then
+//! knows whether the student is already waiting. Adding or removing a tutor doesn't affect the students of the other
+//! tutors.
 
 use lectern_proto::internal::v1::TutorRecord;
 use lectern_proto::v1::{
@@ -21,12 +22,12 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{Order, StoreExt, lookup, tables, validate};
 
-/// More tutors than this are not told.
+/// The maximum number of tutors that `list_tutors` returns.
 const MAX_TUTORS: usize = 64;
-/// Rows that are asked for where a page is to have as many as it can.
-const WHOLE_PAGE: u32 = u32::MAX;
+/// A page size that requests as many rows as the server allows.
+const MAX_PAGE_SIZE: u32 = u32::MAX;
 
-/// Notes where the actor's tutor is asked.
+/// Registers the calling tutor's address.
 pub(crate) fn register_tutor(tx: &mut Tx<'_, '_>, request: &RegisterTutorRequest) -> Result<RegisterTutorResponse> {
     tx.actor.require_tutor()?;
     let address = validate::line("address", &request.address)?;
@@ -45,8 +46,8 @@ pub(crate) fn register_tutor(tx: &mut Tx<'_, '_>, request: &RegisterTutorRequest
     Ok(RegisterTutorResponse {})
 }
 
-/// Forgets the address of the actor's tutor, unless another process has replaced it: a restarted tutor may register
-/// before the old process has ended.
+/// Unregisters the calling tutor, unless another process has registered under its account since. A restarted tutor can
+/// register before the old process has exited.
 pub(crate) fn leave_tutor(tx: &mut Tx<'_, '_>, request: &LeaveTutorRequest) -> Result<LeaveTutorResponse> {
     tx.actor.require_tutor()?;
     let key = key1(tx.actor.user_id());
@@ -57,7 +58,7 @@ pub(crate) fn leave_tutor(tx: &mut Tx<'_, '_>, request: &LeaveTutorRequest) -> R
     Ok(LeaveTutorResponse {})
 }
 
-/// Returns where tutors are, of accounts that are active, in the order in which the actor asks them.
+/// Returns the addresses of the tutors with active accounts, in the order in which the caller should try them.
 pub fn list_tutors(view: &View<'_>, _request: &ListTutorsRequest) -> Result<ListTutorsResponse> {
     let asker = &view.actor.user()?.user_id;
     let mut records = view.store.records(tables::Tutors, &[], None, Order::Ascending, MAX_TUTORS)?;
@@ -73,7 +74,8 @@ pub fn list_tutors(view: &View<'_>, _request: &ListTutorsRequest) -> Result<List
     Ok(ListTutorsResponse { tutors, ..ListTutorsResponse::default() })
 }
 
-/// Returns what a tutor is to do for the actor, where they say it.
+/// Returns the access that the caller delegates to a tutor: one thread or one material. Returns `None` if the request
+/// names no course.
 pub fn delegation(view: &View<'_>, request: &ListTutorsRequest) -> Result<Option<Delegation>> {
     let ListTutorsRequest { course, number, material } = request;
     if course.is_empty() {
@@ -81,7 +83,7 @@ pub fn delegation(view: &View<'_>, request: &ListTutorsRequest) -> Result<Option
     }
     let access = CourseAccess::open(view.store, view.actor, course)?;
     let subject = if material.is_empty() {
-        // The tutor would read for the staff what is not released yet.
+        // Only allow students. With a staff member's access, the tutor could read unreleased material.
         access.require_student()?;
         Subject::Thread(*number)
     } else {
@@ -90,10 +92,10 @@ pub fn delegation(view: &View<'_>, request: &ListTutorsRequest) -> Result<Option
     Ok(Some(Delegation { course_id: access.course.course_id, subject }))
 }
 
-/// Returns all that an answer to a thread's last message is made from, as the actor may read it, who put it to the
-/// tutor.
+/// Returns all the data that the tutor needs to answer a thread's last message. The caller must be the thread's asker,
+/// and the data is read with the caller's permissions.
 pub fn prepare_answer(view: &View<'_>, request: &PrepareAnswerRequest) -> Result<PrepareAnswerResponse> {
-    let (course, page_size) = (&request.course, WHOLE_PAGE);
+    let (course, page_size) = (&request.course, MAX_PAGE_SIZE);
     let access = CourseAccess::open(view.store, view.actor, course)?;
     let messages =
         GetThreadRequest { course: course.clone(), number: request.number, page_size, ..GetThreadRequest::default() };
@@ -106,31 +108,33 @@ pub fn prepare_answer(view: &View<'_>, request: &PrepareAnswerRequest) -> Result
         return refuse(because::with_instructor());
     }
     let assignment = if thread.assignment_slug.is_empty() {
-        require_not_withdrawn(view, &access, request.number)?;
+        require_not_unpublished(view, &access, request.number)?;
         None
     } else {
-        let about = GetAssignmentRequest { course: course.clone(), assignment: thread.assignment_slug };
-        assignments::get_assignment(view, &about)?.assignment
+        let assignment_request = GetAssignmentRequest { course: course.clone(), assignment: thread.assignment_slug };
+        assignments::get_assignment(view, &assignment_request)?.assignment
     };
-    let topics = ListMasteryRequest { course: course.clone(), page_size, ..ListMasteryRequest::default() };
-    let listed = ListMaterialsRequest { course: course.clone(), page_size, ..ListMaterialsRequest::default() };
-    let work = ListAssignmentsRequest { course: course.clone(), page_size, ..ListAssignmentsRequest::default() };
+    let mastery_request = ListMasteryRequest { course: course.clone(), page_size, ..ListMasteryRequest::default() };
+    let materials_request =
+        ListMaterialsRequest { course: course.clone(), page_size, ..ListMaterialsRequest::default() };
+    let assignments_request =
+        ListAssignmentsRequest { course: course.clone(), page_size, ..ListAssignmentsRequest::default() };
     Ok(PrepareAnswerResponse {
         now_ms: view.now_ms,
         tutor_mode: access.course.tutor_mode,
         thread: Some(messages),
-        mastery: Some(quizzes::list_mastery(view, &topics)?),
-        materials: Some(materials::list_materials(view, &listed)?),
+        mastery: Some(quizzes::list_mastery(view, &mastery_request)?),
+        materials: Some(materials::list_materials(view, &materials_request)?),
         assignment,
         course: courses::get_course(view, &GetCourseRequest { course: course.clone() })?.course,
-        assignments: Some(assignments::list_assignments(view, &work)?),
-        published: threads::published::offered(view, &access)?,
+        assignments: Some(assignments::list_assignments(view, &assignments_request)?),
+        published: threads::published::answers_for_tutor(view, &access)?,
     })
 }
 
-/// Refuses a question on work that was published and is not now: it would pass for one on the material, which is
-/// explained in full.
-fn require_not_withdrawn(view: &View<'_>, access: &CourseAccess, number: u64) -> Result<()> {
+/// Refuses a question about an assignment that has since been unpublished. The tutor would treat it as a question about
+/// the course material, and explain it in full.
+fn require_not_unpublished(view: &View<'_>, access: &CourseAccess, number: u64) -> Result<()> {
     let thread = threads::visible_thread(view, access, number)?;
     match lookup::assignment(view.store, &access.course.course_id, &thread.assignment_id)? {
         None => Ok(()),
@@ -149,8 +153,8 @@ mod tests {
 
     use super::*;
 
-    fn listed(class: &Class, who: &str) -> Vec<String> {
-        let listed = class.world.ask(who, |view| list_tutors(view, &ListTutorsRequest::default())).unwrap();
+    fn tutor_addresses(class: &Class, who: &str) -> Vec<String> {
+        let listed = class.world.query(who, |view| list_tutors(view, &ListTutorsRequest::default())).unwrap();
         listed.tutors.into_iter().map(|tutor| tutor.address).collect()
     }
 
@@ -165,36 +169,36 @@ mod tests {
     }
 
     #[test]
-    fn a_tutor_is_found_where_it_said_last_until_it_leaves() {
+    fn lists_latest_address_until_tutor_leaves() {
         let mut class = Class::new();
         class.world.person("owl", AccountRights { tutor: true, ..AccountRights::default() });
         register(&mut class, "owl", "127.0.0.1:7650").unwrap();
         register(&mut class, "owl", "tutor.example.org:7650").unwrap();
-        assert_eq!(listed(&class, "ada"), ["tutor.example.org:7650"]);
+        assert_eq!(tutor_addresses(&class, "ada"), ["tutor.example.org:7650"]);
         leave(&mut class, "owl", "");
-        assert!(listed(&class, "ada").is_empty());
+        assert!(tutor_addresses(&class, "ada").is_empty());
     }
 
     #[test]
-    fn a_process_that_ends_leaves_the_one_on_the_list_that_has_taken_its_place() {
+    fn old_process_cannot_unregister_its_replacement() {
         let mut class = Class::new();
         class.world.person("owl", AccountRights { tutor: true, ..AccountRights::default() });
-        // Both are reached in the same place.
-        let begin = |class: &mut Class, process: &str| {
+        // Both processes use the same address.
+        let register_process = |class: &mut Class, process: &str| {
             let (address, process) = ("owl:1".into(), process.into());
             let request = RegisterTutorRequest { address, process, ..RegisterTutorRequest::default() };
             class.world.run::<RegisterTutorResponse>("owl", Body::RegisterTutor(request)).unwrap();
         };
-        begin(&mut class, "old");
-        begin(&mut class, "new");
+        register_process(&mut class, "old");
+        register_process(&mut class, "new");
         leave(&mut class, "owl", "old");
-        assert_eq!(listed(&class, "ada"), ["owl:1"]);
+        assert_eq!(tutor_addresses(&class, "ada"), ["owl:1"]);
         leave(&mut class, "owl", "new");
-        assert!(listed(&class, "ada").is_empty());
+        assert!(tutor_addresses(&class, "ada").is_empty());
     }
 
     #[test]
-    fn everybody_has_an_order_of_tutors_and_keeps_it_when_one_leaves() {
+    fn tutor_order_is_stable_per_user() {
         let mut class = Class::new();
         for (name, address) in [("owl", "owl:1"), ("lark", "lark:1"), ("crow", "crow:1")] {
             class.world.person(name, AccountRights { tutor: true, ..AccountRights::default() });
@@ -204,19 +208,19 @@ mod tests {
         for asker in &askers {
             class.world.person(asker, AccountRights::default());
         }
-        let before: Vec<Vec<String>> = askers.iter().map(|asker| listed(&class, asker)).collect();
+        let before: Vec<Vec<String>> = askers.iter().map(|asker| tutor_addresses(&class, asker)).collect();
         for tutor in ["owl:1", "lark:1", "crow:1"] {
             assert!(before.iter().any(|order| order[0] == tutor), "nobody begins with {tutor}");
         }
         leave(&mut class, "owl", "");
         for (asker, mut order) in askers.iter().zip(before) {
             order.retain(|tutor| tutor != "owl:1");
-            assert_eq!(listed(&class, asker), order);
+            assert_eq!(tutor_addresses(&class, asker), order);
         }
     }
 
     #[test]
-    fn what_an_answer_is_made_from_is_told_to_the_user_who_put_the_question_to_the_tutor_and_to_nobody_else() {
+    fn only_asker_can_call_prepare_answer() {
         let mut class = Class::new();
         class.assignment("hw1", 10, |_| {});
         let question = CreateThreadRequest {
@@ -229,7 +233,7 @@ mod tests {
         };
         class.world.run::<CreateThreadResponse>("ada", Body::CreateThread(question)).unwrap();
         let request = PrepareAnswerRequest { course: "cs101".into(), number: 1 };
-        let prepare = |class: &Class, who: &str| class.world.ask(who, |view| prepare_answer(view, &request));
+        let prepare = |class: &Class, who: &str| class.world.query(who, |view| prepare_answer(view, &request));
         let prepared = prepare(&class, "ada").unwrap();
         assert_eq!(prepared.thread.unwrap().messages.len(), 1);
         assert_eq!(prepared.assignment.unwrap().slug, "hw1");
@@ -246,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn nobody_else_is_a_tutor_and_no_address_is_made_up() {
+    fn registration_requires_tutor_account_and_valid_address() {
         let mut class = Class::new();
         class.world.person("owl", AccountRights { tutor: true, ..AccountRights::default() });
         for who in ["ada", "ines", "root"] {

@@ -1,10 +1,12 @@
-//! Upload sessions: files declared first, their chunks put in any order, then used in one go by what needs them.
+//! Upload sessions. A client declares its files, uploads their chunks in any order, and then uses all the files in one
+//! command, such as a submission.
 //!
-//! * A session belongs to the person who began it, and lives for [`limits::UPLOAD_WINDOW_MS`]; longer while its chunks go
-//!   on arriving.
-//! * It only ever names chunks that were put *in it*, in full. A digest alone opens nothing: another student's work cannot
-//!   be claimed by the digest on its receipt. That the bytes of equal chunks are stored once cannot be observed.
-//! * What it declares is counted against the quotas from the beginning (`usage.rs`).
+//! * A session belongs to the user who opened it. It expires after [`limits::UPLOAD_WINDOW_MS`], but is extended while
+//!   chunks keep arriving.
+//! * Every chunk must be uploaded in full *to this session*. Knowing a digest is not enough, so a student can't claim
+//!   someone else's work with the digest from a receipt. Identical chunks are stored once, but clients can't observe
+//!   this.
+//! * The declared file sizes count against the quotas as soon as the session opens (`usage.rs`).
 //!
 //! `rules/stored_files.rs` turns a complete session into files.
 
@@ -24,48 +26,48 @@ use crate::store::words::because;
 use crate::store::{Store, StoreExt, StoreResult, limits, tables};
 
 /// The parameters of a new session.
-pub(crate) struct Opening<'a> {
-    /// The course that its bytes count for.
+pub(crate) struct NewSession<'a> {
+    /// The course whose quota is charged.
     pub course: &'a CourseRecord,
-    /// Staff's material, or a student's work.
+    /// Whether the upload is course material from staff or a student's submission.
     pub purpose: UploadPurpose,
-    /// For a student's work: the assignment.
+    /// The assignment's id for a submission, otherwise empty.
     pub assignment_id: &'a str,
-    /// And the pledge.
+    /// The pledge's id for a submission, otherwise empty.
     pub pledge_id: &'a str,
-    /// Whether names may be paths.
+    /// Whether file names may contain directories.
     pub directory: bool,
-    /// The declared files.
+    /// The name, size and digest of each file.
     pub files: &'a [FileDeclaration],
 }
 
-/// Opens a session of the actor's, after checking names, sizes and quotas.
-pub(crate) fn open_session(tx: &mut Tx<'_, '_>, opening: &Opening<'_>) -> Result<UploadRecord> {
+/// Opens a session for the caller, after checking file names, sizes and quotas.
+pub(crate) fn open_session(tx: &mut Tx<'_, '_>, params: &NewSession<'_>) -> Result<UploadRecord> {
     let session = UploadRecord {
         upload_id: tx.ids.next_id(),
         user_id: tx.actor.user()?.user_id.clone(),
-        course_id: opening.course.course_id.clone(),
-        purpose: opening.purpose.into(),
-        assignment_id: opening.assignment_id.into(),
-        pledge_id: opening.pledge_id.into(),
-        stored_chunks: vec![0; opening.files.len()],
-        files: check_declarations(opening.files, opening.directory)?,
+        course_id: params.course.course_id.clone(),
+        purpose: params.purpose.into(),
+        assignment_id: params.assignment_id.into(),
+        pledge_id: params.pledge_id.into(),
+        stored_chunks: vec![0; params.files.len()],
+        files: check_declarations(params.files, params.directory)?,
         created_at_ms: tx.now_ms(),
         expires_at_ms: tx.now_ms() + limits::UPLOAD_WINDOW_MS,
     };
-    usage::open_session(tx, opening.course, &session)?;
+    usage::open_session(tx, params.course, &session)?;
     let what = What::UploadId(session.upload_id.clone());
     schedule::at(tx, session.expires_at_ms, session.upload_id.as_bytes(), ScheduleRecord { what: Some(what) });
     tx.put(tables::Uploads, key1(&session.upload_id), &session);
     Ok(session)
 }
 
-/// Opens a session for materials and attachments. For the course's staff.
+/// Opens a session for materials and attachments. Only the course's staff can call this.
 pub(crate) fn begin_upload(tx: &mut Tx<'_, '_>, request: &v1::BeginUploadRequest) -> Result<v1::BeginUploadResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
     let session = open_session(
         tx,
-        &Opening {
+        &NewSession {
             course: &access.course,
             purpose: UploadPurpose::Course,
             assignment_id: "",
@@ -77,7 +79,7 @@ pub(crate) fn begin_upload(tx: &mut Tx<'_, '_>, request: &v1::BeginUploadRequest
     Ok(v1::BeginUploadResponse { upload: Some(upload::to_proto(tx.store, &session)?) })
 }
 
-/// Stores one chunk of a session of the caller's. Putting it again changes nothing.
+/// Stores a chunk in one of the caller's sessions. Sending the same chunk again has no effect.
 pub(crate) fn put_chunk(tx: &mut Tx<'_, '_>, request: &v1::PutChunkRequest) -> Result<v1::PutChunkResponse> {
     let mut session = own_session(tx, &request.upload_id)?;
     require_role(tx, &session)?;
@@ -94,7 +96,7 @@ pub(crate) fn put_chunk(tx: &mut Tx<'_, '_>, request: &v1::PutChunkRequest) -> R
         }
         None => {
             session.stored_chunks[file_index] += 1;
-            keep_open(tx, &mut session)?;
+            extend_session(tx, &mut session)?;
             store_chunk(tx, &session, request, key)?;
         }
     }
@@ -102,13 +104,13 @@ pub(crate) fn put_chunk(tx: &mut Tx<'_, '_>, request: &v1::PutChunkRequest) -> R
     Ok(v1::PutChunkResponse { missing_in_file })
 }
 
-/// Returns a session of the caller's and its missing chunks.
+/// Returns one of the caller's sessions, with the chunks that are still missing.
 pub fn get_upload(view: &View<'_>, request: &v1::GetUploadRequest) -> Result<v1::GetUploadResponse> {
     let session = find_own(view.store, view.actor.user()?.user_id.as_str(), &request.upload_id)?;
     Ok(v1::GetUploadResponse { upload: Some(upload::to_proto(view.store, &session)?) })
 }
 
-/// Returns a session of the actor's whose window has not passed.
+/// Returns one of the caller's sessions. Refuses if it has expired.
 pub(crate) fn own_session(tx: &Tx<'_, '_>, upload_id: &str) -> Result<UploadRecord> {
     let session = find_own(&*tx.store, &tx.actor.user()?.user_id, upload_id)?;
     if dates::after_outages(&*tx.store, session.expires_at_ms)? < tx.now_ms() {
@@ -117,7 +119,7 @@ pub(crate) fn own_session(tx: &Tx<'_, '_>, upload_id: &str) -> Result<UploadReco
     Ok(session)
 }
 
-/// Returns a session of the actor's for materials and attachments of that course.
+/// Returns one of the caller's sessions. Refuses unless it was opened for this course's materials or attachments.
 pub(crate) fn course_session(tx: &Tx<'_, '_>, course_id: &str, upload_id: &str) -> Result<UploadRecord> {
     let session = own_session(tx, upload_id)?;
     if session.purpose() == UploadPurpose::Course && session.course_id == course_id {
@@ -126,7 +128,7 @@ pub(crate) fn course_session(tx: &Tx<'_, '_>, course_id: &str, upload_id: &str) 
     Err(not_found(upload_id))
 }
 
-/// Ends a session whose files are not wanted any more. Returns how many chunks it had.
+/// Discards a session and releases its chunks. Returns the number of chunks.
 pub(crate) fn drop_session(tx: &mut Tx<'_, '_>, session: &UploadRecord) -> StoreResult<usize> {
     let chunks = upload::chunks(tx.store, session)?;
     for (key, chunk) in &chunks {
@@ -147,7 +149,7 @@ fn not_found(upload_id: &str) -> Failure {
     because::no_upload(&upload_id).into()
 }
 
-/// Refuses a session whose owner has lost the role since it began.
+/// Checks that the caller still has the course role that the session requires.
 fn require_role(tx: &Tx<'_, '_>, session: &UploadRecord) -> Result<()> {
     let access = CourseAccess::open(&*tx.store, &tx.actor, &session.course_id)?;
     access.require_open()?;
@@ -183,12 +185,12 @@ fn check_declarations(files: &[FileDeclaration], directory: bool) -> Result<Vec<
     Ok(checked.map(|(name, file)| FileDeclaration { name, size: file.size, digest: file.digest.clone() }).collect())
 }
 
-/// Returns the refusal of a file over its limit.
+/// Builds the refusal for a file that exceeds the size limit.
 pub(crate) fn too_large(name: &str, size: u64, limit: u64) -> Failure {
     because::file_is_too_large(&name, &size, &limit).with("name", name).with("limit", limit).with("actual", size).into()
 }
 
-fn check_chunk(declaration: &FileDeclaration, request: &v1::PutChunkRequest, is_checked: bool) -> Result<()> {
+fn check_chunk(declaration: &FileDeclaration, request: &v1::PutChunkRequest, digest_verified: bool) -> Result<()> {
     let (name, index) = (&declaration.name, request.chunk_index);
     if index >= chunk_count(declaration.size) {
         return refuse(because::no_chunk(&name, &index));
@@ -197,23 +199,25 @@ fn check_chunk(declaration: &FileDeclaration, request: &v1::PutChunkRequest, is_
     if request.data.len() as u64 != length {
         return refuse(because::bad_chunk_length(&index, &name, &request.data.len(), &length));
     }
-    if !is_checked && blake3::hash(&request.data).as_bytes()[..] != request.digest[..] {
+    if !digest_verified && blake3::hash(&request.data).as_bytes()[..] != request.digest[..] {
         return refuse(because::chunk_digest(&index, &name));
     }
     Ok(())
 }
 
-/// Restarts the time limit of a session and its declaration when a chunk arrives in the second half. Doing so with each
-/// chunk would write the record as often. The session ends when even the slowest line has had enough time for
-/// everything.
-fn keep_open(tx: &mut Tx<'_, '_>, session: &mut UploadRecord) -> StoreResult<()> {
+/// Extends a session and its pledge when a chunk arrives in the second half of the upload window. Extending on every
+/// chunk would rewrite the pledge each time.
+///
+/// A session's total lifetime is limited to one window plus the time that the slowest supported connection needs for
+/// all the files.
+fn extend_session(tx: &mut Tx<'_, '_>, session: &mut UploadRecord) -> StoreResult<()> {
     let now_ms = tx.now_ms();
     if session.expires_at_ms - now_ms > limits::UPLOAD_WINDOW_MS / 2 {
         return Ok(());
     }
-    let transfer_ms = i64::try_from(usage::declared(session) / limits::SLOWEST_LINE).unwrap_or(0);
+    let transfer_ms = i64::try_from(usage::declared_bytes(session) / limits::MIN_UPLOAD_BYTES_PER_MS).unwrap_or(0);
     let longest_ms = session.created_at_ms + limits::UPLOAD_WINDOW_MS + transfer_ms;
-    let last_ms = dates::after_lost_time(tx.store, session.created_at_ms, longest_ms)?;
+    let last_ms = dates::extend_by_outages(tx.store, session.created_at_ms, longest_ms)?;
     let until_ms = last_ms.min(now_ms + limits::UPLOAD_WINDOW_MS);
     if until_ms <= dates::after_outages(tx.store, session.expires_at_ms)? {
         return Ok(());

@@ -19,34 +19,34 @@ fn class() -> Class {
     class
 }
 
-fn missing(class: &Class, who: &str, upload_id: &str) -> std::result::Result<Vec<u32>, String> {
+fn missing_chunks(class: &Class, user: &str, upload_id: &str) -> std::result::Result<Vec<u32>, String> {
     let request = v1::GetUploadRequest { upload_id: upload_id.into() };
-    let upload = class.world.ask(who, |view| get_upload(view, &request))?.upload.unwrap();
+    let upload = class.world.query(user, |view| get_upload(view, &request))?.upload.unwrap();
     Ok(upload.files[0].missing.clone())
 }
 
-fn used(class: &Class, who: &str) -> UsageRecord {
-    class.world.store.record(Table::Usage, &key2(&class.course_id, who)).unwrap().unwrap_or_default()
+fn usage_record(class: &Class, user: &str) -> UsageRecord {
+    class.world.store.record(Table::Usage, &key2(&class.course_id, user)).unwrap().unwrap_or_default()
 }
 
 #[test]
-fn an_upload_goes_on_with_what_is_missing() {
+fn upload_tracks_missing_chunks() {
     let mut class = class();
     let data = bytes(1, 3 * CHUNK_BYTES + 5);
-    let upload = class.begin("tom", &[("book.pdf", &data)]).unwrap();
+    let upload = class.begin_upload("tom", &[("book.pdf", &data)]).unwrap();
     assert_eq!(upload.files[0].chunk_count, 4);
     assert_eq!(class.put_chunk("tom", chunk(&upload.upload_id, 0, 2, &data)), Ok(3));
     assert_eq!(class.put_chunk("tom", chunk(&upload.upload_id, 0, 2, &data)), Ok(3), "again");
     assert_eq!(class.put_chunk("tom", chunk(&upload.upload_id, 0, 3, &data)), Ok(2));
-    assert_eq!(missing(&class, "tom", &upload.upload_id), Ok(vec![0, 1]));
-    assert_eq!(missing(&class, "ines", &upload.upload_id), Err("NOT_FOUND".into()));
+    assert_eq!(missing_chunks(&class, "tom", &upload.upload_id), Ok(vec![0, 1]));
+    assert_eq!(missing_chunks(&class, "ines", &upload.upload_id), Err("NOT_FOUND".into()));
 }
 
 #[test]
-fn a_chunk_must_be_what_was_declared() {
+fn rejects_chunk_not_matching_declaration() {
     let mut class = class();
     let data = bytes(1, CHUNK_BYTES + 5);
-    let upload = class.begin("tom", &[("a", &data)]).unwrap();
+    let upload = class.begin_upload("tom", &[("a", &data)]).unwrap();
     let good = chunk(&upload.upload_id, 0, 1, &data);
     let with = |change: &dyn Fn(&mut v1::PutChunkRequest)| {
         let mut request = good.clone();
@@ -70,36 +70,36 @@ fn a_chunk_must_be_what_was_declared() {
 }
 
 #[test]
-fn another_students_chunk_cannot_be_claimed_by_its_digest() {
+fn cannot_claim_foreign_chunk_by_digest() {
     let mut class = class();
     let secret = bytes(7, CHUNK_BYTES + 100);
     let files: &[(&str, &[u8])] = &[("essay.txt", &secret)];
-    class.hand_in("ada", "hw1", files).unwrap();
-    // Bob has read the digests on Ada's receipt, and declares the same file without having it.
+    class.submit_files("ada", "hw1", files).unwrap();
+    // Bob has read the digests on Ada's receipt and declares her file without having its content.
     let pledge = class.pledge("bob", "hw1", files).unwrap();
     let upload_id = pledge.upload.unwrap().upload_id;
-    assert_eq!(missing(&class, "bob", &upload_id), Ok(vec![0, 1]), "presence does not show");
+    assert_eq!(missing_chunks(&class, "bob", &upload_id), Ok(vec![0, 1]), "presence does not show");
     assert_eq!(class.submit("bob", "hw1", "", &pledge.pledge_id), Err("CHUNKS_MISSING".into()));
     let mut empty = chunk(&upload_id, 0, 0, &secret);
     empty.data = vec![0; CHUNK_BYTES].into();
     assert_eq!(class.put_chunk("bob", empty), Err("DIGEST_MISMATCH".into()));
-    // Nor can a session of another person be used or fed.
-    let of_ada = class.pledge("ada", "hw1", files).unwrap();
-    let ada_upload = of_ada.upload.unwrap().upload_id;
+    // Bob also can't add chunks to Ada's upload session, or submit it.
+    let ada_pledge = class.pledge("ada", "hw1", files).unwrap();
+    let ada_upload = ada_pledge.upload.unwrap().upload_id;
     assert_eq!(class.put_chunk("bob", chunk(&ada_upload, 0, 0, &secret)), Err("NOT_FOUND".into()));
-    assert_eq!(class.submit("bob", "hw1", "", &of_ada.pledge_id), Err("UPLOAD_EXPIRED".into()));
+    assert_eq!(class.submit("bob", "hw1", "", &ada_pledge.pledge_id), Err("UPLOAD_EXPIRED".into()));
 }
 
 #[test]
-fn uploads_for_the_course_are_the_staffs() {
+fn only_staff_can_upload_course_files() {
     let mut class = class();
-    assert_eq!(class.begin("ada", &[("a", b"x")]).unwrap_err(), "WRONG_ROLE");
-    assert_eq!(class.begin("eve", &[("a", b"x")]).unwrap_err(), "NOT_FOUND");
-    assert!(class.begin("ines", &[("a", b"x")]).is_ok());
+    assert_eq!(class.begin_upload("ada", &[("a", b"x")]).unwrap_err(), "WRONG_ROLE");
+    assert_eq!(class.begin_upload("eve", &[("a", b"x")]).unwrap_err(), "NOT_FOUND");
+    assert!(class.begin_upload("ines", &[("a", b"x")]).is_ok());
 }
 
 #[test]
-fn declarations_are_checked_before_anything_is_sent() {
+fn rejects_invalid_file_declarations() {
     let mut class = class();
     let file = |name: &str, size: u64| FileDeclaration { size, ..declare(name, b"x") };
     let short_digest = FileDeclaration { digest: vec![1; 31], ..declare("a", b"x") };
@@ -116,14 +116,14 @@ fn declarations_are_checked_before_anything_is_sent() {
     ] {
         assert_eq!(class.pledge_declared("ada", "hw1", files).map(|_| ()), Err(reason.into()));
     }
-    assert_eq!(used(&class, &class.ada), UsageRecord::default());
+    assert_eq!(usage_record(&class, &class.ada), UsageRecord::default());
 }
 
 #[test]
-fn quotas_count_files_and_what_open_uploads_declared() {
+fn quotas_include_open_uploads() {
     let mut class = class();
     class.change_course(|course| course.student_quota_bytes = 100);
-    class.hand_in("ada", "hw1", &[("a", &[1; 40])]).unwrap();
+    class.submit_files("ada", "hw1", &[("a", &[1; 40])]).unwrap();
     let open = class.pledge("ada", "hw1", &[("b", &[2; 40])]).unwrap();
     assert_eq!(class.pledge("ada", "hw1", &[("c", &[3; 30])]).unwrap_err(), "QUOTA_EXCEEDED");
     assert!(class.pledge("bob", "hw1", &[("c", &[3; 30])]).is_ok(), "another student has another quota");
@@ -131,23 +131,23 @@ fn quotas_count_files_and_what_open_uploads_declared() {
     class.world.run::<v1::WithdrawPledgeResponse>("ada", Body::WithdrawPledge(request)).unwrap();
     assert!(class.pledge("ada", "hw1", &[("c", &[3; 30])]).is_ok());
     class.change_course(|course| course.course_quota_bytes = 120);
-    assert_eq!(class.begin("ines", &[("book", &[4; 30])]).unwrap_err(), "QUOTA_EXCEEDED");
-    assert!(class.begin("ines", &[("book", &[4; 20])]).is_ok());
+    assert_eq!(class.begin_upload("ines", &[("book", &[4; 30])]).unwrap_err(), "QUOTA_EXCEEDED");
+    assert!(class.begin_upload("ines", &[("book", &[4; 20])]).is_ok());
 }
 
 #[test]
 fn open_uploads_are_limited() {
     let mut class = class();
     for number in 0..limits::OPEN_UPLOADS {
-        class.begin("tom", &[(&format!("{number}"), b"x")]).unwrap();
+        class.begin_upload("tom", &[(&format!("{number}"), b"x")]).unwrap();
     }
-    assert_eq!(class.begin("tom", &[("more", b"x")]).unwrap_err(), "TOO_MANY");
+    assert_eq!(class.begin_upload("tom", &[("more", b"x")]).unwrap_err(), "TOO_MANY");
     class.advance(limits::UPLOAD_WINDOW_MS + 1);
-    assert!(class.begin("tom", &[("more", b"x")]).is_ok());
+    assert!(class.begin_upload("tom", &[("more", b"x")]).is_ok());
 }
 
 #[test]
-fn an_upload_that_is_not_finished_in_time_leaves_nothing_behind() {
+fn expired_upload_is_cleaned_up() {
     let mut class = class();
     let data = bytes(3, 2 * CHUNK_BYTES);
     let pledge = class.pledge("ada", "hw1", &[("a", &data)]).unwrap();
@@ -167,11 +167,11 @@ fn an_upload_that_is_not_finished_in_time_leaves_nothing_behind() {
     ] {
         assert_eq!(class.world.store.len(table), 0, "{table:?}");
     }
-    assert_eq!((used(&class, &class.ada), used(&class, NO_ID)), Default::default());
+    assert_eq!((usage_record(&class, &class.ada), usage_record(&class, NO_ID)), Default::default());
 }
 
 #[test]
-fn a_little_now_and_then_keeps_no_upload_open() {
+fn very_slow_upload_expires() {
     let mut class = class();
     let data = bytes(3, 16 * CHUNK_BYTES);
     let upload_id = class.pledge("ada", "hw1", &[("a", &data)]).unwrap().upload.unwrap().upload_id;
@@ -183,10 +183,10 @@ fn a_little_now_and_then_keeps_no_upload_open() {
 }
 
 #[test]
-fn an_upload_that_goes_on_arriving_stays_open_after_the_hour() {
+fn active_upload_stays_open_past_window() {
     let data = bytes(3, 16 * CHUNK_BYTES);
     let mut class = class();
-    let upload_id = class.begin("tom", &[("book.pdf", &data)]).unwrap().upload_id;
+    let upload_id = class.begin_upload("tom", &[("book.pdf", &data)]).unwrap().upload_id;
     class.world.now_ms += HOUR_MS - 1;
     class.put_chunk("tom", chunk(&upload_id, 0, 0, &data)).unwrap();
     class.world.now_ms += 60_000;
@@ -194,7 +194,7 @@ fn an_upload_that_goes_on_arriving_stays_open_after_the_hour() {
 }
 
 #[test]
-fn an_upload_that_an_outage_held_up_has_its_time_afterwards() {
+fn upload_regains_time_lost_to_outage() {
     let mut class = class();
     let data = bytes(3, 16 * CHUNK_BYTES);
     let upload_id = class.pledge("ada", "hw1", &[("a", &data)]).unwrap().upload.unwrap().upload_id;
@@ -206,19 +206,20 @@ fn an_upload_that_an_outage_held_up_has_its_time_afterwards() {
 }
 
 #[test]
-fn an_outage_at_the_end_of_the_window_extends_it() {
+fn outage_at_expiry_extends_upload_window() {
     let mut class = class();
     let files: &[(&str, &[u8])] = &[("a", b"bytes")];
     let pledge = class.pledge("ada", "hw1", files).unwrap();
     class.world.now_ms += limits::UPLOAD_WINDOW_MS + 10_000;
     class.end_outage(20_000);
     class.advance(30_000);
-    class.send("ada", pledge.upload.as_ref().unwrap(), files);
+    class.send_chunks("ada", pledge.upload.as_ref().unwrap(), files);
     assert!(class.submit("ada", "hw1", "", &pledge.pledge_id).is_ok());
 }
 
+/// Identical chunks are stored only once, even across files.
 #[test]
-fn equal_chunks_are_stored_once_and_collected_when_nothing_names_them() {
+fn shared_chunk_is_deleted_with_last_file() {
     let mut class = class();
     let same = bytes(5, CHUNK_BYTES);
     let twice = [&*same, &*same].concat();
@@ -243,35 +244,35 @@ fn equal_chunks_are_stored_once_and_collected_when_nothing_names_them() {
         assert_eq!(class.world.store.len(Table::Chunks), left, "after {material}");
     }
     assert_eq!(class.world.store.len(Table::ChunkHolds), 0);
-    assert_eq!(used(&class, NO_ID).bytes, 0);
+    assert_eq!(usage_record(&class, NO_ID).bytes, 0);
 }
 
 #[test]
-fn a_chunk_that_comes_again_before_it_is_collected_stays() {
+fn reuploaded_chunk_survives_garbage_collection() {
     let mut class = class();
     let files: &[(&str, &[u8])] = &[("a", b"the same")];
     let pledge = class.pledge("ada", "hw1", files).unwrap();
-    class.send("ada", pledge.upload.as_ref().unwrap(), files);
+    class.send_chunks("ada", pledge.upload.as_ref().unwrap(), files);
     let request = v1::WithdrawPledgeRequest { pledge_id: pledge.pledge_id };
     class.world.run::<v1::WithdrawPledgeResponse>("ada", Body::WithdrawPledge(request)).unwrap();
-    class.hand_in("bob", "hw1", files).unwrap();
+    class.submit_files("bob", "hw1", files).unwrap();
     class.advance(HOUR_MS);
     assert_eq!(class.world.store.len(Table::Chunks), 1);
 }
 
 #[test]
-fn bytes_that_are_not_the_declared_file_are_refused_at_the_end() {
+fn submit_rejects_wrong_file_digest() {
     let mut class = class();
     let (declared, sent) = (bytes(1, CHUNK_BYTES + 1), bytes(2, CHUNK_BYTES + 1));
     let pledge = class.pledge("ada", "hw1", &[("a", &declared)]).unwrap();
-    class.send("ada", pledge.upload.as_ref().unwrap(), &[("a", &sent)]);
+    class.send_chunks("ada", pledge.upload.as_ref().unwrap(), &[("a", &sent)]);
     assert_eq!(class.submit("ada", "hw1", "", &pledge.pledge_id), Err("DIGEST_MISMATCH".into()));
 }
 
 #[test]
-fn who_lost_their_role_may_not_go_on() {
+fn inactive_user_cannot_continue_upload() {
     let mut class = class();
-    let upload = class.begin("tom", &[("a", b"x")]).unwrap();
+    let upload = class.begin_upload("tom", &[("a", b"x")]).unwrap();
     let tom = lookup_id(&class, "tom");
     let key = key2(&class.course_id, &tom);
     let mut enrollment: EnrollmentRecord = class.world.store.record(Table::Enrollments, &key).unwrap().unwrap();

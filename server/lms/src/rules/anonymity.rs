@@ -1,4 +1,4 @@
-//! Giving out the numbers of anonymous grading, and showing the names again.
+//! Anonymous grading: assigns the numbers that replace students' names, and reveals the names afterwards.
 
 use lectern_proto::internal::v1::{AssignmentRecord, ScheduleRecord, ScheduledNumbering, schedule_record::What};
 use lectern_proto::v1::EventKind;
@@ -11,20 +11,20 @@ use crate::store::keys::{key1, key2};
 use crate::store::words;
 use crate::store::{Order, StoreExt, StoreResult, tables};
 
-/// Gives somebody who hands in a number, where the assignment is graded anonymously and they have none.
-pub(crate) fn give_number(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<()> {
+/// Assigns an anonymous number to a submitter, if the assignment is graded anonymously and they don't have one yet.
+pub(crate) fn assign_number(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<()> {
     let assignment_id = &*assignment.assignment_id;
-    if !anonymous::is_on(assignment) || anonymous::number(&*tx.store, assignment_id, user_id)?.is_some() {
+    if !anonymous::is_active(assignment) || anonymous::number(&*tx.store, assignment_id, user_id)?.is_some() {
         return Ok(());
     }
-    let number = draw(tx, assignment_id)?;
+    let number = draw_unused_number(tx, assignment_id)?;
     tx.put_raw(tables::AnonymousNumbers, key2(assignment_id, user_id), number.to_be_bytes().into());
     tx.put_raw(tables::AnonymousPeople, key2(assignment_id, number), user_id.as_bytes().into());
     Ok(())
 }
 
-/// Returns a number that is free.
-fn draw(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<u32> {
+/// Draws a pseudorandom number that isn't yet used in this assignment.
+fn draw_unused_number(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<u32> {
     let secret = anonymous::secret_hasher(&*tx.store, "lectern 2026 numbers of anonymous grading")?;
     let id = tx.ids.next_id();
     for attempt in 0_u32.. {
@@ -40,27 +40,27 @@ fn draw(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<u32> {
     unreachable!("there are more numbers than students")
 }
 
-/// Gives numbers to everyone who handed in before the names were hidden: to the first of them now, to the others as the
-/// schedule goes on.
-pub(crate) fn begin(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord) -> StoreResult<()> {
-    give_numbers(tx, assignment, &[])?;
+/// Assigns numbers to all students who submitted before anonymous grading was turned on. The first batch runs now, and
+/// the rest run as scheduled jobs.
+pub(crate) fn start_numbering(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord) -> StoreResult<()> {
+    number_batch(tx, assignment, &[])?;
     Ok(())
 }
 
-/// Goes on with that; returns how many attempts were looked at.
-pub(crate) fn go_on(tx: &mut Tx<'_, '_>, entry: &ScheduledNumbering) -> StoreResult<usize> {
+/// Runs a scheduled job that numbers the next batch of submitters. Returns the number of attempts visited.
+pub(crate) fn continue_numbering(tx: &mut Tx<'_, '_>, entry: &ScheduledNumbering) -> StoreResult<usize> {
     let key = key2(&entry.course_id, &entry.assignment_id);
     let Some(assignment) = tx.store.record(tables::Assignments, &key)? else { return Ok(0) };
     tx.event(EventKind::Assignment, &entry.course_id, &entry.assignment_id, Audience::Staff);
-    give_numbers(tx, &assignment, &entry.after_key)
+    number_batch(tx, &assignment, &entry.after_key)
 }
 
-fn give_numbers(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, after_key: &[u8]) -> StoreResult<usize> {
+fn number_batch(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, after_key: &[u8]) -> StoreResult<usize> {
     let after = Some(after_key).filter(|key| !key.is_empty());
     let prefix = key1(&assignment.assignment_id);
     let rows = tx.store.records(tables::Submissions, &prefix, after, Order::Ascending, BATCH)?;
     for (_, submission) in &rows {
-        give_number(tx, assignment, submission::user_of(submission.submitter.as_ref()))?;
+        assign_number(tx, assignment, submission::user_of(submission.submitter.as_ref()))?;
     }
     if let Some((last, _)) = rows.last().filter(|_| rows.len() == BATCH) {
         let next = ScheduledNumbering {
@@ -74,28 +74,35 @@ fn give_numbers(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, after_key: &
     Ok(rows.len())
 }
 
-/// Everyone's grades are posted: the names are shown from now on.
+/// Reveals the students' names. Called once all grades are posted.
 pub(crate) fn show_names(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord) {
     let shown = AssignmentRecord { names_shown_at_ms: Some(tx.now_ms()), ..assignment.clone() };
     tx.put(tables::Assignments, key2(&shown.course_id, &shown.assignment_id), &shown);
     tx.event(EventKind::Assignment, &shown.course_id, &shown.assignment_id, Audience::Staff);
 }
 
-/// Writes an entry about the work of one student. Its words name them as the actor may know them; whose number it was is added
-/// for readers once the names are shown.
+/// Writes an audit entry about one student's work. The entry's subject must end with the username.
+///
+/// Under anonymous grading, the student's number replaces the username. Readers of the audit trail only see who the
+/// student was once the names are revealed.
 pub(crate) fn write_audit(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     user_id: &str,
     entry: audit::Entry<'_>,
 ) -> StoreResult<()> {
-    if !anonymous::is_on(assignment) {
+    if !anonymous::is_active(assignment) {
         audit::write(tx, entry);
         return Ok(());
     }
     let number = anonymous::by_number(anonymous::number(&*tx.store, &assignment.assignment_id, user_id)?).username;
-    let named = words::in_words(&entry.subject.to_words());
+    let named = words::render(&entry.subject.to_words());
     let subject = format!("{} {number}", named.rsplit_once(' ').map_or(&*named, |(before, _)| before));
-    audit::write_about(tx, audit::Entry { subject: &subject, ..entry }, &assignment.assignment_id, user_id);
+    audit::write_with_hidden_student(
+        tx,
+        audit::Entry { subject: &subject, ..entry },
+        &assignment.assignment_id,
+        user_id,
+    );
     Ok(())
 }

@@ -8,20 +8,20 @@ use crate::store::keys::{NO_ID, key2};
 use crate::store::tables;
 use crate::store::words::{self, Value};
 
-/// One change worth keeping.
+/// A change to record in the audit trail.
 #[derive(Clone)]
 pub struct Entry<'a> {
-    /// The course, or empty for the installation.
+    /// The course id, or empty for a cluster-wide change.
     pub course_id: &'a str,
     /// The action, such as `grade.set`.
     pub action: &'a str,
-    /// To what, such as `cs101/hw1 ada`.
+    /// The object that was changed, such as `cs101/hw1 ada`.
     pub subject: &'a dyn Value,
-    /// The value before; empty when there was none.
+    /// The old value, or empty if there was none.
     pub before: &'a dyn Value,
-    /// The value after.
+    /// The new value.
     pub after: &'a dyn Value,
-    /// Why, in the actor's words or as a phrase.
+    /// The reason for the change: either the actor's own text or a predefined phrase.
     pub reason: &'a dyn Value,
 }
 
@@ -31,17 +31,18 @@ impl Default for Entry<'_> {
     }
 }
 
-/// Writes the entry, in the running command's name and time.
+/// Writes an audit entry with the current command's actor and time.
 pub fn write(tx: &mut Tx<'_, '_>, entry: Entry<'_>) {
-    write_about(tx, entry, "", "");
+    write_with_hidden_student(tx, entry, "", "");
 }
 
-/// The same about the work of a student whom the subject does not name; `anonymous.rs` alone calls it.
-pub(crate) fn write_about(tx: &mut Tx<'_, '_>, entry: Entry<'_>, assignment_id: &str, user_id: &str) {
+/// Writes an audit entry whose subject hides the student's name. The assignment and user ids are stored in hidden
+/// fields, and are empty for an ordinary entry. Other modules should use `anonymity::write_audit`.
+pub(crate) fn write_with_hidden_student(tx: &mut Tx<'_, '_>, entry: Entry<'_>, assignment_id: &str, user_id: &str) {
     let audit_id = tx.ids.next_id();
     let [(subject, subject_words), (before, before_words), (after, after_words), (reason, reason_words)] =
         [entry.subject, entry.before, entry.after, entry.reason]
-            .map(|value| words::kept(value.to_words(), tx.context.feature_level));
+            .map(|value| words::to_stored(value.to_words(), tx.context.feature_level));
     let scope = if entry.course_id.is_empty() { NO_ID } else { entry.course_id };
     let record = AuditRecord {
         audit_id: audit_id.clone(),
@@ -67,13 +68,13 @@ pub(crate) fn write_about(tx: &mut Tx<'_, '_>, entry: Entry<'_>, assignment_id: 
     tx.event(EventKind::Audit, entry.course_id, &audit_id, audience);
 }
 
-/// Returns the entry with sentences for its phrases.
-pub(crate) fn written(record: AuditRecord) -> AuditRecord {
+/// Returns the record with its stored phrases rendered as plain text.
+pub(crate) fn render(record: AuditRecord) -> AuditRecord {
     AuditRecord {
-        subject: words::written(record.subject, record.subject_words.as_ref()),
-        before: words::written(record.before, record.before_words.as_ref()),
-        after: words::written(record.after, record.after_words.as_ref()),
-        reason: words::written(record.reason, record.reason_words.as_ref()),
+        subject: words::render_stored(record.subject, record.subject_words.as_ref()),
+        before: words::render_stored(record.before, record.before_words.as_ref()),
+        after: words::render_stored(record.after, record.after_words.as_ref()),
+        reason: words::render_stored(record.reason, record.reason_words.as_ref()),
         subject_words: None,
         before_words: None,
         after_words: None,

@@ -12,7 +12,7 @@ use crate::testing::World;
 use super::*;
 
 #[test]
-fn entries_come_newest_first_in_pages_to_those_who_may_read_them() {
+fn lists_newest_first_for_authorized_users() {
     let mut world = World::new();
     world.person("root", AccountRights { admin: true, ..AccountRights::default() });
     let course_id = world.course("cs101");
@@ -31,7 +31,7 @@ fn entries_come_newest_first_in_pages_to_those_who_may_read_them() {
             page_token: page_token.into(),
             ..Default::default()
         };
-        world.ask(by, |view| list_audit(view, &request))
+        world.query(by, |view| list_audit(view, &request))
     };
     let subjects =
         |page: &ListAuditResponse| -> Vec<String> { page.entries.iter().map(|it| it.subject.clone()).collect() };
@@ -48,7 +48,7 @@ fn entries_come_newest_first_in_pages_to_those_who_may_read_them() {
 }
 
 #[test]
-fn the_trail_is_searched_by_person_action_words_and_time() {
+fn filters_by_actor_action_text_and_time() {
     let mut world = World::new();
     for admin in ["root", "rita"] {
         world.person(admin, AccountRights { admin: true, ..AccountRights::default() });
@@ -60,7 +60,7 @@ fn the_trail_is_searched_by_person_action_words_and_time() {
         world.now_ms += 24 * 3_600_000;
     }
     let found = |request: ListAuditRequest| -> Vec<String> {
-        let listed = world.ask("root", |view| list_audit(view, &request)).unwrap();
+        let listed = world.query("root", |view| list_audit(view, &request)).unwrap();
         assert_eq!(listed.next_page_token, "");
         listed.entries.into_iter().map(|entry| entry.subject).collect()
     };
@@ -78,11 +78,12 @@ fn the_trail_is_searched_by_person_action_words_and_time() {
 }
 
 #[test]
-fn an_entry_that_was_applied_later_than_it_was_asked_for_is_not_cut_off() {
+fn time_filter_finds_out_of_order_entries() {
     let mut world = World::new();
     world.person("root", AccountRights { admin: true, ..AccountRights::default() });
     let begin = world.now_ms;
-    // Newest first: ids are in the order in which changes were asked for, times in that in which they were applied.
+    // Entries are listed by descending id. Ids follow the order of the requests, while times follow the order in which
+    // they were applied, so the two orders can differ.
     for (at_ms, subject) in [(begin + 1, "slow"), (begin + 3, "second"), (begin - 1, "before"), (begin + 4, "first")] {
         let audit_id = world.id();
         let record = AuditRecord { audit_id: audit_id.clone(), at_ms, subject: subject.into(), ..Default::default() };
@@ -92,7 +93,7 @@ fn an_entry_that_was_applied_later_than_it_was_asked_for_is_not_cut_off() {
     let mut request = ListAuditRequest { since_ms: Some(begin), page_size: 2, ..Default::default() };
     let mut found = Vec::new();
     loop {
-        let page = world.ask("root", |view| list_audit(view, &request)).unwrap();
+        let page = world.query("root", |view| list_audit(view, &request)).unwrap();
         found.extend(page.entries.into_iter().map(|entry| entry.subject));
         if page.next_page_token.is_empty() {
             break;

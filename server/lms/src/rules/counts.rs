@@ -1,6 +1,9 @@
-//! The counts of submissions, grades, posted grades, and work to grade. They are updated with each change, so that a
-//! list of assignments reads one record each instead of ten thousand grades. The student's row of the gradebook changes
-//! with them. People who left the course stay counted, except for work to grade: nobody finds that in a queue before
+//! Per-assignment counts of submissions, grades, posted grades and work that needs grading.
+//!
+//! Every change updates the counts, so listing assignments reads one record per assignment instead of ten thousand
+//! grades. The student's gradebook row is updated at the same time.
+//!
+//! Students who left the course are still counted, except as needing grading: their work is in no grading queue until
 //! they return.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,18 +19,19 @@ use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
-/// One more student has handed in a first attempt.
+/// Counts a student's first submission for an assignment.
 pub(crate) fn first_attempt(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<()> {
     change(tx, assignment_id, |counts| counts.submitted += 1)
 }
 
-/// One more extension request was made.
+/// Counts a new late-work request.
 pub(crate) fn extension_request(tx: &mut Tx<'_, '_>, assignment_id: &str) -> StoreResult<()> {
     change(tx, assignment_id, |counts| counts.extension_requests += 1)
 }
 
-/// Marks whether a student's counted attempt waits for a grade. Does nothing if that is known already. Attempts of
-/// people who left are in no queue: see [`came_or_left`].
+/// Sets whether a student's counted attempt needs grading. Does nothing if the value is unchanged.
+///
+/// The work of students who left the course is kept out of the grading queue: see [`sync_grading_queue`].
 pub(crate) fn set_needs_grading(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -35,90 +39,96 @@ pub(crate) fn set_needs_grading(
     needs: bool,
 ) -> StoreResult<()> {
     let AssignmentRecord { assignment_id, course_id, .. } = assignment;
-    // The person who submits is in the course; others of their team may have left.
-    let waits = needs && (user_id == tx.actor.user_id() || is_there(&*tx.store, course_id, user_id)?);
-    let changed = set_waiting(tx, assignment_id, user_id, waits)?;
+    // The submitter must be enrolled, but their teammates may have left the course.
+    let is_queued = needs && (user_id == tx.actor.user_id() || is_graded_student(&*tx.store, course_id, user_id)?);
+    let changed = set_queued(tx, assignment_id, user_id, is_queued)?;
     if changed || Row::read(&*tx.store, course_id, user_id)?.cell(assignment.number).needs_grading != needs {
         gradebook_cells::change(tx, assignment, user_id, |cell| cell.needs_grading = needs)?;
     }
     Ok(())
 }
 
-/// Returns whether somebody is a student of the course, who may have completed it.
-fn is_there(store: &dyn Store, course_id: &str, user_id: &str) -> StoreResult<bool> {
+/// Returns true if the user is a student who is enrolled in the course or has completed it.
+fn is_graded_student(store: &dyn Store, course_id: &str, user_id: &str) -> StoreResult<bool> {
     Ok(enrollment::find(store, course_id, user_id)?.as_ref().is_some_and(enrollment::is_graded_student))
 }
 
-/// Puts a student's work into the queue, or takes it out; whether it was not so already.
-fn set_waiting(tx: &mut Tx<'_, '_>, assignment_id: &str, user_id: &str, waits: bool) -> StoreResult<bool> {
+/// Adds a student's work to the grading queue, or removes it. Returns true if the queue changed.
+fn set_queued(tx: &mut Tx<'_, '_>, assignment_id: &str, user_id: &str, is_queued: bool) -> StoreResult<bool> {
     let key = key2(assignment_id, user_id);
-    if tx.store.contains(tables::NeedsGrading, &key)? == waits {
+    if tx.store.contains(tables::NeedsGrading, &key)? == is_queued {
         return Ok(false);
     }
-    if waits {
+    if is_queued {
         tx.put_raw(tables::NeedsGrading, key, Vec::new());
     } else {
         tx.delete(tables::NeedsGrading, key);
     }
-    change(tx, assignment_id, |counts| adjust(&mut counts.needs_grading, !waits, waits))?;
+    change(tx, assignment_id, |counts| adjust(&mut counts.needs_grading, !is_queued, is_queued))?;
     Ok(true)
 }
 
-/// These students came back into a course, or left it: their work waits for a grade while they are there. Their rows of
-/// the gradebook remember which does.
-pub(crate) fn came_or_left(tx: &mut Tx<'_, '_>, course_id: &str, students: &BTreeSet<String>) -> Result<()> {
-    // By the numbers of the assignments.
+/// Updates the grading queue after these students left or rejoined a course.
+///
+/// A student's work is only queued while they are in the course. Their gradebook row remembers which work needs grading
+/// in the meantime.
+pub(crate) fn sync_grading_queue(tx: &mut Tx<'_, '_>, course_id: &str, students: &BTreeSet<String>) -> Result<()> {
+    // Keyed by assignment number.
     let mut waiting: BTreeMap<u32, Vec<(&String, bool)>> = BTreeMap::new();
     for user_id in students {
-        let is_there = is_there(&*tx.store, course_id, user_id)?;
+        let is_enrolled = is_graded_student(&*tx.store, course_id, user_id)?;
         let row = Row::read(&*tx.store, course_id, user_id)?;
         for (number, _) in row.cells().filter(|(_, cell)| cell.needs_grading) {
-            waiting.entry(number).or_default().push((user_id, is_there));
+            waiting.entry(number).or_default().push((user_id, is_enrolled));
         }
     }
     if waiting.is_empty() {
         return Ok(());
     }
     for assignment in assignment::published_assignments(&*tx.store, course_id)? {
-        for (user_id, is_there) in waiting.remove(&assignment.number).unwrap_or_default() {
-            set_waiting(tx, &assignment.assignment_id, user_id, is_there)?;
+        for (user_id, is_enrolled) in waiting.remove(&assignment.number).unwrap_or_default() {
+            set_queued(tx, &assignment.assignment_id, user_id, is_enrolled)?;
         }
     }
     Ok(())
 }
 
-/// A grade was set, posted or hidden: `before` is the record it replaces.
+/// Updates the counts and the gradebook after a grade was set, posted or hidden. `before` is the previous record.
 pub(crate) fn grade_changed(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     before: Option<&GradeRecord>,
     after: &GradeRecord,
 ) -> StoreResult<()> {
-    gradebook_cells::change(tx, assignment, &after.user_id, |cell| cell.take_grade(after))?;
+    gradebook_cells::change(tx, assignment, &after.user_id, |cell| cell.set_grade(after))?;
     change(tx, &assignment.assignment_id, |counts| {
         adjust(&mut counts.graded, before.is_some(), true);
         adjust(&mut counts.posted, before.is_some_and(|grade| grade.posted), after.posted);
     })
 }
 
-/// A grade was taken away.
+/// Updates the counts and the gradebook after a grade was removed.
 pub(crate) fn grade_removed(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     user_id: &str,
     before: Option<&GradeRecord>,
 ) -> StoreResult<()> {
-    gradebook_cells::change(tx, assignment, user_id, gradebook_rows::Cell::drop_grade)?;
+    gradebook_cells::change(tx, assignment, user_id, gradebook_rows::Cell::clear_grade)?;
     change(tx, &assignment.assignment_id, |counts| {
         adjust(&mut counts.graded, before.is_some(), false);
         adjust(&mut counts.posted, before.is_some_and(|grade| grade.posted), false);
     })
 }
 
-fn change(tx: &mut Tx<'_, '_>, assignment_id: &str, how: impl FnOnce(&mut AssignmentCountsRecord)) -> StoreResult<()> {
+fn change(
+    tx: &mut Tx<'_, '_>,
+    assignment_id: &str,
+    update: impl FnOnce(&mut AssignmentCountsRecord),
+) -> StoreResult<()> {
     let before = assignment_counts::of(tx.store, assignment_id)?;
     let mut counts = before;
-    how(&mut counts);
+    update(&mut counts);
     if counts != before {
         tx.put(tables::AssignmentCounts, key1(assignment_id), &counts);
     }

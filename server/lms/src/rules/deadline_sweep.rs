@@ -1,10 +1,10 @@
-//! Students of an assignment are looked at again: by the dates in effect now their work may be missing, not missing, or
+//! Rechecks an assignment's students against the current dates. Their work may now be missing, no longer missing, or
 //! less late.
 //!
-//! Whatever changes dates says so here, and whose they are: an override, another due date, a longer grace, a move into
-//! another section or team. An entry of the schedule then goes through these students, or through the whole course, one
-//! bounded batch after the other, and has each looked at by `rules/lateness_recalc.rs` and `missing.rs`. The same walk begins by itself
-//! when work can first be missing.
+//! Every operation that changes dates calls this module with the affected students. Examples are an extension, a new
+//! due date, a longer grace period, and a move to another section or team. A scheduled job (a sweep) then visits these
+//! students, or the whole course, in bounded batches, and applies `lateness_recalc.rs` and `missing.rs` to each
+//! student. A sweep is also scheduled for the moment when work can first be missing.
 
 use std::collections::BTreeSet;
 
@@ -22,19 +22,19 @@ use crate::store::refusal::Result;
 use crate::store::words::trail;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
-/// Students looked at for one entry.
+/// The maximum number of students per batch.
 pub(crate) const BATCH: usize = 250;
-/// Students and attempts looked at for one entry, but for those of its last student.
-const WORK: usize = 1_000;
-/// The number of students from which a date change checks everyone. Two teams are fewer.
-const FEW: usize = 100;
+/// The maximum number of students plus attempts visited per batch. The last student's attempts may exceed it.
+const MAX_WORK: usize = 1_000;
+/// If a date change affects more students than this, the whole course is swept. Two teams fit within the limit.
+const MAX_LISTED_STUDENTS: usize = 100;
 
-/// Has students of an assignment looked at now: other dates may be in effect for them, and so for their teams. `None`
-/// means everyone.
-pub(crate) fn assignment(
+/// Schedules an immediate sweep of students whose dates may have changed, and of their teammates. If `affected` is
+/// `None`, sweeps all students.
+pub(crate) fn sweep_assignment(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
-    whose: Option<&BTreeSet<String>>,
+    affected: Option<&BTreeSet<String>>,
 ) -> StoreResult<()> {
     let counts = assignment_counts::of(&*tx.store, &assignment.assignment_id)?;
     let has_scores = counts.graded > 0;
@@ -42,44 +42,50 @@ pub(crate) fn assignment(
     if !has_scores && !has_work {
         return Ok(());
     }
-    let few = whose.filter(|students| students.len() <= FEW);
+    let listed = affected.filter(|students| students.len() <= MAX_LISTED_STUDENTS);
     let mut user_ids = BTreeSet::new();
-    for user_id in few.into_iter().flatten() {
-        user_ids.extend(team::together(&*tx.store, &assignment.assignment_id, user_id)?);
+    for user_id in listed.into_iter().flatten() {
+        user_ids.extend(team::member_ids(&*tx.store, &assignment.assignment_id, user_id)?);
     }
-    if few.is_none() || !user_ids.is_empty() {
-        put(tx, assignment, tx.now_ms(), user_ids.into_iter().collect(), String::new());
+    if listed.is_none() || !user_ids.is_empty() {
+        schedule_batch(tx, assignment, tx.now_ms(), user_ids.into_iter().collect(), String::new());
     }
     Ok(())
 }
 
-/// The same for the published assignments of a course that `are_meant`.
-pub(crate) fn assignments(
+/// Calls `sweep_assignment` for each published assignment in the course that matches `filter`.
+pub(crate) fn sweep_assignments(
     tx: &mut Tx<'_, '_>,
     course_id: &str,
-    whose: Option<&BTreeSet<String>>,
-    are_meant: impl Fn(&AssignmentRecord) -> bool,
+    affected: Option<&BTreeSet<String>>,
+    filter: impl Fn(&AssignmentRecord) -> bool,
 ) -> Result<()> {
-    for it in assignment::published_assignments(&*tx.store, course_id)?.iter().filter(|it| are_meant(it)) {
-        assignment(tx, it, whose)?;
+    for it in assignment::published_assignments(&*tx.store, course_id)?.iter().filter(|it| filter(it)) {
+        sweep_assignment(tx, it, affected)?;
     }
     Ok(())
 }
 
-/// Has everyone's work at an assignment looked at then.
-pub(crate) fn at(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, at_ms: i64) {
-    put(tx, assignment, at_ms, Vec::new(), String::new());
+/// Schedules a sweep of all students of an assignment at `at_ms`.
+pub(crate) fn sweep_at(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, at_ms: i64) {
+    schedule_batch(tx, assignment, at_ms, Vec::new(), String::new());
 }
 
-fn put(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, at_ms: i64, user_ids: Vec<String>, after_user_id: String) {
+fn schedule_batch(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    at_ms: i64,
+    user_ids: Vec<String>,
+    after_user_id: String,
+) {
     let entry = ScheduledRecheck {
         course_id: assignment.course_id.clone(),
         assignment_id: assignment.assignment_id.clone(),
         after_user_id,
         user_ids,
     };
-    // An assignment that opens at that time has an entry under its id alone; and whom it is about and where to go on are
-    // a part of it, so that two walks never end one another.
+    // The plain assignment id may already identify the job that opens the assignment at this time, so add a prefix.
+    // Also include the resume position and the students, so that two sweeps never overwrite each other's job.
     let mut id = [b"missing ", assignment.assignment_id.as_bytes(), entry.after_user_id.as_bytes()].concat();
     if !entry.user_ids.is_empty() {
         id.extend_from_slice(blake3::hash(entry.user_ids.concat().as_bytes()).as_bytes());
@@ -87,7 +93,7 @@ fn put(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, at_ms: i64, user_ids:
     schedule::at(tx, at_ms.max(tx.now_ms()), &id, ScheduleRecord { what: Some(What::Recheck(entry)) });
 }
 
-/// Looks at one batch of students, which was due at that time; returns how much there was to look at.
+/// Runs one batch of a sweep that was scheduled for `due_at_ms`. Returns the amount of work done.
 pub(crate) fn run(tx: &mut Tx<'_, '_>, due_at_ms: i64, entry: &ScheduledRecheck) -> Result<usize> {
     let key = key2(&entry.course_id, &entry.assignment_id);
     let assignment = tx.store.record(tables::Assignments, &key)?;
@@ -96,7 +102,7 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, due_at_ms: i64, entry: &ScheduledRecheck)
     let missing_percent = policy::read(&*tx.store, &entry.course_id)?.policy.and_then(|policy| policy.missing_percent);
     let open = match course.state() {
         CourseState::Available | CourseState::Unpublished => true,
-        // Everything that had begun, or was due, at the time of completion is finished.
+        // Finish the sweeps that had already started, or were due, when the course was completed.
         CourseState::Completed => {
             course.completed_at_ms.is_some_and(|at| due_at_ms <= at || !entry.after_user_id.is_empty())
         }
@@ -105,25 +111,25 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, due_at_ms: i64, entry: &ScheduledRecheck)
     if !open || assignment.deleted || !assignment::is_published(&assignment) {
         return Ok(0);
     }
-    let mut batch = next(&*tx.store, entry)?;
-    let (seen, work) = ease(tx, &course, &assignment, &batch)?;
-    let more = batch.len() == BATCH || seen < batch.len();
-    batch.truncate(seen);
+    let mut batch = next_batch(&*tx.store, entry)?;
+    let (visited, work) = recalculate_lateness(tx, &course, &assignment, &batch)?;
+    let more = batch.len() == BATCH || visited < batch.len();
+    batch.truncate(visited);
     let students = batch.iter().filter(|enrollment| enrollment::is_current_student(enrollment));
     let students: Vec<&str> = students.map(|enrollment| &*enrollment.user_id).collect();
-    let unfounded = missing::unfounded(tx, &course, &assignment, &students)?;
-    missing::take_back(tx, &course, &assignment, &unfounded, &trail::not_missing_now())?;
+    let not_missing = missing::no_longer_missing(tx, &course, &assignment, &students)?;
+    missing::remove_scores(tx, &course, &assignment, &not_missing, &trail::not_missing_now())?;
     if let Some(percent) = missing_percent {
-        missing::give_all(tx, &course, &assignment, &students, percent)?;
+        missing::apply_policy(tx, &course, &assignment, &students, percent)?;
     }
     if let Some(last) = batch.last().filter(|_| more) {
-        put(tx, &assignment, tx.now_ms(), entry.user_ids.clone(), last.user_id.clone());
+        schedule_batch(tx, &assignment, tx.now_ms(), entry.user_ids.clone(), last.user_id.clone());
     }
     Ok(work)
 }
 
-/// Returns the next enrolments that an entry is about.
-fn next(store: &dyn Store, entry: &ScheduledRecheck) -> StoreResult<Vec<EnrollmentRecord>> {
+/// Returns the next batch of enrollments for a sweep.
+fn next_batch(store: &dyn Store, entry: &ScheduledRecheck) -> StoreResult<Vec<EnrollmentRecord>> {
     let ScheduledRecheck { course_id, after_user_id, user_ids, .. } = entry;
     let mut batch = Vec::new();
     if user_ids.is_empty() {
@@ -137,22 +143,22 @@ fn next(store: &dyn Store, entry: &ScheduledRecheck) -> StoreResult<Vec<Enrollme
     Ok(batch)
 }
 
-/// Eases the lateness of as many students as one entry may look at; returns how many these are, and how much there was
-/// to look at.
-fn ease(
+/// Recalculates lateness for the students in `batch`, until `MAX_WORK` is reached. Returns the number of students
+/// visited and the amount of work done.
+fn recalculate_lateness(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     batch: &[EnrollmentRecord],
 ) -> Result<(usize, usize)> {
     let mut work = 0;
-    for (seen, enrollment) in batch.iter().enumerate() {
-        if work >= WORK {
-            return Ok((seen, work));
+    for (visited, enrollment) in batch.iter().enumerate() {
+        if work >= MAX_WORK {
+            return Ok((visited, work));
         }
         work += 1;
         if enrollment::is_graded_student(enrollment) {
-            work += lateness_recalc::ease(tx, course, assignment, &enrollment.user_id)?;
+            work += lateness_recalc::reduce_lateness(tx, course, assignment, &enrollment.user_id)?;
         }
     }
     Ok((batch.len(), work))

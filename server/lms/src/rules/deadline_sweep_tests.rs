@@ -7,14 +7,14 @@ use crate::records::gradebook_rows::Row;
 
 const DAY_MS: i64 = 24 * HOUR_MS;
 
-/// Returns how many of them are late at the only assignment.
-fn late(class: &Class, students: &[String]) -> usize {
+/// Returns how many of the students are late on the course's first assignment.
+fn count_late(class: &Class, students: &[String]) -> usize {
     let row = |user_id: &String| Row::read(&class.world.store, &class.course_id, user_id).unwrap();
     students.iter().filter(|user_id| row(user_id).cell(1).late).count()
 }
 
-/// Everyone has another minute after the due date, and is looked at again.
-fn longer_grace(class: &mut Class) {
+/// Extends the course's grace period by a minute, which triggers a sweep of all students.
+fn extend_grace_period(class: &mut Class) {
     let request = v1::UpdateCourseRequest {
         course: "cs101".into(),
         grace_seconds: Some(120),
@@ -24,7 +24,7 @@ fn longer_grace(class: &mut Class) {
 }
 
 #[test]
-fn many_attempts_are_gone_through_in_steps() {
+fn sweeps_many_attempts_in_batches() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let course_id = class.course_id.clone();
@@ -38,17 +38,19 @@ fn many_attempts_are_gone_through_in_steps() {
         students.push(user_id);
     }
     class.submit("ada", "hw1", "in time", "").unwrap();
-    assert_eq!(late(&class, &students), 120);
-    longer_grace(&mut class);
+    assert_eq!(count_late(&class, &students), 120);
+    extend_grace_period(&mut class);
     class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
-    let left = late(&class, &students);
+    let left = count_late(&class, &students);
     assert!((1..120).contains(&left), "{left}");
     class.advance(0);
-    assert_eq!(late(&class, &students), 0);
+    assert_eq!(count_late(&class, &students), 0);
 }
 
+/// An extension granted just before the course is completed still takes effect. Work due after completion gets no score
+/// for being missing.
 #[test]
-fn more_time_counts_though_the_course_is_completed_in_the_next_moment_and_nothing_that_is_due_later_does() {
+fn completed_course_runs_only_pending_sweeps() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let ada = class.ada.clone();
@@ -65,26 +67,26 @@ fn more_time_counts_though_the_course_is_completed_in_the_next_moment_and_nothin
     };
     class.world.run::<v1::UpdateCourseResponse>("ines", Body::UpdateCourse(complete)).unwrap();
     class.advance(2 * DAY_MS);
-    assert_eq!(late(&class, std::slice::from_ref(&ada)), 0);
+    assert_eq!(count_late(&class, std::slice::from_ref(&ada)), 0);
     let has_grade =
         |assignment_id: &str| grade::grade(&class.world.store, assignment_id, &class.bob).unwrap().is_some();
     assert_eq!((has_grade(&hw1), has_grade(&hw2)), (true, false));
 }
 
 #[test]
-fn the_only_student_with_another_date_is_looked_at_alone() {
+fn extension_sweeps_only_affected_student() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let (ada, bob) = (class.ada.clone(), class.bob.clone());
-    // Checking bob finds that he is not late.
+    // Bob is wrongly flagged as late, so any sweep that visits him clears the flag.
     class.submission(&hw1, &bob, 1, true);
     class.world.now_ms += 3 * HOUR_MS;
     class.submit("ada", "hw1", "two hours late", "").unwrap();
     let due = Some(v1::OverriddenDate { at_ms: Some(class.world.now_ms + HOUR_MS) });
     class.set_override("hw1", "ada", v1::OverrideSettings { due, ..v1::OverrideSettings::default() });
     class.advance(0);
-    assert_eq!((late(&class, &[ada]), late(&class, std::slice::from_ref(&bob))), (0, 1));
-    longer_grace(&mut class);
+    assert_eq!((count_late(&class, &[ada]), count_late(&class, std::slice::from_ref(&bob))), (0, 1));
+    extend_grace_period(&mut class);
     class.advance(0);
-    assert_eq!(late(&class, &[bob]), 0);
+    assert_eq!(count_late(&class, &[bob]), 0);
 }

@@ -39,7 +39,7 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
     for (_, bytes) in tx.store.range(Table::Schedule, &[], Some(&until), Order::Ascending, DUE_ENTRIES)? {
         let entry: ScheduleRecord = decode(Table::Schedule, &bytes)?;
         if !matches!(entry.what, Some(What::DiskPurge(_))) {
-            schedule_at(tx, schedule::WHENEVER);
+            schedule_at(tx, schedule::LOW_PRIORITY);
             return Ok(());
         }
     }

@@ -1,4 +1,4 @@
-//! Entering a grade, with all that follows from it.
+//! Sets and removes single grades, including all side effects.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, Words};
 use lectern_proto::v1::{self, EventKind};
@@ -13,7 +13,7 @@ use crate::store::refusal::Result;
 use crate::store::words::Value;
 use crate::store::{limits, lookup, tables, validate};
 
-/// Sets the grade of one student as the request says, whomever it names, and of nobody else in their team.
+/// Applies a `SetGrade` request to `student` only. Ignores the user named in the request, and doesn't grade teammates.
 pub(crate) fn set_one_grade(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
@@ -25,12 +25,12 @@ pub(crate) fn set_one_grade(
     grade::check_score(assignment, request.score)?;
     validate::body("feedback", &request.feedback, limits::BODY_BYTES)?;
     let given_reason = validate::optional_line("reason", &request.reason)?;
-    let standing = effective_attempt::of(tx.store, &assignment.assignment_id, &student.user_id)?;
-    let attempt = grade::graded_attempt(request.attempt, standing.attempts, student)?;
+    let effective = effective_attempt::of(tx.store, &assignment.assignment_id, &student.user_id)?;
+    let attempt = grade::graded_attempt(request.attempt, effective.attempts, student)?;
     let before = grade::grade(tx.store, &assignment.assignment_id, &student.user_id)?;
     grade::check_revision(tx.store, request.base_revision, before.as_ref())?;
-    let by_rubric = marking::whole_score_given(tx, assignment, &student.user_id, attempt, request)?;
-    let given = Given {
+    let by_rubric = marking::apply_total_score(tx, assignment, &student.user_id, attempt, request)?;
+    let given = NewGrade {
         score: request.score,
         feedback: request.feedback.clone(),
         attempt,
@@ -38,50 +38,53 @@ pub(crate) fn set_one_grade(
         grader_user_id: tx.actor.user_id().into(),
         adjusted_by_user_id: String::new(),
         by_rubric,
-        own: request.only_this_student,
-        posts: true,
+        is_individual: request.only_this_student,
+        may_post: true,
         action: "grade.set",
         reason: reason.map_or(&given_reason, |reason| reason),
     };
     let record = enter(tx, &access.course, assignment, student, given, before.as_ref())?;
-    counts::set_needs_grading(tx, assignment, &student.user_id, attempt != standing.counted.attempt)?;
+    counts::set_needs_grading(tx, assignment, &student.user_id, attempt != effective.counted.attempt)?;
     Ok(record)
 }
 
-/// A grade as somebody gives it, or a change of the rubric does.
+/// A grade to enter, either from a grader or from an automatic change such as a rubric update.
 #[allow(clippy::struct_excessive_bools, reason = "each says something else of the grade")]
-pub(crate) struct Given<'a> {
-    /// Before anything is deducted.
+pub(crate) struct NewGrade<'a> {
+    /// The score before any late deduction.
     pub(crate) score: i64,
     pub(crate) feedback: String,
     pub(crate) attempt: u32,
     pub(crate) waive_late: bool,
     pub(crate) grader_user_id: String,
-    /// The person who changed the score since then by a change of many grades; empty if nobody did.
+    /// The user who later adjusted the score with a bulk change, or empty if nobody did.
     pub(crate) adjusted_by_user_id: String,
-    /// The score is that of the marks.
+    /// Whether the score is the total of the rubric scores.
     pub(crate) by_rubric: bool,
-    /// To this member of a team alone.
-    pub(crate) own: bool,
-    /// Somebody gives it: it is posted where the assignment posts grades as they are set. Otherwise it stays as it was.
-    pub(crate) posts: bool,
-    /// For the audit, such as `grade.set`.
+    /// Whether the grade is for this team member only.
+    pub(crate) is_individual: bool,
+    /// Whether to post the grade if the assignment posts grades automatically. False for recalculations, which keep the
+    /// previous posted state.
+    pub(crate) may_post: bool,
+    /// The action to record in the audit trail, such as `grade.set`.
     pub(crate) action: &'a str,
     pub(crate) reason: &'a dyn Value,
 }
 
-/// Enters a grade in place of the one before, with all that follows: what lateness costs, whether the student sees it, counts,
-/// the gradebook, the audit trail, and who is told.
+/// Stores a grade, replacing `before`.
+///
+/// Applies the late deduction, decides whether the grade is posted, updates the counts and the gradebook, writes an
+/// audit entry and emits an event.
 pub(crate) fn enter(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     student: &v1::PersonRef,
-    given: Given<'_>,
+    new_grade: NewGrade<'_>,
     before: Option<&GradeRecord>,
 ) -> Result<GradeRecord> {
-    let (action, reason) = (given.action, given.reason);
-    let record = graded(tx, assignment, student, given, before)?;
+    let (action, reason) = (new_grade.action, new_grade.reason);
+    let record = build_record(tx, assignment, student, new_grade, before)?;
     usage::free_text(tx, &assignment.course_id, None, before.map_or(0, |grade| grade.feedback.len()))?;
     usage::add_text(tx, &assignment.course_id, None, record.feedback.len())?;
     tx.put(tables::Grades, key2(&assignment.assignment_id, &student.user_id), &record);
@@ -90,19 +93,19 @@ pub(crate) fn enter(
         course_id: &course.course_id,
         action,
         subject: &format!("{}/{} {}", course.slug, assignment.slug, student.username),
-        before: &before.map(grade::in_words).unwrap_or_default(),
-        after: &grade::in_words(&record),
+        before: &before.map(grade::describe).unwrap_or_default(),
+        after: &grade::describe(&record),
         reason,
     };
     anonymity::write_audit(tx, assignment, &student.user_id, entry)?;
-    // A student is not told of a grade that is hidden, not even that there is one.
-    let whom = student.user_id.clone();
-    let audience = if record.posted { Audience::UserAndStaff(whom) } else { Audience::StaffOf(whom) };
+    // A student must not learn that an unposted grade exists, so notify only the staff.
+    let student_id = student.user_id.clone();
+    let audience = if record.posted { Audience::UserAndStaff(student_id) } else { Audience::StaffOf(student_id) };
     tx.event(EventKind::Grade, &course.course_id, &assignment.assignment_id, audience);
     Ok(record)
 }
 
-/// Enters a grade again as it was given, with the present late deduction of its attempt.
+/// Enters an existing grade again, recalculating its late deduction.
 pub(crate) fn enter_again(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
@@ -111,7 +114,7 @@ pub(crate) fn enter_again(
     (action, reason): (&str, &dyn Value),
 ) -> Result<()> {
     let student = lookup::person(&*tx.store, &before.user_id)?;
-    let given = Given {
+    let new_grade = NewGrade {
         score: before.entered_score,
         feedback: before.feedback.clone(),
         attempt: before.attempt,
@@ -119,57 +122,63 @@ pub(crate) fn enter_again(
         grader_user_id: before.grader_user_id.clone(),
         adjusted_by_user_id: before.adjusted_by_user_id.clone(),
         by_rubric: before.by_rubric,
-        own: before.own,
-        posts: false,
+        is_individual: before.own,
+        may_post: false,
         action,
         reason,
     };
-    enter(tx, course, assignment, &student, given, Some(before)).map(drop)
+    enter(tx, course, assignment, &student, new_grade, Some(before)).map(drop)
 }
 
-/// Returns the record of a grade that is given.
-fn graded(
+/// Builds the record to store for a new grade.
+fn build_record(
     tx: &Tx<'_, '_>,
     assignment: &AssignmentRecord,
     student: &v1::PersonRef,
-    given: Given<'_>,
+    new_grade: NewGrade<'_>,
     before: Option<&GradeRecord>,
 ) -> Result<GradeRecord> {
-    // It is not given again.
-    let as_given = before.filter(|_| !given.posts);
-    let is_adjusted = as_given.is_some() || !given.adjusted_by_user_id.is_empty();
-    let (posted, posted_at_ms) = match as_given {
+    // The previous record, if this only recalculates it.
+    let original = before.filter(|_| !new_grade.may_post);
+    let is_adjusted = original.is_some() || !new_grade.adjusted_by_user_id.is_empty();
+    let (posted, posted_at_ms) = match original {
         Some(before) => (before.posted, before.posted_at_ms),
-        None => grade::posting(grade::posts_given(&*tx.store, assignment)?, before, tx.now_ms()),
+        None => grade::posting_state(grade::posts_manual_grades(&*tx.store, assignment)?, before, tx.now_ms()),
     };
-    let points_deducted =
-        grade::deducted(&*tx.store, assignment, &student.user_id, given.attempt, given.waive_late, given.score)?;
+    let points_deducted = grade::late_deduction(
+        &*tx.store,
+        assignment,
+        &student.user_id,
+        new_grade.attempt,
+        new_grade.waive_late,
+        new_grade.score,
+    )?;
     Ok(GradeRecord {
         course_id: assignment.course_id.clone(),
         assignment_id: assignment.assignment_id.clone(),
         user_id: student.user_id.clone(),
-        entered_score: given.score,
+        entered_score: new_grade.score,
         points_deducted,
-        feedback: given.feedback,
-        grader_user_id: given.grader_user_id,
+        feedback: new_grade.feedback,
+        grader_user_id: new_grade.grader_user_id,
         graded_at_ms: tx.now_ms(),
         posted,
         posted_at_ms,
-        attempt: given.attempt,
+        attempt: new_grade.attempt,
         revision: grade::next_revision(&*tx.store, &assignment.assignment_id, &student.user_id, before)?,
         automatic: false,
-        late_waived: given.waive_late,
-        adjusted_by_user_id: given.adjusted_by_user_id,
-        given_revision: as_given.map(|before| before.given_revision.unwrap_or(before.revision)),
+        late_waived: new_grade.waive_late,
+        adjusted_by_user_id: new_grade.adjusted_by_user_id,
+        given_revision: original.map(|before| before.given_revision.unwrap_or(before.revision)),
         given_at_ms: before.filter(|_| is_adjusted).map(grade::given_at_ms),
-        restored_revision: as_given.and_then(|before| before.restored_revision),
-        by_rubric: given.by_rubric,
-        own: given.own,
+        restored_revision: original.and_then(|before| before.restored_revision),
+        by_rubric: new_grade.by_rubric,
+        own: new_grade.is_individual,
         feedback_file_ids: before.map(|grade| grade.feedback_file_ids.clone()).unwrap_or_default(),
     })
 }
 
-/// Takes a grade away. Its revision is remembered: who saw it then must not change the next one.
+/// Removes a grade. Its revision is kept, so that a grader who loaded the removed grade can't overwrite a later one.
 pub(crate) fn remove(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,

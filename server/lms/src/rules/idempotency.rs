@@ -1,5 +1,7 @@
-//! Exactly once: the outcome of a command is kept under its user and key, in the same batch as its effect; without the
-//! long texts that the request carries anyway (`recorded_texts.rs`).
+//! Makes commands take effect exactly once.
+//!
+//! A command's outcome is stored under its user and idempotency key, in the same batch as its changes. Long texts are
+//! left out, because a retry carries them again (`recorded_texts.rs`).
 
 use lectern_proto::internal::v1::{Command, IdempotencyRecord, Outcome, OutcomeRoundRecord, outcome};
 use prost::Message;
@@ -15,14 +17,15 @@ use crate::store::tables::{self, Table};
 use crate::store::words::because;
 use crate::store::{Order, Store, StoreError, StoreExt, decode, encode, levels};
 
-/// Entries from one sweep to the next.
+/// The number of log entries between two sweeps for expired records.
 const SWEEP_EVERY: u64 = 64;
-/// Records that a sweep looks at in a round: a few times as many as are made from one to the next.
-const LOOKED_AT: usize = 256;
-/// The key of the one record in [`Table::OutcomeRounds`].
-const ROUND: &[u8] = b"round";
+/// The number of records that one sweep scans. This is a few times the number created between two sweeps.
+const SWEEP_BATCH: usize = 256;
+/// The key of the only record in [`Table::OutcomeRounds`].
+const ROUND_KEY: &[u8] = b"round";
 
-/// Returns the outcome of an earlier command with the same user and key. Refused when that was another request.
+/// Returns the outcome of an earlier command with this user and idempotency key, if any. Refuses the command if the key
+/// was used for a different request.
 pub fn recorded(store: &dyn Store, actor: &Actor, command: &Command) -> refusal::Result<Option<Outcome>> {
     let key = &command.idempotency_key;
     if key.is_empty() || actor.user_id().is_empty() {
@@ -39,28 +42,31 @@ pub fn recorded(store: &dyn Store, actor: &Actor, command: &Command) -> refusal:
             let outcome = Outcome::decode(&*record.outcome)
                 .map_err(|problem| StoreError::Damaged { table: Table::Idempotency, problem: problem.to_string() })?;
             match &command.body {
-                Some(body) => Ok(Some(recorded_texts::restored(store, body, outcome)?)),
+                Some(body) => Ok(Some(recorded_texts::restore_outcome(store, body, outcome)?)),
                 None => Ok(Some(outcome)),
             }
         }
     }
 }
 
-/// Keeps the outcome under the command's key, with the response that is `recorded` instead if there is one, and with every so many entries forgets records whose time has passed.
+/// Stores a command's outcome under its idempotency key. If `short_response` is given, it is stored instead of the full
+/// response.
+///
+/// Also deletes expired records, every `SWEEP_EVERY` log entries.
 pub fn record(
     store: &mut Overlay<'_>,
     context: &Context,
     actor: &Actor,
     command: &Command,
     outcome: &Outcome,
-    recorded: Option<Vec<u8>>,
+    short_response: Option<Vec<u8>>,
     events: &[Event],
 ) -> Result<(), StoreError> {
     let key = &command.idempotency_key;
     if key.is_empty() || actor.user_id().is_empty() {
         return Ok(());
     }
-    let outcome = match recorded {
+    let outcome = match short_response {
         Some(response) => {
             Outcome { result: Some(outcome::Result::Response(response)), rows: Vec::new() }.encode_to_vec()
         }
@@ -77,33 +83,35 @@ pub fn record(
     };
     store.put(tables::Idempotency, key2(actor.user_id(), key), encode(&record));
     if levels::is_below_floor(context.feature_level) {
-        // The first release listed them by their times until it had raised a new cluster's level.
+        // The first release also indexed records by time, until it had raised a new cluster's feature level.
         store.put(tables::IdempotencyByTime, key3(context.now_ms, actor.user_id(), key), Vec::new());
     }
-    // To look takes longer than to forget.
+    // Scanning costs more than deleting, so only sweep occasionally.
     if context.index.is_multiple_of(SWEEP_EVERY) {
-        forget_expired(store, context.now_ms)?;
+        delete_expired(store, context.now_ms)?;
     }
     Ok(())
 }
 
-/// Forgets records older than [`IDEMPOTENCY_MS`] among the next ones of a round, which goes from the first key to the last. Half of
-/// that time after its end the next one begins: to look at each record a few times takes less than to list it by its time.
-pub fn forget_expired(store: &mut Overlay<'_>, now_ms: i64) -> Result<(), StoreError> {
-    // The first release began its rounds at this level.
+/// Scans the next batch of records and deletes those older than [`IDEMPOTENCY_MS`].
+///
+/// A round scans the table from the first key to the last. The next round starts half of `IDEMPOTENCY_MS` after the
+/// previous one ends. Scanning each record a few times is cheaper than maintaining an index by time.
+pub fn delete_expired(store: &mut Overlay<'_>, now_ms: i64) -> Result<(), StoreError> {
+    // Match the first release, which only ran rounds once the cluster had reached the `FLOOR` feature level.
     if levels::is_below_floor(store.feature_level()?) {
         return Ok(());
     }
-    let round = store.record(tables::OutcomeRounds, ROUND)?;
+    let round = store.record(tables::OutcomeRounds, ROUND_KEY)?;
     let mut round =
         round.unwrap_or_else(|| OutcomeRoundRecord { listed_until_ms: now_ms, ..OutcomeRoundRecord::default() });
-    let is_between = round.after.is_empty();
-    if is_between && now_ms < round.next_at_ms {
+    let is_between_rounds = round.after.is_empty();
+    if is_between_rounds && now_ms < round.next_at_ms {
         return Ok(());
     }
-    let after = (!is_between).then_some(&*round.after);
-    let rows = store.prefix(tables::Idempotency, &[], after, Order::Ascending, LOOKED_AT)?;
-    if rows.len() < LOOKED_AT {
+    let after = (!is_between_rounds).then_some(&*round.after);
+    let rows = store.prefix(tables::Idempotency, &[], after, Order::Ascending, SWEEP_BATCH)?;
+    if rows.len() < SWEEP_BATCH {
         round.after.clear();
         round.next_at_ms = now_ms + IDEMPOTENCY_MS / 2;
     } else if let Some((last, _)) = rows.last() {
@@ -119,7 +127,7 @@ pub fn forget_expired(store: &mut Overlay<'_>, now_ms: i64) -> Result<(), StoreE
         }
         store.delete(tables::Idempotency, key);
     }
-    store.put(tables::OutcomeRounds, ROUND.to_vec(), encode(&round));
+    store.put(tables::OutcomeRounds, ROUND_KEY.to_vec(), encode(&round));
     Ok(())
 }
 

@@ -26,7 +26,7 @@ fn reason(outcome: &Outcome) -> &str {
 }
 
 #[test]
-fn a_repeated_key_answers_as_before_and_does_nothing() {
+fn repeated_key_returns_recorded_outcome() {
     let mut world = world();
     let first = world.run_with_key("root", "k", create("ada"));
     let accounts = world.store.len(Table::Users);
@@ -35,7 +35,7 @@ fn a_repeated_key_answers_as_before_and_does_nothing() {
 }
 
 #[test]
-fn a_key_belongs_to_one_person_and_one_request() {
+fn key_is_bound_to_user_and_request() {
     let mut world = world();
     world.run_with_key("root", "k", create("ada"));
     assert_eq!(reason(&world.run_with_key("root", "k", create("bob"))), "KEY_REUSED");
@@ -43,8 +43,9 @@ fn a_key_belongs_to_one_person_and_one_request() {
     assert_eq!(reason(&world.run_with_key("root", &"k".repeat(IDEMPOTENCY_KEY_CHARS + 1), create("eve"))), "TOO_LONG");
 }
 
+/// A retry gets the recorded refusal, even if the cause of the refusal no longer exists.
 #[test]
-fn a_refusal_is_remembered_too_even_when_its_cause_is_gone() {
+fn refusals_are_recorded_too() {
     let mut world = world();
     let first = world.run_with_key("root", "k", create("=bad"));
     assert_eq!(reason(&first), "INVALID_ARGUMENT");
@@ -54,7 +55,7 @@ fn a_refusal_is_remembered_too_even_when_its_cause_is_gone() {
 }
 
 #[test]
-fn a_repetition_by_somebody_who_may_no_longer_act_is_not_answered() {
+fn refuses_retry_by_suspended_user() {
     let mut world = world();
     world.run_with_key("boss", "k", create("ada"));
     let suspend =
@@ -64,7 +65,7 @@ fn a_repetition_by_somebody_who_may_no_longer_act_is_not_answered() {
 }
 
 #[test]
-fn records_are_forgotten_after_their_time_many_at_once_every_so_many_entries() {
+fn periodic_sweep_deletes_expired_records() {
     let mut world = world();
     for n in 0..5 {
         world.run_with_key("root", &format!("k{n}"), create(&format!("p{n}")));
@@ -77,15 +78,16 @@ fn records_are_forgotten_after_their_time_many_at_once_every_so_many_entries() {
     assert_eq!(world.store.len(Table::Idempotency), left);
 }
 
-/// As many commands with keys of their own as are made from one sweep to the next.
+/// Runs `SWEEP_EVERY` commands with distinct keys, which triggers exactly one sweep.
 fn sweep(world: &mut World, name: &str) {
     for n in 0..SWEEP_EVERY {
         world.run_with_key("root", &format!("{name}{n}"), create(&format!("{name}{n}")));
     }
 }
 
+/// The first release also indexed records by time.
 #[test]
-fn outcomes_that_an_early_release_listed_by_their_times_go_with_their_lines() {
+fn expiry_deletes_legacy_time_index_rows() {
     let mut world = world();
     world.run_with_key("root", "k", create("listed"));
     let root = crate::store::lookup::user(&world.store, "root").unwrap().unwrap().user.unwrap().user_id;
@@ -98,8 +100,9 @@ fn outcomes_that_an_early_release_listed_by_their_times_go_with_their_lines() {
     assert_eq!((world.store.len(Table::Idempotency), world.store.len(Table::IdempotencyByTime)), (64, 0));
 }
 
+/// The next round starts half of `IDEMPOTENCY_MS` after the previous one ends.
 #[test]
-fn a_round_goes_through_all_outcomes_and_the_next_one_begins_half_their_time_later() {
+fn sweep_round_scans_all_records_in_batches() {
     let mut world = world();
     let advance = |world: &mut World, by_ms: i64| {
         world.now_ms += by_ms;
@@ -107,7 +110,7 @@ fn a_round_goes_through_all_outcomes_and_the_next_one_begins_half_their_time_lat
         world.store.len(Table::Idempotency)
     };
     advance(&mut world, 0);
-    for n in 0..LOOKED_AT + 10 {
+    for n in 0..SWEEP_BATCH + 10 {
         world.run_with_key("root", &format!("k{n}"), create(&format!("p{n}")));
     }
     assert_eq!(advance(&mut world, IDEMPOTENCY_MS + 1), 10, "a part of them");

@@ -1,9 +1,11 @@
-//! A later due date makes what was handed in late before it came less late, or not late at all.
+//! Recalculates lateness after a due date is extended. Existing late submissions become less late, or on time.
 //!
-//! Lateness is only ever taken away: a date that moves back, or an override that ends, makes nobody later than they
-//! were told. What follows is done at once, and is in the audit trail: which attempt counts, late days that come back,
-//! and what was deducted of the grade. The due date and the lateness of the hand-in itself stay in its record, because
-//! receipts say them.
+//! Lateness is only ever reduced. An earlier due date, or the removal of an extension, never makes a submission later
+//! than the student was told.
+//!
+//! The consequences are applied immediately and recorded in the audit trail: a different attempt may count, late days
+//! are refunded, and the late deduction shrinks. The submission's record keeps its original due date and lateness,
+//! because receipts state them.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, JudgementRecord, SubmissionRecord, Words};
 use lectern_proto::v1::EventKind;
@@ -20,8 +22,8 @@ use crate::store::refusal::Result;
 use crate::store::words::{self, trail};
 use crate::store::{Order, StoreExt, StoreResult, limits, lookup, tables};
 
-/// Eases the late attempts of a student by the dates in effect now; returns how many attempts there were to look at.
-pub(crate) fn ease(
+/// Reduces the lateness of a student's attempts according to the current dates. Returns the number of attempts visited.
+pub(crate) fn reduce_lateness(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
@@ -37,58 +39,63 @@ pub(crate) fn ease(
         &key2(assignment_id, user_id),
         None,
         Order::Descending,
-        limits::ATTEMPTS_JUDGED,
+        limits::ATTEMPTS_SCANNED,
     )?;
-    let looked_at = attempts.len();
+    let visited = attempts.len();
     let dates = team_dates::Dates::of(&*tx.store, course, assignment, user_id)?;
-    let eased = attempts
-        .into_iter()
-        .filter_map(|(key, attempt)| Some((key, eased_by(dates.of_work(&attempt.team_id), attempt)?)));
+    let eased = attempts.into_iter().filter_map(|(key, attempt)| {
+        Some((key, with_reduced_lateness(dates.for_submission(&attempt.team_id), attempt)?))
+    });
     let eased: Vec<(Vec<u8>, SubmissionRecord)> = eased.collect();
     if eased.is_empty() {
-        return Ok(looked_at);
+        return Ok(visited);
     }
     let before = effective_attempt::of(&*tx.store, assignment_id, user_id)?;
     for (key, mut attempt) in eased {
-        attempt.late_days = attempt.late_days.min(lateness::days_begun(&attempt));
+        attempt.late_days = attempt.late_days.min(lateness::days_late(&attempt));
         tx.put(tables::Submissions, key, &attempt);
     }
-    what_counts::judge_again(tx, assignment, user_id)?;
-    give_back(tx, course, assignment, user_id)?;
+    what_counts::reevaluate(tx, assignment, user_id)?;
+    refund_deduction(tx, course, assignment, user_id)?;
     let after = effective_attempt::of(&*tx.store, assignment_id, user_id)?;
-    tell(tx, course, assignment, user_id, ("submission.ease", in_words(&before), in_words(&after)))?;
+    write_audit(tx, course, assignment, user_id, ("submission.ease", describe(&before), describe(&after)))?;
     let audience = Audience::UserAndStaff(user_id.to_owned());
     tx.event(EventKind::Submission, &course.course_id, assignment_id, audience);
-    Ok(looked_at)
+    Ok(visited)
 }
 
-/// Returns the attempt as these dates judge it; none where it is not less late by them.
-fn eased_by(dates: &EffectiveDates, attempt: SubmissionRecord) -> Option<SubmissionRecord> {
-    let now = lateness::judgement(&attempt);
-    // Without a due date nothing is late.
-    let due_at_ms = dates.due_at_ms.zip(now.due_at_ms).map(|(due, before)| due.max(before));
+/// Returns the attempt with its lateness recalculated for `dates`, or `None` if they don't make it less late.
+fn with_reduced_lateness(dates: &EffectiveDates, attempt: SubmissionRecord) -> Option<SubmissionRecord> {
+    let current = lateness::status(&attempt);
+    // If the due date was removed, the attempt is no longer late.
+    let due_at_ms = dates.due_at_ms.zip(current.due_at_ms).map(|(due, before)| due.max(before));
     let eased = JudgementRecord { due_at_ms, late: dates.is_late(attempt.submitted_at_ms) };
-    (now.late && eased != now).then_some(SubmissionRecord { eased: Some(eased), ..attempt })
+    (current.late && eased != current).then_some(SubmissionRecord { eased: Some(eased), ..attempt })
 }
 
-/// Gives back what was deducted of a student's grade, as far as it would not be now.
-fn give_back(tx: &mut Tx<'_, '_>, course: &CourseRecord, assignment: &AssignmentRecord, user_id: &str) -> Result<()> {
+/// Refunds the part of a student's late deduction that no longer applies.
+fn refund_deduction(
+    tx: &mut Tx<'_, '_>,
+    course: &CourseRecord,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+) -> Result<()> {
     let Some(before) = grade::grade(&*tx.store, &assignment.assignment_id, user_id)? else { return Ok(()) };
     if before.automatic {
-        if let Some(after) = completion::grade_again(tx, assignment, &before)? {
-            let words = ("grade.ease", grade::in_words(&before), grade::in_words(&after));
-            tell(tx, course, assignment, user_id, words)?;
+        if let Some(after) = completion::raise_grade(tx, assignment, &before)? {
+            let change = ("grade.ease", grade::describe(&before), grade::describe(&after));
+            write_audit(tx, course, assignment, user_id, change)?;
         }
         return Ok(());
     }
-    if lateness::still_deducted(&*tx.store, assignment, &before)? == before.points_deducted {
+    if lateness::recalculated_deduction(&*tx.store, assignment, &before)? == before.points_deducted {
         return Ok(());
     }
     grading::enter_again(tx, course, assignment, &before, ("grade.ease", &trail::by_the_current_due_date()))
 }
 
-/// An entry of the audit trail: what was done, what was before, and what is now. None where that is the same.
-fn tell(
+/// Writes an audit entry for a recalculation, unless `before` and `after` are equal.
+fn write_audit(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
@@ -111,10 +118,11 @@ fn tell(
     anonymity::write_audit(tx, assignment, user_id, entry)
 }
 
-/// Such as `attempt 2 counts: the latest; late by 30 hours, 2 late days`.
-fn in_words(standing: &EffectiveAttempt) -> Words {
-    let lateness = standing.submission.as_ref().map(lateness::in_words).unwrap_or_default();
-    words::joined("; ", vec![effective_attempt::in_words(&standing.counted), lateness])
+/// Describes the counted attempt for the audit trail, such as `attempt 2 counts: the latest; late by 30 hours, 2 late
+/// days`.
+fn describe(effective: &EffectiveAttempt) -> Words {
+    let lateness = effective.submission.as_ref().map(lateness::describe).unwrap_or_default();
+    words::joined("; ", vec![effective_attempt::describe(&effective.counted), lateness])
 }
 
 #[cfg(test)]

@@ -10,13 +10,14 @@ use super::*;
 
 const DAY_MS: i64 = 24 * HOUR_MS;
 
-/// From now on so much is deducted for each day, and so many days are free.
+/// Sets a late policy with `late_days` free days and a daily deduction of `deduct` hundredths of a percent.
 fn set_policy(class: &mut Class, deduct: u32, late_days: u32) {
     let late = LatePolicy { deduct, interval: LateInterval::Day.into(), floor: 0 };
     class.set_policy(v1::GradingPolicy { late: Some(late), late_days, ..v1::GradingPolicy::default() }).unwrap();
 }
 
-/// `hw1` of 10 points is due in an hour. Each day of lateness costs one, after those that are free.
+/// Creates a class with `hw1`, worth 10 points and due in an hour. Each late day beyond the free `late_days` costs a
+/// point.
 fn class(late_days: u32) -> Class {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
@@ -24,8 +25,8 @@ fn class(late_days: u32) -> Class {
     class
 }
 
-/// Ada hands in so many hours after the due date, and has 9 points for it, less what lateness costs.
-fn late_by(class: &mut Class, hours: i64) {
+/// Submits Ada's work `hours` after the due date, and gives it 9 points before the late deduction.
+fn submit_late_and_grade(class: &mut Class, hours: i64) {
     class.world.now_ms += (1 + hours) * HOUR_MS;
     class.submit("ada", "hw1", "my work", "").unwrap();
     grade(class, 1);
@@ -34,7 +35,7 @@ fn late_by(class: &mut Class, hours: i64) {
 fn submission(class: &Class, who: &str, attempt: u32) -> v1::GetSubmissionResponse {
     let request =
         v1::GetSubmissionRequest { course: "cs101".into(), assignment: "hw1".into(), user: who.into(), attempt };
-    class.world.ask("tom", |view| attempts::get_submission(view, &request)).unwrap()
+    class.world.query("tom", |view| attempts::get_submission(view, &request)).unwrap()
 }
 
 fn grade_of_ada(class: &Class) -> v1::Grade {
@@ -69,22 +70,22 @@ fn cell(class: &Class) -> crate::records::gradebook_rows::Cell {
     Row::read(&class.world.store, &class.course_id, &class.ada).unwrap().cell(1)
 }
 
-/// Returns what the audit trail says of what was eased, newest first: what was done, before, after.
-fn audited(class: &Class) -> Vec<[String; 3]> {
+/// Returns the action, old value and new value of each audit entry for reduced lateness, newest first.
+fn audit_entries(class: &Class) -> Vec<[String; 3]> {
     let request = v1::ListAuditRequest { course: "cs101".into(), ..v1::ListAuditRequest::default() };
-    let entries = class.world.ask("ines", |view| audit::list_audit(view, &request)).unwrap().entries;
+    let entries = class.world.query("ines", |view| audit::list_audit(view, &request)).unwrap().entries;
     let eased = entries.into_iter().filter(|entry| entry.action.rsplit('.').next() == Some("ease"));
     eased.map(|entry| [entry.action, entry.before, entry.after]).collect()
 }
 
 #[test]
-fn a_user_who_was_late_because_of_an_outage_is_not_once_everyone_has_more_time() {
+fn outage_extension_clears_lateness() {
     let mut class = class(1);
     let started_at_ms = class.world.now_ms;
     class.world.now_ms += 2 * HOUR_MS;
     class.end_outage(2 * HOUR_MS);
-    // It was due in the outage, and so a minute after its end.
-    late_by(&mut class, 25);
+    // The due date fell within the outage, so it moved to a minute after the outage ended.
+    submit_late_and_grade(&mut class, 25);
     assert_eq!((cell(&class).late_days, grade_of_ada(&class).points_deducted), (1, POINT), "one of two days is free");
     let extension =
         v1::OutageExtension { course: "cs101".into(), started_at_ms, reach_seconds: 0, extra_seconds: 30 * 60 * 60 };
@@ -98,15 +99,15 @@ fn a_user_who_was_late_because_of_an_outage_is_not_once_everyone_has_more_time()
         ["submission.ease", &format!("{counts}; late by 26 hours, 1 late day"), &format!("{counts}; on time")],
         ["grade.ease", "8 for attempt 1, hidden", "9 for attempt 1, hidden"],
     ];
-    assert_eq!(audited(&class), expected);
+    assert_eq!(audit_entries(&class), expected);
 }
 
 #[test]
-fn a_later_date_makes_less_late_and_an_earlier_one_nobody_later() {
+fn due_date_change_only_reduces_lateness() {
     let mut class = class(0);
     let begun_ms = class.world.now_ms;
     class.submit("bob", "hw1", "in time", "").unwrap();
-    late_by(&mut class, 72);
+    submit_late_and_grade(&mut class, 72);
     assert_eq!(grade_of_ada(&class).points_deducted, 3 * POINT);
     class.postpone("hw1", begun_ms + HOUR_MS + DAY_MS);
     assert_eq!(grade_of_ada(&class).points_deducted, 2 * POINT);
@@ -117,9 +118,9 @@ fn a_later_date_makes_less_late_and_an_earlier_one_nobody_later() {
 }
 
 #[test]
-fn a_grade_that_is_hidden_stays_so() {
+fn recalculation_keeps_grade_hidden() {
     let mut class = class(0);
-    late_by(&mut class, 30);
+    submit_late_and_grade(&mut class, 30);
     class.change_settings("hw1", |settings| settings.post_manually = false);
     let due_ms = class.world.now_ms;
     class.postpone("hw1", due_ms);
@@ -127,17 +128,18 @@ fn a_grade_that_is_hidden_stays_so() {
 }
 
 #[test]
-fn a_policy_that_is_harder_by_now_deducts_no_more_than_there_was() {
+fn stricter_policy_never_increases_deduction() {
     let mut class = class(0);
-    late_by(&mut class, 72);
+    submit_late_and_grade(&mut class, 72);
     set_policy(&mut class, 5_000, 0);
     let due_ms = class.world.now_ms - 2 * DAY_MS;
     class.postpone("hw1", due_ms);
     assert_eq!(grade_of_ada(&class).points_deducted, 3 * POINT);
 }
 
+/// An attempt that becomes on time starts to count, unless the student has chosen another attempt.
 #[test]
-fn work_that_is_in_time_after_all_counts_unless_the_student_chose_another() {
+fn newly_on_time_attempt_counts() {
     for chosen in [false, true] {
         let mut class = class(0);
         class.submit("ada", "hw1", "first", "").unwrap();
@@ -156,10 +158,10 @@ fn work_that_is_in_time_after_all_counts_unless_the_student_chose_another() {
 }
 
 #[test]
-fn more_time_brings_no_draft_back_that_was_replaced() {
+fn extension_does_not_revive_replaced_attempt() {
     let mut class = class(0);
     let due_ms = class.world.now_ms + 3 * HOUR_MS;
-    late_by(&mut class, 1);
+    submit_late_and_grade(&mut class, 1);
     class.world.now_ms += DAY_MS;
     class.submit("ada", "hw1", "better", "").unwrap();
     grade(&mut class, 2);
@@ -172,9 +174,9 @@ fn more_time_brings_no_draft_back_that_was_replaced() {
 }
 
 #[test]
-fn a_user_who_was_away_when_the_date_moved_is_judged_by_it_when_they_are_back() {
+fn reactivated_student_gets_new_due_date() {
     let mut class = class(0);
-    late_by(&mut class, 30);
+    submit_late_and_grade(&mut class, 30);
     let due_ms = class.world.now_ms;
     for state in [v1::EnrollmentState::Inactive, v1::EnrollmentState::Active] {
         let request = v1::UpdateEnrollmentRequest {
@@ -193,9 +195,9 @@ fn a_user_who_was_away_when_the_date_moved_is_judged_by_it_when_they_are_back() 
 }
 
 #[test]
-fn what_is_undone_brings_no_deduction_back_that_has_gone_since() {
+fn undo_does_not_restore_refunded_deduction() {
     let mut class = class(0);
-    late_by(&mut class, 30);
+    submit_late_and_grade(&mut class, 30);
     let imported = class.change_grades("hw1", What::Csv(b"student,hw1\nada,5\n".to_vec())).change_id;
     let due_ms = class.world.now_ms;
     class.postpone("hw1", due_ms);
@@ -205,9 +207,9 @@ fn what_is_undone_brings_no_deduction_back_that_has_gone_since() {
 }
 
 #[test]
-fn a_curve_is_undone_though_late_work_was_eased_since() {
+fn can_undo_curve_after_lateness_is_reduced() {
     let mut class = class(0);
-    late_by(&mut class, 30);
+    submit_late_and_grade(&mut class, 30);
     let curved = class.curve("hw1", 1);
     assert_eq!(grade_of_ada(&class).score, 8 * POINT);
     let due_ms = class.world.now_ms;
@@ -218,7 +220,7 @@ fn a_curve_is_undone_though_late_work_was_eased_since() {
 }
 
 #[test]
-fn what_late_days_pay_for_since_stays_paid_when_several_curves_are_undone() {
+fn undoing_curves_keeps_late_day_applied() {
     let mut class = class(1);
     class.assignment("hw2", 10, |_| {});
     class.submit("ada", "hw1", "first", "").unwrap();
@@ -240,10 +242,11 @@ fn what_late_days_pay_for_since_stays_paid_when_several_curves_are_undone() {
     assert_eq!(scores, [11, 10, 9]);
 }
 
+/// A grader who loaded the grade before the recalculation can still save it.
 #[test]
-fn a_user_who_has_a_grade_open_saves_it_though_it_was_eased_since() {
+fn recalculation_does_not_cause_revision_conflict() {
     let mut class = class(0);
-    late_by(&mut class, 30);
+    submit_late_and_grade(&mut class, 30);
     let seen = grade_of_ada(&class).revision;
     let due_ms = class.world.now_ms;
     class.postpone("hw1", due_ms);
@@ -252,19 +255,20 @@ fn a_user_who_has_a_grade_open_saves_it_though_it_was_eased_since() {
     assert_eq!(save_grade(&mut class, 1, seen).unwrap_err(), "STALE_REVISION");
 }
 
-/// An attempt told slowly: when it came, and the latest due date that there was once you start.
-struct Told {
+/// A simple reference model of an attempt: its submission time, and the latest due date in effect at any time since
+/// then.
+struct ModelAttempt {
     at_ms: i64,
     due_ms: i64,
 }
 
-impl Told {
+impl ModelAttempt {
     fn is_late(&self) -> bool {
         self.at_ms > self.due_ms + 60_000
     }
 
-    /// A point for each day that has begun, of the 9 that are given.
-    fn costs(&self) -> i64 {
+    /// Returns the late deduction: one point for each started day, up to the 9 points given.
+    fn deduction(&self) -> i64 {
         let (mut days, mut begins_ms) = (0, self.due_ms);
         while self.is_late() && begins_ms < self.at_ms {
             days += 1;
@@ -274,26 +278,27 @@ impl Told {
     }
 }
 
-/// The attempt that counts where none is chosen: the latest in time, or the latest, and none from `before` what counted.
-fn counts(told: &[Told], before: usize) -> usize {
-    (before.max(1)..=told.len()).rfind(|number| !told[*number - 1].is_late()).unwrap_or(told.len())
+/// Returns the number of the attempt that counts if the student hasn't chosen one: the latest on-time attempt, or else
+/// the latest attempt. Attempts older than `previous`, which counted until now, are ignored.
+fn expected_counted(model: &[ModelAttempt], previous: usize) -> usize {
+    (previous.max(1)..=model.len()).rfind(|number| !model[*number - 1].is_late()).unwrap_or(model.len())
 }
 
 #[derive(Clone, Debug)]
-enum Act {
+enum Action {
     Submit,
-    /// It is due so many hours from now.
+    /// Moves the due date to this many hours from now.
     Due(i64),
     Choose(usize),
     Grade,
 }
 
-fn act() -> impl Strategy<Value = Act> {
+fn any_action() -> impl Strategy<Value = Action> {
     prop_oneof![
-        3 => Just(Act::Submit),
-        3 => (-100_i64..50).prop_map(Act::Due),
-        1 => (1_usize..6).prop_map(Act::Choose),
-        2 => Just(Act::Grade),
+        3 => Just(Action::Submit),
+        3 => (-100_i64..50).prop_map(Action::Due),
+        1 => (1_usize..6).prop_map(Action::Choose),
+        2 => Just(Action::Grade),
     ]
 }
 
@@ -301,51 +306,51 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 96, ..ProptestConfig::default() })]
 
     #[test]
-    fn work_is_judged_by_the_latest_due_date_that_there_was_since(acts in prop::collection::vec(act(), 1..20)) {
+    fn lateness_matches_reference_model(acts in prop::collection::vec(any_action(), 1..20)) {
         let mut class = class(0);
         let mut due_ms = class.world.now_ms + HOUR_MS;
-        let (mut told, mut choice, mut graded): (Vec<Told>, Option<usize>, Option<usize>) = (Vec::new(), None, None);
+        let (mut model, mut choice, mut graded): (Vec<ModelAttempt>, Option<usize>, Option<usize>) = (Vec::new(), None, None);
         let mut counted = 0;
         for act in acts {
             class.world.now_ms += 5 * HOUR_MS;
             let at_ms = class.world.now_ms;
             match act {
-                Act::Submit => {
+                Action::Submit => {
                     class.submit("ada", "hw1", "my work", "").unwrap();
-                    let attempt = Told { at_ms, due_ms };
+                    let attempt = ModelAttempt { at_ms, due_ms };
                     choice = choice.filter(|_| attempt.is_late());
-                    told.push(attempt);
+                    model.push(attempt);
                 }
-                Act::Due(hours) => {
+                Action::Due(hours) => {
                     due_ms = at_ms + hours * HOUR_MS;
                     class.postpone("hw1", due_ms);
-                    for attempt in &mut told {
+                    for attempt in &mut model {
                         attempt.due_ms = attempt.due_ms.max(due_ms);
                     }
                 }
-                Act::Choose(attempt) if attempt <= told.len() => {
+                Action::Choose(attempt) if attempt <= model.len() => {
                     choose(&mut class, u32::try_from(attempt).unwrap());
                     choice = Some(attempt);
                 }
-                Act::Grade if !told.is_empty() => {
+                Action::Grade if !model.is_empty() => {
                     grade(&mut class, u32::try_from(counted).unwrap());
                     graded = Some(counted);
                 }
-                Act::Choose(_) | Act::Grade => {}
+                Action::Choose(_) | Action::Grade => {}
             }
-            counted = choice.unwrap_or_else(|| counts(&told, counted));
+            counted = choice.unwrap_or_else(|| expected_counted(&model, counted));
         }
-        for (number, attempt) in (1..).zip(&told) {
+        for (number, attempt) in (1..).zip(&model) {
             let late = submission(&class, "ada", number).submission.unwrap().late;
             prop_assert_eq!(late, attempt.is_late(), "attempt {}", number);
         }
-        if !told.is_empty() {
+        if !model.is_empty() {
             prop_assert_eq!(submission(&class, "ada", 0).counted.unwrap().attempt as usize, counted);
             let cell = cell(&class);
-            prop_assert_eq!((cell.late, cell.needs_grading), (told[counted - 1].is_late(), graded != Some(counted)));
+            prop_assert_eq!((cell.late, cell.needs_grading), (model[counted - 1].is_late(), graded != Some(counted)));
         }
         if let Some(graded) = graded {
-            prop_assert_eq!(grade_of_ada(&class).points_deducted, told[graded - 1].costs());
+            prop_assert_eq!(grade_of_ada(&class).points_deducted, model[graded - 1].deduction());
         }
     }
 }

@@ -1,6 +1,8 @@
-//! Marks for what people may get mail about: a small one for each assignment or thread, however many people it concerns.
+//! Marks the assignments and threads whose changes may trigger emails. Each gets one small record, however many
+//! recipients there are.
 //!
-//! The leader finds out who is to be told (`requests/mail/letters.rs`), and removes a mark once everybody was.
+//! The leader works out the recipients (`requests/mail/emails.rs`), and removes a mark once all of them have been
+//! emailed.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +14,7 @@ use crate::records::mail;
 use crate::store::keys::key2;
 use crate::store::{StoreExt, StoreResult, tables};
 
-/// Marks what the running command has changed, if the cluster sends mail.
+/// Marks the assignments and threads that the current command changed, if the cluster sends email.
 pub(crate) fn mark(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
     let changed: BTreeSet<(String, String)> = tx.events.iter().filter_map(subject).collect();
     if changed.is_empty() || mail::since_ms(&*tx.store)?.is_none() {
@@ -27,7 +29,7 @@ pub(crate) fn mark(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
     Ok(())
 }
 
-/// Returns the course and the subject of an event that a student learns of.
+/// Returns the course id and mark name (such as `grade-<id>`) for a grade or thread event that students can see.
 fn subject(event: &Event) -> Option<(String, String)> {
     let kind = match (event.kind, &event.audience) {
         (EventKind::Grade, Audience::User(_) | Audience::UserAndStaff(_)) => "grade",

@@ -1,12 +1,12 @@
-//! The policy for missing work: work that was not submitted by its due date gets a score automatically.
+//! The missing-work policy, which automatically scores work that wasn't submitted by its due date.
 //!
-//! The first time that an assignment can be missing, its students are checked (`deadline_sweep.rs`). The score goes to
-//! those who miss the work by their own dates, have no grade and are not excused. Students with a later date (an
-//! extension, an outage, another grace period) are checked again then. Students who join the course after the due date,
-//! or return, are left alone.
+//! An assignment's students are checked as soon as its work can be missing (`deadline_sweep.rs`). A student gets the
+//! score if their own due date has passed, they have no grade, and they aren't excused. Students with a later date
+//! (from an extension, an outage or a longer grace period) are checked again at that date. Students who join or rejoin
+//! the course after the due date get no score.
 //!
-//! The score goes with its reason: if other dates, an excuse or another section take effect, it is removed from
-//! students whose work was not missing. A score that a person has set since stays.
+//! The score is removed again if a date change, being excused or a move to another section means that the work wasn't
+//! missing. A score that a person has set in the meantime is kept.
 
 use lectern_grading::{late, points};
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, GradeRecord, Words};
@@ -25,31 +25,36 @@ use crate::store::refusal::Result;
 use crate::store::words::trail;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
-/// The interval at which students who are taking a quiz are checked again.
-const TAKING_MS: i64 = 60_000;
+/// How often to recheck students who are still taking a quiz.
+const QUIZ_RECHECK_MS: i64 = 60_000;
 
-/// Has the work of an assignment looked at once it is late by this due date, where the course has a missing policy.
-pub(crate) fn watch(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, due_at_ms: Option<i64>) -> StoreResult<()> {
+/// Schedules a sweep for the moment when work with this due date becomes late, if the course has a missing-work policy.
+pub(crate) fn schedule_sweep(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    due_at_ms: Option<i64>,
+) -> StoreResult<()> {
     let policy = policy::read(&*tx.store, &assignment.course_id)?.policy.unwrap_or_default();
     if let (Some(due), Some(_)) = (due_at_ms, policy.missing_percent) {
         let course = tx.store.record(tables::Courses, &key1(&assignment.course_id))?;
         let grace_ms = i64::from(course.unwrap_or_default().grace_seconds) * 1000;
-        deadline_sweep::at(tx, assignment, due.saturating_add(grace_ms + 1));
+        deadline_sweep::sweep_at(tx, assignment, due.saturating_add(grace_ms + 1));
     }
     Ok(())
 }
 
-/// Has every published assignment of a course looked at: the policy is a new one.
-pub(crate) fn watch_all(tx: &mut Tx<'_, '_>, course_id: &str) -> Result<()> {
+/// Schedules a sweep for every published assignment in a course. Called when the policy changes.
+pub(crate) fn schedule_all_sweeps(tx: &mut Tx<'_, '_>, course_id: &str) -> Result<()> {
     for assignment in assignment::published_assignments(&*tx.store, course_id)? {
         let due = assignment.settings.as_ref().and_then(|settings| settings.due_at_ms);
-        watch(tx, &assignment, due)?;
+        schedule_sweep(tx, &assignment, due)?;
     }
     Ok(())
 }
 
-/// Gives the score to those who miss the work, and has the others looked at when theirs may be missing.
-pub(crate) fn give_all(
+/// Gives the policy's score to each student whose work is missing. Schedules another sweep if other students' work may
+/// become missing later.
+pub(crate) fn apply_policy(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
@@ -57,32 +62,34 @@ pub(crate) fn give_all(
     percent: u32,
 ) -> Result<()> {
     let settings = assignment.settings.clone().unwrap_or_default();
-    let score = late::score_of(percent, points_possible(assignment));
-    let (mut later, mut given): (Option<i64>, Vec<String>) = (None, Vec::new());
+    let score = late::percent_to_score(percent, points_possible(assignment));
+    let (mut next_sweep_ms, mut scored): (Option<i64>, Vec<String>) = (None, Vec::new());
     for user_id in students {
-        match judge(tx, course, assignment, &settings, user_id)? {
-            Verdict::Settled => {}
-            Verdict::Until(time_ms) => later = Some(later.map_or(time_ms, |other| other.min(time_ms))),
+        match classify(tx, course, assignment, &settings, user_id)? {
+            Verdict::NotMissing => {}
+            Verdict::RecheckAt(time_ms) => {
+                next_sweep_ms = Some(next_sweep_ms.map_or(time_ms, |other| other.min(time_ms)));
+            }
             Verdict::Missing => {
-                give(tx, assignment, user_id, score)?;
-                given.push((*user_id).to_owned());
+                set_score(tx, assignment, user_id, score)?;
+                scored.push((*user_id).to_owned());
             }
         }
     }
-    if !given.is_empty() {
-        let before = trail::no_grade_for(&given.len());
-        let after = trail::score_of(&points::format(score), &in_words(&*tx.store, assignment, &given)?);
-        tell(tx, course, assignment, (&before, &after), &trail::nothing_submitted_when_due());
+    if !scored.is_empty() {
+        let before = trail::no_grade_for(&scored.len());
+        let after = trail::score_of(&points::format(score), &describe_students(&*tx.store, assignment, &scored)?);
+        write_audit(tx, course, assignment, (&before, &after), &trail::nothing_submitted_when_due());
     }
-    if let Some(time_ms) = later {
-        deadline_sweep::at(tx, assignment, time_ms.max(tx.now_ms() + 1));
+    if let Some(time_ms) = next_sweep_ms {
+        deadline_sweep::sweep_at(tx, assignment, time_ms.max(tx.now_ms() + 1));
     }
     Ok(())
 }
 
-/// Returns those of the students whose score came by itself, and whose work was not missing by the dates in effect now:
-/// not until something was handed in, and not until now.
-pub(crate) fn unfounded<'s>(
+/// Returns the students who have a missing-work score that the current dates don't justify. The dates are compared with
+/// the time of the student's first submission, or with the current time if there is none.
+pub(crate) fn no_longer_missing<'s>(
     tx: &Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
@@ -91,7 +98,7 @@ pub(crate) fn unfounded<'s>(
     let settings = assignment.settings.clone().unwrap_or_default();
     let mut found = Vec::new();
     for &user_id in students {
-        if by_itself(&*tx.store, assignment, user_id)?.is_none() {
+        if missing_work_grade(&*tx.store, assignment, user_id)?.is_none() {
             continue;
         }
         let prefix = key2(&assignment.assignment_id, user_id);
@@ -104,8 +111,8 @@ pub(crate) fn unfounded<'s>(
     Ok(found)
 }
 
-/// Returns the score that a student has because their work was missing; none where a person or a quiz has set it.
-fn by_itself(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> Result<Option<GradeRecord>> {
+/// Returns the student's automatic grade for missing work, or `None` if there is no grade or a person or quiz set it.
+fn missing_work_grade(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> Result<Option<GradeRecord>> {
     let cell = Row::read(store, &assignment.course_id, user_id)?.cell(assignment.number);
     if cell.score.is_none() || cell.graded_attempt > 0 {
         return Ok(None);
@@ -114,40 +121,40 @@ fn by_itself(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) ->
     Ok(grade.filter(|grade| grade.automatic && grade.attempt == 0))
 }
 
-/// Takes the scores that came by themselves away from these students; what somebody has set since stays.
-pub(crate) fn take_back(
+/// Removes these students' automatic scores for missing work. Keeps any grade that a person has set since.
+pub(crate) fn remove_scores(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     students: &[&str],
     reason: &Words,
 ) -> Result<()> {
-    let mut taken = Vec::new();
+    let mut removed = Vec::new();
     for user_id in students {
-        if let Some(grade) = by_itself(&*tx.store, assignment, user_id)? {
+        if let Some(grade) = missing_work_grade(&*tx.store, assignment, user_id)? {
             grading::remove(tx, assignment, user_id, Some(&grade))?;
-            announce(tx, assignment, user_id, grade.posted);
-            taken.push((*user_id).to_owned());
+            emit_grade_event(tx, assignment, user_id, grade.posted);
+            removed.push((*user_id).to_owned());
         }
     }
-    if !taken.is_empty() {
-        let before = trail::for_missing_work(&in_words(&*tx.store, assignment, &taken)?);
-        tell(tx, course, assignment, (&before, &trail::no_grade()), reason);
+    if !removed.is_empty() {
+        let before = trail::for_missing_work(&describe_students(&*tx.store, assignment, &removed)?);
+        write_audit(tx, course, assignment, (&before, &trail::no_grade()), reason);
     }
     Ok(())
 }
 
 /// The decision about a student whose work may be missing.
 enum Verdict {
-    /// Nothing to do: submitted, graded, excused, or never due.
-    Settled,
-    /// To be looked at again then.
-    Until(i64),
-    /// The score is given.
+    /// No score is needed: the work is submitted, graded, excused or never due.
+    NotMissing,
+    /// Check the student again at this time.
+    RecheckAt(i64),
+    /// The work is missing and gets the policy's score.
     Missing,
 }
 
-fn judge(
+fn classify(
     tx: &Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
@@ -156,52 +163,54 @@ fn judge(
 ) -> Result<Verdict> {
     let cell = Row::read(&*tx.store, &course.course_id, user_id)?.cell(assignment.number);
     if cell.attempts > 0 || cell.score.is_some() || cell.excused || !dates::takes_submissions(settings) {
-        return Ok(Verdict::Settled);
+        return Ok(Verdict::NotMissing);
     }
     let dates = dates::effective(&*tx.store, course, assignment, user_id)?;
-    let Some(due) = dates.due_at_ms else { return Ok(Verdict::Settled) };
+    let Some(due) = dates.due_at_ms else { return Ok(Verdict::NotMissing) };
     if !dates.is_missing(settings, tx.now_ms()) {
-        return Ok(Verdict::Until(due.saturating_add(dates.grace_ms + 1)));
+        return Ok(Verdict::RecheckAt(due.saturating_add(dates.grace_ms + 1)));
     }
-    if came_after(&*tx.store, assignment, &dates, user_id)? {
-        return Ok(Verdict::Settled);
+    if joined_after_due(&*tx.store, assignment, &dates, user_id)? {
+        return Ok(Verdict::NotMissing);
     }
-    // An attempt that is under way hands something in when it ends.
-    if attempt::is_at_it(&*tx.store, &assignment.assignment_id, user_id)? {
-        return Ok(Verdict::Until(after_taking(tx.now_ms())));
+    // A quiz attempt in progress will be submitted when it ends.
+    if attempt::has_open_attempt(&*tx.store, &assignment.assignment_id, user_id)? {
+        return Ok(Verdict::RecheckAt(next_quiz_recheck(tx.now_ms())));
     }
-    // An upload that is under way is judged when its time limit has passed.
+    // If an upload is in progress, wait until it expires before deciding.
     let mut until = None;
-    for member in team::together(&*tx.store, &assignment.assignment_id, user_id)? {
+    for member in team::member_ids(&*tx.store, &assignment.assignment_id, user_id)? {
         for pledge in submission::open_pledges(&tx.view(), &assignment.assignment_id, &member)? {
             until = until.max(Some(dates::after_outages(&*tx.store, pledge.expires_at_ms)? + 1));
         }
     }
-    Ok(until.map_or(Verdict::Missing, Verdict::Until))
+    Ok(until.map_or(Verdict::Missing, Verdict::RecheckAt))
 }
 
-/// Returns whether a student came into the course, or came back, when the work was missing already.
-fn came_after(
+/// Returns true if the student joined or rejoined the course when the work was already overdue.
+fn joined_after_due(
     store: &dyn Store,
     assignment: &AssignmentRecord,
     dates: &EffectiveDates,
     user_id: &str,
 ) -> StoreResult<bool> {
     let enrollment = enrollment::find(store, &assignment.course_id, user_id)?.unwrap_or_default();
-    let came_at_ms = enrollment.back_at_ms.unwrap_or(enrollment.created_at_ms);
-    // A date that had passed when it was set is missed once you start.
+    let joined_at_ms = enrollment.back_at_ms.unwrap_or(enrollment.created_at_ms);
+    // A due date that was set in the past still applies to students who were enrolled when it was set.
     let set_at_ms = assignment.due_moved_at_ms.max(assignment.published_at_ms).unwrap_or(assignment.created_at_ms);
-    Ok(came_at_ms > set_at_ms && dates.is_late(came_at_ms))
+    Ok(joined_at_ms > set_at_ms && dates.is_late(joined_at_ms))
 }
 
-/// Returns the time at which all students who are taking a quiz now are checked again. Separate times would start a
-/// walk through the course for each of them, and each of those as many again.
-fn after_taking(now_ms: i64) -> i64 {
-    (now_ms / TAKING_MS + 1) * TAKING_MS
+/// Returns the time at which to recheck students who are taking a quiz.
+///
+/// The time is rounded up so that they all share one sweep. With separate times, each student would start a sweep of
+/// the course, and each of those sweeps would start as many again.
+fn next_quiz_recheck(now_ms: i64) -> i64 {
+    (now_ms / QUIZ_RECHECK_MS + 1) * QUIZ_RECHECK_MS
 }
 
-fn give(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str, score: i64) -> Result<()> {
-    let (posted, posted_at_ms) = grade::posting(grade::posts_by_itself(assignment), None, tx.now_ms());
+fn set_score(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str, score: i64) -> Result<()> {
+    let (posted, posted_at_ms) = grade::posting_state(grade::posts_automatically(assignment), None, tx.now_ms());
     let grade = GradeRecord {
         course_id: assignment.course_id.clone(),
         assignment_id: assignment.assignment_id.clone(),
@@ -216,26 +225,26 @@ fn give(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str, score
     };
     tx.put(tables::Grades, key2(&assignment.assignment_id, user_id), &grade);
     counts::grade_changed(tx, assignment, None, &grade)?;
-    announce(tx, assignment, user_id, posted);
+    emit_grade_event(tx, assignment, user_id, posted);
     Ok(())
 }
 
-/// Tells those who see the grade of a student that it is another.
-fn announce(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str, posted: bool) {
+/// Emits a grade event to the staff, and also to the student if the grade is posted.
+fn emit_grade_event(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str, posted: bool) {
     let audience = if posted { Audience::UserAndStaff(user_id.into()) } else { Audience::StaffOf(user_id.into()) };
     tx.event(EventKind::Grade, &assignment.course_id, &assignment.assignment_id, audience);
 }
 
-/// Students as the audit trail may name them.
-fn in_words(store: &dyn Store, assignment: &AssignmentRecord, students: &[String]) -> Result<Words> {
-    if anonymous::is_on(assignment) {
+/// Lists the students for the audit trail. Under anonymous grading, gives only their count.
+fn describe_students(store: &dyn Store, assignment: &AssignmentRecord, students: &[String]) -> Result<Words> {
+    if anonymous::is_active(assignment) {
         return Ok(trail::students(&students.len()));
     }
     grade::names_for_audit(store, students.iter())
 }
 
-/// One entry of the audit trail for all students of a batch, with what was before and after.
-fn tell(
+/// Writes a single audit entry for all students in a batch.
+fn write_audit(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,

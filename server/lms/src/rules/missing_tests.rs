@@ -13,12 +13,12 @@ use crate::store::tables::Table;
 
 use super::*;
 
-fn policy(class: &mut Class, missing_percent: Option<u32>) {
+fn set_missing_policy(class: &mut Class, missing_percent: Option<u32>) {
     class.set_policy(GradingPolicy { missing_percent, ..GradingPolicy::default() }).unwrap();
 }
 
-/// Time goes on, and what is due by then is done, as the leader proposes it.
-fn pass(class: &mut Class, ms: i64) {
+/// Advances time by `ms` and runs all jobs that become due, as the leader would.
+fn advance_time(class: &mut Class, ms: i64) {
     class.world.now_ms += ms;
     for _ in 0..20 {
         if jobs::next_due(&class.world.store).unwrap().is_none_or(|due| due > class.world.now_ms) {
@@ -34,66 +34,67 @@ fn grade(class: &Class, assignment_id: &str, user_id: &str) -> Option<GradeRecor
 }
 
 #[test]
-fn missing_work_gets_its_score_at_the_instant_it_is_late_and_not_before() {
+fn scores_missing_work_when_grace_period_ends() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let (ada, bob) = (class.ada.clone(), class.bob.clone());
-    policy(&mut class, Some(2_500));
+    set_missing_policy(&mut class, Some(2_500));
     class.submission(&hw1, &bob, 1, false);
-    pass(&mut class, HOUR_MS + 60_000);
+    advance_time(&mut class, HOUR_MS + 60_000);
     assert_eq!(grade(&class, &hw1, &ada), None, "the grace is not over");
-    pass(&mut class, 1);
+    advance_time(&mut class, 1);
     let given = grade(&class, &hw1, &ada).unwrap();
     assert_eq!((given.entered_score, given.automatic, given.posted), (25_000, true, false));
     assert_eq!(grade(&class, &hw1, &bob), None, "bob handed in");
     let audited = |view: &crate::View<'_>| {
         audit::list_audit(view, &v1::ListAuditRequest { course: "cs101".into(), ..v1::ListAuditRequest::default() })
     };
-    let entry = class.world.ask("ines", audited).unwrap().entries.remove(0);
+    let entry = class.world.query("ines", audited).unwrap().entries.remove(0);
     assert_eq!((entry.action.as_str(), entry.after.as_str(), entry.actor), ("grade.missing", "2.5: ada", None));
 }
 
 #[test]
-fn a_user_who_is_excused_graded_or_extended_is_left_alone_until_their_own_date() {
+fn skips_excused_or_extended_students() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |settings| settings.post_manually = false);
     let (ada, bob) = (class.ada.clone(), class.bob.clone());
-    policy(&mut class, Some(0));
+    set_missing_policy(&mut class, Some(0));
     let due = v1::OverriddenDate { at_ms: Some(class.world.now_ms + 5 * HOUR_MS) };
     class.set_override("hw1", "ada", v1::OverrideSettings { due: Some(due), ..v1::OverrideSettings::default() });
-    pass(&mut class, 2 * HOUR_MS);
+    advance_time(&mut class, 2 * HOUR_MS);
     assert_eq!(grade(&class, &hw1, &ada), None);
     assert!(grade(&class, &hw1, &bob).unwrap().posted);
     let excused = v1::OverrideSettings { excused: true, ..v1::OverrideSettings::default() };
     class.set_override("hw1", "ada", excused);
-    pass(&mut class, 10 * HOUR_MS);
+    advance_time(&mut class, 10 * HOUR_MS);
     assert_eq!(grade(&class, &hw1, &ada), None, "excused beats everything");
     class.set_override("hw1", "ada", v1::OverrideSettings::default());
-    pass(&mut class, 1);
+    advance_time(&mut class, 1);
     assert_eq!(grade(&class, &hw1, &ada).unwrap().entered_score, 0, "the excuse was taken back");
 }
 
+/// A policy that is removed again before its sweep runs has no effect.
 #[test]
-fn a_policy_that_comes_later_looks_at_what_is_missing_already_and_one_that_went_at_nothing() {
+fn new_policy_scores_already_missing_work() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let ada = class.ada.clone();
-    pass(&mut class, 3 * HOUR_MS);
-    policy(&mut class, Some(0));
-    policy(&mut class, None);
-    pass(&mut class, 1);
+    advance_time(&mut class, 3 * HOUR_MS);
+    set_missing_policy(&mut class, Some(0));
+    set_missing_policy(&mut class, None);
+    advance_time(&mut class, 1);
     assert_eq!(grade(&class, &hw1, &ada), None);
-    policy(&mut class, Some(10_000));
-    pass(&mut class, 1);
+    set_missing_policy(&mut class, Some(10_000));
+    advance_time(&mut class, 1);
     assert_eq!(grade(&class, &hw1, &ada).unwrap().entered_score, 10 * POINT);
 }
 
 #[test]
-fn a_grader_goes_on_from_an_automatic_grade_and_late_work_waits_for_one() {
+fn grader_can_replace_automatic_score() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
-    policy(&mut class, Some(0));
-    pass(&mut class, 2 * HOUR_MS);
+    set_missing_policy(&mut class, Some(0));
+    advance_time(&mut class, 2 * HOUR_MS);
     let submit = v1::SubmitRequest {
         course: "cs101".into(),
         assignment: "hw1".into(),
@@ -118,7 +119,7 @@ fn a_grader_goes_on_from_an_automatic_grade_and_late_work_waits_for_one() {
 }
 
 #[test]
-fn a_course_of_many_batches_is_gone_through_once() {
+fn large_course_scores_each_student_once() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let course_id = class.course_id.clone();
@@ -126,15 +127,15 @@ fn a_course_of_many_batches_is_gone_through_once() {
         let user_id = class.world.person(&format!("student{at}"), AccountRights::default());
         class.world.enroll(&course_id, &user_id, EnrollmentType::Student);
     }
-    policy(&mut class, Some(0));
-    pass(&mut class, 2 * HOUR_MS);
+    set_missing_policy(&mut class, Some(0));
+    advance_time(&mut class, 2 * HOUR_MS);
     let given = class.world.store.prefix(Table::Grades, &key1(&hw1), None, Order::Ascending, 10_000).unwrap();
     assert_eq!(given.len(), 2 * BATCH + 2);
     assert_eq!(assignment_counts::of(&class.world.store, &hw1).unwrap().graded as usize, given.len());
 }
 
 #[test]
-fn a_large_course_is_gone_through_once_a_minute_while_some_are_at_a_quiz() {
+fn sweeps_once_a_minute_during_quiz() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
     let course_id = class.course_id.clone();
@@ -143,8 +144,8 @@ fn a_large_course_is_gone_through_once_a_minute_while_some_are_at_a_quiz() {
         class.world.enroll(&course_id, &user_id, EnrollmentType::Student);
         class.put_raw(Table::OpenQuizAttempts, key2(&hw1, &user_id), 1_u32.to_be_bytes().into());
     }
-    policy(&mut class, Some(0));
-    // The leader proposes one step after the other, each a little later.
+    set_missing_policy(&mut class, Some(0));
+    // Simulate the leader, which proposes each `Advance` slightly after the previous one.
     let (mut steps, until_ms) = (0, class.world.now_ms + HOUR_MS + 6 * 60_000);
     while let Some(due) = jobs::next_due(&class.world.store).unwrap().filter(|due| *due < until_ms) {
         class.world.now_ms = due.max(class.world.now_ms + 100);
@@ -154,20 +155,20 @@ fn a_large_course_is_gone_through_once_a_minute_while_some_are_at_a_quiz() {
     assert_eq!(steps, 3 * 5, "five times, in three batches");
 }
 
-/// The latest entry of the audit trail about missing work: before, after, why.
-fn audited(class: &Class) -> [String; 3] {
+/// Returns the old value, new value and reason of the latest audit entry about missing work.
+fn last_audit_entry(class: &Class) -> [String; 3] {
     let request = v1::ListAuditRequest { course: "cs101".into(), ..v1::ListAuditRequest::default() };
-    let entries = class.world.ask("ines", |view| audit::list_audit(view, &request)).unwrap().entries;
+    let entries = class.world.query("ines", |view| audit::list_audit(view, &request)).unwrap().entries;
     let entry = entries.into_iter().find(|entry| entry.action == "grade.missing").unwrap();
     [entry.before, entry.after, entry.reason]
 }
 
-/// Ada's and bob's work at `hw1` was missing, and has 0 points for it since an hour.
-fn missed() -> (Class, String) {
+/// Creates a class in which Ada and Bob missed `hw1` an hour ago and got 0 points. Also returns the assignment id.
+fn class_with_missing_work() -> (Class, String) {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |settings| settings.post_manually = false);
-    policy(&mut class, Some(0));
-    pass(&mut class, 2 * HOUR_MS);
+    set_missing_policy(&mut class, Some(0));
+    advance_time(&mut class, 2 * HOUR_MS);
     for user_id in [class.ada.clone(), class.bob.clone()] {
         assert_eq!(grade(&class, &hw1, &user_id).unwrap().entered_score, 0);
     }
@@ -180,28 +181,28 @@ fn due_in(class: &Class, ms: i64) -> v1::OverrideSettings {
 }
 
 #[test]
-fn a_score_goes_with_a_later_date_and_comes_again_when_that_has_passed() {
-    let (mut class, hw1) = missed();
+fn extension_removes_score_until_new_due_date() {
+    let (mut class, hw1) = class_with_missing_work();
     let (ada, bob, later) = (class.ada.clone(), class.bob.clone(), due_in(&class, HOUR_MS));
     class.set_override("hw1", "ada", later);
-    pass(&mut class, 0);
+    advance_time(&mut class, 0);
     assert_eq!(grade(&class, &hw1, &ada), None);
     assert_eq!(Row::read(&class.world.store, &class.course_id, &ada).unwrap().cell(1).score, None);
     assert_eq!(assignment_counts::of(&class.world.store, &hw1).unwrap().posted, 1);
     assert!(grade(&class, &hw1, &bob).is_some(), "bob was given nothing");
-    let [before, after, why] = audited(&class);
+    let [before, after, why] = last_audit_entry(&class);
     assert_eq!((&*before, &*after), ("for missing work: ada", "no grade"));
     assert_eq!(why, "by the current dates it was not missing");
-    pass(&mut class, 2 * HOUR_MS);
+    advance_time(&mut class, 2 * HOUR_MS);
     let again = grade(&class, &hw1, &ada).unwrap();
     assert_eq!((again.entered_score, again.revision), (0, 3), "a user who saw the first must not change this one");
 }
 
 #[test]
-fn a_score_goes_with_an_excuse_and_with_another_date_for_all() {
-    let (mut class, hw1) = missed();
+fn excusing_or_postponing_removes_score() {
+    let (mut class, hw1) = class_with_missing_work();
     class.set_override("hw1", "ada", v1::OverrideSettings { excused: true, ..v1::OverrideSettings::default() });
-    pass(&mut class, 0);
+    advance_time(&mut class, 0);
     assert_eq!(grade(&class, &hw1, &class.ada), None);
     assert!(grade(&class, &hw1, &class.bob).is_some(), "bob is not excused");
     let due_at_ms = class.world.now_ms + HOUR_MS;
@@ -210,43 +211,44 @@ fn a_score_goes_with_an_excuse_and_with_another_date_for_all() {
 }
 
 #[test]
-fn a_score_that_a_rule_changed_or_gave_goes_with_a_later_date_too() {
+fn extension_removes_score_set_by_bulk_rule() {
     let by_hand = {
         let mut class = Class::new();
         let hw1 = class.assignment("hw1", 10, |_| {});
-        pass(&mut class, 2 * HOUR_MS);
+        advance_time(&mut class, 2 * HOUR_MS);
         (class, hw1)
     };
-    for ((mut class, hw1), how) in [(missed(), How::Add(POINT)), (by_hand, How::Missing(POINT))] {
+    for ((mut class, hw1), how) in [(class_with_missing_work(), How::Add(POINT)), (by_hand, How::Missing(POINT))] {
         class.change_grades("hw1", What::Rule(v1::GradeRule { how: Some(how), ..v1::GradeRule::default() }));
         assert_eq!(grade(&class, &hw1, &class.ada).unwrap().entered_score, POINT);
         let later = due_in(&class, HOUR_MS);
         class.set_override("hw1", "ada", later);
-        pass(&mut class, 0);
+        advance_time(&mut class, 0);
         assert_eq!(grade(&class, &hw1, &class.ada), None, "{how:?}");
         assert!(grade(&class, &hw1, &class.bob).is_some(), "{how:?}");
     }
 }
 
+/// Covers both moving to a section with a later due date and re-enrolling in it.
 #[test]
-fn a_score_goes_when_its_student_moves_or_comes_back_into_a_section_with_a_later_date() {
-    let (mut class, hw1) = missed();
+fn joining_extended_section_removes_score() {
+    let (mut class, hw1) = class_with_missing_work();
     let later = due_in(&class, HOUR_MS);
     class.add_section("B", "hw1", later);
     class.move_to("ada", "B");
-    pass(&mut class, 0);
+    advance_time(&mut class, 0);
     assert_eq!(grade(&class, &hw1, &class.ada), None);
     assert!(grade(&class, &hw1, &class.bob).is_some(), "bob is where he was");
     set_state(&mut class, "bob", v1::EnrollmentState::Deleted);
-    let comes_back = v1::EnrollRequest {
+    let reenroll = v1::EnrollRequest {
         course: "cs101".into(),
         user: "bob".into(),
         r#type: EnrollmentType::Student.into(),
         section: "B".into(),
         ..v1::EnrollRequest::default()
     };
-    class.world.run::<v1::EnrollResponse>("ines", Body::Enroll(comes_back)).unwrap();
-    pass(&mut class, 0);
+    class.world.run::<v1::EnrollResponse>("ines", Body::Enroll(reenroll)).unwrap();
+    advance_time(&mut class, 0);
     assert_eq!(grade(&class, &hw1, &class.bob), None);
 }
 
@@ -260,59 +262,62 @@ fn set_state(class: &mut Class, user: &str, state: v1::EnrollmentState) {
     class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(request)).unwrap();
 }
 
+/// This includes students who rejoin, and holds even when the whole course is swept again.
 #[test]
-fn a_user_who_comes_or_comes_back_after_the_due_date_is_left_alone_also_when_everyone_is_looked_at_again() {
+fn skips_students_enrolled_after_due_date() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
-    policy(&mut class, Some(0));
+    set_missing_policy(&mut class, Some(0));
     set_state(&mut class, "bob", v1::EnrollmentState::Inactive);
-    pass(&mut class, 2 * HOUR_MS);
+    advance_time(&mut class, 2 * HOUR_MS);
     set_state(&mut class, "bob", v1::EnrollmentState::Active);
-    let eve = class.world.ask("eve", |view| Ok(view.actor.user_id().to_owned())).unwrap();
-    let comes = v1::EnrollRequest {
+    let eve = class.world.query("eve", |view| Ok(view.actor.user_id().to_owned())).unwrap();
+    let enroll = v1::EnrollRequest {
         course: "cs101".into(),
         user: "eve".into(),
         r#type: EnrollmentType::Student.into(),
         ..v1::EnrollRequest::default()
     };
-    class.world.run::<v1::EnrollResponse>("ines", Body::Enroll(comes)).unwrap();
+    class.world.run::<v1::EnrollResponse>("ines", Body::Enroll(enroll)).unwrap();
     let later = due_in(&class, HOUR_MS);
     class.set_override("hw1", "ada", later);
-    pass(&mut class, 2 * HOUR_MS);
+    advance_time(&mut class, 2 * HOUR_MS);
     let (ada, bob) = (class.ada.clone(), class.bob.clone());
     let scores = [&ada, &bob, &eve].map(|user_id| grade(&class, &hw1, user_id).map(|grade| grade.entered_score));
     assert_eq!(scores, [Some(0), None, None]);
 
-    // Nor does a later date concern them that had passed before they came, too.
-    let (past, to_come) = (class.world.now_ms - 5 * HOUR_MS / 2, class.world.now_ms + HOUR_MS);
+    // Bob and Eve are also skipped if the due date moves to another time before they joined.
+    let (past, future) = (class.world.now_ms - 5 * HOUR_MS / 2, class.world.now_ms + HOUR_MS);
     class.postpone("hw1", past);
     assert_eq!([&bob, &eve].map(|user_id| grade(&class, &hw1, user_id)), [None, None]);
 
-    // Work that becomes due while they are there counts, even if its date was set after it had passed.
-    class.postpone("hw1", to_come);
+    // Once the due date has been in the future while they were enrolled, they get the score, even if the date then
+    // moves to the past.
+    class.postpone("hw1", future);
     class.postpone("hw1", past);
     assert!(grade(&class, &hw1, &bob).is_some() && grade(&class, &hw1, &eve).is_some());
 }
 
 #[test]
-fn an_assistant_who_becomes_a_student_has_missed_nothing_before() {
+fn skips_ta_who_became_student_later() {
     let mut class = Class::new();
     let hw1 = class.assignment("hw1", 10, |_| {});
-    policy(&mut class, Some(0));
-    pass(&mut class, 2 * HOUR_MS);
+    set_missing_policy(&mut class, Some(0));
+    advance_time(&mut class, 2 * HOUR_MS);
     let (course, user, r#type) = ("cs101".into(), "tom".into(), Some(EnrollmentType::Student.into()));
-    let becomes = v1::UpdateEnrollmentRequest { course, user, r#type, ..v1::UpdateEnrollmentRequest::default() };
-    class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(becomes)).unwrap();
+    let make_student = v1::UpdateEnrollmentRequest { course, user, r#type, ..v1::UpdateEnrollmentRequest::default() };
+    class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(make_student)).unwrap();
     let later = due_in(&class, HOUR_MS);
     class.set_override("hw1", "ada", later);
-    pass(&mut class, 2 * HOUR_MS);
-    let tom = class.world.ask("tom", |view| Ok(view.actor.user_id().to_owned())).unwrap();
+    advance_time(&mut class, 2 * HOUR_MS);
+    let tom = class.world.query("tom", |view| Ok(view.actor.user_id().to_owned())).unwrap();
     assert_eq!((grade(&class, &hw1, &tom), grade(&class, &hw1, &class.ada).is_some()), (None, true));
 }
 
+/// An extension doesn't remove a grade that a person has set, or the score for work that is still late.
 #[test]
-fn what_a_person_has_set_stays_and_so_does_the_score_of_work_that_was_late_all_the_same() {
-    let (mut class, hw1) = missed();
+fn keeps_manual_and_still_late_scores() {
+    let (mut class, hw1) = class_with_missing_work();
     let set = v1::SetGradeRequest {
         course: "cs101".into(),
         assignment: "hw1".into(),
@@ -324,23 +329,23 @@ fn what_a_person_has_set_stays_and_so_does_the_score_of_work_that_was_late_all_t
     class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(set)).unwrap();
     let (ada, bob, later) = (class.ada.clone(), class.bob.clone(), due_in(&class, HOUR_MS));
     class.set_override("hw1", "ada", later);
-    // An hour late; half an hour more does not make it less missing until then.
+    // Bob submits an hour late. A half-hour extension isn't enough, so his work was still missing when it was due.
     class.submit("bob", "hw1", "late", "").unwrap();
     let half = due_in(&class, -HOUR_MS / 2);
     class.set_override("hw1", "bob", half);
-    pass(&mut class, 0);
+    advance_time(&mut class, 0);
     assert!(!grade(&class, &hw1, &ada).unwrap().automatic);
     assert!(grade(&class, &hw1, &bob).unwrap().automatic, "it waits for a grade, and was missing until it came");
 }
 
 #[test]
-fn work_that_is_accepted_after_the_lock_date_waits_for_a_grade_without_the_score() {
+fn accepted_late_work_request_removes_score() {
     let mut class = Class::new();
     let now_ms = class.world.now_ms;
     let hw1 = class.assignment("hw1", 10, |settings| settings.lock_at_ms = Some(now_ms + HOUR_MS));
     let ada = class.ada.clone();
-    policy(&mut class, Some(0));
-    pass(&mut class, 2 * HOUR_MS);
+    set_missing_policy(&mut class, Some(0));
+    advance_time(&mut class, 2 * HOUR_MS);
     let request = class.submit("ada", "hw1", "was ill", "").unwrap().extension_request.unwrap();
     let accept = v1::DecideExtensionRequestRequest {
         course: "cs101".into(),

@@ -1,4 +1,5 @@
-//! The consequences of a change: counts, the gradebook's rows, missing work, the audit log.
+//! The side effects of a change, such as updating counts and gradebook rows, scoring missing work and writing audit
+//! entries.
 
 pub(crate) mod anonymity;
 pub mod audit;

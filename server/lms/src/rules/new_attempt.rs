@@ -1,4 +1,4 @@
-//! Storing an attempt, with all that follows from it.
+//! Stores a new attempt, and updates the counts, the gradebook and the check queue.
 
 use lectern_proto::internal::v1::{AssignmentRecord, SubmissionRecord, UploadRecord};
 use lectern_proto::v1::{self, EventKind};
@@ -10,22 +10,25 @@ use crate::rules::{anonymity, checks, counts, gradebook_cells, what_counts};
 use crate::store::keys::key3;
 use crate::store::{StoreResult, tables};
 
-/// The checked work of a student: a text, files, or both.
+/// A student's validated work: text, files or both.
 pub(crate) struct Work {
-    /// The text as it came; empty without one.
+    /// The submitted text, or empty if there is none.
     pub text: String,
-    /// The complete upload, where there is one.
+    /// The completed upload session, if files were submitted.
     pub session: Option<UploadRecord>,
-    /// The files are one directory.
+    /// Whether the files form a single directory.
     pub directory: bool,
     /// A note to the grader.
     pub comment: String,
-    /// The time that judges it: the pledge's where there was one.
+    /// The submission time, which decides lateness. If the upload was pledged, this is the time of the pledge.
     pub at_ms: i64,
 }
 
-/// Adds a submission as the next attempt of its submitter, whose attempts stood like this `before`, at this command's place in the
-/// log; what counts with it. The attempts of a team are numbered together: then it has its number.
+/// Stores a submission as its submitter's next attempt, stamped with the current log index and term. Returns the stored
+/// record and the attempt that now counts.
+///
+/// `before` describes the submitter's existing attempts. A team's attempts are numbered together, so a team submission
+/// already has its attempt number.
 pub(crate) fn add_attempt(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
@@ -34,17 +37,17 @@ pub(crate) fn add_attempt(
 ) -> StoreResult<(SubmissionRecord, v1::Counted)> {
     let user_id = submission::user_of(submission.submitter.as_ref()).to_owned();
     let assignment_id = submission.assignment_id.clone();
-    anonymity::give_number(tx, assignment, &user_id)?;
+    anonymity::assign_number(tx, assignment, &user_id)?;
     submission.attempt = submission.attempt.max(before.attempts + 1);
     submission.index = tx.context.index;
     submission.term = tx.context.term;
     submission.unconfirmed_at_ms = submission.unconfirmed_at_ms.or(tx.context.unconfirmed_at_ms);
     let counted = match what_counts::hold_new(tx, assignment, &user_id, before, &submission)? {
         Some(counted) => counted,
-        None => what_counts::take_new(tx, &user_id, before, &submission),
+        None => what_counts::decide_for_new_attempt(tx, &user_id, before, &submission),
     };
-    let counts = counted.attempt == submission.attempt;
-    if counts {
+    let is_counted = counted.attempt == submission.attempt;
+    if is_counted {
         submission.late_days = lateness::days_spent(&*tx.store, assignment, &user_id, &submission)?;
     }
     tx.put(tables::Submissions, key3(&assignment_id, &user_id, submission.attempt), &submission);
@@ -53,14 +56,14 @@ pub(crate) fn add_attempt(
     }
     gradebook_cells::change(tx, assignment, &user_id, |cell| {
         cell.attempts = submission.attempt;
-        if counts {
-            cell.take_counted(&submission);
+        if is_counted {
+            cell.set_counted_attempt(&submission);
         }
     })?;
-    if counts {
+    if is_counted {
         counts::set_needs_grading(tx, assignment, &user_id, true)?;
     }
-    let counted = checks::arrival::expect(tx, assignment, &submission, counted)?;
+    let counted = checks::arrival::queue_check(tx, assignment, &submission, counted)?;
     tx.event(EventKind::Submission, &submission.course_id, &assignment_id, Audience::UserAndStaff(user_id));
     Ok((submission, counted))
 }

@@ -1,15 +1,16 @@
-//! Previews that cannot differ from what they show: the command itself runs, on a copy of the tables that is then forgotten.
+//! Previews a command by running it on a temporary overlay that is then discarded. The preview therefore can't differ
+//! from the real command.
 
 use crate::access::context::{Context, Tx, View};
 use crate::store::ids::IdSource;
 use crate::store::overlay::Overlay;
 use crate::store::refusal::Result;
 
-/// The seed for ids in a preview. None of them is ever stored.
+/// The seed for ids generated in a preview. These ids are never stored.
 const SEED: &str = "00000000000000000000000000";
 
 /// Returns the result that `command` would have for the caller.
-pub(crate) fn of<T>(view: &View<'_>, command: impl FnOnce(&mut Tx<'_, '_>) -> Result<T>) -> Result<T> {
+pub(crate) fn run<T>(view: &View<'_>, command: impl FnOnce(&mut Tx<'_, '_>) -> Result<T>) -> Result<T> {
     let Some(ids) = IdSource::new(SEED) else { unreachable!("the seed is a ULID") };
     let mut tables = Overlay::new(view.store);
     let feature_level = view.store.feature_level()?;

@@ -1,7 +1,7 @@
-//! The files of a deleted course: they go, one material or assignment after the other.
+//! Deletes the files of a deleted course, one material or assignment at a time.
 //!
-//! Nobody can open such a course again, and no file comes into it any more. Chunks follow where nothing else holds them
-//! (`stored_files.rs`). Rows stay, since the audit trail speaks of them.
+//! A deleted course can't be reopened, so no new files can arrive. Chunks are deleted once no other file refers to them
+//! (`stored_files.rs`). The material and assignment rows are kept, because the audit trail refers to them.
 
 use lectern_proto::internal::v1::{ScheduleRecord, ScheduledPurge, schedule_record::What};
 
@@ -11,34 +11,35 @@ use crate::rules::{schedule, stored_files};
 use crate::store::keys::key1;
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
-/// Has the files of a course that is deleted go.
+/// Schedules the deletion of a deleted course's files.
 pub(crate) fn begin(tx: &mut Tx<'_, '_>, course_id: &str) {
-    go_on_later(tx, ScheduledPurge { course_id: course_id.into(), after_key: Vec::new() });
+    schedule_batch(tx, ScheduledPurge { course_id: course_id.into(), after_key: Vec::new() });
 }
 
-fn go_on_later(tx: &mut Tx<'_, '_>, purge: ScheduledPurge) {
+fn schedule_batch(tx: &mut Tx<'_, '_>, purge: ScheduledPurge) {
     let id = key1(&purge.course_id);
-    schedule::at(tx, schedule::WHENEVER, &id, ScheduleRecord { what: Some(What::Purge(purge)) });
+    schedule::at(tx, schedule::LOW_PRIORITY, &id, ScheduleRecord { what: Some(What::Purge(purge)) });
 }
 
-/// Deletes the files of the next material or assignment; returns how many chunks they had.
-pub(crate) fn go_on(tx: &mut Tx<'_, '_>, purge: &ScheduledPurge) -> StoreResult<usize> {
+/// Deletes the files of the next material or assignment. Returns the number of chunks in those files.
+pub(crate) fn run_batch(tx: &mut Tx<'_, '_>, purge: &ScheduledPurge) -> StoreResult<usize> {
     let Some((after_key, file_ids)) = next(&*tx.store, purge)? else { return Ok(0) };
     let mut chunks = 0;
     for file_id in &file_ids {
         chunks += stored_files::delete_file(tx, file_id)?;
     }
-    go_on_later(tx, ScheduledPurge { after_key, ..purge.clone() });
+    schedule_batch(tx, ScheduledPurge { after_key, ..purge.clone() });
     Ok(chunks)
 }
 
-/// Returns the key of the next material or assignment, and its files. Ids are never the same in both tables.
+/// Returns the key and file ids of the next material or assignment. One cursor serves both tables, because they never
+/// share an id.
 fn next(store: &dyn Store, purge: &ScheduledPurge) -> StoreResult<Option<(Vec<u8>, Vec<String>)>> {
     let (prefix, after) = (key1(&purge.course_id), Some(&*purge.after_key).filter(|key| !key.is_empty()));
     let materials = store.records(tables::Materials, &prefix, after, Order::Ascending, 1)?;
     let assignments = store.records(tables::Assignments, &prefix, after, Order::Ascending, 1)?;
-    let of_material = materials.into_iter().map(|(key, material)| (key, vec![material.file_id]));
-    let mut next = of_material.min();
+    let material_files = materials.into_iter().map(|(key, material)| (key, vec![material.file_id]));
+    let mut next = material_files.min();
     for (key, assignment) in assignments {
         let mut file_ids = assignment.attachment_file_ids;
         file_ids.extend(checker::all_file_ids(store, &assignment.assignment_id)?);

@@ -8,12 +8,12 @@ use crate::store::tables::Table;
 
 use super::*;
 
-/// A complete upload of root's to any course; its id.
+/// Uploads a file to `course` as root. Returns the upload id.
 fn upload(class: &mut Class, course: &str, name: &str, data: &[u8]) -> String {
     let request = v1::BeginUploadRequest { course: course.into(), files: vec![declare(name, data)], directory: false };
     let begun: v1::BeginUploadResponse = class.world.run("root", Body::BeginUpload(request)).unwrap();
     let upload = begun.upload.unwrap();
-    class.send("root", &upload, &[(name, data)]);
+    class.send_chunks("root", &upload, &[(name, data)]);
     upload.upload_id
 }
 
@@ -49,14 +49,15 @@ fn delete_course(class: &mut Class) {
     class.world.run::<v1::UpdateCourseResponse>("root", Body::UpdateCourse(request)).unwrap();
 }
 
-/// The names of all files that there are, the oldest first.
-fn names(class: &Class) -> Vec<String> {
+/// Returns the names of all stored files, oldest first.
+fn file_names(class: &Class) -> Vec<String> {
     let files: Vec<(_, FileRecord)> = class.world.store.records(Table::Files, &[], None, Order::Ascending, 9).unwrap();
     files.into_iter().map(|(_, file)| file.name).collect()
 }
 
+/// Files are deleted one material or assignment at a time. Chunks shared with another course are kept.
 #[test]
-fn the_files_of_a_deleted_course_go_one_after_the_other_and_others_keep_what_they_share_with_them() {
+fn purges_files_of_deleted_course() {
     let mut class = Class::new();
     let shared = bytes(1, 100);
     add_material(&mut class, "cs101", "book", &shared);
@@ -65,9 +66,9 @@ fn the_files_of_a_deleted_course_go_one_after_the_other_and_others_keep_what_the
     add_material(&mut class, "hist1", "copy", &shared);
     delete_course(&mut class);
     class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
-    assert_eq!(names(&class), ["slides", "starter", "copy"]);
+    assert_eq!(file_names(&class), ["slides", "starter", "copy"]);
     class.advance(0);
-    assert_eq!(names(&class), ["copy"]);
+    assert_eq!(file_names(&class), ["copy"]);
     assert_eq!([Table::ChunkHolds, Table::Chunks].map(|table| class.world.store.len(table)), [1, 1]);
-    assert_eq!(usage::of_course(&class.world.store, &class.course_id), Ok(0));
+    assert_eq!(usage::course_bytes(&class.world.store, &class.course_id), Ok(0));
 }

@@ -1,9 +1,11 @@
-//! Long texts in recorded outcomes: each is stored once.
+//! Avoids storing long texts a second time in idempotency records.
 //!
-//! Many answers contain a text that came with the request, a megabyte at the most. A repeated call carries the very same
-//! request (its hash says so), so the record under its key leaves such texts out, and the repetition's answer gets them
-//! from the request again. The answer to a decision on an extension request contains the student's work, and so does the
-//! answer to a runner; it comes from the tables, where it never changes.
+//! Many responses echo a text from the request, up to a megabyte long. A retry carries an identical request, which its
+//! hash verifies. So the idempotency record omits these texts, and the response to a retry copies them from the
+//! request.
+//!
+//! Two other responses contain a student's work: the decision on a late-work request, and a runner's leases. That work
+//! is restored from the tables, where it never changes.
 
 use lectern_proto::internal::v1::{Outcome, SubmissionRecord, command::Body, outcome};
 use lectern_proto::v1;
@@ -15,38 +17,38 @@ use crate::store::keys::{key2, key3};
 use crate::store::tables::{self, Table};
 use crate::store::{Store, StoreError, StoreExt, StoreResult, lookup};
 
-/// A response that has texts of its request `Q`.
+/// A response that echoes texts from its request `Q`.
 pub(crate) trait SharesTexts<Q>: Message + Default {
-    /// Calls `each` with every such text, and with the request's.
+    /// Calls `each` with every echoed text in the response and the matching text in the request.
     fn each_text(&mut self, request: &Q, each: &dyn Fn(&mut String, &str));
 }
 
-/// A handler's response, encoded.
+/// A handler's encoded response.
 pub(crate) struct Encoded {
-    /// For the call that waits.
+    /// The full response, for the waiting caller.
     pub(crate) response: Vec<u8>,
-    /// For the record; none where it is the same.
+    /// The shortened response for the idempotency record, or `None` to record the full response.
     pub(crate) recorded: Option<Vec<u8>>,
 }
 
 impl Encoded {
-    /// Encodes a response that is recorded whole.
+    /// Encodes a response that is recorded in full.
     pub(crate) fn whole(response: &impl Message) -> Self {
         Self { response: response.encode_to_vec(), recorded: None }
     }
 
-    /// Encodes a response that is recorded without the texts of its request.
+    /// Encodes a response, omitting the request's texts from the recorded copy.
     pub(crate) fn shared<Q>(mut response: impl SharesTexts<Q>, request: &Q) -> Self {
         let whole = response.encode_to_vec();
-        response.each_text(request, &|text, known| {
-            if text == known {
+        response.each_text(request, &|text, request_text| {
+            if text == request_text {
                 text.clear();
             }
         });
         Self { response: whole, recorded: Some(response.encode_to_vec()) }
     }
 
-    /// Encodes the response to a decision, which is recorded without the student's work.
+    /// Encodes the decision on a late-work request, omitting the student's work from the recorded copy.
     pub(crate) fn decision(mut response: v1::DecideExtensionRequestResponse) -> Self {
         let whole = response.encode_to_vec();
         let request = response.request.iter_mut().flat_map(|it| [&mut it.text, &mut it.comment]);
@@ -55,7 +57,7 @@ impl Encoded {
         Self { response: whole, recorded: Some(response.encode_to_vec()) }
     }
 
-    /// Encodes the leases of a runner, which are recorded without the work that is to be checked.
+    /// Encodes a runner's leases, omitting the work and the checker from the recorded copy.
     pub(crate) fn leases(mut response: v1::LeaseChecksResponse) -> Self {
         let whole = response.encode_to_vec();
         for lease in &mut response.leases {
@@ -67,12 +69,12 @@ impl Encoded {
     }
 }
 
-/// Returns the outcome as it was first answered.
-pub(crate) fn restored(store: &dyn Store, body: &Body, outcome: Outcome) -> StoreResult<Outcome> {
+/// Puts the omitted texts back into a recorded outcome, so that it matches the original response.
+pub(crate) fn restore_outcome(store: &dyn Store, body: &Body, outcome: Outcome) -> StoreResult<Outcome> {
     let Some(outcome::Result::Response(response)) = &outcome.result else { return Ok(outcome) };
     let whole = match body {
-        Body::DecideExtensionRequest(it) => restored_decision(store, it, response)?,
-        Body::LeaseChecks(_) => restored_leases(store, response)?,
+        Body::DecideExtensionRequest(it) => restore_decision(store, it, response)?,
+        Body::LeaseChecks(_) => restore_leases(store, response)?,
         Body::Submit(it) => with_texts::<v1::SubmitResponse, _>(response, it)?,
         Body::SetGrade(it) => with_texts::<v1::SetGradeResponse, _>(response, it)?,
         Body::ReplyThread(it) => with_texts::<v1::ReplyThreadResponse, _>(response, it)?,
@@ -89,9 +91,9 @@ pub(crate) fn restored(store: &dyn Store, body: &Body, outcome: Outcome) -> Stor
 
 fn with_texts<R: SharesTexts<Q>, Q>(recorded: &[u8], request: &Q) -> StoreResult<Vec<u8>> {
     let mut response = R::decode(recorded).map_err(damaged)?;
-    response.each_text(request, &|text, known| {
+    response.each_text(request, &|text, request_text| {
         if text.is_empty() {
-            known.clone_into(text);
+            request_text.clone_into(text);
         }
     });
     Ok(response.encode_to_vec())
@@ -102,7 +104,7 @@ fn damaged(problem: DecodeError) -> StoreError {
     StoreError::Damaged { table: Table::Idempotency, problem: problem.to_string() }
 }
 
-/// Says which texts of a response are those of its request.
+/// Implements `SharesTexts` for each pair of request and response types.
 macro_rules! shared_texts {
     ($($request:ident => $response:ident: |$reply:ident, $it:ident, $each:ident| $body:block)*) => {
         $(impl SharesTexts<v1::$request> for v1::$response {
@@ -157,17 +159,18 @@ shared_texts! {
 
 fn each_description(
     assignment: Option<&mut v1::Assignment>,
-    wanted: Option<&v1::AssignmentSettings>,
+    requested: Option<&v1::AssignmentSettings>,
     each: &dyn Fn(&mut String, &str),
 ) {
-    if let (Some(settings), Some(wanted)) = (assignment.and_then(|it| it.settings.as_mut()), wanted) {
-        each(&mut settings.description, &wanted.description);
+    if let (Some(settings), Some(requested)) = (assignment.and_then(|it| it.settings.as_mut()), requested) {
+        each(&mut settings.description, &requested.description);
     }
 }
 
-/// Returns the student's words of the request that was decided, and of the submission that came of it. Nothing where
-/// the course is gone: nobody may read it any more.
-fn restored_decision(
+/// Restores the student's text and comment in a decided late-work request and in the resulting submission.
+///
+/// If the course has been deleted, the texts stay empty, because nobody may read them any more.
+fn restore_decision(
     store: &dyn Store,
     decided: &v1::DecideExtensionRequestRequest,
     response: &[u8],
@@ -189,12 +192,12 @@ fn restored_decision(
     Ok(reply.encode_to_vec())
 }
 
-/// Returns the leases with what is to be checked.
-fn restored_leases(store: &dyn Store, response: &[u8]) -> StoreResult<Vec<u8>> {
+/// Restores the work and the checker in each recorded lease.
+fn restore_leases(store: &dyn Store, response: &[u8]) -> StoreResult<Vec<u8>> {
     let mut reply = v1::LeaseChecksResponse::decode(response).map_err(damaged)?;
     for lease in &mut reply.leases {
         if let Some(check) = checks::check(store, &lease.check_id)? {
-            work::describe(store, &check, lease)?;
+            work::fill_lease(store, &check, lease)?;
         }
     }
     Ok(reply.encode_to_vec())

@@ -1,4 +1,4 @@
-//! Putting work into the schedule.
+//! Adds jobs to the schedule. `jobs.rs` runs them when they are due.
 
 use lectern_proto::internal::v1::{ScheduleRecord, ScheduledRelease, schedule_record::What};
 
@@ -6,16 +6,19 @@ use crate::access::context::Tx;
 use crate::store::keys::key2;
 use crate::store::tables;
 
-/// The time of entries that let all others go first.
-pub(crate) const WHENEVER: i64 = 0;
+/// A special time for low-priority entries, which run only after all due entries.
+pub(crate) const LOW_PRIORITY: i64 = 0;
 
-/// Adds an entry for that time. `id` tells entries of the same time apart; the same twice is one entry.
+/// Schedules an entry for `time_ms`.
+///
+/// `id` distinguishes entries with the same time. Scheduling the same time and id again replaces the entry.
 pub(crate) fn at(tx: &mut Tx<'_, '_>, time_ms: i64, id: &[u8], entry: ScheduleRecord) {
     tx.put(tables::Schedule, key2(time_ms, id), &entry);
 }
 
-/// Adds an entry that tells watchers of a material or module at its release, or of an assignment that opens, when that is
-/// to come.
+/// Schedules an event that notifies watchers when a material or module is released or an assignment opens.
+///
+/// Does nothing unless `release_at_ms` is in the future.
 pub(crate) fn release(tx: &mut Tx<'_, '_>, release_at_ms: Option<i64>, course_id: &str, id: &str) {
     if let Some(time_ms) = release_at_ms.filter(|time| *time > tx.now_ms()) {
         let release = ScheduledRelease { course_id: course_id.into(), id: id.into() };

@@ -1,7 +1,9 @@
-//! Stored files: made of a complete upload session, read by those who may read what they belong to, deleted with it.
+//! Creates files from finished uploads, and shares and deletes them.
 //!
-//! A file is a manifest of chunk digests ([`FileRecord`]). Each chunk it names is held for it ([`Table::ChunkHolds`]); a
-//! chunk that nothing holds is collected by the schedule.
+//! A file belongs to something such as a submission. It has the same readers and is deleted with it.
+//!
+//! A file is a list of chunk digests ([`FileRecord`]), and has a hold on each of its chunks ([`Table::ChunkHolds`]). A
+//! scheduled job deletes chunks that have no holds left.
 
 use std::collections::BTreeSet;
 
@@ -20,8 +22,9 @@ use crate::store::tables::{self, Table};
 use crate::store::words::because;
 use crate::store::{Order, Store, StoreError, StoreExt, StoreResult};
 
-/// Turns a session into files for one use: every chunk is there, and every file has its declared digest. The session
-/// ends.
+/// Ends an upload session and turns it into stored files that belong to `used_by_id`.
+///
+/// Refuses if a chunk is missing or a file doesn't match its declared digest.
 pub(crate) fn finish_upload(
     tx: &mut Tx<'_, '_>,
     session: &UploadRecord,
@@ -29,23 +32,26 @@ pub(crate) fn finish_upload(
     used_by_id: &str,
 ) -> Result<Vec<FileRecord>> {
     let chunks = upload::chunks(&*tx.store, session)?;
-    let wanted: usize = session.files.iter().map(|file| chunk_count(file.size) as usize).sum();
-    if chunks.len() < wanted {
-        let missing = wanted - chunks.len();
-        return Err(because::chunks_missing(&missing, &wanted).with("missing", missing).with("chunks", wanted).into());
+    let expected: usize = session.files.iter().map(|file| chunk_count(file.size) as usize).sum();
+    if chunks.len() < expected {
+        let missing = expected - chunks.len();
+        return Err(because::chunks_missing(&missing, &expected)
+            .with("missing", missing)
+            .with("chunks", expected)
+            .into());
     }
     let mut rest = &chunks[..];
     let mut finished = Vec::with_capacity(session.files.len());
     for declaration in &session.files {
-        let (own, others) = rest.split_at(chunk_count(declaration.size) as usize);
+        let (file_chunks, others) = rest.split_at(chunk_count(declaration.size) as usize);
         rest = others;
-        check_digest(declaration, own)?;
+        check_digest(declaration, file_chunks)?;
         let file = FileRecord {
             file_id: tx.ids.next_id(),
             name: declaration.name.clone(),
             size: declaration.size,
             digest: declaration.digest.clone(),
-            chunk_digests: own.iter().map(|(_, chunk)| chunk.digest.clone()).collect(),
+            chunk_digests: file_chunks.iter().map(|(_, chunk)| chunk.digest.clone()).collect(),
             course_id: session.course_id.clone(),
             owner_user_id: session.user_id.clone(),
             r#use: file_use.into(),
@@ -67,7 +73,7 @@ pub(crate) fn finish_upload(
     Ok(finished)
 }
 
-/// Lets everyone of a team read what one of them handed in.
+/// Lets all team members read the files that one member submitted.
 pub(crate) fn share(tx: &mut Tx<'_, '_>, file_ids: &[String], members: &BTreeSet<String>) -> StoreResult<()> {
     for id in file_ids {
         if let Some(mut file) = tx.store.record(tables::Files, &key1(id))? {
@@ -79,7 +85,7 @@ pub(crate) fn share(tx: &mut Tx<'_, '_>, file_ids: &[String], members: &BTreeSet
     Ok(())
 }
 
-/// Deletes a file; its chunks follow when nothing else holds them. Returns how many it had.
+/// Deletes a file and returns its number of chunks. Chunks without other holds are deleted later.
 pub(crate) fn delete_file(tx: &mut Tx<'_, '_>, file_id: &str) -> StoreResult<usize> {
     let Some(file) = tx.store.record(tables::Files, &key1(file_id))? else {
         return Ok(0);
@@ -92,7 +98,7 @@ pub(crate) fn delete_file(tx: &mut Tx<'_, '_>, file_id: &str) -> StoreResult<usi
     Ok(file.chunk_digests.len())
 }
 
-/// Gives files to another use, as when an extension request becomes a submission.
+/// Changes what the files belong to, for example when a late-work request becomes a submission.
 pub(crate) fn reassign(
     tx: &mut Tx<'_, '_>,
     file_ids: &[String],
@@ -109,16 +115,21 @@ pub(crate) fn reassign(
     Ok(())
 }
 
-/// Ends the hold of one file or upload on a chunk. When that was the last one, the chunk waits for its collection.
+/// Releases a file's or upload's hold on a chunk. If that was the last hold, schedules the chunk for deletion.
 pub(crate) fn drop_hold(tx: &mut Tx<'_, '_>, digest: &[u8], holder_id: &str) -> StoreResult<()> {
     tx.delete(tables::ChunkHolds, key2(digest, holder_id));
     if !is_held(&*tx.store, digest)? {
-        schedule::at(tx, schedule::WHENEVER, digest, ScheduleRecord { what: Some(What::ChunkDigest(digest.into())) });
+        schedule::at(
+            tx,
+            schedule::LOW_PRIORITY,
+            digest,
+            ScheduleRecord { what: Some(What::ChunkDigest(digest.into())) },
+        );
     }
     Ok(())
 }
 
-/// Deletes a chunk unless something holds it again.
+/// Deletes a chunk, unless it has gained a new hold since its deletion was scheduled.
 pub(crate) fn collect_chunk(tx: &mut Tx<'_, '_>, digest: &[u8]) -> StoreResult<()> {
     if !is_held(&*tx.store, digest)? {
         tx.delete(tables::Chunks, digest.into());

@@ -7,8 +7,8 @@ use prost_reflect::MessageDescriptor;
 
 use crate::fixture::Class;
 use crate::records::quizzes::bank;
-use crate::requests::checks::fixture::{Checked, graded};
-use crate::requests::quizzes::fixture::{Exam, add, item};
+use crate::requests::checks::fixture::{CheckFixture, graded};
+use crate::requests::quizzes::fixture::{Exam, add_items, item};
 use crate::requests::rubrics::fixture::criterion;
 use crate::store::lookup;
 
@@ -155,7 +155,7 @@ fn handlers_keep_all_fields() {
     let mut tested = Vec::new();
     let (course, assignment) = (|| "cs101".to_owned(), || "hw1".to_owned());
 
-    let mut checked = Checked::new(v1::CheckerSettings { best_counts: true, results_per_day: 3, ..graded() });
+    let mut checked = CheckFixture::new(v1::CheckerSettings { best_counts: true, results_per_day: 3, ..graded() });
     let before = checked.checker("ines").checker.unwrap().settings;
     forget_all(&mut checked.class, "SetCheckerRequest.settings", &mut tested);
     assert_eq!(checked.change("ines", Default::default()).unwrap().settings, before);
@@ -206,7 +206,7 @@ fn handlers_keep_all_fields() {
     forget_all(&mut class, "UpdateGradingPolicyRequest.policy", &mut tested);
     assert_eq!(class.set_policy(Default::default()).unwrap().policy, before.policy);
 
-    add(&mut class, vec![item(ItemKind::Choices)]).unwrap();
+    add_items(&mut class, vec![item(ItemKind::Choices)]).unwrap();
     forget_all(&mut class, "UpdateItemRequest.content", &mut tested);
     assert_eq!(update_item(&mut class, 1, Default::default()), item(ItemKind::Choices));
 
@@ -224,7 +224,7 @@ fn handlers_keep_all_fields() {
 fn only_unknown_fields_are_kept() {
     for (level, release, bonus) in [(10, "0.1.0", true), (10, "0.2.0", false), (9, "0.1.0", false)] {
         let mut class = Class::new();
-        class.world.at_level(level);
+        class.world.set_feature_level(level);
         create_group(&mut class);
         let path = "/lectern.v1.GradingService/UpdateAssignmentGroup";
         class.world.unknown_fields = contract::unknown_fields(path, Some(release)).unwrap();
@@ -238,7 +238,7 @@ fn only_unknown_fields_are_kept() {
 fn unknown_enum_value() {
     let mut class = Class::new();
     let essay = item(ItemKind::Essay);
-    add(&mut class, vec![essay.clone()]).unwrap();
+    add_items(&mut class, vec![essay.clone()]).unwrap();
     use_first_release(&mut class, "QuizService/UpdateItem");
     let sent = ItemContent { points: POINT, kind: 0, ..essay.clone() };
     assert_eq!(update_item(&mut class, 1, sent), ItemContent { points: POINT, ..essay });

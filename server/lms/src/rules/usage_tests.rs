@@ -9,8 +9,8 @@ fn used(class: &Class, who: &str) -> u64 {
     read(&class.world.store, &class.course_id, who).unwrap().bytes
 }
 
-/// Returns what ada has used, and what the course has.
-fn both(class: &Class) -> (u64, u64) {
+/// Returns the bytes used by Ada and by the whole course.
+fn ada_and_course_bytes(class: &Class) -> (u64, u64) {
     (used(class, &class.ada), used(class, NO_ID))
 }
 
@@ -42,7 +42,7 @@ fn ask(class: &mut Class, who: &str, title: &str, body: &str) -> std::result::Re
 }
 
 #[test]
-fn what_a_student_writes_counts_for_them_and_for_the_course() {
+fn student_text_counts_towards_both_quotas() {
     let mut class = class();
     let submit = v1::SubmitRequest {
         course: "cs101".into(),
@@ -52,54 +52,55 @@ fn what_a_student_writes_counts_for_them_and_for_the_course() {
         ..v1::SubmitRequest::default()
     };
     class.world.run::<v1::SubmitResponse>("ada", Body::Submit(submit)).unwrap();
-    assert_eq!(both(&class), (18, 18));
+    assert_eq!(ada_and_course_bytes(&class), (18, 18));
     ask(&mut class, "ada", "Why", "Because").unwrap();
-    assert_eq!(both(&class), (28, 28));
+    assert_eq!(ada_and_course_bytes(&class), (28, 28));
     let reply = v1::ReplyThreadRequest { course: "cs101".into(), number: 1, body: "So".into() };
     class.world.run::<v1::ReplyThreadResponse>("tom", Body::ReplyThread(reply)).unwrap();
-    assert_eq!(both(&class), (28, 30), "the staff's words count for the course only");
+    assert_eq!(ada_and_course_bytes(&class), (28, 30), "the staff's words count for the course only");
 }
 
 #[test]
-fn the_staff_see_how_full_their_course_is() {
+fn only_staff_see_course_usage() {
     let mut class = class();
     ask(&mut class, "ada", "Why", "Because").unwrap();
     let request = v1::GetCourseRequest { course: "cs101".into() };
-    let told = |who: &str| class.world.ask(who, |view| crate::requests::courses::get_course(view, &request)).unwrap();
-    assert_eq!(["ines", "tom", "ada"].map(|who| told(who).course.unwrap().used_bytes), [10, 10, 0]);
+    let course_for =
+        |who: &str| class.world.query(who, |view| crate::requests::courses::get_course(view, &request)).unwrap();
+    assert_eq!(["ines", "tom", "ada"].map(|who| course_for(who).course.unwrap().used_bytes), [10, 10, 0]);
 }
 
 #[test]
-fn a_text_that_does_not_fit_into_the_quota_is_refused_and_changes_nothing() {
+fn refuses_text_over_quota() {
     let mut class = class();
     class.change_course(|course| course.student_quota_bytes = 20);
     class.submit("ada", "hw1", "ten bytes!", "").unwrap();
     assert_eq!(class.submit("ada", "hw1", "eleven more", ""), Err("QUOTA_EXCEEDED".into()));
     assert_eq!(save(&mut class, "eleven more", 0).unwrap_err(), "QUOTA_EXCEEDED");
     assert_eq!(ask(&mut class, "ada", "Eleven", " more").unwrap_err(), "QUOTA_EXCEEDED");
-    assert_eq!(both(&class), (10, 10));
+    assert_eq!(ada_and_course_bytes(&class), (10, 10));
     class.submit("bob", "hw1", "has room", "").unwrap();
     class.change_course(|course| course.course_quota_bytes = 20);
     assert_eq!(class.submit("ada", "hw1", "three", ""), Err("QUOTA_EXCEEDED".into()), "the course is full");
 }
 
 #[test]
-fn drafts_count_as_many_revisions_as_are_kept() {
+fn only_retained_draft_revisions_use_quota() {
     let mut class = class();
     for revision in 0..limits::DRAFT_REVISIONS + 5 {
         save(&mut class, "ten bytes!", revision).unwrap();
     }
-    let kept = 10 * limits::DRAFT_REVISIONS;
-    assert_eq!(both(&class), (kept, kept));
+    let retained_bytes = 10 * limits::DRAFT_REVISIONS;
+    assert_eq!(ada_and_course_bytes(&class), (retained_bytes, retained_bytes));
 }
 
 #[test]
-fn an_announcement_counts_until_it_is_deleted() {
+fn announcement_uses_quota_until_deleted() {
     let mut class = class();
     let request = v1::CreateAnnouncementRequest { course: "cs101".into(), title: "New".into(), body: "Words".into() };
-    let made: v1::CreateAnnouncementResponse = class.world.run("ines", Body::CreateAnnouncement(request)).unwrap();
+    let created: v1::CreateAnnouncementResponse = class.world.run("ines", Body::CreateAnnouncement(request)).unwrap();
     assert_eq!(used(&class, NO_ID), 8);
-    let announcement_id = made.announcement.unwrap().announcement_id;
+    let announcement_id = created.announcement.unwrap().announcement_id;
     for (body, bytes) in [("Other words", 3 + 11 + 5), ("Few", 3 + 3 + 5)] {
         let request = v1::UpdateAnnouncementRequest {
             course: "cs101".into(),
@@ -116,7 +117,7 @@ fn an_announcement_counts_until_it_is_deleted() {
 }
 
 #[test]
-fn feedback_counts_and_is_never_refused() {
+fn feedback_may_exceed_quota() {
     let mut class = class();
     class.change_course(|course| course.course_quota_bytes = 5);
     for (base_revision, feedback) in [(0, "Well argued."), (1, "Better.")] {
@@ -129,26 +130,27 @@ fn feedback_counts_and_is_never_refused() {
             ..v1::SetGradeRequest::default()
         };
         class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(request)).unwrap();
-        assert_eq!(both(&class), (0, feedback.len() as u64));
+        assert_eq!(ada_and_course_bytes(&class), (0, feedback.len() as u64));
     }
 }
 
+/// The text is stored in both the late-work request and the submission.
 #[test]
-fn work_kept_after_the_lock_date_counts_and_once_more_as_the_submission_it_becomes() {
+fn accepted_late_work_is_charged_twice() {
     let mut class = class();
     let now_ms = class.world.now_ms;
     class.assignment("late", 10, |settings| {
         (settings.due_at_ms, settings.lock_at_ms) = (Some(now_ms - HOUR_MS), Some(now_ms - HOUR_MS));
     });
-    let kept = class.submit("ada", "late", "ten bytes!", "").unwrap().extension_request.unwrap();
-    assert_eq!(both(&class), (10, 10));
+    let late_request = class.submit("ada", "late", "ten bytes!", "").unwrap().extension_request.unwrap();
+    assert_eq!(ada_and_course_bytes(&class), (10, 10));
     let request = v1::DecideExtensionRequestRequest {
         course: "cs101".into(),
-        request_id: kept.request_id,
+        request_id: late_request.request_id,
         accept: true,
         ..v1::DecideExtensionRequestRequest::default()
     };
     let body = Body::DecideExtensionRequest(request);
     class.world.run::<v1::DecideExtensionRequestResponse>("ines", body).unwrap();
-    assert_eq!(both(&class), (20, 20));
+    assert_eq!(ada_and_course_bytes(&class), (20, 20));
 }

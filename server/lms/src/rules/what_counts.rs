@@ -1,4 +1,4 @@
-//! Deciding which attempt counts.
+//! Decides which of a student's attempts counts towards their grade.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CountedRecord, SubmissionRecord};
 use lectern_proto::v1::{ChosenBy, Counted, CountsBecause};
@@ -42,8 +42,10 @@ fn chosen_at_ms(counted: &Counted) -> Option<i64> {
     counted.chosen_at_ms.filter(|_| counted.chosen_by() != ChosenBy::Posting)
 }
 
-/// Decides whether a new attempt counts, before it is stored; returns what counts with it.
-pub(crate) fn take_new(
+/// Decides whether a new attempt replaces the one that counts, and returns the attempt that counts afterwards.
+///
+/// Call this before storing the new attempt.
+pub(crate) fn decide_for_new_attempt(
     tx: &mut Tx<'_, '_>,
     user_id: &str,
     before: &EffectiveAttempt,
@@ -56,25 +58,27 @@ pub(crate) fn take_new(
     };
     let key = key2(&new.assignment_id, user_id);
     let Some(counted) = before.submission.as_ref().filter(stays) else {
-        forget(tx, key, before);
+        clear_counted(tx, key, before);
         return latest;
     };
     if effective_attempt::is_stored(before) {
         return before.counted;
     }
     tx.put(tables::Counted, key, &CountedRecord { attempt: counted.attempt, ..CountedRecord::default() });
-    Counted { because: effective_attempt::why_by_rule(counted).into(), ..before.counted }
+    Counted { because: effective_attempt::default_reason(counted).into(), ..before.counted }
 }
 
-/// The latest counts from now on: deletes what is stored of the attempt that counted `before`.
-fn forget(tx: &mut Tx<'_, '_>, key: Vec<u8>, before: &EffectiveAttempt) {
+/// Deletes the record of which attempt counted `before`, if there is one. Without a record, the latest attempt counts.
+fn clear_counted(tx: &mut Tx<'_, '_>, key: Vec<u8>, before: &EffectiveAttempt) {
     if effective_attempt::is_stored(before) {
         tx.delete(tables::Counted, key);
     }
 }
 
-/// Stores what counts, with all that follows; returns how things stood before, and stand now.
-pub(crate) fn settle(
+/// Stores which attempt counts, and updates late days, the gradebook and the grading queue to match.
+///
+/// A `record` of `None` selects the latest attempt. Returns the effective attempt before and after the change.
+pub(crate) fn set_counted(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     user_id: &str,
@@ -84,60 +88,75 @@ pub(crate) fn settle(
     let before = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
     match &record {
         Some(record) => tx.put(tables::Counted, key, record),
-        None => forget(tx, key, &before),
+        None => clear_counted(tx, key, &before),
     }
     let after = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
     if after.counted.attempt != before.counted.attempt {
-        change_what_counts(tx, assignment, user_id, &before, &after)?;
+        switch_counted_attempt(tx, assignment, user_id, &before, &after)?;
     }
     Ok((before, after))
 }
 
-/// Decides again which attempt counts, after attempts became less late. A student's choice stays, and quizzes decide by
-/// scores.
-pub(crate) fn judge_again(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<()> {
-    let now = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
-    if chosen_at_ms(&now.counted).is_none() && !quiz::is_quiz(assignment) {
-        // More time brings newer work forward, and no draft back that the student has replaced.
-        let since_ms = now.submission.as_ref().map_or(0, |counted| counted.submitted_at_ms);
-        let record = effective_attempt::by_rule(&*tx.store, &assignment.assignment_id, user_id, &now, since_ms)?;
-        settle(tx, assignment, user_id, record)?;
+/// Decides again which attempt counts, after the student's attempts have become less late.
+///
+/// Never overrides a student's own choice. Quizzes keep their attempt too, because they select it by score.
+pub(crate) fn reevaluate(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<()> {
+    let current = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?;
+    if chosen_at_ms(&current.counted).is_none() && !quiz::is_quiz(assignment) {
+        // An extension can make a newer attempt count, but must not bring back an older one that the student replaced.
+        let since_ms = current.submission.as_ref().map_or(0, |counted| counted.submitted_at_ms);
+        let record = effective_attempt::select_automatically(
+            &*tx.store,
+            &assignment.assignment_id,
+            user_id,
+            &current,
+            since_ms,
+        )?;
+        set_counted(tx, assignment, user_id, record)?;
     }
     if let Some(counted) = effective_attempt::of(&*tx.store, &assignment.assignment_id, user_id)?.submission {
-        gradebook_cells::change(tx, assignment, user_id, |cell| cell.take_counted(&counted))?;
+        gradebook_cells::change(tx, assignment, user_id, |cell| cell.set_counted_attempt(&counted))?;
     }
     Ok(())
 }
 
-/// Another attempt counts now: it is the one that spends late days and that waits for a grade, unless it has the grade.
-fn change_what_counts(
+/// Updates dependent records after a different attempt starts to count.
+///
+/// That attempt now spends the late days, and needs grading unless the current grade is already for it.
+fn switch_counted_attempt(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     user_id: &str,
     before: &EffectiveAttempt,
     after: &EffectiveAttempt,
 ) -> StoreResult<()> {
-    let place = |attempt: u32| key3(&assignment.assignment_id, user_id, attempt);
+    let submission_key = |attempt: u32| key3(&assignment.assignment_id, user_id, attempt);
     let grade = tx.store.record(tables::Grades, &key2(&assignment.assignment_id, user_id))?;
-    // The values behind a person's grade stay beside it, in case the attempt is chosen again.
-    let is_paid =
-        |left: &SubmissionRecord| grade.as_ref().is_some_and(|grade| !grade.automatic && grade.attempt == left.attempt);
-    if let Some(left) = before.submission.as_ref().filter(|left| !is_paid(left)) {
-        let left = SubmissionRecord { late_days: 0, ..left.clone() };
-        tx.put(tables::Submissions, place(left.attempt), &left);
+    // The previous attempt keeps its late days if a person graded it, in case it is chosen again.
+    let has_manual_grade = |previous: &SubmissionRecord| {
+        grade.as_ref().is_some_and(|grade| !grade.automatic && grade.attempt == previous.attempt)
+    };
+    if let Some(previous) = before.submission.as_ref().filter(|previous| !has_manual_grade(previous)) {
+        let previous = SubmissionRecord { late_days: 0, ..previous.clone() };
+        tx.put(tables::Submissions, submission_key(previous.attempt), &previous);
     }
     let Some(mut counted) = after.submission.clone() else { return Ok(()) };
     counted.late_days = lateness::days_spent(&*tx.store, assignment, user_id, &counted)?;
-    tx.put(tables::Submissions, place(counted.attempt), &counted);
-    gradebook_cells::change(tx, assignment, user_id, |cell| cell.take_counted(&counted))?;
+    tx.put(tables::Submissions, submission_key(counted.attempt), &counted);
+    gradebook_cells::change(tx, assignment, user_id, |cell| cell.set_counted_attempt(&counted))?;
     let is_graded = grade.is_some_and(|grade| grade.attempt == counted.attempt);
-    checks::outcome::tell_again(tx, assignment, user_id, counted.attempt)?;
+    checks::outcome::redeliver(tx, assignment, user_id, counted.attempt)?;
     counts::set_needs_grading(tx, assignment, user_id, !is_graded)
 }
 
-/// The attempt whose score a quiz keeps counts.
-pub(crate) fn keep(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str, attempt: u32) -> StoreResult<()> {
-    let attempts = submission::used(&*tx.store, &assignment.assignment_id, user_id)?;
+/// Makes `attempt` count, because the quiz keeps its score.
+pub(crate) fn keep_quiz_attempt(
+    tx: &mut Tx<'_, '_>,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+    attempt: u32,
+) -> StoreResult<()> {
+    let attempts = submission::attempts_used(&*tx.store, &assignment.assignment_id, user_id)?;
     let record = (attempt != attempts).then_some(CountedRecord { attempt, kept: true, ..CountedRecord::default() });
-    settle(tx, assignment, user_id, record).map(drop)
+    set_counted(tx, assignment, user_id, record).map(drop)
 }

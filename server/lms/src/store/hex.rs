@@ -1,8 +1,8 @@
-//! Bytes as hexadecimal text.
+//! Hexadecimal encoding and decoding.
 
 pub use ::hex::encode as to_hex;
 
-/// Returns the bytes of a text; `None` when it is not hexadecimal.
+/// Decodes a hexadecimal string. Returns `None` if it is invalid.
 pub fn from_hex(text: &str) -> Option<Vec<u8>> {
     ::hex::decode(text).ok()
 }

@@ -1,6 +1,6 @@
-//! Ids made inside apply: the command's seed and its successors.
+//! Deterministic id generation. A command carries a ULID as its seed, and new ids count up from it.
 
-/// Yields the seed first, then ids that sort right after it. All replicas draw the same ones.
+/// Generates consecutive ids, starting with the seed. All replicas therefore generate the same ids.
 #[derive(Clone, Debug)]
 pub struct IdSource {
     pub(crate) next: u128,
@@ -9,7 +9,7 @@ pub struct IdSource {
 const ALPHABET: &[u8; 32] = b"0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 
 impl IdSource {
-    /// `None` when `seed` is not a ULID.
+    /// Creates a source that starts at `seed`. Returns `None` if `seed` is not a ULID.
     pub fn new(seed: &str) -> Option<Self> {
         parse(seed).map(|next| Self { next })
     }
@@ -22,20 +22,20 @@ impl IdSource {
     }
 }
 
-/// Returns an id that sorts after every one that was made up to that time, Unix milliseconds.
+/// Returns an id that sorts after all ids created at or before `time_ms` (Unix milliseconds).
 pub fn first_after(time_ms: i64) -> String {
     const TIME_BITS: u32 = 48;
     let time = u128::try_from(time_ms).unwrap_or(0).saturating_add(1).min((1 << TIME_BITS) - 1);
     format(time << (u128::BITS - TIME_BITS))
 }
 
-/// Returns the id of something that is found by its content: the beginning of a digest, written as other ids are.
-pub(crate) fn of_digest(digest: &blake3::Hash) -> String {
-    let (begins, _) = digest.as_bytes().split_first_chunk().expect("a digest has 32 bytes");
-    format(u128::from_be_bytes(*begins))
+/// Returns a content-based id: the first 16 bytes of the digest, formatted as a ULID.
+pub(crate) fn from_digest(digest: &blake3::Hash) -> String {
+    let (prefix, _) = digest.as_bytes().split_first_chunk().expect("a digest has 32 bytes");
+    format(u128::from_be_bytes(*prefix))
 }
 
-/// Returns whether `text` is a ULID as Lectern writes them.
+/// Returns true if `text` is a ULID in canonical, upper-case form.
 pub fn is_id(text: &str) -> bool {
     parse(text).is_some()
 }
@@ -51,7 +51,7 @@ fn parse(text: &str) -> Option<u128> {
 }
 
 fn format(value: u128) -> String {
-    (0..26).rev().map(|place| ALPHABET[((value >> (5 * place)) & 31) as usize] as char).collect()
+    (0..26).rev().map(|position| ALPHABET[((value >> (5 * position)) & 31) as usize] as char).collect()
 }
 
 #[cfg(test)]
@@ -59,14 +59,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ids_from_one_seed_are_ordered_and_begin_with_it() {
+    fn ids_count_up_from_seed() {
         let mut source = IdSource::new("01ARZ3NDEKTSV4RRFFQ69G5FZZ").unwrap();
         let ids: Vec<String> = (0..3).map(|_| source.next_id()).collect();
         assert_eq!(ids, ["01ARZ3NDEKTSV4RRFFQ69G5FZZ", "01ARZ3NDEKTSV4RRFFQ69G5G00", "01ARZ3NDEKTSV4RRFFQ69G5G01"]);
     }
 
     #[test]
-    fn what_is_not_a_ulid_is_no_seed() {
+    fn rejects_invalid_ulids() {
         for text in
             ["", "short", "81ARZ3NDEKTSV4RRFFQ69G5FZZ", "01arz3ndektsv4rrffq69g5fzz", "01ARZ3NDEKTSV4RRFFQ69G5FZÉ"]
         {

@@ -1,15 +1,15 @@
-//! Table keys: fixed-width parts one after another, with at most one part of free length, at the end.
+//! Builds table keys by concatenating parts. All parts have a fixed width, except that the last may vary in length.
 //!
-//! Ids are ULIDs, 26 characters; numbers are big-endian, so that keys sort as they count.
+//! Ids are 26-character ULIDs. Numbers are big-endian, so that keys sort in numeric order.
 
-/// Length of every id.
+/// The length of an id, in bytes.
 pub const ID_BYTES: usize = 26;
-/// Stands for "no id" in a key: the installation in the audit, the whole course in usage.
+/// A placeholder for "no id" in a key. It marks cluster-wide audit entries and a course's total usage, for example.
 pub const NO_ID: &str = "00000000000000000000000000";
 
 /// One part of a key.
 pub trait Part {
-    /// Appends the part.
+    /// Appends this part's bytes to `key`.
     fn append(&self, key: &mut Vec<u8>);
 }
 
@@ -44,7 +44,7 @@ impl Part for u64 {
 }
 
 impl Part for i64 {
-    /// Times: before 1970 sorts as 1970.
+    /// Appends a timestamp. Times before 1970 are clamped to 1970.
     fn append(&self, key: &mut Vec<u8>) {
         key.extend_from_slice(&u64::try_from(*self).unwrap_or(0).to_be_bytes());
     }
@@ -52,7 +52,7 @@ impl Part for i64 {
 
 /// Returns a key of one part.
 pub fn key1(a: impl Part) -> Vec<u8> {
-    // Digests and ids of tokens are longer than other ids.
+    // Reserve enough for a digest or a token id, which are longer than a ULID.
     let mut key = Vec::with_capacity(blake3::OUT_LEN);
     a.append(&mut key);
     key

@@ -1,10 +1,10 @@
 //! Feature levels: what apply does only once every node does it alike.
 //!
 //! A new rule asks [`Store::feature_level`] and begins at a level of its own. Commands that an older release cannot read are
-//! not proposed below their level ([`needed`]), which the contract declares.
+//! not proposed below their level ([`required_level`]), which the contract declares.
 //!
 //! The first release founded its clusters at level 1 and raised them to [`FLOOR`] as soon as their nodes had met. Accounts and
-//! courses that were created before that replay as they were applied (`applies_alike`); anything in those courses does not.
+//! courses that were created before that replay as they were applied (`is_replayable`); anything in those courses does not.
 
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord};
@@ -13,41 +13,41 @@ use lectern_proto::v1::{CourseState, EnrollmentState, EnrollmentType, ItemConten
 use crate::store::tables::Table;
 use crate::store::{Order, Store, StoreResult, decode};
 
-/// The level of the first release, at which clusters are founded.
+/// The level of the first release. New clusters start at this level.
 pub const FLOOR: u32 = 8;
-/// From here on times that nobody has confirmed are marked, and the cluster's time can be corrected.
+/// From this level, unconfirmed times are flagged and the cluster time can be corrected.
 pub const CONFIRMED_TIME: u32 = 9;
-/// From here on short texts are compared as people type them, and what is said of an answer can depend on it.
+/// From this level, short text answers are compared leniently, and feedback can depend on whether the answer is right.
 pub const TYPED_ANSWERS: u32 = 9;
-/// From here on people are in several sections, courses have the id that the registrar's files call them by, and imports can take
-/// what is usable of a file.
+/// From this level, users can be in several sections, courses can have a SIS id, and imports can skip bad rows.
 pub const SECTIONS: u32 = 9;
-/// From here on comments name cells of notebooks, and students have more time in each quiz of a course.
+/// From this level, comments can refer to notebook cells, and students can get extra time on all quizzes of a course.
 pub const CELLS_AND_EXTRA_TIME: u32 = 9;
-/// From here on refusals and the audit trail are kept as phrases with values, and each node writes the sentences.
+/// From this level, refusals and audit entries are stored as phrase names with values, which each node renders as text.
 pub const PHRASES: u32 = 9;
-/// From here on students' programs are checked, and accounts can be runners'.
+/// From this level, students' programs can be checked automatically, and runner accounts can be created.
 pub const CHECKS: u32 = 9;
-/// From here on quizzes ask for written answers, which a person marks.
+/// From this level, quizzes can have essay questions, which a person grades.
 pub const WRITTEN_ANSWERS: u32 = 9;
-/// From here on accounts keep the name that lists sort people by.
+/// From this level, accounts have a sortable name that determines their order in lists.
 pub const SORTABLE_NAMES: u32 = 9;
-/// From here on a group can be a bonus, and a curve is entered with the mean that came of it.
+/// From this level, an assignment group can be a bonus group, and a curve is recorded with its resulting mean.
 pub const BONUS_GROUPS: u32 = 9;
-/// From here on students' work is deleted some time after its course is completed, and administrators delete work.
+/// From this level, students' work is deleted some time after its course is completed. Administrators can delete it
+/// too.
 pub const RETENTION: u32 = 9;
 /// From here on deletions cover every table and the recorded answers, and nodes purge deleted data from their files.
 pub const COMPLETE_DELETION: u32 = 10;
-/// From here on people are told of answers, grades and due dates by mail.
+/// From this level, users get email about answers, grades and due dates.
 pub const MAIL: u32 = 9;
 /// Administrators link and unlink accounts. A first sign-in through a provider checks id against username, and ends earlier
 /// sign-ins.
 pub const ACCOUNT_LINKS: u32 = 10;
-/// From here on people have ssh keys, and sign in through ssh gates.
+/// From this level, users can add ssh keys and sign in through ssh gates.
 pub const SSH: u32 = 9;
-/// From here on the staff publish answers for the tutor. Below it the fields for that are ignored.
+/// From this level, staff can publish answers for the tutor. At lower levels the related fields are ignored.
 pub const PUBLISHED_ANSWERS: u32 = 9;
-/// From here on the hash chain has a chunk by its digest.
+/// From this level, the hash chain covers a chunk's digest and length instead of its contents.
 pub const CHUNKS_BY_DIGEST: u32 = 9;
 /// From here on a checker has a fixed total, and instructors are notified when checks fail.
 pub const CHECKER_TOTALS: u32 = 10;
@@ -61,13 +61,13 @@ pub const EXTRA_TIME_ADDS_UP: u32 = 10;
 pub const PRIVATE_CASES: u32 = 10;
 /// From here on runners report their pauses.
 pub const RUNNER_PAUSES: u32 = 10;
-/// The newest level that this domain knows.
+/// The highest level that this release supports.
 pub const NEWEST: u32 = 10;
 
 const _: () = assert!(Body::NEWEST_LEVEL <= NEWEST, "the contract declares a feature level above levels::NEWEST");
 
-/// Returns the level below which a command must not be proposed.
-pub fn needed(body: &Body) -> u32 {
+/// Returns the minimum feature level at which a command may be proposed.
+pub fn required_level(body: &Body) -> u32 {
     body.rules().level.max(needed_by_fields(body))
 }
 
@@ -78,8 +78,8 @@ fn needed_by_fields(body: &Body) -> u32 {
         Body::SetChecker(request) if request.total.is_some() => CHECKER_TOTALS,
         Body::ChooseAttempt(request) if !request.user.is_empty() => ATTEMPT_LOCK,
         Body::LeaseChecks(request) if request.pause.is_some() => RUNNER_PAUSES,
-        _ if is_of_typed_answers(body) => TYPED_ANSWERS,
-        _ if is_of_sections(body) => SECTIONS,
+        _ if uses_typed_answers(body) => TYPED_ANSWERS,
+        _ if uses_sections(body) => SECTIONS,
         _ if has_cells_or_extra_time(body) => CELLS_AND_EXTRA_TIME,
         _ if grants_runner_right(body) => CHECKS,
         _ if has_essays(body) => WRITTEN_ANSWERS,
@@ -92,45 +92,45 @@ fn needed_by_fields(body: &Body) -> u32 {
     }
 }
 
-/// Returns whether the cluster is at [`TYPED_ANSWERS`].
+/// Returns true if the cluster has reached [`TYPED_ANSWERS`].
 pub(crate) fn has_typed_answers(store: &dyn Store) -> StoreResult<bool> {
     Ok(store.feature_level()? >= TYPED_ANSWERS)
 }
 
-/// Returns whether a request can ask for a partial import.
+/// Returns true if the cluster's feature level allows partial imports.
 pub(crate) fn has_partial_imports(store: &dyn Store) -> StoreResult<bool> {
     Ok(store.feature_level()? >= SECTIONS)
 }
 
-/// Returns whether the cluster is at [`WRITTEN_ANSWERS`].
+/// Returns true if the cluster has reached [`WRITTEN_ANSWERS`].
 pub(crate) fn has_written_answers(store: &dyn Store) -> StoreResult<bool> {
     Ok(store.feature_level()? >= WRITTEN_ANSWERS)
 }
 
-/// Returns whether the cluster is at [`SORTABLE_NAMES`].
+/// Returns true if the cluster has reached [`SORTABLE_NAMES`].
 pub(crate) fn has_sortable_names(store: &dyn Store) -> StoreResult<bool> {
     Ok(store.feature_level()? >= SORTABLE_NAMES)
 }
 
-/// Returns whether the cluster is at [`BONUS_GROUPS`].
+/// Returns true if the cluster has reached [`BONUS_GROUPS`].
 pub(crate) fn has_bonus_groups(store: &dyn Store) -> StoreResult<bool> {
     Ok(store.feature_level()? >= BONUS_GROUPS)
 }
 
-/// Returns whether an item in a command has what began with [`TYPED_ANSWERS`].
-fn is_of_typed_answers(body: &Body) -> bool {
-    let is_new = |content: &ItemContent| {
+/// Returns true if a question in the command uses a field introduced with [`TYPED_ANSWERS`].
+fn uses_typed_answers(body: &Body) -> bool {
+    let uses_new_fields = |content: &ItemContent| {
         content.wildcards || !content.right_feedback.is_empty() || !content.wrong_feedback.is_empty()
     };
     match body {
-        Body::CreateItems(request) => request.items.iter().any(is_new),
-        Body::UpdateItem(request) => request.content.as_ref().is_some_and(is_new),
+        Body::CreateItems(request) => request.items.iter().any(uses_new_fields),
+        Body::UpdateItem(request) => request.content.as_ref().is_some_and(uses_new_fields),
         _ => false,
     }
 }
 
-/// Returns whether a command says something that began with [`SECTIONS`].
-fn is_of_sections(body: &Body) -> bool {
+/// Returns true if the command uses a field introduced with [`SECTIONS`].
+fn uses_sections(body: &Body) -> bool {
     match body {
         Body::UpdateCourse(request) => request.sis_course_id.is_some(),
         Body::Enroll(request) => !request.more_sections.is_empty(),
@@ -139,7 +139,7 @@ fn is_of_sections(body: &Body) -> bool {
     }
 }
 
-/// Returns whether a command says something that began with [`CELLS_AND_EXTRA_TIME`].
+/// Returns true if the command uses a field introduced with [`CELLS_AND_EXTRA_TIME`].
 fn has_cells_or_extra_time(body: &Body) -> bool {
     match body {
         Body::CommentOnLine(request) => request.cell > 0,
@@ -157,7 +157,7 @@ fn grants_runner_right(body: &Body) -> bool {
     }
 }
 
-/// Returns whether a command has students' work deleted.
+/// Returns true if the command can cause students' work to be deleted.
 fn deletes_work(body: &Body) -> bool {
     match body {
         Body::UpdateCourse(request) => request.with_work,
@@ -166,7 +166,7 @@ fn deletes_work(body: &Body) -> bool {
     }
 }
 
-/// Returns whether a command has questions that a person marks.
+/// Returns true if the command contains an essay question.
 fn has_essays(body: &Body) -> bool {
     let is_essay = |content: &ItemContent| content.kind() == ItemKind::Essay;
     match body {
@@ -176,7 +176,7 @@ fn has_essays(body: &Body) -> bool {
     }
 }
 
-/// Returns whether a command makes a group a bonus.
+/// Returns true if the command makes an assignment group a bonus group.
 fn has_bonus(body: &Body) -> bool {
     let settings = match body {
         Body::CreateAssignmentGroup(request) => request.settings.as_ref(),
@@ -186,19 +186,23 @@ fn has_bonus(body: &Body) -> bool {
     settings.is_some_and(|settings| settings.bonus)
 }
 
-/// Returns whether a level is one that the first release's clusters had before it raised them to [`FLOOR`].
+/// Returns true if `level` is below [`FLOOR`], which only happens in clusters created by the first release.
+///
+/// Level 0 is excluded: it means that the cluster has not been created yet.
 pub(crate) fn is_below_floor(level: u32) -> bool {
     (1..FLOOR).contains(&level)
 }
 
-/// Returns whether this release applies a command to a state as the first release did, which raised the level of new clusters. Below
-/// [`FLOOR`] that holds for accounts, and for courses in which nothing is done.
-pub(crate) fn applies_alike(store: &dyn Store, body: &Body) -> StoreResult<bool> {
+/// Returns true if this release applies the command to this state exactly as the first release did.
+///
+/// This always holds from [`FLOOR`] upwards. Below that level, it holds only for accounts and empty courses.
+pub(crate) fn is_replayable(store: &dyn Store, body: &Body) -> StoreResult<bool> {
     if !is_below_floor(store.feature_level()?) || !has_courses(store)? {
         return Ok(true);
     }
     Ok(match body {
-        // Somebody else could be invited by it, whose account the raised level would then note.
+        // Naming an instructor could invite another user, and higher levels record that invitation in the user's
+        // account.
         Body::CreateCourse(request) => request.instructor.is_empty(),
         Body::Advance(_)
         | Body::RaiseFeatureLevel(_)
@@ -215,8 +219,10 @@ fn has_courses(store: &dyn Store) -> StoreResult<bool> {
     Ok(!store.range(Table::Courses, &[], None, Order::Ascending, 1)?.is_empty())
 }
 
-/// Returns whether a state holds work from below [`FLOOR`], which this release cannot go on with: anything in a course but those who
-/// created it.
+/// Returns true if the state is below [`FLOOR`] and has a course that is in use. This release can't run on such a
+/// state.
+///
+/// A course is in use if it is no longer unpublished, has assignments, or has members other than active instructors.
 pub fn is_too_old(store: &dyn Store) -> StoreResult<bool> {
     if !is_below_floor(store.feature_level()?) || !has_courses(store)? {
         return Ok(false);
@@ -234,8 +240,8 @@ pub fn is_too_old(store: &dyn Store) -> StoreResult<bool> {
     Ok(!is_empty)
 }
 
-/// Returns what to do with a state of such a level.
-pub fn too_old(level: u32) -> String {
+/// Returns the error message that tells the operator how to upgrade a state that is too old.
+pub fn too_old_message(level: u32) -> String {
     format!(
         "this state is at feature level {level}, and this release begins at {FLOOR}: start lectern-server 0.1 on this data directory \
          until `lectern-monitor status` shows level {FLOOR}, stop it, and start this release; nothing was changed here"
@@ -249,7 +255,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn items_that_judge_typed_answers_otherwise_are_not_proposed_below_their_level() {
+    fn new_question_features_require_their_level() {
         let plain = ItemContent { accepted: vec!["ada".into()], ..ItemContent::default() };
         for (content, level) in [
             (plain.clone(), FLOOR),
@@ -259,9 +265,9 @@ mod tests {
             (ItemContent { kind: ItemKind::Essay.into(), ..ItemContent::default() }, WRITTEN_ANSWERS),
         ] {
             let items = vec![plain.clone(), content.clone()];
-            assert_eq!(needed(&Body::CreateItems(CreateItemsRequest { items, ..Default::default() })), level);
+            assert_eq!(required_level(&Body::CreateItems(CreateItemsRequest { items, ..Default::default() })), level);
             let update = UpdateItemRequest { content: Some(content), ..Default::default() };
-            assert_eq!(needed(&Body::UpdateItem(update)), level);
+            assert_eq!(required_level(&Body::UpdateItem(update)), level);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Finding things by the names people use: slugs, usernames, ids.
+//! Looks up records by slug, username or id.
 
 use lectern_proto::internal::v1::{AssignmentRecord, ClusterRecord, CourseRecord, UserRecord};
 use lectern_proto::v1::PersonRef;
@@ -11,7 +11,7 @@ use crate::store::{Order, Store, StoreError, StoreExt};
 /// The key of the cluster's own record in [`Table::Cluster`].
 pub const CLUSTER_KEY: &[u8] = b"cluster";
 
-/// Returns the cluster's record; the default one before it is founded.
+/// Returns the cluster's record, or a default record if the cluster has not been created yet.
 pub fn cluster(store: &dyn Store) -> Result<ClusterRecord, StoreError> {
     Ok(store.record(Table::Cluster, CLUSTER_KEY)?.unwrap_or_default())
 }
@@ -23,13 +23,13 @@ pub fn predecessors(store: &dyn Store) -> Result<Vec<String>, StoreError> {
     Ok(others.map(|(id, _)| String::from_utf8_lossy(&id).into_owned()).collect())
 }
 
-/// Returns the level in the cluster's record.
+/// Reads the feature level from the cluster's record.
 pub(crate) fn feature_level<S: Store + ?Sized>(store: &S) -> Result<u32, StoreError> {
     let cluster: Option<ClusterRecord> = store.record(Table::Cluster, CLUSTER_KEY)?;
     Ok(cluster.unwrap_or_default().feature_level)
 }
 
-/// Returns a user by id, or by username in any case.
+/// Looks up a user by id or by case-insensitive username.
 pub fn user(store: &dyn Store, name_or_id: &str) -> Result<Option<UserRecord>, StoreError> {
     if is_id(name_or_id)
         && let Some(user) = store.record(Table::Users, &key1(name_or_id))?
@@ -54,7 +54,7 @@ pub(crate) fn anonymous_user(store: &dyn Store, assignment_id: &str, name: &str)
     Ok(user_id.map(|id| String::from_utf8_lossy(&id).into_owned()))
 }
 
-/// Returns a person as others see them; empty fields when the account is gone.
+/// Returns a user's public details. The username and name are empty if the account no longer exists.
 pub fn person(store: &dyn Store, user_id: &str) -> Result<PersonRef, StoreError> {
     let record: Option<UserRecord> = store.record(Table::Users, &key1(user_id))?;
     let user = record.and_then(|record| record.user).unwrap_or_default();
@@ -74,7 +74,7 @@ pub fn course(store: &dyn Store, slug_or_id: &str) -> Result<Option<CourseRecord
     }
 }
 
-/// Returns an assignment of a course by slug or id; deleted ones are not found.
+/// Looks up an assignment in a course by slug or id, ignoring deleted assignments.
 pub fn assignment(
     store: &dyn Store,
     course_id: &str,

@@ -1,4 +1,4 @@
-//! A store in memory, for tests and simulations.
+//! An in-memory store for tests and simulations.
 
 use std::collections::BTreeMap;
 use std::ops::Bound;
@@ -7,14 +7,14 @@ use crate::store::overlay::Change;
 use crate::store::tables::Table;
 use crate::store::{Order, Rows, Store, StoreError};
 
-/// Tables in a map.
+/// A `Store` that keeps all tables in a single `BTreeMap`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MemoryStore {
     rows: BTreeMap<(Table, Vec<u8>), Vec<u8>>,
 }
 
 impl MemoryStore {
-    /// Makes the changes.
+    /// Applies the changes in order.
     pub fn commit(&mut self, changes: Vec<Change>) {
         for Change { table, key, value } in changes {
             match value {
@@ -48,12 +48,12 @@ impl Store for MemoryStore {
         }
         let end = to.map_or(Bound::Unbounded, |to| Bound::Excluded((table, to.to_vec())));
         let rows = self.rows.range((Bound::Included((table, from.to_vec())), end));
-        let is_of_table = |((in_table, _), _): &(&(Table, Vec<u8>), &Vec<u8>)| *in_table == table;
+        let is_in_table = |((in_table, _), _): &(&(Table, Vec<u8>), &Vec<u8>)| *in_table == table;
         let row = |((_, key), value): (&(Table, Vec<u8>), &Vec<u8>)| (key.clone(), value.clone());
         Ok(match order {
-            Order::Ascending => rows.take_while(is_of_table).take(limit).map(row).collect(),
-            // Without an end the range goes through the tables behind this one.
-            Order::Descending => rows.rev().skip_while(|at| !is_of_table(at)).take(limit).map(row).collect(),
+            Order::Ascending => rows.take_while(is_in_table).take(limit).map(row).collect(),
+            // An unbounded range also covers all later tables, so skip their rows.
+            Order::Descending => rows.rev().skip_while(|at| !is_in_table(at)).take(limit).map(row).collect(),
         })
     }
 }

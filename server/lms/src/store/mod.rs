@@ -1,4 +1,4 @@
-//! The ordered-table trait the domain stands on, and typed access to its records.
+//! The `Store` trait, which holds the state as ordered key/value tables, and typed access to its records.
 
 pub(crate) mod hex;
 pub mod ids;
@@ -19,23 +19,25 @@ use prost::Message;
 
 use crate::store::tables::{Holds, Table};
 
-/// Format byte in front of every stored record.
+/// The format byte that precedes every stored record.
 pub const RECORD_FORMAT: u8 = 1;
 
-/// The store cannot be read, or holds something this version does not understand. Not a refusal: the node stops.
+/// The store can't be read, or contains data that this version doesn't understand.
+///
+/// Unlike a refusal, this error is fatal: the node stops.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum StoreError {
-    /// The disk said no.
+    /// A disk operation failed.
     #[error("the state's disk failed: {0}")]
     Disk(String),
-    /// A value has another format than this version knows.
+    /// A record has a format that this version doesn't know.
     #[error(
         "table {table:?} holds a record of format {format}, newer than this program understands; run the newer lectern-server"
     )]
     UnknownFormat {
-        /// The table.
+        /// The table that contains the record.
         table: Table,
-        /// Its first byte.
+        /// The record's format byte.
         format: u8,
     },
     /// A value cannot be decoded.
@@ -44,14 +46,14 @@ pub enum StoreError {
          again under a new number; if it is the only one, keep its data directory and restore a backup"
     )]
     Damaged {
-        /// The table.
+        /// The table that contains the record.
         table: Table,
         /// The decoder's error.
         problem: String,
     },
 }
 
-/// The result of reading the state, which refuses nothing.
+/// The result of a store operation, which can fail but never returns a refusal.
 pub type StoreResult<T> = Result<T, StoreError>;
 
 /// The direction of a range read.
@@ -63,23 +65,26 @@ pub enum Order {
     Descending,
 }
 
-/// Keys and values of one range read.
+/// The key/value pairs returned by a range read.
 pub type Rows = Vec<(Vec<u8>, Vec<u8>)>;
 
-/// Ordered tables of bytes. RocksDB snapshots, the overlay of a running command, and maps in tests implement it.
+/// Read access to ordered key/value tables.
+///
+/// Implemented by RocksDB snapshots, by the overlay of a running command, and by an in-memory map for tests.
 pub trait Store {
     /// Returns the value of `key`.
     fn get(&self, table: Table, key: &[u8]) -> Result<Option<Vec<u8>>, StoreError>;
 
-    /// Shows the value of `key` where it lies, if there is one: to decode it takes no copy.
-    fn show(&self, table: Table, key: &[u8], see: &mut dyn FnMut(&[u8])) -> Result<(), StoreError> {
+    /// Calls `visit` with the value of `key`, if it exists. Implementations can override this to avoid copying the
+    /// value.
+    fn visit_value(&self, table: Table, key: &[u8], visit: &mut dyn FnMut(&[u8])) -> Result<(), StoreError> {
         if let Some(value) = self.get(table, key)? {
-            see(&value);
+            visit(&value);
         }
         Ok(())
     }
 
-    /// At most `limit` rows with `from <= key` and, where `to` is given, `key < to`, in `order`.
+    /// Returns up to `limit` rows with `from <= key < to`, in `order`. If `to` is `None`, there is no upper bound.
     fn range(
         &self,
         table: Table,
@@ -89,31 +94,32 @@ pub trait Store {
         limit: usize,
     ) -> Result<Rows, StoreError>;
 
-    /// Returns the cluster's feature level, which [`levels`] goes by.
+    /// Returns the cluster's feature level (see [`levels`]).
     fn feature_level(&self) -> Result<u32, StoreError> {
         lookup::feature_level(self)
     }
 }
 
-/// Typed reading, for every [`Store`].
+/// Typed reads and prefix scans, available on every [`Store`].
 pub trait StoreExt: Store {
     /// Returns the decoded record at `key`.
     fn record<M: Message + Default>(&self, table: impl Holds<M>, key: &[u8]) -> Result<Option<M>, StoreError> {
         let table: Table = table.into();
         let mut record = None;
-        self.show(table, key, &mut |bytes| record = Some(decode(table, bytes)))?;
+        self.visit_value(table, key, &mut |bytes| record = Some(decode(table, bytes)))?;
         record.transpose()
     }
 
     /// Returns whether `key` exists.
     fn contains(&self, table: impl Into<Table>, key: &[u8]) -> Result<bool, StoreError> {
         let mut found = false;
-        self.show(table.into(), key, &mut |_| found = true)?;
+        self.visit_value(table.into(), key, &mut |_| found = true)?;
         Ok(found)
     }
 
-    /// Rows whose keys begin with `prefix` and, where `after` is given, come after that key in `order`. `after` may come
-    /// from a page token, so it may be any bytes: whatever it is, no row outside of `prefix` is read.
+    /// Returns up to `limit` rows whose keys start with `prefix`, in `order`, resuming after the key `after` if given.
+    ///
+    /// `after` may come from a page token, so it can be arbitrary bytes. Rows outside `prefix` are never read.
     fn prefix(
         &self,
         table: impl Into<Table>,
@@ -157,7 +163,7 @@ pub trait StoreExt: Store {
 
 impl<S: Store + ?Sized> StoreExt for S {}
 
-/// Returns the smallest key greater than every key that begins with `prefix`; `None` when there is none.
+/// Returns the smallest key greater than all keys that start with `prefix`, or `None` if no such key exists.
 pub fn prefix_end(prefix: &[u8]) -> Option<Vec<u8>> {
     let last = prefix.iter().rposition(|byte| *byte != u8::MAX)?;
     let mut end = prefix[..=last].to_vec();
@@ -165,7 +171,7 @@ pub fn prefix_end(prefix: &[u8]) -> Option<Vec<u8>> {
     Some(end)
 }
 
-/// Returns a record as it is stored.
+/// Encodes a record for storage: the format byte, followed by the Protobuf message.
 pub fn encode<M: Message>(record: &M) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(1 + record.encoded_len());
     bytes.push(RECORD_FORMAT);
@@ -173,12 +179,12 @@ pub fn encode<M: Message>(record: &M) -> Vec<u8> {
     bytes
 }
 
-/// Returns the encoded message in a stored record; `None` where its format is another one.
+/// Strips the format byte from a stored record. Returns `None` if the format is unknown.
 pub fn record_body(bytes: &[u8]) -> Option<&[u8]> {
     bytes.split_first().filter(|(format, _)| **format == RECORD_FORMAT).map(|(_, body)| body)
 }
 
-/// Returns a record from its stored form.
+/// Decodes a stored record. `table` is only used in errors.
 pub fn decode<M: Message + Default>(table: Table, bytes: &[u8]) -> Result<M, StoreError> {
     match bytes.split_first() {
         Some((&RECORD_FORMAT, body)) => {

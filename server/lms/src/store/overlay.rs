@@ -1,4 +1,6 @@
-//! Changes over a store, merged into what is read: a command sees its own writes, and so does the next one of a batch.
+//! Buffers writes on top of a read-only store.
+//!
+//! Reads include the buffered writes, so a command sees its own changes and those of earlier commands in its batch.
 
 use std::cell::Cell;
 use std::cmp::Ordering;
@@ -8,36 +10,44 @@ use std::ops::Bound;
 use crate::store::tables::Table;
 use crate::store::{Order, Rows, Store, StoreError, StoreResult, levels, lookup};
 
-/// One changed key: `None` deletes it.
+/// A write or deletion of one key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Change {
-    /// Which table.
+    /// The table that contains the key.
     pub table: Table,
-    /// Which key.
+    /// The key to write or delete.
     pub key: Vec<u8>,
-    /// The new value.
+    /// The new value, or `None` to delete the key.
     pub value: Option<Vec<u8>>,
 }
 
-/// Changed keys of each table with their new values.
+/// The changed keys in each table, with their new values. `None` marks a deletion.
 type Layer = BTreeMap<Table, BTreeMap<Vec<u8>, Option<Vec<u8>>>>;
 
-/// A store under two layers of changes: those of the commands applied before in this batch, and those of the command
-/// that is running, which [`Overlay::keep`] adds to the first or [`Overlay::discard`] drops.
+/// A base store with two layers of changes on top.
+///
+/// The `kept` layer holds the changes of earlier commands in the batch. The `running` layer holds the changes of the
+/// current command. [`Overlay::keep`] merges the running layer into the kept layer, and [`Overlay::discard`] drops it.
 pub struct Overlay<'a> {
     pub(crate) base: &'a dyn Store,
     pub(crate) kept: Layer,
     pub(crate) running: Layer,
-    /// The buffer for the digest of a command's changes; kept to reuse its memory.
-    pub(crate) told: Vec<u8>,
-    /// As it was read last, until the cluster's record changes: commands ask for it again and again.
+    /// The bytes hashed into a command's digest. This is a field so that its allocation can be reused.
+    pub(crate) digest_input: Vec<u8>,
+    /// The cached feature level, which commands read often. Cleared when the cluster's record changes.
     pub(crate) feature_level: Cell<Option<u32>>,
 }
 
 impl<'a> Overlay<'a> {
-    /// No changes yet over `base`.
+    /// Creates an empty overlay on top of `base`.
     pub fn new(base: &'a dyn Store) -> Self {
-        Self { base, kept: Layer::new(), running: Layer::new(), told: Vec::new(), feature_level: Cell::default() }
+        Self {
+            base,
+            kept: Layer::new(),
+            running: Layer::new(),
+            digest_input: Vec::new(),
+            feature_level: Cell::default(),
+        }
     }
 
     /// Sets a key in the running layer.
@@ -63,46 +73,47 @@ impl<'a> Overlay<'a> {
         self.feature_level.set(None);
     }
 
-    /// Adds the running layer to the kept one and returns the BLAKE3 digest of it, in key order: what the replicas' hash
-    /// chain is made of at this feature level.
+    /// Merges the running layer into the kept layer, and returns the BLAKE3 digest of its changes in key order.
+    ///
+    /// The digest feeds the replicas' hash chain. `feature_level` determines how chunks are hashed.
     pub fn keep(&mut self, feature_level: u32) -> [u8; 32] {
-        // In one piece: hashing many small ones takes several times as long.
-        self.told.clear();
+        // Collect the input and hash it in one call. Hashing many small pieces is several times slower.
+        self.digest_input.clear();
         for (table, rows) in std::mem::take(&mut self.running) {
             let kept = self.kept.entry(table).or_default();
             for (key, value) in rows {
-                self.told.push(table as u8);
-                tell(&mut self.told, &key);
-                self.told.push(u8::from(value.is_some()));
+                self.digest_input.push(table as u8);
+                append_length_prefixed(&mut self.digest_input, &key);
+                self.digest_input.push(u8::from(value.is_some()));
                 match &value {
-                    // The key is the digest of the bytes.
+                    // A chunk's key is already the digest of its contents, so only add the length.
                     Some(chunk) if table == Table::Chunks && feature_level >= levels::CHUNKS_BY_DIGEST => {
-                        self.told.extend((chunk.len() as u64).to_be_bytes());
+                        self.digest_input.extend((chunk.len() as u64).to_be_bytes());
                     }
-                    Some(value) => tell(&mut self.told, value),
+                    Some(value) => append_length_prefixed(&mut self.digest_input, value),
                     None => {}
                 }
                 kept.insert(key, value);
             }
         }
-        *blake3::hash(&self.told).as_bytes()
+        *blake3::hash(&self.digest_input).as_bytes()
     }
 
-    /// Everything kept, in key order.
+    /// Returns all kept changes in key order. Panics if the running layer was neither kept nor discarded.
     pub fn into_changes(self) -> Vec<Change> {
         assert!(self.running.is_empty(), "a command was neither kept nor discarded");
         let rows = self.kept.into_iter().flat_map(|(table, rows)| rows.into_iter().map(move |row| (table, row)));
         rows.map(|(table, (key, value))| Change { table, key, value }).collect()
     }
 
-    /// Returns what was changed of a key, by the running command or by those before it.
+    /// Returns the latest change to a key, from the running command or an earlier one.
     pub(crate) fn changed(&self, table: Table, key: &[u8]) -> Option<Changed<'_>> {
         let mut layers = [&self.running, &self.kept].into_iter();
         let (key, value) = layers.find_map(|layer| layer.get(&table)?.get_key_value(key))?;
         Some((&**key, value.as_deref()))
     }
 
-    /// Returns the changed keys of a range in `order`: of a key that both layers change, what the running command says.
+    /// Iterates over the changes in a key range, in `order`. If both layers change a key, the running layer wins.
     pub(crate) fn changes(
         &self,
         table: Table,
@@ -124,15 +135,15 @@ impl<'a> Overlay<'a> {
     }
 }
 
-fn tell(told: &mut Vec<u8>, bytes: &[u8]) {
-    told.extend((bytes.len() as u64).to_be_bytes());
-    told.extend(bytes);
+fn append_length_prefixed(buffer: &mut Vec<u8>, bytes: &[u8]) {
+    buffer.extend((bytes.len() as u64).to_be_bytes());
+    buffer.extend(bytes);
 }
 
-/// A changed key with its new value, `None` where it is deleted.
+/// A changed key and its new value, which is `None` for a deletion.
 type Changed<'a> = (&'a [u8], Option<&'a [u8]>);
 
-/// Returns which of two keys comes first in `order`.
+/// Compares two keys according to `order`.
 fn compare(one: &[u8], other: &[u8], order: Order) -> Ordering {
     match order {
         Order::Ascending => one.cmp(other),
@@ -140,7 +151,7 @@ fn compare(one: &[u8], other: &[u8], order: Order) -> Ordering {
     }
 }
 
-/// Returns the part of a layer that is in a range, in `order`.
+/// Iterates over a layer's changes within a key range, in `order`.
 fn in_range<'a>(
     layer: &'a Layer,
     table: Table,
@@ -169,10 +180,10 @@ impl Store for Overlay<'_> {
         }
     }
 
-    fn show(&self, table: Table, key: &[u8], see: &mut dyn FnMut(&[u8])) -> Result<(), StoreError> {
+    fn visit_value(&self, table: Table, key: &[u8], visit: &mut dyn FnMut(&[u8])) -> Result<(), StoreError> {
         match self.changed(table, key) {
-            Some((_, value)) => value.into_iter().for_each(see),
-            None => self.base.show(table, key, see)?,
+            Some((_, value)) => value.into_iter().for_each(visit),
+            None => self.base.visit_value(table, key, visit)?,
         }
         Ok(())
     }
@@ -198,26 +209,26 @@ impl Store for Overlay<'_> {
         };
         let mut rows = Rows::new();
         while rows.len() < limit {
-            let before = match (changes.peek(), base.peek()?) {
+            let ordering = match (changes.peek(), base.peek()?) {
                 (None, None) => break,
                 (Some(_), None) => Ordering::Less,
                 (None, Some(_)) => Ordering::Greater,
-                (Some((above, _)), Some(below)) => compare(above, below, order),
+                (Some((change_key, _)), Some(base_key)) => compare(change_key, base_key, order),
             };
-            // A change hides the base's row of its key.
-            let below = before.is_ge().then(|| base.rows.pop_front()).flatten();
-            let above = before.is_le().then(|| changes.next()).flatten();
-            rows.extend(match above {
+            // If the keys are equal, consume both. The change overrides the base row.
+            let base_row = ordering.is_ge().then(|| base.rows.pop_front()).flatten();
+            let change = ordering.is_le().then(|| changes.next()).flatten();
+            rows.extend(match change {
                 Some((key, value)) => value.map(|value| (key.to_vec(), value.to_vec())),
-                None => below,
+                None => base_row,
             });
         }
         Ok(rows)
     }
 
     fn feature_level(&self) -> Result<u32, StoreError> {
-        if let Some(known) = self.feature_level.get() {
-            return Ok(known);
+        if let Some(cached) = self.feature_level.get() {
+            return Ok(cached);
         }
         let level = lookup::feature_level(self)?;
         self.feature_level.set(Some(level));
@@ -225,17 +236,19 @@ impl Store for Overlay<'_> {
     }
 }
 
-/// A range of the base, read in parts: however many of its rows changes hide, as many are read as are needed.
+/// Reads a range of the base store lazily, page by page.
+///
+/// Changes can hide any number of base rows, so the number of rows to read is not known in advance.
 struct Pages<'a> {
     store: &'a dyn Store,
     table: Table,
-    /// The range that is not read yet: `from <= key`, and `key < to` if there is a `to`.
+    /// The inclusive start of the unread range. `to` is its exclusive end, if there is one.
     from: Vec<u8>,
     to: Option<Vec<u8>>,
     order: Order,
-    /// Rows of the next part.
+    /// The number of rows to fetch in the next page.
     limit: usize,
-    /// Read, and not taken yet.
+    /// Rows that have been fetched but not yet consumed.
     rows: VecDeque<(Vec<u8>, Vec<u8>)>,
     /// Whether unread rows may be left.
     more: bool,
@@ -247,7 +260,7 @@ impl Pages<'_> {
         if self.rows.is_empty() && self.more {
             self.rows = self.store.range(self.table, &self.from, self.to.as_deref(), self.order, self.limit)?.into();
             self.more = self.rows.len() == self.limit;
-            // Changes hide many rows where a queue is emptied from its front.
+            // Double the page size, since changes can hide many rows, e.g. when a queue is drained from the front.
             self.limit = self.limit.saturating_mul(2);
             if let Some((last, _)) = self.rows.back() {
                 match self.order {

@@ -15,14 +15,14 @@ enum Step {
     Discard,
 }
 
-/// A range read.
+/// The arguments of a range read: table, from, to, ascending and limit.
 type Read = (Table, Vec<u8>, Option<Vec<u8>>, bool, usize);
 
 fn table() -> impl Strategy<Value = Table> {
     prop_oneof![Just(Table::Users), Just(Table::UsersByName), Just(Table::UsersBySis)]
 }
 
-/// Few and short keys, so that steps meet each other.
+/// Generates keys from a small set, so that steps often touch the same key.
 fn key() -> impl Strategy<Value = Vec<u8>> {
     proptest::collection::vec(prop_oneof![Just(0_u8), Just(1), Just(7), Just(255)], 0..3)
 }
@@ -46,7 +46,7 @@ fn change(table: Table, key: &[u8], value: Option<u8>) -> Change {
 
 proptest! {
     #[test]
-    fn an_overlay_reads_like_a_store_that_was_changed(
+    fn overlay_reads_match_model_store(
         base in proptest::collection::vec((table(), key(), any::<u8>()), 0..12),
         steps in proptest::collection::vec(step(), 0..40),
         reads in proptest::collection::vec(read(), 1..20),
@@ -54,7 +54,7 @@ proptest! {
         let mut store = MemoryStore::default();
         store.commit(base.iter().map(|(table, key, value)| change(*table, key, Some(*value))).collect());
         let mut overlay = Overlay::new(&store);
-        // `kept` is what the overlay must come to; `model` is that with the running command's changes.
+        // `kept` is the expected state of the kept layer. `model` also includes the running command's changes.
         let (mut kept, mut model) = (store.clone(), store.clone());
         for step in steps {
             match step {
@@ -91,13 +91,13 @@ proptest! {
     }
 }
 
-/// A change in short.
-type Short<'a> = (Table, &'a [u8], Option<&'a [u8]>);
+/// A change as a tuple of table, key and value.
+type ChangeTuple<'a> = (Table, &'a [u8], Option<&'a [u8]>);
 
 #[test]
-fn the_digest_tells_what_changed_and_not_in_which_order() {
+fn digest_depends_on_changes_not_their_order() {
     let store = MemoryStore::default();
-    let digest = |changes: &[Short<'_>]| {
+    let digest = |changes: &[ChangeTuple<'_>]| {
         let mut overlay = Overlay::new(&store);
         for (table, key, value) in changes {
             match value {
@@ -122,7 +122,7 @@ fn the_digest_tells_what_changed_and_not_in_which_order() {
 }
 
 #[test]
-fn the_feature_level_is_that_of_the_clusters_record_after_every_change_of_it() {
+fn cached_feature_level_follows_cluster_record() {
     let store = MemoryStore::default();
     let mut overlay = Overlay::new(&store);
     let raise = |overlay: &mut Overlay<'_>, feature_level: u32| {
@@ -140,7 +140,7 @@ fn the_feature_level_is_that_of_the_clusters_record_after_every_change_of_it() {
 }
 
 #[test]
-fn a_chunk_is_told_by_its_digest_from_its_level_on() {
+fn newer_levels_hash_chunks_by_digest() {
     let store = MemoryStore::default();
     let digest = |level: u32, key: &[u8], chunk: &[u8]| {
         let mut overlay = Overlay::new(&store);

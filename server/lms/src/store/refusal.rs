@@ -1,4 +1,5 @@
-//! Refusals: what the domain answers instead of doing something, with a reason programs can rely on.
+//! Refusals: responses that reject a request without changing anything. Each has a stable reason for programs to match
+//! on.
 
 use std::collections::BTreeMap;
 
@@ -9,14 +10,15 @@ use crate::store::{StoreError, levels};
 
 macro_rules! reasons {
     ($($(#[doc = $doc:literal])* $name:ident = $text:literal, $code:expr;)*) => {
-        /// Why something was refused: the `reason` of `google.rpc.ErrorInfo`, and the canonical gRPC code it goes with.
+        /// Why a request was refused. Each variant has a `reason` string for `google.rpc.ErrorInfo` and a gRPC status
+        /// code.
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         pub enum Reason {
             $($(#[doc = $doc])* $name,)*
         }
 
         impl Reason {
-            /// As programs see it.
+            /// Returns the stable name that clients see, such as `NOT_FOUND`.
             pub fn as_str(self) -> &'static str {
                 match self { $(Self::$name => $text,)* }
             }
@@ -39,111 +41,114 @@ const ABORTED: i32 = 10;
 const UNAUTHENTICATED: i32 = 16;
 
 reasons! {
-    /// No token, or one that is unknown, expired or revoked.
+    /// The token is missing, unknown, expired or revoked.
     NotSignedIn = "NOT_SIGNED_IN", UNAUTHENTICATED;
-    /// Username, password or code do not match.
+    /// The username, password or code is wrong.
     BadCredentials = "BAD_CREDENTIALS", UNAUTHENTICATED;
     /// The account is suspended or deleted.
     AccountInactive = "ACCOUNT_INACTIVE", PERMISSION_DENIED;
     /// The caller's role does not allow this.
     WrongRole = "WRONG_ROLE", PERMISSION_DENIED;
-    /// No such thing that the caller may see.
+    /// The resource doesn't exist, or the caller may not see it.
     NotFound = "NOT_FOUND", NOT_FOUND;
-    /// The name is taken.
+    /// The name is already in use.
     DuplicateName = "DUPLICATE_NAME", ALREADY_EXISTS;
     /// A field is missing, malformed, or contradicts another.
     InvalidArgument = "INVALID_ARGUMENT", INVALID_ARGUMENT;
-    /// Text is longer than its limit.
+    /// A text exceeds its length limit.
     TooLong = "TOO_LONG", INVALID_ARGUMENT;
-    /// Bytes that should be text are not UTF-8.
+    /// The input is not valid UTF-8.
     BadUtf8 = "BAD_UTF8", INVALID_ARGUMENT;
     /// A password is too short or too common.
     WeakPassword = "WEAK_PASSWORD", INVALID_ARGUMENT;
-    /// An import has bad rows; all of them are in the details.
+    /// An import has invalid rows. The error details list all of them.
     BadRows = "BAD_ROWS", INVALID_ARGUMENT;
-    /// The idempotency key was used for another request.
+    /// The idempotency key was already used for a different request.
     KeyReused = "KEY_REUSED", INVALID_ARGUMENT;
-    /// The assignment has not opened.
+    /// The assignment is not open yet.
     NotUnlocked = "NOT_UNLOCKED", FAILED_PRECONDITION;
-    /// The lock date has passed.
+    /// The assignment has closed.
     PastLockDate = "PAST_LOCK_DATE", FAILED_PRECONDITION;
-    /// Every allowed attempt is used.
+    /// The student has used all allowed attempts.
     NoAttemptsLeft = "NO_ATTEMPTS_LEFT", FAILED_PRECONDITION;
-    /// The assignment does not take this kind of submission, or this extension.
+    /// The assignment doesn't accept this submission type or file extension.
     WrongType = "WRONG_TYPE", FAILED_PRECONDITION;
-    /// A file is larger than the assignment or the installation takes.
+    /// A file exceeds the assignment's or the server's size limit.
     TooLarge = "TOO_LARGE", FAILED_PRECONDITION;
-    /// The student's or the course's storage is used up.
+    /// The student's or the course's storage quota would be exceeded.
     QuotaExceeded = "QUOTA_EXCEEDED", RESOURCE_EXHAUSTED;
-    /// Too many of something are open.
+    /// A limit on the number of items was reached, such as the limit on open uploads.
     TooMany = "TOO_MANY", RESOURCE_EXHAUSTED;
-    /// Chunks of an upload have not arrived.
+    /// Some chunks of the upload have not arrived yet.
     ChunksMissing = "CHUNKS_MISSING", FAILED_PRECONDITION;
-    /// The bytes are not what their digest or the declaration says.
+    /// The uploaded bytes don't match their digest or the file's declaration.
     DigestMismatch = "DIGEST_MISMATCH", INVALID_ARGUMENT;
-    /// The upload window has passed.
+    /// The upload session has expired.
     UploadExpired = "UPLOAD_EXPIRED", FAILED_PRECONDITION;
-    /// The thing is in a state that does not allow this.
+    /// The resource's current state doesn't allow this operation.
     WrongState = "WRONG_STATE", FAILED_PRECONDITION;
-    /// A grade names no attempt although something was handed in.
+    /// The student has submitted work, but the grade doesn't say which attempt it is for.
     AttemptRequired = "ATTEMPT_REQUIRED", FAILED_PRECONDITION;
-    /// A quiz attempt has ended: it was handed in, or its time was over.
+    /// The quiz attempt has already been submitted or has run out of time.
     AttemptOver = "ATTEMPT_OVER", FAILED_PRECONDITION;
-    /// The quiz begins with another access code.
+    /// The access code for the quiz is wrong.
     WrongAccessCode = "WRONG_ACCESS_CODE", PERMISSION_DENIED;
-    /// Not while an exam of the caller runs.
+    /// The operation is not allowed while the caller is taking an exam.
     ExamRunning = "EXAM_RUNNING", FAILED_PRECONDITION;
-    /// No item is released for practice, or a quiz may still ask each of them.
+    /// No questions are released for practice, or all of them are reserved for a quiz.
     NothingToPractise = "NOTHING_TO_PRACTISE", FAILED_PRECONDITION;
-    /// The course does without the tutor.
+    /// The tutor is disabled for this course.
     TutorOff = "TUTOR_OFF", FAILED_PRECONDITION;
-    /// Somebody else changed it in between: read again.
+    /// The resource has changed since the caller read it. The caller must read it again.
     StaleRevision = "STALE_REVISION", ABORTED;
 }
 
-/// Longest fact, and longest value of a phrase: they quote what people sent, and travel in headers.
-const MAX_FACT_BYTES: usize = 200;
+/// Size limits for metadata values and phrase values. Both can quote user input, and both are sent in headers.
+const MAX_METADATA_BYTES: usize = 200;
 const MAX_VALUE_BYTES: usize = 500;
 
-/// A refusal with no change.
+/// The rejection of a request. A refused request changes nothing.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Refusal {
-    /// For programs.
+    /// The machine-readable reason.
     pub reason: Reason,
-    /// For a person: what happened, and what to do.
+    /// The human-readable message: what happened and what to do about it.
     pub words: Words,
-    /// Further facts for programs, such as the limit that was exceeded.
+    /// Machine-readable details, such as the limit that was exceeded.
     pub metadata: BTreeMap<String, String>,
-    /// For imports: every bad row.
+    /// The invalid rows, if an import was refused.
     pub rows: Vec<RowProblem>,
 }
 
 impl Refusal {
-    /// Returns a refusal that the state never holds, in a node's own words. Commands take theirs from `store/words/because/`.
+    /// Creates a refusal with a free-form message.
+    ///
+    /// Use this only for refusals that are never stored in the state. Commands must use those in
+    /// `store/words/because/`.
     pub fn new(reason: Reason, message: impl Into<String>) -> Self {
         Self::because(reason, message.into().to_words())
     }
 
-    /// Returns a refusal without further facts.
+    /// Creates a refusal from a phrase, without metadata.
     pub(crate) fn because(reason: Reason, words: Words) -> Self {
         Self { reason, words, metadata: BTreeMap::new(), rows: Vec::new() }
     }
 
-    /// Returns what happened, and what to do.
+    /// Renders the human-readable message.
     pub fn message(&self) -> String {
-        words::in_words(&self.words)
+        words::render(&self.words)
     }
 
-    /// Adds a fact for programs.
+    /// Adds a metadata entry, truncating the value if it is too long.
     #[must_use]
     pub fn with(mut self, key: &str, value: impl ToString) -> Self {
         let mut value = value.to_string();
-        value.truncate(value.floor_char_boundary(MAX_FACT_BYTES));
+        value.truncate(value.floor_char_boundary(MAX_METADATA_BYTES));
         self.metadata.insert(key.into(), value);
         self
     }
 
-    /// Returns it as the answer to a query.
+    /// Converts the refusal to its Protobuf form, as returned by queries.
     pub fn to_proto(&self) -> internal::Refusal {
         let rows = self.rows.iter().cloned();
         internal::Refusal {
@@ -151,17 +156,19 @@ impl Refusal {
             reason: self.reason.as_str().into(),
             message: String::new(),
             metadata: self.metadata.clone(),
-            rows: rows.map(|row| RowProblem { words: row.words.map(shortened), ..row }).collect(),
-            words: Some(shortened(self.words.clone())),
+            rows: rows.map(|row| RowProblem { words: row.words.map(truncate_values), ..row }).collect(),
+            words: Some(truncate_values(self.words.clone())),
         }
     }
 
-    /// Returns it as it is kept in the idempotency record, and handed to the waiting call, at this feature level.
+    /// Converts the refusal to the form that is stored in the idempotency record and returned to the waiting caller.
+    ///
+    /// Below feature level `PHRASES`, the record contains the first release's sentences instead of phrases.
     pub(crate) fn to_record(&self, feature_level: u32) -> internal::Refusal {
         if feature_level >= levels::PHRASES {
             return self.to_proto();
         }
-        let message = |words: &Words| words::in_released_words(words);
+        let message = |words: &Words| words::render_legacy(words);
         let rows = self.rows.iter().map(|row| RowProblem {
             line: row.line,
             subject: row.subject.clone(),
@@ -172,24 +179,24 @@ impl Refusal {
     }
 }
 
-/// Returns the words with their values cut to what is kept of them.
-pub(crate) fn shortened(mut words: Words) -> Words {
+/// Truncates every text in `words` to `MAX_VALUE_BYTES`, including nested values.
+pub(crate) fn truncate_values(mut words: Words) -> Words {
     words.text.truncate(words.text.floor_char_boundary(MAX_VALUE_BYTES));
-    words.values = words.values.into_iter().map(shortened).collect();
+    words.values = words.values.into_iter().map(truncate_values).collect();
     words
 }
 
-/// Returns a bad row of a file. `subject` is what the row calls itself.
+/// Describes an invalid row in an imported file. `subject` identifies the row, for example by its username.
 pub(crate) fn bad_row(line: u64, subject: impl Into<String>, words: Words) -> RowProblem {
     RowProblem { line, subject: subject.into(), message: String::new(), words: Some(words) }
 }
 
-/// Why a handler or a query did not succeed.
+/// The error type of command handlers and queries.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Failure {
-    /// The caller is told; nothing changed.
+    /// The request was refused, and nothing changed. The refusal is returned to the caller.
     Refused(Box<Refusal>),
-    /// The node cannot go on.
+    /// The store failed, so the node must stop.
     Store(StoreError),
 }
 
@@ -208,13 +215,13 @@ impl From<StoreError> for Failure {
 /// The result of handlers and queries.
 pub type Result<T> = std::result::Result<T, Failure>;
 
-/// Refuses a change that was made on another revision than the current one. A request that names no revision takes any.
+/// Refuses a change that is based on a stale revision. Skips the check if `expected` is `None`.
 pub(crate) fn check_revision(
-    seen: impl Into<Option<u64>>,
+    expected: impl Into<Option<u64>>,
     current: u64,
     refusal: impl FnOnce() -> Result<Refusal>,
 ) -> Result<()> {
-    if seen.into().is_none_or(|seen| seen == current) {
+    if expected.into().is_none_or(|expected| expected == current) {
         return Ok(());
     }
     Err(refusal()?.with("revision", current).into())

@@ -1,70 +1,70 @@
-//! The building blocks of a table's rows: parts of keys, and kinds of values.
+//! Types that describe the layout of a table's keys and values.
 
 use crate::store::keys::ID_BYTES;
 use crate::store::tables::Table;
 
-/// One part of a key. Those without a length of their own are the last.
+/// One part of a key, with its name. A variable-length part must come last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum KeyPart {
     /// A ULID, 26 characters.
     Id(&'static str),
     /// Text up to the end of the key.
     Text(&'static str),
-    /// A number of 4 bytes.
+    /// A 4-byte number.
     U32(&'static str),
-    /// A number of 8 bytes.
+    /// An 8-byte number.
     U64(&'static str),
     /// Unix milliseconds, 8 bytes.
     Time(&'static str),
     /// A digest of content, 32 bytes.
     Digest(&'static str),
-    /// A secret, up to the end of the key, which is never shown.
+    /// A secret that extends to the end of the key. It is never displayed.
     Secret(&'static str),
-    /// A ULID, a digest, or the id of a token, up to the end of the key. Only the first is shown.
+    /// A ULID, digest or token id that extends to the end of the key. It is displayed only if it is a ULID.
     Subject(&'static str),
 }
 
-/// The kind of a value.
+/// The type of a table's values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ValueShape {
-    /// A message of `lectern.internal.v1` behind its format byte.
+    /// A format byte followed by the named `lectern.internal.v1` message.
     Record(&'static str),
     /// Text.
     Text,
-    /// No value: the key says everything.
+    /// An empty value. Only the presence of the key matters.
     Nothing,
-    /// A number of 4 bytes.
+    /// A 4-byte number.
     U32,
-    /// A number of 8 bytes.
+    /// An 8-byte number.
     U64,
     /// Unix milliseconds, 8 bytes.
     Time,
-    /// The bytes of a file.
+    /// Raw file contents.
     Content,
-    /// A key of another table.
+    /// A key into another table.
     Key(Table),
 }
 
-/// The form of a table's rows.
+/// The layout of a table's rows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Shape {
-    /// The parts of its keys, in order.
+    /// The parts of each key, in order.
     pub key: &'static [KeyPart],
-    /// The kind of its values.
+    /// The type of each value.
     pub value: ValueShape,
 }
 
 impl Shape {
-    /// Returns whether a key is made of these parts.
+    /// Returns true if the key's length is valid for this layout.
     pub fn fits(&self, key: &[u8]) -> bool {
-        let least: usize = self.key.iter().filter_map(|part| part.length()).sum();
-        let is_open = self.key.iter().any(|part| part.length().is_none());
-        key.len() == least || (is_open && key.len() > least)
+        let min_length: usize = self.key.iter().filter_map(|part| part.length()).sum();
+        let has_variable_part = self.key.iter().any(|part| part.length().is_none());
+        key.len() == min_length || (has_variable_part && key.len() > min_length)
     }
 }
 
 impl KeyPart {
-    /// Returns what the part is called.
+    /// Returns the part's name, such as `course_id`.
     pub fn name(self) -> &'static str {
         match self {
             Self::Id(name)
@@ -78,7 +78,7 @@ impl KeyPart {
         }
     }
 
-    /// Returns how many bytes it takes, where that is always the same.
+    /// Returns the part's length in bytes, or `None` if the length varies.
     pub fn length(self) -> Option<usize> {
         match self {
             Self::Id(_) => Some(ID_BYTES),

@@ -1,8 +1,10 @@
-//! The schema: every table with the parts of its keys and what its values are.
+//! The schema: all tables, with their key parts and value types.
 //!
-//! `tables::Grades` reads and writes grades, and nothing else; [`Table::Grades`] is the table's place in the key space.
-//! A part of a key that is a secret, or the hash of one, says so here; fields of records say it in the contract
-//! (`(lectern.v1.secret)`).
+//! Each table has two names. The marker type `tables::Grades` only accepts grade records. The enum variant
+//! [`Table::Grades`] is untyped and identifies the table in the key space.
+//!
+//! Key parts that are secrets, or hashes of secrets, are marked here. Secret record fields are marked in the `.proto`
+//! files with `(lectern.v1.secret)`.
 //!
 //! A new table also needs a line in `leaks_tests/personal_data.rs`, which says how it is erased, deleted and exported.
 
@@ -11,7 +13,9 @@ use lectern_proto::internal::v1 as records;
 use crate::store::shapes::KeyPart::{self, Digest, Id, Secret, Subject, Text, Time, U32, U64};
 use crate::store::shapes::{Shape, ValueShape};
 
-/// Names the type of a table's records. [`Table`] itself holds any type, so its callers must name the type, too.
+/// Marks a table as storing records of type `M`.
+///
+/// [`Table`] implements this for every type, so callers that pass a `Table` must specify the record type themselves.
 pub trait Holds<M>: Into<Table> {}
 
 impl<M> Holds<M> for Table {}
@@ -37,7 +41,7 @@ macro_rules! holds {
 
 macro_rules! tables {
     ($($(#[doc = $doc:literal])* $name:ident = $tag:literal: [$($part:expr),+] => $value:ident $(($($raw:ident)+))?,)*) => {
-        /// A table of the state. The number is its place in the key space and is never reused.
+        /// A table in the replicated state. Its number identifies it in the key space and must never be reused.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
         #[repr(u8)]
         pub enum Table {
@@ -52,7 +56,7 @@ macro_rules! tables {
         pub const ALL_TABLES: &[Table] = &[$(Table::$name),*];
 
         impl Table {
-            /// Returns how its rows are made.
+            /// Returns the layout of the table's keys and values.
             pub fn shape(self) -> Shape {
                 match self {
                     $(Self::$name => Shape { key: &[$($part),+], value: value!($value $($($raw)+)?) },)*
@@ -81,10 +85,10 @@ const COURSE: KeyPart = Id("course_id");
 const USER: KeyPart = Id("user_id");
 
 tables! {
-    /// Under `cluster` that of this cluster; under their ids those of the clusters that it was restored from.
+    /// This cluster's record is under the key `cluster`. Clusters that it was restored from are under their ids.
     Cluster = 1: [Text("key")] => ClusterRecord,
     Users = 2: [USER] => UserRecord,
-    /// In lower case.
+    /// Usernames are stored in lower case.
     UsersByName = 3: [Text("username")] => Raw(Text),
     UsersBySis = 4: [Text("sis_user_id")] => Raw(Text),
     Tokens = 5: [Secret("token_id")] => TokenRecord,
@@ -97,14 +101,14 @@ tables! {
     Modules = 12: [COURSE, Id("module_id")] => ModuleRecord,
     Materials = 13: [COURSE, Id("material_id")] => MaterialRecord,
     MaterialsBySlug = 14: [COURSE, Text("slug")] => Raw(Text),
-    /// When it was first opened.
+    /// When the user first opened the material.
     MaterialsOpened = 15: [COURSE, Id("material_id"), USER] => Raw(Time),
     Assignments = 16: [COURSE, ASSIGNMENT] => AssignmentRecord,
     AssignmentsBySlug = 17: [COURSE, Text("slug")] => Raw(Text),
     Uploads = 18: [Id("upload_id")] => UploadRecord,
     UploadChunks = 19: [Id("upload_id"), U32("file"), U32("chunk")] => UploadChunkRecord,
     ChunkHolds = 20: [Digest("chunk"), Id("held_by")] => Raw(Nothing),
-    /// Without a format byte, and kept apart, in blob files.
+    /// Chunks have no format byte, and are stored separately in blob files.
     Chunks = 21: [Digest("chunk")] => Raw(Content),
     Files = 22: [Id("file_id")] => FileRecord,
     Pledges = 23: [ASSIGNMENT, USER, Id("pledge_id")] => PledgeRecord,
@@ -116,25 +120,25 @@ tables! {
     ExtensionRequests = 29: [COURSE, Id("request_id")] => ExtensionRequestRecord,
     Threads = 30: [COURSE, U64("number")] => ThreadRecord,
     ThreadMessages = 31: [Id("thread_id"), U32("number")] => ThreadMessageRecord,
-    /// The number of the last message read.
+    /// The number of the last message that the user has read in the thread.
     ThreadReads = 32: [USER, Id("thread_id")] => Raw(U32),
     Announcements = 33: [COURSE, Id("announcement_id")] => AnnouncementRecord,
     AnnouncementReads = 34: [USER, Id("announcement_id")] => Raw(Nothing),
-    /// For the installation under a course id of 26 zeros.
+    /// Cluster-wide entries use `NO_ID` as the course id.
     Audit = 35: [COURSE, Id("audit_id")] => AuditRecord,
     Idempotency = 36: [USER, Secret("idempotency_key")] => IdempotencyRecord,
-    /// Of outcomes from the first entries of an early release.
+    /// A legacy index, used only for outcomes of log entries from an early release.
     IdempotencyByTime = 37: [Time("at_ms"), USER, Secret("idempotency_key")] => Raw(Nothing),
-    /// The time is 0 for what can wait.
+    /// Low-priority entries have the time 0.
     Schedule = 38: [Time("at_ms"), Subject("subject")] => ScheduleRecord,
-    /// For the whole course under a user id of 26 zeros.
+    /// The course's total uses `NO_ID` as the user id.
     Usage = 39: [COURSE, USER] => UsageRecord,
     Outages = 40: [Time("started_at_ms")] => OutageRecord,
-    /// Attempts that wait for a grade.
+    /// The grading queue: work that still needs a grade.
     NeedsGrading = 41: [ASSIGNMENT, USER] => Raw(Nothing),
     /// The value is the assignment id.
     ExtensionRequestsByUser = 42: [COURSE, USER, Id("request_id")] => Raw(Text),
-    /// Requests that nobody has decided.
+    /// Late-work requests that have not been decided yet.
     PendingExtensionRequests = 43: [COURSE, Id("request_id")] => Raw(Nothing),
     AssignmentCounts = 44: [ASSIGNMENT] => AssignmentCountsRecord,
     AssignmentGroups = 45: [COURSE, Id("group_id")] => AssignmentGroupRecord,
@@ -149,46 +153,46 @@ tables! {
     ItemVersions = 61: [Id("item_id"), U32("version")] => ItemVersionRecord,
     Quizzes = 62: [COURSE, ASSIGNMENT] => QuizRecord,
     QuizAttempts = 63: [ASSIGNMENT, USER, U32("attempt")] => QuizAttemptRecord,
-    /// The attempt under way.
+    /// The number of the attempt in progress.
     OpenQuizAttempts = 64: [ASSIGNMENT, USER] => Raw(U32),
-    /// Attempts at exams under way; the value is the course id.
+    /// Exam attempts in progress. The value is the course id.
     RunningExams = 65: [USER, ASSIGNMENT] => Raw(Text),
     JoinCodes = 150: [COURSE, U32("number")] => JoinCodeRecord,
     JoinCodesByHash = 151: [Secret("code_hash")] => Raw(Key JoinCodes),
     Terms = 152: [Id("term_id")] => TermRecord,
-    /// In lower case; former names, too.
+    /// Names are stored in lower case. Includes a term's former names.
     TermsByName = 153: [Text("name")] => Raw(Text),
     TeamSets = 154: [COURSE, Id("set_id")] => TeamSetRecord,
     Teams = 159: [Id("set_id"), Id("team_id")] => TeamRecord,
-    /// In lower case.
+    /// Names are stored in lower case.
     TeamsByName = 156: [Id("set_id"), Text("name")] => Raw(Text),
     TeamsByMember = 157: [Id("set_id"), USER] => Raw(Text),
-    /// The set whose teams work on it.
+    /// The id of the team set that the assignment uses.
     TeamAssignments = 158: [ASSIGNMENT] => Raw(Text),
-    /// The numbers of anonymous grading.
+    /// The number that replaces the student's name in anonymous grading.
     AnonymousNumbers = 170: [ASSIGNMENT, USER] => Raw(U32),
-    /// The people behind the numbers.
+    /// Maps an anonymous number back to the student's user id.
     AnonymousPeople = 171: [ASSIGNMENT, U32("number")] => Raw(Text),
     BulkChanges = 172: [COURSE, Id("change_id")] => BulkChangeRecord,
-    /// The grades before the change.
+    /// The grades as they were before the bulk change.
     BulkGrades = 173: [Id("change_id"), ASSIGNMENT, USER] => BulkGradeRecord,
-    /// The last revision of a grade that was taken away.
+    /// The last revision of a grade that was removed.
     RemovedGrades = 174: [ASSIGNMENT, USER] => Raw(U64),
     OpenRegrades = 175: [COURSE, U64("number")] => OpenRegradeRecord,
-    /// The student is whom the request is about.
+    /// The user id is the student whose grade the request concerns.
     RegradesByStudent = 176: [ASSIGNMENT, USER, U64("number")] => Raw(Nothing),
     GraderShares = 177: [COURSE, Id("grader_id"), ASSIGNMENT] => GraderShareRecord,
-    /// One record, under `round`.
+    /// A single record, under the key `round`.
     OutcomeRounds = 178: [Text("key")] => OutcomeRoundRecord,
-    /// For everyone under an id of 26 zeros.
+    /// An extension for all students uses `NO_ID` as the user or section id.
     OutageExtensions = 120: [COURSE, Time("outage"), ASSIGNMENT, Id("user_or_section_id")] => OutageExtensionRecord,
-    /// When it was read.
+    /// When the user read the notification.
     NotificationReads = 121: [USER, Text("notification_id")] => Raw(Time),
     Rubrics = 144: [ASSIGNMENT] => RubricRecord,
     Markings = 145: [ASSIGNMENT, USER, U32("attempt")] => MarkingRecord,
     GradingHolds = 146: [ASSIGNMENT, Id("grader_id")] => GradingHoldRecord,
     GradersOf = 147: [ASSIGNMENT, USER] => Raw(Text),
-    /// For all graders under an id of 26 zeros.
+    /// Comments shared by all graders use `NO_ID` as the grader id.
     SavedComments = 148: [COURSE, Id("grader_id"), Id("comment_id")] => SavedCommentRecord,
     LineComments = 149: [ASSIGNMENT, USER, U32("attempt"), Id("comment_id")] => LineCommentRecord,
     Accesses = 155: [COURSE, Time("day"), Id("reader_id"), Id("student_id"), ASSIGNMENT] => AccessRecord,
@@ -196,10 +200,10 @@ tables! {
     Skills = 161: [COURSE, USER, Text("topic")] => SkillRecord,
     Topics = 162: [COURSE, Text("topic")] => TopicRecord,
     ItemBeliefs = 163: [Id("item_id")] => ItemBeliefRecord,
-    /// When they answered it last, or were shown its answer.
+    /// When the student last answered the question or was shown its answer.
     ItemsSeen = 164: [USER, Id("item_id")] => Raw(Time),
     Lessons = 165: [USER, ASSIGNMENT, U32("attempt")] => LessonRecord,
-    /// Items that may be practised.
+    /// Questions that are released for practice.
     PracticeItems = 166: [COURSE, U32("number")] => Raw(Nothing),
     Practice = 167: [COURSE, USER] => PracticeRecord,
     Checkers = 180: [ASSIGNMENT] => CheckerRecord,
@@ -207,31 +211,31 @@ tables! {
     Checks = 182: [Id("check_id")] => CheckRecord,
     CheckReports = 183: [Id("check_id")] => CheckReportRecord,
     CheckedAttempts = 184: [ASSIGNMENT, USER, U32("attempt")] => CheckedAttemptRecord,
-    /// The attempts with the same work.
+    /// The attempts that share a check because they contain the same work.
     CheckSharers = 185: [Id("check_id"), USER, U32("attempt")] => Raw(Nothing),
-    /// Checks that wait for a runner. The class is 0, and 1 for reruns.
+    /// Checks waiting for a runner. The class is 1 for reruns and 0 otherwise.
     CheckQueue = 186: [U32("class"), COURSE, U32("lane"), Time("since"), Id("check_id")] => Raw(Nothing),
-    /// Under an id of 26 zeros: the course whose turn it was last.
+    /// The record under `NO_ID` stores which course was served last.
     CheckRunners = 187: [USER] => CheckRunnerRecord,
-    /// One record, under `rule`.
+    /// A single record, under the key `rule`.
     Retention = 200: [Text("key")] => RetentionRecord,
     /// One record, under `purge`; none before the first disk purge.
     DiskPurge = 235: [Text("key")] => DiskPurgeRecord,
-    /// Events that people may get mail about, by `grade-` or `thread-` and an id.
+    /// Events that may trigger an email. The subject is `grade-` or `thread-` followed by an id.
     MailMarks = 201: [COURSE, Text("subject")] => MailMarkRecord,
-    /// Events that people got mail about, with their times.
+    /// The events that each user has been emailed about, with their times.
     MailSent = 202: [USER, Text("mail_id")] => Raw(Time),
     MailPeople = 203: [USER] => MailPersonRecord,
-    /// One record, under `mailing`; none while the cluster sends no mail.
+    /// A single record, under the key `mailing`. It is absent if the cluster doesn't send email.
     Mailing = 204: [Text("key")] => MailingRecord,
     SshKeys = 210: [Text("fingerprint")] => SshKeyRecord,
     SshKeysByUser = 211: [USER, Text("fingerprint")] => Raw(Nothing),
     Gates = 212: [Id("gate_id")] => GateRecord,
-    /// Sign-ins through ssh gates.
+    /// Tokens issued through ssh gates.
     TokensByGate = 213: [Id("gate_id"), Id("connection_id"), Secret("token_id")] => Raw(Nothing),
     /// The ids of accounts whose links wait for the person with this username at the provider.
     PendingLinks = 220: [Digest("provider_and_username")] => Raw(Text),
-    /// By what identity providers call their owners.
+    /// Finds a user by their identifier at an identity provider.
     UsersByIdentity = 195: [Digest("provider_and_subject")] => Raw(Text),
 }
 
@@ -240,7 +244,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_the_last_part_of_a_key_has_no_length_of_its_own() {
+    fn only_last_key_part_has_variable_length() {
         for table in ALL_TABLES {
             let (last, before) = table.shape().key.split_last().unwrap();
             assert!(before.iter().all(|part| part.length().is_some()), "{table:?}");

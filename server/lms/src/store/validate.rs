@@ -1,4 +1,4 @@
-//! Shapes of what people type: slugs, names, bodies of text.
+//! Validates user input such as slugs, names and longer texts.
 
 use unicode_normalization::UnicodeNormalization;
 
@@ -6,20 +6,21 @@ use crate::store::limits;
 use crate::store::refusal::{Refusal, Result, refuse};
 use crate::store::words::{Value, because};
 
-/// A slug: 1 to 40 of a-z, 0-9, '-', beginning with a letter or digit.
+/// Validates a slug: 1 to 40 characters from `a-z`, `0-9` and `-`, not starting with `-`.
 pub fn slug(field: &(impl Value + ?Sized), text: &str) -> Result<()> {
-    let fits = !text.is_empty()
+    let is_valid = !text.is_empty()
         && text.len() <= limits::SLUG_CHARS
         && !text.starts_with('-')
         && text.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-');
-    if fits {
+    if is_valid {
         return Ok(());
     }
     refuse(because::bad_slug(&field, &text))
 }
 
-/// Returns one line of text: not empty, no control characters, at most [`limits::NAME_BYTES`]. Returned trimmed and in
-/// NFC.
+/// Validates a single line of text, and returns it trimmed and normalized to NFC.
+///
+/// The line must not be empty, contain control characters or exceed [`limits::NAME_BYTES`].
 pub fn line(field: &(impl Value + ?Sized), text: &str) -> Result<String> {
     let text = optional_line(field, text)?;
     if text.is_empty() {
@@ -28,36 +29,36 @@ pub fn line(field: &(impl Value + ?Sized), text: &str) -> Result<String> {
     Ok(text)
 }
 
-/// Like [`line()`], but may be empty.
+/// Like [`line()`], but allows an empty line.
 pub fn optional_line(field: &(impl Value + ?Sized), text: &str) -> Result<String> {
     let text: String = text.trim().nfc().collect();
     if text.len() > limits::NAME_BYTES {
         return Err(too_long(field, text.len(), limits::NAME_BYTES).into());
     }
-    if text.chars().any(is_unwanted) {
+    if text.chars().any(is_forbidden_char) {
         return refuse(because::control_characters(&field));
     }
     Ok(text)
 }
 
-/// Text of several lines, at most `max_bytes`. Control characters other than newline, carriage return and tab are refused.
+/// Validates multi-line text of up to `max_bytes`. Refuses control characters except newline, carriage return and tab.
 pub fn body(field: &(impl Value + ?Sized), text: &str, max_bytes: usize) -> Result<()> {
     if text.len() > max_bytes {
         return Err(too_long(field, text.len(), max_bytes).into());
     }
-    if text.chars().any(|c| is_unwanted(c) && !matches!(c, '\n' | '\r' | '\t')) {
+    if text.chars().any(|c| is_forbidden_char(c) && !matches!(c, '\n' | '\r' | '\t')) {
         return refuse(because::control_characters(&field));
     }
     Ok(())
 }
 
-/// A time zone's IANA name, by its shape; empty is allowed. The API layer checks that it exists.
+/// Checks that `text` is empty or looks like an IANA time zone name. The API layer checks that the zone exists.
 pub fn time_zone(text: &str) -> Result<()> {
-    let shaped = text.len() <= 64 && text.bytes().all(|b| b.is_ascii_alphanumeric() || b"/_+-".contains(&b));
-    if shaped { Ok(()) } else { refuse(because::bad_time_zone(&text)) }
+    let is_well_formed = text.len() <= 64 && text.bytes().all(|b| b.is_ascii_alphanumeric() || b"/_+-".contains(&b));
+    if is_well_formed { Ok(()) } else { refuse(because::bad_time_zone(&text)) }
 }
 
-/// Points and scores: 0 to a million.
+/// Checks that a score or point value is between 0 and one million points.
 pub fn points(field: &(impl Value + ?Sized), points: i64) -> Result<()> {
     if (0..=limits::MAX_POINTS).contains(&points) {
         return Ok(());
@@ -65,12 +66,12 @@ pub fn points(field: &(impl Value + ?Sized), points: i64) -> Result<()> {
     refuse(because::bad_points(&field))
 }
 
-/// Returns the refusal for text over its limit.
+/// Returns the refusal for a text that exceeds its length limit.
 pub fn too_long(field: &(impl Value + ?Sized), bytes: usize, limit: usize) -> Refusal {
     because::too_long(&field, &bytes, &limit).with("limit", limit).with("actual", bytes)
 }
 
-/// Control characters, and the bidirectional overrides that make text read otherwise than it is.
-pub fn is_unwanted(c: char) -> bool {
+/// Returns true for control characters, and for bidirectional overrides, which can disguise text by reordering it.
+pub fn is_forbidden_char(c: char) -> bool {
     c.is_control() || matches!(c, '\u{202A}'..='\u{202E}' | '\u{2066}'..='\u{2069}')
 }

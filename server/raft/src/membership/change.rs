@@ -1,73 +1,73 @@
-//! One change of the membership.
+//! A single change to the cluster's membership.
 
 use std::collections::BTreeSet;
 
 use raft::eraftpb::{ConfChangeSingle, ConfChangeType, ConfChangeV2, ConfState};
 
 use super::{
-    Observations, Seat,
-    words::{list, nodes},
+    MemberRole, Observations,
+    text::{join_list, nodes},
 };
 use crate::NodeId;
 
-/// A voter that gives up its vote.
+/// A voter that loses its vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Dismissed {
-    /// Which.
+pub struct OutgoingVoter {
+    /// The voter's node number.
     pub node: NodeId,
-    /// It leaves the cluster for good; else it stays as a learner.
+    /// If true, the node leaves the cluster permanently. Otherwise, it becomes a learner.
     pub leaves: bool,
 }
 
-/// A change of the configuration. Everything but a hand-over is one entry of the log; one with several steps passes
-/// through a joint configuration.
+/// A membership change. Each change except `HandOver` is proposed as one log entry. A change that affects several nodes
+/// goes through a joint configuration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change {
-    /// Leadership goes to this voter, because the leader is not to lead any more.
+    /// Transfers leadership, because the current leader is drained or leaving.
     HandOver {
         /// The next leader.
         to: NodeId,
     },
-    /// A node that was enrolled becomes a learner.
+    /// Adds an enrolled node as a learner.
     Admit {
-        /// Which.
+        /// The node to add.
         node: NodeId,
     },
-    /// Spares become voters: two, or one where the number of voters is even.
+    /// Promotes two spares to voters, or one if the number of voters is even.
     Promote {
-        /// Which.
+        /// The learners to promote.
         nodes: Vec<NodeId>,
     },
-    /// A voter gives its vote to a spare.
+    /// Replaces a voter with a spare.
     Swap {
         /// The node that loses its vote.
-        out: Dismissed,
-        /// The node that gets it.
+        out: OutgoingVoter,
+        /// The spare that becomes a voter.
         into: NodeId,
     },
-    /// Voters give up their votes to nobody: two, or one where the number of voters is even.
+    /// Drops two voters without replacing them, or one if the number of voters is even.
     Shrink {
-        /// Which.
-        out: Vec<Dismissed>,
+        /// The nodes that lose their votes.
+        out: Vec<OutgoingVoter>,
     },
-    /// A learner leaves the cluster for good.
+    /// Removes a learner permanently.
     Remove {
-        /// Which.
+        /// The learner to remove.
         node: NodeId,
     },
 }
 
-/// A step of a change.
+/// The part of a change that affects one node: it becomes a voter, becomes a learner or is removed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Step {
     Voter(NodeId),
     Learner(NodeId),
-    Out(NodeId),
+    Remove(NodeId),
 }
 
-impl Dismissed {
+impl OutgoingVoter {
     fn step(self) -> Step {
-        if self.leaves { Step::Out(self.node) } else { Step::Learner(self.node) }
+        if self.leaves { Step::Remove(self.node) } else { Step::Learner(self.node) }
     }
 }
 
@@ -78,71 +78,71 @@ impl Change {
             Self::Admit { node } => vec![Step::Learner(*node)],
             Self::Promote { nodes } => nodes.iter().copied().map(Step::Voter).collect(),
             Self::Swap { out, into } => vec![Step::Voter(*into), out.step()],
-            Self::Shrink { out } => out.iter().copied().map(Dismissed::step).collect(),
-            Self::Remove { node } => vec![Step::Out(*node)],
+            Self::Shrink { out } => out.iter().copied().map(OutgoingVoter::step).collect(),
+            Self::Remove { node } => vec![Step::Remove(*node)],
         }
     }
 
-    /// The voters after this change of `before`.
+    /// Returns the voters that result from applying this change to `before`.
     #[must_use]
     pub fn voters_after(&self, before: &BTreeSet<NodeId>) -> BTreeSet<NodeId> {
         let mut after = before.clone();
         for step in self.steps() {
             match step {
                 Step::Voter(node) => after.insert(node),
-                Step::Learner(node) | Step::Out(node) => after.remove(&node),
+                Step::Learner(node) | Step::Remove(node) => after.remove(&node),
             };
         }
         after
     }
 
-    /// Returns what is seen once this is done, if nothing else happens meanwhile.
+    /// Returns the observations expected after this change, assuming that nothing else happens.
     #[must_use]
-    pub fn made_in(&self, seen: &Observations) -> Observations {
-        let mut after = seen.clone();
+    pub fn applied_to(&self, observations: &Observations) -> Observations {
+        let mut after = observations.clone();
         if let Self::HandOver { to } = self {
-            // The one that led answers and holds everything.
-            if let Some(before) = after.nodes.get_mut(&seen.leader) {
+            // The old leader is responding and has the full log, so it is a healthy follower.
+            if let Some(before) = after.nodes.get_mut(&observations.leader) {
                 (before.silent_since, before.healthy_since) = (None, Some(0));
             }
             after.leader = *to;
         }
         for step in self.steps() {
-            let (node, place) = match step {
-                Step::Voter(node) => (node, Seat::Voter),
-                Step::Learner(node) => (node, Seat::Learner),
-                Step::Out(node) => {
+            let (node, role) = match step {
+                Step::Voter(node) => (node, MemberRole::Voter),
+                Step::Learner(node) => (node, MemberRole::Learner),
+                Step::Remove(node) => {
                     after.nodes.remove(&node);
                     continue;
                 }
             };
-            if let Some(seen) = after.nodes.get_mut(&node) {
-                seen.place = place;
+            if let Some(observed) = after.nodes.get_mut(&node) {
+                observed.role = role;
             }
         }
         after
     }
 
-    /// The nodes it is about.
+    /// Returns the nodes that this change affects.
     #[must_use]
     pub fn nodes(&self) -> Vec<NodeId> {
         if let Self::HandOver { to } = self {
             return vec![*to];
         }
         let node = |step| match step {
-            Step::Voter(node) | Step::Learner(node) | Step::Out(node) => node,
+            Step::Voter(node) | Step::Learner(node) | Step::Remove(node) => node,
         };
         self.steps().into_iter().map(node).collect()
     }
 
-    /// As an entry of the log; `None` where it is none.
+    /// Returns the Raft configuration change to propose, or `None` for a leadership transfer.
     #[must_use]
-    pub fn entry(&self) -> Option<ConfChangeV2> {
+    pub fn to_conf_change(&self) -> Option<ConfChangeV2> {
         let single = |step| {
             let (kind, node_id) = match step {
                 Step::Voter(node) => (ConfChangeType::AddNode, node),
                 Step::Learner(node) => (ConfChangeType::AddLearnerNode, node),
-                Step::Out(node) => (ConfChangeType::RemoveNode, node),
+                Step::Remove(node) => (ConfChangeType::RemoveNode, node),
             };
             let mut single = ConfChangeSingle { node_id, ..ConfChangeSingle::default() };
             single.set_change_type(kind);
@@ -152,20 +152,21 @@ impl Change {
         (!changes.is_empty()).then(|| ConfChangeV2 { changes, ..ConfChangeV2::default() })
     }
 
-    /// Returns whether a configuration shows this change done, or entered where that takes two entries.
+    /// Returns true if `conf_state` reflects this change. For a joint change, entering the joint configuration is
+    /// enough.
     #[must_use]
-    pub fn is_in(&self, conf_state: &ConfState) -> bool {
+    pub fn is_reflected_in(&self, conf_state: &ConfState) -> bool {
         let ConfState { voters, learners, learners_next, .. } = conf_state;
         self.steps().into_iter().all(|step| match step {
             Step::Voter(node) => voters.contains(&node),
             Step::Learner(node) => learners.contains(&node) || learners_next.contains(&node),
-            Step::Out(node) => [voters, learners, learners_next].into_iter().all(|members| !members.contains(&node)),
+            Step::Remove(node) => [voters, learners, learners_next].into_iter().all(|members| !members.contains(&node)),
         })
     }
 
-    /// Returns what happens, for a person.
+    /// Describes the change for an operator.
     #[must_use]
-    pub fn sentence(&self) -> String {
+    pub fn description(&self) -> String {
         match self {
             Self::HandOver { to } => format!("leadership is handed to node {to}"),
             Self::Admit { node } => format!("node {node} joins as a learner"),
@@ -173,18 +174,18 @@ impl Change {
                 [one] => format!("node {one} becomes a voter"),
                 several => format!("{} become voters", nodes(several)),
             },
-            Self::Swap { out: Dismissed { node, leaves: false }, into } => {
+            Self::Swap { out: OutgoingVoter { node, leaves: false }, into } => {
                 format!("node {into} votes in the place of node {node}, which stays as a learner")
             }
-            Self::Swap { out: Dismissed { node, leaves: true }, into } => {
+            Self::Swap { out: OutgoingVoter { node, leaves: true }, into } => {
                 format!("node {into} votes in the place of node {node}, which leaves the cluster")
             }
             Self::Shrink { out } => {
-                let sentences = out.iter().map(|Dismissed { node, leaves }| {
+                let sentences = out.iter().map(|OutgoingVoter { node, leaves }| {
                     let then = if *leaves { "leaves the cluster" } else { "votes no more and stays as a learner" };
                     format!("node {node} {then}")
                 });
-                list(&sentences.collect::<Vec<_>>())
+                join_list(&sentences.collect::<Vec<_>>())
             }
             Self::Remove { node } => format!("node {node} leaves the cluster"),
         }

@@ -1,58 +1,64 @@
-//! Membership that follows the nodes that are online.
+//! Automatic cluster membership. The leader adds, promotes, replaces and removes nodes based on which ones are online.
 //!
-//! > Membership follows liveness while a majority is alive. Losing a majority stops writes and never loses acknowledged data;
-//! > recovery is an explicit operator command with documented loss.
+//! Membership only changes while a majority is alive. Losing the majority stops writes, but doesn't itself lose
+//! acknowledged data. Recovery is an explicit operator command, and its possible data loss is documented.
 //!
-//! # The parts
+//! # Modules
 //!
-//! | file | is about |
+//! | file | purpose |
 //! |---|---|
-//! | `roster.rs` | who belongs to the cluster: numbers, disks, wishes; part of the replicated state |
-//! | `watch.rs` | what the leader sees of everyone, from tick to tick |
-//! | `observations.rs`, `view.rs` | that, as a value, and what follows from it at a moment |
-//! | `decide.rs`, `change.rs` | the decision: a pure function |
-//! | `forecast.rs` | what will happen next and when |
-//! | `status.rs` | everyone, for people |
-//! | `answer.rs` | what operators ask for, judged before it is written down |
-//! | `reconcile.rs` | the replica: decides with each tick, proposes, confirms |
+//! | `roster.rs` | the replicated list of members: node numbers, incarnations (disk ids) and desired states |
+//! | `health.rs` | tracks the health of each peer on the leader, tick by tick |
+//! | `observations.rs`, `view.rs` | a snapshot of that health data, and queries over it |
+//! | `decide.rs`, `change.rs` | a pure function that picks the next change |
+//! | `forecast.rs` | predicts the next change and its time |
+//! | `status.rs` | the status of all members, for operators |
+//! | `answer.rs` | checks operator requests before they are logged |
+//! | `reconcile.rs` | runs the decision on each tick, proposes the change and confirms it |
 //!
-//! # What a shell does
+//! # Usage
 //!
-//! 1. Its state machine holds a [`Roster`] in the batch of `applied` and in snapshots. It begins as `Roster::default()` with
-//!    [`Roster::configured`] called for the founding configuration; each [`crate::CommittedKind::Configuration`] calls that
-//!    again; commands of its own call [`Roster::enrol`], [`Roster::describe`], [`Roster::drain`] and [`Roster::remove`].
-//! 2. It hands the roster over with [`crate::Input::Roster`]: once after start, after each snapshot that was installed, and
-//!    after each change, *before* the [`crate::Input::Applied`] that covers the change. On every node: the next leader goes
-//!    on from there. Before a roster that knows every member of the configuration is there, nothing is decided.
-//! 3. A request of an operator, or of a node that wants to join, is first judged by [`crate::Replica::ask`] on the leader; what
-//!    is granted is proposed as a command. The rest happens by itself.
-//! 4. A node that joins is told its number, founds its log as a joiner (`found` without voters) with the incarnation it
-//!    enrolled with, and calls the others until it is welcome.
+//! The code that drives the replica (the server or the simulator) must do the following:
 //!
-//! # Never
+//! 1. Store a [`Roster`] in the state machine, in the same batch as `applied` and in snapshots. Start from
+//!    `Roster::default()`. Call [`Roster::apply_conf_state`] for the bootstrap configuration and for each
+//!    [`crate::CommittedKind::Configuration`]. The state machine's own commands call [`Roster::enrol`],
+//!    [`Roster::set_metadata`], [`Roster::drain`] and [`Roster::remove`].
+//! 2. Pass the roster to the replica with [`crate::Input::Roster`] at startup, after installing a snapshot and after
+//!    each change. Pass it *before* the [`crate::Input::Applied`] that covers the change. Do this on every node, since
+//!    any node may lead next. The replica makes no decisions until its roster has every member of the configuration.
+//! 3. Check each operator request or join request with [`crate::Replica::check_request`] on the leader. If it is
+//!    granted, propose it as a command. The replica does the rest.
+//! 4. Tell a joining node its number. That node calls `bootstrap_log` with no voters and the incarnation it enrolled
+//!    with, then dials the other nodes until they accept it.
 //!
-//! No change by a node that does not lead, or outside the log; none that leaves fewer than three voters by itself; none that
-//! makes the quorum smaller because a majority is missing; no two at once; no number twice.
+//! # Guarantees
+//!
+//! - Only the leader changes the membership, and only through the log.
+//! - No automatic change leaves fewer than three voters.
+//! - The quorum never shrinks to work around a missing majority.
+//! - Only one change is in flight at a time.
+//! - Node numbers are never reused.
 
 mod answer;
 mod change;
 mod decide;
 mod forecast;
+mod health;
 mod observations;
 mod reconcile;
 mod roster;
 mod settings;
 mod status;
+mod text;
 mod view;
-mod watch;
-mod words;
 
 pub use answer::{Answer, Request, answer};
-pub use change::{Change, Dismissed};
+pub use change::{Change, OutgoingVoter};
 pub use decide::decide;
-pub use forecast::{Forecast, Upcoming, forecast};
-pub use observations::{DesiredState, NodeObservation, Observations, Seat};
+pub use forecast::{Forecast, UpcomingChange, forecast};
+pub(crate) use health::HealthTracker;
+pub use observations::{DesiredState, MemberRole, NodeObservation, Observations};
 pub use roster::{Record, Roster, RosterError, Stage};
-pub use settings::{LEAST_VOTERS, Settings};
-pub use status::{MemberStatus, MembershipStatus, Standing};
-pub(crate) use watch::Watch;
+pub use settings::{MIN_VOTERS, Settings};
+pub use status::{MemberState, MemberStatus, MembershipStatus};

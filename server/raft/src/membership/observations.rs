@@ -1,78 +1,78 @@
-//! A leader's observations of the cluster: the only input to decisions about membership.
+//! The leader's observations of the cluster. Membership decisions use no other cluster state.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::NodeId;
 
-/// A node's place in the configuration.
+/// A node's role in the Raft configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Seat {
-    /// It has a number, and is not in the configuration yet.
+pub enum MemberRole {
+    /// The node has a number, but isn't in the configuration yet.
     Enrolled,
-    /// It is sent everything and does not vote.
+    /// The node replicates the log, but doesn't vote.
     Learner,
-    /// It votes.
+    /// The node replicates the log and votes.
     Voter,
 }
 
-/// The operators' request for a node.
+/// The state that an operator has requested for a node.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum DesiredState {
-    /// To take part.
+    /// The node takes part normally.
     #[default]
     Stay,
-    /// Not to lead, and to give its vote away when another can take it.
+    /// The node should not lead, and should give up its vote once another node can take it.
     Drained,
-    /// To leave for good.
+    /// The node should leave the cluster permanently.
     Leave,
 }
 
-/// One node, as the leader sees it. Times are those of the leader's monotonic clock.
+/// The leader's view of one node. Times are from the leader's monotonic clock.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct NodeObservation {
-    /// Its place in the configuration.
-    pub place: Seat,
-    /// The operators' request for it.
+    /// The node's role in the configuration.
+    pub role: MemberRole,
+    /// The state that an operator has requested for the node.
     pub desired: DesiredState,
-    /// Since when it does not answer; `None` while it does.
+    /// The time when the node stopped responding, or `None` if it is responding.
     pub silent_since: Option<u64>,
-    /// Since when it has answered without a break and was never behind; `None` while it does not answer or is behind.
+    /// The time since which the node has been continuously responding and caught up. `None` if it is silent or lagging.
     pub healthy_since: Option<u64>,
-    /// The last entry known to be durable there.
+    /// The last log index known to be durable on the node.
     pub matched: u64,
 }
 
 /// A leader's observations of all nodes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Observations {
-    /// The leader, who is one of the voters.
+    /// The leader, which is one of the voters.
     pub leader: NodeId,
-    /// It has committed an entry of its own term.
+    /// True if the leader has committed an entry in its own term.
     pub ready: bool,
-    /// The configuration is joint.
+    /// True if the cluster is in a joint configuration.
     pub joint: bool,
-    /// A change is in flight, leadership is being handed over, or one of these failed a moment ago.
+    /// True if a membership change or leadership transfer is in progress or has just failed.
     pub busy: bool,
-    /// Since when a majority of the voters answers, without a break; `None` while it does not.
+    /// The time since which a majority of voters has been continuously responding. `None` if no majority is responding.
     pub contact_since: Option<u64>,
-    /// Everyone: members, and those that are to become some.
+    /// All members, and enrolled nodes that are waiting to join.
     pub nodes: BTreeMap<NodeId, NodeObservation>,
 }
 
 impl Observations {
-    /// The voters.
+    /// Returns the node numbers of all voters.
     #[must_use]
     pub fn voters(&self) -> BTreeSet<NodeId> {
-        self.at(Seat::Voter).collect()
+        self.with_role(MemberRole::Voter).collect()
     }
 
-    /// The nodes in this place, in order.
-    pub(super) fn at(&self, place: Seat) -> impl Iterator<Item = NodeId> + '_ {
-        self.nodes.iter().filter(move |(_, seen)| seen.place == place).map(|(node, _)| *node)
+    /// Returns the nodes with the given role, in ascending order.
+    pub(super) fn with_role(&self, role: MemberRole) -> impl Iterator<Item = NodeId> + '_ {
+        self.nodes.iter().filter(move |(_, observed)| observed.role == role).map(|(node, _)| *node)
     }
 
-    /// Returns what is wanted of a node.
+    /// Returns a node's desired state, or `Stay` if the node is unknown.
     pub(super) fn desired(&self, node: NodeId) -> DesiredState {
-        self.nodes.get(&node).map_or(DesiredState::Stay, |seen| seen.desired)
+        self.nodes.get(&node).map_or(DesiredState::Stay, |observed| observed.desired)
     }
 }

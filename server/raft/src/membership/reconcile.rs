@@ -1,11 +1,11 @@
-//! The replica decides about membership with each tick while it leads, proposes what it decided, and confirms it by what the
-//! log made of it.
+//! The leader's membership loop. On each tick, the leader decides on a change and proposes it. Once the entry commits,
+//! the leader checks that the change took effect.
 
 use std::collections::BTreeMap;
 
 use super::{
-    Answer, Change, NodeObservation, Observations, Request, Roster, Seat, Stage, answer, decide,
-    watch::{Glance, InFlight},
+    Answer, Change, MemberRole, NodeObservation, Observations, Request, Roster, Stage, answer, decide,
+    health::{InFlight, TickSample},
 };
 use crate::{
     CommittedKind, Disk, Effect, NodeId, Refused, Replica, members,
@@ -13,9 +13,11 @@ use crate::{
 };
 
 impl<D: Disk> Replica<D> {
-    /// Judges what an operator, or a node that wants to join, asks for. Only a leader that has committed in its term can: it
-    /// knows who is healthy. Nothing is changed, see [`crate::membership`].
-    pub fn ask(&self, request: Request) -> Result<Answer, Refused> {
+    /// Checks a request from an operator or a joining node, without changing anything. See [`crate::membership`].
+    ///
+    /// Fails unless this node is the leader and has committed an entry in its term, since only such a leader knows
+    /// which nodes are healthy.
+    pub fn check_request(&self, request: Request) -> Result<Answer, Refused> {
         if !self.role.ready {
             let leader = if self.role.leader == self.config.node { 0 } else { self.role.leader };
             return Err(Refused::NotLeader { leader });
@@ -23,16 +25,16 @@ impl<D: Disk> Replica<D> {
         let answer = answer(&self.observations(), &self.config.membership, self.now, request);
         match request {
             Request::Transfer(to) if answer.granted && to != self.config.node => {
-                let unfit = self.unfit_to_lead(to).map(|why| Answer::no(format!("node {to} may not lead: {why}")));
+                let unfit = self.unfit_to_lead(to).map(|why| Answer::refuse(format!("node {to} may not lead: {why}")));
                 Ok(unfit.unwrap_or(answer))
             }
             _ => Ok(answer),
         }
     }
 
-    /// The state machine's roster, after something in it changed.
-    pub(crate) fn take_roster(&mut self, roster: Roster) {
-        for peer in self.peers.enrolled(&roster) {
+    /// Stores the state machine's latest roster. Disconnects any peer whose incarnation differs from the enrolled one.
+    pub(crate) fn set_roster(&mut self, roster: Roster) {
+        for peer in self.peers.update_roster(&roster) {
             self.notice(format!(
                 "node {peer} was believed before it was known which disk joined under this number: it was another one"
             ));
@@ -41,13 +43,13 @@ impl<D: Disk> Replica<D> {
         self.roster = roster;
     }
 
-    /// A tick: what does the leader see, and what follows?
+    /// Updates peer health and starts the next membership change, if any. Called on every tick.
     pub(crate) fn reconcile(&mut self) {
         if !self.role.ready {
-            return self.watch.rest();
+            return self.health.reset();
         }
         let others = self.matched();
-        self.watch.look(&Glance {
+        self.health.tick(&TickSample {
             now: self.now,
             voters: [&self.conf_state.voters, &self.conf_state.voters_outgoing],
             others: &others,
@@ -56,115 +58,120 @@ impl<D: Disk> Replica<D> {
             silence_ms: self.config.silence_ms(),
             lag_ms: self.config.membership.lag_ms,
         });
-        // Known without looking any closer, most of the time while something happens.
+        // Skip building the observations: `decide` returns nothing while the leader is busy.
         if self.busy() {
             return;
         }
         if let Some(change) = decide(&self.observations(), &self.config.membership, self.now) {
-            self.make(change);
+            self.start_change(change);
         }
     }
 
-    fn make(&mut self, change: Change) {
+    fn start_change(&mut self, change: Change) {
         if let Change::HandOver { to } = change {
-            // raft gives up after an election timeout; what became of it shows in who leads.
-            self.watch.quiet_until = self.now + self.config.membership.retry_ms;
-            self.notice(format!("this node is not to lead any more: {}", change.sentence()));
+            // raft-rs silently abandons a transfer after an election timeout. If this node still leads, it retries
+            // later.
+            self.health.backoff_until = self.now + self.config.membership.retry_ms;
+            self.notice(format!("this node is not to lead any more: {}", change.description()));
             return self.raw.transfer_leader(to);
         }
-        let Some(entry) = change.entry() else { return };
+        let Some(entry) = change.to_conf_change() else { return };
         if mutated(Mutation::ChangesTwice) {
-            // raft-rs would make an empty entry of it.
+            // Otherwise, raft-rs would replace the second change with an empty entry.
             self.raw.raft.pending_conf_index = 0;
         }
         let proposed = self.admit(0).is_ok() && self.raw.propose_conf_change(Vec::new(), entry).is_ok();
         if proposed {
             let (index, term) = (self.raw.raft.raft_log.last_index(), self.raw.raft.term);
-            self.watch.in_flight = Some(InFlight { index, term, change });
+            self.health.in_flight = Some(InFlight { index, term, change });
         } else {
-            self.watch.quiet_until = self.now + self.config.membership.retry_ms;
+            self.health.backoff_until = self.now + self.config.membership.retry_ms;
         }
     }
 
-    /// An entry is handed out: if it is where a change was proposed, the configuration tells what became of it (trap 4).
+    /// Called for each committed entry. If the in-flight change was proposed at this index, checks whether it took
+    /// effect. raft-rs refuses a change by silently replacing it with an empty entry (trap 4 in `tests/README.md`).
     pub(crate) fn confirm_change(&mut self, index: u64, term: u64, kind: &CommittedKind) {
-        let Some(made) = self.watch.in_flight.take_if(|made| made.index == index) else { return };
-        let done = matches!(kind, CommittedKind::Configuration(conf_state) if made.change.is_in(conf_state));
-        if done && term == made.term {
-            return self.notice(format!("membership: {}", made.change.sentence()));
+        let Some(proposed) = self.health.in_flight.take_if(|proposed| proposed.index == index) else { return };
+        let done =
+            matches!(kind, CommittedKind::Configuration(conf_state) if proposed.change.is_reflected_in(conf_state));
+        if done && term == proposed.term {
+            return self.notice(format!("membership: {}", proposed.change.description()));
         }
-        self.watch.quiet_until = self.now + self.config.membership.retry_ms;
-        self.notice(format!("membership: it was refused that {}; it is tried again", made.change.sentence()));
+        self.health.backoff_until = self.now + self.config.membership.retry_ms;
+        self.notice(format!("membership: it was refused that {}; it is tried again", proposed.change.description()));
     }
 
-    /// Returns what this leader sees.
+    /// Returns this leader's current observations of the cluster.
     pub(crate) fn observations(&self) -> Observations {
         let (me, matched) = (self.config.node, self.matched());
-        let seen = |node: NodeId, place: Seat| {
-            let (silent_since, healthy_since) = if node == me { (None, Some(0)) } else { self.watch.of(node) };
+        let observe = |node: NodeId, role: MemberRole| {
+            let (silent_since, healthy_since) =
+                if node == me { (None, Some(0)) } else { self.health.peer_health(node) };
             let matched = matched.get(&node).copied().unwrap_or_default();
-            (node, NodeObservation { place, desired: self.roster.desired(node), silent_since, healthy_since, matched })
+            (node, NodeObservation { role, desired: self.roster.desired(node), silent_since, healthy_since, matched })
         };
         let mut nodes = BTreeMap::new();
         for node in members(&self.conf_state) {
-            let learns = [&self.conf_state.learners, &self.conf_state.learners_next];
-            let learner = learns.into_iter().any(|learners| learners.contains(&node));
-            nodes.extend([seen(node, if learner { Seat::Learner } else { Seat::Voter })]);
+            let learner_sets = [&self.conf_state.learners, &self.conf_state.learners_next];
+            let learner = learner_sets.into_iter().any(|learners| learners.contains(&node));
+            nodes.extend([observe(node, if learner { MemberRole::Learner } else { MemberRole::Voter })]);
         }
-        for node in self.to_admit().filter(|node| !nodes.contains_key(node)).collect::<Vec<_>>() {
-            nodes.extend([seen(node, Seat::Enrolled)]);
+        for node in self.pending_joiners().filter(|node| !nodes.contains_key(node)).collect::<Vec<_>>() {
+            nodes.extend([observe(node, MemberRole::Enrolled)]);
         }
         Observations {
             leader: me,
             ready: self.role.ready,
             joint: !self.conf_state.voters_outgoing.is_empty(),
             busy: self.busy(),
-            contact_since: self.watch.contact_since(),
+            contact_since: self.health.contact_since(),
             nodes,
         }
     }
 
-    /// Returns whether another change is under way.
+    /// Returns true if no new change may start: one is in flight or has just failed, the roster is outdated, or the
+    /// clock isn't trusted.
     fn busy(&self) -> bool {
         let raft = &self.raw.raft;
         if mutated(Mutation::ChangesTwice) {
             return !self.clock_verdict().good;
         }
-        let quiet = self.now < self.watch.quiet_until;
-        let in_flight = self.watch.in_flight.is_some() || raft.has_pending_conf() || raft.lead_transferee.is_some();
-        // A roster that does not know all members is older than the configuration, or the state machine keeps none.
+        let backing_off = self.now < self.health.backoff_until;
+        let in_flight = self.health.in_flight.is_some() || raft.has_pending_conf() || raft.lead_transferee.is_some();
+        // If the roster lacks a member, it is older than the configuration or the state machine doesn't keep a roster.
         let outdated = || members(&self.conf_state).iter().any(|node| !self.roster.records().contains_key(node));
-        quiet || in_flight || outdated() || !self.clock_verdict().good
+        backing_off || in_flight || outdated() || !self.clock_verdict().good
     }
 
-    /// Nodes that have a number and were never in the configuration.
-    pub(crate) fn to_admit(&self) -> impl Iterator<Item = NodeId> + '_ {
+    /// Returns the enrolled nodes that haven't been added to the configuration yet.
+    pub(crate) fn pending_joiners(&self) -> impl Iterator<Item = NodeId> + '_ {
         let enrolled = self.roster.records().iter().filter(|(_, record)| record.stage == Stage::Enrolled);
         enrolled.map(|(node, _)| *node).filter(|node| !self.peers.is_removed(*node))
     }
 
     fn matched(&self) -> BTreeMap<NodeId, u64> {
         let others = members(&self.conf_state).into_iter().filter(|node| *node != self.config.node);
-        others.map(|node| (node, self.matched_by(node))).collect()
+        others.map(|node| (node, self.matched_index(node))).collect()
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Config, Hello, Input, OpenError, found, founding_state, membership::Settings, sim::SimDisk};
+    use crate::{Config, Hello, Input, OpenError, bootstrap_log, bootstrap_state, membership::Settings, sim::SimDisk};
 
     fn open(adjust: impl FnOnce(&mut Config)) -> Result<(Replica<SimDisk>, Vec<Effect>), OpenError> {
         let hello = Hello { cluster_id: "c".into(), epoch: 1, node: 1, incarnation: "i".into() };
         let disk = SimDisk::new();
-        found(&disk, &hello, &[1])?;
-        let applied = founding_state(&disk)?;
+        bootstrap_log(&disk, &hello, &[1])?;
+        let applied = bootstrap_state(&disk)?;
         let mut config = Config::new(hello);
         adjust(&mut config);
         Replica::open(config, disk, applied, 1, &slog::Logger::root(slog::Discard, slog::o!()), 0)
     }
 
-    /// Writes and applies at once whatever comes up.
+    /// Immediately acknowledges every write and apply, until the replica has no more effects.
     fn settle(replica: &mut Replica<SimDisk>, mut effects: Vec<Effect>) {
         while !effects.is_empty() {
             let mut inputs = Vec::new();
@@ -183,12 +190,12 @@ mod tests {
 
     fn roster() -> Roster {
         let mut roster = Roster::default();
-        roster.configured(&raft::eraftpb::ConfState { voters: vec![1], ..Default::default() });
+        roster.apply_conf_state(&raft::eraftpb::ConfState { voters: vec![1], ..Default::default() });
         roster
     }
 
     #[test]
-    fn nothing_is_decided_for_a_state_machine_that_does_not_record_its_members() {
+    fn makes_no_changes_without_roster() {
         let (mut replica, effects) = open(|_| {}).unwrap();
         settle(&mut replica, effects);
         assert!(replica.status().ready && replica.observations().busy);
@@ -196,27 +203,29 @@ mod tests {
         assert!(!replica.observations().busy);
     }
 
+    /// Covers trap 4 in `tests/README.md`.
     #[test]
-    fn trap_4_a_change_that_became_an_empty_entry_is_told_and_tried_again_later() {
+    fn refused_change_is_reported_and_retried() {
         let (mut replica, effects) = open(|_| {}).unwrap();
         settle(&mut replica, effects);
         replica.step([Input::Roster(roster())], 0);
         let (index, term) = (replica.raw.raft.raft_log.last_index() + 1, replica.raw.raft.term);
-        replica.watch.in_flight = Some(InFlight { index, term, change: Change::Admit { node: 4 } });
-        // raft makes an empty entry of what leaves a joint configuration that nobody is in.
+        replica.health.in_flight = Some(InFlight { index, term, change: Change::Admit { node: 4 } });
+        // An empty change asks to leave a joint configuration. There is none, so raft-rs appends an empty entry
+        // instead.
         let nothing = Input::Configure { id: 1, change: raft::eraftpb::ConfChangeV2::default() };
         let effects = replica.step([nothing], 0);
         assert!(replica.observations().busy, "one change at a time");
         settle(&mut replica, effects);
         let last = replica.status().notices.pop().unwrap();
         assert_eq!(last, "membership: it was refused that node 4 joins as a learner; it is tried again");
-        assert!(replica.watch.in_flight.is_none() && replica.observations().busy, "not at once");
+        assert!(replica.health.in_flight.is_none() && replica.observations().busy, "not at once");
         replica.now += replica.config.membership.retry_ms;
         assert!(!replica.observations().busy);
     }
 
     #[test]
-    fn settings_that_make_no_sense_are_refused_at_start() {
+    fn open_rejects_invalid_settings() {
         let settings = Settings { target_voters: 2, ..Settings::default() };
         let refused = open(|config| config.membership = settings).map(|_| ()).unwrap_err();
         assert!(matches!(refused, OpenError::Config(why) if why.contains("target_voters is 2")));

@@ -1,14 +1,16 @@
-//! The members of the cluster: numbers, disks and desired states, as every replica's state machine holds them.
+//! The replicated list of cluster members, with their node numbers, incarnations (disk ids) and desired states.
 //!
-//! The configuration of raft says who votes. Everything else about members is replicated state: it is changed by commands in
-//! the log, stored in the same batch as `applied`, and part of every snapshot. This type is that state, as a value: the state
-//! machine keeps it (as [`Roster::encode`] has it, or in records of its own), calls its methods in apply, and hands it to the
-//! replica with [`crate::Input::Roster`]. It is deterministic: equal commands in equal order yield equal rosters.
+//! The Raft configuration only says which nodes are voters and learners. All other member data is replicated state:
+//! commands in the log change it, it is stored in the same batch as `applied`, and it is part of every snapshot. The
+//! state machine stores the roster, using [`Roster::encode`] or its own records. It updates the roster during apply and
+//! passes it to the replica with [`crate::Input::Roster`]. The same commands in the same order always produce the same
+//! roster.
 //!
-//! - *Numbers* are given out here, in the order of the log, each once: [`Roster::enrol`].
-//! - *Incarnations* of enrolled nodes are known to all from here, not only to those that happened to meet them.
-//! - *Wishes* of operators outlive the leader they were told to.
-//! - *Cards* are the state machine's own: addresses, the digest of the token a node joined with. Nobody here looks at them.
+//! - *Node numbers* are assigned in log order by [`Roster::enrol`], and are never reused.
+//! - *Incarnations* of enrolled nodes are known to all nodes, even those that have never connected to them.
+//! - *Desired states* set by operators survive leader changes.
+//! - *Metadata* belongs to the state machine and is opaque here. It includes a node's addresses and the digest of its
+//!   join token.
 
 use std::collections::BTreeMap;
 
@@ -25,60 +27,61 @@ use crate::{
 /// The stage of a node's membership.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
-    /// It has its number; the configuration has never held it.
+    /// The node has a number, but has never been in the configuration.
     Enrolled,
-    /// The configuration holds it.
+    /// The node is in the configuration.
     Member,
-    /// The configuration holds it, and an operator wants it to leave.
+    /// The node is in the configuration, but an operator has asked to remove it.
     Leaving,
-    /// It is gone for good, and so is its number.
+    /// The node was removed permanently. Its number won't be reused.
     Removed,
 }
 
-/// One node that is or was a member.
+/// The roster's record of an enrolled, current or former member.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Record {
-    /// The disk it enrolled with; unknown for founding nodes, which meet each other instead.
+    /// The incarnation (disk id) that the node enrolled with. `None` for initial voters, which exchange theirs in
+    /// handshakes.
     pub incarnation: Option<String>,
-    /// Its stage.
+    /// The node's membership stage.
     pub stage: Stage,
-    /// An operator has drained it.
+    /// True if an operator has drained the node.
     pub drained: bool,
-    /// Data that the state machine keeps about it; empty once the node is removed.
-    pub card: Vec<u8>,
+    /// Opaque data that the state machine keeps about the node. Cleared when the node is removed.
+    pub metadata: Vec<u8>,
 }
 
-/// See the module's text.
+/// The replicated list of all enrolled, current and former members.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Roster {
-    /// The last number given out.
+    /// The highest node number assigned.
     last: NodeId,
     records: BTreeMap<NodeId, Record>,
 }
 
-/// A command that cannot be carried out, for a person. It is an outcome like any other: every replica refuses it.
+/// The reason why a roster command was refused. Refusals are deterministic, so every replica returns the same error.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RosterError {
     /// No node has this number.
     #[error("there is no node {0} in the cluster")]
     Unknown(NodeId),
-    /// It was removed.
+    /// The node was removed from the cluster.
     #[error(
         "node {0} was removed from the cluster, and a number is never used twice: empty its data directory and let it join again"
     )]
     Removed(NodeId),
-    /// It is to leave.
+    /// The node is being removed from the cluster.
     #[error("node {0} is to leave the cluster")]
     Leaving(NodeId),
-    /// A disk without a name could not be told from another.
+    /// The joining node sent an empty incarnation, so its disk couldn't be told apart from others.
     #[error("a node that joins must name its disk")]
     NoIncarnation,
 }
 
 impl Roster {
-    /// Gives a number to a disk that wants to join. Asked again for the same disk, the answer is the same: a node that lost
-    /// the answer asks again. A disk whose node was removed gets none.
-    pub fn enrol(&mut self, incarnation: &str, card: Vec<u8>) -> Result<NodeId, RosterError> {
+    /// Assigns a number to a joining node. Enrolling the same incarnation again returns the same number, so a node can
+    /// retry after a lost response. Fails if the incarnation belongs to a removed node.
+    pub fn enrol(&mut self, incarnation: &str, metadata: Vec<u8>) -> Result<NodeId, RosterError> {
         if incarnation.is_empty() {
             return Err(RosterError::NoIncarnation);
         }
@@ -87,7 +90,7 @@ impl Roster {
             if record.stage == Stage::Removed {
                 return Err(RosterError::Removed(*node));
             }
-            record.card = card;
+            record.metadata = metadata;
             return Ok(*node);
         }
         let unused = self.records.iter().find(|(_, record)| record.stage == Stage::Removed).map(|(node, _)| *node);
@@ -97,19 +100,19 @@ impl Roster {
         }
         self.last += 1;
         let incarnation = Some(incarnation.to_owned());
-        self.records.insert(self.last, Record { incarnation, stage: Stage::Enrolled, drained: false, card });
+        self.records.insert(self.last, Record { incarnation, stage: Stage::Enrolled, drained: false, metadata });
         Ok(self.last)
     }
 
-    /// Replaces what the state machine keeps of a node: it has moved, say.
-    pub fn describe(&mut self, node: NodeId, card: Vec<u8>) -> Result<(), RosterError> {
-        self.present(node)?.card = card;
+    /// Replaces a node's metadata, e.g. when its address changes.
+    pub fn set_metadata(&mut self, node: NodeId, metadata: Vec<u8>) -> Result<(), RosterError> {
+        self.live_record_mut(node)?.metadata = metadata;
         Ok(())
     }
 
-    /// An operator drains a node, or lets it take part again.
+    /// Marks a node as drained, or clears the mark. Fails if the node is leaving.
     pub fn drain(&mut self, node: NodeId, drained: bool) -> Result<(), RosterError> {
-        let record = self.present(node)?;
+        let record = self.live_record_mut(node)?;
         if record.stage == Stage::Leaving {
             return Err(RosterError::Leaving(node));
         }
@@ -117,56 +120,58 @@ impl Roster {
         Ok(())
     }
 
-    /// An operator wants a node to leave. One that has never joined is gone at once.
+    /// Marks a node as leaving. A node that hasn't joined yet is removed immediately.
     pub fn remove(&mut self, node: NodeId) -> Result<(), RosterError> {
-        let record = self.present(node)?;
+        let record = self.live_record_mut(node)?;
         if record.stage == Stage::Enrolled {
-            record.go();
+            record.mark_removed();
         } else {
             record.stage = Stage::Leaving;
         }
         Ok(())
     }
 
-    /// A configuration is in effect: to be called for the founding one and for each that is applied, in the same batch. Nodes
-    /// it holds for the first time are members now, and those it holds no more are removed.
-    pub fn configured(&mut self, conf_state: &ConfState) {
+    /// Updates the roster for a new Raft configuration. Nodes new to the configuration become members, and members
+    /// missing from it are marked as removed.
+    ///
+    /// Call this for the bootstrap configuration, and for each applied configuration in the batch that applies it.
+    pub fn apply_conf_state(&mut self, conf_state: &ConfState) {
         let members = members(conf_state);
         for node in &members {
-            let founder = Record { incarnation: None, stage: Stage::Member, drained: false, card: Vec::new() };
+            let founder = Record { incarnation: None, stage: Stage::Member, drained: false, metadata: Vec::new() };
             let record = self.records.entry(*node).or_insert(founder);
             record.stage = match record.stage {
                 Stage::Enrolled | Stage::Member => Stage::Member,
-                // It was to be gone before it came.
+                // If the node was removed while it was being added, it must leave again.
                 Stage::Leaving | Stage::Removed => Stage::Leaving,
             };
             self.last = self.last.max(*node);
         }
         for (node, record) in &mut self.records {
             if matches!(record.stage, Stage::Member | Stage::Leaving) && !members.contains(node) {
-                record.go();
+                record.mark_removed();
             }
         }
     }
 
-    /// The cluster was recovered on one node ([`crate::recover`]): every other one is gone.
-    pub fn recovered(&mut self, conf_state: &ConfState) {
+    /// Marks all other nodes as removed, after the cluster was recovered from a single node with [`crate::recover`].
+    pub fn apply_recovery(&mut self, conf_state: &ConfState) {
         let members = members(conf_state);
         for (node, record) in &mut self.records {
             if !members.contains(node) {
-                record.go();
+                record.mark_removed();
             }
         }
-        self.configured(conf_state);
+        self.apply_conf_state(conf_state);
     }
 
-    /// Everyone who is or was a member, or is to become one.
+    /// Returns the records of all enrolled, current and former members.
     #[must_use]
     pub fn records(&self) -> &BTreeMap<NodeId, Record> {
         &self.records
     }
 
-    /// Returns what is wanted of a node.
+    /// Returns a node's desired state, or `Stay` if the node is unknown.
     #[must_use]
     pub fn desired(&self, node: NodeId) -> DesiredState {
         match self.records.get(&node) {
@@ -176,7 +181,7 @@ impl Roster {
         }
     }
 
-    fn present(&mut self, node: NodeId) -> Result<&mut Record, RosterError> {
+    fn live_record_mut(&mut self, node: NodeId) -> Result<&mut Record, RosterError> {
         match self.records.get_mut(&node) {
             Some(record) if record.stage != Stage::Removed => Ok(record),
             Some(_) => Err(RosterError::Removed(node)),
@@ -184,7 +189,7 @@ impl Roster {
         }
     }
 
-    /// The roster as bytes, for the record beside `applied`.
+    /// Serializes the roster, to be stored alongside `applied`.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
         let mut writer = Writer::default();
@@ -201,19 +206,19 @@ impl Roster {
             writer.number(*node);
             writer.number((flags << 8) | stage);
             writer.bytes(record.incarnation.as_deref().unwrap_or_default().as_bytes());
-            writer.bytes(&record.card);
+            writer.bytes(&record.metadata);
         }
         writer.value()
     }
 
-    /// The roster in bytes that [`Roster::encode`] made.
+    /// Deserializes a roster written by [`Roster::encode`].
     pub fn decode(value: &[u8]) -> Result<Self, OpenError> {
-        let mut fields = Fields::of("roster", value)?;
+        let mut fields = Fields::new("roster", value)?;
         let (last, count) = (fields.number()?, fields.number()?);
         let mut records = BTreeMap::new();
         for _ in 0..count {
             let (node, packed) = (fields.number()?, fields.number()?);
-            let (incarnation, card) = (fields.text()?, fields.bytes()?.to_vec());
+            let (incarnation, metadata) = (fields.text()?, fields.bytes()?.to_vec());
             let stage = match packed & 0xff {
                 0 => Stage::Enrolled,
                 1 => Stage::Member,
@@ -224,7 +229,7 @@ impl Roster {
                 }
             };
             let incarnation = ((packed >> 8) & 1 == 1).then_some(incarnation);
-            records.insert(node, Record { incarnation, stage, drained: (packed >> 9) & 1 == 1, card });
+            records.insert(node, Record { incarnation, stage, drained: (packed >> 9) & 1 == 1, metadata });
         }
         fields.end()?;
         Ok(Self { last, records })
@@ -232,9 +237,9 @@ impl Roster {
 }
 
 impl Record {
-    fn go(&mut self) {
+    fn mark_removed(&mut self) {
         (self.stage, self.drained) = (Stage::Removed, false);
-        self.card.clear();
+        self.metadata.clear();
     }
 }
 
@@ -246,9 +251,9 @@ mod tests {
         ConfState { voters: voters.to_vec(), learners: learners.to_vec(), ..ConfState::default() }
     }
 
-    fn founded() -> Roster {
+    fn initial_roster() -> Roster {
         let mut roster = Roster::default();
-        roster.configured(&conf(&[1, 2, 3], &[]));
+        roster.apply_conf_state(&conf(&[1, 2, 3], &[]));
         roster
     }
 
@@ -257,12 +262,12 @@ mod tests {
     }
 
     #[test]
-    fn numbers_are_given_out_once_and_a_disk_keeps_its_own() {
-        let mut roster = founded();
+    fn enrol_assigns_one_number_per_disk() {
+        let mut roster = initial_roster();
         assert_eq!(roster.enrol("d4", b"here".to_vec()), Ok(4));
         assert_eq!(roster.enrol("d5", Vec::new()), Ok(5));
         assert_eq!(roster.enrol("d4", b"there".to_vec()), Ok(4), "it had lost the answer");
-        assert_eq!(roster.records()[&4].card, b"there");
+        assert_eq!(roster.records()[&4].metadata, b"there");
         assert_eq!(roster.enrol("", Vec::new()), Err(RosterError::NoIncarnation));
         roster.remove(5).unwrap();
         assert_eq!(stage(&roster, 5), Stage::Removed, "it had never joined");
@@ -271,19 +276,19 @@ mod tests {
     }
 
     #[test]
-    fn a_number_is_not_given_out_again_when_its_node_is_gone_from_the_configuration() {
-        let mut roster = founded();
-        roster.configured(&conf(&[1, 2, 7], &[]));
+    fn removed_node_number_is_not_reused() {
+        let mut roster = initial_roster();
+        roster.apply_conf_state(&conf(&[1, 2, 7], &[]));
         assert_eq!(stage(&roster, 3), Stage::Removed);
-        roster.configured(&conf(&[1, 2], &[]));
+        roster.apply_conf_state(&conf(&[1, 2], &[]));
         assert_eq!(roster.enrol("d", Vec::new()), Ok(8));
     }
 
     #[test]
-    fn a_node_joins_is_drained_and_leaves() {
-        let mut roster = founded();
+    fn tracks_join_drain_and_removal() {
+        let mut roster = initial_roster();
         roster.enrol("d4", b"card".to_vec()).unwrap();
-        roster.configured(&conf(&[1, 2, 3], &[4]));
+        roster.apply_conf_state(&conf(&[1, 2, 3], &[4]));
         assert_eq!((stage(&roster, 4), roster.desired(4)), (Stage::Member, DesiredState::Stay));
         roster.drain(4, true).unwrap();
         assert_eq!(roster.desired(4), DesiredState::Drained);
@@ -292,47 +297,47 @@ mod tests {
         roster.remove(4).unwrap();
         assert_eq!(roster.desired(4), DesiredState::Leave);
         assert_eq!(roster.drain(4, true), Err(RosterError::Leaving(4)));
-        roster.configured(&conf(&[1, 2, 3], &[]));
-        assert_eq!((stage(&roster, 4), roster.records()[&4].card.len()), (Stage::Removed, 0));
-        assert_eq!(roster.describe(4, Vec::new()), Err(RosterError::Removed(4)));
+        roster.apply_conf_state(&conf(&[1, 2, 3], &[]));
+        assert_eq!((stage(&roster, 4), roster.records()[&4].metadata.len()), (Stage::Removed, 0));
+        assert_eq!(roster.set_metadata(4, Vec::new()), Err(RosterError::Removed(4)));
         assert_eq!(roster.remove(9), Err(RosterError::Unknown(9)));
     }
 
     #[test]
-    fn a_node_that_was_removed_while_it_was_being_let_in_leaves_again() {
-        let mut roster = founded();
+    fn node_removed_while_joining_must_leave() {
+        let mut roster = initial_roster();
         roster.enrol("d4", Vec::new()).unwrap();
         roster.remove(4).unwrap();
-        roster.configured(&conf(&[1, 2, 3], &[4]));
+        roster.apply_conf_state(&conf(&[1, 2, 3], &[4]));
         assert_eq!((stage(&roster, 4), roster.desired(4)), (Stage::Leaving, DesiredState::Leave));
     }
 
     #[test]
-    fn learners_to_be_of_a_joint_configuration_are_members_still() {
-        let mut roster = founded();
+    fn demoted_voter_stays_member_in_joint_config() {
+        let mut roster = initial_roster();
         let joint = ConfState {
             voters: vec![1, 2],
             voters_outgoing: vec![1, 2, 3],
             learners_next: vec![3],
             ..ConfState::default()
         };
-        roster.configured(&joint);
+        roster.apply_conf_state(&joint);
         assert_eq!(stage(&roster, 3), Stage::Member);
     }
 
     #[test]
-    fn after_a_recovery_only_one_is_left_and_numbers_go_on() {
-        let mut roster = founded();
+    fn recovery_removes_other_nodes_and_keeps_numbering() {
+        let mut roster = initial_roster();
         roster.enrol("d4", Vec::new()).unwrap();
-        roster.recovered(&conf(&[2], &[]));
+        roster.apply_recovery(&conf(&[2], &[]));
         let left = roster.records().iter().filter(|(_, record)| record.stage != Stage::Removed);
         assert_eq!(left.map(|(node, _)| *node).collect::<Vec<_>>(), [2]);
         assert_eq!(roster.enrol("new", Vec::new()), Ok(5));
     }
 
     #[test]
-    fn a_roster_survives_its_encoding_and_damage_is_seen() {
-        let mut roster = founded();
+    fn encoding_round_trips_and_detects_corruption() {
+        let mut roster = initial_roster();
         roster.enrol("ä", b"\0card".to_vec()).unwrap();
         roster.drain(2, true).unwrap();
         roster.remove(3).unwrap();

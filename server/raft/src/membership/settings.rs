@@ -1,29 +1,29 @@
-//! Settings of membership.
+//! Settings for automatic membership changes.
 
-/// No automatic change leaves fewer voters than this.
-pub const LEAST_VOTERS: usize = 3;
+/// Automatic changes never reduce the number of voters below this.
+pub const MIN_VOTERS: usize = 3;
 
-/// When membership follows the nodes, and how far. All times in milliseconds.
+/// Size limits and timeouts for automatic membership changes. All times are in milliseconds.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Settings {
-    /// Up to how many voters the cluster grows; odd.
+    /// The number of voters that the cluster grows to. Must be odd.
     pub target_voters: usize,
-    /// The most voters and learners together: each one more is sent everything by the leader.
+    /// The maximum number of voters and learners combined. The leader has to replicate the whole log to each of them.
     pub max_members: usize,
-    /// A leader changes nothing before it has reached a majority without a break for this long.
+    /// How long a leader must be in continuous contact with a majority before it changes the membership.
     pub settle_ms: u64,
-    /// A node that was not heard for this long does not answer, and one that holds less than what was committed this long
-    /// ago is behind. A node that answers and is not behind is healthy.
+    /// The threshold for a node's health. A node is silent if it hasn't responded for this long. It is lagging if it
+    /// lacks an entry that was committed this long ago. Otherwise, it is healthy.
     pub lag_ms: u64,
-    /// A learner that has been healthy for this long is ready to vote: it is a spare.
+    /// How long a learner must be healthy before it counts as a spare, i.e. is ready to become a voter.
     pub ready_ms: u64,
-    /// A node that has been silent for this long is shown as degraded.
+    /// How long a node must be silent before it is shown as degraded.
     pub degraded_ms: u64,
-    /// A voter that has been silent for this long gives its vote to a spare.
+    /// How long a voter must be silent before a spare replaces it.
     pub replace_ms: u64,
-    /// A learner that has been silent for this long is removed, unless it is drained.
+    /// How long a learner must be silent before it is removed. Drained learners are exempt.
     pub forget_ms: u64,
-    /// After a change that failed, and after leadership was handed over in vain, wait this long before the next.
+    /// How long to wait before retrying a failed membership change or leadership transfer.
     pub retry_ms: u64,
 }
 
@@ -44,9 +44,9 @@ impl Default for Settings {
 }
 
 impl Settings {
-    /// Returns what makes no sense about them, if anything does not.
+    /// Returns an error message if the settings are invalid.
     #[must_use]
-    pub fn problem(&self) -> Option<String> {
+    pub fn validation_error(&self) -> Option<String> {
         if self.target_voters.is_multiple_of(2) {
             return Some(format!(
                 "membership.target_voters is {}: an even number of voters survives no more losses than the odd one below it",
@@ -75,8 +75,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn settings_that_contradict_each_other_are_named() {
-        let problem = |settings: Settings| settings.problem().unwrap_or_default();
+    fn validation_names_the_invalid_setting() {
+        let problem = |settings: Settings| settings.validation_error().unwrap_or_default();
         assert_eq!(problem(Settings::default()), "");
         assert!(problem(Settings { target_voters: 4, ..Settings::default() }).contains("target_voters is 4"));
         assert!(problem(Settings { target_voters: 0, ..Settings::default() }).contains("target_voters is 0"));

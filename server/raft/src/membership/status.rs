@@ -1,73 +1,73 @@
-//! Everyone who belongs to the cluster, as one node sees them, for people.
+//! The status of all cluster members as seen by one node, for display to operators.
 
 use std::collections::BTreeSet;
 
 use raft::eraftpb::ConfState;
 
-use super::{DesiredState, Forecast, Upcoming, forecast};
+use super::{DesiredState, Forecast, UpcomingChange, forecast};
 use crate::{Disk, NodeId, Replica, members};
 
-/// A node's relation to the cluster.
+/// A node's membership state, as shown to operators.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Standing {
-    /// It votes.
+pub enum MemberState {
+    /// The node replicates the log and votes.
     Voter,
-    /// It is sent everything and does not vote.
+    /// The node replicates the log, but doesn't vote.
     Learner,
-    /// It has a number and is about to become a learner, or is about to become a voter while the configuration is joint.
+    /// The node is enrolled and about to become a learner, or is gaining its vote in a joint configuration.
     Joining,
-    /// It is to leave the cluster, or about to lose its vote while the configuration is joint.
+    /// The node is being removed, or is losing its vote in a joint configuration.
     Leaving,
 }
 
-/// A node of the cluster.
+/// The status of one cluster member.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MemberStatus {
-    /// Which.
+    /// The member's node number.
     pub node: NodeId,
-    /// Its relation to the cluster.
-    pub standing: Standing,
-    /// An operator has drained it: it does not lead, and gives up its vote when it can.
+    /// Whether the node is a voter, a learner, joining or leaving.
+    pub state: MemberState,
+    /// True if an operator has drained the node. A drained node doesn't lead, and gives up its vote when possible.
     pub drained: bool,
-    /// For how many milliseconds it has not answered, `None` while it does; only a leader knows.
+    /// How long the node has been silent, in milliseconds. `None` if it is responding. Only set on the leader.
     pub silent_ms: Option<u64>,
-    /// It has been silent for so long that people should look after it; only a leader knows.
+    /// True if the node has been silent long enough to need an operator's attention. Only set on the leader.
     pub degraded: bool,
-    /// For how many milliseconds it has answered and not been behind, `None` while it does not or is; only a leader knows.
+    /// How long the node has been healthy, in milliseconds. `None` if it is silent or lagging. Only set on the leader.
     pub healthy_ms: Option<u64>,
-    /// The next change for it and its time, or what is in the way: "becomes a voter in 6 s", "offline 1:12; replaced after
-    /// 5:00 if a spare is healthy". Empty if there is nothing to say, and on nodes that do not lead.
+    /// Describes the node's next change or what blocks it, such as "becomes a voter in 6 s" or "offline 1:12; replaced
+    /// after 5:00 if a spare is healthy". Empty if there is nothing to report. Only set on the leader.
     pub next: String,
 }
 
-/// See [`Replica::membership_status`].
+/// The status of the cluster's membership, returned by [`Replica::membership_status`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MembershipStatus {
-    /// Everyone who belongs to the cluster or is to join it, in order, this node included.
+    /// All members and joining nodes, including this node, ordered by node number.
     pub members: Vec<MemberStatus>,
-    /// The next change, if everybody stays as they are; only a leader knows.
-    pub next_change: Option<Upcoming>,
+    /// The next change, assuming that no node's health changes. Only set on the leader.
+    pub next_change: Option<UpcomingChange>,
 }
 
 impl<D: Disk> Replica<D> {
-    /// Everyone, and what will happen to them. It looks ahead, which takes longer than [`Replica::status`]: for people, about
-    /// once a second.
+    /// Returns the status of all members and their upcoming changes. Computing the forecast makes this slower than
+    /// [`Replica::status`]. It is meant for display, about once a second.
     #[must_use]
     pub fn membership_status(&self) -> MembershipStatus {
         let Forecast { next, nodes } = self.forecast();
-        let all: BTreeSet<NodeId> = members(&self.conf_state).into_iter().chain(self.to_admit()).collect();
-        let member = |node| self.member(node, nodes.get(&node).cloned().unwrap_or_default());
+        let all: BTreeSet<NodeId> = members(&self.conf_state).into_iter().chain(self.pending_joiners()).collect();
+        let member = |node| self.member_status(node, nodes.get(&node).cloned().unwrap_or_default());
         MembershipStatus { members: all.into_iter().map(member).collect(), next_change: next }
     }
 
-    fn member(&self, node: NodeId, next: String) -> MemberStatus {
+    fn member_status(&self, node: NodeId, next: String) -> MemberStatus {
         let watched = self.role.ready && node != self.config.node;
-        let (silent_since, healthy_since) = if watched { self.watch.of(node) } else { (None, None) };
+        let (silent_since, healthy_since) = if watched { self.health.peer_health(node) } else { (None, None) };
         let ago = |since: u64| self.now.saturating_sub(since);
         let silent_ms = silent_since.map(ago);
         MemberStatus {
             node,
-            standing: self.standing(node),
+            state: self.member_state(node),
             drained: self.roster.desired(node) == DesiredState::Drained,
             silent_ms,
             degraded: silent_ms.is_some_and(|silent| silent >= self.config.membership.degraded_ms),
@@ -76,22 +76,22 @@ impl<D: Disk> Replica<D> {
         }
     }
 
-    fn standing(&self, node: NodeId) -> Standing {
+    fn member_state(&self, node: NodeId) -> MemberState {
         let ConfState { voters, voters_outgoing, learners, learners_next, .. } = &self.conf_state;
         let joint = !voters_outgoing.is_empty();
         let (votes, outgoing) = (voters.contains(&node), voters_outgoing.contains(&node));
         if self.roster.desired(node) == DesiredState::Leave || (joint && outgoing && !votes) {
-            Standing::Leaving
+            MemberState::Leaving
         } else if votes && (!joint || outgoing) {
-            Standing::Voter
+            MemberState::Voter
         } else if learners.contains(&node) || learners_next.contains(&node) {
-            Standing::Learner
+            MemberState::Learner
         } else {
-            Standing::Joining
+            MemberState::Joining
         }
     }
 
-    /// Returns the leader's forecast. A node that does not lead has none.
+    /// Returns the forecast, which is empty unless this node is the leader.
     fn forecast(&self) -> Forecast {
         if !self.role.ready {
             return Forecast::default();

@@ -1,4 +1,4 @@
-//! The invariants, checked after each step.
+//! The safety invariants that the simulator checks after each step.
 
 use std::{collections::BTreeMap, fmt};
 
@@ -6,100 +6,105 @@ use raft::eraftpb::EntryType;
 
 use crate::{
     Committed, CommittedKind, Effect, NodeId, Persist, Role,
-    sim::{Counters, machine::Link, members::Members},
+    sim::{Counters, machine::AppliedEntry, members::Members},
 };
 
-/// Something that must never happen has happened.
+/// An invariant violation found by the simulator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violation {
-    /// The seed that finds it again.
+    /// The seed that reproduces the violation.
     pub seed: u64,
     /// The simulated time in milliseconds.
     pub at: u64,
-    /// The violation in words.
-    pub what: String,
-    /// The story so far, where one was asked for.
-    pub story: Vec<String>,
+    /// A description of the violation.
+    pub message: String,
+    /// The event log up to the violation, if `record_events` was set.
+    pub event_log: Vec<String>,
 }
 
 impl fmt::Display for Violation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "seed {} at {} ms: {}", self.seed, self.at, self.what)
+        write!(f, "seed {} at {} ms: {}", self.seed, self.at, self.message)
     }
 }
 
 impl std::error::Error for Violation {}
 
-/// Why a node's work ends here.
+/// The reason why a simulated node's step ended early.
 #[derive(Debug)]
 pub(crate) enum Halt {
-    /// Something that must never happen.
+    /// An invariant was violated.
     Violation(String),
-    /// The node died at a failpoint or of its disk: what it had in hand is gone.
+    /// The node crashed at a failpoint or on a disk error, losing its in-progress work.
     Died,
 }
 
 impl From<String> for Halt {
-    fn from(what: String) -> Self {
-        Self::Violation(what)
+    fn from(message: String) -> Self {
+        Self::Violation(message)
     }
 }
 
-/// The result of work on a node.
+/// The result of running a step on a simulated node.
 pub(crate) type Outcome<T = ()> = Result<T, Halt>;
 
-pub(crate) fn ensure(holds: bool, what: impl FnOnce() -> String) -> Outcome {
-    if holds { Ok(()) } else { Err(Halt::Violation(what())) }
+pub(crate) fn ensure(holds: bool, message: impl FnOnce() -> String) -> Outcome {
+    if holds { Ok(()) } else { Err(Halt::Violation(message())) }
 }
 
-/// An entry as the first node that wrote it has shown it.
+/// A summary of an entry as it was first written. Later copies of the entry must match it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct FirstEntry {
     contents: u64,
-    /// The term of the entry before it: logs that agree on an entry agree on all before it.
+    /// The term of the previous entry. Used to check that logs that share an entry also share all earlier ones.
     before: Option<u64>,
 }
 
-/// The facts that every node must agree on.
+/// The cluster-wide history that each node's actions are checked against.
 #[derive(Debug, Default)]
 pub(crate) struct Checks {
     leaders: BTreeMap<u64, NodeId>,
     entries: BTreeMap<(u64, u64), FirstEntry>,
-    /// The terms along each node's log, as far as it was told to write it.
+    /// The term at each index of each node's log, including writes that aren't durable yet.
     logs: BTreeMap<NodeId, BTreeMap<u64, u64>>,
-    /// Term and contents of every entry that any node has applied.
+    /// The term and content digest of every entry that any node has applied, by index.
     committed: BTreeMap<u64, (u64, u64)>,
     pub(crate) members: Members,
     chains: BTreeMap<u64, [u8; 32]>,
-    /// The index at which each request took effect, and the answer to its client.
+    /// The index at which each request took effect. `outcomes` has a hash of each request's response.
     pub(crate) effective: BTreeMap<u64, u64>,
     outcomes: BTreeMap<u64, u64>,
     pub(crate) last_index: u64,
     pub(crate) counters: Counters,
 }
 
-/// A short hash for comparing.
+/// Returns a 64-bit hash, for cheap comparisons.
 pub(crate) fn digest(bytes: &[u8]) -> u64 {
     let hash = blake3::hash(bytes);
     u64::from_le_bytes(*hash.as_bytes().first_chunk().expect("32 bytes"))
 }
 
 impl Checks {
-    /// For a cluster founded with these nodes.
+    /// Creates the checks for a cluster with the given initial voters.
     pub(crate) fn new(voters: &[NodeId]) -> Self {
-        Self { members: Members::founded(voters), ..Self::default() }
+        Self { members: Members::new(voters), ..Self::default() }
     }
 
-    /// A node begins from what its disk holds.
+    /// Resets a node's recorded log to the terms found on its disk at startup.
     pub(crate) fn started(&mut self, node: NodeId, terms: BTreeMap<u64, u64>) {
         self.logs.insert(node, terms);
     }
 
-    /// Looks at an effect as it leaves a node. `leads` says whether a node leads in a term now.
-    pub(crate) fn effect(&mut self, node: NodeId, effect: &Effect, leads: impl Fn(NodeId, u64) -> bool) -> Outcome {
-        match effect {
-            Effect::RoleChanged(change) if change.role == Role::Leader => self.leads(node, change.term),
-            Effect::Persist(persist) => self.writes(node, persist, leads),
+    /// Checks an effect emitted by `node`. `leads` returns true if the given node currently leads in the given term.
+    pub(crate) fn check_effect(
+        &mut self,
+        node: NodeId,
+        check_effect: &Effect,
+        leads: impl Fn(NodeId, u64) -> bool,
+    ) -> Outcome {
+        match check_effect {
+            Effect::RoleChanged(change) if change.role == Role::Leader => self.check_leader(node, change.term),
+            Effect::Persist(persist) => self.check_write(node, persist, leads),
             Effect::Install { index, term, .. } => {
                 self.logs.insert(node, [(*index, *term)].into());
                 Ok(())
@@ -108,8 +113,8 @@ impl Checks {
         }
     }
 
-    /// One leader a term, and each holds everything that was committed before it.
-    fn leads(&mut self, node: NodeId, term: u64) -> Outcome {
+    /// Checks that the term has only one leader, and that this leader has all entries committed in earlier terms.
+    fn check_leader(&mut self, node: NodeId, term: u64) -> Outcome {
         let leader = *self.leaders.entry(term).or_insert_with(|| {
             self.counters.elections += 1;
             node
@@ -126,8 +131,9 @@ impl Checks {
         })
     }
 
-    /// Entries of the same index and term are the same, and so is everything before them.
-    fn writes(&mut self, node: NodeId, persist: &Persist, leads: impl Fn(NodeId, u64) -> bool) -> Outcome {
+    /// Checks that a write truncates no applied entry, and that logs with the same index and term are identical up to
+    /// that entry.
+    fn check_write(&mut self, node: NodeId, persist: &Persist, leads: impl Fn(NodeId, u64) -> bool) -> Outcome {
         let log = self.logs.entry(node).or_default();
         if let Some(from) = persist.truncate_from {
             self.counters.truncations += 1;
@@ -146,11 +152,12 @@ impl Checks {
             if entry.entry_type != EntryType::EntryNormal as i32 {
                 let committed = |index: u64, term: u64| self.committed.get(&index).is_some_and(|(at, _)| *at == term);
                 let leader = self.leaders.get(&entry.term);
-                let may = leader.is_some_and(|leader| *leader == node || !leads(*leader, entry.term));
-                self.members.written(node, (entry.index, entry.term), may, log, committed)?;
+                let may_write_first = leader.is_some_and(|leader| *leader == node || !leads(*leader, entry.term));
+                self.members.check_change_written(node, (entry.index, entry.term), may_write_first, log, committed)?;
             }
-            // Alone, a node may lose a term that was never durable, and nobody else has heard of it.
-            if self.members.is_alone(node) {
+            // A sole voter may lose a term that never became durable. That is harmless, since no other node has seen
+            // it.
+            if self.members.is_sole_voter(node) {
                 continue;
             }
             let this = FirstEntry { contents, before };
@@ -165,13 +172,13 @@ impl Checks {
         Ok(())
     }
 
-    /// A node applies an entry. `durable` says which nodes would still hold it after a crash; asked the first time. Whether it
-    /// was that.
-    pub(crate) fn applied(
+    /// Checks an entry that `node` is applying. `durable` returns true if the given node would still have the entry
+    /// after a crash. Returns true if no node has applied the entry before.
+    pub(crate) fn check_applied(
         &mut self,
         node: NodeId,
         entry: &Committed,
-        (done, chain): &Link,
+        (done, chain): &AppliedEntry,
         durable: impl Fn(NodeId) -> bool,
     ) -> Outcome<bool> {
         let index = entry.index;
@@ -188,7 +195,7 @@ impl Checks {
             self.committed.insert(index, this);
             self.last_index = self.last_index.max(index);
             if let CommittedKind::Configuration(conf_state) = &entry.kind {
-                self.members.configured(index, conf_state, &mut self.counters)?;
+                self.members.check_change_applied(index, conf_state, &mut self.counters)?;
             }
         }
         let known = *self.chains.entry(index).or_insert(*chain);
@@ -206,23 +213,26 @@ impl Checks {
         ensure(done.effective == (at == index), || {
             format!("request {request} takes effect at {at} and at {index} (node {node})")
         })?;
-        let told = *self.outcomes.entry(request).or_insert(done.outcome);
-        ensure(told == done.outcome, || format!("request {request} is answered in two ways, at {at} and at {index}"))?;
+        let first_outcome = *self.outcomes.entry(request).or_insert(done.outcome);
+        ensure(first_outcome == done.outcome, || {
+            format!("request {request} is answered in two ways, at {at} and at {index}")
+        })?;
         Ok(first)
     }
 
-    /// Up to where the log of a node agrees with what was applied.
+    /// Returns the last index up to which a node's log matches the applied entries.
     pub(crate) fn agrees_through(&self, terms: &BTreeMap<u64, u64>) -> u64 {
         let first = terms.first_key_value().map_or(0, |(first, _)| *first);
         let same = |(index, (term, _)): &(&u64, &(u64, u64))| terms.get(*index) == Some(term);
         self.committed.range(first..).take_while(same).last().map_or(first, |(index, _)| *index)
     }
 
-    /// The cluster goes on from one node alone, which has applied entries up to `applied` and holds those up to `kept` that
-    /// were; what others had applied beyond is lost. How many entries that are.
+    /// Resets the history after the cluster was recovered from `node`. That node has applied entries up to `applied`,
+    /// and has committed entries up to `kept`. Returns the number of committed entries after `kept`, which are lost.
     pub(crate) fn recovered(&mut self, node: NodeId, terms: BTreeMap<u64, u64>, applied: u64, kept: u64) -> u64 {
         let lost = self.committed.split_off(&(kept + 1)).len() as u64;
-        // Its changes of the configuration that it had not applied mean nothing any more.
+        // Recovery blanks the node's unapplied configuration changes, so the hash chains after `applied` no longer
+        // hold.
         self.chains.split_off(&(applied + 1));
         let lost_requests: Vec<u64> =
             self.effective.iter().filter(|(_, index)| **index > kept).map(|(request, _)| *request).collect();

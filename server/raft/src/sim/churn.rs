@@ -1,8 +1,8 @@
-//! Members that come and go: newcomers ask for a number and start on an empty disk; operators drain, restore and remove
-//! nodes, and hand leadership over; nodes are switched off for longer than they keep their votes, or lose their disks.
+//! Simulates membership churn. New nodes enrol and start with empty disks. Operators drain, restore and remove nodes,
+//! and transfer leadership. Nodes lose their disks, or stay offline long enough to lose their votes.
 //!
-//! An operator asks the leader first, as a shell does, and what is granted is written into the log. Now and then something is
-//! written that was not granted: between the judgement and the log the world may have changed.
+//! As in the real server, a request is checked by the leader and written to the log if granted. Occasionally a refused
+//! request is written anyway, because in production the cluster can change between the check and the write.
 
 use raft::eraftpb::EntryType;
 
@@ -14,47 +14,47 @@ use crate::{
         checks::{Outcome, ensure},
         faults::Fault,
         machine::Machine,
-        members::Proposed,
-        node::{Ask, Delivery, Node},
-        orders::{self, Command, Order},
+        members::ProposedChange,
+        node::{Delivery, Node, ProposalKind},
         plan::MemberChange,
+        roster_ops::{self, Command, RosterOp},
         world::{CLUSTER, Event, World},
     },
 };
 
-/// Disks that want to join.
+/// Tracks the disks of nodes that have asked to join.
 #[derive(Debug, Default)]
 pub(crate) struct Newcomers {
-    /// The number of disks made so far.
+    /// The number of disks created.
     disks: u64,
 }
 
 impl<M: Machine> World<M> {
-    /// Somebody does something about the members, and will again.
-    pub(crate) fn operate(&mut self) -> Outcome {
+    /// Performs a random membership action and schedules the next one.
+    pub(crate) fn run_operator(&mut self) -> Outcome {
         let Some(churn) = self.plan.churn.as_ref().filter(|_| !self.healed) else { return Ok(()) };
-        let (deed, next) = churn.next(&mut self.rng);
+        let (action, next) = churn.next(&mut self.rng);
         self.schedule(next, Event::Operator);
-        self.change_members(deed)
+        self.change_members(action)
     }
 
-    pub(crate) fn change_members(&mut self, deed: MemberChange) -> Outcome {
+    pub(crate) fn change_members(&mut self, action: MemberChange) -> Outcome {
         if self.healed {
             return Ok(());
         }
-        let node = self.some_member();
-        match deed {
+        let node = self.random_member();
+        match action {
             MemberChange::Join => self.ask_to_join(),
-            MemberChange::Remove => self.order(Request::Remove(node), Order::Remove { node }),
-            MemberChange::Drain => self.order(Request::Drain(node), Order::Drain { node }),
-            MemberChange::Restore => self.order(Request::Restore(node), Order::Restore { node }),
+            MemberChange::Remove => self.order(Request::Remove(node), RosterOp::Remove { node }),
+            MemberChange::Drain => self.order(Request::Drain(node), RosterOp::Drain { node }),
+            MemberChange::Restore => self.order(Request::Restore(node), RosterOp::Restore { node }),
             MemberChange::Transfer => self.hand_over(node),
             MemberChange::Describe => {
-                let card = self.rng.roll();
-                self.write_order(Order::Describe { node, card })
+                let metadata = self.rng.next_u64();
+                self.write_order(RosterOp::Describe { node, metadata })
             }
-            MemberChange::Away => {
-                self.send_away(node);
+            MemberChange::Offline => {
+                self.take_offline(node);
                 Ok(())
             }
             MemberChange::LoseDisk => {
@@ -65,15 +65,15 @@ impl<M: Machine> World<M> {
         }
     }
 
-    /// Whom an operator turns to: a leader that has settled.
+    /// Picks a running leader that has committed in its term, to send a request to.
     fn ready_leader(&mut self) -> Option<NodeId> {
         let leads = |node: &&Node<M>| node.is_up() && node.role.ready && node.paused_until <= self.now;
         let leaders: Vec<NodeId> = self.nodes.values().filter(leads).map(|node| node.config.node).collect();
         self.rng.pick(&leaders).copied()
     }
 
-    /// Often the leader.
-    fn some_member(&mut self) -> NodeId {
+    /// Picks a random member, with a bias towards the leader.
+    fn random_member(&mut self) -> NodeId {
         let present = self.ids();
         let members: Vec<NodeId> =
             self.checks.members.all().into_iter().filter(|node| present.contains(node)).collect();
@@ -83,23 +83,24 @@ impl<M: Machine> World<M> {
         self.rng.pick(&choice).copied().unwrap_or(present[0])
     }
 
-    /// A new disk wants to join, or one that asks again because it lost the answer.
+    /// Sends a join request for a new disk, or repeats an earlier request as if its response had been lost.
     fn ask_to_join(&mut self) -> Outcome {
-        let most = self.plan.churn.as_ref().map_or(0, |churn| churn.most_nodes);
-        let again = self.newcomers.disks > 0 && (self.rng.chance(200) || self.nodes.len() >= most);
-        let disk = if again { 1 + self.rng.below(self.newcomers.disks) } else { self.newcomers.disks + 1 };
-        if self.nodes.len() >= most && !again {
+        let max_nodes = self.plan.churn.as_ref().map_or(0, |churn| churn.max_nodes);
+        let is_retry = self.newcomers.disks > 0 && (self.rng.chance(200) || self.nodes.len() >= max_nodes);
+        let disk = if is_retry { 1 + self.rng.below(self.newcomers.disks) } else { self.newcomers.disks + 1 };
+        if self.nodes.len() >= max_nodes && !is_retry {
             return Ok(());
         }
         self.newcomers.disks = self.newcomers.disks.max(disk);
-        let card = self.rng.below(1 << 16);
-        self.order(Request::Join, Order::Enrol { disk, card })
+        let metadata = self.rng.below(1 << 16);
+        self.order(Request::Join, RosterOp::Enrol { disk, metadata })
     }
 
-    /// Asks the leader, and writes down what is granted.
-    fn order(&mut self, request: Request, order: Order) -> Outcome {
+    /// Checks a request with the leader, and proposes `order` if it is granted. Occasionally proposes a refused request
+    /// too.
+    fn order(&mut self, request: Request, order: RosterOp) -> Outcome {
         let Some(leader) = self.ready_leader() else { return Ok(()) };
-        let answer = self.nodes[&leader].replica.as_ref().and_then(|replica| replica.ask(request).ok());
+        let answer = self.nodes[&leader].replica.as_ref().and_then(|replica| replica.check_request(request).ok());
         let Some(answer) = answer else { return Ok(()) };
         if answer.granted {
             self.checks.counters.requests_granted += 1;
@@ -109,24 +110,25 @@ impl<M: Machine> World<M> {
                 return Ok(());
             }
         }
-        self.tell(|| format!("node {leader} is to write {order:?}: {}", answer.text));
+        self.log_event(|| format!("node {leader} is to write {order:?}: {}", answer.text));
         self.write_order_at(leader, order)
     }
 
-    fn write_order(&mut self, order: Order) -> Outcome {
+    fn write_order(&mut self, order: RosterOp) -> Outcome {
         let leader = self.ready_leader();
         leader.map_or(Ok(()), |leader| self.write_order_at(leader, order))
     }
 
-    fn write_order_at(&mut self, leader: NodeId, order: Order) -> Outcome {
-        let id = self.clients.number();
-        self.clients.proposes_itself(id, leader);
-        self.deliver(leader, Delivery::Ask { id, what: Ask::Order(order) })
+    fn write_order_at(&mut self, leader: NodeId, order: RosterOp) -> Outcome {
+        let id = self.clients.next_id();
+        self.clients.add_internal_proposal(id, leader);
+        self.deliver(leader, Delivery::Propose { id, kind: ProposalKind::Roster(order) })
     }
 
     fn hand_over(&mut self, to: NodeId) -> Outcome {
         let Some(leader) = self.ready_leader() else { return Ok(()) };
-        let answer = self.nodes[&leader].replica.as_ref().and_then(|replica| replica.ask(Request::Transfer(to)).ok());
+        let answer =
+            self.nodes[&leader].replica.as_ref().and_then(|replica| replica.check_request(Request::Transfer(to)).ok());
         if answer.is_none_or(|answer| !answer.granted) {
             return Ok(());
         }
@@ -134,8 +136,8 @@ impl<M: Machine> World<M> {
         self.feed(leader, Input::Transfer { to: Some(to) })
     }
 
-    /// For longer than the node keeps its vote, sometimes for longer than it stays a member.
-    fn send_away(&mut self, node: NodeId) {
+    /// Pauses or stops a node for long enough to lose its vote, and sometimes long enough to be removed.
+    fn take_offline(&mut self, node: NodeId) {
         let Some(Settings { replace_ms, forget_ms, .. }) = self.plan.churn.as_ref().map(|churn| churn.settings.clone())
         else {
             return;
@@ -144,25 +146,25 @@ impl<M: Machine> World<M> {
         let length = at_least + self.rng.below(replace_ms);
         self.checks.counters.absences += 1;
         if self.rng.chance(300) {
-            self.tell(|| format!("node {node} stands still for {length} ms"));
+            self.log_event(|| format!("node {node} stands still for {length} ms"));
             self.node(node).paused_until = self.now + length;
             return;
         }
-        self.die(node, &format!("is switched off for {length} ms"));
-        self.node(node).away_until = self.now + length;
+        self.kill(node, &format!("is switched off for {length} ms"));
+        self.node(node).offline_until = self.now + length;
         self.schedule(length, Event::Fault(Fault::Restart(node)));
     }
 
-    /// An entry is applied for the first time: what it means for the members.
-    pub(crate) fn first_applied(&mut self, id: NodeId, entry: &Committed) -> Outcome {
+    /// Updates the expected roster when an entry is applied for the first time, and handles any new enrolment.
+    pub(crate) fn on_first_apply(&mut self, id: NodeId, entry: &Committed) -> Outcome {
         let roster = &self.nodes[&id].state.roster;
         match &entry.kind {
             CommittedKind::Configuration(_) => self.checks.members.roster = roster.clone(),
             CommittedKind::Command(command) => {
-                let Command::Roster(order) = orders::read(command) else { return Ok(()) };
+                let Command::Roster(order) = roster_ops::decode_command(command) else { return Ok(()) };
                 self.checks.members.roster = roster.clone();
-                if let Order::Enrol { disk, .. } = order {
-                    return self.numbered(disk);
+                if let RosterOp::Enrol { disk, .. } = order {
+                    return self.on_enrolled(disk);
                 }
             }
             CommittedKind::Empty => {}
@@ -170,53 +172,54 @@ impl<M: Machine> World<M> {
         Ok(())
     }
 
-    /// A disk has its number, and hears of it.
-    fn numbered(&mut self, disk: u64) -> Outcome {
-        let incarnation = orders::incarnation(disk);
+    /// Checks the node number assigned to a newly enrolled disk, and schedules the node's startup.
+    fn on_enrolled(&mut self, disk: u64) -> Outcome {
+        let incarnation = roster_ops::incarnation(disk);
         let records = self.checks.members.roster.records().iter();
         let mut known = records.filter(|(_, record)| record.incarnation.as_ref() == Some(&incarnation));
         let Some((node, _)) = known.next().map(|(node, record)| (*node, record.stage)) else { return Ok(()) };
-        self.checks.members.numbered(node, &incarnation)?;
+        self.checks.members.check_node_number(node, &incarnation)?;
         let started = self.nodes.get(&node).is_some_and(|node| node.config.hello.incarnation == incarnation);
-        // Some never come.
+        // About 5% of enrolled nodes never start.
         if !started && !self.rng.chance(50) {
             let long = self.rng.chance(200);
             let delay = 10 + self.rng.below(if long { 5_000 } else { 300 });
-            self.schedule(delay, Event::ComeUp { node, disk });
+            self.schedule(delay, Event::StartJoiner { node, disk });
         }
         Ok(())
     }
 
-    /// A newcomer has founded its log as one that joins, and starts.
-    pub(crate) fn come_up(&mut self, id: NodeId, disk: u64) -> Outcome {
-        let incarnation = orders::incarnation(disk);
+    /// Starts a joining node with an empty log.
+    pub(crate) fn start_joiner(&mut self, id: NodeId, disk: u64) -> Outcome {
+        let incarnation = roster_ops::incarnation(disk);
         let before = self.nodes.get(&id);
         if before.is_some_and(|node| node.config.hello.incarnation.starts_with(&incarnation)) {
             return Ok(());
         }
-        let life = before.map_or(0, |node| node.life + 1);
+        let life = before.map_or(0, |node| node.generation + 1);
         let synchronous = self.rng.chance(self.plan.synchronous_permille);
         let hello = Hello { cluster_id: CLUSTER.to_owned(), epoch: self.epoch, node: id, incarnation };
         let mut node = Node::new(hello, &[], synchronous, |config| self.plan.configure(config));
-        (node.life, node.joined) = (life, true);
+        (node.generation, node.joined) = (life, true);
         node.skew = i64::try_from(self.rng.below(self.plan.skew_ms + 1)).unwrap_or(0);
         node.system_clock = node.skew;
-        self.tell(|| format!("node {id} joins, on an empty disk"));
+        self.log_event(|| format!("node {id} joins, on an empty disk"));
         self.nodes.insert(id, node);
-        // All tick at the same moments: what is done every so many of them is done at multiples.
+        // Align this node's ticks with those of the other nodes, since periodic work runs at multiples of the tick
+        // interval.
         let tick = self.nodes[&id].config.tick_ms;
         self.schedule(tick - self.now % tick, Event::Tick(id));
         self.start(id)
     }
 
-    /// A leader is about to write a change of the configuration: may it?
+    /// Checks that any configuration change that a leader is about to write is safe.
     pub(crate) fn check_changes(&self, id: NodeId, effect: &Effect) -> Outcome {
         let (Effect::Persist(persist), Some(churn)) = (effect, &self.plan.churn) else { return Ok(()) };
         let node = &self.nodes[&id];
         let changes = persist.entries.iter().filter(|entry| entry.entry_type != EntryType::EntryNormal as i32);
         for entry in changes.filter(|entry| node.leads_in(entry.term)) {
             let Some(status) = node.replica.as_ref().map(Replica::<SimDisk>::status) else { return Ok(()) };
-            let proposed = Proposed {
+            let proposed = ProposedChange {
                 leader: id,
                 entry,
                 conf_state: &status.conf_state,
@@ -224,32 +227,35 @@ impl<M: Machine> World<M> {
                 settle_ms: churn.settings.settle_ms,
             };
             let lag = churn.settings.lag_ms;
-            let heard = |peer: NodeId| node.heard.get(&peer).is_some_and(|at| self.now - at <= lag);
+            let heard = |peer: NodeId| node.last_heard.get(&peer).is_some_and(|at| self.now - at <= lag);
             proposed.check(heard)?;
         }
         Ok(())
     }
 
-    /// Checks that a removed node that knows of its removal does not lead (trap 3).
-    pub(crate) fn leads_as_a_voter(&self, id: NodeId) -> Outcome {
+    /// Checks that a node stops leading once it knows that it was removed (trap 3 in `tests/README.md`).
+    pub(crate) fn check_removed_leader(&self, id: NodeId) -> Outcome {
         let node = &self.nodes[&id];
-        if node.role.role != Role::Leader || !self.checks.members.is_gone(id) {
+        if node.role.role != Role::Leader || !self.checks.members.is_removed(id) {
             return Ok(());
         }
         let Some(status) = node.replica.as_ref().map(Replica::<SimDisk>::status) else { return Ok(()) };
         ensure(status.is_member() || status.role != Role::Leader, || format!("node {id} was removed, and leads on"))
     }
 
-    /// Everyone who belongs to the cluster has its place, and nothing is left to be done: the configuration is not joint; no
-    /// newcomer waits although there is room; the voters are as many as there should be, as far as nodes are healthy; nobody
-    /// who is to leave is there that could go.
-    pub(crate) fn is_at_rest(&self) -> bool {
+    /// Returns true if the membership has stabilized:
+    ///
+    /// - The configuration isn't joint.
+    /// - No running node is waiting to join, unless the cluster is full.
+    /// - No more spares can be promoted.
+    /// - No unwanted node can be removed, replaced or relieved of leadership.
+    pub(crate) fn is_membership_stable(&self) -> bool {
         let Some(churn) = &self.plan.churn else { return true };
         let (members, settings) = (&self.checks.members, &churn.settings);
-        let conf = &members.now;
-        let leads = |node: &&Node<M>| node.is_up() && node.role.ready && self.left_out != Some(node.config.node);
+        let conf = &members.current;
+        let leads = |node: &&Node<M>| node.is_up() && node.role.ready && self.isolated_node != Some(node.config.node);
         let Some(leader) = self.nodes.values().find(leads) else { return false };
-        let sound = |node: &NodeId| self.is_sound(*node);
+        let sound = |node: &NodeId| self.is_healthy(*node);
         let stays = |node: &NodeId| {
             members.roster.records().get(node).is_some_and(|record| record.stage == Stage::Member && !record.drained)
         };
@@ -265,16 +271,21 @@ impl<M: Machine> World<M> {
         let spares = conf.learners.iter().filter(|node| sound(node) && stays(node)).count();
         let voters = conf.voters.len();
         let more = if voters.is_multiple_of(2) { 1 } else { 2 };
-        let room = voters + more <= settings.target_voters && spares >= more;
+        let can_promote = voters + more <= settings.target_voters && spares >= more;
         let silent = |node: &NodeId| !self.nodes.get(node).is_some_and(Node::is_up);
         let unwanted = |node: &&NodeId| **node != leader.config.node && (silent(node) || !stays(node));
-        // The others could finish it alone.
-        let can_go =
+        // A voter can be replaced if the other healthy voters form a majority without it.
+        let is_replaceable =
             |node: &&NodeId| conf.voters.iter().filter(|voter| voter != node && sound(voter)).count() > voters / 2;
-        let dismissed = spares > 0 && conf.voters.iter().filter(unwanted).any(|node| can_go(&node));
+        let can_swap = spares > 0 && conf.voters.iter().filter(unwanted).any(|node| is_replaceable(&node));
         let successor = |node: &NodeId| *node != leader.config.node && sound(node) && stays(node);
-        let led_well = stays(&leader.config.node) || !conf.voters.iter().any(successor);
+        let leader_can_stay = stays(&leader.config.node) || !conf.voters.iter().any(successor);
         let full = members.all().len() >= settings.max_members;
-        conf.voters_outgoing.is_empty() && (!waiting || full) && !leaving && !room && !dismissed && led_well
+        conf.voters_outgoing.is_empty()
+            && (!waiting || full)
+            && !leaving
+            && !can_promote
+            && !can_swap
+            && leader_can_stay
     }
 }

@@ -1,4 +1,4 @@
-//! Clients: they propose, retry what was refused or is unknown, and read.
+//! Simulated clients. They propose writes, retry writes that were refused or have an unknown outcome, and read.
 
 use std::collections::BTreeMap;
 
@@ -6,138 +6,141 @@ use crate::{
     Committed, Input, NodeId, Refused, Reply, RequestId, Role,
     sim::{
         checks::{Outcome, ensure},
-        clocks::WRONG_MS,
+        clocks::MAX_CLOCK_ERROR_MS,
         machine::Machine,
-        node::{Ask, Delivery},
+        node::{Delivery, ProposalKind},
         world::{Event, World},
     },
 };
 
-/// Requests are numbered within a seed; the number holds both, so that it alone says what is asked.
+/// The size of each seed's range of request numbers. A request number encodes both the seed and a counter, so the
+/// command can be derived from that number alone.
 const REQUESTS_PER_SEED: u64 = 1 << 24;
 
-/// A proposal without an answer.
+/// A proposal that hasn't been answered yet.
 #[derive(Clone, Copy, Debug)]
 struct Proposal {
     node: NodeId,
-    /// The client's request; 0 for a leader's duty.
+    /// The client's request number, or 0 if the leader made the proposal itself.
     request: u64,
-    /// The error of the clock that stamped it.
-    stamped_off: i64,
+    /// The error of the clock that stamped the proposal, in milliseconds.
+    clock_error_ms: i64,
 }
 
-/// A read without an answer.
+/// A read that hasn't been answered yet.
 #[derive(Clone, Copy, Debug)]
-struct Reading {
+struct PendingRead {
     node: NodeId,
     term: u64,
-    /// The last write that was acknowledged when it began: its index and its request.
-    written: (u64, u64),
-    /// The newest state that a read had shown when it began.
-    shown: u64,
+    /// The log index and request number of the last write acknowledged before this read began.
+    last_write: (u64, u64),
+    /// The highest applied index that any read had seen before this read began.
+    max_read_index: u64,
 }
 
-/// The requests that clients wait for, and the answers they got.
+/// Tracks the clients' pending requests and the responses they have received.
 #[derive(Debug, Default)]
 pub(crate) struct Clients {
-    next: RequestId,
+    last_id: RequestId,
     proposals: BTreeMap<RequestId, Proposal>,
-    /// Requests to try again.
-    again: Vec<u64>,
-    reads: BTreeMap<RequestId, Reading>,
-    /// The last acknowledged write: its index and request.
-    written: (u64, u64),
-    /// Every acknowledged request.
+    /// Requests waiting to be retried.
+    retries: Vec<u64>,
+    reads: BTreeMap<RequestId, PendingRead>,
+    /// The log index and request number of the last acknowledged write.
+    last_write: (u64, u64),
+    /// The numbers of all acknowledged requests.
     acknowledged: Vec<u64>,
-    /// The newest state that a read has shown.
-    shown: u64,
-    /// The index of a write acknowledged after the healing.
-    pub(crate) last_after_healing: Option<u64>,
-    /// The first request that was asked after the healing.
-    healed_from: Option<RequestId>,
+    /// The highest applied index that any read has seen.
+    max_read_index: u64,
+    /// The log index of the first acknowledged write that was proposed after all faults were healed.
+    pub(crate) write_after_healing: Option<u64>,
+    /// The ID of the first request sent after all faults were healed.
+    first_id_after_healing: Option<RequestId>,
 }
 
 impl Clients {
-    /// Everything asked before the healing, of a node that lived on, was answered one way or the other.
+    /// Returns true if all requests sent before faults were healed have been answered. Requests to a node that crashed
+    /// don't count.
     pub(crate) fn all_answered(&self) -> bool {
-        let from = self.healed_from.unwrap_or(0);
+        let from = self.first_id_after_healing.unwrap_or(0);
         self.proposals.range(..from).next().is_none() && self.reads.range(..from).next().is_none()
     }
 
-    /// A number for something new.
-    pub(crate) fn number(&mut self) -> RequestId {
-        self.next += 1;
-        self.next
+    /// Allocates a new request ID.
+    pub(crate) fn next_id(&mut self) -> RequestId {
+        self.last_id += 1;
+        self.last_id
     }
 
-    /// A leader proposes something by itself.
-    pub(crate) fn proposes_itself(&mut self, id: RequestId, node: NodeId) {
-        self.proposals.insert(id, Proposal { node, request: 0, stamped_off: 0 });
+    /// Registers a proposal that the leader makes itself, without a client.
+    pub(crate) fn add_internal_proposal(&mut self, id: RequestId, node: NodeId) {
+        self.proposals.insert(id, Proposal { node, request: 0, clock_error_ms: 0 });
     }
 
-    /// It had nothing to propose.
+    /// Forgets a registered proposal, because there turned out to be no command to propose.
     pub(crate) fn withdraw(&mut self, id: RequestId) {
         self.proposals.remove(&id);
     }
 
-    /// A proposal was stamped by a clock that is so far off.
-    pub(crate) fn stamped(&mut self, id: RequestId, off: i64) {
+    /// Records the error of the clock that stamped a proposal.
+    pub(crate) fn record_clock_error(&mut self, id: RequestId, error_ms: i64) {
         if let Some(proposal) = self.proposals.get_mut(&id) {
-            proposal.stamped_off = off;
+            proposal.clock_error_ms = error_ms;
         }
     }
 
-    /// The cluster was recovered, and goes on with what these requests and entries up to `kept` have brought about.
-    pub(crate) fn recovered(&mut self, effective: &BTreeMap<u64, u64>, kept: u64) {
+    /// Forgets the writes and reads that were lost with a majority. `effective` maps each surviving request to its log
+    /// index, and `kept` is the last surviving index.
+    pub(crate) fn apply_recovery(&mut self, effective: &BTreeMap<u64, u64>, kept: u64) {
         self.acknowledged.retain(|request| effective.contains_key(request));
-        let still = self.acknowledged.iter().filter_map(|request| Some((*effective.get(request)?, *request)));
-        self.written = still.max().unwrap_or_default();
-        self.shown = self.shown.min(kept);
+        let surviving = self.acknowledged.iter().filter_map(|request| Some((*effective.get(request)?, *request)));
+        self.last_write = surviving.max().unwrap_or_default();
+        self.max_read_index = self.max_read_index.min(kept);
     }
 
-    /// Every acknowledged request.
+    /// Returns the numbers of all acknowledged requests.
     pub(crate) fn acknowledged(&self) -> &[u64] {
         &self.acknowledged
     }
 }
 
 impl<M: Machine> World<M> {
-    /// A client does something.
-    pub(crate) fn client(&mut self) -> Outcome {
-        let pause = if self.healed { 40 } else { 1 + self.rng.below(2 * self.plan.client_gap_ms) };
-        self.schedule(pause, Event::Client);
+    /// Sends a random read or write to a node, and schedules the next client request.
+    pub(crate) fn run_client(&mut self) -> Outcome {
+        let delay = if self.healed { 40 } else { 1 + self.rng.below(2 * self.plan.client_gap_ms) };
+        self.schedule(delay, Event::Client);
         let Some(node) = self.choose_node() else { return Ok(()) };
-        let id = self.clients.number();
+        let id = self.clients.next_id();
         if self.rng.chance(self.plan.reads_permille) {
-            let Clients { written, shown, .. } = self.clients;
+            let Clients { last_write, max_read_index, .. } = self.clients;
             let term = self.nodes[&node].role.term;
-            self.clients.reads.insert(id, Reading { node, term, written, shown });
+            self.clients.reads.insert(id, PendingRead { node, term, last_write, max_read_index });
             return self.feed(node, Input::Read { id });
         }
-        let retry = !self.clients.again.is_empty() && self.rng.chance(500);
-        let request = if retry { self.clients.again.pop() } else { None };
+        let retry = !self.clients.retries.is_empty() && self.rng.chance(500);
+        let request = if retry { self.clients.retries.pop() } else { None };
         let request = request.unwrap_or(self.seed * REQUESTS_PER_SEED + id);
-        self.clients.proposals.insert(id, Proposal { node, request, stamped_off: 0 });
+        self.clients.proposals.insert(id, Proposal { node, request, clock_error_ms: 0 });
         self.checks.counters.proposals += 1;
-        self.deliver(node, Delivery::Ask { id, what: Ask::Request(request) })
+        self.deliver(node, Delivery::Propose { id, kind: ProposalKind::Request(request) })
     }
 
-    /// Mostly the leader.
+    /// Picks a running node to send a request to, usually the leader.
     fn choose_node(&mut self) -> Option<NodeId> {
         let up: Vec<NodeId> = self.nodes.iter().filter(|(_, node)| node.is_up()).map(|(id, _)| *id).collect();
         let leads = |id: &NodeId| self.nodes[id].role.role == Role::Leader;
         let leaders: Vec<NodeId> = up.iter().copied().filter(leads).collect();
-        let astray = self.rng.chance(self.plan.astray_permille);
-        let choice = if astray || leaders.is_empty() { up } else { leaders };
+        let any_node = self.rng.chance(self.plan.any_node_permille);
+        let choice = if any_node || leaders.is_empty() { up } else { leaders };
         self.rng.pick(&choice).copied()
     }
 
-    /// A node's answer.
-    pub(crate) fn replied(&mut self, node: NodeId, reply: &Reply) -> Outcome {
+    /// Handles a node's reply to a client request.
+    pub(crate) fn on_reply(&mut self, node: NodeId, reply: &Reply) -> Outcome {
         match reply {
             Reply::Appended { id, .. } => {
-                let off = self.clients.proposals.get(id).map_or(0, |proposal| proposal.stamped_off);
-                ensure(self.has_two_clocks() || off.abs() < WRONG_MS, || {
+                let off = self.clients.proposals.get(id).map_or(0, |proposal| proposal.clock_error_ms);
+                ensure(self.has_too_few_clocks() || off.abs() < MAX_CLOCK_ERROR_MS, || {
                     format!("node {node} stamps with a clock that is {off} ms off")
                 })
             }
@@ -158,15 +161,15 @@ impl<M: Machine> World<M> {
                 self.clients.reads.remove(id);
                 Ok(())
             }
-            Reply::ReadReady { id, index } => self.read_ready(node, *id, *index),
+            Reply::ReadReady { id, index } => self.check_read(node, *id, *index),
         }
     }
 
-    /// A read may go ahead: on a state that holds everything acknowledged, and everything another read has shown, before it
-    /// began.
-    fn read_ready(&mut self, node: NodeId, id: RequestId, index: u64) -> Outcome {
+    /// Checks that a read is linearizable. The node's state must include all writes that were acknowledged, or seen by
+    /// another read, before this read began.
+    fn check_read(&mut self, node: NodeId, id: RequestId, index: u64) -> Outcome {
         let Some(read) = self.clients.reads.remove(&id) else { return Ok(()) };
-        let Reading { term, written: (floor, request), shown, .. } = read;
+        let PendingRead { term, last_write: (floor, request), max_read_index, .. } = read;
         let (state, role) = (&self.nodes[&node].state, &self.nodes[&node].role);
         let applied = state.applied.index;
         let counters = &mut self.checks.counters;
@@ -175,11 +178,13 @@ impl<M: Machine> World<M> {
         counters.reads_across_leaders += u64::from(role.term != term);
         ensure(applied >= index, || format!("node {node} reads at {index} what it has applied up to {applied} only"))?;
         ensure(index >= floor, || format!("node {node} reads at {index}, but {floor} was acknowledged before"))?;
-        ensure(applied >= shown, || format!("node {node} shows entry {applied}, but a read has shown {shown} before"))?;
+        ensure(applied >= max_read_index, || {
+            format!("node {node} shows entry {applied}, but a read has shown {max_read_index} before")
+        })?;
         ensure(request == 0 || state.machine.holds(request), || {
             format!("node {node} reads a state without the acknowledged request {request}")
         })?;
-        self.clients.shown = self.clients.shown.max(applied);
+        self.clients.max_read_index = self.clients.max_read_index.max(applied);
         Ok(())
     }
 
@@ -187,11 +192,11 @@ impl<M: Machine> World<M> {
         if let Some(proposal) = self.clients.proposals.remove(&id)
             && proposal.request != 0
         {
-            self.clients.again.push(proposal.request);
+            self.clients.retries.push(proposal.request);
         }
     }
 
-    /// The node that took a proposal has applied it: the client is told.
+    /// Acknowledges a write to its client, once the node that proposed the entry has applied it.
     pub(crate) fn acknowledge(&mut self, entry: &Committed) {
         let Some((id, proposal)) = entry.proposal.and_then(|id| Some((id, self.clients.proposals.remove(&id)?))) else {
             return;
@@ -200,15 +205,15 @@ impl<M: Machine> World<M> {
             return;
         }
         self.checks.counters.acknowledged += 1;
-        self.clients.written = self.clients.written.max((entry.index, proposal.request));
+        self.clients.last_write = self.clients.last_write.max((entry.index, proposal.request));
         self.clients.acknowledged.push(proposal.request);
-        if self.clients.healed_from.is_some_and(|from| id >= from) {
-            self.clients.last_after_healing.get_or_insert(entry.index);
+        if self.clients.first_id_after_healing.is_some_and(|from| id >= from) {
+            self.clients.write_after_healing.get_or_insert(entry.index);
         }
     }
 
-    /// A node died: what was proposed there may or may not take effect.
-    pub(crate) fn forget_node(&mut self, node: NodeId) {
+    /// Abandons the requests pending on a crashed node. Its proposals may or may not take effect, so they are retried.
+    pub(crate) fn abandon_requests(&mut self, node: NodeId) {
         let at_node = self.clients.proposals.iter().filter(|(_, proposal)| proposal.node == node);
         let lost: Vec<RequestId> = at_node.map(|(id, _)| *id).collect();
         for id in lost {
@@ -217,8 +222,8 @@ impl<M: Machine> World<M> {
         self.clients.reads.retain(|_, read| read.node != node);
     }
 
-    /// From here on a new write proves progress.
+    /// Marks the start of the healed phase. Only writes proposed from now on count as progress.
     pub(crate) fn expect_progress(&mut self) {
-        self.clients.healed_from = Some(self.clients.next + 1);
+        self.clients.first_id_after_healing = Some(self.clients.last_id + 1);
     }
 }

@@ -1,70 +1,78 @@
-//! Time: clocks that are compared over connections and set by careless hands, and what leaders do when it passes.
+//! Simulated clocks: clock faults, clock comparisons between nodes, and the leader's time-driven proposals.
 
 use crate::{
     Input, NodeId, Trust,
     sim::{
         checks::Outcome,
         machine::Machine,
-        node::{Ask, Delivery},
-        orders,
+        node::{Delivery, ProposalKind},
+        roster_ops,
         world::World,
     },
 };
 
-/// The beginning of simulated time, Unix milliseconds.
+/// The start of simulated time, in Unix milliseconds.
 const EPOCH_MS: i64 = 1_788_264_000_000;
-/// A clock that stamps is never further off than this: a second from the median of clocks, which are a little off.
-pub(crate) const WRONG_MS: i64 = 1_500;
-/// The errors of wrong clocks: too small to see, a slip, a time zone, a dead battery.
+/// The limit on the error of a clock that stamps commands: one second from the median clock, plus a margin for normal
+/// skew.
+pub(crate) const MAX_CLOCK_ERROR_MS: i64 = 1_500;
+/// The clock errors to inject. They model a barely noticeable error, a small slip, a wrong time zone and a dead
+/// battery.
 const FAULTS_MS: &[i64] = &[2_500, -2_500, 5_000, 3_600_000, -3_600_000, 30 * 86_400_000, -400 * 86_400_000];
-/// The small errors among them. If no majority of clocks agrees, the state has to live with the time it is given.
+/// The number of small errors at the start of `FAULTS_MS`. Only these are used if no majority can outvote a wrong
+/// clock, because the state machine then has to accept the wrong time.
 const SMALL_FAULTS: usize = 3;
-/// Between two faults of a run.
-const APART_MS: i64 = 10_000;
-/// A leader lets time pass at least this often.
+/// Each clock fault in a run is enlarged by this much more than the previous one, so that no two are equal.
+const FAULT_SPACING_MS: i64 = 10_000;
+/// An idle leader advances cluster time at least this often.
 const IDLE_MS: i64 = 5_000;
-/// A clock that is so near to the state's time has run on from it.
-const NEAR_MS: u64 = 5 * 60_000;
+/// A clock within this distance of cluster time is assumed to have run without a jump.
+const CONTINUITY_WINDOW_MS: u64 = 5 * 60_000;
 
-/// The true time.
+/// Converts simulated milliseconds to the true Unix time in milliseconds.
 pub(crate) fn true_time(now: u64) -> i64 {
     EPOCH_MS.saturating_add_unsigned(now)
 }
 
 impl<M: Machine> World<M> {
-    /// Returns how far a clock will be wrong: never twice the same, for two clocks that are wrong alike, one of them as
-    /// it was heard last, would rightly be believed.
+    /// Picks the error for a clock fault, in milliseconds.
+    ///
+    /// Never returns the same error twice. A wrong clock could otherwise agree with the last reading of another wrong
+    /// clock, and the cluster would correctly accept their time.
     pub(crate) fn draw_clock_fault(&mut self) -> i64 {
-        let faults = if self.has_two_clocks() { &FAULTS_MS[..SMALL_FAULTS] } else { FAULTS_MS };
-        let by = *self.rng.pick(faults).expect("there are faults");
-        let apart = i64::try_from(self.checks.counters.clock_faults).unwrap_or(0) * APART_MS;
-        if by < 0 { by - apart } else { by + apart }
+        let faults = if self.has_too_few_clocks() { &FAULTS_MS[..SMALL_FAULTS] } else { FAULTS_MS };
+        let error_ms = *self.rng.pick(faults).expect("there are faults");
+        let spacing = i64::try_from(self.checks.counters.clock_faults).unwrap_or(0) * FAULT_SPACING_MS;
+        if error_ms < 0 { error_ms - spacing } else { error_ms + spacing }
     }
 
-    /// The cluster has, or had, fewer than three voters: of two clocks nobody can say which is wrong.
-    pub(crate) fn has_two_clocks(&self) -> bool {
+    /// Returns true if the cluster has, or once had, fewer than three voters. With only two clocks, there is no way to
+    /// tell which one is wrong.
+    pub(crate) fn has_too_few_clocks(&self) -> bool {
         self.plan.nodes < 3 || self.checks.counters.recoveries > 0
     }
 
-    /// No clock is wrong: two wrong ones of three could outvote the right one.
+    /// Returns true if no clock is wrong. Clock faults must not overlap, since two wrong clocks out of three could
+    /// outvote the correct one.
     pub(crate) fn all_clocks_are_right(&self) -> bool {
         self.nodes
             .values()
-            .all(|node| node.system_clock == node.skew && (node.stamping_clock - node.skew).abs() < WRONG_MS)
+            .all(|node| node.system_clock == node.skew && (node.stamping_clock - node.skew).abs() < MAX_CLOCK_ERROR_MS)
     }
 
-    /// Returns how far several clocks will be wrong alike: too far to have run on.
-    pub(crate) fn draw_common_fault(&mut self) -> i64 {
-        let far: Vec<i64> = FAULTS_MS.iter().copied().filter(|by| by.unsigned_abs() > NEAR_MS).collect();
-        *self.rng.pick(&far).expect("there are such faults")
+    /// Picks an error for several clocks to share. The error is too large for the clocks to count as continuous.
+    pub(crate) fn draw_shared_clock_fault(&mut self) -> i64 {
+        let large: Vec<i64> =
+            FAULTS_MS.iter().copied().filter(|error_ms| error_ms.unsigned_abs() > CONTINUITY_WINDOW_MS).collect();
+        *self.rng.pick(&large).expect("there are such faults")
     }
 
-    /// Returns what vouches for a node's system clock.
+    /// Returns the level of trust in a node's system clock.
     fn trust(&self, id: NodeId) -> Trust {
         let node = &self.nodes[&id];
         let state_ms = node.state.machine.now_ms();
-        let here_ms = true_time(self.now) + node.system_clock;
-        if state_ms == 0 || state_ms.abs_diff(here_ms) <= NEAR_MS {
+        let system_ms = true_time(self.now) + node.system_clock;
+        if state_ms == 0 || state_ms.abs_diff(system_ms) <= CONTINUITY_WINDOW_MS {
             Trust::Continuous
         } else if node.system_clock == node.skew {
             Trust::Synchronised
@@ -73,8 +81,9 @@ impl<M: Machine> World<M> {
         }
     }
 
-    /// The time that a node stamps with, and how far it is off; that of its state while none is confirmed.
-    fn time_at(&self, id: NodeId) -> (i64, i64) {
+    /// Returns the time that a node would stamp a command with, and that time's error. Uses the state machine's time
+    /// while the node's clock is unconfirmed.
+    fn stamp_time(&self, id: NodeId) -> (i64, i64) {
         let node = &self.nodes[&id];
         if node.replica.as_ref().is_some_and(|replica| replica.clock_verdict().confirmed) {
             (true_time(self.now) + node.stamping_clock, node.stamping_clock)
@@ -83,18 +92,18 @@ impl<M: Machine> World<M> {
         }
     }
 
-    /// A person sets a node's system clock: so far wrong, or right.
+    /// Sets a node's system clock `ahead_ms` ahead of its normal time. Pass 0 to correct the clock.
     pub(crate) fn set_clock(&mut self, node: NodeId, ahead_ms: i64) -> Outcome {
         self.node(node).system_clock = self.nodes[&node].skew + ahead_ms;
         self.compare_clocks(node)
     }
 
-    /// A node and those it is connected to measure each other's clocks.
+    /// Makes a node and each of its connected peers measure each other's clock offset.
     pub(crate) fn compare_clocks(&mut self, node: NodeId) -> Outcome {
         for peer in self.ids().into_iter().filter(|peer| *peer != node) {
             let connected = [(node, peer), (peer, node)].iter().all(|link| self.connections.contains(link));
             let awake = [node, peer].iter().all(|id| self.nodes[id].is_up() && self.nodes[id].paused_until <= self.now);
-            if !connected || !awake || self.network.is_broken(node, peer) {
+            if !connected || !awake || self.network.is_cut_either_way(node, peer) {
                 continue;
             }
             for (from, to) in [(node, peer), (peer, node)] {
@@ -106,43 +115,49 @@ impl<M: Machine> World<M> {
         Ok(())
     }
 
-    /// A node reads its system clock.
+    /// Passes a reading of the system clock to a node's replica.
     pub(crate) fn read_clock(&mut self, node: NodeId) -> Outcome {
         let ahead_ms = self.nodes[&node].system_clock - self.nodes[&node].stamping_clock;
         self.feed(node, Input::SystemClock { ahead_ms, trust: self.trust(node) })
     }
 
-    /// Does what a leader does unasked: opens its term, and lets time pass if something waits for it.
-    pub(crate) fn duties(&mut self, id: NodeId) -> Outcome {
-        let (now, _) = self.time_at(id);
+    /// Makes a leader propose a command that advances cluster time. This happens at the start of its term, when a job
+    /// is due, and after `IDLE_MS` without commands.
+    pub(crate) fn advance_cluster_time(&mut self, id: NodeId) -> Outcome {
+        let (now, _) = self.stamp_time(id);
         let node = self.node(id);
         if !node.role.ready {
             return Ok(());
         }
         let machine = &node.state.machine;
-        let begins = node.begun_term != node.role.term;
-        if !begins && !machine.is_due(now) && now - machine.now_ms() < IDLE_MS {
+        let is_new_term = node.opened_term != node.role.term;
+        if !is_new_term && !machine.is_due(now) && now - machine.now_ms() < IDLE_MS {
             return Ok(());
         }
-        let since_ms = begins.then(|| machine.now_ms()).filter(|since| *since > 0);
-        node.begun_term = node.role.term;
-        let ask = self.clients.number();
-        self.clients.proposes_itself(ask, id);
-        self.deliver(id, Delivery::Ask { id: ask, what: Ask::Time { since_ms } })
+        let since_ms = is_new_term.then(|| machine.now_ms()).filter(|since| *since > 0);
+        node.opened_term = node.role.term;
+        let request_id = self.clients.next_id();
+        self.clients.add_internal_proposal(request_id, id);
+        self.deliver(id, Delivery::Propose { id: request_id, kind: ProposalKind::Time { since_ms } })
     }
 
-    /// The input that a delivery comes to, stamped now.
+    /// Converts a delivery into a replica input, stamping any command with the node's current time. Returns `None` if
+    /// there is nothing to propose.
     pub(crate) fn stamp(&mut self, node: NodeId, delivery: Delivery) -> Option<Input> {
         let (id, what) = match delivery {
             Delivery::Input(input) => return Some(input),
-            Delivery::Ask { id, what } => (id, what),
+            Delivery::Propose { id, kind } => (id, kind),
         };
-        let (stamp_ms, off) = self.time_at(node);
-        self.clients.stamped(id, off);
+        let (stamp_ms, error_ms) = self.stamp_time(node);
+        self.clients.record_clock_error(id, error_ms);
         let data = match what {
-            Ask::Request(request) => Some(orders::of_machine(M::command(request, id, stamp_ms))),
-            Ask::Time { since_ms } => M::time_passes(id, stamp_ms, since_ms).map(orders::of_machine),
-            Ask::Order(order) => Some(order.encode()),
+            ProposalKind::Request(request) => {
+                Some(roster_ops::encode_machine_command(M::command(request, id, stamp_ms)))
+            }
+            ProposalKind::Time { since_ms } => {
+                M::time_command(id, stamp_ms, since_ms).map(roster_ops::encode_machine_command)
+            }
+            ProposalKind::Roster(order) => Some(order.encode()),
         };
         let Some(data) = data else {
             self.clients.withdraw(id);

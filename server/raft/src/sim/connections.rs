@@ -1,7 +1,7 @@
-//! Handshakes: a node's messages reach another one once both have accepted each other's hello.
+//! Simulated connections. A node can only send messages to a peer once both have accepted each other's hello.
 
 use crate::{
-    Greeting, Hello, Input, NodeId, Replica, TurnedAway,
+    Greeting, Hello, HelloRejection, Input, NodeId, Replica,
     sim::{
         SimDisk,
         checks::{Outcome, ensure},
@@ -10,21 +10,21 @@ use crate::{
     },
 };
 
-/// A handshake's number says in which of its lives a node said hello, and whether it called or answered.
-fn number(life: u64, answers: bool) -> u64 {
-    life * 2 + u64::from(answers)
+/// Builds a connection ID from the sender's generation and whether its hello is a reply.
+fn connection_id(generation: u64, is_reply: bool) -> u64 {
+    generation * 2 + u64::from(is_reply)
 }
 
 impl<M: Machine> World<M> {
-    /// A node calls every peer that it has no connection to.
-    pub(crate) fn call_peers(&mut self, id: NodeId) {
+    /// Sends a hello to every reachable peer that this node isn't connected to.
+    pub(crate) fn dial_peers(&mut self, id: NodeId) {
         for peer in self.ids().into_iter().filter(|peer| *peer != id) {
-            let reachable = !self.network.is_broken(id, peer);
+            let reachable = !self.network.is_cut_either_way(id, peer);
             if !reachable || self.connections.contains(&(id, peer)) || !self.nodes[&peer].is_up() {
                 continue;
             }
             if let Some(greeting) = self.greeting(id, false) {
-                let (connection, delay) = (number(self.nodes[&id].life, false), 1 + self.rng.below(3));
+                let (connection, delay) = (connection_id(self.nodes[&id].generation, false), 1 + self.rng.below(3));
                 self.schedule(delay, Event::Input { node: peer, input: Input::Hello { connection, greeting } });
             }
         }
@@ -37,31 +37,31 @@ impl<M: Machine> World<M> {
         Some(Greeting { hello, configured_at, member, durable, welcomed })
     }
 
-    /// A node has judged a hello.
-    pub(crate) fn welcome(
+    /// Continues a handshake after node `id` has accepted or rejected the hello from `peer`.
+    pub(crate) fn on_handshake_result(
         &mut self,
         id: NodeId,
         connection: u64,
         peer: NodeId,
-        result: &Result<Hello, TurnedAway>,
+        result: &Result<Hello, HelloRejection>,
     ) -> Outcome {
-        let (life, answers) = (connection / 2, connection % 2 == 1);
-        if let Err(away) = result {
-            self.turned_away(id, peer, away)?;
-            if away.removed && !answers {
-                self.checks.members.tell(peer);
-                let told = Input::TurnedAway { by: self.nodes[&id].config.hello.clone() };
-                self.schedule(2, Event::InputInLife { node: peer, life, input: told });
+        let (generation, is_reply) = (connection / 2, connection % 2 == 1);
+        if let Err(rejection) = result {
+            self.check_rejection(id, peer, rejection)?;
+            if rejection.removed && !is_reply {
+                self.checks.members.record_removal_notice(peer);
+                let input = Input::HelloRejected { by: self.nodes[&id].config.hello.clone() };
+                self.schedule(2, Event::InputForGeneration { node: peer, generation, input });
             }
             return Ok(());
         }
-        if self.nodes[&peer].life != life {
-            // It has died since.
+        if self.nodes[&peer].generation != generation {
+            // The peer has crashed since it sent the hello.
             return Ok(());
         }
-        let impostor = self.nodes[&peer].wiped && self.has_met_the_first(id, peer);
+        let impostor = self.nodes[&peer].wiped && self.knows_original_disk(id, peer);
         ensure(!impostor, || format!("node {id} accepts node {peer}, which has lost its disk since they met"))?;
-        if answers {
+        if is_reply {
             self.connections.insert((id, peer));
             if !self.nodes[&peer].wiped {
                 self.met.insert((id, peer));
@@ -71,81 +71,86 @@ impl<M: Machine> World<M> {
         }
         let Some(greeting) = self.greeting(id, true) else { return Ok(()) };
         let delay = 1 + self.rng.below(5);
-        let answer = Input::Hello { connection: number(self.nodes[&id].life, true), greeting };
-        // An answer to a call of an earlier life is void.
-        self.schedule(delay, Event::InputInLife { node: peer, life, input: answer });
+        let answer = Input::Hello { connection: connection_id(self.nodes[&id].generation, true), greeting };
+        // The reply is dropped if the peer crashes before it arrives.
+        self.schedule(delay, Event::InputForGeneration { node: peer, generation, input: answer });
         Ok(())
     }
 
-    /// A hello was refused: that of a node that lost its disk, of one that is no member or was removed, or by one of these.
-    fn turned_away(&mut self, id: NodeId, peer: NodeId, away: &TurnedAway) -> Outcome {
+    /// Checks that node `id` had a valid reason to reject the hello from `peer`. One of the two must have lost its
+    /// disk, been removed or not be a member yet.
+    fn check_rejection(&mut self, id: NodeId, peer: NodeId, rejection: &HelloRejection) -> Outcome {
         let counters = &mut self.checks.counters;
         counters.hellos_turned_away += 1;
-        counters.wiped_turned_away += u64::from(self.nodes[&peer].wiped && !away.removed);
+        counters.wiped_turned_away += u64::from(self.nodes[&peer].wiped && !rejection.removed);
         let outside = |node: &NodeId| {
             let known = self.nodes[&id].replica.as_ref().map(Replica::<SimDisk>::status);
             known.is_some_and(|status| !crate::members(&status.conf_state).contains(node))
         };
-        let gone = |node: &NodeId| self.checks.members.is_gone(*node);
-        let right = if away.removed {
+        let gone = |node: &NodeId| self.checks.members.is_removed(*node);
+        let justified = if rejection.removed {
             gone(&peer) || outside(&peer)
         } else {
-            // A newcomer may have been let in since it was refused; and a node's word of what it has applied may overtake a hello
-            // that it said before, which is refused once.
-            let overtaken = away.reason.contains("comes back with a log that ends");
+            // A joining node may have been admitted since it was rejected. Also, a node's report of its applied index
+            // may overtake its earlier hello. That stale hello is then rejected once.
+            let overtaken = rejection.reason.contains("comes back with a log that ends");
             overtaken || [id, peer].iter().any(|node| self.nodes[node].wiped || gone(node)) || self.nodes[&peer].joined
         };
-        ensure(right, || format!("node {id} turns node {peer} away: {away:?}"))
+        ensure(justified, || format!("node {id} turns node {peer} away: {rejection:?}"))
     }
 
-    /// Messages came, and were stepped. Who lost its disk is not listened to where that is known; what it said before may
-    /// still be on its way.
-    pub(crate) fn has_heard(&mut self, id: NodeId, from: &[NodeId]) -> Outcome {
+    /// Records that node `id` has stepped messages from the given peers.
+    ///
+    /// Also checks that the node ignores a peer that it knows to have lost its disk. Messages that the peer sent before
+    /// losing the disk may still arrive.
+    pub(crate) fn record_messages(&mut self, id: NodeId, from: &[NodeId]) -> Outcome {
         let now = self.now;
         for peer in from {
-            self.node(id).heard.insert(*peer, now);
+            self.node(id).last_heard.insert(*peer, now);
             if !self.nodes[peer].wiped {
                 continue;
             }
             let node = &self.nodes[&id];
-            let enrolled = node.told.records().get(peer).and_then(|record| record.incarnation.as_ref());
-            let known = enrolled.is_some_and(|known| *known != self.nodes[peer].config.hello.incarnation)
+            let enrolled = node.reported_roster.records().get(peer).and_then(|record| record.incarnation.as_ref());
+            let known_wiped = enrolled
+                .is_some_and(|known_wiped| *known_wiped != self.nodes[peer].config.hello.incarnation)
                 && self.connections.contains(&(*peer, id));
             let status = node.replica.as_ref().map(Replica::<SimDisk>::status);
             let listened = status.is_some_and(|status| {
                 status.peers.iter().any(|status| status.node == *peer && status.silent_ms == Some(0))
             });
-            ensure(!known || !listened, || {
+            ensure(!known_wiped || !listened, || {
                 format!("node {id} listens to node {peer}, whose disk it knows to be another than the one that joined")
             })?;
         }
         Ok(())
     }
 
-    /// Returns what the replica is to be told of the roster.
-    pub(crate) fn roster(&mut self, id: NodeId) -> Option<Input> {
+    /// Returns an input that passes the node's current roster to its replica, or `None` if this run has no membership
+    /// changes.
+    pub(crate) fn roster_input(&mut self, id: NodeId) -> Option<Input> {
         self.plan.churn.as_ref()?;
         let node = self.node(id);
-        node.told = node.state.roster.clone();
-        Some(Input::Roster(node.told.clone()))
+        node.reported_roster = node.state.roster.clone();
+        Some(Input::Roster(node.reported_roster.clone()))
     }
 
-    /// Returns whether `id` had a connection to `peer` while that had its first disk.
-    fn has_met_the_first(&self, id: NodeId, peer: NodeId) -> bool {
+    /// Returns true if node `id` remembers connecting to `peer` while the peer had its original disk.
+    fn knows_original_disk(&self, id: NodeId, peer: NodeId) -> bool {
         !self.nodes[&id].wiped && self.met.contains(&(id, peer))
     }
 
-    /// The connections between two nodes break, and both notice.
+    /// Breaks the connections between two nodes, notifies both, and starts reconnecting.
     pub(crate) fn break_connection(&mut self, one: NodeId, other: NodeId) {
         for (from, to) in [(one, other), (other, one)] {
             if self.connections.remove(&(from, to)) {
-                self.network.broken(from, to);
+                self.network.reset_connection(from, to);
                 let delay = 1 + self.rng.below(20);
                 self.schedule(delay, Event::Input { node: from, input: Input::PeerLost { peer: to, refused: false } });
             }
         }
         for node in [one, other].into_iter().filter(|node| self.nodes.contains_key(node)).collect::<Vec<_>>() {
-            self.call_peers(node);
+            self.dial_peers(node);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Counters of the events in a run, which reveal a suite that met no trouble.
+//! Counts the events in a run. A counter that stays at zero reveals a case that the test suite never exercised.
 
 use std::collections::BTreeMap;
 
@@ -6,13 +6,14 @@ use crate::Failpoint;
 
 macro_rules! counters {
     ($($field:ident = $name:literal,)*) => {
-        /// One number for each kind of thing that can happen in a run.
+        /// Counts how often each kind of event happened in a run.
         #[derive(Clone, Debug, Default, PartialEq, Eq)]
         pub struct Counters {
             $(#[doc = concat!("How many ", $name, ".")] pub $field: u64,)*
-            /// The deaths of nodes at each failpoint.
+            /// The number of crashes at each failpoint.
             pub deaths: BTreeMap<&'static str, u64>,
-            /// The commands of each kind that took effect, counted on the node that applied them first.
+            /// The number of commands of each kind that took effect. Each is counted once, by the first node to apply
+            /// it.
             pub commands: BTreeMap<&'static str, u64>,
         }
 
@@ -27,7 +28,7 @@ macro_rules! counters {
                 }
             }
 
-            /// Every counter with its name.
+            /// Returns the name and value of every counter.
             #[must_use]
             pub fn table(&self) -> Vec<(String, u64)> {
                 let mut table = vec![$(($name.to_owned(), self.$field)),*];
@@ -127,13 +128,14 @@ counters! {
 }
 
 impl Counters {
-    /// Notes a death at a failpoint.
-    pub(crate) fn died(&mut self, at: &'static str) {
+    /// Counts a crash at the named failpoint.
+    pub(crate) fn record_failpoint_crash(&mut self, failpoint: &'static str) {
         self.failpoints += 1;
-        *self.deaths.entry(at).or_default() += 1;
+        *self.deaths.entry(failpoint).or_default() += 1;
     }
 
-    /// The failpoints and counters that stayed at zero: `points` are all there are, `commands` all kinds of commands.
+    /// Returns the names of all counters that stayed at zero. `points` must list all failpoints, and `commands` all
+    /// kinds of commands.
     #[must_use]
     pub fn missing(&self, points: &[Failpoint], commands: &[&'static str]) -> Vec<String> {
         let zero = self.table().into_iter().filter(|(_, count)| *count == 0).map(|(name, _)| name);

@@ -1,4 +1,4 @@
-//! A disk in memory that forgets what was not synced, and that can be broken.
+//! An in-memory disk that loses unsynced writes in a crash and supports fault injection.
 
 use std::{
     cell::RefCell,
@@ -13,7 +13,7 @@ use crate::{Batch, Disk, DiskError, Op, Record, format, rng::Rng};
 type Bytes = Rc<[u8]>;
 type Table = BTreeMap<Bytes, Bytes>;
 
-/// An operation whose bytes are shared by the tables that hold them.
+/// A write operation. Its bytes are reference-counted, so that the tables can share them.
 #[derive(Clone)]
 enum Change {
     Put(Bytes, Bytes),
@@ -21,131 +21,133 @@ enum Change {
 }
 
 #[derive(Default)]
-struct Platters {
+struct DiskState {
     durable: Table,
-    /// The content that a reader sees: durable data and everything written since.
+    /// The data visible to readers: `durable` plus all later writes.
     current: Table,
     unsynced: Vec<Vec<Change>>,
-    trouble: Trouble,
+    faults: DiskFaults,
 }
 
-/// The faults of a disk.
+/// The faults injected into a disk.
 #[derive(Debug, Default)]
 #[allow(clippy::struct_excessive_bools, reason = "each is a failure of its own")]
-struct Trouble {
+struct DiskFaults {
     full: bool,
     write_fails: bool,
     sync_fails: bool,
     read_fails: bool,
-    /// Records whose checksum no longer holds.
-    rotten: BTreeSet<Bytes>,
-    /// Records that cannot be found any more.
+    /// The keys of records whose checksum no longer matches.
+    corrupt: BTreeSet<Bytes>,
+    /// The keys of records that have silently disappeared.
     missing: BTreeSet<Bytes>,
-    /// Writes that a failed sync has dropped, although readers still see them.
+    /// The number of writes dropped by failed syncs. Readers still see these writes until the next crash.
     dropped: usize,
 }
 
-/// A [`Disk`] whose clones share the same platters, so that it outlives the replica that crashed on it.
+/// A simulated [`Disk`]. Clones share the same data, so the data survives when a replica crashes.
 #[derive(Clone, Default)]
-pub struct SimDisk(Rc<RefCell<Platters>>);
+pub struct SimDisk(Rc<RefCell<DiskState>>);
 
 impl fmt::Debug for SimDisk {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let platters = self.0.borrow();
-        write!(f, "SimDisk({} records, {} writes not synced)", platters.current.len(), platters.unsynced.len())
+        let state = self.0.borrow();
+        write!(f, "SimDisk({} records, {} writes not synced)", state.current.len(), state.unsynced.len())
     }
 }
 
 impl SimDisk {
-    /// An empty disk.
+    /// Creates an empty disk.
     #[must_use]
     pub fn new() -> Self {
         Self::default()
     }
 
-    /// The machine loses power. Some of the writes that were not synced may have reached the platters, in order, each
-    /// whole or not at all. How many were lost.
+    /// Simulates a power loss, and returns the number of lost writes. A random prefix of the unsynced writes survives.
+    /// Each write is atomic.
     pub fn crash(&self, rng: &mut Rng) -> usize {
-        let mut platters = self.0.borrow_mut();
-        let unsynced = std::mem::take(&mut platters.unsynced);
+        let mut state = self.0.borrow_mut();
+        let unsynced = std::mem::take(&mut state.unsynced);
         let kept = usize::try_from(rng.below(unsynced.len() as u64 + 1)).expect("no more than there are");
         for batch in &unsynced[..kept] {
-            write(&mut platters.durable, batch);
+            write(&mut state.durable, batch);
         }
-        platters.current = platters.durable.clone();
-        unsynced.len() - kept + std::mem::take(&mut platters.trouble.dropped)
+        state.current = state.durable.clone();
+        unsynced.len() - kept + std::mem::take(&mut state.faults.dropped)
     }
 
-    /// Returns whether the entry at (index, term) would survive a crash now, itself or in a snapshot.
+    /// Returns true if the entry at (index, term) would survive a crash now, either in the log or in a snapshot.
     pub(crate) fn holds(&self, index: u64, term: u64) -> bool {
-        let platters = self.0.borrow();
-        let entry = platters.durable.get(&*format::entry_key(index));
+        let state = self.0.borrow();
+        let entry = state.durable.get(&*format::entry_key(index));
         if entry
             .and_then(|value| format::decode_entry(&format::entry_key(index), value).ok())
             .is_some_and(|entry| entry.term == term)
         {
             return true;
         }
-        let truncated = platters.durable.get(format::TRUNCATED);
+        let truncated = state.durable.get(format::TRUNCATED);
         let truncated = truncated.and_then(|value| format::decode_numbers::<2>("truncated", value).ok());
         truncated.is_some_and(|[truncated, _]| truncated >= index)
     }
 
-    /// The terms of the log's entries as a reader sees them, by index; the last entry given up comes first.
+    /// Returns the term of each log entry by index, including unsynced entries. The first item is the last compacted
+    /// entry.
     pub(crate) fn terms(&self) -> BTreeMap<u64, u64> {
-        let platters = self.0.borrow();
-        let truncated = platters.current.get(format::TRUNCATED);
+        let state = self.0.borrow();
+        let truncated = state.current.get(format::TRUNCATED);
         let truncated = truncated.and_then(|value| format::decode_numbers::<2>("truncated", value).ok());
-        let entries = platters.current.range::<[u8], _>(between(&format::entry_key(0), format::ENTRIES_END));
+        let entries = state.current.range::<[u8], _>(between(&format::entry_key(0), format::ENTRIES_END));
         let entries = entries.filter_map(|(key, value)| format::decode_entry(key, value).ok());
         let entries = entries.map(|entry| (entry.index, entry.term));
         truncated.map(|[index, term]| (index, term)).into_iter().chain(entries).collect()
     }
 
-    /// Deletes a record, as a careless hand would.
-    pub fn lose(&self, key: &[u8]) {
-        let mut platters = self.0.borrow_mut();
-        platters.durable.remove(key);
-        platters.current.remove(key);
+    /// Deletes a record behind the replica's back, to simulate an accidental deletion.
+    pub fn delete_record(&self, key: &[u8]) {
+        let mut state = self.0.borrow_mut();
+        state.durable.remove(key);
+        state.current.remove(key);
     }
 
-    /// Makes the disk full, or gives it room again.
+    /// Sets whether the disk is full. All writes to a full disk fail.
     pub(crate) fn set_full(&self, full: bool) {
-        self.0.borrow_mut().trouble.full = full;
+        self.0.borrow_mut().faults.full = full;
     }
 
-    /// The next write fails.
+    /// Makes the next write fail.
     pub(crate) fn fail_write(&self) {
-        self.0.borrow_mut().trouble.write_fails = true;
+        self.0.borrow_mut().faults.write_fails = true;
     }
 
-    /// The next sync fails, and what it should have made durable never is: an operating system that could not write a page
-    /// forgets that it was dirty.
+    /// Makes the next sync fail. The pending writes will never become durable, because an operating system forgets that
+    /// a page was dirty after failing to write it.
     pub(crate) fn fail_sync(&self) {
-        self.0.borrow_mut().trouble.sync_fails = true;
+        self.0.borrow_mut().faults.sync_fails = true;
     }
 
-    /// The next read of entries fails.
+    /// Makes the next read of log entries fail.
     pub(crate) fn fail_read(&self) {
-        self.0.borrow_mut().trouble.read_fails = true;
+        self.0.borrow_mut().faults.read_fails = true;
     }
 
-    /// Failures that have not happened yet will not happen. Rot stays.
+    /// Frees up space and cancels all pending I/O errors. Corrupt and missing records are not repaired.
     pub(crate) fn repair(&self) {
-        let trouble = &mut self.0.borrow_mut().trouble;
-        (trouble.full, trouble.write_fails, trouble.sync_fails, trouble.read_fails) = (false, false, false, false);
+        let faults = &mut self.0.borrow_mut().faults;
+        (faults.full, faults.write_fails, faults.sync_fails, faults.read_fails) = (false, false, false, false);
     }
 
-    /// A failure is to come.
-    pub(crate) fn is_troubled(&self) -> bool {
-        let trouble = &self.0.borrow().trouble;
-        trouble.full || trouble.write_fails || trouble.sync_fails || trouble.read_fails
+    /// Returns true if the disk is full or an I/O error is pending.
+    pub(crate) fn will_fail(&self) -> bool {
+        let faults = &self.0.borrow().faults;
+        faults.full || faults.write_fails || faults.sync_fails || faults.read_fails
     }
 
-    /// A record of the log rots: reading it fails, or does not find it. What kind of record it was, where there is one.
-    pub(crate) fn rot(&self, rng: &mut Rng) -> Option<String> {
-        let mut platters = self.0.borrow_mut();
-        let entries = platters.durable.range::<[u8], _>(between(&format::entry_key(0), format::ENTRIES_END));
+    /// Damages a random log record, so that reading it either fails or finds nothing. Returns the record's name, if one
+    /// was picked.
+    pub(crate) fn corrupt_random_record(&self, rng: &mut Rng) -> Option<String> {
+        let mut state = self.0.borrow_mut();
+        let entries = state.durable.range::<[u8], _>(between(&format::entry_key(0), format::ENTRIES_END));
         let mut keys: Vec<Bytes> = entries.map(|(key, _)| key.clone()).collect();
         if keys.is_empty() || rng.chance(300) {
             keys = [format::HARD_STATE, format::LAST, format::TRUNCATED].into_iter().map(Bytes::from).collect();
@@ -154,35 +156,35 @@ impl SimDisk {
         let name = format::number_of(&key)
             .filter(|_| key[0] == b'e')
             .map_or_else(|| String::from_utf8_lossy(&key).into_owned(), |index| format!("entry {index}"));
-        let trouble = &mut platters.trouble;
+        let faults = &mut state.faults;
         if rng.chance(500) {
-            trouble.rotten.insert(key)
+            faults.corrupt.insert(key)
         } else {
-            trouble.missing.insert(key)
+            faults.missing.insert(key)
         };
         Some(name)
     }
 
-    /// A disk with a hidden damage.
+    /// Returns true if any record is corrupt or missing.
     pub(crate) fn is_damaged(&self) -> bool {
-        let trouble = &self.0.borrow().trouble;
-        !trouble.rotten.is_empty() || !trouble.missing.is_empty()
+        let faults = &self.0.borrow().faults;
+        !faults.corrupt.is_empty() || !faults.missing.is_empty()
     }
 }
 
-impl Platters {
-    /// Returns whether a record may be read: a rotten one is an error, a missing one is not there.
-    fn found(&self, key: &[u8]) -> Result<bool, DiskError> {
-        if self.trouble.rotten.contains(key) {
+impl DiskState {
+    /// Checks a key for injected damage. Returns an error if its record is corrupt, and false if the record is missing.
+    fn is_readable(&self, key: &[u8]) -> Result<bool, DiskError> {
+        if self.faults.corrupt.contains(key) {
             return Err(DiskError("corruption: block checksum mismatch".to_owned()));
         }
-        Ok(!self.trouble.missing.contains(key))
+        Ok(!self.faults.missing.contains(key))
     }
 
-    /// Heals what a batch overwrites.
+    /// Clears the damage from all records that the batch overwrites or deletes.
     fn heal(&mut self, batch: &[Change]) {
-        let trouble = &mut self.trouble;
-        for marked in [&mut trouble.rotten, &mut trouble.missing] {
+        let faults = &mut self.faults;
+        for marked in [&mut faults.corrupt, &mut faults.missing] {
             marked.retain(|key| {
                 !batch.iter().any(|change| match change {
                     Change::Put(written, _) => written == key,
@@ -215,20 +217,20 @@ fn write(table: &mut Table, batch: &[Change]) {
 
 impl Disk for SimDisk {
     fn get(&self, key: &[u8]) -> Result<Option<Vec<u8>>, DiskError> {
-        let platters = self.0.borrow();
-        Ok(if platters.found(key)? { platters.current.get(key).map(|value| value.to_vec()) } else { None })
+        let state = self.0.borrow();
+        Ok(if state.is_readable(key)? { state.current.get(key).map(|value| value.to_vec()) } else { None })
     }
 
     fn scan(&self, from: &[u8], to: &[u8], max_bytes: u64) -> Result<Vec<Record>, DiskError> {
         let entries = from.first() == Some(&b'e');
-        if entries && std::mem::take(&mut self.0.borrow_mut().trouble.read_fails) {
+        if entries && std::mem::take(&mut self.0.borrow_mut().faults.read_fails) {
             return Err(DiskError("input/output error".to_owned()));
         }
         let mut bytes = 0;
         let mut found = Vec::new();
-        let platters = self.0.borrow();
-        for (key, value) in platters.current.range::<[u8], _>(between(from, to)) {
-            if !platters.found(key)? {
+        let state = self.0.borrow();
+        for (key, value) in state.current.range::<[u8], _>(between(from, to)) {
+            if !state.is_readable(key)? {
                 continue;
             }
             bytes += value.len() as u64;
@@ -241,11 +243,11 @@ impl Disk for SimDisk {
     }
 
     fn write(&self, batch: &Batch) -> Result<(), DiskError> {
-        let mut platters = self.0.borrow_mut();
-        if platters.trouble.full {
+        let mut state = self.0.borrow_mut();
+        if state.faults.full {
             return Err(DiskError("no space left on device".to_owned()));
         }
-        if std::mem::take(&mut platters.trouble.write_fails) {
+        if std::mem::take(&mut state.faults.write_fails) {
             return Err(DiskError("input/output error".to_owned()));
         }
         let shared = |op: &Op| match op {
@@ -253,21 +255,21 @@ impl Disk for SimDisk {
             Op::DeleteRange(from, to) => Change::DeleteRange(from.as_slice().into(), to.as_slice().into()),
         };
         let batch: Vec<Change> = batch.ops.iter().map(shared).collect();
-        platters.heal(&batch);
-        write(&mut platters.current, &batch);
-        platters.unsynced.push(batch);
+        state.heal(&batch);
+        write(&mut state.current, &batch);
+        state.unsynced.push(batch);
         Ok(())
     }
 
     fn sync(&self) -> Result<(), DiskError> {
-        let mut platters = self.0.borrow_mut();
-        let unsynced = std::mem::take(&mut platters.unsynced);
-        if std::mem::take(&mut platters.trouble.sync_fails) {
-            platters.trouble.dropped += unsynced.len();
+        let mut state = self.0.borrow_mut();
+        let unsynced = std::mem::take(&mut state.unsynced);
+        if std::mem::take(&mut state.faults.sync_fails) {
+            state.faults.dropped += unsynced.len();
             return Err(DiskError("fsync: input/output error".to_owned()));
         }
         for batch in unsynced {
-            write(&mut platters.durable, &batch);
+            write(&mut state.durable, &batch);
         }
         Ok(())
     }
@@ -288,7 +290,7 @@ mod tests {
     }
 
     #[test]
-    fn a_crash_forgets_a_tail_of_what_was_not_synced() {
+    fn crash_loses_suffix_of_unsynced_writes() {
         let mut lost = BTreeSet::new();
         for seed in 0..20 {
             let disk = SimDisk::new();
@@ -303,7 +305,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_failed_sync_dropped_is_seen_until_the_crash() {
+    fn failed_sync_loses_writes_at_next_crash() {
         let disk = SimDisk::new();
         put(&disk, "a").unwrap();
         disk.fail_sync();
@@ -315,15 +317,16 @@ mod tests {
         assert!(!has(&disk, "a") && has(&disk, "b"));
     }
 
+    /// Until it is rewritten, a damaged record either returns an error or appears to be missing.
     #[test]
-    fn a_rotten_record_is_an_error_or_missing_until_it_is_written_again() {
-        let seen = |seed| {
+    fn rewriting_repairs_damaged_record() {
+        let count_errors_and_missing = |seed| {
             let disk = SimDisk::new();
             put(&disk, "m/last").unwrap();
             put(&disk, "m/hard_state").unwrap();
             put(&disk, "m/truncated").unwrap();
             disk.sync().unwrap();
-            disk.rot(&mut Rng::new(seed)).unwrap();
+            disk.corrupt_random_record(&mut Rng::new(seed)).unwrap();
             assert!(disk.is_damaged());
             let keys = ["m/last", "m/hard_state", "m/truncated"];
             let read: Vec<_> = keys.iter().map(|key| disk.get(key.as_bytes())).collect();
@@ -333,12 +336,12 @@ mod tests {
             assert!(!disk.is_damaged() && keys.iter().all(|key| has(&disk, key)));
             (read.iter().filter(|read| read.is_err()).count(), read.iter().filter(|read| **read == Ok(None)).count())
         };
-        let all: BTreeSet<_> = (0..20).map(seen).collect();
+        let all: BTreeSet<_> = (0..20).map(count_errors_and_missing).collect();
         assert_eq!(all, [(0, 1), (1, 0)].into());
     }
 
     #[test]
-    fn a_full_disk_takes_nothing_until_there_is_room() {
+    fn full_disk_rejects_writes_until_repaired() {
         let disk = SimDisk::new();
         disk.set_full(true);
         assert!(put(&disk, "a").unwrap_err().to_string().contains("no space"));

@@ -1,4 +1,4 @@
-//! The invariants of membership: configurations, numbers, and removed nodes.
+//! Checks the membership invariants for configuration changes, node numbers and removed nodes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,47 +6,49 @@ use raft::eraftpb::{ConfChangeType, ConfChangeV2, ConfState, Entry};
 
 use crate::{
     NodeId, members,
-    membership::{LEAST_VOTERS, Roster, Stage},
+    membership::{MIN_VOTERS, Roster, Stage},
     sim::{
         Counters,
         checks::{Outcome, ensure},
     },
 };
 
-/// The membership as far as any node has applied it, and what has been seen of it.
+/// The latest membership that any node has applied, and the history needed to check it.
 #[derive(Debug, Default)]
 pub(crate) struct Members {
-    /// The configuration in effect …
-    pub(crate) now: ConfState,
-    /// … and the one before: a leader may commit entries that follow a change before it has made the change.
-    before: ConfState,
-    /// The members of the cluster, after the last entry that any node has applied.
+    /// The current configuration.
+    pub(crate) current: ConfState,
+    /// The previous configuration. A leader may still commit entries under it, until the leader itself applies the
+    /// change.
+    previous: ConfState,
+    /// The roster as of the latest entry that any node has applied.
     pub(crate) roster: Roster,
-    /// Entries that change the configuration: index and term.
+    /// The index and term of every configuration change written so far.
     changes: BTreeSet<(u64, u64)>,
-    /// Members that a configuration has dropped.
-    gone: BTreeSet<NodeId>,
-    /// Nodes that were told so: by who had handed the entry out to be applied, maybe before any had.
-    told: BTreeSet<NodeId>,
-    /// Which disk has which number.
+    /// Nodes that a configuration change has removed.
+    removed: BTreeSet<NodeId>,
+    /// Nodes that were told they were removed. A peer may say so once it has dispatched the removal for applying,
+    /// before any node has applied it.
+    told_removed: BTreeSet<NodeId>,
+    /// The disk (incarnation) that each node number was assigned to.
     numbers: BTreeMap<NodeId, String>,
-    /// Voters that have become learners.
+    /// Voters that have been demoted to learners.
     demoted: BTreeSet<NodeId>,
 }
 
-/// A change of the configuration, and the node that leads and proposes it.
-pub(crate) struct Proposed<'a> {
+/// A configuration change that a leader is proposing.
+pub(crate) struct ProposedChange<'a> {
     pub(crate) leader: NodeId,
     pub(crate) entry: &'a Entry,
-    /// The configuration as that leader knows it.
+    /// The leader's current configuration.
     pub(crate) conf_state: &'a ConfState,
-    /// For how long it has led, and for how long it must have before it changes anything.
+    /// How long the node has been leader. It must wait `settle_ms` before changing the configuration.
     pub(crate) led_ms: u64,
     pub(crate) settle_ms: u64,
 }
 
-impl Proposed<'_> {
-    /// Returns whether it may be: `heard` says whom the leader has heard a moment ago.
+impl ProposedChange<'_> {
+    /// Checks that the change is safe. `heard` returns true if the leader has recently heard from the given node.
     pub(crate) fn check(&self, heard: impl Fn(NodeId) -> bool) -> Outcome {
         let Self { leader, entry, conf_state, led_ms, settle_ms } = *self;
         let change: ConfChangeV2 =
@@ -63,155 +65,172 @@ impl Proposed<'_> {
                 after.remove(&single.node_id);
             }
         }
-        let what = format_args!("the change of the voters {before:?} to {after:?} at {}", entry.index);
-        ensure(after.contains(&leader), || format!("node {leader} leads, and dismisses itself: {what}"))?;
-        ensure(led_ms >= settle_ms, || format!("node {leader} has led for {led_ms} ms only before {what}"))?;
-        ensure(after.len() >= before.len().min(LEAST_VOTERS), || format!("{what} leaves too few"))?;
+        let description = format_args!("the change of the voters {before:?} to {after:?} at {}", entry.index);
+        ensure(after.contains(&leader), || format!("node {leader} leads, and dismisses itself: {description}"))?;
+        ensure(led_ms >= settle_ms, || format!("node {leader} has led for {led_ms} ms only before {description}"))?;
+        ensure(after.len() >= before.len().min(MIN_VOTERS), || format!("{description} leaves too few"))?;
         let missing = [&before, &after].into_iter().find(|voters| {
             let answering = voters.iter().filter(|voter| **voter == leader || heard(**voter)).count();
             answering <= voters.len() / 2
         });
-        ensure(missing.is_none(), || format!("node {leader} does not hear a majority of {missing:?} before {what}"))
+        ensure(missing.is_none(), || {
+            format!("node {leader} does not hear a majority of {missing:?} before {description}")
+        })
     }
 }
 
 impl Members {
-    /// Of a cluster founded with these nodes.
-    pub(crate) fn founded(voters: &[NodeId]) -> Self {
-        let now = ConfState { voters: voters.to_vec(), ..ConfState::default() };
+    /// Creates the membership of a new cluster with the given initial voters.
+    pub(crate) fn new(voters: &[NodeId]) -> Self {
+        let current = ConfState { voters: voters.to_vec(), ..ConfState::default() };
         let mut roster = Roster::default();
-        roster.configured(&now);
-        Self { before: now.clone(), now, roster, ..Self::default() }
+        roster.apply_conf_state(&current);
+        Self { previous: current.clone(), current, roster, ..Self::default() }
     }
 
-    /// The cluster was recovered: what was not on that disk has never been.
-    pub(crate) fn recovered(&mut self, conf_state: &ConfState, roster: &Roster) {
+    /// Resets the membership after a recovery. Any history that the surviving node didn't have is forgotten.
+    pub(crate) fn apply_recovery(&mut self, conf_state: &ConfState, roster: &Roster) {
         let numbers = roster.records().iter().filter_map(|(node, record)| Some((*node, record.incarnation.clone()?)));
         *self = Self {
-            now: conf_state.clone(),
-            before: conf_state.clone(),
+            current: conf_state.clone(),
+            previous: conf_state.clone(),
             roster: roster.clone(),
             numbers: numbers.collect(),
             ..Self::default()
         };
     }
 
-    /// Returns whether so many voters hold an entry that no future leader can lack it.
+    /// Returns true if enough voters hold an entry that every future leader must have it. `durable` returns true for
+    /// the nodes that hold the entry.
     pub(crate) fn is_quorum(&self, durable: impl Fn(NodeId) -> bool) -> bool {
         let majority = |voters: &[NodeId]| {
             voters.is_empty() || voters.iter().filter(|voter| durable(**voter)).count() > voters.len() / 2
         };
-        [&self.now, &self.before].into_iter().any(|conf| majority(&conf.voters) && majority(&conf.voters_outgoing))
+        [&self.current, &self.previous]
+            .into_iter()
+            .any(|conf| majority(&conf.voters) && majority(&conf.voters_outgoing))
     }
 
-    /// The fewest voters of both halves.
+    /// Returns the number of voters. For a joint configuration, returns the size of the smaller half.
     pub(crate) fn fewest_voters(&self) -> usize {
-        let outgoing = &self.now.voters_outgoing;
-        if outgoing.is_empty() { self.now.voters.len() } else { self.now.voters.len().min(outgoing.len()) }
+        let outgoing = &self.current.voters_outgoing;
+        if outgoing.is_empty() { self.current.voters.len() } else { self.current.voters.len().min(outgoing.len()) }
     }
 
-    /// Every node of the configuration.
+    /// Returns all voters and learners in the current configuration.
     pub(crate) fn all(&self) -> Vec<NodeId> {
-        members(&self.now)
+        members(&self.current)
     }
 
-    /// It is the only voter, and was one entry ago.
-    pub(crate) fn is_alone(&self, node: NodeId) -> bool {
+    /// Returns true if the node is the only voter in both the current and the previous configuration.
+    pub(crate) fn is_sole_voter(&self, node: NodeId) -> bool {
         let alone = |conf: &ConfState| conf.voters == [node] && conf.voters_outgoing.is_empty();
-        alone(&self.now) && alone(&self.before)
+        alone(&self.current) && alone(&self.previous)
     }
 
-    /// It was removed, and some node has applied that.
-    pub(crate) fn is_gone(&self, node: NodeId) -> bool {
+    /// Returns true if any node has applied the removal of `node`.
+    pub(crate) fn is_removed(&self, node: NodeId) -> bool {
         let removed = self.roster.records().get(&node).is_some_and(|record| record.stage == Stage::Removed);
-        removed || self.gone.contains(&node)
+        removed || self.removed.contains(&node)
     }
 
-    /// It is told that it was removed.
-    pub(crate) fn tell(&mut self, node: NodeId) {
-        self.told.insert(node);
+    /// Records that a node was told it has been removed.
+    pub(crate) fn record_removal_notice(&mut self, node: NodeId) {
+        self.told_removed.insert(node);
     }
 
-    pub(crate) fn was_told(&self, node: NodeId) -> bool {
-        self.told.contains(&node)
+    pub(crate) fn has_removal_notice(&self, node: NodeId) -> bool {
+        self.told_removed.contains(&node)
     }
 
-    /// A node that was told that it was removed, and was not.
-    pub(crate) fn told_in_error(&self) -> Option<NodeId> {
-        self.told.iter().copied().find(|node| !self.is_gone(*node))
+    /// Returns a node that was wrongly told it has been removed, if any.
+    pub(crate) fn find_false_removal_notice(&self) -> Option<NodeId> {
+        self.told_removed.iter().copied().find(|node| !self.is_removed(*node))
     }
 
-    /// An entry that changes the configuration is written for the first time, while no other change is in the log that is not
-    /// in effect. `may` says whether this node may be the first: it leads in the entry's term, or the one that did died between
-    /// telling and writing. `log` holds the terms along that node's log, `committed` says which of them are applied.
-    pub(crate) fn written(
+    /// Checks a configuration change the first time any node writes it. No earlier change may still be pending in that
+    /// node's log.
+    ///
+    /// - `may_write_first` is true if the node leads in the entry's term, or if that term's leader crashed between
+    ///   sending and writing the entry.
+    /// - `log` has the term at each index of the node's log.
+    /// - `committed` returns true if the entry with the given index and term has been applied.
+    pub(crate) fn check_change_written(
         &mut self,
         node: NodeId,
         (index, term): (u64, u64),
-        may: bool,
+        may_write_first: bool,
         log: &BTreeMap<u64, u64>,
         committed: impl Fn(u64, u64) -> bool,
     ) -> Outcome {
         if !self.changes.insert((index, term)) {
             return Ok(());
         }
-        ensure(may, || {
+        ensure(may_write_first, || {
             format!("node {node} writes a change of the configuration at {index} before the leader of term {term}")
         })?;
-        let pending =
-            self.changes.iter().find(|(at, of)| *at < index && log.get(at) == Some(of) && !committed(*at, *of));
+        let pending = self.changes.iter().find(|(change_index, change_term)| {
+            *change_index < index
+                && log.get(change_index) == Some(change_term)
+                && !committed(*change_index, *change_term)
+        });
         ensure(pending.is_none(), || {
             format!("node {node} changes the configuration at {index}, and the change at {pending:?} is not in effect")
         })
     }
 
-    /// A configuration is in effect for the first time anywhere.
-    pub(crate) fn configured(&mut self, index: u64, next: &ConfState, counters: &mut Counters) -> Outcome {
-        let now = self.now.clone();
-        let (was_joint, is_joint) = (!now.voters_outgoing.is_empty(), !next.voters_outgoing.is_empty());
+    /// Checks and records a new configuration, the first time any node applies it.
+    pub(crate) fn check_change_applied(&mut self, index: u64, next: &ConfState, counters: &mut Counters) -> Outcome {
+        let current = self.current.clone();
+        let (was_joint, is_joint) = (!current.voters_outgoing.is_empty(), !next.voters_outgoing.is_empty());
         let (voters, fewest) = (next.voters.len(), self.fewest_voters());
-        let back = members(next).into_iter().find(|node| self.gone.contains(node));
-        ensure(back.is_none(), || format!("entry {index} brings node {back:?} back, which was removed"))?;
+        let readded = members(next).into_iter().find(|node| self.removed.contains(node));
+        ensure(readded.is_none(), || format!("entry {index} brings node {readded:?} back, which was removed"))?;
         if was_joint {
-            let learners: BTreeSet<&NodeId> = now.learners.iter().chain(&now.learners_next).collect();
-            let left = !is_joint && next.voters == now.voters && learners == next.learners.iter().collect();
-            ensure(left, || format!("entry {index} makes {next:?} of a configuration that was joint: {now:?}"))?;
+            let learners: BTreeSet<&NodeId> = current.learners.iter().chain(&current.learners_next).collect();
+            let left_joint = !is_joint && next.voters == current.voters && learners == next.learners.iter().collect();
+            ensure(left_joint, || {
+                format!("entry {index} makes {next:?} of a configuration that was joint: {current:?}")
+            })?;
             counters.joint_left += 1;
         } else if is_joint {
-            ensure(next.voters_outgoing == now.voters, || format!("entry {index} leaves {now:?}, and joins {next:?}"))?;
+            ensure(next.voters_outgoing == current.voters, || {
+                format!("entry {index} leaves {current:?}, and joins {next:?}")
+            })?;
             counters.joint_entered += 1;
         }
-        let (odd, as_many) = (!voters.is_multiple_of(2), voters == now.voters.len());
-        ensure(voters >= fewest.min(LEAST_VOTERS) && (odd || as_many), || {
-            format!("entry {index} makes {next:?} of {now:?}: {voters} voters")
+        let (odd, same_size) = (!voters.is_multiple_of(2), voters == current.voters.len());
+        ensure(voters >= fewest.min(MIN_VOTERS) && (odd || same_size), || {
+            format!("entry {index} makes {next:?} of {current:?}: {voters} voters")
         })?;
-        self.count(&now, next, counters);
-        for node in members(&now).into_iter().filter(|node| !members(next).contains(node)) {
+        self.count_change(&current, next, counters);
+        for node in members(&current).into_iter().filter(|node| !members(next).contains(node)) {
             counters.removals += 1;
-            self.gone.insert(node);
+            self.removed.insert(node);
         }
-        self.before = std::mem::replace(&mut self.now, next.clone());
+        self.previous = std::mem::replace(&mut self.current, next.clone());
         Ok(())
     }
 
-    /// Counts a configuration change by its kind.
-    fn count(&mut self, now: &ConfState, next: &ConfState, counters: &mut Counters) {
+    /// Updates the counters for a configuration change.
+    fn count_change(&mut self, current: &ConfState, next: &ConfState, counters: &mut Counters) {
         let gained = |voters: &[NodeId], before: &[NodeId]| -> Vec<NodeId> {
             voters.iter().copied().filter(|node| !before.contains(node)).collect()
         };
-        let known = members(now);
+        let known = members(current);
         counters.joins += next.learners.iter().filter(|node| !known.contains(node)).count() as u64;
-        let (into, out) = (gained(&next.voters, &now.voters), gained(&now.voters, &next.voters));
-        counters.promotions += into.len() as u64;
-        counters.swaps += u64::from(!into.is_empty() && !out.is_empty());
-        counters.pairs_promoted += u64::from(into.len() == 2);
-        counters.pairs_dismissed += u64::from(out.len() == 2);
-        counters.returns += into.iter().filter(|node| self.demoted.contains(node)).count() as u64;
-        self.demoted.extend(out);
+        let (added, dropped) = (gained(&next.voters, &current.voters), gained(&current.voters, &next.voters));
+        counters.promotions += added.len() as u64;
+        counters.swaps += u64::from(!added.is_empty() && !dropped.is_empty());
+        counters.pairs_promoted += u64::from(added.len() == 2);
+        counters.pairs_dismissed += u64::from(dropped.len() == 2);
+        counters.returns += added.iter().filter(|node| self.demoted.contains(node)).count() as u64;
+        self.demoted.extend(dropped);
     }
 
-    /// A disk has its number: nobody else ever gets that, nor the disk another.
-    pub(crate) fn numbered(&mut self, node: NodeId, incarnation: &str) -> Outcome {
+    /// Records the node number assigned to a disk. Checks that no number is shared by two disks, and that no disk has
+    /// two numbers.
+    pub(crate) fn check_node_number(&mut self, node: NodeId, incarnation: &str) -> Outcome {
         let known = self.numbers.entry(node).or_insert_with(|| incarnation.to_owned());
         ensure(known == incarnation, || format!("number {node} is given to {incarnation}, and was given to {known}"))?;
         let other = self.numbers.iter().find(|(other, known)| **other != node && *known == incarnation);

@@ -1,29 +1,36 @@
-//! A simulator of whole clusters: the real core on simulated disks and a simulated network, every accident drawn from one
-//! seed, so that a failure is found again by its number.
+//! A deterministic cluster simulator. It runs real replicas on simulated disks and a simulated network. All faults are
+//! drawn from one seed, so the seed reproduces a failure.
 //!
-//! Each seed draws what its run is made of: one to five founding nodes, with threads or without, whether members come and
-//! go, how much of the log is kept, how busy clients are, and which kinds of accidents exist at all. A run has two phases. In the first, nodes crash: alone,
-//! several or all at once, and between any two things that their shell does; they come back, some without their disk; writes that were not
-//! synced are lost; disks are slow, nearly full, full, fail or rot; messages are delayed, dropped, duplicated and overtaken; the network
-//! is cut, one way, too; nodes are paused; clocks are set wrong; nodes join, are drained, restored and removed, and are away
-//! for longer than they keep their votes; and clients propose, retry and read. After each step it is checked that
+//! The seed also picks the setup: one to five initial voters, threaded or synchronous nodes, membership churn, log
+//! retention, client load and the kinds of faults.
 //!
-//! - at most one node leads in a term, and holds every entry that was applied before it;
-//! - entries equal in index and term are equal, and so is everything before them;
-//! - what one node has applied at an index, every node applies there, none gives up, and it is durable on that node and at
-//!   a majority before;
-//! - hash chains at equal indexes are equal;
-//! - a request takes effect once, at one index, however often it was retried, and is answered in the same way each time;
-//! - a read is served from a state that holds every write acknowledged, and everything another read has shown, before it
-//!   began;
-//! - the membership changes one step at a time, by a leader that has settled and hears majorities of the old and the new
-//!   voters; no number is given twice, and nobody is listened to who lost its disk or was removed;
-//! - no command is stamped with a clock that is wrong;
-//! - a node stops, or refuses to start, only because its disk failed, and then with a sentence; it never panics.
+//! A run has two phases. In the first, clients propose, retry and read while the simulator injects faults:
 //!
-//! In the second phase everything is healed, and all members but those whose data is lost for good must apply everything that
-//! was acknowledged, and a new write, within a bounded time, and the membership must come to rest. Then their states are
-//! compared with what clients were told.
+//! - Nodes crash at any point, alone or together, and lose unsynced writes. Some restart with an empty disk.
+//! - Disks are slow, fill up, fail or corrupt data.
+//! - Messages are delayed, dropped, duplicated and reordered. The network is partitioned, sometimes in one direction
+//!   only.
+//! - Nodes are paused, and clocks are set wrong.
+//! - Nodes join, are drained, restored and removed, or stay offline long enough to lose their votes.
+//!
+//! These invariants are checked after each step:
+//!
+//! - Each term has at most one leader, which has every entry applied before that term.
+//! - If two logs have an entry with the same index and term, they are identical up to that entry.
+//! - All nodes apply the same entry at each index, and never truncate it. An entry is durable locally and on a majority
+//!   before it is applied.
+//! - All nodes have the same hash chain at each index.
+//! - A request takes effect once, at one index, and every retry gets the same response.
+//! - A read sees all writes that were acknowledged or read before it began.
+//! - Membership changes happen one at a time. The leader must have waited `settle_ms`, and be in contact with
+//!   majorities of the old and new voters.
+//! - Node numbers are never reused, and messages from wiped or removed nodes are ignored.
+//! - No command is stamped using a wrong clock.
+//! - A node never panics. It only stops or refuses to start after a disk failure, and then gives a reason.
+//!
+//! In the second phase, all faults are healed. Within a time limit, every member that still has its data must apply all
+//! acknowledged writes and one new write, and the membership must stabilize. The members' states are then compared with
+//! the responses that clients received.
 //!
 //! ```
 //! let report = lectern_raft::sim::run::<lectern_raft::sim::Ledger>(7, &lectern_raft::sim::Options::default()).unwrap();
@@ -37,16 +44,16 @@ mod clocks;
 mod connections;
 mod counters;
 mod disk;
+mod driver;
 mod faults;
+mod healing;
 mod lost_majority;
 mod machine;
 mod members;
 mod network;
 mod node;
-mod orders;
 mod plan;
-mod recovery;
-mod shell;
+mod roster_ops;
 mod snapshots;
 mod world;
 
@@ -54,44 +61,44 @@ pub use crate::rng::Rng;
 pub use checks::Violation;
 pub use counters::Counters;
 pub use disk::SimDisk;
-pub use machine::{Done, Ledger, Logged, Machine};
-pub use orders::orders;
+pub use machine::{ApplyResult, Ledger, LoggedCommand, Machine};
+pub use roster_ops::roster_op_kinds;
 
-/// The length of a run.
+/// Options for a simulation run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Options {
-    /// Ticks of the first phase.
+    /// The length of the first (fault injection) phase, in ticks.
     pub ticks: u64,
-    /// Ticks within which the healed cluster must make progress.
+    /// The number of ticks within which the healed cluster must make progress.
     pub heal_ticks: u64,
-    /// Keep a readable story of the run in the report.
-    pub story: bool,
+    /// If true, the report includes a human-readable event log.
+    pub record_events: bool,
 }
 
 impl Default for Options {
     fn default() -> Self {
-        Self { ticks: 2_000, heal_ticks: 1_000, story: false }
+        Self { ticks: 2_000, heal_ticks: 1_000, record_events: false }
     }
 }
 
-/// The report of a run without a violation.
+/// The report of a successful run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Report {
-    /// Its seed.
+    /// The run's seed.
     pub seed: u64,
     /// The number of nodes.
     pub nodes: u64,
-    /// The last entry that was applied.
+    /// The index of the last applied entry.
     pub last_index: u64,
-    /// A hash over everything that happened, in order: equal for equal runs.
+    /// A hash of all events, in order. Identical runs have the same fingerprint.
     pub fingerprint: u64,
-    /// The events of the run, counted.
+    /// Counts of each kind of event.
     pub counters: Counters,
-    /// The events of the run, for people.
-    pub story: Vec<String>,
+    /// A human-readable event log, if `record_events` was set.
+    pub event_log: Vec<String>,
 }
 
-/// Runs one seed. The same seed and options give the same report.
+/// Runs one simulation. The same seed and options always give the same report.
 pub fn run<M: Machine>(seed: u64, options: &Options) -> Result<Report, Violation> {
     world::World::<M>::new(seed, *options).run()
 }

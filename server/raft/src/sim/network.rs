@@ -1,55 +1,59 @@
-//! A network of ordered streams: two a pair of nodes, one for what is urgent and one for bulk. Within a stream order is
-//! kept; between streams, and between a connection and the one after it, everything may happen.
+//! The simulated network. Each connection has two streams, one for urgent messages and one for bulk data.
+//!
+//! Messages within a stream arrive in order. There is no ordering between streams, or between a connection and its
+//! replacement.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::{NodeId, rng::Rng};
 
-/// The quality of the network.
+/// The network's message loss, duplication and maximum delay.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Weather {
+pub(crate) struct NetworkQuality {
     pub(crate) drop_permille: u64,
     pub(crate) duplicate_permille: u64,
     pub(crate) delay_ms: u64,
 }
 
-/// The streams and what is cut.
+/// The state of all streams and partitions.
 #[derive(Debug, Default)]
 pub(crate) struct Network {
-    pub(crate) weather: Weather,
-    /// Cut directions: from, to.
+    pub(crate) quality: NetworkQuality,
+    /// The blocked links, as (from, to) pairs.
     cut: BTreeSet<(NodeId, NodeId)>,
-    /// When the last message of each stream arrives.
+    /// The arrival time of the last message in each stream, keyed by (from, to, urgent).
     arrivals: BTreeMap<(NodeId, NodeId, bool), u64>,
-    /// The same of the connections before.
-    earlier: BTreeMap<(NodeId, NodeId), u64>,
+    /// The arrival time of the last message sent over earlier, broken connections.
+    old_arrivals: BTreeMap<(NodeId, NodeId), u64>,
 }
 
 impl Network {
-    /// When a message sent now arrives, each time it does: never, once or twice.
+    /// Returns the arrival times of a message sent now: none if it is dropped, one normally, or two if it is
+    /// duplicated.
     pub(crate) fn send(&mut self, from: NodeId, to: NodeId, urgent: bool, now: u64, rng: &mut Rng) -> Vec<u64> {
-        if self.is_cut(from, to) || rng.chance(self.weather.drop_permille) {
+        if self.is_cut(from, to) || rng.chance(self.quality.drop_permille) {
             return Vec::new();
         }
         let last = self.arrivals.entry((from, to, urgent)).or_default();
         let mut arrivals = Vec::with_capacity(1);
-        for _ in 0..=u64::from(rng.chance(self.weather.duplicate_permille)) {
-            *last = (*last).max(now + 1 + rng.below(self.weather.delay_ms));
+        for _ in 0..=u64::from(rng.chance(self.quality.duplicate_permille)) {
+            *last = (*last).max(now + 1 + rng.below(self.quality.delay_ms));
             arrivals.push(*last);
         }
         arrivals
     }
 
-    /// Returns whether a message that arrives then is there before one of an earlier connection.
+    /// Returns true if a message arriving at `arrival` overtakes one sent over an earlier connection.
     pub(crate) fn overtakes(&self, from: NodeId, to: NodeId, arrival: u64) -> bool {
-        self.earlier.get(&(from, to)).is_some_and(|earlier| arrival < *earlier)
+        self.old_arrivals.get(&(from, to)).is_some_and(|earlier| arrival < *earlier)
     }
 
-    /// The connection broke. What is on its way still arrives, maybe after what the next connection brings.
-    pub(crate) fn broken(&mut self, from: NodeId, to: NodeId) {
+    /// Records a broken connection. Its in-flight messages still arrive, possibly after messages sent over the next
+    /// connection.
+    pub(crate) fn reset_connection(&mut self, from: NodeId, to: NodeId) {
         for urgent in [false, true] {
             let last = self.arrivals.remove(&(from, to, urgent)).unwrap_or_default();
-            let earlier = self.earlier.entry((from, to)).or_default();
+            let earlier = self.old_arrivals.entry((from, to)).or_default();
             *earlier = last.max(*earlier);
         }
     }
@@ -58,12 +62,13 @@ impl Network {
         self.cut.contains(&(from, to))
     }
 
-    /// Neither can hear the other.
-    pub(crate) fn is_broken(&self, one: NodeId, other: NodeId) -> bool {
+    /// Returns true if the link between two nodes is cut in either direction.
+    pub(crate) fn is_cut_either_way(&self, one: NodeId, other: NodeId) -> bool {
         self.is_cut(one, other) || self.is_cut(other, one)
     }
 
-    /// Cuts everything between `side` and the others; from the side only, where one-way.
+    /// Cuts the links between `side` and all other nodes. If `one_way` is true, only messages sent from `side` are
+    /// blocked.
     pub(crate) fn partition(&mut self, side: &[NodeId], all: &[NodeId], one_way: bool) {
         for &inside in side {
             for &outside in all.iter().filter(|node| !side.contains(node)) {

@@ -1,81 +1,81 @@
-//! One simulated node: its replica, and the shell's part of it, as plain data.
+//! A simulated node: its replica and the state of its driver.
 
 use std::collections::{BTreeMap, VecDeque};
 
 use crate::{
     Applied, Batch, Committed, Config, Effect, Failpoint, Hello, Input, NodeId, OpenError, Persist, Replica, Role,
-    RoleChange, found, founding_state,
+    RoleChange, bootstrap_log, bootstrap_state,
     membership::Roster,
     rng::Rng,
     sim::{
         SimDisk,
         machine::{Machine, State},
-        orders::Order,
+        roster_ops::RosterOp,
     },
     state_directory,
 };
 
-/// Name of the state directory before any snapshot was installed.
-const ORIGINAL: &str = "original";
+/// The name of the state directory before any snapshot is installed.
+const INITIAL_DIRECTORY: &str = "original";
 
-/// A snapshot the replica has accepted, on its way to become the state.
+/// A snapshot that the replica has accepted and that is waiting to be installed.
 pub(crate) struct Install {
     pub(crate) id: String,
     pub(crate) index: u64,
     pub(crate) switch: Batch,
 }
 
-/// An input that waits for the replica.
+/// An item in a node's inbox.
 pub(crate) enum Delivery {
     Input(Input),
-    /// Something to propose, stamped when the node looks at it.
-    Ask {
+    /// A command to propose. It is stamped when the node takes it from the inbox.
+    Propose {
         id: u64,
-        what: Ask,
+        kind: ProposalKind,
     },
 }
 
-/// A command to propose.
+/// The kind of command to propose.
 #[derive(Clone, Copy, Debug)]
-pub(crate) enum Ask {
-    /// A client's request.
+pub(crate) enum ProposalKind {
+    /// A client's request, identified by its number.
     Request(u64),
-    /// Time passes; at the start of a term, since when nothing was applied.
+    /// Advances cluster time. At the start of a term, `since_ms` is the time of the last applied command.
     Time { since_ms: Option<i64> },
-    /// Something about the members.
-    Order(Order),
+    /// A change to the roster.
+    Roster(RosterOp),
 }
 
-/// See the module's text. What a crash takes is taken in [`Node::crash`]; everything else survives.
+/// A simulated node. [`Node::crash`] resets the volatile fields, and all other fields survive a crash.
 #[allow(clippy::struct_excessive_bools, reason = "each says which of the shell's threads is at work")]
 pub(crate) struct Node<M> {
     pub(crate) config: Config,
     pub(crate) disk: SimDisk,
     pub(crate) replica: Option<Replica<SimDisk>>,
-    /// Writes and applies at once, instead of on threads of their own.
+    /// If true, the node writes and applies entries immediately. Otherwise it simulates background threads.
     pub(crate) synchronous: bool,
-    /// Grows with each start and crash; events of an earlier life are void.
-    pub(crate) life: u64,
+    /// Incremented on every start and crash. Events scheduled for an earlier generation are dropped.
+    pub(crate) generation: u64,
     pub(crate) paused_until: u64,
     pub(crate) slow_until: u64,
-    /// The error of its system clock …
+    /// The current error of the system clock, in milliseconds.
     pub(crate) system_clock: i64,
-    /// … how far it is when nobody has touched it …
+    /// The error of the system clock when no fault is injected, in milliseconds.
     pub(crate) skew: i64,
-    /// … and the clock it stamps with.
+    /// The error of the clock that stamps commands, in milliseconds.
     pub(crate) stamping_clock: i64,
     pub(crate) inbox: Vec<Delivery>,
-    pub(crate) woken: bool,
-    /// Its effects are being carried out.
+    pub(crate) wake_scheduled: bool,
+    /// True while the node is stepping its replica and executing the effects.
     pub(crate) stepping: bool,
     pub(crate) role: RoleChange,
-    /// The last term that it began as a leader does.
-    pub(crate) begun_term: u64,
-    /// It will die at this point, the so manieth time it comes there.
-    pub(crate) fuse: Option<(Failpoint, u64)>,
-    pub(crate) writing: VecDeque<Persist>,
+    /// The last term in which this node proposed a leader's start-of-term command.
+    pub(crate) opened_term: u64,
+    /// The failpoint at which the node will crash, and the number of hits until it does.
+    pub(crate) armed_failpoint: Option<(Failpoint, u64)>,
+    pub(crate) write_queue: VecDeque<Persist>,
     pub(crate) writer_busy: bool,
-    pub(crate) applying: VecDeque<Committed>,
+    pub(crate) apply_queue: VecDeque<Committed>,
     pub(crate) applier_busy: bool,
     pub(crate) installing: Option<Install>,
     pub(crate) state: State<M>,
@@ -83,78 +83,80 @@ pub(crate) struct Node<M> {
     pub(crate) directories: BTreeMap<String, State<M>>,
     pub(crate) directory: String,
     pub(crate) checkpoints: BTreeMap<String, State<M>>,
-    /// It has lost its disk once, and what it had promised with it: nobody is to believe it any more.
+    /// True if the node has lost its disk, including its votes and acknowledged entries. Peers must no longer trust it.
     pub(crate) wiped: bool,
-    /// Its disk was made to fail: it may stop, or refuse to start, with a sentence.
-    pub(crate) excused: bool,
-    /// It cannot start any more, because what its disk holds is damaged.
+    /// True if a disk fault was injected. The node is then allowed to stop, or to refuse to start, with an error
+    /// message.
+    pub(crate) failure_expected: bool,
+    /// True if the node can no longer start, because the data on its disk is damaged.
     pub(crate) beyond_repair: bool,
-    /// The disk it lost.
+    /// The node's previous disk, if it was wiped.
     lost_disk: Option<SimDisk>,
-    /// It came later than the founding nodes.
+    /// True if the node joined later, instead of being an initial voter.
     pub(crate) joined: bool,
-    /// It was removed and knows, or was given up: its number is used up, and it starts no more.
+    /// True if the node knows it was removed, or was abandoned in a recovery. It never starts again, and its number
+    /// isn't reused.
     pub(crate) retired: bool,
-    /// It is switched off until then.
-    pub(crate) away_until: u64,
-    /// Since when it leads and has committed in its term.
+    /// The node stays switched off until this time.
+    pub(crate) offline_until: u64,
+    /// The time at which the node, as leader, first committed an entry in its term.
     pub(crate) ready_since: u64,
-    /// The roster that its replica was told last.
-    pub(crate) told: Roster,
-    /// When it heard whom last.
-    pub(crate) heard: BTreeMap<NodeId, u64>,
+    /// The last roster passed to the replica.
+    pub(crate) reported_roster: Roster,
+    /// The time of the last message from each peer.
+    pub(crate) last_heard: BTreeMap<NodeId, u64>,
 }
 
 impl<M: Machine> Node<M> {
-    /// On an empty disk, as one of the founding voters, or as one that joins where none are given.
+    /// Creates a node on an empty disk. `voters` lists the initial voters, or is empty for a node that joins later.
     pub(crate) fn new(hello: Hello, voters: &[NodeId], synchronous: bool, adjust: impl FnOnce(&mut Config)) -> Self {
         let mut config = Config::new(hello);
         adjust(&mut config);
         let disk = SimDisk::new();
-        found(&disk, &config.hello, voters).expect("an empty disk can be founded");
-        let state = State::new(founding_state(&disk).expect("a simulated disk does not fail"));
+        bootstrap_log(&disk, &config.hello, voters).expect("an empty disk can be founded");
+        let state = State::new(bootstrap_state(&disk).expect("a simulated disk does not fail"));
         Self {
             config,
             disk,
             replica: None,
             synchronous,
-            life: 0,
+            generation: 0,
             paused_until: 0,
             slow_until: 0,
             system_clock: 0,
             skew: 0,
             stamping_clock: 0,
             inbox: Vec::new(),
-            woken: false,
+            wake_scheduled: false,
             stepping: false,
             role: RoleChange { role: Role::Follower, term: 0, leader: 0, ready: false },
-            begun_term: 0,
-            fuse: None,
-            writing: VecDeque::new(),
+            opened_term: 0,
+            armed_failpoint: None,
+            write_queue: VecDeque::new(),
             writer_busy: false,
-            applying: VecDeque::new(),
+            apply_queue: VecDeque::new(),
             applier_busy: false,
             installing: None,
-            directories: [(ORIGINAL.to_owned(), state.clone())].into(),
+            directories: [(INITIAL_DIRECTORY.to_owned(), state.clone())].into(),
             state,
-            directory: ORIGINAL.to_owned(),
+            directory: INITIAL_DIRECTORY.to_owned(),
             checkpoints: BTreeMap::new(),
             wiped: false,
-            excused: false,
+            failure_expected: false,
             beyond_repair: false,
             lost_disk: None,
             joined: false,
             retired: false,
-            away_until: 0,
+            offline_until: 0,
             ready_since: 0,
-            told: Roster::default(),
-            heard: BTreeMap::new(),
+            reported_roster: Roster::default(),
+            last_heard: BTreeMap::new(),
         }
     }
 
-    /// Starts from what the disks hold.
+    /// Starts the replica from the node's durable log and state.
     pub(crate) fn start(&mut self, seed: u64, logger: &slog::Logger, now: u64) -> Result<Vec<Effect>, OpenError> {
-        self.directory = state_directory(&self.disk)?.unwrap_or_else(|| ORIGINAL.to_owned());
+        self.directory = state_directory(&self.disk)?.unwrap_or_else(|| INITIAL_DIRECTORY.to_owned());
         let state = self.directories.get(&self.directory);
         self.state = state.expect("the directory that the log names was synced before the switch").clone();
         let directory = self.directory.clone();
@@ -162,37 +164,37 @@ impl<M: Machine> Node<M> {
         let applied: Applied = self.state.applied.clone();
         let (replica, effects) = Replica::open(self.config.clone(), self.disk.clone(), applied, seed, logger, now)?;
         self.replica = Some(replica);
-        self.life += 1;
+        self.generation += 1;
         self.paused_until = 0;
         self.stamping_clock = self.system_clock;
-        self.begun_term = 0;
-        self.excused = self.disk.is_troubled();
+        self.opened_term = 0;
+        self.failure_expected = self.disk.will_fail();
         Ok(effects)
     }
 
-    /// The process dies, and the machine loses what was not synced. How many writes that were.
+    /// Crashes the node, losing its volatile state and some unsynced writes. Returns the number of lost writes.
     pub(crate) fn crash(&mut self, rng: &mut Rng) -> u64 {
         self.replica = None;
-        self.life += 1;
+        self.generation += 1;
         self.inbox.clear();
-        self.woken = false;
-        self.fuse = None;
-        self.writing.clear();
-        self.applying.clear();
+        self.wake_scheduled = false;
+        self.armed_failpoint = None;
+        self.write_queue.clear();
+        self.apply_queue.clear();
         (self.writer_busy, self.applier_busy) = (false, false);
         self.installing = None;
         self.checkpoints.clear();
         self.role.role = Role::Follower;
         self.role.ready = false;
-        self.heard.clear();
+        self.last_heard.clear();
         if rng.chance(500) {
-            // All of the state's writes happened to reach the disk.
+            // Half of the time, all of the state machine's writes happen to reach the disk.
             self.sync_state();
         }
         self.disk.crash(rng) as u64
     }
 
-    /// Replaces the disk with an empty one, founded like the first.
+    /// Replaces the disk with an empty one, bootstrapped in the same way as the original.
     pub(crate) fn wipe(&mut self, voters: &[NodeId]) {
         let mut hello = self.config.hello.clone();
         hello.incarnation.push_str(", replaced");
@@ -201,14 +203,15 @@ impl<M: Machine> Node<M> {
             config.clone_from(&self.config);
             config.hello = hello;
         });
-        (fresh.life, fresh.wiped, fresh.joined, fresh.away_until) = (self.life, true, self.joined, self.away_until);
+        (fresh.generation, fresh.wiped, fresh.joined, fresh.offline_until) =
+            (self.generation, true, self.joined, self.offline_until);
         (fresh.system_clock, fresh.skew) = (self.system_clock, self.skew);
         fresh.lost_disk = Some(std::mem::take(&mut self.disk));
         *self = fresh;
     }
 
-    /// Returns whether the entry would survive a crash now, or did until the disk was lost.
-    pub(crate) fn held(&self, index: u64, term: u64) -> bool {
+    /// Returns true if the entry is durable on the node's current disk, or was durable on the disk that it lost.
+    pub(crate) fn has_stored(&self, index: u64, term: u64) -> bool {
         [Some(&self.disk), self.lost_disk.as_ref()].into_iter().flatten().any(|disk| disk.holds(index, term))
     }
 
@@ -220,22 +223,22 @@ impl<M: Machine> Node<M> {
         self.replica.is_some()
     }
 
-    /// One that died leads no more.
+    /// Returns true if the node is the leader in `term`. A crashed node is never a leader.
     pub(crate) fn leads_in(&self, term: u64) -> bool {
         self.role.role == Role::Leader && self.role.term == term
     }
 
-    /// Its data cannot be counted on any more.
+    /// Returns true if the node's data is lost or corrupt.
     pub(crate) fn is_damaged(&self) -> bool {
         self.wiped || self.beyond_repair || self.disk.is_damaged()
     }
 
-    /// All that is queued, as one batch: its last number, whether it is to be synced, and what to write.
+    /// Drains the write queue into one batch. Returns the last write's number, whether a sync is needed, and the batch.
     pub(crate) fn merge_writes(&mut self) -> Option<(u64, bool, Batch)> {
-        let last = self.writing.back().map(|persist| persist.number)?;
+        let last = self.write_queue.back().map(|persist| persist.number)?;
         let mut merged = Batch::default();
         let mut sync = false;
-        for persist in self.writing.drain(..) {
+        for persist in self.write_queue.drain(..) {
             sync |= persist.must_sync;
             merged.append(persist.batch);
         }

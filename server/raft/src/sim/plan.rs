@@ -1,43 +1,45 @@
-//! The plan of a seed. Each seed draws its own size, settings and load, and which accidents happen and how often, so
-//! that runs differ more than runs of one mixture would (swarm testing: Groce and others, ISSTA 2012).
+//! Generates the plan for a run from its seed.
+//!
+//! Each seed picks its own cluster size, settings, client load, kinds of faults and fault rates. This gives more varied
+//! runs than one fixed mix would (swarm testing: Groce and others, ISSTA 2012).
 
 use crate::{Config, NodeId, membership, rng::Rng};
 
-/// The time before the healing at which one node is taken away, so that it needs a snapshot.
+/// One node is paused for this long before the faults are healed, so that it needs a snapshot to catch up.
 const OUTAGE_MS: u64 = 4_000;
 
-/// In so many of a thousand runs members come and go.
+/// The share of runs that have membership changes, in thousandths.
 const CHURN_PERMILLE: u64 = 500;
 
-/// A kind of accident.
+/// A kind of fault that the simulator can inject.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Accident {
+pub(crate) enum FaultKind {
     Crash,
     CrashSeveral,
     CrashAll,
-    /// A node dies between two things that its shell does.
+    /// Crashes a node between two steps of its driver.
     Failpoint,
     LoseDisk,
     Partition,
     OneWayPartition,
-    /// One node alone.
+    /// Partitions one node from all the others.
     Isolate,
     BreakConnection,
-    Storm,
+    FlakyNetwork,
     Pause,
     LongPause,
     SlowDisk,
-    LittleRoom,
+    LowDiskSpace,
     FullDisk,
     WriteError,
     SyncError,
     ReadError,
-    Rot,
+    CorruptRecord,
     WrongClock,
     Transfer,
 }
 
-/// A change to the members.
+/// An event that affects the cluster's membership.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum MemberChange {
     Join,
@@ -45,24 +47,24 @@ pub(crate) enum MemberChange {
     Drain,
     Restore,
     Transfer,
-    /// A node has moved.
+    /// Updates a node's metadata, as if the node had moved.
     Describe,
-    /// A node is switched off, or stands still, for longer than it keeps its vote.
-    Away,
+    /// Stops or pauses a node for long enough that it loses its vote.
+    Offline,
     LoseDisk,
-    /// A majority of the voters is destroyed, and the cluster recovered on one survivor.
+    /// Destroys a majority of the voters, and recovers the cluster from one survivor.
     LoseMajority,
 }
 
-use Accident as A;
+use FaultKind as A;
 
-/// Accidents that need no second node.
-const ALONE: &[Accident] = &[
+/// Faults that can be injected into a cluster of any size.
+const SINGLE_NODE_FAULTS: &[FaultKind] = &[
     A::Crash,
     A::Failpoint,
     A::Pause,
     A::SlowDisk,
-    A::LittleRoom,
+    A::LowDiskSpace,
     A::FullDisk,
     A::WriteError,
     A::SyncError,
@@ -70,8 +72,8 @@ const ALONE: &[Accident] = &[
     A::WrongClock,
 ];
 
-/// The others.
-const TOGETHER: &[Accident] = &[
+/// Faults that need at least two nodes.
+const MULTI_NODE_FAULTS: &[FaultKind] = &[
     A::CrashSeveral,
     A::CrashAll,
     A::LoseDisk,
@@ -79,9 +81,9 @@ const TOGETHER: &[Accident] = &[
     A::OneWayPartition,
     A::Isolate,
     A::BreakConnection,
-    A::Storm,
+    A::FlakyNetwork,
     A::LongPause,
-    A::Rot,
+    A::CorruptRecord,
     A::Transfer,
 ];
 
@@ -89,41 +91,41 @@ const TOGETHER: &[Accident] = &[
 #[derive(Clone, Debug)]
 pub(crate) struct Plan {
     pub(crate) nodes: NodeId,
-    /// Accidents that happen, and how often each in proportion.
-    accidents: Vec<(Accident, u64)>,
-    /// About this long between two accidents.
+    /// The kinds of faults in this run, each with its relative frequency.
+    faults: Vec<(FaultKind, u64)>,
+    /// The approximate mean time between two faults.
     gap_ms: u64,
-    /// About this long between two things that clients ask.
+    /// The approximate mean time between two client requests.
     pub(crate) client_gap_ms: u64,
     pub(crate) reads_permille: u64,
-    /// The share of requests that clients send to a node that does not lead.
-    pub(crate) astray_permille: u64,
+    /// The share of client requests sent to a random node instead of the leader.
+    pub(crate) any_node_permille: u64,
     pub(crate) synchronous_permille: u64,
-    /// Correct clocks differ by up to so much.
+    /// The maximum difference between two correct clocks.
     pub(crate) skew_ms: u64,
-    /// A write takes up to so long.
+    /// The maximum duration of a normal disk write.
     pub(crate) disk_ms: u64,
     pub(crate) apply_ms: u64,
-    /// The most entries applied as one batch.
-    pub(crate) batch: u64,
+    /// The maximum number of entries applied in one batch.
+    pub(crate) max_apply_batch: u64,
     pub(crate) outage_ms: Option<u64>,
-    /// The probability that one node stays cut off when everything else is healed.
+    /// The probability that one node stays partitioned after all other faults are healed.
     pub(crate) leave_out_permille: u64,
-    /// Members come and go.
+    /// The plan for membership changes, if this run has any.
     pub(crate) churn: Option<Churn>,
     settings: Settings,
 }
 
-/// The parameters of changes to the members.
+/// The parameters for a run's membership changes.
 #[derive(Clone, Debug)]
 pub(crate) struct Churn {
-    /// The changes and their relative frequencies.
-    deeds: Vec<(MemberChange, u64)>,
-    /// About this long between two deeds.
+    /// The kinds of changes in this run, each with its relative frequency.
+    changes: Vec<(MemberChange, u64)>,
+    /// The approximate mean time between two changes.
     gap_ms: u64,
-    /// With how many nodes in a run newcomers stop coming.
-    pub(crate) most_nodes: usize,
-    /// When membership follows the nodes: seconds take the place of minutes and hours.
+    /// No new nodes join once the run has this many nodes.
+    pub(crate) max_nodes: usize,
+    /// The replicas' membership settings, with timeouts shortened from minutes or hours to seconds.
     pub(crate) settings: membership::Settings,
 }
 
@@ -141,21 +143,21 @@ struct Settings {
 }
 
 impl Plan {
-    /// The seed's.
+    /// Generates a random plan.
     pub(crate) fn draw(rng: &mut Rng) -> Self {
         let nodes = *rng.pick(&[1, 2, 3, 3, 3, 3, 3, 5, 5, 5]).expect("there are sizes");
         Self {
             nodes,
-            accidents: draw_accidents(rng, nodes),
+            faults: draw_faults(rng, nodes),
             gap_ms: 150 + rng.below(2_000),
             client_gap_ms: 10 + rng.below(70),
             reads_permille: 100 + rng.below(500),
-            astray_permille: 50 + rng.below(500),
+            any_node_permille: 50 + rng.below(500),
             synchronous_permille: *rng.pick(&[0, 400, 1_000]).expect("there are shares"),
             skew_ms: rng.below(200),
             disk_ms: 1 + rng.below(15),
             apply_ms: 1 + rng.below(20),
-            batch: 1 + rng.below(30),
+            max_apply_batch: 1 + rng.below(30),
             outage_ms: (nodes > 2 && rng.chance(600)).then_some(OUTAGE_MS),
             leave_out_permille: if nodes > 2 { 250 } else { 0 },
             churn: rng.chance(CHURN_PERMILLE).then(|| Churn::draw(rng, nodes)),
@@ -163,12 +165,12 @@ impl Plan {
         }
     }
 
-    /// The next accident, and how long after this one it comes.
-    pub(crate) fn next(&self, rng: &mut Rng) -> (Accident, u64) {
-        (draw_weighted(rng, &self.accidents), 20 + rng.below(2 * self.gap_ms))
+    /// Picks a fault to inject now. Also returns the delay until the next fault, in milliseconds.
+    pub(crate) fn next(&self, rng: &mut Rng) -> (FaultKind, u64) {
+        (draw_weighted(rng, &self.faults), 20 + rng.below(2 * self.gap_ms))
     }
 
-    /// A node's settings in this run.
+    /// Applies this run's settings to a node's configuration.
     pub(crate) fn configure(&self, config: &mut Config) {
         let settings = &self.settings;
         config.keep_entries = settings.keep_entries;
@@ -183,52 +185,50 @@ impl Plan {
         config.snapshot_stall_ms = 1_000;
         config.snapshot_timeout_ms = 2_000;
         config.snapshot_retry_ms = 100;
-        config.max_held_up_ms = 500;
-        config.keep_office_ms = 3_000;
+        config.max_disk_delay_ms = 500;
+        config.transfer_cooldown_ms = 3_000;
         if let Some(churn) = &self.churn {
             config.membership = churn.settings.clone();
         }
     }
 
-    /// The plan in a few words.
+    /// Returns a one-line summary of the plan.
     pub(crate) fn describe(&self) -> String {
-        let names: Vec<String> =
-            self.accidents.iter().map(|(accident, weight)| format!("{accident:?} {weight}")).collect();
-        let accidents =
-            format!("{} nodes; an accident every {} ms or so: {}", self.nodes, self.gap_ms, names.join(", "));
-        self.churn.as_ref().map_or(accidents.clone(), |churn| format!("{accidents}; {}", churn.describe()))
+        let names: Vec<String> = self.faults.iter().map(|(kind, weight)| format!("{kind:?} {weight}")).collect();
+        let summary = format!("{} nodes; an accident every {} ms or so: {}", self.nodes, self.gap_ms, names.join(", "));
+        self.churn.as_ref().map_or(summary.clone(), |churn| format!("{summary}; {}", churn.describe()))
     }
 }
 
 impl Churn {
-    /// Growing is always possible; of the rest, each run has a part.
+    /// Generates a random churn plan. Joins are always enabled, along with a random subset of the other changes.
     fn draw(rng: &mut Rng, nodes: NodeId) -> Self {
-        let mut deeds = vec![(MemberChange::Join, 3 + rng.below(5))];
+        let mut changes = vec![(MemberChange::Join, 3 + rng.below(5))];
         let others = [
             MemberChange::Remove,
             MemberChange::Drain,
             MemberChange::Restore,
             MemberChange::Transfer,
             MemberChange::Describe,
-            MemberChange::Away,
+            MemberChange::Offline,
             MemberChange::LoseDisk,
         ];
-        for deed in others {
+        for change in others {
             if rng.chance(600) {
-                deeds.push((deed, 1 + rng.below(6)));
+                changes.push((change, 1 + rng.below(6)));
             }
         }
         if nodes > 2 && rng.chance(80) {
-            deeds.push((MemberChange::LoseMajority, 1));
+            changes.push((MemberChange::LoseMajority, 1));
         }
         let lag_ms = 100 + rng.below(200);
         let replace_ms = 1_000 + rng.below(3_000);
         let target_voters = *rng.pick(&[3, 5, 5]).expect("there are numbers");
         let target_voters = target_voters.max(usize::try_from(nodes | 1).unwrap_or(5));
         Self {
-            deeds,
+            changes,
             gap_ms: 300 + rng.below(2_500),
-            most_nodes: 7 + usize::try_from(rng.below(5)).unwrap_or(0),
+            max_nodes: 7 + usize::try_from(rng.below(5)).unwrap_or(0),
             settings: membership::Settings {
                 target_voters,
                 max_members: target_voters + 1 + usize::try_from(rng.below(3)).unwrap_or(0),
@@ -243,13 +243,13 @@ impl Churn {
         }
     }
 
-    /// Returns what is done next, and how long after this the one after it comes.
+    /// Picks a membership change to make now. Also returns the delay until the next change, in milliseconds.
     pub(crate) fn next(&self, rng: &mut Rng) -> (MemberChange, u64) {
-        (draw_weighted(rng, &self.deeds), 20 + rng.below(2 * self.gap_ms))
+        (draw_weighted(rng, &self.changes), 20 + rng.below(2 * self.gap_ms))
     }
 
     fn describe(&self) -> String {
-        let names: Vec<String> = self.deeds.iter().map(|(deed, weight)| format!("{deed:?} {weight}")).collect();
+        let names: Vec<String> = self.changes.iter().map(|(change, weight)| format!("{change:?} {weight}")).collect();
         let membership::Settings { target_voters, max_members, replace_ms, forget_ms, .. } = self.settings;
         format!(
             "members come and go every {} ms or so: {}; {target_voters} voters of {max_members} members; replaced after {replace_ms} ms, \
@@ -260,29 +260,30 @@ impl Churn {
     }
 }
 
-/// One of these, each as often in proportion as it weighs.
+/// Picks a random item, with a probability proportional to its weight.
 fn draw_weighted<T: Copy>(rng: &mut Rng, weighted: &[(T, u64)]) -> T {
     let mut drawn = rng.below(weighted.iter().map(|(_, weight)| weight).sum());
     let chosen = weighted.iter().find(|(_, weight)| {
-        let here = drawn < *weight;
+        let is_match = drawn < *weight;
         drawn = drawn.saturating_sub(*weight);
-        here
+        is_match
     });
     chosen.or(weighted.last()).expect("there is something to choose from").0
 }
 
-/// Each kind exists in about half of the runs, at least three do in each.
-fn draw_accidents(rng: &mut Rng, nodes: NodeId) -> Vec<(Accident, u64)> {
-    let possible = ALONE.iter().chain(if nodes > 1 { TOGETHER } else { &[] });
-    let mut chosen: Vec<(Accident, u64)> = Vec::new();
-    for accident in possible {
-        // Failpoints are many, so that they need many runs.
-        if rng.chance(if *accident == A::Failpoint { 700 } else { 400 }) {
-            chosen.push((*accident, 1 + rng.below(8)));
+/// Picks the kinds of faults for a run, and their weights. Each kind appears in about half of all runs, and every run
+/// has at least three kinds.
+fn draw_faults(rng: &mut Rng, nodes: NodeId) -> Vec<(FaultKind, u64)> {
+    let possible = SINGLE_NODE_FAULTS.iter().chain(if nodes > 1 { MULTI_NODE_FAULTS } else { &[] });
+    let mut chosen: Vec<(FaultKind, u64)> = Vec::new();
+    for kind in possible {
+        // There are many failpoints, so more runs are needed to cover them all.
+        if rng.chance(if *kind == A::Failpoint { 700 } else { 400 }) {
+            chosen.push((*kind, 1 + rng.below(8)));
         }
     }
     for needed in [A::Crash, A::Failpoint, A::Pause] {
-        if chosen.len() < 3 && !chosen.iter().any(|(accident, _)| *accident == needed) {
+        if chosen.len() < 3 && !chosen.iter().any(|(kind, _)| *kind == needed) {
             chosen.push((needed, 4));
         }
     }
@@ -310,13 +311,14 @@ impl Settings {
 mod tests {
     use super::*;
 
+    /// Every plan has at least three kinds of faults, and a single node never gets a fault that needs two.
     #[test]
-    fn every_seed_has_at_least_three_kinds_of_accidents_that_its_cluster_can_have() {
+    fn every_plan_has_enough_applicable_faults() {
         for seed in 0..500 {
             let plan = Plan::draw(&mut Rng::new(seed));
-            assert!(plan.accidents.len() >= 3, "seed {seed}");
-            let together = plan.accidents.iter().any(|(accident, _)| TOGETHER.contains(accident));
-            assert!(plan.nodes > 1 || !together, "seed {seed}");
+            assert!(plan.faults.len() >= 3, "seed {seed}");
+            let needs_multiple_nodes = plan.faults.iter().any(|(kind, _)| MULTI_NODE_FAULTS.contains(kind));
+            assert!(plan.nodes > 1 || !needs_multiple_nodes, "seed {seed}");
         }
     }
 }

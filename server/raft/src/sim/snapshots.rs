@@ -1,4 +1,4 @@
-//! The shell's part of snapshots: checkpoints, their streams, and the switch.
+//! The simulated driver's handling of snapshots: creating checkpoints, streaming them and installing them.
 
 use crate::{
     Failpoint, Input, NodeId, SnapshotMeta, encode_conf_state,
@@ -11,7 +11,7 @@ use crate::{
 };
 
 impl<M: Machine> World<M> {
-    /// Makes a checkpoint, or fails to.
+    /// Creates a checkpoint for follower `to`. Fails at random until the faults are healed.
     pub(crate) fn make_snapshot(&mut self, id: NodeId, to: NodeId, at_least: u64) -> Outcome {
         let fails = !self.healed && self.rng.chance(100);
         let name = format!("checkpoint-{}", self.rng.below(1 << 32));
@@ -30,84 +30,84 @@ impl<M: Machine> World<M> {
             self.checks.counters.snapshots_made += 1;
             Ok(SnapshotMeta { id: name, index, term, conf_state })
         };
-        self.point(id, Failpoint::SnapshotMade)?;
+        self.failpoint(id, Failpoint::SnapshotMade)?;
         self.feed(id, Input::SnapshotMade { to, result })
     }
 
-    /// Streams a checkpoint. It may be lost, with a report or without one.
-    pub(crate) fn stream(&mut self, from: NodeId, to: NodeId, snapshot: &str, bytes: Vec<u8>) {
-        let life = self.nodes[&from].life;
-        let forgotten = self.healed && std::mem::take(&mut self.lose_a_stream);
-        let lost = forgotten || self.network.is_cut(from, to) || (!self.healed && self.rng.chance(200));
-        // Now and then a large one, that takes longer than any stage may.
+    /// Streams a checkpoint to a follower. The stream may be lost, with or without the sender being told.
+    pub(crate) fn stream_snapshot(&mut self, from: NodeId, to: NodeId, snapshot: &str, bytes: Vec<u8>) {
+        let generation = self.nodes[&from].generation;
+        let silently_lost = self.healed && std::mem::take(&mut self.drop_next_snapshot);
+        let lost = silently_lost || self.network.is_cut(from, to) || (!self.healed && self.rng.chance(200));
+        // Occasionally simulate a large snapshot, which takes longer than the timeout for a single stage.
         let delay = if self.rng.chance(100) { 2_000 + self.rng.below(1_500) } else { 10 + self.rng.below(200) };
         let id = snapshot.to_owned();
         match self.node(from).checkpoints.remove(snapshot) {
             Some(state) if !lost => {
                 self.checks.counters.long_streams += u64::from(delay >= 2_000);
-                for moved in (300..delay).step_by(300) {
+                for progress_delay in (300..delay).step_by(300) {
                     let input = Input::SnapshotProgress { to, id: id.clone() };
-                    self.schedule(moved, Event::InputInLife { node: from, life, input });
+                    self.schedule(progress_delay, Event::InputForGeneration { node: from, generation, input });
                 }
-                self.schedule(delay, Event::Stream { from, life, to, id, bytes, state: Box::new(state) });
+                self.schedule(delay, Event::Stream { from, generation, to, id, bytes, state: Box::new(state) });
             }
             _ => {
                 self.checks.counters.snapshots_lost += 1;
-                if !forgotten && self.rng.chance(500) {
+                if !silently_lost && self.rng.chance(500) {
                     let input = Input::SnapshotSent { to, id, ok: false };
-                    self.schedule(delay, Event::InputInLife { node: from, life, input });
+                    self.schedule(delay, Event::InputForGeneration { node: from, generation, input });
                 }
             }
         }
     }
 
-    /// A snapshot has arrived whole.
-    pub(crate) fn stage(&mut self, from: NodeId, to: NodeId, bytes: Vec<u8>, state: State<M>) -> Outcome {
+    /// Stages a fully received snapshot on the follower, and notifies its replica.
+    pub(crate) fn stage_snapshot(&mut self, from: NodeId, to: NodeId, bytes: Vec<u8>, state: State<M>) -> Outcome {
         let id = format!("staged-{}", self.rng.below(1 << 32));
         self.node(to).directories.insert(id.clone(), state);
-        self.point(to, Failpoint::SnapshotStaged)?;
+        self.failpoint(to, Failpoint::SnapshotStaged)?;
         self.feed(to, Input::SnapshotStaged { id, from, bytes })
     }
 
-    /// raft has accepted a staged snapshot.
+    /// Starts installing a staged snapshot that raft-rs has accepted.
     pub(crate) fn install(&mut self, id: NodeId, install: Install, feedback: &mut Vec<Input>) -> Outcome {
         self.checks.counters.installs += 1;
-        self.tell(|| format!("node {id} installs a snapshot of entry {}", install.index));
+        self.log_event(|| format!("node {id} installs a snapshot of entry {}", install.index));
         let delay = 5 + self.rng.below(60);
         let node = self.node(id);
-        ensure(node.writing.is_empty() && !node.writer_busy, || {
+        ensure(node.write_queue.is_empty() && !node.writer_busy, || {
             format!("node {id} switches its log while it is written")
         })?;
         node.installing = Some(install);
         if node.synchronous {
-            feedback.extend(self.switch(id)?);
+            feedback.extend(self.finish_install(id)?);
         } else {
-            let life = node.life;
-            self.schedule(delay, Event::Install { node: id, life });
+            let generation = node.generation;
+            self.schedule(delay, Event::Install { node: id, generation });
         }
         Ok(())
     }
 
-    /// The switch: from here on the staged directory is the state.
-    pub(crate) fn switch(&mut self, id: NodeId) -> Outcome<Vec<Input>> {
+    /// Finishes installing a snapshot, making the staged directory the node's state.
+    pub(crate) fn finish_install(&mut self, id: NodeId) -> Outcome<Vec<Input>> {
         let Some(Install { id: snapshot, index, switch }) = self.node(id).installing.take() else {
             return Ok(Vec::new());
         };
-        self.point(id, Failpoint::InstallDrained)?;
+        self.failpoint(id, Failpoint::InstallDrained)?;
         let staged = self.nodes[&id].directories.get(&snapshot).cloned();
         let staged = staged.ok_or_else(|| format!("the staged snapshot {snapshot} of node {id} is gone"))?;
         ensure(staged.applied.index == index, || {
             format!("snapshot {snapshot} is of entry {}, not of {index}", staged.applied.index)
         })?;
         self.write(id, &switch)?;
-        self.point(id, Failpoint::SwitchWritten)?;
+        self.failpoint(id, Failpoint::SwitchWritten)?;
         self.sync(id)?;
         let node = self.node(id);
         node.state = staged;
-        node.applying.clear();
+        node.apply_queue.clear();
         node.directory.clone_from(&snapshot);
-        self.point(id, Failpoint::Switched)?;
-        let told = self.roster(id);
-        Ok([Input::SnapshotInstalled { id: snapshot }].into_iter().chain(told).collect())
+        self.failpoint(id, Failpoint::Switched)?;
+        let roster_input = self.roster_input(id);
+        Ok([Input::SnapshotInstalled { id: snapshot }].into_iter().chain(roster_input).collect())
     }
 }

@@ -1,4 +1,4 @@
-//! The event loop.
+//! The simulator's event loop, which owns all nodes and the network.
 
 use std::{
     any::Any,
@@ -22,27 +22,27 @@ use crate::{
     },
 };
 
-/// The interval at which a node calls a peer that it has no connection to.
-const CALL_MS: u64 = 100;
+/// The interval at which a node dials peers that it isn't connected to.
+const DIAL_INTERVAL_MS: u64 = 100;
 /// The interval at which nodes compare their clocks.
 const COMPARE_CLOCKS_MS: u64 = 500;
-/// The interval at which a leader looks at its tasks.
-const DUTIES_MS: u64 = 100;
+/// The interval at which a leader checks whether to advance cluster time.
+const ADVANCE_TIME_MS: u64 = 100;
 
-/// The name and the first epoch of simulated clusters.
+/// The cluster ID used in all simulations.
 pub(crate) const CLUSTER: &str = "simulated";
 const FIRST_EPOCH: u64 = 1;
 
-/// No run is healed before this many accidents.
-const LEAST_FAULTS: u64 = 3;
-/// By how much a run is prolonged that was too quiet.
-const MORE_MS: u64 = 2_000;
-/// The factor by which healing may take longer when members come and go.
-const MORE_PATIENCE: u64 = 2;
-/// The number of times that healing gets its full time again, if the node with the shortest log makes progress.
-const CATCHING_UP: usize = 4;
+/// The minimum number of faults to inject before healing.
+const MIN_FAULTS: u64 = 3;
+/// The fault phase is extended by this much at a time while it has had too few faults or steps.
+const PHASE_EXTENSION_MS: u64 = 2_000;
+/// The healing timeout is multiplied by this factor in runs with membership changes.
+const CHURN_TIMEOUT_FACTOR: u64 = 2;
+/// The number of times the healing timeout may be renewed, as long as the shortest log keeps growing.
+const MAX_TIMEOUT_RENEWALS: usize = 4;
 
-/// Something that will happen.
+/// A scheduled simulator event.
 pub(crate) enum Event<M> {
     Tick(NodeId),
     CompareClocks(NodeId),
@@ -50,42 +50,42 @@ pub(crate) enum Event<M> {
         node: NodeId,
         input: Input,
     },
-    /// As above, void when the node has died since.
-    InputInLife {
+    /// An input that is dropped if the node has crashed since the event was scheduled.
+    InputForGeneration {
         node: NodeId,
-        life: u64,
+        generation: u64,
         input: Input,
     },
     Wake {
         node: NodeId,
-        life: u64,
+        generation: u64,
     },
     Written {
         node: NodeId,
-        life: u64,
+        generation: u64,
         number: u64,
         sync: bool,
     },
     Apply {
         node: NodeId,
-        life: u64,
+        generation: u64,
     },
     Fetch {
         node: NodeId,
-        life: u64,
+        generation: u64,
         fetch: u64,
         low: u64,
         high: u64,
     },
     MakeSnapshot {
         node: NodeId,
-        life: u64,
+        generation: u64,
         to: NodeId,
         at_least: u64,
     },
     Stream {
         from: NodeId,
-        life: u64,
+        generation: u64,
         to: NodeId,
         id: String,
         bytes: Vec<u8>,
@@ -93,22 +93,22 @@ pub(crate) enum Event<M> {
     },
     Install {
         node: NodeId,
-        life: u64,
+        generation: u64,
     },
     Client,
     Fault(Fault),
-    /// Something is done about the members …
+    /// Performs a random membership action and schedules the next one.
     Operator,
-    /// … and in answer to something that happened.
+    /// Performs a specific membership action, in response to an earlier event.
     MemberChange(MemberChange),
-    /// A newcomer starts.
-    ComeUp {
+    /// Starts a joining node.
+    StartJoiner {
         node: NodeId,
         disk: u64,
     },
 }
 
-/// A cluster and everything around it.
+/// A simulated cluster with its network, clients and event queue.
 pub(crate) struct World<M> {
     pub(crate) seed: u64,
     pub(crate) now: u64,
@@ -117,27 +117,27 @@ pub(crate) struct World<M> {
     pub(crate) rng: Rng,
     pub(crate) nodes: BTreeMap<NodeId, Node<M>>,
     pub(crate) network: Network,
-    /// Pairs of nodes that have accepted each other's hello, so that the first may send to the second.
+    /// The open connections, as (from, to) pairs. Both nodes have accepted each other's hello.
     pub(crate) connections: BTreeSet<(NodeId, NodeId)>,
-    /// Pairs of nodes that have ever had a connection.
+    /// Pairs of nodes that have been connected at some point.
     pub(crate) met: BTreeSet<(NodeId, NodeId)>,
     pub(crate) clients: Clients,
     pub(crate) checks: Checks,
     pub(crate) newcomers: Newcomers,
-    /// Raised where the cluster is recovered after a lost majority.
+    /// The cluster's epoch. Incremented when the cluster is recovered from a lost majority.
     pub(crate) epoch: u64,
-    /// All founding nodes have met.
+    /// True once all initial voters have completed handshakes with each other.
     pub(crate) all_met: bool,
     pub(crate) events: BTreeMap<(u64, u64), Event<M>>,
-    scheduled: u64,
-    /// One more snapshot is lost without a report, although all is healed.
-    pub(crate) lose_a_stream: bool,
-    /// The second phase has begun: nothing goes wrong any more.
+    event_sequence: u64,
+    /// If true, one more snapshot stream is silently lost even though the faults are healed.
+    pub(crate) drop_next_snapshot: bool,
+    /// True in the second phase, when no more faults are injected.
     pub(crate) healed: bool,
-    /// In that phase this node alone stays cut off.
-    pub(crate) left_out: Option<NodeId>,
+    /// The node that stays partitioned during the second phase, if any.
+    pub(crate) isolated_node: Option<NodeId>,
     pub(crate) fingerprint: u64,
-    story: Vec<String>,
+    event_log: Vec<String>,
 }
 
 impl<M: Machine> World<M> {
@@ -183,19 +183,19 @@ impl<M: Machine> World<M> {
             epoch: FIRST_EPOCH,
             all_met: false,
             events: BTreeMap::new(),
-            scheduled: 0,
-            lose_a_stream: false,
+            event_sequence: 0,
+            drop_next_snapshot: false,
             healed: false,
-            left_out: None,
+            isolated_node: None,
             fingerprint: 0,
-            story: Vec::new(),
+            event_log: Vec::new(),
         }
     }
 
-    /// Both phases. A panic of the core is a violation like any other.
+    /// Runs both phases of the simulation. A panic in a replica is reported as a violation.
     pub(crate) fn run(mut self) -> Result<Report, Violation> {
-        let outcome = catch_unwind(AssertUnwindSafe(|| self.both_phases()));
-        let what = match outcome {
+        let outcome = catch_unwind(AssertUnwindSafe(|| self.run_phases()));
+        let message = match outcome {
             Ok(Ok(())) => {
                 return Ok(Report {
                     seed: self.seed,
@@ -203,19 +203,19 @@ impl<M: Machine> World<M> {
                     last_index: self.checks.last_index,
                     fingerprint: self.fingerprint,
                     counters: self.checks.counters,
-                    story: self.story,
+                    event_log: self.event_log,
                 });
             }
-            Ok(Err(Halt::Violation(what))) => what,
+            Ok(Err(Halt::Violation(message))) => message,
             Ok(Err(Halt::Died)) => unreachable!("a node's death ends with the event that it happened in"),
-            Err(panic) => format!("panicked: {}", words(&*panic)),
+            Err(panic) => format!("panicked: {}", panic_message(&*panic)),
         };
-        self.tell(|| format!("VIOLATION: {what}"));
-        Err(Violation { seed: self.seed, at: self.now, what, story: self.story })
+        self.log_event(|| format!("VIOLATION: {message}"));
+        Err(Violation { seed: self.seed, at: self.now, message, event_log: self.event_log })
     }
 
-    fn both_phases(&mut self) -> Outcome {
-        self.tell_start();
+    fn run_phases(&mut self) -> Outcome {
+        self.log_plan();
         for id in self.ids() {
             self.start(id)?;
             self.schedule(self.nodes[&id].config.tick_ms, Event::Tick(id));
@@ -229,18 +229,19 @@ impl<M: Machine> World<M> {
             self.schedule(end.saturating_sub(outage), Event::Fault(Fault::Outage));
         }
         self.run_until(end, |_| false)?;
-        while !self.had_enough() {
-            self.run_until(self.now + MORE_MS, |_| false)?;
+        while !self.has_enough_activity() {
+            self.run_until(self.now + PHASE_EXTENSION_MS, |_| false)?;
         }
         self.heal()?;
-        // Members that come and go take time as well: they must be missed, found healthy, and admitted one by one.
-        let patience = if self.plan.churn.is_some() { MORE_PATIENCE } else { 1 };
-        let patience = self.options.heal_ticks * tick * patience;
-        // A slow disk may hand over entry by entry what a cluster without a majority has piled up.
-        let mut held = None;
-        for _ in 0..=CATCHING_UP {
-            self.run_until(self.now + patience, Self::has_recovered)?;
-            if self.has_recovered() || held.replace(self.shortest_log()) >= Some(self.shortest_log()) {
+        // Membership changes need extra time. Nodes must be detected as offline or healthy, and admitted one at a time.
+        let timeout = if self.plan.churn.is_some() { CHURN_TIMEOUT_FACTOR } else { 1 };
+        let timeout = self.options.heal_ticks * tick * timeout;
+        // A slow disk may take a long time to work through the entries that piled up while there was no majority. Keep
+        // waiting as long as the shortest log grows.
+        let mut last_shortest_log = None;
+        for _ in 0..=MAX_TIMEOUT_RENEWALS {
+            self.run_until(self.now + timeout, Self::has_recovered)?;
+            if self.has_recovered() || last_shortest_log.replace(self.shortest_log()) >= Some(self.shortest_log()) {
                 break;
             }
         }
@@ -248,17 +249,18 @@ impl<M: Machine> World<M> {
         self.audit()
     }
 
-    /// A node alone that is often down does little in the usual time.
-    fn had_enough(&self) -> bool {
+    /// Returns true if the fault phase has had enough faults and steps. A single node that is often down may need extra
+    /// time to get there.
+    fn has_enough_activity(&self) -> bool {
         let counters = &self.checks.counters;
-        counters.faults >= LEAST_FAULTS && counters.steps >= self.options.ticks
+        counters.faults >= MIN_FAULTS && counters.steps >= self.options.ticks
     }
 
     fn run_until(&mut self, end: u64, done: impl Fn(&Self) -> bool) -> Outcome {
         while let Some(entry) = self.events.first_entry().filter(|entry| entry.key().0 <= end) {
             let ((at, _), event) = entry.remove_entry();
             self.now = at;
-            lived(self.happen(event))?;
+            ignore_crash(self.handle_event(event))?;
             if done(self) {
                 return Ok(());
             }
@@ -267,63 +269,63 @@ impl<M: Machine> World<M> {
         Ok(())
     }
 
-    /// The nodes that are there, up or down: not those that were removed and know it.
+    /// Returns the IDs of all nodes, running or not, except retired ones.
     pub(crate) fn ids(&self) -> Vec<NodeId> {
         self.nodes.iter().filter(|(_, node)| !node.retired).map(|(id, _)| *id).collect()
     }
 
     pub(crate) fn schedule(&mut self, after: u64, event: Event<M>) {
-        self.scheduled += 1;
-        self.events.insert((self.now + after, self.scheduled), event);
+        self.event_sequence += 1;
+        self.events.insert((self.now + after, self.event_sequence), event);
     }
 
-    /// Adds a line to the story.
-    pub(crate) fn tell(&mut self, line: impl FnOnce() -> String) {
-        if self.options.story {
-            self.story.push(format!("{:>7} ms  {}", self.now, line()));
+    /// Appends a line to the event log, if the log is enabled.
+    pub(crate) fn log_event(&mut self, line: impl FnOnce() -> String) {
+        if self.options.record_events {
+            self.event_log.push(format!("{:>7} ms  {}", self.now, line()));
         }
     }
 
-    fn tell_start(&mut self) {
+    fn log_plan(&mut self) {
         let plan = self.plan.describe();
-        self.tell(|| plan);
+        self.log_event(|| plan);
         let modes: Vec<&str> =
             self.nodes.values().map(|node| if node.synchronous { "synchronous" } else { "threaded" }).collect();
-        self.tell(|| format!("nodes 1 to {}: {}", modes.len(), modes.join(", ")));
+        self.log_event(|| format!("nodes 1 to {}: {}", modes.len(), modes.join(", ")));
     }
 
-    /// Starts a node that is down.
+    /// Starts a node. Does nothing if the node is already running or has to stay down.
     pub(crate) fn start(&mut self, id: NodeId) -> Outcome {
-        let (seed, now) = (self.rng.roll(), self.now);
+        let (seed, now) = (self.rng.next_u64(), self.now);
         let logger = slog::Logger::root(slog::Discard, slog::o!());
         let node = self.node(id);
-        if node.is_up() || node.beyond_repair || node.retired || node.away_until > now {
+        if node.is_up() || node.beyond_repair || node.retired || node.offline_until > now {
             return Ok(());
         }
         let effects = match node.start(seed, &logger, now) {
             Ok(effects) => effects,
-            Err(error) => return self.start_refused(id, &error),
+            Err(error) => return self.on_start_error(id, &error),
         };
         self.checks.started(id, self.nodes[&id].disk.terms());
-        lived(self.carry_out(id, effects).and_then(|feedback| self.feed_all(id, feedback)))?;
-        if let Some(told) = self.roster(id) {
-            self.feed(id, told)?;
+        ignore_crash(self.run_effects(id, effects).and_then(|feedback| self.feed_all(id, feedback)))?;
+        if let Some(input) = self.roster_input(id) {
+            self.feed(id, input)?;
         }
-        self.call_peers(id);
+        self.dial_peers(id);
         Ok(())
     }
 
-    /// A node does not start, and says why. With a sound disk it must.
-    fn start_refused(&mut self, id: NodeId, error: &OpenError) -> Outcome {
+    /// Handles a node that refuses to start. This is a violation unless the node's disk is faulty.
+    fn on_start_error(&mut self, id: NodeId, error: &OpenError) -> Outcome {
         let node = self.node(id);
         let damaged = node.disk.is_damaged();
-        ensure(damaged || node.excused, || format!("node {id} does not start: {error}"))?;
+        ensure(damaged || node.failure_expected, || format!("node {id} does not start: {error}"))?;
         node.beyond_repair = damaged;
         self.checks.counters.starts_refused += 1;
-        self.tell(|| format!("node {id} refuses to start: {error}"));
+        self.log_event(|| format!("node {id} refuses to start: {error}"));
         if !damaged {
-            let away = 100 + self.rng.below(500);
-            self.schedule(away, Event::Fault(Fault::Restart(id)));
+            let delay = 100 + self.rng.below(500);
+            self.schedule(delay, Event::Fault(Fault::Restart(id)));
         }
         Ok(())
     }
@@ -332,11 +334,11 @@ impl<M: Machine> World<M> {
         self.nodes.get_mut(&id).expect("nodes are never taken away")
     }
 
-    fn alive(&self, id: NodeId, life: u64) -> bool {
-        self.nodes[&id].life == life && self.nodes[&id].is_up()
+    fn alive(&self, id: NodeId, generation: u64) -> bool {
+        self.nodes[&id].generation == generation && self.nodes[&id].is_up()
     }
 
-    fn happen(&mut self, event: Event<M>) -> Outcome {
+    fn handle_event(&mut self, event: Event<M>) -> Outcome {
         match event {
             Event::Tick(id) if self.nodes[&id].retired => Ok(()),
             Event::Tick(id) => {
@@ -345,48 +347,52 @@ impl<M: Machine> World<M> {
             }
             Event::CompareClocks(id) => self.compare_clocks(id),
             Event::Input { node, input } => self.feed(node, input),
-            Event::InputInLife { node, life, input } if self.alive(node, life) => self.feed(node, input),
-            Event::Wake { node, life } if self.alive(node, life) => self.wake(node),
-            Event::Written { node, life, number, sync } if self.alive(node, life) => self.written(node, number, sync),
-            Event::Apply { node, life } if self.alive(node, life) => self.apply_some(node),
-            Event::Fetch { node, life, fetch, low, high } if self.alive(node, life) => {
+            Event::InputForGeneration { node, generation, input } if self.alive(node, generation) => {
+                self.feed(node, input)
+            }
+            Event::Wake { node, generation } if self.alive(node, generation) => self.wake(node),
+            Event::Written { node, generation, number, sync } if self.alive(node, generation) => {
+                self.finish_write(node, number, sync)
+            }
+            Event::Apply { node, generation } if self.alive(node, generation) => self.apply_next_batch(node),
+            Event::Fetch { node, generation, fetch, low, high } if self.alive(node, generation) => {
                 self.fetch(node, fetch, low, high)
             }
-            Event::MakeSnapshot { node, life, to, at_least } if self.alive(node, life) => {
+            Event::MakeSnapshot { node, generation, to, at_least } if self.alive(node, generation) => {
                 self.make_snapshot(node, to, at_least)
             }
-            Event::Stream { from, life, to, id, bytes, state } => {
+            Event::Stream { from, generation, to, id, bytes, state } => {
                 let staged = self.nodes[&to].is_up();
                 let input = Input::SnapshotSent { to, id, ok: staged };
-                self.schedule(1, Event::InputInLife { node: from, life, input });
-                if staged { self.stage(from, to, bytes, *state) } else { Ok(()) }
+                self.schedule(1, Event::InputForGeneration { node: from, generation, input });
+                if staged { self.stage_snapshot(from, to, bytes, *state) } else { Ok(()) }
             }
-            Event::Install { node, life } if self.alive(node, life) => {
-                let installed = self.switch(node)?;
+            Event::Install { node, generation } if self.alive(node, generation) => {
+                let installed = self.finish_install(node)?;
                 self.feed_all(node, installed)
             }
-            Event::Client => self.client(),
+            Event::Client => self.run_client(),
             Event::Fault(fault) => self.fault(fault),
-            Event::Operator => self.operate(),
+            Event::Operator => self.run_operator(),
             Event::MemberChange(change) => self.change_members(change),
-            Event::ComeUp { node, disk } => self.come_up(node, disk),
+            Event::StartJoiner { node, disk } => self.start_joiner(node, disk),
             _ => Ok(()),
         }
     }
 
-    /// Ticks missed in a pause are not made up for (trap 23).
+    /// Ticks a running node. Ticks missed during a pause are skipped (trap 23 in `tests/README.md`).
     fn tick(&mut self, id: NodeId) -> Outcome {
         if self.nodes[&id].paused_until > self.now || !self.nodes[&id].is_up() {
             return Ok(());
         }
-        if self.now.is_multiple_of(CALL_MS) {
-            self.call_peers(id);
+        if self.now.is_multiple_of(DIAL_INTERVAL_MS) {
+            self.dial_peers(id);
         }
         if self.now.is_multiple_of(COMPARE_CLOCKS_MS) {
             self.compare_clocks(id)?;
         }
-        if self.now.is_multiple_of(DUTIES_MS) {
-            self.duties(id)?;
+        if self.now.is_multiple_of(ADVANCE_TIME_MS) {
+            self.advance_cluster_time(id)?;
         }
         self.read_clock(id)?;
         self.feed(id, Input::Tick)
@@ -400,7 +406,8 @@ impl<M: Machine> World<M> {
         self.deliver(id, Delivery::Input(input))
     }
 
-    /// Gives a node something: at once where it is synchronous, else into its inbox.
+    /// Adds a delivery to a node's inbox. A synchronous node processes it immediately unless paused, and a threaded
+    /// node after a short random delay.
     pub(crate) fn deliver(&mut self, id: NodeId, delivery: Delivery) -> Outcome {
         let (now, jitter) = (self.now, self.rng.below(3));
         let node = self.node(id);
@@ -409,17 +416,17 @@ impl<M: Machine> World<M> {
         }
         node.inbox.push(delivery);
         let delay = node.paused_until.saturating_sub(now) + if node.synchronous { 0 } else { jitter };
-        if node.woken {
+        if node.wake_scheduled {
             return Ok(());
         }
         if delay == 0 {
             return self.step(id);
         }
-        node.woken = true;
-        let life = node.life;
-        // A pause may be cut short, and wakes the node itself then.
+        node.wake_scheduled = true;
+        let generation = node.generation;
+        // An indefinite pause has no wake-up time. The node is woken when that pause is healed.
         if let Some(at) = now.checked_add(delay) {
-            self.schedule(at - now, Event::Wake { node: id, life });
+            self.schedule(at - now, Event::Wake { node: id, generation });
         }
         Ok(())
     }
@@ -429,56 +436,57 @@ impl<M: Machine> World<M> {
         let node = self.node(id);
         if node.paused_until > now {
             if node.paused_until < u64::MAX {
-                let (delay, life) = (node.paused_until - now, node.life);
-                self.schedule(delay, Event::Wake { node: id, life });
+                let (delay, generation) = (node.paused_until - now, node.generation);
+                self.schedule(delay, Event::Wake { node: id, generation });
             }
             return Ok(());
         }
-        node.woken = false;
+        node.wake_scheduled = false;
         self.step(id)
     }
 
-    /// Gives a node all that has arrived, and carries out what it wants done. What is done at once comes back to it.
+    /// Steps a node's replica with its whole inbox and executes the effects. Effects that finish immediately are fed
+    /// back to the replica.
     fn step(&mut self, id: NodeId) -> Outcome {
         ensure(!self.node(id).stepping, || format!("node {id} is given something in the middle of a step"))?;
         self.node(id).stepping = true;
-        let stepped = lived(self.step_on(id));
+        let result = ignore_crash(self.drain_inbox(id));
         self.node(id).stepping = false;
-        stepped
+        result
     }
 
-    fn step_on(&mut self, id: NodeId) -> Outcome {
+    fn drain_inbox(&mut self, id: NodeId) -> Outcome {
         let deliveries = std::mem::take(&mut self.node(id).inbox);
         let mut inputs: Vec<Input> = deliveries.into_iter().filter_map(|delivery| self.stamp(id, delivery)).collect();
-        let mut heard = Vec::new();
+        let mut senders = Vec::new();
         while !inputs.is_empty() {
             let now = self.now;
             let Some(replica) = &mut self.node(id).replica else { return Ok(()) };
             for input in &inputs {
                 if let Input::Message { from, .. } = input {
-                    heard.push(*from);
+                    senders.push(*from);
                 }
             }
             let effects = replica.step(inputs, now);
             self.checks.counters.steps += 1;
-            self.has_heard(id, &heard)?;
-            heard.clear();
-            inputs = self.carry_out(id, effects)?;
-            self.leads_as_a_voter(id)?;
+            self.record_messages(id, &senders)?;
+            senders.clear();
+            inputs = self.run_effects(id, effects)?;
+            self.check_removed_leader(id)?;
         }
         Ok(())
     }
 }
 
-/// A node that died in the middle of its work has ended it; the others go on.
-fn lived(outcome: Outcome) -> Outcome {
+/// Treats a node's crash as success. The crash only ends that node's current work, and the simulation continues.
+fn ignore_crash(outcome: Outcome) -> Outcome {
     match outcome {
         Err(Halt::Died) => Ok(()),
         other => other,
     }
 }
 
-fn words(panic: &(dyn Any + Send)) -> &str {
+fn panic_message(panic: &(dyn Any + Send)) -> &str {
     let owned = panic.downcast_ref::<String>().map(String::as_str);
     owned.or_else(|| panic.downcast_ref::<&str>().copied()).unwrap_or("without a word")
 }

@@ -1,24 +1,24 @@
-//! A cluster in memory whose every move a script decides: messages lie in a queue until they are delivered, and writes
-//! become durable at once or when the script says so.
+//! An in-memory cluster that is fully controlled by a test script. Messages are queued until the script delivers them.
+//! Writes become durable either immediately or when the script says so.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use lectern_raft::{
     Applied, Committed, CommittedKind, Config, Disk, Effect, Greeting, Hello, Input, NodeId, Persist, Replica, Reply,
-    SnapshotMeta, Trust, describe_message, encode_conf_state, finish_recovery, found, founding_state,
+    SnapshotMeta, Trust, bootstrap_log, bootstrap_state, describe_message, encode_conf_state, finish_recovery,
     membership::{Roster, RosterError, Settings},
-    prospect, read_entries, recover,
+    preview_recovery, read_entries, recover,
     sim::{Rng, SimDisk},
     state_directory,
 };
 
-/// A message or event under way.
+/// A message or snapshot that has been sent but not yet delivered.
 pub enum InFlight {
     Message(Vec<u8>),
     Snapshot { id: String, bytes: Vec<u8>, state: State },
 }
 
-/// The entries that a node has applied.
+/// A node's applied state.
 #[derive(Clone, Default)]
 pub struct State {
     pub applied: Applied,
@@ -27,10 +27,10 @@ pub struct State {
 }
 
 impl State {
-    fn founded(disk: &SimDisk) -> Self {
-        let applied = founding_state(disk).unwrap();
+    fn initial(disk: &SimDisk) -> Self {
+        let applied = bootstrap_state(disk).unwrap();
         let mut roster = Roster::default();
-        roster.configured(&applied.conf_state);
+        roster.apply_conf_state(&applied.conf_state);
         Self { applied, commands: Vec::new(), roster }
     }
 }
@@ -42,39 +42,39 @@ pub struct Node {
     pub state: State,
     checkpoints: BTreeMap<String, State>,
     staged: BTreeMap<String, State>,
-    /// The inputs that follow the switch to a snapshot.
+    /// The inputs to pass to the replica once its snapshot is installed.
     installing: Vec<Input>,
-    /// The checkpoint it sent last.
-    pub sending: String,
-    pub writing: VecDeque<Persist>,
+    /// The ID of the last checkpoint that this node sent.
+    pub last_sent_checkpoint: String,
+    pub write_queue: VecDeque<Persist>,
 }
 
 #[derive(Default)]
-#[allow(clippy::struct_excessive_bools)] // Each is a wish of a script.
+#[allow(clippy::struct_excessive_bools)] // Each bool is an independent script option.
 pub struct Cluster {
     pub nodes: BTreeMap<NodeId, Node>,
     pub queue: VecDeque<(NodeId, NodeId, InFlight)>,
-    pub cut: BTreeSet<NodeId>,
-    /// Writes wait for `persist`.
+    pub partitioned: BTreeSet<NodeId>,
+    /// If true, writes only complete on the script's `persist` command.
     pub manual_writes: bool,
-    /// … those of these nodes, until their disks are quick again.
+    /// Nodes with slow disks. Their writes wait for `persist`, or until the script makes the disk quick again.
     pub slow: BTreeSet<NodeId>,
-    /// Snapshots vanish on the way, and nobody says so.
+    /// If true, snapshots are silently dropped in transit.
     pub lose_snapshots: bool,
-    /// The switch to a snapshot waits for `install`.
+    /// If true, snapshot installs only complete on the script's `install` command.
     pub manual_installs: bool,
-    /// Seconds take the place of minutes and hours where membership is decided.
-    pub hurried: bool,
+    /// If true, membership timeouts are shortened from minutes or hours to seconds.
+    pub short_timeouts: bool,
     pub now: u64,
-    request: u64,
-    checkpoint: u64,
+    last_request_id: u64,
+    last_checkpoint_id: u64,
     pub output: String,
 }
 
-/// The number of messages without a tick between them after which a cluster counts as restless.
-const MOST_DELIVERED: usize = 50_000;
+/// A test fails if this many messages are delivered without a tick, since the cluster is then stuck in a message loop.
+const MAX_DELIVERIES: usize = 50_000;
 
-/// The connections of a node that called, and of one that was called and answered.
+/// Connection IDs that distinguish an initial hello (`DIALED`) from the reply (`ANSWERED`).
 const DIALED: u64 = 1;
 const ANSWERED: u64 = 2;
 
@@ -83,22 +83,22 @@ pub fn hello(node: NodeId) -> Hello {
 }
 
 impl Cluster {
-    pub fn say(&mut self, line: impl AsRef<str>) {
+    pub fn print(&mut self, line: impl AsRef<str>) {
         self.output += line.as_ref();
         self.output.push('\n');
     }
 
     pub fn add(&mut self, id: NodeId, voters: &[NodeId], adjust: impl FnOnce(&mut Config)) {
         let mut config = Config::new(hello(id));
-        // Scripts follow each entry from message to message, and not from heartbeat to heartbeat.
+        // Announce commits immediately, so that scripts don't have to wait for heartbeats.
         config.announces_commits = true;
-        if self.hurried {
-            config.membership = hurried();
+        if self.short_timeouts {
+            config.membership = short_timeout_settings();
         }
         adjust(&mut config);
         let disk = SimDisk::new();
-        found(&disk, &config.hello, voters).unwrap();
-        let state = State::founded(&disk);
+        bootstrap_log(&disk, &config.hello, voters).unwrap();
+        let state = State::initial(&disk);
         let node = Node {
             config,
             disk,
@@ -107,8 +107,8 @@ impl Cluster {
             checkpoints: BTreeMap::new(),
             staged: BTreeMap::new(),
             installing: Vec::new(),
-            sending: String::new(),
-            writing: VecDeque::new(),
+            last_sent_checkpoint: String::new(),
+            write_queue: VecDeque::new(),
         };
         self.nodes.insert(id, node);
     }
@@ -128,26 +128,26 @@ impl Cluster {
         let (replica, effects) = opened.map_err(|error| error.to_string())?;
         node.replica = Some(replica);
         let roster = node.state.roster.clone();
-        self.carry_out(id, effects);
+        self.run_effects(id, effects);
         self.feed(id, vec![Input::Roster(roster)]);
         Ok(())
     }
 
-    /// A stopped node is made the whole cluster, under another epoch.
+    /// Recovers a stopped node as a single-node cluster with a new epoch.
     pub fn recover(&mut self, id: NodeId, epoch: u64) -> Result<(), String> {
         let node = self.nodes.get_mut(&id).unwrap();
-        let warning = prospect(&node.disk, &node.state.applied).map_err(|error| error.to_string())?.warning();
+        let warning = preview_recovery(&node.disk, &node.state.applied).map_err(|error| error.to_string())?.warning();
         let recovery = recover(&node.disk, &node.state.applied, epoch).map_err(|error| error.to_string())?;
         node.config.hello = recovery.identity;
-        node.state.roster.recovered(&recovery.conf_state);
+        node.state.roster.apply_recovery(&recovery.conf_state);
         node.state.applied.conf_state = recovery.conf_state;
         finish_recovery(&node.disk).map_err(|error| error.to_string())?;
-        self.say(warning);
+        self.print(warning);
         Ok(())
     }
 
-    /// A node calls another, which answers if it accepts the call.
-    pub fn call(&mut self, from: NodeId, to: NodeId) {
+    /// Sends a hello from one node to another, which replies if it accepts the hello.
+    pub fn dial(&mut self, from: NodeId, to: NodeId) {
         let greeting = self.greeting(from, false);
         self.feed(to, vec![Input::Hello { connection: DIALED, greeting }]);
     }
@@ -155,15 +155,16 @@ impl Cluster {
     pub fn greeting(&self, id: NodeId, welcomed: bool) -> Greeting {
         let node = &self.nodes[&id];
         let status = node.replica.as_ref().map(Replica::status);
-        let of = |status: lectern_raft::Status| (status.configured_at, status.is_member(), status.durable_index);
-        let (configured_at, member, durable) = status.map_or((0, false, 0), of);
+        let extract = |status: lectern_raft::Status| (status.configured_at, status.is_member(), status.durable_index);
+        let (configured_at, member, durable) = status.map_or((0, false, 0), extract);
         Greeting { hello: node.config.hello.clone(), configured_at, member, durable, welcomed }
     }
 
-    /// Everyone, or one peer, measures that this node's clock is ahead by so much.
+    /// Simulates a clock comparison that finds node `id` to be `ahead_ms` ahead of peer `with`, or of all peers if
+    /// `with` is `None`.
     pub fn compare_clocks(&mut self, id: NodeId, with: Option<NodeId>, ahead_ms: i64) {
-        let meets = |other: NodeId| other != id && with.is_none_or(|with| with == other);
-        let others: Vec<NodeId> = self.nodes.keys().copied().filter(|other| meets(*other)).collect();
+        let is_included = |other: NodeId| other != id && with.is_none_or(|with| with == other);
+        let others: Vec<NodeId> = self.nodes.keys().copied().filter(|other| is_included(*other)).collect();
         let trust = Trust::Continuous;
         for peer in others {
             self.feed(id, vec![Input::ClockOffset { peer, offset_ms: -ahead_ms, trust }]);
@@ -171,58 +172,58 @@ impl Cluster {
         }
     }
 
-    /// The process ends; what was not synced is lost.
+    /// Crashes a node, losing its unsynced writes and its queued messages.
     pub fn crash(&mut self, id: NodeId) {
         let node = self.nodes.get_mut(&id).unwrap();
         node.replica = None;
-        node.writing.clear();
+        node.write_queue.clear();
         node.disk.crash(&mut Rng::new(0));
         self.queue.retain(|(from, to, _)| *from != id && *to != id);
     }
 
-    pub fn request(&mut self) -> u64 {
-        self.request += 1;
-        self.request
+    pub fn next_request_id(&mut self) -> u64 {
+        self.last_request_id += 1;
+        self.last_request_id
     }
 
     pub fn feed(&mut self, id: NodeId, inputs: Vec<Input>) {
         let now = self.now;
         let Some(replica) = self.nodes.get_mut(&id).and_then(|node| node.replica.as_mut()) else { return };
         let effects = replica.step(inputs, now);
-        self.carry_out(id, effects);
+        self.run_effects(id, effects);
     }
 
-    fn carry_out(&mut self, id: NodeId, effects: Vec<Effect>) {
+    fn run_effects(&mut self, id: NodeId, effects: Vec<Effect>) {
         let mut feedback = Vec::new();
         for effect in effects {
-            feedback.append(&mut self.carry_out_one(id, effect));
+            feedback.append(&mut self.run_effect(id, effect));
         }
         if !feedback.is_empty() {
             self.feed(id, feedback);
         }
     }
 
-    fn carry_out_one(&mut self, id: NodeId, effect: Effect) -> Vec<Input> {
+    fn run_effect(&mut self, id: NodeId, effect: Effect) -> Vec<Input> {
         match effect {
             Effect::Persist(persist) => return self.persist(id, persist).into_iter().collect(),
             Effect::Send { to, bytes, .. } => self.queue.push_back((id, to, InFlight::Message(bytes))),
             Effect::Apply(entries) => return self.apply(id, entries),
             Effect::FetchEntries { fetch, low, high } => {
-                self.say(format!("n{id} fetches entries {low}..{high}"));
+                self.print(format!("n{id} fetches entries {low}..{high}"));
                 let result = read_entries(&self.nodes[&id].disk, low, high).map_err(|problem| problem.to_string());
                 return vec![Input::EntriesFetched { fetch, result }];
             }
             Effect::MakeSnapshot { to, at_least } => return vec![self.make_snapshot(id, to, at_least)],
             Effect::SendSnapshot { to, id: snapshot, bytes } => {
                 let state = self.nodes.get_mut(&id).unwrap().checkpoints.remove(&snapshot).unwrap();
-                self.say(format!("n{id} sends n{to} a snapshot of {}", state.applied.index));
-                self.nodes.get_mut(&id).unwrap().sending.clone_from(&snapshot);
+                self.print(format!("n{id} sends n{to} a snapshot of {}", state.applied.index));
+                self.nodes.get_mut(&id).unwrap().last_sent_checkpoint.clone_from(&snapshot);
                 if !self.lose_snapshots {
                     self.queue.push_back((id, to, InFlight::Snapshot { id: snapshot, bytes, state }));
                 }
             }
             Effect::Install { id: snapshot, index, switch, .. } => {
-                self.say(format!("n{id} installs a snapshot of {index}"));
+                self.print(format!("n{id} installs a snapshot of {index}"));
                 let node = self.nodes.get_mut(&id).unwrap();
                 node.state = node.staged.remove(&snapshot).unwrap();
                 node.disk.write(&switch).unwrap();
@@ -230,49 +231,51 @@ impl Cluster {
                 assert_eq!(state_directory(&node.disk), Ok(Some(snapshot.clone())));
                 let roster = node.state.roster.clone();
                 node.installing = vec![Input::SnapshotInstalled { id: snapshot }, Input::Roster(roster)];
-                return if self.manual_installs { Vec::new() } else { self.installed(id) };
+                return if self.manual_installs { Vec::new() } else { self.finish_install(id) };
             }
             Effect::DiscardSnapshot { id: snapshot } => {
-                self.say(format!("n{id} discards a snapshot"));
+                self.print(format!("n{id} discards a snapshot"));
                 let node = self.nodes.get_mut(&id).unwrap();
                 node.checkpoints.remove(&snapshot);
                 node.staged.remove(&snapshot);
             }
             Effect::Compact { through, batch } => {
-                self.say(format!("n{id} compacts through {through}"));
+                self.print(format!("n{id} compacts through {through}"));
                 self.nodes[&id].disk.write(&batch).unwrap();
                 return vec![Input::Compacted { through }];
             }
             Effect::Welcome { connection, peer, result } => {
                 let accepted = result.is_ok();
                 let answer = result.map_or_else(
-                    |away| format!("refuses it{}: {}", if away.removed { " for good" } else { "" }, away.reason),
+                    |rejection| {
+                        format!("refuses it{}: {}", if rejection.removed { " for good" } else { "" }, rejection.reason)
+                    },
                     |_| "accepts it".to_owned(),
                 );
-                self.say(format!("n{id} heard hello of n{peer} and {answer}"));
+                self.print(format!("n{id} heard hello of n{peer} and {answer}"));
                 if accepted && connection == DIALED {
                     let greeting = self.greeting(id, true);
                     self.feed(peer, vec![Input::Hello { connection: ANSWERED, greeting }]);
                 }
             }
-            Effect::Disconnect { peer } => self.say(format!("n{id} closes the connection of n{peer}")),
-            Effect::MoveClock { by_ms } => self.say(format!("n{id} moves its clock by {by_ms} ms")),
+            Effect::Disconnect { peer } => self.print(format!("n{id} closes the connection of n{peer}")),
+            Effect::MoveClock { by_ms } => self.print(format!("n{id} moves its clock by {by_ms} ms")),
             Effect::Reply(reply) => self.reply(id, &reply),
-            Effect::RoleChanged(change) => self.say(format!(
+            Effect::RoleChanged(change) => self.print(format!(
                 "n{id} {:?} term {} leader {}{}",
                 change.role,
                 change.term,
                 change.leader,
                 if change.ready { " ready" } else { "" }
             )),
-            Effect::Stop(reason) => self.say(format!("n{id} STOPS: {reason}")),
+            Effect::Stop(reason) => self.print(format!("n{id} STOPS: {reason}")),
         }
         Vec::new()
     }
 
     fn persist(&mut self, id: NodeId, persist: Persist) -> Option<Input> {
         if let Some(from) = persist.truncate_from {
-            self.say(format!("n{id} replaces its log from {from} on"));
+            self.print(format!("n{id} replaces its log from {from} on"));
         }
         let node = self.nodes.get_mut(&id).unwrap();
         if !self.manual_writes && !self.slow.contains(&id) {
@@ -286,16 +289,16 @@ impl Cluster {
         let vote =
             persist.hard_state.as_ref().map_or(String::new(), |hard| format!(" term {} vote {}", hard.term, hard.vote));
         let line = format!("n{id} writes entries [{entries}]{vote}{}", if persist.must_sync { " (sync)" } else { "" });
-        node.writing.push_back(persist);
-        self.say(line);
+        node.write_queue.push_back(persist);
+        self.print(line);
         None
     }
 
-    /// Makes the node's writes durable.
+    /// Makes the node's queued writes durable, and notifies its replica.
     pub fn finish_writes(&mut self, id: NodeId) {
         let node = self.nodes.get_mut(&id).unwrap();
         let mut last = None;
-        for persist in node.writing.drain(..) {
+        for persist in node.write_queue.drain(..) {
             node.disk.write(&persist.batch).unwrap();
             last = Some(Input::Persisted(persist.number));
         }
@@ -303,8 +306,8 @@ impl Cluster {
         self.feed(id, last.into_iter().collect());
     }
 
-    /// The switch to a snapshot is made.
-    pub fn installed(&mut self, id: NodeId) -> Vec<Input> {
+    /// Completes a snapshot install. Returns the inputs that report this to the replica.
+    pub fn finish_install(&mut self, id: NodeId) -> Vec<Input> {
         std::mem::take(&mut self.nodes.get_mut(&id).unwrap().installing)
     }
 
@@ -315,10 +318,10 @@ impl Cluster {
             let state = &mut self.nodes.get_mut(&id).unwrap().state;
             assert_eq!(index, state.applied.index + 1, "entries are applied in order");
             (state.applied.index, state.applied.term) = (index, term);
-            let what = match kind {
+            let description = match kind {
                 CommittedKind::Command(data) => {
                     let command = String::from_utf8_lossy(&data).into_owned();
-                    let outcome = enlist(&mut state.roster, &command).unwrap_or_else(|| {
+                    let outcome = apply_roster_command(&mut state.roster, &command).unwrap_or_else(|| {
                         state.commands.push(command.clone());
                         String::new()
                     });
@@ -327,7 +330,7 @@ impl Cluster {
                 CommittedKind::Empty => "nothing".to_owned(),
                 CommittedKind::Configuration(conf) => {
                     state.applied.conf_state = conf.clone();
-                    state.roster.configured(&conf);
+                    state.roster.apply_conf_state(&conf);
                     format!(
                         "voters {:?} outgoing {:?} learners {:?}{}",
                         conf.voters,
@@ -337,8 +340,8 @@ impl Cluster {
                     )
                 }
             };
-            let ours = proposal.map_or(String::new(), |request| format!(" (request {request})"));
-            self.say(format!("n{id} applies {index}@{term} {what}{ours}"));
+            let request_suffix = proposal.map_or(String::new(), |request| format!(" (request {request})"));
+            self.print(format!("n{id} applies {index}@{term} {description}{request_suffix}"));
             last = Some(Input::Applied { index });
         }
         let roster = self.nodes[&id].state.roster.clone();
@@ -347,8 +350,8 @@ impl Cluster {
     }
 
     fn make_snapshot(&mut self, id: NodeId, to: NodeId, at_least: u64) -> Input {
-        self.checkpoint += 1;
-        let name = format!("checkpoint-{}", self.checkpoint);
+        self.last_checkpoint_id += 1;
+        let name = format!("checkpoint-{}", self.last_checkpoint_id);
         let node = self.nodes.get_mut(&id).unwrap();
         let state = node.state.clone();
         assert!(state.applied.index >= at_least);
@@ -370,25 +373,25 @@ impl Cluster {
             }
             Reply::ReadRefused { id: request, why } => format!("read {request} is refused: {why:?}"),
         };
-        self.say(format!("n{id} {line}"));
+        self.print(format!("n{id} {line}"));
     }
 
-    /// Delivers what matches, until nothing is left that does.
+    /// Delivers the queued messages for which `matches` returns true, including new ones, until none are left.
     pub fn deliver(&mut self, matches: impl Fn(NodeId, NodeId, &str) -> bool) {
         let (mut at, mut delivered) = (0, 0);
         while at < self.queue.len() {
             delivered += 1;
-            assert!(delivered < MOST_DELIVERED, "the cluster never comes to rest");
-            let (from, to, parcel) = &self.queue[at];
-            if !matches(*from, *to, &describe(parcel)) {
+            assert!(delivered < MAX_DELIVERIES, "the cluster never comes to rest");
+            let (from, to, message) = &self.queue[at];
+            if !matches(*from, *to, &describe(message)) {
                 at += 1;
                 continue;
             }
-            let (from, to, parcel) = self.queue.remove(at).unwrap();
-            if self.cut.contains(&from) || self.cut.contains(&to) || !self.nodes.contains_key(&to) {
+            let (from, to, message) = self.queue.remove(at).unwrap();
+            if self.partitioned.contains(&from) || self.partitioned.contains(&to) || !self.nodes.contains_key(&to) {
                 continue;
             }
-            match parcel {
+            match message {
                 InFlight::Message(bytes) => self.feed(to, vec![Input::Message { from, bytes }]),
                 InFlight::Snapshot { id, bytes, state } => {
                     self.feed(from, vec![Input::SnapshotSent { to, id, ok: true }]);
@@ -401,9 +404,9 @@ impl Cluster {
     }
 }
 
-/// Carries out a command for the roster: `enrol DISK`, `remove N`, `drain N` or `restore N`. What came of it; `None` where it is
-/// none.
-fn enlist(roster: &mut Roster, command: &str) -> Option<String> {
+/// Applies a roster command: `enrol DISK`, `remove N`, `drain N` or `restore N`. Returns a description of the result,
+/// or `None` if `command` isn't a roster command.
+fn apply_roster_command(roster: &mut Roster, command: &str) -> Option<String> {
     let (verb, object) = command.split_once(' ')?;
     let node = || object.parse::<NodeId>().unwrap();
     let outcome: Result<NodeId, RosterError> = match verb {
@@ -416,7 +419,7 @@ fn enlist(roster: &mut Roster, command: &str) -> Option<String> {
     Some(outcome.map_or_else(|refusal| format!(": {refusal}"), |node| format!(": node {node}")))
 }
 
-fn hurried() -> Settings {
+fn short_timeout_settings() -> Settings {
     Settings {
         settle_ms: 1_000,
         lag_ms: 100,
@@ -429,8 +432,8 @@ fn hurried() -> Settings {
     }
 }
 
-pub fn describe(parcel: &InFlight) -> String {
-    match parcel {
+pub fn describe(message: &InFlight) -> String {
+    match message {
         InFlight::Message(bytes) => describe_message(bytes),
         InFlight::Snapshot { bytes, .. } => format!("{} with its files", describe_message(bytes)),
     }

@@ -1,10 +1,11 @@
-//! Runs the scripts in `tests/scripts`, one scenario each. `UPDATE_GOLDENFILES=1` rewrites what they expect.
+//! Runs the golden scripts in `tests/scripts`, one per scenario. Set `UPDATE_GOLDENFILES=1` to update their expected
+//! output.
 
 mod cluster;
 mod script;
 
 #[test]
-fn every_script_plays_as_written() {
+fn golden_scripts_match_expected_output() {
     let scripts = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/scripts");
     let mut paths: Vec<_> = std::fs::read_dir(scripts).unwrap().map(|entry| entry.unwrap().path()).collect();
     paths.sort();

@@ -1,21 +1,20 @@
-//! The scripts' commands.
+//! Runs the commands of a golden script against an in-memory cluster.
 
 use std::{error::Error, fmt::Write as _};
 
 use goldenscript::{Argument, Command, Context, Runner};
 use lectern_raft::{
-    Batch, Disk, Greeting, Input, NodeId, Replica, Role, Trust,
+    Batch, Disk, Greeting, Input, NodeId, Replica, Role, Trust, bootstrap_log, bootstrap_state,
     eraftpb::{ConfChangeSingle, ConfChangeTransition, ConfChangeType, ConfChangeV2},
-    found, founding_state,
     membership::Request,
 };
 
 use super::cluster::{Cluster, describe, hello};
 
-/// The connection of a hello that gets no answer back.
-const HEARD: u64 = 0;
+/// The connection id for the `hello` command. The test cluster sends no greeting back on this connection.
+const ONE_WAY_CONNECTION: u64 = 0;
 
-/// One script's cluster.
+/// A goldenscript runner. Each script gets its own cluster.
 #[derive(Default)]
 pub struct Script {
     cluster: Cluster,
@@ -23,7 +22,7 @@ pub struct Script {
 
 type Outcome = Result<(), Box<dyn Error>>;
 
-fn positional(command: &Command) -> Vec<&str> {
+fn positional_args(command: &Command) -> Vec<&str> {
     command
         .args
         .iter()
@@ -31,169 +30,177 @@ fn positional(command: &Command) -> Vec<&str> {
         .collect()
 }
 
-fn key<'a>(command: &'a Command, name: &str) -> Option<&'a str> {
+fn named_arg<'a>(command: &'a Command, name: &str) -> Option<&'a str> {
     command.args.iter().find_map(|argument| match argument {
         Argument::KeyValue(key, value) if key == name => Some(value.as_str()),
         _ => None,
     })
 }
 
-fn node(text: &str) -> Result<NodeId, Box<dyn Error>> {
+fn parse_node_id(text: &str) -> Result<NodeId, Box<dyn Error>> {
     Ok(text.parse()?)
 }
 
 impl Runner for Script {
     type Command = Command;
 
-    #[allow(clippy::too_many_lines)] // One arm a command.
+    #[allow(clippy::too_many_lines)] // One match arm per command.
     fn run(&mut self, command: &Command, _: &Context) -> Result<String, Box<dyn Error>> {
-        let words = positional(command);
+        let args = positional_args(command);
         let cluster = &mut self.cluster;
-        match (command.name.as_str(), words.as_slice()) {
-            ("cluster", [count]) => found_cluster(cluster, node(count)?, command)?,
+        match (command.name.as_str(), args.as_slice()) {
+            ("cluster", [count]) => bootstrap_cluster(cluster, parse_node_id(count)?, command)?,
             ("join", [id]) => {
-                cluster.add(node(id)?, &[], |_| {});
-                cluster.start(node(id)?)?;
+                cluster.add(parse_node_id(id)?, &[], |_| {});
+                cluster.start(parse_node_id(id)?)?;
             }
-            ("campaign", [id]) => campaign(cluster, node(id)?),
-            ("tick", ids) => tick(cluster, ids, key(command, "count").unwrap_or("1").parse()?)?,
+            ("campaign", [id]) => campaign(cluster, parse_node_id(id)?),
+            ("tick", ids) => tick(cluster, ids, named_arg(command, "count").unwrap_or("1").parse()?)?,
             ("propose", [id, commands @ ..]) => {
-                let propose = |data: &&str| Input::Propose { id: cluster.request(), data: data.as_bytes().to_vec() };
+                let propose =
+                    |data: &&str| Input::Propose { id: cluster.next_request_id(), data: data.as_bytes().to_vec() };
                 let inputs = commands.iter().map(propose).collect();
-                cluster.feed(node(id)?, inputs);
+                cluster.feed(parse_node_id(id)?, inputs);
             }
             ("read", [id]) => {
-                let input = Input::Read { id: cluster.request() };
-                cluster.feed(node(id)?, vec![input]);
+                let input = Input::Read { id: cluster.next_request_id() };
+                cluster.feed(parse_node_id(id)?, vec![input]);
             }
             ("configure", [id, changes @ ..]) => {
-                let input = Input::Configure { id: cluster.request(), change: change(changes, key(command, "leave"))? };
-                cluster.feed(node(id)?, vec![input]);
+                let input = Input::Configure {
+                    id: cluster.next_request_id(),
+                    change: parse_conf_change(changes, named_arg(command, "leave"))?,
+                };
+                cluster.feed(parse_node_id(id)?, vec![input]);
             }
-            ("transfer", [id]) => cluster.feed(node(id)?, vec![Input::Transfer { to: None }]),
-            ("transfer", [id, to]) => cluster.feed(node(id)?, vec![Input::Transfer { to: Some(node(to)?) }]),
+            ("transfer", [id]) => cluster.feed(parse_node_id(id)?, vec![Input::Transfer { to: None }]),
+            ("transfer", [id, to]) => {
+                cluster.feed(parse_node_id(id)?, vec![Input::Transfer { to: Some(parse_node_id(to)?) }])
+            }
             ("deliver", []) => deliver(cluster, command)?,
             ("drop", []) => cluster.queue.clear(),
             ("messages", []) => {
                 let lines: Vec<String> = cluster.queue.iter().map(|(_, _, parcel)| describe(parcel)).collect();
                 for line in lines {
-                    cluster.say(line);
+                    cluster.print(line);
                 }
             }
             ("partition", ids) => {
                 for id in ids {
-                    cluster.cut.insert(node(id)?);
+                    cluster.partitioned.insert(parse_node_id(id)?);
                 }
             }
-            ("heal", []) => cluster.cut.clear(),
+            ("heal", []) => cluster.partitioned.clear(),
             ("lost", [id, peer]) => {
-                let input = Input::PeerLost { peer: node(peer)?, refused: key(command, "refused").is_some() };
-                cluster.feed(node(id)?, vec![input]);
+                let input =
+                    Input::PeerLost { peer: parse_node_id(peer)?, refused: named_arg(command, "refused").is_some() };
+                cluster.feed(parse_node_id(id)?, vec![input]);
             }
             ("writes", [mode]) => cluster.manual_writes = *mode == "manual",
             ("installs", [mode]) => cluster.manual_installs = *mode == "manual",
             ("install", [id]) => {
-                let installed = cluster.installed(node(id)?);
-                cluster.feed(node(id)?, installed);
+                let installed = cluster.finish_install(parse_node_id(id)?);
+                cluster.feed(parse_node_id(id)?, installed);
             }
-            ("persist", [id]) => cluster.finish_writes(node(id)?),
+            ("persist", [id]) => cluster.finish_writes(parse_node_id(id)?),
             ("disk", [id, "slow"]) => {
-                cluster.slow.insert(node(id)?);
+                cluster.slow.insert(parse_node_id(id)?);
             }
             ("disk", [id, "quick"]) => {
-                cluster.slow.remove(&node(id)?);
-                cluster.finish_writes(node(id)?);
+                cluster.slow.remove(&parse_node_id(id)?);
+                cluster.finish_writes(parse_node_id(id)?);
             }
-            // Everybody hears whether there is room on a node's disk.
-            ("room", [of, word]) => {
-                let of = node(of)?;
+            // Tells every node whether the given node has enough free disk space.
+            ("room", [target, state]) => {
+                let target = parse_node_id(target)?;
                 for id in cluster.nodes.keys().copied().collect::<Vec<_>>() {
-                    cluster.feed(id, vec![Input::Room { node: of, enough: *word == "enough" }]);
+                    cluster.feed(id, vec![Input::DiskSpace { node: target, enough: *state == "enough" }]);
                 }
             }
-            // Everybody hears whether calls to a node arrive.
-            ("calls", [to, word]) => {
-                let to = node(to)?;
+            // Tells every node whether client calls can reach the given node.
+            ("calls", [to, state]) => {
+                let to = parse_node_id(to)?;
                 for id in cluster.nodes.keys().copied().collect::<Vec<_>>() {
-                    cluster.feed(id, vec![Input::Callable { node: to, callable: *word == "arrive" }]);
+                    cluster.feed(id, vec![Input::Callable { node: to, callable: *state == "arrive" }]);
                 }
             }
             ("files", [id]) => {
-                let status = cluster.nodes[&node(id)?].replica.as_ref().ok_or("it is down")?.status();
-                cluster.say(format!("n{id} takes {}files", if status.takes_files { "" } else { "no " }));
+                let status = cluster.nodes[&parse_node_id(id)?].replica.as_ref().ok_or("it is down")?.status();
+                cluster.print(format!("n{id} takes {}files", if status.accepts_files { "" } else { "no " }));
             }
             ("lose-snapshots", [mode]) => cluster.lose_snapshots = *mode == "yes",
-            // The snapshot on its way from the first node to the second moves on.
+            // Reports progress on the snapshot that `from` is sending to `to`.
             ("progress", [from, to]) => {
-                let id = cluster.nodes[&node(from)?].sending.clone();
-                cluster.feed(node(from)?, vec![Input::SnapshotProgress { to: node(to)?, id }]);
+                let id = cluster.nodes[&parse_node_id(from)?].last_sent_checkpoint.clone();
+                cluster.feed(parse_node_id(from)?, vec![Input::SnapshotProgress { to: parse_node_id(to)?, id }]);
             }
-            ("crash", [id]) => cluster.crash(node(id)?),
+            ("crash", [id]) => cluster.crash(parse_node_id(id)?),
             ("restart", [id]) => {
-                cluster.crash(node(id)?);
-                cluster.start(node(id)?)?;
+                cluster.crash(parse_node_id(id)?);
+                cluster.start(parse_node_id(id)?)?;
             }
-            ("wipe", [id]) => wipe(cluster, node(id)?),
-            ("call", [from, to]) => cluster.call(node(from)?, node(to)?),
+            ("wipe", [id]) => wipe(cluster, parse_node_id(id)?),
+            ("call", [from, to]) => cluster.dial(parse_node_id(from)?, parse_node_id(to)?),
             ("turned-away", [id, by]) => {
-                let by = cluster.nodes[&node(by)?].config.hello.clone();
-                cluster.feed(node(id)?, vec![Input::TurnedAway { by }]);
+                let by = cluster.nodes[&parse_node_id(by)?].config.hello.clone();
+                cluster.feed(parse_node_id(id)?, vec![Input::HelloRejected { by }]);
             }
-            ("hello", [id]) => say_hello(cluster, node(id)?, command)?,
+            ("hello", [id]) => send_hello(cluster, parse_node_id(id)?, command)?,
             ("clock", [id, offset]) => {
-                let with = key(command, "with").map(node).transpose()?;
-                cluster.compare_clocks(node(id)?, with, offset.parse()?);
+                let with = named_arg(command, "with").map(parse_node_id).transpose()?;
+                cluster.compare_clocks(parse_node_id(id)?, with, offset.parse()?);
             }
-            // The node reads its system clock: so far ahead of the clock it stamps with.
+            // Tells the node that its system clock is `ahead` milliseconds ahead of the clock it stamps entries with.
             ("step-clock", [id, ahead]) => {
                 let (ahead_ms, trust) = (ahead.parse()?, Trust::Continuous);
-                cluster.feed(node(id)?, vec![Input::SystemClock { ahead_ms, trust }]);
+                cluster.feed(parse_node_id(id)?, vec![Input::SystemClock { ahead_ms, trust }]);
             }
-            // The node has started, and compared its clock with nobody's.
+            // Restarts the node without comparing its clock with any peer's clock.
             ("forget-clocks", [id]) => {
-                cluster.crash(node(id)?);
-                cluster.start_without_clocks(node(id)?)?;
+                cluster.crash(parse_node_id(id)?);
+                cluster.start_without_clocks(parse_node_id(id)?)?;
             }
-            ("hash", [id, of, index, hash]) => {
-                let input = Input::StateHash { node: node(of)?, index: index.parse()?, hash: [hash.parse()?; 32] };
-                cluster.feed(node(id)?, vec![input]);
+            ("hash", [id, source, index, hash]) => {
+                let input =
+                    Input::StateHash { node: parse_node_id(source)?, index: index.parse()?, hash: [hash.parse()?; 32] };
+                cluster.feed(parse_node_id(id)?, vec![input]);
             }
-            // The first node hears from the second one how far that has come.
+            // Tells node `id` that `peer` has applied the log up to `index`.
             ("came-to", [id, peer, index]) => {
-                let input = Input::PeerApplied { peer: node(peer)?, index: index.parse()? };
-                cluster.feed(node(id)?, vec![input]);
+                let input = Input::PeerApplied { peer: parse_node_id(peer)?, index: index.parse()? };
+                cluster.feed(parse_node_id(id)?, vec![input]);
             }
-            ("damage", [id, what]) => damage(cluster, node(id)?, what, command)?,
+            ("damage", [id, kind]) => damage(cluster, parse_node_id(id)?, kind, command)?,
             ("found", [id]) => {
-                let id = node(id)?;
-                found(&cluster.nodes[&id].disk, &hello(id), &[id])?;
+                let id = parse_node_id(id)?;
+                bootstrap_log(&cluster.nodes[&id].disk, &hello(id), &[id])?;
             }
-            // A command for the roster: `roster 1 enrol disk-4`, `roster 1 remove 3`.
-            ("roster", [id, words @ ..]) => {
-                let input = Input::Propose { id: cluster.request(), data: words.join(" ").into_bytes() };
-                cluster.feed(node(id)?, vec![input]);
+            // Proposes a roster command, such as `roster 1 enrol disk-4` or `roster 1 remove 3`.
+            ("roster", [id, args @ ..]) => {
+                let input = Input::Propose { id: cluster.next_request_id(), data: args.join(" ").into_bytes() };
+                cluster.feed(parse_node_id(id)?, vec![input]);
             }
-            ("ask", [id, words @ ..]) => ask(cluster, node(id)?, words)?,
-            ("members", [id]) => show_members(cluster, node(id)?),
-            ("recover", [id, epoch]) => cluster.recover(node(id)?, epoch.parse()?)?,
-            ("status", _) => status(cluster),
-            (name, words) => return Err(format!("no command {name} with {words:?}").into()),
+            ("ask", [id, args @ ..]) => ask(cluster, parse_node_id(id)?, args)?,
+            ("members", [id]) => show_members(cluster, parse_node_id(id)?),
+            ("recover", [id, epoch]) => cluster.recover(parse_node_id(id)?, epoch.parse()?)?,
+            ("status", _) => show_status(cluster),
+            (name, args) => return Err(format!("no command {name} with {args:?}").into()),
         }
         Ok(std::mem::take(&mut cluster.output))
     }
 }
 
-fn found_cluster(cluster: &mut Cluster, count: NodeId, command: &Command) -> Outcome {
+fn bootstrap_cluster(cluster: &mut Cluster, count: NodeId, command: &Command) -> Outcome {
     let ids: Vec<NodeId> = (1..=count).collect();
-    let keep: Option<u64> = key(command, "keep").map(str::parse).transpose()?;
-    let keep_ms: Option<u64> = key(command, "keep_ms").map(str::parse).transpose()?;
-    let cap: Option<u64> = key(command, "cap").map(str::parse).transpose()?;
-    let entry: Option<u64> = key(command, "entry").map(str::parse).transpose()?;
-    let cache: Option<u64> = key(command, "cache").map(str::parse).transpose()?;
-    let message: Option<u64> = key(command, "message").map(str::parse).transpose()?;
-    let in_flight: Option<u64> = key(command, "in_flight").map(str::parse).transpose()?;
-    let announces_commits = key(command, "commits") != Some("later");
-    cluster.hurried = key(command, "hurried").is_some();
+    let keep: Option<u64> = named_arg(command, "keep").map(str::parse).transpose()?;
+    let keep_ms: Option<u64> = named_arg(command, "keep_ms").map(str::parse).transpose()?;
+    let cap: Option<u64> = named_arg(command, "cap").map(str::parse).transpose()?;
+    let entry: Option<u64> = named_arg(command, "entry").map(str::parse).transpose()?;
+    let cache: Option<u64> = named_arg(command, "cache").map(str::parse).transpose()?;
+    let message: Option<u64> = named_arg(command, "message").map(str::parse).transpose()?;
+    let in_flight: Option<u64> = named_arg(command, "in_flight").map(str::parse).transpose()?;
+    let announces_commits = named_arg(command, "commits") != Some("later");
+    cluster.short_timeouts = named_arg(command, "hurried").is_some();
     for id in &ids {
         cluster.add(*id, &ids, |config| {
             config.keep_entries = keep.unwrap_or(config.keep_entries);
@@ -211,16 +218,16 @@ fn found_cluster(cluster: &mut Cluster, count: NodeId, command: &Command) -> Out
     for id in &ids {
         cluster.start(*id)?;
     }
-    let strangers = key(command, "strangers").is_some();
+    let skip_handshakes = named_arg(command, "strangers").is_some();
     let pairs = ids.iter().flat_map(|from| ids.iter().map(move |to| (*from, *to)));
-    for (from, to) in pairs.filter(|(from, to)| from != to && !strangers) {
-        cluster.call(from, to);
+    for (from, to) in pairs.filter(|(from, to)| from != to && !skip_handshakes) {
+        cluster.dial(from, to);
     }
     cluster.output.clear();
     Ok(())
 }
 
-/// Ticks the node until it asks for votes.
+/// Ticks the node until it becomes a candidate or the leader, for at most 40 ticks.
 fn campaign(cluster: &mut Cluster, id: NodeId) {
     for _ in 0..40 {
         let role = cluster.nodes[&id].replica.as_ref().unwrap().status().role;
@@ -235,7 +242,7 @@ fn campaign(cluster: &mut Cluster, id: NodeId) {
 fn tick(cluster: &mut Cluster, ids: &[&str], count: u64) -> Outcome {
     let mut chosen = Vec::new();
     for id in ids {
-        chosen.push(node(id)?);
+        chosen.push(parse_node_id(id)?);
     }
     if chosen.is_empty() {
         chosen = cluster.nodes.keys().copied().collect();
@@ -253,10 +260,10 @@ fn tick(cluster: &mut Cluster, ids: &[&str], count: u64) -> Outcome {
 }
 
 fn deliver(cluster: &mut Cluster, command: &Command) -> Outcome {
-    let from = key(command, "from").map(node).transpose()?;
-    let to = key(command, "to").map(node).transpose()?;
-    let except = key(command, "except").map(str::to_owned);
-    let kind = key(command, "kind").map(str::to_owned);
+    let from = named_arg(command, "from").map(parse_node_id).transpose()?;
+    let to = named_arg(command, "to").map(parse_node_id).transpose()?;
+    let except = named_arg(command, "except").map(str::to_owned);
+    let kind = named_arg(command, "kind").map(str::to_owned);
     cluster.deliver(|sender, receiver, text| {
         from.is_none_or(|from| from == sender)
             && to.is_none_or(|to| to == receiver)
@@ -266,17 +273,18 @@ fn deliver(cluster: &mut Cluster, command: &Command) -> Outcome {
     Ok(())
 }
 
-/// `v4` makes 4 a voter, `l4` a learner, `r4` removes it. `leave=explicit` stays joint until told otherwise.
-fn change(words: &[&str], leave: Option<&str>) -> Result<ConfChangeV2, Box<dyn Error>> {
+/// Parses a configuration change: `v4` makes node 4 a voter, `l4` makes it a learner, and `r4` removes it. With
+/// `leave=explicit`, the cluster stays in the joint configuration until it is told to leave.
+fn parse_conf_change(args: &[&str], leave: Option<&str>) -> Result<ConfChangeV2, Box<dyn Error>> {
     let mut change = ConfChangeV2::default();
-    for word in words {
-        let kind = match word.as_bytes().first() {
+    for arg in args {
+        let kind = match arg.as_bytes().first() {
             Some(b'v') => ConfChangeType::AddNode,
             Some(b'l') => ConfChangeType::AddLearnerNode,
             Some(b'r') => ConfChangeType::RemoveNode,
-            _ => return Err(format!("no change {word}").into()),
+            _ => return Err(format!("no change {arg}").into()),
         };
-        let mut single = ConfChangeSingle { node_id: node(&word[1..])?, ..ConfChangeSingle::default() };
+        let mut single = ConfChangeSingle { node_id: parse_node_id(&arg[1..])?, ..ConfChangeSingle::default() };
         single.set_change_type(kind);
         change.changes.push(single);
     }
@@ -286,42 +294,42 @@ fn change(words: &[&str], leave: Option<&str>) -> Result<ConfChangeV2, Box<dyn E
     Ok(change)
 }
 
-/// The node's disk is replaced by an empty one, and founded again under the same number: as the first was.
+/// Replaces the node's disk with an empty one, and bootstraps it again with the same node id and initial voters.
 fn wipe(cluster: &mut Cluster, id: NodeId) {
     cluster.crash(id);
-    let voters = founding_state(&cluster.nodes[&id].disk).unwrap().conf_state.voters;
+    let voters = bootstrap_state(&cluster.nodes[&id].disk).unwrap().conf_state.voters;
     cluster.add(id, &voters, |config| config.hello.incarnation = "another disk".into());
 }
 
-fn say_hello(cluster: &mut Cluster, id: NodeId, command: &Command) -> Outcome {
-    let peer = node(key(command, "node").unwrap_or("2"))?;
+fn send_hello(cluster: &mut Cluster, id: NodeId, command: &Command) -> Outcome {
+    let peer = parse_node_id(named_arg(command, "node").unwrap_or("2"))?;
     let mut greeting = if cluster.nodes.contains_key(&peer) {
         cluster.greeting(peer, false)
     } else {
         Greeting { hello: hello(peer), configured_at: 0, member: false, durable: 0, welcomed: false }
     };
-    if let Some(cluster_id) = key(command, "cluster") {
+    if let Some(cluster_id) = named_arg(command, "cluster") {
         cluster_id.clone_into(&mut greeting.hello.cluster_id);
     }
-    if let Some(epoch) = key(command, "epoch") {
+    if let Some(epoch) = named_arg(command, "epoch") {
         greeting.hello.epoch = epoch.parse()?;
     }
-    // As if its disk had been restored from an older copy.
-    if let Some(durable) = key(command, "durable") {
+    // Simulates a peer whose disk was restored from an older copy.
+    if let Some(durable) = named_arg(command, "durable") {
         greeting.durable = durable.parse()?;
     }
-    cluster.feed(id, vec![Input::Hello { connection: HEARD, greeting }]);
+    cluster.feed(id, vec![Input::Hello { connection: ONE_WAY_CONNECTION, greeting }]);
     Ok(())
 }
 
-/// Damages a disk in ways that no crash does: bit rot, a restored backup, a careless operator.
-fn damage(cluster: &mut Cluster, id: NodeId, what: &str, command: &Command) -> Outcome {
+/// Corrupts a node's disk in a way that a crash can't. Simulates bit rot, a restored backup or an operator's mistake.
+fn damage(cluster: &mut Cluster, id: NodeId, kind: &str, command: &Command) -> Outcome {
     let node = cluster.nodes.get_mut(&id).ok_or("no such node")?;
-    let index: u64 = key(command, "index").unwrap_or("0").parse()?;
+    let index: u64 = named_arg(command, "index").unwrap_or("0").parse()?;
     let entry_key = |index: u64| [&b"e"[..], &index.to_be_bytes()].concat();
-    match what {
-        "entry" => node.disk.lose(&entry_key(index)),
-        "hard-state" => node.disk.lose(b"m/hard_state"),
+    match kind {
+        "entry" => node.disk.delete_record(&entry_key(index)),
+        "hard-state" => node.disk.delete_record(b"m/hard_state"),
         "garbage" => {
             let mut batch = Batch::default();
             batch.put(entry_key(index), *b"\x01\xff\xff");
@@ -329,44 +337,44 @@ fn damage(cluster: &mut Cluster, id: NodeId, what: &str, command: &Command) -> O
             node.disk.sync()?;
         }
         "applied" => node.state.applied.index = index,
-        _ => return Err(format!("no damage {what}").into()),
+        _ => return Err(format!("no damage {kind}").into()),
     }
     Ok(())
 }
 
-fn ask(cluster: &mut Cluster, id: NodeId, words: &[&str]) -> Outcome {
-    let request = match words {
+fn ask(cluster: &mut Cluster, id: NodeId, args: &[&str]) -> Outcome {
+    let request = match args {
         ["join"] => Request::Join,
-        ["remove", other] => Request::Remove(node(other)?),
-        ["drain", other] => Request::Drain(node(other)?),
-        ["restore", other] => Request::Restore(node(other)?),
-        ["transfer", other] => Request::Transfer(node(other)?),
-        _ => return Err(format!("nothing to ask in {words:?}").into()),
+        ["remove", other] => Request::Remove(parse_node_id(other)?),
+        ["drain", other] => Request::Drain(parse_node_id(other)?),
+        ["restore", other] => Request::Restore(parse_node_id(other)?),
+        ["transfer", other] => Request::Transfer(parse_node_id(other)?),
+        _ => return Err(format!("nothing to ask in {args:?}").into()),
     };
     let replica = cluster.nodes[&id].replica.as_ref().ok_or("it is down")?;
-    let line = match replica.ask(request) {
+    let line = match replica.check_request(request) {
         Ok(answer) => format!("n{id} says {}: {}", if answer.granted { "yes" } else { "no" }, answer.text),
         Err(refused) => format!("n{id} cannot say: {refused:?}"),
     };
-    cluster.say(line);
+    cluster.print(line);
     Ok(())
 }
 
-/// Everyone as this node sees them.
+/// Prints the status of every member, as seen by node `id`.
 fn show_members(cluster: &mut Cluster, id: NodeId) {
     let Some(status) = cluster.nodes[&id].replica.as_ref().map(Replica::membership_status) else { return };
     for member in status.members {
         let drained = if member.drained { " drained" } else { "" };
         let degraded = if member.degraded { " degraded" } else { "" };
         let next = if member.next.is_empty() { String::new() } else { format!(": {}", member.next) };
-        cluster.say(format!("n{} {:?}{drained}{degraded}{next}", member.node, member.standing));
+        cluster.print(format!("n{} {:?}{drained}{degraded}{next}", member.node, member.state));
     }
     if let Some(next) = status.next_change {
-        cluster.say(format!("next: {}", next.text));
+        cluster.print(format!("next: {}", next.text));
     }
 }
 
-fn status(cluster: &mut Cluster) {
+fn show_status(cluster: &mut Cluster) {
     let mut text = String::new();
     for (id, node) in &cluster.nodes {
         let Some(status) = node.replica.as_ref().map(Replica::status) else {
@@ -383,8 +391,7 @@ fn status(cluster: &mut Cluster) {
         for peer in status.peers {
             if let Some(progress) = peer.progress {
                 let paused = if progress.paused { " paused" } else { "" };
-                let _ =
-                    writeln!(text, "    n{} matched {} {:?}{paused}", peer.node, progress.matched, progress.sending);
+                let _ = writeln!(text, "    n{} matched {} {:?}{paused}", peer.node, progress.matched, progress.mode);
             }
         }
         for notice in status.notices {

@@ -1,4 +1,4 @@
-//! The decision about membership: each rule by name, and what holds whatever happens.
+//! Tests for membership decisions: examples for each rule, and property tests for the invariants.
 
 mod notation;
 mod properties;

@@ -1,37 +1,42 @@
-//! A cluster in one line: `v1* v2 v3:off300 l4:new e5`.
+//! A one-line notation for test clusters, such as `v1* v2 v3:off300 l4:new e5`.
 //!
-//! `v` a voter, `l` a learner, `e` enrolled; `*` leads. `off300`: silent for 300 s; `behind`: answers and is behind; `new`:
-//! healthy for 5 s; `drained`, `leave`: what is wanted of it. Who has nothing of this has been healthy for long.
+//! Each word is a node: `v` is a voter, `l` a learner and `e` an enrolled node. `*` marks the leader. A node has been
+//! healthy for a long time, unless a suffix says otherwise:
+//!
+//! - `off300`: the node has not responded for 300 s.
+//! - `behind`: the node responds, but its log is behind.
+//! - `new`: the node has been healthy for only 5 s.
+//! - `drained`, `leave`: an operator has asked to drain or remove the node.
 
-use lectern_raft::membership::{DesiredState, NodeObservation, Observations, Seat, Settings};
+use lectern_raft::membership::{DesiredState, MemberRole, NodeObservation, Observations, Settings};
 
-/// The moment all lines speak of.
+/// The current time in every test cluster, in milliseconds.
 pub const NOW: u64 = 1_000_000_000;
 
-/// Default settings: what the rules say in seconds is what they are.
+/// Returns the default settings, so that the durations in the tests are the real ones.
 pub fn settings() -> Settings {
     Settings::default()
 }
 
-/// Returns what the line says.
-pub fn seen(line: &str) -> Observations {
-    let mut seen =
+/// Parses a line of cluster notation into the leader's observations.
+pub fn parse_cluster(line: &str) -> Observations {
+    let mut observed =
         Observations { leader: 0, ready: true, joint: false, busy: false, contact_since: Some(0), nodes: [].into() };
     for word in line.split_whitespace() {
         let mut parts = word.split(':');
         let name = parts.next().unwrap();
         let node = name[1..].trim_end_matches('*').parse().unwrap();
         if name.ends_with('*') {
-            seen.leader = node;
+            observed.leader = node;
         }
-        let place = match &name[..1] {
-            "v" => Seat::Voter,
-            "l" => Seat::Learner,
-            "e" => Seat::Enrolled,
+        let role = match &name[..1] {
+            "v" => MemberRole::Voter,
+            "l" => MemberRole::Learner,
+            "e" => MemberRole::Enrolled,
             other => panic!("no place {other}"),
         };
-        let mut one = NodeObservation {
-            place,
+        let mut observation = NodeObservation {
+            role,
             desired: DesiredState::Stay,
             silent_since: None,
             healthy_since: Some(0),
@@ -39,18 +44,18 @@ pub fn seen(line: &str) -> Observations {
         };
         for part in parts {
             match part {
-                "drained" => one.desired = DesiredState::Drained,
-                "leave" => one.desired = DesiredState::Leave,
-                "behind" => one.healthy_since = None,
-                "new" => one.healthy_since = Some(NOW - 5_000),
+                "drained" => observation.desired = DesiredState::Drained,
+                "leave" => observation.desired = DesiredState::Leave,
+                "behind" => observation.healthy_since = None,
+                "new" => observation.healthy_since = Some(NOW - 5_000),
                 off => {
                     let seconds: u64 = off.strip_prefix("off").unwrap().parse().unwrap();
-                    (one.silent_since, one.healthy_since) = (Some(NOW - seconds * 1_000), None);
+                    (observation.silent_since, observation.healthy_since) = (Some(NOW - seconds * 1_000), None);
                 }
             }
         }
-        seen.nodes.insert(node, one);
+        observed.nodes.insert(node, observation);
     }
-    assert!(seen.nodes.contains_key(&seen.leader), "{line}: somebody leads");
-    seen
+    assert!(observed.nodes.contains_key(&observed.leader), "{line}: somebody leads");
+    observed
 }

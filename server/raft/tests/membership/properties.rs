@@ -1,11 +1,11 @@
-//! Properties that hold for all observations and events.
+//! Property tests for membership decisions, using random clusters and random sequences of events.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_raft::{
     NodeId,
     membership::{
-        Change, DesiredState, LEAST_VOTERS, NodeObservation, Observations, Request, Seat, Settings, answer, decide,
+        Change, DesiredState, MIN_VOTERS, MemberRole, NodeObservation, Observations, Request, Settings, answer, decide,
         forecast,
     },
 };
@@ -17,9 +17,10 @@ fn settings() -> impl Strategy<Value = Settings> {
     prop_oneof![Just(3), Just(5), Just(7)].prop_map(|target_voters| Settings { target_voters, ..Settings::default() })
 }
 
-/// Everything that one can be seen to be, around all the thresholds.
-fn one() -> impl Strategy<Value = NodeObservation> {
-    let place = prop_oneof![5 => Just(Seat::Voter), 4 => Just(Seat::Learner), 1 => Just(Seat::Enrolled)];
+/// Generates a node in any state, with timestamps on both sides of every threshold.
+fn node_observations() -> impl Strategy<Value = NodeObservation> {
+    let place =
+        prop_oneof![5 => Just(MemberRole::Voter), 4 => Just(MemberRole::Learner), 1 => Just(MemberRole::Enrolled)];
     let desired =
         prop_oneof![8 => Just(DesiredState::Stay), 1 => Just(DesiredState::Drained), 1 => Just(DesiredState::Leave)];
     let ago = prop_oneof![0..20_000_u64, 0..400_000_u64, 0..90_000_000_u64].prop_map(|ago| NOW - ago);
@@ -28,94 +29,102 @@ fn one() -> impl Strategy<Value = NodeObservation> {
         3 => ago.prop_map(|since| (Some(since), None)),
         1 => Just((None, None)),
     ];
-    (place, desired, health, 90..100_u64).prop_map(|(place, desired, (silent_since, healthy_since), matched)| {
-        NodeObservation { place, desired, silent_since, healthy_since, matched }
+    (place, desired, health, 90..100_u64).prop_map(|(role, desired, (silent_since, healthy_since), matched)| {
+        NodeObservation { role, desired, silent_since, healthy_since, matched }
     })
 }
 
-/// A cluster of up to ten nodes; node 1 leads.
+/// Generates a cluster of up to nine nodes, with node 1 as the leader.
 fn clusters() -> impl Strategy<Value = Observations> {
     let contact = prop_oneof![9 => (0..60_000_u64).prop_map(|ago| Some(NOW - ago)), 1 => Just(None)];
     let flags = (prop::bool::weighted(0.95), prop::bool::weighted(0.05), prop::bool::weighted(0.05));
-    (prop::collection::vec(one(), 1..10), contact, flags).prop_map(|(nodes, contact_since, (ready, joint, busy))| {
-        let mut nodes: BTreeMap<NodeId, NodeObservation> = (1..).zip(nodes).collect();
-        let leader = nodes.get_mut(&1).expect("there is one at least");
-        (leader.place, leader.silent_since, leader.healthy_since) = (Seat::Voter, None, Some(0));
-        Observations { leader: 1, ready, joint, busy, contact_since, nodes }
-    })
+    (prop::collection::vec(node_observations(), 1..10), contact, flags).prop_map(
+        |(nodes, contact_since, (ready, joint, busy))| {
+            let mut nodes: BTreeMap<NodeId, NodeObservation> = (1..).zip(nodes).collect();
+            let leader = nodes.get_mut(&1).expect("there is one at least");
+            (leader.role, leader.silent_since, leader.healthy_since) = (MemberRole::Voter, None, Some(0));
+            Observations { leader: 1, ready, joint, busy, contact_since, nodes }
+        },
+    )
 }
 
-/// Checks that no forbidden decision was made.
-fn check(seen: &Observations, settings: &Settings, now: u64, change: &Change) -> Result<(), TestCaseError> {
-    prop_assert!(seen.ready && !seen.joint && !seen.busy, "one at a time, by a leader that has committed");
-    prop_assert!(seen.contact_since.is_some_and(|since| since + settings.settle_ms <= now), "it has settled");
-    let (before, leader) = (seen.voters(), seen.leader);
+/// Checks that `change` violates none of the membership safety rules.
+fn check_change(observed: &Observations, settings: &Settings, now: u64, change: &Change) -> Result<(), TestCaseError> {
+    prop_assert!(observed.ready && !observed.joint && !observed.busy, "one at a time, by a leader that has committed");
+    prop_assert!(observed.contact_since.is_some_and(|since| since + settings.settle_ms <= now), "it has settled");
+    let (before, leader) = (observed.voters(), observed.leader);
     let after = change.voters_after(&before);
-    prop_assert!(after.len() >= before.len().min(LEAST_VOTERS), "no fewer than three voters");
+    prop_assert!(after.len() >= before.len().min(MIN_VOTERS), "no fewer than three voters");
     prop_assert!(after.len() <= before.len().max(settings.target_voters), "no more than wanted");
     prop_assert!(before.len().is_multiple_of(2) || !after.len().is_multiple_of(2), "odd stays odd");
     prop_assert!(after.contains(&leader), "the leader stays a voter");
-    let healthy = |node: &NodeId| *node == leader || seen.nodes[node].healthy_since.is_some();
+    let healthy = |node: &NodeId| *node == leader || observed.nodes[node].healthy_since.is_some();
     for voters in [&before, &after] {
-        let left = after.iter().filter(|node| voters.contains(node) && healthy(node)).count();
-        prop_assert!(left * 2 > voters.len(), "the healthy voters left are a majority of {voters:?}");
+        let remaining = after.iter().filter(|node| voters.contains(node) && healthy(node)).count();
+        prop_assert!(remaining * 2 > voters.len(), "the healthy voters left are a majority of {voters:?}");
     }
     for node in after.difference(&before) {
-        let one = &seen.nodes[node];
-        let ready = one.healthy_since.is_some_and(|since| since + settings.ready_ms <= now);
+        let state = &observed.nodes[node];
+        let ready = state.healthy_since.is_some_and(|since| since + settings.ready_ms <= now);
         prop_assert!(
-            one.place == Seat::Learner && one.desired == DesiredState::Stay && ready,
+            state.role == MemberRole::Learner && state.desired == DesiredState::Stay && ready,
             "only spares are promoted"
         );
     }
-    lost_votes_are_earned(seen, settings, now, &(&before - &after), after.len() < before.len())?;
+    check_demotions(observed, settings, now, &(&before - &after), after.len() < before.len())?;
     match change {
         Change::HandOver { to } => {
             prop_assert!(
-                seen.nodes[&leader].desired != DesiredState::Stay && seen.nodes[to].desired == DesiredState::Stay
+                observed.nodes[&leader].desired != DesiredState::Stay
+                    && observed.nodes[to].desired == DesiredState::Stay
             );
             prop_assert!(healthy(to) && before.contains(to) && *to != leader);
         }
-        Change::Admit { node } => prop_assert_eq!(seen.nodes[node].place, Seat::Enrolled),
+        Change::Admit { node } => prop_assert_eq!(observed.nodes[node].role, MemberRole::Enrolled),
         Change::Remove { node } => {
-            let one = &seen.nodes[node];
-            let gone = one.silent_since.is_some_and(|since| since + settings.forget_ms <= now);
-            prop_assert!(one.place == Seat::Learner && (gone || one.desired == DesiredState::Leave));
+            let state = &observed.nodes[node];
+            let gone = state.silent_since.is_some_and(|since| since + settings.forget_ms <= now);
+            prop_assert!(state.role == MemberRole::Learner && (gone || state.desired == DesiredState::Leave));
         }
         Change::Promote { .. } | Change::Swap { .. } | Change::Shrink { .. } => {}
     }
     Ok(())
 }
 
-/// Checks that an online and wanted node loses its vote only to keep the number of voters odd, when an operator removes
-/// another.
-fn lost_votes_are_earned(
-    seen: &Observations,
+/// Checks that an online voter that should stay keeps its vote. The one exception: when an operator removes another
+/// voter, one such voter may be demoted to keep the number of voters odd.
+fn check_demotions(
+    observed: &Observations,
     settings: &Settings,
     now: u64,
-    lost: &BTreeSet<NodeId>,
-    fewer: bool,
+    demoted: &BTreeSet<NodeId>,
+    has_fewer_voters: bool,
 ) -> Result<(), TestCaseError> {
     let unwanted = |node: &&NodeId| {
-        let one = &seen.nodes[node];
-        one.desired != DesiredState::Stay || one.silent_since.is_some_and(|since| since + settings.replace_ms <= now)
+        let state = &observed.nodes[node];
+        state.desired != DesiredState::Stay
+            || state.silent_since.is_some_and(|since| since + settings.replace_ms <= now)
     };
-    let good = lost.iter().filter(|node| !unwanted(node)).count();
-    let removed = lost.iter().any(|node| seen.nodes[node].desired == DesiredState::Leave);
-    prop_assert!(good == 0 || (good == 1 && removed && fewer), "{lost:?} should keep their votes");
+    let wanted_count = demoted.iter().filter(|node| !unwanted(node)).count();
+    let removed = demoted.iter().any(|node| observed.nodes[node].desired == DesiredState::Leave);
+    prop_assert!(
+        wanted_count == 0 || (wanted_count == 1 && removed && has_fewer_voters),
+        "{demoted:?} should keep their votes"
+    );
     Ok(())
 }
 
-/// A cluster that lives: nodes come and go, operators change their minds, and the leader decides.
+/// A model of a running cluster. Nodes fail and recover, operators make requests, and the leader changes the membership
+/// in response.
 struct Cluster {
-    seen: Observations,
+    observed: Observations,
     settings: Settings,
     now: u64,
     down: BTreeSet<NodeId>,
-    gone: BTreeSet<NodeId>,
-    last: NodeId,
-    /// The number of changes of each kind.
-    kinds: BTreeMap<&'static str, usize>,
+    removed: BTreeSet<NodeId>,
+    last_node_id: NodeId,
+    /// The number of changes made so far, by kind.
+    change_counts: BTreeMap<&'static str, usize>,
 }
 
 fn kind(change: &Change) -> &'static str {
@@ -131,11 +140,11 @@ fn kind(change: &Change) -> &'static str {
 
 #[derive(Clone, Copy, Debug)]
 enum Event {
-    Pass(u64),
+    AdvanceTime(u64),
     Down(NodeId),
     Up(NodeId),
     Enrol,
-    Desired(NodeId, DesiredState),
+    SetDesired(NodeId, DesiredState),
 }
 
 fn events() -> impl Strategy<Value = Event> {
@@ -143,25 +152,25 @@ fn events() -> impl Strategy<Value = Event> {
     let desired =
         prop_oneof![2 => Just(DesiredState::Stay), 1 => Just(DesiredState::Drained), 1 => Just(DesiredState::Leave)];
     prop_oneof![
-        4 => (0..400_000_u64).prop_map(Event::Pass),
-        1 => (0..100_000_000_u64).prop_map(Event::Pass),
+        4 => (0..400_000_u64).prop_map(Event::AdvanceTime),
+        1 => (0..100_000_000_u64).prop_map(Event::AdvanceTime),
         2 => node.clone().prop_map(Event::Down),
         3 => node.clone().prop_map(Event::Up),
         2 => Just(Event::Enrol),
-        2 => (node, desired).prop_map(|(node, desired)| Event::Desired(node, desired)),
+        2 => (node, desired).prop_map(|(node, desired)| Event::SetDesired(node, desired)),
     ]
 }
 
 impl Cluster {
-    fn founded(founders: u64, settings: Settings) -> Self {
+    fn bootstrap(founders: u64, settings: Settings) -> Self {
         let founder = NodeObservation {
-            place: Seat::Voter,
+            role: MemberRole::Voter,
             desired: DesiredState::Stay,
             silent_since: None,
             healthy_since: Some(0),
             matched: 0,
         };
-        let seen = Observations {
+        let observed = Observations {
             leader: 1,
             ready: true,
             joint: false,
@@ -170,114 +179,116 @@ impl Cluster {
             nodes: (1..=founders).map(|node| (node, founder.clone())).collect(),
         };
         Self {
-            seen,
+            observed,
             settings,
             now: 0,
             down: BTreeSet::new(),
-            gone: BTreeSet::new(),
-            last: founders,
-            kinds: BTreeMap::new(),
+            removed: BTreeSet::new(),
+            last_node_id: founders,
+            change_counts: BTreeMap::new(),
         }
     }
 
-    fn happen(&mut self, event: Event) {
+    fn apply_event(&mut self, event: Event) {
         let now = self.now;
         match event {
-            Event::Pass(ms) => self.now += ms,
+            Event::AdvanceTime(ms) => self.now += ms,
             Event::Down(node) => {
-                if let Some(one) = self.seen.nodes.get_mut(&node).filter(|_| self.down.insert(node)) {
-                    (one.silent_since, one.healthy_since) = (Some(now), None);
+                if let Some(state) = self.observed.nodes.get_mut(&node).filter(|_| self.down.insert(node)) {
+                    (state.silent_since, state.healthy_since) = (Some(now), None);
                 }
             }
             Event::Up(node) => {
-                if let Some(one) = self.seen.nodes.get_mut(&node).filter(|_| self.down.remove(&node)) {
-                    (one.silent_since, one.healthy_since) = (None, Some(now));
+                if let Some(state) = self.observed.nodes.get_mut(&node).filter(|_| self.down.remove(&node)) {
+                    (state.silent_since, state.healthy_since) = (None, Some(now));
                 }
             }
             Event::Enrol => {
-                self.last += 1;
-                let one = NodeObservation {
-                    place: Seat::Enrolled,
+                self.last_node_id += 1;
+                let state = NodeObservation {
+                    role: MemberRole::Enrolled,
                     desired: DesiredState::Stay,
                     silent_since: None,
                     healthy_since: None,
                     matched: 0,
                 };
-                self.seen.nodes.insert(self.last, one);
+                self.observed.nodes.insert(self.last_node_id, state);
             }
-            Event::Desired(node, desired) => {
-                let placed =
-                    |one: &&mut NodeObservation| one.place != Seat::Enrolled && one.desired != DesiredState::Leave;
-                if let Some(one) = self.seen.nodes.get_mut(&node).filter(placed) {
-                    one.desired = desired;
+            Event::SetDesired(node, desired) => {
+                let is_changeable = |state: &&mut NodeObservation| {
+                    state.role != MemberRole::Enrolled && state.desired != DesiredState::Leave
+                };
+                if let Some(state) = self.observed.nodes.get_mut(&node).filter(is_changeable) {
+                    state.desired = desired;
                 }
             }
         }
         self.elect();
     }
 
-    /// Another leads where the leader is down; nobody reaches a majority where there is none.
+    /// Elects a new leader if the leader is down and a majority of the voters is up. Also records whether the leader is
+    /// in contact with a majority.
     fn elect(&mut self) {
-        let voters = self.seen.voters();
+        let voters = self.observed.voters();
         let up: Vec<NodeId> = voters.iter().copied().filter(|node| !self.down.contains(node)).collect();
         let majority = up.len() * 2 > voters.len();
-        if self.down.contains(&self.seen.leader) && majority {
-            self.seen.leader = up[0];
-            for (node, one) in &mut self.seen.nodes {
-                let away = self.down.contains(node);
-                (one.silent_since, one.healthy_since) =
-                    if away { (Some(self.now), None) } else { (None, Some(self.now)) };
+        if self.down.contains(&self.observed.leader) && majority {
+            self.observed.leader = up[0];
+            for (node, state) in &mut self.observed.nodes {
+                let is_down = self.down.contains(node);
+                (state.silent_since, state.healthy_since) =
+                    if is_down { (Some(self.now), None) } else { (None, Some(self.now)) };
             }
-            self.seen.contact_since = None;
+            self.observed.contact_since = None;
         }
-        let leads = !self.down.contains(&self.seen.leader) && majority;
-        self.seen.contact_since = leads.then(|| self.seen.contact_since.unwrap_or(self.now));
+        let leads = !self.down.contains(&self.observed.leader) && majority;
+        self.observed.contact_since = leads.then(|| self.observed.contact_since.unwrap_or(self.now));
     }
 
-    /// Decides until there is nothing to do. What was done.
+    /// Checks and applies membership changes until the leader has none left to make. Returns the number of changes.
     fn settle(&mut self) -> Result<usize, TestCaseError> {
-        let mut made = 0;
-        while let Some(change) = decide(&self.seen, &self.settings, self.now) {
-            check(&self.seen, &self.settings, self.now, &change)?;
-            *self.kinds.entry(kind(&change)).or_default() += 1;
+        let mut changes = 0;
+        while let Some(change) = decide(&self.observed, &self.settings, self.now) {
+            check_change(&self.observed, &self.settings, self.now, &change)?;
+            *self.change_counts.entry(kind(&change)).or_default() += 1;
             for node in change.nodes() {
-                prop_assert!(!self.gone.contains(&node), "node {node} was removed and comes again");
+                prop_assert!(!self.removed.contains(&node), "node {node} was removed and comes again");
             }
-            let before: BTreeSet<NodeId> = self.seen.nodes.keys().copied().collect();
-            self.seen = change.made_in(&self.seen);
-            self.gone.extend(before.into_iter().filter(|node| !self.seen.nodes.contains_key(node)));
+            let before: BTreeSet<NodeId> = self.observed.nodes.keys().copied().collect();
+            self.observed = change.applied_to(&self.observed);
+            self.removed.extend(before.into_iter().filter(|node| !self.observed.nodes.contains_key(node)));
             if let Change::Admit { node } = change
-                && let Some(one) = self.seen.nodes.get_mut(&node)
+                && let Some(state) = self.observed.nodes.get_mut(&node)
             {
-                let away = self.down.contains(&node);
-                (one.silent_since, one.healthy_since) =
-                    if away { (Some(self.now), None) } else { (None, Some(self.now)) };
+                let is_down = self.down.contains(&node);
+                (state.silent_since, state.healthy_since) =
+                    if is_down { (Some(self.now), None) } else { (None, Some(self.now)) };
             }
             self.elect();
-            made += 1;
-            prop_assert!(made < 100, "it never comes to rest: {:?}", self.seen);
+            changes += 1;
+            prop_assert!(changes < 100, "it never comes to rest: {:?}", self.observed);
         }
-        Ok(made)
+        Ok(changes)
     }
 
-    /// Everybody is well from now on.
+    /// Brings every node back up and runs the cluster for a minute. Returns the number of changes made.
     fn heal(&mut self) -> Result<usize, TestCaseError> {
         for node in std::mem::take(&mut self.down) {
-            if let Some(one) = self.seen.nodes.get_mut(&node) {
-                (one.silent_since, one.healthy_since) = (None, Some(self.now));
+            if let Some(state) = self.observed.nodes.get_mut(&node) {
+                (state.silent_since, state.healthy_since) = (None, Some(self.now));
             }
         }
         self.elect();
-        let mut made = 0;
+        let mut changes = 0;
         for _ in 0..60 {
             self.now += 1_000;
-            made += self.settle()?;
+            changes += self.settle()?;
         }
-        Ok(made)
+        Ok(changes)
     }
 
-    fn count(&self, fits: impl Fn(&NodeObservation) -> bool) -> usize {
-        self.seen.nodes.values().filter(|one| fits(one)).count()
+    fn count(&self, predicate: impl Fn(&NodeObservation) -> bool) -> usize {
+        self.observed.nodes.values().filter(|state| predicate(state)).count()
     }
 }
 
@@ -285,109 +296,121 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 20_000, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn nothing_forbidden_is_decided_whatever_is_seen(seen in clusters(), settings in settings()) {
-        if let Some(change) = decide(&seen, &settings, NOW) {
-            check(&seen, &settings, NOW, &change)?;
+    fn decisions_obey_safety_rules(observed in clusters(), settings in settings()) {
+        if let Some(change) = decide(&observed, &settings, NOW) {
+            check_change(&observed, &settings, NOW, &change)?;
         }
     }
 
+    /// The forecast change happens at the forecast time, and no change happens earlier.
     #[test]
-    fn what_is_announced_is_what_happens_and_nothing_happens_before(seen in clusters(), settings in settings()) {
-        let announced = forecast(&seen, &settings, NOW).next;
+    fn forecast_matches_next_decision(observed in clusters(), settings in settings()) {
+        let announced = forecast(&observed, &settings, NOW).next;
         let at = announced.as_ref().map_or(u64::MAX, |next| NOW + next.in_ms);
         for time in [0, 1, 5_000, 60_000, 299_999, 10_000_000, 86_400_000].map(|ms| NOW + ms).into_iter().filter(|time| *time < at) {
-            prop_assert_eq!(decide(&seen, &settings, time), None, "nothing at {} ms, announced {:?}", time - NOW, announced);
+            prop_assert_eq!(decide(&observed, &settings, time), None, "nothing at {} ms, announced {:?}", time - NOW, announced);
         }
         if let Some(next) = announced {
-            prop_assert_eq!(decide(&seen, &settings, at), Some(next.change));
+            prop_assert_eq!(decide(&observed, &settings, at), Some(next.change));
         }
     }
 
     #[test]
-    fn what_an_operator_is_promised_comes_about(seen in clusters(), settings in settings(), node in 1..10_u64) {
-        let mut seen = seen;
-        (seen.ready, seen.joint, seen.busy, seen.contact_since) = (true, false, false, Some(0));
-        let Some(one) = seen.nodes.get(&node).filter(|one| one.place == Seat::Voter && one.desired != DesiredState::Leave).cloned() else {
+    fn granted_removal_removes_the_voter(observed in clusters(), settings in settings(), node in 1..10_u64) {
+        let mut observed = observed;
+        (observed.ready, observed.joint, observed.busy, observed.contact_since) = (true, false, false, Some(0));
+        let Some(state) = observed.nodes.get(&node).filter(|state| state.role == MemberRole::Voter && state.desired != DesiredState::Leave).cloned() else {
             return Ok(());
         };
-        if !answer(&seen, &settings, NOW, Request::Remove(node)).granted {
+        if !answer(&observed, &settings, NOW, Request::Remove(node)).granted {
             return Ok(());
         }
-        seen.nodes.insert(node, NodeObservation { desired: DesiredState::Leave, ..one });
+        observed.nodes.insert(node, NodeObservation { desired: DesiredState::Leave, ..state });
         for _ in 0..40 {
-            let Some(change) = decide(&seen, &settings, NOW) else { break };
-            seen = change.made_in(&seen);
+            let Some(change) = decide(&observed, &settings, NOW) else { break };
+            observed = change.applied_to(&observed);
         }
-        prop_assert!(!seen.nodes.contains_key(&node), "node {node} is still there: {seen:?}");
+        prop_assert!(!observed.nodes.contains_key(&node), "node {node} is still there: {observed:?}");
     }
 }
 
 proptest! {
     #![proptest_config(ProptestConfig { cases: 3_000, failure_persistence: None, ..ProptestConfig::default() })]
 
+    /// The safety rules hold after every event. Once all nodes are healthy, the membership stops changing.
     #[test]
-    fn a_cluster_that_lives_keeps_its_promises_and_comes_to_rest_once_all_are_well(
+    fn cluster_stays_safe_and_converges(
         founders in prop_oneof![Just(1_u64), Just(3), Just(5)],
         settings in settings(),
         events in prop::collection::vec(events(), 0..60),
     ) {
-        let mut cluster = Cluster::founded(founders, settings);
+        let mut cluster = Cluster::bootstrap(founders, settings);
         for event in events {
-            cluster.happen(event);
+            cluster.apply_event(event);
             cluster.settle()?;
-            let voters = cluster.seen.voters().len();
-            prop_assert!(voters >= usize::try_from(founders).unwrap().min(LEAST_VOTERS));
+            let voters = cluster.observed.voters().len();
+            prop_assert!(voters >= usize::try_from(founders).unwrap().min(MIN_VOTERS));
             prop_assert!(!voters.is_multiple_of(2), "{voters} voters");
         }
-        let made = cluster.heal()?;
-        prop_assert!(made <= 40, "{made} changes");
-        let at_rest = cluster.seen.clone();
+        let changes = cluster.heal()?;
+        prop_assert!(changes <= 40, "{changes} changes");
+        let at_rest = cluster.observed.clone();
         for hours in [1, 24, 240] {
             cluster.now += hours * 3_600_000;
             prop_assert_eq!(cluster.settle()?, 0, "silent once it is at rest: {:?}", at_rest);
         }
-        rests_well(&cluster)?;
+        check_converged(&cluster)?;
     }
 }
 
 #[test]
-fn the_lives_that_are_tried_meet_every_kind_of_change() {
+fn generated_events_cover_every_change_kind() {
     let mut runner = TestRunner::deterministic();
-    let lives = (prop_oneof![Just(1_u64), Just(3), Just(5)], settings(), prop::collection::vec(events(), 0..60));
-    let mut met: BTreeMap<&str, usize> = BTreeMap::new();
+    let scenarios = (prop_oneof![Just(1_u64), Just(3), Just(5)], settings(), prop::collection::vec(events(), 0..60));
+    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     for _ in 0..500 {
-        let (founders, settings, events) = lives.new_tree(&mut runner).unwrap().current();
-        let mut cluster = Cluster::founded(founders, settings);
+        let (founders, settings, events) = scenarios.new_tree(&mut runner).unwrap().current();
+        let mut cluster = Cluster::bootstrap(founders, settings);
         for event in events {
-            cluster.happen(event);
+            cluster.apply_event(event);
             cluster.settle().unwrap();
         }
-        for (kind, count) in cluster.kinds {
-            *met.entry(kind).or_default() += count;
+        for (kind, count) in cluster.change_counts {
+            *counts.entry(kind).or_default() += count;
         }
     }
-    assert_eq!(met.len(), 6, "{met:?}");
-    assert!(met.values().all(|count| *count >= 20), "{met:?}");
+    assert_eq!(counts.len(), 6, "{counts:?}");
+    assert!(counts.values().all(|count| *count >= 20), "{counts:?}");
 }
 
-/// Checks a cluster of healthy nodes at rest: all that can join have joined, all that can vote do, and an unwanted
-/// voter is left only if nobody can replace it.
-fn rests_well(cluster: &Cluster) -> Result<(), TestCaseError> {
-    let spares = cluster.count(|one| one.place == Seat::Learner && one.desired == DesiredState::Stay);
-    let members = cluster.count(|one| one.place != Seat::Enrolled);
-    let voters = cluster.seen.voters();
-    prop_assert!(cluster.count(|one| one.place == Seat::Enrolled) == 0 || members == cluster.settings.max_members);
-    prop_assert_eq!(cluster.count(|one| one.place == Seat::Learner && one.desired == DesiredState::Leave), 0);
+/// Checks the final state of a healthy cluster. Every node that can join has joined, and every learner that can be
+/// promoted is a voter. A drained or leaving node is still a voter only if it can't be replaced.
+fn check_converged(cluster: &Cluster) -> Result<(), TestCaseError> {
+    let spares = cluster.count(|state| state.role == MemberRole::Learner && state.desired == DesiredState::Stay);
+    let members = cluster.count(|state| state.role != MemberRole::Enrolled);
+    let voters = cluster.observed.voters();
+    prop_assert!(
+        cluster.count(|state| state.role == MemberRole::Enrolled) == 0 || members == cluster.settings.max_members
+    );
+    prop_assert_eq!(
+        cluster.count(|state| state.role == MemberRole::Learner && state.desired == DesiredState::Leave),
+        0
+    );
     prop_assert!(voters.len() + 2 > cluster.settings.target_voters || spares < 2, "room for {spares} spares");
-    let leader = cluster.seen.leader;
-    let unwanted: Vec<DesiredState> =
-        cluster.seen.nodes.iter().filter(|(_, one)| one.place == Seat::Voter).map(|(_, one)| one.desired).collect();
-    let wanted = unwanted.iter().filter(|desired| **desired == DesiredState::Stay).count();
+    let leader = cluster.observed.leader;
+    let desired_states: Vec<DesiredState> = cluster
+        .observed
+        .nodes
+        .iter()
+        .filter(|(_, state)| state.role == MemberRole::Voter)
+        .map(|(_, state)| state.desired)
+        .collect();
+    let wanted = desired_states.iter().filter(|desired| **desired == DesiredState::Stay).count();
     if wanted > 0 {
-        prop_assert_eq!(cluster.seen.nodes[&leader].desired, DesiredState::Stay, "somebody else leads");
+        prop_assert_eq!(cluster.observed.nodes[&leader].desired, DesiredState::Stay, "somebody else leads");
     }
     let stuck = voters.len() - wanted;
-    let nobody_left = wanted * 2 <= voters.len();
-    prop_assert!(stuck == 0 || spares == 0 || nobody_left, "{stuck} should not vote, and there are {spares} spares");
+    let lacks_majority = wanted * 2 <= voters.len();
+    prop_assert!(stuck == 0 || spares == 0 || lacks_majority, "{stuck} should not vote, and there are {spares} spares");
     Ok(())
 }

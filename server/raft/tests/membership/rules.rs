@@ -1,47 +1,47 @@
-//! Each rule, by name.
+//! Table-driven examples for each membership rule.
 
 use lectern_raft::membership::{Observations, Request, Settings, answer, decide, forecast};
 
-use super::notation::{NOW, seen, settings};
+use super::notation::{NOW, parse_cluster, settings};
 
-const NOTHING: &str = "";
+const NO_CHANGE: &str = "";
 
-fn decided(seen: &Observations, settings: &Settings) -> String {
-    decide(seen, settings, NOW).map_or(String::new(), |change| change.sentence())
+fn decision_text(observed: &Observations, settings: &Settings) -> String {
+    decide(observed, settings, NOW).map_or(String::new(), |change| change.description())
 }
 
-/// Rules, clusters, and what is decided there.
-fn hold(rows: &[(&str, &str, &str)]) {
+/// Asserts the leader's decision for each row of (rule name, cluster notation, expected change).
+fn assert_decisions(rows: &[(&str, &str, &str)]) {
     for (rule, line, expected) in rows {
-        assert_eq!(&decided(&seen(line), &settings()), expected, "{rule}: {line}");
+        assert_eq!(&decision_text(&parse_cluster(line), &settings()), expected, "{rule}: {line}");
     }
 }
 
 #[test]
 fn nodes_join_as_learners_one_by_one() {
-    hold(&[
+    assert_decisions(&[
         ("an enrolled node joins as a learner", "v1* v2 v3 e4", "node 4 joins as a learner"),
         ("one at a time", "v1* v2 v3 e4 e5", "node 4 joins as a learner"),
         ("alone, too", "v1* e2", "node 2 joins as a learner"),
         ("while a voter is offline, too", "v1* v2 v3:off400 e4", "node 4 joins as a learner"),
-        ("not while the voters are no healthy majority", "v1* v2:behind v3:off400 e4", NOTHING),
-        ("not where there are nine members", "v1* v2 v3 v4 v5 l6 l7 l8 l9 e10", NOTHING),
+        ("not while the voters are no healthy majority", "v1* v2:behind v3:off400 e4", NO_CHANGE),
+        ("not where there are nine members", "v1* v2 v3 v4 v5 l6 l7 l8 l9 e10", NO_CHANGE),
     ]);
 }
 
 #[test]
-fn voters_come_in_pairs_once_they_are_ready() {
-    hold(&[
+fn ready_learners_are_promoted_in_pairs() {
+    assert_decisions(&[
         ("one to three", "v1* l2 l3", "nodes 2 and 3 become voters"),
-        ("one spare is not enough", "v1* l2", NOTHING),
+        ("one spare is not enough", "v1* l2", NO_CHANGE),
         ("three to five", "v1* v2 v3 l4 l5", "nodes 4 and 5 become voters"),
-        ("not yet ready to vote", "v1* v2 v3 l4 l5:new", NOTHING),
-        ("behind", "v1* v2 v3 l4 l5:behind", NOTHING),
-        ("silent", "v1* v2 v3 l4 l5:off3", NOTHING),
-        ("five are enough", "v1* v2 v3 v4 v5 l6 l7", NOTHING),
+        ("not yet ready to vote", "v1* v2 v3 l4 l5:new", NO_CHANGE),
+        ("behind", "v1* v2 v3 l4 l5:behind", NO_CHANGE),
+        ("silent", "v1* v2 v3 l4 l5:off3", NO_CHANGE),
+        ("five are enough", "v1* v2 v3 v4 v5 l6 l7", NO_CHANGE),
         ("those healthy for the longest first", "v1* l2:new l3 l4", "nodes 3 and 4 become voters"),
         ("an even number is made odd", "v1* v2 l3", "node 3 becomes a voter"),
-        ("an even number above the target stays", "v1* v2 v3 v4 v5 v6 l7", NOTHING),
+        ("an even number above the target stays", "v1* v2 v3 v4 v5 v6 l7", NO_CHANGE),
         (
             "a voter that is away for a moment is no reason to wait",
             "v1* v2 v3:off60 l4 l5",
@@ -49,30 +49,30 @@ fn voters_come_in_pairs_once_they_are_ready() {
         ),
     ]);
     let three = Settings { target_voters: 3, ..settings() };
-    assert_eq!(decided(&seen("v1* v2 v3 l4 l5"), &three), NOTHING, "where three are wanted");
+    assert_eq!(decision_text(&parse_cluster("v1* v2 v3 l4 l5"), &three), NO_CHANGE, "where three are wanted");
 }
 
 #[test]
-fn a_degraded_voter_is_shown_and_nothing_is_changed() {
-    hold(&[
-        ("offline 30 s", "v1* v2 v3:off30 l4", NOTHING),
-        ("one second before", "v1* v2 v3:off299 l4", NOTHING),
-        ("behind is not offline", "v1* v2 v3:behind l4", NOTHING),
+fn degraded_voter_is_reported_but_not_replaced() {
+    assert_decisions(&[
+        ("offline 30 s", "v1* v2 v3:off30 l4", NO_CHANGE),
+        ("one second before", "v1* v2 v3:off299 l4", NO_CHANGE),
+        ("behind is not offline", "v1* v2 v3:behind l4", NO_CHANGE),
     ]);
-    let forecast = forecast(&seen("v1* v2 v3:off72 l4"), &settings(), NOW);
+    let forecast = forecast(&parse_cluster("v1* v2 v3:off72 l4"), &settings(), NOW);
     assert_eq!(forecast.nodes[&3], "offline 1:12; becomes a learner in 3:48; node 4 votes in its place");
 }
 
 #[test]
-fn a_voter_that_stays_offline_gives_its_vote_to_a_spare() {
+fn spare_replaces_offline_voter() {
     let swap = "node 4 votes in the place of node 3, which stays as a learner";
-    hold(&[
+    assert_decisions(&[
         ("offline 5 min and a spare", "v1* v2 v3:off300 l4", swap),
-        ("no spare", "v1* v2 v3:off300", NOTHING),
-        ("a spare that is not ready", "v1* v2 v3:off300 l4:new", NOTHING),
-        ("a spare that is behind", "v1* v2 v3:off300 l4:behind", NOTHING),
-        ("a spare that is silent", "v1* v2 v3:off300 l4:off9", NOTHING),
-        ("a spare that is drained", "v1* v2 v3:off300 l4:drained", NOTHING),
+        ("no spare", "v1* v2 v3:off300", NO_CHANGE),
+        ("a spare that is not ready", "v1* v2 v3:off300 l4:new", NO_CHANGE),
+        ("a spare that is behind", "v1* v2 v3:off300 l4:behind", NO_CHANGE),
+        ("a spare that is silent", "v1* v2 v3:off300 l4:off9", NO_CHANGE),
+        ("a spare that is drained", "v1* v2 v3:off300 l4:drained", NO_CHANGE),
         ("before the cluster grows", "v1* v2 v3:off300 l4 l5", swap),
         (
             "who is offline for longest first",
@@ -88,41 +88,42 @@ fn a_voter_that_stays_offline_gives_its_vote_to_a_spare() {
 }
 
 #[test]
-fn a_node_that_returns_is_a_learner_and_promoted_when_there_is_room() {
-    hold(&[
-        ("no room for one alone", "v1* v2 v4 l3", NOTHING),
+fn returning_learner_is_promoted_only_in_a_pair() {
+    assert_decisions(&[
+        ("no room for one alone", "v1* v2 v4 l3", NO_CHANGE),
         ("room with another", "v1* v2 v4 l3 l5", "nodes 3 and 5 become voters"),
-        ("a voter that comes back in time stays one", "v1* v2 v3 l4", NOTHING),
+        ("a voter that comes back in time stays one", "v1* v2 v3 l4", NO_CHANGE),
     ]);
 }
 
+/// Five voters shrink to three only if two are offline and the other three are healthy.
 #[test]
-fn five_become_three_only_with_two_offline_and_three_healthy() {
+fn offline_voters_are_demoted_without_spares() {
     let shrink = "node 4 votes no more and stays as a learner and node 5 votes no more and stays as a learner";
-    hold(&[
+    assert_decisions(&[
         ("two offline and three healthy", "v1* v2 v3 v4:off300 v5:off300", shrink),
-        ("one offline", "v1* v2 v3 v4 v5:off300", NOTHING),
-        ("the second one not for long enough", "v1* v2 v3 v4:off299 v5:off300", NOTHING),
-        ("two healthy", "v1* v2 v3:behind v4:off300 v5:off300", NOTHING),
-        ("three offline: a majority is missing", "v1* v2 v3:off300 v4:off300 v5:off300", NOTHING),
+        ("one offline", "v1* v2 v3 v4 v5:off300", NO_CHANGE),
+        ("the second one not for long enough", "v1* v2 v3 v4:off299 v5:off300", NO_CHANGE),
+        ("two healthy", "v1* v2 v3:behind v4:off300 v5:off300", NO_CHANGE),
+        ("three offline: a majority is missing", "v1* v2 v3:off300 v4:off300 v5:off300", NO_CHANGE),
         (
             "a spare takes the place of one first",
             "v1* v2 v3 v4:off300 v5:off300 l6",
             "node 6 votes in the place of node 4, which stays as a learner",
         ),
         ("four become three with one offline", "v1* v2 v3 v4:off300", "node 4 votes no more and stays as a learner"),
-        ("three stay three", "v1* v2:off300 v3", NOTHING),
-        ("two stay two", "v1* v2:off300", NOTHING),
+        ("three stay three", "v1* v2:off300 v3", NO_CHANGE),
+        ("two stay two", "v1* v2:off300", NO_CHANGE),
     ]);
 }
 
 #[test]
-fn a_learner_that_is_silent_for_a_day_is_removed() {
-    hold(&[
+fn offline_learner_is_removed_after_a_day() {
+    assert_decisions(&[
         ("silent for a day", "v1* v2 v3 l4:off86400", "node 4 leaves the cluster"),
-        ("one second less", "v1* v2 v3 l4:off86399", NOTHING),
-        ("a voter is not", "v1* v2 v3:off86400", NOTHING),
-        ("nor one that is drained: it is worked on, and comes back", "v1* v2 v3 l4:drained:off86400", NOTHING),
+        ("one second less", "v1* v2 v3 l4:off86399", NO_CHANGE),
+        ("a voter is not", "v1* v2 v3:off86400", NO_CHANGE),
+        ("nor one that is drained: it is worked on, and comes back", "v1* v2 v3 l4:drained:off86400", NO_CHANGE),
         (
             "the swap comes first",
             "v1* v2 v3:off300 l4 l5:off86400",
@@ -133,15 +134,15 @@ fn a_learner_that_is_silent_for_a_day_is_removed() {
 
 #[test]
 fn operators_remove_nodes() {
-    hold(&[
+    assert_decisions(&[
         ("a learner leaves at once", "v1* v2 v3 l4:leave", "node 4 leaves the cluster"),
         (
             "a voter when a spare takes its place",
             "v1* v2 v3:leave l4",
             "node 4 votes in the place of node 3, which leaves the cluster",
         ),
-        ("one of three without a spare does not", "v1* v2 v3:leave", NOTHING),
-        ("even if it is offline", "v1* v2 v3:leave:off999", NOTHING),
+        ("one of three without a spare does not", "v1* v2 v3:leave", NO_CHANGE),
+        ("even if it is offline", "v1* v2 v3:leave:off999", NO_CHANGE),
         (
             "one of five goes with another's vote",
             "v1* v2 v3 v4 v5:leave",
@@ -156,33 +157,33 @@ fn operators_remove_nodes() {
         ("the leader hands over first", "v1*:leave v2 v3 l4", "leadership is handed to node 2"),
         ("to one that is healthy", "v1*:leave v2:behind v3 l4", "leadership is handed to node 3"),
         ("to one that is to stay", "v1*:leave v2:leave v3:drained v4 v5", "leadership is handed to node 4"),
-        ("if there is one", "v1*:leave v2:behind v3:off1 l4", NOTHING),
-        ("the only voter does not leave", "v1*:leave l2", NOTHING),
+        ("if there is one", "v1*:leave v2:behind v3:off1 l4", NO_CHANGE),
+        ("the only voter does not leave", "v1*:leave l2", NO_CHANGE),
         (
             "offline ones give up their votes first",
             "v1* v2 v3:leave v4:off300 v5 l6",
             "node 6 votes in the place of node 4, which stays as a learner",
         ),
-        ("not where the others are no majority without it", "v1* v2:behind v3:leave l4", NOTHING),
+        ("not where the others are no majority without it", "v1* v2:behind v3:leave l4", NO_CHANGE),
     ]);
 }
 
 #[test]
 fn operators_drain_nodes() {
-    hold(&[
+    assert_decisions(&[
         ("a drained leader hands over", "v1*:drained v2 v3", "leadership is handed to node 2"),
         (
             "a drained voter gives its vote to a spare",
             "v1* v2 v3:drained l4",
             "node 4 votes in the place of node 3, which stays as a learner",
         ),
-        ("and keeps it where there is none", "v1* v2 v3 v4 v5:drained", NOTHING),
+        ("and keeps it where there is none", "v1* v2 v3 v4 v5:drained", NO_CHANGE),
         (
             "two drained of five give up their votes together",
             "v1* v2 v3 v4:drained v5:drained",
             "node 4 votes no more and stays as a learner and node 5 votes no more and stays as a learner",
         ),
-        ("a drained learner is not promoted", "v1* v2 v3 l4 l5:drained", NOTHING),
+        ("a drained learner is not promoted", "v1* v2 v3 l4 l5:drained", NO_CHANGE),
         (
             "those that are to leave give up their votes first",
             "v1* v2:drained v3:leave l4",
@@ -192,33 +193,35 @@ fn operators_drain_nodes() {
 }
 
 #[test]
-fn only_a_leader_that_has_settled_decides_and_one_change_at_a_time() {
+fn changes_require_stable_idle_leader() {
     let line = "v1* v2 v3:off300 l4";
-    let guarded = |guard: &str, change: &dyn Fn(&mut Observations)| {
-        let mut seen = seen(line);
-        assert_ne!(decided(&seen, &settings()), NOTHING);
-        change(&mut seen);
-        assert_eq!(decided(&seen, &settings()), NOTHING, "{guard}");
+    let assert_blocked = |guard: &str, change: &dyn Fn(&mut Observations)| {
+        let mut observed = parse_cluster(line);
+        assert_ne!(decision_text(&observed, &settings()), NO_CHANGE);
+        change(&mut observed);
+        assert_eq!(decision_text(&observed, &settings()), NO_CHANGE, "{guard}");
     };
-    guarded("not before it has committed in its own term", &|seen| seen.ready = false);
-    guarded("not while the configuration is joint", &|seen| seen.joint = true);
-    guarded("not while a change is in flight", &|seen| seen.busy = true);
-    guarded("not without a majority", &|seen| seen.contact_since = None);
-    guarded("not before the majority has been there for 10 s", &|seen| seen.contact_since = Some(NOW - 9_999));
-    guarded("not by a node that does not vote", &|seen| seen.leader = 4);
+    assert_blocked("not before it has committed in its own term", &|observed| observed.ready = false);
+    assert_blocked("not while the configuration is joint", &|observed| observed.joint = true);
+    assert_blocked("not while a change is in flight", &|observed| observed.busy = true);
+    assert_blocked("not without a majority", &|observed| observed.contact_since = None);
+    assert_blocked("not before the majority has been there for 10 s", &|observed| {
+        observed.contact_since = Some(NOW - 9_999)
+    });
+    assert_blocked("not by a node that does not vote", &|observed| observed.leader = 4);
 }
 
-fn answered(line: &str, request: Request) -> String {
-    let answer = answer(&seen(line), &settings(), NOW, request);
+fn answer_text(line: &str, request: Request) -> String {
+    let answer = answer(&parse_cluster(line), &settings(), NOW, request);
     format!("{}: {}", if answer.granted { "yes" } else { "no" }, answer.text)
 }
 
 #[test]
-fn a_leader_that_does_not_know_yet_who_is_well_says_so() {
+fn answer_is_provisional_until_health_is_known() {
     use Request::{Drain, Join, Remove, Restore, Transfer};
     let provisional = |contact_since, request| {
-        let seen = Observations { contact_since, ..seen("v1* v2:behind v3:behind l4:drained") };
-        answer(&seen, &settings(), NOW, request).provisional
+        let observed = Observations { contact_since, ..parse_cluster("v1* v2:behind v3:behind l4:drained") };
+        answer(&observed, &settings(), NOW, request).provisional
     };
     let lag = settings().lag_ms;
     for request in [Remove(3), Drain(2), Transfer(2)] {
@@ -231,7 +234,7 @@ fn a_leader_that_does_not_know_yet_who_is_well_says_so() {
 }
 
 #[test]
-fn operators_are_told_what_will_happen_or_what_is_in_the_way() {
+fn answers_explain_outcome_or_refusal() {
     use Request::{Drain, Join, Remove, Restore, Transfer};
     let rows = [
         ("v1* v2 v3 l4", Remove(3), "yes: node 4 votes in the place of node 3, which leaves the cluster"),
@@ -312,12 +315,12 @@ fn operators_are_told_what_will_happen_or_what_is_in_the_way() {
         ),
     ];
     for (line, request, expected) in rows {
-        assert_eq!(answered(line, request), expected, "{request:?}: {line}");
+        assert_eq!(answer_text(line, request), expected, "{request:?}: {line}");
     }
 }
 
 #[test]
-fn everyone_can_see_what_will_happen_next_and_what_is_in_the_way() {
+fn forecast_describes_next_step_per_node() {
     let rows = [
         ("v1* v2 v3 e4", 4, "becomes a learner now"),
         ("v1* v2 v3 v4 v5 l6 l7 l8 l9 e10", 10, "waits: there are 9 members, the most there may be"),
@@ -348,7 +351,7 @@ fn everyone_can_see_what_will_happen_next_and_what_is_in_the_way() {
         ("v1* v2 v3", 2, ""),
     ];
     for (line, node, expected) in rows {
-        let forecast = forecast(&seen(line), &settings(), NOW);
+        let forecast = forecast(&parse_cluster(line), &settings(), NOW);
         let text = forecast.nodes.get(&node).map_or("", String::as_str);
         assert_eq!(text, expected, "node {node} in {line}");
     }

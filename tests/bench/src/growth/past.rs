@@ -1,25 +1,26 @@
-//! The data that a school has gathered: courses of past years, with the texts that their students submitted.
+//! Generates a school's historical data: courses from past years, with their students' submissions.
 
 use lectern_client::v1;
 use lectern_proto::internal::v1::command::Body;
 
-use crate::Outcome;
+use crate::BenchResult;
 use crate::caller::TEXT_BYTES;
-use crate::stock::{Actor, Stock, actor};
+use crate::seeder::{Actor, Seeder, actor};
 
 const COURSES: u32 = 20;
 const STUDENTS: u32 = 500;
-/// Of each course. Once everybody has handed in everything, they hand in again.
+/// The number of assignments per course. Once every student has submitted to all of them, further submissions are
+/// resubmissions.
 const ASSIGNMENTS: u32 = 10;
 
-/// Puts so many submissions into the state.
-pub fn write(stock: &mut Stock, admin: &Actor, submissions: u32) -> Outcome<()> {
+/// Writes the past courses, their students and the given number of submissions into the state.
+pub fn write(stock: &mut Seeder, admin: &Actor, submissions: u32) -> BenchResult<()> {
     let courses: Vec<String> = (1..=COURSES).map(|number| format!("past{number:02}")).collect();
     for course in &courses {
-        stock.apply(open(course).map(|body| (admin.clone(), body)))?;
+        stock.apply(course_commands(course).map(|body| (admin.clone(), body)))?;
     }
-    let students = stock.students(admin, &courses, "past", STUDENTS as usize)?;
-    let students: Vec<Actor> = students.iter().map(|student| actor(&student.token)).collect::<Outcome<_>>()?;
+    let students = stock.add_students(admin, &courses, "past", STUDENTS as usize)?;
+    let students: Vec<Actor> = students.iter().map(|student| actor(&student.token)).collect::<BenchResult<_>>()?;
     stock.apply((0..submissions).map(|number| {
         let (student, course) = (number % STUDENTS, number / STUDENTS % COURSES);
         let assignment = number / STUDENTS / COURSES % ASSIGNMENTS;
@@ -33,11 +34,11 @@ pub fn write(stock: &mut Stock, admin: &Actor, submissions: u32) -> Outcome<()> 
     }))
 }
 
-/// Makes a course with its assignments.
-fn open(course: &str) -> impl Iterator<Item = Body> {
-    let (slug_of_course, title) = (course.to_owned(), format!("What was taught in {course}"));
-    let make = v1::CreateCourseRequest { slug: slug_of_course.clone(), title, ..Default::default() };
-    let publish = v1::UpdateCourseRequest { course: slug_of_course.clone(), ..Default::default() };
+/// Returns the commands that create and publish a course with its assignments.
+fn course_commands(course: &str) -> impl Iterator<Item = Body> {
+    let (course_slug, title) = (course.to_owned(), format!("What was taught in {course}"));
+    let create = v1::CreateCourseRequest { slug: course_slug.clone(), title, ..Default::default() };
+    let publish = v1::UpdateCourseRequest { course: course_slug.clone(), ..Default::default() };
     let publish = v1::UpdateCourseRequest { state: Some(v1::CourseState::Available.into()), ..publish };
     let assignments = (0..ASSIGNMENTS).map(move |number| {
         let settings = v1::AssignmentSettings {
@@ -47,7 +48,7 @@ fn open(course: &str) -> impl Iterator<Item = Body> {
             published: true,
             ..Default::default()
         };
-        let (course, slug) = (slug_of_course.clone(), slug(number));
+        let (course, slug) = (course_slug.clone(), slug(number));
         Body::CreateAssignment(v1::CreateAssignmentRequest {
             course,
             slug,
@@ -55,14 +56,15 @@ fn open(course: &str) -> impl Iterator<Item = Body> {
             ..Default::default()
         })
     });
-    [Body::CreateCourse(make), Body::UpdateCourse(publish)].into_iter().chain(assignments)
+    [Body::CreateCourse(create), Body::UpdateCourse(publish)].into_iter().chain(assignments)
 }
 
 fn slug(assignment: u32) -> String {
     format!("hw{assignment}")
 }
 
-/// As many letters as a text of the load has, which hardly compress: what is counted are bytes on the disk.
+/// Returns a pseudorandom text of the same size as the workload's submissions. It barely compresses, which matters
+/// because the benchmark measures disk usage.
 fn text(number: u32) -> String {
     const LETTERS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789 .";
     let mut bytes = [0; TEXT_BYTES];
@@ -75,7 +77,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn texts_have_the_size_of_those_of_the_load_and_differ() {
+    fn texts_are_unique_with_fixed_size() {
         assert_eq!(text(1).len(), TEXT_BYTES);
         assert_ne!(text(1), text(2));
     }

@@ -1,8 +1,8 @@
-//! How long frames of a table and of the editor take, and what a key costs that changes which rows are shown.
+//! Measures the time to draw the table and editor widgets, and the cost of keys that change which rows are shown.
 //!
-//! A frame looks only at the rows on the screen, so that a hundred times the rows must cost the same, and a text of 100 KB in one
-//! line or in 1,100 what a short one costs; the goal is 2 ms. A letter
-//! of the filter, a sort and a reload go through all rows, once each.
+//! Drawing only visits the visible rows, so a table with 100 times as many rows should take no longer. Likewise, a text
+//! of 100 KB should draw as fast as a short one, whether it has one line or 1,100. The goal is 2 ms per frame. Typing a
+//! filter character, sorting and reloading each visit every row once.
 
 use std::hint::black_box;
 use std::time::{Duration, Instant};
@@ -17,18 +17,18 @@ use ratatui::buffer::Buffer;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use crate::say;
+use crate::print_line;
 
 const FRAMES: usize = 501;
 const SCREEN: Rect = Rect { x: 0, y: 0, width: 120, height: 40 };
-const MANY: u32 = 100_000;
+const LARGE_ROW_COUNT: u32 = 100_000;
 
 #[derive(Clone)]
 struct Row {
     name: String,
     title: String,
     points: u32,
-    handed_in_ms: i64,
+    submitted_ms: i64,
 }
 
 fn rows(count: u32) -> Vec<Row> {
@@ -36,7 +36,7 @@ fn rows(count: u32) -> Vec<Row> {
         name: format!("student-{n:06}"),
         title: format!("Assignment {} on consensus, logs and snapshots", n % 17),
         points: n.wrapping_mul(7_919) % 10_000,
-        handed_in_ms: i64::from(n) * 61_000,
+        submitted_ms: i64::from(n) * 61_000,
     };
     (0..count).map(row).collect()
 }
@@ -49,10 +49,10 @@ fn table(rows: Vec<Row>) -> Table<Row> {
         Column::new("points", Width::Fixed(8), |row: &Row, _| Line::raw(row.points.to_string()))
             .right()
             .sorted_by(|a, b| a.points.cmp(&b.points)),
-        Column::new("handed in", Width::Fixed(22), |row: &Row, look| {
-            Line::styled(look.time(row.handed_in_ms), look.theme.dim)
+        Column::new("handed in", Width::Fixed(22), |row: &Row, ctx| {
+            Line::styled(ctx.time(row.submitted_ms), ctx.theme.dim)
         })
-        .keep(1),
+        .drop_order(1),
     ];
     let mut table = Table::new(columns, |row: &Row| row.name.clone(), "Nobody is here yet.");
     table.set_rows(rows);
@@ -64,14 +64,14 @@ fn median(mut times: Vec<Duration>) -> Duration {
     times[times.len() / 2]
 }
 
-/// The median of a frame, after `between` moved the table on.
-fn frame(table: &mut Table<Row>, between: impl Fn(&mut Table<Row>) -> bool) -> Duration {
-    let look = RenderContext::new(ThemeName::Dark, false);
+/// Returns the median time to draw the table. Calls `between` before each frame, for example to scroll.
+fn table_frame(table: &mut Table<Row>, between: impl Fn(&mut Table<Row>) -> bool) -> Duration {
+    let ctx = RenderContext::new(ThemeName::Dark, false);
     let times = (0..FRAMES).map(|_| {
         black_box(between(table));
         let mut buf = Buffer::empty(SCREEN);
         let begin = Instant::now();
-        table.view(SCREEN, &mut Canvas::new(&mut buf, &look), true);
+        table.view(SCREEN, &mut Canvas::new(&mut buf, &ctx), true);
         let took = begin.elapsed();
         black_box(&buf);
         took
@@ -79,8 +79,9 @@ fn frame(table: &mut Table<Row>, between: impl Fn(&mut Table<Row>) -> bool) -> D
     median(times.collect())
 }
 
-/// Returns how long one change takes; the best of a few, since each is long enough to be interrupted.
-fn change(
+/// Times `step`, after running `before` as setup. Returns the best of five runs, since a run is long enough to be
+/// preempted.
+fn time_change(
     table: &mut Table<Row>,
     before: impl Fn(&mut Table<Row>) -> bool,
     step: impl Fn(&mut Table<Row>) -> bool,
@@ -100,14 +101,14 @@ fn type_filter(table: &mut Table<Row>, text: &str) -> bool {
     used
 }
 
-/// The median frame of an editor with this text.
+/// Returns the median time to draw an editor that contains `text`.
 fn editor_frame(text: &str) -> Duration {
-    let (editor, look) = (Editor::new(text), RenderContext::new(ThemeName::Dark, false));
+    let (editor, ctx) = (Editor::new(text), RenderContext::new(ThemeName::Dark, false));
     let mut buf = Buffer::empty(SCREEN);
     let mut times: Vec<Duration> = (0..FRAMES)
         .map(|_| {
             let begin = Instant::now();
-            editor.view(SCREEN, &mut Canvas::new(black_box(&mut buf), &look), true);
+            editor.view(SCREEN, &mut Canvas::new(black_box(&mut buf), &ctx), true);
             begin.elapsed()
         })
         .collect();
@@ -115,44 +116,44 @@ fn editor_frame(text: &str) -> Duration {
     times[FRAMES / 2]
 }
 
-/// Measures them, printing as it goes; the slowest frame of a table with 100,000 rows.
+/// Runs and prints all widget benchmarks. Returns the slowest frame time for a table with 100,000 rows.
 pub fn measure() -> Duration {
-    say(&format!("frames of {}x{}, median of {FRAMES}", SCREEN.width, SCREEN.height));
+    print_line(&format!("frames of {}x{}, median of {FRAMES}", SCREEN.width, SCREEN.height));
     let mut slowest = Duration::ZERO;
-    for count in [1_000, MANY] {
+    for count in [1_000, LARGE_ROW_COUNT] {
         slowest = Duration::ZERO;
         let mut table = table(rows(count));
-        let top = frame(&mut table, |_| true);
-        let paging = frame(&mut table, |table| table.act(&PAGE_DOWN));
+        let top = table_frame(&mut table, |_| true);
+        let paging = table_frame(&mut table, |table| table.act(&PAGE_DOWN));
         table.act(&BOTTOM);
-        let bottom = frame(&mut table, |_| true);
+        let bottom = table_frame(&mut table, |_| true);
         table.act(&TOP);
         table.act(&SORT);
         type_filter(&mut table, "7");
-        let filtered = frame(&mut table, |table| table.act(&PAGE_DOWN));
-        say(&format!(
+        let filtered = table_frame(&mut table, |table| table.act(&PAGE_DOWN));
+        print_line(&format!(
             "{count:>7} rows: at the top {top:?}, paging {paging:?}, at the end {bottom:?}, sorted and filtered {filtered:?}"
         ));
         slowest = slowest.max(top).max(paging).max(bottom).max(filtered);
     }
-    editors();
-    changes();
+    measure_editor();
+    measure_changes();
     slowest
 }
 
-fn editors() {
+fn measure_editor() {
     let sentence = "Lorem ipsum dolor sit amet, consectetur adipiscing elit, sed do eiusmod tempor incididunt.\n";
     let lines = sentence.repeat(1_100);
-    let (of_lines, of_one) = (editor_frame(&lines), editor_frame(&lines.replace('\n', " ")));
-    say(&format!("editor with 100 KB: 1,100 lines {of_lines:?}, one line {of_one:?}"));
+    let (many_lines, one_line) = (editor_frame(&lines), editor_frame(&lines.replace('\n', " ")));
+    print_line(&format!("editor with 100 KB: 1,100 lines {many_lines:?}, one line {one_line:?}"));
 }
 
-/// Measures the changes that visit all rows.
-fn changes() {
-    let all = rows(MANY);
+/// Measures the operations that visit every row: filtering, sorting and reloading.
+fn measure_changes() {
+    let all = rows(LARGE_ROW_COUNT);
     let mut table = table(all.clone());
-    let letter = change(&mut table, |table| table.act(&BACK), |table| type_filter(table, "s"));
-    let next_letter = change(
+    let letter = time_change(&mut table, |table| table.act(&BACK), |table| type_filter(table, "s"));
+    let next_letter = time_change(
         &mut table,
         |table| {
             table.act(&BACK);
@@ -164,8 +165,8 @@ fn changes() {
         },
     );
     table.act(&BACK);
-    let sort = change(&mut table, |_| true, |table| table.act(&SORT));
-    let reload = change(
+    let sort = time_change(&mut table, |_| true, |table| table.act(&SORT));
+    let reload = time_change(
         &mut table,
         |_| true,
         |table| {
@@ -173,7 +174,7 @@ fn changes() {
             true
         },
     );
-    say(&format!(
-        "{MANY} rows, once: first letter of a filter {letter:?}, a further one {next_letter:?}, sort {sort:?}, reload {reload:?}"
+    print_line(&format!(
+        "{LARGE_ROW_COUNT} rows, once: first letter of a filter {letter:?}, a further one {next_letter:?}, sort {sort:?}, reload {reload:?}"
     ));
 }

@@ -1,4 +1,4 @@
-//! The gradebook of a large course, opened by the program that instructors use.
+//! Measures how long the instructor program takes to open a large course's gradebook.
 
 use std::time::{Duration, Instant};
 
@@ -7,26 +7,26 @@ use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
 use lectern_tests::{Class, load};
 
-use crate::Outcome;
+use crate::BenchResult;
 use crate::caller::COURSE;
-use crate::stock::{Stock, actor};
+use crate::seeder::{Seeder, actor};
 
-/// One in so many has a grade for an assignment; all others wait for one.
-const GRADED_OF: u32 = 10;
-/// Opened so often; the median counts.
-const OPENED: usize = 5;
-/// The beginning of the names of the gradebook's first students.
+/// For each assignment, one in this many students has a grade. The others are ungraded.
+const GRADED_ONE_IN: u32 = 10;
+/// How many times the gradebook is opened. The median time is reported.
+const RUNS: usize = 5;
+/// The name prefix of the generated students, who are listed first in the gradebook.
 const PREFIX: &str = "pupil";
 
-/// Enrols the students, and gives grades.
-pub fn fill(class: &mut Class, students: u32, assignments: u32) -> Outcome<()> {
+/// Enrols the students, creates the assignments and adds grades.
+pub fn fill(class: &mut Class, students: u32, assignments: u32) -> BenchResult<()> {
     let admin = load::client(&class.admin, &class.cluster.endpoints());
     let admin = actor(admin.options().token.as_ref().ok_or("the administrator is signed in")?)?;
-    let mut stock = Stock::open(&mut class.cluster)?;
-    let people = stock.students(&admin, &[COURSE.into()], PREFIX, students as usize)?;
+    let mut stock = Seeder::open(&mut class.cluster)?;
+    let people = stock.add_students(&admin, &[COURSE.into()], PREFIX, students as usize)?;
     stock.apply((0..assignments).map(|number| (admin.clone(), assignment(number))))?;
     let grades = (0..assignments).flat_map(|number| {
-        let graded = people.iter().skip((number % GRADED_OF) as usize).step_by(GRADED_OF as usize);
+        let graded = people.iter().skip((number % GRADED_ONE_IN) as usize).step_by(GRADED_ONE_IN as usize);
         graded.map(move |person| (slug(number), person.username.clone()))
     });
     stock.apply(grades.map(|(assignment, user)| {
@@ -56,22 +56,22 @@ fn assignment(number: u32) -> Body {
     Body::CreateAssignment(v1::CreateAssignmentRequest { course, slug, settings: Some(settings), ..Default::default() })
 }
 
-/// From the key that opens the gradebook to the first students on the screen, the median.
-pub fn open(class: &Class) -> Outcome<Duration> {
+/// Returns the median time from pressing the gradebook key until the first students are on screen.
+pub fn open(class: &Class) -> BenchResult<Duration> {
     let mut spans = Vec::new();
-    for _ in 0..OPENED {
+    for _ in 0..RUNS {
         let mut terminal = class.instructor.full_screen().size(120, 40).start();
         terminal.wait_for(COURSE);
         terminal.keys("enter");
         terminal.wait_for("Homework");
         let pressed = Instant::now();
-        terminal.keys(GRADEBOOK);
+        terminal.keys(GRADEBOOK_KEY);
         terminal.wait_for(PREFIX);
         spans.push(pressed.elapsed());
     }
     spans.sort_unstable();
-    spans.get(OPENED / 2).copied().ok_or_else(|| "it was never opened".into())
+    spans.get(RUNS / 2).copied().ok_or_else(|| "it was never opened".into())
 }
 
-/// The key of the course's section with its grades.
-const GRADEBOOK: &str = "6";
+/// The key that opens the course's gradebook.
+const GRADEBOOK_KEY: &str = "6";

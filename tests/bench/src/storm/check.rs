@@ -1,5 +1,5 @@
-//! The check after the storm: reads everything through nodes that do not lead, and compares it with what was sent and
-//! acknowledged.
+//! Verifies the cluster's state after the storm. Reads every submission through the followers, and compares it with the
+//! data that was sent and acknowledged.
 
 use std::collections::BTreeSet;
 use std::time::Instant;
@@ -13,73 +13,79 @@ use lectern_tests::Cluster;
 use tokio::task::JoinSet;
 use tonic::transport::{Channel, Endpoint};
 
-use super::students::HandedIn;
-use crate::Outcome;
+use super::students::AckedSubmission;
+use crate::BenchResult;
 use crate::caller::{ASSIGNMENT, COURSE, Student};
-use crate::figures::Figures;
+use crate::stats::Stats;
 use crate::system::NODES;
 
-/// Students who look at the same time.
-const AT_ONCE: usize = 64;
-/// Receipts that are verified: of those whose work was acknowledged next to the leader's end, and of others evenly.
-const NEXT_TO_THE_END: usize = 50;
-const EVENLY: usize = 150;
-/// The cluster's clock follows this machine's, and may be so far from it.
-const CLOCKS_DIFFER_MS: i64 = 250;
+/// The number of submissions that are read concurrently.
+const CONCURRENT_READS: usize = 64;
+/// The sample of receipts to verify: those acknowledged closest to the leader's kill, plus an evenly spaced selection.
+const RECEIPTS_NEAR_KILL: usize = 50;
+const RECEIPTS_EVENLY_SPACED: usize = 150;
+/// The allowed difference between cluster time and this machine's clock, which cluster time follows.
+const MAX_CLOCK_SKEW_MS: i64 = 250;
 
-/// The findings.
+/// The results of verifying submissions and receipts.
 #[derive(Default)]
 pub struct Findings {
     lost: usize,
-    double: usize,
+    duplicated: usize,
     wrong_stamp: usize,
     bad_receipts: usize,
-    /// Receipts that were looked at.
+    /// The number of receipts that were checked.
     pub receipts: usize,
-    /// Submissions that are late.
+    /// The number of late submissions.
     pub late: usize,
-    /// The faults in words.
-    pub words: Vec<String>,
-    /// Receipts with the digest of the text that they must be about, and the keys; not verified yet.
-    unsettled: Vec<(String, String)>,
+    /// A message for each violation.
+    pub errors: Vec<String>,
+    /// The receipts still to verify, each with the digest of the text that it should cover.
+    unverified: Vec<(String, String)>,
     keys: Vec<PublicKey>,
 }
 
-/// Reads everything back; receipts are fetched, and not verified yet.
-pub async fn all(cluster: &mut Cluster, handed_in: &[HandedIn], killed: Instant) -> Outcome<Findings> {
+/// Reads back all submissions and fetches a sample of receipts. Call `verify_receipts` on the result to check the
+/// receipts.
+pub async fn read_back(
+    cluster: &mut Cluster,
+    submitted: &[AckedSubmission],
+    killed_at: Instant,
+) -> BenchResult<Findings> {
     let leader = cluster.await_leader();
-    let others: Vec<Channel> = (1..=NODES)
+    let followers: Vec<Channel> = (1..=NODES)
         .filter(|node| *node != leader)
         .map(|node| Ok(Endpoint::from_shared(format!("http://{}", cluster.address(node)))?.connect_lazy()))
-        .collect::<Outcome<_>>()?;
+        .collect::<BenchResult<_>>()?;
     let mut findings = Findings::default();
-    for (number, some) in handed_in.chunks(AT_ONCE).enumerate() {
-        let channel = &others[number % others.len()];
-        let mut looking = JoinSet::new();
-        for (at, it) in some.iter().enumerate() {
+    for (number, chunk) in submitted.chunks(CONCURRENT_READS).enumerate() {
+        let channel = &followers[number % followers.len()];
+        let mut reads = JoinSet::new();
+        for (index, it) in chunk.iter().enumerate() {
             let student = Student::new(channel.clone(), &it.person.token)?;
-            looking.spawn(async move { (at, look(&student).await) });
+            reads.spawn(async move { (index, get_submission(&student).await) });
         }
-        while let Some(looked) = looking.join_next().await {
-            let (at, stored) = looked?;
-            findings.compare(&some[at], stored?);
+        while let Some(joined) = reads.join_next().await {
+            let (index, stored) = joined?;
+            findings.compare(&chunk[index], stored?);
         }
     }
-    findings.compare_order(handed_in);
-    for it in sample(handed_in, killed) {
-        let student = Student::new(others[0].clone(), &it.person.token)?;
+    findings.check_stamp_order(submitted);
+    for it in sample(submitted, killed_at) {
+        let student = Student::new(followers[0].clone(), &it.person.token)?;
         let request =
             v1::GetReceiptRequest { course: COURSE.into(), assignment: ASSIGNMENT.into(), ..Default::default() };
         let receipt = ReceiptServiceClient::new(student.channel()).get_receipt(student.request(request, None)?).await?;
-        findings.unsettled.push((receipt.into_inner().receipt, to_hex(blake3::hash(it.text.as_bytes()).as_bytes())));
+        findings.unverified.push((receipt.into_inner().receipt, to_hex(blake3::hash(it.text.as_bytes()).as_bytes())));
     }
-    let told = ReceiptServiceClient::new(others[0].clone()).list_receipt_keys(v1::ListReceiptKeysRequest {}).await?;
-    let keys = told.into_inner().keys;
+    let response =
+        ReceiptServiceClient::new(followers[0].clone()).list_receipt_keys(v1::ListReceiptKeysRequest {}).await?;
+    let keys = response.into_inner().keys;
     findings.keys = keys.iter().map(|key| PublicKey::try_from(&*key.public_key)).collect::<Result<_, _>>()?;
     Ok(findings)
 }
 
-async fn look(student: &Student) -> Result<v1::GetSubmissionResponse, tonic::Status> {
+async fn get_submission(student: &Student) -> Result<v1::GetSubmissionResponse, tonic::Status> {
     let request =
         v1::GetSubmissionRequest { course: COURSE.into(), assignment: ASSIGNMENT.into(), ..Default::default() };
     let mut submissions = SubmissionServiceClient::new(student.channel());
@@ -91,72 +97,72 @@ async fn look(student: &Student) -> Result<v1::GetSubmissionResponse, tonic::Sta
     }
 }
 
-/// Those whose receipts are verified.
-fn sample(handed_in: &[HandedIn], killed: Instant) -> Vec<&HandedIn> {
-    let mut by_distance: Vec<usize> = (0..handed_in.len()).collect();
-    by_distance.sort_by_key(|at| {
-        let answered = handed_in[*at].answered;
-        answered.saturating_duration_since(killed).max(killed.saturating_duration_since(answered))
+/// Selects the submissions whose receipts will be verified.
+fn sample(submitted: &[AckedSubmission], killed_at: Instant) -> Vec<&AckedSubmission> {
+    let mut by_distance: Vec<usize> = (0..submitted.len()).collect();
+    by_distance.sort_by_key(|index| {
+        let answered = submitted[*index].answered;
+        answered.saturating_duration_since(killed_at).max(killed_at.saturating_duration_since(answered))
     });
-    let evenly = (0..handed_in.len()).step_by((handed_in.len() / EVENLY).max(1));
-    let chosen: BTreeSet<usize> = by_distance.into_iter().take(NEXT_TO_THE_END).chain(evenly).collect();
-    chosen.into_iter().map(|at| &handed_in[at]).collect()
+    let evenly = (0..submitted.len()).step_by((submitted.len() / RECEIPTS_EVENLY_SPACED).max(1));
+    let chosen: BTreeSet<usize> = by_distance.into_iter().take(RECEIPTS_NEAR_KILL).chain(evenly).collect();
+    chosen.into_iter().map(|index| &submitted[index]).collect()
 }
 
 impl Findings {
-    /// Compares the stored submissions of one student with what they sent and what they were told.
-    fn compare(&mut self, sent: &HandedIn, stored: v1::GetSubmissionResponse) {
+    /// Compares a student's stored submission with the text they sent and the acknowledgement they received.
+    fn compare(&mut self, sent: &AckedSubmission, stored: v1::GetSubmissionResponse) {
         let (attempts, submission) = (stored.attempts, stored.submission.unwrap_or_default());
-        let who = &sent.person.username;
+        let username = &sent.person.username;
         if submission.text != sent.text || submission.submission_id != sent.submission.submission_id {
             self.lost += 1;
-            self.words.push(format!("{who}: what was acknowledged is not there"));
+            self.errors.push(format!("{username}: what was acknowledged is not there"));
         }
         if attempts > 1 {
-            self.double += 1;
-            self.words.push(format!("{who}: {attempts} attempts are there, of one"));
+            self.duplicated += 1;
+            self.errors.push(format!("{username}: {attempts} attempts are there, of one"));
         }
         let is_late = submission.due_at_ms.is_some_and(|due| submission.submitted_at_ms > due);
-        let possible = sent.began_ms - CLOCKS_DIFFER_MS..=sent.answered_ms + CLOCKS_DIFFER_MS;
+        let possible = sent.began_ms - MAX_CLOCK_SKEW_MS..=sent.answered_ms + MAX_CLOCK_SKEW_MS;
         if submission.late != is_late || !possible.contains(&submission.submitted_at_ms) {
             self.wrong_stamp += 1;
-            self.words.push(format!(
-                "{who}: stamped {} (late: {}), due {:?}, and sent from {} to {}",
+            self.errors.push(format!(
+                "{username}: stamped {} (late: {}), due {:?}, and sent from {} to {}",
                 submission.submitted_at_ms, submission.late, submission.due_at_ms, sent.began_ms, sent.answered_ms
             ));
         }
         self.late += usize::from(submission.late);
     }
 
-    /// Stamps never run backwards in the log, over the change of the leader neither.
-    fn compare_order(&mut self, handed_in: &[HandedIn]) {
+    /// Checks that stamps never decrease in log order, even across a leader change.
+    fn check_stamp_order(&mut self, submitted: &[AckedSubmission]) {
         let mut stamps: Vec<_> =
-            handed_in.iter().map(|it| (it.submission.index, it.submission.stamped_at_ms)).collect();
+            submitted.iter().map(|it| (it.submission.index, it.submission.stamped_at_ms)).collect();
         stamps.sort_unstable();
         let backwards = stamps.windows(2).filter(|two| two[1].1 < two[0].1).count();
         if backwards > 0 {
             self.wrong_stamp += backwards;
-            self.words.push(format!("{backwards} stamps are earlier than the ones before them in the log"));
+            self.errors.push(format!("{backwards} stamps are earlier than the ones before them in the log"));
         }
     }
 
-    /// Verifies the receipts with nothing but themselves and the keys.
-    pub fn settled(mut self) -> Self {
-        for (text, digest) in std::mem::take(&mut self.unsettled) {
+    /// Verifies the fetched receipts offline, using only the cluster's public keys.
+    pub fn verify_receipts(mut self) -> Self {
+        for (text, digest) in std::mem::take(&mut self.unverified) {
             self.receipts += 1;
             if let Err(problem) = verify(&text, &digest, &self.keys) {
                 self.bad_receipts += 1;
-                self.words.push(problem);
+                self.errors.push(problem);
             }
         }
         self
     }
 
-    /// The promises, and how often each was broken.
-    pub fn broken(&self, refused: usize, reads: &Figures) -> Vec<(&'static str, usize)> {
+    /// Returns each kind of violation and how often it occurred.
+    pub fn violations(&self, refused: usize, reads: &Stats) -> Vec<(&'static str, usize)> {
         vec![
             ("acknowledged and lost", self.lost),
-            ("stored twice", self.double),
+            ("stored twice", self.duplicated),
             ("not taken", refused),
             ("judged by a wrong time", self.wrong_stamp),
             ("receipts that do not verify", self.bad_receipts),
@@ -166,11 +172,12 @@ impl Findings {
     }
 }
 
-/// Checks that a receipt is signed, is about that text, and is invalid after any digit of it is changed.
+/// Checks that a receipt has a valid signature, covers the text with `digest`, and fails verification if a digit is
+/// changed.
 fn verify(text: &str, digest: &str, keys: &[PublicKey]) -> Result<(), String> {
     let receipt = Receipt::read(text.as_bytes()).map_err(|error| error.to_string())?;
     receipt.verify(keys).map_err(|error| format!("{error}:\n{text}"))?;
-    if receipt.fact("text").and_then(|fact| fact.split(' ').next()) != Some(digest) {
+    if receipt.field("text").and_then(|fact| fact.split(' ').next()) != Some(digest) {
         return Err(format!("a receipt is about another text:\n{text}"));
     }
     let changed = text.replacen("attempt: 1", "attempt: 2", 1);
@@ -187,9 +194,9 @@ mod tests {
     use lectern_client::Secret;
 
     use super::*;
-    use crate::stock::Person;
+    use crate::seeder::Person;
 
-    fn sent(index: u64, at_ms: i64) -> HandedIn {
+    fn sent(index: u64, at_ms: i64) -> AckedSubmission {
         let submission = v1::Submission {
             submission_id: format!("S{index}"),
             text: "essay".into(),
@@ -201,36 +208,36 @@ mod tests {
             ..Default::default()
         };
         let person = Person { username: format!("p{index}"), token: Secret::new("") };
-        let (text, answered, took) = ("essay".into(), Instant::now(), Duration::ZERO);
-        HandedIn { person, text, began_ms: at_ms - 5, answered_ms: at_ms + 5, answered, took, submission }
+        let (text, answered, latency) = ("essay".into(), Instant::now(), Duration::ZERO);
+        AckedSubmission { person, text, began_ms: at_ms - 5, answered_ms: at_ms + 5, answered, latency, submission }
     }
 
-    fn found(change: impl FnOnce(&mut v1::GetSubmissionResponse)) -> [usize; 3] {
+    fn violations_after(change: impl FnOnce(&mut v1::GetSubmissionResponse)) -> [usize; 3] {
         let sent = sent(7, 5_000);
         let mut stored =
             v1::GetSubmissionResponse { submission: Some(sent.submission.clone()), attempts: 1, ..Default::default() };
         change(&mut stored);
         let mut findings = Findings::default();
         findings.compare(&sent, stored);
-        [findings.lost, findings.double, findings.wrong_stamp]
+        [findings.lost, findings.duplicated, findings.wrong_stamp]
     }
 
     #[test]
-    fn what_is_lost_doubled_or_judged_wrongly_is_found() {
-        assert_eq!(found(|_| {}), [0, 0, 0]);
-        assert_eq!(found(|stored| *stored = v1::GetSubmissionResponse::default())[0], 1);
-        assert_eq!(found(|stored| stored.submission.as_mut().unwrap().text = "another".into()), [1, 0, 0]);
-        assert_eq!(found(|stored| stored.attempts = 2), [0, 1, 0]);
-        assert_eq!(found(|stored| stored.submission.as_mut().unwrap().late = true), [0, 0, 1]);
-        assert_eq!(found(|stored| stored.submission.as_mut().unwrap().submitted_at_ms = 4_000), [0, 0, 1]);
+    fn detects_lost_duplicate_and_mistimed_submissions() {
+        assert_eq!(violations_after(|_| {}), [0, 0, 0]);
+        assert_eq!(violations_after(|stored| *stored = v1::GetSubmissionResponse::default())[0], 1);
+        assert_eq!(violations_after(|stored| stored.submission.as_mut().unwrap().text = "another".into()), [1, 0, 0]);
+        assert_eq!(violations_after(|stored| stored.attempts = 2), [0, 1, 0]);
+        assert_eq!(violations_after(|stored| stored.submission.as_mut().unwrap().late = true), [0, 0, 1]);
+        assert_eq!(violations_after(|stored| stored.submission.as_mut().unwrap().submitted_at_ms = 4_000), [0, 0, 1]);
     }
 
     #[test]
-    fn a_stamp_that_is_earlier_than_the_one_before_it_in_the_log_is_found() {
+    fn detects_stamps_going_backwards() {
         let mut findings = Findings::default();
-        findings.compare_order(&[sent(2, 900), sent(1, 800), sent(3, 900)]);
+        findings.check_stamp_order(&[sent(2, 900), sent(1, 800), sent(3, 900)]);
         assert_eq!(findings.wrong_stamp, 0);
-        findings.compare_order(&[sent(1, 800), sent(2, 799)]);
+        findings.check_stamp_order(&[sent(1, 800), sent(2, 799)]);
         assert_eq!(findings.wrong_stamp, 1);
     }
 }

@@ -1,4 +1,4 @@
-//! Graders: they look at what waits for them, and open it, for as long as the storm lasts.
+//! Simulates graders who keep listing and opening ungraded submissions during the storm.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -8,72 +8,72 @@ use lectern_client::{Call, Client, v1};
 use tokio::runtime::Runtime;
 use tokio::task::JoinSet;
 
-use crate::Outcome;
+use crate::BenchResult;
 use crate::caller::{ASSIGNMENT, COURSE};
-use crate::figures::{Figures, Miss};
+use crate::stats::{CallFailure, Stats};
 
 const GRADERS: usize = 4;
-/// Between two looks of one of them.
-const PACE: Duration = Duration::from_millis(100);
-const PAGE: u32 = 20;
+/// How long a grader pauses between two passes.
+const READ_INTERVAL: Duration = Duration::from_millis(100);
+const PAGE_SIZE: u32 = 20;
 
-/// Graders at work.
+/// A handle to the running grader tasks.
 pub struct Graders {
     stop: Arc<AtomicBool>,
-    at_work: JoinSet<Figures>,
+    tasks: JoinSet<Stats>,
 }
 
 impl Graders {
-    /// They begin to read.
+    /// Spawns the grader tasks.
     pub fn start(runtime: &Runtime, instructor: &Client) -> Self {
         let stop = Arc::new(AtomicBool::new(false));
-        let mut at_work = JoinSet::new();
+        let mut tasks = JoinSet::new();
         for _ in 0..GRADERS {
-            at_work.spawn_on(read(instructor.clone(), stop.clone()), runtime.handle());
+            tasks.spawn_on(read_until_stopped(instructor.clone(), stop.clone()), runtime.handle());
         }
-        Self { stop, at_work }
+        Self { stop, tasks }
     }
 
-    /// They come to an end; how long reading took.
-    pub async fn finish(mut self) -> Outcome<Figures> {
+    /// Stops the graders and returns their combined read latencies.
+    pub async fn finish(mut self) -> BenchResult<Stats> {
         self.stop.store(true, Ordering::Relaxed);
-        let mut all = Figures::default();
-        while let Some(seen) = self.at_work.join_next().await {
-            all.join(&seen?);
+        let mut all = Stats::default();
+        while let Some(figures) = self.tasks.join_next().await {
+            all.merge(&figures?);
         }
         Ok(all)
     }
 }
 
-async fn read(client: Client, stop: Arc<AtomicBool>) -> Figures {
-    let mut seen = Figures::default();
+async fn read_until_stopped(client: Client, stop: Arc<AtomicBool>) -> Stats {
+    let mut figures = Stats::default();
     while !stop.load(Ordering::Relaxed) {
         let (course, assignment) = (COURSE.to_owned(), ASSIGNMENT.to_owned());
         let waiting = v1::ListSubmissionsRequest {
             course: course.clone(),
             assignment: assignment.clone(),
             needs_grading: true,
-            page_size: PAGE,
+            page_size: PAGE_SIZE,
             ..Default::default()
         };
-        let listed = timed(&client, waiting, &mut seen).await.unwrap_or_default();
+        let listed = timed_call(&client, waiting, &mut figures).await.unwrap_or_default();
         if let Some(user) = listed.submissions.last().and_then(|it| Some(it.submitter.as_ref()?.username.clone())) {
-            timed(&client, v1::GetSubmissionRequest { course, assignment, user, attempt: 0 }, &mut seen).await;
+            timed_call(&client, v1::GetSubmissionRequest { course, assignment, user, attempt: 0 }, &mut figures).await;
         }
-        tokio::time::sleep(PACE).await;
+        tokio::time::sleep(READ_INTERVAL).await;
     }
-    seen
+    figures
 }
 
-async fn timed<Q: Call>(client: &Client, request: Q, seen: &mut Figures) -> Option<Q::Response> {
+async fn timed_call<Q: Call>(client: &Client, request: Q, figures: &mut Stats) -> Option<Q::Response> {
     let began = Instant::now();
     match client.call(request).await {
         Ok(answer) => {
-            seen.answered(began.elapsed());
+            figures.record_latency(began.elapsed());
             Some(answer)
         }
         Err(error) => {
-            seen.missed(Miss::Error(error.to_string()));
+            figures.record_failure(CallFailure::Error(error.to_string()));
             None
         }
     }

@@ -1,8 +1,10 @@
-//! A deadline storm: everybody hands in within a minute, more and more of them until the deadline, graders read all the while,
-//! runners check what has come in, and the leader is killed when half are through.
+//! Simulates a deadline storm, in which all students submit within a minute and the rate rises until the deadline.
+//! Meanwhile graders read submissions and runners check them. The leader is killed once half of the students have
+//! started.
 //!
-//! Each student is a client of the library with connections of their own, as `lectern-student submit` is, and tries until the
-//! work is acknowledged. Afterwards everything is read back through nodes that do not lead, and compared with what was sent.
+//! Like `lectern-student submit`, each student uses the client library with separate connections, and retries until the
+//! submission is acknowledged. Afterwards, every submission is read back through the followers and compared with the
+//! text that was sent.
 
 mod check;
 mod graders;
@@ -19,196 +21,204 @@ use tokio::runtime::Runtime;
 
 use self::check::Findings;
 use self::graders::Graders;
-use self::runners::{Checks, Working};
-use self::students::{HandedIn, Schedule};
+use self::runners::{Checks, RunnerPool};
+use self::students::{AckedSubmission, Schedule};
 use crate::caller::{ASSIGNMENT, COURSE};
-use crate::figures::Figures;
 use crate::machine::DiskWatch;
-use crate::report::{Comparison, rounded, shown, table};
-use crate::stock::{Person, Stock, actor};
+use crate::report::{Comparison, format_number, rounded, table};
+use crate::seeder::{Person, Seeder, actor};
+use crate::stats::Stats;
 use crate::system::NODES;
-use crate::{Outcome, pause, say};
+use crate::{BenchResult, pause, print_line};
 
-/// From the assignment's making to the first who hands in.
-const LEAD: Duration = Duration::from_secs(2);
-/// The waiting time from which a student grows nervous.
-const LONG: Duration = Duration::from_secs(1);
-/// Of what is wrong, the first are told.
-const WORDS: usize = 10;
+/// The delay between creating the assignment and the first submission.
+const START_DELAY: Duration = Duration::from_secs(2);
+/// Waits longer than this are reported, because a student would start to worry.
+const LONG_WAIT: Duration = Duration::from_secs(1);
+/// The maximum number of error messages to print.
+const MAX_ERRORS_SHOWN: usize = 10;
 
-/// Let everybody hand in before a deadline while the leader is killed. Ends with 1 when a promise was broken.
+/// Have all students submit around a deadline while the leader is killed. Exits with 1 if a guarantee is violated.
 #[derive(Args)]
 pub struct Storm {
-    /// The number of students, who submit once each.
+    /// The number of students. Each submits once.
     #[arg(long, default_value_t = 10_000, value_parser = clap::value_parser!(u32).range(10..=50_000))]
     students: u32,
-    /// From the first one to the last.
+    /// The time from the first submission to the last.
     #[arg(long, default_value_t = 60, value_parser = clap::value_parser!(u32).range(2..=3_600))]
     seconds: u32,
-    /// Runners on this machine, which check one submission at a time each; 0 for none.
+    /// The number of local runners, each checking one submission at a time; 0 for none.
     #[arg(long, default_value_t = 2, value_parser = clap::value_parser!(u8).range(0..=64))]
     runners: u8,
-    /// End with one line of JSON.
+    /// Print the results as JSON on the last line.
     #[arg(long)]
     json: bool,
 }
 
-/// The observations of the storm itself.
+/// The data recorded while the storm was running.
 struct Observations {
-    handed_in: Vec<HandedIn>,
-    /// The answers to students whose work was not acknowledged.
+    submitted: Vec<AckedSubmission>,
+    /// The error messages of the submissions that were never acknowledged.
     refused: Vec<String>,
-    killed: Instant,
-    reads: Figures,
-    /// The checks when the last student had an answer; absent without runners.
+    killed_at: Instant,
+    reads: Stats,
+    /// The status of the checks after the last student got a response. `None` if there were no runners.
     checks: Option<Checks>,
-    /// Syncs of the same disk by this program: what no system can be faster than.
-    syncs: Figures,
+    /// The latencies of this program's own syncs to the nodes' disk. No write to the cluster can be faster.
+    syncs: Stats,
 }
 
 impl Storm {
-    /// Returns whether every promise was kept.
-    pub fn run(&self, runtime: &Runtime) -> Outcome<bool> {
-        let (mut class, people) = self.gather(runtime)?;
-        say(&format!("{} students are signed in; they hand in within {} s", people.len(), self.seconds));
-        let seen = self.rage(runtime, &mut class, people)?;
+    /// Runs the storm and prints a report. Returns true if all guarantees held.
+    pub fn run(&self, runtime: &Runtime) -> BenchResult<bool> {
+        let (mut class, people) = self.set_up_class(runtime)?;
+        print_line(&format!("{} students are signed in; they hand in within {} s", people.len(), self.seconds));
+        let observed = self.drive_load(runtime, &mut class, people)?;
         class.cluster.start_all();
         class.cluster.await_caught_up();
-        let findings = runtime.block_on(check::all(&mut class.cluster, &seen.handed_in, seen.killed))?;
+        let findings =
+            runtime.block_on(check::read_back(&mut class.cluster, &observed.submitted, observed.killed_at))?;
         // The remaining checks need no cluster.
         drop(class);
-        Ok(self.report(&seen, &findings.settled()))
+        Ok(self.report(&observed, &findings.verify_receipts()))
     }
 
-    /// A class with so many students.
-    fn gather(&self, runtime: &Runtime) -> Outcome<(Class, Vec<Person>)> {
-        let mut class = Class::of(Cluster::found(NODES));
+    /// Starts a cluster with a course and the requested number of signed-in students.
+    fn set_up_class(&self, runtime: &Runtime) -> BenchResult<(Class, Vec<Person>)> {
+        let mut class = Class::with_cluster(Cluster::bootstrap(NODES));
         let admin = load::client(&class.admin, &class.cluster.endpoints());
-        // Without grace the deadline is the deadline.
+        // Disable the grace period, so that anything after the due time is late.
         let strict = v1::UpdateCourseRequest { course: COURSE.into(), grace_seconds: Some(0), ..Default::default() };
         runtime.block_on(admin.call(strict))?;
         let token = admin.options().token.clone().ok_or("the administrator is signed in")?;
-        let mut stock = Stock::open(&mut class.cluster)?;
-        let people = stock.students(&actor(&token)?, &[COURSE.into()], "storm", self.students as usize)?;
-        stock.close(&class.cluster)?;
+        let mut seeder = Seeder::open(&mut class.cluster)?;
+        let people = seeder.add_students(&actor(&token)?, &[COURSE.into()], "storm", self.students as usize)?;
+        seeder.close(&class.cluster)?;
         class.cluster.start_all();
         class.cluster.await_caught_up();
         Ok((class, people))
     }
 
-    /// The storm, until the last one has an answer.
-    fn rage(&self, runtime: &Runtime, class: &mut Class, people: Vec<Person>) -> Outcome<Observations> {
+    /// Generates the load and kills the leader halfway through. Returns once every student has a response.
+    fn drive_load(&self, runtime: &Runtime, class: &mut Class, people: Vec<Person>) -> BenchResult<Observations> {
         let endpoints = class.cluster.endpoints();
         let instructor = load::client(&class.instructor, &endpoints);
         let schedule = Schedule { students: self.students, window: Duration::from_secs(self.seconds.into()) };
-        let runners = (self.runners > 0).then(|| Working::start(class, self.runners)).transpose()?;
-        let begins = Instant::now() + LEAD;
-        runtime.block_on(set_work(&instructor, SystemTime::now() + LEAD + schedule.due()))?;
+        let runners = (self.runners > 0).then(|| RunnerPool::start(class, self.runners)).transpose()?;
+        let start = Instant::now() + START_DELAY;
+        runtime.block_on(create_assignment(&instructor, SystemTime::now() + START_DELAY + schedule.due()))?;
         if runners.is_some() {
-            Working::set_tests(class);
+            RunnerPool::set_tests(class);
         }
         let graders = Graders::start(runtime, &instructor);
         let disk = DiskWatch::start(&class.cluster.path(""));
-        let hand_in = |(number, person)| {
-            runtime.spawn(students::hand_in(person, endpoints.clone(), begins + schedule.at(number)))
+        let spawn_student = |(number, person)| {
+            runtime.spawn(students::submit(person, endpoints.clone(), start + schedule.start_of(number)))
         };
-        let students: Vec<_> = (0..self.students).zip(people).map(hand_in).collect();
-        std::thread::sleep((begins + schedule.at(self.students / 2)).saturating_duration_since(Instant::now()));
+        let students: Vec<_> = (0..self.students).zip(people).map(spawn_student).collect();
+        std::thread::sleep((start + schedule.start_of(self.students / 2)).saturating_duration_since(Instant::now()));
         let leader = class.cluster.await_leader();
         class.cluster.kill(leader);
-        let (killed, killed_ms) = (Instant::now(), unix_ms(SystemTime::now()));
-        say(&format!("node {leader} led, and was killed"));
-        let (mut handed_in, mut refused) = (Vec::new(), Vec::new());
+        let (killed_at, killed_ms) = (Instant::now(), unix_ms(SystemTime::now()));
+        print_line(&format!("node {leader} led, and was killed"));
+        let (mut submitted, mut refused) = (Vec::new(), Vec::new());
         for student in students {
             match runtime.block_on(student)? {
-                Ok(it) => handed_in.push(it),
-                Err(words) => refused.push(words),
+                Ok(it) => submitted.push(it),
+                Err(message) => refused.push(message),
             }
         }
         let reads = runtime.block_on(graders.finish())?;
         let syncs = disk.finish()?;
-        let checks = runners.map(Working::stop).map(|()| runtime.block_on(Checks::read(&instructor, killed_ms)));
-        Ok(Observations { handed_in, refused, killed, reads, checks: checks.transpose()?, syncs })
+        let checks = runners.map(RunnerPool::stop).map(|()| runtime.block_on(Checks::read(&instructor, killed_ms)));
+        Ok(Observations { submitted, refused, killed_at, reads, checks: checks.transpose()?, syncs })
     }
 
-    /// Prints what came of it; whether all is well.
-    fn report(&self, seen: &Observations, findings: &Findings) -> bool {
-        let (took, pause) = (seen.took(), seen.pause_ms());
-        let mut broken = findings.broken(seen.refused.len(), &seen.reads);
-        broken.extend(seen.checks.iter().flat_map(|checks| checks.broken(seen.handed_in.len())));
-        say(&line("handing in, connecting included", &took));
-        say(&line("graders reading meanwhile", &seen.reads));
-        say(&line("4 KiB and fdatasync on the same disk meanwhile", &seen.syncs));
-        say(&format!("longest time without an acknowledgement after the kill: {pause:.0} ms"));
-        if let Some(words) = seen.long_waits() {
-            say(&words);
+    /// Prints the results. Returns true if all guarantees held.
+    fn report(&self, observed: &Observations, findings: &Findings) -> bool {
+        let (submit_latencies, pause) = (observed.submit_latencies(), observed.pause_ms());
+        let mut violations = findings.violations(observed.refused.len(), &observed.reads);
+        violations.extend(observed.checks.iter().flat_map(|checks| checks.violations(observed.submitted.len())));
+        print_line(&latency_line("handing in, connecting included", &submit_latencies));
+        print_line(&latency_line("graders reading meanwhile", &observed.reads));
+        print_line(&latency_line("4 KiB and fdatasync on the same disk meanwhile", &observed.syncs));
+        print_line(&format!("longest time without an acknowledgement after the kill: {pause:.0} ms"));
+        if let Some(message) = observed.long_waits() {
+            print_line(&message);
         }
-        if let Some(Checks { checked, waiting, after_the_kill, .. }) = seen.checks {
+        if let Some(Checks { checked, waiting, after_the_kill, .. }) = observed.checks {
             let runners = self.runners;
-            say(&format!(
+            print_line(&format!(
                 "{runners} runners checked {checked} submissions, {after_the_kill} after the kill; {waiting} wait"
             ));
         }
-        say(&format!("late by the leader's stamp: {} of {}", findings.late, seen.handed_in.len()));
-        for (promise, count) in &broken {
-            say(&format!("{promise:<30} {count:>6} {}", if *count == 0 { "" } else { "BROKEN" }));
+        print_line(&format!("late by the leader's stamp: {} of {}", findings.late, observed.submitted.len()));
+        for (guarantee, count) in &violations {
+            print_line(&format!("{guarantee:<30} {count:>6} {}", if *count == 0 { "" } else { "BROKEN" }));
         }
-        seen.refused.iter().chain(&findings.words).take(WORDS).for_each(|words| say(&format!("    {words}")));
-        say(&table(&[Comparison::new("storm_p99", took.percentile_ms(99.0), None)]));
-        let kept = broken.iter().all(|(_, count)| *count == 0);
+        observed
+            .refused
+            .iter()
+            .chain(&findings.errors)
+            .take(MAX_ERRORS_SHOWN)
+            .for_each(|message| print_line(&format!("    {message}")));
+        print_line(&table(&[Comparison::new("storm_p99", submit_latencies.percentile_ms(99.0), None)]));
+        let passed = violations.iter().all(|(_, count)| *count == 0);
         if self.json {
-            let broken: Map<_, _> = broken.into_iter().map(|(what, count)| (what.into(), count.into())).collect();
-            let ms = |figures: &Figures, percent| figures.percentile_ms(percent).map(rounded);
+            let violations: Map<_, _> =
+                violations.into_iter().map(|(guarantee, count)| (guarantee.into(), count.into())).collect();
+            let ms = |figures: &Stats, percent| figures.percentile_ms(percent).map(rounded);
             let storm = json!({
-                "students": self.students, "seconds": self.seconds, "acknowledged": seen.handed_in.len(),
-                "late": findings.late, "receipts": findings.receipts, "reads": seen.reads.count(),
-                "p50_ms": ms(&took, 50.0), "p99_ms": ms(&took, 99.0), "longest_ms": ms(&took, 100.0),
-                "pause_ms": rounded(pause), "read_p99_ms": ms(&seen.reads, 99.0),
-                "runners": self.runners, "checked": seen.checks.as_ref().map(|checks| checks.checked),
-                "longest_sync_ms": ms(&seen.syncs, 100.0), "broken": broken, "kept": kept,
+                "students": self.students, "seconds": self.seconds, "acknowledged": observed.submitted.len(),
+                "late": findings.late, "receipts": findings.receipts, "reads": observed.reads.count(),
+                "p50_ms": ms(&submit_latencies, 50.0), "p99_ms": ms(&submit_latencies, 99.0), "longest_ms": ms(&submit_latencies, 100.0),
+                "pause_ms": rounded(pause), "read_p99_ms": ms(&observed.reads, 99.0),
+                "runners": self.runners, "checked": observed.checks.as_ref().map(|checks| checks.checked),
+                "longest_sync_ms": ms(&observed.syncs, 100.0), "broken": violations, "kept": passed,
             });
-            say(&json!({ "storm": storm }).to_string());
+            print_line(&json!({ "storm": storm }).to_string());
         }
-        kept
+        passed
     }
 }
 
 impl Observations {
-    fn took(&self) -> Figures {
-        let mut took = Figures::default();
-        self.handed_in.iter().for_each(|it| took.answered(it.took));
-        took
+    fn submit_latencies(&self) -> Stats {
+        let mut latencies = Stats::default();
+        self.submitted.iter().for_each(|it| latencies.record_latency(it.latency));
+        latencies
     }
 
-    /// The longest time without an acknowledgement after the kill.
+    /// Returns the longest gap between two acknowledgements after the leader was killed.
     fn pause_ms(&self) -> f64 {
-        let mut answered: Vec<Instant> = self.handed_in.iter().map(|it| it.answered).collect();
+        let mut answered: Vec<Instant> = self.submitted.iter().map(|it| it.answered).collect();
         answered.sort_unstable();
-        pause::longest_gap(&answered, self.killed).as_secs_f64() * 1_000.0
+        pause::longest_gap(&answered, self.killed_at).as_secs_f64() * 1_000.0
     }
 
-    /// Describes the longest waits and when they began, which shows whether the leader's end caused them.
+    /// Describes how many waits were long and when they started. This shows whether killing the leader caused them.
     fn long_waits(&self) -> Option<String> {
-        let since_the_kill = |it: &HandedIn| {
-            let after = it.answered.saturating_duration_since(self.killed).as_secs_f64();
-            let before = self.killed.saturating_duration_since(it.answered).as_secs_f64();
-            after - before - it.took.as_secs_f64()
+        let start_after_kill = |it: &AckedSubmission| {
+            let after = it.answered.saturating_duration_since(self.killed_at).as_secs_f64();
+            let before = self.killed_at.saturating_duration_since(it.answered).as_secs_f64();
+            after - before - it.latency.as_secs_f64()
         };
-        let mut begun: Vec<f64> = self.handed_in.iter().filter(|it| it.took > LONG).map(since_the_kill).collect();
-        begun.sort_by(f64::total_cmp);
-        let (first, last, count) = (begun.first()?, begun.last()?, begun.len());
-        let long = LONG.as_secs();
+        let mut starts: Vec<f64> =
+            self.submitted.iter().filter(|it| it.latency > LONG_WAIT).map(start_after_kill).collect();
+        starts.sort_by(f64::total_cmp);
+        let (first, last, count) = (starts.first()?, starts.last()?, starts.len());
+        let long = LONG_WAIT.as_secs();
         Some(format!("{count} waited longer than {long} s; they began {first:.2} s to {last:.2} s after the kill"))
     }
 }
 
-fn line(what: &str, figures: &Figures) -> String {
-    let [p50, p99, most] = [50.0, 99.0, 100.0].map(|percent| shown(figures.percentile_ms(percent)));
-    format!("{what}: {} times, p50 {p50} ms, p99 {p99} ms, longest {most} ms", figures.count())
+fn latency_line(label: &str, figures: &Stats) -> String {
+    let [p50, p99, max] = [50.0, 99.0, 100.0].map(|percent| format_number(figures.percentile_ms(percent)));
+    format!("{label}: {} times, p50 {p50} ms, p99 {p99} ms, longest {max} ms", figures.count())
 }
 
-/// Makes the assignment that is due at that time.
-async fn set_work(instructor: &Client, due: SystemTime) -> Outcome<()> {
+/// Creates the assignment, due at `due`.
+async fn create_assignment(instructor: &Client, due: SystemTime) -> BenchResult<()> {
     let settings = v1::AssignmentSettings {
         title: "Due today".into(),
         points_possible: lectern_proto::POINT,

@@ -8,50 +8,50 @@ use lectern_tests::program::bin;
 use lectern_tests::runners::{Runner, Runners};
 use lectern_tests::{Class, wait};
 
-use crate::Outcome;
+use crate::BenchResult;
 use crate::caller::{ASSIGNMENT, COURSE};
 
-/// The points of the tests.
-const POINTS: i64 = 100;
-/// The tests. A text begins with its student's username, whose last two digits are the score.
+/// The maximum score of the tests.
+const MAX_SCORE: i64 = 100;
+/// The test script. Each submitted text starts with the student's username, and its last two digits become the score.
 const PROGRAM: &str = r#"#!/bin/bash
 IFS=- read -r name _ < submission/submission.txt
 echo "{\"tests\": [{\"name\": \"name\", \"score\": $((10#${name: -2})), \"max_score\": 100}]}" > results/results.json
 "#;
 
-/// Runners at work.
-pub struct Working {
+/// A handle to the running runner processes.
+pub struct RunnerPool {
     processes: Vec<Runner>,
     _account: Runners,
 }
 
-/// The checks after the storm.
+/// Counts of the checks after the storm, by status.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Checks {
     /// Submissions with a result.
     pub checked: usize,
-    /// Submissions that wait for a runner.
+    /// Submissions whose check is queued or still running.
     pub waiting: usize,
-    /// Results that came after the leader was killed.
+    /// Results that arrived after the leader was killed.
     pub after_the_kill: usize,
-    /// Results with another score than the right one, and checks that could not be made.
+    /// Results with the wrong score, plus checks that failed to run.
     pub wrong: usize,
 }
 
-impl Working {
-    /// Starts runners, and waits until they have signed in.
-    pub fn start(class: &Class, count: u8) -> Outcome<Self> {
+impl RunnerPool {
+    /// Starts `count` runners and waits until they have signed in.
+    pub fn start(class: &Class, count: u8) -> BenchResult<Self> {
         let account = Runners::connect(class);
-        let tried =
+        let self_check =
             Command::new(bin("lectern-runner")).arg("--state").arg(account.path("tried")).arg("check").output()?;
-        if !tried.status.success() {
-            let said = String::from_utf8_lossy(&tried.stdout);
-            return Err(format!("runners cannot work here; pass --runners 0, or get what is missing:\n{said}").into());
+        if !self_check.status.success() {
+            let output = String::from_utf8_lossy(&self_check.stdout);
+            return Err(format!("runners cannot work here; pass --runners 0, or get what is missing:\n{output}").into());
         }
         let names: Vec<String> = (1..=count).map(|number| format!("runner{number}")).collect();
         let processes = names.iter().map(|name| account.start(class, name)).collect();
         for name in &names {
-            wait::until("a runner to sign in", wait::PATIENCE, || {
+            wait::until("a runner to sign in", wait::TIMEOUT, || {
                 std::fs::read_to_string(class.cluster.path(&format!("{name}.log")))
                     .ok()
                     .filter(|log| log.contains("signed in"))
@@ -60,14 +60,14 @@ impl Working {
         Ok(Self { processes, _account: account })
     }
 
-    /// Sets the tests of the assignment. Their scores become grades.
+    /// Installs the test script as the assignment's checker. Its scores become grades.
     pub fn set_tests(class: &Class) {
         class.file("tests/run_autograder", PROGRAM);
         let tests = class.cluster.path("tests").display().to_string();
         class.instructor.run(&["checker", "set", &format!("{COURSE}/{ASSIGNMENT}"), &tests]).ok();
     }
 
-    /// Lets the runners finish what they have begun, and end.
+    /// Stops the runners, letting them finish their current checks first.
     pub fn stop(self) {
         self.processes.into_iter().for_each(Runner::terminate);
     }
@@ -75,7 +75,7 @@ impl Working {
 
 impl Checks {
     /// Reads the checks of all submissions. `killed_ms` is the time at which the leader was killed.
-    pub async fn read(instructor: &Client, killed_ms: i64) -> Outcome<Self> {
+    pub async fn read(instructor: &Client, killed_ms: i64) -> BenchResult<Self> {
         let (mut checks, mut page_token) = (Self::default(), String::new());
         loop {
             let (course, assignment) = (COURSE.into(), ASSIGNMENT.into());
@@ -100,11 +100,11 @@ impl Checks {
         let score = check.report.as_ref().map(|report| report.score);
         self.checked += 1;
         self.after_the_kill += usize::from(check.ended_at_ms > Some(killed_ms));
-        self.wrong += usize::from(score.is_none() || score != number.map(|number| number % POINTS * POINT));
+        self.wrong += usize::from(score.is_none() || score != number.map(|number| number % MAX_SCORE * POINT));
     }
 
-    /// Counts how often each promise about checks was broken.
-    pub fn broken(&self, acknowledged: usize) -> [(&'static str, usize); 3] {
+    /// Returns each kind of violation that concerns checks, and how often it occurred.
+    pub fn violations(&self, acknowledged: usize) -> [(&'static str, usize); 3] {
         [
             ("checks lost or doubled", acknowledged.abs_diff(self.checked + self.waiting)),
             ("wrong results", self.wrong),
@@ -118,8 +118,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_wrong_score_a_missing_check_and_idle_runners_break_promises() {
-        let broken = |points: i64, ended_at_ms, acknowledged| {
+    fn detects_wrong_scores_lost_checks_and_idle_runners() {
+        let violations = |points: i64, ended_at_ms, acknowledged| {
             let check = v1::Check {
                 state: v1::CheckState::Checked.into(),
                 student: Some(v1::PersonRef { username: "storm00142".into(), ..Default::default() }),
@@ -129,8 +129,8 @@ mod tests {
             };
             let mut checks = Checks::default();
             checks.count(&check, 5);
-            checks.broken(acknowledged).map(|(_, count)| count)
+            checks.violations(acknowledged).map(|(_, count)| count)
         };
-        assert_eq!((broken(42, 6, 1), broken(41, 4, 2)), ([0, 0, 0], [1, 1, 1]));
+        assert_eq!((violations(42, 6, 1), violations(41, 4, 2)), ([0, 0, 0], [1, 1, 1]));
     }
 }

@@ -1,4 +1,4 @@
-//! One student: waits until the last moment, connects, hands in, and tries again until it is acknowledged.
+//! Simulates a student, who connects at a scheduled time, submits, and retries until the submission is acknowledged.
 
 use std::time::{Duration, Instant, SystemTime};
 
@@ -6,16 +6,16 @@ use lectern_client::{Client, ClientError, ClientOptions, new_key, v1};
 
 use super::unix_ms;
 use crate::caller::{ASSIGNMENT, COURSE, text_of};
-use crate::stock::Person;
+use crate::seeder::Person;
 
-/// The time after which an unanswered student gives up. The library itself tries for half a minute.
-const PATIENCE: Duration = Duration::from_mins(3);
-/// The share of students who come after the deadline, in percent.
+/// How long a student retries before giving up. The client library itself only retries for 30 seconds.
+const SUBMIT_TIMEOUT: Duration = Duration::from_mins(3);
+/// The percentage of students who submit after the deadline.
 const LATE_PERCENT: u32 = 5;
-/// The deadline is when so many hundredths of the time are over.
+/// The percentage of the submission window that lies before the deadline.
 const DUE_PERCENT: u32 = 80;
 
-/// When each one begins: ever denser until the deadline, and some after it.
+/// The students' start times. The rate rises until the deadline, and a few students start after it.
 #[derive(Clone, Copy, Debug)]
 pub struct Schedule {
     pub students: u32,
@@ -23,16 +23,16 @@ pub struct Schedule {
 }
 
 impl Schedule {
-    /// When the work is due.
+    /// Returns the deadline, relative to the start of the window.
     pub fn due(self) -> Duration {
         self.window * DUE_PERCENT / 100
     }
 
-    /// When the `number`th one begins, counted from 0.
-    pub fn at(self, number: u32) -> Duration {
+    /// Returns when student `number` (counted from 0) starts to submit, relative to the start of the window.
+    pub fn start_of(self, number: u32) -> Duration {
         let on_time = self.students - self.students * LATE_PERCENT / 100;
         if number < on_time {
-            // As many have begun as the square of the time that has passed.
+            // The number of students who have started grows with the square of the elapsed time.
             return self.due().mul_f64((f64::from(number) / f64::from(on_time)).sqrt());
         }
         let after = f64::from(number - on_time) / f64::from(self.students - on_time);
@@ -40,22 +40,22 @@ impl Schedule {
     }
 }
 
-/// An acknowledged submission.
-pub struct HandedIn {
+/// A submission that the cluster acknowledged, with its timing.
+pub struct AckedSubmission {
     pub person: Person,
     pub text: String,
-    /// When the first attempt began, Unix milliseconds by this machine.
+    /// When the first request was sent, in Unix milliseconds on this machine's clock.
     pub began_ms: i64,
-    /// When it was acknowledged, likewise.
+    /// When the acknowledgement arrived, in Unix milliseconds on this machine's clock.
     pub answered_ms: i64,
     pub answered: Instant,
-    /// From the beginning to the acknowledgement.
-    pub took: Duration,
+    /// The time from connecting to the acknowledgement.
+    pub latency: Duration,
     pub submission: v1::Submission,
 }
 
-/// Hands a text in at that moment; what was said where it was not taken.
-pub async fn hand_in(person: Person, endpoints: String, at: Instant) -> Result<HandedIn, String> {
+/// Waits until `at`, then submits a text as `person`. Returns an error message if the submission isn't accepted.
+pub async fn submit(person: Person, endpoints: String, at: Instant) -> Result<AckedSubmission, String> {
     tokio::time::sleep_until(at.into()).await;
     let (began, began_ms) = (Instant::now(), unix_ms(SystemTime::now()));
     let text = text_of(&person.username);
@@ -68,13 +68,13 @@ pub async fn hand_in(person: Person, endpoints: String, at: Instant) -> Result<H
     let answer = loop {
         match client.call_with_key(&key, request.clone()).await {
             Ok(answer) => break answer,
-            Err(error) if error.is_transient() && began.elapsed() < PATIENCE => {}
+            Err(error) if error.is_transient() && began.elapsed() < SUBMIT_TIMEOUT => {}
             Err(error) => return Err(refused(error)),
         }
     };
     let submission = answer.submission.ok_or_else(|| format!("{}: it was kept and not handed in", person.username))?;
     let (answered, answered_ms) = (Instant::now(), unix_ms(SystemTime::now()));
-    Ok(HandedIn { person, text, began_ms, answered_ms, answered, took: answered - began, submission })
+    Ok(AckedSubmission { person, text, began_ms, answered_ms, answered, latency: answered - began, submission })
 }
 
 #[cfg(test)]
@@ -82,9 +82,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn more_and_more_begin_until_the_deadline_and_a_few_after_it() {
+    fn submission_rate_rises_until_deadline() {
         let schedule = Schedule { students: 10_000, window: Duration::from_mins(1) };
-        let at: Vec<_> = (0..10_000).map(|number| schedule.at(number)).collect();
+        let at: Vec<_> = (0..10_000).map(|number| schedule.start_of(number)).collect();
         assert!(at.is_sorted() && at[0].is_zero() && at[9_999] < schedule.window);
         let within = |from: u64, to: u64| {
             at.iter().filter(|at| (Duration::from_secs(from)..Duration::from_secs(to)).contains(*at)).count()

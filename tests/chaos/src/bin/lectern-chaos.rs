@@ -1,16 +1,16 @@
-//! `lectern-chaos`: see `lectern-chaos --help`, or `scripts/chaos`.
+//! The entry point of the chaos test. For usage, see `lectern-chaos --help` or `scripts/chaos`.
 
 use std::process::ExitCode;
 
 use clap::Parser;
 use lectern_chaos::options::Options;
 use lectern_chaos::run::run;
-use lectern_chaos::supervise::{INSIDE, supervise};
+use lectern_chaos::supervise::{CHILD_MODE_ENV, supervise};
 
 fn main() -> ExitCode {
     let options = Options::parse();
     let seed = options.seed();
-    match std::env::var(INSIDE) {
+    match std::env::var(CHILD_MODE_ENV) {
         Ok(inside) => run(&options, seed, inside == "namespaces"),
         Err(_) => supervise(&options, seed),
     }

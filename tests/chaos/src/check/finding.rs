@@ -1,23 +1,23 @@
-//! A fault in a history, and the operations that show it.
+//! Describes a violation found in a history, with the operations that demonstrate it.
 
 use std::fmt;
 
 use super::history::{Entry, Nanos};
 
-/// One line of a table of operations.
+/// One operation, formatted for the table in a violation report.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
-    /// The client.
+    /// The client that sent the request.
     pub client: u32,
-    /// Whom.
+    /// The node that the request was sent to.
     pub node: u32,
-    /// When.
+    /// When the request was sent.
     pub call: Nanos,
-    /// When the answer came.
+    /// When the response arrived, if it did.
     pub end: Option<Nanos>,
-    /// The request.
+    /// A description of the request.
     pub op: String,
-    /// The answer.
+    /// A description of the response.
     pub answer: String,
 }
 
@@ -34,28 +34,28 @@ impl<O: fmt::Display, R: fmt::Display> From<&Entry<O, R>> for Row {
     }
 }
 
-/// A violation: something that cannot have happened in any order.
+/// A consistency violation: behaviour that no order of the operations can explain.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Finding {
-    /// Of which key.
+    /// The affected key.
     pub key: String,
-    /// The fault in a sentence.
-    pub what: String,
-    /// The smallest part of the history that shows it.
+    /// A one-sentence description of the violation.
+    pub message: String,
+    /// The smallest part of the history that demonstrates the violation.
     pub rows: Vec<Row>,
 }
 
 impl Finding {
-    /// A finding whose rows are in order of time.
-    pub fn new(key: &str, what: impl Into<String>, mut rows: Vec<Row>) -> Self {
+    /// Creates a finding, sorting the rows by time.
+    pub fn new(key: &str, message: impl Into<String>, mut rows: Vec<Row>) -> Self {
         rows.sort_by_key(|row| (row.call, row.end));
-        Self { key: key.into(), what: what.into(), rows }
+        Self { key: key.into(), message: message.into(), rows }
     }
 }
 
 impl fmt::Display for Finding {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        writeln!(f, "{}: {}", self.key, self.what)?;
+        writeln!(f, "{}: {}", self.key, self.message)?;
         if self.rows.is_empty() {
             return Ok(());
         }

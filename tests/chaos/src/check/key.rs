@@ -1,74 +1,76 @@
-//! Idempotency keys: however often, wherever and by whomever the same request is made under one key, it has one effect
-//! and one answer; another request under it is told that the key is taken.
+//! Checks the guarantees of idempotency keys.
+//!
+//! A request repeated with the same key must take effect once and always get the same response, regardless of client
+//! and node. A different request with that key must be refused because the key is taken.
 
 use super::finding::{Finding, Row};
 use super::history::Nanos;
 
-/// All that was asked under one key: the same request again and again, or one of several.
+/// All calls made with one idempotency key. They may repeat one request or carry different requests.
 #[derive(Clone, Debug, Default)]
 pub struct KeyHistory {
-    /// The calls.
+    /// The calls, including retries.
     pub calls: Vec<KeyCall>,
 }
 
-/// One call under a key.
+/// One call made with an idempotency key.
 #[derive(Clone, Debug)]
 pub struct KeyCall {
-    /// The client.
+    /// The client that made the call.
     pub client: u32,
-    /// Whom.
+    /// The node that was called.
     pub node: u32,
-    /// Which request: what it would add.
+    /// The value to append, which also identifies the request.
     pub value: u64,
-    /// When.
+    /// When the request was sent.
     pub call: Nanos,
-    /// When the answer came, and what it was.
+    /// The time and content of the response, if there was one.
     pub end: Option<(Nanos, KeyAnswer)>,
 }
 
-/// The answer to a call under a key.
+/// The response to a call with an idempotency key.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum KeyAnswer {
-    /// It was done: everything the answer says, and the value in it.
+    /// The request took effect.
     Done {
-        /// The added value.
+        /// The value that was appended.
         value: u64,
-        /// Its place, counted from 1.
+        /// The value's position in the list, counted from 1.
         place: u64,
-        /// The answer as a whole.
+        /// The complete encoded response.
         answer: Vec<u8>,
     },
-    /// Another request has the key.
+    /// The key was already used for a different request.
     Taken,
-    /// The call was refused for this reason, and nothing was done.
+    /// The call failed for the given reason and had no effect.
     NotDone(String),
 }
 
 impl KeyCall {
-    fn was_turned_away(&self) -> bool {
+    fn is_not_done(&self) -> bool {
         matches!(self.end, Some((_, KeyAnswer::NotDone(_))))
     }
 }
 
 impl KeyHistory {
-    /// The request that had the effect, where that is known.
+    /// Returns the value of the request that took effect, if known.
     pub fn winner(&self) -> Option<u64> {
         self.calls.iter().find(|call| matches!(call.end, Some((_, KeyAnswer::Done { .. })))).map(|call| call.value)
     }
 
-    /// When the first call of a request was made.
+    /// Returns when the request for `value` was first sent, ignoring calls that certainly had no effect.
     pub fn first_call(&self, value: u64) -> Option<Nanos> {
-        let calls = self.calls.iter().filter(|call| call.value == value && !call.was_turned_away());
+        let calls = self.calls.iter().filter(|call| call.value == value && !call.is_not_done());
         calls.map(|call| call.call).min()
     }
 
-    /// Returns what was said to all calls.
-    pub fn told(&self) -> Vec<Row> {
+    /// Returns a report row for each call.
+    pub fn rows(&self) -> Vec<Row> {
         self.calls.iter().map(row).collect()
     }
 
-    /// Returns whether a request under this key is known to have had no effect, and to never have one.
-    pub fn is_beaten(&self, value: u64) -> bool {
+    /// Returns true if the request for `value` lost the key to another request, so that it can never take effect.
+    pub fn is_preempted(&self, value: u64) -> bool {
         let asked = self.calls.iter().any(|call| call.value == value);
         asked
             && self.calls.iter().any(|call| {
@@ -82,13 +84,14 @@ impl KeyHistory {
     }
 }
 
-/// Returns what is wrong with the answers under a key; nothing where one effect explains them all.
-pub fn judge(key: &str, history: &KeyHistory) -> Option<Finding> {
-    let what = trouble(history)?;
-    Some(Finding::new(key, what, history.told()))
+/// Checks the responses for one key. Returns a finding unless they are consistent with a single request taking effect
+/// once.
+pub fn check_key(key: &str, history: &KeyHistory) -> Option<Finding> {
+    let message = find_violation(history)?;
+    Some(Finding::new(key, message, history.rows()))
 }
 
-fn trouble(history: &KeyHistory) -> Option<String> {
+fn find_violation(history: &KeyHistory) -> Option<String> {
     let done: Vec<(&KeyCall, &KeyAnswer)> = history
         .calls
         .iter()
@@ -114,14 +117,14 @@ fn trouble(history: &KeyHistory) -> Option<String> {
             return Some("a request was told that its key is taken, and was done".into());
         }
         let others = history.calls.iter().filter(|other| other.value != call.value);
-        if !others.into_iter().any(|other| other.call < *at && !taken(other) && !other.was_turned_away()) {
+        if !others.into_iter().any(|other| other.call < *at && !got_key_taken(other) && !other.is_not_done()) {
             return Some("a key was called taken before anybody else had asked for anything under it".into());
         }
     }
     None
 }
 
-fn taken(call: &KeyCall) -> bool {
+fn got_key_taken(call: &KeyCall) -> bool {
     matches!(call.end, Some((_, KeyAnswer::Taken)))
 }
 

@@ -1,9 +1,11 @@
-//! The search for a linearization: Wing and Gong's, with Lowe's memory of what was tried.
+//! Searches for a linearization, using Wing and Gong's algorithm with Lowe's memoization.
 //!
-//! A linearization takes operations one after the other. Next may come any operation that was asked before the earliest
-//! answer among those that are left. Two ways that took the same operations and came to the same state have the same
-//! future, so each such pair is tried once. A read that fits is taken at once: it changes nothing, so whatever order
-//! works without it works with it in front.
+//! The search orders the operations one at a time. A remaining operation may come next if it was invoked before the
+//! earliest response among the remaining operations.
+//!
+//! Two paths that reach the same state with the same set of operations can continue in the same ways, so each such pair
+//! is explored only once. A read that matches the current state is taken immediately, without trying alternatives. It
+//! changes nothing, so taking it first can't rule out a valid order.
 
 use std::collections::HashSet;
 use std::fmt;
@@ -11,39 +13,40 @@ use std::hash::Hash;
 
 use super::history::{Entry, Nanos};
 
-/// Pairs of taken operations and state after which the search gives up, and says so.
-const BUDGET: usize = 4_000_000;
+/// How many (operation set, state) pairs the search visits before it gives up with `Verdict::Undecided`.
+const MAX_VISITED: usize = 4_000_000;
 
-/// The history of a key under a model.
+/// The recorded operations on one key of model `M`.
 pub type History<M> = Vec<Entry<<M as Model>::Op, <M as Model>::Ret>>;
 
-/// The sequential behaviour of a key.
+/// A sequential specification: how a key behaves if operations run one at a time.
 pub trait Model: Clone {
-    /// All that the future depends on.
+    /// The key's state. It must include everything that affects later responses.
     type State: Clone + Eq + Hash;
-    /// An operation.
+    /// An operation on the key.
     type Op: Clone + fmt::Display;
-    /// An answer.
+    /// The response to an operation.
     type Ret: Clone + fmt::Display;
 
-    /// The state before everything.
+    /// Returns the state before the first operation.
     fn initial(&self) -> Self::State;
 
-    /// The state after `op` was answered with `ret`; none where that answer is impossible in `state`. Without `ret` the
-    /// operation took effect and nobody heard of it.
+    /// Applies `op` to `state` and returns the new state, or `None` if the response `ret` is impossible in `state`. If
+    /// `ret` is `None`, the operation took effect but its response was lost.
     fn step(&self, state: &Self::State, op: &Self::Op, ret: Option<&Self::Ret>) -> Option<Self::State>;
 
-    /// Returns whether it changes nothing.
+    /// Returns true if `op` never changes the state.
     fn is_read(op: &Self::Op) -> bool;
 
-    /// The same question, easier: what the history as a whole tells of operations that were never answered. It must be
-    /// linearizable exactly when the one that was given is.
-    fn settle(&self, history: History<Self>) -> (Self, History<Self>) {
+    /// Speeds up the search by inferring the outcome of unanswered operations from the rest of the history. The result
+    /// must be linearizable if and only if the input is.
+    fn infer_outcomes(&self, history: History<Self>) -> (Self, History<Self>) {
         (self.clone(), history)
     }
 
-    /// The history without one operation and all that tells of it, where the rest is linearizable if the whole is.
-    fn without(_history: &[Entry<Self::Op, Self::Ret>], _at: usize) -> Option<History<Self>> {
+    /// Removes the operation at an index, and all operations that observed it, in order to shrink a history. A
+    /// linearizable history must stay linearizable. Returns `None` if the operation can't be removed.
+    fn without(_history: &[Entry<Self::Op, Self::Ret>], _index: usize) -> Option<History<Self>> {
         None
     }
 }
@@ -51,20 +54,20 @@ pub trait Model: Clone {
 /// The result of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Verdict {
-    /// There is an order that explains everything.
+    /// Some order of the operations explains all responses.
     Linearizable,
-    /// There is none.
+    /// No order of the operations explains all responses.
     Violation,
-    /// The search was given up: not a pass.
+    /// The search reached its limit and gave up. This doesn't count as a pass.
     Undecided,
 }
 
-/// Searches for one order that explains the history of one key.
+/// Checks whether the history of one key is linearizable.
 pub fn check<M: Model>(model: &M, history: &[Entry<M::Op, M::Ret>]) -> Verdict {
-    // A read that was never answered tells nothing.
-    let telling = history.iter().filter(|entry| entry.end.is_some() || !M::is_read(&entry.op)).cloned().collect();
-    let (model, mut entries) = model.settle(telling);
-    // Those without an answer last: they are tried when nothing else fits.
+    // An unanswered read carries no information.
+    let relevant = history.iter().filter(|entry| entry.end.is_some() || !M::is_read(&entry.op)).cloned().collect();
+    let (model, mut entries) = model.infer_outcomes(relevant);
+    // Sort unanswered operations last, so that they are only tried when nothing else fits.
     entries.sort_by_key(|entry| (entry.end.is_none(), entry.call, entry.deadline()));
     Search {
         model: &model,
@@ -77,100 +80,100 @@ pub fn check<M: Model>(model: &M, history: &[Entry<M::Op, M::Ret>]) -> Verdict {
 struct Search<'a, M: Model> {
     model: &'a M,
     entries: &'a [Entry<M::Op, M::Ret>],
-    /// The number of answered operations; they come first.
+    /// The number of answered operations, which come first in `entries`.
     answered: usize,
 }
 
-/// One step of the way that is being tried.
+/// One level of the depth-first search.
 struct Frame<S> {
     state: S,
-    taken: Taken,
-    /// Answered operations that are left.
-    left: usize,
+    taken: OpSet,
+    /// The number of answered operations that are not yet ordered.
+    remaining: usize,
     candidates: Vec<usize>,
     next: usize,
 }
 
 impl<M: Model> Search<'_, M> {
     fn run(&self) -> Verdict {
-        let taken = Taken::none(self.entries.len());
+        let taken = OpSet::empty(self.entries.len());
         let mut stack = vec![self.frame(self.model.initial(), taken, self.answered)];
-        let mut seen = HashSet::new();
+        let mut visited = HashSet::new();
         while let Some(frame) = stack.last_mut() {
-            if frame.left == 0 {
+            if frame.remaining == 0 {
                 return Verdict::Linearizable;
             }
-            let Some(&at) = frame.candidates.get(frame.next) else {
+            let Some(&index) = frame.candidates.get(frame.next) else {
                 stack.pop();
                 continue;
             };
             frame.next += 1;
-            let entry = &self.entries[at];
+            let entry = &self.entries[index];
             let Some(state) = self.model.step(&frame.state, &entry.op, entry.ret()) else { continue };
             if M::is_read(&entry.op) {
                 frame.next = frame.candidates.len();
             }
-            let taken = frame.taken.with(at);
-            let left = frame.left - usize::from(at < self.answered);
-            if !seen.insert((taken.clone(), state.clone())) {
+            let taken = frame.taken.with(index);
+            let remaining = frame.remaining - usize::from(index < self.answered);
+            if !visited.insert((taken.clone(), state.clone())) {
                 continue;
             }
-            if seen.len() > BUDGET {
+            if visited.len() > MAX_VISITED {
                 return Verdict::Undecided;
             }
-            let next = self.frame(state, taken, left);
+            let next = self.frame(state, taken, remaining);
             stack.push(next);
         }
         Verdict::Violation
     }
 
-    fn frame(&self, state: M::State, taken: Taken, left: usize) -> Frame<M::State> {
+    fn frame(&self, state: M::State, taken: OpSet, remaining: usize) -> Frame<M::State> {
         let candidates = self.candidates(&taken);
-        Frame { state, taken, left, candidates, next: 0 }
+        Frame { state, taken, remaining, candidates, next: 0 }
     }
 
-    /// Returns what may come next: reads first, then other answered operations, then those without an answer.
-    fn candidates(&self, taken: &Taken) -> Vec<usize> {
+    /// Returns the operations that may come next: reads first, then other answered operations, then unanswered ones.
+    fn candidates(&self, taken: &OpSet) -> Vec<usize> {
         let mut earliest = Nanos::MAX;
         let mut found = Vec::new();
-        for at in taken.first_missing()..self.answered {
-            let entry = &self.entries[at];
+        for index in taken.first_missing()..self.answered {
+            let entry = &self.entries[index];
             if entry.call > earliest {
                 break;
             }
-            if !taken.has(at) {
+            if !taken.contains(index) {
                 earliest = earliest.min(entry.deadline());
-                found.push(at);
+                found.push(index);
             }
         }
-        found.retain(|at| self.entries[*at].call <= earliest);
-        found.sort_by_key(|at| !M::is_read(&self.entries[*at].op));
-        let open = (self.answered..self.entries.len()).take_while(|at| self.entries[*at].call <= earliest);
-        found.extend(open.filter(|at| !taken.has(*at)));
+        found.retain(|index| self.entries[*index].call <= earliest);
+        found.sort_by_key(|index| !M::is_read(&self.entries[*index].op));
+        let unanswered = (self.answered..self.entries.len()).take_while(|index| self.entries[*index].call <= earliest);
+        found.extend(unanswered.filter(|index| !taken.contains(*index)));
         found
     }
 }
 
-/// A set of operations, as bits.
+/// A bit set of operation indexes.
 #[derive(Clone, PartialEq, Eq, Hash)]
-struct Taken(Box<[u64]>);
+struct OpSet(Box<[u64]>);
 
-impl Taken {
-    fn none(of: usize) -> Self {
-        Self(vec![0; of.div_ceil(64)].into())
+impl OpSet {
+    fn empty(capacity: usize) -> Self {
+        Self(vec![0; capacity.div_ceil(64)].into())
     }
 
-    fn has(&self, at: usize) -> bool {
-        self.0[at / 64] >> (at % 64) & 1 == 1
+    fn contains(&self, index: usize) -> bool {
+        self.0[index / 64] >> (index % 64) & 1 == 1
     }
 
-    fn with(&self, at: usize) -> Self {
+    fn with(&self, index: usize) -> Self {
         let mut with = self.clone();
-        with.0[at / 64] |= 1 << (at % 64);
+        with.0[index / 64] |= 1 << (index % 64);
         with
     }
 
-    /// The first operation that is not in it; the number of bits where all are.
+    /// Returns the lowest index that is not in the set, or the number of bits if the set is full.
     fn first_missing(&self) -> usize {
         let full = self.0.iter().take_while(|word| **word == u64::MAX).count();
         full * 64 + self.0.get(full).map_or(0, |word| word.trailing_ones() as usize)

@@ -1,144 +1,145 @@
-//! Lists that only grow: the attempts of one student for one assignment.
+//! Checks append-only lists, such as one student's attempts at an assignment.
 //!
-//! Each answer names a position: an acknowledged addition its place, a reading how many there were. So there is nothing
-//! to search: an order exists exactly when sorting by position contradicts no "answered before the other was asked".
+//! No search is needed, because every response reveals a position. An acknowledged append returns its position, and a
+//! read returns the list's length. The history is linearizable if and only if sorting by position respects real time:
+//! an operation that finished before another started must come first.
 
 use std::collections::BTreeMap;
 
 use super::finding::{Finding, Row};
 use super::history::Nanos;
 
-/// Something that was to be added.
+/// A request to append a value.
 #[derive(Clone, Debug)]
 pub struct Add {
-    /// The client.
+    /// The client that sent the request.
     pub client: u32,
-    /// The node that was asked last.
+    /// The last node that the request was sent to.
     pub node: u32,
-    /// The value, which is added only once.
+    /// The value to append. No other request appends the same value.
     pub value: u64,
-    /// When it was asked for first.
+    /// When the request was first sent.
     pub call: Nanos,
-    /// When it was acknowledged, and its place, counted from 1.
+    /// The time of the acknowledgement and the value's position, counted from 1. `None` if there was no response.
     pub end: Option<(Nanos, u64)>,
 }
 
-/// The list as it was read.
+/// A successful read of the whole list.
 #[derive(Clone, Debug)]
-pub struct Look {
-    /// The client.
+pub struct ListRead {
+    /// The client that sent the request.
     pub client: u32,
-    /// Whom.
+    /// The node that answered.
     pub node: u32,
-    /// When.
+    /// When the request was sent.
     pub call: Nanos,
-    /// When the answer came.
+    /// When the response arrived.
     pub end: Nanos,
-    /// All of it, in order.
+    /// The list's values, in order.
     pub values: Vec<u64>,
 }
 
-/// All that was done to one list.
+/// All operations on one list.
 #[derive(Clone, Debug, Default)]
 pub struct ListHistory {
-    /// The additions: acknowledged, or without an answer.
+    /// The appends that were acknowledged or got no response.
     pub adds: Vec<Add>,
-    /// The reads.
-    pub looks: Vec<Look>,
-    /// Calls for values that are not to be there, to be shown where they are.
-    pub denied: BTreeMap<u64, Vec<Row>>,
+    /// The successful reads.
+    pub reads: Vec<ListRead>,
+    /// The calls made for each value. They are shown in the report if a value that should be absent is in the list.
+    pub calls_by_value: BTreeMap<u64, Vec<Row>>,
 }
 
-/// Returns what is wrong with a list; nothing where an order explains everything. A list that lost something at the end
-/// is found out by readings made then.
-pub fn judge(key: &str, history: &ListHistory) -> Vec<Finding> {
-    let longest = history.looks.iter().max_by_key(|look| look.values.len());
-    let values: &[u64] = longest.map_or(&[], |look| &look.values);
+/// Checks a list's history and returns the violations, if any. Values lost from the end of the list are only detected
+/// if the list is read after the loss.
+pub fn check_list(key: &str, history: &ListHistory) -> Vec<Finding> {
+    let longest = history.reads.iter().max_by_key(|read| read.values.len());
+    let values: &[u64] = longest.map_or(&[], |read| &read.values);
     let mut findings = Vec::new();
-    let mut find = |what: String, rows: Vec<Row>| findings.push(Finding::new(key, what, rows));
+    let mut report = |message: String, rows: Vec<Row>| findings.push(Finding::new(key, message, rows));
     let adds: BTreeMap<u64, &Add> = history.adds.iter().map(|add| (add.value, add)).collect();
-    for look in &history.looks {
-        if !values.starts_with(&look.values) {
-            let longest = longest.map(look_row);
-            find(
+    for read in &history.reads {
+        if !values.starts_with(&read.values) {
+            let longest = longest.map(read_row);
+            report(
                 "two readings of one growing list differ".into(),
-                longest.into_iter().chain([look_row(look)]).collect(),
+                longest.into_iter().chain([read_row(read)]).collect(),
             );
         }
     }
-    let mut places: BTreeMap<u64, usize> = BTreeMap::new();
-    for (at, value) in values.iter().enumerate() {
-        if let Some(first) = places.insert(*value, at) {
-            let rows = adds.get(value).map(|add| add_row(add)).into_iter().chain(longest.map(look_row)).collect();
-            find(format!("{value} is there twice, at {} and {}", first + 1, at + 1), rows);
+    let mut indexes: BTreeMap<u64, usize> = BTreeMap::new();
+    for (index, value) in values.iter().enumerate() {
+        if let Some(first) = indexes.insert(*value, index) {
+            let rows = adds.get(value).map(|add| add_row(add)).into_iter().chain(longest.map(read_row)).collect();
+            report(format!("{value} is there twice, at {} and {}", first + 1, index + 1), rows);
         } else if !adds.contains_key(value) {
-            let denied = history.denied.get(value).cloned().unwrap_or_default();
-            find(
+            let calls = history.calls_by_value.get(value).cloned().unwrap_or_default();
+            report(
                 format!("{value} is there and was never acknowledged or left unanswered"),
-                denied.into_iter().chain(longest.map(look_row)).collect(),
+                calls.into_iter().chain(longest.map(read_row)).collect(),
             );
         }
     }
     for add in &history.adds {
-        let Some((_, place)) = add.end else { continue };
-        if place == 0 {
-            find(format!("{} was acknowledged at 0, and places are counted from 1", add.value), vec![add_row(add)]);
+        let Some((_, position)) = add.end else { continue };
+        if position == 0 {
+            report(format!("{} was acknowledged at 0, and places are counted from 1", add.value), vec![add_row(add)]);
             continue;
         }
         let Some(longest) = longest else { continue };
-        let index = usize::try_from(place).unwrap_or(usize::MAX).wrapping_sub(1);
+        let index = usize::try_from(position).unwrap_or(usize::MAX).wrapping_sub(1);
         if values.get(index).is_some_and(|value| *value != add.value) {
-            find(
-                format!("{} was acknowledged at {place}, where another one is", add.value),
-                vec![add_row(add), look_row(longest)],
+            report(
+                format!("{} was acknowledged at {position}, where another one is", add.value),
+                vec![add_row(add), read_row(longest)],
             );
         }
     }
-    findings.extend(out_of_order(key, history, &places));
+    findings.extend(out_of_order(key, history, &indexes));
     findings
 }
 
-/// An operation with its place in the one order that is possible.
-struct Placed {
-    place: u64,
+/// An operation and its position in the only possible order.
+struct OrderedOp {
+    position: u64,
     call: Nanos,
     end: Nanos,
     row: Row,
 }
 
-/// The first pair of operations whose places contradict their times.
-fn out_of_order(key: &str, history: &ListHistory, places: &BTreeMap<u64, usize>) -> Option<Finding> {
+/// Returns a finding for the first pair of operations whose positions contradict their real-time order.
+fn out_of_order(key: &str, history: &ListHistory, indexes: &BTreeMap<u64, usize>) -> Option<Finding> {
     let added = history.adds.iter().filter_map(|add| {
-        let seen = places.get(&add.value).map(|at| u64::try_from(*at).unwrap_or(u64::MAX).saturating_add(1));
-        let place = add.end.map(|(_, place)| place).or(seen)?;
+        let seen = indexes.get(&add.value).map(|at| u64::try_from(*at).unwrap_or(u64::MAX).saturating_add(1));
+        let position = add.end.map(|(_, position)| position).or(seen)?;
         let end = add.end.map_or(Nanos::MAX, |(at, _)| at);
-        Some(Placed { place: place.saturating_mul(2), call: add.call, end, row: add_row(add) })
+        Some(OrderedOp { position: position.saturating_mul(2), call: add.call, end, row: add_row(add) })
     });
-    let looked = history.looks.iter().map(|look| {
-        let length = u64::try_from(look.values.len()).unwrap_or(u64::MAX);
-        Placed {
-            place: length.saturating_mul(2).saturating_add(1),
-            call: look.call,
-            end: look.end,
-            row: look_row(look),
+    let reads = history.reads.iter().map(|read| {
+        let length = u64::try_from(read.values.len()).unwrap_or(u64::MAX);
+        OrderedOp {
+            position: length.saturating_mul(2).saturating_add(1),
+            call: read.call,
+            end: read.end,
+            row: read_row(read),
         }
     });
-    let mut all: Vec<Placed> = added.chain(looked).collect();
-    all.sort_by_key(|one| (one.place, one.call));
-    let mut latest: Option<&Placed> = None;
-    for one in &all {
+    let mut all: Vec<OrderedOp> = added.chain(reads).collect();
+    all.sort_by_key(|op| (op.position, op.call));
+    let mut latest: Option<&OrderedOp> = None;
+    for op in &all {
         if let Some(before) = latest
-            && before.place < one.place
-            && one.end < before.call
+            && before.position < op.position
+            && op.end < before.call
         {
             return Some(Finding::new(
                 key,
                 "the one that was asked after the other was answered comes before it in the list",
-                vec![before.row.clone(), one.row.clone()],
+                vec![before.row.clone(), op.row.clone()],
             ));
         }
-        if latest.is_none_or(|latest| latest.call < one.call) {
-            latest = Some(one);
+        if latest.is_none_or(|latest| latest.call < op.call) {
+            latest = Some(op);
         }
     }
     None
@@ -151,19 +152,19 @@ fn add_row(add: &Add) -> Row {
         call: add.call,
         end: add.end.map(|(at, _)| at),
         op: format!("add {}", add.value),
-        answer: add.end.map_or_else(|| "no answer".into(), |(_, place)| format!("at {place}")),
+        answer: add.end.map_or_else(|| "no answer".into(), |(_, position)| format!("at {position}")),
     }
 }
 
-fn look_row(look: &Look) -> Row {
-    let count = look.values.len();
-    let shown: Vec<String> = look.values.iter().rev().take(8).rev().map(ToString::to_string).collect();
+fn read_row(read: &ListRead) -> Row {
+    let count = read.values.len();
+    let shown: Vec<String> = read.values.iter().rev().take(8).rev().map(ToString::to_string).collect();
     let dots = if count > shown.len() { "… " } else { "" };
     Row {
-        client: look.client,
-        node: look.node,
-        call: look.call,
-        end: Some(look.end),
+        client: read.client,
+        node: read.node,
+        call: read.call,
+        end: Some(read.end),
         op: "list".into(),
         answer: format!("{count}: {dots}{}", shown.join(" ")),
     }

@@ -1,7 +1,7 @@
-//! Judging histories: what each client asked, when, and what it was told.
+//! Checks histories for consistency. A history records each client's requests and responses, with their times.
 //!
-//! Keys are independent of each other, so each is judged alone (linearizability is compositional: Herlihy and Wing,
-//! 1990), and a run of a million operations is many small questions.
+//! Keys are independent and linearizability is compositional (Herlihy and Wing, 1990), so each key is checked
+//! separately. This splits a run of a million operations into many small problems.
 
 pub mod finding;
 pub mod history;

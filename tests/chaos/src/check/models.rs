@@ -1,4 +1,4 @@
-//! Two sequential objects: a register that is written blindly, and one whose writes are numbered.
+//! Models for the linearizability search: a plain register, and a register with revision numbers.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -6,10 +6,10 @@ use std::fmt;
 use super::history::{Entry, Nanos};
 use super::linear::{History, Model};
 
-/// A value nobody writes: what could not be read as a value at all.
-pub const FOREIGN: u64 = u64::MAX;
+/// Stands in for data that could not be parsed as a value. No client ever writes it.
+pub const UNPARSABLE: u64 = u64::MAX;
 
-/// A register that holds what was written last. Every write has a value of its own.
+/// A register that holds the last value written. Every write must use a unique value.
 #[derive(Clone, Debug, Default)]
 pub struct Register {
     /// The value before the first write.
@@ -21,13 +21,13 @@ pub struct Register {
 pub enum RegisterOp {
     /// Reads the value.
     Read,
-    /// To hold this.
+    /// Sets the value.
     Write(u64),
 }
 
-/// The answer of a [`Register`]: its value.
+/// The response of a [`Register`]: its value after the operation.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Holds(pub u64);
+pub struct RegisterValue(pub u64);
 
 impl fmt::Display for RegisterOp {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -38,80 +38,80 @@ impl fmt::Display for RegisterOp {
     }
 }
 
-impl fmt::Display for Holds {
+impl fmt::Display for RegisterValue {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write_value(f, self.0)
     }
 }
 
 fn write_value(f: &mut fmt::Formatter<'_>, value: u64) -> fmt::Result {
-    if value == FOREIGN { f.write_str("something nobody wrote") } else { write!(f, "{value}") }
+    if value == UNPARSABLE { f.write_str("something nobody wrote") } else { write!(f, "{value}") }
 }
 
 impl Model for Register {
     type State = u64;
     type Op = RegisterOp;
-    type Ret = Holds;
+    type Ret = RegisterValue;
 
     fn initial(&self) -> u64 {
         self.initial
     }
 
-    fn step(&self, state: &u64, op: &RegisterOp, ret: Option<&Holds>) -> Option<u64> {
+    fn step(&self, state: &u64, op: &RegisterOp, ret: Option<&RegisterValue>) -> Option<u64> {
         let after = match op {
             RegisterOp::Read => *state,
             RegisterOp::Write(value) => *value,
         };
-        ret.is_none_or(|Holds(told)| *told == after).then_some(after)
+        ret.is_none_or(|RegisterValue(returned)| *returned == after).then_some(after)
     }
 
     fn is_read(op: &RegisterOp) -> bool {
         *op == RegisterOp::Read
     }
 
-    /// A write whose value was read took effect before that read was answered. A write without an answer whose value
-    /// nobody read need not have happened: an order with it is an order without it.
-    fn settle(&self, history: History<Self>) -> (Self, History<Self>) {
-        let mut read_by: BTreeMap<u64, Nanos> = BTreeMap::new();
+    /// If an unanswered write's value was read, the write took effect before that read returned. If nobody read the
+    /// value, the write is dropped, since any valid order stays valid without it.
+    fn infer_outcomes(&self, history: History<Self>) -> (Self, History<Self>) {
+        let mut first_read_at: BTreeMap<u64, Nanos> = BTreeMap::new();
         for entry in &history {
-            if let (RegisterOp::Read, Some((at, Holds(value)))) = (&entry.op, &entry.end) {
-                let first = read_by.entry(*value).or_insert(*at);
+            if let (RegisterOp::Read, Some((at, RegisterValue(value)))) = (&entry.op, &entry.end) {
+                let first = first_read_at.entry(*value).or_insert(*at);
                 *first = (*first).min(*at);
             }
         }
-        let settled = history.into_iter().filter_map(|mut entry| {
+        let inferred = history.into_iter().filter_map(|mut entry| {
             if let (RegisterOp::Write(value), None) = (&entry.op, &entry.end) {
-                entry.end = Some((*read_by.get(value)?, Holds(*value)));
+                entry.end = Some((*first_read_at.get(value)?, RegisterValue(*value)));
             }
             Some(entry)
         });
-        (self.clone(), settled.collect())
+        (self.clone(), inferred.collect())
     }
 
-    /// A write goes with all the reads of it.
-    fn without(history: &[Entry<RegisterOp, Holds>], at: usize) -> Option<History<Self>> {
-        let RegisterOp::Write(gone) = history[at].op else { return None };
-        let of_it = |entry: &&Entry<RegisterOp, Holds>| match &entry.op {
-            RegisterOp::Write(value) => *value == gone,
-            RegisterOp::Read => entry.ret() == Some(&Holds(gone)),
+    /// Removes a write together with all reads of its value.
+    fn without(history: &[Entry<RegisterOp, RegisterValue>], index: usize) -> Option<History<Self>> {
+        let RegisterOp::Write(removed) = history[index].op else { return None };
+        let has_removed_value = |entry: &&Entry<RegisterOp, RegisterValue>| match &entry.op {
+            RegisterOp::Write(value) => *value == removed,
+            RegisterOp::Read => entry.ret() == Some(&RegisterValue(removed)),
         };
-        Some(history.iter().filter(|entry| !of_it(entry)).cloned().collect())
+        Some(history.iter().filter(|entry| !has_removed_value(entry)).cloned().collect())
     }
 }
 
-/// A register whose writes are counted: the revision grows by one with each. Every write has a value of its own.
+/// A register whose revision increases by one with each write. Every write must use a unique value.
 #[derive(Clone, Debug, Default)]
 pub struct Versioned {
-    /// Revision and value before the first write; revision 0: nothing is there.
+    /// The revision and value before the first write. Revision 0 means that the register is empty.
     pub initial: Version,
-    /// Revisions that are known to belong to other writes than those without an answer.
+    /// The revisions whose writer is known. A write that is still unanswered can't have created one of them.
     claimed: BTreeSet<u64>,
 }
 
-/// A value and its number.
+/// A value and its revision number.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Version {
-    /// Counted from 1.
+    /// The revision number, counted from 1.
     pub revision: u64,
     /// The written value.
     pub value: u64,
@@ -120,44 +120,44 @@ pub struct Version {
 /// An operation on a [`Versioned`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum VersionedOp {
-    /// The latest version.
+    /// Reads the latest version.
     Read,
-    /// To hold `value`, if the latest revision is `expected`.
+    /// Compare-and-set: writes `value` if the latest revision is `expected`.
     Swap {
-        /// The revision it was made on.
+        /// The revision that the client expects to be the latest.
         expected: u64,
         /// The new value.
         value: u64,
     },
-    /// To hold `value` in any case, and to say what came after `base`.
+    /// Writes `value` even if `base` is outdated. The response then reports the conflict.
     Save {
-        /// The revision it was made on.
+        /// The revision that the client based its change on.
         base: u64,
         /// The new value.
         value: u64,
     },
 }
 
-/// The answer of a [`Versioned`].
+/// The response of a [`Versioned`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum VersionedRet {
-    /// To a read, and to a swap that was made: the latest version.
+    /// The latest version, returned by a read or a successful swap.
     At(Version),
-    /// To a read: there is none.
+    /// A read found the register empty.
     Absent,
-    /// To a swap: another revision is the latest.
+    /// A swap failed because the expected revision is not the latest.
     Stale,
-    /// To a save.
+    /// A save succeeded.
     Saved {
-        /// The revision it became.
+        /// The revision that the save created.
         revision: u64,
-        /// The latest one before it, where that was not its base.
+        /// The previous revision, if it differs from the save's `base`.
         conflict: Option<u64>,
     },
 }
 
 impl Versioned {
-    /// One that begins with a version.
+    /// Creates a register that starts at `initial`.
     #[must_use]
     pub fn new(initial: Version) -> Self {
         Self { initial, claimed: BTreeSet::new() }
@@ -212,8 +212,9 @@ impl Model for Versioned {
             }
         };
         match ret {
-            Some(told) => (*told == answer).then_some(after),
-            // Unheard, it matters only where it changed something, and that no other write is known to have done.
+            Some(returned) => (*returned == answer).then_some(after),
+            // An unanswered operation only matters if it changes the state. It can't create a revision that another
+            // write is known to have created.
             None => (after != *state && !self.claimed.contains(&after.revision)).then_some(after),
         }
     }
@@ -222,15 +223,15 @@ impl Model for Versioned {
         *op == VersionedOp::Read
     }
 
-    /// A version that was read tells which answer its write got, and by when. A revision that a write is known to have
-    /// made, no other write made.
-    fn settle(&self, history: History<Self>) -> (Self, History<Self>) {
-        let mut read_by: BTreeMap<u64, (Nanos, Version)> = BTreeMap::new();
+    /// If an unanswered write's value was read, the read reveals the write's response and bounds its time. Also
+    /// collects the revisions whose writer is known, since no other write can have created them.
+    fn infer_outcomes(&self, history: History<Self>) -> (Self, History<Self>) {
+        let mut first_reads: BTreeMap<u64, (Nanos, Version)> = BTreeMap::new();
         let mut claimed = BTreeSet::new();
         for entry in &history {
             match &entry.end {
                 Some((at, VersionedRet::At(version))) => {
-                    let first = read_by.entry(version.value).or_insert((*at, *version));
+                    let first = first_reads.entry(version.value).or_insert((*at, *version));
                     first.0 = first.0.min(*at);
                     claimed.insert(version.revision);
                 }
@@ -240,22 +241,22 @@ impl Model for Versioned {
                 Some((_, VersionedRet::Absent | VersionedRet::Stale)) | None => {}
             }
         }
-        let settled = history.into_iter().map(|mut entry| {
+        let inferred = history.into_iter().map(|mut entry| {
             let (VersionedOp::Swap { value, .. } | VersionedOp::Save { value, .. }) = &entry.op else { return entry };
             if entry.end.is_none()
-                && let Some((at, version)) = read_by.get(value)
+                && let Some((at, version)) = first_reads.get(value)
             {
-                entry.end = Some((*at, told_by(&entry.op, *version)));
+                entry.end = Some((*at, expected_response(&entry.op, *version)));
             }
             entry
         });
-        let settled = settled.collect();
-        (Self { initial: self.initial, claimed }, settled)
+        let inferred = inferred.collect();
+        (Self { initial: self.initial, claimed }, inferred)
     }
 }
 
-/// Returns what a write was answered that became `version`.
-fn told_by(op: &VersionedOp, version: Version) -> VersionedRet {
+/// Returns the response that `op` would have received if it created `version`.
+fn expected_response(op: &VersionedOp, version: Version) -> VersionedRet {
     match *op {
         VersionedOp::Save { base, .. } => {
             let before = version.revision.saturating_sub(1);

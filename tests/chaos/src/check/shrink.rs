@@ -1,12 +1,12 @@
-//! The smallest part of a history that shows a violation.
+//! Shrinks a non-linearizable history to a minimal part that still shows the violation.
 
 use super::finding::{Finding, Row};
 use super::history::{Entry, Nanos};
 use super::linear::{History, Model, Verdict, check};
 
-/// Judges the history of a key: none where an order explains it, otherwise what to show. The flag is set where the search
-/// was given up.
-pub fn judge<M: Model>(key: &str, model: &M, history: &[Entry<M::Op, M::Ret>]) -> (Option<Finding>, bool) {
+/// Checks the history of one key. Returns a finding with the shrunk history if it is not linearizable, and a flag that
+/// is true if the search gave up.
+pub fn check_and_shrink<M: Model>(key: &str, model: &M, history: &[Entry<M::Op, M::Ret>]) -> (Option<Finding>, bool) {
     match check(model, history) {
         Verdict::Linearizable => (None, false),
         Verdict::Undecided => (None, true),
@@ -17,23 +17,23 @@ pub fn judge<M: Model>(key: &str, model: &M, history: &[Entry<M::Op, M::Ret>]) -
     }
 }
 
-/// A part of a history that is no more linearizable than the whole, from which nothing can be taken away.
+/// Shrinks a non-linearizable history by removing operations for as long as the violation remains.
 pub fn smallest<M: Model>(model: &M, history: &[Entry<M::Op, M::Ret>]) -> History<M> {
     let mut part = shortest_prefix(model, history);
-    // Reads go without a trace.
-    for at in (0..part.len()).rev() {
-        if M::is_read(&part[at].op) {
+    // No other operation depends on a read, so reads can be removed one by one.
+    for index in (0..part.len()).rev() {
+        if M::is_read(&part[index].op) {
             let mut fewer = part.clone();
-            fewer.remove(at);
+            fewer.remove(index);
             if check(model, &fewer) == Verdict::Violation {
                 part = fewer;
             }
         }
     }
-    let mut at = part.len();
-    while at > 0 {
-        at = (at - 1).min(part.len().saturating_sub(1));
-        if let Some(fewer) = part.get(at).and_then(|_| M::without(&part, at))
+    let mut index = part.len();
+    while index > 0 {
+        index = (index - 1).min(part.len().saturating_sub(1));
+        if let Some(fewer) = part.get(index).and_then(|_| M::without(&part, index))
             && check(model, &fewer) == Verdict::Violation
         {
             part = fewer;
@@ -42,18 +42,20 @@ pub fn smallest<M: Model>(model: &M, history: &[Entry<M::Op, M::Ret>]) -> Histor
     part
 }
 
-/// Up to the first answer that cannot be: a history that is linearizable up to some moment is so up to every earlier one.
+/// Returns the shortest prefix of the history that is not linearizable. Binary search works because every prefix of a
+/// linearizable history is linearizable.
 fn shortest_prefix<M: Model>(model: &M, history: &[Entry<M::Op, M::Ret>]) -> History<M> {
     let mut moments: Vec<Nanos> = history.iter().filter_map(|entry| entry.end.as_ref().map(|(at, _)| *at)).collect();
     moments.sort_unstable();
-    let first = moments.partition_point(|moment| check(model, &until::<M>(history, *moment)) != Verdict::Violation);
-    moments.get(first).map_or_else(|| history.to_vec(), |moment| until::<M>(history, *moment))
+    let first =
+        moments.partition_point(|moment| check(model, &prefix_until::<M>(history, *moment)) != Verdict::Violation);
+    moments.get(first).map_or_else(|| history.to_vec(), |moment| prefix_until::<M>(history, *moment))
 }
 
-/// Returns what was known at a moment.
-fn until<M: Model>(history: &[Entry<M::Op, M::Ret>], moment: Nanos) -> History<M> {
-    let asked = history.iter().filter(|entry| entry.call <= moment).cloned();
-    asked
+/// Returns the history as it was known at `moment`, without later requests and responses.
+fn prefix_until<M: Model>(history: &[Entry<M::Op, M::Ret>], moment: Nanos) -> History<M> {
+    let started = history.iter().filter(|entry| entry.call <= moment).cloned();
+    started
         .filter_map(|mut entry| {
             if entry.deadline() > moment {
                 entry.end = None;

@@ -1,4 +1,4 @@
-//! The calls of the students and the instructor of the course with checkers.
+//! The requests that students and the instructor send in the course that tests checkers.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -15,9 +15,9 @@ use crate::school::School;
 use crate::service::Service as _;
 
 const COURSE: &str = "checked";
-/// The time for which a change is repeated. No fault lasts that long.
-const PATIENCE: Duration = Duration::from_mins(5);
-const AGAIN: Duration = Duration::from_millis(200);
+/// How long a write is retried. This is longer than any fault lasts.
+const RETRY_TIMEOUT: Duration = Duration::from_mins(5);
+const RETRY_INTERVAL: Duration = Duration::from_millis(200);
 
 /// An acknowledged submission.
 #[derive(Clone, Copy, Debug)]
@@ -28,8 +28,8 @@ pub struct Submitted {
 }
 
 impl Submitted {
-    /// Makes the request for its check.
-    pub fn question(self) -> v1::GetCheckRequest {
+    /// Builds the request that reads this submission's check.
+    pub fn check_request(self) -> v1::GetCheckRequest {
         let (assignment, user) = (slug(self.work.assignment), School::username(self.student));
         v1::GetCheckRequest { course: COURSE.into(), assignment, user, attempt: self.attempt }
     }
@@ -41,7 +41,7 @@ impl fmt::Display for Submitted {
     }
 }
 
-/// The course, through clients that repeat their calls.
+/// A handle to the course. Its clients retry failed calls.
 pub struct Course {
     instructor: Client,
     students: Vec<Client>,
@@ -55,31 +55,37 @@ fn slug(assignment: u32) -> String {
     format!("tested{assignment}")
 }
 
-/// Makes a change under one key, until its outcome is known.
-async fn insist<Q: Call>(client: &Client, request: Q) -> Result<Q::Response, ClientError> {
+/// Sends a write, retrying transient errors with the same idempotency key for up to `RETRY_TIMEOUT`.
+async fn call_with_retries<Q: Call>(client: &Client, request: Q) -> Result<Q::Response, ClientError> {
     let (key, begun) = (new_key(), Instant::now());
     loop {
         match client.call_with_key(&key, request.clone()).await {
-            Err(error) if error.is_transient() && begun.elapsed() < PATIENCE => tokio::time::sleep(AGAIN).await,
-            known => return known,
+            Err(error) if error.is_transient() && begun.elapsed() < RETRY_TIMEOUT => {
+                tokio::time::sleep(RETRY_INTERVAL).await;
+            }
+            result => return result,
         }
     }
 }
 
 impl Course {
-    /// Creates the course for the students of the school, with its first assignment.
+    /// Creates the course, enrols all students of `school`, and adds the first assignment.
     pub async fn create(school: &School, home: &Path) -> Result<Self, ClientError> {
         let instructor = school.admin().clone();
         let (slug, code, title) = (COURSE.into(), COURSE.into(), "Checked by runners".into());
-        insist(&instructor, v1::CreateCourseRequest { slug, code, title, ..Default::default() }).await?;
+        call_with_retries(&instructor, v1::CreateCourseRequest { slug, code, title, ..Default::default() }).await?;
         let state = Some(v1::CourseState::Available.into());
-        insist(&instructor, v1::UpdateCourseRequest { course: COURSE.into(), state, ..Default::default() }).await?;
+        call_with_retries(&instructor, v1::UpdateCourseRequest { course: COURSE.into(), state, ..Default::default() })
+            .await?;
         let mut students = Vec::new();
         for student in 0..school.students() {
             let (user, kind) = (School::username(student), v1::EnrollmentType::Student.into());
-            insist(&instructor, v1::EnrollRequest { course: COURSE.into(), user, r#type: kind, ..Default::default() })
-                .await?;
-            students.push(school.client_of(student));
+            call_with_retries(
+                &instructor,
+                v1::EnrollRequest { course: COURSE.into(), user, r#type: kind, ..Default::default() },
+            )
+            .await?;
+            students.push(school.student_client(student));
         }
         let course = Self { instructor, students, programs: home.join("checkers"), assignments: AtomicU32::new(0) };
         course.add_assignment(0).await?;
@@ -105,22 +111,26 @@ impl Course {
             settings,
             ..Default::default()
         };
-        insist(&self.instructor, request).await?;
+        call_with_retries(&self.instructor, request).await?;
         let begun = Instant::now();
-        // Files are refused while disks are full.
+        // Retry, because uploads are refused while disks are full.
         let request = loop {
-            match self.next_version(assignment, 0).await {
-                Err(_) if begun.elapsed() < PATIENCE => tokio::time::sleep(AGAIN).await,
-                known => break known?,
+            match self.upload_next_version(assignment, 0).await {
+                Err(_) if begun.elapsed() < RETRY_TIMEOUT => tokio::time::sleep(RETRY_INTERVAL).await,
+                result => break result?,
             }
         };
-        insist(&self.instructor, request).await?;
+        call_with_retries(&self.instructor, request).await?;
         self.assignments.store(assignment + 1, Ordering::Relaxed);
         Ok(())
     }
 
-    /// Uploads the program of the version after `base_version`. Returns the request that sets it.
-    async fn next_version(&self, assignment: u32, base_version: u32) -> Result<v1::SetCheckerRequest, ClientError> {
+    /// Uploads the checker program for the version after `base_version`. Returns the request that installs it.
+    async fn upload_next_version(
+        &self,
+        assignment: u32,
+        base_version: u32,
+    ) -> Result<v1::SetCheckerRequest, ClientError> {
         let path = self.programs.join(slug(assignment));
         let written =
             std::fs::create_dir_all(&self.programs).and_then(|()| std::fs::write(&path, program(base_version + 1)));
@@ -133,23 +143,25 @@ impl Course {
         Ok(v1::SetCheckerRequest { course, assignment, settings, base_version, ..Default::default() })
     }
 
-    /// Submits a work, to an assignment that is created if it is the next one.
+    /// Submits `work` as `student`. Creates the assignment first if it is the next new one.
     pub async fn submit(&self, student: u32, work: Work) -> Result<Submitted, ClientError> {
         if work.assignment == self.assignments() {
             self.add_assignment(work.assignment).await?;
         }
         let (assignment, text) = (slug(work.assignment), format!("value {}\n", work.value));
         let request = v1::SubmitRequest { course: COURSE.into(), assignment, text, ..Default::default() };
-        let attempt = insist(&self.students[student as usize], request).await?.submission.unwrap_or_default().attempt;
+        let attempt =
+            call_with_retries(&self.students[student as usize], request).await?.submission.unwrap_or_default().attempt;
         Ok(Submitted { work, student, attempt })
     }
 
-    /// Reads the checker of an assignment, with its counts.
+    /// Fetches an assignment's checker, with the counts of its checks.
     pub async fn checker(&self, assignment: u32) -> Result<v1::GetCheckerResponse, ClientError> {
         self.instructor.call(v1::GetCheckerRequest { course: COURSE.into(), assignment: slug(assignment) }).await
     }
 
-    /// Does what an instructor does next: sets a version, reruns it, applies the rerun, and sometimes undoes it.
+    /// Performs the instructor's next step in this cycle: set a new checker version, start a rerun, apply it, and
+    /// sometimes undo it.
     pub async fn step(&self, assignment: u32, dice: &mut Dice) -> Result<(), ClientError> {
         let found = self.checker(assignment).await?;
         let version = found.checker.unwrap_or_default().version;
@@ -165,7 +177,7 @@ impl Course {
             rerun => (rerun.as_ref().map_or(1, |rerun| rerun.version) < version).then_some(RerunAction::Start),
         };
         let Some(action) = action else {
-            return self.instructor.call(self.next_version(assignment, version).await?).await.map(drop);
+            return self.instructor.call(self.upload_next_version(assignment, version).await?).await.map(drop);
         };
         let request = v1::RerunChecksRequest {
             course: COURSE.into(),

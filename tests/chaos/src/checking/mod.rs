@@ -1,7 +1,8 @@
-//! A second course, whose submissions runners check while they and the nodes fail.
+//! Tests automatic checks under faults, using a second course whose submissions are checked by runners.
 //!
-//! Students submit, an instructor changes the checker and reruns it, and a grader reads checks through any node. Runners have
-//! faults of their own, which overlap those of the nodes. [`Outcomes`] judges every answer.
+//! Students submit, an instructor changes and reruns the checker, and a grader reads checks through random nodes.
+//! Runners are killed and paused independently of the node faults, so the two can overlap. [`Outcomes`] verifies every
+//! response.
 
 mod course;
 mod end;
@@ -17,7 +18,7 @@ use tokio::task::JoinSet;
 use self::course::{Course, Submitted};
 use crate::call::Nodes;
 use crate::check::Finding;
-use crate::check::outcomes::{Outcomes, Sighting, State, Work};
+use crate::check::outcomes::{Observation, Outcomes, State, Work};
 use crate::dice::Dice;
 use crate::round::lock;
 use crate::runners::Runners;
@@ -25,44 +26,43 @@ use crate::school::School;
 use crate::service::{Answer, Service as _};
 use crate::workload::World;
 
-/// The pause between two submissions.
-const SUBMIT: Duration = Duration::from_millis(250);
-/// The pause between two reads.
-const READ: Duration = Duration::from_millis(40);
-/// The pause between two changes of the instructor.
-const TEACH: Duration = Duration::from_secs(2);
-/// Most reads are about the latest so many submissions, whose checks are under way.
-const RECENT: u64 = 20;
-/// Submissions of one assignment.
-const PER_ASSIGNMENT: usize = 400;
-/// A pause after which the runner's leases have ended, so that it reports too late.
+const SUBMIT_INTERVAL: Duration = Duration::from_millis(250);
+const READ_INTERVAL: Duration = Duration::from_millis(40);
+/// The pause between two of the instructor's changes.
+const INSTRUCTOR_INTERVAL: Duration = Duration::from_secs(2);
+/// How many of the latest submissions count as recent. Most reads target these, because their checks are still in
+/// progress.
+const RECENT_SUBMISSIONS: u64 = 20;
+/// The number of submissions after which a new assignment is created.
+const SUBMISSIONS_PER_ASSIGNMENT: usize = 400;
+/// A pause long enough for a runner's leases to expire, so that the runner reports its results too late.
 const LONG_PAUSE: Duration = Duration::from_secs(150);
-/// The shortest run that has such pauses.
+/// Only runs of at least this length use `LONG_PAUSE`.
 const LONG_RUN: Duration = Duration::from_mins(5);
-/// The first of the purposes of dice here; those of clients are their numbers.
-const DICE: u64 = 1 << 32;
-/// A whole point in a score.
+/// The first random stream id used in this module. The clients use low ids, based on their numbers.
+const FIRST_STREAM: u64 = 1 << 32;
+/// The number of score units in one point.
 const POINT: i64 = 10_000;
 
-/// The numbers of the checks of a run.
+/// Statistics about the checks in a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Checked {
+pub struct CheckStats {
     /// The number of runners.
     pub runners: usize,
-    /// Submissions, each of which ended with an outcome.
+    /// The number of submissions. Each must end with an outcome.
     pub submissions: usize,
-    /// Versions of checkers.
+    /// The number of checker versions, summed over all assignments.
     pub versions: u32,
-    /// Results that were judged: one for each work and version.
+    /// The number of verified results. There is one per piece of work and checker version.
     pub results: usize,
-    /// Outcomes "could not be checked". The checker fails on a tenth of the work, on purpose.
+    /// The number of "could not be checked" outcomes. The checker deliberately fails on a tenth of the work.
     pub failed: usize,
-    /// The faults of runners, by kind.
+    /// The number of runner faults, by kind.
     pub faults: BTreeMap<&'static str, u64>,
 }
 
-/// The course, its runners, and all that was seen of its checks.
-pub struct Checking {
+/// The workload that tests checks. It owns the course, the runners and the observed outcomes.
+pub struct CheckWorkload {
     world: Arc<World<School>>,
     nodes: Nodes,
     course: Course,
@@ -72,8 +72,8 @@ pub struct Checking {
     faults: Mutex<BTreeMap<&'static str, u64>>,
 }
 
-impl Checking {
-    /// Creates the course, and starts the runners, which are configured already.
+impl CheckWorkload {
+    /// Creates the course and starts the runners, which must already be configured.
     pub async fn begin(
         world: Arc<World<School>>,
         nodes: Nodes,
@@ -86,69 +86,70 @@ impl Checking {
         Ok(Self { world, nodes, course, runners: Mutex::new(runners), submitted, outcomes, faults })
     }
 
-    /// Starts the people of the course. They end when the world is stopped.
-    pub fn start(self: &Arc<Self>, seed: u64, people: &mut JoinSet<()>) {
-        people.spawn(Arc::clone(self).submit(Dice::new(seed, DICE)));
-        people.spawn(Arc::clone(self).teach(Dice::new(seed, DICE + 1)));
-        people.spawn(Arc::clone(self).read(Dice::new(seed, DICE + 2)));
+    /// Spawns the student, instructor and grader tasks. They run until the `World` is stopped.
+    pub fn start(self: &Arc<Self>, seed: u64, tasks: &mut JoinSet<()>) {
+        tasks.spawn(Arc::clone(self).submit_loop(Dice::new(seed, FIRST_STREAM)));
+        tasks.spawn(Arc::clone(self).instructor_loop(Dice::new(seed, FIRST_STREAM + 1)));
+        tasks.spawn(Arc::clone(self).read_loop(Dice::new(seed, FIRST_STREAM + 2)));
     }
 
-    fn find(&self, key: &str, what: impl Into<String>) {
-        self.world.find(Finding::new(key, what, Vec::new()));
+    fn report_violation(&self, key: &str, message: impl Into<String>) {
+        self.world.add_finding(Finding::new(key, message, Vec::new()));
     }
 
-    /// Submits one text after the other; a fifth are equal to a recent one. Each is repeated until it is acknowledged.
-    async fn submit(self: Arc<Self>, mut dice: Dice) {
+    /// Submits texts in a loop, retrying each until it is acknowledged. About a fifth duplicate a recent text.
+    async fn submit_loop(self: Arc<Self>, mut dice: Dice) {
         for number in 0.. {
             if self.world.is_stopped() {
                 return;
             }
-            let assignment = u32::try_from(number / PER_ASSIGNMENT).unwrap_or(u32::MAX);
-            let back = if dice.chance(20) { dice.between(1, RECENT) } else { 0 };
+            let assignment = u32::try_from(number / SUBMISSIONS_PER_ASSIGNMENT).unwrap_or(u32::MAX);
+            let back = if dice.chance(20) { dice.between(1, RECENT_SUBMISSIONS) } else { 0 };
             let work = Work { assignment, value: (number as u64).saturating_sub(back) + 1 };
             let student = dice.below_u32(self.world.service.students());
             lock(&self.outcomes).submit(work, self.world.clock.now());
             match self.course.submit(student, work).await {
                 Ok(submitted) => lock(&self.submitted).push(submitted),
-                Err(error) => return self.find("a submission for the runners", error.to_string()),
+                Err(error) => return self.report_violation("a submission for the runners", error.to_string()),
             }
-            tokio::time::sleep(SUBMIT).await;
+            tokio::time::sleep(SUBMIT_INTERVAL).await;
         }
     }
 
-    /// Changes the checker of the newest assignment, reruns it, and applies or undoes that.
-    async fn teach(self: Arc<Self>, mut dice: Dice) {
+    /// Repeatedly changes the newest assignment's checker, reruns it, and applies or undoes the rerun.
+    async fn instructor_loop(self: Arc<Self>, mut dice: Dice) {
         while !self.world.is_stopped() {
-            tokio::time::sleep(TEACH).await;
+            tokio::time::sleep(INSTRUCTOR_INTERVAL).await;
             let newest = lock(&self.submitted).last().map_or(0, |it| it.work.assignment);
-            // A step may fail, or take effect later. The next one starts from the state.
+            // A step may fail or take effect late. That's fine, because the next step reads the current state first.
             let _ = self.course.step(newest, &mut dice).await;
         }
     }
 
-    /// Reads checks through any node.
-    async fn read(self: Arc<Self>, mut dice: Dice) {
+    /// Repeatedly reads the check of a random submission through a random node.
+    async fn read_loop(self: Arc<Self>, mut dice: Dice) {
         while !self.world.is_stopped() {
-            tokio::time::sleep(READ).await;
-            let back = if dice.chance(70) { RECENT } else { lock(&self.submitted).len() as u64 };
+            tokio::time::sleep(READ_INTERVAL).await;
+            let back = if dice.chance(70) { RECENT_SUBMISSIONS } else { lock(&self.submitted).len() as u64 };
             let back = usize::try_from(dice.below(back)).unwrap_or(0);
             let Some(submitted) = lock(&self.submitted).iter().nth_back(back).copied() else { continue };
-            self.look(submitted, 1 + dice.below_u32(self.nodes.count())).await;
+            self.verify_check(submitted, 1 + dice.below_u32(self.nodes.count())).await;
         }
     }
 
-    /// Reads the check of a submission through one node, and judges it. Returns whether nothing more is to be learnt.
-    async fn look(&self, submitted: Submitted, node: u32) -> bool {
+    /// Reads a submission's check through `node` and verifies it. Returns false if the check is pending or the node
+    /// gave no answer.
+    async fn verify_check(&self, submitted: Submitted, node: u32) -> bool {
         let call = self.world.clock.now();
-        let answer = self.nodes.call(node, self.world.service.admin_token(), None, submitted.question()).await;
+        let answer = self.nodes.call(node, self.world.service.admin_token(), None, submitted.check_request()).await;
         let end = self.world.clock.now();
-        let wrong = match answer {
+        let error = match answer {
             Answer::Done(v1::GetCheckResponse { check: Some(check) }) => {
-                let seen =
-                    Sighting { work: submitted.work, version: check.version, state: state(check), node, call, end };
-                let has_ended = seen.state != State::Open;
-                if let Some(finding) = lock(&self.outcomes).see(seen) {
-                    self.world.find(finding);
+                let observed =
+                    Observation { work: submitted.work, version: check.version, state: state(check), node, call, end };
+                let has_ended = observed.state != State::Pending;
+                if let Some(finding) = lock(&self.outcomes).observe(observed) {
+                    self.world.add_finding(finding);
                 }
                 return has_ended;
             }
@@ -156,23 +157,23 @@ impl Checking {
             Answer::Refused(refusal) => format!("its check cannot be read: {}", refusal.message),
             Answer::NotDone(_) | Answer::Unknown(_) => return false,
         };
-        self.find(&submitted.to_string(), wrong);
+        self.report_violation(&submitted.to_string(), error);
         true
     }
 
-    /// Kills or pauses one runner after the other, for ever.
-    pub async fn disturb(&self, seed: u64, length: Duration) {
-        let mut dice = Dice::new(seed, DICE + 3);
+    /// Kills or pauses random runners, one at a time. Never returns.
+    pub async fn inject_faults(&self, seed: u64, run_length: Duration) {
+        let mut dice = Dice::new(seed, FIRST_STREAM + 3);
         loop {
             tokio::time::sleep(dice.millis(1_000, 4_000)).await;
-            if let Err(why) = self.fault(&mut dice, length).await {
-                self.find("a fault of a runner", why);
+            if let Err(why) = self.inject_fault(&mut dice, run_length).await {
+                self.report_violation("a fault of a runner", why);
             }
         }
     }
 
-    async fn fault(&self, dice: &mut Dice, length: Duration) -> Result<(), String> {
-        self.watch();
+    async fn inject_fault(&self, dice: &mut Dice, run_length: Duration) -> Result<(), String> {
+        self.report_runner_exits();
         let runner = usize::try_from(dice.below(lock(&self.runners).count() as u64)).unwrap_or(0);
         let number = lock(&self.outcomes).begin_fault();
         let (kind, hold) = if dice.chance(60) {
@@ -180,7 +181,10 @@ impl Checking {
             ("kill_runner", dice.millis(100, 1_500))
         } else {
             lock(&self.runners).pause(runner)?;
-            ("pause_runner", if length >= LONG_RUN && dice.chance(10) { LONG_PAUSE } else { dice.millis(500, 4_000) })
+            (
+                "pause_runner",
+                if run_length >= LONG_RUN && dice.chance(10) { LONG_PAUSE } else { dice.millis(500, 4_000) },
+            )
         };
         *lock(&self.faults).entry(kind).or_default() += 1;
         let now = Duration::from_nanos(self.world.clock.now()).as_secs_f64();
@@ -191,10 +195,10 @@ impl Checking {
         Ok(())
     }
 
-    /// Looks after the runners: none may end without a signal.
-    fn watch(&self) {
-        for (runner, why) in lock(&self.runners).fallen() {
-            self.find(&format!("runner {runner}"), why);
+    /// Reports a violation for each runner that exited without being signalled.
+    fn report_runner_exits(&self) {
+        for (runner, why) in lock(&self.runners).take_exited() {
+            self.report_violation(&format!("runner {runner}"), why);
         }
     }
 }
@@ -207,6 +211,6 @@ fn state(check: v1::Check) -> State {
             State::Checked(points, report.tests.into_iter().map(|test| test.output).collect())
         }
         CheckState::Failed => State::Failed(check.failure),
-        CheckState::Waiting | CheckState::Running | CheckState::Unspecified => State::Open,
+        CheckState::Waiting | CheckState::Running | CheckState::Unspecified => State::Pending,
     }
 }

@@ -1,7 +1,7 @@
-//! One network namespace for each node, joined by a bridge, and nft's rules in each of them.
+//! Sets up one network namespace per node, connected by a bridge, and manages the nftables rules in each.
 //!
-//! A node without TLS listens on loopback addresses only, so 127.X.Y.0/24 lives on the virtual links here:
-//! `route_localnet` lets the kernel carry it, and nothing but 127.0.0.1 stays on `lo`.
+//! A node without TLS only listens on loopback addresses, so the virtual links use 127.X.Y.0/24. `route_localnet` lets
+//! the kernel route these addresses, and only 127.0.0.1 stays on `lo`.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -11,49 +11,49 @@ use std::process::{Command, Output, Stdio};
 
 use super::{Addresses, Cuts};
 
-/// The directory in which `ip netns` keeps namespaces, covered by a tmpfs of this run.
+/// The directory in which `ip netns` keeps namespaces. The run mounts a private tmpfs over it.
 const NAMESPACES: &str = "/run/netns";
 
-/// The kernel of this run's world.
+/// A handle to the network namespaces and firewall rules of a run.
 #[derive(Clone, Debug)]
 pub struct Kernel {
     addresses: Addresses,
 }
 
 impl Kernel {
-    /// Makes the namespaces and links. Only inside a network and mount namespace of the run's own.
+    /// Creates the namespaces and links. Must only be called inside the run's own network and mount namespaces.
     pub fn build(addresses: &Addresses) -> Result<Self, String> {
-        run("sh", &["-euc", &building(addresses)])?;
+        run("sh", &["-euc", &setup_script(addresses)])?;
         Ok(Self { addresses: addresses.clone() })
     }
 
-    /// Checks that nft can be used here; says why not.
+    /// Checks that `nft` works on this machine. Returns the reason if it doesn't.
     pub fn has_nft() -> Result<(), String> {
         run("nft", &["list", "ruleset"]).map(drop)
     }
 
-    /// Returns what runs a program in a node's namespace: it becomes the program itself, so that its process is the
-    /// node's.
-    pub fn enter(node: u32) -> Vec<String> {
+    /// Returns the command prefix that runs a program in a node's namespace. `nsenter` execs the program, so the
+    /// child's process id is the program's.
+    pub fn nsenter_prefix(node: u32) -> Vec<String> {
         let path: PathBuf = [NAMESPACES, &format!("n{node}")].iter().collect();
         vec!["nsenter".into(), format!("--net={}", path.display()), "--".into()]
     }
 
-    /// Puts exactly these faults in force.
-    pub fn rule(&self, cuts: &Cuts, loss: &[(u32, u64)]) -> Result<(), String> {
-        for node in 1..=self.addresses.places() {
+    /// Replaces the rules in all namespaces, so that exactly these cuts and losses apply.
+    pub fn apply_rules(&self, cuts: &Cuts, loss: &[(u32, u64)]) -> Result<(), String> {
+        for node in 1..=self.addresses.slot_count() {
             let rules = rules(&self.addresses, node, cuts, loss);
-            let mut command: Vec<String> = Self::enter(node);
+            let mut command: Vec<String> = Self::nsenter_prefix(node);
             command.extend(["nft".into(), "-f".into(), "-".into()]);
-            feed(&command, &rules)?;
+            run_with_input(&command, &rules)?;
         }
         Ok(())
     }
 }
 
-fn building(addresses: &Addresses) -> String {
+fn setup_script(addresses: &Addresses) -> String {
     let net = &addresses.net;
-    // The order of the local route and of the addresses matters: what is left of 127.0.0.0/8 on lo would keep packets.
+    // The order of these commands matters. While lo still has 127.0.0.0/8, it swallows the packets meant for the links.
     let mut script = format!(
         "mount -t tmpfs none /run
          localnet='net.ipv4.conf.all.route_localnet=1 net.ipv4.conf.default.route_localnet=1'
@@ -66,7 +66,7 @@ fn building(addresses: &Addresses) -> String {
     for (from, to) in addresses.pairs() {
         let _ = writeln!(script, "ip addr add {}/32 dev hub", addresses.pair_host(from, to));
     }
-    for node in 1..=addresses.places() {
+    for node in 1..=addresses.slot_count() {
         let host = addresses.host(node);
         let _ = writeln!(
             script,
@@ -82,10 +82,10 @@ fn building(addresses: &Addresses) -> String {
     script
 }
 
-/// The rules of one node's namespace.
+/// Returns the nftables rules for one node's namespace.
 fn rules(addresses: &Addresses, node: u32, cuts: &Cuts, loss: &[(u32, u64)]) -> String {
     let others = |wanted: &dyn Fn(u32) -> bool| -> Option<String> {
-        let hosts: BTreeSet<String> = (1..=addresses.places())
+        let hosts: BTreeSet<String> = (1..=addresses.slot_count())
             .filter(|other| *other != node && wanted(*other))
             .flat_map(|other| [addresses.host(other), addresses.pair_host(node, other)])
             .collect();
@@ -105,35 +105,35 @@ fn rules(addresses: &Addresses, node: u32, cuts: &Cuts, loss: &[(u32, u64)]) -> 
     rules
 }
 
-/// Runs a program to its end; an error is what it said.
+/// Runs a program to completion and returns its stdout. If it fails, the error includes the first line of its stderr.
 pub fn run(program: &str, args: &[&str]) -> Result<String, String> {
     let output = Command::new(program).args(args).stdin(Stdio::null()).output();
-    told(program, &output.map_err(|error| format!("{program}: {error}"))?)
+    stdout_or_error(program, &output.map_err(|error| format!("{program}: {error}"))?)
 }
 
-fn feed(command: &[String], input: &str) -> Result<String, String> {
+fn run_with_input(command: &[String], input: &str) -> Result<String, String> {
     let program = command.join(" ");
-    let say = |error: std::io::Error| format!("{program}: {error}");
+    let describe = |error: std::io::Error| format!("{program}: {error}");
     let mut child = Command::new(&command[0])
         .args(&command[1..])
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
-        .map_err(say)?;
+        .map_err(describe)?;
     if let Some(mut stdin) = child.stdin.take() {
-        stdin.write_all(input.as_bytes()).map_err(say)?;
+        stdin.write_all(input.as_bytes()).map_err(describe)?;
     }
-    told(&program, &child.wait_with_output().map_err(say)?)
+    stdout_or_error(&program, &child.wait_with_output().map_err(describe)?)
 }
 
-fn told(program: &str, output: &Output) -> Result<String, String> {
+fn stdout_or_error(program: &str, output: &Output) -> Result<String, String> {
     if output.status.success() {
         return Ok(String::from_utf8_lossy(&output.stdout).into_owned());
     }
-    let said = String::from_utf8_lossy(&output.stderr);
-    let said = said.lines().find(|line| !line.trim().is_empty()).unwrap_or("it said nothing");
-    Err(format!("{program} failed ({}): {said}", output.status))
+    let stderr = String::from_utf8_lossy(&output.stderr);
+    let stderr = stderr.lines().find(|line| !line.trim().is_empty()).unwrap_or("it said nothing");
+    Err(format!("{program} failed ({}): {stderr}", output.status))
 }
 
 #[cfg(test)]
@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn a_one_way_cut_is_a_rule_of_the_sender_alone() {
+    fn one_way_cut_only_adds_rule_to_sender() {
         let cuts = Cuts::from([(1, 2)]);
         let sender = rules(&addresses(), 1, &cuts, &[]);
         assert!(sender.contains("ip daddr { 127.77.0.112, 127.77.0.2 } drop"), "{sender}");
@@ -154,7 +154,7 @@ mod tests {
     }
 
     #[test]
-    fn loss_hits_what_goes_to_nodes_and_not_what_goes_to_clients() {
+    fn packet_loss_spares_client_traffic() {
         let lossy = rules(&addresses(), 3, &Cuts::new(), &[(3, 20)]);
         let hosts = "127.77.0.1, 127.77.0.131, 127.77.0.132, 127.77.0.2";
         assert!(lossy.contains(&format!("ip daddr {{ {hosts} }} numgen random mod 100 < 20 drop")), "{lossy}");
@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_program_said_is_the_error() {
+    fn run_error_includes_stderr() {
         let error = run("sh", &["-c", "echo no such luck >&2; exit 3"]).unwrap_err();
         assert!(error.contains("no such luck"), "{error}");
         assert!(run("no-such-program", &[]).is_err());

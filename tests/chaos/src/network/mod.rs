@@ -1,10 +1,14 @@
-//! The network between the nodes, and its faults.
+//! The network between the nodes, with injectable partitions, packet loss and delays.
 //!
-//! Node I reaches node J through a proxy of the run that listens at an address for this pair alone, and J knows I by the
-//! address of the pair the other way round. In namespaces each node's kernel also has rules (`kernel.rs`) that lose what
-//! it sends to J: at the pair's address and at J's own, where calls of clients are passed on to. So a partition takes
-//! packets away, without a word to either side, and it can be one-way. Without namespaces the proxies hold back what they
-//! carry, which cuts the replicas off and leaves the passing on of calls alone.
+//! Node I reaches node J through a proxy that listens on an address reserved for the pair (I, J). J sees the connection
+//! as coming from the address of the pair (J, I).
+//!
+//! With namespaces, partitions are nftables rules (see `kernel.rs`). They drop I's packets to the pair's address, and
+//! also to J's own address, which forwarded client calls use. Such a partition is silent on both sides and can be
+//! one-way.
+//!
+//! Without namespaces, the proxies hold back their traffic instead. This partitions the replicas, but doesn't affect
+//! forwarded client calls.
 
 use std::collections::BTreeSet;
 use std::io;
@@ -16,95 +20,98 @@ pub mod kernel;
 pub mod proxy;
 
 use kernel::Kernel;
-use proxy::{Proxies, Weather};
+use proxy::{DelayRange, Proxies};
 
-/// The cut directions: with `(I, J)`, nothing that I sends reaches J.
+/// The blocked directions. If the set contains `(I, J)`, nothing that node I sends reaches node J.
 pub type Cuts = BTreeSet<(u32, u32)>;
 
-/// Clients are served here.
+/// The port on which nodes listen for clients.
 pub const CLIENT_PORT: u16 = 7600;
-/// Peers are served here, by nodes and by proxies.
+/// The port on which nodes and proxies listen for peers.
 pub const PEER_PORT: u16 = 7601;
 
-/// The addresses of a run. A run has a *place* more than nodes, which is free for the next node to join: `127.X.Y.P` is the host of
-/// place P, and a place has a namespace, a disk and proxies of its own.
+/// Maps nodes to their addresses. A node is identified in three ways:
 ///
-/// Nodes are replaced oldest first, so that the cluster's numbers follow each other: of the nodes 1 to `nodes`, which is what
-/// everybody else speaks of, node I is at each moment the member with the I-th number that is in use.
+/// * Its *slot* stands for a machine, with its own namespace, disk and proxies. Slot S has the host `127.X.Y.S`. There
+///   is one more slot than there are nodes, so that a new node can join.
+/// * Its *member id* is the number that the cluster knows it by. Nodes are replaced oldest first, so the ids in use are
+///   always consecutive.
+/// * Its *node number* goes from 1 to `nodes`, and is used by the rest of this crate. Node I is always the member with
+///   the I-th lowest id in use.
 #[derive(Clone, Debug)]
 pub struct Addresses {
-    /// `127.X.Y`.
+    /// The first three octets of every address, `127.X.Y`.
     pub net: String,
     /// The number of nodes.
     pub nodes: u32,
-    /// The number of members replaced since the founding.
+    /// The number of members replaced since the cluster was created.
     replaced: Arc<AtomicU32>,
 }
 
 impl Addresses {
-    /// Of a cluster that was just founded.
+    /// Creates the addresses of a new cluster.
     pub fn new(net: impl Into<String>, nodes: u32) -> Self {
         Self { net: net.into(), nodes, replaced: Arc::default() }
     }
 
-    /// Places are 1 to this.
-    pub fn places(&self) -> u32 {
+    /// Returns the number of slots. Slots are numbered from 1.
+    pub fn slot_count(&self) -> u32 {
         self.nodes + 1
     }
 
-    /// The number that the cluster knows a node by; of one more than there are, the next one's.
-    pub fn number(&self, node: u32) -> u32 {
+    /// Returns a node's current member id. For `nodes + 1`, returns the id of the next member to join.
+    pub fn member_id(&self, node: u32) -> u32 {
         self.replaced.load(Ordering::Relaxed) + node
     }
 
-    /// Returns where the member with a number is, was or will be.
-    pub fn place_of(&self, number: u32) -> u32 {
-        (number - 1) % self.places() + 1
+    /// Returns the slot of a past, current or future member.
+    pub fn slot_of_member(&self, member_id: u32) -> u32 {
+        (member_id - 1) % self.slot_count() + 1
     }
 
-    /// Returns where a node is.
-    pub fn place(&self, node: u32) -> u32 {
-        self.place_of(self.number(node))
+    /// Returns a node's current slot.
+    pub fn slot(&self, node: u32) -> u32 {
+        self.slot_of_member(self.member_id(node))
     }
 
-    /// The oldest member is replaced by the next one.
-    pub fn move_on(&self) {
+    /// Records that the oldest member was replaced, which shifts every node number to the next member.
+    pub fn record_replacement(&self) {
         self.replaced.fetch_add(1, Ordering::Relaxed);
     }
 
-    /// A place's own host.
-    pub fn host(&self, place: u32) -> String {
-        format!("{}.{place}", self.net)
+    /// Returns a slot's IP address.
+    pub fn host(&self, slot: u32) -> String {
+        format!("{}.{slot}", self.net)
     }
 
-    /// Returns where clients are served at a place.
-    pub fn client(&self, place: u32) -> String {
-        format!("{}:{CLIENT_PORT}", self.host(place))
+    /// Returns the address on which a slot listens for clients.
+    pub fn client(&self, slot: u32) -> String {
+        format!("{}:{CLIENT_PORT}", self.host(slot))
     }
 
-    /// Returns where peers are served at a place.
-    pub fn peer(&self, place: u32) -> String {
-        format!("{}:{PEER_PORT}", self.host(place))
+    /// Returns the address on which a slot listens for peers.
+    pub fn peer(&self, slot: u32) -> String {
+        format!("{}:{PEER_PORT}", self.host(slot))
     }
 
-    /// The host by which the place `from` knows the place `to`.
+    /// Returns the IP address under which slot `from` sees slot `to`.
     pub fn pair_host(&self, from: u32, to: u32) -> String {
         format!("{}.{}", self.net, 100 + 10 * from + to)
     }
 
-    /// Returns where `from` reaches `to`.
+    /// Returns the address of the proxy through which slot `from` connects to slot `to`.
     pub fn pair(&self, from: u32, to: u32) -> String {
         format!("{}:{PEER_PORT}", self.pair_host(from, to))
     }
 
-    /// Every ordered pair of places.
+    /// Returns all ordered pairs of distinct slots.
     pub fn pairs(&self) -> Vec<(u32, u32)> {
-        let places = self.places();
-        (1..=places).flat_map(|from| (1..=places).filter(move |to| *to != from).map(move |to| (from, to))).collect()
+        let slots = self.slot_count();
+        (1..=slots).flat_map(|from| (1..=slots).filter(move |to| *to != from).map(move |to| (from, to))).collect()
     }
 }
 
-/// The network of a run.
+/// Controls the network faults of a run.
 #[derive(Debug)]
 pub struct Network {
     addresses: Addresses,
@@ -115,50 +122,50 @@ pub struct Network {
 }
 
 impl Network {
-    /// A network without faults. With a kernel, partitions and loss are its.
+    /// Starts a network without faults. If `kernel` is given, it implements partitions and packet loss.
     pub async fn open(addresses: &Addresses, kernel: Option<Kernel>) -> io::Result<Self> {
         let proxies = Proxies::open(addresses).await?;
         Ok(Self { addresses: addresses.clone(), kernel, proxies, cuts: Cuts::new(), loss: Vec::new() })
     }
 
-    /// Returns what partitions are made of, in words.
-    pub fn words(&self) -> &'static str {
+    /// Describes how partitions are implemented in this run.
+    pub fn partition_method(&self) -> &'static str {
         if self.kernel.is_some() { "packets are dropped" } else { "proxies hold back" }
     }
 
-    /// Cuts exactly these.
+    /// Blocks exactly the directions in `cuts`, replacing any earlier partition.
     pub fn cut(&mut self, cuts: Cuts) -> Result<(), String> {
-        let place = |node| self.addresses.place(node);
-        self.cuts = cuts.into_iter().map(|(from, to)| (place(from), place(to))).collect();
+        let slot = |node| self.addresses.slot(node);
+        self.cuts = cuts.into_iter().map(|(from, to)| (slot(from), slot(to))).collect();
         if let Some(kernel) = &self.kernel {
-            return kernel.rule(&self.cuts, &self.loss);
+            return kernel.apply_rules(&self.cuts, &self.loss);
         }
         self.proxies.cut(&self.cuts);
         Ok(())
     }
 
-    /// Loses so many of a hundred packets that these nodes send to others; none for nobody.
-    pub fn lose(&mut self, loss: Vec<(u32, u64)>) -> Result<(), String> {
-        self.loss = loss.into_iter().map(|(node, percent)| (self.addresses.place(node), percent)).collect();
+    /// Sets the percentage of outgoing peer packets that each listed node loses. An empty list disables packet loss.
+    pub fn set_loss(&mut self, loss: Vec<(u32, u64)>) -> Result<(), String> {
+        self.loss = loss.into_iter().map(|(node, percent)| (self.addresses.slot(node), percent)).collect();
         match &self.kernel {
-            Some(kernel) => kernel.rule(&self.cuts, &self.loss),
+            Some(kernel) => kernel.apply_rules(&self.cuts, &self.loss),
             None if self.loss.is_empty() => Ok(()),
             None => Err("packets are lost only in network namespaces with nft".into()),
         }
     }
 
-    /// Delays what goes to and from this node, or between all.
-    pub fn delay(&self, node: Option<u32>, least: Duration, most: Duration) {
-        let place = node.map(|node| self.addresses.place(node));
-        self.proxies.weather(|from, to| {
-            let hit = place.is_none_or(|place| place == from || place == to);
-            if hit { Weather { least, most } } else { Weather::default() }
+    /// Delays traffic to and from `node`, or between all nodes if `node` is `None`.
+    pub fn delay(&self, node: Option<u32>, min: Duration, max: Duration) {
+        let slot = node.map(|node| self.addresses.slot(node));
+        self.proxies.set_delays(|from, to| {
+            let affected = slot.is_none_or(|slot| slot == from || slot == to);
+            if affected { DelayRange { min, max } } else { DelayRange::default() }
         });
     }
 
-    /// No delay any more.
-    pub fn calm(&self) {
-        self.proxies.weather(|_, _| Weather::default());
+    /// Removes all delays.
+    pub fn clear_delay(&self) {
+        self.proxies.set_delays(|_, _| DelayRange::default());
     }
 }
 
@@ -167,7 +174,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_pair_has_an_address_of_its_own() {
+    fn pair_addresses_are_unique() {
         let addresses = Addresses::new("127.77.0", 5);
         let pairs = addresses.pairs();
         assert_eq!(pairs.len(), 30);
@@ -178,13 +185,13 @@ mod tests {
     }
 
     #[test]
-    fn the_place_of_the_oldest_is_the_next_ones_when_it_has_left() {
+    fn next_member_reuses_freed_slot() {
         let addresses = Addresses::new("127.77.0", 3);
-        let places = |addresses: &Addresses| (1..=4).map(|node| addresses.place(node)).collect::<Vec<_>>();
-        assert_eq!(places(&addresses), [1, 2, 3, 4]);
-        addresses.clone().move_on();
-        assert_eq!((places(&addresses), addresses.number(1)), (vec![2, 3, 4, 1], 2));
-        (0..3).for_each(|_| addresses.move_on());
-        assert_eq!((places(&addresses), addresses.number(4)), (vec![1, 2, 3, 4], 8));
+        let slots = |addresses: &Addresses| (1..=4).map(|node| addresses.slot(node)).collect::<Vec<_>>();
+        assert_eq!(slots(&addresses), [1, 2, 3, 4]);
+        addresses.clone().record_replacement();
+        assert_eq!((slots(&addresses), addresses.member_id(1)), (vec![2, 3, 4, 1], 2));
+        (0..3).for_each(|_| addresses.record_replacement());
+        assert_eq!((slots(&addresses), addresses.member_id(4)), (vec![1, 2, 3, 4], 8));
     }
 }

@@ -1,4 +1,5 @@
-//! TCP proxies between the nodes: one for each ordered pair. They delay, and where there are no namespaces they cut.
+//! TCP proxies between the nodes, one for each ordered pair. They add delays, and also implement partitions if
+//! namespaces are unavailable.
 
 use std::collections::BTreeMap;
 use std::io;
@@ -14,64 +15,64 @@ use tokio::time::Instant;
 use super::{Addresses, Cuts, PEER_PORT};
 use crate::dice::Dice;
 
-/// Bytes read at once.
-const CHUNK: usize = 64 * 1024;
-/// Chunks under way in one direction: more wait in the sender's own buffers.
-const UNDER_WAY: usize = 64;
+/// The maximum number of bytes per read.
+const CHUNK_BYTES: usize = 64 * 1024;
+/// The maximum number of chunks queued in one direction. Further data waits in the sender's buffers.
+const MAX_QUEUED_CHUNKS: usize = 64;
 
-/// The delay of messages.
+/// The range from which each chunk's delay is drawn.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Weather {
-    /// At least.
-    pub least: Duration,
-    /// At most; nothing overtakes anything.
-    pub most: Duration,
+pub struct DelayRange {
+    /// The minimum delay.
+    pub min: Duration,
+    /// The maximum delay. Chunks are never reordered, even if their delays differ.
+    pub max: Duration,
 }
 
-/// The faults of one direction of a pair.
+/// The faults on one direction of the link between two nodes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Passage {
-    closed: bool,
-    weather: Weather,
+struct LinkState {
+    blocked: bool,
+    delay: DelayRange,
 }
 
-/// The proxies of a run. They end with the runtime.
+/// Controls the proxies of a run. They keep running until the Tokio runtime shuts down.
 #[derive(Debug)]
 pub struct Proxies {
-    passages: BTreeMap<(u32, u32), watch::Sender<Passage>>,
+    links: BTreeMap<(u32, u32), watch::Sender<LinkState>>,
 }
 
 impl Proxies {
-    /// Opens all of them.
+    /// Starts a proxy for every ordered pair of slots.
     pub async fn open(addresses: &Addresses) -> io::Result<Self> {
-        let passages: BTreeMap<_, _> =
-            addresses.pairs().into_iter().map(|pair| (pair, watch::Sender::new(Passage::default()))).collect();
+        let links: BTreeMap<_, _> =
+            addresses.pairs().into_iter().map(|pair| (pair, watch::Sender::new(LinkState::default()))).collect();
         for (from, to) in addresses.pairs() {
             let listen = parse(&addresses.pair(from, to))?;
             let listener = TcpListener::bind(listen)
                 .await
                 .map_err(|error| io::Error::new(error.kind(), format!("a proxy cannot listen on {listen}: {error}")))?;
             let target = parse(&addresses.peer(to))?;
-            let face = parse(&format!("{}:0", addresses.pair_host(to, from)))?;
-            let (there, back) = (passages[&(from, to)].subscribe(), passages[&(to, from)].subscribe());
-            tokio::spawn(serve(listener, face, target, there, back));
+            let source = parse(&format!("{}:0", addresses.pair_host(to, from)))?;
+            let (forward, backward) = (links[&(from, to)].subscribe(), links[&(to, from)].subscribe());
+            tokio::spawn(serve(listener, source, target, forward, backward));
         }
-        Ok(Self { passages })
+        Ok(Self { links })
     }
 
-    /// Cuts exactly these.
+    /// Blocks exactly the directions in `cuts`, and unblocks all others.
     pub fn cut(&self, cuts: &Cuts) {
-        for (pair, passage) in &self.passages {
-            let closed = cuts.contains(pair);
-            passage.send_if_modified(|passage| std::mem::replace(&mut passage.closed, closed) != closed);
+        for (pair, link) in &self.links {
+            let blocked = cuts.contains(pair);
+            link.send_if_modified(|link| std::mem::replace(&mut link.blocked, blocked) != blocked);
         }
     }
 
-    /// Sets the weather of every direction.
-    pub fn weather(&self, of: impl Fn(u32, u32) -> Weather) {
-        for ((from, to), passage) in &self.passages {
-            let weather = of(*from, *to);
-            passage.send_if_modified(|passage| std::mem::replace(&mut passage.weather, weather) != weather);
+    /// Sets the delay of every direction to `delay_for(from, to)`.
+    pub fn set_delays(&self, delay_for: impl Fn(u32, u32) -> DelayRange) {
+        for ((from, to), link) in &self.links {
+            let delay = delay_for(*from, *to);
+            link.send_if_modified(|link| std::mem::replace(&mut link.delay, delay) != delay);
         }
     }
 }
@@ -82,93 +83,94 @@ fn parse(address: &str) -> io::Result<SocketAddr> {
 
 async fn serve(
     listener: TcpListener,
-    face: SocketAddr,
+    source: SocketAddr,
     target: SocketAddr,
-    there: watch::Receiver<Passage>,
-    back: watch::Receiver<Passage>,
+    forward: watch::Receiver<LinkState>,
+    backward: watch::Receiver<LinkState>,
 ) {
     debug_assert_eq!(target.port(), PEER_PORT);
     loop {
         match listener.accept().await {
-            Ok((near, _)) => {
-                tokio::spawn(carry(near, face, target, there.clone(), back.clone()));
+            Ok((inbound, _)) => {
+                tokio::spawn(proxy_connection(inbound, source, target, forward.clone(), backward.clone()));
             }
-            // Out of descriptors, or a connection that was gone at once: the next one may do.
+            // Either we ran out of file descriptors or the connection was aborted. The next accept may succeed.
             Err(_) => tokio::time::sleep(Duration::from_millis(50)).await,
         }
     }
 }
 
-/// One connection. Where the far end does not answer, the near one is closed: that is what it would have met.
-async fn carry(
-    near: TcpStream,
-    face: SocketAddr,
+/// Proxies one connection. If the target is unreachable, closes the incoming connection, since a direct one would have
+/// failed too.
+async fn proxy_connection(
+    inbound: TcpStream,
+    source: SocketAddr,
     target: SocketAddr,
-    mut there: watch::Receiver<Passage>,
-    back: watch::Receiver<Passage>,
+    mut forward: watch::Receiver<LinkState>,
+    backward: watch::Receiver<LinkState>,
 ) {
-    if open(&mut there).await.is_none() {
+    if await_unblocked(&mut forward).await.is_none() {
         return;
     }
-    let Ok(far) = dial(face, target).await else { return };
-    // Small messages are not to be gathered.
-    if near.set_nodelay(true).and_then(|()| far.set_nodelay(true)).is_err() {
+    let Ok(outbound) = dial(source, target).await else { return };
+    // Disable Nagle's algorithm, so that small messages aren't held back.
+    if inbound.set_nodelay(true).and_then(|()| outbound.set_nodelay(true)).is_err() {
         return;
     }
-    let (near_read, near_write) = near.into_split();
-    let (far_read, far_write) = far.into_split();
-    tokio::join!(pump(near_read, far_write, there), pump(far_read, near_write, back));
+    let (inbound_read, inbound_write) = inbound.into_split();
+    let (outbound_read, outbound_write) = outbound.into_split();
+    tokio::join!(pump(inbound_read, outbound_write, forward), pump(outbound_read, inbound_write, backward));
 }
 
-async fn dial(face: SocketAddr, target: SocketAddr) -> io::Result<TcpStream> {
+async fn dial(source: SocketAddr, target: SocketAddr) -> io::Result<TcpStream> {
     let socket = TcpSocket::new_v4()?;
-    socket.bind(face)?;
+    socket.bind(source)?;
     socket.connect(target).await
 }
 
-/// Waits until the passage is open; none when the run is over.
-async fn open(passage: &mut watch::Receiver<Passage>) -> Option<Passage> {
-    passage.wait_for(|passage| !passage.closed).await.ok().map(|passage| *passage)
+/// Waits until the link is unblocked and returns its state. Returns `None` if the run is over.
+async fn await_unblocked(link: &mut watch::Receiver<LinkState>) -> Option<LinkState> {
+    link.wait_for(|link| !link.blocked).await.ok().map(|link| *link)
 }
 
-/// Carries one direction of a connection until either end is gone.
-async fn pump(mut from: OwnedReadHalf, to: OwnedWriteHalf, mut passage: watch::Receiver<Passage>) {
-    let (sender, receiver) = mpsc::channel(UNDER_WAY);
-    let writer = tokio::spawn(deliver(receiver, to, passage.clone()));
+/// Forwards one direction of a connection until either end closes.
+async fn pump(mut from: OwnedReadHalf, to: OwnedWriteHalf, mut link: watch::Receiver<LinkState>) {
+    let (sender, receiver) = mpsc::channel(MAX_QUEUED_CHUNKS);
+    let writer = tokio::spawn(deliver(receiver, to, link.clone()));
     let mut dice = Dice::new(0, 0);
     let mut due = Instant::now();
     loop {
-        let mut chunk = vec![0; CHUNK];
+        let mut chunk = vec![0; CHUNK_BYTES];
         let count = match from.read(&mut chunk).await {
             Ok(0) | Err(_) => break,
             Ok(count) => count,
         };
         chunk.truncate(count);
-        let Some(Passage { weather, .. }) = open(&mut passage).await else { break };
-        let span = u64::try_from(weather.most.saturating_sub(weather.least).as_millis()).unwrap_or(0);
-        let late = weather.least + Duration::from_millis(dice.below(span + 1));
-        due = due.max(Instant::now() + late);
+        let Some(LinkState { delay, .. }) = await_unblocked(&mut link).await else { break };
+        let span = u64::try_from(delay.max.saturating_sub(delay.min).as_millis()).unwrap_or(0);
+        let latency = delay.min + Duration::from_millis(dice.below(span + 1));
+        due = due.max(Instant::now() + latency);
         if sender.send((due, chunk)).await.is_err() {
             break;
         }
     }
     drop(sender);
-    // The bytes read so far are delivered. The other direction reports how it ended.
+    // Wait until the bytes read so far are delivered. Any failure shows up in the other direction.
     let _ = writer.await;
 }
 
 async fn deliver(
     mut chunks: mpsc::Receiver<(Instant, Vec<u8>)>,
     mut to: OwnedWriteHalf,
-    mut passage: watch::Receiver<Passage>,
+    mut link: watch::Receiver<LinkState>,
 ) {
     while let Some((due, chunk)) = chunks.recv().await {
         tokio::time::sleep_until(due).await;
-        if open(&mut passage).await.is_none() || to.write_all(&chunk).await.is_err() {
+        if await_unblocked(&mut link).await.is_none() || to.write_all(&chunk).await.is_err() {
             break;
         }
     }
-    // The other end may be gone already.
+    // Ignore errors, since the other end may have closed already.
     let _ = to.shutdown().await;
 }
 
@@ -176,8 +178,8 @@ async fn deliver(
 mod tests {
     use super::*;
 
-    /// Two nodes on a net of the test's own, the second one echoing.
-    async fn echoing(net: &str) -> (Proxies, TcpStream) {
+    /// Starts an echo server in slot 2 and connects to it through slot 1's proxy. Each test must use a different `net`.
+    async fn connect_to_echo_server(net: &str) -> (Proxies, TcpStream) {
         let addresses = Addresses::new(net, 1);
         let listener = TcpListener::bind(addresses.peer(2)).await.unwrap();
         tokio::spawn(async move {
@@ -204,17 +206,17 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_is_delayed_comes_late_and_whole() {
-        let (proxies, mut stream) = echoing("127.78.1").await;
+    async fn delayed_data_arrives_late_but_intact() {
+        let (proxies, mut stream) = connect_to_echo_server("127.78.1").await;
         echo(&mut stream).await;
-        let (least, most) = (Duration::from_millis(50), Duration::from_millis(60));
-        proxies.weather(|from, _| if from == 1 { Weather { least, most } } else { Weather::default() });
-        assert!(echo(&mut stream).await >= least);
+        let (min, max) = (Duration::from_millis(50), Duration::from_millis(60));
+        proxies.set_delays(|from, _| if from == 1 { DelayRange { min, max } } else { DelayRange::default() });
+        assert!(echo(&mut stream).await >= min);
     }
 
     #[tokio::test]
-    async fn what_is_cut_one_way_comes_after_the_cut() {
-        let (proxies, mut stream) = echoing("127.78.2").await;
+    async fn blocked_data_arrives_after_partition_heals() {
+        let (proxies, mut stream) = connect_to_echo_server("127.78.2").await;
         echo(&mut stream).await;
         // Nothing that 2 sends reaches 1, so the echo waits.
         proxies.cut(&Cuts::from([(2, 1)]));

@@ -1,7 +1,7 @@
-//! `feedback upload cs101/hw1 DIR`: scores, words and files out of a folder.
+//! Runs `feedback upload`, which saves the scores, comments and files in a grading folder.
 //!
-//! Feedback that is unchanged in the folder stays as it is. The rest is previewed first, by the cluster
-//! itself: when one student's feedback would be refused, nobody's is saved. Done again it saves what changed since.
+//! Unchanged feedback is skipped. The server first previews the rest, and if it would refuse any student's feedback,
+//! nothing is saved. Running the command again saves only the newer changes.
 
 use std::collections::BTreeMap;
 
@@ -10,35 +10,36 @@ use lectern_client::Code;
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
-use super::sheet::Given;
-use super::written::{Gathered, Written, gather};
+use super::sheet::Baseline;
+use super::written::{EditedFeedback, FolderFeedback, read_feedback};
 use super::{FetchedState, Layout};
 use crate::cli::{FeedbackCommand, UploadFeedbackArgs};
 
-/// Students of one call, and those of them with files to upload: an account has only so many open uploads.
-const STUDENTS: usize = 200;
-const UPLOADS: usize = 10;
-/// Bytes of words in one call.
-const WORDS: usize = 1 << 20;
+/// The maximum number of students in one call.
+const MAX_BATCH_STUDENTS: usize = 200;
+/// The maximum number of file uploads in one call. The server limits each account's open uploads.
+const MAX_BATCH_UPLOADS: usize = 10;
+/// The maximum size of the feedback text in one call, in bytes.
+const MAX_BATCH_TEXT_BYTES: usize = 1 << 20;
 
 pub async fn run(command: FeedbackCommand, session: &Session) -> Result<()> {
     let FeedbackCommand::Upload(args) = command;
     let layout = Layout::new(&args.nbgrader, &args.assignment);
-    // Until everything is saved and noted nobody else is at work in it.
-    let mut folder = super::reopen(&args.dir, &layout, &args.assignment)?;
-    let Gathered { written, untouched } = gather(&args, &layout, folder.as_ref(), session).await?;
-    let told = preview(&args, &written, session).await?;
+    // Keep the folder locked against other runs until everything is saved and recorded.
+    let mut folder = super::open_existing(&args.dir, &layout, &args.assignment)?;
+    let FolderFeedback { edited, untouched } = read_feedback(&args, &layout, folder.as_ref(), session).await?;
+    let previewed = preview(&args, &edited, session).await?;
     if args.preview {
-        return show(&[told, untouched].concat(), true, session);
+        return show(&[previewed, untouched].concat(), true, session);
     }
-    let saved = save(&args, written, told, session).await?;
+    let saved = save(&args, edited, previewed, session).await?;
     if let Some(folder) = &mut folder {
-        // Also what was there already: an upload that broke off may have saved it.
+        // Record unchanged feedback too, because an interrupted upload may have saved it without recording it.
         for (username, change) in &saved {
             let grade = change.after.clone().unwrap_or_default();
-            FetchedState { attempt: grade.attempt, revision: grade.revision }.note(username, folder)?;
+            FetchedState { attempt: grade.attempt, revision: grade.revision }.save(username, folder)?;
             if args.scores.is_none() {
-                Given::of(Some(&grade)).note(username, folder)?;
+                Baseline::from_grade(Some(&grade)).save(username, folder)?;
             }
         }
     }
@@ -55,32 +56,44 @@ fn request(args: &UploadFeedbackArgs, students: Vec<v1::StudentFeedback>) -> v1:
     }
 }
 
-/// Rows in as many parts as calls take.
-fn parts<T>(rows: Vec<T>, weight: impl Fn(&T) -> (usize, bool)) -> Vec<Vec<T>> {
-    let mut parts: Vec<Vec<T>> = Vec::new();
-    let (mut words, mut uploads) = (0, 0);
+/// Splits `rows` into batches that each fit in one call. `weight` returns a row's text size in bytes, and whether the
+/// row has files to upload.
+fn split_into_batches<T>(rows: Vec<T>, weight: impl Fn(&T) -> (usize, bool)) -> Vec<Vec<T>> {
+    let mut batches: Vec<Vec<T>> = Vec::new();
+    let (mut text_bytes, mut uploads) = (0, 0);
     for row in rows {
         let (bytes, has_upload) = weight(&row);
-        (words, uploads) = (words + bytes, uploads + usize::from(has_upload));
-        match parts.last_mut() {
-            Some(part) if part.len() < STUDENTS && words <= WORDS && uploads <= UPLOADS => part.push(row),
+        (text_bytes, uploads) = (text_bytes + bytes, uploads + usize::from(has_upload));
+        match batches.last_mut() {
+            Some(batch)
+                if batch.len() < MAX_BATCH_STUDENTS
+                    && text_bytes <= MAX_BATCH_TEXT_BYTES
+                    && uploads <= MAX_BATCH_UPLOADS =>
+            {
+                batch.push(row)
+            }
             _ => {
-                parts.push(vec![row]);
-                (words, uploads) = (bytes, usize::from(has_upload));
+                batches.push(vec![row]);
+                (text_bytes, uploads) = (bytes, usize::from(has_upload));
             }
         }
     }
-    parts
+    batches
 }
 
-/// Returns what would be saved. Refused, with every problem, when anything in it would be.
-async fn preview(args: &UploadFeedbackArgs, written: &[Written], session: &Session) -> Result<Vec<v1::FeedbackChange>> {
-    let rows: Vec<v1::StudentFeedback> = written.iter().map(|written| written.row.clone()).collect();
+/// Returns the changes that saving would make. If the server would refuse any row, returns an error that lists all the
+/// problems.
+async fn preview(
+    args: &UploadFeedbackArgs,
+    edited: &[EditedFeedback],
+    session: &Session,
+) -> Result<Vec<v1::FeedbackChange>> {
+    let rows: Vec<v1::StudentFeedback> = edited.iter().map(|edited| edited.row.clone()).collect();
     let (mut changes, mut problems) = (Vec::new(), Vec::new());
-    for part in parts(rows, |row| (row.feedback.as_ref().map_or(0, String::len), false)) {
-        let asked = v1::PreviewFeedbackRequest { feedback: Some(request(args, part)) };
-        match session.call(asked).await {
-            Ok(answer) => changes.extend(answer.changes),
+    for batch in split_into_batches(rows, |row| (row.feedback.as_ref().map_or(0, String::len), false)) {
+        let preview_request = v1::PreviewFeedbackRequest { feedback: Some(request(args, batch)) };
+        match session.call(preview_request).await {
+            Ok(response) => changes.extend(response.changes),
             Err(Error::Refused { rows, .. }) if !rows.is_empty() => problems.extend(rows),
             Err(error) => return Err(error),
         }
@@ -98,31 +111,32 @@ async fn preview(args: &UploadFeedbackArgs, written: &[Written], session: &Sessi
     })
 }
 
-/// Saves what the preview found to change, and says what came of it, each with what the folder calls the student.
+/// Saves the feedback that the preview reported as changed. Returns the outcome for every student, paired with the name
+/// that the folder uses for them.
 async fn save(
     args: &UploadFeedbackArgs,
-    written: Vec<Written>,
-    told: Vec<v1::FeedbackChange>,
+    edited: Vec<EditedFeedback>,
+    previewed: Vec<v1::FeedbackChange>,
     session: &Session,
 ) -> Result<Vec<(String, v1::FeedbackChange)>> {
-    let (mut changes, mut changing) = (Vec::new(), Vec::new());
-    for (written, change) in written.into_iter().zip(told) {
-        if change.changed { changing.push((written, change)) } else { changes.push((written.row.user, change)) }
+    let (mut changes, mut to_save) = (Vec::new(), Vec::new());
+    for (edited, change) in edited.into_iter().zip(previewed) {
+        if change.changed { to_save.push((edited, change)) } else { changes.push((edited.row.user, change)) }
     }
-    let has_upload = |written: &Written, change: &v1::FeedbackChange| {
+    let has_upload = |edited: &EditedFeedback, change: &v1::FeedbackChange| {
         let after = change.after.as_ref().map(|grade| &grade.feedback_files[..]).unwrap_or_default();
-        // A file without an id is one that the cluster does not have yet.
-        !written.files.is_empty() && after.iter().any(|file| file.file_id.is_empty())
+        // A file without an id hasn't been uploaded to the server yet.
+        !edited.files.is_empty() && after.iter().any(|file| file.file_id.is_empty())
     };
-    for part in parts(changing, |(written, change)| {
-        (written.row.feedback.as_ref().map_or(0, String::len), has_upload(written, change))
+    for batch in split_into_batches(to_save, |(edited, change)| {
+        (edited.row.feedback.as_ref().map_or(0, String::len), has_upload(edited, change))
     }) {
         let mut rows = Vec::new();
-        for (written, change) in part {
-            let mut row = written.row.clone();
-            if has_upload(&written, &change) {
+        for (edited, change) in batch {
+            let mut row = edited.row.clone();
+            if has_upload(&edited, &change) {
                 let course = &args.assignment.course;
-                row.upload_id = transfer::upload_named(course, &written.files, session).await?;
+                row.upload_id = transfer::upload_named(course, &edited.files, session).await?;
             }
             rows.push(row);
         }
@@ -132,7 +146,7 @@ async fn save(
     Ok(changes)
 }
 
-/// The same words for what would be saved and for what was.
+/// Prints the changes, either as a preview or as saved.
 fn show(changes: &[v1::FeedbackChange], preview: bool, session: &Session) -> Result<()> {
     let mut changes: Vec<&v1::FeedbackChange> = changes.iter().collect();
     changes.sort_by_cached_key(|change| change.student.clone().unwrap_or_default().username);
@@ -149,12 +163,12 @@ fn show(changes: &[v1::FeedbackChange], preview: bool, session: &Session) -> Res
             let score = |grade: Option<&v1::Grade>| grade.map_or_else(|| "–".into(), |grade| text::points(grade.score));
             let files: Vec<&str> = after.feedback_files.iter().map(|file| &*file.name).collect();
             let student = change.student.clone().unwrap_or_default();
-            let words = text::clean(after.feedback.lines().next().unwrap_or_default());
+            let first_line = text::clean(after.feedback.lines().next().unwrap_or_default());
             vec![
                 student.username,
                 format!("{} → {}", score(before), score(Some(&after))),
                 remarks(before, &after),
-                words,
+                first_line,
                 files.join(", "),
             ]
         });
@@ -164,7 +178,7 @@ fn show(changes: &[v1::FeedbackChange], preview: bool, session: &Session) -> Res
     })
 }
 
-/// Returns what else is to be known of a new score.
+/// Returns notes on a new score: whether it is for a different attempt than before, and any late deduction.
 fn remarks(before: Option<&v1::Grade>, after: &v1::Grade) -> String {
     let earlier = before.map(|grade| grade.attempt).filter(|attempt| ![0, after.attempt].contains(attempt));
     let moved = earlier.map(|earlier| format!("for attempt {} instead of {earlier}", after.attempt));
@@ -197,7 +211,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_score_for_another_attempt_says_so() {
+    fn remarks_mention_changed_attempt_and_deduction() {
         let grade = |attempt, points_deducted| v1::Grade { attempt, points_deducted, ..v1::Grade::default() };
         assert_eq!(
             remarks(Some(&grade(1, 0)), &grade(2, POINT)),
@@ -208,11 +222,13 @@ mod tests {
     }
 
     #[test]
-    fn a_call_holds_only_so_much() {
-        let sizes = |rows: Vec<(usize, bool)>| -> Vec<usize> { parts(rows, |row| *row).iter().map(Vec::len).collect() };
+    fn batches_respect_call_limits() {
+        let sizes = |rows: Vec<(usize, bool)>| -> Vec<usize> {
+            split_into_batches(rows, |row| *row).iter().map(Vec::len).collect()
+        };
         assert_eq!(sizes(vec![(0, false); 450]), [200, 200, 50]);
         assert_eq!(sizes(vec![(0, true); 25]), [10, 10, 5]);
-        assert_eq!(sizes(vec![(WORDS / 2, false); 3]), [2, 1]);
+        assert_eq!(sizes(vec![(MAX_BATCH_TEXT_BYTES / 2, false); 3]), [2, 1]);
         assert!(sizes(Vec::new()).is_empty());
     }
 }

@@ -1,64 +1,64 @@
-//! `submission fetch cs101/hw1`: everyone's work, a folder each.
+//! Runs `submission fetch` for a whole assignment, which saves each student's work in its own folder.
 
 use std::collections::BTreeSet;
 use std::path::Path;
 
 use jiff::Timestamp;
-use lectern_cli::args::{AssignmentRef, IntoArg};
-use lectern_cli::mirror_dir::{self, Content, MirrorDir, Wanted};
+use lectern_cli::args::{AssignmentRef, SaveDirArg};
+use lectern_cli::mirror_dir::{self, Content, MirrorDir, MirrorFile};
 use lectern_cli::{Error, Result, Session, output, safe_filename, text};
 use lectern_client::Destination;
 use lectern_proto::v1;
 use serde_json::json;
 use tokio::task::JoinSet;
 
-use super::sheet::{Given, Sheet};
+use super::sheet::{Baseline, Sheet};
 use super::{FetchedState, GRADES, Layout, TIMESTAMP};
 use crate::cli::NbgraderArg;
 use crate::commands::submission::summaries;
 
-/// Submissions that are asked for at once.
-const AT_ONCE: usize = 4;
+/// The maximum number of submissions to request concurrently.
+const MAX_CONCURRENT_REQUESTS: usize = 4;
 
-/// Saves what counts of everyone. Done again it brings what is new, and takes away what does not count any more; what somebody
-/// changed in the folder stays.
+/// Saves each student's attempt that counts. Running it again adds new work and removes work that no longer counts.
+/// Files that were edited locally are kept.
 pub async fn fetch_all(
     assignment: &AssignmentRef,
-    into: &IntoArg,
+    into: &SaveDirArg,
     nbgrader: &NbgraderArg,
     session: &Session,
 ) -> Result<()> {
     let layout = Layout::new(nbgrader, assignment);
     let rows = summaries(assignment, false, session).await?;
     let mut folder = super::open(&into.dir, &layout, assignment)?;
-    let works = works(assignment, &rows, session).await?;
-    let wanted: Vec<Wanted> = works.iter().flat_map(|work| files(work, &layout)).collect();
-    let files = folder.hold(wanted, into.force, session).await?;
+    let submissions = fetch_submissions(assignment, &rows, session).await?;
+    let wanted: Vec<MirrorFile> = submissions.iter().flat_map(|work| submission_files(work, &layout)).collect();
+    let files = folder.sync(wanted, into.force, session).await?;
     if matches!(layout, Layout::Plain) {
         fill_sheet(&into.dir.join(GRADES), &rows, &mut folder)?;
     }
     for row in &rows {
-        note_what_is_seen(row, &mut folder)?;
+        record_fetched_state(row, &mut folder)?;
     }
-    let value = json!({"students": works.len(), "files": mirror_dir::to_json(&into.dir, &files)});
+    let value = json!({"students": submissions.len(), "files": mirror_dir::to_json(&into.dir, &files)});
     session.show(value, || {
-        let works = text::count(works.len(), "student has", "students have");
-        format!("{works} submitted.\n{}", mirror_dir::in_words(&into.dir, &files))
+        let submissions = text::count(submissions.len(), "student has", "students have");
+        format!("{submissions} submitted.\n{}", mirror_dir::describe(&into.dir, &files))
     })
 }
 
-/// The attempt that counts of everyone who handed in, in the order of the list.
-pub async fn works(
+/// Fetches the attempt that counts for each student who has submitted, in the order of `rows`.
+pub async fn fetch_submissions(
     assignment: &AssignmentRef,
     rows: &[v1::SubmissionSummary],
     session: &Session,
 ) -> Result<Vec<v1::Submission>> {
     session.require_token()?;
-    let mut asked = rows.iter().filter(|row| row.attempts > 0).enumerate();
-    let (mut on_their_way, mut works) = (JoinSet::new(), Vec::new());
+    let mut remaining = rows.iter().filter(|row| row.attempts > 0).enumerate();
+    let (mut in_flight, mut submissions) = (JoinSet::new(), Vec::new());
     loop {
-        while on_their_way.len() < AT_ONCE
-            && let Some((at, row)) = asked.next()
+        while in_flight.len() < MAX_CONCURRENT_REQUESTS
+            && let Some((index, row)) = remaining.next()
         {
             let request = v1::GetSubmissionRequest {
                 course: assignment.course.clone(),
@@ -67,96 +67,105 @@ pub async fn works(
                 attempt: row.counted.map_or(0, |counted| counted.attempt),
             };
             let client = session.client().clone();
-            on_their_way.spawn(async move { client.call(request).await.map(|answer| (at, answer.submission)) });
+            in_flight.spawn(async move { client.call(request).await.map(|response| (index, response.submission)) });
         }
-        let Some(answer) = on_their_way.join_next().await else { break };
-        let answer = answer.map_err(|error| Error::io("a submission", std::io::Error::other(error)))?;
-        works.push(answer?);
+        let Some(response) = in_flight.join_next().await else { break };
+        let response = response.map_err(|error| Error::io("a submission", std::io::Error::other(error)))?;
+        submissions.push(response?);
     }
-    works.sort_by_key(|(at, _)| *at);
-    Ok(works.into_iter().filter_map(|(_, work)| work).collect())
+    submissions.sort_by_key(|(index, _)| *index);
+    Ok(submissions.into_iter().filter_map(|(_, work)| work).collect())
 }
 
-/// Everything of one submission, as files.
-fn files(work: &v1::Submission, layout: &Layout) -> Vec<Wanted> {
-    let username = work.submitter.as_ref().map(|person| &*person.username).unwrap_or_default();
-    let below = layout.work_of(username);
+/// Returns the files to write for a submission: its uploaded files, its text and comment, and nbgrader's timestamp if
+/// needed.
+fn submission_files(submission: &v1::Submission, layout: &Layout) -> Vec<MirrorFile> {
+    let username = submission.submitter.as_ref().map(|person| &*person.username).unwrap_or_default();
+    let dir = layout.submission_dir(username);
     let mut taken = BTreeSet::new();
-    let mut named = |name: String, content: Content| {
-        let path = free_name(&name, &mut taken);
-        Wanted { path: format!("{below}/{path}"), content }
+    let mut new_file = |name: String, content: Content| {
+        let path = unique_name(&name, &mut taken);
+        MirrorFile { path: format!("{dir}/{path}"), content }
     };
     let mut files = Vec::new();
     if matches!(layout, Layout::Nbgrader(_)) {
-        files.push(named(TIMESTAMP.into(), Content::Bytes(nbgraders_time(work.submitted_at_ms).into_bytes())));
+        files.push(new_file(
+            TIMESTAMP.into(),
+            Content::Bytes(nbgrader_timestamp(submission.submitted_at_ms).into_bytes()),
+        ));
     }
-    files.extend(work.files.iter().map(|file| named(safe_filename::path(&file.name), Content::Stored(file.clone()))));
-    for (name, words) in [("answer.txt", &work.text), ("comment.txt", &work.comment)] {
-        if !words.is_empty() {
-            files.push(named(name.into(), Content::Bytes(words.clone().into_bytes())));
+    files.extend(
+        submission.files.iter().map(|file| new_file(safe_filename::path(&file.name), Content::Stored(file.clone()))),
+    );
+    for (name, text) in [("answer.txt", &submission.text), ("comment.txt", &submission.comment)] {
+        if !text.is_empty() {
+            files.push(new_file(name.into(), Content::Bytes(text.clone().into_bytes())));
         }
     }
     files
 }
 
-/// The name, or the next one that is free: `answer-2.txt`.
-fn free_name(name: &str, taken: &mut BTreeSet<String>) -> String {
-    let (stem, ending) =
-        name.rsplit_once('.').map_or((name, String::new()), |(stem, ending)| (stem, format!(".{ending}")));
-    let others = (2..).map(|number| format!("{stem}-{number}{ending}"));
+/// Returns `name`, or a numbered variant such as `answer-2.txt` if it is taken (ignoring case). Adds the result to
+/// `taken`.
+fn unique_name(name: &str, taken: &mut BTreeSet<String>) -> String {
+    let (stem, extension) =
+        name.rsplit_once('.').map_or((name, String::new()), |(stem, extension)| (stem, format!(".{extension}")));
+    let others = (2..).map(|number| format!("{stem}-{number}{extension}"));
     let free = std::iter::once(name.to_owned()).chain(others).find(|name| taken.insert(name.to_lowercase()));
     free.unwrap_or_else(|| unreachable!("there are more numbers than files"))
 }
 
-/// `2026-10-12 21:58:23.948000 UTC`.
-fn nbgraders_time(ms: i64) -> String {
+/// Formats a time in nbgrader's format, such as `2026-10-12 21:58:23.948000 UTC`.
+fn nbgrader_timestamp(ms: i64) -> String {
     let time = Timestamp::from_millisecond(ms).unwrap_or_default();
     time.strftime("%Y-%m-%d %H:%M:%S.%6f UTC").to_string()
 }
 
-/// Adds to `grades.csv` whom it lacks, and brings what nobody touched in it up to date.
+/// Adds missing students to `grades.csv`, and updates the rows that the grader hasn't edited.
 fn fill_sheet(path: &Path, rows: &[v1::SubmissionSummary], folder: &mut MirrorDir) -> Result<()> {
-    let place = Destination::at(path)?;
-    let mut sheet = if place.exists() { Sheet::read(path)? } else { Sheet::default() };
+    let destination = Destination::at(path)?;
+    let mut sheet = if destination.exists() { Sheet::read(path)? } else { Sheet::default() };
     let before = sheet.clone();
     for row in rows {
         let person = row.submitter.clone().unwrap_or_default();
-        let now = Given::of(row.grade.as_ref());
-        let given = Given::recall(&person.username, folder);
-        if sheet.offer(&person, &now, given.as_ref()) {
-            now.note(&person.username, folder)?;
+        let current = Baseline::from_grade(row.grade.as_ref());
+        let baseline = Baseline::load(&person.username, folder);
+        if sheet.update_row(&person, &current, baseline.as_ref()) {
+            current.save(&person.username, folder)?;
         }
     }
-    if sheet == before && place.exists() { Ok(()) } else { place.write(&sheet.to_csv(), true) }
+    if sheet == before && destination.exists() { Ok(()) } else { destination.write(&sheet.to_csv(), true) }
 }
 
-/// Notes the revisions that are shown now, on which the next upload is based.
-fn note_what_is_seen(row: &v1::SubmissionSummary, folder: &mut MirrorDir) -> Result<()> {
+/// Records a student's current attempt and grade revision, which the next upload is based on. Also prints warnings
+/// about changes since the last fetch.
+fn record_fetched_state(row: &v1::SubmissionSummary, folder: &mut MirrorDir) -> Result<()> {
     let username = row.submitter.clone().unwrap_or_default().username;
-    if let Some(before) = FetchedState::recall(&username, folder) {
-        for words in news(row, before, Given::recall(&username, folder).as_ref()) {
-            output::note(&format!("{username} {words}"));
+    if let Some(before) = FetchedState::load(&username, folder) {
+        for warning in change_warnings(row, before, Baseline::load(&username, folder).as_ref()) {
+            output::note(&format!("{username} {warning}"));
         }
     }
-    FetchedState::now(row).note(&username, folder)
+    FetchedState::current(row).save(&username, folder)
 }
 
-/// Work that is to be read again, and a grade that is not in the sheet, because the person's own words are.
-fn news(row: &v1::SubmissionSummary, before: FetchedState, given: Option<&Given>) -> Vec<String> {
-    let now = FetchedState::now(row);
-    let again = (before.attempt != now.attempt && before.attempt > 0).then(|| {
+/// Returns warnings about changes since the last fetch: a new attempt, or a new grade that is missing from the sheet
+/// because the grader edited that row.
+fn change_warnings(row: &v1::SubmissionSummary, before: FetchedState, baseline: Option<&Baseline>) -> Vec<String> {
+    let now = FetchedState::current(row);
+    let resubmitted = (before.attempt != now.attempt && before.attempt > 0).then(|| {
         format!(
             "submitted again: the folder now has attempt {} instead of attempt {}, and a score in {GRADES} counts for \
              it",
             now.attempt, before.attempt
         )
     });
-    let is_in_sheet = given == Some(&Given::of(row.grade.as_ref()));
+    let is_in_sheet = baseline == Some(&Baseline::from_grade(row.grade.as_ref()));
     let graded = row.grade.as_ref().filter(|grade| grade.revision != before.revision && !is_in_sheet).map(|grade| {
         let score = text::points(grade.entered_score);
         format!("was graded in the meantime ({score}); your score in {GRADES} would replace that grade")
     });
-    again.into_iter().chain(graded).collect()
+    resubmitted.into_iter().chain(graded).collect()
 }
 
 #[cfg(test)]
@@ -165,7 +174,7 @@ mod tests {
 
     use super::*;
 
-    fn work(files: &[&str]) -> v1::Submission {
+    fn submission(files: &[&str]) -> v1::Submission {
         let submitter = v1::PersonRef { username: "ada".into(), ..v1::PersonRef::default() };
         v1::Submission {
             submitter: Some(submitter),
@@ -178,41 +187,43 @@ mod tests {
     }
 
     fn paths(files: &[&str], layout: &Layout) -> Vec<String> {
-        super::files(&work(files), layout).into_iter().map(|file| file.path).collect()
+        super::submission_files(&submission(files), layout).into_iter().map(|file| file.path).collect()
     }
 
     #[test]
-    fn a_students_text_and_note_lie_beside_their_files_and_over_none() {
-        let made = paths(&["src/a.c", "answer.txt", "con.txt"], &Layout::Plain);
-        assert_eq!(made[..2], ["ada/src/a.c", "ada/answer.txt"]);
-        assert!(made[2].starts_with("ada/con~"), "{made:?}");
-        assert_eq!(made[3..], ["ada/answer-2.txt", "ada/comment.txt"]);
+    fn text_and_comment_never_overwrite_submitted_files() {
+        let actual = paths(&["src/a.c", "answer.txt", "con.txt"], &Layout::Plain);
+        assert_eq!(actual[..2], ["ada/src/a.c", "ada/answer.txt"]);
+        assert!(actual[2].starts_with("ada/con~"), "{actual:?}");
+        assert_eq!(actual[3..], ["ada/answer-2.txt", "ada/comment.txt"]);
     }
 
     #[test]
-    fn a_grade_that_somebody_gave_meanwhile_is_told_before_another_takes_its_place() {
+    fn warns_about_grade_set_since_last_fetch() {
         let grade = v1::Grade { entered_score: 9 * POINT, attempt: 1, revision: 2, ..v1::Grade::default() };
         let counted = v1::Counted { attempt: 1, ..v1::Counted::default() };
         let row =
             v1::SubmissionSummary { grade: Some(grade), counted: Some(counted), ..v1::SubmissionSummary::default() };
-        let told = |revision, given: &Given| news(&row, FetchedState { attempt: 1, revision }, Some(given));
-        let mine = Given::default();
-        assert!(told(1, &mine)[0].starts_with("was graded in the meantime (9);"), "{:?}", told(1, &mine));
-        assert!(told(2, &mine).is_empty(), "it was told before");
-        assert!(told(1, &Given::of(row.grade.as_ref())).is_empty(), "it is in the sheet");
+        let warnings = |revision, baseline: &Baseline| {
+            change_warnings(&row, FetchedState { attempt: 1, revision }, Some(baseline))
+        };
+        let mine = Baseline::default();
+        assert!(warnings(1, &mine)[0].starts_with("was graded in the meantime (9);"), "{:?}", warnings(1, &mine));
+        assert!(warnings(2, &mine).is_empty(), "it was told before");
+        assert!(warnings(1, &Baseline::from_grade(row.grade.as_ref())).is_empty(), "it is in the sheet");
     }
 
     #[test]
-    fn a_course_of_nbgrader_has_its_own_folders_and_times() {
-        let made = paths(&["problem1.ipynb", "timestamp.txt"], &Layout::Nbgrader("ps1".into()));
+    fn nbgrader_layout_has_nested_paths_and_timestamp() {
+        let actual = paths(&["problem1.ipynb", "timestamp.txt"], &Layout::Nbgrader("ps1".into()));
         let names = ["timestamp.txt", "problem1.ipynb", "timestamp-2.txt", "answer.txt", "comment.txt"];
-        assert_eq!(made, names.map(|name| format!("submitted/ada/ps1/{name}")));
-        assert_eq!(nbgraders_time(1_422_917_903_948), "2015-02-02 22:58:23.948000 UTC");
+        assert_eq!(actual, names.map(|name| format!("submitted/ada/ps1/{name}")));
+        assert_eq!(nbgrader_timestamp(1_422_917_903_948), "2015-02-02 22:58:23.948000 UTC");
     }
 
     #[test]
-    fn nobody_has_the_folder_of_the_feedback() {
-        assert_eq!(Layout::Plain.work_of("feedback"), "feedback~");
-        assert_eq!(Layout::Plain.feedback_for("feedback"), "feedback/feedback~");
+    fn username_cannot_clash_with_feedback_dir() {
+        assert_eq!(Layout::Plain.submission_dir("feedback"), "feedback~");
+        assert_eq!(Layout::Plain.feedback_dir("feedback"), "feedback/feedback~");
     }
 }

@@ -1,5 +1,5 @@
-//! The work of everyone, in a folder to grade in: `submission fetch` fills it, `feedback upload` takes scores, words and files
-//! out of it.
+//! Offline grading in a folder. `submission fetch` saves everyone's work to the folder, and `feedback upload` reads
+//! scores, comments and feedback files from it.
 //!
 //! ```text
 //! hw1/ada/essay.pdf              what ada handed in; a text is answer.txt, her note comment.txt
@@ -7,8 +7,8 @@
 //! hw1/feedback/ada/remarks.pdf   files for ada
 //! ```
 //!
-//! With `--nbgrader` it is a course of nbgrader: `submitted/ada/ps1/`, `feedback/ada/ps1/`, and `grades.csv` as `nbgrader export`
-//! writes it.
+//! With `--nbgrader`, the folder has the layout of an nbgrader course: `submitted/ada/ps1/`, `feedback/ada/ps1/`, and
+//! `grades.csv` in the format of `nbgrader export`.
 
 mod feedback;
 mod fetch;
@@ -16,8 +16,8 @@ mod sheet;
 mod written;
 
 pub use feedback::run as feedback;
-pub use fetch::{fetch_all, works};
-pub use sheet::to_cell;
+pub use fetch::{fetch_all, fetch_submissions};
+pub use sheet::escape_cell;
 
 use std::path::Path;
 
@@ -32,13 +32,13 @@ use crate::cli::NbgraderArg;
 const GRADES: &str = "grades.csv";
 const FEEDBACK: &str = "feedback";
 const SUBMITTED: &str = "submitted";
-/// When work was handed in, as nbgrader writes it beside the work.
+/// The file in which nbgrader stores the submission time, next to the submitted files.
 const TIMESTAMP: &str = "timestamp.txt";
 
 /// The layout of the folder.
 enum Layout {
     Plain,
-    /// By the assignment's name there.
+    /// The layout of an nbgrader course. Holds the assignment's name in nbgrader.
     Nbgrader(String),
 }
 
@@ -51,48 +51,51 @@ impl Layout {
         }
     }
 
-    /// Which part of the folder it is.
-    fn part(&self) -> String {
+    /// Returns the name of this assignment's part of the `MirrorDir`. It is empty in the plain layout, which holds one
+    /// assignment.
+    fn part_name(&self) -> String {
         match self {
             Self::Plain => String::new(),
-            Self::Nbgrader(name) => safe_filename::part(name),
+            Self::Nbgrader(name) => safe_filename::component(name),
         }
     }
 
-    /// A student's work.
-    fn work_of(&self, username: &str) -> String {
+    /// Returns the relative path of the folder with a student's submission.
+    fn submission_dir(&self, username: &str) -> String {
         match self {
-            Self::Plain => person(username),
-            Self::Nbgrader(name) => format!("{SUBMITTED}/{}/{name}", person(username)),
+            Self::Plain => student_dir_name(username),
+            Self::Nbgrader(name) => format!("{SUBMITTED}/{}/{name}", student_dir_name(username)),
         }
     }
 
-    /// Files for a student.
-    fn feedback_for(&self, username: &str) -> String {
+    /// Returns the relative path of the folder with a student's feedback files.
+    fn feedback_dir(&self, username: &str) -> String {
         match self {
-            Self::Plain => format!("{FEEDBACK}/{}", person(username)),
-            Self::Nbgrader(name) => format!("{FEEDBACK}/{}/{name}", person(username)),
+            Self::Plain => format!("{FEEDBACK}/{}", student_dir_name(username)),
+            Self::Nbgrader(name) => format!("{FEEDBACK}/{}/{name}", student_dir_name(username)),
         }
     }
 }
 
-/// The folder of a person. No username has a `~`, so nobody's is another's, nor one of ours.
-fn person(username: &str) -> String {
-    if username == FEEDBACK || username == GRADES { format!("{username}~") } else { safe_filename::part(username) }
+/// Returns the folder name for a student. A username that equals `feedback` or `grades.csv` gets a `~` appended.
+/// Usernames can't contain `~`, so the result can't clash with another student's folder.
+fn student_dir_name(username: &str) -> String {
+    if username == FEEDBACK || username == GRADES { format!("{username}~") } else { safe_filename::component(username) }
 }
 
-/// The folder, which remembers what it was given. A course of nbgrader has many assignments in one.
+/// Opens the grading folder as a `MirrorDir`, which tracks the files written to it. An nbgrader folder holds several
+/// assignments, and each is tracked separately.
 fn open(root: &Path, layout: &Layout, assignment: &AssignmentRef) -> Result<MirrorDir> {
-    MirrorDir::open_part(root, &layout.part(), &format!("submissions of {assignment}"))
+    MirrorDir::open_part(root, &layout.part_name(), &format!("submissions of {assignment}"))
 }
 
-/// The folder with what it remembers, where work was fetched into it.
-fn reopen(root: &Path, layout: &Layout, assignment: &AssignmentRef) -> Result<Option<MirrorDir>> {
-    let is_kept = MirrorDir::exists(root, &layout.part());
-    is_kept.then(|| open(root, layout, assignment)).transpose()
+/// Opens the grading folder if `submission fetch` has written to it before. Otherwise returns `None`.
+fn open_existing(root: &Path, layout: &Layout, assignment: &AssignmentRef) -> Result<Option<MirrorDir>> {
+    let exists = MirrorDir::exists(root, &layout.part_name());
+    exists.then(|| open(root, layout, assignment)).transpose()
 }
 
-/// The attempt that is in the folder, and the grade's revision that was seen with it.
+/// The attempt that was fetched for a student, and the revision of their grade at that time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct FetchedState {
     attempt: u32,
@@ -100,19 +103,19 @@ struct FetchedState {
 }
 
 impl FetchedState {
-    fn now(row: &v1::SubmissionSummary) -> Self {
+    fn current(row: &v1::SubmissionSummary) -> Self {
         Self {
             attempt: row.counted.map_or(0, |counted| counted.attempt),
             revision: row.grade.as_ref().map_or(0, |grade| grade.revision),
         }
     }
 
-    fn note(self, username: &str, folder: &mut MirrorDir) -> Result<()> {
-        folder.note(&format!("seen/{username}"), json!({"attempt": self.attempt, "revision": self.revision}))
+    fn save(self, username: &str, folder: &mut MirrorDir) -> Result<()> {
+        folder.set_note(&format!("seen/{username}"), json!({"attempt": self.attempt, "revision": self.revision}))
     }
 
-    fn recall(username: &str, folder: &MirrorDir) -> Option<Self> {
-        let value = folder.noted(&format!("seen/{username}"))?;
+    fn load(username: &str, folder: &MirrorDir) -> Option<Self> {
+        let value = folder.get_note(&format!("seen/{username}"))?;
         let number = |name: &str| value.get(name).and_then(Value::as_u64);
         Some(Self { attempt: u32::try_from(number("attempt")?).ok()?, revision: number("revision")? })
     }

@@ -1,7 +1,8 @@
-//! `grades.csv`: scores and words for everyone, in whatever a spreadsheet made of it.
+//! Reads and writes `grades.csv`, which holds each student's score and comment, and which graders edit in a
+//! spreadsheet.
 //!
-//! Any order of columns is read, and others beside them, which stay. Text that a spreadsheet would take for a formula is written
-//! behind an apostrophe, and read without it.
+//! Columns may be in any order, and extra columns are preserved. Text that a spreadsheet would treat as a formula is
+//! written with a leading apostrophe, which is removed again when reading.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -9,39 +10,41 @@ use std::path::Path;
 use lectern_cli::mirror_dir::MirrorDir;
 use lectern_cli::{Error, Result, format, input, output};
 use lectern_proto::v1;
-use lectern_table::{Csv, Doubt, Line, Numbers, to_csv};
+use lectern_table::{Csv, EncodingWarning, Line, NumberFormat, to_csv};
 use serde_json::json;
 
-/// The columns, by the names that others give them.
+/// The accepted names of the username column, including those that other systems use.
 const USERNAME: &[&str] = &["username", "student_id", "login_id"];
 const SCORE: &[&str] = &["score"];
-const WORDS: &[&str] = &["feedback", "comment"];
-/// nbgrader's: what lateness costs is for the course's own policy to say.
+const FEEDBACK_TEXT: &[&str] = &["feedback", "comment"];
+/// nbgrader's score before its late penalty. It is preferred to `score`, because the course's own policy decides late
+/// deductions.
 const RAW_SCORE: &str = "raw_score";
 const ASSIGNMENT: &str = "assignment";
 const POSSIBLE: &str = "max_score";
 const TIMESTAMP: &str = "timestamp";
-/// The mark by which spreadsheets recognise UTF-8. Without it they take `é` for `Ã©`, and save it that way.
-const UTF_8: &[u8] = &[0xef, 0xbb, 0xbf];
+/// The UTF-8 byte order mark. Without it, spreadsheets read `é` as `Ã©` and save it that way.
+const UTF8_BOM: &[u8] = &[0xef, 0xbb, 0xbf];
 
-/// A table as it is in the file.
+/// The contents of `grades.csv`, as unparsed cells.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sheet {
     delimiter: u8,
     header: Vec<String>,
     rows: Vec<Line>,
-    /// Why letters may be wrong.
-    doubt: Option<Doubt>,
+    /// A warning that the file's text encoding may have been misread.
+    encoding_warning: Option<EncodingWarning>,
 }
 
-/// The values that the sheet was given for a student.
+/// The score and comment that Lectern wrote to a student's row. The grader's edits are detected by comparing the row
+/// with these values.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Given {
+pub struct Baseline {
     pub score: String,
     pub feedback: String,
 }
 
-/// The values of a student in the sheet. Empty cells have no meaning.
+/// The score and comment read from a student's row. An empty cell is `None`, and leaves the grade unchanged.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Marks {
     pub score: Option<i64>,
@@ -51,43 +54,44 @@ pub struct Marks {
 impl Default for Sheet {
     fn default() -> Self {
         let header = ["username", "name", "score", "feedback"].map(str::to_owned).into();
-        Self { delimiter: b',', header, rows: Vec::new(), doubt: None }
+        Self { delimiter: b',', header, rows: Vec::new(), encoding_warning: None }
     }
 }
 
-impl Given {
-    /// Returns what a sheet is given of a grade, or where there is none.
-    pub fn of(grade: Option<&v1::Grade>) -> Self {
+impl Baseline {
+    /// Returns the cell values for a grade, or empty cells if there is no grade.
+    pub fn from_grade(grade: Option<&v1::Grade>) -> Self {
         Self {
             score: grade.map(|grade| format::points(grade.entered_score)).unwrap_or_default(),
             feedback: grade.map(|grade| grade.feedback.clone()).unwrap_or_default(),
         }
     }
 
-    /// Has the folder remember it.
-    pub fn note(&self, username: &str, folder: &mut MirrorDir) -> Result<()> {
-        folder.note(&format!("sheet/{username}"), json!({"score": self.score, "feedback": self.feedback}))
+    /// Records these values in the folder's metadata.
+    pub fn save(&self, username: &str, folder: &mut MirrorDir) -> Result<()> {
+        folder.set_note(&format!("sheet/{username}"), json!({"score": self.score, "feedback": self.feedback}))
     }
 
-    pub fn recall(username: &str, folder: &MirrorDir) -> Option<Self> {
-        let value = folder.noted(&format!("sheet/{username}"))?;
+    pub fn load(username: &str, folder: &MirrorDir) -> Option<Self> {
+        let value = folder.get_note(&format!("sheet/{username}"))?;
         let text = |name: &str| value.get(name)?.as_str().map(str::to_owned);
         Some(Self { score: text("score")?, feedback: text("feedback")? })
     }
 }
 
 impl Marks {
-    /// Returns whether nothing is said.
-    pub fn is_silent(&self) -> bool {
+    /// Returns true if there is neither a score nor a comment.
+    pub fn is_empty(&self) -> bool {
         self.score.is_none() && self.feedback.is_none()
     }
 
-    /// Returns what somebody wrote: without what the sheet was given. Spreadsheets write other ends of lines.
-    pub fn without(self, given: &Given) -> Self {
-        let is_given = |words: &String| words.trim().lines().eq(given.feedback.trim().lines());
+    /// Removes the values that equal the baseline, leaving only the grader's edits. Line endings are ignored, because
+    /// spreadsheets change them.
+    pub fn changed_from(self, baseline: &Baseline) -> Self {
+        let is_unchanged = |text: &String| text.trim().lines().eq(baseline.feedback.trim().lines());
         Self {
-            score: self.score.filter(|score| format::points(*score) != given.score),
-            feedback: self.feedback.filter(|words| !is_given(words)),
+            score: self.score.filter(|score| format::points(*score) != baseline.score),
+            feedback: self.feedback.filter(|text| !is_unchanged(text)),
         }
     }
 }
@@ -96,7 +100,7 @@ impl Sheet {
     pub fn read(path: &Path) -> Result<Self> {
         let sheet = Self::parse(&input::read_bytes(path)?)
             .map_err(|problem| Error::local_file(format!("{}: {problem}", path.display())))?;
-        if let Some(Doubt { line, message }) = &sheet.doubt {
+        if let Some(EncodingWarning { line, message }) = &sheet.encoding_warning {
             output::note(&format!("{}, line {line}: {message}", path.display()));
         }
         Ok(sheet)
@@ -105,10 +109,9 @@ impl Sheet {
     fn parse(bytes: &[u8]) -> std::result::Result<Self, String> {
         let csv = Csv::open(bytes).map_err(|problem| format!("it {problem}"))?;
         let mut lines = csv.lines();
-        let names_columns =
-            |line: &Line| line.cells.iter().any(|cell| USERNAME.contains(&&*cell.trim().to_lowercase()));
-        // Titles may stand above the names.
-        let Some(at) = lines.iter().position(names_columns) else {
+        let is_header = |line: &Line| line.cells.iter().any(|cell| USERNAME.contains(&&*cell.trim().to_lowercase()));
+        // There may be title lines above the header.
+        let Some(at) = lines.iter().position(is_header) else {
             return Err("it has no column `username`; add one to the header line".into());
         };
         let rows = lines.split_off(at + 1);
@@ -116,7 +119,7 @@ impl Sheet {
             delimiter: csv.delimiter(),
             header: lines.pop().unwrap_or_default().cells,
             rows,
-            doubt: csv.doubt().cloned(),
+            encoding_warning: csv.encoding_warning().cloned(),
         })
     }
 
@@ -125,19 +128,21 @@ impl Sheet {
     }
 
     fn cell(row: &Line, column: Option<usize>) -> String {
-        column.map(|column| from_cell(row.cell(column).trim())).unwrap_or_default()
+        column.map(|column| unescape_cell(row.cell(column).trim())).unwrap_or_default()
     }
 
-    /// Puts what a student has now into the sheet, unless somebody changed their row since it was `given`. Whether it did.
-    pub fn offer(&mut self, person: &v1::PersonRef, now: &Given, given: Option<&Given>) -> bool {
+    /// Writes a student's current grade to their row, adding the row if it is missing. If an existing row differs from
+    /// `baseline`, the grader has edited it, so it is left alone. Returns true if the row was written.
+    pub fn update_row(&mut self, person: &v1::PersonRef, current: &Baseline, baseline: Option<&Baseline>) -> bool {
         let (username, name) = (self.column(USERNAME), self.column(&["name"]));
-        let (score, words) = (self.column(SCORE), self.column(WORDS));
-        let there = self.rows.iter().position(|row| Self::cell(row, username).eq_ignore_ascii_case(&person.username));
+        let (score, feedback) = (self.column(SCORE), self.column(FEEDBACK_TEXT));
+        let existing =
+            self.rows.iter().position(|row| Self::cell(row, username).eq_ignore_ascii_case(&person.username));
         let width = self.header.len();
-        let row = if let Some(at) = there {
+        let row = if let Some(at) = existing {
             let row = &self.rows[at];
-            let has = Given { score: Self::cell(row, score), feedback: Self::cell(row, words) };
-            if given != Some(&has) {
+            let in_sheet = Baseline { score: Self::cell(row, score), feedback: Self::cell(row, feedback) };
+            if baseline != Some(&in_sheet) {
                 return false;
             }
             at
@@ -147,10 +152,15 @@ impl Sheet {
         };
         let row = &mut self.rows[row].cells;
         row.resize(width.max(row.len()), String::new());
-        let cells = [(username, &person.username), (name, &person.name), (score, &now.score), (words, &now.feedback)];
+        let cells = [
+            (username, &person.username),
+            (name, &person.name),
+            (score, &current.score),
+            (feedback, &current.feedback),
+        ];
         for (column, text) in cells {
             if let Some(column) = column {
-                row[column] = to_cell(text);
+                row[column] = escape_cell(text);
             }
         }
         true
@@ -160,75 +170,77 @@ impl Sheet {
         let rows: Vec<&[String]> =
             [&self.header[..]].into_iter().chain(self.rows.iter().map(|row| &row.cells[..])).collect();
         let csv = to_csv(self.delimiter, &rows);
-        if csv.is_ascii() { csv } else { [UTF_8, &*csv].concat() }
+        if csv.is_ascii() { csv } else { [UTF8_BOM, &*csv].concat() }
     }
 
-    /// Returns what the sheet says of each student, by username. `of` is the assignment's name where the sheet has
-    /// several, `possible` the points it gives. Every problem is listed.
-    pub fn marks(&self, of: &str, possible: i64) -> Result<BTreeMap<String, Marks>> {
+    /// Returns each student's score and comment by username, or an error that lists all the problems.
+    ///
+    /// If the sheet has an assignment column, only the rows for `assignment_name` are read. `possible` is the
+    /// assignment's maximum score.
+    pub fn marks(&self, assignment_name: &str, possible: i64) -> Result<BTreeMap<String, Marks>> {
         let (mut marks, mut problems) = (BTreeMap::new(), Vec::new());
         let (assignment, score) = (self.column(&[ASSIGNMENT]), self.column(&[RAW_SCORE]).or(self.column(SCORE)));
         let cells: Vec<String> = self.rows.iter().map(|row| Self::cell(row, score)).collect();
-        let numbers = Numbers::of(cells.iter().map(String::as_str), self.delimiter);
+        let numbers = NumberFormat::detect(cells.iter().map(String::as_str), self.delimiter);
         for row in &self.rows {
-            if assignment.is_some() && Self::cell(row, assignment) != of {
+            if assignment.is_some() && Self::cell(row, assignment) != assignment_name {
                 continue;
             }
             let (line, username) = (row.line, Self::cell(row, self.column(USERNAME)).to_lowercase());
-            match self.marks_of(row, possible, score, numbers) {
+            match self.parse_row(row, possible, score, numbers) {
                 _ if username.is_empty() => problems.push(format!("line {line} has no username")),
                 Ok(_) if marks.contains_key(&username) => {
                     problems.push(format!("line {line}: {username} occurs twice"));
                 }
-                Ok(made) => drop(marks.insert(username, made)),
+                Ok(parsed) => drop(marks.insert(username, parsed)),
                 Err(problem) => problems.push(format!("line {line}, {username}: {problem}")),
             }
         }
         if problems.is_empty() { Ok(marks) } else { Err(Error::local_file(problems.join("; "))) }
     }
 
-    fn marks_of(
+    fn parse_row(
         &self,
         row: &Line,
         possible: i64,
         score: Option<usize>,
-        numbers: Numbers,
+        numbers: NumberFormat,
     ) -> std::result::Result<Marks, String> {
         let number = |column: Option<usize>| -> std::result::Result<Option<i64>, String> {
             let cell = Self::cell(row, column);
             if cell.is_empty() {
                 return Ok(None);
             }
-            let number = numbers.read(&cell, Some(possible.saturating_mul(2)).filter(|most| *most > 0));
+            let number = numbers.read(&cell, Some(possible.saturating_mul(2)).filter(|max| *max > 0));
             number.map(|number| Some(number.value)).map_err(|why| format!("`{cell}` {why}"))
         };
-        if let Some(there) = number(self.column(&[POSSIBLE]))?
-            && there != possible
+        if let Some(sheet_max) = number(self.column(&[POSSIBLE]))?
+            && sheet_max != possible
         {
-            let (there, here) = (format::points(there), format::points(possible));
+            let (sheet_max, assignment_max) = (format::points(sheet_max), format::points(possible));
             return Err(format!(
-                "its scores are out of {there} points, but the assignment has {here}; correct one of them"
+                "its scores are out of {sheet_max} points, but the assignment has {assignment_max}; correct one of them"
             ));
         }
-        // nbgrader gives a 0 without a time to students who submitted nothing.
+        // nbgrader exports a score of 0 with no timestamp for students who didn't submit.
         let submitted = self.column(&[TIMESTAMP]).filter(|_| self.column(&[RAW_SCORE]).is_some());
         let is_missing = submitted.is_some() && Self::cell(row, submitted).is_empty();
         let score = number(score)?.filter(|score| *score != 0 || !is_missing);
-        let feedback = Some(Self::cell(row, self.column(WORDS))).filter(|words| !words.is_empty());
+        let feedback = Some(Self::cell(row, self.column(FEEDBACK_TEXT))).filter(|text| !text.is_empty());
         Ok(Marks { score, feedback })
     }
 }
 
-/// The characters that begin a formula in a spreadsheet, and the one that we put before them.
-const MEANS_SOMETHING: [char; 7] = ['=', '+', '-', '@', '\t', '\r', '\''];
+/// Leading characters that need escaping: those that start a spreadsheet formula, and the escaping apostrophe itself.
+const ESCAPED_PREFIXES: [char; 7] = ['=', '+', '-', '@', '\t', '\r', '\''];
 
-/// Text for a cell that no spreadsheet takes for a formula.
-pub fn to_cell(text: &str) -> String {
-    if text.starts_with(MEANS_SOMETHING) { format!("'{text}") } else { text.to_owned() }
+/// Escapes text for a CSV cell, so that spreadsheets don't treat it as a formula.
+pub fn escape_cell(text: &str) -> String {
+    if text.starts_with(ESCAPED_PREFIXES) { format!("'{text}") } else { text.to_owned() }
 }
 
-fn from_cell(cell: &str) -> String {
-    let bare = cell.strip_prefix('\'').filter(|rest| rest.starts_with(MEANS_SOMETHING));
+fn unescape_cell(cell: &str) -> String {
+    let bare = cell.strip_prefix('\'').filter(|rest| rest.starts_with(ESCAPED_PREFIXES));
     bare.unwrap_or(cell).to_owned()
 }
 
@@ -243,28 +255,29 @@ mod tests {
         v1::PersonRef { username: username.into(), name: name.into(), ..v1::PersonRef::default() }
     }
 
-    fn given(score: &str, feedback: &str) -> Given {
-        Given { score: score.into(), feedback: feedback.into() }
+    fn baseline(score: &str, feedback: &str) -> Baseline {
+        Baseline { score: score.into(), feedback: feedback.into() }
     }
 
-    /// The student, the points, and the words.
-    type Marked = (String, Option<i64>, Option<String>);
+    /// A parsed row: username, score and comment.
+    type ParsedRow = (String, Option<i64>, Option<String>);
 
-    fn marks(text: &[u8]) -> std::result::Result<Vec<Marked>, String> {
+    fn marks(text: &[u8]) -> std::result::Result<Vec<ParsedRow>, String> {
         let marks = Sheet::parse(text)?.marks("ps1", 10 * POINT).map_err(|error| error.to_string())?;
         Ok(marks.into_iter().map(|(who, marks)| (who, marks.score, marks.feedback)).collect())
     }
 
     #[test]
-    fn a_sheet_is_read_however_it_was_saved() {
+    fn reads_various_encodings_and_delimiters() {
         let expected = vec![
             ("ada".to_owned(), Some(95_000), Some("Größer, und\nbesser".to_owned())),
             ("bob".to_owned(), None, None),
         ];
         let text = "username,score,feedback\r\nAda,9.5,\"Größer, und\nbesser\"\r\nbob,,\r\n\r\n";
         let semicolons = "Feedback;Username;Score\n\"Größer, und\nbesser\";ada;9,5\n;bob;\n";
-        let utf16 =
-            |of: fn(u16) -> [u8; 2]| -> Vec<u8> { format!("\u{feff}{text}").encode_utf16().flat_map(of).collect() };
+        let utf16 = |to_bytes: fn(u16) -> [u8; 2]| -> Vec<u8> {
+            format!("\u{feff}{text}").encode_utf16().flat_map(to_bytes).collect()
+        };
         let files = [
             text.as_bytes().to_vec(),
             format!("\u{feff}{text}").into_bytes(),
@@ -278,8 +291,8 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_be_meant_is_refused_with_its_place() {
-        for (text, words) in [
+    fn invalid_sheet_errors_locate_the_problem() {
+        for (text, expected) in [
             ("name,score\nAda,1\n", "no column `username`"),
             ("username,score\nada,1\n\nADA,2\n", "line 4: ada occurs twice"),
             ("username,score\nada,nine\n", "line 2, ada"),
@@ -288,29 +301,32 @@ mod tests {
             ("", "no column"),
         ] {
             let problem = marks(text.as_bytes()).unwrap_err();
-            assert!(problem.contains(words), "{text}: {problem}");
+            assert!(problem.contains(expected), "{text}: {problem}");
         }
     }
 
     #[test]
-    fn a_user_who_submitted_nothing_to_nbgrader_has_no_score() {
+    fn nbgrader_zero_without_submission_is_ignored() {
         let text = "assignment,timestamp,student_id,raw_score,max_score\nps1,,ada,0.0,10\nps1,,bob,3.0,10\nps1,2026-10-12,eve,0.0,10\n";
         let scores: Vec<_> = marks(text.as_bytes()).unwrap().into_iter().map(|(_, score, _)| score).collect();
         assert_eq!(scores, [None, Some(3 * POINT), Some(0)]);
     }
 
     #[test]
-    fn nbgraders_export_gives_the_scores_of_one_assignment_before_what_lateness_costs() {
+    fn reads_nbgrader_raw_scores_for_one_assignment() {
         let text = "assignment,student_id,raw_score,late_submission_penalty,score,max_score\nps1,ada,8,2,6,10\nps2,ada,1,0,1,7\n";
         assert_eq!(marks(text.as_bytes()), Ok(vec![("ada".to_owned(), Some(8 * POINT), None)]));
     }
 
     #[test]
-    fn what_somebody_wrote_in_the_sheet_stays_and_the_rest_is_kept_up_to_date() {
+    fn update_skips_edited_rows() {
         let mut sheet = Sheet::parse(b"username,score,feedback,mine\nada,9,Good.,x\nbob,,,y\n").unwrap();
-        assert!(!sheet.offer(&person("ada", "Ada"), &given("5", ""), Some(&given("", ""))), "ada's score was typed");
-        assert!(sheet.offer(&person("bob", "Bob"), &given("7", "=1+1"), Some(&given("", ""))));
-        assert!(sheet.offer(&person("eve", "Eve"), &given("", ""), None));
+        assert!(
+            !sheet.update_row(&person("ada", "Ada"), &baseline("5", ""), Some(&baseline("", ""))),
+            "ada's score was typed"
+        );
+        assert!(sheet.update_row(&person("bob", "Bob"), &baseline("7", "=1+1"), Some(&baseline("", ""))));
+        assert!(sheet.update_row(&person("eve", "Eve"), &baseline("", ""), None));
         let written = String::from_utf8(sheet.to_csv()).unwrap();
         assert_eq!(written, "username,score,feedback,mine\nada,9,Good.,x\nbob,7,'=1+1,y\neve,,,\n");
         let again = Sheet::parse(written.as_bytes()).unwrap();
@@ -318,28 +334,34 @@ mod tests {
     }
 
     #[test]
-    fn spreadsheets_are_told_that_letters_are_in_utf_8() {
+    fn non_ascii_sheet_gets_utf8_bom() {
         let mut sheet = Sheet::default();
-        sheet.offer(&person("ada", "Ada"), &given("9", "Good."), None);
+        sheet.update_row(&person("ada", "Ada"), &baseline("9", "Good."), None);
         assert!(sheet.to_csv().starts_with(b"username,"));
-        sheet.offer(&person("jose", "José"), &given("9", "Größer."), None);
+        sheet.update_row(&person("jose", "José"), &baseline("9", "Größer."), None);
         assert!(sheet.to_csv().starts_with("\u{feff}username,".as_bytes()));
     }
 
     #[test]
-    fn what_the_sheet_was_given_nobody_wrote() {
-        let marks = |score, words: &str| Marks { score, feedback: Some(words.into()) };
-        let had = given("9.5", "Good.\nShort.\n");
-        assert!(marks(Some(95_000), "Good.\r\nShort.").without(&had).is_silent());
-        assert_eq!(marks(Some(90_000), "Good.\nShort.").without(&had), Marks { score: Some(90_000), feedback: None });
-        assert_eq!(marks(Some(95_000), "Good.").without(&had), Marks { score: None, feedback: Some("Good.".into()) });
-        assert_eq!(marks(Some(0), "").without(&Given::of(None)).score, Some(0), "a 0 is no empty cell");
+    fn baseline_values_are_not_edits() {
+        let marks = |score, text: &str| Marks { score, feedback: Some(text.into()) };
+        let original = baseline("9.5", "Good.\nShort.\n");
+        assert!(marks(Some(95_000), "Good.\r\nShort.").changed_from(&original).is_empty());
+        assert_eq!(
+            marks(Some(90_000), "Good.\nShort.").changed_from(&original),
+            Marks { score: Some(90_000), feedback: None }
+        );
+        assert_eq!(
+            marks(Some(95_000), "Good.").changed_from(&original),
+            Marks { score: None, feedback: Some("Good.".into()) }
+        );
+        assert_eq!(marks(Some(0), "").changed_from(&Baseline::from_grade(None)).score, Some(0), "a 0 is no empty cell");
     }
 
     proptest! {
         #[test]
-        fn whatever_stands_in_the_rows_is_written_as_it_was_read(rows in "([,\n\r\"'=9. -]|ada|[a-zé]){0,60}") {
-            // A quotation mark that is never closed is refused.
+        fn arbitrary_rows_round_trip(rows in "([,\n\r\"'=9. -]|ada|[a-zé]){0,60}") {
+            // Parsing fails if a quotation mark is never closed, so skip those inputs.
             if let Ok(sheet) = Sheet::parse(format!("username,score,feedback\n{rows}").as_bytes()) {
                 let _ = sheet.marks("", 10 * POINT);
                 let again = Sheet::parse(&sheet.to_csv()).unwrap();
@@ -349,7 +371,7 @@ mod tests {
         }
 
         #[test]
-        fn no_bytes_make_it_panic(bytes in proptest::collection::vec(any::<u8>(), 0..200)) {
+        fn parsing_arbitrary_bytes_never_panics(bytes in proptest::collection::vec(any::<u8>(), 0..200)) {
             let _ = Sheet::parse(&bytes);
         }
     }

@@ -1,4 +1,4 @@
-//! The changes that a grader made in a folder, compared with what was written there.
+//! Finds the grader's edits in a grading folder, by comparing it with the values that `submission fetch` wrote.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -8,72 +8,72 @@ use lectern_cli::{Error, Result, Session, assignment, output, submission};
 use lectern_client::{LocalFile, declare, walk_directory};
 use lectern_proto::v1;
 
-use super::sheet::{Given, Marks, Sheet};
+use super::sheet::{Baseline, Marks, Sheet};
 use super::{FEEDBACK, FetchedState, GRADES, Layout, TIMESTAMP};
 use crate::cli::UploadFeedbackArgs;
 use crate::commands::submission::summaries;
 
-/// The beginning of a student's name while names are hidden. No username has a `~`.
-const NUMBER: &str = "anon~";
+/// The prefix of a student's pseudonym during anonymous grading. Real usernames can't contain `~`.
+const PSEUDONYM_PREFIX: &str = "anon~";
 
-/// The content of a folder.
-pub(super) struct Gathered {
-    pub(super) written: Vec<Written>,
-    /// Of whom it says nothing but what it was given.
+/// The feedback found in a grading folder.
+pub(super) struct FolderFeedback {
+    pub(super) edited: Vec<EditedFeedback>,
+    /// Students whose feedback in the folder the grader hasn't edited.
     pub(super) untouched: Vec<v1::FeedbackChange>,
 }
 
-/// Feedback for one student, and where its files are.
-pub(super) struct Written {
+/// One student's feedback to upload, with its local files.
+pub(super) struct EditedFeedback {
     pub(super) row: v1::StudentFeedback,
     pub(super) files: Vec<LocalFile>,
 }
 
-/// Returns what the folder says, for every student it says something of.
-pub(super) async fn gather(
+/// Reads the feedback of every student who has a score, comment or feedback files in the folder.
+pub(super) async fn read_feedback(
     args: &UploadFeedbackArgs,
     layout: &Layout,
     folder: Option<&MirrorDir>,
     session: &Session,
-) -> Result<Gathered> {
+) -> Result<FolderFeedback> {
     let found = assignment::get(&args.assignment, session).await?;
     let possible = found.settings.map_or(0, |settings| settings.points_possible);
-    let mut marks = marks(args, layout, possible)?;
+    let mut marks = read_marks(args, layout, possible)?;
     let rows = summaries(&args.assignment, false, session).await?;
-    let named = by_name(args, &rows, &marks, session).await?;
-    let (mut written, mut untouched, mut own_folders) = (Vec::new(), Vec::new(), Vec::new());
+    let named = resolve_names(args, &rows, &marks, session).await?;
+    let (mut edited, mut untouched, mut student_dirs) = (Vec::new(), Vec::new(), Vec::new());
     for (username, row) in named {
-        own_folders.push(super::person(&username));
+        student_dirs.push(super::student_dir_name(&username));
         let marks = marks.remove(&username).unwrap_or_default();
-        let files = files_for(row, &args.dir.join(layout.feedback_for(&username)), layout)?;
-        if marks.is_silent() && files.is_none() {
+        let files = feedback_files(row, &args.dir.join(layout.feedback_dir(&username)), layout)?;
+        if marks.is_empty() && files.is_none() {
             continue;
         }
         let sheet = folder.filter(|_| args.scores.is_none());
-        let given = sheet.and_then(|folder| Given::recall(&username, folder));
-        let seen = folder.and_then(|folder| FetchedState::recall(&username, folder));
-        let (marks, seen) = since(row, marks, given, seen);
-        tell_what_waits(row, seen.attempt);
-        if marks.is_silent() && files.is_none() {
+        let baseline = sheet.and_then(|folder| Baseline::load(&username, folder));
+        let fetched = folder.and_then(|folder| FetchedState::load(&username, folder));
+        let (marks, fetched) = edits_since_fetch(row, marks, baseline, fetched);
+        warn_if_other_attempt(row, fetched.attempt);
+        if marks.is_empty() && files.is_none() {
             let (student, grade) = (row.submitter.clone(), row.grade.clone());
             untouched.push(v1::FeedbackChange { student, before: grade.clone(), after: grade, changed: false });
         } else {
-            written.push(Written::new(username, seen, marks, files).await?);
+            edited.push(EditedFeedback::new(username, fetched, marks, files).await?);
         }
     }
-    nobody_is_left_out(&args.dir.join(FEEDBACK), &own_folders, marks.keys(), folder)?;
-    if written.is_empty() && untouched.is_empty() {
-        let place = args.dir.display();
+    reject_unknown_students(&args.dir.join(FEEDBACK), &student_dirs, marks.keys(), folder)?;
+    if edited.is_empty() && untouched.is_empty() {
+        let dir = args.dir.display();
         return Err(Error::local_file(format!(
-            "{place} contains neither scores ({GRADES}) nor files ({FEEDBACK}/USERNAME/)"
+            "{dir} contains neither scores ({GRADES}) nor files ({FEEDBACK}/USERNAME/)"
         )));
     }
-    Ok(Gathered { written, untouched })
+    Ok(FolderFeedback { edited, untouched })
 }
 
-/// Finds everyone by their name in the folder. Students who were numbers when their work was fetched still are there
-/// after the names were shown.
-async fn by_name<'a>(
+/// Maps the names used in the folder to students. Work that was fetched during anonymous grading keeps its pseudonyms
+/// after the names are revealed, so those are looked up on the server.
+async fn resolve_names<'a>(
     args: &UploadFeedbackArgs,
     rows: &'a [v1::SubmissionSummary],
     marks: &BTreeMap<String, Marks>,
@@ -83,15 +83,15 @@ async fn by_name<'a>(
     let mut named: BTreeMap<String, &v1::SubmissionSummary> = rows.iter().map(|row| (username(row), row)).collect();
     let folders = std::fs::read_dir(args.dir.join(FEEDBACK)).into_iter().flatten().flatten();
     let folders = folders.map(|entry| entry.file_name().to_string_lossy().into_owned());
-    let is_left = |name: &String| name.starts_with(NUMBER) && !named.contains_key(name);
-    let numbers: BTreeSet<String> = marks.keys().cloned().chain(folders).filter(is_left).collect();
-    for number in numbers {
-        match submission::get(&args.assignment, &number, 0, session).await {
+    let is_unresolved = |name: &String| name.starts_with(PSEUDONYM_PREFIX) && !named.contains_key(name);
+    let pseudonyms: BTreeSet<String> = marks.keys().cloned().chain(folders).filter(is_unresolved).collect();
+    for pseudonym in pseudonyms {
+        match submission::get(&args.assignment, &pseudonym, 0, session).await {
             Ok(work) => {
-                let whose = rows.iter().find(|row| row.submitter == work.submitter);
-                named.extend(whose.map(|row| (number, row)));
+                let student_row = rows.iter().find(|row| row.submitter == work.submitter);
+                named.extend(student_row.map(|row| (pseudonym, row)));
             }
-            // It is nobody's.
+            // No student has this pseudonym.
             Err(error) if error.is_refused_for("NOT_FOUND") || error.is_refused_for("WRONG_STATE") => {}
             Err(error) => return Err(error),
         }
@@ -99,14 +99,14 @@ async fn by_name<'a>(
     Ok(named)
 }
 
-impl Written {
-    async fn new(user: String, seen: FetchedState, marks: Marks, files: Option<Vec<LocalFile>>) -> Result<Self> {
+impl EditedFeedback {
+    async fn new(user: String, fetched: FetchedState, marks: Marks, files: Option<Vec<LocalFile>>) -> Result<Self> {
         let replace_files = files.is_some();
         let files = files.unwrap_or_default();
         let row = v1::StudentFeedback {
             user,
-            attempt: seen.attempt,
-            base_revision: seen.revision,
+            attempt: fetched.attempt,
+            base_revision: fetched.revision,
             score: marks.score,
             feedback: marks.feedback,
             replace_files,
@@ -117,25 +117,27 @@ impl Written {
     }
 }
 
-/// Returns a grader's changes since the sheet was written, and what they had seen then. Without a score no other
-/// attempt was graded: files alone belong to the existing grade.
-fn since(
+/// Returns the grader's edits since the sheet was written, and the attempt and grade revision that they are based on.
+///
+/// If neither the score nor the comment was edited, the attempt is taken from the existing grade. Feedback files alone
+/// don't move a grade to another attempt.
+fn edits_since_fetch(
     row: &v1::SubmissionSummary,
     marks: Marks,
-    given: Option<Given>,
-    seen: Option<FetchedState>,
+    baseline: Option<Baseline>,
+    fetched: Option<FetchedState>,
 ) -> (Marks, FetchedState) {
-    let marks = marks.without(&given.unwrap_or_else(|| Given::of(row.grade.as_ref())));
-    let seen = seen.unwrap_or_else(|| FetchedState::now(row));
+    let marks = marks.changed_from(&baseline.unwrap_or_else(|| Baseline::from_grade(row.grade.as_ref())));
+    let fetched = fetched.unwrap_or_else(|| FetchedState::current(row));
     match &row.grade {
-        Some(grade) if marks.is_silent() => (marks, FetchedState { attempt: grade.attempt, ..seen }),
-        _ => (marks, seen),
+        Some(grade) if marks.is_empty() => (marks, FetchedState { attempt: grade.attempt, ..fetched }),
+        _ => (marks, fetched),
     }
 }
 
-/// Says so where what the folder says of a student is for another attempt than the one that waits for a grade.
-fn tell_what_waits(row: &v1::SubmissionSummary, attempt: u32) {
-    let waiting = FetchedState::now(row).attempt;
+/// Warns if the feedback is for a different attempt than the one that needs grading.
+fn warn_if_other_attempt(row: &v1::SubmissionSummary, attempt: u32) {
+    let waiting = FetchedState::current(row).attempt;
     if attempt > 0 && attempt != waiting && row.state() == v1::WorkflowState::Submitted {
         let username = row.submitter.clone().unwrap_or_default().username;
         output::note(&format!(
@@ -144,7 +146,7 @@ fn tell_what_waits(row: &v1::SubmissionSummary, attempt: u32) {
     }
 }
 
-fn marks(args: &UploadFeedbackArgs, layout: &Layout, possible: i64) -> Result<BTreeMap<String, Marks>> {
+fn read_marks(args: &UploadFeedbackArgs, layout: &Layout, possible: i64) -> Result<BTreeMap<String, Marks>> {
     let path = args.scores.clone().unwrap_or_else(|| args.dir.join(GRADES));
     if args.scores.is_none() && !path.exists() {
         if args.dir.join("gradebook.db").exists() {
@@ -152,18 +154,19 @@ fn marks(args: &UploadFeedbackArgs, layout: &Layout, possible: i64) -> Result<BT
         }
         return Ok(BTreeMap::new());
     }
-    let of = match layout {
+    let assignment_name = match layout {
         Layout::Plain => &args.assignment.assignment,
         Layout::Nbgrader(name) => name,
     };
     Sheet::read(&path)?
-        .marks(of, possible)
+        .marks(assignment_name, possible)
         .map_err(|error| Error::local_file(format!("{}: {error}; nothing was saved", path.display())))
 }
 
-/// The files for a student; none where there is no folder of theirs, or an empty one and nothing to take away.
-/// `timestamp.txt` is nbgrader's own.
-fn files_for(row: &v1::SubmissionSummary, folder: &Path, layout: &Layout) -> Result<Option<Vec<LocalFile>>> {
+/// Returns a student's feedback files, or `None` if the files on the server should stay unchanged.
+///
+/// An empty folder removes any existing files, but a missing folder doesn't. The nbgrader layout skips `timestamp.txt`.
+fn feedback_files(row: &v1::SubmissionSummary, folder: &Path, layout: &Layout) -> Result<Option<Vec<LocalFile>>> {
     if !folder.is_dir() {
         return Ok(None);
     }
@@ -173,37 +176,37 @@ fn files_for(row: &v1::SubmissionSummary, folder: &Path, layout: &Layout) -> Res
             format!("{}: {}; remove it, or put the file itself there", skipped.path.display(), skipped.reason);
         return Err(Error::local_file(message));
     }
-    let is_ours = |file: &LocalFile| matches!(layout, Layout::Plain) || file.name != TIMESTAMP;
-    let files: Vec<LocalFile> = walk.files.into_iter().filter(is_ours).collect();
-    let has_some = row.grade.as_ref().is_some_and(|grade| !grade.feedback_files.is_empty());
-    Ok((has_some || !files.is_empty()).then_some(files))
+    let is_feedback = |file: &LocalFile| matches!(layout, Layout::Plain) || file.name != TIMESTAMP;
+    let files: Vec<LocalFile> = walk.files.into_iter().filter(is_feedback).collect();
+    let has_saved_files = row.grade.as_ref().is_some_and(|grade| !grade.feedback_files.is_empty());
+    Ok((has_saved_files || !files.is_empty()).then_some(files))
 }
 
-/// Refuses feedback for people who are no students of the course, so that a typing error in a name does not lose it.
-/// Former students do not keep back the feedback of others.
-fn nobody_is_left_out<'a>(
+/// Returns an error if the folder has feedback for somebody who isn't a student in the course, so that a mistyped name
+/// doesn't lose feedback. Former students only cause a warning, so they don't block the upload.
+fn reject_unknown_students<'a>(
     feedback: &Path,
     known: &[String],
     unknown: impl Iterator<Item = &'a String>,
     folder: Option<&MirrorDir>,
 ) -> Result<()> {
-    let marked = unknown.map(|username| (username.clone(), format!("`{username}` in {GRADES}")));
+    let in_sheet = unknown.map(|username| (username.clone(), format!("`{username}` in {GRADES}")));
     let entries = std::fs::read_dir(feedback).into_iter().flatten().flatten();
-    let given = entries.map(|entry| entry.path()).filter(|path| path.is_dir()).map(|path| {
+    let with_dir = entries.map(|entry| entry.path()).filter(|path| path.is_dir()).map(|path| {
         let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
         (name, path.display().to_string())
     });
-    let given = given.filter(|(name, _)| !name.starts_with('.') && !known.contains(name));
-    let was_there = |username: &str| folder.is_some_and(|folder| FetchedState::recall(username, folder).is_some());
-    let (left, strangers): (BTreeMap<String, String>, BTreeMap<String, String>) =
-        marked.chain(given).partition(|(username, _)| was_there(username));
-    for username in left.keys() {
+    let with_dir = with_dir.filter(|(name, _)| !name.starts_with('.') && !known.contains(name));
+    let was_fetched = |username: &str| folder.is_some_and(|folder| FetchedState::load(username, folder).is_some());
+    let (former, non_students): (BTreeMap<String, String>, BTreeMap<String, String>) =
+        in_sheet.chain(with_dir).partition(|(username, _)| was_fetched(username));
+    for username in former.keys() {
         output::note(&format!("{username} is no longer a student in this course; nothing is saved for them"));
     }
-    if strangers.is_empty() {
+    if non_students.is_empty() {
         return Ok(());
     }
-    let names = strangers.into_values().collect::<Vec<_>>().join(", ");
+    let names = non_students.into_values().collect::<Vec<_>>().join(", ");
     Err(Error::local_file(format!("not students in this course: {names}; correct the names. Nothing was saved")))
 }
 
@@ -213,21 +216,24 @@ mod tests {
 
     use super::*;
 
-    /// Graded with 9 points for attempt 1, and handed in again since.
-    fn graded_and_handed_in_again() -> v1::SubmissionSummary {
+    /// Returns a student who got 9 points for attempt 1 and then submitted attempt 2.
+    fn graded_then_resubmitted() -> v1::SubmissionSummary {
         let grade = v1::Grade { entered_score: 9 * POINT, attempt: 1, revision: 1, ..v1::Grade::default() };
         let counted = v1::Counted { attempt: 2, ..v1::Counted::default() };
         v1::SubmissionSummary { grade: Some(grade), counted: Some(counted), ..v1::SubmissionSummary::default() }
     }
 
     #[test]
-    fn what_nobody_wrote_stays_with_the_attempt_that_was_graded() {
-        let row = graded_and_handed_in_again();
-        let (given, seen) = (Given::of(row.grade.as_ref()), FetchedState::now(&row));
+    fn unedited_row_keeps_graded_attempt() {
+        let row = graded_then_resubmitted();
+        let (baseline, fetched) = (Baseline::from_grade(row.grade.as_ref()), FetchedState::current(&row));
         let marks = |points: i64| Marks { score: Some(points * POINT), feedback: None };
-        let (untouched, of) = since(&row, marks(9), Some(given.clone()), Some(seen));
-        assert!(untouched.is_silent() && of.attempt == 1);
-        assert!(since(&row, marks(9), None, None).0.is_silent(), "a sheet that was not fetched says what is there");
-        assert_eq!(since(&row, marks(8), Some(given), Some(seen)), (marks(8), seen));
+        let (untouched, state) = edits_since_fetch(&row, marks(9), Some(baseline.clone()), Some(fetched));
+        assert!(untouched.is_empty() && state.attempt == 1);
+        assert!(
+            edits_since_fetch(&row, marks(9), None, None).0.is_empty(),
+            "a sheet that was not fetched says what is there"
+        );
+        assert_eq!(edits_since_fetch(&row, marks(8), Some(baseline), Some(fetched)), (marks(8), fetched));
     }
 }

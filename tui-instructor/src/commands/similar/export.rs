@@ -1,11 +1,11 @@
-//! `similar export`: everyone's work in the folders that JPlag expects.
+//! The `similar export` subcommand, which downloads all submissions into the folder layout that JPlag expects.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::Path;
 
 use lectern_cli::args::{AssignmentRef, ForceArg};
-use lectern_cli::mirror_dir::{self, Content, MirrorDir, Wanted};
+use lectern_cli::mirror_dir::{self, Content, MirrorDir, MirrorFile};
 use lectern_cli::{Error, Result, Session, assignment, safe_filename, starter, text};
 use lectern_proto::v1;
 use serde_json::json;
@@ -15,7 +15,7 @@ use crate::cli::ExportSimilarArgs;
 use crate::commands::bulk;
 use crate::commands::submission::summaries;
 
-/// The languages of JPlag, by the endings of files.
+/// JPlag's language names, each with its file extensions.
 const LANGUAGES: [(&str, &[&str]); 13] = [
     ("java", &["java"]),
     ("python3", &["py"]),
@@ -31,10 +31,11 @@ const LANGUAGES: [(&str, &[&str]); 13] = [
     ("scala", &["scala"]),
     ("swift", &["swift"]),
 ];
-/// The language for everything else.
-const TEXT: &str = "text";
-/// The lines of starter code that JPlag needs. It refuses less, which could not make a similar passage.
-const STARTER_LINES: usize = 15;
+/// The JPlag language to use if no file has a known extension.
+const FALLBACK_LANGUAGE: &str = "text";
+/// The minimum number of lines of starter code to pass to JPlag. JPlag rejects less, which would be too short to match
+/// anyway.
+const MIN_STARTER_LINES: usize = 15;
 
 pub async fn run(args: &ExportSimilarArgs, session: &Session) -> Result<()> {
     let ExportSimilarArgs { assignment, dir, with } = args;
@@ -42,12 +43,12 @@ pub async fn run(args: &ExportSimilarArgs, session: &Session) -> Result<()> {
         return Err(Error::usage(format!("{assignment} is compared anyway; name another one with --with")));
     }
     let found = assignment::get(assignment, session).await?;
-    let mut wanted = work_of(assignment, SUBMISSIONS, false, session).await?;
-    let language = language(wanted.iter().map(|file| &*file.path));
+    let mut wanted = files_to_export(assignment, SUBMISSIONS, false, session).await?;
+    let language = most_common_language(wanted.iter().map(|file| &*file.path));
     let mut earlier = Vec::new();
     for other in with {
-        let folder = format!("{EARLIER}/{}", layout::of_earlier(other));
-        let files = work_of(other, &folder, found.names_hidden, session).await?;
+        let folder = format!("{EARLIER}/{}", layout::earlier_folder(other));
+        let files = files_to_export(other, &folder, found.names_hidden, session).await?;
         if !files.is_empty() {
             earlier.push(folder);
         }
@@ -56,9 +57,9 @@ pub async fn run(args: &ExportSimilarArgs, session: &Session) -> Result<()> {
     let submissions = wanted.iter().filter_map(|file| file.path.strip_prefix(SUBMISSIONS)?.split('/').nth(1));
     let submissions = submissions.collect::<std::collections::BTreeSet<_>>().len();
     let mut folder = MirrorDir::open(dir, &format!("work to compare of {assignment}"))?;
-    let files = folder.hold(wanted, ForceArg::default(), session).await?;
+    let files = folder.sync(wanted, ForceArg::default(), session).await?;
     let has_starter = save_starter(assignment, &found, &dir.join(STARTER), language, session).await?;
-    let command = command(dir, language, has_starter, &earlier);
+    let command = jplag_command(dir, language, has_starter, &earlier);
     let value = json!({
         "submissions": submissions, "language": language, "command": command, "files": mirror_dir::to_json(dir, &files),
     });
@@ -68,32 +69,33 @@ pub async fn run(args: &ExportSimilarArgs, session: &Session) -> Result<()> {
         format!(
             "{count} to compare.\n{}\n\nRun JPlag 6.2 or newer (https://github.com/jplag/JPlag/releases):\n  {command}\n\
              Then list the similar passages:\n  lectern-instructor similar show {result} {assignment}",
-            mirror_dir::in_words(dir, &files)
+            mirror_dir::describe(dir, &files)
         )
     })
 }
 
-/// Returns the files of everyone who submitted, each submission in a folder below `root`.
-async fn work_of(
+/// Lists the files to export for an assignment, with one folder per submission under `root`.
+async fn files_to_export(
     assignment: &AssignmentRef,
     root: &str,
     without_names: bool,
     session: &Session,
-) -> Result<Vec<Wanted>> {
+) -> Result<Vec<MirrorFile>> {
     let rows = summaries(assignment, false, session).await?;
     let (folders, rows): (Vec<String>, Vec<v1::SubmissionSummary>) =
         layout::folders(&rows, without_names).into_iter().map(|(folder, row)| (folder, row.clone())).unzip();
-    let works = bulk::works(assignment, &rows, session).await?;
-    let files = folders.iter().zip(&works).flat_map(|(folder, work)| files(work, &format!("{root}/{folder}")));
+    let works = bulk::fetch_submissions(assignment, &rows, session).await?;
+    let files =
+        folders.iter().zip(&works).flat_map(|(folder, work)| submission_files(work, &format!("{root}/{folder}")));
     Ok(files.collect())
 }
 
-/// Returns the files of a submission. A text is one, too.
-fn files(work: &v1::Submission, below: &str) -> Vec<Wanted> {
-    let file = |name: &str, content| Wanted { path: format!("{below}/{name}"), content };
+/// Lists the files to export for one submission, under `folder`. A text answer becomes a file too.
+fn submission_files(work: &v1::Submission, folder: &str) -> Vec<MirrorFile> {
+    let file = |name: &str, content| MirrorFile { path: format!("{folder}/{name}"), content };
     let stored =
         work.files.iter().map(|stored| file(&safe_filename::path(&stored.name), Content::Stored(stored.clone())));
-    let mut files: Vec<Wanted> = stored.collect();
+    let mut files: Vec<MirrorFile> = stored.collect();
     if !work.text.is_empty() {
         let is_taken = work.files.iter().any(|file| file.name.eq_ignore_ascii_case("answer.txt"));
         let name = if is_taken { "answer.text.txt" } else { "answer.txt" };
@@ -102,26 +104,26 @@ fn files(work: &v1::Submission, below: &str) -> Vec<Wanted> {
     files
 }
 
-/// Saves what the assignment hands out. Returns whether there is enough of it in the language that is compared.
+/// Saves the assignment's starter files. Returns true if they contain enough code in `language` to pass to JPlag.
 async fn save_starter(
     assignment: &AssignmentRef,
     found: &v1::Assignment,
     folder: &Path,
-    compared: &str,
+    language: &str,
     session: &Session,
 ) -> Result<bool> {
     if found.attachments.is_empty() {
         return Ok(false);
     }
-    let begun = starter::begin(folder, assignment, found, ForceArg { force: true }, session).await?;
-    let given = begun.wanted.into_iter().map(|wanted| wanted.path);
-    let paths = given.chain(begun.unpacked.iter().map(|file| folder.join(&file.name)));
+    let saved = starter::begin(folder, assignment, found, ForceArg { force: true }, session).await?;
+    let attachments = saved.downloads.into_iter().map(|wanted| wanted.path);
+    let paths = attachments.chain(saved.unpacked.iter().map(|file| folder.join(&file.name)));
     let mut lines = 0;
-    for path in paths.filter(|path| language_of(&path.to_string_lossy()) == Some(compared)) {
+    for path in paths.filter(|path| language_of(&path.to_string_lossy()) == Some(language)) {
         let bytes = std::fs::read(&path).map_err(|error| Error::io(&path, error))?;
         lines += lines_of_code(&String::from_utf8_lossy(&bytes));
     }
-    Ok(lines >= STARTER_LINES)
+    Ok(lines >= MIN_STARTER_LINES)
 }
 
 /// Counts the lines that are neither empty nor a comment.
@@ -130,23 +132,23 @@ fn lines_of_code(text: &str) -> usize {
     text.lines().map(str::trim).filter(is_code).count()
 }
 
-/// Returns the language of most files.
-fn language<'a>(paths: impl Iterator<Item = &'a str>) -> &'static str {
+/// Returns the most common language among `paths`, based on their extensions.
+fn most_common_language<'a>(paths: impl Iterator<Item = &'a str>) -> &'static str {
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     for language in paths.filter_map(language_of) {
         *counts.entry(language).or_default() += 1;
     }
-    counts.into_iter().max_by_key(|(_, count)| *count).map_or(TEXT, |(language, _)| language)
+    counts.into_iter().max_by_key(|(_, count)| *count).map_or(FALLBACK_LANGUAGE, |(language, _)| language)
 }
 
 fn language_of(path: &str) -> Option<&'static str> {
-    let (_, ending) = path.rsplit_once('.')?;
-    let ending = ending.to_lowercase();
-    LANGUAGES.iter().find(|(_, endings)| endings.contains(&&*ending)).map(|(language, _)| *language)
+    let (_, extension) = path.rsplit_once('.')?;
+    let extension = extension.to_lowercase();
+    LANGUAGES.iter().find(|(_, extensions)| extensions.contains(&&*extension)).map(|(language, _)| *language)
 }
 
-/// Writes the command that compares the work, for a shell.
-fn command(dir: &Path, language: &str, has_starter: bool, earlier: &[String]) -> String {
+/// Builds the shell command that runs JPlag on the exported folder.
+fn jplag_command(dir: &Path, language: &str, has_starter: bool, earlier: &[String]) -> String {
     let mut command = format!("java -jar jplag.jar --mode run --language {language}");
     if has_starter {
         let _ = write!(command, " --base-code {}", quoted(&dir.join(STARTER)));
@@ -157,7 +159,7 @@ fn command(dir: &Path, language: &str, has_starter: bool, earlier: &[String]) ->
     command + &format!(" --result-file {} {}", quoted(&dir.join("similar")), quoted(&dir.join(SUBMISSIONS)))
 }
 
-/// Quotes a path for a shell if it needs that.
+/// Quotes a path for the shell, if necessary.
 fn quoted(path: &Path) -> String {
     let path = path.display().to_string();
     let is_plain =
@@ -170,36 +172,36 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_command_names_what_is_there() {
+    fn command_includes_only_exported_folders() {
         assert_eq!(
-            command(Path::new("hw1"), "python3", true, &["earlier/cs101-f25_hw1".into()]),
+            jplag_command(Path::new("hw1"), "python3", true, &["earlier/cs101-f25_hw1".into()]),
             "java -jar jplag.jar --mode run --language python3 --base-code hw1/starter --old hw1/earlier/cs101-f25_hw1 \
              --result-file hw1/similar hw1/submissions"
         );
         assert_eq!(quoted(Path::new("it's here")), r"'it'\''s here'");
-        assert!(!command(Path::new("hw1"), TEXT, false, &[]).contains("--base-code"));
+        assert!(!jplag_command(Path::new("hw1"), FALLBACK_LANGUAGE, false, &[]).contains("--base-code"));
     }
 
     #[test]
-    fn the_language_is_that_of_most_files() {
-        assert_eq!(language(["a/x.py", "a/y.PY", "b/x.java", "b/data.csv"].into_iter()), "python3");
-        assert_eq!(language(["a/essay.md"].into_iter()), TEXT);
+    fn picks_most_common_language() {
+        assert_eq!(most_common_language(["a/x.py", "a/y.PY", "b/x.java", "b/data.csv"].into_iter()), "python3");
+        assert_eq!(most_common_language(["a/essay.md"].into_iter()), FALLBACK_LANGUAGE);
     }
 
     #[test]
-    fn comments_are_no_starter_code() {
+    fn line_count_skips_comments() {
         assert_eq!(lines_of_code("# Days\n\ndef days(minutes):\n    # yours\n    return 0\n"), 2);
     }
 
     #[test]
-    fn a_text_lies_beside_the_files_of_its_submission() {
+    fn text_answer_is_exported_as_file() {
         let stored = |name: &str| v1::FileRef { name: name.into(), ..v1::FileRef::default() };
         let work = v1::Submission {
             files: vec![stored("../src/a.c"), stored("Answer.txt")],
             text: "words".into(),
             ..v1::Submission::default()
         };
-        let paths: Vec<String> = files(&work, "submissions/ada").into_iter().map(|file| file.path).collect();
+        let paths: Vec<String> = submission_files(&work, "submissions/ada").into_iter().map(|file| file.path).collect();
         assert_eq!(paths, ["src/a.c", "Answer.txt", "answer.text.txt"].map(|name| format!("submissions/ada/{name}")));
     }
 }

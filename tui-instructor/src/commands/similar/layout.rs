@@ -1,4 +1,4 @@
-//! The names in the folder for JPlag.
+//! The layout of the folder that is exported for JPlag.
 //!
 //! ```text
 //! submissions/ada/main.py                 a folder for each submission
@@ -12,20 +12,22 @@ use lectern_cli::args::AssignmentRef;
 use lectern_cli::safe_filename;
 use lectern_proto::v1;
 
-/// The folder with everyone's work.
+/// The folder for the submissions to compare.
 pub const SUBMISSIONS: &str = "submissions";
-/// The folder with what the assignment hands out.
+/// The folder for the assignment's starter files.
 pub const STARTER: &str = "starter";
-/// The folder with earlier terms.
+/// The folder for submissions from earlier terms.
 pub const EARLIER: &str = "earlier";
 
-/// Names the folder of an earlier term. No slug has a `_`.
-pub fn of_earlier(assignment: &AssignmentRef) -> String {
+/// Returns the folder name for an earlier term's assignment. The `_` separator is unambiguous because slugs can't
+/// contain it.
+pub fn earlier_folder(assignment: &AssignmentRef) -> String {
     format!("{}_{}", assignment.course, assignment.assignment)
 }
 
-/// Returns whose submissions are compared, each with its folder: one for a team. Without names they are numbered in the order
-/// in which they came in.
+/// Returns the submissions to compare, each with its folder name. A team gets only one folder.
+///
+/// Folders are named by username. If `without_names` is set, they are numbered in order of submission instead.
 pub fn folders(rows: &[v1::SubmissionSummary], without_names: bool) -> Vec<(String, &v1::SubmissionSummary)> {
     let mut teams = BTreeSet::new();
     let is_first =
@@ -35,29 +37,30 @@ pub fn folders(rows: &[v1::SubmissionSummary], without_names: bool) -> Vec<(Stri
         rows.sort_by_key(|row| (row.submitted_at_ms, username(row)));
     }
     let name = |(number, row): (usize, &v1::SubmissionSummary)| {
-        if without_names { format!("student-{number}") } else { safe_filename::part(username(row)) }
+        if without_names { format!("student-{number}") } else { safe_filename::component(username(row)) }
     };
     let names = (1..).zip(rows.iter().copied()).map(name).collect::<Vec<_>>();
     names.into_iter().zip(rows).collect()
 }
 
-/// Returns the username, or the number that stands in for it.
+/// Returns the submitter's username, or the anonymous number that replaces it while names are hidden.
 pub fn username(row: &v1::SubmissionSummary) -> &str {
     row.submitter.as_ref().map(|person| &*person.username).unwrap_or_default()
 }
 
-/// A submission by the name that JPlag gives it.
+/// Identifies a compared submission. It is parsed from the submission's name in a JPlag result.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Compared {
-    /// The earlier assignment; `None` for the one that was exported.
+pub struct ComparedSubmission {
+    /// The earlier term's assignment that the submission belongs to, or `None` for the current assignment.
     pub earlier: Option<AssignmentRef>,
-    /// Its folder.
+    /// The name of the submission's folder.
     pub folder: String,
 }
 
-impl Compared {
-    /// Reads `ada`, `submissions/ada` or `cs101-f25_hw1/grace`. JPlag names the outer folder if there are several.
-    pub fn read(name: &str) -> Self {
+impl ComparedSubmission {
+    /// Parses `ada`, `submissions/ada` or `cs101-f25_hw1/grace`. JPlag includes the parent folder if it compared
+    /// several.
+    pub fn parse(name: &str) -> Self {
         let name = name.replace('\\', "/");
         let (outer, folder) = name.rsplit_once('/').unwrap_or(("", &name));
         let earlier = outer.rsplit('/').next().and_then(|outer| outer.split_once('_'));
@@ -66,7 +69,7 @@ impl Compared {
     }
 }
 
-impl std::fmt::Display for Compared {
+impl std::fmt::Display for ComparedSubmission {
     fn fmt(&self, out: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match &self.earlier {
             Some(earlier) => write!(out, "{} ({earlier})", self.folder),
@@ -89,10 +92,11 @@ mod tests {
         }
     }
 
+    /// Folders are numbered instead of named if names are left out.
     #[test]
-    fn each_submission_has_one_folder_and_names_can_be_left_out() {
-        let none = v1::SubmissionSummary { attempts: 0, ..row("eve", 0, None) };
-        let rows = [row("ada", 3, None), row("bob", 2, Some("t")), row("cyd", 2, Some("t")), none];
+    fn one_folder_per_student_or_team() {
+        let not_submitted = v1::SubmissionSummary { attempts: 0, ..row("eve", 0, None) };
+        let rows = [row("ada", 3, None), row("bob", 2, Some("t")), row("cyd", 2, Some("t")), not_submitted];
         let names = |without: bool| folders(&rows, without).into_iter().map(|(name, _)| name).collect::<Vec<_>>();
         assert_eq!(names(false), ["ada", "bob"]);
         assert_eq!(names(true), ["student-1", "student-2"]);
@@ -100,13 +104,17 @@ mod tests {
     }
 
     #[test]
-    fn jplags_names_lead_back_to_the_work() {
+    fn parses_jplag_submission_names() {
         for name in ["ada", "submissions/ada", "submissions\\ada"] {
-            assert_eq!(Compared::read(name), Compared { earlier: None, folder: "ada".into() }, "{name}");
+            assert_eq!(
+                ComparedSubmission::parse(name),
+                ComparedSubmission { earlier: None, folder: "ada".into() },
+                "{name}"
+            );
         }
         let earlier = AssignmentRef::new("cs101-f25", "hw1");
-        let read = Compared::read(&format!("{}/grace", of_earlier(&earlier)));
-        assert_eq!(read.to_string(), "grace (cs101-f25/hw1)");
-        assert_eq!(read.earlier, Some(earlier));
+        let parsed = ComparedSubmission::parse(&format!("{}/grace", earlier_folder(&earlier)));
+        assert_eq!(parsed.to_string(), "grace (cs101-f25/hw1)");
+        assert_eq!(parsed.earlier, Some(earlier));
     }
 }

@@ -1,7 +1,8 @@
-//! `similar …`: a folder for JPlag, and the similar passages in its result.
+//! The `similar` subcommands, which export submissions for the JPlag plagiarism detector and show the similar passages
+//! that it finds.
 //!
-//! Nothing about it is kept in the cluster until a person opens a case. Whose work was read is recorded as always,
-//! because the work is fetched.
+//! The server stores nothing about a comparison until a staff member opens a case. These commands fetch the
+//! submissions, so the server records that they were read, as usual.
 
 mod export;
 mod layout;

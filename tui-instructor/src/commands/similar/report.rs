@@ -1,4 +1,4 @@
-//! A result file of JPlag 6.2 or newer: a zip file with JSON, and with the files that were compared.
+//! Reads the result file of JPlag 6.2 or newer. It is a zip archive of JSON files and the compared source files.
 //!
 //! ```text
 //! topComparisons.json       the pairs, with their similarities
@@ -15,13 +15,13 @@ use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use zip::ZipArchive;
 
-/// The largest JSON file, and the largest file of a submission.
-const MOST_BYTES: u64 = 64 << 20;
-/// The name of the average similarity of both submissions, and of the higher one.
+/// The maximum uncompressed size of any file that is read from the archive.
+const MAX_ENTRY_BYTES: u64 = 64 << 20;
+/// JPlag's keys for a pair's average and maximum similarity.
 const AVERAGE: &str = "AVG";
 const HIGHEST: &str = "MAX";
 
-/// The result.
+/// An open JPlag result file.
 pub struct Report<R> {
     zip: ZipArchive<R>,
     mappings: Mappings,
@@ -33,29 +33,29 @@ pub struct Report<R> {
 /// Two submissions with similar passages.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Pair {
-    /// The names that JPlag gave them.
+    /// JPlag's names for the two submissions.
     pub names: [String; 2],
-    /// How much of both is similar, from 0 to 1.
+    /// The average similarity of the two submissions, from 0 to 1.
     pub average: f64,
-    /// The same of the one that has more of it.
+    /// The higher of the two submissions' similarities, from 0 to 1.
     pub highest: f64,
 }
 
 /// Similar lines in two files.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Passage {
-    /// The two places, in the order of the pair.
-    pub places: [LineRange; 2],
+    /// The matching lines in each submission, in the same order as `Pair::names`.
+    pub ranges: [LineRange; 2],
 }
 
-/// Lines of a file.
+/// A range of lines in a submitted file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LineRange {
-    /// The path in the submission.
+    /// The file's path within the submission.
     pub file: String,
-    /// The number of the first line.
+    /// The number of the first line, starting at 1.
     pub first_line: usize,
-    /// The lines.
+    /// The text of the lines, with tabs replaced by spaces.
     pub lines: Vec<String>,
 }
 
@@ -94,19 +94,19 @@ struct Match {
 
 #[derive(Deserialize)]
 struct Position {
-    /// Counted from 1.
+    /// The line number, starting at 1.
     line: usize,
 }
 
 impl<R: Read + Seek> Report<R> {
-    /// Opens a result.
-    pub fn read(from: R) -> Result<Self> {
-        let mut zip = ZipArchive::new(from).map_err(|error| unusable(&error.to_string()))?;
+    /// Opens a result archive and reads its list of pairs.
+    pub fn read(reader: R) -> Result<Self> {
+        let mut zip = ZipArchive::new(reader).map_err(|error| invalid_report(&error.to_string()))?;
         if zip.index_for_name("topComparisons.json").is_none() && zip.index_for_name("overview.json").is_some() {
-            return Err(unusable("it is of an earlier version; run JPlag 6.2 or newer"));
+            return Err(invalid_report("it is of an earlier version; run JPlag 6.2 or newer"));
         }
-        let pairs = json(&mut zip, "topComparisons.json")?;
-        let mappings = json(&mut zip, "submissionMappings.json")?;
+        let pairs = read_json(&mut zip, "topComparisons.json")?;
+        let mappings = read_json(&mut zip, "submissionMappings.json")?;
         Ok(Self { zip, mappings, pairs, files: BTreeMap::new() })
     }
 
@@ -123,33 +123,36 @@ impl<R: Read + Seek> Report<R> {
         })
     }
 
-    /// Reads the similar passages of a pair, by its place in the list.
+    /// Reads the similar passages of the pair at the given zero-based index.
     pub fn passages(&mut self, pair: usize) -> Result<Vec<Passage>> {
-        let pair = self.pairs.get(pair).ok_or_else(|| unusable("it has no such pair"))?;
+        let pair = self.pairs.get(pair).ok_or_else(|| invalid_report("it has no such pair"))?;
         let (first, second) = (&pair.first_submission, &pair.second_submission);
         let files = &self.mappings.submission_ids_to_comparison_file_name;
         let file = files.get(first).and_then(|files| files.get(second));
-        let file = file.ok_or_else(|| unusable(&format!("it does not say how {first} and {second} are similar")))?;
-        let comparison: Comparison = json(&mut self.zip, &format!("comparisons/{file}"))?;
+        let file =
+            file.ok_or_else(|| invalid_report(&format!("it does not say how {first} and {second} are similar")))?;
+        let comparison: Comparison = read_json(&mut self.zip, &format!("comparisons/{file}"))?;
         let is_swapped = comparison.first_submission_id != *first;
         let mut passages = Vec::new();
-        for one in &comparison.matches {
-            let first = self.place(&one.first_file_name, &one.start_in_first, &one.end_in_first)?;
-            let second = self.place(&one.second_file_name, &one.start_in_second, &one.end_in_second)?;
-            passages.push(Passage { places: if is_swapped { [second, first] } else { [first, second] } });
+        for matched in &comparison.matches {
+            let first = self.read_range(&matched.first_file_name, &matched.start_in_first, &matched.end_in_first)?;
+            let second =
+                self.read_range(&matched.second_file_name, &matched.start_in_second, &matched.end_in_second)?;
+            passages.push(Passage { ranges: if is_swapped { [second, first] } else { [first, second] } });
         }
         passages.sort_by(|a, b| {
-            let key = |passage: &Passage| (passage.places[0].file.clone(), passage.places[0].first_line);
+            let key = |passage: &Passage| (passage.ranges[0].file.clone(), passage.ranges[0].first_line);
             key(a).cmp(&key(b))
         });
         Ok(passages)
     }
 
-    /// Reads the lines of a match. JPlag names files by submission and path, on Windows with `\`.
-    fn place(&mut self, name: &str, start: &Position, end: &Position) -> Result<LineRange> {
+    /// Reads one side of a match. `name` is the submission followed by the file's path, separated by `\` if JPlag ran
+    /// on Windows.
+    fn read_range(&mut self, name: &str, start: &Position, end: &Position) -> Result<LineRange> {
         let name = name.replace('\\', "/");
         if !self.files.contains_key(&name) {
-            let bytes = entry(&mut self.zip, &format!("files/{name}"))?;
+            let bytes = read_entry(&mut self.zip, &format!("files/{name}"))?;
             self.files.insert(name.clone(), String::from_utf8_lossy(&bytes).lines().map(str::to_owned).collect());
         }
         let lines = &self.files[&name];
@@ -157,35 +160,35 @@ impl<R: Read + Seek> Report<R> {
         let passage = passage.filter(|passage| !passage.is_empty());
         let passage = passage.ok_or_else(|| {
             let (from, to) = (start.line, end.line);
-            unusable(&format!("{name} has no lines {from} to {to}"))
+            invalid_report(&format!("{name} has no lines {from} to {to}"))
         })?;
         Ok(LineRange {
             file: name.split_once('/').map_or(&*name, |(_, path)| path).to_owned(),
             first_line: start.line,
-            // A tab is as wide as the terminal likes, and here two texts stand side by side.
+            // Replace tabs: their width depends on the terminal, which would misalign the side-by-side view.
             lines: passage.iter().map(|line| line.replace('\t', "    ")).collect(),
         })
     }
 }
 
-fn json<T: DeserializeOwned>(zip: &mut ZipArchive<impl Read + Seek>, name: &str) -> Result<T> {
-    let bytes = entry(zip, name)?;
-    serde_json::from_slice(&bytes).map_err(|error| unusable(&format!("{name}: {error}")))
+fn read_json<T: DeserializeOwned>(zip: &mut ZipArchive<impl Read + Seek>, name: &str) -> Result<T> {
+    let bytes = read_entry(zip, name)?;
+    serde_json::from_slice(&bytes).map_err(|error| invalid_report(&format!("{name}: {error}")))
 }
 
-fn entry(zip: &mut ZipArchive<impl Read + Seek>, name: &str) -> Result<Vec<u8>> {
-    let problem = |why: &str| unusable(&format!("{name}: {why}"));
+fn read_entry(zip: &mut ZipArchive<impl Read + Seek>, name: &str) -> Result<Vec<u8>> {
+    let problem = |why: &str| invalid_report(&format!("{name}: {why}"));
     let file = zip.by_name(name).map_err(|error| problem(&error.to_string()))?;
     let mut bytes = Vec::new();
-    file.take(MOST_BYTES + 1).read_to_end(&mut bytes).map_err(|error| problem(&error.to_string()))?;
-    if bytes.len() as u64 > MOST_BYTES {
-        Err(problem(&format!("it is larger than {} MiB", MOST_BYTES >> 20)))
+    file.take(MAX_ENTRY_BYTES + 1).read_to_end(&mut bytes).map_err(|error| problem(&error.to_string()))?;
+    if bytes.len() as u64 > MAX_ENTRY_BYTES {
+        Err(problem(&format!("it is larger than {} MiB", MAX_ENTRY_BYTES >> 20)))
     } else {
         Ok(bytes)
     }
 }
 
-fn unusable(why: &str) -> Error {
+fn invalid_report(why: &str) -> Error {
     Error::local_file(format!("this result of JPlag cannot be used: {}", text::clean(why)))
 }
 

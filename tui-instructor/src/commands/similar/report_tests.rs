@@ -16,22 +16,22 @@ fn position(line: usize) -> Value {
     json!({"line": line, "column": 0, "tokenListIndex": 0})
 }
 
-/// The files of a small result, in the format that JPlag documents.
+/// Returns the files of a small JPlag result, in the documented format.
 fn files() -> Vec<(&'static str, String)> {
     let similarities = json!({"AVG": 0.75, "MAX": 0.9, "LONGEST_MATCH": 12.0, "MAXIMUM_LENGTH": 20.0});
     let ids = json!({"submissions_ada": "submissions/ada", "submissions_bob": "submissions/bob"});
     let file = "submissions_ada-submissions_bob.json";
     let by_ids = json!({"submissions_ada": {"submissions_bob": file}, "submissions_bob": {"submissions_ada": file}});
-    let one = json!({
+    let matched = json!({
         "firstFileName": "submissions_ada\\src\\main.py", "secondFileName": "submissions_bob/main.py",
         "startInFirst": position(2), "endInFirst": position(3), "startInSecond": position(1), "endInSecond": position(2),
         "lengthOfFirst": 12, "lengthOfSecond": 12,
     });
     let comparison = json!({
         "firstSubmissionId": "submissions_ada", "secondSubmissionId": "submissions_bob", "similarities": similarities,
-        "matches": [one], "firstSimilarity": 0.9, "secondSimilarity": 0.6,
+        "matches": [matched], "firstSimilarity": 0.9, "secondSimilarity": 0.6,
     });
-    // The pair is named in the other order than in its own file.
+    // This lists the pair in the opposite order from its comparison file.
     let top = json!([{"firstSubmission": "submissions_bob", "secondSubmission": "submissions_ada", "similarities": similarities}]);
     vec![
         (TOP, top.to_string()),
@@ -51,7 +51,7 @@ fn zipped(files: &[(&str, String)]) -> Vec<u8> {
     zip.finish().unwrap().into_inner()
 }
 
-fn changed(name: &str, content: Option<&str>) -> Vec<u8> {
+fn zipped_with_change(name: &str, content: Option<&str>) -> Vec<u8> {
     let mut files = files();
     files.retain(|(other, _)| *other != name);
     files.extend(content.map(|content| (TOP, content.to_owned())).filter(|_| name == TOP));
@@ -61,8 +61,8 @@ fn changed(name: &str, content: Option<&str>) -> Vec<u8> {
     zipped(&files)
 }
 
-/// Reads everything that is shown of a result.
-fn whole(bytes: &[u8]) -> Result<(Vec<Pair>, Vec<Passage>)> {
+/// Reads all pairs and passages from a result archive.
+fn read_all(bytes: &[u8]) -> Result<(Vec<Pair>, Vec<Passage>)> {
     let mut report = Report::read(Cursor::new(bytes))?;
     let pairs: Vec<Pair> = report.pairs().collect();
     let mut passages = Vec::new();
@@ -73,35 +73,35 @@ fn whole(bytes: &[u8]) -> Result<(Vec<Pair>, Vec<Passage>)> {
 }
 
 #[test]
-fn a_pair_has_its_names_and_its_passages_in_one_order() {
-    let (pairs, passages) = whole(&zipped(&files())).unwrap();
+fn passages_follow_order_of_pair_names() {
+    let (pairs, passages) = read_all(&zipped(&files())).unwrap();
     let names = ["submissions/bob", "submissions/ada"].map(str::to_owned);
     assert_eq!(pairs, [Pair { names, average: 0.75, highest: 0.9 }]);
-    let place = |file: &str, first_line, lines: [&str; 2]| LineRange {
+    let range = |file: &str, first_line, lines: [&str; 2]| LineRange {
         file: file.into(),
         first_line,
         lines: lines.map(str::to_owned).into(),
     };
-    let places =
-        [place("main.py", 1, ["def g(y):", "    return y"]), place("src/main.py", 2, ["def f(x):", "    return x"])];
-    assert_eq!(passages, [Passage { places }]);
+    let ranges =
+        [range("main.py", 1, ["def g(y):", "    return y"]), range("src/main.py", 2, ["def f(x):", "    return x"])];
+    assert_eq!(passages, [Passage { ranges }]);
 }
 
 #[test]
-fn what_cannot_be_used_says_why() {
-    let far = files()[2].1.replace("\"line\":3", "\"line\":1");
-    for (bytes, told) in [
+fn invalid_report_errors_name_the_cause() {
+    let reversed_range = files()[2].1.replace("\"line\":3", "\"line\":1");
+    for (bytes, expected) in [
         (b"no zip file".to_vec(), "cannot be used"),
         (zipped(&[("overview.json", "{}".into())]), "run JPlag 6.2 or newer"),
-        (changed(TOP, None), "topComparisons.json"),
-        (changed(TOP, Some("[{}]")), "missing field `firstSubmission`"),
-        (changed(COMPARISON, None), COMPARISON),
-        (changed(COMPARISON, Some("{")), COMPARISON),
-        (changed(COMPARISON, Some(&far)), "has no lines 2 to 1"),
-        (changed("files/submissions_bob/main.py", None), "files/submissions_bob/main.py"),
+        (zipped_with_change(TOP, None), "topComparisons.json"),
+        (zipped_with_change(TOP, Some("[{}]")), "missing field `firstSubmission`"),
+        (zipped_with_change(COMPARISON, None), COMPARISON),
+        (zipped_with_change(COMPARISON, Some("{")), COMPARISON),
+        (zipped_with_change(COMPARISON, Some(&reversed_range)), "has no lines 2 to 1"),
+        (zipped_with_change("files/submissions_bob/main.py", None), "files/submissions_bob/main.py"),
     ] {
-        let refused = whole(&bytes).unwrap_err().to_string();
-        assert!(refused.contains(told), "{told}: {refused}");
+        let error = read_all(&bytes).unwrap_err().to_string();
+        assert!(error.contains(expected), "{expected}: {error}");
     }
 }
 
@@ -109,20 +109,20 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 200, rng_seed: RngSeed::Fixed(7), ..ProptestConfig::default() })]
 
     #[test]
-    fn a_damaged_result_is_read_or_refused(changes in prop::collection::vec((any::<prop::sample::Index>(), any::<u8>()), 1..6)) {
+    fn corrupt_report_does_not_panic(changes in prop::collection::vec((any::<prop::sample::Index>(), any::<u8>()), 1..6)) {
         let mut bytes = zipped(&files());
         for (at, byte) in changes {
             let at = at.index(bytes.len());
             bytes[at] = byte;
         }
-        drop(whole(&bytes));
+        drop(read_all(&bytes));
     }
 
     #[test]
-    fn lines_are_shown_as_they_are_or_refused(start in 0..6_usize, end in 0..6_usize) {
+    fn accepted_line_ranges_are_never_empty(start in 0..6_usize, end in 0..6_usize) {
         let comparison = files()[2].1.replace("\"line\":2", &format!("\"line\":{start}")).replace("\"line\":3", &format!("\"line\":{end}"));
-        if let Ok((_, passages)) = whole(&changed(COMPARISON, Some(&comparison))) {
-            prop_assert!(passages.iter().flat_map(|passage| &passage.places).all(|place| !place.lines.is_empty()));
+        if let Ok((_, passages)) = read_all(&zipped_with_change(COMPARISON, Some(&comparison))) {
+            prop_assert!(passages.iter().flat_map(|passage| &passage.ranges).all(|place| !place.lines.is_empty()));
         }
     }
 }

@@ -1,4 +1,5 @@
-//! `similar show` and `similar case`: the pairs of a result, the similar passages of one side by side, and a case about it.
+//! The `similar show` and `similar case` subcommands. They list the pairs in a JPlag result, show a pair's passages
+//! side by side, and open a case about a pair.
 
 use std::fmt::Write as _;
 use std::fs::File;
@@ -11,71 +12,73 @@ use lectern_cli::{Error, Result, Session, input, json, submission, text};
 use lectern_proto::{CASE_TITLE_PREFIX, v1};
 use serde_json::{Value, json};
 
-use super::layout::{self, Compared};
+use super::layout::{self, ComparedSubmission};
 use super::report::{LineRange, Pair, Passage, Report};
 use crate::commands::submission::summaries;
 
-/// The passages that a case lists.
-const LISTED: usize = 50;
+/// The maximum number of passages to list in a case.
+const MAX_CASE_PASSAGES: usize = 50;
 
-/// Lists the pairs. Only graders of the assignment get an answer.
+/// Lists the most similar pairs, up to `limit`. Fails unless the caller may grade the assignment.
 pub async fn list(result: &Path, assignment: &AssignmentRef, limit: usize, session: &Session) -> Result<()> {
     let report = open(result)?;
     let rows = summaries(assignment, false, session).await?;
     let pairs: Vec<(usize, Pair)> = (1..).zip(report.pairs()).take(limit).collect();
     let value = json::list("pairs", pairs.iter().map(|(number, pair)| to_json(*number, pair)).collect());
-    let all = report.pairs().len();
+    let total = report.pairs().len();
     session.show(value, || {
         let lines = pairs.iter().map(|(number, pair)| {
-            let [first, second] = pair.names.each_ref().map(|name| named(&Compared::read(name), &rows));
+            let [first, second] =
+                pair.names.each_ref().map(|name| submission_label(&ComparedSubmission::parse(name), &rows));
             vec![number.to_string(), first, second, percent(pair.average), percent(pair.highest)]
         });
         let columns = [keep("pair"), cut("first"), cut("second"), keep("similar"), spare("of one")];
-        let mut told = text::table(&columns, lines, "JPlag found no similar passages.");
-        if all > pairs.len() {
-            let _ = write!(told, "\n{} of {all} pairs; --limit shows more.", pairs.len());
+        let mut output = text::table(&columns, lines, "JPlag found no similar passages.");
+        if total > pairs.len() {
+            let _ = write!(output, "\n{} of {total} pairs; --limit shows more.", pairs.len());
         }
         if !pairs.is_empty() {
             let result = result.display();
-            let _ = write!(told, "\nTo read the passages of a pair: similar show {result} {assignment} --pair 1");
+            let _ = write!(output, "\nTo read the passages of a pair: similar show {result} {assignment} --pair 1");
         }
-        told
+        output
     })
 }
 
-/// Reads a pair, its people and its passages. Both submissions are fetched first, so that it is recorded who read them.
-async fn read(
+/// Returns a pair, the names of its two authors, and its passages. Fetches both submissions first, so that the server
+/// records who read them.
+async fn read_pair(
     result: &Path,
     assignment: &AssignmentRef,
     number: u32,
     session: &Session,
 ) -> Result<(Pair, Vec<String>, Vec<Passage>)> {
     let mut report = open(result)?;
-    let place = number as usize - 1;
-    let Some(pair) = report.pairs().nth(place) else {
+    let index = number as usize - 1;
+    let Some(pair) = report.pairs().nth(index) else {
         let all = text::count(report.pairs().len(), "pair", "pairs");
         return Err(Error::usage(format!("there is no pair {number}: the result has {all}")));
     };
     let mut people = Vec::new();
     for name in &pair.names {
-        people.push(person(&Compared::read(name), assignment, session).await?);
+        people.push(fetch_author(&ComparedSubmission::parse(name), assignment, session).await?);
     }
-    Ok((pair, people, report.passages(place)?))
+    Ok((pair, people, report.passages(index)?))
 }
 
-/// Opens a private thread about a pair, with the note and the places of its passages.
+/// Opens a case: a private thread with the staff member's note and the locations of the pair's passages.
 pub async fn case(result: &Path, assignment: &AssignmentRef, number: u32, note: &str, session: &Session) -> Result<()> {
-    let note = input::words(note)?;
+    let note = input::text_or_stdin(note)?;
     if note.trim().is_empty() {
         return Err(Error::usage("the note is empty. Say what you saw in the passages"));
     }
-    // Only graders get an answer. A student's private thread would be no case.
+    // This call fails unless the caller is a grader. Otherwise a student could create an ordinary private thread here.
     summaries(assignment, false, session).await?;
-    let (pair, people, passages) = read(result, assignment, number, session).await?;
+    let (pair, people, passages) = read_pair(result, assignment, number, session).await?;
     let (share, count) = (percent(pair.average), text::count(passages.len(), "passage", "passages"));
     let mut body = format!("{}\n\nJPlag: {share} similar, in {count}.\n", note.trim());
-    for passage in passages.iter().take(LISTED) {
-        let [first, second] = passage.places.each_ref().map(in_words);
+    for passage in passages.iter().take(MAX_CASE_PASSAGES) {
+        let [first, second] = passage.ranges.each_ref().map(describe_range);
         let _ = write!(body, "\n- {first} and {second}");
     }
     let request = v1::CreateThreadRequest {
@@ -93,20 +96,20 @@ pub async fn case(result: &Path, assignment: &AssignmentRef, number: u32, note: 
     })
 }
 
-/// Shows the similar passages of a pair.
+/// Shows the similar passages of a pair side by side.
 pub async fn pair(result: &Path, assignment: &AssignmentRef, number: u32, session: &Session) -> Result<()> {
-    let (pair, people, passages) = read(result, assignment, number, session).await?;
+    let (pair, people, passages) = read_pair(result, assignment, number, session).await?;
     let mut value = to_json(number as usize, &pair);
     value["passages"] = passages.iter().map(passage_json).collect();
     session.show(value, || {
-        let alike = format!("{} and {}: {} similar", people[0], people[1], percent(pair.average));
+        let heading = format!("{} and {}: {} similar", people[0], people[1], percent(pair.average));
         let count = passages.len();
-        let blocks = (1..).zip(&passages).map(|(at, passage)| {
-            let [first, second] = passage.places.each_ref().map(in_words);
+        let blocks = (1..).zip(&passages).map(|(position, passage)| {
+            let [first, second] = passage.ranges.each_ref().map(describe_range);
             let names = [&*people[0], &*people[1]];
-            format!("Passage {at} of {count}: {first} and {second}\n{}", side_by_side(passage, names))
+            format!("Passage {position} of {count}: {first} and {second}\n{}", side_by_side(passage, names))
         });
-        std::iter::once(alike).chain(blocks).collect::<Vec<_>>().join("\n\n")
+        std::iter::once(heading).chain(blocks).collect::<Vec<_>>().join("\n\n")
     })
 }
 
@@ -115,8 +118,8 @@ fn open(result: &Path) -> Result<Report<BufReader<File>>> {
     Report::read(BufReader::new(file))
 }
 
-/// Names a submission by the person, if the list has them.
-fn named(compared: &Compared, rows: &[v1::SubmissionSummary]) -> String {
+/// Returns a label for a submission. It includes the student's full name if `rows` has it.
+fn submission_label(compared: &ComparedSubmission, rows: &[v1::SubmissionSummary]) -> String {
     let folders = if compared.earlier.is_none() { layout::folders(rows, false) } else { Vec::new() };
     let row = folders.into_iter().find(|(folder, _)| *folder == compared.folder);
     match row.and_then(|(_, row)| row.submitter.as_ref()) {
@@ -125,38 +128,39 @@ fn named(compared: &Compared, rows: &[v1::SubmissionSummary]) -> String {
     }
 }
 
-/// Fetches the work of a compared submission, which records that it was read. Returns whose it is.
-async fn person(compared: &Compared, assignment: &AssignmentRef, session: &Session) -> Result<String> {
-    let of = compared.earlier.as_ref().unwrap_or(assignment);
-    let rows = summaries(of, false, session).await?;
+/// Fetches a compared submission, so that the server records the read. Returns a label for its author.
+async fn fetch_author(compared: &ComparedSubmission, assignment: &AssignmentRef, session: &Session) -> Result<String> {
+    let source = compared.earlier.as_ref().unwrap_or(assignment);
+    let rows = summaries(source, false, session).await?;
     let folders = [false, true].map(|without_names| layout::folders(&rows, without_names));
     let row = folders.iter().flatten().find(|(folder, _)| *folder == compared.folder);
-    // A number keeps its meaning when the names are shown.
+    // Fall back to the folder name: an anonymous number still identifies the student after names are revealed.
     let user = row.map_or(&*compared.folder, |(_, row)| layout::username(row));
-    match submission::get(of, user, 0, session).await {
+    match submission::get(source, user, 0, session).await {
         Ok(_) => Ok(compared.to_string()),
         Err(error) if error.is_refused_for("NOT_FOUND") => {
-            Err(Error::usage(format!("{of} has no submission of {compared}; is the result of another assignment?")))
+            Err(Error::usage(format!("{source} has no submission of {compared}; is the result of another assignment?")))
         }
         Err(error) => Err(error),
     }
 }
 
-/// Writes two passages beside each other, with the numbers of their lines.
+/// Formats both sides of a passage as a two-column table with line numbers.
 fn side_by_side(passage: &Passage, names: [&str; 2]) -> String {
-    let [first, second] = &passage.places;
-    let line = |place: &LineRange, at: usize| match place.lines.get(at) {
-        Some(line) => [(place.first_line + at).to_string(), line.clone()],
+    let [first, second] = &passage.ranges;
+    let line = |range: &LineRange, index: usize| match range.lines.get(index) {
+        Some(line) => [(range.first_line + index).to_string(), line.clone()],
         None => [const { String::new() }; 2],
     };
-    let rows = (0..first.lines.len().max(second.lines.len())).map(|at| [line(first, at), line(second, at)].concat());
+    let rows =
+        (0..first.lines.len().max(second.lines.len())).map(|index| [line(first, index), line(second, index)].concat());
     text::table(&[keep("line"), cut(names[0]), keep("line"), cut(names[1])], rows, "")
 }
 
-/// Names lines: `main.py, lines 2 to 9`.
-fn in_words(place: &LineRange) -> String {
-    let (from, to) = (place.first_line, place.first_line + place.lines.len() - 1);
-    let file = text::clean(&place.file);
+/// Describes a line range, such as `main.py, lines 2 to 9`.
+fn describe_range(range: &LineRange) -> String {
+    let (from, to) = (range.first_line, range.first_line + range.lines.len() - 1);
+    let file = text::clean(&range.file);
     if from == to { format!("{file}, line {from}") } else { format!("{file}, lines {from} to {to}") }
 }
 
@@ -166,7 +170,7 @@ fn percent(share: f64) -> String {
 
 fn to_json(number: usize, pair: &Pair) -> Value {
     let side = |name: &String| {
-        let Compared { earlier, folder } = Compared::read(name);
+        let ComparedSubmission { earlier, folder } = ComparedSubmission::parse(name);
         json!({"submission": folder, "earlier": earlier.map(|earlier| earlier.to_string())})
     };
     json!({
@@ -177,9 +181,9 @@ fn to_json(number: usize, pair: &Pair) -> Value {
 
 fn passage_json(passage: &Passage) -> Value {
     let [first, second] = passage
-        .places
+        .ranges
         .each_ref()
-        .map(|place| json!({"file": place.file, "first_line": place.first_line, "lines": place.lines}));
+        .map(|range| json!({"file": range.file, "first_line": range.first_line, "lines": range.lines}));
     json!({"first": first, "second": second})
 }
 
@@ -188,17 +192,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn passages_stand_side_by_side() {
-        let place = |first_line, lines: &[&str]| LineRange {
+    fn formats_passage_side_by_side() {
+        let range = |first_line, lines: &[&str]| LineRange {
             file: "main.py".into(),
             first_line,
             lines: lines.iter().map(|&line| line.to_owned()).collect(),
         };
-        let passage = Passage { places: [place(9, &["def f(x):", "    return x"]), place(2, &["def g(y): return y"])] };
+        let passage = Passage { ranges: [range(9, &["def f(x):", "    return x"]), range(2, &["def g(y): return y"])] };
         assert_eq!(
             side_by_side(&passage, ["ada", "bob"]),
             "LINE  ADA           LINE  BOB\n9     def f(x):     2     def g(y): return y\n10        return x"
         );
-        assert_eq!(passage.places.each_ref().map(in_words), ["main.py, lines 9 to 10", "main.py, line 2"]);
+        assert_eq!(passage.ranges.each_ref().map(describe_range), ["main.py, lines 9 to 10", "main.py, line 2"]);
     }
 }

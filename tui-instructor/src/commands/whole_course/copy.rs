@@ -1,4 +1,4 @@
-//! `course copy`: the same course for another term.
+//! The `course copy` subcommand, which copies a course for another term and shifts its dates.
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
@@ -9,36 +9,36 @@ use lectern_cli::{Error, Result, Session, json, text};
 use lectern_client::{OnProgress, new_key};
 use serde_json::{Value, json};
 
-use super::make::{self, How, Listener, Made};
-use super::read::{self, Found};
+use super::make::{self, CreateOptions, CreatedSummary, Listener};
+use super::read::{self, FetchedCourse};
 use crate::cli::CopyCourseArgs;
 use crate::commands::dates;
 
-/// The parts to copy, and how.
+/// The options for copying a course.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Copy {
-    /// The course.
+pub struct CopyOptions {
+    /// The course to copy.
     pub from: String,
-    /// The short name of the new one.
+    /// The slug of the new course.
     pub to: String,
-    /// The day of its first date.
+    /// The day to move the course's earliest date to, such as `2027-04-12`. All other dates move with it.
     pub start: Option<String>,
-    /// Or how much later its dates are.
+    /// How far to move all dates, such as `26w`. Only used if `start` is `None`.
     pub shift: Option<String>,
-    /// Another title.
+    /// The new course's title. `None` keeps the original title.
     pub title: Option<String>,
-    /// Its term.
+    /// The new course's term.
     pub term: String,
-    /// Its instructor; the caller when empty.
+    /// The new course's instructor. If empty, the caller becomes the instructor.
     pub instructor: String,
     /// Whether announcements are copied.
     pub announcements: bool,
-    /// Whether an existing course may be added to.
+    /// Whether to add the missing parts to an existing course with this slug.
     pub add: bool,
 }
 
-/// A date of an assignment, before and after.
-struct Due {
+/// An assignment's due date in the original course and in the copy.
+struct DueDateChange {
     assignment: String,
     title: String,
     before: Option<i64>,
@@ -46,7 +46,7 @@ struct Due {
 }
 
 pub async fn run(args: &CopyCourseArgs, session: &Session) -> Result<()> {
-    let wanted = Copy {
+    let options = CopyOptions {
         from: args.from.to_string(),
         to: args.to.clone(),
         start: args.start.clone(),
@@ -58,67 +58,83 @@ pub async fn run(args: &CopyCourseArgs, session: &Session) -> Result<()> {
         add: args.add,
     };
     if args.preview {
-        let (due, zone, made) = look(&wanted, session).await?;
+        let (due, zone, made) = dry_run(&options, session).await?;
         return show(args, &due, &zone, &made, session);
     }
     let (due, zone, made) =
-        super::heard(session, async |listener| copy_and_tell(&wanted, listener, session).await).await?;
+        super::with_terminal_listener(session, async |listener| copy_with_listener(&options, listener, session).await)
+            .await?;
     show(args, &due, &zone, &made, session)
 }
 
-/// Reads what a copy would be, with nothing made.
-async fn look(wanted: &Copy, session: &Session) -> Result<(Vec<Due>, TimeZone, Made)> {
-    let found = read::course(&CourseArg::new(&wanted.from), session).await?;
-    let (after, zone) = moved(wanted, found.course.clone())?;
-    let (seed, quiet) = (seed(&found, wanted), Listener { note: &|_| {}, progress: &|_| {} });
-    let made = make::preview(&how(wanted, &seed, quiet), session, &after).await?;
+/// Works out the new due dates and the parts that a copy would create, without changing anything.
+async fn dry_run(options: &CopyOptions, session: &Session) -> Result<(Vec<DueDateChange>, TimeZone, CreatedSummary)> {
+    let found = read::course(&CourseArg::new(&options.from), session).await?;
+    let (after, zone) = apply_options(options, found.course.clone())?;
+    let (seed, quiet) = (seed(&found, options), Listener { note: &|_| {}, progress: &|_| {} });
+    let made = make::preview(&make_options(options, &seed, quiet), session, &after).await?;
     Ok((due_dates(&found.course, &after), zone, made))
 }
 
-/// Lists each assignment that a copy would have, and in words when it is due and was before.
-pub async fn preview(wanted: &Copy, session: &Session) -> Result<Vec<(String, String)>> {
-    let (due, zone, _) = look(wanted, session).await?;
-    let words = |due: Due| match due.after {
-        Some(_) => format!("due {}; in {} it was {}", local(due.after, &zone), wanted.from, local(due.before, &zone)),
+/// Returns each assignment's slug with a description of its new and old due dates, without changing anything.
+pub async fn preview(options: &CopyOptions, session: &Session) -> Result<Vec<(String, String)>> {
+    let (due, zone, _) = dry_run(options, session).await?;
+    let describe = |due: DueDateChange| match due.after {
+        Some(_) => format!(
+            "due {}; in {} it was {}",
+            format_time(due.after, &zone),
+            options.from,
+            format_time(due.before, &zone)
+        ),
         None => "no due date".into(),
     };
-    Ok(due.into_iter().map(|due| (due.assignment.clone(), words(due))).collect())
+    Ok(due.into_iter().map(|due| (due.assignment.clone(), describe(due))).collect())
 }
 
-/// Makes the copy, unpublished. What an interrupted run made already stays.
-pub async fn copy(wanted: &Copy, progress: OnProgress<'_>, session: &Session) -> Result<()> {
-    // The remarks are about courses that are added to, and about rights; the screen of the course shows both.
-    copy_and_tell(wanted, Listener { note: &|_| {}, progress }, session).await.map(|_| ())
+/// Creates the copy as an unpublished course. Keeps anything that an interrupted run already created.
+pub async fn copy(options: &CopyOptions, progress: OnProgress<'_>, session: &Session) -> Result<()> {
+    // Discard the notes. They concern adding to an existing course and permissions, and the course screen shows both.
+    copy_with_listener(options, Listener { note: &|_| {}, progress }, session).await.map(|_| ())
 }
 
-async fn copy_and_tell(wanted: &Copy, listener: Listener<'_>, session: &Session) -> Result<(Vec<Due>, TimeZone, Made)> {
-    let found = read::course(&CourseArg::new(&wanted.from), session).await?;
-    let seed = seed(&found, wanted);
+async fn copy_with_listener(
+    options: &CopyOptions,
+    listener: Listener<'_>,
+    session: &Session,
+) -> Result<(Vec<DueDateChange>, TimeZone, CreatedSummary)> {
+    let found = read::course(&CourseArg::new(&options.from), session).await?;
+    let seed = seed(&found, options);
     let (before, mut files) = found.into_parts();
-    let (mut after, zone) = moved(wanted, before.clone())?;
+    let (mut after, zone) = apply_options(options, before.clone())?;
     if renew_access_codes(&mut after) {
         (listener.note)("copied exams have new access codes; `quiz file` shows them");
     }
-    let how = how(wanted, &seed, listener);
-    let begun = make::course(&how, session, &after).await?;
-    let made = make::contents(&how, begun, &after, &mut files, session).await?;
+    let how = make_options(options, &seed, listener);
+    let existing = make::create_course(&how, session, &after).await?;
+    let made = make::create_contents(&how, existing, &after, &mut files, session).await?;
     Ok((due_dates(&before, &after), zone, made))
 }
 
-/// Returns what an interrupted copy is known by. With another day it is another one: what is there has its dates
-/// already.
-fn seed(found: &Found, wanted: &Copy) -> String {
-    format!("copy of {}, {:?}, {:?}", found.as_it_is.course_id, wanted.start, wanted.shift)
+/// Returns the string that identifies this copy when resuming it. It includes the start date and shift, because the
+/// parts created so far already have their dates.
+fn seed(found: &FetchedCourse, options: &CopyOptions) -> String {
+    format!("copy of {}, {:?}, {:?}", found.raw_course.course_id, options.start, options.shift)
 }
 
-fn how<'a>(wanted: &'a Copy, seed: &'a str, listener: Listener<'a>) -> How<'a> {
-    How { slug: &wanted.to, instructor: &wanted.instructor, add: wanted.add, seed: seed.as_bytes(), listener }
+fn make_options<'a>(options: &'a CopyOptions, seed: &'a str, listener: Listener<'a>) -> CreateOptions<'a> {
+    CreateOptions {
+        slug: &options.to,
+        instructor: &options.instructor,
+        add: options.add,
+        seed: seed.as_bytes(),
+        listener,
+    }
 }
 
-/// The course as it will be.
-fn moved(wanted: &Copy, mut course: Course) -> Result<(Course, TimeZone)> {
+/// Returns the course with its dates shifted and the other options applied, and the course's time zone.
+fn apply_options(options: &CopyOptions, mut course: Course) -> Result<(Course, TimeZone)> {
     let zone = dates::zone(&course.about.time_zone)?;
-    let days = match (&wanted.start, &wanted.shift) {
+    let days = match (&options.start, &options.shift) {
         (Some(day), _) => {
             let start: Date =
                 day.parse().map_err(|_| Error::usage(format!("`{day}` is not a date; write it as 2027-04-12")))?;
@@ -134,23 +150,23 @@ fn moved(wanted: &Copy, mut course: Course) -> Result<(Course, TimeZone)> {
         }
     };
     Shift { days, zone: zone.clone() }.course(&mut course).map_err(|problem| Error::usage(problem.to_string()))?;
-    course.about.slug.clone_from(&wanted.to);
-    course.about.term.clone_from(&wanted.term);
-    if let Some(title) = &wanted.title {
+    course.about.slug.clone_from(&options.to);
+    course.about.term.clone_from(&options.term);
+    if let Some(title) = &options.title {
         course.about.title.clone_from(title);
     }
-    if !wanted.announcements {
+    if !options.announcements {
         course.announcements.clear();
     }
     Ok((course, zone))
 }
 
-/// Last term's students know the codes that its exams began with. Whether there are any.
+/// Replaces the exams' access codes, because last term's students know the old ones. Returns true if any were replaced.
 fn renew_access_codes(course: &mut Course) -> bool {
     let mut renewed = false;
     for code in course.quizzes.iter_mut().filter_map(|quiz| quiz.quiz.get_mut("access_code")) {
         if code.as_str().is_some_and(|code| !code.is_empty()) {
-            // The end of a key is random, and short enough to be written on a board.
+            // The last 8 characters of a key are random, and short enough to write on a board.
             *code = new_key().split_off(18).into();
             renewed = true;
         }
@@ -158,7 +174,7 @@ fn renew_access_codes(course: &mut Course) -> bool {
     renewed
 }
 
-/// `26w`, `182d`, `-7d`: days.
+/// Parses a shift such as `26w`, `182d` or `-7d` into a number of days.
 fn parse_shift(text: &str) -> std::result::Result<i64, String> {
     let problem = || format!("`{text}` is not a number of weeks or days; write 26w or 182d");
     let (number, unit) = text.split_at_checked(text.len().saturating_sub(1)).ok_or_else(problem)?;
@@ -170,9 +186,9 @@ fn parse_shift(text: &str) -> std::result::Result<i64, String> {
     }
 }
 
-fn due_dates(before: &Course, after: &Course) -> Vec<Due> {
+fn due_dates(before: &Course, after: &Course) -> Vec<DueDateChange> {
     let both = before.assignments.iter().zip(&after.assignments);
-    both.map(|(before, after)| Due {
+    both.map(|(before, after)| DueDateChange {
         assignment: before.slug.clone(),
         title: before.title.clone(),
         before: before.due_at,
@@ -181,23 +197,29 @@ fn due_dates(before: &Course, after: &Course) -> Vec<Due> {
     .collect()
 }
 
-/// Writes a date in that zone.
-fn local(ms: Option<i64>, zone: &TimeZone) -> String {
+/// Formats a time in `zone`, or returns a dash if there is none.
+fn format_time(ms: Option<i64>, zone: &TimeZone) -> String {
     match ms.map(jiff::Timestamp::from_millisecond) {
         Some(Ok(time)) => time.to_zoned_datetime(zone.clone()).strftime("%a %Y-%m-%d %H:%M").to_string(),
         _ => "–".into(),
     }
 }
 
-fn show(args: &CopyCourseArgs, due: &[Due], zone: &TimeZone, made: &Made, session: &Session) -> Result<()> {
-    let date = |due: &Due| json!({"assignment": due.assignment, "due_at_before": json::time(due.before), "due_at": json::time(due.after)});
+fn show(
+    args: &CopyCourseArgs,
+    due: &[DueDateChange],
+    zone: &TimeZone,
+    made: &CreatedSummary,
+    session: &Session,
+) -> Result<()> {
+    let date = |due: &DueDateChange| json!({"assignment": due.assignment, "due_at_before": json::time(due.before), "due_at": json::time(due.after)});
     let value = json!({
         "from": args.from.to_string(), "course": args.to, "preview": args.preview, "made": made,
         "assignments": due.iter().map(date).collect::<Value>(),
     });
     session.show(value, || {
         let rows = due.iter().map(|due| {
-            vec![due.assignment.clone(), due.title.clone(), local(due.before, zone), local(due.after, zone)]
+            vec![due.assignment.clone(), due.title.clone(), format_time(due.before, zone), format_time(due.after, zone)]
         });
         let columns = [keep("assignment"), cut("title"), keep("was due"), keep("is due")];
         let table = text::table(&columns, rows, "The course has no assignments.");
@@ -218,10 +240,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_shift_is_in_days_or_weeks() {
+    fn parses_shift_in_days_or_weeks() {
         assert_eq!([parse_shift("26w"), parse_shift("+3d"), parse_shift("-7d")], [Ok(182), Ok(3), Ok(-7)]);
-        for wrong in ["", "w", "3", "3m", "é", "soon", "9999999999999999999w"] {
-            assert!(parse_shift(wrong).is_err(), "{wrong}");
+        for invalid in ["", "w", "3", "3m", "é", "soon", "9999999999999999999w"] {
+            assert!(parse_shift(invalid).is_err(), "{invalid}");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! `course export`: everything that a course is made of, in one file.
+//! The `course export` subcommand, which writes a whole course to one archive file.
 
 use std::fs::File;
 use std::io::BufWriter;
@@ -13,7 +13,7 @@ use lectern_proto::v1;
 use serde_json::{Value, json};
 
 use super::files::Files;
-use super::read::{self, Found};
+use super::read::{self, FetchedCourse};
 use crate::cli::ExportCourseArgs;
 use crate::commands::{gradebook, submission};
 
@@ -21,15 +21,16 @@ type Archive = Writer<BufWriter<File>>;
 
 pub async fn run(args: &ExportCourseArgs, session: &Session) -> Result<()> {
     let path = args.output.clone().unwrap_or_else(|| PathBuf::from(format!("{}.zip", args.course)));
-    let place = Destination::at(&path)?;
-    place.require_free(args.force.force)?;
+    let destination = Destination::at(&path)?;
+    destination.require_free(args.force.force)?;
     let found = read::course(&args.course, session).await?;
-    let part = place.beside();
-    let written =
-        Box::pin(write(args, &found, &part, session)).await.and_then(|()| place.take(&part, args.force.force));
+    let temp_path = destination.temp_path();
+    let written = Box::pin(write(args, &found, &temp_path, session))
+        .await
+        .and_then(|()| destination.persist(&temp_path, args.force.force));
     if written.is_err() {
-        // The error that matters is the first one.
-        let _ = std::fs::remove_file(&part);
+        // Ignore a failed cleanup, so that the original error is reported.
+        let _ = std::fs::remove_file(&temp_path);
     }
     written?;
     let size = std::fs::metadata(&path).map_err(|error| Error::io(&path, error))?.len();
@@ -52,8 +53,8 @@ pub async fn run(args: &ExportCourseArgs, session: &Session) -> Result<()> {
     })
 }
 
-/// For this account alone: a course holds what students must not see.
-fn create(path: &Path) -> Result<File> {
+/// Creates a file that only the current user can read, because a course contains data that students must not see.
+fn create_private(path: &Path) -> Result<File> {
     let mut options = File::options();
     options.write(true).read(true).create_new(true);
     #[cfg(unix)]
@@ -62,34 +63,37 @@ fn create(path: &Path) -> Result<File> {
 }
 
 #[allow(clippy::needless_pass_by_value, reason = "as `map_err` hands it over")]
-fn problem(problem: lectern_archive::Problem) -> Error {
-    Error::local_file(problem.to_string())
+fn archive_error(archive_error: lectern_archive::Problem) -> Error {
+    Error::local_file(archive_error.to_string())
 }
 
-async fn write(args: &ExportCourseArgs, found: &Found, path: &Path, session: &Session) -> Result<()> {
-    let mut archive = Writer::new(BufWriter::new(create(path)?), &found.course).map_err(problem)?;
+async fn write(args: &ExportCourseArgs, found: &FetchedCourse, path: &Path, session: &Session) -> Result<()> {
+    let mut archive = Writer::new(BufWriter::new(create_private(path)?), &found.course).map_err(archive_error)?;
     let mut files = Files::Cluster(found.files.clone());
     let scratch = Scratch::new()?;
     for file in found.course.files() {
-        add(&mut archive, file, &mut files, &scratch, session).await?;
+        add_file(&mut archive, file, &mut files, &scratch, session).await?;
     }
     if args.people || args.work {
         let people = read::people(&args.course, session).await?;
-        archive.record("people.json", &people.iter().map(json::enrollment).collect::<Value>()).map_err(problem)?;
+        archive
+            .record("people.json", &people.iter().map(json::enrollment).collect::<Value>())
+            .map_err(archive_error)?;
     }
     if args.work {
-        let book = gradebook::all(&args.course, session).await?;
+        let book = gradebook::fetch_all(&args.course, session).await?;
         let rows: Value = book.rows.iter().map(|row| json::gradebook_row(row, &book.columns)).collect();
-        archive.record("grades.json", &rows).map_err(problem)?;
+        archive.record("grades.json", &rows).map_err(archive_error)?;
         for assignment in &found.assignments {
-            work(&mut archive, &args.course, &assignment.slug, &scratch, session).await?;
+            add_submissions(&mut archive, &args.course, &assignment.slug, &scratch, session).await?;
         }
     }
-    let file = archive.finish().map_err(problem)?.into_inner().map_err(|error| Error::io(path, error.into_error()))?;
+    let file =
+        archive.finish().map_err(archive_error)?.into_inner().map_err(|error| Error::io(path, error.into_error()))?;
     file.sync_all().map_err(|error| Error::io(path, error))
 }
 
-async fn add(
+async fn add_file(
     archive: &mut Archive,
     file: &StoredFile,
     files: &mut Files,
@@ -101,12 +105,13 @@ async fn add(
     }
     let local = files.fetch(file, scratch, session).await?;
     let from = File::open(&local.path).map_err(|error| Error::io(&local.path, error))?;
-    archive.file(file, from).map_err(problem)?;
-    files.done(&local)
+    archive.file(file, from).map_err(archive_error)?;
+    files.clean_up(&local)
 }
 
-/// Every attempt of everyone at an assignment, with its files: a file of JSON for each student, so that none grows with the course.
-async fn work(
+/// Writes all attempts at an assignment, and their files, to the archive. Each student gets a separate JSON file, so
+/// that no file grows with the size of the course.
+async fn add_submissions(
     archive: &mut Archive,
     course: &CourseArg,
     slug: &str,
@@ -115,7 +120,7 @@ async fn work(
 ) -> Result<()> {
     let name = AssignmentRef { course: course.to_string(), assignment: slug.into() };
     let rows = submission::summaries(&name, false, session).await?;
-    // Work on paper has a grade, and no attempt.
+    // Work on paper has a grade but no attempt.
     for row in rows.iter().filter(|row| row.attempts > 0 || row.grade.is_some()) {
         let student = row.submitter.clone().unwrap_or_default();
         let attempts: Vec<v1::Submission> = pages::all(session, |page_token| v1::ListAttemptsRequest {
@@ -126,18 +131,19 @@ async fn work(
             ..Default::default()
         })
         .await?;
-        let given = row.grade.iter().flat_map(|grade| &grade.feedback_files);
-        let stored: Vec<&v1::FileRef> = attempts.iter().flat_map(|attempt| &attempt.files).chain(given).collect();
+        let feedback_files = row.grade.iter().flat_map(|grade| &grade.feedback_files);
+        let stored: Vec<&v1::FileRef> =
+            attempts.iter().flat_map(|attempt| &attempt.files).chain(feedback_files).collect();
         let by_digest = stored.iter().map(|file| (StoredFile::new(file).digest, (*file).clone()));
         let mut files = Files::Cluster(by_digest.collect());
         for file in stored {
-            add(archive, &StoredFile::new(file), &mut files, scratch, session).await?;
+            add_file(archive, &StoredFile::new(file), &mut files, scratch, session).await?;
         }
         let value = json!({
             "student": json::person(Some(&student)), "grade": json::grade(row.grade.as_ref()),
             "attempts": attempts.iter().map(json::submission).collect::<Value>(),
         });
-        archive.record(&format!("work/{slug}/{}.json", student.username), &value).map_err(problem)?;
+        archive.record(&format!("work/{slug}/{}.json", student.username), &value).map_err(archive_error)?;
     }
     Ok(())
 }

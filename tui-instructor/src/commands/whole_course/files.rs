@@ -1,4 +1,4 @@
-//! The bytes of a course's files, wherever they are now.
+//! Fetches the contents of a course's files from a folder, an archive or the server.
 
 use std::collections::BTreeMap;
 use std::fs::File;
@@ -11,7 +11,7 @@ use lectern_cli::{Error, Result, Session};
 use lectern_client::{Destination, LocalFile};
 use lectern_proto::v1;
 
-/// The source of a course's files, by their digests.
+/// The source of a course's files. Files are looked up by digest.
 pub enum Files {
     Folder(BTreeMap<String, PathBuf>),
     Archive(Box<Archive<BufReader<File>>>),
@@ -19,7 +19,8 @@ pub enum Files {
 }
 
 impl Files {
-    /// The file on this machine, under its own name for the cluster.
+    /// Returns a local copy of `file`, extracting or downloading it into `scratch` if necessary. The result keeps the
+    /// file's original name for uploading.
     pub async fn fetch(&mut self, file: &StoredFile, scratch: &Scratch, session: &Session) -> Result<LocalFile> {
         let missing = || Error::local_file(format!("{} no longer exists; start again", file.name));
         let path = match self {
@@ -40,8 +41,8 @@ impl Files {
         Ok(LocalFile { path, name: file.name.clone() })
     }
 
-    /// Forgets what [`Self::fetch`] brought here.
-    pub fn done(&self, file: &LocalFile) -> Result<()> {
+    /// Deletes the temporary copy that [`Self::fetch`] made, if it made one.
+    pub fn clean_up(&self, file: &LocalFile) -> Result<()> {
         match self {
             Self::Folder(_) => Ok(()),
             Self::Archive(_) | Self::Cluster(_) => {

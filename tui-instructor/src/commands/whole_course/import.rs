@@ -1,4 +1,5 @@
-//! `course import`: a course out of an archive. Everything in it is checked before anything is created.
+//! The `course import` subcommand, which creates a course from an archive. The whole archive is validated before
+//! anything is created.
 
 use std::fs::File;
 use std::io::BufReader;
@@ -7,9 +8,9 @@ use lectern_archive::Archive;
 use lectern_cli::{Error, Result, Session};
 use serde_json::json;
 
+use super::diff::describe_contents;
 use super::files::Files;
-use super::lacking::in_words;
-use super::make::{self, How};
+use super::make::{self, CreateOptions};
 use crate::cli::ImportCourseArgs;
 
 pub async fn run(args: &ImportCourseArgs, session: &Session) -> Result<()> {
@@ -21,25 +22,25 @@ pub async fn run(args: &ImportCourseArgs, session: &Session) -> Result<()> {
         course.about.term.clone_from(term);
     }
     let records: Vec<String> = archive.records().iter().cloned().collect();
-    // People come to a course by its roster, and their work from themselves.
+    // People and their work are never imported. People are added through the roster, and submit their own work.
     let left_out = match records.join(", ") {
         records if records.is_empty() => String::new(),
         records => format!("\nImports leave out {records}, which the file also contains."),
     };
     if args.check {
-        let (file, about, holds) = (args.file.display(), &course.about, in_words(&course));
-        return session.show(json!({"course": about.slug, "holds": holds, "keeps": records}), || {
-            format!("{file} is valid: {}, {}.\nIt contains {}.{left_out}", about.slug, about.title, holds.join(", "))
+        let (file, about, contents) = (args.file.display(), &course.about, describe_contents(&course));
+        return session.show(json!({"course": about.slug, "holds": contents, "keeps": records}), || {
+            format!("{file} is valid: {}, {}.\nIt contains {}.{left_out}", about.slug, about.title, contents.join(", "))
         });
     }
     let slug = args.slug.as_deref().unwrap_or(&course.about.slug);
     let seed = archive.digest();
     let mut files = Files::Archive(Box::new(archive));
-    let made = super::heard(session, async |listener| {
+    let made = super::with_terminal_listener(session, async |listener| {
         let instructor = args.instructor.as_str();
-        let how = How { slug, instructor, add: args.add, seed: &seed, listener };
-        let begun = make::course(&how, session, &course).await?;
-        make::contents(&how, begun, &course, &mut files, session).await
+        let how = CreateOptions { slug, instructor, add: args.add, seed: &seed, listener };
+        let existing = make::create_course(&how, session, &course).await?;
+        make::create_contents(&how, existing, &course, &mut files, session).await
     })
     .await?;
     session.show(json!({"course": slug, "made": made, "left_out": records}), || {

@@ -1,5 +1,5 @@
-//! Which courses this account began to make here, out of what: a run that was interrupted goes on, and never into a course that
-//! merely has the same name.
+//! Records locally which courses this account started to create, and from which input. This lets an interrupted run
+//! resume without writing into an unrelated course that has the same name.
 
 use std::path::PathBuf;
 
@@ -8,61 +8,63 @@ use lectern_client::private_file;
 use lectern_proto::v1;
 use serde_json::{Value, json};
 
-/// The beginning of a course.
+/// A local file that records the idempotency key and course id of an attempt to create a course.
 pub struct Journal {
     path: PathBuf,
-    /// The digest of its inputs.
+    /// The digest of the input that the course is created from.
     seed: String,
 }
 
-/// The course that already has the name.
+/// Whether a course with the requested slug already exists, and whether an earlier run created it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum There {
-    /// No course that the caller sees.
+pub enum ExistingCourse {
+    /// The caller can't see any course with this slug.
     Nothing,
-    /// The course of an earlier run, as far as can be known without continuing it.
+    /// An earlier run created the course, as far as the journal can tell without retrying the call.
     Ours,
-    /// Another course, or one that was shown to students since: nothing comes into that unasked.
-    Another,
+    /// The course is unrelated, or has been published since. It is only added to if the user asks.
+    Other,
 }
 
 impl Journal {
-    /// Of the course `slug`, made of what `seed` is the digest of.
+    /// Returns the journal for the course `slug`. `seed` identifies the input that the course is created from.
     pub fn new(slug: &str, seed: &[u8], session: &Session) -> Self {
         let scope = blake3::hash(format!("{}\n{slug}", session.owner()).as_bytes()).to_hex();
         let dir = session.profiles().dirs().state.join("making");
         Self { path: dir.join(format!("{}.json", &scope[..16])), seed: blake3::hash(seed).to_hex().to_string() }
     }
 
-    /// Returns what there is of that name before anything is made.
-    pub async fn there(&self, slug: &str, session: &Session) -> Result<There> {
-        let Some(there) = find(slug, session).await? else { return Ok(There::Nothing) };
-        if there.state() != v1::CourseState::Unpublished {
-            return Ok(There::Another);
+    /// Checks whether a course named `slug` already exists, without creating anything.
+    pub async fn check_existing(&self, slug: &str, session: &Session) -> Result<ExistingCourse> {
+        let Some(existing) = find(slug, session).await? else { return Ok(ExistingCourse::Nothing) };
+        if existing.state() != v1::CourseState::Unpublished {
+            return Ok(ExistingCourse::Other);
         }
-        Ok(match self.recall()? {
-            (_, Some(course_id)) if course_id == there.course_id => There::Ours,
-            (Some(_), None) => There::Ours,
-            _ => There::Another,
+        Ok(match self.read()? {
+            (_, Some(course_id)) if course_id == existing.course_id => ExistingCourse::Ours,
+            (Some(_), None) => ExistingCourse::Ours,
+            _ => ExistingCourse::Other,
         })
     }
 
-    /// Creates the course, or finds the one that an earlier run created. None where another course has the name.
+    /// Creates the course, or returns the one that an earlier run created. Returns `None` if another course has the
+    /// slug.
     pub async fn create(&self, request: v1::CreateCourseRequest, session: &Session) -> Result<Option<v1::Course>> {
-        let there = find(&request.slug, session).await?;
-        let (key, course_id) = self.recall()?;
-        if let Some(there) = there {
-            if course_id.as_ref() == Some(&there.course_id) {
-                return Ok(Some(there));
+        let existing = find(&request.slug, session).await?;
+        let (key, course_id) = self.read()?;
+        if let Some(existing) = existing {
+            if course_id.as_ref() == Some(&existing.course_id) {
+                return Ok(Some(existing));
             }
-            // The answer of the call that made it may have been lost: the same key gives it again.
+            // The response to an earlier create call may have been lost. Retrying with the same idempotency key returns
+            // it again.
             let Some(key) = key.filter(|_| course_id.is_none()) else { return Ok(None) };
-            let made = session.client().call_with_key(&key, request).await;
-            if !is_the_one(made, &there)? {
+            let result = session.client().call_with_key(&key, request).await;
+            if !was_created_by_us(result, &existing)? {
                 return Ok(None);
             }
-            self.write(&key, &there.course_id)?;
-            return Ok(Some(there));
+            self.write(&key, &existing.course_id)?;
+            return Ok(Some(existing));
         }
         let key = lectern_client::new_key();
         self.write(&key, "")?;
@@ -73,17 +75,17 @@ impl Journal {
                 self.write(&key, &made.course_id)?;
                 Ok(Some(made))
             }
-            Err(error) if error.is_refused_for("DUPLICATE_NAME") => Err(unseen(&slug)),
+            Err(error) if error.is_refused_for("DUPLICATE_NAME") => Err(hidden_course_error(&slug)),
             Err(error) => Err(error),
         }
     }
 
-    /// Key and course of the last run that began with the same.
-    fn recall(&self) -> Result<(Option<String>, Option<String>)> {
+    /// Returns the idempotency key and course id that the last run saved, if that run had the same seed.
+    fn read(&self) -> Result<(Option<String>, Option<String>)> {
         let Some(text) = private_file::read(&self.path)? else { return Ok((None, None)) };
-        // A broken journal was cut off, so it tells nothing.
-        let said: Value = serde_json::from_str(&text).unwrap_or_default();
-        let field = |name: &str| said[name].as_str().filter(|text| !text.is_empty()).map(str::to_owned);
+        // Treat a journal that doesn't parse as empty: it was truncated.
+        let saved: Value = serde_json::from_str(&text).unwrap_or_default();
+        let field = |name: &str| saved[name].as_str().filter(|text| !text.is_empty()).map(str::to_owned);
         if field("seed").as_ref() == Some(&self.seed) {
             Ok((field("key"), field("course_id")))
         } else {
@@ -96,26 +98,26 @@ impl Journal {
     }
 }
 
-/// Returns whether a call made the course that is there. It did not where it was refused; anything else says nothing
-/// about it.
-fn is_the_one(made: Result<v1::CreateCourseResponse>, there: &v1::Course) -> Result<bool> {
-    match made {
-        Ok(made) => Ok(made.course.is_some_and(|made| made.course_id == there.course_id)),
-        Err(error) if error.is_refused_for_good() => Ok(false),
+/// Returns true if `result` shows that our create call made the `existing` course. A final refusal means that it
+/// didn't. Any other error is inconclusive and is returned.
+fn was_created_by_us(result: Result<v1::CreateCourseResponse>, existing: &v1::Course) -> Result<bool> {
+    match result {
+        Ok(created) => Ok(created.course.is_some_and(|created| created.course_id == existing.course_id)),
+        Err(error) if error.is_permanent_refusal() => Ok(false),
         Err(error) => Err(error),
     }
 }
 
 async fn find(slug: &str, session: &Session) -> Result<Option<v1::Course>> {
     match session.call(v1::GetCourseRequest { course: slug.into() }).await {
-        Ok(answer) => Ok(answer.course),
+        Ok(response) => Ok(response.course),
         Err(error) if error.is_refused_for("NOT_FOUND") => Ok(None),
         Err(error) => Err(error),
     }
 }
 
-/// There is a course of that name, and the caller may not see it.
-pub fn unseen(slug: &str) -> Error {
+/// Returns the error for a slug that is taken by a course the caller can't see.
+pub fn hidden_course_error(slug: &str) -> Error {
     Error::usage(format!("a course {slug} exists already, and you are not enrolled in it; choose another name"))
 }
 
@@ -125,14 +127,15 @@ mod tests {
 
     use super::*;
 
+    /// An unavailable cluster must cause an error, and must not make the course look like someone else's.
     #[test]
-    fn a_cluster_that_is_away_does_not_make_the_course_somebody_elses() {
-        let there = v1::Course { course_id: "c1".into(), ..Default::default() };
-        let made = |course: &v1::Course| Ok(v1::CreateCourseResponse { course: Some(course.clone()) });
-        assert!(is_the_one(made(&there), &there).unwrap());
-        assert!(!is_the_one(made(&v1::Course::default()), &there).unwrap());
+    fn ownership_check_propagates_transient_errors() {
+        let existing = v1::Course { course_id: "c1".into(), ..Default::default() };
+        let created = |course: &v1::Course| Ok(v1::CreateCourseResponse { course: Some(course.clone()) });
+        assert!(was_created_by_us(created(&existing), &existing).unwrap());
+        assert!(!was_created_by_us(created(&v1::Course::default()), &existing).unwrap());
         let refused = Error::refused(Code::AlreadyExists, "DUPLICATE_NAME", "it exists already");
-        assert!(!is_the_one(Err(refused), &there).unwrap());
-        assert!(is_the_one(Err(Error::not_done("NO_LEADER", "no node leads")), &there).is_err());
+        assert!(!was_created_by_us(Err(refused), &existing).unwrap());
+        assert!(was_created_by_us(Err(Error::unavailable("NO_LEADER", "no node leads")), &existing).is_err());
     }
 }

@@ -1,4 +1,4 @@
-//! `course load`: a course from a folder. The format is described in data/README.md.
+//! The `course load` subcommand, which creates a course from a folder. The format is described in data/README.md.
 
 use std::collections::BTreeMap;
 use std::path::{Component, Path, PathBuf};
@@ -15,7 +15,7 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::files::Files;
-use super::make::{self, How};
+use super::make::{self, CreateOptions};
 use crate::commands::{dates, registrar};
 
 #[derive(Deserialize)]
@@ -45,7 +45,7 @@ struct Course {
     assignments: Vec<PathBuf>,
     #[serde(default)]
     instructor: String,
-    /// For the demonstration script, which reads it itself.
+    /// Unused here. The demo script reads this field from the file itself.
     #[serde(default, rename = "demo_student")]
     _demo_student: Option<String>,
 }
@@ -90,7 +90,7 @@ struct Assignment {
     description: String,
 }
 
-/// Everything read and checked, before anything is created.
+/// The folder's contents, fully read and validated before anything is created.
 struct Plan {
     folder: Course,
     users: Option<Vec<u8>>,
@@ -99,7 +99,7 @@ struct Plan {
     files: Files,
 }
 
-/// Creates what the folder describes, and publishes it; what exists already is left as it is.
+/// Creates and publishes the course that the folder describes. Parts that already exist are left unchanged.
 pub async fn run(dir: &Path, session: &Session) -> Result<()> {
     let mut plan = read(dir).await?;
     let slug = plan.folder.slug.clone();
@@ -109,16 +109,16 @@ pub async fn run(dir: &Path, session: &Session) -> Result<()> {
         made.push(text::count(imported.created, "account", "accounts"));
     }
     let instructor = plan.folder.instructor.as_str();
-    super::heard(session, async |listener| {
-        let how = How { slug: &slug, instructor, add: true, seed: slug.as_bytes(), listener };
-        let begun = make::course(&how, session, &plan.course).await?;
+    super::with_terminal_listener(session, async |listener| {
+        let how = CreateOptions { slug: &slug, instructor, add: true, seed: slug.as_bytes(), listener };
+        let existing = make::create_course(&how, session, &plan.course).await?;
         let (course, state) = (slug.clone(), Some(v1::CourseState::Available.into()));
         session.call(v1::UpdateCourseRequest { course: course.clone(), state, ..Default::default() }).await?;
         if let Some(enrollments_csv) = plan.enrollments {
             let request = v1::ImportRosterRequest { course, enrollments_csv, ..Default::default() };
             made.push(text::count(session.call(request).await?.enrolled, "enrolment", "enrolments"));
         }
-        made.extend(make::contents(&how, begun, &plan.course, &mut plan.files, session).await?);
+        made.extend(make::create_contents(&how, existing, &plan.course, &mut plan.files, session).await?);
         Ok(())
     })
     .await?;
@@ -137,15 +137,15 @@ async fn read(dir: &Path) -> Result<Plan> {
     let mut described = folder.assignments;
     let mut listed = Vec::new();
     for path in &folder.course.assignments {
-        listed.push(parse::<Assignment>(&inside(dir, path)?)?);
+        listed.push(parse::<Assignment>(&join_inside(dir, path)?)?);
     }
     listed.append(&mut described);
-    let mut files = Reading { dir, files: BTreeMap::new() };
+    let mut files = FileCollector { dir, files: BTreeMap::new() };
     let mut assignments = Vec::new();
     for described in listed {
         assignments.push(assignment(described, &mut files, &zone).await?);
     }
-    let release = |days: Option<i64>| days.map(|days| day(days, Time::midnight(), &zone)).transpose();
+    let release = |days: Option<i64>| days.map(|days| days_from_today(days, Time::midnight(), &zone)).transpose();
     let (mut modules, mut materials) = (Vec::new(), Vec::new());
     for module in folder.modules {
         modules.push(lectern_archive::Module { name: module.name, release_at: release(module.release_in_days)? });
@@ -159,10 +159,11 @@ async fn read(dir: &Path) -> Result<Plan> {
             });
         }
     }
-    let table = |path: &Option<PathBuf>| path.as_ref().map(|path| registrar::file(&inside(dir, path)?)).transpose();
+    let table =
+        |path: &Option<PathBuf>| path.as_ref().map(|path| registrar::read_file(&join_inside(dir, path)?)).transpose();
     let users = table(&folder.course.users)?.map(|file| read_people(&[file]).map(|people| people.to_csv(|_| true)));
     let enrollments =
-        table(&folder.course.enrollments)?.map(|file| registrar::of_one_course(&file, &folder.course.slug));
+        table(&folder.course.enrollments)?.map(|file| registrar::single_course_csv(&file, &folder.course.slug));
     let about = About {
         slug: folder.course.slug.clone(),
         code: folder.course.code.clone(),
@@ -173,7 +174,7 @@ async fn read(dir: &Path) -> Result<Plan> {
             .course
             .syllabus
             .as_ref()
-            .map_or(Ok(String::new()), |path| input::read_text(&inside(dir, path)?))?,
+            .map_or(Ok(String::new()), |path| input::read_text(&join_inside(dir, path)?))?,
         ..About::default()
     };
     Ok(Plan {
@@ -185,15 +186,15 @@ async fn read(dir: &Path) -> Result<Plan> {
     })
 }
 
-/// Files of the folder, as far as they were named.
-struct Reading<'a> {
+/// Collects the files that the course folder refers to, keyed by digest.
+struct FileCollector<'a> {
     dir: &'a Path,
     files: BTreeMap<String, PathBuf>,
 }
 
-impl Reading<'_> {
+impl FileCollector<'_> {
     async fn read(&mut self, path: &Path) -> Result<StoredFile> {
-        let file = LocalFile::new(inside(self.dir, path)?)?;
+        let file = LocalFile::new(join_inside(self.dir, path)?)?;
         let declared = declare(std::slice::from_ref(&file), &|_| {}).await?.pop().unwrap_or_default();
         let digest = format::hex(&declared.digest);
         self.files.insert(digest.clone(), file.path);
@@ -205,8 +206,8 @@ fn parse<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T> {
     toml::from_str(&input::read_text(path)?).map_err(|error| Error::local_file(format!("{}: {error}", path.display())))
 }
 
-/// A path of the folder; refused when it leads out of it.
-fn inside(dir: &Path, path: &Path) -> Result<PathBuf> {
+/// Joins `path` to `dir`. Fails if `path` could lead outside the folder.
+fn join_inside(dir: &Path, path: &Path) -> Result<PathBuf> {
     if path.components().all(|part| matches!(part, Component::Normal(_))) {
         return Ok(dir.join(path));
     }
@@ -215,19 +216,19 @@ fn inside(dir: &Path, path: &Path) -> Result<PathBuf> {
 
 async fn assignment(
     described: Assignment,
-    files: &mut Reading<'_>,
+    files: &mut FileCollector<'_>,
     zone: &TimeZone,
 ) -> Result<lectern_archive::Assignment> {
-    let wrong = |problem: String| Error::local_file(format!("assignment {}: {problem}", described.slug));
+    let to_error = |problem: String| Error::local_file(format!("assignment {}: {problem}", described.slug));
     let mut attachments = Vec::new();
     for path in &described.attachments {
         attachments.push(files.read(path).await?);
     }
-    let made = lectern_archive::Assignment {
-        points: format::parse_points(&described.points).map_err(wrong)?,
-        unlock_at: described.unlock_in_days.map(|days| day(days, Time::midnight(), zone)).transpose()?,
-        due_at: described.due_in_days.map(|days| day(days, last_second(), zone)).transpose()?,
-        lock_at: described.lock_in_days.map(|days| day(days, last_second(), zone)).transpose()?,
+    let assignment = lectern_archive::Assignment {
+        points: format::parse_points(&described.points).map_err(to_error)?,
+        unlock_at: described.unlock_in_days.map(|days| days_from_today(days, Time::midnight(), zone)).transpose()?,
+        due_at: described.due_in_days.map(|days| days_from_today(days, last_second(), zone)).transpose()?,
+        lock_at: described.lock_in_days.map(|days| days_from_today(days, last_second(), zone)).transpose()?,
         submission_types: described.submission_types.clone(),
         allowed_extensions: described.allowed_extensions.clone(),
         allowed_attempts: described.allowed_attempts,
@@ -240,19 +241,19 @@ async fn assignment(
         description: described.description.clone(),
         ..Default::default()
     };
-    made.settings().map_err(wrong)?;
-    Ok(made)
+    assignment.settings().map_err(to_error)?;
+    Ok(assignment)
 }
 
 fn last_second() -> Time {
     Time::constant(23, 59, 59, 0)
 }
 
-/// A time of day so many days from today in the course's zone.
-fn day(days: i64, time: Time, zone: &TimeZone) -> Result<i64> {
-    let wrong = |error: jiff::Error| Error::local_file(format!("{days} days from now is not a date: {error}"));
-    let now = Timestamp::from_millisecond(text::now_ms()).map_err(wrong)?;
-    let date = now.to_zoned_datetime(zone.clone()).date().checked_add(days.days()).map_err(wrong)?;
-    let zoned = zone.to_ambiguous_zoned_datetime(date.to_datetime(time)).compatible().map_err(wrong)?;
+/// Returns the timestamp in milliseconds for `time` on the day that is `days` days from today, in `zone`.
+fn days_from_today(days: i64, time: Time, zone: &TimeZone) -> Result<i64> {
+    let to_error = |error: jiff::Error| Error::local_file(format!("{days} days from now is not a date: {error}"));
+    let now = Timestamp::from_millisecond(text::now_ms()).map_err(to_error)?;
+    let date = now.to_zoned_datetime(zone.clone()).date().checked_add(days.days()).map_err(to_error)?;
+    let zoned = zone.to_ambiguous_zoned_datetime(date.to_datetime(time)).compatible().map_err(to_error)?;
     Ok(zoned.timestamp().as_millisecond())
 }

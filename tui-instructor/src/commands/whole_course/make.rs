@@ -1,6 +1,7 @@
-//! Making a course out of what it is made of: whatever is not there. One thing after the other, each by the call that a person would
-//! make, so that what is allowed and what is not is decided where it always is. What the bank holds is made in `make/bank.rs`, and what
-//! is handed in, in `make/assignments.rs`.
+//! Creates a course and its contents on the cluster, skipping the parts that already exist.
+//!
+//! Each part is created with the ordinary API call, so the usual permission checks apply. `make/bank.rs` creates
+//! questions and quizzes, and `make/assignments.rs` creates assignments.
 
 mod assignments;
 mod bank;
@@ -14,176 +15,193 @@ use lectern_cli::{Error, Result, Session};
 use lectern_client::{OnProgress, upload_files};
 use lectern_proto::v1;
 
+use super::diff;
 use super::files::Files;
-use super::journal::{self, Journal, There};
-use super::lacking;
-use super::read::{self, Found};
+use super::journal::{self, ExistingCourse, Journal};
+use super::read::{self, FetchedCourse};
 use crate::commands::material;
 
-/// Hears what a person should know, and how far files are. A screen shows it in its own way.
+/// Callbacks for notices and file transfer progress, so that each caller can display them in its own way.
 #[derive(Clone, Copy)]
 pub struct Listener<'a> {
-    /// A remark.
+    /// Called with a notice for the user.
     pub note: &'a (dyn Fn(&str) + Send + Sync),
-    /// Bytes on their way.
+    /// Called with the progress of a file transfer.
     pub progress: OnProgress<'a>,
 }
 
-/// The parameters of making a course.
-pub struct How<'a> {
-    /// Its short name.
+/// Options for creating a course.
+pub struct CreateOptions<'a> {
+    /// The course's short name.
     pub slug: &'a str,
-    /// The instructor's username; the caller when empty.
+    /// The instructor's username. If empty, the caller becomes the instructor.
     pub instructor: &'a str,
-    /// Whether to add to an existing course of that name, even one of somebody else.
+    /// Whether to add to an existing course with this slug, even if someone else created it.
     pub add: bool,
-    /// The digest of its inputs: an unfinished course with the same digest is continued.
+    /// A digest of the inputs. An interrupted run with the same digest is resumed.
     pub seed: &'a [u8],
-    /// The receiver of progress and notes.
+    /// Receives notices and progress updates.
     pub listener: Listener<'a>,
 }
 
-/// The things made, counted in words, in the order of making.
-pub type Made = Vec<String>;
+/// Counts of the created parts as text, such as "2 modules".
+pub type CreatedSummary = Vec<String>;
 
-/// Returns what [`course`] and [`contents`] would make. Refuses what they would be refused, and makes nothing.
-pub async fn preview(how: &How<'_>, session: &Session, of: &Course) -> Result<Made> {
-    let there = check(how, session, of).await?;
-    let found = match there {
-        There::Nothing => Course::default(),
-        There::Ours | There::Another => Box::pin(read::course(&CourseArg::new(how.slug), session)).await?.course,
+/// Previews what `create_course` and [`create_contents`] would create, without changing anything. Fails if creating the
+/// course would be refused.
+pub async fn preview(options: &CreateOptions<'_>, session: &Session, wanted: &Course) -> Result<CreatedSummary> {
+    let existing = check(options, session, wanted).await?;
+    let found = match existing {
+        ExistingCourse::Nothing => Course::default(),
+        ExistingCourse::Ours | ExistingCourse::Other => {
+            Box::pin(read::course(&CourseArg::new(options.slug), session)).await?.course
+        }
     };
-    Ok(in_words(there, &lacking::of(of, &found)))
+    Ok(summarize(existing, &diff::missing_parts(wanted, &found)))
 }
 
-/// The course itself is the first of what is made where it is new.
-fn in_words(before: There, lacking: &Course) -> Made {
-    let course = (before == There::Nothing).then(|| "1 course".to_owned());
-    course.into_iter().chain(lacking::in_words(lacking)).collect()
+/// Counts the missing parts by kind. The list starts with "1 course" if the course itself is new.
+fn summarize(before: ExistingCourse, missing: &Course) -> CreatedSummary {
+    let course = (before == ExistingCourse::Nothing).then(|| "1 course".to_owned());
+    course.into_iter().chain(diff::describe_contents(missing)).collect()
 }
 
-/// Refuses what making the course would be refused, before anything is made. Says what has its name.
-async fn check(how: &How<'_>, session: &Session, of: &Course) -> Result<There> {
-    let there = Journal::new(how.slug, how.seed, session).there(how.slug, session).await?;
-    if there == There::Another && !how.add {
-        return Err(taken(how.slug));
+/// Checks that the course can be created or added to, without changing anything. Returns which course, if any, already
+/// has the slug.
+async fn check(options: &CreateOptions<'_>, session: &Session, wanted: &Course) -> Result<ExistingCourse> {
+    let existing = Journal::new(options.slug, options.seed, session).check_existing(options.slug, session).await?;
+    if existing == ExistingCourse::Other && !options.add {
+        return Err(slug_taken_error(options.slug));
     }
-    let request = v1::CheckCourseRequest { course: Some(wanted(how, of)), add: there != There::Nothing };
+    let request = v1::CheckCourseRequest {
+        course: Some(create_request(options, wanted)),
+        add: existing != ExistingCourse::Nothing,
+    };
     match session.call(request).await {
-        Err(error) if error.is_refused_for("DUPLICATE_NAME") => Err(journal::unseen(how.slug)),
-        other => other.map(|_| there),
+        Err(error) if error.is_refused_for("DUPLICATE_NAME") => Err(journal::hidden_course_error(options.slug)),
+        other => other.map(|_| existing),
     }
 }
 
-fn wanted(how: &How<'_>, of: &Course) -> v1::CreateCourseRequest {
-    let about = &of.about;
+fn create_request(options: &CreateOptions<'_>, wanted: &Course) -> v1::CreateCourseRequest {
+    let about = &wanted.about;
     v1::CreateCourseRequest {
-        slug: how.slug.into(),
+        slug: options.slug.into(),
         code: about.code.clone(),
         title: about.title.clone(),
         term: about.term.clone(),
         time_zone: about.time_zone.clone(),
         syllabus: about.syllabus.clone(),
-        instructor: how.instructor.into(),
+        instructor: options.instructor.into(),
     }
 }
 
-fn taken(slug: &str) -> Error {
+fn slug_taken_error(slug: &str) -> Error {
     Error::usage(format!(
         "a course {slug} exists already, and nothing was changed; choose another name, or add what is missing with \
          --add"
     ))
 }
 
-/// Creates the course, unpublished. What it has already is left as it is. Says what had its name before.
-pub async fn course(how: &How<'_>, session: &Session, of: &Course) -> Result<There> {
-    let before = check(how, session, of).await?;
-    let begun = match before {
-        There::Another => None,
-        There::Nothing | There::Ours => {
-            Journal::new(how.slug, how.seed, session).create(wanted(how, of), session).await?
+/// Creates the course, unpublished, and applies its settings. If another course has the slug and `add` is set, that
+/// course is left unchanged. Returns which course, if any, already had the slug.
+pub async fn create_course(options: &CreateOptions<'_>, session: &Session, wanted: &Course) -> Result<ExistingCourse> {
+    let before = check(options, session, wanted).await?;
+    let created = match before {
+        ExistingCourse::Other => None,
+        ExistingCourse::Nothing | ExistingCourse::Ours => {
+            Journal::new(options.slug, options.seed, session).create(create_request(options, wanted), session).await?
         }
     };
-    match begun {
+    match created {
         Some(_) => {}
-        None if how.add => {
-            (how.listener.note)(&format!("{} exists already; adding what is missing", how.slug));
-            return Ok(There::Another);
+        None if options.add => {
+            (options.listener.note)(&format!("{} exists already; adding what is missing", options.slug));
+            return Ok(ExistingCourse::Other);
         }
-        None => return Err(taken(how.slug)),
+        None => return Err(slug_taken_error(options.slug)),
     }
-    let about = &of.about;
+    let about = &wanted.about;
     let settings = v1::UpdateCourseRequest {
-        course: how.slug.into(),
+        course: options.slug.into(),
         grace_seconds: about.grace_seconds,
         tutor_mode: about.tutor_mode().map_err(Error::local_file)?.map(Into::into),
         ..Default::default()
     };
     session.call(settings).await?;
-    // A separate change, so that a refusal leaves the rest.
-    let room = v1::UpdateCourseRequest {
-        course: how.slug.into(),
+    // Set the quotas in a separate call, so that the other settings are kept if this one is refused.
+    let quotas = v1::UpdateCourseRequest {
+        course: options.slug.into(),
         student_quota_bytes: about.student_quota_bytes,
         course_quota_bytes: about.course_quota_bytes,
         ..Default::default()
     };
-    match session.call(room).await {
+    match session.call(quotas).await {
         Err(error) if error.is_refused_for("WRONG_ROLE") => {
-            (how.listener.note)("the course has the usual storage for files; only an administrator can increase it");
+            (options.listener.note)(
+                "the course has the usual storage for files; only an administrator can increase it",
+            );
         }
         other => drop(other?),
     }
     Ok(before)
 }
 
-/// Fills the course with what it lacks, and says with what.
-pub async fn contents(how: &How<'_>, before: There, of: &Course, files: &mut Files, session: &Session) -> Result<Made> {
-    let course = CourseArg::new(how.slug);
-    let there = Box::pin(read::course(&course, session)).await?;
-    let lacking = lacking::of(of, &there.course);
-    let (scratch, progress) = (Scratch::new()?, how.listener.progress);
-    let mut maker = Maker { course, before, there, files, scratch, session, progress };
-    maker.sections(&lacking.sections).await?;
-    maker.team_sets(&lacking.team_sets).await?;
-    maker.groups(&lacking.groups).await?;
-    let modules = maker.modules(&of.modules).await?;
-    maker.materials(&lacking.materials, &modules).await?;
-    let bank = maker.items(&of.items).await?;
-    maker.assignments(&lacking.assignments).await?;
-    maker.quizzes(&lacking.quizzes, of, &bank).await?;
-    maker.rubrics(&lacking.rubrics).await?;
-    maker.never_dropped(&of.groups).await?;
-    maker.shelve(&of.items, &bank).await?;
-    maker.policy(&lacking.policy).await?;
-    maker.overrides(&lacking.overrides).await?;
-    maker.comments(&lacking.comments).await?;
-    maker.announcements(&lacking.announcements).await?;
-    Ok(in_words(before, &lacking))
+/// Creates the contents that the course is missing, and returns a summary of them.
+pub async fn create_contents(
+    options: &CreateOptions<'_>,
+    before: ExistingCourse,
+    wanted: &Course,
+    files: &mut Files,
+    session: &Session,
+) -> Result<CreatedSummary> {
+    let course = CourseArg::new(options.slug);
+    let existing = Box::pin(read::course(&course, session)).await?;
+    let missing = diff::missing_parts(wanted, &existing.course);
+    let (scratch, progress) = (Scratch::new()?, options.listener.progress);
+    let mut creator = CourseCreator { course, before, existing, files, scratch, session, progress };
+    creator.create_sections(&missing.sections).await?;
+    creator.create_team_sets(&missing.team_sets).await?;
+    creator.create_groups(&missing.groups).await?;
+    let modules = creator.create_modules(&wanted.modules).await?;
+    creator.create_materials(&missing.materials, &modules).await?;
+    let item_numbers = creator.create_items(&wanted.items).await?;
+    creator.create_assignments(&missing.assignments).await?;
+    creator.set_up_quizzes(&missing.quizzes, wanted, &item_numbers).await?;
+    creator.set_rubrics(&missing.rubrics).await?;
+    creator.set_never_drop_lists(&wanted.groups).await?;
+    creator.archive_and_release_items(&wanted.items, &item_numbers).await?;
+    creator.set_policy(&missing.policy).await?;
+    creator.set_overrides(&missing.overrides).await?;
+    creator.create_comments(&missing.comments).await?;
+    creator.create_announcements(&missing.announcements).await?;
+    Ok(summarize(before, &missing))
 }
 
-struct Maker<'a> {
+/// Creates the missing parts of one course.
+struct CourseCreator<'a> {
     course: CourseArg,
-    /// The course's content before the run.
-    before: There,
-    there: Found,
+    /// Which course, if any, had the slug before this run.
+    before: ExistingCourse,
+    existing: FetchedCourse,
     files: &'a mut Files,
     scratch: Scratch,
     session: &'a Session,
     progress: OnProgress<'a>,
 }
 
-impl Maker<'_> {
-    async fn sections(&self, lacking: &[Section]) -> Result<()> {
-        for section in lacking {
+impl CourseCreator<'_> {
+    async fn create_sections(&self, missing: &[Section]) -> Result<()> {
+        for section in missing {
             let (course, name) = (self.course.to_string(), section.name.clone());
             self.session.call(v1::CreateSectionRequest { course, name }).await?;
         }
         Ok(())
     }
 
-    /// Teams are left out: each course has its own members.
-    async fn team_sets(&self, lacking: &[TeamSet]) -> Result<()> {
-        for set in lacking {
+    /// Creates team sets without their teams, since each course has different students.
+    async fn create_team_sets(&self, missing: &[TeamSet]) -> Result<()> {
+        for set in missing {
             let request = v1::CreateTeamSetRequest {
                 course: self.course.to_string(),
                 name: set.name.clone(),
@@ -195,13 +213,13 @@ impl Maker<'_> {
         Ok(())
     }
 
-    async fn policy_now(&self) -> Result<v1::GetGradingPolicyResponse> {
+    async fn current_policy(&self) -> Result<v1::GetGradingPolicyResponse> {
         self.session.call(v1::GetGradingPolicyRequest { course: self.course.to_string() }).await
     }
 
-    /// Without the assignments that are never dropped: there are none yet.
-    async fn groups(&self, lacking: &[Group]) -> Result<()> {
-        for group in lacking {
+    /// Creates assignment groups with empty never-drop lists, since the assignments don't exist yet.
+    async fn create_groups(&self, missing: &[Group]) -> Result<()> {
+        for group in missing {
             let settings = v1::AssignmentGroupSettings { never_drop: Vec::new(), ..group.settings() };
             let (course, slug) = (self.course.to_string(), group.slug.clone());
             self.session.call(v1::CreateAssignmentGroupRequest { course, slug, settings: Some(settings) }).await?;
@@ -209,13 +227,13 @@ impl Maker<'_> {
         Ok(())
     }
 
-    /// Makes those that are not there; the ids of all.
-    async fn modules(&self, wanted: &[Module]) -> Result<Vec<String>> {
-        let places = lacking::places(wanted, &self.there.course.modules, |module| &module.name);
+    /// Creates the missing modules. Returns the ids of all `wanted` modules, in order.
+    async fn create_modules(&self, wanted: &[Module]) -> Result<Vec<String>> {
+        let indexes = diff::match_indexes(wanted, &self.existing.course.modules, |module| &module.name);
         let mut ids = Vec::new();
-        for (module, place) in wanted.iter().zip(places) {
-            let module = if let Some(place) = place {
-                self.there.modules[place].clone()
+        for (module, index) in wanted.iter().zip(indexes) {
+            let module = if let Some(index) = index {
+                self.existing.modules[index].clone()
             } else {
                 let (name, release_at) = (module.name.clone(), module.release_at);
                 material::create_module(&self.course, name, release_at, self.session).await?
@@ -234,17 +252,17 @@ impl Maker<'_> {
             local.push(self.files.fetch(file, &self.scratch, self.session).await?);
         }
         let upload_id = upload_files(self.session.client(), &self.course.to_string(), &local, self.progress).await?;
-        // Twice the same file is one here.
+        // Deduplicate by path, since the same file may be listed twice.
         let paths: BTreeMap<_, _> = local.iter().map(|file| (&file.path, file)).collect();
-        paths.into_values().try_for_each(|file| self.files.done(file))?;
+        paths.into_values().try_for_each(|file| self.files.clean_up(file))?;
         Ok(upload_id)
     }
 
-    /// `modules` are the ids of the modules that materials name by their places.
-    async fn materials(&mut self, lacking: &[Material], modules: &[String]) -> Result<()> {
-        for material in lacking {
+    /// Uploads and creates materials. Each material refers to its module by a 1-based index into `module_ids`.
+    async fn create_materials(&mut self, missing: &[Material], module_ids: &[String]) -> Result<()> {
+        for material in missing {
             let upload_id = self.upload(std::slice::from_ref(&material.file)).await?;
-            let module_id = material.module.and_then(|place| modules.get(place - 1)).cloned().unwrap_or_default();
+            let module_id = material.module.and_then(|index| module_ids.get(index - 1)).cloned().unwrap_or_default();
             let request = v1::CreateMaterialRequest {
                 course: self.course.to_string(),
                 slug: material.slug.clone(),
@@ -258,22 +276,22 @@ impl Maker<'_> {
         Ok(())
     }
 
-    async fn policy(&self, lacking: &Policy) -> Result<()> {
-        if *lacking == Policy::default() {
+    async fn set_policy(&self, missing: &Policy) -> Result<()> {
+        if *missing == Policy::default() {
             return Ok(());
         }
         let request = v1::UpdateGradingPolicyRequest {
             course: self.course.to_string(),
-            policy: Some(lacking.to_message()),
-            revision: self.policy_now().await?.revision,
+            policy: Some(missing.to_message()),
+            revision: self.current_policy().await?.revision,
             reason: String::new(),
         };
         self.session.call(request).await.map(drop)
     }
 
-    /// Shared comments stay shared, with the maker of the course as their author.
-    async fn comments(&self, lacking: &[Comment]) -> Result<()> {
-        for comment in lacking {
+    /// Creates shared saved comments. The caller becomes their author.
+    async fn create_comments(&self, missing: &[Comment]) -> Result<()> {
+        for comment in missing {
             let (course, text) = (self.course.to_string(), comment.text.clone());
             let request = v1::SaveCommentRequest { course, text, shared: true, ..Default::default() };
             self.session.call(request).await?;
@@ -281,8 +299,8 @@ impl Maker<'_> {
         Ok(())
     }
 
-    async fn announcements(&self, lacking: &[Announcement]) -> Result<()> {
-        for wanted in lacking {
+    async fn create_announcements(&self, missing: &[Announcement]) -> Result<()> {
+        for wanted in missing {
             let (title, body) = (wanted.title.clone(), wanted.body.clone());
             let course = self.course.to_string();
             self.session.call(v1::CreateAnnouncementRequest { course, title, body }).await?;

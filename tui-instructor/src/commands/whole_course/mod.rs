@@ -1,4 +1,4 @@
-//! Whole courses: out of a folder, an archive or another course, into a new one.
+//! Creates a whole course from a folder, an archive or another course, and exports a course to an archive.
 //!
 //! ```text
 //! course load DIR       load.rs  ─┐
@@ -7,15 +7,16 @@
 //! course export A       export.rs ◄── read.rs ────┘
 //! ```
 //!
-//! There is one way to make a course, whatever it comes from. It creates what is not there and leaves what is, so an interrupted run is
-//! continued by typing it again; only a course that this very command began is continued unasked ([`journal`]).
+//! All sources share the same code for creating a course. It creates missing parts and leaves existing ones alone, so
+//! repeating an interrupted command resumes it. A command only resumes automatically if it created the course itself
+//! (see [`journal`]).
 
 mod copy;
+mod diff;
 mod export;
 mod files;
 mod import;
 mod journal;
-mod lacking;
 mod load;
 mod make;
 mod read;
@@ -24,15 +25,15 @@ use lectern_cli::progress::Bar;
 use lectern_cli::{Result, Session, output};
 use make::Listener;
 
-pub use copy::{Copy, copy, preview as preview_copy, run as copy_command};
+pub use copy::{CopyOptions, copy, preview as preview_copy, run as copy_command};
 pub use export::run as export;
 pub use import::run as import;
 pub use load::run as load;
 
-/// Runs `work` with somebody at the terminal to hear of it.
-async fn heard<T>(session: &Session, work: impl AsyncFnOnce(Listener<'_>) -> Result<T>) -> Result<T> {
+/// Runs `work` with a listener that prints its notes and upload progress to the terminal.
+async fn with_terminal_listener<T>(session: &Session, work: impl AsyncFnOnce(Listener<'_>) -> Result<T>) -> Result<T> {
     let bar = Bar::new("Uploading", session.is_json());
-    let done = work(Listener { note: &output::note, progress: &|progress| bar.update(progress) }).await;
+    let result = work(Listener { note: &output::note, progress: &|progress| bar.update(progress) }).await;
     bar.finish();
-    done
+    result
 }

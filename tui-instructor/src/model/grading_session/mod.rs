@@ -1,14 +1,14 @@
-//! The grading session: work that is read, scores and feedback as they are typed, and grades on their way to the cluster.
+//! The grading session: loaded submissions, typed scores and feedback, and saves in flight to the cluster.
 //!
-//! Invariants
-//! - What was typed is in an [`Entry`] until it is handed to a [`Save`], and comes back into one when that is refused:
-//!   it is never in neither, however fast the person goes on.
-//! - At most one save of a student is under way; a later one waits for it, and takes the newest words.
-//! - A save has one key for all its tries, so that it arrives exactly once.
-//! - It is made on the grade that was known when the person began to type: what somebody else gave meanwhile is never
-//!   overwritten unseen.
+//! Invariants:
+//! - Typed input is never lost, however fast the grader moves on. It stays in a [`GradeInput`] until it moves into a
+//!   [`Save`], and moves back if the save is refused.
+//! - At most one save per student is in flight. A later save waits for it, and then sends the newest input.
+//! - All retries of a save use the same idempotency key, so it is applied exactly once.
+//! - A save is based on the grade revision from when the grader began typing, so it never silently overwrites another
+//!   grader's change.
 
-mod keeping;
+mod drafts;
 mod saving;
 mod typing;
 mod works;
@@ -18,196 +18,197 @@ use std::collections::{BTreeMap, BTreeSet};
 use lectern_proto::v1;
 use lectern_tui_kit::remote::Remote;
 
-use super::notes::Notes;
-use super::save::{Entry, Save, SaveState};
+use super::line_comments::PendingComments;
+use super::save::{GradeInput, Save, SaveState};
 use super::sheet::Sheet;
 use super::{AssignmentRef, WorkRef};
 use crate::effects::{FileText, Work};
-use crate::kept::Typed;
+use crate::grade_drafts::Drafts;
 
-/// How a student's grade stands, for the list beside it.
+/// The state of a student's grade, as shown in the student list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GradeState {
     /// Nothing was typed, and there is no grade.
     Blank,
-    /// There is a grade.
+    /// A grade exists.
     Graded,
-    /// Some criteria of the rubric have a score, and others have none: there is no grade yet.
+    /// Only some rubric criteria have a score, so there is no grade yet.
     Partial,
-    /// Typed, and not handed to the cluster.
+    /// Input was typed but hasn't been sent to the cluster.
     Typed,
-    /// On its way.
+    /// A save is in flight.
     Pending,
-    /// Waits for the cluster.
+    /// A save failed with a transient error, and is being retried.
     Waiting,
-    /// Saved in this session.
+    /// The grade was saved in this session.
     Saved,
-    /// Refused.
+    /// The cluster refused the save.
     Failed,
 }
 
-/// The grading session.
+/// Tracks loaded submissions, typed input and saves for all assignments being graded.
 #[derive(Default)]
 pub struct GradingSession {
     works: BTreeMap<WorkRef, Remote<Work>>,
-    /// Places in the order their works were asked for.
-    order: Vec<WorkRef>,
-    texts: BTreeMap<String, FileText>,
-    /// The newest grade of each student that is known here.
+    /// The keys of `works` in request order. The oldest is evicted first.
+    load_order: Vec<WorkRef>,
+    file_texts: BTreeMap<String, FileText>,
+    /// The newest known grade of each student.
     grades: BTreeMap<WorkRef, v1::Grade>,
-    entries: BTreeMap<WorkRef, Entry>,
+    inputs: BTreeMap<WorkRef, GradeInput>,
     saves: BTreeMap<WorkRef, Save>,
-    /// Works that may have changed on the server.
+    /// Loaded submissions that may have changed on the server.
     expired: BTreeSet<WorkRef>,
-    /// Rubrics of assignments, as far as they are known.
+    /// The rubrics loaded so far.
     rubrics: BTreeMap<AssignmentRef, v1::Rubric>,
-    /// Rubric scores of works that were read.
+    /// The rubric scores of submissions that have been loaded.
     sheets: BTreeMap<WorkRef, Sheet>,
-    /// Criteria that have a score, as the list of submissions has them.
-    scored: BTreeMap<WorkRef, Vec<String>>,
-    /// Submissions whose grade was refused, as the person was told.
+    /// The keys of the criteria that have a score, according to the submission list.
+    scored_criteria: BTreeMap<WorkRef, Vec<String>>,
+    /// The students for whom the user was notified of a refused grade.
     pub refused: BTreeSet<WorkRef>,
-    /// Comments on lines that the cluster does not have yet.
-    pub notes: Notes,
-    /// The unsaved grades of assignments, as far as they were read from disk.
-    kept: BTreeMap<AssignmentRef, UnsavedGrades>,
+    /// Line comments that the cluster hasn't saved yet.
+    pub pending_comments: PendingComments,
+    /// The state of each assignment's draft file, once it has been read from disk.
+    draft_files: BTreeMap<AssignmentRef, DraftFile>,
 }
 
-/// The unsaved grades of an assignment on this machine.
-struct UnsavedGrades {
-    typed: Typed,
-    /// It is being written.
+/// The state of an assignment's draft file on the local disk.
+struct DraftFile {
+    drafts: Drafts,
+    /// Whether a write is in progress.
     writing: bool,
-    /// The last time it could not be.
+    /// Whether the last write failed.
     failed: bool,
 }
 
 impl GradingSession {
-    /// Returns how many grades are typed and not handed to the cluster.
-    pub fn typed(&self) -> usize {
-        self.places_typed().count()
+    /// Returns the number of grades that are typed but not yet sent to the cluster.
+    pub fn typed_count(&self) -> usize {
+        self.typed_works().count()
     }
 
-    fn places_typed(&self) -> impl Iterator<Item = &WorkRef> {
-        let marked = self.sheets.iter().filter(|(_, sheet)| sheet.is_typed()).map(|(place, _)| place);
-        self.entries.keys().chain(marked)
+    fn typed_works(&self) -> impl Iterator<Item = &WorkRef> {
+        let marked = self.sheets.iter().filter(|(_, sheet)| sheet.is_typed()).map(|(work_ref, _)| work_ref);
+        self.inputs.keys().chain(marked)
     }
 
-    /// Returns how many grades are on their way.
-    pub fn saving(&self) -> usize {
-        let marks = self.sheets.values().filter(|sheet| sheet.is_on_its_way()).count();
-        self.saves.values().filter(|save| save.is_on_its_way()).count() + marks
+    /// Returns the number of grade saves in flight.
+    pub fn saving_count(&self) -> usize {
+        let marks = self.sheets.values().filter(|sheet| sheet.is_in_flight()).count();
+        self.saves.values().filter(|save| save.is_in_flight()).count() + marks
     }
 
-    /// The rubric of an assignment came. Words that were typed before it did are kept; a score as a whole is of no use any more.
-    pub fn judged_by(&mut self, hw: &AssignmentRef, rubric: v1::Rubric) {
+    /// Stores an assignment's rubric. If it has criteria, feedback typed before it arrived is kept, but overall scores
+    /// are discarded.
+    pub fn set_rubric(&mut self, hw: &AssignmentRef, rubric: v1::Rubric) {
         if !rubric.criteria.is_empty() {
-            let typed: Vec<WorkRef> = self.entries.keys().filter(|place| place.hw == *hw).cloned().collect();
-            for place in typed {
-                self.judged_by_criteria(&place);
+            let typed: Vec<WorkRef> = self.inputs.keys().filter(|work_ref| work_ref.hw == *hw).cloned().collect();
+            for work_ref in typed {
+                self.move_input_to_sheet(&work_ref);
             }
         }
         self.rubrics.insert(hw.clone(), rubric);
     }
 
-    /// Keeps words that were typed before it was known that a work is judged by criteria.
-    fn judged_by_criteria(&mut self, place: &WorkRef) {
-        let Some(entry) = self.entries.remove(place) else { return };
-        let sheet = self.sheets.entry(place.clone()).or_default();
-        if let Some(waived) = entry.waived {
-            sheet.waive(waived, entry.attempt);
+    /// Moves a student's typed feedback and late waiver into their rubric sheet, and discards the typed overall score.
+    /// Used when the work turns out to be graded by criteria.
+    fn move_input_to_sheet(&mut self, work_ref: &WorkRef) {
+        let Some(input) = self.inputs.remove(work_ref) else { return };
+        let sheet = self.sheets.entry(work_ref.clone()).or_default();
+        if let Some(waived) = input.waived {
+            sheet.waive(waived, input.attempt);
         }
-        if let Some(feedback) = entry.feedback {
-            sheet.type_feedback(feedback, Some(sheet.revision(None)), entry.attempt);
+        if let Some(feedback) = input.feedback {
+            sheet.type_feedback(feedback, Some(sheet.revision(None)), input.attempt);
         }
     }
 
-    /// Returns what an assignment is judged by; none where its score is given as a whole, or where that is not known
-    /// yet.
+    /// Returns an assignment's rubric, or `None` if it has no rubric or the rubric isn't loaded yet.
     pub fn rubric(&self, hw: &AssignmentRef) -> Option<&v1::Rubric> {
         self.rubrics.get(hw).filter(|rubric| !rubric.criteria.is_empty())
     }
 
-    /// Returns what a work is judged by: the rubric of its assignment or, in a quiz, the written answers of the
-    /// attempt.
-    pub fn rubric_of(&self, place: &WorkRef) -> Option<&v1::Rubric> {
-        self.sheets.get(place).and_then(Sheet::answers).or_else(|| self.rubric(&place.hw))
+    /// Returns the rubric for a student's work. For a quiz, the criteria are the attempt's written answers. Otherwise,
+    /// this is the assignment's rubric.
+    pub fn rubric_of(&self, work_ref: &WorkRef) -> Option<&v1::Rubric> {
+        self.sheets.get(work_ref).and_then(Sheet::answers).or_else(|| self.rubric(&work_ref.hw))
     }
 
-    /// Returns whether it is known what an assignment is judged by.
-    pub fn knows_rubric(&self, hw: &AssignmentRef) -> bool {
+    /// Returns true if the assignment's rubric has been loaded, even if it is empty.
+    pub fn is_rubric_loaded(&self, hw: &AssignmentRef) -> bool {
         self.rubrics.contains_key(hw)
     }
 
-    /// The marks of a work; none where there is no rubric.
-    pub fn sheet(&self, place: &WorkRef) -> Option<&Sheet> {
-        self.rubric_of(place).and_then(|_| self.sheets.get(place))
+    /// Returns a student's rubric scores, or `None` if there is no rubric.
+    pub fn sheet(&self, work_ref: &WorkRef) -> Option<&Sheet> {
+        self.rubric_of(work_ref).and_then(|_| self.sheets.get(work_ref))
     }
 
-    /// To mark a work: with the attempt that is on the screen.
-    pub fn marking(&mut self, place: &WorkRef) -> (&mut Sheet, Option<u32>) {
-        let attempt = self.attempt(place);
-        (self.sheets.entry(place.clone()).or_default(), attempt)
+    /// Returns a student's rubric sheet for editing, along with the attempt currently shown.
+    pub fn edit_sheet(&mut self, work_ref: &WorkRef) -> (&mut Sheet, Option<u32>) {
+        let attempt = self.shown_attempt(work_ref);
+        (self.sheets.entry(work_ref.clone()).or_default(), attempt)
     }
 
-    /// The cluster's marks of a work, and the grade that came of them.
-    pub fn heard_marks(&mut self, place: &WorkRef, answer: &v1::GetMarkingResponse) {
+    /// Stores the rubric scores and the resulting grade received from the cluster.
+    pub fn update_marks(&mut self, work_ref: &WorkRef, answer: &v1::GetMarkingResponse) {
         if let Some(marking) = &answer.marking {
-            self.sheets.entry(place.clone()).or_default().heard(marking);
+            self.sheets.entry(work_ref.clone()).or_default().update_saved(marking);
         }
         if let Some(grade) = &answer.grade {
-            self.heard(place, grade);
+            self.update_grade(work_ref, grade);
         }
     }
 
-    /// A grade was heard of: the newest is kept.
-    pub fn heard(&mut self, place: &WorkRef, grade: &v1::Grade) {
-        let known = self.grades.entry(place.clone()).or_default();
+    /// Stores a grade received from the cluster, unless a newer revision is already known.
+    pub fn update_grade(&mut self, work_ref: &WorkRef, grade: &v1::Grade) {
+        let known = self.grades.entry(work_ref.clone()).or_default();
         if grade.revision >= known.revision {
             known.clone_from(grade);
         }
     }
 
-    /// The cluster has no grade of a student, which may have been taken away. One that was saved here stays: the answer
-    /// may be older than it.
-    fn heard_of_none(&mut self, place: &WorkRef) {
-        if matches!(self.save_state(place), None | Some(SaveState::Failed(_))) {
-            self.grades.remove(place);
+    /// Forgets a student's grade when the cluster reports none, since it may have been removed. Keeps the grade if this
+    /// session has saved or is saving one, because the response may predate that save.
+    fn forget_grade(&mut self, work_ref: &WorkRef) {
+        if matches!(self.save_state(work_ref), None | Some(SaveState::Failed(_))) {
+            self.grades.remove(work_ref);
         }
     }
 
-    /// Grades of a list of submissions.
-    pub fn heard_all(&mut self, hw: &AssignmentRef, rows: &[v1::SubmissionSummary]) {
+    /// Updates grades and scored criteria from an assignment's submission list.
+    pub fn update_from_submissions(&mut self, hw: &AssignmentRef, rows: &[v1::SubmissionSummary]) {
         for row in rows {
             let Some(person) = &row.submitter else { continue };
-            let place = WorkRef { hw: hw.clone(), user: person.username.clone() };
-            self.scored.insert(place.clone(), row.marked.clone());
+            let work_ref = WorkRef { hw: hw.clone(), user: person.username.clone() };
+            self.scored_criteria.insert(work_ref.clone(), row.marked.clone());
             match &row.grade {
-                Some(grade) => self.heard(&place, grade),
-                None => self.heard_of_none(&place),
+                Some(grade) => self.update_grade(&work_ref, grade),
+                None => self.forget_grade(&work_ref),
             }
         }
     }
 
-    /// The newest grade of a student.
-    pub fn grade(&self, place: &WorkRef) -> Option<&v1::Grade> {
-        self.grades.get(place)
+    /// Returns a student's newest known grade.
+    pub fn grade(&self, work_ref: &WorkRef) -> Option<&v1::Grade> {
+        self.grades.get(work_ref)
     }
 
-    /// Returns what is typed for a student.
-    pub fn entry(&self, place: &WorkRef) -> Option<&Entry> {
-        self.entries.get(place)
+    /// Returns the unsent input for a student who is graded without a rubric.
+    pub fn input(&self, work_ref: &WorkRef) -> Option<&GradeInput> {
+        self.inputs.get(work_ref)
     }
 
-    /// The revision of the newest grade that is known; 0 where there is none.
-    fn revision(&self, place: &WorkRef) -> u64 {
-        self.grades.get(place).map_or(0, |grade| grade.revision)
+    /// Returns the revision of the newest known grade, or 0 if there is none.
+    fn revision(&self, work_ref: &WorkRef) -> u64 {
+        self.grades.get(work_ref).map_or(0, |grade| grade.revision)
     }
 
-    /// Returns how many criteria have no score, where others have one.
-    pub fn left_to_score(&self, place: &WorkRef) -> Option<usize> {
-        let criteria = &self.rubric_of(place)?.criteria;
-        let left = match (self.sheets.get(place), self.scored.get(place)) {
+    /// Returns the number of criteria without a score, if the work is partially scored.
+    pub fn unscored_criteria(&self, work_ref: &WorkRef) -> Option<usize> {
+        let criteria = &self.rubric_of(work_ref)?.criteria;
+        let left = match (self.sheets.get(work_ref), self.scored_criteria.get(work_ref)) {
             (Some(sheet), _) => criteria.iter().filter(|it| !sheet.mark(&it.key).given).count(),
             (None, Some(scored)) => criteria.iter().filter(|it| !scored.contains(&it.key)).count(),
             (None, None) => return None,
@@ -215,16 +216,16 @@ impl GradingSession {
         (left > 0 && left < criteria.len()).then_some(left)
     }
 
-    /// Returns how a student's grade stands.
-    pub fn standing(&self, place: &WorkRef) -> GradeState {
-        match (self.save_state(place), self.is_typed(place)) {
+    /// Returns the state of a student's grade.
+    pub fn grade_state(&self, work_ref: &WorkRef) -> GradeState {
+        match (self.save_state(work_ref), self.is_typed(work_ref)) {
             (Some(SaveState::Failed(_)), true) => GradeState::Failed,
             (_, true) => GradeState::Typed,
             (Some(SaveState::Pending), _) => GradeState::Pending,
             (Some(SaveState::Waiting(_)), _) => GradeState::Waiting,
-            _ if self.left_to_score(place).is_some() => GradeState::Partial,
+            _ if self.unscored_criteria(work_ref).is_some() => GradeState::Partial,
             (Some(SaveState::Saved), _) => GradeState::Saved,
-            _ if self.grades.contains_key(place) => GradeState::Graded,
+            _ if self.grades.contains_key(work_ref) => GradeState::Graded,
             _ => GradeState::Blank,
         }
     }

@@ -1,157 +1,162 @@
-//! Scores and feedback as they are typed and shown.
+//! Records typed scores and feedback, and decides which values to display.
 
 use lectern_cli::format::points;
 use lectern_tui_kit::remote::Remote;
 
 use super::GradingSession;
 use crate::model::WorkRef;
-use crate::model::save::{Draft, Entry, Save, SaveState, entered};
+use crate::model::save::{GradeInput, ParsedGrade, Save, SaveState, entered_score};
 use crate::model::sheet::Sheet;
 
 impl GradingSession {
-    /// Nothing typed yet, with the attempt on the screen and the revision of what is known: of the grade, or by a rubric of
-    /// a criterion's mark or of the work as a whole. While a save is on its way, what comes of it is known to the person.
-    pub fn blank(&self, place: &WorkRef, criterion: Option<&str>) -> Entry {
-        let attempt = self.attempt(place);
-        let is_settled = !self.save_state(place).is_some_and(SaveState::is_on_its_way);
-        let known = match self.rubric_of(place) {
-            Some(_) => Some(self.sheets.get(place).map_or(0, |sheet| sheet.revision(criterion))),
-            None => attempt.map(|_| self.revision(place)),
+    /// Returns empty input that records the attempt shown and the current revision.
+    ///
+    /// Without a rubric, this is the grade's revision. With a rubric, it is the revision of `criterion`, or the overall
+    /// revision if `criterion` is `None`. The revision is left unset while a save is in flight, because new input
+    /// builds on that save's result.
+    pub fn empty_input(&self, work_ref: &WorkRef, criterion: Option<&str>) -> GradeInput {
+        let attempt = self.shown_attempt(work_ref);
+        let is_settled = !self.save_state(work_ref).is_some_and(SaveState::is_in_flight);
+        let revision = match self.rubric_of(work_ref) {
+            Some(_) => Some(self.sheets.get(work_ref).map_or(0, |sheet| sheet.revision(criterion))),
+            None => attempt.map(|_| self.revision(work_ref)),
         };
-        Entry { attempt, seen: known.filter(|_| is_settled), ..Entry::default() }
+        GradeInput { attempt, seen: revision.filter(|_| is_settled), ..GradeInput::default() }
     }
 
-    /// Returns what is typed for a student from now on. What was refused is gone on with on purpose.
-    pub(super) fn typing(&mut self, place: &WorkRef) -> &mut Entry {
-        if matches!(self.saves.get(place), Some(Save { state: SaveState::Failed(_), .. })) {
-            self.saves.remove(place);
+    /// Returns a student's input for editing, creating it if needed. Clears a refused save, since the grader has chosen
+    /// to continue.
+    pub(super) fn input_mut(&mut self, work_ref: &WorkRef) -> &mut GradeInput {
+        if matches!(self.saves.get(work_ref), Some(Save { state: SaveState::Failed(_), .. })) {
+            self.saves.remove(work_ref);
         }
-        let blank = self.blank(place, None);
-        self.entries.entry(place.clone()).or_insert(blank)
+        let empty = self.empty_input(work_ref, None);
+        self.inputs.entry(work_ref.clone()).or_insert(empty)
     }
 
-    /// The score is typed.
-    pub fn type_score(&mut self, place: &WorkRef, score: String) {
-        self.typing(place).score = Some(score);
+    /// Sets the typed score.
+    pub fn type_score(&mut self, work_ref: &WorkRef, score: String) {
+        self.input_mut(work_ref).score = Some(score);
     }
 
-    /// The grade is for this student alone, or for their whole team again.
-    pub fn switch_alone(&mut self, place: &WorkRef) {
-        let alone = !self.is_alone(place);
-        self.typing(place).alone = Some(alone);
+    /// Toggles whether the grade applies to this student only or to their whole team.
+    pub fn toggle_individual(&mut self, work_ref: &WorkRef) {
+        let individual = !self.is_individual(work_ref);
+        self.input_mut(work_ref).alone = Some(individual);
     }
 
-    /// Lateness costs nothing, or what the policy says again.
-    pub fn switch_waived(&mut self, place: &WorkRef) {
-        let waived = !self.is_waived(place);
-        if self.rubric_of(place).is_some() {
-            let (sheet, attempt) = self.marking(place);
+    /// Toggles whether the late deduction is waived.
+    pub fn toggle_waived(&mut self, work_ref: &WorkRef) {
+        let waived = !self.is_waived(work_ref);
+        if self.rubric_of(work_ref).is_some() {
+            let (sheet, attempt) = self.edit_sheet(work_ref);
             return sheet.waive(waived, attempt);
         }
-        self.typing(place).waived = Some(waived);
+        self.input_mut(work_ref).waived = Some(waived);
     }
 
-    /// Notes feedback that the grader began to type at a known revision.
-    pub fn type_feedback(&mut self, place: &WorkRef, feedback: String, begun: &Entry) {
-        if feedback == self.feedback(place) {
+    /// Sets the typed feedback. `initial` holds the attempt and revision from when the grader began typing.
+    pub fn type_feedback(&mut self, work_ref: &WorkRef, feedback: String, initial: &GradeInput) {
+        if feedback == self.feedback(work_ref) {
             return;
         }
-        if self.rubric_of(place).is_some() {
-            return self.marking(place).0.type_feedback(feedback, begun.seen, begun.attempt);
+        if self.rubric_of(work_ref).is_some() {
+            return self.edit_sheet(work_ref).0.type_feedback(feedback, initial.seen, initial.attempt);
         }
-        self.entries.entry(place.clone()).or_insert_with(|| begun.clone());
-        self.typing(place).feedback = Some(feedback);
+        self.inputs.entry(work_ref.clone()).or_insert_with(|| initial.clone());
+        self.input_mut(work_ref).feedback = Some(feedback);
     }
 
-    /// Drops the typed grade, so that the saved one shows again.
-    pub fn discard(&mut self, place: &WorkRef) {
-        self.entries.remove(place);
-        if let Some(sheet) = self.sheets.get_mut(place) {
+    /// Discards a student's typed input, so that the saved grade is shown again.
+    pub fn discard(&mut self, work_ref: &WorkRef) {
+        self.inputs.remove(work_ref);
+        if let Some(sheet) = self.sheets.get_mut(work_ref) {
             sheet.discard();
         }
     }
 
-    /// Something is typed for a student.
-    pub fn is_typed(&self, place: &WorkRef) -> bool {
-        self.entries.contains_key(place) || self.sheets.get(place).is_some_and(Sheet::is_typed)
+    /// Returns true if there is unsent input for a student.
+    pub fn is_typed(&self, work_ref: &WorkRef) -> bool {
+        self.inputs.contains_key(work_ref) || self.sheets.get(work_ref).is_some_and(Sheet::is_typed)
     }
 
-    /// The attempt for which something is typed.
-    pub fn typed_for(&self, place: &WorkRef) -> Option<u32> {
-        let entry = self.entries.get(place).and_then(|entry| entry.attempt);
-        entry.or_else(|| self.sheets.get(place).and_then(Sheet::typed_for))
+    /// Returns the attempt that the typed input applies to.
+    pub fn typed_attempt(&self, work_ref: &WorkRef) -> Option<u32> {
+        let input = self.inputs.get(work_ref).and_then(|input| input.attempt);
+        input.or_else(|| self.sheets.get(work_ref).and_then(Sheet::typed_attempt))
     }
 
-    /// The score as it is to be shown: typed, on its way, or the cluster's.
-    pub fn score(&self, place: &WorkRef) -> String {
-        if let (Some(rubric), Some(sheet)) = (self.rubric_of(place), self.sheets.get(place))
-            && (sheet.is_typed() || sheet.is_on_its_way())
+    /// Returns the score to display: the typed one, else the one in flight, else the saved one.
+    pub fn score(&self, work_ref: &WorkRef) -> String {
+        if let (Some(rubric), Some(sheet)) = (self.rubric_of(work_ref), self.sheets.get(work_ref))
+            && (sheet.is_typed() || sheet.is_in_flight())
         {
             let (score, complete) = sheet.total(rubric);
             return if complete { points(score.max(0)) } else { String::new() };
         }
-        if let Some(score) = self.entries.get(place).and_then(|entry| entry.score.clone()) {
+        if let Some(score) = self.inputs.get(work_ref).and_then(|input| input.score.clone()) {
             return score;
         }
-        match (self.latest(place), self.grades.get(place)) {
-            (Some(draft), _) => points(draft.score),
-            (None, Some(grade)) => points(entered(grade)),
+        match (self.pending_grade(work_ref), self.grades.get(work_ref)) {
+            (Some(parsed), _) => points(parsed.score),
+            (None, Some(grade)) => points(entered_score(grade)),
             (None, None) => String::new(),
         }
     }
 
-    /// Returns the score as lists show it: once the cluster has it, after what is deducted for lateness.
-    pub fn result(&self, place: &WorkRef) -> String {
-        let is_own = self.is_typed(place) || self.save_state(place).is_some_and(SaveState::is_on_its_way);
-        match self.grades.get(place) {
-            Some(grade) if !is_own => points(grade.score),
-            _ => self.score(place),
+    /// Returns the score to display in lists. Unlike `score`, a saved score includes the late deduction.
+    pub fn list_score(&self, work_ref: &WorkRef) -> String {
+        let is_unsaved = self.is_typed(work_ref) || self.save_state(work_ref).is_some_and(SaveState::is_in_flight);
+        match self.grades.get(work_ref) {
+            Some(grade) if !is_unsaved => points(grade.score),
+            _ => self.score(work_ref),
         }
     }
 
-    /// The feedback as it is to be shown.
-    pub fn feedback(&self, place: &WorkRef) -> String {
-        if let Some(sheet) = self.sheet(place) {
+    /// Returns the feedback to display: the typed text, else the text in flight, else the saved text.
+    pub fn feedback(&self, work_ref: &WorkRef) -> String {
+        if let Some(sheet) = self.sheet(work_ref) {
             return sheet.feedback();
         }
-        if let Some(feedback) = self.entries.get(place).and_then(|entry| entry.feedback.clone()) {
+        if let Some(feedback) = self.inputs.get(work_ref).and_then(|input| input.feedback.clone()) {
             return feedback;
         }
-        match (self.latest(place), self.grades.get(place)) {
-            (Some(draft), _) => draft.feedback,
+        match (self.pending_grade(work_ref), self.grades.get(work_ref)) {
+            (Some(parsed), _) => parsed.feedback,
             (None, Some(grade)) => grade.feedback.clone(),
             (None, None) => String::new(),
         }
     }
 
-    /// Returns whether the grade is this student's alone, and not that of everyone who had a part in the work of their
-    /// team.
-    pub fn is_alone(&self, place: &WorkRef) -> bool {
-        let typed = self.entries.get(place).and_then(|entry| entry.alone);
-        let latest = || self.latest(place).map(|draft| draft.alone);
-        typed.or_else(latest).unwrap_or_else(|| self.grades.get(place).is_some_and(|grade| grade.own))
+    /// Returns true if the grade applies to this student only, rather than to their whole team.
+    pub fn is_individual(&self, work_ref: &WorkRef) -> bool {
+        let typed = self.inputs.get(work_ref).and_then(|input| input.alone);
+        let latest = || self.pending_grade(work_ref).map(|parsed| parsed.individual);
+        typed.or_else(latest).unwrap_or_else(|| self.grades.get(work_ref).is_some_and(|grade| grade.own))
     }
 
-    /// Returns whether lateness costs nothing in the attempt that is graded.
-    pub fn is_waived(&self, place: &WorkRef) -> bool {
-        if let Some(sheet) = self.sheet(place) {
+    /// Returns true if the late deduction is waived for the attempt being graded.
+    pub fn is_waived(&self, work_ref: &WorkRef) -> bool {
+        if let Some(sheet) = self.sheet(work_ref) {
             return sheet.is_waived();
         }
-        let attempt = self.typed_for(place).or_else(|| self.attempt(place));
-        let typed = self.entries.get(place).and_then(|entry| entry.waived);
-        let latest = || self.latest(place).filter(|draft| Some(draft.attempt) == attempt).map(|draft| draft.waived);
-        let known = || self.grades.get(place).is_some_and(|it| it.late_waived && Some(it.attempt) == attempt);
+        let attempt = self.typed_attempt(work_ref).or_else(|| self.shown_attempt(work_ref));
+        let typed = self.inputs.get(work_ref).and_then(|input| input.waived);
+        let latest = || {
+            self.pending_grade(work_ref).filter(|parsed| Some(parsed.attempt) == attempt).map(|parsed| parsed.waived)
+        };
+        let known = || self.grades.get(work_ref).is_some_and(|it| it.late_waived && Some(it.attempt) == attempt);
         typed.or_else(latest).unwrap_or_else(known)
     }
 
-    /// Returns what is on its way, or waits behind it.
-    pub(super) fn latest(&self, place: &WorkRef) -> Option<Draft> {
-        let save = self.saves.get(place).filter(|save| save.is_on_its_way())?;
-        Some(save.next.clone().unwrap_or_else(|| save.draft()))
+    /// Returns the grade that is queued for saving, or else the one in flight.
+    pub(super) fn pending_grade(&self, work_ref: &WorkRef) -> Option<ParsedGrade> {
+        let save = self.saves.get(work_ref).filter(|save| save.is_in_flight())?;
+        Some(save.next.clone().unwrap_or_else(|| save.sent_grade()))
     }
 
-    /// The attempt on the screen.
-    pub(super) fn attempt(&self, place: &WorkRef) -> Option<u32> {
-        self.works.get(place).and_then(Remote::value).map(|work| work.submission.attempt)
+    /// Returns the number of the attempt being shown, if the submission is loaded.
+    pub(super) fn shown_attempt(&self, work_ref: &WorkRef) -> Option<u32> {
+        self.works.get(work_ref).and_then(Remote::value).map(|work| work.submission.attempt)
     }
 }

@@ -1,4 +1,4 @@
-//! Work that is read: asked for ahead of the person, and let go once there is much of it.
+//! Caches submissions, which are prefetched for the grader and evicted oldest first.
 
 use lectern_proto::v1;
 use lectern_tui_kit::remote::{Failure, Remote, RequestId};
@@ -7,92 +7,93 @@ use super::GradingSession;
 use crate::effects::{Effect, FileText, Read, Work};
 use crate::model::{AssignmentRef, WorkRef};
 
-/// Works that are kept: the rest is asked for again. What is typed, and grades on their way, are kept in any case.
-const KEPT_WORKS: usize = 64;
+/// The maximum number of cached submissions. Evicted ones are reloaded when needed. Typed input and saves in flight are
+/// never evicted.
+const MAX_CACHED_WORKS: usize = 64;
 
 impl GradingSession {
-    /// Works of an assignment may have changed: each is asked for again when it is wanted.
+    /// Marks an assignment's cached submissions as stale, so that each is reloaded when next needed.
     pub fn expire(&mut self, hw: &AssignmentRef) {
-        self.expired.extend(self.works.keys().filter(|place| place.hw == *hw).cloned());
+        self.expired.extend(self.works.keys().filter(|work_ref| work_ref.hw == *hw).cloned());
     }
 
-    /// The work of a student, as far as it is here.
-    pub fn work(&self, place: &WorkRef) -> Option<&Remote<Work>> {
-        self.works.get(place)
+    /// Returns a student's submission and its loading state, if it has been requested.
+    pub fn work(&self, work_ref: &WorkRef) -> Option<&Remote<Work>> {
+        self.works.get(work_ref)
     }
 
-    /// The comments on the lines of an attempt, as they are now.
-    pub fn noted(&mut self, place: &WorkRef, attempt: u32, comments: Vec<v1::LineComment>) {
-        let work = self.works.get_mut(place).and_then(Remote::value_mut);
+    /// Replaces the line comments of a cached submission, if it is the given attempt.
+    pub fn set_line_comments(&mut self, work_ref: &WorkRef, attempt: u32, comments: Vec<v1::LineComment>) {
+        let work = self.works.get_mut(work_ref).and_then(Remote::value_mut);
         if let Some(work) = work.filter(|work| work.submission.attempt == attempt) {
             work.submission.line_comments = comments;
         }
     }
 
-    /// Returns what is in a submitted file.
-    pub fn text(&self, file_id: &str) -> Option<&FileText> {
-        self.texts.get(file_id)
+    /// Returns the content of a submitted file, if loaded.
+    pub fn file_text(&self, file_id: &str) -> Option<&FileText> {
+        self.file_texts.get(file_id)
     }
 
-    /// The read for a work that is neither here nor on its way; none when it is.
-    pub fn wanted(&self, place: &WorkRef) -> Option<Effect> {
-        let wanted = match self.works.get(place) {
+    /// Returns the effect that loads a submission, or `None` if it is up to date or already loading.
+    pub fn load_effect(&self, work_ref: &WorkRef) -> Option<Effect> {
+        let needs_load = match self.works.get(work_ref) {
             None => true,
-            // While an answer is on its way nothing is asked for: what changed meanwhile is asked for after it.
-            Some(work) => !work.is_loading() && (work.value().is_none() || self.expired.contains(place)),
+            // Only one load runs at a time. If the submission expires meanwhile, it is reloaded afterwards.
+            Some(work) => !work.is_loading() && (work.value().is_none() || self.expired.contains(work_ref)),
         };
-        wanted.then(|| Effect::Read(Read::Work(place.clone(), 0)))
+        needs_load.then(|| Effect::Read(Read::Work(work_ref.clone(), 0)))
     }
 
-    /// It was asked for.
-    pub fn asked(&mut self, place: &WorkRef, request: RequestId) {
-        self.expired.remove(place);
-        self.works.entry(place.clone()).or_default().start(request);
-        self.order.retain(|other| other != place);
-        self.order.push(place.clone());
-        while self.order.len() > KEPT_WORKS {
-            let oldest = self.order.remove(0);
+    /// Records that a submission was requested, and evicts the oldest ones if the cache is full.
+    pub fn start_load(&mut self, work_ref: &WorkRef, request: RequestId) {
+        self.expired.remove(work_ref);
+        self.works.entry(work_ref.clone()).or_default().start(request);
+        self.load_order.retain(|other| other != work_ref);
+        self.load_order.push(work_ref.clone());
+        while self.load_order.len() > MAX_CACHED_WORKS {
+            let oldest = self.load_order.remove(0);
             if let Some(work) = self.works.remove(&oldest).and_then(|work| work.value().cloned()) {
                 for file in &work.submission.files {
                     if !self.has_file(&file.file_id) {
-                        self.texts.remove(&file.file_id);
+                        self.file_texts.remove(&file.file_id);
                     }
                 }
             }
         }
     }
 
-    /// A work came. True where it may have changed while it was on its way: then it is to be asked for once more.
-    pub fn came(&mut self, place: &WorkRef, request: RequestId, result: Result<Work, Failure>) -> bool {
+    /// Stores a loaded submission. Returns true if it expired while loading, and must be loaded again.
+    pub fn finish_load(&mut self, work_ref: &WorkRef, request: RequestId, result: Result<Work, Failure>) -> bool {
         let marking = result.as_ref().ok().and_then(|work| work.marking.clone());
         let is_ungraded = result.as_ref().is_ok_and(|work| work.submission.grade.is_none());
         if let Some(grade) = result.as_ref().ok().and_then(|work| work.submission.grade.as_ref()) {
-            self.heard(place, grade);
+            self.update_grade(work_ref, grade);
         }
-        // The same request answers twice: when the submission is there, and when its files are. The first answer is what
-        // counts; one of an earlier request would bring an older attempt back.
-        let is_news = self.works.get_mut(place).is_some_and(|work| work.finish(request, result));
-        if let Some(marking) = marking.filter(|_| is_news) {
-            let is_of_answers = marking.of_answers;
-            self.sheets.entry(place.clone()).or_default().turn_to(marking);
-            if is_of_answers {
-                self.judged_by_criteria(place);
+        // Each request gets two responses: one when the submission arrives, and one after its files. Only use the first
+        // response to the latest request, since an earlier request could bring back an older attempt.
+        let is_current = self.works.get_mut(work_ref).is_some_and(|work| work.finish(request, result));
+        if let Some(marking) = marking.filter(|_| is_current) {
+            let is_quiz = marking.of_answers;
+            self.sheets.entry(work_ref.clone()).or_default().switch_attempt(marking);
+            if is_quiz {
+                self.move_input_to_sheet(work_ref);
             }
         }
-        if is_news && is_ungraded {
-            self.heard_of_none(place);
+        if is_current && is_ungraded {
+            self.forget_grade(work_ref);
         }
-        is_news && self.expired.contains(place)
+        is_current && self.expired.contains(work_ref)
     }
 
-    /// Stores the text of a file, for as long as a submission with that file is loaded.
-    pub fn text_came(&mut self, file_id: String, text: FileText) {
+    /// Stores a file's content, but only if a cached submission contains the file.
+    pub fn set_file_text(&mut self, file_id: String, text: FileText) {
         if self.has_file(&file_id) {
-            self.texts.insert(file_id, text);
+            self.file_texts.insert(file_id, text);
         }
     }
 
-    /// Returns whether a work that is here has this file. A team's is in the work of each member.
+    /// Returns true if any cached submission contains the file. Team members' submissions share their files.
     pub(super) fn has_file(&self, file_id: &str) -> bool {
         let works = self.works.values().filter_map(Remote::value);
         works.flat_map(|work| &work.submission.files).any(|file| file.file_id == file_id)

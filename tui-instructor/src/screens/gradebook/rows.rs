@@ -1,32 +1,32 @@
-//! The gradebook's columns, and a student's row in them.
+//! Converts gradebook data into the columns and cells of the grid.
 
 use lectern_cli::format;
 use lectern_grading::Percent;
 use lectern_proto::v1;
 use lectern_tui_kit::text;
 
-use super::super::grid::{GridCell, GridColumn, GridRow, Meaning};
+use super::super::grid::{CellKind, GridCell, GridColumn, GridRow};
 use super::super::words;
 use crate::model::names;
 
-/// Columns before the groups: the current grade, and the final one.
-pub const TOTALS: usize = 2;
+/// The number of columns before the group columns: the current grade and the final grade.
+pub const TOTAL_COLUMNS: usize = 2;
 
 /// 100 %, in hundredths of a percent.
-const WHOLE: i64 = 10_000;
+const HUNDRED_PERCENT: i64 = 10_000;
 
-/// Returns the columns of a page.
+/// Returns the grid columns for a page: the totals, then the groups, then the assignments.
 pub fn columns(page: &v1::GetGradebookResponse) -> Vec<GridColumn> {
     let percent = |title: &str, is_hidden_while_empty| GridColumn {
         title: text::clean(title),
-        full: WHOLE,
-        words: |mean| format::percent(Some(mean)),
+        max_value: HUNDRED_PERCENT,
+        format_mean: |mean| format::percent(Some(mean)),
         is_hidden_while_empty,
     };
     let assignment = |column: &v1::GradebookColumn| GridColumn {
         title: text::clean(&column.slug),
-        full: column.points_possible,
-        words: words::rounded,
+        max_value: column.points_possible,
+        format_mean: words::rounded,
         is_hidden_while_empty: false,
     };
     let totals = [percent("current", false), percent("final", true)];
@@ -39,91 +39,91 @@ impl GridRow for v1::GradebookRow {
         self.student.as_ref().map_or("", |student| &student.username)
     }
 
-    fn name(&self, room: usize, ellipsis: &str) -> String {
-        self.student.as_ref().map(|student| names::fit(student, room, ellipsis)).unwrap_or_default()
+    fn name(&self, width: usize, ellipsis: &str) -> String {
+        self.student.as_ref().map(|student| names::fit(student, width, ellipsis)).unwrap_or_default()
     }
 
-    fn names(&self) -> String {
+    fn search_text(&self) -> String {
         format!("{}\n{}\n{}", words::name(self.student.as_ref()), self.key(), self.sis_user_id)
     }
 
     fn cell(&self, column: usize) -> GridCell {
         let total = self.total.clone().unwrap_or_default();
-        match place(self, column) {
-            Content::Current => percent(self.value(column), &total.current_level),
-            Content::Final => percent(self.value(column), &total.final_level),
-            Content::Group(_) => percent(self.value(column), ""),
-            Content::Assignment(at) => self.cells.get(at).map(of_assignment).unwrap_or_default(),
+        match column_kind(self, column) {
+            ColumnKind::Current => percent_cell(self.value(column), &total.current_level),
+            ColumnKind::Final => percent_cell(self.value(column), &total.final_level),
+            ColumnKind::Group(_) => percent_cell(self.value(column), ""),
+            ColumnKind::Assignment(at) => self.cells.get(at).map(assignment_cell).unwrap_or_default(),
         }
     }
 
     fn value(&self, column: usize) -> Option<i64> {
         let total = self.total.as_ref();
-        match place(self, column) {
-            Content::Current => total?.current,
-            Content::Final => total?.r#override.or(total?.r#final.filter(|_| is_final(self))),
-            Content::Group(at) => {
+        match column_kind(self, column) {
+            ColumnKind::Current => total?.current,
+            ColumnKind::Final => total?.r#override.or(total?.r#final.filter(|_| is_final(self))),
+            ColumnKind::Group(at) => {
                 let group = self.groups.get(at)?;
                 Percent::of(group.current_score, group.current_possible).map(|percent| percent.0)
             }
-            Content::Assignment(at) => self.cells.get(at)?.score.filter(|_| !self.cells[at].excused),
+            ColumnKind::Assignment(at) => self.cells.get(at)?.score.filter(|_| !self.cells[at].excused),
         }
     }
 
-    fn share(&self) -> Option<i64> {
+    fn bar_percent(&self) -> Option<i64> {
         self.value(0)
     }
 }
 
-/// The content of a column.
-enum Content {
+/// The value that a gradebook column shows.
+enum ColumnKind {
     Current,
     Final,
     Group(usize),
     Assignment(usize),
 }
 
-fn place(row: &v1::GradebookRow, column: usize) -> Content {
-    // After the groups there is what is in none.
+fn column_kind(row: &v1::GradebookRow, column: usize) -> ColumnKind {
+    // The real groups come first. An entry without a group id holds the ungrouped assignments.
     let groups = row.groups.iter().take_while(|group| !group.group_id.is_empty()).count();
-    match column.checked_sub(TOTALS) {
-        None if column == 0 => Content::Current,
-        None => Content::Final,
-        Some(at) => at.checked_sub(groups).map_or(Content::Group(at), Content::Assignment),
+    match column.checked_sub(TOTAL_COLUMNS) {
+        None if column == 0 => ColumnKind::Current,
+        None => ColumnKind::Final,
+        Some(at) => at.checked_sub(groups).map_or(ColumnKind::Group(at), ColumnKind::Assignment),
     }
 }
 
-/// Returns whether all work has a score, is excused or missing. Before that the final grade has a 0 for work to come.
+/// Returns true if every assignment is scored, excused or missing. Until then, the final grade counts future work as 0.
 fn is_final(row: &v1::GradebookRow) -> bool {
     row.cells.iter().all(|cell| cell.score.is_some() || cell.excused || cell.missing)
 }
 
-/// Writes a percentage with its name.
-fn percent(hundredths: Option<i64>, level: &str) -> GridCell {
-    let Some(value) = hundredths else { return nothing() };
-    let words = match level {
+/// Formats a percentage, followed by its letter grade if `level` isn't empty.
+fn percent_cell(hundredths: Option<i64>, level: &str) -> GridCell {
+    let Some(value) = hundredths else { return empty_cell() };
+    let label = match level {
         "" => format::percent(Some(value)),
         level => format!("{} {}", format::percent_number(value), text::clean(level)),
     };
-    GridCell { words, meaning: Meaning::Plain }
+    GridCell { text: label, kind: CellKind::Plain }
 }
 
-fn nothing() -> GridCell {
-    GridCell { words: "·".into(), meaning: Meaning::Quiet }
+fn empty_cell() -> GridCell {
+    GridCell { text: "·".into(), kind: CellKind::Quiet }
 }
 
-/// Writes a score, in brackets while the student does not see it.
-fn of_assignment(cell: &v1::GradebookCell) -> GridCell {
-    let (words, meaning) = match cell.score {
-        _ if cell.excused => ("excused".into(), Meaning::Quiet),
-        _ if cell.hidden => ("anonymous".into(), Meaning::Quiet),
-        Some(score) if cell.posted => (text::points(score), Meaning::Plain),
-        Some(score) => (format!("({})", text::points(score)), Meaning::Plain),
-        None if cell.needs_grading => ("to grade".into(), Meaning::ToDo),
-        None if cell.missing => ("missing".into(), Meaning::Bad),
-        None => return nothing(),
+/// Formats an assignment's cell. The score is in parentheses while it is hidden from the student.
+fn assignment_cell(cell: &v1::GradebookCell) -> GridCell {
+    let (label, kind) = match cell.score {
+        _ if cell.excused => ("excused".into(), CellKind::Quiet),
+        _ if cell.hidden => ("anonymous".into(), CellKind::Quiet),
+        Some(score) if cell.posted => (text::points(score), CellKind::Plain),
+        Some(score) => (format!("({})", text::points(score)), CellKind::Plain),
+        None if cell.needs_grading => ("to grade".into(), CellKind::ToDo),
+        None if cell.missing => ("missing".into(), CellKind::Bad),
+        None => return empty_cell(),
     };
     let late = if cell.late && cell.score.is_some() { "L " } else { "" };
     let dropped = if cell.dropped { "*" } else { "" };
-    GridCell { words: format!("{late}{words}{dropped}"), meaning }
+    GridCell { text: format!("{late}{label}{dropped}"), kind }
 }

@@ -1,4 +1,4 @@
-//! Written answers of a quiz: what the chosen question asked, and where its answer stands in the text.
+//! Helps grade written quiz answers: shows the selected question's prompt and finds its answer in the submission.
 
 use lectern_proto::v1::CriterionMark;
 use lectern_tui_kit::render_context::RenderContext;
@@ -9,36 +9,44 @@ use super::GradingScreen;
 use crate::model::Model;
 
 impl GradingScreen {
-    /// The question that is being marked.
+    /// Returns the quiz question being graded.
     fn question<'m>(&self, model: &'m Model) -> Option<&'m CriterionMark> {
         let criterion = self.criterion(model)?;
-        let sheet = model.grading.sheet(&self.place()).filter(|sheet| sheet.answers().is_some())?;
-        sheet.known(&criterion.key)
+        let sheet = model.grading.sheet(&self.work_ref()).filter(|sheet| sheet.answers().is_some())?;
+        sheet.saved_mark(&criterion.key)
     }
 
-    /// Returns what the chosen question asked, in at most `most` lines.
-    pub(super) fn asked(&self, model: &Model, width: u16, most: usize, look: &RenderContext) -> Vec<Line<'static>> {
+    /// Renders the selected question's title and prompt in at most `max_lines` lines.
+    pub(super) fn prompt_lines(
+        &self,
+        model: &Model,
+        width: u16,
+        max_lines: usize,
+        ctx: &RenderContext,
+    ) -> Vec<Line<'static>> {
         let Some(question) = self.question(model) else { return Vec::new() };
-        let words = format!("{}: {}", question.title, text::clean_body(&question.prompt));
-        let mut lines: Vec<_> = words.lines().flat_map(|line| text::wrapped(line, width, look.theme.info)).collect();
-        if lines.len() > most {
-            lines.truncate(most.saturating_sub(1));
-            lines.push(Line::styled(look.glyphs.ellipsis, look.theme.info));
+        let prompt = format!("{}: {}", question.title, text::clean_body(&question.prompt));
+        let mut lines: Vec<_> = prompt.lines().flat_map(|line| text::wrapped(line, width, ctx.theme.info)).collect();
+        if lines.len() > max_lines {
+            lines.truncate(max_lines.saturating_sub(1));
+            lines.push(Line::styled(ctx.glyphs.ellipsis, ctx.theme.info));
         }
         lines
     }
 
-    /// Returns the line, from 1, in which the answer to the chosen question begins, once after it was chosen.
-    pub(super) fn sought(&self, body: &str, model: &Model) -> Option<usize> {
-        let question = self.question(model).filter(|_| self.seek.take())?;
-        line_of(body, question.question)
+    /// Returns the 1-based line where the selected question's answer starts. It is returned only once per selection, so
+    /// that the view scrolls there only once.
+    pub(super) fn take_answer_line(&self, body: &str, model: &Model) -> Option<usize> {
+        let question = self.question(model).filter(|_| self.scroll_to_answer.take())?;
+        find_answer_line(body, question.question)
     }
 }
 
-/// Finds an answer by the number before it. Further lines of an answer are indented.
-fn line_of(body: &str, question: u32) -> Option<usize> {
-    let lead = format!("{question}. ");
-    body.lines().position(|line| line.starts_with(&lead)).map(|at| at + 1)
+/// Returns the 1-based line that starts with the question's number. An answer's later lines are indented, so they never
+/// match.
+fn find_answer_line(body: &str, question: u32) -> Option<usize> {
+    let prefix = format!("{question}. ");
+    body.lines().position(|line| line.starts_with(&prefix)).map(|at| at + 1)
 }
 
 #[cfg(test)]
@@ -46,8 +54,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn an_answer_is_found_by_its_number_and_not_by_a_list_inside_of_another() {
+    fn answer_search_ignores_nested_lists() {
         let body = "1. 2\n2. Three things:\n   3. the last\n3. Because.\n";
-        assert_eq!((line_of(body, 3), line_of(body, 4)), (Some(4), None));
+        assert_eq!((find_answer_line(body, 3), find_answer_line(body, 4)), (Some(4), None));
     }
 }

@@ -1,4 +1,4 @@
-//! Other attempts than the one that counts: they are read beside it, and the grade stays that of the one that counts.
+//! Lets the grader view a student's other attempts. The grade always applies to the attempt that counts.
 
 use std::collections::BTreeMap;
 
@@ -9,29 +9,29 @@ use crate::effects::{Effect, FileText, Read, Work};
 use crate::model::Model;
 use crate::program::Cx;
 
-/// Such an attempt, as far as it is here.
-pub struct Other {
+/// An attempt other than the one that counts, with the file contents loaded so far.
+pub struct OtherAttempt {
     pub(super) work: Remote<Work>,
     pub(super) texts: BTreeMap<String, FileText>,
     attempt: u32,
 }
 
 impl GradingScreen {
-    /// The attempt that is read: the one that counts, or another one.
-    pub(super) fn read<'a>(&'a self, model: &'a Model) -> Option<&'a Remote<Work>> {
-        self.other.as_ref().map(|other| &other.work).or_else(|| model.grading.work(&self.place()))
+    /// Returns the attempt being viewed, which may not be the attempt that counts.
+    pub(super) fn viewed_attempt<'a>(&'a self, model: &'a Model) -> Option<&'a Remote<Work>> {
+        self.other_attempt.as_ref().map(|other| &other.work).or_else(|| model.grading.work(&self.work_ref()))
     }
 
-    /// Returns what is in a file of it.
+    /// Returns the contents of a file in the attempt being viewed, if loaded.
     pub(super) fn file_text<'a>(&'a self, file_id: &str, model: &'a Model) -> Option<&'a FileText> {
-        match &self.other {
+        match &self.other_attempt {
             Some(other) => other.texts.get(file_id),
-            None => model.grading.text(file_id),
+            None => model.grading.file_text(file_id),
         }
     }
 
-    /// Why there is no other attempt to be read.
-    pub(super) fn why_no_other(&self, model: &Model) -> Option<String> {
+    /// Returns the reason why the user can't switch to another attempt, if any.
+    pub(super) fn attempts_disabled_reason(&self, model: &Model) -> Option<String> {
         match self.work(model) {
             None => Some("The submission is not loaded yet.".into()),
             Some(work) if work.attempts < 2 => Some("There are no other attempts.".into()),
@@ -39,17 +39,17 @@ impl GradingScreen {
         }
     }
 
-    /// Goes back by one attempt; from the first one to the latest.
-    pub(super) fn turn_attempt(&mut self, cx: &mut Cx<'_>) {
+    /// Switches to the previous attempt, wrapping around from the first to the latest.
+    pub(super) fn cycle_attempt(&mut self, cx: &mut Cx<'_>) {
         let Some(work) = self.work(cx.model) else { return };
-        let (counts, latest) = (work.submission.attempt, work.attempts);
-        let now = self.other.as_ref().map_or(counts, |other| other.attempt);
-        let attempt = if now > 1 { now - 1 } else { latest };
-        self.rewind();
-        self.other = (attempt != counts).then(|| {
+        let (counted, latest) = (work.submission.attempt, work.attempts);
+        let current = self.other_attempt.as_ref().map_or(counted, |other| other.attempt);
+        let attempt = if current > 1 { current - 1 } else { latest };
+        self.reset_view();
+        self.other_attempt = (attempt != counted).then(|| {
             let mut work = Remote::default();
-            work.start(cx.request(Effect::Read(Read::Work(self.place(), attempt))));
-            Other { work, texts: BTreeMap::new(), attempt }
+            work.start(cx.request(Effect::Read(Read::Work(self.work_ref(), attempt))));
+            OtherAttempt { work, texts: BTreeMap::new(), attempt }
         });
     }
 }

@@ -1,5 +1,7 @@
-//! Grading: the work beside its score and feedback. The next one is here before it is asked for, and nothing that was
-//! typed hangs on the network: it is in the model's grading session, from where it goes to the cluster in the background.
+//! The grading screen, which shows a submission next to its score and feedback.
+//!
+//! The grader doesn't have to wait for the network. Upcoming submissions are prefetched, and input is stored in the
+//! model's grading session, which sends it to the server in the background.
 
 mod answers;
 mod attempts;
@@ -33,274 +35,281 @@ use lectern_tui_kit::widgets::editor::Editor;
 use lectern_tui_kit::widgets::scroll::Scroll;
 use ratatui::layout::Rect;
 
-use super::comments::{Chosen, Comments};
+use super::comments::{ChosenComment, Comments};
 use super::words;
 use crate::actions::{
-    self, ACROSS, ALONE, ATTEMPTS, COMMENT, EDIT_FEEDBACK, FEEDBACK, FULL, FULL_REST, LIBRARY, LINES, NEXT,
-    NEXT_CRITERION, NEXT_FROM_TEXT, NEXT_PART, NEXT_UNGRADED, OUTSIDE, PREVIOUS, PREVIOUS_CRITERION,
-    PREVIOUS_FROM_TEXT, PREVIOUS_PART, REVERT, SAVE, STUDENTS, WAIVE,
+    self, ATTEMPTS, COMMENT, EDIT_FEEDBACK, FEEDBACK, FULL_POINTS, FULL_POINTS_FOR_REST, GRADE_BY_CRITERION,
+    GRADE_INDIVIDUALLY, NEXT, NEXT_CRITERION, NEXT_FROM_TEXT, NEXT_PART, NEXT_UNGRADED, OPEN_IN_VIEWER, PREVIOUS,
+    PREVIOUS_CRITERION, PREVIOUS_FROM_TEXT, PREVIOUS_PART, REVERT, SAVE, SAVED_COMMENTS, SELECT_LINE, STUDENTS, WAIVE,
 };
 use crate::effects::{Effect, Message, Read, Work};
 use crate::model::grading_session::GradeState;
-use crate::model::notes::Spot;
-use crate::model::save::Entry;
+use crate::model::line_comments::LineRef;
+use crate::model::save::GradeInput;
 use crate::model::{AssignmentRef, Model, WorkRef};
 use crate::program::{self, Cx, Instructor};
-use attempts::Other;
+use attempts::OtherAttempt;
 use marking::Marking;
-use parts::{Part, Shown};
+use parts::{Part, RowCache};
 pub use preview::Preview;
 use students::StudentsScreen;
 
-/// Works that are asked for ahead of the person, and the one behind.
-const AHEAD: usize = 3;
-/// The largest feedback that is taken.
-const FEEDBACK_BYTES: usize = 64 * 1024;
+/// The number of upcoming submissions to prefetch. The previous submission is also prefetched.
+const PREFETCH_COUNT: usize = 3;
+/// The maximum size of the feedback text.
+const MAX_FEEDBACK_BYTES: usize = 64 * 1024;
 
-/// Grading the work of one student after the other.
+/// Grades the submissions for an assignment, one student at a time.
 pub struct GradingScreen {
     hw: AssignmentRef,
     course_id: Option<String>,
     points_possible: i64,
     students: Vec<v1::PersonRef>,
-    at: usize,
-    /// The student chosen in the list of students.
+    student_index: usize,
+    /// The index of the student to jump to, set by the student list screen.
     jump: Rc<Cell<Option<usize>>>,
-    /// Another attempt than the one that counts, while it is read.
-    other: Option<Other>,
+    /// The attempt being viewed, if it isn't the attempt that counts.
+    other_attempt: Option<OtherAttempt>,
     part: usize,
-    shown: Shown,
+    row_cache: RowCache,
     scroll: Scroll,
     feedback: Editor,
     writing: bool,
-    /// The known revisions when the person began to write, and the revision of the text that the grading session has.
-    begun: Entry,
-    taken: u64,
+    /// The attempt and grade revision at the time the user started writing.
+    edit_base: GradeInput,
+    /// The revision of the editor's text that was last copied to the grading session.
+    synced_revision: u64,
     marking: Marking,
-    /// The answer to the chosen question of a quiz is to be brought into view.
-    seek: Cell<bool>,
-    /// The line that is chosen to be commented on.
-    line: Option<usize>,
-    /// The line that is being commented on, and what the person's own comment there was.
-    noting: Option<(Spot, Option<v1::LineComment>)>,
-    /// The text to insert, from the library of comments.
-    inserted: Chosen,
-    rows: LiveQuery<()>,
-    fetching: Option<RequestId>,
-    reverting: RequestId,
+    /// True if the next draw should scroll to the answer to the selected quiz question.
+    scroll_to_answer: Cell<bool>,
+    /// The line selected for a line comment.
+    selected_line: Option<usize>,
+    /// The position of the line comment being edited, and the user's existing comment there, if any.
+    line_comment_edit: Option<(LineRef, Option<v1::LineComment>)>,
+    /// A comment picked from the comment library, waiting to be inserted into the feedback.
+    comment_to_insert: ChosenComment,
+    submissions_query: LiveQuery<()>,
+    download_request: Option<RequestId>,
+    revert_request: RequestId,
 }
 
 impl GradingScreen {
-    /// Grades the work of these students, beginning with the one at `at`.
-    pub fn new(hw: AssignmentRef, points_possible: i64, students: Vec<v1::PersonRef>, at: usize) -> Self {
+    /// Creates the screen for `students`, starting with the student at `index`.
+    pub fn new(hw: AssignmentRef, points_possible: i64, students: Vec<v1::PersonRef>, index: usize) -> Self {
         Self {
             hw,
             course_id: None,
             points_possible,
-            at: at.min(students.len().saturating_sub(1)),
+            student_index: index.min(students.len().saturating_sub(1)),
             students,
             jump: Rc::default(),
-            other: None,
+            other_attempt: None,
             part: 0,
-            shown: Shown::default(),
+            row_cache: RowCache::default(),
             scroll: Scroll::default(),
-            feedback: Editor::new("").max_bytes(FEEDBACK_BYTES),
+            feedback: Editor::new("").max_bytes(MAX_FEEDBACK_BYTES),
             writing: false,
-            begun: Entry::default(),
-            taken: 0,
+            edit_base: GradeInput::default(),
+            synced_revision: 0,
             marking: Marking::default(),
-            seek: Cell::new(true),
-            line: None,
-            noting: None,
-            inserted: Chosen::default(),
-            rows: LiveQuery::default(),
-            fetching: None,
-            reverting: RequestId::default(),
+            scroll_to_answer: Cell::new(true),
+            selected_line: None,
+            line_comment_edit: None,
+            comment_to_insert: ChosenComment::default(),
+            submissions_query: LiveQuery::default(),
+            download_request: None,
+            revert_request: RequestId::default(),
         }
     }
 
-    fn place_of(&self, at: usize) -> Option<WorkRef> {
-        let user = self.students.get(at)?.username.clone();
+    fn work_ref_at(&self, index: usize) -> Option<WorkRef> {
+        let user = self.students.get(index)?.username.clone();
         Some(WorkRef { hw: self.hw.clone(), user })
     }
 
-    fn place(&self) -> WorkRef {
-        self.place_of(self.at).unwrap_or_default()
+    fn work_ref(&self) -> WorkRef {
+        self.work_ref_at(self.student_index).unwrap_or_default()
     }
 
     fn work<'m>(&self, model: &'m Model) -> Option<&'m Work> {
-        model.grading.work(&self.place()).and_then(Remote::value)
+        model.grading.work(&self.work_ref()).and_then(Remote::value)
     }
 
-    /// Asks for this work and its neighbours, where they are not here.
+    /// Requests the current and nearby submissions, unless they are already loaded.
     fn prefetch(&self, cx: &mut Cx<'_>) {
-        let ahead = self.at..=self.at + AHEAD;
-        for at in ahead.chain(self.at.checked_sub(1)) {
-            if let Some(place) = self.place_of(at) {
-                program::ask_work(&place, cx);
+        let ahead = self.student_index..=self.student_index + PREFETCH_COUNT;
+        for index in ahead.chain(self.student_index.checked_sub(1)) {
+            if let Some(work_ref) = self.work_ref_at(index) {
+                program::ensure_work_loaded(&work_ref, cx);
             }
         }
     }
 
-    fn name(&self) -> String {
-        words::name(self.students.get(self.at))
+    fn student_name(&self) -> String {
+        words::name(self.students.get(self.student_index))
     }
 
-    fn go_to(&mut self, at: usize, cx: &mut Cx<'_>) {
-        self.leave_work(cx);
-        self.at = at;
-        self.other = None;
-        self.rewind();
+    fn go_to(&mut self, index: usize, cx: &mut Cx<'_>) {
+        self.save_on_leave(cx);
+        self.student_index = index;
+        self.other_attempt = None;
+        self.reset_view();
         self.prefetch(cx);
         self.begin_marking(cx);
-        // This work was read ahead, and others may have marked it since.
-        self.ask_marks(cx);
+        // This submission was prefetched, so other graders may have scored it since.
+        self.load_marks(cx);
     }
 
-    /// Something else is read, from its beginning.
-    fn rewind(&mut self) {
+    /// Resets the view to the top of the first part, for showing another submission or attempt.
+    fn reset_view(&mut self) {
         self.part = 0;
-        self.line = None;
+        self.selected_line = None;
         self.scroll.to_start();
     }
 
     fn next_ungraded(&mut self, cx: &mut Cx<'_>) {
-        let waits = |at: &usize| {
-            if !self.is_submitted(*at, cx.model) {
+        let needs_grade = |index: &usize| {
+            if !self.is_submitted(*index, cx.model) {
                 return false;
             }
-            if let Some(waits) = self.waits_for_mark(*at, cx.model) {
-                return waits;
+            if let Some(needs_grade) = self.needs_rubric_score(*index, cx.model) {
+                return needs_grade;
             }
-            self.place_of(*at).is_some_and(|place| {
-                cx.model.grading.grade(&place).is_none_or(|grade| !grade.grade_matches_current_submission)
-                    && !matches!(cx.model.grading.standing(&place), GradeState::Pending)
+            self.work_ref_at(*index).is_some_and(|work_ref| {
+                cx.model.grading.grade(&work_ref).is_none_or(|grade| !grade.grade_matches_current_submission)
+                    && !matches!(cx.model.grading.grade_state(&work_ref), GradeState::Pending)
             })
         };
-        if let Some(at) = (self.at + 1..self.students.len()).find(waits) {
-            self.go_to(at, cx);
+        if let Some(index) = (self.student_index + 1..self.students.len()).find(needs_grade) {
+            self.go_to(index, cx);
         } else {
             cx.toast(Tone::Plain, "No submission after this one needs a grade.");
-            self.leave_work(cx);
+            self.save_on_leave(cx);
         }
     }
 
     fn type_score(&mut self, key: KeyEvent, cx: &mut Cx<'_>) {
-        let place = self.place();
-        let typed = cx.model.grading.entry(&place).and_then(|entry| entry.score.clone());
+        let work_ref = self.work_ref();
+        let typed = cx.model.grading.input(&work_ref).and_then(|entry| entry.score.clone());
         let score = match key.code {
-            // The first digit begins a new score; deleting begins with the one that is there.
-            KeyCode::Char(letter) if letter.is_ascii_digit() || matches!(letter, '.' | ',') => {
-                let letter = if letter == ',' { '.' } else { letter };
-                format!("{}{letter}", typed.filter(|_| self.marking.scoring).unwrap_or_default())
+            // The first digit starts a new score, whereas backspace edits the existing score.
+            KeyCode::Char(ch) if ch.is_ascii_digit() || matches!(ch, '.' | ',') => {
+                let ch = if ch == ',' { '.' } else { ch };
+                format!("{}{ch}", typed.filter(|_| self.marking.typing_score).unwrap_or_default())
             }
             KeyCode::Backspace => {
-                let mut score = typed.unwrap_or_else(|| cx.model.grading.score(&place));
+                let mut score = typed.unwrap_or_else(|| cx.model.grading.score(&work_ref));
                 score.pop();
                 score
             }
             _ => return,
         };
-        self.marking.scoring = true;
-        cx.model.grading.type_score(&place, score);
+        self.marking.typing_score = true;
+        cx.model.grading.type_score(&work_ref, score);
     }
 
-    /// Begins with the feedback, or with the comment on a criterion.
+    /// Starts editing the comment on the criterion `comment_on`, or the overall feedback if it is `None`.
     fn start_writing(&mut self, comment_on: Option<String>, cx: &Cx<'_>) {
         if self.writing {
             return;
         }
-        let place = self.place();
+        let work_ref = self.work_ref();
         let comment =
-            |key: &str| cx.model.grading.sheet(&place).map(|sheet| sheet.mark(key).comment).unwrap_or_default();
+            |key: &str| cx.model.grading.sheet(&work_ref).map(|sheet| sheet.mark(key).comment).unwrap_or_default();
         let text = match &comment_on {
             Some(key) => comment(key),
-            None => cx.model.grading.feedback(&place),
+            None => cx.model.grading.feedback(&work_ref),
         };
         self.feedback.set_text(&text);
-        self.begun = cx.model.grading.blank(&place, comment_on.as_deref());
-        self.taken = self.feedback.revision();
+        self.edit_base = cx.model.grading.empty_input(&work_ref, comment_on.as_deref());
+        self.synced_revision = self.feedback.revision();
         self.marking.comment_on = comment_on;
         self.writing = true;
     }
 
-    fn take_feedback(&mut self, cx: &mut Cx<'_>) {
+    fn sync_feedback(&mut self, cx: &mut Cx<'_>) {
         let revision = self.feedback.revision();
-        // A text that was only read is not typed: others may have changed it since.
-        if self.taken == revision {
+        // Don't record unedited text as input, because someone else may have changed it since.
+        if self.synced_revision == revision {
             return;
         }
-        self.taken = revision;
-        let (place, text) = (self.place(), self.feedback.text());
-        match (&self.noting, &self.marking.comment_on) {
-            // It is sent when it is done.
-            (Some((spot, own)), _) => cx.model.grading.notes.type_on(spot, text, own.as_ref()),
+        self.synced_revision = revision;
+        let (work_ref, text) = (self.work_ref(), self.feedback.text());
+        match (&self.line_comment_edit, &self.marking.comment_on) {
+            // A line comment is sent only when the user finishes editing it.
+            (Some((spot, own)), _) => cx.model.grading.pending_comments.type_comment(spot, text, own.as_ref()),
             (None, Some(criterion)) => {
-                let (sheet, _) = cx.model.grading.marking(&place);
-                sheet.type_comment(criterion, text, self.begun.seen, self.begun.attempt);
+                let (sheet, _) = cx.model.grading.edit_sheet(&work_ref);
+                sheet.type_comment(criterion, text, self.edit_base.seen, self.edit_base.attempt);
             }
-            (None, None) => cx.model.grading.type_feedback(&place, text, &self.begun),
+            (None, None) => cx.model.grading.type_feedback(&work_ref, text, &self.edit_base),
         }
-        program::keep_typed(&self.hw, cx);
+        program::persist_drafts(&self.hw, cx);
     }
 
     fn stop_writing(&mut self, cx: &mut Cx<'_>) {
         if std::mem::take(&mut self.writing) {
-            self.take_feedback(cx);
+            self.sync_feedback(cx);
             self.marking.comment_on = None;
-            self.send_note(cx);
-            program::keep_typed(&self.hw, cx);
+            self.send_line_comment(cx);
+            program::persist_drafts(&self.hw, cx);
         }
     }
 
-    fn turn_part(&mut self, step: isize, model: &Model) {
+    fn cycle_part(&mut self, step: isize, model: &Model) {
         let count = self.parts(model).len().max(1);
-        self.line = None;
+        self.selected_line = None;
         self.part = self.part.checked_add_signed(step).map_or(count - 1, |part| part % count);
         self.scroll.to_start();
     }
 
-    fn file(&self, model: &Model) -> Option<v1::FileRef> {
-        let work = self.read(model)?.value()?;
-        match parts::of(work).get(self.part)? {
+    fn current_file(&self, model: &Model) -> Option<v1::FileRef> {
+        let work = self.viewed_attempt(model)?.value()?;
+        match parts::list(work).get(self.part)? {
             Part::File(at) => work.submission.files.get(*at).cloned(),
             Part::Text | Part::Tests => None,
         }
     }
 
-    /// The parts of what is read.
+    /// Returns the parts of the attempt being viewed.
     fn parts(&self, model: &Model) -> Vec<Part> {
-        self.read(model).and_then(Remote::value).map(parts::of).unwrap_or_default()
+        self.viewed_attempt(model).and_then(Remote::value).map(parts::list).unwrap_or_default()
     }
 
-    fn open_outside(&mut self, cx: &mut Cx<'_>) {
-        if let Some(file) = self.file(cx.model) {
+    fn open_in_viewer(&mut self, cx: &mut Cx<'_>) {
+        if let Some(file) = self.current_file(cx.model) {
             let save = material::Effect::Save { file, to: material::Destination::Viewer };
-            self.fetching = Some(cx.share(shared::Effect::Material(save)));
+            self.download_request = Some(cx.request_shared(shared::Effect::Material(save)));
         }
     }
 
-    fn ask_rows(&mut self, cx: &mut Cx<'_>) {
-        self.rows.ask(cx, Effect::Read(Read::Submissions(self.hw.clone())));
+    fn load_submissions(&mut self, cx: &mut Cx<'_>) {
+        self.submissions_query.load(cx, Effect::Read(Read::Submissions(self.hw.clone())));
     }
 
-    fn rows_came(&mut self, request: RequestId, result: Result<Vec<v1::SubmissionSummary>, Failure>, cx: &mut Cx<'_>) {
-        let (standing, rows) = match result {
+    fn on_submissions_loaded(
+        &mut self,
+        request: RequestId,
+        result: Result<Vec<v1::SubmissionSummary>, Failure>,
+        cx: &mut Cx<'_>,
+    ) {
+        let (status, rows) = match result {
             Ok(rows) => (Ok(()), Some(rows)),
             Err(failure) => (Err(failure), None),
         };
-        if self.rows.finish(request, standing)
+        if self.submissions_query.finish(request, status)
             && let Some(mut rows) = rows
         {
-            cx.model.heard_submissions(&self.hw, &mut rows);
+            cx.model.set_submissions(&self.hw, &mut rows);
         }
-        if self.rows.is_stale() {
-            self.ask_rows(cx);
+        if self.submissions_query.is_stale() {
+            self.load_submissions(cx);
         }
     }
 
-    /// Reads the work on the screen again. Work ahead is read again when it is reached.
-    fn ask_work(&self, cx: &mut Cx<'_>) {
+    /// Marks the cached submissions as stale and reloads the current and nearby ones. The rest are reloaded when the
+    /// user reaches them.
+    fn reload_work(&self, cx: &mut Cx<'_>) {
         cx.model.grading.expire(&self.hw);
         self.prefetch(cx);
     }
@@ -317,25 +326,25 @@ impl Screen<Instructor> for GradingScreen {
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         match *action {
-            PREVIOUS | PREVIOUS_FROM_TEXT if self.at == 0 => Some("This is the first student.".into()),
-            ALONE => self.why_not_alone(model),
-            WAIVE => self.why_not_waived(model),
-            LINES if !self.has_lines(model) => Some("You cannot comment on lines here.".into()),
-            COMMENT if self.line.is_some() => None,
+            PREVIOUS | PREVIOUS_FROM_TEXT if self.student_index == 0 => Some("This is the first student.".into()),
+            GRADE_INDIVIDUALLY => self.individual_disabled_reason(model),
+            WAIVE => self.waive_disabled_reason(model),
+            SELECT_LINE if !self.can_comment_on_lines(model) => Some("You cannot comment on lines here.".into()),
+            COMMENT if self.selected_line.is_some() => None,
             COMMENT if self.rubric(model).is_none() => {
                 Some("Select a line with i first, or press f for feedback.".into())
             }
-            NEXT_CRITERION | PREVIOUS_CRITERION | ACROSS if self.rubric(model).is_none() => {
+            NEXT_CRITERION | PREVIOUS_CRITERION | GRADE_BY_CRITERION if self.rubric(model).is_none() => {
                 Some("This assignment has no rubric. Press R in the list of submissions to add one.".into())
             }
             COMMENT if self.criterion(model).is_none() => {
                 Some("Select a criterion with c first, or press f for feedback.".into())
             }
-            REVERT if !model.grading.is_typed(&self.place()) => {
+            REVERT if !model.grading.is_typed(&self.work_ref()) => {
                 Some("You have no unsaved changes for this student.".into())
             }
-            OUTSIDE if self.file(model).is_none() => Some("This is not a file.".into()),
-            ATTEMPTS => self.why_no_other(model),
+            OPEN_IN_VIEWER if self.current_file(model).is_none() => Some("This is not a file.".into()),
+            ATTEMPTS => self.attempts_disabled_reason(model),
             NEXT_PART | PREVIOUS_PART if self.parts(model).len() < 2 => {
                 Some("This submission has no other files.".into())
             }
@@ -345,17 +354,18 @@ impl Screen<Instructor> for GradingScreen {
 
     fn opened(&mut self, cx: &mut Cx<'_>) {
         self.course_id = cx.model.course_id(&self.hw.course).map(ToOwned::to_owned);
-        cx.run(Effect::Recall { username: cx.model.account.username.clone(), hw: self.hw.clone() });
+        cx.run(Effect::LoadDrafts { username: cx.model.account.username.clone(), hw: self.hw.clone() });
         cx.run(Effect::Read(Read::Rubric(self.hw.clone())));
-        // The list of submissions has read both; the gradebook has neither.
-        if !cx.model.known.submissions.contains_key(&self.hw) {
-            self.ask_rows(cx);
+        // The submission list has already loaded the submissions and the policy. When opened from the gradebook, they
+        // may be missing.
+        if !cx.model.cache.submissions.contains_key(&self.hw) {
+            self.load_submissions(cx);
         }
-        if !cx.model.known.policies.contains_key(&self.hw.course) {
+        if !cx.model.cache.policies.contains_key(&self.hw.course) {
             cx.run(Effect::Read(Read::Policy(self.hw.course.clone())));
         }
-        // Changes made while nobody graded were missed.
-        self.ask_work(cx);
+        // Change events were missed while this screen was closed.
+        self.reload_work(cx);
         self.begin_marking(cx);
     }
 
@@ -363,35 +373,39 @@ impl Screen<Instructor> for GradingScreen {
         if let Some(at) = self.jump.take() {
             self.go_to(at, cx);
         }
-        if let Some(text) = self.inserted.take() {
+        if let Some(text) = self.comment_to_insert.take() {
             self.start_writing(None, cx);
             self.feedback.paste(&text);
-            self.take_feedback(cx);
+            self.sync_feedback(cx);
         }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
         match *action {
-            NEXT | NEXT_FROM_TEXT if self.at + 1 >= self.students.len() => {
-                // Going on saves what is typed, and there is nobody to go on to. Why it could not be is said last.
+            NEXT | NEXT_FROM_TEXT if self.student_index + 1 >= self.students.len() => {
+                // Save even though there is no next student. Show the toast first, so that any save error appears last.
                 cx.toast(Tone::Plain, "This was the last student.");
-                self.leave_work(cx);
+                self.save_on_leave(cx);
             }
-            NEXT | NEXT_FROM_TEXT => self.go_to(self.at + 1, cx),
-            PREVIOUS | PREVIOUS_FROM_TEXT => self.go_to(self.at.saturating_sub(1), cx),
+            NEXT | NEXT_FROM_TEXT => self.go_to(self.student_index + 1, cx),
+            PREVIOUS | PREVIOUS_FROM_TEXT => self.go_to(self.student_index.saturating_sub(1), cx),
             NEXT_UNGRADED => self.next_ungraded(cx),
-            SAVE => self.hand_over(cx),
-            NEXT_CRITERION => self.turn_criterion(1, cx.model),
-            PREVIOUS_CRITERION => self.turn_criterion(-1, cx.model),
-            ACROSS => self.switch_across(cx),
-            ALONE => self.switch_alone(cx),
-            WAIVE => self.switch_waived(cx),
-            LINES => self.switch_lines(),
-            LIBRARY => {
-                let written = if self.writing { self.feedback.text() } else { String::new() };
-                cx.push(ListingScreen::new(Comments::new(&self.hw.course, written, Chosen::clone(&self.inserted))));
+            SAVE => self.save_grade(cx),
+            NEXT_CRITERION => self.cycle_criterion(1, cx.model),
+            PREVIOUS_CRITERION => self.cycle_criterion(-1, cx.model),
+            GRADE_BY_CRITERION => self.toggle_across_students(cx),
+            GRADE_INDIVIDUALLY => self.toggle_individual_grade(cx),
+            WAIVE => self.toggle_waived(cx),
+            SELECT_LINE => self.toggle_line_selection(),
+            SAVED_COMMENTS => {
+                let draft = if self.writing { self.feedback.text() } else { String::new() };
+                cx.push(ListingScreen::new(Comments::new(
+                    &self.hw.course,
+                    draft,
+                    ChosenComment::clone(&self.comment_to_insert),
+                )));
             }
-            COMMENT if self.line.is_some() => self.write_on_line(cx),
+            COMMENT if self.selected_line.is_some() => self.edit_line_comment(cx),
             COMMENT => {
                 let criterion = self.criterion(cx.model).map(|criterion| criterion.key.clone());
                 self.start_writing(criterion, cx);
@@ -399,39 +413,44 @@ impl Screen<Instructor> for GradingScreen {
             FEEDBACK => self.start_writing(None, cx),
             EDIT_FEEDBACK => {
                 self.start_writing(None, cx);
-                let about = format!("{}/{}/{}", self.hw.course, self.hw.assignment, self.place().user);
+                let about = format!("{}/{}/{}", self.hw.course, self.hw.assignment, self.work_ref().user);
                 cx.kit(KitWork::Edit { text: self.feedback.text(), about, extension: "md".into() });
             }
-            FULL | FULL_REST => {
+            FULL_POINTS | FULL_POINTS_FOR_REST => {
                 self.marking.end_number();
                 match self.rubric(cx.model) {
-                    None => cx.model.grading.type_score(&self.place(), points(self.points_possible)),
-                    Some(_) if *action == FULL => self.full_mark(cx),
-                    Some(_) => self.full_rest(cx),
+                    None => cx.model.grading.type_score(&self.work_ref(), points(self.points_possible)),
+                    Some(_) if *action == FULL_POINTS => self.award_full_to_selected(cx),
+                    Some(_) => self.award_full_to_unscored(cx),
                 }
-                program::keep_typed(&self.hw, cx);
+                program::persist_drafts(&self.hw, cx);
             }
             REVERT => {
-                self.reverting = cx.confirm(Confirm {
-                    question: format!("Undo what you typed for {}?", self.name()),
+                self.revert_request = cx.confirm(Confirm {
+                    question: format!("Undo what you typed for {}?", self.student_name()),
                     consequence: "Score and feedback go back to what is saved.".into(),
                     yes: "undo".into(),
                 });
             }
-            ATTEMPTS => self.turn_attempt(cx),
-            NEXT_PART => self.turn_part(1, cx.model),
-            PREVIOUS_PART => self.turn_part(-1, cx.model),
-            OUTSIDE => self.open_outside(cx),
+            ATTEMPTS => self.cycle_attempt(cx),
+            NEXT_PART => self.cycle_part(1, cx.model),
+            PREVIOUS_PART => self.cycle_part(-1, cx.model),
+            OPEN_IN_VIEWER => self.open_in_viewer(cx),
             STUDENTS => {
-                self.leave_work(cx);
-                cx.push(StudentsScreen::new(self.hw.clone(), self.students.clone(), self.at, Rc::clone(&self.jump)));
+                self.save_on_leave(cx);
+                cx.push(StudentsScreen::new(
+                    self.hw.clone(),
+                    self.students.clone(),
+                    self.student_index,
+                    Rc::clone(&self.jump),
+                ));
             }
-            REFRESH => self.ask_work(cx),
+            REFRESH => self.reload_work(cx),
             BACK if self.writing => self.stop_writing(cx),
-            BACK if self.line.is_some() => self.line = None,
+            BACK if self.selected_line.is_some() => self.selected_line = None,
             BACK => {
-                self.leave_work(cx);
-                self.let_go(cx);
+                self.save_on_leave(cx);
+                self.release_hold(cx);
                 return false;
             }
             _ => return self.feedback.act(action) || self.move_line(action) || self.scroll.act(action),
@@ -448,15 +467,15 @@ impl Screen<Instructor> for GradingScreen {
         if !self.writing {
             match key.modifiers.intersects(KeyModifiers::CONTROL | KeyModifiers::ALT) {
                 true => {}
-                false if self.rubric(cx.model).is_some() => self.mark_key(key, cx),
+                false if self.rubric(cx.model).is_some() => self.handle_rubric_key(key, cx),
                 false => self.type_score(key, cx),
             }
-            return program::keep_typed(&self.hw, cx);
+            return program::persist_drafts(&self.hw, cx);
         }
         if self.feedback.key(key) == Outcome::Left {
             return self.stop_writing(cx);
         }
-        self.take_feedback(cx);
+        self.sync_feedback(cx);
         if let Some(copied) = self.feedback.take_copied() {
             cx.kit(KitWork::Copy(copied));
         }
@@ -465,7 +484,7 @@ impl Screen<Instructor> for GradingScreen {
     fn paste(&mut self, text: &str, cx: &mut Cx<'_>) {
         if self.writing {
             self.feedback.paste(text);
-            self.take_feedback(cx);
+            self.sync_feedback(cx);
         }
     }
 
@@ -477,21 +496,21 @@ impl Screen<Instructor> for GradingScreen {
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_>) {
         match message {
-            Message::Submissions(_, result) => self.rows_came(request, result, cx),
+            Message::Submissions(_, result) => self.on_submissions_loaded(request, result, cx),
             Message::Work(_, result) => {
-                if let Some(other) = &mut self.other {
+                if let Some(other) = &mut self.other_attempt {
                     other.work.finish(request, result);
                 }
             }
             Message::FileText(file_id, text) => {
-                if let Some(other) = &mut self.other {
+                if let Some(other) = &mut self.other_attempt {
                     other.texts.insert(file_id, text);
                 }
             }
             Message::Shared(shared::Message::Material(material::Message::Saved(result)))
-                if self.fetching == Some(request) =>
+                if self.download_request == Some(request) =>
             {
-                self.fetching = None;
+                self.download_request = None;
                 match result {
                     Ok(path) => drop(cx.kit(KitWork::Open(path))),
                     Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
@@ -501,16 +520,16 @@ impl Screen<Instructor> for GradingScreen {
         }
     }
 
-    fn answered(&mut self, _request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
+    fn on_kit_answer(&mut self, _request: RequestId, answer: KitAnswer, cx: &mut Cx<'_>) {
         match answer {
             KitAnswer::Edited(Ok(edited)) => {
                 self.feedback.replace(edited.trim_end());
-                // The editor is left: letters are keys again.
+                // Leave the text field, so that letters act as shortcuts again.
                 self.stop_writing(cx);
             }
-            KitAnswer::Interrupted(half) => {
-                self.feedback.replace(half.trim_end());
-                self.take_feedback(cx);
+            KitAnswer::Interrupted(partial) => {
+                self.feedback.replace(partial.trim_end());
+                self.sync_feedback(cx);
             }
             KitAnswer::Edited(Err(failure)) | KitAnswer::Opened(Err(failure)) => {
                 cx.toast(Tone::Bad, failure.sentence());
@@ -523,39 +542,39 @@ impl Screen<Instructor> for GradingScreen {
         let id = self.course_id.clone();
         let id = id.as_deref();
         if concerns(change, id, &[v1::EventKind::Submission, v1::EventKind::ExtensionRequest]) {
-            self.ask_work(cx);
+            self.reload_work(cx);
         }
         if concerns(change, id, &[v1::EventKind::Grade]) {
-            self.ask_marks(cx);
+            self.load_marks(cx);
         }
         if concerns(change, id, &[v1::EventKind::Rubric]) {
-            self.keep_criterion(cx.model);
+            self.pin_criterion(cx.model);
             cx.run(Effect::Read(Read::Rubric(self.hw.clone())));
         }
         if concerns(change, id, &[v1::EventKind::GradingHold]) {
             cx.run(Effect::Read(Read::Holds(self.hw.clone())));
         }
         if concerns(change, id, &[v1::EventKind::Submission, v1::EventKind::Grade]) {
-            self.ask_rows(cx);
+            self.load_submissions(cx);
         }
     }
 
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_>) {
-        if request == self.reverting {
-            let place = self.place();
-            cx.model.grading.discard(&place);
-            program::keep_typed(&self.hw, cx);
+        if request == self.revert_request {
+            let work_ref = self.work_ref();
+            cx.model.grading.discard(&work_ref);
+            program::persist_drafts(&self.hw, cx);
         }
     }
 
     fn wakes_at(&self, model: &Model, now_ms: i64) -> Option<i64> {
-        // Other graders of this work are shown until their hold ends.
-        let holds = model.known.holds.get(&self.hw)?;
+        // Redraw when the next hold expires, since other graders are shown only while their hold lasts.
+        let holds = model.cache.holds.get(&self.hw)?;
         holds.iter().map(|hold| hold.expires_at_ms).filter(|at| *at > now_ms).min()
     }
 
-    fn leaving(&mut self, cx: &mut Cx<'_>) {
-        self.leave_work(cx);
+    fn on_quit(&mut self, cx: &mut Cx<'_>) {
+        self.save_on_leave(cx);
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {

@@ -1,5 +1,5 @@
-//! The parts of a submission, and the shown part: its lines in colours, wrapped once for their width, with the comments
-//! on them.
+//! Splits a submission into parts, and lays out the displayed part as rows with syntax highlighting and line comments.
+//! The rows are cached, so the text is wrapped only once per width.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -9,44 +9,44 @@ use lectern_tui_kit::text;
 
 use crate::effects::Work;
 
-/// A part of a submission.
+/// A part of a submission, shown as a tab.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
-    /// The text that was typed or handed in.
+    /// The submission's text.
     Text,
-    /// One of the files.
+    /// The submitted file with this index.
     File(usize),
     /// The results of automatic tests.
     Tests,
 }
 
-/// The parts of a submission: the text, the files, and what automatic tests say about them.
-pub fn of(work: &Work) -> Vec<Part> {
+/// Lists the parts of a submission: its text, its files, and the results of automatic tests.
+pub fn list(work: &Work) -> Vec<Part> {
     let text = (!work.submission.text.is_empty()).then_some(Part::Text);
     let tests = work.check.as_ref().map(|_| Part::Tests);
     text.into_iter().chain((0..work.submission.files.len()).map(Part::File)).chain(tests).collect()
 }
 
-/// A comment on a line.
+/// A line comment, ready for display.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Note {
-    /// Counted from 1.
+    /// The 1-based line number.
     pub line: usize,
-    /// With its author.
-    pub words: String,
+    /// The comment, prefixed with its author or its save status.
+    pub text: String,
 }
 
-/// One row.
+/// A screen row after wrapping.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Row {
-    /// Of the text: its line, whether it begins there, and its letters by what they are.
+    /// A row of the submission: its line number, whether it is the line's first row, and its text split by syntax kind.
     Text(usize, bool, Vec<(Option<Kind>, String)>),
-    /// Of a comment on the line above.
+    /// A row of a line comment: the number of the line it follows, and its text.
     Note(usize, String),
 }
 
 impl Row {
-    /// The line it belongs to.
+    /// Returns the 1-based number of the line that this row belongs to.
     pub fn line(&self) -> usize {
         match self {
             Self::Text(line, ..) | Self::Note(line, _) => *line,
@@ -54,80 +54,82 @@ impl Row {
     }
 }
 
-/// Which text, its comments, and how wide.
+/// Identifies the inputs that the cached rows were built from.
 #[derive(Clone, Debug, PartialEq, Eq)]
-struct Key {
+struct CacheKey {
     name: String,
     bytes: usize,
     width: usize,
     notes: Vec<Note>,
 }
 
-/// The rows of the part on the screen.
+/// Caches the wrapped rows of the displayed part.
 #[derive(Debug, Default)]
-pub struct Shown {
-    rows: RefCell<Option<(Key, Rc<Vec<Row>>)>>,
+pub struct RowCache {
+    rows: RefCell<Option<(CacheKey, Rc<Vec<Row>>)>>,
 }
 
-impl Shown {
-    /// The rows of a text with this name, which ends in that of its file; made again only when something of it is another.
+impl RowCache {
+    /// Returns the wrapped rows of `body`. They are rebuilt only if the name, body length, comments or width changed.
+    ///
+    /// `name` identifies the text. It must end with the file name, which selects the syntax highlighting.
     pub fn rows(&self, name: &str, body: &str, notes: Vec<Note>, width: usize) -> Rc<Vec<Row>> {
-        let key = Key { name: name.to_owned(), bytes: body.len(), width, notes };
-        let mut kept = self.rows.borrow_mut();
-        match &*kept {
-            Some((of, rows)) if *of == key => Rc::clone(rows),
+        let key = CacheKey { name: name.to_owned(), bytes: body.len(), width, notes };
+        let mut cached = self.rows.borrow_mut();
+        match &*cached {
+            Some((cached_key, rows)) if *cached_key == key => Rc::clone(rows),
             _ => {
-                let rows = Rc::new(broken(name, body, &key.notes, width));
-                *kept = Some((key, Rc::clone(&rows)));
+                let rows = Rc::new(build_rows(name, body, &key.notes, width));
+                *cached = Some((key, Rc::clone(&rows)));
                 rows
             }
         }
     }
 
-    /// Returns how many lines there are in what is shown.
-    pub fn lines(&self) -> usize {
+    /// Returns the number of lines in the displayed text, before wrapping.
+    pub fn line_count(&self) -> usize {
         self.rows.borrow().as_ref().and_then(|(_, rows)| rows.last()).map_or(0, Row::line)
     }
 
-    /// The first row of a line, and the first one of the next.
+    /// Returns the start and the exclusive end of the rows that belong to `line`.
     pub fn rows_of(&self, line: usize) -> (usize, usize) {
-        let kept = self.rows.borrow();
-        let Some((_, rows)) = &*kept else { return (0, 0) };
+        let cached = self.rows.borrow();
+        let Some((_, rows)) = &*cached else { return (0, 0) };
         (rows.partition_point(|row| row.line() < line), rows.partition_point(|row| row.line() <= line))
     }
 
-    /// The line of a row.
+    /// Returns the 1-based number of the line shown at `row`.
     pub fn line_at(&self, row: usize) -> usize {
         self.rows.borrow().as_ref().and_then(|(_, rows)| rows.get(row)).map_or(1, Row::line)
     }
 }
 
-fn broken(name: &str, body: &str, notes: &[Note], width: usize) -> Vec<Row> {
+fn build_rows(name: &str, body: &str, notes: &[Note], width: usize) -> Vec<Row> {
     // `text::wrap` expands tabs. Doing it first keeps each row a substring of its line.
     let body = text::clean_body(body).replace('\t', "    ");
     let body = body.trim_end();
-    let pieces = code::language(name).map(|language| code::pieces(language, body)).unwrap_or_default();
+    let pieces = code::language(name).map(|language| code::tokenize(language, body)).unwrap_or_default();
     let mut rows = Vec::new();
     for (at, line) in body.split('\n').enumerate() {
-        let (number, own) = (at + 1, pieces.get(at).map(Vec::as_slice).unwrap_or_default());
+        let (number, line_pieces) = (at + 1, pieces.get(at).map(Vec::as_slice).unwrap_or_default());
         let mut from = 0;
-        for (row, words) in text::wrap(line, width).into_iter().enumerate() {
-            let begin = line[from..].find(&words).map_or(from, |at| from + at);
-            from = (begin + words.len()).min(line.len());
-            rows.push(Row::Text(number, row == 0, coloured(&line[begin..from], begin, own)));
+        for (row, row_text) in text::wrap(line, width).into_iter().enumerate() {
+            let begin = line[from..].find(&row_text).map_or(from, |at| from + at);
+            from = (begin + row_text.len()).min(line.len());
+            rows.push(Row::Text(number, row == 0, highlight(&line[begin..from], begin, line_pieces)));
         }
         for note in notes.iter().filter(|note| note.line == number) {
-            let words = text::clean_body(&note.words);
-            rows.extend(text::wrap(&words, width).into_iter().map(|words| Row::Note(number, words)));
+            let comment = text::clean_body(&note.text);
+            rows.extend(text::wrap(&comment, width).into_iter().map(|row_text| Row::Note(number, row_text)));
         }
     }
     rows
 }
 
-/// The letters of a row that begins at this byte of its line, by what they are.
-fn coloured(words: &str, begin: usize, pieces: &[code::Piece]) -> Vec<(Option<Kind>, String)> {
-    let (mut parts, mut at, end) = (Vec::new(), begin, begin + words.len());
-    let part = |from: usize, to: usize| words[from - begin..to - begin].to_owned();
+/// Splits a row's text into spans by syntax kind. `begin` is the row's byte offset within its line.
+fn highlight(row_text: &str, begin: usize, pieces: &[code::Token]) -> Vec<(Option<Kind>, String)> {
+    let (mut parts, mut at, end) = (Vec::new(), begin, begin + row_text.len());
+    let part = |from: usize, to: usize| row_text[from - begin..to - begin].to_owned();
     let first = pieces.partition_point(|(range, _)| range.end <= begin);
     for (range, kind) in pieces[first..].iter().take_while(|(range, _)| range.start < end) {
         let (from, to) = (range.start.max(begin), range.end.min(end));
@@ -149,15 +151,15 @@ mod tests {
 
     use super::*;
 
-    fn plain(line: usize, begins: bool, words: &str) -> Row {
-        Row::Text(line, begins, vec![(None, words.into())])
+    fn plain(line: usize, begins: bool, row_text: &str) -> Row {
+        Row::Text(line, begins, vec![(None, row_text.into())])
     }
 
     #[test]
-    fn long_lines_are_broken_and_numbered_once_and_comments_stand_below_their_line() {
-        let shown = Shown::default();
-        let notes = || vec![Note { line: 1, words: "why".into() }];
-        let rows = shown.rows("a", "one two\nthree\n", notes(), 4);
+    fn wraps_lines_and_places_comments_below() {
+        let cache = RowCache::default();
+        let notes = || vec![Note { line: 1, text: "why".into() }];
+        let rows = cache.rows("a", "one two\nthree\n", notes(), 4);
         let expected = vec![
             plain(1, true, "one"),
             plain(1, false, "two"),
@@ -166,40 +168,40 @@ mod tests {
             plain(2, false, "e"),
         ];
         assert_eq!(*rows, expected);
-        assert_eq!((shown.lines(), shown.rows_of(1), shown.rows_of(2), shown.line_at(2)), (2, (0, 3), (3, 5), 1));
-        assert!(Rc::ptr_eq(&rows, &shown.rows("a", "one two\nthree\n", notes(), 4)));
-        assert!(!Rc::ptr_eq(&rows, &shown.rows("a", "one two\nthree\n", notes(), 5)));
-        assert!(!Rc::ptr_eq(&rows, &shown.rows("a", "one two\nthree\n", Vec::new(), 5)));
+        assert_eq!((cache.line_count(), cache.rows_of(1), cache.rows_of(2), cache.line_at(2)), (2, (0, 3), (3, 5), 1));
+        assert!(Rc::ptr_eq(&rows, &cache.rows("a", "one two\nthree\n", notes(), 4)));
+        assert!(!Rc::ptr_eq(&rows, &cache.rows("a", "one two\nthree\n", notes(), 5)));
+        assert!(!Rc::ptr_eq(&rows, &cache.rows("a", "one two\nthree\n", Vec::new(), 5)));
     }
 
     #[test]
-    fn code_has_colours_over_broken_lines() {
-        let rows = Shown::default().rows("a/b.py", "if 'a b'", Vec::new(), 5);
+    fn highlighting_spans_wrapped_rows() {
+        let rows = RowCache::default().rows("a/b.py", "if 'a b'", Vec::new(), 5);
         let keyword = (Some(Kind::Keyword), "if".to_owned());
         let expected = vec![
-            Row::Text(1, true, vec![keyword, (None, " ".into()), (Some(Kind::Text), "'a".into())]),
-            Row::Text(1, false, vec![(Some(Kind::Text), "b'".into())]),
+            Row::Text(1, true, vec![keyword, (None, " ".into()), (Some(Kind::String), "'a".into())]),
+            Row::Text(1, false, vec![(Some(Kind::String), "b'".into())]),
         ];
         assert_eq!(*rows, expected);
     }
 
     proptest! {
         #[test]
-        fn colours_change_no_letter(body in "[a-d'\"/* \n漢#]{0,60}", width in 2_usize..12) {
-            let words = |name: &str| -> Vec<String> {
-                let rows = broken(name, &body, &[], width);
+        fn highlighting_preserves_text(body in "[a-d'\"/* \n漢#]{0,60}", width in 2_usize..12) {
+            let row_texts = |name: &str| -> Vec<String> {
+                let rows = build_rows(name, &body, &[], width);
                 rows.iter().map(|row| match row {
-                    Row::Text(_, _, parts) => parts.iter().map(|(_, words)| words.as_str()).collect(),
-                    Row::Note(_, words) => words.clone(),
+                    Row::Text(_, _, parts) => parts.iter().map(|(_, content)| content.as_str()).collect(),
+                    Row::Note(_, content) => content.clone(),
                 }).collect()
             };
-            prop_assert_eq!(words("a.py"), words("a"));
+            prop_assert_eq!(row_texts("a.py"), row_texts("a"));
         }
     }
 
     #[test]
     fn long_line_with_tabs() {
-        let rows = broken("a.py", &"é\t1\t".repeat(50_000), &[], 20);
+        let rows = build_rows("a.py", &"é\t1\t".repeat(50_000), &[], 20);
         assert_eq!(rows.len(), 25_000);
         let Row::Text(_, _, parts) = &rows[20_000] else { panic!("no text") };
         assert_eq!(parts.iter().filter(|(kind, _)| *kind == Some(Kind::Number)).count(), 2);

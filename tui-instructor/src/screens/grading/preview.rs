@@ -1,4 +1,4 @@
-//! A submission beside the list that it stands in, so that one sees the work before opening it.
+//! A preview of the selected submission, shown next to the submission list.
 
 use std::cell::Cell;
 
@@ -11,79 +11,81 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use super::parts::{self, Part, Row, Shown};
-use super::view::{tabs, when};
+use super::parts::{self, Part, Row, RowCache};
+use super::view::{submission_time_line, tabs};
 use crate::effects::{Effect, FileText, Work};
 use crate::model::sheet::Sheet;
 use crate::model::{Model, WorkRef};
 use crate::program::{self, Cx};
 
-/// Columns that the list of submissions needs beside a preview.
-const LIST: u16 = 72;
+/// The width that the submission list needs next to the preview.
+const MIN_LIST_WIDTH: u16 = 72;
 
-/// The preview.
+/// The pane that previews the selected submission.
 pub struct Preview {
-    shown: Shown,
-    /// Known to the view alone; taken for granted before the first frame.
-    has_room: Cell<bool>,
-    /// The pause after which the selected work is read, and what was selected when it began.
-    pause: Option<(RequestId, Option<WorkRef>)>,
+    row_cache: RowCache,
+    /// Whether the preview fits on the screen. Set while drawing, and assumed true before the first frame.
+    is_visible: Cell<bool>,
+    /// The running debounce timer, and the submission that was selected when it started.
+    debounce: Option<(RequestId, Option<WorkRef>)>,
 }
 
 impl Default for Preview {
     fn default() -> Self {
-        Self { shown: Shown::default(), has_room: Cell::new(true), pause: None }
+        Self { row_cache: RowCache::default(), is_visible: Cell::new(true), debounce: None }
     }
 }
 
 impl Preview {
-    /// Selects another submission. It is read once the person stops there, so passing over it costs no call.
-    pub fn select(&mut self, place: Option<WorkRef>, cx: &mut Cx<'_>) {
-        let is_wanted = |place: &WorkRef| cx.model.grading.wanted(place).is_some();
-        if self.has_room.get() && self.pause.is_none() && place.as_ref().is_some_and(is_wanted) {
-            self.pause = Some((cx.request(Effect::Pause), place));
+    /// Handles a change of selection. Loading is debounced, so scrolling past a submission sends no request.
+    pub fn select(&mut self, work_ref: Option<WorkRef>, cx: &mut Cx<'_>) {
+        let is_wanted = |work_ref: &WorkRef| cx.model.grading.load_effect(work_ref).is_some();
+        if self.is_visible.get() && self.debounce.is_none() && work_ref.as_ref().is_some_and(is_wanted) {
+            self.debounce = Some((cx.request(Effect::Pause), work_ref));
         }
     }
 
-    /// A pause is over: reads what is selected now, if that is what was selected before it.
-    pub fn paused(&mut self, request: RequestId, place: Option<WorkRef>, cx: &mut Cx<'_>) {
-        let Some((_, before)) = self.pause.take_if(|(asked, _)| *asked == request) else { return };
-        match &place {
-            Some(here) if before == place => program::ask_work(here, cx),
-            _ => self.select(place, cx),
+    /// Handles the end of the debounce delay. Loads the selected submission if the selection is unchanged, and
+    /// otherwise waits again.
+    pub fn on_debounce_elapsed(&mut self, request: RequestId, work_ref: Option<WorkRef>, cx: &mut Cx<'_>) {
+        let Some((_, before)) = self.debounce.take_if(|(timer, _)| *timer == request) else { return };
+        match &work_ref {
+            Some(selected) if before == work_ref => program::ensure_work_loaded(selected, cx),
+            _ => self.select(work_ref, cx),
         }
     }
 
-    /// Divides an area into that of the list and that of the preview; none where it is narrow, or read aloud.
-    pub fn beside(&self, area: Rect, look: &RenderContext) -> (Rect, Option<Rect>) {
-        let divided = preview::beside(area, LIST, look);
-        self.has_room.set(divided.1.is_some());
+    /// Splits `area` between the list and the preview. There is no preview on a narrow screen or in screen reader mode.
+    pub fn split_area(&self, area: Rect, ctx: &RenderContext) -> (Rect, Option<Rect>) {
+        let divided = preview::beside(area, MIN_LIST_WIDTH, ctx);
+        self.is_visible.set(divided.1.is_some());
         divided
     }
 
-    /// Draws the beginning of a student's work, and below it the scores.
-    pub fn view(&self, model: &Model, place: Option<&WorkRef>, name: &str, area: Rect, canvas: &mut Canvas<'_>) {
+    /// Draws the start of a student's submission, with the scores below it.
+    pub fn view(&self, model: &Model, work_ref: Option<&WorkRef>, name: &str, area: Rect, canvas: &mut Canvas<'_>) {
         let inner = canvas.pane(area, name, false);
-        let Some(place) = place else {
-            return canvas.line(inner, Line::styled("Nothing was submitted.", canvas.look.theme.dim));
+        let Some(work_ref) = work_ref else {
+            return canvas.line(inner, Line::styled("Nothing was submitted.", canvas.ctx.theme.dim));
         };
-        let nothing = Remote::default();
-        let work = model.grading.work(place).unwrap_or(&nothing);
-        let Some(room) = placeholders::room(work, "the submission", inner, canvas) else { return };
+        let not_loaded = Remote::default();
+        let work = model.grading.work(work_ref).unwrap_or(&not_loaded);
+        let Some(content_area) = placeholders::draw_load_state(work, "the submission", inner, canvas) else { return };
         let Some(work) = work.value() else { return };
-        let parts = parts::of(work);
-        let room = canvas.above(room, [when(work, canvas.look), tabs(work, &parts, 0, canvas.look)]);
-        let scores = scores(model, place, room.width, canvas.look);
-        let below = u16::try_from(scores.len()).unwrap_or(u16::MAX).min(room.height / 2);
-        let body = Rect { height: room.height - below, ..room };
-        self.view_body(model, place, work, &parts, body, canvas);
-        canvas.lines(Rect { y: body.bottom(), height: below, ..room }, scores);
+        let parts = parts::list(work);
+        let content_area =
+            canvas.header(content_area, [submission_time_line(work, canvas.ctx), tabs(work, &parts, 0, canvas.ctx)]);
+        let scores = score_lines(model, work_ref, content_area.width, canvas.ctx);
+        let scores_height = u16::try_from(scores.len()).unwrap_or(u16::MAX).min(content_area.height / 2);
+        let body = Rect { height: content_area.height - scores_height, ..content_area };
+        self.view_body(model, work_ref, work, &parts, body, canvas);
+        canvas.lines(Rect { y: body.bottom(), height: scores_height, ..content_area }, scores);
     }
 
     fn view_body(
         &self,
         model: &Model,
-        place: &WorkRef,
+        work_ref: &WorkRef,
         work: &Work,
         parts: &[Part],
         area: Rect,
@@ -93,7 +95,7 @@ impl Preview {
             Some(Part::Text) => ("", work.submission.text.as_str()),
             Some(Part::File(at)) => {
                 let Some(file) = work.submission.files.get(*at) else { return };
-                match model.grading.text(&file.file_id) {
+                match model.grading.file_text(&file.file_id) {
                     Some(FileText::Text(body) | FileText::Pages(body)) => (file.name.as_str(), body.as_str()),
                     Some(FileText::Notebook(notebook)) => (file.name.as_str(), notebook.text()),
                     _ => return,
@@ -101,35 +103,35 @@ impl Preview {
             }
             Some(Part::Tests) | None => return,
         };
-        let name = format!("{}/{}/{name}", place.user, work.submission.attempt);
-        let rows = self.shown.rows(&name, body, Vec::new(), area.width.max(1).into());
-        let theme = canvas.look.theme;
-        let span = |(kind, words): &(Option<Kind>, String)| {
-            Span::styled(words.clone(), kind.map_or(theme.text, |kind| kind.style(&theme)))
+        let name = format!("{}/{}/{name}", work_ref.user, work.submission.attempt);
+        let rows = self.row_cache.rows(&name, body, Vec::new(), area.width.max(1).into());
+        let theme = canvas.ctx.theme;
+        let span = |(kind, content): &(Option<Kind>, String)| {
+            Span::styled(content.clone(), kind.map_or(theme.text, |kind| kind.style(&theme)))
         };
         let line = |row: &Row| match row {
-            Row::Note(_, words) => Line::styled(words.clone(), theme.info),
+            Row::Note(_, content) => Line::styled(content.clone(), theme.info),
             Row::Text(_, _, parts) => parts.iter().map(span).collect(),
         };
         canvas.lines(area, rows.iter().take(area.height.into()).map(line));
     }
 }
 
-/// Lists the score of each criterion, or of the work as a whole, and the feedback.
-fn scores(model: &Model, place: &WorkRef, width: u16, look: &RenderContext) -> Vec<Line<'static>> {
-    let theme = look.theme;
+/// Renders the score for each criterion, or the overall score if there is no rubric, followed by the feedback.
+fn score_lines(model: &Model, work_ref: &WorkRef, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let theme = ctx.theme;
     let mut lines = vec![Line::default()];
-    match (model.grading.rubric_of(place), model.grading.grade(place)) {
+    match (model.grading.rubric_of(work_ref), model.grading.grade(work_ref)) {
         (Some(rubric), _) => {
-            let nothing = Sheet::default();
-            let sheet = model.grading.sheet(place).unwrap_or(&nothing);
+            let empty_sheet = Sheet::default();
+            let sheet = model.grading.sheet(work_ref).unwrap_or(&empty_sheet);
             let facts = rubric.criteria.iter().map(|criterion| {
-                let worth = sheet.mark(&criterion.key).worth(criterion);
-                let got = worth.map_or_else(|| look.glyphs.dash.to_owned(), points);
+                let worth = sheet.mark(&criterion.key).awarded_points(criterion);
+                let earned = worth.map_or_else(|| ctx.glyphs.dash.to_owned(), points);
                 let style = if worth.is_some() { theme.text } else { theme.accent };
-                Span::styled(format!("{} {got}/{}", text::clean(&criterion.title), points(criterion.points)), style)
+                Span::styled(format!("{} {earned}/{}", text::clean(&criterion.title), points(criterion.points)), style)
             });
-            lines.extend(look.facts(facts, width));
+            lines.extend(ctx.facts(facts, width));
         }
         (None, Some(grade)) => {
             lines.push(Line::styled(
@@ -139,7 +141,7 @@ fn scores(model: &Model, place: &WorkRef, width: u16, look: &RenderContext) -> V
         }
         (None, None) => lines.push(Line::styled("not graded", theme.accent)),
     }
-    let feedback = model.grading.feedback(place);
+    let feedback = model.grading.feedback(work_ref);
     lines.extend(
         text::wrapped(&text::clean_body(feedback.trim()), width, theme.dim).take(4).filter(|line| line.width() > 0),
     );

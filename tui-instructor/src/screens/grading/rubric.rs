@@ -1,4 +1,4 @@
-//! The rubric beside the work: what is marked, and the levels of the criterion that is chosen by their digits.
+//! Draws the rubric pane: the score for each criterion, and the selected criterion's levels with their digit keys.
 
 use lectern_cli::format::points;
 use lectern_cli::rubric::level_points;
@@ -14,152 +14,171 @@ use super::view::state_lines;
 use crate::model::sheet::{Mark, Sheet};
 use crate::model::{Model, WorkRef};
 
-/// Digits that tick a level.
-const DIGITS: usize = 9;
+/// The number of levels that can be selected with a digit key.
+const MAX_DIGIT_KEYS: usize = 9;
 
 impl GradingScreen {
-    /// Rows that the rubric would fill, with lines of `width` columns.
-    pub(super) fn rubric_rows(&self, model: &Model, width: u16, look: &RenderContext) -> Option<u16> {
+    /// Returns the number of rows that the rubric needs at `width`, or `None` if there is no rubric.
+    pub(super) fn rubric_height(&self, model: &Model, width: u16, ctx: &RenderContext) -> Option<u16> {
         let rubric = self.rubric(model)?;
         let levels = self.criterion(model).map_or(0, |criterion| criterion.levels.len());
-        // A word on the save has its row from the beginning, so that nothing jumps.
-        let said = self.said(model, &self.place(), width, look).len().max(1);
-        // The sum, the adjustment and a comment or hint.
-        u16::try_from(rubric.criteria.len() + levels + said + 3).ok()
+        // Always reserve a row for the save status, so that the layout doesn't jump when it appears.
+        let status_rows = self.rubric_status_lines(model, &self.work_ref(), width, ctx).len().max(1);
+        // Three more rows: the total, the adjustment, and a comment or hint.
+        u16::try_from(rubric.criteria.len() + levels + status_rows + 3).ok()
     }
 
-    /// Returns what is to be said below the sum, in lines of `width` columns.
-    fn said(&self, model: &Model, place: &WorkRef, width: u16, look: &RenderContext) -> Vec<Line<'static>> {
-        let states = state_lines(model, place, look).into_iter().chain(self.lateness_line(model, place, look));
+    /// Renders the save status and late deduction shown below the total, wrapped to `width`.
+    fn rubric_status_lines(
+        &self,
+        model: &Model,
+        work_ref: &WorkRef,
+        width: u16,
+        ctx: &RenderContext,
+    ) -> Vec<Line<'static>> {
+        let states = state_lines(model, work_ref, ctx).into_iter().chain(self.lateness_line(model, work_ref, ctx));
         states.flat_map(|line| text::wrapped(&line.to_string(), width, line.style)).collect()
     }
 
-    pub(super) fn view_rubric(&self, model: &Model, place: &WorkRef, area: Rect, canvas: &mut Canvas<'_>) {
+    pub(super) fn view_rubric(&self, model: &Model, work_ref: &WorkRef, area: Rect, canvas: &mut Canvas<'_>) {
         let Some(rubric) = self.rubric(model) else { return };
-        let look = canvas.look;
-        let nothing = Sheet::default();
-        let sheet = model.grading.sheet(place).unwrap_or(&nothing);
-        let mut head = vec![sum(rubric, sheet, look)];
-        let room = area.width.saturating_sub(1);
-        head.extend(self.said(model, place, room, look));
-        let used = u16::try_from(head.len()).unwrap_or(u16::MAX).min(area.height);
-        canvas.lines(area, head);
+        let ctx = canvas.ctx;
+        let empty_sheet = Sheet::default();
+        let sheet = model.grading.sheet(work_ref).unwrap_or(&empty_sheet);
+        let mut header = vec![total_line(rubric, sheet, ctx)];
+        let width = area.width.saturating_sub(1);
+        header.extend(self.rubric_status_lines(model, work_ref, width, ctx));
+        let used = u16::try_from(header.len()).unwrap_or(u16::MAX).min(area.height);
+        canvas.lines(area, header);
         let below = Rect { y: area.y + used, height: area.height - used, ..area };
-        let (lines, chosen) = self.criteria(model, rubric, sheet, room.into(), look);
-        // The chosen criterion stays visible, with its levels below it.
+        let (lines, selected_row) = self.criteria_lines(model, rubric, sheet, width.into(), ctx);
+        // Scroll so that the selected criterion and its levels stay visible.
         let height = usize::from(below.height);
-        let end = self.criterion(model).map_or(chosen + 2, |it| chosen + 2 + it.levels.len()).min(lines.len());
-        let skipped = end.saturating_sub(height).min(chosen);
+        let end =
+            self.criterion(model).map_or(selected_row + 2, |it| selected_row + 2 + it.levels.len()).min(lines.len());
+        let skipped = end.saturating_sub(height).min(selected_row);
         canvas.lines(below, lines.into_iter().skip(skipped));
     }
 
-    /// A line for each criterion and for what is below the chosen one; and where that begins.
-    fn criteria(
+    /// Renders a line per criterion, with details below the selected one. Also returns the index of the selected line.
+    fn criteria_lines(
         &self,
         model: &Model,
         rubric: &v1::Rubric,
         sheet: &Sheet,
-        room: usize,
-        look: &RenderContext,
+        width: usize,
+        ctx: &RenderContext,
     ) -> (Vec<Line<'static>>, usize) {
-        let (mut lines, mut chosen) = (Vec::new(), 0);
+        let (mut lines, mut selected_row) = (Vec::new(), 0);
         for criterion in &rubric.criteria {
             let mark = sheet.mark(&criterion.key);
-            let is_chosen = self.criterion(model) == Some(criterion);
-            if is_chosen {
-                chosen = lines.len();
+            let is_selected = self.criterion(model) == Some(criterion);
+            if is_selected {
+                selected_row = lines.len();
             }
-            lines.push(row(criterion, &mark, is_chosen, room, look));
-            if is_chosen {
-                lines.extend(levels(criterion, &mark, room, look));
-                lines.extend(beside(criterion, &mark, sheet, room, look));
+            lines.push(criterion_line(criterion, &mark, is_selected, width, ctx));
+            if is_selected {
+                lines.extend(level_lines(criterion, &mark, width, ctx));
+                lines.extend(detail_lines(criterion, &mark, sheet, width, ctx));
             }
         }
-        let is_chosen = matches!(self.marking.focus, Focus::Adjustment);
+        let is_selected = matches!(self.marking.focus, Focus::Adjustment);
         let adjustment = sheet.adjustment();
-        let style = match (is_chosen, &*adjustment) {
-            (true, _) => look.theme.accent,
-            (false, "0") => look.theme.dim,
-            (false, _) => look.theme.text,
+        let style = match (is_selected, &*adjustment) {
+            (true, _) => ctx.theme.accent,
+            (false, "0") => ctx.theme.dim,
+            (false, _) => ctx.theme.text,
         };
-        if is_chosen {
-            chosen = lines.len();
+        if is_selected {
+            selected_row = lines.len();
         }
-        let name = text::pad_before("Adjustment", &adjustment, room.saturating_sub(2), look.glyphs.ellipsis);
-        lines.push(Line::from(vec![pointer(is_chosen, look), Span::styled(name, style), Span::raw(adjustment)]));
-        if is_chosen {
-            lines.push(Line::styled("    begins with + or -", look.theme.dim));
+        let name = text::pad_before("Adjustment", &adjustment, width.saturating_sub(2), ctx.glyphs.ellipsis);
+        lines.push(Line::from(vec![pointer(is_selected, ctx), Span::styled(name, style), Span::raw(adjustment)]));
+        if is_selected {
+            lines.push(Line::styled("    begins with + or -", ctx.theme.dim));
         }
-        (lines, chosen)
+        (lines, selected_row)
     }
 }
 
-fn sum(rubric: &v1::Rubric, sheet: &Sheet, look: &RenderContext) -> Line<'static> {
+fn total_line(rubric: &v1::Rubric, sheet: &Sheet, ctx: &RenderContext) -> Line<'static> {
     let (score, complete) = sheet.total(rubric);
-    let open = rubric.criteria.iter().filter(|it| sheet.mark(&it.key).worth(it).is_none()).count();
+    let unscored = rubric.criteria.iter().filter(|it| sheet.mark(&it.key).awarded_points(it).is_none()).count();
     let possible = points(rubric.points_possible);
     let mut spans = vec![
-        Span::styled("Score ", look.theme.key),
-        Span::styled(points(score), if complete { look.theme.title } else { look.theme.dim }),
+        Span::styled("Score ", ctx.theme.key),
+        Span::styled(points(score), if complete { ctx.theme.title } else { ctx.theme.dim }),
         Span::raw(format!(" of {possible}")),
     ];
     if !complete {
-        spans.push(Span::styled(format!(", {open} to grade"), look.theme.accent));
+        spans.push(Span::styled(format!(", {unscored} to grade"), ctx.theme.accent));
     }
     Line::from(spans)
 }
 
-fn pointer(chosen: bool, look: &RenderContext) -> Span<'static> {
-    Span::raw(if chosen { text::pad(look.glyphs.pointer, 2, "") } else { "  ".into() })
+fn pointer(is_selected: bool, ctx: &RenderContext) -> Span<'static> {
+    Span::raw(if is_selected { text::pad(ctx.glyphs.pointer, 2, "") } else { "  ".into() })
 }
 
-/// A criterion in one line: `Right            4/6`.
-fn row(criterion: &Criterion, mark: &Mark, chosen: bool, room: usize, look: &RenderContext) -> Line<'static> {
-    let got = match (&mark.points, mark.worth(criterion)) {
+/// Renders a criterion's title and score on one line, such as `Right            4/6`.
+fn criterion_line(
+    criterion: &Criterion,
+    mark: &Mark,
+    is_selected: bool,
+    width: usize,
+    ctx: &RenderContext,
+) -> Line<'static> {
+    let earned = match (&mark.points, mark.awarded_points(criterion)) {
         (Some(typed), _) if mark.given => text::clean(typed),
         (_, Some(worth)) => points(worth),
-        _ => look.glyphs.dash.into(),
+        _ => ctx.glyphs.dash.into(),
     };
-    let got = format!("{got}/{}", points(criterion.points));
-    let title = text::pad_before(&text::clean(&criterion.title), &got, room.saturating_sub(2), look.glyphs.ellipsis);
-    let style = match (chosen, mark.given) {
-        (true, _) => look.theme.accent,
-        (false, true) => look.theme.text,
-        (false, false) => look.theme.dim,
+    let earned = format!("{earned}/{}", points(criterion.points));
+    let title = text::pad_before(&text::clean(&criterion.title), &earned, width.saturating_sub(2), ctx.glyphs.ellipsis);
+    let style = match (is_selected, mark.given) {
+        (true, _) => ctx.theme.accent,
+        (false, true) => ctx.theme.text,
+        (false, false) => ctx.theme.dim,
     };
-    Line::from(vec![pointer(chosen, look), Span::styled(title, style), Span::raw(got)])
+    Line::from(vec![pointer(is_selected, ctx), Span::styled(title, style), Span::raw(earned)])
 }
 
-/// Its levels, each with the digit that ticks it.
-fn levels(criterion: &Criterion, mark: &Mark, room: usize, look: &RenderContext) -> Vec<Line<'static>> {
+/// Renders a criterion's levels, each with the digit key that toggles it.
+fn level_lines(criterion: &Criterion, mark: &Mark, width: usize, ctx: &RenderContext) -> Vec<Line<'static>> {
     let line = |(at, level): (usize, &v1::RatingLevel)| {
         let ticked = mark.given && mark.levels.contains(&level.key);
-        let digit = if at < DIGITS { (at + 1).to_string() } else { " ".into() };
+        let digit = if at < MAX_DIGIT_KEYS { (at + 1).to_string() } else { " ".into() };
         let tick = if ticked { "[x]" } else { "[ ]" };
         let worth = level_points(criterion, level);
-        let title = text::pad_before(&text::clean(&level.title), &worth, room.saturating_sub(8), look.glyphs.ellipsis);
-        let style = if ticked { look.theme.good } else { look.theme.text };
+        let title = text::pad_before(&text::clean(&level.title), &worth, width.saturating_sub(8), ctx.glyphs.ellipsis);
+        let style = if ticked { ctx.theme.good } else { ctx.theme.text };
         Line::from(vec![
-            Span::styled(format!("  {digit} "), look.theme.key),
+            Span::styled(format!("  {digit} "), ctx.theme.key),
             Span::styled(format!("{tick} {title}"), style),
-            Span::styled(worth, look.theme.dim),
+            Span::styled(worth, ctx.theme.dim),
         ])
     };
     criterion.levels.iter().enumerate().map(line).collect()
 }
 
-/// The comment, and who marked it where something else is typed now.
-fn beside(criterion: &Criterion, mark: &Mark, sheet: &Sheet, room: usize, look: &RenderContext) -> Vec<Line<'static>> {
+/// Renders the first line of a criterion's comment, followed by the saved score and its grader.
+fn detail_lines(
+    criterion: &Criterion,
+    mark: &Mark,
+    sheet: &Sheet,
+    width: usize,
+    ctx: &RenderContext,
+) -> Vec<Line<'static>> {
     let mut lines = Vec::new();
     let comment = text::clean(mark.comment.lines().next().unwrap_or_default());
     if !comment.is_empty() {
-        let words = text::pad(&format!("    {comment}"), room, look.glyphs.ellipsis);
-        lines.push(Line::styled(words, look.theme.info));
+        let label = text::pad(&format!("    {comment}"), width, ctx.glyphs.ellipsis);
+        lines.push(Line::styled(label, ctx.theme.info));
     }
-    if let Some(known) = sheet.known(&criterion.key).filter(|known| !known.cleared) {
-        let grader = known.grader.as_ref().map(|who| text::clean(&who.name)).unwrap_or_default();
-        let words = format!("    {} by {grader}", points(known.points));
-        lines.push(Line::styled(text::pad(&words, room, look.glyphs.ellipsis), look.theme.dim));
+    if let Some(saved) = sheet.saved_mark(&criterion.key).filter(|saved| !saved.cleared) {
+        let grader = saved.grader.as_ref().map(|who| text::clean(&who.name)).unwrap_or_default();
+        let label = format!("    {} by {grader}", points(saved.points));
+        lines.push(Line::styled(text::pad(&label, width, ctx.glyphs.ellipsis), ctx.theme.dim));
     }
     lines
 }

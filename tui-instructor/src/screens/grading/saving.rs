@@ -1,4 +1,4 @@
-//! Saving a typed grade: on request, or on moving to the next submission.
+//! Saves the entered grade, either on request or when the user moves to another submission.
 
 use lectern_cli::format::points;
 use lectern_tui_kit::screen::Tone;
@@ -10,48 +10,50 @@ use crate::model::grading_session::GradeState;
 use crate::program::{self, Cx};
 
 impl GradingScreen {
-    /// Takes what is typed from the fields, and hands it to the cluster. What is not complete stays typed.
-    pub(super) fn hand_over(&mut self, cx: &mut Cx<'_>) {
-        let place = self.place();
+    /// Sends the entered grade to the server. Incomplete input is kept as an unsaved draft.
+    pub(super) fn save_grade(&mut self, cx: &mut Cx<'_>) {
+        let work_ref = self.work_ref();
         self.stop_writing(cx);
         self.marking.end_number();
-        match cx.model.grading.hand_over(&place) {
+        match cx.model.grading.start_save(&work_ref) {
             Ok(Some(effect)) => {
-                if let Some(words) = self.above_maximum(&effect, cx.model) {
-                    cx.toast(Tone::Bad, words);
+                if let Some(warning) = self.over_maximum_warning(&effect, cx.model) {
+                    cx.toast(Tone::Bad, warning);
                 }
                 cx.run(effect);
             }
             Ok(None) => {}
-            Err(why) => cx.toast(Tone::Bad, format!("{}: {why}", self.name())),
+            Err(error) => cx.toast(Tone::Bad, format!("{}: {error}", self.student_name())),
         }
-        if !cx.model.grading.knows_rubric(&self.hw) {
-            // No answer came while the cluster was away.
+        if !cx.model.grading.is_rubric_loaded(&self.hw) {
+            // The rubric couldn't be loaded while the server was unreachable, so try again.
             cx.run(Effect::Read(Read::Rubric(self.hw.clone())));
         }
-        program::keep_typed(&self.hw, cx);
+        program::persist_drafts(&self.hw, cx);
     }
 
-    /// Saves the typed grade on leaving a submission. A refused one is only sent again on request: somebody else may
-    /// have graded since.
-    pub(super) fn leave_work(&mut self, cx: &mut Cx<'_>) {
+    /// Saves the entered grade when the user leaves a submission. A rejected grade is only resent on request, because
+    /// someone else may have graded the submission since.
+    pub(super) fn save_on_leave(&mut self, cx: &mut Cx<'_>) {
         self.stop_writing(cx);
-        if cx.model.grading.standing(&self.place()) != GradeState::Failed {
-            self.hand_over(cx);
+        if cx.model.grading.grade_state(&self.work_ref()) != GradeState::Failed {
+            self.save_grade(cx);
         }
     }
 
-    /// Warns of a score above the maximum: extra credit is given on purpose, and a slip of the fingers looks the same.
-    fn above_maximum(&self, effect: &Effect, model: &Model) -> Option<String> {
+    /// Returns a warning if the score is above the maximum. Such a score may be extra credit, but it may also be a
+    /// typo.
+    fn over_maximum_warning(&self, effect: &Effect, model: &Model) -> Option<String> {
         let (score, possible) = match effect {
             Effect::Grade { request, .. } => (request.score, self.points_possible),
-            Effect::Marks { place, .. } => {
+            Effect::Marks { work_ref, .. } => {
                 let rubric = self.rubric(model)?;
-                (model.grading.sheet(place)?.total(rubric).0, rubric.points_possible)
+                (model.grading.sheet(work_ref)?.total(rubric).0, rubric.points_possible)
             }
             _ => return None,
         };
-        let words = || format!("{}: {} of {} is above the maximum.", self.name(), points(score), points(possible));
-        (score > possible).then(words)
+        let warning =
+            || format!("{}: {} of {} is above the maximum.", self.student_name(), points(score), points(possible));
+        (score > possible).then(warning)
     }
 }

@@ -1,4 +1,4 @@
-//! All students of the assignment that is graded, and how each grade stands.
+//! The grading screen's student list, which shows each student's score and grade status.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -21,48 +21,59 @@ use crate::model::save::SaveState;
 use crate::model::{AssignmentRef, Model, WorkRef, names};
 use crate::program::{Cx, Instructor};
 
-/// One student as the list shows them.
+/// A student's row in the list.
 #[derive(Clone, Debug, PartialEq)]
 struct Row {
-    at: usize,
+    index: usize,
     person: v1::PersonRef,
     score: String,
-    standing: GradeState,
-    why: String,
+    status: GradeState,
+    error: String,
 }
 
-/// The list.
+/// Lists the students being graded, and lets the user jump to one.
 pub struct StudentsScreen {
     hw: AssignmentRef,
     people: Vec<v1::PersonRef>,
-    begin: usize,
+    initial_index: usize,
     jump: Rc<Cell<Option<usize>>>,
     table: Table<Row>,
 }
 
 impl StudentsScreen {
-    /// The list; the student that is chosen is put into `jump`.
-    pub fn new(hw: AssignmentRef, people: Vec<v1::PersonRef>, begin: usize, jump: Rc<Cell<Option<usize>>>) -> Self {
+    /// Creates the list. When the user picks a student, that student's index is stored in `jump`.
+    pub fn new(
+        hw: AssignmentRef,
+        people: Vec<v1::PersonRef>,
+        initial_index: usize,
+        jump: Rc<Cell<Option<usize>>>,
+    ) -> Self {
         let table = Table::new(columns(), |row: &Row| row.person.username.clone(), "This course has no students yet.")
-            .also_found_by(|row| row.person.username.clone());
-        Self { hw, people, begin, jump, table }
+            .extra_filter_text(|row| row.person.username.clone());
+        Self { hw, people, initial_index, jump, table }
     }
 
-    fn arrange(&mut self, grading: &GradingSession) {
-        let row = |(at, person): (usize, &v1::PersonRef)| {
-            let place = WorkRef { hw: self.hw.clone(), user: person.username.clone() };
-            let why = match grading.save_state(&place) {
+    fn refresh_rows(&mut self, grading: &GradingSession) {
+        let row = |(index, person): (usize, &v1::PersonRef)| {
+            let work_ref = WorkRef { hw: self.hw.clone(), user: person.username.clone() };
+            let error = match grading.save_state(&work_ref) {
                 Some(SaveState::Waiting(failure) | SaveState::Failed(failure)) => failure.sentence(),
                 _ => String::new(),
             };
-            Row { at, person: person.clone(), score: result(grading, &place), standing: grading.standing(&place), why }
+            Row {
+                index,
+                person: person.clone(),
+                score: score_label(grading, &work_ref),
+                status: grading.grade_state(&work_ref),
+                error,
+            }
         };
         let rows = self.people.iter().enumerate().map(row).collect();
         self.table.set_rows(rows);
     }
 
     fn choose(&self, cx: &mut Cx<'_>) {
-        self.jump.set(self.table.selected().map(|row| row.at));
+        self.jump.set(self.table.selected().map(|row| row.index));
         cx.pop();
     }
 }
@@ -77,14 +88,14 @@ impl Screen<Instructor> for StudentsScreen {
     }
 
     fn opened(&mut self, cx: &mut Cx<'_>) {
-        self.arrange(&cx.model.grading);
-        if let Some(person) = self.people.get(self.begin) {
+        self.refresh_rows(&cx.model.grading);
+        if let Some(person) = self.people.get(self.initial_index) {
             self.table.select_key(&person.username);
         }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_>) -> bool {
-        self.arrange(&cx.model.grading);
+        self.refresh_rows(&cx.model.grading);
         if *action == OPEN {
             self.choose(cx);
             return true;
@@ -103,14 +114,14 @@ impl Screen<Instructor> for StudentsScreen {
     fn received(&mut self, _request: RequestId, _message: Message, _cx: &mut Cx<'_>) {}
 
     fn changed(&mut self, _change: &lectern_tui_kit::program::Change, cx: &mut Cx<'_>) {
-        self.arrange(&cx.model.grading);
+        self.refresh_rows(&cx.model.grading);
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let title = format!("{}: {}", self.hw.assignment, text::count(self.people.len() as u64, "student"));
         let inner = canvas.pane(area, &title, true);
-        let sums = Rect { height: inner.height.min(1), ..inner };
-        canvas.line(sums, sums_line(&model.grading, &self.hw, &self.people, canvas.look));
+        let summary_area = Rect { height: inner.height.min(1), ..inner };
+        canvas.line(summary_area, status_counts_line(&model.grading, &self.hw, &self.people, canvas.ctx));
         let below = Rect { y: inner.y.saturating_add(1), height: inner.height.saturating_sub(1), ..inner };
         self.table.view(below, canvas, true);
     }
@@ -118,47 +129,47 @@ impl Screen<Instructor> for StudentsScreen {
 
 fn columns() -> Vec<Column<Row>> {
     vec![
-        Column::new("", Width::Fixed(2), |row: &Row, look| mark(row.standing, look)),
-        Column::new("student", Width::Fill(2), |row: &Row, look| {
-            Line::raw(names::in_column(Some(&row.person), look.glyphs.ellipsis))
+        Column::new("", Width::Fixed(2), |row: &Row, ctx| status_symbol(row.status, ctx)),
+        Column::new("student", Width::Fill(2), |row: &Row, ctx| {
+            Line::raw(names::in_column(Some(&row.person), ctx.glyphs.ellipsis))
         })
-        .least(22)
+        .min_width(22)
         .sorted_by(|a, b| a.person.name.cmp(&b.person.name)),
         Column::new("score", Width::Fixed(7), |row: &Row, _| Line::raw(row.score.clone())).right(),
-        Column::new("grade", Width::Fixed(22), |row: &Row, look| {
-            Line::styled(standing(row.standing), style(row.standing, look))
+        Column::new("grade", Width::Fixed(22), |row: &Row, ctx| {
+            Line::styled(grade_status(row.status), status_style(row.status, ctx))
         })
-        .keep(1)
-        .sorted_by(|a, b| standing(a.standing).cmp(standing(b.standing))),
-        Column::new("why", Width::Fill(2), |row: &Row, _| Line::raw(row.why.clone())).keep(2),
+        .drop_order(1)
+        .sorted_by(|a, b| grade_status(a.status).cmp(grade_status(b.status))),
+        Column::new("why", Width::Fill(2), |row: &Row, _| Line::raw(row.error.clone())).drop_order(2),
     ]
 }
 
-/// Writes the score of a student; of work that is partly graded, how many criteria are left.
-pub fn result(grading: &GradingSession, place: &WorkRef) -> String {
-    match grading.left_to_score(place) {
-        Some(left) if grading.standing(place) == GradeState::Partial => format!("{left} left"),
-        _ => grading.result(place),
+/// Formats a student's score. For a partly graded submission, returns the number of criteria left instead.
+pub fn score_label(grading: &GradingSession, work_ref: &WorkRef) -> String {
+    match grading.unscored_criteria(work_ref) {
+        Some(left) if grading.grade_state(work_ref) == GradeState::Partial => format!("{left} left"),
+        _ => grading.list_score(work_ref),
     }
 }
 
-/// A mark for how a grade stands; the word is beside it or on the student's own screen.
-pub fn mark(standing: GradeState, look: &RenderContext) -> Line<'static> {
-    let mark = match standing {
+/// Returns the symbol for a grade status. The status is also spelled out next to it or on the student's grading screen.
+pub fn status_symbol(status: GradeState, ctx: &RenderContext) -> Line<'static> {
+    let symbol = match status {
         GradeState::Blank => "",
-        GradeState::Graded => look.glyphs.bullet,
+        GradeState::Graded => ctx.glyphs.bullet,
         GradeState::Partial => "~",
         GradeState::Typed => "*",
-        GradeState::Pending | GradeState::Waiting => look.glyphs.ellipsis,
-        GradeState::Saved => look.glyphs.done,
-        GradeState::Failed => look.glyphs.failed,
+        GradeState::Pending | GradeState::Waiting => ctx.glyphs.ellipsis,
+        GradeState::Saved => ctx.glyphs.done,
+        GradeState::Failed => ctx.glyphs.failed,
     };
-    Line::styled(mark, style(standing, look))
+    Line::styled(symbol, status_style(status, ctx))
 }
 
-/// Returns how a grade stands, in words.
-pub fn standing(standing: GradeState) -> &'static str {
-    match standing {
+/// Returns the label for a grade status.
+pub fn grade_status(grade_status: GradeState) -> &'static str {
+    match grade_status {
         GradeState::Blank => "not graded",
         GradeState::Graded => "graded",
         GradeState::Partial => "partly graded",
@@ -170,23 +181,23 @@ pub fn standing(standing: GradeState) -> &'static str {
     }
 }
 
-/// The style of how a grade stands.
-pub fn style(standing: GradeState, look: &RenderContext) -> ratatui::style::Style {
-    match standing {
-        GradeState::Blank | GradeState::Graded => look.theme.dim,
-        GradeState::Typed | GradeState::Partial => look.theme.warn,
-        GradeState::Pending | GradeState::Waiting => look.theme.info,
-        GradeState::Saved => look.theme.good,
-        GradeState::Failed => look.theme.bad,
+/// Returns the style for a grade status.
+pub fn status_style(status: GradeState, ctx: &RenderContext) -> ratatui::style::Style {
+    match status {
+        GradeState::Blank | GradeState::Graded => ctx.theme.dim,
+        GradeState::Typed | GradeState::Partial => ctx.theme.warn,
+        GradeState::Pending | GradeState::Waiting => ctx.theme.info,
+        GradeState::Saved => ctx.theme.good,
+        GradeState::Failed => ctx.theme.bad,
     }
 }
 
-/// Returns how many grades are in which state, in one line.
-pub fn sums_line(
+/// Renders the number of grades in each status on one line.
+pub fn status_counts_line(
     grading: &GradingSession,
     hw: &AssignmentRef,
     people: &[v1::PersonRef],
-    look: &RenderContext,
+    ctx: &RenderContext,
 ) -> Line<'static> {
     let mut counts = [
         (GradeState::Failed, 0_usize),
@@ -198,20 +209,20 @@ pub fn sums_line(
         (GradeState::Blank, 0),
     ];
     for person in people {
-        let place = WorkRef { hw: hw.clone(), user: person.username.clone() };
-        let own = grading.standing(&place);
-        if let Some((_, count)) = counts.iter_mut().find(|(standing, _)| *standing == own) {
+        let work_ref = WorkRef { hw: hw.clone(), user: person.username.clone() };
+        let student_status = grading.grade_state(&work_ref);
+        if let Some((_, count)) = counts.iter_mut().find(|(status, _)| *status == student_status) {
             *count += 1;
         }
     }
     let mut spans: Vec<Span<'static>> = Vec::new();
     for (kind, count) in counts.into_iter().filter(|(_, count)| *count > 0) {
         if !spans.is_empty() {
-            spans.push(Span::styled(format!(" {} ", look.glyphs.separator), look.theme.dim));
+            spans.push(Span::styled(format!(" {} ", ctx.glyphs.separator), ctx.theme.dim));
         }
-        // Beside the others it is short, so that all of them are seen.
-        let words = if kind == GradeState::Typed { "unsaved" } else { standing(kind) };
-        spans.push(Span::styled(format!("{count} {words}"), style(kind, look)));
+        // Use a shorter label here, so that all counts fit on the line.
+        let label = if kind == GradeState::Typed { "unsaved" } else { grade_status(kind) };
+        spans.push(Span::styled(format!("{count} {label}"), status_style(kind, ctx)));
     }
     Line::from(spans)
 }

@@ -1,4 +1,5 @@
-//! Work of a team: one grade for everyone who had a part in it, or another one for a single member.
+//! Grading a team's submission. A grade applies to all members, unless the grader sets an individual grade for one
+//! member.
 
 use lectern_tui_kit::screen::Tone;
 
@@ -7,15 +8,15 @@ use crate::model::Model;
 use crate::program::{self, Cx};
 
 impl GradingScreen {
-    /// Returns whether the grade is this student's alone; none where nobody else had a part in the work.
-    pub(super) fn is_alone(&self, model: &Model) -> Option<bool> {
+    /// Returns whether this student gets an individual grade, or `None` if the submission has no other team members.
+    pub(super) fn is_individual_grade(&self, model: &Model) -> Option<bool> {
         let team = self.work(model)?.submission.team.as_ref()?;
-        (team.members.len() > 1).then(|| model.grading.is_alone(&self.place()))
+        (team.members.len() > 1).then(|| model.grading.is_individual(&self.work_ref()))
     }
 
-    /// Why the grade cannot be another one than the team's.
-    pub(super) fn why_not_alone(&self, model: &Model) -> Option<String> {
-        match self.is_alone(model) {
+    /// Returns the reason why the student can't be graded separately from the team, if any.
+    pub(super) fn individual_disabled_reason(&self, model: &Model) -> Option<String> {
+        match self.is_individual_grade(model) {
             None if self.work(model).is_none() => Some("The submission is not loaded yet.".into()),
             None => Some("This is not a team's submission.".into()),
             Some(_) if self.rubric(model).is_some() => Some("A rubric applies to the whole team.".into()),
@@ -23,15 +24,15 @@ impl GradingScreen {
         }
     }
 
-    pub(super) fn switch_alone(&self, cx: &mut Cx<'_>) {
-        let place = self.place();
-        cx.model.grading.switch_alone(&place);
-        program::keep_typed(&self.hw, cx);
-        let words = if cx.model.grading.is_alone(&place) {
-            format!("This grade is for {} alone. The others keep theirs.", self.name())
+    pub(super) fn toggle_individual_grade(&self, cx: &mut Cx<'_>) {
+        let work_ref = self.work_ref();
+        cx.model.grading.toggle_individual(&work_ref);
+        program::persist_drafts(&self.hw, cx);
+        let notice = if cx.model.grading.is_individual(&work_ref) {
+            format!("This grade is for {} alone. The others keep theirs.", self.student_name())
         } else {
             "This grade is for the whole team.".into()
         };
-        cx.toast(Tone::Plain, words);
+        cx.toast(Tone::Plain, notice);
     }
 }

@@ -1,10 +1,10 @@
-//! The data of the test cluster: one course, its people, their work and words.
+//! Fixtures for the fake cluster: courses, people, submissions, grades and messages.
 
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::shared::material;
 
 use super::{DAY, HOUR, NOW};
-use crate::commands::whole_course::Copy;
+use crate::commands::whole_course::CopyOptions;
 use crate::effects::{Change, Preview, Work};
 use crate::model::AssignmentRef;
 
@@ -19,20 +19,20 @@ const NAMES: [&str; 8] = [
     "Håkan Ångström",
 ];
 
-/// The student with this number.
-pub fn person(at: usize) -> v1::PersonRef {
-    let name = NAMES[at % NAMES.len()];
+/// Returns the student with the given index. Names repeat every eight students, with a number appended.
+pub fn person(index: usize) -> v1::PersonRef {
+    let name = NAMES[index % NAMES.len()];
     let first = name.split(' ').next().unwrap_or_default().to_lowercase();
-    let number = at / NAMES.len();
-    let suffix = if number == 0 { String::new() } else { number.to_string() };
+    let round = index / NAMES.len();
+    let suffix = if round == 0 { String::new() } else { round.to_string() };
     v1::PersonRef {
-        user_id: format!("u{at:02}"),
+        user_id: format!("u{index:02}"),
         username: format!("{}{suffix}", first.replace('å', "a")),
-        name: format!("{name}{}", if number == 0 { String::new() } else { format!(" {}", number + 1) }),
+        name: format!("{name}{}", if round == 0 { String::new() } else { format!(" {}", round + 1) }),
     }
 }
 
-/// The person in front of the program: everything is allowed.
+/// Returns the signed-in user, an administrator who can also create courses.
 pub fn me() -> v1::User {
     v1::User {
         username: "grace".into(),
@@ -42,8 +42,8 @@ pub fn me() -> v1::User {
     }
 }
 
-/// Returns what the cluster says of a grade it was given.
-pub fn graded(request: &v1::SetGradeRequest) -> v1::Grade {
+/// Returns the grade that the cluster would store for `request`.
+pub fn grade_from_request(request: &v1::SetGradeRequest) -> v1::Grade {
     v1::Grade {
         score: request.score,
         entered_score: request.score,
@@ -61,18 +61,18 @@ pub fn graded(request: &v1::SetGradeRequest) -> v1::Grade {
 }
 
 pub(super) fn home(busy: bool) -> v1::GetHomeResponse {
-    let course = |slug: &str, title: &str, waiting: u32, kind: v1::EnrollmentType| v1::HomeCourse {
+    let course = |slug: &str, title: &str, needs_grading: u32, kind: v1::EnrollmentType| v1::HomeCourse {
         slug: slug.into(),
         code: slug.to_uppercase(),
         title: title.into(),
         time_zone: "Europe/Berlin".into(),
         my_type: u32::try_from(i32::from(kind)).unwrap_or(0),
-        needs_grading: waiting,
-        open_threads: waiting / 6,
-        pending_extension_requests: u32::from(waiting > 0),
-        unread_messages: waiting / 9,
-        open_regrades: waiting / 9,
-        my_regrades: waiting / 18,
+        needs_grading,
+        open_threads: needs_grading / 6,
+        pending_extension_requests: u32::from(needs_grading > 0),
+        unread_messages: needs_grading / 9,
+        open_regrades: needs_grading / 9,
+        my_regrades: needs_grading / 18,
         ..Default::default()
     };
     let courses = vec![
@@ -107,8 +107,8 @@ pub(super) fn course() -> v1::Course {
 }
 
 pub(super) fn assignments() -> Vec<v1::Assignment> {
-    let assignment = |at: i64, slug: &str, title: &str, points: i64, waiting: u32| v1::Assignment {
-        assignment_id: format!("a{at}"),
+    let assignment = |number: i64, slug: &str, title: &str, points: i64, needs_grading: u32| v1::Assignment {
+        assignment_id: format!("a{number}"),
         course_id: "c1".into(),
         course_slug: "cs101".into(),
         slug: slug.into(),
@@ -116,18 +116,18 @@ pub(super) fn assignments() -> Vec<v1::Assignment> {
             title: title.into(),
             description: "Write a function, and say why it is right.".into(),
             points_possible: points * POINT,
-            due_at_ms: Some(NOW + (at - 1) * 7 * DAY + 11 * HOUR),
+            due_at_ms: Some(NOW + (number - 1) * 7 * DAY + 11 * HOUR),
             submission_types: vec![v1::SubmissionType::Text.into(), v1::SubmissionType::Files.into()],
             post_manually: true,
-            published: at < 3,
+            published: number < 3,
             ..Default::default()
         }),
         counts: Some(v1::AssignmentCounts {
             students: 20,
-            submitted: if waiting > 0 { 19 } else { 0 },
-            graded: u32::from(waiting > 0),
+            submitted: if needs_grading > 0 { 19 } else { 0 },
+            graded: u32::from(needs_grading > 0),
             posted: 0,
-            needs_grading: waiting,
+            needs_grading,
         }),
         revision: 4,
         ..Default::default()
@@ -147,13 +147,13 @@ pub(super) fn people(students: usize) -> Vec<v1::Enrollment> {
         activated: true,
         ..Default::default()
     };
-    let student = |at| v1::Enrollment {
-        person: Some(person(at)),
+    let student = |index| v1::Enrollment {
+        person: Some(person(index)),
         r#type: v1::EnrollmentType::Student.into(),
-        state: if at % 4 == 3 { v1::EnrollmentState::Invited } else { v1::EnrollmentState::Active }.into(),
+        state: if index % 4 == 3 { v1::EnrollmentState::Invited } else { v1::EnrollmentState::Active }.into(),
         section: "Section A".into(),
-        email: format!("{}@example.edu", person(at).username),
-        activated: at % 4 != 3,
+        email: format!("{}@example.edu", person(index).username),
+        activated: index % 4 != 3,
         ..Default::default()
     };
     std::iter::once(staff).chain((0..students).map(student)).collect()
@@ -213,10 +213,10 @@ pub(super) fn work(user: &str) -> Work {
     Work { submission, attempts: 1, ..Work::default() }
 }
 
-/// Students on a page of the gradebook.
-pub const PAGE: usize = 50;
+/// The number of students per gradebook page.
+pub const PAGE_SIZE: usize = 50;
 
-/// The page that begins with the student whose number is its token.
+/// Returns one page of the gradebook. The page token is the index of the page's first student.
 pub(super) fn gradebook(students: usize, page_token: &str) -> v1::GetGradebookResponse {
     let column = |slug: &str, points: i64| v1::GradebookColumn {
         assignment_id: slug.into(),
@@ -225,14 +225,15 @@ pub(super) fn gradebook(students: usize, page_token: &str) -> v1::GetGradebookRe
         points_possible: points * POINT,
         group_id: if slug == "bonus" { String::new() } else { "g1".into() },
     };
-    let columns: Vec<_> = (1..=9).map(|at| column(&format!("hw{at}"), 10)).chain([column("project", 40)]).collect();
-    let row = |at: usize| {
-        let percent = 10_000 - 487 * i64::try_from(at % 20).unwrap_or(0);
+    let columns: Vec<_> =
+        (1..=9).map(|index| column(&format!("hw{index}"), 10)).chain([column("project", 40)]).collect();
+    let row = |index: usize| {
+        let percent = 10_000 - 487 * i64::try_from(index % 20).unwrap_or(0);
         let levels = [("A", 9_000), ("B", 8_000), ("C", 7_000), ("D", 6_000)];
-        let level = levels.into_iter().find(|(_, least)| percent >= *least).map_or("F", |(level, _)| level);
+        let level = levels.into_iter().find(|(_, min_percent)| percent >= *min_percent).map_or("F", |(level, _)| level);
         v1::GradebookRow {
-            student: Some(person(at)),
-            cells: (0..columns.len()).map(|column| grade_cell(at, column)).collect(),
+            student: Some(person(index)),
+            cells: (0..columns.len()).map(|column| grade_cell(index, column)).collect(),
             groups: vec![v1::GroupTotal {
                 group_id: "g1".into(),
                 current_score: percent,
@@ -240,7 +241,7 @@ pub(super) fn gradebook(students: usize, page_token: &str) -> v1::GetGradebookRe
                 ..Default::default()
             }],
             total: Some(v1::CourseTotal {
-                current: (at != 1).then_some(percent),
+                current: (index != 1).then_some(percent),
                 r#final: Some(percent / 2),
                 current_level: level.into(),
                 final_level: "F".into(),
@@ -250,7 +251,7 @@ pub(super) fn gradebook(students: usize, page_token: &str) -> v1::GetGradebookRe
         }
     };
     let first: usize = page_token.parse().unwrap_or(0);
-    let next = first + PAGE;
+    let next = first + PAGE_SIZE;
     v1::GetGradebookResponse {
         rows: (first..students.min(next)).map(row).collect(),
         next_page_token: if next < students { next.to_string() } else { String::new() },
@@ -260,12 +261,12 @@ pub(super) fn gradebook(students: usize, page_token: &str) -> v1::GetGradebookRe
 }
 
 pub(super) fn regrades() -> Vec<v1::Thread> {
-    let request = |at: u64, criterion: &str, regrade: v1::Regrade| v1::Thread {
+    let request = |number: u64, criterion: &str, regrade: v1::Regrade| v1::Thread {
         course_slug: "cs101".into(),
-        number: at,
+        number,
         assignment_slug: "hw1".into(),
         title: "Regrade of hw1".into(),
-        author: Some(person(usize::try_from(at).unwrap_or(0))),
+        author: Some(person(usize::try_from(number).unwrap_or(0))),
         unread_count: u32::from(regrade.mine),
         regrade: Some(v1::Regrade {
             criterion: criterion.into(),
@@ -291,9 +292,9 @@ pub(super) fn regrades() -> Vec<v1::Thread> {
 }
 
 pub(super) fn grade_changes() -> Vec<v1::PastGradeChange> {
-    let change = |at: i64, what: &str, grades, undone: bool| v1::PastGradeChange {
-        change_id: format!("b{at}"),
-        at_ms: NOW - at * HOUR,
+    let change = |hours_ago: i64, what: &str, grades, undone: bool| v1::PastGradeChange {
+        change_id: format!("b{hours_ago}"),
+        at_ms: NOW - hours_ago * HOUR,
         actor: Some(v1::PersonRef { username: "grace".into(), name: "Grace Hopper".into(), ..Default::default() }),
         what: what.into(),
         grades,
@@ -321,7 +322,9 @@ pub(super) fn policy() -> v1::GetGradingPolicyResponse {
     }
 }
 
-/// Of a course in hundredths of a percent; of an assignment in points, of which it gives 10.
+/// Returns statistics for the assignment, or for the whole course if `hw.assignment` is empty.
+///
+/// Course values are in hundredths of a percent. Assignment values are scores out of 10 points.
 pub(super) fn statistics(hw: &AssignmentRef) -> v1::GetStatisticsResponse {
     let unit = if hw.assignment.is_empty() { 1 } else { 10 };
     v1::GetStatisticsResponse {
@@ -349,12 +352,12 @@ fn grade_cell(student: usize, column: usize) -> v1::GradebookCell {
     }
 }
 
-pub(super) fn requests() -> Vec<v1::ExtensionRequest> {
-    let request = |at: usize, state: v1::ExtensionState| v1::ExtensionRequest {
-        request_id: format!("r{at}"),
+pub(super) fn late_work_requests() -> Vec<v1::ExtensionRequest> {
+    let request = |student: usize, state: v1::ExtensionState| v1::ExtensionRequest {
+        request_id: format!("r{student}"),
         course_slug: "cs101".into(),
         assignment_slug: "hw1".into(),
-        requester: Some(person(at)),
+        requester: Some(person(student)),
         offered_at_ms: NOW - HOUR,
         state: state.into(),
         text: "Here it is.".into(),
@@ -365,9 +368,9 @@ pub(super) fn requests() -> Vec<v1::ExtensionRequest> {
 }
 
 pub(super) fn audit() -> Vec<v1::AuditEntry> {
-    let entry = |at: i64, action: &str, before: &str, after: &str, reason: &str| v1::AuditEntry {
-        audit_id: format!("e{at}"),
-        at_ms: NOW - at * HOUR,
+    let entry = |hours_ago: i64, action: &str, before: &str, after: &str, reason: &str| v1::AuditEntry {
+        audit_id: format!("e{hours_ago}"),
+        at_ms: NOW - hours_ago * HOUR,
         actor: Some(v1::PersonRef { username: "grace".into(), name: "Grace Hopper".into(), ..Default::default() }),
         action: action.into(),
         subject: "cs101/hw1 ada".into(),
@@ -383,43 +386,43 @@ pub(super) fn audit() -> Vec<v1::AuditEntry> {
 }
 
 pub(super) fn accesses() -> Vec<v1::Access> {
-    let access = |at: i64, student: usize| v1::Access {
+    let access = |hours_ago: i64, student: usize| v1::Access {
         reader: Some(v1::PersonRef { username: "grace".into(), name: "Grace Hopper".into(), ..Default::default() }),
         student: Some(person(student)),
         assignment_slug: "hw1".into(),
-        first_at_ms: NOW - at * HOUR,
-        last_at_ms: NOW - at * HOUR,
+        first_at_ms: NOW - hours_ago * HOUR,
+        last_at_ms: NOW - hours_ago * HOUR,
         ..Default::default()
     };
     vec![access(1, 0), access(26, 3)]
 }
 
 pub(super) fn accounts() -> Vec<v1::User> {
-    let user = |at: usize, state: v1::UserState| v1::User {
-        user_id: person(at).user_id,
-        username: person(at).username,
-        name: person(at).name,
-        sis_user_id: format!("s{at:03}"),
-        email: format!("{}@example.edu", person(at).username),
+    let user = |index: usize, state: v1::UserState| v1::User {
+        user_id: person(index).user_id,
+        username: person(index).username,
+        name: person(index).name,
+        sis_user_id: format!("s{index:03}"),
+        email: format!("{}@example.edu", person(index).username),
         state: state.into(),
-        rights: Some(v1::AccountRights { course_creator: at == 0, ..Default::default() }),
+        rights: Some(v1::AccountRights { course_creator: index == 0, ..Default::default() }),
         ..Default::default()
     };
     vec![user(0, v1::UserState::Active), user(1, v1::UserState::Invited), user(2, v1::UserState::Suspended)]
 }
 
-/// Returns what a course would become that is copied.
-pub(super) fn copied(wanted: &Copy) -> Preview {
+/// Returns the preview of a course copy.
+pub(super) fn copy_preview(request: &CopyOptions) -> Preview {
     let row = v1::ImportRow {
         action: v1::ImportAction::Create.into(),
         subject: "hw1".into(),
         message: "due Mon 2027-04-12 23:59; in cs101 it was Tue 2026-11-24 23:59".into(),
         ..Default::default()
     };
-    Preview { change: Change::CopyCourse(wanted.clone()), rows: vec![row], sums: vec![(1, "assignments")] }
+    Preview { change: Change::CopyCourse(request.clone()), rows: vec![row], counts: vec![(1, "assignments")] }
 }
 
-pub(super) fn preview() -> Preview {
+pub(super) fn roster_preview() -> Preview {
     let row = |line: u64, action: v1::ImportAction, message: &str| v1::ImportRow {
         line,
         action: action.into(),
@@ -437,7 +440,7 @@ pub(super) fn preview() -> Preview {
             row(2, v1::ImportAction::Create, "will be invited and enrolled as student"),
             row(3, v1::ImportAction::Unchanged, "takes part already"),
         ],
-        sums: vec![(1, "invited"), (1, "enrolled"), (1, "unchanged")],
+        counts: vec![(1, "invited"), (1, "enrolled"), (1, "unchanged")],
     }
 }
 
@@ -473,7 +476,8 @@ pub(super) fn announcement() -> v1::Announcement {
 }
 
 pub(super) fn openings() -> Vec<v1::Opening> {
-    let opening = |at: usize, hours: i64| v1::Opening { student: Some(person(at)), opened_at_ms: NOW - hours * HOUR };
+    let opening =
+        |student: usize, hours: i64| v1::Opening { student: Some(person(student)), opened_at_ms: NOW - hours * HOUR };
     vec![opening(0, 50), opening(1, 3), opening(2, 26)]
 }
 

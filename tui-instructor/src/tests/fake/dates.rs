@@ -1,10 +1,10 @@
-//! Dates of the fake cluster: a calendar, an outage, and what more time because of it moves.
+//! Fixtures for the calendar, outages, extensions, search and notifications.
 
 use lectern_proto::v1;
 
 use super::{DAY, HOUR, NOW, person};
 
-/// Two dates ahead.
+/// Returns two upcoming due dates.
 pub fn calendar() -> Vec<v1::CalendarDate> {
     let due = |slug: &str, title: &str, at_ms| v1::CalendarDate {
         kind: v1::DateKind::Due.into(),
@@ -19,7 +19,7 @@ pub fn calendar() -> Vec<v1::CalendarDate> {
     vec![due("hw2", "Sorting a list", NOW + 5 * HOUR), due("hw3", "Linked lists", NOW + 7 * DAY)]
 }
 
-/// One long night, and one election.
+/// Returns a four-hour outage and a two-second one, about as long as a leader election.
 pub fn outages() -> Vec<v1::Outage> {
     vec![
         v1::Outage { started_at_ms: NOW - 6 * HOUR, ended_at_ms: NOW - 2 * HOUR },
@@ -27,8 +27,9 @@ pub fn outages() -> Vec<v1::Outage> {
     ]
 }
 
-/// An assignment, a student's override and a section's.
-pub fn plan() -> v1::PlanOutageExtensionResponse {
+/// Returns a plan that makes up for the long outage. It moves the dates of an assignment, a student's extension and a
+/// section's extension by four hours.
+pub fn outage_plan() -> v1::PlanOutageExtensionResponse {
     let moved = |slug: &str, hours: i64| v1::MovedDates {
         assignment_id: slug.into(),
         assignment_slug: slug.into(),
@@ -51,19 +52,25 @@ pub fn plan() -> v1::PlanOutageExtensionResponse {
     }
 }
 
-/// A student with three days and a quarter of an hour more, and a section that is due a week later.
+/// Returns two extensions. One student's work is due in three days, with 15 minutes of extra time. One section's work
+/// is due in a week.
 pub fn overrides() -> Vec<v1::Override> {
     let due = |at_ms| Some(v1::OverriddenDate { at_ms: Some(at_ms) });
-    let of_student = v1::OverrideSettings { due: due(NOW + 3 * DAY), extra_seconds: 900, ..Default::default() };
-    let of_section = v1::OverrideSettings { due: due(NOW + 7 * DAY), ..Default::default() };
+    let student_settings = v1::OverrideSettings { due: due(NOW + 3 * DAY), extra_seconds: 900, ..Default::default() };
+    let section_settings = v1::OverrideSettings { due: due(NOW + 7 * DAY), ..Default::default() };
     vec![
-        v1::Override { student: Some(person(1)), settings: Some(of_student), revision: 2, ..Default::default() },
-        v1::Override { section: "Section B".into(), settings: Some(of_section), revision: 1, ..Default::default() },
+        v1::Override { student: Some(person(1)), settings: Some(student_settings), revision: 2, ..Default::default() },
+        v1::Override {
+            section: "Section B".into(),
+            settings: Some(section_settings),
+            revision: 1,
+            ..Default::default()
+        },
     ]
 }
 
-/// One hit.
-pub fn found() -> v1::SearchResponse {
+/// Returns a search response with one hit.
+pub fn search_results() -> v1::SearchResponse {
     let hit = v1::SearchHit {
         kind: v1::SearchKind::Assignment.into(),
         course_slug: "cs101".into(),
@@ -74,8 +81,8 @@ pub fn found() -> v1::SearchResponse {
     v1::SearchResponse { hits: vec![hit], incomplete: false }
 }
 
-/// A question somebody asked.
-pub fn news() -> Vec<v1::Notification> {
+/// Returns one unread notification about a thread.
+pub fn notifications() -> Vec<v1::Notification> {
     vec![v1::Notification {
         id: "thread-cs101/1".into(),
         kind: v1::NotificationKind::Message.into(),

@@ -1,4 +1,5 @@
-//! A cluster for tests: one course with its people and their work, in a state of mind that the test chooses.
+//! A fake cluster for tests, with one course, its people and their work. Each test chooses a `Scenario`, which
+//! determines how the cluster responds.
 
 mod data;
 mod dates;
@@ -11,19 +12,19 @@ use lectern_extract::Notebook;
 use lectern_proto::{POINT, v1};
 use lectern_tui_kit::program::Change as Changed;
 use lectern_tui_kit::remote::Failure;
-use lectern_tui_kit::shared::{self, account, calendar, material, notifications, search, talk};
+use lectern_tui_kit::shared::{self, account, calendar, discussion, material, notifications, search};
 
 use data::{
-    accounts, announcement, assignments, audit, course, grade_changes, gradebook, home, join_codes, library, openings,
-    people, policy, preview, regrades, requests, statistics, terms, thread, tokens, work,
+    accounts, announcement, assignments, audit, course, grade_changes, gradebook, home, join_codes, late_work_requests,
+    library, openings, people, policy, regrades, roster_preview, statistics, terms, thread, tokens, work,
 };
 
 use crate::effects::{Change, Effect, FileText, ImportFiles, Made, Message, QuizResults, Read, Work};
-use crate::kept::Typed;
+use crate::grade_drafts::Drafts;
 use crate::model::WorkRef;
 use teams::{team_sets, teams};
 
-pub use data::{PAGE, graded, me, person};
+pub use data::{PAGE_SIZE, grade_from_request, me, person};
 pub use rubrics::{Rubrics, check, rubric};
 
 /// Tue 24 Nov 2026, 12:00 UTC.
@@ -31,51 +32,51 @@ pub const NOW: i64 = 1_795_521_600_000;
 const HOUR: i64 = 3_600_000;
 const DAY: i64 = 24 * HOUR;
 
-/// The way in which it answers.
+/// How the fake cluster responds to requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Mood {
-    /// Not at all, yet.
+pub enum Scenario {
+    /// Never responds, so requests stay pending.
     Silent,
-    /// With what an installation has before anything happened.
+    /// Responds like a new cluster with no data.
     Empty,
-    /// With a course in full swing.
+    /// Responds with sample data from a running course.
     Busy,
-    /// With no: no node can be reached.
+    /// Fails every request as if no node were reachable.
     Down,
 }
 
-/// The cluster.
+/// A fake cluster that returns canned responses and records the changes it receives.
 pub struct Fake {
-    /// The way in which it answers.
-    pub mood: Mood,
-    /// Students of the course.
+    /// How the cluster responds to requests.
+    pub scenario: Scenario,
+    /// The number of students in the course.
     pub students: usize,
-    /// Grades it was given, in their order.
+    /// The grade requests received, in order, each with its idempotency key.
     pub grades: Vec<(String, v1::SetGradeRequest)>,
-    /// Other changes it was given.
+    /// The changes received other than single grades, in order.
     pub changes: Vec<Change>,
-    /// The rubric of the assignment, and the marks given.
+    /// The assignment's rubric and the rubric scores given so far.
     pub rubric: Rubrics,
-    /// The team that handed in each work; none where everyone works alone.
+    /// The team that every submission belongs to, or `None` if students work alone.
     pub team: Option<v1::Team>,
-    /// Everyone handed in late.
+    /// Whether every submission is late.
     pub late: bool,
-    /// Attempts of everyone who handed something in; the last one counts.
+    /// The number of attempts of each student who submitted. The last attempt counts.
     pub attempts: u32,
-    /// The unsaved input on the person's machine.
-    pub kept: Typed,
-    /// The result of automatic tests for everyone's work.
+    /// The unsaved grading input stored on the user's machine.
+    pub drafts: Drafts,
+    /// The automatic test result attached to every submission.
     pub check: Option<v1::Check>,
-    /// The first file of everyone, instead of a program.
+    /// If set, a notebook that replaces the Python file in every submission.
     pub notebook: Option<Notebook>,
 }
 
 impl Fake {
-    /// A cluster in this mood, with twenty students.
-    pub fn new(mood: Mood) -> Self {
+    /// Creates a fake cluster with twenty students.
+    pub fn new(scenario: Scenario) -> Self {
         let (grades, changes) = (Vec::new(), Vec::new());
         Self {
-            mood,
+            scenario,
             students: 20,
             grades,
             changes,
@@ -83,55 +84,59 @@ impl Fake {
             team: None,
             late: false,
             attempts: 1,
-            kept: Typed::new(),
+            drafts: Drafts::new(),
             check: None,
             notebook: None,
         }
     }
 
-    /// Does an effect; none leaves it under way.
+    /// Runs an effect and returns the resulting messages, or `None` if the effect stays pending.
     pub fn answer(&mut self, effect: &Effect) -> Option<Vec<Message>> {
         match effect {
             Effect::Follow => return None,
-            // The person's own machine answers whatever the cluster does.
-            Effect::Recall { hw, .. } => return Some(vec![Message::Recalled(hw.clone(), self.kept.clone())]),
-            Effect::Keep { hw, typed, .. } => {
-                self.kept.clone_from(typed);
+            // Drafts are stored locally, so they work even when the cluster doesn't respond.
+            Effect::LoadDrafts { hw, .. } => return Some(vec![Message::Recalled(hw.clone(), self.drafts.clone())]),
+            Effect::SaveDrafts { hw, drafts, .. } => {
+                self.drafts.clone_from(drafts);
                 return Some(vec![Message::Kept(hw.clone(), true)]);
             }
             _ => {}
         }
-        match self.mood {
-            Mood::Silent => None,
-            Mood::Down => Some(vec![refusal(effect, &down())]),
-            Mood::Empty | Mood::Busy => Some(self.good_news(effect)),
+        match self.scenario {
+            Scenario::Silent => None,
+            Scenario::Down => Some(vec![failure_message(effect, &unreachable_failure())]),
+            Scenario::Empty | Scenario::Busy => Some(self.success_messages(effect)),
         }
     }
 
-    fn good_news(&mut self, effect: &Effect) -> Vec<Message> {
-        let busy = self.mood == Mood::Busy;
+    fn success_messages(&mut self, effect: &Effect) -> Vec<Message> {
+        let busy = self.scenario == Scenario::Busy;
         match effect {
             Effect::Read(read) => self.read(read, busy),
-            Effect::Grade { key, place, request } => {
+            Effect::Grade { key, work_ref, request } => {
                 self.grades.push((key.clone(), request.clone()));
-                vec![Message::Graded { place: place.clone(), key: key.clone(), result: Ok(graded(request)) }]
+                vec![Message::Graded {
+                    place: work_ref.clone(),
+                    key: key.clone(),
+                    result: Ok(grade_from_request(request)),
+                }]
             }
-            Effect::Marks { key, place, request } => {
-                let result = self.rubric.take(request).map(Box::new);
-                vec![Message::Marked { place: place.clone(), key: key.clone(), result }]
+            Effect::Marks { key, work_ref, request } => {
+                let result = self.rubric.set_marks(request).map(Box::new);
+                vec![Message::Marked { place: work_ref.clone(), key: key.clone(), result }]
             }
-            Effect::Note { key, spot, request } => {
-                let result = Ok(self.rubric.note(request));
-                vec![Message::Noted { spot: spot.clone(), key: key.clone(), result }]
+            Effect::LineComment { key, line_ref, request } => {
+                let result = Ok(self.rubric.comment_on_line(request));
+                vec![Message::Noted { spot: line_ref.clone(), key: key.clone(), result }]
             }
             Effect::Hold(place) => vec![Message::Holds(place.hw.clone(), Ok(self.rubric.holds.clone()))],
             Effect::Change { change, .. } => {
                 self.changes.push(change.clone());
-                vec![Message::Changed(Ok(Box::new(made(change))))]
+                vec![Message::Changed(Ok(Box::new(change_result(change))))]
             }
-            Effect::Write { path, .. } => vec![Message::Written(Ok(path.clone()))],
+            Effect::WriteFile { path, .. } => vec![Message::Written(Ok(path.clone()))],
             Effect::Pause => vec![Message::Paused],
-            Effect::Follow | Effect::Recall { .. } | Effect::Keep { .. } => Vec::new(),
+            Effect::Follow | Effect::LoadDrafts { .. } | Effect::SaveDrafts { .. } => Vec::new(),
             Effect::Shared(effect) => vec![Message::Shared(shared_answer(effect, busy))],
         }
     }
@@ -188,7 +193,7 @@ impl Fake {
                 Message::Statistics(Ok(if busy { statistics(hw) } else { v1::GetStatisticsResponse::default() }))
             }
             Read::Overrides(_) => Message::Overrides(Ok(if busy { dates::overrides() } else { Vec::new() })),
-            Read::Requests(_) => Message::Requests(Ok(if busy { requests() } else { Vec::new() })),
+            Read::Requests(_) => Message::Requests(Ok(if busy { late_work_requests() } else { Vec::new() })),
             Read::Audit(_) => Message::Audit(Ok(if busy { audit() } else { Vec::new() })),
             Read::Accesses(_) => Message::Accesses(Ok(if busy { data::accesses() } else { Vec::new() })),
             Read::Items(..) => Message::Items(Ok(if busy { quizzes::items() } else { Vec::new() })),
@@ -202,7 +207,7 @@ impl Fake {
             }
             Read::Outages => Message::Outages(Ok(if busy { dates::outages() } else { Vec::new() })),
             Read::OutagePlan(_) => Message::OutagePlan(Ok(Box::new(if busy {
-                dates::plan()
+                dates::outage_plan()
             } else {
                 v1::PlanOutageExtensionResponse::default()
             }))),
@@ -218,8 +223,8 @@ impl Fake {
             Read::Preview(ImportFiles::Items { course, topics, .. }) => {
                 Message::Preview(Ok(quizzes::preview(course, topics)))
             }
-            Read::Preview(ImportFiles::Copy(wanted)) => Message::Preview(Ok(data::copied(wanted))),
-            Read::Preview(_) => Message::Preview(Ok(preview())),
+            Read::Preview(ImportFiles::Copy(wanted)) => Message::Preview(Ok(data::copy_preview(wanted))),
+            Read::Preview(_) => Message::Preview(Ok(roster_preview())),
             Read::Regrades(_) => Message::Regrades(Ok(if busy { regrades() } else { Vec::new() })),
             Read::GradeChanges(_) => Message::GradeChanges(Ok(if busy { grade_changes() } else { Vec::new() })),
             Read::FinalGrades(_) => Message::FinalGrades(Ok(b"sis_user_id\n".to_vec())),
@@ -227,9 +232,9 @@ impl Fake {
         vec![message]
     }
 
-    /// An attempt, and then its files.
-    fn work(&self, place: &WorkRef, attempt: u32) -> Vec<Message> {
-        let mut work = Work { marking: self.rubric.marking(&place.user), ..work(&place.user) };
+    /// Returns the message for a student's attempt, followed by one message for each of its files.
+    fn work(&self, work_ref: &WorkRef, attempt: u32) -> Vec<Message> {
+        let mut work = Work { marking: self.rubric.marking(&work_ref.user), ..work(&work_ref.user) };
         if work.attempts > 0 {
             (work.attempts, work.counted.attempt) = (self.attempts, self.attempts);
             work.submission.attempt = attempt;
@@ -239,7 +244,7 @@ impl Fake {
         work.submission.late = self.late;
         work.submission.due_at_ms = self.late.then_some(work.submission.submitted_at_ms - HOUR);
         let is_theirs =
-            |row: &v1::SubmissionSummary| row.submitter.as_ref().is_some_and(|who| who.username == place.user);
+            |row: &v1::SubmissionSummary| row.submitter.as_ref().is_some_and(|who| who.username == work_ref.user);
         work.submission.grade = self.submissions().into_iter().find(is_theirs).and_then(|row| row.grade);
         let texts = work.submission.files.iter().map(|file| {
             let text = match &self.notebook {
@@ -250,7 +255,7 @@ impl Fake {
             Message::FileText(file.file_id.clone(), text)
         });
         let texts: Vec<Message> = texts.collect();
-        std::iter::once(Message::Work(place.clone(), Ok(work))).chain(texts).collect()
+        std::iter::once(Message::Work(work_ref.clone(), Ok(work))).chain(texts).collect()
     }
 
     fn submissions(&self) -> Vec<v1::SubmissionSummary> {
@@ -261,7 +266,7 @@ impl Fake {
         let person = person(at);
         let given = self.grades.iter().rev().find(|(_, request)| request.user == person.username);
         let grade = match (given, at) {
-            (Some((_, request)), _) => Some(graded(request)),
+            (Some((_, request)), _) => Some(grade_from_request(request)),
             (None, 3) => Some(v1::Grade {
                 score: 8 * POINT,
                 feedback: "Well argued.".into(),
@@ -296,7 +301,7 @@ impl Fake {
 const CODE: &str = "def minutes(hours, rest):\n    return 60 * hours + rest\n\nprint(minutes(21, 17))\n";
 
 #[allow(clippy::too_many_lines, reason = "one arm for each change")]
-fn made(change: &Change) -> Made {
+fn change_result(change: &Change) -> Made {
     match change {
         Change::CopyCourse(wanted) => Made::CopyCourse(wanted.to.clone()),
         Change::CreateCourse(_) => Made::CreateCourse(v1::CreateCourseResponse { course: Some(course()) }),
@@ -404,7 +409,9 @@ fn made(change: &Change) -> Made {
         Change::SetQuiz(request) => {
             Made::SetQuiz(v1::SetQuizResponse { revision: request.base_revision + 1, points_possible: 6 * POINT })
         }
-        Change::ExtendForOutage(_) => Made::ExtendForOutage(v1::ExtendForOutageResponse { moved: dates::plan().moved }),
+        Change::ExtendForOutage(_) => {
+            Made::ExtendForOutage(v1::ExtendForOutageResponse { moved: dates::outage_plan().moved })
+        }
         Change::CreateUser(_) => Made::CreateUser(v1::CreateUserResponse { user: accounts().pop() }),
         Change::UpdateUser(_) => Made::UpdateUser(v1::UpdateUserResponse { user: accounts().pop() }),
         Change::LinkAccount(_) => Made::LinkAccount(v1::LinkAccountResponse { link: links().pop() }),
@@ -434,7 +441,7 @@ fn links() -> Vec<v1::AccountLink> {
 
 fn shared_answer(effect: &shared::Effect, busy: bool) -> shared::Message {
     match effect {
-        shared::Effect::Talk(effect) => shared::Message::Talk(talk_answer(effect, busy)),
+        shared::Effect::Discussion(effect) => shared::Message::Discussion(threads_answer(effect, busy)),
         shared::Effect::Material(material::Effect::List { .. }) => {
             let library = if busy { library() } else { material::Library::default() };
             shared::Message::Material(material::Message::Listed(Ok(library)))
@@ -443,16 +450,22 @@ fn shared_answer(effect: &shared::Effect, busy: bool) -> shared::Message {
         shared::Effect::Account(effect) => shared::Message::Account(match effect {
             account::Effect::Tokens => account::Message::Tokens(Ok(if busy { tokens() } else { Vec::new() })),
             account::Effect::RevokeToken { .. } => account::Message::Revoked(Ok(())),
-            account::Effect::Answer { .. } => account::Message::Answered(Ok(v1::EnrollmentState::Active)),
-            _ => account::Message::Left(Ok(())),
+            account::Effect::AnswerInvitation { .. } => {
+                account::Message::InvitationAnswered(Ok(v1::EnrollmentState::Active))
+            }
+            _ => account::Message::SignOutFinished(Ok(())),
         }),
-        shared::Effect::News(notifications::Effect::List) => {
-            shared::Message::News(notifications::Message::Listed(Ok(if busy { dates::news() } else { Vec::new() })))
+        shared::Effect::Notifications(notifications::Effect::List) => {
+            shared::Message::Notifications(notifications::Message::Listed(Ok(if busy {
+                dates::notifications()
+            } else {
+                Vec::new()
+            })))
         }
-        shared::Effect::News(_) => shared::Message::News(notifications::Message::Marked(Ok(()))),
+        shared::Effect::Notifications(_) => shared::Message::Notifications(notifications::Message::Marked(Ok(()))),
         shared::Effect::Search(effect) => shared::Message::Search(match effect {
             search::Effect::Find { .. } => {
-                search::Message::Found(Ok(if busy { dates::found() } else { v1::SearchResponse::default() }))
+                search::Message::Found(Ok(if busy { dates::search_results() } else { v1::SearchResponse::default() }))
             }
             search::Effect::Material { .. } => search::Message::Material(Ok(Box::default())),
         }),
@@ -465,7 +478,7 @@ fn shared_answer(effect: &shared::Effect, busy: bool) -> shared::Message {
     }
 }
 
-fn talk_answer(effect: &talk::Effect, busy: bool) -> talk::Message {
+fn threads_answer(effect: &discussion::Effect, busy: bool) -> discussion::Message {
     let question = v1::ThreadMessage {
         number: 1,
         author: Some(person(0)),
@@ -475,30 +488,32 @@ fn talk_answer(effect: &talk::Effect, busy: bool) -> talk::Message {
         ..Default::default()
     };
     match effect {
-        talk::Effect::Threads { .. } => talk::Message::Threads(Ok(if busy { vec![thread()] } else { Vec::new() })),
-        talk::Effect::Thread { .. } => {
-            talk::Message::Thread(Ok(talk::Conversation { thread: thread(), messages: vec![question] }))
+        discussion::Effect::Threads { .. } => {
+            discussion::Message::Threads(Ok(if busy { vec![thread()] } else { Vec::new() }))
         }
-        talk::Effect::Announcements { .. } => {
-            talk::Message::Announcements(Ok(if busy { vec![announcement()] } else { Vec::new() }))
+        discussion::Effect::Thread { .. } => {
+            discussion::Message::Thread(Ok(discussion::Conversation { thread: thread(), messages: vec![question] }))
         }
-        talk::Effect::Announcement { .. } => talk::Message::Announcement(Ok(announcement())),
-        talk::Effect::Cited { .. } => talk::Message::Cited(Ok((v1::Material::default(), 1))),
-        talk::Effect::AskTutor { .. } => unreachable!("the staff do not ask the tutor"),
-        talk::Effect::Recall { .. } | talk::Effect::Keep { .. } | talk::Effect::Forget { .. } => {
-            talk::Message::Recalled(None)
+        discussion::Effect::Announcements { .. } => {
+            discussion::Message::Announcements(Ok(if busy { vec![announcement()] } else { Vec::new() }))
         }
-        talk::Effect::MarkRead(_) => talk::Message::Marked(Ok(())),
-        talk::Effect::Change { change, .. } => talk::Message::Changed(Ok(match change {
-            talk::Change::AskRegrade(_) => unreachable!("students ask for regrades"),
-            talk::Change::Ask(_)
-            | talk::Change::SetState(_)
-            | talk::Change::HandOver(_)
-            | talk::Change::Hide(_)
-            | talk::Change::Publish { .. }
-            | talk::Change::MakePrivate(_) => talk::Made::Thread(thread()),
-            talk::Change::Endorse(_) => talk::Made::Endorsed(question),
-            talk::Change::Reply(request) => talk::Made::Message {
+        discussion::Effect::Announcement { .. } => discussion::Message::Announcement(Ok(announcement())),
+        discussion::Effect::Cited { .. } => discussion::Message::Cited(Ok((v1::Material::default(), 1))),
+        discussion::Effect::AskTutor { .. } => unreachable!("the staff do not ask the tutor"),
+        discussion::Effect::LoadDraft { .. }
+        | discussion::Effect::SaveDraft { .. }
+        | discussion::Effect::DeleteDraft { .. } => discussion::Message::DraftLoaded(None),
+        discussion::Effect::MarkRead(_) => discussion::Message::Marked(Ok(())),
+        discussion::Effect::Change { change, .. } => discussion::Message::Changed(Ok(match change {
+            discussion::Change::AskRegrade(_) => unreachable!("students ask for regrades"),
+            discussion::Change::Ask(_)
+            | discussion::Change::SetState(_)
+            | discussion::Change::HandOver(_)
+            | discussion::Change::Hide(_)
+            | discussion::Change::Publish { .. }
+            | discussion::Change::MakePrivate(_) => discussion::ChangeResult::Thread(thread()),
+            discussion::Change::Endorse(_) => discussion::ChangeResult::Endorsed(question),
+            discussion::Change::Reply(request) => discussion::ChangeResult::Message {
                 thread: Box::new(v1::Thread { state: v1::ThreadState::Answered.into(), ..thread() }),
                 message: Box::new(v1::ThreadMessage {
                     number: 2,
@@ -507,45 +522,49 @@ fn talk_answer(effect: &talk::Effect, busy: bool) -> talk::Message {
                     ..question
                 }),
             },
-            talk::Change::Announce(_) | talk::Change::Edit(_) => talk::Made::Announcement(announcement()),
-            talk::Change::Delete(_) => talk::Made::Deleted,
+            discussion::Change::Announce(_) | discussion::Change::Edit(_) => {
+                discussion::ChangeResult::Announcement(announcement())
+            }
+            discussion::Change::Delete(_) => discussion::ChangeResult::Deleted,
         })),
     }
 }
 
-/// The answer to an effect that fails.
-fn refusal(effect: &Effect, failure: &Failure) -> Message {
+/// Returns the message that reports an effect's failure.
+fn failure_message(effect: &Effect, failure: &Failure) -> Message {
     let failure = failure.clone();
     match effect {
         Effect::Read(read) => read.clone().refused(failure),
-        Effect::Change { .. } | Effect::Follow | Effect::Recall { .. } | Effect::Keep { .. } => {
+        Effect::Change { .. } | Effect::Follow | Effect::LoadDrafts { .. } | Effect::SaveDrafts { .. } => {
             Message::Changed(Err(failure))
         }
-        Effect::Grade { key, place, .. } | Effect::Marks { key, place, .. } => {
-            Message::GradeWaits { place: place.clone(), key: key.clone(), failure }
+        Effect::Grade { key, work_ref, .. } | Effect::Marks { key, work_ref, .. } => {
+            Message::GradeWaits { place: work_ref.clone(), key: key.clone(), failure }
         }
-        Effect::Note { key, spot, .. } => Message::Noted { spot: spot.clone(), key: key.clone(), result: Err(failure) },
+        Effect::LineComment { key, line_ref, .. } => {
+            Message::Noted { spot: line_ref.clone(), key: key.clone(), result: Err(failure) }
+        }
         Effect::Hold(place) => Message::Holds(place.hw.clone(), Err(failure)),
-        Effect::Write { .. } => Message::Written(Err(failure)),
+        Effect::WriteFile { .. } => Message::Written(Err(failure)),
         Effect::Pause => Message::Paused,
-        Effect::Shared(effect) => Message::Shared(shared_refusal(effect, failure)),
+        Effect::Shared(effect) => Message::Shared(shared_failure_message(effect, failure)),
     }
 }
 
-fn shared_refusal(effect: &shared::Effect, failure: Failure) -> shared::Message {
+fn shared_failure_message(effect: &shared::Effect, failure: Failure) -> shared::Message {
     match effect {
-        shared::Effect::Talk(effect) => shared::Message::Talk(match effect {
-            talk::Effect::Threads { .. } => talk::Message::Threads(Err(failure)),
-            talk::Effect::Thread { .. } => talk::Message::Thread(Err(failure)),
-            talk::Effect::Announcements { .. } => talk::Message::Announcements(Err(failure)),
-            talk::Effect::Announcement { .. } => talk::Message::Announcement(Err(failure)),
-            talk::Effect::Cited { .. } => talk::Message::Cited(Err(failure)),
-            talk::Effect::AskTutor { .. } => talk::Message::Tutor(talk::News::Failed(failure)),
-            talk::Effect::Recall { .. } | talk::Effect::Keep { .. } | talk::Effect::Forget { .. } => {
-                talk::Message::Recalled(None)
-            }
-            talk::Effect::MarkRead(_) => talk::Message::Marked(Err(failure)),
-            talk::Effect::Change { .. } => talk::Message::Changed(Err(failure)),
+        shared::Effect::Discussion(effect) => shared::Message::Discussion(match effect {
+            discussion::Effect::Threads { .. } => discussion::Message::Threads(Err(failure)),
+            discussion::Effect::Thread { .. } => discussion::Message::Thread(Err(failure)),
+            discussion::Effect::Announcements { .. } => discussion::Message::Announcements(Err(failure)),
+            discussion::Effect::Announcement { .. } => discussion::Message::Announcement(Err(failure)),
+            discussion::Effect::Cited { .. } => discussion::Message::Cited(Err(failure)),
+            discussion::Effect::AskTutor { .. } => discussion::Message::Tutor(discussion::TutorUpdate::Failed(failure)),
+            discussion::Effect::LoadDraft { .. }
+            | discussion::Effect::SaveDraft { .. }
+            | discussion::Effect::DeleteDraft { .. } => discussion::Message::DraftLoaded(None),
+            discussion::Effect::MarkRead(_) => discussion::Message::Marked(Err(failure)),
+            discussion::Effect::Change { .. } => discussion::Message::Changed(Err(failure)),
         }),
         shared::Effect::Material(material::Effect::List { .. }) => {
             shared::Message::Material(material::Message::Listed(Err(failure)))
@@ -554,13 +573,15 @@ fn shared_refusal(effect: &shared::Effect, failure: Failure) -> shared::Message 
         shared::Effect::Account(effect) => shared::Message::Account(match effect {
             account::Effect::Tokens => account::Message::Tokens(Err(failure)),
             account::Effect::RevokeToken { .. } => account::Message::Revoked(Err(failure)),
-            account::Effect::Answer { .. } => account::Message::Answered(Err(failure)),
-            _ => account::Message::Left(Err(failure)),
+            account::Effect::AnswerInvitation { .. } => account::Message::InvitationAnswered(Err(failure)),
+            _ => account::Message::SignOutFinished(Err(failure)),
         }),
-        shared::Effect::News(notifications::Effect::List) => {
-            shared::Message::News(notifications::Message::Listed(Err(failure)))
+        shared::Effect::Notifications(notifications::Effect::List) => {
+            shared::Message::Notifications(notifications::Message::Listed(Err(failure)))
         }
-        shared::Effect::News(_) => shared::Message::News(notifications::Message::Marked(Err(failure))),
+        shared::Effect::Notifications(_) => {
+            shared::Message::Notifications(notifications::Message::Marked(Err(failure)))
+        }
         shared::Effect::Search(effect) => shared::Message::Search(match effect {
             search::Effect::Find { .. } => search::Message::Found(Err(failure)),
             search::Effect::Material { .. } => search::Message::Material(Err(failure)),
@@ -572,8 +593,8 @@ fn shared_refusal(effect: &shared::Effect, failure: Failure) -> shared::Message 
     }
 }
 
-/// No node answers.
-pub fn down() -> Failure {
+/// Returns the failure that a call gets when no node is reachable.
+pub fn unreachable_failure() -> Failure {
     Failure {
         message: "the cluster cannot be reached: 127.0.0.1:7600: connection refused".into(),
         advice: "check the address and that the cluster runs".into(),
@@ -582,7 +603,7 @@ pub fn down() -> Failure {
     }
 }
 
-/// Something of this kind changed in the course.
+/// Returns a server event of the given kind for the sample course.
 pub fn event(kind: v1::EventKind) -> Changed {
     WatchItem::Event(v1::WatchEvent { index: 1, kind: kind.into(), course_id: "c1".into(), ..Default::default() })
 }

@@ -1,4 +1,4 @@
-//! The bank of the course, and a quiz that was taken.
+//! Fixtures for the course's question bank and for a quiz that students have taken.
 
 use lectern_proto::v1::{ItemContent, ItemKind, ItemOption, QuizAttemptState};
 use lectern_proto::{POINT, v1};
@@ -6,7 +6,7 @@ use lectern_proto::{POINT, v1};
 use super::{HOUR, NOW, person};
 use crate::effects::{Change, Preview, QuizResults};
 
-/// Three items.
+/// Returns three questions: one multiple-choice, one numeric and one short-text.
 pub fn items() -> Vec<v1::Item> {
     let content = |kind: ItemKind, prompt: &str, topics: &[&str]| ItemContent {
         kind: kind.into(),
@@ -42,7 +42,7 @@ pub fn items() -> Vec<v1::Item> {
     (1..).zip([choice, numeric, text]).map(item).collect()
 }
 
-/// Returns what a quiz of them came to.
+/// Returns the results of a quiz made of the three questions from `items`.
 pub fn results() -> QuizResults {
     let settings = v1::QuizSettings {
         entries: (1..=3).map(|item| v1::QuizEntry { item, points: 2 * POINT, ..Default::default() }).collect(),
@@ -62,15 +62,15 @@ pub fn results() -> QuizResults {
         points_possible: 6 * POINT,
         ..Default::default()
     };
-    let attempt = |at: usize, state: QuizAttemptState, score: Option<i64>| v1::QuizAttempt {
-        student: Some(person(at)),
+    let attempt = |student: usize, state: QuizAttemptState, score: Option<i64>| v1::QuizAttempt {
+        student: Some(person(student)),
         attempt: 1,
         state: state.into(),
         score: score.map(|score| score * POINT),
         questions_total: 3,
         questions_answered: 2,
         points_possible: 6 * POINT,
-        timed_out: at == 2,
+        timed_out: student == 2,
         ..Default::default()
     };
     let statistics = |item: u32, prompt: &str, right: u32, discrimination, chosen: &[u32]| v1::ItemStatistics {
@@ -105,7 +105,7 @@ pub fn results() -> QuizResults {
     }
 }
 
-/// Returns what a student answered.
+/// Returns a completed quiz attempt with one wrong answer.
 pub fn attempt(user: &str, attempt: u32) -> v1::QuizAttempt {
     let question = v1::Question {
         number: 1,
@@ -131,7 +131,7 @@ pub fn attempt(user: &str, attempt: u32) -> v1::QuizAttempt {
     }
 }
 
-/// A file with one question for the bank, and one of a kind that it does not have.
+/// Returns the preview of a question import. One question is added, and one is skipped because its kind is unsupported.
 pub fn preview(course: &str, topics: &[String]) -> Preview {
     let item = ItemContent { topics: topics.to_vec(), ..items().swap_remove(0).content.unwrap_or_default() };
     let row = |line: u64, action: v1::ImportAction, subject: &str, message: &str| v1::ImportRow {
@@ -145,7 +145,7 @@ pub fn preview(course: &str, topics: &[String]) -> Preview {
             row(0, v1::ImportAction::Create, "choice", &item.prompt),
             row(9, v1::ImportAction::Unspecified, "", "an essay is handed in, and not asked in a quiz"),
         ],
-        sums: vec![(1, "added"), (1, "left out")],
+        counts: vec![(1, "added"), (1, "left out")],
         change: Change::CreateItems(v1::CreateItemsRequest {
             course: course.into(),
             items: vec![item],
@@ -154,7 +154,7 @@ pub fn preview(course: &str, topics: &[String]) -> Preview {
     }
 }
 
-/// Returns where the course stands.
+/// Returns how well the students are doing in each of three topics.
 pub fn topics() -> Vec<v1::TopicStanding> {
     let topic = |topic: &str, (students, struggling, secure), percent, right| v1::TopicStanding {
         topic: topic.into(),

@@ -1,4 +1,4 @@
-//! A rubric, and the marks that are given by it.
+//! Fixtures for rubrics, graders and automatic tests, and the fake cluster's rubric grading.
 
 use std::collections::BTreeMap;
 
@@ -8,22 +8,22 @@ use lectern_tui_kit::remote::Failure;
 
 use super::NOW;
 
-/// The rubric, everyone's marks, and who else is grading.
+/// The fake cluster's grading state: the rubric, the students' rubric scores, other graders and line comments.
 #[derive(Default)]
 pub struct Rubrics {
-    /// Without criteria: there is none.
+    /// The assignment's rubric. If it has no criteria, the assignment has no rubric.
     pub rubric: v1::Rubric,
-    /// By username.
+    /// Each student's rubric scores, by username.
     pub markings: BTreeMap<String, v1::Marking>,
-    /// Requests, in their order.
-    pub taken: Vec<v1::SetMarksRequest>,
-    /// The other graders.
+    /// The accepted `SetMarks` requests, oldest first.
+    pub mark_requests: Vec<v1::SetMarksRequest>,
+    /// The submissions that other graders are working on.
     pub holds: Vec<v1::GradingHold>,
-    /// Comments on lines, in their order.
-    pub notes: Vec<v1::CommentOnLineRequest>,
+    /// The received line comment requests, oldest first.
+    pub comment_requests: Vec<v1::CommentOnLineRequest>,
 }
 
-/// Two graders at work.
+/// Returns the grading progress of two graders.
 pub fn progress() -> v1::GetGradingProgressResponse {
     let grader = |username: &str, name: &str, students: u32, graded: u32, mean: Option<i64>| v1::GraderProgress {
         grader: Some(v1::PersonRef { username: username.into(), name: name.into(), ..Default::default() }),
@@ -37,7 +37,7 @@ pub fn progress() -> v1::GetGradingProgressResponse {
     v1::GetGradingProgressResponse { graders, unassigned: 1 }
 }
 
-/// Comments that are kept.
+/// Returns two saved comments, one private and one shared.
 pub fn comments() -> Vec<v1::SavedComment> {
     let comment = |id: &str, text: &str, shared| v1::SavedComment {
         comment_id: id.into(),
@@ -49,7 +49,7 @@ pub fn comments() -> Vec<v1::SavedComment> {
     vec![comment("k1", "Say why it is so.", false), comment("k2", "See page 12 of the notes.", true)]
 }
 
-/// Automatic tests at work.
+/// Returns a checker that has some checks waiting, one running and the rest finished.
 pub fn checker() -> v1::GetCheckerResponse {
     let file = v1::FileRef { name: "hw1.zip".into(), ..Default::default() };
     let settings = v1::CheckerSettings { scores: v1::CheckScores::Grade.into(), ..Default::default() };
@@ -67,7 +67,7 @@ pub fn checker() -> v1::GetCheckerResponse {
     v1::GetCheckerResponse { checker: Some(checker), counts: Some(counts), runners: 1, ..Default::default() }
 }
 
-/// Returns a result of automatic tests: one that passed, and a hidden one that did not.
+/// Returns a check in which a visible test passed and a hidden test failed.
 pub fn check() -> v1::Check {
     let test = |name: &str, passed, visibility: v1::TestVisibility, output: &str| v1::TestResult {
         name: name.into(),
@@ -86,7 +86,8 @@ pub fn check() -> v1::Check {
     v1::Check { state: v1::CheckState::Checked.into(), attempt: 1, report: Some(report), ..Default::default() }
 }
 
-/// A rubric of 10 points: one of three levels, and what is deducted.
+/// Returns a 10-point rubric with three criteria: one with levels to choose from, one with deductions and one without
+/// levels.
 pub fn rubric() -> v1::Rubric {
     let level = |key: &str, title: &str, points: i64| v1::RatingLevel {
         key: key.into(),
@@ -120,17 +121,17 @@ pub fn rubric() -> v1::Rubric {
 }
 
 impl Rubrics {
-    /// The marks of a student; none where there is no rubric.
+    /// Returns a student's rubric scores, or `None` if the assignment has no rubric.
     pub fn marking(&self, user: &str) -> Option<v1::Marking> {
-        let begun = || v1::Marking { attempt: 1, ..Default::default() };
-        (!self.rubric.criteria.is_empty()).then(|| self.markings.get(user).cloned().unwrap_or_else(begun))
+        let empty_marking = || v1::Marking { attempt: 1, ..Default::default() };
+        (!self.rubric.criteria.is_empty()).then(|| self.markings.get(user).cloned().unwrap_or_else(empty_marking))
     }
 
-    /// Takes a comment on a line.
-    pub fn note(&mut self, request: &v1::CommentOnLineRequest) -> Vec<v1::LineComment> {
-        self.notes.push(request.clone());
+    /// Records a line comment request and returns the resulting comment. Returns no comment if the text is empty.
+    pub fn comment_on_line(&mut self, request: &v1::CommentOnLineRequest) -> Vec<v1::LineComment> {
+        self.comment_requests.push(request.clone());
         let comment = v1::LineComment {
-            comment_id: format!("n{}", self.notes.len()),
+            comment_id: format!("n{}", self.comment_requests.len()),
             file_id: request.file_id.clone(),
             cell: request.cell,
             line: request.line,
@@ -141,25 +142,26 @@ impl Rubrics {
         if request.text.is_empty() { Vec::new() } else { vec![comment] }
     }
 
-    /// Takes marks as the cluster does: each on its revision.
-    pub fn take(&mut self, request: &v1::SetMarksRequest) -> Result<v1::SetMarksResponse, Failure> {
+    /// Saves rubric scores as the real cluster does. Fails with `STALE_REVISION` if a score's base revision is out of
+    /// date.
+    pub fn set_marks(&mut self, request: &v1::SetMarksRequest) -> Result<v1::SetMarksResponse, Failure> {
         let mut marking = self.marking(&request.user).unwrap_or_default();
         for change in &request.marks {
             let criterion = self.rubric.criteria.iter().find(|it| it.key == change.criterion).expect("a criterion");
-            let at = marking.marks.iter().position(|mark| mark.criterion == change.criterion);
-            let revision = at.map_or(0, |at| marking.marks[at].revision);
+            let index = marking.marks.iter().position(|mark| mark.criterion == change.criterion);
+            let revision = index.map_or(0, |index| marking.marks[index].revision);
             if change.base_revision != revision {
-                let words = format!(
+                let message = format!(
                     "Tom Thumb (tom) marked `{}` in between and gave 0; look at it, then mark it anew",
                     criterion.title
                 );
-                return Err(Failure { reason: "STALE_REVISION".into(), ..Failure::local(&words) });
+                return Err(Failure { reason: "STALE_REVISION".into(), ..Failure::local(&message) });
             }
-            let worth = arithmetic::points(criterion, |key| change.levels.iter().any(|level| level == key));
+            let level_points = arithmetic::points(criterion, |key| change.levels.iter().any(|level| level == key));
             let mark = v1::CriterionMark {
                 criterion: change.criterion.clone(),
                 levels: change.levels.clone(),
-                points: change.points.or(worth).unwrap_or(0),
+                points: change.points.or(level_points).unwrap_or(0),
                 by_hand: change.points.is_some(),
                 comment: change.comment.clone(),
                 grader: Some(v1::PersonRef {
@@ -172,8 +174,8 @@ impl Rubrics {
                 cleared: change.clear,
                 ..Default::default()
             };
-            match at {
-                Some(at) => marking.marks[at] = mark,
+            match index {
+                Some(index) => marking.marks[index] = mark,
                 None => marking.marks.push(mark),
             }
         }
@@ -182,16 +184,16 @@ impl Rubrics {
             (marking.adjustment, marking.feedback) = (overall.adjustment, overall.feedback.clone());
             marking.waive_late = overall.waive_late;
         }
-        let of = |it: &v1::Criterion| marking.marks.iter().find(|mark| mark.criterion == it.key && !mark.cleared);
-        let (sum, complete) = arithmetic::total(&self.rubric.criteria, |it| of(it).map(|mark| mark.points));
+        let mark_for = |it: &v1::Criterion| marking.marks.iter().find(|mark| mark.criterion == it.key && !mark.cleared);
+        let (sum, complete) = arithmetic::total(&self.rubric.criteria, |it| mark_for(it).map(|mark| mark.points));
         marking.complete = complete;
-        self.taken.push(request.clone());
+        self.mark_requests.push(request.clone());
         self.markings.insert(request.user.clone(), marking.clone());
         let grade = v1::Grade {
             score: sum + marking.adjustment,
             attempt: request.attempt,
             grade_matches_current_submission: true,
-            revision: self.taken.len() as u64,
+            revision: self.mark_requests.len() as u64,
             ..Default::default()
         };
         Ok(v1::SetMarksResponse { marking: Some(marking), grade: complete.then_some(grade) })

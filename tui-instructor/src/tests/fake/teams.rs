@@ -1,11 +1,11 @@
-//! Teams of the course.
+//! Fixtures for the course's teams.
 
 use lectern_proto::v1;
 
 use super::person;
 use crate::effects::{Change, Preview};
 
-/// A set that the staff make, and one that students sign up for.
+/// Returns two team sets: one assigned by staff and one with self sign-up.
 pub fn team_sets() -> Vec<v1::TeamSet> {
     let set = |name: &str, self_sign_up| v1::TeamSet {
         set_id: format!("set-{name}"),
@@ -18,23 +18,23 @@ pub fn team_sets() -> Vec<v1::TeamSet> {
     vec![set("labs", false), set("projects", true)]
 }
 
-/// Five teams of four.
+/// Returns five teams of four students each.
 pub fn teams() -> Vec<v1::Team> {
-    let team = |at: usize| v1::Team {
-        team_id: format!("team-{at}"),
-        name: format!("Team {}", at + 1),
-        members: (0..4).map(|member| person(at + member * 5)).collect(),
+    let team = |index: usize| v1::Team {
+        team_id: format!("team-{index}"),
+        name: format!("Team {}", index + 1),
+        members: (0..4).map(|member| person(index + member * 5)).collect(),
         revision: 3,
     };
     (0..5).map(team).collect()
 }
 
-/// Returns what a file with two students comes to.
+/// Returns the preview of a team import in which one student moves and one is unchanged.
 pub fn preview(course: &str, team_set: &str) -> Preview {
-    let row = |at: u64, action: v1::ImportAction, message: &str| v1::ImportRow {
-        line: at + 2,
+    let row = |index: u64, action: v1::ImportAction, message: &str| v1::ImportRow {
+        line: index + 2,
         action: action.into(),
-        subject: person(usize::try_from(at).unwrap_or(0)).username,
+        subject: person(usize::try_from(index).unwrap_or(0)).username,
         message: message.into(),
     };
     let request = v1::ImportTeamsRequest {
@@ -49,6 +49,6 @@ pub fn preview(course: &str, team_set: &str) -> Preview {
             row(0, v1::ImportAction::Update, "moves from Team 1 to Team 2"),
             row(1, v1::ImportAction::Unchanged, "is in Team 2"),
         ],
-        sums: vec![(1, "moved"), (1, "unchanged")],
+        counts: vec![(1, "moved"), (1, "unchanged")],
     }
 }

@@ -1,5 +1,7 @@
-//! Writing the text of a submission. What is typed is kept on this machine at once and on the server a moment later; both
-//! states are told in words, and a version of another device is kept beside this one.
+//! The draft screen, where the student writes the text of a submission.
+//!
+//! Edits are saved locally at once, and on the server shortly after. A status line shows the state of both copies. If
+//! another device saves a conflicting version, both versions are kept.
 
 mod saving;
 
@@ -16,145 +18,148 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use crate::actions::{DRAFT_SCOPE, EXTERNAL, HAND_IN_DRAFT, OTHER_VERSION, TYPE};
+use crate::actions::{DRAFT_SCOPE, EXTERNAL_EDITOR, SHOW_VERSIONS, SUBMIT_DRAFT, TYPE};
 use crate::effects::{Effect, Message};
-use crate::model::{AssignmentRef, HandOver, Model};
+use crate::model::{AssignmentRef, Model, ScreenResult};
 use crate::program::Student;
 use crate::screens::history::History;
-use crate::screens::submit::HandIn;
+use crate::screens::submit::SubmitScreen;
 use crate::screens::version::Version;
 use crate::words;
 
 use saving::{Local, Remote};
 
-/// The longest text where the assignment sets no limit.
+/// The maximum text size if the assignment sets no limit.
 const MAX_BYTES: u64 = 1 << 20;
 
-/// Text typed before this machine's draft was read. It belongs after that draft.
+/// Input received before the local draft has loaded. It is replayed once the draft is in the editor.
 #[derive(Debug)]
-enum Early {
+enum BufferedInput {
     Key(KeyEvent),
     Paste(String),
 }
 
-/// The draft.
+/// The editor screen for an assignment's draft.
 pub struct Draft {
-    place: AssignmentRef,
+    assignment_ref: AssignmentRef,
     username: String,
     editor: Editor,
     typing: bool,
     local: Local,
     remote: Remote,
-    /// The answers to opening it are awaited under this number.
+    /// The id of the `OpenDraft` request, which loads the local and server drafts.
     opening: RequestId,
-    /// Some while the draft of this machine is being read.
-    early: Option<Vec<Early>>,
-    /// The server's turn comes when this is over.
+    /// Input waiting for the local draft to load. `None` once it has loaded.
+    buffered_input: Option<Vec<BufferedInput>>,
+    /// The timer for the next server save, or for retrying a failed load.
     pause: Option<RequestId>,
-    /// The person's own editor has the text.
-    editing_outside: Option<RequestId>,
+    /// The pending request while the text is open in an external editor.
+    external_edit: Option<RequestId>,
 }
 
 impl Draft {
-    /// The draft for an assignment.
-    pub fn new(place: AssignmentRef) -> Self {
+    /// Creates the screen. The draft is loaded when the screen opens.
+    pub fn new(assignment_ref: AssignmentRef) -> Self {
         Self {
-            place,
+            assignment_ref,
             username: String::new(),
             editor: Editor::new(""),
             typing: true,
             local: Local::default(),
             remote: Remote::default(),
             opening: RequestId::default(),
-            early: Some(Vec::new()),
+            buffered_input: Some(Vec::new()),
             pause: None,
-            editing_outside: None,
+            external_edit: None,
         }
     }
 
-    /// Lets the editor do something; what it changed is kept.
-    fn edited<T>(&mut self, edit: impl FnOnce(&mut Editor) -> T, cx: &mut Cx<'_, Student>) -> T {
+    /// Runs `edit` on the editor, and saves the draft if the text changed.
+    fn apply_edit<T>(&mut self, edit: impl FnOnce(&mut Editor) -> T, cx: &mut Cx<'_, Student>) -> T {
         let before = self.editor.revision();
         let done = edit(&mut self.editor);
         if self.editor.revision() != before {
-            self.touched(cx);
+            self.text_changed(cx);
         }
         done
     }
 
-    fn edited_outside(&mut self, text: Result<String, Failure>, cx: &mut Cx<'_, Student>) {
+    fn apply_external_edit(&mut self, text: Result<String, Failure>, cx: &mut Cx<'_, Student>) {
         match text {
-            // Editors end a file with a newline.
+            // Strip the trailing newline that editors add.
             Ok(text) => {
                 let text = text.strip_suffix('\n').unwrap_or(&text);
                 if text != self.editor.text() {
                     self.editor.replace(text);
-                    self.touched(cx);
+                    self.text_changed(cx);
                 }
             }
             Err(failure) => cx.toast(Tone::Bad, failure.sentence()),
         }
     }
 
-    fn hand_in(&mut self, cx: &mut Cx<'_, Student>) {
-        self.keep(cx);
-        self.save(cx);
-        cx.push(HandIn::new(self.place.clone(), self.editor.text(), Vec::new()));
+    fn submit(&mut self, cx: &mut Cx<'_, Student>) {
+        self.save_local(cx);
+        self.save_remote(cx);
+        cx.push(SubmitScreen::new(self.assignment_ref.clone(), self.editor.text(), Vec::new()));
     }
 
-    /// Returns how it stands on this machine. A letter is kept within milliseconds: only the mark changes meanwhile, so
-    /// that the line stays calm while one types.
-    fn local_words(&self, canvas: &Canvas<'_>) -> Vec<Span<'static>> {
-        let (theme, glyphs) = (canvas.look.theme, canvas.look.glyphs);
+    /// Returns the local save status. A local save takes only milliseconds, so just the icon changes while it runs.
+    /// This keeps the line from flickering during typing.
+    fn local_status(&self, canvas: &Canvas<'_>) -> Vec<Span<'static>> {
+        let (theme, glyphs) = (canvas.ctx.theme, canvas.ctx.glyphs);
         let saved = |mark| vec![mark, Span::styled(" saved here", theme.good)];
         match &self.local {
             Local { failure: Some(failure), .. } => {
-                let words = format!("{} not saved here: {}", glyphs.failed, text::clean(&failure.message));
-                vec![Span::styled(words, theme.bad)]
+                let message = format!("{} not saved here: {}", glyphs.failed, text::clean(&failure.message));
+                vec![Span::styled(message, theme.bad)]
             }
-            Local { has: None, keeping: None, .. } => vec![Span::styled("nothing saved here yet", theme.dim)],
-            Local { has, .. } if *has == Some(self.editor.revision()) => saved(Span::styled(glyphs.done, theme.good)),
+            Local { saved_revision: None, saving: None, .. } => vec![Span::styled("nothing saved here yet", theme.dim)],
+            Local { saved_revision, .. } if *saved_revision == Some(self.editor.revision()) => {
+                saved(Span::styled(glyphs.done, theme.good))
+            }
             Local { slow: true, .. } => vec![Span::styled("saving here …", theme.info)],
             Local { .. } => saved(Span::styled(glyphs.pending, theme.info)),
         }
     }
 
-    /// Returns how it stands on the server.
-    fn remote_words(&self, canvas: &Canvas<'_>) -> Span<'static> {
-        let (theme, glyphs) = (canvas.look.theme, canvas.look.glyphs);
-        let why = |failure: &Failure| text::clean(&placeholders::sentence(failure));
+    /// Returns the server save status.
+    fn remote_status(&self, canvas: &Canvas<'_>) -> Span<'static> {
+        let (theme, glyphs) = (canvas.ctx.theme, canvas.ctx.glyphs);
+        let why = |failure: &Failure| text::clean(&placeholders::failure_message(failure));
         let saving = Span::styled("saving on the server …", theme.info);
         match &self.remote {
-            Remote { waits: Some(failure), .. } => {
+            Remote { retry_error: Some(failure), .. } => {
                 Span::styled(format!("not on the server yet, trying again: {}", why(failure)), theme.warn)
             }
             Remote { saving: Some(_), .. } => saving,
-            Remote { failure: Some(failure), known: true, .. } => {
+            Remote { failure: Some(failure), loaded: true, .. } => {
                 Span::styled(format!("{} not on the server: {}", glyphs.failed, why(failure)), theme.bad)
             }
             Remote { failure: Some(failure), .. } => Span::styled(
                 format!("the server's draft is not loaded yet, trying again: {}", why(failure)),
                 theme.warn,
             ),
-            Remote { known: false, .. } => Span::styled("loading the server's draft …", theme.info),
-            Remote { has, base, .. } if *has == Some(self.editor.revision()) => {
+            Remote { loaded: false, .. } => Span::styled("loading the server's draft …", theme.info),
+            Remote { saved_revision, base, .. } if *saved_revision == Some(self.editor.revision()) => {
                 Span::styled(format!("{} saved on the server, revision {base}", glyphs.done), theme.good)
             }
             Remote { base: 0, .. } if self.editor.is_empty() => Span::styled("no draft on the server yet", theme.dim),
-            // It goes there in a moment: told like this, the line does not change with every pause in typing.
+            // A save is about to start. Show it as in progress, so that the status doesn't change at every pause in
+            // typing.
             Remote { .. } => saving,
         }
     }
 
-    /// Both states, in one line where there is room, else in two.
+    /// Lays out the local and server statuses on one line if they fit, or else on two.
     fn state_lines(&self, width: u16, canvas: &Canvas<'_>) -> Vec<Line<'static>> {
-        let (here, there) = (self.local_words(canvas), self.remote_words(canvas));
-        // A guest's copy is gone with the connection.
-        let here = (!lectern_cli::guest::is_on()).then(|| Line::from(here));
-        let mut lines = canvas.look.facts(here.into_iter().chain([Line::from(there)]), width);
+        let (local, remote) = (self.local_status(canvas), self.remote_status(canvas));
+        // Hide the local status from guests, whose local copy is deleted when they disconnect.
+        let local = (!lectern_cli::guest::is_on()).then(|| Line::from(local));
+        let mut lines = canvas.ctx.facts(local.into_iter().chain([Line::from(remote)]), width);
         if let Some(other) = self.remote.other {
-            let words = format!("{other} is kept, too. Press ctrl-t to see it.");
-            lines.push(Line::styled(words, canvas.look.theme.warn));
+            let message = format!("{other} is kept, too. Press ctrl-t to see it.");
+            lines.push(Line::styled(message, canvas.ctx.theme.warn));
         }
         lines
     }
@@ -171,12 +176,12 @@ impl Screen<Student> for Draft {
 
     fn disabled(&self, action: &Action, model: &Model) -> Option<String> {
         match *action {
-            HAND_IN_DRAFT if self.editor.is_empty() => Some("Write something first.".into()),
-            HAND_IN_DRAFT if model.sending.contains(&self.place) => Some("It is being submitted.".into()),
-            HAND_IN_DRAFT => {
+            SUBMIT_DRAFT if self.editor.is_empty() => Some("Write something first.".into()),
+            SUBMIT_DRAFT if model.sending.contains(&self.assignment_ref) => Some("It is being submitted.".into()),
+            SUBMIT_DRAFT => {
                 self.editor.excess().map(|bytes| format!("The text is too long by {}.", text::size(bytes as u64)))
             }
-            OTHER_VERSION if self.remote.other.is_none() && self.remote.base == 0 => {
+            SHOW_VERSIONS if self.remote.other.is_none() && self.remote.base == 0 => {
                 Some("No version is saved on the server yet.".into())
             }
             TYPE if self.typing => Some("You are typing.".into()),
@@ -185,58 +190,64 @@ impl Screen<Student> for Draft {
     }
 
     fn opened(&mut self, cx: &mut Cx<'_, Student>) {
-        let limit =
-            cx.model.assignment(&self.place).and_then(|known| known.settings.as_ref()).map(|it| it.max_text_bytes);
+        let limit = cx
+            .model
+            .assignment(&self.assignment_ref)
+            .and_then(|known| known.settings.as_ref())
+            .map(|it| it.max_text_bytes);
         let limit = limit.filter(|limit| *limit > 0).unwrap_or(MAX_BYTES);
         let editor = Editor::new("").placeholder("Write here. Markdown is fine.");
         self.editor = editor.max_bytes(usize::try_from(limit).unwrap_or(usize::MAX));
         self.username.clone_from(&cx.model.account.username);
-        let (place, username) = (self.place.clone(), self.username.clone());
-        self.opening = cx.request(Effect::OpenDraft { place, username });
+        let (assignment_ref, username) = (self.assignment_ref.clone(), self.username.clone());
+        self.opening = cx.request(Effect::OpenDraft { assignment_ref, username });
         self.remote.reading = Some(self.opening);
     }
 
     fn resumed(&mut self, cx: &mut Cx<'_, Student>) {
-        match cx.model.take_over(&self.place) {
-            Some(HandOver::HandedIn) => {
-                // The assignment below is to know it, too.
-                cx.model.hand_over = Some((self.place.clone(), HandOver::HandedIn));
+        match cx.model.take_screen_result(&self.assignment_ref) {
+            Some(ScreenResult::Submitted) => {
+                // Pass the result on to the assignment screen below.
+                cx.model.screen_result = Some((self.assignment_ref.clone(), ScreenResult::Submitted));
                 return cx.pop();
             }
-            Some(HandOver::Text(text)) => self.editor.replace(&text),
-            Some(HandOver::Files(_)) | None => {}
+            Some(ScreenResult::Text(text)) => self.editor.replace(&text),
+            Some(ScreenResult::Files(_)) | None => {}
         }
-        // After a sign-in that had ended, for one.
+        // Retry after a failure. For example, the session may have expired and the user has now signed in again.
         if self.remote.failure.take().is_some() {
-            self.save(cx);
+            self.save_remote(cx);
             self.read_server(cx);
         }
-        self.touched(cx);
+        self.text_changed(cx);
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
         match *action {
-            HAND_IN_DRAFT => self.hand_in(cx),
-            EXTERNAL if self.early.is_some() => {
+            SUBMIT_DRAFT => self.submit(cx),
+            EXTERNAL_EDITOR if self.buffered_input.is_some() => {
                 cx.toast(Tone::Plain, "Your draft is still being loaded. Try again in a moment.");
             }
-            EXTERNAL => {
-                let work =
-                    KitWork::Edit { text: self.editor.text(), about: self.place.to_string(), extension: "md".into() };
-                self.editing_outside = Some(cx.kit(work));
+            EXTERNAL_EDITOR => {
+                let work = KitWork::Edit {
+                    text: self.editor.text(),
+                    about: self.assignment_ref.to_string(),
+                    extension: "md".into(),
+                };
+                self.external_edit = Some(cx.kit(work));
             }
-            OTHER_VERSION => match self.remote.other {
-                Some(other) => cx.push(Version::draft(self.place.clone(), other)),
-                None => cx.push(ListingScreen::new(History::new(self.place.clone()))),
+            SHOW_VERSIONS => match self.remote.other {
+                Some(other) => cx.push(Version::draft(self.assignment_ref.clone(), other)),
+                None => cx.push(ListingScreen::new(History::new(self.assignment_ref.clone()))),
             },
             TYPE => self.typing = true,
             REFRESH => self.read_server(cx),
             BACK if self.typing => self.typing = false,
             BACK => {
-                self.leaving(cx);
+                self.on_quit(cx);
                 return false;
             }
-            _ => return self.edited(|editor| editor.act(action), cx),
+            _ => return self.apply_edit(|editor| editor.act(action), cx),
         }
         true
     }
@@ -246,17 +257,17 @@ impl Screen<Student> for Draft {
     }
 
     fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_, Student>) {
-        if let Some(early) = &mut self.early {
-            return early.push(Early::Key(key));
+        if let Some(buffered) = &mut self.buffered_input {
+            return buffered.push(BufferedInput::Key(key));
         }
         if !self.typing {
-            // Arrows move through the text without changing it.
+            // Outside typing mode, the up, down and page keys still move through the text.
             if matches!(key.code, KeyCode::Down | KeyCode::Up | KeyCode::PageDown | KeyCode::PageUp) {
                 self.editor.key(key);
             }
             return;
         }
-        self.edited(|editor| editor.key(key), cx);
+        self.apply_edit(|editor| editor.key(key), cx);
         if let Some(copied) = self.editor.take_copied() {
             cx.kit(KitWork::Copy(copied));
         }
@@ -264,11 +275,11 @@ impl Screen<Student> for Draft {
 
     fn paste(&mut self, pasted: &str, cx: &mut Cx<'_, Student>) {
         self.typing = true;
-        if let Some(early) = &mut self.early {
-            return early.push(Early::Paste(pasted.to_owned()));
+        if let Some(buffered) = &mut self.buffered_input {
+            return buffered.push(BufferedInput::Paste(pasted.to_owned()));
         }
         self.editor.paste(pasted);
-        self.touched(cx);
+        self.text_changed(cx);
     }
 
     fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, Student>) {
@@ -277,39 +288,39 @@ impl Screen<Student> for Draft {
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
         match message {
-            Message::KeptDraft(kept) if request == self.opening => self.kept_arrived(kept, cx),
-            Message::ServerDraft(draft) if self.remote.reading == Some(request) => self.server_arrived(draft, cx),
-            Message::Kept(kept) => {
-                if let Some(keeping) = self.local.keeping.take_if(|keeping| keeping.request == request) {
+            Message::KeptDraft(local_draft) if request == self.opening => self.on_local_loaded(local_draft, cx),
+            Message::ServerDraft(draft) if self.remote.reading == Some(request) => self.on_remote_loaded(draft, cx),
+            Message::Kept(result) => {
+                if let Some(write) = self.local.saving.take_if(|write| write.request == request) {
                     self.local.slow = false;
-                    self.local.failure = kept.err();
+                    self.local.failure = result.err();
                     if self.local.failure.is_none() {
-                        self.local.has = Some(keeping.revision);
-                        self.keep(cx);
+                        self.local.saved_revision = Some(write.revision);
+                        self.save_local(cx);
                     }
                 }
             }
             Message::DraftWaits(failure) if self.remote.saving.is_some_and(|it| it.request == request) => {
-                self.remote.waits = Some(failure);
+                self.remote.retry_error = Some(failure);
             }
-            Message::DraftSaved(saved) => self.saved(request, saved, cx),
-            Message::Paused => self.paused(request, cx),
+            Message::DraftSaved(saved) => self.on_remote_saved(request, saved, cx),
+            Message::Paused => self.on_timer(request, cx),
             _ => {}
         }
     }
 
-    fn answered(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
-        if self.editing_outside.take_if(|editing| *editing == request).is_none() {
+    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, Student>) {
+        if self.external_edit.take_if(|editing| *editing == request).is_none() {
             return;
         }
         match answer {
             KitAnswer::Edited(text) => {
-                self.edited_outside(text, cx);
+                self.apply_external_edit(text, cx);
                 self.read_server(cx);
             }
             KitAnswer::Interrupted(text) => {
-                self.edited_outside(Ok(text), cx);
-                self.leaving(cx);
+                self.apply_external_edit(Ok(text), cx);
+                self.on_quit(cx);
             }
             _ => {}
         }
@@ -321,39 +332,40 @@ impl Screen<Student> for Draft {
         }
     }
 
-    /// On an ssh gate, only the server keeps a draft.
+    /// Warns guests if the server save failed, because an ssh gate keeps no local draft.
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
         (lectern_cli::guest::is_on() && self.remote.failure.is_some()).then(|| Unsaved::Typed("your draft".into()))
     }
 
-    fn leaving(&mut self, cx: &mut Cx<'_, Student>) {
-        if self.early.is_some() {
-            // Nothing was shown yet, so nothing was changed.
+    fn on_quit(&mut self, cx: &mut Cx<'_, Student>) {
+        if self.buffered_input.is_some() {
+            // The draft hasn't loaded yet, so there are no edits to save.
             return;
         }
-        // The save under way may lack the last letters, which are saved next.
+        // A write in flight may miss the last keystrokes. If so, stop waiting for it and write again.
         let revision = self.editor.revision();
-        self.local.keeping.take_if(|keeping| keeping.revision != revision);
-        self.keep(cx);
-        // Even where the server's draft is not known: it keeps both, when another device saved in between.
-        self.remote.known = true;
+        self.local.saving.take_if(|write| write.revision != revision);
+        self.save_local(cx);
+        // Save even if the server's draft hasn't loaded. If another device saved in the meantime, the server keeps both
+        // versions.
+        self.remote.loaded = true;
         self.remote.saving.take_if(|saving| saving.revision != revision);
-        self.save(cx);
+        self.save_remote(cx);
     }
 
     fn wakes_at(&self, model: &Model, now_ms: i64) -> Option<i64> {
-        let due = model.assignment(&self.place).and_then(words::due_of)?;
-        Some(text::distance_changes_at(due, now_ms))
+        let due = model.assignment(&self.assignment_ref).and_then(words::effective_due_date)?;
+        Some(text::relative_time_changes_at(due, now_ms))
     }
 
     fn view(&self, model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
         let states = self.state_lines(area.width, canvas);
         let rows = u16::try_from(states.len()).unwrap_or(u16::MAX).min(area.height / 2);
         let body = Rect { height: area.height - rows, ..area };
-        let assignment = model.assignment(&self.place);
-        let title = match assignment.and_then(words::due_of) {
-            Some(due) => format!("{}, due {}", self.place, canvas.look.distance(due)),
-            None => self.place.to_string(),
+        let assignment = model.assignment(&self.assignment_ref);
+        let title = match assignment.and_then(words::effective_due_date) {
+            Some(due) => format!("{}, due {}", self.assignment_ref, canvas.ctx.relative_time(due)),
+            None => self.assignment_ref.to_string(),
         };
         let inner = if body.height > 10 { canvas.pane(body, &title, self.typing) } else { body };
         self.editor.view(inner, canvas, self.typing);

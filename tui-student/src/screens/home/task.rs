@@ -1,8 +1,9 @@
-//! Work on the home: whose turn it is, and how it stands on this machine and on the server.
+//! The home screen's to-do list. Each task combines an assignment's status on the server with its status on this
+//! machine.
 
 use std::collections::BTreeMap;
 
-use lectern_cli::home::until;
+use lectern_cli::home::deadline;
 use lectern_proto::v1::{self, NotificationKind};
 use lectern_tui_kit::render_context::RenderContext;
 use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -12,74 +13,75 @@ use crate::model::{AssignmentRef, Model};
 use crate::screens::quiz::view::time_left;
 use crate::words;
 
-/// Attempts at quizzes that are under way.
-pub type Running = BTreeMap<AssignmentRef, v1::QuizAttempt>;
+/// The quiz attempts in progress, by assignment.
+pub type RunningAttempts = BTreeMap<AssignmentRef, v1::QuizAttempt>;
 
-/// When it is the student's turn.
+/// How soon a task needs the student's attention. Tasks are listed in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Turn {
-    /// Time runs, it is due within a day or late, or it did not reach the server.
+pub enum Urgency {
+    /// The task is a quiz in progress, is due within a day, is overdue, or hasn't reached the server yet.
     Now,
-    /// It can wait, or has not opened.
+    /// The task isn't due soon, or hasn't opened yet.
     Next,
-    /// It was submitted or graded, or is closed.
+    /// The task is submitted, graded or closed.
     Done,
 }
 
-/// Something to do.
+/// An assignment on the to-do list.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Task {
-    /// As the server knows it.
+    /// The assignment's dates and status, as reported by the server.
     pub item: v1::DueItem,
-    /// It is queued on this machine, and NOT submitted.
+    /// Whether the work is queued in this machine's outbox. Queued work is not submitted yet.
     pub queued: bool,
-    /// This program is submitting it.
+    /// Whether this program is submitting the work right now.
     pub sending: bool,
-    /// The attempt that is under way, where it is a quiz and the attempt is known.
+    /// The quiz attempt in progress, if there is one and it has been loaded.
     pub attempt: Option<v1::QuizAttempt>,
-    /// Its grade was not read yet.
+    /// Whether the assignment has an unread grade.
     pub new_grade: bool,
 }
 
 impl Task {
-    /// Which assignment it is.
-    pub fn place(&self) -> AssignmentRef {
+    /// Returns the course and assignment that this task refers to.
+    pub fn assignment_ref(&self) -> AssignmentRef {
         AssignmentRef::new(&self.item.course_slug, &self.item.assignment_slug)
     }
 
-    /// Returns whose turn it is.
-    pub fn turn(&self, now_ms: i64) -> Turn {
+    /// Returns how urgent the task is at `now_ms`.
+    pub fn urgency(&self, now_ms: i64) -> Urgency {
         let item = &self.item;
         let is_past = |at: Option<i64>| at.is_some_and(|at| at <= now_ms);
-        let is_soon = until(item).is_some_and(|at| at < now_ms + words::SOON_MS);
+        let is_soon = deadline(item).is_some_and(|at| at < now_ms + words::SOON_MS);
         let opens_later = item.unlock_at_ms.is_some_and(|at| at > now_ms);
         match item {
-            _ if self.queued || self.sending || item.under_way => Turn::Now,
-            _ if item.submitted || item.score.is_some() || item.late_work_waits => Turn::Done,
-            _ if is_past(item.lock_at_ms) => Turn::Done,
-            _ if is_soon && !opens_later => Turn::Now,
-            _ => Turn::Next,
+            _ if self.queued || self.sending || item.under_way => Urgency::Now,
+            _ if item.submitted || item.score.is_some() || item.late_work_waits => Urgency::Done,
+            _ if is_past(item.lock_at_ms) => Urgency::Done,
+            _ if is_soon && !opens_later => Urgency::Now,
+            _ => Urgency::Next,
         }
     }
 
-    /// Returns how it stands, in a few words.
-    pub fn standing(&self, look: &RenderContext) -> Span<'static> {
-        let theme = look.theme;
+    /// Returns a short, styled status label.
+    pub fn status(&self, ctx: &RenderContext) -> Span<'static> {
+        let theme = ctx.theme;
         match &self.attempt {
             _ if self.queued => Span::styled("NOT submitted", theme.bad),
             _ if self.sending => Span::styled("being submitted", theme.info),
             Some(v1::QuizAttempt { ends_at_ms: Some(end), .. }) => {
-                Span::styled(time_left(*end, look.now_ms), theme.warn)
+                Span::styled(time_left(*end, ctx.now_ms), theme.warn)
             }
             _ if self.new_grade && self.item.score.is_some() => {
-                let score = words::score_of(self.item.score.unwrap_or_default(), self.item.points_possible);
-                Span::styled(format!("{score} {}", look.glyphs.unread), theme.good)
+                let score = words::format_score(self.item.score.unwrap_or_default(), self.item.points_possible);
+                Span::styled(format!("{score} {}", ctx.glyphs.unread), theme.good)
             }
-            _ => words::standing(&self.item, look),
+            _ => words::due_item_status(&self.item, ctx),
         }
     }
 
-    /// Returns what a few words cannot say.
+    /// Returns a longer explanation of the status for queued work, an undecided late-work request or a quiz in
+    /// progress.
     pub fn explanation(&self) -> Option<String> {
         if self.queued {
             return Some("Queued on this machine, NOT submitted. It is sent as soon as the server answers.".into());
@@ -93,54 +95,55 @@ impl Task {
     }
 }
 
-/// Returns what there is to do, first what is to be done now.
-pub fn tasks(home: &v1::GetHomeResponse, model: &Model, running: &Running, now_ms: i64) -> Vec<Task> {
-    let is_new = |place: &AssignmentRef| {
+/// Builds the to-do list, with the most urgent tasks first.
+pub fn tasks(home: &v1::GetHomeResponse, model: &Model, running: &RunningAttempts, now_ms: i64) -> Vec<Task> {
+    let has_unread_grade = |assignment_ref: &AssignmentRef| {
         home.unread.iter().any(|it| {
             it.kind() == NotificationKind::Grade
-                && (&it.course_slug, &it.assignment_slug) == (&place.course, &place.assignment)
+                && (&it.course_slug, &it.assignment_slug) == (&assignment_ref.course, &assignment_ref.assignment)
         })
     };
     let task = |item: &v1::DueItem| {
-        let place = AssignmentRef::new(&item.course_slug, &item.assignment_slug);
+        let assignment_ref = AssignmentRef::new(&item.course_slug, &item.assignment_slug);
         Task {
-            queued: model.queued.contains(&place),
-            sending: model.sending.contains(&place),
-            attempt: running.get(&place).filter(|_| item.under_way).cloned(),
-            new_grade: is_new(&place),
+            queued: model.queued.contains(&assignment_ref),
+            sending: model.sending.contains(&assignment_ref),
+            attempt: running.get(&assignment_ref).filter(|_| item.under_way).cloned(),
+            new_grade: has_unread_grade(&assignment_ref),
             item: item.clone(),
         }
     };
     let mut tasks: Vec<Task> = home.due.iter().map(task).collect();
-    // What is queued and what is timed come before all else.
-    tasks.sort_by_key(|task| (task.turn(now_ms), !(task.queued || task.item.under_way)));
+    // Within each urgency level, queued work and quizzes in progress come first.
+    tasks.sort_by_key(|task| (task.urgency(now_ms), !(task.queued || task.item.under_way)));
     tasks
 }
 
-/// The table of work.
+/// Creates the to-do table.
 pub fn table() -> Table<Task> {
-    let turn = |task: &Task, look: &RenderContext| match task.turn(look.now_ms) {
-        Turn::Now => Line::styled("NOW", look.theme.accent),
-        Turn::Next => Line::styled("NEXT", look.theme.text),
-        Turn::Done => Line::styled("DONE", look.theme.dim),
+    let urgency = |task: &Task, ctx: &RenderContext| match task.urgency(ctx.now_ms) {
+        Urgency::Now => Line::styled("NOW", ctx.theme.accent),
+        Urgency::Next => Line::styled("NEXT", ctx.theme.text),
+        Urgency::Done => Line::styled("DONE", ctx.theme.dim),
     };
-    let due = |task: &Task, look: &RenderContext| {
-        let style = words::due_style(until(&task.item), task.turn(look.now_ms) == Turn::Done, look);
-        Line::styled(words::due(until(&task.item), look), style)
+    let due = |task: &Task, ctx: &RenderContext| {
+        let style = words::due_style(deadline(&task.item), task.urgency(ctx.now_ms) == Urgency::Done, ctx);
+        Line::styled(words::relative_due(deadline(&task.item), ctx), style)
     };
     let columns = vec![
-        Column::new("", Width::Fixed(4), turn).keep(2),
-        Column::new("assignment", Width::Fixed(13), |task: &Task, _| Line::raw(task.place().to_string())).keep(4),
-        Column::new("title", Width::Fill(1), |task: &Task, _| Line::raw(task.item.title.clone())).least(10),
+        Column::new("", Width::Fixed(4), urgency).drop_order(2),
+        Column::new("assignment", Width::Fixed(13), |task: &Task, _| Line::raw(task.assignment_ref().to_string()))
+            .drop_order(4),
+        Column::new("title", Width::Fill(1), |task: &Task, _| Line::raw(task.item.title.clone())).min_width(10),
         Column::new("due", Width::Fixed(22), due)
-            .sorted_by(|a, b| until(&a.item).unwrap_or(i64::MAX).cmp(&until(&b.item).unwrap_or(i64::MAX))),
-        Column::new("at", Width::Fixed(17), |task: &Task, look| {
-            Line::styled(look.optional_time(until(&task.item)), look.theme.dim)
+            .sorted_by(|a, b| deadline(&a.item).unwrap_or(i64::MAX).cmp(&deadline(&b.item).unwrap_or(i64::MAX))),
+        Column::new("at", Width::Fixed(17), |task: &Task, ctx| {
+            Line::styled(ctx.optional_time(deadline(&task.item)), ctx.theme.dim)
         })
-        .keep(5),
-        Column::new("state", Width::Fixed(16), |task: &Task, look| Line::from(task.standing(look))).keep(3),
+        .drop_order(5),
+        Column::new("state", Width::Fixed(16), |task: &Task, ctx| Line::from(task.status(ctx))).drop_order(3),
     ];
-    Table::new(columns, |task: &Task| task.place().to_string(), "Nothing is due.")
+    Table::new(columns, |task: &Task| task.assignment_ref().to_string(), "Nothing is due.")
 }
 
 #[cfg(test)]
@@ -152,8 +155,8 @@ mod tests {
 
     const NOW_MS: i64 = 100 * words::SOON_MS;
 
-    fn turn(item: v1::DueItem) -> Turn {
-        Task { item, ..Task::default() }.turn(NOW_MS)
+    fn urgency(item: v1::DueItem) -> Urgency {
+        Task { item, ..Task::default() }.urgency(NOW_MS)
     }
 
     fn due(due_at_ms: i64) -> v1::DueItem {
@@ -161,30 +164,34 @@ mod tests {
     }
 
     #[test]
-    fn work_comes_when_it_is_its_students_turn() {
+    fn urgency_depends_on_dates_and_status() {
         let later = NOW_MS + 2 * words::SOON_MS;
-        assert_eq!(turn(due(NOW_MS + 1)), Turn::Now);
-        assert_eq!(turn(due(NOW_MS - 1)), Turn::Now, "late work is still accepted");
-        assert_eq!(turn(v1::DueItem { lock_at_ms: Some(NOW_MS), ..due(NOW_MS - 1) }), Turn::Done);
-        assert_eq!(turn(v1::DueItem { submitted: true, ..due(NOW_MS + 1) }), Turn::Done);
-        assert_eq!(turn(v1::DueItem { unlock_at_ms: Some(NOW_MS + 1), ..due(NOW_MS + 2) }), Turn::Next);
-        assert_eq!(turn(due(later)), Turn::Next);
-        assert_eq!(turn(v1::DueItem { under_way: true, submitted: true, ..due(later) }), Turn::Now, "its time runs");
+        assert_eq!(urgency(due(NOW_MS + 1)), Urgency::Now);
+        assert_eq!(urgency(due(NOW_MS - 1)), Urgency::Now, "late work is still accepted");
+        assert_eq!(urgency(v1::DueItem { lock_at_ms: Some(NOW_MS), ..due(NOW_MS - 1) }), Urgency::Done);
+        assert_eq!(urgency(v1::DueItem { submitted: true, ..due(NOW_MS + 1) }), Urgency::Done);
+        assert_eq!(urgency(v1::DueItem { unlock_at_ms: Some(NOW_MS + 1), ..due(NOW_MS + 2) }), Urgency::Next);
+        assert_eq!(urgency(due(later)), Urgency::Next);
+        assert_eq!(
+            urgency(v1::DueItem { under_way: true, submitted: true, ..due(later) }),
+            Urgency::Now,
+            "its time runs"
+        );
     }
 
     #[test]
-    fn queued_work_is_never_called_submitted_or_graded() {
-        let look = RenderContext::new(ThemeName::Mono, false);
+    fn queued_work_shows_as_not_submitted() {
+        let ctx = RenderContext::new(ThemeName::Mono, false);
         let item = v1::DueItem { submitted: true, score: Some(8 * POINT), ..due(NOW_MS) };
         let task = Task { item, queued: true, ..Task::default() };
-        assert_eq!((&*task.standing(&look).content, task.turn(NOW_MS)), ("NOT submitted", Turn::Now));
+        assert_eq!((&*task.status(&ctx).content, task.urgency(NOW_MS)), ("NOT submitted", Urgency::Now));
     }
 
     #[test]
-    fn late_work_that_waits_for_a_decision_is_not_called_missing() {
-        let look = RenderContext::new(ThemeName::Mono, false);
+    fn pending_late_work_shows_as_undecided() {
+        let ctx = RenderContext::new(ThemeName::Mono, false);
         let item = v1::DueItem { missing: true, late_work_waits: true, ..due(NOW_MS - 1) };
         let task = Task { item, ..Task::default() };
-        assert_eq!((&*task.standing(&look).content, task.turn(NOW_MS)), ("not decided", Turn::Done));
+        assert_eq!((&*task.status(&ctx).content, task.urgency(NOW_MS)), ("not decided", Urgency::Done));
     }
 }

@@ -1,4 +1,5 @@
-//! One question after the other, each with what is right as soon as it is answered.
+//! A practice session. It asks one question at a time, and shows the correct answer as soon as the student has
+//! answered.
 
 use lectern_cli::practice::describe_answer;
 use lectern_proto::v1::{self, Answer};
@@ -13,123 +14,124 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use crate::actions::{GIVE, MARK, NEXT_PRACTICE, OPTIONS, PRACTICE_SCOPE, SHOW_ME};
+use crate::actions::{NEXT_PRACTICE, OPTIONS, PRACTICE_SCOPE, REVEAL_ANSWER, SELECT_OPTION, SUBMIT_ANSWER};
 use crate::effects::{Effect, Message};
 use crate::model::Model;
 use crate::program::Student;
 use crate::screens::header;
-use crate::screens::quiz::asked::{Asked, ask};
-use crate::screens::quiz::sheet::{is_answer, is_typed, is_whole, picked};
+use crate::screens::quiz::question_view::{QuestionView, instruction_for};
+use crate::screens::quiz::sheet::{is_answered, is_complete, is_typed, pick_option};
 
-/// Practising a topic, or any.
-pub struct Ask {
+/// The screen for practising one topic of a course, or all of its topics.
+pub struct PracticeScreen {
     course: String,
     topic: String,
-    asked: Option<v1::PracticeQuestion>,
-    asking: Mutation<u32>,
-    /// The current answer.
+    current: Option<v1::PracticeQuestion>,
+    question_request: Mutation<u32>,
+    /// The student's answer to the current question.
     answer: Answer,
-    option: usize,
-    typing: Option<LineInput>,
-    giving: Mutation<(u32, Answer)>,
-    answered: Option<v1::AnswerPracticeResponse>,
-    /// Questions that were answered here, and how many were right.
-    right: (u32, u32),
+    cursor: usize,
+    input: Option<LineInput>,
+    answer_request: Mutation<(u32, Answer)>,
+    feedback: Option<v1::AnswerPracticeResponse>,
+    /// The number of correct answers and the total number of answers in this session.
+    tally: (u32, u32),
 }
 
-impl Ask {
-    /// On a topic of a course; an empty one: on any.
+impl PracticeScreen {
+    /// Creates a practice session on a topic of a course. If `topic` is empty, questions can come from any topic.
     pub fn new(course: &str, topic: &str) -> Self {
         Self {
             course: course.into(),
             topic: topic.into(),
-            asked: None,
-            asking: Mutation::default(),
+            current: None,
+            question_request: Mutation::default(),
             answer: Answer::default(),
-            option: 0,
-            typing: None,
-            giving: Mutation::default(),
-            answered: None,
-            right: (0, 0),
+            cursor: 0,
+            input: None,
+            answer_request: Mutation::default(),
+            feedback: None,
+            tally: (0, 0),
         }
     }
 
-    fn next(&mut self, cx: &mut Cx<'_, Student>) {
-        let last = self.asked.as_ref().map_or(0, |asked| asked.number);
-        let key = self.asking.key(&last);
+    fn request_next_question(&mut self, cx: &mut Cx<'_, Student>) {
+        let last = self.current.as_ref().map_or(0, |current| current.number);
+        let key = self.question_request.key(&last);
         let (course, topic) = (self.course.clone(), self.topic.clone());
         let request = cx.request(Effect::Practise { key, course, topic });
-        self.asking.start(request);
+        self.question_request.start(request);
     }
 
     fn question(&self) -> Option<&v1::Question> {
-        self.asked.as_ref()?.question.as_ref()
+        self.current.as_ref()?.question.as_ref()
     }
 
-    fn is_open(&self) -> bool {
-        self.asked.is_some() && self.answered.is_none() && !self.giving.is_under_way()
+    fn accepts_answer(&self) -> bool {
+        self.current.is_some() && self.feedback.is_none() && !self.answer_request.is_under_way()
     }
 
     fn pick(&mut self, option: usize) {
         let Some(question) = self.question().filter(|question| option < question.options.len()) else { return };
         let number = u32::try_from(option + 1).unwrap_or(u32::MAX);
-        self.answer = picked(question, Some(&self.answer), number);
-        self.option = option;
+        self.answer = pick_option(question, Some(&self.answer), number);
+        self.cursor = option;
     }
 
-    fn move_to(&mut self, option: usize) {
+    fn move_cursor_to(&mut self, option: usize) {
         let count = self.question().map_or(0, |question| question.options.len());
-        self.option = option.min(count.saturating_sub(1));
+        self.cursor = option.min(count.saturating_sub(1));
     }
 
-    fn take_typed(&mut self) {
-        if let Some(line) = self.typing.take() {
+    fn commit_input(&mut self) {
+        if let Some(line) = self.input.take() {
             self.answer = Answer { chosen: Vec::new(), text: line.text().trim().to_owned() };
         }
     }
 
-    /// Gives an answer; an empty one asks what is right.
-    fn give(&mut self, answer: Answer, cx: &mut Cx<'_, Student>) {
-        let Some(number) = self.asked.as_ref().map(|asked| asked.number) else { return };
-        let key = self.giving.key(&(number, answer.clone()));
+    /// Sends an answer to the server. Sending an empty answer reveals the correct one.
+    fn send_answer(&mut self, answer: Answer, cx: &mut Cx<'_, Student>) {
+        let Some(number) = self.current.as_ref().map(|current| current.number) else { return };
+        let key = self.answer_request.key(&(number, answer.clone()));
         let request = cx.request(Effect::AnswerPractice { key, course: self.course.clone(), number, answer });
-        self.giving.start(request);
+        self.answer_request.start(request);
     }
 
-    fn asked(&mut self, asked: v1::PracticeQuestion) {
-        let typed = asked.question.as_ref().is_some_and(is_typed);
-        (self.answer, self.option, self.answered) = (Answer::default(), 0, None);
-        self.typing = typed.then(LineInput::default);
-        self.asked = Some(asked);
+    /// Shows a new question and resets the answer.
+    fn show_question(&mut self, show_question: v1::PracticeQuestion) {
+        let typed = show_question.question.as_ref().is_some_and(is_typed);
+        (self.answer, self.cursor, self.feedback) = (Answer::default(), 0, None);
+        self.input = typed.then(LineInput::default);
+        self.current = Some(show_question);
     }
 
-    fn answered(&mut self, answered: v1::AnswerPracticeResponse) {
-        if is_answer(Some(&self.answer)) {
-            let right = answered.result.as_ref().is_some_and(|result| result.right);
-            self.right = (self.right.0 + u32::from(right), self.right.1 + 1);
+    fn show_feedback(&mut self, show_feedback: v1::AnswerPracticeResponse) {
+        if is_answered(Some(&self.answer)) {
+            let right = show_feedback.result.as_ref().is_some_and(|result| result.right);
+            self.tally = (self.tally.0 + u32::from(right), self.tally.1 + 1);
         }
-        self.typing = None;
-        // The cursor goes below the options, to what the answer came to.
-        self.option = self.question().map_or(0, |question| question.options.len());
-        self.answered = Some(answered);
+        self.input = None;
+        // Move the cursor past the last option, so that the result scrolls into view.
+        self.cursor = self.question().map_or(0, |question| question.options.len());
+        self.feedback = Some(show_feedback);
     }
 
-    fn head(&self, room: u16, look: &RenderContext) -> Vec<Line<'static>> {
-        let of = if self.topic.is_empty() { "any topic".into() } else { text::clean(&self.topic) };
-        let (right, all) = self.right;
-        let so_far = (all > 0).then(|| format!("{right} of {all} right"));
-        let facts = [format!("Practising {of}")].into_iter().chain(so_far);
-        look.facts(facts.map(|fact| Span::styled(fact, look.theme.title)), room)
+    fn header_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let topic = if self.topic.is_empty() { "any topic".into() } else { text::clean(&self.topic) };
+        let (right, all) = self.tally;
+        let tally = (all > 0).then(|| format!("{right} of {all} right"));
+        let facts = [format!("Practising {topic}")].into_iter().chain(tally);
+        ctx.facts(facts.map(|fact| Span::styled(fact, ctx.theme.title)), width)
     }
 }
 
-fn told(failure: Option<&Failure>, what: &str, cx: &mut Cx<'_, Student>) {
+fn show_failure(failure: Option<&Failure>, prefix: &str, cx: &mut Cx<'_, Student>) {
     if let Some(failure) = failure {
-        cx.toast(Tone::Bad, format!("{what}: {}", placeholders::sentence(failure)));
+        cx.toast(Tone::Bad, format!("{prefix}: {}", placeholders::failure_message(failure)));
     }
 }
 
-impl Screen<Student> for Ask {
+impl Screen<Student> for PracticeScreen {
     fn scope(&self) -> &'static Scope {
         &PRACTICE_SCOPE
     }
@@ -139,25 +141,25 @@ impl Screen<Student> for Ask {
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
-        let closed = || match (&self.asked, self.giving.is_under_way()) {
+        let reason = || match (&self.current, self.answer_request.is_under_way()) {
             (None, _) => "No question is loaded yet.",
             (_, true) => "Your answer is being sent.",
             (Some(_), false) => "This question is answered. Press n for the next one.",
         };
         match *action {
-            NEXT_PRACTICE if self.asking.is_under_way() => Some("The next question is being loaded.".into()),
-            NEXT_PRACTICE if self.asked.is_some() && self.answered.is_none() => {
+            NEXT_PRACTICE if self.question_request.is_under_way() => Some("The next question is being loaded.".into()),
+            NEXT_PRACTICE if self.current.is_some() && self.feedback.is_none() => {
                 Some("Answer this one first, or press s to see what is right.".into())
             }
-            GIVE if self.answered.is_some() => None,
-            GIVE | MARK | SHOW_ME if !self.is_open() => Some(closed().into()),
-            _ if OPTIONS.contains(action) && !self.is_open() => Some(closed().into()),
+            SUBMIT_ANSWER if self.feedback.is_some() => None,
+            SUBMIT_ANSWER | SELECT_OPTION | REVEAL_ANSWER if !self.accepts_answer() => Some(reason().into()),
+            _ if OPTIONS.contains(action) && !self.accepts_answer() => Some(reason().into()),
             _ => None,
         }
     }
 
     fn opened(&mut self, cx: &mut Cx<'_, Student>) {
-        self.next(cx);
+        self.request_next_question(cx);
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
@@ -166,63 +168,67 @@ impl Screen<Student> for Ask {
             return true;
         }
         match *action {
-            BACK if self.typing.is_some() => self.take_typed(),
-            GIVE if self.answered.is_some() => self.attempt(&NEXT_PRACTICE, cx),
-            GIVE => {
-                self.take_typed();
+            BACK if self.input.is_some() => self.commit_input(),
+            SUBMIT_ANSWER if self.feedback.is_some() => self.try_act(&NEXT_PRACTICE, cx),
+            SUBMIT_ANSWER => {
+                self.commit_input();
                 let Some(question) = self.question() else { return true };
-                if !is_answer(Some(&self.answer)) || !is_whole(question, &self.answer) {
+                if !is_answered(Some(&self.answer)) || !is_complete(question, &self.answer) {
                     let typed = is_typed(question);
-                    self.typing = typed.then(LineInput::default);
-                    cx.toast(Tone::Bad, format!("No answer yet: {}.", ask(self.question_kind())));
+                    self.input = typed.then(LineInput::default);
+                    cx.toast(Tone::Bad, format!("No answer yet: {}.", instruction_for(self.question_kind())));
                     return true;
                 }
-                self.give(self.answer.clone(), cx);
+                self.send_answer(self.answer.clone(), cx);
             }
-            MARK if self.question().is_some_and(is_typed) => self.typing = Some(LineInput::new(&self.answer.text)),
-            MARK => self.pick(self.option),
-            SHOW_ME => {
+            SELECT_OPTION if self.question().is_some_and(is_typed) => {
+                self.input = Some(LineInput::new(&self.answer.text))
+            }
+            SELECT_OPTION => self.pick(self.cursor),
+            REVEAL_ANSWER => {
                 self.answer = Answer::default();
-                self.give(Answer::default(), cx);
+                self.send_answer(Answer::default(), cx);
             }
-            NEXT_PRACTICE => self.next(cx),
-            UP => self.move_to(self.option.saturating_sub(1)),
-            DOWN => self.move_to(self.option + 1),
-            TOP => self.move_to(0),
-            BOTTOM => self.move_to(usize::MAX),
+            NEXT_PRACTICE => self.request_next_question(cx),
+            UP => self.move_cursor_to(self.cursor.saturating_sub(1)),
+            DOWN => self.move_cursor_to(self.cursor + 1),
+            TOP => self.move_cursor_to(0),
+            BOTTOM => self.move_cursor_to(usize::MAX),
             _ => return false,
         }
         true
     }
 
     fn part(&self) -> Option<&dyn Part> {
-        self.typing.as_ref().map(|line| line as &dyn Part)
+        self.input.as_ref().map(|line| line as &dyn Part)
     }
 
     fn part_mut(&mut self) -> Option<&mut dyn Part> {
-        self.typing.as_mut().map(|line| line as &mut dyn Part)
+        self.input.as_mut().map(|line| line as &mut dyn Part)
     }
 
-    fn used(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
         match outcome {
-            Outcome::Chosen => self.attempt(&GIVE, cx),
-            Outcome::Left => self.take_typed(),
+            Outcome::Chosen => self.try_act(&SUBMIT_ANSWER, cx),
+            Outcome::Left => self.commit_input(),
             Outcome::Changed | Outcome::Ignored => {}
         }
     }
 
     fn received(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, Student>) {
         match message {
-            Message::Practised(result) if self.asking.awaits(request) => match self.asking.finish(request, result) {
-                Some(asked) => self.asked(asked),
-                // Before the first question the screen itself says why there is none.
-                None if self.asked.is_none() => {}
-                None => told(self.asking.failure(), "No question", cx),
-            },
-            Message::PracticeAnswered(result) if self.giving.awaits(request) => {
-                match self.giving.finish(request, result) {
-                    Some(answered) => self.answered(answered),
-                    None => told(self.giving.failure(), "Not answered", cx),
+            Message::Practised(result) if self.question_request.awaits(request) => {
+                match self.question_request.finish(request, result) {
+                    Some(asked) => self.show_question(asked),
+                    // If the first question fails to load, `view` shows the error, so no toast is needed.
+                    None if self.current.is_none() => {}
+                    None => show_failure(self.question_request.failure(), "No question", cx),
+                }
+            }
+            Message::PracticeAnswered(result) if self.answer_request.awaits(request) => {
+                match self.answer_request.finish(request, result) {
+                    Some(answered) => self.show_feedback(answered),
+                    None => show_failure(self.answer_request.failure(), "Not answered", cx),
                 }
             }
             _ => {}
@@ -230,37 +236,37 @@ impl Screen<Student> for Ask {
     }
 
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
-        self.giving.is_under_way().then(|| Unsaved::OnItsWay("your answer".into()))
+        self.answer_request.is_under_way().then(|| Unsaved::InFlight("your answer".into()))
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let below = header::draw(self.head(area.width, canvas.look), area, canvas);
-        let (Some(asked), Some(question)) = (&self.asked, self.question()) else {
-            let words = match self.asking.failure() {
-                Some(failure) => format!("Could not load a question: {}", placeholders::sentence(failure)),
+        let below = header::draw(self.header_lines(area.width, canvas.ctx), area, canvas);
+        let (Some(asked), Some(question)) = (&self.current, self.question()) else {
+            let message = match self.question_request.failure() {
+                Some(failure) => format!("Could not load a question: {}", placeholders::failure_message(failure)),
                 None => "Loading a question …".into(),
             };
-            return canvas.lines(below, text::wrapped(&words, below.width, canvas.look.theme.dim));
+            return canvas.lines(below, text::wrapped(&message, below.width, canvas.ctx.theme.dim));
         };
-        let again = if asked.seen_before { " (seen before, so it does not change your level)" } else { "" };
+        let repeat_note = if asked.seen_before { " (seen before, so it does not change your level)" } else { "" };
         let is_right = |answered: &v1::AnswerPracticeResponse| answered.result.as_ref().is_some_and(|it| it.right);
-        let asked = Asked {
+        let question_view = QuestionView {
             title: format!("Question {}", asked.number),
             question,
             answer: Some(&self.answer),
-            option: self.option,
-            to_do: format!("{}{again}", ask(question.kind())),
-            typing: self.typing.as_ref(),
+            cursor: self.cursor,
+            instruction: format!("{}{repeat_note}", instruction_for(question.kind())),
+            input: self.input.as_ref(),
             result: self
-                .answered
+                .feedback
                 .as_ref()
                 .map(|answered| (describe_answer(answered, &question.options), is_right(answered))),
         };
-        asked.view(below, canvas);
+        question_view.view(below, canvas);
     }
 }
 
-impl Ask {
+impl PracticeScreen {
     fn question_kind(&self) -> v1::ItemKind {
         self.question().map_or(v1::ItemKind::Unspecified, v1::Question::kind)
     }

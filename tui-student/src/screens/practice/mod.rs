@@ -1,4 +1,4 @@
-//! The student's mastery of each topic of a course, and the way to practise it.
+//! The practice screen, which shows the student's mastery of each topic in a course and starts practice sessions.
 
 mod ask;
 
@@ -19,20 +19,20 @@ use crate::actions::{MASTERY_SCOPE, PRACTISE_ANY};
 use crate::effects::{Effect, Message, Read};
 use crate::program::Student;
 
-pub use ask::Ask;
+pub use ask::PracticeScreen;
 
-/// Columns of the bar.
-const BAR: u32 = 10;
-/// Below so many answers nothing is said of a topic.
-const ENOUGH: u32 = 5;
+/// The width of the mastery bar, in columns.
+const BAR_WIDTH: u32 = 10;
+/// The number of answers needed before a topic's mastery is shown.
+const MIN_ANSWERS: u32 = 5;
 
-/// The topics of a course.
+/// Lists a course's topics with the student's mastery level in each.
 pub struct Mastery {
     course: String,
 }
 
 impl Mastery {
-    /// Of a course, by its slug.
+    /// Creates the list for the course with the given slug.
     pub fn new(course: &str) -> Self {
         Self { course: course.into() }
     }
@@ -43,7 +43,7 @@ impl Listing<Student> for Mastery {
     type Value = Vec<TopicMastery>;
 
     const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Quiz, v1::EventKind::Grade];
-    const NO_ROW: &'static str = "No topics yet. Press a to practise.";
+    const NO_SELECTION_MESSAGE: &'static str = "No topics yet. Press a to practise.";
 
     fn scope(&self) -> &'static Scope {
         &MASTERY_SCOPE
@@ -73,55 +73,56 @@ impl Listing<Student> for Mastery {
 
     fn act(&mut self, action: &Action, rows: &mut List<TopicMastery>, cx: &mut Cx<'_, Student>) -> bool {
         match (*action, rows.selected()) {
-            (OPEN, Some(topic)) => cx.push(Ask::new(&self.course, &topic.topic)),
-            (PRACTISE_ANY, _) => cx.push(Ask::new(&self.course, "")),
+            (OPEN, Some(topic)) => cx.push(PracticeScreen::new(&self.course, &topic.topic)),
+            (PRACTISE_ANY, _) => cx.push(PracticeScreen::new(&self.course, "")),
             _ => return false,
         }
         true
     }
 
     fn view(&self, rows: &List<TopicMastery>, area: Rect, canvas: &mut Canvas<'_>) {
-        let words =
+        let hint =
             "Your levels come from your first answers in quizzes and practice. Press a to practise what you need most.";
-        let below = canvas.above(area, text::wrapped(words, area.width, canvas.look.theme.dim));
+        let below = canvas.header(area, text::wrapped(hint, area.width, canvas.ctx.theme.dim));
         rows.view(below, canvas);
     }
 }
 
-/// Ten columns, filled as far as the topic is mastered.
-fn bar(percent: u32, look: &RenderContext) -> String {
-    let filled = ((percent * BAR + 50) / 100).min(BAR) as usize;
-    let (full, empty) = if look.plain { ("#", ".") } else { ("█", "░") };
-    full.repeat(filled) + &empty.repeat(BAR as usize - filled)
+/// Returns a bar that is filled in proportion to `percent`.
+fn bar(percent: u32, ctx: &RenderContext) -> String {
+    let filled = ((percent * BAR_WIDTH + 50) / 100).min(BAR_WIDTH) as usize;
+    let (full, empty) = if ctx.plain { ("#", ".") } else { ("█", "░") };
+    full.repeat(filled) + &empty.repeat(BAR_WIDTH as usize - filled)
 }
 
 fn table() -> Table<TopicMastery> {
-    let solves = |topic: &TopicMastery, look: &RenderContext| match topic.percent {
+    let success_rate = |topic: &TopicMastery, ctx: &RenderContext| match topic.percent {
         Some(percent) => {
             let style = match level(topic) {
-                "beginning" => look.theme.warn,
-                "secure" => look.theme.good,
-                _ => look.theme.info,
+                "beginning" => ctx.theme.warn,
+                "secure" => ctx.theme.good,
+                _ => ctx.theme.info,
             };
-            Line::from(vec![Span::styled(bar(percent, look), style), Span::raw(format!(" {percent:>3} %"))])
+            Line::from(vec![Span::styled(bar(percent, ctx), style), Span::raw(format!(" {percent:>3} %"))])
         }
         None => Line::styled(
-            format!("{} needed", text::count(ENOUGH.saturating_sub(topic.answers), "more answer")),
-            look.theme.dim,
+            format!("{} needed", text::count(MIN_ANSWERS.saturating_sub(topic.answers), "more answer")),
+            ctx.theme.dim,
         ),
     };
     let columns = vec![
-        Column::new("topic", Width::Fill(1), |topic: &TopicMastery, _| Line::raw(text::clean(&topic.topic))).least(12),
-        Column::new("level", Width::Fixed(15), |topic: &TopicMastery, look| {
-            let style = if topic.percent.is_some() { look.theme.text } else { look.theme.dim };
+        Column::new("topic", Width::Fill(1), |topic: &TopicMastery, _| Line::raw(text::clean(&topic.topic)))
+            .min_width(12),
+        Column::new("level", Width::Fixed(15), |topic: &TopicMastery, ctx| {
+            let style = if topic.percent.is_some() { ctx.theme.text } else { ctx.theme.dim };
             Line::styled(level(topic), style)
         }),
-        Column::new("you solve", Width::Fixed(21), solves).keep(2),
-        Column::new("right", Width::Fixed(9), |topic: &TopicMastery, look| {
-            Line::styled(format!("{} of {}", topic.right, topic.answers), look.theme.dim)
+        Column::new("you solve", Width::Fixed(21), success_rate).drop_order(2),
+        Column::new("right", Width::Fixed(9), |topic: &TopicMastery, ctx| {
+            Line::styled(format!("{} of {}", topic.right, topic.answers), ctx.theme.dim)
         })
-        .keep(1),
+        .drop_order(1),
     ];
-    let nothing = "No answers yet. Press a for the first question.";
-    Table::new(columns, |topic: &TopicMastery| topic.topic.clone(), nothing)
+    let empty = "No answers yet. Press a for the first question.";
+    Table::new(columns, |topic: &TopicMastery| topic.topic.clone(), empty)
 }

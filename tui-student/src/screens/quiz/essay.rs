@@ -1,4 +1,4 @@
-//! A question that is answered in writing: what is asked, and below it the answer.
+//! Draws an essay question, with the prompt above the answer.
 
 use lectern_cli::quiz::describe_result;
 use lectern_tui_kit::render_context::{Canvas, RenderContext};
@@ -6,36 +6,47 @@ use lectern_tui_kit::text;
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::asked::{AIRY, READABLE, with_code};
 use super::field::Field;
-use super::take::Take;
+use super::question_view::{MAX_TEXT_WIDTH, MIN_FRAMED_HEIGHT, wrap_with_code};
+use super::take::QuizAttemptScreen;
 use lectern_proto::v1;
 
-/// Draws it. While the answer is written it gets at least half of the room.
-pub fn view(take: &Take, question: &v1::Question, (title, to_do): (&str, &str), area: Rect, canvas: &mut Canvas<'_>) {
-    let area = if area.height >= AIRY { canvas.pane(area, title, true) } else { area };
-    let area = Rect { width: area.width.min(READABLE), ..area };
-    let theme = canvas.look.theme;
-    let mut asked = with_code(&question.prompt, area.width.into(), theme.text, canvas.look);
-    asked.extend(text::wrapped(to_do, area.width, theme.dim));
-    let Some(editor) = take.typing.as_ref().and_then(Field::editor) else {
-        asked.extend(answered(take, question, area.width, canvas.look));
-        return take.reading.view(asked.len(), |at| asked[at].clone(), area, canvas);
+/// Draws an essay question. While the student is writing, the editor gets at least half of the height.
+pub fn view(
+    screen: &QuizAttemptScreen,
+    question: &v1::Question,
+    (title, instruction): (&str, &str),
+    area: Rect,
+    canvas: &mut Canvas<'_>,
+) {
+    let area = if area.height >= MIN_FRAMED_HEIGHT { canvas.pane(area, title, true) } else { area };
+    let area = Rect { width: area.width.min(MAX_TEXT_WIDTH), ..area };
+    let theme = canvas.ctx.theme;
+    let mut lines = wrap_with_code(&question.prompt, area.width.into(), theme.text, canvas.ctx);
+    lines.extend(text::wrapped(instruction, area.width, theme.dim));
+    let Some(editor) = screen.input.as_ref().and_then(Field::editor) else {
+        lines.extend(answer_lines(screen, question, area.width, canvas.ctx));
+        return screen.essay_scroll.view(lines.len(), |at| lines[at].clone(), area, canvas);
     };
-    let room = usize::from(area.height / 2);
-    if asked.len() > room {
-        asked.truncate(room.saturating_sub(1));
-        asked.push(Line::styled("Press esc to read the whole question.", theme.warn));
+    let max_prompt_lines = usize::from(area.height / 2);
+    if lines.len() > max_prompt_lines {
+        lines.truncate(max_prompt_lines.saturating_sub(1));
+        lines.push(Line::styled("Press esc to read the whole question.", theme.warn));
     }
-    let used = u16::try_from(asked.len()).unwrap_or(u16::MAX).min(area.height / 2);
-    canvas.lines(Rect { height: used, ..area }, asked);
+    let used = u16::try_from(lines.len()).unwrap_or(u16::MAX).min(area.height / 2);
+    canvas.lines(Rect { height: used, ..area }, lines);
     editor.view(Rect { y: area.y + used, height: area.height - used, ..area }, canvas, true);
 }
 
-/// The answer, and what a person made of it.
-fn answered(take: &Take, question: &v1::Question, width: u16, look: &RenderContext) -> Vec<Line<'static>> {
-    let theme = look.theme;
-    let answer = take.shown(question).map(|answer| text::clean_body(&answer.text)).unwrap_or_default();
+/// Formats the student's answer, followed by the grading result if there is one.
+fn answer_lines(
+    screen: &QuizAttemptScreen,
+    question: &v1::Question,
+    width: u16,
+    ctx: &RenderContext,
+) -> Vec<Line<'static>> {
+    let theme = ctx.theme;
+    let answer = screen.displayed_answer(question).map(|answer| text::clean_body(&answer.text)).unwrap_or_default();
     let mut lines = vec![Line::default()];
     if answer.trim().is_empty() {
         lines.push(Line::styled("No answer.", theme.dim));
@@ -44,8 +55,8 @@ fn answered(take: &Take, question: &v1::Question, width: u16, look: &RenderConte
     if let Some(result) = &question.result {
         let style = if result.right { theme.good } else { theme.warn };
         lines.push(Line::default());
-        let words = describe_result(result, &question.options, true);
-        lines.extend(words.iter().flat_map(|words| text::wrapped(words, width, style)));
+        let result_lines = describe_result(result, &question.options, true);
+        lines.extend(result_lines.iter().flat_map(|line| text::wrapped(line, width, style)));
     }
     lines
 }

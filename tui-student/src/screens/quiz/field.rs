@@ -1,4 +1,4 @@
-//! The field that an answer is typed in: one line, or a text of several.
+//! The input field for a typed quiz answer: either a single line or a multi-line editor.
 
 use crossterm::event::{KeyEvent, MouseEvent};
 use lectern_proto::v1::{self, ItemKind};
@@ -7,28 +7,28 @@ use lectern_tui_kit::widgets::editor::Editor;
 use lectern_tui_kit::widgets::line::LineInput;
 use lectern_tui_kit::widgets::{Outcome, Part};
 
-/// The longest written answer that the cluster takes.
-const ESSAY_BYTES: usize = 20_000;
+/// The maximum size of an essay answer that the cluster accepts.
+const MAX_ESSAY_BYTES: usize = 20_000;
 
-/// The field.
+/// The input field for a typed answer.
 pub enum Field {
-    /// Of a number or a few words.
+    /// A single line, for a numeric or short text answer.
     Line(LineInput),
-    /// Of a written answer.
+    /// A multi-line editor, for an essay.
     Text(Box<Editor>),
 }
 
 impl Field {
-    /// The field of a question, with its answer so far.
+    /// Creates the right kind of field for `question`, filled with `text`.
     pub fn new(question: &v1::Question, text: &str) -> Self {
         if question.kind() == ItemKind::Essay {
-            Self::Text(Box::new(Editor::new(text).max_bytes(ESSAY_BYTES).placeholder("Write your answer here.")))
+            Self::Text(Box::new(Editor::new(text).max_bytes(MAX_ESSAY_BYTES).placeholder("Write your answer here.")))
         } else {
             Self::Line(LineInput::new(text))
         }
     }
 
-    /// Returns the answer.
+    /// Returns the typed answer without trailing whitespace. A single line is trimmed at both ends.
     pub fn text(&self) -> String {
         match self {
             Self::Line(line) => line.text().trim().to_owned(),
@@ -36,7 +36,7 @@ impl Field {
         }
     }
 
-    /// The line, if it is one.
+    /// Returns the line input, or `None` for an essay.
     pub fn line(&self) -> Option<&LineInput> {
         match self {
             Self::Line(line) => Some(line),
@@ -44,7 +44,7 @@ impl Field {
         }
     }
 
-    /// The editor, if it is one.
+    /// Returns the editor, or `None` for a single-line answer.
     pub fn editor(&self) -> Option<&Editor> {
         match self {
             Self::Line(_) => None,
@@ -52,12 +52,12 @@ impl Field {
         }
     }
 
-    /// Returns whether the cluster would refuse the answer.
+    /// Returns true if the answer exceeds the cluster's size limit.
     pub fn is_too_long(&self) -> bool {
         self.editor().is_some_and(|editor| editor.excess().is_some())
     }
 
-    /// Returns what was copied or cut since the last call.
+    /// Returns the text that was copied or cut since the last call.
     pub fn take_copied(&mut self) -> Option<String> {
         match self {
             Self::Line(_) => None,

@@ -1,8 +1,8 @@
-//! A quiz before and after it is taken: what to know, and one's attempts.
+//! The quiz overview screen, shown before and after an attempt. It lists the quiz's rules and the student's attempts.
 
-pub mod asked;
 mod essay;
 mod field;
+pub mod question_view;
 pub mod sheet;
 pub mod take;
 pub mod view;
@@ -23,106 +23,108 @@ use lectern_tui_kit::{placeholders, text};
 use ratatui::layout::Rect;
 use ratatui::text::{Line, Span};
 
-use crate::actions::{BEGIN, QUIZ_SCOPE};
+use crate::actions::{QUIZ_SCOPE, START_ATTEMPT};
 use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::Student;
 use crate::screens::header;
 use crate::words;
-use take::Take;
+use take::QuizAttemptScreen;
 
-/// The quiz.
+/// Shows a quiz's rules and the student's attempts, and lets the student start or continue an attempt.
 pub struct QuizScreen {
-    place: AssignmentRef,
+    assignment_ref: AssignmentRef,
     quiz: LiveQuery<v1::GetQuizResponse>,
     attempts: Table<v1::QuizAttempt>,
-    /// The access code, while it is typed.
-    code: Option<LineInput>,
-    /// The question before a new attempt.
-    asked: Option<RequestId>,
-    beginning: Mutation<String>,
+    /// The input field for the access code, while it is open.
+    code_input: Option<LineInput>,
+    /// The open confirmation prompt for starting a new attempt.
+    start_prompt: Option<RequestId>,
+    start_request: Mutation<String>,
 }
 
 impl QuizScreen {
-    /// A quiz by its place.
-    pub fn new(place: AssignmentRef) -> Self {
+    /// Creates the overview screen for a quiz.
+    pub fn new(assignment_ref: AssignmentRef) -> Self {
         Self {
-            place,
+            assignment_ref,
             quiz: LiveQuery::default(),
             attempts: table(),
-            code: None,
-            asked: None,
-            beginning: Mutation::default(),
+            code_input: None,
+            start_prompt: None,
+            start_request: Mutation::default(),
         }
     }
 
     fn load(&mut self, cx: &mut Cx<'_, Student>) {
-        self.quiz.ask(cx, Effect::Read(Read::Quiz(self.place.clone())));
+        self.quiz.load(cx, Effect::Read(Read::Quiz(self.assignment_ref.clone())));
     }
 
     fn quiz(&self) -> Option<&v1::Quiz> {
         self.quiz.value()?.quiz.as_ref()
     }
 
-    /// The attempt that is under way.
-    fn under_way(&self) -> Option<&v1::QuizAttempt> {
+    /// Returns the attempt in progress, if any.
+    fn running_attempt(&self) -> Option<&v1::QuizAttempt> {
         let attempts = &self.quiz.value()?.attempts;
         attempts.iter().find(|attempt| attempt.state() == QuizAttemptState::InProgress)
     }
 
-    /// Returns how often it was begun, and how often it may be; 0 for any number of times.
-    fn begun_of(&self) -> (u32, u32) {
+    /// Returns the number of attempts started and the number allowed. An allowed count of 0 means unlimited.
+    fn attempt_counts(&self) -> (u32, u32) {
         let begun = self.quiz.value().map_or(0, |found| found.attempts.len());
         (u32::try_from(begun).unwrap_or(u32::MAX), self.quiz().map_or(0, |quiz| quiz.allowed_attempts))
     }
 
     fn begin(&mut self, cx: &mut Cx<'_, Student>) {
-        if let Some(attempt) = self.under_way() {
-            cx.push(Take::new(self.place.clone(), attempt.attempt));
+        if let Some(attempt) = self.running_attempt() {
+            cx.push(QuizAttemptScreen::new(self.assignment_ref.clone(), attempt.attempt));
         } else if self.quiz().is_some_and(|quiz| quiz.needs_access_code) {
-            self.code = Some(LineInput::default());
+            self.code_input = Some(LineInput::default());
         } else {
-            self.ask(cx);
+            self.confirm_start(cx);
         }
     }
 
-    /// An attempt that has begun cannot be given back, and the key that opened this screen begins one, too.
-    fn ask(&mut self, cx: &mut Cx<'_, Student>) {
+    /// Asks for confirmation before starting an attempt. Starting can't be undone, and it uses the same key that opened
+    /// this screen.
+    fn confirm_start(&mut self, cx: &mut Cx<'_, Student>) {
         let limit = self.quiz().map_or(0, |quiz| quiz.time_limit_seconds);
-        let runs = match limit {
+        let warning = match limit {
             0 => "It counts as one of your attempts.".into(),
             _ => format!("You have {} once you start.", lectern_cli::text::span(limit.into())),
         };
-        let (begun, allowed) = self.begun_of();
-        let consequence = match words::last_attempt(begun, allowed) {
-            Some(last) => format!("{runs} {last}"),
-            None => runs,
+        let (begun, allowed) = self.attempt_counts();
+        let consequence = match words::last_attempt_warning(begun, allowed) {
+            Some(last) => format!("{warning} {last}"),
+            None => warning,
         };
-        let question = format!("Start a new attempt at {}?", self.place);
-        self.asked = Some(cx.confirm(Confirm { question, consequence, yes: "start".into() }));
+        let question = format!("Start a new attempt at {}?", self.assignment_ref);
+        self.start_prompt = Some(cx.confirm(Confirm { question, consequence, yes: "start".into() }));
     }
 
-    fn send(&mut self, access_code: String, cx: &mut Cx<'_, Student>) {
-        let key = self.beginning.key(&access_code);
-        let request = cx.request(Effect::StartQuiz { key, place: self.place.clone(), access_code });
-        self.beginning.start(request);
+    fn start_attempt(&mut self, access_code: String, cx: &mut Cx<'_, Student>) {
+        let key = self.start_request.key(&access_code);
+        let request = cx.request(Effect::StartQuiz { key, assignment_ref: self.assignment_ref.clone(), access_code });
+        self.start_request.start(request);
     }
 
-    fn facts(&self, room: u16, look: &RenderContext) -> Vec<Line<'static>> {
-        let theme = look.theme;
+    fn header_lines(&self, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+        let theme = ctx.theme;
         let Some(quiz) = self.quiz() else { return Vec::new() };
         let points = lectern_cli::text::with_points(quiz.points_possible);
         let title = [Span::styled(text::clean(&quiz.title), theme.title), Span::styled(points, theme.dim)];
-        let mut lines = look.facts(title, room);
-        if let Some(attempt) = self.under_way() {
-            let left = attempt.ends_at_ms.map_or_else(|| "under way".into(), |end| view::time_left(end, look.now_ms));
-            let words = format!("Attempt {}: {left}. Press b to continue.", attempt.attempt);
-            lines.extend(text::wrapped(&words, room, theme.warn));
+        let mut lines = ctx.facts(title, width);
+        if let Some(attempt) = self.running_attempt() {
+            let left = attempt.ends_at_ms.map_or_else(|| "under way".into(), |end| view::time_left(end, ctx.now_ms));
+            let message = format!("Attempt {}: {left}. Press b to continue.", attempt.attempt);
+            lines.extend(text::wrapped(&message, width, theme.warn));
         }
-        for fact in quiz::facts(quiz) {
-            let wrapped = text::wrap(&fact, usize::from(room).saturating_sub(2));
-            let lead = |at: usize| if at == 0 { look.glyphs.bullet } else { " " };
-            lines.extend(wrapped.iter().enumerate().map(|(at, words)| Line::raw(format!("{} {words}", lead(at)))));
+        for fact in quiz::describe_rules(quiz) {
+            let wrapped = text::wrap(&fact, usize::from(width).saturating_sub(2));
+            let prefix = |at: usize| if at == 0 { ctx.glyphs.bullet } else { " " };
+            lines
+                .extend(wrapped.iter().enumerate().map(|(at, message)| Line::raw(format!("{} {message}", prefix(at)))));
         }
         lines
     }
@@ -134,16 +136,16 @@ impl Screen<Student> for QuizScreen {
     }
 
     fn title(&self, _model: &Model) -> String {
-        self.place.to_string()
+        self.assignment_ref.to_string()
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
         match *action {
-            BEGIN if self.quiz().is_none() => Some("The quiz is not loaded yet.".into()),
-            BEGIN if self.beginning.is_under_way() => Some("It is starting.".into()),
-            BEGIN if self.under_way().is_none() => {
-                let (begun, allowed) = self.begun_of();
-                words::used_up(begun, allowed)
+            START_ATTEMPT if self.quiz().is_none() => Some("The quiz is not loaded yet.".into()),
+            START_ATTEMPT if self.start_request.is_under_way() => Some("It is starting.".into()),
+            START_ATTEMPT if self.running_attempt().is_none() => {
+                let (begun, allowed) = self.attempt_counts();
+                words::no_attempts_left_message(begun, allowed)
             }
             _ => None,
         }
@@ -159,11 +161,11 @@ impl Screen<Student> for QuizScreen {
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
         match *action {
-            BACK if self.code.is_some() => self.code = None,
-            BEGIN => self.begin(cx),
+            BACK if self.code_input.is_some() => self.code_input = None,
+            START_ATTEMPT => self.begin(cx),
             OPEN => match self.attempts.selected() {
-                Some(attempt) => cx.push(Take::new(self.place.clone(), attempt.attempt)),
-                None => self.attempt(&BEGIN, cx),
+                Some(attempt) => cx.push(QuizAttemptScreen::new(self.assignment_ref.clone(), attempt.attempt)),
+                None => self.try_act(&START_ATTEMPT, cx),
             },
             REFRESH => self.load(cx),
             _ => return self.attempts.act(action),
@@ -172,24 +174,24 @@ impl Screen<Student> for QuizScreen {
     }
 
     fn part(&self) -> Option<&dyn Part> {
-        Some(self.code.as_ref().map_or(&self.attempts as &dyn Part, |code| code as &dyn Part))
+        Some(self.code_input.as_ref().map_or(&self.attempts as &dyn Part, |code| code as &dyn Part))
     }
 
     fn part_mut(&mut self) -> Option<&mut dyn Part> {
-        Some(match &mut self.code {
+        Some(match &mut self.code_input {
             Some(code) => code,
             None => &mut self.attempts,
         })
     }
 
-    fn used(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
-        match (outcome, &self.code) {
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+        match (outcome, &self.code_input) {
             (Outcome::Chosen, Some(code)) => {
                 let code = code.text().trim().to_owned();
-                self.send(code, cx);
+                self.start_attempt(code, cx);
             }
-            (Outcome::Left, Some(_)) => self.code = None,
-            (Outcome::Chosen, None) => self.attempt(&OPEN, cx),
+            (Outcome::Left, Some(_)) => self.code_input = None,
+            (Outcome::Chosen, None) => self.try_act(&OPEN, cx),
             _ => {}
         }
     }
@@ -203,19 +205,19 @@ impl Screen<Student> for QuizScreen {
                 if self.quiz.finish(request, answer)
                     && let Some(found) = self.quiz.value()
                 {
-                    // The latest is what one looks for.
+                    // List the latest attempt first, since it is the one the student usually wants.
                     self.attempts.set_rows(found.attempts.iter().rev().cloned().collect());
                 }
             }
-            Message::QuizStarted(answer) => match self.beginning.finish(request, answer) {
+            Message::QuizStarted(answer) => match self.start_request.finish(request, answer) {
                 Some(begun) => {
-                    self.code = None;
+                    self.code_input = None;
                     cx.set_cluster_time(begun.now_ms);
-                    cx.push(Take::new(self.place.clone(), begun.attempt));
+                    cx.push(QuizAttemptScreen::new(self.assignment_ref.clone(), begun.attempt));
                 }
                 None => {
-                    if let Some(failure) = self.beginning.failure() {
-                        cx.toast(Tone::Bad, format!("Not started: {}", placeholders::sentence(failure)));
+                    if let Some(failure) = self.start_request.failure() {
+                        cx.toast(Tone::Bad, format!("Not started: {}", placeholders::failure_message(failure)));
                     }
                 }
             },
@@ -227,8 +229,8 @@ impl Screen<Student> for QuizScreen {
     }
 
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
-        if self.asked.take_if(|asked| *asked == request).is_some() {
-            self.send(String::new(), cx);
+        if self.start_prompt.take_if(|prompt| *prompt == request).is_some() {
+            self.start_attempt(String::new(), cx);
         }
     }
 
@@ -240,33 +242,33 @@ impl Screen<Student> for QuizScreen {
     }
 
     fn wakes_at(&self, _model: &Model, now_ms: i64) -> Option<i64> {
-        self.under_way().and_then(|attempt| attempt.ends_at_ms).map(|end| view::timer_changes_at(end, now_ms))
+        self.running_attempt().and_then(|attempt| attempt.ends_at_ms).map(|end| view::timer_changes_at(end, now_ms))
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let Some(area) = placeholders::room(self.quiz.remote(), "the quiz", area, canvas) else { return };
-        let mut below = header::draw(self.facts(area.width, canvas.look), area, canvas);
-        if let Some(code) = &self.code {
+        let Some(area) = placeholders::draw_load_state(self.quiz.remote(), "the quiz", area, canvas) else { return };
+        let mut below = header::draw(self.header_lines(area.width, canvas.ctx), area, canvas);
+        if let Some(code) = &self.code_input {
             code.view("Access code: ", below, canvas, true);
             below = Rect { y: below.y.saturating_add(2), height: below.height.saturating_sub(2), ..below };
         }
-        self.attempts.view(below, canvas, self.code.is_none());
+        self.attempts.view(below, canvas, self.code_input.is_none());
     }
 }
 
 fn table() -> Table<v1::QuizAttempt> {
-    let state = |attempt: &v1::QuizAttempt, look: &RenderContext| {
-        let words = match (attempt.state(), attempt.timed_out) {
+    let state = |attempt: &v1::QuizAttempt, ctx: &RenderContext| {
+        let label = match (attempt.state(), attempt.timed_out) {
             (QuizAttemptState::InProgress, _) => "under way",
             (_, true) => "time ran out",
             (_, false) => "submitted",
         };
-        Line::raw(words).style(if words == "under way" { look.theme.warn } else { look.theme.good })
+        Line::raw(label).style(if label == "under way" { ctx.theme.warn } else { ctx.theme.good })
     };
-    let score = |attempt: &v1::QuizAttempt, look: &RenderContext| match attempt.score {
+    let score = |attempt: &v1::QuizAttempt, ctx: &RenderContext| match attempt.score {
         Some(score) => Line::raw(format!("{} of {}", text::points(score), text::points(attempt.points_possible))),
-        None if attempt.waits_for_marking > 0 => Line::styled("to be marked", look.theme.warn),
-        None => Line::styled("not shown", look.theme.dim),
+        None if attempt.waits_for_marking > 0 => Line::styled("to be marked", ctx.theme.warn),
+        None => Line::styled("not shown", ctx.theme.dim),
     };
     let columns = vec![
         Column::new("attempt", Width::Fixed(7), |attempt: &v1::QuizAttempt, _| Line::raw(attempt.attempt.to_string())),
@@ -274,13 +276,13 @@ fn table() -> Table<v1::QuizAttempt> {
         Column::new("answered", Width::Fixed(9), |attempt: &v1::QuizAttempt, _| {
             Line::raw(format!("{} of {}", attempt.questions_answered, attempt.questions_total))
         })
-        .keep(1),
+        .drop_order(1),
         Column::new("score", Width::Fixed(12), score),
-        Column::new("ended", Width::Fill(1), |attempt: &v1::QuizAttempt, look| {
-            Line::styled(look.optional_time(attempt.completed_at_ms), look.theme.dim)
+        Column::new("ended", Width::Fill(1), |attempt: &v1::QuizAttempt, ctx| {
+            Line::styled(ctx.optional_time(attempt.completed_at_ms), ctx.theme.dim)
         })
-        .least(17)
-        .keep(2),
+        .min_width(17)
+        .drop_order(2),
     ];
     Table::new(columns, |attempt| attempt.attempt.to_string(), "No attempts yet. Press b to start one.")
 }

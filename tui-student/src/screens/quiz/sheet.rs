@@ -1,4 +1,4 @@
-//! The answers of an attempt: as the cluster keeps them, and as they were given here and are on their way.
+//! Tracks the answers of a quiz attempt that the student has entered but the cluster hasn't saved yet.
 
 use std::collections::BTreeMap;
 
@@ -6,180 +6,190 @@ use lectern_proto::v1::{self, Answer, ItemKind, QuizAttemptState};
 use lectern_tui_kit::mutation::Mutation;
 use lectern_tui_kit::remote::{Failure, RequestId};
 
-use crate::answers::{ToSend, Waiting};
+use crate::answers::{AnswerRequest, PendingAnswer};
 
-/// The state of an answer.
+/// Whether the answer to a question is saved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum SaveState {
-    /// There is none.
-    Nothing,
-    /// The cluster has it.
+    /// The question has no answer.
+    Unanswered,
+    /// The cluster has saved the answer.
     Saved,
-    /// It is on its way.
+    /// The answer is being sent to the cluster.
     Saving,
-    /// The cluster did not take it.
+    /// The request to save the answer failed.
     Refused,
 }
 
-/// An answer that was given here.
+/// An answer that the student has entered but the cluster hasn't saved yet.
 #[derive(Default)]
 struct Given {
     answer: Answer,
-    /// The answer under way, with the revision it was based on.
+    /// The save request. It holds the answer being sent and the revision that the answer replaces.
     sending: Mutation<(Answer, u64)>,
     sent: Option<Answer>,
 }
 
-/// The effect of an answer of the cluster.
+/// The outcome of a request to save an answer.
 #[derive(Clone, Debug, PartialEq)]
-pub enum Came {
-    /// No effect.
-    Nothing,
-    /// It is kept.
-    Kept,
-    /// It is kept, and another one was given meanwhile.
-    More(u32),
-    /// Another window came before: the question, and what was given here, in words.
-    Overtaken(u32, String),
-    /// It was not taken.
+pub enum SaveOutcome {
+    /// The response doesn't belong to any pending request.
+    Ignored,
+    /// The answer was saved.
+    Saved,
+    /// The answer was saved, but the student has changed it since. Holds the number of the question to send again.
+    NewerPending(u32),
+    /// Another window answered the question first. Holds the question's number and the discarded local answer as text.
+    Conflict(u32, String),
+    /// The answer was not saved.
     Refused(Failure),
 }
 
-/// The answers.
+/// The answer sheet of a quiz attempt. Tracks unsaved answers, and sends at most one answer per question at a time.
 #[derive(Default)]
 pub struct Sheet {
-    given: BTreeMap<u32, Given>,
+    pending: BTreeMap<u32, Given>,
 }
 
 impl Sheet {
-    /// The answer to a question as it is shown.
+    /// Returns the answer to display: the unsaved answer if there is one, otherwise the saved answer.
     pub fn answer<'a>(&'a self, question: &'a v1::Question) -> Option<&'a Answer> {
-        self.given.get(&question.number).map(|given| &given.answer).or(question.answer.as_ref())
+        self.pending.get(&question.number).map(|pending| &pending.answer).or(question.answer.as_ref())
     }
 
-    /// Returns how the answer to a question stands.
-    pub fn kept(&self, question: &v1::Question) -> SaveState {
-        match self.given.get(&question.number) {
-            Some(given) if given.sending.failure().is_some() && !given.sending.is_under_way() => SaveState::Refused,
+    /// Returns whether the answer to `question` is saved, being saved, refused or missing.
+    pub fn save_state(&self, question: &v1::Question) -> SaveState {
+        match self.pending.get(&question.number) {
+            Some(pending) if pending.sending.failure().is_some() && !pending.sending.is_under_way() => {
+                SaveState::Refused
+            }
             Some(_) => SaveState::Saving,
-            None if is_answer(question.answer.as_ref()) => SaveState::Saved,
-            None => SaveState::Nothing,
+            None if is_answered(question.answer.as_ref()) => SaveState::Saved,
+            None => SaveState::Unanswered,
         }
     }
 
-    /// Returns whether everything that was given here is kept.
-    pub fn is_kept(&self) -> bool {
-        self.given.is_empty()
+    /// Returns true if there are no unsaved answers.
+    pub fn all_saved(&self) -> bool {
+        self.pending.is_empty()
     }
 
-    /// An answer is given. What is to be sent now, where nothing of this question is on its way.
-    pub fn give(&mut self, question: &v1::Question, answer: Answer) -> Option<ToSend> {
-        if !self.given.contains_key(&question.number) && question.answer.clone().unwrap_or_default() == answer {
+    /// Records an answer and returns the save request to send. Returns `None` if the answer is unchanged, or if a
+    /// request for this question is already in flight.
+    pub fn set_answer(&mut self, question: &v1::Question, answer: Answer) -> Option<AnswerRequest> {
+        if !self.pending.contains_key(&question.number) && question.answer.clone().unwrap_or_default() == answer {
             return None;
         }
-        self.given.entry(question.number).or_default().answer = answer;
-        self.next(question)
+        self.pending.entry(question.number).or_default().answer = answer;
+        self.next_to_send(question)
     }
 
-    /// Returns what is to be sent of a question now.
-    pub fn next(&mut self, question: &v1::Question) -> Option<ToSend> {
-        let given = self.given.get_mut(&question.number)?;
-        if given.sending.is_under_way() {
+    /// Returns the save request for the question's unsaved answer. Returns `None` if there is no such answer, or if a
+    /// request is already in flight.
+    pub fn next_to_send(&mut self, question: &v1::Question) -> Option<AnswerRequest> {
+        let pending = self.pending.get_mut(&question.number)?;
+        if pending.sending.is_under_way() {
             return None;
         }
-        let (answer, base) = (given.answer.clone(), question.revision);
-        let key = given.sending.key(&(answer.clone(), base));
-        given.sent = Some(answer.clone());
-        Some(ToSend { key, number: question.number, answer, base })
+        let (answer, base) = (pending.answer.clone(), question.revision);
+        let key = pending.sending.key(&(answer.clone(), base));
+        pending.sent = Some(answer.clone());
+        Some(AnswerRequest { key, number: question.number, answer, base })
     }
 
-    /// Returns what waits behind an earlier answer to the same question, with the request that this one is on its way
-    /// by.
-    pub fn behind(&self) -> impl Iterator<Item = (RequestId, u32, &Answer)> {
-        let waiting = self.given.iter().filter(|(_, given)| given.sent.as_ref() != Some(&given.answer));
-        waiting.filter_map(|(number, given)| Some((given.sending.awaited()?, *number, &given.answer)))
+    /// Returns the answers that are waiting for an earlier answer to the same question to be saved. Each item holds the
+    /// earlier answer's request id, the question's number and the waiting answer.
+    pub fn queued_answers(&self) -> impl Iterator<Item = (RequestId, u32, &Answer)> {
+        let waiting = self.pending.iter().filter(|(_, pending)| pending.sent.as_ref() != Some(&pending.answer));
+        waiting.filter_map(|(number, pending)| Some((pending.sending.awaited()?, *number, &pending.answer)))
     }
 
-    /// An answer that waits, with the earlier one that is on its way: this machine is to keep both.
-    pub fn waiting(&self, number: u32) -> Option<Waiting> {
-        let given = self.given.get(&number).filter(|given| given.sending.is_under_way())?;
-        let (key, (answer, base)) = given.sending.sent()?.clone();
-        Some(Waiting { sent: ToSend { key, number, answer, base }, last: given.answer.clone() })
+    /// Returns the question's in-flight answer and its latest answer, so that both can be stored on disk. Returns
+    /// `None` if no request is in flight.
+    pub fn waiting(&self, number: u32) -> Option<PendingAnswer> {
+        let pending = self.pending.get(&number).filter(|pending| pending.sending.is_under_way())?;
+        let (key, (answer, base)) = pending.sending.sent()?.clone();
+        Some(PendingAnswer { sent: AnswerRequest { key, number, answer, base }, last: pending.answer.clone() })
     }
 
-    /// Continues with the answer that this machine saved, unless the question was answered again. Returns the answer to
-    /// send. It equals the one that was sent before, because the cluster may have it.
-    pub fn go_on(&mut self, kept: Waiting) -> Option<ToSend> {
-        let Waiting { sent, last } = kept;
-        if self.given.contains_key(&sent.number) {
+    /// Restores an unsaved answer from disk, unless the student has answered the question again.
+    ///
+    /// Returns the save request to send. It is identical to the original request, because the cluster may already have
+    /// applied it.
+    pub fn restore(&mut self, stored: PendingAnswer) -> Option<AnswerRequest> {
+        let PendingAnswer { sent, last } = stored;
+        if self.pending.contains_key(&sent.number) {
             return None;
         }
-        let mut given = Given { answer: last, sent: Some(sent.answer.clone()), ..Given::default() };
-        given.sending.resume(sent.key.clone(), (sent.answer.clone(), sent.base));
-        self.given.insert(sent.number, given);
+        let mut pending = Given { answer: last, sent: Some(sent.answer.clone()), ..Given::default() };
+        pending.sending.resume(sent.key.clone(), (sent.answer.clone(), sent.base));
+        self.pending.insert(sent.number, pending);
         Some(sent)
     }
 
-    /// Returns what was refused, to be sent once more.
-    pub fn again(&mut self, questions: &[v1::Question]) -> Vec<ToSend> {
-        let refused: Vec<_> = questions.iter().filter(|question| self.kept(question) == SaveState::Refused).collect();
-        refused.into_iter().filter_map(|question| self.next(question)).collect()
+    /// Returns the save requests for retrying all refused answers.
+    pub fn retry_refused(&mut self, questions: &[v1::Question]) -> Vec<AnswerRequest> {
+        let refused: Vec<_> =
+            questions.iter().filter(|question| self.save_state(question) == SaveState::Refused).collect();
+        refused.into_iter().filter_map(|question| self.next_to_send(question)).collect()
     }
 
-    /// It is on its way.
-    pub fn started(&mut self, number: u32, request: RequestId) {
-        if let Some(given) = self.given.get_mut(&number) {
-            given.sending.start(request);
+    /// Records that `request` is saving the answer to question `number`.
+    pub fn mark_sent(&mut self, number: u32, request: RequestId) {
+        if let Some(pending) = self.pending.get_mut(&number) {
+            pending.sending.start(request);
         }
     }
 
-    /// An answer came; what is kept now is written into the question.
+    /// Handles the response to a save request. On success, writes the saved answer into `questions`.
     pub fn finish(
         &mut self,
         request: RequestId,
         result: Result<v1::SaveAnswerResponse, Failure>,
         questions: &mut [v1::Question],
-    ) -> Came {
-        let Some((number, given)) = self.given.iter_mut().find(|(_, given)| given.sending.awaits(request)) else {
-            return Came::Nothing;
+    ) -> SaveOutcome {
+        let Some((number, pending)) = self.pending.iter_mut().find(|(_, pending)| pending.sending.awaits(request))
+        else {
+            return SaveOutcome::Ignored;
         };
         let number = *number;
-        let Some(saved) = given.sending.finish(request, result) else {
-            let failure = given.sending.failure().cloned().unwrap_or_else(|| Failure::local("not kept"));
-            if failure.is_for("STALE_REVISION") {
-                let mine = in_words(&given.answer);
-                self.given.remove(&number);
-                return Came::Overtaken(number, mine);
+        let Some(saved) = pending.sending.finish(request, result) else {
+            let failure = pending.sending.failure().cloned().unwrap_or_else(|| Failure::local("not kept"));
+            if failure.has_reason("STALE_REVISION") {
+                let local_answer = format_answer(&pending.answer);
+                self.pending.remove(&number);
+                return SaveOutcome::Conflict(number, local_answer);
             }
-            return Came::Refused(failure);
+            return SaveOutcome::Refused(failure);
         };
-        let is_last = given.sent.as_ref() == Some(&given.answer);
+        let is_latest = pending.sent.as_ref() == Some(&pending.answer);
         if let Some(question) = questions.iter_mut().find(|question| question.number == number) {
             if question.revision > saved.revision {
-                // The cluster had it, and another window has answered since then.
-                let mine = in_words(&given.answer);
-                self.given.remove(&number);
-                return if is_last { Came::Kept } else { Came::Overtaken(number, mine) };
+                // The cluster had already saved this answer, and another window has since replaced it.
+                let local_answer = format_answer(&pending.answer);
+                self.pending.remove(&number);
+                return if is_latest { SaveOutcome::Saved } else { SaveOutcome::Conflict(number, local_answer) };
             }
-            question.answer.clone_from(&given.sent);
+            question.answer.clone_from(&pending.sent);
             question.revision = saved.revision;
             question.saved_at_ms = Some(saved.saved_at_ms);
         }
-        if is_last {
-            self.given.remove(&number);
-            return Came::Kept;
+        if is_latest {
+            self.pending.remove(&number);
+            return SaveOutcome::Saved;
         }
-        Came::More(number)
+        SaveOutcome::NewerPending(number)
     }
 
-    /// Gives up answers that could not be saved, because the attempt is over.
+    /// Discards all unsaved answers. Called when the attempt is over and they can no longer be saved.
     pub fn clear(&mut self) {
-        self.given.clear();
+        self.pending.clear();
     }
 }
 
-/// An attempt that was read while answers were given: those that were kept since then are newer than what it says.
-pub fn with_newer(mut attempt: v1::QuizAttempt, known: &[v1::Question]) -> v1::QuizAttempt {
+/// Copies newer answers from `known` into a freshly loaded attempt. An answer may have been saved while the attempt was
+/// loading.
+pub fn with_newer_answers(mut attempt: v1::QuizAttempt, known: &[v1::Question]) -> v1::QuizAttempt {
     for question in &mut attempt.questions {
         if let Some(newer) = known.iter().find(|it| it.number == question.number && it.revision > question.revision) {
             question.answer.clone_from(&newer.answer);
@@ -189,23 +199,26 @@ pub fn with_newer(mut attempt: v1::QuizAttempt, known: &[v1::Question]) -> v1::Q
     attempt
 }
 
-/// Returns whether something was answered.
-pub fn is_answer(answer: Option<&Answer>) -> bool {
+/// Returns true if `answer` is present and not empty.
+pub fn is_answered(answer: Option<&Answer>) -> bool {
     answer.is_some_and(|answer| !answer.chosen.is_empty() || !answer.text.is_empty())
 }
 
-/// Returns whether an attempt takes answers.
+/// Returns true if the attempt is in progress and accepts answers.
 pub fn is_open(attempt: &v1::QuizAttempt) -> bool {
     attempt.state() == QuizAttemptState::InProgress
 }
 
-/// Returns whether a question is answered by typing.
+/// Returns true if the question takes a typed answer.
 pub fn is_typed(question: &v1::Question) -> bool {
     matches!(question.kind(), ItemKind::Numeric | ItemKind::ShortText | ItemKind::Essay)
 }
 
-/// The answer after an option was picked: the one, one more or one less, or the next in the order.
-pub fn picked(question: &v1::Question, before: Option<&Answer>, number: u32) -> Answer {
+/// Returns the answer after the student picks option `number`.
+///
+/// A single-choice question replaces its answer, and a multiple-choice question toggles the option. An ordering
+/// question appends the option, or removes it if it was already picked.
+pub fn pick_option(question: &v1::Question, before: Option<&Answer>, number: u32) -> Answer {
     let mut chosen = before.map(|answer| answer.chosen.clone()).unwrap_or_default();
     match (question.kind(), chosen.iter().position(|it| *it == number)) {
         (ItemKind::Choices, Some(at)) => {
@@ -215,7 +228,7 @@ pub fn picked(question: &v1::Question, before: Option<&Answer>, number: u32) -> 
             chosen.push(number);
             chosen.sort_unstable();
         }
-        // The options after it in the order are removed, too.
+        // Remove the option and all options after it.
         (ItemKind::Ordering, Some(at)) => chosen.truncate(at),
         (ItemKind::Ordering, None) => chosen.push(number),
         _ => chosen = vec![number],
@@ -223,13 +236,13 @@ pub fn picked(question: &v1::Question, before: Option<&Answer>, number: u32) -> 
     Answer { chosen, text: String::new() }
 }
 
-/// Returns whether an answer can be kept as it is: an ordering only when every option has its place, or none.
-pub fn is_whole(question: &v1::Question, answer: &Answer) -> bool {
+/// Returns true if the answer can be saved. An ordering must contain either all options or none.
+pub fn is_complete(question: &v1::Question, answer: &Answer) -> bool {
     question.kind() != ItemKind::Ordering || answer.chosen.is_empty() || answer.chosen.len() == question.options.len()
 }
 
-/// An answer in words.
-pub fn in_words(answer: &Answer) -> String {
+/// Formats an answer for use in a message.
+pub fn format_answer(answer: &Answer) -> String {
     if answer.chosen.is_empty() {
         return if answer.text.is_empty() { "nothing".into() } else { answer.text.clone() };
     }
@@ -253,57 +266,59 @@ mod tests {
     }
 
     #[test]
-    fn options_are_picked_as_their_kind_asks() {
+    fn picking_option_depends_on_question_kind() {
         let (one, several, order) =
             (question(ItemKind::Choice), question(ItemKind::Choices), question(ItemKind::Ordering));
-        assert_eq!(picked(&one, Some(&chosen(&[1])), 2), chosen(&[2]));
-        assert_eq!(picked(&several, Some(&chosen(&[3])), 1), chosen(&[1, 3]));
-        assert_eq!(picked(&several, Some(&chosen(&[1, 3])), 1), chosen(&[3]));
-        assert_eq!(picked(&order, Some(&chosen(&[2])), 1), chosen(&[2, 1]));
-        assert_eq!(picked(&order, Some(&chosen(&[2, 1, 3])), 1), chosen(&[2]));
-        assert!(!is_whole(&order, &chosen(&[2])) && is_whole(&order, &chosen(&[2, 1, 3])));
+        assert_eq!(pick_option(&one, Some(&chosen(&[1])), 2), chosen(&[2]));
+        assert_eq!(pick_option(&several, Some(&chosen(&[3])), 1), chosen(&[1, 3]));
+        assert_eq!(pick_option(&several, Some(&chosen(&[1, 3])), 1), chosen(&[3]));
+        assert_eq!(pick_option(&order, Some(&chosen(&[2])), 1), chosen(&[2, 1]));
+        assert_eq!(pick_option(&order, Some(&chosen(&[2, 1, 3])), 1), chosen(&[2]));
+        assert!(!is_complete(&order, &chosen(&[2])) && is_complete(&order, &chosen(&[2, 1, 3])));
     }
 
     #[test]
-    fn what_is_given_while_another_answer_is_on_its_way_follows_it() {
+    fn new_answer_waits_for_in_flight_save() {
         let mut questions = [question(ItemKind::Choice)];
         let mut sheet = Sheet::default();
-        let first = sheet.give(&questions[0], chosen(&[1])).unwrap();
-        assert_eq!((first.base, sheet.kept(&questions[0])), (0, SaveState::Saving));
-        sheet.started(1, RequestId(1));
-        assert_eq!(sheet.give(&questions[0], chosen(&[2])), None);
-        assert_eq!(sheet.finish(RequestId(1), Ok(saved(1)), &mut questions), Came::More(1));
-        let second = sheet.next(&questions[0]).unwrap();
+        let first = sheet.set_answer(&questions[0], chosen(&[1])).unwrap();
+        assert_eq!((first.base, sheet.save_state(&questions[0])), (0, SaveState::Saving));
+        sheet.mark_sent(1, RequestId(1));
+        assert_eq!(sheet.set_answer(&questions[0], chosen(&[2])), None);
+        assert_eq!(sheet.finish(RequestId(1), Ok(saved(1)), &mut questions), SaveOutcome::NewerPending(1));
+        let second = sheet.next_to_send(&questions[0]).unwrap();
         assert_eq!((second.base, &second.answer), (1, &chosen(&[2])));
         assert_ne!(second.key, first.key);
-        sheet.started(1, RequestId(2));
-        assert_eq!(sheet.finish(RequestId(2), Ok(saved(2)), &mut questions), Came::Kept);
-        assert_eq!((sheet.kept(&questions[0]), sheet.is_kept()), (SaveState::Saved, true));
-        assert_eq!(sheet.give(&questions[0], chosen(&[2])), None, "nothing changed");
+        sheet.mark_sent(1, RequestId(2));
+        assert_eq!(sheet.finish(RequestId(2), Ok(saved(2)), &mut questions), SaveOutcome::Saved);
+        assert_eq!((sheet.save_state(&questions[0]), sheet.all_saved()), (SaveState::Saved, true));
+        assert_eq!(sheet.set_answer(&questions[0], chosen(&[2])), None, "nothing changed");
     }
 
     #[test]
-    fn an_answer_that_another_window_overtook_is_not_sent_again_by_itself() {
+    fn conflicting_answer_is_not_resent() {
         let mut questions = [question(ItemKind::Choice)];
         let mut sheet = Sheet::default();
-        sheet.give(&questions[0], chosen(&[1])).unwrap();
-        sheet.started(1, RequestId(1));
+        sheet.set_answer(&questions[0], chosen(&[1])).unwrap();
+        sheet.mark_sent(1, RequestId(1));
         let stale = Failure { reason: "STALE_REVISION".into(), ..Failure::local("another window") };
-        assert_eq!(sheet.finish(RequestId(1), Err(stale), &mut questions), Came::Overtaken(1, "1".into()));
-        assert!(sheet.is_kept());
+        assert_eq!(sheet.finish(RequestId(1), Err(stale), &mut questions), SaveOutcome::Conflict(1, "1".into()));
+        assert!(sheet.all_saved());
     }
 
     #[test]
-    fn an_answer_that_the_cluster_had_already_hides_no_newer_one() {
-        for (last, came) in [(chosen(&[1]), Came::Kept), (chosen(&[2]), Came::Overtaken(1, "2".into()))] {
+    fn resent_answer_does_not_replace_newer_one() {
+        for (last, outcome) in
+            [(chosen(&[1]), SaveOutcome::Saved), (chosen(&[2]), SaveOutcome::Conflict(1, "2".into()))]
+        {
             let mut questions =
                 [v1::Question { answer: Some(chosen(&[3])), revision: 2, ..question(ItemKind::Choice) }];
             let mut sheet = Sheet::default();
-            let sent = ToSend { key: "01A".into(), number: 1, answer: chosen(&[1]), base: 0 };
-            assert_eq!(sheet.go_on(Waiting { sent: sent.clone(), last }), Some(sent));
-            sheet.started(1, RequestId(1));
-            assert_eq!(sheet.finish(RequestId(1), Ok(saved(1)), &mut questions), came);
-            assert_eq!((sheet.is_kept(), sheet.answer(&questions[0])), (true, Some(&chosen(&[3]))));
+            let sent = AnswerRequest { key: "01A".into(), number: 1, answer: chosen(&[1]), base: 0 };
+            assert_eq!(sheet.restore(PendingAnswer { sent: sent.clone(), last }), Some(sent));
+            sheet.mark_sent(1, RequestId(1));
+            assert_eq!(sheet.finish(RequestId(1), Ok(saved(1)), &mut questions), outcome);
+            assert_eq!((sheet.all_saved(), sheet.answer(&questions[0])), (true, Some(&chosen(&[3]))));
         }
     }
 }

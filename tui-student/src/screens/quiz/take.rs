@@ -1,10 +1,11 @@
-//! An attempt at a quiz: its questions while it runs, and what they came to afterwards.
+//! The screen for a quiz attempt. It shows the questions during the attempt, and the results afterwards.
 //!
-//! Each answer is saved as it is given. Where one is typed, its line is open at once; what is typed is saved every few moments,
-//! and when the line is left. The cluster's clock ends the attempt, whatever this screen shows.
+//! Each answer is saved as soon as it is entered. If a question takes a typed answer, its input field opens
+//! automatically. Typed text is saved periodically and when the student leaves the field. The cluster's clock decides
+//! when the attempt ends, regardless of the timer on this screen.
 
 use crossterm::event::{KeyCode, KeyEvent};
-use lectern_cli::quiz::no_number;
+use lectern_cli::quiz::non_numeric_warning;
 use lectern_client::new_key;
 use lectern_proto::v1::{self, Answer, ItemKind};
 use lectern_tui_kit::action::{Action, BACK, BOTTOM, DOWN, REDO, REFRESH, Scope, TOP, UNDO, UP};
@@ -21,66 +22,68 @@ use lectern_tui_kit::widgets::{Outcome, Part};
 use ratatui::layout::Rect;
 
 use super::field::Field;
-use super::sheet::{Came, SaveState, Sheet, is_answer, is_open, is_typed, is_whole, picked, with_newer};
+use super::sheet::{
+    SaveOutcome, SaveState, Sheet, is_answered, is_complete, is_open, is_typed, pick_option, with_newer_answers,
+};
 use super::view;
-use crate::actions::{CLEAR_ANSWER, FINISH, NEXT_QUESTION, OPTIONS, PICK, PREVIOUS_QUESTION, TAKE_SCOPE};
-use crate::answers::ToSend;
+use crate::actions::{CLEAR_ANSWER, FINISH, NEXT_QUESTION, OPTIONS, PICK, PREVIOUS_QUESTION, TAKE_QUIZ_SCOPE};
+use crate::answers::AnswerRequest;
 use crate::effects::{Effect, Message, Read};
 use crate::model::{AssignmentRef, Model};
 use crate::program::Student;
 
-/// The longest time before typed text is saved, whether or not the person goes on typing.
+/// The maximum delay before typed text is saved, even if the student keeps typing.
 const AUTOSAVE_MS: u64 = 1_500;
 
-/// The attempt.
-pub struct Take {
-    place: AssignmentRef,
+/// The screen for taking or reviewing one quiz attempt.
+pub struct QuizAttemptScreen {
+    assignment_ref: AssignmentRef,
     number: u32,
     pub(super) attempt: LiveQuery<v1::QuizAttempt>,
     pub(super) sheet: Sheet,
-    /// The question that is shown, from 0.
-    pub(super) at: usize,
-    /// The option that the cursor is on, from 0.
-    pub(super) option: usize,
-    /// An order that is not whole yet.
-    pub(super) partial: Option<Answer>,
-    /// The field that is being typed in.
-    pub(super) typing: Option<Field>,
-    /// The part of a written answer that is read.
-    pub(super) reading: Scroll,
-    /// Why answers wait on this machine.
-    pub(super) waits: Option<Failure>,
-    pause: Option<RequestId>,
-    finishing: Option<RequestId>,
-    finish: Mutation<()>,
+    /// The zero-based index of the displayed question.
+    pub(super) question_index: usize,
+    /// The zero-based index of the option under the cursor.
+    pub(super) cursor: usize,
+    /// An incomplete answer to an ordering question. It can't be saved until all options are picked.
+    pub(super) partial_order: Option<Answer>,
+    /// The input field, while the student is typing an answer.
+    pub(super) input: Option<Field>,
+    /// The scroll position of an essay question while it isn't being edited.
+    pub(super) essay_scroll: Scroll,
+    /// The error that is keeping answers from reaching the cluster, if any.
+    pub(super) save_error: Option<Failure>,
+    autosave_timer: Option<RequestId>,
+    finish_prompt: Option<RequestId>,
+    finish_request: Mutation<()>,
 }
 
-impl Take {
-    /// An attempt by its number.
-    pub fn new(place: AssignmentRef, number: u32) -> Self {
+impl QuizAttemptScreen {
+    /// Creates the screen for attempt `number` of a quiz.
+    pub fn new(assignment_ref: AssignmentRef, number: u32) -> Self {
         Self {
-            place,
+            assignment_ref,
             number,
             attempt: LiveQuery::default(),
             sheet: Sheet::default(),
-            at: 0,
-            option: 0,
-            partial: None,
-            typing: None,
-            reading: Scroll::default(),
-            waits: None,
-            pause: None,
-            finishing: None,
-            finish: Mutation::default(),
+            question_index: 0,
+            cursor: 0,
+            partial_order: None,
+            input: None,
+            essay_scroll: Scroll::default(),
+            save_error: None,
+            autosave_timer: None,
+            finish_prompt: None,
+            finish_request: Mutation::default(),
         }
     }
 
     fn load(&mut self, cx: &mut Cx<'_, Student>) {
-        self.attempt.ask(cx, Effect::Read(Read::QuizAttempt(self.place.clone(), self.number)));
+        self.attempt.load(cx, Effect::Read(Read::QuizAttempt(self.assignment_ref.clone(), self.number)));
     }
 
     pub(super) fn question(&self) -> Option<&v1::Question> {
-        self.attempt.value()?.questions.get(self.at)
+        self.attempt.value()?.questions.get(self.question_index)
     }
 
     pub(super) fn is_essay(&self) -> bool {
@@ -91,44 +94,44 @@ impl Take {
         self.attempt.value().is_some_and(is_open)
     }
 
-    /// The first question whose answer the cluster did not take.
-    pub(super) fn refused(&self) -> Option<u32> {
+    /// Returns the number of the first question whose answer was refused.
+    pub(super) fn first_refused(&self) -> Option<u32> {
         let mut questions = self.attempt.value()?.questions.iter();
-        questions.find(|question| self.sheet.kept(question) == SaveState::Refused).map(|question| question.number)
+        questions.find(|question| self.sheet.save_state(question) == SaveState::Refused).map(|question| question.number)
     }
 
-    fn go(&mut self, to: usize, cx: &mut Cx<'_, Student>) {
+    fn go_to_question(&mut self, to: usize, cx: &mut Cx<'_, Student>) {
         self.stop_typing(cx);
         let count = self.attempt.value().map_or(0, |attempt| attempt.questions.len());
-        self.at = to.min(count.saturating_sub(1));
-        (self.option, self.partial) = (0, None);
-        self.reading.to_start();
-        self.offer_line();
+        self.question_index = to.min(count.saturating_sub(1));
+        (self.cursor, self.partial_order) = (0, None);
+        self.essay_scroll.to_start();
+        self.open_input_if_needed();
     }
 
-    /// Opens the line of an answer that is typed.
-    fn offer_line(&mut self) {
-        if self.is_open() && self.typing.is_none() && self.question().is_some_and(is_typed) {
-            self.type_answer();
+    /// Opens the input field if the attempt is in progress and the current question takes a typed answer.
+    fn open_input_if_needed(&mut self) {
+        if self.is_open() && self.input.is_none() && self.question().is_some_and(is_typed) {
+            self.open_input();
         }
     }
 
-    /// Shows the first question without an answer.
-    fn go_to_open(&mut self, cx: &mut Cx<'_, Student>) {
+    /// Goes to the first unanswered question.
+    fn go_to_unanswered(&mut self, cx: &mut Cx<'_, Student>) {
         let Some(attempt) = self.attempt.value().filter(|attempt| is_open(attempt)) else { return };
-        let open = attempt.questions.iter().position(|question| !is_answer(self.sheet.answer(question)));
-        self.go(open.unwrap_or(0), cx);
+        let unanswered = attempt.questions.iter().position(|question| !is_answered(self.sheet.answer(question)));
+        self.go_to_question(unanswered.unwrap_or(0), cx);
     }
 
-    fn move_option(&mut self, step: isize) {
+    fn move_cursor(&mut self, step: isize) {
         let count = self.question().map_or(0, |question| question.options.len());
-        self.option = self.option.saturating_add_signed(step).min(count.saturating_sub(1));
+        self.cursor = self.cursor.saturating_add_signed(step).min(count.saturating_sub(1));
     }
 
-    /// The answer as it is shown: also an order that is not whole.
-    pub(super) fn shown<'a>(&'a self, question: &'a v1::Question) -> Option<&'a Answer> {
+    /// Returns the answer to display for `question`, which may be an incomplete ordering.
+    pub(super) fn displayed_answer<'a>(&'a self, question: &'a v1::Question) -> Option<&'a Answer> {
         let current = self.question().is_some_and(|it| it.number == question.number);
-        self.partial.as_ref().filter(|_| current).or_else(|| self.sheet.answer(question))
+        self.partial_order.as_ref().filter(|_| current).or_else(|| self.sheet.answer(question))
     }
 
     fn pick(&mut self, option: usize, cx: &mut Cx<'_, Student>) {
@@ -136,141 +139,153 @@ impl Take {
         if option >= question.options.len() {
             return;
         }
-        self.option = option;
+        self.cursor = option;
         let number = u32::try_from(option + 1).unwrap_or(u32::MAX);
-        let answer = picked(&question, self.shown(&question), number);
-        if is_whole(&question, &answer) {
-            self.partial = None;
-            self.give(answer, cx);
+        let answer = pick_option(&question, self.displayed_answer(&question), number);
+        if is_complete(&question, &answer) {
+            self.partial_order = None;
+            self.set_answer(answer, cx);
         } else {
-            // What counts is what is shown: no longer the order of before.
-            self.partial = Some(answer);
-            self.give(Answer::default(), cx);
+            // Clear the saved answer, so that an order that is no longer on screen can't be graded.
+            self.partial_order = Some(answer);
+            self.set_answer(Answer::default(), cx);
         }
     }
 
-    /// Returns whether the option under the cursor is the answer, and the only one that can be.
+    /// Returns true if the current question is single-choice and the option under the cursor is its answer.
     fn is_picked(&self) -> bool {
         let single = self.question().filter(|question| question.kind() == ItemKind::Choice);
         let answer = single.and_then(|question| self.sheet.answer(question));
-        answer.is_some_and(|answer| answer.chosen.iter().any(|number| usize::try_from(*number) == Ok(self.option + 1)))
+        answer.is_some_and(|answer| answer.chosen.iter().any(|number| usize::try_from(*number) == Ok(self.cursor + 1)))
     }
 
-    fn give(&mut self, answer: Answer, cx: &mut Cx<'_, Student>) {
-        let Some(question) = self.attempt.value().and_then(|attempt| attempt.questions.get(self.at)) else { return };
+    fn set_answer(&mut self, answer: Answer, cx: &mut Cx<'_, Student>) {
+        let Some(question) = self.attempt.value().and_then(|attempt| attempt.questions.get(self.question_index)) else {
+            return;
+        };
         let number = question.number;
-        match self.sheet.give(question, answer) {
+        match self.sheet.set_answer(question, answer) {
             to_send @ Some(_) => self.send(to_send, cx),
-            None => self.keep_waiting(number, cx),
+            None => self.store_locally(number, cx),
         }
     }
 
-    /// Saves an answer that waits for the cluster, and would be lost with the program.
-    fn keep_waiting(&self, number: u32, cx: &mut Cx<'_, Student>) {
+    /// Stores an unsaved answer on disk, so that it isn't lost if the program exits.
+    fn store_locally(&self, number: u32, cx: &mut Cx<'_, Student>) {
         if let Some(waiting) = self.sheet.waiting(number) {
-            let (username, place) = (cx.model.account.username.clone(), self.place.clone());
-            cx.request(Effect::KeepAnswer { username, place, attempt: self.number, waiting });
+            let (username, assignment_ref) = (cx.model.account.username.clone(), self.assignment_ref.clone());
+            cx.request(Effect::SaveLocalAnswer { username, assignment_ref, attempt: self.number, waiting });
         }
     }
 
-    fn send(&mut self, to_send: Option<ToSend>, cx: &mut Cx<'_, Student>) {
-        if let Some(ToSend { key, number, answer, base }) = to_send {
-            let (username, place, attempt) = (cx.model.account.username.clone(), self.place.clone(), self.number);
-            let request = cx.request(Effect::SaveAnswer { key, username, place, attempt, number, answer, base });
-            self.sheet.started(number, request);
+    fn send(&mut self, to_send: Option<AnswerRequest>, cx: &mut Cx<'_, Student>) {
+        if let Some(AnswerRequest { key, number, answer, base }) = to_send {
+            let (username, assignment_ref, attempt) =
+                (cx.model.account.username.clone(), self.assignment_ref.clone(), self.number);
+            let request =
+                cx.request(Effect::SaveAnswer { key, username, assignment_ref, attempt, number, answer, base });
+            self.sheet.mark_sent(number, request);
         }
     }
 
-    /// Returns whether an effect answers this question.
-    fn is_to(&self, question: u32, effect: &Effect) -> bool {
-        matches!(effect, Effect::SaveAnswer { place, attempt, number, .. }
-            if (place, *attempt, *number) == (&self.place, self.number, question))
+    /// Returns true if `effect` saves an answer to the given question of this attempt.
+    fn is_save_for(&self, question: u32, effect: &Effect) -> bool {
+        matches!(effect, Effect::SaveAnswer { assignment_ref, attempt, number, .. }
+            if (assignment_ref, *attempt, *number) == (&self.assignment_ref, self.number, question))
     }
 
-    fn type_answer(&mut self) {
+    fn open_input(&mut self) {
         if let Some(question) = self.question() {
             let text = self.sheet.answer(question).map(|answer| answer.text.clone()).unwrap_or_default();
-            self.typing = Some(Field::new(question, &text));
+            self.input = Some(Field::new(question, &text));
         }
     }
 
-    /// Returns how long what is typed may wait: less and less towards the end, when it would come too late.
-    fn patience_ms(&self, now_ms: i64) -> u64 {
+    /// Returns the delay before typed text is saved. The delay shrinks near the end of the attempt, so that the text
+    /// arrives in time.
+    fn autosave_delay_ms(&self, now_ms: i64) -> u64 {
         let end = self.attempt.value().and_then(|attempt| attempt.ends_at_ms);
         end.map_or(AUTOSAVE_MS, |end| u64::try_from((end - now_ms) / 2).unwrap_or(0).min(AUTOSAVE_MS))
     }
 
-    /// Keeps what is typed.
-    fn keep_typed(&mut self, cx: &mut Cx<'_, Student>) {
-        if let Some(field) = &self.typing {
+    fn save_typed_answer(&mut self, cx: &mut Cx<'_, Student>) {
+        if let Some(field) = &self.input {
             let text = field.text();
-            self.give(Answer { chosen: Vec::new(), text }, cx);
+            self.set_answer(Answer { chosen: Vec::new(), text }, cx);
         }
     }
 
     fn stop_typing(&mut self, cx: &mut Cx<'_, Student>) {
-        self.keep_typed(cx);
-        (self.typing, self.pause) = (None, None);
+        self.save_typed_answer(cx);
+        (self.input, self.autosave_timer) = (None, None);
     }
 
     fn ask_to_finish(&mut self, cx: &mut Cx<'_, Student>) {
         self.stop_typing(cx);
         let Some(attempt) = self.attempt.value() else { return };
-        let open = attempt.questions.iter().filter(|question| !is_answer(self.sheet.answer(question)));
-        let open = match open.count() {
+        let unanswered = attempt.questions.iter().filter(|question| !is_answered(self.sheet.answer(question)));
+        let unanswered = match unanswered.count() {
             0 => "All questions are answered. ".to_owned(),
             1 => "1 question is not answered. ".into(),
             count => format!("{count} questions are not answered. "),
         };
-        let is_no_number = |question: &&v1::Question| {
-            self.sheet.answer(question).is_some_and(|answer| no_number(question.kind(), &answer.text).is_some())
+        let is_not_a_number = |question: &&v1::Question| {
+            self.sheet
+                .answer(question)
+                .is_some_and(|answer| non_numeric_warning(question.kind(), &answer.text).is_some())
         };
-        let not_numbers = attempt.questions.iter().filter(is_no_number);
+        let not_numbers = attempt.questions.iter().filter(is_not_a_number);
         let not_numbers: Vec<_> =
             not_numbers.map(|it| format!("Your answer to question {} is not a number. ", it.number)).collect();
-        let open = not_numbers.concat() + &open;
+        let unanswered = not_numbers.concat() + &unanswered;
         let question = Confirm {
-            question: format!("Submit attempt {} of {}?", self.number, self.place),
-            consequence: format!("{open}Nothing can be changed afterwards."),
+            question: format!("Submit attempt {} of {}?", self.number, self.assignment_ref),
+            consequence: format!("{unanswered}Nothing can be changed afterwards."),
             yes: "submit".into(),
         };
-        self.finishing = Some(cx.confirm(question));
+        self.finish_prompt = Some(cx.confirm(question));
     }
 
-    fn saved(&mut self, request: RequestId, result: Result<v1::SaveAnswerResponse, Failure>, cx: &mut Cx<'_, Student>) {
+    fn handle_save_response(
+        &mut self,
+        request: RequestId,
+        result: Result<v1::SaveAnswerResponse, Failure>,
+        cx: &mut Cx<'_, Student>,
+    ) {
         let ends_at_ms = result.as_ref().ok().map(|saved| saved.ends_at_ms);
         let Some(attempt) = self.attempt.value_mut() else { return };
         if let Some(ends_at_ms) = ends_at_ms {
             attempt.ends_at_ms = ends_at_ms;
-            self.waits = None;
+            self.save_error = None;
         }
         match self.sheet.finish(request, result, &mut attempt.questions) {
-            Came::Nothing | Came::Kept => {}
-            Came::More(number) => {
+            SaveOutcome::Ignored | SaveOutcome::Saved => {}
+            SaveOutcome::NewerPending(number) => {
                 let question = attempt.questions.iter().find(|question| question.number == number);
-                let to_send = question.and_then(|question| self.sheet.next(question));
+                let to_send = question.and_then(|question| self.sheet.next_to_send(question));
                 self.send(to_send, cx);
             }
-            Came::Overtaken(number, mine) => {
-                let words = format!("Question {number} was answered in another window. Your answer was: {mine}.");
-                cx.toast(Tone::Bad, format!("{words} Check it, then answer again."));
+            SaveOutcome::Conflict(number, local_answer) => {
+                let message =
+                    format!("Question {number} was answered in another window. Your answer was: {local_answer}.");
+                cx.toast(Tone::Bad, format!("{message} Check it, then answer again."));
                 self.load(cx);
             }
-            Came::Refused(failure) => {
-                if failure.is_for("ATTEMPT_OVER") {
+            SaveOutcome::Refused(failure) => {
+                if failure.has_reason("ATTEMPT_OVER") {
                     self.sheet.clear();
-                    self.typing = None;
+                    self.input = None;
                     self.load(cx);
                 }
-                cx.toast(Tone::Bad, format!("Not saved: {}", placeholders::sentence(&failure)));
+                cx.toast(Tone::Bad, format!("Not saved: {}", placeholders::failure_message(&failure)));
             }
         }
     }
 }
 
-impl Screen<Student> for Take {
+impl Screen<Student> for QuizAttemptScreen {
     fn scope(&self) -> &'static Scope {
-        &TAKE_SCOPE
+        &TAKE_QUIZ_SCOPE
     }
 
     fn title(&self, _model: &Model) -> String {
@@ -278,12 +293,13 @@ impl Screen<Student> for Take {
     }
 
     fn disabled(&self, action: &Action, _model: &Model) -> Option<String> {
-        let answers = *action == PICK || *action == CLEAR_ANSWER || *action == FINISH || OPTIONS.contains(action);
+        let modifies_attempt =
+            *action == PICK || *action == CLEAR_ANSWER || *action == FINISH || OPTIONS.contains(action);
         match *action {
-            _ if answers && self.attempt.value().is_none() => Some("The attempt is not loaded yet.".into()),
-            _ if answers && !self.is_open() => Some("This attempt is over.".into()),
-            FINISH if self.finish.is_under_way() => Some("It is being submitted.".into()),
-            FINISH if !self.sheet.is_kept() => Some(match self.refused() {
+            _ if modifies_attempt && self.attempt.value().is_none() => Some("The attempt is not loaded yet.".into()),
+            _ if modifies_attempt && !self.is_open() => Some("This attempt is over.".into()),
+            FINISH if self.finish_request.is_under_way() => Some("It is being submitted.".into()),
+            FINISH if !self.sheet.all_saved() => Some(match self.first_refused() {
                 Some(number) => format!("The answer to question {number} is not saved. Give it again."),
                 None => "An answer is still being saved. Wait a moment.".into(),
             }),
@@ -296,37 +312,37 @@ impl Screen<Student> for Take {
     }
 
     fn resumed(&mut self, cx: &mut Cx<'_, Student>) {
-        // After a sign-in that had ended, for one.
+        // Retry refused answers, for example after the session expired and the student signed in again.
         let questions = self.attempt.value().map(|attempt| attempt.questions.as_slice()).unwrap_or_default();
-        for to_send in self.sheet.again(questions) {
+        for to_send in self.sheet.retry_refused(questions) {
             self.send(Some(to_send), cx);
         }
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, Student>) -> bool {
         match *action {
-            BACK if self.typing.is_some() => self.stop_typing(cx),
-            NEXT_QUESTION => self.go(self.at + 1, cx),
-            PREVIOUS_QUESTION => self.go(self.at.saturating_sub(1), cx),
-            TOP => self.go(0, cx),
-            BOTTOM => self.go(usize::MAX, cx),
-            DOWN | UP if self.is_essay() => return self.reading.act(action),
-            DOWN => self.move_option(1),
-            UP => self.move_option(-1),
-            PICK if self.question().is_some_and(is_typed) => self.type_answer(),
-            PICK if self.is_picked() => self.used(Outcome::Chosen, cx),
-            PICK => self.pick(self.option, cx),
+            BACK if self.input.is_some() => self.stop_typing(cx),
+            NEXT_QUESTION => self.go_to_question(self.question_index + 1, cx),
+            PREVIOUS_QUESTION => self.go_to_question(self.question_index.saturating_sub(1), cx),
+            TOP => self.go_to_question(0, cx),
+            BOTTOM => self.go_to_question(usize::MAX, cx),
+            DOWN | UP if self.is_essay() => return self.essay_scroll.act(action),
+            DOWN => self.move_cursor(1),
+            UP => self.move_cursor(-1),
+            PICK if self.question().is_some_and(is_typed) => self.open_input(),
+            PICK if self.is_picked() => self.on_outcome(Outcome::Chosen, cx),
+            PICK => self.pick(self.cursor, cx),
             CLEAR_ANSWER => {
-                self.partial = None;
-                self.give(Answer::default(), cx);
+                self.partial_order = None;
+                self.set_answer(Answer::default(), cx);
             }
             FINISH => self.ask_to_finish(cx),
             REFRESH => self.load(cx),
-            UNDO | REDO => return self.typing.as_mut().is_some_and(|field| field.act(action)),
+            UNDO | REDO => return self.input.as_mut().is_some_and(|field| field.act(action)),
             _ => match OPTIONS.iter().position(|option| option == action) {
-                // A digit is the beginning of a number.
+                // For a typed answer, the digit key starts the text instead of picking an option.
                 Some(option) if self.question().is_some_and(is_typed) => {
-                    self.type_answer();
+                    self.open_input();
                     self.paste(&(option + 1).to_string(), cx);
                 }
                 Some(option) => self.pick(option, cx),
@@ -337,35 +353,36 @@ impl Screen<Student> for Take {
     }
 
     fn part(&self) -> Option<&dyn Part> {
-        self.typing.as_ref().map(|field| field as &dyn Part)
+        self.input.as_ref().map(|field| field as &dyn Part)
     }
 
     fn part_mut(&mut self) -> Option<&mut dyn Part> {
-        self.typing.as_mut().map(|field| field as &mut dyn Part)
+        self.input.as_mut().map(|field| field as &mut dyn Part)
     }
 
-    /// A letter that does nothing else, or Backspace, edits an answer that is typed.
+    /// Passes the key to the input field. An unbound character key or Backspace first opens the field if the question
+    /// takes a typed answer.
     fn key(&mut self, key: KeyEvent, cx: &mut Cx<'_, Student>) {
         if Chord::of(&key).is_character() || key.code == KeyCode::Backspace {
-            self.offer_line();
+            self.open_input_if_needed();
         }
-        if let Some(field) = &mut self.typing {
+        if let Some(field) = &mut self.input {
             let (outcome, copied) = (field.key(key), field.take_copied());
             if let Some(copied) = copied {
                 cx.kit(KitWork::Copy(copied));
             }
-            self.used(outcome, cx);
+            self.on_outcome(outcome, cx);
         }
     }
 
-    fn used(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, Student>) {
         match outcome {
-            Outcome::Changed if self.pause.is_none() => {
-                self.pause = Some(cx.request(Effect::Pause { ms: self.patience_ms(cx.now_ms) }));
+            Outcome::Changed if self.autosave_timer.is_none() => {
+                self.autosave_timer = Some(cx.request(Effect::Pause { ms: self.autosave_delay_ms(cx.now_ms) }));
             }
-            // The last question stays.
-            Outcome::Chosen if self.attempt.value().is_some_and(|it| self.at + 1 < it.questions.len()) => {
-                self.go(self.at + 1, cx);
+            // Advance to the next question, unless this is the last one.
+            Outcome::Chosen if self.attempt.value().is_some_and(|it| self.question_index + 1 < it.questions.len()) => {
+                self.go_to_question(self.question_index + 1, cx);
             }
             Outcome::Chosen | Outcome::Left => self.stop_typing(cx),
             Outcome::Changed | Outcome::Ignored => {}
@@ -379,45 +396,47 @@ impl Screen<Student> for Take {
                     cx.set_cluster_time(*now_ms);
                 }
                 let known = self.attempt.value().map(|attempt| attempt.questions.as_slice()).unwrap_or_default();
-                let answer = answer.map(|(attempt, _)| with_newer(attempt, known));
+                let answer = answer.map(|(attempt, _)| with_newer_answers(attempt, known));
                 let is_first = self.attempt.value().is_none();
                 if self.attempt.finish(request, answer) && !self.is_open() {
-                    self.typing = None;
+                    self.input = None;
                 }
                 if is_first && self.attempt.value().is_some() {
-                    let (username, place) = (cx.model.account.username.clone(), self.place.clone());
-                    cx.request(Effect::WaitingAnswers { username, place, attempt: self.number });
-                    self.go_to_open(cx);
+                    let (username, assignment_ref) = (cx.model.account.username.clone(), self.assignment_ref.clone());
+                    cx.request(Effect::WaitingAnswers { username, assignment_ref, attempt: self.number });
+                    self.go_to_unanswered(cx);
                 }
-                self.at = self.at.min(self.attempt.value().map_or(0, |it| it.questions.len().saturating_sub(1)));
+                self.question_index =
+                    self.question_index.min(self.attempt.value().map_or(0, |it| it.questions.len().saturating_sub(1)));
             }
-            Message::WaitingAnswers(kept) => {
-                for waiting in kept {
+            Message::WaitingAnswers(stored) => {
+                for waiting in stored {
                     let number = waiting.sent.number;
-                    // The next answer is sent from here now, and not also from the closed screen.
-                    cx.model.next_answers.retain(|_, next| !self.is_to(number, next));
-                    let to_send = self.sheet.go_on(waiting);
+                    // This screen now sends the queued answer, so drop the copy that the previous screen left when it
+                    // closed.
+                    cx.model.next_answers.retain(|_, next| !self.is_save_for(number, next));
+                    let to_send = self.sheet.restore(waiting);
                     self.send(to_send, cx);
-                    self.keep_waiting(number, cx);
+                    self.store_locally(number, cx);
                 }
             }
-            Message::AnswerSaved(result) => self.saved(request, result, cx),
-            Message::AnswerWaits(failure) => self.waits = Some(failure),
-            Message::Paused if self.pause == Some(request) => {
-                self.pause = None;
-                // A text that is too long is still being shortened.
-                if !self.typing.as_ref().is_some_and(Field::is_too_long) {
-                    self.keep_typed(cx);
+            Message::AnswerSaved(result) => self.handle_save_response(request, result, cx),
+            Message::AnswerWaits(failure) => self.save_error = Some(failure),
+            Message::Paused if self.autosave_timer == Some(request) => {
+                self.autosave_timer = None;
+                // Don't save text that is over the size limit. The student is still shortening it.
+                if !self.input.as_ref().is_some_and(Field::is_too_long) {
+                    self.save_typed_answer(cx);
                 }
             }
-            Message::QuizFinished(answer) => match self.finish.finish(request, answer) {
+            Message::QuizFinished(answer) => match self.finish_request.finish(request, answer) {
                 Some(_) => {
-                    cx.toast(Tone::Good, format!("Submitted attempt {} of {}.", self.number, self.place));
+                    cx.toast(Tone::Good, format!("Submitted attempt {} of {}.", self.number, self.assignment_ref));
                     self.load(cx);
                 }
                 None => {
-                    if let Some(failure) = self.finish.failure() {
-                        cx.toast(Tone::Bad, format!("Not submitted: {}", placeholders::sentence(failure)));
+                    if let Some(failure) = self.finish_request.failure() {
+                        cx.toast(Tone::Bad, format!("Not submitted: {}", placeholders::failure_message(failure)));
                     }
                 }
             },
@@ -429,39 +448,46 @@ impl Screen<Student> for Take {
     }
 
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, Student>) {
-        if self.finishing.take_if(|asked| *asked == request).is_some() {
-            let key = self.finish.key(&());
-            let request = cx.request(Effect::FinishQuiz { key, place: self.place.clone(), attempt: self.number });
-            self.finish.start(request);
+        if self.finish_prompt.take_if(|prompt| *prompt == request).is_some() {
+            let key = self.finish_request.key(&());
+            let request = cx.request(Effect::FinishQuiz {
+                key,
+                assignment_ref: self.assignment_ref.clone(),
+                attempt: self.number,
+            });
+            self.finish_request.start(request);
         }
     }
 
     fn changed(&mut self, change: &Change, cx: &mut Cx<'_, Student>) {
         use v1::EventKind::{Assignment, Grade, Quiz};
-        // While an answer is on its way, its own event would only ask for what comes with it.
-        let kinds: &[_] = if self.sheet.is_kept() { &[Assignment, Grade, Quiz] } else { &[Assignment, Grade] };
+        // Ignore quiz events while saving. Our own save triggers one, and its response already has the new data.
+        let kinds: &[_] = if self.sheet.all_saved() { &[Assignment, Grade, Quiz] } else { &[Assignment, Grade] };
         if program::concerns(change, None, kinds) {
             self.load(cx);
         }
     }
 
-    fn leaving(&mut self, cx: &mut Cx<'_, Student>) {
+    fn on_quit(&mut self, cx: &mut Cx<'_, Student>) {
         self.stop_typing(cx);
     }
 
     fn closing(&mut self, cx: &mut Cx<'_, Student>) {
-        for (request, number, answer) in self.sheet.behind() {
-            let (username, place) = (cx.model.account.username.clone(), self.place.clone());
+        for (request, number, answer) in self.sheet.queued_answers() {
+            let (username, assignment_ref) = (cx.model.account.username.clone(), self.assignment_ref.clone());
             let (attempt, answer) = (self.number, answer.clone());
-            let next = Effect::SaveAnswer { key: new_key(), username, place, attempt, number, answer, base: 0 };
+            let next =
+                Effect::SaveAnswer { key: new_key(), username, assignment_ref, attempt, number, answer, base: 0 };
             cx.model.next_answers.insert(request, next);
         }
     }
 
     fn unsaved(&self, _model: &Model) -> Option<Unsaved> {
-        match self.refused() {
+        match self.first_refused() {
             Some(number) => Some(Unsaved::Typed(format!("your answer to question {number}"))),
-            None => (!self.sheet.is_kept()).then(|| Unsaved::OnItsWay(format!("an answer in {}", self.place))),
+            None => {
+                (!self.sheet.all_saved()).then(|| Unsaved::InFlight(format!("an answer in {}", self.assignment_ref)))
+            }
         }
     }
 
@@ -471,7 +497,7 @@ impl Screen<Student> for Take {
     }
 
     fn view(&self, _model: &Model, area: Rect, canvas: &mut Canvas<'_>) {
-        if let Some(area) = placeholders::room(self.attempt.remote(), "the attempt", area, canvas) {
+        if let Some(area) = placeholders::draw_load_state(self.attempt.remote(), "the attempt", area, canvas) {
             view::draw(self, area, canvas);
         }
     }

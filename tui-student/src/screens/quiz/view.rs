@@ -1,4 +1,4 @@
-//! How an attempt looks: time and state on top, a mark for each question, and the one that is answered.
+//! Draws a quiz attempt: a header with the timer and status, a status mark for each question, and the current question.
 
 use lectern_cli::quiz::describe_result;
 use lectern_proto::v1::{self, ItemKind};
@@ -8,68 +8,75 @@ use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
-use super::asked::{Asked, ask};
 use super::essay;
 use super::field::Field;
-use super::sheet::{SaveState, is_answer, is_open};
-use super::take::Take;
+use super::question_view::{QuestionView, instruction_for};
+use super::sheet::{SaveState, is_answered, is_open};
+use super::take::QuizAttemptScreen;
 use crate::screens::header;
 
-/// From here on the seconds are counted.
-const LAST_MINUTES_MS: i64 = 5 * 60_000;
-/// Columns of a mark and the gap behind it.
-const MARK: usize = 2;
+/// The timer shows seconds once no more than this much time is left.
+const SHOW_SECONDS_MS: i64 = 5 * 60_000;
+/// The width of a question's status mark, including the space after it.
+const MARK_WIDTH: usize = 2;
 
-/// When the timer's words change next: each second towards the end, each minute before.
+/// Returns when the timer's text next changes. It changes every minute, and every second near the end.
 pub fn timer_changes_at(end_ms: i64, now_ms: i64) -> i64 {
     let left = end_ms - now_ms;
-    let step = if left > LAST_MINUTES_MS { 60_000 } else { 1_000 };
+    let step = if left > SHOW_SECONDS_MS { 60_000 } else { 1_000 };
     now_ms + left.rem_euclid(step) + 1
 }
 
-/// Returns how much time is left: `45 min left`, `1:01 left`.
+/// Formats the remaining time, such as `45 min left` or `1:01 left`.
 pub fn time_left(end_ms: i64, now_ms: i64) -> String {
     let left = end_ms - now_ms;
     if left < 0 {
         return "time is over".into();
     }
     let seconds = left / 1_000;
-    if left <= LAST_MINUTES_MS {
+    if left <= SHOW_SECONDS_MS {
         return format!("{}:{:02} left", seconds / 60, seconds % 60);
     }
     let minutes = seconds / 60;
     if minutes < 120 { format!("{minutes} min left") } else { format!("{} h {} min left", minutes / 60, minutes % 60) }
 }
 
-/// Draws an attempt.
-pub fn draw(take: &Take, area: Rect, canvas: &mut Canvas<'_>) {
-    let Some(attempt) = take.attempt.value() else { return };
-    let below = header::draw(head(take, attempt, area, canvas.look), area, canvas);
+/// Draws the attempt's header and current question.
+pub fn draw(screen: &QuizAttemptScreen, area: Rect, canvas: &mut Canvas<'_>) {
+    let Some(attempt) = screen.attempt.value() else { return };
+    let below = header::draw(header_lines(screen, attempt, area, canvas.ctx), area, canvas);
     if attempt.questions.is_empty() {
-        let words = "The questions and their results are not shown.";
-        return canvas.lines(below, text::wrapped(words, below.width, canvas.look.theme.dim));
+        let message = "The questions and their results are not shown.";
+        return canvas.lines(below, text::wrapped(message, below.width, canvas.ctx.theme.dim));
     }
-    draw_question(take, attempt.questions.len(), below, canvas);
+    draw_question(screen, attempt.questions.len(), below, canvas);
 }
 
-/// Which quiz it is, and how the attempt stands.
-fn head(take: &Take, attempt: &v1::QuizAttempt, area: Rect, look: &RenderContext) -> Vec<Line<'static>> {
-    let theme = look.theme;
+/// Returns the header: the quiz's title, the attempt's status and a status mark for each question.
+fn header_lines(
+    screen: &QuizAttemptScreen,
+    attempt: &v1::QuizAttempt,
+    area: Rect,
+    ctx: &RenderContext,
+) -> Vec<Line<'static>> {
+    let theme = ctx.theme;
     let mut first = vec![Span::styled(text::clean(&attempt.title), theme.title)];
     first.extend(attempt.exam.then(|| Span::styled("exam", theme.warn)));
     let second = if is_open(attempt) {
         let left = match attempt.ends_at_ms {
-            // Time lost to an outage is given back, and only the cluster knows whether there was one.
-            Some(end) if end < look.now_ms && take.waits.is_some() => "time is over, unless the server was away".into(),
-            Some(end) => time_left(end, look.now_ms),
+            // Time lost to an outage is added back, and only the cluster knows whether there was an outage.
+            Some(end) if end < ctx.now_ms && screen.save_error.is_some() => {
+                "time is over, unless the server was away".into()
+            }
+            Some(end) => time_left(end, ctx.now_ms),
             None => "no time limit".into(),
         };
-        let hurry = attempt.ends_at_ms.is_some_and(|end| end - look.now_ms <= LAST_MINUTES_MS);
-        let answered = attempt.questions.iter().filter(|question| is_answer(take.sheet.answer(question))).count();
+        let is_ending_soon = attempt.ends_at_ms.is_some_and(|end| end - ctx.now_ms <= SHOW_SECONDS_MS);
+        let answered = attempt.questions.iter().filter(|question| is_answered(screen.sheet.answer(question))).count();
         vec![
-            Span::styled(left, if hurry { theme.bad } else { theme.info }),
+            Span::styled(left, if is_ending_soon { theme.bad } else { theme.info }),
             Span::raw(format!("{answered} of {} answered", attempt.questions.len())),
-            keeping(take, look),
+            save_status(screen, ctx),
         ]
     } else {
         let how = if attempt.timed_out { "time ran out" } else { "submitted" };
@@ -80,40 +87,41 @@ fn head(take: &Take, attempt: &v1::QuizAttempt, area: Rect, look: &RenderContext
         );
         vec![
             Span::styled(score, theme.title),
-            Span::raw(format!("{how} {}", look.optional_time(attempt.completed_at_ms))),
+            Span::raw(format!("{how} {}", ctx.optional_time(attempt.completed_at_ms))),
         ]
     };
-    let beside = |facts: Vec<Span<'static>>| look.facts(facts, area.width).into_iter().take(header::lines_each(area));
-    let marks = (!attempt.questions.is_empty()).then(|| marks(take, attempt, area.width, look));
-    beside(first).chain(beside(second)).chain(marks).collect()
+    let to_lines =
+        |facts: Vec<Span<'static>>| ctx.facts(facts, area.width).into_iter().take(header::max_lines_per_group(area));
+    let marks = (!attempt.questions.is_empty()).then(|| status_marks(screen, attempt, area.width, ctx));
+    to_lines(first).chain(to_lines(second)).chain(marks).collect()
 }
 
-/// Shows whether answers are saved.
-fn keeping(take: &Take, look: &RenderContext) -> Span<'static> {
-    let theme = look.theme;
-    if let Some(number) = take.refused() {
+/// Returns a label that says whether the answers are saved.
+fn save_status(screen: &QuizAttemptScreen, ctx: &RenderContext) -> Span<'static> {
+    let theme = ctx.theme;
+    if let Some(number) = screen.first_refused() {
         return Span::styled(format!("answer {number} is NOT saved"), theme.bad);
     }
-    if let Some(partial) = &take.partial {
-        let of = take.question().map_or(0, |question| question.options.len());
-        return Span::styled(format!("{} of {of} in order, no answer yet", partial.chosen.len()), theme.warn);
+    if let Some(partial) = &screen.partial_order {
+        let total = screen.question().map_or(0, |question| question.options.len());
+        return Span::styled(format!("{} of {total} in order, no answer yet", partial.chosen.len()), theme.warn);
     }
-    match (&take.waits, take.sheet.is_kept(), take.typing.is_some()) {
+    match (&screen.save_error, screen.sheet.all_saved(), screen.input.is_some()) {
         (Some(failure), false, _) => {
-            Span::styled(format!("NOT saved yet: {}", placeholders::sentence(failure)), theme.bad)
+            Span::styled(format!("NOT saved yet: {}", placeholders::failure_message(failure)), theme.bad)
         }
         (_, false, _) => Span::styled("saving", theme.warn),
         (_, true, true) => {
-            let key = if take.is_essay() { "esc" } else { "enter" };
+            let key = if screen.is_essay() { "esc" } else { "enter" };
             Span::styled(format!("press {key} when done"), theme.info)
         }
         (_, true, false) => Span::styled("all answers are saved", theme.good),
     }
 }
 
-/// Returns how a question stands.
-fn mark(take: &Take, question: &v1::Question, look: &RenderContext) -> Span<'static> {
-    let (glyphs, theme) = (look.glyphs, look.theme);
+/// Returns a question's status mark. It shows the result if there is one, otherwise whether the answer is saved.
+fn status_mark(screen: &QuizAttemptScreen, question: &v1::Question, ctx: &RenderContext) -> Span<'static> {
+    let (glyphs, theme) = (ctx.glyphs, ctx.theme);
     if let Some(result) = &question.result {
         return match (result.dropped, result.right) {
             _ if result.waits => Span::styled(glyphs.pending, theme.warn),
@@ -125,47 +133,57 @@ fn mark(take: &Take, question: &v1::Question, look: &RenderContext) -> Span<'sta
             (false, false) => Span::styled(glyphs.failed, theme.bad),
         };
     }
-    match take.sheet.kept(question) {
-        SaveState::Nothing if look.plain => Span::raw(" "),
-        SaveState::Nothing => Span::styled("○", theme.dim),
-        SaveState::Saved if look.plain => Span::raw(glyphs.done),
+    match screen.sheet.save_state(question) {
+        SaveState::Unanswered if ctx.plain => Span::raw(" "),
+        SaveState::Unanswered => Span::styled("○", theme.dim),
+        SaveState::Saved if ctx.plain => Span::raw(glyphs.done),
         SaveState::Saved => Span::styled("●", theme.good),
         SaveState::Saving => Span::styled(glyphs.pending, theme.warn),
         SaveState::Refused => Span::styled(glyphs.failed, theme.bad),
     }
 }
 
-/// The marks of all questions in a line, as many around the one that is shown as there is room for. Read aloud they have
-/// numbers: `1ok 2 3..`.
-fn marks(take: &Take, attempt: &v1::QuizAttempt, width: u16, look: &RenderContext) -> Line<'static> {
-    let room = (usize::from(width) / if look.plain { 5 } else { MARK }).max(1);
-    let first = (take.at + 1).saturating_sub(room);
-    let spans = attempt.questions.iter().enumerate().skip(first).take(room).flat_map(|(at, question)| {
-        let style = if at == take.at { look.theme.selected_away.patch(look.theme.accent) } else { Style::new() };
-        let number = if look.plain { question.number.to_string() } else { String::new() };
-        let mark = mark(take, question, look);
+/// Returns a line with the status marks of as many questions as fit, always including the current question. In plain
+/// mode, the marks are numbered for screen readers: `1ok 2 3..`.
+fn status_marks(
+    screen: &QuizAttemptScreen,
+    attempt: &v1::QuizAttempt,
+    width: u16,
+    ctx: &RenderContext,
+) -> Line<'static> {
+    let capacity = (usize::from(width) / if ctx.plain { 5 } else { MARK_WIDTH }).max(1);
+    let first = (screen.question_index + 1).saturating_sub(capacity);
+    let spans = attempt.questions.iter().enumerate().skip(first).take(capacity).flat_map(|(at, question)| {
+        let style = if at == screen.question_index {
+            ctx.theme.selected_unfocused.patch(ctx.theme.accent)
+        } else {
+            Style::new()
+        };
+        let number = if ctx.plain { question.number.to_string() } else { String::new() };
+        let mark = status_mark(screen, question, ctx);
         [Span::styled(number, style), Span::styled(mark.content, mark.style.patch(style)), Span::raw(" ")]
     });
     Line::from(spans.collect::<Vec<_>>())
 }
 
-fn draw_question(take: &Take, count: usize, area: Rect, canvas: &mut Canvas<'_>) {
-    let Some(question) = take.question() else { return };
+fn draw_question(screen: &QuizAttemptScreen, count: usize, area: Rect, canvas: &mut Canvas<'_>) {
+    let Some(question) = screen.question() else { return };
     let title = format!("Question {} of {count}", question.number);
-    let to_do = format!("{}, {}", lectern_cli::text::with_points(question.points), ask(question.kind()));
+    let instruction =
+        format!("{}, {}", lectern_cli::text::with_points(question.points), instruction_for(question.kind()));
     if question.kind() == ItemKind::Essay {
-        return essay::view(take, question, (&title, &to_do), area, canvas);
+        return essay::view(screen, question, (&title, &instruction), area, canvas);
     }
-    let asked = Asked {
+    let question_view = QuestionView {
         title,
         question,
-        answer: take.shown(question),
-        option: take.option,
-        to_do,
-        typing: take.typing.as_ref().and_then(Field::line),
+        answer: screen.displayed_answer(question),
+        cursor: screen.cursor,
+        instruction,
+        input: screen.input.as_ref().and_then(Field::line),
         result: question.result.as_ref().map(|result| (describe_result(result, &question.options, true), result.right)),
     };
-    asked.view(area, canvas);
+    question_view.view(area, canvas);
 }
 
 #[cfg(test)]
@@ -173,8 +191,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_timer_counts_minutes_and_at_last_seconds() {
-        for (left, words) in [
+    fn timer_shows_seconds_near_the_end() {
+        for (left, expected) in [
             (3 * 3_600_000, "3 h 0 min left"),
             (45 * 60_000 + 59_000, "45 min left"),
             (5 * 60_000, "5:00 left"),
@@ -182,12 +200,12 @@ mod tests {
             (0, "0:00 left"),
             (-1, "time is over"),
         ] {
-            assert_eq!(time_left(left, 0), words);
+            assert_eq!(time_left(left, 0), expected);
         }
     }
 
     #[test]
-    fn the_timer_is_drawn_again_when_its_words_change_and_not_before() {
+    fn timer_redraws_only_when_text_changes() {
         for left in [10 * 60_000_i64, 10 * 60_000 + 1, 299_999, 1_500, 1_000, 0] {
             let at = timer_changes_at(left, 0);
             assert!(at > 0 && time_left(left, at) != time_left(left, at - 1), "{left}: {at}");

@@ -1,8 +1,9 @@
-//! A few lines to fill in, one below the other.
+//! A simple column of single-line text fields for the account screens.
 //!
-//! They are apart from [`crate::widgets::form::Form`]: what is asked here comes before anything else, on a screen that often is
-//! the first one. Esc leaves the text and not the screen, so that `q`, `?` and `:` are actions then, and Enter types on; a form is
-//! left as a whole. What is wrong is said in one place for all fields, and nothing is checked by field.
+//! This is separate from [`crate::widgets::form::Form`] because an account screen is often the program's first screen.
+//! Here, Esc stops typing but keeps the screen open, so `q`, `?` and `:` work as actions, and Enter resumes typing. In
+//! a `Form`, Esc leaves the whole form. There is also no per-field validation: errors appear in one place for all
+//! fields.
 
 use std::cell::Cell;
 
@@ -16,18 +17,18 @@ use crate::text;
 use crate::widgets::line::LineInput;
 use crate::widgets::{Outcome, Part};
 
-/// The lines, and which one has the keyboard.
+/// A list of labelled text fields, one of which has the focus.
 #[derive(Debug)]
 pub(super) struct Fields {
     lines: Vec<(&'static str, LineInput)>,
     focus: usize,
     typing: bool,
-    /// The last drawn area; known to the view only.
+    /// The area that the fields were last drawn in, for locating mouse clicks.
     drawn: Cell<Rect>,
 }
 
 impl Fields {
-    /// Fields with their labels; the first empty one has the keyboard.
+    /// Creates the fields from labels and inputs, and focuses the first empty one.
     pub(super) fn new(lines: Vec<(&'static str, LineInput)>) -> Self {
         let focus = lines.iter().position(|(_, line)| line.text().is_empty()).unwrap_or(0);
         Self { lines, focus, typing: true, drawn: Cell::default() }
@@ -43,25 +44,25 @@ impl Fields {
         self.typing = true;
     }
 
-    /// The label of the first field that is empty.
-    pub(super) fn missing(&self) -> Option<&'static str> {
+    /// Returns the label of the first empty field.
+    pub(super) fn first_empty_label(&self) -> Option<&'static str> {
         self.lines.iter().find(|(_, line)| line.text().trim().is_empty()).map(|(label, _)| *label)
     }
 
-    /// Draws them, a row each.
+    /// Draws one field per row.
     pub(super) fn view(&self, area: Rect, canvas: &mut Canvas<'_>) {
         self.drawn.set(Rect { height: self.height().min(area.height), ..area });
         let widest = self.lines.iter().map(|(label, _)| text::width(label)).max().unwrap_or(0);
         for (row, (at, (label, line))) in area.rows().zip(self.lines.iter().enumerate()) {
             let focused = self.typing && at == self.focus;
-            let pointer = if focused { canvas.look.glyphs.pointer } else { " " };
+            let pointer = if focused { canvas.ctx.glyphs.pointer } else { " " };
             let label = format!("{pointer} {}  ", text::pad(label, widest, ""));
             line.view(&label, row, canvas, focused);
         }
         if !self.typing {
             let below = Rect { y: area.y.saturating_add(self.height()), height: 1, ..area };
             if below.y < area.bottom() {
-                canvas.line(below, Line::styled("  Press enter to type.", canvas.look.theme.dim));
+                canvas.line(below, Line::styled("  Press enter to type.", canvas.ctx.theme.dim));
             }
         }
     }
@@ -88,7 +89,7 @@ impl Part for Fields {
         self.typing
     }
 
-    /// A key. [`Outcome::Chosen`] when Enter was pressed in the last field.
+    /// Handles a key. Returns [`Outcome::Chosen`] if Enter was pressed in the last field.
     fn key(&mut self, key: KeyEvent) -> Outcome {
         if !self.typing {
             if key.code == KeyCode::Enter {
@@ -112,7 +113,7 @@ impl Part for Fields {
         }
     }
 
-    /// A click types on in its line.
+    /// Focuses the clicked field and resumes typing.
     fn mouse(&mut self, event: MouseEvent) -> Outcome {
         let drawn = self.drawn.get();
         let is_click = event.kind == MouseEventKind::Down(MouseButton::Left);

@@ -1,41 +1,41 @@
-//! Coming into a course: by a code that an instructor gave, or by accepting an invitation.
+//! Joining a course, either with a code from the instructor or by accepting an invitation.
 
 use lectern_client::Secret;
 use lectern_proto::v1;
 
-use super::sent::{Sends, Sent};
+use super::form::{AccountForm, AccountFormScreen};
 use super::{Effect, JOIN_SCOPE, Message};
 use crate::action::Scope;
 use crate::mutation::Mutation;
 use crate::placeholders;
 use crate::remote::{Failure, RequestId};
 use crate::screen::{Confirm, Cx, Tone};
-use crate::shared::{self, Shares};
+use crate::shared::{self, SharedScreens};
 use crate::widgets::line::LineInput;
 
-/// The code of a course.
+/// The screen that asks for a course's join code.
 pub struct Join {
-    form: Sent,
+    form: AccountForm,
 }
 
 impl Default for Join {
     fn default() -> Self {
-        Self { form: Sent::new(vec![("Code", LineInput::default())]) }
+        Self { form: AccountForm::new(vec![("Code", LineInput::default())]) }
     }
 }
 
-impl Sends for Join {
+impl AccountFormScreen for Join {
     const SCOPE: &'static Scope = &JOIN_SCOPE;
     const TITLE: &'static str = "join a course";
-    const WORDS: [&'static str; 2] =
+    const INTRO: [&'static str; 2] =
         ["Join a course", "With the code that its instructor gave, such as 7KQM-X2PA-94TV."];
-    const DOING: &'static str = "Joining …";
+    const PROGRESS_TEXT: &'static str = "Joining …";
 
-    fn form(&self) -> &Sent {
+    fn form(&self) -> &AccountForm {
         &self.form
     }
 
-    fn form_mut(&mut self) -> &mut Sent {
+    fn form_mut(&mut self) -> &mut AccountForm {
         &mut self.form
     }
 
@@ -43,28 +43,28 @@ impl Sends for Join {
         Effect::Join { code: Secret::new(self.form.fields.text(0).trim()) }
     }
 
-    fn finish<P: Shares>(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, P>) {
+    fn finish<P: SharedScreens>(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, P>) {
         let Message::Joined(answer) = message else { return };
         let Some(joined) = self.form.sending.finish(request, answer) else { return };
         cx.pop();
-        let later = match joined.course_state() {
+        let unpublished_note = match joined.course_state() {
             v1::CourseState::Unpublished => " You see it here once it is published.",
             _ => "",
         };
-        cx.toast(Tone::Good, format!("You are enrolled in {}.{later}", joined.course_title));
+        cx.toast(Tone::Good, format!("You are enrolled in {}.{unpublished_note}", joined.course_title));
     }
 }
 
-/// Accepts or declines invitations, after a question.
+/// Accepts or declines a course invitation after asking the user to confirm.
 #[derive(Debug, Default)]
-pub struct Answering {
-    asked: Option<(RequestId, (String, bool))>,
+pub struct InvitationPrompt {
+    pending_confirmation: Option<(RequestId, (String, bool))>,
     sending: Mutation<(String, bool)>,
 }
 
-impl Answering {
-    /// Asks whether to accept the invitation to a course, or to decline it.
-    pub fn ask<P: Shares>(&mut self, course: &v1::ClosedCourse, accept: bool, cx: &mut Cx<'_, P>) {
+impl InvitationPrompt {
+    /// Asks the user to confirm that they want to accept or decline the invitation to `course`.
+    pub fn ask<P: SharedScreens>(&mut self, course: &v1::ClosedCourse, accept: bool, cx: &mut Cx<'_, P>) {
         let name = format!("{}, {}", course.code, course.title);
         let question = if accept {
             Confirm {
@@ -79,21 +79,21 @@ impl Answering {
                 yes: "decline".into(),
             }
         };
-        self.asked = Some((cx.confirm(question), (course.slug.clone(), accept)));
+        self.pending_confirmation = Some((cx.confirm(question), (course.slug.clone(), accept)));
     }
 
-    /// The person said yes to something: if it was this, it is done.
-    pub fn confirmed<P: Shares>(&mut self, request: RequestId, cx: &mut Cx<'_, P>) {
-        if let Some((_, answer)) = self.asked.take_if(|(asked, _)| *asked == request) {
+    /// Sends the user's answer if `request` is this prompt's confirmation. Ignores other confirmations.
+    pub fn confirmed<P: SharedScreens>(&mut self, request: RequestId, cx: &mut Cx<'_, P>) {
+        if let Some((_, answer)) = self.pending_confirmation.take_if(|(asked, _)| *asked == request) {
             let key = self.sending.key(&answer);
             let (course, accept) = answer;
-            let request = cx.share(shared::Effect::Account(Effect::Answer { key, course, accept }));
+            let request = cx.request_shared(shared::Effect::Account(Effect::AnswerInvitation { key, course, accept }));
             self.sending.start(request);
         }
     }
 
-    /// An answer came. True when the courses are others now.
-    pub fn finish<P: Shares>(
+    /// Handles the server's response and shows a toast. Returns true if the user's course list has changed.
+    pub fn finish<P: SharedScreens>(
         &mut self,
         request: RequestId,
         result: Result<v1::EnrollmentState, Failure>,
@@ -108,7 +108,7 @@ impl Answering {
             Some(_) => cx.toast(Tone::Good, "The invitation is declined."),
             None => {
                 if let Some(failure) = self.sending.failure() {
-                    cx.toast(Tone::Bad, format!("Not answered: {}", placeholders::sentence(failure)));
+                    cx.toast(Tone::Bad, format!("Not answered: {}", placeholders::failure_message(failure)));
                 }
             }
         }

@@ -1,36 +1,37 @@
-//! Connecting to a cluster, signing in, and turning an invitation into an account.
+//! The account screens: connecting to a cluster, signing in and activating an account from an invitation.
 //!
-//! A program's first screen calls [`enter`] when it opens: where nobody is signed in, it gives way to these screens. A
-//! sign-in that ends meanwhile leads here, too, with everything that was open left as it is below.
+//! A program's first screen calls [`require_sign_in`] when it opens, which switches to these screens if no user is
+//! signed in. If the session ends later, the sign-in screen opens on top of the existing screens and leaves them
+//! intact.
 
 mod browser;
 mod fields;
+mod form;
 mod joining;
 mod password;
 mod screens;
-mod sent;
 mod tokens;
 mod zone;
 
-use lectern_cli::shared::choose_time_zone;
-use lectern_cli::single_sign_on::{self, Waiting};
+use lectern_cli::shared::set_time_zone;
+use lectern_cli::single_sign_on::{self, PendingSignIn};
 use lectern_cli::{Connected, Session};
 use lectern_client::{ClientError, ClusterAddress, Secret};
 use lectern_proto::v1;
 
-use super::Shares;
+use super::SharedScreens;
 use crate::action::{Action, FORM, Group, ROWS, Scope};
 use crate::program::Reply;
 use crate::remote::Failure;
 use crate::screen::{Cx, Tone};
 
-pub use joining::{Answering, Join};
+pub use joining::{InvitationPrompt, Join};
 pub use password::NewPassword;
 pub use screens::{Activate, Connect, SignIn};
 pub use tokens::Tokens;
 pub use zone::Zone;
 
-/// Use a one-time code.
+/// Activate an account with a one-time code.
 pub const USE_CODE: Action = Action::new(
     "use-code",
     &["ctrl-t"],
@@ -44,208 +45,212 @@ pub const USE_BROWSER: Action =
     Action::new("use-browser", &["ctrl-o"], "browser", "Sign in with your institution's account, in a browser.")
         .in_bar()
         .in_text();
-/// Copy the link of that sign-in.
+/// Copy the browser sign-in link.
 pub const COPY_LINK: Action =
     Action::new("copy-link", &["ctrl-y"], "copy link", "Copy the link to the clipboard.").in_bar().in_text();
-/// Begin that sign-in again.
+/// Restart the browser sign-in with a new link.
 pub const START_OVER: Action =
     Action::new("start-over", &["ctrl-o"], "start over", "Get a new link, and forget this one.").in_bar().in_text();
 /// Choose another cluster.
 pub const OTHER_CLUSTER: Action =
     Action::new("other-cluster", &["ctrl-g"], "other server", "Type the address of another server.").in_bar().in_text();
 
-const WAYS_IN: Group = Group { name: "sign-in", title: "Signing in", actions: &[USE_CODE, USE_BROWSER, OTHER_CLUSTER] };
-const LINK: Group = Group { name: "browser", title: "Signing in with a browser", actions: &[COPY_LINK, START_OVER] };
+const SIGN_IN_GROUP: Group =
+    Group { name: "sign-in", title: "Signing in", actions: &[USE_CODE, USE_BROWSER, OTHER_CLUSTER] };
+const BROWSER_GROUP: Group =
+    Group { name: "browser", title: "Signing in with a browser", actions: &[COPY_LINK, START_OVER] };
 
-/// Giving the address of a cluster.
+/// The scope of the screen that asks for the cluster's address.
 pub const CONNECT_SCOPE: Scope = Scope { name: "connect", title: "Connect", groups: &[&FORM] };
-/// Signing in.
-pub const SIGN_IN_SCOPE: Scope = Scope { name: "sign-in", title: "Sign in", groups: &[&FORM, &WAYS_IN] };
-/// Signing in with a browser.
-pub const BROWSER_SCOPE: Scope = Scope { name: "browser", title: "Sign in with a browser", groups: &[&LINK, &FORM] };
-/// Using an invitation.
+/// The scope of the sign-in screen.
+pub const SIGN_IN_SCOPE: Scope = Scope { name: "sign-in", title: "Sign in", groups: &[&FORM, &SIGN_IN_GROUP] };
+/// The scope of the browser sign-in screen.
+pub const BROWSER_SCOPE: Scope =
+    Scope { name: "browser", title: "Sign in with a browser", groups: &[&BROWSER_GROUP, &FORM] };
+/// The scope of the screen that activates an account with a one-time code.
 pub const ACTIVATE_SCOPE: Scope = Scope { name: "activate", title: "One-time code", groups: &[&FORM] };
 
-/// Choosing another password.
+/// The scope of the screen for changing the password.
 pub const PASSWORD_SCOPE: Scope = Scope { name: "password", title: "New password", groups: &[&FORM] };
-/// Open that screen.
+/// Open the screen for changing the password.
 pub const CHANGE_PASSWORD: Action =
     Action::new("change-password", &["P"], "password", "Change your password. All other sessions are signed out.");
 
-/// Choosing another time zone.
+/// The scope of the time zone screen.
 pub const ZONE_SCOPE: Scope = Scope { name: "time-zone", title: "Time zone", groups: &[&FORM] };
-/// Open that screen.
+/// Open the time zone screen.
 pub const TIME_ZONE: Action =
     Action::new("time-zone", &["Z"], "time zone", "Choose the time zone in which you see and type times.");
 
-/// Open the tokens.
+/// Open the list of tokens.
 pub const TOKENS: Action =
     Action::new("tokens", &["T"], "tokens", "See the devices and scripts that are signed in as you, and sign one out.");
-/// End one of them.
+/// Revoke the selected token.
 pub const REVOKE: Action =
     Action::new("revoke", &["x"], "revoke", "Revoke the selected token. You are asked first.").in_bar();
 const TOKENS_GROUP: Group = Group { name: "tokens", title: "Tokens", actions: &[REVOKE] };
-/// Devices and scripts.
+/// The scope of the token list.
 pub const TOKENS_SCOPE: Scope = Scope { name: "tokens", title: "Tokens", groups: &[&TOKENS_GROUP, &ROWS] };
 
 /// Join a course.
 pub const JOIN: Action =
     Action::new("join", &["J"], "join a course", "Join a course with the code that its instructor gave.");
-/// Say no to an invitation.
+/// Decline the selected invitation.
 pub const DECLINE: Action =
     Action::new("decline", &["x"], "decline", "Decline the selected invitation. Press enter to accept it.");
-/// Giving a course's code.
+/// The scope of the screen for joining a course with a code.
 pub const JOIN_SCOPE: Scope = Scope { name: "join", title: "Join a course", groups: &[&FORM] };
 
 /// The effects of the account screens.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Effect {
-    /// Find a cluster, and save the connection.
+    /// Connect to a cluster and save its connection details.
     Connect {
-        /// As it was typed: `lectern://HOST:PORT`.
+        /// The address that the user typed, in the form `lectern://HOST:PORT`.
         address: String,
     },
-    /// Sign in.
+    /// Sign in with a password.
     SignIn {
         /// The username.
         username: String,
-        /// Their password.
+        /// The password.
         password: Secret,
     },
-    /// Begin a sign-in with a browser, and wait for its end.
+    /// Start a browser sign-in and wait for it to finish.
     BeginInBrowser,
-    /// Finish that sign-in from a browser on another machine.
+    /// Finish a browser sign-in that the user completed on another machine.
     FinishInBrowser {
-        /// The sealed sign-in.
+        /// The sealed state of the pending sign-in, as returned by the server.
         pending: Vec<u8>,
-        /// The address of the browser's last page.
+        /// The URL that the browser was finally redirected to.
         address: Secret,
     },
-    /// Turn an invitation into an account, and sign in.
+    /// Activate an account from an invitation, and sign in.
     Activate {
         /// The username.
         username: String,
         /// The one-time code.
         code: Secret,
-        /// The password they chose.
+        /// The password for the new account.
         password: Secret,
     },
-    /// Choose another password.
+    /// Change the user's password.
     ChangePassword {
-        /// The one so far.
+        /// The current password.
         old: Secret,
-        /// From now on.
+        /// The new password.
         new: Secret,
     },
-    /// Give the account another time zone.
+    /// Set the account's time zone.
     ChooseTimeZone {
-        /// Its IANA name; empty for none.
+        /// The IANA name of the zone. An empty name clears the setting.
         zone: String,
     },
-    /// Sign out: the token stops working.
+    /// Sign out, which invalidates the session's token.
     SignOut,
-    /// Loads the tokens of the signed-in user.
+    /// Load the signed-in user's tokens.
     Tokens,
-    /// Make a token stop working.
+    /// Revoke a token.
     RevokeToken {
         /// Idempotency key.
         key: String,
-        /// Which.
+        /// The id of the token to revoke.
         token_id: String,
     },
     /// Join a course.
     Join {
-        /// Its code.
+        /// The course's join code.
         code: Secret,
     },
-    /// Answer an invitation.
-    Answer {
+    /// Accept or decline an invitation to a course.
+    AnswerInvitation {
         /// Idempotency key.
         key: String,
         /// The course's slug.
         course: String,
-        /// Yes or no.
+        /// True to accept, false to decline.
         accept: bool,
     },
 }
 
-/// The results of the effects.
+/// The results of the account effects.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Message {
-    /// The cluster answered.
+    /// The result of connecting to a cluster.
     Connected(Result<(), Failure>),
-    /// A sign-in waits for the person to open its page.
-    BegunInBrowser(v1::BeginSingleSignOnResponse),
-    /// The cluster knows who it is.
+    /// A browser sign-in has started and is waiting for the user to open its page.
+    BrowserSignInStarted(v1::BeginSingleSignOnResponse),
+    /// The result of signing in.
     SignedIn(Result<SignedIn, Failure>),
-    /// A call was refused because nobody is signed in any more.
-    SignedOut,
-    /// The password was changed.
+    /// A call was refused because the session has ended.
+    SessionEnded,
+    /// The result of changing the password.
     PasswordChanged(Result<(), Failure>),
-    /// The account has this time zone now.
+    /// The result of setting the time zone. Holds the account's new zone.
     TimeZoneChosen(Result<String, Failure>),
-    /// The person signed out.
-    Left(Result<(), Failure>),
-    /// The tokens.
+    /// The result of signing out.
+    SignOutFinished(Result<(), Failure>),
+    /// The user's tokens.
     Tokens(Result<Vec<v1::Token>, Failure>),
-    /// A token no longer works.
+    /// The result of revoking a token.
     Revoked(Result<(), Failure>),
-    /// The person takes part in a course.
+    /// The result of joining a course.
     Joined(Result<v1::JoinCourseResponse, Failure>),
-    /// An invitation was answered.
-    Answered(Result<v1::EnrollmentState, Failure>),
+    /// The result of accepting or declining an invitation.
+    InvitationAnswered(Result<v1::EnrollmentState, Failure>),
 }
 
-/// A sign-in.
+/// A successful sign-in.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SignedIn {
-    /// The user.
+    /// The user who signed in.
     pub user: v1::User,
-    /// Why it will not be remembered at the next start.
-    pub not_kept: Option<Failure>,
+    /// The error, if the token couldn't be saved. The user must then sign in again at the next start.
+    pub save_error: Option<Failure>,
 }
 
 /// The signed-in user and their cluster; part of the program's model.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct State {
-    /// The address of a cluster is known.
+    /// Whether a cluster address is known.
     pub connected: bool,
-    /// Calls carry a token.
+    /// Whether the client has a token to send with its calls.
     pub signed_in: bool,
-    /// The username, where it is known.
+    /// The username, or empty if unknown.
     pub username: String,
-    /// The address of the server, where it is known.
+    /// The server's address, or empty if unknown.
     pub server: String,
-    /// A sign-in screen is open.
-    asking: bool,
+    /// Whether a sign-in screen is open.
+    sign_in_open: bool,
 }
 
 impl State {
-    /// As the session found it.
-    pub fn of(session: &Session) -> Self {
+    /// Creates the state from the session's identity and token.
+    pub fn from_session(session: &Session) -> Self {
         let identity = session.identity();
         Self {
             connected: !identity.endpoints.is_empty(),
             signed_in: session.client().has_token(),
             username: identity.username.clone().unwrap_or_default(),
             server: session.client().addresses().into_iter().next().unwrap_or_default(),
-            asking: false,
+            sign_in_open: false,
         }
     }
 
-    /// Somebody who is signed in: what tests begin with.
+    /// Creates the state of a signed-in user, for tests.
     pub fn signed_in(username: &str) -> Self {
         Self { connected: true, signed_in: true, username: username.into(), ..Self::default() }
     }
 
-    /// Somebody who was here before (or nobody, for an empty name), and has to sign in.
+    /// Creates a connected state that still needs a sign-in. `username` is the previous user, or empty if there was
+    /// none.
     pub fn signed_out(username: &str) -> Self {
         Self { signed_in: false, ..Self::signed_in(username) }
     }
 }
 
-/// Gives way to the screens that lead into the program, where nobody is signed in yet. True when it did.
-pub fn enter<P: Shares>(cx: &mut Cx<'_, P>) -> bool {
+/// If no user is signed in, replaces all screens with the connect or sign-in screen and returns true.
+pub fn require_sign_in<P: SharedScreens>(cx: &mut Cx<'_, P>) -> bool {
     let state = P::account(cx.model);
     let (connected, username) = (state.connected, state.username.clone());
     if state.signed_in {
@@ -259,18 +264,18 @@ pub fn enter<P: Shares>(cx: &mut Cx<'_, P>) -> bool {
     true
 }
 
-/// The token no longer works: asks to sign in again, over what is open.
-pub(super) fn signed_out<P: Shares>(cx: &mut Cx<'_, P>) {
+/// Opens the sign-in screen on top of the current screens after the token has stopped working.
+pub(super) fn prompt_sign_in_again<P: SharedScreens>(cx: &mut Cx<'_, P>) {
     let state = P::account(cx.model);
-    if state.asking {
+    if state.sign_in_open {
         return;
     }
     let username = state.username.clone();
-    state.asking = true;
-    cx.push(SignIn::again(&username));
+    state.sign_in_open = true;
+    cx.push(SignIn::for_reauth(&username));
 }
 
-/// Returns whether an effect changes something.
+/// Returns true if the effect is a write, which must keep running after its screen closes.
 pub fn is_change(effect: &Effect) -> bool {
     match effect {
         Effect::Connect { .. }
@@ -284,24 +289,26 @@ pub fn is_change(effect: &Effect) -> bool {
         | Effect::SignOut
         | Effect::RevokeToken { .. }
         | Effect::Join { .. }
-        | Effect::Answer { .. } => true,
+        | Effect::AnswerInvitation { .. } => true,
     }
 }
 
-/// Does the work.
-pub async fn perform<P: Shares>(session: &Session, effect: Effect, reply: &Reply<P>) {
+/// Performs an account effect and sends the result to `reply`.
+pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply: &Reply<P>) {
     let message = match effect {
         Effect::Connect { address } => Message::Connected(connect(session, &address).await.map_err(Failure::from)),
         Effect::SignIn { username, password } => {
             let device_label = session.device_label();
             let request = v1::SignInRequest { username, password: password.expose().into(), device_label };
-            let answer = session.call(request).await.map_err(without_answer);
-            Message::SignedIn(signed_in(session, answer).await)
+            let answer = session.call(request).await.map_err(unknown_as_unreachable);
+            Message::SignedIn(complete_sign_in(session, answer).await)
         }
-        Effect::BeginInBrowser => Message::SignedIn(signed_in(session, in_browser(session, reply).await).await),
+        Effect::BeginInBrowser => {
+            Message::SignedIn(complete_sign_in(session, sign_in_with_browser(session, reply).await).await)
+        }
         Effect::FinishInBrowser { pending, address } => {
             let answer = single_sign_on::finish(session, &pending, address.expose(), &session.device_label()).await;
-            Message::SignedIn(signed_in(session, answer.map_err(without_answer)).await)
+            Message::SignedIn(complete_sign_in(session, answer.map_err(unknown_as_unreachable)).await)
         }
         Effect::Activate { username, code, password } => {
             let request = v1::ActivateRequest {
@@ -310,7 +317,7 @@ pub async fn perform<P: Shares>(session: &Session, effect: Effect, reply: &Reply
                 new_password: password.expose().into(),
                 device_label: session.device_label(),
             };
-            Message::SignedIn(signed_in(session, session.call(request).await).await)
+            Message::SignedIn(complete_sign_in(session, session.call(request).await).await)
         }
         Effect::ChangePassword { old, new } => {
             let (old_password, new_password) = (old.expose().into(), new.expose().into());
@@ -318,13 +325,13 @@ pub async fn perform<P: Shares>(session: &Session, effect: Effect, reply: &Reply
             Message::PasswordChanged(answer.map(|_| ()))
         }
         Effect::ChooseTimeZone { zone } => {
-            let chosen = super::told(choose_time_zone(&zone, session).await, reply).await;
+            let chosen = super::check_auth(set_time_zone(&zone, session).await, reply).await;
             Message::TimeZoneChosen(chosen.map(|user| user.time_zone))
         }
-        Effect::SignOut => Message::Left(sign_out(session).await.map_err(Failure::from)),
+        Effect::SignOut => Message::SignOutFinished(sign_out(session).await.map_err(Failure::from)),
         Effect::Tokens => {
             let request = |page_token| v1::ListTokensRequest { page_token, ..Default::default() };
-            Message::Tokens(super::all(session, request, reply).await)
+            Message::Tokens(super::list_all(session, request, reply).await)
         }
         Effect::RevokeToken { key, token_id } => {
             let revoked = super::call_with_key(session, &key, v1::RevokeTokenRequest { token_id }, reply).await;
@@ -334,10 +341,10 @@ pub async fn perform<P: Shares>(session: &Session, effect: Effect, reply: &Reply
             let request = v1::JoinCourseRequest { code: code.expose().into() };
             Message::Joined(super::call(session, request, reply).await)
         }
-        Effect::Answer { key, course, accept } => {
+        Effect::AnswerInvitation { key, course, accept } => {
             let request = v1::AnswerInvitationRequest { course, accept };
             let answered = super::call_with_key(session, &key, request, reply).await;
-            Message::Answered(answered.map(|answer| answer.state()))
+            Message::InvitationAnswered(answered.map(|answer| answer.state()))
         }
     };
     reply.send(P::message(super::Message::Account(message))).await;
@@ -350,44 +357,56 @@ async fn connect(session: &Session, address: &str) -> Result<(), ClientError> {
     Ok(())
 }
 
-/// Begins a sign-in, shows its page, and waits. Without a browser here, a short code is easier to carry than a link.
-async fn in_browser<P: Shares>(session: &Session, reply: &Reply<P>) -> Result<v1::SignInResponse, ClientError> {
-    let waiting = Waiting::begin(session, single_sign_on::browser().is_none()).await.map_err(without_answer)?;
-    single_sign_on::open_in_browser(&waiting.begun.url);
-    reply.send(P::message(super::Message::Account(Message::BegunInBrowser(waiting.begun.clone())))).await;
-    waiting.signed_in(session, &session.device_label()).await.map_err(without_answer)
+/// Starts a browser sign-in, shows its page and waits for the result. If this machine has no browser, asks for a short
+/// code, which is easier to type on another device than a link.
+async fn sign_in_with_browser<P: SharedScreens>(
+    session: &Session,
+    reply: &Reply<P>,
+) -> Result<v1::SignInResponse, ClientError> {
+    let waiting = PendingSignIn::begin(session, single_sign_on::browser_command().is_none())
+        .await
+        .map_err(unknown_as_unreachable)?;
+    single_sign_on::open_in_browser(&waiting.begin_response.url);
+    reply
+        .send(P::message(super::Message::Account(Message::BrowserSignInStarted(waiting.begin_response.clone()))))
+        .await;
+    waiting.wait(session, &session.device_label()).await.map_err(unknown_as_unreachable)
 }
 
-/// A sign-in whose answer was lost has changed nothing that a person has to know of: they sign in again.
-fn without_answer(error: ClientError) -> ClientError {
+/// Reports a sign-in with an unknown outcome as an unreachable server. The outcome doesn't matter to the user, who can
+/// simply sign in again.
+fn unknown_as_unreachable(error: ClientError) -> ClientError {
     match error {
-        ClientError::OutcomeUnknown { message, .. } => ClientError::not_done("UNREACHABLE", message),
+        ClientError::OutcomeUnknown { message, .. } => ClientError::unavailable("UNREACHABLE", message),
         other => other,
     }
 }
 
-async fn signed_in(session: &Session, answer: Result<v1::SignInResponse, ClientError>) -> Result<SignedIn, Failure> {
+async fn complete_sign_in(
+    session: &Session,
+    answer: Result<v1::SignInResponse, ClientError>,
+) -> Result<SignedIn, Failure> {
     let response = answer.map_err(|error| Failure::from(&error))?;
     session.client().set_token(Some(Secret::new(response.token.clone())));
-    let not_kept = session.keep(&response).await.err().map(Failure::from);
-    Ok(SignedIn { user: response.user.unwrap_or_default(), not_kept })
+    let save_error = session.save_sign_in(&response).await.err().map(Failure::from);
+    Ok(SignedIn { user: response.user.unwrap_or_default(), save_error })
 }
 
 async fn sign_out(session: &Session) -> Result<(), ClientError> {
     match session.call(v1::SignOutRequest {}).await {
-        // A token the cluster no longer knows is as good as signed out.
+        // If the cluster no longer knows the token, the user is already signed out.
         Ok(_) | Err(ClientError::NotSignedIn { .. }) => {}
         Err(error) => return Err(error),
     }
     session.client().set_token(None);
-    if !session.identity().token_is_given {
+    if !session.identity().token_is_explicit {
         session.profiles().forget_token(&session.identity().profile)?;
     }
     Ok(())
 }
 
-/// Leaves for the sign-in screen, after [`Message::Left`].
-pub fn left<P: Shares>(cx: &mut Cx<'_, P>) {
+/// Returns to the sign-in screen. Call this after [`Message::SignOutFinished`].
+pub fn finish_sign_out<P: SharedScreens>(cx: &mut Cx<'_, P>) {
     let state = P::account(cx.model);
     state.signed_in = false;
     let username = state.username.clone();
@@ -400,8 +419,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_sign_in_without_an_answer_is_no_change_that_may_have_happened() {
+    fn lost_sign_in_response_reports_unreachable() {
         let lost = ClientError::outcome_unknown(None, "no answer in time");
-        assert_eq!(without_answer(lost).to_string(), "cannot reach the server: no answer in time");
+        assert_eq!(unknown_as_unreachable(lost).to_string(), "cannot reach the server: no answer in time");
     }
 }

@@ -1,22 +1,22 @@
-//! A new password for the signed-in user.
+//! The screen for changing the signed-in user's password.
 
 use lectern_client::Secret;
 
-use super::sent::{Sends, Sent};
+use super::form::{AccountForm, AccountFormScreen};
 use super::{Effect, Message, PASSWORD_SCOPE};
 use crate::action::{Action, Scope};
 use crate::remote::RequestId;
 use crate::screen::{Cx, Tone};
-use crate::shared::Shares;
+use crate::shared::SharedScreens;
 use crate::widgets::line::LineInput;
 
 const OLD: usize = 0;
 const NEW: usize = 1;
 const REPEATED: usize = 2;
 
-/// The old password, and the new one twice.
+/// The screen that asks for the old password, and for the new one twice.
 pub struct NewPassword {
-    form: Sent,
+    form: AccountForm,
 }
 
 impl Default for NewPassword {
@@ -26,26 +26,26 @@ impl Default for NewPassword {
             ("New password", LineInput::secret()),
             ("The same again", LineInput::secret()),
         ];
-        Self { form: Sent::new(fields) }
+        Self { form: AccountForm::new(fields) }
     }
 }
 
-impl Sends for NewPassword {
+impl AccountFormScreen for NewPassword {
     const SCOPE: &'static Scope = &PASSWORD_SCOPE;
     const TITLE: &'static str = "new password";
-    const WORDS: [&'static str; 2] =
+    const INTRO: [&'static str; 2] =
         ["Change your password", "Ten characters or more. All your other sessions are signed out."];
-    const DOING: &'static str = "Changing your password …";
+    const PROGRESS_TEXT: &'static str = "Changing your password …";
 
-    fn form(&self) -> &Sent {
+    fn form(&self) -> &AccountForm {
         &self.form
     }
 
-    fn form_mut(&mut self) -> &mut Sent {
+    fn form_mut(&mut self) -> &mut AccountForm {
         &mut self.form
     }
 
-    fn objection(&self, action: &Action) -> Option<String> {
+    fn disabled_reason(&self, action: &Action) -> Option<String> {
         self.form.disabled_unless_same(action, (NEW, REPEATED))
     }
 
@@ -54,12 +54,12 @@ impl Sends for NewPassword {
         Effect::ChangePassword { old: text(OLD), new: text(NEW) }
     }
 
-    fn finish<P: Shares>(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, P>) {
+    fn finish<P: SharedScreens>(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, P>) {
         let Message::PasswordChanged(answer) = message else { return };
         if self.form.sending.finish(request, answer).is_some() {
             cx.pop();
             cx.toast(Tone::Good, "Password changed. All other sessions are signed out.");
-        } else if self.form.sending.failure().is_some_and(|failure| failure.is_for("BAD_CREDENTIALS")) {
+        } else if self.form.sending.failure().is_some_and(|failure| failure.has_reason("BAD_CREDENTIALS")) {
             self.form.fields.clear(OLD);
         }
     }

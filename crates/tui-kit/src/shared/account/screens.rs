@@ -1,10 +1,10 @@
-//! The three screens that lead into the program.
+//! The connect, sign-in and account activation screens.
 
 use lectern_client::{ClusterAddress, Secret};
 use ratatui::layout::Rect;
 
-use super::browser::InBrowser;
-use super::sent::{Sends, Sent};
+use super::browser::BrowserSignIn;
+use super::form::{AccountForm, AccountFormScreen};
 use super::{
     ACTIVATE_SCOPE, CONNECT_SCOPE, Effect, Message, OTHER_CLUSTER, SIGN_IN_SCOPE, SignedIn, USE_BROWSER, USE_CODE,
 };
@@ -12,25 +12,26 @@ use crate::action::{Action, BACK, SEND, Scope};
 use crate::remote::RequestId;
 use crate::render_context::Canvas;
 use crate::screen::{Cx, Screen, Tone};
-use crate::shared::{self, Shares};
+use crate::shared::{self, SharedScreens};
 use crate::widgets::line::LineInput;
 use crate::widgets::{Outcome, Part};
 
-/// Takes over a sign-in.
-pub(super) fn arrive<P: Shares>(signed_in: SignedIn, again: bool, cx: &mut Cx<'_, P>) {
-    let SignedIn { user, not_kept } = signed_in;
-    if let Some(failure) = not_kept {
+/// Records a successful sign-in. If the same user signed in again, returns to their open screens. Otherwise opens the
+/// program's first screen.
+pub(super) fn on_signed_in<P: SharedScreens>(signed_in: SignedIn, is_reauth: bool, cx: &mut Cx<'_, P>) {
+    let SignedIn { user, save_error } = signed_in;
+    if let Some(failure) = save_error {
         cx.toast(
             Tone::Bad,
             format!("You are signed in, but must sign in again at the next start: {}", failure.sentence()),
         );
     }
     let state = P::account(cx.model);
-    let same = state.username == user.username;
+    let same_user = state.username == user.username;
     state.signed_in = true;
-    state.asking = false;
+    state.sign_in_open = false;
     state.username.clone_from(&user.username);
-    if again && same {
+    if is_reauth && same_user {
         cx.pop();
         P::signed_in_again(cx);
     } else {
@@ -38,43 +39,43 @@ pub(super) fn arrive<P: Shares>(signed_in: SignedIn, again: bool, cx: &mut Cx<'_
     }
 }
 
-/// The beginning of an address.
+/// The URL scheme of a server address.
 const SCHEME: &str = "lectern://";
 
-/// The form for the address of a server.
+/// The screen that asks for a server's address.
 pub struct Connect {
-    form: Sent,
+    form: AccountForm,
 }
 
 impl Default for Connect {
     fn default() -> Self {
-        Self { form: Sent::new(vec![("Address", LineInput::new(SCHEME))]) }
+        Self { form: AccountForm::new(vec![("Address", LineInput::new(SCHEME))]) }
     }
 }
 
-impl Sends for Connect {
+impl AccountFormScreen for Connect {
     const SCOPE: &'static Scope = &CONNECT_SCOPE;
     const TITLE: &'static str = "connect";
-    const WORDS: [&'static str; 2] =
+    const INTRO: [&'static str; 2] =
         ["Welcome to Lectern", "Type or paste your server's address, as your instructor gave it: lectern://HOST:PORT."];
-    const DOING: &'static str = "Looking for the server …";
+    const PROGRESS_TEXT: &'static str = "Looking for the server …";
 
-    fn form(&self) -> &Sent {
+    fn form(&self) -> &AccountForm {
         &self.form
     }
 
-    fn form_mut(&mut self) -> &mut Sent {
+    fn form_mut(&mut self) -> &mut AccountForm {
         &mut self.form
     }
 
     fn effect(&self) -> Effect {
-        // An address that is pasted has it of its own.
+        // The field is prefilled with the scheme, and a pasted address may repeat it.
         let typed = self.form.fields.text(0).trim();
-        let place = typed.rsplit_once(SCHEME).map_or(typed, |(_, place)| place);
-        Effect::Connect { address: format!("{SCHEME}{place}") }
+        let host_and_port = typed.rsplit_once(SCHEME).map_or(typed, |(_, host_and_port)| host_and_port);
+        Effect::Connect { address: format!("{SCHEME}{host_and_port}") }
     }
 
-    fn finish<P: Shares>(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, P>) {
+    fn finish<P: SharedScreens>(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, P>) {
         let Message::Connected(connected) = message else { return };
         if self.form.sending.finish(request, connected).is_none() {
             return;
@@ -90,17 +91,17 @@ impl Sends for Connect {
     }
 }
 
-/// Returns whether a text has the form of a one-time code: `7KQM-X2PA-94TV-HWNC`.
-fn is_code(text: &str) -> bool {
+/// Returns true if `text` looks like a one-time code, such as `7KQM-X2PA-94TV-HWNC`.
+fn is_one_time_code(text: &str) -> bool {
     let is_group = |group: &str| group.len() == 4 && group.bytes().all(|byte| byte.is_ascii_alphanumeric());
     text.split('-').count() == 4 && text.split('-').all(is_group)
 }
 
-/// The form for signing in.
+/// The sign-in screen.
 pub struct SignIn {
-    form: Sent,
-    /// Over screens of somebody whose sign-in ended.
-    again: bool,
+    form: AccountForm,
+    /// Whether the previous session ended and its screens are still open below.
+    is_reauth: bool,
     /// The address of the server; empty if it is not known.
     server: String,
 }
@@ -109,25 +110,25 @@ const USERNAME: usize = 0;
 const PASSWORD: usize = 1;
 
 impl SignIn {
-    /// For somebody who is expected to be `username`, which may be empty.
+    /// Creates the screen with `username` prefilled. The username may be empty.
     pub fn new(username: &str) -> Self {
         let fields = vec![("Username", LineInput::new(username)), ("Password", LineInput::secret())];
-        Self { form: Sent::new(fields), again: false, server: String::new() }
+        Self { form: AccountForm::new(fields), is_reauth: false, server: String::new() }
     }
 
-    /// Over what is open, which stays.
-    pub(super) fn again(username: &str) -> Self {
-        Self { again: true, ..Self::new(username) }
+    /// Creates the screen for signing in again, to be shown on top of the open screens.
+    pub(super) fn for_reauth(username: &str) -> Self {
+        Self { is_reauth: true, ..Self::new(username) }
     }
 
-    fn send<P: Shares>(&mut self, cx: &mut Cx<'_, P>) {
+    fn send<P: SharedScreens>(&mut self, cx: &mut Cx<'_, P>) {
         let username = self.form.fields.text(USERNAME).trim().to_owned();
         let password = Secret::new(self.form.fields.text(PASSWORD));
         self.form.send(Effect::SignIn { username, password }, cx);
     }
 }
 
-impl<P: Shares> Screen<P> for SignIn {
+impl<P: SharedScreens> Screen<P> for SignIn {
     fn scope(&self) -> &'static Scope {
         &SIGN_IN_SCOPE
     }
@@ -137,7 +138,7 @@ impl<P: Shares> Screen<P> for SignIn {
     }
 
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
-        if *action == OTHER_CLUSTER && self.again {
+        if *action == OTHER_CLUSTER && self.is_reauth {
             return Some("Go back and sign out first. The open screens belong to this server.".into());
         }
         self.form.disabled(action)
@@ -145,13 +146,13 @@ impl<P: Shares> Screen<P> for SignIn {
 
     fn opened(&mut self, cx: &mut Cx<'_, P>) {
         let state = P::account(cx.model);
-        state.asking = true;
+        state.sign_in_open = true;
         self.server.clone_from(&state.server);
     }
 
     fn resumed(&mut self, cx: &mut Cx<'_, P>) {
-        // A code or a browser that was used over this screen has signed in.
-        if self.again && P::account(cx.model).signed_in {
+        // Close this screen if the user signed in with a code or a browser on the screen above.
+        if self.is_reauth && P::account(cx.model).signed_in {
             cx.pop();
         }
     }
@@ -159,12 +160,12 @@ impl<P: Shares> Screen<P> for SignIn {
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
         match *action {
             SEND => self.send(cx),
-            USE_CODE => cx.push(Activate::new(self.form.fields.text(USERNAME), self.again)),
-            USE_BROWSER => cx.push(InBrowser::new(self.again)),
+            USE_CODE => cx.push(Activate::new(self.form.fields.text(USERNAME), self.is_reauth)),
+            USE_BROWSER => cx.push(BrowserSignIn::new(self.is_reauth)),
             OTHER_CLUSTER => cx.push(Connect::default()),
             BACK if !self.form.fields.text_focus() => {
-                // The next call that is refused asks again.
-                P::account(cx.model).asking = !self.again;
+                // If the user dismisses the prompt, the next refused call opens it again.
+                P::account(cx.model).sign_in_open = !self.is_reauth;
                 return false;
             }
             _ => return self.form.fields.act(action),
@@ -180,19 +181,19 @@ impl<P: Shares> Screen<P> for SignIn {
         Some(&mut self.form.fields)
     }
 
-    fn used(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
         if outcome == Outcome::Chosen {
-            self.attempt(&SEND, cx);
+            self.try_act(&SEND, cx);
         }
     }
 
     fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
-        let Some(shared::Message::Account(Message::SignedIn(answer))) = P::shared(message) else { return };
-        let is_wrong = answer.as_ref().is_err_and(|failure| failure.is_for("BAD_CREDENTIALS"));
+        let Some(shared::Message::Account(Message::SignedIn(answer))) = P::into_shared(message) else { return };
+        let bad_credentials = answer.as_ref().is_err_and(|failure| failure.has_reason("BAD_CREDENTIALS"));
         match self.form.sending.finish(request, answer) {
-            Some(signed_in) => arrive(signed_in, self.again, cx),
-            None if is_wrong => {
-                if is_code(self.form.fields.text(PASSWORD).trim()) {
+            Some(signed_in) => on_signed_in(signed_in, self.is_reauth, cx),
+            None if bad_credentials => {
+                if is_one_time_code(self.form.fields.text(PASSWORD).trim()) {
                     cx.toast(Tone::Bad, "That is a one-time code. Press ctrl-t to choose your own password.");
                 }
                 self.form.fields.clear(PASSWORD);
@@ -202,14 +203,14 @@ impl<P: Shares> Screen<P> for SignIn {
     }
 
     fn view(&self, _model: &P::Model, area: Rect, canvas: &mut Canvas<'_>) {
-        let (title, words) = if self.again {
+        let (title, hint) = if self.is_reauth {
             ("Sign in again", "Your session has ended. Your text is kept, and you continue where you were.")
         } else {
             ("Sign in", "New here? Your invitation has a one-time code: press ctrl-t.")
         };
         let to = if self.server.is_empty() { String::new() } else { format!(" to {}", self.server) };
         self.form.view(
-            &[&*format!("{title}{to}"), words, "If your institution signs you in with a browser, press ctrl-o."],
+            &[&*format!("{title}{to}"), hint, "If your institution signs you in with a browser, press ctrl-o."],
             "Signing in …",
             area,
             canvas,
@@ -217,10 +218,10 @@ impl<P: Shares> Screen<P> for SignIn {
     }
 }
 
-/// An invitation becomes an account.
+/// The screen that activates an account with an invitation's one-time code.
 pub struct Activate {
-    form: Sent,
-    again: bool,
+    form: AccountForm,
+    is_reauth: bool,
 }
 
 const CODE: usize = 1;
@@ -228,33 +229,33 @@ const NEW: usize = 2;
 const REPEATED: usize = 3;
 
 impl Activate {
-    fn new(username: &str, again: bool) -> Self {
+    fn new(username: &str, is_reauth: bool) -> Self {
         let fields = vec![
             ("Username", LineInput::new(username)),
             ("One-time code", LineInput::default()),
             ("New password", LineInput::secret()),
             ("The same again", LineInput::secret()),
         ];
-        Self { form: Sent::new(fields), again }
+        Self { form: AccountForm::new(fields), is_reauth }
     }
 }
 
-impl Sends for Activate {
+impl AccountFormScreen for Activate {
     const SCOPE: &'static Scope = &ACTIVATE_SCOPE;
     const TITLE: &'static str = "one-time code";
-    const WORDS: [&'static str; 2] =
+    const INTRO: [&'static str; 2] =
         ["Turn your invitation into an account", "The code works once. Choose a password of ten characters or more."];
-    const DOING: &'static str = "Making your account …";
+    const PROGRESS_TEXT: &'static str = "Making your account …";
 
-    fn form(&self) -> &Sent {
+    fn form(&self) -> &AccountForm {
         &self.form
     }
 
-    fn form_mut(&mut self) -> &mut Sent {
+    fn form_mut(&mut self) -> &mut AccountForm {
         &mut self.form
     }
 
-    fn objection(&self, action: &Action) -> Option<String> {
+    fn disabled_reason(&self, action: &Action) -> Option<String> {
         self.form.disabled_unless_same(action, (NEW, REPEATED))
     }
 
@@ -267,9 +268,9 @@ impl Sends for Activate {
         }
     }
 
-    fn finish<P: Shares>(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, P>) {
+    fn finish<P: SharedScreens>(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, P>) {
         let Message::SignedIn(answer) = message else { return };
         let Some(signed_in) = self.form.sending.finish(request, answer) else { return };
-        arrive(signed_in, self.again, cx);
+        on_signed_in(signed_in, self.is_reauth, cx);
     }
 }

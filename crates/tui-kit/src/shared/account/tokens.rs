@@ -1,41 +1,41 @@
-//! The devices and scripts that are signed in as somebody, and ending one of them.
+//! The screen that lists and revokes the tokens of the user's devices and scripts.
 
 use lectern_proto::v1;
 use ratatui::text::Line;
 
 use super::{Effect, Message, REVOKE, TOKENS_SCOPE};
 use crate::action::{Action, Scope};
-use crate::confirmed_change::{Changes, ConfirmedChange};
+use crate::confirmed_change::{ConfirmedChange, SendChange};
 use crate::listing::Listing;
 use crate::remote::{Failure, RequestId};
 use crate::screen::{Confirm, Cx, Tone};
-use crate::shared::{self, Shares};
+use crate::shared::{self, SharedScreens};
 use crate::widgets::list::List;
 use crate::widgets::table::{Column, Table, Width};
 
-/// A token that is to work no more, by its id.
+/// A request to revoke the token with this id.
 #[derive(Clone, PartialEq)]
 struct Revocation(String);
 
-impl<P: Shares> Changes<P> for Revocation {
+impl<P: SharedScreens> SendChange<P> for Revocation {
     fn send(self, key: String, cx: &mut Cx<'_, P>) -> RequestId {
-        cx.share(shared::Effect::Account(Effect::RevokeToken { key, token_id: self.0 }))
+        cx.request_shared(shared::Effect::Account(Effect::RevokeToken { key, token_id: self.0 }))
     }
 }
 
-/// The tokens of the person who is signed in.
+/// The list of the signed-in user's tokens.
 #[derive(Default)]
 pub struct Tokens {
     revocation: ConfirmedChange<Revocation>,
 }
 
-impl<P: Shares> Listing<P> for Tokens {
+impl<P: SharedScreens> Listing<P> for Tokens {
     type Row = v1::Token;
     type Value = Vec<v1::Token>;
 
     const EVENTS: &'static [v1::EventKind] = &[];
-    const ON_A_ROW: &'static [Action] = &[REVOKE];
-    const NO_ROW: &'static str = "There is no token.";
+    const ROW_ACTIONS: &'static [Action] = &[REVOKE];
+    const NO_SELECTION_MESSAGE: &'static str = "There is no token.";
 
     fn scope(&self) -> &'static Scope {
         &TOKENS_SCOPE
@@ -65,7 +65,7 @@ impl<P: Shares> Listing<P> for Tokens {
         rows: &mut List<v1::Token>,
         cx: &mut Cx<'_, P>,
     ) -> Option<Result<Vec<v1::Token>, Failure>> {
-        match P::shared(message)? {
+        match P::into_shared(message)? {
             shared::Message::Account(Message::Tokens(tokens)) => return Some(tokens),
             shared::Message::Account(Message::Revoked(result)) => {
                 if self.revocation.finish(request, result, cx).is_some() {
@@ -105,21 +105,21 @@ impl<P: Shares> Listing<P> for Tokens {
 fn columns() -> Vec<Column<v1::Token>> {
     vec![
         Column::new("name", Width::Fill(1), |token: &v1::Token, _| Line::raw(token.name.clone()))
-            .least(20)
+            .min_width(20)
             .sorted_by(|a, b| a.name.cmp(&b.name)),
-        Column::new("", Width::Fixed(12), |token: &v1::Token, look| {
-            Line::styled(if token.current { "this program" } else { "" }, look.theme.info)
+        Column::new("", Width::Fixed(12), |token: &v1::Token, ctx| {
+            Line::styled(if token.current { "this program" } else { "" }, ctx.theme.info)
         })
-        .keep(1),
-        Column::new("last used", Width::Fixed(18), |token: &v1::Token, look| {
-            Line::raw(look.optional_time(token.last_used_at_ms))
+        .drop_order(1),
+        Column::new("last used", Width::Fixed(18), |token: &v1::Token, ctx| {
+            Line::raw(ctx.optional_time(token.last_used_at_ms))
         })
-        .keep(2)
+        .drop_order(2)
         .sorted_by(|a, b| a.last_used_at_ms.cmp(&b.last_used_at_ms)),
-        Column::new("works until", Width::Fixed(18), |token: &v1::Token, look| {
-            Line::styled(look.time(token.expires_at_ms), look.theme.dim)
+        Column::new("works until", Width::Fixed(18), |token: &v1::Token, ctx| {
+            Line::styled(ctx.time(token.expires_at_ms), ctx.theme.dim)
         })
-        .keep(3)
+        .drop_order(3)
         .sorted_by(|a, b| a.expires_at_ms.cmp(&b.expires_at_ms)),
     ]
 }

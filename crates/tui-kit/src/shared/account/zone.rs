@@ -1,55 +1,55 @@
-//! The time zone in which somebody sees and types times.
+//! The screen for choosing the time zone in which the user sees and enters times.
 
 use lectern_proto::v1;
 
-use super::sent::{Sends, Sent};
+use super::form::{AccountForm, AccountFormScreen};
 use super::{Effect, Message, ZONE_SCOPE};
 use crate::action::{Action, Scope};
 use crate::remote::RequestId;
 use crate::screen::{Cx, Tone};
-use crate::shared::Shares;
+use crate::shared::SharedScreens;
 use crate::widgets::line::LineInput;
 
-/// The zone, which may be left empty.
+/// The screen that asks for a time zone. An empty field selects this machine's zone.
 pub struct Zone {
-    form: Sent,
+    form: AccountForm,
 }
 
 impl Zone {
-    /// Begins with the one that the account has, as far as the last home says.
+    /// Creates the screen, prefilled with the account's time zone from the last home response.
     pub fn new(home: Option<&v1::GetHomeResponse>) -> Self {
         let user = home.and_then(|home| home.user.as_ref());
         let zone = user.map(|user| user.time_zone.as_str()).unwrap_or_default();
-        Self { form: Sent::new(vec![("Time zone", LineInput::new(zone))]) }
+        Self { form: AccountForm::new(vec![("Time zone", LineInput::new(zone))]) }
     }
 }
 
-impl Sends for Zone {
+impl AccountFormScreen for Zone {
     const SCOPE: &'static Scope = &ZONE_SCOPE;
     const TITLE: &'static str = "time zone";
-    const WORDS: [&'static str; 2] = [
+    const INTRO: [&'static str; 2] = [
         "Your time zone",
         "All times are shown and typed in it. Such as Europe/Berlin. Leave it empty to use that of your machine.",
     ];
-    const DOING: &'static str = "Changing your time zone …";
+    const PROGRESS_TEXT: &'static str = "Changing your time zone …";
 
-    fn form(&self) -> &Sent {
+    fn form(&self) -> &AccountForm {
         &self.form
     }
 
-    fn form_mut(&mut self) -> &mut Sent {
+    fn form_mut(&mut self) -> &mut AccountForm {
         &mut self.form
     }
 
-    fn objection(&self, action: &Action) -> Option<String> {
-        self.form.busy(action)
+    fn disabled_reason(&self, action: &Action) -> Option<String> {
+        self.form.disabled_while_sending(action)
     }
 
     fn effect(&self) -> Effect {
         Effect::ChooseTimeZone { zone: self.form.fields.text(0).trim().to_owned() }
     }
 
-    fn finish<P: Shares>(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, P>) {
+    fn finish<P: SharedScreens>(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, P>) {
         let Message::TimeZoneChosen(answer) = message else { return };
         let Some(zone) = self.form.sending.finish(request, answer) else { return };
         cx.pop();

@@ -1,4 +1,4 @@
-//! The materials of a course, by module.
+//! The screen that lists a course's materials by module.
 
 use std::marker::PhantomData;
 
@@ -12,7 +12,7 @@ use crate::program::{Change, KitAnswer, concerns};
 use crate::remote::RequestId;
 use crate::render_context::{Canvas, RenderContext};
 use crate::screen::{Cx, Screen};
-use crate::shared::{self, Shares};
+use crate::shared::{self, SharedScreens};
 use crate::text;
 use crate::widgets::list::List;
 use crate::widgets::table::{Column, Table, Width};
@@ -25,7 +25,7 @@ struct Row {
     module: String,
 }
 
-/// The list.
+/// The list of a course's materials.
 pub struct MaterialsScreen<P> {
     course: String,
     scope: &'static Scope,
@@ -34,13 +34,13 @@ pub struct MaterialsScreen<P> {
     program: PhantomData<fn() -> P>,
 }
 
-impl<P: Shares> MaterialsScreen<P> {
-    /// Of a course, by its slug.
+impl<P: SharedScreens> MaterialsScreen<P> {
+    /// Creates the screen for the course with the slug `course`.
     pub fn new(course: &str, scope: &'static Scope) -> Self {
         Self {
             course: course.into(),
             scope,
-            list: List::of(table(), "the materials", rows),
+            list: List::with_rows(table(), "the materials", rows),
             saver: Saver::default(),
             program: PhantomData,
         }
@@ -57,28 +57,28 @@ impl<P: Shares> MaterialsScreen<P> {
         }
     }
 
-    fn file(&self) -> Option<&v1::FileRef> {
+    fn selected_file(&self) -> Option<&v1::FileRef> {
         self.list.selected()?.material.file.as_ref()
     }
 }
 
-/// The materials in the order of their modules.
+/// Builds one row per material, sorted by module and then by position.
 fn rows(library: &Library) -> Vec<Row> {
-    let place = |id: &str| library.modules.iter().position(|module| module.module_id == id);
+    let module_index = |id: &str| library.modules.iter().position(|module| module.module_id == id);
     let mut rows: Vec<Row> = library
         .materials
         .iter()
         .map(|material| Row {
             material: material.clone(),
-            module: place(&material.module_id).map(|at| library.modules[at].name.clone()).unwrap_or_default(),
+            module: module_index(&material.module_id).map(|at| library.modules[at].name.clone()).unwrap_or_default(),
         })
         .collect();
     // Materials without a module come last.
-    rows.sort_by_key(|row| (place(&row.material.module_id).unwrap_or(usize::MAX), row.material.position));
+    rows.sort_by_key(|row| (module_index(&row.material.module_id).unwrap_or(usize::MAX), row.material.position));
     rows
 }
 
-impl<P: Shares> Screen<P> for MaterialsScreen<P> {
+impl<P: SharedScreens> Screen<P> for MaterialsScreen<P> {
     fn scope(&self) -> &'static Scope {
         self.scope
     }
@@ -88,8 +88,10 @@ impl<P: Shares> Screen<P> for MaterialsScreen<P> {
     }
 
     fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
-        let nothing = *action == OPEN && self.list.selected().is_none();
-        nothing.then(|| "No material is selected.".into()).or_else(|| self.saver.disabled(action, self.file()))
+        let no_selection = *action == OPEN && self.list.selected().is_none();
+        no_selection
+            .then(|| "No material is selected.".into())
+            .or_else(|| self.saver.disabled(action, self.selected_file()))
     }
 
     fn opened(&mut self, cx: &mut Cx<'_, P>) {
@@ -101,11 +103,11 @@ impl<P: Shares> Screen<P> for MaterialsScreen<P> {
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
-        let file = self.file().cloned();
+        let file = self.selected_file().cloned();
         match *action {
             OPEN => self.open(cx),
             REFRESH => self.load(cx),
-            _ => return self.saver.file_act(action, file.as_ref(), cx) || self.list.act(action),
+            _ => return self.saver.act_on_file(action, file.as_ref(), cx) || self.list.act(action),
         }
         true
     }
@@ -118,14 +120,14 @@ impl<P: Shares> Screen<P> for MaterialsScreen<P> {
         Some(if self.saver.text_focus() { &mut self.saver } else { &mut self.list })
     }
 
-    fn used(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
-        if !self.saver.used(outcome, cx) && outcome == Outcome::Chosen {
-            self.attempt(&OPEN, cx);
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
+        if !self.saver.on_outcome(outcome, cx) && outcome == Outcome::Chosen {
+            self.try_act(&OPEN, cx);
         }
     }
 
     fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
-        let Some(shared::Message::Material(message)) = P::shared(message) else { return };
+        let Some(shared::Message::Material(message)) = P::into_shared(message) else { return };
         let Message::Listed(library) = message else { return self.saver.received(request, message, cx) };
         self.list.finish(request, library);
         if self.list.is_stale() {
@@ -133,8 +135,8 @@ impl<P: Shares> Screen<P> for MaterialsScreen<P> {
         }
     }
 
-    fn answered(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, P>) {
-        self.saver.answered(request, &answer, cx);
+    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, P>) {
+        self.saver.on_kit_answer(request, &answer, cx);
     }
 
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, P>) {
@@ -154,7 +156,7 @@ impl<P: Shares> Screen<P> for MaterialsScreen<P> {
     }
 }
 
-/// Returns what a material is, in a word.
+/// Returns a one-word label for the material's kind, such as `PDF`.
 pub fn kind(material: &v1::Material) -> &'static str {
     match material.kind() {
         v1::MaterialKind::Pdf => "PDF",
@@ -165,32 +167,28 @@ pub fn kind(material: &v1::Material) -> &'static str {
 }
 
 fn table() -> Table<Row> {
-    let mark = |row: &Row, look: &RenderContext| {
-        let glyph = if row.material.opened { "" } else { look.glyphs.unread };
-        Line::styled(glyph, look.theme.info)
+    let mark = |row: &Row, ctx: &RenderContext| {
+        let glyph = if row.material.opened { "" } else { ctx.glyphs.unread };
+        Line::styled(glyph, ctx.theme.info)
     };
     let columns = vec![
         Column::new("", Width::Fixed(1), mark),
         Column::new("title", Width::Fill(3), |row: &Row, _| Line::raw(row.material.title.clone()))
-            .least(24)
+            .min_width(24)
             .sorted_by(|a, b| a.material.title.cmp(&b.material.title)),
-        Column::new("module", Width::Fill(2), |row: &Row, look| Line::styled(row.module.clone(), look.theme.dim))
-            .keep(2),
-        Column::new("kind", Width::Fixed(8), |row: &Row, _| Line::raw(kind(&row.material))).keep(1),
-        Column::new("size", Width::Fixed(9), |row: &Row, look| {
+        Column::new("module", Width::Fill(2), |row: &Row, ctx| Line::styled(row.module.clone(), ctx.theme.dim))
+            .drop_order(2),
+        Column::new("kind", Width::Fixed(8), |row: &Row, _| Line::raw(kind(&row.material))).drop_order(1),
+        Column::new("size", Width::Fixed(9), |row: &Row, ctx| {
             let size = row.material.file.as_ref().map_or(0, |file| file.size);
-            Line::styled(text::size(size), look.theme.dim)
+            Line::styled(text::size(size), ctx.theme.dim)
         })
         .right()
-        .keep(3),
-        Column::new("state", Width::Fixed(6), |row: &Row, look| {
-            if row.material.opened {
-                Line::styled("read", look.theme.dim)
-            } else {
-                Line::styled("new", look.theme.info)
-            }
+        .drop_order(3),
+        Column::new("state", Width::Fixed(6), |row: &Row, ctx| {
+            if row.material.opened { Line::styled("read", ctx.theme.dim) } else { Line::styled("new", ctx.theme.info) }
         })
-        .keep(4),
+        .drop_order(4),
     ];
     Table::new(columns, |row| row.material.slug.clone(), "This course has no materials yet.")
 }

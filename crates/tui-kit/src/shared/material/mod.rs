@@ -1,4 +1,5 @@
-//! Materials: their list by modules, their text by page, their files. [`Saver`] saves and opens files of any kind.
+//! Screens for listing a course's materials by module and reading them page by page. [`Saver`] saves and opens files of
+//! any kind.
 
 mod list;
 mod reader;
@@ -14,26 +15,26 @@ pub use list::{MaterialsScreen, kind};
 pub use reader::{ReaderScreen, TEXT};
 pub use saver::{FILES, SAVE, Saver, VIEW};
 
-use super::{Shares, call, call_with_key, told};
+use super::{SharedScreens, call, call_with_key, check_auth};
 use crate::action::{LIST, READER, Scope};
 use crate::files;
 use crate::program::Reply;
 use crate::remote::Failure;
 
-/// The scope of [`MaterialsScreen`] as a screen of its own. A program that shows it in a tab gives it another one.
+/// The scope of [`MaterialsScreen`] as a standalone screen. A program that shows it in a tab passes a different scope.
 pub const MATERIALS_SCOPE: Scope = Scope { name: "materials", title: "Materials", groups: &[&FILES, &LIST] };
 /// The scope of [`ReaderScreen`].
 pub const READER_SCOPE: Scope = Scope { name: "material", title: "Material", groups: &[&TEXT, &FILES, &READER] };
 
-/// The effects of the screens.
+/// The effects of the material screens.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Effect {
-    /// Modules and materials of a course.
+    /// Load a course's modules and materials.
     List {
-        /// Its slug.
+        /// The course's slug.
         course: String,
     },
-    /// Some pages of a material's text.
+    /// Load a range of pages of a material's text.
     Pages {
         /// The course's slug.
         course: String,
@@ -44,7 +45,7 @@ pub enum Effect {
         /// The number of pages.
         count: u32,
     },
-    /// Note that it was opened.
+    /// Record that the user opened a material.
     MarkOpened {
         /// Idempotency key.
         key: String,
@@ -55,7 +56,7 @@ pub enum Effect {
     },
     /// Save a file.
     Save {
-        /// Which.
+        /// The file to download.
         file: v1::FileRef,
         /// The destination.
         to: Destination,
@@ -65,66 +66,66 @@ pub enum Effect {
 /// The destination of a saved file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Destination {
-    /// A path that the person typed.
+    /// A path that the user typed.
     Path {
         /// The path.
         path: PathBuf,
         /// Whether an existing file may be replaced.
         replace: bool,
     },
-    /// Among the program's own files, for a viewer.
+    /// The program's state directory, from where an external viewer opens the file.
     Viewer,
 }
 
-/// A course's materials.
+/// A course's modules and materials.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Library {
-    /// In their order.
+    /// The modules, in course order.
     pub modules: Vec<v1::Module>,
-    /// In their order.
+    /// The materials, in course order.
     pub materials: Vec<v1::Material>,
 }
 
-/// Some pages of a text.
+/// A range of pages from a material's text.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Pages {
-    /// The pages.
+    /// The requested pages.
     pub pages: Vec<v1::Page>,
-    /// The number of pages of the text.
+    /// The total number of pages in the material.
     pub total: u32,
 }
 
-/// The results of the effects.
+/// The results of the material effects.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Message {
-    /// The list.
+    /// The course's modules and materials.
     Listed(Result<Library, Failure>),
-    /// Some pages.
+    /// The requested pages of a material.
     Pages(Result<Pages, Failure>),
-    /// It is noted that it was opened.
+    /// The result of marking a material as opened.
     Opened(Result<(), Failure>),
     /// The progress of saving a file.
     Saving {
-        /// Bytes that are here.
+        /// The number of bytes downloaded so far.
         done: u64,
-        /// Bytes of the file.
+        /// The file's size in bytes.
         total: u64,
     },
-    /// There is such a file already, and it was not to be replaced.
+    /// The file wasn't saved because a different file already exists at this path.
     Exists(PathBuf),
-    /// It is saved, and where.
+    /// The result of saving a file. Holds the path that was written.
     Saved(Result<PathBuf, Failure>),
 }
 
-/// Returns whether an effect changes something.
+/// Returns true if the effect is a write, which must keep running after its screen closes.
 pub fn is_change(effect: &Effect) -> bool {
     matches!(effect, Effect::MarkOpened { .. } | Effect::Save { .. })
 }
 
-/// Does the work.
-pub async fn perform<P: Shares>(session: &Session, effect: Effect, reply: &Reply<P>) {
+/// Performs a material effect and sends the result to `reply`.
+pub async fn perform<P: SharedScreens>(session: &Session, effect: Effect, reply: &Reply<P>) {
     let message = match effect {
-        Effect::List { course } => Message::Listed(told(list(session, &course).await, reply).await),
+        Effect::List { course } => Message::Listed(check_auth(list(session, &course).await, reply).await),
         Effect::Pages { course, material, first, count } => {
             let request = v1::ReadPagesRequest { course, material, first_page: first, page_count: count };
             let pages = call(session, request, reply).await;
@@ -154,20 +155,20 @@ async fn list(session: &Session, course: &str) -> Result<Library, ClientError> {
     Ok(Library { modules, materials })
 }
 
-async fn save<P: Shares>(session: &Session, file: &v1::FileRef, to: Destination, reply: &Reply<P>) -> Message {
+async fn save<P: SharedScreens>(session: &Session, file: &v1::FileRef, to: Destination, reply: &Reply<P>) -> Message {
     let (path, replace) = match to {
-        Destination::Path { path, replace } => (place_for(&path, &file.name), replace),
+        Destination::Path { path, replace } => (resolve_save_path(&path, &file.name), replace),
         Destination::Viewer => (viewer_path(session, file), true),
     };
     match save_at(session, file, &path, replace, reply).await {
         Ok(Some(_)) => Message::Saved(Ok(path)),
         Ok(None) => Message::Exists(path),
-        Err(error) => Message::Saved(told(Err(error), reply).await),
+        Err(error) => Message::Saved(check_auth(Err(error), reply).await),
     }
 }
 
-/// Fetches a file to a path; `None` where another one is in the way.
-async fn save_at<P: Shares>(
+/// Downloads a file to `path`. Returns `None` if a different file exists there and `replace` is false.
+async fn save_at<P: SharedScreens>(
     session: &Session,
     file: &v1::FileRef,
     path: &Path,
@@ -177,24 +178,25 @@ async fn save_at<P: Shares>(
     if let Some(folder) = path.parent() {
         std::fs::create_dir_all(folder).map_err(|error| ClientError::io(folder, error))?;
     }
-    let place = lectern_client::Destination::at(path)?;
-    if !replace && place.exists() && !place.holds(file).await? {
+    let destination = lectern_client::Destination::at(path)?;
+    if !replace && destination.exists() && !destination.is_identical_to(file).await? {
         return Ok(None);
     }
     let progress = |progress: Progress| {
         let message = Message::Saving { done: progress.bytes_done, total: progress.bytes_total };
-        reply.send_newest(P::message(super::Message::Material(message)));
+        reply.send_lossy(P::message(super::Message::Material(message)));
     };
-    lectern_client::save(session.client(), file, &place, replace, &progress).await.map(Some)
+    lectern_client::save(session.client(), file, &destination, replace, &progress).await.map(Some)
 }
 
-/// Into a directory a file goes under its own name.
-fn place_for(path: &Path, name: &str) -> PathBuf {
-    let path = files::meant(path);
+/// Resolves the path that the user typed. If it is a directory, appends the file's name.
+fn resolve_save_path(path: &Path, name: &str) -> PathBuf {
+    let path = files::expand_tilde(path);
     if path.is_dir() { path.join(transfer::local_name(name)) } else { path }
 }
 
-/// A place that only this version of the file has.
+/// Returns the download path for an external viewer. It includes the digest, so each version of a file gets its own
+/// path.
 fn viewer_path(session: &Session, file: &v1::FileRef) -> PathBuf {
     let digest = lectern_cli::text::hex(&file.digest);
     let name = transfer::local_name(&file.name);

@@ -1,4 +1,5 @@
-//! One material, read here: PDF and text by page, Markdown as it is meant to look.
+//! The screen for reading a material. PDF and plain text are shown page by page, and Markdown is rendered as one
+//! document.
 
 use std::collections::BTreeMap;
 use std::marker::PhantomData;
@@ -15,7 +16,7 @@ use crate::program::KitAnswer;
 use crate::remote::{Failure, RequestId};
 use crate::render_context::Canvas;
 use crate::screen::{Cx, Screen, Tone};
-use crate::shared::{self, Shares};
+use crate::shared::{self, SharedScreens};
 use crate::widgets::line::LineInput;
 use crate::widgets::markdown::MarkdownView;
 use crate::widgets::reader::{Page, Reader};
@@ -26,25 +27,25 @@ use crate::{placeholders, text};
 /// Go to a page.
 pub const GO_TO_PAGE: Action = Action::new("page", &["p"], "page …", "Go to a page by its number.").in_bar();
 
-/// One page on.
+/// Go to the next page.
 pub const NEXT_PAGE: Action = Action::new("next-page", &["l", "right"], "next page", "Go to the next page.").in_bar();
-/// One page back.
+/// Go to the previous page.
 pub const PREVIOUS_PAGE: Action = Action::new("previous-page", &["h", "left"], "page before", "Go to the page before.");
 
-/// Reading a material.
+/// The actions for moving between a material's pages.
 pub const TEXT: Group =
     Group { name: "material", title: "A material", actions: &[GO_TO_PAGE, NEXT_PAGE, PREVIOUS_PAGE] };
 
-/// Pages of a Markdown text that are asked for at once: as many as an answer may have.
-const ALL: u32 = 100;
+/// The number of Markdown pages to request at once, which is the maximum that a response can hold.
+const MAX_PAGES_PER_REQUEST: u32 = 100;
 
-/// The text, as it is read.
+/// The material's text and the widget that displays it.
 enum Text {
-    /// By page, as they come.
+    /// PDF or plain text, loaded page by page on demand.
     Paged(Reader),
-    /// As a whole.
+    /// Markdown, loaded in full and rendered as one document.
     Markdown { view: MarkdownView, pages: BTreeMap<u32, String>, total: Option<u32>, failure: Option<Failure> },
-    /// Not here.
+    /// A file that can't be displayed in the terminal.
     None,
 }
 
@@ -66,23 +67,23 @@ impl Text {
     }
 }
 
-/// The reader.
+/// The screen that displays one material.
 pub struct ReaderScreen<P> {
     course: String,
     material: v1::Material,
     text: Text,
-    /// Pages that were asked for, by request.
-    asked: BTreeMap<RequestId, Range<u32>>,
-    page: Option<LineInput>,
+    /// The page range of each pending request.
+    pending_pages: BTreeMap<RequestId, Range<u32>>,
+    page_input: Option<LineInput>,
     saver: Saver,
-    noted: bool,
-    /// The page to begin at, once it is known how many there are.
-    begin_at: Option<u32>,
+    marked_opened: bool,
+    /// The page to jump to once the page count is known.
+    start_page: Option<u32>,
     program: PhantomData<fn() -> P>,
 }
 
-impl<P: Shares> ReaderScreen<P> {
-    /// A material of a course.
+impl<P: SharedScreens> ReaderScreen<P> {
+    /// Creates a reader for a material in the course with the slug `course`.
     pub fn new(course: &str, material: v1::Material) -> Self {
         let text = match material.kind() {
             v1::MaterialKind::Pdf | v1::MaterialKind::Text => Text::Paged(Reader::new()),
@@ -93,29 +94,29 @@ impl<P: Shares> ReaderScreen<P> {
         };
         Self {
             course: course.into(),
-            noted: material.opened,
+            marked_opened: material.opened,
             material,
             text,
-            asked: BTreeMap::new(),
-            page: None,
+            pending_pages: BTreeMap::new(),
+            page_input: None,
             saver: Saver::default(),
-            begin_at: None,
+            start_page: None,
             program: PhantomData,
         }
     }
 
-    /// A material of a course, opened at a page where it has pages.
+    /// Creates a reader that opens at `page`. The page is ignored if the material has no pages.
     pub fn at_page(course: &str, material: v1::Material, page: u32) -> Self {
-        Self { begin_at: Some(page), ..Self::new(course, material) }
+        Self { start_page: Some(page), ..Self::new(course, material) }
     }
 
-    /// Asks for the pages that are needed next.
+    /// Requests the pages that are needed next.
     fn fetch(&mut self, cx: &mut Cx<'_, P>) {
         let wanted = match &mut self.text {
-            Text::Paged(reader) => reader.wanted().inspect(|pages| reader.asked(pages.clone())),
-            Text::Markdown { pages, total, .. } if self.asked.is_empty() => {
+            Text::Paged(reader) => reader.pages_to_fetch().inspect(|pages| reader.mark_requested(pages.clone())),
+            Text::Markdown { pages, total, .. } if self.pending_pages.is_empty() => {
                 let next = pages.last_key_value().map_or(1, |(number, _)| number + 1);
-                total.is_none_or(|total| next <= total).then_some(next..next + ALL)
+                total.is_none_or(|total| next <= total).then_some(next..next + MAX_PAGES_PER_REQUEST)
             }
             Text::Markdown { .. } | Text::None => None,
         };
@@ -123,65 +124,67 @@ impl<P: Shares> ReaderScreen<P> {
             let (first, count) = (pages.start, pages.end - pages.start);
             let (course, material) = (self.course.clone(), self.material.slug.clone());
             let effect = Effect::Pages { course, material, first, count };
-            let request = cx.share(shared::Effect::Material(effect));
-            self.asked.insert(request, pages);
+            let request = cx.request_shared(shared::Effect::Material(effect));
+            self.pending_pages.insert(request, pages);
         }
     }
 
-    fn arrived(&mut self, asked: Range<u32>, answer: Result<Pages, Failure>, cx: &mut Cx<'_, P>) {
-        let good = answer.is_ok();
+    fn on_pages_loaded(&mut self, requested: Range<u32>, answer: Result<Pages, Failure>, cx: &mut Cx<'_, P>) {
+        let succeeded = answer.is_ok();
         match (&mut self.text, answer) {
             (Text::Paged(reader), Ok(answer)) => {
                 reader.set_total(answer.total);
-                if let Some(page) = self.begin_at.take() {
+                if let Some(page) = self.start_page.take() {
                     reader.go_to_page(page);
                 }
                 for page in answer.pages {
                     let text = text::clean_body(&page.text);
-                    let is_paper = self.material.kind() == v1::MaterialKind::Pdf;
-                    let text = if is_paper { flow::paragraphs(&text) } else { text };
+                    let is_pdf = self.material.kind() == v1::MaterialKind::Pdf;
+                    let text = if is_pdf { flow::paragraphs(&text) } else { text };
                     reader.put(&Page { number: page.number, text, scanned: page.scanned });
                 }
             }
             (Text::Paged(reader), Err(failure)) => {
                 let message = format!(
                     "Could not load this page: {}. Press ctrl-r to try again",
-                    placeholders::sentence(&failure)
+                    placeholders::failure_message(&failure)
                 );
-                reader.failed(asked, &Failure { message, advice: String::new(), ..failure });
+                reader.mark_failed(requested, &Failure { message, advice: String::new(), ..failure });
             }
             (Text::Markdown { view, pages, total, failure }, Ok(answer)) => {
                 *total = Some(answer.total);
                 *failure = None;
-                // A page that did not come must not be asked for for ever.
-                pages.extend(asked.take_while(|number| *number <= answer.total).map(|number| (number, String::new())));
+                // Store missing pages as empty, so that they aren't requested forever.
+                pages.extend(
+                    requested.take_while(|number| *number <= answer.total).map(|number| (number, String::new())),
+                );
                 pages.extend(answer.pages.into_iter().map(|page| (page.number, page.text)));
                 view.set(&pages.values().map(String::as_str).collect::<Vec<_>>().join("\n"));
             }
-            (Text::Markdown { failure, .. }, Err(why)) => *failure = Some(why),
+            (Text::Markdown { failure, .. }, Err(error)) => *failure = Some(error),
             (Text::None, _) => {}
         }
-        if good {
-            self.note_opened(cx);
+        if succeeded {
+            self.mark_opened(cx);
             self.fetch(cx);
         }
     }
 
-    /// Notes, once, that the person opened it.
-    fn note_opened(&mut self, cx: &mut Cx<'_, P>) {
-        if !std::mem::replace(&mut self.noted, true) {
+    /// Tells the server that the user opened this material, unless that was already done.
+    fn mark_opened(&mut self, cx: &mut Cx<'_, P>) {
+        if !std::mem::replace(&mut self.marked_opened, true) {
             let (course, material) = (self.course.clone(), self.material.slug.clone());
             let effect = Effect::MarkOpened { key: lectern_client::new_key(), course, material };
-            cx.share(shared::Effect::Material(effect));
+            cx.request_shared(shared::Effect::Material(effect));
         }
     }
 
-    /// Handles a key while the number of a page is typed.
-    fn page_used(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
+    /// Handles the outcome of a key in the page number prompt. Enter jumps to the page, and leaving the prompt cancels.
+    fn on_page_input(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
         if !matches!(outcome, Outcome::Chosen | Outcome::Left) {
             return;
         }
-        let number = self.page.take().and_then(|line| line.text().trim().parse::<u32>().ok());
+        let number = self.page_input.take().and_then(|line| line.text().trim().parse::<u32>().ok());
         if let (Outcome::Chosen, Some(number), Text::Paged(reader)) = (outcome, number, &mut self.text) {
             if let Some(total) = reader.total().filter(|total| !(1..=*total).contains(&number)) {
                 return cx.toast(Tone::Bad, format!("There is no page {number}. The last one is {total}."));
@@ -191,27 +194,29 @@ impl<P: Shares> ReaderScreen<P> {
     }
 
     fn view_text(&self, area: Rect, canvas: &mut Canvas<'_>) {
-        let dim = canvas.look.theme.dim;
+        let dim = canvas.ctx.theme.dim;
         match &self.text {
             Text::Paged(reader) => reader.view(area, canvas, true),
             Text::Markdown { view, .. } if !view.is_empty() => view.view(area, canvas, true),
-            Text::Markdown { failure: Some(failure), .. } => placeholders::failed(failure, "the text", area, canvas),
+            Text::Markdown { failure: Some(failure), .. } => {
+                placeholders::draw_failure(failure, "the text", area, canvas);
+            }
             Text::Markdown { total: None, .. } => canvas.line(area, Line::styled("Loading the text …", dim)),
             Text::Markdown { .. } => canvas.line(area, Line::styled("This text is empty.", dim)),
             Text::None => {
-                let how = if lectern_cli::guest::is_on() {
+                let hint = if lectern_cli::guest::is_on() {
                     "To save it: ssh me@HOST material save COURSE/NAME -o - > FILE"
                 } else {
                     "Press o to open it in your own viewer, or w to save it."
                 };
-                let words = format!("This is a {}, which cannot be read here. {how}", list::kind(&self.material));
-                canvas.lines(area, text::wrapped(&words, area.width, dim));
+                let message = format!("This is a {}, which cannot be read here. {hint}", list::kind(&self.material));
+                canvas.lines(area, text::wrapped(&message, area.width, dim));
             }
         }
     }
 }
 
-impl<P: Shares> Screen<P> for ReaderScreen<P> {
+impl<P: SharedScreens> Screen<P> for ReaderScreen<P> {
     fn scope(&self) -> &'static Scope {
         &READER_SCOPE
     }
@@ -245,15 +250,15 @@ impl<P: Shares> Screen<P> for ReaderScreen<P> {
     }
 
     fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
-        if self.saver.file_act(action, self.material.file.as_ref(), cx) {
+        if self.saver.act_on_file(action, self.material.file.as_ref(), cx) {
             if *action == VIEW {
-                self.note_opened(cx);
+                self.mark_opened(cx);
             }
             return true;
         }
         match *action {
-            BACK if self.page.is_some() => self.page = None,
-            GO_TO_PAGE => self.page = Some(LineInput::default()),
+            BACK if self.page_input.is_some() => self.page_input = None,
+            GO_TO_PAGE => self.page_input = Some(LineInput::default()),
             NEXT_PAGE | PREVIOUS_PAGE => {
                 if let Text::Paged(reader) = &mut self.text {
                     let at = reader.current_page();
@@ -270,16 +275,16 @@ impl<P: Shares> Screen<P> for ReaderScreen<P> {
                 self.fetch(cx);
             }
             _ => {
-                let used = self.text.part_mut().is_some_and(|text| text.act(action));
+                let handled = self.text.part_mut().is_some_and(|text| text.act(action));
                 self.fetch(cx);
-                return used;
+                return handled;
             }
         }
         true
     }
 
     fn part(&self) -> Option<&dyn Part> {
-        match &self.page {
+        match &self.page_input {
             _ if self.saver.text_focus() => Some(&self.saver),
             Some(line) => Some(line),
             None => self.text.part(),
@@ -287,21 +292,21 @@ impl<P: Shares> Screen<P> for ReaderScreen<P> {
     }
 
     fn part_mut(&mut self) -> Option<&mut dyn Part> {
-        match &mut self.page {
+        match &mut self.page_input {
             _ if self.saver.text_focus() => Some(&mut self.saver),
             Some(line) => Some(line),
             None => self.text.part_mut(),
         }
     }
 
-    fn used(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
-        if !self.saver.used(outcome, cx) {
-            self.page_used(outcome, cx);
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
+        if !self.saver.on_outcome(outcome, cx) {
+            self.on_page_input(outcome, cx);
             self.fetch(cx);
         }
     }
 
-    /// The text moves under the wheel also while a line is typed below it.
+    /// Sends mouse events to the text, so that it scrolls even while a prompt below it has the focus.
     fn mouse(&mut self, event: MouseEvent, cx: &mut Cx<'_, P>) {
         if let Some(text) = self.text.part_mut() {
             text.mouse(event);
@@ -310,19 +315,19 @@ impl<P: Shares> Screen<P> for ReaderScreen<P> {
     }
 
     fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
-        let Some(shared::Message::Material(message)) = P::shared(message) else { return };
+        let Some(shared::Message::Material(message)) = P::into_shared(message) else { return };
         match message {
             Message::Pages(answer) => {
-                if let Some(asked) = self.asked.remove(&request) {
-                    self.arrived(asked, answer, cx);
+                if let Some(requested) = self.pending_pages.remove(&request) {
+                    self.on_pages_loaded(requested, answer, cx);
                 }
             }
             message => self.saver.received(request, message, cx),
         }
     }
 
-    fn answered(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, P>) {
-        self.saver.answered(request, &answer, cx);
+    fn on_kit_answer(&mut self, request: RequestId, answer: KitAnswer, cx: &mut Cx<'_, P>) {
+        self.saver.on_kit_answer(request, &answer, cx);
     }
 
     fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, P>) {
@@ -331,7 +336,7 @@ impl<P: Shares> Screen<P> for ReaderScreen<P> {
 
     fn view(&self, _model: &P::Model, area: Rect, canvas: &mut Canvas<'_>) {
         let mut area = self.saver.view(area, canvas);
-        if let Some(line) = &self.page
+        if let Some(line) = &self.page_input
             && area.height > 1
         {
             area.height -= 1;

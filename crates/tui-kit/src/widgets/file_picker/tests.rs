@@ -7,7 +7,7 @@ fn entry(dir: &str, name: &str, size: Option<u64>) -> Entry {
     Entry { name: name.into(), path: Path::new(dir).join(name), is_dir: size.is_none(), size: size.unwrap_or(0) }
 }
 
-/// A small disk.
+/// Lists a directory of a small fake file system.
 fn listing(dir: &Path) -> Result<Listing, Failure> {
     let name = dir.to_str().unwrap();
     let entries = match name {
@@ -27,7 +27,7 @@ fn listing(dir: &Path) -> Result<Listing, Failure> {
     Ok(Listing { dir: dir.to_owned(), entries })
 }
 
-/// Gives the picker what it wants until it wants nothing.
+/// Answers the picker's listing requests until there are none left.
 fn settle(picker: &mut FilePicker) {
     for _ in 0..10 {
         match picker.wants() {
@@ -58,16 +58,17 @@ fn type_path(picker: &mut FilePicker, path: &str, keys: &str) -> Outcome {
     outcome
 }
 
-fn shown(picker: &FilePicker, width: u16, height: u16) -> String {
-    shown_with(picker, width, height, &RenderContext::new(ThemeName::Dark, false))
+fn render_picker(picker: &FilePicker, width: u16, height: u16) -> String {
+    render_picker_with(picker, width, height, &RenderContext::new(ThemeName::Dark, false))
 }
 
-fn shown_with(picker: &FilePicker, width: u16, height: u16, look: &RenderContext) -> String {
-    render(width, height, look, |area, canvas| picker.view(area, canvas, true))
+fn render_picker_with(picker: &FilePicker, width: u16, height: u16, ctx: &RenderContext) -> String {
+    render(width, height, ctx, |area, canvas| picker.view(area, canvas, true))
 }
 
+/// Terminals may quote or escape the paths that they paste.
 #[test]
-fn a_path_is_pasted_as_terminals_write_it_also_behind_the_directory_that_is_offered() {
+fn pasted_path_replaces_prefilled_directory() {
     for pasted in ["/home/ada/notes.txt", "'/home/ada/notes.txt' '/home/ada/hw1.md'", "/home/ada/no\\tes.txt"] {
         let mut picker = at_home();
         picker.act(&TYPE_PATH);
@@ -78,7 +79,7 @@ fn a_path_is_pasted_as_terminals_write_it_also_behind_the_directory_that_is_offe
 }
 
 #[test]
-fn enter_goes_into_a_directory_and_leaves_a_file_to_the_screen() {
+fn open_enters_directory_or_chooses_file() {
     let mut picker = at_home();
     assert_eq!(picker.chosen(), Vec::<PathBuf>::new(), "a directory is not chosen");
     assert!(picker.act(&OPEN));
@@ -89,7 +90,7 @@ fn enter_goes_into_a_directory_and_leaves_a_file_to_the_screen() {
 }
 
 #[test]
-fn going_up_selects_the_directory_that_was_left_until_the_root() {
+fn going_up_selects_previous_directory() {
     let mut picker = at_home();
     assert!(picker.act(&PARENT));
     settle(&mut picker);
@@ -101,17 +102,17 @@ fn going_up_selects_the_directory_that_was_left_until_the_root() {
 }
 
 #[test]
-fn hidden_files_are_shown_when_they_are_asked_for() {
+fn toggles_hidden_files() {
     let mut picker = at_home();
-    assert!(!shown(&picker, 60, 10).contains(".profile"));
+    assert!(!render_picker(&picker, 60, 10).contains(".profile"));
     picker.act(&HIDDEN);
-    assert!(shown(&picker, 60, 10).contains(".profile"));
+    assert!(render_picker(&picker, 60, 10).contains(".profile"));
     picker.act(&HIDDEN);
-    assert!(!shown(&picker, 60, 10).contains(".config"));
+    assert!(!render_picker(&picker, 60, 10).contains(".config"));
 }
 
 #[test]
-fn marked_files_are_chosen_over_the_selected_one_in_whatever_directory() {
+fn marked_files_stay_chosen_across_directories() {
     let mut picker = at_home();
     picker.act(&MARK);
     assert_eq!(picker.chosen(), Vec::<PathBuf>::new(), "a directory is not marked");
@@ -122,7 +123,7 @@ fn marked_files_are_chosen_over_the_selected_one_in_whatever_directory() {
     picker.act(&OPEN);
     settle(&mut picker);
     assert_eq!(picker.chosen(), [PathBuf::from("/home/ada/hw1.md"), PathBuf::from("/home/ada/hw2.pdf")]);
-    assert!(shown(&picker, 60, 10).contains("2 marked, 3.0 MiB"));
+    assert!(render_picker(&picker, 60, 10).contains("2 marked, 3.0 MiB"));
     picker.act(&PARENT);
     settle(&mut picker);
     picker.act(&DOWN);
@@ -131,7 +132,7 @@ fn marked_files_are_chosen_over_the_selected_one_in_whatever_directory() {
 }
 
 #[test]
-fn a_filter_narrows_and_ends_with_the_directory() {
+fn changing_directory_clears_filter() {
     let mut picker = at_home();
     picker.act(&FILTER);
     assert!(picker.text_focus());
@@ -139,11 +140,11 @@ fn a_filter_narrows_and_ends_with_the_directory() {
     picker.act(&OPEN);
     settle(&mut picker);
     assert!(!picker.text_focus());
-    assert!(shown(&picker, 60, 10).contains("slides.pdf"));
+    assert!(render_picker(&picker, 60, 10).contains("slides.pdf"));
 }
 
 #[test]
-fn a_typed_path_is_gone_to_selected_or_chosen() {
+fn typed_path_opens_directory_or_selects_file() {
     let mut picker = at_home();
     assert_eq!(type_path(&mut picker, "hw2.pdf", "enter"), Outcome::Chosen);
     assert_eq!(picker.chosen(), [PathBuf::from("/home/ada/hw2.pdf")]);
@@ -157,25 +158,25 @@ fn a_typed_path_is_gone_to_selected_or_chosen() {
 }
 
 #[test]
-fn a_path_that_is_not_there_says_so_and_the_old_directory_stays() {
+fn missing_path_shows_error_and_keeps_directory() {
     let mut picker = at_home();
     type_path(&mut picker, "hw9.md", "enter");
-    assert!(shown(&picker, 60, 10).contains("There is no `hw9.md` here."));
+    assert!(render_picker(&picker, 60, 10).contains("There is no `hw9.md` here."));
     type_path(&mut picker, "/nowhere/", "enter");
-    let picture = shown(&picker, 60, 10);
+    let picture = render_picker(&picker, 60, 10);
     assert!(picture.contains("No such file") && picture.starts_with("/home/ada") && picture.contains("hw1.md"));
     picker.refresh();
     settle(&mut picker);
-    assert!(!shown(&picker, 60, 10).contains("No such file"));
+    assert!(!render_picker(&picker, 60, 10).contains("No such file"));
 }
 
 #[test]
-fn tab_completes_from_the_directory_that_is_typed() {
+fn tab_completes_typed_path() {
     let mut picker = at_home();
     type_path(&mut picker, "h", "tab");
     assert_eq!(picker.path.text(), "hw");
     press(&mut picker, "tab");
-    assert!(shown(&picker, 60, 10).contains("2 entries begin with `hw`."));
+    assert!(render_picker(&picker, 60, 10).contains("2 entries begin with `hw`."));
     press(&mut picker, "1 tab");
     assert_eq!(picker.path.text(), "hw1.md");
     type_path(&mut picker, "~/cou", "tab");
@@ -187,7 +188,7 @@ fn tab_completes_from_the_directory_that_is_typed() {
 }
 
 #[test]
-fn a_file_dropped_on_the_terminal_is_a_typed_path() {
+fn dropped_file_fills_path_input() {
     let mut picker = at_home();
     picker.paste("'/home/ada/notes.txt' ");
     assert!(picker.text_focus());
@@ -196,7 +197,7 @@ fn a_file_dropped_on_the_terminal_is_a_typed_path() {
 }
 
 #[test]
-fn a_listing_that_is_no_longer_awaited_is_dropped() {
+fn ignores_stale_listing() {
     let mut picker = at_home();
     picker.act(&OPEN);
     let course = picker.wants().unwrap();
@@ -208,22 +209,25 @@ fn a_listing_that_is_no_longer_awaited_is_dropped() {
 }
 
 #[test]
-fn it_is_drawn_well_at_every_size() {
+fn picker_matches_snapshots() {
     let mut picker = at_home();
     picker.act(&DOWN);
     picker.act(&MARK);
-    insta::assert_snapshot!("picker_80x24", shown(&picker, 80, 24));
-    insta::assert_snapshot!("picker_plain", shown_with(&picker, 80, 12, &RenderContext::new(ThemeName::Mono, true)));
+    insta::assert_snapshot!("picker_80x24", render_picker(&picker, 80, 24));
+    insta::assert_snapshot!(
+        "picker_plain",
+        render_picker_with(&picker, 80, 12, &RenderContext::new(ThemeName::Mono, true))
+    );
     type_path(&mut picker, "/nowhere/at/all", "enter");
-    insta::assert_snapshot!("picker_failed_40x12", shown(&picker, 40, 12));
+    insta::assert_snapshot!("picker_failed_40x12", render_picker(&picker, 40, 12));
     picker.act(&TYPE_PATH);
-    insta::assert_snapshot!("picker_typing_40x12", shown(&picker, 40, 12));
+    insta::assert_snapshot!("picker_typing_40x12", render_picker(&picker, 40, 12));
     let waiting = FilePicker::new("/home/ada", "/home/ada");
-    insta::assert_snapshot!("picker_loading_40x12", shown(&waiting, 40, 12));
+    insta::assert_snapshot!("picker_loading_40x12", render_picker(&waiting, 40, 12));
 }
 
 #[test]
-fn its_keys_do_not_clash() {
+fn picker_keys_do_not_clash() {
     const SCOPES: &[crate::action::Scope] =
         &[crate::action::Scope { name: "pick", title: "Choosing a file", groups: &[&PICKER] }];
     crate::testkit::check_scopes(SCOPES);
@@ -231,7 +235,7 @@ fn its_keys_do_not_clash() {
 
 proptest::proptest! {
     #[test]
-    fn any_steps_at_any_size_are_survived(
+    fn random_input_and_sizes_never_panic(
         steps in proptest::collection::vec(0_usize..22, 0..40),
         width in 0_u16..300,
         height in 0_u16..100,
@@ -251,8 +255,8 @@ proptest::proptest! {
                     picker.act(&actions[other - 14]);
                 }
             }
-            let look = RenderContext::new(ThemeName::Dark, step % 2 == 0);
-            draw(width, height, &look, |area, canvas| picker.view(area, canvas, true));
+            let ctx = RenderContext::new(ThemeName::Dark, step % 2 == 0);
+            draw(width, height, &ctx, |area, canvas| picker.view(area, canvas, true));
             picker.chosen();
         }
     }

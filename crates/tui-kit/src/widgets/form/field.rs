@@ -1,4 +1,4 @@
-//! One field: what it is called, what is typed in it, and when that will do.
+//! A single form field: its label, its input and its validation.
 
 use std::cell::Cell;
 use std::path::PathBuf;
@@ -15,18 +15,18 @@ use crate::widgets::line::LineInput;
 use crate::widgets::{Outcome, Part as _};
 use crate::{files, text};
 
-/// Rows of a field of many lines, before it gets what is left of the screen.
+/// The default minimum height of a multi-line field, in rows.
 const BODY_ROWS: u16 = 4;
 
-type Check = Box<dyn Fn(&str) -> Result<(), String>>;
+type Validator = Box<dyn Fn(&str) -> Result<(), String>>;
 
-/// The kind of text that a line takes.
+/// The kind of value in a single-line field.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum LineKind {
     Text,
     Secret,
     Date,
-    Beginning,
+    StartDate,
     Points,
     Paths,
 }
@@ -35,7 +35,7 @@ pub(super) enum LineKind {
 pub(super) enum Input {
     Line(LineKind, LineInput),
     Body(Box<Editor>),
-    /// Values and labels; which one is chosen.
+    /// The options as (value, label) pairs, and the index of the selected option.
     Choice(Vec<(String, String)>, usize),
     Toggle(bool),
 }
@@ -46,18 +46,18 @@ pub struct Field {
     pub(super) label: String,
     pub(super) hint: String,
     pub(super) required: bool,
-    check: Option<Check>,
+    check: Option<Validator>,
     pub(super) input: Input,
-    /// Rows a field of many lines has at least.
+    /// The minimum height of a multi-line field.
     pub(super) rows: u16,
-    /// As it was at first, or when it was last saved.
+    /// The initial or last saved value, used to detect edits.
     initial: String,
-    /// Why it will not do, until it is changed.
+    /// The error shown below the field. Cleared when the field is edited.
     pub(super) error: Option<String>,
-    /// Of a date, as the last check understood it.
+    /// The date parsed by the last validation, if this is a date field.
     pub(super) date: Option<i64>,
-    /// The last drawn area of its input; known to the view only.
-    pub(super) drawn: Cell<Rect>,
+    /// The screen area where the input was last drawn, used to locate mouse clicks.
+    pub(super) input_area: Cell<Rect>,
 }
 
 impl Field {
@@ -73,9 +73,9 @@ impl Field {
             initial: String::new(),
             error: None,
             date: None,
-            drawn: Cell::new(Rect::ZERO),
+            input_area: Cell::new(Rect::ZERO),
         };
-        field.saved();
+        field.mark_saved();
         field
     }
 
@@ -84,42 +84,44 @@ impl Field {
         Self::new(name, label, Input::Line(kind, line))
     }
 
-    /// A line of text.
+    /// Creates a single-line text field.
     pub fn text(name: impl Into<String>, label: impl Into<String>) -> Self {
         Self::line(name, label, LineKind::Text)
     }
 
-    /// A line whose letters are not shown.
+    /// Creates a single-line field that masks its text, e.g. for a password.
     pub fn secret(name: impl Into<String>, label: impl Into<String>) -> Self {
         Self::line(name, label, LineKind::Secret)
     }
 
-    /// A date, typed as the subcommands take it; what it means is shown beside it.
+    /// Creates a date field, which accepts the same formats as the subcommands. The parsed date is shown next to the
+    /// input.
     pub fn date(name: impl Into<String>, label: impl Into<String>) -> Self {
         Self::line(name, label, LineKind::Date).hint("2026-10-01 23:59, 2026-10-01 for its end, or +3d")
     }
 
-    /// The same where something begins: a day alone is its beginning.
-    pub fn beginning(name: impl Into<String>, label: impl Into<String>) -> Self {
-        Self::line(name, label, LineKind::Beginning).hint("2026-10-01 08:00, 2026-10-01 means 00:00, or +3d")
+    /// Creates a date field for a start time. A date without a time means the start of that day.
+    pub fn start_date(name: impl Into<String>, label: impl Into<String>) -> Self {
+        Self::line(name, label, LineKind::StartDate).hint("2026-10-01 08:00, 2026-10-01 means 00:00, or +3d")
     }
 
-    /// A number of points.
+    /// Creates a field for a number of points.
     pub fn points(name: impl Into<String>, label: impl Into<String>) -> Self {
         Self::line(name, label, LineKind::Points).hint("such as 10 or 12.5")
     }
 
-    /// Paths of files, separated by spaces; with spaces of their own in quotes, as terminals insert them.
+    /// Creates a field for space-separated file paths. A path that contains spaces must be quoted, as terminals do when
+    /// they insert one.
     pub fn paths(name: impl Into<String>, label: impl Into<String>) -> Self {
         Self::line(name, label, LineKind::Paths)
     }
 
-    /// Text of many lines.
+    /// Creates a multi-line text field.
     pub fn body(name: impl Into<String>, label: impl Into<String>) -> Self {
         Self::new(name, label, Input::Body(Box::new(Editor::new(""))))
     }
 
-    /// One of several, each with its value and what people read; the first one at first.
+    /// Creates a choice between options, given as (value, label) pairs. The first option is selected by default.
     pub fn choice<V: Into<String>, L: Into<String>>(
         name: impl Into<String>,
         label: impl Into<String>,
@@ -129,55 +131,55 @@ impl Field {
         Self::new(name, label, Input::Choice(options, 0))
     }
 
-    /// Yes or no; no at first.
+    /// Creates a yes/no toggle that is off by default.
     pub fn toggle(name: impl Into<String>, label: impl Into<String>) -> Self {
         Self::new(name, label, Input::Toggle(false))
     }
 
-    /// A sentence below it.
+    /// Sets the help text shown below the field.
     #[must_use]
     pub fn hint(mut self, hint: impl Into<String>) -> Self {
         self.hint = text::clean(&hint.into());
         self
     }
 
-    /// It cannot be left empty.
+    /// Makes validation fail if the field is empty.
     #[must_use]
     pub fn required(mut self) -> Self {
         self.required = true;
         self
     }
 
-    /// When what is typed will do; a refusal is shown below the field. Not asked about an empty field.
+    /// Sets a custom validator, whose error is shown below the field. The validator isn't called for an empty field.
     #[must_use]
     pub fn check(mut self, check: impl Fn(&str) -> Result<(), String> + 'static) -> Self {
         self.check = Some(Box::new(check));
         self
     }
 
-    /// Returns what it holds at first: text, the value of a choice, `true` or `false`.
+    /// Sets the initial value: text, an option's value, or `true` or `false` for a toggle.
     #[must_use]
     pub fn value(mut self, value: &str) -> Self {
         self.set(value);
-        self.saved();
+        self.mark_saved();
         self
     }
 
-    /// The date it holds at first.
+    /// Sets the initial value of a date field, in Unix milliseconds.
     #[must_use]
     pub fn date_value(self, ms: Option<i64>, zone: &TimeZone) -> Self {
-        let typed = ms.map(|ms| typed_date(ms, zone)).unwrap_or_default();
+        let typed = ms.map(|ms| format_date_input(ms, zone)).unwrap_or_default();
         self.value(&typed)
     }
 
-    /// Rows that a field of many lines has at least.
+    /// Sets the minimum height of a multi-line field.
     #[must_use]
     pub fn rows(mut self, rows: u16) -> Self {
         self.rows = rows.max(1);
         self
     }
 
-    /// Returns how long a text of many lines may be; see [`Editor::max_bytes`].
+    /// Limits the text length of a multi-line field. See [`Editor::max_bytes`].
     #[must_use]
     pub fn max_bytes(mut self, bytes: usize) -> Self {
         if let Input::Body(editor) = self.input {
@@ -186,7 +188,7 @@ impl Field {
         self
     }
 
-    /// Puts another value in its place.
+    /// Replaces the value and clears the error.
     pub(super) fn set(&mut self, value: &str) {
         match &mut self.input {
             Input::Line(_, line) => line.set(value),
@@ -199,7 +201,7 @@ impl Field {
         self.error = None;
     }
 
-    /// Returns what it holds, as [`Self::value`] takes it.
+    /// Returns the untrimmed value, in the format that [`Self::value`] accepts.
     pub(super) fn raw(&self) -> String {
         match &self.input {
             Input::Line(_, line) => line.text().to_owned(),
@@ -209,28 +211,30 @@ impl Field {
         }
     }
 
-    /// Returns what counts of it: spaces around what is typed on a line do not, except in secrets.
-    pub(super) fn typed(&self) -> String {
+    /// Returns the value. Single-line fields are trimmed, except for secrets.
+    pub(super) fn trimmed_value(&self) -> String {
         match &self.input {
             Input::Line(kind, line) if *kind != LineKind::Secret => line.text().trim().to_owned(),
             _ => self.raw(),
         }
     }
 
-    /// Makes its current content the saved one.
-    pub(super) fn saved(&mut self) {
+    /// Marks the current value as saved.
+    pub(super) fn mark_saved(&mut self) {
         self.initial = self.raw();
     }
 
-    /// Takes over what was typed in `before`, the same field on what there was then. Whether others changed it as well, or
-    /// what its hint says would be replaced. What they wrote on a line is told below it.
-    pub(super) fn take_over(&mut self, before: &Self) -> bool {
-        self.set(&before.raw());
-        let is_rewritten = self.is_dirty() && self.initial != before.initial;
-        if is_rewritten && matches!(self.input, Input::Line(..)) {
+    /// Copies the user's edit from `old`, an earlier version of this field.
+    ///
+    /// Returns true on a conflict: the edit would replace a value that someone else has changed, or the hint, which may
+    /// describe that value, has changed. A single-line field shows the other person's value as its error.
+    pub(super) fn merge_edit(&mut self, old: &Self) -> bool {
+        self.set(&old.raw());
+        let is_changed_by_others = self.is_dirty() && self.initial != old.initial;
+        if is_changed_by_others && matches!(self.input, Input::Line(..)) {
             self.error = Some(format!("Others made it \"{}\".", text::clean(&self.initial)));
         }
-        is_rewritten || (self.is_dirty() && self.hint != before.hint)
+        is_changed_by_others || (self.is_dirty() && self.hint != old.hint)
     }
 
     pub(super) fn is_dirty(&self) -> bool {
@@ -241,7 +245,7 @@ impl Field {
         matches!(self.input, Input::Line(..) | Input::Body(_))
     }
 
-    /// A key. Enter on a line or a choice is [`Outcome::Chosen`].
+    /// Handles a key. Enter returns [`Outcome::Chosen`], except in a multi-line field.
     pub(super) fn key(&mut self, key: KeyEvent) -> Outcome {
         match &mut self.input {
             Input::Line(_, line) => {
@@ -270,7 +274,7 @@ impl Field {
         }
     }
 
-    /// The next choice, or the one before; round and round.
+    /// Selects the next or previous option, wrapping around at the ends. Flips a toggle.
     pub(super) fn step(&mut self, step: isize) -> Outcome {
         match &mut self.input {
             Input::Choice(options, chosen) if !options.is_empty() => {
@@ -303,79 +307,79 @@ impl Field {
         self.error = None;
     }
 
-    /// Returns what is typed, read as a date; none in other fields.
-    fn read_date(&self, look: &RenderContext) -> Option<Result<i64, String>> {
+    /// Parses the input as a date. Returns `None` if this is not a date field.
+    fn parse_date(&self, ctx: &RenderContext) -> Option<Result<i64, String>> {
         let parse = match &self.input {
             Input::Line(LineKind::Date, _) => dates::parse,
-            Input::Line(LineKind::Beginning, _) => dates::parse_beginning,
+            Input::Line(LineKind::StartDate, _) => dates::parse_start,
             _ => return None,
         };
-        Some(parse(&self.typed(), &look.zone, look.now_ms))
+        Some(parse(&self.trimmed_value(), &ctx.zone, ctx.now_ms))
     }
 
-    /// The date that is typed, while it is one.
-    pub(super) fn meant_date(&self, look: &RenderContext) -> Option<i64> {
-        self.read_date(look)?.ok()
+    /// Returns the input as a date, if it is a valid one.
+    pub(super) fn parsed_date(&self, ctx: &RenderContext) -> Option<i64> {
+        self.parse_date(ctx)?.ok()
     }
 
-    /// The points that are typed, while they are points.
-    pub(super) fn meant_points(&self) -> Option<i64> {
-        format::parse_points(&self.typed()).ok()
+    /// Returns the input as points, if it is a valid number.
+    pub(super) fn parsed_points(&self) -> Option<i64> {
+        format::parse_points(&self.trimmed_value()).ok()
     }
 
-    /// Looks whether it will do, and remembers why not.
-    pub(super) fn verify(&mut self, look: &RenderContext) -> bool {
-        self.date = self.meant_date(look);
-        self.error = self.refusal(look);
+    /// Validates the input, and stores the parsed date and any error. Returns true if the input is valid.
+    pub(super) fn validate(&mut self, ctx: &RenderContext) -> bool {
+        self.date = self.parsed_date(ctx);
+        self.error = self.validation_error(ctx);
         self.error.is_none()
     }
 
-    fn refusal(&self, look: &RenderContext) -> Option<String> {
-        let typed = self.typed();
+    fn validation_error(&self, ctx: &RenderContext) -> Option<String> {
+        let typed = self.trimmed_value();
         if typed.trim().is_empty() {
             return self.required.then(|| "This is required.".to_owned());
         }
-        let refused = match &self.input {
-            Input::Line(LineKind::Date | LineKind::Beginning, _) => self.read_date(look).and_then(Result::err),
+        let error = match &self.input {
+            Input::Line(LineKind::Date | LineKind::StartDate, _) => self.parse_date(ctx).and_then(Result::err),
             Input::Line(LineKind::Points, _) => format::parse_points(&typed).err(),
             Input::Body(editor) => editor.too_long(),
             _ => None,
         };
-        refused.or_else(|| self.check.as_ref().and_then(|check| check(&typed).err())).map(|why| text::clean(&why))
+        error.or_else(|| self.check.as_ref().and_then(|check| check(&typed).err())).map(|message| text::clean(&message))
     }
 
-    pub(super) fn paths_typed(&self) -> Vec<PathBuf> {
-        split_paths(&self.typed()).iter().map(|path| files::meant(path)).collect()
+    pub(super) fn parsed_paths(&self) -> Vec<PathBuf> {
+        split_paths(&self.trimmed_value()).iter().map(|path| files::expand_tilde(path)).collect()
     }
 }
 
-/// A date as a person would type it, with no more digits than it needs to stay the same.
-fn typed_date(ms: i64, zone: &TimeZone) -> String {
+/// Formats a timestamp for a date field, using the shortest format that parses back to the same timestamp.
+fn format_date_input(ms: i64, zone: &TimeZone) -> String {
     let Ok(time) = Timestamp::from_millisecond(ms) else { return String::new() };
     let local = time.to_zoned_datetime(zone.clone());
     ["%Y-%m-%d %H:%M", "%Y-%m-%d %H:%M:%S"]
-        .map(|form| local.strftime(form).to_string())
+        .map(|pattern| local.strftime(pattern).to_string())
         .into_iter()
         .find(|typed| dates::parse(typed, zone, ms) == Ok(ms))
         .unwrap_or_else(|| format::rfc3339(ms))
 }
 
-/// Paths in one line, as a shell would read them: quotes and backslashes keep a space in its path.
+/// Splits a line into paths like a shell does. Spaces that are quoted or escaped with a backslash stay in the path.
 pub(in crate::widgets) fn split_paths(line: &str) -> Vec<PathBuf> {
     let mut paths = Vec::new();
     let mut path: Option<String> = None;
     let mut quote = None;
-    let mut letters = line.chars();
-    while let Some(letter) = letters.next() {
-        match (letter, quote) {
-            ('\\', None | Some('"')) => path.get_or_insert_default().extend(letters.next()),
+    let mut chars = line.chars();
+    while let Some(ch) = chars.next() {
+        match (ch, quote) {
+            ('\\', None | Some('"')) => path.get_or_insert_default().extend(chars.next()),
             ('\'' | '"', None) => {
-                quote = Some(letter);
+                quote = Some(ch);
                 path.get_or_insert_default();
             }
-            (_, Some(open)) if letter == open => quote = None,
-            (_, None) if letter.is_whitespace() => paths.extend(path.take()),
-            _ => path.get_or_insert_default().push(letter),
+            (_, Some(open)) if ch == open => quote = None,
+            (_, None) if ch.is_whitespace() => paths.extend(path.take()),
+            _ => path.get_or_insert_default().push(ch),
         }
     }
     paths.extend(path);
@@ -387,7 +391,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn paths_are_read_as_a_shell_reads_them() {
+    fn splits_paths_like_a_shell() {
         let read = |line| split_paths(line).iter().map(|path| path.display().to_string()).collect::<Vec<_>>();
         assert_eq!(
             read(r#"a.pdf  'my notes.md' "it's.txt" b\ c.txt"#),
@@ -398,7 +402,7 @@ mod tests {
     }
 
     #[test]
-    fn a_date_is_shown_as_it_would_be_typed_and_stays_the_same() {
+    fn formatted_date_round_trips() {
         let zone = TimeZone::get("Europe/Berlin").unwrap();
         for (ms, typed) in [
             (1_790_891_999_000, "2026-10-01 23:59"),
@@ -406,7 +410,7 @@ mod tests {
             (1_790_892_001_000, "2026-10-02 00:00:01"),
             (1_790_892_001_002, "2026-10-01T22:00:01.002Z"),
         ] {
-            assert_eq!(typed_date(ms, &zone), typed);
+            assert_eq!(format_date_input(ms, &zone), typed);
             assert_eq!(dates::parse(typed, &zone, 0), Ok(ms));
         }
     }

@@ -1,4 +1,4 @@
-//! A form: named fields that are filled in, checked, and kept however the sending ends.
+//! A form with named, validated fields. The input is kept whether sending it succeeds or fails.
 //!
 //! ```
 //! use lectern_tui_kit::render_context::RenderContext;
@@ -18,12 +18,16 @@
 //! assert_eq!((form.text("title").as_str(), form.points("points"), form.choice("kind")), ("Homework 1", Some(100_000), "text"));
 //! ```
 //!
-//! Using it in a screen
-//! - It is its [`Part`]. While a line or a text is filled in, keys are text; on choices and toggles, all actions of the screen work.
-//! - [`crate::action::SEND`], and [`Outcome::Chosen`] of a key (Enter in the last field): [`Form::check`], then read the values by
-//!   name, send them, [`Form::set_busy`]. An answer ends that; a refusal that names a field is shown there by [`Form::set_error`].
-//! - [`crate::action::BACK`] leaves the form as a whole, also from within a field: the screen says in
-//!   [`crate::screen::Screen::unsaved`] what would be lost while [`Form::is_dirty`], and the kit asks.
+//! To use a form in a screen:
+//!
+//! - Make the form the screen's [`Part`]. In a text field, keys type text. On a choice or a toggle, all of the screen's
+//!   actions work.
+//! - On [`crate::action::SEND`], or when a key returns [`Outcome::Chosen`] (Enter in the last field), call
+//!   [`Form::check`]. Then read the values by name, send them and call [`Form::set_busy`].
+//! - Clear the busy state when the response arrives. If the server refuses a field, show the error with
+//!   [`Form::set_error`].
+//! - [`crate::action::BACK`] leaves the whole form, even from inside a field. While [`Form::is_dirty`] is true, report
+//!   the input in [`crate::screen::Screen::unsaved`], so that the user is asked before it is discarded.
 
 mod field;
 #[cfg(test)]
@@ -46,35 +50,35 @@ use super::{Outcome, Part};
 use crate::action::{Action, NEXT_FIELD, PREVIOUS_FIELD};
 use crate::render_context::RenderContext;
 
-/// The first field that will not do; it has the keyboard now and says why.
+/// A validation error. It names the first invalid field, which now has the focus and shows its error message.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("the field `{field}` will not do")]
 pub struct Invalid {
-    /// Its name.
+    /// The name of the invalid field.
     pub field: String,
 }
 
-/// Fields below each other, one of which has the keyboard.
+/// A vertical list of fields, one of which has the focus.
 pub struct Form {
     fields: Vec<Field>,
     focused: usize,
     busy: bool,
-    /// The first row shown, and when the words for a date change: known to the view alone.
-    first: Cell<usize>,
+    /// The first visible row. Set while drawing.
+    first_row: Cell<usize>,
+    /// The time at which a displayed relative date next changes. Set while drawing.
     wakes_at: Cell<Option<i64>>,
 }
 
 impl Form {
-    /// A form with the keyboard in its first field.
+    /// Creates a form with the focus on its first field. Panics if two fields have the same name.
     pub fn new(fields: impl IntoIterator<Item = Field>) -> Self {
         let fields: Vec<Field> = fields.into_iter().collect();
         let names: BTreeSet<&str> = fields.iter().map(|field| &*field.name).collect();
         assert_eq!(names.len(), fields.len(), "two fields of a form have one name: {names:?}");
-        Self { fields, focused: 0, busy: false, first: Cell::new(0), wakes_at: Cell::new(None) }
+        Self { fields, focused: 0, busy: false, first_row: Cell::new(0), wakes_at: Cell::new(None) }
     }
 
-    /// Returns where the field of a name stands. A name that is none is a mistake of the screen, found by its first
-    /// test.
+    /// Returns the index of the named field. Panics if there is no such field, which is a bug in the calling screen.
     fn index(&self, name: &str) -> usize {
         let found = self.fields.iter().position(|field| field.name == name);
         found.unwrap_or_else(|| panic!("the form has no field `{name}`"))
@@ -89,22 +93,23 @@ impl Form {
         &mut self.fields[index]
     }
 
-    /// Returns what is typed in a field. Spaces around a line do not count, except in a secret.
+    /// Returns a field's text. Single-line fields are trimmed, except for secrets.
     pub fn text(&self, name: &str) -> String {
-        self.field(name).typed()
+        self.field(name).trimmed_value()
     }
 
-    /// The date in a field as the last [`Self::check`] understood it (`+3d` counts from then); none where it is empty.
+    /// Returns a field's date as parsed by the last [`Self::check`], or `None` if the field was empty. Relative dates
+    /// such as `+3d` count from the time of that check.
     pub fn date(&self, name: &str) -> Option<i64> {
         self.field(name).date
     }
 
-    /// The points in a field; none where it is empty.
+    /// Returns a field's points, or `None` if the field is empty or invalid.
     pub fn points(&self, name: &str) -> Option<i64> {
-        self.field(name).meant_points()
+        self.field(name).parsed_points()
     }
 
-    /// The value that is chosen.
+    /// Returns the value of the selected option. Panics if the field is not a choice.
     pub fn choice(&self, name: &str) -> &str {
         match &self.field(name).input {
             Input::Choice(options, chosen) => options.get(*chosen).map_or("", |(value, _)| value),
@@ -117,12 +122,12 @@ impl Form {
         matches!(self.field(name).input, Input::Toggle(true))
     }
 
-    /// The paths in a field.
+    /// Returns the paths typed into a field, with `~` expanded.
     pub fn paths(&self, name: &str) -> Vec<PathBuf> {
-        self.field(name).paths_typed()
+        self.field(name).parsed_paths()
     }
 
-    /// The editor of a field of many lines.
+    /// Returns the editor of a multi-line field. Panics for any other kind of field.
     pub fn editor_mut(&mut self, name: &str) -> &mut Editor {
         match &mut self.field_mut(name).input {
             Input::Body(editor) => editor,
@@ -130,71 +135,75 @@ impl Form {
         }
     }
 
-    /// Puts a value into a field: text, the value of a choice, `true` or `false`. A choice stays where it is for a value that is
-    /// none of its own.
+    /// Sets a field's value: text, an option's value, or `true` or `false` for a toggle. A choice ignores unknown
+    /// values.
     pub fn set(&mut self, name: &str, value: &str) {
         self.field_mut(name).set(value);
     }
 
-    /// The name of the field that has the keyboard; empty in a form without fields.
+    /// Returns the name of the focused field, or an empty string if the form has no fields.
     pub fn focused(&self) -> &str {
         self.fields.get(self.focused).map_or("", |field| &field.name)
     }
 
-    /// Gives a field the keyboard.
+    /// Moves the focus to the named field.
     pub fn focus(&mut self, name: &str) {
         self.focused = self.index(name);
     }
 
-    /// Returns whether any value differs from what it was at first, or when [`Self::saved`] was called.
+    /// Returns true if any field has changed since the form was created or [`Self::mark_saved`] was last called.
     pub fn is_dirty(&self) -> bool {
         self.fields.iter().any(Field::is_dirty)
     }
 
-    /// Makes the typed content the saved one.
-    pub fn saved(&mut self) {
+    /// Marks the current values as saved, and clears the busy state.
+    pub fn mark_saved(&mut self) {
         self.busy = false;
-        self.fields.iter_mut().for_each(Field::saved);
+        self.fields.iter_mut().for_each(Field::mark_saved);
     }
 
-    /// Takes over what was typed in `before`, the same form on what there was then; the rest stays as it is now. Gives the
-    /// labels of the fields that others changed as well.
-    pub fn take_over(&mut self, before: &Self) -> Vec<String> {
-        let mut both = Vec::new();
-        for typed in before.fields.iter().filter(|field| field.is_dirty()) {
-            // The present form may have other fields.
-            if let Some(field) = self.fields.iter_mut().find(|field| field.name == typed.name)
-                && field.take_over(typed)
+    /// Copies the user's unsaved edits from `old`, an earlier version of this form. Fields that the user didn't edit
+    /// keep their new values.
+    ///
+    /// Returns the labels of conflicting fields, which both the user and someone else have changed.
+    pub fn merge_edits(&mut self, old: &Self) -> Vec<String> {
+        let mut conflicts = Vec::new();
+        for edited in old.fields.iter().filter(|field| field.is_dirty()) {
+            // The new form may have different fields.
+            if let Some(field) = self.fields.iter_mut().find(|field| field.name == edited.name)
+                && field.merge_edit(edited)
             {
-                both.push(field.label.clone());
+                conflicts.push(field.label.clone());
             }
         }
-        self.focused = self.fields.iter().position(|field| field.name == before.focused()).unwrap_or(0);
-        both
+        self.focused = self.fields.iter().position(|field| field.name == old.focused()).unwrap_or(0);
+        conflicts
     }
 
-    /// Sets whether the form is being sent. That is shown; keys still work, and the typed text stays.
+    /// Sets whether the form is being sent. A busy form shows "Sending", but keeps its text and still accepts keys.
     pub fn set_busy(&mut self, busy: bool) {
         self.busy = busy;
     }
 
-    /// Returns whether it is being sent: a second sending can wait for the first.
+    /// Returns true while the form is being sent. Screens can use this to avoid sending twice.
     pub fn is_busy(&self) -> bool {
         self.busy
     }
 
-    /// Looks at every field; the first that will not do gets the keyboard, and each says why below itself. Dates are understood in
-    /// the look's zone, at its time.
-    pub fn check(&mut self, look: &RenderContext) -> Result<(), Invalid> {
-        let wrong: Vec<usize> =
-            self.fields.iter_mut().enumerate().filter_map(|(at, field)| (!field.verify(look)).then_some(at)).collect();
-        let Some(first) = wrong.first() else { return Ok(()) };
+    /// Validates all fields and focuses the first invalid one. Each invalid field shows its error below its input.
+    ///
+    /// Dates are parsed with the time zone and current time of `ctx`.
+    pub fn check(&mut self, ctx: &RenderContext) -> Result<(), Invalid> {
+        let invalid: Vec<usize> =
+            self.fields.iter_mut().enumerate().filter_map(|(at, field)| (!field.validate(ctx)).then_some(at)).collect();
+        let Some(first) = invalid.first() else { return Ok(()) };
         self.focused = *first;
         Err(Invalid { field: self.fields[*first].name.clone() })
     }
 
-    /// Says below a field why the server refused it, and gives it the keyboard. False where no field has this name: then the
-    /// screen says it elsewhere.
+    /// Shows a server error below the named field, and focuses that field. Also clears the busy state.
+    ///
+    /// Returns false if there is no such field. The screen must then show the error elsewhere.
     pub fn set_error(&mut self, name: &str, message: &str) -> bool {
         self.busy = false;
         let Some(at) = self.fields.iter().position(|field| field.name == name) else { return false };
@@ -203,7 +212,8 @@ impl Form {
         true
     }
 
-    /// Returns what was copied in a field of many lines, for [`crate::screen::KitWork::Copy`].
+    /// Takes the text that the user copied in the focused multi-line field, for use with
+    /// [`crate::screen::KitWork::Copy`].
     pub fn take_copied(&mut self) -> Option<String> {
         match &mut self.fields.get_mut(self.focused)?.input {
             Input::Body(editor) => editor.take_copied(),
@@ -211,12 +221,12 @@ impl Form {
         }
     }
 
-    /// When, in cluster time, the words for a date that is shown change by themselves.
+    /// Returns the cluster time at which a displayed relative date, such as "in 30 min", needs to be redrawn.
     pub fn wakes_at(&self) -> Option<i64> {
         self.wakes_at.get()
     }
 
-    /// Moves the keyboard by so many fields, not beyond the first and the last one.
+    /// Moves the focus by the given number of fields, stopping at the first and last field.
     fn move_by(&mut self, fields: isize) -> Outcome {
         let last = self.fields.len().saturating_sub(1);
         let before = self.focused;
@@ -226,7 +236,7 @@ impl Form {
 }
 
 impl Part for Form {
-    /// An action of the group `FORM`. [`crate::action::SEND`] is the screen's own.
+    /// Handles an action of the `FORM` group. The screen must handle [`crate::action::SEND`] itself.
     fn act(&mut self, action: &Action) -> bool {
         let count = self.fields.len().max(1);
         match *action {
@@ -240,13 +250,13 @@ impl Part for Form {
         true
     }
 
-    /// Returns whether keys are text: on lines and texts.
+    /// Returns true if the focused field accepts typed text.
     fn text_focus(&self) -> bool {
         self.fields.get(self.focused).is_some_and(Field::is_text)
     }
 
-    /// A key. Enter goes to the next field, and is [`Outcome::Chosen`] in the last one; in a text of many lines it is a new line.
-    /// Esc is [`Outcome::Left`].
+    /// Handles a key. Enter moves to the next field, or returns [`Outcome::Chosen`] in the last one. In a multi-line
+    /// field, Enter inserts a newline. Esc returns [`Outcome::Abandoned`].
     fn key(&mut self, key: KeyEvent) -> Outcome {
         let Some(field) = self.fields.get_mut(self.focused) else { return Outcome::Ignored };
         let one_line = !matches!(field.input, Input::Body(_));
@@ -258,29 +268,32 @@ impl Part for Form {
         }
     }
 
-    /// A paste into the field that has the keyboard.
+    /// Pastes into the focused field.
     fn paste(&mut self, pasted: &str) {
         if let Some(field) = self.fields.get_mut(self.focused) {
             field.paste(pasted);
         }
     }
 
-    /// A click gives a field the keyboard, and chooses; the wheel scrolls a long text, and elsewhere goes from field to field.
+    /// A click focuses a field and selects the clicked option. The wheel scrolls a multi-line field under the pointer,
+    /// and otherwise moves the focus.
     fn mouse(&mut self, event: MouseEvent) -> Outcome {
         let at = Position::new(event.column, event.row);
-        let under = self.fields.iter().position(|field| field.drawn.get().contains(at));
-        let in_text = under.and_then(|index| match &mut self.fields[index].input {
+        let hovered = self.fields.iter().position(|field| field.input_area.get().contains(at));
+        let editor_outcome = hovered.and_then(|index| match &mut self.fields[index].input {
             Input::Body(editor) => Some(editor.mouse(event)),
             _ => None,
         });
         match event.kind {
             MouseEventKind::Down(MouseButton::Left) => {
-                let Some(index) = under else { return Outcome::Ignored };
+                let Some(index) = hovered else { return Outcome::Ignored };
                 self.focused = index;
                 let field = &mut self.fields[index];
                 match &field.input {
                     Input::Choice(options, chosen) => {
-                        if let Some(option) = view::option_under(options, *chosen, field.drawn.get(), event.column) {
+                        if let Some(option) =
+                            view::clicked_option(options, *chosen, field.input_area.get(), event.column)
+                        {
                             field.choose(option);
                         }
                     }
@@ -289,9 +302,9 @@ impl Part for Form {
                 }
                 Outcome::Changed
             }
-            MouseEventKind::ScrollDown if in_text.is_none() => self.move_by(1),
-            MouseEventKind::ScrollUp if in_text.is_none() => self.move_by(-1),
-            _ => in_text.unwrap_or(Outcome::Ignored),
+            MouseEventKind::ScrollDown if editor_outcome.is_none() => self.move_by(1),
+            MouseEventKind::ScrollUp if editor_outcome.is_none() => self.move_by(-1),
+            _ => editor_outcome.unwrap_or(Outcome::Ignored),
         }
     }
 }

@@ -9,7 +9,7 @@ use crate::theme::ThemeName;
 /// 24 November 2026, 22:00 UTC.
 const NOW: i64 = 1_795_557_600_000;
 
-fn look(plain: bool) -> RenderContext {
+fn ctx(plain: bool) -> RenderContext {
     RenderContext { now_ms: NOW, ..RenderContext::new(ThemeName::Dark, plain) }
 }
 
@@ -32,11 +32,11 @@ fn press(form: &mut Form, keys: &str) -> Outcome {
     keys.split(' ').map(|key| form.key(key.parse::<Chord>().unwrap().event())).last().unwrap()
 }
 
-fn shown(form: &Form, width: u16, height: u16) -> String {
-    render(width, height, &look(false), |area, canvas| form.view(area, canvas, true))
+fn render_form(form: &Form, width: u16, height: u16) -> String {
+    render(width, height, &ctx(false), |area, canvas| form.view(area, canvas, true))
 }
 
-/// A form in the middle of being filled in, with one refusal.
+/// Returns a partly filled form in which one field has failed validation.
 fn half_filled() -> Form {
     let mut form = form();
     form.paste("Homework 1");
@@ -48,12 +48,12 @@ fn half_filled() -> Form {
     press(&mut form, "ctrl-u 0");
     form.focus("key");
     form.paste("abc");
-    assert!(form.check(&look(false)).is_err());
+    assert!(form.check(&ctx(false)).is_err());
     form
 }
 
 #[test]
-fn values_are_read_by_name_and_type() {
+fn reads_typed_values_by_field_name() {
     let mut form = form();
     assert!(!form.is_dirty());
     form.set("title", "  Homework 1 ");
@@ -64,53 +64,53 @@ fn values_are_read_by_name_and_type() {
     form.set("files", "a.pdf 'my notes.md'");
     form.set("key", " secret ");
     form.editor_mut("statement").paste("one\ntwo");
-    assert_eq!(form.check(&look(false)), Ok(()));
+    assert_eq!(form.check(&ctx(false)), Ok(()));
     assert_eq!(form.text("title"), "Homework 1");
     assert_eq!(form.text("statement"), "one\ntwo");
     assert_eq!(form.date("due"), Some(1_796_169_599_000));
     assert_eq!((form.points("points"), form.choice("kind"), form.toggle("published")), (Some(125_000), "quiz", true));
     assert_eq!(form.paths("files"), [PathBuf::from("a.pdf"), PathBuf::from("my notes.md")]);
     form.set("files", "~/a.pdf");
-    assert_eq!(form.paths("files"), [crate::files::meant("~/a.pdf".as_ref())]);
+    assert_eq!(form.paths("files"), [crate::files::expand_tilde("~/a.pdf".as_ref())]);
     assert_eq!(form.text("key"), " secret ");
     assert!(form.is_dirty());
-    form.saved();
+    form.mark_saved();
     assert!(!form.is_dirty());
 }
 
 #[test]
-fn the_first_field_that_will_not_do_gets_the_keyboard_and_each_says_why() {
+fn check_focuses_first_invalid_field() {
     let mut form = form();
     form.set("title", "x");
     form.set("due", "tomorrow");
     form.set("points", "0");
-    assert_eq!(form.check(&look(false)).unwrap_err().field, "due");
+    assert_eq!(form.check(&ctx(false)).unwrap_err().field, "due");
     assert_eq!(form.focused(), "due");
-    let picture = shown(&form, 80, 24);
-    assert!(picture.contains("✗ `tomorrow` is not a date") && picture.contains("✗ More than nothing."), "{picture}");
+    let screen = render_form(&form, 80, 24);
+    assert!(screen.contains("✗ `tomorrow` is not a date") && screen.contains("✗ More than nothing."), "{screen}");
     press(&mut form, "left");
-    assert!(shown(&form, 80, 24).contains("is not a date"), "moving the cursor changes nothing");
+    assert!(render_form(&form, 80, 24).contains("is not a date"), "moving the cursor changes nothing");
     press(&mut form, "x");
-    assert!(!shown(&form, 80, 24).contains("is not a date"));
+    assert!(!render_form(&form, 80, 24).contains("is not a date"));
 }
 
 #[test]
-fn a_refusal_of_the_server_is_shown_where_it_belongs_and_what_was_typed_stays() {
+fn shows_server_error_without_clearing_input() {
     let mut form = form();
     form.set("title", "Homework 1");
     form.set_busy(true);
     press(&mut form, "x");
-    assert!(shown(&form, 80, 24).contains("Sending"));
+    assert!(render_form(&form, 80, 24).contains("Sending"));
     assert!(form.set_error("title", "There is a \u{1b}Homework 1 already."));
     assert!(!form.is_busy());
-    let picture = shown(&form, 80, 24);
-    assert!(picture.contains("✗ There is a Homework 1 already.") && picture.contains("Homework 1x"), "{picture}");
+    let screen = render_form(&form, 80, 24);
+    assert!(screen.contains("✗ There is a Homework 1 already.") && screen.contains("Homework 1x"), "{screen}");
     assert!(!form.set_error("slug", "Unknown here."));
 }
 
 #[test]
-fn what_others_changed_where_something_is_typed_is_told() {
-    let on = |title: &str, score: &str, code: &str| {
+fn merging_edits_reports_conflicts() {
+    let form_with = |title: &str, score: &str, code: &str| {
         Form::new([
             Field::text("title", "Title").value(title),
             Field::points("score", "New score").hint(format!("it is {score} of 10")),
@@ -118,19 +118,19 @@ fn what_others_changed_where_something_is_typed_is_told() {
             Field::text("term", "Term").value("2026"),
         ])
     };
-    let mut before = on("Loops", "5", "CS 101");
+    let mut before = form_with("Loops", "5", "CS 101");
     for (field, typed) in [("title", "Loops!"), ("score", "8"), ("term", "2027")] {
         before.set(field, typed);
     }
-    let mut now = on("Minutes", "9", "CS 102");
-    assert_eq!(now.take_over(&before), ["Title", "New score"]);
+    let mut now = form_with("Minutes", "9", "CS 102");
+    assert_eq!(now.merge_edits(&before), ["Title", "New score"]);
     assert_eq!(["title", "score", "code", "term"].map(|field| now.text(field)), ["Loops!", "8", "CS 102", "2027"]);
-    assert!(shown(&now, 80, 24).contains("Others made it \"Minutes\"."));
-    assert!(now.check(&look(false)).is_ok(), "that keeps nobody from sending it");
+    assert!(render_form(&now, 80, 24).contains("Others made it \"Minutes\"."));
+    assert!(now.check(&ctx(false)).is_ok(), "that keeps nobody from sending it");
 }
 
 #[test]
-fn enter_goes_on_and_in_the_last_field_is_the_wish_to_send() {
+fn enter_advances_then_submits_in_last_field() {
     let mut form = form();
     assert_eq!((press(&mut form, "enter"), form.focused()), (Outcome::Changed, "statement"));
     press(&mut form, "enter");
@@ -148,32 +148,33 @@ fn enter_goes_on_and_in_the_last_field_is_the_wish_to_send() {
 }
 
 #[test]
-fn a_date_is_understood_while_it_is_typed_and_its_words_change_in_time() {
+fn date_field_shows_live_preview() {
     let mut form = form();
-    shown(&form, 80, 24);
+    render_form(&form, 80, 24);
     assert_eq!(form.wakes_at(), None);
     form.set("due", "2026-12-01 23:59");
-    assert!(shown(&form, 80, 24).contains("Tue 1 Dec 23:59 UTC, in 7 days 1 hour"));
+    assert!(render_form(&form, 80, 24).contains("Tue 1 Dec 23:59 UTC, in 7 days 1 hour"));
     assert!(form.wakes_at().is_some_and(|at| at > NOW && at <= NOW + 3_600_000));
     form.set("due", "+30m");
-    assert!(shown(&form, 40, 30).contains("Tue 24 Nov 22:30 UTC, in 30 min"));
+    assert!(render_form(&form, 40, 30).contains("Tue 24 Nov 22:30 UTC, in 30 min"));
 }
 
+/// A date without a time means the start of the day in a start date field, and the end of the day otherwise.
 #[test]
-fn what_begins_on_a_day_begins_with_it_and_what_ends_on_a_day_ends_with_it() {
-    let mut form = Form::new([Field::beginning("opens", "Opens"), Field::date("due", "Due")]);
+fn default_time_depends_on_field_kind() {
+    let mut form = Form::new([Field::start_date("opens", "Opens"), Field::date("due", "Due")]);
     form.set("opens", "2026-12-01");
     form.set("due", "2026-12-01");
-    assert_eq!(form.check(&look(false)), Ok(()));
+    assert_eq!(form.check(&ctx(false)), Ok(()));
     assert_eq!((form.date("opens"), form.date("due")), (Some(1_796_083_200_000), Some(1_796_169_599_000)));
 }
 
 #[test]
-fn clicks_give_the_keyboard_and_choose() {
+fn click_focuses_field_and_selects_option() {
     let mut form = form();
-    shown(&form, 80, 40);
+    render_form(&form, 80, 40);
     let click = |form: &mut Form, name: &str, column: u16| {
-        let drawn = form.field(name).drawn.get();
+        let drawn = form.field(name).input_area.get();
         let kind = MouseEventKind::Down(MouseButton::Left);
         form.mouse(MouseEvent { kind, column: drawn.x + column, row: drawn.y, modifiers: KeyModifiers::NONE })
     };
@@ -181,45 +182,45 @@ fn clicks_give_the_keyboard_and_choose() {
     assert_eq!((form.focused(), form.choice("kind")), ("kind", "files"));
     click(&mut form, "published", 0);
     assert!(form.toggle("published"));
-    shown(&form, 34, 40);
+    render_form(&form, 34, 40);
     click(&mut form, "kind", 0);
     assert_eq!(form.choice("kind"), "quiz", "where one option is shown, a click goes to the next");
 }
 
 #[test]
-fn the_field_with_the_keyboard_is_seen_on_the_smallest_screen() {
+fn focused_field_is_visible_on_tiny_screens() {
     let mut form = half_filled();
     for _ in 0..form.fields.len() {
         form.act(&NEXT_FIELD);
         let label = form.fields[form.focused].label.clone();
         for (width, height) in [(40, 10), (80, 10), (40, 5), (20, 3)] {
-            let picture = shown(&form, width, height);
-            assert!(picture.contains(&label[..5.min(label.len())]), "{label} at {width}×{height}\n{picture}");
-            let drawn = form.fields[form.focused].drawn.get();
-            assert!(drawn.height > 0, "{label} at {width}×{height}\n{picture}");
-            assert_eq!(picture.contains("cursor"), form.text_focus(), "{label} at {width}×{height}\n{picture}");
+            let screen = render_form(&form, width, height);
+            assert!(screen.contains(&label[..5.min(label.len())]), "{label} at {width}×{height}\n{screen}");
+            let drawn = form.fields[form.focused].input_area.get();
+            assert!(drawn.height > 0, "{label} at {width}×{height}\n{screen}");
+            assert_eq!(screen.contains("cursor"), form.text_focus(), "{label} at {width}×{height}\n{screen}");
         }
     }
 }
 
 #[test]
-fn pictures_of_a_form() {
+fn form_matches_snapshots() {
     let form = half_filled();
-    insta::assert_snapshot!("form_80x24", shown(&form, 80, 24));
-    insta::assert_snapshot!("form_40x12", shown(&form, 40, 12));
-    let plain = render(80, 24, &look(true), |area, canvas| form.view(area, canvas, true));
+    insta::assert_snapshot!("form_80x24", render_form(&form, 80, 24));
+    insta::assert_snapshot!("form_40x12", render_form(&form, 40, 12));
+    let plain = render(80, 24, &ctx(true), |area, canvas| form.view(area, canvas, true));
     insta::assert_snapshot!("form_80x24_plain", plain);
     let mut form = half_filled();
     form.focus("kind");
     form.set_busy(true);
-    insta::assert_snapshot!("form_30x12_choice", shown(&form, 30, 12));
+    insta::assert_snapshot!("form_30x12_choice", render_form(&form, 30, 12));
 }
 
 proptest::proptest! {
     #![proptest_config(proptest::prelude::ProptestConfig::with_cases(64))]
 
     #[test]
-    fn any_keys_at_any_size_are_survived(
+    fn random_input_never_panics(
         steps in proptest::collection::vec((0_usize..20, 0_u16..120, 0_u16..40), 0..40),
         plain: bool,
     ) {
@@ -230,7 +231,7 @@ proptest::proptest! {
                 Some(key) => drop(press(&mut form, key)),
                 None => match step {
                     13 => drop(form.act(&PREVIOUS_FIELD)),
-                    14 => drop(form.check(&look(plain))),
+                    14 => drop(form.check(&ctx(plain))),
                     15 => form.set_busy(width % 2 == 0),
                     16 => form.paste("two\nlines"),
                     17 => drop(form.set_error("points", "Too many of them, says the server, at some length.")),
@@ -243,7 +244,7 @@ proptest::proptest! {
                 },
             }
             form.act(&NEXT_FIELD);
-            render(width, height, &look(plain), |area, canvas| form.view(area, canvas, true));
+            render(width, height, &ctx(plain), |area, canvas| form.view(area, canvas, true));
         }
     }
 }

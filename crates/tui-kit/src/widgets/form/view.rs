@@ -1,5 +1,5 @@
-//! The layout of a form: labels beside the fields if there is room, otherwise above them. The focused field is always
-//! visible.
+//! Lays out and draws a form. Labels go beside their fields on wide screens, and above them otherwise. The focused
+//! field is always visible.
 
 use std::ops::Range;
 
@@ -12,64 +12,64 @@ use super::field::{Field, Input, LineKind};
 use crate::render_context::{Canvas, RenderContext};
 use crate::text;
 
-/// From this width on, labels stand beside their fields.
-const WIDE: u16 = 64;
-/// The widest a column of labels gets.
-const MOST_LABEL: usize = 24;
-/// Before the label of the field that has the keyboard.
-const POINTER: u16 = 2;
-/// The widest a line is underlined.
-const MOST_LINE: u16 = 60;
-/// The widest dates and points are underlined: what they mean stands beside them.
-const SHORT_LINE: u16 = 22;
-/// Between a date and what it means.
-const MEANING_GAP: u16 = 2;
-/// The bar beside a text of many lines, and a space.
-const BAR: u16 = 2;
-/// Before each option of a choice: its mark and a space.
-const OPTION_MARK: usize = 4;
-/// Between two options.
+/// The minimum form width at which labels are drawn beside their fields.
+const MIN_SIDE_BY_SIDE_WIDTH: u16 = 64;
+/// The maximum width of the label column.
+const MAX_LABEL_WIDTH: usize = 24;
+/// The width reserved left of the labels for the pointer that marks the focused field.
+const POINTER_WIDTH: u16 = 2;
+/// The maximum width of a single-line input.
+const MAX_INPUT_WIDTH: u16 = 60;
+/// The maximum width of date and points inputs. It leaves space for a date preview beside the input.
+const SHORT_INPUT_WIDTH: u16 = 22;
+/// The gap between a date input and its preview.
+const PREVIEW_GAP: u16 = 2;
+/// The width of the vertical bar left of a multi-line field, including one space.
+const BAR_WIDTH: u16 = 2;
+/// The width of the `( )` marker before each option of a choice, including one space.
+const OPTION_MARK_WIDTH: usize = 4;
+/// The gap between two options of a choice.
 const OPTION_GAP: usize = 2;
 
-/// The spacing of the fields: the first of these that fits.
+/// The vertical spacing of the fields. The form uses the first variant that fits on the screen.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Spacing {
-    /// Every hint, and an empty row between two fields.
-    Airy,
-    /// Every hint.
-    Close,
-    /// The hint of the field that has the keyboard.
+    /// Shows all hints, with a blank row between fields.
+    Loose,
+    /// Shows all hints, without blank rows.
+    Compact,
+    /// Shows only the focused field's hint.
     Tight,
 }
 
-/// The horizontal positions.
+/// The horizontal layout of the form.
 #[derive(Clone, Copy)]
 struct Columns {
     /// Whether labels are beside the fields.
-    beside: bool,
-    label: u16,
-    /// From here on, inputs, hints and errors.
-    input: u16,
+    side_by_side: bool,
+    label_width: u16,
+    /// The screen column where inputs, hints and errors start.
+    input_x: u16,
     input_width: u16,
 }
 
 impl Columns {
-    /// The part of these rows that inputs, hints and errors take.
-    fn of_input(self, rows: Rect) -> Rect {
-        Rect { x: self.input, width: self.input_width, ..rows }
+    /// Narrows `rows` to the columns used by inputs, hints and errors.
+    fn input_area(self, rows: Rect) -> Rect {
+        Rect { x: self.input_x, width: self.input_width, ..rows }
     }
 }
 
 /// The part of the form that is on the screen.
 struct Viewport {
-    /// Its first row.
+    /// The first visible row of the form.
     first: usize,
     area: Rect,
     columns: Columns,
 }
 
 impl Viewport {
-    /// Returns where rows of the form are on the screen, as far as they are.
+    /// Maps a range of form rows to a screen area, clipped to the viewport. Returns `None` if no row is visible.
     fn rows(&self, rows: Range<usize>) -> Option<Rect> {
         let start = rows.start.max(self.first);
         let end = rows.end.min(self.first + usize::from(self.area.height));
@@ -77,23 +77,23 @@ impl Viewport {
         Some(Rect { y: self.area.y + u16::try_from(start - self.first).ok()?, height, ..self.area })
     }
 
-    /// Marks at the right edge: there is more above, more below.
-    fn view_more(&self, end: usize, canvas: &mut Canvas<'_>) {
-        let (look, area) = (canvas.look, self.area);
+    /// Draws arrows at the right edge if the form continues above or below the viewport.
+    fn view_scroll_arrows(&self, end: usize, canvas: &mut Canvas<'_>) {
+        let (ctx, area) = (canvas.ctx, self.area);
         let corner = |y| Rect { x: area.right() - 1, y, width: 1, height: 1 };
         if self.first > 0 {
-            canvas.line(corner(area.y), Line::styled(look.glyphs.ascending, look.theme.dim));
+            canvas.line(corner(area.y), Line::styled(ctx.glyphs.ascending, ctx.theme.dim));
         }
         if end > self.first + usize::from(area.height) {
-            canvas.line(corner(area.bottom() - 1), Line::styled(look.glyphs.descending, look.theme.dim));
+            canvas.line(corner(area.bottom() - 1), Line::styled(ctx.glyphs.descending, ctx.theme.dim));
         }
     }
 }
 
-/// One field's rows, counted from the top of the form.
+/// The vertical layout of one field. Rows are counted from the top of the form.
 struct Block {
     top: usize,
-    /// Of its label, where that has a row of its own: 0 or 1.
+    /// 1 if the label has its own row, otherwise 0.
     label_rows: usize,
     input_rows: usize,
     notes: Vec<Line<'static>>,
@@ -110,198 +110,204 @@ impl Block {
 }
 
 impl Form {
-    /// Draws it. `focused`: the keyboard fills it in.
+    /// Draws the form. `focused` is true if the form has the keyboard focus.
     pub fn view(&self, area: Rect, canvas: &mut Canvas<'_>, focused: bool) {
         self.wakes_at.set(None);
         for field in &self.fields {
-            field.drawn.set(Rect::ZERO);
+            field.input_area.set(Rect::ZERO);
         }
         let area = area.intersection(canvas.buf.area);
         let area = self.view_busy(area, canvas);
         if area.is_empty() || self.fields.is_empty() {
             return;
         }
-        let columns = self.columns(area, canvas.look);
-        let blocks = self.blocks(area, columns, canvas.look);
-        let place = Viewport { first: self.scroll(&blocks, area.height.into()), area, columns };
+        let columns = self.columns(area, canvas.ctx);
+        let blocks = self.blocks(area, columns, canvas.ctx);
+        let viewport = Viewport { first: self.scroll(&blocks, area.height.into()), area, columns };
         for (index, block) in blocks.iter().enumerate() {
-            self.view_block(index, block, &place, canvas, focused && index == self.focused);
+            self.view_block(index, block, &viewport, canvas, focused && index == self.focused);
         }
-        place.view_more(blocks.last().map_or(0, Block::end), canvas);
+        viewport.view_scroll_arrows(blocks.last().map_or(0, Block::end), canvas);
     }
 
-    /// That it is being sent, in the last row.
+    /// Draws "Sending" in the last row if the form is busy. Returns the remaining area.
     fn view_busy(&self, area: Rect, canvas: &mut Canvas<'_>) -> Rect {
         if !self.busy || area.height < 2 {
             return area;
         }
-        let words = format!("Sending{}", canvas.look.glyphs.ellipsis);
+        let label = format!("Sending{}", canvas.ctx.glyphs.ellipsis);
         let row = Rect { y: area.bottom() - 1, height: 1, ..area };
-        canvas.line(row, Line::styled(words, canvas.look.theme.info));
+        canvas.line(row, Line::styled(label, canvas.ctx.theme.info));
         Rect { height: area.height - 1, ..area }
     }
 
-    fn columns(&self, area: Rect, look: &RenderContext) -> Columns {
-        let beside = area.width >= WIDE;
-        let widest = self.fields.iter().map(|field| text::width(&label_words(field, look))).max().unwrap_or(0);
-        let label = u16::try_from(widest.min(MOST_LABEL)).unwrap_or(0);
-        let indent = if beside { POINTER + label + 2 } else { POINTER.min(area.width.saturating_sub(1)) };
-        // The last column tells that there is more above or below.
+    fn columns(&self, area: Rect, ctx: &RenderContext) -> Columns {
+        let side_by_side = area.width >= MIN_SIDE_BY_SIDE_WIDTH;
+        let widest = self.fields.iter().map(|field| text::width(&label_text(field, ctx))).max().unwrap_or(0);
+        let label_width = u16::try_from(widest.min(MAX_LABEL_WIDTH)).unwrap_or(0);
+        let indent = if side_by_side {
+            POINTER_WIDTH + label_width + 2
+        } else {
+            POINTER_WIDTH.min(area.width.saturating_sub(1))
+        };
+        // Reserve the last column for the scroll arrows.
         let input_width = area.width.saturating_sub(indent + 1).max(1);
-        Columns { beside, label, input: area.x + indent, input_width }
+        Columns { side_by_side, label_width, input_x: area.x + indent, input_width }
     }
 
-    /// The rows of every field, in the most generous spacing that fits.
-    fn blocks(&self, area: Rect, columns: Columns, look: &RenderContext) -> Vec<Block> {
-        let room = usize::from(area.height);
+    /// Lays out all fields with the loosest spacing that fits. The first multi-line field gets any spare rows.
+    fn blocks(&self, area: Rect, columns: Columns, ctx: &RenderContext) -> Vec<Block> {
+        let height = usize::from(area.height);
         let total = |blocks: &[Block]| blocks.last().map_or(0, Block::end);
-        let layouts =
-            [Spacing::Airy, Spacing::Close].into_iter().map(|spacing| self.stacked(spacing, room, columns, look));
+        let layouts = [Spacing::Loose, Spacing::Compact]
+            .into_iter()
+            .map(|spacing| self.stack_blocks(spacing, height, columns, ctx));
         let mut blocks = layouts
             .into_iter()
-            .find(|blocks| total(blocks) <= room)
-            .unwrap_or_else(|| self.stacked(Spacing::Tight, room, columns, look));
-        let spare = room.saturating_sub(total(&blocks));
-        let grows = self.fields.iter().position(|field| matches!(field.input, Input::Body(_)));
-        if let Some(grows) = grows {
-            blocks[grows].input_rows += spare;
-            blocks[grows + 1..].iter_mut().for_each(|block| block.top += spare);
+            .find(|blocks| total(blocks) <= height)
+            .unwrap_or_else(|| self.stack_blocks(Spacing::Tight, height, columns, ctx));
+        let spare = height.saturating_sub(total(&blocks));
+        let body_index = self.fields.iter().position(|field| matches!(field.input, Input::Body(_)));
+        if let Some(body_index) = body_index {
+            blocks[body_index].input_rows += spare;
+            blocks[body_index + 1..].iter_mut().for_each(|block| block.top += spare);
         }
         blocks
     }
 
-    fn stacked(&self, spacing: Spacing, room: usize, columns: Columns, look: &RenderContext) -> Vec<Block> {
+    fn stack_blocks(&self, spacing: Spacing, height: usize, columns: Columns, ctx: &RenderContext) -> Vec<Block> {
         let mut top = 0;
         let mut blocks = Vec::with_capacity(self.fields.len());
         for (index, field) in self.fields.iter().enumerate() {
             let with_hint = spacing != Spacing::Tight || index == self.focused;
-            let block = block(field, top, room, columns, with_hint, look);
-            top = block.end() + usize::from(spacing == Spacing::Airy);
+            let block = block(field, top, height, columns, with_hint, ctx);
+            top = block.end() + usize::from(spacing == Spacing::Loose);
             blocks.push(block);
         }
         blocks
     }
 
-    /// The first row shown: as before, moved as little as the field with the keyboard asks.
+    /// Scrolls as little as possible to show the focused field, and returns the first visible row.
     fn scroll(&self, blocks: &[Block], height: usize) -> usize {
         let Some(block) = blocks.get(self.focused) else { return 0 };
         let total = blocks.last().map_or(0, Block::end);
-        // If not all of it fits, notes are cut first, then the label.
+        // If the field doesn't fit, cut off its notes first, then its label.
         let needed = block.label_rows + block.input_rows;
         let start = if needed <= height { block.top } else { block.input_top() };
         let end = block.end().min(start + height);
         let lowest = end.saturating_sub(height);
-        let first = self.first.get().min(total.saturating_sub(height)).clamp(lowest, start.max(lowest));
-        // A line that has lost its label to the edge of the screen goes with it.
+        let first = self.first_row.get().min(total.saturating_sub(height)).clamp(lowest, start.max(lowest));
+        // If the top row of a one-row field has scrolled off the screen, scroll past the rest of that field too.
         let orphan = blocks.iter().find(|block| block.input_rows == 1 && (block.top + 1..block.end()).contains(&first));
         let first = orphan.map_or(first, Block::end).min(start.max(lowest));
-        self.first.set(first);
+        self.first_row.set(first);
         first
     }
 
-    fn view_block(&self, index: usize, block: &Block, place: &Viewport, canvas: &mut Canvas<'_>, focused: bool) {
-        let (field, columns) = (&self.fields[index], place.columns);
-        let label_row = if columns.beside { block.input_top() } else { block.top };
-        if let Some(row) = place.rows(label_row..label_row + 1) {
-            let width = if columns.beside { POINTER + columns.label } else { row.width };
+    fn view_block(&self, index: usize, block: &Block, viewport: &Viewport, canvas: &mut Canvas<'_>, focused: bool) {
+        let (field, columns) = (&self.fields[index], viewport.columns);
+        let label_row = if columns.side_by_side { block.input_top() } else { block.top };
+        if let Some(row) = viewport.rows(label_row..label_row + 1) {
+            let width = if columns.side_by_side { POINTER_WIDTH + columns.label_width } else { row.width };
             view_label(field, Rect { width: width.min(row.width), ..row }, canvas, focused);
         }
         let notes_top = block.input_top() + block.input_rows;
-        if let Some(rows) = place.rows(block.input_top()..notes_top) {
-            self.view_input(field, columns.of_input(rows), canvas, focused);
+        if let Some(rows) = viewport.rows(block.input_top()..notes_top) {
+            self.view_input(field, columns.input_area(rows), canvas, focused);
         }
         for (row, note) in (notes_top..).zip(&block.notes) {
-            if let Some(row) = place.rows(row..row + 1) {
-                canvas.line(columns.of_input(row), note.clone());
+            if let Some(row) = viewport.rows(row..row + 1) {
+                canvas.line(columns.input_area(row), note.clone());
             }
         }
     }
 
     fn view_input(&self, field: &Field, area: Rect, canvas: &mut Canvas<'_>, focused: bool) {
-        field.drawn.set(area);
+        field.input_area.set(area);
         match &field.input {
             Input::Line(kind, line) => {
-                let short = matches!(kind, LineKind::Date | LineKind::Beginning | LineKind::Points);
-                let width = area.width.min(if short { SHORT_LINE } else { MOST_LINE });
+                let short = matches!(kind, LineKind::Date | LineKind::StartDate | LineKind::Points);
+                let width = area.width.min(if short { SHORT_INPUT_WIDTH } else { MAX_INPUT_WIDTH });
                 let underlined = Rect { width, height: 1, ..area };
                 line.view("", underlined, canvas, focused);
                 canvas.style(underlined, Style::new().add_modifier(Modifier::UNDERLINED));
-                self.view_meaning(field, area, canvas);
+                self.view_date_preview(field, area, canvas);
             }
             Input::Body(editor) => {
-                let look = canvas.look;
-                let style = if focused { look.theme.focus } else { look.theme.border };
-                let bar = if look.plain { "" } else { "│" };
+                let ctx = canvas.ctx;
+                let style = if focused { ctx.theme.focus } else { ctx.theme.border };
+                let bar = if ctx.plain { "" } else { "│" };
                 for row in area.rows() {
                     canvas.line(row, Line::styled(bar, style));
                 }
-                let inset = u16::from(!look.plain) * BAR.min(area.width - 1);
+                let inset = u16::from(!ctx.plain) * BAR_WIDTH.min(area.width - 1);
                 editor.view(Rect { x: area.x + inset, width: area.width - inset, ..area }, canvas, focused);
             }
             Input::Choice(options, chosen) => {
-                canvas.line(area, choice_line(options, *chosen, area.width, canvas.look, focused));
+                canvas.line(area, choice_line(options, *chosen, area.width, canvas.ctx, focused));
             }
             Input::Toggle(on) => {
-                let style = if focused { canvas.look.theme.selected } else { Style::new() };
-                let words = if *on { "[x] yes" } else { "[ ] no" };
-                canvas.line(area, Line::from(Span::styled(words, style)));
+                let style = if focused { canvas.ctx.theme.selected } else { Style::new() };
+                let label = if *on { "[x] yes" } else { "[ ] no" };
+                canvas.line(area, Line::from(Span::styled(label, style)));
             }
         }
     }
 
-    /// Draws the meaning of a date beside it, if there is room.
-    fn view_meaning(&self, field: &Field, area: Rect, canvas: &mut Canvas<'_>) {
-        let look = canvas.look;
-        let Some(ms) = field.meant_date(look) else { return };
-        let changes = text::distance_changes_at(ms, look.now_ms);
-        self.wakes_at.set(Some(self.wakes_at.get().map_or(changes, |sooner| sooner.min(changes))));
-        let words = meaning(ms, look);
-        if fits_beside(&words, area.width) {
-            let beside = SHORT_LINE + MEANING_GAP;
-            let place = Rect { x: area.x + beside, width: area.width - beside, ..area };
-            canvas.line(place, Line::styled(words, look.theme.dim));
+    /// Draws a preview of the parsed date beside the input, if it fits.
+    fn view_date_preview(&self, field: &Field, area: Rect, canvas: &mut Canvas<'_>) {
+        let ctx = canvas.ctx;
+        let Some(ms) = field.parsed_date(ctx) else { return };
+        let changes_at = text::relative_time_changes_at(ms, ctx.now_ms);
+        self.wakes_at.set(Some(self.wakes_at.get().map_or(changes_at, |sooner| sooner.min(changes_at))));
+        let preview = date_preview(ms, ctx);
+        if fits_beside(&preview, area.width) {
+            let offset = SHORT_INPUT_WIDTH + PREVIEW_GAP;
+            let preview_area = Rect { x: area.x + offset, width: area.width - offset, ..area };
+            canvas.line(preview_area, Line::styled(preview, ctx.theme.dim));
         }
     }
 }
 
-/// A moment in words: `Tue 1 Dec 23:59 CET, in 7 days`.
-fn meaning(ms: i64, look: &RenderContext) -> String {
-    format!("{}, {}", look.time_and_zone(ms), look.distance(ms))
+/// Formats a timestamp as an absolute and a relative time, e.g. `Tue 1 Dec 23:59 CET, in 7 days`.
+fn date_preview(ms: i64, ctx: &RenderContext) -> String {
+    format!("{}, {}", ctx.time_and_zone(ms), ctx.relative_time(ms))
 }
 
-fn fits_beside(meaning: &str, room: u16) -> bool {
-    usize::from(SHORT_LINE + MEANING_GAP) + text::width(meaning) <= room.into()
+fn fits_beside(preview: &str, width: u16) -> bool {
+    usize::from(SHORT_INPUT_WIDTH + PREVIEW_GAP) + text::width(preview) <= width.into()
 }
 
-fn block(field: &Field, top: usize, room: usize, columns: Columns, with_hint: bool, look: &RenderContext) -> Block {
-    let label_rows = usize::from(!columns.beside);
-    let notes = notes(field, columns.input_width, with_hint, look);
+fn block(field: &Field, top: usize, height: usize, columns: Columns, with_hint: bool, ctx: &RenderContext) -> Block {
+    let label_rows = usize::from(!columns.side_by_side);
+    let notes = notes(field, columns.input_width, with_hint, ctx);
     let input_rows = match field.input {
-        // However long: its label, its notes and one row of it are seen at once.
-        Input::Body(_) => usize::from(field.rows).min(room.saturating_sub(label_rows + notes.len())).max(1),
+        // Shrink the input so that its label and notes fit on the screen too, but keep at least one row.
+        Input::Body(_) => usize::from(field.rows).min(height.saturating_sub(label_rows + notes.len())).max(1),
         _ => 1,
     };
     Block { top, label_rows, input_rows, notes }
 }
 
-/// Below the input: what a date means where that has no room beside it, and why it will not do, or else the hint.
-fn notes(field: &Field, width: u16, with_hint: bool, look: &RenderContext) -> Vec<Line<'static>> {
-    let dim = look.theme.dim;
-    let meaning = field.meant_date(look).map(|ms| meaning(ms, look)).filter(|words| !fits_beside(words, width));
-    let (words, style) = match (&field.error, &meaning) {
-        (Some(error), _) => (format!("{} {error}", look.glyphs.failed), look.theme.bad),
+/// Returns the lines shown below an input: the date preview if it doesn't fit beside the input, and the error. If there
+/// is neither, returns the hint.
+fn notes(field: &Field, width: u16, with_hint: bool, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let dim = ctx.theme.dim;
+    let preview = field.parsed_date(ctx).map(|ms| date_preview(ms, ctx)).filter(|note| !fits_beside(note, width));
+    let (note, style) = match (&field.error, &preview) {
+        (Some(error), _) => (format!("{} {error}", ctx.glyphs.failed), ctx.theme.bad),
         (None, None) if with_hint && !field.hint.is_empty() => (field.hint.clone(), dim),
         (None, _) => (String::new(), dim),
     };
-    let lines = |words: String, style| {
-        let wrapped = if words.is_empty() { Vec::new() } else { text::wrap(&words, width.into()) };
+    let lines = |note: String, style| {
+        let wrapped = if note.is_empty() { Vec::new() } else { text::wrap(&note, width.into()) };
         wrapped.into_iter().map(move |line| Line::styled(line, style))
     };
-    lines(meaning.unwrap_or_default(), dim).chain(lines(words, style)).collect()
+    lines(preview.unwrap_or_default(), dim).chain(lines(note, style)).collect()
 }
 
-fn label_words(field: &Field, look: &RenderContext) -> String {
-    match (field.required, look.plain) {
+fn label_text(field: &Field, ctx: &RenderContext) -> String {
+    match (field.required, ctx.plain) {
         (false, _) => field.label.clone(),
         (true, false) => format!("{} *", field.label),
         (true, true) => format!("{} (needed)", field.label),
@@ -309,26 +315,27 @@ fn label_words(field: &Field, look: &RenderContext) -> String {
 }
 
 fn view_label(field: &Field, area: Rect, canvas: &mut Canvas<'_>, focused: bool) {
-    let look = canvas.look;
-    let (pointer, style) = if focused { (look.glyphs.pointer, look.theme.accent) } else { ("", look.theme.text) };
-    let pointer = text::pad(pointer, POINTER.into(), "");
-    canvas.line(area, Line::from(vec![Span::styled(pointer, style), Span::styled(label_words(field, look), style)]));
+    let ctx = canvas.ctx;
+    let (pointer, style) = if focused { (ctx.glyphs.pointer, ctx.theme.accent) } else { ("", ctx.theme.text) };
+    let pointer = text::pad(pointer, POINTER_WIDTH.into(), "");
+    canvas.line(area, Line::from(vec![Span::styled(pointer, style), Span::styled(label_text(field, ctx), style)]));
 }
 
-/// Returns where each option stands, when all of them fit beside each other.
-fn option_columns(options: &[(String, String)], room: usize) -> Option<Vec<Range<usize>>> {
+/// Returns the column range of each option, or `None` if the options don't fit on one row.
+fn option_columns(options: &[(String, String)], width: usize) -> Option<Vec<Range<usize>>> {
     let mut at = 0;
     let mut columns = Vec::with_capacity(options.len());
     for (_, label) in options {
-        let end = at + OPTION_MARK + text::width(label);
+        let end = at + OPTION_MARK_WIDTH + text::width(label);
         columns.push(at..end);
         at = end + OPTION_GAP;
     }
-    columns.last().is_none_or(|last| last.end <= room).then_some(columns)
+    columns.last().is_none_or(|last| last.end <= width).then_some(columns)
 }
 
-/// The option at a column of the screen; where only the chosen one is shown, the one after it.
-pub(super) fn option_under(options: &[(String, String)], chosen: usize, area: Rect, column: u16) -> Option<usize> {
+/// Returns the option that a click on `column` selects. If only the selected option is shown, a click selects the next
+/// one.
+pub(super) fn clicked_option(options: &[(String, String)], chosen: usize, area: Rect, column: u16) -> Option<usize> {
     let Some(columns) = option_columns(options, area.width.into()) else { return Some((chosen + 1) % options.len()) };
     let column = usize::from(column.checked_sub(area.x)?);
     columns.iter().position(|option| option.contains(&column))
@@ -337,17 +344,17 @@ pub(super) fn option_under(options: &[(String, String)], chosen: usize, area: Re
 fn choice_line(
     options: &[(String, String)],
     chosen: usize,
-    room: u16,
-    look: &RenderContext,
+    width: u16,
+    ctx: &RenderContext,
     focused: bool,
 ) -> Line<'static> {
-    let style = |at: usize| if focused && at == chosen { look.theme.selected } else { Style::new() };
-    if option_columns(options, room.into()).is_none() {
+    let style = |at: usize| if focused && at == chosen { ctx.theme.selected } else { Style::new() };
+    if option_columns(options, width.into()).is_none() {
         let label = options.get(chosen).map_or("", |(_, label)| label);
         let count = format!("  {} of {}", chosen + 1, options.len());
         return Line::from(vec![
             Span::styled(format!("< {label} >"), style(chosen)),
-            Span::styled(count, look.theme.dim),
+            Span::styled(count, ctx.theme.dim),
         ]);
     }
     let mut spans = Vec::with_capacity(options.len() * 2);
@@ -357,7 +364,7 @@ fn choice_line(
         }
         let mark = if at != chosen {
             "( )"
-        } else if look.plain {
+        } else if ctx.plain {
             "(*)"
         } else {
             "(•)"

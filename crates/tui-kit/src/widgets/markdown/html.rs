@@ -1,7 +1,8 @@
-//! HTML in Markdown, as people write it by hand: its words, without the tags that only say how they look.
+//! Converts hand-written HTML in Markdown to plain text by removing formatting tags.
 
-/// Tags that go. What is none of them stays, such as the `<T>` of `Vec<T>`; so do links, which have an address.
-const TAGS: [&str; 30] = [
+/// The tags to remove. Anything else is kept, such as the `<T>` in `Vec<T>`. Link tags are kept so that their URL stays
+/// visible.
+const STRIPPED_TAGS: [&str; 30] = [
     "b",
     "big",
     "blockquote",
@@ -34,25 +35,25 @@ const TAGS: [&str; 30] = [
     "ul",
 ];
 
-/// Returns what a picture is shown as: `[picture: a meter <https://example.org/meter.png>]`. One that is written into
-/// the page has no address.
-pub fn picture(name: &str, address: &str) -> String {
-    let name = if name.is_empty() { String::new() } else { format!(": {name}") };
-    let is_address = !address.is_empty() && !address.starts_with("data:");
-    let address = if is_address { format!(" <{address}>") } else { String::new() };
-    format!("[picture{name}{address}]")
+/// Returns the text shown in place of an image, e.g. `[picture: a meter <https://example.org/meter.png>]`. Omits
+/// `data:` URLs.
+pub fn image_placeholder(alt: &str, address: &str) -> String {
+    let alt = if alt.is_empty() { String::new() } else { format!(": {alt}") };
+    let show_address = !address.is_empty() && !address.starts_with("data:");
+    let address = if show_address { format!(" <{address}>") } else { String::new() };
+    format!("[picture{alt}{address}]")
 }
 
-/// The words of a piece of HTML. A comment may go on in the next piece.
-pub fn words(html: &str, in_comment: &mut bool) -> String {
-    let (mut words, mut rest) = (String::new(), html);
+/// Converts an HTML fragment to plain text. `in_comment` tracks an HTML comment that spans several fragments.
+pub fn to_text(html: &str, in_comment: &mut bool) -> String {
+    let (mut text, mut rest) = (String::new(), html);
     while !rest.is_empty() {
         if *in_comment {
-            let Some((_, after)) = rest.split_once("-->") else { return words };
+            let Some((_, after)) = rest.split_once("-->") else { return text };
             (*in_comment, rest) = (false, after);
         }
         let Some(start) = rest.find('<') else { break };
-        words.push_str(&rest[..start]);
+        text.push_str(&rest[..start]);
         rest = &rest[start..];
         if let Some(after) = rest.strip_prefix("<!--") {
             (*in_comment, rest) = (true, after);
@@ -60,34 +61,34 @@ pub fn words(html: &str, in_comment: &mut bool) -> String {
         }
         let Some(end) = rest.find('>') else { break };
         let (tag, after) = rest.split_at(end + 1);
-        words.push_str(&shown(tag));
+        text.push_str(&tag_replacement(tag));
         rest = after;
     }
-    words.push_str(rest);
-    words
+    text.push_str(rest);
+    text
 }
 
-/// Returns what stands for a tag.
-fn shown(tag: &str) -> String {
+/// Returns the text that replaces a tag.
+fn tag_replacement(tag: &str) -> String {
     let inner = tag.trim_start_matches('<').trim_end_matches('>');
     let name = inner.strip_prefix('/').unwrap_or(inner);
     let name = name.split(|c: char| !c.is_ascii_alphanumeric()).next().unwrap_or_default().to_ascii_lowercase();
     match &*name {
         "br" => "\n".into(),
-        "img" => picture(&attribute(tag, "alt"), &attribute(tag, "src")),
+        "img" => image_placeholder(&attribute(tag, "alt"), &attribute(tag, "src")),
         "li" if !inner.starts_with('/') => "- ".into(),
-        name if TAGS.contains(&name) => String::new(),
+        name if STRIPPED_TAGS.contains(&name) => String::new(),
         _ => tag.to_owned(),
     }
 }
 
-/// The value of an attribute in quotation marks; empty without one.
+/// Returns the value of a quoted attribute, or an empty string if it is missing or unquoted.
 fn attribute(tag: &str, name: &str) -> String {
     let lower = tag.to_ascii_lowercase();
     let value = lower.find(&format!(" {name}=")).map(|at| &tag[at + name.len() + 2..]);
     let quoted = value.and_then(|value| {
-        let mark = value.chars().next().filter(|c| matches!(c, '"' | '\''))?;
-        value[1..].split(mark).next()
+        let quote = value.chars().next().filter(|c| matches!(c, '"' | '\''))?;
+        value[1..].split(quote).next()
     });
     quoted.unwrap_or_default().to_owned()
 }
@@ -97,8 +98,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn tags_go_and_what_is_none_stays() {
-        let read = |html: &str| words(html, &mut false);
+    fn strips_only_formatting_tags() {
+        let read = |html: &str| to_text(html, &mut false);
         assert_eq!(read("<details><summary>If I am ill?</summary>"), "If I am ill?");
         assert_eq!(read("<p align=\"center\">one<br/>two</P>"), "one\ntwo");
         assert_eq!(read("Vec<T> and <a href='x'>"), "Vec<T> and <a href='x'>");
@@ -108,10 +109,10 @@ mod tests {
     }
 
     #[test]
-    fn a_comment_may_have_several_pieces() {
+    fn comment_can_span_fragments() {
         let mut in_comment = false;
         let read: Vec<String> =
-            ["a<!-- b\n", "c\n", "d --> e"].iter().map(|piece| words(piece, &mut in_comment)).collect();
+            ["a<!-- b\n", "c\n", "d --> e"].iter().map(|piece| to_text(piece, &mut in_comment)).collect();
         assert_eq!(read, ["a", "", " e"]);
     }
 }

@@ -1,4 +1,4 @@
-//! Markdown in cells: as lines for a place in a screen, or as a view that is moved and searched.
+//! Renders Markdown for the terminal, either as styled lines or as a scrollable, searchable view.
 //!
 //! ```
 //! use lectern_tui_kit::render_context::RenderContext;
@@ -18,33 +18,34 @@ use crossterm::event::{KeyEvent, MouseEvent};
 use ratatui::layout::Rect;
 use ratatui::text::Line;
 
-use super::reading::ink::{Ink, Piece, Row, Run, Tone};
-use super::reading::{End, Reading, Source, wrap};
+use super::reading::ink::{Piece, Row, Run, TextStyle, Tone};
+use super::reading::{ReadingState, ScrollLimit, Source, wrap};
 use super::{Outcome, Part};
 use crate::action::Action;
 use crate::render_context::{Canvas, Glyphs, RenderContext};
 use crate::text;
 use parse::{Block, Breaks, Kind, Mark};
 
-/// Code is indented by so much; where a line of it goes on, a mark stands there.
+/// The indentation of code blocks. Wrapped lines show a continuation marker in this space.
 const CODE_INDENT: usize = 2;
 
-/// A document as lines of at most `width` columns.
-pub fn lines(markdown: &str, width: u16, look: &RenderContext) -> Vec<Line<'static>> {
-    lines_of(&parse::blocks(markdown, Breaks::Spaces), width, look)
+/// Renders a Markdown document as lines of at most `width` columns.
+pub fn lines(markdown: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    render_blocks(&parse::blocks(markdown, Breaks::Spaces), width, ctx)
 }
 
-/// A message of a person as lines of at most `width` columns: a new line in it is one here.
-pub fn message(markdown: &str, width: u16, look: &RenderContext) -> Vec<Line<'static>> {
-    lines_of(&parse::blocks(markdown, Breaks::Lines), width, look)
+/// Renders a user's message as lines of at most `width` columns. Unlike `lines`, this keeps line breaks within
+/// paragraphs.
+pub fn message(markdown: &str, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    render_blocks(&parse::blocks(markdown, Breaks::Lines), width, ctx)
 }
 
-fn lines_of(blocks: &[Block], width: u16, look: &RenderContext) -> Vec<Line<'static>> {
-    let of_block = |block: &Block| -> Vec<Line<'static>> {
-        let rows = block_rows(block, width.into(), look.plain);
-        rows.iter().map(|row| row.line(&block.text, &block.runs, &[], look)).collect()
+fn render_blocks(blocks: &[Block], width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let render_block = |block: &Block| -> Vec<Line<'static>> {
+        let rows = block_rows(block, width.into(), ctx.plain);
+        rows.iter().map(|row| row.line(&block.text, &block.runs, &[], ctx)).collect()
     };
-    if width == 0 { Vec::new() } else { blocks.iter().flat_map(of_block).collect() }
+    if width == 0 { Vec::new() } else { blocks.iter().flat_map(render_block).collect() }
 }
 
 struct Document {
@@ -52,7 +53,7 @@ struct Document {
 }
 
 impl Source for Document {
-    fn sections(&self) -> usize {
+    fn section_count(&self) -> usize {
         self.blocks.len()
     }
 
@@ -74,24 +75,26 @@ impl Source for Document {
 }
 
 fn block_rows(block: &Block, width: usize, plain: bool) -> Vec<Row> {
-    let indents = Indents::of(block, width, plain);
-    let room = width.saturating_sub(indents.width()).max(1);
-    let (text, wrapped) = (&block.text, |room| wrap::ranges(&block.text, room).into_iter());
+    let indents = Indents::new(block, width, plain);
+    let text_width = width.saturating_sub(indents.width()).max(1);
+    let (text, wrapped) = (&block.text, |text_width| wrap::ranges(&block.text, text_width).into_iter());
     let mut rows: Vec<Row> = match &block.kind {
-        Kind::Flow => wrapped(room).map(|line| Row(vec![Piece::Text(line)])).collect(),
-        Kind::Heading(level) if plain && room > level + 2 => {
+        Kind::Paragraph => wrapped(text_width).map(|line| Row(vec![Piece::Text(line)])).collect(),
+        Kind::Heading(level) if plain && text_width > level + 2 => {
             let mark = format!("{} ", "#".repeat(*level));
-            let lines = wrapped(room.saturating_sub(mark.len())).enumerate();
-            let lead = |first| if first { mark.clone() } else { " ".repeat(mark.len()) };
+            let lines = wrapped(text_width.saturating_sub(mark.len())).enumerate();
+            let prefix = |first| if first { mark.clone() } else { " ".repeat(mark.len()) };
             lines
-                .map(|(at, line)| Row(vec![Piece::Fill(lead(at == 0), Ink::of(Tone::Title)), Piece::Text(line)]))
+                .map(|(at, line)| {
+                    Row(vec![Piece::Decoration(prefix(at == 0), TextStyle::of(Tone::Title)), Piece::Text(line)])
+                })
                 .collect()
         }
-        Kind::Heading(_) => wrapped(room).map(|line| Row(vec![Piece::Text(line)])).collect(),
-        Kind::Code => code_rows(text, room, plain),
+        Kind::Heading(_) => wrapped(text_width).map(|line| Row(vec![Piece::Text(line)])).collect(),
+        Kind::Code => code_rows(text, text_width, plain),
         Kind::Rule if plain => vec![Row::note("---", Tone::Dim)],
-        Kind::Rule => vec![Row::note("─".repeat(room), Tone::Dim)],
-        Kind::Table(table) => table::rows(block, table, room, plain),
+        Kind::Rule => vec![Row::note("─".repeat(text_width), Tone::Dim)],
+        Kind::Table(table) => table::rows(block, table, text_width, plain),
     };
     if rows.is_empty() {
         rows.push(Row::default());
@@ -100,32 +103,32 @@ fn block_rows(block: &Block, width: usize, plain: bool) -> Vec<Row> {
         row.0.splice(0..0, indents.pieces(at == 0));
     }
     if let Some(shared) = block.gap {
-        rows.insert(0, Row(indents.quotes(shared)));
+        rows.insert(0, Row(indents.gap_pieces(shared)));
     }
     rows
 }
 
-fn code_rows(text: &str, room: usize, plain: bool) -> Vec<Row> {
-    let indent = if room > 4 * CODE_INDENT { CODE_INDENT } else { 0 };
+fn code_rows(text: &str, width: usize, plain: bool) -> Vec<Row> {
+    let indent = if width > 4 * CODE_INDENT { CODE_INDENT } else { 0 };
     let mark = if plain { "+ " } else { "↳ " };
-    let row = |(line, goes_on)| {
-        let lead = if goes_on { text::fit(mark, indent, "") } else { " ".repeat(indent) };
-        Row(vec![Piece::Fill(lead, Ink::DIM), Piece::Text(line)])
+    let row = |(line, is_continuation)| {
+        let prefix = if is_continuation { text::fit(mark, indent, "") } else { " ".repeat(indent) };
+        Row(vec![Piece::Decoration(prefix, TextStyle::DIM), Piece::Text(line)])
     };
-    wrap::cut(text, room - indent).into_iter().map(row).collect()
+    wrap::hard_wrap(text, width - indent).into_iter().map(row).collect()
 }
 
-/// The marks to the left of a block, for quotes and lists.
+/// The quote and list markers drawn to the left of a block.
 struct Indents<'a> {
     block: &'a Block,
-    /// Leads that are left out, outermost, because there is no room.
+    /// The number of outermost containers whose markers are omitted for lack of space.
     skipped: usize,
     glyphs: Glyphs,
     plain: bool,
 }
 
 impl<'a> Indents<'a> {
-    fn of(block: &'a Block, width: usize, plain: bool) -> Self {
+    fn new(block: &'a Block, width: usize, plain: bool) -> Self {
         let glyphs = if plain { Glyphs::ASCII } else { Glyphs::UNICODE };
         let mut indents = Self { block, skipped: 0, glyphs, plain };
         while indents.width() > width / 2 {
@@ -139,91 +142,91 @@ impl<'a> Indents<'a> {
             Mark::Quote if self.plain => "> ".into(),
             Mark::Quote => "│ ".into(),
             Mark::Bullet => format!("{} ", self.glyphs.bullet),
-            Mark::Named(name) => format!("{name} "),
+            Mark::Label(name) => format!("{name} "),
         }
     }
 
     fn width(&self) -> usize {
-        self.block.leads.iter().skip(self.skipped).map(|lead| text::width(&self.mark(&lead.mark))).sum()
+        self.block.containers.iter().skip(self.skipped).map(|container| text::width(&self.mark(&container.mark))).sum()
     }
 
     fn pieces(&self, first_row: bool) -> Vec<Piece> {
-        let piece = |lead: &parse::Lead| {
-            let mark = self.mark(&lead.mark);
-            match lead.mark {
-                Mark::Quote => Piece::Fill(mark, Ink::DIM),
-                _ if lead.first && first_row => Piece::Fill(mark, Ink::default()),
-                _ => Piece::Fill(" ".repeat(text::width(&mark)), Ink::default()),
+        let piece = |container: &parse::Container| {
+            let mark = self.mark(&container.mark);
+            match container.mark {
+                Mark::Quote => Piece::Decoration(mark, TextStyle::DIM),
+                _ if container.first && first_row => Piece::Decoration(mark, TextStyle::default()),
+                _ => Piece::Decoration(" ".repeat(text::width(&mark)), TextStyle::default()),
             }
         };
-        self.block.leads.iter().skip(self.skipped).map(piece).collect()
+        self.block.containers.iter().skip(self.skipped).map(piece).collect()
     }
 
-    /// The row between two blocks that share their first leads: only quotes go on through it.
-    fn quotes(&self, shared: usize) -> Vec<Piece> {
+    /// Returns the blank row between two blocks that have `shared` containers in common. It shows only quote markers.
+    fn gap_pieces(&self, shared: usize) -> Vec<Piece> {
         let mut pieces = self.pieces(false);
         pieces.truncate(shared.saturating_sub(self.skipped));
-        while matches!(pieces.last(), Some(Piece::Fill(mark, _)) if mark.trim().is_empty()) {
+        while matches!(pieces.last(), Some(Piece::Decoration(mark, _)) if mark.trim().is_empty()) {
             pieces.pop();
         }
         pieces
     }
 }
 
-/// A document that is moved and searched.
+/// A scrollable, searchable Markdown document.
 pub struct MarkdownView {
     document: Document,
-    reading: Reading,
+    reading: ReadingState,
 }
 
 impl MarkdownView {
-    /// A view at the beginning of a document.
+    /// Creates a view at the top of the document.
     pub fn new(markdown: &str) -> Self {
         Self {
             document: Document { blocks: parse::blocks(markdown, Breaks::Spaces) },
-            reading: Reading::new(End::LastRow),
+            reading: ReadingState::new(ScrollLimit::LastRow),
         }
     }
 
-    /// Shows another document; what is looked for stays.
+    /// Replaces the document and scrolls to the top. Keeps the search query.
     pub fn set(&mut self, markdown: &str) {
         self.document = Document { blocks: parse::blocks(markdown, Breaks::Spaces) };
         self.reading.restart(&self.document);
     }
 
-    /// Returns whether there is nothing to read.
+    /// Returns true if the document has no content.
     pub fn is_empty(&self) -> bool {
         self.document.blocks.is_empty()
     }
 
-    /// Draws it.
+    /// Draws the visible part of the document, and the search bar during a search.
     pub fn view(&self, area: Rect, canvas: &mut Canvas<'_>, focused: bool) {
         self.reading.view(&self.document, area, canvas, focused, "");
     }
 }
 
 impl Part for MarkdownView {
-    /// An action of the group `READER`; Esc ends a search.
+    /// Handles an action of the `READER` group. Esc ends a search.
     fn act(&mut self, action: &Action) -> bool {
         self.reading.act(action, &self.document)
     }
 
-    /// Returns whether a search is being typed.
+    /// Returns true while the user is typing a search query.
     fn text_focus(&self) -> bool {
         self.reading.text_focus()
     }
 
-    /// A key for the search. Enter keeps it and gives the keyboard back to the text.
+    /// Edits the search query. Enter confirms the query and returns the focus to the document.
     fn key(&mut self, key: KeyEvent) -> Outcome {
         self.reading.key(key, &self.document)
     }
 
-    /// A paste into the search.
+    /// Pastes into the search query.
     fn paste(&mut self, pasted: &str) {
         self.reading.paste(pasted, &self.document);
     }
 
-    /// The wheel moves.
+    /// Scrolls with the mouse wheel.
     fn mouse(&mut self, event: MouseEvent) -> Outcome {
         self.reading.mouse(event, &self.document)
     }

@@ -1,4 +1,4 @@
-//! Markdown as blocks of inked text, before any width is known.
+//! Parses Markdown into blocks of styled text. Wrapping happens later, once the width is known.
 
 use std::ops::Range;
 
@@ -7,95 +7,96 @@ use ratatui::style::Modifier;
 
 use super::{html, table};
 use crate::text;
-use crate::widgets::reading::ink::{Ink, Run, Tone};
+use crate::widgets::reading::ink::{Run, TextStyle, Tone};
 
-/// Quotes and lists further in than this are drawn as deep as this.
-const DEEPEST: usize = 12;
+/// The maximum nesting depth of quotes and lists. Deeper levels get no extra indentation.
+const MAX_DEPTH: usize = 12;
 /// The maximum width of a footnote's name. Each block of the footnote has a copy of it.
 const MAX_FOOTNOTE_WIDTH: usize = 40;
 
-/// A block.
+/// A block-level element, such as a paragraph, a heading or a table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Block {
-    /// The text.
+    /// The block's text, before wrapping.
     pub text: String,
-    /// Its styles.
+    /// The styled ranges of `text`.
     pub runs: Vec<Run>,
     /// The enclosing quotes and lists, outermost first.
-    pub leads: Vec<Lead>,
+    pub containers: Vec<Container>,
     /// The kind of block.
     pub kind: Kind,
-    /// An empty row comes before it, within as many of its leads.
+    /// Set if a blank row precedes the block. The value is the number of containers shared with the previous block.
     pub gap: Option<usize>,
 }
 
-/// Something a block stands in.
+/// A quote, list item or footnote that contains blocks.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Lead {
+pub struct Container {
     id: usize,
-    /// The mark to the left of the block.
+    /// The marker drawn to the left of the block.
     pub mark: Mark,
-    /// The block is its first: it has the mark, the others are indented.
+    /// True for the container's first block, which shows the list marker. Later blocks are only indented.
     pub first: bool,
 }
 
-/// A mark to the left of a block.
+/// The marker that a container draws to the left of its blocks.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Mark {
-    /// A quote: on every row.
+    /// A quote bar, drawn on every row.
     Quote,
-    /// An item of a list without numbers.
+    /// The bullet of an unordered list item.
     Bullet,
-    /// An item with a number, or a footnote.
-    Named(String),
+    /// The label of a numbered list item or a footnote.
+    Label(String),
 }
 
 /// The kind of a block.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Kind {
-    /// Text that is wrapped.
-    Flow,
-    /// A heading of a level.
+    /// Ordinary word-wrapped text.
+    Paragraph,
+    /// A heading, with its level.
     Heading(usize),
-    /// Code, whose lines stay as they are.
+    /// A code block, which keeps its line breaks and spaces.
     Code,
-    /// A line across.
+    /// A horizontal rule.
     Rule,
-    /// A table; its cells are parts of the text.
+    /// A table. Its cells are byte ranges in the block's text.
     Table(Table),
 }
 
-/// A table.
+/// The structure of a Markdown table.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Table {
-    /// For each column.
-    pub sides: Vec<Side>,
-    /// Rows of cells, the head first.
+    /// The alignment of each column.
+    pub alignments: Vec<Align>,
+    /// The cells of each row, as byte ranges in the block's text. The first row is the header.
     pub rows: Vec<Vec<Range<usize>>>,
 }
 
 /// The alignment of a column.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Side {
-    /// At the left.
+pub enum Align {
+    /// Left-aligned.
     #[default]
     Left,
-    /// In the middle.
-    Middle,
-    /// At the right.
+    /// Centered.
+    Center,
+    /// Right-aligned.
     Right,
 }
 
-/// The meaning of a line break within a paragraph.
+/// How to treat a line break within a paragraph.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Breaks {
-    /// A space, as Markdown has it: documents are written in lines of some width.
+    /// Turns the break into a space, as in standard Markdown. Used for documents, which are usually hard-wrapped.
     Spaces,
-    /// Itself, and what the next line is indented by: who writes a message means the lines, and may have pasted code.
+    /// Keeps the break and the next line's indentation. Used for messages, where breaks are deliberate and may be part
+    /// of pasted code.
     Lines,
 }
 
-/// Reads a document, or a message.
+/// Parses Markdown into blocks.
 pub fn blocks(markdown: &str, breaks: Breaks) -> Vec<Block> {
     let has_huge_table = table::exceeds_limits(markdown);
     // A table that is drawn as text keeps its rows.
@@ -120,22 +121,22 @@ pub fn blocks(markdown: &str, breaks: Breaks) -> Vec<Block> {
 struct Builder {
     blocks: Vec<Block>,
     open: Option<Block>,
-    /// The enclosing quotes and lists of the next block; `first` until a block has drawn the mark.
-    leads: Vec<Lead>,
+    /// The quotes and list items that enclose the next block.
+    containers: Vec<Container>,
     next_id: usize,
-    /// Numbers of the lists that are open.
+    /// The next item number of each open list, or `None` for an unordered list.
     lists: Vec<Option<u64>>,
-    /// The next item is the first of a list that stands in no other.
+    /// True if the next item is the first item of a top-level list.
     list_begins: bool,
     /// For each open emphasis, its style combined with those around it.
     emphasis: Vec<Modifier>,
-    /// Links that are open: target, and where their text begins.
+    /// The open links, each with its URL and the offset where its text starts.
     links: Vec<(String, usize)>,
-    /// Images that are open: address, and where their text begins.
+    /// The open images, each with its URL and the offset where its alt text starts.
     images: Vec<(String, usize)>,
-    /// HTML that goes on in a comment.
+    /// True while inside an HTML comment.
     in_comment: bool,
-    cell: usize,
+    cell_start: usize,
 }
 
 impl Builder {
@@ -143,16 +144,16 @@ impl Builder {
         match event {
             Event::Start(tag) => self.start(tag),
             Event::End(tag) => self.end(tag),
-            Event::Text(words) => self.push(&words, Tone::Text),
-            Event::Code(words) | Event::InlineMath(words) | Event::DisplayMath(words) => {
-                self.push(&format!("`{words}`"), Tone::Code);
+            Event::Text(content) => self.push(&content, Tone::Text),
+            Event::Code(content) | Event::InlineMath(content) | Event::DisplayMath(content) => {
+                self.push(&format!("`{content}`"), Tone::Code);
             }
             Event::Html(tags) | Event::InlineHtml(tags) => {
-                let words = html::words(&tags, &mut self.in_comment);
-                let tone = if *words == *tags { Tone::Dim } else { Tone::Text };
+                let content = html::to_text(&tags, &mut self.in_comment);
+                let tone = if *content == *tags { Tone::Dim } else { Tone::Text };
                 let is_inline = self.length() > 0;
-                if is_inline || !words.trim().is_empty() {
-                    self.push(&words, tone);
+                if is_inline || !content.trim().is_empty() {
+                    self.push(&content, tone);
                 }
             }
             Event::FootnoteReference(name) => self.push(&format!("[{name}]"), Tone::Dim),
@@ -166,23 +167,24 @@ impl Builder {
         }
     }
 
-    /// Ends a line before this one. Within lists and quotes its indentation is theirs.
+    /// Adds a line break and the indentation of `line`, the text after the break. Inside lists and quotes the
+    /// indentation is Markdown syntax, so it is dropped.
     fn next_line(&mut self, line: &str) {
         let indentation = line.len() - line.trim_start_matches([' ', '\t']).len();
-        let kept = if self.leads.is_empty() { &line[..indentation] } else { "" };
-        self.push(&format!("\n{kept}"), Tone::Text);
+        let indent = if self.containers.is_empty() { &line[..indentation] } else { "" };
+        self.push(&format!("\n{indent}"), Tone::Text);
     }
 
     fn start(&mut self, tag: Tag<'_>) {
         match tag {
-            Tag::Paragraph | Tag::HtmlBlock => self.begin(Kind::Flow),
+            Tag::Paragraph | Tag::HtmlBlock => self.begin(Kind::Paragraph),
             Tag::Heading { level, .. } => self.begin(Kind::Heading(level as usize)),
             Tag::CodeBlock(CodeBlockKind::Indented | CodeBlockKind::Fenced(_)) | Tag::MetadataBlock(_) => {
                 self.begin(Kind::Code);
             }
             Tag::BlockQuote(_) => self.enter(Mark::Quote),
             Tag::FootnoteDefinition(name) => {
-                self.enter(Mark::Named(format!("[{}]", text::fit(&text::clean(&name), MAX_FOOTNOTE_WIDTH, "..."))));
+                self.enter(Mark::Label(format!("[{}]", text::fit(&text::clean(&name), MAX_FOOTNOTE_WIDTH, "..."))));
             }
             Tag::List(number) => {
                 self.close();
@@ -192,7 +194,7 @@ impl Builder {
             Tag::Item => {
                 let mark = match self.lists.last_mut() {
                     Some(Some(number)) => {
-                        let mark = Mark::Named(format!("{number}."));
+                        let mark = Mark::Label(format!("{number}."));
                         *number = number.saturating_add(1);
                         mark
                     }
@@ -200,12 +202,12 @@ impl Builder {
                 };
                 self.enter(mark);
             }
-            Tag::Table(sides) => {
-                let sides = sides.into_iter().map(side).collect();
-                self.begin(Kind::Table(Table { sides, rows: Vec::new() }));
+            Tag::Table(alignments) => {
+                let alignments = alignments.into_iter().map(to_align).collect();
+                self.begin(Kind::Table(Table { alignments, rows: Vec::new() }));
             }
             Tag::TableHead | Tag::TableRow => self.table(|table, _| table.rows.push(Vec::new())),
-            Tag::TableCell => self.cell = self.length(),
+            Tag::TableCell => self.cell_start = self.length(),
             Tag::Emphasis => self.emphasize(Modifier::ITALIC),
             Tag::Strong => self.emphasize(Modifier::BOLD),
             Tag::Strikethrough => self.emphasize(Modifier::CROSSED_OUT),
@@ -229,8 +231,8 @@ impl Builder {
     fn end(&mut self, tag: TagEnd) {
         match tag {
             TagEnd::Item => {
-                // An item without text has its mark as well.
-                if self.leads.last().is_some_and(|lead| lead.first) {
+                // An empty item still needs a block to show its marker.
+                if self.containers.last().is_some_and(|container| container.first) {
                     self.ensure_open();
                 }
                 self.leave();
@@ -241,19 +243,19 @@ impl Builder {
                 self.lists.pop();
             }
             TagEnd::TableCell => {
-                let start = self.cell;
+                let start = self.cell_start;
                 self.table(|table, end| {
                     if let Some(row) = table.rows.last_mut() {
                         row.push(start..end);
                     }
                 });
-                // No search goes over the edge of a cell.
+                // End each cell with a newline, so that a search does not join the text of adjacent cells.
                 self.push("\n", Tone::Text);
             }
             TagEnd::Emphasis | TagEnd::Strong | TagEnd::Strikethrough => drop(self.emphasis.pop()),
             TagEnd::Link => self.end_link(),
             TagEnd::Image => self.end_image(),
-            TagEnd::HtmlBlock if self.length() == 0 && self.leads.is_empty() => self.open = None,
+            TagEnd::HtmlBlock if self.length() == 0 && self.containers.is_empty() => self.open = None,
             TagEnd::Paragraph
             | TagEnd::HtmlBlock
             | TagEnd::Heading(_)
@@ -280,14 +282,14 @@ impl Builder {
         let (Some((target, start)), Some(block)) = (self.links.pop(), &self.open) else {
             return;
         };
-        let words = &block.text[start..];
-        let is_shown = target.is_empty() || words == target || target.strip_prefix("mailto:") == Some(words);
-        if !is_shown {
+        let link_text = &block.text[start..];
+        let omit_target = target.is_empty() || link_text == target || target.strip_prefix("mailto:") == Some(link_text);
+        if !omit_target {
             self.push(&format!(" <{target}>"), Tone::Dim);
         }
     }
 
-    /// Ends an image. Its description was added as text.
+    /// Replaces the image's alt text, which has already been added to the block, with a placeholder.
     fn end_image(&mut self) {
         let (Some((address, start)), Some(block)) = (self.images.pop(), &mut self.open) else {
             return;
@@ -298,25 +300,25 @@ impl Builder {
         }
         let name = block.text.split_off(start);
         block.runs.truncate(block.runs.partition_point(|run| run.range.start < start));
-        self.push(&html::picture(&name, &address), Tone::Dim);
+        self.push(&html::image_placeholder(&name, &address), Tone::Dim);
     }
 
     fn enter(&mut self, mark: Mark) {
         self.close();
         self.next_id += 1;
-        self.leads.push(Lead { id: self.next_id, mark, first: true });
+        self.containers.push(Container { id: self.next_id, mark, first: true });
     }
 
     fn leave(&mut self) {
         self.close();
-        self.leads.pop();
+        self.containers.pop();
     }
 
-    /// Text outside a paragraph is that of an item whose list has no gaps.
+    /// Opens a block if none is open. Items of a tight list have text without a paragraph tag.
     fn ensure_open(&mut self) {
         if self.open.is_none() {
             let begins = std::mem::take(&mut self.list_begins);
-            self.open_block(Kind::Flow, begins);
+            self.open_block(Kind::Paragraph, begins);
         }
     }
 
@@ -327,13 +329,14 @@ impl Builder {
     }
 
     fn open_block(&mut self, kind: Kind, with_gap: bool) {
-        let leads: Vec<Lead> = self.leads.iter().take(DEEPEST).cloned().collect();
-        for lead in self.leads.iter_mut().rev().take_while(|lead| lead.first) {
+        let containers: Vec<Container> = self.containers.iter().take(MAX_DEPTH).cloned().collect();
+        for lead in self.containers.iter_mut().rev().take_while(|lead| lead.first) {
             lead.first = false;
         }
         let before = self.blocks.last().filter(|_| with_gap);
-        let gap = before.map(|before| leads.iter().zip(&before.leads).take_while(|(a, b)| a.id == b.id).count());
-        self.open = Some(Block { text: String::new(), runs: Vec::new(), leads, kind, gap });
+        let gap =
+            before.map(|before| containers.iter().zip(&before.containers).take_while(|(a, b)| a.id == b.id).count());
+        self.open = Some(Block { text: String::new(), runs: Vec::new(), containers, kind, gap });
     }
 
     fn close(&mut self) {
@@ -360,32 +363,32 @@ impl Builder {
         }
     }
 
-    fn push(&mut self, words: &str, tone: Tone) {
+    fn push(&mut self, content: &str, tone: Tone) {
         self.ensure_open();
         let Some(block) = &mut self.open else {
             return;
         };
         let start = block.text.len();
-        block.text.push_str(&text::clean_body(words).replace('\t', "    "));
+        block.text.push_str(&text::clean_body(content).replace('\t', "    "));
         let tone = match (tone, &block.kind) {
             (Tone::Text, Kind::Heading(1)) => Tone::Accent,
             (Tone::Text, Kind::Heading(_)) => Tone::Title,
-            // The head is there before any other row.
+            // The first row is the table's header.
             (Tone::Text, Kind::Table(table)) if table.rows.len() == 1 => Tone::Title,
             (tone, _) => tone,
         };
         let modifier = self.emphasis.last().copied().unwrap_or_default();
-        let (ink, range) = (Ink { tone, modifier }, start..block.text.len());
-        if ink != Ink::default() && !range.is_empty() {
-            block.runs.push(Run { range, ink });
+        let (style, range) = (TextStyle { tone, modifier }, start..block.text.len());
+        if style != TextStyle::default() && !range.is_empty() {
+            block.runs.push(Run { range, style });
         }
     }
 }
 
-fn side(alignment: Alignment) -> Side {
+fn to_align(alignment: Alignment) -> Align {
     match alignment {
-        Alignment::None | Alignment::Left => Side::Left,
-        Alignment::Center => Side::Middle,
-        Alignment::Right => Side::Right,
+        Alignment::None | Alignment::Left => Align::Left,
+        Alignment::Center => Align::Center,
+        Alignment::Right => Align::Right,
     }
 }

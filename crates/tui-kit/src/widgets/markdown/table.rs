@@ -1,17 +1,17 @@
-//! Tables in a width: columns as wide as they need, narrower where they must be; below that, or for screen readers, one
-//! cell after the other with the name of its column.
+//! Lays out Markdown tables. Columns shrink to fit the available width. If the table still doesn't fit, or in screen
+//! reader mode, each cell is shown separately as `column: value`.
 
 use std::ops::Range;
 
-use super::parse::{Block, Side, Table};
+use super::parse::{Align, Block, Table};
 use crate::text;
-use crate::widgets::reading::ink::{Ink, Piece, Row, Tone};
+use crate::widgets::reading::ink::{Piece, Row, TextStyle, Tone};
 use crate::widgets::reading::wrap;
 
-/// Between columns.
+/// The gap between two columns.
 const GAP: usize = 2;
-/// The least a column is narrowed to.
-const LEAST: usize = 6;
+/// Columns never shrink below this width.
+const MIN_COLUMN_WIDTH: usize = 6;
 /// The bytes of a name that are kept for each column of the screen.
 const MAX_BYTES_PER_COLUMN: usize = 16;
 /// The maximum number of columns.
@@ -40,17 +40,17 @@ pub fn exceeds_limits(markdown: &str) -> bool {
     false
 }
 
-/// The rows of a table.
-pub fn rows(block: &Block, table: &Table, room: usize, plain: bool) -> Vec<Row> {
-    let widths = if plain { None } else { widths(&block.text, table, room) };
+/// Lays out a table as screen rows of at most `max_width` columns.
+pub fn rows(block: &Block, table: &Table, max_width: usize, plain: bool) -> Vec<Row> {
+    let widths = if plain { None } else { widths(&block.text, table, max_width) };
     match widths {
         Some(widths) => grid(&block.text, table, &widths),
-        None => records(&block.text, table, room),
+        None => records(&block.text, table, max_width),
     }
 }
 
-/// The width of each column; none where the table does not fit even when it is narrowed.
-fn widths(text: &str, table: &Table, room: usize) -> Option<Vec<usize>> {
+/// Returns the width of each column, or `None` if the table doesn't fit even at the minimum widths.
+fn widths(text: &str, table: &Table, max_width: usize) -> Option<Vec<usize>> {
     let columns = table.rows.iter().map(Vec::len).max().unwrap_or(0);
     let mut widths = vec![1; columns];
     for row in &table.rows {
@@ -59,17 +59,17 @@ fn widths(text: &str, table: &Table, room: usize) -> Option<Vec<usize>> {
             *width = (*width).max(longest);
         }
     }
-    let room = room.checked_sub(GAP * columns.saturating_sub(1))?;
-    let least: usize = widths.iter().map(|width| (*width).min(LEAST)).sum();
-    if least > room {
+    let max_width = max_width.checked_sub(GAP * columns.saturating_sub(1))?;
+    let min_total: usize = widths.iter().map(|width| (*width).min(MIN_COLUMN_WIDTH)).sum();
+    if min_total > max_width {
         return None;
     }
-    // The widest are cut down to one common width: the greatest with which all fit.
-    let total = |most: usize| widths.iter().map(|width| (*width).min(most)).sum::<usize>();
-    let (mut fits, mut too_wide) = (LEAST, room + 1);
+    // Binary search for the largest cap on column widths at which the table fits.
+    let total = |cap: usize| widths.iter().map(|width| (*width).min(cap)).sum::<usize>();
+    let (mut fits, mut too_wide) = (MIN_COLUMN_WIDTH, max_width + 1);
     while fits + 1 < too_wide {
         let middle = fits.midpoint(too_wide);
-        if total(middle) <= room { fits = middle } else { too_wide = middle }
+        if total(middle) <= max_width { fits = middle } else { too_wide = middle }
     }
     Some(widths.iter().map(|width| (*width).min(fits)).collect())
 }
@@ -82,11 +82,11 @@ fn grid(text: &str, table: &Table, widths: &[usize]) -> Vec<Row> {
         for line in 0..lines.iter().map(Vec::len).max().unwrap_or(0) {
             let mut row = Row::default();
             for (column, width) in widths.iter().enumerate() {
-                let side = table.sides.get(column).copied().unwrap_or_default();
+                let align = table.alignments.get(column).copied().unwrap_or_default();
                 if column > 0 {
-                    row.0.push(Piece::Fill(" ".repeat(GAP), Ink::default()));
+                    row.0.push(Piece::Decoration(" ".repeat(GAP), TextStyle::default()));
                 }
-                cell(&mut row, text, lines[column].get(line), *width, side);
+                push_cell(&mut row, text, lines[column].get(line), *width, align);
             }
             rows.push(row);
         }
@@ -106,38 +106,38 @@ fn cell_lines(text: &str, cell: Option<&Range<usize>>, width: usize) -> Vec<Rang
     lines.map(|line| line.start + cell.start..line.end + cell.start).collect()
 }
 
-fn cell(row: &mut Row, text: &str, line: Option<&Range<usize>>, width: usize, side: Side) {
+fn push_cell(row: &mut Row, text: &str, line: Option<&Range<usize>>, width: usize, align: Align) {
     let used = line.map_or(0, |line| text::width(&text[line.clone()]));
     let free = width.saturating_sub(used);
-    let before = match side {
-        Side::Left => 0,
-        Side::Middle => free / 2,
-        Side::Right => free,
+    let before = match align {
+        Align::Left => 0,
+        Align::Center => free / 2,
+        Align::Right => free,
     };
-    let space = |columns: usize| Piece::Fill(" ".repeat(columns), Ink::default());
+    let space = |columns: usize| Piece::Decoration(" ".repeat(columns), TextStyle::default());
     row.0.push(space(before));
     row.0.extend(line.cloned().map(Piece::Text));
     row.0.push(space(free - before));
 }
 
-/// Each row as lines of `column: cell`.
-fn records(text: &str, table: &Table, room: usize) -> Vec<Row> {
-    let Some((head, body)) = table.rows.split_first() else {
+/// Lays out each table row as a group of `column: value` lines.
+fn records(text: &str, table: &Table, max_width: usize) -> Vec<Row> {
+    let Some((header, body)) = table.rows.split_first() else {
         return Vec::new();
     };
     if body.is_empty() {
-        let cells = head.iter().flat_map(|cell| cell_lines(text, Some(cell), room));
+        let cells = header.iter().flat_map(|cell| cell_lines(text, Some(cell), max_width));
         return cells.map(|line| Row(vec![Piece::Text(line)])).collect();
     }
     // Each row repeats the names, so they are cut to the width once.
-    let names: Vec<String> = head.iter().map(|name| column_name(&text[name.clone()], room)).collect();
+    let names: Vec<String> = header.iter().map(|name| column_name(&text[name.clone()], max_width)).collect();
     let mut rows = Vec::new();
     for (index, cells) in body.iter().enumerate() {
         if index > 0 {
             rows.push(Row::default());
         }
         for (column, cell) in cells.iter().enumerate() {
-            record(&mut rows, text, names.get(column).map_or("", String::as_str), cell, room);
+            push_labeled_cell(&mut rows, text, names.get(column).map_or("", String::as_str), cell, max_width);
         }
     }
     rows
@@ -149,21 +149,21 @@ fn column_name(name: &str, room: usize) -> String {
     text::fit(&name.replace('\n', " "), room, "")
 }
 
-/// A cell after the name of its column; below it, where that leaves too little room.
-fn record(rows: &mut Vec<Row>, text: &str, name: &str, cell: &Range<usize>, room: usize) {
+/// Appends one cell, prefixed with its column name. A name wider than half of `max_width` gets its own row.
+fn push_labeled_cell(rows: &mut Vec<Row>, text: &str, name: &str, cell: &Range<usize>, max_width: usize) {
     let name = if name.is_empty() { String::new() } else { format!("{name}: ") };
     let mut indent = text::width(&name);
-    let is_above = indent > room / 2;
+    let is_above = indent > max_width / 2;
     if is_above {
-        rows.push(Row::note(text::fit(name.trim_end(), room, ""), Tone::Title));
-        indent = GAP.min(room / 2);
+        rows.push(Row::note(text::fit(name.trim_end(), max_width, ""), Tone::Title));
+        indent = GAP.min(max_width / 2);
     }
-    for (at, line) in cell_lines(text, Some(cell), room - indent).into_iter().enumerate() {
-        let lead = if at == 0 && !is_above {
-            Piece::Fill(name.clone(), Ink::of(Tone::Title))
+    for (at, line) in cell_lines(text, Some(cell), max_width - indent).into_iter().enumerate() {
+        let prefix = if at == 0 && !is_above {
+            Piece::Decoration(name.clone(), TextStyle::of(Tone::Title))
         } else {
-            Piece::Fill(" ".repeat(indent), Ink::default())
+            Piece::Decoration(" ".repeat(indent), TextStyle::default())
         };
-        rows.push(Row(vec![lead, Piece::Text(line)]));
+        rows.push(Row(vec![prefix, Piece::Text(line)]));
     }
 }

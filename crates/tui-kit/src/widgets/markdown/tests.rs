@@ -47,12 +47,12 @@ fn dark() -> RenderContext {
     RenderContext::new(ThemeName::Dark, false)
 }
 
-fn words(markdown: &str, width: u16, plain: bool) -> Vec<String> {
+fn text_lines(markdown: &str, width: u16, plain: bool) -> Vec<String> {
     lines(markdown, width, &RenderContext::new(ThemeName::Mono, plain)).iter().map(ToString::to_string).collect()
 }
 
-fn shown(view: &MarkdownView, width: u16, height: u16, look: &RenderContext) -> String {
-    render(width, height, look, |area, canvas| view.view(area, canvas, true))
+fn render_view(view: &MarkdownView, width: u16, height: u16, ctx: &RenderContext) -> String {
+    render(width, height, ctx, |area, canvas| view.view(area, canvas, true))
 }
 
 fn press(view: &mut MarkdownView, keys: &str) {
@@ -62,10 +62,10 @@ fn press(view: &mut MarkdownView, keys: &str) {
 }
 
 #[test]
-fn lists_are_indented_below_their_marks() {
+fn list_items_use_hanging_indent() {
     let markdown = "1. one two three\n   - four five six\n2. seven\n\n   eight\n9. nine\n10. ten";
     assert_eq!(
-        words(markdown, 12, false),
+        text_lines(markdown, 12, false),
         [
             "1. one two",
             "   three",
@@ -82,114 +82,114 @@ fn lists_are_indented_below_their_marks() {
             "4. ten"
         ]
     );
-    assert_eq!(words("- a\n- b\n  - c\n\ntext", 20, true), ["- a", "- b", "  - c", "", "text"]);
-    assert_eq!(words("- \n- b", 20, true), ["- ", "- b"]);
+    assert_eq!(text_lines("- a\n- b\n  - c\n\ntext", 20, true), ["- a", "- b", "  - c", "", "text"]);
+    assert_eq!(text_lines("- \n- b", 20, true), ["- ", "- b"]);
 }
 
 #[test]
-fn quotes_are_marked_on_every_row_and_between_their_paragraphs() {
+fn quote_bar_is_on_every_row() {
     assert_eq!(
-        words("before\n\n> one two\n>\n> three\n>\n> > four\n\nafter", 8, false),
+        text_lines("before\n\n> one two\n>\n> three\n>\n> > four\n\nafter", 8, false),
         ["before", "", "│ one", "│ two", "│ ", "│ three", "│ ", "│ │ four", "", "after"]
     );
-    assert_eq!(words("> one", 8, true), ["> one"]);
+    assert_eq!(text_lines("> one", 8, true), ["> one"]);
 }
 
 #[test]
-fn links_show_their_target_unless_it_is_their_text() {
-    assert_eq!(words("[a](https://x.y)", 40, false), ["a <https://x.y>"]);
-    assert_eq!(words("<https://x.y> [b]() <a@b.c>", 40, false), ["https://x.y b a@b.c"]);
+fn link_shows_url_unless_same_as_text() {
+    assert_eq!(text_lines("[a](https://x.y)", 40, false), ["a <https://x.y>"]);
+    assert_eq!(text_lines("<https://x.y> [b]() <a@b.c>", 40, false), ["https://x.y b a@b.c"]);
 }
 
 #[test]
-fn pictures_show_their_address_and_html_its_words() {
-    assert_eq!(words("![a cat](https://x.y/cat.png)", 60, false), ["[picture: a cat <https://x.y/cat.png>]"]);
-    assert_eq!(words("a ![*b* c](d.png) ![](e.png)", 60, false), ["a [picture: b c <d.png>] [picture <e.png>]"]);
+fn renders_images_and_html_as_text() {
+    assert_eq!(text_lines("![a cat](https://x.y/cat.png)", 60, false), ["[picture: a cat <https://x.y/cat.png>]"]);
+    assert_eq!(text_lines("a ![*b* c](d.png) ![](e.png)", 60, false), ["a [picture: b c <d.png>] [picture <e.png>]"]);
     let folded = "<details><summary>If I am ill?</summary>\n\nWrite **soon**.\n\n</details>\n\nLast";
-    assert_eq!(words(folded, 40, false), ["If I am ill?", "", "Write soon.", "", "Last"]);
-    assert_eq!(words("a <b>b</b><br>c Vec<T>", 40, false), ["a b", "c Vec<T>"]);
+    assert_eq!(text_lines(folded, 40, false), ["If I am ill?", "", "Write soon.", "", "Last"]);
+    assert_eq!(text_lines("a <b>b</b><br>c Vec<T>", 40, false), ["a b", "c Vec<T>"]);
 }
 
 #[test]
-fn code_keeps_its_lines_and_marks_where_they_were_cut() {
-    assert_eq!(words("```\nif  a {\n\n    b1234567\n```", 12, false), ["  if  a {", "  ", "      b12345", "↳ 67"]);
-    assert_eq!(words("    x\n\ty", 12, true), ["  x", "  y"]);
+fn code_block_marks_wrapped_lines() {
+    assert_eq!(text_lines("```\nif  a {\n\n    b1234567\n```", 12, false), ["  if  a {", "  ", "      b12345", "↳ 67"]);
+    assert_eq!(text_lines("    x\n\ty", 12, true), ["  x", "  y"]);
 }
 
 #[test]
-fn tables_fit_are_narrowed_or_become_lines() {
+fn table_layout_adapts_to_width() {
     let table = "| n | what it is |\n|--:|:--:|\n| 1 | a leader of all |\n| 12 | *x* |";
     assert_eq!(
-        words(table, 40, false).iter().map(|row| row.trim_end()).collect::<Vec<_>>(),
+        text_lines(table, 40, false).iter().map(|row| row.trim_end()).collect::<Vec<_>>(),
         [" n    what it is", "──  ───────────────", " 1  a leader of all", "12         x"]
     );
     assert_eq!(
-        words(table, 14, false).iter().map(|row| row.trim_end()).collect::<Vec<_>>(),
+        text_lines(table, 14, false).iter().map(|row| row.trim_end()).collect::<Vec<_>>(),
         [" n  what it is", "──  ──────────", " 1   a leader", "      of all", "12      x"]
     );
     assert_eq!(
-        words(table, 9, false),
+        text_lines(table, 9, false),
         ["n: 1", "what it i", "  a", "  leader", "  of all", "", "n: 12", "what it i", "  x"]
     );
-    assert_eq!(words(table, 40, true), ["n: 1", "what it is: a leader of all", "", "n: 12", "what it is: x"]);
+    assert_eq!(text_lines(table, 40, true), ["n: 1", "what it is: a leader of all", "", "n: 12", "what it is: x"]);
 }
 
 #[test]
-fn nothing_in_a_document_moves_the_cursor() {
+fn strips_control_characters() {
     let hostile = "# a\u{1b}[2J\n\n`b\u{202e}`\n\n```\nc\u{7}\n```\n\n[d\u{9b}](e\u{1b})\n\n<b\u{1b}>";
-    for line in words(hostile, 40, false) {
+    for line in text_lines(hostile, 40, false) {
         assert_eq!(text::clean(&line), line);
     }
 }
 
 #[test]
-fn a_match_is_found_within_a_cell_and_over_a_break() {
+fn search_finds_wrapped_text_in_table_cell() {
     let mut view = MarkdownView::new(SAMPLE);
     view.act(&FIND);
     view.paste("LITTLE BEHIND the leader");
-    assert!(shown(&view, 60, 14, &dark()).contains("1 of 1"));
+    assert!(render_view(&view, 60, 14, &dark()).contains("1 of 1"));
     press(&mut view, "ctrl-u");
     view.paste("node");
-    assert!(shown(&view, 60, 14, &dark()).contains("1 of 3"));
+    assert!(render_view(&view, 60, 14, &dark()).contains("1 of 3"));
     press(&mut view, "enter");
     view.act(&NEXT_MATCH);
-    let picture = shown(&view, 60, 14, &dark());
-    assert!(picture.contains("2 of 3") && picture.contains("lag in"), "{picture}");
+    let screen = render_view(&view, 60, 14, &dark());
+    assert!(screen.contains("2 of 3") && screen.contains("lag in"), "{screen}");
     view.act(&BACK);
     view.act(&TOP);
-    assert!(shown(&view, 60, 14, &dark()).starts_with("Consensus"));
+    assert!(render_view(&view, 60, 14, &dark()).starts_with("Consensus"));
 }
 
 #[test]
-fn the_end_is_at_the_bottom_of_the_screen() {
+fn scrolling_stops_at_last_row() {
     let mut view = MarkdownView::new(SAMPLE);
-    shown(&view, 80, 10, &dark());
+    render_view(&view, 80, 10, &dark());
     view.act(&BOTTOM);
-    let bottom = shown(&view, 80, 10, &dark());
+    let bottom = render_view(&view, 80, 10, &dark());
     assert_eq!(bottom.lines().nth(9), Some("[1] Three states."), "{bottom}");
     view.act(&DOWN);
-    assert_eq!(shown(&view, 80, 10, &dark()), bottom);
-    assert!(shown(&view, 80, 100, &dark()).starts_with("Consensus"), "it all fits");
+    assert_eq!(render_view(&view, 80, 10, &dark()), bottom);
+    assert!(render_view(&view, 80, 100, &dark()).starts_with("Consensus"), "it all fits");
 }
 
 #[test]
-fn of_a_long_document_only_what_is_near_the_screen_is_laid_out() {
+fn long_document_is_laid_out_lazily() {
     let mut view = MarkdownView::new(&SAMPLE.repeat(800));
-    shown(&view, 80, 24, &dark());
+    render_view(&view, 80, 24, &dark());
     view.act(&BOTTOM);
-    shown(&view, 80, 24, &dark());
+    render_view(&view, 80, 24, &dark());
     assert!(view.reading.laid_out_count() < 60);
 }
 
 #[test]
-fn it_is_drawn_well_at_every_size() {
+fn markdown_matches_snapshots() {
     let mut view = MarkdownView::new(SAMPLE);
-    insta::assert_snapshot!("markdown_80x24", shown(&view, 80, 24, &dark()));
-    insta::assert_snapshot!("markdown_40x12", shown(&view, 40, 12, &dark()));
+    insta::assert_snapshot!("markdown_80x24", render_view(&view, 80, 24, &dark()));
+    insta::assert_snapshot!("markdown_40x12", render_view(&view, 40, 12, &dark()));
     view.act(&FIND);
     view.paste("leader");
-    insta::assert_snapshot!("markdown_whole_80x60", shown(&view, 80, 60, &dark()));
-    insta::assert_snapshot!("markdown_plain", shown(&view, 60, 60, &RenderContext::new(ThemeName::Mono, true)));
+    insta::assert_snapshot!("markdown_whole_80x60", render_view(&view, 80, 60, &dark()));
+    insta::assert_snapshot!("markdown_plain", render_view(&view, 60, 60, &RenderContext::new(ThemeName::Mono, true)));
 }
 
 proptest::proptest! {
@@ -201,7 +201,7 @@ proptest::proptest! {
     }
 
     #[test]
-    fn any_steps_at_any_size_are_survived(
+    fn random_input_never_panics(
         steps in proptest::collection::vec(0_usize..13, 0..30),
         width in 0_u16..300,
         height in 0_u16..100,
@@ -225,16 +225,16 @@ proptest::proptest! {
 }
 
 #[test]
-fn a_message_keeps_its_lines_and_is_markdown_otherwise() {
+fn message_keeps_line_breaks() {
     let text = "First line\nsecond **line**\n\n- an item\n- another";
-    let look = RenderContext::new(ThemeName::Mono, false);
-    let shown: Vec<String> = message(text, 40, &look).iter().map(ToString::to_string).collect();
+    let ctx = RenderContext::new(ThemeName::Mono, false);
+    let shown: Vec<String> = message(text, 40, &ctx).iter().map(ToString::to_string).collect();
     assert_eq!(shown, ["First line", "second line", "", "• an item", "• another"]);
-    assert_eq!(words(text, 40, false)[0], "First line second line");
+    assert_eq!(text_lines(text, 40, false)[0], "First line second line");
 }
 
 #[test]
-fn code_that_is_pasted_into_a_message_keeps_its_indentation() {
+fn message_keeps_code_indentation() {
     let text = "while n != 1:\n    if n % 2 == 0:\n\tn = n // 2\n\n- an item\n  goes on";
     let shown: Vec<String> = message(text, 40, &dark()).iter().map(ToString::to_string).collect();
     assert_eq!(shown, ["while n != 1:", "    if n % 2 == 0:", "    n = n // 2", "", "• an item", "  goes on"]);

@@ -1,4 +1,4 @@
-//! Styled text before it has a width: runs of ink over a text, and the rows a width makes of it.
+//! Styled text. A `Run` styles a byte range of a text, and a `Row` lists the ranges shown on one screen row.
 
 use std::ops::Range;
 
@@ -7,44 +7,44 @@ use ratatui::text::{Line, Span};
 
 use crate::render_context::RenderContext;
 
-/// The meaning of a piece of text, for the theme.
+/// The role of a piece of text. The theme maps each role to a style.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Tone {
-    /// Plain.
+    /// Normal text.
     #[default]
     Text,
-    /// Beside the text: marks, targets of links, notes.
+    /// Secondary text, such as markers, link targets and notes.
     Dim,
     /// A heading.
     Title,
-    /// A heading of the first level.
+    /// A top-level heading.
     Accent,
-    /// Code within a sentence.
+    /// Inline code.
     Code,
-    /// Something is wrong.
+    /// An error message.
     Bad,
 }
 
-/// The style of a piece of text.
+/// A theme-independent text style.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Ink {
-    /// Its meaning.
+pub struct TextStyle {
+    /// The role of the text, which selects the theme's style.
     pub tone: Tone,
-    /// Bold, italic, struck out, underlined: as the text asks.
+    /// Extra formatting from the markup: bold, italic, strikethrough or underline.
     pub modifier: Modifier,
 }
 
-impl Ink {
-    /// Beside the text.
+impl TextStyle {
+    /// The style for secondary text.
     pub const DIM: Self = Self::of(Tone::Dim);
 
-    /// A tone without modifiers.
+    /// Creates a style with the given tone and no modifiers.
     pub const fn of(tone: Tone) -> Self {
         Self { tone, modifier: Modifier::empty() }
     }
 
-    fn style(self, look: &RenderContext) -> Style {
-        let theme = &look.theme;
+    fn resolve(self, ctx: &RenderContext) -> Style {
+        let theme = &ctx.theme;
         let style = match self.tone {
             Tone::Text => theme.text,
             Tone::Dim => theme.dim,
@@ -57,22 +57,22 @@ impl Ink {
     }
 }
 
-/// Ink over a part of a text.
+/// A styled range of a text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Run {
-    /// Which part, in bytes.
+    /// The byte range in the text.
     pub range: Range<usize>,
-    /// Its ink.
-    pub ink: Ink,
+    /// The style to apply to the range.
+    pub style: TextStyle,
 }
 
 /// A part of a row.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Piece {
-    /// Of the text, in bytes.
+    /// A byte range of the source text.
     Text(Range<usize>),
-    /// Not of the text: indents, marks, notes. No search finds it.
-    Fill(String, Ink),
+    /// Added text, such as an indent, a marker or a note. Searches ignore it.
+    Decoration(String, TextStyle),
 }
 
 /// One row on the screen.
@@ -80,71 +80,71 @@ pub enum Piece {
 pub struct Row(pub Vec<Piece>);
 
 impl Row {
-    /// A row that is not of the text.
-    pub fn note(words: impl Into<String>, tone: Tone) -> Self {
-        Self(vec![Piece::Fill(words.into(), Ink::of(tone))])
+    /// Creates a row that shows a note instead of source text.
+    pub fn note(content: impl Into<String>, tone: Tone) -> Self {
+        Self(vec![Piece::Decoration(content.into(), TextStyle::of(tone))])
     }
 
-    /// Returns where its text begins; none when it shows none.
+    /// Returns the offset of the first source byte in this row, or `None` if the row has no source text.
     pub fn start(&self) -> Option<usize> {
-        self.texts().map(|range| range.start).min()
+        self.text_ranges().map(|range| range.start).min()
     }
 
-    fn texts(&self) -> impl Iterator<Item = &Range<usize>> {
+    fn text_ranges(&self) -> impl Iterator<Item = &Range<usize>> {
         self.0.iter().filter_map(|piece| match piece {
             Piece::Text(range) => Some(range),
-            Piece::Fill(..) => None,
+            Piece::Decoration(..) => None,
         })
     }
 
-    /// The line to draw. `found`: matches that may touch it, in order.
-    pub fn line(&self, text: &str, runs: &[Run], found: &[Found], look: &RenderContext) -> Line<'static> {
+    /// Renders the row as a styled line. `highlights` must be sorted, and may include matches outside this row.
+    pub fn line(&self, text: &str, runs: &[Run], highlights: &[Highlight], ctx: &RenderContext) -> Line<'static> {
         let mut spans = Vec::new();
         for piece in &self.0 {
             match piece {
-                Piece::Fill(words, ink) => spans.push(Span::styled(words.clone(), ink.style(look))),
-                Piece::Text(range) => paint(text, range.clone(), runs, found, look, &mut spans),
+                Piece::Decoration(content, style) => spans.push(Span::styled(content.clone(), style.resolve(ctx))),
+                Piece::Text(range) => push_spans(text, range.clone(), runs, highlights, ctx, &mut spans),
             }
         }
         Line::from(spans)
     }
 }
 
-/// The row of a section that shows a place of its text.
+/// Returns the index of the row that shows the byte at `offset`.
 pub fn row_of(rows: &[Row], offset: usize) -> usize {
-    let shows = |row: &Row| row.texts().any(|range| range.contains(&offset));
-    // A character swallowed by a line break is in no row; the row before it counts.
+    let shows = |row: &Row| row.text_ranges().any(|range| range.contains(&offset));
+    // Whitespace at a line break isn't in any row, so fall back to the preceding row.
     let before = || rows.iter().rposition(|row| row.start().is_some_and(|start| start <= offset));
     rows.iter().position(shows).or_else(before).unwrap_or(0)
 }
 
-/// A match to be shown.
+/// A search match to highlight.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Found {
-    /// The bytes of its section.
+pub struct Highlight {
+    /// The byte range in the section's text.
     pub range: Range<usize>,
-    /// The one the person went to.
+    /// True for the currently selected match.
     pub current: bool,
 }
 
-/// Cuts a part of the text where ink or a match begins or ends.
-fn paint(
+/// Appends a range of `text` to `spans`, starting a new span wherever the style or highlight changes.
+fn push_spans(
     text: &str,
     range: Range<usize>,
     runs: &[Run],
-    found: &[Found],
-    look: &RenderContext,
+    highlights: &[Highlight],
+    ctx: &RenderContext,
     spans: &mut Vec<Span<'static>>,
 ) {
     let mut at = range.start;
     while at < range.end {
         let run = runs.get(runs.partition_point(|run| run.range.end <= at));
-        let hit = found.get(found.partition_point(|found| found.range.end <= at));
-        let mut style = Ink::default().style(look);
+        let hit = highlights.get(highlights.partition_point(|highlight| highlight.range.end <= at));
+        let mut style = TextStyle::default().resolve(ctx);
         let mut end = range.end;
         if let Some(run) = run {
             if run.range.start <= at {
-                style = run.ink.style(look);
+                style = run.style.resolve(ctx);
                 end = end.min(run.range.end);
             } else {
                 end = end.min(run.range.start);
@@ -152,7 +152,7 @@ fn paint(
         }
         if let Some(hit) = hit {
             if hit.range.start <= at {
-                style = style.patch(look.theme.found);
+                style = style.patch(ctx.theme.search_match);
                 if hit.current {
                     style = style.add_modifier(Modifier::BOLD | Modifier::UNDERLINED);
                 }

@@ -1,5 +1,5 @@
-//! The shared base of the reader and the Markdown view: a long text in sections, of which only those near the screen
-//! are laid out, with scrolling and search.
+//! Scrolling and search, shared by the page reader and the Markdown view. A long text is split into sections, and only
+//! the sections near the screen are laid out.
 
 pub mod find;
 pub mod flow;
@@ -18,85 +18,86 @@ use ratatui::text::Line;
 use super::line::LineInput;
 use super::{Outcome, Part as _};
 use crate::action::{
-    Action, BACK, BOTTOM, DOWN, FIND, NEXT_MATCH, PAGE_DOWN, PAGE_UP, PREVIOUS_MATCH, READ_BACK, READ_ON, TOP, UP,
+    Action, BACK, BOTTOM, DOWN, FIND, NEXT_MATCH, PAGE_DOWN, PAGE_UP, PREVIOUS_MATCH, READER_PAGE_DOWN, READER_PAGE_UP,
+    TOP, UP,
 };
 use crate::render_context::Canvas;
 use crate::text;
 use find::Query;
-use ink::{Found, Row, Run};
+use ink::{Highlight, Row, Run};
 
-/// A text in sections: pages, paragraphs.
+/// A text that is split into sections, such as pages or paragraphs.
 pub trait Source {
-    /// Returns how many there are.
-    fn sections(&self) -> usize;
-    /// Those that can be searched, in order.
+    /// Returns the number of sections.
+    fn section_count(&self) -> usize;
+    /// Returns the indexes of the searchable sections, in order.
     fn searchable(&self) -> impl Iterator<Item = usize>;
-    /// The text of one, clean; empty where it is not known.
+    /// Returns a section's cleaned text, or an empty string if the section isn't loaded.
     fn text(&self, section: usize) -> &str;
-    /// Its ink, in order, without overlap.
+    /// Returns a section's styled ranges, in order and without overlaps.
     fn runs(&self, section: usize) -> &[Run];
-    /// Its rows in so many columns: at least one.
+    /// Lays out a section for the given width. Must return at least one row.
     fn rows(&self, section: usize, width: usize, plain: bool) -> Vec<Row>;
 }
 
-/// A row of a section.
+/// Identifies a laid-out row within the text.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct RowPosition {
     section: usize,
-    /// Beyond its last row stands for the last.
+    /// The row within the section. A value past the end means the last row.
     row: usize,
 }
 
-/// The last drawn area; before the first frame, the size of most terminals.
+/// The size and mode used for layout, taken from the last frame. Before the first frame, the size is 80x24.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Shape {
+struct Viewport {
     width: usize,
     height: usize,
     plain: bool,
 }
 
-/// A match in the whole text.
+/// A search match: a byte range within a section.
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Match {
     section: usize,
     range: Range<usize>,
 }
 
-/// The range in which the text can be scrolled.
+/// How far down the text can be scrolled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum End {
-    /// Until its last row is at the bottom.
+pub enum ScrollLimit {
+    /// Scrolling stops when the last row reaches the bottom of the screen.
     LastRow,
-    /// Until its last section is seen from its beginning, whatever is free below.
+    /// The last section can scroll up to the top of the screen, even if that leaves blank rows below it.
     LastSection,
 }
 
-/// A person's position in a text, and their search. The text itself is given to each call.
-pub struct Reading {
-    end: End,
-    place: Cell<RowPosition>,
-    shape: Cell<Shape>,
+/// The scroll position and search state for a text. The text is not stored here, but passed to each method.
+pub struct ReadingState {
+    scroll_limit: ScrollLimit,
+    position: Cell<RowPosition>,
+    viewport: Cell<Viewport>,
     laid_out: RefCell<HashMap<usize, Rc<[Row]>>>,
     query: LineInput,
-    /// The previous search.
-    last: String,
+    /// The previous search query.
+    last_query: String,
     typing: bool,
-    /// The position at which the search began, to return to.
+    /// The scroll position when the search started. Restored if the search is cancelled.
     origin: RowPosition,
     matches: Vec<Match>,
     current: Option<usize>,
 }
 
-impl Reading {
-    /// At the beginning.
-    pub fn new(end: End) -> Self {
+impl ReadingState {
+    /// Creates a state at the top of the text, with no search.
+    pub fn new(scroll_limit: ScrollLimit) -> Self {
         Self {
-            end,
-            place: Cell::default(),
-            shape: Cell::new(Shape { width: 80, height: 24, plain: false }),
+            scroll_limit,
+            position: Cell::default(),
+            viewport: Cell::new(Viewport { width: 80, height: 24, plain: false }),
             laid_out: RefCell::default(),
             query: LineInput::default(),
-            last: String::new(),
+            last_query: String::new(),
             typing: false,
             origin: RowPosition::default(),
             matches: Vec::new(),
@@ -104,7 +105,7 @@ impl Reading {
         }
     }
 
-    /// Returns how many sections are laid out now.
+    /// Returns the number of sections in the layout cache.
     #[cfg(test)]
     pub fn laid_out_count(&self) -> usize {
         self.laid_out.borrow().len()
@@ -114,8 +115,8 @@ impl Reading {
         if let Some(rows) = self.laid_out.borrow().get(&section) {
             return Rc::clone(rows);
         }
-        let shape = self.shape.get();
-        let rows: Rc<[Row]> = source.rows(section, shape.width, shape.plain).into();
+        let viewport = self.viewport.get();
+        let rows: Rc<[Row]> = source.rows(section, viewport.width, viewport.plain).into();
         self.laid_out.borrow_mut().insert(section, Rc::clone(&rows));
         rows
     }
@@ -124,104 +125,104 @@ impl Reading {
         RowPosition { section, row: self.rows(source, section).len().saturating_sub(1) }
     }
 
-    /// Further down by so many rows, at most to the last one.
-    fn forward(&self, source: &impl Source, mut place: RowPosition, mut count: usize) -> RowPosition {
+    /// Returns the position `count` rows further down, stopping at the last row of the text.
+    fn forward(&self, source: &impl Source, mut position: RowPosition, mut count: usize) -> RowPosition {
         loop {
-            let last = self.last_row(source, place.section).row;
-            if place.row + count <= last {
-                return RowPosition { row: place.row + count, ..place };
+            let last = self.last_row(source, position.section).row;
+            if position.row + count <= last {
+                return RowPosition { row: position.row + count, ..position };
             }
-            if place.section + 1 >= source.sections() {
-                return RowPosition { row: last, ..place };
+            if position.section + 1 >= source.section_count() {
+                return RowPosition { row: last, ..position };
             }
-            count -= last + 1 - place.row;
-            place = RowPosition { section: place.section + 1, row: 0 };
+            count -= last + 1 - position.row;
+            position = RowPosition { section: position.section + 1, row: 0 };
         }
     }
 
-    fn back(&self, source: &impl Source, mut place: RowPosition, mut count: usize) -> RowPosition {
-        while place.row < count {
-            if place.section == 0 {
+    fn back(&self, source: &impl Source, mut position: RowPosition, mut count: usize) -> RowPosition {
+        while position.row < count {
+            if position.section == 0 {
                 return RowPosition::default();
             }
-            count -= place.row + 1;
-            place = self.last_row(source, place.section - 1);
+            count -= position.row + 1;
+            position = self.last_row(source, position.section - 1);
         }
-        RowPosition { row: place.row - count, ..place }
+        RowPosition { row: position.row - count, ..position }
     }
 
-    /// The row at the top of the screen: where the person went, as far as the text allows.
+    /// Returns the row at the top of the screen, which is the scroll position clamped to the scroll limit.
     fn top(&self, source: &impl Source) -> RowPosition {
-        let Some(last_section) = source.sections().checked_sub(1) else {
+        let Some(last_section) = source.section_count().checked_sub(1) else {
             return RowPosition::default();
         };
-        let place = self.place.get();
-        let place = RowPosition { section: place.section.min(last_section), ..place };
-        let place = place.min(self.last_row(source, place.section));
-        let height = self.shape.get().height.max(1);
-        let limit = match self.end {
-            End::LastSection if place.section < last_section => return place,
-            End::LastSection => {
+        let position = self.position.get();
+        let position = RowPosition { section: position.section.min(last_section), ..position };
+        let position = position.min(self.last_row(source, position.section));
+        let height = self.viewport.get().height.max(1);
+        let limit = match self.scroll_limit {
+            ScrollLimit::LastSection if position.section < last_section => return position,
+            ScrollLimit::LastSection => {
                 let rows = self.rows(source, last_section).len();
                 RowPosition { section: last_section, row: rows.saturating_sub(height) }
             }
-            End::LastRow => self.back(source, self.last_row(source, last_section), height - 1),
+            ScrollLimit::LastRow => self.back(source, self.last_row(source, last_section), height - 1),
         };
-        place.min(limit)
+        position.min(limit)
     }
 
-    /// The section at the top of the screen.
-    pub fn section(&self, source: &impl Source) -> usize {
+    /// Returns the index of the section at the top of the screen.
+    pub fn top_section(&self, source: &impl Source) -> usize {
         self.top(source).section
     }
 
-    /// The section at the bottom of the screen.
-    pub fn last_section(&self, source: &impl Source) -> usize {
-        if source.sections() == 0 {
+    /// Returns the index of the section at the bottom of the screen.
+    pub fn bottom_section(&self, source: &impl Source) -> usize {
+        if source.section_count() == 0 {
             return 0;
         }
-        self.forward(source, self.top(source), self.shape.get().height.saturating_sub(1)).section
+        self.forward(source, self.top(source), self.viewport.get().height.saturating_sub(1)).section
     }
 
-    /// Goes to the beginning of a section.
+    /// Scrolls to the start of a section.
     pub fn go_to(&mut self, section: usize) {
-        self.place.set(RowPosition { section, row: 0 });
+        self.position.set(RowPosition { section, row: 0 });
     }
 
     fn move_by(&mut self, source: &impl Source, rows: isize) {
-        if source.sections() == 0 {
+        if source.section_count() == 0 {
             return;
         }
         let top = self.top(source);
         let count = rows.unsigned_abs();
-        let place = if rows < 0 { self.back(source, top, count) } else { self.forward(source, top, count) };
-        self.place.set(place);
+        let position = if rows < 0 { self.back(source, top, count) } else { self.forward(source, top, count) };
+        self.position.set(position);
     }
 
-    /// An action of the group `READER`; Esc ends a search.
+    /// Handles an action of the `READER` group. Esc ends a search. Returns false if the action wasn't handled.
     pub fn act(&mut self, action: &Action, source: &impl Source) -> bool {
-        let page = isize::try_from(self.shape.get().height.max(2) - 1).unwrap_or(1);
+        let page = isize::try_from(self.viewport.get().height.max(2) - 1).unwrap_or(1);
         match *action {
             DOWN => self.move_by(source, 1),
             UP => self.move_by(source, -1),
-            PAGE_DOWN | READ_ON => self.move_by(source, page),
-            PAGE_UP | READ_BACK => self.move_by(source, -page),
+            PAGE_DOWN | READER_PAGE_DOWN => self.move_by(source, page),
+            PAGE_UP | READER_PAGE_UP => self.move_by(source, -page),
             TOP => self.go_to(0),
-            BOTTOM => self.place.set(RowPosition { section: usize::MAX, row: usize::MAX }),
+            BOTTOM => self.position.set(RowPosition { section: usize::MAX, row: usize::MAX }),
             FIND => {
                 if !self.typing {
-                    // A new search begins empty; Enter then looks for the last one again.
-                    self.last = self.query.text().to_owned();
+                    // Start with an empty query. Pressing Enter on it repeats the previous search.
+                    self.last_query = self.query.text().to_owned();
                     self.query.set("");
                 }
                 self.typing = true;
                 self.origin = self.top(source);
             }
-            NEXT_MATCH => self.step(source, true),
-            PREVIOUS_MATCH => self.step(source, false),
-            BACK if self.typing || self.is_finding() => {
+            NEXT_MATCH => self.cycle_match(source, true),
+            PREVIOUS_MATCH => self.cycle_match(source, false),
+            BACK if self.typing || self.has_query() => {
                 if self.typing {
-                    self.place.set(self.origin);
+                    self.position.set(self.origin);
                 }
                 self.typing = false;
                 self.query.set("");
@@ -232,17 +233,17 @@ impl Reading {
         true
     }
 
-    /// Returns whether a search is being typed.
+    /// Returns true while the user is typing a search query.
     pub fn text_focus(&self) -> bool {
         self.typing
     }
 
-    /// Returns whether something is looked for.
-    pub fn is_finding(&self) -> bool {
+    /// Returns true if the search query is not empty.
+    pub fn has_query(&self) -> bool {
         !self.query.text().is_empty()
     }
 
-    /// A key for the search. Enter keeps it and gives the keyboard back to the text.
+    /// Edits the search query. Enter confirms the query and returns the focus to the text.
     pub fn key(&mut self, key: KeyEvent, source: &impl Source) -> Outcome {
         if !self.typing {
             return Outcome::Ignored;
@@ -251,26 +252,26 @@ impl Reading {
             Outcome::Chosen => {
                 self.typing = false;
                 if self.query.text().is_empty() {
-                    self.query.set(&std::mem::take(&mut self.last));
-                    self.typed(source);
+                    self.query.set(&std::mem::take(&mut self.last_query));
+                    self.query_changed(source);
                 }
             }
             Outcome::Left => drop(self.act(&BACK, source)),
-            Outcome::Changed => self.typed(source),
+            Outcome::Changed => self.query_changed(source),
             Outcome::Ignored => return Outcome::Ignored,
         }
         Outcome::Changed
     }
 
-    /// A paste into the search.
+    /// Pastes into the search query, if the user is typing one.
     pub fn paste(&mut self, pasted: &str, source: &impl Source) {
         if self.typing {
             self.query.paste(pasted);
-            self.typed(source);
+            self.query_changed(source);
         }
     }
 
-    /// The wheel moves.
+    /// Scrolls with the mouse wheel.
     pub fn mouse(&mut self, event: MouseEvent, source: &impl Source) -> Outcome {
         match event.kind {
             MouseEventKind::ScrollDown => self.move_by(source, 3),
@@ -280,11 +281,11 @@ impl Reading {
         Outcome::Changed
     }
 
-    /// Searches again, and shows the first match after the position at which the search began.
-    fn typed(&mut self, source: &impl Source) {
+    /// Reruns the search and jumps to the first match after the position where the search started.
+    fn query_changed(&mut self, source: &impl Source) {
         self.search(source);
-        self.place.set(self.origin);
-        self.step_from(source, self.origin);
+        self.position.set(self.origin);
+        self.go_to_match_from(source, self.origin);
     }
 
     fn search(&mut self, source: &impl Source) {
@@ -297,7 +298,7 @@ impl Reading {
         self.current = None;
     }
 
-    /// A section has another text now.
+    /// Updates the layout and the search matches after a section's text has changed.
     pub fn section_changed(&mut self, source: &impl Source, section: usize) {
         self.laid_out.borrow_mut().remove(&section);
         let start = self.matches.partition_point(|found| found.section < section);
@@ -312,7 +313,7 @@ impl Reading {
         };
     }
 
-    /// The text is another one: what is looked for stays, the place is its beginning.
+    /// Scrolls to the top after the whole text was replaced. Keeps the search query and reruns it.
     pub fn restart(&mut self, source: &impl Source) {
         self.laid_out.borrow_mut().clear();
         self.go_to(0);
@@ -320,30 +321,30 @@ impl Reading {
         self.search(source);
     }
 
-    /// Forgets how sections were laid out, whose neighbours changed.
-    pub fn forget_rows(&mut self) {
+    /// Clears the layout cache. Call this when a change affects the layout of other sections.
+    pub fn invalidate_layout(&mut self) {
         self.laid_out.borrow_mut().clear();
     }
 
-    /// The first match from a row on, or else the first of all.
-    fn step_from(&mut self, source: &impl Source, place: RowPosition) {
-        let from = self.matches.partition_point(|found| found.section < place.section);
+    /// Jumps to the first match at or after `position`, wrapping around to the start of the text.
+    fn go_to_match_from(&mut self, source: &impl Source, position: RowPosition) {
+        let from = self.matches.partition_point(|found| found.section < position.section);
         let is_above = |found: &Match| {
-            found.section == place.section
-                && ink::row_of(&self.rows(source, found.section), found.range.start) < place.row
+            found.section == position.section
+                && ink::row_of(&self.rows(source, found.section), found.range.start) < position.row
         };
         let at = from + self.matches[from..].partition_point(is_above);
         let wrapped = if at < self.matches.len() { at } else { 0 };
         self.go_to_match(source, wrapped);
     }
 
-    /// The next match, or the one before; after the last comes the first.
-    fn step(&mut self, source: &impl Source, next: bool) {
+    /// Jumps to the next or previous match, wrapping around at the ends.
+    fn cycle_match(&mut self, source: &impl Source, next: bool) {
         let count = self.matches.len();
         match self.current {
             _ if count == 0 => {}
             Some(at) => self.go_to_match(source, (at + if next { 1 } else { count - 1 }) % count),
-            None if next => self.step_from(source, self.top(source)),
+            None if next => self.go_to_match_from(source, self.top(source)),
             None => {
                 let top = self.top(source);
                 let before = self.matches.partition_point(|found| found.section < top.section);
@@ -358,16 +359,16 @@ impl Reading {
         };
         self.current = Some(at);
         let section = found.section;
-        let place = RowPosition { section, row: ink::row_of(&self.rows(source, section), found.range.start) };
+        let position = RowPosition { section, row: ink::row_of(&self.rows(source, section), found.range.start) };
         let top = self.top(source);
-        let height = self.shape.get().height.max(1);
-        if place < top || place > self.forward(source, top, height - 1) {
-            self.place.set(self.back(source, place, height / 3));
+        let height = self.viewport.get().height.max(1);
+        if position < top || position > self.forward(source, top, height - 1) {
+            self.position.set(self.back(source, position, height / 3));
         }
     }
 
-    /// The number of matches in words: `2 of 7`.
-    fn count_words(&self) -> String {
+    /// Formats the match counter, e.g. `2 of 7`.
+    fn match_count_label(&self) -> String {
         match (self.current, self.matches.len()) {
             (_, 0) => "not found".into(),
             (Some(at), count) => format!("{} of {count}", at + 1),
@@ -375,68 +376,70 @@ impl Reading {
         }
     }
 
-    /// Draws it. `so_far` follows the number of matches where not all of the text could be searched.
-    pub fn view(&self, source: &impl Source, area: Rect, canvas: &mut Canvas<'_>, focused: bool, so_far: &str) {
+    /// Draws the text and the search bar. `count_suffix` is appended to the match counter, to show that only part of
+    /// the text was searched.
+    pub fn view(&self, source: &impl Source, area: Rect, canvas: &mut Canvas<'_>, focused: bool, count_suffix: &str) {
         let area = area.intersection(canvas.buf.area);
-        let find_rows = u16::from(self.typing || self.is_finding()).min(area.height);
-        if find_rows > 0 {
-            let line = Rect { y: area.bottom() - find_rows, height: find_rows, ..area };
-            self.view_find(line, canvas, focused, so_far);
+        let search_rows = u16::from(self.typing || self.has_query()).min(area.height);
+        if search_rows > 0 {
+            let line = Rect { y: area.bottom() - search_rows, height: search_rows, ..area };
+            self.view_search_bar(line, canvas, focused, count_suffix);
         }
-        let body = Rect { height: area.height - find_rows, ..area };
-        if body.is_empty() || source.sections() == 0 {
+        let body = Rect { height: area.height - search_rows, ..area };
+        if body.is_empty() || source.section_count() == 0 {
             return;
         }
-        self.reshape(source, body, canvas.look.plain);
+        self.resize(source, body, canvas.ctx.plain);
         let top = self.top(source);
-        let mut place = top;
-        let mut found = self.found_in(place.section);
+        let mut position = top;
+        let mut highlights = self.highlights_in(position.section);
         for at in body.rows() {
-            let rows = self.rows(source, place.section);
-            if let Some(row) = rows.get(place.row) {
-                let (text, runs) = (source.text(place.section), source.runs(place.section));
-                canvas.line(at, row.line(text, runs, &found, canvas.look));
+            let rows = self.rows(source, position.section);
+            if let Some(row) = rows.get(position.row) {
+                let (text, runs) = (source.text(position.section), source.runs(position.section));
+                canvas.line(at, row.line(text, runs, &highlights, canvas.ctx));
             }
-            place.row += 1;
-            if place.row >= rows.len() {
-                place = RowPosition { section: place.section + 1, row: 0 };
-                if place.section >= source.sections() {
+            position.row += 1;
+            if position.row >= rows.len() {
+                position = RowPosition { section: position.section + 1, row: 0 };
+                if position.section >= source.section_count() {
                     break;
                 }
-                found = self.found_in(place.section);
+                highlights = self.highlights_in(position.section);
             }
         }
-        canvas.more(body, top != RowPosition::default(), place.section < source.sections());
+        canvas.scroll_markers(body, top != RowPosition::default(), position.section < source.section_count());
     }
 
-    fn found_in(&self, section: usize) -> Vec<Found> {
+    fn highlights_in(&self, section: usize) -> Vec<Highlight> {
         let start = self.matches.partition_point(|found| found.section < section);
         let matches = self.matches.iter().enumerate().skip(start);
         let here = matches.take_while(|(_, found)| found.section == section);
-        here.map(|(at, found)| Found { range: found.range.clone(), current: self.current == Some(at) }).collect()
+        here.map(|(at, found)| Highlight { range: found.range.clone(), current: self.current == Some(at) }).collect()
     }
 
-    fn view_find(&self, area: Rect, canvas: &mut Canvas<'_>, focused: bool, so_far: &str) {
-        let count = if self.is_finding() { format!(" {}{so_far}", self.count_words()) } else { String::new() };
+    fn view_search_bar(&self, area: Rect, canvas: &mut Canvas<'_>, focused: bool, count_suffix: &str) {
+        let count =
+            if self.has_query() { format!(" {}{count_suffix}", self.match_count_label()) } else { String::new() };
         let width = u16::try_from(text::width(&count)).unwrap_or(u16::MAX).min(area.width / 2);
         let line = Rect { width: area.width - width, ..area };
         self.query.view("/", line, canvas, focused && self.typing);
-        canvas.line(Rect { x: line.right(), width, ..area }, Line::styled(count, canvas.look.theme.dim));
+        canvas.line(Rect { x: line.right(), width, ..area }, Line::styled(count, canvas.ctx.theme.dim));
     }
 
-    /// Takes on another width: what was at the top stays there.
-    fn reshape(&self, source: &impl Source, body: Rect, plain: bool) {
-        let shape = Shape { width: body.width.into(), height: body.height.into(), plain };
-        let before = self.shape.replace(shape);
-        if (before.width, before.plain) == (shape.width, shape.plain) {
+    /// Updates the viewport. If the text must be rewrapped, keeps the same text at the top of the screen.
+    fn resize(&self, source: &impl Source, body: Rect, plain: bool) {
+        let viewport = Viewport { width: body.width.into(), height: body.height.into(), plain };
+        let before = self.viewport.replace(viewport);
+        if (before.width, before.plain) == (viewport.width, viewport.plain) {
             return;
         }
-        let place = self.place.get();
+        let position = self.position.get();
         let laid_out = std::mem::take(&mut *self.laid_out.borrow_mut());
-        let start = laid_out.get(&place.section).and_then(|rows| rows.get(place.row)).and_then(Row::start);
+        let start = laid_out.get(&position.section).and_then(|rows| rows.get(position.row)).and_then(Row::start);
         if let Some(start) = start {
-            let row = ink::row_of(&self.rows(source, place.section), start);
-            self.place.set(RowPosition { row, ..place });
+            let row = ink::row_of(&self.rows(source, position.section), start);
+            self.position.set(RowPosition { row, ..position });
         }
     }
 }

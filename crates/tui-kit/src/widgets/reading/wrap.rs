@@ -1,4 +1,4 @@
-//! The line breaks of a text, as byte ranges. Styles and matches can be laid over them afterwards.
+//! Wraps text into lines. The lines are byte ranges, so styles and search highlights can be applied afterwards.
 
 use std::ops::Range;
 
@@ -8,11 +8,12 @@ use unicode_segmentation::UnicodeSegmentation;
 
 use crate::text;
 
-/// The lines of a text in a room of so many columns, broken at spaces where there are some, and between the characters of
-/// scripts that write without spaces. The spaces a break stands for are in no line. A newline ends a line; tabs are taken to
-/// be spaces already.
-pub fn ranges(text: &str, room: usize) -> Vec<Range<usize>> {
-    let widths = [room.max(1)];
+/// Word-wraps `text` to `max_width` columns, and returns the byte range of each line.
+///
+/// Lines break at newlines, at spaces, and between characters in scripts without spaces, such as Chinese. Spaces at a
+/// break are dropped. The caller must have replaced tabs with spaces.
+pub fn ranges(text: &str, max_width: usize) -> Vec<Range<usize>> {
+    let widths = [max_width.max(1)];
     let mut ranges = Vec::new();
     let mut start = 0;
     for paragraph in text.split('\n') {
@@ -32,15 +33,15 @@ pub fn ranges(text: &str, room: usize) -> Vec<Range<usize>> {
     ranges
 }
 
-/// The lines of a text that is cut only where it is full: code, whose spaces mean something. With each, whether it goes on
-/// a line that was cut.
-pub fn cut(text: &str, room: usize) -> Vec<(Range<usize>, bool)> {
+/// Wraps code by breaking a line only when it is full, which preserves all spaces. Returns each line's byte range, and
+/// whether it continues the previous line.
+pub fn hard_wrap(text: &str, max_width: usize) -> Vec<(Range<usize>, bool)> {
     let mut lines = Vec::new();
     let mut start = 0;
-    for whole in text.split('\n') {
-        let parts = cut_line(whole, room.max(1)).into_iter();
+    for source_line in text.split('\n') {
+        let parts = cut_line(source_line, max_width.max(1)).into_iter();
         lines.extend(parts.map(|part| (start + part.start..start + part.end, part.start > 0)));
-        start += whole.len() + 1;
+        start += source_line.len() + 1;
     }
     lines
 }
@@ -51,12 +52,12 @@ fn pieces(paragraph: &str, width: usize) -> Vec<Word<'_>> {
     for Word { word, whitespace, .. } in WordSeparator::AsciiSpace.find_words(paragraph) {
         let (mut start, mut before) = (0, "");
         if !word.is_ascii() {
-            for (offset, letter) in word.grapheme_indices(true) {
-                if may_break(before, letter) {
+            for (offset, grapheme) in word.grapheme_indices(true) {
+                if may_break(before, grapheme) {
                     push_piece(&mut pieces, &word[start..offset], "", width);
                     start = offset;
                 }
-                before = letter;
+                before = grapheme;
             }
         }
         push_piece(&mut pieces, &word[start..], whitespace, width);
@@ -97,12 +98,12 @@ fn cut_line(line: &str, width: usize) -> Vec<Range<usize>> {
     parts
 }
 
-/// Returns whether a line may end between two characters of a word: beside a wide one, unless a bracket or a stop would
-/// be torn from what it belongs to.
+/// Returns true if a line may break between two characters of a word. Breaks are allowed next to a wide character, but
+/// not after an opening bracket or before closing punctuation.
 fn may_break(before: &str, after: &str) -> bool {
     const CLOSING: &str = "、。，．・：；！？）」』】〉》〕｝,.!?:;)]}";
     const OPENING: &str = "（「『【〈《〔｛([{";
-    let is_wide = |letter: &str| text::width(letter) > 1;
+    let is_wide = |grapheme: &str| text::width(grapheme) > 1;
     !before.is_empty() && (is_wide(before) || is_wide(after)) && !CLOSING.contains(after) && !OPENING.contains(before)
 }
 
@@ -110,12 +111,12 @@ fn may_break(before: &str, after: &str) -> bool {
 mod tests {
     use super::*;
 
-    fn lines(text: &str, room: usize) -> Vec<&str> {
-        ranges(text, room).into_iter().map(|range| &text[range]).collect()
+    fn lines(text: &str, max_width: usize) -> Vec<&str> {
+        ranges(text, max_width).into_iter().map(|range| &text[range]).collect()
     }
 
     #[test]
-    fn lines_break_at_spaces_and_words_that_are_too_long_are_cut() {
+    fn wraps_at_spaces_and_splits_long_words() {
         assert_eq!(lines("one two three", 7), ["one two", "three"]);
         assert_eq!(lines("abcdefghij kl", 4), ["abcd", "efgh", "ij", "kl"]);
         assert_eq!(lines("call f(x), then", 9), ["call", "f(x),", "then"]);
@@ -124,24 +125,25 @@ mod tests {
     }
 
     #[test]
-    fn scripts_without_spaces_break_between_characters_but_not_before_a_stop() {
+    fn cjk_text_never_breaks_before_punctuation() {
         assert_eq!(lines("see 漢字漢字", 8), ["see 漢字", "漢字"]);
         assert_eq!(lines("漢字。漢", 4), ["漢", "字。", "漢"]);
         assert_eq!(lines("漢", 1), ["漢"]);
     }
 
     #[test]
-    fn code_is_cut_where_it_is_full_and_keeps_its_spaces() {
+    fn hard_wrap_preserves_spaces() {
         let text = "if  x {\n  y";
-        let lines: Vec<_> = cut(text, 5).into_iter().map(|(range, goes_on)| (&text[range], goes_on)).collect();
+        let lines: Vec<_> =
+            hard_wrap(text, 5).into_iter().map(|(range, is_continuation)| (&text[range], is_continuation)).collect();
         assert_eq!(lines, [("if  x", false), (" {", true), ("  y", false)]);
     }
 
     proptest::proptest! {
         #[test]
-        fn wrapped_lines_fit_and_lose_no_letter(text in "[a-c漢。( \n]{0,60}", room in 2_usize..12) {
-            let lines = lines(&text, room);
-            proptest::prop_assert!(lines.iter().all(|line| text::width(line) <= room), "{lines:?}");
+        fn wrapped_lines_fit_and_keep_all_text(text in "[a-c漢。( \n]{0,60}", max_width in 2_usize..12) {
+            let lines = lines(&text, max_width);
+            proptest::prop_assert!(lines.iter().all(|line| text::width(line) <= max_width), "{lines:?}");
             let letters = |text: &str| text.chars().filter(|c| !c.is_whitespace()).collect::<String>();
             proptest::prop_assert_eq!(letters(&lines.concat()), letters(&text));
         }

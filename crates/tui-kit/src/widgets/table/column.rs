@@ -1,4 +1,4 @@
-//! Columns, and how they share the width.
+//! Table columns, and the algorithm that divides the table's width among them.
 
 use std::cell::Cell;
 use std::cmp::Ordering;
@@ -8,141 +8,159 @@ use ratatui::text::{Line, Span};
 use crate::render_context::RenderContext;
 use crate::text;
 
-/// The width of a column. Space that its rows do not need goes to columns that are cut.
+/// The preferred width of a column. Space that its content doesn't need goes to truncated columns.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Width {
-    /// A fixed number of cells; more only if some are left.
+    /// A fixed width. The column only grows beyond it if there is spare space.
     Fixed(u16),
-    /// A share of the rest, by weight, and at least 8 cells.
+    /// A share of the remaining width, by weight. The default minimum width is 8.
     Fill(u16),
 }
 
-/// The least a filling column gets before others are dropped for it.
-const LEAST_FILL: u16 = 8;
-/// Between two columns.
+/// The default minimum width of a `Fill` column. Other columns are dropped to provide it.
+const MIN_FILL_WIDTH: u16 = 8;
+/// The gap between two columns.
 pub(super) const GAP: u16 = 2;
-/// Before the selected row.
-pub(super) const POINTER: u16 = 2;
+/// The width reserved at the left for the pointer that marks the selected row.
+pub(super) const POINTER_WIDTH: u16 = 2;
 
-type CellOf<R> = Box<dyn Fn(&R, &RenderContext) -> Line<'static>>;
-type Order<R> = Box<dyn Fn(&R, &R) -> Ordering>;
+type CellFn<R> = Box<dyn Fn(&R, &RenderContext) -> Line<'static>>;
+type CompareFn<R> = Box<dyn Fn(&R, &R) -> Ordering>;
 
-/// One column: its heading, its width, what it shows of a row.
+/// A table column, with a title, a width and a function that renders each row's cell.
 pub struct Column<R> {
     pub(super) title: &'static str,
     pub(super) width: Width,
-    pub(super) right: bool,
-    /// The least width of a filling column, before others are left out for it.
-    pub(super) least: u16,
-    /// The order in which columns are left out without room: the highest number first; 0 stays.
+    pub(super) align_right: bool,
+    /// The minimum width of a `Fill` column. Other columns are dropped to provide it.
+    pub(super) min_width: u16,
+    /// If the table is too narrow, columns with higher numbers are dropped first. A column with 0 is never dropped.
     pub(super) drop_order: u8,
-    pub(super) cell: CellOf<R>,
-    pub(super) order: Option<Order<R>>,
-    /// The widest that was drawn of it so far, its heading too: it never shrinks, so that nothing jumps while one scrolls.
+    pub(super) cell: CellFn<R>,
+    pub(super) order: Option<CompareFn<R>>,
+    /// The width of the widest cell drawn so far, including the title. It never shrinks, so that columns don't jump
+    /// while scrolling.
     widest: Cell<u16>,
 }
 
 impl<R> Column<R> {
-    /// A column that stays however narrow the table is. Its cell is cleaned before it is drawn.
+    /// Creates a column that is never dropped by default. Control characters are removed from its cells before drawing.
     pub fn new(
         title: &'static str,
         width: Width,
         cell: impl Fn(&R, &RenderContext) -> Line<'static> + 'static,
     ) -> Self {
-        let widest = Cell::new(cells_of(text::width(title)));
-        Self { title, width, right: false, least: LEAST_FILL, drop_order: 0, cell: Box::new(cell), order: None, widest }
+        let widest = Cell::new(clamp_to_u16(text::width(title)));
+        Self {
+            title,
+            width,
+            align_right: false,
+            min_width: MIN_FILL_WIDTH,
+            drop_order: 0,
+            cell: Box::new(cell),
+            order: None,
+            widest,
+        }
     }
 
-    /// Aligned to the right.
+    /// Aligns the column to the right.
     #[must_use]
     pub fn right(mut self) -> Self {
-        self.right = true;
+        self.align_right = true;
         self
     }
 
-    /// A filling column that gets at least so many cells, as long as there are others that can be left out for it.
+    /// Sets the minimum width of a `Fill` column. It only holds as long as other columns can be dropped to make space.
     #[must_use]
-    pub fn least(mut self, cells: u16) -> Self {
-        self.least = cells;
+    pub fn min_width(mut self, cells: u16) -> Self {
+        self.min_width = cells;
         self
     }
 
-    /// Left out where there is no room, the highest number first; 0 stays.
+    /// Allows dropping this column if the table is too narrow. Higher numbers are dropped first, and 0 means never.
     #[must_use]
-    pub fn keep(mut self, drop_order: u8) -> Self {
+    pub fn drop_order(mut self, drop_order: u8) -> Self {
         self.drop_order = drop_order;
         self
     }
 
-    /// Rows can be sorted by this column.
+    /// Makes the column sortable with the given comparison function.
     #[must_use]
     pub fn sorted_by(mut self, order: impl Fn(&R, &R) -> Ordering + 'static) -> Self {
         self.order = Some(Box::new(order));
         self
     }
 
-    /// Returns what it shows of a row, clean.
-    pub(super) fn read(&self, row: &R, look: &RenderContext) -> Line<'static> {
-        let line = (self.cell)(row, look);
+    /// Returns the cleaned cell for `row`, and updates `widest`.
+    pub(super) fn render_cell(&self, row: &R, ctx: &RenderContext) -> Line<'static> {
+        let line = (self.cell)(row, ctx);
         let clean = |span: &Span<'_>| Span::styled(text::clean(&span.content), line.style.patch(span.style));
         let line = Line::from(line.spans.iter().map(clean).collect::<Vec<_>>());
-        self.widest.set(self.widest.get().max(cells_of(line.width())));
+        self.widest.set(self.widest.get().max(clamp_to_u16(line.width())));
         line
     }
 
-    /// Returns what it gets before others are left out for it; where there is no room for that, every filling column
-    /// gets the same.
-    fn planned(&self, generous: bool) -> u16 {
+    /// Returns the width to reserve for this column. Unless `use_min_width` is set, all `Fill` columns get
+    /// `MIN_FILL_WIDTH`.
+    fn planned_width(&self, use_min_width: bool) -> u16 {
         match self.width {
             Width::Fixed(cells) => cells,
-            Width::Fill(_) if generous => self.least,
-            Width::Fill(_) => LEAST_FILL,
+            Width::Fill(_) if use_min_width => self.min_width,
+            Width::Fill(_) => MIN_FILL_WIDTH,
         }
     }
 
-    /// Returns how much it needs one more cell than it has, the lowest first: those that fill and are cut, others that
-    /// are, those with less than was planned, and at last those that fill.
-    fn need(&self, cells: u16, generous: bool) -> Option<(u8, u16)> {
-        let planned = self.planned(generous);
-        let beyond = cells.saturating_sub(planned);
+    /// Returns this column's priority for growing beyond a width of `cells`, or `None` if it shouldn't grow. The lowest
+    /// value wins:
+    ///
+    /// 1. Truncated `Fill` columns.
+    /// 2. Truncated `Fixed` columns.
+    /// 3. Columns below their planned width.
+    /// 4. Other `Fill` columns.
+    fn growth_priority(&self, cells: u16, use_min_width: bool) -> Option<(u8, u16)> {
+        let planned = self.planned_width(use_min_width);
+        let excess = cells.saturating_sub(planned);
         match (self.width, cells < self.widest.get()) {
-            (Width::Fill(weight), true) => Some((0, beyond / weight.max(1))),
-            (Width::Fixed(_), true) => Some((1, beyond)),
+            (Width::Fill(weight), true) => Some((0, excess / weight.max(1))),
+            (Width::Fixed(_), true) => Some((1, excess)),
             _ if cells < planned => Some((2, cells)),
-            (Width::Fill(weight), false) => Some((3, beyond / weight.max(1))),
+            (Width::Fill(weight), false) => Some((3, excess / weight.max(1))),
             (Width::Fixed(_), false) => None,
         }
     }
 }
 
-fn cells_of(width: usize) -> u16 {
+fn clamp_to_u16(width: usize) -> u16 {
     u16::try_from(width).unwrap_or(u16::MAX)
 }
 
-/// The cells that columns take, with the pointer before them and a gap behind each.
-fn taken(widths: impl Iterator<Item = u16>) -> u16 {
-    widths.fold(POINTER, |sum, cells| sum.saturating_add(cells + GAP))
+/// Returns the total width of the columns, including the pointer and a gap after each column.
+fn total_width(widths: impl Iterator<Item = u16>) -> u16 {
+    widths.fold(POINTER_WIDTH, |sum, cells| sum.saturating_add(cells + GAP))
 }
 
-/// The columns there is room for.
-pub(super) fn kept<R>(columns: &[Column<R>], room: u16) -> Vec<usize> {
-    let mut kept: Vec<usize> = (0..columns.len()).collect();
-    while taken(kept.iter().map(|at| columns[*at].planned(true))) > room {
-        let droppable = kept.iter().copied().filter(|at| columns[*at].drop_order > 0);
-        let Some(worst) = droppable.max_by_key(|at| columns[*at].drop_order) else { break };
-        kept.retain(|at| *at != worst);
+/// Returns the indexes of the columns to show in a table of the given width.
+pub(super) fn visible_columns<R>(columns: &[Column<R>], table_width: u16) -> Vec<usize> {
+    let mut visible: Vec<usize> = (0..columns.len()).collect();
+    while total_width(visible.iter().map(|at| columns[*at].planned_width(true))) > table_width {
+        let droppable = visible.iter().copied().filter(|at| columns[*at].drop_order > 0);
+        let Some(dropped) = droppable.max_by_key(|at| columns[*at].drop_order) else { break };
+        visible.retain(|at| *at != dropped);
     }
-    kept
+    visible
 }
 
-/// Returns how wide each of these columns is, once what they show was read.
-pub(super) fn widths<R>(columns: &[Column<R>], kept: &[usize], room: u16) -> Vec<(usize, u16)> {
-    let generous = taken(kept.iter().map(|at| columns[*at].planned(true))) <= room;
-    let begin = |at: usize| (at, columns[at].planned(generous).min(columns[at].widest.get()));
-    let mut widths: Vec<(usize, u16)> = kept.iter().map(|at| begin(*at)).collect();
-    for _ in taken(widths.iter().map(|(_, cells)| *cells))..room {
-        let needs = widths.iter_mut().filter_map(|(at, cells)| Some((columns[*at].need(*cells, generous)?, cells)));
-        let Some((_, cells)) = needs.min_by_key(|(need, _)| *need) else { break };
+/// Returns the index and width of each visible column. Render the cells first, since the widths depend on their
+/// content.
+pub(super) fn widths<R>(columns: &[Column<R>], visible: &[usize], table_width: u16) -> Vec<(usize, u16)> {
+    let use_min_width = total_width(visible.iter().map(|at| columns[*at].planned_width(true))) <= table_width;
+    let initial_width = |at: usize| (at, columns[at].planned_width(use_min_width).min(columns[at].widest.get()));
+    let mut widths: Vec<(usize, u16)> = visible.iter().map(|at| initial_width(*at)).collect();
+    for _ in total_width(widths.iter().map(|(_, cells)| *cells))..table_width {
+        let candidates = widths
+            .iter_mut()
+            .filter_map(|(at, cells)| Some((columns[*at].growth_priority(*cells, use_min_width)?, cells)));
+        let Some((_, cells)) = candidates.min_by_key(|(priority, _)| *priority) else { break };
         *cells += 1;
     }
     widths

@@ -1,5 +1,5 @@
-//! A table of which only the rows on the screen are ever looked at while drawing. It filters, sorts, and keeps its selection over
-//! a reload.
+//! A table widget with filtering and sorting. It keeps its selection when the rows are reloaded, and only reads the
+//! visible rows when drawing.
 //!
 //! ```
 //! use lectern_tui_kit::widgets::table::{Column, Table, Width};
@@ -35,135 +35,135 @@ use crate::theme::ThemeName;
 
 pub use column::{Column, Width};
 
-type StyleOf<R> = Box<dyn Fn(&R, &RenderContext) -> Style>;
+type RowStyleFn<R> = Box<dyn Fn(&R, &RenderContext) -> Style>;
 
-/// Which way a column is sorted.
+/// The column that the table is sorted by, and the direction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Sorting {
     column: usize,
     descending: bool,
 }
 
-/// The table.
+/// A sortable, filterable table with rows of type `R`.
 pub struct Table<R> {
     columns: Vec<Column<R>>,
     key: Box<dyn Fn(&R) -> String>,
     empty: String,
-    row_style: Option<StyleOf<R>>,
-    /// Further text by which a filter finds a row, beside its cells.
-    also_found_by: fn(&R) -> String,
+    row_style: Option<RowStyleFn<R>>,
+    /// Returns extra text for the filter to search, in addition to the row's cells.
+    extra_filter_text: fn(&R) -> String,
     rows: Vec<R>,
-    /// Indices of `rows` in the order they are shown.
+    /// The indexes of the `rows` that match the filter, in display order.
     shown: Vec<usize>,
-    /// Among `shown`.
+    /// The selection, as a position in `shown`.
     cursor: Cursor,
     sorting: Option<Sorting>,
     filter: LineInput,
     filtering: bool,
-    /// The text that a filter searches: the cells of each of `rows`, [folded](text::folded). Empty until a filter needs
-    /// it.
-    words: Vec<String>,
-    /// The context of the last frame; known to the view only.
-    look: RefCell<RenderContext>,
+    /// The [folded](text::folded) text of each row, which the filter searches. Empty until a filter needs it.
+    filter_texts: Vec<String>,
+    /// The render context of the last frame, so that the filter sees cells as they were displayed.
+    ctx: RefCell<RenderContext>,
 }
 
 impl<R> Table<R> {
-    /// A table without rows. `key` names a row: the selection stays with it. `empty` is shown while there is no row.
+    /// Creates an empty table. `key` identifies a row, so that the selection can follow it. `empty` is shown when there
+    /// are no rows.
     pub fn new(columns: Vec<Column<R>>, key: impl Fn(&R) -> String + 'static, empty: impl Into<String>) -> Self {
         Self {
             columns,
             key: Box::new(key),
             empty: empty.into(),
             row_style: None,
-            also_found_by: |_| String::new(),
+            extra_filter_text: |_| String::new(),
             rows: Vec::new(),
             shown: Vec::new(),
             cursor: Cursor::default(),
             sorting: None,
             filter: LineInput::default(),
             filtering: false,
-            words: Vec::new(),
-            look: RefCell::new(RenderContext::new(ThemeName::Mono, false)),
+            filter_texts: Vec::new(),
+            ctx: RefCell::new(RenderContext::new(ThemeName::Mono, false)),
         }
     }
 
-    /// Rows have a style of their own, such as bold for what is unread.
+    /// Sets a function that styles each row, e.g. to make unread rows bold.
     #[must_use]
     pub fn row_style(mut self, style: impl Fn(&R, &RenderContext) -> Style + 'static) -> Self {
         self.row_style = Some(Box::new(style));
         self
     }
 
-    /// A filter finds a row by these words, too, such as an id that no column shows.
+    /// Adds extra text for the filter to search in each row, such as an id that no column shows.
     #[must_use]
-    pub fn also_found_by(mut self, words: fn(&R) -> String) -> Self {
-        self.also_found_by = words;
+    pub fn extra_filter_text(mut self, text_fn: fn(&R) -> String) -> Self {
+        self.extra_filter_text = text_fn;
         self
     }
 
-    /// Says this from here on while there is no row.
-    pub fn when_empty(&mut self, words: &str) {
-        words.clone_into(&mut self.empty);
+    /// Sets the message shown when there are no rows.
+    pub fn set_empty_message(&mut self, message: &str) {
+        message.clone_into(&mut self.empty);
     }
 
-    /// Puts other rows in; filter, order and selection stay.
+    /// Replaces the rows. Keeps the filter, the sort order and the selection.
     pub fn set_rows(&mut self, rows: Vec<R>) {
         let key = self.selected().map(|row| (self.key)(row));
         self.rows = rows;
-        self.words.clear();
-        self.arrange(key);
+        self.filter_texts.clear();
+        self.filter_and_sort(key);
     }
 
-    /// All rows, whatever is shown.
+    /// Returns all rows, ignoring the filter and the sort order.
     pub fn rows(&self) -> &[R] {
         &self.rows
     }
 
-    /// The rows that are shown, in their order.
+    /// Returns the rows that match the filter, in display order.
     pub fn shown(&self) -> impl Iterator<Item = &R> {
         self.shown.iter().filter_map(|index| self.rows.get(*index))
     }
 
-    /// Returns how many rows are shown.
+    /// Returns the number of rows that match the filter.
     pub fn shown_count(&self) -> usize {
         self.shown.len()
     }
 
-    /// The selected row.
+    /// Returns the selected row, if any.
     pub fn selected(&self) -> Option<&R> {
         self.shown.get(self.cursor.selected()).and_then(|index| self.rows.get(*index))
     }
 
-    /// Returns where the selected row stands among those shown, counted from 0.
+    /// Returns the index of the selected row in display order.
     pub fn position(&self) -> usize {
         self.cursor.selected()
     }
 
-    /// Selects a row by its key; false when it is not shown.
+    /// Selects the row with the given key. Returns false if the row doesn't exist or is filtered out.
     pub fn select_key(&mut self, key: &str) -> bool {
         let found = self.shown.iter().position(|index| (self.key)(&self.rows[*index]) == key);
         self.cursor.select(found.unwrap_or(self.cursor.selected()), self.shown.len());
         found.is_some()
     }
 
-    /// Moves the selection by so many rows.
+    /// Moves the selection by the given number of rows. Negative values move up.
     pub fn move_by(&mut self, rows: isize) {
         self.cursor.move_by(rows, self.shown.len());
     }
 
     fn refilter(&mut self) {
         let key = self.selected().map(|row| (self.key)(row));
-        self.arrange(key);
+        self.filter_and_sort(key);
     }
 
-    /// Chooses and sorts the visible rows.
-    fn arrange(&mut self, selected: Option<String>) {
-        let wanted = text::folded(self.filter.text());
-        let mut shown: Vec<usize> = if wanted.is_empty() {
+    /// Filters and sorts the rows, then reselects the row whose key is `selected`.
+    fn filter_and_sort(&mut self, selected: Option<String>) {
+        let query = text::folded(self.filter.text());
+        let mut shown: Vec<usize> = if query.is_empty() {
             (0..self.rows.len()).collect()
         } else {
-            self.read_words();
-            (0..self.rows.len()).filter(|index| self.words[*index].contains(&wanted)).collect()
+            self.cache_filter_texts();
+            (0..self.rows.len()).filter(|index| self.filter_texts[*index].contains(&query)).collect()
         };
         if let Some(Sorting { column, descending }) = self.sorting
             && let Some(order) = &self.columns[column].order
@@ -175,23 +175,27 @@ impl<R> Table<R> {
         }
         self.shown = shown;
         if !selected.is_some_and(|key| self.select_key(&key)) {
-            // It stays where it was on the screen.
+            // The selected row is gone, so keep the cursor's position, clamped to the remaining rows.
             self.cursor.move_by(0, self.shown.len());
         }
     }
 
-    /// Reads the rows' texts once, as the last frame showed them, so that each letter of a filter only searches.
-    fn read_words(&mut self) {
-        if self.words.len() == self.rows.len() {
+    /// Caches each row's text as the last frame would display it, so that typing a filter doesn't rebuild it on every
+    /// key.
+    fn cache_filter_texts(&mut self) {
+        if self.filter_texts.len() == self.rows.len() {
             return;
         }
-        let look = self.look.borrow();
-        let cells =
-            |row: &R| self.columns.iter().map(|column| plain(&(column.cell)(row, &look)) + "\n").collect::<String>();
-        self.words = self.rows.iter().map(|row| text::folded(&(cells(row) + &(self.also_found_by)(row)))).collect();
+        let ctx = self.ctx.borrow();
+        let cells = |row: &R| {
+            self.columns.iter().map(|column| plain_text(&(column.cell)(row, &ctx)) + "\n").collect::<String>()
+        };
+        self.filter_texts =
+            self.rows.iter().map(|row| text::folded(&(cells(row) + &(self.extra_filter_text)(row)))).collect();
     }
 
-    /// The next column upwards, the same downwards, the next one … and at last the order the rows came in.
+    /// Switches to the next sort order. Each sortable column is sorted ascending, then descending. After the last
+    /// column, the original order returns.
     fn sort_next(&mut self) {
         let sortable: Vec<usize> = (0..self.columns.len()).filter(|at| self.columns[*at].order.is_some()).collect();
         self.sorting = match self.sorting {
@@ -206,13 +210,14 @@ impl<R> Table<R> {
 }
 
 impl<R> Part for Table<R> {
-    /// An action of the group `LIST`; Esc ends and clears the filter. [`crate::action::OPEN`] is the screen's own.
+    /// Handles an action of the `LIST` group. Esc clears the filter. The screen must handle [`crate::action::OPEN`]
+    /// itself.
     fn act(&mut self, action: &Action) -> bool {
         match *action {
             FILTER => {
                 self.filtering = true;
-                // Times and distances read otherwise by now.
-                self.words.clear();
+                // Drop the cached text, since relative times may have changed.
+                self.filter_texts.clear();
             }
             SORT => self.sort_next(),
             BACK if self.filtering || !self.filter.text().is_empty() => {
@@ -225,12 +230,12 @@ impl<R> Part for Table<R> {
         true
     }
 
-    /// Returns whether the filter is being typed.
+    /// Returns true while the user is typing a filter.
     fn text_focus(&self) -> bool {
         self.filtering
     }
 
-    /// A key for the filter. Enter keeps it and gives the keyboard back to the rows; arrows move meanwhile.
+    /// Edits the filter. Enter confirms it and returns the focus to the rows. Up and Down still move the selection.
     fn key(&mut self, key: KeyEvent) -> Outcome {
         if !self.filtering {
             return Outcome::Ignored;
@@ -248,7 +253,7 @@ impl<R> Part for Table<R> {
         Outcome::Changed
     }
 
-    /// A paste into the filter.
+    /// Pastes into the filter.
     fn paste(&mut self, pasted: &str) {
         if self.filtering {
             self.filter.paste(pasted);
@@ -256,12 +261,13 @@ impl<R> Part for Table<R> {
         }
     }
 
-    /// Over the rows the wheel moves; a click selects, and chooses what was selected already.
+    /// The wheel moves the selection while the pointer is over the rows. A click selects a row, and a click on the
+    /// selected row opens it.
     fn mouse(&mut self, event: MouseEvent) -> Outcome {
         self.cursor.mouse(event, self.shown.len())
     }
 }
 
-fn plain(line: &Line<'_>) -> String {
+fn plain_text(line: &Line<'_>) -> String {
     line.spans.iter().map(|span| span.content.as_ref()).collect()
 }

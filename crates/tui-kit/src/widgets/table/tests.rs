@@ -17,7 +17,7 @@ fn table(rows: &[Row]) -> Table<Row> {
         Column::new("points", Width::Fixed(6), |row: &Row, _| Line::raw(row.0.to_string()))
             .right()
             .sorted_by(|a, b| a.0.cmp(&b.0)),
-        Column::new("note", Width::Fixed(10), |_: &Row, _| Line::raw("a long remark")).keep(1),
+        Column::new("note", Width::Fixed(10), |_: &Row, _| Line::raw("a long remark")).drop_order(1),
     ];
     let mut table = Table::new(columns, |row: &Row| row.1.to_owned(), "Nobody is here yet.");
     table.set_rows(rows.to_vec());
@@ -30,24 +30,24 @@ fn press(table: &mut Table<Row>, keys: &str) {
     }
 }
 
-fn shown(table: &Table<Row>, width: u16, height: u16) -> String {
-    let look = RenderContext::new(ThemeName::Dark, false);
-    render(width, height, &look, |area, canvas| table.view(area, canvas, true))
+fn render_table(table: &Table<Row>, width: u16, height: u16) -> String {
+    let ctx = RenderContext::new(ThemeName::Dark, false);
+    render(width, height, &ctx, |area, canvas| table.view(area, canvas, true))
 }
 
 const ROWS: &[Row] = &[(3, "cleo"), (10, "ada"), (7, "bob")];
 
 #[test]
-fn columns_fit_their_room_and_the_least_wanted_goes_first() {
+fn narrow_table_drops_optional_column() {
     assert_eq!(
-        shown(&table(ROWS), 40, 5),
+        render_table(&table(ROWS), 40, 5),
         "  name           points  note\n▸ cleo                3  a long remark\n  ada                10  a long remark\n  bob                 7  a long remark\n---\n0: 2..29 bold\n1: 0..40 reversed\n"
     );
-    assert!(!shown(&table(ROWS), 24, 5).contains("note"));
+    assert!(!render_table(&table(ROWS), 24, 5).contains("note"));
 }
 
 #[test]
-fn nothing_is_cut_while_another_column_has_cells_to_spare() {
+fn spare_width_goes_to_truncated_columns() {
     let columns = vec![
         Column::new("name", Width::Fixed(4), |row: &Row, _| Line::raw(row.1)),
         Column::new("what", Width::Fill(1), |row: &Row, _| Line::raw("x".repeat(row.0 as usize))),
@@ -55,30 +55,32 @@ fn nothing_is_cut_while_another_column_has_cells_to_spare() {
     ];
     let mut table = Table::new(columns, |row: &Row| row.1.to_owned(), "");
     table.set_rows(vec![(12, "marguerite"), (3, "bob")]);
-    assert!(shown(&table, 31, 3).contains("▸ marguerite  xxxxxxxxxxxx\n"));
-    assert!(shown(&table, 28, 3).contains("▸ marguer…  xxxxxxxxxxxx\n"), "what fills comes first");
-    // The widths stay while the rows are others.
+    assert!(render_table(&table, 31, 3).contains("▸ marguerite  xxxxxxxxxxxx\n"));
+    assert!(render_table(&table, 28, 3).contains("▸ marguer…  xxxxxxxxxxxx\n"), "what fills comes first");
+    // Column widths don't shrink when the rows change.
     table.set_rows(vec![(3, "bob")]);
-    assert!(shown(&table, 31, 3).contains("▸ bob         xxx\n"));
+    assert!(render_table(&table, 31, 3).contains("▸ bob         xxx\n"));
 }
 
 #[test]
-fn a_filling_column_gets_its_least_before_others_are_kept() {
+fn drops_columns_to_honor_min_width() {
     let columns = || {
         vec![
-            Column::new("name", Width::Fill(1), |row: &Row, _| Line::raw(row.1)).least(20),
-            Column::new("note", Width::Fixed(10), |_: &Row, _| Line::raw("remark")).keep(1),
+            Column::new("name", Width::Fill(1), |row: &Row, _| Line::raw(row.1)).min_width(20),
+            Column::new("note", Width::Fixed(10), |_: &Row, _| Line::raw("remark")).drop_order(1),
         ]
     };
     let mut table = Table::new(columns(), |row: &Row| row.1.to_owned(), "");
     table.set_rows(vec![(1, "a name of twenty let")]);
-    assert!(shown(&table, 30, 3).contains("a name of twenty let") && !shown(&table, 30, 3).contains("remark"));
-    assert!(shown(&table, 36, 3).contains("remark"));
-    assert!(shown(&table, 16, 3).contains('…'));
+    assert!(
+        render_table(&table, 30, 3).contains("a name of twenty let") && !render_table(&table, 30, 3).contains("remark")
+    );
+    assert!(render_table(&table, 36, 3).contains("remark"));
+    assert!(render_table(&table, 16, 3).contains('…'));
 }
 
 #[test]
-fn the_selection_stays_with_its_row_over_sorting_and_reloading() {
+fn selection_survives_sort_and_reload() {
     let mut table = table(ROWS);
     table.act(&DOWN);
     assert_eq!(table.selected().unwrap().1, "ada");
@@ -93,7 +95,7 @@ fn the_selection_stays_with_its_row_over_sorting_and_reloading() {
 }
 
 #[test]
-fn sorting_goes_through_columns_and_back_to_the_given_order() {
+fn sort_cycles_back_to_original_order() {
     let mut table = table(ROWS);
     let mut orders = Vec::new();
     for _ in 0..5 {
@@ -104,19 +106,19 @@ fn sorting_goes_through_columns_and_back_to_the_given_order() {
 }
 
 #[test]
-fn the_mark_of_the_order_is_seen_where_the_title_fills_its_column() {
+fn sort_arrow_shows_when_title_fills_column() {
     let mut table = table(ROWS);
     table.act(&SORT);
     table.act(&SORT);
-    assert!(shown(&table, 40, 5).contains("name▼"));
+    assert!(render_table(&table, 40, 5).contains("name▼"));
     table.act(&SORT);
-    assert!(shown(&table, 40, 5).contains("points▲"));
+    assert!(render_table(&table, 40, 5).contains("points▲"));
 }
 
 #[test]
-fn the_wheel_moves_the_rows_it_is_over() {
+fn wheel_only_works_over_rows() {
     let mut table = table(ROWS);
-    shown(&table, 40, 3);
+    render_table(&table, 40, 3);
     let wheel = |row| MouseEvent { kind: MouseEventKind::ScrollDown, column: 3, row, modifiers: KeyModifiers::NONE };
     assert_eq!(table.mouse(wheel(7)), Outcome::Ignored);
     assert_eq!(table.position(), 0);
@@ -125,8 +127,8 @@ fn the_wheel_moves_the_rows_it_is_over() {
 }
 
 #[test]
-fn a_filter_finds_names_without_their_accents_and_what_no_column_shows() {
-    let mut table = table(&[(1, "Núñez"), (2, "Ødegaard")]).also_found_by(|row| format!("id-{}", row.0));
+fn filter_ignores_accents_and_searches_extra_text() {
+    let mut table = table(&[(1, "Núñez"), (2, "Ødegaard")]).extra_filter_text(|row| format!("id-{}", row.0));
     table.act(&FILTER);
     for (typed, found) in [("nunez", "Núñez"), ("ODE", "Ødegaard"), ("id-1", "Núñez")] {
         table.filter.set("");
@@ -136,12 +138,12 @@ fn a_filter_finds_names_without_their_accents_and_what_no_column_shows() {
 }
 
 #[test]
-fn a_filter_narrows_while_it_is_typed_and_esc_ends_it() {
+fn filter_applies_while_typing_and_esc_clears() {
     let mut table = table(ROWS);
     table.act(&FILTER);
     assert!(table.text_focus());
     press(&mut table, "B");
-    assert!(shown(&table, 40, 5).contains("1 of 3"));
+    assert!(render_table(&table, 40, 5).contains("1 of 3"));
     press(&mut table, "enter");
     assert!(!table.text_focus());
     assert_eq!(table.selected().unwrap().1, "bob");
@@ -151,9 +153,9 @@ fn a_filter_narrows_while_it_is_typed_and_esc_ends_it() {
 }
 
 #[test]
-fn a_click_selects_and_a_second_one_opens() {
+fn first_click_selects_and_second_opens() {
     let mut table = table(ROWS);
-    shown(&table, 40, 5);
+    render_table(&table, 40, 5);
     let click = |row| MouseEvent {
         kind: MouseEventKind::Down(MouseButton::Left),
         column: 3,
@@ -167,7 +169,7 @@ fn a_click_selects_and_a_second_one_opens() {
 }
 
 #[test]
-fn only_rows_on_the_screen_are_drawn() {
+fn draws_only_visible_rows() {
     let drawn = Rc::new(Cell::new(0));
     let counter = Rc::clone(&drawn);
     let columns = vec![Column::new("n", Width::Fill(1), move |row: &usize, _| {
@@ -178,13 +180,13 @@ fn only_rows_on_the_screen_are_drawn() {
     table.set_rows((0..100_000).collect());
     table.act(&BOTTOM);
     drawn.set(0);
-    let look = RenderContext::new(ThemeName::Dark, false);
-    let picture = render(20, 11, &look, |area, canvas| table.view(area, canvas, true));
+    let ctx = RenderContext::new(ThemeName::Dark, false);
+    let screen = render(20, 11, &ctx, |area, canvas| table.view(area, canvas, true));
     assert_eq!(drawn.get(), 10);
-    assert!(picture.contains("99999") && picture.contains("99990"));
+    assert!(screen.contains("99999") && screen.contains("99990"));
 }
 
 #[test]
-fn an_empty_table_says_why() {
-    assert!(shown(&table(&[]), 40, 5).contains("Nobody is here yet."));
+fn empty_table_shows_message() {
+    assert!(render_table(&table(&[]), 40, 5).contains("Nobody is here yet."));
 }

@@ -1,18 +1,18 @@
-//! The drawing of a table. Only rows on the screen are read.
+//! Draws a table. Only the rows on the screen are read.
 
 use ratatui::layout::Rect;
 use ratatui::style::Style;
 use ratatui::text::{Line, Span};
 
 use super::Table;
-use super::column::{GAP, POINTER, kept, widths};
+use super::column::{GAP, POINTER_WIDTH, visible_columns, widths};
 use crate::render_context::{Canvas, RenderContext};
 use crate::text;
 
 impl<R> Table<R> {
-    /// Draws it. `focused`: the keyboard moves its selection.
+    /// Draws the table. `focused` is true if the table has the keyboard focus.
     pub fn view(&self, area: Rect, canvas: &mut Canvas<'_>, focused: bool) {
-        self.look.replace(canvas.look.clone());
+        self.ctx.replace(canvas.ctx.clone());
         let area = area.intersection(canvas.buf.area);
         let with_filter = self.filtering || !self.filter.text().is_empty();
         let filter_rows = u16::from(with_filter).min(area.height);
@@ -22,21 +22,22 @@ impl<R> Table<R> {
         let area = Rect { height: area.height - filter_rows, ..area };
         if self.shown.is_empty() {
             self.cursor.hide();
-            let words = if self.rows.is_empty() { self.empty.as_str() } else { "No matches." };
-            let dim = canvas.look.theme.dim;
-            return canvas.lines(area, text::wrapped(words, area.width, dim));
+            let message = if self.rows.is_empty() { self.empty.as_str() } else { "No matches." };
+            let dim = canvas.ctx.theme.dim;
+            return canvas.lines(area, text::wrapped(message, area.width, dim));
         }
         let body =
             Rect { y: area.y.saturating_add(1).min(area.bottom()), height: area.height.saturating_sub(1), ..area };
-        let (kept, window) = (kept(&self.columns, area.width), self.cursor.window(body, self.shown.len()));
-        let read = |at: usize| {
+        let (visible, window) =
+            (visible_columns(&self.columns, area.width), self.cursor.window(body, self.shown.len()));
+        let render_cells = |at: usize| {
             let row = &self.rows[self.shown[at]];
-            kept.iter().map(|column| self.columns[*column].read(row, canvas.look)).collect::<Vec<_>>()
+            visible.iter().map(|column| self.columns[*column].render_cell(row, canvas.ctx)).collect::<Vec<_>>()
         };
-        let cells: Vec<_> = window.clone().map(read).collect();
-        let widths = widths(&self.columns, &kept, area.width);
-        self.view_head(area, &widths, canvas);
-        canvas.more(body, window.start > 0, window.end < self.shown.len());
+        let cells: Vec<_> = window.clone().map(render_cells).collect();
+        let widths = widths(&self.columns, &visible, area.width);
+        self.view_header(area, &widths, canvas);
+        canvas.scroll_markers(body, window.start > 0, window.end < self.shown.len());
         for ((row, at), cells) in body.rows().zip(window).zip(cells) {
             self.view_row(row, at, cells, &widths, canvas, focused);
         }
@@ -47,27 +48,27 @@ impl<R> Table<R> {
         let width = u16::try_from(count.len()).unwrap_or(0).min(area.width / 2);
         let line = Rect { width: area.width - width, ..area };
         self.filter.view("/", line, canvas, focused && self.filtering);
-        canvas.line(Rect { x: line.right(), width, ..area }, Line::styled(count, canvas.look.theme.dim));
+        canvas.line(Rect { x: line.right(), width, ..area }, Line::styled(count, canvas.ctx.theme.dim));
     }
 
-    fn view_head(&self, area: Rect, widths: &[(usize, u16)], canvas: &mut Canvas<'_>) {
-        let look = canvas.look;
-        let mut spans = vec![Span::raw(" ".repeat(usize::from(POINTER)))];
+    fn view_header(&self, area: Rect, widths: &[(usize, u16)], canvas: &mut Canvas<'_>) {
+        let ctx = canvas.ctx;
+        let mut spans = vec![Span::raw(" ".repeat(usize::from(POINTER_WIDTH)))];
         let mut gap = 0;
         for (index, width) in widths {
             spans.push(Span::raw(" ".repeat(gap)));
             let column = &self.columns[*index];
             let mark = match self.sorting {
-                Some(sorting) if sorting.column == *index && sorting.descending => look.glyphs.descending,
-                Some(sorting) if sorting.column == *index => look.glyphs.ascending,
+                Some(sorting) if sorting.column == *index && sorting.descending => ctx.glyphs.descending,
+                Some(sorting) if sorting.column == *index => ctx.glyphs.ascending,
                 _ => "",
             };
-            // If the title fills the column, the mark is in the gap behind it.
+            // If the title fills the column, put the sort arrow in the gap after it.
             let fits = text::width(column.title) + text::width(mark) <= usize::from(*width);
             let (inside, behind) =
                 if fits { (format!("{}{mark}", column.title), "") } else { (column.title.into(), mark) };
-            spans.push(Span::styled(aligned(&inside, *width, column.right, look), look.theme.title));
-            spans.push(Span::styled(behind, look.theme.title));
+            spans.push(Span::styled(aligned(&inside, *width, column.align_right, ctx), ctx.theme.title));
+            spans.push(Span::styled(behind, ctx.theme.title));
             gap = usize::from(GAP).saturating_sub(text::width(behind));
         }
         canvas.line(area, Line::from(spans));
@@ -82,37 +83,37 @@ impl<R> Table<R> {
         canvas: &mut Canvas<'_>,
         focused: bool,
     ) {
-        let look = canvas.look;
+        let ctx = canvas.ctx;
         let is_selected = at == self.cursor.selected();
-        // If no colour shows which list has the keyboard, the pointer does.
-        let pointer = if is_selected && (focused || !look.plain) { look.glyphs.pointer } else { "" };
-        let mut before = text::pad(pointer, POINTER.into(), "");
+        // Plain mode has no colours to show the focus, so only the focused table gets a pointer.
+        let pointer = if is_selected && (focused || !ctx.plain) { ctx.glyphs.pointer } else { "" };
+        let mut before = text::pad(pointer, POINTER_WIDTH.into(), "");
         let mut spans = Vec::new();
         for ((column, width), cell) in widths.iter().zip(cells) {
             spans.push(Span::raw(std::mem::replace(&mut before, " ".repeat(GAP.into()))));
-            spans.extend(filled(cell, *width, self.columns[*column].right, look));
+            spans.extend(fit_cell(cell, *width, self.columns[*column].align_right, ctx));
         }
-        let style = self.row_style.as_ref().map_or_else(Style::new, |style| style(&self.rows[self.shown[at]], look));
+        let style = self.row_style.as_ref().map_or_else(Style::new, |style| style(&self.rows[self.shown[at]], ctx));
         canvas.line(area, Line::from(spans).style(style));
         if is_selected {
-            canvas.style(area, if focused { look.theme.selected } else { look.theme.selected_away });
-            // Screen readers read the line of the terminal's cursor.
-            if focused && look.plain && canvas.cursor.is_none() && !area.is_empty() {
+            canvas.style(area, if focused { ctx.theme.selected } else { ctx.theme.selected_unfocused });
+            // Move the terminal's cursor to the selected row, since screen readers read the cursor's line.
+            if focused && ctx.plain && canvas.cursor.is_none() && !area.is_empty() {
                 canvas.cursor = Some(area.as_position());
             }
         }
     }
 }
 
-fn aligned(words: &str, width: u16, right: bool, look: &RenderContext) -> String {
+fn aligned(content: &str, width: u16, right: bool, ctx: &RenderContext) -> String {
     let pad = if right { text::pad_left } else { text::pad };
-    pad(words, width.into(), look.glyphs.ellipsis)
+    pad(content, width.into(), ctx.glyphs.ellipsis)
 }
 
-/// A cell, cut or filled to its width; its spans keep their styles.
-fn filled(cell: Line<'static>, width: u16, right: bool, look: &RenderContext) -> Vec<Span<'static>> {
+/// Truncates or pads a cell to `width`, keeping the styles of its spans.
+fn fit_cell(cell: Line<'static>, width: u16, right: bool, ctx: &RenderContext) -> Vec<Span<'static>> {
     let width = usize::from(width);
-    let line = text::fit_line(cell, width, look.glyphs.ellipsis);
+    let line = text::fit_line(cell, width, ctx.glyphs.ellipsis);
     let fill = Span::raw(" ".repeat(width.saturating_sub(line.width())));
     let mut spans = line.spans;
     spans.insert(if right { 0 } else { spans.len() }, fill);

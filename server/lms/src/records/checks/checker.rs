@@ -1,4 +1,4 @@
-//! The checker of an assignment and its versions.
+//! Reads an assignment's checker and its versions.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CheckerRecord, CheckerVersionRecord};
 use lectern_proto::v1::{self, CheckerSettings};
@@ -7,7 +7,7 @@ use crate::records::file;
 use crate::store::keys::{key1, key2};
 use crate::store::{Order, Store, StoreExt, StoreResult, tables};
 
-/// Returns how an assignment's work is checked; none where it never was.
+/// Returns the assignment's checker, or `None` if it has never had one.
 pub(crate) fn of(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<Option<CheckerRecord>> {
     if !assignment.checker {
         return Ok(None);
@@ -20,51 +20,56 @@ pub(crate) fn version(store: &dyn Store, assignment_id: &str, version: u32) -> S
     Ok(store.record(tables::CheckerVersions, &key2(assignment_id, version))?.unwrap_or_default())
 }
 
-/// Returns the newest version.
+/// Returns the checker's newest version.
 pub(crate) fn newest(store: &dyn Store, checker: &CheckerRecord) -> StoreResult<CheckerVersionRecord> {
     version(store, &checker.assignment_id, checker.version)
 }
 
-/// Returns the settings of a version.
+/// Returns a checker version's settings, or the defaults if it has none.
 pub(crate) fn settings(version: &CheckerVersionRecord) -> CheckerSettings {
     version.settings.clone().unwrap_or_default()
 }
 
-/// Returns the ids of the files that a version checks with.
-pub(crate) fn file_ids(store: &dyn Store, assignment_id: &str, of: &CheckerVersionRecord) -> StoreResult<Vec<String>> {
-    if of.bundle == of.version {
-        return Ok(of.file_ids.clone());
+/// Returns the ids of a checker version's files, which may have been uploaded with an earlier version.
+pub(crate) fn file_ids(
+    store: &dyn Store,
+    assignment_id: &str,
+    record: &CheckerVersionRecord,
+) -> StoreResult<Vec<String>> {
+    if record.bundle == record.version {
+        return Ok(record.file_ids.clone());
     }
-    Ok(version(store, assignment_id, of.bundle)?.file_ids)
+    Ok(version(store, assignment_id, record.bundle)?.file_ids)
 }
 
-/// Returns the ids of the files of all versions.
+/// Returns the file ids of all versions of an assignment's checker.
 pub(crate) fn all_file_ids(store: &dyn Store, assignment_id: &str) -> StoreResult<Vec<String>> {
     let versions = store.records(tables::CheckerVersions, &key1(assignment_id), None, Order::Ascending, usize::MAX)?;
     Ok(versions.into_iter().flat_map(|(_, version)| version.file_ids).collect())
 }
 
-/// Returns whether checks by this version wait, whatever runners there are.
+/// Returns true if checks with this version must wait even when a runner is free, because the checker is stopped or its
+/// setup isn't approved.
 pub(crate) fn is_held_back(checker: &CheckerRecord, version: &CheckerVersionRecord) -> bool {
     let needs_approval = |settings: &CheckerSettings| settings.has_setup && !settings.setup_approved;
     checker.stopped || version.settings.as_ref().is_none_or(needs_approval)
 }
 
-/// Returns a version as runners get it: without people and times.
+/// Converts a checker version to the form sent to runners, which omits users and timestamps.
 pub(crate) fn to_runner(
     store: &dyn Store,
     course_slug: &str,
     assignment: &AssignmentRecord,
-    of: &CheckerVersionRecord,
+    version: &CheckerVersionRecord,
 ) -> StoreResult<v1::Checker> {
     Ok(v1::Checker {
         course_slug: course_slug.into(),
         assignment_slug: assignment.slug.clone(),
         assignment_id: assignment.assignment_id.clone(),
-        version: of.version,
-        settings: of.settings.clone(),
-        total: of.total,
-        files: file::file_refs(store, &file_ids(store, &assignment.assignment_id, of)?)?,
+        version: version.version,
+        settings: version.settings.clone(),
+        total: version.total,
+        files: file::file_refs(store, &file_ids(store, &assignment.assignment_id, version)?)?,
         ..v1::Checker::default()
     })
 }

@@ -1,4 +1,4 @@
-//! Checkers, the checks of submissions, and what follows from them by reading alone.
+//! Read-only access to checkers (an assignment's automated tests) and checks (their runs on submissions).
 
 pub(crate) mod best;
 pub(crate) mod checker;
@@ -13,12 +13,12 @@ use lectern_proto::v1::CheckState;
 use crate::store::keys::{ID_BYTES, key1, key3};
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
-/// Returns a check by its id.
+/// Looks up a check by id.
 pub(crate) fn check(store: &dyn Store, check_id: &str) -> StoreResult<Option<CheckRecord>> {
     store.record(tables::Checks, &key1(check_id))
 }
 
-/// Returns what an attempt shows; none where it has no check.
+/// Returns the record that links an attempt to its check, or `None` if the attempt has no check.
 pub(crate) fn of_attempt(
     store: &dyn Store,
     assignment_id: &str,
@@ -28,13 +28,13 @@ pub(crate) fn of_attempt(
     store.record(tables::CheckedAttempts, &key3(assignment_id, user_id, attempt))
 }
 
-/// Returns whether a check has its outcome.
+/// Returns true if the check has finished, with either a result or a failure.
 pub(crate) fn has_ended(check: &CheckRecord) -> bool {
     matches!(check.state(), CheckState::Checked | CheckState::Failed)
 }
 
-/// Returns the student and the attempt that a key of [`tables::CheckedAttempts`] or [`tables::CheckSharers`] ends with.
-pub(crate) fn attempt_in(key: &[u8]) -> (String, u32) {
+/// Parses the user id and attempt number from the end of a [`tables::CheckedAttempts`] or [`tables::CheckSharers`] key.
+pub(crate) fn parse_attempt_key(key: &[u8]) -> (String, u32) {
     let rest = key.get(ID_BYTES..).unwrap_or_default();
     let (user_id, attempt) = rest.split_at(rest.len().min(ID_BYTES));
     let attempt = attempt.first_chunk().map_or(0, |bytes| u32::from_be_bytes(*bytes));

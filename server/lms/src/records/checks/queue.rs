@@ -1,8 +1,8 @@
-//! The queue of checks: whose turn it is, and how many come before.
+//! The check queue: picks the next check to run, and calculates queue positions.
 //!
-//! Courses take turns. Within a course each student has one place, for their newest attempt: who submits again keeps it. Earlier
-//! attempts come after everyone's newest, and the second of a student after the first of all others. Reruns come when nobody
-//! waits for anything else.
+//! Courses are served round-robin. Within a course, each student has one slot for their newest attempt, and keeps that
+//! position when they submit again. Older attempts run after everyone's newest attempt, with no student getting a
+//! second turn before all others have had their first. Reruns only run when no other checks are waiting.
 
 use lectern_proto::internal::v1::CheckRecord;
 use lectern_proto::v1::CheckState;
@@ -12,53 +12,54 @@ use crate::store::keys::{ID_BYTES, NO_ID, key1, key2, key3};
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, prefix_end};
 
-/// Classes of the queue, by the beginnings of their keys.
+/// The queue's priority classes. Each queue key starts with its class.
 const INTERACTIVE: u32 = 0;
 const RERUNS: u32 = 1;
-/// Bytes of a class.
+/// The length of the class prefix in a queue key.
 const CLASS_BYTES: usize = size_of::<u32>();
-/// Rows read at a time.
+/// The number of queue rows to read at a time.
 const BATCH: usize = 16;
-/// Rows that are counted for a place in the queue, and courses that are looked at.
-const COUNTED: usize = 10_000;
+/// The limit on the rows and courses counted when calculating a queue position.
+const MAX_COUNTED: usize = 10_000;
 
-/// Returns whether a check waits for a runner.
+/// Returns true if the check is waiting for a runner.
 pub(crate) fn is_waiting(check: &CheckRecord) -> bool {
     check.state() == CheckState::Waiting
 }
 
-/// Returns the key of a check's place.
+/// Returns the check's key in the queue table, which determines its position.
 pub(crate) fn key(check: &CheckRecord) -> Vec<u8> {
     let class = if check.rerun { RERUNS } else { INTERACTIVE };
     [key2(class, &check.course_id), key3(check.lane, check.since_ms, &check.check_id)].concat()
 }
 
-/// Returns the id of the course whose turn it was last; empty before the first.
+/// Returns the id of the course that was served last, or an empty string if none has been served yet.
 pub(crate) fn last_course_id(store: &dyn Store) -> StoreResult<String> {
     Ok(store.record(tables::CheckRunners, &key1(NO_ID))?.unwrap_or_default().last_course_id)
 }
 
-/// The next check of the queue.
+/// The next check in the queue.
 pub(crate) enum Next {
-    /// It can begin.
+    /// The check is ready to run.
     Ready(CheckRecord),
-    /// Its checker is stopped or waits for an approval.
+    /// The check can't run, because its checker is stopped or awaiting approval.
     HeldBack(CheckRecord),
 }
 
-/// Returns the next check that is not `left` to others. Looks at no more rows than there is `room` for.
+/// Returns the next check, passing over those that `skip` leaves to other runners. Reads at most `row_budget` rows, and
+/// subtracts the rows read from it.
 pub(crate) fn next(
     store: &dyn Store,
-    left: impl Fn(&CheckRecord) -> bool,
-    room: &mut usize,
+    skip: impl Fn(&CheckRecord) -> bool,
+    row_budget: &mut usize,
 ) -> StoreResult<Option<Next>> {
     let last_course_id = last_course_id(store)?;
     for class in [INTERACTIVE, RERUNS] {
         let (begin, end) = (key1(class), key1(class + 1));
-        // First the courses after the last one, then the others and that one.
+        // Start after the course that was served last, then wrap around.
         let middle = prefix_end(&key2(class, &last_course_id)).unwrap_or_else(|| end.clone());
         for (from, to) in [(&middle, &end), (&begin, &middle)] {
-            if let Some(found) = next_between(store, (from, to), &left, room)? {
+            if let Some(found) = next_between(store, (from, to), &skip, row_budget)? {
                 return Ok(Some(found));
             }
         }
@@ -69,23 +70,23 @@ pub(crate) fn next(
 fn next_between(
     store: &dyn Store,
     (from, to): (&[u8], &[u8]),
-    left: &impl Fn(&CheckRecord) -> bool,
-    room: &mut usize,
+    skip: &impl Fn(&CheckRecord) -> bool,
+    row_budget: &mut usize,
 ) -> StoreResult<Option<Next>> {
     let mut from = from.to_vec();
-    while *room > 0 && *from < *to {
-        let wanted = BATCH.min(*room);
+    while *row_budget > 0 && *from < *to {
+        let wanted = BATCH.min(*row_budget);
         let rows = store.range(Table::CheckQueue, &from, Some(to), Order::Ascending, wanted)?;
         let is_last = rows.len() < wanted;
-        *room -= rows.len();
+        *row_budget -= rows.len();
         for (key, _) in rows {
             if let Some(check) = check(store, &String::from_utf8_lossy(&key[key.len() - ID_BYTES..]))? {
-                let of = store.record(tables::Checkers, &key1(&check.assignment_id))?.unwrap_or_default();
+                let checker_record = store.record(tables::Checkers, &key1(&check.assignment_id))?.unwrap_or_default();
                 let version = checker::version(store, &check.assignment_id, check.version)?;
-                if checker::is_held_back(&of, &version) {
+                if checker::is_held_back(&checker_record, &version) {
                     return Ok(Some(Next::HeldBack(check)));
                 }
-                if !left(&check) {
+                if !skip(&check) {
                     return Ok(Some(Next::Ready(check)));
                 }
             }
@@ -99,21 +100,21 @@ fn next_between(
     Ok(None)
 }
 
-/// Returns how many checks come before this one, which waits, if no other is added.
-pub(crate) fn before(store: &dyn Store, check: &CheckRecord) -> StoreResult<u32> {
+/// Returns the number of checks ahead of this waiting check, assuming that no more are added.
+pub(crate) fn count_ahead(store: &dyn Store, check: &CheckRecord) -> StoreResult<u32> {
     let (own, last) = (key(check), last_course_id(store)?);
     let (class, course) = own.split_at(CLASS_BYTES);
     let course = &course[..ID_BYTES];
-    let count = |from: &[u8], to: Option<&[u8]>, most: usize| -> StoreResult<usize> {
-        Ok(store.range(Table::CheckQueue, from, to, Order::Ascending, most)?.len())
+    let count = |from: &[u8], to: Option<&[u8]>, limit: usize| -> StoreResult<usize> {
+        Ok(store.range(Table::CheckQueue, from, to, Order::Ascending, limit)?.len())
     };
-    let of_other_classes = if check.rerun { count(&[], Some(class), COUNTED)? } else { 0 };
-    let in_course = count(&[class, course].concat(), Some(&own), COUNTED)?;
-    // In the order of their turns: those after the last one come first.
+    let in_other_classes = if check.rerun { count(&[], Some(class), MAX_COUNTED)? } else { 0 };
+    let in_course = count(&[class, course].concat(), Some(&own), MAX_COUNTED)?;
+    // Sort key for the round-robin order: courses after the one served last come first.
     let turn = |course: &[u8]| (course <= last.as_bytes(), course.to_vec());
-    let (mut before, mut from) = (of_other_classes + in_course, class.to_vec());
+    let (mut ahead, mut from) = (in_other_classes + in_course, class.to_vec());
     let end = prefix_end(class);
-    while before < COUNTED {
+    while ahead < MAX_COUNTED {
         let Some((first, _)) = store.range(Table::CheckQueue, &from, end.as_deref(), Order::Ascending, 1)?.pop() else {
             break;
         };
@@ -121,9 +122,9 @@ pub(crate) fn before(store: &dyn Store, check: &CheckRecord) -> StoreResult<u32>
         let after = prefix_end(prefix).unwrap_or_default();
         let other = &prefix[CLASS_BYTES..];
         if other != course {
-            before += count(prefix, Some(&after), in_course + usize::from(turn(other) < turn(course)))?;
+            ahead += count(prefix, Some(&after), in_course + usize::from(turn(other) < turn(course)))?;
         }
         from = after;
     }
-    Ok(u32::try_from(before).unwrap_or(u32::MAX))
+    Ok(u32::try_from(ahead).unwrap_or(u32::MAX))
 }

@@ -1,4 +1,4 @@
-//! The parts of a result that a student sees, and when.
+//! Decides which parts of a check result a student can see, and when.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -7,7 +7,7 @@ use lectern_proto::v1::{CheckReport, TestVisibility};
 
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
-use crate::records::checks::attempt_in;
+use crate::records::checks::parse_attempt_key;
 use crate::records::quizzes::quiz;
 use crate::records::{grade, submission};
 use crate::store::keys::key2;
@@ -16,18 +16,18 @@ use crate::store::{Order, Store, StoreExt, StoreResult, limits, tables};
 
 const DAY_MS: i64 = 24 * 60 * 60 * 1000;
 
-/// The reader of a result.
+/// The facts that decide how much of a check result the caller can see.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Reader {
     pub(crate) is_grader: bool,
-    /// Nobody in the course can submit any more.
+    /// True if nobody in the course can submit any more.
     pub(crate) is_closed: bool,
-    /// The student's grade is posted.
+    /// True if the student's grade is posted.
     pub(crate) is_graded: bool,
 }
 
 impl Reader {
-    /// Returns what the caller is to the work of a student.
+    /// Determines the caller's access to the given student's check results.
     pub(crate) fn of(
         view: &View<'_>,
         access: &CourseAccess,
@@ -58,7 +58,7 @@ impl Reader {
     /// Removes the tests that this reader may not see, and returns their number.
     ///
     /// A reader who sees all tests gets the score out of `total`. Others get the sum of the remaining tests.
-    pub(crate) fn take_out(self, report: &mut CheckReport, total: i64) -> u32 {
+    pub(crate) fn redact(self, report: &mut CheckReport, total: i64) -> u32 {
         let all = report.tests.len();
         // Release 0.2 dropped the tests over the limit, and they may have been hidden.
         let is_cut = all == limits::TESTS_PER_REPORT
@@ -78,21 +78,23 @@ impl Reader {
     }
 }
 
-/// Returns when a student sees the result of an attempt, if they see so many in 24 hours.
-pub(crate) fn at_ms(
+/// Returns the time when an attempt's result becomes visible to the student, who may see at most `per_day` new results
+/// in 24 hours.
+pub(crate) fn visible_at_ms(
     store: &dyn Store,
     (assignment_id, user_id): (&str, &str),
     attempt: u32,
     per_day: u32,
 ) -> StoreResult<Option<i64>> {
     let prefix = key2(assignment_id, user_id);
-    let rows = store.records(tables::CheckedAttempts, &prefix, None, Order::Descending, limits::ATTEMPTS_JUDGED)?;
-    let ended = rows.iter().filter_map(|(key, row)| Some((row.ended_at_ms?, attempt_in(key).1)));
-    Ok(times(ended.collect(), per_day as usize).get(&attempt).copied())
+    let rows = store.records(tables::CheckedAttempts, &prefix, None, Order::Descending, limits::ATTEMPTS_SCANNED)?;
+    let ended = rows.iter().filter_map(|(key, row)| Some((row.ended_at_ms?, parse_attempt_key(key).1)));
+    Ok(release_times(ended.collect(), per_day as usize).get(&attempt).copied())
 }
 
-/// Returns when the result of each attempt is shown, given when it came. If some have to wait, the newest is shown first.
-fn times(mut ended: Vec<(i64, u32)>, per_day: usize) -> BTreeMap<u32, i64> {
+/// Calculates when each attempt's result becomes visible, from `(end time, attempt)` pairs. If the daily limit delays
+/// several results, the newest is shown first.
+fn release_times(mut ended: Vec<(i64, u32)>, per_day: usize) -> BTreeMap<u32, i64> {
     ended.sort_unstable();
     let (mut ended, mut times) = (ended.into_iter().peekable(), BTreeMap::new());
     let (mut shown, mut waiting, mut now_ms) = (Vec::new(), BTreeSet::new(), 0);
@@ -117,15 +119,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn of_results_that_wait_the_newest_is_shown_first_and_never_more_than_so_many_a_day() {
+    fn daily_limit_releases_newest_result_first() {
         let ended = vec![(10, 1), (20, 2), (30, 3), (40, 4), (DAY_MS * 3, 5)];
-        let shown = times(ended, 2);
+        let shown = release_times(ended, 2);
         let expected = [(1, 10), (2, 20), (4, DAY_MS + 10), (3, DAY_MS + 20), (5, DAY_MS * 3)];
         assert_eq!(shown, BTreeMap::from(expected));
     }
 
     #[test]
-    fn hidden_tests_leave_neither_their_names_nor_their_points() {
+    fn redacts_hidden_test_names_and_points() {
         let test = |name: &str, visibility: TestVisibility| TestResult {
             name: name.into(),
             score: 1,
@@ -148,7 +150,7 @@ mod tests {
             (Reader { is_grader: true, ..student }, vec!["open", "due", "graded", "hidden"], 4),
         ] {
             let mut seen = report.clone();
-            let hidden = reader.take_out(&mut seen, 8);
+            let hidden = reader.redact(&mut seen, 8);
             assert_eq!(seen.tests.iter().map(|test| &*test.name).collect::<Vec<_>>(), names);
             assert_eq!((seen.score, hidden as usize, seen.log.is_empty()), (score, 4 - names.len(), !reader.is_grader));
         }

@@ -1,4 +1,4 @@
-//! The work that a check is about. Equal work has the same check.
+//! The submitted work that a check runs on. Submissions with identical content share one check.
 
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::internal::v1::{CheckRecord, SubmissionRecord};
@@ -9,7 +9,7 @@ use crate::records::{file, team};
 use crate::store::keys::{key1, key3};
 use crate::store::{Store, StoreExt, StoreResult, ids, lookup, tables};
 
-/// Returns the id of the check of a submission by a version of its checker: a digest of the text, the files with their names,
+/// Derives the check id for a submission and checker version. It is a digest of the text, the files and their names,
 /// and the version.
 pub(crate) fn check_id(store: &dyn Store, submission: &SubmissionRecord, version: u32) -> StoreResult<String> {
     let mut files = file::file_refs(store, &submission.file_ids)?;
@@ -21,17 +21,17 @@ pub(crate) fn check_id(store: &dyn Store, submission: &SubmissionRecord, version
     for file in files {
         hasher.update(blake3::hash(file.name.as_bytes()).as_bytes()).update(&file.digest);
     }
-    Ok(ids::of_digest(&hasher.finalize()))
+    Ok(ids::from_digest(&hasher.finalize()))
 }
 
-/// Returns a submission with the work of a check.
+/// Returns a submission that contains the work to be checked.
 pub(crate) fn of(store: &dyn Store, check: &CheckRecord) -> StoreResult<SubmissionRecord> {
     let key = key3(&check.assignment_id, &check.user_id, check.attempt);
-    team::with_words(store, store.record(tables::Submissions, &key)?.unwrap_or_default())
+    team::with_text(store, store.record(tables::Submissions, &key)?.unwrap_or_default())
 }
 
-/// Tells a runner what to check, and with which tests.
-pub(crate) fn describe(store: &dyn Store, check: &CheckRecord, lease: &mut CheckLease) -> StoreResult<()> {
+/// Fills in a runner's lease with the work to check and the tests to run.
+pub(crate) fn fill_lease(store: &dyn Store, check: &CheckRecord, lease: &mut CheckLease) -> StoreResult<()> {
     let work = of(store, check)?;
     let version = checker::version(store, &check.assignment_id, check.version)?;
     let course = store.record(tables::Courses, &key1(&check.course_id))?.unwrap_or_default();

@@ -1,50 +1,53 @@
-//! One unknown number: what it is taken to be, and how sure that is.
+//! Gaussian estimates of unknown values, and how an answer updates them.
 
 use super::fixed::Fixed;
 
-/// A mean and a variance.
+/// An estimate of an unknown value, as a mean and a variance.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Belief {
     /// The estimate, in logits.
     pub mean: Fixed,
-    /// The squared uncertainty.
+    /// The uncertainty of the estimate, in squared logits.
     pub variance: Fixed,
 }
 
 impl Belief {
-    /// Returns the belief before any answer, which knows only how much such numbers vary.
+    /// Returns the initial belief before any answers, with mean zero and the given variance.
     pub(crate) fn prior(variance: f64) -> Belief {
         Belief { mean: Fixed::ZERO, variance: Fixed::from_f64(variance) }
     }
 
-    /// Moves by what an answer says. `weight` is how much of this number went into the logit.
+    /// Updates the belief from one answer. `weight` is this value's coefficient in the logit.
     pub(crate) fn learn(&mut self, weight: f64, evidence: &Evidence) {
         let variance = self.variance.to_f64();
         let share = weight * variance;
         let learnt = variance - share * share * evidence.information;
         self.mean = Fixed::from_f64(self.mean.to_f64() + share * evidence.surprise);
-        // Never below nothing, whatever rounding does.
+        // Rounding must not make the variance negative.
         self.variance = Fixed::from_f64(learnt.max(0.0));
     }
 
-    /// Lets what it stands for have changed meanwhile.
+    /// Increases the variance, because the true value may change over time.
     pub(crate) fn drift(&mut self, variance: f64) {
         self.variance = Fixed::from_f64(self.variance.to_f64() + variance);
     }
 }
 
-/// The information of one answer about the logit, to be shared among the beliefs that it was made of.
+/// The information that one answer gives about the logit. It is used to update each belief that contributed to the
+/// logit.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Evidence {
-    /// The step of a belief of variance 1 and weight 1.
+    /// How far the mean moves for a belief with variance 1 and weight 1.
     pub surprise: f64,
-    /// The share of its squared weight that a belief's variance loses.
+    /// A belief's variance shrinks by this factor times `(weight * variance)²`.
     pub information: f64,
 }
 
 impl Evidence {
-    /// An answer that was expected to be right with probability `p`, whose slope in the logit is `slope`, when the logit
-    /// itself is uncertain by `variance`.
+    /// Calculates the evidence from one answer.
+    ///
+    /// `p` is the predicted probability of a right answer, `slope` is the derivative of `p` with respect to the logit,
+    /// and `variance` is the logit's variance.
     pub(crate) fn new(right: bool, p: f64, slope: f64, variance: f64) -> Evidence {
         let error = f64::from(u8::from(right)) - p;
         let spread = p * (1.0 - p) + slope * slope * variance;

@@ -1,7 +1,7 @@
-//! Mastery: a student's skills, estimated from their answers.
+//! Estimates a student's mastery of each topic from their answers.
 //!
-//! An answer is one event: a student answered an item, which belongs to topics, right or wrong. The probability of a right
-//! answer is the logistic function of
+//! An item is a question that belongs to one or more topics. Each answer to an item is right or wrong. The probability
+//! of a right answer is the logistic function of this sum:
 //!
 //! ```text
 //! BASE + ability(student) + proficiency(student, topic) − difficulty(topic) − difficulty(item)
@@ -10,16 +10,19 @@
 //!      + what the latest answers say beyond all that: overall, in this topic, and whether the topic was the last one, too
 //! ```
 //!
-//! Each unknown of the first three lines is a [`Belief`]: a mean and how sure it is. An answer moves them by Bayes' rule,
-//! linearised (an extended Kalman filter with a diagonal covariance): each by its share of the doubt, so that a new item
-//! learns quickly from students who are known, and a new student from items that are known. It is one pass, O(topics of the
-//! item) an answer, without a training run; the constants (`parameters.rs`) are fixed. The state is a few integers a student,
-//! topic and item ([`Fixed`]), and the same answers in the same order give the same state on every node.
+//! Each unknown in the first three lines is a [`Belief`], which has a mean and a variance. An answer updates the
+//! beliefs with a linearised form of Bayes' rule (an extended Kalman filter with diagonal covariance). The more
+//! uncertain a belief is, the more it moves. So the estimate for a new item converges quickly if the students are well
+//! known, and vice versa.
 //!
-//! Only the first unaided answer to a checked item counts; that is for the caller to see to ([`Answer`]). Below
-//! [`ENOUGH_ANSWERS`] nothing is claimed: [`Mastery::NotEnoughData`].
+//! There is no training run, and the constants in `parameters.rs` are fixed. An answer costs O(number of the item's
+//! topics). The state is a few integers ([`Fixed`]) per student, topic and item. The same answers in the same order
+//! produce the same state on every node.
 //!
-//! How well it predicts, and how that was measured, is in `tutor/README.md`.
+//! The caller must pass only a student's first unaided answer to a checked item (see [`Answer`]). With fewer than
+//! [`MIN_ANSWERS`] answers in a topic, the result is [`Mastery::NotEnoughData`].
+//!
+//! See `tutor/README.md` for the model's accuracy and how it was measured.
 
 mod choice;
 mod fixed;
@@ -31,10 +34,10 @@ mod style;
 #[cfg(test)]
 mod tests;
 
-pub use choice::{Candidate, Choice, next_item};
+pub use choice::{Candidate, SelectionParams, next_item};
 pub use fixed::Fixed;
 pub use gaussian::Belief;
-pub use model::{Answer, Learns, Practised, observe, predict};
-pub use parameters::ENOUGH_ANSWERS;
+pub use model::{Answer, Practised, UpdateScope, observe, predict};
+pub use parameters::MIN_ANSWERS;
 pub use state::{Item, Learner, Mastery, Skill, Topic, mastery};
 pub use style::{Style, style};

@@ -1,47 +1,53 @@
-//! The constants. They were chosen on folds 2 to 5 of the `ASSISTments` 2009 answers alone, each fold predicted from the other
-//! three and from nothing; fold 1 was then looked at once (`tutor/README.md`). They are part of what apply computes: to
-//! change one is to change what existing answers come to.
+//! The model's constants.
+//!
+//! They were tuned on folds 2 to 5 of the `ASSISTments` 2009 data set. Each fold was predicted both from the other
+//! three and without prior data. Fold 1 was used once, for the final evaluation (see `tutor/README.md`).
+//!
+//! The state machine uses these constants, so changing one changes the result of applying existing answers.
 
-/// Below this many answers in a topic nothing is said.
-pub const ENOUGH_ANSWERS: u32 = 5;
+/// The minimum number of answers in a topic before mastery is reported.
+pub const MIN_ANSWERS: u32 = 5;
 
-/// The logit of a right answer when nothing is known.
+/// The baseline logit of a right answer.
 pub(super) const BASE: f64 = 0.468_87;
-/// The variation among students.
-pub(super) const ABILITY: f64 = 0.808_53;
-/// The variation among a student's topics.
-pub(super) const PROFICIENCY: f64 = 0.143_87;
-/// The drift of a proficiency from one answer to the next.
+/// The prior variance of a student's ability.
+pub(super) const ABILITY_VARIANCE: f64 = 0.808_53;
+/// The prior variance of a student's proficiency in a topic.
+pub(super) const PROFICIENCY_VARIANCE: f64 = 0.143_87;
+/// The variance added to a proficiency after each answer.
 pub(super) const PROFICIENCY_DRIFT: f64 = 0.004_98;
-/// The variation among items of a topic.
-pub(super) const ITEM: f64 = 0.762_66;
-/// The variation among topics.
-pub(super) const TOPIC: f64 = 1.109_87;
-/// The variation among topics in the effect of practice.
-pub(super) const SLOPE: f64 = 0.044_05;
-/// The variation among items in their discrimination.
-pub(super) const DISCRIMINATION: f64 = 0.183_02;
-/// The rate at which the latest answers are forgotten, and their weight.
+/// The prior variance of a question's difficulty within its topic.
+pub(super) const ITEM_VARIANCE: f64 = 0.762_66;
+/// The prior variance of a topic's difficulty.
+pub(super) const TOPIC_VARIANCE: f64 = 1.109_87;
+/// The prior variance of the effect of practice in a topic.
+pub(super) const SLOPE_VARIANCE: f64 = 0.044_05;
+/// The prior variance of a question's discrimination.
+pub(super) const DISCRIMINATION_VARIANCE: f64 = 0.183_02;
+/// The update rate of the moving average of a student's recent performance.
 pub(super) const RECENT_RATE: f64 = 0.114_58;
+/// The weight of a student's recent performance in the logit.
 pub(super) const RECENT_WEIGHT: f64 = 1.459_73;
-/// The same within a topic.
+/// The update rate of the moving average of a student's recent performance in one topic.
 pub(super) const TOPIC_RECENT_RATE: f64 = 0.896_86;
+/// The weight of a student's recent performance in one topic in the logit.
 pub(super) const TOPIC_RECENT_WEIGHT: f64 = 0.240_63;
-/// The effect of practice in any topic.
+/// The effect of practice that all topics share.
 pub(super) const PRACTICE_WEIGHT: f64 = 0.541_76;
-/// The effect of having had the topic last, too.
+/// Added to the logit if the student's previous answer was on the same topic.
 pub(super) const SAME_TOPIC: f64 = 0.088_24;
-/// The strength with which uncertainty draws a probability to the middle. (π/8 would be a Gaussian's; these beliefs are
-/// surer than that.)
+/// How strongly uncertainty pulls a probability towards 50%. The theoretical value for a Gaussian is π/8, but these
+/// estimates are more reliable than their variances suggest.
 pub(super) const MODERATION: f64 = 0.038_86;
-/// The share of the logit that is left when it is reported.
+/// Scales the logit before a probability is reported.
 pub(super) const SHARPNESS: f64 = 0.948_09;
-/// No answer is taken to be surer than this.
-pub(super) const LEAST_SLOPE: f64 = 0.01;
+/// The minimum slope of the logistic function in an update. Predicted probabilities are also kept at least this far
+/// from 0 and 1.
+pub(super) const MIN_SLOPE: f64 = 0.01;
 
-/// One step of an author's tag, in logits.
+/// The difference in logits between adjacent levels of an author's difficulty tag.
 pub(super) const TAG_STEP: f64 = 0.7;
-/// The number of answers that a tag is worth.
+/// An author's difficulty tag carries as much information as this many answers.
 pub(super) const TAG_ANSWERS: f64 = 3.0;
-/// The information of an answer with middling odds about a logit: p · (1 − p).
+/// The information that a typical answer gives about a logit: p · (1 − p).
 pub(super) const ANSWER_INFORMATION: f64 = 0.2;

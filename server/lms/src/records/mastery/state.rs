@@ -1,87 +1,91 @@
-//! The stored state of a student, a topic and an item.
+//! The model's state for students, topics and questions.
 
 use super::fixed::{Fixed, sigmoid};
 use super::gaussian::Belief;
 use super::model::{Terms, moderated};
 use super::parameters as p;
 
-/// A student in a course.
+/// The model's state for a student in a course.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Learner {
-    /// Their ability in all topics.
+    /// The student's ability across all topics.
     pub ability: Belief,
-    /// The amount by which their latest answers were better than predicted.
+    /// A moving average of how much better the student's answers were than predicted.
     pub recent: Fixed,
-    /// Answers that counted.
+    /// The number of answers observed from the student.
     pub answers: u32,
 }
 
-/// A student in a topic.
+/// The model's state for a student in one topic.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Skill {
-    /// Their proficiency here beyond their ability.
+    /// The student's proficiency in this topic, relative to their overall ability.
     pub proficiency: Belief,
-    /// The amount by which their latest answers here were better than predicted.
+    /// A moving average of how much better the student's answers in this topic were than predicted.
     pub recent: Fixed,
-    /// Right answers.
+    /// The number of right answers in this topic.
     pub right: u32,
-    /// Answers that counted.
+    /// The number of answers observed in this topic.
     pub answers: u32,
-    /// [`Learner::answers`] as it was after the latest one here.
+    /// The value of [`Learner::answers`] after the student's latest answer in this topic.
     pub last_answer: u32,
 }
 
-/// A topic of a course.
+/// The model's state for a topic in a course.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Topic {
-    /// The difficulty.
+    /// The topic's difficulty.
     pub difficulty: Belief,
-    /// The effect of practice.
+    /// How much practice helps in this topic.
     pub slope: Belief,
 }
 
-/// An item: a question that can be answered right or wrong.
+/// The model's state for a question.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Item {
-    /// The difficulty beyond that of its topics.
+    /// The question's difficulty, relative to its topics.
     pub difficulty: Belief,
-    /// The discrimination between stronger and weaker students.
+    /// How well the question separates stronger students from weaker ones.
     pub discrimination: Belief,
-    /// Answers that counted.
+    /// The number of answers observed for the question.
     pub answers: u32,
 }
 
 impl Default for Learner {
     fn default() -> Learner {
-        Learner { ability: Belief::prior(p::ABILITY), recent: Fixed::ZERO, answers: 0 }
+        Learner { ability: Belief::prior(p::ABILITY_VARIANCE), recent: Fixed::ZERO, answers: 0 }
     }
 }
 
 impl Default for Skill {
     fn default() -> Skill {
-        let proficiency = Belief::prior(p::PROFICIENCY);
+        let proficiency = Belief::prior(p::PROFICIENCY_VARIANCE);
         Skill { proficiency, recent: Fixed::ZERO, right: 0, answers: 0, last_answer: 0 }
     }
 }
 
 impl Default for Topic {
     fn default() -> Topic {
-        Topic { difficulty: Belief::prior(p::TOPIC), slope: Belief::prior(p::SLOPE) }
+        Topic { difficulty: Belief::prior(p::TOPIC_VARIANCE), slope: Belief::prior(p::SLOPE_VARIANCE) }
     }
 }
 
 impl Default for Item {
     fn default() -> Item {
-        Item { difficulty: Belief::prior(p::ITEM), discrimination: Belief::prior(p::DISCRIMINATION), answers: 0 }
+        Item {
+            difficulty: Belief::prior(p::ITEM_VARIANCE),
+            discrimination: Belief::prior(p::DISCRIMINATION_VARIANCE),
+            answers: 0,
+        }
     }
 }
 
 impl Item {
-    /// An item that its author takes to be easy (1) to hard (5): as sure as a few answers would make it. Other tags count
-    /// as the nearest.
+    /// Creates the state for a question that its author tagged from 1 (easy) to 5 (hard). The tag weighs as much as a
+    /// few answers. Tags outside that range are clamped.
     pub fn tagged(tag: u8) -> Item {
         let tag = f64::from(tag.clamp(1, 5));
-        let variance = 1.0 / (1.0 / p::ITEM + p::TAG_ANSWERS * p::ANSWER_INFORMATION);
+        let variance = 1.0 / (1.0 / p::ITEM_VARIANCE + p::TAG_ANSWERS * p::ANSWER_INFORMATION);
         let difficulty =
             Belief { mean: Fixed::from_f64((tag - 3.0) * p::TAG_STEP), variance: Fixed::from_f64(variance) };
         Item { difficulty, ..Item::default() }
@@ -91,27 +95,27 @@ impl Item {
 /// A student's mastery of a topic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Mastery {
-    /// Too few answers to say anything.
+    /// There are too few answers for an estimate.
     NotEnoughData {
         /// The number of answers.
         answers: u32,
     },
-    /// The probability of solving an item of middling difficulty.
+    /// There are enough answers for an estimate.
     Known {
-        /// The probability.
+        /// The probability of correctly answering a question of average difficulty.
         p: Fixed,
-        /// The number of answers behind it.
+        /// The number of answers that the estimate is based on.
         answers: u32,
     },
 }
 
-/// A student's mastery of a topic.
+/// Estimates a student's mastery of a topic.
 pub fn mastery(learner: &Learner, skill: &Skill, topic: &Topic) -> Mastery {
     let answers = skill.answers;
-    if answers < p::ENOUGH_ANSWERS {
+    if answers < p::MIN_ANSWERS {
         return Mastery::NotEnoughData { answers };
     }
-    // An item like any other: exactly as hard as the topic.
+    // Predict for an average question, which is exactly as hard as its topic.
     let item = Item { difficulty: Belief::prior(0.0), discrimination: Belief::prior(0.0), answers: 0 };
     let terms = Terms::new(learner, &[(skill, topic)], &item);
     Mastery::Known { p: Fixed::from_f64(sigmoid(p::SHARPNESS * moderated(terms.logit, terms.variance))), answers }

@@ -1,25 +1,25 @@
-//! The style of explanations for a student's level.
+//! Chooses a style of explanation that suits a student's mastery.
 
 use super::fixed::Fixed;
 use super::state::Mastery;
 
-/// Below this, questions lead nowhere yet.
+/// Below this mastery, in millionths, guiding questions don't help yet, so the student gets a worked example.
 const WORKED_BELOW: i64 = 400_000;
-/// Above this, questions are enough.
+/// Above this mastery, in millionths, guiding questions are enough.
 const QUESTIONS_ABOVE: i64 = 750_000;
 
-/// A style of explanations.
+/// A style of explanation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Style {
-    /// Definitions, and a worked example that is like the question but is not it.
+    /// Definitions and a worked example of a similar problem.
     WorkedExample,
-    /// One step at a time.
+    /// Hints, one step at a time.
     Hints,
-    /// Questions alone.
+    /// Only guiding questions.
     Questions,
 }
 
-/// The style for a mastery: hints while too little is known.
+/// Returns the style of explanation for a mastery level. Defaults to hints if there isn't enough data.
 pub fn style(mastery: Mastery) -> Style {
     match mastery {
         Mastery::NotEnoughData { .. } => Style::Hints,

@@ -1,10 +1,11 @@
-//! Properties of the arithmetic for any answers. `examples/mastery` measures how well it predicts.
+//! Tests the mastery calculations. The model's accuracy is measured separately, by `examples/mastery`.
 
 use proptest::prelude::*;
 
 use super::*;
 
-/// A small course: three students, four items, two topics; item `n` is of topic `n % 2`, item 3 of both.
+/// A small course with three students, four items and two topics. Item `n` belongs to topic `n % 2`, except that item 3
+/// belongs to both.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 struct Course {
     learners: [Learner; 3],
@@ -16,7 +17,7 @@ struct Course {
 type Event = (usize, usize, bool, Option<u32>);
 
 impl Course {
-    fn answer(&mut self, (student, item, right, options): Event, learns: Learns) {
+    fn answer(&mut self, (student, item, right, options): Event, scope: UpdateScope) {
         let mut topics = self.topics.iter_mut();
         let skills = self.skills[student].iter_mut();
         let mut practised: Vec<Practised<'_>> = skills
@@ -26,7 +27,7 @@ impl Course {
             .map(|(_, (skill, topic))| Practised { skill, topic })
             .collect();
         let answer = Answer { right, options };
-        observe(&mut self.learners[student], &mut practised, &mut self.items[item], answer, learns);
+        observe(&mut self.learners[student], &mut practised, &mut self.items[item], answer, scope);
     }
 
     fn predict(&self, student: usize, item: usize, options: Option<u32>) -> Fixed {
@@ -50,23 +51,23 @@ fn events() -> impl Strategy<Value = Vec<Event>> {
     prop::collection::vec((0usize..3, 0usize..4, any::<bool>(), options), 0..200)
 }
 
-fn learnt(events: &[Event]) -> Course {
+fn course_after(events: &[Event]) -> Course {
     let mut course = Course::default();
     for event in events {
-        course.answer(*event, Learns::All);
+        course.answer(*event, UpdateScope::All);
     }
     course
 }
 
 proptest! {
     #[test]
-    fn the_same_answers_give_the_same_state(events in events()) {
-        prop_assert_eq!(learnt(&events), learnt(&events));
+    fn updates_are_deterministic(events in events()) {
+        prop_assert_eq!(course_after(&events), course_after(&events));
     }
 
     #[test]
-    fn a_probability_is_one_and_no_variance_is_negative(events in events()) {
-        let course = learnt(&events);
+    fn probabilities_and_beliefs_stay_in_range(events in events()) {
+        let course = course_after(&events);
         for student in 0..3 {
             for item in 0..4 {
                 let p = course.predict(student, item, None).millionths();
@@ -80,22 +81,22 @@ proptest! {
     }
 
     #[test]
-    fn guessing_only_helps_and_never_falls_below_chance(events in events(), options in 2u32..6) {
-        let course = learnt(&events);
+    fn guessing_never_lowers_probability(events in events(), options in 2u32..6) {
+        let course = course_after(&events);
         let (plain, guessed) = (course.predict(0, 0, None), course.predict(0, 0, Some(options)));
         prop_assert!(guessed >= plain);
         prop_assert!(guessed.millionths() >= 1_000_000 / i64::from(options));
     }
 
     #[test]
-    fn a_right_answer_never_lowers_what_is_believed_of_the_student_nor_a_wrong_one_raises_it(
+    fn answers_move_estimates_in_expected_direction(
         events in events(),
         options in prop::option::of(1u32..6),
     ) {
-        let before = learnt(&events);
+        let before = course_after(&events);
         let (mut right, mut wrong) = (before.clone(), before.clone());
-        right.answer((0, 0, true, options), Learns::All);
-        wrong.answer((0, 0, false, options), Learns::All);
+        right.answer((0, 0, true, options), UpdateScope::All);
+        wrong.answer((0, 0, false, options), UpdateScope::All);
         prop_assert!(right.learners[0].ability.mean >= before.learners[0].ability.mean);
         prop_assert!(wrong.learners[0].ability.mean <= before.learners[0].ability.mean);
         prop_assert!(right.items[0].difficulty.mean <= before.items[0].difficulty.mean);
@@ -103,23 +104,23 @@ proptest! {
     }
 
     #[test]
-    fn an_answer_that_teaches_the_student_alone_leaves_items_and_topics_as_they_are(events in events()) {
-        let mut course = learnt(&events);
+    fn student_only_update_preserves_items_and_topics(events in events()) {
+        let mut course = course_after(&events);
         let before = course.clone();
-        course.answer((1, 3, true, None), Learns::StudentOnly);
+        course.answer((1, 3, true, None), UpdateScope::StudentOnly);
         prop_assert_eq!(&course.items, &before.items);
         prop_assert_eq!(&course.topics, &before.topics);
         prop_assert_ne!(&course.learners[1], &before.learners[1]);
     }
 
     #[test]
-    fn the_next_item_does_not_depend_on_the_order_of_the_candidates(
+    fn next_item_ignores_candidate_order(
         chances in prop::collection::vec(0i64..=1_000_000, 1..20),
         turn in 0usize..20,
     ) {
         let ids: Vec<String> = (0..chances.len()).map(|n| format!("{n:02}")).collect();
         let mut candidates: Vec<_> = ids.iter().zip(&chances).map(|(id, p)| candidate(id, *p)).collect();
-        let choice = Choice::usual(0);
+        let choice = SelectionParams::new(0);
         let first = next_item(&choice, candidates.clone());
         candidates.rotate_left(turn % chances.len());
         prop_assert_eq!(first, next_item(&choice, candidates));
@@ -132,30 +133,30 @@ fn candidate(id: &str, p: i64) -> Candidate<'_> {
 }
 
 #[test]
-fn an_item_with_one_option_teaches_nothing_of_the_student() {
+fn single_option_item_leaves_ability_unchanged() {
     let mut course = Course::default();
-    course.answer((0, 0, true, Some(1)), Learns::All);
+    course.answer((0, 0, true, Some(1)), UpdateScope::All);
     assert_eq!(course.learners[0].ability, Learner::default().ability);
     assert_eq!(course.predict(0, 0, Some(1)).percent(), 100);
 }
 
 #[test]
-fn nothing_is_claimed_before_five_answers() {
+fn mastery_needs_five_answers() {
     let mut course = Course::default();
     for n in 0..4 {
-        course.answer((0, 0, true, None), Learns::All);
-        let said = mastery(&course.learners[0], &course.skills[0][0], &course.topics[0]);
-        assert_eq!(said, Mastery::NotEnoughData { answers: n + 1 });
-        assert_eq!(style(said), Style::Hints);
+        course.answer((0, 0, true, None), UpdateScope::All);
+        let estimate = mastery(&course.learners[0], &course.skills[0][0], &course.topics[0]);
+        assert_eq!(estimate, Mastery::NotEnoughData { answers: n + 1 });
+        assert_eq!(style(estimate), Style::Hints);
     }
-    course.answer((0, 0, true, None), Learns::All);
-    let said = mastery(&course.learners[0], &course.skills[0][0], &course.topics[0]);
-    let Mastery::Known { p, answers: 5 } = said else { panic!("{said:?}") };
+    course.answer((0, 0, true, None), UpdateScope::All);
+    let estimate = mastery(&course.learners[0], &course.skills[0][0], &course.topics[0]);
+    let Mastery::Known { p, answers: 5 } = estimate else { panic!("{estimate:?}") };
     assert!(p.percent() > 75, "{p:?}");
 }
 
 #[test]
-fn the_style_follows_the_mastery() {
+fn style_depends_on_mastery() {
     let known = |millionths| style(Mastery::Known { p: Fixed::from_millionths(millionths), answers: 9 });
     assert_eq!(known(399_999), Style::WorkedExample);
     assert_eq!([known(400_000), known(750_000)], [Style::Hints, Style::Hints]);
@@ -163,7 +164,7 @@ fn the_style_follows_the_mastery() {
 }
 
 #[test]
-fn a_tag_is_worth_a_few_answers_and_then_gives_way() {
+fn many_answers_outweigh_difficulty_tag() {
     let hard = Item::tagged(5);
     assert_eq!(hard.difficulty.mean.millionths(), 1_400_000);
     assert!(hard.difficulty.variance < Item::default().difficulty.variance);
@@ -172,14 +173,14 @@ fn a_tag_is_worth_a_few_answers_and_then_gives_way() {
     let mut course = Course::default();
     course.items[0] = hard;
     for student in [0, 1, 2].repeat(20) {
-        course.answer((student, 0, true, None), Learns::All);
+        course.answer((student, 0, true, None), UpdateScope::All);
     }
     assert!(course.items[0].difficulty.mean < Fixed::from_millionths(700_000), "{:?}", course.items[0]);
 }
 
 #[test]
-fn the_next_item_is_near_the_target_and_not_the_one_just_seen() {
-    let choice = Choice::usual(1_000);
+fn next_item_prefers_unseen_near_target() {
+    let choice = SelectionParams::new(1_000);
     let all = [candidate("easy", 950_000), candidate("hard", 300_000), candidate("right", 760_000)];
     assert_eq!(next_item(&choice, all), Some("right"));
     let seen = Candidate { item_seen_ms: Some(900), ..all[2] };
@@ -188,9 +189,9 @@ fn the_next_item_is_near_the_target_and_not_the_one_just_seen() {
 }
 
 #[test]
-fn the_next_item_prefers_what_is_uncertain_or_overdue() {
+fn next_item_prefers_uncertain_or_overdue_topics() {
     let day = 86_400_000;
-    let choice = Choice::usual(30 * day);
+    let choice = SelectionParams::new(30 * day);
     let known = candidate("a", 750_000);
     let unsure = Candidate { id: "b", variance: Fixed::from_millionths(500_000), ..known };
     let overdue = Candidate { id: "c", topic_seen_ms: Some(day), ..known };
@@ -199,9 +200,9 @@ fn the_next_item_prefers_what_is_uncertain_or_overdue() {
 }
 
 #[test]
-fn a_given_history_comes_to_these_numbers_on_every_platform() {
+fn results_are_identical_on_every_platform() {
     let history: Vec<Event> = (0..500).map(|n| (n % 3, n * 7 % 4, n * n % 5 < 3, (n % 2 == 0).then_some(4))).collect();
-    let course = learnt(&history);
+    let course = course_after(&history);
     let sums = course.beliefs().into_iter().flat_map(|belief| [belief.mean, belief.variance]);
     let mut hasher = blake3::Hasher::new();
     for number in sums {

@@ -11,21 +11,21 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::{because, names};
 use crate::store::{Order, Store, StoreExt, StoreResult, tables, validate};
 
-/// A typed answer, in bytes.
-const ANSWER_BYTES: usize = 2_000;
-/// The answer to an essay question, in bytes: some 3,000 words.
-const ESSAY_BYTES: usize = 20_000;
-/// Attempts shown with a quiz.
-const SHOWN: usize = 100;
+/// The maximum length of a typed answer, in bytes.
+const MAX_ANSWER_BYTES: usize = 2_000;
+/// The maximum length of an essay answer, in bytes. This is about 3,000 words.
+const MAX_ESSAY_BYTES: usize = 20_000;
+/// The maximum number of attempts listed with a quiz.
+const MAX_LISTED_ATTEMPTS: usize = 100;
 
-/// Returns the caller's own attempts, the latest ones, oldest first.
+/// Returns the caller's own attempts, oldest first. Only the latest `MAX_LISTED_ATTEMPTS` are included.
 pub(crate) fn own(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
 ) -> Result<Vec<v1::QuizAttempt>> {
     let prefix = key2(&assignment.assignment_id, view.actor.user_id());
-    let rows = view.store.records(tables::QuizAttempts, &prefix, None, Order::Descending, SHOWN)?;
+    let rows = view.store.records(tables::QuizAttempts, &prefix, None, Order::Descending, MAX_LISTED_ATTEMPTS)?;
     let shown = rows.iter().rev().map(|(_, attempt)| results::summary(view, access, assignment, attempt));
     shown.collect()
 }
@@ -37,18 +37,19 @@ pub(crate) fn latest(store: &dyn Store, assignment_id: &str, user_id: &str) -> S
     Ok(rows.into_iter().next().map(|(_, record)| record))
 }
 
-/// Returns whether a student has an attempt under way at an assignment.
-pub(crate) fn is_at_it(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<bool> {
+/// Returns whether a student has an attempt in progress for the quiz.
+pub(crate) fn has_open_attempt(store: &dyn Store, assignment_id: &str, user_id: &str) -> StoreResult<bool> {
     store.contains(tables::OpenQuizAttempts, &key2(assignment_id, user_id))
 }
 
-/// Returns whether anybody ever began an attempt at an assignment.
+/// Returns whether any student has ever started the quiz.
 pub(crate) fn has_any(store: &dyn Store, assignment_id: &str) -> StoreResult<bool> {
     Ok(!store.prefix(tables::QuizAttempts, &key1(assignment_id), None, Order::Ascending, 1)?.is_empty())
 }
 
-/// Returns those with an attempt under way at an assignment, in the order of their ids: at most so many after this one.
-pub(crate) fn at_it(
+/// Returns the ids of students with an attempt in progress, in ascending order. Returns at most `limit` ids, starting
+/// after `after_user_id`.
+pub(crate) fn users_with_open_attempt(
     store: &dyn Store,
     assignment_id: &str,
     after_user_id: &str,
@@ -60,25 +61,25 @@ pub(crate) fn at_it(
     Ok(rows.into_iter().map(|(key, _)| String::from_utf8_lossy(&key[ID_BYTES..]).into_owned()).collect())
 }
 
-/// Returns whether nobody has an attempt under way at an assignment.
-pub(crate) fn is_nobody_at_it(store: &dyn Store, assignment_id: &str) -> Result<bool> {
+/// Returns true if no student has an attempt in progress for the quiz.
+pub(crate) fn has_no_open_attempts(store: &dyn Store, assignment_id: &str) -> Result<bool> {
     Ok(store.prefix(tables::OpenQuizAttempts, &key1(assignment_id), None, Order::Ascending, 1)?.is_empty())
 }
 
-/// Returns whether it was not handed in, and not closed by time, yet.
+/// Returns true if the attempt hasn't been submitted or closed by a timeout yet.
 pub(crate) fn is_in_progress(attempt: &QuizAttemptRecord) -> bool {
     attempt.state() == QuizAttemptState::InProgress
 }
 
-/// Returns the key under which an attempt is known to be under way.
-pub(crate) fn owner_key(attempt: &QuizAttemptRecord) -> Vec<u8> {
+/// Returns the attempt's key in the `OpenQuizAttempts` table.
+pub(crate) fn open_attempt_key(attempt: &QuizAttemptRecord) -> Vec<u8> {
     key2(&attempt.assignment_id, &attempt.user_id)
 }
 
-/// Refuses an answer that its question cannot have.
+/// Refuses an answer that isn't valid for the question's kind or options.
 pub(crate) fn check_answer(kind: ItemKind, question: &AttemptQuestionRecord, answer: &Answer) -> Result<()> {
     let typed = matches!(kind, ItemKind::Numeric | ItemKind::ShortText | ItemKind::Essay);
-    let most = if kind == ItemKind::Essay { ESSAY_BYTES } else { ANSWER_BYTES };
+    let max_bytes = if kind == ItemKind::Essay { MAX_ESSAY_BYTES } else { MAX_ANSWER_BYTES };
     let chosen = &answer.chosen;
     let refusal = match kind {
         _ if typed && !chosen.is_empty() => because::answer_is_typed(),
@@ -93,7 +94,7 @@ pub(crate) fn check_answer(kind: ItemKind, question: &AttemptQuestionRecord, ans
         ItemKind::Ordering if !chosen.is_empty() && chosen.len() != question.order.len() => {
             because::order_all_options()
         }
-        _ => return validate::body(&names::the_answer(), &answer.text, most),
+        _ => return validate::body(&names::the_answer(), &answer.text, max_bytes),
     };
     refuse(refusal)
 }

@@ -1,4 +1,4 @@
-//! Items of a course's bank, in their versions.
+//! A course's question bank, and the versions of its questions.
 
 use lectern_proto::internal::v1::ItemRecord;
 use lectern_proto::v1::ItemContent;
@@ -9,17 +9,18 @@ use crate::store::refusal::Result;
 use crate::store::words::because;
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
-/// Returns whether an item is of a topic and difficulty, where these are given.
-pub(crate) fn is_of(item: &ItemRecord, topic: &str, difficulty: u32) -> bool {
+/// Returns whether a question has the given topic and difficulty. An empty topic or a difficulty of 0 matches any
+/// question.
+pub(crate) fn matches_filter(item: &ItemRecord, topic: &str, difficulty: u32) -> bool {
     (topic.is_empty() || item.topics.iter().any(|it| it == topic)) && (difficulty == 0 || difficulty == item.difficulty)
 }
 
-/// Returns the item with that number.
+/// Returns the question with the given number in the course's question bank.
 pub(crate) fn read(store: &dyn Store, course_id: &str, number: u32) -> StoreResult<Option<ItemRecord>> {
     store.record(tables::Items, &key2(course_id, number))
 }
 
-/// Returns what an item asked in that version.
+/// Returns the content of the given version of a question.
 pub(crate) fn version(store: &dyn Store, item_id: &str, version: u32) -> StoreResult<ItemContent> {
     let record = store.record(tables::ItemVersions, &key2(item_id, version))?;
     Ok(record.and_then(|record| record.content).unwrap_or_default())

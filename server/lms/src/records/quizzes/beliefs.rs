@@ -1,4 +1,4 @@
-//! Mastery as it is kept in the tables, and as the arithmetic takes it.
+//! Converts between the mastery model's types and their stored records.
 
 use lectern_proto::internal::{
     v1 as internal,
@@ -7,78 +7,83 @@ use lectern_proto::internal::{
 
 use crate::records::mastery::{Belief, Fixed, Item, Learner, Skill, Topic};
 
-fn belief(kept: Option<&internal::Belief>, unknown: Belief) -> Belief {
-    kept.map_or(unknown, |kept| Belief {
-        mean: Fixed::from_millionths(kept.mean),
-        variance: Fixed::from_millionths(kept.variance),
+fn belief(stored: Option<&internal::Belief>, prior: Belief) -> Belief {
+    stored.map_or(prior, |stored| Belief {
+        mean: Fixed::from_millionths(stored.mean),
+        variance: Fixed::from_millionths(stored.variance),
     })
 }
 
-#[allow(clippy::unnecessary_wraps)] // As the records hold it.
-fn keep(belief: Belief) -> Option<internal::Belief> {
+#[allow(clippy::unnecessary_wraps)] // The records' fields are optional.
+fn belief_to_record(belief: Belief) -> Option<internal::Belief> {
     Some(internal::Belief { mean: belief.mean.millionths(), variance: belief.variance.millionths() })
 }
 
-/// Returns a student; one of whom nothing is known where there is no record.
-pub(crate) fn learner(kept: &LearnerRecord) -> Learner {
+/// Converts a record to a `Learner`. A missing ability defaults to the prior.
+pub(crate) fn learner(stored: &LearnerRecord) -> Learner {
     Learner {
-        ability: belief(kept.ability.as_ref(), Learner::default().ability),
-        recent: Fixed::from_millionths(kept.recent),
-        answers: kept.answers,
+        ability: belief(stored.ability.as_ref(), Learner::default().ability),
+        recent: Fixed::from_millionths(stored.recent),
+        answers: stored.answers,
     }
 }
 
-pub(crate) fn keep_learner(learner: &Learner) -> LearnerRecord {
-    LearnerRecord { ability: keep(learner.ability), recent: learner.recent.millionths(), answers: learner.answers }
+pub(crate) fn learner_to_record(learner: &Learner) -> LearnerRecord {
+    LearnerRecord {
+        ability: belief_to_record(learner.ability),
+        recent: learner.recent.millionths(),
+        answers: learner.answers,
+    }
 }
 
-/// Returns a student in a topic.
-pub(crate) fn skill(kept: &SkillRecord) -> Skill {
+/// Converts a record to a `Skill`. A missing proficiency defaults to the prior.
+pub(crate) fn skill(stored: &SkillRecord) -> Skill {
     Skill {
-        proficiency: belief(kept.proficiency.as_ref(), Skill::default().proficiency),
-        recent: Fixed::from_millionths(kept.recent),
-        right: kept.right,
-        answers: kept.answers,
-        last_answer: kept.last_answer,
+        proficiency: belief(stored.proficiency.as_ref(), Skill::default().proficiency),
+        recent: Fixed::from_millionths(stored.recent),
+        right: stored.right,
+        answers: stored.answers,
+        last_answer: stored.last_answer,
     }
 }
 
-/// Writes what was learnt into the record; what else it says stays.
-pub(crate) fn keep_skill(skill: &Skill, record: &mut SkillRecord) {
-    record.proficiency = keep(skill.proficiency);
+/// Copies a skill into its record, leaving the record's other fields unchanged.
+pub(crate) fn update_skill_record(skill: &Skill, record: &mut SkillRecord) {
+    record.proficiency = belief_to_record(skill.proficiency);
     record.recent = skill.recent.millionths();
     (record.right, record.answers, record.last_answer) = (skill.right, skill.answers, skill.last_answer);
 }
 
-/// Returns a topic.
-pub(crate) fn topic(kept: &TopicRecord) -> Topic {
-    let unknown = Topic::default();
+/// Converts a record to a `Topic`. Missing beliefs default to their priors.
+pub(crate) fn topic(stored: &TopicRecord) -> Topic {
+    let prior = Topic::default();
     Topic {
-        difficulty: belief(kept.difficulty.as_ref(), unknown.difficulty),
-        slope: belief(kept.slope.as_ref(), unknown.slope),
+        difficulty: belief(stored.difficulty.as_ref(), prior.difficulty),
+        slope: belief(stored.slope.as_ref(), prior.slope),
     }
 }
 
-/// Writes what was learnt into the record; what else it says stays.
-pub(crate) fn keep_topic(topic: &Topic, record: &mut TopicRecord) {
-    (record.difficulty, record.slope) = (keep(topic.difficulty), keep(topic.slope));
+/// Copies a topic's beliefs into its record, leaving the record's other fields unchanged.
+pub(crate) fn update_topic_record(topic: &Topic, record: &mut TopicRecord) {
+    (record.difficulty, record.slope) = (belief_to_record(topic.difficulty), belief_to_record(topic.slope));
 }
 
-/// Returns an item: as its author tagged it, where nobody has answered it yet.
-pub(crate) fn item(kept: Option<&ItemBeliefRecord>, difficulty: u32) -> Item {
-    let unknown = Item::tagged(u8::try_from(difficulty).unwrap_or(u8::MAX));
-    let Some(kept) = kept else { return unknown };
+/// Converts a record to an `Item`. A question that nobody has answered has no record, and starts from its author's
+/// difficulty tag.
+pub(crate) fn item(stored: Option<&ItemBeliefRecord>, difficulty: u32) -> Item {
+    let prior = Item::tagged(u8::try_from(difficulty).unwrap_or(u8::MAX));
+    let Some(stored) = stored else { return prior };
     Item {
-        difficulty: belief(kept.difficulty.as_ref(), unknown.difficulty),
-        discrimination: belief(kept.discrimination.as_ref(), unknown.discrimination),
-        answers: kept.answers,
+        difficulty: belief(stored.difficulty.as_ref(), prior.difficulty),
+        discrimination: belief(stored.discrimination.as_ref(), prior.discrimination),
+        answers: stored.answers,
     }
 }
 
-pub(crate) fn keep_item(item: &Item) -> ItemBeliefRecord {
+pub(crate) fn item_to_record(item: &Item) -> ItemBeliefRecord {
     ItemBeliefRecord {
-        difficulty: keep(item.difficulty),
-        discrimination: keep(item.discrimination),
+        difficulty: belief_to_record(item.difficulty),
+        discrimination: belief_to_record(item.discrimination),
         answers: item.answers,
     }
 }

@@ -1,24 +1,25 @@
-//! Drawing: the items that a pool gives, and the order of options.
+//! Deterministic random numbers for drawing questions from a pool and shuffling their options.
 //!
-//! Every node must draw the same, and nobody must be able to predict it, neither beforehand nor while seeing the
-//! questions: an ordering question is solved by anyone who knows how it was shuffled. The numbers come from a hash of
-//! the index in the log at which the attempt began, of its student, and of a secret of the cluster. Without the secret
-//! anybody could calculate them, because indexes and ids are public.
+//! Every node must get the same numbers. Students must not be able to predict them, even after seeing the questions,
+//! because knowing the shuffle solves an ordering question.
+//!
+//! The numbers come from a hash of the log index at which the attempt started, the student's id and a cluster secret.
+//! The secret is needed because log indexes and ids are public.
 
 use crate::access::context::Context;
 use crate::records::anonymous::secret_hasher;
 use crate::store::{Store, StoreResult};
 
-/// The purpose of the numbers.
+/// The BLAKE3 key derivation context, which separates these numbers from other uses of the cluster secret.
 const PURPOSE: &str = "lectern 2026 what a quiz attempt draws";
 
-/// A row of numbers that follows from where an attempt began.
+/// A deterministic random number generator for one quiz attempt.
 pub(crate) struct Draw {
     pub(crate) numbers: blake3::OutputReader,
 }
 
 impl Draw {
-    /// Of that student, assignment and attempt, begun by the entry of `context`.
+    /// Creates the generator for an attempt. `context` identifies the log entry that starts the attempt.
     pub(crate) fn new(
         store: &dyn Store,
         context: &Context,
@@ -35,7 +36,8 @@ impl Draw {
         Ok(Self { numbers: hasher.finalize_xof() })
     }
 
-    /// Returns a number below `bound`, which is not 0. 64 bits are scaled down: what that prefers is below one in 2³².
+    /// Returns a random number below `bound`, which must not be 0. It is scaled down from 64 bits, with a bias below
+    /// one in 2³².
     pub(crate) fn below(&mut self, bound: usize) -> usize {
         let mut bytes = [0; 8];
         self.numbers.fill(&mut bytes);
@@ -43,19 +45,19 @@ impl Draw {
         usize::try_from(scaled).expect("below a usize")
     }
 
-    /// Puts things into an order in which each is as likely as another (Fisher and Yates).
-    pub(crate) fn shuffle<T>(&mut self, things: &mut [T]) {
-        for end in (1..things.len()).rev() {
+    /// Shuffles the values uniformly, using the Fisher-Yates algorithm.
+    pub(crate) fn shuffle<T>(&mut self, values: &mut [T]) {
+        for end in (1..values.len()).rev() {
             let other = self.below(end + 1);
-            things.swap(end, other);
+            values.swap(end, other);
         }
     }
 
-    /// Chooses so many different things in a random order; all of them, if there are no more.
-    pub(crate) fn choose<T>(&mut self, mut things: Vec<T>, count: usize) -> Vec<T> {
-        self.shuffle(&mut things);
-        things.truncate(count);
-        things
+    /// Returns `count` of the values in random order, or all of them if there are fewer.
+    pub(crate) fn choose<T>(&mut self, mut values: Vec<T>, count: usize) -> Vec<T> {
+        self.shuffle(&mut values);
+        values.truncate(count);
+        values
     }
 }
 
@@ -77,14 +79,15 @@ mod tests {
     }
 
     #[test]
-    fn the_same_entry_draws_the_same_and_another_one_something_else() {
+    fn draw_depends_on_log_index_and_student() {
         assert_eq!(draw(7, "ada"), draw(7, "ada"));
         assert_ne!(draw(7, "ada"), draw(8, "ada"));
         assert_ne!(draw(7, "ada"), draw(7, "bob"));
     }
 
+    /// Otherwise a student who knows their attempt's log index could predict the draw.
     #[test]
-    fn a_user_who_knows_when_they_began_does_not_know_what_was_drawn() {
+    fn draw_depends_on_cluster_secret() {
         let mut world = World::new();
         let mut draw_with = |salt: u8| -> Vec<u32> {
             let (key_id, public_key, salt) = ("k".into(), vec![1; 32], vec![salt; 32]);
@@ -97,13 +100,13 @@ mod tests {
     }
 
     #[test]
-    fn what_is_drawn_never_changes_between_releases() {
-        // A replica that is upgraded replays old entries: other numbers here would part it from the rest.
+    fn draw_is_stable_across_releases() {
+        // An upgraded replica replays old entries. If the numbers changed, it would diverge from the other replicas.
         assert_eq!(draw(7, "ada"), DRAWN_AT_SEVEN);
     }
 
     #[test]
-    fn each_is_drawn_about_as_often_as_another_and_none_twice() {
+    fn draw_is_uniform_without_repeats() {
         let mut counts: BTreeMap<u32, u32> = BTreeMap::new();
         for index in 0..5_000 {
             let mut drawn = draw(index, "ada");
@@ -117,6 +120,6 @@ mod tests {
         assert!(counts.len() == 10 && counts.values().all(|count| (1_850..2_150).contains(count)), "{counts:?}");
     }
 
-    /// Seen when this was written.
+    /// The recorded result of `draw(7, "ada")`.
     const DRAWN_AT_SEVEN: [u32; 4] = [3, 2, 8, 10];
 }

@@ -1,4 +1,4 @@
-//! Quizzes: items, attempts, and what these come to.
+//! Quizzes: questions, attempts and scores. In the code, an item is a question in the course's question bank.
 
 pub(crate) mod attempt;
 pub(crate) mod bank;

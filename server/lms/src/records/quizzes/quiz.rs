@@ -1,4 +1,4 @@
-//! The questions of a quiz, and the time at which it closes.
+//! Reads a quiz's settings and question pools, and determines when the quiz is closed.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, ItemRecord, QuizRecord};
 use lectern_proto::v1::{self, CourseState, ItemPool, RegradeRule, ResultsWhen, SubmissionType};
@@ -12,7 +12,7 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{Store, StoreExt, StoreResult, limits, paging, tables};
 
-/// Returns the quiz of that name, where the person may see it.
+/// Looks up a quiz by name. Refuses if the caller can't see the assignment, or if it isn't a quiz.
 pub(crate) fn open(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<AssignmentRecord> {
     let assignment = assignment::open(store, access, name)?;
     if is_quiz(&assignment) {
@@ -27,7 +27,7 @@ pub(crate) fn is_quiz(assignment: &AssignmentRecord) -> bool {
     settings.is_some_and(|settings| settings.submission_types().any(|kind| kind == SubmissionType::Quiz))
 }
 
-/// Returns whether an assignment is a quiz that does not show what an attempt came to as soon as it is handed in.
+/// Returns whether an assignment is a quiz that doesn't show scores immediately after an attempt.
 pub(crate) fn hides_scores(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<bool> {
     if !is_quiz(assignment) {
         return Ok(false);
@@ -36,13 +36,13 @@ pub(crate) fn hides_scores(store: &dyn Store, assignment: &AssignmentRecord) -> 
     Ok(settings.is_some_and(|settings| settings.scores() != ResultsWhen::AfterAttempt))
 }
 
-/// Returns what is asked in it; `None` before it was set.
+/// Returns a quiz's questions and settings, or `None` if they haven't been set yet.
 pub(crate) fn read(store: &dyn Store, assignment: &AssignmentRecord) -> StoreResult<Option<QuizRecord>> {
     store.record(tables::Quizzes, &key2(&assignment.course_id, &assignment.assignment_id))
 }
 
-/// The bank of a course, for the pools of a quiz to draw from. It is read once, however many of them draw from all of it:
-/// a whole class begins an exam within a minute.
+/// A cache of a course's question bank, for a quiz's pools to draw from. The bank is read at most once, even if several
+/// pools need all of it. This matters because a whole class starts an exam within a minute.
 pub(crate) struct Bank<'a> {
     pub(crate) store: &'a dyn Store,
     pub(crate) course_id: &'a str,
@@ -54,14 +54,14 @@ impl<'a> Bank<'a> {
         Self { store, course_id, all: None }
     }
 
-    /// Items that a pool draws from now.
+    /// Returns the questions that a pool can currently draw from.
     pub(crate) fn in_pool(&mut self, pool: &ItemPool) -> Result<Vec<ItemRecord>> {
         let mut items = Vec::new();
         if pool.items.is_empty() {
-            items.extend(self.all()?.iter().filter(|item| is_in(pool, item)).cloned());
+            items.extend(self.all()?.iter().filter(|item| matches_pool(pool, item)).cloned());
         } else {
             for number in &pool.items {
-                items.extend(bank::read(self.store, self.course_id, *number)?.filter(|item| is_in(pool, item)));
+                items.extend(bank::read(self.store, self.course_id, *number)?.filter(|item| matches_pool(pool, item)));
             }
         }
         Ok(items)
@@ -81,29 +81,31 @@ impl<'a> Bank<'a> {
     }
 }
 
-fn is_in(pool: &ItemPool, item: &ItemRecord) -> bool {
-    !item.archived && bank::is_of(item, &pool.topic, pool.difficulty)
+fn matches_pool(pool: &ItemPool, item: &ItemRecord) -> bool {
+    !item.archived && bank::matches_filter(item, &pool.topic, pool.difficulty)
 }
 
-/// Returns whether the quiz is closed for everyone: the lock date has passed, those of all overrides too, and nobody is
-/// at it. So it is in any case once its course is completed: nobody begins or answers anything then.
+/// Returns whether the quiz is closed for every student.
+///
+/// This is the case once the closing dates of the quiz and of all extensions have passed, and no attempt is in
+/// progress. A quiz in a completed course is always closed, since nobody can start or answer it.
 pub(crate) fn is_closed_for_all(view: &View<'_>, course: &CourseRecord, assignment: &AssignmentRecord) -> Result<bool> {
     if course.state() == CourseState::Completed {
         return Ok(true);
     }
-    let everyones = dates::with_override(view.store, course, assignment, &v1::OverrideSettings::default())?;
-    if !everyones.is_past_lock(view.now_ms) {
+    let default_dates = dates::with_override(view.store, course, assignment, &v1::OverrideSettings::default())?;
+    if !default_dates.is_past_lock(view.now_ms) {
         return Ok(false);
     }
-    for changed in extension::of_assignment(view.store, assignment)?.values() {
-        if !dates::with_override(view.store, course, assignment, changed)?.is_past_lock(view.now_ms) {
+    for overrides in extension::of_assignment(view.store, assignment)?.values() {
+        if !dates::with_override(view.store, course, assignment, overrides)?.is_past_lock(view.now_ms) {
             return Ok(false);
         }
     }
-    attempt::is_nobody_at_it(view.store, &assignment.assignment_id)
+    attempt::has_no_open_attempts(view.store, &assignment.assignment_id)
 }
 
-/// Returns the regrades of an item.
+/// Returns the active regrades for the given question number.
 pub(crate) fn regrades_of(quiz: &QuizRecord, item: u32) -> Vec<&v1::ItemRegrade> {
     quiz.regrades.iter().filter(|it| it.item == item && it.rule() != RegradeRule::None).collect()
 }

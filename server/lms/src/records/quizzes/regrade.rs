@@ -1,4 +1,4 @@
-//! The answers and questions that were corrected after a quiz.
+//! Regrades: corrections to questions and their right answers, made after students took a quiz.
 
 use lectern_proto::internal::v1::{AttemptQuestionRecord, QuizRecord};
 use lectern_proto::v1::{ItemContent, ItemRegrade};
@@ -6,8 +6,8 @@ use lectern_proto::v1::{ItemContent, ItemRegrade};
 use crate::records::quizzes::{bank, quiz};
 use crate::store::{Store, StoreResult};
 
-/// Returns the regrades of the item that a question asks; options that are right, too, by their places in the
-/// question's version.
+/// Returns the regrades that apply to a question in an attempt. Their option positions are translated to the version of
+/// the question that the student saw.
 pub(crate) fn of_question(
     store: &dyn Store,
     quiz: &QuizRecord,
@@ -16,20 +16,25 @@ pub(crate) fn of_question(
 ) -> StoreResult<Vec<ItemRegrade>> {
     let mut regrades: Vec<ItemRegrade> = quiz::regrades_of(quiz, question.item).into_iter().cloned().collect();
     for regrade in &mut regrades {
-        // Without a version it was decided when the places counted alone.
+        // A regrade with version 0 predates versioned regrades, so its positions are used unchanged.
         if regrade.version != 0 && regrade.version != question.version {
-            let decided = bank::version(store, &question.item_id, regrade.version)?;
-            regrade.options = regrade.options.iter().filter_map(|place| place_in(asked, &decided, *place)).collect();
+            let regraded_content = bank::version(store, &question.item_id, regrade.version)?;
+            regrade.options = regrade
+                .options
+                .iter()
+                .filter_map(|position| translate_position(asked, &regraded_content, *position))
+                .collect();
         }
     }
     Ok(regrades)
 }
 
-/// Returns the place of an option in another version: it is known by its words, and where it was reworded by its place.
-pub(crate) fn place_in(other: &ItemContent, content: &ItemContent, place: u32) -> Option<u32> {
-    let at = (place as usize).checked_sub(1)?;
+/// Translates an option's 1-based position from `source` to `target`, two versions of a question. Options are matched
+/// by their text. A reworded option keeps its position.
+pub(crate) fn translate_position(target: &ItemContent, source: &ItemContent, position: u32) -> Option<u32> {
+    let at = (position as usize).checked_sub(1)?;
     let find = |item: &ItemContent, text: &str| item.options.iter().position(|option| option.text == text);
-    let is_reworded = || other.options.get(at).is_some_and(|option| find(content, &option.text).is_none());
-    let found = find(other, &content.options.get(at)?.text).or_else(|| is_reworded().then_some(at))?;
+    let is_reworded = || target.options.get(at).is_some_and(|option| find(source, &option.text).is_none());
+    let found = find(target, &source.options.get(at)?.text).or_else(|| is_reworded().then_some(at))?;
     u32::try_from(found + 1).ok()
 }

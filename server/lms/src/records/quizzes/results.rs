@@ -1,8 +1,9 @@
-//! Results of attempts: the only way by which questions, scores and right answers leave the state.
+//! Results of quiz attempts. An attempt's questions, scores and right answers are only ever returned through this
+//! module.
 //!
-//! | | while it runs | handed in |
+//! | caller | attempt in progress | attempt submitted |
 //! |---|---|---|
-//! | its student | questions and own answers | scores, then right answers with feedback, when the quiz shows them |
+//! | the student | questions and own answers | scores, then right answers with feedback, as the quiz's settings allow |
 //! | staff | questions and answers | everything |
 //! | anyone else | nothing | nothing |
 //!
@@ -21,9 +22,9 @@ use crate::store::lookup;
 use crate::store::refusal::Result;
 use crate::store::words::because;
 
-/// The parts of an attempt that a person may see.
+/// The parts of an attempt that the caller may see.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-struct Shown {
+struct Visibility {
     questions: bool,
     scores: bool,
     answers: bool,
@@ -36,13 +37,13 @@ pub(crate) fn summary(
     assignment: &AssignmentRecord,
     attempt: &QuizAttemptRecord,
 ) -> Result<v1::QuizAttempt> {
-    view.saw(access, &assignment.assignment_id, &attempt.user_id);
+    view.record_read(access, &assignment.assignment_id, &attempt.user_id);
     let quiz = quiz::read(view.store, assignment)?.unwrap_or_default();
-    let shown = shown(view, access, assignment, &quiz, attempt)?;
+    let visible = visibility(view, access, assignment, &quiz, attempt)?;
     let running = attempt::is_in_progress(attempt);
     let ends_at_ms = if running { time::ends_at(view.store, &access.course, assignment, attempt)? } else { None };
     let answered = attempt.questions.iter().filter(|question| score::is_answered(question.answer.as_ref())).count();
-    let waits = written::waiting(attempt);
+    let unmarked = written::unmarked_count(attempt);
     let count = |number: usize| u32::try_from(number).unwrap_or(u32::MAX);
     Ok(v1::QuizAttempt {
         assignment_id: assignment.assignment_id.clone(),
@@ -55,38 +56,39 @@ pub(crate) fn summary(
         ends_at_ms,
         completed_at_ms: attempt.completed_at_ms,
         timed_out: attempt.timed_out,
-        score: (!running && shown.scores && waits == 0).then_some(attempt.score),
+        score: (!running && visible.scores && unmarked == 0).then_some(attempt.score),
         points_possible: attempt.points_possible,
         questions_total: count(attempt.questions.len()),
         questions_answered: count(answered),
         questions: Vec::new(),
         title: assignment::title(assignment).into(),
         exam: attempt.exam,
-        waits_for_marking: count(waits),
+        waits_for_marking: count(unmarked),
     })
 }
 
-/// Returns an attempt with its questions, as far as they may be seen.
-pub(crate) fn whole(
+/// Returns an attempt, including its questions if the caller may see them.
+pub(crate) fn with_questions(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
     attempt: &QuizAttemptRecord,
 ) -> Result<v1::QuizAttempt> {
     let quiz = quiz::read(view.store, assignment)?.unwrap_or_default();
-    let shown = shown(view, access, assignment, &quiz, attempt)?;
-    let mut answer = summary(view, access, assignment, attempt)?;
-    if shown.questions {
+    let visible = visibility(view, access, assignment, &quiz, attempt)?;
+    let mut response = summary(view, access, assignment, attempt)?;
+    if visible.questions {
         let marking = written::marking(view.store, attempt)?;
         for (question, number) in attempt.questions.iter().zip(1..) {
             let item = bank::version(view.store, &question.item_id, question.version)?;
             let comment = || written::mark_of(&marking, question).map(|mark| mark.comment.clone()).unwrap_or_default();
-            let result =
-                shown.scores.then(|| QuestionResult { comment: comment(), ..result(&item, question, shown.answers) });
-            answer.questions.push(v1::Question {
+            let result = visible
+                .scores
+                .then(|| QuestionResult { comment: comment(), ..result(&item, question, visible.answers) });
+            response.questions.push(v1::Question {
                 number,
                 kind: item.kind,
-                options: in_order(question).map(|place| option(&item, place).text).collect(),
+                options: displayed_positions(question).map(|position| option(&item, position).text).collect(),
                 prompt: item.prompt,
                 points: question.points,
                 answer: question.answer.clone(),
@@ -98,30 +100,30 @@ pub(crate) fn whole(
             });
         }
     }
-    Ok(answer)
+    Ok(response)
 }
 
-fn shown(
+fn visibility(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
     quiz: &QuizRecord,
     attempt: &QuizAttemptRecord,
-) -> Result<Shown> {
+) -> Result<Visibility> {
     let running = attempt::is_in_progress(attempt);
     if access.is_staff() {
-        return Ok(Shown { questions: true, scores: !running, answers: !running });
+        return Ok(Visibility { questions: true, scores: !running, answers: !running });
     }
     if attempt.user_id != view.actor.user_id() {
         return Err(because::no_quiz_attempt_of_yours().into());
     }
     if running {
-        return Ok(Shown { questions: true, ..Shown::default() });
+        return Ok(Visibility { questions: true, ..Visibility::default() });
     }
-    to_its_student(view, &access.course, assignment, quiz, &attempt.user_id)
+    student_visibility(view, &access.course, assignment, quiz, &attempt.user_id)
 }
 
-/// Returns whether a student may know what their attempts that were handed in came to.
+/// Returns whether a student may see the scores of their submitted attempts.
 pub(crate) fn are_scores_shown(
     view: &View<'_>,
     course: &CourseRecord,
@@ -129,22 +131,22 @@ pub(crate) fn are_scores_shown(
     user_id: &str,
 ) -> Result<bool> {
     let quiz = quiz::read(view.store, assignment)?.unwrap_or_default();
-    Ok(to_its_student(view, course, assignment, &quiz, user_id)?.scores)
+    Ok(student_visibility(view, course, assignment, &quiz, user_id)?.scores)
 }
 
-fn to_its_student(
+fn student_visibility(
     view: &View<'_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     quiz: &QuizRecord,
     user_id: &str,
-) -> Result<Shown> {
-    let by_hand = assignment.settings.as_ref().is_none_or(|settings| settings.post_manually);
+) -> Result<Visibility> {
+    let post_manually = assignment.settings.as_ref().is_none_or(|settings| settings.post_manually);
     let grade = grade::grade(view.store, &assignment.assignment_id, user_id)?;
     let is_posted = grade.as_ref().is_some_and(|grade| grade.posted);
     let was_hidden = grade.is_some_and(|grade| grade.posted_at_ms.is_some());
-    if !is_posted && (by_hand || was_hidden) {
-        return Ok(Shown::default());
+    if !is_posted && (post_manually || was_hidden) {
+        return Ok(Visibility::default());
     }
     let settings = quiz.settings.as_ref();
     let reached = |when: ResultsWhen| match when {
@@ -154,11 +156,11 @@ fn to_its_student(
     };
     let answers = reached(settings.map_or(ResultsWhen::Never, v1::QuizSettings::answers))?;
     let scores = answers || reached(settings.map_or(ResultsWhen::Never, v1::QuizSettings::scores))?;
-    Ok(Shown { questions: scores, scores, answers })
+    Ok(Visibility { questions: scores, scores, answers })
 }
 
-/// Returns what a question came to; what is right, where `answers` may be seen.
-pub(crate) fn result(item: &ItemContent, question: &AttemptQuestionRecord, answers: bool) -> QuestionResult {
+/// Returns the result for one question. Includes the right answers and feedback only if `show_answers` is true.
+pub(crate) fn result(item: &ItemContent, question: &AttemptQuestionRecord, show_answers: bool) -> QuestionResult {
     let mut result = QuestionResult {
         score: question.score,
         right: question.right,
@@ -166,18 +168,18 @@ pub(crate) fn result(item: &ItemContent, question: &AttemptQuestionRecord, answe
         waits: question.waits,
         ..QuestionResult::default()
     };
-    if !answers {
+    if !show_answers {
         return result;
     }
-    let numbered: Vec<(u32, u32)> = (1..).zip(in_order(question)).collect();
+    let numbered: Vec<(u32, u32)> = (1..).zip(displayed_positions(question)).collect();
     match item.kind() {
         ItemKind::Ordering => {
-            let mut by_place = numbered;
-            by_place.sort_unstable_by_key(|(_, place)| *place);
-            result.right_options = by_place.into_iter().map(|(number, _)| number).collect();
+            let mut by_position = numbered;
+            by_position.sort_unstable_by_key(|(_, position)| *position);
+            result.right_options = by_position.into_iter().map(|(number, _)| number).collect();
         }
         ItemKind::Choice | ItemKind::Choices => {
-            let right = numbered.into_iter().filter(|(_, place)| option(item, *place).right);
+            let right = numbered.into_iter().filter(|(_, position)| option(item, *position).right);
             result.right_options = right.map(|(number, _)| number).collect();
         }
         ItemKind::ShortText => result.right_texts.clone_from(&item.accepted),
@@ -190,20 +192,21 @@ pub(crate) fn result(item: &ItemContent, question: &AttemptQuestionRecord, answe
         }
         ItemKind::Essay => {}
     }
-    let chosen = score::places(question).into_iter().map(|place| option(item, place).feedback);
-    let of_result = if question.right { &item.right_feedback } else { &item.wrong_feedback };
-    let feedback = chosen.chain([of_result.clone(), item.feedback.clone()]).filter(|words| !words.trim().is_empty());
+    let chosen = score::chosen_positions(question).into_iter().map(|position| option(item, position).feedback);
+    let outcome_feedback = if question.right { &item.right_feedback } else { &item.wrong_feedback };
+    let feedback =
+        chosen.chain([outcome_feedback.clone(), item.feedback.clone()]).filter(|text| !text.trim().is_empty());
     result.feedback = feedback.collect::<Vec<_>>().join("\n");
     result
 }
 
-/// Returns the places in the item of its options, as they are shown.
-fn in_order(question: &AttemptQuestionRecord) -> impl Iterator<Item = u32> {
+/// Returns the options' original 1-based positions, in the order in which the student saw them.
+fn displayed_positions(question: &AttemptQuestionRecord) -> impl Iterator<Item = u32> {
     question.order.iter().copied()
 }
 
-fn option(item: &ItemContent, place: u32) -> v1::ItemOption {
-    (place as usize).checked_sub(1).and_then(|at| item.options.get(at)).cloned().unwrap_or_default()
+fn option(item: &ItemContent, position: u32) -> v1::ItemOption {
+    (position as usize).checked_sub(1).and_then(|at| item.options.get(at)).cloned().unwrap_or_default()
 }
 
 #[cfg(test)]

@@ -2,12 +2,12 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::{POINT, v1::QuizSettings};
 use prost::Message;
 
-use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, add, chosen, item, settings, single, typed};
+use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, add_items, chosen, item, settings, single, typed};
 
 use super::*;
 
-/// Returns what ada sees of an attempt that is over: questions, scores, right answers.
-fn seen(exam: &Exam) -> (bool, bool, bool) {
+/// Returns whether ada can see the questions, scores and right answers of her finished attempt.
+fn visible_parts(exam: &Exam) -> (bool, bool, bool) {
     let attempt = exam.attempt("ada", "", 1).unwrap();
     let results: Vec<_> = attempt.questions.iter().filter_map(|question| question.result.as_ref()).collect();
     let answers = results.iter().any(|it| !it.right_options.is_empty() || !it.feedback.is_empty());
@@ -21,13 +21,13 @@ fn post(exam: &mut Exam, hide: bool) {
     exam.class.world.run::<v1::PostGradesResponse>("ines", Body::PostGrades(request)).unwrap();
 }
 
-fn shows(exam: &mut Exam, scores: ResultsWhen, answers: ResultsWhen) {
+fn set_visibility(exam: &mut Exam, scores: ResultsWhen, answers: ResultsWhen) {
     let quiz = QuizSettings { scores: scores.into(), answers: answers.into(), ..settings(vec![single(1), single(4)]) };
     exam.set(quiz).unwrap();
 }
 
 #[test]
-fn while_it_runs_nothing_says_what_is_right() {
+fn running_attempt_hides_right_answers() {
     let mut exam = Exam::new();
     exam.start("ada").unwrap();
     exam.save("ada", (1, 1), chosen(&[2]), 0).unwrap();
@@ -41,9 +41,9 @@ fn while_it_runs_nothing_says_what_is_right() {
 }
 
 #[test]
-fn scores_and_answers_are_shown_when_the_quiz_says() {
+fn result_visibility_follows_quiz_settings() {
     use ResultsWhen::{AfterAttempt, AfterClose, Never};
-    for (scores, answers, after_it, after_the_close) in [
+    for (scores, answers, after_attempt, after_close) in [
         (AfterAttempt, AfterAttempt, (true, true, true), (true, true, true)),
         (AfterAttempt, AfterClose, (true, true, false), (true, true, true)),
         (AfterClose, AfterClose, (false, false, false), (true, true, true)),
@@ -51,85 +51,85 @@ fn scores_and_answers_are_shown_when_the_quiz_says() {
         (Never, Never, (false, false, false), (false, false, false)),
     ] {
         let mut exam = Exam::new();
-        shows(&mut exam, scores, answers);
+        set_visibility(&mut exam, scores, answers);
         exam.take("ada", &[chosen(&[2])]);
-        assert_eq!(seen(&exam), after_it, "{scores:?} {answers:?}");
-        exam.pass(2 * LIMIT_MS + 1);
-        assert_eq!(seen(&exam), after_the_close, "{scores:?} {answers:?}");
+        assert_eq!(visible_parts(&exam), after_attempt, "{scores:?} {answers:?}");
+        exam.advance_time(2 * LIMIT_MS + 1);
+        assert_eq!(visible_parts(&exam), after_close, "{scores:?} {answers:?}");
     }
 }
 
 #[test]
-fn a_quiz_is_not_closed_while_anybody_may_take_it_still() {
+fn results_stay_hidden_until_extensions_end() {
     let mut exam = Exam::new();
-    shows(&mut exam, ResultsWhen::AfterClose, ResultsWhen::AfterClose);
+    set_visibility(&mut exam, ResultsWhen::AfterClose, ResultsWhen::AfterClose);
     let later = Some(exam.class.world.now_ms + 3 * LIMIT_MS);
     let lock = Some(v1::OverriddenDate { at_ms: later });
-    exam.overriding("bob", v1::OverrideSettings { lock, ..Default::default() });
+    exam.set_override("bob", v1::OverrideSettings { lock, ..Default::default() });
     exam.take("ada", &[chosen(&[2])]);
-    exam.pass(2 * LIMIT_MS + LIMIT_MS / 2);
-    assert_eq!(seen(&exam), (false, false, false), "bob may begin");
+    exam.advance_time(2 * LIMIT_MS + LIMIT_MS / 2);
+    assert_eq!(visible_parts(&exam), (false, false, false), "bob may begin");
     exam.start("bob").unwrap();
-    exam.pass(LIMIT_MS / 2 - 1);
-    assert_eq!(seen(&exam), (false, false, false), "bob is at it");
-    exam.pass(2);
-    assert_eq!(seen(&exam), (true, true, true));
+    exam.advance_time(LIMIT_MS / 2 - 1);
+    assert_eq!(visible_parts(&exam), (false, false, false), "bob is at it");
+    exam.advance_time(2);
+    assert_eq!(visible_parts(&exam), (true, true, true));
 }
 
 #[test]
-fn a_quiz_without_a_lock_date_is_closed_with_its_course() {
+fn completing_course_closes_open_ended_quiz() {
     let mut exam = Exam::new();
-    exam.change(|it| it.lock_at_ms = None);
-    shows(&mut exam, ResultsWhen::AfterAttempt, ResultsWhen::AfterClose);
+    exam.change_assignment(|it| it.lock_at_ms = None);
+    set_visibility(&mut exam, ResultsWhen::AfterAttempt, ResultsWhen::AfterClose);
     exam.take("ada", &[chosen(&[2])]);
-    exam.pass(10 * LIMIT_MS);
-    assert_eq!(seen(&exam), (true, true, false));
-    exam.class.course_state(v1::CourseState::Completed);
-    assert_eq!(seen(&exam), (true, true, true));
+    exam.advance_time(10 * LIMIT_MS);
+    assert_eq!(visible_parts(&exam), (true, true, false));
+    exam.class.set_course_state(v1::CourseState::Completed);
+    assert_eq!(visible_parts(&exam), (true, true, true));
 }
 
 #[test]
-fn where_grades_are_posted_by_hand_nothing_is_shown_before() {
+fn manual_posting_hides_results_until_posted() {
     let mut exam = Exam::new();
-    exam.change(|it| it.post_manually = true);
+    exam.change_assignment(|it| it.post_manually = true);
     exam.take("ada", &[chosen(&[2])]);
-    assert_eq!(seen(&exam), (false, false, false));
+    assert_eq!(visible_parts(&exam), (false, false, false));
     post(&mut exam, false);
-    assert_eq!(seen(&exam), (true, true, true));
+    assert_eq!(visible_parts(&exam), (true, true, true));
 }
 
 #[test]
-fn what_an_attempt_came_to_is_hidden_with_its_grade() {
+fn hiding_grade_hides_attempt_results() {
     let mut exam = Exam::new();
     exam.take("ada", &[chosen(&[2])]);
-    assert_eq!(seen(&exam), (true, true, true));
+    assert_eq!(visible_parts(&exam), (true, true, true));
     post(&mut exam, true);
-    assert_eq!(seen(&exam), (false, false, false));
+    assert_eq!(visible_parts(&exam), (false, false, false));
     post(&mut exam, false);
-    assert_eq!(seen(&exam), (true, true, true));
+    assert_eq!(visible_parts(&exam), (true, true, true));
 }
 
 #[test]
-fn what_is_said_of_an_answer_depends_on_whether_it_was_right() {
+fn feedback_differs_for_right_and_wrong_answers() {
     let mut exam = Exam::new();
     let asked = ItemContent {
         right_feedback: "Yes, her.".into(),
         wrong_feedback: "Read chapter 1.".into(),
         ..item(ItemKind::ShortText)
     };
-    let number = add(&mut exam.class, vec![asked]).unwrap().first_number;
+    let number = add_items(&mut exam.class, vec![asked]).unwrap().first_number;
     exam.set(settings(vec![single(number)])).unwrap();
-    for (who, answer, said, not_said) in
+    for (who, answer, expected, unexpected) in
         [("ada", "Ada Lovelace", "Yes, her.", "chapter 1"), ("bob", "Babbage", "Read chapter 1.", "Yes")]
     {
         exam.take(who, &[typed(answer)]);
         let feedback = exam.attempt(who, "", 1).unwrap().questions[0].result.clone().unwrap().feedback;
-        assert!(feedback.contains(said) && !feedback.contains(not_said), "{who}: {feedback}");
+        assert!(feedback.contains(expected) && !feedback.contains(unexpected), "{who}: {feedback}");
     }
 }
 
 #[test]
-fn results_say_what_is_right_in_the_numbers_that_were_shown() {
+fn results_use_displayed_option_numbers() {
     let mut exam = Exam::new();
     exam.take("ada", &[chosen(&[1]), chosen(&[3, 1]), typed("3"), typed("ada lovelace")]);
     let attempt = exam.attempt("ada", "", 1).unwrap();
@@ -142,7 +142,7 @@ fn results_say_what_is_right_in_the_numbers_that_were_shown() {
 }
 
 #[test]
-fn nobody_but_the_staff_sees_the_attempts_of_others() {
+fn only_staff_see_other_students_attempts() {
     let mut exam = Exam::new();
     exam.take("ada", &[chosen(&[2])]);
     assert_eq!(exam.attempt("bob", "ada", 1), Err("WRONG_ROLE".into()));
@@ -152,7 +152,7 @@ fn nobody_but_the_staff_sees_the_attempts_of_others() {
     let listed = |who: &str| {
         exam.class
             .world
-            .ask(who, |view| crate::requests::quizzes::attempts::list_quiz_attempts(view, &request))
+            .query(who, |view| crate::requests::quizzes::attempts::list_quiz_attempts(view, &request))
             .unwrap()
             .attempts
             .len()

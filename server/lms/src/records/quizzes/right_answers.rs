@@ -1,4 +1,4 @@
-//! Digests of right answers, for the tutor, which must not reveal them.
+//! Computes digests of right answers, so that the tutor can avoid revealing them.
 
 use std::collections::BTreeSet;
 
@@ -8,43 +8,43 @@ use lectern_proto::v1::{ItemContent, ItemKind};
 
 use crate::access::context::View;
 use crate::records::quizzes::bank;
-use crate::records::quizzes::reserved_items::HeldBack;
+use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::store::keys::key1;
 use crate::store::refusal::Result;
 use crate::store::{limits, paging, tables};
 
-/// The answers that must not be revealed now.
+/// The answers that the tutor must not reveal at the moment.
 #[derive(Debug, Default)]
-pub(crate) struct Guarded {
-    /// Of the right answers.
+pub(crate) struct GuardedAnswers {
+    /// Keyed digests of the right answers and their feedback.
     pub fingerprint: Fingerprint,
-    /// The quizzes, by their slugs, whose questions are quoted.
+    /// The slugs of the quizzes whose questions the student quoted.
     pub quoted: BTreeSet<String>,
 }
 
-/// Returns the right answers to questions that a quiz may still ask: to those that `quotes` has, and to all of the quiz
-/// `about`.
+/// Returns digests of the right answers to questions that a quiz may still ask. Covers the questions found in `quotes`,
+/// and all questions of the quiz `quiz_slug`.
 pub(crate) fn guard(
     view: &View<'_>,
     course: &CourseRecord,
     quotes: &Quotes,
-    about: &str,
+    quiz_slug: &str,
     key: [u8; 32],
-) -> Result<Guarded> {
-    let held = HeldBack::read(view, course)?;
-    let mut guarded = Guarded { fingerprint: Fingerprint::under(key), ..Guarded::default() };
+) -> Result<GuardedAnswers> {
+    let reserved = ReservedItems::read(view, course)?;
+    let mut guarded = GuardedAnswers { fingerprint: Fingerprint::new(key), ..GuardedAnswers::default() };
     let limit = limits::ITEMS_PER_COURSE;
     paging::each(view.store, tables::Items, &key1(&course.course_id), limit, |item| {
-        let quizzes: Vec<&str> = held.quizzes(&item).collect();
+        let quizzes: Vec<&str> = reserved.quizzes(&item).collect();
         if quizzes.is_empty() {
             return Ok(());
         }
         let content = bank::version(view.store, &item.item_id, item.version)?;
-        let is_quoted = quotes.has(&content.prompt);
+        let is_quoted = quotes.contains(&content.prompt);
         if is_quoted {
             guarded.quoted.extend(quizzes.iter().map(|quiz| (*quiz).to_owned()));
         }
-        if is_quoted || quizzes.contains(&about) {
+        if is_quoted || quizzes.contains(&quiz_slug) {
             add(&mut guarded.fingerprint, &content);
         }
         Ok(())
@@ -52,7 +52,8 @@ pub(crate) fn guard(
     Ok(guarded)
 }
 
-/// An ordering has no answer that is not in the question: its words are the same, and only their order counts.
+/// Adds a question's right answers and feedback to the fingerprint. For an ordering question it only adds the feedback,
+/// because the answer consists of options that the student already sees.
 fn add(fingerprint: &mut Fingerprint, content: &ItemContent) {
     if content.kind() != ItemKind::Ordering {
         let options = content.options.iter().filter(|option| option.right).map(|option| &option.text);

@@ -2,14 +2,14 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, AccountRights, AskedOf, ThreadVisibility};
 
 use crate::fixture::HOUR_MS;
-use crate::requests::quizzes::fixture::{Done, Exam, settings, single};
+use crate::requests::quizzes::fixture::{Exam, TestResult, settings, single};
 use crate::requests::threads::guard_answer;
 
 use super::*;
 
 const KEY: [u8; 32] = [5; 32];
 
-/// The quiz, and the account of a tutor.
+/// Creates a quiz and a tutor account named `owl`.
 fn exam() -> Exam {
     let mut exam = Exam::new();
     exam.class.world.person("owl", AccountRights { tutor: true, ..AccountRights::default() });
@@ -26,19 +26,19 @@ fn ask(exam: &mut Exam, assignment: &str, body: &str, asked_of: AskedOf) -> u64 
         asked_of: asked_of.into(),
         ..v1::CreateThreadRequest::default()
     };
-    let created: Done<v1::CreateThreadResponse> = exam.class.world.run("ada", Body::CreateThread(request));
+    let created: TestResult<v1::CreateThreadResponse> = exam.class.world.run("ada", Body::CreateThread(request));
     created.unwrap().thread.unwrap().number
 }
 
-fn guarded(exam: &Exam, who: &str, number: u64) -> Done<(Vec<String>, Fingerprint)> {
+fn guarded(exam: &Exam, who: &str, number: u64) -> TestResult<(Vec<String>, Fingerprint)> {
     let request = v1::GuardAnswerRequest { course: "cs101".into(), number, key: KEY.to_vec() };
-    let found = exam.class.world.ask(who, |view| guard_answer(view, &request))?;
+    let found = exam.class.world.query(who, |view| guard_answer(view, &request))?;
     let fingerprint = Fingerprint::from_proto(KEY, &found.fingerprint.unwrap()).unwrap();
     Ok((found.quoted, fingerprint))
 }
 
 #[test]
-fn a_question_of_a_quiz_is_known_by_its_words_though_the_thread_names_none() {
+fn detects_quoted_quiz_question() {
     let mut exam = exam();
     let number = ask(&mut exam, "", "hello, what about ITEM_KIND_NUMERIC? thanks", AskedOf::Tutor);
     let (quoted, fingerprint) = guarded(&exam, "owl", number).unwrap();
@@ -47,11 +47,11 @@ fn a_question_of_a_quiz_is_known_by_its_words_though_the_thread_names_none() {
     assert!(!fingerprint.has_phrase("ada lovelace"), "the other questions were not asked");
 
     let number = ask(&mut exam, "", "What is a loop?", AskedOf::Tutor);
-    assert_eq!(guarded(&exam, "owl", number).unwrap(), (Vec::new(), Fingerprint::under(KEY)));
+    assert_eq!(guarded(&exam, "owl", number).unwrap(), (Vec::new(), Fingerprint::new(KEY)));
 }
 
 #[test]
-fn a_question_that_is_asked_in_two_messages_is_known_by_its_words() {
+fn detects_quote_split_across_messages() {
     let mut exam = exam();
     let number = ask(&mut exam, "", "what about", AskedOf::Tutor);
     let reply = v1::ReplyThreadRequest { course: "cs101".into(), number, body: "ITEM_KIND_NUMERIC?".into() };
@@ -60,7 +60,7 @@ fn a_question_that_is_asked_in_two_messages_is_known_by_its_words() {
 }
 
 #[test]
-fn of_the_quiz_that_a_thread_is_about_every_right_answer_is_guarded_until_it_is_closed() {
+fn guards_all_answers_until_quiz_closes() {
     let mut exam = exam();
     let number = ask(&mut exam, "q1", "I do not understand the third one.", AskedOf::Tutor);
     let (quoted, fingerprint) = guarded(&exam, "owl", number).unwrap();
@@ -71,12 +71,12 @@ fn of_the_quiz_that_a_thread_is_about_every_right_answer_is_guarded_until_it_is_
     assert!(!fingerprint.has_phrase("one item kind choice"), "that is wrong");
     assert!(!fingerprint.has_phrase("one item kind ordering"), "options of an ordering are in the question");
 
-    exam.pass(2 * HOUR_MS);
+    exam.advance_time(2 * HOUR_MS);
     assert!(guarded(&exam, "owl", number).unwrap().1.is_empty(), "now everybody may know");
 }
 
 #[test]
-fn what_two_quizzes_ask_is_guarded_for_both() {
+fn shared_question_is_guarded_for_both_quizzes() {
     let mut exam = exam();
     exam.class.assignment("q2", 0, |it| it.submission_types = vec![v1::SubmissionType::Quiz.into()]);
     let request = v1::SetQuizRequest {
@@ -95,7 +95,7 @@ fn what_two_quizzes_ask_is_guarded_for_both() {
 }
 
 #[test]
-fn an_assignment_is_known_by_its_words_and_a_hidden_one_has_no_name() {
+fn detects_quoted_assignment_only_if_published() {
     let mut exam = exam();
     let task = "Write a program that reads numbers until there are none, and prints the largest.";
     exam.class.assignment("hw1", 10, |it| it.description = task.into());
@@ -108,8 +108,9 @@ fn an_assignment_is_known_by_its_words_and_a_hidden_one_has_no_name() {
     assert_eq!(guarded(&exam, "owl", number).unwrap().0, ["hw1"]);
 }
 
+/// Only a tutor may make the request, only for a thread addressed to the tutor, and only with a 32-byte key.
 #[test]
-fn nobody_else_asks_and_no_other_thread_is_looked_into() {
+fn rejects_wrong_caller_thread_or_key() {
     let mut exam = exam();
     let number = ask(&mut exam, "", "what about ITEM_KIND_NUMERIC?", AskedOf::Tutor);
     for who in ["ada", "ines", "root"] {
@@ -118,5 +119,5 @@ fn nobody_else_asks_and_no_other_thread_is_looked_into() {
     let with_staff = ask(&mut exam, "", "what about ITEM_KIND_NUMERIC?", AskedOf::Instructor);
     assert_eq!(guarded(&exam, "owl", with_staff).unwrap_err(), "NOT_FOUND");
     let request = v1::GuardAnswerRequest { course: "cs101".into(), number, key: vec![1; 16] };
-    assert_eq!(exam.class.world.ask("owl", |view| guard_answer(view, &request)).unwrap_err(), "INVALID_ARGUMENT");
+    assert_eq!(exam.class.world.query("owl", |view| guard_answer(view, &request)).unwrap_err(), "INVALID_ARGUMENT");
 }

@@ -1,15 +1,15 @@
-//! The exact score of an answer: arithmetic without tables.
+//! Scores quiz answers with exact arithmetic. Doesn't read the store.
 //!
-//! | kind | right | part of the points, where the item gives any |
+//! | kind | full points | partial credit, if the question allows it |
 //! |---|---|---|
 //! | choice | one right option | – |
-//! | choices | every right option and no other | (right ones − wrong ones) / all right ones, never below 0 |
-//! | numeric | within the tolerance of one of its numbers, however it is written | – |
-//! | short text | an accepted answer, case, spaces, quotation marks and dashes folded | – |
-//! | ordering | every option in its place | options in their place / all |
-//! | essay | a person decides (`written.rs`) | – |
+//! | choices | every right option and no other | (right chosen − wrong chosen) / all right options, at least 0 |
+//! | numeric | within the tolerance of an accepted number, in any notation | – |
+//! | short text | an accepted answer, ignoring case, spacing and the style of quotes and dashes | – |
+//! | ordering | every option in the right position | options in the right position / all options |
+//! | essay | graded by a person (`written.rs`) | – |
 //!
-//! Points are ten-thousandths, rounded half up.
+//! Scores are in ten-thousandths of a point, rounded half up.
 
 use std::collections::BTreeSet;
 
@@ -22,37 +22,41 @@ use unicode_normalization::UnicodeNormalization;
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Mark {
     pub score: i64,
-    /// All points.
+    /// Whether the answer earned full points.
     pub right: bool,
-    /// It counts nowhere.
+    /// Whether a regrade dropped the question, so that it doesn't count towards the total.
     pub dropped: bool,
 }
 
-/// The typed answer and its meaning.
+/// A typed answer, and how to compare it with the accepted answers.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Typed<'a> {
+pub(crate) struct TypedAnswer<'a> {
     pub text: &'a str,
-    /// `’` and `'` are the same: word processors write the one, and keyboards the other.
+    /// Whether to treat typographic quotes and dashes as ASCII. Word processors write `’` where keyboards type `'`.
     pub with_lookalikes: bool,
 }
 
-impl Typed<'_> {
-    fn folded(self, text: &str) -> String {
-        if self.with_lookalikes { folded(&text.chars().map(as_typed).collect::<String>()) } else { folded(text) }
+impl TypedAnswer<'_> {
+    fn normalize(self, text: &str) -> String {
+        if self.with_lookalikes {
+            normalize_text(&text.chars().map(ascii_look_alike).collect::<String>())
+        } else {
+            normalize_text(text)
+        }
     }
 
-    /// Returns whether it is an answer with `*` for any text.
-    fn fits(self, pattern: &str) -> bool {
-        let (mut marked, mut characters) = (String::new(), pattern.chars().peekable());
+    /// Returns whether the answer matches `pattern`, in which `*` matches any text and `\*` is a literal asterisk.
+    fn matches_pattern(self, pattern: &str) -> bool {
+        let (mut encoded, mut characters) = (String::new(), pattern.chars().peekable());
         while let Some(character) = characters.next() {
             match character {
-                '\\' if characters.peek() == Some(&'*') => marked.extend(characters.next()),
-                '*' => marked.push(ANY),
-                _ => marked.push(character),
+                '\\' if characters.peek() == Some(&'*') => encoded.extend(characters.next()),
+                '*' => encoded.push(WILDCARD),
+                _ => encoded.push(character),
             }
         }
-        let (pattern, text) = (self.folded(&marked), self.folded(self.text));
-        let mut pieces = pattern.split(ANY);
+        let (pattern, text) = (self.normalize(&encoded), self.normalize(self.text));
+        let mut pieces = pattern.split(WILDCARD);
         let Some(mut rest) = text.strip_prefix(pieces.next().unwrap_or_default()) else { return false };
         let Some(last) = pieces.next_back() else { return rest.is_empty() };
         for piece in pieces {
@@ -63,11 +67,11 @@ impl Typed<'_> {
     }
 }
 
-/// Stands for any text while an answer is compared. Nobody types it: control characters are refused.
-const ANY: char = '\u{1}';
+/// Represents a wildcard during pattern matching. Answers can't contain it, because control characters are refused.
+const WILDCARD: char = '\u{1}';
 
-/// The character of a keyboard that looks like this one.
-fn as_typed(character: char) -> char {
+/// Maps a typographic quote or dash to the ASCII character that looks like it.
+fn ascii_look_alike(character: char) -> char {
     match character {
         '‘' | '’' | '‛' | 'ʼ' | '′' | '´' | '`' => '\'',
         '“' | '”' | '„' | '‟' | '″' => '"',
@@ -76,92 +80,109 @@ fn as_typed(character: char) -> char {
     }
 }
 
-/// Scores an answer. `options` are the places in the item, from 1, of what was chosen; `regrades` those of this item.
+/// Scores an answer. `options` holds the original 1-based positions of the chosen options. `regrades` must only contain
+/// regrades for this question.
 pub(crate) fn mark(
     item: &ItemContent,
     options: &[u32],
-    typed: Typed<'_>,
+    typed: TypedAnswer<'_>,
     points: i64,
     regrades: &[&ItemRegrade],
 ) -> Mark {
     if regrades.iter().any(|it| it.rule() == RegradeRule::Drop) {
         return Mark { score: 0, right: false, dropped: true };
     }
-    let everyone = regrades.iter().any(|it| it.rule() == RegradeRule::FullPoints);
-    let also = regrades.iter().filter(|it| it.rule() == RegradeRule::AlsoRight);
-    let (part, whole) = if everyone { (1, 1) } else { share(item, options, typed, &also.copied().collect::<Vec<_>>()) };
+    let full_points = regrades.iter().any(|it| it.rule() == RegradeRule::FullPoints);
+    let also_right = regrades.iter().filter(|it| it.rule() == RegradeRule::AlsoRight);
+    let (part, whole) = if full_points {
+        (1, 1)
+    } else {
+        earned_fraction(item, options, typed, &also_right.copied().collect::<Vec<_>>())
+    };
     let right = part == whole;
     let score = if right || item.partial_credit { round_half_up(points, part, whole) } else { 0 };
     Mark { score, right, dropped: false }
 }
 
-/// Returns the part of an item that an answer got, as a fraction.
-fn share(item: &ItemContent, options: &[u32], typed: Typed<'_>, also: &[&ItemRegrade]) -> (i64, i64) {
+/// Returns the fraction of the points that an answer earns, as a numerator and a denominator.
+fn earned_fraction(
+    item: &ItemContent,
+    options: &[u32],
+    typed: TypedAnswer<'_>,
+    also_right: &[&ItemRegrade],
+) -> (i64, i64) {
     let chosen: BTreeSet<u32> = options.iter().copied().collect();
-    let is_right = |place: u32| option_at(item, place).is_some_and(|option| option.right);
-    let now_right = |place: &u32| also.iter().any(|it| it.options.contains(place));
-    let yes = |right: bool| (i64::from(right), 1);
+    let is_right = |position: u32| option_at(item, position).is_some_and(|option| option.right);
+    let is_also_right = |position: &u32| also_right.iter().any(|it| it.options.contains(position));
+    let all_or_nothing = |right: bool| (i64::from(right), 1);
     match item.kind() {
-        ItemKind::Choice => yes(chosen.len() == 1 && chosen.iter().all(|place| is_right(*place) || now_right(place))),
+        ItemKind::Choice => all_or_nothing(
+            chosen.len() == 1 && chosen.iter().all(|position| is_right(*position) || is_also_right(position)),
+        ),
         ItemKind::Choices => {
-            // An option that is right too may be chosen or not: it is neither missed nor wrong.
-            let counted = chosen.iter().filter(|place| !now_right(place) || is_right(**place));
-            let (good, bad): (Vec<u32>, Vec<u32>) = counted.copied().partition(|place| is_right(*place));
+            // An option that a regrade also accepts is optional. Choosing it or skipping it makes no difference.
+            let counted = chosen.iter().filter(|position| !is_also_right(position) || is_right(**position));
+            let (good, bad): (Vec<u32>, Vec<u32>) = counted.copied().partition(|position| is_right(*position));
             let all = item.options.iter().filter(|option| option.right).count();
-            (size(good.len()).saturating_sub(size(bad.len())).max(0), size(all).max(1))
+            (to_i64(good.len()).saturating_sub(to_i64(bad.len())).max(0), to_i64(all).max(1))
         }
         ItemKind::Numeric => {
-            // `1,000` can mean a thousand, too.
-            let numbers: Vec<Decimal> = Decimal::readings(typed.text).collect();
+            // The text may have several readings: `1,000` can mean one or a thousand.
+            let numbers: Vec<Decimal> = Decimal::interpretations(typed.text).collect();
             let right = |value: &str, tolerance: &str| {
                 let (value, tolerance) = (Decimal::parse(value), Decimal::parse(tolerance).or(Decimal::parse("0")));
                 value
                     .zip(tolerance)
                     .is_some_and(|(value, tolerance)| numbers.iter().any(|number| number.is_within(value, tolerance)))
             };
-            yes(item.numbers.iter().any(|it| right(&it.value, &it.tolerance))
-                || also.iter().any(|it| right(&it.text, "")))
+            all_or_nothing(
+                item.numbers.iter().any(|it| right(&it.value, &it.tolerance))
+                    || also_right.iter().any(|it| right(&it.text, "")),
+            )
         }
         ItemKind::ShortText => {
-            let given = typed.folded(typed.text);
-            let fits = item.wildcards && item.accepted.iter().any(|text| typed.fits(text));
-            let accepted = item.accepted.iter().chain(also.iter().map(|it| &it.text));
-            yes(!given.is_empty() && (fits || accepted.map(|text| typed.folded(text)).any(|text| text == given)))
+            let given = typed.normalize(typed.text);
+            let matches_wildcard = item.wildcards && item.accepted.iter().any(|text| typed.matches_pattern(text));
+            let accepted = item.accepted.iter().chain(also_right.iter().map(|it| &it.text));
+            all_or_nothing(
+                !given.is_empty()
+                    && (matches_wildcard || accepted.map(|text| typed.normalize(text)).any(|text| text == given)),
+            )
         }
         ItemKind::Ordering => {
-            let in_place = options.iter().zip(1..).filter(|(place, wanted)| *place == wanted).count();
-            (size(in_place), size(item.options.len()).max(1))
+            let in_place = options.iter().zip(1..).filter(|(position, wanted)| *position == wanted).count();
+            (to_i64(in_place), to_i64(item.options.len()).max(1))
         }
         ItemKind::Essay | ItemKind::Unspecified => (0, 1),
     }
 }
 
-/// Returns a short text as it is compared: lower case, one space between words, none around them, compatible letters
-/// alike.
-pub(crate) fn folded(text: &str) -> String {
+/// Normalises a short text for comparison: applies Unicode NFKC, converts to lower case, and trims and collapses
+/// whitespace.
+pub(crate) fn normalize_text(text: &str) -> String {
     let text: String = text.nfkc().collect::<String>().to_lowercase();
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// Returns whether anything was answered.
+/// Returns whether the student chose an option or typed a non-blank answer.
 pub(crate) fn is_answered(answer: Option<&Answer>) -> bool {
     answer.is_some_and(|answer| !answer.chosen.is_empty() || !answer.text.trim().is_empty())
 }
 
-/// Returns the places in the item of the options that were chosen, in the order in which they were.
-pub(crate) fn places(question: &AttemptQuestionRecord) -> Vec<u32> {
+/// Returns the original 1-based positions of the options that the student chose, in the order of the answer.
+pub(crate) fn chosen_positions(question: &AttemptQuestionRecord) -> Vec<u32> {
     let shown = question.answer.iter().flat_map(|answer| &answer.chosen);
     shown.filter_map(|number| question.order.get((*number as usize).checked_sub(1)?).copied()).collect()
 }
 
-/// Returns the score of an attempt whose questions are marked: of the points of the questions that count, brought to
-/// what all of them give. So everyone's attempt is of the same points, whatever was dropped.
+/// Returns the total score of an attempt whose questions have been scored. Dropped questions are left out and the rest
+/// are scaled up, so that every attempt is out of the same number of points.
 pub(crate) fn total(attempt: &QuizAttemptRecord) -> i64 {
     let counted = || attempt.questions.iter().filter(|question| !question.dropped);
     let score: i64 = counted().map(|question| question.score).sum();
     let possible: i64 = counted().map(|question| question.points).sum();
     if possible == 0 {
-        // No question is left, so nobody loses anything.
+        // No question counts any more, so the student gets full points.
         return attempt.points_possible;
     }
     round_half_up(attempt.points_possible, score, possible)
@@ -174,11 +195,11 @@ pub(crate) fn round_half_up(points: i64, part: i64, whole: i64) -> i64 {
     i64::try_from(rounded).unwrap_or(i64::MAX)
 }
 
-fn option_at(item: &ItemContent, place: u32) -> Option<&lectern_proto::v1::ItemOption> {
-    item.options.get((place as usize).checked_sub(1)?)
+fn option_at(item: &ItemContent, position: u32) -> Option<&lectern_proto::v1::ItemOption> {
+    item.options.get((position as usize).checked_sub(1)?)
 }
 
-fn size(count: usize) -> i64 {
+fn to_i64(count: usize) -> i64 {
     i64::try_from(count).unwrap_or(i64::MAX)
 }
 

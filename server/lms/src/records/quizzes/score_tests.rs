@@ -4,16 +4,16 @@ use crate::requests::quizzes::fixture::{chosen, item, typed};
 
 use super::*;
 
-fn read(text: &str) -> Typed<'_> {
-    Typed { text, with_lookalikes: true }
+fn typed_answer(text: &str) -> TypedAnswer<'_> {
+    TypedAnswer { text, with_lookalikes: true }
 }
 
-fn marked(kind: ItemKind, answer: &Answer, regrades: &[&ItemRegrade]) -> (i64, bool) {
-    let mark = mark(&item(kind), &answer.chosen, read(&answer.text), 3 * POINT, regrades);
+fn score_answer(kind: ItemKind, answer: &Answer, regrades: &[&ItemRegrade]) -> (i64, bool) {
+    let mark = mark(&item(kind), &answer.chosen, typed_answer(&answer.text), 3 * POINT, regrades);
     (mark.score, mark.right)
 }
 
-fn also(options: &[u32], text: &str) -> ItemRegrade {
+fn also_right(options: &[u32], text: &str) -> ItemRegrade {
     ItemRegrade {
         rule: RegradeRule::AlsoRight.into(),
         options: options.to_vec(),
@@ -23,26 +23,27 @@ fn also(options: &[u32], text: &str) -> ItemRegrade {
 }
 
 #[test]
-fn a_choice_is_right_or_not() {
+fn single_choice_is_all_or_nothing() {
     for (answer, score) in [(&[2_u32][..], 3), (&[1], 0), (&[], 0)] {
-        assert_eq!(marked(ItemKind::Choice, &chosen(answer), &[]), (score * POINT, score == 3), "{answer:?}");
+        assert_eq!(score_answer(ItemKind::Choice, &chosen(answer), &[]), (score * POINT, score == 3), "{answer:?}");
     }
 }
 
+/// The score never falls below zero.
 #[test]
-fn wrong_ones_take_back_what_right_ones_give_and_never_more() {
-    // Right are 1 and 3 of 4.
+fn wrong_choices_cancel_right_choices() {
+    // Of the four options, 1 and 3 are right.
     for (answer, score) in
         [(&[1_u32, 3][..], 30_000), (&[1], 15_000), (&[1, 2], 0), (&[1, 2, 3], 15_000), (&[2, 4], 0), (&[], 0)]
     {
-        assert_eq!(marked(ItemKind::Choices, &chosen(answer), &[]), (score, score == 30_000), "{answer:?}");
+        assert_eq!(score_answer(ItemKind::Choices, &chosen(answer), &[]), (score, score == 30_000), "{answer:?}");
     }
     let all_or_nothing = ItemContent { partial_credit: false, ..item(ItemKind::Choices) };
-    assert_eq!(mark(&all_or_nothing, &[1], read(""), 3 * POINT, &[]).score, 0);
+    assert_eq!(mark(&all_or_nothing, &[1], typed_answer(""), 3 * POINT, &[]).score, 0);
 }
 
 #[test]
-fn numbers_are_right_within_their_tolerance_however_they_are_written() {
+fn accepts_numbers_within_tolerance() {
     for (text, right) in [
         ("3.14", true),
         ("3,15", true),
@@ -53,15 +54,15 @@ fn numbers_are_right_within_their_tolerance_however_they_are_written() {
         ("pi", false),
         ("", false),
     ] {
-        assert_eq!(marked(ItemKind::Numeric, &typed(text), &[]).1, right, "{text}");
+        assert_eq!(score_answer(ItemKind::Numeric, &typed(text), &[]).1, right, "{text}");
     }
 }
 
 #[test]
-fn a_thousand_is_one_however_it_is_divided() {
+fn accepts_thousands_separators() {
     let thousand = NumericAnswer { value: "1000".into(), ..Default::default() };
     let item = ItemContent { numbers: vec![thousand], ..item(ItemKind::Numeric) };
-    let is_right = |typed| mark(&item, &[], read(typed), POINT, &[]).right;
+    let is_right = |typed| mark(&item, &[], typed_answer(typed), POINT, &[]).right;
     for text in ["1000", "1,000", "1 000", "1,000.0", "1.000,0"] {
         assert!(is_right(text), "{text}");
     }
@@ -69,33 +70,33 @@ fn a_thousand_is_one_however_it_is_divided() {
 }
 
 #[test]
-fn case_and_spaces_of_a_short_text_do_not_count() {
+fn short_text_ignores_case_and_spacing() {
     for (text, right) in [(" ada  LOVELACE ", true), ("Ada\u{a0}Lovelace", true), ("AdaLovelace", false), ("", false)] {
-        assert_eq!(marked(ItemKind::ShortText, &typed(text), &[]).1, right, "{text}");
+        assert_eq!(score_answer(ItemKind::ShortText, &typed(text), &[]).1, right, "{text}");
     }
 }
 
 #[test]
-fn quotation_marks_and_dashes_are_those_of_the_keyboard() {
+fn typographic_quotes_and_dashes_match_ascii() {
     let accepted = |text: &str| ItemContent { accepted: vec![text.into()], ..item(ItemKind::ShortText) };
-    for (kept, typed) in [
+    for (stored, typed) in [
         ("D’Arcy", "D'Arcy"),
         ("D'Arcy", "d´arcy"),
         ("“for” loop", "\"for\" loop"),
         ("1914–1918", "1914-1918"),
         ("D’Arcy", "D’Arcy"),
     ] {
-        assert!(mark(&accepted(kept), &[], read(typed), POINT, &[]).right, "{kept}: {typed}");
+        assert!(mark(&accepted(stored), &[], typed_answer(typed), POINT, &[]).right, "{stored}: {typed}");
     }
-    let older = Typed { with_lookalikes: false, ..read("D'Arcy") };
+    let older = TypedAnswer { with_lookalikes: false, ..typed_answer("D'Arcy") };
     assert!(!mark(&accepted("D’Arcy"), &[], older, POINT, &[]).right, "as older nodes compare it");
 }
 
 #[test]
-fn a_star_stands_for_any_text_only_where_the_item_says_so() {
-    let marked = |accepted: &str, typed: &str, wildcards: bool| {
+fn wildcards_match_only_if_enabled() {
+    let is_right = |accepted: &str, typed: &str, wildcards: bool| {
         let item = ItemContent { accepted: vec![accepted.into()], wildcards, ..item(ItemKind::ShortText) };
-        mark(&item, &[], read(typed), POINT, &[]).right
+        mark(&item, &[], typed_answer(typed), POINT, &[]).right
     };
     for (accepted, typed, right) in [
         ("*ice*breaker*", "An ICE-breaker, of course", true),
@@ -107,43 +108,44 @@ fn a_star_stands_for_any_text_only_where_the_item_says_so() {
         ("2\\*3", "213", false),
         ("*", "", false),
     ] {
-        assert_eq!(marked(accepted, typed, true), right, "{accepted}: {typed}");
+        assert_eq!(is_right(accepted, typed, true), right, "{accepted}: {typed}");
     }
-    assert!(!marked("*goose", "grey goose", false) && marked("*goose", "*goose", false));
+    assert!(!is_right("*goose", "grey goose", false) && is_right("*goose", "*goose", false));
 }
 
 #[test]
-fn an_ordering_gives_what_is_in_its_place() {
+fn ordering_scores_each_correct_position() {
     for (answer, score) in [(&[1_u32, 2, 3, 4][..], 30_000), (&[1, 2, 4, 3], 15_000), (&[4, 3, 2, 1], 0), (&[], 0)] {
-        assert_eq!(marked(ItemKind::Ordering, &chosen(answer), &[]), (score, score == 30_000), "{answer:?}");
+        assert_eq!(score_answer(ItemKind::Ordering, &chosen(answer), &[]), (score, score == 30_000), "{answer:?}");
     }
 }
 
 #[test]
-fn what_is_right_too_costs_nobody_who_was_right_before() {
-    let also_four = also(&[4], "");
+fn regrade_accepts_old_and_new_answers() {
+    let also_four = also_right(&[4], "");
     for answer in [&[2_u32][..], &[4]] {
-        assert!(marked(ItemKind::Choice, &chosen(answer), &[&also_four]).1, "{answer:?}");
+        assert!(score_answer(ItemKind::Choice, &chosen(answer), &[&also_four]).1, "{answer:?}");
     }
-    assert!(!marked(ItemKind::Choice, &chosen(&[1]), &[&also_four]).1);
+    assert!(!score_answer(ItemKind::Choice, &chosen(&[1]), &[&also_four]).1);
     for answer in [&[1_u32, 3][..], &[1, 3, 4]] {
-        assert!(marked(ItemKind::Choices, &chosen(answer), &[&also_four]).1, "{answer:?}");
+        assert!(score_answer(ItemKind::Choices, &chosen(answer), &[&also_four]).1, "{answer:?}");
     }
-    assert!(marked(ItemKind::Numeric, &typed("22"), &[&also(&[], "22.0")]).1);
-    assert!(marked(ItemKind::ShortText, &typed("byron"), &[&also(&[], "Byron")]).1);
+    assert!(score_answer(ItemKind::Numeric, &typed("22"), &[&also_right(&[], "22.0")]).1);
+    assert!(score_answer(ItemKind::ShortText, &typed("byron"), &[&also_right(&[], "Byron")]).1);
 }
 
+/// A full-points regrade also applies to unanswered questions. A dropped question scores nothing.
 #[test]
-fn all_points_for_everyone_is_also_for_who_said_nothing_and_what_is_dropped_gives_nothing() {
+fn regrade_gives_full_points_or_drops_question() {
     let everyone = ItemRegrade { rule: RegradeRule::FullPoints.into(), ..Default::default() };
-    assert_eq!(marked(ItemKind::Choice, &Answer::default(), &[&everyone]), (3 * POINT, true));
+    assert_eq!(score_answer(ItemKind::Choice, &Answer::default(), &[&everyone]), (3 * POINT, true));
     let drop = ItemRegrade { rule: RegradeRule::Drop.into(), ..Default::default() };
-    let mark = mark(&item(ItemKind::Choice), &[2], read(""), 3 * POINT, &[&drop]);
+    let mark = mark(&item(ItemKind::Choice), &[2], typed_answer(""), 3 * POINT, &[&drop]);
     assert_eq!(mark, Mark { score: 0, right: false, dropped: true });
 }
 
 #[test]
-fn what_is_dropped_is_made_up_for_by_the_rest() {
+fn total_is_rescaled_after_dropping_questions() {
     let question = |score, dropped| AttemptQuestionRecord { points: 2, score, dropped, ..Default::default() };
     let total_of = |questions: Vec<AttemptQuestionRecord>| {
         total(&QuizAttemptRecord { points_possible: 6, questions, ..Default::default() })
@@ -165,17 +167,17 @@ mod properties {
 
     proptest! {
         #[test]
-        fn no_answer_gives_less_than_nothing_or_more_than_all(
+        fn score_stays_between_zero_and_full_points(
             kind in 1..6_i32, options in proptest::collection::vec(0..9_u32, 0..6), text in "\\PC{0,12}", points in 0..1_000_000_i64
         ) {
             let item = item(ItemKind::try_from(kind).unwrap());
-            let mark = mark(&item, &options, read(&text), points, &[]);
+            let mark = mark(&item, &options, typed_answer(&text), points, &[]);
             prop_assert!((0..=points).contains(&mark.score));
             prop_assert!(!mark.right || mark.score == points);
         }
 
         #[test]
-        fn a_part_of_the_points_is_the_nearest_one(points in 0..10_000_000_i64, part in 0..50_i64, more in 1..50_i64) {
+        fn partial_credit_rounds_to_nearest(points in 0..10_000_000_i64, part in 0..50_i64, more in 1..50_i64) {
             let whole = part + more;
             let exact = points * part;
             let rounded = round_half_up(points, part, whole);

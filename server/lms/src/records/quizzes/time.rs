@@ -1,4 +1,4 @@
-//! Until when an attempt lasts, and which dates judge it.
+//! Calculates when a quiz attempt ends, and which due date applies to it.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, QuizAttemptRecord};
 use lectern_proto::v1::{CourseState, KeepScore, OverrideSettings};
@@ -8,44 +8,49 @@ use crate::records::extension;
 use crate::records::quizzes::quiz;
 use crate::store::{Store, StoreResult};
 
-/// Returns the last moment of an attempt; `None` where it has no end.
+/// Returns when an attempt ends, or `None` if it has no deadline. The end is the time limit or the closing date,
+/// whichever comes first, extended for extra time and outages.
 pub(crate) fn ends_at(
     store: &dyn Store,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     attempt: &QuizAttemptRecord,
 ) -> StoreResult<Option<i64>> {
-    let changed = extension::in_effect(store, assignment, &attempt.user_id)?;
+    let overrides = extension::in_effect(store, assignment, &attempt.user_id)?;
     let limit_ms = i64::from(limit_seconds(store, assignment, attempt)?) * 1000;
     let by_limit = (limit_ms > 0).then(|| attempt.started_at_ms.saturating_add(limit_ms));
-    let first = |lock: Option<i64>| by_limit.into_iter().chain(lock).min();
-    let lock = dates::with_override(store, course, assignment, &changed)?.lock_at_ms;
-    let end = first(lock).map(|end| dates::after_outages(store, end.saturating_add(extra_ms(&changed)))).transpose()?;
-    let (_, lock) = dates::as_set(assignment, &changed);
-    let whole = first(lock).map(|end| prolonged(store, attempt, &changed, end)).transpose()?;
-    match end.max(whole) {
-        None => with_course(store, course, assignment, attempt),
+    let earliest_end = |lock: Option<i64>| by_limit.into_iter().chain(lock).min();
+    let lock = dates::with_override(store, course, assignment, &overrides)?.lock_at_ms;
+    let end = earliest_end(lock)
+        .map(|end| dates::after_outages(store, end.saturating_add(extra_ms(&overrides))))
+        .transpose()?;
+    let (_, lock) = dates::configured_due_and_lock(assignment, &overrides);
+    let extended_end = earliest_end(lock).map(|end| extend_deadline(store, attempt, &overrides, end)).transpose()?;
+    match end.max(extended_end) {
+        None => end_if_course_completed(store, course, assignment, attempt),
         end => Ok(end),
     }
 }
 
-/// Returns the time limit of an attempt: the one that it was begun with, or a longer one that its quiz has by now; 0
-/// for none.
+/// Returns an attempt's time limit in seconds, or 0 for no limit. If the quiz's limit has changed since the attempt
+/// started, the more generous limit applies.
 fn limit_seconds(store: &dyn Store, assignment: &AssignmentRecord, attempt: &QuizAttemptRecord) -> StoreResult<u32> {
-    let begun_with = attempt.time_limit_seconds;
-    if begun_with == 0 {
-        return Ok(begun_with);
+    let initial_limit = attempt.time_limit_seconds;
+    if initial_limit == 0 {
+        return Ok(initial_limit);
     }
     let quiz = quiz::read(store, assignment)?.and_then(|quiz| quiz.settings);
-    Ok(match quiz.map_or(begun_with, |quiz| quiz.time_limit_seconds) {
+    Ok(match quiz.map_or(initial_limit, |quiz| quiz.time_limit_seconds) {
         0 => 0,
-        now => now.max(begun_with),
+        current_limit => current_limit.max(initial_limit),
     })
 }
 
-/// Ends attempts of a completed course, in which nobody can submit any more: an attempt without another end counts as
-/// it was at its last answer. Only an attempt that could take something from earlier ones stays open.
-fn with_course(
+/// Returns the end of an attempt that has no deadline of its own.
+///
+/// Nobody can submit in a completed course, so there the attempt ends at its last saved answer. It stays open if ending
+/// it could lower the score from earlier attempts.
+fn end_if_course_completed(
     store: &dyn Store,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
@@ -62,48 +67,48 @@ fn with_course(
     Ok(Some(answered.unwrap_or(attempt.started_at_ms)))
 }
 
-/// Returns the dates that judge an attempt which ended then. A student who was working when it was due also has the
-/// extra time of the attempt before the due date: extra time makes nobody late.
-pub(crate) fn judging(
+/// Returns the dates that decide whether an attempt that ended at `ended_ms` is late. If the attempt was in progress at
+/// the due date, the due date is extended too, so that using extra time never makes a student late.
+pub(crate) fn dates_for_lateness(
     store: &dyn Store,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     attempt: &QuizAttemptRecord,
     ended_ms: i64,
 ) -> StoreResult<EffectiveDates> {
-    let changed = extension::in_effect(store, assignment, &attempt.user_id)?;
-    let usual = dates::with_override(store, course, assignment, &changed)?;
-    let was_at_it = usual.due_at_ms.is_some_and(|due| (attempt.started_at_ms..ended_ms).contains(&due));
-    if !was_at_it {
+    let overrides = extension::in_effect(store, assignment, &attempt.user_id)?;
+    let usual = dates::with_override(store, course, assignment, &overrides)?;
+    let was_in_progress = usual.due_at_ms.is_some_and(|due| (attempt.started_at_ms..ended_ms).contains(&due));
+    if !was_in_progress {
         return Ok(usual);
     }
-    let with_extra = |due: i64| dates::after_outages(store, due.saturating_add(extra_ms(&changed)));
-    let usually = usual.due_at_ms.map(with_extra).transpose()?;
-    let (due, _) = dates::as_set(assignment, &changed);
-    let due = due.map(|due| prolonged(store, attempt, &changed, due)).transpose()?;
-    Ok(EffectiveDates { due_at_ms: usually.max(due), ..usual })
+    let with_extra = |due: i64| dates::after_outages(store, due.saturating_add(extra_ms(&overrides)));
+    let due_with_extra = usual.due_at_ms.map(with_extra).transpose()?;
+    let (due, _) = dates::configured_due_and_lock(assignment, &overrides);
+    let due = due.map(|due| extend_deadline(store, attempt, &overrides, due)).transpose()?;
+    Ok(EffectiveDates { due_at_ms: due_with_extra.max(due), ..usual })
 }
 
-/// Returns a date that an attempt runs over: later by the extra time of its student, and by what outages took of a time
-/// limit.
-fn prolonged(
+/// Extends a deadline that falls during an attempt by the student's extra time. If the attempt has a time limit, also
+/// adds the time lost to outages.
+fn extend_deadline(
     store: &dyn Store,
     attempt: &QuizAttemptRecord,
-    changed: &OverrideSettings,
+    overrides: &OverrideSettings,
     date_ms: i64,
 ) -> StoreResult<i64> {
-    let date_ms = date_ms.saturating_add(extra_ms(changed));
+    let date_ms = date_ms.saturating_add(extra_ms(overrides));
     if attempt.time_limit_seconds == 0 {
         return Ok(date_ms);
     }
-    dates::after_lost_time(store, attempt.started_at_ms, date_ms)
+    dates::extend_by_outages(store, attempt.started_at_ms, date_ms)
 }
 
-fn extra_ms(changed: &OverrideSettings) -> i64 {
-    i64::from(changed.extra_seconds) * 1000
+fn extra_ms(overrides: &OverrideSettings) -> i64 {
+    i64::from(overrides.extra_seconds) * 1000
 }
 
-/// Returns whether that end has passed.
+/// Returns whether an attempt's end time has passed.
 pub(crate) fn is_over(ends_at_ms: Option<i64>, now_ms: i64) -> bool {
     ends_at_ms.is_some_and(|end| now_ms > end)
 }

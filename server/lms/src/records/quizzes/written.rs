@@ -1,5 +1,5 @@
-//! Written answers, which a person marks. Each is a criterion of its attempt, and its mark is kept as those of rubrics
-//! are.
+//! Written quiz answers, which a person grades. Each written answer is treated as a rubric criterion of its attempt,
+//! and its score is stored like a rubric score.
 
 use lectern_proto::internal::v1::{
     AssignmentRecord, AttemptQuestionRecord, MarkRecord, MarkingRecord, QuizAttemptRecord, RubricRecord,
@@ -11,7 +11,7 @@ use crate::records::quizzes::{bank, quiz};
 use crate::store::keys::key3;
 use crate::store::{Store, StoreExt, StoreResult, levels, tables};
 
-/// Returns an attempt at a quiz if a person marks some of its answers.
+/// Returns a quiz attempt if it has written answers for a person to grade.
 pub(crate) fn attempt(
     store: &dyn Store,
     assignment: &AssignmentRecord,
@@ -25,24 +25,25 @@ pub(crate) fn attempt(
     Ok(record.filter(|record| record.questions.iter().any(|question| question.written)))
 }
 
-/// Returns the marks of an attempt. What was said of the whole stays if a correction decides its last written answer.
+/// Returns the stored marking for an attempt. Its overall feedback is kept even if a regrade leaves no written answers
+/// to grade.
 pub(crate) fn marking(store: &dyn Store, attempt: &QuizAttemptRecord) -> StoreResult<MarkingRecord> {
     let key = key3(&attempt.assignment_id, &attempt.user_id, attempt.attempt);
     Ok(store.record(tables::Markings, &key)?.unwrap_or_default())
 }
 
-/// Returns the mark of an answer, if it has one.
+/// Returns the grader's mark for a written answer, or `None` if it hasn't been graded.
 pub(crate) fn mark_of<'m>(marking: &'m MarkingRecord, question: &AttemptQuestionRecord) -> Option<&'m MarkRecord> {
     let key = key(question);
     marking.marks.iter().find(|mark| mark.criterion == key && !mark.cleared)
 }
 
-/// Returns how many answers nobody has marked yet.
-pub(crate) fn waiting(attempt: &QuizAttemptRecord) -> usize {
+/// Returns how many written answers haven't been graded yet.
+pub(crate) fn unmarked_count(attempt: &QuizAttemptRecord) -> usize {
     attempt.questions.iter().filter(|question| question.waits).count()
 }
 
-/// Returns the written answers of an attempt as criteria, with what was asked.
+/// Builds a rubric with one criterion for each written answer. Each criterion's description is the question's prompt.
 pub(crate) fn criteria(store: &dyn Store, attempt: &QuizAttemptRecord) -> StoreResult<RubricRecord> {
     let mut criteria = Vec::new();
     for (question, number) in numbered(attempt) {
@@ -58,19 +59,19 @@ pub(crate) fn criteria(store: &dyn Store, attempt: &QuizAttemptRecord) -> StoreR
     Ok(RubricRecord { criteria, ..RubricRecord::default() })
 }
 
-/// Returns the written answers of an attempt, with the numbers of their questions.
+/// Returns an attempt's written questions with their 1-based question numbers.
 fn numbered(attempt: &QuizAttemptRecord) -> impl Iterator<Item = (&AttemptQuestionRecord, u32)> {
     attempt.questions.iter().zip(1..).filter(|(question, _)| question.written)
 }
 
-/// Returns the marks of an attempt for staff. Answers without one have a cleared mark.
+/// Converts an attempt's marking to the API message for staff. An ungraded answer appears as a cleared mark.
 pub(crate) fn to_proto(
     store: &dyn Store,
     attempt: &QuizAttemptRecord,
     marking: &MarkingRecord,
 ) -> StoreResult<v1::Marking> {
     let criteria = criteria(store, attempt)?;
-    let given = marking::in_order(store, &criteria, marking, true)?;
+    let given = marking::in_rubric_order(store, &criteria, marking, true)?;
     let mark = |(criterion, (_, number)): (Criterion, (&AttemptQuestionRecord, u32))| {
         let given = given.iter().find(|mark| mark.criterion == criterion.key).cloned();
         let none = v1::CriterionMark { criterion: criterion.key, cleared: true, ..v1::CriterionMark::default() };
@@ -89,7 +90,7 @@ pub(crate) fn to_proto(
         adjustment: marking.adjustment,
         feedback: marking.feedback.clone(),
         overall_revision: marking.overall_revision,
-        complete: waiting(attempt) == 0,
+        complete: unmarked_count(attempt) == 0,
         waive_late: marking.waive_late,
         of_answers: true,
         other_points: counted().filter(|question| !question.written).map(|question| question.score).sum(),
@@ -97,7 +98,7 @@ pub(crate) fn to_proto(
     })
 }
 
-/// Returns the key of a question's criterion. It is the same for all students, in whatever order they were asked.
+/// Returns the criterion key for a question. The key is the same for all students, regardless of their question order.
 pub(crate) fn key(question: &AttemptQuestionRecord) -> String {
     format!("item-{}", question.item)
 }

@@ -1,8 +1,12 @@
-//! Many grades at once: out of a file (`import.rs`), by a rule (`rule.rs`), and back to what they were (`undo.rs`).
+//! Bulk grade changes: importing a file (`import.rs`), applying a rule (`rule.rs`) and undoing an earlier change
+//! (`undo.rs`).
 //!
-//! Each of them first plans, by reading alone, and the plan is then carried out; a preview is the plan without the rest, so the two
-//! cannot differ. The preview's answer names its plan: where that would be another one by now, because somebody graded meanwhile,
-//! nothing is done. What a change replaced is kept, so that one command takes it back. What a change means for teams is in `teams.rs`.
+//! Each operation first builds a `Plan` without writing anything, and then applies it. A preview builds the same plan
+//! and stops there, so it can't differ from the real change. The preview also returns the plan's digest. If the digest
+//! no longer matches when the change is applied, because someone has graded in the meantime, the change is refused.
+//!
+//! The replaced grades are saved, so that a single command can undo the change. See `teams.rs` for the effect on team
+//! grades.
 
 pub(crate) mod import;
 pub(crate) mod rule;
@@ -25,73 +29,73 @@ use crate::store::tables::{self, Table};
 use crate::store::words::{self, because, rows, trail};
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup, validate};
 
-/// Grades that one command changes.
+/// The maximum number of grades that one command can change.
 const MAX_CHANGES: usize = 10_000;
-/// Changes of a course that can be undone: the latest.
-const KEPT_CHANGES: usize = 20;
-/// The number of people named in a refusal who changed grades since a preview.
-const MAX_NAMED: usize = 5;
+/// How many of a course's most recent bulk changes can be undone.
+const UNDO_HISTORY_LEN: usize = 20;
+/// The maximum number of recently changed grades listed in the error for a stale preview.
+const MAX_LISTED_CONFLICTS: usize = 5;
 
-/// One grade that changes.
+/// A planned change to one grade.
 pub(crate) struct Change {
-    /// Line of the file, where there is one.
+    /// The line number in the imported file, or 0 if there is no file.
     pub(crate) line: u64,
     pub(crate) user_id: String,
-    /// The student, as the grader may know them.
+    /// The student as shown to the grader. Anonymized if the assignment is graded anonymously.
     pub(crate) student: PersonRef,
-    /// Among the plan's assignments.
+    /// An index into `Plan::assignments`.
     pub(crate) assignment: usize,
     pub(crate) before: Option<GradeRecord>,
-    pub(crate) after: After,
+    pub(crate) after: NewGrade,
 }
 
 /// The new state of a grade.
-pub(crate) enum After {
-    /// These are its fields; when, by whom and its revision are added. Where it names its grader, it stays theirs, and where
-    /// missing work got it by itself, nobody's.
+pub(crate) enum NewGrade {
+    /// Sets the grade to this record. The time, author and revision are filled in when it's written. If the record
+    /// already names a grader, that grader is kept. An automatic grade for missing work has no grader.
     Grade(Box<GradeRecord>),
-    /// As it was before the change that is undone, graded when and by whom it was then.
+    /// Restores the grade from before an undone change, including its original grader and time.
     Restored(Box<GradeRecord>),
-    /// There is none.
-    Nothing,
+    /// Removes the grade.
+    Removed,
 }
 
-/// A grade that was meant and stays as it is.
+/// A grade that the request concerns but leaves unchanged. The preview lists it with the reason.
 pub(crate) struct SkippedGrade {
     pub(crate) student: PersonRef,
     pub(crate) assignment: usize,
     pub(crate) score: Option<i64>,
-    pub(crate) why: Words,
+    pub(crate) reason: Words,
 }
 
-/// The effect of a request.
+/// The planned effects of a bulk grade change.
 pub(crate) struct Plan {
     pub(crate) access: CourseAccess,
     pub(crate) assignments: Vec<AssignmentRecord>,
     pub(crate) changes: Vec<Change>,
-    pub(crate) kept: Vec<SkippedGrade>,
+    pub(crate) skipped: Vec<SkippedGrade>,
     pub(crate) unchanged: usize,
-    /// For the audit trail, such as `grade.import`.
+    /// The action name for the audit trail, such as `grade.import`.
     pub(crate) action: &'static str,
-    /// For the list of changes.
-    pub(crate) what: Words,
-    /// The change that this one undoes.
+    /// The description shown in the history of bulk changes.
+    pub(crate) description: Words,
+    /// The earlier change that this plan undoes, if any.
     pub(crate) undoes: Option<BulkChangeRecord>,
 }
 
-/// Changes the grades, or refuses and changes none.
+/// Applies a bulk grade change atomically. If the request is refused, no grades change.
 pub(crate) fn change_grades(
     tx: &mut Tx<'_, '_>,
     request: &v1::ChangeGradesRequest,
 ) -> Result<v1::ChangeGradesResponse> {
     let plan = plan(&tx.view(), request)?;
     if request.preview {
-        return Ok(plan.response(&*tx.store, words::in_released_words)?);
+        return Ok(plan.response(&*tx.store, words::render_legacy)?);
     }
-    require_the_same(&*tx.store, &plan, &request.plan)?;
+    require_matches_preview(&*tx.store, &plan, &request.plan)?;
     let reason = validate::optional_line("reason", &request.reason)?;
     let (changed, unchanged) = (plan.changes.len(), plan.unchanged);
-    let change_id = if changed == 0 { String::new() } else { carry_out(tx, plan, &reason)? };
+    let change_id = if changed == 0 { String::new() } else { apply_plan(tx, plan, &reason)? };
     Ok(v1::ChangeGradesResponse {
         changed: count(changed),
         unchanged: count(unchanged),
@@ -100,9 +104,9 @@ pub(crate) fn change_grades(
     })
 }
 
-/// Returns what `change_grades` would do.
+/// Previews the effect of `change_grades` without changing anything.
 pub fn preview_grades(view: &View<'_>, request: &v1::ChangeGradesRequest) -> Result<v1::ChangeGradesResponse> {
-    Ok(plan(view, request)?.response(view.store, words::in_words)?)
+    Ok(plan(view, request)?.response(view.store, words::render)?)
 }
 
 fn plan(view: &View<'_>, request: &v1::ChangeGradesRequest) -> Result<Plan> {
@@ -115,18 +119,19 @@ fn plan(view: &View<'_>, request: &v1::ChangeGradesRequest) -> Result<Plan> {
         Some(What::Undo(change_id)) => undo::plan(view, access, change_id),
         None => refuse(because::no_grade_change()),
     }?;
-    require_few(&plan)?;
+    check_change_limit(&plan)?;
     if !matches!(&request.what, Some(What::Rule(rule)) if rule.users.is_empty()) {
-        teams::tell_apart(view, &mut plan)?;
+        teams::mark_individual_grades(view, &mut plan)?;
     }
-    // As the changes: the order of their ids would tell who is who where names are hidden.
-    plan.kept.sort_by(|a, b| (a.assignment, &a.student.username).cmp(&(b.assignment, &b.student.username)));
+    // Sort by displayed username, like the changes. Ordering by user id would reveal identities under anonymous
+    // grading.
+    plan.skipped.sort_by(|a, b| (a.assignment, &a.student.username).cmp(&(b.assignment, &b.student.username)));
     Ok(plan)
 }
 
-/// Refuses more than one command changes: a plan of a file of millions of cells would not fit into memory, and so this is asked while it
-/// grows, too.
-fn require_few(plan: &Plan) -> Result<()> {
+/// Rejects a plan with more than `MAX_CHANGES` changes. Imports also call this while building the plan, because the
+/// plan for a file with millions of cells wouldn't fit in memory.
+fn check_change_limit(plan: &Plan) -> Result<()> {
     if plan.changes.len() <= MAX_CHANGES {
         return Ok(());
     }
@@ -134,17 +139,30 @@ fn require_few(plan: &Plan) -> Result<()> {
 }
 
 impl Plan {
-    /// With nothing in it yet.
+    /// Creates an empty plan.
     pub(crate) fn new(
         access: CourseAccess,
         assignments: Vec<AssignmentRecord>,
         action: &'static str,
-        what: Words,
+        description: Words,
     ) -> Self {
-        Self { access, assignments, changes: Vec::new(), kept: Vec::new(), unchanged: 0, action, what, undoes: None }
+        Self {
+            access,
+            assignments,
+            changes: Vec::new(),
+            skipped: Vec::new(),
+            unchanged: 0,
+            action,
+            description,
+            undoes: None,
+        }
     }
 
-    fn response(&self, store: &dyn Store, write: fn(&Words) -> String) -> StoreResult<v1::ChangeGradesResponse> {
+    fn response(
+        &self,
+        store: &dyn Store,
+        format_reason: fn(&Words) -> String,
+    ) -> StoreResult<v1::ChangeGradesResponse> {
         let slug = |assignment: usize| self.assignments[assignment].slug.clone();
         let changes = self.changes.iter().map(|change| v1::GradeChange {
             line: change.line,
@@ -154,16 +172,16 @@ impl Plan {
             after: change.after.score(),
             kept: String::new(),
         });
-        let kept = self.kept.iter().map(|kept| v1::GradeChange {
+        let skipped = self.skipped.iter().map(|skipped| v1::GradeChange {
             line: 0,
-            student: Some(kept.student.clone()),
-            assignment_slug: slug(kept.assignment),
-            before: kept.score,
-            after: kept.score,
-            kept: write(&kept.why),
+            student: Some(skipped.student.clone()),
+            assignment_slug: slug(skipped.assignment),
+            before: skipped.score,
+            after: skipped.score,
+            kept: format_reason(&skipped.reason),
         });
         Ok(v1::ChangeGradesResponse {
-            changes: changes.chain(kept).collect(),
+            changes: changes.chain(skipped).collect(),
             changed: count(self.changes.len()),
             unchanged: count(self.unchanged),
             plan: self.digest(store)?,
@@ -171,8 +189,9 @@ impl Plan {
         })
     }
 
-    /// Returns a digest that is the same for plans with the same effect on the same grades. If names are hidden, trying
-    /// one id after the other must not reveal who they are.
+    /// Returns a digest of the plan. Plans that make the same changes to the same grades have the same digest.
+    ///
+    /// The digest includes a secret, so that graders can't identify anonymous students by trying each user id.
     pub(crate) fn digest(&self, store: &dyn Store) -> StoreResult<Vec<u8>> {
         let mut hasher = anonymous::secret_hasher(store, "lectern 2026 plans of many grades")?;
         for change in &self.changes {
@@ -187,11 +206,11 @@ impl Plan {
     }
 }
 
-impl After {
+impl NewGrade {
     pub(crate) fn grade(&self) -> Option<&GradeRecord> {
         match self {
             Self::Grade(grade) | Self::Restored(grade) => Some(grade),
-            Self::Nothing => None,
+            Self::Removed => None,
         }
     }
 
@@ -204,55 +223,56 @@ fn count(number: usize) -> u32 {
     u32::try_from(number).unwrap_or(u32::MAX)
 }
 
-/// Refuses to do something else than what was looked at, and says who changed grades last.
-fn require_the_same(store: &dyn Store, plan: &Plan, seen: &[u8]) -> Result<()> {
-    if seen.is_empty() || seen == plan.digest(store)? {
+/// Rejects the plan if it differs from the previewed one. The error lists the most recently changed grades and who
+/// changed them. An empty `preview_digest` skips the check.
+fn require_matches_preview(store: &dyn Store, plan: &Plan, preview_digest: &[u8]) -> Result<()> {
+    if preview_digest.is_empty() || preview_digest == plan.digest(store)? {
         return Ok(());
     }
     let mut latest: Vec<&Change> = plan.changes.iter().filter(|change| change.before.is_some()).collect();
     latest.sort_by_key(|change| std::cmp::Reverse(change.before.as_ref().map(|grade| grade.graded_at_ms)));
-    let mut named = Vec::new();
-    for change in latest.into_iter().take(MAX_NAMED) {
+    let mut conflicts = Vec::new();
+    for change in latest.into_iter().take(MAX_LISTED_CONFLICTS) {
         let Some(grade) = &change.before else { continue };
         let (who, slug) = (&change.student.username, &plan.assignments[change.assignment].slug);
         let given = points::format(grade::score(grade));
-        named.push(match grade::changed_by(grade) {
+        conflicts.push(match grade::changed_by(grade) {
             "" => rows::score_changed_automatically(&who, &slug, &given),
             user_id => rows::score_changed(&who, &slug, &given, &lookup::person(store, user_id)?.username),
         });
     }
-    if named.is_empty() {
+    if conflicts.is_empty() {
         return refuse(because::grades_changed());
     }
-    refuse(because::grades_changed_to(&words::joined("; ", named)))
+    refuse(because::grades_changed_to(&words::joined("; ", conflicts)))
 }
 
-/// Does what was planned; returns the id of the change.
-fn carry_out(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
+/// Applies the plan and returns the id of the new bulk change.
+fn apply_plan(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
     let change_id = tx.ids.next_id();
     let course_id = plan.access.course.course_id.clone();
-    let (events, mut told) = (tx.events.len(), Vec::new());
+    let (prior_event_count, mut to_notify) = (tx.events.len(), Vec::new());
     let grades = count(plan.changes.len());
     for change in plan.changes {
         let assignment = &plan.assignments[change.assignment];
-        let after = write(tx, assignment, &change)?;
+        let after = write_grade(tx, assignment, &change)?;
         if [change.before.as_ref(), after.as_ref()].into_iter().flatten().any(|grade| grade.posted) {
-            told.push((assignment.assignment_id.clone(), change.user_id.clone()));
+            to_notify.push((assignment.assignment_id.clone(), change.user_id.clone()));
         }
-        keep(tx, &change_id, assignment, &change, after.as_ref());
+        save_for_undo(tx, &change_id, assignment, &change, after.as_ref());
         let entry = audit::Entry {
             course_id: &course_id,
             action: plan.action,
             subject: &format!("{}/{} {}", plan.access.course.slug, assignment.slug, change.student.username),
-            before: &change.before.as_ref().map(grade::in_words).unwrap_or_default(),
-            after: &after.as_ref().map_or_else(trail::no_grade, grade::in_words),
+            before: &change.before.as_ref().map(grade::describe).unwrap_or_default(),
+            after: &after.as_ref().map_or_else(trail::no_grade, grade::describe),
             reason: &reason,
         };
         anonymity::write_audit(tx, assignment, &change.user_id, entry)?;
     }
-    // One event for each student who sees a change, and a few for the staff, instead of several for each grade.
-    tx.events.truncate(events);
-    for (assignment_id, user_id) in told {
+    // Replace the events emitted for each grade with one per student who can see a change, plus a few for the staff.
+    tx.events.truncate(prior_event_count);
+    for (assignment_id, user_id) in to_notify {
         tx.event(EventKind::Grade, &course_id, &assignment_id, Audience::User(user_id));
     }
     for assignment in &plan.assignments {
@@ -261,13 +281,13 @@ fn carry_out(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
     tx.event(EventKind::Audit, &course_id, "", Audience::Staff);
     if let Some(undone) = plan.undoes {
         for assignment in &plan.assignments {
-            // The automatic score of missing work may be back, and its reason gone.
-            deadline_sweep::assignment(tx, assignment, None)?;
+            // The undo may have restored an automatic score for work that is no longer missing.
+            deadline_sweep::sweep_assignment(tx, assignment, None)?;
         }
         let undone = BulkChangeRecord { undone_at_ms: Some(tx.now_ms()), ..undone };
         tx.put(tables::BulkChanges, key2(&course_id, &undone.change_id), &undone);
     }
-    let (what, what_words) = words::kept(plan.what, tx.context.feature_level);
+    let (what, what_words) = words::to_stored(plan.description, tx.context.feature_level);
     let record = BulkChangeRecord {
         change_id: change_id.clone(),
         at_ms: tx.now_ms(),
@@ -278,36 +298,37 @@ fn carry_out(tx: &mut Tx<'_, '_>, plan: Plan, reason: &str) -> Result<String> {
         what_words,
     };
     tx.put(tables::BulkChanges, key2(&course_id, &change_id), &record);
-    forget_old(tx, &course_id)?;
+    prune_history(tx, &course_id)?;
     Ok(change_id)
 }
 
-/// Writes one grade, or takes it away; what it is now.
-fn write(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, change: &Change) -> Result<Option<GradeRecord>> {
+/// Writes or removes one grade. Returns the new grade, or `None` if it was removed.
+fn write_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, change: &Change) -> Result<Option<GradeRecord>> {
     let (assignment_id, user_id) = (&*assignment.assignment_id, &*change.user_id);
     let key = key2(assignment_id, user_id);
     let counted = effective_attempt::attempt(&*tx.store, assignment_id, user_id)?;
     let revision = grade::next_revision(&*tx.store, assignment_id, user_id, change.before.as_ref())?;
     let me = tx.actor.user_id().to_owned();
     let grade = match &change.after {
-        After::Nothing => return grading::remove(tx, assignment, user_id, change.before.as_ref()).map(|()| None),
-        After::Restored(grade) => GradeRecord {
+        NewGrade::Removed => return grading::remove(tx, assignment, user_id, change.before.as_ref()).map(|()| None),
+        NewGrade::Restored(grade) => GradeRecord {
             revision,
             adjusted_by_user_id: me,
             given_revision: grade.given_revision.map(|_| revision),
             restored_revision: Some(grade.restored_revision.or(grade.given_revision).unwrap_or(grade.revision)),
             ..(**grade).clone()
         },
-        After::Grade(grade) => {
-            let posts_given = grade::posts_given(&*tx.store, assignment)?;
-            let (posted, posted_at_ms) = grade::posting(posts_given, change.before.as_ref(), tx.now_ms());
+        NewGrade::Grade(grade) => {
+            let posts_given = grade::posts_manual_grades(&*tx.store, assignment)?;
+            let (posted, posted_at_ms) = grade::posting_state(posts_given, change.before.as_ref(), tx.now_ms());
             let (grader_user_id, adjusted_by_user_id, given_at_ms) = match &*grade.grader_user_id {
                 "" if !grade.automatic => (me, String::new(), None),
                 grader => (grader.to_owned(), me, change.before.as_ref().map(grade::given_at_ms)),
             };
-            let follows = change.before.as_ref().is_some_and(|it| it.by_rubric && it.attempt == grade.attempt);
+            let was_rubric_graded =
+                change.before.as_ref().is_some_and(|it| it.by_rubric && it.attempt == grade.attempt);
             GradeRecord {
-                by_rubric: follows && assignment.rubric,
+                by_rubric: was_rubric_graded && assignment.rubric,
                 course_id: assignment.course_id.clone(),
                 assignment_id: assignment_id.into(),
                 user_id: user_id.into(),
@@ -324,15 +345,15 @@ fn write(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, change: &Change) ->
             }
         }
     };
-    let is_graded = rubrics::adjust_to(tx, assignment, &grade)? && grade.attempt == counted;
+    let is_graded = rubrics::adjust_to_grade(tx, assignment, &grade)? && grade.attempt == counted;
     tx.put(tables::Grades, key, &grade);
     counts::grade_changed(tx, assignment, change.before.as_ref(), &grade)?;
     counts::set_needs_grading(tx, assignment, user_id, counted > 0 && !is_graded)?;
     Ok(Some(grade))
 }
 
-/// Keeps what there was, to take the change back. Feedback never changes with it, and is left out.
-fn keep(
+/// Saves the previous grade, so that the change can be undone. Feedback is omitted, since bulk changes never modify it.
+fn save_for_undo(
     tx: &mut Tx<'_, '_>,
     change_id: &str,
     assignment: &AssignmentRecord,
@@ -344,10 +365,11 @@ fn keep(
     tx.put(tables::BulkGrades, key3(change_id, &assignment.assignment_id, &change.user_id), &record);
 }
 
-/// Forgets what the oldest change replaced, where there are more than are kept.
-fn forget_old(tx: &mut Tx<'_, '_>, course_id: &str) -> StoreResult<()> {
-    let newest = tx.store.prefix(tables::BulkChanges, &key1(course_id), None, Order::Descending, KEPT_CHANGES + 1)?;
-    for (key, _) in newest.into_iter().skip(KEPT_CHANGES) {
+/// Deletes the course's oldest bulk change and its saved grades if the history exceeds `UNDO_HISTORY_LEN`.
+fn prune_history(tx: &mut Tx<'_, '_>, course_id: &str) -> StoreResult<()> {
+    let newest =
+        tx.store.prefix(tables::BulkChanges, &key1(course_id), None, Order::Descending, UNDO_HISTORY_LEN + 1)?;
+    for (key, _) in newest.into_iter().skip(UNDO_HISTORY_LEN) {
         let change_id = key[course_id.len()..].to_vec();
         for (row, _) in tx.store.prefix(tables::BulkGrades, &change_id, None, Order::Ascending, MAX_CHANGES)? {
             tx.delete(tables::BulkGrades, row);
@@ -357,7 +379,7 @@ fn forget_old(tx: &mut Tx<'_, '_>, course_id: &str) -> StoreResult<()> {
     Ok(())
 }
 
-/// Returns the latest changes of a course, newest first. For staff.
+/// Lists a course's recent bulk changes, newest first. Requires staff.
 pub fn list_grade_changes(
     view: &View<'_>,
     request: &v1::ListGradeChangesRequest,
@@ -372,7 +394,7 @@ pub fn list_grade_changes(
             actor: Some(lookup::person(view.store, &record.actor_user_id)?),
             change_id: record.change_id,
             at_ms: record.at_ms,
-            what: words::written(record.what, record.what_words.as_ref()),
+            what: words::render_stored(record.what, record.what_words.as_ref()),
             grades: record.grades,
             undone_at_ms: record.undone_at_ms,
         }))
@@ -381,7 +403,7 @@ pub fn list_grade_changes(
 }
 
 /// Returns a published assignment by slug or id.
-fn assignment_named(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<AssignmentRecord> {
+fn find_assignment(store: &dyn Store, access: &CourseAccess, name: &str) -> Result<AssignmentRecord> {
     if name.is_empty() {
         return Err(because::no_assignment_named().into());
     }

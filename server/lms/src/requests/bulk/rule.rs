@@ -1,4 +1,4 @@
-//! Curves and other rules over the grades of one assignment. For instructors.
+//! Applies a curve or other rule to an assignment's grades. Only instructors can apply rules.
 
 use lectern_grading::{
     curve::{CENT, Curve, Rule},
@@ -13,13 +13,13 @@ use crate::access::enrollment;
 use crate::records::assignment::points_possible;
 use crate::records::gradebook_rows::Row;
 use crate::records::{anonymous, grade};
-use crate::requests::bulk::{After, Change, Plan, assignment_named};
+use crate::requests::bulk::{Change, NewGrade, Plan, find_assignment};
 use crate::store::keys::key1;
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::{self, Value, because, names, trail};
 use crate::store::{levels, limits, paging, tables, validate};
 
-/// Somebody whose grade the rule is about.
+/// A student that the rule applies to, with their current grade.
 struct Student {
     user_id: String,
     grade: Option<GradeRecord>,
@@ -27,22 +27,22 @@ struct Student {
 
 pub(crate) fn plan(view: &View<'_>, access: CourseAccess, assignment: &str, rule: &GradeRule) -> Result<Plan> {
     access.require_instructor()?;
-    let assignment = assignment_named(view.store, &access, assignment)?;
+    let assignment = find_assignment(view.store, &access, assignment)?;
     let Some(how) = rule.how else {
         return refuse(because::no_rule());
     };
     check(&assignment, how, rule)?;
     let students = students(view, &access, &assignment, &rule.users)?;
-    let what = words::joined(": ", vec![assignment.slug.to_words(), in_words(how, rule)]);
-    let mut plan = Plan::new(access, vec![assignment], "grade.adjust", what);
+    let description = words::joined(": ", vec![assignment.slug.to_words(), describe_rule(how, rule)]);
+    let mut plan = Plan::new(access, vec![assignment], "grade.adjust", description);
     match how {
-        How::Missing(score) => fill_in(view, &mut plan, students, score)?,
+        How::Missing(score) => score_missing_work(view, &mut plan, students, score)?,
         How::Add(by) => curve(view, &mut plan, students, Rule::Add(by), rule)?,
         How::Highest(target) => curve(view, &mut plan, students, Rule::Highest(target), rule)?,
         How::Mean(target) => curve(view, &mut plan, students, Rule::Mean(target), rule)?,
         How::AtLeast(least) => curve(view, &mut plan, students, Rule::AtLeast(least), rule)?,
     }
-    // By what people are called here: the order of their ids would tell who is who where names are hidden.
+    // Sort by displayed username. Ordering by user id would reveal identities under anonymous grading.
     plan.changes.sort_by(|a, b| a.student.username.cmp(&b.student.username));
     Ok(plan)
 }
@@ -60,7 +60,7 @@ fn check(assignment: &AssignmentRecord, how: How, rule: &GradeRule) -> Result<()
     validate::points("round_to", rule.round_to)
 }
 
-/// Returns those who are named, or every student of the course.
+/// Returns the named students, or all students in the course if `named` is empty.
 fn students(
     view: &View<'_>,
     access: &CourseAccess,
@@ -78,11 +78,11 @@ fn students(
         })?;
     }
     if named.len() > limits::MAX_PAGE_ROWS {
-        let most = limits::MAX_PAGE_ROWS;
-        return refuse(because::too_many_named_for_rule(&most));
+        let max = limits::MAX_PAGE_ROWS;
+        return refuse(because::too_many_named_for_rule(&max));
     }
     for name in named {
-        let user_id = anonymous::student_of(view, access, assignment, name)?.user_id;
+        let user_id = anonymous::student_by_name(view, access, assignment, name)?.user_id;
         if !user_ids.contains(&user_id) {
             user_ids.push(user_id);
         }
@@ -94,14 +94,16 @@ fn students(
     user_ids.into_iter().map(student).collect()
 }
 
-/// Returns whether a rule for everyone is not about a student, who is excused: what counts nowhere belongs in no mean.
-/// Where names are hidden it is about them, too, or it would be known who that is.
+/// Returns true if a course-wide rule should skip this student because they are excused. Excused work doesn't count, so
+/// it shouldn't affect the mean.
+///
+/// Under anonymous grading nobody is skipped, since that would reveal which number belongs to the excused student.
 fn is_left_out(view: &View<'_>, assignment: &AssignmentRecord, student: &EnrollmentRecord) -> Result<bool> {
     let row = Row::read(view.store, &student.course_id, &student.user_id)?;
-    Ok(row.cell(assignment.number).excused && !anonymous::is_on(assignment))
+    Ok(row.cell(assignment.number).excused && !anonymous::is_active(assignment))
 }
 
-/// Scores that are there go through the curve.
+/// Applies a curve to the existing scores. Students without a grade are skipped.
 fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, rule: &GradeRule) -> Result<()> {
     let assignment = plan.assignments[0].clone();
     let graded: Vec<(String, GradeRecord)> =
@@ -109,18 +111,23 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
     let scores: Vec<i64> = graded.iter().map(|(_, grade)| grade::score(grade)).collect();
     let curve = Curve {
         rule: how,
-        most: rule.within_possible.then(|| points_possible(&assignment)),
+        max_score: rule.within_possible.then(|| points_possible(&assignment)),
         step: if rule.round_to == 0 { CENT } else { rule.round_to },
     };
     let Some(after) = curve.apply(&scores) else {
         let slug = &assignment.slug;
-        let is_nobody = scores.is_empty();
-        return refuse(if is_nobody { because::nobody_to_scale(&slug) } else { because::only_zeros_to_scale(&slug) });
+        let has_no_scores = scores.is_empty();
+        return refuse(if has_no_scores {
+            because::nobody_to_scale(&slug)
+        } else {
+            because::only_zeros_to_scale(&slug)
+        });
     };
     if matches!(how, Rule::Mean(_)) && levels::has_bonus_groups(view.store)? {
-        // The limit of the points possible, and rounding, may leave another mean than was asked for.
-        let what = in_words(How::Mean(mean(&after)), rule);
-        plan.what = words::joined(": ", vec![assignment.slug.to_words(), what]);
+        // Record the actual mean. Rounding and capping at the maximum points can make it differ from the requested
+        // mean.
+        let description = describe_rule(How::Mean(mean(&after)), rule);
+        plan.description = words::joined(": ", vec![assignment.slug.to_words(), description]);
     }
     for ((user_id, before), score) in graded.into_iter().zip(after) {
         if score == grade::score(&before) {
@@ -128,39 +135,40 @@ fn curve(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, how: Rule, ru
             continue;
         }
         grade::check_score(&assignment, score)?;
-        // The late deduction stays as it was, because the rule is about the final score. An automatic score for missing
-        // work still goes with its reason.
+        // The rule applies to the final score, so the late deduction is preserved. An automatic score for missing work
+        // stays automatic, so it's still removed if the work is no longer missing.
         let automatic = before.automatic && before.attempt == 0;
         let grade = GradeRecord { entered_score: score + before.points_deducted, automatic, ..before.clone() };
-        add(view, plan, user_id, Some(before), grade)?;
+        add_change(view, plan, user_id, Some(before), grade)?;
     }
     Ok(())
 }
 
-/// Returns the mean of scores, of which there are some, in whole hundredths of a point.
+/// Returns the mean, rounded to a hundredth of a point. `scores` must not be empty.
 fn mean(scores: &[i64]) -> i64 {
     let (sum, count) = (scores.iter().sum::<i64>(), i64::try_from(scores.len()).unwrap_or(i64::MAX));
     (2 * sum + count * CENT) / (2 * count * CENT) * CENT
 }
 
-/// Gives this score to students without work and without a grade, like the policy for missing work: it goes with a
-/// later date.
-fn fill_in(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, score: i64) -> Result<()> {
+/// Gives `score` to students whose work is missing and who have no grade. As with the missing-work policy, the score is
+/// removed if the due date is extended.
+fn score_missing_work(view: &View<'_>, plan: &mut Plan, students: Vec<Student>, score: i64) -> Result<()> {
     let assignment = plan.assignments[0].clone();
     for student in students {
-        let handed_in = crate::records::submission::used(view.store, &assignment.assignment_id, &student.user_id)? > 0;
+        let has_submitted =
+            crate::records::submission::attempts_used(view.store, &assignment.assignment_id, &student.user_id)? > 0;
         let is_missing = student.grade.is_none()
-            && !handed_in
+            && !has_submitted
             && grade::is_missing(view, &plan.access.course, &assignment, &student.user_id)?;
         if is_missing {
             let grade = GradeRecord { entered_score: score, automatic: true, ..GradeRecord::default() };
-            add(view, plan, student.user_id, None, grade)?;
+            add_change(view, plan, student.user_id, None, grade)?;
         }
     }
     Ok(())
 }
 
-fn add(
+fn add_change(
     view: &View<'_>,
     plan: &mut Plan,
     user_id: String,
@@ -168,14 +176,14 @@ fn add(
     after: GradeRecord,
 ) -> Result<()> {
     let student = anonymous::person(view, &plan.assignments[0], &user_id)?;
-    let after = After::Grade(Box::new(after));
+    let after = NewGrade::Grade(Box::new(after));
     plan.changes.push(Change { line: 0, user_id, student, assignment: 0, before, after });
     Ok(())
 }
 
-fn in_words(how: How, rule: &GradeRule) -> Words {
+fn describe_rule(how: How, rule: &GradeRule) -> Words {
     let points = points::format;
-    let what = match how {
+    let description = match how {
         How::Add(by) if by < 0 => trail::points_less(&points(-by)),
         How::Add(by) => trail::points_more(&points(by)),
         How::Highest(target) => trail::scaled_to_highest(&points(target)),
@@ -184,7 +192,7 @@ fn in_words(how: How, rule: &GradeRule) -> Words {
         How::Missing(score) => trail::points_for_missing_work(&points(score)),
     };
     match rule.users.len() {
-        0 => what,
-        count => words::joined(", ", vec![what, trail::for_students(&count)]),
+        0 => description,
+        count => words::joined(", ", vec![description, trail::for_students(&count)]),
     }
 }

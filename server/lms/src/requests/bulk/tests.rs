@@ -41,7 +41,7 @@ fn preview(
     who: &str,
     request: &ChangeGradesRequest,
 ) -> std::result::Result<ChangeGradesResponse, String> {
-    class.world.ask(who, |view| preview_grades(view, request))
+    class.world.query(who, |view| preview_grades(view, request))
 }
 
 fn change(
@@ -52,28 +52,28 @@ fn change(
     class.world.run(who, Body::ChangeGrades(request))
 }
 
-/// Looks at it, does it, and compares the two with what is there afterwards.
+/// Previews and applies a change, then asserts that the result and the gradebook match the preview.
 fn change_as_previewed(class: &mut Class, who: &str, request: ChangeGradesRequest) -> ChangeGradesResponse {
-    let seen = preview(class, who, &request).unwrap();
-    let done = change(class, who, ChangeGradesRequest { plan: seen.plan.clone(), ..request }).unwrap();
-    assert_eq!((done.changed, done.unchanged), (seen.changed, seen.unchanged));
-    for row in &seen.changes {
+    let previewed = preview(class, who, &request).unwrap();
+    let applied = change(class, who, ChangeGradesRequest { plan: previewed.plan.clone(), ..request }).unwrap();
+    assert_eq!((applied.changed, applied.unchanged), (previewed.changed, previewed.unchanged));
+    for row in &previewed.changes {
         let (user, slug) = (&row.student.as_ref().unwrap().username, &*row.assignment_slug);
         assert_eq!(score(class, user, slug), row.after, "{user} {slug}");
     }
-    done
+    applied
 }
 
 fn score(class: &Class, user: &str, assignment: &str) -> Option<i64> {
-    let book = book(class);
+    let book = fetch_gradebook(class);
     let column = book.columns.iter().position(|column| column.slug == assignment).unwrap();
     let row = book.rows.iter().find(|row| row.student.as_ref().unwrap().username == user).unwrap();
     row.cells[column].score
 }
 
-fn book(class: &Class) -> v1::GetGradebookResponse {
+fn fetch_gradebook(class: &Class) -> v1::GetGradebookResponse {
     let request = v1::GetGradebookRequest { course: "cs101".into(), ..Default::default() };
-    class.world.ask("ines", |view| gradebook::get_gradebook(view, &request)).unwrap()
+    class.world.query("ines", |view| gradebook::get_gradebook(view, &request)).unwrap()
 }
 
 fn grade(
@@ -96,9 +96,9 @@ fn grade(
     Ok(made.grade.unwrap().revision)
 }
 
-/// Every bad row, as `line subject: message`.
+/// Returns the bad rows reported by a preview, formatted as `line subject: message`.
 fn problems(class: &Class, request: &ChangeGradesRequest) -> Vec<String> {
-    match class.world.answer("ines", |view| preview_grades(view, request)) {
+    match class.world.query_raw("ines", |view| preview_grades(view, request)) {
         Err(crate::store::refusal::Failure::Refused(refusal)) if refusal.reason == Reason::BadRows => {
             let rows = refusal.rows.into_iter();
             rows.map(|row| format!("{} {}: {}", row.line, row.subject, words::row_message(&row))).collect()
@@ -108,12 +108,12 @@ fn problems(class: &Class, request: &ChangeGradesRequest) -> Vec<String> {
 }
 
 #[test]
-fn the_export_that_is_changed_and_imported_changes_exactly_that() {
+fn reimported_export_changes_only_edited_cells() {
     let mut class = class();
     grade(&mut class, "tom", "ada", 7, 0).unwrap();
     let export = |class: &Class| {
-        let csv = class.world.ask("ines", |view| {
-            let head = gradebook::csv_head(view, "cs101")?;
+        let csv = class.world.query("ines", |view| {
+            let head = gradebook::csv_header(view, "cs101")?;
             let rows = gradebook::csv_page(view, "cs101", &head, None)?.0;
             Ok([head, rows].concat())
         });
@@ -123,14 +123,14 @@ fn the_export_that_is_changed_and_imported_changes_exactly_that() {
     let same = preview(&class, "ines", &csv(&text)).unwrap();
     assert_eq!((same.changed, same.unchanged), (0, 1), "{text}");
     let text = text.replace(",7,,", ",8.25,19,");
-    let done = change_as_previewed(&mut class, "tom", csv(&text));
-    assert_eq!((done.changed, done.unchanged), (2, 0));
+    let applied = change_as_previewed(&mut class, "tom", csv(&text));
+    assert_eq!((applied.changed, applied.unchanged), (2, 0));
     assert_eq!((score(&class, "ada", "hw1"), score(&class, "ada", "hw2")), (Some(82_500), Some(19 * POINT)));
     assert!(export(&class).contains(",8.25,19,"));
 }
 
 #[test]
-fn simple_files_in_any_encoding_of_a_spreadsheet_are_read() {
+fn imports_common_spreadsheet_encodings() {
     let bom = "\u{feff}student,score\r\nada,7.5\r\nsis-bob,8\r\n";
     let wide: Vec<u8> =
         "\u{feff}student\tscore\r\nada\t7.5\r\nbob\t8\r\n".encode_utf16().flat_map(u16::to_le_bytes).collect();
@@ -144,7 +144,7 @@ fn simple_files_in_any_encoding_of_a_spreadsheet_are_read() {
 }
 
 #[test]
-fn every_bad_line_is_named_at_once_and_nothing_is_imported() {
+fn failed_import_reports_all_bad_rows() {
     let mut class = class();
     let bad = csv(concat!(
         "student,hw1,hw2\n",
@@ -169,11 +169,11 @@ fn every_bad_line_is_named_at_once_and_nothing_is_imported() {
         assert!(problem.starts_with(expected), "{problem}");
     }
     assert_eq!(change(&mut class, "ines", bad).unwrap_err(), "BAD_ROWS");
-    assert!(book(&class).rows.iter().all(|row| row.cells.iter().all(|cell| cell.score.is_none())));
+    assert!(fetch_gradebook(&class).rows.iter().all(|row| row.cells.iter().all(|cell| cell.score.is_none())));
 }
 
 #[test]
-fn columns_that_mean_nothing_or_the_same_are_refused_with_the_header() {
+fn rejects_invalid_or_duplicate_columns() {
     let mut class = class();
     for slug in ["essay-1", "essay-2"] {
         class.assignment(slug, 10, |settings| settings.title = "Essay".into());
@@ -195,13 +195,13 @@ fn columns_that_mean_nothing_or_the_same_are_refused_with_the_header() {
 }
 
 #[test]
-fn a_file_of_very_many_columns_is_refused_as_a_whole() {
+fn rejects_file_with_too_many_columns() {
     let wide = csv(&format!("student{}\nada,1\n", ",x".repeat(limits::IMPORT_COLUMNS)));
     assert_eq!(preview(&class(), "ines", &wide).unwrap_err(), "TOO_LARGE");
 }
 
 #[test]
-fn a_file_that_changes_too_much_is_refused_before_it_is_planned_to_its_end() {
+fn import_stops_early_at_change_limit() {
     let mut class = Class::new();
     let slugs: Vec<String> = (0..150).map(|at| format!("hw{at}")).collect();
     for slug in &slugs {
@@ -222,32 +222,34 @@ fn a_file_that_changes_too_much_is_refused_before_it_is_planned_to_its_end() {
     );
 }
 
+/// Also checks that a Canvas export, which names assignments by title, can be imported.
 #[test]
-fn a_short_name_goes_before_a_title_and_canvass_own_export_is_read() {
+fn header_matches_slug_before_title() {
     let mut class = Class::new();
     class.assignment("first", 10, |settings| settings.title = "hw1".into());
     class.assignment("hw1", 10, |settings| settings.title = "Sets (and maps)".into());
     change_as_previewed(&mut class, "tom", csv("student,hw1\nada,5\n"));
     assert_eq!((score(&class, "ada", "first"), score(&class, "ada", "hw1")), (None, Some(5 * POINT)));
-    let canvass = csv(concat!(
+    let canvas_export = csv(concat!(
         "Student,ID,SIS User ID,SIS Login ID,Section,Sets (and maps) (5381),Assignments Current Score\n",
         ",,,,,Manual Posting,\n",
         "    Points Possible,,,,,10.00,(read only)\n",
         "\"Lovelace, Ada\",77,sis-ada,ada,One,6.50,65.00\n",
     ));
-    change_as_previewed(&mut class, "tom", canvass);
+    change_as_previewed(&mut class, "tom", canvas_export);
     assert_eq!(score(&class, "ada", "hw1"), Some(65_000));
 }
 
-/// Ada and bob have handed in for `blind`, which is graded anonymously; with their numbers.
-fn blind() -> (Class, [String; 2]) {
+/// Creates a class where Ada and Bob have submitted to the anonymously graded assignment `blind`. Also returns their
+/// anonymous numbers.
+fn anonymous_class() -> (Class, [String; 2]) {
     let mut class = class();
     class.assignment("blind", 10, |settings| settings.anonymous_grading = true);
     for who in ["ada", "bob"] {
         class.submit(who, "blind", "my work", "").unwrap();
     }
     let number = |user_id: &str| {
-        let shown = class.world.ask("tom", |view| {
+        let shown = class.world.query("tom", |view| {
             let blind = lookup::assignment(view.store, &class.course_id, "blind")?.unwrap();
             Ok(anonymous::person(view, &blind, user_id)?.username)
         });
@@ -258,21 +260,21 @@ fn blind() -> (Class, [String; 2]) {
 }
 
 #[test]
-fn a_file_of_names_tells_nobodys_number() {
-    let (class, [ada, bob]) = blind();
-    let of_blind = |text: String| request("blind", What::Csv(text.into_bytes()));
+fn importing_names_does_not_reveal_anonymous_numbers() {
+    let (class, [ada, bob]) = anonymous_class();
+    let blind_import = |text: String| request("blind", What::Csv(text.into_bytes()));
     let refused = "`blind` is graded anonymously until its grades are posted; name the work by its number";
-    for (wanted, expected) in [
-        (of_blind("student,score\nada,5\nbob,5\n".into()), vec![(2, "ada", refused), (3, "bob", refused)]),
-        // Had the name been looked up, its number would be said to be the same student's.
-        (of_blind(format!("student,score\nada,5\n{ada},5\n{bob},5\n")), vec![(2, "ada", refused)]),
+    for (import, expected) in [
+        (blind_import("student,score\nada,5\nbob,5\n".into()), vec![(2, "ada", refused), (3, "bob", refused)]),
+        // If the name were looked up, a duplicate student error would reveal Ada's number.
+        (blind_import(format!("student,score\nada,5\n{ada},5\n{bob},5\n")), vec![(2, "ada", refused)]),
         (
-            of_blind(format!("student,score\nada,\n{ada},5\n{bob},EX\n")),
+            blind_import(format!("student,score\nada,\n{ada},5\n{bob},EX\n")),
             vec![(4, &*bob, "blind: students can't be excused by number")],
         ),
         (csv("student,blind,hw1\nada,5,5\n"), vec![(2, "ada", "blind: is graded anonymously")]),
     ] {
-        let problems = problems(&class, &wanted);
+        let problems = problems(&class, &import);
         assert_eq!(problems.len(), expected.len(), "{problems:#?}");
         for (problem, (line, subject, message)) in problems.iter().zip(expected) {
             assert!(problem.starts_with(&format!("{line} {subject}: {message}")), "{problem}");
@@ -280,19 +282,21 @@ fn a_file_of_names_tells_nobodys_number() {
     }
 }
 
+/// The secret stops graders from using the digest to identify anonymous students.
 #[test]
-fn a_plan_has_a_secret_in_it_and_so_nobody_finds_out_whom_it_is_about() {
-    let (mut class, [ada, _]) = blind();
-    let wanted = request("blind", What::Csv(format!("student,score\n{ada},5\n").into_bytes()));
-    let before = preview(&class, "tom", &wanted).unwrap().plan;
-    assert_eq!(preview(&class, "ines", &wanted).unwrap().plan, before);
+fn plan_digest_depends_on_secret() {
+    let (mut class, [ada, _]) = anonymous_class();
+    let import = request("blind", What::Csv(format!("student,score\n{ada},5\n").into_bytes()));
+    let before = preview(&class, "tom", &import).unwrap().plan;
+    assert_eq!(preview(&class, "ines", &import).unwrap().plan, before);
     let key = SetReceiptKey { key_id: "k".into(), public_key: vec![1; 32], salt: vec![2; 32], ..Default::default() };
     class.world.run::<v1::RotateReceiptKeyResponse>("root", Body::SetReceiptKey(key)).unwrap();
-    assert_ne!(preview(&class, "tom", &wanted).unwrap().plan, before);
+    assert_ne!(preview(&class, "tom", &import).unwrap().plan, before);
 }
 
+/// Listing skipped grades in roster order would reveal the anonymous students.
 #[test]
-fn what_an_undo_leaves_is_not_listed_in_the_order_of_the_roster() {
+fn undo_sorts_skipped_grades_by_anonymous_number() {
     let mut class = class();
     let id = class.assignment("blind", 10, |settings| settings.anonymous_grading = true);
     for at in 0..12 {
@@ -310,64 +314,68 @@ fn what_an_undo_leaves_is_not_listed_in_the_order_of_the_roster() {
     };
     let first = change(&mut class, "tom", scores(5)).unwrap();
     change(&mut class, "tom", scores(6)).unwrap();
-    let seen = preview(&class, "tom", &request("", What::Undo(first.change_id))).unwrap();
-    let left: Vec<String> = seen.changes.into_iter().map(|row| row.student.unwrap().username).collect();
-    assert_eq!(left, numbers);
+    let previewed = preview(&class, "tom", &request("", What::Undo(first.change_id))).unwrap();
+    let skipped: Vec<String> = previewed.changes.into_iter().map(|row| row.student.unwrap().username).collect();
+    assert_eq!(skipped, numbers);
 }
 
 #[test]
-fn what_is_graded_anonymously_is_imported_by_its_numbers() {
-    let (mut class, [ada, _]) = blind();
-    let wanted = request("blind", What::Csv(format!("student,score\n{ada},5\n").into_bytes()));
-    let seen = preview(&class, "tom", &wanted).unwrap();
-    assert_eq!(seen.changes[0].student.as_ref().unwrap().user_id, ada);
-    change(&mut class, "tom", wanted).unwrap();
+fn imports_anonymous_grades_by_number() {
+    let (mut class, [ada, _]) = anonymous_class();
+    let import = request("blind", What::Csv(format!("student,score\n{ada},5\n").into_bytes()));
+    let previewed = preview(&class, "tom", &import).unwrap();
+    assert_eq!(previewed.changes[0].student.as_ref().unwrap().user_id, ada);
+    change(&mut class, "tom", import).unwrap();
     let blind = lookup::assignment(&class.world.store, &class.course_id, "blind").unwrap().unwrap();
     let grade = grade::grade(&class.world.store, &blind.assignment_id, &class.ada).unwrap();
     assert_eq!(grade.unwrap().entered_score, 5 * POINT);
 }
 
 #[test]
-fn what_somebody_changed_since_the_preview_is_not_overwritten() {
+fn rejects_import_with_stale_preview() {
     let mut class = class();
-    let wanted = csv("student,hw1\nada,9\n");
-    let seen = preview(&class, "ines", &wanted).unwrap();
+    let import = csv("student,hw1\nada,9\n");
+    let previewed = preview(&class, "ines", &import).unwrap();
     grade(&mut class, "tom", "ada", 7, 0).unwrap();
-    let stale = ChangeGradesRequest { plan: seen.plan, ..wanted.clone() };
+    let stale = ChangeGradesRequest { plan: previewed.plan, ..import.clone() };
     assert_eq!(change(&mut class, "ines", stale).unwrap_err(), "STALE_REVISION");
     assert_eq!(score(&class, "ada", "hw1"), Some(7 * POINT));
-    change_as_previewed(&mut class, "ines", wanted);
+    change_as_previewed(&mut class, "ines", import);
 }
 
 #[test]
-fn work_that_came_in_since_the_grade_or_the_preview_is_not_graded_by_a_file() {
+fn import_does_not_grade_newer_submissions() {
     let mut class = class();
-    let waits = |class: &Class| class.world.store.len(Table::NeedsGrading);
-    let wanted = csv("student,hw1\nada,8\n");
-    let seen = preview(&class, "ines", &wanted).unwrap();
+    let queue_len = |class: &Class| class.world.store.len(Table::NeedsGrading);
+    let import = csv("student,hw1\nada,8\n");
+    let previewed = preview(&class, "ines", &import).unwrap();
     class.submit("ada", "hw1", "first", "").unwrap();
-    let stale = ChangeGradesRequest { plan: seen.plan, ..wanted.clone() };
+    let stale = ChangeGradesRequest { plan: previewed.plan, ..import.clone() };
     assert_eq!(change(&mut class, "ines", stale).unwrap_err(), "STALE_REVISION");
-    change_as_previewed(&mut class, "ines", wanted);
-    assert_eq!(waits(&class), 0);
+    change_as_previewed(&mut class, "ines", import);
+    assert_eq!(queue_len(&class), 0);
     class.submit("ada", "hw1", "second", "").unwrap();
     change_as_previewed(&mut class, "ines", csv("student,hw1\nada,9\n"));
-    assert_eq!((score(&class, "ada", "hw1"), waits(&class)), (Some(9 * POINT), 1), "nobody has read the second one");
+    assert_eq!(
+        (score(&class, "ada", "hw1"), queue_len(&class)),
+        (Some(9 * POINT), 1),
+        "nobody has read the second one"
+    );
 }
 
 #[test]
-fn a_curve_is_previewed_done_audited_and_undone_in_one_step() {
+fn curve_is_audited_and_can_be_undone() {
     let mut class = class();
     grade(&mut class, "tom", "ada", 4, 0).unwrap();
     grade(&mut class, "tom", "bob", 8, 0).unwrap();
-    let before = book(&class);
+    let before = fetch_gradebook(&class);
     let scaled = change_as_previewed(&mut class, "ines", rule(How::Highest(10 * POINT)));
     assert_eq!((score(&class, "ada", "hw1"), score(&class, "bob", "hw1")), (Some(5 * POINT), Some(10 * POINT)));
     let list = v1::ListGradeChangesRequest { course: "cs101".into(), ..Default::default() };
-    let past = class.world.ask("tom", |view| list_grade_changes(view, &list)).unwrap().changes.remove(0);
+    let past = class.world.query("tom", |view| list_grade_changes(view, &list)).unwrap().changes.remove(0);
     assert_eq!((&*past.what, past.grades), ("hw1: scaled, the highest is 10", 2));
     let audit = v1::ListAuditRequest { course: "cs101".into(), ..Default::default() };
-    let trail = class.world.ask("ines", |view| audit::list_audit(view, &audit)).unwrap().entries;
+    let trail = class.world.query("ines", |view| audit::list_audit(view, &audit)).unwrap().entries;
     let adjusted: Vec<_> = trail.iter().filter(|entry| entry.action == "grade.adjust").collect();
     assert_eq!(adjusted.len(), 2);
     assert_eq!((&*adjusted[0].before, &*adjusted[0].reason), ("8, hidden, feedback of 10 bytes", "why"));
@@ -378,14 +386,14 @@ fn a_curve_is_previewed_done_audited_and_undone_in_one_step() {
     let scores = |book: &v1::GetGradebookResponse| -> Vec<Option<i64>> {
         book.rows.iter().flat_map(|row| row.cells.iter().map(|cell| cell.score)).collect()
     };
-    assert_eq!(scores(&book(&class)), scores(&before));
+    assert_eq!(scores(&fetch_gradebook(&class)), scores(&before));
     assert_eq!(change(&mut class, "ines", undo(&scaled.change_id)).unwrap_err(), "WRONG_STATE");
     change_as_previewed(&mut class, "ines", undo(&undone.change_id));
     assert_eq!(score(&class, "ada", "hw1"), Some(5 * POINT), "done again");
 }
 
 #[test]
-fn a_curve_is_listed_with_the_mean_that_came_of_it() {
+fn curve_history_shows_actual_mean() {
     let mut class = class();
     grade(&mut class, "tom", "ada", 3, 0).unwrap();
     grade(&mut class, "tom", "bob", 9, 0).unwrap();
@@ -393,29 +401,29 @@ fn a_curve_is_listed_with_the_mean_that_came_of_it() {
     change_as_previewed(&mut class, "ines", request("hw1", What::Rule(scaled)));
     assert_eq!((score(&class, "ada", "hw1"), score(&class, "bob", "hw1")), (Some(4 * POINT), Some(10 * POINT)));
     let list = v1::ListGradeChangesRequest { course: "cs101".into(), ..Default::default() };
-    let past = class.world.ask("tom", |view| list_grade_changes(view, &list)).unwrap().changes.remove(0);
+    let past = class.world.query("tom", |view| list_grade_changes(view, &list)).unwrap().changes.remove(0);
     assert_eq!(past.what, "hw1: scaled, the mean is 7");
 }
 
 #[test]
-fn a_student_hears_of_a_grade_that_is_posted_by_the_change() {
+fn notifies_student_when_import_posts_grade() {
     let mut class = class();
     grade(&mut class, "tom", "ada", 7, 0).unwrap();
     class.change_settings("hw1", |settings| settings.post_manually = false);
     change(&mut class, "ines", csv("student,hw1\nada,8\n")).unwrap();
-    let told = Audience::User(class.ada.clone());
-    assert!(class.world.events.iter().any(|event| event.audience == told), "{:?}", class.world.events);
+    let audience = Audience::User(class.ada.clone());
+    assert!(class.world.events.iter().any(|event| event.audience == audience), "{:?}", class.world.events);
 }
 
 #[test]
-fn undoing_leaves_what_was_changed_since_then_and_says_so() {
+fn undo_skips_grades_changed_later() {
     let mut class = class();
-    let done = change_as_previewed(&mut class, "ines", csv("student,hw1\nada,5\nbob,6\n"));
+    let applied = change_as_previewed(&mut class, "ines", csv("student,hw1\nada,5\nbob,6\n"));
     grade(&mut class, "tom", "bob", 9, 1).unwrap();
-    let undo = request("", What::Undo(done.change_id));
-    let seen = preview(&class, "ines", &undo).unwrap();
-    let kept: Vec<&str> = seen.changes.iter().map(|change| &*change.kept).collect();
-    assert_eq!(kept, ["", "changed since then by tom"]);
+    let undo = request("", What::Undo(applied.change_id));
+    let previewed = preview(&class, "ines", &undo).unwrap();
+    let skip_reasons: Vec<&str> = previewed.changes.iter().map(|change| &*change.kept).collect();
+    assert_eq!(skip_reasons, ["", "changed since then by tom"]);
     change(&mut class, "ines", undo).unwrap();
     assert_eq!((score(&class, "ada", "hw1"), score(&class, "bob", "hw1")), (None, Some(9 * POINT)));
     assert_eq!(grade(&mut class, "tom", "ada", 3, 1).unwrap_err(), "STALE_REVISION");
@@ -427,21 +435,21 @@ fn undoing_leaves_what_was_changed_since_then_and_says_so() {
 }
 
 #[test]
-fn changes_are_undone_one_after_the_other() {
+fn undoes_several_changes_in_reverse_order() {
     let mut class = class();
     grade(&mut class, "tom", "ada", 4, 0).unwrap();
     let imported = change_as_previewed(&mut class, "ines", csv("student,hw1\nada,5\nbob,6\n"));
     let first = change_as_previewed(&mut class, "ines", rule(How::Add(POINT)));
     let second = change_as_previewed(&mut class, "ines", rule(How::Add(POINT)));
-    for (done, ada, bob) in [(second, 6, Some(7)), (first, 5, Some(6)), (imported, 4, None)] {
-        change_as_previewed(&mut class, "ines", request("", What::Undo(done.change_id)));
+    for (applied, ada, bob) in [(second, 6, Some(7)), (first, 5, Some(6)), (imported, 4, None)] {
+        change_as_previewed(&mut class, "ines", request("", What::Undo(applied.change_id)));
         let scores = ["ada", "bob"].map(|who| score(&class, who, "hw1").map(|score| score / POINT));
         assert_eq!(scores, [Some(ada), bob]);
     }
 }
 
 #[test]
-fn missing_work_gets_a_score_and_nobody_else_does() {
+fn missing_rule_only_scores_missing_work() {
     let mut class = class();
     let hw1 = lookup::assignment(&class.world.store, &class.course_id, "hw1").unwrap().unwrap().assignment_id;
     let ada = class.ada.clone();
@@ -453,7 +461,7 @@ fn missing_work_gets_a_score_and_nobody_else_does() {
 }
 
 #[test]
-fn rules_are_the_instructors_and_a_student_changes_nothing() {
+fn rejects_unauthorized_or_invalid_rules() {
     let mut class = class();
     for (who, refused) in [("tom", "WRONG_ROLE"), ("ada", "WRONG_ROLE"), ("eve", "NOT_FOUND")] {
         assert_eq!(change(&mut class, who, rule(How::Add(POINT))).unwrap_err(), refused);
@@ -462,15 +470,15 @@ fn rules_are_the_instructors_and_a_student_changes_nothing() {
     for who in ["ada", "eve"] {
         assert!(change(&mut class, who, csv("student,hw1\nada,9\n")).is_err());
     }
-    let by_much = [How::Add(2_000_000 * POINT), How::Highest(21 * POINT), How::Mean(0), How::Missing(-1)];
-    for how in by_much {
+    let out_of_range = [How::Add(2_000_000 * POINT), How::Highest(21 * POINT), How::Mean(0), How::Missing(-1)];
+    for how in out_of_range {
         assert_eq!(preview(&class, "ines", &rule(how)).unwrap_err(), "INVALID_ARGUMENT", "{how:?}");
     }
     assert_eq!(preview(&class, "ines", &rule(How::Highest(POINT))).unwrap_err(), "WRONG_STATE", "nobody has a grade");
 }
 
 #[test]
-fn a_user_who_is_excused_is_no_part_of_a_curve() {
+fn curve_skips_excused_students() {
     let mut class = class();
     grade(&mut class, "tom", "ada", 4, 0).unwrap();
     grade(&mut class, "tom", "bob", 8, 0).unwrap();
@@ -480,7 +488,7 @@ fn a_user_who_is_excused_is_no_part_of_a_curve() {
 }
 
 #[test]
-fn a_rule_is_about_those_who_are_named() {
+fn rule_only_affects_named_students() {
     let mut class = class();
     grade(&mut class, "tom", "ada", 4, 0).unwrap();
     grade(&mut class, "tom", "bob", 8, 0).unwrap();
@@ -490,24 +498,24 @@ fn a_rule_is_about_those_who_are_named() {
 }
 
 #[test]
-fn only_the_latest_changes_are_kept() {
+fn undo_history_is_capped() {
     let mut class = class();
     grade(&mut class, "tom", "ada", 0, 0).unwrap();
-    for _ in 0..KEPT_CHANGES + 3 {
+    for _ in 0..UNDO_HISTORY_LEN + 3 {
         change(&mut class, "ines", rule(How::Add(POINT / 100))).unwrap();
     }
-    for (table, rows) in [(Table::BulkChanges, KEPT_CHANGES), (Table::BulkGrades, KEPT_CHANGES)] {
+    for (table, rows) in [(Table::BulkChanges, UNDO_HISTORY_LEN), (Table::BulkGrades, UNDO_HISTORY_LEN)] {
         assert_eq!(class.world.store.range(table, &[], None, Order::Ascending, usize::MAX).unwrap().len(), rows);
     }
 }
 
-/// Returns what the preview says of grades that stay.
-fn kept(seen: &ChangeGradesResponse) -> Vec<String> {
-    let kept = seen.changes.iter().filter(|change| !change.kept.is_empty());
+/// Returns the preview's skipped grades, formatted as `username: reason`.
+fn skipped_grades(previewed: &ChangeGradesResponse) -> Vec<String> {
+    let kept = previewed.changes.iter().filter(|change| !change.kept.is_empty());
     kept.map(|change| format!("{}: {}", change.student.as_ref().unwrap().username, change.kept)).collect()
 }
 
-/// Tom grades work of a team, and so all of them who have no grade of their own.
+/// Grades a team's `lab` submission as Tom. The grade applies to all members without an individual grade.
 fn grade_team(class: &mut Class, user: &str, points: i64, base_revision: u64) {
     let request = v1::SetGradeRequest {
         course: "cs101".into(),
@@ -521,11 +529,12 @@ fn grade_team(class: &mut Class, user: &str, points: i64, base_revision: u64) {
     class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(request)).unwrap();
 }
 
+/// The preview lists the teammates that the file leaves out.
 #[test]
-fn a_row_is_about_one_of_a_team_alone_and_the_preview_names_who_is_left_behind() {
+fn imported_row_affects_only_one_team_member() {
     let mut class = class();
     class.team_up();
-    class.hand_in_together("lab");
+    class.submit_as_team("lab");
     let scores = |class: &Class| ["ada", "bob"].map(|who| score(class, who, "lab").map(|score| score / POINT));
     let together = change_as_previewed(&mut class, "ines", csv("student,lab\nada,7\nbob,7\n"));
     assert_eq!((together.changed, scores(&class)), (2, [Some(7); 2]));
@@ -533,7 +542,10 @@ fn a_row_is_about_one_of_a_team_alone_and_the_preview_names_who_is_left_behind()
     assert_eq!(scores(&class), [Some(8); 2], "the same for all is the team's grade");
 
     let alone = csv("student,lab\nada,9\n");
-    assert_eq!(kept(&preview(&class, "ines", &alone).unwrap()), ["bob: handed in with ada, who is changed alone"]);
+    assert_eq!(
+        skipped_grades(&preview(&class, "ines", &alone).unwrap()),
+        ["bob: handed in with ada, who is changed alone"]
+    );
     change_as_previewed(&mut class, "ines", alone);
     assert_eq!(scores(&class), [Some(9), Some(8)]);
     grade_team(&mut class, "bob", 6, 2);
@@ -541,16 +553,16 @@ fn a_row_is_about_one_of_a_team_alone_and_the_preview_names_who_is_left_behind()
 }
 
 #[test]
-fn a_curve_for_everyone_leaves_a_team_its_grade() {
+fn course_wide_curve_keeps_team_grade_shared() {
     let mut class = class();
     class.team_up();
-    class.hand_in_together("lab");
+    class.submit_as_team("lab");
     grade_team(&mut class, "ada", 5, 0);
     let add = |users: Vec<String>| {
         let rule = GradeRule { how: Some(How::Add(POINT)), users, ..GradeRule::default() };
         request("lab", What::Rule(rule))
     };
-    assert_eq!(kept(&preview(&class, "ines", &add(vec![])).unwrap()), [""; 0]);
+    assert_eq!(skipped_grades(&preview(&class, "ines", &add(vec![])).unwrap()), [""; 0]);
     change_as_previewed(&mut class, "ines", add(vec![]));
     grade_team(&mut class, "bob", 7, 2);
     assert_eq!((score(&class, "ada", "lab"), score(&class, "bob", "lab")), (Some(7 * POINT), Some(7 * POINT)));
@@ -559,10 +571,10 @@ fn a_curve_for_everyone_leaves_a_team_its_grade() {
 }
 
 #[test]
-fn a_curve_for_everyone_leaves_a_team_its_grade_also_where_one_of_them_is_excused() {
+fn curve_keeps_team_grade_despite_excused_member() {
     let mut class = class();
     class.team_up();
-    class.hand_in_together("lab");
+    class.submit_as_team("lab");
     grade_team(&mut class, "ada", 5, 0);
     class.set_override("lab", "bob", v1::OverrideSettings { excused: true, ..Default::default() });
     let rule = GradeRule { how: Some(How::Add(POINT)), ..GradeRule::default() };
@@ -590,9 +602,9 @@ mod any_rule {
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(64))]
 
-        /// Whatever the scores and the rule: what is saved is what was shown, and undoing it gives back what there was.
+        /// For any scores and rule, the saved grades match the preview, and an undo restores the original grades.
         #[test]
-        fn is_saved_as_it_was_previewed_and_undone_exactly(
+        fn matches_preview_and_can_be_undone(
             scores in proptest::array::uniform2(0..200_000_i64),
             how in how(),
             within_possible: bool,
@@ -604,14 +616,15 @@ mod any_rule {
                 change(&mut class, "ines", csv(&format!("student,hw1\n{user},{score}\n"))).unwrap();
             }
             let rule = request("hw1", What::Rule(GradeRule { how: Some(how), within_possible, round_to, users: vec![] }));
-            let Ok(seen) = preview(&class, "ines", &rule) else {
-                // More than twice the points, or nothing to scale: the same answer, and nothing is changed.
+            let Ok(previewed) = preview(&class, "ines", &rule) else {
+                // The preview fails if a score would exceed twice the maximum points or there is nothing to scale. The
+                // change must then fail too.
                 prop_assert!(change(&mut class, "ines", rule).is_err());
                 return Ok(());
             };
-            let done = change_as_previewed(&mut class, "ines", rule);
-            if seen.changed > 0 {
-                change_as_previewed(&mut class, "ines", request("", What::Undo(done.change_id)));
+            let applied = change_as_previewed(&mut class, "ines", rule);
+            if previewed.changed > 0 {
+                change_as_previewed(&mut class, "ines", request("", What::Undo(applied.change_id)));
             }
             let after = ["ada", "bob"].map(|user| score(&class, user, "hw1"));
             prop_assert_eq!(after, scores.map(Some));

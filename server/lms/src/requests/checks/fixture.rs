@@ -1,4 +1,4 @@
-//! A class whose work is checked, and two runners.
+//! A test fixture for automatic checks, with a class and two runners.
 
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::{GradeRecord, command::Body};
@@ -13,21 +13,21 @@ use crate::store::StoreExt;
 use crate::store::keys::key2;
 use crate::store::tables::Table;
 
-/// Refusals by their reason.
-pub(crate) type Done<T> = Result<T, String>;
+/// The result of a request. The error is the name of the refusal reason.
+pub(crate) type RequestResult<T> = Result<T, String>;
 
-/// The class, with a checker of `hw1`, whose grades of 10 points are posted as they come.
-pub(crate) struct Checked {
+/// A class with a checker for `hw1`. The assignment is worth 10 points, and its grades are posted immediately.
+pub(crate) struct CheckFixture {
     pub(crate) class: Class,
     pub(crate) assignment_id: String,
 }
 
-/// Settings with which the share of all points becomes the grade.
+/// Returns checker settings that calculate the grade from the share of test points earned.
 pub(crate) fn graded() -> CheckerSettings {
     CheckerSettings { scores: CheckScores::Grade.into(), ..CheckerSettings::default() }
 }
 
-/// A test that gives so many of 10 points.
+/// Returns a test result with `score` out of 10 points.
 pub(crate) fn test(name: &str, score: i64, visibility: TestVisibility) -> TestResult {
     TestResult {
         name: name.into(),
@@ -38,12 +38,12 @@ pub(crate) fn test(name: &str, score: i64, visibility: TestVisibility) -> TestRe
     }
 }
 
-/// A report of one visible test.
+/// Returns a report with a single visible test.
 pub(crate) fn report(score: i64) -> CheckReport {
     report_of(vec![test("all", score, TestVisibility::Visible)])
 }
 
-/// A report of these tests.
+/// Returns a report with the given tests and their total score.
 pub(crate) fn report_of(tests: Vec<TestResult>) -> CheckReport {
     CheckReport {
         score: tests.iter().map(|test| test.score).sum(),
@@ -53,7 +53,7 @@ pub(crate) fn report_of(tests: Vec<TestResult>) -> CheckReport {
     }
 }
 
-impl Checked {
+impl CheckFixture {
     pub(crate) fn new(settings: CheckerSettings) -> Self {
         let mut checked = Self::without_checker();
         checked.set(settings).unwrap();
@@ -72,14 +72,14 @@ impl Checked {
         Self { class, assignment_id }
     }
 
-    /// Ines sets a checker with new files.
-    pub(crate) fn set(&mut self, settings: CheckerSettings) -> Done<v1::Checker> {
+    /// Uploads new test files and sets the checker, as the instructor Ines.
+    pub(crate) fn set(&mut self, settings: CheckerSettings) -> RequestResult<v1::Checker> {
         let upload_id = self.class.upload("ines", &[("tests.zip", b"tests")]);
         self.change("ines", CheckerSettings { upload_id, ..settings })
     }
 
-    /// Somebody sets these settings on the version that there is.
-    pub(crate) fn change(&mut self, who: &str, settings: CheckerSettings) -> Done<v1::Checker> {
+    /// Updates the checker's settings as user `who`, based on the current version.
+    pub(crate) fn change(&mut self, who: &str, settings: CheckerSettings) -> RequestResult<v1::Checker> {
         let base_version = self.checker("ines").checker.map_or(0, |checker| checker.version);
         let request = v1::SetCheckerRequest {
             course: "cs101".into(),
@@ -92,7 +92,7 @@ impl Checked {
         Ok(set.checker.unwrap())
     }
 
-    pub(crate) fn stop(&mut self, stopped: bool) {
+    pub(crate) fn set_stopped(&mut self, stopped: bool) {
         let request = v1::SetCheckerRequest {
             course: "cs101".into(),
             assignment: "hw1".into(),
@@ -106,10 +106,10 @@ impl Checked {
 
     pub(crate) fn checker(&self, who: &str) -> v1::GetCheckerResponse {
         let request = v1::GetCheckerRequest { course: "cs101".into(), assignment: "hw1".into() };
-        self.class.world.ask(who, |view| checks::get_checker(view, &request)).unwrap()
+        self.class.world.query(who, |view| checks::get_checker(view, &request)).unwrap()
     }
 
-    /// Waiting, running, checked and failed.
+    /// Returns the number of waiting, running, checked and failed checks.
     pub(crate) fn counts(&self) -> [u32; 4] {
         let counts = self.checker("ines").counts.unwrap();
         [counts.waiting, counts.running, counts.checked, counts.failed]
@@ -120,21 +120,22 @@ impl Checked {
         self.class.submit(who, "hw1", text, "").unwrap();
     }
 
-    pub(crate) fn another_student(&mut self, username: &str) -> String {
+    pub(crate) fn add_student(&mut self, username: &str) -> String {
         let user_id = self.class.world.person(username, AccountRights::default());
         let course_id = self.class.course_id.clone();
         self.class.world.enroll(&course_id, &user_id, EnrollmentType::Student);
         user_id
     }
 
-    /// A runner asks for this many checks.
-    pub(crate) fn lease(&mut self, runner: &str, most: u32) -> Vec<CheckLease> {
-        let request = v1::LeaseChecksRequest { process: format!("process of {runner}"), most, ..Default::default() };
+    /// Leases up to `max` checks to the runner.
+    pub(crate) fn lease(&mut self, runner: &str, max: u32) -> Vec<CheckLease> {
+        let request =
+            v1::LeaseChecksRequest { process: format!("process of {runner}"), most: max, ..Default::default() };
         let leased: v1::LeaseChecksResponse = self.class.world.run(runner, Body::LeaseChecks(request)).unwrap();
         leased.leases
     }
 
-    /// Returns whether the report is accepted.
+    /// Reports a check result as the runner. Returns true if the report was accepted.
     pub(crate) fn report(&mut self, runner: &str, lease: &CheckLease, report: CheckReport) -> bool {
         let request = v1::ReportCheckRequest {
             check_id: lease.check_id.clone(),
@@ -159,7 +160,7 @@ impl Checked {
         accepted.accepted
     }
 
-    /// Checks all that waits; every text is so many points.
+    /// Completes all waiting checks, using each submission's text as its score.
     pub(crate) fn check_all(&mut self) {
         while let Some(lease) = self.lease("robin", 1).pop() {
             let score = lease.text.parse().unwrap();
@@ -167,7 +168,7 @@ impl Checked {
         }
     }
 
-    /// Returns the check of somebody's latest attempt, as they see it themselves or as `who` does.
+    /// Returns the check for `user`'s latest attempt, as seen by `who`.
     pub(crate) fn check(&self, who: &str, user: &str) -> Option<v1::Check> {
         let request = v1::GetCheckRequest {
             course: "cs101".into(),
@@ -175,19 +176,19 @@ impl Checked {
             user: user.into(),
             ..v1::GetCheckRequest::default()
         };
-        self.class.world.ask(who, |view| checks::get_check(view, &request)).unwrap().check
+        self.class.world.query(who, |view| checks::get_check(view, &request)).unwrap().check
     }
 
     pub(crate) fn grade(&self, user_id: &str) -> Option<GradeRecord> {
         self.class.world.store.record(Table::Grades, &key2(&self.assignment_id, user_id)).unwrap()
     }
 
-    /// Returns the whole points of a student's grade, and the attempt that it is for.
+    /// Returns a student's grade in whole points, and the graded attempt.
     pub(crate) fn score(&self, user_id: &str) -> Option<(i64, u32)> {
         self.grade(user_id).map(|grade| (grade.entered_score / POINT, grade.attempt))
     }
 
-    pub(crate) fn rerun(&mut self, action: RerunAction) -> Done<v1::Rerun> {
+    pub(crate) fn rerun(&mut self, action: RerunAction) -> RequestResult<v1::Rerun> {
         let rerun_id = self.checker("ines").rerun.map(|rerun| rerun.rerun_id).unwrap_or_default();
         let request = v1::RerunChecksRequest {
             course: "cs101".into(),

@@ -1,6 +1,7 @@
-//! Checks: an assignment's checker, the work of runners, results, and reruns.
+//! Requests for automatic checks: configuring an assignment's checker, leasing checks to runners, reading results and
+//! rerunning checks.
 //!
-//! Their consequences are in `rules/checks/`, and the order of the queue is in `records/checks/queue.rs`.
+//! The effects of these requests are implemented in `rules/checks/`, and the queue order in `records/checks/queue.rs`.
 
 pub(crate) mod report;
 pub(crate) mod reruns;
@@ -11,8 +12,8 @@ pub(crate) mod settings;
 pub use report::shorten;
 pub(crate) use reruns::rerun_checks;
 pub use results::{get_check, list_checks};
-pub use runners::{is_there_work, no_work};
-pub(crate) use runners::{lease_checks, leased_file, report_check, require_part};
+pub(crate) use runners::{is_leased_file, lease_checks, report_check, restrict_runner};
+pub use runners::{lease_needs_write, no_work};
 pub use settings::get_checker;
 pub(crate) use settings::set_checker;
 
@@ -23,8 +24,8 @@ mod privacy_tests;
 #[cfg(test)]
 mod public_tests;
 #[cfg(test)]
+mod retry_tests;
+#[cfg(test)]
 mod tests;
 #[cfg(test)]
 mod total_tests;
-#[cfg(test)]
-mod turns_tests;

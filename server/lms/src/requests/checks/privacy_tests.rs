@@ -4,26 +4,26 @@ use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, CheckReport, CheckerSettings, TestResult, TestVisibility};
 
-use crate::requests::checks::fixture::{Checked, report_of, test};
+use crate::requests::checks::fixture::{CheckFixture, report_of, test};
 use crate::requests::checks::{list_checks, shorten};
 use crate::store::limits::TESTS_PER_REPORT;
 
 const TRACEBACK: &str = "File \"/autograder/submission/Ada_hw1.py\"";
 
 /// Returns a class in which Ada has submitted work for anonymous grading.
-fn anonymous() -> Checked {
-    let mut checked = Checked::new(CheckerSettings::default());
+fn anonymous() -> CheckFixture {
+    let mut checked = CheckFixture::new(CheckerSettings::default());
     checked
         .class
         .change_settings("hw1", |settings| (settings.post_manually, settings.anonymous_grading) = (true, true));
-    checked.class.hand_in("ada", "hw1", &[("Ada_hw1.py", b"1 / 0")]).unwrap();
+    checked.class.submit_files("ada", "hw1", &[("Ada_hw1.py", b"1 / 0")]).unwrap();
     checked
 }
 
 /// Returns the only check as staff get it, from the list and by the student's number.
-fn seen_by_staff(checked: &Checked) -> [v1::Check; 2] {
+fn seen_by_staff(checked: &CheckFixture) -> [v1::Check; 2] {
     let request = v1::ListChecksRequest { course: "cs101".into(), assignment: "hw1".into(), ..Default::default() };
-    let listed = checked.class.world.ask("ines", |view| list_checks(view, &request)).unwrap().checks.remove(0);
+    let listed = checked.class.world.query("ines", |view| list_checks(view, &request)).unwrap().checks.remove(0);
     let single = checked.check("ines", &listed.student.as_ref().unwrap().username).unwrap();
     [listed, single]
 }
@@ -67,7 +67,7 @@ fn hidden_tests_over_limit_stay_hidden() {
     shorten(&mut request);
 
     for (report, hidden_tests) in [(request.report.unwrap(), 1), (cut_by_old_release, 0)] {
-        let mut checked = Checked::new(CheckerSettings::default());
+        let mut checked = CheckFixture::new(CheckerSettings::default());
         checked.submit("ada", "work");
         let lease = checked.lease("robin", 1).remove(0);
         checked.report("robin", &lease, report);

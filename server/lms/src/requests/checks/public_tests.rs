@@ -1,4 +1,4 @@
-//! Access to the public tests of a checker.
+//! Tests who can access a checker's public tests.
 
 use lectern_proto::PUBLIC_TESTS;
 use lectern_proto::internal::v1::command::Body;
@@ -6,16 +6,16 @@ use lectern_proto::v1::{self, CheckerSettings};
 
 use crate::fixture::HOUR_MS;
 use crate::fixture_files::declare;
-use crate::requests::checks::fixture::{Checked, graded};
+use crate::requests::checks::fixture::{CheckFixture, graded};
 use crate::requests::files;
 
-/// Uploads files whose names are paths.
-fn upload(checked: &mut Checked, files: &[(&str, &[u8])]) -> String {
+/// Uploads files as a directory, so their names can be paths. Returns the upload id.
+fn upload(checked: &mut CheckFixture, files: &[(&str, &[u8])]) -> String {
     let declared = files.iter().map(|(name, data)| declare(name, data)).collect();
     let request = v1::BeginUploadRequest { course: "cs101".into(), files: declared, directory: true };
     let begun: v1::BeginUploadResponse = checked.class.world.run("ines", Body::BeginUpload(request)).unwrap();
     let upload = begun.upload.unwrap();
-    checked.class.send("ines", &upload, files);
+    checked.class.send_chunks("ines", &upload, files);
     upload.upload_id
 }
 
@@ -23,13 +23,14 @@ fn names(files: &[v1::FileRef]) -> Vec<&str> {
     files.iter().map(|file| &*file.name).collect()
 }
 
+/// Students only get the public tests while the assignment is open. Runners only get the other files.
 #[test]
-fn students_get_only_the_public_tests_once_the_assignment_is_open_and_runners_only_the_others() {
-    let mut checked = Checked::without_checker();
+fn students_can_only_read_public_tests() {
+    let mut checked = CheckFixture::without_checker();
     let upload_id = upload(&mut checked, &[("tests.zip", b"all"), (PUBLIC_TESTS, b"some")]);
     let set = checked.change("ines", CheckerSettings { upload_id, ..graded() }).unwrap();
-    let readable = |checked: &Checked| -> Vec<String> {
-        let read = |file: &v1::FileRef| checked.class.world.ask("ada", |view| files::open_file(view, &file.file_id));
+    let readable = |checked: &CheckFixture| -> Vec<String> {
+        let read = |file: &v1::FileRef| checked.class.world.query("ada", |view| files::open_file(view, &file.file_id));
         set.files.iter().filter_map(|file| read(file).ok()).map(|file| file.name).collect()
     };
     assert_eq!(names(&checked.checker("ada").checker.unwrap().files), [PUBLIC_TESTS]);
@@ -43,8 +44,8 @@ fn students_get_only_the_public_tests_once_the_assignment_is_open_and_runners_on
 }
 
 #[test]
-fn public_tests_alone_are_no_checker() {
-    let mut checked = Checked::without_checker();
+fn rejects_checker_with_only_public_tests() {
+    let mut checked = CheckFixture::without_checker();
     let upload_id = upload(&mut checked, &[(PUBLIC_TESTS, b"some")]);
     assert_eq!(checked.change("ines", CheckerSettings { upload_id, ..graded() }).unwrap_err(), "INVALID_ARGUMENT");
 }

@@ -1,4 +1,5 @@
-//! The size of reports. They travel through the log, which a class whose programs print without end must not fill.
+//! Size limits for check reports. Reports are stored in the Raft log, so student programs that print endless output
+//! could otherwise fill it.
 
 use std::collections::BTreeMap;
 
@@ -9,49 +10,52 @@ use crate::store::limits;
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 
-/// Texts of a report together.
-const TEXT_BYTES: usize = 256 * 1024;
-/// One text.
-const ONE_TEXT_BYTES: usize = 64 * 1024;
-/// A whole report in the log, names of tests included.
-const REPORT_BYTES: usize = 1024 * 1024;
+/// The maximum combined size of a report's texts (test outputs, overall output and log).
+const MAX_TOTAL_TEXT_BYTES: usize = 256 * 1024;
+/// The maximum size of a single output or log.
+const MAX_TEXT_BYTES: usize = 64 * 1024;
+/// The maximum encoded size of a whole report, including test names.
+const MAX_REPORT_BYTES: usize = 1024 * 1024;
 /// The number of values of `TestVisibility`.
 const VISIBILITIES: usize = 5;
-/// The name of a test, and its number or a tag.
-const NAME_BYTES: usize = 200;
-const LABEL_BYTES: usize = 40;
-/// Tags of a test.
-const TAGS: usize = 10;
-/// The reason of a failure.
-const REASON_BYTES: usize = 500;
+/// The maximum size of a test's name.
+const MAX_NAME_BYTES: usize = 200;
+/// The maximum size of a test's number or of one tag.
+const MAX_LABEL_BYTES: usize = 40;
+/// The maximum number of tags per test.
+const MAX_TAGS: usize = 10;
+/// The maximum size of a runner's failure message.
+const MAX_REASON_BYTES: usize = 500;
 
-/// Refuses a report that was not shortened.
-pub(crate) fn check(report: &CheckReport) -> Result<()> {
-    if report.encoded_len() > REPORT_BYTES {
-        return refuse(because::report_too_large(&REPORT_BYTES));
+/// Refuses a report larger than `MAX_REPORT_BYTES`. Reports should be passed through `shorten` first.
+pub(crate) fn check_size(report: &CheckReport) -> Result<()> {
+    if report.encoded_len() > MAX_REPORT_BYTES {
+        return refuse(because::report_too_large(&MAX_REPORT_BYTES));
     }
     Ok(())
 }
 
-/// Returns a reason of the length that is kept.
-pub(crate) fn reason(failure: &str) -> &str {
-    &failure[..failure.floor_char_boundary(REASON_BYTES)]
+/// Truncates a failure message to `MAX_REASON_BYTES`, at a character boundary.
+pub(crate) fn truncate_reason(failure: &str) -> &str {
+    &failure[..failure.floor_char_boundary(MAX_REASON_BYTES)]
 }
 
-/// Shortens a report to what the log takes. Each text keeps its beginning, and says how much is missing: the longest ones lose
-/// the most.
+/// Shortens a report so that it fits in the Raft log.
+///
+/// The longest texts are truncated first. A truncated text keeps its beginning and ends with a note of how many bytes
+/// were cut.
 pub fn shorten(request: &mut ReportCheckRequest) {
-    request.failure.truncate(reason(&request.failure).len());
+    request.failure.truncate(truncate_reason(&request.failure).len());
     let Some(report) = &mut request.report else { return };
     merge_excess(&mut report.tests);
     report.tests.iter_mut().for_each(shorten_labels);
-    (report.score, report.max_score) = (points(report.score).max(0), points(report.max_score).max(0));
-    cut(&mut report.limit, NAME_BYTES);
+    (report.score, report.max_score) = (clamp_points(report.score).max(0), clamp_points(report.max_score).max(0));
+    truncate(&mut report.limit, MAX_NAME_BYTES);
     let outputs = report.tests.iter_mut().map(|test| &mut test.output);
     let mut texts: Vec<&mut String> = outputs.chain([&mut report.output, &mut report.log]).collect();
-    let most = longest(texts.iter().map(|text| text.len().min(ONE_TEXT_BYTES)).collect());
+    let max_len = max_text_len(texts.iter().map(|text| text.len().min(MAX_TEXT_BYTES)).collect());
     for text in &mut texts {
-        let kept = text.floor_char_boundary(most);
+        let kept = text.floor_char_boundary(max_len);
         let missing = text.len() - kept;
         if missing > 0 {
             text.truncate(kept);
@@ -78,33 +82,33 @@ fn merge_excess(tests: &mut Vec<TestResult>) {
     tests.extend(merged.into_values().map(|(count, sum)| TestResult { name: format!("Other tests ({count})"), ..sum }));
 }
 
-fn points(score: i64) -> i64 {
+fn clamp_points(score: i64) -> i64 {
     score.clamp(-limits::MAX_POINTS, limits::MAX_POINTS)
 }
 
 fn shorten_labels(test: &mut TestResult) {
-    cut(&mut test.name, NAME_BYTES);
-    cut(&mut test.number, LABEL_BYTES);
-    test.tags.truncate(TAGS);
-    test.tags.iter_mut().for_each(|tag| cut(tag, LABEL_BYTES));
-    (test.score, test.max_score) = (points(test.score), points(test.max_score));
+    truncate(&mut test.name, MAX_NAME_BYTES);
+    truncate(&mut test.number, MAX_LABEL_BYTES);
+    test.tags.truncate(MAX_TAGS);
+    test.tags.iter_mut().for_each(|tag| truncate(tag, MAX_LABEL_BYTES));
+    (test.score, test.max_score) = (clamp_points(test.score), clamp_points(test.max_score));
 }
 
-fn cut(text: &mut String, most: usize) {
-    text.truncate(text.floor_char_boundary(most));
+fn truncate(text: &mut String, max_len: usize) {
+    text.truncate(text.floor_char_boundary(max_len));
 }
 
-/// Returns the length up to which texts of these lengths are kept, so that they fit together.
-fn longest(mut lengths: Vec<usize>) -> usize {
+/// Returns the per-text length limit at which texts of the given lengths fit in `MAX_TOTAL_TEXT_BYTES` together.
+fn max_text_len(mut lengths: Vec<usize>) -> usize {
     lengths.sort_unstable();
-    let (mut room, mut left) = (TEXT_BYTES, lengths.len());
+    let (mut budget, mut remaining) = (MAX_TOTAL_TEXT_BYTES, lengths.len());
     for length in lengths {
-        if length > room / left {
-            return room / left;
+        if length > budget / remaining {
+            return budget / remaining;
         }
-        (room, left) = (room - length, left - 1);
+        (budget, remaining) = (budget - length, remaining - 1);
     }
-    ONE_TEXT_BYTES
+    MAX_TEXT_BYTES
 }
 
 #[cfg(test)]
@@ -119,21 +123,21 @@ mod tests {
     }
 
     #[test]
-    fn long_texts_are_cut_and_short_ones_stay() {
+    fn truncates_only_long_texts() {
         let report = report(&[2_000_000, 100, 500_000, 90_000, 90_000, 90_000]);
         let mut request = ReportCheckRequest { report: Some(report), ..ReportCheckRequest::default() };
         shorten(&mut request);
         let shortened = request.report.clone().unwrap();
         let lengths: Vec<usize> = shortened.tests.iter().map(|test| test.output.len()).collect();
         assert_eq!(lengths[1], 100);
-        assert!(lengths.iter().sum::<usize>() <= TEXT_BYTES + 6 * 50, "{lengths:?}");
+        assert!(lengths.iter().sum::<usize>() <= MAX_TOTAL_TEXT_BYTES + 6 * 50, "{lengths:?}");
         assert!(lengths[0] > 50_000, "{lengths:?}");
         assert!(shortened.tests[0].output.ends_with("more bytes were cut]"));
-        check(&shortened).unwrap();
+        check_size(&shortened).unwrap();
     }
 
     #[test]
-    fn a_report_that_fits_is_not_changed() {
+    fn small_report_is_unchanged() {
         let mut request = ReportCheckRequest { report: Some(report(&[100, 60_000])), ..ReportCheckRequest::default() };
         let before = request.clone();
         shorten(&mut request);
@@ -141,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn a_thousand_tests_with_the_longest_names_are_taken() {
+    fn worst_case_report_fits_after_shortening() {
         let test = TestResult {
             name: "n".repeat(1_000),
             number: "1".repeat(1_000),
@@ -154,7 +158,7 @@ mod tests {
         let mut request =
             ReportCheckRequest { report: Some(report), failure: "é".repeat(1_000), ..ReportCheckRequest::default() };
         shorten(&mut request);
-        check(request.report.as_ref().unwrap()).unwrap();
-        assert_eq!(request.failure.len(), REASON_BYTES);
+        check_size(request.report.as_ref().unwrap()).unwrap();
+        assert_eq!(request.failure.len(), MAX_REASON_BYTES);
     }
 }

@@ -1,4 +1,5 @@
-//! Reruns: the attempts that count are checked by the newest version, beside the results that students see.
+//! Reruns: checking each student's counted attempt again with the newest checker version. Students keep seeing their
+//! old results until an instructor applies the rerun.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CheckWalk, CheckerRecord, RerunRecord, Words};
 use lectern_proto::v1::{self, EventKind, RerunAction};
@@ -8,49 +9,50 @@ use crate::access::context::{Audience, Tx};
 use crate::records::assignment;
 use crate::records::checks::checker;
 use crate::rules::audit;
-use crate::rules::checks::{place, walk};
+use crate::rules::checks::{storage, walk};
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::{because, trail};
 use crate::store::{Store, StoreResult, lookup, validate};
 
-/// Starts a rerun, applies its results, drops them, or undoes what was applied.
+/// Starts, applies, drops or undoes a rerun.
 pub(crate) fn rerun_checks(tx: &mut Tx<'_, '_>, request: &v1::RerunChecksRequest) -> Result<v1::RerunChecksResponse> {
     let access = tx.course(&request.course, Role::Instructor)?;
     let assignment = assignment::open(&*tx.store, &access, &request.assignment)?;
     let reason = validate::optional_line("reason", &request.reason)?;
-    let Some(of) = checker::of(&*tx.store, &assignment)?.filter(|checker| !checker.removed) else {
+    let Some(record) = checker::of(&*tx.store, &assignment)?.filter(|checker| !checker.removed) else {
         return refuse(because::no_checker(&assignment.slug));
     };
-    let (rerun, change, goes_on) = match request.action() {
+    let (rerun, change, walk_kind) = match request.action() {
         RerunAction::Unspecified => return refuse(because::unknown_rerun_action()),
         RerunAction::Start => {
-            let rerun = begun(tx, &assignment, &of)?;
+            let rerun = new_rerun(tx, &assignment, &record)?;
             let change = trail::rerun_started(&rerun.version);
             (Some(rerun), change, Some(CheckWalk::Rerun))
         }
-        action => change(named(&assignment, &of, &request.rerun_id)?, action)?,
+        action => apply_action(find_rerun(&assignment, &record, &request.rerun_id)?, action)?,
     };
     let rerun_id = rerun.as_ref().map(|rerun| rerun.rerun_id.clone()).unwrap_or_default();
-    place::change_checker(tx, &assignment.assignment_id, |checker| checker.rerun = rerun)?;
+    storage::change_checker(tx, &assignment.assignment_id, |checker| checker.rerun = rerun)?;
     write_audit(tx, &access, &assignment, &change, &reason);
-    if let Some(goes_on) = goes_on {
-        walk::begin(tx, &assignment, goes_on, &rerun_id)?;
+    if let Some(walk_kind) = walk_kind {
+        walk::begin(tx, &assignment, walk_kind, &rerun_id)?;
     }
     tx.event(EventKind::Assignment, &assignment.course_id, &assignment.assignment_id, Audience::Staff);
     let rerun = checker::of(&*tx.store, &assignment)?.and_then(|checker| checker.rerun);
     Ok(v1::RerunChecksResponse { rerun: rerun.map(|rerun| to_proto(&*tx.store, &rerun)).transpose()? })
 }
 
-/// Returns a new rerun. One whose results wait goes first.
-fn begun(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, of: &CheckerRecord) -> Result<RerunRecord> {
-    match &of.rerun {
+/// Builds the record for a new rerun. Refuses if the previous rerun is still busy, or has been neither applied nor
+/// dropped.
+fn new_rerun(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, record: &CheckerRecord) -> Result<RerunRecord> {
+    match &record.rerun {
         Some(last) if last.busy => return refuse(because::rerun_is_busy()),
         Some(last) if !last.applied => return refuse(because::rerun_is_open(&assignment.slug)),
         _ => {}
     }
     Ok(RerunRecord {
         rerun_id: tx.ids.next_id(),
-        version: of.version,
+        version: record.version,
         started_at_ms: tx.now_ms(),
         started_by_user_id: tx.actor.user_id().into(),
         busy: true,
@@ -58,13 +60,14 @@ fn begun(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, of: &CheckerRecord)
     })
 }
 
-fn named(assignment: &AssignmentRecord, of: &CheckerRecord, rerun_id: &str) -> Result<RerunRecord> {
-    let named = of.rerun.clone().filter(|rerun| rerun.rerun_id == rerun_id);
-    Ok(named.ok_or_else(|| because::no_rerun(&assignment.slug))?)
+fn find_rerun(assignment: &AssignmentRecord, record: &CheckerRecord, rerun_id: &str) -> Result<RerunRecord> {
+    let found = record.rerun.clone().filter(|rerun| rerun.rerun_id == rerun_id);
+    Ok(found.ok_or_else(|| because::no_rerun(&assignment.slug))?)
 }
 
-/// Returns the rerun after an action, what that is called, and the walk that it needs.
-fn change(rerun: RerunRecord, action: RerunAction) -> Result<(Option<RerunRecord>, Words, Option<CheckWalk>)> {
+/// Performs `action` on a rerun. Returns the updated rerun (`None` if dropped), the audit log text, and the walk over
+/// the attempts to start, if any.
+fn apply_action(rerun: RerunRecord, action: RerunAction) -> Result<(Option<RerunRecord>, Words, Option<CheckWalk>)> {
     if rerun.busy {
         return refuse(because::rerun_is_busy());
     }

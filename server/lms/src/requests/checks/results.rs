@@ -1,4 +1,4 @@
-//! Results, as students and graders see them.
+//! Queries that return check results to students and graders.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord, CheckedAttemptRecord};
 use lectern_proto::v1::{self, CheckReport, CheckState};
@@ -6,7 +6,7 @@ use lectern_proto::v1::{self, CheckReport, CheckState};
 use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::checks::shown::{self, Reader};
-use crate::records::checks::{attempt_in, check, checker, of_attempt, queue, total};
+use crate::records::checks::{check, checker, of_attempt, parse_attempt_key, queue, total};
 use crate::records::{anonymous, assignment, submission};
 use crate::store::keys::{key1, key2};
 use crate::store::paging::{self, PageRequest};
@@ -14,39 +14,42 @@ use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, StoreExt, decode, limits};
 
-/// The reason of a lost check, where the runner gave none.
-const LOST: &str = "the runner did not report in time";
+/// The failure message shown for a failed check when the runner gave no reason.
+const TIMEOUT_REASON: &str = "the runner did not report in time";
 
-/// Returns the check of one attempt, with what of its report is for the caller.
+/// Returns the check of one attempt. The report includes only the parts that the caller may see.
 pub fn get_check(view: &View<'_>, request: &v1::GetCheckRequest) -> Result<v1::GetCheckResponse> {
     let access = CourseAccess::open_own(view.store, view.actor, &request.course)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
-    let user_id = submission::whose_work(view, &access, &assignment, &request.user)?;
+    let user_id = submission::resolve_user_for_assignment(view, &access, &assignment, &request.user)?;
     let attempt = match request.attempt {
-        0 => submission::used(view.store, &assignment.assignment_id, &user_id)?,
+        0 => submission::attempts_used(view.store, &assignment.assignment_id, &user_id)?,
         attempt => attempt,
     };
-    let none = v1::GetCheckResponse::default();
-    let Some(of) = checker::of(view.store, &assignment)?.filter(|of| access.is_staff() || !of.stopped) else {
-        return Ok(none);
+    let empty = v1::GetCheckResponse::default();
+    let Some(checker_record) =
+        checker::of(view.store, &assignment)?.filter(|checker_record| access.is_staff() || !checker_record.stopped)
+    else {
+        return Ok(empty);
     };
-    let Some(row) = of_attempt(view.store, &assignment.assignment_id, &user_id, attempt)? else { return Ok(none) };
-    let Some(record) = check(view.store, &row.check_id)? else { return Ok(none) };
-    view.saw(&access, &assignment.assignment_id, &user_id);
+    let Some(row) = of_attempt(view.store, &assignment.assignment_id, &user_id, attempt)? else { return Ok(empty) };
+    let Some(record) = check(view.store, &row.check_id)? else { return Ok(empty) };
+    view.record_read(&access, &assignment.assignment_id, &user_id);
     let mut shown = summary(view, &access, &assignment, (&user_id, attempt), &row, &record)?;
     match record.state() {
-        CheckState::Waiting => shown.before = queue::before(view.store, &record)?,
+        CheckState::Waiting => shown.before = queue::count_ahead(view.store, &record)?,
         CheckState::Checked => {
             let reader = Reader::of(view, &access, &assignment, &user_id)?;
-            let per_day = checker::settings(&checker::newest(view.store, &of)?).results_per_day;
+            let per_day = checker::settings(&checker::newest(view.store, &checker_record)?).results_per_day;
             if per_day > 0 && !reader.is_grader && !reader.is_closed {
-                let whose = (&*assignment.assignment_id, &*user_id);
-                shown.shown_at_ms = shown::at_ms(view.store, whose, attempt, per_day)?.filter(|at| *at > view.now_ms);
+                let student_key = (&*assignment.assignment_id, &*user_id);
+                shown.shown_at_ms =
+                    shown::visible_at_ms(view.store, student_key, attempt, per_day)?.filter(|at| *at > view.now_ms);
             }
             if shown.shown_at_ms.is_none() {
                 let report = view.store.record(tables::CheckReports, &key1(&record.check_id))?;
                 let mut report = report.and_then(|report| report.report).unwrap_or_default();
-                shown.hidden_tests = reader.take_out(&mut report, total::of_check(&record));
+                shown.hidden_tests = reader.redact(&mut report, total::of_check(&record));
                 shown.report = Some(report);
             }
         }
@@ -56,7 +59,7 @@ pub fn get_check(view: &View<'_>, request: &v1::GetCheckRequest) -> Result<v1::G
     Ok(v1::GetCheckResponse { check: Some(shown) })
 }
 
-/// Returns a check without its tests and texts. Only graders learn its score.
+/// Returns a check without its tests and output. The score and the failure message are included only for graders.
 fn summary(
     view: &View<'_>,
     access: &CourseAccess,
@@ -67,8 +70,8 @@ fn summary(
 ) -> Result<v1::Check> {
     let (score, max_score) = (check.score, total::of_check(check));
     let is_scored = access.is_staff() && check.state() == CheckState::Checked;
-    let last = check.tries.last().filter(|_| access.is_staff() && check.state() == CheckState::Failed);
-    let reason = |reason: &str| if reason.is_empty() { LOST.to_owned() } else { reason.to_owned() };
+    let last_try = check.tries.last().filter(|_| access.is_staff() && check.state() == CheckState::Failed);
+    let reason = |reason: &str| if reason.is_empty() { TIMEOUT_REASON.to_owned() } else { reason.to_owned() };
     Ok(v1::Check {
         check_id: check.check_id.clone(),
         state: check.state,
@@ -76,22 +79,23 @@ fn summary(
         attempt,
         student: Some(anonymous::person(view, assignment, user_id)?),
         queued_at_ms: row.queued_at_ms,
-        // Equal work may have had its result before: nobody is to learn that from the time.
+        // Identical submissions share a check, so it may have ended before this attempt was queued. An earlier end time
+        // would reveal that to the student.
         ended_at_ms: check.ended_at_ms.map(|ended_at_ms| ended_at_ms.max(row.queued_at_ms)),
         report: is_scored.then(|| CheckReport { score, max_score, ..CheckReport::default() }),
-        failure: last.map(|last| reason(&last.reason)).unwrap_or_default(),
+        failure: last_try.map(|last| reason(&last.reason)).unwrap_or_default(),
         ..v1::Check::default()
     })
 }
 
-/// Returns the checks of an assignment, by student; by number while names are hidden.
+/// Lists an assignment's checks, ordered by student. During anonymous grading, they are ordered by anonymous number.
 pub fn list_checks(view: &View<'_>, request: &v1::ListChecksRequest) -> Result<v1::ListChecksResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
     let page = PageRequest::new(request.page_size, &request.page_token)?;
-    let one = |key: &[u8], row: &CheckedAttemptRecord| -> Result<Option<v1::Check>> {
-        let (user_id, attempt) = attempt_in(key);
+    let summarize = |key: &[u8], row: &CheckedAttemptRecord| -> Result<Option<v1::Check>> {
+        let (user_id, attempt) = parse_attempt_key(key);
         let is_wanted =
             |check: &CheckRecord| request.state() == CheckState::Unspecified || request.state() == check.state();
         match check(view.store, &row.check_id)?.filter(is_wanted) {
@@ -104,20 +108,20 @@ pub fn list_checks(view: &View<'_>, request: &v1::ListChecksRequest) -> Result<v
         }
     };
     let prefix = key1(&assignment.assignment_id);
-    if !anonymous::is_on(&assignment) {
+    if !anonymous::is_active(&assignment) {
         let (checks, next_page_token) =
             paging::collect(view.store, tables::CheckedAttempts, &prefix, Order::Ascending, &page, |key, bytes| {
-                one(key, &decode(Table::CheckedAttempts, bytes)?)
+                summarize(key, &decode(Table::CheckedAttempts, bytes)?)
             })?;
         return Ok(v1::ListChecksResponse { checks, next_page_token });
     }
     let (students, next_page_token) =
         paging::collect(view.store, tables::AnonymousPeople, &prefix, Order::Ascending, &page, |_, user_id| {
-            let (own, most) = (key2(&*assignment.assignment_id, user_id), limits::ATTEMPTS_JUDGED);
-            let rows = view.store.records(tables::CheckedAttempts, &own, None, Order::Ascending, most)?;
+            let (student_prefix, limit) = (key2(&*assignment.assignment_id, user_id), limits::ATTEMPTS_SCANNED);
+            let rows = view.store.records(tables::CheckedAttempts, &student_prefix, None, Order::Ascending, limit)?;
             let mut checks = Vec::new();
             for (key, row) in rows {
-                checks.extend(one(&key, &row)?);
+                checks.extend(summarize(&key, &row)?);
             }
             Ok((!checks.is_empty()).then_some(v1::ListChecksResponse { checks, next_page_token: String::new() }))
         })?;

@@ -1,4 +1,4 @@
-//! Work for runners, and their reports.
+//! Requests from runners: leasing checks and reporting their results.
 
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::internal::v1::{
@@ -12,48 +12,48 @@ use crate::records::checks::queue::{self, Next};
 use crate::records::checks::{check, checker, work};
 use crate::records::file;
 use crate::requests::checks::report;
-use crate::rules::checks::{leases, outcome, place};
+use crate::rules::checks::{leases, outcome, storage};
 use crate::store::keys::{key1, key2};
 use crate::store::paging::PAGE_BYTES;
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, lookup, tables, validate};
 
-/// Checks that one request gets.
-const LEASES: usize = 16;
-/// Checks that one account has at a time.
-const LEASES_PER_ACCOUNT: usize = 256;
-/// Rows of the queue that one request looks at.
-const LOOKED_AT: usize = 200;
-/// Accounts of runners that are counted.
-const RUNNERS: usize = 1_000;
-/// A process that is known for less than this does not have to be noted again, in milliseconds.
-const KNOWN_MS: i64 = leases::LOST_MS / 2;
-/// The time after which a runner without work asks again.
-const WAIT_MS: u32 = 1_000;
+/// The maximum number of checks leased in one request.
+const MAX_LEASES_PER_REQUEST: usize = 16;
+/// The maximum number of leases that one runner account can hold at a time.
+const MAX_LEASES_PER_ACCOUNT: usize = 256;
+/// The maximum number of queue rows that one request scans.
+const MAX_ROWS_SCANNED: usize = 200;
+/// The maximum number of runner accounts read when listing runner processes.
+const MAX_RUNNERS: usize = 1_000;
+/// How often a polling process's last-seen time is updated. Polls in between can skip the Raft log if there is no work.
+const LAST_SEEN_REFRESH_MS: i64 = leases::REASSIGN_AFTER_MS / 2;
+/// How long an idle runner waits before it asks for work again.
+const POLL_INTERVAL_MS: u32 = 1_000;
 
 /// Limits a runner's account to the commands that the contract marks with `runner: true`.
-pub(crate) fn require_part(actor: &Actor, body: &Body) -> Result<()> {
+pub(crate) fn restrict_runner(actor: &Actor, body: &Body) -> Result<()> {
     if body.rules().runner || !actor.rights().runner {
         return Ok(());
     }
     refuse(because::runner_only_checks(&actor.user()?.username))
 }
 
-/// Returns the answer to a runner for whom there is no work.
+/// Returns the response that tells a runner that there is no work, and when to ask again.
 pub fn no_work() -> v1::LeaseChecksResponse {
-    v1::LeaseChecksResponse { leases: Vec::new(), wait_ms: WAIT_MS }
+    v1::LeaseChecksResponse { leases: Vec::new(), wait_ms: POLL_INTERVAL_MS }
 }
 
 /// Returns whether a request for work has to go through the log: there is some, the process is not known, its pause has
 /// begun or ended, others have ended, or the request was answered before.
-pub fn is_there_work(view: &View<'_>, request: &v1::LeaseChecksRequest, idempotency_key: &str) -> Result<bool> {
+pub fn lease_needs_write(view: &View<'_>, request: &v1::LeaseChecksRequest, idempotency_key: &str) -> Result<bool> {
     view.actor.require_runner()?;
     let user_id = view.actor.user_id();
     let runner = view.store.record(tables::CheckRunners, &key1(user_id))?.unwrap_or_default();
     let is_known = |it: &RunnerProcessRecord| {
         it.process == request.process
-            && it.seen_at_ms + KNOWN_MS > view.now_ms
+            && it.seen_at_ms + LAST_SEEN_REFRESH_MS > view.now_ms
             && it.pause.is_some() == request.pause.is_some()
     };
     if !runner.processes.iter().any(is_known)
@@ -62,46 +62,49 @@ pub fn is_there_work(view: &View<'_>, request: &v1::LeaseChecksRequest, idempote
     {
         return Ok(true);
     }
-    let has_room = request.most > 0 && runner.check_ids.len() < LEASES_PER_ACCOUNT;
-    let alive = processes(view.store, view.now_ms - leases::LOST_MS)?;
-    let (left, mut room) = (|check: &CheckRecord| is_left(check, &request.process, &alive), LOOKED_AT);
-    Ok(has_room && queue::next(view.store, left, &mut room)?.is_some())
+    let has_capacity = request.most > 0 && runner.check_ids.len() < MAX_LEASES_PER_ACCOUNT;
+    let alive = processes_seen_since(view.store, view.now_ms - leases::REASSIGN_AFTER_MS)?;
+    let (should_skip, mut scan_budget) =
+        (|check: &CheckRecord| should_leave_to_others(check, &request.process, &alive), MAX_ROWS_SCANNED);
+    Ok(has_capacity && queue::next(view.store, should_skip, &mut scan_budget)?.is_some())
 }
 
-/// Gives a runner checks, each for a limited time.
+/// Leases queued checks to a runner. Each lease expires after a limited time.
 pub(crate) fn lease_checks(tx: &mut Tx<'_, '_>, request: &v1::LeaseChecksRequest) -> Result<v1::LeaseChecksResponse> {
     tx.actor.require_runner()?;
     let process = validate::line("process", &request.process)?;
     leases::forget_processes(tx, &request.ended)?;
     let has_pauses = tx.store.feature_level()? >= levels::RUNNER_PAUSES;
     let pause = request.pause.as_ref().filter(|_| has_pauses).map(|pause| RunnerPauseRecord {
-        reason: report::reason(&pause.reason).into(),
+        reason: report::truncate_reason(&pause.reason).into(),
         remaining_ms: pause.remaining_ms,
         runner_user_id: tx.actor.user_id().into(),
     });
     let is_paused = pause.is_some();
-    let runner = leases::note_process(tx, &process, pause)?;
+    let runner = leases::record_poll(tx, &process, pause)?;
     if is_paused {
         return Ok(no_work());
     }
-    let alive = processes(&*tx.store, tx.now_ms() - leases::LOST_MS)?;
-    let most = LEASES.min(request.most as usize).min(LEASES_PER_ACCOUNT.saturating_sub(runner.check_ids.len()));
-    let (mut given, mut bytes, mut room) = (Vec::new(), 0, LOOKED_AT);
-    while given.len() < most && bytes < PAGE_BYTES {
-        match queue::next(&*tx.store, |check| is_left(check, &process, &alive), &mut room)? {
+    let alive = processes_seen_since(&*tx.store, tx.now_ms() - leases::REASSIGN_AFTER_MS)?;
+    let max_leases = MAX_LEASES_PER_REQUEST
+        .min(request.most as usize)
+        .min(MAX_LEASES_PER_ACCOUNT.saturating_sub(runner.check_ids.len()));
+    let (mut granted, mut bytes, mut scan_budget) = (Vec::new(), 0, MAX_ROWS_SCANNED);
+    while granted.len() < max_leases && bytes < PAGE_BYTES {
+        match queue::next(&*tx.store, |check| should_leave_to_others(check, &process, &alive), &mut scan_budget)? {
             Some(Next::Ready(check)) => {
                 let lease = lease(tx, &check, &process)?;
                 bytes += lease.text.len();
-                given.push(lease);
+                granted.push(lease);
             }
             Some(Next::HeldBack(check)) => {
-                place::put(tx, Some(&check), &CheckRecord { parked: true, ..check.clone() });
+                storage::put(tx, Some(&check), &CheckRecord { parked: true, ..check.clone() });
             }
             None => break,
         }
     }
-    let wait_ms = if given.is_empty() { WAIT_MS } else { 0 };
-    Ok(v1::LeaseChecksResponse { leases: given, wait_ms })
+    let wait_ms = if granted.is_empty() { POLL_INTERVAL_MS } else { 0 };
+    Ok(v1::LeaseChecksResponse { leases: granted, wait_ms })
 }
 
 fn lease(tx: &mut Tx<'_, '_>, check: &CheckRecord, process: &str) -> Result<CheckLease> {
@@ -112,36 +115,38 @@ fn lease(tx: &mut Tx<'_, '_>, check: &CheckRecord, process: &str) -> Result<Chec
         ends_at_ms: lease.ends_at_ms,
         ..CheckLease::default()
     };
-    work::describe(&*tx.store, check, &mut lease)?;
+    work::fill_lease(&*tx.store, check, &mut lease)?;
     Ok(lease)
 }
 
-/// Returns whether a process leaves a check to others: it has failed at it, and one that is `alive` has not.
-fn is_left(check: &CheckRecord, process: &str, alive: &[String]) -> bool {
+/// Returns true if `process` should leave the check to another process, because it has already failed the check and
+/// some process in `alive` has not tried it yet.
+fn should_leave_to_others(check: &CheckRecord, process: &str, alive: &[String]) -> bool {
     let has_tried = |process: &str| check.tries.iter().any(|it| it.process == process);
     has_tried(process) && !alive.iter().all(|other| has_tried(other))
 }
 
 /// Returns the processes that have asked for work after a time and are not paused.
-fn processes(store: &dyn Store, after_ms: i64) -> StoreResult<Vec<String>> {
+fn processes_seen_since(store: &dyn Store, after_ms: i64) -> StoreResult<Vec<String>> {
     let runners: Vec<(_, CheckRunnerRecord)> =
-        store.records(tables::CheckRunners, &[], None, Order::Ascending, RUNNERS)?;
+        store.records(tables::CheckRunners, &[], None, Order::Ascending, MAX_RUNNERS)?;
     let processes = runners.into_iter().flat_map(|(_, runner)| runner.processes);
     Ok(processes.filter(|it| it.seen_at_ms > after_ms && it.pause.is_none()).map(|it| it.process).collect())
 }
 
-/// Returns how many processes have asked for work lately.
-pub(crate) fn present(view: &View<'_>) -> StoreResult<u32> {
-    Ok(u32::try_from(processes(view.store, view.now_ms - leases::GONE_MS)?.len()).unwrap_or(u32::MAX))
+/// Returns the number of runner processes that have asked for work recently.
+pub(crate) fn active_process_count(view: &View<'_>) -> StoreResult<u32> {
+    Ok(u32::try_from(processes_seen_since(view.store, view.now_ms - leases::PROCESS_TIMEOUT_MS)?.len())
+        .unwrap_or(u32::MAX))
 }
 
 /// Returns the paused processes that have reported lately.
 pub(crate) fn paused(view: &View<'_>) -> StoreResult<Vec<v1::PausedRunner>> {
     let runners: Vec<(_, CheckRunnerRecord)> =
-        view.store.records(tables::CheckRunners, &[], None, Order::Ascending, RUNNERS)?;
+        view.store.records(tables::CheckRunners, &[], None, Order::Ascending, MAX_RUNNERS)?;
     let mut paused = Vec::new();
     for process in runners.into_iter().flat_map(|(_, runner)| runner.processes) {
-        let is_present = process.seen_at_ms + leases::GONE_MS > view.now_ms;
+        let is_present = process.seen_at_ms + leases::PROCESS_TIMEOUT_MS > view.now_ms;
         let Some(pause) = process.pause.filter(|_| is_present) else { continue };
         paused.push(v1::PausedRunner {
             name: lookup::person(view.store, &pause.runner_user_id)?.username,
@@ -152,7 +157,8 @@ pub(crate) fn paused(view: &View<'_>) -> StoreResult<Vec<v1::PausedRunner>> {
     Ok(paused)
 }
 
-/// Takes the outcome of a check, if the runner still has it. The same report again says the same, and changes nothing.
+/// Records the outcome of a check if the runner still holds its lease. Repeating an accepted report succeeds and
+/// changes nothing.
 pub(crate) fn report_check(tx: &mut Tx<'_, '_>, request: &v1::ReportCheckRequest) -> Result<v1::ReportCheckResponse> {
     tx.actor.require_runner()?;
     let (report, failure) = (request.report.as_ref(), &*request.failure);
@@ -160,7 +166,7 @@ pub(crate) fn report_check(tx: &mut Tx<'_, '_>, request: &v1::ReportCheckRequest
         return refuse(because::no_outcome());
     }
     if let Some(report) = report {
-        report::check(report)?;
+        report::check_size(report)?;
     }
     let Some(check) = check(&*tx.store, &request.check_id)? else {
         return Ok(v1::ReportCheckResponse { accepted: false });
@@ -174,20 +180,21 @@ pub(crate) fn report_check(tx: &mut Tx<'_, '_>, request: &v1::ReportCheckRequest
         return Ok(v1::ReportCheckResponse { accepted });
     }
     match report {
-        Some(report) => outcome::end(tx, &check, Some(report))?,
-        None => leases::fail(tx, &check, report::reason(failure))?,
+        Some(report) => outcome::finish(tx, &check, Some(report))?,
+        None => leases::fail(tx, &check, report::truncate_reason(failure))?,
     }
     Ok(v1::ReportCheckResponse { accepted: true })
 }
 
-/// Returns whether a lease of this runner names a file: a test, or a part of the work.
-pub(crate) fn leased_file(view: &View<'_>, file: &FileRecord) -> Result<bool> {
+/// Returns true if the file belongs to a check that the calling runner has leased, as a checker file or a submitted
+/// file.
+pub(crate) fn is_leased_file(view: &View<'_>, file: &FileRecord) -> Result<bool> {
     let runner = view.store.record(tables::CheckRunners, &key1(view.actor.user_id()))?.unwrap_or_default();
     for check_id in &runner.check_ids {
         let Some(check) = check(view.store, check_id)?.filter(|check| check.assignment_id == file.used_by_id) else {
             continue;
         };
-        let named = match file.r#use() {
+        let file_ids = match file.r#use() {
             FileUse::Checker => {
                 let version = checker::version(view.store, &check.assignment_id, check.version)?;
                 checker::file_ids(view.store, &check.assignment_id, &version)?
@@ -197,7 +204,7 @@ pub(crate) fn leased_file(view: &View<'_>, file: &FileRecord) -> Result<bool> {
             }
             _ => continue,
         };
-        if named.contains(&file.file_id) {
+        if file_ids.contains(&file.file_id) {
             return Ok(true);
         }
     }

@@ -1,4 +1,4 @@
-//! Setting, stopping and reading a checker.
+//! Requests that configure, stop and read an assignment's checker.
 
 use std::collections::BTreeSet;
 
@@ -8,7 +8,7 @@ use lectern_proto::v1::{self, CheckScores, CheckerSettings, EventKind, Submissio
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::{Audience, Tx, View};
-use crate::records::assignment_settings::takes;
+use crate::records::assignment_settings::accepts_type;
 use crate::records::checks::{checker, total};
 use crate::records::{assignment, file, rubric};
 use crate::requests::checks::{reruns, runners};
@@ -22,10 +22,10 @@ use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::words::{Value, because, trail};
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup, tables, validate};
 
-/// Names, numbers and tags of tests for one criterion.
-const TESTS_NAMED: usize = 200;
+/// The maximum number of tests (given by name, number or tag) that one rubric criterion can list.
+const MAX_TESTS_PER_CRITERION: usize = 200;
 
-/// Sets a checker as a new version, approves its `setup.sh`, stops or starts it, or takes it away.
+/// Changes an assignment's checker: creates a new version, approves its `setup.sh`, or stops, starts or removes it.
 pub(crate) fn set_checker(tx: &mut Tx<'_, '_>, request: &v1::SetCheckerRequest) -> Result<v1::SetCheckerResponse> {
     let access = tx.course(&request.course, Role::Instructor)?;
     let assignment = assignment::open(&*tx.store, &access, &request.assignment)?;
@@ -39,7 +39,7 @@ pub(crate) fn set_checker(tx: &mut Tx<'_, '_>, request: &v1::SetCheckerRequest) 
         (Some(settings), None) => {
             let stored = checker::version(&*tx.store, &assignment.assignment_id, current)?.settings;
             let settings = unknown_fields::keep(tx, settings, stored.as_ref())?;
-            set(tx, &access, &assignment, before.as_ref(), &settings, request)?
+            save_settings(tx, &access, &assignment, before.as_ref(), &settings, request)?
         }
         (None, stopped) => {
             let Some(before) = before.filter(|before| !before.removed) else {
@@ -55,7 +55,7 @@ pub(crate) fn set_checker(tx: &mut Tx<'_, '_>, request: &v1::SetCheckerRequest) 
         }
     };
     tx.put(tables::Checkers, key1(&assignment.assignment_id), &checker);
-    let assignment = note_checker(tx, assignment);
+    let assignment = set_checker_flag(tx, assignment);
     let former = trail::version(&current);
     write_audit(tx, &access, &assignment, (if current == 0 { &"" } else { &former }, &change), &reason);
     for version in [current, checker.version] {
@@ -63,7 +63,7 @@ pub(crate) fn set_checker(tx: &mut Tx<'_, '_>, request: &v1::SetCheckerRequest) 
         bundle::delete_unused(tx, &assignment.assignment_id, bundle)?;
     }
     if !checker.stopped && !checker.removed {
-        // Work may have waited for this.
+        // Resume any checks that were held back while the checker was stopped or awaited approval.
         walk::begin(tx, &assignment, CheckWalk::Resume, "")?;
     }
     let audience = if assignment::is_published(&assignment) { Audience::Course } else { Audience::Staff };
@@ -74,8 +74,8 @@ pub(crate) fn set_checker(tx: &mut Tx<'_, '_>, request: &v1::SetCheckerRequest) 
     })
 }
 
-/// Notes that an assignment has a checker.
-fn note_checker(tx: &mut Tx<'_, '_>, assignment: AssignmentRecord) -> AssignmentRecord {
+/// Sets the assignment's `checker` flag if it isn't set yet, and returns the updated assignment.
+fn set_checker_flag(tx: &mut Tx<'_, '_>, assignment: AssignmentRecord) -> AssignmentRecord {
     if assignment.checker {
         return assignment;
     }
@@ -102,8 +102,9 @@ fn write_audit(
     audit::write(tx, entry);
 }
 
-/// Returns the checker with these settings, and what changed.
-fn set(
+/// Stores the settings as a new checker version, or updates the newest version if only the setup approval changes.
+/// Returns the updated checker and the audit log text.
+fn save_settings(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
@@ -124,12 +125,12 @@ fn set(
         let files = stored_files::finish_upload(tx, &session, FileUse::Checker, assignment_id)?;
         files.into_iter().map(|file| file.file_id).collect()
     };
-    let tests = content(&*tx.store, &file_ids)?;
+    let tests = file_digests(&*tx.store, &file_ids)?;
     if tests.is_empty() {
         return refuse(because::no_checker_files(&assignment.slug));
     }
-    let has_same_files = tests == content(&*tx.store, &former_files)?;
-    let mut settings = checked(&*tx.store, assignment, wanted)?;
+    let has_same_files = tests == file_digests(&*tx.store, &former_files)?;
+    let mut settings = validate_settings(&*tx.store, assignment, wanted)?;
     settings.has_setup |= has_setup(&*tx.store, &file_ids)?;
     let is_approved = has_same_files && checker::settings(&last).setup_approved;
     settings.setup_approved = if access.admin {
@@ -140,8 +141,8 @@ fn set(
         is_approved
     };
     let approved = settings.setup_approved;
-    let approval_alone = CheckerSettings { setup_approved: is_approved, ..settings.clone() };
-    let of = before.cloned().unwrap_or_else(|| CheckerRecord {
+    let with_old_approval = CheckerSettings { setup_approved: is_approved, ..settings.clone() };
+    let checker_record = before.cloned().unwrap_or_else(|| CheckerRecord {
         course_id: assignment.course_id.clone(),
         assignment_id: assignment_id.into(),
         ..CheckerRecord::default()
@@ -152,37 +153,41 @@ fn set(
     let sets_total = has_totals && request.total.or(request.solution_max_score).is_some();
     if wanted.upload_id.is_empty()
         && !sets_total
-        && !of.removed
+        && !checker_record.removed
         && settings.setup_approved != is_approved
-        && last.settings.as_ref() == Some(&approval_alone)
+        && last.settings.as_ref() == Some(&with_old_approval)
     {
         let change = if settings.setup_approved { trail::setup_approved } else { trail::setup_not_approved };
         let version = CheckerVersionRecord { settings: Some(settings), ..last };
         tx.put(tables::CheckerVersions, key2(assignment_id, version.version), &version);
-        approve_all(tx, assignment_id, version.bundle, approved)?;
-        return Ok((of, change(&version.version)));
+        set_bundle_approval(tx, assignment_id, version.bundle, approved)?;
+        return Ok((checker_record, change(&version.version)));
     }
     let version = last.version + 1;
-    let is_new = !wanted.upload_id.is_empty();
+    let has_new_files = !wanted.upload_id.is_empty();
     let record = CheckerVersionRecord {
         version,
         settings: Some(settings),
-        bundle: if is_new { version } else { last.bundle },
-        file_ids: if is_new { file_ids } else { Vec::new() },
+        bundle: if has_new_files { version } else { last.bundle },
+        file_ids: if has_new_files { file_ids } else { Vec::new() },
         open: 0,
         set_at_ms: tx.now_ms(),
         set_by_user_id: tx.actor.user_id().into(),
         total,
         total_source: total_source.into(),
-        largest_max_score: (is_new && has_totals).then_some(0),
+        largest_max_score: (has_new_files && has_totals).then_some(0),
     };
     tx.put(tables::CheckerVersions, key2(assignment_id, version), &record);
-    approve_all(tx, assignment_id, record.bundle, approved)?;
-    Ok((CheckerRecord { version, removed: false, total_exceeded_at_ms: None, ..of }, trail::version(&version)))
+    set_bundle_approval(tx, assignment_id, record.bundle, approved)?;
+    Ok((
+        CheckerRecord { version, removed: false, total_exceeded_at_ms: None, ..checker_record },
+        trail::version(&version),
+    ))
 }
 
-/// An approval is of files: work may wait for an earlier version that has the same ones.
-fn approve_all(tx: &mut Tx<'_, '_>, assignment_id: &str, bundle: u32, approved: bool) -> StoreResult<()> {
+/// Sets the setup approval on every version that uses `bundle`. An approval applies to the files, and checks may still
+/// be waiting on an earlier version with the same files.
+fn set_bundle_approval(tx: &mut Tx<'_, '_>, assignment_id: &str, bundle: u32, approved: bool) -> StoreResult<()> {
     let prefix = key1(assignment_id);
     let versions = tx.store.records(tables::CheckerVersions, &prefix, None, Order::Ascending, usize::MAX)?;
     for (key, mut version) in versions {
@@ -195,23 +200,32 @@ fn approve_all(tx: &mut Tx<'_, '_>, assignment_id: &str, bundle: u32, approved: 
     Ok(())
 }
 
-/// Returns the names and digests of the files that runners get: what tells whether they are the same.
-fn content(store: &dyn Store, file_ids: &[String]) -> StoreResult<BTreeSet<(String, Vec<u8>)>> {
+/// Returns the names and digests of the files that runners receive, for comparing two sets of checker files.
+fn file_digests(store: &dyn Store, file_ids: &[String]) -> StoreResult<BTreeSet<(String, Vec<u8>)>> {
     let files = file::file_refs(store, file_ids)?.into_iter().filter(|file| file.name != PUBLIC_TESTS);
     Ok(files.map(|file| (file.name, file.digest)).collect())
 }
 
-/// Returns whether one of the files is a `setup.sh`. In a zip only programs find it.
+/// Returns true if one of the files is named `setup.sh`. This doesn't look inside zip files, which is left to the
+/// client programs.
 fn has_setup(store: &dyn Store, file_ids: &[String]) -> StoreResult<bool> {
     let files = file::file_refs(store, file_ids)?;
     Ok(files.iter().any(|file| file.name.rsplit('/').next() == Some("setup.sh")))
 }
 
-/// Returns the settings in their stored form.
-fn checked(store: &dyn Store, assignment: &AssignmentRecord, wanted: &CheckerSettings) -> Result<CheckerSettings> {
+/// Validates the requested settings, and returns them in the form in which they are stored.
+fn validate_settings(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    wanted: &CheckerSettings,
+) -> Result<CheckerSettings> {
     let slug = &assignment.slug;
-    let taken = [SubmissionType::Text, SubmissionType::Files, SubmissionType::Directory];
-    if !assignment.settings.as_ref().is_some_and(|settings| taken.into_iter().any(|kind| takes(settings, kind))) {
+    let checkable_types = [SubmissionType::Text, SubmissionType::Files, SubmissionType::Directory];
+    if !assignment
+        .settings
+        .as_ref()
+        .is_some_and(|settings| checkable_types.into_iter().any(|kind| accepts_type(settings, kind)))
+    {
         return refuse(because::nothing_to_check(&slug));
     }
     if wanted.limits.is_some_and(|limits| limits.wall_seconds > MAX_WALL_SECONDS) {
@@ -243,8 +257,8 @@ fn check_criteria(store: &dyn Store, assignment: &AssignmentRecord, wanted: &Che
         if !filled.insert(criterion) {
             return refuse(because::criterion_filled_twice(&criterion));
         }
-        if tests.len() > TESTS_NAMED {
-            return refuse(because::too_many_tests_named(&TESTS_NAMED));
+        if tests.len() > MAX_TESTS_PER_CRITERION {
+            return refuse(because::too_many_tests_named(&MAX_TESTS_PER_CRITERION));
         }
         if tests.is_empty() {
             return refuse(because::criterion_without_tests(&criterion));
@@ -256,23 +270,24 @@ fn check_criteria(store: &dyn Store, assignment: &AssignmentRecord, wanted: &Che
     Ok(())
 }
 
-/// Returns the checker: to students that there is one, the rules that concern them, and its public tests.
+/// Returns an assignment's checker. Students see only that it exists, the settings that affect them, and its public
+/// tests.
 pub fn get_checker(view: &View<'_>, request: &v1::GetCheckerRequest) -> Result<v1::GetCheckerResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
-    let Some(of) = checker::of(view.store, &assignment)?.filter(|checker| !checker.removed) else {
+    let Some(record) = checker::of(view.store, &assignment)?.filter(|checker| !checker.removed) else {
         return Ok(v1::GetCheckerResponse::default());
     };
-    let checker = Some(to_proto(view, &access, &assignment, &of)?);
+    let checker = Some(to_proto(view, &access, &assignment, &record)?);
     if !access.is_staff() {
         return Ok(v1::GetCheckerResponse { checker, ..v1::GetCheckerResponse::default() });
     }
-    let rerun = of.rerun.as_ref().filter(|_| access.is_instructor());
+    let rerun = record.rerun.as_ref().filter(|_| access.is_instructor());
     Ok(v1::GetCheckerResponse {
         checker,
-        counts: Some(of.counts.unwrap_or_default()),
+        counts: Some(record.counts.unwrap_or_default()),
         rerun: rerun.map(|rerun| reruns::to_proto(view.store, rerun)).transpose()?,
-        runners: runners::present(view)?,
+        runners: runners::active_process_count(view)?,
         paused_runners: runners::paused(view)?,
     })
 }
@@ -281,14 +296,14 @@ fn to_proto(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
-    of: &CheckerRecord,
+    record: &CheckerRecord,
 ) -> StoreResult<v1::Checker> {
     let store = view.store;
-    let newest = checker::newest(store, of)?;
-    let whole = checker::to_runner(store, &access.course.slug, assignment, &newest)?;
+    let newest = checker::newest(store, record)?;
+    let full = checker::to_runner(store, &access.course.slug, assignment, &newest)?;
     if access.is_staff() {
         let set_by = Some(lookup::person(store, &newest.set_by_user_id)?);
-        let mut checker = v1::Checker { stopped: of.stopped, set_at_ms: newest.set_at_ms, set_by, ..whole };
+        let mut checker = v1::Checker { stopped: record.stopped, set_at_ms: newest.set_at_ms, set_by, ..full };
         if store.feature_level()? >= CHECKER_TOTALS {
             checker.largest_max_score = total::largest_max_score(store, &assignment.assignment_id, &newest)?;
             checker.total = total::of_version(&newest, checker.largest_max_score);
@@ -297,9 +312,9 @@ fn to_proto(
         }
         return Ok(checker);
     }
-    let CheckerSettings { limits, results_per_day, best_counts, .. } = whole.settings.unwrap_or_default();
+    let CheckerSettings { limits, results_per_day, best_counts, .. } = full.settings.unwrap_or_default();
     let settings = CheckerSettings { limits, results_per_day, best_counts, ..CheckerSettings::default() };
     let is_open = assignment::is_open_to(view, access, assignment)?;
-    let files = whole.files.into_iter().filter(|file| is_open && file.name == PUBLIC_TESTS).collect();
-    Ok(v1::Checker { stopped: of.stopped, settings: Some(settings), files, total: 0, ..whole })
+    let files = full.files.into_iter().filter(|file| is_open && file.name == PUBLIC_TESTS).collect();
+    Ok(v1::Checker { stopped: record.stopped, settings: Some(settings), files, total: 0, ..full })
 }

@@ -9,18 +9,18 @@ use proptest::prelude::*;
 
 use crate::fixture::HOUR_MS;
 use crate::fixture_files::submit_body;
-use crate::requests::checks::fixture::{Checked, graded, report, report_of, test};
+use crate::requests::checks::fixture::{CheckFixture, graded, report, report_of, test};
 use crate::requests::rubrics::fixture::{criterion, mark};
 use crate::requests::{checks, files};
 use crate::store::tables::Table;
 use crate::store::{Order, StoreExt};
 
-/// Longer than any lease.
-const LOST_MS: i64 = 13 * 60 * 1000;
+/// A duration after which any lease has expired.
+const LEASE_EXPIRY_MS: i64 = 13 * 60 * 1000;
 
 #[test]
-fn equal_submissions_share_one_check_and_each_student_gets_the_grade() {
-    let mut checked = Checked::new(graded());
+fn identical_submissions_share_one_check() {
+    let mut checked = CheckFixture::new(graded());
     let (ada, bob) = (checked.class.ada.clone(), checked.class.bob.clone());
     checked.submit("ada", "7");
     checked.submit("bob", "7");
@@ -33,7 +33,7 @@ fn equal_submissions_share_one_check_and_each_student_gets_the_grade() {
     assert_eq!([checked.score(&ada), checked.score(&bob)], [Some((7, 1)); 2]);
     let grade = checked.grade(&ada).unwrap();
     assert!(grade.posted && grade.grader_user_id.is_empty());
-    let dora = checked.another_student("dora");
+    let dora = checked.add_student("dora");
     checked.submit("dora", "7");
     checked.class.advance(0);
     assert_eq!((checked.score(&dora), checked.lease("robin", 9).len()), (Some((7, 1)), 0));
@@ -43,22 +43,22 @@ fn equal_submissions_share_one_check_and_each_student_gets_the_grade() {
 }
 
 #[test]
-fn a_check_that_three_runners_lose_has_failed_and_changes_nothing() {
-    let mut checked = Checked::new(graded());
+fn check_fails_after_three_tries() {
+    let mut checked = CheckFixture::new(graded());
     let ada = checked.class.ada.clone();
     checked.submit("ada", "7");
     let lost = checked.lease("robin", 1).remove(0);
-    checked.class.advance(LOST_MS);
+    checked.class.advance(LEASE_EXPIRY_MS);
     assert_eq!(checked.counts(), [1, 0, 0, 0]);
     assert!(!checked.report("robin", &lost, report(10)), "its lease has ended");
-    // Robin has failed at it, and leaves it to Rita while she is there.
+    // Robin has failed this check, so it is left to Rita while she is polling.
     checked.lease("rita", 0);
     assert!(checked.lease("robin", 1).is_empty());
     let second = checked.lease("rita", 1).remove(0);
     assert!(checked.fail("rita", &second) && !checked.fail("rita", &second));
-    checked.class.advance(LOST_MS);
+    checked.class.advance(LEASE_EXPIRY_MS);
     let third = checked.lease("robin", 1).remove(0);
-    checked.class.advance(LOST_MS);
+    checked.class.advance(LEASE_EXPIRY_MS);
     assert_eq!((checked.counts(), checked.score(&ada)), ([0, 0, 0, 1], None));
     assert!(!checked.report("robin", &third, report(10)));
     let seen = checked.check("ada", "").unwrap();
@@ -70,7 +70,7 @@ fn a_check_that_three_runners_lose_has_failed_and_changes_nothing() {
         state: CheckState::Failed.into(),
         ..v1::ListChecksRequest::default()
     };
-    let failed = checked.class.world.ask("tom", |view| checks::list_checks(view, &request)).unwrap().checks;
+    let failed = checked.class.world.query("tom", |view| checks::list_checks(view, &request)).unwrap().checks;
     assert_eq!(failed.iter().map(|check| &*check.student.as_ref().unwrap().username).collect::<Vec<_>>(), ["ada"]);
     checked.submit("ada", "8");
     checked.check_all();
@@ -78,8 +78,8 @@ fn a_check_that_three_runners_lose_has_failed_and_changes_nothing() {
 }
 
 #[test]
-fn a_repeated_report_says_the_same_and_the_first_result_stays() {
-    let mut checked = Checked::new(graded());
+fn repeated_report_keeps_first_result() {
+    let mut checked = CheckFixture::new(graded());
     let ada = checked.class.ada.clone();
     checked.submit("ada", "7");
     let lease = checked.lease("robin", 1).remove(0);
@@ -90,40 +90,42 @@ fn a_repeated_report_says_the_same_and_the_first_result_stays() {
 }
 
 #[test]
-fn a_request_for_work_that_is_repeated_gets_the_same_work() {
-    let mut checked = Checked::new(graded());
+fn retried_lease_request_returns_same_leases() {
+    let mut checked = CheckFixture::new(graded());
     checked.submit("ada", "my text");
     let request = || Body::LeaseChecks(v1::LeaseChecksRequest { process: "one".into(), most: 1, ..Default::default() });
     let first = checked.class.world.run_with_key("robin", "key", request());
     let again = checked.class.world.run_with_key("robin", "key", request());
     assert_eq!(first, again);
     let asked = v1::LeaseChecksRequest { process: "one".into(), most: 1, ..Default::default() };
-    let is_there = |key: &str| checked.class.world.ask("robin", |view| checks::is_there_work(view, &asked, key));
-    assert_eq!((is_there("key"), is_there("other")), (Ok(true), Ok(false)));
+    let needs_write =
+        |key: &str| checked.class.world.query("robin", |view| checks::lease_needs_write(view, &asked, key));
+    assert_eq!((needs_write("key"), needs_write("other")), (Ok(true), Ok(false)));
 }
 
+/// Courses take turns. Each student holds one place in the queue, for their newest attempt. Older attempts go last.
 #[test]
-fn courses_take_turns_and_each_student_has_one_place_for_the_newest_attempt() {
-    let mut checked = Checked::new(CheckerSettings::default());
-    checked.another_student("dora");
+fn queue_is_fair_to_courses_and_students() {
+    let mut checked = CheckFixture::new(CheckerSettings::default());
+    checked.add_student("dora");
     for (who, text) in [("ada", "a1"), ("bob", "b1"), ("ada", "a2"), ("dora", "d1"), ("ada", "a3")] {
         checked.submit(who, text);
     }
-    let before = |checked: &Checked, who: &str| checked.check(who, "").unwrap().before;
+    let before = |checked: &CheckFixture, who: &str| checked.check(who, "").unwrap().before;
     assert_eq!([before(&checked, "ada"), before(&checked, "bob"), before(&checked, "dora")], [0, 1, 2]);
-    // Another course: its only check comes second.
+    // Queue one check in another course. Courses take turns, so it is leased second.
     let one = all_checks(&checked).into_values().next().unwrap();
     let (check_id, course_id) = (checked.class.world.id(), checked.class.other_course_id.clone());
-    let eves = CheckRecord { check_id, course_id, lane: 0, since_ms: checked.class.world.now_ms, ..one };
-    let key = crate::records::checks::queue::key(&eves);
-    checked.class.put(Table::Checks, eves.check_id.clone().into_bytes(), &eves);
+    let other_course_check = CheckRecord { check_id, course_id, lane: 0, since_ms: checked.class.world.now_ms, ..one };
+    let key = crate::records::checks::queue::key(&other_course_check);
+    checked.class.put(Table::Checks, other_course_check.check_id.clone().into_bytes(), &other_course_check);
     checked.class.put_raw(Table::CheckQueue, key, Vec::new());
     let order: Vec<String> = checked.lease("robin", 9).into_iter().map(|lease| lease.check_id).collect();
     assert_eq!(order.len(), 6);
-    assert_eq!(order.iter().position(|id| *id == eves.check_id), Some(1));
+    assert_eq!(order.iter().position(|id| *id == other_course_check.check_id), Some(1));
     let texts: Vec<String> = order
         .iter()
-        .filter(|id| **id != eves.check_id)
+        .filter(|id| **id != other_course_check.check_id)
         .map(|id| {
             let check = crate::records::checks::check(&checked.class.world.store, id).unwrap().unwrap();
             crate::records::checks::work::of(&checked.class.world.store, &check).unwrap().text
@@ -132,12 +134,13 @@ fn courses_take_turns_and_each_student_has_one_place_for_the_newest_attempt() {
     assert_eq!(texts, ["a3", "b1", "d1", "a1", "a2"]);
 }
 
+/// Students see no results at all while the checker is stopped.
 #[test]
-fn students_see_each_test_when_it_is_for_them_and_nothing_while_the_checker_is_stopped() {
-    let mut checked = Checked::new(CheckerSettings::default());
+fn results_respect_test_visibility() {
+    let mut checked = CheckFixture::new(CheckerSettings::default());
     let lock = checked.class.world.now_ms + 2 * HOUR_MS;
     checked.class.change_settings("hw1", |settings| settings.lock_at_ms = Some(lock));
-    // Bob may submit for longer.
+    // Give Bob an extension, so the assignment closes an hour later for him.
     let longer = v1::OverrideSettings {
         lock: Some(v1::OverriddenDate { at_ms: Some(lock + HOUR_MS) }),
         ..v1::OverrideSettings::default()
@@ -152,7 +155,7 @@ fn students_see_each_test_when_it_is_for_them_and_nothing_while_the_checker_is_s
         test("hidden", 5, TestVisibility::Hidden),
     ];
     checked.report("robin", &lease, report_of(tests));
-    let names = |checked: &Checked, who: &str, user: &str| {
+    let names = |checked: &CheckFixture, who: &str, user: &str| {
         let report = checked.check(who, user).unwrap().report.unwrap();
         report.tests.into_iter().map(|test| test.name).collect::<Vec<_>>()
     };
@@ -163,33 +166,33 @@ fn students_see_each_test_when_it_is_for_them_and_nothing_while_the_checker_is_s
     assert_eq!(names(&checked, "ada", ""), ["open"], "Bob can still submit");
     checked.class.advance(HOUR_MS);
     assert_eq!(names(&checked, "ada", ""), ["open", "due"]);
-    checked.stop(true);
+    checked.set_stopped(true);
     assert_eq!(checked.check("ada", ""), None);
     assert_eq!(names(&checked, "tom", "ada").len(), 4);
-    checked.stop(false);
+    checked.set_stopped(false);
     assert_eq!(names(&checked, "ada", ""), ["open", "due"]);
 }
 
 #[test]
-fn a_stopped_checker_begins_nothing_and_goes_on_where_it_was() {
-    let mut checked = Checked::new(graded());
+fn stopped_checker_pauses_checks_until_restarted() {
+    let mut checked = CheckFixture::new(graded());
     let (ada, bob) = (checked.class.ada.clone(), checked.class.bob.clone());
     checked.submit("ada", "7");
     let lease = checked.lease("robin", 1).remove(0);
     checked.submit("bob", "8");
-    checked.stop(true);
+    checked.set_stopped(true);
     assert!(checked.lease("robin", 9).is_empty());
     assert!(checked.report("robin", &lease, report(7)), "what runs may end");
     assert_eq!(checked.score(&ada), None);
-    checked.stop(false);
+    checked.set_stopped(false);
     assert_eq!(checked.score(&ada), Some((7, 1)));
     checked.check_all();
     assert_eq!(checked.score(&bob), Some((8, 1)));
 }
 
 #[test]
-fn more_results_than_a_day_allows_are_shown_later() {
-    let mut checked = Checked::new(CheckerSettings { results_per_day: 1, ..CheckerSettings::default() });
+fn results_over_daily_limit_are_delayed() {
+    let mut checked = CheckFixture::new(CheckerSettings { results_per_day: 1, ..CheckerSettings::default() });
     for text in ["1", "2"] {
         checked.submit("ada", text);
         checked.check_all();
@@ -203,9 +206,10 @@ fn more_results_than_a_day_allows_are_shown_later() {
     assert!(checked.check("ada", "").unwrap().report.is_some());
 }
 
+/// A grade set by the checker follows the attempt that counts, but a grade set by a grader stays.
 #[test]
-fn a_persons_grade_stays_and_the_checkers_own_follows_the_newest_attempt() {
-    let mut checked = Checked::new(graded());
+fn checker_does_not_overwrite_manual_grade() {
+    let mut checked = CheckFixture::new(graded());
     let (ada, bob) = (checked.class.ada.clone(), checked.class.bob.clone());
     for text in ["7", "5"] {
         checked.submit("ada", text);
@@ -226,8 +230,11 @@ fn a_persons_grade_stays_and_the_checkers_own_follows_the_newest_attempt() {
     checked.submit("bob", "1");
     checked.check_all();
     assert_eq!(checked.score(&bob), Some((9, 2)));
-    let waits = crate::store::keys::key2(&checked.assignment_id, &bob);
-    assert!(checked.class.world.store.contains(Table::NeedsGrading, &waits).unwrap(), "tom looks at the new attempt");
+    let needs_grading_key = crate::store::keys::key2(&checked.assignment_id, &bob);
+    assert!(
+        checked.class.world.store.contains(Table::NeedsGrading, &needs_grading_key).unwrap(),
+        "tom looks at the new attempt"
+    );
     let choose = v1::ChooseAttemptRequest {
         course: "cs101".into(),
         assignment: "hw1".into(),
@@ -241,8 +248,8 @@ fn a_persons_grade_stays_and_the_checkers_own_follows_the_newest_attempt() {
 }
 
 #[test]
-fn tests_fill_criteria_that_no_person_has_marked() {
-    let mut checked = Checked::without_checker();
+fn tests_score_criteria_without_manual_scores() {
+    let mut checked = CheckFixture::without_checker();
     let ada = checked.class.ada.clone();
     let rubric = v1::SetRubricRequest {
         course: "cs101".into(),
@@ -289,10 +296,10 @@ fn tests_fill_criteria_that_no_person_has_marked() {
 }
 
 #[test]
-fn a_rerun_is_counted_first_then_applied_and_undone() {
-    let mut checked = Checked::without_checker();
+fn rerun_can_be_previewed_applied_and_undone() {
+    let mut checked = CheckFixture::without_checker();
     let (ada, bob) = (checked.class.ada.clone(), checked.class.bob.clone());
-    // It came before there was a checker.
+    // Bob submits before the checker exists, so only the rerun checks his work.
     checked.submit("bob", "4");
     checked.set(graded()).unwrap();
     checked.submit("ada", "7");
@@ -317,7 +324,7 @@ fn a_rerun_is_counted_first_then_applied_and_undone() {
     assert!(undone.undone);
     assert_eq!([checked.score(&ada), checked.score(&bob)], [Some((7, 1)), None]);
     assert_eq!((checked.check("bob", ""), checked.counts()), (None, [0, 0, 1, 0]));
-    // The results are known, so another rerun by this version is done at once.
+    // This version's results are already stored, so a second rerun finishes immediately.
     let again = checked.rerun(RerunAction::Start).unwrap();
     assert_eq!((again.total, again.done), (2, 2));
     checked.rerun(RerunAction::Drop).unwrap();
@@ -326,7 +333,7 @@ fn a_rerun_is_counted_first_then_applied_and_undone() {
 
 #[test]
 fn best_result_counts_unless_chosen() {
-    let mut checked = Checked::new(CheckerSettings { best_counts: true, ..graded() });
+    let mut checked = CheckFixture::new(CheckerSettings { best_counts: true, ..graded() });
     let ada = checked.class.ada.clone();
     for (text, counts) in [("5", (5, 1)), ("8", (8, 2)), ("3", (8, 2))] {
         checked.submit("ada", text);
@@ -353,9 +360,10 @@ fn best_result_counts_unless_chosen() {
     }
 }
 
+/// Uploading different checker files revokes the approval.
 #[test]
-fn a_setup_waits_for_an_administrator_and_other_files_for_another_approval() {
-    let mut checked = Checked::new(CheckerSettings { has_setup: true, ..graded() });
+fn setup_script_needs_admin_approval() {
+    let mut checked = CheckFixture::new(CheckerSettings { has_setup: true, ..graded() });
     checked.submit("ada", "7");
     assert!(checked.lease("robin", 1).is_empty());
     let approved = CheckerSettings { has_setup: true, setup_approved: true, ..graded() };
@@ -372,15 +380,15 @@ fn a_setup_waits_for_an_administrator_and_other_files_for_another_approval() {
 }
 
 #[test]
-fn files_of_a_checker_are_kept_while_a_check_needs_them() {
-    let mut checked = Checked::new(graded());
-    let names = |checked: &Checked| checked.class.world.store.len(Table::Files);
+fn checker_files_are_kept_while_needed() {
+    let mut checked = CheckFixture::new(graded());
+    let file_count = |checked: &CheckFixture| checked.class.world.store.len(Table::Files);
     checked.submit("ada", "7");
     let upload_id = checked.class.upload("ines", &[("tests.zip", b"new tests")]);
     checked.change("ines", CheckerSettings { upload_id, ..graded() }).unwrap();
-    assert_eq!(names(&checked), 2, "ada's work waits for the first ones");
+    assert_eq!(file_count(&checked), 2, "ada's work waits for the first ones");
     checked.check_all();
-    assert_eq!(names(&checked), 1);
+    assert_eq!(file_count(&checked), 1);
     let remove = v1::SetCheckerRequest {
         course: "cs101".into(),
         assignment: "hw1".into(),
@@ -388,20 +396,20 @@ fn files_of_a_checker_are_kept_while_a_check_needs_them() {
         ..v1::SetCheckerRequest::default()
     };
     checked.class.world.run::<v1::SetCheckerResponse>("ines", Body::SetChecker(remove)).unwrap();
-    assert_eq!((names(&checked), checked.checker("ines").checker), (0, None));
+    assert_eq!((file_count(&checked), checked.checker("ines").checker), (0, None));
     checked.submit("ada", "8");
     assert_eq!(checked.check("ada", ""), None);
     assert_eq!(checked.change("ines", graded()).unwrap_err(), "INVALID_ARGUMENT", "its files are gone");
 }
 
 #[test]
-fn the_files_of_a_checker_go_with_its_assignment_and_with_its_course() {
+fn deleting_assignment_or_course_deletes_checker_files() {
     let (course, assignment) = ("cs101".to_owned(), "hw1".to_owned());
     let delete = v1::DeleteAssignmentRequest { course: course.clone(), assignment, reason: String::new() };
     let state = Some(v1::CourseState::Deleted.into());
     let delete_course = v1::UpdateCourseRequest { course, state, ..v1::UpdateCourseRequest::default() };
     for body in [Body::DeleteAssignment(delete), Body::UpdateCourse(delete_course)] {
-        let mut checked = Checked::new(graded());
+        let mut checked = CheckFixture::new(graded());
         checked.class.world.run::<()>("root", body).unwrap();
         checked.class.advance(0);
         assert_eq!(checked.class.world.store.len(Table::Files), 0);
@@ -409,8 +417,8 @@ fn the_files_of_a_checker_go_with_its_assignment_and_with_its_course() {
 }
 
 #[test]
-fn checks_are_deleted_with_the_last_work_that_shares_them() {
-    let mut checked = Checked::new(graded());
+fn check_is_deleted_with_its_last_submission() {
+    let mut checked = CheckFixture::new(graded());
     for (who, text) in [("ada", "7"), ("bob", "7"), ("ada", "8")] {
         checked.submit(who, text);
     }
@@ -431,24 +439,26 @@ fn checks_are_deleted_with_the_last_work_that_shares_them() {
     assert_eq!(checked.check("bob", "").unwrap().report.unwrap().score, 7 * POINT);
 }
 
+/// The lease is granted while the cluster time is wrongly far in the future.
 #[test]
-fn a_lease_from_a_false_future_ends_as_others_do() {
-    let mut checked = Checked::new(graded());
+fn lease_expires_after_time_correction() {
+    let mut checked = CheckFixture::new(graded());
     checked.submit("ada", "7");
     checked.lease("robin", 1);
     checked.class.world.now_ms -= 1_000 * HOUR_MS;
     checked.class.world.run::<()>("", Body::CorrectTime(CorrectTime::default())).unwrap();
-    checked.class.advance(LOST_MS);
+    checked.class.advance(LEASE_EXPIRY_MS);
     assert_eq!(checked.counts(), [1, 0, 0, 0]);
 }
 
+/// A runner account also can't submit, be enrolled or be an administrator.
 #[test]
-fn a_runner_reads_what_its_leases_name_and_does_nothing_else() {
-    let mut checked = Checked::new(graded());
-    let handed_in = checked.class.hand_in("ada", "hw1", &[("main.py", b"print(1)")]).unwrap();
-    let work = handed_in.submission.unwrap().files.remove(0).file_id;
-    let reads = |checked: &Checked, who: &str, id: &str| {
-        checked.class.world.ask(who, |view| files::open_file(view, id)).map(|file| file.name)
+fn runner_can_only_read_leased_files() {
+    let mut checked = CheckFixture::new(graded());
+    let submitted = checked.class.submit_files("ada", "hw1", &[("main.py", b"print(1)")]).unwrap();
+    let work = submitted.submission.unwrap().files.remove(0).file_id;
+    let reads = |checked: &CheckFixture, who: &str, id: &str| {
+        checked.class.world.query(who, |view| files::open_file(view, id)).map(|file| file.name)
     };
     assert_eq!(reads(&checked, "robin", &work).unwrap_err(), "NOT_FOUND");
     let lease = checked.lease("robin", 1).remove(0);
@@ -485,10 +495,10 @@ fn a_runner_reads_what_its_leases_name_and_does_nothing_else() {
 }
 
 #[test]
-fn work_of_teams_and_late_work_that_is_accepted_have_a_check() {
-    let mut checked = Checked::without_checker();
+fn checks_team_work_and_accepted_late_work() {
+    let mut checked = CheckFixture::without_checker();
     checked.class.team_up();
-    checked.class.hand_in_together("lab");
+    checked.class.submit_as_team("lab");
     let set = |assignment: &str, upload_id: String| {
         Body::SetChecker(v1::SetCheckerRequest {
             course: "cs101".into(),
@@ -528,7 +538,7 @@ fn work_of_teams_and_late_work_that_is_accepted_have_a_check() {
     assert_eq!(checked.lease("robin", 9).len(), 1);
 }
 
-/// An event in a class whose work is checked.
+/// A randomly chosen action in the property test below.
 #[derive(Clone, Copy, Debug)]
 enum Step {
     Submit(u8, u8),
@@ -555,8 +565,8 @@ fn steps() -> impl Strategy<Value = Vec<Step>> {
     proptest::collection::vec(step, 1..40)
 }
 
-/// Every check by its id.
-fn all_checks(checked: &Checked) -> BTreeMap<String, CheckRecord> {
+/// Returns all check records, keyed by check id.
+fn all_checks(checked: &CheckFixture) -> BTreeMap<String, CheckRecord> {
     let rows: Vec<(_, CheckRecord)> =
         checked.class.world.store.records(Table::Checks, &[], None, Order::Ascending, 1_000).unwrap();
     rows.into_iter().map(|(_, check)| (check.check_id.clone(), check)).collect()
@@ -566,10 +576,10 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
     #[test]
-    fn each_submission_has_exactly_one_outcome_for_its_version(steps in steps()) {
+    fn each_submission_gets_exactly_one_outcome(steps in steps()) {
         const STUDENTS: [&str; 2] = ["ada", "bob"];
         const RUNNERS: [&str; 2] = ["robin", "rita"];
-        let mut checked = Checked::new(graded());
+        let mut checked = CheckFixture::new(graded());
         let (mut leases, mut accepted) = (Vec::new(), BTreeMap::new());
         let mut ended: BTreeMap<String, CheckRecord> = BTreeMap::new();
         for step in steps {
@@ -591,9 +601,9 @@ proptest! {
                     let (runner, lease) = &leases[usize::from(at) % leases.len()];
                     checked.fail(runner, lease);
                 }
-                Step::Lose => checked.class.advance(LOST_MS),
+                Step::Lose => checked.class.advance(LEASE_EXPIRY_MS),
                 Step::Set => drop(checked.set(graded()).unwrap()),
-                Step::Stop(stopped) => checked.stop(stopped),
+                Step::Stop(stopped) => checked.set_stopped(stopped),
                 Step::Rerun(action) => drop(checked.rerun(RerunAction::try_from(i32::from(action)).unwrap())),
                 Step::Report(..) | Step::Fail(_) => {}
             }
@@ -606,9 +616,9 @@ proptest! {
                 }
             }
         }
-        // Runners go on until nothing waits.
-        checked.stop(false);
-        checked.class.advance(LOST_MS);
+        // Let a runner drain the queue.
+        checked.set_stopped(false);
+        checked.class.advance(LEASE_EXPIRY_MS);
         while let Some(lease) = checked.lease("robin", 1).pop() {
             checked.report("robin", &lease, report(1));
         }

@@ -7,7 +7,7 @@ use lectern_proto::v1::{
     TestVisibility, TotalSource,
 };
 
-use crate::requests::checks::fixture::{Checked, Done, graded, report_of, test};
+use crate::requests::checks::fixture::{CheckFixture, RequestResult, graded, report_of, test};
 use crate::requests::notifications::list_notifications;
 use crate::requests::rubrics::fixture::criterion;
 use crate::store::StoreExt;
@@ -20,9 +20,14 @@ fn scored(name: &str, score: i64, max_score: i64) -> TestResult {
     TestResult { max_score: max_score * POINT, tags: vec!["unit".into()], ..test(name, score, TestVisibility::Visible) }
 }
 
-impl Checked {
+impl CheckFixture {
     /// Sets new files, with an optional total and an optional maximum of the solution.
-    fn set_total(&mut self, settings: CheckerSettings, total: Option<i64>, solution: Option<i64>) -> Done<v1::Checker> {
+    fn set_total(
+        &mut self,
+        settings: CheckerSettings,
+        total: Option<i64>,
+        solution: Option<i64>,
+    ) -> RequestResult<v1::Checker> {
         let upload_id = self.class.upload("ines", &[("tests.zip", b"tests")]);
         let request = v1::SetCheckerRequest {
             course: "cs101".into(),
@@ -62,7 +67,7 @@ impl Checked {
 
     fn is_notified(&self, who: &str, kind: NotificationKind) -> bool {
         let request = v1::ListNotificationsRequest { unread_only: true, ..Default::default() };
-        let response = self.class.world.ask(who, |view| list_notifications(view, &request)).unwrap();
+        let response = self.class.world.query(who, |view| list_notifications(view, &request)).unwrap();
         response.notifications.iter().any(|notification| notification.kind() == kind)
     }
 }
@@ -75,7 +80,7 @@ fn filling(tests: &[&str]) -> CheckerSettings {
 
 #[test]
 fn missing_tests_earn_nothing() {
-    let mut checked = Checked::new(graded());
+    let mut checked = CheckFixture::new(graded());
     assert_eq!(checked.grade_for(vec![scored("exists", 1, 1)]), Some(1));
     assert!(checked.needs_grading());
     for (who, user) in [("ada", ""), ("tom", "ada")] {
@@ -87,12 +92,12 @@ fn missing_tests_earn_nothing() {
 
 #[test]
 fn score_without_maximum() {
-    assert_eq!(Checked::new(graded()).grade_for(vec![scored("all", 7, 0)]), Some(7));
+    assert_eq!(CheckFixture::new(graded()).grade_for(vec![scored("all", 7, 0)]), Some(7));
 }
 
 #[test]
 fn total_precedence() {
-    let mut checked = Checked::without_checker();
+    let mut checked = CheckFixture::without_checker();
     for (total, solution, expected) in [
         (None, None, (10, TotalSource::Assignment)),
         (None, Some(4), (4, TotalSource::Solution)),
@@ -100,8 +105,8 @@ fn total_precedence() {
         (Some(50), Some(4), (50, TotalSource::Instructor)),
         (None, Some(4), (50, TotalSource::Instructor)),
     ] {
-        let checker = checked.set_total(graded(), total, solution).unwrap();
-        assert_eq!((checker.total / POINT, checker.total_source()), expected);
+        let saved = checked.set_total(graded(), total, solution).unwrap();
+        assert_eq!((saved.total / POINT, saved.total_source()), expected);
     }
     // Released programs send no total.
     assert_eq!(checked.change("ines", graded()).unwrap().total, 50 * POINT);
@@ -113,14 +118,14 @@ fn total_precedence() {
 
 #[test]
 fn total_outlasts_changed_points() {
-    let mut checked = Checked::new(graded());
+    let mut checked = CheckFixture::new(graded());
     checked.class.change_settings("hw1", |settings| settings.points_possible = 20 * POINT);
     assert_eq!(checked.grade_for(vec![scored("all", 5, 10)]), Some(10));
 }
 
 #[test]
 fn best_attempt_uses_total() {
-    let mut checked = Checked::new(CheckerSettings { best_counts: true, ..graded() });
+    let mut checked = CheckFixture::new(CheckerSettings { best_counts: true, ..graded() });
     checked.grade_for(vec![scored("all", 8, 10)]);
     checked.grade_for(vec![scored("exists", 1, 1)]);
     assert_eq!(checked.score(&checked.class.ada), Some((8, 1)));
@@ -129,7 +134,7 @@ fn best_attempt_uses_total() {
 /// Without a total, 50 of 100 would be the highest possible grade of a 10-point assignment.
 #[test]
 fn other_scale_waits_for_total() {
-    let mut checked = Checked::new(graded());
+    let mut checked = CheckFixture::new(graded());
     assert_eq!(checked.grade_for(vec![scored("all", 50, 100)]), None);
     assert!(checked.is_notified("ines", NotificationKind::CheckerTotal));
 
@@ -144,16 +149,16 @@ fn other_scale_waits_for_total() {
 
 #[test]
 fn existing_checker_keeps_largest_maximum() {
-    let mut checked = Checked::without_checker();
-    checked.class.world.at_level(CHECKER_TOTALS - 1);
-    let checker = checked.set_total(graded(), None, Some(7)).unwrap();
-    assert_eq!((checker.total, checker.total_source()), (0, TotalSource::Unspecified));
+    let mut checked = CheckFixture::without_checker();
+    checked.class.world.set_feature_level(CHECKER_TOTALS - 1);
+    let saved = checked.set_total(graded(), None, Some(7)).unwrap();
+    assert_eq!((saved.total, saved.total_source()), (0, TotalSource::Unspecified));
     assert_eq!(checked.grade_for(vec![scored("all", 20, 40)]), Some(5));
     assert_eq!(checked.grade_for(vec![scored("exists", 4, 4)]), Some(10));
 
     // Starting a checker recalculates all its grades.
-    checked.class.world.raise_to(CHECKER_TOTALS);
-    checked.stop(false);
+    checked.class.world.raise_feature_level(CHECKER_TOTALS);
+    checked.set_stopped(false);
     assert_eq!(checked.score(&checked.class.ada), Some((10, 2)));
     assert_eq!(checked.grade_for(vec![scored("exists", 4, 4)]), Some(1));
     assert_eq!(checked.set(graded()).unwrap().total, 40 * POINT);
@@ -162,12 +167,12 @@ fn existing_checker_keeps_largest_maximum() {
 #[test]
 fn total_needs_feature_level() {
     let request = v1::SetCheckerRequest { total: Some(POINT), ..v1::SetCheckerRequest::default() };
-    assert_eq!(levels::needed(&Body::SetChecker(request)), CHECKER_TOTALS);
+    assert_eq!(levels::required_level(&Body::SetChecker(request)), CHECKER_TOTALS);
 }
 
 #[test]
 fn tests_dont_bypass_rubric() {
-    let mut checked = Checked::new(graded());
+    let mut checked = CheckFixture::new(graded());
     checked.set_rubric(&[("tests", 6), ("style", 4)]);
     assert!(checked.checker("ines").checker.unwrap().blocked_by_rubric);
     assert_eq!(checked.grade_for(vec![scored("all", 10, 10)]), None);
@@ -183,7 +188,7 @@ fn missing_tests_dont_fill_criterion() {
         (&["unit"], Some(2), vec![exists.clone()], None),
         (&["unit"], Some(2), vec![exists, square], Some(10)),
     ] {
-        let mut checked = Checked::without_checker();
+        let mut checked = CheckFixture::without_checker();
         checked.set_rubric(&[("tests", 10)]);
         checked.set_total(filling(names), total, None).unwrap();
         assert_eq!(checked.grade_for(tests), expected, "{names:?}, total {total:?}");
@@ -192,7 +197,7 @@ fn missing_tests_dont_fill_criterion() {
 
 #[test]
 fn failed_check_notifies_instructors() {
-    let mut checked = Checked::new(graded());
+    let mut checked = CheckFixture::new(graded());
     checked.submit("ada", "7");
     for _ in 0..3 {
         assert!(!checked.is_notified("ines", NotificationKind::CheckFailed));

@@ -1,4 +1,5 @@
-//! Words of graders: comments that are kept to be used again (saved.rs), and comments on single lines of a work (lines.rs).
+//! Graders' comments: a library of reusable comments (`saved.rs`), and comments on individual lines of a submission
+//! (`lines.rs`).
 
 pub(crate) mod lines;
 pub(crate) mod saved;

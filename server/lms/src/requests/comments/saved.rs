@@ -1,4 +1,4 @@
-//! The comment library of a course: each grader's own comments, and those that all of them share.
+//! A course's library of reusable comments. Each comment is either private to one grader or shared with all graders.
 
 use lectern_proto::internal::v1::SavedCommentRecord;
 use lectern_proto::v1;
@@ -11,9 +11,9 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::{because, names};
 use crate::store::{Order, Store, StoreExt, StoreResult, limits, lookup, tables, validate};
 
-/// Keeps a comment, or changes one.
+/// Adds a comment to the library, or updates an existing one.
 pub(crate) fn save_comment(tx: &mut Tx<'_, '_>, request: &v1::SaveCommentRequest) -> Result<v1::SaveCommentResponse> {
-    let access = open(tx, &request.course)?;
+    let access = staff_access(tx, &request.course)?;
     if request.text.trim().is_empty() {
         return refuse(because::empty_saved_comment());
     }
@@ -28,14 +28,14 @@ pub(crate) fn save_comment(tx: &mut Tx<'_, '_>, request: &v1::SaveCommentRequest
     if comment_id.is_empty() {
         comment_id = tx.ids.next_id();
     } else {
-        let (key, before) = own(tx, &access, &comment_id)?;
+        let (key, before) = find_editable(tx, &access, &comment_id)?;
         record.author_user_id = before.author_user_id;
         usage::free_text(tx, &access.course.course_id, None, before.text.len())?;
         tx.delete(tables::SavedComments, key);
     }
     let prefix = key2(&access.course.course_id, &owner);
-    let kept = tx.store.prefix(tables::SavedComments, &prefix, None, Order::Ascending, limits::SAVED_COMMENTS)?;
-    if kept.len() >= limits::SAVED_COMMENTS {
+    let existing = tx.store.prefix(tables::SavedComments, &prefix, None, Order::Ascending, limits::SAVED_COMMENTS)?;
+    if existing.len() >= limits::SAVED_COMMENTS {
         return refuse(because::too_many_saved_comments(&limits::SAVED_COMMENTS));
     }
     usage::add_text(tx, &access.course.course_id, None, record.text.len())?;
@@ -44,19 +44,19 @@ pub(crate) fn save_comment(tx: &mut Tx<'_, '_>, request: &v1::SaveCommentRequest
     Ok(v1::SaveCommentResponse { comment: Some(comment) })
 }
 
-/// Deletes a comment of the library; where it was used, it stays.
+/// Deletes a comment from the library. Feedback that already uses the comment is not affected.
 pub(crate) fn delete_comment(
     tx: &mut Tx<'_, '_>,
     request: &v1::DeleteCommentRequest,
 ) -> Result<v1::DeleteCommentResponse> {
-    let access = open(tx, &request.course)?;
-    let (key, before) = own(tx, &access, &request.comment_id)?;
+    let access = staff_access(tx, &request.course)?;
+    let (key, before) = find_editable(tx, &access, &request.comment_id)?;
     usage::free_text(tx, &access.course.course_id, None, before.text.len())?;
     tx.delete(tables::SavedComments, key);
     Ok(v1::DeleteCommentResponse {})
 }
 
-/// Returns the caller's comments, and those that are shared.
+/// Lists the caller's private comments, followed by the shared ones.
 pub fn list_comments(view: &View<'_>, request: &v1::ListCommentsRequest) -> Result<v1::ListCommentsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
@@ -73,13 +73,14 @@ pub fn list_comments(view: &View<'_>, request: &v1::ListCommentsRequest) -> Resu
     Ok(v1::ListCommentsResponse { comments })
 }
 
-fn open(tx: &Tx<'_, '_>, course: &str) -> Result<CourseAccess> {
+fn staff_access(tx: &Tx<'_, '_>, course: &str) -> Result<CourseAccess> {
     let access = tx.course(course, Role::Staff)?;
     Ok(access)
 }
 
-/// Returns a comment that the caller may change: their own, or for instructors any that is shared.
-fn own(tx: &Tx<'_, '_>, access: &CourseAccess, comment_id: &str) -> Result<(Vec<u8>, SavedCommentRecord)> {
+/// Looks up a comment that the caller may edit, and returns its key and record. Graders can edit their own comments.
+/// Instructors can also edit any shared comment.
+fn find_editable(tx: &Tx<'_, '_>, access: &CourseAccess, comment_id: &str) -> Result<(Vec<u8>, SavedCommentRecord)> {
     let me = tx.actor.user_id();
     for owner in [me, NO_ID] {
         let key = key3(&access.course.course_id, owner, comment_id);

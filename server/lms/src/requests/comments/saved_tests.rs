@@ -4,39 +4,39 @@ use crate::fixture::Class;
 
 use super::*;
 
-type Done<T> = std::result::Result<T, String>;
+type Outcome<T> = std::result::Result<T, String>;
 
-fn save(class: &mut Class, who: &str, comment_id: &str, text: &str, shared: bool) -> Done<String> {
+fn save(class: &mut Class, who: &str, comment_id: &str, text: &str, shared: bool) -> Outcome<String> {
     let request =
         v1::SaveCommentRequest { course: "cs101".into(), comment_id: comment_id.into(), text: text.into(), shared };
     let answer: v1::SaveCommentResponse = class.world.run(who, Body::SaveComment(request))?;
     Ok(answer.comment.unwrap().comment_id)
 }
 
-fn seen(class: &Class, who: &str) -> Done<Vec<String>> {
+fn visible_comments(class: &Class, who: &str) -> Outcome<Vec<String>> {
     let request = v1::ListCommentsRequest { course: "cs101".into() };
-    let comments = class.world.ask(who, |view| list_comments(view, &request))?.comments;
+    let comments = class.world.query(who, |view| list_comments(view, &request))?.comments;
     Ok(comments.into_iter().map(|comment| comment.text).collect())
 }
 
 #[test]
-fn each_grader_has_comments_of_their_own_and_those_that_are_shared() {
+fn grader_sees_own_and_shared_comments() {
     let mut class = Class::new();
     save(&mut class, "tom", "", "Say why.", false).unwrap();
     let shared = save(&mut class, "tom", "", "See page 12.", true).unwrap();
     save(&mut class, "ines", "", "Well argued.", false).unwrap();
-    assert_eq!(seen(&class, "tom").unwrap(), ["Say why.", "See page 12."]);
-    assert_eq!(seen(&class, "ines").unwrap(), ["Well argued.", "See page 12."]);
-    assert_eq!(seen(&class, "ada").unwrap_err(), "WRONG_ROLE");
-    // A shared comment can be withdrawn by its author, and changed by instructors.
+    assert_eq!(visible_comments(&class, "tom").unwrap(), ["Say why.", "See page 12."]);
+    assert_eq!(visible_comments(&class, "ines").unwrap(), ["Well argued.", "See page 12."]);
+    assert_eq!(visible_comments(&class, "ada").unwrap_err(), "WRONG_ROLE");
+    // Instructors can edit a shared comment, and its author can make it private again.
     save(&mut class, "ines", &shared, "See page 13.", true).unwrap();
     save(&mut class, "tom", &shared, "See page 14.", false).unwrap();
-    assert_eq!(seen(&class, "ines").unwrap(), ["Well argued."]);
-    assert_eq!(seen(&class, "tom").unwrap(), ["Say why.", "See page 14."]);
+    assert_eq!(visible_comments(&class, "ines").unwrap(), ["Well argued."]);
+    assert_eq!(visible_comments(&class, "tom").unwrap(), ["Say why.", "See page 14."]);
 }
 
 #[test]
-fn nobody_changes_what_is_not_theirs() {
+fn ta_cannot_change_instructor_comments() {
     let mut class = Class::new();
     let private = save(&mut class, "ines", "", "Mine.", false).unwrap();
     let shared = save(&mut class, "ines", "", "Ours.", true).unwrap();
@@ -46,5 +46,5 @@ fn nobody_changes_what_is_not_theirs() {
     let delete = v1::DeleteCommentRequest { course: "cs101".into(), comment_id: shared };
     assert_eq!(class.world.run::<()>("tom", Body::DeleteComment(delete.clone())).unwrap_err(), "WRONG_ROLE");
     class.world.run::<()>("ines", Body::DeleteComment(delete)).unwrap();
-    assert_eq!(seen(&class, "tom").unwrap(), Vec::<String>::new());
+    assert_eq!(visible_comments(&class, "tom").unwrap(), Vec::<String>::new());
 }

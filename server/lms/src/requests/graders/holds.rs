@@ -1,5 +1,7 @@
-//! Holds: who is grading what now. A hold blocks nobody. The other graders see it, so that two do not read the same
-//! work. It ends after a time by the cluster's clock, or when its grader moves on.
+//! Grading holds, which record the student whose work each grader is currently grading.
+//!
+//! A hold is advisory and blocks nobody. Other graders can see it, so that they avoid grading the same work. A hold
+//! ends when it expires in cluster time, or when the grader moves on.
 
 use lectern_proto::internal::v1::{AssignmentRecord, GradingHoldRecord};
 use lectern_proto::v1::{self, EventKind};
@@ -14,19 +16,20 @@ use crate::store::{Order, StoreExt, decode, limits, lookup, validate};
 
 /// The lifetime of a hold that is not renewed.
 const HOLD_MS: i64 = 10 * 60 * 1000;
-/// Graders of one assignment that are looked at.
-const GRADERS: usize = limits::MAX_PAGE_ROWS;
+/// The maximum number of holds to read per assignment. Each grader has at most one.
+const MAX_HOLDS: usize = limits::MAX_PAGE_ROWS;
 
-/// The caller grades this work now, and no other of the assignment.
+/// Records that the caller is grading a student's work, replacing the caller's previous hold on the assignment. An
+/// empty `user` releases the hold. Returns the other graders' holds.
 pub(crate) fn hold_grading(tx: &mut Tx<'_, '_>, request: &v1::HoldGradingRequest) -> Result<v1::HoldGradingResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
     let assignment = assignment::open(&*tx.store, &access, &request.assignment)?;
     let key = key2(&assignment.assignment_id, tx.actor.user_id());
-    let had_one = tx.store.contains(tables::GradingHolds, &key)?;
+    let had_hold = tx.store.contains(tables::GradingHolds, &key)?;
     if request.user.is_empty() {
         tx.delete(tables::GradingHolds, key);
     } else {
-        let student = anonymous::student_of(&tx.view(), &access, &assignment, &request.user)?;
+        let student = anonymous::student_by_name(&tx.view(), &access, &assignment, &request.user)?;
         let hold = GradingHoldRecord {
             user_id: student.user_id,
             criterion: validate::optional_line("criterion", &request.criterion)?,
@@ -34,16 +37,16 @@ pub(crate) fn hold_grading(tx: &mut Tx<'_, '_>, request: &v1::HoldGradingRequest
         };
         tx.put(tables::GradingHolds, key, &hold);
     }
-    if had_one || !request.user.is_empty() {
+    if had_hold || !request.user.is_empty() {
         tx.event(EventKind::GradingHold, &assignment.course_id, &assignment.assignment_id, Audience::Staff);
     }
     let me = tx.actor.user_id();
-    let mut holds = in_effect(&tx.view(), &access, &assignment)?;
+    let mut holds = active_holds(&tx.view(), &access, &assignment)?;
     holds.retain(|hold| hold.grader.as_ref().is_some_and(|grader| grader.user_id != me));
     Ok(v1::HoldGradingResponse { holds })
 }
 
-/// Returns who is grading what of an assignment.
+/// Returns the active grading holds on an assignment. Only staff can list them.
 pub fn list_grading_holds(
     view: &View<'_>,
     request: &v1::ListGradingHoldsRequest,
@@ -51,13 +54,13 @@ pub fn list_grading_holds(
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
-    Ok(v1::ListGradingHoldsResponse { holds: in_effect(view, &access, &assignment)?, now_ms: view.now_ms })
+    Ok(v1::ListGradingHoldsResponse { holds: active_holds(view, &access, &assignment)?, now_ms: view.now_ms })
 }
 
-fn in_effect(view: &View<'_>, access: &CourseAccess, assignment: &AssignmentRecord) -> Result<Vec<v1::GradingHold>> {
+fn active_holds(view: &View<'_>, access: &CourseAccess, assignment: &AssignmentRecord) -> Result<Vec<v1::GradingHold>> {
     let prefix = key1(&assignment.assignment_id);
     let mut holds = Vec::new();
-    for (key, bytes) in view.store.prefix(tables::GradingHolds, &prefix, None, Order::Ascending, GRADERS)? {
+    for (key, bytes) in view.store.prefix(tables::GradingHolds, &prefix, None, Order::Ascending, MAX_HOLDS)? {
         let hold: GradingHoldRecord = decode(Table::GradingHolds, &bytes)?;
         if hold.expires_at_ms <= view.now_ms || !access.sees_user(view.store, &hold.user_id)? {
             continue;

@@ -1,16 +1,20 @@
-//! Graders: who grades whose work (shares.rs), what each of them is told of it (news.rs), how far they are (progress.rs), and who is at
-//! what just now (holds.rs).
+//! Coordinates the graders of an assignment:
 //!
-//! None of it is a permission: anyone of the staff may grade anybody, and two who do so are told by the revisions of what they
-//! change.
+//! * `shares` assigns students to graders.
+//! * `notifications` notifies graders of newly assigned students.
+//! * `progress` reports each grader's progress.
+//! * `holds` tracks which submission each grader is working on.
+//!
+//! These features don't restrict permissions: any staff member may grade any student. If two graders change the same
+//! grade, the revision check detects the conflict.
 
 pub(crate) mod holds;
-pub(crate) mod news;
+pub(crate) mod notifications;
 pub(crate) mod progress;
 pub(crate) mod shares;
 
 pub(crate) use holds::hold_grading;
 pub use holds::list_grading_holds;
-pub(crate) use news::given;
+pub(crate) use notifications::assigned_students;
 pub use progress::get_grading_progress;
 pub(crate) use shares::assign_graders;

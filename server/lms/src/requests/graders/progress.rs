@@ -1,4 +1,4 @@
-//! The progress of each grader of an assignment.
+//! Reports each grader's progress on an assignment.
 
 use std::collections::BTreeMap;
 
@@ -15,7 +15,7 @@ use crate::store::keys::{key1, key2};
 use crate::store::refusal::Result;
 use crate::store::{StoreExt, limits, lookup, paging, tables};
 
-/// Returns how far each grader of an assignment is, for the course's staff.
+/// Returns each grader's progress on an assignment. Only staff can read it.
 pub fn get_grading_progress(
     view: &View<'_>,
     request: &v1::GetGradingProgressRequest,
@@ -23,7 +23,7 @@ pub fn get_grading_progress(
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
-    of(view, &access, &assignment)
+    compute(view, &access, &assignment)
 }
 
 /// The finished and remaining work of one grader.
@@ -35,13 +35,13 @@ struct Tally {
     scores: Vec<i64>,
 }
 
-pub(crate) fn of(
+pub(crate) fn compute(
     view: &View<'_>,
     access: &CourseAccess,
     assignment: &AssignmentRecord,
 ) -> Result<v1::GetGradingProgressResponse> {
-    let shares = shares::shares(view.store, assignment)?;
-    let gone = shares::gone(view.store, &access.course.course_id, &shares)?;
+    let shares = shares::load(view.store, assignment)?;
+    let former_graders = shares::former_graders(view.store, &access.course.course_id, &shares)?;
     let mut tallies: BTreeMap<String, Tally> = BTreeMap::new();
     let prefix = key1(&assignment.assignment_id);
     let mut has_grade = std::collections::BTreeSet::new();
@@ -49,7 +49,7 @@ pub(crate) fn of(
         if !access.sees_user(view.store, &grade.user_id)? {
             return Ok(());
         }
-        if !grade::is_by_nobody(&grade) {
+        if !grade::is_machine_graded(&grade) {
             tallies.entry(grade.grader_user_id.clone()).or_default().scores.push(grade::score(&grade));
         }
         has_grade.insert(grade.user_id);
@@ -60,15 +60,16 @@ pub(crate) fn of(
         if !enrollment::is_graded_student(&enrollment) || !access.sees(&enrollment) {
             continue;
         }
-        let Some(grader) = shares.get(&enrollment.user_id).filter(|grader| !gone.contains(*grader)) else {
+        let Some(grader) = shares.get(&enrollment.user_id).filter(|grader| !former_graders.contains(*grader)) else {
             unassigned += 1;
             continue;
         };
-        let waits = view.store.contains(tables::NeedsGrading, &key2(&assignment.assignment_id, &enrollment.user_id))?;
+        let needs_grading =
+            view.store.contains(tables::NeedsGrading, &key2(&assignment.assignment_id, &enrollment.user_id))?;
         let tally = tallies.entry(grader.clone()).or_default();
         tally.students += 1;
-        tally.waiting += u32::from(waits);
-        tally.graded += u32::from(!waits && has_grade.contains(&enrollment.user_id));
+        tally.waiting += u32::from(needs_grading);
+        tally.graded += u32::from(!needs_grading && has_grade.contains(&enrollment.user_id));
     }
     let progress = |(user_id, mut tally): (String, Tally)| {
         let statistics = Statistics::of(&mut tally.scores);

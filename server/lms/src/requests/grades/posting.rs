@@ -1,4 +1,4 @@
-//! Posting grades, so that their students see them, and hiding them again.
+//! Posts grades, which makes them visible to students, and hides them again.
 
 use std::collections::BTreeMap;
 
@@ -15,18 +15,18 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::{because, trail};
 use crate::store::{Order, Store, StoreExt, limits, tables};
 
-/// Grades changed by one posting; a larger course posts the rest by asking again.
+/// The maximum number of grades that one request posts or hides. In a larger course, repeat the request for the rest.
 const MAX_POSTED: usize = 20_000;
 
-/// Posts grades, or hides them. For instructors.
+/// Posts or hides grades. Only instructors can do this.
 pub(crate) fn post_grades(tx: &mut Tx<'_, '_>, request: &v1::PostGradesRequest) -> Result<v1::PostGradesResponse> {
     let access = tx.course(&request.course, Role::Instructor)?;
     let assignment = gradable_assignment(tx.store, &access, &request.assignment)?;
-    if !request.users.is_empty() && anonymous::is_on(&assignment) {
+    if !request.users.is_empty() && anonymous::is_active(&assignment) {
         return refuse(because::anonymous_is_posted_together(&assignment.slug));
     }
     let chosen = if request.users.is_empty() {
-        grades_to_turn(tx.store, &assignment, request.hide)?
+        grades_to_change(tx.store, &assignment, request.hide)?
     } else {
         named_grades(&tx.view(), &access, &assignment, request)?
     };
@@ -44,7 +44,7 @@ pub(crate) fn post_grades(tx: &mut Tx<'_, '_>, request: &v1::PostGradesRequest) 
         tx.event(EventKind::Grade, course_id, &assignment.assignment_id, Audience::User(grade.user_id));
     }
     tx.event(EventKind::Grade, course_id, &assignment.assignment_id, Audience::Staff);
-    if !request.hide && anonymous::is_on(&assignment) {
+    if !request.hide && anonymous::is_active(&assignment) {
         anonymity::show_names(tx, &assignment);
     }
     let before = if request.hide { "posted" } else { "hidden" };
@@ -62,8 +62,8 @@ pub(crate) fn post_grades(tx: &mut Tx<'_, '_>, request: &v1::PostGradesRequest) 
     Ok(v1::PostGradesResponse { changed: u32::try_from(chosen.len()).expect("at most MAX_POSTED") })
 }
 
-/// By user id, the grades of the assignment that posting or hiding everything changes.
-fn grades_to_turn(
+/// Returns the grades that posting (or hiding) the whole assignment would change, by user id.
+fn grades_to_change(
     store: &dyn Store,
     assignment: &AssignmentRecord,
     hide: bool,
@@ -89,7 +89,8 @@ fn grades_to_turn(
     }
 }
 
-/// By user id, the grades of the named students that change; refused when somebody is no student or has no grade.
+/// Returns the named students' grades that the request would change, by user id. Refuses if a named user is not a
+/// student or has no grade.
 fn named_grades(
     view: &View<'_>,
     access: &CourseAccess,
@@ -101,7 +102,7 @@ fn named_grades(
     }
     let mut chosen = BTreeMap::new();
     for name in &request.users {
-        let student = anonymous::student_of(view, access, assignment, name)?;
+        let student = anonymous::student_by_name(view, access, assignment, name)?;
         match grade::grade(view.store, &assignment.assignment_id, &student.user_id)? {
             Some(grade) if grade.posted == request.hide => {
                 chosen.insert(student.user_id, grade);

@@ -1,4 +1,4 @@
-//! The students who opened a material, and the time when each first did.
+//! Tracks which students have opened a material, and when each first opened it.
 
 use lectern_proto::v1::{self, EventKind};
 
@@ -10,7 +10,7 @@ use crate::store::paging::{self, PageRequest};
 use crate::store::refusal::Result;
 use crate::store::{Order, StoreExt, lookup, tables};
 
-/// Notes, once, that a student opened a material. Does nothing for others.
+/// Records the first time that a student opens a material. Does nothing if the caller is not a student.
 pub(crate) fn mark_opened(tx: &mut Tx<'_, '_>, request: &v1::MarkOpenedRequest) -> Result<v1::MarkOpenedResponse> {
     let access = CourseAccess::open(tx.store, &tx.actor, &request.course)?;
     let mut material = open(&tx.view(), &access, &request.material)?;
@@ -26,8 +26,8 @@ pub(crate) fn mark_opened(tx: &mut Tx<'_, '_>, request: &v1::MarkOpenedRequest) 
     Ok(v1::MarkOpenedResponse {})
 }
 
-/// Returns the students who opened a material, as far as the caller sees them, in the order of their accounts. For the
-/// staff.
+/// Returns the students who have opened a material, sorted by user id. Only staff can list them, and only students
+/// visible to the caller are included.
 pub fn list_openings(view: &View<'_>, request: &v1::ListOpeningsRequest) -> Result<v1::ListOpeningsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;

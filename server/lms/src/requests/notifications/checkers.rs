@@ -6,7 +6,7 @@ use crate::access::actor::CourseAccess;
 use crate::access::context::View;
 use crate::records::assignment;
 use crate::records::checks::checker;
-use crate::requests::notifications::{about, word};
+use crate::requests::notifications::{assignment_notification, id_prefix};
 use crate::store::refusal::Result;
 
 /// Returns the course's checkers that failed or exceeded their total. Returns nothing unless the caller is an instructor.
@@ -18,11 +18,11 @@ pub(super) fn problems(view: &View<'_>, access: &CourseAccess) -> Result<Vec<Not
     for assignment in assignment::published_assignments(view.store, &access.course.course_id)? {
         let Some(checker) = checker::of(view.store, &assignment)?.filter(|checker| !checker.removed) else { continue };
         let notification = |kind: NotificationKind, at_ms: i64, count: u32| Notification {
-            id: format!("{}-{}", word(kind), assignment.assignment_id),
+            id: format!("{}-{}", id_prefix(kind), assignment.assignment_id),
             kind: kind.into(),
             at_ms,
             count,
-            ..about(access, &assignment)
+            ..assignment_notification(access, &assignment)
         };
         let failed = checker.counts.unwrap_or_default().failed;
         if let Some(at_ms) = checker.failed_at_ms.filter(|_| failed > 0) {

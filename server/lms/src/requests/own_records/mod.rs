@@ -87,7 +87,7 @@ pub fn list_own_records(view: &View<'_>, request: &v1::ListOwnRecordsRequest) ->
     let user_id = &view.actor.user()?.user_id;
     let mut scope_ids = vec![NO_ID.to_owned()];
     let course_ids = enrollment::courses_of(view.store, user_id, usize::MAX)?;
-    scope_ids.extend(course_ids.into_iter().filter(|id| !view.actor.is_kept_from(id)));
+    scope_ids.extend(course_ids.into_iter().filter(|id| !view.actor.is_course_hidden(id)));
 
     let token = if request.page_token.is_empty() { Some(key1(NO_ID)) } else { from_hex(&request.page_token) };
     let token = token.ok_or_else(because::bad_page_token)?;

@@ -130,7 +130,7 @@ fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[
             let (access, id) = (decode::<AccessRecord>(table, value)?, &key[STUDENT_OF_ACCESS + ID_BYTES..]);
             let record = Record::new("read_by_staff").text("assignment", slug(id)).time("at", access.first_at_ms);
             // The access log hides anonymous assignments from everybody.
-            Some(record).filter(|_| !assignment(id).is_some_and(anonymous::is_on))
+            Some(record).filter(|_| !assignment(id).is_some_and(anonymous::is_active))
         }
         Table::ExtensionRequests => {
             let request: ExtensionRequestRecord = decode(table, value)?;
@@ -144,7 +144,7 @@ fn of_course(view: &View<'_>, scope: &Scope, table: Table, key: &[u8], value: &[
         }
         Table::TeamSets => {
             let set: TeamSetRecord = decode(table, value)?;
-            let team = team::team_in(view.store, &set.set_id, user_id)?;
+            let team = team::team_in_set(view.store, &set.set_id, user_id)?;
             team.map(|team| Record::new("team").text("team_set", set.name).text("name", team.name))
         }
         Table::Threads => {
@@ -207,7 +207,7 @@ fn of_assignment(
     let user_id = view.actor.user_id();
     Ok(match table {
         Table::Submissions => {
-            let it = team::with_words(view.store, decode::<SubmissionRecord>(table, value)?)?;
+            let it = team::with_text(view.store, decode::<SubmissionRecord>(table, value)?)?;
             let record = Record::new("submission")
                 .number("attempt", it.attempt)
                 .time("submitted_at", it.submitted_at_ms)
@@ -280,7 +280,7 @@ fn posted_grade(view: &View<'_>, assignment: &AssignmentRecord, stored: &GradeRe
         let record = Record::new("rubric_score").text("criterion", mark.criterion);
         record.points("points", mark.points).text("comment", mark.comment)
     }));
-    let place = line_comments::place_of(view.store, assignment, &stored.user_id, stored.attempt)?;
+    let place = line_comments::key_prefix(view.store, assignment, &stored.user_id, stored.attempt)?;
     for comment in line_comments::all(view.store, &place)? {
         let record = Record::new("line_comment").text("file", file::file_ref(view.store, &comment.file_id)?.name);
         records.push(record.number("cell", comment.cell).number("line", comment.line).text("text", comment.text));

@@ -1,7 +1,7 @@
-//! Attempts: beginning one, keeping answers, handing it in, and reading them.
+//! Quiz attempts: starting one, saving answers, submitting it, and reading attempts.
 //!
-//! The cluster's time alone counts. An attempt ends when it is handed in, or with the answers that are kept when its time is
-//! over (`closing.rs`); a program that went away changes nothing about either.
+//! Attempts are timed by cluster time only. An attempt ends when the student submits it, or when its time runs out, in
+//! which case the saved answers are submitted (`closing.rs`). This doesn't depend on the client staying connected.
 
 use lectern_proto::internal::v1::{AssignmentRecord, AttemptQuestionRecord, QuizAttemptRecord, QuizRecord};
 use lectern_proto::v1::{self, EventKind, ItemKind, QuizAttemptState};
@@ -11,7 +11,7 @@ use crate::access::context::{Audience, Tx, View};
 use crate::records::dates;
 use crate::records::quizzes::draw::Draw;
 use crate::records::quizzes::{attempt, bank, quiz, results, time};
-use crate::records::submission::whose;
+use crate::records::submission::resolve_user;
 use crate::rules::quizzes::{attempt_record, closing, completion, exams, reserve};
 use crate::store::keys::{key1, key2, key3};
 use crate::store::paging::{self, PageRequest};
@@ -20,7 +20,7 @@ use crate::store::tables::{self, Table};
 use crate::store::words::because;
 use crate::store::{Order, StoreExt, limits};
 
-/// Begins an attempt, or names the one that is under way.
+/// Starts a new attempt, or resumes the attempt in progress.
 pub(crate) fn start_quiz_attempt(
     tx: &mut Tx<'_, '_>,
     request: &v1::StartQuizAttemptRequest,
@@ -39,7 +39,7 @@ pub(crate) fn start_quiz_attempt(
         completion::complete(tx, &access.course, &assignment, open, ends_at_ms)?;
     }
     let dates = dates::effective(&*tx.store, &access.course, &assignment, &user_id)?;
-    require_window(&assignment, &dates, tx.now_ms())?;
+    require_quiz_open(&assignment, &dates, tx.now_ms())?;
     require_attempts_left(&assignment, &dates, used)?;
     let slug = &assignment.slug;
     let Some(quiz) = quiz::read(&*tx.store, &assignment)? else {
@@ -49,8 +49,8 @@ pub(crate) fn start_quiz_attempt(
     if quiz_settings.access_code != request.access_code.trim() {
         return refuse(because::wrong_access_code(&slug));
     }
-    let questions = draw(tx, &assignment, &quiz, &user_id, used + 1)?;
-    reserve::ask(tx, quiz, &questions)?;
+    let questions = draw_questions(tx, &assignment, &quiz, &user_id, used + 1)?;
+    reserve::reserve_questions(tx, quiz, &questions)?;
     let attempt = QuizAttemptRecord {
         course_id: assignment.course_id.clone(),
         assignment_id: assignment.assignment_id.clone(),
@@ -65,24 +65,24 @@ pub(crate) fn start_quiz_attempt(
         ..QuizAttemptRecord::default()
     };
     attempt_record::put(tx, &attempt);
-    tx.put_raw(tables::OpenQuizAttempts, attempt::owner_key(&attempt), attempt.attempt.to_be_bytes().to_vec());
+    tx.put_raw(tables::OpenQuizAttempts, attempt::open_attempt_key(&attempt), attempt.attempt.to_be_bytes().to_vec());
     exams::begin(tx, &attempt);
-    let ends_at_ms = closing::watch(tx, &access.course, &assignment, &attempt)?;
-    attempt_record::tell(tx, &attempt);
+    let ends_at_ms = closing::schedule_close(tx, &access.course, &assignment, &attempt)?;
+    attempt_record::notify(tx, &attempt);
     Ok(v1::StartQuizAttemptResponse { attempt: attempt.attempt, resumed: false, ends_at_ms, now_ms: tx.now_ms() })
 }
 
-/// Keeps an answer.
+/// Saves the answer to one question of an attempt in progress.
 pub(crate) fn save_answer(tx: &mut Tx<'_, '_>, request: &v1::SaveAnswerRequest) -> Result<v1::SaveAnswerResponse> {
     let access = open_as_student(tx, &request.course)?;
     let assignment = quiz::open(&*tx.store, &access, &request.assignment)?;
     let mut attempt = own_attempt(tx, &assignment, request.attempt)?;
     let ends_at_ms = time::ends_at(&*tx.store, &access.course, &assignment, &attempt)?;
     if !attempt::is_in_progress(&attempt) || time::is_over(ends_at_ms, tx.now_ms()) {
-        return Err(over(&assignment, &attempt, ends_at_ms).into());
+        return Err(attempt_ended_refusal(&assignment, &attempt, ends_at_ms).into());
     }
     let now_ms = tx.now_ms();
-    let Some(question) = (request.number as usize).checked_sub(1).and_then(|place| attempt.questions.get_mut(place))
+    let Some(question) = (request.number as usize).checked_sub(1).and_then(|index| attempt.questions.get_mut(index))
     else {
         return Err(because::no_question_in_attempt(&attempt.attempt, &request.number).into());
     };
@@ -99,7 +99,7 @@ pub(crate) fn save_answer(tx: &mut Tx<'_, '_>, request: &v1::SaveAnswerRequest) 
     Ok(v1::SaveAnswerResponse { revision, saved_at_ms: now_ms, ends_at_ms })
 }
 
-/// Hands an attempt in. Done again, it comes to the same.
+/// Submits an attempt. Submitting it again returns the same result.
 pub(crate) fn finish_quiz_attempt(
     tx: &mut Tx<'_, '_>,
     request: &v1::FinishQuizAttemptRequest,
@@ -115,11 +115,11 @@ pub(crate) fn finish_quiz_attempt(
     Ok(v1::FinishQuizAttemptResponse { attempt: Some(shown) })
 }
 
-/// Returns one attempt with its questions, as far as the caller may see them.
+/// Returns an attempt with its questions, omitting anything that the caller may not see.
 pub fn get_quiz_attempt(view: &View<'_>, request: &v1::GetQuizAttemptRequest) -> Result<v1::GetQuizAttemptResponse> {
     let access = CourseAccess::open_own(view.store, view.actor, &request.course)?;
     let assignment = quiz::open(view.store, &access, &request.assignment)?;
-    let user_id = whose(view, &access, &request.user)?;
+    let user_id = resolve_user(view, &access, &request.user)?;
     let found = match request.attempt {
         0 => attempt::latest(view.store, &assignment.assignment_id, &user_id)?,
         attempt => view.store.record(tables::QuizAttempts, &key3(&assignment.assignment_id, &user_id, attempt))?,
@@ -127,11 +127,12 @@ pub fn get_quiz_attempt(view: &View<'_>, request: &v1::GetQuizAttemptRequest) ->
     let Some(attempt) = found else {
         return Err(because::no_quiz_attempt(&assignment.slug).into());
     };
-    let attempt = Some(results::whole(view, &access, &assignment, &attempt)?);
+    let attempt = Some(results::with_questions(view, &access, &assignment, &attempt)?);
     Ok(v1::GetQuizAttemptResponse { attempt, now_ms: view.now_ms })
 }
 
-/// Returns the attempts of everyone whom they see, for staff, or the caller's own, by student, without questions.
+/// Lists attempts by student, without their questions. Staff get the attempts of the students they oversee, and
+/// students get their own.
 pub fn list_quiz_attempts(
     view: &View<'_>,
     request: &v1::ListQuizAttemptsRequest,
@@ -166,16 +167,20 @@ fn own_attempt(tx: &Tx<'_, '_>, assignment: &AssignmentRecord, attempt: u32) -> 
         .ok_or_else(|| because::no_attempt_to_answer(&attempt, &assignment.slug).into())
 }
 
-fn over(assignment: &AssignmentRecord, attempt: &QuizAttemptRecord, ends_at_ms: Option<i64>) -> Refusal {
+fn attempt_ended_refusal(
+    assignment: &AssignmentRecord,
+    attempt: &QuizAttemptRecord,
+    ends_at_ms: Option<i64>,
+) -> Refusal {
     let (slug, number) = (&assignment.slug, attempt.attempt);
     let ended = attempt.completed_at_ms.or(ends_at_ms).unwrap_or(attempt.started_at_ms);
     let at = dates::rfc3339(ended);
     let timed_out = attempt::is_in_progress(attempt) || attempt.timed_out;
-    let over = if timed_out { because::attempt_timed_out } else { because::attempt_submitted };
-    over(&number, &slug, &at).with("ended_at_ms", ended)
+    let make_refusal = if timed_out { because::attempt_timed_out } else { because::attempt_submitted };
+    make_refusal(&number, &slug, &at).with("ended_at_ms", ended)
 }
 
-fn require_window(assignment: &AssignmentRecord, dates: &dates::EffectiveDates, now_ms: i64) -> Result<()> {
+fn require_quiz_open(assignment: &AssignmentRecord, dates: &dates::EffectiveDates, now_ms: i64) -> Result<()> {
     let slug = &assignment.slug;
     if !dates.is_unlocked(now_ms) {
         let unlock = dates.unlock_at_ms.unwrap_or_default();
@@ -200,8 +205,8 @@ fn require_attempts_left(assignment: &AssignmentRecord, dates: &dates::Effective
     Err(refusal.with("used", used).with("allowed", allowed).into())
 }
 
-/// Returns the questions of an attempt that this entry begins.
-fn draw(
+/// Selects the questions for a new attempt, and shuffles questions and options if required.
+fn draw_questions(
     tx: &Tx<'_, '_>,
     assignment: &AssignmentRecord,
     quiz: &QuizRecord,
@@ -212,12 +217,12 @@ fn draw(
     let mut draw = Draw::new(&*tx.store, &tx.context, &assignment.assignment_id, user_id, attempt)?;
     let singles: Vec<u32> = quiz_settings.entries.iter().map(|entry| entry.item).filter(|item| *item > 0).collect();
     let (mut asked, mut questions) = (singles, Vec::new());
-    let mut pooled = quiz::Bank::new(&*tx.store, &quiz.course_id);
+    let mut question_bank = quiz::Bank::new(&*tx.store, &quiz.course_id);
     for entry in &quiz_settings.entries {
         let items = match &entry.pool {
             None => bank::read(&*tx.store, &quiz.course_id, entry.item)?.into_iter().collect(),
             Some(pool) => {
-                let mut items = pooled.in_pool(pool)?;
+                let mut items = question_bank.in_pool(pool)?;
                 items.retain(|item| !asked.contains(&item.number));
                 let drawn = draw.choose(items, pool.draw as usize);
                 if drawn.len() < pool.draw as usize {

@@ -8,7 +8,7 @@ use lectern_proto::{
 };
 use prost::Message;
 
-use crate::requests::quizzes::fixture::{Done, Exam, LIMIT_MS, add, chosen, item, settings, single, typed};
+use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, TestResult, add_items, chosen, item, settings, single, typed};
 use crate::store::memory::MemoryStore;
 use crate::store::overlay::Overlay;
 use crate::store::{Rows, Store, StoreResult};
@@ -17,15 +17,15 @@ use crate::testing::token;
 use super::*;
 
 #[test]
-fn an_attempt_goes_on_where_it_was_left_and_every_answer_has_its_revision() {
+fn resumed_attempt_keeps_answers_and_revisions() {
     let mut exam = Exam::new();
     let begun = exam.start("ada").unwrap();
     assert_eq!((begun.attempt, begun.resumed, begun.ends_at_ms), (1, false, Some(begun.now_ms + LIMIT_MS)));
     assert_eq!(exam.save("ada", (1, 1), chosen(&[2]), 0).unwrap().revision, 1);
-    exam.pass(60_000);
+    exam.advance_time(60_000);
     let again = exam.start("ada").unwrap();
     assert_eq!((again.attempt, again.resumed, again.ends_at_ms), (1, true, begun.ends_at_ms));
-    // The other window knows nothing of the first answer.
+    // A second client that hasn't seen the first answer sends a stale revision.
     assert_eq!(exam.save("ada", (1, 1), chosen(&[3]), 0), Err("STALE_REVISION".into()));
     assert_eq!(exam.save("ada", (1, 3), typed("3.14"), 0).unwrap().revision, 1, "another question is another matter");
     assert_eq!(exam.save("ada", (1, 1), chosen(&[3]), 1).unwrap().revision, 2);
@@ -35,7 +35,7 @@ fn an_attempt_goes_on_where_it_was_left_and_every_answer_has_its_revision() {
 }
 
 #[test]
-fn an_answer_must_fit_its_question() {
+fn rejects_invalid_answers() {
     let mut exam = Exam::new();
     exam.start("ada").unwrap();
     for (number, answer) in [
@@ -60,30 +60,30 @@ fn an_answer_must_fit_its_question() {
 }
 
 #[test]
-fn attempts_run_out_and_an_override_gives_another() {
+fn override_raises_attempt_limit() {
     let mut exam = Exam::new();
     for attempt in 1..=2 {
         assert_eq!(exam.take("ada", &[]).attempt, attempt);
     }
     assert_eq!(exam.start("ada"), Err("NO_ATTEMPTS_LEFT".into()));
-    exam.overriding("ada", v1::OverrideSettings { extra_attempts: 1, ..Default::default() });
+    exam.set_override("ada", v1::OverrideSettings { extra_attempts: 1, ..Default::default() });
     assert_eq!(exam.start("ada").unwrap().attempt, 3);
 }
 
 #[test]
-fn nobody_begins_before_the_quiz_opens_or_after_it_closes() {
+fn attempt_starts_only_while_quiz_is_open() {
     let mut exam = Exam::new();
     let opens = exam.class.world.now_ms + 1_000;
-    exam.change(|it| it.unlock_at_ms = Some(opens));
+    exam.change_assignment(|it| it.unlock_at_ms = Some(opens));
     assert_eq!(exam.start("ada"), Err("NOT_UNLOCKED".into()));
-    exam.pass(2 * LIMIT_MS + 1);
+    exam.advance_time(2 * LIMIT_MS + 1);
     assert_eq!(exam.start("ada"), Err("PAST_LOCK_DATE".into()));
     assert_eq!(exam.start("ines"), Err("WRONG_ROLE".into()));
     assert_eq!(exam.start("eve"), Err("NOT_FOUND".into()));
 }
 
 #[test]
-fn an_attempt_keeps_the_version_it_was_begun_with() {
+fn attempt_keeps_original_question_version() {
     let mut exam = Exam::new();
     exam.start("ada").unwrap();
     let content = Some(ItemContent { prompt: "Another?".into(), ..item(v1::ItemKind::Choice) });
@@ -95,14 +95,14 @@ fn an_attempt_keeps_the_version_it_was_begun_with() {
 }
 
 #[test]
-fn a_pool_gives_different_questions_and_never_one_twice() {
+fn pool_draws_random_questions_without_duplicates() {
     let mut exam = Exam::new();
     let many = (0..20).map(|at| ItemContent { prompt: format!("Of the pool: {at}"), ..item(v1::ItemKind::Choice) });
-    add(&mut exam.class, many.collect()).unwrap();
+    add_items(&mut exam.class, many.collect()).unwrap();
     let pool = ItemPool { draw: 6, topic: "loops".into(), difficulty: 2, items: Vec::new() };
     let entries = vec![single(1), QuizEntry { pool: Some(pool), points: POINT, ..QuizEntry::default() }];
     exam.set(QuizSettings { shuffle_options: true, shuffle_questions: true, ..settings(entries) }).unwrap();
-    let mut seen = BTreeSet::new();
+    let mut draws = BTreeSet::new();
     for who in ["ada", "bob"] {
         exam.start(who).unwrap();
         let user_id = if who == "ada" { exam.class.ada.clone() } else { exam.class.bob.clone() };
@@ -110,18 +110,18 @@ fn a_pool_gives_different_questions_and_never_one_twice() {
         let items: BTreeSet<u32> = stored.questions.iter().map(|question| question.item).collect();
         assert_eq!((items.len(), items.contains(&1)), (7, true));
         assert_eq!(stored.points_possible, 8 * POINT);
-        seen.insert(stored.questions.iter().map(|question| question.item).collect::<Vec<_>>());
+        draws.insert(stored.questions.iter().map(|question| question.item).collect::<Vec<_>>());
     }
-    assert_eq!(seen.len(), 2, "ada and bob are asked other things");
+    assert_eq!(draws.len(), 2, "ada and bob are asked other things");
 }
 
-/// Counts the items that are read in rows.
-struct Counting<'a> {
+/// A store wrapper that counts the question rows returned by range scans.
+struct CountingStore<'a> {
     store: &'a MemoryStore,
-    items: Cell<usize>,
+    items_read: Cell<usize>,
 }
 
-impl Store for Counting<'_> {
+impl Store for CountingStore<'_> {
     fn get(&self, table: Table, key: &[u8]) -> StoreResult<Option<Vec<u8>>> {
         self.store.get(table, key)
     }
@@ -129,14 +129,14 @@ impl Store for Counting<'_> {
     fn range(&self, table: Table, from: &[u8], to: Option<&[u8]>, order: Order, limit: usize) -> StoreResult<Rows> {
         let rows = self.store.range(table, from, to, order, limit)?;
         if table == Table::Items {
-            self.items.set(self.items.get() + rows.len());
+            self.items_read.set(self.items_read.get() + rows.len());
         }
         Ok(rows)
     }
 }
 
 #[test]
-fn an_attempt_reads_the_bank_once_however_many_pools_draw_from_it() {
+fn multiple_pools_scan_question_bank_once() {
     let mut exam = Exam::new();
     let pool = ItemPool { draw: 1, topic: "loops".into(), ..ItemPool::default() };
     let entry = QuizEntry { pool: Some(pool), points: POINT, ..QuizEntry::default() };
@@ -151,24 +151,25 @@ fn an_attempt_reads_the_bank_once_however_many_pools_draw_from_it() {
         body: Some(Body::StartQuizAttempt(request)),
         ..Command::default()
     };
-    let store = Counting { store: &world.store, items: Cell::new(0) };
+    let store = CountingStore { store: &world.store, items_read: Cell::new(0) };
     let begun = crate::apply(world.index + 1, 1, &command.encode_to_vec(), &mut Overlay::new(&store)).unwrap();
     assert!(matches!(begun.outcome.result, Some(outcome::Result::Response(_))), "{:?}", begun.outcome);
-    assert_eq!(store.items.get(), 5);
+    assert_eq!(store.items_read.get(), 5);
 }
 
 #[test]
-fn options_of_an_ordering_do_not_come_in_their_order_by_rule_and_scores_go_by_what_they_are() {
+fn shuffled_options_are_scored_correctly() {
     let mut exam = Exam::new();
     exam.set(QuizSettings { shuffle_options: true, ..settings(vec![single(1), single(5)]) }).unwrap();
     exam.start("ada").unwrap();
     let ada = exam.class.ada.clone();
     let stored = exam.stored(&ada, 1);
-    let shown_at = |question: usize, place: u32| {
-        u32::try_from(stored.questions[question].order.iter().position(|it| *it == place).unwrap()).unwrap() + 1
+    let shown_at = |question: usize, original_position: u32| {
+        u32::try_from(stored.questions[question].order.iter().position(|it| *it == original_position).unwrap()).unwrap()
+            + 1
     };
     exam.save("ada", (1, 1), chosen(&[shown_at(0, 2)]), 0).unwrap();
-    let order: Vec<u32> = (1..=4).map(|place| shown_at(1, place)).collect();
+    let order: Vec<u32> = (1..=4).map(|original_position| shown_at(1, original_position)).collect();
     exam.save("ada", (1, 2), chosen(&order), 0).unwrap();
     let done = exam.finish("ada", 1).unwrap();
     assert_eq!(done.score, Some(4 * POINT));
@@ -177,7 +178,7 @@ fn options_of_an_ordering_do_not_come_in_their_order_by_rule_and_scores_go_by_wh
 }
 
 #[test]
-fn an_attempt_needs_the_access_code_and_goes_on_without() {
+fn only_new_attempt_requires_access_code() {
     let mut exam = Exam::new();
     exam.set(QuizSettings { access_code: "swordfish".into(), ..settings(vec![single(1)]) }).unwrap();
     assert_eq!(exam.start("ada"), Err("WRONG_ACCESS_CODE".into()));
@@ -187,7 +188,7 @@ fn an_attempt_needs_the_access_code_and_goes_on_without() {
 }
 
 #[test]
-fn a_quiz_is_taken_and_not_handed_in() {
+fn quiz_rejects_submit_and_choose_attempt() {
     let mut exam = Exam::new();
     let submit = v1::SubmitRequest {
         course: "cs101".into(),
@@ -195,11 +196,11 @@ fn a_quiz_is_taken_and_not_handed_in() {
         text: "my work".into(),
         ..v1::SubmitRequest::default()
     };
-    let refused: Done<v1::SubmitResponse> = exam.class.world.run("ada", Body::Submit(submit));
+    let refused: TestResult<v1::SubmitResponse> = exam.class.world.run("ada", Body::Submit(submit));
     assert_eq!(refused, Err("WRONG_TYPE".into()));
     exam.take("ada", &[]);
     let choose =
         v1::ChooseAttemptRequest { course: "cs101".into(), assignment: "q1".into(), attempt: 1, ..Default::default() };
-    let refused: Done<v1::ChooseAttemptResponse> = exam.class.world.run("ada", Body::ChooseAttempt(choose));
+    let refused: TestResult<v1::ChooseAttemptResponse> = exam.class.world.run("ada", Body::ChooseAttempt(choose));
     assert_eq!(refused, Err("WRONG_TYPE".into()));
 }

@@ -1,5 +1,5 @@
-//! The bank: the items of a course, numbered from 1, each with all its versions. For staff alone: nothing here leaves for
-//! anyone else.
+//! A course's question bank. Questions are numbered from 1, and all their versions are kept. Every request here is for
+//! staff only.
 
 use lectern_proto::internal::v1::{CourseRecord, ItemRecord, ItemVersionRecord};
 use lectern_proto::v1::{self, EventKind, ItemContent, ItemKind};
@@ -17,10 +17,10 @@ use crate::store::tables::{self, Table};
 use crate::store::words::{because, trail};
 use crate::store::{Order, Store, StoreExt, StoreResult, limits};
 
-/// Adds items, all or none.
+/// Adds questions to the question bank. If any question is invalid, none is added.
 pub(crate) fn create_items(tx: &mut Tx<'_, '_>, request: &v1::CreateItemsRequest) -> Result<v1::CreateItemsResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
-    let contents = checked(&access.course, &request.items)?;
+    let contents = validate_items(&access.course, &request.items)?;
     let first_number = access.course.last_item_number + 1;
     let bytes = contents.iter().map(Message::encoded_len).sum();
     usage::charge_text(tx, &access.course, None, bytes)?;
@@ -33,7 +33,7 @@ pub(crate) fn create_items(tx: &mut Tx<'_, '_>, request: &v1::CreateItemsRequest
             course_id: access.course.course_id.clone(),
             number,
             created_at_ms: tx.now_ms(),
-            // Out of the archive comes what somebody has approved.
+            // A draft stays archived until a staff member approves it.
             archived: request.drafted,
             drafted: request.drafted,
             ..ItemRecord::default()
@@ -46,14 +46,14 @@ pub(crate) fn create_items(tx: &mut Tx<'_, '_>, request: &v1::CreateItemsRequest
     Ok(v1::CreateItemsResponse { first_number, count: number + 1 - first_number })
 }
 
-/// Returns the items as `create_items` would keep them.
+/// Validates questions without storing them, and returns them as `create_items` would store them.
 pub fn check_items(view: &View<'_>, request: &v1::CheckItemsRequest) -> Result<v1::CheckItemsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
-    Ok(v1::CheckItemsResponse { items: checked(&access.course, &request.items)? })
+    Ok(v1::CheckItemsResponse { items: validate_items(&access.course, &request.items)? })
 }
 
-/// Makes another version of an item.
+/// Saves a new version of a question.
 pub(crate) fn update_item(tx: &mut Tx<'_, '_>, request: &v1::UpdateItemRequest) -> Result<v1::UpdateItemResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
     let item = bank::open(&*tx.store, &access, request.number)?;
@@ -78,7 +78,8 @@ pub(crate) fn update_item(tx: &mut Tx<'_, '_>, request: &v1::UpdateItemRequest) 
     Ok(v1::UpdateItemResponse { version: put_version(tx, item, content) })
 }
 
-/// Puts an item into the archive, or takes it out. A model's draft is declined or approved by it.
+/// Archives or restores a question. For a draft written by a language model, archiving declines it and restoring
+/// approves it.
 pub(crate) fn archive_item(tx: &mut Tx<'_, '_>, request: &v1::ArchiveItemRequest) -> Result<v1::ArchiveItemResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
     let mut item = bank::open(&*tx.store, &access, request.number)?;
@@ -103,7 +104,7 @@ pub(crate) fn archive_item(tx: &mut Tx<'_, '_>, request: &v1::ArchiveItemRequest
     Ok(v1::ArchiveItemResponse {})
 }
 
-/// Returns one version of an item, or the latest.
+/// Returns the requested version of a question, or the latest if the version is 0.
 pub fn get_item(view: &View<'_>, request: &v1::GetItemRequest) -> Result<v1::GetItemResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
@@ -115,7 +116,7 @@ pub fn get_item(view: &View<'_>, request: &v1::GetItemRequest) -> Result<v1::Get
     Ok(v1::GetItemResponse { item: Some(to_proto(view.store, &item, version)?) })
 }
 
-/// Returns the bank by number.
+/// Lists the questions that match the request's filters, ordered by number.
 pub fn list_items(view: &View<'_>, request: &v1::ListItemsRequest) -> Result<v1::ListItemsResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
@@ -127,7 +128,7 @@ pub fn list_items(view: &View<'_>, request: &v1::ListItemsRequest) -> Result<v1:
         let is_wanted = item.drafted == request.drafted
             && (request.drafted || item.archived == request.archived)
             && (item.practice || !request.practice)
-            && bank::is_of(&item, &topic, request.difficulty)
+            && bank::matches_filter(&item, &topic, request.difficulty)
             && (request.kind() == ItemKind::Unspecified || request.kind == item.kind);
         if !is_wanted {
             return Ok(None);
@@ -139,22 +140,22 @@ pub fn list_items(view: &View<'_>, request: &v1::ListItemsRequest) -> Result<v1:
     Ok(v1::ListItemsResponse { items, next_page_token })
 }
 
-/// Returns all contents in their stored form, or every one that makes no sense.
-fn checked(course: &CourseRecord, items: &[ItemContent]) -> Result<Vec<ItemContent>> {
+/// Validates and normalizes new questions. On failure, the refusal lists every invalid question.
+fn validate_items(course: &CourseRecord, items: &[ItemContent]) -> Result<Vec<ItemContent>> {
     if items.is_empty() {
         return refuse(because::no_questions_given());
     }
-    let (held, limit) = (course.last_item_number as usize, limits::ITEMS_PER_COURSE);
-    if held + items.len() > limit {
-        return refuse(because::question_bank_full(&course.slug, &held, &limit));
+    let (existing, limit) = (course.last_item_number as usize, limits::ITEMS_PER_COURSE);
+    if existing + items.len() > limit {
+        return refuse(because::question_bank_full(&course.slug, &existing, &limit));
     }
     let (mut contents, mut problems) = (Vec::new(), Vec::new());
-    for (content, place) in items.iter().zip(1..) {
+    for (content, position) in items.iter().zip(1..) {
         match content::check(content) {
             Ok(content) => contents.push(content),
             Err(Failure::Refused(refusal)) => {
                 let subject: String = content.prompt.chars().take(60).collect();
-                problems.push(bad_row(place, subject, refusal.words));
+                problems.push(bad_row(position, subject, refusal.words));
             }
             Err(error @ Failure::Store(_)) => return Err(error),
         }
@@ -175,8 +176,8 @@ fn put_version(tx: &mut Tx<'_, '_>, mut item: ItemRecord, content: ItemContent) 
     item.topics.clone_from(&content.topics);
     item.difficulty = content.difficulty;
     tx.put(tables::Items, key2(&item.course_id, item.number), &item);
-    let made = ItemVersionRecord { content: Some(content), made_at_ms: tx.now_ms() };
-    tx.put(tables::ItemVersions, key2(&item.item_id, item.version), &made);
+    let record = ItemVersionRecord { content: Some(content), made_at_ms: tx.now_ms() };
+    tx.put(tables::ItemVersions, key2(&item.item_id, item.version), &record);
     item.version
 }
 

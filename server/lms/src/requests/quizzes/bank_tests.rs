@@ -2,30 +2,30 @@ use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::ItemOption;
 
 use crate::fixture::Class;
-use crate::requests::quizzes::fixture::{KINDS, add, item};
+use crate::requests::quizzes::fixture::{KINDS, add_items, item};
 
 use super::*;
 
 fn class() -> Class {
     let mut class = Class::new();
-    let made = add(&mut class, KINDS.map(item).to_vec()).unwrap();
+    let made = add_items(&mut class, KINDS.map(item).to_vec()).unwrap();
     assert_eq!((made.first_number, made.count), (1, 5));
     class
 }
 
 fn list(class: &Class, request: v1::ListItemsRequest) -> Vec<u32> {
     let request = v1::ListItemsRequest { course: "cs101".into(), ..request };
-    let items = class.world.ask("tom", |view| list_items(view, &request)).unwrap().items;
+    let items = class.world.query("tom", |view| list_items(view, &request)).unwrap().items;
     items.into_iter().map(|item| item.number).collect()
 }
 
 fn get(class: &Class, number: u32, version: u32) -> std::result::Result<v1::Item, String> {
     let request = v1::GetItemRequest { course: "cs101".into(), number, version };
-    class.world.ask("tom", |view| get_item(view, &request)).map(|got| got.item.unwrap())
+    class.world.query("tom", |view| get_item(view, &request)).map(|got| got.item.unwrap())
 }
 
 #[test]
-fn items_are_numbered_listed_and_filtered() {
+fn lists_and_filters_questions() {
     let mut class = class();
     let hard = ItemContent {
         topics: vec!["Recursion ".into()],
@@ -33,7 +33,7 @@ fn items_are_numbered_listed_and_filtered() {
         prompt: "Why Towers?".into(),
         ..item(ItemKind::Choice)
     };
-    assert_eq!(add(&mut class, vec![hard]).unwrap().first_number, 6);
+    assert_eq!(add_items(&mut class, vec![hard]).unwrap().first_number, 6);
     assert_eq!(list(&class, v1::ListItemsRequest::default()), [1, 2, 3, 4, 5, 6]);
     assert_eq!(list(&class, v1::ListItemsRequest { topic: "RECURSION".into(), ..Default::default() }), [6]);
     assert_eq!(list(&class, v1::ListItemsRequest { difficulty: 2, ..Default::default() }), [1, 2, 3, 4, 5]);
@@ -43,7 +43,7 @@ fn items_are_numbered_listed_and_filtered() {
 }
 
 #[test]
-fn a_change_makes_a_version_and_the_older_ones_stay() {
+fn update_keeps_older_versions() {
     let mut class = class();
     let change = |prompt: &str, version: u32| {
         let content = Some(ItemContent { prompt: prompt.into(), ..item(ItemKind::Choice) });
@@ -59,59 +59,70 @@ fn a_change_makes_a_version_and_the_older_ones_stay() {
 }
 
 #[test]
-fn what_is_archived_is_listed_apart_and_comes_back() {
+fn archives_and_restores_question() {
     let mut class = class();
-    for (archived, left, put_away) in [(true, vec![1, 3, 4, 5], vec![2]), (false, vec![1, 2, 3, 4, 5], vec![])] {
+    for (archived, expected_active, expected_archived) in
+        [(true, vec![1, 3, 4, 5], vec![2]), (false, vec![1, 2, 3, 4, 5], vec![])]
+    {
         let request = v1::ArchiveItemRequest { course: "cs101".into(), number: 2, archived };
         class.world.run::<v1::ArchiveItemResponse>("tom", Body::ArchiveItem(request)).unwrap();
-        assert_eq!(list(&class, v1::ListItemsRequest::default()), left);
-        assert_eq!(list(&class, v1::ListItemsRequest { archived: true, ..Default::default() }), put_away);
+        assert_eq!(list(&class, v1::ListItemsRequest::default()), expected_active);
+        assert_eq!(list(&class, v1::ListItemsRequest { archived: true, ..Default::default() }), expected_archived);
     }
 }
 
+/// If any question is invalid, the valid ones are not added either.
 #[test]
-fn every_item_that_makes_no_sense_is_named_and_none_is_added() {
+fn create_reports_all_invalid_questions() {
     let mut class = class();
-    let none_right = ItemContent {
+    let no_correct_option = ItemContent {
         options: vec![
             ItemOption { text: "a".into(), ..Default::default() },
             ItemOption { text: "b".into(), ..Default::default() },
         ],
         ..item(ItemKind::Choice)
     };
-    let twice = ItemContent {
+    let duplicate_option = ItemContent {
         options: vec![ItemOption { text: "a".into(), right: true, ..Default::default() }; 2],
         ..item(ItemKind::Choice)
     };
-    let numbers_elsewhere = ItemContent { numbers: item(ItemKind::Numeric).numbers, ..item(ItemKind::ShortText) };
+    let text_with_numbers = ItemContent { numbers: item(ItemKind::Numeric).numbers, ..item(ItemKind::ShortText) };
     let too_hard = ItemContent { difficulty: 6, ..item(ItemKind::Choice) };
-    let stars_elsewhere = ItemContent { wildcards: true, ..item(ItemKind::Numeric) };
+    let numeric_with_wildcards = ItemContent { wildcards: true, ..item(ItemKind::Numeric) };
     let empty = ItemContent { prompt: "  ".into(), ..item(ItemKind::Choice) };
-    let bad = vec![none_right, item(ItemKind::Choice), twice, numbers_elsewhere, too_hard, empty, stars_elsewhere];
+    let bad = vec![
+        no_correct_option,
+        item(ItemKind::Choice),
+        duplicate_option,
+        text_with_numbers,
+        too_hard,
+        empty,
+        numeric_with_wildcards,
+    ];
     let request = v1::CreateItemsRequest { course: "cs101".into(), items: bad, drafted: false };
-    let refusal = class.world.refused("tom", Body::CreateItems(request));
+    let refusal = class.world.expect_refusal("tom", Body::CreateItems(request));
     let lines: Vec<u64> = refusal.rows.iter().map(|row| row.line).collect();
     assert_eq!((refusal.reason.as_str(), lines), ("BAD_ROWS", vec![1, 3, 4, 5, 6, 7]));
     assert_eq!(list(&class, v1::ListItemsRequest::default()).len(), 5);
 }
 
 #[test]
-fn what_is_checked_is_what_is_kept() {
+fn preview_matches_stored_question() {
     let mut class = class();
-    let loose = ItemContent {
+    let unnormalized = ItemContent {
         topics: vec![" Loops ".into(), "loops".into()],
         accepted: vec!["  Ada   Lovelace".into(), "ada lovelace".into()],
         ..item(ItemKind::ShortText)
     };
-    let request = v1::CheckItemsRequest { course: "cs101".into(), items: vec![loose.clone()] };
-    let preview = class.world.ask("tom", |view| check_items(view, &request)).unwrap().items;
-    let number = add(&mut class, vec![loose]).unwrap().first_number;
+    let request = v1::CheckItemsRequest { course: "cs101".into(), items: vec![unnormalized.clone()] };
+    let preview = class.world.query("tom", |view| check_items(view, &request)).unwrap().items;
+    let number = add_items(&mut class, vec![unnormalized]).unwrap().first_number;
     assert_eq!(get(&class, number, 0).unwrap().content.as_ref(), preview.first());
     assert_eq!((&*preview[0].topics, preview[0].accepted.len()), (&["loops".to_owned()][..], 1));
 }
 
 #[test]
-fn students_have_no_part_in_the_bank() {
+fn students_cannot_access_question_bank() {
     let mut class = class();
     let request =
         v1::CreateItemsRequest { course: "cs101".into(), items: vec![item(ItemKind::Choice)], drafted: false };
@@ -119,5 +130,5 @@ fn students_have_no_part_in_the_bank() {
         class.world.run("ada", Body::CreateItems(request));
     assert_eq!(refused, Err("WRONG_ROLE".into()));
     let request = v1::ListItemsRequest { course: "cs101".into(), ..Default::default() };
-    assert_eq!(class.world.ask("ada", |view| list_items(view, &request)), Err("WRONG_ROLE".into()));
+    assert_eq!(class.world.query("ada", |view| list_items(view, &request)), Err("WRONG_ROLE".into()));
 }

@@ -1,4 +1,4 @@
-//! The limits of an item's content.
+//! Validates and normalizes a question's content.
 
 use lectern_grading::decimal::Decimal;
 use lectern_proto::v1::{ItemContent, ItemKind, NumericAnswer};
@@ -8,29 +8,30 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::validate;
 use crate::store::words::{because, names};
 
-/// A prompt, in bytes.
-const PROMPT_BYTES: usize = 16 * 1024;
-/// An option, or feedback, in bytes.
-const TEXT_BYTES: usize = 4 * 1024;
-/// Options of an item.
-const OPTIONS: usize = 50;
-/// Numbers or texts that are right.
-const ACCEPTED: usize = 100;
-/// Topics of an item.
-const TOPICS: usize = 20;
+/// The maximum size of a question's prompt.
+const MAX_PROMPT_BYTES: usize = 16 * 1024;
+/// The maximum size of an option or a feedback text.
+const MAX_TEXT_BYTES: usize = 4 * 1024;
+/// The maximum number of options per question.
+const MAX_OPTIONS: usize = 50;
+/// The maximum number of accepted answers for a numeric or short-text question.
+const MAX_ACCEPTED_ANSWERS: usize = 100;
+/// The maximum number of topics per question.
+const MAX_TOPICS: usize = 20;
 const MAX_DIFFICULTY: u32 = 5;
 
-/// Returns the content in its stored form, or a refusal of the first thing that makes no sense. What does not belong to
-/// its kind is refused, not left out: nobody loses what they wrote.
+/// Validates a question and returns it normalized for storage, or returns a refusal for the first problem.
+///
+/// Fields that don't apply to the question's kind are rejected. Dropping them silently would lose the author's text.
 pub(crate) fn check(content: &ItemContent) -> Result<ItemContent> {
     let mut content = content.clone();
     content.prompt = content.prompt.trim().to_owned();
     if content.prompt.is_empty() {
         return refuse(because::empty_prompt());
     }
-    validate::body("prompt", &content.prompt, PROMPT_BYTES)?;
+    validate::body("prompt", &content.prompt, MAX_PROMPT_BYTES)?;
     for feedback in [&content.feedback, &content.right_feedback, &content.wrong_feedback] {
-        validate::body("feedback", feedback, TEXT_BYTES)?;
+        validate::body("feedback", feedback, MAX_TEXT_BYTES)?;
     }
     validate::points("points", content.points)?;
     if !(1..=MAX_DIFFICULTY).contains(&content.difficulty) {
@@ -44,26 +45,26 @@ pub(crate) fn check(content: &ItemContent) -> Result<ItemContent> {
     Ok(content)
 }
 
-/// Returns a topic as it is kept and compared: one line, lower case.
-pub(crate) fn topic(text: &str) -> Result<String> {
+/// Normalizes a topic for storage and comparison: a single line in lower case.
+pub(crate) fn normalize_topic(text: &str) -> Result<String> {
     Ok(validate::line("topic", text)?.to_lowercase())
 }
 
 fn check_topics(topics: &[String]) -> Result<Vec<String>> {
-    if topics.len() > TOPICS {
-        return refuse(because::too_many_topics(&TOPICS));
+    if topics.len() > MAX_TOPICS {
+        return refuse(because::too_many_topics(&MAX_TOPICS));
     }
-    let mut kept: Vec<String> = Vec::new();
+    let mut unique: Vec<String> = Vec::new();
     for text in topics {
-        let topic = topic(text)?;
-        if !kept.contains(&topic) {
-            kept.push(topic);
+        let topic = normalize_topic(text)?;
+        if !unique.contains(&topic) {
+            unique.push(topic);
         }
     }
-    Ok(kept)
+    Ok(unique)
 }
 
-/// Checks that an item has the parts that its kind needs, and no others.
+/// Checks that a question has the fields that its kind needs, and no others.
 fn check_kind(content: &ItemContent) -> Result<()> {
     let kind = content.kind();
     let right = content.options.iter().filter(|option| option.right).count();
@@ -99,28 +100,28 @@ fn check_kind(content: &ItemContent) -> Result<()> {
 }
 
 fn check_options(content: &mut ItemContent) -> Result<()> {
-    if content.options.len() > OPTIONS {
-        return refuse(because::too_many_options(&OPTIONS));
+    if content.options.len() > MAX_OPTIONS {
+        return refuse(because::too_many_options(&MAX_OPTIONS));
     }
     for option in &mut content.options {
         option.text = option.text.trim().to_owned();
         if option.text.is_empty() {
             return refuse(because::empty_option());
         }
-        validate::body(&names::an_option(), &option.text, TEXT_BYTES)?;
-        validate::body(&names::an_option_feedback(), &option.feedback, TEXT_BYTES)?;
+        validate::body(&names::an_option(), &option.text, MAX_TEXT_BYTES)?;
+        validate::body(&names::an_option_feedback(), &option.feedback, MAX_TEXT_BYTES)?;
     }
     let mut texts: Vec<&String> = content.options.iter().map(|option| &option.text).collect();
     texts.sort_unstable();
-    if let Some((twice, _)) = texts.iter().zip(texts.iter().skip(1)).find(|(one, next)| one == next) {
-        return refuse(because::option_twice(&twice));
+    if let Some((duplicate, _)) = texts.iter().zip(texts.iter().skip(1)).find(|(one, next)| one == next) {
+        return refuse(because::option_twice(&duplicate));
     }
     Ok(())
 }
 
 fn check_numbers(numbers: &mut [NumericAnswer]) -> Result<()> {
-    if numbers.len() > ACCEPTED {
-        return refuse(because::too_many_numbers(&ACCEPTED));
+    if numbers.len() > MAX_ACCEPTED_ANSWERS {
+        return refuse(because::too_many_numbers(&MAX_ACCEPTED_ANSWERS));
     }
     for number in numbers {
         let Some(value) = Decimal::parse(&number.value) else {
@@ -142,15 +143,15 @@ fn check_numbers(numbers: &mut [NumericAnswer]) -> Result<()> {
 }
 
 fn check_accepted(content: &mut ItemContent) -> Result<()> {
-    if content.accepted.len() > ACCEPTED {
-        return refuse(because::too_many_accepted(&ACCEPTED));
+    if content.accepted.len() > MAX_ACCEPTED_ANSWERS {
+        return refuse(because::too_many_accepted(&MAX_ACCEPTED_ANSWERS));
     }
     for text in &mut content.accepted {
         *text = validate::line(&names::an_accepted_answer(), text)?;
     }
     let mut seen: Vec<String> = Vec::new();
     content.accepted.retain(|text| {
-        let folded = score::folded(text);
+        let folded = score::normalize_text(text);
         let is_new = !seen.contains(&folded);
         if is_new {
             seen.push(folded);

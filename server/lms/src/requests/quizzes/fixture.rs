@@ -1,4 +1,4 @@
-//! A class with a bank and a quiz, to test quizzes in.
+//! Test fixture for quizzes: a class with a question bank and one quiz.
 
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::{Advance, QuizAttemptRecord, command::Body};
@@ -13,13 +13,18 @@ use crate::store::StoreExt;
 use crate::store::keys::key3;
 use crate::store::tables::Table;
 
-pub(crate) type Done<R> = Result<R, String>;
+pub(crate) type TestResult<R> = Result<R, String>;
 
-/// Half an hour, the time limit of the quiz.
+/// The quiz's time limit (half an hour).
 pub(crate) const LIMIT_MS: i64 = HOUR_MS / 2;
 
-/// An item of two points of that kind. Right are: option 2; options 1 and 3, with parts; 3.14 within 0.01; "Ada Lovelace";
-/// the order in which the options are.
+/// Returns a two-point question of the given kind. The correct answers are:
+///
+/// * `Choice`: option 2.
+/// * `Choices`: options 1 and 3, with partial credit.
+/// * `Numeric`: 3.14, with a tolerance of 0.01.
+/// * `ShortText`: "Ada Lovelace".
+/// * `Ordering`: the options in their listed order.
 pub(crate) fn item(kind: ItemKind) -> ItemContent {
     let options = |right: &[usize]| -> Vec<ItemOption> {
         let option = |at: usize| ItemOption {
@@ -50,7 +55,7 @@ pub(crate) fn item(kind: ItemKind) -> ItemContent {
     }
 }
 
-/// The items of the bank, numbered from 1 as they are here.
+/// The kinds of questions 1 to 5 in the fixture's question bank.
 pub(crate) const KINDS: [ItemKind; 5] =
     [ItemKind::Choice, ItemKind::Choices, ItemKind::Numeric, ItemKind::ShortText, ItemKind::Ordering];
 
@@ -76,8 +81,10 @@ pub(crate) fn typed(text: &str) -> Answer {
     Answer { text: text.into(), ..Answer::default() }
 }
 
-/// `cs101` with the five items and the published quiz `q1` of all of them: two attempts, due and closing in an hour, half an
-/// hour of time, grades posted by themselves, everything shown after each attempt.
+/// Course `cs101` with five questions, and the published quiz `q1` that asks all of them.
+///
+/// The quiz allows two attempts of half an hour each. It is due and closes in an hour. Grades are posted automatically,
+/// and scores and correct answers are shown after each attempt.
 pub(crate) struct Exam {
     pub class: Class,
     pub id: String,
@@ -86,7 +93,7 @@ pub(crate) struct Exam {
 impl Exam {
     pub(crate) fn new() -> Self {
         let mut class = Class::new();
-        add(&mut class, KINDS.map(item).to_vec()).unwrap();
+        add_items(&mut class, KINDS.map(item).to_vec()).unwrap();
         let closes = class.world.now_ms + HOUR_MS;
         let id = class.assignment("q1", 0, |it| {
             it.submission_types = vec![SubmissionType::Quiz.into()];
@@ -99,8 +106,8 @@ impl Exam {
         exam
     }
 
-    /// Returns what is asked.
-    pub(crate) fn set(&mut self, settings: QuizSettings) -> Done<v1::SetQuizResponse> {
+    /// Replaces the quiz's questions and settings.
+    pub(crate) fn set(&mut self, settings: QuizSettings) -> TestResult<v1::SetQuizResponse> {
         let base_revision = self.quiz("tom").revision;
         let request = v1::SetQuizRequest {
             course: "cs101".into(),
@@ -116,17 +123,17 @@ impl Exam {
         let request = v1::GetQuizRequest { course: "cs101".into(), assignment: "q1".into() };
         self.class
             .world
-            .ask(who, |view| crate::requests::quizzes::settings::get_quiz(view, &request))
+            .query(who, |view| crate::requests::quizzes::settings::get_quiz(view, &request))
             .unwrap()
             .quiz
             .unwrap()
     }
 
-    pub(crate) fn start(&mut self, who: &str) -> Done<v1::StartQuizAttemptResponse> {
+    pub(crate) fn start(&mut self, who: &str) -> TestResult<v1::StartQuizAttemptResponse> {
         self.start_with(who, "")
     }
 
-    pub(crate) fn start_with(&mut self, who: &str, access_code: &str) -> Done<v1::StartQuizAttemptResponse> {
+    pub(crate) fn start_with(&mut self, who: &str, access_code: &str) -> TestResult<v1::StartQuizAttemptResponse> {
         let (course, assignment, access_code) = ("cs101".into(), "q1".into(), access_code.into());
         let request = v1::StartQuizAttemptRequest { course, assignment, access_code };
         self.class.world.run(who, Body::StartQuizAttempt(request))
@@ -138,7 +145,7 @@ impl Exam {
         (attempt, number): (u32, u32),
         answer: Answer,
         base_revision: u64,
-    ) -> Done<v1::SaveAnswerResponse> {
+    ) -> TestResult<v1::SaveAnswerResponse> {
         let request = v1::SaveAnswerRequest {
             course: "cs101".into(),
             assignment: "q1".into(),
@@ -150,13 +157,14 @@ impl Exam {
         self.class.world.run(who, Body::SaveAnswer(request))
     }
 
-    pub(crate) fn finish(&mut self, who: &str, attempt: u32) -> Done<v1::QuizAttempt> {
+    pub(crate) fn finish(&mut self, who: &str, attempt: u32) -> TestResult<v1::QuizAttempt> {
         let request = v1::FinishQuizAttemptRequest { course: "cs101".into(), assignment: "q1".into(), attempt };
-        let done: Done<v1::FinishQuizAttemptResponse> = self.class.world.run(who, Body::FinishQuizAttempt(request));
+        let done: TestResult<v1::FinishQuizAttemptResponse> =
+            self.class.world.run(who, Body::FinishQuizAttempt(request));
         done.map(|done| done.attempt.unwrap())
     }
 
-    /// A whole attempt with these answers to the first questions.
+    /// Starts an attempt, saves `answers` for its first questions, and submits it.
     pub(crate) fn take(&mut self, who: &str, answers: &[Answer]) -> v1::QuizAttempt {
         let attempt = self.start(who).unwrap().attempt;
         for (answer, number) in answers.iter().zip(1..) {
@@ -165,12 +173,12 @@ impl Exam {
         self.finish(who, attempt).unwrap()
     }
 
-    pub(crate) fn attempt(&self, who: &str, user: &str, attempt: u32) -> Done<v1::QuizAttempt> {
+    pub(crate) fn attempt(&self, who: &str, user: &str, attempt: u32) -> TestResult<v1::QuizAttempt> {
         let request =
             v1::GetQuizAttemptRequest { course: "cs101".into(), assignment: "q1".into(), attempt, user: user.into() };
         self.class
             .world
-            .ask(who, |view| crate::requests::quizzes::attempts::get_quiz_attempt(view, &request))
+            .query(who, |view| crate::requests::quizzes::attempts::get_quiz_attempt(view, &request))
             .map(|it| it.attempt.unwrap())
     }
 
@@ -183,8 +191,8 @@ impl Exam {
         crate::records::grade::grade(&self.class.world.store, &self.id, user_id).unwrap()
     }
 
-    /// Time goes on, and what is due by then is done, as the leader proposes it.
-    pub(crate) fn pass(&mut self, ms: i64) {
+    /// Advances the clock by `ms` and runs all scheduled jobs that are due, as the leader would.
+    pub(crate) fn advance_time(&mut self, ms: i64) {
         self.class.world.now_ms += ms;
         for _ in 0..20 {
             if jobs::next_due(&self.class.world.store).unwrap().is_none_or(|due| due > self.class.world.now_ms) {
@@ -195,17 +203,17 @@ impl Exam {
         panic!("the schedule never comes to rest");
     }
 
-    /// The settings of the assignment are others.
-    pub(crate) fn change(&mut self, how: impl FnOnce(&mut v1::AssignmentSettings)) {
-        self.class.change_settings(&self.id, how);
+    /// Changes the settings of the quiz's assignment.
+    pub(crate) fn change_assignment(&mut self, edit: impl FnOnce(&mut v1::AssignmentSettings)) {
+        self.class.change_settings(&self.id, edit);
     }
 
-    /// The override of a student.
-    pub(crate) fn overriding(&mut self, user: &str, settings: v1::OverrideSettings) {
+    /// Sets a student's override for the quiz.
+    pub(crate) fn set_override(&mut self, user: &str, settings: v1::OverrideSettings) {
         self.class.set_override("q1", user, settings);
     }
 }
 
-pub(crate) fn add(class: &mut Class, items: Vec<ItemContent>) -> Done<v1::CreateItemsResponse> {
+pub(crate) fn add_items(class: &mut Class, items: Vec<ItemContent>) -> TestResult<v1::CreateItemsResponse> {
     class.world.run("tom", Body::CreateItems(v1::CreateItemsRequest { course: "cs101".into(), items, drafted: false }))
 }

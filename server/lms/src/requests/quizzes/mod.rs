@@ -1,8 +1,10 @@
-//! Quizzes: a bank of items, quizzes made of them, attempts, and what these come to.
+//! Quizzes: the question bank, quiz settings, attempts and scoring. In the code, a question in the bank is called an
+//! item.
 //!
-//! A quiz is an assignment of submission type `quiz` (docs/decisions/0020): title, dates, overrides, attempts, group and
-//! posting are the assignment's. What is asked is kept beside it. An attempt that ends is handed in as other work is, and its
-//! score becomes the grade, so the gradebook, late and missing policy, receipts and the audit know nothing of quizzes.
+//! A quiz is an assignment with submission type `quiz` (docs/decisions/0020). The assignment holds the title, dates,
+//! overrides, allowed attempts, group and posting policy. The questions are stored in a separate record. A finished
+//! attempt becomes an ordinary submission, and its score becomes the grade. So the gradebook, the late and missing
+//! policies, receipts and the audit log need no special handling for quizzes.
 //!
 //! ```text
 //! begin ──► draw (records/quizzes/draw.rs): items, versions, order of options are written into the attempt
@@ -14,10 +16,13 @@
 //!                         regrade.rs scores again what was handed in
 //! ```
 //!
-//! * What an attempt asks is decided by the entry that begins it, and never again: items may change, it stays as it is.
-//! * Its time is the cluster's. A program that went away, a node that died, an election: none of them changes what is kept.
-//! * What is right leaves through `records/quizzes/results.rs` alone, and the bank's own calls, which are the staff's.
-//! * Scores are exact: points in ten-thousandths, numbers as decimals (`crates/grading/src/decimal.rs`), no floating point.
+//! * An attempt's questions are fixed by the log entry that starts it. Later edits to the questions don't affect the
+//!   attempt.
+//! * Attempts are timed by cluster time. A client disconnect, a node failure or an election doesn't change the saved
+//!   attempt.
+//! * Correct answers are exposed only by `records/quizzes/results.rs` and by the staff-only question bank requests.
+//! * Scores are exact. Points are in ten-thousandths and numeric answers are decimals
+//!   (`crates/grading/src/decimal.rs`), so no floating point is used.
 
 pub(crate) mod attempts;
 pub(crate) mod bank;

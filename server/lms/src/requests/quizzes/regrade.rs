@@ -1,8 +1,8 @@
-//! Regrading an item of a quiz: the right answers are set again, and every submitted attempt is scored again.
+//! Regrading: changes how a quiz question is scored, and rescores all submitted attempts.
 //!
-//! The decision is stored with the quiz, so attempts that end later are scored by it, too. Attempts are processed in
-//! limited batches: the first at once, the rest through the schedule. Each batch leaves an entry in the audit log with
-//! every score that changed.
+//! The regrade is stored with the quiz, so it also applies to attempts that end later. Attempts are rescored in
+//! batches: the first immediately, and the rest as scheduled jobs. Each batch writes an audit log entry that lists the
+//! changed scores.
 
 use std::collections::BTreeSet;
 
@@ -23,14 +23,14 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::{self, Value, because, names, trail};
 use crate::store::{Order, StoreExt, lookup, tables, validate};
 
-/// Attempts scored by one entry.
-const BATCH: usize = 200;
-/// Changed scores that one entry of the audit trail names.
-const AUDITED: usize = 200;
-/// Options and answers that may be right too.
+/// The maximum number of attempts to rescore in one Raft log entry.
+const BATCH_SIZE: usize = 200;
+/// The maximum number of changed scores listed in one audit log entry.
+const MAX_AUDITED_CHANGES: usize = 200;
+/// The maximum number of options that one regrade may accept as also correct.
 const MAX_ALSO_RIGHT: usize = 50;
 
-/// Scores an item otherwise.
+/// Changes how a question is scored and rescores the first batch of attempts. Instructors only.
 pub(crate) fn regrade_item(tx: &mut Tx<'_, '_>, request: &v1::RegradeItemRequest) -> Result<v1::RegradeItemResponse> {
     let access = tx.course(&request.course, Role::Instructor)?;
     let reason = validate::line("reason", &request.reason)?;
@@ -39,10 +39,10 @@ pub(crate) fn regrade_item(tx: &mut Tx<'_, '_>, request: &v1::RegradeItemRequest
     let Some(mut quiz) = quiz::read(&*tx.store, &assignment)? else {
         return refuse(because::quiz_asks_nothing(&slug));
     };
-    let regrade = checked(tx, &access.course, request.regrade.clone().unwrap_or_default())?;
-    let before = in_words(&quiz::regrades_of(&quiz, regrade.item));
-    take(&mut quiz, regrade.clone());
-    let after = in_words(&quiz::regrades_of(&quiz, regrade.item));
+    let regrade = validate_regrade(tx, &access.course, request.regrade.clone().unwrap_or_default())?;
+    let before = audit_text(&quiz::regrades_of(&quiz, regrade.item));
+    record_regrade(&mut quiz, regrade.clone());
+    let after = audit_text(&quiz::regrades_of(&quiz, regrade.item));
     tx.put(tables::Quizzes, key2(&quiz.course_id, &quiz.assignment_id), &quiz);
     let entry = audit::Entry {
         course_id: &access.course.course_id,
@@ -61,22 +61,21 @@ pub(crate) fn regrade_item(tx: &mut Tx<'_, '_>, request: &v1::RegradeItemRequest
         item: regrade.item,
         reason,
     };
-    let Scored { changed, more, .. } = score_batch(tx, &access.course, &assignment, &quiz, &batch)?;
+    let BatchResult { changed, more, .. } = score_batch(tx, &access.course, &assignment, &quiz, &batch)?;
     Ok(v1::RegradeItemResponse { changed, more })
 }
 
-/// Scores the next batch; returns how many attempts were looked at.
+/// Rescores a scheduled batch of attempts. Returns the number of attempts scanned.
 pub(crate) fn run(tx: &mut Tx<'_, '_>, entry: &ScheduledRegrade) -> Result<usize> {
     let course = tx.store.record(tables::Courses, &key1(&entry.course_id))?;
     let assignment = tx.store.record(tables::Assignments, &key2(&entry.course_id, &entry.assignment_id))?;
     let (Some(course), Some(assignment)) = (course, assignment) else { return Ok(0) };
     let Some(quiz) = quiz::read(&*tx.store, &assignment)? else { return Ok(0) };
-    Ok(score_batch(tx, &course, &assignment, &quiz, entry)?.looked_at)
+    Ok(score_batch(tx, &course, &assignment, &quiz, entry)?.scanned)
 }
 
-/// The result of a batch.
-struct Scored {
-    looked_at: usize,
+struct BatchResult {
+    scanned: usize,
     changed: u32,
     more: bool,
 }
@@ -87,47 +86,47 @@ fn score_batch(
     assignment: &AssignmentRecord,
     quiz: &QuizRecord,
     batch: &ScheduledRegrade,
-) -> Result<Scored> {
+) -> Result<BatchResult> {
     let after = (!batch.after_key.is_empty()).then_some(&*batch.after_key);
     let prefix = key1(&assignment.assignment_id);
-    let rows = tx.store.records(tables::QuizAttempts, &prefix, after, Order::Ascending, BATCH)?;
+    let rows = tx.store.records(tables::QuizAttempts, &prefix, after, Order::Ascending, BATCH_SIZE)?;
     let (mut users, mut changes) = (BTreeSet::new(), Vec::new());
     for (_, before) in rows.iter().filter(|(_, attempt)| !attempt::is_in_progress(attempt)) {
         let mut attempt = before.clone();
-        completion::mark(&*tx.store, quiz, &mut attempt)?;
+        completion::score_attempt(&*tx.store, quiz, &mut attempt)?;
         if attempt == *before {
             continue;
         }
         attempt_record::put(tx, &attempt);
-        attempt_record::tell(tx, &attempt);
+        attempt_record::notify(tx, &attempt);
         if attempt.score != before.score {
             let name = lookup::person(&*tx.store, &attempt.user_id)?.username;
             let (old, new) = (points::format(before.score), points::format(attempt.score));
             changes.push(trail::attempt_score(&name, &attempt.attempt, &old, &new));
             users.insert(attempt.user_id);
-        } else if written::waiting(&attempt) != written::waiting(before) {
+        } else if written::unmarked_count(&attempt) != written::unmarked_count(before) {
             users.insert(attempt.user_id);
         }
     }
     for user_id in users {
-        completion::grade(tx, assignment, quiz, &user_id)?;
+        completion::update_grade(tx, assignment, quiz, &user_id)?;
         let grade = grade::grade(&*tx.store, &assignment.assignment_id, &user_id)?;
         if grade.is_some_and(|grade| !grade.automatic) {
-            // The person who set the grade did not know this.
+            // The grade was set manually before this regrade, so the grader needs to review it.
             counts::set_needs_grading(tx, assignment, &user_id, true)?;
         }
     }
-    tell(tx, course, assignment, batch, &changes)?;
-    let more = rows.len() == BATCH;
+    audit_score_changes(tx, course, assignment, batch, &changes)?;
+    let more = rows.len() == BATCH_SIZE;
     if let Some((last, _)) = rows.last().filter(|_| more) {
         let next = ScheduledRegrade { after_key: last.clone(), ..batch.clone() };
         let id = [b"regrade ", &**last].concat();
         schedule::at(tx, tx.now_ms(), &id, ScheduleRecord { what: Some(What::Regrade(next)) });
     }
-    Ok(Scored { looked_at: rows.len(), changed: u32::try_from(changes.len()).expect("at most BATCH"), more })
+    Ok(BatchResult { scanned: rows.len(), changed: u32::try_from(changes.len()).expect("at most BATCH"), more })
 }
 
-fn tell(
+fn audit_score_changes(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
@@ -138,35 +137,36 @@ fn tell(
         return Ok(());
     }
     let who = lookup::person(&*tx.store, &batch.actor_user_id)?.username;
-    let named = &changes[..changes.len().min(AUDITED)];
+    let listed = &changes[..changes.len().min(MAX_AUDITED_CHANGES)];
     let entry = audit::Entry {
         course_id: &course.course_id,
         action: "quiz.scores",
         subject: &format!("{}/{}", course.slug, assignment.slug),
         before: &trail::attempts_rescored(&changes.len()),
-        after: &words::joined("; ", named.to_vec()),
+        after: &words::joined("; ", listed.to_vec()),
         reason: &trail::question_regraded(&who, &batch.item, &batch.reason),
     };
     audit::write(tx, entry);
     Ok(())
 }
 
-fn checked(tx: &Tx<'_, '_>, course: &CourseRecord, regrade: ItemRegrade) -> Result<ItemRegrade> {
+fn validate_regrade(tx: &Tx<'_, '_>, course: &CourseRecord, regrade: ItemRegrade) -> Result<ItemRegrade> {
     let Some(item) = bank::read(&*tx.store, &course.course_id, regrade.item)? else {
         return Err(because::no_question_to_regrade(&course.slug, &regrade.item).into());
     };
     let rule = regrade.rule();
     if rule != RegradeRule::AlsoRight {
-        let names_nothing = regrade.options.is_empty() && regrade.text.is_empty();
+        let has_no_answers = regrade.options.is_empty() && regrade.text.is_empty();
         return match rule {
             RegradeRule::Unspecified => refuse(because::no_regrade_rule()),
-            _ if names_nothing => Ok(ItemRegrade { version: 0, ..regrade }),
+            _ if has_no_answers => Ok(ItemRegrade { version: 0, ..regrade }),
             _ => refuse(because::answers_without_also_right()),
         };
     }
     let version = if regrade.version > 0 { regrade.version } else { item.version };
     let content = bank::version(&*tx.store, &item.item_id, version)?;
-    let known = regrade.options.iter().all(|place| (1..=content.options.len()).contains(&(*place as usize)));
+    let options_exist =
+        regrade.options.iter().all(|position| (1..=content.options.len()).contains(&(*position as usize)));
     let text = validate::optional_line(&names::the_answer(), &regrade.text)?;
     let typed = matches!(content.kind(), ItemKind::Numeric | ItemKind::ShortText);
     let refusal = match content.kind() {
@@ -175,7 +175,7 @@ fn checked(tx: &Tx<'_, '_>, course: &CourseRecord, regrade: ItemRegrade) -> Resu
         _ if typed && text.is_empty() => because::no_text_also_right(),
         ItemKind::Numeric if lectern_grading::decimal::Decimal::parse(&text).is_none() => because::number_also_right(),
         _ if typed && !regrade.options.is_empty() => because::regraded_answer_is_typed(),
-        _ if !typed && (regrade.options.is_empty() || !known) => because::no_option_also_right(),
+        _ if !typed && (regrade.options.is_empty() || !options_exist) => because::no_option_also_right(),
         _ if !typed && !text.is_empty() => because::regraded_answer_is_chosen(),
         _ if regrade.options.len() > MAX_ALSO_RIGHT => because::too_many_also_right(),
         _ => return Ok(ItemRegrade { text, version: if typed { 0 } else { version }, ..regrade }),
@@ -183,8 +183,9 @@ fn checked(tx: &Tx<'_, '_>, course: &CourseRecord, regrade: ItemRegrade) -> Resu
     refuse(refusal)
 }
 
-/// Puts a regrade in place of others of its item: what is right too is added to what was already.
-fn take(quiz: &mut QuizRecord, regrade: ItemRegrade) {
+/// Adds a regrade to the quiz, replacing earlier regrades of the same question. `AlsoRight` regrades accumulate instead
+/// of replacing each other.
+fn record_regrade(quiz: &mut QuizRecord, regrade: ItemRegrade) {
     let adds = regrade.rule() == RegradeRule::AlsoRight;
     quiz.regrades.retain(|it| it.item != regrade.item || (adds && it.rule() == RegradeRule::AlsoRight));
     if regrade.rule() != RegradeRule::None && !quiz.regrades.contains(&regrade) {
@@ -192,9 +193,9 @@ fn take(quiz: &mut QuizRecord, regrade: ItemRegrade) {
     }
 }
 
-/// For the audit trail.
-fn in_words(regrades: &[&ItemRegrade]) -> Words {
-    let words = |it: &&ItemRegrade| match it.rule() {
+/// Describes a question's regrades for the audit log.
+fn audit_text(regrades: &[&ItemRegrade]) -> Words {
+    let describe = |it: &&ItemRegrade| match it.rule() {
         RegradeRule::AlsoRight if it.text.is_empty() => {
             let options = it.options.iter().map(Value::to_words).reduce(|first, last| names::and(&first, &last));
             trail::option_also_right(&options.unwrap_or_default())
@@ -207,7 +208,7 @@ fn in_words(regrades: &[&ItemRegrade]) -> Words {
     if regrades.is_empty() {
         trail::as_the_question_says()
     } else {
-        words::joined(", ", regrades.iter().map(words).collect())
+        words::joined(", ", regrades.iter().map(describe).collect())
     }
 }
 

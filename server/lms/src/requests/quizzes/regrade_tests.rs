@@ -5,14 +5,20 @@ use lectern_proto::{
 };
 
 use crate::records::assignment_counts;
-use crate::records::quizzes::regrade::place_in;
+use crate::records::quizzes::regrade::translate_position;
 use crate::requests::audit;
-use crate::requests::quizzes::fixture::{Done, Exam, chosen, item};
+use crate::requests::quizzes::fixture::{Exam, TestResult, chosen, item};
 use crate::store::tables::Table;
 
 use super::*;
 
-fn regrade(exam: &mut Exam, who: &str, item: u32, rule: RegradeRule, options: &[u32]) -> Done<v1::RegradeItemResponse> {
+fn regrade(
+    exam: &mut Exam,
+    who: &str,
+    item: u32,
+    rule: RegradeRule,
+    options: &[u32],
+) -> TestResult<v1::RegradeItemResponse> {
     let regrade = ItemRegrade { item, rule: rule.into(), options: options.to_vec(), ..ItemRegrade::default() };
     let request = v1::RegradeItemRequest {
         course: "cs101".into(),
@@ -23,7 +29,8 @@ fn regrade(exam: &mut Exam, who: &str, item: u32, rule: RegradeRule, options: &[
     exam.class.world.run(who, Body::RegradeItem(request))
 }
 
-/// Ada chose option 1 of the first item, bob option 2, which is right; both answered the second.
+/// Returns an exam with two submitted attempts. On question 1, Ada chose option 1 (wrong) and Bob chose option 2
+/// (correct). Both answered question 2 correctly.
 fn exam() -> Exam {
     let mut exam = Exam::new();
     exam.take("ada", &[chosen(&[1]), chosen(&[1, 3])]);
@@ -36,14 +43,14 @@ fn scores(exam: &Exam) -> [i64; 2] {
 }
 
 #[test]
-fn every_rule_changes_the_scores_it_is_about_and_is_taken_back_with_them() {
+fn regrade_rules_apply_and_revert() {
     let mut exam = exam();
     assert_eq!(scores(&exam), [2, 4]);
     for (rule, options, changed, after) in [
         (RegradeRule::AlsoRight, &[1_u32][..], 1, [4, 4]),
         (RegradeRule::FullPoints, &[], 0, [4, 4]),
         (RegradeRule::None, &[], 1, [2, 4]),
-        // 2 of the 8 points of the other questions, of 10: 2.5.
+        // Both scored 2 of the remaining 8 points, which scales to 2.5 out of 10.
         (RegradeRule::Drop, &[], 2, [2, 2]),
         (RegradeRule::None, &[], 2, [2, 4]),
     ] {
@@ -53,7 +60,7 @@ fn every_rule_changes_the_scores_it_is_about_and_is_taken_back_with_them() {
 }
 
 #[test]
-fn an_option_that_is_right_too_is_the_same_one_in_every_version() {
+fn regrade_follows_option_across_versions() {
     let mut exam = exam();
     let mut content = item(ItemKind::Choice);
     content.options.swap(0, 1);
@@ -64,18 +71,18 @@ fn an_option_that_is_right_too_is_the_same_one_in_every_version() {
 }
 
 #[test]
-fn an_option_is_known_by_its_words_and_a_reworded_one_by_its_place() {
+fn options_match_by_text_then_position() {
     let version = |texts: [&str; 3]| {
         let option = |text: &str| v1::ItemOption { text: text.into(), ..v1::ItemOption::default() };
         ItemContent { options: texts.map(option).into(), ..ItemContent::default() }
     };
     let (first, second) = (version(["Rome", "Pariss", "Oslo"]), version(["Oslo", "Paris", "Bern"]));
-    let places: Vec<_> = (0..=4).map(|place| place_in(&first, &second, place)).collect();
-    assert_eq!(places, [None, Some(3), Some(2), None, None]);
+    let positions: Vec<_> = (0..=4).map(|position| translate_position(&first, &second, position)).collect();
+    assert_eq!(positions, [None, Some(3), Some(2), None, None]);
 }
 
 #[test]
-fn an_attempt_that_ends_later_is_scored_as_decided() {
+fn regrade_applies_to_attempt_in_progress() {
     let mut exam = Exam::new();
     exam.start("ada").unwrap();
     exam.save("ada", (1, 1), chosen(&[1]), 0).unwrap();
@@ -83,8 +90,9 @@ fn an_attempt_that_ends_later_is_scored_as_decided() {
     assert_eq!(exam.finish("ada", 1).unwrap().score, Some(2 * POINT));
 }
 
+/// A regrade doesn't change curved grades. Undoing the curve then gives the regraded scores.
 #[test]
-fn curved_grades_stay_and_wait_for_their_graders_and_without_the_curve_they_are_as_decided_meanwhile() {
+fn regrade_flags_curved_grades_for_review() {
     let mut exam = exam();
     let waiting = |exam: &Exam| assignment_counts::of(&exam.class.world.store, &exam.id).unwrap().needs_grading;
     let curve = exam.class.curve("q1", 1);
@@ -96,18 +104,18 @@ fn curved_grades_stay_and_wait_for_their_graders_and_without_the_curve_they_are_
 }
 
 #[test]
-fn the_audit_trail_names_the_decision_and_every_score_that_changed() {
+fn audit_log_records_regrade_and_changed_scores() {
     let mut exam = exam();
     regrade(&mut exam, "ines", 1, RegradeRule::AlsoRight, &[1]).unwrap();
     let request = v1::ListAuditRequest { course: "cs101".into(), ..v1::ListAuditRequest::default() };
-    let entries = exam.class.world.ask("ines", |view| audit::list_audit(view, &request)).unwrap().entries;
+    let entries = exam.class.world.query("ines", |view| audit::list_audit(view, &request)).unwrap().entries;
     assert_eq!((entries[0].action.as_str(), entries[0].after.as_str()), ("quiz.scores", "ada attempt 1: 2 to 4"));
     assert_eq!(entries[0].reason, "ines regraded question 1: the question could be read in two ways");
     assert_eq!((entries[1].action.as_str(), entries[1].after.as_str()), ("quiz.regrade", "option 1 is also right"));
 }
 
 #[test]
-fn a_user_who_regraded_as_an_administrator_and_is_deleted_is_named_nowhere() {
+fn erased_admin_is_removed_from_regrade_audit() {
     let mut exam = exam();
     exam.class.world.person("zora", v1::AccountRights::default());
     let set_admin = |exam: &mut Exam, admin| {
@@ -120,19 +128,19 @@ fn a_user_who_regraded_as_an_administrator_and_is_deleted_is_named_nowhere() {
     set_admin(&mut exam, false);
     let request = v1::EraseUserRequest { user: "zora".into(), reason: "has left".into(), with_work: false };
     exam.class.world.run::<v1::EraseUserResponse>("root", Body::EraseUser(request)).unwrap();
-    exam.pass(0);
+    exam.advance_time(0);
     let trail: Vec<(_, AuditRecord)> =
         exam.class.world.store.records(Table::Audit, &[], None, Order::Ascending, 1_000).unwrap();
     assert!(
         trail
             .iter()
-            .any(|(_, entry)| crate::rules::audit::written(entry.clone()).reason.contains("regraded question 1"))
+            .any(|(_, entry)| crate::rules::audit::render(entry.clone()).reason.contains("regraded question 1"))
     );
     assert!(!format!("{trail:?}").contains("zora"), "{trail:?}");
 }
 
 #[test]
-fn what_makes_no_sense_and_who_is_no_instructor_is_refused() {
+fn rejects_invalid_or_unauthorized_regrades() {
     let mut exam = exam();
     assert_eq!(regrade(&mut exam, "tom", 1, RegradeRule::Drop, &[]), Err("WRONG_ROLE".into()));
     for (item, rule, options, reason) in [
@@ -150,14 +158,14 @@ fn what_makes_no_sense_and_who_is_no_instructor_is_refused() {
 }
 
 #[test]
-fn more_attempts_than_one_batch_are_scored_by_the_schedule() {
+fn large_regrade_continues_in_scheduled_batches() {
     let mut exam = Exam::new();
     exam.take("ada", &[chosen(&[1])]);
     let ada = exam.class.ada.clone();
     let taken = exam.stored(&ada, 1);
     let (course_id, id) = (exam.class.course_id.clone(), exam.id.clone());
     let mut last = String::new();
-    for number in 0..BATCH {
+    for number in 0..BATCH_SIZE {
         last = exam.class.world.person(&format!("s{number}"), v1::AccountRights::default());
         exam.class.world.enroll(&course_id, &last, v1::EnrollmentType::Student);
         let attempt = QuizAttemptRecord { user_id: last.clone(), ..taken.clone() };
@@ -166,7 +174,7 @@ fn more_attempts_than_one_batch_are_scored_by_the_schedule() {
     }
     assert!(regrade(&mut exam, "ines", 1, RegradeRule::AlsoRight, &[1]).unwrap().more);
     assert_eq!(exam.stored(&last, 1).score, 0, "the last one waits");
-    exam.pass(1);
+    exam.advance_time(1);
     assert_eq!(exam.stored(&last, 1).score, 2 * POINT);
     assert_eq!(exam.grade(&last).unwrap().entered_score, 2 * POINT);
 }

@@ -1,4 +1,4 @@
-//! The questions of a quiz: writing and reading them.
+//! Sets and reads a quiz's questions and settings.
 
 use std::collections::BTreeSet;
 
@@ -19,12 +19,12 @@ use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::words::{self, because, names, trail};
 use crate::store::{Store, tables, validate};
 
-/// Questions that one attempt may have.
-const QUESTIONS: usize = 200;
-/// A time limit: a week.
+/// The maximum number of questions in one attempt.
+const MAX_QUESTIONS: usize = 200;
+/// The longest allowed time limit (one week).
 const MAX_TIME_LIMIT_SECONDS: u32 = 7 * 24 * 60 * 60;
 
-/// Sets what is asked in a quiz, and with it the points of its assignment.
+/// Sets a quiz's questions and settings, and updates the assignment's points to the total of the questions.
 pub(crate) fn set_quiz(tx: &mut Tx<'_, '_>, request: &v1::SetQuizRequest) -> Result<v1::SetQuizResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
     let reason = validate::optional_line("reason", &request.reason)?;
@@ -34,8 +34,8 @@ pub(crate) fn set_quiz(tx: &mut Tx<'_, '_>, request: &v1::SetQuizRequest) -> Res
     check_revision(request.base_revision, revision, || Ok(because::quiz_changed(&assignment.slug, &revision)))?;
     let stored = before.as_ref().and_then(|before| before.settings.as_ref());
     let settings = unknown_fields::keep(tx, &request.settings.clone().unwrap_or_default(), stored)?;
-    let settings = checked(&*tx.store, &access, settings)?;
-    let possible = points_of(&settings);
+    let settings = validate_settings(&*tx.store, &access, settings)?;
+    let possible = total_points(&settings);
     validate::points(&names::points_of_all_questions(), possible)?;
     require_same_points(&*tx.store, &assignment, possible)?;
     let old = before.clone().unwrap_or_default();
@@ -43,8 +43,8 @@ pub(crate) fn set_quiz(tx: &mut Tx<'_, '_>, request: &v1::SetQuizRequest) -> Res
         course_id: &access.course.course_id,
         action: "quiz.set",
         subject: &format!("{}/{}", access.course.slug, assignment.slug),
-        before: &before.as_ref().and_then(|before| before.settings.as_ref()).map(in_words).unwrap_or_default(),
-        after: &in_words(&settings),
+        before: &before.as_ref().and_then(|before| before.settings.as_ref()).map(audit_text).unwrap_or_default(),
+        after: &audit_text(&settings),
         reason: &reason,
     };
     audit::write(tx, entry);
@@ -62,8 +62,8 @@ pub(crate) fn set_quiz(tx: &mut Tx<'_, '_>, request: &v1::SetQuizRequest) -> Res
         assignment.revision += 1;
         tx.put(tables::Assignments, key2(&assignment.course_id, &assignment.assignment_id), &assignment);
     }
-    // A student who is taking it may have more time.
-    closing::watch_all(tx, &access.course, &assignment, None)?;
+    // Recheck the deadlines of attempts in progress, because those students may now have more time.
+    closing::reschedule(tx, &access.course, &assignment, None)?;
     let audience = if assignment::is_published(&assignment) { Audience::Course } else { Audience::Staff };
     for kind in [EventKind::Quiz, EventKind::Assignment] {
         tx.event(kind, &record.course_id, &record.assignment_id, audience.clone());
@@ -78,8 +78,8 @@ pub fn get_quiz(view: &View<'_>, request: &v1::GetQuizRequest) -> Result<v1::Get
     let record = quiz::read(view.store, &assignment)?.unwrap_or_default();
     let settings = record.settings.unwrap_or_default();
     let user_id = view.actor.user_id();
-    let changed = extension::in_effect(view.store, &assignment, user_id)?;
-    let dates = dates::with_override(view.store, &access.course, &assignment, &changed)?;
+    let overrides = extension::in_effect(view.store, &assignment, user_id)?;
+    let dates = dates::with_override(view.store, &access.course, &assignment, &overrides)?;
     let staff = access.is_staff();
     let quiz = v1::Quiz {
         assignment_id: assignment.assignment_id.clone(),
@@ -89,7 +89,7 @@ pub fn get_quiz(view: &View<'_>, request: &v1::GetQuizRequest) -> Result<v1::Get
         revision: record.revision,
         questions: count_questions(&settings),
         points_possible: assignment::points_possible(&assignment),
-        time_limit_seconds: with_extra(settings.time_limit_seconds, changed.extra_seconds),
+        time_limit_seconds: extended_time_limit(settings.time_limit_seconds, overrides.extra_seconds),
         lock_at_ms: dates.lock_at_ms,
         allowed_attempts: assignment.settings.as_ref().map_or(0, |settings| dates.allowed_attempts(settings)),
         keep: settings.keep,
@@ -104,8 +104,8 @@ pub fn get_quiz(view: &View<'_>, request: &v1::GetQuizRequest) -> Result<v1::Get
     Ok(v1::GetQuizResponse { quiz: Some(quiz), attempts, now_ms: view.now_ms })
 }
 
-/// Returns a time limit with what is added to it; 0 for none.
-pub(crate) fn with_extra(time_limit_seconds: u32, extra_seconds: u32) -> u32 {
+/// Adds a student's extra time to a time limit. A limit of 0 means unlimited and stays 0.
+pub(crate) fn extended_time_limit(time_limit_seconds: u32, extra_seconds: u32) -> u32 {
     if time_limit_seconds == 0 { 0 } else { time_limit_seconds.saturating_add(extra_seconds) }
 }
 
@@ -113,18 +113,18 @@ fn count_questions(settings: &QuizSettings) -> u32 {
     settings.entries.iter().map(|entry| entry.pool.as_ref().map_or(1, |pool| pool.draw)).sum()
 }
 
-fn points_of(settings: &QuizSettings) -> i64 {
-    let of = |entry: &QuizEntry| entry.points * entry.pool.as_ref().map_or(1, |pool| i64::from(pool.draw));
-    settings.entries.iter().map(of).sum()
+fn total_points(settings: &QuizSettings) -> i64 {
+    let entry_points = |entry: &QuizEntry| entry.points * entry.pool.as_ref().map_or(1, |pool| i64::from(pool.draw));
+    settings.entries.iter().map(entry_points).sum()
 }
 
-/// Returns the settings in their stored form.
-fn checked(store: &dyn Store, access: &CourseAccess, mut settings: QuizSettings) -> Result<QuizSettings> {
+/// Validates quiz settings and returns them normalized for storage.
+fn validate_settings(store: &dyn Store, access: &CourseAccess, mut settings: QuizSettings) -> Result<QuizSettings> {
     if settings.entries.is_empty() {
         return refuse(because::no_quiz_questions());
     }
-    if settings.entries.len() > QUESTIONS {
-        return refuse(because::too_many_questions(&QUESTIONS));
+    if settings.entries.len() > MAX_QUESTIONS {
+        return refuse(because::too_many_questions(&MAX_QUESTIONS));
     }
     let mut singles = BTreeSet::new();
     for entry in &mut settings.entries {
@@ -136,16 +136,16 @@ fn checked(store: &dyn Store, access: &CourseAccess, mut settings: QuizSettings)
             Some(pool) => check_pool(pool, entry.points)?,
         }
     }
-    if count_questions(&settings) as usize > QUESTIONS {
-        return refuse(because::too_many_questions(&QUESTIONS));
+    if count_questions(&settings) as usize > MAX_QUESTIONS {
+        return refuse(because::too_many_questions(&MAX_QUESTIONS));
     }
     check_draws(store, access, &settings, &singles)?;
     if settings.time_limit_seconds > MAX_TIME_LIMIT_SECONDS {
         return refuse(because::time_limit_too_long());
     }
-    let known = KeepScore::try_from(settings.keep).is_ok()
+    let enums_are_known = KeepScore::try_from(settings.keep).is_ok()
         && [settings.scores, settings.answers].into_iter().all(|when| ResultsWhen::try_from(when).is_ok());
-    if !known {
+    if !enums_are_known {
         return refuse(because::unknown_quiz_setting());
     }
     if settings.keep() == KeepScore::Unspecified {
@@ -180,11 +180,11 @@ fn check_pool(pool: &mut ItemPool, points: i64) -> Result<()> {
     if points == 0 {
         return refuse(because::no_pool_points());
     }
-    if pool.draw == 0 || pool.draw as usize > QUESTIONS {
-        return refuse(because::bad_pool_size(&QUESTIONS));
+    if pool.draw == 0 || pool.draw as usize > MAX_QUESTIONS {
+        return refuse(because::bad_pool_size(&MAX_QUESTIONS));
     }
     if !pool.topic.is_empty() {
-        pool.topic = content::topic(&pool.topic)?;
+        pool.topic = content::normalize_topic(&pool.topic)?;
     }
     let distinct: BTreeSet<u32> = pool.items.iter().copied().collect();
     if distinct.len() != pool.items.len() {
@@ -193,60 +193,62 @@ fn check_pool(pool: &mut ItemPool, points: i64) -> Result<()> {
     Ok(())
 }
 
-/// Checks that every pool has enough items left, whatever the pools before it draw.
+/// Checks that every pool has enough questions left, even if earlier pools draw as many of its questions as possible.
 fn check_draws(
     store: &dyn Store,
     access: &CourseAccess,
     settings: &QuizSettings,
     singles: &BTreeSet<u32>,
 ) -> Result<()> {
-    let mut before: Vec<(BTreeSet<u32>, usize)> = Vec::new();
+    let mut earlier_pools: Vec<(BTreeSet<u32>, usize)> = Vec::new();
     let mut bank = Bank::new(store, &access.course.course_id);
     for pool in settings.entries.iter().filter_map(|entry| entry.pool.as_ref()) {
         let items = bank.in_pool(pool)?;
-        let own: BTreeSet<u32> =
+        let available: BTreeSet<u32> =
             items.iter().map(|item| item.number).filter(|number| !singles.contains(number)).collect();
-        let taken: usize = before.iter().map(|(other, draw)| other.intersection(&own).count().min(*draw)).sum();
-        let (left, draw) = (own.len().saturating_sub(taken), pool.draw as usize);
+        let taken: usize =
+            earlier_pools.iter().map(|(other, draw)| other.intersection(&available).count().min(*draw)).sum();
+        let (left, draw) = (available.len().saturating_sub(taken), pool.draw as usize);
         if left < draw {
             return refuse(because::pool_too_small(&draw, &left));
         }
-        before.push((own, draw));
+        earlier_pools.push((available, draw));
     }
     Ok(())
 }
 
-/// Once somebody began, everyone's attempt stays of the same points: what is asked may change, what it gives may not.
+/// Rejects a change to the quiz's total points once any attempt has started, so that all attempts are worth the same.
+/// The questions themselves may still change.
 fn require_same_points(store: &dyn Store, assignment: &AssignmentRecord, possible: i64) -> Result<()> {
-    let now = assignment::points_possible(assignment);
-    if now == possible || !attempt::has_any(store, &assignment.assignment_id)? {
+    let old_points = assignment::points_possible(assignment);
+    if old_points == possible || !attempt::has_any(store, &assignment.assignment_id)? {
         return Ok(());
     }
-    let (slug, now, then) = (&assignment.slug, points::format(now), points::format(possible));
-    refuse(because::points_are_fixed(&slug, &now, &then))
+    let (slug, old_points, new_points) = (&assignment.slug, points::format(old_points), points::format(possible));
+    refuse(because::points_are_fixed(&slug, &old_points, &new_points))
 }
 
-/// For the audit trail; the access code is not in it.
-fn in_words(settings: &QuizSettings) -> Words {
-    let mut words = vec![
+/// Describes quiz settings for the audit log, without revealing the access code.
+fn audit_text(settings: &QuizSettings) -> Words {
+    let mut parts = vec![
         trail::quiz_questions(&count_questions(settings)),
-        trail::quiz_points(&points::format(points_of(settings))),
+        trail::quiz_points(&points::format(total_points(settings))),
     ];
     if settings.time_limit_seconds > 0 {
-        words.push(trail::quiz_seconds(&settings.time_limit_seconds));
+        parts.push(trail::quiz_seconds(&settings.time_limit_seconds));
     }
-    words.push(trail::quiz_keeps(&keep_in_words(settings.keep())));
-    words.push(trail::quiz_results(&when_in_words(settings.scores()), &when_in_words(settings.answers())));
+    parts.push(trail::quiz_keeps(&keep_score_text(settings.keep())));
+    parts.push(trail::quiz_results(&results_when_text(settings.scores()), &results_when_text(settings.answers())));
     if settings.exam {
-        words.push(trail::an_exam());
+        parts.push(trail::an_exam());
     }
     if !settings.access_code.is_empty() {
-        words.push(trail::with_access_code());
+        parts.push(trail::with_access_code());
     }
-    words::joined(", ", words)
+    words::joined(", ", parts)
 }
 
-fn keep_in_words(keep: KeepScore) -> Words {
+fn keep_score_text(keep: KeepScore) -> Words {
     match keep {
         KeepScore::Unspecified | KeepScore::Highest => names::score_highest(),
         KeepScore::Latest => names::score_latest(),
@@ -254,7 +256,7 @@ fn keep_in_words(keep: KeepScore) -> Words {
     }
 }
 
-fn when_in_words(when: ResultsWhen) -> Words {
+fn results_when_text(when: ResultsWhen) -> Words {
     match when {
         ResultsWhen::AfterAttempt => trail::after_each_attempt(),
         ResultsWhen::AfterClose => trail::after_closing(),

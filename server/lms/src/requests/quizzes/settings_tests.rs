@@ -12,7 +12,7 @@ fn pool(draw: u32, points: i64, items: &[u32]) -> QuizEntry {
 }
 
 #[test]
-fn the_points_of_the_questions_are_the_assignments() {
+fn assignment_points_equal_question_total() {
     let mut exam = Exam::new();
     assert_eq!(exam.quiz("ada").points_possible, 10 * POINT);
     let with_pool = vec![single(1), QuizEntry { points: 5 * POINT, ..single(2) }, pool(2, 3, &[3, 4, 5])];
@@ -25,7 +25,7 @@ fn the_points_of_the_questions_are_the_assignments() {
 }
 
 #[test]
-fn what_cannot_be_asked_is_refused() {
+fn rejects_invalid_quiz_entries() {
     let mut exam = Exam::new();
     for (entries, reason) in [
         (vec![], "INVALID_ARGUMENT"),
@@ -43,7 +43,7 @@ fn what_cannot_be_asked_is_refused() {
 }
 
 #[test]
-fn two_who_change_a_quiz_do_not_overwrite_one_another() {
+fn set_quiz_rejects_stale_revision() {
     let mut exam = Exam::new();
     let request = v1::SetQuizRequest {
         course: "cs101".into(),
@@ -60,7 +60,7 @@ fn two_who_change_a_quiz_do_not_overwrite_one_another() {
 }
 
 #[test]
-fn students_learn_what_they_need_and_not_what_is_asked() {
+fn quiz_settings_are_hidden_from_students() {
     let mut exam = Exam::new();
     let with_code = QuizSettings { access_code: "swordfish".into(), exam: true, ..settings(vec![single(1)]) };
     exam.set(with_code).unwrap();
@@ -70,54 +70,54 @@ fn students_learn_what_they_need_and_not_what_is_asked() {
 }
 
 #[test]
-fn a_quiz_says_when_it_closes_for_the_caller() {
+fn quiz_reports_callers_closing_date() {
     let mut exam = Exam::new();
     let closes = exam.quiz("bob").lock_at_ms;
     assert!(closes.is_some());
     let lock = Some(v1::OverriddenDate { at_ms: None });
-    exam.overriding("ada", v1::OverrideSettings { lock, ..v1::OverrideSettings::default() });
+    exam.set_override("ada", v1::OverrideSettings { lock, ..v1::OverrideSettings::default() });
     assert_eq!((exam.quiz("ada").lock_at_ms, exam.quiz("bob").lock_at_ms), (None, closes));
 }
 
 #[test]
-fn a_quiz_says_how_often_the_caller_may_take_it() {
+fn quiz_reports_callers_allowed_attempts() {
     let mut exam = Exam::new();
-    exam.overriding("ada", v1::OverrideSettings { extra_attempts: 1, ..v1::OverrideSettings::default() });
+    exam.set_override("ada", v1::OverrideSettings { extra_attempts: 1, ..v1::OverrideSettings::default() });
     assert_eq!((exam.quiz("ada").allowed_attempts, exam.quiz("bob").allowed_attempts), (3, 2));
-    exam.change(|it| it.allowed_attempts = 0);
+    exam.change_assignment(|it| it.allowed_attempts = 0);
     assert_eq!(exam.quiz("ada").allowed_attempts, 0);
 }
 
 #[test]
-fn the_assignment_of_a_quiz_keeps_its_points_and_its_kind() {
-    type Done = std::result::Result<v1::UpdateAssignmentResponse, String>;
+fn assignment_update_cannot_change_points_or_type() {
+    type UpdateResult = std::result::Result<v1::UpdateAssignmentResponse, String>;
     let mut exam = Exam::new();
     let read = v1::GetAssignmentRequest { course: "cs101".into(), assignment: "q1".into() };
-    let now =
-        exam.class.world.ask("ines", |view| assignments::get_assignment(view, &read)).unwrap().assignment.unwrap();
+    let current =
+        exam.class.world.query("ines", |view| assignments::get_assignment(view, &read)).unwrap().assignment.unwrap();
     let update = |change: &dyn Fn(&mut v1::AssignmentSettings)| {
-        let mut settings = now.settings.clone().unwrap();
+        let mut settings = current.settings.clone().unwrap();
         change(&mut settings);
         Body::UpdateAssignment(v1::UpdateAssignmentRequest {
             course: "cs101".into(),
             assignment: "q1".into(),
             settings: Some(settings),
-            revision: now.revision,
+            revision: current.revision,
             ..v1::UpdateAssignmentRequest::default()
         })
     };
-    let more: Done = exam.class.world.run("ines", update(&|it| it.points_possible += 1));
+    let more: UpdateResult = exam.class.world.run("ines", update(&|it| it.points_possible += 1));
     assert_eq!(more, Err("INVALID_ARGUMENT".into()));
     exam.start("ada").unwrap();
-    let text: Done =
+    let text: UpdateResult =
         exam.class.world.run("ines", update(&|it| it.submission_types = vec![SubmissionType::Text.into()]));
     assert_eq!(text, Err("WRONG_STATE".into()), "ada is at it");
-    let title: Done = exam.class.world.run("ines", update(&|it| it.title = "Another".into()));
+    let title: UpdateResult = exam.class.world.run("ines", update(&|it| it.title = "Another".into()));
     assert!(title.is_ok());
 }
 
 #[test]
-fn an_archived_item_is_put_in_no_quiz() {
+fn quiz_cannot_use_archived_question() {
     let mut exam = Exam::new();
     let request = v1::ArchiveItemRequest { course: "cs101".into(), number: 1, archived: true };
     exam.class.world.run::<v1::ArchiveItemResponse>("tom", Body::ArchiveItem(request)).unwrap();

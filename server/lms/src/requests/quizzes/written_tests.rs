@@ -1,4 +1,4 @@
-//! Written answers, from the attempt to the grade.
+//! Tests manual grading of essay answers, from the attempt to the grade.
 
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::command::Body;
@@ -6,14 +6,14 @@ use lectern_proto::v1::{
     self, CriterionMark, ItemKind, ItemRegrade, KeepScore, MarkChange, OverallChange, QuizSettings, RegradeRule,
 };
 
-use crate::requests::quizzes::fixture::{Done, Exam, add, chosen, item, settings, single, typed};
+use crate::requests::quizzes::fixture::{Exam, TestResult, add_items, chosen, item, settings, single, typed};
 use crate::store::keys::key2;
 use crate::store::{StoreExt, tables};
 
-/// The quiz asks a choice and an essay, of two points each.
+/// Returns an exam whose quiz has a choice question and an essay, worth two points each.
 fn exam(keep: KeepScore) -> Exam {
     let mut exam = Exam::new();
-    add(&mut exam.class, vec![item(ItemKind::Essay)]).unwrap();
+    add_items(&mut exam.class, vec![item(ItemKind::Essay)]).unwrap();
     exam.set(QuizSettings { keep: keep.into(), ..settings(vec![single(1), single(6)]) }).unwrap();
     exam
 }
@@ -28,7 +28,7 @@ fn essay(points: i64, base_revision: u64) -> MarkChange {
     }
 }
 
-fn mark(exam: &mut Exam, attempt: u32, marks: &[MarkChange]) -> Done<v1::SetMarksResponse> {
+fn mark(exam: &mut Exam, attempt: u32, marks: &[MarkChange]) -> TestResult<v1::SetMarksResponse> {
     let request = v1::SetMarksRequest {
         course: "cs101".into(),
         assignment: "q1".into(),
@@ -40,19 +40,19 @@ fn mark(exam: &mut Exam, attempt: u32, marks: &[MarkChange]) -> Done<v1::SetMark
     exam.class.world.run("tom", Body::SetMarks(request))
 }
 
-fn waits(exam: &Exam) -> bool {
+fn needs_grading(exam: &Exam) -> bool {
     exam.class.world.store.contains(tables::NeedsGrading, &key2(&exam.id, &exam.class.ada)).unwrap()
 }
 
 #[test]
-fn a_written_answer_waits_for_a_person_whose_mark_completes_the_grade() {
+fn grade_waits_for_manual_essay_score() {
     let mut exam = exam(KeepScore::Highest);
     let ada = exam.class.ada.clone();
     let done = exam.take("ada", &[chosen(&[2]), typed("Because it does.\nAlways.")]);
     assert_eq!((done.score, done.waits_for_marking), (None, 1));
-    assert!(waits(&exam) && exam.grade(&ada).is_none());
-    let seen = exam.attempt("ada", "", 1).unwrap();
-    let results: Vec<_> = seen.questions.iter().map(|it| it.result.clone().unwrap()).collect();
+    assert!(needs_grading(&exam) && exam.grade(&ada).is_none());
+    let attempt = exam.attempt("ada", "", 1).unwrap();
+    let results: Vec<_> = attempt.questions.iter().map(|it| it.result.clone().unwrap()).collect();
     assert_eq!((results[0].score, results[0].waits, results[1].waits), (2 * POINT, false, true));
 
     let marked = mark(&mut exam, 1, &[essay(1, 0)]).unwrap();
@@ -62,16 +62,16 @@ fn a_written_answer_waits_for_a_person_whose_mark_completes_the_grade() {
     assert_eq!((grade.score, grade.attempt, grade.posted), (3 * POINT, 1, true));
     let marks: Vec<_> = grade.marks.iter().map(|it| (&*it.title, it.points, &*it.prompt)).collect();
     assert_eq!(marks, [("Question 2", POINT, "")], "a quiz may hide its questions");
-    assert!(!waits(&exam));
-    let seen = exam.attempt("ada", "", 1).unwrap();
-    assert_eq!((seen.score, seen.waits_for_marking), (Some(3 * POINT), 0));
-    assert_eq!(seen.questions[1].result.as_ref().unwrap().comment, "An example is missing.");
-    // Others see a mark that was changed since.
+    assert!(!needs_grading(&exam));
+    let attempt = exam.attempt("ada", "", 1).unwrap();
+    assert_eq!((attempt.score, attempt.waits_for_marking), (Some(3 * POINT), 0));
+    assert_eq!(attempt.questions[1].result.as_ref().unwrap().comment, "An example is missing.");
+    // Saving the score changed its revision, so a second grader with the old revision is rejected.
     assert_eq!(mark(&mut exam, 1, &[essay(2, 0)]).unwrap_err(), "STALE_REVISION");
 }
 
 #[test]
-fn staff_read_what_was_asked_beside_the_answer() {
+fn staff_see_prompt_with_essay_answer() {
     let mut exam = exam(KeepScore::Highest);
     exam.take("ada", &[chosen(&[2]), typed("Because it does.\nAlways.")]);
     let request = v1::GetSubmissionRequest {
@@ -81,7 +81,7 @@ fn staff_read_what_was_asked_beside_the_answer() {
         ..v1::GetSubmissionRequest::default()
     };
     let read = |who: &str| {
-        exam.class.world.ask(who, |view| crate::requests::attempts::get_submission(view, &request)).unwrap()
+        exam.class.world.query(who, |view| crate::requests::attempts::get_submission(view, &request)).unwrap()
     };
     let found = read("tom");
     assert_eq!(found.submission.unwrap().text, "1. 2\n2. Because it does.\n   Always.\n");
@@ -93,14 +93,14 @@ fn staff_read_what_was_asked_beside_the_answer() {
 }
 
 #[test]
-fn nobody_waits_for_an_answer_that_was_not_given_or_that_a_correction_decides() {
+fn blank_or_regraded_essay_needs_no_grading() {
     let mut exam = exam(KeepScore::Highest);
     let (ada, bob) = (exam.class.ada.clone(), exam.class.bob.clone());
     assert_eq!(exam.take("bob", &[chosen(&[2])]).score, Some(2 * POINT));
     assert_eq!(exam.grade(&bob).unwrap().entered_score, 2 * POINT);
     exam.take("ada", &[chosen(&[2]), typed("Because.")]);
-    assert!(waits(&exam));
-    let regrade = |exam: &mut Exam, rule: RegradeRule, text: &str| -> Done<v1::RegradeItemResponse> {
+    assert!(needs_grading(&exam));
+    let regrade = |exam: &mut Exam, rule: RegradeRule, text: &str| -> TestResult<v1::RegradeItemResponse> {
         let regrade = ItemRegrade { item: 6, rule: rule.into(), text: text.into(), ..ItemRegrade::default() };
         let request = v1::RegradeItemRequest {
             course: "cs101".into(),
@@ -113,13 +113,14 @@ fn nobody_waits_for_an_answer_that_was_not_given_or_that_a_correction_decides() 
     assert_eq!(regrade(&mut exam, RegradeRule::AlsoRight, "Because.").unwrap_err(), "INVALID_ARGUMENT");
     regrade(&mut exam, RegradeRule::FullPoints, "").unwrap();
     assert_eq!(exam.grade(&ada).unwrap().entered_score, 4 * POINT);
-    assert!(!waits(&exam));
+    assert!(!needs_grading(&exam));
     regrade(&mut exam, RegradeRule::None, "").unwrap();
-    assert!(waits(&exam), "it is for a person again");
+    assert!(needs_grading(&exam), "it is for a person again");
 }
 
+/// Every attempt that can affect the grade must be scored. The keep policy decides which attempts those are.
 #[test]
-fn of_several_attempts_those_that_can_count_are_marked_one_after_the_other() {
+fn grade_waits_for_all_relevant_attempts() {
     for (keep, first, score) in [(KeepScore::Highest, 1, 4), (KeepScore::Latest, 2, 2), (KeepScore::Average, 1, 3)] {
         let mut exam = exam(keep);
         let ada = exam.class.ada.clone();
@@ -129,15 +130,15 @@ fn of_several_attempts_those_that_can_count_are_marked_one_after_the_other() {
             |exam: &Exam| crate::records::effective_attempt::attempt(&exam.class.world.store, &exam.id, &ada).unwrap();
         assert_eq!(counted(&exam), first, "{keep:?}");
         for attempt in first..=2 {
-            assert!(waits(&exam) && exam.grade(&ada).is_none(), "{keep:?}");
+            assert!(needs_grading(&exam) && exam.grade(&ada).is_none(), "{keep:?}");
             mark(&mut exam, attempt, &[essay(2, 0)]).unwrap();
         }
-        assert_eq!((exam.grade(&ada).unwrap().entered_score, waits(&exam)), (score * POINT, false), "{keep:?}");
+        assert_eq!((exam.grade(&ada).unwrap().entered_score, needs_grading(&exam)), (score * POINT, false), "{keep:?}");
     }
 }
 
 #[test]
-fn feedback_and_a_waiver_for_the_whole_attempt_go_into_the_grade() {
+fn grade_includes_overall_feedback_and_adjustment() {
     let mut exam = exam(KeepScore::Highest);
     let ada = exam.class.ada.clone();
     exam.take("ada", &[chosen(&[2]), typed("Because it does.")]);
@@ -157,14 +158,14 @@ fn feedback_and_a_waiver_for_the_whole_attempt_go_into_the_grade() {
 }
 
 #[test]
-fn a_quiz_without_written_answers_has_nothing_to_mark() {
+fn rejects_manual_scores_without_essays() {
     let mut exam = Exam::new();
     exam.take("ada", &[chosen(&[2])]);
     assert_eq!(mark(&mut exam, 1, &[essay(1, 0)]).unwrap_err(), "WRONG_STATE");
 }
 
 #[test]
-fn statistics_leave_out_what_nobody_has_marked() {
+fn mean_excludes_ungraded_attempts() {
     let mut exam = exam(KeepScore::Highest);
     exam.take("ada", &[chosen(&[2]), typed("Because it does.")]);
     exam.take("bob", &[chosen(&[2])]);
@@ -172,7 +173,7 @@ fn statistics_leave_out_what_nobody_has_marked() {
     let found = exam
         .class
         .world
-        .ask("tom", |view| crate::requests::quizzes::statistics::get_item_statistics(view, &request))
+        .query("tom", |view| crate::requests::quizzes::statistics::get_item_statistics(view, &request))
         .unwrap();
     assert_eq!((found.attempts, found.waits_for_marking, found.mean), (2, 1, 2 * POINT));
     assert_eq!(found.items.iter().map(|it| (it.answered, it.waits_for_marking)).collect::<Vec<_>>(), [(2, 0), (1, 1)]);

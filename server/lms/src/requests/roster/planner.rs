@@ -1,34 +1,34 @@
-//! Deciding about the rows of `enrollments.csv`, one after another.
+//! Plans the change for each row of `enrollments.csv`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use lectern_proto::internal::v1::{CourseRecord, EnrollmentRecord, UserRecord, Words};
 use lectern_proto::v1::{EnrollmentState, EnrollmentType, ImportAction, UserState};
 
-use crate::access::enrollment::{self, enrollment_state_in_words, is_current, type_in_words};
+use crate::access::enrollment::{self, enrollment_state_label, is_current, role_label};
 use crate::access::sections;
 use crate::records::account;
-use crate::requests::roster::{Account, InSection, Member, Whom};
+use crate::requests::roster::{Account, Member, PersonKey, PlannedSection};
 use crate::requests::sis::Row;
-use crate::requests::sis_users::{self, People, Who, keep};
+use crate::requests::sis_users::{self, AccountMatch, PlannedUsers, ok_or_record};
 use crate::store::refusal::Result;
 use crate::store::words::{self, rows};
 use crate::store::{Store, validate};
 
-/// See the module.
+/// Validates the rows of `enrollments.csv` and decides what each one changes. Only reads from the store.
 pub(crate) struct Planner<'a> {
     store: &'a dyn Store,
     course: &'a CourseRecord,
-    people: &'a People,
-    /// The ids of the course's sections, by name.
+    people: &'a PlannedUsers,
+    /// The ids of the course's sections, keyed by both name and SIS id.
     sections: BTreeMap<String, String>,
-    /// Those of them that the registrar's id is not known of.
-    unnumbered: BTreeMap<String, String>,
-    /// Their names, by id.
+    /// The ids of the sections that have no separate SIS id, keyed by name. Only filled for partial imports.
+    without_sis_id: BTreeMap<String, String>,
+    /// Section names, keyed by section id. Only filled for partial imports.
     names: BTreeMap<String, String>,
-    /// The line that first named a person.
-    lines: BTreeMap<Whom, u64>,
-    /// Several rows of a person are one enrolment.
+    /// The first line on which each person appears, to detect duplicates.
+    lines: BTreeMap<PersonKey, u64>,
+    /// Whether this is a partial import, which merges a person's rows into one enrolment.
     partial: bool,
 }
 
@@ -36,13 +36,13 @@ impl<'a> Planner<'a> {
     pub(crate) fn new(
         store: &'a dyn Store,
         course: &'a CourseRecord,
-        people: &'a People,
+        people: &'a PlannedUsers,
         partial: bool,
     ) -> Result<Self> {
-        let (mut unnumbered, mut names) = (BTreeMap::new(), BTreeMap::new());
+        let (mut without_sis_id, mut names) = (BTreeMap::new(), BTreeMap::new());
         for section in if partial { sections::all(store, &course.course_id)? } else { Vec::new() } {
             if section.sis_section_id == section.name || section.sis_section_id.is_empty() {
-                unnumbered.insert(section.name.clone(), section.section_id.clone());
+                without_sis_id.insert(section.name.clone(), section.section_id.clone());
             }
             names.insert(section.section_id, section.name);
         }
@@ -51,35 +51,36 @@ impl<'a> Planner<'a> {
             course,
             people,
             sections: enrollment::sections(store, course)?,
-            unnumbered,
+            without_sis_id,
             names,
             lines: BTreeMap::new(),
             partial,
         })
     }
 
-    /// Returns what the row comes to; `None` when it, or the row of `users.csv` it rests on, is bad.
+    /// Plans the change for one row, adding any errors to `problems`. Returns `None` if bad data in this row, or in the
+    /// person's `users.csv` row, prevents planning.
     pub(crate) fn plan(&mut self, row: &Row, problems: &mut Vec<Words>) -> Result<Option<Member>> {
         let [course, user_id, login, role, section, status, limited, names @ ..] = row.cells.as_slice() else {
             unreachable!("a row has a cell for each column")
         };
-        let is_this = [&self.course.slug, &self.course.code, &self.course.course_id, &self.course.sis_course_id]
+        let is_this_course = [&self.course.slug, &self.course.code, &self.course.course_id, &self.course.sis_course_id]
             .into_iter()
             .any(|name| name.eq_ignore_ascii_case(course));
-        if !course.is_empty() && !is_this {
+        if !course.is_empty() && !is_this_course {
             problems.push(rows::other_course(&course, &self.course.slug));
         }
-        let kind = role_from(role, problems);
-        let status = status_from(status, self.partial, problems);
-        // Canvas writes the column for everyone; here it means something for Tas alone.
-        let limited = truth_from(limited, problems).filter(|_| kind == Some(EnrollmentType::Ta));
-        let section = keep(validate::optional_line("section_id", section), problems)?;
+        let kind = parse_role(role, problems);
+        let status = parse_status(status, self.partial, problems);
+        // Canvas fills in this column for every role, but Lectern only uses it for TAs.
+        let limited = parse_bool(limited, problems).filter(|_| kind == Some(EnrollmentType::Ta));
+        let section = ok_or_record(validate::optional_line("section_id", section), problems)?;
         let section_name = match names {
-            [name] => keep(validate::optional_line("section_name", name), problems)?.unwrap_or_default(),
+            [name] => ok_or_record(validate::optional_line("section_name", name), problems)?.unwrap_or_default(),
             _ => String::new(),
         };
         let has_left = status.is_some_and(|status| !is_current(status));
-        let account = self.account(user_id, login, has_left, problems)?;
+        let account = self.find_account(user_id, login, has_left, problems)?;
         let (Some(kind), Some(status), Some(section), Some(account)) = (kind, status, section, account) else {
             return Ok(None);
         };
@@ -88,7 +89,7 @@ impl<'a> Planner<'a> {
         }
         let state = match (&account, status) {
             (Account::Known(record), EnrollmentState::Active) => {
-                let Some(state) = keep(Self::current_state(record), problems)? else { return Ok(None) };
+                let Some(state) = ok_or_record(Self::current_state(record), problems)? else { return Ok(None) };
                 state
             }
             (Account::New(_), EnrollmentState::Active) => EnrollmentState::Invited,
@@ -100,40 +101,43 @@ impl<'a> Planner<'a> {
         };
         let login = match &account {
             Account::Known(record) => record.user.clone().unwrap_or_default().username,
-            Account::New(place) => self.people.persons[*place].subject.clone(),
-            Account::Nobody(name) => name.clone(),
+            Account::New(index) => self.people.users[*index].subject.clone(),
+            Account::Missing(name) => name.clone(),
         };
         let subject = format!("{login} {}", self.course.slug);
         let (line, action, message) = (row.line, ImportAction::Unspecified, Words::default());
-        let sections: Vec<InSection> = self.section(section, section_name).into_iter().collect();
+        let sections: Vec<PlannedSection> = self.section(section, section_name).into_iter().collect();
         let left_section = sections.first().and_then(|section| section.known_id.clone());
         let mut member =
             Member { line, subject, account, kind, state, sections, left_section, limited, before, action, message };
-        self.judge(&mut member);
+        self.decide_action(&mut member);
         Ok(Some(member))
     }
 
-    /// Refuses rows that would make more sections than a course has.
-    pub(crate) fn require_sections(&self, members: &[Member]) -> Result<()> {
-        let named = members.iter().filter(|member| member.action != ImportAction::Unchanged);
-        let new = named.flat_map(|member| &member.sections).filter(|section| section.known_id.is_none());
+    /// Refuses the import if its new sections would exceed the limit per course.
+    pub(crate) fn check_section_limit(&self, members: &[Member]) -> Result<()> {
+        let changed = members.iter().filter(|member| member.action != ImportAction::Unchanged);
+        let new = changed.flat_map(|member| &member.sections).filter(|section| section.known_id.is_none());
         let new: BTreeSet<_> = new.map(|section| &section.sis_id).collect();
-        enrollment::require_room(&self.sections, new.len())
+        enrollment::require_section_capacity(&self.sections, new.len())
     }
 
-    /// Returns the state of a current participant. A suspension affects the account and not the enrolment, so the
-    /// person finds the course as the file says once they are let in again.
+    /// Returns the enrolment state for a user that the file lists as active.
+    ///
+    /// Ignores a suspension, which applies to the account rather than the enrolment. The user then finds the course as
+    /// imported once the suspension ends.
     fn current_state(record: &UserRecord) -> Result<EnrollmentState> {
         let mut record = record.clone();
-        let was = if record.ever_activated { UserState::Active } else { UserState::Invited };
+        let unsuspended_state = if record.ever_activated { UserState::Active } else { UserState::Invited };
         if let Some(user) = record.user.as_mut().filter(|user| user.state() == UserState::Suspended) {
-            user.set_state(was);
+            user.set_state(unsuspended_state);
         }
-        account::current_state(&record)
+        account::enrollment_state(&record)
     }
 
-    /// Returns whom the row is about, if that can be said.
-    fn account(
+    /// Finds the person that a row refers to: first by SIS id, then in `users.csv`, then by username. Returns `None` if
+    /// the row has no usable account.
+    fn find_account(
         &self,
         user_id: &str,
         login: &str,
@@ -149,17 +153,17 @@ impl<'a> Planner<'a> {
         if let Some(record) = by_sis_id {
             return Ok(Some(Account::Known(Box::new(record))));
         }
-        if let Some(place) = self.people.find(name) {
-            return Ok(match &self.people.persons[place].who {
-                Who::Known(record) => Some(Account::Known(record.clone())),
-                Who::New(_) => Some(Account::New(place)),
-                Who::Bad if self.partial => {
+        if let Some(index) = self.people.find(name) {
+            return Ok(match &self.people.users[index].account_match {
+                AccountMatch::Existing(record) => Some(Account::Known(record.clone())),
+                AccountMatch::New(_) => Some(Account::New(index)),
+                AccountMatch::Invalid if self.partial => {
                     problems.push(rows::bad_person(&name, &sis_users::FILE));
                     None
                 }
-                Who::Bad => None,
-                Who::Nobody if has_left => Some(Account::Nobody(name.to_owned())),
-                Who::Nobody => {
+                AccountMatch::Invalid => None,
+                AccountMatch::Skipped if has_left => Some(Account::Missing(name.to_owned())),
+                AccountMatch::Skipped => {
                     problems.push(rows::no_account_made(&name, &sis_users::FILE));
                     None
                 }
@@ -169,70 +173,76 @@ impl<'a> Planner<'a> {
             return Ok(Some(Account::Known(Box::new(record))));
         }
         if has_left {
-            return Ok(Some(Account::Nobody(name.to_owned())));
+            return Ok(Some(Account::Missing(name.to_owned())));
         }
         problems.push(rows::unknown_person(&name, &sis_users::FILE));
         Ok(None)
     }
 
     fn note_duplicate(&mut self, account: &Account, line: u64, problems: &mut Vec<Words>) {
-        let whom = account.whom();
-        match self.lines.get(&whom) {
+        let key = account.person_key();
+        match self.lines.get(&key) {
             Some(first) => problems.push(rows::same_person(first)),
             None => {
-                self.lines.insert(whom, line);
+                self.lines.insert(key, line);
             }
         }
     }
 
-    /// The section that a row names, where it names one.
-    fn section(&self, sis_id: String, name: String) -> Option<InSection> {
+    /// Looks up the section that a row names. Returns `None` if the row names no section.
+    fn section(&self, sis_id: String, name: String) -> Option<PlannedSection> {
         if sis_id.is_empty() {
             return None;
         }
-        let known_id = self.sections.get(&sis_id).or_else(|| self.unnumbered.get(&name)).cloned();
-        Some(InSection { sis_id, name, known_id })
+        let known_id = self.sections.get(&sis_id).or_else(|| self.without_sis_id.get(&name)).cloned();
+        Some(PlannedSection { sis_id, name, known_id })
     }
 
-    /// Makes one member of the rows that a person has, one for each section.
-    pub(super) fn join_rows(&self, members: &mut [Member]) {
-        let mut people: BTreeMap<Whom, Vec<usize>> = BTreeMap::new();
-        for (at, member) in members.iter().enumerate() {
-            people.entry(member.account.whom()).or_default().push(at);
+    /// Merges each person's rows, one per section, into a single enrolment.
+    pub(super) fn merge_rows(&self, members: &mut [Member]) {
+        let mut people: BTreeMap<PersonKey, Vec<usize>> = BTreeMap::new();
+        for (index, member) in members.iter().enumerate() {
+            people.entry(member.account.person_key()).or_default().push(index);
         }
-        for own in people.into_values() {
+        for row_indexes in people.into_values() {
             let (current, former): (Vec<usize>, Vec<usize>) =
-                own.into_iter().partition(|at| is_current(members[*at].state));
+                row_indexes.into_iter().partition(|index| is_current(members[*index].state));
             if current.is_empty() {
                 self.leave_sections(members, &former);
                 continue;
             }
-            for at in former {
-                members[at].pass_over(rows::other_row_counts());
+            for index in former {
+                members[index].skip(rows::other_row_counts());
             }
-            self.join_sections(members, &current);
+            self.merge_sections(members, &current);
         }
     }
 
-    /// The first row of the role that counts takes the sections of the others.
-    fn join_sections(&self, members: &mut [Member], own: &[usize]) {
-        let has = |kind: &EnrollmentType| own.iter().any(|at| members[*at].kind == *kind);
-        let here = members[own[0]].before.as_ref().filter(|before| before.state() != EnrollmentState::Deleted);
-        let in_order = [EnrollmentType::Instructor, EnrollmentType::Student, EnrollmentType::Ta];
-        let Some(kind) = here.map(EnrollmentRecord::r#type).into_iter().chain(in_order).find(has) else { return };
-        let (same, others): (Vec<usize>, Vec<usize>) = own.iter().partition(|at| members[**at].kind == kind);
+    /// Merges a person's rows for the winning role into the first such row, and skips their rows for other roles.
+    ///
+    /// The person's existing role wins if a row has it. Otherwise the order is instructor, student, TA.
+    fn merge_sections(&self, members: &mut [Member], row_indexes: &[usize]) {
+        let has_role = |kind: &EnrollmentType| row_indexes.iter().any(|index| members[*index].kind == *kind);
+        let existing =
+            members[row_indexes[0]].before.as_ref().filter(|before| before.state() != EnrollmentState::Deleted);
+        let precedence = [EnrollmentType::Instructor, EnrollmentType::Student, EnrollmentType::Ta];
+        let Some(kind) = existing.map(EnrollmentRecord::r#type).into_iter().chain(precedence).find(has_role) else {
+            return;
+        };
+        let (same, others): (Vec<usize>, Vec<usize>) =
+            row_indexes.iter().partition(|index| members[**index].kind == kind);
         let (first, more) = (same[0], &same[1..]);
         let line = members[first].line;
-        for at in others {
-            members[at].pass_over(rows::other_role_counts(&type_in_words(kind), &line));
+        for index in others {
+            members[index].skip(rows::other_role_counts(&role_label(kind), &line));
         }
         if more.is_empty() {
             return;
         }
-        for at in more {
-            let sections = std::mem::take(&mut members[*at].sections);
-            let limited = members[*at].limited;
-            members[*at].pass_over(rows::one_enrollment_with(&line));
+        for index in more {
+            let sections = std::mem::take(&mut members[*index].sections);
+            let limited = members[*index].limited;
+            members[*index].skip(rows::one_enrollment_with(&line));
             let member = &mut members[first];
             member.limited = member.limited.max(limited);
             for section in sections {
@@ -241,47 +251,50 @@ impl<'a> Planner<'a> {
                 }
             }
         }
-        self.judge(&mut members[first]);
+        self.decide_action(&mut members[first]);
     }
 
-    /// Handles rows of people who take part in no section of the file. They stay in sections that it does not name.
-    fn leave_sections(&self, members: &mut [Member], own: &[usize]) {
-        let Some(counting) = own.iter().copied().min_by_key(|at| (i32::from(members[*at].state), members[*at].line))
+    /// Handles a person whose rows all say that they left. They stay in any sections that those rows don't name.
+    fn leave_sections(&self, members: &mut [Member], row_indexes: &[usize]) {
+        let Some(winner) =
+            row_indexes.iter().copied().min_by_key(|index| (i32::from(members[*index].state), members[*index].line))
         else {
             return;
         };
-        for at in own.iter().filter(|at| **at != counting) {
-            members[*at].pass_over(rows::other_row_counts());
+        for index in row_indexes.iter().filter(|index| **index != winner) {
+            members[*index].skip(rows::other_row_counts());
         }
-        let Some(before) = members[counting].before.clone().filter(|before| is_current(before.state())) else { return };
-        let left: Option<BTreeSet<String>> = own.iter().map(|at| members[*at].left_section.clone()).collect();
-        // Without sections, or with one that is not known here, the course is meant.
+        let Some(before) = members[winner].before.clone().filter(|before| is_current(before.state())) else { return };
+        let left: Option<BTreeSet<String>> =
+            row_indexes.iter().map(|index| members[*index].left_section.clone()).collect();
+        // If a row names no section, or an unknown one, the person leaves the whole course.
         let Some(left) = left else { return };
-        let stays: Vec<&String> = sections::ids(&before).filter(|id| !left.contains(*id)).collect();
-        if stays.is_empty() {
+        let remaining: Vec<&String> = sections::ids(&before).filter(|id| !left.contains(*id)).collect();
+        if remaining.is_empty() {
             return;
         }
-        let named = |id: &String| {
+        let to_planned = |id: &String| {
             let name = self.names.get(id).cloned().unwrap_or_default();
-            InSection { sis_id: name.clone(), name, known_id: Some(id.clone()) }
+            PlannedSection { sis_id: name.clone(), name, known_id: Some(id.clone()) }
         };
-        let sections: Vec<InSection> = stays.into_iter().map(named).collect();
-        let member = &mut members[counting];
+        let sections: Vec<PlannedSection> = remaining.into_iter().map(to_planned).collect();
+        let member = &mut members[winner];
         (member.kind, member.state) = (before.r#type(), before.state());
         if sections.len() == sections::ids(&before).count() {
-            return member.pass_over(rows::left_section(&names_of(&sections)));
+            return member.skip(rows::left_section(&names_of(&sections)));
         }
         member.sections = sections;
-        self.judge(member);
+        self.decide_action(member);
     }
 
-    /// Decides what will be done. People who leave keep their role and section.
-    fn judge(&self, member: &mut Member) {
-        let here = member.before.as_ref().filter(|before| before.state() != EnrollmentState::Deleted);
-        let Some(before) = here else {
+    /// Sets the member's action and message by comparing the row with the existing enrolment. People who leave keep
+    /// their role and section.
+    fn decide_action(&self, member: &mut Member) {
+        let existing = member.before.as_ref().filter(|before| before.state() != EnrollmentState::Deleted);
+        let Some(before) = existing else {
             if is_current(member.state) {
                 member.action = ImportAction::Create;
-                let role = type_in_words(member.kind);
+                let role = role_label(member.kind);
                 let mut message = vec![if self.partial && !member.sections.is_empty() {
                     rows::will_be_enrolled_in(&role, &names_of(&member.sections))
                 } else {
@@ -300,40 +313,42 @@ impl<'a> Planner<'a> {
             member.sections.clear();
             member.limited = None;
         }
-        let now: BTreeSet<&String> = sections::ids(before).collect();
-        let then: BTreeSet<Option<&String>> = member.sections.iter().map(|section| section.known_id.as_ref()).collect();
-        let moves = !then.is_empty() && then != now.iter().copied().map(Some).collect::<BTreeSet<_>>();
+        let current_sections: BTreeSet<&String> = sections::ids(before).collect();
+        let planned_sections: BTreeSet<Option<&String>> =
+            member.sections.iter().map(|section| section.known_id.as_ref()).collect();
+        let moves = !planned_sections.is_empty()
+            && planned_sections != current_sections.iter().copied().map(Some).collect::<BTreeSet<_>>();
         let mut changes = Vec::new();
         if before.r#type() != member.kind {
-            changes.push(rows::becomes(&type_in_words(before.r#type()), &type_in_words(member.kind)));
+            changes.push(rows::becomes(&role_label(before.r#type()), &role_label(member.kind)));
         }
         if before.state() != member.state {
-            let (from, to) = (enrollment_state_in_words(before.state()), enrollment_state_in_words(member.state));
+            let (from, to) = (enrollment_state_label(before.state()), enrollment_state_label(member.state));
             changes.push(rows::becomes(&from, &to));
         }
         if moves {
             let moves_to = if member.sections.len() == 1 { rows::moves_to_section } else { rows::moves_to_sections };
             changes.push(moves_to(&names_of(&member.sections)));
         }
-        let own_only = !moves && before.only_section_ids.iter().collect::<BTreeSet<_>>() == now;
+        let already_limited = !moves && before.only_section_ids.iter().collect::<BTreeSet<_>>() == current_sections;
         match member.limited {
-            Some(true) if !own_only => changes.push(rows::is_limited_to_section()),
+            Some(true) if !already_limited => changes.push(rows::is_limited_to_section()),
             Some(false) if !before.only_section_ids.is_empty() => changes.push(rows::sees_every_section()),
             _ => {}
         }
         (member.action, member.message) = match (member.state, changes.is_empty()) {
-            (_, true) => (ImportAction::Unchanged, rows::is_enrolled_as(&type_in_words(member.kind))),
+            (_, true) => (ImportAction::Unchanged, rows::is_enrolled_as(&role_label(member.kind))),
             (EnrollmentState::Deleted, false) => (ImportAction::Delete, rows::leaves_the_course()),
             (_, false) => (ImportAction::Update, words::joined(", ", changes)),
         };
     }
 }
 
-fn names_of(sections: &[InSection]) -> String {
-    sections.iter().map(InSection::name).collect::<Vec<_>>().join(", ")
+fn names_of(sections: &[PlannedSection]) -> String {
+    sections.iter().map(PlannedSection::name).collect::<Vec<_>>().join(", ")
 }
 
-fn role_from(role: &str, problems: &mut Vec<Words>) -> Option<EnrollmentType> {
+fn parse_role(role: &str, problems: &mut Vec<Words>) -> Option<EnrollmentType> {
     match role.to_lowercase().as_str() {
         "student" => Some(EnrollmentType::Student),
         "ta" => Some(EnrollmentType::Ta),
@@ -345,11 +360,11 @@ fn role_from(role: &str, problems: &mut Vec<Words>) -> Option<EnrollmentType> {
     }
 }
 
-fn status_from(status: &str, partial: bool, problems: &mut Vec<Words>) -> Option<EnrollmentState> {
+fn parse_status(status: &str, partial: bool, problems: &mut Vec<Words>) -> Option<EnrollmentState> {
     match status.to_lowercase().as_str() {
         "" | "active" => Some(EnrollmentState::Active),
         "completed" => Some(EnrollmentState::Completed),
-        // If another section continues, they have left this one.
+        // If the person is still in another section, they only leave this one.
         "deleted_last_completed" if partial => Some(EnrollmentState::Completed),
         "inactive" => Some(EnrollmentState::Inactive),
         "deleted" => Some(EnrollmentState::Deleted),
@@ -360,8 +375,8 @@ fn status_from(status: &str, partial: bool, problems: &mut Vec<Words>) -> Option
     }
 }
 
-/// `None` where nothing is said.
-fn truth_from(cell: &str, problems: &mut Vec<Words>) -> Option<bool> {
+/// Parses a boolean cell. Returns `None` if it is empty or invalid, and adds a problem if it is invalid.
+fn parse_bool(cell: &str, problems: &mut Vec<Words>) -> Option<bool> {
     match cell.to_lowercase().as_str() {
         "" => None,
         "true" | "1" => Some(true),

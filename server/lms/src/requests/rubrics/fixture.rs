@@ -1,4 +1,4 @@
-//! A class whose work is judged by a rubric of three criteria, worth 10 points together.
+//! A test fixture: a class with an assignment whose rubric has three criteria, worth 10 points in total.
 
 use lectern_proto::POINT;
 use lectern_proto::internal::v1::{AuditRecord, GradeRecord, command::Body};
@@ -10,16 +10,16 @@ use crate::store::keys::{key1, key2};
 use crate::store::tables::Table;
 use crate::store::{Order, StoreExt};
 
-/// Refusals by their reason.
-pub(crate) type Done<T> = Result<T, String>;
+/// The result of a request. The error is the refusal's reason.
+pub(crate) type TestResult<T> = Result<T, String>;
 
-/// The class, with work of ada and bob.
-pub(crate) struct Judged {
+/// A class in which ada and bob have submitted hw1, which has a rubric.
+pub(crate) struct RubricFixture {
     pub(crate) class: Class,
     pub(crate) assignment_id: String,
 }
 
-/// A criterion with levels that are named by their points.
+/// Returns a criterion with one level for each point value in `levels`. The level worth 3 points has the key `l3`.
 pub(crate) fn criterion(key: &str, points: i64, scoring: Scoring, levels: &[i64]) -> Criterion {
     let level = |points: &i64| RatingLevel {
         key: format!("l{points}"),
@@ -37,7 +37,8 @@ pub(crate) fn criterion(key: &str, points: i64, scoring: Scoring, levels: &[i64]
     }
 }
 
-/// `right` is one of several levels, `tests` is added up, and of `style` is deducted.
+/// Returns one criterion for each scoring mode: `right` takes a single level, `tests` adds levels up, and `style`
+/// deducts them.
 pub(crate) fn criteria() -> Vec<Criterion> {
     vec![
         criterion("right", 5, Scoring::One, &[5, 3, 0]),
@@ -46,22 +47,22 @@ pub(crate) fn criteria() -> Vec<Criterion> {
     ]
 }
 
-/// A mark by levels.
+/// Returns a change that selects the given levels of a criterion.
 pub(crate) fn mark(criterion: &str, base_revision: u64, levels: &[&str]) -> MarkChange {
     let levels = levels.iter().map(ToString::to_string).collect();
     MarkChange { criterion: criterion.into(), base_revision, levels, ..MarkChange::default() }
 }
 
-impl Judged {
+impl RubricFixture {
     pub(crate) fn new() -> Self {
         let mut class = Class::new();
         let assignment_id = class.assignment("hw1", 10, |_| {});
         let (ada, bob) = (class.ada.clone(), class.bob.clone());
         class.submission(&assignment_id, &ada, 1, false);
         class.submission(&assignment_id, &bob, 1, false);
-        let mut judged = Self { class, assignment_id };
-        judged.set("ines", criteria(), 0).unwrap();
-        judged
+        let mut fixture = Self { class, assignment_id };
+        fixture.set("ines", criteria(), 0).unwrap();
+        fixture
     }
 
     pub(crate) fn set(
@@ -69,7 +70,7 @@ impl Judged {
         who: &str,
         criteria: Vec<Criterion>,
         base_revision: u64,
-    ) -> Done<v1::SetRubricResponse> {
+    ) -> TestResult<v1::SetRubricResponse> {
         let request = v1::SetRubricRequest {
             course: "cs101".into(),
             assignment: "hw1".into(),
@@ -91,16 +92,16 @@ impl Judged {
         }
     }
 
-    pub(crate) fn mark(&mut self, who: &str, user: &str, marks: &[MarkChange]) -> Done<v1::SetMarksResponse> {
+    pub(crate) fn mark(&mut self, who: &str, user: &str, marks: &[MarkChange]) -> TestResult<v1::SetMarksResponse> {
         self.class.world.run(who, Body::SetMarks(Self::request(user, marks)))
     }
 
-    /// The words of a refusal.
+    /// Runs a command that must be refused, and returns the refusal's message.
     pub(crate) fn refused(&mut self, who: &str, body: Body) -> String {
-        self.class.world.refused(who, body).message
+        self.class.world.expect_refusal(who, body).message
     }
 
-    /// Marks all criteria of a student for the first time: 5, 3 and 2 points.
+    /// Gives a student full points (5, 3 and 2) and returns the grade. The criteria must not be marked yet.
     pub(crate) fn mark_all(&mut self, user: &str) -> v1::Grade {
         let marks = [mark("right", 0, &["l5"]), mark("tests", 0, &["l1", "l2"]), mark("style", 0, &[])];
         self.mark("tom", user, &marks).unwrap().grade.unwrap()
@@ -110,19 +111,19 @@ impl Judged {
         self.class.world.store.record(Table::Grades, &key2(&self.assignment_id, user_id)).unwrap()
     }
 
-    /// Returns what of a student's grade is whole points.
+    /// Returns the student's entered score in whole points.
     pub(crate) fn score(&self, user_id: &str) -> Option<i64> {
         self.grade(user_id).map(|grade| grade.entered_score / POINT)
     }
 
-    pub(crate) fn waits(&self, user_id: &str) -> bool {
+    pub(crate) fn needs_grading(&self, user_id: &str) -> bool {
         self.class.world.store.contains(Table::NeedsGrading, &key2(&self.assignment_id, user_id)).unwrap()
     }
 
     pub(crate) fn audit(&self, action: &str) -> Vec<AuditRecord> {
         let prefix = key1(&self.class.course_id);
         let rows = self.class.world.store.records(Table::Audit, &prefix, None, Order::Ascending, 10_000).unwrap();
-        let entries = rows.into_iter().map(|(_, entry): (_, AuditRecord)| audit::written(entry));
+        let entries = rows.into_iter().map(|(_, entry): (_, AuditRecord)| audit::render(entry));
         entries.filter(|entry| entry.action == action).collect()
     }
 }

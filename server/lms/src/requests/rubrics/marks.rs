@@ -1,4 +1,4 @@
-//! Giving and reading marks.
+//! Sets and reads marks, the scores for individual rubric criteria.
 
 use lectern_grading::points;
 use lectern_proto::internal::v1::{AssignmentRecord, GradeRecord, MarkRecord, MarkingRecord, RubricRecord};
@@ -16,36 +16,41 @@ use crate::store::refusal::{Refusal, Result, check_revision, refuse};
 use crate::store::words::{because, names};
 use crate::store::{Store, StoreExt, StoreResult, levels, limits, lookup, tables, validate};
 
-/// Marks criteria of one attempt, each on the revision that its grader saw. What a team handed in is marked for each of them.
+/// Marks criteria of one attempt. Each change must be based on the current revision of its mark. For a team submission,
+/// the marks are copied to the teammates.
 pub(crate) fn set_marks(tx: &mut Tx<'_, '_>, request: &v1::SetMarksRequest) -> Result<v1::SetMarksResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
     let assignment = grade::gradable_assignment(&*tx.store, &access, &request.assignment)?;
-    // Before anybody is looked up: which refusal comes first is recorded, too.
+    // Check this before looking up the student. Refusals are recorded, so the order of the checks must not change.
     require_marks(&*tx.store, &assignment, request)?;
-    let student = anonymous::student_of(&tx.view(), &access, &assignment, &request.user)?;
-    let answer = mark_one(tx, &access, &assignment, &student, request)?;
-    let attempt = answer.marking.as_ref().map_or(0, |marking| marking.attempt);
+    let student = anonymous::student_by_name(&tx.view(), &access, &assignment, &request.user)?;
+    let response = mark_one(tx, &access, &assignment, &student, request)?;
+    let attempt = response.marking.as_ref().map_or(0, |marking| marking.attempt);
     let user_id = student.user_id;
-    let alone = grade::grade(&*tx.store, &assignment.assignment_id, &user_id)?.is_some_and(|grade| grade.own);
-    let others =
-        if alone { Vec::new() } else { team::graded_with(&*tx.store, &access, &assignment, &user_id, attempt)? };
-    for other in others {
-        let theirs = marking::read(&*tx.store, &assignment, &other, attempt)?.unwrap_or_default();
-        let mut same = request.clone();
-        for change in &mut same.marks {
-            let mark = theirs.marks.iter().find(|mark| mark.criterion == change.criterion);
+    let has_individual_grade =
+        grade::grade(&*tx.store, &assignment.assignment_id, &user_id)?.is_some_and(|grade| grade.own);
+    let teammates = if has_individual_grade {
+        Vec::new()
+    } else {
+        team::graded_with(&*tx.store, &access, &assignment, &user_id, attempt)?
+    };
+    for teammate in teammates {
+        let teammate_marking = marking::read(&*tx.store, &assignment, &teammate, attempt)?.unwrap_or_default();
+        let mut teammate_request = request.clone();
+        for change in &mut teammate_request.marks {
+            let mark = teammate_marking.marks.iter().find(|mark| mark.criterion == change.criterion);
             change.base_revision = mark.map_or(0, |mark| mark.revision);
         }
-        if let Some(overall) = &mut same.overall {
-            overall.base_revision = theirs.overall_revision;
+        if let Some(overall) = &mut teammate_request.overall {
+            overall.base_revision = teammate_marking.overall_revision;
         }
-        let student = anonymous::student(&tx.view(), &access, &assignment, &other)?;
-        mark_one(tx, &access, &assignment, &student, &same)?;
+        let student = anonymous::student_by_id(&tx.view(), &access, &assignment, &teammate)?;
+        mark_one(tx, &access, &assignment, &student, &teammate_request)?;
     }
-    Ok(answer)
+    Ok(response)
 }
 
-/// Refuses what marks nothing.
+/// Refuses the request if the assignment has nothing to mark, or if the request has no changes.
 fn require_marks(store: &dyn Store, assignment: &AssignmentRecord, request: &v1::SetMarksRequest) -> Result<()> {
     let has_answers = quiz::is_quiz(assignment) && levels::has_written_answers(store)?;
     if !assignment.rubric && !has_answers {
@@ -57,7 +62,7 @@ fn require_marks(store: &dyn Store, assignment: &AssignmentRecord, request: &v1:
     Ok(())
 }
 
-/// Marks the attempt of one student as the request says, whomever it names, and of nobody else in their team.
+/// Applies the request's marks to `student` only, ignoring teammates and `request.user`.
 fn mark_one(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
@@ -77,13 +82,14 @@ fn mark_one(
     };
     let stored = marking::read(&*tx.store, assignment, user_id, attempt)?;
     let grade = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
-    let mut marking = stored.clone().unwrap_or_else(|| marking::begun(assignment, user_id, attempt, grade.as_ref()));
-    let before = in_words(&marking, &request.marks);
+    let mut marking =
+        stored.clone().unwrap_or_else(|| marking::new_marking(assignment, user_id, attempt, grade.as_ref()));
+    let before = describe_marks(&marking, &request.marks);
     for change in &request.marks {
-        mark(tx, &rubric, &mut marking, change)?;
+        apply_change(tx, &rubric, &mut marking, change)?;
     }
-    let follows = score::is_of(grade.as_ref(), &marking);
-    let mut feedback = feedback(&marking, grade.as_ref());
+    let grade_follows_marks = score::is_from_marking(grade.as_ref(), &marking);
+    let mut feedback = overall_feedback(&marking, grade.as_ref());
     if let Some(overall) = &request.overall {
         check_overall(&marking, overall)?;
         marking.overall_revision += 1;
@@ -95,7 +101,7 @@ fn mark_one(
         action: "grade.mark",
         subject: &format!("{}/{} {}", access.course.slug, assignment.slug, student.username),
         before: &before,
-        after: &in_words(&marking, &request.marks),
+        after: &describe_marks(&marking, &request.marks),
         reason: &reason,
     };
     if !request.marks.is_empty() {
@@ -104,18 +110,18 @@ fn mark_one(
     if let Some(answers) = answers {
         marking.feedback = feedback;
         score::put(tx, stored.as_ref(), &marking)?;
-        let answers = completion::mark_again(tx, assignment, answers)?;
+        let answers = completion::rescore_attempt(tx, assignment, answers)?;
         let grade = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
         let grade = grade.map(|grade| grade::to_proto(&*tx.store, assignment, &grade)).transpose()?;
         return Ok(v1::SetMarksResponse { marking: Some(written::to_proto(&*tx.store, &answers, &marking)?), grade });
     }
     let (sum, complete) = score::total(&rubric, &marking);
-    let mut now = grade.clone();
-    if follows || (complete && score::make_the_grade(&*tx.store, &marking, grade.as_ref())?) {
+    let mut new_grade = grade.clone();
+    if grade_follows_marks || (complete && score::may_set_grade(&*tx.store, &marking, grade.as_ref())?) {
         let entered = sum + marking.adjustment;
         grade::check_score(assignment, entered)?;
         let me = tx.actor.user_id().to_owned();
-        let how = score::Entering {
+        let entering = score::GradeDetails {
             course: &access.course,
             assignment,
             student,
@@ -124,7 +130,7 @@ fn mark_one(
             action: "grade.set",
             reason: &reason,
         };
-        now = Some(score::enter(tx, &how, (entered, feedback), &marking, grade.as_ref())?);
+        new_grade = Some(score::save_grade(tx, &entering, (entered, feedback), &marking, grade.as_ref())?);
         marking.feedback.clear();
     } else {
         marking.feedback = feedback;
@@ -136,24 +142,29 @@ fn mark_one(
         );
     }
     score::put(tx, stored.as_ref(), &marking)?;
-    score::queue(tx, assignment, &marking, complete)?;
-    let marking = Some(to_proto(&*tx.store, &rubric, &marking, now.as_ref())?);
-    let grade = now.map(|grade| grade::to_proto(&*tx.store, assignment, &grade)).transpose()?;
+    score::update_grading_queue(tx, assignment, &marking, complete)?;
+    let marking = Some(to_proto(&*tx.store, &rubric, &marking, new_grade.as_ref())?);
+    let grade = new_grade.map(|grade| grade::to_proto(&*tx.store, assignment, &grade)).transpose()?;
     Ok(v1::SetMarksResponse { marking, grade })
 }
 
-/// Takes one change into the marking.
-fn mark(tx: &Tx<'_, '_>, rubric: &RubricRecord, marking: &mut MarkingRecord, change: &MarkChange) -> Result<()> {
+/// Validates one change and applies it to the marking.
+fn apply_change(
+    tx: &Tx<'_, '_>,
+    rubric: &RubricRecord,
+    marking: &mut MarkingRecord,
+    change: &MarkChange,
+) -> Result<()> {
     let key = &change.criterion;
     let Some(criterion) = rubric.criteria.iter().find(|criterion| criterion.key == *key) else {
         let known: Vec<&str> = rubric.criteria.iter().map(|criterion| &*criterion.key).collect();
         return refuse(because::no_criterion_among(&key, &known.join(", ")));
     };
-    let at = marking.marks.iter().position(|mark| mark.criterion == *key);
-    let before = at.map(|at| &marking.marks[at]);
+    let index = marking.marks.iter().position(|mark| mark.criterion == *key);
+    let before = index.map(|index| &marking.marks[index]);
     let revision = before.map_or(0, |mark| mark.revision);
     if change.base_revision != revision {
-        return Err(stale(&*tx.store, &criterion.title, before)?
+        return Err(stale_mark_refusal(&*tx.store, &criterion.title, before)?
             .with("criterion", key)
             .with("revision", revision)
             .into());
@@ -161,16 +172,16 @@ fn mark(tx: &Tx<'_, '_>, rubric: &RubricRecord, marking: &mut MarkingRecord, cha
     if let Some(unknown) = change.levels.iter().find(|level| !criterion.levels.iter().any(|it| it.key == **level)) {
         return refuse(because::no_level(&key, &unknown));
     }
-    let one = criterion.scoring() == Scoring::One;
-    if one && change.levels.len() > 1 {
+    let single_level = criterion.scoring() == Scoring::One;
+    if single_level && change.levels.len() > 1 {
         return refuse(because::one_level(&key, &change.levels.len()));
     }
-    if one && !change.clear && change.levels.is_empty() && change.points.is_none() {
+    if single_level && !change.clear && change.levels.is_empty() && change.points.is_none() {
         return refuse(because::level_or_points(&key));
     }
     if let Some(given) = change.points.filter(|given| !(0..=criterion.points).contains(given)) {
-        let (given, most) = (points::format(given), points::format(criterion.points));
-        return refuse(because::criterion_points(&key, &most, &given));
+        let (given, max) = (points::format(given), points::format(criterion.points));
+        return refuse(because::criterion_points(&key, &max, &given));
     }
     validate::body(&names::comment_on(&key), &change.comment, limits::MARK_COMMENT_BYTES)?;
     let mut mark = MarkRecord {
@@ -185,15 +196,15 @@ fn mark(tx: &Tx<'_, '_>, rubric: &RubricRecord, marking: &mut MarkingRecord, cha
         cleared: change.clear,
     };
     score::recalculate(criterion, &mut mark);
-    match at {
-        Some(at) => marking.marks[at] = mark,
+    match index {
+        Some(index) => marking.marks[index] = mark,
         None => marking.marks.push(mark),
     }
     Ok(())
 }
 
-/// Says who came between.
-fn stale(store: &dyn Store, title: &str, mark: Option<&MarkRecord>) -> StoreResult<Refusal> {
+/// Returns the refusal for a stale revision, naming the grader who changed the mark in the meantime.
+fn stale_mark_refusal(store: &dyn Store, title: &str, mark: Option<&MarkRecord>) -> StoreResult<Refusal> {
     let Some(mark) = mark else {
         return Ok(because::criterion_without_score(&title));
     };
@@ -219,27 +230,30 @@ fn check_overall(marking: &MarkingRecord, overall: &v1::OverallChange) -> Result
     validate::body("feedback", &overall.feedback, limits::BODY_BYTES)
 }
 
-/// Returns what is said of the work as a whole: it is the grade's once there is one.
-fn feedback(marking: &MarkingRecord, grade: Option<&GradeRecord>) -> String {
+/// Returns the overall feedback. It is stored in the marking until the marks become a grade, and in the grade after
+/// that.
+fn overall_feedback(marking: &MarkingRecord, grade: Option<&GradeRecord>) -> String {
     match grade {
-        Some(grade) if score::is_of(Some(grade), marking) => grade.feedback.clone(),
+        Some(grade) if score::is_from_marking(Some(grade), marking) => grade.feedback.clone(),
         _ => marking.feedback.clone(),
     }
 }
 
-/// Marks of the criteria that a request names, for the audit trail, without their comments.
-fn in_words(marking: &MarkingRecord, changes: &[MarkChange]) -> String {
-    let words = |change: &MarkChange| {
+/// Formats the marks of the criteria in `changes` for the audit trail. Omits comments.
+fn describe_marks(marking: &MarkingRecord, changes: &[MarkChange]) -> String {
+    let describe = |change: &MarkChange| {
         let mark = score::mark_of(marking, &change.criterion)?;
         let levels = if mark.levels.is_empty() { String::new() } else { format!(" ({})", mark.levels.join(", ")) };
         Some(format!("{} {}{levels}", change.criterion, points::format(mark.points)))
     };
-    changes.iter().filter_map(words).collect::<Vec<_>>().join("; ")
+    changes.iter().filter_map(describe).collect::<Vec<_>>().join("; ")
 }
 
-/// A grade came with many others, of a file or a curve, or was put back with them: where it is that of its marks, it stays so, and
-/// what differs is an adjustment of them. Whether the work is graded with that: not while a criterion is to be marked.
-pub(crate) fn adjust_to(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<bool> {
+/// Updates the marking after a bulk change (an import, a curve or an undo) has set a rubric-based grade. The difference
+/// between the grade and the sum of the marks becomes the adjustment, so the grade keeps following the marks.
+///
+/// Returns false if a criterion is still unmarked, so the submission still needs grading.
+pub(crate) fn adjust_to_grade(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, grade: &GradeRecord) -> Result<bool> {
     if !assignment.rubric || !grade.by_rubric {
         return Ok(true);
     }
@@ -256,12 +270,12 @@ pub(crate) fn adjust_to(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, grad
     Ok(complete)
 }
 
-/// Returns the marks of an attempt, also where nothing was handed in.
+/// Returns an attempt's marks and the student's grade, even if the student submitted nothing. For staff only.
 pub fn get_marking(view: &View<'_>, request: &v1::GetMarkingRequest) -> Result<v1::GetMarkingResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     access.require_staff()?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
-    let user_id = submission::whose_work(view, &access, &assignment, &request.user)?;
+    let user_id = submission::resolve_user_for_assignment(view, &access, &assignment, &request.user)?;
     let attempt = match request.attempt {
         0 => effective_attempt::attempt(view.store, &assignment.assignment_id, &user_id)?,
         attempt => attempt,
@@ -271,7 +285,8 @@ pub fn get_marking(view: &View<'_>, request: &v1::GetMarkingRequest) -> Result<v
     Ok(v1::GetMarkingResponse { marking, grade })
 }
 
-/// Returns the marks of an attempt, for staff; none where there is no rubric.
+/// Returns an attempt's marks. Returns `None` if the caller isn't on the staff, or if there is neither a rubric nor a
+/// written quiz answer.
 pub(crate) fn marking(
     view: &View<'_>,
     access: &CourseAccess,
@@ -291,13 +306,14 @@ pub(crate) fn marking(
     }
     let grade = grade::grade(view.store, &assignment.assignment_id, user_id)?;
     let stored = marking::read(view.store, assignment, user_id, attempt)?;
-    let marking = stored.unwrap_or_else(|| marking::begun(assignment, user_id, attempt, grade.as_ref()));
+    let marking = stored.unwrap_or_else(|| marking::new_marking(assignment, user_id, attempt, grade.as_ref()));
     let rubric = rubric::record(view.store, assignment)?;
     Ok(Some(to_proto(view.store, &rubric, &marking, grade.as_ref())?))
 }
 
-/// Returns the criterion that a student means, by its key or its title; `None` where there is no rubric.
-pub(crate) fn criterion_named(
+/// Finds a criterion by its key or, ignoring case, its title. Returns `None` if `name` is empty or the assignment has
+/// no rubric. Refuses an unknown name.
+pub(crate) fn find_criterion(
     store: &dyn Store,
     assignment: &AssignmentRecord,
     name: &str,
@@ -315,9 +331,9 @@ pub(crate) fn criterion_named(
     refuse(because::no_criterion(&assignment.slug, &name, &known.join(", ")))
 }
 
-/// Returns who marked a criterion of the attempt that a grade was given for; `None` where the score was given as a
-/// whole.
-pub fn marker(store: &dyn Store, grade: &GradeRecord, criterion: &str) -> StoreResult<Option<String>> {
+/// Returns the id of the user who marked `criterion` on the graded attempt. Returns `None` if the grade isn't based on
+/// the rubric, or the criterion is unmarked.
+pub fn criterion_grader(store: &dyn Store, grade: &GradeRecord, criterion: &str) -> StoreResult<Option<String>> {
     if !grade.by_rubric {
         return Ok(None);
     }
@@ -334,9 +350,9 @@ fn to_proto(
 ) -> StoreResult<v1::Marking> {
     Ok(v1::Marking {
         attempt: marking.attempt,
-        marks: marking::in_order(store, rubric, marking, true)?,
+        marks: marking::in_rubric_order(store, rubric, marking, true)?,
         adjustment: marking.adjustment,
-        feedback: feedback(marking, grade),
+        feedback: overall_feedback(marking, grade),
         overall_revision: marking.overall_revision,
         complete: score::total(rubric, marking).1,
         waive_late: marking.waive_late,

@@ -1,4 +1,5 @@
-//! Rubrics: what work is judged by, the marks of each criterion, and the grades that come of them.
+//! Rubrics: grading criteria, the score for each criterion (a *mark*), and the grades calculated from the marks. A
+//! *marking* holds all marks of one attempt.
 //!
 //! ```text
 //! rubric (settings.rs) ───────────────► rules/rubrics/rescoring.rs: every marking again, in bounded batches
@@ -6,21 +7,21 @@
 //! marks (marks.rs), each on its own revision ┴─► rules/rubrics/score.rs: complete? ──► grading::enter
 //! ```
 //!
-//! * Marks belong to one attempt. They become a grade once every criterion is marked, and not before: nobody sees half a
-//!   score, and graders can share the criteria of one work. Marks of an attempt that does not count leave the grade of the
-//!   one that does alone.
-//! * From then on the grade follows the marks and the rubric. A criterion that is added later gives nothing until it is marked,
-//!   and the work waits for that in the queue.
-//! * Marks name criteria and levels by their keys. Where a chosen level goes, its points stay, as if given by hand; where a
-//!   criterion goes, its mark stays and counts nothing.
-//! * A score that is given as a whole stands beside complete marks as an adjustment.
+//! * Marks belong to one attempt. They only become a grade once every criterion is marked. So students never see a
+//!   partial score, and several graders can split the criteria of one submission. Marks for an attempt that doesn't
+//!   count never replace the grade of the attempt that counts.
+//! * After that, the grade is recalculated whenever the marks or the rubric change. A criterion that is added later
+//!   earns no points until it is marked, and the submission returns to the grading queue.
+//! * Marks refer to criteria and levels by key. If a selected level is removed, the mark keeps its points as if they
+//!   were entered manually. If a criterion is removed, its mark is kept but no longer counts.
+//! * If a grader sets a total score when the marks are complete, the difference is stored as an adjustment.
 
 #[cfg(test)]
 pub(crate) mod fixture;
 pub(crate) mod marks;
 pub(crate) mod settings;
 
-pub(crate) use marks::{adjust_to, criterion_named, marking, set_marks};
-pub use marks::{get_marking, marker};
+pub(crate) use marks::{adjust_to_grade, find_criterion, marking, set_marks};
+pub use marks::{criterion_grader, get_marking};
 pub use settings::get_rubric;
 pub(crate) use settings::set_rubric;

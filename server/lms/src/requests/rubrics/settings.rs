@@ -1,4 +1,4 @@
-//! Setting and reading a rubric.
+//! Sets and reads an assignment's rubric.
 
 use std::collections::BTreeSet;
 
@@ -18,7 +18,7 @@ use crate::store::refusal::{Result, check_revision, refuse};
 use crate::store::words::{because, names};
 use crate::store::{Order, StoreExt, limits, tables, validate};
 
-/// Sets the rubric of an assignment, and with it the assignment's points.
+/// Sets an assignment's rubric, updates its points to match, and starts rescoring the existing marks.
 pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) -> Result<v1::SetRubricResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
     let reason = validate::optional_line("reason", &request.reason)?;
@@ -29,20 +29,20 @@ pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) ->
     }
     let prefix = key1(&assignment.assignment_id);
     if !tx.store.prefix(tables::Markings, &prefix, None, Order::Ascending, 1)?.is_empty() {
-        // From here on it changes grades.
+        // Once marks exist, changing the rubric changes grades.
         access.require_instructor()?;
     }
     let before = rubric::record(&*tx.store, &assignment)?;
     let revision = before.revision;
     check_revision(request.base_revision, revision, || Ok(because::rubric_changed(&slug, &revision)))?;
     let stored = v1::SetRubricRequest { criteria: before.criteria.clone(), ..v1::SetRubricRequest::default() };
-    let criteria = checked(&unknown_fields::keep(tx, request, Some(&stored))?.criteria)?;
+    let criteria = validate_criteria(&unknown_fields::keep(tx, request, Some(&stored))?.criteria)?;
     let entry = audit::Entry {
         course_id: &access.course.course_id,
         action: "rubric.set",
         subject: &format!("{}/{slug}", access.course.slug),
-        before: &in_words(&before.criteria),
-        after: &in_words(&criteria),
+        before: &describe_criteria(&before.criteria),
+        after: &describe_criteria(&criteria),
         reason: &reason,
     };
     audit::write(tx, entry);
@@ -53,8 +53,8 @@ pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) ->
         revision: before.revision + 1,
     };
     tx.put(tables::Rubrics, key1(&assignment.assignment_id), &rubric);
-    take(tx, &mut assignment, &rubric)?;
-    let walk = ScheduledRescore {
+    sync_assignment(tx, &mut assignment, &rubric)?;
+    let rescore = ScheduledRescore {
         course_id: assignment.course_id.clone(),
         assignment_id: assignment.assignment_id.clone(),
         after_key: Vec::new(),
@@ -62,19 +62,19 @@ pub(crate) fn set_rubric(tx: &mut Tx<'_, '_>, request: &v1::SetRubricRequest) ->
         reason,
         revision: rubric.revision,
     };
-    let rescored = rescoring::batch(tx, &access.course, &assignment, &rubric, &walk)?;
+    let rescored = rescoring::rescore_batch(tx, &access.course, &assignment, &rubric, &rescore)?;
     let rubric = Some(rubric::to_proto(&access, &assignment, rubric));
     Ok(v1::SetRubricResponse { rubric, changed: rescored.changed, more: rescored.more })
 }
 
-/// The assignment gives the points of its rubric.
-fn take(tx: &mut Tx<'_, '_>, assignment: &mut AssignmentRecord, rubric: &RubricRecord) -> Result<()> {
-    let has_one = !rubric.criteria.is_empty();
+/// Updates the assignment's points and rubric flag to match the rubric, and emits change events.
+fn sync_assignment(tx: &mut Tx<'_, '_>, assignment: &mut AssignmentRecord, rubric: &RubricRecord) -> Result<()> {
+    let has_rubric = !rubric.criteria.is_empty();
     let possible =
-        if has_one { lectern_grading::rubric::possible(&rubric.criteria) } else { points_possible(assignment) };
+        if has_rubric { lectern_grading::rubric::possible(&rubric.criteria) } else { points_possible(assignment) };
     validate::points(&names::points_of_all_criteria(), possible)?;
-    if assignment.rubric != has_one || points_possible(assignment) != possible {
-        assignment.rubric = has_one;
+    if assignment.rubric != has_rubric || points_possible(assignment) != possible {
+        assignment.rubric = has_rubric;
         assignment.settings.get_or_insert_default().points_possible = possible;
         assignment.revision += 1;
         tx.put(tables::Assignments, key2(&assignment.course_id, &assignment.assignment_id), assignment);
@@ -86,7 +86,7 @@ fn take(tx: &mut Tx<'_, '_>, assignment: &mut AssignmentRecord, rubric: &RubricR
     Ok(())
 }
 
-/// Returns the rubric of an assignment; students see it once the assignment has opened for them.
+/// Returns an assignment's rubric. Students can read it once the assignment has opened for them.
 pub fn get_rubric(view: &View<'_>, request: &v1::GetRubricRequest) -> Result<v1::GetRubricResponse> {
     let access = CourseAccess::open(view.store, view.actor, &request.course)?;
     let assignment = assignment::open(view.store, &access, &request.assignment)?;
@@ -97,24 +97,24 @@ pub fn get_rubric(view: &View<'_>, request: &v1::GetRubricRequest) -> Result<v1:
     Ok(v1::GetRubricResponse { rubric: Some(rubric::to_proto(&access, &assignment, rubric)) })
 }
 
-/// Returns the criteria in their stored form.
-fn checked(criteria: &[Criterion]) -> Result<Vec<Criterion>> {
+/// Validates the criteria and returns them normalized for storage.
+fn validate_criteria(criteria: &[Criterion]) -> Result<Vec<Criterion>> {
     if criteria.len() > limits::CRITERIA {
         return refuse(because::too_many_criteria(&limits::CRITERIA));
     }
     let mut keys = BTreeSet::new();
-    let mut checked = Vec::new();
+    let mut validated = Vec::new();
     for criterion in criteria {
-        let criterion = checked_criterion(criterion)?;
+        let criterion = validate_criterion(criterion)?;
         if !keys.insert(criterion.key.clone()) {
             return refuse(because::criterion_key_taken(&criterion.key));
         }
-        checked.push(criterion);
+        validated.push(criterion);
     }
-    Ok(checked)
+    Ok(validated)
 }
 
-fn checked_criterion(criterion: &Criterion) -> Result<Criterion> {
+fn validate_criterion(criterion: &Criterion) -> Result<Criterion> {
     validate::slug(&names::criterion_key(), &criterion.key)?;
     let key = &criterion.key;
     let title = validate::line(&names::title_of(&key), &criterion.title)?;
@@ -136,7 +136,7 @@ fn checked_criterion(criterion: &Criterion) -> Result<Criterion> {
     let mut keys = BTreeSet::new();
     let mut levels = Vec::new();
     for level in &criterion.levels {
-        let level = checked_level(criterion, level)?;
+        let level = validate_level(criterion, level)?;
         if !keys.insert(level.key.clone()) {
             return refuse(because::level_key_taken(&key, &level.key));
         }
@@ -145,22 +145,22 @@ fn checked_criterion(criterion: &Criterion) -> Result<Criterion> {
     Ok(Criterion { title, levels, scoring: scoring.into(), ..criterion.clone() })
 }
 
-fn checked_level(criterion: &Criterion, level: &RatingLevel) -> Result<RatingLevel> {
-    let (of, key) = (&criterion.key, &level.key);
-    validate::slug(&names::level_key(&of), key)?;
-    let title = validate::line(&names::level_title(&of, &key), &level.title)?;
-    validate::body(&names::level_description(&of, &key), &level.description, limits::MARK_COMMENT_BYTES)?;
+fn validate_level(criterion: &Criterion, level: &RatingLevel) -> Result<RatingLevel> {
+    let (criterion_key, key) = (&criterion.key, &level.key);
+    validate::slug(&names::level_key(&criterion_key), key)?;
+    let title = validate::line(&names::level_title(&criterion_key, &key), &level.title)?;
+    validate::body(&names::level_description(&criterion_key, &key), &level.description, limits::MARK_COMMENT_BYTES)?;
     if !(0..=criterion.points).contains(&level.points) {
-        let most = points::format(criterion.points);
-        return refuse(because::rubric_points(&of, &key, &most));
+        let max = points::format(criterion.points);
+        return refuse(because::rubric_points(&criterion_key, &key, &max));
     }
     Ok(RatingLevel { title, ..level.clone() })
 }
 
-/// For the audit trail.
-fn in_words(criteria: &[Criterion]) -> String {
-    let words = |it: &Criterion| format!("{} {}", it.key, points::format(it.points));
-    criteria.iter().map(words).collect::<Vec<_>>().join(", ")
+/// Formats the criteria's keys and points for the audit trail.
+fn describe_criteria(criteria: &[Criterion]) -> String {
+    let describe = |it: &Criterion| format!("{} {}", it.key, points::format(it.points));
+    criteria.iter().map(describe).collect::<Vec<_>>().join(", ")
 }
 
 #[cfg(test)]

@@ -1,13 +1,14 @@
 //! Teams: students who submit together.
 //!
-//! Work is stored by student. A team's submission becomes an attempt *of each member* (`rules/team_work.rs`), so that
-//! gradebook, queue, late policy and everything else that goes by student need to know nothing of teams. The attempt
-//! has the same number, time and files for all of them, and its text is stored once.
+//! Submissions are stored per student. A team's submission becomes one attempt *for each member*
+//! (`rules/team_work.rs`), so the gradebook, the grading queue, the late policy and other per-student code don't need
+//! to know about teams. The members' attempts share their number, time and files, and the text is stored once.
 //!
-//! The members at the time of submission have the attempt, and the grade for it. Later members get later submissions;
-//! people who leave keep the earlier ones. A student without a team submits alone.
+//! An attempt and its grade belong to the students who were members when it was submitted. New members only get later
+//! submissions, and members who leave keep the earlier ones. A student without a team submits alone.
 //!
-//! `records/team.rs` knows the members, `sets.rs` changes them, and `records/team_dates.rs` knows their dates.
+//! `records/team.rs` reads team membership, `sets.rs` changes it, and `records/team_dates.rs` calculates a team's
+//! dates.
 
 pub(crate) mod import;
 pub(crate) mod sets;
@@ -26,8 +27,8 @@ pub(crate) use sets::{
 };
 pub use sets::{list_team_sets, list_teams};
 
-/// Notes whose teams work on an assignment, for those who know nothing but its id.
-pub(crate) fn note_set(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord) -> StoreResult<()> {
+/// Updates the index from assignment id to team set, for code that only has the assignment's id.
+pub(crate) fn update_team_set_index(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord) -> StoreResult<()> {
     let set_id = assignment.settings.as_ref().map_or("", |settings| &settings.team_set);
     let before = team::set_of(&*tx.store, &assignment.assignment_id)?.unwrap_or_default();
     let key = key1(&assignment.assignment_id);

@@ -15,7 +15,7 @@ fn course() -> String {
     "cs101".into()
 }
 
-/// Ada and bob are the team Alpha of the set `labs`, whose teams work on `hw1`; carl is in no team yet.
+/// Returns a class whose `hw1` uses the team set `labs`. Ada and Bob are in team Alpha, and Carl has no team.
 fn class() -> Class {
     let mut class = Class::new();
     let carl = class.world.person("carl", AccountRights::default());
@@ -23,12 +23,12 @@ fn class() -> Class {
     class.world.enroll(&course_id, &carl, EnrollmentType::Student);
     class.team_up();
     let due_at_ms = class.world.now_ms + HOUR_MS;
-    let made = create(&mut class, "hw1", "labs", due_at_ms);
-    assert_eq!(made.team_set, "labs");
+    let created = create_assignment(&mut class, "hw1", "labs", due_at_ms);
+    assert_eq!(created.team_set, "labs");
     class
 }
 
-fn create(class: &mut Class, slug: &str, team_set: &str, due_at_ms: i64) -> v1::Assignment {
+fn create_assignment(class: &mut Class, slug: &str, team_set: &str, due_at_ms: i64) -> v1::Assignment {
     let settings = v1::AssignmentSettings {
         title: "Together".into(),
         points_possible: 10 * POINT,
@@ -44,15 +44,15 @@ fn create(class: &mut Class, slug: &str, team_set: &str, due_at_ms: i64) -> v1::
         settings: Some(settings),
         ..Default::default()
     };
-    let made: v1::CreateAssignmentResponse = class.world.run("ines", Body::CreateAssignment(request)).unwrap();
-    made.assignment.unwrap()
+    let created: v1::CreateAssignmentResponse = class.world.run("ines", Body::CreateAssignment(request)).unwrap();
+    created.assignment.unwrap()
 }
 
 fn set_team(class: &mut Class, who: &str, team: &str, members: &[&str]) -> Result<v1::Team> {
-    set_team_as_seen(class, who, team, members, None)
+    set_team_at_revision(class, who, team, members, None)
 }
 
-fn set_team_as_seen(
+fn set_team_at_revision(
     class: &mut Class,
     who: &str,
     team: &str,
@@ -73,15 +73,16 @@ fn submit(class: &mut Class, who: &str, text: &str) -> Result<v1::Submission> {
     Ok(class.submit(who, "hw1", text, "")?.submission.unwrap())
 }
 
-fn read(class: &Class, who: &str, user: &str) -> Result<v1::GetSubmissionResponse> {
+fn get_submission(class: &Class, who: &str, user: &str) -> Result<v1::GetSubmissionResponse> {
     let request =
         v1::GetSubmissionRequest { course: course(), assignment: "hw1".into(), user: user.into(), attempt: 0 };
-    class.world.ask(who, |view| attempts::get_submission(view, &request))
+    class.world.query(who, |view| attempts::get_submission(view, &request))
 }
 
+/// Grades `user` on `hw1`, and returns the usernames of the teammates who also got the grade.
 fn grade(class: &mut Class, user: &str, score: i64, change: impl FnOnce(&mut v1::SetGradeRequest)) -> Vec<String> {
-    let attempts = read(class, "ines", user).map_or(0, |read| read.counted.unwrap().attempt);
-    let user_id = class.world.ask(user, |view| Ok(view.actor.user_id().to_owned())).unwrap();
+    let attempts = get_submission(class, "ines", user).map_or(0, |read| read.counted.unwrap().attempt);
+    let user_id = class.world.query(user, |view| Ok(view.actor.user_id().to_owned())).unwrap();
     let id = lookup::assignment(&class.world.store, &class.course_id, "hw1").unwrap().unwrap().assignment_id;
     let before = grade::grade(&class.world.store, &id, &user_id).unwrap();
     let mut request = v1::SetGradeRequest {
@@ -99,32 +100,33 @@ fn grade(class: &mut Class, user: &str, score: i64, change: impl FnOnce(&mut v1:
 }
 
 fn score(class: &Class, who: &str) -> Option<i64> {
-    let grade = read(class, who, "").ok()?.submission?.grade?;
+    let grade = get_submission(class, who, "").ok()?.submission?.grade?;
     Some(grade.score / POINT)
 }
 
 #[test]
-fn what_one_hands_in_everyone_of_the_team_has_with_its_words_and_files() {
+fn submission_is_shared_with_all_members() {
     let mut class = class();
-    let handed_in = class.hand_in("ada", "hw1", &[("plan.txt", b"a plan")]).unwrap().submission.unwrap();
+    let submitted = class.submit_files("ada", "hw1", &[("plan.txt", b"a plan")]).unwrap().submission.unwrap();
     submit(&mut class, "bob", "our words").unwrap();
     for who in ["ada", "bob"] {
-        let seen = read(&class, who, "").unwrap();
-        let submission = seen.submission.unwrap();
-        assert_eq!((seen.attempts, submission.attempt, &*submission.text), (2, 2, "our words"), "{who}");
+        let response = get_submission(&class, who, "").unwrap();
+        let submission = response.submission.unwrap();
+        assert_eq!((response.attempts, submission.attempt, &*submission.text), (2, 2, "our words"), "{who}");
         assert_eq!(submission.submitter.unwrap().username, who);
         let members: Vec<_> = submission.team.unwrap().members.into_iter().map(|it| it.username).collect();
         assert_eq!(members, ["ada", "bob"]);
-        let file = &handed_in.files[0].file_id;
-        assert!(class.world.ask(who, |view| files::open_file(view, file)).is_ok(), "{who} reads the files");
+        let file = &submitted.files[0].file_id;
+        assert!(class.world.query(who, |view| files::open_file(view, file)).is_ok(), "{who} reads the files");
     }
-    assert_eq!(read(&class, "carl", "").unwrap_err(), "NOT_FOUND");
-    let file = &handed_in.files[0].file_id;
-    assert_eq!(class.world.ask("carl", |view| files::open_file(view, file)).unwrap_err(), "NOT_FOUND");
+    assert_eq!(get_submission(&class, "carl", "").unwrap_err(), "NOT_FOUND");
+    let file = &submitted.files[0].file_id;
+    assert_eq!(class.world.query("carl", |view| files::open_file(view, file)).unwrap_err(), "NOT_FOUND");
 }
 
+/// The pledged files arrive last, but the teammate's submission has the later submission time.
 #[test]
-fn files_that_one_pledged_before_newer_work_of_another_take_no_place_of_it() {
+fn older_pledge_does_not_replace_newer_submission() {
     let mut class = class();
     let pledge_id = class.pledge_and_send("ada", "hw1");
     class.world.now_ms += 1_000;
@@ -132,18 +134,18 @@ fn files_that_one_pledged_before_newer_work_of_another_take_no_place_of_it() {
     let arrived = class.submit("ada", "hw1", "", &pledge_id).unwrap();
     assert_eq!((arrived.submission.unwrap().attempt, arrived.counted.unwrap().attempt), (2, 1));
     for who in ["ada", "bob"] {
-        let seen = read(&class, who, "").unwrap();
-        assert_eq!((seen.attempts, &*seen.submission.unwrap().text), (2, "newer"), "{who}");
+        let response = get_submission(&class, who, "").unwrap();
+        assert_eq!((response.attempts, &*response.submission.unwrap().text), (2, "newer"), "{who}");
     }
 }
 
 #[test]
-fn a_grade_is_the_teams_and_can_be_another_for_one_of_them() {
+fn team_grade_can_be_overridden_per_member() {
     let mut class = class();
     submit(&mut class, "ada", "our words").unwrap();
     let waiting = |class: &Class| {
         let request = v1::ListSubmissionsRequest { course: course(), needs_grading: true, ..Default::default() };
-        let queue = class.world.ask("ines", |view| attempts::list_submissions(view, &request)).unwrap().submissions;
+        let queue = class.world.query("ines", |view| attempts::list_submissions(view, &request)).unwrap().submissions;
         queue.into_iter().map(|row| row.submitter.unwrap().username).collect::<Vec<_>>()
     };
     assert_eq!(waiting(&class), ["ada"], "one stands for all");
@@ -158,7 +160,7 @@ fn a_grade_is_the_teams_and_can_be_another_for_one_of_them() {
 }
 
 #[test]
-fn what_a_team_handed_in_is_marked_and_commented_on_for_each_of_them() {
+fn members_share_rubric_scores_and_comments() {
     let mut class = class();
     let criterion = v1::Criterion { key: "all".into(), title: "All".into(), points: 10 * POINT, ..Default::default() };
     let rubric = v1::SetRubricRequest {
@@ -198,35 +200,37 @@ fn what_a_team_handed_in_is_marked_and_commented_on_for_each_of_them() {
     };
     class.world.run::<v1::CommentOnLineResponse>("ines", Body::CommentOnLine(comment)).unwrap();
     for who in ["ada", "bob"] {
-        assert_eq!(read(&class, who, "").unwrap().submission.unwrap().line_comments.len(), 1, "{who}");
+        assert_eq!(get_submission(&class, who, "").unwrap().submission.unwrap().line_comments.len(), 1, "{who}");
     }
 }
 
+/// A new member only gets later submissions, and a member who leaves keeps the earlier ones.
 #[test]
-fn a_user_who_joins_later_has_what_comes_then_and_a_user_who_leaves_keeps_what_there_was() {
+fn attempts_belong_to_members_at_submission_time() {
     let mut class = class();
     submit(&mut class, "ada", "first").unwrap();
     set_team(&mut class, "ines", "Alpha", &["ada", "carl"]).unwrap();
-    assert_eq!(read(&class, "carl", "").unwrap_err(), "NOT_FOUND", "what was handed in before is not his");
+    assert_eq!(get_submission(&class, "carl", "").unwrap_err(), "NOT_FOUND", "what was handed in before is not his");
     submit(&mut class, "carl", "second").unwrap();
-    let seen = |who: &str| {
-        let seen = read(&class, who, "").unwrap();
-        (seen.submission.unwrap().text, seen.attempts)
+    let text_and_attempts = |who: &str| {
+        let response = get_submission(&class, who, "").unwrap();
+        (response.submission.unwrap().text, response.attempts)
     };
-    assert_eq!(seen("ada"), ("second".into(), 2));
-    assert_eq!(seen("carl"), ("second".into(), 2), "attempts are numbered together");
-    assert_eq!(seen("bob"), ("first".into(), 1));
+    assert_eq!(text_and_attempts("ada"), ("second".into(), 2));
+    assert_eq!(text_and_attempts("carl"), ("second".into(), 2), "attempts are numbered together");
+    assert_eq!(text_and_attempts("bob"), ("first".into(), 1));
     let choose =
         v1::ChooseAttemptRequest { course: course(), assignment: "hw1".into(), attempt: 1, ..Default::default() };
     let refused = class.world.run::<v1::ChooseAttemptResponse>("carl", Body::ChooseAttempt(choose.clone()));
     assert_eq!(refused.unwrap_err(), "NOT_FOUND");
     class.world.run::<v1::ChooseAttemptResponse>("ada", Body::ChooseAttempt(choose)).unwrap();
-    assert_eq!(read(&class, "bob", "").unwrap().counted.unwrap().attempt, 1);
+    assert_eq!(get_submission(&class, "bob", "").unwrap().counted.unwrap().attempt, 1);
     assert_eq!(grade(&mut class, "ada", 6, |_| {}), ["bob"], "of those who had a part in it");
 }
 
+/// Once the team has submitted newer work, a former member's grade and chosen attempt no longer affect the team.
 #[test]
-fn a_user_who_has_left_a_team_is_graded_and_chooses_for_themselves_once_it_has_newer_work() {
+fn former_member_is_graded_separately() {
     let mut class = class();
     submit(&mut class, "ada", "first").unwrap();
     set_team(&mut class, "ines", "Alpha", &["ada", "carl"]).unwrap();
@@ -234,14 +238,14 @@ fn a_user_who_has_left_a_team_is_graded_and_chooses_for_themselves_once_it_has_n
     let choose =
         v1::ChooseAttemptRequest { course: course(), assignment: "hw1".into(), attempt: 1, ..Default::default() };
     class.world.run::<v1::ChooseAttemptResponse>("bob", Body::ChooseAttempt(choose)).unwrap();
-    assert_eq!(read(&class, "ada", "").unwrap().counted.unwrap().attempt, 2);
+    assert_eq!(get_submission(&class, "ada", "").unwrap().counted.unwrap().attempt, 2);
     assert_eq!(grade(&mut class, "ada", 9, |_| {}), ["carl"]);
     assert_eq!(grade(&mut class, "bob", 5, |_| {}), [""; 0], "for ada other work counts");
     assert_eq!(["ada", "bob", "carl"].map(|who| score(&class, who)), [Some(9), Some(5), Some(9)]);
 }
 
 #[test]
-fn what_one_chooses_counts_for_everyone_who_has_it() {
+fn chosen_attempt_counts_for_all_members() {
     let mut class = class();
     for text in ["first", "second"] {
         submit(&mut class, "ada", text).unwrap();
@@ -254,21 +258,21 @@ fn what_one_chooses_counts_for_everyone_who_has_it() {
             ..Default::default()
         })
     };
-    let counted = |class: &Class, who: &str| read(class, who, "").unwrap().counted.unwrap().attempt;
+    let counted = |class: &Class, who: &str| get_submission(class, who, "").unwrap().counted.unwrap().attempt;
     class.world.run::<v1::ChooseAttemptResponse>("bob", choose(1)).unwrap();
     assert_eq!((counted(&class, "ada"), counted(&class, "bob")), (1, 1));
     class.world.run::<v1::ChooseAttemptResponse>("ada", choose(0)).unwrap();
     assert_eq!((counted(&class, "ada"), counted(&class, "bob")), (2, 2));
 }
 
-/// Somebody has an hour more for `hw1`, from now on.
+/// Gives `user` an extension that makes `hw1` due one hour from now.
 fn extend(class: &mut Class, user: &str) {
     let due = Some(OverriddenDate { at_ms: Some(class.world.now_ms + HOUR_MS) });
     class.set_override("hw1", user, OverrideSettings { due, ..Default::default() });
 }
 
 #[test]
-fn an_extension_for_one_is_the_teams_and_late_days_are_each_members_own() {
+fn team_shares_extensions_but_not_late_days() {
     let mut class = class();
     let policy = v1::GradingPolicy {
         late: Some(v1::LatePolicy { deduct: 1_000, interval: v1::LateInterval::Day.into(), floor: 0 }),
@@ -276,13 +280,13 @@ fn an_extension_for_one_is_the_teams_and_late_days_are_each_members_own() {
         ..Default::default()
     };
     class.set_policy(policy).unwrap();
-    // Bob has spent his day already.
+    // Bob uses up his late day on another assignment.
     let past = class.world.now_ms - 2 * HOUR_MS;
-    create(&mut class, "alone", "", past);
+    create_assignment(&mut class, "alone", "", past);
     class.submit("bob", "alone", "late", "").unwrap();
     class.world.now_ms += 3 * HOUR_MS;
     submit(&mut class, "ada", "two hours late").unwrap();
-    let late_days = |class: &Class, who: &str| read(class, who, "").unwrap().submission.unwrap().late_days;
+    let late_days = |class: &Class, who: &str| get_submission(class, who, "").unwrap().submission.unwrap().late_days;
     assert_eq!((late_days(&class, "ada"), late_days(&class, "bob")), (1, 0));
     grade(&mut class, "ada", 10, |_| {});
     assert_eq!((score(&class, "ada"), score(&class, "bob")), (Some(10), Some(9)));
@@ -290,12 +294,13 @@ fn an_extension_for_one_is_the_teams_and_late_days_are_each_members_own() {
     extend(&mut class, "bob");
     submit(&mut class, "ada", "in time by his extension").unwrap();
     for who in ["ada", "bob"] {
-        assert!(!read(&class, who, "").unwrap().submission.unwrap().late, "{who}");
+        assert!(!get_submission(&class, who, "").unwrap().submission.unwrap().late, "{who}");
     }
 }
 
+/// A member's extension covers the team's submissions, but not work that another member submitted before joining.
 #[test]
-fn more_time_of_one_is_for_what_the_team_handed_in_and_not_for_what_somebody_brings_along() {
+fn team_extension_excludes_earlier_solo_work() {
     let mut class = class();
     class.world.now_ms += 3 * HOUR_MS;
     class.submit("carl", "hw1", "alone, and two hours late", "").unwrap();
@@ -303,16 +308,17 @@ fn more_time_of_one_is_for_what_the_team_handed_in_and_not_for_what_somebody_bri
     set_team(&mut class, "ines", "Alpha", &["ada", "bob", "carl"]).unwrap();
     extend(&mut class, "bob");
     class.advance(0);
-    let is_late = |who: &str| read(&class, who, "").unwrap().submission.unwrap().late;
+    let is_late = |who: &str| get_submission(&class, who, "").unwrap().submission.unwrap().late;
     assert_eq!(["ada", "bob", "carl"].map(is_late), [false, false, true]);
 }
 
+/// After the due date, an assignment is over for all members once one has submitted, unless one has an extension.
 #[test]
-fn work_is_over_for_a_team_once_one_of_them_has_handed_in_and_none_has_more_time() {
+fn late_submission_ends_assignment_for_whole_team() {
     let mut class = class();
     let is_over = |class: &Class| {
         let request = v1::GetAssignmentRequest { course: course(), assignment: "hw1".into() };
-        let get = |who: &str| class.world.ask(who, |view| assignments::get_assignment(view, &request)).unwrap();
+        let get = |who: &str| class.world.query(who, |view| assignments::get_assignment(view, &request)).unwrap();
         ["ada", "bob", "carl"].map(|who| get(who).assignment.unwrap().mine.unwrap().over)
     };
     class.world.now_ms += 2 * HOUR_MS;
@@ -325,8 +331,8 @@ fn work_is_over_for_a_team_once_one_of_them_has_handed_in_and_none_has_more_time
     assert_eq!(is_over(&class), [false; 3], "more time of one is the team's");
 }
 
-/// It is so late that work is offered, and an instructor decides on it.
-fn class_past_lock() -> Class {
+/// Returns a class whose `hw1` has closed, so that submitting creates a late-work request.
+fn class_after_closing() -> Class {
     let mut class = class();
     class.world.now_ms += 3 * HOUR_MS;
     let lock_at_ms = Some(class.world.now_ms - HOUR_MS);
@@ -334,8 +340,8 @@ fn class_past_lock() -> Class {
     class
 }
 
-/// Offers the text `by …`; the id of the request.
-fn offer(class: &mut Class, who: &str) -> String {
+/// Submits the text `by <who>` after closing, and returns the id of the late-work request.
+fn request_late_work(class: &mut Class, who: &str) -> String {
     class.submit(who, "hw1", &format!("by {who}"), "").unwrap().extension_request.unwrap().request_id
 }
 
@@ -345,33 +351,34 @@ fn accept(class: &mut Class, request_id: String) {
 }
 
 #[test]
-fn late_work_that_is_accepted_is_of_a_user_who_was_in_the_team_when_it_was_offered() {
-    let mut class = class_past_lock();
-    let offered = ["carl", "ada"].map(|who| offer(&mut class, who));
+fn late_work_goes_to_members_at_request_time() {
+    let mut class = class_after_closing();
+    let request_ids = ["carl", "ada"].map(|who| request_late_work(&mut class, who));
     set_team(&mut class, "ines", "Alpha", &["ada", "carl"]).unwrap();
-    for request_id in offered {
+    for request_id in request_ids {
         accept(&mut class, request_id);
     }
-    let texts = ["ada", "bob", "carl"].map(|who| read(&class, who, "").unwrap().submission.unwrap().text);
+    let texts = ["ada", "bob", "carl"].map(|who| get_submission(&class, who, "").unwrap().submission.unwrap().text);
     assert_eq!(texts, ["by ada", "by ada", "by carl"]);
 }
 
+/// Accepting the team's late work doesn't replace work that a former member has submitted since leaving.
 #[test]
-fn it_takes_no_place_of_what_somebody_has_handed_in_since_who_left_the_team() {
-    let mut class = class_past_lock();
-    let ours = offer(&mut class, "ada");
+fn former_member_keeps_newer_solo_submission() {
+    let mut class = class_after_closing();
+    let ours = request_late_work(&mut class, "ada");
     set_team(&mut class, "ines", "Alpha", &["ada"]).unwrap();
     class.world.now_ms += HOUR_MS;
-    let alone = offer(&mut class, "bob");
+    let alone = request_late_work(&mut class, "bob");
     for request_id in [alone, ours] {
         accept(&mut class, request_id);
     }
-    let texts = ["ada", "bob"].map(|who| read(&class, who, "").unwrap().submission.unwrap().text);
+    let texts = ["ada", "bob"].map(|who| get_submission(&class, who, "").unwrap().submission.unwrap().text);
     assert_eq!(texts, ["by ada", "by bob"]);
 }
 
 #[test]
-fn attempts_are_counted_for_the_team_together() {
+fn attempt_limit_applies_to_whole_team() {
     let mut class = class();
     class.change_settings("hw1", |settings| settings.allowed_attempts = 1);
     submit(&mut class, "ada", "our words").unwrap();
@@ -381,22 +388,22 @@ fn attempts_are_counted_for_the_team_together() {
     submit(&mut class, "bob", "alone").unwrap_err();
 }
 
-/// Saves a first draft.
-fn save(class: &mut Class, who: &str, text: &str) -> v1::SaveDraftResponse {
+/// Saves a draft of `hw1` that is not based on any earlier revision.
+fn save_draft(class: &mut Class, who: &str, text: &str) -> v1::SaveDraftResponse {
     let (course, assignment, text) = (course(), "hw1".into(), text.into());
     let request = v1::SaveDraftRequest { course, assignment, text, ..Default::default() };
     class.world.run(who, Body::SaveDraft(request)).unwrap()
 }
 
 #[test]
-fn what_was_written_alone_can_be_read_from_within_the_team_that_was_joined() {
+fn own_draft_stays_readable_after_joining_team() {
     let mut class = class();
-    save(&mut class, "carl", "I think");
-    save(&mut class, "ada", "We think");
+    save_draft(&mut class, "carl", "I think");
+    save_draft(&mut class, "ada", "We think");
     set_team(&mut class, "ines", "Alpha", &["ada", "bob", "carl"]).unwrap();
     let read = |who: &str, own: bool| {
         let request = v1::GetDraftRequest { course: course(), assignment: "hw1".into(), revision: 0, own };
-        let draft = class.world.ask(who, |view| drafts::get_draft(view, &request))?.draft.unwrap();
+        let draft = class.world.query(who, |view| drafts::get_draft(view, &request))?.draft.unwrap();
         Ok::<_, String>((draft.text, draft.own_revision))
     };
     assert_eq!(read("carl", false), Ok(("We think".into(), 1)));
@@ -406,23 +413,23 @@ fn what_was_written_alone_can_be_read_from_within_the_team_that_was_joined() {
 }
 
 #[test]
-fn a_team_writes_one_draft_and_only_its_members_read_it() {
+fn team_draft_is_shared_with_members_only() {
     let mut class = class();
-    save(&mut class, "ada", "We think");
+    save_draft(&mut class, "ada", "We think");
     assert_eq!(class.world.events.len(), 2, "both are told");
-    let second = save(&mut class, "bob", "We think so");
+    let second = save_draft(&mut class, "bob", "We think so");
     assert_eq!(second.conflicting_revision, Some(1), "nobody overwrites the other");
     let request = v1::GetDraftRequest { course: course(), assignment: "hw1".into(), revision: 0, own: false };
-    let read = |who: &str| class.world.ask(who, |view| drafts::get_draft(view, &request)).map(|it| it.draft.unwrap());
+    let read = |who: &str| class.world.query(who, |view| drafts::get_draft(view, &request)).map(|it| it.draft.unwrap());
     let draft = read("ada").unwrap();
     assert_eq!((&*draft.text, draft.writer.unwrap().username), ("We think so", "bob".into()));
     assert_eq!(read("carl").unwrap_err(), "NOT_FOUND");
-    let home = class.world.ask("ada", |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+    let home = class.world.query("ada", |view| home::get_home(view, &v1::GetHomeRequest {})).unwrap();
     assert!(home.due[0].has_draft);
 }
 
 #[test]
-fn students_sign_up_where_they_may_until_the_team_has_begun() {
+fn self_sign_up_ends_when_work_starts() {
     let mut class = class();
     let join = |class: &mut Class, who: &str, team: &str| {
         let request = v1::JoinTeamRequest { course: course(), team_set: "labs".into(), team: team.into() };
@@ -451,7 +458,7 @@ fn students_sign_up_where_they_may_until_the_team_has_begun() {
 }
 
 #[test]
-fn a_user_who_has_left_the_course_takes_no_place_in_a_team() {
+fn team_size_limit_ignores_inactive_students() {
     let mut class = class();
     let (max_size, self_sign_up) = (Some(2), Some(true));
     let sign_up = v1::UpdateTeamSetRequest { course: course(), team_set: "labs".into(), max_size, self_sign_up };
@@ -466,29 +473,31 @@ fn a_user_who_has_left_the_course_takes_no_place_in_a_team() {
     class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(leave)).unwrap();
     assert_eq!(join(&mut class), Ok(()));
 
-    // A change of some members names the others as they are.
+    // An inactive student can stay in his team when staff edit it, but can't be added to another team.
     let changed = set_team(&mut class, "ines", "Alpha", &["bob", "carl"]).unwrap();
     assert_eq!(changed.members.len(), 2);
     assert_eq!(set_team(&mut class, "ines", "Beta", &["bob"]).unwrap_err(), "NOT_FOUND");
 }
 
 #[test]
-fn what_a_team_writes_is_not_read_by_the_user_who_has_left_the_course() {
+fn inactive_student_cannot_read_team_draft() {
     let mut class = class();
-    save(&mut class, "bob", "We think");
+    save_draft(&mut class, "bob", "We think");
     let state = Some(v1::EnrollmentState::Inactive.into());
     let leave = v1::UpdateEnrollmentRequest { course: course(), user: "bob".into(), state, ..Default::default() };
     class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(leave)).unwrap();
-    save(&mut class, "ada", "I think otherwise");
+    save_draft(&mut class, "ada", "I think otherwise");
     let latest = v1::GetDraftRequest { course: course(), assignment: "hw1".into(), ..Default::default() };
-    assert_eq!(class.world.ask("bob", |view| drafts::get_draft(view, &latest)).unwrap_err(), "NOT_FOUND");
+    assert_eq!(class.world.query("bob", |view| drafts::get_draft(view, &latest)).unwrap_err(), "NOT_FOUND");
     let all = v1::ListDraftRevisionsRequest { course: course(), assignment: "hw1".into(), ..Default::default() };
-    let kept = |who: &str| class.world.ask(who, |view| drafts::list_draft_revisions(view, &all)).unwrap().revisions;
-    assert_eq!((kept("ada").len(), kept("bob").len()), (2, 0));
+    let revisions =
+        |who: &str| class.world.query(who, |view| drafts::list_draft_revisions(view, &all)).unwrap().revisions;
+    assert_eq!((revisions("ada").len(), revisions("bob").len()), (2, 0));
 }
 
+/// Otherwise, saving an outdated member list would remove a student who has just joined.
 #[test]
-fn a_user_who_signed_up_meanwhile_is_not_put_out_by_a_list_that_lacks_them() {
+fn set_team_rejects_stale_revision() {
     let mut class = class();
     let request = v1::UpdateTeamSetRequest {
         course: course(),
@@ -497,20 +506,20 @@ fn a_user_who_signed_up_meanwhile_is_not_put_out_by_a_list_that_lacks_them() {
         self_sign_up: Some(true),
     };
     class.world.run::<v1::UpdateTeamSetResponse>("ines", Body::UpdateTeamSet(request)).unwrap();
-    let seen = set_team(&mut class, "ines", "Alpha", &["ada", "bob"]).unwrap().revision;
+    let old_revision = set_team(&mut class, "ines", "Alpha", &["ada", "bob"]).unwrap().revision;
     let join = v1::JoinTeamRequest { course: course(), team_set: "labs".into(), team: "Alpha".into() };
     let joined = class.world.run::<v1::JoinTeamResponse>("carl", Body::JoinTeam(join)).unwrap().team.unwrap();
-    for revision in [0, seen] {
-        let refused = set_team_as_seen(&mut class, "ines", "Alpha", &["ada"], Some(revision));
+    for revision in [0, old_revision] {
+        let refused = set_team_at_revision(&mut class, "ines", "Alpha", &["ada"], Some(revision));
         assert_eq!(refused.unwrap_err(), "STALE_REVISION");
     }
-    let saved = set_team_as_seen(&mut class, "ines", "Alpha", &["ada", "carl"], Some(joined.revision)).unwrap();
+    let saved = set_team_at_revision(&mut class, "ines", "Alpha", &["ada", "carl"], Some(joined.revision)).unwrap();
     assert_eq!((saved.members.len(), saved.revision), (2, joined.revision + 1));
-    assert_eq!(set_team_as_seen(&mut class, "ines", "Beta", &["bob"], Some(0)).unwrap().members.len(), 1);
+    assert_eq!(set_team_at_revision(&mut class, "ines", "Beta", &["bob"], Some(0)).unwrap().members.len(), 1);
 }
 
 #[test]
-fn teams_are_drawn_for_everyone_who_is_in_none_and_differ_by_one_at_most() {
+fn unassigned_students_get_balanced_random_teams() {
     let mut class = class();
     let course_id = class.course_id.clone();
     for number in 0..9 {
@@ -523,7 +532,7 @@ fn teams_are_drawn_for_everyone_who_is_in_none_and_differ_by_one_at_most() {
     let drawn: v1::DrawTeamsResponse = class.world.run("ines", draw(4)).unwrap();
     assert_eq!((drawn.teams, drawn.students), (3, 10));
     let request = v1::ListTeamsRequest { course: course(), team_set: "labs".into(), ..Default::default() };
-    let teams = class.world.ask("ada", |view| list_teams(view, &request)).unwrap().teams;
+    let teams = class.world.query("ada", |view| list_teams(view, &request)).unwrap().teams;
     let mut sizes: Vec<usize> = teams.iter().map(|team| team.members.len()).collect();
     sizes.sort_unstable();
     assert_eq!(sizes, [2, 3, 3, 4]);
@@ -532,7 +541,7 @@ fn teams_are_drawn_for_everyone_who_is_in_none_and_differ_by_one_at_most() {
 }
 
 #[test]
-fn an_import_does_what_its_preview_says() {
+fn import_matches_preview() {
     let mut class = class();
     let csv = "team,user_id\nBeta,sis-ada\nBeta,sis-carl\nAlpha,bob\n";
     let import = |csv: &str, preview| v1::ImportTeamsRequest {
@@ -542,20 +551,21 @@ fn an_import_does_what_its_preview_says() {
         preview,
         partial: false,
     };
-    let preview = class.world.ask("ines", |view| preview_teams(view, &import(csv, true))).unwrap();
+    let preview = class.world.query("ines", |view| preview_teams(view, &import(csv, true))).unwrap();
     let messages: Vec<_> = preview.rows.iter().map(|row| &*row.message).collect();
     assert_eq!(messages, ["moves from Alpha to Beta", "joins Beta", "is in Alpha"]);
     let done: v1::ImportTeamsResponse = class.world.run("ines", Body::ImportTeams(import(csv, false))).unwrap();
     assert_eq!(done, preview);
-    let again = class.world.ask("ines", |view| preview_teams(view, &import(csv, true))).unwrap();
+    let again = class.world.query("ines", |view| preview_teams(view, &import(csv, true))).unwrap();
     assert_eq!((again.moved, again.unchanged), (0, 3));
     let bad = "team,user_id\nBeta,nobody\n,sis-ada\nBeta,sis-bob\nAlpha,bob\n";
     let refused = class.world.run::<v1::ImportTeamsResponse>("ines", Body::ImportTeams(import(bad, false)));
     assert_eq!(refused.unwrap_err(), "BAD_ROWS");
 }
 
+/// A TA who is limited to some sections can only grade the members in those sections, and can't edit teams.
 #[test]
-fn a_limited_ta_grades_the_members_they_see_and_makes_no_teams() {
+fn section_ta_grades_only_visible_members() {
     let mut class = class();
     submit(&mut class, "ada", "our words").unwrap();
     let change = |user: &str, section: Option<&str>, only: Option<&str>| {
@@ -570,8 +580,8 @@ fn a_limited_ta_grades_the_members_they_see_and_makes_no_teams() {
     class.world.run::<v1::UpdateEnrollmentResponse>("ines", change("ada", Some("A"), None)).unwrap();
     class.world.run::<v1::UpdateEnrollmentResponse>("ines", change("tom", None, Some("A"))).unwrap();
     assert_eq!(set_team(&mut class, "tom", "Alpha", &["ada"]).unwrap_err(), "WRONG_ROLE");
-    let seen = read(&class, "tom", "ada").unwrap().submission.unwrap();
-    assert_eq!(seen.team.unwrap().members.len(), 1, "bob is named nowhere");
+    let submission = get_submission(&class, "tom", "ada").unwrap().submission.unwrap();
+    assert_eq!(submission.team.unwrap().members.len(), 1, "bob is named nowhere");
     let request = v1::SetGradeRequest {
         course: course(),
         assignment: "hw1".into(),
@@ -585,32 +595,34 @@ fn a_limited_ta_grades_the_members_they_see_and_makes_no_teams() {
     assert_eq!(score(&class, "bob"), None);
 }
 
+/// A set can't be deleted while an assignment uses it. An assignment's set can't be changed after a submission.
 #[test]
-fn an_assignment_keeps_its_teams_once_somebody_has_worked_and_a_set_that_is_named_stays() {
+fn rejects_unsafe_team_set_changes() {
     let mut class = class();
     let delete = v1::DeleteTeamSetRequest { course: course(), team_set: "labs".into() };
     let refused = class.world.run::<v1::DeleteTeamSetResponse>("ines", Body::DeleteTeamSet(delete.clone()));
     assert_eq!(refused.unwrap_err(), "WRONG_STATE");
     let change = |class: &mut Class, team_set: &str| {
         let request = v1::GetAssignmentRequest { course: course(), assignment: "hw1".into() };
-        let now = class.world.ask("ines", |view| crate::requests::assignments::get_assignment(view, &request)).unwrap();
-        let now = now.assignment.unwrap();
-        let settings = v1::AssignmentSettings { team_set: team_set.into(), ..now.settings.unwrap() };
+        let current =
+            class.world.query("ines", |view| crate::requests::assignments::get_assignment(view, &request)).unwrap();
+        let current = current.assignment.unwrap();
+        let settings = v1::AssignmentSettings { team_set: team_set.into(), ..current.settings.unwrap() };
         let request = v1::UpdateAssignmentRequest {
             course: course(),
             assignment: "hw1".into(),
             settings: Some(settings),
-            revision: now.revision,
+            revision: current.revision,
             ..Default::default()
         };
         class.world.run::<v1::UpdateAssignmentResponse>("ines", Body::UpdateAssignment(request)).map(|_| ())
     };
     change(&mut class, "").unwrap();
     submit(&mut class, "ada", "alone").unwrap();
-    assert_eq!(read(&class, "bob", "").unwrap_err(), "NOT_FOUND");
+    assert_eq!(get_submission(&class, "bob", "").unwrap_err(), "NOT_FOUND");
     assert_eq!(change(&mut class, "labs").unwrap_err(), "WRONG_STATE");
     class.world.run::<v1::DeleteTeamSetResponse>("ines", Body::DeleteTeamSet(delete)).unwrap();
     let request = v1::ListAuditRequest { course: course(), ..Default::default() };
-    let audit = class.world.ask("ines", |view| audit::list_audit(view, &request)).unwrap().entries;
+    let audit = class.world.query("ines", |view| audit::list_audit(view, &request)).unwrap().entries;
     assert!(audit.iter().any(|entry| entry.action == "team.set" && entry.after == "ada, bob"));
 }

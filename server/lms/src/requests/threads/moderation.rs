@@ -1,10 +1,10 @@
-//! Moderation: staff hide messages from the course, such as a posted solution.
+//! Lets staff hide content from the course, such as a posted solution.
 //!
-//! * A hidden message is visible to its author and the staff who see them. For everybody else it does not exist: in the
-//!   thread, among unread messages, in searches. It can be shown again.
-//! * A thread that is made private belongs to its asker and the staff, with its title and all messages. That is
-//!   permanent, so nobody who writes there later writes to the course by mistake.
-//! * A question whose answer by the tutor is hidden is open again, for the staff.
+//! * A hidden message is only visible to its author and to the staff who can see that author. For everyone else, it is
+//!   left out of the thread, unread counts and search results. Staff can unhide it.
+//! * If staff make a thread private, only the asker and the staff can see its title and messages. This can't be undone,
+//!   so later replies are never exposed to the course by mistake.
+//! * Hiding the tutor's answer reopens the question and passes it to the staff.
 
 use lectern_proto::internal::v1::{ThreadMessageRecord, ThreadRecord};
 use lectern_proto::v1::{self, AskedOf, EventKind, ThreadState, ThreadVisibility};
@@ -18,7 +18,7 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::{because, trail};
 use crate::store::{StoreExt, StoreResult, tables, validate};
 
-/// Takes a message down, or shows it again.
+/// Hides a message, or unhides it if `request.withdraw` is set.
 pub(crate) fn hide_message(tx: &mut Tx<'_, '_>, request: &v1::HideMessageRequest) -> Result<v1::HideMessageResponse> {
     let access = tx.course(&request.course, Role::Staff)?;
     let reason = validate::optional_line("reason", &request.reason)?;
@@ -29,7 +29,7 @@ pub(crate) fn hide_message(tx: &mut Tx<'_, '_>, request: &v1::HideMessageRequest
     };
     if message.hidden_by_user_id.is_empty() != request.withdraw {
         let hidden_by_user_id = if request.withdraw { String::new() } else { tx.actor.user_id().into() };
-        note_hidden(&mut thread, &message, !request.withdraw);
+        update_hidden_state(&mut thread, &message, !request.withdraw);
         thread.updated_at_ms = tx.now_ms();
         let key = key2(&thread.thread_id, message.number);
         tx.put(tables::ThreadMessages, key, &ThreadMessageRecord { hidden_by_user_id, ..message });
@@ -49,9 +49,9 @@ pub(crate) fn hide_message(tx: &mut Tx<'_, '_>, request: &v1::HideMessageRequest
     Ok(v1::HideMessageResponse { thread: Some(to_proto(&tx.view(), &access, &thread)?) })
 }
 
-/// Updates a thread after one of its messages was hidden or shown again.
-fn note_hidden(thread: &mut ThreadRecord, message: &ThreadMessageRecord, hidden: bool) {
-    // An answer that is taken down waits for nobody's approval.
+/// Updates a thread after one of its messages was hidden or unhidden.
+fn update_hidden_state(thread: &mut ThreadRecord, message: &ThreadMessageRecord, hidden: bool) {
+    // A hidden answer doesn't count as waiting for approval.
     let held = u32::from(message.held);
     if !hidden {
         thread.held_answers += held;
@@ -65,7 +65,7 @@ fn note_hidden(thread: &mut ThreadRecord, message: &ThreadMessageRecord, hidden:
     }
 }
 
-/// Makes a thread private that the course sees.
+/// Makes a course thread private. Does nothing if it is already private.
 pub(crate) fn make_thread_private(
     tx: &mut Tx<'_, '_>,
     request: &v1::MakeThreadPrivateRequest,
@@ -77,7 +77,7 @@ pub(crate) fn make_thread_private(
         thread.set_visibility(ThreadVisibility::Private);
         thread.updated_at_ms = tx.now_ms();
         tx.put(tables::Threads, key2(&thread.course_id, thread.number), &thread);
-        // Those who no longer see it are told, too.
+        // Notify the whole course, including the users who can no longer see the thread.
         tx.event(EventKind::Thread, &thread.course_id, &thread.thread_id, Audience::Course);
         let entry = audit::Entry {
             course_id: &access.course.course_id,
@@ -92,7 +92,8 @@ pub(crate) fn make_thread_private(
     Ok(v1::MakeThreadPrivateResponse { thread: Some(to_proto(&tx.view(), &access, &thread)?) })
 }
 
-/// Returns the message of that number in a thread that the caller sees; none where they may not read it.
+/// Returns the message with this number, or `None` if it doesn't exist or is hidden from the caller. Assumes that the
+/// caller can see the thread.
 pub(crate) fn readable_message(
     view: &View<'_>,
     access: &CourseAccess,
@@ -105,7 +106,7 @@ pub(crate) fn readable_message(
     }
 }
 
-/// Returns whether the caller may read a message of a thread that they see.
+/// Returns true if the caller can read the message. Assumes that the caller can see the thread.
 pub(crate) fn may_read(
     view: &View<'_>,
     access: &CourseAccess,
@@ -115,13 +116,13 @@ pub(crate) fn may_read(
     if message.hidden_by_user_id.is_empty() || message.author_user_id == view.actor.user_id() {
         return Ok(true);
     }
-    // The tutor is in no section: its answers belong to the asker.
-    let whose = if message.tutor.is_some() { &thread.author_user_id } else { &message.author_user_id };
-    access.oversees(view.store, whose)
+    // The tutor isn't in any section, so use the asker's sections for its answers.
+    let owner_id = if message.tutor.is_some() { &thread.author_user_id } else { &message.author_user_id };
+    access.oversees(view.store, owner_id)
 }
 
-/// Returns how many messages there are to read after `last_read`.
-pub(crate) fn unread(thread: &ThreadRecord, last_read: u32) -> u32 {
+/// Returns the number of messages after `last_read`, excluding hidden ones.
+pub(crate) fn unread_count(thread: &ThreadRecord, last_read: u32) -> u32 {
     let hidden = thread.hidden_messages.iter().filter(|number| **number > last_read).count();
     thread.message_count.saturating_sub(last_read).saturating_sub(u32::try_from(hidden).unwrap_or(u32::MAX))
 }

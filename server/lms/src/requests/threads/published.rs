@@ -1,10 +1,10 @@
-//! Published answers: questions that the staff have reworded and answered, for the tutor to show again.
+//! Published answers: questions that the staff have reworded and answered, so that the tutor can reuse the answer.
 //!
-//! * A published answer is a thread of its own, begun by a staff member: the question, then the endorsed answer. Nothing in it
-//!   refers to the student who asked first.
-//! * The tutor is offered it while the whole course can read both messages and the answer is endorsed. So the staff withdraw it
-//!   by hiding a message, making the thread private, or withdrawing the endorsement.
-//! * An answer of the tutor is marked as the staff's only if it contains their words as they are at that moment.
+//! * A published answer is a separate thread started by a staff member. It holds the question, followed by the endorsed
+//!   answer. It doesn't refer to the student who originally asked.
+//! * The tutor can use the answer as long as it is endorsed and the whole course can read both messages. Staff withdraw
+//!   it by hiding a message, making the thread private or removing the endorsement.
+//! * A tutor answer is only attributed to the staff if it contains the current text of the published answer.
 
 use lectern_proto::internal::v1::{CourseRecord, ThreadMessageRecord, ThreadRecord};
 use lectern_proto::v1::{self, ThreadState, ThreadVisibility};
@@ -19,16 +19,16 @@ use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{Store, StoreExt, StoreResult, limits, lookup, tables, validate};
 
-/// The number of the answer in its thread.
-const ANSWER: u32 = 2;
-/// The longest answer. It leaves room for the tutor's words around it.
-const ANSWER_BYTES: usize = limits::BODY_BYTES - 4 * 1024;
-/// The number of answers that a course keeps for the tutor, the latest.
+/// The message number of the published answer within its thread.
+const ANSWER_NUMBER: u32 = 2;
+/// The maximum size of a published answer. It leaves space for the text that the tutor adds around the answer.
+const MAX_ANSWER_BYTES: usize = limits::BODY_BYTES - 4 * 1024;
+/// The maximum number of published answers per course that the tutor can use. The newest are kept.
 const MAX_OFFERED: usize = 500;
-/// The bytes of answers that the tutor gets with one question.
-const OFFERED_BYTES: usize = 1024 * 1024;
+/// The maximum total size of the published answers sent to the tutor with one question.
+const MAX_OFFERED_BYTES: usize = 1024 * 1024;
 
-/// Returns whether a request publishes an answer. Refuses it if it cannot.
+/// Returns true if the request publishes an answer. Refuses it if the caller isn't staff or the answer is invalid.
 pub(super) fn is_requested(tx: &mut Tx<'_, '_>, request: &v1::CreateThreadRequest) -> Result<bool> {
     if request.answer.is_empty() || tx.context.feature_level < PUBLISHED_ANSWERS {
         return Ok(false);
@@ -38,27 +38,27 @@ pub(super) fn is_requested(tx: &mut Tx<'_, '_>, request: &v1::CreateThreadReques
     Ok(true)
 }
 
-/// Refuses an answer about an assignment that is not published: the course would read of it.
-pub(super) fn require_known_to_students(store: &dyn Store, course_id: &str, assignment_id: &str) -> Result<()> {
+/// Refuses an answer about an unpublished assignment, because it would reveal the assignment to students.
+pub(super) fn require_published_assignment(store: &dyn Store, course_id: &str, assignment_id: &str) -> Result<()> {
     match lookup::assignment(store, course_id, assignment_id)?.filter(|it| !assignment::is_published(it)) {
         Some(hidden) => refuse(because::answer_about_unpublished(&hidden.slug)),
         None => Ok(()),
     }
 }
 
-/// Refuses a text that cannot be a published answer.
+/// Refuses a published answer that is empty, too long or otherwise invalid.
 pub(super) fn check_answer(answer: &str) -> Result<()> {
-    validate::body("answer", answer, ANSWER_BYTES)?;
+    validate::body("answer", answer, MAX_ANSWER_BYTES)?;
     check_message(answer)
 }
 
-/// Notes that the course's last thread has a published answer.
-pub(super) fn list_last_thread(course: &mut CourseRecord) {
+/// Adds the course's newest thread to its list of published answers.
+pub(super) fn register_last_thread(course: &mut CourseRecord) {
     course.published_threads.insert(0, course.last_thread_number);
     course.published_threads.truncate(MAX_OFFERED);
 }
 
-/// Adds the actor's endorsed answer to a thread that has only its question.
+/// Adds the caller's answer to a thread that contains only the question, and marks the answer as endorsed.
 pub(super) fn add_answer(
     tx: &mut Tx<'_, '_>,
     access: &CourseAccess,
@@ -72,33 +72,33 @@ pub(super) fn add_answer(
     Ok(thread)
 }
 
-/// Returns whether a message is the published answer of its thread.
+/// Returns true if the message is the thread's published answer.
 pub(super) fn is_answer(thread: &ThreadRecord, message: &ThreadMessageRecord) -> bool {
-    thread.published && message.number == ANSWER
+    thread.published && message.number == ANSWER_NUMBER
 }
 
-/// Returns the answers that the tutor may show to the caller, the latest first.
-pub(crate) fn offered(view: &View<'_>, access: &CourseAccess) -> Result<Vec<v1::PublishedAnswer>> {
+/// Returns the published answers that the tutor may show to the caller, newest first.
+pub(crate) fn answers_for_tutor(view: &View<'_>, access: &CourseAccess) -> Result<Vec<v1::PublishedAnswer>> {
     let course_id = &access.course.course_id;
-    let (mut answers, mut room) = (Vec::new(), OFFERED_BYTES);
+    let (mut answers, mut remaining_bytes) = (Vec::new(), MAX_OFFERED_BYTES);
     for &number in &access.course.published_threads {
         let Some((thread, answer)) = find(view.store, course_id, number)? else { continue };
         let assignment_slug = match &*thread.assignment_id {
             "" => String::new(),
             id => match lookup::assignment(view.store, course_id, id)?.filter(assignment::is_published) {
                 Some(assignment) => assignment.slug,
-                // Without its assignment it would pass for an answer about any other.
+                // Skip the answer. Without its assignment, it could be mistaken for an answer about a different one.
                 None => continue,
             },
         };
-        let Some(rest) = room.checked_sub(answer.body.len()) else { continue };
-        room = rest;
+        let Some(rest) = remaining_bytes.checked_sub(answer.body.len()) else { continue };
+        remaining_bytes = rest;
         answers.push(v1::PublishedAnswer { number, question: thread.title, answer: answer.body, assignment_slug });
     }
     Ok(answers)
 }
 
-/// Refuses an answer of the tutor that is marked as the staff's, unless it has their published words.
+/// Refuses a tutor answer that claims to reuse a published answer but doesn't contain its text.
 pub(super) fn check_reuse(
     tx: &Tx<'_, '_>,
     course: &CourseRecord,
@@ -118,17 +118,17 @@ pub(super) fn check_reuse(
     }
 }
 
-/// Returns a thread with its published answer, unless that is withdrawn.
+/// Returns a thread and its published answer, or `None` if there is no such answer or it was withdrawn.
 fn find(store: &dyn Store, course_id: &str, number: u64) -> StoreResult<Option<(ThreadRecord, ThreadMessageRecord)>> {
     let is_shown = |thread: &ThreadRecord| {
         thread.published
             && thread.visibility() == ThreadVisibility::Course
-            && thread.hidden_messages.iter().all(|hidden| *hidden > ANSWER)
+            && thread.hidden_messages.iter().all(|hidden| *hidden > ANSWER_NUMBER)
     };
     let Some(thread) = store.record(tables::Threads, &key2(course_id, number))?.filter(is_shown) else {
         return Ok(None);
     };
-    let answer = store.record(tables::ThreadMessages, &key2(&thread.thread_id, ANSWER))?;
+    let answer = store.record(tables::ThreadMessages, &key2(&thread.thread_id, ANSWER_NUMBER))?;
     Ok(answer.filter(|answer| !answer.endorsed_by_user_id.is_empty()).map(|answer| (thread, answer)))
 }
 

@@ -8,7 +8,7 @@ use crate::store::levels;
 
 use super::*;
 
-const WORDS: &str = "When its condition is false.";
+const ANSWER_TEXT: &str = "When its condition is false.";
 
 /// Returns a class in which Ada's question to the tutor is thread 1.
 fn class() -> Class {
@@ -24,7 +24,7 @@ fn request() -> v1::CreateThreadRequest {
         course: "cs101".into(),
         title: "When does a loop end?".into(),
         body: "When does a loop end?".into(),
-        answer: WORDS.into(),
+        answer: ANSWER_TEXT.into(),
         ..Default::default()
     }
 }
@@ -33,10 +33,10 @@ fn create(class: &mut Class, who: &str, request: v1::CreateThreadRequest) -> std
     class.world.run::<v1::CreateThreadResponse>(who, Body::CreateThread(request)).map(|it| it.thread.unwrap())
 }
 
-/// Returns the answers that the tutor gets with Ada's question.
-fn offers(class: &Class) -> Vec<String> {
+/// Returns the published answers that the tutor receives with Ada's question.
+fn offered_answers(class: &Class) -> Vec<String> {
     let request = v1::PrepareAnswerRequest { course: "cs101".into(), number: 1 };
-    let prepared = class.world.ask("ada", |view| prepare_answer(view, &request)).unwrap();
+    let prepared = class.world.query("ada", |view| prepare_answer(view, &request)).unwrap();
     prepared.published.into_iter().map(|it| it.answer).collect()
 }
 
@@ -55,32 +55,32 @@ fn reuse(class: &mut Class, published_thread: u64, body: &str) -> std::result::R
 
 fn read(class: &Class, who: &str, number: u64) -> v1::GetThreadResponse {
     let request = v1::GetThreadRequest { course: "cs101".into(), number, ..Default::default() };
-    class.world.ask(who, |view| get_thread(view, &request)).unwrap()
+    class.world.query(who, |view| get_thread(view, &request)).unwrap()
 }
 
 #[test]
-fn the_course_reads_a_published_answer_and_the_tutor_is_offered_it() {
+fn students_and_tutor_see_published_answer() {
     let mut class = class();
     let thread = create(&mut class, "ines", request()).unwrap();
     assert_eq!((thread.published, thread.state(), thread.message_count), (true, ThreadState::Answered, 2));
     let answer = read(&class, "bob", 2).messages.remove(1);
-    assert_eq!((&*answer.body, answer.from_staff, &*answer.endorsed_by.unwrap().username), (WORDS, true, "ines"));
+    assert_eq!((&*answer.body, answer.from_staff, &*answer.endorsed_by.unwrap().username), (ANSWER_TEXT, true, "ines"));
     create(&mut class, "tom", v1::CreateThreadRequest { answer: "Or at a break.".into(), ..request() }).unwrap();
-    assert_eq!(offers(&class), ["Or at a break.", WORDS]);
+    assert_eq!(offered_answers(&class), ["Or at a break.", ANSWER_TEXT]);
 }
 
 #[test]
-fn only_the_staff_publish_and_only_an_answer_with_words_that_fits() {
+fn publishing_requires_staff_and_valid_answer() {
     let mut class = class();
     assert_eq!(create(&mut class, "bob", request()).unwrap_err(), "WRONG_ROLE");
-    for (answer, reason) in [(" \n".to_owned(), "INVALID_ARGUMENT"), ("x".repeat(ANSWER_BYTES + 1), "TOO_LONG")] {
+    for (answer, reason) in [(" \n".to_owned(), "INVALID_ARGUMENT"), ("x".repeat(MAX_ANSWER_BYTES + 1), "TOO_LONG")] {
         assert_eq!(create(&mut class, "ines", v1::CreateThreadRequest { answer, ..request() }).unwrap_err(), reason);
     }
-    assert!(offers(&class).is_empty());
+    assert!(offered_answers(&class).is_empty());
 }
 
 #[test]
-fn no_answer_is_published_about_an_assignment_that_students_do_not_know() {
+fn rejects_answer_about_unpublished_assignment() {
     let mut class = class();
     class.assignment("hw1", 10, |_| {});
     class.assignment("exam", 10, |settings| settings.published = false);
@@ -90,7 +90,7 @@ fn no_answer_is_published_about_an_assignment_that_students_do_not_know() {
 }
 
 #[test]
-fn an_answer_that_students_may_not_read_is_not_offered() {
+fn tutor_gets_no_hidden_or_private_answers() {
     let mut class = class();
     create(&mut class, "ines", request()).unwrap();
     for message in [1, 2] {
@@ -98,42 +98,42 @@ fn an_answer_that_students_may_not_read_is_not_offered() {
             let hide =
                 v1::HideMessageRequest { course: "cs101".into(), number: 2, message, withdraw, ..Default::default() };
             class.world.run::<v1::HideMessageResponse>("ines", Body::HideMessage(hide)).unwrap();
-            assert_eq!(offers(&class).len(), usize::from(withdraw), "message {message}");
+            assert_eq!(offered_answers(&class).len(), usize::from(withdraw), "message {message}");
         }
     }
     let private = v1::MakeThreadPrivateRequest { course: "cs101".into(), number: 2, reason: String::new() };
     class.world.run::<v1::MakeThreadPrivateResponse>("ines", Body::MakeThreadPrivate(private)).unwrap();
     let visibility = ThreadVisibility::Private.into();
     create(&mut class, "ines", v1::CreateThreadRequest { visibility, ..request() }).unwrap();
-    assert!(offers(&class).is_empty());
-    assert_eq!(reuse(&mut class, 2, WORDS).unwrap_err(), "WRONG_STATE");
+    assert!(offered_answers(&class).is_empty());
+    assert_eq!(reuse(&mut class, 2, ANSWER_TEXT).unwrap_err(), "WRONG_STATE");
 }
 
 #[test]
-fn the_staff_correct_a_published_answer_and_withdraw_it() {
+fn staff_can_correct_or_withdraw_published_answer() {
     let mut class = class();
     create(&mut class, "ines", request()).unwrap();
     endorse(&mut class, true, "").unwrap();
-    assert!(offers(&class).is_empty());
-    assert_eq!(endorse(&mut class, false, &"x".repeat(ANSWER_BYTES + 1)).unwrap_err(), "TOO_LONG");
+    assert!(offered_answers(&class).is_empty());
+    assert_eq!(endorse(&mut class, false, &"x".repeat(MAX_ANSWER_BYTES + 1)).unwrap_err(), "TOO_LONG");
     endorse(&mut class, false, "Or at a break.").unwrap();
-    assert_eq!(offers(&class), ["Or at a break."]);
+    assert_eq!(offered_answers(&class), ["Or at a break."]);
 }
 
 #[test]
-fn the_tutor_cannot_mark_other_words_as_the_staffs() {
+fn reused_answer_must_contain_published_text() {
     let mut class = class();
     create(&mut class, "ines", request()).unwrap();
     assert_eq!(reuse(&mut class, 2, "Never.").unwrap_err(), "WRONG_STATE");
-    assert_eq!(reuse(&mut class, 1, WORDS).unwrap_err(), "WRONG_STATE");
-    assert_eq!(reuse(&mut class, 2, &format!("The staff say: {WORDS}")), Ok(2));
+    assert_eq!(reuse(&mut class, 1, ANSWER_TEXT).unwrap_err(), "WRONG_STATE");
+    assert_eq!(reuse(&mut class, 2, &format!("The staff say: {ANSWER_TEXT}")), Ok(2));
 }
 
 #[test]
-fn below_its_level_the_new_fields_change_nothing() {
+fn publishing_is_ignored_below_feature_level() {
     let mut class = class();
-    class.world.at_level(levels::FLOOR);
+    class.world.set_feature_level(levels::FLOOR);
     let thread = create(&mut class, "ines", request()).unwrap();
     assert_eq!((thread.published, thread.message_count, thread.visibility()), (false, 1, ThreadVisibility::Private));
-    assert_eq!(reuse(&mut class, 2, WORDS), Ok(0));
+    assert_eq!(reuse(&mut class, 2, ANSWER_TEXT), Ok(0));
 }

@@ -5,7 +5,7 @@ use crate::fixture::Class;
 
 use super::*;
 
-type Answer<T> = std::result::Result<T, String>;
+type CallResult<T> = std::result::Result<T, String>;
 
 fn question(visibility: ThreadVisibility, anonymous: bool) -> v1::CreateThreadRequest {
     v1::CreateThreadRequest {
@@ -18,24 +18,24 @@ fn question(visibility: ThreadVisibility, anonymous: bool) -> v1::CreateThreadRe
     }
 }
 
-fn ask(class: &mut Class, who: &str, request: v1::CreateThreadRequest) -> Answer<v1::Thread> {
+fn ask(class: &mut Class, who: &str, request: v1::CreateThreadRequest) -> CallResult<v1::Thread> {
     let response: v1::CreateThreadResponse = class.world.run(who, Body::CreateThread(request))?;
     Ok(response.thread.unwrap())
 }
 
-fn reply(class: &mut Class, who: &str, number: u64, body: &str) -> Answer<v1::ReplyThreadResponse> {
+fn reply(class: &mut Class, who: &str, number: u64, body: &str) -> CallResult<v1::ReplyThreadResponse> {
     class
         .world
         .run(who, Body::ReplyThread(v1::ReplyThreadRequest { course: "cs101".into(), number, body: body.into() }))
 }
 
-fn set_state(class: &mut Class, who: &str, number: u64, state: ThreadState) -> Answer<ThreadState> {
+fn set_state(class: &mut Class, who: &str, number: u64, state: ThreadState) -> CallResult<ThreadState> {
     let request = v1::SetThreadStateRequest { course: "cs101".into(), number, state: state.into() };
     let response: v1::SetThreadStateResponse = class.world.run(who, Body::SetThreadState(request))?;
     Ok(response.thread.unwrap().state())
 }
 
-fn read(class: &mut Class, who: &str, thread_number: u64, through_message: u32) -> Answer<()> {
+fn mark_as_read(class: &mut Class, who: &str, thread_number: u64, through_message: u32) -> CallResult<()> {
     let request = v1::MarkReadRequest {
         course: "cs101".into(),
         thread_number,
@@ -45,9 +45,9 @@ fn read(class: &mut Class, who: &str, thread_number: u64, through_message: u32) 
     class.world.run::<v1::MarkReadResponse>(who, Body::MarkRead(request)).map(drop)
 }
 
-fn get(class: &Class, who: &str, number: u64) -> Answer<v1::GetThreadResponse> {
+fn get(class: &Class, who: &str, number: u64) -> CallResult<v1::GetThreadResponse> {
     let request = v1::GetThreadRequest { course: "cs101".into(), number, ..v1::GetThreadRequest::default() };
-    class.world.ask(who, |view| get_thread(view, &request))
+    class.world.query(who, |view| get_thread(view, &request))
 }
 
 fn list(class: &Class, who: &str, open_only: bool) -> Vec<u64> {
@@ -60,7 +60,7 @@ fn list(class: &Class, who: &str, open_only: bool) -> Vec<u64> {
             page_token: token,
             ..v1::ListThreadsRequest::default()
         };
-        let page = class.world.ask(who, |view| list_threads(view, &request)).unwrap();
+        let page = class.world.query(who, |view| list_threads(view, &request)).unwrap();
         assert!(page.threads.len() == 2 || page.next_page_token.is_empty(), "pages are full but for the last");
         numbers.extend(page.threads.iter().map(|thread| thread.number));
         token = page.next_page_token;
@@ -71,7 +71,7 @@ fn list(class: &Class, who: &str, open_only: bool) -> Vec<u64> {
 }
 
 #[test]
-fn a_private_thread_is_between_the_asker_and_the_staff() {
+fn only_asker_and_staff_see_private_thread() {
     let mut class = Class::new();
     let thread = ask(&mut class, "ada", question(ThreadVisibility::Unspecified, false)).unwrap();
     assert_eq!((thread.number, thread.visibility(), thread.state()), (1, ThreadVisibility::Private, ThreadState::Open));
@@ -79,7 +79,7 @@ fn a_private_thread_is_between_the_asker_and_the_staff() {
     assert_eq!(get(&class, "bob", 1).unwrap_err(), "NOT_FOUND");
     assert_eq!(reply(&mut class, "bob", 1, "Me neither").unwrap_err(), "NOT_FOUND");
     assert_eq!(set_state(&mut class, "bob", 1, ThreadState::Resolved).unwrap_err(), "NOT_FOUND");
-    assert_eq!(read(&mut class, "bob", 1, 0).unwrap_err(), "NOT_FOUND");
+    assert_eq!(mark_as_read(&mut class, "bob", 1, 0).unwrap_err(), "NOT_FOUND");
     assert_eq!(list(&class, "bob", false), []);
     for who in ["ada", "tom", "ines", "root"] {
         assert_eq!(list(&class, who, false), [1], "{who}");
@@ -88,8 +88,9 @@ fn a_private_thread_is_between_the_asker_and_the_staff() {
     assert_eq!(get(&class, "eve", 1).unwrap_err(), "NOT_FOUND");
 }
 
+/// A staff reply marks the thread as answered, and a reply from the asker reopens it.
 #[test]
-fn an_answer_answers_and_the_asker_opens_again() {
+fn replies_update_thread_state() {
     let mut class = Class::new();
     ask(&mut class, "ada", question(ThreadVisibility::Course, false)).unwrap();
     let state = |response: v1::ReplyThreadResponse| response.thread.unwrap().state();
@@ -107,7 +108,7 @@ fn an_answer_answers_and_the_asker_opens_again() {
 }
 
 #[test]
-fn an_anonymous_asker_has_no_name_among_peers() {
+fn anonymous_asker_is_hidden_from_other_students() {
     let mut class = Class::new();
     let mine = ask(&mut class, "ada", question(ThreadVisibility::Course, true)).unwrap();
     assert_eq!(mine.author.unwrap().username, "ada", "she knows who she is");
@@ -125,7 +126,7 @@ fn an_anonymous_asker_has_no_name_among_peers() {
     assert_eq!(shown("ada"), ["ada", "ada", "bob", "ada"]);
     assert_eq!(shown("tom"), ["ada", "ada", "bob", "ada"]);
     let request = v1::ListThreadsRequest { course: "cs101".into(), ..v1::ListThreadsRequest::default() };
-    let listed = class.world.ask("bob", |view| list_threads(view, &request)).unwrap();
+    let listed = class.world.query("bob", |view| list_threads(view, &request)).unwrap();
     assert_eq!(listed.threads[0].author, None);
     let answered = reply(&mut class, "bob", 1, "Welcome.").unwrap();
     assert_eq!(answered.thread.unwrap().author, None);
@@ -135,7 +136,7 @@ fn an_anonymous_asker_has_no_name_among_peers() {
 }
 
 #[test]
-fn unread_messages_are_counted_until_they_are_read() {
+fn unread_count_follows_read_position() {
     let mut class = Class::new();
     ask(&mut class, "ada", question(ThreadVisibility::Course, false)).unwrap();
     reply(&mut class, "tom", 1, "One.").unwrap();
@@ -148,21 +149,22 @@ fn unread_messages_are_counted_until_they_are_read() {
     assert_eq!(unread(&class, "ada"), (2, vec![false, true, true]));
     assert_eq!(unread(&class, "bob"), (3, vec![true, true, true]));
     assert_eq!(unread(&class, "tom").0, 0);
-    read(&mut class, "ada", 1, 2).unwrap();
+    mark_as_read(&mut class, "ada", 1, 2).unwrap();
     assert_eq!(class.world.events[0].audience, Audience::User(class.ada.clone()));
     assert_eq!(unread(&class, "ada"), (1, vec![false, false, true]));
-    read(&mut class, "ada", 1, 1).unwrap();
+    mark_as_read(&mut class, "ada", 1, 1).unwrap();
     assert!(class.world.events.is_empty(), "a mark never moves back");
     assert_eq!(unread(&class, "ada").0, 1);
-    read(&mut class, "ada", 1, 0).unwrap();
-    read(&mut class, "bob", 1, 99).unwrap();
+    mark_as_read(&mut class, "ada", 1, 0).unwrap();
+    mark_as_read(&mut class, "bob", 1, 99).unwrap();
     assert_eq!((unread(&class, "ada").0, unread(&class, "bob").0), (0, 0));
     reply(&mut class, "tom", 1, "Three.").unwrap();
     assert_eq!(unread(&class, "bob").0, 1);
 }
 
+/// Threads that the caller can't see are skipped without making a page shorter.
 #[test]
-fn lists_are_full_pages_of_what_one_may_see_newest_first() {
+fn lists_visible_threads_newest_first() {
     let mut class = Class::new();
     for number in 1..=9 {
         let visibility = if number % 2 == 0 { ThreadVisibility::Course } else { ThreadVisibility::Private };
@@ -175,7 +177,7 @@ fn lists_are_full_pages_of_what_one_may_see_newest_first() {
 }
 
 #[test]
-fn a_question_may_be_on_an_assignment_that_its_asker_can_see() {
+fn asker_can_only_reference_visible_assignment() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     class.assignment("secret", 10, |settings| settings.published = false);
@@ -188,8 +190,9 @@ fn a_question_may_be_on_an_assignment_that_its_asker_can_see() {
     assert_eq!(get(&class, "ada", 2).unwrap().thread.unwrap().assignment_slug, "", "not even by a thread on it");
 }
 
+/// Covers empty and overlong text, unknown and full threads, and completed courses.
 #[test]
-fn what_is_empty_overlong_or_too_late_is_refused() {
+fn rejects_invalid_posts() {
     let mut class = Class::new();
     ask(&mut class, "ada", question(ThreadVisibility::Course, false)).unwrap();
     let untitled = v1::CreateThreadRequest { title: " ".into(), ..question(ThreadVisibility::Course, false) };
@@ -206,15 +209,15 @@ fn what_is_empty_overlong_or_too_late_is_refused() {
     let key = key2(&class.course_id, 1_u64);
     class.put(Table::Threads, key, &full);
     assert_eq!(reply(&mut class, "ada", 1, "One more").unwrap_err(), "TOO_MANY");
-    class.course_state(CourseState::Completed);
+    class.set_course_state(CourseState::Completed);
     assert_eq!(reply(&mut class, "ada", 1, "Hello?").unwrap_err(), "WRONG_STATE");
     assert_eq!(set_state(&mut class, "ada", 1, ThreadState::Resolved).unwrap_err(), "WRONG_STATE");
     assert_eq!(ask(&mut class, "ada", question(ThreadVisibility::Course, false)).unwrap_err(), "WRONG_STATE");
-    read(&mut class, "ada", 1, 0).unwrap();
+    mark_as_read(&mut class, "ada", 1, 0).unwrap();
 }
 
 #[test]
-fn a_page_of_long_messages_ends_early_and_goes_on() {
+fn long_messages_are_split_into_smaller_pages() {
     let mut class = Class::new();
     ask(&mut class, "ada", question(ThreadVisibility::Course, false)).unwrap();
     for _ in 0..40 {
@@ -223,7 +226,7 @@ fn a_page_of_long_messages_ends_early_and_goes_on() {
     let (mut token, mut pages) = (String::new(), Vec::new());
     loop {
         let request = v1::GetThreadRequest { course: "cs101".into(), number: 1, page_size: 500, page_token: token };
-        let page = class.world.ask("ada", |view| get_thread(view, &request)).unwrap();
+        let page = class.world.query("ada", |view| get_thread(view, &request)).unwrap();
         pages.push(page.messages.len());
         token = page.next_page_token;
         if token.is_empty() {
@@ -234,7 +237,7 @@ fn a_page_of_long_messages_ends_early_and_goes_on() {
 }
 
 #[test]
-fn threads_of_one_assignment_are_found_by_it() {
+fn filters_threads_by_assignment() {
     let mut class = Class::new();
     class.assignment("hw1", 10, |_| {});
     class.assignment("secret", 10, |settings| settings.published = false);
@@ -247,7 +250,7 @@ fn threads_of_one_assignment_are_found_by_it() {
             assignment: assignment.into(),
             ..v1::ListThreadsRequest::default()
         };
-        let page = class.world.ask("bob", |view| list_threads(view, &request))?;
+        let page = class.world.query("bob", |view| list_threads(view, &request))?;
         Ok(page.threads.into_iter().map(|thread| thread.number).collect::<Vec<_>>())
     };
     assert_eq!(listed("hw1"), Ok(vec![on_hw1.number]));
@@ -256,7 +259,7 @@ fn threads_of_one_assignment_are_found_by_it() {
 }
 
 #[test]
-fn a_student_posts_so_much_in_an_hour_and_the_staff_as_much_as_they_like() {
+fn hourly_post_limit_applies_only_to_students() {
     let mut class = Class::new();
     let thread = || question(ThreadVisibility::Course, false);
     for _ in 0..limits::THREADS_PER_HOUR {
@@ -278,12 +281,12 @@ fn a_student_posts_so_much_in_an_hour_and_the_staff_as_much_as_they_like() {
 }
 
 #[test]
-fn the_staff_vouch_for_what_a_student_answered_and_the_question_is_answered() {
+fn endorsing_student_reply_marks_thread_answered() {
     let mut class = Class::new();
     ask(&mut class, "ada", question(ThreadVisibility::Course, true)).unwrap();
     reply(&mut class, "bob", 1, "One to promise, one to do it.").unwrap();
     reply(&mut class, "ada", 1, "Why promise?").unwrap();
-    let mut endorse = |who: &str, message: u32, withdraw: bool| -> Answer<Option<String>> {
+    let mut endorse = |who: &str, message: u32, withdraw: bool| -> CallResult<Option<String>> {
         let request =
             v1::EndorseAnswerRequest { course: "cs101".into(), number: 1, message, withdraw, ..Default::default() };
         let endorsed: v1::EndorseAnswerResponse = class.world.run(who, Body::EndorseAnswer(request))?;
@@ -299,7 +302,7 @@ fn the_staff_vouch_for_what_a_student_answered_and_the_question_is_answered() {
     assert_eq!(seen.messages[1].endorsed_by.as_ref().unwrap().username, "tom");
 }
 
-fn hide(class: &mut Class, who: &str, message: u32, withdraw: bool) -> Answer<()> {
+fn hide(class: &mut Class, who: &str, message: u32, withdraw: bool) -> CallResult<()> {
     let request = v1::HideMessageRequest {
         course: "cs101".into(),
         number: 1,
@@ -310,44 +313,46 @@ fn hide(class: &mut Class, who: &str, message: u32, withdraw: bool) -> Answer<()
     class.world.run::<v1::HideMessageResponse>(who, Body::HideMessage(request)).map(drop)
 }
 
+/// A hidden message also doesn't count as unread for anyone.
 #[test]
-fn what_is_taken_down_is_read_by_its_author_and_the_staff_and_is_unread_for_nobody() {
+fn only_author_and_staff_see_hidden_message() {
     let mut class = Class::new();
     ask(&mut class, "ada", question(ThreadVisibility::Course, false)).unwrap();
     reply(&mut class, "bob", 1, "The answer is 42.").unwrap();
     reply(&mut class, "tom", 1, "Think of the log.").unwrap();
-    let seen = |class: &Class, who: &str| {
+    let visible_and_unread = |class: &Class, who: &str| {
         let got = get(class, who, 1).unwrap();
-        let home = class.world.ask(who, |view| crate::requests::home::get_home(view, &v1::GetHomeRequest {})).unwrap();
+        let home =
+            class.world.query(who, |view| crate::requests::home::get_home(view, &v1::GetHomeRequest {})).unwrap();
         let numbers: Vec<u32> = got.messages.iter().map(|message| message.number).collect();
         (numbers, got.thread.unwrap().unread_count, home.courses[0].unread_messages)
     };
-    assert_eq!(seen(&class, "ada"), (vec![1, 2, 3], 2, 2));
+    assert_eq!(visible_and_unread(&class, "ada"), (vec![1, 2, 3], 2, 2));
     for (who, message, reason) in [("ada", 2, "WRONG_ROLE"), ("eve", 2, "NOT_FOUND"), ("tom", 9, "NOT_FOUND")] {
         assert_eq!(hide(&mut class, who, message, false).unwrap_err(), reason, "{who}");
     }
     hide(&mut class, "tom", 2, false).unwrap();
     assert_eq!(class.world.events[0].audience, Audience::Course, "a user who has it open asks again");
-    assert_eq!(seen(&class, "ada"), (vec![1, 3], 1, 1));
-    assert_eq!(seen(&class, "bob"), (vec![1, 2, 3], 1, 1));
-    assert_eq!(seen(&class, "ines"), (vec![1, 2, 3], 2, 2));
+    assert_eq!(visible_and_unread(&class, "ada"), (vec![1, 3], 1, 1));
+    assert_eq!(visible_and_unread(&class, "bob"), (vec![1, 2, 3], 1, 1));
+    assert_eq!(visible_and_unread(&class, "ines"), (vec![1, 2, 3], 2, 2));
     assert_eq!(get(&class, "bob", 1).unwrap().messages[1].hidden_by.as_ref().unwrap().username, "tom");
     let trail = v1::ListAuditRequest { course: "cs101".into(), action: "thread.hide".into(), ..Default::default() };
-    let trail = class.world.ask("ines", |view| crate::requests::audit::list_audit(view, &trail)).unwrap().entries;
+    let trail = class.world.query("ines", |view| crate::requests::audit::list_audit(view, &trail)).unwrap().entries;
     assert_eq!((&*trail[0].subject, &*trail[0].reason), ("cs101/1 message 2", "gives the solution away"));
     hide(&mut class, "ines", 2, true).unwrap();
-    assert_eq!(seen(&class, "ada"), (vec![1, 2, 3], 2, 2));
+    assert_eq!(visible_and_unread(&class, "ada"), (vec![1, 2, 3], 2, 2));
 }
 
 #[test]
-fn a_thread_that_is_made_private_is_its_askers_and_the_staffs_from_then_on() {
+fn making_thread_private_hides_it_from_classmates() {
     let mut class = Class::new();
     ask(&mut class, "ada", question(ThreadVisibility::Course, false)).unwrap();
     reply(&mut class, "bob", 1, "The answer is 42.").unwrap();
-    let make_private = |class: &mut Class, who: &str| -> Answer<ThreadVisibility> {
+    let make_private = |class: &mut Class, who: &str| -> CallResult<ThreadVisibility> {
         let request = v1::MakeThreadPrivateRequest { course: "cs101".into(), number: 1, ..Default::default() };
-        let made: v1::MakeThreadPrivateResponse = class.world.run(who, Body::MakeThreadPrivate(request))?;
-        Ok(made.thread.unwrap().visibility())
+        let response: v1::MakeThreadPrivateResponse = class.world.run(who, Body::MakeThreadPrivate(request))?;
+        Ok(response.thread.unwrap().visibility())
     };
     assert_eq!(make_private(&mut class, "ada").unwrap_err(), "WRONG_ROLE");
     assert_eq!(make_private(&mut class, "tom"), Ok(ThreadVisibility::Private));

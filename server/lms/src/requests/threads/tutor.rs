@@ -1,15 +1,14 @@
-//! Questions to the tutor.
+//! Handles questions to the tutor, and its answers.
 //!
-//! The tutor is a service outside the cluster. It reads with a token of the asker, so it sees what they may see. Its
-//! own account can write one thing: the answer to the last message of a thread that was addressed to it. Apply checks
-//! that again:
+//! The tutor is a service outside the cluster. It reads with a token delegated by the asker, so it only sees what the
+//! asker can see. In a thread, its own account can only answer the last message, and only if the thread is addressed to
+//! the tutor. The state machine enforces these rules:
 //!
-//! * A message is answered once, and not at all if somebody has written since: a second answer is refused.
-//! * A staff member who writes takes the thread over. From then on it belongs to the staff, and the tutor's answers are
-//!   refused.
-//! * If the course reviews answers, an answer is held back: its asker learns nothing of it before a staff member
-//!   endorses it, perhaps with other words.
-//! * The asker hands the thread over with [`ask_instructor`]: it is open, and waits for the staff.
+//! * The tutor can answer a message only once, and only if nobody has posted since.
+//! * When a staff member replies, the staff take over the thread and further tutor answers are refused.
+//! * If the course reviews tutor answers, each answer is held. The asker can't read it until a staff member endorses
+//!   it, possibly after correcting the text.
+//! * The asker can hand the thread over to the staff with [`ask_instructor`], which also reopens it.
 
 use lectern_proto::internal::v1::{CourseRecord, ThreadMessageRecord, ThreadRecord};
 use lectern_proto::v1::{self, AskedOf, CourseState, ThreadState, ThreadVisibility, TutorAnswer, TutorEnd, TutorMode};
@@ -18,7 +17,7 @@ use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::Tx;
 use crate::requests::threads::moderation::readable_message;
 use crate::requests::threads::{
-    MAX_MESSAGES, check_message, last_read, message_to_proto, published, tell, to_proto, visible_thread,
+    MAX_MESSAGES, check_message, last_read, message_to_proto, notify_watchers, published, to_proto, visible_thread,
 };
 use crate::rules::quizzes::exams;
 use crate::rules::usage;
@@ -28,12 +27,13 @@ use crate::store::tables::{self, Table};
 use crate::store::words::because;
 use crate::store::{Store, StoreExt, limits, lookup};
 
-/// Passages that one answer may cite.
+/// The maximum number of passages that one answer can cite.
 const MAX_CITATIONS: usize = 16;
-/// Pages that one passage may stand on.
+/// The maximum number of pages that one cited passage can span.
 const MAX_PAGES: usize = 32;
 
-/// Refuses questions that the tutor may not get.
+/// Checks a new question to the tutor. The asker must be a student, the tutor must be enabled, and the thread must be
+/// private.
 pub(crate) fn check_question(access: &CourseAccess, request: &v1::CreateThreadRequest) -> Result<()> {
     if !access.is_student() {
         return refuse(because::staff_do_not_ask_the_tutor());
@@ -47,17 +47,18 @@ pub(crate) fn check_question(access: &CourseAccess, request: &v1::CreateThreadRe
     Ok(())
 }
 
-/// A member of the staff has written: the thread is theirs.
+/// Reassigns a thread from the tutor to the staff.
 pub(crate) fn take_over(thread: &mut ThreadRecord) {
     if thread.asked_of() == AskedOf::Tutor {
         thread.set_asked_of(AskedOf::Instructor);
     }
-    // This also settles answers that waited for approval.
+    // Held answers no longer need approval.
     thread.held_answers = 0;
 }
 
-/// Leaves of an answer that waits for approval what its asker may know: that there is one, and how far it goes.
-pub(crate) fn withhold(message: &mut ThreadMessageRecord) {
+/// Redacts an answer that is held for approval. The asker only learns that it exists, its help level, the attempt count
+/// and how it ended.
+pub(crate) fn redact_held_answer(message: &mut ThreadMessageRecord) {
     message.body.clear();
     let answer = message.tutor.take().unwrap_or_default();
     let (level, attempts, end) = (answer.level, answer.attempts, answer.end);
@@ -71,7 +72,7 @@ pub(crate) fn ask_instructor(
 ) -> Result<v1::AskInstructorResponse> {
     let access = CourseAccess::open(tx.store, &tx.actor, &request.course)?;
     access.require_open()?;
-    exams::require_none(tx.store, tx.actor.user_id())?;
+    exams::require_no_running_exam(tx.store, tx.actor.user_id())?;
     let mut thread = visible_thread(&tx.view(), &access, request.number)?;
     if !access.is_staff() && thread.author_user_id != tx.actor.user_id() {
         return refuse(because::not_yours_to_hand_over());
@@ -85,8 +86,10 @@ pub(crate) fn ask_instructor(
     Ok(v1::AskInstructorResponse { thread: Some(to_proto(&tx.view(), &access, &thread)?) })
 }
 
-/// Endorses an answer of the tutor or of a student, or a published one, or withdraws that. A student's endorsed answer
-/// answers the question.
+/// Endorses a tutor answer, a student's answer or a published answer, or withdraws the endorsement. Endorsing a
+/// student's answer marks an open thread as answered.
+///
+/// If the request has a body, it replaces the answer's text. Staff can't correct a student's answer.
 pub(crate) fn endorse_answer(
     tx: &mut Tx<'_, '_>,
     request: &v1::EndorseAnswerRequest,
@@ -107,7 +110,7 @@ pub(crate) fn endorse_answer(
     if !message.hidden_by_user_id.is_empty() {
         return refuse(because::answer_is_hidden());
     }
-    require_seen(&*tx.store, &message, request.base_revision)?;
+    require_revision(&*tx.store, &message, request.base_revision)?;
     if request.withdraw && (message.held || !request.body.is_empty()) {
         return refuse(because::cannot_withdraw_endorsement());
     }
@@ -125,13 +128,13 @@ pub(crate) fn endorse_answer(
         check_message(&request.body)?;
         usage::charge_text(tx, &access.course, None, request.body.len())?;
         let before = std::mem::replace(&mut message.body, request.body.clone());
-        // The first words are the tutor's; later ones were the staff's already.
+        // Only save the original text on the first correction. Later corrections replace text written by staff.
         if message.original_body.is_empty() {
             message.original_body = before;
         }
         message.corrected_by_user_id = tx.actor.user_id().into();
         message.revision += 1;
-        // This also answers a question that was handed over.
+        // Correcting the last message also answers a question that was handed over to the staff.
         if message.number == thread.message_count && thread.state() == ThreadState::Open {
             thread.set_state(ThreadState::Answered);
         }
@@ -146,8 +149,8 @@ pub(crate) fn endorse_answer(
     Ok(v1::EndorseAnswerResponse { message: Some(message_to_proto(&view, &access, &thread, message, read)?) })
 }
 
-/// Refuses what was decided on other words than those that are there now.
-fn require_seen(store: &dyn Store, message: &ThreadMessageRecord, base_revision: Option<u32>) -> Result<()> {
+/// Refuses the request if the answer has been corrected since `base_revision`.
+fn require_revision(store: &dyn Store, message: &ThreadMessageRecord, base_revision: Option<u32>) -> Result<()> {
     let revision = message.revision;
     check_revision(base_revision.map(u64::from), revision.into(), || {
         let by = lookup::person(store, &message.corrected_by_user_id)?.username;
@@ -155,7 +158,7 @@ fn require_seen(store: &dyn Store, message: &ThreadMessageRecord, base_revision:
     })
 }
 
-/// Lets the asker read an answer that was held back: it is new to them, however far they had read.
+/// Releases a held answer to the asker. The answer becomes unread, even if the asker had already read past it.
 fn release(tx: &mut Tx<'_, '_>, thread: &mut ThreadRecord, message: &mut ThreadMessageRecord) -> Result<()> {
     message.held = false;
     thread.held_answers = thread.held_answers.saturating_sub(1);
@@ -170,24 +173,24 @@ fn release(tx: &mut Tx<'_, '_>, thread: &mut ThreadRecord, message: &mut ThreadM
     Ok(())
 }
 
-/// Writes the tutor's answer to the last message of a thread down. It tells its caller nothing of the thread.
+/// Saves the tutor's answer to the last message of a thread. The response doesn't reveal the thread's content.
 pub(crate) fn answer_as_tutor(
     tx: &mut Tx<'_, '_>,
     request: &v1::AnswerAsTutorRequest,
 ) -> Result<v1::AnswerAsTutorResponse> {
     tx.actor.require_tutor()?;
-    let (course, mut thread) = asked_thread(&*tx.store, &request.course, request.number)?;
+    let (course, mut thread) = thread_for_tutor(&*tx.store, &request.course, request.number)?;
     if course.tutor_mode() == TutorMode::Off {
         return refuse(because::tutor_is_off_in(&course.slug));
     }
-    // A question asked before an exam began is not answered during it.
-    exams::require_none(tx.store, &thread.author_user_id)?;
+    // Don't answer during an exam, even if the question was asked before the exam began.
+    exams::require_no_running_exam(tx.store, &thread.author_user_id)?;
     check_message(&request.body)?;
-    let mut answer = checked(request.answer.clone())?;
+    let mut answer = validate_metadata(request.answer.clone())?;
     published::check_reuse(tx, &course, &mut answer, &request.body)?;
-    // The course's own pages, word for word, need nobody's approval.
-    let is_the_models = !matches!(answer.end(), TutorEnd::NothingFound | TutorEnd::Quoted);
-    let held = course.tutor_mode() == TutorMode::Review && is_the_models;
+    // Only model output needs approval. Verbatim quotes from the course material don't.
+    let is_model_output = !matches!(answer.end(), TutorEnd::NothingFound | TutorEnd::Quoted);
+    let held = course.tutor_mode() == TutorMode::Review && is_model_output;
     if thread.message_count >= MAX_MESSAGES {
         return refuse(because::thread_full_for_tutor(&MAX_MESSAGES));
     }
@@ -198,7 +201,7 @@ pub(crate) fn answer_as_tutor(
     }
     usage::charge_text(tx, &course, None, request.body.len())?;
     thread.message_count += 1;
-    // If nothing was found, the question stays open, and its asker decides whether the staff get it.
+    // If the tutor found nothing, the thread stays open and the asker can hand it over to the staff.
     if held {
         thread.held_answers += 1;
     } else if answer.end() != TutorEnd::NothingFound {
@@ -218,8 +221,9 @@ pub(crate) fn answer_as_tutor(
     Ok(v1::AnswerAsTutorResponse { message: message.number, held })
 }
 
-/// Returns the thread that the tutor is to answer.
-pub(crate) fn asked_thread(store: &dyn Store, course: &str, number: u64) -> Result<(CourseRecord, ThreadRecord)> {
+/// Returns the course and the thread for the tutor to answer. Refuses unless the course is available and the thread is
+/// addressed to the tutor.
+pub(crate) fn thread_for_tutor(store: &dyn Store, course: &str, number: u64) -> Result<(CourseRecord, ThreadRecord)> {
     let not_found = || because::not_asked_of_tutor(&course, &number);
     let course = lookup::course(store, course)?.ok_or_else(not_found)?;
     if course.state() != CourseState::Available {
@@ -230,16 +234,17 @@ pub(crate) fn asked_thread(store: &dyn Store, course: &str, number: u64) -> Resu
     Ok((course, thread))
 }
 
-/// Returns what an answer says of itself, within bounds.
-fn checked(answer: Option<TutorAnswer>) -> Result<TutorAnswer> {
+/// Validates and returns an answer's metadata. Its `end` must be set, and its strings and citations must be within the
+/// limits.
+fn validate_metadata(answer: Option<TutorAnswer>) -> Result<TutorAnswer> {
     let answer = answer.unwrap_or_default();
     if answer.end() == TutorEnd::Unspecified {
         return refuse(because::no_answer_end());
     }
     let lines = [&answer.model, &answer.level, &answer.template_digest, &answer.style];
-    let of_citations =
+    let citation_fields =
         answer.citations.iter().flat_map(|it| [&it.material_id, &it.material_slug, &it.material_title, &it.hash]);
-    let too_long = lines.into_iter().chain(of_citations).any(|line| line.len() > limits::NAME_BYTES);
+    let too_long = lines.into_iter().chain(citation_fields).any(|line| line.len() > limits::NAME_BYTES);
     let too_many =
         answer.citations.len() > MAX_CITATIONS || answer.citations.iter().any(|it| it.pages.len() > MAX_PAGES);
     if too_long || too_many {
@@ -251,7 +256,7 @@ fn checked(answer: Option<TutorAnswer>) -> Result<TutorAnswer> {
 fn put(tx: &mut Tx<'_, '_>, thread: &mut ThreadRecord) {
     thread.updated_at_ms = tx.now_ms();
     tx.put(tables::Threads, key2(&thread.course_id, thread.number), thread);
-    tell(tx, thread);
+    notify_watchers(tx, thread);
 }
 
 #[cfg(test)]

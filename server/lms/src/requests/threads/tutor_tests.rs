@@ -7,16 +7,16 @@ use crate::requests::threads::{get_thread, list_threads};
 
 use super::*;
 
-type Answer<T> = std::result::Result<T, String>;
+type CallResult<T> = std::result::Result<T, String>;
 
-/// The class, and the account of a tutor.
+/// Returns a class with a tutor account named `owl`.
 fn class() -> Class {
     let mut class = Class::new();
     class.world.person("owl", AccountRights { tutor: true, ..AccountRights::default() });
     class
 }
 
-fn ask(class: &mut Class, who: &str, visibility: ThreadVisibility) -> Answer<v1::Thread> {
+fn ask(class: &mut Class, who: &str, visibility: ThreadVisibility) -> CallResult<v1::Thread> {
     let request = v1::CreateThreadRequest {
         course: "cs101".into(),
         title: "When does it end?".into(),
@@ -40,51 +40,53 @@ fn request(answers: u32, end: TutorEnd) -> v1::AnswerAsTutorRequest {
     }
 }
 
-fn answer(class: &mut Class, who: &str, request: v1::AnswerAsTutorRequest) -> Answer<u32> {
+fn answer(class: &mut Class, who: &str, request: v1::AnswerAsTutorRequest) -> CallResult<u32> {
     class.world.run::<v1::AnswerAsTutorResponse>(who, Body::AnswerAsTutor(request)).map(|it| it.message)
 }
 
-fn reply(class: &mut Class, who: &str, body: &str) -> Answer<v1::Thread> {
+fn reply(class: &mut Class, who: &str, body: &str) -> CallResult<v1::Thread> {
     let request = v1::ReplyThreadRequest { course: "cs101".into(), number: 1, body: body.into() };
     class.world.run::<v1::ReplyThreadResponse>(who, Body::ReplyThread(request)).map(|it| it.thread.unwrap())
 }
 
-fn hand_over(class: &mut Class, who: &str) -> Answer<v1::Thread> {
+fn hand_over(class: &mut Class, who: &str) -> CallResult<v1::Thread> {
     let request = v1::AskInstructorRequest { course: "cs101".into(), number: 1 };
     class.world.run::<v1::AskInstructorResponse>(who, Body::AskInstructor(request)).map(|it| it.thread.unwrap())
 }
 
-fn endorse(class: &mut Class, who: &str, message: u32, withdraw: bool) -> Answer<Option<String>> {
+fn endorse(class: &mut Class, who: &str, message: u32, withdraw: bool) -> CallResult<Option<String>> {
     let request =
         v1::EndorseAnswerRequest { course: "cs101".into(), number: 1, message, withdraw, ..Default::default() };
     let endorsed: v1::EndorseAnswerResponse = class.world.run(who, Body::EndorseAnswer(request))?;
     Ok(endorsed.message.unwrap().endorsed_by.map(|person| person.username))
 }
 
-fn get(class: &Class, who: &str) -> Answer<v1::GetThreadResponse> {
+fn get(class: &Class, who: &str) -> CallResult<v1::GetThreadResponse> {
     let request = v1::GetThreadRequest { course: "cs101".into(), number: 1, ..v1::GetThreadRequest::default() };
-    class.world.ask(who, |view| get_thread(view, &request))
+    class.world.query(who, |view| get_thread(view, &request))
 }
 
-fn waiting(class: &Class, who: &str) -> usize {
+fn open_thread_count(class: &Class, who: &str) -> usize {
     let request = v1::ListThreadsRequest { course: "cs101".into(), open_only: true, ..Default::default() };
-    class.world.ask(who, |view| list_threads(view, &request)).unwrap().threads.len()
+    class.world.query(who, |view| list_threads(view, &request)).unwrap().threads.len()
 }
 
+/// The question also doesn't appear in the staff's list of open threads.
 #[test]
-fn what_is_asked_of_the_tutor_is_private_and_waits_for_nobody_else() {
+fn question_to_tutor_is_private() {
     let mut class = class();
     assert_eq!(ask(&mut class, "ada", ThreadVisibility::Course).unwrap_err(), "INVALID_ARGUMENT");
     assert_eq!(ask(&mut class, "tom", ThreadVisibility::Private).unwrap_err(), "WRONG_ROLE");
     let thread = ask(&mut class, "ada", ThreadVisibility::Unspecified).unwrap();
     assert_eq!((thread.asked_of(), thread.visibility()), (AskedOf::Tutor, ThreadVisibility::Private));
-    assert_eq!(waiting(&class, "ines"), 0);
+    assert_eq!(open_thread_count(&class, "ines"), 0);
     assert_eq!(get(&class, "bob").unwrap_err(), "NOT_FOUND");
     assert!(get(&class, "ines").is_ok(), "the staff see what their students ask");
 }
 
+/// Also checks that no other account can answer as the tutor.
 #[test]
-fn the_last_message_is_answered_once_by_the_tutor_alone() {
+fn tutor_answers_last_message_only_once() {
     let mut class = class();
     ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
     for who in ["ada", "bob", "tom", "ines", "root"] {
@@ -106,8 +108,9 @@ fn the_last_message_is_answered_once_by_the_tutor_alone() {
     assert_eq!(answer(&mut class, "owl", request(3, TutorEnd::Quoted)), Ok(4));
 }
 
+/// The question only goes to the staff when the asker hands it over.
 #[test]
-fn where_nothing_was_found_the_question_stays_open_until_it_is_handed_over() {
+fn question_stays_open_if_tutor_finds_nothing() {
     let mut class = class();
     ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
     answer(&mut class, "owl", request(1, TutorEnd::NothingFound)).unwrap();
@@ -115,26 +118,26 @@ fn where_nothing_was_found_the_question_stays_open_until_it_is_handed_over() {
     assert_eq!(hand_over(&mut class, "bob").unwrap_err(), "NOT_FOUND");
     let thread = hand_over(&mut class, "ada").unwrap();
     assert_eq!((thread.state(), thread.asked_of()), (ThreadState::Open, AskedOf::Instructor));
-    assert_eq!(waiting(&class, "ines"), 1);
+    assert_eq!(open_thread_count(&class, "ines"), 1);
     assert_eq!(hand_over(&mut class, "ada").unwrap_err(), "WRONG_STATE");
     reply(&mut class, "ada", "Anybody?").unwrap();
     assert_eq!(answer(&mut class, "owl", request(3, TutorEnd::Answered)).unwrap_err(), "NOT_FOUND");
 }
 
 #[test]
-fn who_of_the_staff_writes_takes_the_thread_over() {
+fn staff_reply_takes_thread_from_tutor() {
     let mut class = class();
     ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
     answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
     let thread = reply(&mut class, "tom", "Not quite: look at break.").unwrap();
     assert_eq!((thread.state(), thread.asked_of()), (ThreadState::Answered, AskedOf::Instructor));
     reply(&mut class, "ada", "Oh.").unwrap();
-    assert_eq!(waiting(&class, "tom"), 1);
+    assert_eq!(open_thread_count(&class, "tom"), 1);
     assert_eq!(answer(&mut class, "owl", request(4, TutorEnd::Answered)).unwrap_err(), "NOT_FOUND");
 }
 
 #[test]
-fn the_staff_vouch_for_answers_of_the_tutor_and_for_nothing_else() {
+fn staff_can_endorse_tutor_answer() {
     let mut class = class();
     ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
     answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
@@ -146,8 +149,9 @@ fn the_staff_vouch_for_answers_of_the_tutor_and_for_nothing_else() {
     assert_eq!(endorse(&mut class, "ines", 2, true), Ok(None));
 }
 
+/// A tutor account can't be enrolled or be an administrator, and an enrolled user can't become a tutor.
 #[test]
-fn the_tutors_account_reads_nothing_and_is_in_no_course() {
+fn tutor_account_has_no_course_access() {
     let mut class = class();
     ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
     assert_eq!(get(&class, "owl").unwrap_err(), "NOT_FOUND");
@@ -160,11 +164,11 @@ fn the_tutors_account_reads_nothing_and_is_in_no_course() {
     };
     let refused = class.world.run::<v1::EnrollResponse>("ines", Body::Enroll(enroll));
     assert_eq!(refused.unwrap_err(), "INVALID_ARGUMENT");
-    let mighty = AccountRights { tutor: true, admin: true, ..AccountRights::default() };
+    let tutor_and_admin = AccountRights { tutor: true, admin: true, ..AccountRights::default() };
     let create = v1::CreateUserRequest {
         username: "eagle".into(),
         name: "Eagle".into(),
-        rights: Some(mighty),
+        rights: Some(tutor_and_admin),
         ..v1::CreateUserRequest::default()
     };
     let refused = class.world.run::<v1::CreateUserResponse>("root", Body::CreateUser(create));
@@ -176,7 +180,7 @@ fn the_tutors_account_reads_nothing_and_is_in_no_course() {
 }
 
 #[test]
-fn an_answer_that_cites_without_end_is_refused() {
+fn rejects_oversized_tutor_answer() {
     let mut class = class();
     ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
     let mut many = request(1, TutorEnd::Answered);
@@ -190,7 +194,7 @@ fn an_answer_that_cites_without_end_is_refused() {
     assert_eq!(answer(&mut class, "owl", wordy).unwrap_err(), "TOO_LONG");
 }
 
-fn tutor_mode(class: &mut Class, mode: TutorMode) {
+fn set_tutor_mode(class: &mut Class, mode: TutorMode) {
     let request = v1::UpdateCourseRequest {
         course: "cs101".into(),
         tutor_mode: Some(mode.into()),
@@ -199,17 +203,17 @@ fn tutor_mode(class: &mut Class, mode: TutorMode) {
     class.world.run::<v1::UpdateCourseResponse>("ines", Body::UpdateCourse(request)).unwrap();
 }
 
-fn correct(class: &mut Class, who: &str, message: u32, body: &str) -> Answer<v1::ThreadMessage> {
-    correct_as_read(class, who, message, body, None)
+fn correct(class: &mut Class, who: &str, message: u32, body: &str) -> CallResult<v1::ThreadMessage> {
+    correct_at_revision(class, who, message, body, None)
 }
 
-fn correct_as_read(
+fn correct_at_revision(
     class: &mut Class,
     who: &str,
     message: u32,
     body: &str,
     base_revision: Option<u32>,
-) -> Answer<v1::ThreadMessage> {
+) -> CallResult<v1::ThreadMessage> {
     let (course, body) = ("cs101".into(), body.into());
     let request = v1::EndorseAnswerRequest { course, number: 1, message, withdraw: false, body, base_revision };
     let endorsed: v1::EndorseAnswerResponse = class.world.run(who, Body::EndorseAnswer(request))?;
@@ -217,9 +221,9 @@ fn correct_as_read(
 }
 
 #[test]
-fn where_the_course_reviews_nothing_of_an_answer_is_told_before_it_is_approved() {
+fn review_mode_holds_answer_until_endorsed() {
     let mut class = class();
-    tutor_mode(&mut class, TutorMode::Review);
+    set_tutor_mode(&mut class, TutorMode::Review);
     ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
     answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
     let read = v1::MarkReadRequest { course: "cs101".into(), thread_number: 1, ..Default::default() };
@@ -227,24 +231,25 @@ fn where_the_course_reviews_nothing_of_an_answer_is_told_before_it_is_approved()
     let got = get(&class, "ada").unwrap();
     let message = &got.messages[1];
     assert!(message.held && message.body.is_empty() && message.tutor.as_ref().unwrap().citations.is_empty());
-    assert_eq!((waiting(&class, "ines"), got.thread.unwrap().state()), (1, ThreadState::Open));
+    assert_eq!((open_thread_count(&class, "ines"), got.thread.unwrap().state()), (1, ThreadState::Open));
     assert!(!get(&class, "tom").unwrap().messages[1].body.is_empty());
     assert_eq!(endorse(&mut class, "tom", 2, true).unwrap_err(), "INVALID_ARGUMENT");
     endorse(&mut class, "tom", 2, false).unwrap();
     let got = get(&class, "ada").unwrap();
     assert!(!got.messages[1].held && got.messages[1].unread && !got.messages[1].body.is_empty());
-    assert_eq!((waiting(&class, "ines"), got.thread.unwrap().state()), (0, ThreadState::Answered));
+    assert_eq!((open_thread_count(&class, "ines"), got.thread.unwrap().state()), (0, ThreadState::Answered));
 }
 
+/// The student sees the corrected text. Only staff can see the tutor's original text.
 #[test]
-fn what_somebody_of_the_staff_corrects_is_read_in_their_words_and_the_tutors_stay_with_the_staff() {
+fn staff_correction_replaces_tutor_answer() {
     let mut class = class();
     ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
     answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
     assert_eq!(correct(&mut class, "ada", 2, "No.").unwrap_err(), "WRONG_ROLE");
     hand_over(&mut class, "ada").unwrap();
     correct(&mut class, "tom", 2, "Or at `break`.").unwrap();
-    assert_eq!(waiting(&class, "tom"), 0, "it was handed over, and is answered");
+    assert_eq!(open_thread_count(&class, "tom"), 0, "it was handed over, and is answered");
     let twice = correct(&mut class, "ines", 2, "Also at `break`.").unwrap();
     assert_eq!(twice.original_body, request(1, TutorEnd::Answered).body);
     let shown = &get(&class, "ada").unwrap().messages[1];
@@ -253,78 +258,79 @@ fn what_somebody_of_the_staff_corrects_is_read_in_their_words_and_the_tutors_sta
 }
 
 #[test]
-fn two_of_the_staff_who_correct_the_same_answer_do_not_overwrite_one_another() {
+fn correction_rejects_stale_revision() {
     let mut class = class();
     ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
     answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
-    assert_eq!(correct_as_read(&mut class, "tom", 2, "Or at `break`.", Some(0)).unwrap().revision, 1);
-    let late = correct_as_read(&mut class, "ines", 2, "Or never.", Some(0));
+    assert_eq!(correct_at_revision(&mut class, "tom", 2, "Or at `break`.", Some(0)).unwrap().revision, 1);
+    let late = correct_at_revision(&mut class, "ines", 2, "Or never.", Some(0));
     assert_eq!(late.unwrap_err(), "STALE_REVISION");
-    let unseen = correct_as_read(&mut class, "ines", 2, "", Some(0));
+    let unseen = correct_at_revision(&mut class, "ines", 2, "", Some(0));
     assert_eq!(unseen.unwrap_err(), "STALE_REVISION", "nor does anyone vouch for words that they have not read");
-    assert_eq!(correct_as_read(&mut class, "ines", 2, "Or never.", Some(1)).unwrap().revision, 2);
+    assert_eq!(correct_at_revision(&mut class, "ines", 2, "Or never.", Some(1)).unwrap().revision, 2);
 }
 
 #[test]
-fn what_waits_for_approval_is_settled_by_an_answer_of_the_staff() {
+fn staff_reply_clears_pending_approval() {
     let mut class = class();
-    tutor_mode(&mut class, TutorMode::Review);
+    set_tutor_mode(&mut class, TutorMode::Review);
     ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
     answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
     reply(&mut class, "tom", "Look at page 3.").unwrap();
-    assert_eq!(waiting(&class, "ines"), 0);
+    assert_eq!(open_thread_count(&class, "ines"), 0);
     assert!(get(&class, "ada").unwrap().messages[1].body.is_empty(), "it stays with the staff");
 }
 
 #[test]
-fn a_course_can_do_without_the_tutor() {
+fn disabled_tutor_rejects_questions_and_answers() {
     let mut class = class();
     ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
-    tutor_mode(&mut class, TutorMode::Off);
+    set_tutor_mode(&mut class, TutorMode::Off);
     assert_eq!(ask(&mut class, "ada", ThreadVisibility::Private).unwrap_err(), "TUTOR_OFF");
     assert_eq!(answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap_err(), "TUTOR_OFF");
 }
 
-/// Tom takes the answer down, or shows it again.
-fn take_down(class: &mut Class, withdraw: bool) -> v1::Thread {
+/// Hides the tutor's answer as Tom, or unhides it if `withdraw` is true.
+fn hide_answer(class: &mut Class, withdraw: bool) -> v1::Thread {
     let request =
         v1::HideMessageRequest { course: "cs101".into(), number: 1, message: 2, withdraw, ..Default::default() };
     class.world.run::<v1::HideMessageResponse>("tom", Body::HideMessage(request)).unwrap().thread.unwrap()
 }
 
 #[test]
-fn an_answer_that_is_taken_down_waits_for_no_approval_until_it_is_shown_again() {
+fn hidden_answer_needs_no_approval_until_unhidden() {
     let mut class = class();
-    tutor_mode(&mut class, TutorMode::Review);
+    set_tutor_mode(&mut class, TutorMode::Review);
     ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
     answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
     hand_over(&mut class, "ada").unwrap();
-    take_down(&mut class, false);
+    hide_answer(&mut class, false);
     let state = ThreadState::Resolved.into();
     let resolve = v1::SetThreadStateRequest { course: "cs101".into(), number: 1, state };
     class.world.run::<v1::SetThreadStateResponse>("tom", Body::SetThreadState(resolve)).unwrap();
-    assert_eq!(waiting(&class, "ines"), 0);
-    take_down(&mut class, true);
-    assert_eq!(waiting(&class, "ines"), 1);
+    assert_eq!(open_thread_count(&class, "ines"), 0);
+    hide_answer(&mut class, true);
+    assert_eq!(open_thread_count(&class, "ines"), 1);
 }
 
 #[test]
-fn a_question_whose_answer_is_taken_down_is_open_again_and_the_staffs() {
+fn hiding_tutor_answer_reopens_question_for_staff() {
     let mut class = class();
     ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
     answer(&mut class, "owl", request(1, TutorEnd::Answered)).unwrap();
-    let thread = take_down(&mut class, false);
+    let thread = hide_answer(&mut class, false);
     assert_eq!((thread.state(), thread.asked_of()), (ThreadState::Open, AskedOf::Instructor));
-    assert_eq!(waiting(&class, "ines"), 1);
+    assert_eq!(open_thread_count(&class, "ines"), 1);
     assert_eq!((get(&class, "ada").unwrap().messages.len(), get(&class, "ines").unwrap().messages.len()), (1, 2));
     assert_eq!(endorse(&mut class, "tom", 2, false).unwrap_err(), "WRONG_STATE");
     assert_eq!(answer(&mut class, "owl", request(2, TutorEnd::Answered)).unwrap_err(), "NOT_FOUND");
 }
 
+/// Below the feature level that introduced phrases, refusals must be recorded with the first release's exact text.
 #[test]
-fn a_refusal_below_the_level_of_phrases_is_recorded_in_the_words_of_the_first_release() {
+fn old_feature_level_keeps_original_refusal_text() {
     let mut class = class();
-    class.world.at_level(crate::store::levels::FLOOR);
+    class.world.set_feature_level(crate::store::levels::FLOOR);
     ask(&mut class, "ada", ThreadVisibility::Private).unwrap();
     let request = v1::EndorseAnswerRequest { course: "cs101".into(), number: 1, message: 1, ..Default::default() };
     let outcome = class.world.run_with_key("tom", "key", Body::EndorseAnswer(request));

@@ -1,4 +1,4 @@
-//! The check of a new attempt.
+//! Queues the check for a newly submitted attempt.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord, CheckedAttemptRecord, SubmissionRecord};
 use lectern_proto::v1::{CheckState, Counted, CountsBecause};
@@ -7,14 +7,16 @@ use crate::access::context::Tx;
 use crate::records::checks::{best, check, checker, has_ended, queue};
 use crate::records::quizzes::quiz;
 use crate::records::{effective_attempt, submission};
-use crate::rules::checks::{outcome, place};
+use crate::rules::checks::{outcome, storage};
 use crate::rules::what_counts;
 use crate::store::keys::{key2, key3};
 use crate::store::{Order, StoreExt, StoreResult, tables};
 
-/// Has an attempt checked that was just stored, where its assignment has a checker. Returns what counts then: where the best
-/// result does, not an attempt without one.
-pub(crate) fn expect(
+/// Queues a check for a newly stored attempt, if the assignment has a checker.
+///
+/// Returns the attempt that now counts. This can differ from `counted`: if the checker is set to count the best result,
+/// a new attempt without a result doesn't replace an attempt that has one.
+pub(crate) fn queue_check(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     submission: &SubmissionRecord,
@@ -24,11 +26,11 @@ pub(crate) fn expect(
     let Some(checker) = checker.filter(|_| !quiz::is_quiz(assignment)) else { return Ok(counted) };
     let version = checker::newest(&*tx.store, &checker)?;
     let (assignment_id, user_id) = (&*assignment.assignment_id, submission::user_of(submission.submitter.as_ref()));
-    let before = place::join(tx, &version, submission, false)?;
+    let before = storage::find_or_create(tx, &version, submission, false)?;
     let mut check = CheckRecord { attempts: before.attempts + 1, ..before.clone() };
-    take_place(tx, &mut check, &earlier(tx, assignment_id, user_id, submission.attempt)?);
-    place::put(tx, Some(&before), &check);
-    place::count(tx, assignment_id, 1, (CheckState::Unspecified, check.state()))?;
+    take_queue_position(tx, &mut check, &earlier_waiting_checks(tx, assignment_id, user_id, submission.attempt)?);
+    storage::put(tx, Some(&before), &check);
+    storage::update_counts(tx, assignment_id, 1, (CheckState::Unspecified, check.state()))?;
     let row = CheckedAttemptRecord {
         check_id: check.check_id.clone(),
         queued_at_ms: tx.now_ms(),
@@ -36,22 +38,27 @@ pub(crate) fn expect(
     };
     tx.put(tables::CheckedAttempts, key3(assignment_id, user_id, submission.attempt), &row);
     if has_ended(&check) {
-        outcome::tell(tx, &check.check_id, user_id);
+        outcome::deliver(tx, &check.check_id, user_id);
     }
     if counted.because() == CountsBecause::Chosen {
         return Ok(counted);
     }
     match best::attempt(&*tx.store, assignment_id, user_id)? {
         Some(attempt) => {
-            what_counts::keep(tx, assignment, user_id, attempt)?;
+            what_counts::keep_quiz_attempt(tx, assignment, user_id, attempt)?;
             Ok(effective_attempt::of(&*tx.store, assignment_id, user_id)?.counted)
         }
         None => Ok(counted),
     }
 }
 
-/// Returns the checks of the two attempts before this one, the later first, as far as they wait.
-fn earlier(tx: &Tx<'_, '_>, assignment_id: &str, user_id: &str, attempt: u32) -> StoreResult<Vec<CheckRecord>> {
+/// Returns the waiting checks of the two previous attempts, newest first. Stops at the first check that isn't waiting.
+fn earlier_waiting_checks(
+    tx: &Tx<'_, '_>,
+    assignment_id: &str,
+    user_id: &str,
+    attempt: u32,
+) -> StoreResult<Vec<CheckRecord>> {
     let own = key3(assignment_id, user_id, attempt);
     let prefix = key2(assignment_id, user_id);
     let rows = tx.store.records(tables::CheckedAttempts, &prefix, Some(&own), Order::Descending, 2)?;
@@ -65,9 +72,11 @@ fn earlier(tx: &Tx<'_, '_>, assignment_id: &str, user_id: &str, attempt: u32) ->
     Ok(waiting)
 }
 
-/// Gives a student's newest check their place in the queue. The one that had it goes behind everyone's newest, if nobody else
-/// waits for it.
-fn take_place(tx: &mut Tx<'_, '_>, check: &mut CheckRecord, earlier: &[CheckRecord]) {
+/// Gives the student's queue position to their newest check.
+///
+/// The check that held the position moves behind every student's newest check, unless it is also another student's
+/// newest check.
+fn take_queue_position(tx: &mut Tx<'_, '_>, check: &mut CheckRecord, earlier: &[CheckRecord]) {
     if earlier.first().is_some_and(|it| it.check_id == check.check_id) {
         return;
     }
@@ -82,5 +91,5 @@ fn take_place(tx: &mut Tx<'_, '_>, check: &mut CheckRecord, earlier: &[CheckReco
         check.since_ms = check.since_ms.min(before.since_ms);
         replaced.lane = 1 + earlier.get(1).map_or(0, |earliest| earliest.lane);
     }
-    place::put(tx, Some(before), &replaced);
+    storage::put(tx, Some(before), &replaced);
 }

@@ -1,4 +1,5 @@
-//! The files of checkers: held while a check needs them, and deleted after that.
+//! Reference counting for a checker's files (its bundle). The files are kept while a check needs them, and deleted
+//! afterwards.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CheckRecord, CheckerVersionRecord};
 
@@ -8,23 +9,24 @@ use crate::rules::stored_files;
 use crate::store::keys::{key1, key2};
 use crate::store::{Order, StoreExt, StoreResult, tables};
 
-/// Holds the files that a new check needs.
+/// Takes a reference to the bundle that a new check needs.
 pub(crate) fn hold(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResult<()> {
-    let mut bundle = of(tx, check)?;
+    let mut bundle = bundle_of(tx, check)?;
     bundle.open += 1;
     put(tx, &check.assignment_id, &bundle);
     Ok(())
 }
 
-/// Releases the files of a check that has its outcome.
+/// Drops a check's reference to its bundle, and deletes the files if they are now unused.
 pub(crate) fn release(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResult<()> {
-    let mut bundle = of(tx, check)?;
+    let mut bundle = bundle_of(tx, check)?;
     bundle.open = bundle.open.saturating_sub(1);
     put(tx, &check.assignment_id, &bundle);
     delete_unused(tx, &check.assignment_id, bundle.version)
 }
 
-fn of(tx: &Tx<'_, '_>, check: &CheckRecord) -> StoreResult<CheckerVersionRecord> {
+/// Returns the checker version that owns the check's files. A later version can reuse an earlier version's files.
+fn bundle_of(tx: &Tx<'_, '_>, check: &CheckRecord) -> StoreResult<CheckerVersionRecord> {
     let version = checker::version(&*tx.store, &check.assignment_id, check.version)?;
     checker::version(&*tx.store, &check.assignment_id, version.bundle)
 }
@@ -33,7 +35,7 @@ fn put(tx: &mut Tx<'_, '_>, assignment_id: &str, version: &CheckerVersionRecord)
     tx.put(tables::CheckerVersions, key2(assignment_id, version.version), version);
 }
 
-/// Deletes the files that a version brought, unless new submissions or a check without an outcome need them.
+/// Deletes the files uploaded with a checker version, unless the current checker or an unfinished check needs them.
 pub(crate) fn delete_unused(tx: &mut Tx<'_, '_>, assignment_id: &str, version: u32) -> StoreResult<()> {
     let mut bundle = checker::version(&*tx.store, assignment_id, version)?;
     let checker = tx.store.record(tables::Checkers, &key1(assignment_id))?.unwrap_or_default();
@@ -48,8 +50,9 @@ pub(crate) fn delete_unused(tx: &mut Tx<'_, '_>, assignment_id: &str, version: u
     Ok(())
 }
 
-/// Forgets the checker of an assignment that is deleted, which has no work.
-pub(crate) fn forget(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord) -> StoreResult<()> {
+/// Deletes the checker of a deleted assignment, with all its versions and files. The assignment must have no
+/// submissions.
+pub(crate) fn delete_checker(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord) -> StoreResult<()> {
     if !assignment.checker {
         return Ok(());
     }

@@ -1,4 +1,5 @@
-//! Checking submissions. The state itself is the queue, so that no check is lost with a runner or a node.
+//! Automatic checking of submissions. The queue is part of the replicated state, so no check is lost when a runner or a
+//! node fails.
 //!
 //! ```text
 //! new_attempt.rs ─► arrival.rs: the attempt gets its check, a new one or that of equal work
@@ -9,19 +10,20 @@
 //!                       └── lost or failed ────┴─ three times ► failed ┘   shares it, which settles their grade
 //! ```
 //!
-//! * A check is of one work and one version of the checker, and has one outcome. Its record says which lease brought it.
-//! * Grades follow from results (`scores.rs`): they are calculated again whenever another result or attempt counts, so doing it
-//!   twice changes nothing.
-//! * What is about many students goes on in the schedule (`walk.rs`).
+//! * A check runs one version of the checker on one piece of work, and has a single outcome. Attempts with identical
+//!   work share a check. The check's record names the lease that delivered the result.
+//! * Grades are derived from results (`scores.rs`). They are recalculated whenever a different result or attempt
+//!   counts, and recalculating is idempotent.
+//! * Changes that affect many students run in batches as scheduled jobs (`walk.rs`).
 
 pub(crate) mod arrival;
 pub(crate) mod bundle;
 pub(crate) mod leases;
 pub(crate) mod marks;
 pub(crate) mod outcome;
-pub(crate) mod place;
 pub(crate) mod removal;
 pub(crate) mod rerun;
 pub(crate) mod scores;
+pub(crate) mod storage;
 pub(crate) mod totals;
 pub(crate) mod walk;

@@ -1,4 +1,4 @@
-//! The outcome of a check, and the students who share it.
+//! Records the outcome of a check, and delivers it to all students whose attempts share the check.
 
 use lectern_proto::internal::v1::{
     AssignmentRecord, CheckRecord, CheckReportRecord, CourseRecord, ScheduleRecord, ScheduledOutcome,
@@ -8,22 +8,22 @@ use lectern_proto::v1::{CheckReport, CheckState, EventKind};
 use prost::Message as _;
 
 use crate::access::context::{Audience, Tx};
-use crate::records::checks::{attempt_in, check, of_attempt};
-use crate::rules::checks::{bundle, leases, place, rerun, scores, totals};
+use crate::records::checks::{check, of_attempt, parse_attempt_key};
+use crate::rules::checks::{bundle, leases, rerun, scores, storage, totals};
 use crate::rules::{schedule, usage};
 use crate::store::keys::{key1, key2, key3};
 use crate::store::levels::CHECKER_TOTALS;
 use crate::store::refusal::Result;
 use crate::store::{Order, StoreExt, StoreResult, lookup, tables};
 
-/// Attempts that are told in one go.
+/// The maximum number of attempts that one job delivers an outcome to.
 const BATCH: usize = 50;
-/// The work for each of them, beside that of other jobs of the schedule.
+/// The cost of one attempt, counted against the work budget of scheduled jobs.
 const WEIGHT: usize = 10;
 
-/// Ends a check that was running: with a report, or without one after three runners.
-pub(crate) fn end(tx: &mut Tx<'_, '_>, before: &CheckRecord, report: Option<&CheckReport>) -> StoreResult<()> {
-    leases::free(tx, before)?;
+/// Finishes a running check. `report` is `None` if all tries have failed.
+pub(crate) fn finish(tx: &mut Tx<'_, '_>, before: &CheckRecord, report: Option<&CheckReport>) -> StoreResult<()> {
+    leases::release(tx, before)?;
     let mut check = CheckRecord { ended_at_ms: Some(tx.now_ms()), lease: None, ..before.clone() };
     check.set_state(if report.is_some() { CheckState::Checked } else { CheckState::Failed });
     if let Some(report) = report {
@@ -34,25 +34,27 @@ pub(crate) fn end(tx: &mut Tx<'_, '_>, before: &CheckRecord, report: Option<&Che
         usage::add_text(tx, &check.course_id, None, record.encoded_len())?;
         tx.put(tables::CheckReports, key1(&check.check_id), &record);
     } else if check.attempts > 0 && tx.context.feature_level >= CHECKER_TOTALS {
-        place::notify_instructors(tx, &check, |checker| checker.failed_at_ms = check.ended_at_ms)?;
+        storage::notify_instructors(tx, &check, |checker| checker.failed_at_ms = check.ended_at_ms)?;
     }
-    place::put(tx, Some(before), &check);
-    place::count(tx, &check.assignment_id, check.attempts, (before.state(), check.state()))?;
+    storage::put(tx, Some(before), &check);
+    storage::update_counts(tx, &check.assignment_id, check.attempts, (before.state(), check.state()))?;
     bundle::release(tx, &check)?;
-    tell(tx, &check.check_id, "");
+    deliver(tx, &check.check_id, "");
     Ok(())
 }
 
-/// Has the outcome of a check reach a student, or everyone who shares it.
-pub(crate) fn tell(tx: &mut Tx<'_, '_>, check_id: &str, user_id: &str) {
-    go_on_later(
+/// Schedules delivery of a check's outcome to one student. If `user_id` is empty, delivers it to all students who share
+/// the check.
+pub(crate) fn deliver(tx: &mut Tx<'_, '_>, check_id: &str, user_id: &str) {
+    schedule_batch(
         tx,
         ScheduledOutcome { check_id: check_id.into(), user_id: user_id.into(), ..ScheduledOutcome::default() },
     );
 }
 
-/// Another attempt counts: its outcome, where it has one, reaches the student again, and so their grade.
-pub(crate) fn tell_again(
+/// Delivers an attempt's outcome again, if it has one, so that the student's grade is recalculated. Called when a
+/// different attempt starts to count.
+pub(crate) fn redeliver(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     user_id: &str,
@@ -61,18 +63,18 @@ pub(crate) fn tell_again(
     let row =
         if assignment.checker { of_attempt(&*tx.store, &assignment.assignment_id, user_id, attempt)? } else { None };
     if let Some(row) = row.filter(|row| !row.check_id.is_empty()) {
-        tell(tx, &row.check_id, user_id);
+        deliver(tx, &row.check_id, user_id);
     }
     Ok(())
 }
 
-fn go_on_later(tx: &mut Tx<'_, '_>, entry: ScheduledOutcome) {
+fn schedule_batch(tx: &mut Tx<'_, '_>, entry: ScheduledOutcome) {
     let id = [b"outcome ", entry.check_id.as_bytes(), entry.user_id.as_bytes()].concat();
-    schedule::at(tx, schedule::WHENEVER, &id, ScheduleRecord { what: Some(What::CheckOutcome(entry)) });
+    schedule::at(tx, schedule::LOW_PRIORITY, &id, ScheduleRecord { what: Some(What::CheckOutcome(entry)) });
 }
 
-/// Tells the next attempts; returns the work.
-pub(crate) fn go_on(tx: &mut Tx<'_, '_>, entry: &ScheduledOutcome) -> Result<usize> {
+/// Runs a scheduled job that delivers an outcome to the next batch of attempts. Returns the amount of work done.
+pub(crate) fn run_batch(tx: &mut Tx<'_, '_>, entry: &ScheduledOutcome) -> Result<usize> {
     let Some(check) = check(&*tx.store, &entry.check_id)? else { return Ok(0) };
     let course = tx.store.record(tables::Courses, &key1(&check.course_id))?;
     let assignment = lookup::assignment(&*tx.store, &check.course_id, &check.assignment_id)?;
@@ -81,16 +83,16 @@ pub(crate) fn go_on(tx: &mut Tx<'_, '_>, entry: &ScheduledOutcome) -> Result<usi
         (key2(&entry.check_id, &entry.user_id), Some(&*entry.after_key).filter(|key| !key.is_empty()));
     let rows = tx.store.prefix(tables::CheckSharers, &prefix, after, Order::Ascending, BATCH)?;
     for (key, _) in &rows {
-        let (user_id, attempt) = attempt_in(key);
-        tell_one(tx, (&course, &assignment), &check, &user_id, attempt)?;
+        let (user_id, attempt) = parse_attempt_key(key);
+        deliver_to_attempt(tx, (&course, &assignment), &check, &user_id, attempt)?;
     }
     if let Some((last, _)) = rows.last().filter(|_| rows.len() == BATCH) {
-        go_on_later(tx, ScheduledOutcome { after_key: last.clone(), ..entry.clone() });
+        schedule_batch(tx, ScheduledOutcome { after_key: last.clone(), ..entry.clone() });
     }
     Ok(rows.len() * WEIGHT)
 }
 
-fn tell_one(
+fn deliver_to_attempt(
     tx: &mut Tx<'_, '_>,
     (course, assignment): (&CourseRecord, &AssignmentRecord),
     check: &CheckRecord,
@@ -108,7 +110,7 @@ fn tell_one(
         tx.put(tables::CheckedAttempts, key3(assignment_id, user_id, attempt), &row);
     }
     if is_shown {
-        scores::settle(tx, course, assignment, user_id)?;
+        scores::update_grade(tx, course, assignment, user_id)?;
         tx.event(EventKind::Submission, &course.course_id, assignment_id, Audience::UserAndStaff(user_id.into()));
     }
     Ok(())

@@ -1,4 +1,4 @@
-//! Deleting the checks of students whose work is deleted. Equal work of others keeps its check.
+//! Removes checks when a student's work is deleted. A check is kept if another attempt with identical work shares it.
 
 use std::collections::BTreeSet;
 
@@ -7,28 +7,31 @@ use lectern_proto::v1::CheckState;
 use prost::Message as _;
 
 use crate::access::context::Tx;
-use crate::records::checks::{attempt_in, check, has_ended};
-use crate::rules::checks::{bundle, leases, place};
+use crate::records::checks::{check, has_ended, parse_attempt_key};
+use crate::rules::checks::{bundle, leases, storage};
 use crate::rules::usage;
 use crate::store::keys::{key1, key3};
 use crate::store::{Order, StoreExt, StoreResult, tables};
 
-/// Takes an attempt from the checks that it shows or has shown. `key` is its key in [`tables::CheckedAttempts`].
-pub(crate) fn leave(tx: &mut Tx<'_, '_>, key: &[u8], row: &CheckedAttemptRecord) -> StoreResult<()> {
-    let (user_id, attempt) = attempt_in(key);
+/// Detaches an attempt from its current check and from the checks of its last rerun. `key` is the attempt's key in
+/// [`tables::CheckedAttempts`].
+pub(crate) fn detach(tx: &mut Tx<'_, '_>, key: &[u8], row: &CheckedAttemptRecord) -> StoreResult<()> {
+    let (user_id, attempt) = parse_attempt_key(key);
     let rerun = row.rerun.iter().flat_map(|rerun| [&rerun.check_id, &rerun.former_check_id]);
     let check_ids: BTreeSet<&String> = rerun.chain([&row.check_id]).filter(|id| !id.is_empty()).collect();
     for check_id in check_ids {
-        leave_one(tx, check_id, (&user_id, attempt), *check_id == row.check_id)?;
+        detach_from_check(tx, check_id, (&user_id, attempt), *check_id == row.check_id)?;
     }
     Ok(())
 }
 
-/// Another rerun begins: takes an attempt from the checks of the last one, but for what it shows and what comes `next`.
-/// Its row will not name them any more, so nothing would delete them later.
-pub(crate) fn leave_last_rerun(
+/// Detaches an attempt from the checks of its previous rerun, except for its current check and the `next` check.
+///
+/// Called when a new rerun starts. The attempt's row will no longer refer to the old checks, so they would otherwise
+/// never be deleted.
+pub(crate) fn detach_from_last_rerun(
     tx: &mut Tx<'_, '_>,
-    whose: (&str, u32),
+    user_attempt: (&str, u32),
     row: &CheckedAttemptRecord,
     next: &str,
 ) -> StoreResult<()> {
@@ -36,35 +39,41 @@ pub(crate) fn leave_last_rerun(
     let check_ids: BTreeSet<&str> = last.map(String::as_str).collect();
     for check_id in check_ids {
         if !check_id.is_empty() && check_id != row.check_id && check_id != next {
-            leave_one(tx, check_id, whose, false)?;
+            detach_from_check(tx, check_id, user_attempt, false)?;
         }
     }
     Ok(())
 }
 
-fn leave_one(tx: &mut Tx<'_, '_>, check_id: &str, (user_id, attempt): (&str, u32), is_shown: bool) -> StoreResult<()> {
+fn detach_from_check(
+    tx: &mut Tx<'_, '_>,
+    check_id: &str,
+    (user_id, attempt): (&str, u32),
+    is_shown: bool,
+) -> StoreResult<()> {
     tx.delete(tables::CheckSharers, key3(check_id, user_id, attempt));
     let Some(mut found) = check(&*tx.store, check_id)? else { return Ok(()) };
     let before = found.clone();
     if is_shown {
-        place::count(tx, &found.assignment_id, 1, (found.state(), CheckState::Unspecified))?;
+        storage::update_counts(tx, &found.assignment_id, 1, (found.state(), CheckState::Unspecified))?;
         found.attempts = found.attempts.saturating_sub(1);
     }
     let others = tx.store.prefix(tables::CheckSharers, &key1(check_id), None, Order::Ascending, 1)?;
     match others.first() {
         Some((other, _)) => {
-            (found.user_id, found.attempt) = attempt_in(other);
-            place::put(tx, Some(&before), &found);
+            (found.user_id, found.attempt) = parse_attempt_key(other);
+            storage::put(tx, Some(&before), &found);
         }
         None => delete(tx, &before)?,
     }
     Ok(())
 }
 
-/// Deletes a check that no attempt needs. A runner that has it is told that its report came too late.
+/// Deletes a check that no attempt needs. If a runner is still running the check, its report will be rejected as too
+/// late.
 fn delete(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResult<()> {
     if !has_ended(check) {
-        leases::free(tx, check)?;
+        leases::release(tx, check)?;
         bundle::release(tx, check)?;
     }
     let key = key1(&check.check_id);
@@ -72,6 +81,6 @@ fn delete(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResult<()> {
         usage::free_text(tx, &check.course_id, None, report.encoded_len())?;
         tx.delete(tables::CheckReports, key);
     }
-    place::remove(tx, check);
+    storage::remove(tx, check);
     Ok(())
 }

@@ -1,6 +1,7 @@
-//! Grades that follow from results.
+//! Derives grades from check results.
 //!
-//! A grade or a mark that a person has set is left alone. A result counts only for the attempt that counts.
+//! Grades and rubric scores that a person has set are never overwritten. Only the result of the counted attempt affects
+//! the grade.
 
 use std::collections::BTreeMap;
 
@@ -13,31 +14,33 @@ use crate::records::assignment::points_possible;
 use crate::records::checks::{best, check, checker, of_attempt, total};
 use crate::records::{effective_attempt, grade, rubric};
 use crate::rules::checks::marks;
-use crate::rules::grading::{self, Given};
+use crate::rules::grading::{self, NewGrade};
 use crate::rules::{anonymity, audit, counts, what_counts};
 use crate::store::keys::key1;
 use crate::store::refusal::Result;
 use crate::store::words::trail;
 use crate::store::{StoreExt, StoreResult, lookup, tables};
 
-/// The work whose grade is settled.
+/// The student's attempt whose grade is being updated.
 pub(crate) struct Work<'a> {
     pub(crate) course: &'a CourseRecord,
     pub(crate) assignment: &'a AssignmentRecord,
     pub(crate) student: PersonRef,
     pub(crate) attempt: u32,
-    /// For the audit trail.
+    /// The reason to record in the audit trail.
     pub(crate) reason: Words,
 }
 
-/// Has a student's grade follow the result of the attempt that counts. Without a new result it changes nothing.
-pub(crate) fn settle(
+/// Updates a student's grade from the result of their counted attempt. Changes nothing if there is no new result.
+pub(crate) fn update_grade(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     user_id: &str,
 ) -> Result<()> {
-    let Some(of) = checker::of(&*tx.store, assignment)?.filter(|checker| !checker.stopped) else { return Ok(()) };
+    let Some(checker_record) = checker::of(&*tx.store, assignment)?.filter(|checker| !checker.stopped) else {
+        return Ok(());
+    };
     let assignment_id = &*assignment.assignment_id;
     let attempt = counted_attempt(tx, assignment, user_id)?;
     let Some(row) = of_attempt(&*tx.store, assignment_id, user_id, attempt)? else { return Ok(()) };
@@ -45,7 +48,7 @@ pub(crate) fn settle(
     if result.as_ref().is_some_and(|result| result.state() != CheckState::Checked) {
         return Ok(());
     }
-    let version = result.as_ref().map_or(of.version, |result| result.version);
+    let version = result.as_ref().map_or(checker_record.version, |result| result.version);
     let version = checker::version(&*tx.store, assignment_id, version)?;
     let settings = checker::settings(&version);
     let work = Work {
@@ -55,12 +58,12 @@ pub(crate) fn settle(
         attempt,
         reason: trail::checked_by(&version.version),
     };
-    let gives = |scores: CheckScores| result.as_ref().filter(|_| settings.scores() == scores);
-    if let Some(result) = gives(CheckScores::Criteria) {
-        return marks::fill(tx, &work, &criteria(tx, assignment, &version, result)?);
+    let result_for = |scores: CheckScores| result.as_ref().filter(|_| settings.scores() == scores);
+    if let Some(result) = result_for(CheckScores::Criteria) {
+        return marks::fill(tx, &work, &criterion_points(tx, assignment, &version, result)?);
     }
     marks::fill(tx, &work, &BTreeMap::new())?;
-    let Some(result) = gives(CheckScores::Grade) else { return give(tx, &work, None, false) };
+    let Some(result) = result_for(CheckScores::Grade) else { return set_grade(tx, &work, None, false) };
     // Results from before totals keep the grades that they had.
     let has_total = result.total > 0;
     let is_other_scale = version.total_source() == TotalSource::Assignment && result.total > version.total;
@@ -69,28 +72,29 @@ pub(crate) fn settle(
     }
     let score = points::share(result.score, total::of_check(result), points_possible(assignment));
     let is_partial = (1..result.total).contains(&result.max_score);
-    give(tx, &work, score.map(|score| score.min(grade::most_points(assignment))), is_partial)
+    set_grade(tx, &work, score.map(|score| score.min(grade::max_score(assignment))), is_partial)
 }
 
-/// Returns the attempt that counts, which may be another one by now: where the best result counts, or did until now.
+/// Returns the attempt that counts. If the best result counts, or did until now, this first selects the attempt again
+/// and stores the selection.
 fn counted_attempt(tx: &mut Tx<'_, '_>, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<u32> {
     let assignment_id = &*assignment.assignment_id;
-    let now = effective_attempt::of(&*tx.store, assignment_id, user_id)?;
+    let current = effective_attempt::of(&*tx.store, assignment_id, user_id)?;
     let is_best = best::attempt(&*tx.store, assignment_id, user_id)?.is_some();
-    let decides = match now.counted.because() {
+    let should_reselect = match current.counted.because() {
         CountsBecause::Chosen => false,
         CountsBecause::Kept => true,
         _ => is_best,
     };
-    if !decides {
-        return Ok(now.counted.attempt);
+    if !should_reselect {
+        return Ok(current.counted.attempt);
     }
-    let record = effective_attempt::by_rule(&*tx.store, assignment_id, user_id, &now, 0)?;
-    Ok(what_counts::settle(tx, assignment, user_id, record)?.1.counted.attempt)
+    let record = effective_attempt::select_automatically(&*tx.store, assignment_id, user_id, &current, 0)?;
+    Ok(what_counts::set_counted(tx, assignment, user_id, record)?.1.counted.attempt)
 }
 
 /// Returns the points that tests give for the criteria that they fill. If tests are missing, a person has to score them.
-fn criteria(
+fn criterion_points(
     tx: &Tx<'_, '_>,
     assignment: &AssignmentRecord,
     version: &CheckerVersionRecord,
@@ -107,13 +111,13 @@ fn criteria(
     let rubric = rubric::record(&*tx.store, assignment)?;
     let mut given = BTreeMap::new();
     for criterion in &rubric.criteria {
-        let Some(of) = settings.criteria.iter().find(|it| it.criterion == criterion.key) else { continue };
+        let Some(mapping) = settings.criteria.iter().find(|it| it.criterion == criterion.key) else { continue };
         let is_named =
             |test: &TestResult, name: &String| *name == test.name || *name == test.number || test.tags.contains(name);
-        if has_total && !of.tests.iter().all(|name| tests.iter().any(|test| is_named(test, name))) {
+        if has_total && !mapping.tests.iter().all(|name| tests.iter().any(|test| is_named(test, name))) {
             continue;
         }
-        let meant = tests.iter().filter(|test| of.tests.iter().any(|name| is_named(test, name)));
+        let meant = tests.iter().filter(|test| mapping.tests.iter().any(|name| is_named(test, name)));
         let (score, possible) =
             meant.fold((0, 0), |(score, possible), test| (score + test.score, possible + test.max_score));
         // Nobody has said what all tests are worth, so the ones that ran are never scaled up.
@@ -124,22 +128,23 @@ fn criteria(
     Ok(given)
 }
 
-/// Enters a score as the grade, or takes the checker's own away from an attempt that has none any more.
+/// Enters `score` as the grade. If `score` is `None`, removes the grade that the checker gave this attempt. Never
+/// changes a grade that a person has set.
 ///
 /// If `is_partial`, the tests that ran are worth less than the total, and the work stays in the grading queue.
-fn give(tx: &mut Tx<'_, '_>, work: &Work<'_>, score: Option<i64>, is_partial: bool) -> Result<()> {
+fn set_grade(tx: &mut Tx<'_, '_>, work: &Work<'_>, score: Option<i64>, is_partial: bool) -> Result<()> {
     let (assignment, user_id) = (work.assignment, &*work.student.user_id);
     let before = grade::grade(&*tx.store, &assignment.assignment_id, user_id)?;
-    if before.as_ref().is_some_and(|before| !grade::is_by_nobody(before)) {
+    if before.as_ref().is_some_and(|before| !grade::is_machine_graded(before)) {
         return Ok(());
     }
-    let own = before.as_ref().filter(|it| grade::is_by_checker(it) && it.attempt == work.attempt);
+    let checker_grade = before.as_ref().filter(|it| grade::is_by_checker(it) && it.attempt == work.attempt);
     match score {
-        None if own.is_some() => withdraw(tx, work),
+        None if checker_grade.is_some() => withdraw(tx, work),
         None => Ok(()),
-        Some(score) if own.is_some_and(|own| own.entered_score == score) => Ok(()),
+        Some(score) if checker_grade.is_some_and(|own| own.entered_score == score) => Ok(()),
         Some(score) => {
-            let given = Given {
+            let given = NewGrade {
                 score,
                 feedback: String::new(),
                 attempt: work.attempt,
@@ -147,8 +152,8 @@ fn give(tx: &mut Tx<'_, '_>, work: &Work<'_>, score: Option<i64>, is_partial: bo
                 grader_user_id: String::new(),
                 adjusted_by_user_id: String::new(),
                 by_rubric: false,
-                own: false,
-                posts: true,
+                is_individual: false,
+                may_post: true,
                 action: "grade.check",
                 reason: &work.reason,
             };
@@ -158,7 +163,7 @@ fn give(tx: &mut Tx<'_, '_>, work: &Work<'_>, score: Option<i64>, is_partial: bo
     }
 }
 
-/// Takes the checker's grade away.
+/// Removes the grade that the checker gave.
 pub(crate) fn withdraw(tx: &mut Tx<'_, '_>, work: &Work<'_>) -> Result<()> {
     let Work { course, assignment, student, reason, .. } = work;
     let before = grade::grade(&*tx.store, &assignment.assignment_id, &student.user_id)?;
@@ -166,15 +171,15 @@ pub(crate) fn withdraw(tx: &mut Tx<'_, '_>, work: &Work<'_>) -> Result<()> {
         course_id: &course.course_id,
         action: "grade.check",
         subject: &format!("{}/{} {}", course.slug, assignment.slug, student.username),
-        before: &before.as_ref().map(grade::in_words).unwrap_or_default(),
+        before: &before.as_ref().map(grade::describe).unwrap_or_default(),
         after: &trail::no_grade(),
         reason,
     };
     anonymity::write_audit(tx, assignment, &student.user_id, entry)?;
     grading::remove(tx, assignment, &student.user_id, before.as_ref())?;
-    let is_known = before.is_some_and(|before| before.posted);
-    let whom = student.user_id.clone();
-    let audience = if is_known { Audience::UserAndStaff(whom) } else { Audience::StaffOf(whom) };
+    let was_posted = before.is_some_and(|before| before.posted);
+    let student_id = student.user_id.clone();
+    let audience = if was_posted { Audience::UserAndStaff(student_id) } else { Audience::StaffOf(student_id) };
     tx.event(EventKind::Grade, &course.course_id, &assignment.assignment_id, audience);
     Ok(())
 }

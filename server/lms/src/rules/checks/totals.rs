@@ -7,7 +7,7 @@ use lectern_proto::v1::{CheckScores, SetCheckerRequest, TotalSource};
 use crate::access::context::Tx;
 use crate::records::assignment::points_possible;
 use crate::records::checks::{checker, total};
-use crate::rules::checks::place;
+use crate::rules::checks::storage;
 use crate::store::keys::key2;
 use crate::store::levels::CHECKER_TOTALS;
 use crate::store::refusal::{Result, refuse};
@@ -93,7 +93,7 @@ pub(crate) fn for_result(tx: &mut Tx<'_, '_>, check: &CheckRecord) -> StoreResul
 /// Notifies the instructors that the tests are worth more than the total. They are notified once, unless `again` is set.
 fn notify_exceeded(tx: &mut Tx<'_, '_>, check: &CheckRecord, again: bool) -> StoreResult<()> {
     let now_ms = tx.now_ms();
-    place::notify_instructors(tx, check, |checker| {
+    storage::notify_instructors(tx, check, |checker| {
         if checker.version == check.version && (again || checker.total_exceeded_at_ms.is_none()) {
             checker.total_exceeded_at_ms = Some(now_ms);
         }

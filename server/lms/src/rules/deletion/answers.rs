@@ -32,7 +32,7 @@ pub(crate) fn begin(tx: &mut Tx<'_, '_>, user_id: &str, course_ids: Vec<String>)
 
 fn reschedule(tx: &mut Tx<'_, '_>, job: ScheduledRedaction) {
     let id = key3("answers ", &job.user_id, job.course_ids.first().map_or("", String::as_str));
-    schedule::at(tx, schedule::WHENEVER, &id, ScheduleRecord { what: Some(What::Redaction(job)) });
+    schedule::at(tx, schedule::LOW_PRIORITY, &id, ScheduleRecord { what: Some(What::Redaction(job)) });
 }
 
 /// Redacts the next batch of answers. Returns the work.

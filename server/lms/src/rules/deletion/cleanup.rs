@@ -9,7 +9,7 @@ use lectern_proto::v1::CourseState;
 use crate::access::context::Tx;
 use crate::access::enrollment;
 use crate::records::retention;
-use crate::rules::deletion::{self, Whose, answers};
+use crate::rules::deletion::{self, Scope, answers};
 use crate::rules::{disk_purge, schedule};
 use crate::store::keys::{NO_ID, key1};
 use crate::store::limits::IDEMPOTENCY_MS;
@@ -25,7 +25,7 @@ pub(crate) fn begin(tx: &mut Tx<'_, '_>) {
 }
 
 fn reschedule(tx: &mut Tx<'_, '_>, job: ScheduledCleanup) {
-    schedule::at(tx, schedule::WHENEVER, b"cleanup", ScheduleRecord { what: Some(What::Cleanup(job)) });
+    schedule::at(tx, schedule::LOW_PRIORITY, b"cleanup", ScheduleRecord { what: Some(What::Cleanup(job)) });
 }
 
 /// Repeats the deletions of the next batch of courses or audit entries. Returns the work.
@@ -46,7 +46,7 @@ fn courses(tx: &mut Tx<'_, '_>, after: Option<&[u8]>) -> StoreResult<Vec<Vec<u8>
     let rows = tx.store.records(tables::Courses, &[], after, Order::Ascending, BATCH)?;
     for (_, course) in &rows {
         if course.state() == CourseState::Deleted {
-            deletion::start(tx, &Whose::Everybody { course_id: &course.course_id, with_grades: true }, true);
+            deletion::start(tx, &Scope::Everybody { course_id: &course.course_id, with_grades: true }, true);
             let last_entry = tx.store.records(tables::Audit, &key1(&course.course_id), None, Order::Descending, 1)?;
             if last_entry.first().is_some_and(|(_, entry)| is_recent(tx, entry)) {
                 answers::begin(tx, "", vec![course.course_id.clone()]);
@@ -68,7 +68,7 @@ fn erasures(tx: &mut Tx<'_, '_>, after: Option<&[u8]>) -> StoreResult<Vec<Vec<u8
         let course_ids: Vec<String> = enrollments.into_iter().map(|enrollment| enrollment.course_id).collect();
         if entry.after_words == Some(trail::erased_with_work()) {
             for course_id in &course_ids {
-                deletion::start(tx, &Whose::Person { course_id, user_id: &user.user_id }, true);
+                deletion::start(tx, &Scope::Person { course_id, user_id: &user.user_id }, true);
             }
         }
         if is_recent(tx, entry) {

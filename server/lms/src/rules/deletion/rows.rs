@@ -1,4 +1,4 @@
-//! Deleting one row with all that belongs to it: files, index entries, and what it counts in the used storage.
+//! Deletes a single row together with its files and index entries, and releases its share of the storage quota.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,7 @@ use lectern_proto::internal::v1::{
 use crate::access::context::Tx;
 use crate::records::{submission, team};
 use crate::rules::checks::removal;
-use crate::rules::deletion::{is_complete, talk};
+use crate::rules::deletion::{is_complete, threads};
 use crate::rules::rubrics::score;
 use crate::rules::{counts, schedule, stored_files, usage};
 use crate::store::keys::{ID_BYTES, NO_ID, key1, key2, key3};
@@ -19,95 +19,96 @@ use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, StoreExt, StoreResult, decode, limits};
 
-/// The place of the student in the key of an access: after the course, the day and the reader.
-const STUDENT_OF_ACCESS: usize = 2 * ID_BYTES + size_of::<i64>();
+/// The offset of the student id in a key of the `Accesses` table. It follows the course, the day and the reader.
+const ACCESS_STUDENT_OFFSET: usize = 2 * ID_BYTES + size_of::<i64>();
 /// The length of an attempt's key: assignment, student and number.
 const ATTEMPT_KEY_BYTES: usize = 2 * ID_BYTES + size_of::<u32>();
 
-/// Returns whether rows of this table are deleted, of those that begin with a course.
-pub(super) fn is_deleted_of_course(at: &ScheduledDeletion, table: Table) -> bool {
+/// Returns true if this deletion applies to `table`, which must be keyed by course.
+pub(super) fn includes_course_table(cursor: &ScheduledDeletion, table: Table) -> bool {
     match table {
-        Table::GradebookRows | Table::FinalGrades | Table::BulkChanges => at.with_grades,
-        // How a course as a whole does, and what is counted for it.
-        Table::Topics | Table::Enrollments | Table::Usage => at.user_id.is_empty(),
+        Table::GradebookRows | Table::FinalGrades | Table::BulkChanges => cursor.with_grades,
+        // Course-wide statistics and counters are only deleted with the work of the whole course.
+        Table::Topics | Table::Enrollments | Table::Usage => cursor.user_id.is_empty(),
         _ => true,
     }
 }
 
-/// Returns whether keys of this table, which begin with a course, go on with a person.
-pub(super) fn is_by_person(table: Table) -> bool {
+/// Returns true if the table's keys have a user id right after the course id.
+pub(super) fn is_keyed_by_user(table: Table) -> bool {
     matches!(table, Table::Learners | Table::Skills | Table::Practice)
 }
 
-/// Deletes a row, unless it is about somebody else; returns the work.
+/// Deletes a row, unless it belongs to another user. Returns the amount of work done.
 pub(super) fn delete(
     tx: &mut Tx<'_, '_>,
-    at: &mut ScheduledDeletion,
+    cursor: &mut ScheduledDeletion,
     table: Table,
     key: &[u8],
     value: &[u8],
 ) -> Result<usize> {
-    if is_complete(tx) && is_team_work(tx, at, table, key, value)? {
+    if is_complete(tx) && is_team_work(tx, cursor, table, key, value)? {
         return Ok(0);
     }
     let work = match table {
         Table::CheckedAttempts => {
-            removal::leave(tx, key, &decode(table, value)?)?;
+            removal::detach(tx, key, &decode(table, value)?)?;
             1
         }
         Table::Submissions => {
             let record: SubmissionRecord = decode(table, value)?;
-            if !at.user_id.is_empty() && record.member_user_ids.len() > 1 {
-                // It is the work of the others, too: their records may have its words and files from here.
+            if !cursor.user_id.is_empty() && record.member_user_ids.len() > 1 {
+                // Keep team submissions. The other members' records may refer to this record's text and files.
                 return Ok(0);
             }
-            // In a team, one member's record has the words.
-            at.submissions += u32::from(record.words_of_user_id.is_empty());
+            // Count a team submission once, on the member's record that holds the text.
+            cursor.submissions += u32::from(record.words_of_user_id.is_empty());
             let bytes = record.text.len() + record.comment.len();
-            usage::free_text(tx, &at.course_id, Some(submission::user_of(record.submitter.as_ref())), bytes)?;
-            files(tx, &record.file_ids)?
+            usage::free_text(tx, &cursor.course_id, Some(submission::user_of(record.submitter.as_ref())), bytes)?;
+            delete_files(tx, &record.file_ids)?
         }
         Table::NeedsGrading => {
-            let assignment = tx.store.record(tables::Assignments, &key2(&at.course_id, &at.assignment_id))?;
-            counts::set_needs_grading(tx, &assignment.unwrap_or_default(), &id_in(key, ID_BYTES), false)?;
+            let assignment = tx.store.record(tables::Assignments, &key2(&cursor.course_id, &cursor.assignment_id))?;
+            counts::set_needs_grading(tx, &assignment.unwrap_or_default(), &id_at(key, ID_BYTES), false)?;
             return Ok(1);
         }
         Table::DraftRevisions => {
             let record: DraftRevisionRecord = decode(table, value)?;
-            let owner = id_in(key, ID_BYTES);
+            let owner = id_at(key, ID_BYTES);
             let writer = if record.writer_user_id.is_empty() { &owner } else { &record.writer_user_id };
-            usage::free_text(tx, &at.course_id, Some(writer), record.text.len())?;
+            usage::free_text(tx, &cursor.course_id, Some(writer), record.text.len())?;
             0
         }
         Table::OpenQuizAttempts => {
-            tx.delete(tables::RunningExams, key2(&id_in(key, ID_BYTES), &at.assignment_id));
+            tx.delete(tables::RunningExams, key2(&id_at(key, ID_BYTES), &cursor.assignment_id));
             0
         }
-        Table::QuizAttempts => quiz_attempt(tx, &decode(table, value)?),
+        Table::QuizAttempts => delete_quiz_history(tx, &decode(table, value)?),
         Table::Markings => {
             let record: MarkingRecord = decode(table, value)?;
-            usage::free_text(tx, &at.course_id, None, score::written_bytes(&record))?;
+            usage::free_text(tx, &cursor.course_id, None, score::text_bytes(&record))?;
             0
         }
         Table::LineComments => {
             let record: LineCommentRecord = decode(table, value)?;
-            usage::free_text(tx, &at.course_id, None, record.text.len())?;
+            usage::free_text(tx, &cursor.course_id, None, record.text.len())?;
             0
         }
-        Table::Grades => return grade(tx, at, key, decode(table, value)?),
-        Table::ExtensionRequests => return late_work(tx, at, key, &decode(table, value)?),
-        Table::Threads => return talk::thread(tx, at, key, decode(table, value)?),
-        Table::Accesses if !is_of(at, key, STUDENT_OF_ACCESS) => return Ok(0),
-        Table::MaterialsOpened if !is_of(at, key, 2 * ID_BYTES) => return Ok(0),
+        Table::Grades => return delete_grade_or_feedback(tx, cursor, key, decode(table, value)?),
+        Table::ExtensionRequests => return delete_late_work_request(tx, cursor, key, &decode(table, value)?),
+        Table::Threads => return threads::delete_thread(tx, cursor, key, decode(table, value)?),
+        Table::Accesses if !matches_user(cursor, key, ACCESS_STUDENT_OFFSET) => return Ok(0),
+        Table::MaterialsOpened if !matches_user(cursor, key, 2 * ID_BYTES) => return Ok(0),
         // With the grades before the change.
         Table::BulkChanges => delete_prefix(tx, Table::BulkGrades, &key[ID_BYTES..])?,
         Table::TeamSets => return Ok(teams(tx, key, decode(table, value)?)?),
-        Table::Enrollments if at.with_grades && is_complete(tx) => {
-            let user_id = id_in(key, ID_BYTES);
-            return Ok(forget_marks(tx, &at.course_id, &user_id)? + announcement_reads(tx, &at.course_id, &user_id)?);
+        Table::Enrollments if cursor.with_grades && is_complete(tx) => {
+            let user_id = id_at(key, ID_BYTES);
+            return Ok(delete_read_markers(tx, &cursor.course_id, &user_id)?
+                + announcement_reads(tx, &cursor.course_id, &user_id)?);
         }
-        Table::Enrollments => return Ok(forget_marks(tx, &at.course_id, &id_in(key, ID_BYTES))?),
-        Table::Usage if id_in(key, ID_BYTES) == NO_ID => return Ok(0),
+        Table::Enrollments => return Ok(delete_read_markers(tx, &cursor.course_id, &id_at(key, ID_BYTES))?),
+        Table::Usage if id_at(key, ID_BYTES) == NO_ID => return Ok(0),
         _ => 0,
     };
     tx.delete(table, key.to_vec());
@@ -141,7 +142,7 @@ pub(super) fn draft_of_solo_team(tx: &mut Tx<'_, '_>, at: &ScheduledDeletion) ->
     if at.user_id.is_empty() {
         return Ok(0);
     }
-    let team = team::team_at(&*tx.store, &at.assignment_id, &at.user_id)?;
+    let team = team::team_for_assignment(&*tx.store, &at.assignment_id, &at.user_id)?;
     let Some(team) = team.filter(|team| team.member_user_ids.len() == 1) else { return Ok(0) };
     let head = key2(&at.assignment_id, &team.team_id);
     let revisions = tx.store.records(tables::DraftRevisions, &head, None, Order::Ascending, usize::MAX)?;
@@ -161,7 +162,7 @@ pub(super) fn expire_uploads(tx: &mut Tx<'_, '_>, at: &ScheduledDeletion) -> Sto
     for (key, upload) in uploads {
         if upload.course_id == at.course_id && (at.user_id.is_empty() || upload.user_id == at.user_id) {
             let what = Some(What::UploadId(upload.upload_id.clone()));
-            schedule::at(tx, schedule::WHENEVER, &key, ScheduleRecord { what });
+            schedule::at(tx, schedule::LOW_PRIORITY, &key, ScheduleRecord { what });
             tx.put(tables::Uploads, key, &UploadRecord { expires_at_ms: 0, ..upload });
         }
     }
@@ -200,17 +201,17 @@ fn delete_prefix(tx: &mut Tx<'_, '_>, table: Table, prefix: &[u8]) -> StoreResul
     Ok(count)
 }
 
-/// Returns the id at a place of a key.
-fn id_in(key: &[u8], from: usize) -> String {
-    String::from_utf8_lossy(key.get(from..from + ID_BYTES).unwrap_or_default()).into_owned()
+/// Returns the id at byte `offset` of a key.
+fn id_at(key: &[u8], offset: usize) -> String {
+    String::from_utf8_lossy(key.get(offset..offset + ID_BYTES).unwrap_or_default()).into_owned()
 }
 
-/// Returns whether the id at this place of a key is that of the person whose work is deleted.
-fn is_of(at: &ScheduledDeletion, key: &[u8], from: usize) -> bool {
-    at.user_id.is_empty() || id_in(key, from) == at.user_id
+/// Returns true if the user id at byte `offset` of a key is covered by this deletion.
+fn matches_user(cursor: &ScheduledDeletion, key: &[u8], offset: usize) -> bool {
+    cursor.user_id.is_empty() || id_at(key, offset) == cursor.user_id
 }
 
-fn files(tx: &mut Tx<'_, '_>, file_ids: &[String]) -> StoreResult<usize> {
+fn delete_files(tx: &mut Tx<'_, '_>, file_ids: &[String]) -> StoreResult<usize> {
     let mut chunks = 0;
     for file_id in file_ids {
         chunks += 1 + stored_files::delete_file(tx, file_id)?;
@@ -218,7 +219,7 @@ fn files(tx: &mut Tx<'_, '_>, file_ids: &[String]) -> StoreResult<usize> {
     Ok(chunks)
 }
 
-fn quiz_attempt(tx: &mut Tx<'_, '_>, record: &QuizAttemptRecord) -> usize {
+fn delete_quiz_history(tx: &mut Tx<'_, '_>, record: &QuizAttemptRecord) -> usize {
     let QuizAttemptRecord { user_id, assignment_id, attempt, questions, .. } = record;
     tx.delete(tables::Lessons, key3(user_id, assignment_id, *attempt));
     for question in questions {
@@ -227,11 +228,16 @@ fn quiz_attempt(tx: &mut Tx<'_, '_>, record: &QuizAttemptRecord) -> usize {
     questions.len()
 }
 
-/// Deletes a grade with its course, and otherwise what was written about the work.
-fn grade(tx: &mut Tx<'_, '_>, at: &ScheduledDeletion, key: &[u8], record: GradeRecord) -> Result<usize> {
-    let work = files(tx, &record.feedback_file_ids)?;
-    usage::free_text(tx, &at.course_id, None, record.feedback.len())?;
-    if at.with_grades {
+/// Deletes a grade's feedback. Also deletes the grade itself if the course is being deleted.
+fn delete_grade_or_feedback(
+    tx: &mut Tx<'_, '_>,
+    cursor: &ScheduledDeletion,
+    key: &[u8],
+    record: GradeRecord,
+) -> Result<usize> {
+    let work = delete_files(tx, &record.feedback_file_ids)?;
+    usage::free_text(tx, &cursor.course_id, None, record.feedback.len())?;
+    if cursor.with_grades {
         tx.delete(tables::Grades, key.to_vec());
     } else if !(record.feedback.is_empty() && record.feedback_file_ids.is_empty()) {
         let record = GradeRecord { feedback: String::new(), feedback_file_ids: Vec::new(), ..record };
@@ -240,38 +246,38 @@ fn grade(tx: &mut Tx<'_, '_>, at: &ScheduledDeletion, key: &[u8], record: GradeR
     Ok(1 + work)
 }
 
-fn late_work(
+fn delete_late_work_request(
     tx: &mut Tx<'_, '_>,
-    at: &ScheduledDeletion,
+    cursor: &ScheduledDeletion,
     key: &[u8],
     record: &ExtensionRequestRecord,
 ) -> Result<usize> {
     let student = submission::user_of(record.submitter.as_ref());
-    if !at.user_id.is_empty() && (student != at.user_id || record.member_user_ids.len() > 1) {
+    if !cursor.user_id.is_empty() && (student != cursor.user_id || record.member_user_ids.len() > 1) {
         return Ok(0);
     }
-    let work = files(tx, &record.file_ids)?;
-    usage::free_text(tx, &at.course_id, Some(student), record.text.len() + record.comment.len())?;
-    tx.delete(tables::ExtensionRequestsByUser, key3(&at.course_id, student, &record.request_id));
+    let work = delete_files(tx, &record.file_ids)?;
+    usage::free_text(tx, &cursor.course_id, Some(student), record.text.len() + record.comment.len())?;
+    tx.delete(tables::ExtensionRequestsByUser, key3(&cursor.course_id, student, &record.request_id));
     tx.delete(tables::PendingExtensionRequests, key.to_vec());
     tx.delete(tables::ExtensionRequests, key.to_vec());
     Ok(1 + work)
 }
 
-/// Forgets which items of a course somebody has seen, how far they have read in threads that are gone, and what else they were told
-/// about the course's assignments.
-fn forget_marks(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str) -> StoreResult<usize> {
+/// Deletes a user's read markers: the course's questions that they have seen, their read positions in deleted threads,
+/// and the records of notifications and emails about the course's assignments or deleted threads.
+fn delete_read_markers(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str) -> StoreResult<usize> {
     let seen = tx.store.prefix(tables::ItemsSeen, &key1(user_id), None, Order::Ascending, usize::MAX)?;
     let read = tx.store.prefix(tables::ThreadReads, &key1(user_id), None, Order::Ascending, usize::MAX)?;
     let mut items = BTreeSet::new();
     if !seen.is_empty() {
-        let most = limits::ITEMS_PER_COURSE;
-        let all = tx.store.records(tables::Items, &key1(course_id), None, Order::Ascending, most)?;
+        let limit = limits::ITEMS_PER_COURSE;
+        let all = tx.store.records(tables::Items, &key1(course_id), None, Order::Ascending, limit)?;
         items.extend(all.into_iter().map(|(_, item)| item.item_id));
     }
     let work = 1 + (seen.len() + read.len() + items.len()) / 10;
     for (key, _) in seen {
-        if items.contains(&id_in(&key, ID_BYTES)) {
+        if items.contains(&id_at(&key, ID_BYTES)) {
             tx.delete(tables::ItemsSeen, key);
         }
     }
@@ -282,12 +288,12 @@ fn forget_marks(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str) -> StoreRes
     }
     for table in [Table::NotificationReads, Table::MailSent] {
         for (key, _) in tx.store.prefix(table, &key1(user_id), None, Order::Ascending, usize::MAX)? {
-            // After a word for the kind, they end with the id of what they are about.
-            let about = &key[key.len().saturating_sub(ID_BYTES)..];
-            let is_of_course = tx.store.contains(tables::Assignments, &key2(course_id, about))?;
-            let is_of_thread = key[ID_BYTES..].starts_with(b"thread-");
-            let is_gone = || tx.store.prefix(tables::ThreadMessages, about, None, Order::Ascending, 1);
-            if is_of_course || (is_of_thread && is_gone()?.is_empty()) {
+            // These keys end with the name of a kind, followed by the id of the assignment or thread.
+            let subject_id = &key[key.len().saturating_sub(ID_BYTES)..];
+            let is_course_assignment = tx.store.contains(tables::Assignments, &key2(course_id, subject_id))?;
+            let is_thread = key[ID_BYTES..].starts_with(b"thread-");
+            let first_message = || tx.store.prefix(tables::ThreadMessages, subject_id, None, Order::Ascending, 1);
+            if is_course_assignment || (is_thread && first_message()?.is_empty()) {
                 tx.delete(table, key);
             }
         }

@@ -1,13 +1,13 @@
-//! When an attempt ends by itself.
+//! Closes quiz attempts automatically when their time runs out.
 //!
-//! At its time limit, or at the lock date in effect for its student where that comes first; each with the time that an
-//! override adds. An end that falls in an outage moves as every date does (`dates.rs`), and what outages took of a time
-//! limit is given back. The end is worked out from the dates and the limit as they are now, so time that is added while
-//! an attempt runs counts. What has neither ends with its course.
+//! An attempt ends at its time limit or at the student's closing date, whichever comes first. Extra time from an
+//! extension is added to both. An end that falls within an outage is postponed like any other date (`dates.rs`), and
+//! time lost to outages is added back to the time limit. The end is always calculated from the current dates and limit,
+//! so time added during an attempt takes effect. An attempt with neither a time limit nor a closing date ends when the
+//! course is completed.
 //!
-//! An entry of the schedule comes due when it may be over. It looks, and closes the attempt with the answers that are kept, or
-//! puts itself into the schedule again. Where other dates hold for a whole quiz, another entry goes through its
-//! attempts, one bounded part after the other.
+//! A scheduled job runs at the expected end. It either closes the attempt with the saved answers or reschedules itself.
+//! When the dates change for a whole quiz, a separate job reschedules the quiz's open attempts in bounded batches.
 
 use std::collections::BTreeSet;
 
@@ -27,13 +27,14 @@ use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult};
 
-/// The number of attempts that one entry checks.
+/// The maximum number of attempts that one job reschedules.
 const BATCH: usize = 200;
-/// Quizzes whose students hear of an outage, the newest first.
-const QUIZZES_TOLD: usize = 1_000;
+/// The maximum number of quizzes whose students are notified of an outage. The newest quizzes come first.
+const MAX_NOTIFIED_QUIZZES: usize = 1_000;
 
-/// Has an attempt looked at when its time is over; that time.
-pub(crate) fn watch(
+/// Schedules a job that closes the attempt when its time runs out. Returns the end time, or `None` if the attempt has
+/// no end.
+pub(crate) fn schedule_close(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
@@ -59,61 +60,62 @@ pub(crate) fn watch(
 }
 
 /// Notifies everyone who is taking a quiz that an outage has ended, because they may have more time than before.
-pub(crate) fn tell_of_outage(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
+pub(crate) fn notify_of_outage(tx: &mut Tx<'_, '_>) -> StoreResult<()> {
     let mut before: Option<Vec<u8>> = None;
-    for _ in 0..QUIZZES_TOLD {
+    for _ in 0..MAX_NOTIFIED_QUIZZES {
         let last = tx.store.range(Table::OpenQuizAttempts, &[], before.as_deref(), Order::Descending, 1)?.pop();
         let Some((mut owner, number)) = last else { break };
         let open = tx.store.record(tables::QuizAttempts, &[&*owner, &*number].concat())?;
         if let Some(open) = open {
             tx.event(EventKind::Quiz, &open.course_id, &open.assignment_id, Audience::Course);
         }
-        // One event for each quiz, however many are at it.
+        // Skip to the next quiz, so that each quiz gets one event however many students are taking it.
         owner.truncate(ID_BYTES);
         before = Some(owner);
     }
     Ok(())
 }
 
-/// Checks attempts under way again after a change of dates: those of a few students, or all.
-pub(crate) fn watch_all(
+/// Reschedules the closing of open attempts after a date change. If `affected` is `None`, a scheduled job does this for
+/// all students.
+pub(crate) fn reschedule(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
-    whose: Option<&BTreeSet<String>>,
+    affected: Option<&BTreeSet<String>>,
 ) -> Result<()> {
-    if let Some(students) = whose {
-        return Ok(watch_open(tx, course, assignment, students)?);
+    if let Some(students) = affected {
+        return Ok(reschedule_students(tx, course, assignment, students)?);
     }
-    if !attempt::is_nobody_at_it(&*tx.store, &assignment.assignment_id)? {
-        watch_later(tx, assignment, "");
+    if !attempt::has_no_open_attempts(&*tx.store, &assignment.assignment_id)? {
+        schedule_batch(tx, assignment, "");
     }
     Ok(())
 }
 
-/// Goes through the attempts under way at a quiz in bounded parts, from that student on.
-fn watch_later(tx: &mut Tx<'_, '_>, quiz: &AssignmentRecord, after_user_id: &str) {
+/// Adds a job that reschedules the next batch of a quiz's open attempts, starting after `after_user_id`.
+fn schedule_batch(tx: &mut Tx<'_, '_>, quiz: &AssignmentRecord, after_user_id: &str) {
     let (course_id, assignment_id) = (quiz.course_id.clone(), quiz.assignment_id.clone());
     let id = [b"quiz watch ", assignment_id.as_bytes(), after_user_id.as_bytes()].concat();
     let entry = ScheduledQuizWatch { course_id, assignment_id, after_user_id: after_user_id.into() };
     schedule::at(tx, tx.now_ms(), &id, ScheduleRecord { what: Some(What::QuizWatch(entry)) });
 }
 
-/// Looks at the next part; returns how many attempts that were.
-pub(crate) fn go_on_watching(tx: &mut Tx<'_, '_>, entry: &ScheduledQuizWatch) -> Result<usize> {
+/// Reschedules the closing of the next batch of open attempts. Returns the number of attempts in the batch.
+pub(crate) fn reschedule_batch(tx: &mut Tx<'_, '_>, entry: &ScheduledQuizWatch) -> Result<usize> {
     let course = tx.store.record(tables::Courses, &key1(&entry.course_id))?;
     let quiz = tx.store.record(tables::Assignments, &key2(&entry.course_id, &entry.assignment_id))?;
     let (Some(course), Some(quiz)) = (course, quiz) else { return Ok(0) };
-    let user_ids = attempt::at_it(&*tx.store, &quiz.assignment_id, &entry.after_user_id, BATCH)?;
-    watch_open(tx, &course, &quiz, &user_ids)?;
+    let user_ids = attempt::users_with_open_attempt(&*tx.store, &quiz.assignment_id, &entry.after_user_id, BATCH)?;
+    reschedule_students(tx, &course, &quiz, &user_ids)?;
     if let Some(last) = user_ids.last().filter(|_| user_ids.len() == BATCH) {
-        watch_later(tx, &quiz, last);
+        schedule_batch(tx, &quiz, last);
     }
     Ok(user_ids.len())
 }
 
-/// Has the attempts under way of these students looked at when their time is over.
-fn watch_open<'u>(
+/// Schedules the closing of each of these students' open attempts.
+fn reschedule_students<'u>(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
@@ -122,22 +124,22 @@ fn watch_open<'u>(
     for user_id in user_ids {
         let latest = attempt::latest(&*tx.store, &assignment.assignment_id, user_id)?;
         if let Some(open) = latest.filter(attempt::is_in_progress) {
-            watch(tx, course, assignment, &open)?;
+            schedule_close(tx, course, assignment, &open)?;
         }
     }
     Ok(())
 }
 
-/// The same at every quiz of a course that is completed now.
-pub(crate) fn watch_completed(tx: &mut Tx<'_, '_>, course: &CourseRecord) -> Result<()> {
+/// Reschedules the open attempts of every quiz in a course that has just been completed.
+pub(crate) fn reschedule_completed_course(tx: &mut Tx<'_, '_>, course: &CourseRecord) -> Result<()> {
     let published = assignment::published_assignments(&*tx.store, &course.course_id)?;
     for quiz in published.iter().filter(|assignment| quiz::is_quiz(assignment)) {
-        watch_all(tx, course, quiz, None)?;
+        reschedule(tx, course, quiz, None)?;
     }
     Ok(())
 }
 
-/// Closes an attempt whose time is over.
+/// Runs a scheduled job that closes an attempt if its time has run out, and otherwise reschedules itself.
 pub(crate) fn run(tx: &mut Tx<'_, '_>, entry: &ScheduledQuizEnd) -> Result<()> {
     let key = key3(&entry.assignment_id, &entry.user_id, entry.attempt);
     let attempt = tx.store.record(tables::QuizAttempts, &key)?;
@@ -149,7 +151,7 @@ pub(crate) fn run(tx: &mut Tx<'_, '_>, entry: &ScheduledQuizEnd) -> Result<()> {
     if time::is_over(end, tx.now_ms()) {
         completion::complete(tx, &course, &assignment, attempt, end)?;
     } else {
-        watch(tx, &course, &assignment, &attempt)?;
+        schedule_close(tx, &course, &assignment, &attempt)?;
     }
     Ok(())
 }

@@ -10,13 +10,13 @@ use crate::rules::quizzes::closing::BATCH;
 use crate::store::tables::Table;
 
 #[test]
-fn when_time_is_over_the_attempt_counts_with_what_was_kept() {
+fn timeout_submits_saved_answers() {
     let mut exam = Exam::new();
     let ends = exam.start("ada").unwrap().ends_at_ms.unwrap();
     exam.save("ada", (1, 1), chosen(&[2]), 0).unwrap();
-    exam.pass(LIMIT_MS);
+    exam.advance_time(LIMIT_MS);
     assert!(exam.save("ada", (1, 2), chosen(&[1]), 0).is_ok(), "the last moment is in time");
-    exam.pass(1);
+    exam.advance_time(1);
     let done = exam.attempt("ada", "", 1).unwrap();
     assert_eq!((done.completed_at_ms, done.timed_out, done.score), (Some(ends), true, Some(3 * POINT)));
     assert_eq!(exam.save("ada", (1, 3), chosen(&[]), 0), Err("ATTEMPT_OVER".into()));
@@ -27,20 +27,20 @@ fn when_time_is_over_the_attempt_counts_with_what_was_kept() {
 }
 
 #[test]
-fn an_attempt_ends_in_time_however_many_files_were_deleted_before() {
+fn file_cleanup_does_not_delay_closing() {
     let mut exam = Exam::new();
     exam.start("ada").unwrap();
     exam.class.assignment("hw1", 10, |it| it.submission_types = vec![v1::SubmissionType::Files.into()]);
     let names: Vec<String> = (0..=ENTRIES_PER_ADVANCE).map(|number| number.to_string()).collect();
     let files: Vec<(&str, &[u8])> = names.iter().map(|name| (&**name, name.as_bytes())).collect();
     let pledge = exam.class.pledge("bob", "hw1", &files).unwrap();
-    exam.class.send("bob", pledge.upload.as_ref().unwrap(), &files);
+    exam.class.send_chunks("bob", pledge.upload.as_ref().unwrap(), &files);
     let withdraw = v1::WithdrawPledgeRequest { pledge_id: pledge.pledge_id };
     exam.class.world.run::<v1::WithdrawPledgeResponse>("bob", Body::WithdrawPledge(withdraw)).unwrap();
     exam.class.world.now_ms += LIMIT_MS + 1;
     exam.class.world.run::<()>("", Body::Advance(Advance::default())).unwrap();
     assert!(exam.stored(&exam.class.ada, 1).timed_out);
-    exam.pass(0);
+    exam.advance_time(0);
     assert_eq!(exam.class.world.store.len(Table::Chunks), 0);
 }
 
@@ -49,7 +49,7 @@ fn without_questions(attempt: v1::QuizAttempt) -> v1::QuizAttempt {
 }
 
 #[test]
-fn an_answer_after_the_end_is_refused_even_before_the_schedule_has_closed_the_attempt() {
+fn rejects_late_answer_before_close_job_runs() {
     let mut exam = Exam::new();
     exam.start("ada").unwrap();
     exam.class.world.now_ms += LIMIT_MS + 1;
@@ -60,32 +60,33 @@ fn an_answer_after_the_end_is_refused_even_before_the_schedule_has_closed_the_at
 }
 
 #[test]
-fn the_lock_date_ends_an_attempt_that_was_begun_late() {
+fn closing_date_shortens_late_started_attempt() {
     let mut exam = Exam::new();
-    exam.pass(LIMIT_MS + LIMIT_MS / 2);
+    exam.advance_time(LIMIT_MS + LIMIT_MS / 2);
     let begun = exam.start("ada").unwrap();
     assert_eq!(begun.ends_at_ms, Some(begun.now_ms + LIMIT_MS / 2));
 }
 
+/// Extra time extends both the time limit and the closing date.
 #[test]
-fn extra_time_is_added_to_the_limit_and_to_the_close_also_while_an_attempt_runs() {
+fn extra_time_extends_running_attempt() {
     let mut exam = Exam::new();
-    exam.pass(LIMIT_MS + LIMIT_MS / 2);
+    exam.advance_time(LIMIT_MS + LIMIT_MS / 2);
     let begun = exam.start("ada").unwrap();
     let extra = LIMIT_MS / 2;
-    exam.overriding(
+    exam.set_override(
         "ada",
         OverrideSettings { extra_seconds: u32::try_from(extra / 1000).unwrap(), ..Default::default() },
     );
-    exam.pass(LIMIT_MS / 2 + 1);
+    exam.advance_time(LIMIT_MS / 2 + 1);
     assert_eq!(exam.attempt("ada", "", 1).unwrap().ends_at_ms, Some(begun.now_ms + LIMIT_MS / 2 + extra));
     assert_eq!(exam.quiz("ada").time_limit_seconds, u32::try_from((LIMIT_MS + extra) / 1000).unwrap());
-    exam.pass(extra);
+    exam.advance_time(extra);
     assert!(exam.attempt("ada", "", 1).unwrap().timed_out);
 }
 
-/// Ada has this much more time in each quiz.
-fn always_more(exam: &mut Exam, percent: u32) -> Result<(), String> {
+/// Gives Ada `percent` extra time in every quiz of the course.
+fn set_extra_time_percent(exam: &mut Exam, percent: u32) -> Result<(), String> {
     let request = v1::UpdateEnrollmentRequest {
         course: "cs101".into(),
         user: "ada".into(),
@@ -95,21 +96,22 @@ fn always_more(exam: &mut Exam, percent: u32) -> Result<(), String> {
     exam.class.world.run::<v1::UpdateEnrollmentResponse>("ines", Body::UpdateEnrollment(request)).map(drop)
 }
 
+/// The percentage also applies to a running attempt, and to a time limit that is changed later.
 #[test]
-fn extra_time_for_the_whole_course_is_a_share_of_each_time_limit_also_of_a_later_one_and_while_an_attempt_runs() {
+fn extra_time_percent_scales_time_limit() {
     let mut exam = Exam::new();
     let begun = exam.start("ada").unwrap();
-    always_more(&mut exam, 50).unwrap();
+    set_extra_time_percent(&mut exam, 50).unwrap();
     let ends = |exam: &Exam| exam.attempt("ada", "", 1).unwrap().ends_at_ms;
     assert_eq!(ends(&exam), Some(begun.now_ms + LIMIT_MS * 3 / 2));
     assert_eq!(exam.quiz("ada").time_limit_seconds, u32::try_from(LIMIT_MS * 3 / 2 / 1000).unwrap());
     assert_eq!(exam.quiz("bob").time_limit_seconds, u32::try_from(LIMIT_MS / 1000).unwrap());
-    exam.pass(LIMIT_MS + 1);
+    exam.advance_time(LIMIT_MS + 1);
     assert!(!exam.attempt("ada", "", 1).unwrap().timed_out, "the old end is looked at, and is none");
-    assert_eq!(limit_to(&mut exam, 2 * LIMIT_MS), Some(begun.now_ms + 3 * LIMIT_MS));
-    assert_eq!(always_more(&mut exam, 401), Err("INVALID_ARGUMENT".into()));
-    always_more(&mut exam, 0).unwrap();
-    exam.pass(LIMIT_MS);
+    assert_eq!(set_time_limit(&mut exam, 2 * LIMIT_MS), Some(begun.now_ms + 3 * LIMIT_MS));
+    assert_eq!(set_extra_time_percent(&mut exam, 401), Err("INVALID_ARGUMENT".into()));
+    set_extra_time_percent(&mut exam, 0).unwrap();
+    exam.advance_time(LIMIT_MS);
     assert!(exam.attempt("ada", "", 1).unwrap().timed_out);
 }
 
@@ -118,14 +120,14 @@ fn extra_minutes_add_to_accommodation() {
     const MINUTE_MS: i64 = 60_000;
     let minutes = |count: u32| OverrideSettings { extra_seconds: count * 60, ..Default::default() };
     let mut exam = Exam::new();
-    exam.class.world.at_level(9);
-    always_more(&mut exam, 50).unwrap();
+    exam.class.world.set_feature_level(9);
+    set_extra_time_percent(&mut exam, 50).unwrap();
     let started_ms = exam.start("ada").unwrap().now_ms;
     let limit = |exam: &Exam| (exam.attempt("ada", "", 1).unwrap().ends_at_ms.unwrap() - started_ms) / MINUTE_MS;
-    exam.overriding("ada", minutes(10));
+    exam.set_override("ada", minutes(10));
     assert_eq!(limit(&exam), 45, "release 0.2.0 takes the larger");
 
-    exam.class.world.raise_to(crate::store::levels::EXTRA_TIME_ADDS_UP);
+    exam.class.world.raise_feature_level(crate::store::levels::EXTRA_TIME_ADDS_UP);
     assert_eq!(limit(&exam), 55);
     let slug = exam.quiz("ada").slug;
     exam.class.add_section("Room 2", &slug, minutes(5));
@@ -133,18 +135,18 @@ fn extra_minutes_add_to_accommodation() {
     assert_eq!(limit(&exam), 60);
     assert_eq!(exam.quiz("ada").time_limit_seconds, 3600);
     let request = v1::ListOverridesRequest { course: "cs101".into(), assignment: slug, ..Default::default() };
-    let listed = exam.class.world.ask("ines", |view| crate::requests::overrides::list_overrides(view, &request));
+    let listed = exam.class.world.query("ines", |view| crate::requests::overrides::list_overrides(view, &request));
     let own = listed.unwrap().overrides.into_iter().find(|it| it.student.is_some());
     assert_eq!(own.unwrap().time_limit_seconds, 3600);
 
-    exam.pass(60 * MINUTE_MS);
+    exam.advance_time(60 * MINUTE_MS);
     assert!(!exam.attempt("ada", "", 1).unwrap().timed_out);
-    exam.pass(1);
+    exam.advance_time(1);
     assert!(exam.attempt("ada", "", 1).unwrap().timed_out);
 }
 
-/// The quiz has this time limit from now on; when ada's attempt ends by it.
-fn limit_to(exam: &mut Exam, limit_ms: i64) -> Option<i64> {
+/// Sets the quiz's time limit. Returns the resulting end time of Ada's attempt.
+fn set_time_limit(exam: &mut Exam, limit_ms: i64) -> Option<i64> {
     let quiz = exam.quiz("tom").settings.unwrap();
     let time_limit_seconds = u32::try_from(limit_ms / 1000).unwrap();
     exam.set(v1::QuizSettings { time_limit_seconds, ..quiz }).unwrap();
@@ -152,21 +154,21 @@ fn limit_to(exam: &mut Exam, limit_ms: i64) -> Option<i64> {
 }
 
 #[test]
-fn a_longer_time_limit_is_also_that_of_who_is_at_it_and_a_shorter_one_is_not() {
+fn only_longer_limit_affects_running_attempt() {
     const MORE_MS: i64 = 60_000;
     let mut exam = Exam::new();
     let begun = exam.start("ada").unwrap();
-    assert_eq!(limit_to(&mut exam, LIMIT_MS / 2), begun.ends_at_ms);
-    assert_eq!(limit_to(&mut exam, LIMIT_MS + MORE_MS), begun.ends_at_ms.map(|ends| ends + MORE_MS));
-    assert_eq!(limit_to(&mut exam, 0), exam.quiz("ada").lock_at_ms);
-    exam.pass(LIMIT_MS + 1);
-    let ends = limit_to(&mut exam, LIMIT_MS + MORE_MS);
-    exam.pass(MORE_MS);
+    assert_eq!(set_time_limit(&mut exam, LIMIT_MS / 2), begun.ends_at_ms);
+    assert_eq!(set_time_limit(&mut exam, LIMIT_MS + MORE_MS), begun.ends_at_ms.map(|ends| ends + MORE_MS));
+    assert_eq!(set_time_limit(&mut exam, 0), exam.quiz("ada").lock_at_ms);
+    exam.advance_time(LIMIT_MS + 1);
+    let ends = set_time_limit(&mut exam, LIMIT_MS + MORE_MS);
+    exam.advance_time(MORE_MS);
     assert_eq!(exam.attempt("ada", "", 1).unwrap().completed_at_ms, ends);
 }
 
 #[test]
-fn a_close_that_is_put_forward_ends_what_runs() {
+fn earlier_closing_date_ends_running_attempt() {
     let mut exam = Exam::new();
     let begun = exam.start("ada").unwrap();
     let at_ms = Some(begun.now_ms + 60_000);
@@ -175,76 +177,77 @@ fn a_close_that_is_put_forward_ends_what_runs() {
         lock: Some(OverriddenDate { at_ms }),
         ..Default::default()
     };
-    exam.overriding("ada", earlier);
-    exam.pass(60_001);
+    exam.set_override("ada", earlier);
+    exam.advance_time(60_001);
     assert_eq!(exam.attempt("ada", "", 1).unwrap().completed_at_ms, at_ms);
 }
 
-fn no_leader(exam: &mut Exam, since_ms: i64, until_ms: i64) {
+fn simulate_outage(exam: &mut Exam, since_ms: i64, until_ms: i64) {
     exam.class.world.now_ms = until_ms;
     exam.class.end_outage(until_ms - since_ms);
-    exam.pass(0);
+    exam.advance_time(0);
 }
 
+/// The lost time is added back even if the attempt then runs past the quiz's closing date.
 #[test]
-fn an_outage_in_the_middle_takes_nothing_of_the_time_limit_though_the_quiz_closes() {
+fn outage_does_not_consume_time_limit() {
     let mut exam = Exam::new();
-    exam.pass(LIMIT_MS);
+    exam.advance_time(LIMIT_MS);
     let begun = exam.start("ada").unwrap();
     let (ends, lost) = (begun.ends_at_ms.unwrap(), LIMIT_MS / 2);
     assert_eq!(exam.quiz("ada").lock_at_ms, Some(ends));
-    no_leader(&mut exam, begun.now_ms + 60_000, begun.now_ms + 60_000 + lost);
+    simulate_outage(&mut exam, begun.now_ms + 60_000, begun.now_ms + 60_000 + lost);
     assert_eq!(exam.attempt("ada", "", 1).unwrap().ends_at_ms, Some(ends + lost));
-    exam.pass(ends + lost - exam.class.world.now_ms);
+    exam.advance_time(ends + lost - exam.class.world.now_ms);
     assert!(exam.save("ada", (1, 1), chosen(&[2]), 0).is_ok(), "the last moment is in time");
-    exam.pass(1);
+    exam.advance_time(1);
     assert_eq!(exam.attempt("ada", "", 1).unwrap().completed_at_ms, Some(ends + lost));
-    let handed_in =
+    let submission =
         effective_attempt::of(&exam.class.world.store, &exam.id, &exam.class.ada).unwrap().submission.unwrap();
-    assert!(!handed_in.late, "it was due when the quiz closed, and the outage is not her fault");
+    assert!(!submission.late, "it was due when the quiz closed, and the outage is not her fault");
 }
 
 #[test]
-fn a_user_who_is_at_a_quiz_hears_of_an_outage_once() {
+fn outage_emits_one_event_per_active_quiz() {
     let mut exam = Exam::new();
-    let told = |exam: &mut Exam| {
+    let events_after_outage = |exam: &mut Exam| {
         exam.class.end_outage(10_000);
         exam.class.world.events.iter().filter(|event| event.kind == v1::EventKind::Quiz).count()
     };
-    assert_eq!(told(&mut exam), 0);
+    assert_eq!(events_after_outage(&mut exam), 0);
     exam.start("ada").unwrap();
     exam.start("bob").unwrap();
-    assert_eq!(told(&mut exam), 1);
+    assert_eq!(events_after_outage(&mut exam), 1);
     assert_eq!((&exam.class.world.events[0].id, &exam.class.world.events[0].audience), (&exam.id, &Audience::Course));
 }
 
 #[test]
-fn an_end_that_falls_in_an_outage_moves_behind_it() {
+fn end_during_outage_is_postponed() {
     let mut exam = Exam::new();
     let begun = exam.start("ada").unwrap();
     let ends = begun.ends_at_ms.unwrap();
-    no_leader(&mut exam, ends - 60_000, ends + 300_000);
+    simulate_outage(&mut exam, ends - 60_000, ends + 300_000);
     let open = exam.attempt("ada", "", 1).unwrap();
     assert_eq!(open.ends_at_ms, Some(ends + 300_000 + crate::records::dates::OUTAGE_CREDIT_MS));
     assert!(exam.save("ada", (1, 1), chosen(&[2]), 0).is_ok());
-    exam.pass(crate::records::dates::OUTAGE_CREDIT_MS + 1);
+    exam.advance_time(crate::records::dates::OUTAGE_CREDIT_MS + 1);
     assert!(exam.attempt("ada", "", 1).unwrap().timed_out);
 }
 
-/// The quiz has neither a time limit nor a lock date.
-fn endless(keep: KeepScore) -> Exam {
+/// Creates a quiz with neither a time limit nor a closing date.
+fn untimed_quiz(keep: KeepScore) -> Exam {
     let mut exam = Exam::new();
-    exam.change(|it| it.lock_at_ms = None);
+    exam.change_assignment(|it| it.lock_at_ms = None);
     let quiz = exam.quiz("tom").settings.unwrap();
     exam.set(v1::QuizSettings { time_limit_seconds: 0, keep: keep.into(), ..quiz }).unwrap();
     exam
 }
 
 #[test]
-fn without_limit_and_lock_date_an_attempt_has_no_end() {
-    let mut exam = endless(KeepScore::Highest);
+fn untimed_attempt_stays_open() {
+    let mut exam = untimed_quiz(KeepScore::Highest);
     assert_eq!(exam.start("ada").unwrap().ends_at_ms, None);
-    exam.pass(1_000 * LIMIT_MS);
+    exam.advance_time(1_000 * LIMIT_MS);
     assert!(exam.save("ada", (1, 1), chosen(&[2]), 0).is_ok());
 }
 
@@ -254,38 +257,39 @@ fn complete_the_course(exam: &mut Exam) {
     exam.class.world.run::<v1::UpdateCourseResponse>("ines", Body::UpdateCourse(request)).unwrap();
 }
 
+/// The submission time is the time of the last saved answer.
 #[test]
-fn what_nobody_handed_in_counts_when_its_course_is_completed_as_it_was_answered_last() {
-    let mut exam = endless(KeepScore::Highest);
+fn course_completion_submits_open_attempt() {
+    let mut exam = untimed_quiz(KeepScore::Highest);
     exam.start("ada").unwrap();
-    exam.pass(60_000);
+    exam.advance_time(60_000);
     exam.save("ada", (1, 1), chosen(&[2]), 0).unwrap();
     let answered = exam.class.world.now_ms;
-    exam.pass(10 * LIMIT_MS);
+    exam.advance_time(10 * LIMIT_MS);
     complete_the_course(&mut exam);
-    exam.pass(0);
+    exam.advance_time(0);
     let done = exam.attempt("ada", "", 1).unwrap();
     assert_eq!((done.completed_at_ms, done.score), (Some(answered), Some(2 * POINT)));
     assert_eq!(exam.grade(&exam.class.ada).unwrap().entered_score, 2 * POINT);
-    let handed_in =
+    let submission =
         effective_attempt::of(&exam.class.world.store, &exam.id, &exam.class.ada).unwrap().submission.unwrap();
-    assert!(!handed_in.late, "it was answered before it was due");
+    assert!(!submission.late, "it was answered before it was due");
 }
 
 #[test]
-fn an_attempt_that_was_left_takes_nothing_from_an_earlier_one_when_its_course_is_completed() {
-    let mut exam = endless(KeepScore::Latest);
+fn abandoned_attempt_does_not_lower_grade() {
+    let mut exam = untimed_quiz(KeepScore::Latest);
     exam.take("ada", &[chosen(&[2])]);
     exam.start("ada").unwrap();
-    exam.pass(60_000);
+    exam.advance_time(60_000);
     complete_the_course(&mut exam);
-    exam.pass(0);
+    exam.advance_time(0);
     assert_eq!(exam.grade(&exam.class.ada).unwrap().entered_score, 2 * POINT);
 }
 
 #[test]
-fn a_course_with_very_many_attempts_under_way_is_completed_at_once_and_they_end_one_part_after_the_other() {
-    let mut exam = endless(KeepScore::Highest);
+fn course_completion_closes_attempts_in_batches() {
+    let mut exam = untimed_quiz(KeepScore::Highest);
     for at in 0..=BATCH {
         let name = format!("s{at}");
         let user_id = exam.class.world.person(&name, v1::AccountRights::default());
@@ -295,20 +299,20 @@ fn a_course_with_very_many_attempts_under_way_is_completed_at_once_and_they_end_
     let scheduled = exam.class.world.store.len(Table::Schedule);
     complete_the_course(&mut exam);
     assert_eq!(exam.class.world.store.len(Table::Schedule), scheduled + 1);
-    exam.pass(1);
+    exam.advance_time(1);
     assert_eq!(exam.class.world.store.len(Table::OpenQuizAttempts), 0);
 }
 
 #[test]
-fn a_user_who_moves_to_a_section_where_the_quiz_closes_is_handed_in_when_it_does() {
-    let mut exam = endless(KeepScore::Highest);
+fn attempt_uses_closing_date_of_new_section() {
+    let mut exam = untimed_quiz(KeepScore::Highest);
     let closes = exam.class.world.now_ms + 3 * LIMIT_MS;
     let lock = Some(OverriddenDate { at_ms: Some(closes) });
     exam.class.add_section("B", "q1", OverrideSettings { lock, ..OverrideSettings::default() });
     assert_eq!(exam.start("ada").unwrap().ends_at_ms, None);
     exam.save("ada", (1, 1), chosen(&[2]), 0).unwrap();
     exam.class.move_to("ada", "B");
-    exam.pass(3 * LIMIT_MS + 1);
+    exam.advance_time(3 * LIMIT_MS + 1);
     let done = exam.attempt("ada", "", 1).unwrap();
     assert_eq!((done.completed_at_ms, done.score), (Some(closes), Some(2 * POINT)));
 }

@@ -1,12 +1,13 @@
-//! The end of an attempt: it is scored, handed in as any work is, and the score that the quiz keeps becomes the grade.
+//! Completes a quiz attempt: scores it, submits it like any other work, and sets the grade. The quiz's `KeepScore`
+//! setting decides whether the highest, latest or average score becomes the grade.
 //!
-//! [`complete`] is the one place where an attempt ends, and where what follows from it begins: the grade, and what it teaches of
-//! its student (`quiz_evidence.rs`).
+//! Every attempt ends in [`complete`], which also updates the grade and the student's mastery (`quiz_evidence.rs`).
 //!
-//! Written answers wait for a person to mark them. Until then the attempt gives no grade, counts, and is in the queue.
+//! A person must score written answers. Until then, the attempt is the counted one and stays in the grading queue, but
+//! it yields no grade.
 //!
-//! A grade that somebody set by hand is theirs: a later attempt, or a regrade, leaves it, and the work waits in the queue
-//! again.
+//! A later attempt or a regrade never overwrites a grade that was set by hand. The work goes back into the grading
+//! queue instead.
 
 use lectern_proto::internal::v1::{
     AssignmentRecord, AttemptQuestionRecord, CourseRecord, GradeRecord, QuizAttemptRecord, QuizRecord, SubmissionRecord,
@@ -24,7 +25,7 @@ use crate::store::keys::{key2, key3};
 use crate::store::refusal::Result;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, limits, tables};
 
-/// Ends an attempt, at its end where that has passed, and otherwise now.
+/// Completes an attempt. Its completion time is `ends_at_ms` if that has passed, and the current time otherwise.
 pub(crate) fn complete(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
@@ -37,31 +38,31 @@ pub(crate) fn complete(
     let ended = ends_at_ms.filter(|_| attempt.timed_out).unwrap_or(tx.now_ms());
     attempt.completed_at_ms = Some(ended);
     attempt.set_state(QuizAttemptState::Complete);
-    mark(&*tx.store, &quiz, &mut attempt)?;
+    score_attempt(&*tx.store, &quiz, &mut attempt)?;
     attempt_record::put(tx, &attempt);
-    tx.delete(tables::OpenQuizAttempts, attempt::owner_key(&attempt));
+    tx.delete(tables::OpenQuizAttempts, attempt::open_attempt_key(&attempt));
     exams::end(tx, &attempt);
-    hand_in(tx, course, assignment, &attempt, ended)?;
-    grade(tx, assignment, &quiz, &attempt.user_id)?;
-    quiz_evidence::attend(tx, course, assignment, &attempt)?;
-    attempt_record::tell(tx, &attempt);
+    submit(tx, course, assignment, &attempt, ended)?;
+    update_grade(tx, assignment, &quiz, &attempt.user_id)?;
+    quiz_evidence::record_attempt(tx, course, assignment, &attempt)?;
+    attempt_record::notify(tx, &attempt);
     Ok(attempt)
 }
 
-/// Marks every question, and adds them up.
-pub(crate) fn mark(store: &dyn Store, quiz: &QuizRecord, attempt: &mut QuizAttemptRecord) -> StoreResult<()> {
+/// Scores every question of an attempt, and sets the attempt's total score.
+pub(crate) fn score_attempt(store: &dyn Store, quiz: &QuizRecord, attempt: &mut QuizAttemptRecord) -> StoreResult<()> {
     let with_lookalikes = levels::has_typed_answers(store)?;
     for question in &mut attempt.questions {
         let item = bank::version(store, &question.item_id, question.version)?;
         let text = question.answer.as_ref().map_or("", |answer| &answer.text);
         let regrades = regrade::of_question(store, quiz, question, &item)?;
         let regrades: Vec<_> = regrades.iter().collect();
-        let typed = score::Typed { text, with_lookalikes };
-        let mark = score::mark(&item, &score::places(question), typed, question.points, &regrades);
+        let typed = score::TypedAnswer { text, with_lookalikes };
+        let mark = score::mark(&item, &score::chosen_positions(question), typed, question.points, &regrades);
         (question.score, question.right, question.dropped) = (mark.score, mark.right, mark.dropped);
-        // A correction of the question may have decided it.
-        let is_open = item.kind() == ItemKind::Essay && !mark.dropped && !mark.right;
-        question.written = is_open && score::is_answered(question.answer.as_ref());
+        // An essay needs no manual scoring if a regrade dropped the question or marked it as right.
+        let needs_manual_score = item.kind() == ItemKind::Essay && !mark.dropped && !mark.right;
+        question.written = needs_manual_score && score::is_answered(question.answer.as_ref());
         question.waits = question.written;
     }
     let marking = written::marking(store, attempt)?;
@@ -76,32 +77,32 @@ pub(crate) fn mark(store: &dyn Store, quiz: &QuizRecord, attempt: &mut QuizAttem
     Ok(())
 }
 
-/// Scores an attempt again after a person has marked answers.
-pub(crate) fn mark_again(
+/// Rescores an attempt and updates the grade, after a person has scored its written answers.
+pub(crate) fn rescore_attempt(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     mut attempt: QuizAttemptRecord,
 ) -> Result<QuizAttemptRecord> {
     let quiz = quiz::read(&*tx.store, assignment)?.unwrap_or_default();
-    mark(&*tx.store, &quiz, &mut attempt)?;
+    score_attempt(&*tx.store, &quiz, &mut attempt)?;
     grade::check_score(assignment, attempt.score)?;
     attempt_record::put(tx, &attempt);
     enter(tx, assignment, &quiz, &attempt.user_id, true)?;
-    attempt_record::tell(tx, &attempt);
+    attempt_record::notify(tx, &attempt);
     Ok(attempt)
 }
 
-/// An attempt is handed in as other work is: so it counts as submitted, on time or late, and has a receipt. Its text is the
-/// answers, by the numbers of questions and options as they were shown.
-fn hand_in(
+/// Stores the attempt as an ordinary submission, so that it counts as submitted, is on time or late, and has a receipt.
+/// The submission's text lists the answers, with questions and options numbered as the student saw them.
+fn submit(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     attempt: &QuizAttemptRecord,
     ended: i64,
 ) -> StoreResult<()> {
-    let dates = time::judging(&*tx.store, course, assignment, attempt, ended)?;
-    let text = answers_in_words(&attempt.questions);
+    let dates = time::dates_for_lateness(&*tx.store, course, assignment, attempt, ended)?;
+    let text = format_answers(&attempt.questions);
     let submission = SubmissionRecord {
         submission_id: tx.ids.next_id(),
         course_id: assignment.course_id.clone(),
@@ -121,36 +122,36 @@ fn hand_in(
     add_attempt(tx, assignment, &before, submission).map(drop)
 }
 
-fn answers_in_words(questions: &[AttemptQuestionRecord]) -> String {
+fn format_answers(questions: &[AttemptQuestionRecord]) -> String {
     let mut lines = String::new();
     for (question, number) in questions.iter().zip(1_u32..) {
         let answer = question.answer.clone().unwrap_or_default();
         let chosen: Vec<String> = answer.chosen.iter().map(u32::to_string).collect();
-        let words = if chosen.is_empty() { answer.text } else { chosen.join(", ") };
-        let words = if words.trim().is_empty() { "no answer".into() } else { words };
-        // A line that begins with a number is the next answer.
-        let words = if question.written { words.replace('\n', "\n   ") } else { words };
-        lines.extend([number.to_string().as_str(), ". ", &words, "\n"]);
+        let text = if chosen.is_empty() { answer.text } else { chosen.join(", ") };
+        let text = if text.trim().is_empty() { "no answer".into() } else { text };
+        // Indent continuation lines, because a line that starts with a number would look like the next answer.
+        let text = if question.written { text.replace('\n', "\n   ") } else { text };
+        lines.extend([number.to_string().as_str(), ". ", &text, "\n"]);
     }
     lines
 }
 
-/// An attempt as the grade sees it.
-struct Taken {
+/// The parts of a completed attempt that determine the grade.
+struct CompletedAttempt {
     attempt: u32,
     score: i64,
-    /// The late deduction, if it counts and so spends late days.
+    /// The late deduction that applies if this attempt counts, after spending any available late days.
     deducted: i64,
-    /// A person has to mark answers first.
-    waits: bool,
+    /// Whether the attempt has written answers that a person must still score.
+    needs_grading: bool,
     /// The grader's feedback for the student.
     feedback: String,
-    /// Lateness costs nothing.
+    /// Whether the late deduction is waived.
     waived: bool,
 }
 
-/// The score that the quiz keeps becomes the grade.
-pub(crate) fn grade(
+/// Updates a student's grade from their completed attempts, unless the grade was set by hand.
+pub(crate) fn update_grade(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     quiz: &QuizRecord,
@@ -159,37 +160,40 @@ pub(crate) fn grade(
     enter(tx, assignment, quiz, user_id, false)
 }
 
-/// Enters the score that the quiz keeps. It replaces a grade that was set by hand only after somebody `marked` answers.
+/// Enters the highest, latest or average score as the grade, depending on the quiz's settings. A grade that was set by
+/// hand is only replaced if `scored_manually` is true, i.e. a person has just scored written answers.
 fn enter(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     quiz: &QuizRecord,
     user_id: &str,
-    marked: bool,
+    scored_manually: bool,
 ) -> Result<()> {
     let quiz_settings = quiz.settings.clone().unwrap_or_default();
-    let taken = taken(&*tx.store, assignment, user_id)?;
-    if let Some(next) = to_mark(&taken, quiz_settings.keep()) {
-        // Any grade there is stays that of earlier attempts.
-        what_counts::keep(tx, assignment, user_id, next.attempt)?;
+    let attempts = completed_attempts(&*tx.store, assignment, user_id)?;
+    if let Some(next) = next_to_score(&attempts, quiz_settings.keep()) {
+        // Keep any existing grade from earlier attempts until this attempt is scored.
+        what_counts::keep_quiz_attempt(tx, assignment, user_id, next.attempt)?;
         return Ok(counts::set_needs_grading(tx, assignment, user_id, true)?);
     }
-    let Some((kept, score)) = keep(&taken, quiz_settings.keep()) else { return Ok(()) };
-    what_counts::keep(tx, assignment, user_id, kept.attempt)?;
+    let Some((kept, score)) = select_attempt(&attempts, quiz_settings.keep()) else { return Ok(()) };
+    what_counts::keep_quiz_attempt(tx, assignment, user_id, kept.attempt)?;
     let key = key2(&assignment.assignment_id, user_id);
     let before = tx.store.record(tables::Grades, &key)?;
-    if !marked && before.as_ref().is_some_and(|before| !before.automatic) {
+    if !scored_manually && before.as_ref().is_some_and(|before| !before.automatic) {
         return Ok(());
     }
-    // Late days pay for an attempt once it counts.
-    let points_deducted = grade::deducted(&*tx.store, assignment, user_id, kept.attempt, kept.waived, score)?;
-    let posts_by_itself = grade::posts_by_itself(assignment) && quiz_settings.scores() == ResultsWhen::AfterAttempt;
-    // An automatic score for missing work may be shown even if the quiz hides its scores.
-    let says_whether = |before: &&GradeRecord| posts_by_itself || before.attempt > 0;
-    let (posted, posted_at_ms) = grade::posting(posts_by_itself, before.as_ref().filter(says_whether), tx.now_ms());
+    // Calculate the deduction after selecting the attempt, because late days are only spent on the counted attempt.
+    let points_deducted = grade::late_deduction(&*tx.store, assignment, user_id, kept.attempt, kept.waived, score)?;
+    let auto_post = grade::posts_automatically(assignment) && quiz_settings.scores() == ResultsWhen::AfterAttempt;
+    // An automatic score for missing work may be posted even if the quiz hides its scores. Don't inherit its posted
+    // state in that case.
+    let inherits_posted_state = |before: &&GradeRecord| auto_post || before.attempt > 0;
+    let (posted, posted_at_ms) =
+        grade::posting_state(auto_post, before.as_ref().filter(inherits_posted_state), tx.now_ms());
     let has_written_answers = levels::has_written_answers(&*tx.store)?;
-    // Files that somebody gave with the grade stay with it.
-    let given_files = before.as_ref().filter(|_| has_written_answers).map(|grade| grade.feedback_file_ids.clone());
+    // Keep the feedback files attached to the previous grade.
+    let feedback_files = before.as_ref().filter(|_| has_written_answers).map(|grade| grade.feedback_file_ids.clone());
     let record = GradeRecord {
         course_id: assignment.course_id.clone(),
         assignment_id: assignment.assignment_id.clone(),
@@ -204,7 +208,7 @@ fn enter(
         automatic: true,
         feedback: kept.feedback.clone(),
         late_waived: kept.waived,
-        feedback_file_ids: given_files.unwrap_or_default(),
+        feedback_file_ids: feedback_files.unwrap_or_default(),
         ..GradeRecord::default()
     };
     if has_written_answers {
@@ -219,48 +223,61 @@ fn enter(
     Ok(())
 }
 
-/// Gives the grade again after the late deduction became smaller, and returns it if the score that the quiz keeps is
-/// higher now.
-pub(crate) fn grade_again(
+/// Recalculates a quiz grade after a late deduction was reduced. If the score is now higher, stores and returns the new
+/// grade. Otherwise returns `None`.
+pub(crate) fn raise_grade(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     before: &GradeRecord,
 ) -> Result<Option<GradeRecord>> {
     let quiz = quiz::read(&*tx.store, assignment)?.unwrap_or_default();
     let quiz_settings = quiz.settings.clone().unwrap_or_default();
-    let taken = taken(&*tx.store, assignment, &before.user_id)?;
-    if to_mark(&taken, quiz_settings.keep()).is_some() {
+    let attempts = completed_attempts(&*tx.store, assignment, &before.user_id)?;
+    if next_to_score(&attempts, quiz_settings.keep()).is_some() {
         return Ok(None);
     }
-    let comes_to = keep(&taken, quiz_settings.keep()).map(|(kept, score)| score - kept.deducted.min(score));
-    if comes_to <= Some(grade::score(before)) {
+    let net_score =
+        select_attempt(&attempts, quiz_settings.keep()).map(|(kept, score)| score - kept.deducted.min(score));
+    if net_score <= Some(grade::score(before)) {
         return Ok(None);
     }
-    grade(tx, assignment, &quiz, &before.user_id)?;
+    update_grade(tx, assignment, &quiz, &before.user_id)?;
     grade::grade(&*tx.store, &assignment.assignment_id, &before.user_id)
 }
 
-/// Returns a grade that a quiz gave, as its student's attempts come to now: they may have been scored otherwise since.
-pub(crate) fn given_now(store: &dyn Store, assignment: &AssignmentRecord, grade: GradeRecord) -> Result<GradeRecord> {
+/// Returns an earlier quiz grade, updated to match the student's attempts, which may have been rescored since. Stores
+/// nothing.
+pub(crate) fn refreshed_grade(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    grade: GradeRecord,
+) -> Result<GradeRecord> {
     let quiz_settings = quiz::read(store, assignment)?.and_then(|quiz| quiz.settings).unwrap_or_default();
-    let taken = taken(store, assignment, &grade.user_id)?;
-    let gave_it = |it: &Taken| (it.attempt, it.score) == (grade.attempt, grade.entered_score);
+    let attempts = completed_attempts(store, assignment, &grade.user_id)?;
+    let matches_grade = |it: &CompletedAttempt| (it.attempt, it.score) == (grade.attempt, grade.entered_score);
     let counted = effective_attempt::attempt(store, &assignment.assignment_id, &grade.user_id)?;
-    if (counted == grade.attempt && taken.iter().any(gave_it)) || to_mark(&taken, quiz_settings.keep()).is_some() {
-        // Its late deduction stays as it was, whatever the policy is now.
+    if (counted == grade.attempt && attempts.iter().any(matches_grade))
+        || next_to_score(&attempts, quiz_settings.keep()).is_some()
+    {
+        // Keep the grade's original late deduction, even if the policy has changed.
         return Ok(grade);
     }
-    let Some((kept, entered_score)) = keep(&taken, quiz_settings.keep()) else { return Ok(grade) };
-    let points_deducted = grade::deducted(store, assignment, &grade.user_id, kept.attempt, kept.waived, entered_score)?;
+    let Some((kept, entered_score)) = select_attempt(&attempts, quiz_settings.keep()) else { return Ok(grade) };
+    let points_deducted =
+        grade::late_deduction(store, assignment, &grade.user_id, kept.attempt, kept.waived, entered_score)?;
     Ok(GradeRecord { entered_score, points_deducted, attempt: kept.attempt, ..grade })
 }
 
-/// Returns a student's attempts that were handed in, oldest first.
-fn taken(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> StoreResult<Vec<Taken>> {
+/// Returns a student's completed attempts, oldest first.
+fn completed_attempts(
+    store: &dyn Store,
+    assignment: &AssignmentRecord,
+    user_id: &str,
+) -> StoreResult<Vec<CompletedAttempt>> {
     let prefix = key2(&assignment.assignment_id, user_id);
     let rows = store.records(tables::QuizAttempts, &prefix, None, Order::Ascending, limits::QUIZ_ATTEMPTS)?;
     let counted = effective_attempt::attempt(store, &assignment.assignment_id, user_id)?;
-    let mut taken = Vec::new();
+    let mut attempts = Vec::new();
     for (_, attempt) in rows.iter().filter(|(_, attempt)| !attempt::is_in_progress(attempt)) {
         let key = key3(&assignment.assignment_id, user_id, attempt.attempt);
         let submission = store.record(tables::Submissions, &key)?;
@@ -274,39 +291,39 @@ fn taken(store: &dyn Store, assignment: &AssignmentRecord, user_id: &str) -> Sto
             }
             None => 0,
         };
-        taken.push(Taken {
+        attempts.push(CompletedAttempt {
             attempt: attempt.attempt,
             score: attempt.score,
             deducted,
-            waits: written::waiting(attempt) > 0,
+            needs_grading: written::unmarked_count(attempt) > 0,
             feedback: marking.feedback,
             waived: marking.waive_late,
         });
     }
-    Ok(taken)
+    Ok(attempts)
 }
 
-/// Returns the attempt to be marked next, if the quiz needs its score.
-fn to_mark(taken: &[Taken], keep: KeepScore) -> Option<&Taken> {
+/// Returns the next attempt that a person must score before the grade can be calculated, if any.
+fn next_to_score(attempts: &[CompletedAttempt], keep: KeepScore) -> Option<&CompletedAttempt> {
     match keep {
-        KeepScore::Latest => taken.last().filter(|it| it.waits),
-        KeepScore::Highest | KeepScore::Average | KeepScore::Unspecified => taken.iter().find(|it| it.waits),
+        KeepScore::Latest => attempts.last().filter(|it| it.needs_grading),
+        KeepScore::Highest | KeepScore::Average | KeepScore::Unspecified => attempts.iter().find(|it| it.needs_grading),
     }
 }
 
-/// Returns the attempt that counts, and the score that is entered for it. Of attempts that come to the same after what
-/// lateness costs, the earlier one counts.
-fn keep(taken: &[Taken], keep: KeepScore) -> Option<(&Taken, i64)> {
-    let latest = taken.last()?;
-    match keep {
+/// Returns the attempt that counts and the score to enter for it. If attempts tie for the highest score after late
+/// deductions, the earliest one counts.
+fn select_attempt(attempts: &[CompletedAttempt], select_attempt: KeepScore) -> Option<(&CompletedAttempt, i64)> {
+    let latest = attempts.last()?;
+    match select_attempt {
         KeepScore::Latest => Some((latest, latest.score)),
         KeepScore::Average => {
-            let sum: i64 = taken.iter().map(|it| it.score).sum();
-            let count = i64::try_from(taken.len()).expect("few attempts");
+            let sum: i64 = attempts.iter().map(|it| it.score).sum();
+            let count = i64::try_from(attempts.len()).expect("few attempts");
             Some((latest, score::round_half_up(1, sum, count)))
         }
         KeepScore::Highest | KeepScore::Unspecified => {
-            let best = taken.iter().rev().max_by_key(|it| it.score - it.deducted)?;
+            let best = attempts.iter().rev().max_by_key(|it| it.score - it.deducted)?;
             Some((best, best.score))
         }
     }

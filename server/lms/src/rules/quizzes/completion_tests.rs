@@ -9,7 +9,7 @@ use crate::store::tables::Table;
 
 use super::*;
 
-/// Attempts at the first item of four points in all: right, then wrong.
+/// Sets up a four-point quiz that Ada takes twice. She answers only the first question: correctly, then incorrectly.
 fn right_then_wrong(keep: KeepScore) -> Exam {
     let mut exam = Exam::new();
     exam.set(QuizSettings { keep: keep.into(), ..settings(vec![single(1), single(3)]) }).unwrap();
@@ -20,24 +20,27 @@ fn right_then_wrong(keep: KeepScore) -> Exam {
 
 fn cell(exam: &Exam) -> v1::GradebookCell {
     let request = v1::GetGradebookRequest { course: "cs101".into(), ..v1::GetGradebookRequest::default() };
-    exam.class.world.ask("tom", |view| gradebook::get_gradebook(view, &request)).unwrap().rows[0].cells[0]
+    exam.class.world.query("tom", |view| gradebook::get_gradebook(view, &request)).unwrap().rows[0].cells[0]
 }
 
 #[test]
-fn what_an_attempt_comes_to_is_a_grade_and_work_that_was_handed_in() {
+fn finished_attempt_creates_grade_and_submission() {
     let mut exam = Exam::new();
     let answers = [chosen(&[2]), chosen(&[1, 3]), typed("3.14"), typed("ada lovelace")];
     let done = exam.take("ada", &answers);
     assert_eq!(done.score, Some(8 * POINT));
-    let seen = cell(&exam);
-    assert_eq!((seen.score, seen.posted, seen.attempts, seen.needs_grading), (Some(8 * POINT), true, 1, false));
+    let graded_cell = cell(&exam);
+    assert_eq!(
+        (graded_cell.score, graded_cell.posted, graded_cell.attempts, graded_cell.needs_grading),
+        (Some(8 * POINT), true, 1, false)
+    );
     let request = v1::GetSubmissionRequest {
         course: "cs101".into(),
         assignment: "q1".into(),
         ..v1::GetSubmissionRequest::default()
     };
     let submitted =
-        exam.class.world.ask("ada", |view| crate::requests::attempts::get_submission(view, &request)).unwrap();
+        exam.class.world.query("ada", |view| crate::requests::attempts::get_submission(view, &request)).unwrap();
     let submitted = submitted.submission.unwrap();
     assert_eq!(submitted.text, "1. 2\n2. 1, 3\n3. 3.14\n4. ada lovelace\n5. no answer\n");
     assert_eq!((submitted.attempt, submitted.late), (1, false));
@@ -45,7 +48,7 @@ fn what_an_attempt_comes_to_is_a_grade_and_work_that_was_handed_in() {
 }
 
 #[test]
-fn the_highest_the_latest_or_the_average_is_kept() {
+fn keeps_highest_latest_or_average_score() {
     for (keep, score, attempt) in
         [(KeepScore::Highest, 2 * POINT, 1), (KeepScore::Latest, 0, 2), (KeepScore::Average, POINT, 2)]
     {
@@ -54,14 +57,14 @@ fn the_highest_the_latest_or_the_average_is_kept() {
         let grade = exam.grade(&ada).unwrap();
         assert_eq!((grade.entered_score, grade.attempt), (score, attempt), "{keep:?}");
         let counted = effective_attempt::of(&exam.class.world.store, &exam.id, &ada).unwrap().counted;
-        let because = if attempt == 1 { CountsBecause::Kept } else { CountsBecause::Latest };
-        assert_eq!((counted.attempt, counted.because()), (attempt, because), "{keep:?}");
+        let reason = if attempt == 1 { CountsBecause::Kept } else { CountsBecause::Latest };
+        assert_eq!((counted.attempt, counted.because()), (attempt, reason), "{keep:?}");
         assert!(!cell(&exam).needs_grading);
     }
 }
 
 #[test]
-fn which_attempt_was_better_is_not_told_where_the_quiz_hides_its_scores() {
+fn hidden_scores_also_hide_best_attempt() {
     for (answers, better) in [([2, 1], 1), ([1, 2], 2)] {
         let mut exam = Exam::new();
         let never = ResultsWhen::Never.into();
@@ -70,24 +73,32 @@ fn which_attempt_was_better_is_not_told_where_the_quiz_hides_its_scores() {
             exam.take("ada", &[chosen(&[answer])]);
         }
         let (course, assignment, user) = ("cs101".to_owned(), "q1".to_owned(), "ada".to_owned());
-        let one = v1::GetSubmissionRequest { course, assignment, user, attempt: 0 };
+        let get_request = v1::GetSubmissionRequest { course, assignment, user, attempt: 0 };
         let read = |who: &str| {
-            let read = exam.class.world.ask(who, |view| crate::requests::attempts::get_submission(view, &one)).unwrap();
+            let read = exam
+                .class
+                .world
+                .query(who, |view| crate::requests::attempts::get_submission(view, &get_request))
+                .unwrap();
             (read.submission.unwrap().attempt, read.counted.map(|counted| counted.attempt))
         };
         assert_eq!((read("tom"), read("ada")), ((better, Some(better)), (2, None)));
         let (course, assignment) = ("cs101".to_owned(), "q1".to_owned());
-        let all = v1::ListAttemptsRequest { course, assignment, ..v1::ListAttemptsRequest::default() };
-        let listed = exam.class.world.ask("ada", |view| crate::requests::attempts::list_attempts(view, &all)).unwrap();
+        let list_request = v1::ListAttemptsRequest { course, assignment, ..v1::ListAttemptsRequest::default() };
+        let listed = exam
+            .class
+            .world
+            .query("ada", |view| crate::requests::attempts::list_attempts(view, &list_request))
+            .unwrap();
         assert_eq!((listed.attempts.len(), listed.counted), (2, None));
     }
 }
 
 #[test]
-fn a_grade_that_somebody_set_stays_and_the_new_attempt_waits() {
+fn new_attempt_does_not_replace_manual_grade() {
     let mut exam = Exam::new();
     exam.take("ada", &[chosen(&[1])]);
-    let by_hand = v1::SetGradeRequest {
+    let manual_grade = v1::SetGradeRequest {
         course: "cs101".into(),
         assignment: "q1".into(),
         user: "ada".into(),
@@ -96,32 +107,34 @@ fn a_grade_that_somebody_set_stays_and_the_new_attempt_waits() {
         base_revision: 1,
         ..v1::SetGradeRequest::default()
     };
-    exam.class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(by_hand)).unwrap();
+    exam.class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(manual_grade)).unwrap();
     exam.take("ada", &[chosen(&[2])]);
-    let seen = cell(&exam);
-    assert_eq!((seen.score, seen.needs_grading, seen.attempts), (Some(9 * POINT), true, 2));
+    let graded_cell = cell(&exam);
+    assert_eq!((graded_cell.score, graded_cell.needs_grading, graded_cell.attempts), (Some(9 * POINT), true, 2));
 }
 
 #[test]
-fn a_grade_after_one_that_was_taken_away_has_a_revision_that_nobody_saw() {
+fn revision_of_removed_grade_is_not_reused() {
     let mut exam = Exam::new();
-    // As after the score of missing work, which goes when its student has more time.
+    // Simulate a removed grade. For example, the score for missing work is removed when the student gets an extension.
     let key = key2(&exam.id, &exam.class.ada);
     exam.class.put_raw(Table::RemovedGrades, key, 2_u64.to_be_bytes().into());
     exam.take("ada", &[chosen(&[2])]);
     assert_eq!(exam.grade(&exam.class.ada).unwrap().revision, 3);
 }
 
-/// Ada has 4 of 10 points in time, and 8 two hours after the due date, of which so much of all points is deducted.
-fn better_and_late(deduct: u32, late_days: u32) -> Exam {
+/// Sets up a quiz where Ada scores 4 of 10 points on time, then 8 points two hours late.
+///
+/// `deduct` is the daily late deduction, in hundredths of a percent of the possible points.
+fn with_better_late_attempt(deduct: u32, late_days: u32) -> Exam {
     let better = [chosen(&[2]), chosen(&[1, 3]), typed("3.14"), typed("ada lovelace")];
-    then_late((deduct, late_days), &better)
+    with_late_attempt((deduct, late_days), &better)
 }
 
-/// The same with other answers two hours after the due date.
-fn then_late((deduct, late_days): (u32, u32), answers: &[v1::Answer]) -> Exam {
+/// Sets up a quiz where Ada scores 4 of 10 points on time, then submits `answers` two hours late.
+fn with_late_attempt((deduct, late_days): (u32, u32), answers: &[v1::Answer]) -> Exam {
     let mut exam = Exam::new();
-    exam.change(|it| it.lock_at_ms = None);
+    exam.change_assignment(|it| it.lock_at_ms = None);
     let policy = v1::GradingPolicy {
         late: Some(v1::LatePolicy { deduct, interval: v1::LateInterval::Day.into(), floor: 0 }),
         late_days,
@@ -129,41 +142,42 @@ fn then_late((deduct, late_days): (u32, u32), answers: &[v1::Answer]) -> Exam {
     };
     exam.class.set_policy(policy).unwrap();
     exam.take("ada", &[chosen(&[2]), chosen(&[1, 3])]);
-    exam.pass(3 * 3_600_000);
+    exam.advance_time(3 * 3_600_000);
     exam.take("ada", answers);
     exam
 }
 
 #[test]
-fn lateness_costs_what_the_policy_says_and_the_attempt_with_more_left_is_kept() {
-    let exam = better_and_late(5_000, 0);
+fn keeps_best_attempt_after_late_deduction() {
+    let exam = with_better_late_attempt(5_000, 0);
     let grade = exam.grade(&exam.class.ada).unwrap();
     assert_eq!((grade.entered_score, grade.points_deducted, grade.attempt), (4 * POINT, 0, 1));
     assert!(!cell(&exam).late, "the one that counts was in time");
 }
 
 #[test]
-fn late_days_that_a_late_attempt_spends_pay_for_it() {
-    let exam = better_and_late(1_000, 1);
+fn late_days_cancel_late_deduction() {
+    let exam = with_better_late_attempt(1_000, 1);
     let grade = exam.grade(&exam.class.ada).unwrap();
     assert_eq!((grade.entered_score, grade.points_deducted, grade.attempt), (8 * POINT, 0, 2));
 }
 
 #[test]
-fn a_late_day_is_spent_where_the_late_attempt_is_better_with_it_and_kept_where_it_is_not() {
+fn spends_late_day_only_on_better_attempt() {
     let better = [chosen(&[2]), chosen(&[1, 3]), typed("3.14")];
-    for (answers, score, counts, spent) in [(&better[..], 6, 2, 1), (&better[..2], 4, 1, 0)] {
-        let exam = then_late((5_000, 1), answers);
+    for (answers, score, counted_attempt, spent) in [(&better[..], 6, 2, 1), (&better[..2], 4, 1, 0)] {
+        let exam = with_late_attempt((5_000, 1), answers);
         let grade = exam.grade(&exam.class.ada).unwrap();
-        assert_eq!((grade.entered_score, grade.points_deducted, grade.attempt), (score * POINT, 0, counts));
+        assert_eq!((grade.entered_score, grade.points_deducted, grade.attempt), (score * POINT, 0, counted_attempt));
         let row = Row::read(&exam.class.world.store, &exam.class.course_id, &exam.class.ada).unwrap();
         assert_eq!(row.cell(1).late_days, spent);
     }
 }
 
+/// The original deduction applies even if the late policy has changed since the curve.
 #[test]
-fn without_a_curve_a_late_attempt_costs_what_it_did_whatever_the_policy_is_by_now() {
-    let mut exam = better_and_late(1_000, 0);
+fn undoing_curve_restores_original_late_deduction() {
+    let mut exam = with_better_late_attempt(1_000, 0);
     let curve = exam.class.curve("q1", 1);
     let late = Some(v1::LatePolicy { deduct: 5_000, interval: v1::LateInterval::Day.into(), floor: 0 });
     exam.class.set_policy(v1::GradingPolicy { late, ..v1::GradingPolicy::default() }).unwrap();
@@ -173,47 +187,47 @@ fn without_a_curve_a_late_attempt_costs_what_it_did_whatever_the_policy_is_by_no
 }
 
 #[test]
-fn a_user_who_has_extra_time_is_not_late_for_using_it() {
+fn using_extra_time_is_not_late() {
     let mut exam = Exam::new();
-    // It is due, and closes, when the time of a student who begins now is over.
-    exam.pass(LIMIT_MS);
+    // Start so late that the normal time limit ends exactly when the quiz is due and closes.
+    exam.advance_time(LIMIT_MS);
     let extra_seconds = u32::try_from(LIMIT_MS / 2 / 1000).unwrap();
-    exam.overriding("ada", v1::OverrideSettings { extra_seconds, ..Default::default() });
+    exam.set_override("ada", v1::OverrideSettings { extra_seconds, ..Default::default() });
     exam.start("ada").unwrap();
-    exam.pass(LIMIT_MS + LIMIT_MS / 3);
+    exam.advance_time(LIMIT_MS + LIMIT_MS / 3);
     exam.finish("ada", 1).unwrap();
     assert!(!cell(&exam).late);
 }
 
 #[test]
-fn a_user_who_has_extra_time_has_it_after_an_outage_at_the_end_too() {
+fn extra_time_still_applies_after_outage() {
     let mut exam = Exam::new();
     let quiz = exam.quiz("tom").settings.unwrap();
     exam.set(QuizSettings { time_limit_seconds: 0, ..quiz }).unwrap();
     let extra_seconds = u32::try_from(LIMIT_MS / 1000).unwrap();
-    exam.overriding("ada", v1::OverrideSettings { extra_seconds, ..Default::default() });
+    exam.set_override("ada", v1::OverrideSettings { extra_seconds, ..Default::default() });
     exam.start("ada").unwrap();
-    // It is due, and closes, in the middle of ten minutes without a leader.
+    // The quiz is due, and closes, in the middle of a ten-minute outage.
     exam.class.world.now_ms += 2 * LIMIT_MS + 300_000;
     exam.class.end_outage(600_000);
-    exam.pass(LIMIT_MS);
+    exam.advance_time(LIMIT_MS);
     exam.finish("ada", 1).unwrap();
     assert!(!cell(&exam).late);
 }
 
 #[test]
-fn a_better_attempt_that_is_in_time_after_all_is_kept() {
-    let mut exam = better_and_late(5_000, 0);
+fn postponed_due_date_makes_better_attempt_count() {
+    let mut exam = with_better_late_attempt(5_000, 0);
     let due_ms = exam.class.world.now_ms + 60_000;
     exam.class.postpone("q1", due_ms);
     let grade = exam.grade(&exam.class.ada).unwrap();
     assert_eq!((grade.entered_score, grade.points_deducted, grade.attempt), (8 * POINT, 0, 2));
     assert_eq!((cell(&exam).late, cell(&exam).needs_grading), (false, false));
-    let asked = v1::ListAuditRequest { course: "cs101".into(), action: "grade.ease".into(), ..Default::default() };
+    let request = v1::ListAuditRequest { course: "cs101".into(), action: "grade.ease".into(), ..Default::default() };
     let entry = exam
         .class
         .world
-        .ask("ines", |view| crate::requests::audit::list_audit(view, &asked))
+        .query("ines", |view| crate::requests::audit::list_audit(view, &request))
         .unwrap()
         .entries
         .remove(0);
@@ -221,29 +235,29 @@ fn a_better_attempt_that_is_in_time_after_all_is_kept() {
 }
 
 #[test]
-fn a_grade_is_hidden_where_scores_are_not_shown_after_each_attempt() {
-    for (scores, by_hand, posted) in [
+fn posts_grade_only_if_scores_show_immediately() {
+    for (scores, post_manually, posted) in [
         (ResultsWhen::AfterAttempt, false, true),
         (ResultsWhen::AfterAttempt, true, false),
         (ResultsWhen::AfterClose, false, false),
         (ResultsWhen::Never, false, false),
     ] {
         let mut exam = Exam::new();
-        exam.change(|it| it.post_manually = by_hand);
+        exam.change_assignment(|it| it.post_manually = post_manually);
         exam.set(QuizSettings { scores: scores.into(), ..settings(vec![single(1)]) }).unwrap();
         exam.take("ada", &[]);
-        assert_eq!(cell(&exam).posted, posted, "{scores:?} {by_hand}");
+        assert_eq!(cell(&exam).posted, posted, "{scores:?} {post_manually}");
     }
 }
 
 #[test]
-fn a_curve_or_a_grader_posts_no_score_that_the_quiz_hides() {
+fn curve_and_manual_grade_keep_score_hidden() {
     let mut exam = Exam::new();
     exam.set(QuizSettings { scores: ResultsWhen::AfterClose.into(), ..settings(vec![single(1)]) }).unwrap();
     exam.take("ada", &[chosen(&[1])]);
     exam.class.curve("q1", 1);
     assert_eq!((cell(&exam).score, cell(&exam).posted), (Some(POINT), false));
-    let by_hand = v1::SetGradeRequest {
+    let manual_grade = v1::SetGradeRequest {
         course: "cs101".into(),
         assignment: "q1".into(),
         user: "ada".into(),
@@ -252,33 +266,34 @@ fn a_curve_or_a_grader_posts_no_score_that_the_quiz_hides() {
         base_revision: 2,
         ..v1::SetGradeRequest::default()
     };
-    exam.class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(by_hand)).unwrap();
+    exam.class.world.run::<v1::SetGradeResponse>("tom", Body::SetGrade(manual_grade)).unwrap();
     assert_eq!((cell(&exam).score, cell(&exam).posted), (Some(2 * POINT), false));
 }
 
+/// The zero for missing work is posted. The score that replaces it must not be, while the quiz hides its scores.
 #[test]
-fn the_0_of_a_user_who_takes_a_quiz_late_shows_no_score_that_the_quiz_hides() {
+fn score_replacing_posted_zero_stays_hidden() {
     let mut exam = Exam::new();
-    exam.change(|it| it.lock_at_ms = None);
-    let then = ResultsWhen::AfterClose.into();
-    exam.set(QuizSettings { scores: then, answers: then, ..settings(vec![single(1)]) }).unwrap();
+    exam.change_assignment(|it| it.lock_at_ms = None);
+    let after_close = ResultsWhen::AfterClose.into();
+    exam.set(QuizSettings { scores: after_close, answers: after_close, ..settings(vec![single(1)]) }).unwrap();
     let missing_percent = Some(0);
     exam.class.set_policy(v1::GradingPolicy { missing_percent, ..v1::GradingPolicy::default() }).unwrap();
-    exam.pass(3 * LIMIT_MS);
+    exam.advance_time(3 * LIMIT_MS);
     assert_eq!((cell(&exam).score, cell(&exam).posted), (Some(0), true));
     exam.take("ada", &[chosen(&[2])]);
     assert_eq!((cell(&exam).score, cell(&exam).posted), (Some(2 * POINT), false));
 }
 
 #[test]
-fn who_is_at_it_misses_nothing_and_what_nobody_took_is_missing() {
+fn attempt_in_progress_is_not_marked_missing() {
     let mut exam = Exam::new();
     let due = exam.class.world.now_ms + 60_000;
-    exam.change(|it| it.due_at_ms = Some(due));
+    exam.change_assignment(|it| it.due_at_ms = Some(due));
     exam.start("ada").unwrap();
-    exam.pass(10 * 60_000);
+    exam.advance_time(10 * 60_000);
     let request = v1::GetGradebookRequest { course: "cs101".into(), ..v1::GetGradebookRequest::default() };
-    let rows = exam.class.world.ask("tom", |view| gradebook::get_gradebook(view, &request)).unwrap().rows;
+    let rows = exam.class.world.query("tom", |view| gradebook::get_gradebook(view, &request)).unwrap().rows;
     assert_eq!(rows.iter().map(|row| row.cells[0].missing).collect::<Vec<_>>(), [false, true]);
     exam.finish("ada", 1).unwrap();
     assert!(cell(&exam).late, "handed in after the due date");

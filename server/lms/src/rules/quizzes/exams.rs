@@ -1,8 +1,9 @@
-//! Exams: while an attempt at one runs, its student neither asks the tutor nor posts, in no course: a question in another
-//! course would be read by the same classmates.
+//! Stops students from posting or asking the tutor while they take an exam.
 //!
-//! An exam without a time limit and a lock date runs until it is handed in. Once its student cannot do that any more, since the course is
-//! completed or they are not in it, it holds them up no longer.
+//! The restriction covers all courses, because the same classmates could read a question posted in another course.
+//!
+//! An exam with no time limit and no closing date runs until the student submits it. The restriction is lifted if the
+//! student can no longer submit, because the course is completed or they are no longer enrolled.
 
 use lectern_proto::internal::v1::{CourseRecord, QuizAttemptRecord};
 use lectern_proto::v1::{CourseState, EnrollmentState, EnrollmentType};
@@ -15,10 +16,10 @@ use crate::store::refusal::Result;
 use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup, tables};
 
-/// Exams of one student that are looked at.
+/// The maximum number of running exams to check per student.
 const MAX_RUNNING: usize = 100;
 
-/// An attempt begins.
+/// Records a new attempt as a running exam, if the quiz is an exam.
 pub(crate) fn begin(tx: &mut Tx<'_, '_>, attempt: &QuizAttemptRecord) {
     if attempt.exam && is_in_progress(attempt) {
         let key = key2(&attempt.user_id, &attempt.assignment_id);
@@ -26,21 +27,23 @@ pub(crate) fn begin(tx: &mut Tx<'_, '_>, attempt: &QuizAttemptRecord) {
     }
 }
 
-/// An attempt has ended.
+/// Removes a finished attempt from the running exams.
 pub(crate) fn end(tx: &mut Tx<'_, '_>, attempt: &QuizAttemptRecord) {
     if attempt.exam {
         tx.delete(tables::RunningExams, key2(&attempt.user_id, &attempt.assignment_id));
     }
 }
 
-/// Refuses what others could read while an exam of that student runs. What is handed in goes through: it may be due, and the
-/// staff see it.
-pub(crate) fn require_none(store: &dyn Store, user_id: &str) -> Result<()> {
+/// Refuses the request if the student is taking an exam.
+///
+/// Call this before a write that other students could read. Submissions are exempt, because they may be due and the
+/// staff see them.
+pub(crate) fn require_no_running_exam(store: &dyn Store, user_id: &str) -> Result<()> {
     for (key, course_id) in store.prefix(tables::RunningExams, &key1(user_id), None, Order::Ascending, MAX_RUNNING)? {
         let (course_id, assignment_id) =
             (String::from_utf8_lossy(&course_id), String::from_utf8_lossy(&key[ID_BYTES..]));
         let course = lookup::course(store, &course_id)?.unwrap_or_default();
-        if !can_be_handed_in(store, &course, user_id)? {
+        if !can_submit(store, &course, user_id)? {
             continue;
         }
         let exam = lookup::assignment(store, &course_id, &assignment_id)?.map(|exam| exam.slug).unwrap_or_default();
@@ -50,12 +53,12 @@ pub(crate) fn require_none(store: &dyn Store, user_id: &str) -> Result<()> {
     Ok(())
 }
 
-/// Returns whether a student of a course can hand in what they began there.
-fn can_be_handed_in(store: &dyn Store, course: &CourseRecord, user_id: &str) -> StoreResult<bool> {
+/// Returns true if the user is an active student and the course is available, so they can still submit an exam.
+fn can_submit(store: &dyn Store, course: &CourseRecord, user_id: &str) -> StoreResult<bool> {
     let enrollment = enrollment::find(store, &course.course_id, user_id)?;
-    let takes_part =
+    let is_active_student =
         enrollment.is_some_and(|it| it.r#type() == EnrollmentType::Student && it.state() == EnrollmentState::Active);
-    Ok(takes_part && course.state() == CourseState::Available)
+    Ok(is_active_student && course.state() == CourseState::Available)
 }
 
 #[cfg(test)]

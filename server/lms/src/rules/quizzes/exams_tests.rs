@@ -1,7 +1,7 @@
 use lectern_proto::internal::v1::command::Body;
 use lectern_proto::v1::{self, AskedOf, QuizSettings, ThreadVisibility};
 
-use crate::requests::quizzes::fixture::{Done, Exam, LIMIT_MS, settings, single};
+use crate::requests::quizzes::fixture::{Exam, LIMIT_MS, TestResult, settings, single};
 use crate::requests::threads::guard_answer;
 
 fn exam() -> Exam {
@@ -10,11 +10,11 @@ fn exam() -> Exam {
     exam
 }
 
-fn ask(exam: &mut Exam, who: &str, asked_of: AskedOf) -> Done<u64> {
+fn ask(exam: &mut Exam, who: &str, asked_of: AskedOf) -> TestResult<u64> {
     ask_in(exam, "cs101", who, asked_of)
 }
 
-fn ask_in(exam: &mut Exam, course: &str, who: &str, asked_of: AskedOf) -> Done<u64> {
+fn ask_in(exam: &mut Exam, course: &str, who: &str, asked_of: AskedOf) -> TestResult<u64> {
     let request = v1::CreateThreadRequest {
         course: course.into(),
         title: "How?".into(),
@@ -23,37 +23,38 @@ fn ask_in(exam: &mut Exam, course: &str, who: &str, asked_of: AskedOf) -> Done<u
         asked_of: asked_of.into(),
         ..v1::CreateThreadRequest::default()
     };
-    let done: Done<v1::CreateThreadResponse> = exam.class.world.run(who, Body::CreateThread(request));
+    let done: TestResult<v1::CreateThreadResponse> = exam.class.world.run(who, Body::CreateThread(request));
     done.map(|done| done.thread.unwrap().number)
 }
 
-fn reply(exam: &mut Exam, who: &str, number: u64) -> Done<v1::ReplyThreadResponse> {
+fn reply(exam: &mut Exam, who: &str, number: u64) -> TestResult<v1::ReplyThreadResponse> {
     let request = v1::ReplyThreadRequest { course: "cs101".into(), number, body: "So.".into() };
     exam.class.world.run(who, Body::ReplyThread(request))
 }
 
 #[test]
-fn while_an_exam_runs_its_student_neither_posts_nor_asks_the_tutor_and_afterwards_does() {
+fn running_exam_blocks_posts_and_tutor() {
     let mut exam = exam();
-    let before = ask(&mut exam, "ada", AskedOf::Instructor).unwrap();
+    let earlier_thread = ask(&mut exam, "ada", AskedOf::Instructor).unwrap();
     exam.start("ada").unwrap();
     let refused = || "EXAM_RUNNING".to_owned();
     for asked_of in [AskedOf::Instructor, AskedOf::Tutor] {
         assert_eq!(ask(&mut exam, "ada", asked_of), Err(refused()));
     }
-    assert_eq!(reply(&mut exam, "ada", before).map(drop), Err(refused()));
+    assert_eq!(reply(&mut exam, "ada", earlier_thread).map(drop), Err(refused()));
     assert!(ask(&mut exam, "bob", AskedOf::Tutor).is_ok(), "bob takes no exam");
-    assert!(reply(&mut exam, "tom", before).is_ok(), "the staff answer all the same");
+    assert!(reply(&mut exam, "tom", earlier_thread).is_ok(), "the staff answer all the same");
     exam.finish("ada", 1).unwrap();
     assert!(ask(&mut exam, "ada", AskedOf::Tutor).is_ok());
-    assert!(reply(&mut exam, "ada", before).is_ok());
+    assert!(reply(&mut exam, "ada", earlier_thread).is_ok());
 }
 
+/// Other students can read a team's draft and its name, so either could leak a question.
 #[test]
-fn while_an_exam_runs_its_student_writes_nothing_that_their_team_or_the_course_reads() {
+fn exam_blocks_team_drafts_and_joining_teams() {
     let mut exam = exam();
     exam.class.team_up();
-    exam.class.hand_in_together("lab");
+    exam.class.submit_as_team("lab");
     exam.class.assignment("essay", 10, |_| {});
     let sign_up = v1::UpdateTeamSetRequest {
         course: "cs101".into(),
@@ -62,7 +63,7 @@ fn while_an_exam_runs_its_student_writes_nothing_that_their_team_or_the_course_r
         ..Default::default()
     };
     exam.class.world.run::<v1::UpdateTeamSetResponse>("ines", Body::UpdateTeamSet(sign_up)).unwrap();
-    let draft = |exam: &mut Exam, who: &str, assignment: &str| -> Done<()> {
+    let draft = |exam: &mut Exam, who: &str, assignment: &str| -> TestResult<()> {
         let (course, assignment, text) = ("cs101".into(), assignment.into(), "What is the first answer?".into());
         let request = v1::SaveDraftRequest { course, assignment, text, ..Default::default() };
         exam.class.world.run::<v1::SaveDraftResponse>(who, Body::SaveDraft(request)).map(drop)
@@ -72,23 +73,23 @@ fn while_an_exam_runs_its_student_writes_nothing_that_their_team_or_the_course_r
     assert_eq!(draft(&mut exam, "ada", "essay"), Ok(()), "that is hers alone");
     assert_eq!(draft(&mut exam, "bob", "lab"), Ok(()));
     let (course, team_set, team) = ("cs101".into(), "labs".into(), "What is the first answer?".into());
-    let named: Done<v1::JoinTeamResponse> =
+    let joined: TestResult<v1::JoinTeamResponse> =
         exam.class.world.run("ada", Body::JoinTeam(v1::JoinTeamRequest { course, team_set, team }));
-    assert_eq!(named, Err("EXAM_RUNNING".into()));
+    assert_eq!(joined, Err("EXAM_RUNNING".into()));
     exam.finish("ada", 1).unwrap();
     assert_eq!(draft(&mut exam, "ada", "lab"), Ok(()));
 }
 
 #[test]
-fn an_exam_whose_time_is_over_holds_nobody_up() {
+fn expired_exam_does_not_block_tutor() {
     let mut exam = exam();
     exam.start("ada").unwrap();
-    exam.pass(LIMIT_MS + 1);
+    exam.advance_time(LIMIT_MS + 1);
     assert!(ask(&mut exam, "ada", AskedOf::Tutor).is_ok());
 }
 
 #[test]
-fn the_tutor_answers_nothing_that_was_asked_before_the_exam() {
+fn exam_blocks_tutor_answers_to_earlier_questions() {
     let mut exam = exam();
     let number = ask(&mut exam, "ada", AskedOf::Tutor).unwrap();
     exam.start("ada").unwrap();
@@ -100,39 +101,39 @@ fn the_tutor_answers_nothing_that_was_asked_before_the_exam() {
         body: "So.".into(),
         answer: Some(v1::TutorAnswer { end: v1::TutorEnd::Quoted.into(), ..Default::default() }),
     };
-    let answered = |exam: &mut Exam| -> Done<v1::AnswerAsTutorResponse> {
+    let answered = |exam: &mut Exam| -> TestResult<v1::AnswerAsTutorResponse> {
         exam.class.world.run("tutor", Body::AnswerAsTutor(answer.clone()))
     };
     assert_eq!(answered(&mut exam), Err("EXAM_RUNNING".into()));
-    // Nor does it begin to, or go on.
+    // The tutor can't start or continue streaming an answer either.
     let guard = |exam: &Exam, key: Vec<u8>| {
         let guard = v1::GuardAnswerRequest { course: "cs101".into(), number, key };
-        exam.class.world.ask("tutor", |view| guard_answer(view, &guard)).map(drop)
+        exam.class.world.query("tutor", |view| guard_answer(view, &guard)).map(drop)
     };
-    let begins_and_goes_on = |exam: &Exam| [guard(exam, vec![1; 32]), guard(exam, Vec::new())];
-    assert_eq!(begins_and_goes_on(&exam), [Err("EXAM_RUNNING".into()), Err("EXAM_RUNNING".into())]);
+    let start_and_continue = |exam: &Exam| [guard(exam, vec![1; 32]), guard(exam, Vec::new())];
+    assert_eq!(start_and_continue(&exam), [Err("EXAM_RUNNING".into()), Err("EXAM_RUNNING".into())]);
     exam.finish("ada", 1).unwrap();
-    assert_eq!(begins_and_goes_on(&exam), [Ok(()), Ok(())]);
+    assert_eq!(start_and_continue(&exam), [Ok(()), Ok(())]);
     assert!(answered(&mut exam).is_ok());
 }
 
 #[test]
-fn a_quiz_that_is_no_exam_forbids_nothing() {
+fn ordinary_quiz_does_not_block_tutor() {
     let mut exam = Exam::new();
     exam.start("ada").unwrap();
     assert!(ask(&mut exam, "ada", AskedOf::Tutor).is_ok());
 }
 
 #[test]
-fn an_exam_that_nobody_can_hand_in_any_more_holds_its_student_up_in_no_course() {
+fn completing_course_lifts_exam_restriction() {
     let mut exam = Exam::new();
-    exam.change(|it| it.lock_at_ms = None);
+    exam.change_assignment(|it| it.lock_at_ms = None);
     exam.set(QuizSettings { exam: true, time_limit_seconds: 0, ..settings(vec![single(1)]) }).unwrap();
     assert_eq!(exam.start("ada").unwrap().ends_at_ms, None);
     let (ada, next_term) = (exam.class.ada.clone(), exam.class.world.course("cs102"));
     exam.class.world.enroll(&next_term, &ada, v1::EnrollmentType::Student);
     assert_eq!(ask_in(&mut exam, "cs102", "ada", AskedOf::Instructor), Err("EXAM_RUNNING".into()));
-    exam.class.course_state(v1::CourseState::Completed);
+    exam.class.set_course_state(v1::CourseState::Completed);
     assert_eq!(exam.finish("ada", 1).unwrap_err(), "WRONG_STATE");
     assert!(ask_in(&mut exam, "cs102", "ada", AskedOf::Instructor).is_ok());
 }

@@ -1,4 +1,6 @@
-//! Learning from first answers: the rows of a student, their topics and the items, read once, moved, and written once.
+//! Updates the mastery model from a student's first answers to questions.
+//!
+//! The student's records and the topics' records are read once, updated in memory and written once.
 
 use std::collections::BTreeMap;
 
@@ -6,23 +8,23 @@ use lectern_proto::internal::v1::{LearnerRecord, SkillRecord, TopicRecord};
 use lectern_proto::v1::{ItemContent, ItemKind};
 
 use crate::access::context::Tx;
-use crate::records::mastery::{self, Answer, Fixed, Learner, Learns, Mastery, Practised, Style};
+use crate::records::mastery::{self, Answer, Fixed, Learner, Mastery, Practised, Style, UpdateScope};
 use crate::records::quizzes::beliefs;
 use crate::store::keys::{key1, key2, key3};
 use crate::store::{Store, StoreExt, StoreResult, tables};
 
-/// The first answer of a student to an item.
-pub(crate) struct First {
+/// A student's first answer to a question.
+pub(crate) struct FirstAnswer {
     pub item_id: String,
     pub topics: Vec<String>,
-    /// As the item's author tagged it.
+    /// The difficulty that the question's author assigned.
     pub difficulty: u32,
-    /// Among how many options it was chosen; none where nothing could be guessed.
+    /// The number of options to choose from, or `None` if the answer can't be guessed.
     pub options: Option<u32>,
     pub right: bool,
 }
 
-impl First {
+impl FirstAnswer {
     pub(crate) fn new(item_id: &str, content: &ItemContent, right: bool) -> Self {
         let options = u32::try_from(content.options.len()).ok();
         Self {
@@ -35,102 +37,105 @@ impl First {
     }
 }
 
-/// A student in a topic, and the topic.
+/// A student's skill in a topic, together with the course-wide record of that topic.
 #[derive(Default)]
-struct Beliefs {
+struct TopicState {
     skill: SkillRecord,
     topic: TopicRecord,
 }
 
-/// Learns from these answers of one student in one course, in their order.
-pub(crate) fn learn(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str, answers: &[First]) -> StoreResult<()> {
+/// Updates the mastery model with one student's answers in a course, in the given order.
+pub(crate) fn learn(tx: &mut Tx<'_, '_>, course_id: &str, user_id: &str, answers: &[FirstAnswer]) -> StoreResult<()> {
     if answers.is_empty() {
         return Ok(());
     }
     let learner_key = key2(course_id, user_id);
-    let kept: LearnerRecord = tx.store.record(tables::Learners, &learner_key)?.unwrap_or_default();
-    let mut learner = beliefs::learner(&kept);
-    let mut places: BTreeMap<String, Beliefs> = BTreeMap::new();
+    let stored: LearnerRecord = tx.store.record(tables::Learners, &learner_key)?.unwrap_or_default();
+    let mut learner = beliefs::learner(&stored);
+    let mut topic_states: BTreeMap<String, TopicState> = BTreeMap::new();
     for answer in answers {
         for topic in &answer.topics {
-            if !places.contains_key(topic) {
-                places.insert(topic.clone(), read(&*tx.store, course_id, user_id, topic)?);
+            if !topic_states.contains_key(topic) {
+                topic_states.insert(topic.clone(), read_topic_state(&*tx.store, course_id, user_id, topic)?);
             }
         }
         let item_key = key1(&answer.item_id);
         let belief = tx.store.record(tables::ItemBeliefs, &item_key)?;
         let mut item = beliefs::item(belief.as_ref(), answer.difficulty);
-        observe(&mut learner, &mut places, &mut item, answer, tx.now_ms());
-        tx.put(tables::ItemBeliefs, item_key, &beliefs::keep_item(&item));
+        observe(&mut learner, &mut topic_states, &mut item, answer, tx.now_ms());
+        tx.put(tables::ItemBeliefs, item_key, &beliefs::item_to_record(&item));
     }
-    tx.put(tables::Learners, learner_key, &beliefs::keep_learner(&learner));
-    for (name, place) in places {
-        tx.put(tables::Skills, key3(course_id, user_id, &name), &place.skill);
-        tx.put(tables::Topics, key2(course_id, &name), &place.topic);
+    tx.put(tables::Learners, learner_key, &beliefs::learner_to_record(&learner));
+    for (name, state) in topic_states {
+        tx.put(tables::Skills, key3(course_id, user_id, &name), &state.skill);
+        tx.put(tables::Topics, key2(course_id, &name), &state.topic);
     }
     Ok(())
 }
 
-fn read(store: &dyn Store, course_id: &str, user_id: &str, topic: &str) -> StoreResult<Beliefs> {
+fn read_topic_state(store: &dyn Store, course_id: &str, user_id: &str, topic: &str) -> StoreResult<TopicState> {
     let skill = store.record(tables::Skills, &key3(course_id, user_id, topic))?;
-    let of_course = store.record(tables::Topics, &key2(course_id, topic))?;
-    Ok(Beliefs {
+    let course_topic = store.record(tables::Topics, &key2(course_id, topic))?;
+    Ok(TopicState {
         skill: skill.unwrap_or_else(|| SkillRecord { topic: topic.into(), ..SkillRecord::default() }),
-        topic: of_course.unwrap_or_else(|| TopicRecord { topic: topic.into(), ..TopicRecord::default() }),
+        topic: course_topic.unwrap_or_else(|| TopicRecord { topic: topic.into(), ..TopicRecord::default() }),
     })
 }
 
 fn observe(
     learner: &mut Learner,
-    places: &mut BTreeMap<String, Beliefs>,
+    topic_states: &mut BTreeMap<String, TopicState>,
     item: &mut mastery::Item,
-    answer: &First,
+    answer: &FirstAnswer,
     now_ms: i64,
 ) {
-    let of_item = |places: &BTreeMap<String, Beliefs>| -> Vec<(mastery::Skill, mastery::Topic)> {
-        let known = answer.topics.iter().filter_map(|name| places.get(name));
-        known.map(|place| (beliefs::skill(&place.skill), beliefs::topic(&place.topic))).collect()
+    let item_topics = |topic_states: &BTreeMap<String, TopicState>| -> Vec<(mastery::Skill, mastery::Topic)> {
+        let states = answer.topics.iter().filter_map(|name| topic_states.get(name));
+        states.map(|state| (beliefs::skill(&state.skill), beliefs::topic(&state.topic))).collect()
     };
-    let mut known = of_item(places);
-    let mut practised: Vec<Practised<'_>> = known.iter_mut().map(|(skill, topic)| Practised { skill, topic }).collect();
-    let said = Answer { right: answer.right, options: answer.options };
-    mastery::observe(learner, &mut practised, item, said, Learns::All);
-    for (name, (skill, topic)) in answer.topics.iter().zip(&known) {
-        let Some(place) = places.get_mut(name) else { continue };
-        beliefs::keep_skill(skill, &mut place.skill);
-        beliefs::keep_topic(topic, &mut place.topic);
-        place.skill.answered_at_ms = now_ms;
-        place.topic.answers = place.topic.answers.saturating_add(1);
-        place.topic.right = place.topic.right.saturating_add(u32::from(answer.right));
-        let now = match mastery::mastery(learner, skill, topic) {
+    let mut estimates = item_topics(topic_states);
+    let mut practised: Vec<Practised<'_>> =
+        estimates.iter_mut().map(|(skill, topic)| Practised { skill, topic }).collect();
+    let observed = Answer { right: answer.right, options: answer.options };
+    mastery::observe(learner, &mut practised, item, observed, UpdateScope::All);
+    for (name, (skill, topic)) in answer.topics.iter().zip(&estimates) {
+        let Some(state) = topic_states.get_mut(name) else { continue };
+        beliefs::update_skill_record(skill, &mut state.skill);
+        beliefs::update_topic_record(topic, &mut state.topic);
+        state.skill.answered_at_ms = now_ms;
+        state.topic.answers = state.topic.answers.saturating_add(1);
+        state.topic.right = state.topic.right.saturating_add(u32::from(answer.right));
+        let new_mastery = match mastery::mastery(learner, skill, topic) {
             Mastery::Known { p, .. } => Some(p.millionths()),
             Mastery::NotEnoughData { .. } => None,
         };
-        count(&mut place.topic, place.skill.mastery, -1);
-        count(&mut place.topic, now, 1);
-        place.skill.mastery = now;
+        adjust_topic_stats(&mut state.topic, state.skill.mastery, -1);
+        adjust_topic_stats(&mut state.topic, new_mastery, 1);
+        state.skill.mastery = new_mastery;
     }
 }
 
-/// Counts a student of that mastery among those who stand in a topic, or takes them out.
-pub(crate) fn count(topic: &mut TopicRecord, mastery: Option<i64>, by: i32) {
+/// Adds a student with the given mastery to the topic's statistics, or removes them if `delta` is -1.
+pub(crate) fn adjust_topic_stats(topic: &mut TopicRecord, mastery: Option<i64>, delta: i32) {
     let Some(mastery) = mastery else { return };
-    topic.students = topic.students.saturating_add_signed(by);
-    topic.mastery_sum += i64::from(by) * mastery;
+    topic.students = topic.students.saturating_add_signed(delta);
+    topic.mastery_sum += i64::from(delta) * mastery;
     match style(Some(mastery)) {
-        Style::WorkedExample => topic.struggling = topic.struggling.saturating_add_signed(by),
-        Style::Questions => topic.secure = topic.secure.saturating_add_signed(by),
+        Style::WorkedExample => topic.struggling = topic.struggling.saturating_add_signed(delta),
+        Style::Questions => topic.secure = topic.secure.saturating_add_signed(delta),
         Style::Hints => {}
     }
 }
 
-/// Returns how to explain to a student of that mastery, in millionths; none where too little is known.
+/// Returns the explanation style that suits a student's mastery.
+///
+/// `mastery` is in millionths, or `None` if the student has given too few answers.
 pub(crate) fn style(mastery: Option<i64>) -> Style {
-    let known = |p| Mastery::Known { p: Fixed::from_millionths(p), answers: mastery::ENOUGH_ANSWERS };
+    let known = |p| Mastery::Known { p: Fixed::from_millionths(p), answers: mastery::MIN_ANSWERS };
     mastery::style(mastery.map_or(Mastery::NotEnoughData { answers: 0 }, known))
 }
 
-/// Returns a mastery in whole per cent.
+/// Converts a mastery from millionths to a whole percentage.
 pub(crate) fn percent(millionths: i64) -> u32 {
     u32::try_from(Fixed::from_millionths(millionths).percent()).unwrap_or(0)
 }

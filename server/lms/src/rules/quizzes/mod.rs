@@ -1,4 +1,4 @@
-//! The course of quiz attempts: their end, their scores, and their effect on mastery.
+//! The lifecycle of quiz attempts: how they end, how they are scored, and how they affect mastery.
 
 pub(crate) mod attempt_record;
 pub(crate) mod closing;

@@ -1,36 +1,38 @@
-//! The evidence of a quiz attempt for a student's mastery, and when it counts.
+//! Feeds the answers of quiz attempts into a student's mastery.
 //!
-//! Mastery is shown to students. If it changed while the quiz hides its scores, it would reveal them. So such answers
-//! are kept, and count together with the student's first answer after the scores are shown.
+//! Students can see their mastery, so updating it while a quiz hides its scores would reveal those scores. In that case
+//! the answers are saved as a pending *lesson*. The lesson is applied the next time the student practises or finishes a
+//! quiz after the scores are shown.
 
 use lectern_proto::internal::v1::{AssignmentRecord, CourseRecord, LessonRecord, QuizAttemptRecord};
 use lectern_proto::v1::ItemKind;
 
 use crate::access::context::Tx;
 use crate::records::quizzes::{bank, results, score};
-use crate::rules::quizzes::learning::{self, First};
+use crate::rules::quizzes::learning::{self, FirstAnswer};
 use crate::store::keys::{key1, key2, key3};
 use crate::store::refusal::Result;
 use crate::store::tables::{self, Table};
 use crate::store::{Order, Store, StoreExt, StoreResult, lookup};
 
-/// Lessons that one command learns from.
-const AT_ONCE: usize = 5;
-/// Lessons that it looks at for them: those of quizzes that never tell their scores are in front of others.
-const LOOKED_AT: usize = 20;
+/// The maximum number of pending lessons that one command applies.
+const MAX_LESSONS_APPLIED: usize = 5;
+/// The maximum number of pending lessons that one command reads. This exceeds the number applied, because lessons from
+/// quizzes that never show their scores stay at the front of the list.
+const MAX_LESSONS_SCANNED: usize = 20;
 
-/// Takes in an attempt that was handed in and marked.
-pub(crate) fn attend(
+/// Updates the student's mastery from a submitted and scored attempt, or saves a pending lesson if scores are hidden.
+pub(crate) fn record_attempt(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     attempt: &QuizAttemptRecord,
 ) -> Result<()> {
-    catch_up(tx, &attempt.user_id)?;
+    apply_pending_lessons(tx, &attempt.user_id)?;
     let mut questions = Vec::new();
     for (question, number) in attempt.questions.iter().zip(1..) {
-        // Also one that was left out is known from now on: the quiz may show what is right.
-        let is_first = see(tx, &attempt.user_id, &question.item_id)?.is_none();
+        // Unanswered questions count as seen too, because the quiz may show the correct answer.
+        let is_first = mark_seen(tx, &attempt.user_id, &question.item_id)?.is_none();
         if is_first && !question.dropped && score::is_answered(question.answer.as_ref()) {
             questions.push(number);
         }
@@ -45,32 +47,32 @@ pub(crate) fn attend(
         return Ok(());
     }
     if results::are_scores_shown(&tx.view(), course, assignment, &attempt.user_id)? {
-        return take(tx, attempt, &lesson).map_err(Into::into);
+        return apply_lesson(tx, attempt, &lesson).map_err(Into::into);
     }
     tx.put(tables::Lessons, key3(&attempt.user_id, &attempt.assignment_id, attempt.attempt), &lesson);
     Ok(())
 }
 
-/// Notes that a student has seen what is right in an item; when they had before.
-pub(crate) fn see(tx: &mut Tx<'_, '_>, user_id: &str, item_id: &str) -> StoreResult<Option<i64>> {
+/// Records that the student has seen a question's correct answer. Returns the previous time they saw it, if any.
+pub(crate) fn mark_seen(tx: &mut Tx<'_, '_>, user_id: &str, item_id: &str) -> StoreResult<Option<i64>> {
     let key = key2(user_id, item_id);
-    let before = seen(tx, user_id, item_id)?;
+    let before = last_seen_ms(tx, user_id, item_id)?;
     tx.put_raw(tables::ItemsSeen, key, tx.now_ms().to_be_bytes().to_vec());
     Ok(before)
 }
 
-/// Returns when a student answered an item last, or was shown what is right.
-pub(crate) fn seen(tx: &Tx<'_, '_>, user_id: &str, item_id: &str) -> StoreResult<Option<i64>> {
+/// Returns when the student last answered the question or was shown its correct answer.
+pub(crate) fn last_seen_ms(tx: &Tx<'_, '_>, user_id: &str, item_id: &str) -> StoreResult<Option<i64>> {
     let at = tx.store.get(Table::ItemsSeen, &key2(user_id, item_id))?;
     Ok(at.and_then(|bytes| bytes.try_into().ok()).map(i64::from_be_bytes))
 }
 
-/// Learns from lessons of a student whose scores are shown by now.
-pub(crate) fn catch_up(tx: &mut Tx<'_, '_>, user_id: &str) -> Result<()> {
-    let waiting = tx.store.records(tables::Lessons, &key1(user_id), None, Order::Ascending, LOOKED_AT)?;
-    let mut learnt = 0;
+/// Applies the student's pending lessons whose scores are now visible.
+pub(crate) fn apply_pending_lessons(tx: &mut Tx<'_, '_>, user_id: &str) -> Result<()> {
+    let waiting = tx.store.records(tables::Lessons, &key1(user_id), None, Order::Ascending, MAX_LESSONS_SCANNED)?;
+    let mut applied = 0;
     for (key, lesson) in waiting {
-        if learnt == AT_ONCE {
+        if applied == MAX_LESSONS_APPLIED {
             break;
         }
         let attempt_key = key3(&lesson.assignment_id, user_id, lesson.attempt);
@@ -78,31 +80,31 @@ pub(crate) fn catch_up(tx: &mut Tx<'_, '_>, user_id: &str) -> Result<()> {
         let course = lookup::course(&*tx.store, &lesson.course_id)?;
         let assignment = lookup::assignment(&*tx.store, &lesson.course_id, &lesson.assignment_id)?;
         let (Some(attempt), Some(course), Some(assignment)) = (attempt, course, assignment) else {
-            // Its quiz is gone.
+            // The quiz has been deleted.
             tx.delete(tables::Lessons, key);
             continue;
         };
         if results::are_scores_shown(&tx.view(), &course, &assignment, user_id)? {
-            take(tx, &attempt, &lesson)?;
+            apply_lesson(tx, &attempt, &lesson)?;
             tx.delete(tables::Lessons, key);
-            learnt += 1;
+            applied += 1;
         }
     }
     Ok(())
 }
 
-fn take(tx: &mut Tx<'_, '_>, attempt: &QuizAttemptRecord, lesson: &LessonRecord) -> StoreResult<()> {
+fn apply_lesson(tx: &mut Tx<'_, '_>, attempt: &QuizAttemptRecord, lesson: &LessonRecord) -> StoreResult<()> {
     let mut answers = Vec::new();
     for number in &lesson.questions {
-        let question = (*number as usize).checked_sub(1).and_then(|place| attempt.questions.get(place));
-        // Dropped since: it says nothing of anybody.
+        let question = (*number as usize).checked_sub(1).and_then(|index| attempt.questions.get(index));
+        // Skip questions that were dropped after the attempt. They are no evidence of mastery.
         let Some(question) = question.filter(|question| !question.dropped) else { continue };
         let content = bank::version(&*tx.store, &question.item_id, question.version)?;
         if content.kind() == ItemKind::Essay {
-            // It is no matter of right or wrong, which is all that mastery learns from.
+            // Mastery learns only from right or wrong answers, and an essay is neither.
             continue;
         }
-        answers.push(First::new(&question.item_id, &content, question.right));
+        answers.push(FirstAnswer::new(&question.item_id, &content, question.right));
     }
     learning::learn(tx, &attempt.course_id, &attempt.user_id, &answers)
 }

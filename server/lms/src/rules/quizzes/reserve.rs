@@ -1,4 +1,4 @@
-//! Keeping what an attempt asks out of practice.
+//! Keeps the questions of running quiz attempts out of practice.
 
 use std::collections::BTreeSet;
 
@@ -10,10 +10,16 @@ use crate::store::keys::key2;
 use crate::store::refusal::Result;
 use crate::store::tables;
 
-/// Notes what an attempt asks that begins now: it goes on asking that, whatever becomes of the quiz and of the bank.
-pub(crate) fn ask(tx: &mut Tx<'_, '_>, mut quiz: QuizRecord, questions: &[AttemptQuestionRecord]) -> Result<()> {
+/// Reserves the questions of an attempt that is starting.
+///
+/// The attempt keeps these questions even if the quiz or the question bank changes later.
+pub(crate) fn reserve_questions(
+    tx: &mut Tx<'_, '_>,
+    mut quiz: QuizRecord,
+    questions: &[AttemptQuestionRecord],
+) -> Result<()> {
     let mut asked: BTreeSet<u32> = questions.iter().map(|question| question.item).collect();
-    if !attempt::is_nobody_at_it(&*tx.store, &quiz.assignment_id)? {
+    if !attempt::has_no_open_attempts(&*tx.store, &quiz.assignment_id)? {
         asked.extend(&quiz.asked);
     }
     if !asked.iter().eq(&quiz.asked) {

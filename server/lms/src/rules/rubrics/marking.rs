@@ -1,4 +1,4 @@
-//! The effect of a total score on the marks of a rubric.
+//! Updates the rubric marking when a grader sets a total score directly.
 
 use lectern_proto::internal::v1::AssignmentRecord;
 use lectern_proto::v1;
@@ -8,9 +8,11 @@ use crate::records::{marking, rubric};
 use crate::rules::rubrics::score;
 use crate::store::refusal::Result;
 
-/// A score is given as a whole: beside complete marks it is an adjustment of them. Whether the grade goes on following the
-/// marks.
-pub(crate) fn whole_score_given(
+/// Updates the marking after a grader sets a total score directly.
+///
+/// If every criterion is scored, the difference from the rubric total is stored as an adjustment. Returns true in that
+/// case, meaning that the grade continues to follow the rubric.
+pub(crate) fn apply_total_score(
     tx: &mut Tx<'_, '_>,
     assignment: &AssignmentRecord,
     user_id: &str,
@@ -22,7 +24,7 @@ pub(crate) fn whole_score_given(
     }
     let rubric = rubric::record(&*tx.store, assignment)?;
     let stored = marking::read(&*tx.store, assignment, user_id, attempt)?;
-    let mut marking = stored.clone().unwrap_or_else(|| marking::begun(assignment, user_id, attempt, None));
+    let mut marking = stored.clone().unwrap_or_else(|| marking::new_marking(assignment, user_id, attempt, None));
     let (sum, complete) = score::total(&rubric, &marking);
     marking.overall_revision += 1;
     marking.waive_late = request.waive_late;

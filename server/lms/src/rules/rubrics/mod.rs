@@ -1,4 +1,6 @@
-//! Marks that become a grade.
+//! Turns rubric scores into grades.
+//!
+//! In this code, a *mark* is the score for one criterion. A *marking* holds all marks for one attempt.
 
 pub(crate) mod marking;
 pub(crate) mod rescoring;

@@ -1,5 +1,7 @@
-//! Rescoring after a change of the rubric: every marking is calculated again, in limited batches, the first at once and
-//! the others through the schedule. Each changed grade has its entry in the audit log.
+//! Recalculates grades after a rubric changes.
+//!
+//! Markings are rescored in batches. The first batch runs immediately, and the rest run from the schedule. Every
+//! changed grade gets an entry in the audit log.
 
 use lectern_proto::internal::v1::{
     AssignmentRecord, CourseRecord, GradeRecord, MarkingRecord, RubricRecord, ScheduleRecord, ScheduledRescore, Words,
@@ -15,64 +17,64 @@ use crate::store::refusal::Result;
 use crate::store::words::trail;
 use crate::store::{Order, StoreExt, lookup, tables};
 
-/// Markings looked at by one entry.
+/// The maximum number of markings per batch.
 const BATCH: usize = 200;
 
-/// The result of a batch.
+/// The result of rescoring one batch.
 pub(crate) struct Rescored {
-    /// Grades that changed.
+    /// The number of grades that changed.
     pub(crate) changed: u32,
-    /// There are others to look at.
+    /// Whether another batch has been scheduled.
     pub(crate) more: bool,
-    looked_at: usize,
+    scanned: usize,
 }
 
-/// Recalculates the next batch, and returns the number of grades that it looked at.
-pub(crate) fn run(tx: &mut Tx<'_, '_>, walk: &ScheduledRescore) -> Result<usize> {
-    let course = tx.store.record(tables::Courses, &key1(&walk.course_id))?;
-    let assignment = tx.store.record(tables::Assignments, &key2(&walk.course_id, &walk.assignment_id))?;
+/// Runs a scheduled batch and returns the number of markings read. Does nothing if the rubric has changed again.
+pub(crate) fn run(tx: &mut Tx<'_, '_>, job: &ScheduledRescore) -> Result<usize> {
+    let course = tx.store.record(tables::Courses, &key1(&job.course_id))?;
+    let assignment = tx.store.record(tables::Assignments, &key2(&job.course_id, &job.assignment_id))?;
     let (Some(course), Some(assignment)) = (course, assignment) else { return Ok(0) };
     let rubric = rubric::record(&*tx.store, &assignment)?;
-    if rubric.revision != walk.revision {
+    if rubric.revision != job.revision {
         return Ok(0);
     }
-    Ok(batch(tx, &course, &assignment, &rubric, walk)?.looked_at)
+    Ok(rescore_batch(tx, &course, &assignment, &rubric, job)?.scanned)
 }
 
-/// Recalculates the batch that begins after the walk's key, and puts the next one into the schedule.
-pub(crate) fn batch(
+/// Rescores the batch of markings after `job.after_key`, and schedules the next batch if there may be more.
+pub(crate) fn rescore_batch(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
     assignment: &AssignmentRecord,
     rubric: &RubricRecord,
-    walk: &ScheduledRescore,
+    job: &ScheduledRescore,
 ) -> Result<Rescored> {
-    let after = (!walk.after_key.is_empty()).then_some(&*walk.after_key);
+    let after = (!job.after_key.is_empty()).then_some(&*job.after_key);
     let prefix = key1(&assignment.assignment_id);
     let rows = tx.store.records(tables::Markings, &prefix, after, Order::Ascending, BATCH)?;
-    let who = lookup::person(&*tx.store, &walk.actor_user_id)?.username;
-    let reason = match &*walk.reason {
-        "" => trail::rubric_changed_by(&who),
-        reason => trail::rubric_changed_because(&who, &reason),
+    let username = lookup::person(&*tx.store, &job.actor_user_id)?.username;
+    let reason = match &*job.reason {
+        "" => trail::rubric_changed_by(&username),
+        reason => trail::rubric_changed_because(&username, &reason),
     };
     let mut changed = 0;
     let mut markings: Vec<&MarkingRecord> = rows.iter().map(|(_, marking)| marking).collect();
-    if anonymous::is_on(assignment) {
+    if anonymous::is_active(assignment) {
         anonymous::shuffle(&*tx.store, assignment, &mut markings, |marking| &marking.user_id)?;
     }
     for marking in markings {
-        changed += u32::from(rescore(tx, course, assignment, rubric, marking, (&walk.actor_user_id, &reason))?);
+        changed += u32::from(rescore(tx, course, assignment, rubric, marking, (&job.actor_user_id, &reason))?);
     }
     let more = rows.len() == BATCH;
     if let Some((last, _)) = rows.last().filter(|_| more) {
-        let next = ScheduledRescore { after_key: last.clone(), ..walk.clone() };
+        let next = ScheduledRescore { after_key: last.clone(), ..job.clone() };
         let id = [b"rescore ", &**last].concat();
         schedule::at(tx, tx.now_ms(), &id, ScheduleRecord { what: Some(What::Rescore(next)) });
     }
-    Ok(Rescored { changed, more, looked_at: rows.len() })
+    Ok(Rescored { changed, more, scanned: rows.len() })
 }
 
-/// Returns whether there is another grade now.
+/// Rescores one marking against the current rubric. Returns true if the grade changed.
 fn rescore(
     tx: &mut Tx<'_, '_>,
     course: &CourseRecord,
@@ -83,9 +85,9 @@ fn rescore(
 ) -> Result<bool> {
     let grade = grade::grade(&*tx.store, &assignment.assignment_id, &before.user_id)?;
     if rubric.criteria.is_empty() {
-        // The rubric is gone: the grade stays, and waits for none of its criteria.
+        // The rubric was removed. Keep the grade, and take graded work out of the grading queue.
         let is_graded = grade.is_some_and(|grade| grade.attempt == before.attempt);
-        return score::queue(tx, assignment, before, is_graded).map(|()| false);
+        return score::update_grading_queue(tx, assignment, before, is_graded).map(|()| false);
     }
     let mut marking = before.clone();
     for mark in &mut marking.marks {
@@ -94,29 +96,30 @@ fn rescore(
         }
     }
     let (points, complete) = score::total(rubric, &marking);
-    let follows = score::is_of(grade.as_ref(), &marking);
-    let begins = complete && become_the_grade(tx, &marking, grade.as_ref())?;
-    if !follows && !begins {
+    let is_rubric_grade = score::is_from_marking(grade.as_ref(), &marking);
+    let becomes_grade = complete && should_become_grade(tx, &marking, grade.as_ref())?;
+    if !is_rubric_grade && !becomes_grade {
         if marking != *before {
             score::put(tx, Some(before), &marking)?;
         }
         return Ok(false);
     }
-    let score = (points + marking.adjustment).clamp(0, grade::most_points(assignment));
+    let score = (points + marking.adjustment).clamp(0, grade::max_score(assignment));
     let deducted =
-        grade::deducted(&*tx.store, assignment, &marking.user_id, marking.attempt, marking.waive_late, score)?;
-    let of_marks = grade.as_ref().filter(|_| follows);
-    // Of a score that stays lateness takes no more than it did: not because of another wording.
-    let same = |grade: &GradeRecord| grade.entered_score == score && grade.points_deducted <= deducted;
-    let changes = !of_marks.is_some_and(same);
-    if changes {
+        grade::late_deduction(&*tx.store, assignment, &marking.user_id, marking.attempt, marking.waive_late, score)?;
+    let rubric_grade = grade.as_ref().filter(|_| is_rubric_grade);
+    // If the score is unchanged, never raise the late deduction. Rewording a rubric must not cost the student points.
+    let is_unchanged = |grade: &GradeRecord| grade.entered_score == score && grade.points_deducted <= deducted;
+    let grade_changes = !rubric_grade.is_some_and(is_unchanged);
+    if grade_changes {
         let student = lookup::person(&*tx.store, &marking.user_id)?;
-        // The checker's marks are nobody's.
-        let by_people = marking.marks.iter().filter(|mark| !mark.grader_user_id.is_empty());
-        let last = by_people.max_by_key(|mark| mark.marked_at_ms).map(|mark| &mark.grader_user_id);
-        let grader_user_id = of_marks.map(|grade| &grade.grader_user_id).or(last).cloned().unwrap_or_default();
-        let feedback = of_marks.map_or_else(|| marking.feedback.clone(), |grade| grade.feedback.clone());
-        let how = score::Entering {
+        // Marks set by the checker have no grader.
+        let manual_marks = marking.marks.iter().filter(|mark| !mark.grader_user_id.is_empty());
+        let last_grader = manual_marks.max_by_key(|mark| mark.marked_at_ms).map(|mark| &mark.grader_user_id);
+        let grader_user_id =
+            rubric_grade.map(|grade| &grade.grader_user_id).or(last_grader).cloned().unwrap_or_default();
+        let feedback = rubric_grade.map_or_else(|| marking.feedback.clone(), |grade| grade.feedback.clone());
+        let details = score::GradeDetails {
             course,
             assignment,
             student: &student,
@@ -125,23 +128,26 @@ fn rescore(
             action: "grade.rubric",
             reason,
         };
-        score::enter(tx, &how, (score, feedback), &marking, grade.as_ref())?;
+        score::save_grade(tx, &details, (score, feedback), &marking, grade.as_ref())?;
         marking.feedback.clear();
     }
     if marking != *before {
         score::put(tx, Some(before), &marking)?;
     }
-    score::queue(tx, assignment, &marking, complete)?;
-    Ok(changes)
+    score::update_grading_queue(tx, assignment, &marking, complete)?;
+    Ok(grade_changes)
 }
 
-/// Returns whether complete marks become the grade where it does not follow them yet: a criterion went that alone was
-/// not marked. What there is may be of an earlier attempt, or what missing work got.
-fn become_the_grade(tx: &Tx<'_, '_>, marking: &MarkingRecord, grade: Option<&GradeRecord>) -> Result<bool> {
+/// Returns true if a complete marking should become the grade, although the grade doesn't follow it yet.
+///
+/// This happens when the only unscored criterion is removed from the rubric. An existing grade is replaced only if it
+/// was automatic (such as the score for missing work), or if it is for another attempt and this marking is at least as
+/// recent.
+fn should_become_grade(tx: &Tx<'_, '_>, marking: &MarkingRecord, grade: Option<&GradeRecord>) -> Result<bool> {
     if let Some(grade) = grade {
         let is_marked_since = marking.marks.iter().any(|mark| mark.marked_at_ms >= grade::given_at_ms(grade));
-        let is_of_other_work = grade.automatic || (grade.attempt != marking.attempt && is_marked_since);
-        if !is_of_other_work {
+        let is_replaceable = grade.automatic || (grade.attempt != marking.attempt && is_marked_since);
+        if !is_replaceable {
             return Ok(false);
         }
     }

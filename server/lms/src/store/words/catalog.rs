@@ -1,4 +1,4 @@
-//! The catalogue of phrases, and the filling in of their values.
+//! The catalog of phrases (message templates), and the code that fills in their placeholders.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -7,22 +7,22 @@ use lectern_proto::internal::v1::Words;
 
 use crate::store::words::{because, names, rows, trail};
 
-/// A phrase with its sentence.
+/// A named message template.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Phrase {
-    /// Its name, as the state has it.
+    /// The phrase's name, which is stored in the replicated state.
     pub name: &'static str,
-    /// The names of its values, in their order.
+    /// The names of the placeholders, in the order in which their values are stored.
     pub values: &'static [&'static str],
-    /// The description of what happened.
+    /// The template that describes what happened.
     pub says: &'static str,
-    /// The advice, or nothing.
+    /// The template that tells the user what to do. Empty if there is no advice.
     pub advice: &'static str,
 }
 
-/// A value of a phrase.
+/// A value that can fill a placeholder in a phrase.
 pub trait Value {
-    /// Returns it as the state keeps it.
+    /// Converts the value to the form that is stored in the replicated state.
     fn to_words(&self) -> Words;
 }
 
@@ -62,13 +62,14 @@ macro_rules! numbers {
 
 numbers! { i64 u32 u64 usize }
 
-/// Returns a phrase with its values.
+/// Builds the stored form of the phrase `name` with the given placeholder values.
 pub(crate) fn phrase(name: &str, values: &[&dyn Value]) -> Words {
     let values = values.iter().map(Value::to_words).collect();
     Words { phrase: name.to_owned(), text: String::new(), values }
 }
 
-/// Lists refusals: each is a function of its values, which returns the [`Refusal`](crate::store::refusal::Refusal).
+/// Defines refusals. Each entry becomes a function that takes the placeholder values and returns a
+/// [`Refusal`](crate::store::refusal::Refusal).
 macro_rules! refusals {
     ($($name:ident($($value:ident),*) $reason:ident: $says:literal $(, $advice:literal)?;)*) => {
         $(pub(crate) fn $name($($value: &dyn $crate::store::words::Value),*) -> $crate::store::refusal::Refusal {
@@ -80,7 +81,8 @@ macro_rules! refusals {
     };
 }
 
-/// Lists phrases that are part of something else: each is a function of its values, which returns the words.
+/// Defines phrases for use inside other messages or records. Each entry becomes a function that takes the placeholder
+/// values and returns `Words`.
 macro_rules! phrases {
     ($($name:ident($($value:ident),*): $says:literal $(, $advice:literal)?;)*) => {
         $(pub(crate) fn $name($($value: &dyn $crate::store::words::Value),*) -> lectern_proto::internal::v1::Words {
@@ -107,32 +109,33 @@ pub(super) fn all() -> impl Iterator<Item = &'static Phrase> {
     because::all().chain(names::PHRASES).chain(rows::PHRASES).chain(trail::PHRASES)
 }
 
-/// Returns the phrase of that name.
+/// Looks up a phrase by name.
 pub(super) fn find(name: &str) -> Option<&'static Phrase> {
     static BY_NAME: LazyLock<BTreeMap<&str, &Phrase>> =
         LazyLock::new(|| all().map(|phrase| (phrase.name, phrase)).collect());
     BY_NAME.get(name).copied()
 }
 
-/// Writes a number of things: `1 byte`, `2 bytes`.
-pub fn count(number: impl ToString, thing: &str) -> String {
+/// Formats a number with a singular or plural noun: `1 byte`, `2 bytes`.
+pub fn count(number: impl ToString, noun: &str) -> String {
     let number = number.to_string();
-    let ending = if number == "1" { "" } else { "s" };
-    format!("{number} {thing}{ending}")
+    let suffix = if number == "1" { "" } else { "s" };
+    format!("{number} {noun}{suffix}")
 }
 
-/// Writes a sentence: `{name}` stands for the value of that name, `{size byte}` for a number of bytes.
-pub(super) fn fill(text: &str, names: &[&str], values: &[Words], write: fn(&Words) -> String) -> String {
-    let (mut written, mut rest) = (String::new(), text);
-    while let Some((before, (place, after))) =
+/// Fills in the placeholders of a template. `{name}` becomes the value called `name`. `{size byte}` becomes the value
+/// called `size` followed by "byte" or "bytes".
+pub(super) fn fill(template: &str, names: &[&str], values: &[Words], render: fn(&Words) -> String) -> String {
+    let (mut output, mut rest) = (String::new(), template);
+    while let Some((before, (placeholder, after))) =
         rest.split_once('{').and_then(|(before, rest)| Some((before, rest.split_once('}')?)))
     {
-        let (name, thing) = place.split_once(' ').unwrap_or((place, ""));
+        let (name, noun) = placeholder.split_once(' ').unwrap_or((placeholder, ""));
         let value = names.iter().position(|known| *known == name).and_then(|at| values.get(at));
-        let value = value.map(write).unwrap_or_default();
-        written += before;
-        written += &if thing.is_empty() { value } else { count(value, thing) };
+        let value = value.map(render).unwrap_or_default();
+        output += before;
+        output += &if noun.is_empty() { value } else { count(value, noun) };
         rest = after;
     }
-    written + rest
+    output + rest
 }

@@ -1,17 +1,17 @@
-//! Phrases: the state stores a phrase's name and values instead of a sentence.
+//! Messages for users, stored as *phrases*: a phrase name plus values, instead of a finished sentence.
 //!
-//! The node that answers writes the sentence, so words can change without a feature level. The names of phrases and the order of
-//! their values are state, and stay.
+//! The node that answers a request renders the sentence, so the wording can change without a new feature level. Phrase
+//! names and the order of their values are part of the replicated state, and must never change.
 //!
-//! | file | phrases |
+//! | file | contents |
 //! |---|---|
 //! | `because/` | refusals, by subject |
-//! | `rows.rs` | the problem or the result of a row of a file |
-//! | `trail.rs` | subjects, values and reasons in the audit trail, and descriptions of changes |
-//! | `names.rs` | values that are words themselves: states, roles, fields |
-//! | `released.tsv` | the sentences of the first release, which are state themselves: its lines never change |
+//! | `rows.rs` | errors and results for the rows of an imported file |
+//! | `trail.rs` | subjects, values and reasons in the audit log, and descriptions of changes |
+//! | `names.rs` | display names of states, roles and fields |
+//! | `released.tsv` | the first release's sentences, which are part of the state and must never change |
 //!
-//! In a sentence `{name}` stands for a value, and `{size byte}` for a number of things: `1 byte`, `2 bytes`.
+//! In a sentence template, `{name}` inserts a value. `{size byte}` inserts a count with its noun: `1 byte`, `2 bytes`.
 
 #[macro_use]
 mod catalog;
@@ -31,118 +31,123 @@ use crate::store::levels;
 pub(crate) use crate::store::words::catalog::{Phrase, phrase};
 pub use crate::store::words::catalog::{Value, count};
 
-/// The sentences of the first release, by their phrase.
-static RELEASED: LazyLock<BTreeMap<&str, &str>> =
+/// The first release's sentence templates, by phrase name.
+static LEGACY_TEMPLATES: LazyLock<BTreeMap<&str, &str>> =
     LazyLock::new(|| include_str!("released.tsv").lines().filter_map(|line| line.split_once('\t')).collect());
-/// The longest message of a refusal in the first release.
-const RELEASED_BYTES: usize = 1_000;
+/// The first release truncated refusal messages to this many bytes.
+const MAX_LEGACY_MESSAGE_BYTES: usize = 1_000;
 
-/// The sentence of a refusal.
+/// A refusal rendered as text.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Sentence {
-    /// The description of what happened and, after a semicolon, the advice.
+    /// The full message: what happened, followed by a semicolon and the advice, if any.
     pub message: String,
-    /// The advice; empty if the phrase has none.
+    /// The advice alone, or an empty string if the phrase has none.
     pub advice: String,
 }
 
-/// Returns the sentence of a refusal: the one that it was kept with, or what this release says.
+/// Renders a refusal in this release's wording. A refusal that was stored as plain text is returned unchanged.
 pub fn sentence(refusal: &Refusal) -> Sentence {
     let Some(words) = &refusal.words else {
         return Sentence { message: refusal.message.clone(), advice: String::new() };
     };
     let advice = catalog::find(&words.phrase)
-        .map_or_else(String::new, |phrase| catalog::fill(phrase.advice, phrase.values, &words.values, in_words));
-    Sentence { message: in_words(words), advice }
+        .map_or_else(String::new, |phrase| catalog::fill(phrase.advice, phrase.values, &words.values, render));
+    Sentence { message: render(words), advice }
 }
 
-/// Returns what is wrong with a row.
+/// Renders the error message for an invalid import row.
 pub fn row_message(row: &RowProblem) -> String {
-    row.words.as_ref().map_or_else(|| row.message.clone(), in_words)
+    row.words.as_ref().map_or_else(|| row.message.clone(), render)
 }
 
-/// Returns an import's response with its rows, for which this release writes the messages.
-pub fn response(mut response: Vec<u8>, rows: &[ImportedRow]) -> Vec<u8> {
-    // All these responses have their rows in the same field, and fields can come in any order.
-    let rows = rows.iter().map(|row| import_row(row, in_words)).collect();
-    response.extend(ImportRows { rows }.encode_to_vec());
-    response
+/// Renders the messages for `rows` and appends the rows to an encoded import response.
+pub fn append_import_rows(mut append_import_rows: Vec<u8>, rows: &[ImportedRow]) -> Vec<u8> {
+    // All import responses use the same field number for their rows, and Protobuf allows fields in any order.
+    let rows = rows.iter().map(|row| import_row(row, render)).collect();
+    append_import_rows.extend(ImportRows { rows }.encode_to_vec());
+    append_import_rows
 }
 
-/// Returns a row with its message.
-pub(crate) fn import_row(row: &ImportedRow, write: fn(&Words) -> String) -> ImportRow {
-    let message = row.words.as_ref().map(write).unwrap_or_default();
+/// Converts an imported row to its API form, using `render_fn` to produce its message.
+pub(crate) fn import_row(row: &ImportedRow, render_fn: fn(&Words) -> String) -> ImportRow {
+    let message = row.words.as_ref().map(render_fn).unwrap_or_default();
     ImportRow { line: row.line, action: row.action, subject: row.subject.clone(), message }
 }
 
-/// Returns words as a record of this feature level keeps them: as a text, or as phrases.
-pub(crate) fn kept(words: Words, feature_level: u32) -> (String, Option<Words>) {
+/// Converts `words` to the text and phrase fields of a stored record. Only one of the two is set.
+///
+/// Phrases are stored from feature level `PHRASES` upwards. At lower levels, they are rendered in the first release's
+/// wording.
+pub(crate) fn to_stored(words: Words, feature_level: u32) -> (String, Option<Words>) {
     let is_text = words.phrase.is_empty() && words.values.is_empty();
     if feature_level >= levels::PHRASES && !is_text {
         (String::new(), Some(words))
     } else {
-        (in_released_words(&words), None)
+        (render_legacy(&words), None)
     }
 }
 
-/// Returns the text of a record, or the sentence of its phrases.
-pub(crate) fn written(text: String, words: Option<&Words>) -> String {
-    words.map_or(text, in_words)
+/// Renders a stored record's phrase, or returns its plain text if it has no phrase.
+pub(crate) fn render_stored(text: String, words: Option<&Words>) -> String {
+    words.map_or(text, render)
 }
 
-/// Returns whether `part` is among the words.
-pub(crate) fn contain(words: &Words, part: &Words) -> bool {
-    words == part || words.values.iter().any(|value| contain(value, part))
+/// Returns true if `part` equals `words` or is nested anywhere inside it.
+pub(crate) fn contains(words: &Words, part: &Words) -> bool {
+    words == part || words.values.iter().any(|value| contains(value, part))
 }
 
-/// Returns several things as one, with `between` between them.
-pub(crate) fn joined(between: &str, mut values: Vec<Words>) -> Words {
+/// Joins several values into one, with `separator` between them.
+pub(crate) fn joined(separator: &str, mut values: Vec<Words>) -> Words {
     match values.len() {
         0 | 1 => values.pop().unwrap_or_default(),
-        _ => Words { phrase: String::new(), text: between.to_owned(), values },
+        _ => Words { phrase: String::new(), text: separator.to_owned(), values },
     }
 }
 
-/// Returns the words with each text in them changed.
+/// Returns a copy of `words` with `change` applied to every text, including nested values.
 pub(crate) fn map(words: &Words, change: &dyn Fn(&str) -> String) -> Words {
     let values = words.values.iter().map(|value| map(value, change)).collect();
     Words { phrase: words.phrase.clone(), text: change(&words.text), values }
 }
 
-/// Writes what this release says.
-pub(crate) fn in_words(words: &Words) -> String {
+/// Renders `words` as text in this release's wording.
+pub(crate) fn render(words: &Words) -> String {
     if words.phrase.is_empty() {
-        return plain(words, in_words);
+        return render_plain(words, render);
     }
     let Some(phrase) = catalog::find(&words.phrase) else {
-        // Of a newer release: its name and its values tell the most of it.
-        let values: Vec<String> = words.values.iter().map(in_words).collect();
+        // The phrase is from a newer release. Fall back to showing its name and values.
+        let values: Vec<String> = words.values.iter().map(render).collect();
         return format!("{}: {}", words.phrase.replace('_', " "), values.join(", "));
     };
-    let fill = |text| catalog::fill(text, phrase.values, &words.values, in_words);
-    let (says, advice) = (fill(phrase.says), fill(phrase.advice));
-    if advice.is_empty() { says } else { format!("{says}; {advice}") }
+    let fill = |text| catalog::fill(text, phrase.values, &words.values, render);
+    let (description, advice) = (fill(phrase.says), fill(phrase.advice));
+    if advice.is_empty() { description } else { format!("{description}; {advice}") }
 }
 
-/// Writes what the first release said. It is state below [`PHRASES`](levels::PHRASES).
-pub(crate) fn in_released_words(words: &Words) -> String {
-    const PLACES: &[&str] = &["0", "1", "2", "3", "4", "5", "6", "7"];
+/// Renders `words` in the first release's wording.
+///
+/// Below [`PHRASES`](levels::PHRASES), the result is stored in the replicated state, so it must never change.
+pub(crate) fn render_legacy(words: &Words) -> String {
+    const PLACEHOLDERS: &[&str] = &["0", "1", "2", "3", "4", "5", "6", "7"];
     if words.phrase.is_empty() {
-        return plain(words, in_released_words);
+        return render_plain(words, render_legacy);
     }
-    let Some(text) = RELEASED.get(&*words.phrase) else { return in_words(words) };
-    let mut text = catalog::fill(text, PLACES, &words.values, in_released_words);
-    if text.len() > RELEASED_BYTES && because::all().any(|phrase| phrase.name == words.phrase) {
-        text.truncate(text.floor_char_boundary(RELEASED_BYTES));
+    let Some(text) = LEGACY_TEMPLATES.get(&*words.phrase) else { return render(words) };
+    let mut text = catalog::fill(text, PLACEHOLDERS, &words.values, render_legacy);
+    if text.len() > MAX_LEGACY_MESSAGE_BYTES && because::all().any(|phrase| phrase.name == words.phrase) {
+        text.truncate(text.floor_char_boundary(MAX_LEGACY_MESSAGE_BYTES));
     }
     text
 }
 
-fn plain(words: &Words, write: fn(&Words) -> String) -> String {
+fn render_plain(words: &Words, render_fn: fn(&Words) -> String) -> String {
     if words.values.is_empty() {
         return words.text.clone();
     }
-    words.values.iter().map(write).collect::<Vec<_>>().join(&words.text)
+    words.values.iter().map(render_fn).collect::<Vec<_>>().join(&words.text)
 }
 
 #[cfg(test)]

@@ -1,4 +1,4 @@
-//! Names of states, roles, rights, fields and kinds of work, which other phrases have as values.
+//! Names of states, roles, rights, fields and submission types, used as placeholder values in other phrases.
 
 phrases! {
     state_invited(): "invited";

@@ -1,4 +1,4 @@
-//! Phrases about one row of a file, or one grade of many: its problem, or its result.
+//! Phrases that describe the error or result for one row of an imported file, or for one grade in a bulk change.
 
 phrases! {
     unknown_column(course): "is not a published assignment of {course}",

@@ -1,4 +1,4 @@
-//! Phrases of the audit log and of the list of grade changes: subjects, values before and after a change, reasons.
+//! Phrases for the audit log and the list of grade changes: subjects, old and new values, and reasons.
 
 phrases! {
     from_provider(provider): "from {provider}";

@@ -1,20 +1,21 @@
-//! Assignments, with what they are judged by, and what holds for sections.
+//! Creates a course's assignments, rubrics, never-drop lists and section extensions.
 
 use lectern_archive::{Assignment, Group, Override, Rubric};
 use lectern_cli::args::AssignmentRef;
 use lectern_cli::{Error, Result, rubric};
 use lectern_proto::v1;
 
-use super::Maker;
+use super::CourseCreator;
 
-impl Maker<'_> {
-    pub(super) fn name(&self, slug: &str) -> AssignmentRef {
+impl CourseCreator<'_> {
+    pub(super) fn assignment_ref(&self, slug: &str) -> AssignmentRef {
         AssignmentRef { course: self.course.to_string(), assignment: slug.into() }
     }
 
-    /// A quiz is hidden until it asks something: no student ever sees half of one.
-    pub(super) async fn assignments(&mut self, lacking: &[Assignment]) -> Result<()> {
-        for assignment in lacking {
+    /// Creates assignments. Quizzes start unpublished and without points, so that students never see a quiz before it
+    /// has its questions.
+    pub(super) async fn create_assignments(&mut self, missing: &[Assignment]) -> Result<()> {
+        for assignment in missing {
             let mut settings = assignment.settings().map_err(Error::local_file)?;
             if assignment.is_quiz() {
                 (settings.points_possible, settings.published) = (0, false);
@@ -30,14 +31,14 @@ impl Maker<'_> {
         Ok(())
     }
 
-    /// An assignment gives the points of its rubric.
-    pub(super) async fn rubrics(&self, lacking: &[Rubric]) -> Result<()> {
-        for wanted in lacking {
+    /// Sets rubrics. Each assignment is then worth the points of its rubric.
+    pub(super) async fn set_rubrics(&self, missing: &[Rubric]) -> Result<()> {
+        for wanted in missing {
             let request = v1::SetRubricRequest {
                 course: self.course.to_string(),
                 assignment: wanted.assignment.clone(),
                 criteria: wanted.criteria().map_err(Error::local_file)?,
-                base_revision: rubric::get(&self.name(&wanted.assignment), self.session).await?.revision,
+                base_revision: rubric::get(&self.assignment_ref(&wanted.assignment), self.session).await?.revision,
                 reason: String::new(),
             };
             self.session.call(request).await?;
@@ -45,20 +46,20 @@ impl Maker<'_> {
         Ok(())
     }
 
-    /// Once the assignments are there.
-    pub(super) async fn never_dropped(&self, groups: &[Group]) -> Result<()> {
+    /// Fills in the never-drop lists of groups that have none yet. The assignments must already exist.
+    pub(super) async fn set_never_drop_lists(&self, groups: &[Group]) -> Result<()> {
         if groups.iter().all(|group| group.never_drop.is_empty()) {
             return Ok(());
         }
-        for now in self.policy_now().await?.groups {
-            let wanted = groups.iter().find(|group| group.slug == now.slug && !group.never_drop.is_empty());
-            let settings = now.settings.unwrap_or_default();
+        for current in self.current_policy().await?.groups {
+            let wanted = groups.iter().find(|group| group.slug == current.slug && !group.never_drop.is_empty());
+            let settings = current.settings.unwrap_or_default();
             if let Some(wanted) = wanted.filter(|_| settings.never_drop.is_empty()) {
                 let request = v1::UpdateAssignmentGroupRequest {
                     course: self.course.to_string(),
-                    group: now.group_id,
+                    group: current.group_id,
                     settings: Some(v1::AssignmentGroupSettings { never_drop: wanted.never_drop.clone(), ..settings }),
-                    revision: now.revision,
+                    revision: current.revision,
                     reason: String::new(),
                 };
                 self.session.call(request).await?;
@@ -67,9 +68,9 @@ impl Maker<'_> {
         Ok(())
     }
 
-    /// For sections.
-    pub(super) async fn overrides(&self, lacking: &[Override]) -> Result<()> {
-        for wanted in lacking {
+    /// Sets the extensions that apply to whole sections.
+    pub(super) async fn set_overrides(&self, missing: &[Override]) -> Result<()> {
+        for wanted in missing {
             let request = v1::SetOverrideRequest {
                 course: self.course.to_string(),
                 assignment: wanted.assignment.clone(),

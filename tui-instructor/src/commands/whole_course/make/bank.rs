@@ -1,101 +1,115 @@
-//! The bank, and the quizzes that ask of it. They name items by their numbers, which may be others here than where the course came from:
-//! an item is known by what it asks.
+//! Creates a course's question bank and quizzes.
+//!
+//! Quizzes refer to questions by number, and the numbers may differ between the source and the target course. Questions
+//! are therefore matched by content, and quizzes are renumbered.
 
 use lectern_archive::{Course, Item, Quiz};
 use lectern_cli::{Error, Result};
 use lectern_proto::v1;
 
-use super::super::journal::There;
-use super::super::lacking;
-use super::Maker;
+use super::super::diff;
+use super::super::journal::ExistingCourse;
+use super::CourseCreator;
 use crate::commands::quiz as quizzes;
 
-/// Items in one call, well below what a request may hold.
-const ITEMS: usize = 50;
-/// Bytes of items in one call.
-const ITEM_BYTES: usize = 1 << 20;
-/// The revision of a quiz that was made, and then got its questions with their points.
-const WITH_QUESTIONS: u64 = 2;
+/// The maximum number of questions per call. This is well below the request limit.
+const MAX_BATCH_ITEMS: usize = 50;
+/// The maximum estimated size of the questions in one call, in bytes.
+const MAX_BATCH_BYTES: usize = 1 << 20;
+/// The revision of a quiz's assignment after it was created and its questions and points were set.
+const REVISION_WITH_QUESTIONS: u64 = 2;
 
-/// The numbers that the items of a course have here, in the order of the course that is made.
-pub(super) struct Bank(Vec<u32>);
+/// The number that each question has in the target course, in the order of the source course.
+pub(super) struct ItemNumbers(Vec<u32>);
 
-/// An item that is not there yet, and its place in the course that is made.
-struct New {
-    place: usize,
+/// A question that has to be created, with its index in the source course.
+struct NewItem {
+    index: usize,
     content: v1::ItemContent,
     drafted: bool,
 }
 
-impl Bank {
-    /// Returns what a quiz asks, by the numbers that the items have here.
-    fn renumbered(&self, mut asked: v1::QuizSettings) -> v1::QuizSettings {
-        for entry in &mut asked.entries {
+impl ItemNumbers {
+    /// Replaces the question numbers in a quiz's settings with those of the target course.
+    fn renumbered(&self, mut settings: v1::QuizSettings) -> v1::QuizSettings {
+        for entry in &mut settings.entries {
             let pooled = entry.pool.iter_mut().flat_map(|pool| &mut pool.items);
             for item in pooled.chain([&mut entry.item]).filter(|item| **item > 0) {
                 *item = self.0[*item as usize - 1];
             }
         }
-        asked
+        settings
     }
 }
 
-impl Maker<'_> {
-    /// Makes those that are not there.
-    pub(super) async fn items(&self, wanted: &[Item]) -> Result<Bank> {
-        let places = lacking::places(wanted, &self.there.course.items, Item::content);
+impl CourseCreator<'_> {
+    /// Creates the missing questions in batches. Returns the numbers of all `wanted` questions.
+    pub(super) async fn create_items(&self, wanted: &[Item]) -> Result<ItemNumbers> {
+        let existing_indexes = diff::match_indexes(wanted, &self.existing.course.items, Item::content);
         let (mut numbers, mut new) = (vec![0; wanted.len()], Vec::new());
-        for (place, (item, there)) in wanted.iter().zip(places).enumerate() {
-            match there {
-                Some(there) => numbers[place] = self.there.items[there].number,
+        for (index, (item, existing)) in wanted.iter().zip(existing_indexes).enumerate() {
+            match existing {
+                Some(existing) => numbers[index] = self.existing.items[existing].number,
                 None => {
-                    new.push(New { place, content: item.content().map_err(Error::local_file)?, drafted: item.drafted });
+                    new.push(NewItem {
+                        index,
+                        content: item.content().map_err(Error::local_file)?,
+                        drafted: item.drafted,
+                    });
                 }
             }
         }
-        for (drafted, part) in parts(new) {
-            let (items, places): (Vec<_>, Vec<_>) = part.into_iter().map(|new| (new.content, new.place)).unzip();
+        for (drafted, batch) in split_into_batches(new) {
+            let (items, indexes): (Vec<_>, Vec<_>) = batch.into_iter().map(|new| (new.content, new.index)).unzip();
             let request = v1::CreateItemsRequest { course: self.course.to_string(), items, drafted };
             let first = self.session.call(request).await?.first_number;
-            (first..).zip(places).for_each(|(number, place)| numbers[place] = number);
+            (first..).zip(indexes).for_each(|(number, index)| numbers[index] = number);
         }
-        Ok(Bank(numbers))
+        Ok(ItemNumbers(numbers))
     }
 
-    /// Says what the quizzes ask, and shows those that are to be seen.
-    pub(super) async fn quizzes(&self, lacking: &[Quiz], of: &Course, bank: &Bank) -> Result<()> {
-        for quiz in lacking {
-            let asked = bank.renumbered(quiz.settings().map_err(Error::local_file)?);
-            let published = is_published(of, &quiz.assignment);
-            quizzes::ask(&self.name(&quiz.assignment), asked, published, self.session).await?;
+    /// Sets the questions of new quizzes, and publishes the quizzes that are published in the source course.
+    pub(super) async fn set_up_quizzes(
+        &self,
+        missing: &[Quiz],
+        source: &Course,
+        item_numbers: &ItemNumbers,
+    ) -> Result<()> {
+        for quiz in missing {
+            let settings = item_numbers.renumbered(quiz.settings().map_err(Error::local_file)?);
+            let published = is_published(source, &quiz.assignment);
+            quizzes::set_initial_questions(&self.assignment_ref(&quiz.assignment), settings, published, self.session)
+                .await?;
         }
-        for slug in self.left_hidden(of) {
-            quizzes::publish(&self.name(&slug), self.session).await?;
+        for slug in self.quizzes_left_unpublished(source) {
+            quizzes::publish(&self.assignment_ref(&slug), self.session).await?;
         }
         Ok(())
     }
 
-    /// Quizzes that a run which stopped had not shown yet, though they are to be seen. One that somebody hid has a later
-    /// revision.
-    fn left_hidden(&self, of: &Course) -> Vec<String> {
-        if self.before != There::Ours {
+    /// Returns the slugs of quizzes that an interrupted run set up but didn't get to publish. Skips quizzes that
+    /// someone hid on purpose, which have a higher revision.
+    fn quizzes_left_unpublished(&self, source: &Course) -> Vec<String> {
+        if self.before != ExistingCourse::Ours {
             return Vec::new();
         }
-        let asks = |slug: &str| self.there.course.quizzes.iter().any(|quiz| quiz.assignment == slug);
-        let is_left = |it: &v1::Assignment| it.revision <= WITH_QUESTIONS && asks(&it.slug);
-        let left = self.there.assignments.iter().filter(|it| is_left(it)).map(|it| it.slug.clone());
-        left.filter(|slug| is_published(of, slug) && !is_published(&self.there.course, slug)).collect()
+        let has_questions = |slug: &str| self.existing.course.quizzes.iter().any(|quiz| quiz.assignment == slug);
+        let is_untouched = |it: &v1::Assignment| it.revision <= REVISION_WITH_QUESTIONS && has_questions(&it.slug);
+        let untouched = self.existing.assignments.iter().filter(|it| is_untouched(it)).map(|it| it.slug.clone());
+        untouched.filter(|slug| is_published(source, slug) && !is_published(&self.existing.course, slug)).collect()
     }
 
-    /// Puts those into the archive that were in it, and lets those be practised that could be. After the quizzes: a new one takes
-    /// nothing out of the archive, and this one may have asked it before.
-    pub(super) async fn shelve(&self, wanted: &[Item], bank: &Bank) -> Result<()> {
-        for number in self.left(wanted, bank, |item| item.archived, |there| there.archived) {
+    /// Archives questions and releases them for practice to match the source course.
+    ///
+    /// This must run after the quizzes are set up. A new quiz can't use archived questions, but a source quiz may
+    /// contain questions that were archived later.
+    pub(super) async fn archive_and_release_items(&self, wanted: &[Item], item_numbers: &ItemNumbers) -> Result<()> {
+        for number in self.items_to_flag(wanted, item_numbers, |item| item.archived, |existing| existing.archived) {
             let request = v1::ArchiveItemRequest { course: self.course.to_string(), number, archived: true };
             self.session.call(request).await?;
         }
         let is_practised = |item: &Item| item.practice && !item.archived && !item.drafted;
-        let items = self.left(wanted, bank, is_practised, |there| there.practice);
+        let items = self.items_to_flag(wanted, item_numbers, is_practised, |existing| existing.practice);
         if !items.is_empty() {
             let request = v1::ReleaseItemsRequest { course: self.course.to_string(), items, withdraw: false };
             self.session.call(request).await?;
@@ -103,18 +117,20 @@ impl Maker<'_> {
         Ok(())
     }
 
-    /// Numbers of the items that are to be something, and are not yet: those that were made, also by a run that stopped. In a course
-    /// that is added to, what was there is left as it is.
-    fn left(
+    /// Returns the numbers of the questions that need a flag (archived or practice) and don't have it yet, including
+    /// those created by an interrupted run. When adding to another course, its existing questions are skipped.
+    fn items_to_flag(
         &self,
         wanted: &[Item],
-        bank: &Bank,
-        is_to_be: impl Fn(&Item) -> bool,
-        is: impl Fn(&v1::Item) -> bool,
+        item_numbers: &ItemNumbers,
+        needs_flag: impl Fn(&Item) -> bool,
+        has_flag: impl Fn(&v1::Item) -> bool,
     ) -> Vec<u32> {
-        let stays = |there: &v1::Item| self.before == There::Another || is(there);
-        let done = |number: u32| self.there.items.iter().any(|there| there.number == number && stays(there));
-        let numbers = wanted.iter().zip(&bank.0).filter(|(item, _)| is_to_be(item)).map(|(_, number)| *number);
+        let should_skip = |existing: &v1::Item| self.before == ExistingCourse::Other || has_flag(existing);
+        let done =
+            |number: u32| self.existing.items.iter().any(|existing| existing.number == number && should_skip(existing));
+        let numbers =
+            wanted.iter().zip(&item_numbers.0).filter(|(item, _)| needs_flag(item)).map(|(_, number)| *number);
         numbers.filter(|number| !done(*number)).collect()
     }
 }
@@ -123,27 +139,30 @@ fn is_published(course: &Course, assignment: &str) -> bool {
     course.assignments.iter().any(|it| it.slug == assignment && it.published)
 }
 
-/// Returns what each call makes, and whether these are drafts: all of them, or none.
-fn parts(new: Vec<New>) -> Vec<(bool, Vec<New>)> {
-    let (mut parts, mut bytes): (Vec<(bool, Vec<New>)>, usize) = (Vec::new(), 0);
+/// Splits questions into batches that each fit into one call. A batch holds either only drafts or no drafts, as its
+/// flag indicates.
+fn split_into_batches(new: Vec<NewItem>) -> Vec<(bool, Vec<NewItem>)> {
+    let (mut batches, mut bytes): (Vec<(bool, Vec<NewItem>)>, usize) = (Vec::new(), 0);
     for item in new {
-        let size = size(&item.content);
-        match parts.last_mut() {
-            Some((drafted, part)) if *drafted == item.drafted && part.len() < ITEMS && bytes + size <= ITEM_BYTES => {
+        let size = estimated_size(&item.content);
+        match batches.last_mut() {
+            Some((drafted, batch))
+                if *drafted == item.drafted && batch.len() < MAX_BATCH_ITEMS && bytes + size <= MAX_BATCH_BYTES =>
+            {
                 bytes += size;
-                part.push(item);
+                batch.push(item);
             }
             _ => {
                 bytes = size;
-                parts.push((item.drafted, vec![item]));
+                batches.push((item.drafted, vec![item]));
             }
         }
     }
-    parts
+    batches
 }
 
-/// About how many bytes an item takes in a request.
-fn size(item: &v1::ItemContent) -> usize {
+/// Estimates a question's size in a request, in bytes.
+fn estimated_size(item: &v1::ItemContent) -> usize {
     let options = item.options.iter().map(|option| option.text.len() + option.feedback.len() + 8);
     item.prompt.len() + item.feedback.len() + options.sum::<usize>() + 64
 }
@@ -153,28 +172,30 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_quiz_asks_the_same_by_other_numbers() {
-        let bank = Bank(vec![7, 3, 9]);
+    fn renumbers_quiz_questions() {
+        let item_numbers = ItemNumbers(vec![7, 3, 9]);
         let pool = v1::ItemPool { items: vec![1, 3], ..v1::ItemPool::default() };
         let entries = vec![
             v1::QuizEntry { item: 2, ..v1::QuizEntry::default() },
             v1::QuizEntry { pool: Some(pool), ..v1::QuizEntry::default() },
         ];
-        let asked = bank.renumbered(v1::QuizSettings { entries, ..v1::QuizSettings::default() });
-        let pooled = asked.entries[1].pool.as_ref().map(|pool| pool.items.clone());
-        assert_eq!((asked.entries[0].item, asked.entries[1].item, pooled), (3, 0, Some(vec![7, 9])));
+        let settings = item_numbers.renumbered(v1::QuizSettings { entries, ..v1::QuizSettings::default() });
+        let pooled = settings.entries[1].pool.as_ref().map(|pool| pool.items.clone());
+        assert_eq!((settings.entries[0].item, settings.entries[1].item, pooled), (3, 0, Some(vec![7, 9])));
     }
 
     #[test]
-    fn drafts_are_made_apart_and_no_call_is_too_large() {
-        let new = |place, drafted, bytes| New {
-            place,
+    fn batches_split_on_drafts_and_limits() {
+        let new = |index, drafted, bytes| NewItem {
+            index,
             content: v1::ItemContent { prompt: "x".repeat(bytes), ..v1::ItemContent::default() },
             drafted,
         };
-        let mut all = vec![new(0, false, 1), new(1, true, 1), new(2, false, ITEM_BYTES), new(3, false, ITEM_BYTES)];
-        all.extend((4..=4 + ITEMS).map(|place| new(place, false, 1)));
-        let parts: Vec<(bool, usize)> = parts(all).into_iter().map(|(drafted, part)| (drafted, part.len())).collect();
-        assert_eq!(parts, [(false, 1), (true, 1), (false, 1), (false, 1), (false, ITEMS), (false, 1)]);
+        let mut all =
+            vec![new(0, false, 1), new(1, true, 1), new(2, false, MAX_BATCH_BYTES), new(3, false, MAX_BATCH_BYTES)];
+        all.extend((4..=4 + MAX_BATCH_ITEMS).map(|index| new(index, false, 1)));
+        let batches: Vec<(bool, usize)> =
+            split_into_batches(all).into_iter().map(|(drafted, batch)| (drafted, batch.len())).collect();
+        assert_eq!(batches, [(false, 1), (true, 1), (false, 1), (false, 1), (false, MAX_BATCH_ITEMS), (false, 1)]);
     }
 }

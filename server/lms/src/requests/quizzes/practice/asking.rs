@@ -1,4 +1,4 @@
-//! Practice: the next question for a student, and their answer.
+//! Picks a student's next practice question and scores their answer.
 
 use std::collections::BTreeMap;
 
@@ -7,49 +7,50 @@ use lectern_proto::v1::{self, ItemContent, ItemKind};
 
 use crate::access::actor::{CourseAccess, Role};
 use crate::access::context::Tx;
-use crate::records::mastery::{self, Candidate, Choice, Fixed, Skill, Topic};
+use crate::records::mastery::{self, Candidate, Fixed, SelectionParams, Skill, Topic};
 use crate::records::quizzes::draw::Draw;
-use crate::records::quizzes::reserved_items::HeldBack;
+use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::records::quizzes::{attempt, bank, beliefs, results, score};
 use crate::requests::quizzes::content;
 use crate::requests::quizzes::practice::views;
-use crate::rules::quizzes::learning::{self, First};
+use crate::rules::quizzes::learning::{self, FirstAnswer};
 use crate::rules::quizzes::{exams, quiz_evidence};
 use crate::store::keys::{ID_BYTES, key1, key2, key3};
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{Order, Store, StoreExt, StoreResult, levels, tables};
 
-/// Items among which the best is looked for.
-const CANDIDATES: usize = 60;
-/// Released items of a course are read in portions of this many.
-const PORTION: usize = 100;
+/// The maximum number of candidates to choose the next question from.
+const MAX_CANDIDATES: usize = 60;
+/// The number of rows to read at a time when scanning a course's released questions.
+const SCAN_BATCH_SIZE: usize = 100;
 
-/// Gives the student the question that is best for them now, or the one that waits for their answer.
+/// Returns the student's pending practice question if it is still eligible. Otherwise picks the most suitable new
+/// question.
 pub(crate) fn practise(tx: &mut Tx<'_, '_>, request: &v1::PractiseRequest) -> Result<v1::PractiseResponse> {
-    let access = open(tx, &request.course)?;
+    let access = open_for_practice(tx, &request.course)?;
     let user_id = tx.actor.user_id().to_owned();
-    let topic = if request.topic.trim().is_empty() { String::new() } else { content::topic(&request.topic)? };
-    quiz_evidence::catch_up(tx, &user_id)?;
+    let topic = if request.topic.trim().is_empty() { String::new() } else { content::normalize_topic(&request.topic)? };
+    quiz_evidence::apply_pending_lessons(tx, &user_id)?;
     let key = key2(&access.course.course_id, &user_id);
     let before = tx.store.record(tables::Practice, &key)?;
-    let held = HeldBack::read(&tx.view(), &access.course)?;
-    // One that a person marks may have been released before it became such a question.
+    let held = ReservedItems::read(&tx.view(), &access.course)?;
+    // Check for essays too, because a question may have been changed into an essay after it was released.
     let may_be_asked = |item: &ItemRecord| {
-        item.practice && !item.archived && item.kind() != ItemKind::Essay && held.by(item).is_none()
+        item.practice && !item.archived && item.kind() != ItemKind::Essay && held.reserved_by(item).is_none()
     };
-    if let Some(open) = before.as_ref().filter(|before| !before.done) {
-        let item = bank::read(&*tx.store, &access.course.course_id, open.item)?;
-        if item.is_some_and(|item| may_be_asked(&item) && bank::is_of(&item, &topic, 0)) {
-            return Ok(v1::PractiseResponse { question: Some(shown(&*tx.store, open)?) });
+    if let Some(pending) = before.as_ref().filter(|before| !before.done) {
+        let item = bank::read(&*tx.store, &access.course.course_id, pending.item)?;
+        if item.is_some_and(|item| may_be_asked(&item) && bank::matches_filter(&item, &topic, 0)) {
+            return Ok(v1::PractiseResponse { question: Some(to_proto(&*tx.store, pending)?) });
         }
     }
     let number = before.map_or(0, |before| before.number) + 1;
     let mut draw = Draw::new(&*tx.store, &tx.context, &access.course.course_id, &user_id, number)?;
     let items = candidates(&*tx.store, &access.course.course_id, &mut draw, |item| {
-        may_be_asked(item) && bank::is_of(item, &topic, 0)
+        may_be_asked(item) && bank::matches_filter(item, &topic, 0)
     })?;
-    let Some(item) = best(tx, &access.course.course_id, &user_id, items)? else {
+    let Some(item) = best_item(tx, &access.course.course_id, &user_id, items)? else {
         let course = &access.course.slug;
         return refuse(match &*topic {
             "" => because::nothing_to_practise(&course),
@@ -65,19 +66,20 @@ pub(crate) fn practise(tx: &mut Tx<'_, '_>, request: &v1::PractiseRequest) -> Re
         version: item.version,
         order,
         done: false,
-        seen_before: quiz_evidence::seen(tx, &user_id, &item.item_id)?.is_some(),
+        seen_before: quiz_evidence::last_seen_ms(tx, &user_id, &item.item_id)?.is_some(),
         item_id: item.item_id,
     };
     tx.put(tables::Practice, key, &record);
-    Ok(v1::PractiseResponse { question: Some(shown(&*tx.store, &record)?) })
+    Ok(v1::PractiseResponse { question: Some(to_proto(&*tx.store, &record)?) })
 }
 
-/// Marks the answer to the question that waits, learns from it if it is the first one, and tells what is right.
+/// Scores the answer to the pending practice question and returns the correct answer. Updates the student's mastery if
+/// this is their first answer to the question.
 pub(crate) fn answer_practice(
     tx: &mut Tx<'_, '_>,
     request: &v1::AnswerPracticeRequest,
 ) -> Result<v1::AnswerPracticeResponse> {
-    let access = open(tx, &request.course)?;
+    let access = open_for_practice(tx, &request.course)?;
     let (course_id, user_id) = (access.course.course_id.clone(), tx.actor.user_id().to_owned());
     let key = key2(&course_id, &user_id);
     let asked = tx.store.record(tables::Practice, &key)?;
@@ -85,51 +87,57 @@ pub(crate) fn answer_practice(
         return refuse(because::practice_not_waiting(&request.number));
     };
     let item = bank::read(&*tx.store, &course_id, asked.item)?;
-    let held = HeldBack::read(&tx.view(), &access.course)?;
-    if item.is_none_or(|item| item.archived || !item.practice || held.by(&item).is_some()) {
+    let held = ReservedItems::read(&tx.view(), &access.course)?;
+    if item.is_none_or(|item| item.archived || !item.practice || held.reserved_by(&item).is_some()) {
         return refuse(because::practice_withdrawn());
     }
     let content = bank::version(&*tx.store, &asked.item_id, asked.version)?;
     let answer = request.answer.clone().unwrap_or_default();
-    let mut question = question(&asked);
+    let mut question = to_attempt_question(&asked);
     attempt::check_answer(content.kind(), &question, &answer)?;
     let is_answered = score::is_answered(Some(&answer));
     question.answer = Some(answer.clone());
-    let typed = score::Typed { text: &answer.text, with_lookalikes: levels::has_typed_answers(&*tx.store)? };
-    let mark = score::mark(&content, &score::places(&question), typed, 0, &[]);
+    let typed = score::TypedAnswer { text: &answer.text, with_lookalikes: levels::has_typed_answers(&*tx.store)? };
+    let mark = score::mark(&content, &score::chosen_positions(&question), typed, 0, &[]);
     question.right = mark.right;
-    let seen = quiz_evidence::see(tx, &user_id, &asked.item_id)?;
+    let seen = quiz_evidence::mark_seen(tx, &user_id, &asked.item_id)?;
     let counted = is_answered && seen.is_none();
     if counted {
-        learning::learn(tx, &course_id, &user_id, &[First::new(&asked.item_id, &content, mark.right)])?;
+        learning::learn(tx, &course_id, &user_id, &[FirstAnswer::new(&asked.item_id, &content, mark.right)])?;
     }
     tx.put(tables::Practice, key, &PracticeRecord { done: true, ..asked });
-    let topics = content.topics.iter().map(|topic| views::in_topic(&*tx.store, &course_id, &user_id, topic));
+    let topics = content.topics.iter().map(|topic| views::topic_mastery(&*tx.store, &course_id, &user_id, topic));
     let topics = topics.collect::<StoreResult<Vec<_>>>()?;
     Ok(v1::AnswerPracticeResponse { result: Some(results::result(&content, &question, true)), counted, topics })
 }
 
-fn open(tx: &Tx<'_, '_>, course: &str) -> Result<CourseAccess> {
+fn open_for_practice(tx: &Tx<'_, '_>, course: &str) -> Result<CourseAccess> {
     let access = tx.course(course, Role::Student)?;
-    exams::require_none(&*tx.store, tx.actor.user_id())?;
+    exams::require_no_running_exam(&*tx.store, tx.actor.user_id())?;
     Ok(access)
 }
 
-/// Released items that fit, from a place on that is drawn: where there are many, it is not always the same ones.
+/// Returns up to `MAX_CANDIDATES` released questions that match `is_eligible`. The scan starts at a random position, so
+/// that a large question bank doesn't always yield the same candidates.
 fn candidates(
     store: &dyn Store,
     course_id: &str,
     draw: &mut Draw,
-    fits: impl Fn(&ItemRecord) -> bool,
+    is_eligible: impl Fn(&ItemRecord) -> bool,
 ) -> StoreResult<Vec<ItemRecord>> {
     let mut numbers = Vec::new();
     let mut after: Option<Vec<u8>> = None;
     loop {
-        let rows =
-            store.prefix(tables::PracticeItems, &key1(course_id), after.as_deref(), Order::Ascending, PORTION)?;
+        let rows = store.prefix(
+            tables::PracticeItems,
+            &key1(course_id),
+            after.as_deref(),
+            Order::Ascending,
+            SCAN_BATCH_SIZE,
+        )?;
         numbers.extend(rows.iter().filter_map(|(key, _)| Some(u32::from_be_bytes(key[ID_BYTES..].try_into().ok()?))));
         match rows.last() {
-            Some((last, _)) if rows.len() == PORTION => after = Some(last.clone()),
+            Some((last, _)) if rows.len() == SCAN_BATCH_SIZE => after = Some(last.clone()),
             _ => break,
         }
     }
@@ -140,62 +148,67 @@ fn candidates(
     numbers.rotate_left(first);
     let mut items = Vec::new();
     for number in numbers {
-        items.extend(bank::read(store, course_id, number)?.filter(&fits));
-        if items.len() == CANDIDATES {
+        items.extend(bank::read(store, course_id, number)?.filter(&is_eligible));
+        if items.len() == MAX_CANDIDATES {
             break;
         }
     }
     Ok(items)
 }
 
-/// A student in a topic, as the choice needs it.
-struct Known {
+/// The data about a student and a topic that is needed to choose a question.
+struct TopicState {
     skill: Skill,
     topic: Topic,
     answered_at_ms: Option<i64>,
 }
 
-/// Returns the item that is best for a student now.
-fn best(tx: &Tx<'_, '_>, course_id: &str, user_id: &str, items: Vec<ItemRecord>) -> StoreResult<Option<ItemRecord>> {
+/// Returns the question that the mastery model rates as most suitable for the student.
+fn best_item(
+    tx: &Tx<'_, '_>,
+    course_id: &str,
+    user_id: &str,
+    items: Vec<ItemRecord>,
+) -> StoreResult<Option<ItemRecord>> {
     let learner: LearnerRecord = tx.store.record(tables::Learners, &key2(course_id, user_id))?.unwrap_or_default();
     let learner = beliefs::learner(&learner);
-    let mut known: BTreeMap<String, Known> = BTreeMap::new();
+    let mut topic_states: BTreeMap<String, TopicState> = BTreeMap::new();
     for topic in items.iter().flat_map(|item| &item.topics) {
-        if !known.contains_key(topic) {
+        if !topic_states.contains_key(topic) {
             let skill = tx.store.record(tables::Skills, &key3(course_id, user_id, topic))?;
-            let of_course = tx.store.record(tables::Topics, &key2(course_id, topic))?;
+            let topic_record = tx.store.record(tables::Topics, &key2(course_id, topic))?;
             let answered_at_ms = skill.as_ref().map(|skill| skill.answered_at_ms);
             let skill = beliefs::skill(&skill.unwrap_or_default());
-            let place = Known { skill, topic: beliefs::topic(&of_course.unwrap_or_default()), answered_at_ms };
-            known.insert(topic.clone(), place);
+            let state = TopicState { skill, topic: beliefs::topic(&topic_record.unwrap_or_default()), answered_at_ms };
+            topic_states.insert(topic.clone(), state);
         }
     }
     let mut rated = Vec::new();
     for item in &items {
         let belief = tx.store.record(tables::ItemBeliefs, &key1(&item.item_id))?;
-        let places: Vec<&Known> = item.topics.iter().filter_map(|topic| known.get(topic)).collect();
-        let topics: Vec<(&Skill, &Topic)> = places.iter().map(|place| (&place.skill, &place.topic)).collect();
+        let states: Vec<&TopicState> = item.topics.iter().filter_map(|topic| topic_states.get(topic)).collect();
+        let topics: Vec<(&Skill, &Topic)> = states.iter().map(|state| (&state.skill, &state.topic)).collect();
         rated.push(Candidate {
             id: &item.item_id,
-            // Guessing teaches nothing: what counts is whether they know it.
+            // Leave out the chance of a lucky guess: only the probability that the student knows the answer matters.
             p: mastery::predict(&learner, &topics, &beliefs::item(belief.as_ref(), item.difficulty), None),
             variance: topics.iter().map(|(skill, _)| skill.proficiency.variance).max().unwrap_or(Fixed::ZERO),
-            item_seen_ms: quiz_evidence::seen(tx, user_id, &item.item_id)?,
-            topic_seen_ms: places.iter().filter_map(|place| place.answered_at_ms).min(),
+            item_seen_ms: quiz_evidence::last_seen_ms(tx, user_id, &item.item_id)?,
+            topic_seen_ms: states.iter().filter_map(|state| state.answered_at_ms).min(),
         });
     }
-    let best = mastery::next_item(&Choice::usual(tx.now_ms()), rated).map(str::to_owned);
+    let best = mastery::next_item(&SelectionParams::new(tx.now_ms()), rated).map(str::to_owned);
     Ok(items.into_iter().find(|item| Some(&item.item_id) == best.as_ref()))
 }
 
-fn question(asked: &PracticeRecord) -> AttemptQuestionRecord {
+fn to_attempt_question(asked: &PracticeRecord) -> AttemptQuestionRecord {
     AttemptQuestionRecord { order: asked.order.clone(), ..AttemptQuestionRecord::default() }
 }
 
-/// Returns the question as its student sees it: nothing of what is right.
-fn shown(store: &dyn Store, asked: &PracticeRecord) -> StoreResult<v1::PracticeQuestion> {
+/// Returns the question as shown to the student, without the correct answer.
+fn to_proto(store: &dyn Store, asked: &PracticeRecord) -> StoreResult<v1::PracticeQuestion> {
     let ItemContent { kind, prompt, options, topics, .. } = bank::version(store, &asked.item_id, asked.version)?;
-    let option = |place: &u32| options.get((*place as usize).checked_sub(1)?).map(|option| option.text.clone());
+    let option = |position: &u32| options.get((*position as usize).checked_sub(1)?).map(|option| option.text.clone());
     Ok(v1::PracticeQuestion {
         number: asked.number,
         question: Some(v1::Question {

@@ -1,6 +1,7 @@
-//! Mastery in the replicated state, and practice that goes by it.
+//! Adaptive practice, based on each student's mastery of topics in the replicated state.
 //!
-//! The arithmetic is in `mastery/`, which knows no table. Here answers are fed to it, and what it says is used:
+//! The mastery model is in `records/mastery/` and doesn't access tables. This module feeds answers to the model and
+//! uses its estimates:
 //!
 //! ```text
 //! quiz attempt ends ──► quiz_evidence.rs: first answers ──┬─► learning.rs: student, topics, items
@@ -9,10 +10,12 @@
 //!                  └─ reserved_items.rs: never one that a quiz may still ask
 //! ```
 //!
-//! * An item counts once for a student: with the first answer, in a quiz or in practice. Who was shown what is right has no first
-//!   answer any more.
-//! * Mastery says nothing that a quiz hides. Answers whose scores are not shown yet are learnt later.
-//! * A command learns from the questions of one attempt, or one question, and from few lessons that waited.
+//! * Only a student's first answer to a question counts, whether in a quiz or in practice. Once the student has seen
+//!   the correct answer, no later answer counts.
+//! * Mastery must not reveal scores that a quiz hides. Answers with hidden scores are deferred until the scores are
+//!   shown.
+//! * The work per command is bounded. A command processes one attempt or one practice question, plus a few deferred
+//!   attempts (`LessonRecord`).
 
 pub(crate) mod asking;
 pub(crate) mod release;

@@ -1,17 +1,17 @@
-//! Which items may be practised: those that the staff release.
+//! Lets staff choose which questions are available for practice.
 
 use lectern_proto::v1::{self, EventKind, HeldBackItem, ItemKind};
 
 use crate::access::actor::Role;
 use crate::access::context::{Audience, Tx};
 use crate::records::quizzes::bank;
-use crate::records::quizzes::reserved_items::HeldBack;
+use crate::records::quizzes::reserved_items::ReservedItems;
 use crate::store::keys::{key1, key2};
 use crate::store::refusal::{Result, refuse};
 use crate::store::words::because;
 use crate::store::{Order, StoreExt as _, limits, tables};
 
-/// Lets items be practised, or no longer.
+/// Releases questions for practice, or withdraws them.
 pub(crate) fn release_items(
     tx: &mut Tx<'_, '_>,
     request: &v1::ReleaseItemsRequest,
@@ -23,7 +23,7 @@ pub(crate) fn release_items(
     if request.items.len() > limits::PRACTICE_ITEMS {
         return refuse(because::too_many_to_release(&limits::PRACTICE_ITEMS));
     }
-    let held = HeldBack::read(&tx.view(), &access.course)?;
+    let held = ReservedItems::read(&tx.view(), &access.course)?;
     let mut held_back = Vec::new();
     for number in &request.items {
         let mut item = bank::open(&*tx.store, &access, *number)?;
@@ -33,7 +33,7 @@ pub(crate) fn release_items(
         if !request.withdraw && item.kind() == ItemKind::Essay {
             return refuse(because::essay_in_practice(number));
         }
-        if let Some(quiz) = held.by(&item).filter(|_| !request.withdraw) {
+        if let Some(quiz) = held.reserved_by(&item).filter(|_| !request.withdraw) {
             held_back.push(HeldBackItem { item: *number, assignment_slug: quiz.into() });
         }
         if item.practice == request.withdraw {
@@ -48,10 +48,10 @@ pub(crate) fn release_items(
             tx.event(EventKind::Quiz, &item.course_id, &item.item_id, Audience::Staff);
         }
     }
-    let (course_id, most) = (key1(&access.course.course_id), limits::PRACTICE_ITEMS);
-    let released = tx.store.prefix(tables::PracticeItems, &course_id, None, Order::Ascending, most + 1)?.len();
-    if released > most {
-        return refuse(because::too_much_practice(&most));
+    let (course_id, limit) = (key1(&access.course.course_id), limits::PRACTICE_ITEMS);
+    let released = tx.store.prefix(tables::PracticeItems, &course_id, None, Order::Ascending, limit + 1)?.len();
+    if released > limit {
+        return refuse(because::too_much_practice(&limit));
     }
     Ok(v1::ReleaseItemsResponse { released: u32::try_from(released).unwrap_or(u32::MAX), held_back })
 }

@@ -2,12 +2,12 @@ use lectern_proto::internal::v1::{LessonRecord, QuizAttemptRecord, TopicRecord, 
 use lectern_proto::v1::{self, Answer, ItemContent, ItemKind, ItemPool, QuizEntry, ResultsWhen, TopicMastery};
 
 use crate::fixture::{Class, HOUR_MS};
-use crate::requests::quizzes::fixture::{Done, Exam, add, chosen, item, settings, single, typed};
+use crate::requests::quizzes::fixture::{Exam, TestResult, add_items, chosen, item, settings, single, typed};
 use crate::store::StoreExt;
 use crate::store::keys::{NO_ID, key2, key3};
 use crate::store::tables::Table;
 
-/// Items on one topic, all with option 2 as the right one.
+/// Returns `count` choice questions on one topic. Option 2 is correct in each.
 fn items(count: usize, topic: &str) -> Vec<ItemContent> {
     let one = |number: usize| ItemContent {
         prompt: format!("{topic} {number}"),
@@ -17,30 +17,30 @@ fn items(count: usize, topic: &str) -> Vec<ItemContent> {
     (0..count).map(one).collect()
 }
 
-/// `cs101` with ten items on loops, released, and no quiz.
+/// Returns course `cs101` with no quiz, and with ten questions on loops released for practice.
 fn class() -> Class {
     let mut class = Class::new();
-    add(&mut class, items(10, "loops")).unwrap();
+    add_items(&mut class, items(10, "loops")).unwrap();
     release(&mut class, "tom", &(1..=10).collect::<Vec<_>>()).unwrap();
     class
 }
 
-fn release(class: &mut Class, who: &str, items: &[u32]) -> Done<v1::ReleaseItemsResponse> {
+fn release(class: &mut Class, who: &str, items: &[u32]) -> TestResult<v1::ReleaseItemsResponse> {
     let request = v1::ReleaseItemsRequest { course: "cs101".into(), items: items.to_vec(), withdraw: false };
     class.world.run(who, Body::ReleaseItems(request))
 }
 
-fn next(class: &mut Class, who: &str, topic: &str) -> Done<v1::PracticeQuestion> {
+fn next(class: &mut Class, who: &str, topic: &str) -> TestResult<v1::PracticeQuestion> {
     let request = v1::PractiseRequest { course: "cs101".into(), topic: topic.into() };
-    let done: Done<v1::PractiseResponse> = class.world.run(who, Body::Practise(request));
+    let done: TestResult<v1::PractiseResponse> = class.world.run(who, Body::Practise(request));
     done.map(|done| done.question.unwrap())
 }
 
-fn answer(class: &mut Class, who: &str, number: u32, answer: Option<Answer>) -> Done<v1::AnswerPracticeResponse> {
+fn answer(class: &mut Class, who: &str, number: u32, answer: Option<Answer>) -> TestResult<v1::AnswerPracticeResponse> {
     class.world.run(who, Body::AnswerPractice(v1::AnswerPracticeRequest { course: "cs101".into(), number, answer }))
 }
 
-/// The answer that is right, or another one.
+/// Returns the correct answer if `right` is true, otherwise a wrong one.
 fn pick(question: &v1::PracticeQuestion, right: bool) -> Answer {
     let options = &question.question.as_ref().unwrap().options;
     let place = options.iter().position(|option| option.starts_with("two ") == right).unwrap();
@@ -52,29 +52,29 @@ fn practise(class: &mut Class, who: &str, right: bool) -> v1::AnswerPracticeResp
     answer(class, who, question.number, Some(pick(&question, right))).unwrap()
 }
 
-fn mastery(class: &Class, who: &str, user: &str) -> Done<Vec<TopicMastery>> {
+fn mastery(class: &Class, who: &str, user: &str) -> TestResult<Vec<TopicMastery>> {
     let request = v1::ListMasteryRequest { course: "cs101".into(), user: user.into(), ..Default::default() };
     class
         .world
-        .ask(who, |view| crate::requests::quizzes::practice::views::list_mastery(view, &request))
+        .query(who, |view| crate::requests::quizzes::practice::views::list_mastery(view, &request))
         .map(|answer| answer.topics)
 }
 
-fn map(class: &Class, who: &str) -> Done<Vec<v1::TopicStanding>> {
+fn topic_map(class: &Class, who: &str) -> TestResult<Vec<v1::TopicStanding>> {
     let request = v1::GetTopicMapRequest { course: "cs101".into() };
     class
         .world
-        .ask(who, |view| crate::requests::quizzes::practice::views::get_topic_map(view, &request))
+        .query(who, |view| crate::requests::quizzes::practice::views::get_topic_map(view, &request))
         .map(|answer| answer.topics)
 }
 
 #[test]
-fn nothing_is_said_below_five_answers_and_then_what_they_say() {
+fn mastery_is_shown_after_five_answers() {
     let mut class = class();
     for count in 1..5 {
-        let told = practise(&mut class, "ada", true);
-        assert!(told.counted && told.result.unwrap().right);
-        assert_eq!((told.topics[0].answers, told.topics[0].percent), (count, None));
+        let response = practise(&mut class, "ada", true);
+        assert!(response.counted && response.result.unwrap().right);
+        assert_eq!((response.topics[0].answers, response.topics[0].percent), (count, None));
     }
     practise(&mut class, "ada", true);
     for _ in 0..5 {
@@ -82,15 +82,15 @@ fn nothing_is_said_below_five_answers_and_then_what_they_say() {
     }
     let (ada, bob) = (mastery(&class, "ada", "").unwrap(), mastery(&class, "tom", "bob").unwrap());
     assert!(ada[0].percent.unwrap() > 75 && bob[0].percent.unwrap() < 40, "{ada:?} {bob:?}");
-    let standing = &map(&class, "tom").unwrap()[0];
-    assert_eq!((standing.students, standing.struggling, standing.secure), (2, 1, 1));
-    assert_eq!((standing.answers, standing.right), (10, 5));
+    let summary = &topic_map(&class, "tom").unwrap()[0];
+    assert_eq!((summary.students, summary.struggling, summary.secure), (2, 1, 1));
+    assert_eq!((summary.answers, summary.right), (10, 5));
 }
 
 #[test]
-fn an_item_counts_once_and_not_after_its_answer_was_shown() {
+fn previously_seen_question_does_not_count() {
     let mut class = Class::new();
-    add(&mut class, items(2, "loops")).unwrap();
+    add_items(&mut class, items(2, "loops")).unwrap();
     release(&mut class, "tom", &[1, 2]).unwrap();
     let first = next(&mut class, "ada", "").unwrap();
     assert!(!first.seen_before);
@@ -104,7 +104,7 @@ fn an_item_counts_once_and_not_after_its_answer_was_shown() {
 }
 
 #[test]
-fn a_question_waits_for_its_answer_and_takes_one() {
+fn pending_question_accepts_one_answer() {
     let mut class = class();
     let question = next(&mut class, "ada", "").unwrap();
     assert_eq!(next(&mut class, "ada", "loops").unwrap(), question);
@@ -116,17 +116,17 @@ fn a_question_waits_for_its_answer_and_takes_one() {
 }
 
 #[test]
-fn what_a_quiz_may_still_ask_is_not_practised_and_afterwards_it_is() {
+fn quiz_questions_are_withheld_until_quiz_closes() {
     let mut exam = Exam::new();
     let held = release(&mut exam.class, "tom", &[1]).unwrap();
     assert_eq!((held.released, held.held_back[0].assignment_slug.as_str()), (1, "q1"));
     assert_eq!(next(&mut exam.class, "ada", "").unwrap_err(), "NOTHING_TO_PRACTISE");
-    exam.pass(2 * HOUR_MS);
+    exam.advance_time(2 * HOUR_MS);
     assert_eq!(next(&mut exam.class, "ada", "").unwrap().topics, ["loops"]);
 }
 
 #[test]
-fn of_several_quizzes_the_newest_is_named_as_what_holds_an_item_back() {
+fn withheld_question_reports_newest_quiz() {
     let mut exam = Exam::new();
     exam.class.assignment("q2", 0, |it| it.submission_types = vec![v1::SubmissionType::Quiz.into()]);
     let request = v1::SetQuizRequest {
@@ -137,14 +137,15 @@ fn of_several_quizzes_the_newest_is_named_as_what_holds_an_item_back() {
     };
     exam.class.world.run::<v1::SetQuizResponse>("tom", Body::SetQuiz(request)).unwrap();
     let released = release(&mut exam.class, "tom", &[1, 2]).unwrap();
-    let named: Vec<&str> = released.held_back.iter().map(|held| &*held.assignment_slug).collect();
-    assert_eq!(named, ["q2", "q1"]);
+    let quiz_slugs: Vec<&str> = released.held_back.iter().map(|held| &*held.assignment_slug).collect();
+    assert_eq!(quiz_slugs, ["q2", "q1"]);
 }
 
+/// A question stays out of practice while an attempt uses it, even if it was removed from the quiz.
 #[test]
-fn what_an_attempt_asks_is_not_practised_though_the_quiz_asks_something_else_by_now() {
+fn questions_in_running_attempt_are_withheld() {
     let mut exam = Exam::new();
-    add(&mut exam.class, items(1, "trees")).unwrap();
+    add_items(&mut exam.class, items(1, "trees")).unwrap();
     release(&mut exam.class, "tom", &[1]).unwrap();
     exam.start("ada").unwrap();
     exam.set(settings((2..=6).map(single).collect())).unwrap();
@@ -154,10 +155,10 @@ fn what_an_attempt_asks_is_not_practised_though_the_quiz_asks_something_else_by_
 }
 
 #[test]
-fn a_pool_holds_back_whatever_it_may_draw() {
+fn pool_questions_are_withheld_from_practice() {
     let mut exam = Exam::new();
-    add(&mut exam.class, items(4, "lists")).unwrap();
-    add(&mut exam.class, items(1, "trees")).unwrap();
+    add_items(&mut exam.class, items(4, "lists")).unwrap();
+    add_items(&mut exam.class, items(1, "trees")).unwrap();
     let pool = ItemPool { draw: 1, topic: "lists".into(), ..ItemPool::default() };
     exam.set(settings(vec![QuizEntry { pool: Some(pool), points: 2 * lectern_proto::POINT, ..QuizEntry::default() }]))
         .unwrap();
@@ -166,7 +167,7 @@ fn a_pool_holds_back_whatever_it_may_draw() {
 }
 
 #[test]
-fn a_quiz_teaches_with_its_first_answers_alone() {
+fn only_first_quiz_answers_affect_mastery() {
     let mut exam = Exam::new();
     exam.take("ada", &[chosen(&[2]), chosen(&[2]), typed("3.14")]);
     let learnt = mastery(&exam.class, "ada", "").unwrap();
@@ -176,7 +177,7 @@ fn a_quiz_teaches_with_its_first_answers_alone() {
 }
 
 #[test]
-fn mastery_does_not_tell_what_the_quiz_hides_and_learns_it_afterwards() {
+fn mastery_update_waits_for_visible_scores() {
     let mut exam = Exam::new();
     exam.set(v1::QuizSettings {
         scores: ResultsWhen::AfterClose.into(),
@@ -186,35 +187,36 @@ fn mastery_does_not_tell_what_the_quiz_hides_and_learns_it_afterwards() {
     .unwrap();
     exam.take("ada", &[chosen(&[2])]);
     assert_eq!(mastery(&exam.class, "ada", "").unwrap(), []);
-    add(&mut exam.class, items(1, "trees")).unwrap();
+    add_items(&mut exam.class, items(1, "trees")).unwrap();
     release(&mut exam.class, "tom", &[6]).unwrap();
     next(&mut exam.class, "ada", "").unwrap();
     assert_eq!(mastery(&exam.class, "ada", "").unwrap(), [], "the quiz is open still");
-    exam.pass(2 * HOUR_MS);
+    exam.advance_time(2 * HOUR_MS);
     next(&mut exam.class, "ada", "").unwrap();
     assert_eq!(mastery(&exam.class, "ada", "").unwrap()[0].answers, 1);
 }
 
-/// Ada has answered a question of the quiz, and may not know yet what it came to.
+/// Returns an exam in which Ada has submitted an attempt with one answer, but can't see her score yet.
 fn with_hidden_scores() -> Exam {
     let mut exam = Exam::new();
-    exam.change(|it| it.post_manually = true);
+    exam.change_assignment(|it| it.post_manually = true);
     exam.take("ada", &[chosen(&[2])]);
     assert_eq!(mastery(&exam.class, "ada", "").unwrap(), []);
     exam
 }
 
+/// Mastery must catch up even for a student who never practises.
 #[test]
-fn who_does_not_practise_is_known_by_what_quizzes_hid_when_they_hand_in_the_next() {
+fn next_quiz_submission_applies_deferred_answers() {
     let mut exam = with_hidden_scores();
-    exam.change(|it| it.post_manually = false);
+    exam.change_assignment(|it| it.post_manually = false);
     exam.take("ada", &[chosen(&[2])]);
     let answers: Vec<u32> = mastery(&exam.class, "ada", "").unwrap().iter().map(|topic| topic.answers).collect();
     assert_eq!(answers, [1]);
 }
 
 #[test]
-fn quizzes_that_never_tell_their_scores_are_in_nobodys_way() {
+fn permanently_hidden_scores_do_not_block_mastery() {
     let mut exam = with_hidden_scores();
     let ada = exam.class.ada.clone();
     let never = exam.class.assignment("never", 0, |_| {});
@@ -225,13 +227,13 @@ fn quizzes_that_never_tell_their_scores_are_in_nobodys_way() {
         let lesson = LessonRecord { course_id, assignment_id, attempt: 1, questions: vec![1] };
         exam.class.put(Table::Lessons, key3(&ada, NO_ID, before), &lesson);
     }
-    exam.change(|it| it.post_manually = false);
+    exam.change_assignment(|it| it.post_manually = false);
     exam.take("ada", &[chosen(&[2])]);
     assert_eq!(mastery(&exam.class, "ada", "").unwrap().len(), 1);
 }
 
 #[test]
-fn nobody_practises_during_an_exam() {
+fn practice_is_blocked_during_exam() {
     let mut exam = Exam::new();
     exam.set(v1::QuizSettings { exam: true, ..settings(vec![single(1)]) }).unwrap();
     release(&mut exam.class, "tom", &[2, 3]).unwrap();
@@ -244,14 +246,14 @@ fn nobody_practises_during_an_exam() {
 }
 
 #[test]
-fn a_draft_of_the_model_is_seen_by_nobody_until_it_is_approved() {
+fn drafted_question_needs_approval_before_release() {
     let mut class = Class::new();
     let request = v1::CreateItemsRequest { course: "cs101".into(), items: items(1, "loops"), drafted: true };
     class.world.run::<v1::CreateItemsResponse>("tom", Body::CreateItems(request)).unwrap();
     assert_eq!(release(&mut class, "tom", &[1]).unwrap_err(), "WRONG_STATE");
     let listed = |class: &Class, drafted: bool| {
         let request = v1::ListItemsRequest { course: "cs101".into(), drafted, ..Default::default() };
-        class.world.ask("tom", |view| crate::requests::quizzes::bank::list_items(view, &request)).unwrap().items.len()
+        class.world.query("tom", |view| crate::requests::quizzes::bank::list_items(view, &request)).unwrap().items.len()
     };
     assert_eq!((listed(&class, true), listed(&class, false)), (1, 0));
     let approve = v1::ArchiveItemRequest { course: "cs101".into(), number: 1, archived: false };
@@ -262,18 +264,18 @@ fn a_draft_of_the_model_is_seen_by_nobody_until_it_is_approved() {
 }
 
 #[test]
-fn students_see_their_own_mastery_alone_and_release_nothing() {
+fn practice_requests_enforce_roles() {
     let mut class = class();
     practise(&mut class, "bob", true);
     assert_eq!(mastery(&class, "ada", "bob").unwrap_err(), "WRONG_ROLE");
-    assert_eq!(map(&class, "ada").unwrap_err(), "WRONG_ROLE");
+    assert_eq!(topic_map(&class, "ada").unwrap_err(), "WRONG_ROLE");
     assert_eq!(release(&mut class, "ada", &[1]).unwrap_err(), "WRONG_ROLE");
     assert_eq!(next(&mut class, "tom", "").unwrap_err(), "WRONG_ROLE");
     assert_eq!(next(&mut class, "eve", "").unwrap_err(), "NOT_FOUND");
 }
 
 #[test]
-fn the_sums_of_a_topic_are_those_of_its_students() {
+fn topic_mastery_is_mean_of_students() {
     let mut class = class();
     for round in 0..10 {
         practise(&mut class, "ada", round % 3 > 0);
@@ -285,13 +287,13 @@ fn the_sums_of_a_topic_are_those_of_its_students() {
         ["ada", "bob"].iter().map(|who| mastery(&class, "tom", who).unwrap()[0].percent.unwrap()).collect();
     let mean = students.iter().sum::<u32>() / 2;
     assert_eq!(topic.students, 2);
-    assert!(map(&class, "tom").unwrap()[0].percent.unwrap().abs_diff(mean) <= 1, "{topic:?} {students:?}");
+    assert!(topic_map(&class, "tom").unwrap()[0].percent.unwrap().abs_diff(mean) <= 1, "{topic:?} {students:?}");
 }
 
 #[test]
-fn a_question_that_a_person_marks_is_never_practised() {
+fn essays_are_excluded_from_practice() {
     let mut class = Class::new();
-    add(&mut class, vec![item(ItemKind::Choice), item(ItemKind::Essay)]).unwrap();
+    add_items(&mut class, vec![item(ItemKind::Choice), item(ItemKind::Essay)]).unwrap();
     assert_eq!(release(&mut class, "tom", &[2]).unwrap_err(), "WRONG_TYPE");
     release(&mut class, "tom", &[1]).unwrap();
     let content = Some(item(ItemKind::Essay));

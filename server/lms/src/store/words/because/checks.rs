@@ -1,4 +1,4 @@
-//! Refusals that are about checkers, checks and runners.
+//! Refusals about checkers, checks and runners.
 
 refusals! {
     not_a_runner() WrongRole: "only a runner's account can do this";

@@ -1,4 +1,4 @@
-//! Refusals that are about courses, their people, sections and materials.
+//! Refusals about courses, enrolments, sections and materials.
 
 refusals! {
     cannot_create_courses() WrongRole: "only administrators and course creators can create courses";

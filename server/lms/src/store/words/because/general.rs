@@ -1,4 +1,4 @@
-//! Refusals that are about the shape of requests.
+//! Refusals about malformed requests.
 
 refusals! {
     bad_id_seed() InvalidArgument: "the command's id seed is not a ULID";

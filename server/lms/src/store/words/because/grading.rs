@@ -1,4 +1,4 @@
-//! Refusals that are about grades, rubrics, regrades and their files.
+//! Refusals about grades, rubrics, regrades, and grade and feedback files.
 
 refusals! {
     anonymous_by_number(slug, prefix) WrongState: "`{slug}` is graded anonymously until its grades are posted",

@@ -1,4 +1,4 @@
-//! Refusals that are about files that are imported.
+//! Refusals about imported files.
 
 refusals! {
     not_csv(file, problem) BadRows: "{file} can't be read as comma-separated values: {problem}";

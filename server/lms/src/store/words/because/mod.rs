@@ -1,6 +1,6 @@
-//! Why something was refused: one function for each refusal, which takes its values.
+//! All refusals, with one constructor function each: `return refuse(because::username_taken(&username))`.
 //!
-//! `return refuse(because::username_taken(&username))`. Each has a reason for programs, what happened, and what to do about it.
+//! Each refusal has a machine-readable reason, a description of what happened, and optional advice on what to do.
 
 mod checks;
 mod courses;
@@ -10,7 +10,7 @@ mod imports;
 mod people;
 mod quizzes;
 mod ssh;
-mod talk;
+mod threads;
 mod work;
 
 pub(crate) use checks::*;
@@ -21,7 +21,7 @@ pub(crate) use imports::*;
 pub(crate) use people::*;
 pub(crate) use quizzes::*;
 pub(crate) use ssh::*;
-pub(crate) use talk::*;
+pub(crate) use threads::*;
 pub(crate) use work::*;
 
 use crate::store::words::Phrase;
@@ -35,11 +35,11 @@ const SUBJECTS: [&[Phrase]; 10] = [
     people::PHRASES,
     quizzes::PHRASES,
     ssh::PHRASES,
-    talk::PHRASES,
+    threads::PHRASES,
     work::PHRASES,
 ];
 
-/// Returns all refusals.
+/// Returns the phrases of all refusals.
 pub(super) fn all() -> impl Iterator<Item = &'static Phrase> {
     SUBJECTS.into_iter().flatten()
 }

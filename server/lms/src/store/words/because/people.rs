@@ -1,4 +1,4 @@
-//! Refusals that are about accounts, signing in, and who may do what.
+//! Refusals about accounts, signing in and permissions.
 
 refusals! {
     token_unknown() NotSignedIn: "you are signed out", "sign in again";

@@ -1,4 +1,4 @@
-//! Refusals that are about quizzes, the question bank and practice.
+//! Refusals about quizzes, the question bank and practice.
 
 refusals! {
     no_question(course, number) NotFound: "the question bank of {course} has no question {number}",

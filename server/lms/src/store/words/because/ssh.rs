@@ -1,4 +1,4 @@
-//! Refusals that are about ssh keys and gates.
+//! Refusals about ssh keys and gates.
 
 refusals! {
     not_over_ssh() WrongRole: "this can't be done over ssh", "install Lectern on your own machine";

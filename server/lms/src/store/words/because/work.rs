@@ -1,4 +1,4 @@
-//! Refusals that are about assignments, submissions, files and teams.
+//! Refusals about assignments, submissions, files and teams.
 
 refusals! {
     no_assignment_for_you(name, course) NotFound: "{course} has no assignment `{name}` that you can see",

@@ -1,0 +1,167 @@
+//! The form that the account screens share, and a trait for screens that consist only of that form.
+
+use ratatui::layout::Rect;
+use ratatui::text::Line;
+
+use super::fields::Fields;
+use super::{Effect, Message};
+use crate::action::{Action, SEND, Scope};
+use crate::mutation::Mutation;
+use crate::remote::RequestId;
+use crate::render_context::Canvas;
+use crate::screen::{Cx, Screen};
+use crate::shared::{self, SharedScreens};
+use crate::widgets::line::LineInput;
+use crate::widgets::{Outcome, Part};
+use crate::{placeholders, text};
+
+/// The maximum width of the form in columns, to keep its text readable.
+const MAX_WIDTH: u16 = 64;
+
+/// A form's fields and the state of the request that sends them.
+pub(super) struct AccountForm {
+    pub(super) fields: Fields,
+    pub(super) sending: Mutation<()>,
+}
+
+impl AccountForm {
+    pub(super) fn new(fields: Vec<(&'static str, LineInput)>) -> Self {
+        Self { fields: Fields::new(fields), sending: Mutation::default() }
+    }
+
+    /// Returns a reason to disable `SEND` while a request is in flight. Allows empty fields.
+    pub(super) fn disabled_while_sending(&self, action: &Action) -> Option<String> {
+        (*action == SEND && self.sending.is_under_way()).then(|| "It is being sent.".into())
+    }
+
+    /// Returns a reason to disable `SEND` if a request is in flight or a field is empty.
+    pub(super) fn disabled(&self, action: &Action) -> Option<String> {
+        let missing = self.fields.first_empty_label().filter(|_| *action == SEND);
+        self.disabled_while_sending(action).or_else(|| missing.map(|label| format!("Fill in: {label}.")))
+    }
+
+    /// Like `disabled`, but also requires the two password fields to match.
+    pub(super) fn disabled_unless_same(&self, action: &Action, (new, repeated): (usize, usize)) -> Option<String> {
+        let differs = self.fields.text(new) != self.fields.text(repeated);
+        self.disabled(action).or_else(|| {
+            (*action == SEND && differs).then(|| "The two passwords differ. Type the second one again.".into())
+        })
+    }
+
+    pub(super) fn send<P: SharedScreens>(&mut self, effect: Effect, cx: &mut Cx<'_, P>) {
+        let request = cx.request_shared(shared::Effect::Account(effect));
+        self.sending.start(request);
+    }
+
+    /// Draws the introduction, the fields and the request's status. The first item of `intro` is the title.
+    pub(super) fn view(&self, intro: &[&str], progress_text: &str, area: Rect, canvas: &mut Canvas<'_>) {
+        let width = MAX_WIDTH.min(area.width.saturating_sub(2));
+        let left = if area.width > MAX_WIDTH + 8 { (area.width - MAX_WIDTH) / 2 } else { 1 };
+        let top = if area.height > 14 { area.height / 5 } else { 0 };
+        let area = Rect { x: area.x + left, y: area.y + top, width, height: area.height.saturating_sub(top) };
+        let theme = canvas.ctx.theme;
+        let mut lines: Vec<Line<'_>> = Vec::new();
+        for (at, sentence) in intro.iter().enumerate() {
+            let style = if at == 0 { theme.title } else { theme.dim };
+            lines.extend(text::wrapped(sentence, width, style));
+        }
+        let used = u16::try_from(lines.len()).unwrap_or(u16::MAX).saturating_add(1);
+        canvas.lines(area, lines);
+        self.view_fields(progress_text, below(area, used), canvas);
+    }
+
+    /// Draws the fields, followed by the progress text or the last error.
+    pub(super) fn view_fields(&self, progress_text: &str, area: Rect, canvas: &mut Canvas<'_>) {
+        let theme = canvas.ctx.theme;
+        self.fields.view(area, canvas);
+        let below = below(area, self.fields.height() + 1);
+        if self.sending.is_under_way() {
+            canvas.line(below, Line::styled(progress_text.to_owned(), theme.info));
+        } else if let Some(failure) = self.sending.failure() {
+            let message =
+                format!("{} {}", canvas.ctx.glyphs.failed, text::clean_body(&placeholders::failure_message(failure)));
+            canvas.lines(below, text::wrapped(&message, area.width, theme.bad));
+        }
+    }
+}
+
+/// Returns the part of `area` below its first `rows` rows.
+pub(super) fn below(area: Rect, rows: u16) -> Rect {
+    Rect { y: area.y.saturating_add(rows), height: area.height.saturating_sub(rows), ..area }
+}
+
+/// A screen that consists of one `AccountForm`. Implementors supply the effect to send and handle its result.
+pub(super) trait AccountFormScreen {
+    /// The actions available on the screen.
+    const SCOPE: &'static Scope;
+    /// The screen's name in the title line.
+    const TITLE: &'static str;
+    /// The heading and the explanation shown above the fields.
+    const INTRO: [&'static str; 2];
+    /// The text shown while the request is in flight.
+    const PROGRESS_TEXT: &'static str;
+
+    fn form(&self) -> &AccountForm;
+
+    fn form_mut(&mut self) -> &mut AccountForm;
+
+    /// Returns the reason why `action` is unavailable right now, if any.
+    fn disabled_reason(&self, action: &Action) -> Option<String> {
+        self.form().disabled(action)
+    }
+
+    /// Builds the effect that sends the form.
+    fn effect(&self) -> Effect;
+
+    /// Handles an account message, which may be the response to this form.
+    fn finish<P: SharedScreens>(&mut self, request: RequestId, message: Message, cx: &mut Cx<'_, P>);
+}
+
+impl<P: SharedScreens, S: AccountFormScreen> Screen<P> for S {
+    fn scope(&self) -> &'static Scope {
+        S::SCOPE
+    }
+
+    fn title(&self, _model: &P::Model) -> String {
+        S::TITLE.into()
+    }
+
+    fn disabled(&self, action: &Action, _model: &P::Model) -> Option<String> {
+        self.disabled_reason(action)
+    }
+
+    fn opened(&mut self, _cx: &mut Cx<'_, P>) {}
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
+        if *action == SEND {
+            let effect = self.effect();
+            self.form_mut().send(effect, cx);
+            return true;
+        }
+        self.form_mut().fields.act(action)
+    }
+
+    fn part(&self) -> Option<&dyn Part> {
+        Some(&self.form().fields)
+    }
+
+    fn part_mut(&mut self) -> Option<&mut dyn Part> {
+        Some(&mut self.form_mut().fields)
+    }
+
+    fn on_outcome(&mut self, outcome: Outcome, cx: &mut Cx<'_, P>) {
+        if outcome == Outcome::Chosen {
+            self.try_act(&SEND, cx);
+        }
+    }
+
+    fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
+        if let Some(shared::Message::Account(message)) = P::into_shared(message) {
+            self.finish(request, message, cx);
+        }
+    }
+
+    fn view(&self, _model: &P::Model, area: Rect, canvas: &mut Canvas<'_>) {
+        self.form().view(&S::INTRO, S::PROGRESS_TEXT, area, canvas);
+    }
+}

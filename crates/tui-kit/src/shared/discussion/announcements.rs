@@ -1,0 +1,285 @@
+//! The announcement list, and the screen that shows a single announcement.
+
+use std::marker::PhantomData;
+
+use crossterm::event::MouseEvent;
+use lectern_cli::threads::edited_label;
+use lectern_proto::v1;
+use ratatui::layout::Rect;
+use ratatui::style::Style;
+use ratatui::text::Line;
+
+use super::labels;
+use super::{ANNOUNCEMENT_SCOPE, Effect, Message, Role, STAFF_ANNOUNCEMENT_SCOPE, WriteScreen};
+use crate::action::{Action, Group, OPEN, Scope};
+use crate::confirmed_change::ConfirmedChange;
+use crate::listing::Listing;
+use crate::live_query::LiveQuery;
+use crate::program::{Change, Program, concerns};
+use crate::remote::{Failure, RequestId};
+use crate::render_context::{Canvas, RenderContext};
+use crate::screen::{Confirm, Cx, Screen, Tone};
+use crate::shared::{self, SharedScreens};
+use crate::text;
+use crate::widgets::list::List;
+use crate::widgets::markdown;
+use crate::widgets::preview::Preview;
+use crate::widgets::scroll::Scroll;
+use crate::widgets::table::{Column, Table, Width};
+
+/// Write a new announcement.
+pub const ANNOUNCE: Action =
+    Action::new("announce", &["a"], "announce", "Write an announcement to the course.").in_bar();
+/// Edit the announcement.
+pub const EDIT: Action = Action::new("edit", &["e"], "edit", "Change this announcement.").in_bar();
+/// Delete the announcement.
+pub const DELETE: Action = Action::new("delete", &["x"], "delete", "Delete this announcement.").in_bar();
+
+/// The toast shown after an announcement is deleted.
+const DELETED: &str = "The announcement is deleted.";
+
+/// The staff actions on the announcement list.
+pub const STAFF_ANNOUNCEMENTS: Group =
+    Group { name: "announcements", title: "Announcements", actions: &[ANNOUNCE, EDIT, DELETE] };
+/// The staff actions on a single announcement.
+pub const ANNOUNCEMENT: Group = Group { name: "announcement", title: "An announcement", actions: &[EDIT, DELETE] };
+
+/// Asks the user to confirm that the announcement should be deleted.
+fn confirm_deletion<P: SharedScreens>(
+    deletion: &mut ConfirmedChange<super::Change>,
+    announcement: &v1::Announcement,
+    cx: &mut Cx<'_, P>,
+) {
+    let question = Confirm {
+        question: format!("Delete the announcement “{}”?", text::clean(&announcement.title)),
+        consequence: "It disappears for everybody in the course.".into(),
+        yes: "delete".into(),
+    };
+    let (course, announcement_id) = (announcement.course_slug.clone(), announcement.announcement_id.clone());
+    let request = v1::DeleteAnnouncementRequest { course, announcement_id };
+    deletion.ask(question, super::Change::Delete(request), cx);
+}
+
+/// The announcements of a course.
+pub struct Announcements {
+    course: String,
+    course_id: Option<String>,
+    role: Role,
+    scope: &'static Scope,
+    deletion: ConfirmedChange<super::Change>,
+}
+
+impl Announcements {
+    /// Creates the list for the course with the slug `course`.
+    pub fn new(course: &str, course_id: Option<String>, role: Role, scope: &'static Scope) -> Self {
+        Self { course: course.to_owned(), course_id, role, scope, deletion: ConfirmedChange::default() }
+    }
+}
+
+impl<P: SharedScreens> Listing<P> for Announcements {
+    type Row = v1::Announcement;
+    type Value = Vec<v1::Announcement>;
+
+    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Announcement, v1::EventKind::ReadState];
+    const ROW_ACTIONS: &'static [Action] = &[OPEN, EDIT, DELETE];
+    const NO_SELECTION_MESSAGE: &'static str = "No announcement is selected.";
+
+    fn scope(&self) -> &'static Scope {
+        self.scope
+    }
+
+    fn list(&self) -> List<v1::Announcement> {
+        let key = |it: &v1::Announcement| it.announcement_id.clone();
+        let table = Table::new(columns(), key, "No announcements yet.").row_style(row_style);
+        List::new(table, "the announcements")
+    }
+
+    fn title(&self) -> String {
+        "announcements".into()
+    }
+
+    fn heading(&self, _rows: &List<v1::Announcement>) -> String {
+        "Announcements".into()
+    }
+
+    fn course_id<'a>(&'a self, _model: &'a P::Model) -> Option<&'a str> {
+        self.course_id.as_deref()
+    }
+
+    fn read(&self) -> P::Effect {
+        P::effect(shared::Effect::Discussion(Effect::Announcements { course: self.course.clone() }))
+    }
+
+    fn received(
+        &mut self,
+        request: RequestId,
+        message: P::Message,
+        rows: &mut List<v1::Announcement>,
+        cx: &mut Cx<'_, P>,
+    ) -> Option<Result<Vec<v1::Announcement>, Failure>> {
+        match P::into_shared(message)? {
+            shared::Message::Discussion(Message::Announcements(result)) => return Some(result),
+            shared::Message::Discussion(Message::Changed(result)) => {
+                if self.deletion.finish(request, result, cx).is_some() {
+                    cx.toast(Tone::Good, DELETED);
+                    rows.ask(cx, <Self as Listing<P>>::read(self));
+                }
+            }
+            _ => {}
+        }
+        None
+    }
+
+    fn act(&mut self, action: &Action, rows: &mut List<v1::Announcement>, cx: &mut Cx<'_, P>) -> bool {
+        match (*action, rows.selected()) {
+            (ANNOUNCE, _) => cx.push(WriteScreen::announcement(&self.course)),
+            (OPEN, Some(it)) => cx.push(AnnouncementScreen::new(it.clone(), self.role)),
+            (EDIT, Some(it)) => cx.push(WriteScreen::edit(it)),
+            (DELETE, Some(it)) => confirm_deletion(&mut self.deletion, it, cx),
+            _ => return false,
+        }
+        true
+    }
+
+    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, P>) {
+        self.deletion.confirmed(request, cx);
+    }
+
+    fn preview(&self, it: &v1::Announcement, _model: &P::Model, width: u16, ctx: &RenderContext) -> Option<Preview> {
+        Some(Preview { title: it.title.clone(), lines: announcement_lines(it, width, ctx) })
+    }
+}
+
+fn columns() -> Vec<Column<v1::Announcement>> {
+    vec![
+        Column::new("", Width::Fixed(1), |it: &v1::Announcement, ctx| labels::unread_marker(it.unread, ctx)),
+        Column::new("announcement", Width::Fill(3), |it: &v1::Announcement, _| Line::raw(it.title.clone()))
+            .min_width(26)
+            .sorted_by(|a, b| a.title.cmp(&b.title)),
+        Column::new("by", Width::Fixed(18), |it: &v1::Announcement, _| {
+            Line::raw(it.author.as_ref().map(|author| author.name.clone()).unwrap_or_default())
+        })
+        .drop_order(2),
+        Column::new("when", Width::Fixed(18), |it: &v1::Announcement, ctx| Line::raw(ctx.time(it.created_at_ms)))
+            .drop_order(1)
+            .sorted_by(|a, b| a.created_at_ms.cmp(&b.created_at_ms)),
+    ]
+}
+
+fn row_style(it: &v1::Announcement, ctx: &RenderContext) -> Style {
+    if it.unread { ctx.theme.title } else { ctx.theme.text }
+}
+
+/// The screen that shows one announcement. The list already holds the full text, so opening it needs no extra read.
+pub struct AnnouncementScreen<P> {
+    announcement: LiveQuery<v1::Announcement>,
+    role: Role,
+    scroll: Scroll,
+    deletion: ConfirmedChange<super::Change>,
+    program: PhantomData<fn() -> P>,
+}
+
+impl<P: SharedScreens> AnnouncementScreen<P> {
+    /// Creates the screen. It marks the announcement as read when it opens.
+    pub fn new(announcement: v1::Announcement, role: Role) -> Self {
+        Self {
+            announcement: LiveQuery::with_value(Some(announcement)),
+            role,
+            scroll: Scroll::default(),
+            deletion: ConfirmedChange::default(),
+            program: PhantomData,
+        }
+    }
+
+    fn load(&mut self, cx: &mut Cx<'_, P>) {
+        let Some(it) = self.announcement.value() else { return };
+        let effect = Effect::Announcement { course: it.course_slug.clone(), id: it.announcement_id.clone() };
+        self.announcement.load(cx, P::effect(shared::Effect::Discussion(effect)));
+    }
+}
+
+impl<P: SharedScreens> Screen<P> for AnnouncementScreen<P> {
+    fn scope(&self) -> &'static Scope {
+        if self.role == Role::Staff { &STAFF_ANNOUNCEMENT_SCOPE } else { &ANNOUNCEMENT_SCOPE }
+    }
+
+    fn title(&self, _model: &P::Model) -> String {
+        self.announcement.value().map(|it| it.title.clone()).unwrap_or_default()
+    }
+
+    fn opened(&mut self, cx: &mut Cx<'_, P>) {
+        if let Some(it) = self.announcement.value().filter(|it| it.unread) {
+            let request = v1::MarkReadRequest {
+                course: it.course_slug.clone(),
+                announcement_id: it.announcement_id.clone(),
+                ..Default::default()
+            };
+            cx.run(P::effect(shared::Effect::Discussion(Effect::MarkRead(request))));
+        }
+    }
+
+    fn resumed(&mut self, cx: &mut Cx<'_, P>) {
+        self.load(cx);
+    }
+
+    fn act(&mut self, action: &Action, cx: &mut Cx<'_, P>) -> bool {
+        match (*action, self.announcement.value()) {
+            (EDIT, Some(announcement)) => cx.push(WriteScreen::edit(announcement)),
+            (DELETE, Some(announcement)) => confirm_deletion(&mut self.deletion, announcement, cx),
+            _ => return self.scroll.act(action),
+        }
+        true
+    }
+
+    fn mouse(&mut self, event: MouseEvent, _cx: &mut Cx<'_, P>) {
+        self.scroll.mouse(event);
+    }
+
+    fn received(&mut self, request: RequestId, message: P::Message, cx: &mut Cx<'_, P>) {
+        match P::into_shared(message) {
+            Some(shared::Message::Discussion(Message::Announcement(result))) => {
+                self.announcement.finish(request, result);
+                if self.announcement.is_stale() {
+                    self.load(cx);
+                }
+            }
+            Some(shared::Message::Discussion(Message::Changed(result))) => {
+                if self.deletion.finish(request, result, cx).is_some() {
+                    cx.toast(Tone::Good, DELETED);
+                    cx.pop();
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn confirmed(&mut self, request: RequestId, cx: &mut Cx<'_, P>) {
+        self.deletion.confirmed(request, cx);
+    }
+
+    fn changed(&mut self, change: &Change, cx: &mut Cx<'_, P>) {
+        if concerns(change, None, &[v1::EventKind::Announcement]) {
+            self.load(cx);
+        }
+    }
+
+    fn view(&self, _model: &<P as Program>::Model, area: Rect, canvas: &mut Canvas<'_>) {
+        let Some(it) = self.announcement.value() else { return };
+        let ctx = canvas.ctx;
+        let inner = canvas.pane(area, &text::clean(&it.title), true);
+        let lines = announcement_lines(it, inner.width, ctx);
+        self.scroll.view(lines.len(), |at| lines[at].clone(), inner, canvas);
+    }
+}
+
+/// Formats an announcement's author, time and body.
+fn announcement_lines(announcement: &v1::Announcement, width: u16, ctx: &RenderContext) -> Vec<Line<'static>> {
+    let author_prefix =
+        announcement.author.as_ref().map(|author| format!("{} {} ", text::clean(&author.name), ctx.glyphs.separator));
+    let head = format!("{}{}", author_prefix.unwrap_or_default(), ctx.time(announcement.created_at_ms));
+    let mut lines = vec![Line::styled(head, ctx.theme.dim)];
+    lines.extend(edited_label(announcement, |at_ms| ctx.time(at_ms)).map(|note| Line::styled(note, ctx.theme.dim)));
+    lines.push(Line::default());
+    lines.extend(markdown::message(announcement.body.trim_end(), width, ctx));
+    lines
+}

@@ -1,0 +1,162 @@
+//! The list of a course's threads, with their states and unread markers.
+
+use lectern_proto::v1;
+use ratatui::style::Style;
+use ratatui::text::{Line, Span};
+
+use super::{Effect, Message, Role, ThreadScreen, WriteScreen, labels};
+use crate::action::{Action, Group, OPEN, Scope};
+use crate::listing::Listing;
+use crate::remote::{Failure, RequestId};
+use crate::render_context::RenderContext;
+use crate::screen::Cx;
+use crate::shared::{self, SharedScreens};
+use crate::widgets::list::List;
+use crate::widgets::table::{Column, Table, Width};
+
+/// Opens the screen for writing a question.
+pub const ASK: Action = Action::new("ask", &["a"], "ask", "Ask a question in this course.").in_bar();
+/// Toggles between all threads and only those waiting for an answer.
+pub const OPEN_ONLY: Action =
+    Action::new("open-only", &["o"], "open only", "Show only threads that wait for an answer, or all of them.")
+        .in_bar();
+
+/// The actions of the thread list.
+pub const THREADS: Group = Group { name: "threads", title: "Threads", actions: &[ASK, OPEN_ONLY] };
+
+/// Shown when the course has no threads.
+const NO_QUESTIONS: &str = "No questions yet. Press a to ask one.";
+
+/// Lists the threads of a course.
+pub struct Threads {
+    course: String,
+    course_id: Option<String>,
+    role: Role,
+    scope: &'static Scope,
+    open_only: bool,
+}
+
+impl Threads {
+    /// Creates the list for the course with the slug `course`. If `course_id` is given, only events in that course
+    /// trigger a reload.
+    pub fn new(course: &str, course_id: Option<String>, role: Role, scope: &'static Scope) -> Self {
+        Self { course: course.to_owned(), course_id, role, scope, open_only: false }
+    }
+
+    fn toggle_open_only(&mut self, rows: &mut List<v1::Thread>) {
+        self.open_only = !self.open_only;
+        let only = self.open_only;
+        let needs_answer =
+            |thread: &v1::Thread| thread.state() == v1::ThreadState::Open && thread.asked_of() != v1::AskedOf::Tutor;
+        let empty = if only { "No question waits for an answer." } else { NO_QUESTIONS };
+        rows.keep_only(move |thread| !only || needs_answer(thread), empty);
+    }
+}
+
+impl<P: SharedScreens> Listing<P> for Threads {
+    type Row = v1::Thread;
+    type Value = Vec<v1::Thread>;
+
+    const EVENTS: &'static [v1::EventKind] = &[v1::EventKind::Thread, v1::EventKind::ReadState];
+    const NO_SELECTION_MESSAGE: &'static str = "No thread is selected.";
+
+    fn scope(&self) -> &'static Scope {
+        self.scope
+    }
+
+    fn list(&self) -> List<v1::Thread> {
+        let key = |thread: &v1::Thread| thread.number.to_string();
+        List::new(Table::new(columns(), key, NO_QUESTIONS).row_style(row_style), "the threads")
+    }
+
+    fn title(&self) -> String {
+        "threads".into()
+    }
+
+    fn heading(&self, _rows: &List<v1::Thread>) -> String {
+        if self.open_only { "Threads that wait for an answer" } else { "Threads" }.into()
+    }
+
+    fn course_id<'a>(&'a self, _model: &'a P::Model) -> Option<&'a str> {
+        self.course_id.as_deref()
+    }
+
+    fn read(&self) -> P::Effect {
+        P::effect(shared::Effect::Discussion(Effect::Threads { course: self.course.clone() }))
+    }
+
+    fn received(
+        &mut self,
+        _request: RequestId,
+        message: P::Message,
+        _rows: &mut List<v1::Thread>,
+        _cx: &mut Cx<'_, P>,
+    ) -> Option<Result<Vec<v1::Thread>, Failure>> {
+        match P::into_shared(message)? {
+            shared::Message::Discussion(Message::Threads(result)) => Some(result),
+            _ => None,
+        }
+    }
+
+    fn act(&mut self, action: &Action, rows: &mut List<v1::Thread>, cx: &mut Cx<'_, P>) -> bool {
+        match (*action, rows.selected()) {
+            (ASK, _) => cx.push(WriteScreen::question(&self.course, "", self.role)),
+            (OPEN_ONLY, _) => self.toggle_open_only(rows),
+            (OPEN, Some(thread)) => cx.push(ThreadScreen::new(thread.clone(), self.course_id.clone(), self.role)),
+            _ => return false,
+        }
+        true
+    }
+}
+
+fn columns() -> Vec<Column<v1::Thread>> {
+    vec![
+        Column::new("", Width::Fixed(1), |thread: &v1::Thread, ctx| {
+            labels::unread_marker(thread.unread_count > 0, ctx)
+        }),
+        Column::new("#", Width::Fixed(4), |thread: &v1::Thread, _| Line::raw(thread.number.to_string()))
+            .right()
+            .sorted_by(|a, b| a.number.cmp(&b.number)),
+        Column::new("question", Width::Fill(3), |thread: &v1::Thread, _| Line::raw(thread.title.clone()))
+            .min_width(26)
+            .sorted_by(|a, b| a.title.cmp(&b.title)),
+        Column::new("state", Width::Fixed(8), |thread: &v1::Thread, ctx| state(thread, ctx))
+            .sorted_by(|a, b| a.state.cmp(&b.state)),
+        Column::new("asked by", Width::Fixed(14), |thread: &v1::Thread, _| Line::raw(labels::asker(thread)))
+            .drop_order(2),
+        Column::new("on", Width::Fixed(10), |thread: &v1::Thread, ctx| {
+            let on = if thread.assignment_slug.is_empty() { ctx.glyphs.dash } else { &thread.assignment_slug };
+            Line::raw(on.to_owned())
+        })
+        .drop_order(4),
+        Column::new("for", Width::Fixed(7), |thread: &v1::Thread, _| Line::raw(audience(thread))).drop_order(5),
+        Column::new("last word", Width::Fixed(18), |thread: &v1::Thread, ctx| {
+            Line::raw(ctx.time(thread.updated_at_ms))
+        })
+        .drop_order(3)
+        .sorted_by(|a, b| a.updated_at_ms.cmp(&b.updated_at_ms)),
+    ]
+}
+
+fn row_style(thread: &v1::Thread, ctx: &RenderContext) -> Style {
+    if thread.unread_count > 0 { ctx.theme.title } else { ctx.theme.text }
+}
+
+/// Renders the thread's state as one styled word.
+pub(super) fn state(thread: &v1::Thread, ctx: &RenderContext) -> Line<'static> {
+    let (word, style) = match thread.state() {
+        v1::ThreadState::Open => ("open", ctx.theme.warn),
+        v1::ThreadState::Answered => ("answered", ctx.theme.good),
+        v1::ThreadState::Resolved => ("resolved", ctx.theme.dim),
+        v1::ThreadState::Unspecified => ("", ctx.theme.text),
+    };
+    Line::from(Span::styled(word, style))
+}
+
+fn audience(thread: &v1::Thread) -> &'static str {
+    match thread.visibility() {
+        _ if thread.asked_of() == v1::AskedOf::Tutor => "tutor",
+        v1::ThreadVisibility::Private => "staff",
+        _ => "course",
+    }
+}

@@ -1,0 +1,50 @@
+//! Formats the outcome of a local check the same way that the student and instructor programs show results.
+
+use lectern_cli::check;
+use lectern_client::v1::{self, CheckState, TestVisibility};
+use lectern_runner::Outcome;
+
+use crate::serve::to_proto_report;
+
+/// Converts an outcome to an API `Check`, without hiding anything.
+fn to_full_check(outcome: &Outcome, is_protected: bool) -> v1::Check {
+    match outcome {
+        Outcome::Checked(report) => v1::Check {
+            state: CheckState::Checked.into(),
+            report: Some(to_proto_report(report.clone(), is_protected)),
+            ..v1::Check::default()
+        },
+        Outcome::Failed { reason, output } => v1::Check {
+            state: CheckState::Failed.into(),
+            failure: format!("{reason}\n{}", output.trim()),
+            ..v1::Check::default()
+        },
+    }
+}
+
+/// Returns the outcome as graders see it.
+pub fn to_staff(outcome: &Outcome) -> v1::Check {
+    to_full_check(outcome, false)
+}
+
+/// Returns the outcome as a student sees it before the due date. The score counts only the visible tests.
+pub fn to_student(outcome: &Outcome, is_protected: bool) -> v1::Check {
+    let mut check = to_full_check(outcome, is_protected);
+    let Some(report) = &mut check.report else { return check };
+    let all = report.tests.len();
+    report.tests.retain(|test| test.visibility() == TestVisibility::Visible);
+    check.hidden_tests = u32::try_from(all - report.tests.len()).unwrap_or(u32::MAX);
+    if check.hidden_tests > 0 {
+        report.score = report.tests.iter().map(|test| test.score).fold(0, i64::saturating_add);
+        report.max_score = report.tests.iter().map(|test| test.max_score).fold(0, i64::saturating_add);
+    }
+    if report.log_visibility() != TestVisibility::Visible {
+        report.log.clear();
+    }
+    check
+}
+
+/// Formats a check as text: the score, any errors, then each test.
+pub fn format_check(check: &v1::Check, is_staff: bool) -> String {
+    format!("Automatic tests: {}\n{}", check::status_text(check), check::describe(check, is_staff))
+}

@@ -1,0 +1,91 @@
+//! Tests which runner retries a check after a failed try.
+
+use lectern_proto::internal::v1::command::Body;
+use lectern_proto::v1;
+
+use crate::requests::checks::fixture::{CheckFixture, graded, report};
+use crate::rules::checks::leases::{PROCESS_TIMEOUT_MS, REASSIGN_AFTER_MS};
+use crate::store::levels;
+
+#[test]
+fn check_is_retried_after_all_runners_fail() {
+    let mut checked = CheckFixture::new(graded());
+    checked.submit("ada", "7");
+    for runner in ["robin", "rita", "robin"] {
+        let lease = checked.lease(runner, 1).pop().unwrap_or_else(|| panic!("{runner} gets no work"));
+        assert!(checked.fail(runner, &lease));
+    }
+    assert_eq!(checked.counts(), [0, 0, 0, 1]);
+}
+
+#[test]
+fn retry_does_not_wait_for_lost_runner() {
+    let mut checked = CheckFixture::new(graded());
+    checked.lease("rita", 0);
+    checked.submit("ada", "7");
+    let lease = checked.lease("robin", 1).remove(0);
+    checked.fail("robin", &lease);
+    assert!(checked.lease("robin", 1).is_empty(), "it is Rita's turn");
+    checked.class.advance(REASSIGN_AFTER_MS);
+    assert_eq!(checked.lease("robin", 1).len(), 1);
+}
+
+/// Only the process's own runner account can report that the process has ended.
+#[test]
+fn ended_process_releases_leases_immediately() {
+    let mut checked = CheckFixture::new(graded());
+    checked.submit("ada", "7");
+    let mut ask = |runner: &str, process: &str, ended: &[&str]| {
+        let ended = ended.iter().map(|&it| it.to_owned()).collect();
+        let request =
+            Body::LeaseChecks(v1::LeaseChecksRequest { process: process.into(), most: 1, ended, pause: None });
+        checked.class.world.run::<v1::LeaseChecksResponse>(runner, request).unwrap().leases.pop()
+    };
+    let lost = ask("robin", "first", &[]).unwrap();
+    assert!(ask("rita", "other", &["first"]).is_none());
+    let again = ask("robin", "second", &["first"]).unwrap();
+    assert!(!checked.report("robin", &lost, report(1)) && checked.report("robin", &again, report(7)));
+    assert_eq!(checked.checker("ines").runners, 2);
+}
+
+fn pause_request(runner: &str) -> Body {
+    let pause = Some(v1::RunnerPause { reason: "no sandbox".into(), remaining_ms: 600_000 });
+    Body::LeaseChecks(v1::LeaseChecksRequest { process: format!("process of {runner}"), most: 1, ended: vec![], pause })
+}
+
+fn pause(checked: &mut CheckFixture, runner: &str) -> v1::LeaseChecksResponse {
+    checked.class.world.run(runner, pause_request(runner)).unwrap()
+}
+
+#[test]
+fn staff_see_paused_runners() {
+    let mut checked = CheckFixture::new(graded());
+    pause(&mut checked, "rita");
+    let shown = checked.checker("ines");
+    let [paused] = &shown.paused_runners[..] else { panic!("{shown:?}") };
+    assert_eq!((shown.runners, &*paused.name, &*paused.reason), (0, "rita", "no sandbox"));
+    assert!(paused.until_ms >= shown.checker.as_ref().unwrap().set_at_ms + 600_000);
+    assert!(checked.checker("ada").paused_runners.is_empty());
+
+    checked.lease("rita", 1);
+    assert!(checked.checker("ines").paused_runners.is_empty(), "the pause is over");
+    pause(&mut checked, "rita");
+    checked.class.advance(PROCESS_TIMEOUT_MS);
+    assert!(checked.checker("ines").paused_runners.is_empty(), "the runner is gone");
+}
+
+#[test]
+fn retries_do_not_wait_for_paused_runner() {
+    let mut checked = CheckFixture::new(graded());
+    checked.submit("ada", "7");
+    assert!(pause(&mut checked, "rita").leases.is_empty());
+    let lease = checked.lease("robin", 1).remove(0);
+    checked.fail("robin", &lease);
+    assert_eq!(checked.lease("robin", 1).len(), 1);
+}
+
+#[test]
+fn pause_needs_level_10() {
+    assert_eq!(levels::required_level(&pause_request("rita")), 10);
+    assert_eq!(levels::required_level(&Body::LeaseChecks(v1::LeaseChecksRequest::default())), 9);
+}

@@ -1,0 +1,24 @@
+//! Round-trip assertions: formatting a value and parsing the result must give the same value.
+
+use std::fmt::Debug;
+
+/// Asserts that writing `value` and reading it back gives an equal value.
+pub(crate) fn assert_round_trip<T: Debug + PartialEq>(
+    value: &T,
+    read: impl Fn(&str) -> Option<T>,
+    write: impl Fn(&T) -> String,
+) {
+    let written = write(value);
+    assert_eq!(read(&written).as_ref(), Some(value), "written as\n{written}");
+}
+
+/// If `text` parses, asserts that the parsed value round-trips.
+pub(crate) fn assert_round_trip_if_valid<T: Debug + PartialEq>(
+    text: &str,
+    read: impl Fn(&str) -> Option<T>,
+    write: impl Fn(&T) -> String,
+) {
+    if let Some(value) = read(text) {
+        assert_round_trip(&value, read, write);
+    }
+}

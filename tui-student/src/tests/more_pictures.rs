@@ -1,0 +1,133 @@
+//! Snapshot tests for threads, the tutor, teams, joining courses, the account and some submission screens.
+
+use lectern_proto::v1;
+use lectern_tui_kit::listing::ListingScreen;
+use lectern_tui_kit::render_context::RenderContext;
+use lectern_tui_kit::shared::account::{Join, NewPassword, Tokens};
+use lectern_tui_kit::shared::discussion::{self, AnnouncementScreen, Role, ThreadScreen, WriteScreen};
+use lectern_tui_kit::testkit::Harness;
+
+use super::fixtures::{announcements, threads};
+use super::pictures::{model, snapshot, snapshot_states};
+use super::server::{ServerMode, respond, unreachable};
+use super::submissions::on_time_and_late_attempts;
+use super::{NOW_MS, courses, sample_assignment, tutor};
+use crate::effects::{Effect, Message, Progress, Read};
+use crate::program::Student;
+use crate::screens::assignment::AssignmentScreen;
+use crate::screens::home::Home;
+use crate::screens::submit::SubmitScreen;
+use crate::screens::team::TeamSignUp;
+
+#[test]
+fn thread_renders_in_each_state() {
+    snapshot_states("thread", || ThreadScreen::new(threads().remove(0), None, Role::Student), |_| {});
+}
+
+#[test]
+fn announcement_renders() {
+    snapshot("announcement", |ctx| {
+        let screen = AnnouncementScreen::<Student>::new(announcements().remove(0), Role::Student);
+        Harness::with_render_context(model(), screen, NOW_MS, ctx)
+    });
+}
+
+#[test]
+fn compose_screen_shows_audience() {
+    let writing = |ctx: RenderContext, screen: WriteScreen<Student>, keys_before: &str, keys_after: &str| {
+        let mut harness = Harness::with_render_context(model(), screen, NOW_MS, ctx);
+        harness.keys(keys_before);
+        harness.type_text("When does it end?");
+        harness.keys("tab");
+        harness.type_text("I do not see it.");
+        harness.keys(keys_after);
+        harness
+    };
+    let question = || WriteScreen::question("cs101", "hw2", Role::Student);
+    snapshot("ask", |ctx| writing(ctx, question(), "", ""));
+    snapshot("ask_privately", |ctx| writing(ctx, question(), "", "alt-p"));
+    snapshot("ask_tutor", |ctx| writing(ctx, question(), "", "alt-t"));
+    snapshot("ask_regrade", |ctx| writing(ctx, WriteScreen::regrade("cs101", "hw0"), "tab", ""));
+}
+
+#[test]
+fn tutor_renders_waiting_answering_and_failed() {
+    let asking = |ctx: RenderContext, messages: Vec<Message>| {
+        let screen = ThreadScreen::new(tutor::thread(v1::AskedOf::Tutor), None, Role::Student);
+        let mut harness = Harness::with_render_context(model(), screen, NOW_MS, ctx);
+        tutor::load(&mut harness, v1::AskedOf::Tutor, vec![tutor::message(1, "I do not see it.", None)]);
+        let asked = harness.take(tutor::is_ask_tutor).expect("the tutor is asked");
+        harness.finish(&asked, messages);
+        harness
+    };
+    let waiting = || tutor::tutor_event(v1::ask_event::Event::Waiting(2));
+    let piece = || {
+        let text = "It ends when its condition is false [1].".into();
+        tutor::tutor_event(v1::ask_event::Event::Piece(v1::AnswerPiece { text, unverified: false }))
+    };
+    snapshot("tutor_waiting", |ctx| asking(ctx, vec![waiting()]));
+    snapshot("tutor_answering", |ctx| asking(ctx, vec![piece()]));
+    snapshot("tutor_failed", |ctx| {
+        let failed = discussion::Message::Tutor(discussion::TutorUpdate::Failed(unreachable()));
+        asking(ctx, vec![tutor::wrap_message(failed)])
+    });
+}
+
+#[test]
+fn team_list_and_join_prompt_render() {
+    snapshot_states("team", || ListingScreen::new(TeamSignUp::new("cs101", "labs")), |_| {});
+    snapshot("team_question", |ctx| {
+        let mut harness =
+            Harness::with_render_context(model(), ListingScreen::new(TeamSignUp::new("cs101", "labs")), NOW_MS, ctx);
+        harness.settle(|effect| respond(ServerMode::Ready, effect));
+        harness.keys("j enter");
+        harness
+    });
+}
+
+#[test]
+fn invitations_and_past_courses_render() {
+    let invited = |ctx: RenderContext, keys: &str| {
+        let mut harness = Harness::with_render_context(model(), Home::default(), NOW_MS, ctx);
+        courses::settle(&mut harness);
+        harness.keys(keys);
+        harness
+    };
+    snapshot("home_invited", |ctx| invited(ctx, "tab j j enter"));
+    snapshot("home_invitation", |ctx| invited(ctx, "tab enter"));
+    snapshot("join", |ctx| Harness::with_render_context(model(), Join::default(), NOW_MS, ctx));
+}
+
+#[test]
+fn token_and_password_screens_render() {
+    snapshot_states("tokens", || ListingScreen::new(Tokens::default()), |_| {});
+    snapshot("password", |ctx| Harness::with_render_context(model(), NewPassword::default(), NOW_MS, ctx));
+}
+
+#[test]
+fn choose_attempt_prompt_renders() {
+    snapshot("assignment_choice", |ctx| {
+        let mut harness =
+            Harness::with_render_context(model(), AssignmentScreen::new(sample_assignment()), NOW_MS, ctx);
+        harness.settle(|effect| match effect {
+            Effect::Read(Read::Attempts(_)) => Some(vec![Message::Attempts(Ok(on_time_and_late_attempts()))]),
+            other => respond(ServerMode::Ready, other),
+        });
+        harness.keys("tab c");
+        harness
+    });
+}
+
+#[test]
+fn queued_work_renders_as_not_submitted() {
+    snapshot("hand_in_queued", |ctx| {
+        let screen = SubmitScreen::new(sample_assignment(), "Merge sort is stable.".into(), Vec::new());
+        let mut harness = Harness::with_render_context(model(), screen, NOW_MS, ctx);
+        harness.settle(|effect| respond(ServerMode::Silent, effect));
+        harness.keys("ctrl-s y");
+        let sent = harness.take(|effect| matches!(effect, Effect::Submit(_))).expect("it is handed in");
+        let waiting = Progress::Waiting { failure: unreachable(), queued: true };
+        harness.finish(&sent, vec![Message::Queued(Ok([sample_assignment()].into())), Message::Progress(waiting)]);
+        harness
+    });
+}

@@ -1,0 +1,139 @@
+//! Ranks passages by semantic similarity to the question, if Ollama has an embedding model.
+//!
+//! Passages are embedded in the background, so questions never wait for that. Until their embeddings are ready,
+//! passages are ranked by keywords alone. A question waits only for its own embedding, up to a deadline.
+
+use std::collections::BTreeSet;
+use std::error::Error;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use lectern_search::{Candidates, Index, Passage, pieces};
+use tokio::sync::Notify;
+use tokio::task::spawn_blocking;
+use tokio::time::{Instant, sleep, timeout, timeout_at};
+
+use super::metrics;
+use super::vectors::VectorCache;
+use crate::client::Client;
+use crate::embedding::{Embedder, similarity};
+
+/// How long a search may wait for embeddings.
+pub(super) const EMBEDDING_TIMEOUT: Duration = Duration::from_millis(500);
+/// How often to check for the embedding model. The check also keeps the model loaded.
+const MODEL_POLL_INTERVAL: Duration = Duration::from_mins(1);
+/// The delay before retrying after an embedding failure.
+const RETRY_DELAY: Duration = Duration::from_secs(30);
+
+/// Ranks passages with an embedding model, and tracks which courses still need embeddings.
+pub(super) struct SemanticRanker {
+    client: Client,
+    /// The name of the embedding model. Empty if semantic ranking is disabled.
+    model_name: String,
+    folder: PathBuf,
+    embedder: Mutex<Option<Embedder>>,
+    pending_courses: Mutex<BTreeSet<String>>,
+    wake: Notify,
+}
+
+impl SemanticRanker {
+    /// Creates a ranker that uses the named model and stores its vectors in `folder`.
+    pub fn new(client: Client, model_name: String, folder: PathBuf) -> SemanticRanker {
+        SemanticRanker {
+            client,
+            model_name,
+            folder,
+            embedder: Mutex::default(),
+            pending_courses: Mutex::default(),
+            wake: Notify::new(),
+        }
+    }
+
+    /// Returns the best candidates, ranked by semantic similarity and keywords. Falls back to keywords alone if
+    /// embeddings aren't available by the deadline.
+    pub async fn rank(&self, course: &str, candidates: &Candidates, deadline: Instant) -> Vec<Passage> {
+        let compared = timeout_at(deadline, self.compare(course, candidates)).await.ok().flatten();
+        metrics::count_search(compared.is_some());
+        compared
+            .map_or_else(|| candidates.rank_by_keywords(), |similarity| candidates.rank_with_similarity(&similarity))
+    }
+
+    /// Returns the similarity of each candidate to the question.
+    async fn compare(&self, course: &str, candidates: &Candidates) -> Option<Vec<f32>> {
+        let embedder = lock(&self.embedder).clone()?;
+        let (vectors, passages) =
+            (VectorCache::new(&self.folder, course, embedder.digest()), candidates.passages().to_vec());
+        let read = move || passages.iter().map(|passage| vectors.read(passage)).collect::<Option<Vec<_>>>();
+        let Some(passages) = spawn_blocking(read).await.ok()? else {
+            self.mark_changed(course);
+            return None;
+        };
+        let question = embedder.embed(&[candidates.question().into()]).await.ok()?.pop()?;
+        passages.iter().map(|pieces| similarity(&question, pieces)).collect()
+    }
+
+    /// Schedules the course's passages for embedding.
+    pub fn mark_changed(&self, course: &str) {
+        if !self.model_name.is_empty() && lock(&self.pending_courses).insert(course.into()) {
+            self.wake.notify_one();
+        }
+    }
+
+    /// Deletes the vectors of a course.
+    pub fn forget(&self, course: &str) {
+        if let Err(error) = VectorCache::new(&self.folder, course, "").keep_only(Vec::new()) {
+            tracing::warn!(course, "could not delete the embeddings: {error}");
+        }
+    }
+
+    /// Keeps the model loaded, and embeds the passages of changed courses. Never returns.
+    pub async fn run(&self, index: &Arc<Index>) {
+        if self.model_name.is_empty() {
+            return std::future::pending().await;
+        }
+        let mut is_failing = false;
+        loop {
+            match self.embed_pending_courses(index).await {
+                Ok(()) => {
+                    is_failing = false;
+                    // Run again after the timeout or a notification, whichever comes first.
+                    let _ = timeout(MODEL_POLL_INTERVAL, self.wake.notified()).await;
+                }
+                Err(error) => {
+                    if !std::mem::replace(&mut is_failing, true) {
+                        tracing::warn!("passages are found by words alone, because {} fails: {error}", self.model_name);
+                    }
+                    sleep(RETRY_DELAY).await;
+                }
+            }
+        }
+    }
+
+    async fn embed_pending_courses(&self, index: &Arc<Index>) -> Result<(), Box<dyn Error + Send + Sync>> {
+        let found = Embedder::find(&self.client, &self.model_name).await;
+        *lock(&self.embedder) = found.clone().ok().flatten();
+        let Some(embedder) = found? else { return Ok(()) };
+        // If embedding fails, the next question about the course schedules it again.
+        while let Some(course) = self.next_course() {
+            let vectors = VectorCache::new(&self.folder, &course, embedder.digest());
+            let (index, name, stored) = (Arc::clone(index), course.clone(), vectors.clone());
+            let passages = spawn_blocking(move || index.passages(&name)).await??;
+            // Embed one passage per request, so that a question's embedding waits behind at most one passage.
+            for passage in spawn_blocking(move || stored.keep_only(passages)).await?? {
+                let (embeddings, vectors) = (embedder.embed(&pieces(&passage)).await?, vectors.clone());
+                spawn_blocking(move || vectors.write(&passage, &embeddings)).await??;
+            }
+            tracing::info!("all passages have embeddings in {course}");
+        }
+        Ok(())
+    }
+
+    fn next_course(&self) -> Option<String> {
+        lock(&self.pending_courses).pop_first()
+    }
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
